@@ -16,7 +16,7 @@ export GOFLAGS := -trimpath $(filter-out -trimpath,$(GOFLAGS))
 
 .PHONY: help
 help: ## show the targets
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' Makefile
+	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' Makefile
 
 .PHONY: build
 build: ## build bin/reckon, one static binary
@@ -230,7 +230,7 @@ test-image: image image-debug ## run the images: privileged, reduced, stopped, a
 	IMAGE=$(IMAGE) DOCKER=$(DOCKER) scripts/test-image
 
 PORTABLE = ./reckon ./reckon/history ./reckon/seed ./reckon/flags ./reckon/stats ./reckon/link ./reckon/check ./reckon/plan ./reckon/preview ./reckon/expect ./reckon/internal/clusterstate ./reckon/internal/nemesis ./reckon/internal/load ./reckon/sim/...
-PORTABLE += $(addprefix ./workloads/data/,draw stream codec tree config trace damage expect serve remote)
+PORTABLE += $(addprefix ./workloads/internal/data/,draw stream codec tree config trace damage expect serve remote)
 .PHONY: cross
 cross: ## build for amd64 and arm64, and the pure packages for macOS and Windows
 	for os in darwin windows; do GOOS=$$os GOARCH=arm64 $(GO) build $(PORTABLE) || exit 1; done
