@@ -314,7 +314,8 @@ func TestUnansweredResultCounts(t *testing.T) {
 	defer s.close()
 	o := &operation{Command: Command{OpID: "5"}, n: &node{name: "n1", key: "n1data"}, store: s}
 	for key, revision := range map[string]*int64{o.nodeKey(): &o.s.fence, runningOf + o.OpID: &o.created} {
-		resp, err := c.client().Put(t.Context(), key, "1")
+		// By the node's own connection: one that turns deaf during its handshake never sends a request.
+		resp, err := s.c.Put(t.Context(), key, "1")
 		if err != nil {
 			t.Fatal(err)
 		}
