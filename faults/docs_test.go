@@ -65,7 +65,7 @@ func tables(page string, rows map[string]string) string {
 	var b strings.Builder
 	for i, g := range groups {
 		title, _, _ := strings.Cut(g, "\n")
-		fmt.Fprintf(&b, "\n### %s\n\n| fault | what | nodes | target | flags | from |\n| --- | --- | --- | --- | --- | --- |\n", title)
+		fmt.Fprintf(&b, "\n### %s\n\n| fault | what | needs and takes |\n| --- | --- | --- |\n", title)
 		for _, name := range slices.Sorted(maps.Keys(rows)) {
 			if at, known := of[name]; at == i && known || !known && i == len(groups)-1 {
 				b.WriteString(rows[name])
@@ -96,10 +96,11 @@ func rows(t *testing.T) map[string]string {
 			flags = append(flags, "those of the faults that it draws")
 		}
 		nodes, target := asked(w)
+		takes := slices.DeleteFunc([]string{nodes, target, strings.Join(flags, " ")}, func(s string) bool { return s == "" })
 		if c, ok := w.New(pflag.NewFlagSet(w.Name, pflag.ContinueOnError)).(reckon.Confined); ok {
 			w.Doc += fmt.Sprintf(" *(%s only)*", c.Only())
 		}
-		all[w.Name] = fmt.Sprintf("| `%s` | %s | %s | %s | %s | %s |\n", w.Name, w.Doc, nodes, target, strings.Join(flags, " "), w.Source)
+		all[w.Name] = fmt.Sprintf("| `%s` | %s | %s |\n", w.Name, w.Doc, strings.Join(takes, "; "))
 	}
 	return all
 }
@@ -134,19 +135,19 @@ func asked(w reckon.Word[reckon.Fault]) (nodes, target string) {
 		}
 	}
 	if least == 0 { // a timeline is nothing without its file
-		return "as its words", "as the file says"
+		return "", ""
 	}
 	switch {
 	case least == last:
-		nodes = fmt.Sprint(least)
+		nodes = fmt.Sprintf("%d nodes", least)
 	case least > 1:
-		nodes = fmt.Sprintf("%d or more", least)
+		nodes = fmt.Sprintf("%d+ nodes", least)
 	}
 	switch {
 	case needs(max(least, 3), "majority"):
-		target = "any"
+		target = "targets"
 	case needs(max(least, 3), "n1"):
-		target = "one node"
+		target = "target"
 	}
 	return nodes, target
 }

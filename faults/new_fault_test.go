@@ -74,7 +74,7 @@ func TestNewFaultNeedsNoOtherFile(t *testing.T) {
 	changed := func(name string) (added, removed []string) {
 		return linesBeyond(t, filepath.Join(dir, "faults", name), name), linesBeyond(t, name, filepath.Join(dir, "faults", name))
 	}
-	if added, removed := changed(table); len(removed) != 0 || len(added) != 1 || added[0] != "| `brand-new` | strikes, and does nothing |  |  |  | this test |" {
+	if added, removed := changed(table); len(removed) != 0 || len(added) != 1 || added[0] != "| `brand-new` | strikes, and does nothing |  |" {
 		t.Errorf("the table gains %q and loses %q", added, removed)
 	}
 	names, err := filepath.Glob("testdata/*.txt")

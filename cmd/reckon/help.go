@@ -71,6 +71,9 @@ func help(cmd *cobra.Command, args []string) {
 		if k.Kind != "" {
 			title = fmt.Sprintf("%s %s: %s", k.Kind, k.Name, k.Doc)
 		}
+		if k.Source != "" {
+			title += "\n  Source: " + k.Source
+		}
 		fmt.Fprintf(out, "\n%s\n%s", title, fs.FlagUsagesWrapped(100))
 	}
 	if own := ownFlags(cmd); own.HasAvailableFlags() {

@@ -19,6 +19,7 @@ type Word struct {
 	Aliases    []string
 	Forms      []string // ways to write it with an argument
 	Doc        string
+	Source     string // where the idea comes from
 	Flags      *pflag.FlagSet
 }
 
@@ -31,6 +32,7 @@ func wordsOf[T any](c *reckon.Catalogue[T]) (all []Word) {
 	for _, w := range c.Words() {
 		fs := pflag.NewFlagSet(w.Name, pflag.ContinueOnError)
 		word := Word{Kind: c.Kind, Name: w.Name, Aliases: w.Aliases, Forms: w.Forms(), Doc: w.Doc, Flags: fs}
+		word.Source = w.Source
 		if x, ok := any(w.New(fs)).(reckon.Confined); ok {
 			word.Doc += fmt.Sprintf(" (%s clusters only)", x.Only())
 		}
