@@ -28,8 +28,8 @@ func (t *tuner) conclude(out, progress io.Writer) error {
 	if err != nil {
 		return err
 	}
-	text := table(all, real, t.floor)
-	fmt.Fprintf(out, "%s\n%s\n", text, advice(all, t.floor))
+	text := table(all, real, t.floor) + "\n" + advice(all, t.floor, t.flush)
+	fmt.Fprint(out, text)
 	f := figure(all)
 	for _, kind := range []string{"svg", "pdf", "png"} {
 		b, err := f.Draw(kind)
@@ -37,7 +37,7 @@ func (t *tuner) conclude(out, progress io.Writer) error {
 			return exit.Harness(err)
 		}
 	}
-	if err := os.WriteFile(filepath.Join(t.location, "tune.md"), []byte(text+"\n"+advice(all, t.floor)+"\n"), 0o666); err != nil {
+	if err := os.WriteFile(filepath.Join(t.location, "tune.md"), []byte(text), 0o666); err != nil {
 		return exit.Harness(err)
 	}
 	fmt.Fprintf(out, "figure: %s\n", filepath.Join(t.location, "tune.png"))
@@ -56,7 +56,7 @@ func chosen(all []Point, floor time.Duration) (some []Setup) {
 		add(p.Setup)
 	}
 	for _, p := range all {
-		if p.Setup == (Setup{time.Second, 100 * time.Millisecond, true}) {
+		if p.Setup == etcdDefault {
 			add(p.Setup)
 		}
 	}
@@ -84,7 +84,7 @@ func (t *tuner) real(progress io.Writer, all []Point) (map[Setup]Point, error) {
 					case err != nil:
 						return err
 					case r.Summary.Verdict != results.StatusValid:
-						fmt.Fprintf(progress, "%v: a real run was %s: %s\n", strings.ReplaceAll(s.String(), "\t", " "), r.Summary.Verdict, r.Summary.Reason)
+						fmt.Fprintf(progress, "%v: a real run was %s: %s\n", strings.ReplaceAll(s.String(), "\t", " "), r.Summary.Verdict.Word(), r.Summary.Reason)
 					case death:
 						p.Outages = append(p.Outages, r.Summary.Unavailability.LongestGap)
 					default:

@@ -58,11 +58,15 @@ func figure(all []Point) canvas.Chart {
 	})
 	replaced.Y.Tick.Marker = counts(replaced.Y.Max)
 	replaced.X.Label.Text = "election timeout"
+	legend := []canvas.Key{{Text: "with pre-vote", Color: canvas.Blue}}
+	if slices.ContainsFunc(shown, func(p Point) bool { return !p.PreVote }) {
+		legend = append(legend, canvas.Key{Text: "without", Color: canvas.Vermilion, Dashed: true})
+	}
 	return canvas.Chart{
 		Name: "tune", Title: "What an election timeout costs", Left: 46,
 		Caption: "Ten heartbeats to a timeout. Above: how long there is no service after the leader's death, median with its 95 % interval. Below: how many healthy leaders are replaced a day.",
 		Panels: []canvas.ChartPanel{
-			{Plot: down, Y: "down (s)", Height: 110, Legend: []canvas.Key{{Text: "with pre-vote", Color: canvas.Blue}, {Text: "without", Color: canvas.Vermilion, Dashed: true}}},
+			{Plot: down, Y: "down (s)", Height: 110, Legend: legend},
 			{Plot: replaced, Y: "replaced a day", Height: 110},
 		},
 	}

@@ -69,11 +69,16 @@ func Front(all []Point) (best []Point) {
 	return best
 }
 
+// allowed returns the points whose election timeout is at least the floor.
+func allowed(all []Point, floor time.Duration) []Point {
+	return slices.DeleteFunc(slices.Clone(all), func(p Point) bool { return p.Election < floor })
+}
+
 // Advise returns the setting with the shortest outage among those that never replaced a healthy leader, and whose election
 // timeout is at least the floor; ok is false where there is none. Without pre-vote it must be shorter by more than chance: a member that
 // comes back then forces an election.
 func Advise(all []Point, floor time.Duration) (best Point, ok bool) {
-	all = slices.DeleteFunc(slices.Clone(all), func(p Point) bool { return p.Election < floor })
+	all = allowed(all, floor)
 	for _, p := range Front(all) {
 		if p.Changes == 0 {
 			best, ok = p, true
@@ -137,14 +142,19 @@ func daily(rate float64) string {
 func table(all []Point, real map[Setup]Point, floor time.Duration) string {
 	var b strings.Builder
 	b.WriteString("| election timeout | heartbeat | pre-vote | down after the leader's death, s | healthy leaders replaced a day | |\n| --- | --- | --- | --- | --- | --- |\n")
-	front := Front(all)
+	front := Front(allowed(all, floor))
 	advised, ok := Advise(all, floor)
 	for _, p := range all {
 		mid, low, high := p.Median()
 		rate, least, most := p.Daily()
 		var notes []string
-		if slices.ContainsFunc(front, func(q Point) bool { return q.Setup == p.Setup }) {
-			notes = append(notes, "on the front")
+		if p.Election < floor {
+			notes = append(notes, "below ten round trips")
+		} else if slices.ContainsFunc(front, func(q Point) bool { return q.Setup == p.Setup }) {
+			notes = append(notes, "Pareto-optimal")
+		}
+		if p.Setup == etcdDefault {
+			notes = append(notes, "etcd's default")
 		}
 		if ok && p.Setup == advised.Setup {
 			notes = append(notes, "**advised**")
@@ -159,18 +169,31 @@ func table(all []Point, real map[Setup]Point, floor time.Duration) string {
 	return b.String()
 }
 
-// advice says in a sentence what to take.
-func advice(all []Point, floor time.Duration) string {
+// advice says which flags to give etcd, what they gain, and what the answer assumes. flush is --flush-spread.
+func advice(all []Point, floor, flush time.Duration) string {
 	p, ok := Advise(all, floor)
 	if !ok {
-		return fmt.Sprintf("No setting can be advised: each replaced healthy leaders, or is shorter than ten round trips (%v). Try longer ones (--election-timeouts).", floor)
+		return fmt.Sprintf("No setting can be advised: each replaced healthy leaders, or is shorter than ten round "+
+			"trips (%v). Try longer ones (--election-timeouts).\n", floor)
 	}
+	var b strings.Builder
+	fmt.Fprintf(&b, "Advice: start etcd with --election-timeout=%d --heartbeat-interval=%d --pre-vote=%t\n",
+		p.Election.Milliseconds(), p.Heartbeat.Milliseconds(), p.PreVote)
 	mid, _, _ := p.Median()
-	_, _, most := p.Daily()
-	vote := "with"
-	if !p.PreVote {
-		vote = "without"
+	fmt.Fprintf(&b, "- Down for %s s after the leader dies (median)", seconds(mid))
+	if i := slices.IndexFunc(all, func(q Point) bool { return q.Setup == etcdDefault }); i >= 0 && p.Setup != etcdDefault {
+		usual, _, _ := all[i].Median()
+		fmt.Fprintf(&b, "; %s s with etcd's default", seconds(usual))
 	}
-	return fmt.Sprintf("Take an election timeout of %v with a heartbeat of %v, %s pre-vote: down for %s s after a leader's death, and no healthy leader replaced in %v (so at most %s a day, at 95 %%). Ten round trips, %v here, are the least that etcd's guide to tuning allows: with less, a few late packets cost a leader.",
-		p.Election, p.Heartbeat, vote, seconds(mid), p.Calm, daily(most), floor)
+	_, _, most := p.Daily()
+	fmt.Fprintf(&b, ".\n- No healthy leader was replaced in %v. That proves fewer than %s a day (95 %%); "+
+		"a longer --calm lowers the bound.\n", p.Calm, daily(most))
+	fmt.Fprintf(&b, "- Nothing below ten round trips (%v here) is advised, as in etcd's tuning guide: "+
+		"a few late packets would cost a leader.\n", floor)
+	disks := "fast disks (--flush-spread describes slower ones)"
+	if flush > 0 {
+		disks = fmt.Sprintf("flushes that take %v longer on average", flush)
+	}
+	fmt.Fprintf(&b, "- Simulated with idle processors and %s.\n", disks)
+	return b.String()
 }

@@ -25,8 +25,14 @@ func (s Setup) String() string {
 	return fmt.Sprintf("%d\t%d\t%t", s.Election.Milliseconds(), s.Heartbeat.Milliseconds(), s.PreVote)
 }
 
+// etcdDefault is what etcd has unless its flags say otherwise.
+var etcdDefault = Setup{Election: time.Second, Heartbeat: 100 * time.Millisecond, PreVote: true}
+
 // stretch is how long a run without a fault lasts.
 const stretch = 10 * time.Minute
+
+// glance is the fault-free time that a quick study gives the settings that it does not advise.
+const glance = time.Hour
 
 // A trial is one run of a setup: the leader is killed, or is left alone.
 type trial struct {
@@ -45,8 +51,8 @@ func (t *tuner) trials() (all []trial) {
 			all = append(all, trial{s, true, uint64(n) + 1})
 		}
 		calm := t.calm
-		if t.longer[s] {
-			calm = max(calm, t.sure)
+		if t.quick && !t.longer[s] {
+			calm = min(calm, glance)
 		}
 		for n := range int(calm / stretch) {
 			all = append(all, trial{s, false, uint64(n) + 1})

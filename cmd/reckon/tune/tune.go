@@ -4,6 +4,7 @@
 package tune
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -35,7 +36,7 @@ type Options struct {
 	calm     time.Duration
 	flush    time.Duration
 	repeats  int // real ones
-	sure     time.Duration
+	quick    bool
 	shard    string
 	dryRun   bool
 }
@@ -46,11 +47,14 @@ var usual = []string{"100ms", "200ms", "300ms", "500ms", "700ms", "1s", "1.5s", 
 
 // Bind declares the flags.
 func (o *Options) Bind(fs *pflag.FlagSet) {
-	o.sure = 24 * time.Hour
-	fs.StringSliceVar(&o.timeouts, "election-timeouts", nil, "those to be tried (default "+usual[0]+" to "+usual[len(usual)-1]+", from ten round trips on)")
-	fs.IntVar(&o.runs, "runs", 20, "how many simulated runs of each setting have the leader killed")
+	fs.BoolVar(&o.quick, "quick", false, "answer within a minute: with pre-vote and ten heartbeats, try timeouts "+
+		"from ten round trips upwards until one replaces no healthy leader")
+	fs.StringSliceVar(&o.timeouts, "election-timeouts", usual,
+		"those to be tried; ones too short for a round trip are left out")
+	fs.IntVar(&o.runs, "runs", 50, "how many simulated runs of each setting have the leader killed")
 	flags.Former(fs, "deaths", "runs")
-	flags.SecondsVar(fs, &o.calm, "calm", time.Hour, "fault-free virtual time for each setting, in which needless elections are counted; the advised one has at least 24h")
+	flags.SecondsVar(fs, &o.calm, "calm", 10*time.Hour,
+		"fault-free virtual time per setting, in which needless elections are counted")
 	flags.SecondsVar(fs, &o.flush, "flush-spread", 0, "each flush of a disk takes a random time longer, of this mean")
 	fs.IntVar(&o.repeats, "repeats", 0, "confirm some settings by real runs, so many of each")
 	flags.Former(fs, "confirm", "repeats")
@@ -65,8 +69,9 @@ type tuner struct {
 	given    plan.Flags // what describes links and load
 	location string
 	setups   []Setup
+	untried  []Setup        // with quick: those that are tried next, in this order
 	floor    time.Duration  // below which no election timeout is advised
-	longer   map[Setup]bool // settings whose leaders are left alone for as long as sure
+	longer   map[Setup]bool // with quick: the settings that get all of calm
 	record   *study.Record
 }
 
@@ -95,6 +100,9 @@ func (o *Options) Run(out, progress io.Writer, p *plan.Plan, location string) er
 	defer t.record.Close()
 	ctx, stop := signal.NotifyContext(context.Background(), child.Interrupts()...)
 	defer stop()
+	if !o.quick && shard.Of <= 1 {
+		fmt.Fprintf(progress, "simulating %d settings; --quick gives a first answer sooner\n", len(t.setups))
+	}
 	if err := t.simulate(ctx, trials, shard, progress); err != nil {
 		return exit.Harness(err)
 	}
@@ -111,8 +119,8 @@ func (o *Options) Run(out, progress io.Writer, p *plan.Plan, location string) er
 	return t.conclude(out, progress)
 }
 
-// simulate makes the runs that are missing. Once all are there, the setting that would be advised is left alone for longer,
-// until one has proved itself: within the short time that all have, few replaced leaders would show.
+// simulate makes the runs that are missing. A quick study goes on to longer timeouts until it has one to advise, and
+// then gives that one all of --calm: rare elections do not show in the short time that the others get.
 func (t *tuner) simulate(ctx context.Context, trials []trial, shard matrix.Shard, progress io.Writer) error {
 	add := func(r trial, came string) error { return t.record.Add(r.String(), came) }
 	for {
@@ -127,10 +135,17 @@ func (t *tuner) simulate(ctx context.Context, trials []trial, shard matrix.Shard
 			return err
 		}
 		best, ok := Advise(all, t.floor)
-		if !ok || best.Calm >= t.sure {
+		switch {
+		case len(t.untried) > 0 && (!ok || t.untried[0].Election < best.Election):
+			t.setups, t.untried = append(t.setups, t.untried[0]), t.untried[1:]
+			slices.SortFunc(t.setups, byElection)
+		case ok && best.Calm+stretch <= t.calm:
+			fmt.Fprintf(progress, "first answer: an election timeout of %v; watching it for %v of virtual time\n",
+				best.Election, t.calm)
+			t.longer[best.Setup] = true
+		default:
 			return nil
 		}
-		t.longer[best.Setup] = true
 		trials, shard = t.trials(), matrix.Shard{}
 	}
 }
@@ -169,32 +184,38 @@ func (t *tuner) plan(p *plan.Plan) error {
 		}
 	}
 	t.floor = trips * farthest
-	tried := t.timeouts
-	if len(tried) == 0 {
-		tried = slices.DeleteFunc(slices.Clone(usual), func(s string) bool {
-			d, err := time.ParseDuration(s)
-			return err == nil && d < t.floor
-		})
-	}
-	for _, s := range tried {
+	for _, s := range t.timeouts {
 		d, err := time.ParseDuration(strings.TrimSpace(s))
 		if err != nil || d < 50*time.Millisecond || d%(50*time.Millisecond) != 0 || d > 50*time.Second {
 			return fmt.Errorf("--election-timeouts %s: want times from 50ms to 50s that are multiples of 50ms, such as 500ms,1s", s)
 		}
-		if d <= 2*farthest {
-			continue
-		}
-		for _, beats := range []time.Duration{10, 5} {
-			for _, preVote := range []bool{true, false} {
-				t.setups = append(t.setups, Setup{Election: d, Heartbeat: d / beats, PreVote: preVote})
+		switch {
+		case d <= 2*farthest, t.quick && d < t.floor:
+		case t.quick:
+			t.setups = append(t.setups, Setup{Election: d, Heartbeat: d / 10, PreVote: true})
+		default:
+			for _, beats := range []time.Duration{10, 5} {
+				for _, preVote := range []bool{true, false} {
+					t.setups = append(t.setups, Setup{Election: d, Heartbeat: d / beats, PreVote: preVote})
+				}
 			}
 		}
 	}
 	if len(t.setups) == 0 {
-		return fmt.Errorf("--election-timeouts: a round trip takes %v, and each must be above twice that, without the flag ten times", farthest)
+		return fmt.Errorf("--election-timeouts: a round trip takes %v, and each must be above twice that, "+
+			"with --quick at least ten times", farthest)
+	}
+	if t.quick { // it begins with the shortest, and etcd's default to compare with
+		slices.SortFunc(t.setups, byElection)
+		shortest := t.setups[0]
+		first := func(s Setup) bool { return s == shortest || s == etcdDefault }
+		t.untried = slices.DeleteFunc(slices.Clone(t.setups), first)
+		t.setups = slices.DeleteFunc(t.setups, func(s Setup) bool { return !first(s) })
 	}
 	return nil
 }
+
+func byElection(a, b Setup) int { return cmp.Compare(a.Election, b.Election) }
 
 // form returns the study's title and the columns of its record.
 func (t *tuner) form() study.Form {

@@ -1,6 +1,7 @@
 package tune
 
 import (
+	"errors"
 	"io"
 	"math"
 	"math/rand/v2"
@@ -8,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/spf13/pflag"
 
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -36,10 +39,21 @@ func TestAdvise(t *testing.T) {
 	if p, ok := Advise(all, 500*time.Millisecond); !ok || p.Setup != slow.Setup {
 		t.Errorf("below ten round trips: %+v, %t", p.Setup, ok)
 	}
-	if text := table(all, nil, 0); strings.Count(text, "on the front") != 3 || strings.Count(text, "**advised**") != 1 {
+	if text := table(all, nil, 0); strings.Count(text, "Pareto-optimal") != 3 || strings.Count(text, "**advised**") != 1 {
 		t.Error(text)
 	}
-	if text := advice([]Point{fast}, 0); !strings.Contains(text, "Try longer ones") {
+	if text := table(all, nil, 200*time.Millisecond); strings.Count(text, "below ten round trips") != 1 {
+		t.Error(text)
+	}
+	for _, want := range []string{
+		"--election-timeout=300 --heartbeat-interval=30 --pre-vote=true\n", "0.40 s after", "1.30 s with etcd's default",
+		"fewer than 3.7 a day", "fast disks",
+	} {
+		if text := advice(all, 0, 0); !strings.Contains(text, want) {
+			t.Errorf("%q is not in\n%s", want, text)
+		}
+	}
+	if text := advice([]Point{fast}, 0, 0); !strings.Contains(text, "Try longer ones") {
 		t.Error(text)
 	}
 }
@@ -72,45 +86,68 @@ func TestIntervalsCover(t *testing.T) {
 	}
 }
 
-// Without --election-timeouts none is tried that is shorter than ten round trips; those that are named are.
-func TestTenRoundTrips(t *testing.T) {
-	p, err := plan.Simulated(plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "leader"}, plan.Flags{"link-latency": {"15ms"}})
-	if err != nil {
-		t.Fatal(err)
-	}
+// By default all usual settings are tried alike; a quick study begins with ten round trips and etcd's default.
+func TestWhatIsTried(t *testing.T) {
+	p := planOf(t, "15ms")
 	for _, c := range []struct {
-		given []string
-		least time.Duration
-	}{{nil, 300 * time.Millisecond}, {[]string{"100ms", "1s"}, 100 * time.Millisecond}} {
-		u := &tuner{Options: Options{timeouts: c.given, runs: 5, calm: stretch}, words: p.Words, given: plan.Flags{}}
-		if err := u.plan(p); err != nil || u.floor != 300*time.Millisecond || u.setups[0].Election != c.least {
-			t.Errorf("%v: %v, the floor is %v, the first setting %v", c.given, err, u.floor, u.setups[0])
+		args             []string
+		first            time.Duration
+		settings, trials int
+	}{
+		{nil, 100 * time.Millisecond, 40, 40 * (50 + 60)},
+		{[]string{"--quick"}, 300 * time.Millisecond, 2, 2 * (50 + 6)},
+	} {
+		u := &tuner{words: p.Words, given: plan.Flags{}}
+		fs := pflag.NewFlagSet("", pflag.ContinueOnError)
+		u.Bind(fs)
+		if err := errors.Join(fs.Parse(c.args), u.plan(p)); err != nil {
+			t.Fatal(err)
+		}
+		if n := len(u.trials()); u.floor != 300*time.Millisecond || u.setups[0].Election != c.first ||
+			len(u.setups) != c.settings || n != c.trials {
+			t.Errorf("%v: the floor is %v; %d runs of %v", c.args, u.floor, n, u.setups)
 		}
 	}
 }
 
-// The setting that is advised has been watched for longer than the others.
-func TestAdviceIsProved(t *testing.T) {
-	p, err := plan.Simulated(plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "leader"}, plan.Flags{"link-latency": {"2ms"}})
+// planOf returns the plan of a study on links of that latency.
+func planOf(t *testing.T, latency string) *plan.Plan {
+	t.Helper()
+	words := plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "leader"}
+	p, err := plan.Simulated(words, plan.Flags{"link-latency": {latency}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	p.Given = []string{"link-latency"}
-	o := Options{timeouts: []string{"1s"}, runs: 5, calm: stretch, sure: 3 * stretch, shard: "all"}
-	var out strings.Builder
-	if err := o.Run(&out, io.Discard, p, t.TempDir()); err != nil || !strings.Contains(out.String(), "no healthy leader replaced in 30m0s") {
-		t.Errorf("%v\n%s", err, out.String())
+	return p
+}
+
+// A quick study passes over a timeout that slow disks make too short, stops at the first that is long enough, and
+// watches that one for all of --calm, in whole runs.
+func TestQuickStudy(t *testing.T) {
+	o := Options{
+		quick: true, timeouts: []string{"3s", "100ms", "2s"}, runs: 5, calm: glance + stretch + time.Minute,
+		flush: 50 * time.Millisecond, shard: "all",
+	}
+	var out, progress strings.Builder
+	if err := o.Run(&out, &progress, planOf(t, "2ms"), t.TempDir()); err != nil {
+		t.Fatal(err)
+	}
+	text := progress.String() + out.String()
+	for want, there := range map[string]bool{
+		"first answer: an election timeout of 2s": true, "| 100ms | 10ms |": true, "| 3s |": false,
+		"--election-timeout=2000 ": true, "No healthy leader was replaced in 1h10m0s": true,
+	} {
+		if strings.Contains(text, want) != there {
+			t.Errorf("%q: want %t in\n%s", want, there, text)
+		}
 	}
 }
 
 // A study makes each of its runs once, comes to the same when it is cut in two, and says that disks whose
 // flushes often take as long as the election timeout cost healthy leaders.
 func TestStudy(t *testing.T) {
-	p, err := plan.Simulated(plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "leader"}, plan.Flags{"link-latency": {"2ms"}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	p.Given = []string{"link-latency"}
+	p := planOf(t, "2ms")
 	o := Options{timeouts: []string{"100ms", "1s"}, runs: 5, calm: stretch, flush: 50 * time.Millisecond, shard: "all"}
 	said := func(dir string) string {
 		t.Helper()
