@@ -6,15 +6,13 @@
 # measured and has no line comes last, with nothing published. A row of the table is one word and number of nodes, with pre-vote (etcd)
 # and without (etcd-no-pre-vote). Where it was run several times, a cell is the median, and from least to greatest.
 #
-# With -v twin=scenarios-twin.tsv the last column says whether simulated runs agree with real ones, by word. With -v full=FILE a table
-# of all that is compared goes there, with tabs between, and a row for each system.
+# The table has only what was run several times. With -v full=FILE all goes there, with tabs between, and a row for each system.
 
 BEGIN {
 	split("etcd etcd-no-pre-vote", systems, " ")
-	print "| fault | nodes | runs | time to recover, ms | without pre-vote | published | simulated |"
-	print "| --- | --- | --- | --- | --- | --- | --- |"
-	if (full != "") tabs("fault", "nodes", "pre-vote", "runs", "new leaders", "down in the fault, ms", "down at the heal, ms", "time to recover, ms", "worst client, ms", "worst member, ms", "good")
-	while (twin != "" && (getline line <twin) > 0) if (split(line, f, "\t") == 2) agrees[f[1]] = f[2]
+	print "| fault | nodes | runs | time to recover, ms | without pre-vote | published |"
+	print "| --- | --- | --- | --- | --- | --- |"
+	if (full != "") tabs("fault", "nodes", "pre-vote", "runs", "new leaders", "down in the fault, ms", "down at the heal, ms", "time to recover, ms", "worst client, ms", "worst member, ms", "good", "published")
 }
 
 NR == FNR {
@@ -67,16 +65,16 @@ function print_row(word, n, published,    on, off, k, s) {
 	on = word SUBSEP n SUBSEP systems[1]; off = word SUBSEP n SUBSEP systems[2]
 	if (!(on in runs) && !(off in runs)) return
 	# Of a word, the page has only the fewest nodes.
-	if (word != before) printf "| `%s` | %s | %s | %s | %s | %s | %s |\n", word, n, told(on) (told(on) == told(off) ? "" : "; " told(off)),
-		show(on, "ttr", 0), show(off, "ttr", 0), published, agrees[word]
+	if (word != before && results[on] > 1) printf "| `%s` | %s | %s | %s | %s | %s |\n", word, n, told(on) (told(on) == told(off) ? "" : "; " told(off)),
+		show(on, "ttr", 0), show(off, "ttr", 0), published
 	before = word
 	for (s = 1; s <= 2 && full != ""; s++) {
 		k = word SUBSEP n SUBSEP systems[s]
-		if (k in runs) tabs(word, n, s == 1 ? "on" : "off", told(k), leaders(k), down(k, "fault", "heal"), down(k, "heal", "end"), show(k, "ttr", 0), show(k, "client", 0), show(k, "member", 0), good(k))
+		if (k in runs) tabs(word, n, s == 1 ? "on" : "off", told(k), leaders(k), down(k, "fault", "heal"), down(k, "heal", "end"), show(k, "ttr", 0), show(k, "client", 0), show(k, "member", 0), good(k), published)
 	}
 }
 
-function tabs(a, b, c, d, e, f, g, h, i, j, k) { print a "\t" b "\t" c "\t" d "\t" e "\t" f "\t" g "\t" h "\t" i "\t" j "\t" k >full }
+function tabs(a, b, c, d, e, f, g, h, i, j, k, l) { print a "\t" b "\t" c "\t" d "\t" e "\t" f "\t" g "\t" h "\t" i "\t" j "\t" k "\t" l >full }
 
 # told is how many runs there were, and how many of them are no results.
 function told(key) {

@@ -1,17 +1,12 @@
 # Make a table in Markdown of what reckon twin found, a row for each file:
 #
 #     awk -f twin.awk leader/twin.tsv pause/twin.tsv...
-#
-# With -v column=1 only the fault words, a tab, and what agrees: the column of docs/studies/scenarios.md.
 
 BEGIN {
 	FS = "\t"
 	rank["agrees"] = 0; rank["unsure"] = 1; rank["undecided"] = 2; rank["differs"] = 3
-	split("time to recover|longest outage|leader changes|operations that failed|operations of unknown outcome", measures, "|")
-	if (!column) {
-		print "| fault | real runs | time to recover, ms | longest outage, ms | leader changes | failed, % | unknown outcome, % | together |"
-		print "| --- | ---: | --- | --- | --- | --- | --- | --- |"
-	}
+	print "| fault | real runs | longest outage, ms | all measures |"
+	print "| --- | ---: | --- | --- |"
 }
 
 FNR == 1 { # the names of the columns
@@ -38,15 +33,12 @@ FNR == 1 { # the names of the columns
 
 END { row() }
 
-function row(    i, text) {
+function row(    text) {
 	text = "agrees"
 	if (worst == "unsure") text = "agrees; not surely in " cause["unsure"]
 	if (worst == "undecided") text = "undecided: " cause["undecided"]
 	if (worst == "differs") text = "differs in " cause["differs"] (cause["undecided"] == "" ? "" : "; undecided: " cause["undecided"])
-	if (column) { print fault "\t" text; return }
-	printf "| `%s` | %d", fault, real
-	for (i = 1; i <= 5; i++) printf " | %s", cell[measures[i]] == "" ? "none" : cell[measures[i]]
-	print " | " text " |"
+	printf "| `%s` | %d | %s | %s |\n", fault, real, cell["longest outage"] == "" ? "none" : cell["longest outage"], text
 }
 
 function number(x) { return x ~ /Inf/ ? "after the heal" : x ~ /NaN/ ? "none" : x + 0 >= 10 ? sprintf("%.0f", x) : sprintf("%.2g", x) }

@@ -115,16 +115,14 @@ func TestScenariosTable(t *testing.T) {
 		`constrained,5,etcd,valid,fine,,true,0.5,0,4000,true,4000,0,true,1,5000,6000,0.5,`+"\n"+
 		`constrained,5,etcd,valid,fine,,true,0.6,1,4000,true,1000,1,false,1,5000,6000,0.5,1000`+"\n"+
 		`constrained,5,etcd,valid,fine,2000,false,0.7,1,2000,false,40,0,false,1,5000,6000,0.5,`+"\n")
-	out, err := exec.Command("awk", "-v", "twin="+write("twin.tsv", "leader\tagrees\n"), "-v", "full="+filepath.Join(dir, "full.tsv"), "-f", scripts+"csv.awk", "-f", scripts+"scenarios.awk", says, a, b).CombinedOutput()
+	out, err := exec.Command("awk", "-v", "full="+filepath.Join(dir, "full.tsv"), "-f", scripts+"csv.awk", "-f", scripts+"scenarios.awk", says, a, b).CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
 	_, got, _ := strings.Cut(string(out), "| --- |\n")
 	want := strings.Join([]string{
-		"| `none` | 3 | 1; none |  |  | nothing |  |",
-		"| `leader` | 3 | 4, 1 without a result; none | 1000 (900 to 1200) |  | one election | agrees |",
-		"| `constrained` | 5 | 3; none | the end (2000 to the end) |  | down until the heal |  |",
-		"| `new` | 3 | 1; none | 3 |  | nothing is published |  |",
+		"| `leader` | 3 | 4, 1 without a result; none | 1000 (900 to 1200) |  | one election |",
+		"| `constrained` | 5 | 3; none | the end (2000 to the end) |  | down until the heal |",
 		"",
 	}, "\n")
 	if got != want {
@@ -136,12 +134,12 @@ func TestScenariosTable(t *testing.T) {
 	}
 	_, got, _ = strings.Cut(string(full), "\n")
 	want = strings.ReplaceAll(strings.Join([]string{
-		"none|3|on|1|0|13|||20|30|100.0%",
-		"leader|3|on|4, 1 without a result|1 (1 to 2); at the heal 0 (0 to 1)|1000 (900 to 1100)|30 (20 to 1200)|1000 (900 to 1200)|1010 (910 to 1210)|4100 (4000 to 4200)|95.0% (91.0% to 96.0%)",
-		"leader|5|off|1, 1 INVALID|1|800||800|5000|6000|50.0%",
-		"constrained|5|on|3|1 (0 to 1); at the heal 0 (0 to 1)|4000 (2000 to 4000), until the heal in 2|1000 (40 to 4000), until the end in 1|the end (2000 to the end)|5000|6000|50.0%",
-		"new|3|on|1|0|3|3|3|5000|6000|50.0%",
-		"new|5|on|2|0|5 (5 to 7)|5 (5 to 7)|0 (0 to 7)|5000|6000|50.0%",
+		"none|3|on|1|0|13|||20|30|100.0%|nothing",
+		"leader|3|on|4, 1 without a result|1 (1 to 2); at the heal 0 (0 to 1)|1000 (900 to 1100)|30 (20 to 1200)|1000 (900 to 1200)|1010 (910 to 1210)|4100 (4000 to 4200)|95.0% (91.0% to 96.0%)|one election",
+		"leader|5|off|1, 1 INVALID|1|800||800|5000|6000|50.0%|one election",
+		"constrained|5|on|3|1 (0 to 1); at the heal 0 (0 to 1)|4000 (2000 to 4000), until the heal in 2|1000 (40 to 4000), until the end in 1|the end (2000 to the end)|5000|6000|50.0%|down until the heal",
+		"new|3|on|1|0|3|3|3|5000|6000|50.0%|nothing is published",
+		"new|5|on|2|0|5 (5 to 7)|5 (5 to 7)|0 (0 to 7)|5000|6000|50.0%|nothing is published",
 		"",
 	}, "\n"), "|", "\t")
 	if got != want {

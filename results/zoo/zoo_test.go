@@ -137,10 +137,10 @@ func TestDocumentation(t *testing.T) {
 // bugs returns the bugs as a table in Markdown.
 func bugs() string {
 	var b strings.Builder
-	b.WriteString("| bug | what happens | affected | fixed in | control | found by | runs that found it | of the control |\n| --- | --- | --- | --- | --- | --- | --- | --- |\n")
+	b.WriteString("| bug | what happens | affected | fixed in | found by | runs that found it |\n| --- | --- | --- | --- | --- | --- |\n")
 	for _, x := range All() {
-		fmt.Fprintf(&b, "| [%s](%s) | %s | `%s` | %s | `%s` | `%s` | %d of %d (%.0f %%) | 0 of %d |\n",
-			x.Issue, x.Link(), x.Title, x.Affected, x.FixedIn(), x.ControlSystem(), strings.TrimPrefix(x.By(), "check "), x.Detected.Found, x.Detected.Runs, 100*x.Detected.Least(), x.Clear)
+		fmt.Fprintf(&b, "| [%s](%s) | %s | `%s` | %s | `%s` | %d of %d |\n",
+			x.Issue, x.Link(), x.Title, x.Affected, x.FixedIn(), strings.TrimPrefix(x.By(), "check "), x.Detected.Found, x.Detected.Runs)
 	}
 	return b.String()
 }

@@ -2,12 +2,12 @@
 // with the matrix.csv of its runs, and scripts/gossip-etcd with recorded runs:
 //
 //	versus stores DOC [MATRIX.csv...]
-//	versus DOC SIMULATED MATRIX...
+//	versus DOC MATRIX...
 //
 // The runs of all passes are kept in a file beside DOC, which versus stores without a MATRIX.csv reads again.
 //
 // DOC is the page: each table goes between the comments <!-- NAME --> and <!-- end -->, and the
-// figures beside it. SIMULATED has what the simulated clusters printed. Each MATRIX is a directory of
+// figures beside it. Each MATRIX is a directory of
 // reckon matrix; a run that was not finished, or whose record is not whole, is left out and named.
 package main
 
@@ -21,15 +21,15 @@ import (
 )
 
 func main() {
-	if len(os.Args) < 3 || os.Args[1] != "stores" && len(os.Args) < 4 {
-		fmt.Fprintln(os.Stderr, "usage: versus stores DOC [MATRIX.csv...], or versus DOC SIMULATED MATRIX...")
+	if len(os.Args) < 3 {
+		fmt.Fprintln(os.Stderr, "usage: versus stores DOC [MATRIX.csv...], or versus DOC MATRIX...")
 		os.Exit(2)
 	}
 	var err error
 	if os.Args[1] == "stores" {
 		err = writeStores(os.Args[2], os.Args[3:])
 	} else {
-		err = write(os.Args[1], os.Args[2], os.Args[3:])
+		err = write(os.Args[1], os.Args[2:])
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "versus:", err)
@@ -37,7 +37,7 @@ func main() {
 	}
 }
 
-func write(doc, simulated string, matrices []string) error {
+func write(doc string, matrices []string) error {
 	var runs []run
 	left := 0
 	for _, m := range matrices {
@@ -59,14 +59,6 @@ func write(doc, simulated string, matrices []string) error {
 	if len(runs) == 0 {
 		return fmt.Errorf("no finished run in %s", strings.Join(matrices, ", "))
 	}
-	text, err := os.ReadFile(simulated)
-	if err != nil {
-		return err
-	}
-	sizes, err := parseSizes(string(text))
-	if err != nil {
-		return fmt.Errorf("read %s: %w", simulated, err)
-	}
 	b, err := drawHeals(runs)
 	if err != nil {
 		return fmt.Errorf("draw heals: %w", err)
@@ -76,7 +68,7 @@ func write(doc, simulated string, matrices []string) error {
 	}
 	return fill(doc, map[string]string{
 		"runs": about(runs, left), "latency": latencies(runs), "availability": availability(runs), "differences": differences(runs),
-		"cost": costsOfRuns(runs), "heals": heals(runs), "sizes": tableOfSizes(sizes),
+		"cost": costsOfRuns(runs), "heals": heals(runs),
 	})
 }
 

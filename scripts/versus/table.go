@@ -1,13 +1,11 @@
 package main
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"math"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -214,50 +212,6 @@ func heals(runs []run) string {
 		if n := len(took); n > 0 {
 			fmt.Fprintf(&b, "| %s | %d | %s | %s | %s | %d |\n", store, n, quantile(took, 0.5), quantile(took, 0.9), amount.Number(took[n-1]), cut)
 		}
-	}
-	return b.String()
-}
-
-// size is how long simulated clusters of a size took to agree after heals.
-type size struct {
-	members    int
-	p50, worst time.Duration
-	heals      int
-}
-
-// parseSizes reads the lines that TestConvergesAfterAHeal logs.
-func parseSizes(text string) (all []size, err error) {
-	for line := range strings.Lines(text) {
-		_, rest, found := strings.Cut(line, ": ")
-		if !found || !strings.Contains(rest, " members: p50 ") {
-			continue
-		}
-		var s size
-		var p50, worst string
-		if _, err := fmt.Sscanf(strings.ReplaceAll(rest, ",", " "), "%d members: p50 %s p99 %s of %d heals", &s.members, &p50, &worst, &s.heals); err != nil {
-			return nil, fmt.Errorf("%q: %w", line, err)
-		}
-		var wrong error
-		if s.p50, err = time.ParseDuration(p50); err != nil {
-			return nil, err
-		}
-		if s.worst, wrong = time.ParseDuration(worst); wrong != nil {
-			return nil, wrong
-		}
-		all = append(all, s)
-	}
-	slices.SortFunc(all, func(a, b size) int { return cmp.Compare(a.members, b.members) })
-	if len(all) == 0 {
-		return nil, fmt.Errorf("no line of a cluster's size")
-	}
-	return all, nil
-}
-
-func tableOfSizes(sizes []size) string {
-	var b strings.Builder
-	b.WriteString("| members | heals | p50 | longest |\n| --- | --- | --- | --- |\n")
-	for _, s := range sizes {
-		fmt.Fprintf(&b, "| %d | %d | %v | %v |\n", s.members, s.heals, s.p50, s.worst)
 	}
 	return b.String()
 }

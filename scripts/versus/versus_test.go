@@ -72,13 +72,3 @@ func TestFill(t *testing.T) {
 		t.Error("there is no place for y")
 	}
 }
-
-func TestParseSizes(t *testing.T) {
-	all, err := parseSizes("    broadcast_test.go:120: 9 members: p50 360ms, p99 420ms of 30 heals\n    broadcast_test.go:120: 3 members: p50 1.5s, p99 2s of 3 heals\nok\n")
-	if err != nil || len(all) != 2 || all[0] != (size{3, 1500 * time.Millisecond, 2 * time.Second, 3}) {
-		t.Errorf("%v, %v", all, err)
-	}
-	if _, err := parseSizes("ok\n"); err == nil {
-		t.Error("nothing was taken for sizes")
-	}
-}

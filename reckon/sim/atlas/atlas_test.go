@@ -236,9 +236,8 @@ func TestDocumentation(t *testing.T) {
 	}
 	parts, figures := map[string]string{"theory": prospects(), "cases": cases}, map[string][]byte{}
 	add := func(name, svg string, s Study, done map[Run]Outcome) {
-		parts[name] = tables(s, done, len(s.Runs()))
-		if s.Nodes == 3 || s.BothWays { // whose figure shows each graph
-			head, _, _ := strings.Cut(parts[name], "\n\nRuns with a second")
+		if s.BothWays { // as over TCP; of the others the page has only the figure
+			head, _, _ := strings.Cut(tables(s, done, len(s.Runs())), "\n\nRuns with a second")
 			parts[name] = head + "\n"
 		}
 		if figures[svg], err = figure(s, done); err != nil {
