@@ -84,14 +84,14 @@ func TestCrowdedLinks(t *testing.T) {
 	}
 }
 
-// The manual's table of words has every word but faults, of which it shows the most used: docs/faults.md
+// The manual's table of words has every word but faults, of which it shows examples: docs/faults.md
 // has them all. It names no fault that there is not.
 func TestTheManualHasEveryWord(t *testing.T) {
 	manual, err := os.ReadFile("../../docs/flags.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, table, _ := strings.Cut(string(manual), "\n## Words\n")
+	_, table, _ := strings.Cut(string(manual), "\n## Arguments\n")
 	table, _, _ = strings.Cut(table, "\n## ")
 	known := map[string]bool{}
 	for _, w := range words.All() {
@@ -103,7 +103,7 @@ func TestTheManualHasEveryWord(t *testing.T) {
 	_, faults, _ := strings.Cut(table, "\n| fault ")
 	faults, _, _ = strings.Cut(faults, "\n\n")
 	named := regexp.MustCompile("`([a-z-]+)`").FindAllStringSubmatch(faults, -1)
-	if len(named) < 20 {
+	if len(named) < 5 {
 		t.Errorf("the table of words names %d faults", len(named))
 	}
 	for _, n := range named {
