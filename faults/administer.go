@@ -90,7 +90,7 @@ func (f *administered) Requires() []reckon.Requirement {
 func (f *administered) Validate(s reckon.Setting) error {
 	errs := []error{s.Suffers(f), oneTarget.check(s), wantNodes(s, f.least, 0, "so that others are left")}
 	if from, _ := middle(s); f.replaces() && from < connected {
-		errs = append(errs, fmt.Errorf("strikes at %v, and a store replaces a member only once the others have been connected for a while: want --fault-at %v or later", from, connected))
+		errs = append(errs, fmt.Errorf("begins at %v, and a store replaces a member only once the others have been connected for a while: want --fault-at %v or later", from, connected))
 	}
 	return first(append(errs, administrable(s)))
 }

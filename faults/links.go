@@ -96,7 +96,7 @@ var linkFaults = []linkFault{
 		name: "quorum-loss", doc: "every link is cut except those of one follower, which is then the only node connected to a majority",
 		source: "OmniPaxos (EuroSys'23)",
 		plan:   "cut every link that does not touch one follower",
-		least:  5, why: "so that a node that sees only the hub sees no majority", apply: quorumLoss,
+		least:  5, why: "so that a node that sees only the quorum-connected one sees no majority", apply: quorumLoss,
 	},
 	{ // OmniPaxos, section 2. With three nodes it is partial-partition, under the name of the publication.
 		name: "chained", doc: "the leader and one follower are cut from each other, and both stay connected to the third node",

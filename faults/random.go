@@ -24,9 +24,9 @@ func init() {
 		Source: "random fault schedules of deterministic simulators (FoundationDB, TigerBeetle)",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			f := &random{weights: map[string]int{}}
-			flags.CountVar(fs, &f.count, "random-count", 1000, "how many faults the word random draws (default: 12)")
+			flags.CountVar(fs, &f.count, "random-count", 1000, "how many faults random draws (default: 12)")
 			f.bind(fs)
-			fs.Var((*weights)(f), "random-weights", "how often the word random draws a fault, against 1 for each other, as leader=5,rolling=0")
+			fs.Var((*weights)(f), "random-weights", "how often random draws a fault, against 1 for each other, as leader=5,rolling=0")
 			return f
 		},
 	})

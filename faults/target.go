@@ -59,10 +59,10 @@ func (t takes) check(s reckon.Setting) error {
 	case !slices.Contains(known, s.Target):
 		return flags.Suggest("target", s.Target, known)
 	case t == noTarget:
-		return fmt.Errorf("target %s: this word takes none", s.Target)
+		return fmt.Errorf("target %s: this fault takes none", s.Target)
 	case t == oneTarget && (s.Target == majority || s.Target == everyone):
 		one := slices.DeleteFunc(known, func(r string) bool { return r == majority || r == everyone })
-		return fmt.Errorf("target %s: this word affects one node; want %s", s.Target, strings.Join(one, ", "))
+		return fmt.Errorf("target %s: this fault affects one node; want %s", s.Target, strings.Join(one, ", "))
 	}
 	return nil
 }

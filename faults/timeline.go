@@ -22,11 +22,11 @@ const timelineWord = "timeline"
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
 		Name:   timelineWord,
-		Doc:    "the faults of a YAML file, each with its own time and target: --faults FILE in place of the fault word",
+		Doc:    "the faults of a YAML file, each with its own time and target: --faults FILE in place of the fault argument",
 		Source: "yours",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			t := &timeline{}
-			fs.Var(t, "faults", "the faults with their times and targets, in place of the fault word: a YAML file with a list of {fault: WORD, at: TIME, for: TIME, target: ROLE, when: CONDITION, within: TIME, with: {FLAG: VALUE}}, or on one line 'WORD KEY=VALUE ...; WORD ...'")
+			fs.Var(t, "faults", "the faults with their times and targets, in place of the fault argument: a YAML file with a list of {fault: WORD, at: TIME, for: TIME, target: ROLE, when: CONDITION, within: TIME, with: {FLAG: VALUE}}, or on one line 'WORD KEY=VALUE ...; WORD ...'")
 			return t
 		},
 	})
@@ -74,7 +74,7 @@ func (e timed) strikes(s reckon.Setting, place int) ([]reckon.Strike, error) {
 
 func (t *timeline) Validate(s reckon.Setting) error {
 	if len(t.entries) == 0 {
-		return errors.New("wants a file: --faults FILE.yaml, in place of the fault word")
+		return errors.New("wants a file: --faults FILE.yaml, in place of the fault argument")
 	}
 	if err := noTarget.check(s); err != nil {
 		return err

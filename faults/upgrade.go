@@ -26,7 +26,7 @@ func init() {
 			Name: row.name, Doc: row.doc, Source: row.source,
 			New: func(fs *pflag.FlagSet) reckon.Fault {
 				f := &upgrade{rolling: rolling{signal: reckon.Terminated, order: followersFirst, move: true, steps: []admin.Step{admin.Switch}}, down: row.down}
-				fs.StringVar(&f.to, "to-version", "", "the version to which members are switched, as after the @ of the system's word (default: the one built into reckon)")
+				fs.StringVar(&f.to, "to-version", "", "the version to which members are switched, as after the @ of the system (default: the one built into reckon)")
 				return f
 			},
 		})

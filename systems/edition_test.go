@@ -116,7 +116,7 @@ func TestPrepareMapsFlags(t *testing.T) {
 		{word: "etcd", unknown: []string{"max-learners"}, flags: []string{"max-learners=2"},
 			renamed: map[string]string{"max-learners": "experimental-max-learners"}},
 		{word: "etcd", unknown: []string{"xyzzy", "experimental-xyzzy"}, flags: []string{"xyzzy=2"}, wantErr: "has no flag --experimental-xyzzy, nor --xyzzy"},
-		{word: "etcd", unknown: []string{"pre-vote"}, wantErr: "has no flag --pre-vote: use the word etcd-no-pre-vote"},
+		{word: "etcd", unknown: []string{"pre-vote"}, wantErr: "has no flag --pre-vote: use the system etcd-no-pre-vote"},
 		{word: "etcd-no-pre-vote", unknown: []string{"pre-vote", "logger", "log-outputs"},
 			renamed: map[string]string{"pre-vote": "", "logger": "", "log-outputs": "log-output"}},
 		{word: "etcd", unknown: []string{"election-timeout"}, wantErr: "has no flag --election-timeout, which reckon needs"},

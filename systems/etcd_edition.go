@@ -89,7 +89,7 @@ func (p *binaryPath) Set(s string) error {
 // needsEdition returns an error for two etcds in one run.
 func (e *etcd) needsEdition() error {
 	if e.binary != "" && e.edition != (edition{}) {
-		return fmt.Errorf("--etcd-binary %s: the word %s@%s says already which etcd to run", e.binary, e.word, e.edition)
+		return fmt.Errorf("--etcd-binary %s: the system %s@%s says already which etcd to run", e.binary, e.word, e.edition)
 	}
 	return nil
 }
@@ -263,7 +263,7 @@ func (e *etcd) rename(flag string) error {
 	other, ours := before34[flag]
 	switch {
 	case flag == "pre-vote" && e.preVote:
-		return fmt.Errorf("%w: use the word etcd-no-pre-vote", unknown)
+		return fmt.Errorf("%w: use the system etcd-no-pre-vote", unknown)
 	case ours:
 	case !slices.ContainsFunc(e.flags, func(f assignment) bool { return f.name == flag }):
 		return fmt.Errorf("%w, which reckon needs", unknown)

@@ -25,7 +25,7 @@ var settled = map[string]string{
 	"discovery-token":             "reckon lists the members",
 	"config-file":                 "with a file etcd ignores all flags, those of reckon too",
 	"election-timeout":            "--failure-timeout sets it, for the run's bounds too",
-	"pre-vote":                    "the words etcd and etcd-no-pre-vote set it",
+	"pre-vote":                    "the systems etcd and etcd-no-pre-vote set it",
 	"logger":                      "reckon keeps the log",
 	"log-outputs":                 "reckon keeps the log",
 	"version":                     "etcd would print it and end",

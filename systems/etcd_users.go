@@ -110,7 +110,7 @@ func (u users) validate(s reckon.Setting) error {
 	case s.Simulated:
 		return errors.New("--auth: simulated clusters have no users")
 	case s.HasWorkers:
-		return errors.New("--auth: the workers of this workload use the store without being anyone: want a workload whose operations reckon offers")
+		return errors.New("--auth: the workers of this workload use the store without being anyone: want a workload whose operations reckon sends")
 	}
 	return nil
 }

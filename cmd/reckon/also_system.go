@@ -46,5 +46,5 @@ func overviewOf(cmd *cobra.Command) {
 	for _, c := range cmd.Commands() {
 		fmt.Fprintf(out, "  %-8s %s\n", c.Name(), c.Short)
 	}
-	fmt.Fprintf(out, "\nWith three more words it is a run: reckon %s <topology> <workload> <fault>\n", cmd.Name())
+	fmt.Fprintf(out, "\nWith three more arguments it is a run: reckon %s <topology> <workload> <fault>\n", cmd.Name())
 }

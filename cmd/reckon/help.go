@@ -83,7 +83,7 @@ func help(cmd *cobra.Command, args []string) {
 		fmt.Fprintf(out, "\n--%s lists %d more, for every run.\n", helpAll, more)
 	}
 	if len(line) == 0 {
-		fmt.Fprintf(out, "\nWith words before it, -h also shows the flags that they take: %s etcd simple uniform leader -h\n", cmd.CommandPath())
+		fmt.Fprintf(out, "\nWith arguments before it, -h also shows the flags that they take: %s etcd simple uniform leader -h\n", cmd.CommandPath())
 	}
 }
 
@@ -186,7 +186,7 @@ func overview(root *cobra.Command, all bool) string {
 }
 
 const exitStatuses = `Exit status: 0 valid; 1 invalid (the store violated a guarantee) or a --threshold missed; 2 wrong usage, or a
-machine that cannot run it (nothing was started); 3 harness (inconclusive: reckon itself misbehaved, or the machine was
+machine that cannot run it (nothing was started); 3 inconclusive (reckon itself misbehaved, or the machine was
 too busy); 4 unknown. compare ends with 0 unless --fail-on regression finds one; kibishii has its own (reckon kibishii -h).
 `
 

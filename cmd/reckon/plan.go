@@ -76,7 +76,8 @@ func printPlan(cmd *cobra.Command, p *plan.Plan, _ local) error {
 	fmt.Fprintf(out, "\nBounds, beyond which the run is inconclusive\n")
 	w = screen.Table(out)
 	for _, b := range results.BoundsOf(p) {
-		fmt.Fprintf(w, "  %s\t%s\n", b.Name, b.Value)
+		value, _, _ := strings.Cut(b.Value, " (") // plan.json also has the rule that gives it
+		fmt.Fprintf(w, "  %s\t%s\n", b.Name, value)
 	}
 	w.Flush()
 	fmt.Fprintf(out, "\nFlags (* given)\n")

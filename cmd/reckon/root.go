@@ -53,7 +53,7 @@ load, injects faults on a schedule, records every operation, verifies the record
 		Example: `  reckon etcd simple uniform leader                    kill the leader of a three-node etcd
   reckon etcd@../etcd/bin/etcd simple uniform leader   the same with your own build
   reckon plan etcd simple uniform leader               what would be done, and when
-  reckon etcd simple uniform leader -h                 the flags that these words take
+  reckon etcd simple uniform leader -h                 the flags that these arguments take
   reckon etcd simple uniform leader --repeats 10       ten seeds: medians, with their interval
   reckon rerun runs/latest                             run the same plan and seed again`,
 		Version:       provenance.Versions()["reckon"],
@@ -62,7 +62,7 @@ load, injects faults on a schedule, records every operation, verifies the record
 	}
 	root.AddGroup(groups...)
 	takeWords(root, plan.New, repeatable(root))
-	run := &cobra.Command{Use: "run <system> <topology> <workload> <fault>", Short: "Build the network, start the store, inject the fault, check and draw (the word run may be left out)", GroupID: groupStart}
+	run := &cobra.Command{Use: "run <system> <topology> <workload> <fault>", Short: "Build the network, start the store, inject the fault, check and draw (run may be left out)", GroupID: groupStart}
 	takeWords(run, plan.New, repeatable(run))
 	printed := &cobra.Command{Use: "plan <system> <topology> <workload> <fault>", Short: "Print the hosts, links and timeline of a run without running anything", GroupID: groupStart}
 	takeWords(printed, plan.New, printPlan)
@@ -178,7 +178,7 @@ func given(fs *pflag.FlagSet) plan.Flags {
 	return out
 }
 
-// faultsFlag names a file of faults, which takes the place of the fault word.
+// faultsFlag names a file of faults, which takes the place of the fault argument.
 const faultsFlag = "faults"
 
 // fileWord returns the fault word that understands --faults.
@@ -195,7 +195,7 @@ func parseWords(cmd *cobra.Command, args []string) (plan.Words, error) {
 			known = append(known, c.Name())
 		}
 		if hint := flags.DidYouMean(args[0], known); hint != "" {
-			return plan.Words{}, fmt.Errorf("unknown command %q%s (a run takes four words: <system> <topology> <workload> <fault>)", args[0], hint)
+			return plan.Words{}, fmt.Errorf("unknown command %q%s (a run takes four arguments: <system> <topology> <workload> <fault>)", args[0], hint)
 		}
 	}
 	if cmd.Flags().Changed(faultsFlag) {
@@ -205,7 +205,7 @@ func parseWords(cmd *cobra.Command, args []string) (plan.Words, error) {
 			args = append(args, word)
 		case 4:
 			if !slices.Contains(strings.Split(args[3], ","), word) {
-				return plan.Words{}, fmt.Errorf("--%s takes the place of the fault word: leave %q out, or write %q to have both", faultsFlag, args[3], args[3]+","+word)
+				return plan.Words{}, fmt.Errorf("--%s takes the place of the fault argument: leave %q out, or write %q to have both", faultsFlag, args[3], args[3]+","+word)
 			}
 		}
 	}
@@ -214,7 +214,7 @@ func parseWords(cmd *cobra.Command, args []string) (plan.Words, error) {
 		if len(args) > 0 && args[0] == cmd.Name() { // the command is itself a system's word
 			path = cmd.Root().Name()
 		}
-		return plan.Words{}, fmt.Errorf("want four words, <system> <topology> <workload> <fault>, and got %d; for example: %s etcd simple uniform leader (reckon list names them all)", len(args), path)
+		return plan.Words{}, fmt.Errorf("want four arguments, <system> <topology> <workload> <fault>, and got %d; for example: %s etcd simple uniform leader (reckon list names them all)", len(args), path)
 	}
 	return plan.Words{System: args[0], Topology: args[1], Workload: args[2], Fault: args[3]}, nil
 }

@@ -248,7 +248,7 @@ func planOf(args []string) (*plan.Plan, error) {
 		return nil, err
 	}
 	if fs.NArg() != 4 {
-		return nil, fmt.Errorf("want four words, <system> <topology> <workload> <fault>, and got %d", fs.NArg())
+		return nil, fmt.Errorf("want four arguments, <system> <topology> <workload> <fault>, and got %d", fs.NArg())
 	}
 	given := plan.Flags{}
 	fs.Visit(func(f *pflag.Flag) { given[f.Name] = parts.FlagValues(f) })

@@ -227,7 +227,7 @@ func TestInconclusiveRunsAreRepeated(t *testing.T) {
 
 func TestPlansAreRefused(t *testing.T) {
 	for line, want := range map[string]string{
-		"memory simple uniform":                  "want four words",
+		"memory simple uniform":                  "want four arguments",
 		"memroy simple uniform none":             `did you mean "memory"?`,
 		"memory simple uniform none --durration": "unknown flag: --durration",
 	} {

@@ -8,7 +8,7 @@ import (
 )
 
 // Conclusive returns the runs that say something about the store, and how many there are of each verdict:
-// "9 valid, 1 harness (left out)".
+// "9 valid, 1 inconclusive (left out)".
 func Conclusive(runs []results.Summary) (with []results.Summary, verdicts string) {
 	by := map[results.Status]int{}
 	for _, s := range runs {
@@ -19,7 +19,7 @@ func Conclusive(runs []results.Summary) (with []results.Summary, verdicts string
 	var counts []string
 	for _, v := range []results.Status{results.StatusValid, results.StatusInvalid, results.StatusUnknown, results.StatusHarness} {
 		if by[v] > 0 || v == results.StatusValid {
-			counts = append(counts, fmt.Sprintf("%d %s", by[v], v))
+			counts = append(counts, fmt.Sprintf("%d %s", by[v], v.Word()))
 		}
 	}
 	verdicts = strings.Join(counts, ", ")

@@ -216,7 +216,7 @@ func runFlags(fs *pflag.FlagSet) plan.Flags {
 // runBoth runs both systems and compares them.
 func (c *comparing) runBoth(cmd *cobra.Command, args []string) error {
 	if len(args) != 5 {
-		return fmt.Errorf("compare --run wants five words, SYSTEM_A SYSTEM_B <topology> <workload> <fault>, and got %d", len(args))
+		return fmt.Errorf("compare --run wants five arguments, SYSTEM_A SYSTEM_B <topology> <workload> <fault>, and got %d", len(args))
 	}
 	if c.repeats < 1 || c.repeats > 1000 {
 		return fmt.Errorf("--repeats %d: must be from 1 to 1000", c.repeats)

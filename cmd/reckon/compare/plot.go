@@ -25,8 +25,8 @@ func NewPlot(group string) *cobra.Command {
 	var out string
 	var look figures.Look
 	c := &cobra.Command{
-		Use: "plot DIR...", Short: "Draw a figure of many runs: one flag or word on x, another as colour", GroupID: group,
-		Long: `plot draws runs, such as those of a matrix: one word or flag on x, another as colour, and a figure for each
+		Use: "plot DIR...", Short: "Draw a figure of many runs: one flag or argument on x, another as colour", GroupID: group,
+		Long: `plot draws runs, such as those of a matrix: one argument or flag on x, another as colour, and a figure for each
 combination of the rest, at most twelve. Medians have their 95 % interval where there are at least six runs. Each figure is
 written as SVG, PDF, PNG and CSV.`,
 		Example: `  reckon plot runs/elections --x failure-timeout --colour system
@@ -68,8 +68,8 @@ written as SVG, PDF, PNG and CSV.`,
 			return exit.Harness(owner.Give(out, filepath.Dir(out)))
 		},
 	}
-	c.Flags().StringVar(&axes.X, "x", "", "the word or flag on x, such as fault or rate (default: the numbers that vary most)")
-	c.Flags().StringVar(&axes.Colour, "colour", "", "the word or flag that colours stand for (default: system, if it varies)")
+	c.Flags().StringVar(&axes.X, "x", "", "the argument or flag on x, such as fault or rate (default: the numbers that vary most)")
+	c.Flags().StringVar(&axes.Colour, "colour", "", "the argument or flag that colours stand for (default: system, if it varies)")
 	c.Flags().StringSliceVar(&names, "measure", []string{"ttr", "outage"}, "what is drawn, such as ttr or \"p99 during\"; repeatable")
 	c.Flags().StringVarP(&out, "output", "o", "", "the directory of the figures (default: plots in the first directory)")
 	flags.Former(c.Flags(), "out", "output")

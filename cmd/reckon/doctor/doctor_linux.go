@@ -150,7 +150,7 @@ var probes = []struct {
 		Cost: "no fault refuse", Mend: "a kernel with nftables (CONFIG_NF_TABLES, CONFIG_NFT_REJECT)",
 	}, firewall.CanRefuse},
 	{Finding{
-		What: reckon.FunctionProbes, Detail: "a fault can strike as the store enters a function",
+		What: reckon.FunctionProbes, Detail: "a fault can be injected as the store enters a function",
 		Cost: "no --fault-when 'uprobe ...'", Mend: "run as root (in a container, CAP_PERFMON), on a kernel with CONFIG_UPROBE_EVENTS",
 	}, uprobe.Possible},
 	{Finding{

@@ -173,7 +173,7 @@ func (c *call) plan(fs *pflag.FlagSet, args []string, members int) (*plan.Plan, 
 	if len(args) == 1 {
 		workload = args[0]
 	} else if len(args) > 1 {
-		return nil, fmt.Errorf("want one workload at most, and got %d words; several are a comma list, as in mixed,lock", len(args))
+		return nil, fmt.Errorf("want one workload at most, and got %d; several are a comma list, as in mixed,lock", len(args))
 	}
 	values := plan.Flags{"number-nodes": {fmt.Sprint(members)}}
 	paced := fs.Lookup("arrival-process").Value.String() != "closed"

@@ -37,7 +37,7 @@ func directory(args []string) (string, error) {
 
 // about says what each field of a query may be.
 var about = map[string]string{
-	"word":    "only runs with these words, e.g. \"etcd leader\"",
+	"word":    "only runs with these arguments, e.g. \"etcd leader\"",
 	"verdict": "only runs of this verdict: valid, invalid, harness or unknown",
 	"since":   "only runs since this day, e.g. 2026-12-31",
 	"until":   "only runs until this day",

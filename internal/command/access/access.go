@@ -58,7 +58,7 @@ func (a *Flags) BindAll(fs *pflag.FlagSet) {
 	fs.StringVar(&a.token, "auth-jwt-token", "", "a token (JWT) in place of a user and a password")
 	fs.BoolVar(&a.plain, "insecure-transport", true, "no TLS, where neither an endpoint nor a certificate asks for it")
 	flags.SecondsVar(fs, &a.dial, "dial-timeout", 2*time.Second, "how long a connection may take before there is any load")
-	flags.SecondsVar(fs, &a.command, "command-timeout", 5*time.Second, "likewise, an answer")
+	flags.SecondsVar(fs, &a.command, "command-timeout", 5*time.Second, "how long an answer may take before there is any load")
 	a.discovery.bind(fs)
 }
 

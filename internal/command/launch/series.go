@@ -125,7 +125,7 @@ func List(s *series.Series, plans []series.Plan, called func(i int) string) (all
 // operations together, nothing recovered.
 func ended(s results.Summary) string {
 	if s.Verdict == results.StatusHarness {
-		return "harness, and left out: " + history.Printable(strings.Join(s.Harness, "; "))
+		return "inconclusive, and left out: " + history.Printable(strings.Join(s.Harness, "; "))
 	}
 	line := s.Verdict.String()
 	for i, ttr := range s.Unavailability.TTR {

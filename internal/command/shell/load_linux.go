@@ -57,7 +57,7 @@ func (l *loadAtPrompt) watch(p runner.Progress) {
 func (l *loadAtPrompt) command(s *Shell) prompt.Command {
 	return prompt.Command{
 		Name: "load", Args: "[RATE | stop]", Most: 1,
-		Doc: "offer so many operations a second, and record them; without a rate, show how they fare; stop ends the load and collects what reckon check needs",
+		Doc: "send so many operations a second, and record them; without a rate, show how they fare; stop ends the load and collects what reckon check needs",
 		Run: func(ctx context.Context, args []string) error {
 			switch {
 			case len(args) == 0 && !l.offered:
@@ -69,7 +69,7 @@ func (l *loadAtPrompt) command(s *Shell) prompt.Command {
 			case args[0] == "stop":
 				return l.end(context.WithoutCancel(ctx), s) // half of a record would speak against the store
 			case l.offered:
-				return errors.New("a load is offered already: load stop ends it")
+				return errors.New("a load is running already: load stop ends it")
 			case l.had:
 				return errors.New("a session has one load, and this one had it; begin another session for the next")
 			}

@@ -77,7 +77,7 @@ func inspect(s subject, point string, out io.Writer) error {
 	d.prompt = d.shell.Prompt(nil)
 	d.prompt.Commands = append(d.commands(), d.prompt.Commands...)
 	d.prompt.AtHost, d.prompt.Complete = d.atHost, d.complete(d.prompt.Complete)
-	d.prompt.HostDoc = "a test face of that host: n1 disk slow 100 (faces lists them)"
+	d.prompt.HostDoc = "a fault hook of that host: n1 disk slow 100 (faces lists them)"
 	defer d.prompt.Close()
 	for {
 		err := d.play()

@@ -105,7 +105,7 @@ const shown = 10
 
 func (t *tally) print(out io.Writer, p *plan.Plan) {
 	took := time.Since(t.began)
-	fmt.Fprintf(out, "%d runs of %s from seed %d: %d valid, %d invalid, %d unknown, %d harness\n",
+	fmt.Fprintf(out, "%d runs of %s from seed %d: %d valid, %d invalid, %d unknown, %d inconclusive\n",
 		t.runs, p.Words, p.Options.Seed, t.by[results.StatusValid], t.by[results.StatusInvalid], t.by[results.StatusUnknown], t.by[results.StatusHarness])
 	fmt.Fprintf(out, "  simulated %v in %v: %.1f runs a second, %.0f times real time\n",
 		t.virtual.Round(time.Second), took.Round(time.Millisecond), float64(t.runs)/took.Seconds(), t.virtual.Seconds()/took.Seconds())

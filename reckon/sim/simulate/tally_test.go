@@ -60,7 +60,7 @@ func TestManySeedsOnNamedRegions(t *testing.T) {
 	if err := Run(cmd, p, Options{Runs: 10}); err != nil {
 		t.Error(err)
 	}
-	for _, want := range []string{"from seed 3: 10 valid, 0 invalid, 0 unknown, 0 harness", "at most 30 % that a run is"} {
+	for _, want := range []string{"from seed 3: 10 valid, 0 invalid, 0 unknown, 0 inconclusive", "at most 30 % that a run is"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("no %q in\n%s", want, &out)
 		}

@@ -217,7 +217,7 @@ func TestGapsAreNamed(t *testing.T) {
 	}
 	var out strings.Builder
 	tally.Print(&out)
-	for _, want := range []string{"strikes: freeze; twin; swap-disks\n", "messages sent: MsgPreVote; ", "of 8 seeds"} {
+	for _, want := range []string{"faults: freeze; twin; swap-disks\n", "messages sent: MsgPreVote; ", "of 8 seeds"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("no %q in\n%s", want, out.String())
 		}

@@ -124,7 +124,7 @@ func (t *Tally) printPairs(out io.Writer) {
 	all := t.all(Pair)
 	some := slices.DeleteFunc(slices.Clone(all), func(name string) bool { return t.Of(Pair, name).Runs == 0 })
 	slices.SortStableFunc(some, func(a, b string) int { return cmp.Compare(t.Of(Pair, a).Runs, t.Of(Pair, b).Runs) })
-	fmt.Fprintf(out, "  %d of %d pairs of these strikes were in effect at once", len(some), len(all))
+	fmt.Fprintf(out, "  %d of %d pairs of these faults were in effect at once", len(some), len(all))
 	for i, name := range some[:min(rarest, len(some))] {
 		fmt.Fprintf(out, "%s%s (%d)", map[bool]string{true: "; in the fewest seeds: ", false: ", "}[i == 0], name, t.Of(Pair, name).Runs)
 	}
@@ -138,7 +138,7 @@ func (t *Tally) printNever(out io.Writer) {
 		title string
 	}{
 		{Sent, "messages sent"}, {Lost, "messages lost"}, {Twice, "messages that arrived again"}, {Step, "steps"},
-		{Strike, "strikes"}, {Pair, "pairs of strikes"}, {Call, "test faces"},
+		{Strike, "faults"}, {Pair, "pairs of faults"}, {Call, "fault hooks"},
 	} {
 		never := t.Never(g.Group)
 		if g.Group == Lost || g.Group == Twice { // what is never sent is named once

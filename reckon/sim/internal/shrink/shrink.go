@@ -46,7 +46,7 @@ func (h *Shrinker) Reduce(s scenario.Scenario) (scenario.Scenario, int, error) {
 			s = pass(h, s)
 		}
 		if h.Progress != nil {
-			h.Progress(fmt.Sprintf("%d strikes, %d operations, %d members after %d runs", len(s.Timeline), count(s), s.Cluster.Members, h.tries))
+			h.Progress(fmt.Sprintf("%d faults, %d operations, %d members after %d runs", len(s.Timeline), count(s), s.Cluster.Members, h.tries))
 		}
 	}
 	s.Brief = false
