@@ -153,7 +153,7 @@ func machine(ctx context.Context, p *plan.Plan, o Options) (m vm.Machine, err er
 	if err != nil {
 		return m, fmt.Errorf("read reckon's own binary: %w", err)
 	}
-	const instead = "make build, or CGO_ENABLED=0 go install github.com/reckon-bench/reckon/cmd/reckon@latest"
+	const instead = "make build, or CGO_ENABLED=0 go install ./cmd/reckon"
 	if err := static("this reckon", self, instead); err != nil {
 		return m, err
 	}
