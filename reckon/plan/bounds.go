@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"time"
-
-	"github.com/reckon-bench/reckon/reckon"
 )
 
 // Bounds limit the errors of the harness itself; a run that exceeds one of them is inconclusive.
@@ -135,13 +133,9 @@ func (p *Plan) carried() time.Duration {
 	if slowest == 0 {
 		return 0
 	}
-	for _, w := range p.Workloads {
-		b := reckon.AbilitiesOfWorkload(w.Value).Preloader
-		if b == nil {
-			continue
-		}
+	for _, w := range p.Preloaders() {
 		for i := range p.Setting.Clients {
-			for op := range b.Preload(p.Setting, i, 0) {
+			for op := range w.Value.Preload(p.Setting, i, 0) {
 				bytes += len(op.Value)
 			}
 		}
@@ -151,12 +145,8 @@ func (p *Plan) carried() time.Duration {
 
 // keys counts the keys of all workloads that read theirs at the end.
 func (p *Plan) keys() (n int) {
-	for _, w := range p.Workloads {
-		if f := reckon.AbilitiesOfWorkload(w.Value).FinalReader; f != nil {
-			for range f.Final(p.Setting) {
-				n++
-			}
-		}
+	for range p.Finals(p.Setting) {
+		n++
 	}
 	return n
 }

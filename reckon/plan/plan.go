@@ -336,15 +336,8 @@ func (p *Plan) validate() error {
 	if p.Options.RecordDisks && p.Disk() != disk.Block {
 		return fmt.Errorf("--record-disks: --disk %s cannot be recorded; block can", p.Options.Disk)
 	}
-	launcher := ""
-	for _, w := range p.Workloads {
-		if reckon.AbilitiesOfWorkload(w.Value).Launcher == nil {
-			continue
-		}
-		if launcher != "" {
-			return fmt.Errorf("workloads %s and %s: both start workers on the client hosts, and these would share the same keys; use only one of them", launcher, w.Name)
-		}
-		launcher = w.Name
+	if l := p.Launchers(); len(l) > 1 {
+		return fmt.Errorf("workloads %s and %s: both start workers on the client hosts, and these would share the same keys; use only one of them", l[0].Name, l[1].Name)
 	}
 	all := []parts.Named[any]{{Name: "system " + p.Words.System, Value: p.System}}
 	for _, w := range p.Workloads {

@@ -8,7 +8,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/reckon/seed"
 )
 
 // Notes returns what a person should know about the plan before running it, none of which prevents
@@ -32,10 +31,10 @@ type traffic struct{ written, read float64 }
 // offered returns the traffic of the client's load, estimated from its beginning. A read is assumed
 // to return a value of the average written size.
 func offered(p *plan.Plan, client int) (t traffic) {
-	for _, w := range p.Workloads {
+	for _, ops := range p.Streams(p.Setting, client) {
 		var bits, writes, reads, last float64
 		n := 0
-		for op := range w.Value.Ops(p.Setting, client, seed.Stream(p.Options.Seed, fmt.Sprintf("workload %s client %d", w.Name, client))) {
+		for op := range ops {
 			if op.Due >= min(p.Options.Duration, sampleTime) || n == sampleOps {
 				break
 			}

@@ -286,14 +286,10 @@ func (r *reading) preload() {
 	}
 	planned := 0
 	for i, c := range r.p.Setting.Clients {
-		for _, w := range r.p.Workloads {
-			b := reckon.AbilitiesOfWorkload(w.Value).Preloader
-			if b == nil {
-				continue
-			}
+		for _, w := range r.p.Preloaders() {
 			open, began := map[string]bool{}, false
 			for n := range reckon.PreloadAttempts {
-				for op := range b.Preload(r.p.Setting, i, n) {
+				for op := range w.Value.Preload(r.p.Setting, i, n) {
 					if began && !open[op.Key] {
 						continue
 					}
@@ -337,12 +333,8 @@ func (r *reading) final() {
 		asked[ask{o.Client, o.Key}] = append(asked[ask{o.Client, o.Key}], *o)
 	}
 	planned := map[ask]bool{}
-	for _, w := range r.p.Workloads {
-		f := reckon.AbilitiesOfWorkload(w.Value).FinalReader
-		if f == nil || !r.settled {
-			continue
-		}
-		for op := range f.Final(r.p.Setting) {
+	if r.settled {
+		for op := range r.p.Finals(r.p.Setting) {
 			for _, m := range r.p.Setting.Nodes {
 				if !slices.Contains(r.waived, m) {
 					planned[ask{m, op.Key}] = true

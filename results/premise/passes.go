@@ -6,7 +6,6 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/parts"
 )
 
 // Bounds on passes. apart is by how much instants that were taken by the wall clock may miss those of
@@ -21,10 +20,7 @@ const (
 // the lists; a tree that was generated, or verified, is as large as planned; and the worker reported
 // that it began and finished.
 func (r *reading) passes() {
-	launches := slices.ContainsFunc(r.p.Workloads, func(w parts.Named[reckon.Workload]) bool {
-		return reckon.AbilitiesOfWorkload(w.Value).Launcher != nil
-	})
-	if !launches {
+	if len(r.p.Launchers()) == 0 {
 		if len(r.h.Passes)+len(r.of(history.Worked)) > 0 {
 			r.broken(Passes, "%d passes are on record, of a run without workers", len(r.h.Passes))
 		}

@@ -17,10 +17,8 @@ import (
 func phaseNames(p *plan.Plan, settled bool) []string {
 	names := []string{"build", "probe", "start", "ready", "preload", "load", "drain", "settle"}
 	if settled {
-		for _, w := range p.Workloads {
-			if reckon.AbilitiesOfWorkload(w.Value).Launcher != nil {
-				names = append(names, "finish "+w.Name)
-			}
+		for _, w := range p.Launchers() {
+			names = append(names, "finish "+w.Name)
 		}
 		names = append(names, "final", "collect")
 	}

@@ -18,21 +18,12 @@ func (r *reading) watches() {
 	}
 	planned := 0
 	for i, client := range r.p.Setting.Clients {
-		number := 0
-		for _, w := range r.p.Workloads {
-			starter := reckon.AbilitiesOfWorkload(w.Value).WatchStarter
-			if starter == nil {
-				continue
-			}
-			for _, x := range starter.Watches(r.p.Setting, i) {
-				number++
-				name := fmt.Sprintf("%s/%d", client, number)
-				if notices := by[name]; len(notices) > 0 {
-					planned++
-					r.watched(client, x, notices)
-				} else {
-					r.broken(Watches, "stream %s was never opened", name)
-				}
+		for _, w := range r.p.Watches(r.p.Setting, i) {
+			if notices := by[w.Name]; len(notices) > 0 {
+				planned++
+				r.watched(client, w.Value, notices)
+			} else {
+				r.broken(Watches, "stream %s was never opened", w.Name)
 			}
 		}
 	}

@@ -3,7 +3,6 @@ package driver
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"sync"
 	"time"
 
@@ -21,25 +20,16 @@ func (d *driver) startWatches(ctx context.Context, start time.Duration) {
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	var streams sync.WaitGroup
-	n := 0
-	for _, w := range d.parts.Workloads {
-		watching := reckon.AbilitiesOfWorkload(w.Value).WatchStarter
-		if watching == nil {
-			continue
-		}
-		for _, planned := range watching.Watches(d.job.Setting, d.job.Client) {
-			n++
-			name := fmt.Sprintf("%s/%d", d.job.name(), n)
-			streams.Go(func() {
-				if clock.WaitUntil(ctx, d.clock, start+planned.Open) != nil {
-					return
-				}
-				client.Watch(ctx, planned, func(n history.Notice) {
-					n.Stream, n.At = name, d.clock.Now()
-					d.notice(n)
-				})
+	for _, w := range d.parts.Watches(d.job.Setting, d.job.Client) {
+		streams.Go(func() {
+			if clock.WaitUntil(ctx, d.clock, start+w.Value.Open) != nil {
+				return
+			}
+			client.Watch(ctx, w.Value, func(n history.Notice) {
+				n.Stream, n.At = w.Name, d.clock.Now()
+				d.notice(n)
 			})
-		}
+		})
 	}
 	prober := d.rest
 	d.rest = func() {

@@ -47,15 +47,9 @@ func (c Config) at(ctx context.Context, m reckon.Member) error {
 	var g errgroup.Group
 	g.SetLimit(plan.AtOnce)
 	var ps load.Processes
-	for _, w := range c.Plan.Workloads {
-		f := reckon.AbilitiesOfWorkload(w.Value).FinalReader
-		if f == nil {
-			continue
-		}
-		for op := range f.Final(c.Plan.Setting) {
-			op.Client = m.Name
-			g.Go(func() error { return c.read(ctx, client, &ps, op) })
-		}
+	for op := range c.Plan.Finals(c.Plan.Setting) {
+		op.Client = m.Name
+		g.Go(func() error { return c.read(ctx, client, &ps, op) })
 	}
 	return g.Wait()
 }
