@@ -74,7 +74,8 @@ func (s *Stay) Run(ctx context.Context, rec reckon.Recorder, watch func(journal.
 	s.fate.Journal = s.journal
 	s.marks.journal, s.marks.silent = s.journal, s.monitor.Silent
 	s.fleet = fleet.New(fleet.Config{
-		Plan: s.Plan, Epoch: mono.Epoch(), Log: rec.Log, Sink: sink{s.journal, s},
+		Plan: s.Plan, Epoch: mono.Epoch(), Log: rec.Log,
+		Sink: sink{conductor.Sink{Journal: s.journal, Monitor: s.monitor}, s},
 		Here: func(in io.Reader, out io.Writer) { driver.Here(in, out, s.Plan.Parts, s.dial(http2)) },
 	})
 	life, stop := context.WithCancel(context.WithoutCancel(ctx))
@@ -195,9 +196,9 @@ func (s *Stay) cut(format string, args ...any) {
 	s.fate.Abort(fmt.Errorf(format, args...))
 }
 
-// sink passes on the output of the load driver: to the record, and to the monitor.
+// sink passes on the output of the load driver, and keeps its latencies for the guard.
 type sink struct {
-	*journal.Journal
+	conductor.Sink
 	stay *Stay
 }
 
@@ -205,11 +206,4 @@ type sink struct {
 func (k sink) Progress(p load.Progress) {
 	k.stay.latencies.add(p.Latencies)
 	k.Journal.Progress(p)
-}
-
-// Answered takes in the outcome of a client's operation that was sent through one member.
-func (k sink) Answered(a clusterstate.Answer) {
-	for _, e := range k.stay.monitor.Answered(a) {
-		k.Event(e)
-	}
 }

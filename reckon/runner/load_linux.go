@@ -56,5 +56,5 @@ func (s *Session) EndLoad(ctx context.Context) (healed string, err error) {
 	return healed, r.steps.Final(ctx, true)
 }
 
-// Unanswered returns how many operations of the load each member did not answer.
-func (s *Session) Unanswered() map[string]int { return s.run.tally.Unanswered() }
+// Unanswered returns how many operations of the load the member did not answer.
+func (s *Session) Unanswered(member string) int { return s.run.monitor.Node(member).Unanswered }

@@ -47,7 +47,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
 	"github.com/reckon-bench/reckon/reckon/internal/conductor"
 	"github.com/reckon-bench/reckon/reckon/internal/detect"
-	"github.com/reckon-bench/reckon/reckon/internal/driver"
 	"github.com/reckon-bench/reckon/reckon/internal/finals"
 	"github.com/reckon-bench/reckon/reckon/internal/fleet"
 	"github.com/reckon-bench/reckon/reckon/internal/journal"
@@ -65,12 +64,6 @@ type (
 	// Latencies counts latencies; those of several drivers can be merged.
 	Latencies = load.Latencies
 )
-
-// DriverRole is the name under which reckon's binary is a load driver, and DriverMain its main.
-const DriverRole = driver.Role
-
-// DriverMain is the main of a load driver.
-func DriverMain() { driver.Main() }
 
 // Run carries out the plan and records what happens, in these steps; package conductor has their order, and
 // conducted what each does:
@@ -103,10 +96,8 @@ func (r *run) conducted() *conductor.Run {
 		Plan: r.plan, Journal: r.journal, Fate: r.fate, Fleet: r.fleet,
 		Before: []func(context.Context) error{r.build, r.probe, r.start, r.ready, r.launch, r.preload, r.lead},
 		During: r.strike, Healed: r.recordLinks, Settled: r.settled,
-		Finish: func(ctx context.Context) error { return r.workers.finish(ctx, r.journal.Phase) },
-		Reads: func() finals.Config {
-			return finals.Config{Dial: func(member string) reckon.Dial { return r.bed.Hosts[member].Dial }}
-		},
+		Finish: r.finishWorkers,
+		Reads:  func() finals.Config { return finals.Config{Dial: r.dial} },
 		Collect: func(ctx context.Context, settled bool) error {
 			if !settled {
 				return nil
@@ -125,20 +116,22 @@ func (recorded) Is(target error) bool { return target == ErrRecorded }
 
 // run is a plan that is being carried out: the parts that its steps use.
 type run struct {
-	steps         *conductor.Run
-	plan          *plan.Plan
-	journal       *journal.Journal
-	fate          *journal.Fate
-	bed           *testbed.Testbed
-	prober        *links.Prober
-	verifier      *links.Verifier
+	steps    *conductor.Run
+	plan     *plan.Plan
+	journal  *journal.Journal
+	fate     *journal.Fate
+	bed      *testbed.Testbed
+	prober   *links.Prober
+	verifier *links.Verifier
+	fleet    *fleet.Fleet
+	workers  workers
+	account  account
+
+	// Each of these is made of those above it, and knows none below it.
+	monitor       *clusterstate.Monitor
 	cluster       *cluster.Cluster
-	detector      *detect.Detector
 	administrator *administrator.Administrator
-	fleet         *fleet.Fleet
-	workers       crowd
-	account       account
-	tally         clusterstate.Tally
+	detector      *detect.Detector
 
 	life       context.Context // of background work
 	stop       context.CancelFunc
@@ -160,7 +153,11 @@ func newRun(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(P
 	r.bed = testbed.New(ctx, testbed.Config{
 		Plan: p, Clock: mono, Event: r.journal.Event, Fatal: r.fate.Fatal, Log: rec.Log, Packets: &packets,
 	})
-	r.fleet = fleet.New(fleet.Config{Plan: p, Epoch: mono.Epoch(), Hosts: r.bed.Hosts, Log: rec.Log, Sink: sink{r.journal, r}})
+	r.monitor = clusterstate.NewMonitor(reckon.ServingOf(p.System), p.Options.FailureTimeout)
+	r.fleet = fleet.New(fleet.Config{
+		Plan: p, Epoch: mono.Epoch(), Hosts: r.bed.Hosts, Log: rec.Log,
+		Sink: conductor.Sink{Journal: r.journal, Monitor: r.monitor},
+	})
 	r.life, r.stop = context.WithCancel(context.WithoutCancel(ctx))
 	r.background.Go(func() { r.journal.Show(r.life, watch) })
 	r.steps = r.conducted()
@@ -224,25 +221,7 @@ func (r *run) startMembers() error {
 		}
 		m.Dir = dir
 	}
-	r.detector = detect.New(detect.Config{
-		System: r.plan.System, Members: r.plan.Members, Clock: r.journal.Clock,
-		Dial:     func(member string) reckon.Dial { return r.bed.Hosts[member].Dial },
-		Answered: func(member string, st reckon.Status, err error) { r.cluster.Answers(member, st, err) },
-		Leading:  func() (string, uint64) { return r.cluster.Leading() },
-		Ops:      r.journal.Loaded, Member: func(pid int) string { return r.cluster.Whose(pid) },
-	})
-	c := r.clusterConfig()
-	r.administrator = administrator.New(administrator.Config{
-		System: r.plan.System, Next: r.plan.Next, Members: r.plan.Members, Hosts: r.bed.Hosts, Bound: r.plan.Bounds.Settle, Newest: r.account.newest.Load,
-		Running:      func() []string { return r.cluster.Running() },
-		Change:       func(member string, as func(*reckon.Member, *reckon.System)) { r.cluster.Change(member, as) },
-		Later:        func(do func()) { r.cluster.Later(do) },
-		Certificates: r.fleet.Certificates, Clients: r.plan.Setting.Clients,
-		Event: r.journal.Event, Scratch: r.journal.Scratch, Anew: func() { r.cluster.Anew() },
-		Missed: func(strike int, member, why string) { r.journal.Event(history.NewMissed(strike, member, why)) },
-	})
-	c.Administrator = r.administrator
-	r.cluster = cluster.New(c)
+	r.assemble()
 	for _, m := range r.plan.Members {
 		if err := r.cluster.Start(m, r.bed.Hosts[m.Name]); err != nil {
 			return err
@@ -252,23 +231,36 @@ func (r *run) startMembers() error {
 	return nil
 }
 
-func (r *run) clusterConfig() cluster.Config {
+// assemble makes the cluster, without processes, and those who act on it and watch it.
+func (r *run) assemble() {
 	var used []string
 	for _, h := range r.plan.Hosts {
 		if h.Role != "idle" {
 			used = append(used, h.Name)
 		}
 	}
-	return cluster.Config{
-		System: r.plan.System, Members: r.plan.Members, Clock: r.journal.Clock,
+	logs := &detect.Logs{Create: r.journal.Log}
+	r.cluster = cluster.New(cluster.Config{
+		System: r.plan.System, Can: r.plan.Can(), Members: r.plan.Members, Monitor: r.monitor, Clock: r.journal.Clock,
 		ElectionTimeout: r.plan.Options.FailureTimeout, Bound: r.plan.Bounds.Settle,
-		Event: r.event, Fatal: r.fate.FatalAs, Log: r.detector.Opener(r.journal.Log), Disks: r.bed.Disks, Harm: r.bed.Harm,
+		Event: r.event, Fatal: r.fate.FatalAs, Log: logs.Open, Disks: r.bed.Disks, Harm: r.bed.Harm,
 		Links: links.New(links.Config{
 			Clock: r.journal.Clock, Event: r.event, Net: r.bed.Net, Verifier: r.verifier, Packets: r.bed.Packets, Hosts: r.bed.Hosts, Used: used, Downs: &r.bed.Downs,
 		}),
 		Workers: r.workers.each,
+	})
+	r.administrator = administrator.New(administrator.Config{
+		Cluster: r.cluster, Next: r.plan.Next, Hosts: r.bed.Hosts, Newest: r.account.newest.Load,
+		Certificates: r.fleet.Certificates, Clients: r.plan.Setting.Clients, Scratch: r.journal.Scratch,
+	})
+	r.detector = &detect.Detector{
+		System: r.plan.System, Members: r.plan.Members, Clock: r.journal.Clock, Dial: r.dial, Ops: r.journal.Loaded,
+		Logs: logs, Cluster: r.cluster, Monitor: r.monitor,
 	}
 }
+
+// dial connects from the host.
+func (r *run) dial(host string) reckon.Dial { return r.bed.Hosts[host].Dial }
 
 // ready waits until the cluster and the drivers are.
 func (r *run) ready(ctx context.Context) error {
@@ -306,7 +298,8 @@ func (r *run) lead(ctx context.Context) error {
 
 // strike has the nemesis strike while workers work and members are maintained.
 func (r *run) strike(ctx context.Context, start, end time.Duration) conductor.After {
-	working := r.workers.run(ctx, func(err error) { r.fate.Abort(err) })
+	working := make(chan error, 1)
+	go func() { working <- r.workers.run(ctx, r.fate.Abort) }()
 	endMaintenance := r.maintain(ctx)
 	n := r.nemesis(start)
 	n.Run(ctx, end, r.plan.Strikes)
@@ -320,7 +313,7 @@ func (r *run) nemesis(start time.Duration) *nemesis.Nemesis {
 	return nemesis.New(nemesis.Config{
 		Clock: c, Start: start, Event: r.journal.Event, ElectionTimeout: r.plan.Options.FailureTimeout, Bound: r.plan.Bounds.Settle,
 		Wait:  func(ctx context.Context, until time.Duration) error { return clock.WaitUntil(ctx, c, until) },
-		Until: r.detector.Until, Look: r.cluster.Look, Cluster: r.cluster.As, Undo: r.cluster.Undo,
+		Until: r.detector.Until, Look: r.cluster.Look, Cluster: r.administrator.As, Undo: r.cluster.Undo,
 	})
 }
 
@@ -335,9 +328,7 @@ func (r *run) recordLinks(ctx context.Context) {
 func (r *run) finish(err error) error {
 	defer r.fate.Abort(nil)
 	r.endAccount()
-	if r.cluster != nil {
-		r.cluster.End()
-	}
+	r.monitor.End()
 	r.workers.stop()
 	if r.cluster != nil {
 		r.cluster.Close()

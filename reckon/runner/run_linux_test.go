@@ -17,7 +17,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/host"
 	"github.com/reckon-bench/reckon/reckon/host/hosttest"
-	"github.com/reckon-bench/reckon/reckon/internal/cluster"
 	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
@@ -85,12 +84,12 @@ func TestWhatTheEndCutsShortIsNotHealed(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer h.Close()
-	r.workers.add(&workers{name: "one", Workers: oneWorker{worker: away{stopped: make(chan struct{})}}})
-	r.cluster = cluster.New(r.clusterConfig())
+	r.workers.Workers = oneWorker{worker: away{stopped: make(chan struct{})}}
+	r.assemble()
 	if err := r.cluster.Start(reckon.Member{Name: "n1", Dir: t.TempDir()}, h); err != nil {
 		t.Fatal(err)
 	}
-	view := r.cluster.As(0, nil)
+	view := r.administrator.As(0, nil)
 	_, restart, err := view.(reckon.WorkerCluster).Workers()[0].Kill(ctx)
 	if err == nil {
 		_, err = restart(ctx)
@@ -155,7 +154,7 @@ func neverSettles(t *testing.T, answers, want string) {
 		t.Fatal(err)
 	}
 	defer h.Close()
-	r.cluster = cluster.New(r.clusterConfig())
+	r.assemble()
 	if err := r.cluster.Start(reckon.Member{Name: "n1", Dir: t.TempDir()}, h); err != nil {
 		t.Fatal(err)
 	}
@@ -163,7 +162,7 @@ func neverSettles(t *testing.T, answers, want string) {
 	r.background.Go(func() {
 		clock.Every(r.life, 10*time.Millisecond, func() {
 			for _, k := range []history.Kind{history.Read, history.Write} {
-				r.cluster.Answered(clusterstate.Answer{Node: answers, Kind: k, OK: true, Call: r.journal.Clock.Now(), Return: r.journal.Clock.Now()})
+				r.monitor.Answered(clusterstate.Answer{Node: answers, Kind: k, OK: true, Call: r.journal.Clock.Now(), Return: r.journal.Clock.Now()})
 			}
 		})
 	})

@@ -48,7 +48,7 @@ type Session struct {
 }
 
 // Cluster returns the system and its links, to act on them by hand.
-func (s *Session) Cluster() reckon.Cluster { return s.run.cluster.As(clusterstate.ByHand, nil) }
+func (s *Session) Cluster() reckon.Cluster { return s.run.administrator.As(clusterstate.ByHand, nil) }
 
 // Tools returns the system's tools, and none where it has none.
 func (s *Session) Tools() reckon.Tools {

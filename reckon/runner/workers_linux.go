@@ -6,52 +6,35 @@ import (
 	"io"
 	"sync"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/host"
-	"github.com/reckon-bench/reckon/reckon/parts"
 )
 
-// workers are the workers of one workload.
+// workers are those of the one workload that has any.
 type workers struct {
-	name string
-	reckon.Workers
+	name           string
+	reckon.Workers // nil before they are launched, and where no workload has any
 
 	mu   sync.Mutex
 	logs []io.Closer
 }
 
-// launch lets every workload that has workers of its own start them.
-func (r *run) launch(ctx context.Context) error {
+// launch lets the workload start its workers. They are to be stopped even after an error.
+func (r *run) launch(ctx context.Context) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, r.plan.Bounds.Ready)
 	defer cancel()
-	for _, w := range r.plan.Workloads {
-		l := reckon.AbilitiesOfWorkload(w.Value).Launcher
-		if l == nil {
-			continue
-		}
-		started, err := r.launchOne(ctx, w, l)
-		r.workers.add(started)
-		if err != nil {
+	for _, w := range r.plan.Launchers() {
+		r.workers.name = w.Name
+		if r.workers.Workers, err = w.Value.Launch(ctx, r.env()); err != nil {
 			return fmt.Errorf("start the workers of %s: %w", w.Name, err)
 		}
 	}
 	return nil
 }
 
-// launchOne starts the workers of one workload. The caller stops what it returns, even with an
-// error.
-func (r *run) launchOne(ctx context.Context, w parts.Named[reckon.Workload], l reckon.Launcher) (*workers, error) {
-	ws := &workers{name: w.Name}
-	var err error
-	ws.Workers, err = l.Launch(ctx, r.env(ws))
-	return ws, err
-}
-
 // env returns what the workers get from the run.
-func (r *run) env(ws *workers) reckon.Env {
+func (r *run) env() reckon.Env {
 	return reckon.Env{
 		Setting: r.plan.Setting, Members: r.plan.Members, Clock: r.journal.Clock, Certificates: r.fleet.Certificates,
 		Start: func(hostName, logName string, c reckon.Command, stdout io.Writer) (reckon.Process, error) {
@@ -63,97 +46,68 @@ func (r *run) env(ws *workers) reckon.Env {
 			if err != nil {
 				return nil, err
 			}
-			ws.mu.Lock()
-			ws.logs = append(ws.logs, log)
-			ws.mu.Unlock()
+			r.workers.mu.Lock()
+			r.workers.logs = append(r.workers.logs, log)
+			r.workers.mu.Unlock()
 			if stdout == nil {
 				stdout = log
 			}
 			return h.Start(host.Command{Path: c.Path, Args: c.Args, Env: c.Env, Stdout: stdout, Stderr: log})
 		},
-		Dial:    func(hostName string) reckon.Dial { return r.bed.Hosts[hostName].Dial },
+		Dial:    r.dial,
 		Scratch: r.journal.Scratch,
 		Pass:    r.journal.Pass,
 		Event:   r.journal.Event,
 	}
 }
 
-// crowd holds the workers of all workloads.
-type crowd struct {
-	mu  sync.Mutex
-	all []*workers
-}
-
-func (c *crowd) add(w *workers) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.all = append(c.all, w)
-}
-
-func (c *crowd) list() []*workers {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return append([]*workers(nil), c.all...)
-}
-
 // each returns every worker, for faults that affect them.
-func (c *crowd) each() (all []reckon.Worker) {
-	for _, w := range c.list() {
-		if l, ok := w.Workers.(interface{ List() []reckon.Worker }); ok {
-			all = append(all, l.List()...)
-		}
-	}
-	return all
-}
-
-// struck passes on what befell a member, or its end, to workers on its host.
-func (c *crowd) struck(e history.Event) {
-	for _, w := range c.list() {
-		if beside, ok := w.Workers.(interface{ Struck(history.Event) }); ok {
-			beside.Struck(e)
-		}
-	}
-}
-
-// run lets all workers work until ctx is done, and returns their error, if any. failed is called
-// with the first error as soon as it occurs: the others need not go on.
-func (c *crowd) run(ctx context.Context, failed func(error)) <-chan error {
-	done := make(chan error, 1)
-	var g errgroup.Group
-	for _, w := range c.list() {
-		g.Go(func() error {
-			err := w.Run(ctx)
-			if err != nil {
-				err = fmt.Errorf("the workers of %s: %w", w.name, err)
-				failed(err)
-			}
-			return err
-		})
-	}
-	go func() { done <- g.Wait() }()
-	return done
-}
-
-// finish lets all workers complete their work, one workload after the other; phase is called before
-// each.
-func (c *crowd) finish(ctx context.Context, phase func(string)) error {
-	for _, w := range c.list() {
-		phase("finish " + w.name)
-		if err := w.Finish(ctx); err != nil {
-			return fmt.Errorf("the workers of %s: %w", w.name, err)
-		}
+func (w *workers) each() []reckon.Worker {
+	if l, ok := w.Workers.(interface{ List() []reckon.Worker }); ok {
+		return l.List()
 	}
 	return nil
 }
 
-// stop ends all workers.
-func (c *crowd) stop() {
-	for _, w := range c.list() {
-		if w.Workers != nil {
-			w.Stop()
-		}
-		for _, l := range w.logs {
-			_ = l.Close() // write errors have shown in what was written
-		}
+// struck passes on what befell a member, or its end, to workers on its host.
+func (w *workers) struck(e history.Event) {
+	if beside, ok := w.Workers.(interface{ Struck(history.Event) }); ok {
+		beside.Struck(e)
+	}
+}
+
+// run lets the workers work until ctx is done. failed is called with their error as soon as it occurs: the run
+// need not go on.
+func (w *workers) run(ctx context.Context, failed func(error)) error {
+	if w.Workers == nil {
+		return nil
+	}
+	err := w.Run(ctx)
+	if err != nil {
+		err = fmt.Errorf("the workers of %s: %w", w.name, err)
+		failed(err)
+	}
+	return err
+}
+
+// finishWorkers lets the workers complete their work.
+func (r *run) finishWorkers(ctx context.Context) error {
+	if r.workers.Workers == nil {
+		return nil
+	}
+	r.journal.Phase("finish " + r.workers.name)
+	if err := r.workers.Finish(ctx); err != nil {
+		return fmt.Errorf("the workers of %s: %w", r.workers.name, err)
+	}
+	return nil
+}
+
+// stop ends the workers.
+func (w *workers) stop() {
+	if w.Workers != nil {
+		w.Stop()
+	}
+	for _, l := range w.logs {
+		_ = l.Close() // write errors have shown in what was written
 	}
 }

@@ -21,7 +21,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/child"
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/reckon/runner"
 	"github.com/reckon-bench/reckon/reckon/trigger"
 	"github.com/reckon-bench/reckon/reckon/uprobe"
 	"github.com/reckon-bench/reckon/results/judge"
@@ -33,7 +32,6 @@ const PreparedVariable = "RECKON_PREPARED"
 
 func init() {
 	reexec.Register(Role, Main)
-	reexec.Register(runner.DriverRole, runner.DriverMain)
 	reexec.Register(judge.Role, judge.Main)
 	reexec.Register(doctor.Role, doctor.Main)
 }

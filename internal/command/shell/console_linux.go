@@ -71,7 +71,7 @@ func run(path string) (failed bool, err error) {
 	defer stop()
 	go c.handleSignals(signals, stop)
 	served := false
-	c.load = &loadAtPrompt{console: c, record: &sessionRecord{logsOnly: logsOnly{dir}}}
+	c.load = &loadAtPrompt{console: c, record: &sessionRecord{Dir: dir}}
 	err = runner.Debug(ctx, plan, c.load.record, c.watch, func(ctx context.Context, session *runner.Session) {
 		served = true
 		failed, c.err = c.serve(ctx, session)

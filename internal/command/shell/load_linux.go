@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/command/prompt"
-	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/runner"
 	"github.com/reckon-bench/reckon/results"
@@ -145,9 +144,10 @@ func (l *loadAtPrompt) line() string {
 	first, last := l.seen[0], l.seen[len(l.seen)-1]
 	text := fmt.Sprintf("%.1f op/s, %d ok, %d failed, %d unknown", float64(last.ok-first.ok)/last.at.Sub(first.at).Seconds(), last.ok, last.failed, last.unknown)
 	var members []string
-	unanswered := l.session.Unanswered()
-	for _, m := range slices.SortedFunc(maps.Keys(unanswered), link.CompareHosts) {
-		members = append(members, fmt.Sprintf("%s: %d", m, unanswered[m]))
+	for _, m := range l.session.Members() {
+		if n := l.session.Unanswered(m.Name); n > 0 {
+			members = append(members, fmt.Sprintf("%s: %d", m.Name, n))
+		}
 	}
 	if len(members) > 0 {
 		text += "; not answered by " + strings.Join(members, ", ")

@@ -6,15 +6,14 @@ import (
 	"sync"
 
 	"github.com/reckon-bench/reckon/internal/command/launch"
-	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
 
-// A sessionRecord saves only logs until a load starts: there is nothing to judge in a session without one. From then on
-// it saves events too, including the earlier ones.
+// A sessionRecord holds events back until a load starts: there is nothing to judge in a session without one. All
+// else that is recorded, but for logs and packets, comes of the load.
 type sessionRecord struct {
-	logsOnly
+	*results.Dir
 	mu     sync.Mutex
 	on     bool
 	events []history.Event
@@ -33,16 +32,6 @@ func (r *sessionRecord) begin() error {
 	return errors.Join(errs...)
 }
 
-// recording returns where to record; nil before the load.
-func (r *sessionRecord) recording() *results.Dir {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if !r.on {
-		return nil
-	}
-	return r.Dir
-}
-
 func (r *sessionRecord) Event(e history.Event) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -53,42 +42,7 @@ func (r *sessionRecord) Event(e history.Event) error {
 	return nil
 }
 
-func (r *sessionRecord) Op(o history.Op) error {
-	if d := r.recording(); d != nil {
-		return d.Op(o)
-	}
-	return nil
+// Packets are recorded if --pcap asks for them.
+func (r *sessionRecord) Packets(host string) (*os.File, error) {
+	return launch.Packets{Dir: r.Dir}.Packets(host)
 }
-
-func (r *sessionRecord) Ops(lines []byte) error {
-	if d := r.recording(); d != nil {
-		return d.Ops(lines)
-	}
-	return nil
-}
-
-func (r *sessionRecord) Notices(lines []byte) error {
-	if d := r.recording(); d != nil {
-		return d.Notices(lines)
-	}
-	return nil
-}
-
-func (r *sessionRecord) Change(c history.Change) error {
-	if d := r.recording(); d != nil {
-		return d.Change(c)
-	}
-	return nil
-}
-
-// logsOnly records nothing but logs: a session by hand has no result.
-type logsOnly struct{ *results.Dir }
-
-func (logsOnly) Op(reckon.Op) error          { return nil }
-func (logsOnly) Ops([]byte) error            { return nil }
-func (logsOnly) Event(history.Event) error   { return nil }
-func (logsOnly) Change(history.Change) error { return nil }
-func (logsOnly) Pass(history.Pass) error     { return nil }
-
-// Packets are recorded all the same if --pcap asks for them.
-func (l logsOnly) Packets(host string) (*os.File, error) { return launch.Packets(l).Packets(host) }

@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -18,27 +17,18 @@ import (
 	"github.com/reckon-bench/reckon/reckon/certificate"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/host"
+	"github.com/reckon-bench/reckon/reckon/internal/cluster"
+	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
 	"github.com/reckon-bench/reckon/reckon/internal/links"
 )
 
 // Config has what an administrator needs from the run.
 type Config struct {
-	System  reckon.System
-	Next    reckon.System // what members are switched to; nil where none is
-	Members []reckon.Member
-	Hosts   map[string]*host.Host
-	// Running returns the members that answer, the leader first.
-	Running func() []string
-	// Change changes how a member is started from now on.
-	Change func(member string, as func(m *reckon.Member, s *reckon.System))
-	// Later does what is observed in the background, and awaited before the run ends.
-	Later  func(func())
-	Bound  time.Duration
+	*cluster.Cluster // whose members it administers; the cluster knows nothing of it
+
+	Next   reckon.System // what members are switched to; nil where none is
+	Hosts  map[string]*host.Host
 	Newest func() int64 // the revision up to which the store's account is recorded
-	Missed func(strike int, member, why string)
-	Event  func(history.Event)
-	// Anew says that the members make a new cluster, whose terms begin again.
-	Anew func()
 	// Scratch returns a directory of the run for the administrator's own files.
 	Scratch func(name string) (string, error)
 	// Certificates are those of the run, and Clients the hosts that show them to members.
@@ -49,7 +39,6 @@ type Config struct {
 // An Administrator administers one run's members. It is safe for concurrent use.
 type Administrator struct {
 	Config
-	full atomic.Int32 // strikes that have the store full
 
 	mu      sync.Mutex
 	saved   snapshot
@@ -59,8 +48,25 @@ type Administrator struct {
 // New returns an administrator.
 func New(c Config) *Administrator { return &Administrator{Config: c, expired: map[string]int{}} }
 
-// Filled reports whether a strike has the store full, so that a member's alarm is no accident.
-func (o *Administrator) Filled() bool { return o.full.Load() > 0 }
+// As returns the cluster for one strike, as the snapshot shows it, with an administrator at hand.
+func (o *Administrator) As(strike int, shown *clusterstate.Snapshot) reckon.Cluster {
+	return view{o.Cluster.As(strike, shown), o}
+}
+
+type view struct {
+	*cluster.View
+	administrator *Administrator
+}
+
+var _ admin.Cluster = view{}
+
+// Administer has the administrator take the step on the node.
+func (v view) Administer(ctx context.Context, n reckon.Node, s admin.Step) (func(context.Context) error, error) {
+	return v.administrator.Do(ctx, v.View, n.Name(), s)
+}
+
+// Running returns the members that answer, the leader first.
+func (o *Administrator) Running() []string { return o.Monitor.Answering() }
 
 // again is the pause before a request is repeated that the store was not ready for.
 const again = 50 * time.Millisecond
@@ -147,7 +153,7 @@ func (o *Administrator) member(name string) reckon.Member {
 
 // Lead has the member lead, and returns once it is observed to.
 func (o *Administrator) Lead(ctx context.Context, member string) error {
-	system := reckon.AbilitiesOf(o.System).LeadershipMover
+	system := o.Can.LeadershipMover
 	if system == nil {
 		return errors.New("this store's leader does not hand over")
 	}
@@ -191,7 +197,7 @@ func (t task) observe(look func(context.Context) (seen string, err error)) {
 		defer cancel()
 		seen, err := look(ctx)
 		if err != nil {
-			t.Missed(t.strike.Number(), t.m.Name, err.Error())
+			t.Event(history.NewMissed(t.strike.Number(), t.m.Name, err.Error()))
 			return
 		}
 		t.healed(seen)
@@ -335,14 +341,14 @@ func (t task) compact(ctx context.Context, system admin.System) (string, func(co
 // fill has the store full. Undone, it is compacted and defragmented, and takes writes again.
 func (t task) fill(ctx context.Context, system admin.System) (string, func(context.Context) error, error) {
 	dial := t.Hosts[t.m.Name].Dial
-	t.full.Add(1)
+	t.Filled.Add(1)
 	if err := system.Full(ctx, t.m, true, dial); err != nil {
-		t.full.Add(-1)
+		t.Filled.Add(-1)
 		return "", nil, fmt.Errorf("fill the store: %w", err)
 	}
 	st, err := t.System.Status(ctx, t.m, dial)
 	if err != nil || st.Full == "" {
-		t.full.Add(-1)
+		t.Filled.Add(-1)
 		return "", nil, errors.Join(fmt.Errorf("fill the store: %s has room", t.m.Name), err, system.Full(ctx, t.m, false, dial))
 	}
 	return "it answers that its space is used up", func(ctx context.Context) error {
@@ -360,7 +366,7 @@ func (t task) fill(ctx context.Context, system admin.System) (string, func(conte
 			return fmt.Errorf("have the store take writes again: %w", err)
 		}
 		t.observe(func(ctx context.Context) (string, error) {
-			defer t.full.Add(-1)
+			defer t.Filled.Add(-1)
 			return "all members answer that there is room again", eventually(ctx, func() error {
 				for _, name := range t.Running() {
 					if st, err := t.System.Status(ctx, t.member(name), t.Hosts[name].Dial); err != nil || st.Full != "" {

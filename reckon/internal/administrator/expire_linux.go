@@ -114,7 +114,7 @@ func (o *Administrator) exchange(hosts []string, strikes int) (expired bool, err
 func (t task) silent() bool { return !slices.Contains(t.Running(), t.m.Name) }
 
 // address returns where the member shows its certificate.
-func (t task) address() string { return reckon.AbilitiesOf(t.System).Certified.Shown(t.m) }
+func (t task) address() string { return t.Can.Certified.Shown(t.m) }
 
 // shown returns the certificate that the member shows to the host.
 func (t task) shown(ctx context.Context, from *host.Host) (*x509.Certificate, error) {

@@ -12,6 +12,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/host"
 	"github.com/reckon-bench/reckon/reckon/host/hosttest"
+	"github.com/reckon-bench/reckon/reckon/internal/cluster"
+	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
 	"github.com/reckon-bench/reckon/reckon/internal/links"
 )
 
@@ -38,10 +40,18 @@ func operate(t *testing.T, running ...string) *Administrator {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return New(Config{
-		System: dead{}, Members: []reckon.Member{{Name: "n1"}, {Name: "n2"}}, Hosts: map[string]*host.Host{"n2": h}, Certificates: store,
-		Running: func() []string { return running }, Bound: 100 * time.Millisecond, Later: func(func()) {},
+	monitor := clusterstate.NewMonitor(reckon.Serving{}, time.Second)
+	for _, name := range running {
+		monitor.Add(name)
+		monitor.Ran(name)
+		monitor.Saw(0, name, reckon.Status{}, nil)
+	}
+	c := cluster.New(cluster.Config{
+		Can: reckon.AbilitiesOf(dead{}), Members: []reckon.Member{{Name: "n1"}, {Name: "n2"}},
+		Monitor: monitor, Bound: 100 * time.Millisecond, Event: func(history.Event) {},
 	})
+	t.Cleanup(c.Verified)
+	return New(Config{Cluster: c, Hosts: map[string]*host.Host{"n2": h}, Certificates: store})
 }
 
 // The certificate of a member that is killed at the same instant expires: the member shows it when it is
@@ -59,6 +69,7 @@ func TestExpiredAndKilled(t *testing.T) {
 // unseen is a strike of which nothing is recorded.
 type unseen struct{ links.Strike }
 
+func (unseen) Number() int                          { return 0 }
 func (unseen) Verified(history.End, string, string) {}
 
 // A certificate has expired while any strike wants that.

@@ -15,7 +15,7 @@ import (
 // refuse has new connections from other hosts refused. That they are, and later that they are not, is
 // tried from another member's host.
 func (t task) refuse(ctx context.Context) (string, func(context.Context) error, error) {
-	system := reckon.AbilitiesOf(t.System).Endpointer
+	system := t.Can.Endpointer
 	if system == nil {
 		return "", nil, errors.New("it is not known where this store's members listen")
 	}

@@ -54,7 +54,7 @@ func (t task) restore(system admin.System) (string, func(context.Context) error,
 	}
 	return "its directory is empty", func(ctx context.Context) error {
 		t.Event(history.NewSalvaged(t.m.Name, s.revision)) // only now, as the last answers of the old cluster may have been under way
-		t.Anew()
+		t.Monitor.Anew()
 		c := system.Restored(s.file, t.m, t.Members)
 		var said bytes.Buffer
 		p, err := t.Hosts[t.m.Name].Start(host.Command{Path: c.Path, Args: c.Args, Env: c.Env, Stdout: &said, Stderr: &said})

@@ -17,6 +17,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/host"
 	"github.com/reckon-bench/reckon/reckon/host/hosttest"
+	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
 )
 
 func TestMain(m *testing.M) { hosttest.Main(m) }
@@ -61,7 +62,8 @@ func newBed(t *testing.T, names ...string) *bed {
 		b.events = append(b.events, fmt.Sprintf("%s %s %s", e.Kind, e.Subject, e.Detail))
 	}
 	b.Cluster = New(Config{
-		System: sleepers{}, Clock: since{time.Now()}, ElectionTimeout: 100 * time.Millisecond, Bound: 10 * time.Second,
+		Monitor: clusterstate.NewMonitor(reckon.Serving{}, 100*time.Millisecond),
+		System:  sleepers{}, Clock: since{time.Now()}, ElectionTimeout: 100 * time.Millisecond, Bound: 10 * time.Second,
 		Log:   func(string) (io.WriteCloser, error) { return nopCloser{io.Discard}, nil },
 		Event: record, Fatal: func(e history.Event, _ error) { record(e) },
 	})

@@ -18,6 +18,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/host"
 	"github.com/reckon-bench/reckon/reckon/host/hosttest"
+	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
 	"github.com/reckon-bench/reckon/reckon/internal/links"
 	"github.com/reckon-bench/reckon/reckon/internal/nemesis"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -132,8 +133,9 @@ func strikeOften(b *testing.B, inject func(context.Context, reckon.Cluster) (rec
 			}}})
 	}
 	n := nemesis.New(nemesis.Config{
-		Clock: mono, Start: start, Event: record, ElectionTimeout: c.ElectionTimeout, Bound: c.Bound, Look: c.Look, Cluster: c.As, Undo: c.Undo,
-		Wait: func(ctx context.Context, until time.Duration) error { return clock.WaitUntil(ctx, mono, until) },
+		Clock: mono, Start: start, Event: record, ElectionTimeout: c.ElectionTimeout, Bound: c.Bound, Look: c.Look, Undo: c.Undo,
+		Cluster: func(strike int, shown *clusterstate.Snapshot) reckon.Cluster { return c.As(strike, shown) },
+		Wait:    func(ctx context.Context, until time.Duration) error { return clock.WaitUntil(ctx, mono, until) },
 	})
 	n.Run(b.Context(), start+benchCount*benchApart+time.Second, strikes)
 	if err := n.Release(context.Background()); err != nil {
@@ -170,7 +172,8 @@ func benchCluster(b *testing.B, c clock.Clock, record func(history.Event)) (clus
 	net, err := link.NewNet(b.Context(), fabric, wires)
 	must(err)
 	cluster = New(Config{
-		System: victims{}, Clock: c, ElectionTimeout: time.Second, Bound: time.Minute, Event: record,
+		Monitor: clusterstate.NewMonitor(reckon.Serving{}, time.Second),
+		System:  victims{}, Clock: c, ElectionTimeout: time.Second, Bound: time.Minute, Event: record,
 		Log:   func(string) (io.WriteCloser, error) { return nopCloser{io.Discard}, nil },
 		Fatal: func(_ history.Event, err error) { b.Error(err) },
 		Links: links.New(links.Config{Clock: c, Event: record, Net: net, Hosts: byName, Used: used, Downs: new(host.Holds)}),

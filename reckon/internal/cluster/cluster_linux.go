@@ -9,15 +9,13 @@ import (
 	"io"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
-
-	"golang.org/x/sync/errgroup"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/clock"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/host"
-	"github.com/reckon-bench/reckon/reckon/internal/administrator"
 	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
 	"github.com/reckon-bench/reckon/reckon/internal/links"
 	"github.com/reckon-bench/reckon/reckon/lastwords"
@@ -27,7 +25,9 @@ import (
 // Config has what a cluster needs from the run.
 type Config struct {
 	System          reckon.System
-	Members         []reckon.Member // with their directories
+	Can             reckon.SystemAbilities
+	Monitor         *clusterstate.Monitor // keeps what is observed of the members
+	Members         []reckon.Member       // with their directories
 	Clock           clock.Clock
 	ElectionTimeout time.Duration
 	Bound           time.Duration // for a released node to answer again
@@ -49,8 +49,6 @@ type Config struct {
 	) (end func() (seen string, err error), seen string, err error)
 	// Links are nil where nothing is done to them.
 	Links *links.Links
-	// Administrator administers the members; nil where nobody does.
-	Administrator *administrator.Administrator
 	// Workers returns the workers of the run's workloads.
 	Workers func() []reckon.Worker
 }
@@ -58,7 +56,9 @@ type Config struct {
 // A Cluster is the system's processes, and what was observed of them.
 type Cluster struct {
 	Config
-	monitor   *clusterstate.Monitor
+	// Filled counts the strikes that have the store full, so that a member's alarm is no accident.
+	Filled atomic.Int32
+
 	ledger    clusterstate.Ledger
 	verifying sync.WaitGroup // heals that have not been observed yet
 
@@ -67,9 +67,7 @@ type Cluster struct {
 }
 
 // New returns a cluster without processes.
-func New(c Config) *Cluster {
-	return &Cluster{Config: c, monitor: clusterstate.NewMonitor(reckon.ServingOf(c.System), c.ElectionTimeout)}
-}
+func New(c Config) *Cluster { return &Cluster{Config: c} }
 
 // Start starts the member's process on the host.
 func (c *Cluster) Start(m reckon.Member, h *host.Host) error {
@@ -77,7 +75,7 @@ func (c *Cluster) Start(m reckon.Member, h *host.Host) error {
 	if err != nil {
 		return err
 	}
-	c.monitor.Add(m.Name)
+	c.Monitor.Add(m.Name)
 	n := newNode(c, m, h, log)
 	if err := n.start(); err != nil {
 		return err
@@ -112,7 +110,7 @@ func (c *Cluster) record(events []history.Event) {
 
 // await is Await for this cluster.
 func (c *Cluster) await(ctx context.Context, condition func(clusterstate.View) error) error {
-	return Await(ctx, c.monitor, c.ElectionTimeout, condition)
+	return Await(ctx, c.Monitor, c.ElectionTimeout, condition)
 }
 
 // Await waits until the condition holds, evaluating it whenever the monitor sees a change. When ctx ends
@@ -155,7 +153,7 @@ func (c *Cluster) Ready(ctx context.Context) error {
 	if err := c.quoted(c.await(ctx, clusterstate.View.AllReady)); err != nil {
 		return err
 	}
-	c.monitor.Start()
+	c.Monitor.Start()
 	return nil
 }
 
@@ -166,19 +164,13 @@ func (c *Cluster) Settle(ctx context.Context) (since time.Duration, leader strin
 	begun := c.Clock.Now()
 	err = c.quoted(c.await(ctx, func(v clusterstate.View) error { return v.Settled(c.Clock.Now(), begun) }))
 	if !reckon.ServingOf(c.System).Leaderless {
-		leader = c.monitor.Leading().Node
+		leader = c.Monitor.Leading().Node
 	}
-	return c.monitor.Steady(), leader, err
+	return c.Monitor.Steady(), leader, err
 }
 
 // Answers takes in what a member answered when it was asked for its status, or why it did not.
 func (c *Cluster) Answers(member string, st reckon.Status, err error) { c.find(member).see(st, err) }
-
-// Leading returns the member that leads, and its term; "" where none does.
-func (c *Cluster) Leading() (member string, term uint64) {
-	l := c.monitor.Leading()
-	return l.Node, l.Term
-}
 
 // Whose returns the member whose process has that number, "" where none has.
 func (c *Cluster) Whose(pid int) string {
@@ -189,12 +181,6 @@ func (c *Cluster) Whose(pid int) string {
 	}
 	return ""
 }
-
-// Answered takes in the outcome of a client's operation that was sent through one node.
-func (c *Cluster) Answered(a clusterstate.Answer) { c.record(c.monitor.Answered(a)) }
-
-// Healed takes in an event of a strike, after which nodes may serve again. It ignores other events.
-func (c *Cluster) Healed(e history.Event) { c.record(c.monitor.Healed(e)) }
 
 // ReadyNow waits until every node that no strike holds serves, by observations from now on, and one
 // leads.
@@ -216,7 +202,7 @@ func (c *Cluster) ReadyNow(ctx context.Context) error {
 
 // Look returns a snapshot of the present state.
 func (c *Cluster) Look() *clusterstate.Snapshot {
-	return clusterstate.NewSnapshot(c.monitor.Leading().Node, c.states())
+	return clusterstate.NewSnapshot(c.Monitor.Leading().Node, c.states())
 }
 
 func (c *Cluster) states() map[string]reckon.State {
@@ -231,9 +217,6 @@ func (c *Cluster) states() map[string]reckon.State {
 // for nothing.
 func (c *Cluster) Undo(ctx context.Context, strike int) string { return c.ledger.Undo(ctx, strike) }
 
-// Running returns the members that answer, the leader first.
-func (c *Cluster) Running() []string { return c.monitor.Answering() }
-
 // Change changes how the member is started from now on.
 func (c *Cluster) Change(member string, as func(*reckon.Member, *reckon.System)) {
 	n := c.find(member)
@@ -242,25 +225,18 @@ func (c *Cluster) Change(member string, as func(*reckon.Member, *reckon.System))
 	as(&n.member, &n.system)
 }
 
-// Anew says that a cluster is made anew of the members, whose terms begin again.
-func (c *Cluster) Anew() { c.monitor.Anew() }
-
 // Later does what is observed in the background, and is awaited by Verified.
 func (c *Cluster) Later(do func()) { c.verifying.Go(do) }
 
 // Verified waits until every heal has been observed, or has missed its bound.
 func (c *Cluster) Verified() { c.verifying.Wait() }
 
-// End ends the observation of the cluster: the run itself ends processes from now on, and a heal
-// that has not been observed yet remains unobserved.
-func (c *Cluster) End() { c.monitor.End() }
-
 // Close kills every process; this is not a fault.
 func (c *Cluster) Close() {
-	c.End()
-	var g errgroup.Group
+	c.Monitor.End()
+	var closing sync.WaitGroup
 	for _, n := range c.all() {
-		g.Go(func() error { n.close(); return nil })
+		closing.Go(n.close)
 	}
-	_ = g.Wait() // nothing returns an error
+	closing.Wait()
 }

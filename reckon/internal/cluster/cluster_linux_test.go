@@ -101,13 +101,13 @@ func TestLateAnswerOfAKilledNode(t *testing.T) {
 	b := newBed(t, "n1", "n2")
 	n1 := b.find("n1")
 	n1.see(reckon.Status{Ready: true, Leader: true, Term: 1}, nil)
-	if b.monitor.Leading().Node != "n1" {
-		t.Fatalf("leader %v", b.monitor.Leading())
+	if b.Monitor.Leading().Node != "n1" {
+		t.Fatalf("leader %v", b.Monitor.Leading())
 	}
 	b.hold(t, 0, reckon.Dead)
 	n1.see(reckon.Status{Ready: true, Leader: true, Term: 1}, nil)
-	if b.monitor.Leading().Node != "" || b.monitor.Node("n1").Up {
-		t.Errorf("a dead node leads: %v, up %v", b.monitor.Leading(), b.monitor.Node("n1").Up)
+	if b.Monitor.Leading().Node != "" || b.Monitor.Node("n1").Up {
+		t.Errorf("a dead node leads: %v, up %v", b.Monitor.Leading(), b.Monitor.Node("n1").Up)
 	}
 }
 
@@ -179,7 +179,7 @@ func TestEndsByItself(t *testing.T) {
 	} {
 		b := newBed(t, "n1")
 		if !c.early {
-			b.monitor.Start()
+			b.Monitor.Start()
 		}
 		n := b.find("n1")
 		for part := range slices.Chunk([]byte(c.printed), max(7, len(c.printed)/1000)) {
@@ -202,7 +202,7 @@ func TestEndsByItself(t *testing.T) {
 // What the end of the run finds ended has ended by itself as well, and is said once.
 func TestEndsByItselfAtLast(t *testing.T) {
 	b := newBed(t, "n1")
-	b.monitor.Start()
+	b.Monitor.Start()
 	n := b.find("n1")
 	n.mu.Lock() // nobody notices
 	if err := n.process.Signal(syscall.SIGABRT); err != nil {
@@ -328,7 +328,7 @@ func TestNobodyKillsWhatHasEnded(t *testing.T) {
 // Nodes that are held together are all held, or none is.
 func TestHoldAll(t *testing.T) {
 	b := newBed(t, "n1", "n2", "n3")
-	v := b.As(0, nil).(*view)
+	v := b.As(0, nil)
 	release, err := v.HoldAll(t.Context(), v.Nodes(), reckon.Dead)
 	if err != nil {
 		t.Fatal(err)

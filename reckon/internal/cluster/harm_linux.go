@@ -46,8 +46,8 @@ func (n *node) suffer(h reckon.Harm) (end func() (seen string, moves int, free b
 		seen, err := over()
 		ended.Do(func() { n.harms.Add(-1) })
 		err = errors.Join(err, n.again())
-		n.cluster.monitor.Moved(n.Name())
-		return seen, n.cluster.monitor.Node(n.Name()).Moves, n.State() == reckon.Running, err
+		n.cluster.Monitor.Moved(n.Name())
+		return seen, n.cluster.Monitor.Node(n.Name()).Moves, n.State() == reckon.Running, err
 	}, seen, nil
 }
 
@@ -60,7 +60,7 @@ func (n *node) stop() error {
 	}
 	n.killed = true
 	err := n.process.Kill()
-	n.cluster.record(n.cluster.monitor.Killed(n.cluster.Clock.Now(), n.Name()))
+	n.cluster.record(n.cluster.Monitor.Killed(n.cluster.Clock.Now(), n.Name()))
 	return err
 }
 

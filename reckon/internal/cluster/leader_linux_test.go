@@ -70,7 +70,7 @@ func TestNoLeader(t *testing.T) {
 // to be seen.
 func TestWhenAViewActed(t *testing.T) {
 	b := newBed(t, "n1")
-	v := b.As(0, b.Look()).(*view)
+	v := b.As(0, b.Look())
 	if at, ok := v.Acted(); ok {
 		t.Fatalf("before it did anything, it acted at %v", at)
 	}

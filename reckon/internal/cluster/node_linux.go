@@ -70,7 +70,7 @@ func (n *node) hold(strike int, s reckon.State) (seen string, err error) {
 		return "", err
 	}
 	n.holds.Add(s, strike)
-	n.cluster.monitor.Moved(n.Name())
+	n.cluster.Monitor.Moved(n.Name())
 	return seen, nil
 }
 
@@ -103,7 +103,7 @@ func (n *node) enter(strike int, s reckon.State) (seen string, err error) {
 	if s == reckon.PowerOff && n.speak == nil {
 		seen += ", and its host still closes connections"
 	}
-	n.cluster.record(n.cluster.monitor.Killed(n.cluster.Clock.Now(), n.Name()))
+	n.cluster.record(n.cluster.Monitor.Killed(n.cluster.Clock.Now(), n.Name()))
 	gone, err := n.look(reckon.Dead)
 	return gone + seen, err
 }
@@ -147,8 +147,8 @@ func (n *node) release(strike int, s reckon.State) (seen string, moves int, free
 		return "", 0, false, err
 	}
 	n.holds.Remove(s, strike)
-	n.cluster.monitor.Moved(n.Name())
-	return seen, n.cluster.monitor.Node(n.Name()).Moves, free, nil
+	n.cluster.Monitor.Moved(n.Name())
+	return seen, n.cluster.Monitor.Node(n.Name()).Moves, free, nil
 }
 
 // leave starts or resumes the process, and returns what was observed, and whether no strike holds
@@ -187,11 +187,11 @@ func (n *node) see(st reckon.Status, err error) {
 		err := fmt.Errorf("%s was stopped (SIGSTOP) by someone else", n.Name())
 		c.Fatal(history.NewHarness(err.Error()), err)
 	}
-	if st.Full != "" && (c.Administrator == nil || !c.Administrator.Filled()) {
+	if st.Full != "" && c.Filled.Load() == 0 {
 		err := fmt.Errorf("%s takes no more writes: %s", n.Name(), st.Full)
 		c.Fatal(history.NewHarness(err.Error()), err)
 	}
-	c.record(c.monitor.Saw(c.Clock.Now(), n.Name(), st, err))
+	c.record(c.Monitor.Saw(c.Clock.Now(), n.Name(), st, err))
 }
 
 // close kills the process for good.
@@ -225,7 +225,7 @@ func (c *Cluster) Status() (all []NodeStatus) {
 func (n *node) describe() NodeStatus {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	o := n.cluster.monitor.Node(n.Name())
+	o := n.cluster.Monitor.Node(n.Name())
 	if reckon.ServingOf(n.cluster.System).Leaderless {
 		o.Status = reckon.Status{Ready: o.Status.Ready}
 	}

@@ -49,7 +49,7 @@ func (n *node) start() error {
 		}
 	}
 	n.process, n.killed = p, false
-	c.monitor.Ran(n.Name())
+	c.Monitor.Ran(n.Name())
 	go n.watch(p)
 	return nil
 }
@@ -64,7 +64,7 @@ func (n *node) watch(p *host.Process) {
 	if !wanted {
 		n.fall(p)
 	}
-	if !wanted && n.harms.Load() == 0 && n.excused() && !n.cluster.monitor.Over() {
+	if !wanted && n.harms.Load() == 0 && n.excused() && !n.cluster.Monitor.Over() {
 		_ = n.again() // where it cannot be started, it does not recover, which the run finds out
 	}
 }
@@ -79,16 +79,16 @@ func (n *node) excused() bool {
 func (n *node) fall(p *host.Process) {
 	c := n.cluster
 	if n.excused() {
-		c.record(c.monitor.Stopped(c.Clock.Now(), n.Name(), fmt.Errorf("%v, after: %s", p.State(), n.log.Complaint())))
+		c.record(c.Monitor.Stopped(c.Clock.Now(), n.Name(), fmt.Errorf("%v, after: %s", p.State(), n.log.Complaint())))
 		return
 	}
 	err := fmt.Errorf("%s ended by itself (%v)%s", n.Name(), p.State(), n.log.Quote())
 	e := history.NewHarness(err.Error())
-	if c.monitor.Started() && !byOthers(p.State()) && n.log.Lacks() == "" {
+	if c.Monitor.Started() && !byOthers(p.State()) && n.log.Lacks() == "" {
 		e = history.NewEnded(n.Name(), fmt.Sprintf("%v, after: %s", p.State(), n.log.Complaint()))
 	}
 	c.Fatal(e.When(c.Clock.Now()), err)
-	c.record(c.monitor.Fell(c.Clock.Now(), n.Name(), err))
+	c.record(c.Monitor.Fell(c.Clock.Now(), n.Name(), err))
 }
 
 // byOthers reports whether the process was ended by a signal that programs do not send to

@@ -23,7 +23,7 @@ func (c *Cluster) Sample(ctx context.Context) {
 	var wg sync.WaitGroup
 	for _, n := range c.all() {
 		wg.Go(func() { n.sample(ctx) })
-		if m := reckon.AbilitiesOf(c.System).MetricsReader; m != nil {
+		if m := c.Can.MetricsReader; m != nil {
 			wg.Go(func() { n.sampleMetrics(ctx, m) })
 		}
 	}

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
 	"github.com/reckon-bench/reckon/reckon/internal/links"
@@ -21,12 +20,12 @@ const leaderBound = 20
 
 // As returns the cluster for one strike, as the snapshot shows it; nil shows the present state.
 // Actions on it are recorded under the strike's number.
-func (c *Cluster) As(strike int, shown *clusterstate.Snapshot) reckon.Cluster {
-	return &view{cluster: c, strike: strike, shown: shown}
+func (c *Cluster) As(strike int, shown *clusterstate.Snapshot) *View {
+	return &View{cluster: c, strike: strike, shown: shown}
 }
 
-// view is a Cluster whose actions are recorded under one strike's number.
-type view struct {
+// A View is a Cluster whose actions are recorded under one strike's number.
+type View struct {
 	cluster *Cluster
 	strike  int
 	shown   *clusterstate.Snapshot
@@ -37,23 +36,22 @@ type view struct {
 }
 
 var (
-	_ reckon.Cluster             = (*view)(nil)
-	_ reckon.GroupHolder         = (*view)(nil)
-	_ reckon.LeaderMovingCluster = (*view)(nil)
-	_ reckon.WorkerCluster       = (*view)(nil)
-	_ admin.Cluster              = (*view)(nil)
-	_ nemesis.Actor              = (*view)(nil)
-	_ links.Strike               = (*view)(nil)
+	_ reckon.Cluster             = (*View)(nil)
+	_ reckon.GroupHolder         = (*View)(nil)
+	_ reckon.LeaderMovingCluster = (*View)(nil)
+	_ reckon.WorkerCluster       = (*View)(nil)
+	_ nemesis.Actor              = (*View)(nil)
+	_ links.Strike               = (*View)(nil)
 )
 
 // Number returns the number of the view's strike.
-func (v *view) Number() int { return v.strike }
+func (v *View) Number() int { return v.strike }
 
 // Begin notes that the view is about to act.
-func (v *view) Begin() { v.Began(v.cluster.Clock.Now()) }
+func (v *View) Begin() { v.Began(v.cluster.Clock.Now()) }
 
 // Began notes that the view began to act then.
-func (v *view) Began(at time.Duration) {
+func (v *View) Began(at time.Duration) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if !v.acts {
@@ -62,24 +60,24 @@ func (v *view) Began(at time.Duration) {
 }
 
 // Acted returns when the view first acted; false where it did not.
-func (v *view) Acted() (time.Duration, bool) {
+func (v *View) Acted() (time.Duration, bool) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	return v.acted, v.acts
 }
 
 // Verified records that an end of the strike was observed on the subject; "" for the links.
-func (v *view) Verified(end history.End, subject, seen string) {
+func (v *View) Verified(end history.End, subject, seen string) {
 	v.cluster.Event(history.NewVerified(v.strike, end, subject, seen))
 }
 
 // Enter records in the ledger what the strike did, and returns the function that undoes it.
-func (v *view) Enter(what string, undo func(context.Context) error) func(context.Context) error {
+func (v *View) Enter(what string, undo func(context.Context) error) func(context.Context) error {
 	return v.cluster.ledger.Enter(v.strike, what, undo)
 }
 
 // Workers returns the workers of all workloads, for faults that strike them.
-func (v *view) Workers() (seen []reckon.Worker) {
+func (v *View) Workers() (seen []reckon.Worker) {
 	if v.cluster.Config.Workers == nil {
 		return nil
 	}
@@ -89,7 +87,7 @@ func (v *view) Workers() (seen []reckon.Worker) {
 	return seen
 }
 
-func (v *view) Nodes() []reckon.Node {
+func (v *View) Nodes() []reckon.Node {
 	var ns []reckon.Node
 	for _, n := range v.cluster.all() {
 		ns = append(ns, nodeView{n, v})
@@ -99,7 +97,7 @@ func (v *view) Nodes() []reckon.Node {
 
 // Leader returns the node that led at the time of the view's snapshot, or the first to lead since
 // then.
-func (v *view) Leader(ctx context.Context) (reckon.Node, error) {
+func (v *View) Leader(ctx context.Context) (reckon.Node, error) {
 	name := v.shown.Leader()
 	if name == "" {
 		c := v.cluster
@@ -120,13 +118,13 @@ func (v *view) Leader(ctx context.Context) (reckon.Node, error) {
 }
 
 // MoveLeader asks the leader to hand over, and waits until the node is observed to lead.
-func (v *view) MoveLeader(ctx context.Context, to reckon.Node) (func(context.Context) error, error) {
+func (v *View) MoveLeader(ctx context.Context, to reckon.Node) (func(context.Context) error, error) {
 	c := v.cluster
 	leader, err := v.Leader(ctx)
 	if err != nil {
 		return nil, err
 	}
-	system := reckon.AbilitiesOf(c.System).LeadershipMover
+	system := c.Can.LeadershipMover
 	if system == nil || leader.Name() == to.Name() {
 		return nil, fmt.Errorf("have %s hand over to %s: it cannot", leader.Name(), to.Name())
 	}
@@ -156,30 +154,25 @@ func (v *view) MoveLeader(ctx context.Context, to reckon.Node) (func(context.Con
 	}), nil
 }
 
-// Administer has an administrator take the step on the node.
-func (v *view) Administer(ctx context.Context, n reckon.Node, s admin.Step) (func(context.Context) error, error) {
-	return v.cluster.Administrator.Do(ctx, v, n.Name(), s)
-}
+func (v *View) Links() link.Matrix { return v.cluster.Links.Matrix() }
 
-func (v *view) Links() link.Matrix { return v.cluster.Links.Matrix() }
-
-func (v *view) Degrade(ctx context.Context, overlay link.Matrix) (func(context.Context) error, error) {
+func (v *View) Degrade(ctx context.Context, overlay link.Matrix) (func(context.Context) error, error) {
 	return v.cluster.Links.Degrade(ctx, v, overlay)
 }
 
-func (v *view) Cut(ctx context.Context, paths []link.Path, mode reckon.CutMode) (func(context.Context) error, error) {
+func (v *View) Cut(ctx context.Context, paths []link.Path, mode reckon.CutMode) (func(context.Context) error, error) {
 	return v.cluster.Links.Cut(ctx, v, paths, mode)
 }
 
 // HoldAll holds the nodes concurrently, so that none delays the others.
-func (*view) HoldAll(ctx context.Context, nodes []reckon.Node, s reckon.State) (func(context.Context) error, error) {
+func (*View) HoldAll(ctx context.Context, nodes []reckon.Node, s reckon.State) (func(context.Context) error, error) {
 	return clusterstate.HoldAll(ctx, nodes, s)
 }
 
 // nodeView is a node for one strike.
 type nodeView struct {
 	node *node
-	view *view
+	view *View
 }
 
 var _ reckon.Node = nodeView{}

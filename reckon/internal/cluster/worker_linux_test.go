@@ -12,6 +12,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
 )
 
 // slowWorker is a Worker for whom everything takes its time.
@@ -37,13 +38,14 @@ func (slowWorker) AtRest(_ context.Context, do func(string) (string, error)) err
 }
 
 // workerViewOf returns a view with one worker, and what is recorded of it.
-func workerViewOf(w reckon.Worker) (*view, *[]string) {
+func workerViewOf(w reckon.Worker) (*View, *[]string) {
 	var said []string
 	clock := since{time.Now()}
-	c := New(Config{Clock: clock, Bound: time.Minute, Workers: func() []reckon.Worker { return []reckon.Worker{w} }, Event: func(e history.Event) {
+	monitor := clusterstate.NewMonitor(reckon.Serving{}, 0)
+	c := New(Config{Monitor: monitor, Clock: clock, Bound: time.Minute, Workers: func() []reckon.Worker { return []reckon.Worker{w} }, Event: func(e history.Event) {
 		said = append(said, fmt.Sprintf("%v %s %s", clock.Now(), e.Kind, e.Detail))
 	}})
-	return c.As(0, nil).(*view), &said
+	return c.As(0, nil), &said
 }
 
 // A worker is healed when its process runs: that it is back at work, which may need all that is

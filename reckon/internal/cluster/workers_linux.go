@@ -10,7 +10,7 @@ import (
 // A workerView is a worker as one strike sees it. Actions on it are recorded under the strike's number.
 type workerView struct {
 	reckon.Worker
-	view *view
+	view *View
 }
 
 // Kill kills the worker. It is healed when its process runs. That it works again, for which its
@@ -39,7 +39,7 @@ func (w workerView) Kill(ctx context.Context) (string, func(context.Context) (st
 // its bound. It records nothing where the run ended first.
 func (w workerView) seeBack(runs string) {
 	seen, err := w.Back(context.Background(), w.view.cluster.Bound)
-	if w.view.cluster.monitor.Over() { // the run stopped the workers; this one did not end by itself
+	if w.view.cluster.Monitor.Over() { // the run stopped the workers; this one did not end by itself
 		return
 	}
 	if err != nil {

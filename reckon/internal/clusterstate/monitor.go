@@ -27,15 +27,16 @@ type Leading struct {
 
 // An Observation is the last observed state of one node.
 type Observation struct {
-	Name   string
-	Up     bool          // it answered when it was last asked
-	Alive  bool          // its process runs
-	Status reckon.Status // its last answer; of a dead node, the zero Status
-	Seen   time.Duration // when it was last asked
-	Why    error         // it gave no answer then
-	Fell   error         // its process ended by itself
-	Moves  int           // how often it was started, killed, paused or resumed
-	Absent bool          // it was down before the run began, and has not answered yet: nobody waits for it
+	Name       string
+	Up         bool          // it answered when it was last asked
+	Alive      bool          // its process runs
+	Status     reckon.Status // its last answer; of a dead node, the zero Status
+	Seen       time.Duration // when it was last asked
+	Why        error         // it gave no answer then
+	Fell       error         // its process ended by itself
+	Moves      int           // how often it was started, killed, paused or resumed
+	Absent     bool          // it was down before the run began, and has not answered yet: nobody waits for it
+	Unanswered int           // operations of clients that were sent through it
 
 	claimed       uint64    // the term that it was given when it last claimed to lead; 0 once it says that it does not
 	reads, writes answers   // outcomes of clients' operations through it
@@ -138,12 +139,9 @@ func (m *Monitor) Stopped(now time.Duration, node string, why error) []history.E
 // Fell records that the node's process ended by itself, and returns the events that follow from it.
 func (m *Monitor) Fell(now time.Duration, node string, err error) []history.Event {
 	m.mu.Lock()
-	n := m.find(node)
-	n.Fell, n.Alive = err, false
-	n.reads.ended(now)
-	n.writes.ended(now)
+	m.find(node).Fell = err
 	m.mu.Unlock()
-	return m.Saw(now, node, reckon.Status{}, err)
+	return m.Stopped(now, node, err)
 }
 
 // Moved records that the node was started, killed, paused or resumed.

@@ -86,6 +86,8 @@ func (m *Monitor) Answered(a Answer) (events []history.Event) {
 	}
 	if a.OK {
 		events = n.serveAgain(a.Return)
+	} else {
+		n.Unanswered++
 	}
 	m.change()
 	return events

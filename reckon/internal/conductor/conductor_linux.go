@@ -1,6 +1,6 @@
 // Package conductor carries runs out, one call a step: Run.Carry has the steps of all runs in their order. What
 // differs between a cluster that reckon starts (package runner) and one that runs already (package observe) is
-// given to it. Simulated runs go through the same phases in virtual time (reckon/sim, Simulation.Carry), and
+// given to it. Simulated runs go through the same phases in virtual time (World.Conduct of reckon/sim), and
 // package premise compares the phases of every record with the plan. Linux only.
 package conductor
 
@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
 	"github.com/reckon-bench/reckon/reckon/internal/finals"
 	"github.com/reckon-bench/reckon/reckon/internal/fleet"
 	"github.com/reckon-bench/reckon/reckon/internal/journal"
@@ -215,4 +216,17 @@ func (r *Run) interrupted(ctx context.Context, err error) bool {
 		return true
 	}
 	return ctx.Err() != nil && errors.Is(err, context.Canceled)
+}
+
+// A Sink passes on the output of load drivers: to the record, and to the monitor, which decides which members serve.
+type Sink struct {
+	*journal.Journal
+	Monitor *clusterstate.Monitor
+}
+
+// Answered takes in the outcome of a client's operation that was sent through one member.
+func (s Sink) Answered(a clusterstate.Answer) {
+	for _, e := range s.Monitor.Answered(a) {
+		s.Event(e)
+	}
 }

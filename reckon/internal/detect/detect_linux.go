@@ -7,11 +7,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/clock"
+	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
 	"github.com/reckon-bench/reckon/reckon/trigger"
 	"github.com/reckon-bench/reckon/reckon/uprobe"
 )
@@ -24,35 +26,26 @@ const (
 	patience = 100 * time.Millisecond
 )
 
-// Config has what a detector needs from the run.
-type Config struct {
-	System  reckon.System
-	Members []reckon.Member
-	Clock   *clock.Monotonic
-	Dial    func(member string) reckon.Dial // from the member's own host
-	// Answered is given every status that a member was asked for, and is the run's own observation of it.
-	Answered func(member string, st reckon.Status, err error)
-	// Leading returns who leads by all that has been answered, and in which term. What one member says of
-	// itself is not enough: in the middle of an election it may name its new leader with its old term.
-	Leading func() (member string, term uint64)
-	Ops     func() int64         // how many operations of the load have ended
-	Member  func(pid int) string // whose process it is, "" for nobody's
+// A Cluster is what a detector asks of the running store, and tells it.
+type Cluster interface {
+	// Answers is given every status that a member was asked for, and is the run's own observation of it.
+	Answers(member string, st reckon.Status, err error)
+	// Whose returns the member whose process it is, "" for nobody's.
+	Whose(pid int) string
 }
 
 // A Detector waits for conditions. It is safe for concurrent use.
 type Detector struct {
-	Config
-	mu      sync.Mutex
-	readers map[*reader]bool
-}
-
-// New returns a detector.
-func New(c Config) *Detector { return &Detector{Config: c, readers: map[*reader]bool{}} }
-
-// A reader waits for a line of a member's log.
-type reader struct {
-	*trigger.Watch
-	found func(why string)
+	System  reckon.System
+	Members []reckon.Member
+	Clock   *clock.Monotonic
+	Dial    func(member string) reckon.Dial // from the member's own host
+	Ops     func() int64                    // how many operations of the load have ended
+	Logs    *Logs
+	Cluster Cluster
+	// Monitor knows who leads by all that has been answered, and in which term. What one member says of
+	// itself is not enough: in the middle of an election it may name its new leader with its old term.
+	Monitor *clusterstate.Monitor
 }
 
 // Until waits for the condition, at most until bound, and returns what was seen of it.
@@ -89,15 +82,7 @@ func (d *Detector) watch(ctx context.Context, tasks *sync.WaitGroup, c trigger.C
 		w := trigger.NewWatch(c, nil)
 		tasks.Go(func() { clock.Every(ctx, least, func() { found(w.Counted(d.Ops())) }) })
 	case trigger.Log:
-		r := &reader{trigger.NewWatch(c, nil), found}
-		d.mu.Lock()
-		d.readers[r] = true
-		d.mu.Unlock()
-		context.AfterFunc(ctx, func() {
-			d.mu.Lock()
-			defer d.mu.Unlock()
-			delete(d.readers, r)
-		})
+		d.Logs.read(ctx, &reader{trigger.NewWatch(c, nil), found})
 	case trigger.Uprobe:
 		return d.probe(ctx, tasks, c.Name, found)
 	case trigger.Metric:
@@ -118,7 +103,7 @@ func (d *Detector) watch(ctx context.Context, tasks *sync.WaitGroup, c trigger.C
 			if ctx.Err() != nil || err != nil {
 				return
 			}
-			d.Answered(m.Name, st, err)
+			d.Cluster.Answers(m.Name, st, err)
 			found(w.Saw(trigger.Member{Name: m.Name, Term: st.Term, Revision: st.Revision}))
 			found(w.Saw(d.leader()))
 		})
@@ -144,8 +129,8 @@ func (d *Detector) poll(ctx context.Context, tasks *sync.WaitGroup, ask func(con
 
 // leader returns the member that leads.
 func (d *Detector) leader() trigger.Member {
-	name, term := d.Leading()
-	return trigger.Member{Name: name, Leads: name != "", Term: term}
+	l := d.Monitor.Leading()
+	return trigger.Member{Name: l.Node, Leads: l.Node != "", Term: l.Term}
 }
 
 // probe waits for a member's program to enter the function.
@@ -169,7 +154,7 @@ func (d *Detector) probe(ctx context.Context, tasks *sync.WaitGroup, function st
 			if err != nil {
 				return
 			}
-			if member := d.Member(pid); member != "" {
+			if member := d.Cluster.Whose(pid); member != "" {
 				found(fmt.Sprintf("%s entered %s", member, function))
 			}
 		}
@@ -177,29 +162,44 @@ func (d *Detector) probe(ctx context.Context, tasks *sync.WaitGroup, function st
 	return nil
 }
 
-// Opener returns what opens members' logs so that conditions may wait for their lines. Without a
-// detector, that is open itself.
-func (d *Detector) Opener(open func(name string) (io.WriteCloser, error)) func(string) (io.WriteCloser, error) {
-	if d == nil {
-		return open
-	}
-	return func(member string) (io.WriteCloser, error) {
-		w, err := open(member)
-		if err != nil {
-			return nil, err
-		}
-		return d.Log(member, w), nil
-	}
+// Logs are those of the members, whose lines conditions may wait for.
+type Logs struct {
+	Create func(member string) (io.WriteCloser, error) // opens the file
+
+	mu      sync.Mutex
+	readers []*reader
 }
 
-// Log returns the writer of a member's log, whose lines conditions may wait for.
-func (d *Detector) Log(member string, w io.WriteCloser) io.WriteCloser {
-	return &log{WriteCloser: w, d: d, member: member}
+// A reader waits for a line of a member's log.
+type reader struct {
+	*trigger.Watch
+	found func(why string)
+}
+
+// read shows the reader every line until ctx ends.
+func (l *Logs) read(ctx context.Context, r *reader) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.readers = append(l.readers, r)
+	context.AfterFunc(ctx, func() {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.readers = slices.DeleteFunc(l.readers, func(other *reader) bool { return other == r })
+	})
+}
+
+// Open returns the writer of a member's log.
+func (l *Logs) Open(member string) (io.WriteCloser, error) {
+	w, err := l.Create(member)
+	if err != nil {
+		return nil, err
+	}
+	return &log{WriteCloser: w, of: l, member: member}, nil
 }
 
 type log struct {
 	io.WriteCloser
-	d      *Detector
+	of     *Logs
 	member string
 	part   []byte // of a line that has not ended
 }
@@ -209,17 +209,17 @@ const longest = 64 << 10
 
 // Write is called by one goroutine at a time, as a process writes into one pipe.
 func (l *log) Write(b []byte) (int, error) {
-	l.d.mu.Lock()
+	l.of.mu.Lock()
 	for line := range bytes.Lines(b) {
 		l.part = append(l.part, line[:min(len(line), longest-len(l.part))]...)
 		if line[len(line)-1] != '\n' {
 			break
 		}
-		for r := range l.d.readers {
+		for _, r := range l.of.readers {
 			r.found(r.Wrote(l.member, bytes.TrimSpace(l.part)))
 		}
 		l.part = l.part[:0]
 	}
-	l.d.mu.Unlock()
+	l.of.mu.Unlock()
 	return l.WriteCloser.Write(b)
 }

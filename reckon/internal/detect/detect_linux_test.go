@@ -10,6 +10,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/clock"
+	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
 	"github.com/reckon-bench/reckon/reckon/trigger"
 )
 
@@ -37,6 +38,14 @@ func (s *store) Measure(context.Context, reckon.Member, string, reckon.Dial) (fl
 	return float64(s.metrics), nil
 }
 
+// observed is a Cluster that passes answers on to its monitor.
+type observed struct {
+	Cluster
+	*clusterstate.Monitor
+}
+
+func (o observed) Answers(member string, st reckon.Status, err error) { o.Saw(0, member, st, err) }
+
 func TestUntil(t *testing.T) {
 	for _, c := range []struct{ condition, want string }{
 		{"leader-change", "n1 leads term 2"},
@@ -52,29 +61,22 @@ func TestUntil(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			system, answered, ops := &store{}, uint64(1), int64(0)
-			var mu sync.Mutex
-			d := New(Config{
-				System: system, Members: []reckon.Member{{Name: "n1"}}, Clock: clock.NewMonotonic(clock.Epoch()),
-				Dial: func(string) reckon.Dial { return nil },
-				Answered: func(_ string, st reckon.Status, _ error) {
-					mu.Lock()
-					defer mu.Unlock()
-					answered = st.Term
-				},
-				Leading: func() (string, uint64) {
-					mu.Lock()
-					defer mu.Unlock()
-					return "n1", answered
-				},
-				Ops: func() int64 { ops++; return ops },
-			})
+			monitor, ops := clusterstate.NewMonitor(reckon.Serving{}, time.Second), int64(0)
+			monitor.Add("n1")
+			monitor.Saw(0, "n1", reckon.Status{Leader: true, Term: 1}, nil)
+			d := &Detector{
+				System: &store{}, Members: []reckon.Member{{Name: "n1"}}, Clock: clock.NewMonotonic(clock.Epoch()),
+				Dial:    func(string) reckon.Dial { return nil },
+				Cluster: observed{Monitor: monitor}, Monitor: monitor,
+				Logs: &Logs{Create: func(string) (io.WriteCloser, error) { return discard{io.Discard}, nil }},
+				Ops:  func() int64 { ops++; return ops },
+			}
 			bound := time.Minute
 			if strings.Contains(c.want, "never") {
 				bound = 50 * time.Millisecond
 			}
 			if parsed.Kind == trigger.Log {
-				go write(d)
+				go write(d.Logs)
 			}
 			why, err := d.Until(t.Context(), parsed, d.Clock.Now()+bound)
 			if err != nil {
@@ -88,13 +90,13 @@ func TestUntil(t *testing.T) {
 }
 
 // write writes a log, in parts that are not lines, once somebody reads it.
-func write(d *Detector) {
+func write(d *Logs) {
 	for reading := false; !reading; time.Sleep(time.Millisecond) {
 		d.mu.Lock()
 		reading = len(d.readers) > 0
 		d.mu.Unlock()
 	}
-	w := d.Log("n1", discard{io.Discard})
+	w, _ := d.Open("n1")
 	for _, part := range []string{"first\nsec", "ond line's", " end\nsecond another end\n"} {
 		_, _ = w.Write([]byte(part))
 	}

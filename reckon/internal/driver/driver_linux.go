@@ -17,6 +17,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/moby/sys/reexec"
 	"golang.org/x/sync/errgroup"
 	"golang.org/x/sync/semaphore"
 
@@ -29,12 +30,13 @@ import (
 	"github.com/reckon-bench/reckon/reckon/internal/serveprobe"
 	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/reckon/seed"
 )
 
 // driverGC (GOGC) makes the collections of a load driver rare. Larger would cost more than it
 // gains: memory that is touched for the first time is slow.
 const driverGC = 400
+
+func init() { reexec.Register(Role, Main) }
 
 // Main is the load driver's main. It leaves half of the processors to the store: with as many threads
 // as there are processors, the runtime wakes one for most operations only to find nothing to do, which
@@ -105,7 +107,7 @@ func obey(commands <-chan string, j Job, p plan.Parts, to reckon.Dial, out *line
 		members = slices.DeleteFunc(slices.Clone(members), func(m reckon.Member) bool { return m.Name != nearest })
 	}
 	dial := p.DialLoad()
-	if s := reckon.AbilitiesOf(p.System).StickyDialer; s != nil && p.Options.Sticky() && p.Front() == nil {
+	if s := p.Can().StickyDialer; s != nil && p.Options.Sticky() && p.Front() == nil {
 		nearest := j.Setting.Nearest[j.name()]
 		members = slices.Clone(members)
 		slices.SortStableFunc(members, func(a, b reckon.Member) int { return cmp.Compare(away(a, nearest), away(b, nearest)) })
@@ -201,14 +203,10 @@ type driver struct {
 
 // preload writes what must be there, again with other values where it was not acknowledged.
 func (d *driver) preload(ctx context.Context) error {
-	for _, w := range d.parts.Workloads {
-		b := reckon.AbilitiesOfWorkload(w.Value).Preloader
-		if b == nil {
-			continue
-		}
+	for _, w := range d.parts.Preloaders() {
 		var missing map[string]bool // nil: all of them
 		for attempt := range reckon.PreloadAttempts {
-			next, err := d.attempt(ctx, b.Preload(d.job.Setting, d.job.Client, attempt), missing)
+			next, err := d.attempt(ctx, w.Value.Preload(d.job.Setting, d.job.Client, attempt), missing)
 			if missing = next; len(missing) == 0 {
 				break
 			}
@@ -294,20 +292,11 @@ func (d *driver) offer(ctx context.Context, start time.Duration) Report {
 		Timeout: d.job.Setting.OpTimeout, InFlight: plan.MaxInFlight, Index: d.job.Client, Clients: len(d.job.Setting.Clients),
 		Processes: &d.processes,
 	})
-	ops, end := load.Merge(d.streams()), start+d.job.Setting.Duration
+	ops, end := load.Merge(d.parts.Streams(d.job.Setting, d.job.Client)), start+d.job.Setting.Duration
 	if n := d.job.Setting.Callers(d.job.Client); n > 0 {
 		return newReport(g.OfferClosed(ctx, ops, n, start, end))
 	}
 	return newReport(g.Offer(ctx, ops, start, end))
-}
-
-// streams are the workloads' operations for this client.
-func (d *driver) streams() (all []iter.Seq[reckon.Op]) {
-	for _, w := range d.parts.Workloads {
-		rng := seed.Stream(d.parts.Options.Seed, fmt.Sprintf("workload %s client %d", w.Name, d.job.Client))
-		all = append(all, w.Value.Ops(d.job.Setting, d.job.Client, rng))
-	}
-	return all
 }
 
 // startExternal starts the client program, with the whole load.
@@ -315,7 +304,8 @@ func (d *driver) startExternal(ctx context.Context) (*external.Program, error) {
 	o := d.parts.Options
 	return external.Start(ctx, external.Config{
 		Command: parts.FillClientCmd(o.ClientCmd, d.targets(), d.job.Client), Env: reckon.ToolsOf(d.parts.System, d.members).Env, Ready: o.ClientReady, Log: os.Stderr,
-		Ops: load.Merge(d.streams()), Prerequisites: d.prerequisites, Duration: d.job.Setting.Duration,
+		Ops:           load.Merge(d.parts.Streams(d.job.Setting, d.job.Client)),
+		Prerequisites: d.prerequisites, Duration: d.job.Setting.Duration,
 		OpTimeout: d.job.Setting.OpTimeout, Members: d.job.Members,
 		Name: d.job.name(), Index: d.job.Client, Clients: len(d.job.Setting.Clients), Clock: d.clock,
 		Processes: &d.processes, Record: d.out.op, Progress: d.count,
@@ -336,12 +326,8 @@ func (d *driver) targets() (urls []string) {
 // program to the store. The writes are reckon's own, because the checks need the revisions at which
 // they took effect.
 func (d *driver) prerequisites(yield func(reckon.Op) bool) {
-	for _, w := range d.parts.Workloads {
-		b := reckon.AbilitiesOfWorkload(w.Value).Preloader
-		if b == nil {
-			continue
-		}
-		for op := range b.Preload(d.job.Setting, d.job.Client, 0) {
+	for _, w := range d.parts.Preloaders() {
+		for op := range w.Value.Preload(d.job.Setting, d.job.Client, 0) {
 			if !yield(reckon.Op{Kind: history.Read, Key: op.Key}) {
 				return
 			}

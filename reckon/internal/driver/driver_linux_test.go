@@ -149,7 +149,7 @@ func BenchmarkOffer(b *testing.B) {
 func benchmarkOffer(b *testing.B, rate int) {
 	const length = 2 * time.Second
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
-	defer debug.SetGCPercent(debug.SetGCPercent(driverGC)) // as DriverMain does
+	defer debug.SetGCPercent(debug.SetGCPercent(driverGC)) // as Main does
 	for b.Loop() {
 		mono := clock.NewMonotonic(clock.Epoch())
 		d := newDriver(plan.Parts{}, Job{Epoch: mono.Epoch()}, nil, nil, newLineWriter(io.Discard))
