@@ -54,7 +54,6 @@ func newExport() *cobra.Command {
 	cmd.Flags().BoolVar(&all, "all", false, "every operation, not only those of the load: the preload, and the final reads from each member, too")
 	cmd.Flags().BoolVar(&safe, "safe-cells", false, "of csv: put an apostrophe before text that a spreadsheet would take for a formula")
 	_ = cmd.RegisterFlagCompletionFunc("format", cobra.FixedCompletions(export.Formats(), cobra.ShellCompDirectiveNoFileComp)) // the flag is there
-	cmd.SetFlagErrorFunc(flagError)
 	return cmd
 }
 

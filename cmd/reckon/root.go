@@ -72,13 +72,13 @@ load, injects faults on a schedule, records every operation, verifies the record
 		c.GroupID = groupRecords
 	}
 	// In the order of use, in which help lists them.
-	root.AddCommand(run, observe.New(groupStart, flagError), observe.NewMark(groupStart), printed, newDoctor(), alsoSystem(program.New(groupStart, flagError)), newList(), many[0], newReport(), compare.New(groupRead, flagError), newRerun(), matrix.New(groupMany, flagError), newSimulate())
-	root.AddCommand(newHunt(), hunt.NewShrink(groupBugs, flagError))
-	root.AddCommand(zoo.New(groupBugs, flagError)...)
-	root.AddCommand(crashstates.New(groupBugs, flagError), newLab(), newTwin(), newTune(), atlas.New(groupVirtual, flagError))
+	root.AddCommand(run, observe.New(groupStart), observe.NewMark(groupStart), printed, newDoctor(), alsoSystem(program.New(groupStart)), newList(), many[0], newReport(), compare.New(groupRead), newRerun(), matrix.New(groupMany), newSimulate())
+	root.AddCommand(newHunt(), hunt.NewShrink(groupBugs))
+	root.AddCommand(zoo.New(groupBugs)...)
+	root.AddCommand(crashstates.New(groupBugs), newLab(), newTwin(), newTune(), atlas.New(groupVirtual))
 	root.AddCommand(newCheck(), newExport(), compare.NewPlot(groupRecords))
 	root.AddCommand(many[1:]...)
-	root.AddCommand(matrix.NewMerge(groupRecords, flagError), data.New(groupData, flagError), kibishii.New(groupData, flagError), alsoSystem(gossip.New(groupData, flagError)), newVersion(), newMan())
+	root.AddCommand(matrix.NewMerge(groupRecords), data.New(groupData), kibishii.New(groupData), alsoSystem(gossip.New(groupData)), newVersion(), newMan())
 	root.SetHelpCommand(newHelp())
 	root.SetHelpCommandGroupID(groupAbout)
 	root.SetCompletionCommandGroupID(groupAbout)
@@ -219,7 +219,8 @@ func parseWords(cmd *cobra.Command, args []string) (plan.Words, error) {
 	return plan.Words{System: args[0], Topology: args[1], Workload: args[2], Fault: args[3]}, nil
 }
 
-// flagError words the error of a wrong flag. For an unknown one it adds the nearest known flag.
+// flagError words the error of a wrong flag, also for all commands below the root. For an unknown one it adds the
+// nearest known flag.
 func flagError(cmd *cobra.Command, err error) error {
 	name, ok := strings.CutPrefix(err.Error(), "unknown flag: --")
 	if !ok {

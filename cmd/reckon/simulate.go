@@ -22,7 +22,7 @@ func newSimulate() *cobra.Command {
   reckon simulate trials --runs 10000                            etcd in scenarios drawn from the seeds`,
 	}
 	o.Bind(cmd.Flags())
-	cmd.AddCommand(simulate.Trials(flagError), simulate.Scenarios(flagError))
+	cmd.AddCommand(simulate.Trials(), simulate.Scenarios())
 	takeWords(cmd, plan.Simulated, func(cmd *cobra.Command, p *plan.Plan, l local) error {
 		o.Location, o.Debug, o.Record = l.location, l.debug, l.record
 		return simulate.Run(cmd, p, o)

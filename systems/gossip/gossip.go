@@ -35,8 +35,8 @@ import (
 // of which a command failed.
 const failed exit.Status = 1
 
-// New returns the command, in the group of commands. flagError words the error of a wrong flag.
-func New(group string, flagError func(*cobra.Command, error) error) *cobra.Command {
+// New returns the command, in the group of commands.
+func New(group string) *cobra.Command {
 	parent := &cobra.Command{
 		Use: "gossip", Short: "Run a member of the gossip store that comes with reckon, or talk to one", GroupID: group,
 		Long: `Run a member of the gossip key-value store, which has no leader, or open a prompt on a cluster of it.
@@ -45,7 +45,7 @@ Members speak etcd's v3 API, as far as its semantics go: etcdctl put, get, del a
   reckon gossip serve --name b --listen-peer 127.0.0.1:5002 --listen-client 127.0.0.1:6002 --join 127.0.0.1:5001
   reckon gossip cli --endpoints 127.0.0.1:6001`,
 	}
-	return suite.New(parent, flagError, newServe(), newCLI())
+	return suite.New(parent, newServe(), newCLI())
 }
 
 func newServe() *cobra.Command {

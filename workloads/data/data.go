@@ -49,11 +49,8 @@ Exit status: 0 success, 1 something is damaged, 2 wrong usage or it could not be
 // damaged is the exit status of a verify that found something.
 const damaged exit.Status = 1
 
-// A FlagError words the error of a wrong flag.
-type FlagError func(*cobra.Command, error) error
-
 // New returns the command, in the group of commands.
-func New(group string, flagError FlagError) *cobra.Command {
+func New(group string) *cobra.Command {
 	parent := &cobra.Command{
 		Use: "data", Short: "Generate and verify file systems whose every byte names its origin", GroupID: group,
 		Long: `Generate file systems: directories, files, symbolic and hard links, holes and attributes, all from a seed; take them
@@ -61,7 +58,7 @@ through generations of changes; verify them without a copy; and say of any bytes
 offset they come from.
 ` + exits,
 	}
-	return suite.New(parent, flagError, newGenerate(), newAdvance(), newVerify(), newIdentify(), newStat(), newMount(), newServe(), newExpect())
+	return suite.New(parent, newGenerate(), newAdvance(), newVerify(), newIdentify(), newStat(), newMount(), newServe(), newExpect())
 }
 
 // interruptible returns a context that an interrupt ends.
@@ -69,10 +66,10 @@ func interruptible(cmd *cobra.Command) (context.Context, context.CancelFunc) {
 	return signal.NotifyContext(cmd.Context(), child.Interrupts()...)
 }
 
-// oneDirectory takes the only argument.
-func oneDirectory(cmd *cobra.Command, args []string) (string, error) {
+// oneDirectory refuses any arguments but one.
+func oneDirectory(cmd *cobra.Command, args []string) error {
 	if len(args) != 1 {
-		return "", fmt.Errorf("data %s: want one directory, and got %d", cmd.Name(), len(args))
+		return fmt.Errorf("data %s: want one directory, and got %d", cmd.Name(), len(args))
 	}
-	return args[0], nil
+	return nil
 }

@@ -35,12 +35,9 @@ func newGenerate() *cobra.Command {
 		Long: `Write file systems into a directory, which may be absent or empty: one into DIR itself, several into DIR/host1 and so
 on. At the end all of it is on the disk. The same command goes on with what an interrupted one has left.
 ` + exits,
+		Args: oneDirectory,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			dir, err := oneDirectory(cmd, args)
-			if err != nil {
-				return err
-			}
-			places, err := s.places(dir)
+			places, err := s.places(args[0])
 			if err != nil {
 				return err
 			}
@@ -107,12 +104,9 @@ func newAdvance() *cobra.Command {
 		Long: `Take the file systems in a directory to their next generation, in place: only what changes is touched. The same command
 goes on with what an interrupted one has left.
 ` + exits,
+		Args: oneDirectory,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			dir, err := oneDirectory(cmd, args)
-			if err != nil {
-				return err
-			}
-			places, labels, err := s.labelled(dir)
+			places, labels, err := s.labelled(args[0])
 			if err != nil {
 				return err
 			}

@@ -26,11 +26,8 @@ func newMount() *cobra.Command {
 interrupted or unmounted. With --restore G there is also restoreG: what is written there is compared with generation G as
 it arrives, wrong writes fail, and restoreG.report.json says at any time what is missing, extra or wrong.
 ` + exits,
+		Args: oneDirectory,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			dir, err := oneDirectory(cmd, args)
-			if err != nil {
-				return err
-			}
 			trees, expected, err := s.trees()
 			if err != nil {
 				return err
@@ -46,7 +43,7 @@ it arrives, wrong writes fail, and restoreG.report.json says at any time what is
 			if err != nil {
 				return err
 			}
-			return serveUntilUnmounted(cmd, dir, folders, all)
+			return serveUntilUnmounted(cmd, args[0], folders, all)
 		},
 	}
 	fs := cmd.Flags()

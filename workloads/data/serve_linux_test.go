@@ -49,7 +49,7 @@ func (r *running) rest() string {
 
 // command returns the command with these arguments.
 func command(args ...string) *cobra.Command {
-	root := New("", func(_ *cobra.Command, err error) error { return err })
+	root := New("")
 	root.SilenceErrors, root.SilenceUsage = true, true
 	root.SetArgs(args)
 	return root

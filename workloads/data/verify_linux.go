@@ -38,13 +38,10 @@ modes, owners, times and extended attributes, and that there is nothing else. Of
 generation and offset they come from. What they are is read from their labels, which a backup keeps too;
 without one, --config says it, or flags.
 ` + exits,
+		Args: oneDirectory,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			dir, err := oneDirectory(cmd, args)
-			if err != nil {
-				return err
-			}
 			v.given = cmd.Flags().Changed
-			ok, err := v.run(cmd, dir)
+			ok, err := v.run(cmd, args[0])
 			if err == nil && v.plot != "" && len(v.damaged) > 0 {
 				err = show.WrongBytes(v.plot, v.damaged)
 			}

@@ -48,35 +48,30 @@ import (
 const exits = `
 Exit status: 0 success, 1 something failed or is damaged, 64 wrong usage (2 means something else in "kibishii run").`
 
-// A FlagError words the error of a wrong flag.
-type FlagError func(*cobra.Command, error) error
-
 // New returns the command, in the group of commands.
-func New(group string, flagError FlagError) *cobra.Command {
+func New(group string) *cobra.Command {
 	parent := &cobra.Command{
 		Use: "kibishii", Short: "Generate and verify trees of self-verifying files, in Kibishii's format", GroupID: group,
 		Long: `Generate trees of files whose every block says where it belongs and carries a checksum, and verify them:
 in the format of Kibishii, so that either verifies what the other generated.
 ` + exits,
 	}
-	suite.New(parent, wrongFlag(flagError), newTree(kibishii.CmdGenerate), newTree(kibishii.CmdVerify), newWorker(), newRun())
+	parent.SetFlagErrorFunc(wrongFlag)
+	suite.New(parent, newTree(kibishii.CmdGenerate), newTree(kibishii.CmdVerify), newWorker(), newRun())
 	run := parent.RunE
 	parent.RunE = func(cmd *cobra.Command, args []string) error { return exit.Usage(run(cmd, args)) }
 	return parent
 }
 
-// wrongFlag returns the function that words the error of a wrong flag. For an unknown one it names
-// the nearest, and all that are known.
-func wrongFlag(flagError FlagError) FlagError {
-	return func(cmd *cobra.Command, err error) error {
-		var unknown *pflag.NotExistError
-		if !errors.As(err, &unknown) || len(unknown.GetSpecifiedName()) < 2 {
-			return exit.Usage(flagError(cmd, err))
-		}
-		var known []string
-		cmd.Flags().VisitAll(func(f *pflag.Flag) { known = append(known, "--"+f.Name) })
-		return exit.Usage(flags.Suggest("flag", "--"+unknown.GetSpecifiedName(), known))
+// wrongFlag words the error of a wrong flag. For an unknown one it names the nearest, and all that are known.
+func wrongFlag(cmd *cobra.Command, err error) error {
+	var unknown *pflag.NotExistError
+	if !errors.As(err, &unknown) || len(unknown.GetSpecifiedName()) < 2 {
+		return exit.Usage(cmd.Root().FlagErrorFunc()(cmd, err))
 	}
+	var known []string
+	cmd.Flags().VisitAll(func(f *pflag.Flag) { known = append(known, "--"+f.Name) })
+	return exit.Usage(flags.Suggest("flag", "--"+unknown.GetSpecifiedName(), known))
 }
 
 // bindSpec declares the flags that describe a tree. Their defaults are those of Velero's tests.

@@ -71,8 +71,8 @@ func (c *comparing) bind(fs *pflag.FlagSet) {
 	c.look.BindLabels(fs, "A=NAME or B=NAME: what figures and tables call a side")
 }
 
-// New returns the command; flagError words the errors of its flags.
-func New(group string, flagError func(*cobra.Command, error) error) *cobra.Command {
+// New returns the command.
+func New(group string) *cobra.Command {
 	var c comparing
 	cmd := &cobra.Command{
 		Use:   "compare A... -- B...",
@@ -113,7 +113,6 @@ one plan, or of the same plans as the other; both may differ in one thing, which
 	}
 	c.bind(cmd.Flags())
 	words.AddFlags(cmd.Flags())
-	cmd.SetFlagErrorFunc(flagError)
 	words.CompleteChoices(cmd)
 	cmd.SetHelpFunc(help)
 	return cmd

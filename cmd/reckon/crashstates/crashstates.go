@@ -33,7 +33,7 @@ type options struct {
 }
 
 // New returns the command.
-func New(group string, flagError func(*cobra.Command, error) error) *cobra.Command {
+func New(group string) *cobra.Command {
 	var o options
 	cmd := &cobra.Command{
 		Use:     "crash-states <system> <workload> [-- FLAG...]",
@@ -59,7 +59,6 @@ The exit status is 1 if a write is missing or the store does not start.`,
 	fs.Uint64Var(&o.seed, "seed", 1, "what the load and the images are derived from")
 	flags.SecondsVar(fs, &o.duration, "duration", 10*time.Second, "how long the load lasts")
 	fs.StringVar(&o.location, "result-location", "", "the run's directory, which must not exist (default runs/TIME-crash-states)")
-	cmd.SetFlagErrorFunc(flagError)
 	return cmd
 }
 

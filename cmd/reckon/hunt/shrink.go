@@ -24,7 +24,7 @@ import (
 )
 
 // NewShrink returns the command.
-func NewShrink(group string, flagError func(*cobra.Command, error) error) *cobra.Command {
+func NewShrink(group string) *cobra.Command {
 	var location, name string
 	var budget time.Duration
 	cmd := &cobra.Command{
@@ -53,7 +53,6 @@ A run that was made in the lab is reduced there, and what still fails can be rep
 	fs.StringVar(&location, "result-location", "", "the directory of the runs, which must not exist (default runs/TIME-shrink)")
 	fs.StringVar(&name, "check", "", "the check that must fail (default: the first that did)")
 	flags.SecondsVar(fs, &budget, "budget", 15*time.Minute, "how long to go on; what was reached by then counts")
-	cmd.SetFlagErrorFunc(flagError)
 	return cmd
 }
 

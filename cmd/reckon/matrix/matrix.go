@@ -35,9 +35,8 @@ type matrixCall struct {
 	campaign.Options
 }
 
-// New returns the command matrix, in the group of commands. flagError words the error of a wrong
-// flag.
-func New(group string, flagError func(*cobra.Command, error) error) *cobra.Command {
+// New returns the command matrix, in the group of commands.
+func New(group string) *cobra.Command {
 	var call matrixCall
 	cmd := &cobra.Command{
 		Use: "matrix FILE.yaml", Short: "Run every combination of the arguments and flags in a file, and index the results", GroupID: group,
@@ -90,7 +89,6 @@ The exit status is that of the worst cell: invalid 1, harness 3, unknown or not 
 	fs.IntVar(&call.submit.Shards, "shards", 4, "with --submit, the number of shards")
 	fs.BoolVar(&call.runner.KeepData, "keep-data", false, "keep the data of nodes and workers of every run (kept in any case when a run is invalid or unknown)")
 	fs.StringVar(&call.runner.WorkDir, "work-dir", "", "run each cell in this directory, and copy its record to the matrix's when it has ended: a local disk, where the results are on a network file system")
-	cmd.SetFlagErrorFunc(flagError)
 	return cmd
 }
 

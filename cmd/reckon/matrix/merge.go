@@ -16,9 +16,8 @@ import (
 	"github.com/reckon-bench/reckon/results/matrix/campaign"
 )
 
-// NewMerge returns the command merge, in the group of commands. flagError words the error of a
-// wrong flag.
-func NewMerge(group string, flagError func(*cobra.Command, error) error) *cobra.Command {
+// NewMerge returns the command merge, in the group of commands.
+func NewMerge(group string) *cobra.Command {
 	var out string
 	cmd := &cobra.Command{
 		Use: "merge DIR... --output DIR", Short: "Join the shards of a matrix, or runs that observed one cluster from several places; the worst verdict is the exit status", GroupID: group,
@@ -49,7 +48,6 @@ place is called as the run's directory. Their clocks need not agree: the cluster
 	}
 	cmd.Flags().StringVarP(&out, "output", "o", "", "the directory to make, which must not exist")
 	flags.Former(cmd.Flags(), "out", "output")
-	cmd.SetFlagErrorFunc(flagError)
 	return cmd
 }
 

@@ -36,7 +36,7 @@ func TestMergeDrawsTheWhole(t *testing.T) {
 		must(t, d.Write())
 		args = append(args, d.Path())
 	}
-	merge := NewMerge("", nil)
+	merge := NewMerge("")
 	merge.SetArgs(append(args, "--output", filepath.Join(root, "whole")))
 	must(t, merge.Execute())
 	whole, err := campaign.Open(filepath.Join(root, "whole"))

@@ -52,7 +52,7 @@ type call struct {
 }
 
 // New returns the command.
-func New(group string, flagError func(*cobra.Command, error) error) *cobra.Command {
+func New(group string) *cobra.Command {
 	c := &call{own: pflag.NewFlagSet("", pflag.ContinueOnError)}
 	cmd := &cobra.Command{
 		Use: "observe [WORKLOAD] --endpoints URL,...", Short: "Load, record, checks and report for an etcd cluster that runs already", GroupID: group,
@@ -74,7 +74,6 @@ It never compacts, defragments, moves leaders or changes members. Workloads: ` +
 		},
 	}
 	c.bind(cmd.Flags())
-	cmd.SetFlagErrorFunc(flagError)
 	words.CompleteChoices(cmd)
 	return cmd
 }

@@ -20,8 +20,8 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// New returns the command, in the group of commands. flagError words the error of a wrong flag.
-func New(group string, flagError func(*cobra.Command, error) error) *cobra.Command {
+// New returns the command, in the group of commands.
+func New(group string) *cobra.Command {
 	parent := &cobra.Command{
 		Use: "program", Short: "Try the description of a store of your own", GroupID: group,
 		Long: "Try the description of a store of your own, or of one that comes with reckon, before a run does.",
@@ -29,7 +29,7 @@ func New(group string, flagError func(*cobra.Command, error) error) *cobra.Comma
   reckon program check zookeeper
   reckon program simple uniform leader --program mystore.yaml`,
 	}
-	return suite.New(parent, flagError, newCheck())
+	return suite.New(parent, newCheck())
 }
 
 func newCheck() *cobra.Command {

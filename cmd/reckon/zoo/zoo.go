@@ -18,12 +18,11 @@ import (
 	"github.com/reckon-bench/reckon/results/zoo"
 )
 
-// New returns the commands zoo and audit. flagError words the errors of their flags.
-func New(group string, flagError func(*cobra.Command, error) error) []*cobra.Command {
+// New returns the commands zoo and audit.
+func New(group string) []*cobra.Command {
 	commands := []*cobra.Command{newZoo(), newAudit()}
 	for _, c := range commands {
 		c.GroupID = group
-		c.SetFlagErrorFunc(flagError)
 	}
 	return commands
 }

@@ -8,8 +8,8 @@ import (
 )
 
 // New gives the parent its commands, and returns it. Alone it prints its help; another word than
-// theirs is refused with the nearest. flagError words the errors of their flags.
-func New(parent *cobra.Command, flagError func(*cobra.Command, error) error, commands ...*cobra.Command) *cobra.Command {
+// theirs is refused with the nearest.
+func New(parent *cobra.Command, commands ...*cobra.Command) *cobra.Command {
 	parent.Args = cobra.ArbitraryArgs // judged here, where a command can be suggested
 	parent.RunE = func(cmd *cobra.Command, args []string) error {
 		if len(args) == 0 {
@@ -21,7 +21,6 @@ func New(parent *cobra.Command, flagError func(*cobra.Command, error) error, com
 		}
 		return flags.Suggest("command", args[0], known)
 	}
-	parent.SetFlagErrorFunc(flagError)
 	parent.AddCommand(commands...)
 	return parent
 }

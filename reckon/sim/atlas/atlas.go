@@ -34,8 +34,8 @@ type call struct {
 	sample   int
 }
 
-// New returns the command, in the group of commands. flagError words the errors of its flags.
-func New(group string, flagError func(*cobra.Command, error) error) *cobra.Command {
+// New returns the command, in the group of commands.
+func New(group string) *cobra.Command {
 	var c call
 	cmd := &cobra.Command{
 		Use: "atlas", Short: "Simulate etcd's raft on every connectivity graph of three or five members", GroupID: group,
@@ -66,7 +66,6 @@ a --shard, copy all runs-*.tsv into one directory, and call reckon atlas once mo
 	fs.StringVar(&c.location, "result-location", "", "the directory of the results; runs that it has are not repeated (default runs/TIME-atlas)")
 	fs.BoolVar(&c.dryRun, "dry-run", false, "print how many runs there are, and how long they take")
 	fs.IntVar(&c.sample, "sample", 0, "simulate nothing, and print the commands that run so many cells, drawn at random, on real clusters")
-	cmd.SetFlagErrorFunc(flagError)
 	return cmd
 }
 

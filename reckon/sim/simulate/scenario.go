@@ -32,7 +32,7 @@ func (l *looking) bind(fs *pflag.FlagSet) {
 }
 
 // Scenarios returns the command that plays scenario files.
-func Scenarios(flagError func(*cobra.Command, error) error) *cobra.Command {
+func Scenarios() *cobra.Command {
 	var l looking
 	cmd := &cobra.Command{
 		Use:   "scenario FILE...",
@@ -70,7 +70,6 @@ func Scenarios(flagError func(*cobra.Command, error) error) *cobra.Command {
 		},
 	}
 	l.bind(cmd.Flags())
-	cmd.SetFlagErrorFunc(flagError)
 	return cmd
 }
 

@@ -44,9 +44,8 @@ const (
 	defaultRate     = 100
 )
 
-// Trials returns the command that simulates etcd in scenarios drawn from seeds. flagError words the
-// errors of its flags.
-func Trials(flagError func(*cobra.Command, error) error) *cobra.Command {
+// Trials returns the command that simulates etcd in scenarios drawn from seeds.
+func Trials() *cobra.Command {
 	t := trials{}
 	cmd := &cobra.Command{
 		Use:   "trials",
@@ -70,7 +69,6 @@ with the command that repeats it; with --runs 1 so is all that was drawn.`,
 	fs.BoolVar(&t.reach, "coverage", false, "count what the seeds exercise, such as raft's messages and states and which faults overlap, and name what none does")
 	t.replay.bind(fs)
 	t.looking.bind(fs)
-	cmd.SetFlagErrorFunc(flagError)
 	return cmd
 }
 
