@@ -2,10 +2,6 @@ package sim
 
 import (
 	"context"
-	"fmt"
-	"iter"
-	"maps"
-	"slices"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -13,120 +9,86 @@ import (
 	"github.com/reckon-bench/reckon/reckon/internal/load"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/reckon/seed"
 	"github.com/reckon-bench/reckon/reckon/sim/client"
-	"github.com/reckon-bench/reckon/reckon/sim/internal/loop"
 	"github.com/reckon-bench/reckon/reckon/sim/internal/world"
+	"github.com/reckon-bench/reckon/reckon/sim/store"
 )
 
-func sortedKeys[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }
-
-// offerPlan queues each client's operations, one at a time. They are those of a real run of the
-// plan.
-func (s *Simulation) offerPlan(start time.Duration) {
+// offerPlan has each client offer the operations that it would in a real run of the plan.
+func (s *Simulation) offerPlan() {
 	for i, name := range s.plan.Setting.Clients {
-		var streams []iter.Seq[reckon.Op]
-		for _, w := range s.plan.Workloads {
-			rng := seed.Stream(s.Seed, fmt.Sprintf("workload %s client %d", w.Name, i))
-			streams = append(streams, w.Value.Ops(s.plan.Setting, i, rng))
-		}
-		next, stop := iter.Pull(load.Merge(streams))
 		s.offered[name] = 0
-		var queue func()
-		queue = func() {
-			op, ok := next()
-			if op.Due += start; !ok || op.Due >= s.end {
-				stop()
-				return
-			}
-			s.Loop.At(op.Due, loop.Label{Kind: loop.Scenario, Subject: loop.Nobody, Content: world.Content(op)}, func() {
-				s.offered[name]++
-				s.Begin(i, -1, op, func(history.Op) { s.ended++ })
-				queue()
-			})
-		}
-		queue()
-		s.OnClose(stop)
+		s.Offer(load.Merge(s.plan.Streams(s.plan.Setting, i)), s.end, world.Content, func(op history.Op) {
+			s.offered[name]++
+			s.Begin(i, -1, op, func(history.Op) { s.ended++ })
+		})
 	}
 }
 
 // watchPlan opens the workloads' watch streams, each at its time. They stay open until s.resting.
 func (s *Simulation) watchPlan(start time.Duration) {
-	for i, name := range s.plan.Setting.Clients {
-		n := 0
-		for _, w := range s.plan.Workloads {
-			watching := reckon.AbilitiesOfWorkload(w.Value).WatchStarter
-			if watching == nil {
-				continue
+	for i := range s.plan.Setting.Clients {
+		for _, w := range s.plan.Watches(s.plan.Setting, i) {
+			x := w.Value
+			s.streams++
+			watch := client.Watch{
+				Key: x.Key, Prefix: x.Prefix, From: x.From, Move: x.Move, First: x.First, Progress: x.Progress,
 			}
-			for _, x := range watching.Watches(s.plan.Setting, i) {
-				n++
-				stream := fmt.Sprintf("%s/%d", name, n)
-				s.streams++
-				s.Clients[i].Watch(start+x.Open, client.Watch{Key: x.Key, Prefix: x.Prefix, From: x.From, Move: x.Move, First: x.First, Progress: x.Progress}, func(n history.Notice) {
-					n.Stream, n.At = stream, s.Loop.Now()
-					s.History.Notices = append(s.History.Notices, n)
-				}, func() bool { return s.resting }, func() { s.streams-- })
-			}
+			s.Clients[i].Watch(start+x.Open, watch, func(n history.Notice) {
+				n.Stream, n.At = w.Name, s.Loop.Now()
+				s.History.Notices = append(s.History.Notices, n)
+			}, func() bool { return s.resting }, func() { s.streams-- })
 		}
 	}
 }
 
-// rest has the streams catch up, and ends them.
-func (s *Simulation) rest() {
-	s.resting = true
-	s.Until(s.Loop.Now()+s.plan.Bounds.Settle, func() bool { return s.streams == 0 })
-}
-
-// preload writes what must be in the store, again with other values where it was not acknowledged.
-func (s *Simulation) preload() bool {
+// preload writes what must be in the store.
+func (s *Simulation) preload() error {
 	deadline := s.Loop.Now() + s.plan.Bounds.Preload
 	for i := range s.plan.Setting.Clients {
-		for _, w := range s.plan.Workloads {
-			p := reckon.AbilitiesOfWorkload(w.Value).Preloader
-			if p == nil {
-				continue
-			}
-			var missing map[string]bool // nil: all of them
-			for attempt := 0; attempt < reckon.PreloadAttempts && (missing == nil || len(missing) > 0); attempt++ {
-				var ops []history.Op
-				for op := range p.Preload(s.plan.Setting, i, attempt) {
-					if missing == nil || missing[op.Key] {
-						ops = append(ops, op)
-					}
-				}
-				missing = map[string]bool{}
-				s.inTurn(ops, func(op history.Op, then func(history.Op)) { s.Begin(i, -1, op, then) }, func(op history.Op) {
-					if op.Outcome != history.OK {
-						missing[op.Key] = true
-					}
-				})
-				if !s.Until(deadline, s.Idle) {
-					return false
-				}
-			}
-			if len(missing) > 0 {
-				return false
+		for _, w := range s.plan.Preloaders() {
+			if !s.preloaded(w.Value, i, deadline) {
+				return s.endWith(history.NewHarness("the preload was not acknowledged"))
 			}
 		}
 	}
-	return true
+	return nil
 }
 
-// inTurn begins the operations, plan.AtOnce of them at a time, and calls done with the outcome of
-// each.
-func (s *Simulation) inTurn(ops []history.Op, begin func(history.Op, func(history.Op)), done func(history.Op)) {
-	next := 0
+// preloaded has the client write its keys, again with other values where they were not acknowledged, and reports
+// whether all were by the deadline.
+func (s *Simulation) preloaded(p reckon.Preloader, client int, deadline time.Duration) bool {
+	var missing map[string]bool // nil: all of them
+	for attempt := range reckon.PreloadAttempts {
+		var ops []history.Op
+		for op := range p.Preload(s.plan.Setting, client, attempt) {
+			if missing == nil || missing[op.Key] {
+				ops = append(ops, op)
+			}
+		}
+		missing = map[string]bool{}
+		s.inTurn(client, -1, ops, 1, func(op history.Op) { missing[op.Key] = true })
+		if idle := s.Until(deadline, s.Idle); !idle || len(missing) == 0 {
+			return idle
+		}
+	}
+	return false
+}
+
+// inTurn has the client insist on the operations, plan.AtOnce of them at a time, and calls failed with each that
+// is not answered.
+func (s *Simulation) inTurn(client, member int, ops []history.Op, attempts int, failed func(history.Op)) {
 	var one func()
 	one = func() {
-		if next == len(ops) {
+		if len(ops) == 0 {
 			return
 		}
-		op := ops[next]
-		next++
-		op.Due = s.Loop.Now()
-		begin(op, func(op history.Op) {
-			done(op)
+		op := ops[0]
+		ops = ops[1:]
+		s.Insist(client, member, op, attempts, func(op history.Op) {
+			if op.Outcome != history.OK {
+				failed(op)
+			}
 			one()
 		})
 	}
@@ -162,38 +124,29 @@ func (s *Simulation) answers() bool {
 const finalAttempts = 3
 
 // readAll reads every key through every member.
-func (s *Simulation) readAll() {
+func (s *Simulation) readAll() error {
 	for m, n := range s.Nodes {
 		var ops []history.Op
-		for _, w := range s.plan.Workloads {
-			if f := reckon.AbilitiesOfWorkload(w.Value).FinalReader; f != nil {
-				for op := range f.Final(s.plan.Setting) {
-					op.Client = n.Name
-					ops = append(ops, op)
-				}
-			}
+		for op := range s.plan.Finals(s.plan.Setting) {
+			op.Client = n.Name
+			ops = append(ops, op)
 		}
-		var read func(left int) func(history.Op, func(history.Op))
-		read = func(left int) func(history.Op, func(history.Op)) {
-			return func(op history.Op, then func(history.Op)) {
-				s.Begin(len(s.Clients)-1, m, op, func(got history.Op) {
-					if got.Outcome != history.OK && left > 1 {
-						op.Due = s.Loop.Now()
-						read(left-1)(op, then)
-						return
-					}
-					then(got)
-				})
-			}
-		}
-		s.inTurn(ops, read(finalAttempts), func(history.Op) {})
+		s.inTurn(len(s.Clients)-1, m, ops, finalAttempts, func(history.Op) {}) // they are on record
 	}
 	s.Until(s.Loop.Now()+s.plan.Bounds.Final, s.Idle)
+	return nil
 }
 
-// collectPlan records the first member's account of its past, and all members' hashes at one
+// collect records what the members know of their past, and wants them to forget deletions.
+func (s *Simulation) collect() error {
+	s.recordAccount()
+	store.Forgets(s.World, s.plan.Bounds.Settle)
+	return nil
+}
+
+// recordAccount records the first member's account of its past, and all members' hashes at one
 // revision, if they reach one: of a system whose revisions are the cluster's.
-func (s *Simulation) collectPlan() {
+func (s *Simulation) recordAccount() {
 	if s.plan.Setting.Revisions == reckon.LocalRevisions {
 		return
 	}

@@ -52,30 +52,23 @@ func (s *Simulation) Record(rec reckon.Recorder) error { return Record(&s.Histor
 func Record(h *history.History, rec reckon.Recorder) error {
 	events := slices.Clone(h.Events)
 	slices.SortStableFunc(events, func(a, b history.Event) int { return int(a.At - b.At) })
-	for _, record := range []func() error{
-		func() error { return eachOf(events, rec.Event) },
-		func() error {
-			for _, o := range h.Each() {
-				if err := rec.Op(*o); err != nil {
-					return err
-				}
-			}
-			return nil
-		},
-		func() error { return eachOf(h.Changes, rec.Change) },
-		func() error {
-			return eachOf(h.Notices, func(n history.Notice) error {
-				line, err := json.Marshal(n)
-				if err != nil {
-					return err
-				}
-				return rec.Notices(append(line, '\n'))
-			})
-		},
-	} {
-		if err := record(); err != nil {
-			return fmt.Errorf("record: %w", err)
+	err := eachOf(events, rec.Event)
+	for _, o := range h.Each() {
+		if err == nil {
+			err = rec.Op(*o)
 		}
+	}
+	if err == nil {
+		err = eachOf(h.Changes, rec.Change)
+	}
+	if err == nil {
+		err = eachOf(h.Notices, func(n history.Notice) error {
+			line, _ := json.Marshal(n) // strings and numbers always marshal
+			return rec.Notices(append(line, '\n'))
+		})
+	}
+	if err != nil {
+		return fmt.Errorf("record: %w", err)
 	}
 	return nil
 }

@@ -5,8 +5,9 @@
 //
 // # What to read first
 //
-// Simulation.Carry shows a whole run. docs/simulator.md shows what users can do with it, and
-// internal/world/faces_test.go every call of the components.
+// World.Conduct (internal/world/conduct.go) has the steps of a run in their order, and Simulation.Carry what each
+// does with a plan. docs/simulator.md shows what users can do with it, and internal/world/faces_test.go every call
+// of the components.
 //
 // # Where things are
 //
@@ -17,12 +18,11 @@
 //	invariant                  what must hold of a replicated log after every event
 //	simulate atlas             the commands
 //	internal/loop              the queue of events, and the only clock
-//	internal/world             hosts, links and clients put together
-//	internal/cluster           that world as faults see it: reckon.Cluster
-//	internal/harm              what a fault's harm does to a node. A new trouble of disks: its method in
-//	                           disk/face.go and its name in internal/face/disk.go; for a fault word also its
-//	                           kind in reckon/disk/trouble.go, and a row of ailments in internal/harm/disk.go
-//	internal/face              the same calls as text, for scenarios and the prompt
+//	internal/world             hosts, links and clients put together, and the steps of a run
+//	internal/face              those calls as text, for scenarios, faults and the prompt. A new trouble of disks:
+//	                           its method in disk/face.go and its name in internal/face/disk.go; for a fault word
+//	                           also its kind in reckon/disk/trouble.go, and a case in internal/cluster/disk.go
+//	internal/cluster           the world as faults see it: reckon.Cluster
 //	internal/scenario          scenarios from files, and random trials
 //	internal/shrink            makes a failing scenario smaller
 //	internal/coverage trace    what trials exercised; a picture of the messages
@@ -45,6 +45,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -53,7 +55,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim/internal/cluster"
 	"github.com/reckon-bench/reckon/reckon/sim/internal/loop"
-	"github.com/reckon-bench/reckon/reckon/sim/internal/scenario"
 	"github.com/reckon-bench/reckon/reckon/sim/internal/world"
 	"github.com/reckon-bench/reckon/reckon/sim/invariant"
 	"github.com/reckon-bench/reckon/reckon/sim/node"
@@ -67,6 +68,7 @@ type Simulation struct {
 	*cluster.Cluster
 	plan    *plan.Plan
 	nemesis *nemesis.Nemesis
+	look    func()               // records who leads, and who answers
 	change  func(history.Change) // takes the store's account of its past
 	counts  history.Counts       // of what went to a recorder, and is not in the History
 	offered map[string]int       // by client
@@ -82,10 +84,8 @@ func NewOn(p *plan.Plan, m Machine) (*Simulation, error) {
 	if !ok {
 		return nil, fmt.Errorf("system %s: cannot be simulated; etcd, etcd-no-pre-vote, gossip, memory and memory-liar can", p.Words.System)
 	}
-	for _, w := range p.Workloads {
-		if reckon.AbilitiesOfWorkload(w.Value).Launcher != nil {
-			return nil, fmt.Errorf("workload %s: has workers of its own, which cannot be simulated", w.Name)
-		}
+	if l := p.Launchers(); len(l) > 0 {
+		return nil, fmt.Errorf("workload %s: has workers of its own, which cannot be simulated", l[0].Name)
 	}
 	switch {
 	case p.Options.ClientCmd != "":
@@ -138,67 +138,64 @@ func (s *Simulation) Carry() error {
 	s.Event(history.NewBuild(simulatedEpoch))
 	s.Phase("probe")
 	s.probe()
-	s.Phase("start")
-	rng := s.Loop.Rand("boot")
-	for _, n := range s.Nodes { // not at one instant: their heartbeats would tick together
-		n.Start(s.Boot + time.Duration(rng.Int64N(int64(s.Boot))))
+	_ = s.Conduct(world.Steps{ // an error is errEnded
+		Start: s.start, Ready: s.ready, Preload: s.preload, Load: s.loadAndStrike,
+		Drain: s.drain, Settle: s.settle, Final: s.readAll, Collect: s.collect,
+	})
+	if err := s.Loop.Failure(); err != nil {
+		return s.broken(err)
 	}
-	look := s.Watch()
-	s.Phase("ready")
-	if !s.Until(s.plan.Bounds.Ready, func() bool { return s.Serves() && s.Leader() != nil }) {
-		return s.spoilt("not ready within " + s.plan.Bounds.Ready.String())
-	}
-	look() // a fault may come at once
-	s.Phase("preload")
-	if !s.preload() {
-		return s.spoilt("the preload was not acknowledged")
-	}
-	s.loadAndStrike()
-	s.recordLinks()
-	s.Phase("settle")
-	if !s.Settled(s.plan.Bounds.Settle) || !s.answers() {
-		if err := s.Loop.Failure(); err != nil {
-			return s.broken(err)
-		}
-		s.Event(history.NewUnsettled(s.plan.Bounds.Settle, "no leader stayed, or not every member served"))
-		return s.done()
-	}
-	if agree := reckon.ServingOf(s.plan.System).Agree; agree > 0 {
-		_ = s.Run(loop.Stop{Time: s.Loop.Now() + agree}) // a failure is the loop's
-	}
-	leader := s.Leader().Name
-	if s.plan.Setting.Leaderless {
-		leader = ""
-	}
-	s.Event(history.NewSettled(leader))
-	s.rest()
-	s.Phase("final")
-	s.readAll()
-	s.Phase("collect")
-	s.collectPlan()
-	if err := store.Forgets(s.World, s.plan.Bounds.Settle); err != nil {
-		s.Fail(scenario.Leak, err.Error())
-	}
-	return s.done()
+	s.last()
+	return nil
 }
 
 // simulatedEpoch is the wall clock's time of the epoch of every simulated run.
 var simulatedEpoch = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 
-// spoilt ends an inconclusive run, unless an invariant has been violated.
-func (s *Simulation) spoilt(why string) error {
-	if err := s.Loop.Failure(); err != nil {
-		return s.broken(err)
+var errEnded = errors.New("the record says why the run ends")
+
+// endWith ends the run early. The event says why, unless an invariant has been violated.
+func (s *Simulation) endWith(e history.Event) error {
+	if s.Loop.Failure() == nil {
+		s.Event(e)
 	}
-	s.Event(history.NewHarness(why))
-	return s.done()
+	return errEnded
 }
 
-func (s *Simulation) done() error {
-	if err := s.Loop.Failure(); err != nil {
-		return s.broken(err)
+func (s *Simulation) start() error {
+	rng := s.Loop.Rand("boot")
+	for _, n := range s.Nodes { // not at one instant: their heartbeats would tick together
+		n.Start(s.Boot + time.Duration(rng.Int64N(int64(s.Boot))))
 	}
-	s.last()
+	s.look = s.Watch()
+	return nil
+}
+
+func (s *Simulation) ready() error {
+	if !s.Ready(s.plan.Bounds.Ready) {
+		return s.endWith(history.NewHarness("not ready within " + s.plan.Bounds.Ready.String()))
+	}
+	s.look() // a fault may come at once
+	return nil
+}
+
+// drain heals everything, and waits for the last operations.
+func (s *Simulation) drain() error {
+	_ = s.nemesis.Release(context.Background()) // what cannot be healed has been recorded as missed
+	s.Drain()
+	s.recordDrivers()
+	s.recordLinks()
+	return nil
+}
+
+// settle waits until the cluster has settled; then the watch streams catch up, and end.
+func (s *Simulation) settle() error {
+	if !s.Settled(s.plan.Bounds.Settle) || !s.answers() {
+		return s.endWith(history.NewUnsettled(s.plan.Bounds.Settle, "no leader stayed, or not every member served"))
+	}
+	s.Agree(reckon.ServingOf(s.plan.System))
+	s.resting = true
+	s.Until(s.Loop.Now()+s.plan.Bounds.Settle, func() bool { return s.streams == 0 })
 	return nil
 }
 
@@ -224,12 +221,11 @@ func (s *Simulation) last() {
 	}))
 }
 
-// loadAndStrike offers the load while the nemesis strikes, and heals everything when it is over.
-func (s *Simulation) loadAndStrike() {
+// loadAndStrike offers the load while the nemesis strikes.
+func (s *Simulation) loadAndStrike() error {
 	start := s.Loop.Now()
 	s.end = start + s.plan.Options.Duration
-	s.Phase("load")
-	s.offerPlan(start)
+	s.offerPlan()
 	s.watchPlan(start)
 	ctx, cancel := context.WithCancelCause(context.Background())
 	s.nemesis = nemesis.New(nemesis.Config{
@@ -244,17 +240,14 @@ func (s *Simulation) loadAndStrike() {
 		Until: s.until, Look: s.Look, Cluster: s.As, Undo: s.Undo,
 	})
 	queues := nemesis.Queues(s.plan.Strikes)
-	for _, name := range sortedKeys(queues) {
+	for _, name := range slices.Sorted(maps.Keys(queues)) {
 		s.Loop.Go(name, func(c *loop.Coroutine) {
 			s.nemesis.RunQueue(cluster.WithTask(ctx, c), s.end, queues[name])
 		})
 	}
 	_ = s.Run(loop.Stop{Time: s.end}) // a failure is the loop's
 	cancel(nemesis.ErrOver)
-	s.Phase("drain")
-	_ = s.nemesis.Release(context.Background()) // what cannot be healed has been recorded as missed
-	s.Until(s.Loop.Now()+s.OpTimeout+time.Second, s.Idle)
-	s.recordDrivers()
+	return nil
 }
 
 // Now returns the virtual time; with it a Simulation is a clock.Clock.

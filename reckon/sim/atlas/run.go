@@ -68,7 +68,7 @@ func (c Cell) simulate(number uint64, lasts time.Duration) (Outcome, error) {
 	for _, n := range w.Nodes {
 		n.Start(time.Duration(rng.Int64N(int64(electionTimeout)))) // their ticks are not in step
 	}
-	if !w.Until(startBound, func() bool { return w.Serves() && w.Leader() != nil }) {
+	if !w.Ready(startBound) {
 		return Outcome{}, errors.Join(errUnled, w.Loop.Failure())
 	}
 	o := &observer{World: w, leader: w.Leader()}

@@ -76,19 +76,20 @@ func Options(word string, given map[string][]string) map[string]string {
 	return options
 }
 
-// Forgets returns an error unless every member forgets, within the bound, the deletions that all of them
+// Forgets fails the run unless every member forgets, within the bound, the deletions that all of them
 // have.
-func Forgets(w *world.World, bound time.Duration) error {
+func Forgets(w *world.World, bound time.Duration) {
 	for _, n := range w.Nodes {
 		kept := func() int {
 			m, _ := n.Memory()
 			return m.Deletions
 		}
 		if !w.Until(w.Loop.Now()+bound, func() bool { return kept() == 0 }) {
-			return fmt.Errorf("%s still keeps %d deletions, though all members had %v to get them", n.Name, kept(), bound)
+			w.Fail(world.Leak, fmt.Sprintf("%s still keeps %d deletions, though all members had %v to get them",
+				n.Name, kept(), bound))
+			return
 		}
 	}
-	return nil
 }
 
 // Check judges the history by the checks of real runs that fit what the system guarantees; nil guarantees

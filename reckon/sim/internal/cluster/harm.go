@@ -2,12 +2,13 @@ package cluster
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/sim/internal/harm"
+	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/sim/internal/world"
 	"github.com/reckon-bench/reckon/reckon/sim/node"
 	"github.com/reckon-bench/reckon/reckon/sim/raftkv"
@@ -18,21 +19,57 @@ import (
 
 var _ reckon.Harmable = nodeView{}
 
+// A harm is what a node suffers.
+type harm struct {
+	mend  func()
+	seen  string   // what shows that it is done
+	calls []string // of test faces that do the same
+}
+
+// inflict does to the node what h says.
+func (s *Cluster) inflict(n *node.Node, h reckon.Harm) (harm, error) {
+	clock := func(face string, mend func()) (harm, error) {
+		seen := fmt.Sprintf("its clock is off by %v", n.Clock.Now()-s.Loop.Now())
+		return harm{mend, seen, []string{fmt.Sprintf("%s clock %s %v", n.Name, face, h.By)}}, nil
+	}
+	switch h.Kind {
+	case reckon.DiskTrouble:
+		return s.trouble(n, h.Disk)
+	case reckon.ClockSkew:
+		n.Skew(h.By)
+		return clock("skew", func() { n.Skew(0) })
+	case reckon.ClockJump:
+		n.Jump(h.By)
+		return clock("jump", func() { n.Jump(-h.By) })
+	case reckon.FalseMessage: // in its neighbour's name, the order to stand for election at once
+		p := link.Path{From: s.Nodes[(n.ID+1)%len(s.Nodes)].Name, To: n.Name}
+		calls := []string{fmt.Sprintf("%s false %s", p, node.OrderToStand)}
+		return harm{func() {}, p.From + " is said to have ordered an election", calls}, s.Forge(node.OrderToStand, p)
+	case reckon.Twin:
+		if n.State() != node.Running {
+			return harm{}, errors.New("its program does not run, so there is nothing to copy")
+		}
+		apart, err := s.Clone(n)
+		return harm{apart, "another host starts on a copy of its disk", []string{n.Name + " twin"}}, err
+	}
+	return harm{}, errors.New("simulated nodes cannot suffer that")
+}
+
 // Harm harms the node, and records that as a hold.
 func (n nodeView) Harm(_ context.Context, h reckon.Harm) (func(context.Context) error, error) {
-	mend, seen, err := harm.Do(n.v.s.World, n.node, h)
+	done, err := n.v.s.inflict(n.node, h)
 	if err != nil {
 		return nil, fmt.Errorf("%v of %s: %w", h, n.Name(), err)
 	}
 	var over []func()
-	for _, call := range harm.Calls(n.v.s.World, n.node, h) {
+	for _, call := range done.calls {
 		over = append(over, n.v.s.called("%s", call))
 	}
 	v, state := n.v, history.State(h.String())
 	v.s.Event(history.NewHeld(v.strike, n.Name(), state))
-	v.s.Event(history.NewVerified(v.strike, history.EndStruck, n.Name(), seen()))
+	v.s.Event(history.NewVerified(v.strike, history.EndStruck, n.Name(), done.seen))
 	return v.s.ledger.Enter(v.strike, n.Name()+" "+h.String(), func(context.Context) error {
-		mend()
+		done.mend()
 		for _, f := range over {
 			f()
 		}

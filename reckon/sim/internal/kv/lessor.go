@@ -62,9 +62,6 @@ func (l *Lessor) spread() {
 // Demote ends that.
 func (l *Lessor) Demote() { *l = Lessor{} }
 
-// Primary reports whether the lessor is the leader's.
-func (l *Lessor) Primary() bool { return l.primary }
-
 // Renew gives the lease its time to live again. It reports false for one that has expired: the store
 // is about to revoke it.
 func (l *Lessor) Renew(id, ttl int64, now time.Duration) bool {

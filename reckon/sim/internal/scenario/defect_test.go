@@ -29,7 +29,7 @@ var defects = []struct {
 	{Trial{Defect: raftkv.LocalReads}, 6, []string{"linearizable"}},
 	{Trial{Defect: raftkv.SkipReplay}, 1, []string{invariant.StateMachineSafety}},
 	{Trial{Defect: raftkv.AcceptDuplicates}, 1, []string{"durable"}},
-	{Trial{Defect: raftkv.NeverCompacts}, 5, []string{Leak}},
+	{Trial{Defect: raftkv.NeverCompacts}, 5, []string{world.Leak}},
 	{Trial{Defect: raftkv.SkipDirSync}, 1, []string{invariant.EntryDurable, invariant.CommitDurable, invariant.VoteDurable}},
 	{Trial{Defect: raftkv.SkipOpenSync, Strikes: 40, Kinds: []Kind{Kill, SlowDisk}}, 132, []string{invariant.EntryDurable, invariant.CommitDurable}},
 	{Trial{Defect: raftkv.CountEarlierTerms, Nodes: 3, Strikes: 60, Kinds: churn}, 370, []string{invariant.LeaderCompleteness}},

@@ -2,7 +2,7 @@ package scenario
 
 import (
 	"fmt"
-	"iter"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -25,7 +25,6 @@ const (
 // Names of failures that are neither invariants nor checks of the history.
 const (
 	Liveness = "liveness"
-	Leak     = "leak"
 	// Wanted: a condition of the timeline did not hold, or never came about.
 	Wanted = "wanted"
 )
@@ -34,7 +33,8 @@ const (
 type player struct {
 	*world.World
 	scenario Scenario
-	start    time.Duration // of the load
+	named    store.Simulable // nil for etcd and memory
+	start    time.Duration   // of the load
 }
 
 // Play runs the scenario in its world: start, load and timeline, heal, settle, read everything
@@ -45,47 +45,55 @@ func (s Scenario) Play(in *world.World) error {
 	if err != nil {
 		return err
 	}
-	w := &player{World: in, scenario: s}
-	w.Phase("start")
+	w := &player{World: in, scenario: s, named: named}
+	steps := world.Steps{Start: w.boot, Ready: w.ready, Load: w.load}
+	if s.Brief {
+		return w.Conduct(steps)
+	}
+	steps.Drain, steps.Settle, steps.Final, steps.Collect = w.drain, w.settle, w.finalReads, w.collect
+	if err := w.Conduct(steps); err != nil {
+		return err
+	}
+	return w.judge()
+}
+
+func (w *player) boot() error {
 	for _, n := range w.Nodes {
 		n.Start(w.Boot)
 	}
-	if !w.Until(w.Loop.Now()+readyBound+20*w.ElectionTimeout, func() bool { return w.Serves() && w.World.Leader() != nil }) {
+	return nil
+}
+
+func (w *player) ready() error {
+	if !w.Ready(w.Loop.Now() + readyBound + 20*w.ElectionTimeout) {
 		return w.unsettled("the cluster was not ready to begin with")
 	}
-	w.Phase("load")
+	return nil
+}
+
+// load offers the load, while the entries of the timeline are carried out.
+func (w *player) load() error {
 	w.start = w.Loop.Now()
 	w.offer()
-	for i, e := range s.Timeline {
+	for i, e := range w.scenario.Timeline {
 		if err := w.plan(i+1, e); err != nil {
 			return err
 		}
 	}
-	if err := w.Run(loop.Stop{Time: w.start + s.Lasts}); err != nil || s.Brief {
-		return err
-	}
-	w.Phase("drain") // everything has been undone
-	w.Until(w.Loop.Now()+w.OpTimeout+time.Second, w.Idle)
-	w.Phase("settle")
+	return w.Run(loop.Stop{Time: w.start + w.scenario.Lasts})
+}
+
+func (w *player) drain() error {
+	w.Drain() // everything has been undone
+	return nil
+}
+
+func (w *player) settle() error {
 	if !w.Settled(settleBound + 20*w.ElectionTimeout) {
 		return w.unsettled("no leader stayed, or not every member served, though all had healed")
 	}
-	if agree := reckon.ServingOf(named).Agree; agree > 0 {
-		_ = w.Run(loop.Stop{Time: w.Loop.Now() + agree}) // a failure is the loop's
-	}
-	w.Event(history.NewSettled(w.World.Leader().Name))
-	w.Phase("final")
-	w.finalReads()
-	if named == nil { // others have no log of raft's, and each member its own revisions
-		w.holdsLittle()
-		w.collect()
-	} else if err := store.Forgets(w.World, settleBound); err != nil {
-		w.Fail(Leak, err.Error())
-	}
-	if err := w.Loop.Failure(); err != nil {
-		return err
-	}
-	return w.judge()
+	w.Agree(reckon.ServingOf(w.named))
+	return nil
 }
 
 func (w *player) unsettled(why string) error {
@@ -209,55 +217,34 @@ func (w *player) do(c *loop.Coroutine, number int, p parsed) {
 	w.Event(history.NewHealed(number, p.Do))
 }
 
-// offer queues the operations one at a time, so that the queue stays short.
+// offer has the clients offer the operations, whose events are numbered.
 func (w *player) offer() {
 	if l := w.scenario.Load; l != nil { // as a slice that grows would copy most of them several times
 		n := int(l.Rate*w.scenario.Lasts.Seconds()) + (1+attempts/2)*l.Keys*len(w.Nodes)
 		w.History.Ops = slices.Grow(w.History.Ops, min(n, 1<<20))
 	}
-	next, stop := iter.Pull(w.scenario.ops())
-	w.OnClose(stop)
-	i := uint64(0)
-	var queue func()
-	queue = func() {
-		op, ok := next()
-		if !ok {
-			return
-		}
-		op.Due += w.start
-		client := slices.Index(w.Config.Clients, op.Client)
-		w.Loop.At(op.Due, loop.Label{Kind: loop.Scenario, Subject: loop.Nobody, Content: i}, func() {
-			w.Begin(client, -1, op, nil)
-			queue()
-		})
-		i++
+	queued := uint64(0)
+	number := func(history.Op) uint64 {
+		queued++
+		return queued - 1
 	}
-	queue()
+	w.Offer(w.scenario.ops(), math.MaxInt64, number, func(op history.Op) {
+		w.Begin(slices.Index(w.Config.Clients, op.Client), -1, op, nil)
+	})
 }
 
 // attempts is how often a final read is tried.
 const attempts = 10
 
 // finalReads reads every key through every member.
-func (w *player) finalReads() {
+func (w *player) finalReads() error {
 	for m, n := range w.Nodes {
 		for _, key := range w.scenario.keys() {
-			var again func(left int) func(history.Op)
-			read := func(left int) {
-				op := history.Op{Stage: history.Final, Client: n.Name, Key: key, Due: w.Loop.Now()}
-				w.Begin(0, m, op, again(left-1))
-			}
-			again = func(left int) func(history.Op) {
-				return func(op history.Op) {
-					if op.Outcome != history.OK && left > 0 {
-						read(left)
-					}
-				}
-			}
-			read(attempts)
+			w.Insist(0, m, history.Op{Stage: history.Final, Client: n.Name, Key: key}, attempts, nil)
 		}
 	}
 	w.Until(w.Loop.Now()+attempts*(w.OpTimeout+time.Second), w.Idle)
+	return nil
 }
 
 // slack is how many entries a member may append while it takes a snapshot.
@@ -275,13 +262,19 @@ func (w *player) holdsLittle() {
 		}
 		if w.Loop.Failure() == nil && !w.Until(w.Loop.Now()+w.OpTimeout, within) {
 			m, _ := n.Memory()
-			w.Fail(Leak, fmt.Sprintf("%s holds %d entries of its log in memory, where its settings explain %d", n.Name, m.Entries, most))
+			w.Fail(world.Leak, fmt.Sprintf("%s holds %d entries of its log in memory, where its settings explain %d",
+				n.Name, m.Entries, most))
 		}
 	}
 }
 
 // collect takes down the members' accounts of their past, and the hashes of their states.
-func (w *player) collect() {
+func (w *player) collect() error {
+	if w.named != nil { // others have no log of raft's, and each member its own revisions
+		store.Forgets(w.World, settleBound)
+		return w.Loop.Failure()
+	}
+	w.holdsLittle()
 	w.Until(w.Loop.Now()+w.ElectionTimeout, w.Agreed)
 	for _, n := range w.Nodes {
 		m := world.Member(n)
@@ -294,6 +287,7 @@ func (w *player) collect() {
 		w.History.Changes = slices.AppendSeq(w.History.Changes, m.Changes())
 		w.Event(history.NewCollected(n.Name, len(w.History.Changes)-before, s.Revision))
 	}
+	return w.Loop.Failure()
 }
 
 // judge runs the checks of the history. Of several that fail, the one that the scenario names counts.

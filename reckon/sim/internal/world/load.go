@@ -67,7 +67,7 @@ func (w *World) Idle() bool {
 func (w *World) Settled(bound time.Duration) bool {
 	end := w.Loop.Now() + bound
 	for w.Loop.Now() < end && w.Loop.Failure() == nil {
-		if !w.Until(end, func() bool { return w.Serves() && w.Leader() != nil }) {
+		if !w.Ready(end) {
 			return false
 		}
 		leader, since := w.Leader(), w.Loop.Now()

@@ -55,6 +55,7 @@ func (f *Failure) Error() string {
 const (
 	EndedByItself = "ended by itself"
 	Panicked      = "panic"
+	Leak          = "leak"
 )
 
 // A World is a simulated cluster with its clients. It is not safe for concurrent use.
@@ -132,9 +133,6 @@ func (w *World) used(client string) (all []int) {
 	}
 	return all
 }
-
-// OnClose has f called when the world is closed.
-func (w *World) OnClose(f func()) { w.closers = append(w.closers, f) }
 
 // Replay has every packet to the node arrive once more, a little later, until the returned function
 // is called.

@@ -1,14 +1,15 @@
-package harm
+package cluster
 
 import (
 	"errors"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/disk"
 	simulated "github.com/reckon-bench/reckon/reckon/sim/disk"
-	"github.com/reckon-bench/reckon/reckon/sim/internal/face"
 	"github.com/reckon-bench/reckon/reckon/sim/internal/loop"
+	"github.com/reckon-bench/reckon/reckon/sim/internal/world"
 	"github.com/reckon-bench/reckon/reckon/sim/node"
 )
 
@@ -17,11 +18,12 @@ import (
 func TestSlowDisk(t *testing.T) {
 	l := loop.New(1)
 	n := &node.Node{Name: "n1", Disk: simulated.New(l, 1, "n1", simulated.NVMe)}
+	c := New(&world.World{Loop: l, Nodes: []*node.Node{n}}, 0)
 	if err := n.Disk.Write("wal/0", 0, []byte("x"), nil); err != nil {
 		t.Fatal(err)
 	}
 	slow := disk.Trouble{Kind: disk.Slow, Delay: 100 * time.Millisecond}
-	if _, _, err := trouble(nil, n, slow); err != nil {
+	if _, err := c.trouble(n, slow); err != nil {
 		t.Fatal(err)
 	}
 	for range 100 {
@@ -35,11 +37,7 @@ func TestSlowDisk(t *testing.T) {
 		}
 	}
 	slow.Spread = 50 * time.Millisecond
-	calls := diskCalls(n, slow)
-	if len(calls) != 1 || calls[0] != "n1 disk slow-syncs 100ms 50ms" {
-		t.Fatalf("%q", calls)
-	}
-	if _, err := face.Parse(calls[0]); err != nil {
-		t.Error(err)
+	if h, err := c.trouble(n, slow); err != nil || !slices.Equal(h.calls, []string{"n1 disk slow-syncs 100ms 50ms"}) {
+		t.Fatalf("%q, %v", h.calls, err)
 	}
 }

@@ -1,0 +1,65 @@
+package cluster
+
+import (
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+
+	"github.com/reckon-bench/reckon/reckon/disk"
+	"github.com/reckon-bench/reckon/reckon/sim/internal/face"
+	"github.com/reckon-bench/reckon/reckon/sim/node"
+)
+
+// trouble has the node's disk suffer what disks of real members can suffer, by the test face that does so.
+func (s *Cluster) trouble(n *node.Node, t disk.Trouble) (harm, error) {
+	switch t.Kind {
+	case disk.Slow:
+		seen := fmt.Sprintf("each sync takes %v longer", t.Delay)
+		if t.Spread > 0 {
+			seen += fmt.Sprintf(", plus a random time of %v on average", t.Spread)
+		}
+		return s.ofDisk(n, fmt.Sprintf("slow-syncs %v %v", t.Delay, t.Spread), seen)
+	case disk.Stalled:
+		return s.ofDisk(n, "stall", "its requests are not answered")
+	case disk.Lying:
+		return s.ofDisk(n, "ignore-syncs", "its syncs put nothing on the medium")
+	case disk.Tearing:
+		return s.ofDisk(n, "torn-cuts", "a power cut leaves any part of its cache")
+	case disk.Failing:
+		return s.ofDisk(n, fmt.Sprintf("fail %v", t.Share), "its requests fail")
+	case disk.Full:
+		return s.ofDisk(n, "fill", "it is full")
+	case disk.BadSector:
+		return s.ofLog(n, "bad-sector", "the first sector of %s cannot be read")
+	case disk.Rot:
+		return s.ofLog(n, "rot", "a bit of %s is wrong")
+	}
+	return harm{}, errors.New("simulated disks cannot suffer that")
+}
+
+// ofDisk calls a test face of the node's disk.
+func (s *Cluster) ofDisk(n *node.Node, words, seen string) (harm, error) {
+	call, err := face.Parse(n.Name + " disk " + words)
+	if err != nil {
+		return harm{}, err
+	}
+	mend, _, err := call.Apply(s.World)
+	return harm{mend, seen, []string{call.String()}}, err
+}
+
+// ofLog calls one for the newest segment of the node's log, whichever store it runs, and has the node start again,
+// as it reads its log only then.
+func (s *Cluster) ofLog(n *node.Node, name, seen string) (harm, error) {
+	segments := append(n.Disk.List("wal"), n.Disk.List("gossip")...)
+	if len(segments) == 0 {
+		return harm{}, errors.New("it has no log on its disk")
+	}
+	newest := slices.Max(segments)
+	h, err := s.ofDisk(n, name+" "+path.Dir(newest), fmt.Sprintf(seen, newest))
+	if err == nil {
+		n.Reboot()
+		h.calls = append(h.calls, n.Name+" reboot")
+	}
+	return h, err
+}
