@@ -83,6 +83,9 @@ func (c carrier) carry(ctx context.Context) (dir *results.Dir, status, err error
 		return nil, nil, exit.Status(min(out.Status, exit.HarnessStatus))
 	}
 	summary, h, err := c.conclude(dir, began, out, touched)
+	if err != nil && len(touched) > 0 { // no seed gives this run again
+		return nil, nil, exit.Harness(fmt.Errorf("%w; the record is kept in %s", err, dir))
+	}
 	if err != nil { // most often of a full disk; half a run is worth nothing where its seed gives it again
 		_ = os.Remove(HostFile(dir.Path()))           // it may not exist
 		first, _, _ := strings.Cut(err.Error(), "\n") // there may be one for each figure

@@ -43,11 +43,25 @@ func newElsewhere(workDir, cell, home string) (*elsewhere, error) {
 
 // bring copies the run to the new directory home, and removes it here. The summary is copied after
 // the record and the report, because a run that has one counts as complete. Where only the data of
-// the members cannot be copied the run is complete too, and warn gets the reason. A run that could not be
-// copied stays here, and the error says where.
+// the members cannot be copied the run is complete too, and warn gets the reason. A run of which anything
+// could not be copied stays here, and the error or the warning says where.
 func (e *elsewhere) bring(home string, warn func(error)) error {
-	if err := e.copy(home, warn); err != nil {
+	if _, err := os.Stat(e.run); errors.Is(err, fs.ErrNotExist) { // refused before it recorded anything
+		return os.RemoveAll(e.dir)
+	}
+	if err := e.copy(home); err != nil {
 		return e.keep(err)
+	}
+	var lost error
+	if _, err := os.Stat(e.data()); err == nil {
+		lost = os.CopyFS(filepath.Join(home, results.ScratchDir), os.DirFS(e.data()))
+	}
+	if err := owner.Give(home, filepath.Dir(home)); err != nil {
+		return e.keep(err)
+	}
+	if lost != nil {
+		warn(e.keep(fmt.Errorf("the data of the members is not complete: %w", lost)))
+		return nil
 	}
 	return os.RemoveAll(e.dir)
 }
@@ -76,10 +90,8 @@ func (e *elsewhere) keep(why error) error {
 	return errors.Join(fmt.Errorf("%w; the whole run is in %s", why, run), os.Remove(e.dir))
 }
 
-func (e *elsewhere) copy(home string, warn func(error)) error {
-	if _, err := os.Stat(e.run); errors.Is(err, fs.ErrNotExist) {
-		return nil // refused before it recorded anything
-	}
+// copy copies all but the data of the members.
+func (e *elsewhere) copy(home string) error {
 	data, summary := e.data(), e.summary()
 	for from, to := range map[string]string{results.ScratchDir: data, results.SummaryFile: summary} {
 		if err := os.Rename(filepath.Join(e.run, from), to); err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -89,19 +101,12 @@ func (e *elsewhere) copy(home string, warn func(error)) error {
 	if err := os.CopyFS(home, os.DirFS(e.run)); err != nil {
 		return fmt.Errorf("copy the run from --work-dir: %w", err)
 	}
-	switch b, err := results.ReadRegular(summary); {
-	case errors.Is(err, fs.ErrNotExist): // it crashed
-	case err != nil:
+	b, err := results.ReadRegular(summary)
+	if errors.Is(err, fs.ErrNotExist) { // it crashed
+		return nil
+	}
+	if err != nil {
 		return err
-	default:
-		if err := results.WriteFile(filepath.Join(home, results.SummaryFile), b); err != nil {
-			return err
-		}
 	}
-	if _, err := os.Stat(data); err == nil {
-		if err := os.CopyFS(filepath.Join(home, results.ScratchDir), os.DirFS(data)); err != nil {
-			warn(fmt.Errorf("the data of the members is not complete: %w", err))
-		}
-	}
-	return owner.Give(home, filepath.Dir(home))
+	return results.WriteFile(filepath.Join(home, results.SummaryFile), b)
 }

@@ -1,6 +1,7 @@
 package matrix
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -67,5 +68,33 @@ func TestRunThatCannotBeCopiedIsKept(t *testing.T) {
 		if b, err := os.ReadFile(filepath.Join(kept, name)); err != nil || string(b) != name {
 			t.Errorf("%s: %q, %v", name, b, err)
 		}
+	}
+}
+
+// The data of members is there only where it was asked for, or may show a fault of the store.
+func TestDataThatCannotBeCopiedIsKept(t *testing.T) {
+	t.Parallel()
+	home := filepath.Join(t.TempDir(), "a")
+	e, err := newElsewhere(t.TempDir(), "a", home)
+	if err != nil {
+		t.Fatal(err)
+	}
+	wal := filepath.Join(results.ScratchDir, "wal")
+	err = errors.Join(
+		os.MkdirAll(filepath.Join(e.run, results.ScratchDir), 0o777),
+		os.WriteFile(filepath.Join(e.run, results.SummaryFile), nil, 0o666),
+		os.WriteFile(filepath.Join(e.run, wal), []byte("ours"), 0o666),
+		os.MkdirAll(filepath.Join(home, wal), 0o777), // in the way
+	)
+	if err != nil {
+		t.Fatal(err)
+	}
+	kept := ""
+	err = e.bring(home, func(err error) { _, kept, _ = strings.Cut(err.Error(), "the whole run is in ") })
+	if _, missing := os.Stat(filepath.Join(home, results.SummaryFile)); err != nil || missing != nil {
+		t.Errorf("the run is not complete: %v, %v", err, missing)
+	}
+	if b, err := os.ReadFile(filepath.Join(kept, wal)); string(b) != "ours" {
+		t.Errorf("the data: %q, %v", b, err)
 	}
 }
