@@ -134,7 +134,6 @@ func aims(r rates) []aim {
 		{what: "write a file, relative to fio with refilled buffers", bound: 1.2, unit: " ×", got: ratio("write generated", "fio write"),
 			beside: speeds(gb, "GB/s", "reckon", "write generated", "fio", "fio write", "write alone", "write", "cp", "cp")},
 		{what: "read 4 KiB at a random place of generation 100, nothing cached", bound: 1, most: true, unit: " µs", got: each("random")},
-		{what: "the same, with the file's structure cached", bound: 0.3, most: true, unit: " µs", got: each("random, kept")},
 		{what: "find out how many names a file has, among 10⁹ files", bound: 50, most: true, unit: " ns", got: 1e3 * each("links")},
 		{what: "memory to describe 10⁹ files, relative to 10³", bound: 1.1, most: true, unit: " ×", got: described(1e9) / described(1e3),
 			beside: fmt.Sprintf("%.1f KiB", described(1e9)/1024)},

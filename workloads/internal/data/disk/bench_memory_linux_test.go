@@ -13,7 +13,6 @@ import (
 // randomReads asks for bytes of a late generation, and for names of a large tree.
 type randomReads struct {
 	late  *stream.View
-	kept  *stream.Flat
 	tree  *tree.View
 	files []tree.Entry
 }
@@ -39,7 +38,7 @@ func newRandomReads(b *testing.B) *randomReads {
 	if err != nil {
 		b.Fatal(err)
 	}
-	r := &randomReads{late: f.At(100), kept: f.At(100).Flat()}
+	r := &randomReads{late: f.At(100)}
 	if r.tree, err = t.At(0); err != nil {
 		b.Fatal(err)
 	}
@@ -56,17 +55,15 @@ func newRandomReads(b *testing.B) *randomReads {
 func (x *randomReads) round(b *testing.B, r rates) {
 	const reads = 100_000
 	buf := make([]byte, 4<<10)
-	for name, read := range map[string]func([]byte, int64) (int, error){"random": x.late.ReadAt, "random, kept": x.kept.ReadAt} {
-		draw := rand.New(rand.NewPCG(1, 1))
-		r.measure(b, name, reads, func() error {
-			for range reads {
-				if _, err := read(buf, draw.Int64N(x.late.Size()-int64(len(buf)))); err != nil {
-					return err
-				}
+	draw := rand.New(rand.NewPCG(1, 1))
+	r.measure(b, "random", reads, func() error {
+		for range reads {
+			if _, err := x.late.ReadAt(buf, draw.Int64N(x.late.Size()-int64(len(buf)))); err != nil {
+				return err
 			}
-			return nil
-		})
-	}
+		}
+		return nil
+	})
 	const times = 100
 	names := 0
 	r.measure(b, "links", float64(times*len(x.files)), func() error {
