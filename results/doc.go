@@ -1,19 +1,28 @@
 // Package results reads and writes what a run leaves: its directory on disk (Dir), the plan that it
-// carried out (PlanFile), and its numbers (Summary).
+// carried out (PlanFile), and its numbers (Summary). The packages below it judge and show runs from their
+// directories alone: on any operating system, without root, network or a second run, as often as one likes.
 //
-// From a run's directory alone, on any operating system, without root, network or a second run, and
-// as often as one likes, the packages next to this one read and show it, in this order:
+// # What to read first
 //
-//	h, notes, err := dir.History()         // read what was recorded
-//	s := summary.Of(h, info, checks)       // work out its numbers and its verdict; pure
-//	figures := figure.All(h, s, info)      // draw it, on package canvas
-//	err = report.Render(dir, h, s, info)   // write plots and page; same input, same bytes
-//	s, err = judge.Conclude(dir)           // all of it, with the checks
+// judge.Conclude, which reads one run, checks it, and gives it to the packages of the first line below.
 //
-// Packages compare, matrix and export read the directories of many runs, or hand one to other
-// programs.
+// # Where things are
 //
-// The package does not touch the record: ops.jsonl, events.jsonl, changes.jsonl and passes.jsonl
-// are only appended to while the run lasts, and what is derived from them can be thrown away. It
-// runs no check and knows no runner.
+//	premise numbers summary figure report   one run: validity checks, numbers, verdict and words, plots, page
+//	canvas page                             what figures are drawn on; the look of all pages
+//	series study                            making many runs, and going on after an interrupt
+//	matrix compare archive twin joint       reading many runs; measure has what is compared
+//	novelty simplify zoo                    what hunt, shrink and zoo decide
+//	export foreign robustness junit         the formats of other programs
+//
+// # How to test only this
+//
+//	go test -short ./results/...
+//	scripts/rejudge OLD NEW   # two builds say the same of the same runs
+//
+// # What may change freely
+//
+// Everything but Summary, and the keys and columns of files (docs/compatibility.md). The record (ops.jsonl,
+// events.jsonl, changes.jsonl and passes.jsonl) is only appended to while the run lasts, and what is derived
+// from it can be thrown away. Nothing here knows a runner.
 package results

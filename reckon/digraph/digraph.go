@@ -42,9 +42,6 @@ func (g Graph) Both(a, b int) bool { return g.Has(a, b) && g.Has(b, a) }
 // With returns the graph in which messages from one node to another arrive, too.
 func (g Graph) With(from, to int) Graph { return Graph{g.Nodes, g.Arcs | arc(g.Nodes, from, to)} }
 
-// Without returns the graph in which they do not.
-func (g Graph) Without(from, to int) Graph { return Graph{g.Nodes, g.Arcs &^ arc(g.Nodes, from, to)} }
-
 // Symmetric reports whether every connection works both ways or not at all.
 func (g Graph) Symmetric() bool { return g == g.Mutual() }
 

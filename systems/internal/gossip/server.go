@@ -193,9 +193,6 @@ func (s *Server) Wait() error {
 	return s.err
 }
 
-// Addr returns the address at which clients are served.
-func (s *Server) Addr() net.Addr { return s.listener.Addr() }
-
 // Close stops the member cleanly: what it acknowledged, and what it received, is on disk then.
 func (s *Server) Close() error {
 	s.mu.Lock()

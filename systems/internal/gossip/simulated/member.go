@@ -177,6 +177,3 @@ func (m *Member) Memory() node.Memory {
 	data := m.core.Data()
 	return node.Memory{Entries: data.Len(), Bytes: data.Bytes(), InFlight: len(m.waiting), Deletions: data.Tombstones()}
 }
-
-// Core returns the member's state machine, for tests to look at.
-func (m *Member) Core() *core.Node { return m.core }
