@@ -10,6 +10,7 @@ import (
 	simulated "github.com/reckon-bench/reckon/reckon/sim/disk"
 	"github.com/reckon-bench/reckon/reckon/sim/internal/loop"
 	"github.com/reckon-bench/reckon/reckon/sim/internal/world"
+	"github.com/reckon-bench/reckon/reckon/sim/network"
 	"github.com/reckon-bench/reckon/reckon/sim/node"
 )
 
@@ -18,7 +19,7 @@ import (
 func TestSlowDisk(t *testing.T) {
 	l := loop.New(1)
 	n := &node.Node{Name: "n1", Disk: simulated.New(l, 1, "n1", simulated.NVMe)}
-	c := New(&world.World{Loop: l, Nodes: []*node.Node{n}}, 0)
+	c := New(&world.World{Loop: l, Network: network.New(l, []string{"n1"}), Nodes: []*node.Node{n}}, 0)
 	if err := n.Disk.Write("wal/0", 0, []byte("x"), nil); err != nil {
 		t.Fatal(err)
 	}
