@@ -32,6 +32,13 @@ func (v *Server) leastTTL() int64 {
 	return int64(math.Ceil((3 * v.system.ElectionTimeout / 2).Seconds()))
 }
 
+// stillLeads reports whether the member leads, also by what raft has heard while a stalled disk held up its loop.
+// etcd asks so before it renews or revokes a lease (etcdserver/server.go, ensureLeadership): otherwise it would revoke,
+// through its successor, what that keeps alive.
+func (v *Server) stillLeads() bool {
+	return v.leads && v.raw.BasicStatus().RaftState == raft.StateLeader
+}
+
 // renew renews what waits for it, or asks the leader to.
 func (v *Server) renew() {
 	now := v.env.Uptime()
@@ -40,7 +47,7 @@ func (v *Server) renew() {
 			v.reply(r.asker, &client.Response{Error: errTimeout})
 			return true
 		}
-		if !v.leads {
+		if !v.stillLeads() {
 			return false
 		}
 		ttl, done := v.prolong(r.lease)
@@ -82,7 +89,7 @@ func (v *Server) renewed(r renewal, ttl int64) {
 }
 
 func (v *Server) renewAsked(from int, r *renewRequest) {
-	if !v.leads {
+	if !v.stillLeads() {
 		return // the member asks again
 	}
 	if ttl, done := v.prolong(r.lease); done {
@@ -103,7 +110,7 @@ func (v *Server) renewAnswered(a *renewAnswer) {
 const revokeEvery = 500 * time.Millisecond
 
 func (v *Server) revokeExpired(now time.Duration) {
-	if !v.leads || now < v.revokeAt {
+	if now < v.revokeAt || !v.stillLeads() {
 		return
 	}
 	v.revokeAt = now + revokeEvery
