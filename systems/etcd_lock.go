@@ -10,16 +10,12 @@ import (
 	"go.etcd.io/etcd/client/v3/concurrency"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-const (
-	// lockTTL is the time to live of a session's lease, in seconds: the least that etcd grants with
-	// the usual election timeout. With a longer one, it grants more.
-	lockTTL = 2
-	// unlockWithin bounds releasing the lock; if that fails, its lease expires.
-	unlockWithin = time.Second
-)
+// unlockWithin bounds releasing the lock; if that fails, its lease expires.
+const unlockWithin = time.Second
 
 // locked carries out the operation while it holds the lock of that name, by one of etcd's own
 // recipes. A transaction is fenced: it compares that the holder's key is still there. The lock is released after
@@ -33,7 +29,7 @@ func (c *etcdClient) locked(ctx context.Context, op reckon.Op) reckon.Op {
 	}
 	lasting, end := context.WithCancel(context.WithoutCancel(ctx)) // until the lock is released
 	cutShort := context.AfterFunc(ctx, end)
-	session, err := concurrency.NewSession(c.kv, concurrency.WithTTL(lockTTL), concurrency.WithContext(lasting))
+	session, err := concurrency.NewSession(c.kv, concurrency.WithTTL(check.LockTTL), concurrency.WithContext(lasting))
 	if err != nil {
 		end()
 		return unheld(err)

@@ -52,3 +52,19 @@ func TestClientWhoseClockIsOff(t *testing.T) {
 		}
 	}
 }
+
+// A clock that is 0.1 s off shows in nothing but the revisions of writes, and is no evidence either.
+func TestClockThatIsSlightlyOff(t *testing.T) {
+	h := mixed{ops: 1000, groups: 2, keys: 5, latency: 5 * time.Millisecond, gap: time.Millisecond}.history(1)
+	h.Ops = slices.DeleteFunc(h.Ops, func(o history.Op) bool { return o.Kind == history.Read || o.Txn != nil || o.Delete })
+	ahead(h, 100*time.Millisecond)
+	found := DurableInOrder(h)
+	if r := Excused(h, found, DurableInOrder); found.Verdict != Invalid || r.Verdict != Unknown {
+		t.Errorf("as recorded %v\nexcused %v", found, r)
+	}
+	early, late := &h.Ops[0], &h.Ops[len(h.Ops)-1]
+	early.Revision, early.Store, late.Revision, late.Store = late.Revision, late.Store, early.Revision, early.Store
+	if r := Excused(h, DurableInOrder(h), DurableInOrder); r.Verdict != Invalid {
+		t.Errorf("no clock explains that the last write has the first revision: %v", r)
+	}
+}

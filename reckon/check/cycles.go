@@ -60,7 +60,7 @@ func judgeAppends(txns []AppendTxn) (r Result, involved []int, premature bool) {
 		g.timed = g.timed || t.Call != 0 || t.Return != 0
 	}
 	if twice := g.index(); twice != "" {
-		return Result{Name: "cycles", Detail: "premise broken: " + twice}, nil, false
+		return Result{Name: "cycles", Detail: "validity check failed: " + twice}, nil, false
 	}
 	for _, ask := range []func() (string, []int){g.order, g.elements, g.look, g.cycle} {
 		if wrong, who := ask(); wrong != "" {

@@ -72,7 +72,7 @@ func TestCycles(t *testing.T) {
 		{"a failed append that was repeated", "!a:x+1 b:x+1 b:x+2 c:x[1,2]", "valid serializable: 3"},
 		{"one that failed when it was repeated", "a:x+1 a:x+2 !b:x+1 c:x[1,2]", "valid serializable: 3"},
 		{"a failed append that took effect twice", "!a:x+1 b:x+1 c:x[1,1]", "invalid not serializable: 1 is in the list x twice"},
-		{"an append of unknown outcome that was repeated", "?a:x+1 b:x+1 c:x[1]", "unknown premise broken: 1 was appended to x twice, by a and b"},
+		{"an append of unknown outcome that was repeated", "?a:x+1 b:x+1 c:x[1]", "unknown validity check failed: 1 was appended to x twice, by a and b"},
 		{"from nowhere", "a:x+1 b:x[7]", "nobody appended it"},
 		{"in order of time", "a@1-2:x+1 b@3-4:x[1]", "valid strictly serializable"},
 		{"an acknowledged append vanished", "a@1-2:x+1 b@3-4:x[]", "serializable, but not strictly: G-single-realtime: b -rw x-> a -rt-> b"},

@@ -9,7 +9,7 @@ import (
 )
 
 // Lease judges leases by what etcd promises of them (etcd.io, "Lease API"; Gray & Cheriton, Leases,
-// SOSP 1989), and by the deletions that watch streams got:
+// SOSP 1989), and by the deletions that watch streams got, or the store's own account has:
 //
 //   - one that is kept alive is not lost: no key goes before the time to live has passed since the
 //     call of the last keep-alive that was acknowledged;
@@ -49,12 +49,11 @@ type leases struct {
 	faults   []fault
 	granted  []time.Duration // when leases were, and when those ended that are known to have; both in order
 	ended    []time.Duration
-	end      time.Duration // of what the streams saw
 }
 
-// A deletion is that of a key, as the first stream got it.
+// A deletion is that of a key.
 type deletion struct {
-	at       time.Duration // at the latest
+	at       time.Duration // at the latest; after all else where nobody saw it
 	revision int64
 }
 
@@ -63,7 +62,7 @@ type leased struct {
 	id      int64
 	begun   time.Duration // when it was first asked for
 	keys    []*history.Op // writes that it was given
-	renewed *history.Op   // the acknowledged grant or keep-alive that makes it last longest
+	renewed *history.Op   // the grant or acknowledged keep-alive that makes it last longest
 	latest  time.Duration // until when a renewal may have reached the store
 	ttl     time.Duration
 	revoked *history.Op   // nil where nobody tried
@@ -89,19 +88,23 @@ func (l *leases) collect() {
 	}
 	l.account.judge(l.in.Events(), f)
 	for n := range l.in.Notices() {
-		l.end = max(l.end, n.At)
 		for _, c := range n.Changes {
 			if d, known := l.gone[c.Key]; c.Deleted && (!known || n.At < d.at) {
 				l.gone[c.Key] = deletion{n.At, c.Revision}
 			}
 		}
 	}
-	l.answered()
 	for c := range l.account.of(l.in) {
-		if all, leased := l.changed[c.Key]; leased {
-			l.changed[c.Key] = append(all, c.Revision)
+		all, leased := l.changed[c.Key]
+		if !leased {
+			continue
+		}
+		l.changed[c.Key] = append(all, c.Revision)
+		if _, known := l.gone[c.Key]; c.Deleted && !known { // a stream does not get what was compacted meanwhile
+			l.gone[c.Key] = deletion{time.Duration(after), c.Revision}
 		}
 	}
+	l.answered()
 }
 
 // answered has deletions be no later than the first answer of their revision or a newer one.
@@ -151,7 +154,7 @@ func (l *leases) take(o *history.Op) {
 	default:
 		x.session = x.session || o.Verb == history.Grant && o.Key != ""
 		x.ttl, x.latest = max(x.ttl, time.Duration(o.TTL)*time.Second), max(x.latest, l.reached(o))
-		if o.Outcome == history.OK && (x.renewed == nil || o.Call > x.renewed.Call) {
+		if (o.Outcome == history.OK || o.Verb == history.Grant) && (x.renewed == nil || o.Call > x.renewed.Call) {
 			x.renewed = o
 		}
 	}
@@ -213,16 +216,14 @@ func (l *leases) judge() Result {
 	var outlived, early []time.Duration
 	ended, revoked := 0, 0
 	for _, x := range l.order {
-		if x.renewed == nil {
+		puts := l.written(x)
+		if x.renewed == nil || x.renewed.Outcome != history.OK && len(puts) == 0 { // nothing shows that it was granted
 			continue
 		}
 		if at, ended := l.early(x); ended {
 			early = append(early, l.since(at, x.begun))
 		}
-		for _, put := range x.keys {
-			if put.Outcome != history.OK {
-				continue
-			}
+		for _, put := range puts {
 			d, gone := l.gone[put.Key]
 			switch {
 			case x.revoked != nil:
@@ -233,13 +234,13 @@ func (l *leases) judge() Result {
 			case gone && d.at < x.renewed.Call+x.ttl:
 				return *violation(fmt.Sprintf("key %s went %s after lease %x had been renewed for %v: it was deleted at revision %d, and nobody revoked the lease",
 					put.Key, human(d.at-x.renewed.Call), x.id, x.ttl, d.revision), *put, *x.renewed)
-			case gone && x.session:
+			case gone && (x.session || d.at == time.Duration(after)):
 				ended++
 			case gone:
 				outlived = append(outlived, d.at-x.renewed.Return-x.ttl)
 				ended++
 			}
-			if o := l.outlived(x, put); x.revoked == nil && !x.session && o != nil {
+			if o := l.outlived(x, put); !x.session && o != nil {
 				return *violation(fmt.Sprintf("lease %x was renewed last for %v, and by revision %d its key %s was still there %s later, when %s was called",
 					x.id, x.ttl, o.Store, put.Key, human(o.Call-x.latest), names(o)), *put, *x.renewed, *o)
 			}
@@ -248,7 +249,7 @@ func (l *leases) judge() Result {
 	if ended+revoked == 0 {
 		return unseen("no lease with a key ended")
 	}
-	d := fmt.Sprintf("%s, none lost while it was kept alive; %d revoked and %d expired with their keys", count(len(l.order), "lease"), revoked, ended)
+	d := fmt.Sprintf("%s, none ended within its time to live; %d revoked and %d expired with their keys", count(len(l.order), "lease"), revoked, ended)
 	if len(outlived) > 0 {
 		slices.Sort(outlived)
 		d += fmt.Sprintf(", which outlived their time to live by %s (median) and at most %s", human(max(0, outlived[len(outlived)/2])), human(max(0, outlived[len(outlived)-1])))
@@ -257,6 +258,21 @@ func (l *leases) judge() Result {
 		d += fmt.Sprintf("; %s ended although the client lived, %s to %s after the last fault before had begun", count(len(early), "session"), human(slices.Min(early)), human(slices.Max(early)))
 	}
 	return Result{Verdict: Valid, Detail: d, Leases: &Leases{Kept: len(l.order), Ended: len(early)}}
+}
+
+// written returns the writes with the lease that took effect: those that were not answered as well, at the revision
+// at which the account has them.
+func (l *leases) written(x *leased) (puts []*history.Op) {
+	for _, put := range x.keys {
+		if changes := l.changed[put.Key]; put.Outcome == history.OK {
+			puts = append(puts, put)
+		} else if len(changes) > 0 {
+			found := *put
+			found.Revision = changes[0]
+			puts = append(puts, &found)
+		}
+	}
+	return puts
 }
 
 // early returns when, at the latest, a lease ended that its client had not left and that was not to expire.
@@ -269,6 +285,8 @@ func (l *leases) early(x *leased) (at time.Duration, ended bool) {
 		left = x.revoked.Call
 	case !x.session && x.wanted <= x.renewed.Call: // nobody tried to renew it any more
 		return 0, false
+	case !x.session:
+		left = x.wanted + x.ttl // it would have expired then if every renewal had arrived
 	}
 	for _, put := range x.keys {
 		if d, gone := l.gone[put.Key]; gone && d.at < left && (!ended || d.at < at) {
@@ -299,8 +317,6 @@ func (l *leases) revocation(x *leased, put *history.Op, d deletion, gone bool) *
 	case r.Outcome != history.OK || put.Return > r.Call:
 	case l.outlasts(put, r.Store):
 		return violation(fmt.Sprintf("lease %x was revoked at revision %d, but by the store's own account its key %s was still there", x.id, r.Store, put.Key), *put, *r)
-	case !gone && l.end > r.Return+l.slack():
-		return violation(fmt.Sprintf("lease %x was revoked, but its key %s never went", x.id, put.Key), *put, *r)
 	case gone && r.Store != 0 && d.revision > r.Store:
 		return violation(fmt.Sprintf("lease %x was revoked at revision %d, but its key %s went at revision %d", x.id, r.Store, put.Key, d.revision), *put, *r)
 	}

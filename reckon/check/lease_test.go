@@ -111,3 +111,77 @@ func TestSessionsThatEnd(t *testing.T) {
 		}
 	}
 }
+
+// timedOut has the operation time out, although it took effect.
+func timedOut(o *history.Op) { o.Outcome, o.Revision, o.Store = history.Unknown, 0, 0 }
+
+// When a key went does not depend on a stream that was cut off, or that compaction spared the deletion; and a lease is
+// held to its time to live whichever of its operations were not answered.
+func TestLeasesSeenBadly(t *testing.T) {
+	for name, spoil := range map[string]func(h *history.History){
+		"the stream was cut off":        func(h *history.History) { h.Notices[0].At = 30 * time.Second },
+		"the stream never got it":       func(h *history.History) { h.Notices = h.Notices[1:] },
+		"the grant was not answered":    func(h *history.History) { timedOut(&h.Ops[0]) },
+		"the write was not answered":    func(h *history.History) { timedOut(&h.Ops[1]) },
+		"a revocation was not answered": func(h *history.History) { h.Ops = append(h.Ops, onLease(history.Revoke, 3500, history.Unknown)) },
+	} {
+		for went, want := range map[time.Duration]Verdict{
+			3 * time.Second: Invalid, 4500 * time.Millisecond: Valid, 25 * time.Second: Invalid,
+		} {
+			h := leasing{leases: 1, went: went}.history()
+			spoil(h)
+			r := Lease(h, time.Second)
+			if r.Verdict != want {
+				t.Errorf("%s, and the key went after %v: %v; want %v", name, went, r, want)
+			}
+			if want == Valid && strings.Contains(name, "stream") && !strings.Contains(r.Detail, "at most 499 ms") {
+				t.Errorf("%s: %v; it outlived its time to live by half a second", name, r)
+			}
+		}
+	}
+}
+
+// onLease returns an operation on the first lease that was called after so many milliseconds.
+func onLease(verb history.Verb, ms int, outcome history.Outcome) history.Op {
+	at := time.Duration(ms) * time.Millisecond
+	return history.Op{
+		Client: "c1", Process: 1_000_000 + ms, Kind: history.Write, Verb: verb, Lease: 1,
+		Call: at, Return: at + time.Millisecond, Outcome: outcome,
+	}
+}
+
+// A revocation counts by the store's account where compaction spared the stream the deletion.
+func TestRevokedUnseen(t *testing.T) {
+	for before, want := range map[int64]Verdict{0: Valid, 1: Invalid} {
+		h := leasing{leases: 1, went: 2 * time.Second}.history()
+		revoke := onLease(history.Revoke, 1999, history.OK)
+		revoke.Store = h.Notices[0].Changes[0].Revision - before
+		h.Ops, h.Notices = append(h.Ops, revoke), h.Notices[1:]
+		if r := Lease(h, time.Second); r.Verdict != want {
+			t.Errorf("revoked %d revisions before the key went: %v; want %v", before, r, want)
+		}
+	}
+}
+
+// A lease is counted that ended while its client went on renewing it, and no other.
+func TestLeasesThatWereWanted(t *testing.T) {
+	for _, c := range []struct {
+		name    string
+		renewed []int // in vain, after so many milliseconds
+		ended   int
+	}{
+		{"left to expire", nil, 0},
+		{"renewed to its end", []int{1300, 2600, 3900}, 1},
+		{"it lasted as long as its last renewal asked for", []int{300}, 0},
+	} {
+		h := leasing{leases: 1, went: 4500 * time.Millisecond}.history()
+		for _, ms := range c.renewed {
+			h.Ops = append(h.Ops, onLease(history.KeepAlive, ms, history.Unknown))
+		}
+		r := Lease(h, time.Second)
+		said := strings.Contains(r.Detail, "ended although the client lived")
+		if r.Verdict != Valid || r.Leases.Ended != c.ended || said != (c.ended > 0) || strings.Contains(r.Detail, "none lost") {
+			t.Errorf("%s: %v, %+v; want %d counted", c.name, r, r.Leases, c.ended)
+		}
+	}
+}

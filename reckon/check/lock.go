@@ -4,80 +4,116 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
+// LockTTL is the time to live, in seconds, for which a client asks the lease of its key in a lock: the least that etcd
+// grants with the usual election timeout. With a longer one, it grants more.
+const LockTTL = 2
+
 // Lock judges locks by the store's own account: at each revision a lock belongs to the client whose
 // key in it is the oldest that is there (etcd's recipe), and a write that is fenced by that key must
-// not take effect at any other time. Nor may one without a fence while its client's key still waits behind
-// an older one: that client was told that it holds a lock that another holds. It counts the writes without
-// a fence that came once the key had gone: that is what those risk, and no fault of the store.
+// not take effect at any other time. Nor may one without a fence before its client's key is in the lock, or while an
+// older one is: that client was told that it holds a lock that another holds. And no client loses its key within
+// LockTTL. It counts the writes without a fence that came once the key had expired: that is what those risk, and no
+// fault of the store.
 func Lock(h *history.History) Result {
-	r := accountOf(h).locks()
-	r.Name = "lock"
-	return r
+	l := locks{accounted: accountOf(h), waiting: map[string][]string{}, entered: map[string]int64{}}
+	l.all = l.begun && eventOf(h, history.Salvaged) == nil
+	return l.judge().named("lock")
 }
 
-func (s accounted) locks() Result {
-	if len(s.account) == 0 {
+type locks struct {
+	accounted
+	all     bool                // the account has every key that was in a lock
+	waiting map[string][]string // by lock: the keys in it, the oldest first
+	entered map[string]int64    // by key: the revision at which it came
+
+	fenced, unfenced, late, refused int
+}
+
+func (l *locks) judge() Result {
+	if len(l.account) == 0 {
 		return unseen("the store's own account of its changes is not on record")
 	}
 	held := map[int64]*history.Op{} // by revision: writes under a lock
-	refused := 0
-	for i := range s.h.Ops {
-		o := &s.h.Ops[i]
+	for i := range l.h.Ops {
+		o := &l.h.Ops[i]
 		switch {
 		case o.Lock == "" || o.Outcome != history.OK:
 		case o.Revision != 0:
 			held[o.Revision] = o
 		case o.Txn != nil:
-			refused++
+			if r := l.lost(o); r != nil {
+				return *r
+			}
+			l.refused++
 		}
 	}
-	waiting := map[string][]string{} // by lock: the keys in it, the oldest first
-	fenced, unfenced, late := 0, 0, 0
-	for _, c := range s.account {
+	for _, c := range l.account {
 		if o := held[c.Revision]; o != nil {
 			delete(held, c.Revision)
-			keys := waiting[lockOf(o.Lock)]
-			holds := len(keys) > 0 && keys[0] == o.Lock
-			switch {
-			case o.Txn != nil && !holds:
-				holder := "nobody"
-				if len(keys) > 0 {
-					holder = keys[0]
-				}
-				return *violation(fmt.Sprintf("%s took effect at revision %d as that of the lock's holder, which was %s", names(o), c.Revision, holder), *o)
-			case o.Txn != nil:
-				fenced++
-			case holds:
-				unfenced++
-			case slices.Contains(keys, o.Lock):
-				return *violation(fmt.Sprintf("%s took effect at revision %d under the lock's key %s, while the lock was held by the older key %s", names(o), c.Revision, o.Lock, keys[0]), *o)
-			default:
-				late++
+			if r := l.wrote(o); r != nil {
+				return *r
 			}
 		}
 		if strings.HasPrefix(c.Key, history.LockPrefix) {
-			enter(waiting, &c)
+			l.enter(&c)
 		}
 	}
-	if fenced == 0 {
+	if l.fenced == 0 {
 		return unseen("no fenced write took effect")
 	}
-	return Result{Verdict: Valid, Detail: fmt.Sprintf("%s by holders of the locks alone. Of clients that had lost their lock, the fence refused %s; without a fence, %d of %d took effect too late",
-		count(fenced, "fenced write"), count(refused, "write"), late, late+unfenced)}
+	return Result{Verdict: Valid, Detail: fmt.Sprintf("%s by holders of the locks alone. "+
+		"Of clients that had lost their lock, the fence refused %s; without a fence, %d of %d took effect too late",
+		count(l.fenced, "fenced write"), count(l.refused, "write"), l.late, l.late+l.unfenced)}
+}
+
+// wrote judges a write under a lock by who is in the lock as it takes effect.
+func (l *locks) wrote(o *history.Op) *Result {
+	holder := "nobody"
+	if keys := l.waiting[lockOf(o.Lock)]; len(keys) > 0 {
+		holder = keys[0]
+	}
+	took := fmt.Sprintf("%s took effect at revision %d", names(o), o.Revision)
+	switch own, older := l.entered[o.Lock], l.entered[holder]; {
+	case o.Txn != nil && holder != o.Lock:
+		return violation(fmt.Sprintf("%s as that of the lock's holder, which was %s", took, holder), *o)
+	case o.Txn != nil:
+		l.fenced++
+	case holder == o.Lock:
+		l.unfenced++
+	case older != 0 && older < own:
+		return violation(fmt.Sprintf("%s under the lock's key %s, while the lock was held by the older key %s",
+			took, o.Lock, holder), *o)
+	case own == 0 && l.all:
+		return violation(fmt.Sprintf("%s under the lock's key %s, which had never been in the lock", took, o.Lock), *o)
+	default:
+		l.late++
+		return l.lost(o)
+	}
+	return nil
+}
+
+// lost judges an operation that had lost its lock when it was carried out. Its lease was granted after it was called.
+func (l *locks) lost(o *history.Op) *Result {
+	if !l.all || o.Return-o.Call >= LockTTL*time.Second {
+		return nil
+	}
+	return violation(fmt.Sprintf("%s had lost the lock's key %s %s after it was called, within its time to live of %d s",
+		names(o), o.Lock, human(o.Return-o.Call), LockTTL), *o)
 }
 
 // enter follows who waits for a lock: its oldest key is the holder's.
-func enter(waiting map[string][]string, c *history.Change) {
+func (l *locks) enter(c *history.Change) {
 	lock := lockOf(c.Key)
 	switch {
 	case c.Deleted:
-		waiting[lock] = slices.DeleteFunc(waiting[lock], func(key string) bool { return key == c.Key })
+		l.waiting[lock] = slices.DeleteFunc(l.waiting[lock], func(key string) bool { return key == c.Key })
 	case c.Version == 1:
-		waiting[lock] = append(waiting[lock], c.Key)
+		l.waiting[lock], l.entered[c.Key] = append(l.waiting[lock], c.Key), c.Revision
 	}
 }
 

@@ -210,7 +210,7 @@ func (r *record) sequential() *Result {
 }
 
 func broken(what string, ops ...history.Op) *Result {
-	d := "premise broken: " + what
+	d := "validity check failed: " + what
 	for i, o := range ops {
 		d += [...]string{": ", " and "}[min(i, 1)] + o.String()
 	}

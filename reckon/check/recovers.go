@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
 )
@@ -16,7 +17,8 @@ import (
 // older records, which have no such operations, a member that knew a leader counts as serving.
 //
 // If the store did not recover, the result is Invalid only if every heal was verified: while a
-// fault may still act, the store cannot be blamed. It is Invalid as well if a process of the store
+// fault may still act, the store cannot be blamed, nor if the machine kept the harness itself from running
+// for a third of the bound. It is Invalid as well if a process of the store
 // ended by itself: no fault but a kill makes a program end. Commands that people ran on hosts may
 // have any effect, and nobody knows when it ends: after them it is Unknown. It is Unknown if the record does not show
 // a read through every member answered, or if a member never answered a final read: what it holds of
@@ -40,6 +42,10 @@ func Recovers(h *history.History) Result {
 		return r
 	case un != nil && missed != nil:
 		r.Detail = fmt.Sprintf("%s, but a fault was not injected or healed as planned: %s", un.Detail, missed.Detail)
+		return r
+	case un != nil && 3*standstill(h, un.At) > un.Bound():
+		r.Detail = fmt.Sprintf("the machine was so busy that the harness itself stood still for %s while it waited: %s",
+			human(standstill(h, un.At)), un.Detail)
 		return r
 	case un != nil:
 		r.Verdict, r.Detail = Invalid, fmt.Sprintf("%v after the load, with every process running and every fault healed: %s", un.Bound(), un.Detail)
@@ -69,6 +75,26 @@ func Recovers(h *history.History) Result {
 	}
 	r.Detail = "the run ended before recovery could be checked"
 	return r
+}
+
+// standstill returns for how long the harness did not run between the beginning of settling and the instant. It
+// samples the machine four times a second, so that is the sum of the long gaps between samples.
+func standstill(h *history.History, until time.Duration) (sum time.Duration) {
+	const long = 2 * time.Second
+	last, settling := h.PhaseStart("settle")
+	if !settling || eventOf(h, history.Noise) == nil {
+		return 0
+	}
+	for _, e := range h.Events {
+		if e.At <= last || e.At > until || e.Kind != history.Noise && e.Kind != history.Unsettled {
+			continue
+		}
+		if e.At-last > long {
+			sum += e.At - last
+		}
+		last = e.At
+	}
+	return sum
 }
 
 // unserved returns what of the members' settling the operations of Probing do not show; "" where they

@@ -135,3 +135,18 @@ func TestProbesAreNoLoad(t *testing.T) {
 		}
 	}
 }
+
+// A store that did not recover is not blamed where the machine did not even run the harness.
+func TestRecoveryOnAStarvedMachine(t *testing.T) {
+	const bound = 30 * time.Second
+	for stood, want := range map[time.Duration]Verdict{0: Invalid, 5 * time.Second: Invalid, 15 * time.Second: Unknown} {
+		events := []history.Event{history.NewPhase("settle")}
+		for at := time.Duration(0); at < bound-stood; at += 250 * time.Millisecond {
+			events = append(events, history.NewNoise(map[string]float64{"psi_cpu_pct": 100}).When(at))
+		}
+		events = append(events, history.NewUnsettled(bound, "n1 does not serve").When(bound))
+		if r := Recovers(&history.History{Events: events}); r.Verdict != want {
+			t.Errorf("the harness stood still for %v: %v; want %v", stood, r, want)
+		}
+	}
+}

@@ -53,6 +53,10 @@ func (w *watching) judge() Result {
 		return unseen("no stream was opened")
 	}
 	slices.Sort(names)
+	answered := int64(0) // streams are closed after the load, so they are to have all of that
+	for _, o := range w.h.In(history.Load) {
+		answered = max(answered, o.Store)
+	}
 	for _, name := range names {
 		s := stream{w: w, name: name}
 		for _, n := range by[name] {
@@ -62,7 +66,7 @@ func (w *watching) judge() Result {
 		}
 		w.streams++
 		reached := s.caughtUp || s.confirmed && s.asked > w.last // or it was to begin only later
-		if !reached || !s.closed {
+		if !reached || !s.closed || s.advance(answered+1) != nil {
 			w.behind = append(w.behind, name)
 		}
 	}
@@ -106,7 +110,7 @@ func (s *stream) take(n *history.Notice) (wrong string) {
 			s.start(n.From)
 		}
 	case history.WatchCreated:
-		s.confirmed = true
+		s.confirmed, s.caughtUp = true, n.Store+1 == s.asked // etcd tells no progress to one that lacks nothing
 		if s.asked == 0 {
 			s.start(n.Store + 1)
 		}

@@ -12,7 +12,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/trigger"
 )
 
-// Checks returns the checks of the plan's workloads, and the one that the store recovers. Where
+// Checks returns the checks of the plan's workloads, and those that members agree and recover. Where
 // several workloads run together, a check's name begins with its workload's, unless it judges all
 // of the history: then it is there once.
 func (p *Plan) Checks() (all []reckon.Check) {
@@ -31,14 +31,27 @@ func (p *Plan) Checks() (all []reckon.Check) {
 			all = append(all, afterSalvage(onlyObserved(excused(c))))
 		}
 	}
+	if p.hashed() && !slices.ContainsFunc(all, func(c reckon.Check) bool { return strings.HasSuffix(c.Name, "replicas") }) {
+		all = append(all, afterSalvage(reckon.Check{
+			Name: "replicas", Packed: true, NotGuaranteed: !reckon.Guarantees(p.System, "replicas"),
+			Run: func(_ context.Context, h *reckon.History) check.Result { return check.Replicas(h, p.Setting.Nodes) },
+		}))
+	}
 	return append(all, reckon.Check{Name: "recovers", Packed: true, Run: func(_ context.Context, h *reckon.History) check.Result {
 		r := check.Recovers(h)
 		if p.Observed && r.Verdict == check.Invalid {
 			_, missing, _ := strings.Cut(r.Detail, ": ")
-			r.Verdict, r.Detail = check.Unknown, "the cluster did not recover after the load, and whether all faults had ended only those know who made them: "+missing
+			r.Verdict, r.Detail = check.Unknown, "the cluster did not recover after the load; reckon cannot tell whether your fault has ended: "+missing
 		}
 		return r
 	}})
+}
+
+// hashed reports whether several members give hashes at the end that are to be equal, whatever the workloads are.
+// Those of a store that others use, and may compact meanwhile, need not be.
+func (p *Plan) hashed() bool {
+	s := p.Setting
+	return s.Hasher && s.Revisions == reckon.GlobalRevisions && len(s.Nodes) > 1 && !s.Shared && p.Front() == nil
 }
 
 // withLocalReads runs the check on the history with its reads as LocalRead returns them.

@@ -126,7 +126,7 @@ func TestModels(t *testing.T) {
 			`{:process 0, :type :invoke, :f :txn, :value [[:r :x nil]]} {:process 0, :type :ok, :f :txn, :value [[:r :x [1]]]}`,
 			Promise{Model: "list-append"}, "valid: strictly serializable: 3 transactions"},
 		{"an append that was repeated after a time-out", strings.Replace(appended, ":ok", ":info", 1) + strings.ReplaceAll(appended, ":process 0", ":process 1"),
-			Promise{Model: "list-append"}, "unknown: premise broken: 1 was appended to :x twice, by T1 and T2"},
+			Promise{Model: "list-append"}, "unknown: validity check failed: 1 was appended to :x twice, by T1 and T2"},
 		{"a set", added + "#{5 6}}", Promise{Model: "set"}, "valid: 2 elements known, none lost"},
 		{"a set that lost", added + "[6]}", Promise{Model: "set"}, "invalid: 1 element lost: 5"},
 		{"a set of one key", `{:process 0, :type :invoke, :f :add, :value [9 5]} {:process 0, :type :ok, :f :add, :value [9 5]}

@@ -4,13 +4,13 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/sim/internal/loop"
 )
 
 // How locks are acquired (systems/etcd_lock.go, and etcd's client/v3/concurrency).
 const (
-	lockTTL      = 2
 	unlockWithin = time.Second
 	// lookAgain is how often a client that waits for a lock looks whether it is its turn. etcd's
 	// recipe watches the key before its own instead.
@@ -81,7 +81,7 @@ func (h *holder) ask(op history.Op) history.Op {
 
 // acquire waits for the lock until the instant. It returns why it did not get it; "" where it did.
 func (h *holder) acquire(lock string, until time.Duration) string {
-	if got := h.ask(history.Op{Kind: history.Write, Verb: history.Grant, Lease: h.lease, TTL: lockTTL}); got.Outcome != history.OK {
+	if got := h.ask(history.Op{Kind: history.Write, Verb: history.Grant, Lease: h.lease, TTL: check.LockTTL}); got.Outcome != history.OK {
 		return got.Error
 	}
 	h.keepAlive()
@@ -123,7 +123,7 @@ func (h *holder) acquire(lock string, until time.Duration) string {
 // still.
 func (h *holder) keepAlive() {
 	c := h.client
-	c.loop.After(lockTTL*time.Second/3, loop.Label{Kind: loop.Timer, Subject: c.host, Content: uint64(h.lease)}, func() {
+	c.loop.After(check.LockTTL*time.Second/3, loop.Label{Kind: loop.Timer, Subject: c.host, Content: uint64(h.lease)}, func() {
 		if h.gone || h.paused {
 			return
 		}
