@@ -105,7 +105,7 @@ func otherwisePlanned(file results.PlanFile) (notes []string) {
 	if len(parts) == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("judged by the plan of %s, which recorded the run: this version would plan other %s, so the record's premises were not checked", file.Versions["reckon"], strings.Join(parts, " and "))}
+	return []string{fmt.Sprintf("judged by the plan of %s, which recorded the run: this version would plan other %s, so the validity checks were left out", file.Versions["reckon"], strings.Join(parts, " and "))}
 }
 
 // A record is a recorded run in memory.

@@ -54,6 +54,15 @@ func subjectsOf(t *testing.T) (all []subject) {
 	return all
 }
 
+// withSimulated returns the real runs, and a simulated one.
+func withSimulated(t *testing.T) []subject {
+	t.Helper()
+	if *about != "" && *about != filepath.Base(simulated) {
+		return subjectsOf(t)
+	}
+	return append(subjectsOf(t), subjectAt(t, simulated))
+}
+
 func subjectAt(t *testing.T, path string) subject {
 	t.Helper()
 	dir, err := results.Open(path)
@@ -183,12 +192,16 @@ type telling struct {
 // third row; with -all it tells all of them (make lies), and with -update it writes the table as well.
 func TestLies(t *testing.T) {
 	rows, visited := map[string][]*telling{}, map[string]bool{}
-	for _, s := range subjectsOf(t) {
+	for _, s := range withSimulated(t) {
 		h := s.history(t)
 		if v, why, _ := s.verdict(t, h); v != results.StatusValid {
 			t.Fatalf("%s is %s: %s", s.name, v, why)
 		}
-		for _, l := range slices.Concat(fieldLies(t, h, visited), kindLies(h), storyLies(h)) {
+		lies := storyLies(h)
+		if !s.p.Simulated { // whose links are as planned by construction: nothing is asked of their counters
+			lies = slices.Concat(fieldLies(t, h, visited), kindLies(h), lies)
+		}
+		for _, l := range lies {
 			row := l.row()
 			rows[row] = append(rows[row], &telling{subject: s, lie: l, row: row})
 		}

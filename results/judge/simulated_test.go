@@ -15,31 +15,14 @@ import (
 // simulated is a simulated run with two clients, whose leader was killed.
 const simulated = "testdata/simulated/leader"
 
-// The record of a simulated run is compared with its plan as that of a real one is.
+// The record of a simulated run is compared with its plan as that of a real one is. Stories and lies are told
+// about it as well.
 func TestSimulatedRecord(t *testing.T) {
 	s := subjectAt(t, simulated)
 	if v, why, _ := s.verdict(t, s.history(t)); v != results.StatusValid || !s.p.Simulated {
 		t.Fatalf("as recorded it is %s: %s", v, why)
 	}
-	killed := s.honest.Events[slices.IndexFunc(s.honest.Events, func(e history.Event) bool { return e.Kind == history.Held })].Subject
-	other := map[string]string{"n1": "n2", "n2": "n3", "n3": "n1"}[killed]
 	for _, c := range []plant{
-		{"two leaders in one term", premise.Leaders, func(h *history.History) {
-			first := 0.
-			edit(h, history.Leads, func(n int, e *history.Event) bool {
-				if n == 0 {
-					first = e.Data["term"]
-				} else if e.Subject != "" {
-					e.Data["term"] = first
-				}
-				return true
-			})
-		}},
-		{"another member was killed than the leader", premise.Effects, func(h *history.History) {
-			for _, k := range []history.EventKind{history.Held, history.Released, history.Verified, history.Served} {
-				edit(h, k, func(_ int, e *history.Event) bool { e.Subject = other; return true })
-			}
-		}},
 		{"the fault was healed too early", premise.Strikes, func(h *history.History) { at(h, history.Healed, -500*time.Millisecond) }},
 		{"an operation is missing", premise.Clients, func(h *history.History) {
 			i := slices.IndexFunc(h.Ops, func(o history.Op) bool { return o.Stage == history.Load && o.Kind == history.Read })

@@ -1,6 +1,8 @@
 package judge
 
 import (
+	"cmp"
+	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -15,13 +17,18 @@ import (
 // could be about.
 type story struct {
 	name string
-	want string // the premise that it violates, or the check that finds it
+	want string // the premise that it violates, the check that finds it, or "NAME is unknown"
 	tell func(h *history.History) bool
 }
 
 var stories = []story{
 	{"a dead member answers", string(premise.Answers), func(h *history.History) bool { return answersWhile(h, history.Dead) }},
 	{"a paused member answers", string(premise.Answers), func(h *history.History) bool { return answersWhile(h, history.Paused) }},
+	{"a member answers just before it is let go", string(premise.Answers), answersAtLast},
+	{"a member answers that reaches no majority", string(premise.Answers), answersAlone},
+	{"answers come sooner than a majority can consent", string(premise.Answers), func(h *history.History) bool {
+		return each(h, func(o *history.Op) bool { o.Return = min(o.Return, o.Call+60*time.Millisecond); return true })
+	}},
 	{"answers come sooner than the links allow", string(premise.Answers), func(h *history.History) bool {
 		return each(h, func(o *history.Op) bool { o.Return = o.Call + 21*time.Millisecond; return true })
 	}},
@@ -43,8 +50,84 @@ var stories = []story{
 			return true
 		})
 	}},
+	{"one of two clients' clocks is slightly ahead", "revisions is unknown", func(h *history.History) (done bool) {
+		for i := range h.Ops {
+			if o := &h.Ops[i]; o.Client == "c2" {
+				o.Call, o.Return, done = o.Call+150*time.Millisecond, o.Return+150*time.Millisecond, true
+			}
+		}
+		return done
+	}},
 	{"an expired lease's key stays", "lease", unrenewed},
 	{"a client that waits for a lock writes as its holder", "lock", heldTwice},
+	{"a client writes that never asked for its lock", "lock", func(h *history.History) bool {
+		return each(h, func(o *history.Op) bool {
+			if o.Lock == "" || o.Txn != nil {
+				return false
+			}
+			o.Lock += "0"
+			return true
+		})
+	}},
+	{"a lock's key goes within its time to live", "lock", lostAtOnce},
+	{"one member has another hash", "replicas", func(h *history.History) bool {
+		edit(h, history.Hash, func(_ int, e *history.Event) bool {
+			if e.Subject == "n2" {
+				e.Data["hash"] = float64(uint32(e.Data["hash"]) ^ 1)
+			}
+			return true
+		})
+		return true
+	}},
+	{"a term has two leaders", string(premise.Leaders), func(h *history.History) (done bool) {
+		var first history.Event
+		edit(h, history.Leads, func(n int, e *history.Event) bool {
+			if n == 0 {
+				first = *e
+			} else if e.Subject != "" && e.Subject != first.Subject {
+				e.Data["term"], done = first.Data["term"], true
+			}
+			return true
+		})
+		return done
+	}},
+	{"another member is held than planned", string(premise.Effects), func(h *history.History) (done bool) {
+		other := map[string]string{"n1": "n2", "n2": "n3", "n3": "n1"}
+		for _, k := range []history.EventKind{history.Held, history.Released, history.Verified, history.Served} {
+			edit(h, k, func(_ int, e *history.Event) bool {
+				e.Subject, done = cmp.Or(other[e.Subject], e.Subject), done || k == history.Held
+				return true
+			})
+		}
+		return done
+	}},
+	{"a fault is lifted early, and recorded as healed in time", string(premise.Effects), func(h *history.History) bool {
+		at(h, history.Released, -300*time.Millisecond)
+		at(h, history.Restored, -300*time.Millisecond)
+		return true
+	}},
+	{"a fault is missed that the plan does not have", string(premise.Places), func(h *history.History) bool {
+		h.Events = append(h.Events, history.NewMissed(99, "leader", "no leader").When(h.Events[0].At))
+		return true
+	}},
+	{"a fault stops, and the final reads are missing", string(premise.Final), func(h *history.History) bool {
+		h.Events = append(h.Events, history.NewStopped(0, "leader", "n1 does not serve").When(h.Events[0].At))
+		h.Ops = slices.DeleteFunc(h.Ops, func(o history.Op) bool { return o.Stage == history.Final && o.Client == "n2" })
+		return true
+	}},
+	{"streams get events before they are written", string(premise.Clocks), func(h *history.History) (done bool) {
+		last := map[string]time.Duration{}
+		for i := range h.Notices {
+			n := &h.Notices[i]
+			if n.Kind == history.WatchEvents {
+				n.At, done = last[n.Stream], true
+			}
+			last[n.Stream] = n.At
+		}
+		return done
+	}},
+	{"a stream is spared events that nobody compacted", string(premise.Watches), spared},
+	{"streams end before their last events", "watch is unknown", cutShort},
 	{"a leader has a lower term than the one before", string(premise.Leaders), func(h *history.History) (done bool) {
 		last := 0.
 		edit(h, history.Leads, func(_ int, e *history.Event) bool {
@@ -80,6 +163,41 @@ func answersWhile(h *history.History, s history.State) bool {
 		}
 		return done
 	})
+}
+
+// answersAtLast has a member answer in the last 400 ms for which it was held.
+func answersAtLast(h *history.History) bool {
+	return each(h, func(o *history.Op) (done bool) {
+		for _, e := range h.Events {
+			if before := e.At - o.Call; e.Kind == history.Released && before < 400*time.Millisecond && before > 150*time.Millisecond {
+				o.Return, o.Member, o.Via, done = o.Call+100*time.Millisecond, e.Subject, e.Subject, true
+			}
+		}
+		return done
+	})
+}
+
+// answersAlone has a member answer that its client reaches, while its paths to or from both other members are cut.
+func answersAlone(h *history.History) bool {
+	for _, e := range h.Events {
+		cut := map[string]bool{}
+		for _, l := range e.Overlay {
+			cut[l.From+l.To] = l.Cut && e.Kind == history.Degraded
+		}
+		for m, x := range map[string][2]string{"n1": {"n2", "n3"}, "n2": {"n1", "n3"}, "n3": {"n1", "n2"}} {
+			if alone := cut[m+x[0]] && cut[m+x[1]] || cut[x[0]+m] && cut[x[1]+m]; !alone || cut["c1"+m] || cut[m+"c1"] {
+				continue
+			}
+			return each(h, func(o *history.Op) bool {
+				if o.Call < e.At || o.Return > e.At+2500*time.Millisecond {
+					return false
+				}
+				o.Member, o.Via = m, m
+				return true
+			})
+		}
+	}
+	return false
 }
 
 // lasts reports whether the member was held for so long that nothing else explains an answer.
@@ -134,6 +252,63 @@ func heldTwice(h *history.History) bool {
 		}
 	}
 	return false
+}
+
+// lostAtOnce has a write without a fence, which took no longer than its lease lasts, be under a key that had gone.
+func lostAtOnce(h *history.History) bool {
+	return each(h, func(o *history.Op) bool {
+		if o.Lock == "" || o.Txn != nil || o.Return-o.Call >= check.LockTTL*time.Second {
+			return false
+		}
+		i := slices.IndexFunc(h.Changes, func(c history.Change) bool {
+			return c.Deleted && c.Revision < o.Revision && path.Dir(c.Key) == path.Dir(o.Lock)
+		})
+		if i >= 0 {
+			o.Lock = h.Changes[i].Key
+		}
+		return i >= 0
+	})
+}
+
+// spared has a store that nobody compacts tell a stream that its first events are compacted; it goes on after them.
+func spared(h *history.History) bool {
+	i := slices.IndexFunc(h.Notices, func(n history.Notice) bool { return n.Kind == history.WatchEvents })
+	if i < 0 || slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Compacted }) {
+		return false
+	}
+	n := h.Notices[i]
+	again := h.Notices[slices.IndexFunc(h.Notices, func(x history.Notice) bool { return x.Stream == n.Stream })]
+	again.At, again.From = n.At, n.Changes[len(n.Changes)-1].Revision+1
+	of := history.Notice{Stream: n.Stream, At: n.At, Member: n.Member}
+	canceled, lost, created := of, of, of
+	canceled.Kind, canceled.Compacted = history.WatchCanceled, again.From
+	lost.Kind, lost.Error = history.WatchLost, "canceled by the store"
+	created.Kind, created.Store = history.WatchCreated, n.Store
+	h.Notices = slices.Replace(h.Notices, i, i+1, canceled, lost, again, created)
+	return true
+}
+
+// cutShort has streams get nothing after the middle of the load, but a report that they have all up to there.
+func cutShort(h *history.History) (done bool) {
+	from, _ := h.PhaseStart("load")
+	to, _ := h.PhaseStart("drain")
+	var kept []history.Notice
+	ended := map[string]bool{}
+	for _, n := range h.Notices {
+		if ended[n.Stream] {
+			continue
+		}
+		kept = append(kept, n)
+		if n.Kind == history.WatchEvents && n.At > (from+to)/2 && n.At < to-time.Second {
+			ended[n.Stream], done = true, true
+			last := n.Changes[len(n.Changes)-1].Revision
+			kept = append(kept,
+				history.Notice{Stream: n.Stream, At: to, Kind: history.WatchProgress, Member: n.Member, Store: last},
+				history.Notice{Stream: n.Stream, At: to, Kind: history.WatchClosed})
+		}
+	}
+	h.Notices = kept
+	return done
 }
 
 // uncut has the links count on another path what they counted as cut on one.
@@ -228,7 +403,7 @@ func storyLies(h *history.History) (all []lie) {
 // TestStories: each story is found by what is there to find it, wherever it can be told.
 func TestStories(t *testing.T) {
 	told := map[string]int{}
-	for _, s := range subjectsOf(t) {
+	for _, s := range withSimulated(t) {
 		for _, story := range stories {
 			h := s.history(t)
 			if !story.tell(h) {
@@ -238,9 +413,10 @@ func TestStories(t *testing.T) {
 			told[story.name]++
 			found := slices.ContainsFunc(premise.Violated(s.p, h), func(d premise.Defect) bool { return string(d.Premise) == story.want })
 			for _, c := range s.p.Checks() {
-				if c.Name[strings.LastIndexByte(c.Name, ' ')+1:] == story.want {
-					r := guarded(t.Context(), c, h)
-					found = found || r.Verdict == check.Invalid
+				name, undecided := strings.CutSuffix(story.want, " is unknown")
+				if c.Name[strings.LastIndexByte(c.Name, ' ')+1:] == name {
+					v := guarded(t.Context(), c, h).Verdict
+					found = found || v == check.Invalid && !undecided || v == check.Unknown && undecided
 				}
 			}
 			if !found {

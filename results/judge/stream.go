@@ -92,7 +92,7 @@ func skim(dir *results.Dir) (record, error) {
 
 // skimmed is the note of a run that was judged or drawn without having all of its record in memory.
 const skimmed = "the record was read without holding all of it in memory: " +
-	"left out are premises that concern single operations, delays of watch streams, and leases in figures"
+	"left out are validity checks of single operations, delays of watch streams, and leases in figures"
 
 // A skimmer is a recording that keeps what is asked of all operations, as it is read for the first time, and all
 // of the few operations that replicas and recovers judge.

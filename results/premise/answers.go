@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon/expect"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
@@ -52,12 +51,13 @@ type reach struct {
 	cut    map[link.Path]*spans
 	vacant spans // nobody can have led
 	reads  bool  // answers need a leader
+	delays delays
 }
 
 // answers: no operation was acknowledged through a member that was dead, paused or cut off from its
-// client all the while, nor sooner than the links between the two allow. Where a leader died, and the
-// store answers with its leader's consent only, nothing that was called thereafter was acknowledged
-// before another can have led.
+// client all the while, nor sooner than the links between the two allow, and those to a majority where
+// the member needs its consent. Where a leader died, and the store answers with its leader's consent
+// only, nothing that was called thereafter was acknowledged before another can have led.
 func (r *reading) answers() {
 	x := r.reach()
 	for _, o := range r.h.Each() {
@@ -67,18 +67,24 @@ func (r *reading) answers() {
 
 func (r *reading) reach() *reach {
 	x := &reach{reading: r, held: map[history.State]map[string]*spans{history.Dead: {}, history.Paused: {}}, cut: map[link.Path]*spans{}}
+	var effects []effect
 	for _, a := range r.acted {
 		for _, e := range a.held {
 			if by := x.held[e.State]; by != nil {
-				span := r.lasting(e, a.released, func(end history.Event) bool { return end.Subject == e.Subject && end.State == e.State })
+				span := r.lasting(a, e, a.released, func(end history.Event) bool { return end.Subject == e.Subject && end.State == e.State })
 				widen(by, e.Subject, span)
+				effects = append(effects, effect{span: span, held: e.Subject})
 			}
 		}
 		for _, e := range a.degraded {
-			span := r.lasting(e, a.restored, func(end history.Event) bool { return overlayText(end.Overlay) == overlayText(e.Overlay) })
+			span := r.lasting(a, e, a.restored, func(end history.Event) bool { return overlayText(end.Overlay) == overlayText(e.Overlay) })
 			for _, l := range e.Overlay {
+				p := link.Path{From: l.From, To: l.To}
 				if l.Cut {
-					widen(x.cut, link.Path{From: l.From, To: l.To}, span)
+					widen(x.cut, p, span)
+				}
+				if s := a.overlay[p]; s.Cut == l.Cut && (l.Cut || s.String() == l.Shape) {
+					effects = append(effects, effect{span: span, path: p, shape: s})
 				}
 			}
 		}
@@ -92,6 +98,7 @@ func (r *reading) reach() *reach {
 		s.sort()
 	}
 	x.reads = r.reports() && !r.p.Setting.Leaderless
+	x.delays = r.delays(effects)
 	x.leaderless()
 	return x
 }
@@ -109,12 +116,21 @@ func (r *reading) notice() time.Duration {
 	return max(r.p.Options.FailureTimeout, 400*time.Millisecond)
 }
 
+// ending returns until when an effect of the strike certainly lasted whose end is recorded then, at most so late: no
+// heal begins before it is due.
+func (a *strike) ending(end history.Event, late time.Duration) time.Duration {
+	if a.due <= end.At {
+		return max(end.At-late, a.due)
+	}
+	return end.At - late
+}
+
 // lasting returns from when to when the effect certainly lasted. What ended it is recorded afterwards.
-func (r *reading) lasting(begun history.Event, ends []history.Event, same func(history.Event) bool) span {
+func (r *reading) lasting(a *strike, begun history.Event, ends []history.Event, same func(history.Event) bool) span {
 	to := r.done
 	for _, e := range ends {
 		if e.At >= begun.At && same(e) {
-			to = min(to, e.At-r.notice())
+			to = min(to, a.ending(e, r.notice()))
 		}
 	}
 	return span{begun.At, to}
@@ -172,13 +188,23 @@ func (x *reach) take(o *history.Op) {
 			return
 		}
 	}
-	soonest := expect.Earliest(x.p.Links[there]) + expect.Earliest(x.p.Links[back])
+	now := x.delays.during(o)
+	soonest, round := now.delay(there)+now.delay(back), time.Duration(0)
+	consent := x.reads && !x.fronted(o) && !x.alone(o) && o.Verb != history.KeepAlive
+	if consent {
+		round = now.round(member)
+	}
 	switch {
 	case x.cut[there].contains(o), x.cut[back].contains(o):
 		x.broken(Answers, "%s was acknowledged by %s, from which %s was cut off all the while", o, member, o.Client)
 	case o.Return-o.Call < soonest-clockError:
 		x.broken(Answers, "%s was acknowledged after %v; the links between %s and %s take %v", o, o.Return-o.Call, o.Client, member, soonest)
-	case x.reads && !x.fronted(o) && !x.alone(o) && o.Verb != history.KeepAlive && x.vacant.contains(o):
+	case round >= never:
+		x.doubt(Answers, "%s was acknowledged by %s, which reached no majority all the while", o, member)
+	case o.Return-o.Call < soonest+round-clockError:
+		x.doubt(Answers, "%s was acknowledged after %v; the links from %s through %s to a majority and back take %v",
+			o, o.Return-o.Call, o.Client, member, soonest+round)
+	case consent && x.vacant.contains(o):
 		x.doubt(Answers, "%s was acknowledged after the leader had died, and before another led", o)
 	}
 }

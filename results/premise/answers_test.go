@@ -6,6 +6,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
@@ -76,5 +77,69 @@ func TestWrittenAgain(t *testing.T) {
 	r = asked(nil, read, put(40), put(50))
 	if r.clocks(); len(r.found) == 0 {
 		t.Error("read before any write: no premise is violated")
+	}
+}
+
+// A member is dead until its heal is due, however late a busy machine may record that it runs again.
+func TestAnsweredAtTheEndOfDeath(t *testing.T) {
+	events := []history.Event{
+		history.NewHeld(0, "n1", history.Dead).When(time.Second),
+		history.NewReleased(0, "n1", history.Dead).When(3300 * time.Millisecond),
+	}
+	for ms, want := range map[time.Duration]bool{2950: true, 3000: true, 3100: false} {
+		at := ms * time.Millisecond
+		r := asked(events, history.Op{Member: "n1", Outcome: history.OK, Call: at - 50*time.Millisecond, Return: at})
+		r.acted[0].due = 3 * time.Second
+		if r.answers(); len(r.found) > 0 != want {
+			t.Errorf("answered at %v: %v", at, r.found)
+		}
+	}
+}
+
+// What needs a majority takes as long as the quickest way there and back, during a fault as well.
+func TestAnsweredWithoutAMajority(t *testing.T) {
+	const ms = time.Millisecond
+	path := func(from, to string) link.Path { return link.Path{From: from, To: to} }
+	cut, slow := link.Shape{Cut: true}, link.Shape{Delay: 100 * ms}
+	for _, x := range []struct {
+		name    string
+		overlay link.Matrix
+		dead    []string
+		least   time.Duration // of a write through n1; 0: none is acknowledged
+	}{
+		{"no fault", nil, nil, 40 * ms},
+		{"one follower is dead", nil, []string{"n2"}, 40 * ms},
+		{"both are", nil, []string{"n2", "n3"}, 0},
+		{"it hears nobody", link.Matrix{path("n2", "n1"): cut, path("n3", "n1"): cut}, nil, 0},
+		{"it hears one and reaches the other", link.Matrix{path("n1", "n2"): cut, path("n3", "n1"): cut}, nil, 50 * ms},
+		{"the one that it reaches is dead", link.Matrix{path("n1", "n2"): cut}, []string{"n3"}, 0},
+		{"its links are slow", link.Matrix{path("n1", "n2"): slow, path("n1", "n3"): slow}, nil, 140 * ms},
+		{"its client's link is slow", link.Matrix{path("c1", "n1"): slow}, nil, 140 * ms},
+		{"packets overtake", link.Matrix{path("c1", "n1"): {Reorder: 0.1}}, nil, 30 * ms},
+	} {
+		events := []history.Event{history.NewDegraded(0, x.overlay.Layers(), "").When(time.Second)}
+		for _, m := range x.dead {
+			events = append(events, history.NewHeld(0, m, history.Dead).When(time.Second))
+		}
+		doubted := func(took time.Duration, alone bool) bool {
+			r := asked(events, history.Op{
+				Client: "c1", Member: "n1", Outcome: history.OK, Serializable: alone,
+				Call: 2 * time.Second, Return: 2*time.Second + took,
+			})
+			r.p.Setting.Nodes, r.p.Links, r.acted[0].overlay = []string{"n1", "n2", "n3"}, link.Matrix{}, x.overlay
+			for _, from := range []string{"c1", "n1", "n2", "n3"} {
+				for _, to := range []string{"c1", "n1", "n2", "n3"} {
+					r.p.Links[path(from, to)] = link.Shape{Delay: 10 * ms}
+				}
+			}
+			r.answers()
+			return len(r.found) > 0
+		}
+		if x.least == 0 && (!doubted(time.Second, false) || doubted(20*ms, true)) {
+			t.Errorf("%s: want only what the member may answer alone to pass", x.name)
+		}
+		if x.least > 0 && (doubted(x.least, false) || !doubted(x.least-2*ms, false)) {
+			t.Errorf("%s: want %v to pass, and nothing quicker", x.name, x.least)
+		}
 	}
 }

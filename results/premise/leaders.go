@@ -128,7 +128,7 @@ func (r *reading) deposed() {
 			after := held.At + instant
 			back := slices.ContainsFunc(a.released, func(x history.Event) bool { return x.Subject == held.Subject && x.At <= after })
 			if held.State == history.Dead && !back && r.leader(after) == held.Subject {
-				r.doubt(Leaders, "%s was killed by strike %d, and is recorded as leading at %s", held.Subject, n+1, r.since(after))
+				r.doubt(Leaders, "%s was killed by fault %d, and is recorded as leading at %s", held.Subject, n+1, r.since(after))
 			}
 		}
 	}
@@ -176,7 +176,7 @@ func (r *reading) alive(e history.Event) {
 			i := slices.IndexFunc(a.released, func(x history.Event) bool {
 				return x.Subject == held.Subject && x.State == history.Dead && x.At >= held.At
 			})
-			if i >= 0 && e.At < a.released[i].At-instant {
+			if i >= 0 && e.At < a.ending(a.released[i], instant) {
 				r.doubt(Leaders, "%s is recorded as %q at %s, while fault %d held it dead", e.Subject, e.Kind, r.since(e.At), n+1)
 			}
 		}

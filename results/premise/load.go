@@ -137,18 +137,18 @@ func (r *reading) stream(client string, got []offer, planned iter.Seq[task]) {
 	n := 0
 	for want := range planned {
 		if n >= len(got) {
-			r.broken(Clients, "%s did not offer %s, due at %s; its record ends after %d operations", client, want, r.since(want.due), n)
+			r.broken(Clients, "%s did not send %s, due at %s; its record ends after %d operations", client, want, r.since(want.due), n)
 			return
 		}
 		if did := r.given(got[n]); did != want {
-			r.broken(Clients, "%s offered %s, due at %s, where its plan has %s, due at %s", client, did, r.since(did.due), want, r.since(want.due))
+			r.broken(Clients, "%s sent %s, due at %s, where its plan has %s, due at %s", client, did, r.since(did.due), want, r.since(want.due))
 			return
 		}
 		n++
 	}
 	if n < len(got) {
 		did := r.given(got[n])
-		r.broken(Clients, "%s offered %s, due at %s, after the end of its plan", client, did, r.since(did.due))
+		r.broken(Clients, "%s sent %s, due at %s, after the end of its plan", client, did, r.since(did.due))
 	}
 }
 
@@ -247,7 +247,7 @@ func (r *reading) offered(by map[string][]offer) {
 	}
 	for _, e := range r.of(history.Driver) {
 		if e.Offered() != len(by[e.Subject]) {
-			r.broken(Clients, "%s offered %d operations, %d are on record", e.Subject, e.Offered(), len(by[e.Subject]))
+			r.broken(Clients, "%s sent %d operations, %d are on record", e.Subject, e.Offered(), len(by[e.Subject]))
 		}
 		r.ascending(Clients, e, "lag_p50_us", "lag_p99_us", "lag_max_us")
 		is, says := float64(lag[e.Subject].Nanoseconds())/1e3, e.Data["lag_max_us"]

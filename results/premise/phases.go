@@ -166,7 +166,7 @@ func (r *reading) places() {
 		}
 		_, given := e.Data["strike"]
 		if n, ok := e.Strike(); given && (!ok || n >= strikes) {
-			r.doubt(Places, "event %q of %q belongs to strike %v of %d", e.Kind, e.Subject, e.Data["strike"], strikes)
+			r.doubt(Places, "event %q of %q belongs to fault %v of %d", e.Kind, e.Subject, e.Data["strike"], strikes)
 		}
 	}
 }

@@ -34,7 +34,7 @@ func (d Defect) String() string { return fmt.Sprintf("%s: %s", d.Premise, d.Why)
 // Name names a premise.
 type Name string
 
-// The premises, in the order in which they are asked.
+// The premises, in the order in which they are reported.
 const (
 	Phases   Name = "phases"   // every phase of the plan was entered once, in order
 	Numbers  Name = "numbers"  // counts and numbers are what they count
@@ -44,7 +44,7 @@ const (
 	Final    Name = "final"    // every key was read through every member at the end
 	Times    Name = "times"    // operations are due, called and returned in order and in time
 	Process  Name = "process"  // a logical process does one thing at a time and ends with an unknown
-	Clocks   Name = "clocks"   // nothing is read before it is to be written
+	Clocks   Name = "clocks"   // nothing is read, or comes in a stream, before it is to be written
 	Answers  Name = "answers"  // who answered could, and not sooner than the links allow
 	Strikes  Name = "strikes"  // each strike was injected and healed once, when planned
 	Effects  Name = "effects"  // a strike did what its fault does to those who led and lived then
@@ -60,7 +60,7 @@ const (
 	Passes   Name = "passes"   // workers' passes follow each other, and do the planned work
 )
 
-// Names lists the premises, in the order in which they are asked.
+// Names lists the premises, in the order in which they are reported.
 var Names = []Name{
 	Phases, Numbers, Places, Clients, Preload, Final, Times, Process, Clocks, Answers,
 	Strikes, Effects, Observed, Leaders, Serving, Probes, Traffic, Account, Hashes, Watches, Upkeep, Passes,
@@ -72,17 +72,18 @@ const named = 3
 // Violated returns the premises that the record violates, in their order. It asks nothing of a
 // record that ends early or says itself that the harness failed: such a run is not valid anyway.
 func Violated(p *plan.Plan, h *history.History) []Defect {
-	if p.Observed { // whose members, links and faults are not the run's
-		return newReading(p, h).ask(
+	r := newReading(p, h)
+	if p.Observed || r.stopped { // members, links and faults are not the run's, or not as the plan has them
+		return r.ask(
 			(*reading).numbers, (*reading).clients, (*reading).preload, (*reading).final, (*reading).times, (*reading).processes, (*reading).clocks,
 			(*reading).account, (*reading).watches,
 		)
 	}
-	r := newReading(p, h)
 	return r.ask(slices.Concat([]func(*reading){
 		(*reading).phases, (*reading).numbers, (*reading).places,
-		(*reading).clients, (*reading).preload, (*reading).final, (*reading).times, (*reading).processes, (*reading).clocks, (*reading).answers,
+		(*reading).clients, (*reading).preload, (*reading).final, (*reading).times, (*reading).processes, (*reading).clocks,
 		(*reading).strikes, (*reading).effects, (*reading).observed,
+		(*reading).answers, // by what strikes and effects have worked out
 		(*reading).leaders, (*reading).serving,
 	}, r.links(), []func(*reading){
 		(*reading).account, (*reading).hashes, (*reading).watches, (*reading).upkeep, (*reading).passes,
@@ -92,10 +93,10 @@ func Violated(p *plan.Plan, h *history.History) []Defect {
 // ViolatedByEvents returns the premises that the events violate by themselves, for a record that is
 // too long to be held: nothing is asked about operations, changes, messages and passes.
 func ViolatedByEvents(p *plan.Plan, events []history.Event) []Defect {
-	if p.Observed {
-		return newReading(p, &history.History{Events: events}).ask((*reading).numbers)
-	}
 	r := newReading(p, &history.History{Events: events})
+	if p.Observed || r.stopped {
+		return r.ask((*reading).numbers)
+	}
 	return r.ask(slices.Concat([]func(*reading){
 		(*reading).phases, (*reading).numbers, (*reading).places,
 		(*reading).strikes, (*reading).effects, (*reading).observed, (*reading).leaders,
@@ -126,6 +127,7 @@ type reading struct {
 	h *history.History
 
 	whole   bool // the run came to its end, and says nothing against itself
+	stopped bool // a fault went no further, as a member did not serve: such a run may be valid
 	settled bool
 	waived  []string                 // members that had been down since before the run when the cluster settled
 	at      map[string]time.Duration // of each phase
@@ -144,12 +146,16 @@ type strike struct {
 	degraded, restored []history.Event // of links
 	verified           []history.Event
 
+	due time.Duration // of its heal, by the plan and the delays before it; 0 where that is not known
+
 	// What the replay of the plan adds: what was laid over the links, whether something was done
 	// beyond dropping packets, and the workers that were struck.
 	overlay link.Matrix
 	beyond  bool
 	down    bool // beyond is an interface that was taken down
 	workers []string
+	// An administrator acted, who may have changed how many members make a majority.
+	administered bool
 }
 
 func newReading(p *plan.Plan, h *history.History) *reading {
@@ -157,8 +163,14 @@ func newReading(p *plan.Plan, h *history.History) *reading {
 	r.whole = true
 	for _, e := range h.Events {
 		switch e.Kind {
-		case history.Interrupted, history.Harness, history.Ended, history.Missed, history.Violated:
+		case history.Interrupted, history.Harness, history.Ended:
 			r.whole = false
+		case history.Violated:
+			r.whole = r.whole && !p.Simulated // no other run has invariants
+		case history.Missed:
+			n, of := e.Strike()
+			r.stopped = r.stopped || e.Stopped()
+			r.whole = r.whole && (e.Stopped() || !of || n >= len(p.Strikes)) // no verdict counts one of no fault
 		case history.Settled:
 			r.settled, r.waived = true, e.Waived()
 		case history.Phase:
@@ -214,6 +226,9 @@ func (r *reading) broken(n Name, format string, args ...any) {
 
 // defects returns the first few violations of each premise, and how many more there are.
 func (r *reading) defects() []Defect {
+	slices.SortStableFunc(r.found, func(a, b Defect) int {
+		return cmp.Compare(slices.Index(Names, a.Premise), slices.Index(Names, b.Premise))
+	})
 	count := map[Name]int{}
 	var all []Defect
 	for _, d := range r.found {

@@ -96,7 +96,7 @@ func (r *reading) recovered(answered map[time.Duration][]string, asked bool) {
 	}
 	for h, times := range got {
 		if times > 1 {
-			r.doubt(Serving, "%s is recorded %d times as serving again after strike %d", h.member, times, h.strike+1)
+			r.doubt(Serving, "%s is recorded %d times as serving again after fault %d", h.member, times, h.strike+1)
 		}
 	}
 	for n, a := range r.acted {
@@ -119,7 +119,7 @@ func (r *reading) served(e history.Event, answered map[time.Duration][]string) {
 	}
 	a := r.acted[n]
 	if a == nil || len(a.healed) != 1 {
-		r.doubt(Serving, "%s is recorded as serving again after strike %d, which was not healed", e.Subject, n+1)
+		r.doubt(Serving, "%s is recorded as serving again after fault %d, which was not healed", e.Subject, n+1)
 		return
 	}
 	after, given := e.Data["after_s"]
@@ -127,6 +127,6 @@ func (r *reading) served(e history.Event, answered map[time.Duration][]string) {
 		return (max(0, e.At-h.At).Seconds()-after) < soon.Seconds() && after-max(0, e.At-h.At).Seconds() < soon.Seconds()
 	}
 	if heals := slices.Concat(a.released, a.restored, a.healed); !given || !slices.ContainsFunc(heals, healed) {
-		r.doubt(Serving, "%s is recorded as serving again %v after strike %d was healed, at %s; that was at %s", e.Subject, e.After(), n+1, r.since(e.At), r.since(a.healed[0].At))
+		r.doubt(Serving, "%s is recorded as serving again %v after fault %d was healed, at %s; that was at %s", e.Subject, e.After(), n+1, r.since(e.At), r.since(a.healed[0].At))
 	}
 }

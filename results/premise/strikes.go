@@ -81,7 +81,9 @@ func (r *reading) queue(list []plan.Strike) {
 			shift, due = shift+at-due, at
 		}
 		at, latest := a.healed[0].At, max(due, before, r.released(due))+r.healing(e.Strike)
-		if !e.Heal {
+		if e.Heal {
+			a.due = due
+		} else {
 			if acted := a.struck[0].At - a.struck[0].Injection().Took; acted < due-time.Millisecond {
 				r.doubt(Strikes, "fault %d (%s) first acted at %s, and was due at %s", e.Strike.Index+1, e.Strike.Fault, r.since(acted), r.since(due))
 			}
@@ -172,7 +174,8 @@ func (r *reading) undone(s plan.Strike, a *strike) {
 		r.doubt(Effects, "fault %d (%s) was in effect at %s, and acted last at %s", s.Index+1, s.Fault, r.since(in.At), r.since(last))
 	}
 	for _, e := range slices.Concat(a.released, a.restored) {
-		if e.At < in.At || e.At > a.healed[0].At || a.healed[0].At-e.At > r.healing(s) {
+		early := e.At < in.At || measured && e.At < a.due-time.Millisecond
+		if early || e.At > a.healed[0].At || a.healed[0].At-e.At > r.healing(s) {
 			r.doubt(Effects, "fault %d (%s) was in effect from %s to %s, and let go of %s at %s", s.Index+1, s.Fault, r.since(in.At), r.since(a.healed[0].At), cmp.Or(e.Subject, "the links"), r.since(e.At))
 		}
 	}

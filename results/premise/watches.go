@@ -62,6 +62,8 @@ func (r *reading) watched(client string, x reckon.Watch, notices []*history.Noti
 			why = fmt.Sprintf("comes from %s; the stream was opened through %s", n.Member, opened.Member)
 		case last.Kind == history.WatchOpened && (n.Kind == history.WatchEvents || n.Kind == history.WatchProgress):
 			why = "comes before the store confirmed the stream"
+		case n.Compacted > 0 && !r.p.Forgets() && !r.p.Salvages() && !r.p.Setting.Shared && r.p.Front() == nil:
+			why = "is spared what was compacted, and nobody compacts the store"
 		default:
 			why = plausible(n)
 		}
