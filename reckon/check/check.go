@@ -146,7 +146,8 @@ type Bounds struct {
 
 // Linearizable reports whether the store behaved as one register a key, each
 // operation taking effect at one instant between its call and its return
-// (Herlihy & Wing, Linearizability, 1990). Keys start absent. All stages count but history.Probing.
+// (Herlihy & Wing, Linearizability, 1990). Keys start absent. All stages count but history.Probing,
+// and all reads but those that asked to be serializable.
 //
 // It is Unknown if a premise of the judgement does not hold (see premises), if no
 // read was answered, or if ctx ended first; a violation found before that stands.

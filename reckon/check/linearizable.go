@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"runtime"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -22,7 +23,8 @@ func (b Bounds) orDefault() Bounds {
 }
 
 func linearizable(ctx context.Context, h *history.History, b Bounds) Result {
-	r := newRecord(h)
+	h = h.Packed()
+	r := recordOf(h, slices.DeleteFunc(h.RegisterPlaces(), func(at int32) bool { return h.Row(int(at)).Serializable() }))
 	if broken := r.premises(); broken != nil {
 		return *broken
 	}

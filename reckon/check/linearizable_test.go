@@ -356,3 +356,21 @@ func TestHashesAreComparedWhole(t *testing.T) {
 		}
 	}
 }
+
+// Beside a workload of registers, another may ask for serializable reads, which may be as old as they like.
+func TestSerializableReadIsNoViolation(t *testing.T) {
+	for serializable, want := range map[bool]Verdict{false: Invalid, true: Valid} {
+		h, err := parse(`
+			c1/0 write k=a [0,1] ok
+			c1/0 write k=b [2,3] ok
+			c1/0 read k -> b [4,5] ok
+			c1/0 read k -> a [6,7] ok`)
+		if err != nil {
+			t.Fatal(err)
+		}
+		h.Ops[3].Serializable = serializable
+		if r := Linearizable(t.Context(), h, Bounds{}); r.Verdict != want {
+			t.Errorf("serializable: %t: %v; want %v", serializable, r, want)
+		}
+	}
+}

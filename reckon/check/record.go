@@ -36,7 +36,11 @@ type keyOps struct {
 // newRecord indexes the history of registers.
 func newRecord(h *history.History) *record {
 	h = h.Packed()
-	places := h.RegisterPlaces()
+	return recordOf(h, h.RegisterPlaces())
+}
+
+// recordOf indexes the operations at these places of a packed history.
+func recordOf(h *history.History, places []int32) *record {
 	r := &record{h: h, places: places, writer: make([]int32, h.Values()), cluster: make([]int32, len(places))}
 	of := make([]int, h.Keys()) // how many operations each key has
 	for _, o := range r.rows() {
