@@ -84,7 +84,8 @@ func (t *tuner) real(progress io.Writer, all []Point) (map[Setup]Point, error) {
 					case err != nil:
 						return err
 					case r.Summary.Verdict != results.StatusValid:
-						fmt.Fprintf(progress, "%v: a real run was %s: %s\n", strings.ReplaceAll(s.String(), "\t", " "), r.Summary.Verdict.Word(), r.Summary.Reason)
+						fmt.Fprintf(progress, "%v: a real run was %s: %s\n",
+							strings.ReplaceAll(s.String(), "\t", " "), r.Summary.Verdict.Word(), r.Summary.Reason)
 					case death:
 						p.Outages = append(p.Outages, r.Summary.Unavailability.LongestGap)
 					default:

@@ -147,6 +147,10 @@ func table(all []Point, real map[Setup]Point, floor time.Duration) string {
 	for _, p := range all {
 		mid, low, high := p.Median()
 		rate, least, most := p.Daily()
+		replaced := fmt.Sprintf("%s (%s to %s)", daily(rate), daily(least), daily(most))
+		if p.Changes == 0 { // an interval would only show for how long it was watched
+			replaced = fmt.Sprintf("0 in %v", p.Calm)
+		}
 		var notes []string
 		if p.Election < floor {
 			notes = append(notes, "below ten round trips")
@@ -163,8 +167,9 @@ func table(all []Point, real map[Setup]Point, floor time.Duration) string {
 			mid, low, high := r.Median()
 			notes = append(notes, fmt.Sprintf("real: %s (%s to %s), %d replaced in %v", seconds(mid), seconds(low), seconds(high), r.Changes, r.Calm))
 		}
-		fmt.Fprintf(&b, "| %v | %v | %s | %s (%s to %s) | %s (%s to %s) | %s |\n", p.Election, p.Heartbeat, map[bool]string{true: "yes", false: "no"}[p.PreVote],
-			seconds(mid), seconds(low), seconds(high), daily(rate), daily(least), daily(most), strings.Join(notes, "; "))
+		fmt.Fprintf(&b, "| %v | %v | %s | %s (%s to %s) | %s | %s |\n",
+			p.Election, p.Heartbeat, map[bool]string{true: "yes", false: "no"}[p.PreVote],
+			seconds(mid), seconds(low), seconds(high), replaced, strings.Join(notes, "; "))
 	}
 	return b.String()
 }
@@ -181,7 +186,8 @@ func advice(all []Point, floor, flush time.Duration) string {
 		p.Election.Milliseconds(), p.Heartbeat.Milliseconds(), p.PreVote)
 	mid, _, _ := p.Median()
 	fmt.Fprintf(&b, "- Down for %s s after the leader dies (median)", seconds(mid))
-	if i := slices.IndexFunc(all, func(q Point) bool { return q.Setup == etcdDefault }); i >= 0 && p.Setup != etcdDefault {
+	i := slices.IndexFunc(all, func(q Point) bool { return q.Setup == etcdDefault })
+	if i >= 0 && p.Setup != etcdDefault {
 		usual, _, _ := all[i].Median()
 		fmt.Fprintf(&b, "; %s s with etcd's default", seconds(usual))
 	}

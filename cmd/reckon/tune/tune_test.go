@@ -39,10 +39,12 @@ func TestAdvise(t *testing.T) {
 	if p, ok := Advise(all, 500*time.Millisecond); !ok || p.Setup != slow.Setup {
 		t.Errorf("below ten round trips: %+v, %t", p.Setup, ok)
 	}
-	if text := table(all, nil, 0); strings.Count(text, "Pareto-optimal") != 3 || strings.Count(text, "**advised**") != 1 {
+	if text := table(all, nil, 0); strings.Count(text, "Pareto-optimal") != 3 ||
+		strings.Count(text, "**advised**") != 1 {
 		t.Error(text)
 	}
-	if text := table(all, nil, 200*time.Millisecond); strings.Count(text, "below ten round trips") != 1 {
+	if text := table(all, nil, 200*time.Millisecond); strings.Count(text, "below ten round trips") != 1 ||
+		strings.Count(text, "| 0 in 24h0m0s |") != 3 || !strings.Contains(text, "| 40 (28.6 to 54.5) |") {
 		t.Error(text)
 	}
 	for _, want := range []string{
