@@ -52,7 +52,8 @@ type Server struct {
 	leaderless time.Duration // since when there has been no leader, by the host's uptime
 	revokeAt   time.Duration // when expired leases are looked for
 	envelopes  []envelope    // to be used: making many at once costs less
-	origins    []int         // the last start of each host's program that was heard of
+	doubled    doubled
+	origins    []int // the last start of each host's program that was heard of
 }
 
 // Start reads the disk and starts raft on what it holds, or makes a new member where it holds
@@ -216,6 +217,9 @@ func (v *Server) send(messages []*raftpb.Message) {
 		if v.system.Defect == CountEarlierTerms {
 			v.counting.sending(v, m)
 		}
+		if m.GetType() == raftpb.MsgApp && v.floods(m.GetTo()) {
+			continue
+		}
 		length, sum := wire.Size(m), wire.Hash(m)
 		for host, id := range v.system.IDs {
 			if id != m.GetTo() || host == v.env.ID() {
@@ -237,6 +241,30 @@ func (v *Server) send(messages []*raftpb.Message) {
 			})
 		}
 	}
+}
+
+// doubled counts the appends of one tick to an identity that two hosts have.
+type doubled struct {
+	tick time.Duration
+	n    int
+}
+
+// mostDoubled is how many of these are sent in a tick.
+const mostDoubled = 256
+
+// floods reports whether one more append to the member is dropped, as etcd's transport drops what its queue does not
+// hold. Where two hosts have the identity, both answer each append and raft answers each answer with another, so
+// that their number would double with every round trip.
+func (v *Server) floods(to uint64) bool {
+	ids := v.system.IDs
+	if !slices.Contains(ids[slices.Index(ids, to)+1:], to) {
+		return false
+	}
+	if tick := v.env.Uptime() / v.system.tick(); tick != v.doubled.tick {
+		v.doubled = doubled{tick: tick}
+	}
+	v.doubled.n++
+	return v.doubled.n > mostDoubled
 }
 
 func (v *Server) envelope(m *raftpb.Message) *envelope {
