@@ -29,6 +29,9 @@ type Findings struct {
 	// Gap is the longest wait of all clients together that was no outage, since the fault where there was one; null
 	// where there was an outage, or nothing was asked.
 	Gap *LongestGap `json:"longest_gap"`
+	// Rare is "reads" or "writes" where these alone were too rare to tell whether they had an outage, or a longer one
+	// than all operations together.
+	Rare string `json:"too_rare,omitempty"`
 	// Undecided are the names of the checks that came to no verdict.
 	Undecided []string `json:"undecided"`
 	// Changes is how often the leader changed; null where nobody was seen to lead.
@@ -105,6 +108,7 @@ type Doubt string
 const (
 	DoubtHarness   Doubt = "inconclusive"         // the verdict is harness
 	DoubtRecord    Doubt = "record-ends-early"    // operations may be missing from the record
+	DoubtShort     Doubt = "load-ended-early"     // before the time that was planned
 	DoubtBusy      Doubt = "busy-machine"         // latencies are partly the machine's
 	DoubtGenerator Doubt = "late-generator"       // its lag is a large part of the latencies
 	DoubtRare      Doubt = "few-operations"       // too few to tell whether there was an outage
@@ -123,19 +127,76 @@ func (f Findings) Away() *Downtime {
 	return nil
 }
 
-// doubtWords are sentences without an end: "the machine was busy".
+// NoOutage returns what is said in place of a longest outage where clients had none: "none", or "not clear" where there
+// may have been one.
+func (f Findings) NoOutage() string {
+	possible := slices.ContainsFunc(f.Outages, func(d Downtime) bool { return d.Scope != OfMember && d.Possibly })
+	if possible || f.Gap != nil && f.Gap.Unclear != "" {
+		return "not clear"
+	}
+	return "none"
+}
+
+// Listed returns what a list of runs has for the longest outage of all clients together: "1.80 s", "none (gap 130 ms)"
+// or "6.00 s, not over". It returns "" where nothing was asked, and for a summary without findings.
+func (f Findings) Listed() string {
+	if f.Gap != nil {
+		return f.NoOutage() + " (gap " + amount.Length(f.Gap.Length) + ")"
+	}
+	// Those of one kind stand for all only where members answer reads alone.
+	for _, kind := range []string{"", "writes", "reads"} {
+		all := slices.DeleteFunc(slices.Clone(f.Outages), func(d Downtime) bool {
+			return d.Scope != OfAll || d.Kind != kind || d.Possibly
+		})
+		switch {
+		case slices.ContainsFunc(all, func(d Downtime) bool { return d.Lasted }):
+			return amount.Length(all[0].Length) + ", not over"
+		case len(all) > 0:
+			return amount.Length(all[0].Length)
+		}
+	}
+	return ""
+}
+
+// doubtWords are sentences without an end, the gravest first.
 var doubtWords = []struct {
 	Doubt
 	words string
 }{
-	{DoubtHarness, "inconclusive"}, {DoubtRecord, "the record ends early"}, {DoubtBusy, "the machine was busy"}, {DoubtGenerator, "the load generator lagged"},
-	{DoubtRare, "too few operations to rule out an outage"}, {DoubtTrouble, "down before any fault"}, {DoubtNoBefore, "too little time before the fault"},
+	{DoubtHarness, "inconclusive"},
+	{DoubtRecord, "the record ends early"},
+	{DoubtShort, "the load ended earlier than planned"},
+	{DoubtBusy, "the machine was busy"},
+	{DoubtGenerator, "the load generator lagged"},
+	{DoubtRare, "too few operations to rule out an outage"},
+	{DoubtTrouble, "down before any fault"},
+	{DoubtNoBefore, "too few operations before the fault to show what is usual"},
 	{DoubtRepeats, "too few repeats to tell a difference from chance"},
 }
 
-// Doubtful says how many runs each doubt is of, the gravest first: "the machine was busy (6 runs)". It returns "" for
-// none. That a run is inconclusive is left out: verdicts say so.
-func Doubtful(runs map[Doubt]int) string {
+// Words returns the doubt for people: "the machine was busy".
+func (d Doubt) Words() string {
+	for _, w := range doubtWords {
+		if w.Doubt == d {
+			return w.words
+		}
+	}
+	return string(d)
+}
+
+// Doubts counts of how many runs each doubt is.
+type Doubts map[Doubt]int
+
+// Add counts the doubts of one more run.
+func (runs Doubts) Add(of []Doubt) {
+	for _, d := range of {
+		runs[d]++
+	}
+}
+
+// String returns them with the gravest first: "the machine was busy (6 runs)"; "" for none. That a run is inconclusive
+// is left out: verdicts say so.
+func (runs Doubts) String() string {
 	var say []string
 	for _, d := range doubtWords {
 		if n := runs[d.Doubt]; n > 0 && d.Doubt != DoubtHarness {
@@ -147,7 +208,9 @@ func Doubtful(runs map[Doubt]int) string {
 
 // Measured reports whether the run's latencies and lengths are those of the store, as far as is known.
 func (f Findings) Measured() bool {
-	return !slices.ContainsFunc(f.Doubts, func(d Doubt) bool { return d == DoubtBusy || d == DoubtGenerator || d == DoubtTrouble })
+	return !slices.ContainsFunc(f.Doubts, func(d Doubt) bool {
+		return d == DoubtBusy || d == DoubtGenerator || d == DoubtTrouble
+	})
 }
 
 // Brief says in a few words what is wrong besides outages, the gravest first: "225 writes lost, 113 reads stale"; ""

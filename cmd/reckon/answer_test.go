@@ -3,7 +3,9 @@ package main
 import (
 	"bytes"
 	"html"
+	"net/http/httptest"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"reflect"
 	"strconv"
@@ -12,9 +14,11 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/command/screen"
+	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/archive"
+	"github.com/reckon-bench/reckon/results/archive/site"
 	"github.com/reckon-bench/reckon/results/compare"
 	"github.com/reckon-bench/reckon/results/judge"
 	"github.com/reckon-bench/reckon/results/matrix"
@@ -22,7 +26,8 @@ import (
 	"github.com/reckon-bench/reckon/results/matrix/report"
 )
 
-// TestOneAnswer: everything that shows a run shows the same answer, or a part of it.
+// TestOneAnswer: everything that shows a run shows the same answer, or a part of it. The run had an outage on a busy
+// machine, and is given the verdicts of a restore from a snapshot: valid, and with a loss.
 func TestOneAnswer(t *testing.T) {
 	root := t.TempDir()
 	path := filepath.Join(root, "run")
@@ -30,54 +35,86 @@ func TestOneAnswer(t *testing.T) {
 		t.Fatal(err)
 	}
 	dir, err := results.Open(path)
+	if err == nil {
+		err = judge.Redraw(dir, []check.Result{
+			{Name: "durable", Verdict: check.Valid, Kept: &check.Kept{Writes: 726, WithQuorum: 225}},
+			{Name: "linearizable", Verdict: check.Valid, Reads: &check.Reads{Answered: 700, Stale: 113, Oldest: 3400}},
+		})
+	}
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := judge.Conclude(dir)
-	if err != nil {
-		t.Fatal(err)
+	s, err := dir.ReadSummary()
+	if err != nil || s.Findings.Away() == nil || s.Verdict != results.StatusValid {
+		t.Fatalf("%v: %s, with %+v", err, s.Reason, s.Findings)
 	}
-	if len(s.Findings.Outages) == 0 || s.Answer == "" {
-		t.Fatalf("the run shows nothing: %+v", s.Findings)
-	}
-	file, err := dir.ReadSummary()
-	if err != nil || !reflect.DeepEqual(file.Findings, s.Findings) || file.Answer != s.Answer {
-		t.Errorf("summary.json: %v\n%+v\n%+v", err, file.Findings, s.Findings)
-	}
-
-	page, err := os.ReadFile(dir.Path(results.ReportFile))
-	if err != nil {
-		t.Fatal(err)
-	}
-	var terminal bytes.Buffer
-	screen.Result(&terminal, s)
-	cell := &index.Cell{Cell: &matrix.Cell{Name: "1", Flags: plan.Flags{}}, State: index.Finished}
-	cell.Outcome = index.Judge(cell, s)
-	single, err := report.SingleJUnit(s, time.Time{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	for place, shown := range map[string]string{
-		"report": html.UnescapeString(string(page)), "terminal": terminal.String(), "index.json": cell.Outcome.Answer, "junit.xml": string(single),
+	const found, doubt = "225 writes lost, 113 reads stale", "the machine was busy"
+	outage, shown := amount.Length(s.Findings.Away().Length), placesOf(t, root, dir, s)
+	whole, listed := []string{s.Answer, "225 of 951", "113 of 700", outage, doubt}, []string{found, outage, doubt}
+	for place, want := range map[string][]string{
+		"terminal": whole, "report": whole, "junit.xml of a run": whole, index.JUnitFile: whole,
+		"runs": listed, "serve": listed, "site": listed, index.PageFile: listed, index.SummaryFile: listed,
+		"runs --json": {found, string(results.DoubtBusy)}, "compare": listed,
 	} {
-		if !strings.Contains(shown, s.Answer) {
-			t.Errorf("%s does not have the answer: %s", place, s.Answer)
+		for _, w := range want {
+			if !strings.Contains(html.UnescapeString(shown[place]), w) {
+				t.Errorf("%s lacks %q", place, w)
+			}
 		}
 	}
 	row := matrixRow(t, s)
-	if got, want := row["leader_changes"], strconv.Itoa(*s.Findings.Changes); got != want {
-		t.Errorf("matrix.csv has %s leader changes, want %s", got, want)
+	got := []string{row["lost_writes"], row["stale_reads"], row["leader_changes"]}
+	if want := []string{"225", "113", strconv.Itoa(*s.Findings.Changes)}; !reflect.DeepEqual(got, want) {
+		t.Errorf("matrix.csv has %q, want %q", got, want)
+	}
+}
+
+// placesOf returns, by name, everything that shows the run, which is the only one below root.
+func placesOf(t *testing.T, root string, dir *results.Dir, s results.Summary) map[string]string {
+	shown := map[string]string{}
+	keep := func(place string) func([]byte, error) {
+		return func(b []byte, err error) {
+			if shown[place] = string(b); err != nil {
+				t.Fatalf("%s: %v", place, err)
+			}
+		}
+	}
+	var terminal, compared bytes.Buffer
+	screen.Result(&terminal, s)
+	keep("terminal")(terminal.Bytes(), nil)
+	keep("report")(os.ReadFile(dir.Path(results.ReportFile)))
+	keep("junit.xml of a run")(report.SingleJUnit(s, time.Time{}))
+
+	cell := &index.Cell{Cell: &matrix.Cell{Name: "1", Flags: plan.Flags{}}, State: index.Finished}
+	cell.Outcome = index.Judge(cell, s)
+	x := &index.Index{Cells: []*index.Cell{cell}}
+	x.Settle()
+	for _, f := range report.Files() {
+		keep(f.Name)(f.Render(x))
 	}
 
-	x, err := archive.Open(root)
-	if err != nil || len(x.Runs) != 1 {
-		t.Fatalf("%v: %+v", err, x)
+	keep("runs")(exec.Command(commandLink(t), "runs", root).Output())
+	keep("runs --json")(exec.Command(commandLink(t), "runs", root, "--json").Output())
+	pages, err := site.New(root)
+	if err != nil {
+		t.Fatal(err)
 	}
-	if got := x.Runs[0].Found; got != s.Findings.Brief() || got != cell.Found() {
-		t.Errorf("the list has %q, and the matrix %q; want %q", got, cell.Found(), s.Findings.Brief())
+	served, public := httptest.NewRecorder(), filepath.Join(t.TempDir(), "public")
+	pages.Handler().ServeHTTP(served, httptest.NewRequest("GET", "/", nil))
+	keep("serve")(served.Body.Bytes(), pages.Export(public, false))
+	keep("site")(os.ReadFile(filepath.Join(public, "index.html")))
+
+	a, err := compare.Load([]string{root})
+	if err != nil || len(a.Runs) != 1 {
+		t.Fatalf("%v: %+v", err, a)
 	}
-	side, err := compare.Load([]string{path})
-	if err != nil || len(side.Runs) != 1 || !reflect.DeepEqual(side.Runs[0].Doubts, s.Findings.Doubts) {
-		t.Errorf("a comparison has the doubts %+v, %v; want %q", side, err, s.Findings.Doubts)
+	b := compare.Side{Runs: []compare.Run{a.Runs[0]}}
+	b.Runs[0].Dir = "elsewhere"
+	c, err := compare.Compare(a, b, false)
+	if err != nil {
+		t.Fatal(err)
 	}
+	c.Text(&compared)
+	keep("compare")(compared.Bytes(), nil)
+	return shown
 }

@@ -35,6 +35,8 @@ type Run struct {
 	File    Stamp     // of its summary
 	Worse   string    // the part that had a longer outage than all clients together, and how long that was; "" for none
 	Found   string    // what was lost, stale or late, in a few words; "" for nothing
+	Longest string    // the longest outage of all clients together, or that there was none; "" without findings
+	Doubts  []results.Doubt
 	// Outdated says by which definitions the values are, where not by today's, and why they could not be computed anew.
 	Outdated string
 	// Uncounted: its measurements do not count, whatever its checks found, because the harness misbehaved or it
@@ -189,8 +191,18 @@ func (r *Run) Shown() Shown {
 		mark = "*"
 	}
 	return Shown{
-		cmp.Or(r.Found, "-"), amount.Length(r.Value(measure.Unavailability)) + mark, cmp.Or(r.Worse, "-"), amount.ShareCell(share / 100), amount.Length(r.Value("p99")),
+		cmp.Or(r.Found, "-"), cmp.Or(r.Longest, amount.Length(r.Value(measure.Unavailability))) + mark,
+		cmp.Or(r.Worse, "-"), amount.ShareCell(share / 100), amount.Length(r.Value("p99")),
 	}
+}
+
+// Doubtful says of how many of the runs each doubt is; "" for none.
+func Doubtful(all []*Run) string {
+	doubts := results.Doubts{}
+	for _, r := range all {
+		doubts.Add(r.Doubts)
+	}
+	return doubts.String()
 }
 
 // Has reports whether the path is a run, a matrix, or something in one, but not the data of nodes.

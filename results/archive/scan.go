@@ -194,6 +194,7 @@ func runOf(r Record) *Run {
 	}
 	slices.Sort(run.Flags)
 	run.Worse, run.Found = worse(r.Summary), r.Summary.Findings.Brief()
+	run.Longest, run.Doubts = r.Summary.Findings.Listed(), r.Summary.Findings.Doubts
 	if r.Outdated != nil {
 		run.Outdated = index.Shorten(fmt.Sprintf("numbers by definitions %d, which could not be computed anew: %v", r.Summary.Definitions, r.Outdated))
 	}

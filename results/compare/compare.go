@@ -42,6 +42,9 @@ func Compare(a, b Side, force bool, primary ...measure.Measure) (*Comparison, er
 	c, err := match(a, b, force)
 	if err == nil {
 		c.measure(primary)
+		if c.enough() != "" {
+			c.Doubts = append(c.Doubts, results.DoubtRepeats)
+		}
 	}
 	return c, err
 }
@@ -75,23 +78,31 @@ func match(a, b Side, force bool) (*Comparison, error) {
 	c.Violations = c.violations()
 	c.noteVersions(a.Runs, b.Runs)
 	c.noteWhere(a.Runs, b.Runs)
-	c.noteDoubts(a.Runs, b.Runs)
+	c.noteFindings(a.Runs, b.Runs)
 	return c, nil
 }
 
-// noteDoubts notes why the measurements of some runs may not be the store's.
-func (c *Comparison) noteDoubts(a, b []Run) {
+// noteFindings notes what was lost, stale or late in some runs, and why the measurements of some may not be the store's.
+func (c *Comparison) noteFindings(a, b []Run) {
 	for side, runs := range [][]Run{a, b} {
-		count := map[results.Doubt]int{}
+		of, doubts := fmt.Sprintf("%c, of %d runs", 'A'+side, len(runs)), results.Doubts{}
+		var found []Run
 		for _, r := range runs {
-			for _, d := range r.Doubts {
-				count[d]++
+			doubts.Add(r.Findings.Doubts)
+			if c.Doubts = append(c.Doubts, r.Findings.Doubts...); r.Findings.Brief() != "" {
+				found = append(found, r)
 			}
 		}
-		if doubts := results.Doubtful(count); doubts != "" {
-			c.Notes = append(c.Notes, fmt.Sprintf("doubtful in %c, of %d runs: %s", 'A'+side, len(runs), doubts))
+		if len(found) > 0 {
+			c.Notes = append(c.Notes, fmt.Sprintf("lost, stale or late in %s: in %d, such as %s: %s",
+				of, len(found), found[0].Dir, found[0].Findings.Brief()))
+		}
+		if say := doubts.String(); say != "" {
+			c.Notes = append(c.Notes, "doubtful in "+of+": "+say)
 		}
 	}
+	slices.Sort(c.Doubts)
+	c.Doubts = slices.Compact(c.Doubts)
 }
 
 // ErrNoResult reports that none of a side's runs is conclusive.

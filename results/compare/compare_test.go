@@ -102,7 +102,7 @@ func TestWhatIsLeftOut(t *testing.T) {
 	if c.A.Runs != 3 || c.B.Runs != 6 || len(c.A.Left) != 3 || len(c.A.Invalid) != 1 {
 		t.Errorf("A is %+v, B is %+v", c.A, c.B)
 	}
-	wantText(t, text(c), "A and B have the same plan", "001: harness: the generator lagged", "002: it was interrupted", "004: it has no summary.json",
+	wantText(t, text(c), "A and B have the same plan", "001: inconclusive: the generator lagged", "002: it was interrupted", "004: it has no summary.json",
 		"invalid, but included", "too few repeats for an interval: 3 and 6", "3 and 6 runs cannot show any difference, however large, in 10 tests.", "To show any difference, use at least 6 runs on each side; 4 with a single primary measure")
 	if r := c.Cells[0].Result(measure.TimeToRecover); r.Interval != nil {
 		t.Errorf("an interval of three runs: %v", r.Interval)
@@ -392,5 +392,26 @@ func TestCopiesAreRefused(t *testing.T) {
 	}
 	if _, err := Load([]string{side}); err == nil || !strings.Contains(err.Error(), "is a copy of") {
 		t.Errorf("a copy counts as a repeat: %v", err)
+	}
+}
+
+// What runs found, and what makes them doubtful, is said of the comparison.
+func TestFindingsGoUp(t *testing.T) {
+	root, rng := t.TempDir(), rand.New(rand.NewPCG(1, 1))
+	side := func(name string, f results.Findings) Side {
+		return load(t, comparetest.Side(t, root, name, 3, func(i int) comparetest.Run {
+			r := comparetest.LikeEtcd(rng, name, 0)
+			if i > 0 {
+				r.Edit = func(s *results.Summary) { s.Findings = f }
+			}
+			return r
+		}))
+	}
+	b := side("b", results.Findings{Lost: &results.LostWrites{N: 225, Of: 951, Allowed: results.QuorumLost}})
+	c := compared(t, side("a", results.Findings{Doubts: []results.Doubt{results.DoubtBusy}}), b)
+	wantText(t, text(c), "note: doubtful in A, of 3 runs: the machine was busy (2 runs)\n",
+		"note: lost, stale or late in B, of 3 runs: in 2, such as "+b.Runs[1].Dir+": 225 writes lost\n")
+	if got := fmt.Sprint(c.Doubts); got != "[busy-machine few-repeats]" {
+		t.Errorf("the doubts are %s", got)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/measure"
 )
 
@@ -29,9 +30,11 @@ type Comparison struct {
 	Regression bool `json:"regression"`
 	// Violations has a sentence for each cell in which B violates guarantees that A keeps, or more often than A.
 	Violations []string `json:"violations,omitempty"`
-	Notes      []string `json:"notes"`
-	Level      float64  `json:"level"`
-	Figures    []string `json:"figures,omitempty"` // paths of their SVG files
+	// Doubts are those of any run, and whether the repeats are too few to show any difference.
+	Doubts  []results.Doubt `json:"doubts,omitempty"`
+	Notes   []string        `json:"notes"`
+	Level   float64         `json:"level"`
+	Figures []string        `json:"figures,omitempty"` // paths of their SVG files
 }
 
 // An Account says which runs a side has.

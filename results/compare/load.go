@@ -33,10 +33,8 @@ type Run struct {
 	Few map[string]int
 	// limit is within how many milliseconds an operation was good; 0 where none was offered.
 	limit float64
-	// Doubts are why its measurements may not be the store's.
-	Doubts []results.Doubt
-	// Measured: they are, as far as is known.
-	Measured bool
+	// Findings are what it showed.
+	Findings results.Findings
 	// began is when the run began, by which copies of it are found.
 	began time.Time
 	// Recoveries are the times to recover from its faults in milliseconds, +Inf where service did
@@ -120,13 +118,13 @@ func runOf(dir string, from archive.Record, err error) (r Run, why string) {
 	case out.Interrupted:
 		return r, "it was interrupted"
 	case out.Verdict == results.StatusHarness:
-		why := "harness: inconclusive"
+		why := "inconclusive"
 		if len(out.Harness) > 0 {
-			why = "harness: " + out.Harness[0]
+			why = "inconclusive: " + out.Harness[0]
 		}
 		return r, why
 	case len(out.Harness) > 0: // a violation stays one, but measurements of a harness that misbehaved do not count
-		return r, fmt.Sprintf("%s: %s Its measurements do not count: harness: %s", out.Verdict, out.Reason, out.Harness[0])
+		return r, fmt.Sprintf("%s: %s Its measurements do not count: %s", out.Verdict, out.Reason, out.Harness[0])
 	}
 	r = Run{Dir: dir, began: plan.Started, Verdict: out.Verdict, Seed: plan.Seed, Axes: axesOf(plan), given: map[string]bool{}, Where: whereOf(plan, out), lab: inLab(dir)}
 	for _, g := range plan.Given {
@@ -136,7 +134,7 @@ func runOf(dir string, from archive.Record, err error) (r Run, why string) {
 		r.limit = out.Degradation.Limit
 	}
 	r.Recoveries = recoveries(out.Unavailability)
-	r.Doubts, r.Measured = out.Findings.Doubts, out.Findings.Measured()
+	r.Findings = out.Findings
 	r.Values, r.Few = map[string]float64{}, map[string]int{}
 	for _, m := range measures {
 		v, few := from.Value(m)

@@ -91,7 +91,14 @@ func unnamed(s results.Summary, p part, wider []results.Downtime) (all []results
 		if t := s.Unavailability.Total(); p.scope == results.OfMember && t.Usual != nil && !t.Outage() && beyond(d, results.Downtime{From: t.At[0], Length: t.Length}) < *p.Usual {
 			continue // nobody was served, for less than an outage
 		}
-		if slices.ContainsFunc(wider, func(w results.Downtime) bool { return contains(w, p) && beyond(d, w) < *p.Usual }) {
+		within := func(kind string) bool {
+			of := p
+			of.Kind = kind
+			return slices.ContainsFunc(wider, func(w results.Downtime) bool {
+				return (d.Possibly || !w.Possibly) && contains(w, of) && beyond(d, w) < *p.Usual
+			})
+		}
+		if within(p.Kind) || p.Kind == "" && within("reads") && within("writes") {
 			continue
 		}
 		attribute(s, &d, *p.Usual)
@@ -127,7 +134,11 @@ func attribute(s results.Summary, d *results.Downtime, floor float64) {
 		}
 		return 0
 	}
-	of, heal := CauseOf(s.Strikes, d.From, floor)
+	near := floor
+	if d.Scope == results.OfMember { // it begins with the last answer, which may be a second before the first failure
+		near = max(floor, 2000)
+	}
+	of, heal := CauseOf(s.Strikes, d.From, near)
 	if i := typedAt(s, d.From, floor); i >= 0 && (of < 0 || heal || math.Abs(*s.Strikes[of].Acted-d.From) > math.Abs(s.Typed[i].At-d.From)) {
 		d.Typed = &i
 		return

@@ -45,6 +45,27 @@ func TestDowntimes(t *testing.T) {
 	}
 }
 
+// TestOutageOfReadsAndOfWrites: all operations together just miss their floor, and reads and writes do not. What clients
+// and members had at that time is still a part of these, but for the member that stays away.
+func TestOutageOfReadsAndOfWrites(t *testing.T) {
+	gap := func(from, to float64) *results.Gap {
+		return &results.Gap{Usual: new(500.0), Outages: [][2]float64{{from, to}}}
+	}
+	s := results.Summary{LoadEnd: 30, Strikes: []results.Strike{{Acted: new(10.0), Struck: new(10.0)}}}
+	s.Outages = results.Outages{
+		Writes: gap(10, 12), Reads: gap(10, 11.75), Clients: []results.Part{{Name: "c1", Gap: *gap(10, 11.9)}},
+		Members: []results.Part{{Name: "n1", Gap: *gap(9.5, 16)}, {Name: "n2", Gap: *gap(10, 12)}},
+	}
+	want := []results.Downtime{
+		{Scope: results.OfAll, Kind: "writes", From: 10, Length: 2000, Strike: new(0)},
+		{Scope: results.OfAll, Kind: "reads", From: 10, Length: 1750, Strike: new(0)},
+		{Scope: results.OfMember, Of: "n1", From: 9.5, Length: 6500, Strike: new(0)}, // from its last answer
+	}
+	if got := Downtimes(s); !reflect.DeepEqual(got, want) {
+		t.Errorf("\n got %+v\nwant %+v", got, want)
+	}
+}
+
 // TestOutageOfARestart: reckon starts the leader again at 10 s, so as to limit its memory, which is in force at 11 s.
 func TestOutageOfARestart(t *testing.T) {
 	const began, effect, end = 10 * time.Second, 11 * time.Second, 30 * time.Second

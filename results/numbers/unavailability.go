@@ -40,6 +40,18 @@ func (r *Reading) service() outage.Parts {
 // many milliseconds, is no outage.
 func (r *Reading) TooRare(gap float64) bool { return r.service().All.TooRare(duration(gap / 1e3)) }
 
+// Rare returns "writes" or "reads" if these had no outage, and were too rare to tell: one of theirs would have had to
+// last more than twice as long as one of all operations. Else it returns "".
+func (r *Reading) Rare() string {
+	all := r.service().All
+	for i, k := range []outage.Service{all.Writes, all.Reads} {
+		if k.Asked > 0 && len(k.Outages)+len(k.Possible) == 0 && k.Floor > 2*all.Floor && k.TooRare(k.Longest.Length()) {
+			return []string{"writes", "reads"}[i]
+		}
+	}
+	return ""
+}
+
 // span returns when the stretch began and ended, in seconds since the start of the load.
 func (r *Reading) span(s outage.Stretch) [2]float64 {
 	return [2]float64{r.Since(s.From), r.Since(s.To)}

@@ -225,22 +225,12 @@ func (c *recount) latencies(part string) (ms []float64) {
 
 // smallest returns the smallest sample that at least the share p of all do not exceed.
 func smallest(ms []float64, p float64) float64 {
-	best := math.Inf(1)
-	for _, x := range ms {
-		if x >= best {
-			continue
-		}
-		n := 0
-		for _, y := range ms {
-			if y <= x {
-				n++
-			}
-		}
-		if float64(n) >= p*float64(len(ms))-1e-9 {
-			best = x
+	for i, x := range slices.Sorted(slices.Values(ms)) {
+		if float64(i+1) >= p*float64(len(ms))-1e-9 {
+			return x
 		}
 	}
-	return best
+	return math.Inf(1)
 }
 
 // until returns when the strike was healed; where it never was, when the load ended.

@@ -2,6 +2,7 @@ package resultstest
 
 import (
 	"slices"
+	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
 )
@@ -15,11 +16,12 @@ func (c *recount) lost() int {
 	return c.unaccounted()
 }
 
-// staleReads counts reads that answered what had been overwritten, by an acknowledged write, before they were called.
+// staleReads counts reads that answered what had been overwritten, by an acknowledged write, before they were called:
+// every write that the answer may be of had been acknowledged before that one was called.
 func (c *recount) staleReads() (n int) {
 	writes := map[string][]*history.Op{}
 	for i := range c.h.Ops {
-		if o := &c.h.Ops[i]; acknowledgedWrite(o) && o.Stage != history.Probing {
+		if o := &c.h.Ops[i]; o.Kind == history.Write && o.Outcome != history.Failed && o.Stage != history.Probing {
 			writes[o.Key] = append(writes[o.Key], o)
 		}
 	}
@@ -27,9 +29,17 @@ func (c *recount) staleReads() (n int) {
 		if read.Kind != history.Read || read.Outcome != history.OK || read.Unobserved {
 			continue
 		}
-		was := slices.IndexFunc(writes[read.Key], func(w *history.Op) bool { return w.Value == read.Value })
-		if slices.ContainsFunc(writes[read.Key], func(w *history.Op) bool {
-			return w.Return < read.Call && (read.Value == "" || was >= 0 && writes[read.Key][was].Return < w.Call)
+		written, known := time.Duration(-1), read.Value == "" // keys begin absent
+		for _, w := range writes[read.Key] {
+			if w.Value != read.Value || w.Call > read.Return {
+				continue
+			}
+			if written, known = max(written, w.Return), true; w.Outcome != history.OK {
+				written = never
+			}
+		}
+		if known && slices.ContainsFunc(writes[read.Key], func(w *history.Op) bool {
+			return w.Outcome == history.OK && w.Return < read.Call && written < w.Call
 		}) {
 			n++
 		}

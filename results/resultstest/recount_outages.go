@@ -9,19 +9,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/summary"
 )
-
-// Outages is Recount for outages alone, of all and of every part, and for what came of the faults. It takes a short time.
-func Outages(h *history.History, info summary.Info, s results.Summary) []string {
-	c := newRecount(h, info)
-	c.s = s
-	c.bounds()
-	c.outages()
-	c.recoveries()
-	c.stretches()
-	return c.wrong
-}
 
 // away is a time in which fewer than half of the operations that became due were acknowledged or, of a member, one
 // between two answers.
@@ -42,11 +30,14 @@ type step struct {
 // felt finds all such times of the wanted operations, and how long one must be to be an outage.
 func (c *recount) felt(wanted func(*history.Op) bool) (all []away, floor time.Duration) {
 	var load, member []*history.Op
+	var anywhere history.Op // the operation, as if sent through no member
 	for i := range c.h.Ops {
-		o, anywhere := &c.h.Ops[i], c.h.Ops[i]
-		if anywhere.Via = ""; o.Serializable || o.Stage != history.Load && o.Stage != history.Probing || !wanted(o) {
+		o := &c.h.Ops[i]
+		if o.Serializable || o.Stage != history.Load && o.Stage != history.Probing || !wanted(o) {
 			continue
 		}
+		anywhere = *o
+		anywhere.Via = ""
 		if !wanted(&anywhere) {
 			member = append(member, o)
 		} else if o.Stage == history.Load {
@@ -326,7 +317,7 @@ func (c *recount) recovered(k *struck) (a away, took time.Duration, outage bool)
 			a, took, outage = b, this, now
 		}
 	}
-	if !outage && before.to > 0 && a.from == 0 {
+	if !outage && before.to > 0 {
 		return before, before.to - k.acted, true
 	}
 	if !outage && !(a.open && 3*a.length() >= floor) { // an outage may have begun as the load ended

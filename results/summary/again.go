@@ -43,6 +43,8 @@ func Again(dir *results.Dir) (results.Summary, error) {
 	if then.Verdict == results.StatusHarness && now.Verdict != results.StatusHarness {
 		// The reason was a premise, and these are not checked here.
 		now.Verdict, now.Reason, now.Harness = then.Verdict, then.Reason, then.Harness
+		now.Findings.Doubts = slices.Insert(now.Findings.Doubts, 0, results.DoubtHarness)
+		now.Answer = Sentences(now)
 	}
 	return now, nil
 }
@@ -76,7 +78,7 @@ func InfoOfPlan(p *plan.Plan, f results.PlanFile, notes []string) Info {
 		InFlight: p.Setting.InFlight, Regions: p.Setting.Regions, Session: f.Session,
 	}
 	if in.Leaderless = p.Setting.Leaderless; in.Leaderless && len(p.Strikes) > 0 {
-		in.Notes = append(in.Notes, p.Words.System+" has no leader: a fault that strikes the leader strikes a member drawn by the seed")
+		in.Notes = append(in.Notes, p.Words.System+" has no leader: a fault of the leader hits a member drawn by the seed")
 	}
 	if p.Setting.InFlight > 0 {
 		in.Notes = append(in.Notes, omission(p.Setting.InFlight))
@@ -98,8 +100,8 @@ func InfoOfPlan(p *plan.Plan, f results.PlanFile, notes []string) Info {
 	in.Facts = append(in.Facts, facts("Versions", f.Versions)...)
 	in.Facts = append(in.Facts, facts("Machine", f.Machine)...)
 	if f.Backend == results.Simulated {
-		in.Notes = append(in.Notes, "simulated in virtual time: the store's protocol, with a model of its log, its client and how TCP repeats what is lost, on modelled disks and links; "+
-			"nothing here says anything about its database, gRPC, congestion or the time that a processor takes")
+		in.Notes = append(in.Notes,
+			"simulated: tests the protocol only; database, gRPC, congestion control and CPU time are not modelled")
 		return in
 	}
 	if f.Machine["file_system"] == "tmpfs" {

@@ -30,6 +30,6 @@ func peak(s results.Summary) string {
 
 // omission warns of what a load of so many callers that wait does not show.
 func omission(callers int) string {
-	return fmt.Sprintf("each of %s callers sent its next operation when the last one was answered, so next to nothing was offered while the store did not answer, "+
+	return fmt.Sprintf("each of %s callers sent its next operation when the last one was answered, so next to nothing was sent while the store did not answer, "+
 		"and latencies hide that (coordinated omission): this load is for peak throughput; for outages, use --arrival-process uniform", amount.Count(callers))
 }

@@ -39,6 +39,9 @@ func find(s *results.Summary, r reading) results.Findings {
 			f.Stopped = append(f.Stopped, i)
 		}
 	}
+	if s.Ops.Offered > 0 && (f.Gap == nil || f.Gap.Unclear != results.UnclearRare) { // else all were too rare
+		f.Rare = r.Rare()
+	}
 	f.Doubts = doubts(s, r, f)
 	return f
 }
@@ -91,6 +94,7 @@ func doubts(s *results.Summary, r reading, f results.Findings) []results.Doubt {
 	record := r.unheard() || len(f.Violated) > 0 && s.Verdict != results.StatusInvalid
 	add(results.DoubtHarness, s.Verdict == results.StatusHarness)
 	add(results.DoubtRecord, s.Verdict != results.StatusHarness && record)
+	add(results.DoubtShort, len(all) == 0 && s.Ops.Offered > 0 && s.LoadEnd < s.Duration-goneFor/1e3)
 	add(results.DoubtBusy, len(busyWith(s)) > 0)
 	add(results.DoubtGenerator, lagging(s))
 	add(results.DoubtRare, f.Gap != nil && f.Gap.Unclear == results.UnclearRare)

@@ -264,7 +264,7 @@ func TestTooRareToTell(t *testing.T) {
 				length: at(32), from: at(c.away[0]), to: at(31), every: c.every, record: c.record, answered: answered,
 			}.run()
 			recounted(t, s)
-			begins(t, s, "Not clearly down after the fault f (struck n2): "+c.want+", and operations were too rare to tell")
+			begins(t, s, "Not clearly down after the fault f (struck n2): "+c.want+", and operations were too rare to tell.")
 			if got := summary.RecoveryWords(s, 0); got != "no clear outage; "+c.want {
 				t.Error(got)
 			}
@@ -310,4 +310,46 @@ func TestFaultsThatNobodyMarked(t *testing.T) {
 	}
 	s.Notes = slices.DeleteFunc(s.Notes, silent)
 	recounted(t, s)
+}
+
+// The store is down from 0.2 s on, and a fault acts at 4.6 s: the outage is not the fault's.
+func TestDownBeforeTheFault(t *testing.T) {
+	s := scenario{length: at(14), from: at(4.6), to: at(9), every: 10 * ms, answered: except([2]float64{0.2, 7})}.run()
+	recounted(t, s)
+	begins(t, s, "Down for 6.80 s from 0.2 s on, before any fault.")
+	if !slices.Contains(s.Findings.Doubts, results.DoubtTrouble) || s.Findings.Measured() {
+		t.Errorf("the doubts are %q", s.Findings.Doubts)
+	}
+	answers(t, s, " Doubtful: down before any fault")
+}
+
+// What a restore from a snapshot took with it is not held against the store, and is said first.
+func TestLossThatViolatesNothing(t *testing.T) {
+	s := scenario{
+		length: at(24), from: at(8), to: at(16), every: 10 * ms, answered: except([2]float64{8, 19.8}),
+		checks: []check.Result{
+			{Name: "durable", Verdict: check.Valid, Kept: &check.Kept{Writes: 726, WithQuorum: 225}},
+			{Name: "linearizable", Verdict: check.Valid, Reads: &check.Reads{Answered: 700, Stale: 113, Oldest: 3400}},
+		},
+	}.run()
+	begins(t, s, "225 of 951 acknowledged writes were lost with the disks of a majority. "+
+		"113 of 700 reads missed a write that had been acknowledged up to 3.40 s before. Down for 11.8 s")
+	if strings.Contains(s.Answer, "Linearizable") || s.Reads.Stale != 113 || s.Writes.Lost != 225 {
+		t.Errorf("%+v, %+v: %s", s.Reads, s.Writes, s.Answer)
+	}
+}
+
+// Lists have the outage that the answer has, and none where it has none.
+func TestListedOutage(t *testing.T) {
+	for want, c := range map[string]scenario{
+		"2.00 s":                 {every: 10 * ms, answered: except([2]float64{10, 12})},
+		"8.00 s, not over":       {every: 10 * ms, answered: except([2]float64{10, 18}, [2]float64{25, 30})},
+		"none (gap 4.00 ms)":     {every: 10 * ms, answered: except()},
+		"not clear (gap 1.60 s)": {every: 200 * ms, answered: except([2]float64{20, 21.6})},
+	} {
+		c.length, c.from, c.to = at(30), at(10), at(29)
+		if s := c.run(); s.Findings.Listed() != want {
+			t.Errorf("%q, want %q: %s", s.Findings.Listed(), want, s.Answer)
+		}
+	}
 }

@@ -26,14 +26,29 @@ func outages(s results.Summary) string {
 		first := alike(load, load[0])
 		say = down(s, first, nil)
 		if rest := slices.DeleteFunc(slices.Clone(load), func(d results.Downtime) bool { return same(d, load[0]) }); len(rest) > 0 {
-			say += "; " + lower(down(s, alike(rest, rest[0]), &first[0]))
+			say += "; " + lower(down(s, alike(rest, widest(rest)), &first[0]))
 		}
 		say += others(s, load)
+	}
+	if s.Findings.Rare != "" {
+		say += "; " + s.Findings.Rare + " were too rare to tell"
 	}
 	if d := s.Degradation; d != nil && d.Late != nil && !notBack(&s) {
 		say += "; then every answer took " + amount.Length(*d.Late)
 	}
 	return say + throughMember(s, load)
+}
+
+// widest returns the first outage of all operations, else of all reads or writes, else of anybody.
+func widest(all []results.Downtime) results.Downtime {
+	for _, kinds := range [][]string{{""}, {"reads", "writes"}} {
+		for _, d := range all {
+			if d.Scope == results.OfAll && !d.Possibly && slices.Contains(kinds, d.Kind) {
+				return d
+			}
+		}
+	}
+	return all[0]
 }
 
 // readsAndWrites is the kind of an outage of both, where members answer reads alone and only writes count for all.
@@ -78,6 +93,9 @@ func down(s results.Summary, all []results.Downtime, before *results.Downtime) s
 		say := fmt.Sprintf("For %s only %s of the operations were answered,", amount.Length(d.Length), amount.Share(*u.Answered))
 		return say + cause(s, d) + untilEnd([]results.Downtime{d})
 	}
+	if d.Scope == results.OfAll && before != nil && before.Scope != results.OfAll {
+		d.Of = "all clients" // and not those that were named before
+	}
 	return whose(s, d) + lasting(s, all, before)
 }
 
@@ -103,8 +121,17 @@ func lasting(s results.Summary, all []results.Downtime, before *results.Downtime
 	if len(all) > 1 && why != "" {
 		say += ","
 	}
-	say += why
-	return say + untilEnd(all) + afterHeal(s, d)
+	return say + why + untilEnd(all) + afterHeal(s, d) + otherCause(s, all)
+}
+
+// otherCause names the longest outage that belongs to another fault than the first one does, or to none.
+func otherCause(s results.Summary, all []results.Downtime) string {
+	for _, d := range all[1:] {
+		if a, b := all[0].Strike, d.Strike; (a == nil) != (b == nil) || a != nil && *a != *b {
+			return ", and for " + amount.Length(d.Length) + cause(s, d)
+		}
+	}
+	return ""
 }
 
 // length returns how long the outages lasted together, in milliseconds.
@@ -162,7 +189,7 @@ func others(s results.Summary, load []results.Downtime) string {
 		if first.Kind == other {
 			other, gap = "writes", s.Outages.Writes
 		}
-		if gap != nil && gap.Length < goneFor && !scope(results.OfAll, other) {
+		if gap != nil && gap.Length < goneFor && other != s.Findings.Rare && !scope(results.OfAll, other) {
 			return "; " + other + " had no outage"
 		}
 	}
@@ -173,8 +200,13 @@ func others(s results.Summary, load []results.Downtime) string {
 // serving for most of that.
 func throughMember(s results.Summary, load []results.Downtime) string {
 	for _, d := range s.Findings.Outages {
-		if d.Scope == results.OfMember && !d.Kept && (len(load) == 0 || d.Length >= load[0].Length+goneFor) {
-			return "; " + lower(whose(s, d)) + " for " + amount.Length(d.Length) + untilEnd([]results.Downtime{d})
+		longer := len(load) == 0 || d.Length >= load[0].Length+goneFor
+		if d.Scope == results.OfMember && !d.Kept && !d.Possibly && longer {
+			why := cause(s, d)
+			if d.Strike != nil && len(Acted(s)) == 1 || len(load) > 0 && why == cause(s, load[0]) {
+				why = "" // it has been said
+			}
+			return "; " + lower(whose(s, d)) + " for " + amount.Length(d.Length) + why + untilEnd([]results.Downtime{d})
 		}
 	}
 	return ""
@@ -205,6 +237,10 @@ func cause(s results.Summary, d results.Downtime) string {
 		return from + "before any " + known(&s) + "fault"
 	case d.Heal:
 		after = "after " + ended(s, *d.Strike)
+	case d.Restarted != "":
+		k := s.Strikes[*d.Strike]
+		after = "after reckon restarted " + list([]string{d.Restarted}, leaderAt(&s, k)) + " to prepare the fault " +
+			k.Fault + ordinal(&s, *d.Strike)
 	default:
 		after = "after " + what(&s, *d.Strike)
 	}
@@ -277,9 +313,9 @@ func Name(s results.Summary, d results.Downtime) string {
 	return Place(s, d)
 }
 
-// Span returns how long the outage was, and when: "1.80 s, from 10.00 to 11.80 s".
-func Span(d results.Downtime) string {
-	say := fmt.Sprintf("%s, from %.2f to %.2f s", amount.Length(d.Length), d.From, d.To())
+// When returns when the outage was: "from 10.00 to 11.80 s".
+func When(d results.Downtime) string {
+	say := fmt.Sprintf("from %.2f to %.2f s", d.From, d.To())
 	if d.Lasted {
 		say += ", when the load ended"
 	}
@@ -289,15 +325,10 @@ func Span(d results.Downtime) string {
 	return say
 }
 
-// None returns what is said in place of a longest outage where clients had none: "none", or "not clear" where it may
-// have been one; and the longest gap.
+// None returns what is said in place of a longest outage where clients had none, and the longest gap.
 func None(s results.Summary) (say string, gap float64) {
-	g := s.Findings.Gap
-	switch {
-	case g == nil:
-		return "none", s.Unavailability.LongestGap
-	case g.Unclear != "":
-		return "not clear", g.Length
+	if g := s.Findings.Gap; g != nil {
+		return s.Findings.NoOutage(), g.Length
 	}
-	return "none", g.Length
+	return s.Findings.NoOutage(), s.Unavailability.LongestGap
 }

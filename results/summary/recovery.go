@@ -18,7 +18,7 @@ func RecoveryWords(s results.Summary, i int) string {
 		if longest >= goneFor || back.Gap[1] >= s.LoadEnd && 3*longest >= *u.Usual || unclear(s) { // as the answer has it
 			say = "no clear outage"
 		}
-		if away := s.Findings.Away(); away != nil && away.Scope != results.OfAll { // a part had one
+		if away := s.Findings.Away(); away != nil && (away.Scope != results.OfAll || s.Findings.Gap != nil) { // of a part
 			say += " of all operations together"
 		}
 		return say + "; the longest gap was " + amount.Length(longest)

@@ -24,6 +24,8 @@ func Sentences(s results.Summary) string {
 	}
 	if d := doubtful(f); d != "" && len(say) > 0 { // none is quoted without it
 		say = []string{d + lower(oneSentence(say))}
+	} else if d != "" && s.Kibishii == nil {
+		say = []string{"Nothing was measured."}
 	} else if p := peak(s); p != "" && len(f.Violated) == 0 {
 		say = slices.Insert(say, 0, p)
 	}
@@ -31,7 +33,21 @@ func Sentences(s results.Summary) string {
 	if f.Changes != nil {
 		say = append(say, changed(*f.Changes))
 	}
-	return strings.Join(say, " ")
+	return strings.Join(append(say, otherDoubts(f)...), " ")
+}
+
+// otherDoubts says why the measurements may not be the store's, as far as no sentence before has said so.
+func otherDoubts(f results.Findings) []string {
+	var say []string
+	for _, d := range f.Doubts {
+		if d != results.DoubtHarness && d != results.DoubtRecord && d != results.DoubtRare {
+			say = append(say, d.Words())
+		}
+	}
+	if len(say) == 0 {
+		return nil
+	}
+	return []string{"Doubtful: " + strings.Join(say, ", ") + "."}
 }
 
 // doubtful is how a sentence begins that may be wrong, as the run or its record is not what it should be.
@@ -136,10 +152,11 @@ func withinSLO(s results.Summary) []string {
 	return []string{say + "."}
 }
 
-// stopped says which faults were not injected, as an operator would have stopped there too.
+// stopped says which faults did not go on, as a member did not serve.
 func stopped(s results.Summary) (say []string) {
 	for _, i := range s.Findings.Stopped {
-		say = append(say, fmt.Sprintf("Fault %d (%s) was not injected: %s.", i+1, s.Strikes[i].Fault, strings.TrimSuffix(s.Strikes[i].Missed, ".")))
+		k := s.Strikes[i]
+		say = append(say, fmt.Sprintf("Fault %d (%s) stopped, as an operator would have: %s.", i+1, k.Fault, sentence(k.Missed)))
 	}
 	return say
 }
@@ -181,7 +198,7 @@ func sentence(detail string) string {
 	if i := strings.LastIndex(first, "; "); quotes && i > 0 {
 		first = first[:i]
 	}
-	return strings.TrimRight(first, ".:")
+	return strings.TrimRight(first, ".:?")
 }
 
 func changed(n int) string {

@@ -32,6 +32,8 @@ func TestSentences(t *testing.T) {
 	lasted.Lasted, late.Late, healed.Heal, alone.Strike = true, 4000, true, nil
 	maybe, typed := all(12, 1600), all(5, 700)
 	maybe.Possibly, typed.Typed = true, new(0)
+	restarted := all(10, 1500)
+	restarted.Restarted = "n1"
 	member, kept := of(results.OfMember, "n2", "", 10, 6000), of(results.OfMember, "n1", "", 10, 9000)
 	kept.Kept = true
 
@@ -52,7 +54,7 @@ func TestSentences(t *testing.T) {
 		quiet + " Not linearizable, which this system does not promise: c1 read 7.": func(s *results.Summary) {
 			s.Checks = []check.Result{{Name: "linearizable", Verdict: check.Invalid, NotGuaranteed: true, Detail: "c1 read 7"}}
 		},
-		quiet + " Fault 1 (leader) was not injected: n2 does not serve.": func(s *results.Summary) {
+		quiet + " Fault 1 (leader) stopped, as an operator would have: n2 does not serve.": func(s *results.Summary) {
 			s.Strikes[0].Missed, s.Findings.Stopped = "n2 does not serve", []int{0}
 		},
 		quiet + " While the fault lasted, 66 % of the operations were within SLO (1.00 s), against 100 % before.": func(s *results.Summary) {
@@ -99,19 +101,40 @@ func TestSentences(t *testing.T) {
 		},
 		"No operation was acknowledged.": func(s *results.Summary) { s.Findings.Gap = &results.LongestGap{Unclear: results.UnclearNone} },
 
-		"Down for 1.80 s after the leader (n1) was killed.":                                                            down(all(10, 1800)),
-		"Down for 20.0 s after the leader (n1) was killed, until the load ended.":                                      down(lasted),
-		"Down for 2.00 s from 14.0 s on, 4.00 s after the leader (n1) was killed.":                                     down(late),
-		"Down for 900 ms after n1 was restarted.":                                                                      down(healed),
-		"Down for 800 ms from 4.0 s on, before any fault.":                                                             down(alone),
-		"Possibly down for 1.60 s after the leader (n1) was killed.":                                                   down(maybe),
-		"Down twice, for 2.70 s in all, 1.80 s at the longest, after the leader (n1) was killed.":                      down(all(10, 1800), all(15, 900)),
-		"Down 3 times, for 3.30 s in all, 1.80 s at the longest, after the leader (n1) was killed.":                    down(all(10, 1800), all(15, 900), all(17, 600)),
-		"Down for 1.80 s after the leader (n1) was killed; through n2 it was down for 6.00 s.":                         down(all(10, 1800), member, kept),
-		"For london (c2) it was down for 6.00 s after the leader (n1) was killed; down for 1.80 s.":                    down(of(results.OfClient, "c2", "", 10, 6000), all(10, 1800)),
-		"Reads were down for 6.00 s after the leader (n1) was killed; writes were down for 700 ms.":                    down(of(results.OfAll, "", "reads", 10, 6000), of(results.OfAll, "", "writes", 10, 700)),
-		"For c1 writes were down for 6.00 s after the leader (n1) was killed; down for 900 ms after n1 was restarted.": down(of(results.OfClient, "c1", "writes", 10, 6000), healed),
-		"Reads and writes were down for 6.00 s after the leader (n1) was killed.":                                      down(of(results.OfAll, "", "reads", 10, 6000), of(results.OfAll, "", "writes", 10, 5900)),
+		"Down for 1.80 s after the leader (n1) was killed.":                                                                                   down(all(10, 1800)),
+		"Down for 20.0 s after the leader (n1) was killed, until the load ended.":                                                             down(lasted),
+		"Down for 2.00 s from 14.0 s on, 4.00 s after the leader (n1) was killed.":                                                            down(late),
+		"Down for 900 ms after n1 was restarted.":                                                                                             down(healed),
+		"Down for 800 ms from 4.0 s on, before any fault.":                                                                                    down(alone),
+		"Possibly down for 1.60 s after the leader (n1) was killed.":                                                                          down(maybe),
+		"Down twice, for 2.70 s in all, 1.80 s at the longest, after the leader (n1) was killed.":                                             down(all(10, 1800), all(15, 900)),
+		"Down 3 times, for 3.30 s in all, 1.80 s at the longest, after the leader (n1) was killed.":                                           down(all(10, 1800), all(15, 900), all(17, 600)),
+		"Down for 1.80 s after the leader (n1) was killed; through n2 it was down for 6.00 s.":                                                down(all(10, 1800), member, kept),
+		"For london (c2) it was down for 6.00 s after the leader (n1) was killed; for all clients it was down for 1.80 s.":                    down(of(results.OfClient, "c2", "", 10, 6000), all(10, 1800)),
+		"Reads were down for 6.00 s after the leader (n1) was killed; writes were down for 700 ms.":                                           down(of(results.OfAll, "", "reads", 10, 6000), of(results.OfAll, "", "writes", 10, 700)),
+		"For c1 writes were down for 6.00 s after the leader (n1) was killed; for all clients it was down for 900 ms after n1 was restarted.": down(of(results.OfClient, "c1", "writes", 10, 6000), healed),
+		"Reads and writes were down for 6.00 s after the leader (n1) was killed.":                                                             down(of(results.OfAll, "", "reads", 10, 6000), of(results.OfAll, "", "writes", 10, 5900)),
+		"Down for 1.50 s after reckon restarted the leader (n1) to prepare the fault leader.":                                                 down(restarted),
+		"Down for 1.80 s after the leader (n1) was killed; writes were too rare to tell.": func(s *results.Summary) {
+			s.Findings.Rare = "writes"
+			down(all(10, 1800))(s)
+		},
+		"Writes were down for 6.00 s after the leader (n1) was killed; reads were too rare to tell.": func(s *results.Summary) {
+			s.Outages.Reads, s.Findings.Rare = &results.Gap{Length: 40}, "reads"
+			down(of(results.OfAll, "", "writes", 10, 6000))(s)
+		},
+		quiet + " Doubtful: the machine was busy, the load generator lagged.": func(s *results.Summary) {
+			s.Findings.Doubts = []results.Doubt{results.DoubtBusy, results.DoubtGenerator, results.DoubtRare}
+		},
+		"For c1 it was down for 6.00 s after the leader (n1) was killed; for all clients it was down for 1.80 s.": down(
+			of(results.OfClient, "c1", "", 10, 6000), of(results.OfClient, "c2", "", 10, 5000), all(10, 1800)),
+		"Down for 1.80 s after the leader (n1) was killed; through n2 it was down for 3.00 s from 2.0 s on, before any fault.": down(
+			all(10, 1800), results.Downtime{Scope: results.OfMember, Of: "n2", From: 2, Length: 3000}),
+		"Nothing was measured.": func(s *results.Summary) {
+			s.Ops, s.Findings = results.Ops{}, results.Findings{Doubts: []results.Doubt{results.DoubtHarness}}
+		},
+		"Down twice, for 2.60 s in all, 1.80 s at the longest, after the leader (n1) was killed, and for 800 ms from 4.0 s on, before any fault.": down(
+			all(10, 1800), alone),
 		"Down for 700 ms after `iptables -F` was run on n3.": func(s *results.Summary) {
 			s.Typed = []results.Typed{{Host: "n3", Command: "iptables -F"}}
 			down(typed)(s)

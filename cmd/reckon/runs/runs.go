@@ -17,6 +17,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/screen"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/archive"
 	"github.com/reckon-bench/reckon/results/archive/site"
 	"github.com/reckon-bench/reckon/results/measure"
@@ -111,6 +112,9 @@ func print(dir string, x *archive.Index, all []*archive.Run, limit int) {
 	if more := len(all) - len(shown); more > 0 {
 		fmt.Printf("and %d more (--limit 0 lists all)\n", more)
 	}
+	if doubts := archive.Doubtful(shown); doubts != "" {
+		fmt.Printf("doubtful: %s\n", doubts)
+	}
 	for _, r := range shown {
 		if r.Outdated != "" {
 			fmt.Printf("* %s: %s\n", history.Printable(filepath.Join(dir, r.Path)), history.Printable(r.Outdated))
@@ -140,13 +144,18 @@ type listed struct {
 	Seed    uint64              `json:"seed"`
 	Verdict string              `json:"verdict"`
 	Reason  string              `json:"reason"`
-	Numbers map[string]*float64 `json:"measures"` // by name, in the measure's unit; null where service did not recover
+	Numbers map[string]*float64 `json:"measures"`        // by name, in the measure's unit; null where service did not recover
+	Found   string              `json:"found,omitempty"` // what was lost, stale or late
+	Doubts  []results.Doubt     `json:"doubts,omitempty"`
 }
 
 func printJSON(x *archive.Index, all []*archive.Run) error {
 	out := []listed{}
 	for _, r := range all {
-		l := listed{filepath.Join(x.Root, r.Path), r.Matrix, r.Started, r.Words, r.Version, append([]string{}, r.Flags...), r.Seed, r.Verdict.String(), r.Reason, map[string]*float64{}}
+		l := listed{
+			filepath.Join(x.Root, r.Path), r.Matrix, r.Started, r.Words, r.Version, append([]string{}, r.Flags...),
+			r.Seed, r.Verdict.String(), r.Reason, map[string]*float64{}, r.Found, r.Doubts,
+		}
 		for _, m := range measure.All() {
 			switch v := r.Value(m.Name); {
 			case math.IsInf(v, 0):

@@ -27,7 +27,7 @@ func Result(out io.Writer, s results.Summary) {
 	fmt.Fprintf(out, "\n%s  %s\n", strings.ToUpper(s.Verdict.Word()), strings.TrimPrefix(s.Reason, "Inconclusive: "))
 	w := Table(out)
 	for _, h := range s.Harness[min(len(s.Harness), 1):] { // the verdict has the first
-		fmt.Fprintf(w, "  harness\t%s\n", OneLine(h))
+		fmt.Fprintf(w, "  inconclusive\t%s\n", OneLine(h))
 	}
 	for _, n := range s.Notes {
 		fmt.Fprintf(w, "  note\t%s\n", OneLine(n))
@@ -120,7 +120,8 @@ func printOutages(w io.Writer, s results.Summary) {
 		if d.Possibly {
 			name = "possible outage"
 		}
-		fmt.Fprintf(w, "  %s\t%s: %s\n", name, cmp.Or(summary.Name(s, d), "all clients"), summary.Span(d))
+		who := cmp.Or(summary.Name(s, d), "all clients")
+		fmt.Fprintf(w, "  %s\t%s: %s, %s\n", name, who, amount.Length(d.Length), summary.When(d))
 	}
 	if more := len(all) - outagesShown; more > 0 {
 		fmt.Fprintf(w, "  \t%d more, which summary.json has\n", more)

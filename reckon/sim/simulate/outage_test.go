@@ -1,12 +1,9 @@
 package simulate
 
 import (
-	"fmt"
-	"os"
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -67,7 +64,8 @@ func TestFirstSentence(t *testing.T) {
 			[]string{"faults=leader at=5s for=10s; shape between=c1,n3 latency=1ms at=5.05s for=5s", "duration=30s"}, []string{"Down for ", "the leader (n", "was killed"}},
 		{"late is not down", "etcd simple uniform shape",
 			[]string{"fault-between=clients,nodes", "fault-latency=2s", "failure-timeout=5s", "duration=30s"}, []string{"Down for 4.", "then every answer took 4."}},
-		{"writes that are too rare to tell", "etcd simple uniform isolate", []string{"write-ratio=0.02", "duration=30s"}, []string{"Down for "}},
+		{"writes that are too rare to tell", "etcd simple uniform isolate", []string{"write-ratio=0.02", "duration=30s"},
+			[]string{"Down for ", "writes were too rare to tell"}},
 		{"a lossy link", "etcd wan uniform lossy", []string{"duration=30s"}, []string{"Never down"}},
 		{"reads come back, and writes do not", "gossip simple uniform timeline",
 			[]string{"faults=restart-all at=3s for=5s; kill-n kill-n=2 at=3s", "ack=majority", "duration=12s", "link-latency=1ms"},
@@ -83,7 +81,7 @@ func TestFirstSentence(t *testing.T) {
 					t.Errorf("%q does not say %q", say, w)
 				}
 			}
-			for _, w := range sentenceAndNumbers(h, info, s) {
+			for _, w := range resultstest.Recount(h, info, s) {
 				t.Error(w)
 			}
 			for i, r := range s.Unavailability.Recoveries { // the words and the number are one
@@ -93,47 +91,6 @@ func TestFirstSentence(t *testing.T) {
 				}
 			}
 		})
-	}
-}
-
-func sentenceAndNumbers(h *history.History, info summary.Info, s results.Summary) []string {
-	return resultstest.Recount(h, info, s)
-}
-
-// TestFirstSentenceOfRandomFaults: whatever befalls a store, the first sentence names the longest outage.
-// RECKON_OUTAGE_RUNS says how many runs are simulated (make outages: 1000).
-func TestFirstSentenceOfRandomFaults(t *testing.T) {
-	runs, _ := strconv.Atoi(os.Getenv("RECKON_OUTAGE_RUNS"))
-	if runs == 0 {
-		runs = 16
-	}
-	words := []string{"etcd simple uniform random", "etcd wan uniform random", "etcd simple mixed random", "gossip simple uniform random", "etcd wan kubernetes random"}
-	down := make(chan time.Duration, runs)
-	t.Run("runs", func(t *testing.T) {
-		for seed := range runs {
-			t.Run(fmt.Sprint(seed), func(t *testing.T) {
-				t.Parallel()
-				h, info, s := simulated(t, words[seed%len(words)], seed, "duration=30s")
-				for _, w := range resultstest.Recount(h, info, s) {
-					t.Errorf("%s, seed %d: %s", words[seed%len(words)], seed, w)
-				}
-				longest := time.Duration(0)
-				if d := s.Findings.Away(); d != nil {
-					longest = time.Duration(d.Length * 1e6)
-				}
-				down <- longest
-			})
-		}
-	})
-	close(down)
-	outages := 0
-	for d := range down {
-		if d > 0 {
-			outages++
-		}
-	}
-	if outages < runs/2 {
-		t.Errorf("only %d of %d runs had an outage", outages, runs)
 	}
 }
 
@@ -154,5 +111,41 @@ func TestWasAnythingLost(t *testing.T) {
 	_, _, s := simulated(t, "gossip wan uniform isolate", 1, "duration=30s")
 	if say := firstSentence(s); !strings.Contains(say, "acknowledged writes were overwritten by writes that had not seen them, which this store does not exclude") {
 		t.Errorf("%s", s.Answer)
+	}
+}
+
+// TestWhatWorkloadsAreRunFor: what was stale or late comes first, also where the store was never down.
+func TestWhatWorkloadsAreRunFor(t *testing.T) {
+	for _, c := range []struct{ words, duration, want string }{
+		{"gossip simple set majority", "9s", "43 of 450 reads missed a write that had been acknowledged up to 3.43 s before"},
+		{"etcd simple watch detach-follower", "30s", "Watch events came up to 4.91 s late"},
+	} {
+		h, info, s := simulated(t, c.words, 1, "duration="+c.duration)
+		if firstSentence(s) != c.want {
+			t.Errorf("%s: %s", c.words, s.Answer)
+		}
+		for _, w := range resultstest.Recount(h, info, s) {
+			t.Errorf("%s: %s", c.words, w)
+		}
+	}
+}
+
+// TestOperatorWouldStopToo: a rolling restart that stops at a member that does not serve spoils no run.
+func TestOperatorWouldStopToo(t *testing.T) {
+	_, _, s := simulated(t, "etcd simple uniform churn", 6)
+	const want = "Fault 4 (rolling) stopped, as an operator would have: wait for the other nodes before killing n3"
+	if s.Verdict != results.StatusValid || len(s.Findings.Stopped) != 1 || !strings.Contains(s.Answer, want) {
+		t.Errorf("%s: %s %s", s.Verdict, s.Reason, s.Answer)
+	}
+}
+
+// TestTwinsFloodNobody: both members with one identity answer every append, and yet the run ends.
+func TestTwinsFloodNobody(t *testing.T) {
+	_, _, s := simulated(t, "etcd simple append twin-identity", 1001, "duration=12s")
+	if s.Links.Packets > 50_000 || s.Verdict != results.StatusInvalid {
+		t.Errorf("%d packets; %s: %s", s.Links.Packets, s.Verdict, s.Reason)
+	}
+	if !strings.HasSuffix(s.Answer, "Doubtful: the load ended earlier than planned.") { // as the twin panics
+		t.Error(s.Answer)
 	}
 }

@@ -4,15 +4,17 @@ import (
 	"cmp"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/numbers"
+	"github.com/reckon-bench/reckon/results/archive"
 	"github.com/reckon-bench/reckon/results/resultstest"
 	"github.com/reckon-bench/reckon/results/summary"
 )
@@ -46,7 +48,8 @@ func closed(h *history.History, callers int) {
 	slices.SortStableFunc(h.Ops, func(a, b history.Op) int { return cmp.Compare(a.Return, b.Return) })
 }
 
-// TestOutagesOfRandomRuns: whatever befalls a store, a second program finds the same outages in the record.
+// TestOutagesOfRandomRuns: whatever befalls a store, a second program finds the same outages, losses and other
+// numbers in the record.
 // RECKON_OUTAGE_RUNS says how many runs are simulated (make outages: 1000).
 func TestOutagesOfRandomRuns(t *testing.T) {
 	runs, _ := strconv.Atoi(os.Getenv("RECKON_OUTAGE_RUNS"))
@@ -65,7 +68,7 @@ func TestOutagesOfRandomRuns(t *testing.T) {
 					info.InFlight = load.callers
 					s = summary.Of(h, info, nil)
 				}
-				for _, w := range resultstest.Outages(h, info, s) {
+				for _, w := range resultstest.Recount(h, info, s) {
 					t.Errorf("%s, %d callers that wait, seed %d: %s", load.words, load.callers, seed, w)
 				}
 				if total := s.Unavailability.Total(); total.Outage() {
@@ -76,6 +79,36 @@ func TestOutagesOfRandomRuns(t *testing.T) {
 	})
 	if n := int(down.Load()); n < runs/3 {
 		t.Errorf("only %d of %d runs had an outage", n, runs)
+	}
+}
+
+// TestOutagesOfRecordedRuns recounts every run below the directory RECKON_OUTAGE_DIR; by default those of a release
+// with other definitions.
+func TestOutagesOfRecordedRuns(t *testing.T) {
+	runs, err := archive.Find(cmp.Or(os.Getenv("RECKON_OUTAGE_DIR"), "../../../cmd/reckon/testdata/recorded"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, path := range runs {
+		t.Run(filepath.Base(path), func(t *testing.T) {
+			t.Parallel()
+			dir, err := results.Open(path)
+			if err != nil {
+				t.Fatal(err)
+			}
+			s, err := summary.Again(dir)
+			if err != nil {
+				t.Fatal(err)
+			}
+			h, info, err := summary.Read(dir)
+			if err != nil {
+				t.Fatal(err)
+			}
+			t.Log(s.Answer)
+			for _, w := range resultstest.Recount(h, info, s) {
+				t.Error(w)
+			}
+		})
 	}
 }
 
@@ -90,15 +123,19 @@ func TestOutagesAreWhatClientsMet(t *testing.T) {
 		{"one operation that waits is no outage", "etcd simple lease pause", []string{"duration=20s"}, []string{"1.8 s from 6.7 s"}, 5000},
 		{"slow is not down", "etcd simple uniform slow-link", []string{"duration=30s"}, nil, 5000},
 		{"good is within the clients' time limit", "etcd simple uniform leader", []string{"link-latency=100ms"}, []string{"4.5 s from 20.0 s"}, 5000},
+		{"one client that is cut off is not all", "etcd wan lease cut-region",
+			[]string{"wan-regions=a,b,c", "fault-region=a", "lease-ttl=15s", "duration=60s", "link-latency=1ms"},
+			[]string{"c1 28.8 s from 21.2 s"}, 5000},
 		{"one event is one outage", "etcd wan uniform lose-region", nil, []string{"2.0 s from 20.0 s"}, 5000},
 	} {
 		t.Run(c.what, func(t *testing.T) {
 			t.Parallel()
 			h, info, s := simulated(t, c.words, 1, c.flags...)
+			t.Log(s.Answer)
 			var got []string
-			for _, d := range numbers.Downtimes(s) {
+			for _, d := range s.Findings.Outages {
 				if d.Scope != results.OfMember && !d.Possibly {
-					got = append(got, fmt.Sprintf("%.1f s from %.1f s", d.Length/1e3, d.From))
+					got = append(got, strings.TrimSpace(fmt.Sprintf("%s %.1f s from %.1f s", d.Of, d.Length/1e3, d.From)))
 				}
 			}
 			if !slices.Equal(got, c.want) {
@@ -107,7 +144,7 @@ func TestOutagesAreWhatClientsMet(t *testing.T) {
 			if limit := s.Degradation.Limit; limit > c.good {
 				t.Errorf("good is within %v ms", limit)
 			}
-			for _, w := range resultstest.Outages(h, info, s) {
+			for _, w := range resultstest.Recount(h, info, s) {
 				t.Error(w)
 			}
 		})

@@ -51,6 +51,14 @@ func (s *sheet) compare(x *archive.Index, a, b string) error {
 	if of[0] != nil && of[1] != nil {
 		s.Compared = both(of[0], of[1])
 		s.Note = "One run of each is one sample of each: repeat both before concluding anything from a difference."
+		for i, r := range of {
+			if r.Found != "" {
+				s.Note += fmt.Sprintf(" In %c: %s.", 'A'+i, r.Found)
+			}
+		}
+		if doubts := archive.Doubtful(of[:]); doubts != "" {
+			s.Note += " Doubtful: " + doubts + "."
+		}
 		return nil
 	}
 	return s.sets(filepath.Join(x.Root, a), filepath.Join(x.Root, b))
@@ -92,6 +100,9 @@ func (s *sheet) sets(a, b string) error {
 	s.Note = fmt.Sprintf("A and B differ in %s. The table shows medians; a rank test, corrected for %s, decides what is worse or better. reckon compare also has intervals and figures.", cmp.Or(strings.Join(differ, ", "), "nothing that was planned"), c.Counts())
 	if len(c.Violations) > 0 {
 		s.Note = "B is worse: " + strings.Join(c.Violations, "; ") + ". " + s.Note
+	}
+	for _, n := range c.Notes {
+		s.Note += " Note: " + n + "."
 	}
 	for _, cell := range c.Cells {
 		for _, r := range cell.Results {

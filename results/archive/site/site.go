@@ -96,6 +96,8 @@ type sheet struct {
 	Compared []difference
 	Tested   bool // whether they differ by more than chance is known
 	Note     string
+
+	Doubtful string // of the runs in Rows
 }
 
 // A row is a run in the list.
@@ -175,6 +177,7 @@ func (s *sheet) list(x *archive.Index, q archive.Query, part int) {
 		}
 	}
 	differ := archive.Differences(all)
+	s.Doubtful = archive.Doubtful(all)
 	if s.Static {
 		for _, m := range measure.All() {
 			s.Names = append(s.Names, m.Name+"|"+m.Unit+map[bool]string{true: "|higher"}[m.Higher])

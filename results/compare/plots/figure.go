@@ -46,7 +46,7 @@ func newFigure(g *group, a Axes, m measure.Measure, varying map[string][]string)
 			doubtful := false
 			for _, r := range g.runs {
 				if v, ok := r.Values[m.Name]; ok && valueOf(r, a.X) == x && (a.Colour == "" || valueOf(r, a.Colour) == c) {
-					values, doubtful = append(values, v), doubtful || !r.Measured
+					values, doubtful = append(values, v), doubtful || !r.Findings.Measured()
 				}
 			}
 			if len(values) > 0 {

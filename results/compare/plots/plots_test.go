@@ -17,6 +17,7 @@ import (
 	"gonum.org/v1/plot/vg/recorder"
 
 	"github.com/reckon-bench/reckon/reckon/stats"
+	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/compare"
 	"github.com/reckon-bench/reckon/results/compare/comparetest"
 	"github.com/reckon-bench/reckon/results/measure"
@@ -184,6 +185,26 @@ func TestLinesEndWhereServiceDidNotRecover(t *testing.T) {
 		}
 		if lines != c.lines {
 			t.Errorf("medians %v: %d lines between them, want %d", c.medians, lines, c.lines)
+		}
+	}
+}
+
+// A median is hollow where the machine was busy in one of its runs.
+func TestDoubtfulPointsAreHollow(t *testing.T) {
+	all := runs(t)
+	all[0].Findings.Doubts = []results.Doubt{results.DoubtBusy}
+	ttr, _ := measure.Find("ttr")
+	const x = "--failure-timeout"
+	f := newFigure(&group{runs: all}, Axes{X: x}, ttr, map[string][]string{x: {"250ms", "500ms", "1s"}})
+	for _, p := range f.series[0].points {
+		if p.doubtful != (p.x == all[0].Axes[x]) {
+			t.Errorf("%s is doubtful: %v", p.x, p.doubtful)
+		}
+		var drawn recorder.Canvas
+		mark(draw.NewCanvas(&drawn, 100, 100), vg.Point{X: 50, Y: 50}, 0, p.doubtful)
+		ring := slices.ContainsFunc(drawn.Actions, func(a recorder.Action) bool { _, is := a.(*recorder.Stroke); return is })
+		if ring != p.doubtful {
+			t.Errorf("%s is drawn as a ring: %v", p.x, ring)
 		}
 	}
 }

@@ -66,7 +66,7 @@ func (c *Cell) Passed() bool {
 
 // Word returns the cell's verdict, and that it missed a threshold where it did.
 func (c *Cell) Word() string {
-	switch v := c.Verdict().String(); {
+	switch v := c.Verdict().Word(); {
 	case c.Expected():
 		return results.StatusInvalid.String() + ", as expected"
 	case c.Missed():
@@ -113,7 +113,7 @@ type Index struct {
 	Interrupted bool                   `json:"interrupted"`
 	Counts      map[results.Status]int `json:"counts"`
 	Missed      int                    `json:"thresholds_missed"` // cells that missed one
-	Doubts      map[results.Doubt]int  `json:"doubts,omitempty"`  // of how many runs each is
+	Doubts      results.Doubts         `json:"doubts,omitempty"`  // of how many runs each is
 	Unfinished  int                    `json:"unfinished"`
 	Notes       []string               `json:"notes"`
 
@@ -203,40 +203,24 @@ func (x *Index) Settle() {
 	default:
 		x.Reason = fmt.Sprintf("%d cells%s: %s.", n, shard, tally(x.Counts, expected, x.Unfinished))
 	}
-	if x.doubt(); len(x.Doubts) > 0 {
-		if doubts := results.Doubtful(x.Doubts); doubts != "" {
-			x.Reason += " Doubtful: " + doubts + "."
-		}
-	}
 	if x.Missed > 0 {
 		x.Reason += fmt.Sprintf(" Thresholds missed: %d.", x.Missed)
 	}
-}
-
-// doubt counts the doubts of the finished runs.
-func (x *Index) doubt() {
-	x.Doubts = map[results.Doubt]int{}
+	x.Doubts = results.Doubts{}
 	for _, c := range x.Cells {
-		if c.State != Finished || c.Outcome == nil || c.Outcome.Findings == nil {
-			continue
-		}
-		for _, d := range c.Outcome.Findings.Doubts {
-			x.Doubts[d]++
-		}
+		x.Doubts.Add(c.Findings().Doubts)
+	}
+	if doubts := x.Doubts.String(); doubts != "" {
+		x.Reason += " Doubtful: " + doubts + "."
 	}
 }
 
-// Found says in a few words what was lost, stale or late, whether or not the system promises otherwise.
-func (c *Cell) Found() string {
+// Findings returns what the cell's run showed; nothing where it is not finished.
+func (c *Cell) Findings() results.Findings {
 	if c.State != Finished || c.Outcome == nil || c.Outcome.Findings == nil {
-		return ""
+		return results.Findings{}
 	}
-	return c.Outcome.Findings.Brief()
-}
-
-// Measured reports whether the run's measurements are the store's, as far as is known.
-func (c *Cell) Measured() bool {
-	return c.Outcome == nil || c.Outcome.Findings == nil || c.Outcome.Findings.Measured()
+	return *c.Outcome.Findings
 }
 
 // Worst returns the status of the matrix's worst cell, where a missed threshold counts as invalid, and one that

@@ -40,7 +40,8 @@ func configurations(b *bytes.Buffer, groups []*index.Group) {
 	if len(groups) == 0 {
 		return
 	}
-	b.WriteString("\n### Configurations\n\nMedians over the conclusive repeats, with the range in parentheses; never: service did not recover before the load ended.\n\n" +
+	b.WriteString("\n### Configurations\n\nMedians over the conclusive repeats, with the range in parentheses; never: service did not recover before the load ended. " +
+		"Of a run without an outage, the longest gap counts.\n\n" +
 		"| system | topology | workload | fault | flags | verdicts | time to recover | longest outage | of any part | p50 | p99 |\n" +
 		"|---|---|---|---|---|---|---:|---:|---:|---:|---:|\n")
 	for _, g := range groups[:min(len(groups), summaryConfigurations)] {
@@ -76,7 +77,7 @@ func troubles(b *bytes.Buffer, x *index.Index) {
 func found(b *bytes.Buffer, x *index.Index) {
 	n := 0
 	for _, c := range x.Cells {
-		what := c.Found()
+		what := c.Findings().Brief()
 		if what == "" || !c.Passed() {
 			continue
 		}

@@ -205,7 +205,7 @@ func newLine(c *index.Cell, dims []matrix.Dimension) line {
 		return l
 	}
 	o := c.Outcome
-	l.Class, l.Word, l.Why, l.Link, l.Found = o.Verdict.String(), c.Word(), o.Cause(), link(c), c.Found()
+	l.Class, l.Word, l.Why, l.Link, l.Found = o.Verdict.String(), c.Word(), o.Cause(), link(c), c.Findings().Brief()
 	if c.Missed() && o.Verdict == results.StatusValid {
 		l.Class = "missed"
 	}
@@ -226,6 +226,11 @@ func newLine(c *index.Cell, dims []matrix.Dimension) line {
 	} {
 		if x, ok := of(m); ok {
 			*field = amount.Length(x)
+		}
+	}
+	if f := c.Findings(); f.Listed() != "" {
+		if l.Unavailable = f.Listed(); f.Away() == nil {
+			l.Part = f.NoOutage()
 		}
 	}
 	if m.OKRatio != nil {

@@ -150,7 +150,7 @@ func (r panelRow) dots(of index.Measure, y, never float64, dims []matrix.Dimensi
 			continue
 		}
 		x, ok := of(c.Outcome.Metrics)
-		d := canvas.Dot{X: max(x, 0.01), Y: y, Link: link(c), Text: c.Title(dims) + ": " + amount.Length(x), Hollow: !c.Measured()}
+		d := canvas.Dot{X: max(x, 0.01), Y: y, Link: link(c), Text: c.Title(dims) + ": " + amount.Length(x), Hollow: !c.Findings().Measured()}
 		if len(r.group.Cells) > 3 { // many would hide each other
 			d.Y += 0.07 * float64(i%5-2)
 		}

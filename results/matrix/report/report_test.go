@@ -133,3 +133,33 @@ func TestSummariesNameTheCause(t *testing.T) {
 		}
 	}
 }
+
+// What makes runs doubtful is said of their matrix, and their marks are hollow.
+func TestDoubtGoesUp(t *testing.T) {
+	x := &index.Index{Cells: index.Cells([]*matrix.Cell{{Name: "a"}, {Name: "b", Repeat: 2}, {Name: "c", Repeat: 3}})}
+	for i, c := range x.Cells {
+		s := results.Summary{Verdict: results.StatusValid, Ops: results.Ops{Offered: 900, OK: 900}}
+		if s.Unavailability.LongestGap = 100; i > 0 {
+			s.Findings.Doubts = []results.Doubt{results.DoubtBusy}
+		}
+		c.State, c.Outcome = index.Finished, index.Judge(c, s)
+	}
+	x.Cells[0].Outcome.Thresholds = index.ThresholdMissed
+	x.Settle()
+	const want = "3 cells: 3 valid. Thresholds missed: 1. Doubtful: the machine was busy (2 runs)."
+	if x.Reason != want {
+		t.Errorf("%q, want %q", x.Reason, want)
+	}
+	for _, render := range []func(*index.Index) ([]byte, error){Page, Markdown} {
+		if b, err := render(x); err != nil || !bytes.Contains(b, []byte(want)) {
+			t.Errorf("%v: %q is not in %s", err, want, b)
+		}
+	}
+	var hollow []bool
+	for _, d := range (panelRow{group: x.Groups()[0]}).dots(index.Outage, 0, 1e4, nil) {
+		hollow = append(hollow, d.Hollow)
+	}
+	if !slices.Equal(hollow, []bool{false, true, true}) {
+		t.Errorf("hollow: %v", hollow)
+	}
+}
