@@ -126,6 +126,10 @@ func beyond(d, w results.Downtime) float64 {
 	return d.Length - 1e3*max(0, min(d.To(), w.To())-max(d.From, w.From))
 }
 
+// underWay is how many seconds before a heal an outage may begin that is said to follow it, with an operation that was
+// under way.
+const underWay = 0.25
+
 // attribute says what the outage belongs to; floor is how long it is at least.
 func attribute(s results.Summary, d *results.Downtime, floor float64) {
 	late := func(cause float64) float64 {
@@ -139,6 +143,16 @@ func attribute(s results.Summary, d *results.Downtime, floor float64) {
 		near = max(floor, 2000)
 	}
 	of, heal := CauseOf(s.Strikes, d.From, near)
+	if heal && *s.Strikes[of].Healed-d.From > underWay {
+		heal = false
+	}
+	for i, k := range s.Strikes { // what was done to the member itself is the likelier cause
+		own := d.Scope == results.OfMember && k.Did != nil && slices.Contains(k.Did.Hosts, d.Of)
+		if own && k.Struck != nil && math.Abs(*k.Acted-d.From) <= near/2e3 {
+			of, heal = i, false
+			break
+		}
+	}
 	if i := typedAt(s, d.From, floor); i >= 0 && (of < 0 || heal || math.Abs(*s.Strikes[of].Acted-d.From) > math.Abs(s.Typed[i].At-d.From)) {
 		d.Typed = &i
 		return
@@ -150,7 +164,7 @@ func attribute(s results.Summary, d *results.Downtime, floor float64) {
 	if k := s.Strikes[of]; !heal && d.From < *k.Struck {
 		d.Restarted = k.Restarted
 	}
-	if d.Late = late(*s.Strikes[of].Acted); heal {
+	if d.Late = late(*s.Strikes[of].Struck); heal {
 		d.Late = late(*s.Strikes[of].Healed)
 	}
 }

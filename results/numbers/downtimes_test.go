@@ -2,6 +2,7 @@ package numbers
 
 import (
 	"fmt"
+	"math"
 	"reflect"
 	"testing"
 	"time"
@@ -63,6 +64,27 @@ func TestOutageOfReadsAndOfWrites(t *testing.T) {
 	}
 	if got := Downtimes(s); !reflect.DeepEqual(got, want) {
 		t.Errorf("\n got %+v\nwant %+v", got, want)
+	}
+}
+
+// TestNamedCause: no outage is said to follow what came later, or what was done to another member.
+func TestNamedCause(t *testing.T) {
+	s := results.Summary{Strikes: []results.Strike{
+		{Acted: new(3.0), Struck: new(6.0), Healed: new(10.0)},
+		{Acted: new(20.0), Struck: new(20.0), Healed: new(25.0)},
+		{Acted: new(20.3), Struck: new(20.3), Healed: new(25.0), Did: &results.Deed{Hosts: []string{"n1"}}},
+	}}
+	for _, want := range []results.Downtime{
+		{From: 5.9, Strike: new(0)}, // as it came into effect
+		{From: 9.2, Strike: new(0), Late: 3200},
+		{From: 9.9, Strike: new(0), Heal: true},
+		{From: 19.8, Scope: results.OfMember, Of: "n1", Strike: new(2)},
+	} {
+		got := results.Downtime{From: want.From, Scope: want.Scope, Of: want.Of}
+		attribute(s, &got, 2000)
+		if got.Late = math.Round(got.Late); !reflect.DeepEqual(got, want) {
+			t.Errorf("fault %d, %+v; want %d, %+v", *got.Strike, got, *want.Strike, want)
+		}
 	}
 }
 

@@ -100,16 +100,8 @@ func down(s results.Summary, all []results.Downtime, before *results.Downtime) s
 }
 
 // lasting says how long outages lasted, and after what: " for 1.80 s after n1 was killed".
-func lasting(s results.Summary, all []results.Downtime, before *results.Downtime) (say string) {
-	d := all[0]
-	switch total := length(all); len(all) {
-	case 1:
-		say += " for " + amount.Length(d.Length)
-	case 2:
-		say += fmt.Sprintf(" twice, for %s in all, %s at the longest", amount.Length(total), amount.Length(d.Length))
-	default:
-		say += fmt.Sprintf(" %d times, for %s in all, %s at the longest", len(all), amount.Length(total), amount.Length(d.Length))
-	}
+func lasting(s results.Summary, all []results.Downtime, before *results.Downtime) string {
+	d, say := all[0], howLong(all)
 	why := cause(s, d)
 	switch {
 	case before == nil:
@@ -122,6 +114,18 @@ func lasting(s results.Summary, all []results.Downtime, before *results.Downtime
 		say += ","
 	}
 	return say + why + untilEnd(all) + afterHeal(s, d) + otherCause(s, all)
+}
+
+// howLong says how often and how long outages were; the longest comes first.
+func howLong(all []results.Downtime) string {
+	longest, often := amount.Length(all[0].Length), fmt.Sprintf("%d times", len(all))
+	switch len(all) {
+	case 1:
+		return " for " + longest
+	case 2:
+		often = "twice"
+	}
+	return fmt.Sprintf(" %s, for %s in all, %s at the longest", often, amount.Length(length(all)), longest)
 }
 
 // otherCause names the longest outage that belongs to another fault than the first one does, or to none.
@@ -206,7 +210,11 @@ func throughMember(s results.Summary, load []results.Downtime) string {
 			if d.Strike != nil && len(Acted(s)) == 1 || len(load) > 0 && why == cause(s, load[0]) {
 				why = "" // it has been said
 			}
-			return "; " + lower(whose(s, d)) + " for " + amount.Length(d.Length) + why + untilEnd([]results.Downtime{d})
+			all := slices.DeleteFunc(alike(s.Findings.Outages, d), func(d results.Downtime) bool { return d.Kept })
+			if len(all) > 1 && why != "" {
+				why = "," + why
+			}
+			return "; " + lower(whose(s, d)) + howLong(all) + why + untilEnd(all)
 		}
 	}
 	return ""

@@ -135,6 +135,8 @@ func TestSentences(t *testing.T) {
 		},
 		"Down twice, for 2.60 s in all, 1.80 s at the longest, after the leader (n1) was killed, and for 800 ms from 4.0 s on, before any fault.": down(
 			all(10, 1800), alone),
+		"Down for 1.80 s after the leader (n1) was killed; through n2 it was down twice, for 7.00 s in all, 6.00 s at the longest.": down(
+			all(10, 1800), member, of(results.OfMember, "n2", "", 18, 1000)),
 		"Down for 700 ms after `iptables -F` was run on n3.": func(s *results.Summary) {
 			s.Typed = []results.Typed{{Host: "n3", Command: "iptables -F"}}
 			down(typed)(s)

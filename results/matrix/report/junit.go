@@ -45,9 +45,11 @@ func newTestCase(c *index.Cell, dims []matrix.Dimension) junit.Case {
 	case v == results.StatusValid && !c.Passed():
 		why.Type = index.ThresholdCheck
 		t.Error = why
+	case v == results.StatusValid && c.MustFail:
+		t.Output = &junit.Output{Text: evidence(c)}
 	case v == results.StatusValid:
-		if c.MustFail {
-			t.Output = &junit.Output{Text: evidence(c)}
+		if o.Answer != "" { // which has what was lost or doubtful all the same
+			t.Output = &junit.Output{Text: history.Printable(o.Answer)}
 		}
 	case v == results.StatusInvalid:
 		t.Failure = why
