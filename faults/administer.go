@@ -116,7 +116,7 @@ func (f *administered) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike
 			return reckon.Injection{}, err
 		}
 		if f.replaces() {
-			if _, err := answering(ctx, c, n.Name(), "replacing"); err != nil {
+			if _, err := sparing(ctx, c, n.Name(), "replacing"); err != nil {
 				return reckon.Injection{}, err
 			}
 		}

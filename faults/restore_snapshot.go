@@ -2,6 +2,7 @@ package faults
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"time"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/admin"
+	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
 func init() {
@@ -17,30 +19,50 @@ func init() {
 		Name:   "restore-snapshot",
 		Doc:    "a snapshot is saved halfway to a third of the load; at a third all nodes are lost with their disks, and at two thirds they are started anew from the snapshot (etcdutl snapshot restore). Acknowledged writes that are newer than it are lost by that; the loss of any other is a violation",
 		Source: "etcd's guide to disaster recovery",
-		New:    func(*pflag.FlagSet) reckon.Fault { return restoreSnapshot{} },
+		New: func(fs *pflag.FlagSet) reckon.Fault {
+			f := &restoreSnapshot{}
+			fs.Int64Var(&f.bump, "bump-revision", 0, "revisions go on so many above the snapshot's; with --mark-compacted")
+			flags.BoolVar(fs, &f.compacted, "mark-compacted", false,
+				"revisions below the bumped one count as compacted, so that watchers are told to start anew")
+			return f
+		},
 	})
 }
 
-type restoreSnapshot struct{}
+type restoreSnapshot struct {
+	bump      int64
+	compacted bool
+}
+
+// mostBump keeps revisions below 2^53, up to which events record them exactly. etcd's guide suggests 10^9.
+const mostBump = 1_000_000_000_000
 
 // leastToSave is the earliest instant at which nodes can be lost, for a snapshot to be saved before.
 const leastToSave = time.Second
 
-func (restoreSnapshot) Only() reckon.ClusterKind { return reckon.RealOnly }
+func (*restoreSnapshot) Only() reckon.ClusterKind { return reckon.RealOnly }
 
-func (restoreSnapshot) Salvages() bool { return true }
+func (*restoreSnapshot) Salvages() bool { return true }
 
-func (restoreSnapshot) HealsItself() bool { return false } // what was lost stays lost
+func (*restoreSnapshot) HealsItself() bool { return false } // what was lost stays lost
 
-func (f restoreSnapshot) Validate(s reckon.Setting) error {
+func (f *restoreSnapshot) Validate(s reckon.Setting) error {
 	errs := []error{s.Suffers(f), noTarget.check(s), administrable(s)}
 	if from, _ := middle(s); from < leastToSave {
 		errs = append(errs, fmt.Errorf("--fault-at %v: a snapshot is saved halfway to then, so want at least %v", from, leastToSave))
 	}
+	switch {
+	case f.bump < 0 || f.bump > mostBump:
+		errs = append(errs, fmt.Errorf("--bump-revision %d: must be from 0 to %d", f.bump, int64(mostBump)))
+	case f.bump > 0 && !f.compacted:
+		errs = append(errs, fmt.Errorf("--bump-revision %d: etcdutl takes it only with --mark-compacted", f.bump))
+	case f.bump == 0 && f.compacted:
+		errs = append(errs, errors.New("--mark-compacted: etcdutl takes it only with a bump: want --bump-revision 1000000"))
+	}
 	return first(errs)
 }
 
-func (restoreSnapshot) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
+func (f *restoreSnapshot) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	from, to := middle(s)
 	k := draw(s, anyone, rng)
 	return []reckon.Strike{
@@ -54,7 +76,7 @@ func (restoreSnapshot) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike
 		{From: from, To: to, Name: "lose every node with its disk, and restore the snapshot", Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
 			acts := holdAll(c, c.Nodes(), reckon.Dead)
 			for _, n := range c.Nodes() {
-				acts = append(acts, administer(c, n, admin.Restore)...)
+				acts = append(acts, administer(c, n, admin.RestoreBumped(f.bump))...)
 			}
 			return inject(ctx, "lost "+list(inOrder(names(c.Nodes())))+" with their disks", acts...)
 		}},

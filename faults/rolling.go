@@ -85,6 +85,16 @@ func answering(ctx context.Context, c reckon.Cluster, besides, before string) (o
 	return others, nil
 }
 
+// sparing is answering for an administrator who does not go on while the others are no majority, because faults hold
+// some of them: such as a member that is still being replaced.
+func sparing(ctx context.Context, c reckon.Cluster, besides, before string) ([]reckon.Node, error) {
+	others, err := answering(ctx, c, besides, before)
+	if all := len(c.Nodes()); err == nil && len(others) < all-1 && len(others) <= all/2 {
+		err = fmt.Errorf("%w: %s %s would leave %d of %d members", reckon.ErrNotReady, before, besides, len(others), all)
+	}
+	return others, err
+}
+
 // roll ends the node once the others answer.
 func (r *rolling) roll(ctx context.Context, c reckon.Cluster, name string) (reckon.Injection, error) {
 	does, did := verbs(r.signal)
@@ -94,8 +104,12 @@ func (r *rolling) roll(ctx context.Context, c reckon.Cluster, name string) (reck
 	}
 	var others []reckon.Node
 	if !r.haste {
+		wait := answering
+		if slices.Contains(r.steps, admin.Switch) {
+			wait = sparing
+		}
 		var err error
-		if others, err = answering(ctx, c, name, strings.TrimSuffix(does, "e")+"ing"); err != nil {
+		if others, err = wait(ctx, c, name, strings.TrimSuffix(does, "e")+"ing"); err != nil {
 			return reckon.Injection{}, err
 		}
 	}

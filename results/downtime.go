@@ -24,6 +24,9 @@ type Downtime struct {
 	// Typed is the command that a person had run on a host just before, by its place in Summary.Typed. It is a
 	// likelier cause than Strike; null where there was none.
 	Typed *int `json:"typed,omitempty"`
+	// Defragmenting is the member that --defrag-every had rewrite its database for most of the outage, where no fault
+	// had just acted. That is a likelier cause than Strike.
+	Defragmenting string `json:"defragmenting,omitempty"`
 	// Late is how long after the fault, heal or command the outage began, where there was service in between;
 	// else 0.
 	Late float64 `json:"late_ms,omitempty"`

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/reckon/check"
 )
 
 // Findings is what a run showed, without prose. Package summary decides it once and puts it into sentences
@@ -24,6 +25,8 @@ type Findings struct {
 	Leases *EndedLeases `json:"ended_leases"`
 	// Events says how late watch streams had events; null where none was to have any.
 	Events *LateEvents `json:"late_events"`
+	// Watchers says what watch streams noticed of a cluster that was made anew; absent where none was.
+	Watchers *check.Watchers `json:"watchers,omitempty"`
 	// Outages are those that Downtime describes: of the load, the longest first, and then through members.
 	Outages []Downtime `json:"outages"`
 	// Gap is the longest wait of all clients together that was no outage, since the fault where there was one; null
@@ -32,6 +35,8 @@ type Findings struct {
 	// Rare is "reads" or "writes" where these alone were too rare to tell whether they had an outage, or a longer one
 	// than all operations together.
 	Rare string `json:"too_rare,omitempty"`
+	// Defragmented is the longest of Summary.Defragmentations; absent where there was none.
+	Defragmented *Defragmentation `json:"longest_defragmentation,omitempty"`
 	// Undecided are the names of the checks that came to no verdict.
 	Undecided []string `json:"undecided"`
 	// Changes is how often the leader changed; null where nobody was seen to lead.
@@ -75,6 +80,9 @@ type StaleReads struct {
 type EndedLeases struct {
 	N  int `json:"n"`
 	Of int `json:"of"`
+	// First and Last are as in check.Leases.
+	First float64 `json:"first_ms,omitempty"`
+	Last  float64 `json:"last_ms,omitempty"`
 }
 
 // LateEvents is how late watch streams had events, from the acknowledgement of the write.
@@ -231,6 +239,9 @@ func (f Findings) Brief() string {
 	}
 	if f.Leases != nil {
 		add(f.Leases.N, "lease", "ended")
+	}
+	if f.Watchers != nil {
+		add(f.Watchers.Unaware, "watch stream", "unaware")
 	}
 	if f.Events != nil {
 		add(f.Events.Missing, "event", "missing")

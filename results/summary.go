@@ -48,6 +48,8 @@ type Summary struct {
 	Typed    []Typed    `json:"typed,omitempty"`    // commands that people ran on hosts at a prompt
 	Captured []Captured `json:"captured,omitempty"` // packets, host by host, where they were recorded
 	Load     Load       `json:"load"`
+	// those of --defrag-every; the fault defrag has its own among Strikes
+	Defragmentations []Defragmentation `json:"defragmentations,omitempty"`
 	// what the machine did, by the names of Noise events
 	Host map[string]Level `json:"host"`
 	// what members counted, by member and metric
@@ -120,6 +122,14 @@ type Typed struct {
 	Host    string  `json:"host"`
 	Command string  `json:"command"`
 	Status  int     `json:"exit_status"`
+}
+
+// A Defragmentation is a time during which a member rewrote its database.
+type Defragmentation struct {
+	Member string  `json:"member"`
+	At     float64 `json:"at_s"`
+	Took   float64 `json:"took_ms"`
+	Failed string  `json:"failed,omitempty"` // why it did not end as it should
 }
 
 // ServedAgain is when a member first answered a client after a strike on it was healed.

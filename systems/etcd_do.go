@@ -2,6 +2,7 @@ package systems
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"sync/atomic"
@@ -165,8 +166,12 @@ func (c *etcdClient) lease(ctx context.Context, op *reckon.Op) error {
 			return c.sessions.keep(c.kv, clientv3.LeaseID(op.Lease))
 		}
 	case history.Revoke:
-		c.sessions.end(clientv3.LeaseID(op.Lease))
+		var session bool
+		op.Lapsed, session = c.sessions.end(clientv3.LeaseID(op.Lease))
 		resp, err := api.LeaseRevoke(ctx, &pb.LeaseRevokeRequest{ID: op.Lease})
+		if session && errors.Is(rpctypes.Error(err), rpctypes.ErrLeaseNotFound) {
+			return c.expired(ctx, op, err)
+		}
 		if err != nil {
 			return err
 		}

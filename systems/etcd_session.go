@@ -3,44 +3,67 @@ package systems
 import (
 	"context"
 	"sync"
+	"sync/atomic"
+	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/reckon-bench/reckon/reckon"
 )
 
 // sessions are leases that etcd's client keeps alive by itself, all on one stream to one member, as it does for
 // concurrency.Session: a session can end because the client does not notice that this member is gone.
 type sessions struct {
-	mu   sync.Mutex
-	ends map[clientv3.LeaseID]context.CancelFunc
+	kept sync.Map // by lease: its *session
+}
+
+type session struct {
+	leave  context.CancelFunc
+	lapsed atomic.Pointer[time.Time] // when the client gave it up: concurrency.Session is Done then
 }
 
 // keep has the client keep the lease alive until it is left, or the client is closed.
 func (s *sessions) keep(c *clientv3.Client, id clientv3.LeaseID) error {
-	ctx, cancel := context.WithCancel(context.Background())
+	ctx, leave := context.WithCancel(context.Background())
 	answers, err := c.KeepAlive(ctx, id)
 	if err != nil {
-		cancel()
+		leave()
 		return err
 	}
+	one := &session{leave: leave}
+	s.kept.Store(id, one)
 	go func() {
 		for range answers { // until the lease has ended, or the client takes it for ended
 		}
+		one.lapsed.Store(new(time.Now()))
 	}()
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.ends == nil {
-		s.ends = map[clientv3.LeaseID]context.CancelFunc{}
-	}
-	s.ends[id] = cancel
 	return nil
 }
 
-// end stops keeping the lease alive, if the client does.
-func (s *sessions) end(id clientv3.LeaseID) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if cancel, kept := s.ends[id]; kept {
-		cancel()
-		delete(s.ends, id)
+// end stops keeping the lease alive, and reports whether it was a session. lapsed is how long ago the client gave it
+// up by itself; 0 where it did not.
+func (s *sessions) end(id clientv3.LeaseID) (lapsed time.Duration, ok bool) {
+	kept, ok := s.kept.LoadAndDelete(id)
+	if !ok {
+		return 0, false
 	}
+	one := kept.(*session)
+	defer one.leave()
+	if at := one.lapsed.Load(); at != nil {
+		lapsed = time.Since(*at)
+	}
+	return lapsed, true
+}
+
+// expired completes the revocation of a session that the store no longer has. That is an answer, as that to the
+// deletion of a key which is not there: counted as a failure, it would look like an outage of a store that serves.
+// etcd's refusal names no revision, so a read asks for one.
+func (c *etcdClient) expired(ctx context.Context, op *reckon.Op, refusal error) error {
+	op.Lapsed = max(op.Lapsed, time.Nanosecond)
+	resp, err := c.kv.Get(ctx, "lease/", clientv3.WithCountOnly())
+	if err != nil {
+		return refusal
+	}
+	op.Store = resp.Header.Revision
+	return nil
 }

@@ -4,14 +4,23 @@ import (
 	"context"
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"io"
+	"iter"
 	"os"
+	"strconv"
 
 	"go.etcd.io/bbolt"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/api/v3/mvccpb"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
+	"github.com/reckon-bench/reckon/reckon/history"
 )
+
+var _ admin.Bumper = (*etcd)(nil)
 
 // Save writes what etcdctl snapshot save does.
 func (e *etcd) Save(ctx context.Context, m reckon.Member, file string, dial reckon.Dial) (revision int64, err error) {
@@ -46,24 +55,73 @@ func ignoreEnd(err error) error {
 	return err
 }
 
-// revisionOf returns the newest revision in a database of etcd, whose bucket "key" is in their order.
-func revisionOf(file string) (revision int64, err error) {
+// viewChanges lends out the bucket "key" of a database of etcd, which has its changes in order of revision.
+func viewChanges(file string, view func(*bbolt.Cursor) error) error {
 	db, err := bbolt.Open(file, 0o400, &bbolt.Options{ReadOnly: true})
 	if err != nil {
-		return 0, err
+		return err
 	}
 	defer db.Close()
-	err = db.View(func(tx *bbolt.Tx) error {
+	return db.View(func(tx *bbolt.Tx) error {
 		keys := tx.Bucket([]byte("key"))
 		if keys == nil {
 			return errors.New("the snapshot is no database of etcd")
 		}
-		if last, _ := keys.Cursor().Last(); len(last) >= 8 {
-			revision = int64(binary.BigEndian.Uint64(last))
-		}
+		return view(keys.Cursor())
+	})
+}
+
+// revisionOf returns the newest revision in a database of etcd.
+func revisionOf(file string) (revision int64, err error) {
+	err = viewChanges(file, func(c *bbolt.Cursor) error {
+		last, _ := c.Last()
+		revision, _ = placeOf(last)
 		return nil
 	})
 	return max(revision, reckon.FirstRevision), err
+}
+
+// placeOf reads a key of that bucket: the revision, "_", a number within the revision, and "t" for a deletion
+// (server/storage/mvcc/revision.go). The revision is 0 for anything else.
+func placeOf(key []byte) (revision int64, deleted bool) {
+	const size = 8 + 1 + 8
+	if len(key) < size {
+		return 0, false
+	}
+	return int64(binary.BigEndian.Uint64(key)), string(key[size:]) == "t"
+}
+
+// Saved reads the changes from the snapshot's file.
+func (e *etcd) Saved(file string) iter.Seq2[history.Change, error] {
+	return func(yield func(history.Change, error) bool) {
+		err := viewChanges(file, func(c *bbolt.Cursor) error {
+			for key, value := c.First(); key != nil; key, value = c.Next() {
+				kv := &mvccpb.KeyValue{}
+				if err := proto.Unmarshal(value, kv); err != nil {
+					return err
+				}
+				changed := change(&mvccpb.Event{Kv: kv})
+				changed.Revision, changed.Deleted = placeOf(key)
+				ours := len(kv.Key) > 0 // an earlier bump left an entry without a key
+				if ours && e.told != nil {
+					changed, ours = e.told(changed, string(kv.Value))
+				}
+				if ours && !yield(changed, nil) {
+					break
+				}
+			}
+			return nil
+		})
+		if err != nil {
+			yield(history.Change{}, fmt.Errorf("read the changes of the snapshot: %w", err))
+		}
+	}
+}
+
+// Bumped adds the two flags of etcdutl, which takes neither without the other.
+func (*etcd) Bumped(restore reckon.Command, by int64) reckon.Command {
+	restore.Args = append(restore.Args, "--bump-revision", strconv.FormatInt(by, 10), "--mark-compacted")
+	return restore
 }
 
 // Restored runs etcdutl snapshot restore. The members are those of a new cluster, so that none of the old one

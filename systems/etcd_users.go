@@ -13,6 +13,8 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
@@ -154,9 +156,12 @@ func (e *etcd) Initialize(ctx context.Context, through reckon.Member, dial recko
 			return fmt.Errorf("make etcd's users: %w", err)
 		}
 	}
-	status, err := auth.AuthStatus(ctx, &pb.AuthStatusRequest{})
-	if err == nil && status.AuthRevision != authRevision {
-		err = fmt.Errorf("this etcd counts %d changes of them, and tokens are for %d", status.AuthRevision, authRevision)
+	is, err := auth.AuthStatus(ctx, &pb.AuthStatusRequest{})
+	if status.Code(err) == codes.Unimplemented { // before 3.5; tokens that do not fit would fail the preload
+		return nil
+	}
+	if err == nil && is.AuthRevision != authRevision {
+		err = fmt.Errorf("this etcd counts %d changes of them, and tokens are for %d", is.AuthRevision, authRevision)
 	}
 	if err != nil {
 		return fmt.Errorf("make etcd's users: %w", err)

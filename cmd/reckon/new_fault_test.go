@@ -5,7 +5,6 @@ import (
 	"math/rand/v2"
 	"os"
 	"os/exec"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -101,7 +100,7 @@ func TestNewFaultIsDrawnAndListed(t *testing.T) {
 	if nightly != 3 {
 		t.Errorf("the nightly has it %d times, want once on each version", nightly)
 	}
-	if b := otherFaultRuns(t); !slices.ContainsFunc(b, func(r faultRun) bool { return r.words == "etcd "+name && r.strikes == 1 }) {
+	if b := otherFaultRuns(t); len(b) != 1 || b[0].words != "etcd "+name || b[0].strikes != 1 {
 		t.Errorf("TestFaults strikes with %+v", b)
 	}
 	out, err := exec.Command(commandLink(t), "plan", "etcd", "simple", "uniform", "churn", "--duration", "24h").CombinedOutput()

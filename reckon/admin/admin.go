@@ -6,8 +6,11 @@ package admin
 import (
 	"context"
 	"errors"
+	"fmt"
+	"iter"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/history"
 )
 
 // A Step is one thing that is done to a member.
@@ -66,6 +69,24 @@ const (
 	Renew Step = "renewed certificates"
 )
 
+// bumped is the form of the steps that RestoreBumped returns.
+const bumped = string(Restore) + " with a bump of %d"
+
+// RestoreBumped returns Restore for a store whose revisions go on so many above the snapshot's, and that takes all
+// revisions up to there for compacted. Without a bump it returns Restore itself.
+func RestoreBumped(by int64) Step {
+	if by == 0 {
+		return Restore
+	}
+	return Step(fmt.Sprintf(bumped, by))
+}
+
+// Restores reports whether the step restores a snapshot, and by how much it bumps the revision.
+func (s Step) Restores() (bump int64, ok bool) {
+	_, err := fmt.Sscanf(string(s), bumped, &bump)
+	return bump, err == nil || s == Restore
+}
+
 // A Cluster is a reckon.Cluster on which an administrator can act.
 type Cluster interface {
 	// Administer returns when the step has been taken on the node. undo takes it back.
@@ -113,6 +134,15 @@ type System interface {
 	Defragmented(ctx context.Context, m reckon.Member, dial reckon.Dial) (times int, busy bool, err error)
 	// Running returns the version that the member's process reports.
 	Running(ctx context.Context, m reckon.Member, dial reckon.Dial) (version string, err error)
+}
+
+// A Bumper is a System that can be restored with a bump of its revision (RestoreBumped).
+type Bumper interface {
+	// Bumped returns the program of System.Restored with that bump.
+	Bumped(restore reckon.Command, by int64) reckon.Command
+	// Saved yields the changes that a snapshot has, in order. A store that was restored with a bump has forgotten
+	// them.
+	Saved(file string) iter.Seq2[history.Change, error]
 }
 
 // An Upgrader is a reckon.Fault that has members run another version.

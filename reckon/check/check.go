@@ -77,6 +77,8 @@ type Result struct {
 	Reads *Reads `json:"reads,omitempty"`
 	// Leases says how many ended that clients wanted to keep; nil where the check does not look.
 	Leases *Leases `json:"leases,omitempty"`
+	// Watchers says what watch streams noticed of a cluster that was made anew; nil where none was.
+	Watchers *Watchers `json:"watchers,omitempty"`
 	// NotGuaranteed says that the system does not give the guarantee: the check is a control, and
 	// does not decide the run's verdict.
 	NotGuaranteed bool `json:"not_guaranteed,omitempty"`
@@ -111,6 +113,10 @@ type Leases struct {
 	// Ended of them expired though their clients had not stopped renewing them: the last renewal was refused, or
 	// never answered.
 	Ended int `json:"ended_unasked"`
+	// First and Last are how long after the last fault began they ended, at the least and at the most, in
+	// milliseconds; after their grant where that was later.
+	First float64 `json:"first_ended_ms,omitempty"`
+	Last  float64 `json:"last_ended_ms,omitempty"`
 }
 
 // Missing are acknowledged writes that are not in the store's own history or, where it keeps none, that are

@@ -3,6 +3,7 @@ package check
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -66,24 +67,25 @@ type leased struct {
 	latest  time.Duration // until when a renewal may have reached the store
 	ttl     time.Duration
 	revoked *history.Op   // nil where nobody tried
-	refused *history.Op   // a revocation of which the store said that there was no such lease any more
 	wanted  time.Duration // when somebody last tried to renew it
 	session bool          // its client keeps it alive by itself
+	left    *history.Op   // a revocation, whatever came of it: from then on nobody renews the lease
 }
+
+// noLease is how the error ends by which etcd refuses a lease that is gone. It has others that say nothing of that.
+const noLease = "requested lease not found"
 
 func (l *leases) collect() {
 	var f finals
 	for _, o := range l.in.Ops() {
 		f.see(o, l.account.member)
-		switch {
-		case o.Lease == 0:
-		case o.Outcome != history.Failed:
+		if o.Lease != 0 && o.Outcome != history.Failed {
 			l.take(o)
-		case o.Verb == history.Revoke && o.Via != "" && l.by[o.Lease] != nil:
-			l.by[o.Lease].refused = o
 		}
 		if x := l.by[o.Lease]; x != nil && o.Verb == history.KeepAlive {
 			x.wanted = max(x.wanted, o.Call)
+		} else if x != nil && o.Verb == history.Revoke {
+			x.left = o
 		}
 	}
 	l.account.judge(l.in.Events(), f)
@@ -254,10 +256,14 @@ func (l *leases) judge() Result {
 		slices.Sort(outlived)
 		d += fmt.Sprintf(", which outlived their time to live by %s (median) and at most %s", human(max(0, outlived[len(outlived)/2])), human(max(0, outlived[len(outlived)-1])))
 	}
+	kept := &Leases{Kept: len(l.order), Ended: len(early)}
 	if len(early) > 0 {
-		d += fmt.Sprintf("; %s ended although the client lived, %s to %s after the last fault before had begun", count(len(early), "session"), human(slices.Min(early)), human(slices.Max(early)))
+		first, last := slices.Min(early), slices.Max(early)
+		kept.First, kept.Last = float64(first.Milliseconds()), float64(last.Milliseconds())
+		d += fmt.Sprintf("; %s ended although the client lived, %s to %s after the last fault before had begun",
+			count(len(early), "session"), human(first), human(last))
 	}
-	return Result{Verdict: Valid, Detail: d, Leases: &Leases{Kept: len(l.order), Ended: len(early)}}
+	return Result{Verdict: Valid, Detail: d, Leases: kept}
 }
 
 // written returns the writes with the lease that took effect: those that were not answered as well, at the revision
@@ -275,14 +281,15 @@ func (l *leases) written(x *leased) (puts []*history.Op) {
 	return puts
 }
 
-// early returns when, at the latest, a lease ended that its client had not left and that was not to expire.
+// early returns when, at the latest, a lease ended that its client had not left and that was not to expire. A session
+// has also ended once its client takes it for ended, whatever the store does.
 func (l *leases) early(x *leased) (at time.Duration, ended bool) {
 	left := time.Duration(after)
-	switch {
-	case x.refused != nil:
-		at, ended, left = x.refused.Return, true, x.refused.Call
-	case x.revoked != nil:
-		left = x.revoked.Call
+	switch o := x.left; {
+	case o != nil && o.Lapsed > 0:
+		at, ended, left = o.Call-o.Lapsed, true, o.Call
+	case o != nil:
+		at, ended, left = o.Return, strings.HasSuffix(o.Error, noLease), o.Call
 	case !x.session && x.wanted <= x.renewed.Call: // nobody tried to renew it any more
 		return 0, false
 	case !x.session:
@@ -310,7 +317,7 @@ func (l *leases) since(at, begun time.Duration) time.Duration {
 func (l *leases) revocation(x *leased, put *history.Op, d deletion, gone bool) *Result {
 	r := x.revoked
 	switch {
-	case gone && d.at < r.Call && r.Outcome == history.OK && d.revision == r.Store:
+	case gone && d.at < r.Call && r.Outcome == history.OK && r.Lapsed == 0 && d.revision == r.Store:
 		return clocksDisagree(fmt.Sprintf("key %s went %s before its lease %x was revoked, at the revision of that", put.Key, human(r.Call-d.at), x.id))
 	case gone && d.at < r.Call && d.at < x.renewed.Call+x.ttl:
 		return violation(fmt.Sprintf("key %s went %s before its lease %x was revoked, and within its time to live", put.Key, human(r.Call-d.at), x.id), *put, *x.renewed, *r)

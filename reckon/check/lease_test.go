@@ -87,21 +87,28 @@ func TestLeaseEnds(t *testing.T) {
 // A session whose key goes before its client leaves has ended although the client lived. That is no violation once
 // its time to live has passed, and is counted from the fault that came before.
 func TestSessionsThatEnd(t *testing.T) {
+	const gone = "through n1: etcdserver: requested lease not found"
 	for _, c := range []struct {
 		name    string
 		went    time.Duration
-		revoked history.Outcome
+		refused string        // why the revocation failed; "": it did not
+		lapsed  time.Duration // before that
 		want    Verdict
 		counted string // in the detail; "" for none
 	}{
-		{"9 s after the fault", 14 * time.Second, history.Failed, Valid, "1 session ended although the client lived, 9 s to 9 s"},
-		{"before a stream that hung said so", 41 * time.Second, history.Failed, Valid, "35 s to 35 s"},
-		{"with the client", 40*time.Second + time.Millisecond, history.OK, Valid, ""},
-		{"within its time to live", 3 * time.Second, history.Failed, Invalid, ""},
+		{"9 s after the fault", 14 * time.Second, gone, 0, Valid, "1 session ended although the client lived, 9 s to 9 s"},
+		{"before a stream that hung said so", 41 * time.Second, gone, 0, Valid, "35 s to 35 s"},
+		{"with the client", 40*time.Second + time.Millisecond, "", 0, Valid, ""},
+		{"for its client, not for the store", 40*time.Second + time.Millisecond, "", 32 * time.Second, Valid, "3 s to 3 s"},
+		{"after a client that could not say that it left", 44 * time.Second, "raft proposal dropped", 0, Valid, ""},
+		{"within its time to live", 3 * time.Second, gone, 0, Invalid, ""},
 	} {
 		h := leasing{leases: 1, went: c.went}.history()
 		h.Ops[0].Key = "lease/0"
-		revoke := history.Op{Client: "c1", Process: 1_000_000, Kind: history.Write, Verb: history.Revoke, Lease: 1, Call: 40 * time.Second, Return: 40*time.Second + 2*time.Millisecond, Outcome: c.revoked, Via: "n1"}
+		revoke := history.Op{Client: "c1", Process: 1_000_000, Kind: history.Write, Verb: history.Revoke, Lease: 1, Call: 40 * time.Second, Return: 40*time.Second + 2*time.Millisecond, Outcome: history.OK, Via: "n1"}
+		if revoke.Error, revoke.Lapsed = c.refused, c.lapsed; c.refused != "" {
+			revoke.Outcome = history.Failed
+		}
 		h.Ops = append(h.Ops, revoke)
 		h.Events = append(h.Events, history.NewStruck(history.Injection{Fault: "pause"}).When(5*time.Second), history.NewHealed(0, "pause").When(20*time.Second))
 		slices.SortStableFunc(h.Events, func(a, b history.Event) int { return int(a.At - b.At) })

@@ -12,7 +12,7 @@ import (
 // AfterSalvage judges a history in which a cluster was made anew from what one member or a snapshot had
 // (events of kind history.Salvaged). What is newer is lost by that, and revisions are given out again. So
 // the history is judged as if the lost writes had never been, and without the reads that saw them and the
-// watch streams, which go on from revisions of before; all that came before, with the lost writes, is
+// watch streams, which Watch judges on the whole history; all that came before, with the lost writes, is
 // judged by itself.
 //
 // The reads that the result counts are those of the whole history: one that answers what a lost write had replaced
@@ -21,12 +21,7 @@ import (
 // A lost write is excused only if it was acknowledged before, at a revision that the survivor did not
 // have. Where its revision is not known, nor is whose loss it is. Any other history is judged as it is.
 func AfterSalvage(ctx context.Context, h *history.History, run func(context.Context, *history.History) Result) Result {
-	var anew []history.Event
-	for _, e := range h.Events {
-		if e.Kind == history.Salvaged {
-			anew = append(anew, e)
-		}
-	}
+	anew := salvages(h)
 	if len(anew) == 0 {
 		return run(ctx, h)
 	}
@@ -36,6 +31,16 @@ func AfterSalvage(ctx context.Context, h *history.History, run func(context.Cont
 		r.Reads = StaleReads(h)
 	}
 	return r
+}
+
+// salvages returns the events by which clusters were made anew.
+func salvages(h *history.History) (anew []history.Event) {
+	for _, e := range h.Events {
+		if e.Kind == history.Salvaged {
+			anew = append(anew, e)
+		}
+	}
+	return anew
 }
 
 func afterSalvage(ctx context.Context, h *history.History, anew []history.Event, run func(context.Context, *history.History) Result) Result {

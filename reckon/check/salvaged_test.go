@@ -3,7 +3,6 @@ package check
 import (
 	"context"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -71,22 +70,11 @@ func TestAfterSalvage(t *testing.T) {
 		}
 	}
 	replicas := func(_ context.Context, h *history.History) Result { return Replicas(h, []string{"n1", "n2"}) }
-	watch := func(_ context.Context, h *history.History) Result { return Watch(h) }
 	const ms = time.Millisecond
 	hashes := func(at time.Duration, n1, n2 uint32) func(*history.History) { // of revision 4
 		return func(h *history.History) {
 			h.Events = slices.Insert(h.Events, 1, history.NewHash("n1", 4, n1).When(at), history.NewHash("n2", 4, n2).When(at))
 			h.Events = append(h.Events, history.NewHash("n1", 4, 7).When(21*ms), history.NewHash("n2", 4, 7).When(21*ms))
-		}
-	}
-	got := func(values ...string) func(*history.History) { // by a stream, before the cluster was made anew
-		return func(h *history.History) {
-			h.Notices = []history.Notice{{Stream: "c1/1", Kind: history.WatchOpened, Prefix: true, From: 2}, {Stream: "c1/1", Kind: history.WatchCreated, Store: 1}}
-			for _, v := range values {
-				i := int64(v[0] - 'a')
-				h.Notices = append(h.Notices, history.Notice{Stream: "c1/1", At: 6 * ms, Kind: history.WatchEvents, Store: 4,
-					Changes: []history.Change{{Key: strconv.FormatInt(i+1, 10), Value: v, Revision: i + 2, Version: 1}}})
-			}
 		}
 	}
 	for _, c := range []struct {
@@ -120,8 +108,6 @@ func TestAfterSalvage(t *testing.T) {
 		}, durable, Unknown, "2 answers"},
 		{"a revision had another hash before", hashes(6*ms, 5, 5), replicas, Valid, ""},
 		{"replicas differed before", hashes(6*ms, 5, 6), replicas, Invalid, "before the cluster was made anew"},
-		{"streams got what was lost", got("a", "b", "c"), watch, Unknown, ""},
-		{"a stream missed an event before", got("b", "c"), watch, Invalid, "before the cluster was made anew"},
 		{"a read of what was lost, later", func(h *history.History) { h.Ops[6].Key, h.Ops[6].Value, h.Ops[6].Revision = "3", "c", 4 }, linear, Invalid, ""},
 	} {
 		h := salvage()

@@ -21,9 +21,9 @@ import (
 //
 // and that nothing comes below the revision that was asked for, and that each event is as the account
 // has it. It is Unknown where there is no account to judge by, or a stream did not catch up at the
-// end.
+// end. It takes the whole history of a cluster that was made anew: see Watchers.
 func Watch(h *history.History) Result {
-	w := watching{accounted: accountOf(h)}
+	w := watching{accounted: accountOf(h), anew: salvages(h)}
 	r := w.judge()
 	r.Name = "watch"
 	return r
@@ -34,6 +34,8 @@ type watching struct {
 	events  int
 	streams int
 	behind  []string // streams that did not catch up
+	anew    []history.Event
+	noticed Watchers
 }
 
 func (w *watching) judge() Result {
@@ -58,13 +60,14 @@ func (w *watching) judge() Result {
 		answered = max(answered, o.Store)
 	}
 	for _, name := range names {
-		s := stream{w: w, name: name}
+		s := stream{w: w, name: name, anew: w.anew}
 		for _, n := range by[name] {
 			if why := s.take(n); why != "" {
 				return Result{Verdict: Invalid, Detail: fmt.Sprintf("stream %s, %s: %s", name, human(n.At), why), Evidence: w.writers(s.values)}
 			}
 		}
 		w.streams++
+		w.noticed.add(&s)
 		reached := s.caughtUp || s.confirmed && s.asked > w.last // or it was to begin only later
 		if !reached || !s.closed || s.advance(answered+1) != nil {
 			w.behind = append(w.behind, name)
@@ -78,6 +81,8 @@ func (w *watching) judge() Result {
 		return Result{Detail: fmt.Sprintf("%s as the store's own account has them, but some streams did not report at the end that they had everything: %s", d, some(w.behind))}
 	case !w.whole:
 		return Result{Detail: d + ", but the store's own account is not complete"}
+	case len(w.anew) > 0:
+		return Result{Verdict: Valid, Detail: d + ", each once and in order; " + w.noticed.String(), Watchers: &w.noticed}
 	}
 	return Result{Verdict: Valid, Detail: d + ", each once and in order, and missed none"}
 }
@@ -97,9 +102,21 @@ type stream struct {
 	closed    bool
 	confirmed bool
 	values    []string // of which a finding speaks; who wrote them is the evidence
+
+	anew    []history.Event // the salvages that are still to come
+	since   int64           // the store's revision at which a stream from now on began
+	owed    int64           // it must be told that all below this revision is compacted; 0: nothing is owed
+	crossed bool            // it had begun when a cluster was made anew
+	told    bool
+	unaware bool
+	missed  int   // events, as it was unaware
+	counted int64 // the revision below which those are counted
 }
 
 func (s *stream) take(n *history.Notice) (wrong string) {
+	if wrong = s.cross(n); wrong != "" {
+		return wrong
+	}
 	switch n.Kind {
 	case history.WatchOpened:
 		s.key, s.prefix, s.caughtUp, s.confirmed = n.Key, n.Prefix, false, false
@@ -112,12 +129,13 @@ func (s *stream) take(n *history.Notice) (wrong string) {
 	case history.WatchCreated:
 		s.confirmed, s.caughtUp = true, n.Store+1 == s.asked // etcd tells no progress to one that lacks nothing
 		if s.asked == 0 {
+			s.since = n.Store
 			s.start(n.Store + 1)
 		}
 	case history.WatchEvents:
 		return s.events(n)
 	case history.WatchProgress:
-		if missing := s.advance(n.Store + 1); missing != nil {
+		if missing := s.advance(min(n.Store, s.horizon()) + 1); missing != nil {
 			s.prove(missing.Value)
 			return fmt.Sprintf("the store reported that it had everything up to revision %d, but %v never came", n.Store, missing)
 		}
@@ -177,7 +195,7 @@ func (s *stream) events(n *history.Notice) (wrong string) {
 		case c.Revision == s.last && i == 0:
 			return fmt.Sprintf("got %v again, or apart from the rest of its revision", c)
 		}
-		if c.Revision > s.w.last {
+		if c.Revision > s.horizon() {
 			s.last = c.Revision
 			continue // beyond the account
 		}
@@ -194,7 +212,7 @@ func (s *stream) events(n *history.Notice) (wrong string) {
 		s.next++
 		s.last = c.Revision
 	}
-	if len(n.Changes) > 0 && s.last <= s.w.last {
+	if len(n.Changes) > 0 && s.last <= s.horizon() {
 		if missing := s.advance(s.last + 1); missing != nil {
 			s.prove(missing.Value)
 			return fmt.Sprintf("got a part of revision %d without %v", s.last, missing)

@@ -55,6 +55,7 @@ type opJSON struct {
 	Lock         string        `json:"lock"`
 	Paused       time.Duration `json:"paused"`
 	Waited       time.Duration `json:"waited"`
+	Lapsed       time.Duration `json:"lapsed"`
 }
 
 // AppendJSON appends the operation as one JSON object, without a newline. It does not use
@@ -111,6 +112,7 @@ func (o *Op) appendMore(b []byte) []byte {
 	b = withNumber(b, `,"ttl":`, o.TTL)
 	b = withNumber(b, `,"paused":`, int64(o.Paused))
 	b = withNumber(b, `,"waited":`, int64(o.Waited))
+	b = withNumber(b, `,"lapsed":`, int64(o.Lapsed))
 	b = withText(b, `,"lock":`, o.Lock)
 	if o.Txn != nil {
 		b = appendTxn(append(b, `,"txn":`...), o.Txn)
@@ -161,6 +163,7 @@ func (o *Op) UnmarshalJSON(b []byte) error {
 		Due: j.Due, Call: j.Call, Return: j.Return, Error: j.Error,
 		Revision: j.Revision, Version: j.Version, Member: j.Member, Via: j.Via, Unobserved: j.Unobserved, Delete: j.Delete,
 		Txn: j.Txn, Serializable: j.Serializable, Store: j.Store, Created: j.Created, Lease: j.Lease, TTL: j.TTL, Lock: j.Lock, Paused: j.Paused, Waited: j.Waited,
+		Lapsed: j.Lapsed,
 	}
 	var ok [4]bool
 	o.Stage, ok[0] = word(j.Stage, Load, Preload, Final, Probing)

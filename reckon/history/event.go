@@ -75,7 +75,7 @@ const (
 	Struck EventKind = "struck"
 	// Salvaged: after a majority was lost for good, the cluster is made anew from what member Subject
 	// has, up to revision Data["revision"]; all that was acknowledged before At and is newer was lost by
-	// that, and revisions are given out again from there on.
+	// that, and revisions are given out again from there on, or from Data["bump"] above it.
 	Salvaged EventKind = "salvaged"
 	// Triggered: the condition for which strike Data["strike"] of fault Subject waited was seen to
 	// hold at At; Detail says how.

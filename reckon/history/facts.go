@@ -320,8 +320,21 @@ func NewSalvaged(member string, revision int64) Event {
 	return Event{Kind: Salvaged, Subject: member, Data: data{"revision": float64(revision)}}
 }
 
+// NewBumped is NewSalvaged for a cluster whose revisions go on so many above that one.
+func NewBumped(member string, revision, by int64) Event {
+	e := NewSalvaged(member, revision)
+	if by != 0 {
+		e.Data["bump"] = float64(by)
+	}
+	return e
+}
+
 // Salvaged returns the revision of a Salvaged event.
 func (e Event) Salvaged() int64 { return int64(e.Data["revision"]) }
+
+// Resumed returns the revision that the cluster of a Salvaged event begins with. Where that is above the one that it
+// was made of, all before it counts as compacted.
+func (e Event) Resumed() int64 { return e.Salvaged() + int64(e.Data["bump"]) }
 
 // NewDefragmented: the member was defragmented; err is nil where it was.
 func NewDefragmented(member string, took time.Duration, err error) Event {

@@ -153,6 +153,10 @@ type Op struct {
 	// Waited is for how long the client waited for others to release the lock, and stood still with it:
 	// that is by design, and says nothing of the store's service.
 	Waited time.Duration
+	// Lapsed is, of the Revoke of a session, how long before the call the client had given the session up: the store
+	// had said that it was gone, or had answered no renewal for its time to live. It is 0 where the session lasted,
+	// and 1 where only the revocation showed that it had not.
+	Lapsed time.Duration
 	// TTL is a lease's time to live in seconds: for Grant the requested, then the granted one; for
 	// KeepAlive the remaining one.
 	TTL int64

@@ -98,7 +98,8 @@ func appendBlock[T any](blocks [][]T, x T) [][]T {
 
 // pack puts the rest of the operation into the row, and reports whether that has a place for all of it.
 func (l *Log) pack(o *Op, r *Row) bool {
-	if o.Txn != nil || o.Verb != Data || o.Lease != 0 || o.Lock != "" || o.Paused != 0 || o.Waited != 0 || o.TTL != 0 {
+	if o.Txn != nil || o.Verb != Data || o.Lease != 0 || o.Lock != "" || o.Paused != 0 || o.Waited != 0 ||
+		o.Lapsed != 0 || o.TTL != 0 {
 		return false
 	}
 	client, member, via, err := l.names.number(o.Client), l.names.number(o.Member), l.names.number(o.Via), l.names.number(o.Error)

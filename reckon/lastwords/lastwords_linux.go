@@ -4,12 +4,15 @@ package lastwords
 import (
 	"bytes"
 	"cmp"
+	"encoding/json"
 	"io"
 	"slices"
 	"strings"
 	"sync"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/reckon-bench/reckon/reckon/text"
 )
 
 // Log passes a program's output on to a log, and keeps the last of it for error messages. It
@@ -74,6 +77,10 @@ func (l *Log) Complaint() string {
 	defer l.mu.Unlock()
 	ls := strings.Split(strings.TrimSpace(string(l.last)), "\n")
 	said := cmp.Or(l.why, ls[len(ls)-1], "it printed nothing")
+	var entry struct{ Msg, Error string } // of a log in JSON, as etcd's
+	if json.Unmarshal([]byte(said), &entry) == nil && entry.Msg != "" && entry.Error != "" {
+		said = text.Line(entry.Msg+": "+entry.Error, 300)
+	}
 	return said[:min(len(said), 300)]
 }
 

@@ -60,3 +60,12 @@ func TestNeglect(t *testing.T) {
 	}
 	_ = cmd.Wait() // it was killed
 }
+
+// Of a fatal entry in JSON, people get the message and the error, without time, place and stack.
+func TestComplaintOfAStructuredLog(t *testing.T) {
+	l := New(io.Discard)
+	fmt.Fprintln(l, `{"level":"fatal","ts":"now","msg":"discovery failed","error":"too many","stacktrace":"a\nb"}`)
+	if got := l.Complaint(); got != "discovery failed: too many" {
+		t.Error(got)
+	}
+}

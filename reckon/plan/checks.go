@@ -97,15 +97,11 @@ func excused(c reckon.Check) reckon.Check {
 
 // afterSalvage excuses what a lost majority took with it.
 func afterSalvage(c reckon.Check) reckon.Check {
-	run := c.Run
-	c.Run = func(ctx context.Context, h *reckon.History) check.Result {
-		r := check.AfterSalvage(ctx, h, run)
-		salvaged := slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Salvaged })
-		if salvaged && strings.HasSuffix(c.Name, "watch") && r.Verdict != check.Invalid {
-			r.Verdict, r.Detail = check.Unknown, "nothing wrong until the cluster was made anew; not judged from there on, as streams do not get what is written up to the revisions that they had seen"
-		}
-		return r
+	if strings.HasSuffix(c.Name, "watch") { // which judges what streams noticed of that
+		return c
 	}
+	run := c.Run
+	c.Run = func(ctx context.Context, h *reckon.History) check.Result { return check.AfterSalvage(ctx, h, run) }
 	return c
 }
 

@@ -20,6 +20,7 @@ type account struct {
 	mu      sync.Mutex // held while changes are recorded
 	changes int
 	newest  atomic.Int64       // the revision up to which it is recorded
+	skipped atomic.Int64       // up to which the store has none, as it was restored with a bump
 	stop    context.CancelFunc // stops collecting during the load; nil where members do not forget
 	stopped sync.WaitGroup
 }
@@ -99,11 +100,21 @@ func (r *run) take(changes iter.Seq2[history.Change, error], several bool) error
 	return nil
 }
 
+// skip records those of the changes that are new, and has the account go on after the revision.
+func (r *run) skip(changes iter.Seq2[history.Change, error], to int64) error {
+	r.account.skipped.Store(to)
+	return r.take(changes, true)
+}
+
 // collectAccount records everything in the account that is not recorded yet.
 func (r *run) collectAccount(ctx context.Context, h reckon.Historian) error {
 	first := r.plan.Members[0]
 	if r.account.stop == nil {
-		if err := r.take(h.Changes(ctx, first, r.bed.Hosts[first.Name].Dial), false); err != nil {
+		changes := h.Changes(ctx, first, r.bed.Hosts[first.Name].Dial)
+		if after := r.account.skipped.Load(); after > 0 {
+			changes = r.plan.Can().Forgetter.ChangesSince(ctx, first, after, r.bed.Hosts[first.Name].Dial)
+		}
+		if err := r.take(changes, false); err != nil {
 			return fmt.Errorf("collect the changes from %s: %w", first.Name, err)
 		}
 	} else {

@@ -250,7 +250,7 @@ func (r *run) assemble() {
 		Workers: r.workers.each,
 	})
 	r.administrator = administrator.New(administrator.Config{
-		Cluster: r.cluster, Next: r.plan.Next, Hosts: r.bed.Hosts, Newest: r.account.newest.Load,
+		Cluster: r.cluster, Next: r.plan.Next, Hosts: r.bed.Hosts, Newest: r.account.newest.Load, Skip: r.skip,
 		Certificates: r.fleet.Certificates, Clients: r.plan.Setting.Clients, Scratch: r.journal.Scratch,
 	})
 	r.detector = &detect.Detector{

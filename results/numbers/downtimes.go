@@ -101,7 +101,10 @@ func unnamed(s results.Summary, p part, wider []results.Downtime) (all []results
 		if within(p.Kind) || p.Kind == "" && within("reads") && within("writes") {
 			continue
 		}
-		attribute(s, &d, *p.Usual)
+		if attribute(s, &d, *p.Usual); d.Typed == nil && (d.Strike == nil || d.Late > 0) {
+			only := map[results.Scope]string{results.OfMember: d.Of}[d.Scope]
+			d.Defragmenting = defragmenting(s.Defragmentations, only, d.From, d.To())
+		}
 		all = append(all, d)
 	}
 	return all

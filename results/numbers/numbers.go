@@ -27,7 +27,7 @@ func (r *Reading) Numbers() results.Summary {
 		Strikes: nonNil(r.strikes), Unavailability: r.unavailability(service), Leaders: r.leaders(), Outages: r.outages(r.gather(limit), service),
 		Degradation: r.degradation(limit, basis), Stages: r.stages(), Errors: r.errors(), Kibishii: r.kibishii(), Kubernetes: r.kubernetes(),
 		Links: r.links(), Captured: r.captured(), Typed: r.typed(), Watch: r.watching(), Load: r.load(), Host: r.host(), Members: r.members(),
-		Phases: r.phases(), LoadEnd: r.Since(r.LoadEnd), Settle: r.settle(),
+		Phases: r.phases(), LoadEnd: r.Since(r.LoadEnd), Settle: r.settle(), Defragmentations: r.defragmentations(),
 	}
 	if r.FaultFrom >= 0 {
 		s.FaultFrom, s.FaultTo = new(r.Since(r.FaultFrom)), new(r.Since(r.faultTo))

@@ -29,12 +29,13 @@ func (r *Reading) Unanswered() map[string][]Span {
 }
 
 // Silences returns, by member, when it answered no client for longer than an election timeout during
-// the load although no fault was active, or had been for an election timeout.
+// the load although no fault was active, or had been for an election timeout, and it was not defragmented.
 func (r *Reading) Silences() map[string][]Span {
-	all := r.Unanswered()
+	all, upkeep := r.Unanswered(), r.defragmentations()
 	for member, spans := range all {
 		all[member] = slices.DeleteFunc(spans, func(s Span) bool {
 			struck := r.FaultFrom >= 0 && s.From < r.faultTo+r.Info.ElectionTimeout && s.To > r.FaultFrom
+			struck = struck || defragmenting(upkeep, member, r.Since(s.From), r.Since(s.To)) != ""
 			return struck || s.From < r.load0 || s.From >= r.LoadEnd || s.To >= r.end || s.To-s.From <= r.Info.ElectionTimeout
 		})
 	}

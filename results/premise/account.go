@@ -46,18 +46,19 @@ func (r *reading) account() {
 	if r.p.Setting.Revisions == reckon.GlobalRevisions {
 		r.ordered()
 		r.versions()
-		r.beyond(newest)
+		r.beyond(bumped(r.of(history.Salvaged), newest))
 	}
 }
 
 // ordered looks at the order of the account, which a store with global revisions gives in theirs.
 func (r *reading) ordered() {
-	last := int64(reckon.FirstRevision)
+	last, anew := int64(reckon.FirstRevision), r.of(history.Salvaged)
 	seen := map[string]bool{} // the keys that changed at the last revision
 	for i := range r.h.Changes {
 		c := &r.h.Changes[i]
 		if c.Revision > last {
 			clear(seen)
+			last = bumped(anew, last)
 		}
 		switch {
 		case c.Revision < last:
@@ -73,6 +74,16 @@ func (r *reading) ordered() {
 			last, seen[c.Key] = c.Revision, true
 		}
 	}
+}
+
+// bumped returns the revision after which the store went on from this one: a higher one where it was restored so.
+func bumped(anew []history.Event, revision int64) int64 {
+	for _, e := range anew {
+		if e.Salvaged() == revision {
+			revision = e.Resumed()
+		}
+	}
+	return revision
 }
 
 // beyond: no answer names a revision that the store reached only after its account ended. Where others

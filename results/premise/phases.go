@@ -76,7 +76,7 @@ var counts = map[history.EventKind][]string{
 	history.Hash:      {"hash", "revision"},
 	history.Collected: {"changes", "revision"},
 	history.Compacted: {"revision"},
-	history.Salvaged:  {"revision"},
+	history.Salvaged:  {"revision", "bump"},
 	history.Links:     {"packets", "lost", "cut", "overflow"},
 	history.Path:      {"packets", "lost", "cut", "overflow", "duplicated", "corrupted", "reordered"},
 	history.Probe:     {"sent", "lost", "fewest", "most"},
@@ -101,6 +101,8 @@ func optional(e history.Event, name string) bool {
 		return name == "duplicated" || name == "corrupted" || name == "reordered"
 	case history.Captured:
 		return name == "unwritten"
+	case history.Salvaged:
+		return name == "bump"
 	}
 	return false
 }

@@ -111,6 +111,8 @@ func extended(o *history.Op, stores, global bool) string {
 		return "stood still with a lock, and has none"
 	case o.Waited != 0 && o.Lock == "" || o.Waited < 0 || o.Waited > o.Return-o.Call:
 		return "waited for a lock that it did not ask for, or for longer than it took"
+	case o.Lapsed < 0 || o.Lapsed != 0 && o.Verb != history.Revoke:
+		return "says that a session had lapsed, and revokes none"
 	case o.TTL < 0 || (o.TTL != 0) != (o.Verb == history.Grant || o.Verb == history.KeepAlive && answered):
 		return "has a time to live without a lease, or the other way round"
 	case !global:

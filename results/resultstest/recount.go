@@ -28,6 +28,8 @@ func Recount(h *history.History, info summary.Info, s results.Summary) []string 
 	c.stretches()
 	c.rates()
 	c.watchers()
+	c.noticed()
+	c.sessions()
 	c.findings()
 	return c.wrong
 }

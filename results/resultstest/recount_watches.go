@@ -2,6 +2,7 @@ package resultstest
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -74,5 +75,84 @@ func (c *recount) watchers() {
 		for p, got := range map[float64]float64{0.5: q.P50, 0.9: q.P90, 0.99: q.P99, 0.999: q.P999, 1: q.Max} {
 			c.is("late "+name, got, smallest(ms, p))
 		}
+	}
+}
+
+// noticed recounts what watch streams noticed of the only time that the cluster was made anew, by the values of events
+// and not by positions: a stream is unaware if it got a value that the store's account lacks and was never canceled,
+// and has missed those of the account that are not above its last lost one and that it did not get.
+func (c *recount) noticed() {
+	w := c.s.Findings.Watchers
+	var anew []int64
+	for _, e := range c.h.Events {
+		if e.Kind == history.Salvaged {
+			anew = append(anew, e.Salvaged())
+		}
+	}
+	if w == nil || len(slices.Compact(anew)) != 1 {
+		return
+	}
+	type event struct {
+		key, value string
+		revision   int64
+	}
+	kept := map[event]bool{}
+	for _, x := range c.h.Changes {
+		kept[event{x.Key, x.Value, x.Revision}] = true
+	}
+	told, lost, keys := map[string]bool{}, map[string]int64{}, map[string]string{}
+	for _, n := range c.h.Notices {
+		if n.Compacted > 0 {
+			told[n.Stream] = true
+		}
+		if n.Kind == history.WatchOpened {
+			keys[n.Stream] = n.Key
+		}
+		for _, x := range n.Changes {
+			if !kept[event{x.Key, x.Value, x.Revision}] {
+				lost[n.Stream] = x.Revision
+			}
+		}
+	}
+	unaware, missed := 0, 0
+	for stream, last := range lost {
+		if told[stream] {
+			continue
+		}
+		unaware++
+		for e := range kept {
+			if e.revision > anew[0] && e.revision <= last && strings.HasPrefix(e.key, keys[stream]) {
+				missed++
+			}
+		}
+	}
+	// Streams that began between the snapshot and the loss may be unaware without any event, and those that begin
+	// after it may ask for a revision of before.
+	c.same("no more streams were told than canceled", w.Told <= len(told), true)
+	c.same("streams that got lost events are unaware", w.Unaware >= unaware, true)
+	if w.Unaware == unaware {
+		c.same("events that streams missed", w.Missed, missed)
+	}
+}
+
+// sessions recounts those that ended although their client lived: at least all that the client gave up, and none
+// that it revoked in time.
+func (c *recount) sessions() {
+	l := c.s.Findings.Leases
+	granted, lapsed, lasted := map[int64]bool{}, 0, 0
+	for _, o := range c.h.Ops {
+		granted[o.Lease] = granted[o.Lease] || o.Verb == history.Grant && o.Key != "" && o.Outcome == history.OK
+	}
+	for _, o := range c.h.Ops {
+		switch {
+		case o.Verb != history.Revoke || !granted[o.Lease]:
+		case o.Lapsed > 0:
+			lapsed++
+		case o.Outcome == history.OK:
+			lasted++
+		}
+	}
+	if l != nil && lapsed+lasted > 0 && !slices.ContainsFunc(c.h.Events, func(e history.Event) bool { return e.Kind == history.Salvaged }) {
+		c.same("sessions that ended are between those that lapsed and all", lapsed <= l.N && l.N <= l.Of-lasted, true)
 	}
 }

@@ -25,11 +25,17 @@ func find(s *results.Summary, r reading) results.Findings {
 			f.Stale = &results.StaleReads{N: c.Reads.Stale, Of: c.Reads.Answered, Oldest: c.Reads.Oldest}
 		}
 		if c.Leases != nil {
-			f.Leases = &results.EndedLeases{N: c.Leases.Ended, Of: c.Leases.Kept}
+			f.Leases = &results.EndedLeases{N: c.Leases.Ended, Of: c.Leases.Kept, First: c.Leases.First, Last: c.Leases.Last}
 		}
+		f.Watchers = cmp.Or(c.Watchers, f.Watchers)
 	}
 	if s.Watch != nil {
 		f.Events = &results.LateEvents{Latest: s.Watch.Late.All.Max, Missing: s.Watch.Missing}
+	}
+	for _, d := range s.Defragmentations {
+		if f.Defragmented == nil || d.Took > f.Defragmented.Took {
+			f.Defragmented = &d
+		}
 	}
 	if len(s.Leaders.List) > 0 {
 		f.Changes = new(s.Leaders.Changes)

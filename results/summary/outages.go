@@ -207,7 +207,7 @@ func throughMember(s results.Summary, load []results.Downtime) string {
 		longer := len(load) == 0 || d.Length >= load[0].Length+goneFor
 		if d.Scope == results.OfMember && !d.Kept && !d.Possibly && longer {
 			why := cause(s, d)
-			if d.Strike != nil && len(Acted(s)) == 1 || len(load) > 0 && why == cause(s, load[0]) {
+			if d.Strike != nil && d.Defragmenting == "" && len(Acted(s)) == 1 || len(load) > 0 && why == cause(s, load[0]) {
 				why = "" // it has been said
 			}
 			all := slices.DeleteFunc(alike(s.Findings.Outages, d), func(d results.Downtime) bool { return d.Kept })
@@ -239,6 +239,8 @@ func cause(s results.Summary, d results.Downtime) string {
 	case d.Typed != nil:
 		t := s.Typed[*d.Typed]
 		after = "after `" + text.Line(t.Command, 60) + "` was run on " + t.Host
+	case d.Defragmenting != "":
+		return " while " + d.Defragmenting + " was defragmented"
 	case d.Strike == nil && s.FaultFrom == nil:
 		return from + "without any " + known(&s) + "fault"
 	case d.Strike == nil:

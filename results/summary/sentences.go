@@ -14,7 +14,8 @@ import (
 // findings is not said.
 func Sentences(s results.Summary) string {
 	f := s.Findings
-	say := slices.Concat(lost(f.Lost), broken(s), stale(f.Stale), leases(f.Leases), lateEvents(f.Events))
+	say := slices.Concat(lost(f.Lost), broken(s), watchers(f.Watchers), stale(f.Stale), leases(f.Leases),
+		lateEvents(f.Events))
 	away := outages(s)
 	if s.Kubernetes != nil {
 		away = noChanges(s)
@@ -29,7 +30,7 @@ func Sentences(s results.Summary) string {
 	} else if p := peak(s); p != "" && len(f.Violated) == 0 {
 		say = slices.Insert(say, 0, p)
 	}
-	say = slices.Concat(say, withinSLO(s), felt(s), stopped(s), undecided(f), kept(s))
+	say = slices.Concat(say, defragmented(s), withinSLO(s), felt(s), stopped(s), undecided(f), kept(s))
 	if f.Changes != nil {
 		say = append(say, changed(*f.Changes))
 	}
@@ -119,7 +120,27 @@ func leases(l *results.EndedLeases) []string {
 	if l == nil || l.N == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("%s of %s leases expired while clients were trying to renew them.", amount.Count(l.N), amount.Count(l.Of))}
+	say := fmt.Sprintf("%s of %s leases expired while clients were trying to renew them", amount.Count(l.N), amount.Count(l.Of))
+	if l.Last > 0 {
+		after := slices.Compact([]string{amount.Length(l.First), amount.Length(l.Last)})
+		say += ", after " + strings.Join(after, " to ")
+	}
+	return []string{say + "."}
+}
+
+// watchers says what watch streams noticed of a cluster that was made anew.
+func watchers(w *check.Watchers) (say []string) {
+	if w == nil {
+		return nil
+	}
+	if w.Unaware > 0 {
+		say = append(say, fmt.Sprintf("%d of %d watch streams were not told that revisions were lost, and missed %s of "+
+			"the later events.", w.Unaware, w.Open, amount.Count(w.Missed)))
+	}
+	if w.Told > 0 {
+		say = append(say, fmt.Sprintf("%d of %d watch streams were told to start anew.", w.Told, w.Open))
+	}
+	return say
 }
 
 func lateEvents(e *results.LateEvents) (say []string) {
@@ -150,6 +171,16 @@ func withinSLO(s results.Summary) []string {
 		say += fmt.Sprintf(", against %s before", amount.Share(d.Good.Before.Ratio))
 	}
 	return []string{say + "."}
+}
+
+// defragmented says how long members took to rewrite their databases.
+func defragmented(s results.Summary) []string {
+	d := s.Findings.Defragmented
+	if d == nil {
+		return nil
+	}
+	return []string{fmt.Sprintf("Defragmentation took up to %s (%s; %s in all).",
+		amount.Length(d.Took), d.Member, amount.Count(len(s.Defragmentations)))}
 }
 
 // stopped says which faults did not go on, as a member did not serve.

@@ -79,6 +79,12 @@ func TestSentences(t *testing.T) {
 		"2 of 40 leases expired while clients were trying to renew them. 3 watch events never came. Watch events came up to 4.90 s late. " + quiet: func(s *results.Summary) {
 			s.Findings.Leases, s.Findings.Events = &results.EndedLeases{N: 2, Of: 40}, &results.LateEvents{Latest: 4900, Missing: 3}
 		},
+		"2 of 40 leases expired while clients were trying to renew them, after 3.00 s to 4.50 s. " + quiet: func(s *results.Summary) {
+			s.Findings.Leases = &results.EndedLeases{N: 2, Of: 40, First: 3000, Last: 4500}
+		},
+		"7 of 10 watch streams were not told that revisions were lost, and missed 1,200 of the later events. 2 of 10 watch streams were told to start anew. " + quiet: func(s *results.Summary) {
+			s.Findings.Watchers = &check.Watchers{Open: 10, Told: 2, Unaware: 7, Missed: 1200}
+		},
 		"Linearizability violated: c1 read 7. Agreement of replicas violated. " + quiet: func(s *results.Summary) {
 			s.Findings.Violated = []string{"linearizable", "replicas"}
 			s.Checks = []check.Result{{Name: "linearizable", Verdict: check.Invalid, Detail: "c1 read 7."}, {Name: "replicas", Verdict: check.Invalid}}

@@ -3,9 +3,11 @@
 package administrator
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"net/netip"
 	"slices"
 	"strings"
@@ -29,6 +31,8 @@ type Config struct {
 	Next   reckon.System // what members are switched to; nil where none is
 	Hosts  map[string]*host.Host
 	Newest func() int64 // the revision up to which the store's account is recorded
+	// Skip records the changes that the store's account lacks, and has it go on after the revision.
+	Skip func(changes iter.Seq2[history.Change, error], to int64) error
 	// Scratch returns a directory of the run for the administrator's own files.
 	Scratch func(name string) (string, error)
 	// Certificates are those of the run, and Clients the hosts that show them to members.
@@ -119,7 +123,7 @@ func (o *Administrator) Do(ctx context.Context, s links.Strike, member string, s
 		if !ok {
 			return nil, errors.New("this store has no members that could be administered")
 		}
-		switch step {
+		switch bump, restores := step.Restores(); step {
 		case admin.Fill:
 			seen, undo, err = t.fill(ctx, system)
 		case admin.Lose:
@@ -128,16 +132,19 @@ func (o *Administrator) Do(ctx context.Context, s links.Strike, member string, s
 			seen, undo, err = t.salvage(ctx, system)
 		case admin.Save:
 			seen, undo, err = t.save(ctx, system)
-		case admin.Restore:
-			seen, undo, err = t.restore(system)
 		case admin.Compact:
 			seen, undo, err = t.compact(ctx, system)
 		case admin.Defragment:
 			seen, undo, err = t.defragment(ctx, system)
 		case admin.Lower:
 			seen, undo, err = t.lower(ctx, system)
-		default:
+		case admin.Replace, admin.ReplaceByLearner:
 			seen, undo, err = t.replace(ctx, system, step == admin.ReplaceByLearner)
+		default:
+			if !restores {
+				return nil, fmt.Errorf("no administrator knows the step %q", step)
+			}
+			seen, undo, err = t.restore(system, bump)
 		}
 	}
 	if err != nil {
@@ -214,12 +221,16 @@ func (t task) through() (reckon.Member, reckon.Dial, error) {
 	return reckon.Member{}, nil, fmt.Errorf("no other member than %s answers: %w", t.m.Name, reckon.ErrNotReady)
 }
 
-// ask asks another member that answers, over and over until it has done it.
+// ask asks the leader, over and over until it has done it. A follower would pass the request on to a leader that may
+// be dead, and etcd waits for a change of members for as long as its client does.
 func (t task) ask(ctx context.Context, to func(via reckon.Member, dial reckon.Dial) error) error {
 	return eventually(ctx, func() error {
 		via, dial, err := t.through()
 		if err != nil {
 			return err
+		}
+		if st, err := t.System.Status(ctx, via, dial); err != nil || !st.Leader {
+			return cmp.Or(err, fmt.Errorf("%s does not lead", via.Name))
 		}
 		return to(via, dial)
 	})

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -41,36 +42,73 @@ func (t task) save(ctx context.Context, system admin.System) (string, func(conte
 	return fmt.Sprintf("the snapshot has %s, up to revision %d", amount.Size(float64(info.Size())), s.revision), t.forGood, nil
 }
 
-// restore erases the member's data. Undone, it has those of the last snapshot.
-func (t task) restore(system admin.System) (string, func(context.Context) error, error) {
+// restore erases the member's data. Undone, it has those of the last snapshot, and a revision that is so much higher.
+func (t task) restore(system admin.System, bump int64) (string, func(context.Context) error, error) {
 	t.mu.Lock()
 	s := t.saved
 	t.mu.Unlock()
 	if s.file == "" {
 		return "", nil, errors.New("there is no snapshot to restore yet")
 	}
+	c := system.Restored(s.file, t.m, t.Members)
+	if bump > 0 {
+		bumper, ok := system.(admin.Bumper)
+		if !ok {
+			return "", nil, errors.New("this store's revision cannot be bumped")
+		}
+		if err := t.Skip(bumper.Saved(s.file), s.revision+bump); err != nil {
+			return "", nil, err
+		}
+		c = bumper.Bumped(c, bump)
+	}
 	if err := empty(t.m.Dir); err != nil {
 		return "", nil, err
 	}
 	return "its directory is empty", func(ctx context.Context) error {
-		t.Event(history.NewSalvaged(t.m.Name, s.revision)) // only now, as the last answers of the old cluster may have been under way
+		// Only now, as the last answers of the old cluster may have been under way.
+		t.Event(history.NewBumped(t.m.Name, s.revision, bump))
 		t.Monitor.Anew()
-		c := system.Restored(s.file, t.m, t.Members)
-		var said bytes.Buffer
-		p, err := t.Hosts[t.m.Name].Start(host.Command{Path: c.Path, Args: c.Args, Env: c.Env, Stdout: &said, Stderr: &said})
-		if err != nil {
-			return err
+		if err := t.execute(ctx, c); err != nil {
+			return fmt.Errorf("restore %s: %w", t.m.Name, err)
 		}
-		select {
-		case <-p.Done():
-		case <-ctx.Done():
-			return errors.Join(fmt.Errorf("restore %s: %w", t.m.Name, ctx.Err()), p.Kill())
+		if bump == 0 {
+			t.healed(fmt.Sprintf("it has what the snapshot had, up to revision %d", s.revision))
+			return nil
 		}
-		if err := p.Err(); err != nil {
-			lines := strings.Split(strings.TrimSpace(said.String()), "\n")
-			return fmt.Errorf("restore %s: %w: %s", t.m.Name, err, lines[len(lines)-1])
-		}
-		t.healed(fmt.Sprintf("it has what the snapshot had, up to revision %d", s.revision))
+		t.observe(func(ctx context.Context) (string, error) { return t.bumped(ctx, s.revision+bump) })
 		return nil
 	}, nil
+}
+
+// execute runs the program on the member's host, to its end.
+func (t task) execute(ctx context.Context, c reckon.Command) error {
+	var said bytes.Buffer
+	p, err := t.Hosts[t.m.Name].Start(host.Command{Path: c.Path, Args: c.Args, Env: c.Env, Stdout: &said, Stderr: &said})
+	if err != nil {
+		return err
+	}
+	select {
+	case <-p.Done():
+	case <-ctx.Done():
+		return errors.Join(ctx.Err(), p.Kill())
+	}
+	if err := p.Err(); err != nil {
+		lines := strings.Split(strings.TrimSpace(said.String()), "\n")
+		return fmt.Errorf("%w: %s", err, lines[len(lines)-1])
+	}
+	return nil
+}
+
+// bumped asks the member, once it runs again, whether it has reached the revision. Whether it tells watchers of that
+// is for the check of watches to judge.
+func (t task) bumped(ctx context.Context, to int64) (string, error) {
+	var st reckon.Status
+	err := eventually(ctx, func() (err error) {
+		st, err = t.System.Status(ctx, t.m, t.Hosts[t.m.Name].Dial)
+		return err
+	})
+	if err != nil || st.Revision < to {
+		return "", fmt.Errorf("its revision was to be bumped to %d, and it answers with %d (%v)", to, st.Revision, err)
+	}
+	return fmt.Sprintf("it answers with revision %d, after a bump to %d", st.Revision, to), nil
 }

@@ -93,7 +93,7 @@ func (n *Nemesis) RunQueue(ctx context.Context, end time.Duration, strikes []pla
 	var shift time.Duration
 	for _, e := range plan.Ends(strikes) {
 		due := n.Start + e.At + shift
-		if due >= end {
+		if due >= end || context.Cause(ctx) == ErrOver { // as after a heal that took until then
 			if !e.Heal {
 				n.missed(e.Strike, ErrOver.Error())
 			}

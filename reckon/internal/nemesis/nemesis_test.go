@@ -92,6 +92,19 @@ func takes(fault string, from, to, d time.Duration) plan.Strike {
 	}}}
 }
 
+// A heal that lasts beyond the load, as the defragmentation of a large database may, leaves no strike unexplained.
+func TestStrikesBehindALongHeal(t *testing.T) {
+	const s = time.Second
+	slow := takes("f", 1*s, 2*s, 0)
+	slow.Inject = func(context.Context, reckon.Cluster) (reckon.Injection, error) {
+		return reckon.Injection{Heal: func(context.Context) error { time.Sleep(20 * s); return nil }}, nil
+	}
+	got := transcript(t, 10*s, 0, nil, slow, takes("f", 3*s, 4*s, 0))
+	if want := "22s missed f 1 " + ErrOver.Error(); !strings.Contains(got, want) {
+		t.Errorf("%s\nwant %s", got, want)
+	}
+}
+
 func TestStrikes(t *testing.T) {
 	const s = time.Second
 	fails := func(n int, err error) func(context.Context, reckon.Cluster) (reckon.Injection, error) {

@@ -1,0 +1,99 @@
+package check
+
+import (
+	"fmt"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+)
+
+// Watchers counts what watch streams noticed of a cluster that was made anew from older data. A stream goes on from
+// the revision after its last event. The store can tell that this is of another past only where it takes that revision
+// for compacted, as it does after a restore with a bump that is large enough (etcd.io, "Disaster recovery"). Then it
+// must cancel the stream. Otherwise the stream waits until the new cluster has reached its revision, which is the
+// administrator's doing and no violation.
+type Watchers struct {
+	// Open streams had begun before the cluster was made anew.
+	Open int `json:"open"`
+	// Told of them were canceled as compacted, so that their clients start anew.
+	Told int `json:"told"`
+	// Unaware of them had seen revisions that were lost, and were told nothing.
+	Unaware int `json:"unaware"`
+	// Missed is how many events of the new cluster these never got.
+	Missed int `json:"missed_events"`
+}
+
+func (w *Watchers) add(s *stream) {
+	if !s.crossed {
+		return
+	}
+	w.Open++
+	w.Missed += s.missed
+	switch {
+	case s.unaware:
+		w.Unaware++
+	case s.told:
+		w.Told++
+	}
+}
+
+func (w Watchers) String() string {
+	d := fmt.Sprintf("of %d that were open when the cluster was made anew, %d had to start anew", w.Open, w.Told)
+	if w.Unaware > 0 {
+		d += fmt.Sprintf(", and %d went on unaware from a revision that was lost and missed %s",
+			w.Unaware, count(w.Missed, "event"))
+	}
+	return d
+}
+
+// horizon returns up to which revision the store's account is that of the cluster which the stream watches now.
+func (s *stream) horizon() int64 {
+	last := s.w.last
+	for _, e := range s.anew {
+		last = min(last, e.Salvaged())
+	}
+	return last
+}
+
+// cross takes the stream past the salvages before the notice, and judges whether it was told of them.
+func (s *stream) cross(n *history.Notice) (wrong string) {
+	for ; len(s.anew) > 0 && s.anew[0].At < n.At; s.anew = s.anew[1:] {
+		s.salvaged(s.anew[0])
+	}
+	switch {
+	case s.owed == 0:
+	case n.Kind == history.WatchCanceled && n.Compacted >= s.owed:
+		s.owed, s.told = 0, true
+	case n.Kind == history.WatchEvents, n.Kind == history.WatchProgress:
+		return fmt.Sprintf("went on from revision %d, and was not told that the store had been restored with all "+
+			"below revision %d compacted", s.position(), s.owed)
+	}
+	return ""
+}
+
+// position returns the revision from which on the stream lacks events; 0 where it has not begun.
+func (s *stream) position() int64 {
+	if s.last == 0 {
+		return s.asked
+	}
+	return max(s.asked, s.last+1)
+}
+
+// salvaged takes in that the cluster is made anew. A restore has an event for each member.
+func (s *stream) salvaged(e history.Event) {
+	kept, from := e.Salvaged(), s.position()
+	if from == 0 {
+		return
+	}
+	s.crossed, s.caughtUp, s.bookmark = true, false, min(s.bookmark, kept)
+	switch {
+	case e.Resumed() > kept && from < e.Resumed():
+		s.owed = e.Resumed()
+	case max(s.last, s.since) > kept && from > s.counted:
+		for i := range s.w.account {
+			if c := &s.w.account[i]; c.Revision > max(kept, s.counted-1) && c.Revision < from && s.watches(c.Key) {
+				s.missed++
+			}
+		}
+		s.unaware, s.counted = true, from
+	}
+}

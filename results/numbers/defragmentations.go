@@ -1,0 +1,33 @@
+package numbers
+
+import "github.com/reckon-bench/reckon/results"
+
+// defragmentations returns those that --defrag-every made, in order.
+func (r *Reading) defragmentations() (all []results.Defragmentation) {
+	for _, e := range r.H.Events {
+		if d, ok := e.Defragmentation(); ok {
+			all = append(all, results.Defragmentation{
+				Member: d.Member, At: r.Since(d.From), Took: Millis(d.To - d.From), Failed: d.Failed,
+			})
+		}
+	}
+	return all
+}
+
+// defragmenting returns the member whose defragmentations took most of the time between these, in seconds since the
+// start of the load, and at least half of it; "" where there is none. only names the one to consider; "": any.
+func defragmenting(all []results.Defragmentation, only string, from, to float64) (member string) {
+	took, together := map[string]float64{}, 0.0
+	for _, d := range all {
+		if part := min(to, d.At+d.Took/1e3) - max(from, d.At); part > 0 && (only == "" || d.Member == only) {
+			together += part
+			if took[d.Member] += part; took[d.Member] > took[member] {
+				member = d.Member
+			}
+		}
+	}
+	if together < (to-from)/2 {
+		return ""
+	}
+	return member
+}
