@@ -3,6 +3,7 @@
 //
 //	versus stores DOC [MATRIX.csv...]
 //	versus DOC MATRIX...
+//	versus upgrades DOC MATRIX...      the scoreboard of scripts/upgrades.yaml
 //
 // The runs of all passes are kept in a file beside DOC, which versus stores without a MATRIX.csv reads again.
 //
@@ -22,13 +23,16 @@ import (
 
 func main() {
 	if len(os.Args) < 3 {
-		fmt.Fprintln(os.Stderr, "usage: versus stores DOC [MATRIX.csv...], or versus DOC MATRIX...")
+		fmt.Fprintln(os.Stderr, "usage: versus stores DOC [MATRIX.csv...], versus upgrades DOC MATRIX..., or versus DOC MATRIX...")
 		os.Exit(2)
 	}
 	var err error
-	if os.Args[1] == "stores" {
+	switch os.Args[1] {
+	case "stores":
 		err = writeStores(os.Args[2], os.Args[3:])
-	} else {
+	case "upgrades":
+		err = writeUpgrades(os.Args[2], os.Args[3:])
+	default:
 		err = write(os.Args[1], os.Args[2:])
 	}
 	if err != nil {
