@@ -73,7 +73,7 @@ func (f *restoreSnapshot) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Str
 			}
 			return inject(ctx, "saved a snapshot through "+n.Name(), administer(c, n, admin.Save)...)
 		}},
-		{From: from, To: to, Name: "lose every node with its disk, and restore the snapshot", Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+		{From: from, To: to, Patient: true, Name: "lose every node with its disk, and restore the snapshot", Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
 			acts := holdAll(c, c.Nodes(), reckon.Dead)
 			for _, n := range c.Nodes() {
 				acts = append(acts, administer(c, n, admin.RestoreBumped(f.bump))...)

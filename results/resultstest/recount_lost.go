@@ -26,7 +26,7 @@ func (c *recount) staleReads() (n int) {
 		}
 	}
 	for _, read := range c.load {
-		if read.Kind != history.Read || read.Outcome != history.OK || read.Unobserved {
+		if read.Kind != history.Read || read.Outcome != history.OK || read.Unobserved || read.Txn != nil {
 			continue
 		}
 		written, known := time.Duration(-1), read.Value == "" // keys begin absent
