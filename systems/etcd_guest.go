@@ -67,8 +67,11 @@ func (v *visited) Enter(a reckon.Access, lost func(error)) error {
 	return v.etcd.users.guest.enter(a, lost)
 }
 
-// tried is how many writes show what one usually takes.
-const tried = 10
+// So many writes show what one usually takes; of a slow cluster, those that fit into that time.
+const (
+	tried    = 10
+	triedFor = time.Second
+)
 
 // Visit makes sure that the user may do what the load does, and that nothing is there yet.
 func (v *visited) Visit(ctx context.Context, members []reckon.Member, dial reckon.Dial) (usual time.Duration, err error) {
@@ -96,7 +99,7 @@ func (v *visited) Visit(ctx context.Context, members []reckon.Member, dial recko
 	}
 	_ = v.tenancy.move(ctx, v, members, dial) // where the user may not, nobody cleans up after the run but its leases
 	var took []time.Duration
-	for range tried {
+	for begun := time.Now(); len(took) == 0 || len(took) < tried && time.Since(begun) < triedFor; {
 		asked := time.Now()
 		if _, err := v.own.Put(ctx, history.ServingKey, "visit"); err != nil {
 			return 0, g.refused("write", err)

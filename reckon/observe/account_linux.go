@@ -114,7 +114,7 @@ func (a *account) end() {
 const sealWithin = 10 * time.Second
 
 // seal makes one more write and waits until the watch has it, and with it everything before: a proxy does not pass on
-// questions about how far a stream is.
+// questions about how far a stream is, and a member that has just failed does not answer them.
 func (a *account) seal(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, sealWithin)
 	defer cancel()
@@ -128,7 +128,7 @@ func (a *account) seal(ctx context.Context) {
 
 // collect closes the watch and records that the account is whole, if it is.
 func (a *account) collect(ctx context.Context, s *Stay) {
-	if slices.ContainsFunc(s.members, func(m Member) bool { return m.Front }) {
+	if slices.ContainsFunc(s.members, func(m Member) bool { return m.Front }) || !s.unwelcome.Load() {
 		a.seal(ctx)
 	}
 	a.end()

@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"net/url"
 	"slices"
+	"sync"
 
 	"github.com/reckon-bench/reckon/reckon"
 )
@@ -18,35 +19,64 @@ type direct struct {
 	id       uint64
 }
 
-// lookBehind finds the members behind endpoints at which several answer.
+// lookBehind finds the members behind endpoints at which several answer, or may: a load balancer that keeps to one
+// member looks like that member until it fails.
 func (s *Stay) lookBehind(ctx context.Context, list []listed) {
-	i := slices.IndexFunc(s.members, func(m Member) bool { return m.Front })
-	if i < 0 {
+	for i, m := range s.members {
+		own := slices.ContainsFunc(list, func(l listed) bool { return l.at(s.Endpoints[i].Address) })
+		s.members[i].Indirect = m.Down == nil && !own && len(s.others) > 0
+	}
+	if !slices.ContainsFunc(s.members, func(m Member) bool { return m.Front || m.Indirect }) {
 		return
 	}
-	for n, l := range list {
-		if slices.ContainsFunc(s.members, func(m Member) bool { return !m.Front && m.ID == l.id }) {
+	for _, l := range list {
+		if slices.ContainsFunc(s.members, func(m Member) bool { return !m.Front && !m.Indirect && m.ID == l.id }) {
 			continue // it is asked already
 		}
 		for _, text := range l.urls {
 			u, err := url.Parse(text)
-			if err != nil || shared(list, u.Host) {
-				continue
+			if err != nil || shared(list, u.Host) || (u.Scheme == "https") != (s.encryption() != nil) {
+				continue // a password that people send with TLS goes nowhere without
 			}
+			n := len(s.behind)
 			d := direct{
 				member:   reckon.Member{Name: l.name, Addr: netip.AddrFrom4([4]byte{10, behindNet, byte(n >> 8), byte(n)})},
-				endpoint: Endpoint{URL: text, Address: u.Host}, id: l.id,
-			}
-			if u.Scheme == "https" {
-				d.endpoint.TLS = s.encryption()
+				endpoint: Endpoint{URL: text, Address: u.Host, TLS: s.encryption()}, id: l.id,
 			}
 			s.behind = append(s.behind, d)
-			if v, err := s.vitals(ctx, d.member); err == nil && v.ID == l.id {
-				break
-			}
-			s.behind = s.behind[:len(s.behind)-1]
 		}
 	}
+	answers := make([]bool, len(s.behind))
+	var all sync.WaitGroup // at once: a firewall may drop what is sent to each
+	for i, d := range s.behind {
+		all.Go(func() {
+			v, err := s.vitals(ctx, d.member)
+			answers[i] = err == nil && v.ID == d.id
+		})
+	}
+	all.Wait()
+	var found []direct
+	for i, d := range s.behind {
+		if answers[i] && !slices.ContainsFunc(found, func(f direct) bool { return f.id == d.id }) {
+			found = append(found, d)
+		}
+	}
+	s.behind = found
+}
+
+// isFront reports whether several members have answered at the endpoint with that name, or a proxy in their place.
+func (s *Stay) isFront(name string) bool {
+	_, turned := s.fronts.Load(name)
+	return turned || slices.ContainsFunc(s.members, func(m Member) bool { return m.Front && m.Name == name })
+}
+
+// turnsFront takes in which member answered at the endpoint, and reports whether that shows it to be a load balancer.
+func (s *Stay) turnsFront(name string, id uint64) bool {
+	turns := slices.ContainsFunc(s.members, func(m Member) bool { return m.Name == name && m.Indirect && m.ID != id })
+	if turns {
+		s.fronts.Store(name, true)
+	}
+	return turns
 }
 
 // behindNet is the second byte of the addresses by which members behind others are known in this process. The plan
@@ -74,21 +104,12 @@ func (s *Stay) encryption() *tls.Config {
 	return nil
 }
 
-// Behind returns the names of the members that are asked who leads at their own addresses, as several answer where
-// people sent the load.
-func (s *Stay) Behind() (names []string) {
-	for _, d := range s.behind {
-		names = append(names, d.member.Name)
-	}
-	return names
-}
-
 // lead asks a member behind others who leads.
 func (s *Stay) lead(ctx context.Context, d direct) {
 	ctx, cancel := context.WithTimeout(ctx, s.statusPatience())
 	defer cancel()
 	if v, err := s.guest.Vitals(ctx, d.member, s.dial(http2)); err == nil && v.ID == d.id {
-		s.unseen.take(s, v)
+		s.told(v)
 	}
 }
 

@@ -78,6 +78,12 @@ func (s *Stay) guard(ctx context.Context, start time.Duration) {
 		strain.less = "a lower --in-flight"
 	}
 	last, changes, commits := start, s.account.count(), uint64(0)
+	quotas := map[int]int64{} // before 3.6 a status has none
+	for i, m := range s.members {
+		if m.Down == nil {
+			quotas[i] = m.Quota
+		}
+	}
 	clock.Every(ctx, guardEvery, func() {
 		now := s.journal.Clock.Now()
 		w := window{length: now - last, median: s.latencies.take(), marked: s.marks.any()}
@@ -87,9 +93,13 @@ func (s *Stay) guard(ctx context.Context, start time.Duration) {
 			if err != nil {
 				continue // it may be down: that is what a fault is for
 			}
-			if v.Quota == 0 {
-				v.Quota = s.members[i].Quota
+			if _, known := quotas[i]; !known { // it was down when reckon came
+				if v, err = s.vitals(ctx, m); err != nil {
+					continue
+				}
+				quotas[i] = v.Quota
 			}
+			v.Quota = cmp.Or(v.Quota, quotas[i])
 			if why := s.unfit(v); why != "" {
 				s.cut("%s: %s", m.Name, why)
 				return

@@ -9,7 +9,6 @@ import (
 	"net"
 	"net/netip"
 	"slices"
-	"sync"
 	"syscall"
 	"time"
 
@@ -35,6 +34,7 @@ type Member struct {
 	Called   string // in its cluster; "" where it does not say
 	Down     error  // why it did not answer; nil where it did
 	Front    bool   // several members answer at the endpoint, or a proxy in their place
+	Indirect bool   // the endpoint is not one that the member lists, and other members are not observed
 	reckon.Vitals
 }
 
@@ -163,47 +163,36 @@ func (s *Stay) ask(ctx context.Context, m reckon.Member) {
 	if ctx.Err() != nil {
 		return
 	}
-	front := s.isFront(m.Name)
+	front := s.isFront(m.Name) || err == nil && s.turnsFront(m.Name, v.ID)
 	if front {
 		v.Status = leaderless(v.Status)
 	}
-	for _, e := range s.monitor.Saw(s.journal.Clock.Now(), m.Name, v.Status, err) {
-		s.journal.Event(e)
+	events := s.monitor.Saw(s.journal.Clock.Now(), m.Name, v.Status, err)
+	if front { // that a load balancer has turned to another member does not depose the first
+		events = slices.DeleteFunc(events, func(e history.Event) bool { return e.Kind == history.Leads })
 	}
+	s.leaders.seen(events)
 	if err == nil && !front {
-		s.unseen.take(s, v)
+		s.told(v)
 	}
 }
 
-func (s *Stay) isFront(member string) bool {
-	return slices.ContainsFunc(s.members, func(m Member) bool { return m.Front && m.Name == member })
-}
-
-// unseen is who was last said to lead of the members that are not observed.
-type unseen struct {
-	mu   sync.Mutex
-	term uint64
-}
-
-// take records that a member leads which is not observed, as another says.
-func (u *unseen) take(s *Stay, v reckon.Vitals) {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	if v.Leads == 0 || v.Term <= u.term || slices.ContainsFunc(s.members, func(m Member) bool { return !m.Front && m.ID == v.Leads }) {
-		return
+// told takes in who leads according to a member, where that one is not observed.
+func (s *Stay) told(v reckon.Vitals) {
+	observed := func(m Member) bool { return m.ID == v.Leads && !s.isFront(m.Name) }
+	if v.Leads != 0 && !slices.ContainsFunc(s.members, observed) {
+		s.leaders.told(cmp.Or(s.names[v.Leads], "another member"), v.Term)
 	}
-	u.term = v.Term
-	s.journal.Event(history.NewLeads(cmp.Or(s.names[v.Leads], "another member"), v.Term))
 }
 
 // metrics records the member's metrics; where nobody may read them here, as much as its status has of them.
 func (s *Stay) metrics(ctx context.Context, m reckon.Member) {
-	if s.isFront(m.Name) {
-		return // each answer may be another member's
-	}
 	r := reckon.AbilitiesOf(s.guest).MetricsReader
 	failed := 0 // requests in a row, from the first on
 	clock.Every(ctx, metricsEvery, func() {
+		if s.isFront(m.Name) {
+			return // each answer may be another member's
+		}
 		sctx, cancel := context.WithTimeout(ctx, metricsEvery)
 		defer cancel()
 		if r != nil && failed < metricsTries {

@@ -2,41 +2,70 @@ package observe
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/reckon-bench/reckon/reckon/amount"
 )
 
 // Notes returns what people should know before the load: what is not seen of the cluster, and why.
-func (s *Stay) Notes() (all []string) {
-	note := func(format string, args ...any) { all = append(all, fmt.Sprintf(format, args...)) }
-	fronts, assumed, unknown := []string(nil), []string(nil), []string(nil)
+func (s *Stay) Notes() []string {
+	return slices.Concat(s.sightNotes(), s.quotaNotes(), s.certificateNotes())
+}
+
+// which returns the names of the members of which that is true, as a list for people.
+func (s *Stay) which(is func(Member) bool) string {
+	var names []string
 	for _, m := range s.members {
-		switch quota, guess := s.quota(m.Vitals); {
-		case m.Front:
-			fronts = append(fronts, m.Name)
-		case m.Down != nil:
-		case quota == 0:
-			unknown = append(unknown, m.Name)
-		case guess:
-			assumed = append(assumed, m.Name)
+		if is(m) {
+			names = append(names, m.Name)
 		}
 	}
-	if len(fronts) > 0 {
-		about := "who leads, and which member serves, cannot be known there"
-		if direct := s.Behind(); len(direct) > 0 {
-			about = "who leads is asked of " + strings.Join(direct, ", ") + " at their own addresses, and which member serves is not seen"
+	return strings.Join(names, ", ")
+}
+
+// sightNotes says which members are not observed, and who is asked about the leader.
+func (s *Stay) sightNotes() []string {
+	var direct []string
+	for _, d := range s.behind {
+		direct = append(direct, d.member.Name)
+	}
+	asked := ""
+	if len(direct) > 0 {
+		asked = "; who leads is asked of " + strings.Join(direct, ", ") + " at their own addresses"
+	}
+	switch fronts := s.which(func(m Member) bool { return m.Front }); {
+	case fronts != "" && asked == "":
+		return []string{"several members are behind " + fronts + ": who leads, and which member serves, cannot be known"}
+	case fronts != "":
+		return []string{"several members are behind " + fronts + ": which of them serves is not seen" + asked}
+	case len(s.others) > 0:
+		return []string{"not observed, as --endpoints lacks them: " + strings.Join(s.others, ", ") + asked}
+	}
+	return nil
+}
+
+// quotaNotes says where the guard does not know the quota, and what it does then.
+func (s *Stay) quotaNotes() (all []string) {
+	var usual int64
+	assumed := s.which(func(m Member) bool {
+		quota, guess := s.quota(m.Vitals)
+		if guess {
+			usual = quota
 		}
-		note("several members are behind %s: %s", strings.Join(fronts, ", "), about)
-	} else if len(s.others) > 0 {
-		note("--endpoints does not name %s: whether it serves is not seen", strings.Join(s.others, ", "))
+		return m.Down == nil && guess
+	})
+	unknown := s.which(func(m Member) bool {
+		quota, _ := s.quota(m.Vitals)
+		return m.Down == nil && quota == 0
+	})
+	if assumed != "" {
+		all = append(all, fmt.Sprintf("the quota of %s is not known, so etcd's default of %s is assumed "+
+			"(--quota-backend-bytes gives another)", assumed, amount.Size(float64(usual))))
 	}
-	if len(assumed) > 0 {
-		quota, _ := s.quota(s.members[0].Vitals)
-		note("%s: the quota is not told, and taken to be etcd's default of %s (--quota-backend-bytes gives another)", strings.Join(assumed, ", "), amount.Size(float64(quota)))
+	if unknown != "" {
+		all = append(all, fmt.Sprintf("the quota of %s is not known, and the store is larger than etcd's default: "+
+			"only an alarm ends the load (--quota-backend-bytes gives the quota)", unknown))
 	}
-	if len(unknown) > 0 {
-		note("%s: the quota is not told, and the store is larger than etcd's default: the load ends at an alarm, and not before (--quota-backend-bytes gives the quota)", strings.Join(unknown, ", "))
-	}
-	return append(all, s.certificateNotes()...)
+	return all
 }

@@ -8,6 +8,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -45,7 +46,8 @@ type Stay struct {
 	guest   reckon.Guest
 	members []Member
 	names   map[uint64]string // of all members, by their numbers; empty where the user may not know
-	unseen  unseen
+	leaders leaders
+	fronts  sync.Map      // the names of endpoints at which another member came to answer
 	others  []string      // members of the cluster that are not observed
 	behind  []direct      // those of them that are asked who leads
 	absent  []string      // those that have been down from before the run to its end
@@ -71,7 +73,7 @@ func (s *Stay) Run(ctx context.Context, rec reckon.Recorder, watch func(journal.
 	ctx, s.fate.Abort = context.WithCancelCause(ctx)
 	defer s.fate.Abort(nil)
 	s.journal = journal.New(rec, mono, new(capture.Set), func(err error) { s.fate.Abort(err) })
-	s.fate.Journal = s.journal
+	s.fate.Journal, s.leaders.record = s.journal, s.journal.Event
 	s.marks.journal, s.marks.silent = s.journal, s.monitor.Silent
 	s.fleet = fleet.New(fleet.Config{
 		Plan: s.Plan, Epoch: mono.Epoch(), Log: rec.Log,
@@ -126,6 +128,9 @@ func (s *Stay) steps() *conductor.Run {
 
 // ready waits until every member answers that did before, and one leads, and starts the load driver.
 func (s *Stay) ready(ctx context.Context) error {
+	if len(s.behind) == 0 && !slices.ContainsFunc(s.members, func(m Member) bool { return !m.Front }) {
+		s.journal.Leaderless() // nobody can say who leads
+	}
 	s.journal.Phase("ready")
 	for _, m := range s.members {
 		if m.Down != nil {

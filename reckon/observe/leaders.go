@@ -1,0 +1,42 @@
+package observe
+
+import (
+	"sync"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+)
+
+// leaders makes one account of who leads from two sources: the monitor, which knows the observed members only, and
+// what members say of those that are not observed. The later term wins, whichever source is slower.
+type leaders struct {
+	record func(history.Event)
+
+	mu     sync.Mutex
+	term   uint64 // the latest in which somebody is known to have led
+	unseen bool   // that member is not observed
+}
+
+// seen records the monitor's events, but not that an observed member leads or ceases to after another has taken over.
+func (l *leaders) seen(events []history.Event) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, e := range events {
+		if e.Kind == history.Leads {
+			if l.unseen && e.Term() <= l.term {
+				continue
+			}
+			l.term, l.unseen = max(l.term, e.Term()), false
+		}
+		l.record(e)
+	}
+}
+
+// told records that a member which is not observed leads the term.
+func (l *leaders) told(member string, term uint64) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if term > l.term {
+		l.term, l.unseen = term, true
+		l.record(history.NewLeads(member, term))
+	}
+}
