@@ -20,11 +20,12 @@ const drift = 50 * time.Millisecond
 // never is later than any call, and less than any bound that follows from one.
 const never = time.Duration(1 << 60)
 
-var errApart = errors.New("they did not write at the same time: want runs whose loads overlap")
+var errApart = errors.New("they did not write to one cluster at the same time: want runs whose loads overlap")
 
 // ahead compares the clocks of two runs by the store that both wrote to. It gives all writes one order, by their
 // revisions, and each took effect between its call and its return. So where a write of one run comes before one of the
 // other, the first was called before the second returned, whatever their clocks say. The closest pairs bound the offset.
+// That they fit also shows that it is one store: the runs need not have observed the same members.
 func ahead(of, other *history.History) (Offset, error) {
 	type write struct {
 		revision  int64
@@ -42,7 +43,11 @@ func ahead(of, other *history.History) (Offset, error) {
 	slices.SortFunc(all, func(a, b write) int { return cmp.Compare(a.revision, b.revision) })
 	called := [2]time.Duration{-never, -never} // the latest call so far, by run
 	least, most := -never, never
-	for _, w := range all {
+	for i, w := range all {
+		if i > 0 && all[i-1].revision == w.revision && all[i-1].run != w.run {
+			return Offset{}, fmt.Errorf("each has a write with revision %d: they are of different clusters, "+
+				"or the cluster lost writes, as their own reports would say", w.revision)
+		}
 		called[w.run] = max(called[w.run], w.call)
 		switch before := called[1-w.run]; {
 		case before == -never:

@@ -58,12 +58,11 @@ type Joint struct {
 
 // A run is one on its way into a Joint.
 type run struct {
-	name    string
-	h       *history.History
-	sum     results.Summary
-	members []results.ObservedMember
-	ahead   Offset
-	load    [2]time.Duration // by the first run's clock
+	name  string
+	h     *history.History
+	sum   results.Summary
+	ahead Offset
+	load  [2]time.Duration // by the first run's clock
 }
 
 // Observed reports whether the directory is of a run that observed a cluster of others.
@@ -126,7 +125,7 @@ func read(path string) (*run, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &run{name: filepath.Base(dir.Path()), members: f.Observed.Members}
+	r := &run{name: filepath.Base(dir.Path())}
 	if r.sum, err = dir.ReadSummary(); err != nil {
 		return nil, fmt.Errorf("merge: %s: %w", path, err)
 	}
@@ -146,12 +145,6 @@ func read(path string) (*run, error) {
 func (r *run) align(first *run) (err error) {
 	if r == first {
 		return nil
-	}
-	same := func(m results.ObservedMember) bool {
-		return m.ID != "0" && slices.ContainsFunc(first.members, func(o results.ObservedMember) bool { return o.ID == m.ID })
-	}
-	if !slices.ContainsFunc(r.members, same) {
-		return errors.New("they observed no member in common: want runs of one cluster")
 	}
 	if r.ahead, err = ahead(r.h, first.h); err != nil {
 		return err

@@ -2,6 +2,7 @@ package joint
 
 import (
 	"math/rand/v2"
+	"strings"
 	"testing"
 	"time"
 
@@ -16,7 +17,11 @@ func place(name string, rng *rand.Rand, ahead, from, to time.Duration) *run {
 	for n := range 200 {
 		due := time.Duration(n)*50*time.Millisecond + time.Duration(rng.IntN(40))*time.Millisecond
 		took := time.Duration(1+rng.IntN(8)) * time.Millisecond
-		o := history.Op{Stage: history.Load, Kind: history.Write, Client: "c1", Key: "1", Due: due + ahead, Call: due + ahead, Return: due + took + ahead, Outcome: history.OK, Revision: int64(due+took/2) + 2}
+		o := history.Op{
+			Stage: history.Load, Kind: history.Write, Client: "c1", Key: "1",
+			Due: due + ahead, Call: due + ahead, Return: due + took + ahead, Outcome: history.OK,
+		}
+		o.Revision = int64(due+took/2) + int64(name[len(name)-1]) // no two places have the same
 		if due >= from && due < to {
 			o.Outcome, o.Revision, o.Return = history.Unknown, 0, due+ahead+time.Second
 		}
@@ -25,8 +30,7 @@ func place(name string, rng *rand.Rand, ahead, from, to time.Duration) *run {
 	h.Events = []history.Event{history.NewBuild(time.Unix(0, 0)), history.NewMarked(0, "cut zone b").When(ahead + 4*time.Second)}
 	return &run{
 		name: name, h: h, load: [2]time.Duration{ahead, ahead + 10*time.Second},
-		sum:     results.Summary{Verdict: results.StatusValid, Writes: &results.Writes{Followed: 100}},
-		members: []results.ObservedMember{{ID: "7"}},
+		sum: results.Summary{Verdict: results.StatusValid, Writes: &results.Writes{Followed: 100}},
 	}
 }
 
@@ -81,9 +85,16 @@ func TestApart(t *testing.T) {
 	if err := b.align(a); err == nil {
 		t.Error("they wrote at different times")
 	}
-	c := place("zone-c", rng, 0, 0, 0)
-	c.members = []results.ObservedMember{{ID: "8"}}
-	if err := c.align(a); err == nil {
-		t.Error("they have no member in common")
+	for i := range b.h.Ops { // two new clusters, with the same load
+		a.h.Ops[i].Revision, b.h.Ops[i].Revision = int64(i+2), int64(i+2)
+	}
+	if err := b.align(a); err == nil || !strings.Contains(err.Error(), "different clusters") {
+		t.Errorf("both were given the same revisions: %v", err)
+	}
+	for i := range b.h.Ops { // two busy ones, of which one is busier
+		a.h.Ops[i].Revision, b.h.Ops[i].Revision = int64(1000+100*i), int64(1+120*i)
+	}
+	if err := b.align(a); err == nil || !strings.Contains(err.Error(), "different clusters") {
+		t.Errorf("their revisions grow at different rates: %v", err)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"os"
 	"os/signal"
 	"path/filepath"
@@ -223,7 +224,11 @@ func (c *call) faults(fs *pflag.FlagSet, load time.Duration) error {
 // visit gets in touch with the cluster.
 func (c *call) visit(ctx context.Context, p *plan.Plan, dir *results.Dir, cluster access.Cluster, endpoints []access.Endpoint) (*observe.Stay, error) {
 	if c.prefix == "" {
-		c.prefix = "/reckon/" + filepath.Base(dir.Path()) + "/"
+		run := filepath.Base(dir.Path())
+		if c.location == "" { // runs that begin in the same second on several machines have the same name
+			run += fmt.Sprintf("-%08x", rand.Uint32())
+		}
+		c.prefix = "/reckon/" + run + "/"
 	}
 	config := observe.Config{
 		Plan: p, Fault: c.fault, Patience: cluster.Patience, Quota: c.quota,
