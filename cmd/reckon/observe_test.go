@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -39,6 +41,86 @@ type staging struct {
 	owner     *clientv3.Client // who may do everything
 	tenants   []*mvccpb.KeyValue
 	secrets   []string // that must be in no file
+	said      string   // what the last run of observes printed
+	// alive ends when a member on loopback does, as where its data directory is lost: nobody waits for it then.
+	alive context.Context
+}
+
+// within returns a context for what must not take for ever: etcd's client waits for a cluster that is gone.
+func (s *staging) within(d time.Duration) context.Context {
+	ctx, cancel := context.WithTimeout(cmp.Or(s.alive, s.t.Context()), d)
+	s.t.Cleanup(cancel)
+	return ctx
+}
+
+// soon returns a context for requests.
+func (s *staging) soon() context.Context { return s.within(time.Minute) }
+
+// reckon returns the command, which ends with the test at the latest.
+func (s *staging) reckon(args ...string) *exec.Cmd {
+	return exec.CommandContext(s.within(5*time.Minute), "reckon", args...)
+}
+
+// begin starts a run, and returns when it has reached that phase.
+func (s *staging) begin(phase string, args ...string) (run string, cmd *exec.Cmd, out *bytes.Buffer) {
+	s.t.Helper()
+	run, out = filepath.Join(s.t.TempDir(), "run"), new(bytes.Buffer)
+	args = append(args, "--endpoints", strings.Join(s.endpoints, ","), "--result-location", run)
+	cmd = s.reckon(append([]string{"observe", "--command-timeout", "30s"}, args...)...)
+	cmd.Stdout, cmd.Stderr = out, out
+	if err := cmd.Start(); err != nil {
+		s.t.Fatal(err)
+	}
+	if err := awaitMatch(filepath.Join(run, results.EventsFile), `"`+phase+`"`); err != nil {
+		s.t.Fatal(err, out)
+	}
+	return run, cmd, out
+}
+
+// mark calls reckon mark, and wants that exit status.
+func (s *staging) mark(want int, args ...string) {
+	s.t.Helper()
+	cmd := s.reckon(append([]string{"mark"}, args...)...)
+	out, _ := cmd.CombinedOutput() // its status is below
+	if cmd.ProcessState.ExitCode() != want || want != 0 && strings.Count(string(out), "\n") != 1 {
+		s.t.Errorf("mark %q: exit status %d, want %d: %s", args, cmd.ProcessState.ExitCode(), want, out)
+	}
+}
+
+// alarm raises or clears NOSPACE of the member at that place.
+func (s *staging) alarm(member int, action pb.AlarmRequest_AlarmAction) {
+	s.t.Helper()
+	st, err := s.owner.Status(s.soon(), s.endpoints[member])
+	if err == nil {
+		request := &pb.AlarmRequest{Action: action, MemberID: st.Header.MemberId, Alarm: pb.AlarmType_NOSPACE}
+		_, err = pb.NewMaintenanceClient(s.owner.ActiveConnection()).Alarm(s.soon(), request)
+	}
+	if err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+// recorded returns what is in the directory of a run.
+func (s *staging) recorded(run string) (results.Summary, *history.History) {
+	s.t.Helper()
+	dir, err := results.Open(run)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	h, info, err := summary.Read(dir)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	sum, err := dir.ReadSummary()
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	if sum.Verdict == results.StatusValid {
+		for _, w := range resultstest.Recount(h, info, sum) {
+			s.t.Errorf("recounted: %s", w)
+		}
+	}
+	return sum, h
 }
 
 // settle waits until the cluster serves, and has other tenants move in.
@@ -50,8 +132,7 @@ func (s *staging) settle(c clientv3.Config) {
 		s.t.Fatal(err)
 	}
 	s.t.Cleanup(func() { s.owner.Close() })
-	ctx, cancel := context.WithTimeout(s.t.Context(), time.Minute)
-	defer cancel()
+	ctx := s.soon()
 	lease, err := s.owner.Grant(ctx, 3600)
 	if err != nil {
 		s.t.Fatal(err)
@@ -70,8 +151,7 @@ func (s *staging) settle(c clientv3.Config) {
 // all returns every key that there is.
 func (s *staging) all() []*mvccpb.KeyValue {
 	s.t.Helper()
-	ctx, cancel := context.WithTimeout(s.t.Context(), time.Minute)
-	defer cancel()
+	ctx := s.soon()
 	got, err := s.owner.Get(ctx, "", clientv3.WithPrefix())
 	if err != nil {
 		s.t.Fatal(err)
@@ -82,12 +162,11 @@ func (s *staging) all() []*mvccpb.KeyValue {
 // leader returns the place of the member that leads.
 func (s *staging) leader() int {
 	s.t.Helper()
-	for i, e := range s.endpoints {
-		ctx, cancel := context.WithTimeout(s.t.Context(), 10*time.Second)
-		st, err := s.owner.Status(ctx, e)
-		cancel()
-		if err == nil && st.Leader == st.Header.MemberId {
-			return i
+	for ctx := s.soon(); ctx.Err() == nil; _ = clock.Rest(ctx, 100*time.Millisecond) { // there may be an election
+		for i, e := range s.owner.Endpoints() {
+			if st, err := s.owner.Status(s.within(10*time.Second), e); err == nil && st.Leader == st.Header.MemberId {
+				return i
+			}
 		}
 	}
 	s.t.Fatal("no member leads")
@@ -104,43 +183,32 @@ func (s *staging) observes(words bool, args func() []string) (results.Summary, *
 	slow, rest := slowness(s.t), s.busy()
 	status := resultstest.Real(s.t.Logf, path, false, func() int {
 		var stderr bytes.Buffer
-		cmd := exec.Command("reckon", append([]string{"observe", "--result-location", path, "--endpoints", strings.Join(s.endpoints, ","), "--failure-timeout", fmt.Sprintf("%ds", slow)}, args()...)...)
+		cmd := s.reckon(append([]string{
+			"observe", "--result-location", path, "--endpoints", strings.Join(s.endpoints, ","),
+			"--failure-timeout", fmt.Sprintf("%ds", slow), "--command-timeout", fmt.Sprintf("%ds", 10*slow),
+		}, args()...)...)
 		slow = slowMachine
 		cmd.Stderr = &stderr
 		out, _ = cmd.Output() // its status is below
-		s.t.Logf("%s\n%s", stderr.Bytes(), out)
+		s.said = stderr.String() + string(out)
+		s.t.Log(s.said)
 		return cmd.ProcessState.ExitCode()
 	})
 	rest()
 	if status != 0 {
 		s.t.Fatalf("exit status %d, want 0", status)
 	}
-	dir, err := results.Open(path)
+	sum, h := s.recorded(path)
+	page, err := os.ReadFile(filepath.Join(path, results.ReportFile))
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	h, info, err := summary.Read(dir)
-	if err != nil {
-		s.t.Fatal(err)
-	}
-	sum, err := dir.ReadSummary()
-	if err != nil {
-		s.t.Fatal(err)
-	}
-	page, err := os.ReadFile(dir.Path(results.ReportFile))
-	if err != nil {
-		s.t.Fatal(err)
-	}
-	wrong := resultstest.Recount(h, info, sum)
 	if words && (!strings.Contains(string(out), sum.Answer) || !strings.Contains(string(page), html.EscapeString(sum.Answer))) {
-		wrong = append(wrong, "the terminal or the report lacks the answer: "+sum.Answer)
-	}
-	for _, w := range wrong {
-		s.t.Errorf("recounted: %s", w)
+		s.t.Errorf("the terminal or the report lacks the answer: %s", sum.Answer)
 	}
 	s.untouched(path)
 	for _, command := range []string{"rerun", "shrink"} {
-		cmd := exec.Command("reckon", command, path)
+		cmd := s.reckon(command, path)
 		if out, _ := cmd.CombinedOutput(); cmd.ProcessState.ExitCode() != 2 || !bytes.Contains(out, []byte("this observes it again: reckon observe ")) {
 			s.t.Errorf("%s: exit status %d, want 2 and what to type: %s", command, cmd.ProcessState.ExitCode(), out)
 		}
@@ -165,8 +233,7 @@ func (s *staging) busy() (rest func()) {
 		s.t.Helper()
 		cancel()
 		<-done
-		ctx, cancel := context.WithTimeout(s.t.Context(), time.Minute)
-		defer cancel()
+		ctx := s.soon()
 		if gone, err := s.owner.Delete(ctx, key); err != nil || gone.Deleted != 1 {
 			s.t.Errorf("the tenant that writes all the time: %v, %v", gone, err)
 		}
@@ -179,8 +246,7 @@ func (s *staging) untouched(run string) {
 	if now := s.all(); fmt.Sprint(now) != fmt.Sprint(s.tenants) {
 		s.t.Errorf("the cluster has\n%v\nand had\n%v", now, s.tenants)
 	}
-	ctx, cancel := context.WithTimeout(s.t.Context(), time.Minute)
-	defer cancel()
+	ctx := s.soon()
 	if leases, err := s.owner.Leases(ctx); err != nil || len(leases.Leases) != 1 {
 		s.t.Errorf("the cluster has the leases %v, %v; want the tenants' alone", leases.Leases, err)
 	}
@@ -205,7 +271,7 @@ func (s *staging) untouched(run string) {
 func (s *staging) refused(words string, env []string, args ...string) {
 	s.t.Helper()
 	work := s.t.TempDir()
-	cmd := exec.Command("reckon", append([]string{"observe"}, args...)...)
+	cmd := s.reckon(append([]string{"observe"}, args...)...)
 	cmd.Dir, cmd.Env = work, append(os.Environ(), env...)
 	out, _ := cmd.CombinedOutput() // its status is below
 	text := strings.TrimSpace(string(out))
@@ -226,7 +292,9 @@ func (s *staging) refused(words string, env []string, args ...string) {
 func onLoopback(t *testing.T) (*staging, []*exec.Cmd) {
 	t.Helper()
 	host := loopback.Net(t)
-	s := &staging{t: t}
+	alive, ended := context.WithCancel(t.Context())
+	t.Cleanup(ended)
+	s := &staging{t: t, alive: alive}
 	var initial []string
 	for i := range 3 {
 		initial = append(initial, fmt.Sprintf("m%d=http://%s%d:23800", i, host, i+10))
@@ -238,12 +306,21 @@ func onLoopback(t *testing.T) (*staging, []*exec.Cmd) {
 		cmd := exec.Command(systems.EtcdRole, "--name", fmt.Sprintf("m%d", i), "--data-dir", t.TempDir(), "--unsafe-no-fsync", "--log-level", "error", "--initial-cluster", strings.Join(initial, ","),
 			"--listen-peer-urls", url, "--initial-advertise-peer-urls", url, "--listen-client-urls", s.endpoints[i], "--advertise-client-urls", s.endpoints[i])
 		cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+		var log bytes.Buffer
+		cmd.Stderr = &log
 		if err := cmd.Start(); err != nil {
 			t.Fatal(err)
 		}
+		var waiting sync.WaitGroup
+		waiting.Go(func() {
+			if err := cmd.Wait(); t.Context().Err() == nil {
+				t.Errorf("m%d ended by itself: %v\n%s", i, err, &log)
+			}
+			ended()
+		})
 		t.Cleanup(func() {
 			_ = cmd.Process.Kill() // it may have ended by now
-			_ = cmd.Wait()
+			waiting.Wait()
 		})
 		members = append(members, cmd)
 	}
@@ -325,8 +402,7 @@ func TestObserveRefuses(t *testing.T) {
 // readOnly has the cluster want users: root, and one who may only read.
 func (s *staging) readOnly(name, password string) {
 	s.t.Helper()
-	ctx, cancel := context.WithTimeout(s.t.Context(), time.Minute)
-	defer cancel()
+	ctx := s.soon()
 	_, e1 := s.owner.UserAdd(ctx, "root", password)
 	_, e2 := s.owner.UserGrantRole(ctx, "root", "root")
 	_, e3 := s.owner.UserAdd(ctx, name, password)
@@ -335,7 +411,9 @@ func (s *staging) readOnly(name, password string) {
 	_, e6 := s.owner.UserGrantRole(ctx, name, name)
 	_, e7 := s.owner.AuthEnable(ctx)
 	s.owner.Close()
-	owner, e8 := clientv3.New(clientv3.Config{Endpoints: s.endpoints, Logger: zap.NewNop(), Username: "root", Password: password})
+	owner, e8 := clientv3.New(clientv3.Config{
+		Endpoints: s.endpoints, Logger: zap.NewNop(), Username: "root", Password: password, DialTimeout: time.Minute,
+	})
 	if err := errors.Join(e1, e2, e3, e4, e5, e6, e7, e8); err != nil {
 		s.t.Fatal(err)
 	}
@@ -351,73 +429,41 @@ func TestObserveMarksAlarmsAndLeases(t *testing.T) {
 	}
 	s, _ := onLoopback(t)
 	all := strings.Join(s.endpoints, ",")
-	begin := func(args ...string) (run string, cmd *exec.Cmd, out *bytes.Buffer) {
-		run, out = filepath.Join(t.TempDir(), "run"), new(bytes.Buffer)
-		cmd = exec.Command("reckon", append([]string{"observe", "--endpoints", all, "--result-location", run}, args...)...)
-		cmd.Stdout, cmd.Stderr = out, out
-		if err := cmd.Start(); err != nil {
-			t.Fatal(err)
-		}
-		if err := awaitMatch(filepath.Join(run, results.EventsFile), `"preload"`); err != nil {
-			t.Fatal(err, out)
-		}
-		return run, cmd, out
-	}
-	mark := func(want int, args ...string) {
-		t.Helper()
-		cmd := exec.Command("reckon", append([]string{"mark"}, args...)...)
-		if out, _ := cmd.CombinedOutput(); cmd.ProcessState.ExitCode() != want || want != 0 && strings.Count(string(out), "\n") != 1 {
-			t.Errorf("mark %q: exit status %d, want %d: %s", args, cmd.ProcessState.ExitCode(), want, out)
-		}
-	}
-	alarm := func(action pb.AlarmRequest_AlarmAction) {
-		st, err := s.owner.Status(t.Context(), s.endpoints[0])
-		if err == nil {
-			_, err = pb.NewMaintenanceClient(s.owner.ActiveConnection()).Alarm(t.Context(), &pb.AlarmRequest{Action: action, MemberID: st.Header.MemberId, Alarm: pb.AlarmType_NOSPACE})
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-
-	run, cmd, out := begin("--duration", "10m", "--rate", "50")
-	mark(0, run, "cut the link to <b>dc2</b>")
-	mark(0, run, "--end")
-	mark(2, run, "--end")
-	mark(2, run)
-	mark(2, t.TempDir(), "nothing there")
-	alarm(pb.AlarmRequest_ACTIVATE)
+	run, cmd, out := s.begin("preload", "--duration", "10m", "--rate", "50")
+	s.mark(0, run, "cut the link to <b>dc2</b>")
+	s.mark(0, run, "--end")
+	s.mark(2, run, "--end")
+	s.mark(2, run)
+	s.mark(2, t.TempDir(), "nothing there")
+	s.alarm(0, pb.AlarmRequest_ACTIVATE)
 	_ = cmd.Wait() // its status is below
-	alarm(pb.AlarmRequest_DEACTIVATE)
+	s.alarm(0, pb.AlarmRequest_DEACTIVATE)
 	if status := cmd.ProcessState.ExitCode(); status != results.StatusUnknown.Exit() || !strings.Contains(out.String(), "the cluster has raised an alarm (NOSPACE of n1 m0)") {
 		t.Errorf("exit status %d, want 4 and the alarm: %s", status, out)
 	}
-	mark(2, run, "too late")
-	dir, err := results.Open(run)
-	if err != nil {
-		t.Fatal(err)
+	s.mark(2, run, "too late")
+	sum, _ := s.recorded(run)
+	if len(sum.Strikes) != 1 || sum.Strikes[0].Fault != "cut the link to <b>dc2</b>" || sum.Strikes[0].Healed == nil {
+		t.Errorf("strikes %+v", sum.Strikes)
 	}
-	sum, err := dir.ReadSummary()
-	if err != nil || len(sum.Strikes) != 1 || sum.Strikes[0].Fault != "cut the link to <b>dc2</b>" || sum.Strikes[0].Healed == nil {
-		t.Errorf("strikes %+v, %v", sum.Strikes, err)
-	}
-	if page, err := os.ReadFile(dir.Path(results.ReportFile)); err != nil || bytes.Contains(page, []byte("<b>dc2")) || !bytes.Contains(page, []byte("dc2")) {
+	page, err := os.ReadFile(filepath.Join(run, results.ReportFile))
+	if err != nil || bytes.Contains(page, []byte("<b>dc2")) || !bytes.Contains(page, []byte("dc2")) {
 		t.Errorf("the page does not have the mark as text: %v", err)
 	}
 
-	alarm(pb.AlarmRequest_ACTIVATE)
+	s.alarm(0, pb.AlarmRequest_ACTIVATE)
 	s.refused("the cluster has raised an alarm (NOSPACE of n1 m0)", nil, "--endpoints", all)
-	alarm(pb.AlarmRequest_DEACTIVATE)
+	s.alarm(0, pb.AlarmRequest_DEACTIVATE)
 
-	run, cmd, out = begin("--duration", "6s")
-	mark(0, run, "revoked the lease of its keys")
+	run, cmd, out = s.begin("preload", "--duration", "6s")
+	s.mark(0, run, "revoked the lease of its keys")
 	const stranger = "/reckon/run/stranger"
-	if _, err := s.owner.Put(t.Context(), stranger, "who moved in below the prefix"); err != nil {
+	if _, err := s.owner.Put(s.soon(), stranger, "who moved in below the prefix"); err != nil {
 		t.Fatal(err)
 	}
 	for _, kv := range s.all() {
 		if strings.HasPrefix(string(kv.Key), "/reckon/run/") {
-			if _, err := s.owner.Revoke(t.Context(), clientv3.LeaseID(kv.Lease)); err != nil {
+			if _, err := s.owner.Revoke(s.soon(), clientv3.LeaseID(kv.Lease)); err != nil {
 				t.Fatal(err)
 			}
 			break
@@ -427,12 +473,12 @@ func TestObserveMarksAlarmsAndLeases(t *testing.T) {
 	if status := cmd.ProcessState.ExitCode(); status != results.StatusHarness.Exit() || !strings.Contains(out.String(), "keys of the run ended before it did") {
 		t.Errorf("exit status %d, want 3 and the lease: %s", status, out)
 	}
-	if gone, err := s.owner.Delete(t.Context(), stranger); err != nil || gone.Deleted != 1 {
+	if gone, err := s.owner.Delete(s.soon(), stranger); err != nil || gone.Deleted != 1 {
 		t.Errorf("what another wrote below the prefix: %v, %v", gone, err)
 	}
 
-	run, cmd, _ = begin("--duration", "10m", "--max-key", "2500")
-	mark(0, run, "now every key is there")
+	run, cmd, _ = s.begin("preload", "--duration", "10m", "--max-key", "2500")
+	s.mark(0, run, "now every key is there")
 	_ = cmd.Process.Kill() // it runs
 	_ = cmd.Wait()
 	keys := map[int64]int{}
@@ -445,7 +491,7 @@ func TestObserveMarksAlarmsAndLeases(t *testing.T) {
 		t.Errorf("keys by lease: %v", keys)
 	}
 	for id, n := range keys {
-		left, err := s.owner.TimeToLive(t.Context(), clientv3.LeaseID(id))
+		left, err := s.owner.TimeToLive(s.soon(), clientv3.LeaseID(id))
 		if err != nil || n > 1000 || left.GrantedTTL > 120 || left.TTL < 0 {
 			t.Errorf("lease %x of %d keys has %+v, %v", id, n, left, err)
 		}
