@@ -165,7 +165,7 @@ func (v *visited) Leave(ctx context.Context) error {
 	if gone != nil && !errors.Is(gone, reckon.ErrKeysGone) {
 		return gone
 	}
-	left, err := v.own.Get(ctx, "", clientv3.WithPrefix(), clientv3.WithKeysOnly())
+	left, err := v.own.Get(ctx, "", clientv3.WithPrefix()) // asked for keys only, 3.7 leaves out their leases
 	if err != nil {
 		return cmp.Or(gone, err)
 	}

@@ -164,7 +164,7 @@ func (t *tenancy) leave(ctx context.Context) {
 
 // sweep ends the leases of the run's keys. A key without one is not the run's.
 func (t *tenancy) sweep(ctx context.Context, run string, listed clientv3.LeaseID) {
-	left, err := t.client.Get(ctx, run+"/", clientv3.WithPrefix(), clientv3.WithKeysOnly())
+	left, err := t.client.Get(ctx, run+"/", clientv3.WithPrefix()) // asked for keys only, 3.7 leaves out their leases
 	if err != nil {
 		return
 	}

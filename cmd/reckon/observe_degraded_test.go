@@ -60,14 +60,18 @@ func (c *containers) staysDown() {
 	i := (c.leader() + 1) % len(c.names)
 	docker(c.t, "kill", c.names[i])
 	defer docker(c.t, "start", c.names[i])
-	lease, err := c.owner.Grant(c.soon(), 3600)
-	if err != nil {
-		c.t.Fatal(err)
+	grant := func() clientv3.LeaseID {
+		lease, err := c.owner.Grant(c.soon(), 3600)
+		if err != nil {
+			c.t.Fatal(err)
+		}
+		return lease.ID
 	}
-	c.leaves("over", 300, lease.ID)
-	c.leaves("goes-on", 0, clientv3.LeaseID(c.tenants[0].Lease))
+	tenants := clientv3.LeaseID(c.tenants[0].Lease)
+	c.leaves("over", 300, grant(), grant())
+	c.leaves("goes-on", -3600, tenants, tenants) // however long this test takes
 	was := c.tenants
-	c.tenants = slices.DeleteFunc(c.all(), func(kv *mvccpb.KeyValue) bool { return kv.Lease == int64(lease.ID) })
+	c.tenants = slices.DeleteFunc(c.all(), func(kv *mvccpb.KeyValue) bool { return kv.Lease != int64(tenants) })
 	sum, h := c.observes(true, func() []string { return append(c.as(visitor), "--duration", "16s") })
 	c.says(c.said, "note: removed 2 keys below /reckon/over/")
 	settled := slices.IndexFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Settled })
@@ -84,7 +88,7 @@ func (c *containers) staysDown() {
 }
 
 // leaves writes what a run leaves that is killed, and that was last heard of so many seconds ago.
-func (c *containers) leaves(run string, ago int64, lease clientv3.LeaseID) {
+func (c *containers) leaves(run string, ago int64, keys, listed clientv3.LeaseID) {
 	c.t.Helper()
 	boot, err := os.ReadFile("/proc/sys/kernel/random/boot_id")
 	if err != nil {
@@ -94,6 +98,10 @@ func (c *containers) leaves(run string, ago int64, lease clientv3.LeaseID) {
 		"/reckon/" + run + "/1": "x", "/reckon/" + run + "/2": "x",
 		"/reckon/.running/" + run: strings.TrimSpace(string(boot)) + " " + uptime(c.t, ago),
 	} {
+		lease := keys
+		if strings.Contains(key, ".running") {
+			lease = listed
+		}
 		if _, err := c.owner.Put(c.soon(), key, value, clientv3.WithLease(lease)); err != nil {
 			c.t.Fatal(err)
 		}
