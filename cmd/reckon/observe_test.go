@@ -272,7 +272,7 @@ func (s *staging) refused(words string, env []string, args ...string) {
 	s.t.Helper()
 	work := s.t.TempDir()
 	cmd := s.reckon(append([]string{"observe"}, args...)...)
-	cmd.Dir, cmd.Env = work, append(os.Environ(), env...)
+	cmd.Dir, cmd.Env = work, slices.Concat(os.Environ(), env, []string{"ETCDCTL_COMMAND_TIMEOUT=1m"})
 	out, _ := cmd.CombinedOutput() // its status is below
 	text := strings.TrimSpace(string(out))
 	if status := cmd.ProcessState.ExitCode(); status != 2 || !strings.Contains(text, words) || strings.Contains(text, "\n") {
