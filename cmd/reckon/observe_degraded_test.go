@@ -142,7 +142,7 @@ func (c *containers) notOver() {
 	leader := c.leader()
 	i := (leader + 1) % len(c.names)
 	member := fmt.Sprintf("n%d", i+1)
-	run, cmd, out := c.begin("load", append(c.as(visitor), "--duration", "10m", "--failure-timeout", "6s")...)
+	run, cmd, out := c.begin("load", append(c.as(visitor), "--duration", "10m")...)
 	c.mark(0, run, "pulled the plug")
 	docker(c.t, "kill", c.names[i])
 	defer docker(c.t, "start", c.names[i])

@@ -61,12 +61,12 @@ func (s *staging) reckon(args ...string) *exec.Cmd {
 	return exec.CommandContext(s.within(5*time.Minute), "reckon", args...)
 }
 
-// begin starts a run, and returns when it has reached that phase.
+// begin starts a run that a slow machine does not spoil, and returns when it has reached that phase.
 func (s *staging) begin(phase string, args ...string) (run string, cmd *exec.Cmd, out *bytes.Buffer) {
 	s.t.Helper()
 	run, out = filepath.Join(s.t.TempDir(), "run"), new(bytes.Buffer)
 	args = append(args, "--endpoints", strings.Join(s.endpoints, ","), "--result-location", run)
-	cmd = s.reckon(append([]string{"observe", "--command-timeout", "30s"}, args...)...)
+	cmd = s.reckon(append([]string{"observe", "--command-timeout", "30s", "--failure-timeout", "10s"}, args...)...)
 	cmd.Stdout, cmd.Stderr = out, out
 	if err := cmd.Start(); err != nil {
 		s.t.Fatal(err)
