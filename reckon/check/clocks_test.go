@@ -56,7 +56,9 @@ func TestClientWhoseClockIsOff(t *testing.T) {
 // A clock that is 0.1 s off shows in nothing but the revisions of writes, and is no evidence either.
 func TestClockThatIsSlightlyOff(t *testing.T) {
 	h := mixed{ops: 1000, groups: 2, keys: 5, latency: 5 * time.Millisecond, gap: time.Millisecond}.history(1)
-	h.Ops = slices.DeleteFunc(h.Ops, func(o history.Op) bool { return o.Kind == history.Read || o.Txn != nil || o.Delete })
+	h.Ops = slices.DeleteFunc(h.Ops, func(o history.Op) bool {
+		return o.Kind == history.Read || o.Txn != nil || o.Delete
+	})
 	ahead(h, 100*time.Millisecond)
 	found := DurableInOrder(h)
 	if r := Excused(h, found, DurableInOrder); found.Verdict != Invalid || r.Verdict != Unknown {

@@ -126,11 +126,13 @@ func timedOut(o *history.Op) { o.Outcome, o.Revision, o.Store = history.Unknown,
 // held to its time to live whichever of its operations were not answered.
 func TestLeasesSeenBadly(t *testing.T) {
 	for name, spoil := range map[string]func(h *history.History){
-		"the stream was cut off":        func(h *history.History) { h.Notices[0].At = 30 * time.Second },
-		"the stream never got it":       func(h *history.History) { h.Notices = h.Notices[1:] },
-		"the grant was not answered":    func(h *history.History) { timedOut(&h.Ops[0]) },
-		"the write was not answered":    func(h *history.History) { timedOut(&h.Ops[1]) },
-		"a revocation was not answered": func(h *history.History) { h.Ops = append(h.Ops, onLease(history.Revoke, 3500, history.Unknown)) },
+		"the stream was cut off":     func(h *history.History) { h.Notices[0].At = 30 * time.Second },
+		"the stream never got it":    func(h *history.History) { h.Notices = h.Notices[1:] },
+		"the grant was not answered": func(h *history.History) { timedOut(&h.Ops[0]) },
+		"the write was not answered": func(h *history.History) { timedOut(&h.Ops[1]) },
+		"a revocation was not answered": func(h *history.History) {
+			h.Ops = append(h.Ops, onLease(history.Revoke, 3500, history.Unknown))
+		},
 	} {
 		for went, want := range map[time.Duration]Verdict{
 			3 * time.Second: Invalid, 4500 * time.Millisecond: Valid, 25 * time.Second: Invalid,
@@ -187,7 +189,8 @@ func TestLeasesThatWereWanted(t *testing.T) {
 		}
 		r := Lease(h, time.Second)
 		said := strings.Contains(r.Detail, "ended although the client lived")
-		if r.Verdict != Valid || r.Leases.Ended != c.ended || said != (c.ended > 0) || strings.Contains(r.Detail, "none lost") {
+		if r.Verdict != Valid || r.Leases.Ended != c.ended || said != (c.ended > 0) ||
+			strings.Contains(r.Detail, "none lost") {
 			t.Errorf("%s: %v, %+v; want %d counted", c.name, r, r.Leases, c.ended)
 		}
 	}

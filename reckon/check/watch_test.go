@@ -23,7 +23,9 @@ func TestStreamAtTheEnd(t *testing.T) {
 		for revision := int64(2); revision <= 4; revision++ {
 			h.Changes = append(h.Changes, history.Change{Revision: revision, Key: "k", Version: revision - 1})
 		}
-		h.Ops = []history.Op{{Stage: history.Load, Kind: history.Write, Key: "k", Outcome: history.OK, Revision: 3, Store: 3}}
+		h.Ops = []history.Op{
+			{Stage: history.Load, Kind: history.Write, Key: "k", Outcome: history.OK, Revision: 3, Store: 3},
+		}
 		h.Notices = []history.Notice{
 			{Kind: history.WatchOpened, Key: "k"},
 			{Kind: history.WatchCreated, Store: 1},

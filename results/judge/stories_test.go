@@ -169,7 +169,8 @@ func answersWhile(h *history.History, s history.State) bool {
 func answersAtLast(h *history.History) bool {
 	return each(h, func(o *history.Op) (done bool) {
 		for _, e := range h.Events {
-			if before := e.At - o.Call; e.Kind == history.Released && before < 400*time.Millisecond && before > 150*time.Millisecond {
+			before := e.At - o.Call
+			if e.Kind == history.Released && before < 400*time.Millisecond && before > 150*time.Millisecond {
 				o.Return, o.Member, o.Via, done = o.Call+100*time.Millisecond, e.Subject, e.Subject, true
 			}
 		}

@@ -51,7 +51,7 @@ func (r *reading) delays(effects []effect) (d delays) {
 		for p, s := range a.overlay {
 			n.hastened[p] = n.hastened[p] || s.Reorder > 0 || s.Jitter > 0 && expect.Earliest(s) <= 0
 		}
-		if a.administered {
+		if a.regrouped {
 			n.majority = 0
 		}
 	}

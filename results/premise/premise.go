@@ -154,8 +154,8 @@ type strike struct {
 	beyond  bool
 	down    bool // beyond is an interface that was taken down
 	workers []string
-	// An administrator acted, who may have changed how many members make a majority.
-	administered bool
+	// An administrator changed who the members are, and with that how many make a majority.
+	regrouped bool
 }
 
 func newReading(p *plan.Plan, h *history.History) *reading {

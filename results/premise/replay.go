@@ -81,7 +81,7 @@ func (r *reading) replay() {
 			chosen = append(chosen, choices[0])
 		}
 		a := r.acted[s.Index]
-		a.overlay, a.beyond, a.down, a.workers, a.administered = m.overlay, m.beyond, m.down, m.workers, m.administered
+		a.overlay, a.beyond, a.down, a.workers, a.regrouped = m.overlay, m.beyond, m.down, m.workers, m.regrouped
 	}
 }
 
@@ -144,7 +144,7 @@ type model struct {
 	down    bool        // an interface was taken down, which is observed again when it is up
 	workers []string    // that were struck, and nodes to which a leader handed over: no event but what was observed is of those
 
-	administered bool // by this strike or an earlier one
+	regrouped bool // by this strike or an earlier one
 }
 
 var (
@@ -278,8 +278,10 @@ func (m *model) MoveLeader(_ context.Context, to reckon.Node) (func(context.Cont
 }
 
 // Administer takes note of whom it is about: the record has what was observed of it, and no event else.
-func (m *model) Administer(_ context.Context, n reckon.Node, _ admin.Step) (func(context.Context) error, error) {
-	m.workers, m.administered = append(m.workers, n.Name()), true
+func (m *model) Administer(_ context.Context, n reckon.Node, s admin.Step) (func(context.Context) error, error) {
+	m.workers = append(m.workers, n.Name())
+	regroups := []admin.Step{admin.Replace, admin.ReplaceByLearner, admin.Salvage, admin.Restore}
+	m.regrouped = m.regrouped || slices.Contains(regroups, s)
 	return healed, nil
 }
 
