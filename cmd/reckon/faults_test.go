@@ -193,7 +193,7 @@ func window(s results.Summary) (struck, healed float64) {
 var brief = []string{"--duration", "6s", "--fault-at", "1s", "--fault-for", "3s"}
 
 // sessions are the flags of a run in which a follower fails for longer than the sessions that it keeps alive last.
-var sessions = []string{"--balance", "sticky", "--leader", "n2", "--duration", "11s", "--fault-at", "2s", "--fault-for", "7s"}
+var sessions = strings.Fields("--balance sticky --leader n2 --duration 11s --fault-at 2s --fault-for 7s")
 
 var faultRuns = []faultRun{
 	// Several mechanisms in one run each, one after the other; the faults also have runs of their own below.
@@ -232,15 +232,22 @@ var faultRuns = []faultRun{
 	{words: "etcd shape --fault-between nodes --fault-mtu 1400 --payload-size 3000", nodes: 3, strikes: 1, want: []effect{writesHang}},
 	{words: `etcd --leader n1 --duration 24s --faults [{"fault":"cut","at":1,"for":5,"with":{"between":"n3,nodes"}},{"fault":"lose-quorum","target":"n3","at":3,"for":4}]`,
 		nodes: 3, strikes: 4, want: []effect{losesWithQuorum}},
-	{words: "etcd restore-snapshot --duration 12s --fault-for 1s", load: "uniform,watch", nodes: 3, strikes: 2, want: []effect{downUntilHealed, losesWithQuorum, deceivesWatchers}},
-	{words: "etcd restore-snapshot --bump-revision 1000000000 --mark-compacted --fault-for 1s", load: "watch", nodes: 3, strikes: 2, want: []effect{losesWithQuorum, tellsWatchers}},
+	{words: "etcd restore-snapshot --duration 12s --fault-for 1s", load: "uniform,watch",
+		nodes: 3, strikes: 2, want: []effect{downUntilHealed, losesWithQuorum, deceivesWatchers}},
+	{words: "etcd restore-snapshot --bump-revision 1000000000 --mark-compacted --fault-for 1s", load: "watch",
+		nodes: 3, strikes: 2, want: []effect{losesWithQuorum, tellsWatchers}},
 	{words: "etcd defrag --order followers-first", nodes: 3, strikes: 3, want: []effect{inTurn, answers}},
-	{words: "etcd rotate-ca --tls all --duration 27s --fault-at 1s --fault-for 14s", nodes: 3, strikes: 7, want: []effect{inTurn, answers}},
-	{words: "etcd rotate-ca --tls all --rotation at-once --duration 15s --fault-at 1s --fault-for 8s", nodes: 3, strikes: 4, want: []effect{down}},
+	{words: "etcd rotate-ca --tls all --duration 27s --fault-at 1s --fault-for 14s",
+		nodes: 3, strikes: 7, want: []effect{inTurn, answers}},
+	{words: "etcd rotate-ca --tls all --rotation at-once --duration 15s --fault-at 1s --fault-for 8s",
+		nodes: 3, strikes: 4, want: []effect{down}},
 	// A sticky client begins with n1.
-	{words: "etcd leader --fault-target n1 --lease-ttl 6s", flags: sessions, load: "uniform,lease", nodes: 3, strikes: 1, want: []effect{keepsSessions}},
-	{words: "etcd pause --fault-target n1 --lease-ttl 3s", flags: sessions, load: "uniform,lease", nodes: 3, strikes: 1, want: []effect{endsSessions}},
-	{words: "etcd cut --fault-between n1,nodes --lease-ttl 3s", flags: sessions, load: "uniform,lease", nodes: 3, strikes: 1, want: []effect{endsSessions}},
+	{words: "etcd leader --fault-target n1 --lease-ttl 6s", flags: sessions, load: "uniform,lease",
+		nodes: 3, strikes: 1, want: []effect{keepsSessions}},
+	{words: "etcd pause --fault-target n1 --lease-ttl 3s", flags: sessions, load: "uniform,lease",
+		nodes: 3, strikes: 1, want: []effect{endsSessions}},
+	{words: "etcd cut --fault-between n1,nodes --lease-ttl 3s", flags: sessions, load: "uniform,lease",
+		nodes: 3, strikes: 1, want: []effect{endsSessions}},
 	{words: "etcd shape --fault-between leader,follower --fault-latency 50ms", nodes: 3, strikes: 1, want: []effect{answers}},
 	{words: "etcd move-leader", nodes: 3, strikes: 1, want: []effect{unseats, answers}},
 	{words: "etcd partial-partition", flags: brief, nodes: 3, strikes: 1, want: []effect{keeps, answers}},

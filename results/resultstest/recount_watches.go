@@ -152,7 +152,8 @@ func (c *recount) sessions() {
 			lasted++
 		}
 	}
-	if l != nil && lapsed+lasted > 0 && !slices.ContainsFunc(c.h.Events, func(e history.Event) bool { return e.Kind == history.Salvaged }) {
+	restored := slices.ContainsFunc(c.h.Events, func(e history.Event) bool { return e.Kind == history.Salvaged })
+	if l != nil && lapsed+lasted > 0 && !restored {
 		c.same("sessions that ended are between those that lapsed and all", lapsed <= l.N && l.N <= l.Of-lasted, true)
 	}
 }

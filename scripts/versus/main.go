@@ -23,7 +23,7 @@ import (
 
 func main() {
 	if len(os.Args) < 3 {
-		fmt.Fprintln(os.Stderr, "usage: versus stores DOC [MATRIX.csv...], versus upgrades DOC MATRIX..., or versus DOC MATRIX...")
+		fmt.Fprintln(os.Stderr, "usage: versus stores DOC [MATRIX.csv...], or versus [upgrades] DOC MATRIX...")
 		os.Exit(2)
 	}
 	var err error
