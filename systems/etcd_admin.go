@@ -11,6 +11,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/admin"
+	"github.com/reckon-bench/reckon/reckon/history"
 )
 
 var _ admin.System = (*etcd)(nil)
@@ -20,6 +21,13 @@ func (e *etcd) Members(ctx context.Context, through reckon.Member, dial reckon.D
 	c, err := e.conn(through, dial)
 	if err != nil {
 		return nil, nil, err
+	}
+	// etcd 3.4 answers from its own state. A leader that has not applied its first entry yet would then be asked for a
+	// change, which raft ignores and etcd waits for without end.
+	if minor(e.number()) == "3.4" {
+		if _, err := pb.NewKVClient(c).Range(ctx, &pb.RangeRequest{Key: []byte(history.ServingKey)}); err != nil {
+			return nil, nil, fmt.Errorf("ask %s for the members: %w", through.Name, err)
+		}
 	}
 	list, err := pb.NewClusterClient(c).MemberList(ctx, &pb.MemberListRequest{Linearizable: true})
 	if err != nil {
