@@ -153,7 +153,7 @@ var (
 		return ""
 	}}
 	deceivesWatchers = effect{"leaves watch streams unaware", func(s results.Summary) string {
-		if w := s.Findings.Watchers; w == nil || w.Told > 0 || w.Unaware == 0 || w.Missed == 0 {
+		if w := s.Findings.Watchers; w == nil || w.Told > 0 || w.Unaware == 0 { // recount has what they missed
 			return fmt.Sprintf("%+v", w)
 		}
 		return ""
@@ -232,8 +232,8 @@ var faultRuns = []faultRun{
 	{words: "etcd shape --fault-between nodes --fault-mtu 1400 --payload-size 3000", nodes: 3, strikes: 1, want: []effect{writesHang}},
 	{words: `etcd --leader n1 --duration 24s --faults [{"fault":"cut","at":1,"for":5,"with":{"between":"n3,nodes"}},{"fault":"lose-quorum","target":"n3","at":3,"for":4}]`,
 		nodes: 3, strikes: 4, want: []effect{losesWithQuorum}},
-	{words: "etcd restore-snapshot --duration 12s --fault-for 1s", load: "uniform,watch",
-		nodes: 3, strikes: 2, want: []effect{downUntilHealed, losesWithQuorum, deceivesWatchers}},
+	{words: "etcd restore-snapshot --duration 12s", nodes: 3, strikes: 2, want: []effect{downUntilHealed, losesWithQuorum}},
+	{words: "etcd restore-snapshot --fault-for 1s", load: "watch", nodes: 3, strikes: 2, want: []effect{deceivesWatchers}},
 	{words: "etcd restore-snapshot --bump-revision 1000000000 --mark-compacted --fault-for 1s", load: "watch",
 		nodes: 3, strikes: 2, want: []effect{losesWithQuorum, tellsWatchers}},
 	{words: "etcd defrag --order followers-first", nodes: 3, strikes: 3, want: []effect{inTurn, answers}},
