@@ -64,6 +64,7 @@ type WorkloadAbilities struct {
 	Launcher     Launcher
 	TreeSizer    TreeSizer
 	Fronted      Fronted
+	Shield       Shield
 
 	// How its operations are timed.
 	ClosedLoop ClosedLoop
@@ -74,7 +75,8 @@ type WorkloadAbilities struct {
 func AbilitiesOfWorkload(w Workload) WorkloadAbilities {
 	return WorkloadAbilities{
 		Preparer: as[Preparer](w), Validator: as[Validator](w), Needer: as[Needer](w),
-		Preloader: as[Preloader](w), FinalReader: as[FinalReader](w), WatchStarter: as[WatchStarter](w), Launcher: as[Launcher](w), TreeSizer: as[TreeSizer](w), Fronted: as[Fronted](w),
+		Preloader: as[Preloader](w), FinalReader: as[FinalReader](w), WatchStarter: as[WatchStarter](w), Launcher: as[Launcher](w), TreeSizer: as[TreeSizer](w),
+		Fronted: as[Fronted](w), Shield: as[Shield](w),
 		ClosedLoop: as[ClosedLoop](w), Lasting: as[Lasting](w),
 	}
 }

@@ -17,6 +17,19 @@ type Fronted interface {
 	Told(c history.Change, stored string) (told history.Change, ok bool)
 }
 
+// A Shield is a Fronted workload whose servers may be killed and paused in place of the members beside them. Its
+// Workers are a Holder.
+type Shield interface {
+	// Instead returns the name of the server that suffers in place of the member; "" where the member does.
+	Instead(member string) string
+}
+
+// A Holder holds the servers of a Shield.
+type Holder interface {
+	// Hold returns when the server of that name is in the state. It and release say what was observed.
+	Hold(server string, s State) (seen string, release func() (seen string, err error), err error)
+}
+
 // A Teller is a Historian whose account can be told as others see it.
 type Teller interface {
 	Historian

@@ -2,6 +2,11 @@ package results
 
 // Kubernetes is what a Kubernetes control plane felt from the beginning of the load on; a run without one has none.
 type Kubernetes struct {
+	// Accepted is the share of the writes due during the faults that were acknowledged; null where none was due.
+	Accepted *float64 `json:"accepted_ratio"`
+	// InOutages is how many writes were acknowledged in their outages, as a share of those due in them: below a half.
+	InOutages float64 `json:"accepted_in_outages_ratio"`
+
 	Restarts []Restart `json:"restarts"`
 	Leases   []Tenure  `json:"leases"`
 	// NotReady has every time in which a node was not ready, in order.

@@ -1,23 +1,14 @@
-# What a Kubernetes cluster feels while its etcd fails: scripts/kubernetes runs this, and makes the tables of
-# docs/studies/kubernetes.md.
-#
-# The load goes on for a minute after each fault, so that components that end are seen to come back; nodes turn NotReady after
-# 50 seconds without a lease, and their pods are evicted 300 seconds after that.
+# One member, or all for a moment: a pass of scripts/kubernetes. The faults last longer than the controllers' leases.
 system: etcd
 topology: simple
 workload: control-plane
-fault: [leader, pause, isolate, power-cut, slow-disk, rolling, restart-all]
-seed: 1
-repeats: 5
-flags: {kubernetes: v1.37, link-latency: 1ms, duration: 110s, fault-at: 20s, fault-for: 30s}
+fault: [leader, pause, isolate, power-cut, slow-disk, rolling]
+flags: {kubernetes: v1.37.3, link-latency: 1ms, rate: 20, duration: 60s, fault-at: 6s, fault-for: 25s}
 
 include:
+  - {fault: restart-all, flags: {fault-for: 1s, duration: 30s}}
   # A lost machine, with all that ran on it.
-  - {fault: leader, flags: {fault-scope: host}, repeats: 5}
-  # Each API server may use all members, and etcd elects sooner.
-  - {fault: [leader, pause, isolate], flags: {apiserver-etcd: all}, repeats: 5}
-  - {fault: [leader, pause, isolate], flags: {failure-timeout: 300ms}, repeats: 5}
-  # Two of three members are away.
-  - {fault: pause, flags: {fault-target: majority, fault-for: 10s}, repeats: 3}
-  - {fault: pause, flags: {fault-target: majority, fault-for: 60s, duration: 150s}, repeats: 3}
-  - {fault: pause, flags: {fault-target: majority, fault-for: 400s, duration: 600s}, repeats: 3}
+  - {fault: leader, flags: {fault-scope: host}}
+  # Each API server uses all members; etcd elects sooner.
+  - {fault: [leader, pause, isolate], flags: {apiserver-etcd: all}}
+  - {fault: [leader, pause, isolate], flags: {failure-timeout: 500ms}}

@@ -6,6 +6,7 @@ import (
 	"io"
 	"iter"
 	"math/rand/v2"
+	"net/url"
 	"strconv"
 	"strings"
 	"time"
@@ -15,6 +16,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/flags"
+	"github.com/reckon-bench/reckon/reckon/heap"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/workloads/internal/kube"
 )
@@ -35,17 +37,19 @@ type controlPlane struct {
 	scope   string // what faults strike
 	rate    float64
 	objects int
+	members int // of the run for which it was validated
 }
 
 var (
 	_ reckon.Fronted  = (*controlPlane)(nil)
+	_ reckon.Shield   = (*controlPlane)(nil)
 	_ reckon.Preparer = (*controlPlane)(nil)
 )
 
 // The values of --apiserver-etcd and --fault-scope.
 const (
-	ownMember, allMembers = "own", "all"
-	etcdAlone, wholeHost  = "etcd", "host"
+	ownMember, allMembers             = "own", "all"
+	etcdAlone, wholeHost, serverAlone = "etcd", "host", "apiserver"
 )
 
 func newControlPlane(fs *pflag.FlagSet) *controlPlane {
@@ -54,7 +58,12 @@ func newControlPlane(fs *pflag.FlagSet) *controlPlane {
 	_ = k.edition.Set("v1.37")
 	fs.Var(&k.edition, "kubernetes", "a version of Kubernetes, which is built once, or the directory with "+strings.Join(kube.Components, ", "))
 	flags.ChoiceVar(fs, &k.etcd, "apiserver-etcd", ownMember, []string{ownMember, allMembers}, "which members an API server uses: the one on its host, as kubeadm has it, or all")
-	flags.ChoiceVar(fs, &k.scope, "fault-scope", etcdAlone, []string{etcdAlone, wholeHost}, "what suffers when a fault kills or pauses a member: etcd alone, or all that runs on its host")
+	flags.ChoiceVar(fs, &k.scope, "fault-scope", etcdAlone, []string{etcdAlone, wholeHost, serverAlone},
+		"what suffers when a fault kills or pauses a member: "+
+			"etcd alone, all that runs on its host, or the API server there instead")
+	fs.StringVar(&k.Liveness, "apiserver-liveness", "/livez",
+		"the path of the API servers' liveness probe; "+
+			"with /livez?exclude=etcd they are not restarted while etcd is away")
 	fs.Var(&k.Flags, "kube-flag", "a flag for a component, as in apiserver:max-requests-inflight=400; may be repeated")
 	rateVar(fs, &k.rate)
 	fs.IntVar(&k.objects, "objects", 100, "objects that the clients read and update")
@@ -65,7 +74,10 @@ func newControlPlane(fs *pflag.FlagSet) *controlPlane {
 
 // Validate refuses settings that cannot be offered.
 func (k *controlPlane) Validate(s reckon.Setting) error {
-	switch {
+	k.members = len(s.Nodes)
+	switch _, err := url.ParseRequestURI(k.Liveness); {
+	case err != nil || !strings.HasPrefix(k.Liveness, "/"):
+		return fmt.Errorf("--apiserver-liveness %q: want a path, such as /livez?exclude=etcd", k.Liveness)
 	case !(k.rate > 0 && k.rate <= 1e4):
 		return fmt.Errorf("--rate %v: must be above 0 and at most 10,000", k.rate)
 	case k.objects < 1 || k.objects > 9_999:
@@ -80,7 +92,18 @@ func (k *controlPlane) Validate(s reckon.Setting) error {
 
 // Prepare finds or builds the components.
 func (k *controlPlane) Prepare(ctx context.Context, progress io.Writer) (*reckon.Prepared, error) {
-	return k.edition.Prepare(ctx, progress)
+	if err := kube.Fits(k.members, heap.Free()); err != nil {
+		return nil, err
+	}
+	return k.edition.Prepare(ctx, k.Flags, progress)
+}
+
+// Instead returns the API server beside the member, where faults are to strike that.
+func (k *controlPlane) Instead(member string) string {
+	if k.scope != serverAlone {
+		return ""
+	}
+	return kube.Named(kube.APIServer, member)
 }
 
 // Use has Launch run the prepared components.

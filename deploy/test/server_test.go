@@ -64,12 +64,14 @@ func start(t *testing.T, path string, args ...string) {
 func serve(t *testing.T) *rest.Config {
 	t.Helper()
 	dir := t.TempDir()
-	server := filepath.Join(dir, "kube-apiserver")
-	build := exec.Command("go", "build", "-o", server, "./apiserver")
-	build.Env = append(os.Environ(), "CGO_ENABLED=0")
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("build Kubernetes' API server: %v\n%s", err, out)
+	build := exec.Command("go", "run", "./workloads/internal/kube/built") // into reckon's cache, once
+	build.Dir, build.Stderr = "../..", os.Stderr
+	out, err := build.Output()
+	if err != nil {
+		t.Fatalf("build Kubernetes: %v", err)
 	}
+	_, programs, _ := strings.Cut(strings.TrimSpace(string(out)), "\n")
+	server := filepath.Join(programs, "kube-apiserver")
 	key, err := rsa.GenerateKey(rand.Reader, 2048)
 	if err != nil {
 		t.Fatal(err)

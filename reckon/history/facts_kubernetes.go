@@ -20,14 +20,14 @@ func NewFelt(step Step, subject, why string) Event {
 	return Event{Kind: Felt, Subject: subject, Detail: why, Step: step}
 }
 
-// NewFelled: the component ended because a fault struck its host.
+// NewFelled: the component ended because a fault struck it, or its host.
 func NewFelled(component string) Event {
-	e := NewFelt(Finished, component, "with its host")
+	e := NewFelt(Finished, component, "by a fault")
 	e.Data = data{"with_host": 1}
 	return e
 }
 
-// Felled reports whether the component of a Felt event ended because a fault struck its host.
+// Felled reports whether the component of a Felt event ended because a fault struck it, or its host.
 func (e Event) Felled() bool { return e.Data["with_host"] == 1 }
 
 // NewTaken: the component on that node took the lease of its kind, which nobody had renewed for so long.

@@ -1,8 +1,12 @@
 package parts
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/reckon-bench/reckon/reckon"
 )
@@ -31,7 +35,26 @@ func (p *Parts) front() error {
 		return errors.New("workload " + p.Words.Workload + ": its servers keep their objects in etcd; system " + p.Words.System + " is none")
 	}
 	t.TellAs(f.Told)
+	for _, fault := range p.Faults {
+		if p.Struck("n1") != "n1" && !slices.Contains(ofProcesses, fault.Name) {
+			return fmt.Errorf("fault %s: it cannot strike servers in place of members, as --fault-scope asks; %s can",
+				fault.Name, strings.Join(ofProcesses, ", "))
+		}
+	}
 	return nil
+}
+
+// ofProcesses are the faults that do nothing but kill or pause processes.
+var ofProcesses = []string{"none", "leader", "pause", "kill-n", "rolling", "restart-all"}
+
+// Struck returns the name of what suffers when a fault kills or pauses the member: the member, or a server beside it.
+func (p *Parts) Struck(member string) string {
+	for _, w := range p.Workloads {
+		if s := reckon.AbilitiesOfWorkload(w.Value).Shield; s != nil {
+			return cmp.Or(s.Instead(member), member)
+		}
+	}
+	return member
 }
 
 // DialLoad returns the function that makes the load's clients.

@@ -100,6 +100,9 @@ func (p *Plan) bounded() error {
 		Settle:   30*time.Second + 20*et,
 		Ready:    60*time.Second + 10*et,
 	}
+	if p.Front() != nil { // whose servers start too, and take much more of the processors
+		p.Bounds.Ready += 2 * time.Minute
+	}
 	keys, clients := p.keys(), max(len(p.Setting.Clients), 1)
 	p.Bounds.Preload = p.Bounds.Ready + p.inTurn((keys+clients-1)/clients)
 	p.Bounds.Preload += p.carried()

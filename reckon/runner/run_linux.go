@@ -247,7 +247,7 @@ func (r *run) assemble() {
 		Links: links.New(links.Config{
 			Clock: r.journal.Clock, Event: r.event, Net: r.bed.Net, Verifier: r.verifier, Packets: r.bed.Packets, Hosts: r.bed.Hosts, Used: used, Downs: &r.bed.Downs,
 		}),
-		Workers: r.workers.each,
+		Workers: r.workers.each, Instead: r.instead,
 	})
 	r.administrator = administrator.New(administrator.Config{
 		Cluster: r.cluster, Next: r.plan.Next, Hosts: r.bed.Hosts, Newest: r.account.newest.Load, Skip: r.skip,

@@ -69,6 +69,15 @@ func (w *workers) each() []reckon.Worker {
 	return nil
 }
 
+// instead returns the server that suffers in place of the member, and who holds it; nil where the member suffers.
+func (r *run) instead(member string) (string, reckon.Holder) {
+	server := r.plan.Struck(member)
+	if by, ok := r.workers.Workers.(reckon.Holder); ok && server != member {
+		return server, by
+	}
+	return "", nil
+}
+
 // struck passes on what befell a member, or its end, to workers on its host.
 func (w *workers) struck(e history.Event) {
 	if beside, ok := w.Workers.(interface{ Struck(history.Event) }); ok {

@@ -28,8 +28,8 @@ func (v *view) kubernetes() *canvas.Figure {
 	p.Y.Tick.Marker = canvas.LaneTicks(names)
 	return &canvas.Figure{
 		Name: "kubernetes", Title: "The Kubernetes control plane",
-		Caption: "When each component ran, and which controller manager and scheduler had the lease by which one of them is at work. " +
-			"A mark is an end by itself. The last lane: some node was not ready." + v.shading(),
+		Caption: "When each API server, controller manager (ctrl) and scheduler (sched) ran, " +
+			"and which held the lease, until it last renewed it. The last lane: some node was not ready." + v.shading(),
 		Faults: v.faults, Leaders: v.led,
 		Panels: []canvas.Panel{{Plot: p, Height: 30 + 11*vg.Length(len(lanes)), Legend: []canvas.Entry{
 			{Text: "runs", Mark: canvas.MarkBlock, Color: canvas.Silver},
@@ -40,6 +40,11 @@ func (v *view) kubernetes() *canvas.Figure {
 	}
 }
 
+// shortNames fit beside a lane.
+var shortNames = strings.NewReplacer(
+	"kube-apiserver on", "API", "kube-controller-manager on", "ctrl", "kube-scheduler on", "sched",
+)
+
 // componentLanes returns the components in the order of their names: API servers, controller managers, schedulers.
 func (v *view) componentLanes() (lanes []spanLane) {
 	at := map[string]int{}
@@ -48,7 +53,7 @@ func (v *view) componentLanes() (lanes []spanLane) {
 		if !ok {
 			i = len(lanes)
 			at[subject] = i
-			lanes = append(lanes, spanLane{name: strings.Replace(strings.TrimPrefix(subject, "kube-"), " on ", " ", 1), color: canvas.Silver})
+			lanes = append(lanes, spanLane{name: shortNames.Replace(subject), color: canvas.Silver})
 		}
 		return &lanes[i]
 	}
@@ -71,19 +76,31 @@ func (v *view) componentLanes() (lanes []spanLane) {
 	}
 	holder := map[string]string{}
 	for _, e := range v.H.Events {
-		if e.Kind != history.Felt || e.Step != history.Taken {
+		if e.Kind != history.Felt {
+			continue
+		}
+		component, _, _ := strings.Cut(e.Subject, " on ")
+		if e.Step == history.Finished && holder[component] == e.Subject {
+			lane(e.Subject).lose(v.Since(e.At))
+		}
+		if e.Step != history.Taken {
 			continue
 		}
 		if had := holder[e.Subject]; had != "" {
-			old := lane(had)
-			old.over[len(old.over)-1].to = min(v.end, v.Since(e.At)-e.Vacant().Seconds())
+			lane(had).lose(v.Since(e.At - e.Vacant()))
 		}
 		holder[e.Subject] = e.Subject + " on " + e.Detail
 		l := lane(holder[e.Subject])
-		l.over = append(l.over, labelled{from: v.Since(e.At), to: v.end, text: "has the lease"})
+		l.over = append(l.over, labelled{from: v.Since(e.At), to: v.end})
 	}
 	slices.SortFunc(lanes, func(a, b spanLane) int { return strings.Compare(a.name, b.name) })
 	return lanes
+}
+
+// lose ends the time in which the lane's component held the lease, unless that has ended before.
+func (l *spanLane) lose(at float64) {
+	last := &l.over[len(l.over)-1]
+	last.to = min(last.to, at)
 }
 
 // unreadyLane shows when some node was not ready.

@@ -1,13 +1,10 @@
 package judge
 
 import (
-	"math"
-	"os"
 	"runtime/debug"
-	"strconv"
-	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon/heap"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/recording"
 )
@@ -19,26 +16,8 @@ func fits(dir *results.Dir) bool { return uint64(recording.Size(dir)) <= room() 
 // room returns how many bytes a process may hold that judges a run: 4 GiB, or half of the memory that is free where
 // that is more, and never more than there are.
 func room() uint64 {
-	free := freeMemory()
+	free := min(heap.Free(), uint64(debug.SetMemoryLimit(-1))) // which changes nothing
 	return min(free, max(4<<30, free/2))
-}
-
-// freeMemory returns how much memory a process can still take, as far as the system and GOMEMLIMIT say.
-func freeMemory() uint64 {
-	free := uint64(math.MaxUint64)
-	if b, err := os.ReadFile("/proc/meminfo"); err == nil {
-		_, rest, _ := strings.Cut(string(b), "MemAvailable:")
-		kilobytes, _, _ := strings.Cut(strings.TrimSpace(rest), " ")
-		if n, err := strconv.ParseUint(kilobytes, 10, 54); err == nil {
-			free = n << 10
-		}
-	}
-	if b, err := os.ReadFile("/sys/fs/cgroup/memory.max"); err == nil { // that of a container
-		if n, err := strconv.ParseUint(strings.TrimSpace(string(b)), 10, 64); err == nil {
-			free = min(free, n)
-		}
-	}
-	return min(free, uint64(debug.SetMemoryLimit(-1))) // which changes nothing
 }
 
 // patience returns how long the checks of the record may take: a long one takes some 30 s for each GB on a machine

@@ -1,30 +1,37 @@
 package numbers
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
 )
 
-// kubernetes returns what a control plane felt since the load began; nil where there was none.
+// kubernetes returns what a control plane felt since the load began; nil where there was none, or no load.
 func (r *Reading) kubernetes() *results.Kubernetes {
-	k := &results.Kubernetes{Restarts: []results.Restart{}, Leases: []results.Tenure{}, NotReady: []results.Unready{}, Evicted: []string{}}
+	k := &results.Kubernetes{
+		Restarts: []results.Restart{}, Leases: []results.Tenure{}, NotReady: []results.Unready{}, Evicted: []string{},
+	}
 	var took [3][]time.Duration
-	any := false
-	holders := map[string]string{} // by component: the node whose one has the lease
+	there := false
+	last := map[string]history.Event{} // by component: when its lease was last taken
 	for _, e := range byTime(r.H.Events) {
 		if e.Kind != history.Felt {
 			continue
 		}
-		any = true
+		there = true
 		before := e.At < r.load0
 		switch {
 		case e.Step == history.Taken:
-			t := results.Tenure{Component: e.Subject, Node: e.Detail, At: r.Since(e.At), Vacant: Millis(e.Vacant()), Overlap: Millis(r.overlap(e, holders[e.Subject]))}
-			if holders[e.Subject] = e.Detail; !before {
+			t := results.Tenure{
+				Component: e.Subject, Node: e.Detail, At: r.Since(e.At),
+				Vacant: Millis(e.Vacant()), Overlap: Millis(r.overlap(last[e.Subject], e)),
+			}
+			if last[e.Subject] = e; !before {
 				k.Leases = append(k.Leases, t)
 			}
 		case before:
@@ -41,17 +48,41 @@ func (r *Reading) kubernetes() *results.Kubernetes {
 			r.feels(k, e)
 		}
 	}
-	if !any {
+	if !there || !r.Loaded {
 		return nil
 	}
-	k.Rollouts = results.PassTimes{All: passTime(slices.Concat(took[:]...)), Before: passTime(took[Before]), During: passTime(took[During]), After: passTime(took[After])}
+	k.Accepted, k.InOutages = r.accepted()
+	k.Rollouts = results.PassTimes{
+		All:    passTime(slices.Concat(took[:]...)),
+		Before: passTime(took[Before]), During: passTime(took[During]), After: passTime(took[After]),
+	}
 	return k
+}
+
+// accepted returns the shares of writes that were acknowledged: of those due during the faults, and in outages.
+func (r *Reading) accepted() (during *float64, inOutages float64) {
+	due, acked := 0, 0
+	for _, o := range r.H.Rows() {
+		if o.Stage == history.Load && o.Kind == history.Write && r.phaseOf(o.Due, o.Due) == During {
+			if due++; o.Outcome == history.OK {
+				acked++
+			}
+		}
+	}
+	if due > 0 {
+		during = new(stats.Round(float64(acked)/float64(due), 6))
+	}
+	due, acked = 0, 0
+	for _, o := range r.service().All.Writes.Outages {
+		due, acked = due+o.Due, acked+o.Acked
+	}
+	return during, stats.Round(float64(acked)/float64(max(1, due)), 6)
 }
 
 // byTime returns the events in the order of time: some are recorded later than they happened.
 func byTime(events []history.Event) []history.Event {
 	all := slices.Clone(events)
-	slices.SortStableFunc(all, func(a, b history.Event) int { return int(a.At - b.At) })
+	slices.SortStableFunc(all, func(a, b history.Event) int { return cmp.Compare(a.At, b.At) })
 	return all
 }
 
@@ -82,26 +113,17 @@ func (r *Reading) feels(k *results.Kubernetes, e history.Event) {
 	}
 }
 
-// overlap returns for how long, after the lease was taken, the process was still there that had held it on that node.
-func (r *Reading) overlap(taken history.Event, holder string) time.Duration {
-	if holder == "" || holder == taken.Detail {
+// overlap returns for how long, after a lease was taken, the process was still there that had taken it before. One that
+// was started on that node since is another, and holds nothing.
+func (r *Reading) overlap(before, taken history.Event) time.Duration {
+	if before.Detail == "" {
 		return 0
 	}
-	old := taken.Subject + " on " + holder
-	running, ended := false, r.LoadEnd
+	holder, ended := before.Subject+" on "+before.Detail, r.LoadEnd
 	for _, e := range r.H.Events {
-		switch {
-		case e.Kind != history.Felt || e.Subject != old:
-		case e.At <= taken.At && e.Step == history.Started:
-			running = true
-		case e.At <= taken.At && e.Step == history.Finished:
-			running = false
-		case e.Step == history.Finished:
+		if e.Kind == history.Felt && e.Step == history.Finished && e.At > before.At && e.Subject == holder {
 			ended = min(ended, e.At)
 		}
-	}
-	if !running {
-		return 0
 	}
 	return max(0, ended-taken.At)
 }

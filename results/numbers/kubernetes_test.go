@@ -29,13 +29,23 @@ func TestControlPlaneIsSummarised(t *testing.T) {
 		at(45, history.NewFelt(history.Ready, "node-1", "")),
 		at(46, history.NewFelt(history.Evicted, "web-1", "")),
 		at(47, history.NewFelled("kube-apiserver on n3")),
+		// The one on n2 has ended and been started again when the lease is taken: it holds nothing any more.
+		at(41, history.NewFelt(ended, "kube-scheduler on n2", "exit status 1")),
+		at(42, history.NewFelt(begun, "kube-scheduler on n2", "")),
+		at(46, history.NewTaken("kube-scheduler", "n1", 16*time.Second)),
 		at(50, history.NewUnrolled(2, 30*time.Second)),
 	}}
 	got := numbers.NewReading(h, numbers.Info{Duration: time.Minute}).Numbers().Kubernetes
 	back, ready := 29.0, 35.0
 	want := &results.Kubernetes{
-		Restarts: []results.Restart{{Component: "kube-scheduler", Node: "n1", At: 28, Back: &back, How: "exit status 1"}},
-		Leases:   []results.Tenure{{Component: "kube-scheduler", Node: "n2", At: 20, Vacant: 15e3, Overlap: 8e3}},
+		Restarts: []results.Restart{
+			{Component: "kube-scheduler", Node: "n1", At: 28, Back: &back, How: "exit status 1"},
+			{Component: "kube-scheduler", Node: "n2", At: 31, Back: new(32.0), How: "exit status 1"},
+		},
+		Leases: []results.Tenure{
+			{Component: "kube-scheduler", Node: "n2", At: 20, Vacant: 15e3, Overlap: 8e3},
+			{Component: "kube-scheduler", Node: "n1", At: 36, Vacant: 16e3},
+		},
 		NotReady: []results.Unready{{Node: "node-1", At: 30, Back: &ready}, {Node: "node-2", At: 32}},
 		Evicted:  []string{"web-1"}, Unfinished: 30e3,
 		Rollouts: results.PassTimes{All: &results.PassTime{N: 1, P50: 1e3, Max: 1e3}, Before: &results.PassTime{N: 1, P50: 1e3, Max: 1e3}},

@@ -194,11 +194,17 @@ func harmed(s history.State) bool {
 	return disk.Known(string(s)) || strings.HasPrefix(string(s), limits.Prefix) || s == history.State(reckon.LogUnread)
 }
 
+// holdable reports whether faults can hold what has that name: a member, or a server in its place.
+func (r *reading) holdable(name string) bool {
+	return r.member(name) || slices.ContainsFunc(r.p.Setting.Nodes, func(n string) bool { return r.p.Struck(n) == name })
+}
+
 // placed reports whether the event is of a known kind and names what events of its kind do.
 func (r *reading) placed(e history.Event) bool {
 	switch e.Kind {
 	case history.Held, history.Released:
-		return r.member(e.Subject) && (e.State == history.Dead || e.State == history.Paused || harmed(e.State) || r.p.Simulated && e.State != "")
+		return r.holdable(e.Subject) &&
+			(e.State == history.Dead || e.State == history.Paused || harmed(e.State) || r.p.Simulated && e.State != "")
 	case history.Settled:
 		return r.member(e.Subject) || e.Subject == "" && r.p.Setting.Leaderless
 	case history.Up, history.Down, history.Metrics, history.Hash, history.Collected, history.Served, history.Defragmented, history.Salvaged:
@@ -206,7 +212,8 @@ func (r *reading) placed(e history.Event) bool {
 	case history.Leads:
 		return e.Subject == "" || r.member(e.Subject)
 	case history.Verified:
-		return (e.End == history.EndStruck || e.End == history.EndHealed) && (e.Subject == "" || e.Subject == "links" || r.member(e.Subject) || r.client(e.Subject))
+		return (e.End == history.EndStruck || e.End == history.EndHealed) &&
+			(e.Subject == "" || e.Subject == "links" || r.holdable(e.Subject) || r.client(e.Subject))
 	case history.Worked:
 		return r.client(e.Subject)
 	case history.Driver:

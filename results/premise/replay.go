@@ -259,9 +259,10 @@ func (n modelNode) State() reckon.State {
 }
 
 func (n modelNode) Hold(_ context.Context, s reckon.State) (func(context.Context) error, error) {
-	n.m.did = append(n.m.did, n.name+" "+s.String())
+	name := n.m.r.p.Struck(n.name)
+	n.m.did = append(n.m.did, name+" "+s.String())
 	if s.Held() != s {
-		n.m.did = append(n.m.did, n.name+" "+s.Held().String())
+		n.m.did = append(n.m.did, name+" "+s.Held().String())
 	}
 	return healed, nil
 }

@@ -2,6 +2,7 @@ package summary
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/reckon-bench/reckon/reckon/amount"
@@ -11,31 +12,28 @@ import (
 
 // plain are the components as people call them.
 var plain = []struct{ program, name string }{
-	{"kube-apiserver", "API server"}, {"kube-controller-manager", "controller manager"}, {"kube-scheduler", "scheduler"}, {"kwok", "kwok"},
+	{"kube-apiserver", "API server"}, {"kube-controller-manager", "controller manager"},
+	{"kube-scheduler", "scheduler"}, {"kwok", "kwok"},
 }
 
-// felt says what a Kubernetes control plane felt besides: what restarted, and what became of nodes and pods.
+// felt says what a Kubernetes control plane felt besides: what restarted, and what became of leases, nodes and pods.
 func felt(s results.Summary) []string {
 	k := s.Kubernetes
 	if k == nil {
 		return nil
 	}
-	say := []string{restarted(k.Restarts)}
-	switch n := unready(k.NotReady); n {
-	case 0:
-		say = append(say, "No node became NotReady")
-	case 1:
-		say = append(say, "One node became NotReady")
-	default:
-		say = append(say, amount.Count(n)+" nodes became NotReady")
+	say := slices.Concat([]string{restarted(k.Restarts)}, tenures(k.Leases))
+	evicted := amount.Count(len(k.Evicted)) + " pods were evicted."
+	if n := len(k.Evicted); n < 2 {
+		evicted = []string{"no", "one"}[n] + " pod was evicted."
 	}
-	switch n := len(k.Evicted); n {
-	case 0:
-		say[1] += ", no pod was evicted."
-	case 1:
-		say[1] += ", one pod was evicted."
-	default:
-		say[1] += ", " + amount.Count(n) + " pods were evicted."
+	say = append(say, unready(k.NotReady)+", "+evicted)
+	switch all := k.Rollouts.All; {
+	case k.Unfinished >= slowRollout:
+		say = append(say, "A Deployment's change had no running pod after "+amount.Length(k.Unfinished)+
+			", when the load ended.")
+	case all != nil && all.Max >= slowRollout:
+		say = append(say, "A Deployment's change took up to "+amount.Length(all.Max)+" until its pod ran.")
 	}
 	if k.Unwell != "" {
 		say = append(say, "A minute after etcd had settled, "+k.Unwell+".")
@@ -43,9 +41,47 @@ func felt(s results.Summary) []string {
 	return say
 }
 
+// slowRollout is from how many milliseconds on the time of a Deployment's change is worth a sentence.
+const slowRollout = 3000
+
+// tenures says for how long nobody renewed the leases that were taken anew, and where there were two holders.
+func tenures(all []results.Tenure) (say []string) {
+	var vacant []string
+	for _, c := range plain {
+		longest, overlap := 0.0, 0.0
+		for _, t := range all {
+			if t.Component == c.program {
+				longest, overlap = max(longest, t.Vacant), max(overlap, t.Overlap)
+			}
+		}
+		if longest > 0 {
+			vacant = append(vacant, "the "+c.name+"'s lease for "+amount.Length(longest))
+		}
+		if overlap > 0 {
+			say = append(say, fmt.Sprintf(
+				"Two %ss may have acted at once: one was still there %s after another took its lease.",
+				c.name, amount.Length(overlap)))
+		}
+	}
+	if len(vacant) > 0 {
+		say = slices.Insert(say, 0, "Nobody renewed "+strings.Join(vacant, ", or ")+".")
+	}
+	return say
+}
+
+const (
+	// hardlyAny is the share of changes that may be accepted in an outage, at its edges, of which one says "none".
+	hardlyAny = 0.1
+	// noticeable is from how many milliseconds on a gap is named that is no outage, as changes were rare.
+	noticeable = 500
+)
+
 // noChanges says for how long the API accepted no changes, through all servers together and through the worst. It has
 // no full stop yet.
 func noChanges(s results.Summary) string {
+	if !s.Outages.Writes.Measured() {
+		return ""
+	}
 	all := numbers.DowntimesOf(s, results.OfAll, results.PartGap{Kind: "writes", Gap: s.Outages.Writes})
 	var worst []results.Downtime
 	for i := range s.Outages.Members {
@@ -55,12 +91,19 @@ func noChanges(s results.Summary) string {
 		}
 	}
 	say := "The API accepted changes all the time"
-	if len(all) > 0 {
+	switch some, gap := s.Kubernetes.InOutages, s.Outages.Writes.Length; {
+	case len(all) > 0 && some >= hardlyAny:
+		say = "The API accepted only " + amount.Share(some) + " of the changes" + lasting(s, all, nil)
+	case len(all) > 0:
 		say = "The API accepted no changes" + lasting(s, all, nil)
+	case gap >= noticeable:
+		say = "The API accepted changes with gaps of up to " + amount.Length(gap)
 	}
 	switch {
 	case len(worst) == 0 || len(all) > 0 && length(worst) < results.AsGood*length(all):
 		return say
+	case len(all) > 0 && s.Kubernetes.InOutages >= hardlyAny:
+		return say + ", and none for " + amount.Length(length(worst)) + " through " + worst[0].Of
 	case len(all) > 0:
 		return say + ", and for " + amount.Length(length(worst)) + " through " + worst[0].Of
 	}
@@ -90,11 +133,25 @@ func restarted(all []results.Restart) string {
 	return amount.Count(len(all)) + " restarts: " + strings.Join(say, ", ") + "."
 }
 
-// unready counts the nodes that were not ready at some time.
-func unready(all []results.Unready) int {
-	nodes := map[string]bool{}
+// unready says how many nodes were not ready at some time, and for how long at most. It has no full stop yet.
+func unready(all []results.Unready) string {
+	nodes, longest, stayed := map[string]bool{}, 0.0, false
 	for _, u := range all {
 		nodes[u.Node] = true
+		if stayed = stayed || u.Back == nil; u.Back != nil {
+			longest = max(longest, 1e3*(*u.Back-u.At))
+		}
 	}
-	return len(nodes)
+	switch n := amount.Count(len(nodes)); {
+	case len(nodes) == 0:
+		return "No node became NotReady"
+	case len(nodes) == 1 && stayed:
+		return "One node became NotReady and stayed so"
+	case len(nodes) == 1:
+		return "One node was NotReady for " + amount.Length(longest)
+	case stayed:
+		return n + " nodes became NotReady (not all came back)"
+	default:
+		return n + " nodes were NotReady for up to " + amount.Length(longest)
+	}
 }

@@ -31,13 +31,40 @@ func TestAnswerSaysWhatKubernetesFelt(t *testing.T) {
 	if got, want := strings.Join(felt(s), " "), "The scheduler on n1 restarted. No node became NotReady, no pod was evicted."; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
+	s.Kubernetes.InOutages = 0.4
+	if got, want := noChanges(s), "The API accepted only 40 % of the changes "+
+		"for 1.40 s after n1 was paused, and none for 12.1 s through n1"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	if got := noChanges(results.Summary{Kubernetes: s.Kubernetes}); got != "" {
+		t.Errorf("of a run in which nothing was written it says %q", got)
+	}
 	s.Outages.Writes = gap(80)
 	s.Kubernetes.NotReady = []results.Unready{{Node: "node-1"}, {Node: "node-1"}, {Node: "node-2"}}
 	s.Kubernetes.Restarts = append(s.Kubernetes.Restarts, results.Restart{Component: "kube-apiserver", Node: "n1"}, results.Restart{Component: "kube-apiserver", Node: "n2"})
 	if got, want := noChanges(s), "The API accepted changes all the time, but through n1 none for 12.1 s after n1 was paused"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
-	if got, want := strings.Join(felt(s), " "), "3 restarts: 2 of the API server, 1 of the scheduler. 2 nodes became NotReady, no pod was evicted."; got != want {
+	if got, want := strings.Join(felt(s), " "), "3 restarts: 2 of the API server, 1 of the scheduler. "+
+		"2 nodes became NotReady (not all came back), no pod was evicted."; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	s.Kubernetes = &results.Kubernetes{
+		Leases: []results.Tenure{
+			{Component: "kube-scheduler", Vacant: 15e3, Overlap: 8e3}, {Component: "kube-scheduler", Vacant: 17e3},
+			{Component: "kube-controller-manager", Vacant: 16e3},
+		},
+		NotReady: []results.Unready{
+			{Node: "node-1", At: 50, Back: new(80.0)}, {Node: "node-2", At: 55, Back: new(75.0)},
+		},
+		Evicted: []string{"web-1", "web-2"}, Rollouts: results.PassTimes{All: &results.PassTime{Max: 21e3}},
+	}
+	want := "No component restarted. " +
+		"Nobody renewed the controller manager's lease for 16.0 s, or the scheduler's lease for 17.0 s. " +
+		"Two schedulers may have acted at once: one was still there 8.00 s after another took its lease. " +
+		"2 nodes were NotReady for up to 30.0 s, 2 pods were evicted. " +
+		"A Deployment's change took up to 21.0 s until its pod ran."
+	if got := strings.Join(felt(s), " "); got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

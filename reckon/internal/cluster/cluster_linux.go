@@ -51,6 +51,8 @@ type Config struct {
 	Links *links.Links
 	// Workers returns the workers of the run's workloads.
 	Workers func() []reckon.Worker
+	// Instead returns the server that is held in place of the member, and who holds it; nil where there is none.
+	Instead func(member string) (server string, by reckon.Holder)
 }
 
 // A Cluster is the system's processes, and what was observed of them.

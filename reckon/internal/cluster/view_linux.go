@@ -207,6 +207,11 @@ func (v nodeView) Hold(ctx context.Context, s reckon.State) (func(context.Contex
 		return nil, err
 	}
 	v.view.Begin()
+	if instead := v.view.cluster.Instead; instead != nil {
+		if server, by := instead(v.Name()); by != nil {
+			return v.view.holdServer(by, server, s)
+		}
+	}
 	seen, err := v.node.hold(v.view.strike, s)
 	if err != nil {
 		return nil, err

@@ -31,9 +31,10 @@ const token = "reckon"
 
 // A server is the API server beside a member.
 type server struct {
-	node string
-	url  string
-	http *http.Client
+	node  string
+	url   string
+	token string // "" for a client that shows none
+	http  *http.Client
 }
 
 // address returns the URL of the API server beside the member.
@@ -41,18 +42,22 @@ func address(m reckon.Member) string {
 	return "https://" + netip.AddrPortFrom(m.Addr, port).String()
 }
 
-// servers returns those beside the members. Each request has a connection to itself, as with HTTP/1.1, so that one
-// that is lost holds up no other.
+// servers returns those beside the members.
 func servers(members []reckon.Member, dial reckon.Dial) (all []*server) {
 	for _, m := range members {
-		all = append(all, &server{node: m.Name, url: address(m), http: &http.Client{Transport: &http.Transport{
-			DialContext:         dial,
-			TLSClientConfig:     &tls.Config{InsecureSkipVerify: true}, // their certificates are of their own making
-			TLSNextProto:        map[string]func(string, *tls.Conn) http.RoundTripper{},
-			MaxIdleConnsPerHost: 64, IdleConnTimeout: time.Minute,
-		}}})
+		all = append(all, &server{node: m.Name, url: address(m), token: token, http: httpClient(dial)})
 	}
 	return all
+}
+
+// httpClient gives each request a connection to itself, as with HTTP/1.1, so that one that is lost holds up no other.
+func httpClient(dial reckon.Dial) *http.Client {
+	return &http.Client{Transport: &http.Transport{
+		DialContext:         dial,
+		TLSClientConfig:     &tls.Config{InsecureSkipVerify: true}, // their certificates are of their own making
+		TLSNextProto:        map[string]func(string, *tls.Conn) http.RoundTripper{},
+		MaxIdleConnsPerHost: 64, IdleConnTimeout: time.Minute,
+	}}
 }
 
 func (s *server) close() { s.http.CloseIdleConnections() }
@@ -117,7 +122,9 @@ func (s *server) open(ctx context.Context, method, path string, query url.Values
 	if err != nil {
 		return nil, err
 	}
-	req.Header.Set("Authorization", "Bearer "+token)
+	if s.token != "" {
+		req.Header.Set("Authorization", "Bearer "+s.token)
+	}
 	req.Header.Set("Content-Type", "application/json")
 	if method == http.MethodPatch {
 		req.Header.Set("Content-Type", "application/merge-patch+json")

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/mod/modfile"
 	"golang.org/x/mod/semver"
 
+	"github.com/reckon-bench/reckon/reckon/heap"
 	"github.com/reckon-bench/reckon/reckon/workshop"
 )
 
@@ -23,7 +24,10 @@ const (
 	kwokVersion = "sigs.k8s.io/kwok@v0.8.0"
 )
 
-// oldest is the first minor that was built here with today's Go.
+// Tested is the version that reckon's own tests run.
+const Tested = "v1.37.3"
+
+// oldest is the first minor that reckon tries to build.
 const oldest = "v1.30"
 
 // Build returns the exact version, and the directory with its components, which are built if they are not in the
@@ -34,6 +38,9 @@ func Build(ctx context.Context, version string, progress io.Writer) (exact, dir 
 		Instead: "give the directory of its binaries: --kubernetes DIR",
 		Begins:  " (it takes some ten minutes of two processors, 4 GB of memory and 5 GB of disk; interrupted, it goes on from there)",
 		Build: func(ctx context.Context, m *workshop.Module, version, dir string) error {
+			if err := enough("building Kubernetes", buildMemory, heap.Free(), "--kubernetes DIR"); err != nil {
+				return err
+			}
 			if err := requireKubernetes(ctx, m, version); err != nil {
 				return err
 			}
@@ -105,15 +112,18 @@ func compile(ctx context.Context, m *workshop.Module, what, name, dir string, pr
 	if _, err := os.Stat(filepath.Join(dir, name)); err == nil {
 		return nil
 	}
-	all, err := m.Go(ctx, "list", "-deps", what)
+	// What an earlier program, or an interrupted build, has compiled is not stale.
+	stale, err := m.Go(ctx, "list", "-trimpath", "-buildvcs=false", "-deps",
+		"-f", "{{if .Stale}}{{.ImportPath}}{{end}}", what)
 	if err != nil {
 		return err
 	}
-	packages, done, said := strings.Count(all, "\n"), 0, 0
+	packages, done, said := max(1, len(strings.Fields(stale))), 0, 0
+	fmt.Fprintf(progress, "%s: %d packages to compile\n", name, packages)
 	m.Compiled = func(string) {
 		if done++; 10*done/packages > said {
 			said = 10 * done / packages
-			fmt.Fprintf(progress, "%s: %d of at most %d packages compiled\n", name, done, packages)
+			fmt.Fprintf(progress, "%s: %d of %d packages compiled\n", name, done, packages)
 		}
 	}
 	defer func() { m.Compiled = nil }()

@@ -29,17 +29,19 @@ func (c *client) Close() error {
 	return nil
 }
 
-// Do reads or writes an object through one API server.
+// Do reads or writes an object through one API server. In every other round of the servers, it reads by a list.
 func (c *client) Do(ctx context.Context, op reckon.Op) reckon.Op {
-	s := c.servers[(c.next.Add(1)-1)%uint64(len(c.servers))]
+	turn, n := c.next.Add(1)-1, uint64(len(c.servers))
+	s := c.servers[turn%n]
 	op.Via = s.node
 	var got configMap
 	var err error
 	if op.Kind == history.Read {
-		err = s.ask(ctx, http.MethodGet, configMaps+"/"+op.Key, nil, &got)
-		if is(err, notFound) {
-			got, err = configMap{}, nil
+		read := s.get
+		if turn/n%2 == 1 {
+			read = s.find
 		}
+		got, err = read(ctx, op.Key)
 		op.Value = got.Data[field]
 	} else {
 		err = s.write(ctx, newConfigMap(op.Key, op.Value), &got)
@@ -49,6 +51,24 @@ func (c *client) Do(ctx context.Context, op reckon.Op) reckon.Op {
 	}
 	op.Outcome, op.Member, op.Revision = history.OK, s.node, got.Meta.revision()
 	return op
+}
+
+// get returns the object, which the server reads from the store; the zero value where there is none.
+func (s *server) get(ctx context.Context, name string) (got configMap, err error) {
+	if err = s.ask(ctx, http.MethodGet, configMaps+"/"+name, nil, &got); is(err, notFound) {
+		return configMap{}, nil
+	}
+	return got, err
+}
+
+// find is get by a list of the objects with that name. It must be as current, though the server answers from its cache.
+func (s *server) find(ctx context.Context, name string) (configMap, error) {
+	var l struct{ Items []configMap }
+	err := s.ask(ctx, http.MethodGet, configMaps+"?fieldSelector=metadata.name%3D"+name, nil, &l)
+	if err != nil || len(l.Items) == 0 {
+		return configMap{}, err
+	}
+	return l.Items[0], nil
 }
 
 // refused decides what is known of an operation that was not acknowledged.

@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"strings"
 	"testing"
-	"time"
 
 	"google.golang.org/protobuf/encoding/protowire"
 
@@ -21,7 +20,7 @@ func write(name, value string) reckon.Op {
 
 func TestClientCreatesUpdatesAndReads(t *testing.T) {
 	t.Parallel()
-	_, m, dial := newFake(t)
+	f, m, dial := newFake(t)
 	c := Dial([]reckon.Member{m}, dial)
 	defer c.Close()
 	ctx := context.Background()
@@ -33,8 +32,30 @@ func TestClientCreatesUpdatesAndReads(t *testing.T) {
 			t.Errorf("write of %s: %v", value, got)
 		}
 	}
-	if got := c.Do(ctx, reckon.Op{Key: "object-1"}); got.Outcome != history.OK || got.Value != "b" || got.Revision != 3 {
-		t.Errorf("read: %v", got)
+	c.Do(ctx, write("object-10", "another"))
+	lists := 0
+	f.mu.Lock()
+	f.refuse = func(r *http.Request) int {
+		f.mu.Lock()
+		defer f.mu.Unlock()
+		if r.URL.Path == configMaps {
+			lists++
+		}
+		return 0
+	}
+	f.mu.Unlock()
+	for _, want := range []reckon.Op{{Key: "object-1", Value: "b", Revision: 3}, {Key: "object-2"}} {
+		for range 2 { // once by its name, once by a list
+			got := c.Do(ctx, reckon.Op{Key: want.Key})
+			if got.Outcome != history.OK || got.Value != want.Value || got.Revision != want.Revision {
+				t.Errorf("read %v, want %v", got, want)
+			}
+		}
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if lists != 2 {
+		t.Errorf("%d of 4 reads were lists, want 2", lists)
 	}
 }
 
@@ -147,15 +168,6 @@ func FuzzStoredObject(f *testing.F) {
 			t.Errorf("%q has value %q", s, v)
 		}
 	})
-}
-
-func TestPausesAreThoseOfAKubelet(t *testing.T) {
-	t.Parallel()
-	for n, want := range []time.Duration{time.Second, 10 * time.Second, 20 * time.Second, 40 * time.Second, 80 * time.Second, 160 * time.Second, 5 * time.Minute, 5 * time.Minute} {
-		if got := pause(n); got != want {
-			t.Errorf("pause before start %d: %v, want %v", n+1, got, want)
-		}
-	}
 }
 
 func TestGivenFlagsReplaceOwn(t *testing.T) {

@@ -3,6 +3,7 @@ package kube
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"runtime"
@@ -45,19 +46,22 @@ type component struct {
 	host   string        // on which it runs
 	path   string        // of its program
 	args   []string
+	health string // the URL by which it is probed; "" where it is not
 	env    reckon.Env
 
-	mu      sync.Mutex
-	process reckon.Process
-	stopped bool
-	why     string        // it was ended, if it was
-	back    chan struct{} // closed when its host is back; nil while that is there
-	over    chan struct{} // closed when it is not to be started again
-	ended   chan struct{} // closed when it is gone for good
+	mu           sync.Mutex
+	process      reckon.Process // nil while none runs
+	why          string         // its kubelet ends the process, if it does
+	felled       bool           // a fault ends the process
+	dead, paused int            // how many faults hold it so
+	ends         int            // for which it has not been forgiven
+	due          *time.Timer    // starts it again; nil unless it waits for that
+	stopped      bool
+	watching     sync.WaitGroup
 }
 
-// String returns the component's name in the record: "kube-scheduler on n1".
-func (c *component) String() string { return c.name + " on " + c.member.Name }
+// String returns the component's name in the record.
+func (c *component) String() string { return Named(c.name, c.member.Name) }
 
 // The pauses before a container that ended is started again, in a kubelet: none the first time, but for the second in
 // which it notices, and then ever longer ones. They begin anew once it has run for ten minutes.
@@ -78,107 +82,103 @@ func pause(n int) time.Duration {
 
 // start starts the component, and has it started again whenever it ends.
 func (c *component) start() error {
-	c.over, c.ended = make(chan struct{}), make(chan struct{})
-	if err := c.run(); err != nil {
-		close(c.ended)
-		return err
-	}
-	go c.keep()
-	go c.probe()
-	return nil
-}
-
-// run starts the process.
-func (c *component) run() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.stopped {
+	return c.run()
+}
+
+// run starts a process, unless there is one, or there is to be none now. The caller holds the lock.
+func (c *component) run() error {
+	if c.process != nil || c.due != nil || c.stopped || c.dead+c.paused > 0 {
 		return nil
 	}
 	args := append([]string{role, c.member.Name, c.path}, c.args...)
 	p, err := c.env.Start(c.host, c.name+"-"+c.member.Name, reckon.Command{Args: args}, nil)
 	if err != nil {
-		return err
+		return fmt.Errorf("start %s: %w", c, err)
 	}
-	c.process = p
+	c.process, c.why, c.felled = p, "", false
 	c.env.Event(history.NewFelt(history.Started, c.String(), ""))
+	begun := time.Now()
+	c.watching.Go(func() { c.probe(p) })
+	c.watching.Go(func() {
+		<-p.Done()
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		if time.Since(begun) > forgiven {
+			c.ends = 0
+		}
+		c.ended(p)
+	})
 	return nil
 }
 
-// keep starts the component again whenever it has ended, until it is stopped.
-func (c *component) keep() {
-	defer close(c.ended)
-	for n := 0; ; n++ {
-		begun := time.Now()
-		<-c.process.Done()
-		c.mu.Lock()
-		stopped, back, how := c.stopped, c.back, cmp.Or(c.why, c.process.State().String())
-		c.why = ""
-		c.mu.Unlock()
-		if stopped {
-			return
-		}
-		wait := time.After(pause(n))
-		if back != nil {
-			c.env.Event(history.NewFelled(c.String()))
-			wait, n = nil, -1 // the kubelet of a host that boots knows of no earlier ends
-		} else {
-			c.env.Event(history.NewFelt(history.Finished, c.String(), how))
-		}
-		if time.Since(begun) > forgiven {
-			n = -1
-		}
-		select {
-		case <-wait:
-		case <-back:
-		case <-c.over:
-			return
-		}
-		if err := c.run(); err != nil {
-			c.env.Event(history.NewHarness(fmt.Sprintf("start %s again: %v", c, err)))
-			return
-		}
+// ended records the end of the process, unless that is done, and has another one started after the pause that is due.
+// The caller holds the lock.
+func (c *component) ended(p reckon.Process) {
+	if c.process != p || c.stopped {
+		return
+	}
+	c.process = nil
+	if c.felled {
+		c.env.Event(history.NewFelled(c.String()))
+		return
+	}
+	c.env.Event(history.NewFelt(history.Finished, c.String(), cmp.Or(c.why, p.State().String())))
+	c.due = time.AfterFunc(pause(c.ends), c.hurry)
+	c.ends++
+}
+
+// hurry ends the pause before the component is started again, if it is in one.
+func (c *component) hurry() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.waitNoMore()
+	if err := c.run(); err != nil {
+		c.env.Event(history.NewHarness(err.Error()))
 	}
 }
 
-// suffer has the component share what a fault did to its host, or its end.
-func (c *component) suffer(e history.Event) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	p := c.process
-	if c.stopped || p == nil {
-		return
-	}
-	held := e.Kind == history.Held
-	switch {
-	case e.State == history.Paused && held:
-		_ = unix.Kill(p.PID(), unix.SIGSTOP) // it may have ended by itself
-	case e.State == history.Paused:
-		_ = unix.Kill(p.PID(), unix.SIGCONT)
-	case e.State == history.Dead && held && c.back == nil:
-		c.back = make(chan struct{})
-		_ = unix.Kill(p.PID(), unix.SIGKILL)
-	case e.State == history.Dead && !held && c.back != nil:
-		close(c.back)
-		c.back = nil
+func (c *component) waitNoMore() {
+	if c.due != nil {
+		c.due.Stop()
+		c.due = nil
 	}
 }
 
 // stop ends the component for good.
 func (c *component) stop() {
 	c.mu.Lock()
-	already := c.stopped
 	c.stopped = true
-	p := c.process
+	c.waitNoMore()
+	if c.process != nil {
+		_ = c.process.Kill() // it ends with the run's process tree in any case
+	}
 	c.mu.Unlock()
-	if already || c.over == nil {
-		return
+	c.watching.Wait()
+}
+
+// terminate asks the process to end, and kills it if it has not within the time.
+func terminate(p reckon.Process, grace time.Duration) {
+	_ = signal(p, unix.SIGTERM) // it is killed in any case
+	select {
+	case <-p.Done():
+	case <-time.After(grace):
+		_ = p.Kill()
 	}
-	close(c.over)
-	if p != nil {
-		_ = p.Kill() // it ends with the run's process tree in any case
+}
+
+// signal sends the signal to the process and to what it started, unless it has ended.
+func signal(p reckon.Process, s unix.Signal) error {
+	select {
+	case <-p.Done():
+		return nil
+	default:
 	}
-	<-c.ended
+	if err := unix.Kill(-p.PID(), s); !errors.Is(err, unix.ESRCH) {
+		return err
+	}
+	return nil
 }
 
 // await asks until the answer is true, or ctx ends; why is the last reason against it.

@@ -20,6 +20,9 @@ const (
 // Components are those that flags can be given to.
 var Components = []string{APIServer, Controller, Scheduler, Kwok}
 
+// Named returns the name that a component has in the record: "kube-scheduler on n1".
+func Named(component, member string) string { return component + " on " + member }
+
 // A Flag is one for a component, as its command line has it.
 type Flag struct{ Component, Name, Value string }
 
@@ -68,6 +71,7 @@ func (f files) apiServer(m reckon.Member, s store, more []Flag) []string {
 		{"", "token-auth-file", f.path("tokens.csv")},
 		{"", "authorization-mode", "Node,RBAC"},
 		{"", "enable-admission-plugins", "NodeRestriction"},
+		{"", "allow-privileged", "true"},
 		{"", "enable-bootstrap-token-auth", "true"},
 		{"", "service-cluster-ip-range", "10.96.0.0/12"},
 		{"", "service-account-issuer", "https://kubernetes.default.svc.cluster.local"},
@@ -82,16 +86,15 @@ func (f files) apiServer(m reckon.Member, s store, more []Flag) []string {
 
 // client returns the flags of a component that is a client of the API server beside the member.
 func (f files) client(m reckon.Member) []Flag {
-	k := f.kubeconfig(m.Name)
 	return []Flag{
-		{"", "kubeconfig", k}, {"", "authentication-kubeconfig", k}, {"", "authorization-kubeconfig", k},
-		{"", "bind-address", m.Addr.String()}, {"", "leader-elect", "true"},
+		{"", "kubeconfig", f.kubeconfig(m.Name)}, {"", "bind-address", m.Addr.String()}, {"", "leader-elect", "true"},
 	}
 }
 
 func (f files) controller(m reckon.Member, more []Flag) []string {
 	return command(Controller, append(f.client(m),
 		Flag{"", "service-account-private-key-file", f.path("accounts.key")},
+		Flag{"", "controllers", "*,bootstrapsigner,tokencleaner"},
 		Flag{"", "use-service-account-credentials", "true"}), more)
 }
 

@@ -9,6 +9,7 @@ type Config struct {
 	AllMembers bool
 	// WholeHost: what a fault does to a member befalls the components on its host too.
 	WholeHost bool
+	Liveness  string // the path by which API servers are probed
 	Flags     Flags
 	Nodes     int           // that kwok has
 	Pods      int           // of a Deployment that is there from the beginning

@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"strings"
 	"time"
 
@@ -44,8 +45,9 @@ func (e *Edition) Set(s string) error {
 	return nil
 }
 
-// Prepare builds the version, or looks whether the directory has all binaries, and asks each for its version.
-func (e *Edition) Prepare(ctx context.Context, progress io.Writer) (*reckon.Prepared, error) {
+// Prepare builds the version, or looks whether the directory has all binaries, and asks each for its version and
+// whether it takes its flags.
+func (e *Edition) Prepare(ctx context.Context, flags Flags, progress io.Writer) (*reckon.Prepared, error) {
 	found := &reckon.Prepared{Word: e.String(), Path: e.dir}
 	if e.version != "" {
 		exact, dir, err := Build(ctx, e.version, progress)
@@ -73,6 +75,11 @@ func (e *Edition) Prepare(ctx context.Context, progress io.Writer) (*reckon.Prep
 		if err != nil {
 			return nil, fmt.Errorf("--kubernetes %s: %w", e, err)
 		}
+		if given := command(name, nil, flags)[1:]; len(given) > 0 {
+			if _, err := versionOf(ctx, path, given...); err != nil {
+				return nil, fmt.Errorf("--kube-flag: %w; its --help lists its flags", err)
+			}
+		}
 		if name == APIServer {
 			found.Version = version
 		}
@@ -84,17 +91,25 @@ func (e *Edition) Prepare(ctx context.Context, progress io.Writer) (*reckon.Prep
 // askTime bounds how long a program may take to say its version.
 const askTime = 20 * time.Second
 
-// versionOf returns the last word of the first line with which a component answers --version: "Kubernetes v1.37.2",
+// complaint matches why a program refuses its flags: Kubernetes' programs say it in a line, kwok in JSON.
+var complaint = regexp.MustCompile(`(?m)^Error: (.*)|"err":"(.*)"}`)
+
+// versionOf returns the version in the first line with which a component answers --version: "Kubernetes v1.37.2",
 // "kwok version v0.8.0 go1.26 (linux/amd64)".
-func versionOf(ctx context.Context, path string) (string, error) {
+func versionOf(ctx context.Context, path string, flags ...string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, askTime)
 	defer cancel()
-	out, err := exec.CommandContext(ctx, path, "--version").CombinedOutput()
+	out, err := exec.CommandContext(ctx, path, append(flags, "--version")...).CombinedOutput()
 	said, _, _ := strings.Cut(strings.TrimSpace(string(out)), "\n")
 	var cannot *os.PathError
 	switch {
-	case errors.As(err, &cannot): // of another architecture, say; the error names it
-		return "", fmt.Errorf("%w: want binaries for this machine", err)
+	case errors.As(err, &cannot): // of another architecture, say
+		return "", fmt.Errorf("run %s: %w; want programs for %s/%s", path, cannot.Err, runtime.GOOS, runtime.GOARCH)
+	case err != nil && len(flags) > 0:
+		if why := complaint.FindStringSubmatch(string(out)); why != nil {
+			said = why[1] + why[2]
+		}
+		return "", fmt.Errorf("%s refuses: %.200s", filepath.Base(path), said)
 	case err != nil:
 		return "", fmt.Errorf("%s, asked for its --version, ended with %w: %.200q", path, err, said)
 	}

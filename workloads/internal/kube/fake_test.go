@@ -61,7 +61,7 @@ func (f *fake) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case r.URL.Query().Get("watch") != "":
 		f.watch(w, r)
 	case r.Method == http.MethodGet:
-		f.get(w, r.URL.Path)
+		f.get(w, r.URL.Path, strings.TrimPrefix(r.URL.Query().Get("fieldSelector"), "metadata.name="))
 	case r.Method == http.MethodPut, r.Method == http.MethodPost:
 		f.write(w, r)
 	}
@@ -72,7 +72,8 @@ func refuseWith(w http.ResponseWriter, status int, reason string) {
 	fmt.Fprintf(w, `{"kind":"Status","reason":%q}`, reason)
 }
 
-func (f *fake) get(w http.ResponseWriter, path string) {
+// get answers with an object, or with a list: of those with the name, unless that is "".
+func (f *fake) get(w http.ResponseWriter, path, name string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if o, ok := f.objects[path]; ok {
@@ -81,7 +82,7 @@ func (f *fake) get(w http.ResponseWriter, path string) {
 	}
 	var items []json.RawMessage
 	for p, o := range f.objects {
-		if strings.HasPrefix(p, path+"/") {
+		if p == path+"/"+name || name == "" && strings.HasPrefix(p, path+"/") {
 			items = append(items, o)
 		}
 	}
@@ -126,7 +127,7 @@ func (f *fake) set(path string, o object) json.RawMessage {
 	return b
 }
 
-// watch sends events until the client leaves; one that is bounded gets a bookmark when it has all there is.
+// watch sends events until the client leaves.
 func (f *fake) watch(w http.ResponseWriter, r *http.Request) {
 	after, _ := strconv.ParseInt(r.URL.Query().Get("resourceVersion"), 10, 64)
 	out, flush := json.NewEncoder(w), w.(http.Flusher)
@@ -140,10 +141,6 @@ func (f *fake) watch(w http.ResponseWriter, r *http.Request) {
 			if e.revision > after && e.revision != hide && strings.HasPrefix(e.path, r.URL.Path+"/") {
 				_ = out.Encode(object{"type": e.kind, "object": e.object})
 			}
-		}
-		if r.URL.Query().Get("timeoutSeconds") != "" {
-			_ = out.Encode(object{"type": bookmark, "object": object{"metadata": object{"resourceVersion": strconv.Itoa(next + 1)}}})
-			return
 		}
 		flush.Flush()
 		select {
@@ -159,7 +156,9 @@ func (f *fake) account() (all []history.Change) {
 	for _, e := range f.events {
 		var o configMap
 		_ = json.Unmarshal(e.object, &o)
-		all = append(all, history.Change{Revision: e.revision, Key: o.Meta.Name, Value: o.Data[field], Member: "n1"})
+		if o.Meta.Name != endMark {
+			all = append(all, history.Change{Revision: e.revision, Key: o.Meta.Name, Value: o.Data[field], Member: "n1"})
+		}
 	}
 	return all
 }

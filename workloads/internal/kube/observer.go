@@ -122,7 +122,7 @@ func (o *observer) once(ctx context.Context, s *server, path string, after int64
 		}
 		after = l.Meta.revision()
 	}
-	got, err := s.watch(ctx, path, after, 0)
+	got, err := s.watch(ctx, path, after)
 	if is(err, expired, gone) {
 		return 0, err
 	}

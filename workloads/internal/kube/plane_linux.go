@@ -11,11 +11,11 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/history"
 )
 
 // A Plane is a control plane at work.
@@ -73,7 +73,10 @@ func Launch(ctx context.Context, c Config, env reckon.Env) (*Plane, error) {
 }
 
 func (p *Plane) component(name string, m reckon.Member, host string, args []string) *component {
-	return &component{name: name, member: m, host: host, path: filepath.Join(p.Programs, name), args: args, env: p.env}
+	return &component{
+		name: name, member: m, host: host, path: filepath.Join(p.Programs, name), args: args,
+		health: p.health(name, m), env: p.env,
+	}
 }
 
 // store returns how the API server beside the member reaches etcd.
@@ -143,24 +146,12 @@ contexts: [{name: run, context: {cluster: run, user: reckon}}]
 current-context: run
 `
 
-// Struck has the components on the member's host share what a fault did to the member, or its end.
-func (p *Plane) Struck(e history.Event) {
-	if !p.WholeHost {
-		return
-	}
-	for _, c := range append(p.apis[:len(p.apis):len(p.apis)], p.others...) {
-		if c.host == e.Subject {
-			c.suffer(e)
-		}
-	}
-}
-
 // Stop ends all components.
 func (p *Plane) Stop() {
 	if p.felt != nil {
 		p.felt.stop()
 	}
-	for _, c := range append(p.others[:len(p.others):len(p.others)], p.apis...) {
+	for _, c := range slices.Concat(p.others, p.apis) {
 		c.stop()
 	}
 	for _, s := range p.servers {

@@ -4,61 +4,68 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"net/netip"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
 )
 
-// A kubelet asks the components that kubeadm sets up whether they are alive, and starts one again that fails too often
-// in a row (livenessProbe in kubeadm's manifests).
+// A kubelet asks the components that kubeadm sets up whether they are alive, and ends one that fails too often in a row
+// (startupProbe and livenessProbe in kubeadm's manifests).
 const (
-	probeEvery    = 10 * time.Second
-	probePatience = 15 * time.Second
-	probeFailures = 8
+	probeEvery      = 10 * time.Second
+	probePatience   = 15 * time.Second
+	probeFailures   = 8
+	startupFailures = 24               // until it has answered once
+	probeGrace      = 30 * time.Second // from SIGTERM to SIGKILL
 )
 
-// healthPaths are the URLs' port and path, by component.
-var healthPaths = map[string]string{
-	APIServer: fmt.Sprintf("%d/livez", port), Controller: "10257/healthz", Scheduler: "10259/healthz",
+// health returns the URL by which the component beside the member is probed; "" for kwok.
+func (c Config) health(component string, m reckon.Member) string {
+	at := func(port uint16) string { return "https://" + netip.AddrPortFrom(m.Addr, port).String() }
+	return map[string]string{
+		APIServer: at(port) + c.Liveness, Controller: at(10257) + "/healthz", Scheduler: at(10259) + "/livez",
+	}[component]
 }
 
-// probe asks the component until it is stopped, and ends its process when it has failed too often.
-func (c *component) probe() {
-	path, ok := healthPaths[c.name]
-	if !ok {
+// probe asks the process until it ends, and ends it when it has failed too often.
+func (c *component) probe(p reckon.Process) {
+	if c.health == "" {
 		return
 	}
-	s := servers([]reckon.Member{c.member}, c.env.Dial(c.host))[0]
-	s.url = fmt.Sprintf("https://%s:", c.member.Addr)
+	ctx, cancel := context.WithCancel(context.Background())
+	go func() { <-p.Done(); cancel() }()
+	// It shows no token, like a kubelet: the controller manager would have to ask an API server about it.
+	s := &server{url: c.health, http: httpClient(c.env.Dial(c.host))}
 	defer s.close()
-	failed := 0
-	for tick := time.NewTicker(probeEvery); ; {
+	tick := time.NewTicker(probeEvery)
+	defer tick.Stop()
+	for failed, most := 0, startupFailures; ; {
 		select {
 		case <-tick.C:
-		case <-c.over:
-			tick.Stop()
+		case <-ctx.Done():
 			return
 		}
-		ctx, cancel := context.WithTimeout(context.Background(), probePatience)
-		err := s.ask(ctx, http.MethodGet, path, nil, nil)
+		asked, cancel := context.WithTimeout(ctx, probePatience)
+		err := s.ask(asked, http.MethodGet, "", nil, nil)
 		cancel()
 		if failed++; err == nil {
-			failed = 0
+			failed, most = 0, probeFailures
 		}
-		if failed == probeFailures {
-			failed = 0
-			c.condemn(fmt.Sprintf("by its kubelet, after %d probes failed: %s", probeFailures, cause(err)))
+		if failed >= most && c.condemn(p, fmt.Sprintf("by its kubelet, after %d probes failed", failed)) {
+			terminate(p, probeGrace)
+			return
 		}
 	}
 }
 
-// condemn ends the process, which is started again; why goes into the record.
-func (c *component) condemn(why string) {
+// condemn notes why the process is to end. It reports false while a fault pauses it: that decides for how long.
+func (c *component) condemn(p reckon.Process, why string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.stopped || c.back != nil {
-		return
+	if c.process != p || c.paused > 0 {
+		return false
 	}
 	c.why = why
-	_ = c.process.Kill() // it may have ended by itself
+	return true
 }

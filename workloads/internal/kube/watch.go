@@ -2,6 +2,7 @@ package kube
 
 import (
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -32,11 +33,12 @@ const (
 const (
 	// reopenAfter is the pause before a watch that was lost is opened again.
 	reopenAfter = 100 * time.Millisecond
-	// catchUp bounds how long a stream may take at the end to say that it has everything.
-	catchUp = 10 * time.Second
-	// lastWatch is for how long it is asked for at the end: an API server sends a bookmark two seconds before a watch
-	// ends, and else once a minute (nextBookmarkTime in k8s.io/apiserver, storage/cacher).
-	lastWatch = 4
+	// catchUp bounds how long a stream may take at the end to show that it has everything, and lastTry how long
+	// through one server.
+	catchUp, lastTry = 30 * time.Second, 5 * time.Second
+	// endMark is an object that is written at the end: a stream that has its event has had all before it. A bookmark
+	// would say the same, but an API server sends none while it knows of no later revision than the stream does.
+	endMark = "end-of-watch"
 )
 
 // Watch keeps a watch of the load's objects going, as an informer does: it lists, watches from there on, goes on after
@@ -44,7 +46,7 @@ const (
 func (c *client) Watch(ctx context.Context, w reckon.Watch, record func(history.Notice)) {
 	s := &stream{client: c, plan: w, record: record, turn: w.First}
 	for ctx.Err() == nil {
-		s.run(ctx, 0)
+		s.run(ctx)
 		s.turn++
 		select {
 		case <-ctx.Done():
@@ -53,9 +55,10 @@ func (c *client) Watch(ctx context.Context, w reckon.Watch, record func(history.
 	}
 	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), catchUp)
 	defer cancel()
-	for !s.told && last.Err() == nil {
-		s.run(last, lastWatch)
-		s.turn++
+	for ; !s.told && last.Err() == nil; s.turn++ {
+		if !s.finish(last) {
+			time.Sleep(reopenAfter)
+		}
 	}
 	record(history.Notice{Kind: history.WatchClosed})
 }
@@ -67,18 +70,34 @@ type stream struct {
 	record func(history.Notice)
 	turn   int   // whose turn it is
 	next   int64 // the revision from which on events are missing; 0: not listed yet
-	told   bool  // at the end, the server said how far the stream is
+	end    int64 // the revision of the mark; 0 before it is written
+	told   bool  // the stream has reached that
+}
+
+// server returns the one whose turn it is.
+func (s *stream) server() *server { return s.client.servers[s.turn%len(s.client.servers)] }
+
+// finish writes the mark, and reports whether the stream has reached it.
+func (s *stream) finish(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, lastTry)
+	defer cancel()
+	var mark configMap
+	if s.server().write(ctx, newConfigMap(endMark, rand.Text()), &mark) == nil {
+		s.end = mark.Meta.revision()
+		s.run(ctx)
+	}
+	return s.told
 }
 
 // run keeps the stream open through one server until it is lost.
-func (s *stream) run(ctx context.Context, seconds int) {
-	server := s.client.servers[s.turn%len(s.client.servers)]
+func (s *stream) run(ctx context.Context) {
+	server := s.server()
 	note := func(n history.Notice) {
 		n.Member = server.node
 		s.record(n)
 	}
 	note(history.Notice{Kind: history.WatchOpened, Key: s.plan.Key, Prefix: s.plan.Prefix, From: s.next})
-	err := s.follow(ctx, server, seconds, note)
+	err := s.follow(ctx, server, note)
 	if err == nil {
 		return
 	}
@@ -102,9 +121,8 @@ func (s *server) list(ctx context.Context) (int64, error) {
 	return l.Meta.revision(), err
 }
 
-// follow opens the watch, and passes on what it sends. It ends with an error, or, where the stream is bounded, when the
-// server has said how far it is.
-func (s *stream) follow(ctx context.Context, server *server, seconds int, note func(history.Notice)) error {
+// follow opens the watch, and passes on what it sends. It ends with an error, or at the mark.
+func (s *stream) follow(ctx context.Context, server *server, note func(history.Notice)) error {
 	if s.next == 0 {
 		newest, err := server.list(ctx)
 		if err != nil {
@@ -114,7 +132,7 @@ func (s *stream) follow(ctx context.Context, server *server, seconds int, note f
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	got, err := server.watch(ctx, configMaps, s.next-1, seconds)
+	got, err := server.watch(ctx, configMaps, s.next-1)
 	if err != nil {
 		return err
 	}
@@ -129,7 +147,7 @@ func (s *stream) follow(ctx context.Context, server *server, seconds int, note f
 		switch {
 		case err != nil:
 			return err
-		case n.Kind == history.WatchProgress && seconds > 0:
+		case n.Kind == history.WatchProgress && s.end > 0 && n.Store >= s.end:
 			s.told = true
 			note(n)
 			return nil
@@ -139,12 +157,9 @@ func (s *stream) follow(ctx context.Context, server *server, seconds int, note f
 	}
 }
 
-// watch opens a watch of what follows the revision; seconds bounds it, unless it is 0.
-func (s *server) watch(ctx context.Context, path string, after int64, seconds int) (io.ReadCloser, error) {
+// watch opens a watch of what follows the revision.
+func (s *server) watch(ctx context.Context, path string, after int64) (io.ReadCloser, error) {
 	q := url.Values{"watch": {"true"}, "allowWatchBookmarks": {"true"}, "resourceVersion": {strconv.FormatInt(after, 10)}}
-	if seconds > 0 {
-		q.Set("timeoutSeconds", strconv.Itoa(seconds))
-	}
 	return s.open(ctx, http.MethodGet, path, q, nil)
 }
 
@@ -163,7 +178,7 @@ func (s *stream) read(e event) (n history.Notice, err error) {
 	}
 	at := o.Meta.revision()
 	switch {
-	case e.Type == bookmark:
+	case e.Type == bookmark, o.Meta.Name == endMark:
 		return history.Notice{Kind: history.WatchProgress, Store: at}, nil
 	case !strings.HasPrefix(o.Meta.Name, s.plan.Key):
 		return n, nil

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -58,7 +59,7 @@ func (p *Plane) populate(ctx context.Context) error {
 		}
 	}
 	if missing := p.well(ctx); missing != "" {
-		return fmt.Errorf("the control plane is not ready: %s", missing)
+		return fmt.Errorf("the control plane is not ready: %s; the logs of its components may say why", missing)
 	}
 	return nil
 }
@@ -125,9 +126,13 @@ const recovery = time.Minute
 
 // Finish waits until the API servers are ready, which are asked for every object next, and until nodes and pods are
 // as before the load; that they are not in time is recorded, and no error. Then nobody else changes the store.
+// Components that wait to be started again, which may take minutes, are started at once.
 func (p *Plane) Finish(ctx context.Context) error {
 	bounded, cancel := context.WithTimeout(ctx, recovery)
 	defer cancel()
+	for _, c := range slices.Concat(p.apis, p.others) {
+		c.hurry()
+	}
 	if err := p.serving(bounded); err != nil {
 		return err
 	}

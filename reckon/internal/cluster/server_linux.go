@@ -1,0 +1,29 @@
+package cluster
+
+import (
+	"context"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
+)
+
+// holdServer puts a workload's server into the state, and records that as of a node, under the server's name.
+func (v *View) holdServer(by reckon.Holder, server string, s reckon.State) (func(context.Context) error, error) {
+	seen, release, err := by.Hold(server, s)
+	if err != nil {
+		return nil, err
+	}
+	v.cluster.Event(clusterstate.Entered(v.strike, server, s))
+	v.Verified(history.EndStruck, server, seen)
+	held := s.Held().String()
+	return v.Enter(server+" "+held, func(context.Context) error {
+		seen, err := release()
+		if err != nil {
+			return err
+		}
+		v.cluster.Event(history.NewReleased(v.strike, server, history.State(held)))
+		v.Verified(history.EndHealed, server, seen)
+		return nil
+	}), nil
+}

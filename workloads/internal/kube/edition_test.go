@@ -1,0 +1,73 @@
+package kube
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"testing"
+)
+
+// answers is a program that says its version, and refuses one flag in the words of Kubernetes' programs.
+const answers = `#!/bin/sh
+case $1 in --nonsense=*) printf 'Usage: much\nError: unknown flag: --nonsense\n' >&2; exit 1 ;; esac
+echo Kubernetes v1.37.2
+`
+
+// Not in parallel: a program cannot be run while a process that was forked meanwhile has it open for writing.
+func TestWhatCannotRunIsRefusedBeforehand(t *testing.T) {
+	foreign := "\x7fELF\x02\x01\x01" + strings.Repeat("\x00", 9) +
+		"\x02\x00\x4b\x00" + strings.Repeat("\x00", 44) // of a VAX
+	for _, c := range []struct{ scheduler, flag, want string }{
+		{answers, "scheduler:v=2", ""},
+		{answers, "scheduler:nonsense=1", "--kube-flag: kube-scheduler refuses: unknown flag: --nonsense;"},
+		{"", "kwok:v=2", "there is no kube-scheduler in it"},
+		{foreign, "kwok:v=2", "exec format error; want programs for " + runtime.GOOS + "/" + runtime.GOARCH},
+		{"#!/bin/sh\necho hello\n", "kwok:v=2", `asked for its --version, says "hello"`},
+	} {
+		dir := t.TempDir()
+		all := map[string]string{APIServer: answers, Controller: answers, Scheduler: c.scheduler, Kwok: answers}
+		for name, text := range all {
+			if text == "" {
+				continue
+			}
+			if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o755); err != nil {
+				t.Fatal(err)
+			}
+		}
+		var flags Flags
+		if err := flags.Set(c.flag); err != nil {
+			t.Fatal(err)
+		}
+		found, err := (&Edition{dir: dir}).Prepare(t.Context(), flags, io.Discard)
+		if c.want == "" && (err != nil || found.Version != "v1.37.2") {
+			t.Errorf("found %+v, %v", found, err)
+		}
+		if said := fmt.Sprint(err); c.want != "" && (!strings.Contains(said, c.want) || strings.Contains(said, "\n")) {
+			t.Errorf("got %v, want one line with %q", err, c.want)
+		}
+	}
+}
+
+func TestTooLittleMemoryIsRefused(t *testing.T) {
+	t.Parallel()
+	if err := Fits(3, 3e9); err != nil {
+		t.Error(err)
+	}
+	if err := Fits(5, 3e9); err == nil || !strings.HasPrefix(err.Error(), "a control plane on 5 hosts needs 3.5") {
+		t.Errorf("got %v", err)
+	}
+}
+
+func FuzzFlag(f *testing.F) {
+	f.Add("apiserver:--v=2")
+	f.Fuzz(func(t *testing.T, s string) {
+		if flag, err := parseFlag(s); err == nil {
+			if again, err := parseFlag(flag.String()); err != nil || again != flag {
+				t.Errorf("%q is %v, which reads as %v, %v", s, flag, again, err)
+			}
+		}
+	})
+}

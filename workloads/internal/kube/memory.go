@@ -1,0 +1,27 @@
+package kube
+
+import (
+	"fmt"
+
+	"github.com/reckon-bench/reckon/reckon/amount"
+)
+
+// The memory that is needed, in bytes.
+const (
+	buildMemory = 4e9   // by the compiler and the linker
+	hostMemory  = 700e6 // by a member with the components beside it, and its kwok
+)
+
+// Fits returns an error unless so many bytes of memory are enough for a control plane beside so many members.
+func Fits(members int, free uint64) error {
+	what := fmt.Sprintf("a control plane on %d hosts", members)
+	return enough(what, float64(members)*hostMemory, free, "--number-nodes")
+}
+
+func enough(what string, need float64, free uint64, flag string) error {
+	if float64(free) >= need {
+		return nil
+	}
+	return fmt.Errorf("%s needs %s of memory, and %s are free: make room, or see %s",
+		what, amount.Size(need), amount.Size(float64(free)), flag)
+}
