@@ -165,10 +165,10 @@ func (o *observer) lease(t *thing, gone bool) {
 	if t.Meta.Name != Scheduler && t.Meta.Name != Controller || gone {
 		return
 	}
-	was := o.leases[t.Meta.Name]
-	if t.Spec.Holder == "" { // given back
-		t.Spec.Holder = was.Holder
+	if t.Spec.Holder == "" { // given back, which is no renewal though it has the time of one
+		return
 	}
+	was := o.leases[t.Meta.Name]
 	o.leases[t.Meta.Name] = t.Spec
 	if t.Spec.Holder == was.Holder {
 		return

@@ -22,6 +22,9 @@ func TestObserverRecordsChangesOnce(t *testing.T) {
 		mu.Lock()
 		defer mu.Unlock()
 		got = append(got, e.Subject+" "+string(e.Step)+" "+e.Detail)
+		if e.Detail == "n2" && e.Vacant() != time.Minute {
+			t.Errorf("nobody had renewed the lease for %v, want a minute", e.Vacant())
+		}
 	}}
 	o := observe(servers([]reckon.Member{m, m}, dial), env)
 	defer o.stop()
