@@ -32,7 +32,7 @@ postgresql:
   pg_hba: ["host all all all trust", "host replication all all trust"]
   authentication: {superuser: {username: postgres}, replication: {username: replicator}}
 END
-exec "$1/together" etcd --name "$2" --data-dir "$4/etcd" --log-level warn --initial-cluster "$5" \
+exec "$1/together" etcd --name "$2" --data-dir "$4/etcd" --log-level warn --pre-vote --initial-cluster "$5" \
 	--listen-peer-urls "http://$3:2380" --initial-advertise-peer-urls "http://$3:2380" \
 	--listen-client-urls "http://$3:2379" --advertise-client-urls "http://$3:2379" \
 	--election-timeout "$6" --heartbeat-interval "$(($6 / 10))" -- \

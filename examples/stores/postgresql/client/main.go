@@ -116,7 +116,7 @@ func (s *server) do(ctx context.Context, op program.Op) (*string, error) {
 // that ends the connection (FATAL) may have committed.
 func outcome(err error) error {
 	var refused *pgconn.PgError
-	if errors.As(err, &refused) && refused.Severity == "ERROR" || pgconn.SafeToRetry(err) {
+	if errors.As(err, &refused) && refused.SeverityUnlocalized == "ERROR" || pgconn.SafeToRetry(err) {
 		return program.NoEffect(err)
 	}
 	return err
@@ -140,11 +140,11 @@ func (x *servers) at(target string) (*server, error) {
 	}
 	connect := fmt.Sprintf("host=%s port=%s user=postgres dbname=postgres sslmode=disable "+
 		"connect_timeout=5 pool_max_conns=50", host, port)
-	pool, err := pgxpool.New(context.Background(), connect)
+	pool, err := newPool(connect)
 	if err != nil {
 		return nil, err
 	}
-	asks, err := pgxpool.New(context.Background(), connect)
+	asks, err := newPool(connect)
 	if err != nil {
 		return nil, err
 	}
@@ -153,6 +153,27 @@ func (x *servers) at(target string) (*server, error) {
 	}
 	x.all[target] = &server{target: target, pool: pool, asks: asks}
 	return x.all[target], nil
+}
+
+// newPool returns a pool whose statements are never cancelled. The library sends a cancel request for a statement that
+// it gives up, by a second connection, and a commit that waits for a standby then becomes visible without one.
+func newPool(connect string) (*pgxpool.Pool, error) {
+	config, err := pgxpool.ParseConfig(connect)
+	if err != nil {
+		return nil, err
+	}
+	config.BeforeConnect = func(_ context.Context, c *pgx.ConnConfig) error {
+		var dialled atomic.Bool
+		dial := c.DialFunc
+		c.DialFunc = func(ctx context.Context, network, address string) (net.Conn, error) {
+			if dialled.Swap(true) {
+				return nil, errors.New("statements are not cancelled")
+			}
+			return dial(ctx, network, address)
+		}
+		return nil
+	}
+	return pgxpool.NewWithConfig(context.Background(), config)
 }
 
 // primary returns the server that became the primary last: one that was paused may not know yet that it is
