@@ -1,4 +1,4 @@
-# The image of reckon: one static binary, and the examples. See docs/container.md.
+# The image of reckon: one static binary, the examples, and licences. See docs/container.md.
 #
 #   docker build -t reckon --build-arg VERSION=... .    compiles the binary in the image golang; results record that version
 #   make image                                          takes the binary that make build has built, and needs no registry
@@ -9,15 +9,13 @@ ARG GO_IMAGE=golang:1.26.8
 FROM scratch AS frame
 ARG VERSION=unreleased
 ARG REVISION=unknown
-ARG CREATED=unknown
 LABEL org.opencontainers.image.title="reckon" \
       org.opencontainers.image.description="Measures and verifies what a replicated store does while its network and processes fail" \
       org.opencontainers.image.source="https://github.com/reckon-bench/reckon" \
       org.opencontainers.image.documentation="https://github.com/reckon-bench/reckon/blob/main/docs/container.md" \
       org.opencontainers.image.licenses="Apache-2.0" \
       org.opencontainers.image.version="${VERSION}" \
-      org.opencontainers.image.revision="${REVISION}" \
-      org.opencontainers.image.created="${CREATED}"
+      org.opencontainers.image.revision="${REVISION}"
 ENV PATH=/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin HOME=/tmp
 # Results go to runs/ in the working directory: mount a directory of yours at /runs.
 WORKDIR /tmp
@@ -37,7 +35,8 @@ COPY go.mod go.sum ./
 RUN go mod download
 COPY . .
 RUN CGO_ENABLED=0 go build -trimpath -ldflags "-s -w -X github.com/reckon-bench/reckon/results/provenance.Release=${VERSION}" -o /built/bin/reckon ./cmd/reckon \
-    && tar -c --exclude=examples/raftkv/raftkv examples | tar -x --no-same-owner -C /built
+    && tar -c --exclude=examples/raftkv/raftkv examples | tar -x --no-same-owner -C /built \
+    && cp LICENSE /built/ && bash scripts/notices >/built/NOTICES
 
 FROM frame
 COPY --from=compile /built/ /

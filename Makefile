@@ -28,7 +28,7 @@ compile: ## compile everything, tests too, once for all targets that follow
 
 .PHONY: docker-build
 docker-build: ## build bin/reckon in a container that has Go, where this machine has none
-	$(DOCKER) run --rm -u "$$(stat -c %u:%g .)" -e HOME=/tmp -v "$$PWD":/src -w /src golang:1.26.8 make build
+	$(DOCKER) run --rm -u "$$(stat -c %u:%g .)" -e HOME=/tmp -v "$$PWD":/src -w /src golang:1.26.8 make build bin/NOTICES
 
 .PHONY: run
 run: build ## do the main job: WORDS and FLAGS change what (needs root, sudo or user namespaces)
@@ -168,25 +168,28 @@ test-netem: build ## run the kernel fabric's tests, and real clusters on it, in 
 
 IMAGE ?= reckon
 DOCKER ?= docker
-BUILD_IMAGE = $(DOCKER) build -q --target ready --build-arg VERSION=$(RELEASE) --build-arg REVISION=$(shell git rev-parse HEAD 2>/dev/null || echo unknown) --build-arg CREATED=$(shell date -u +%Y-%m-%dT%H:%M:%SZ)
+BUILD_IMAGE = $(DOCKER) build -q --target ready --build-arg VERSION=$(RELEASE) --build-arg REVISION=$(shell git rev-parse HEAD 2>/dev/null || echo unknown) --label org.opencontainers.image.created=$(shell date -u +%Y-%m-%dT%H:%M:%SZ)
 
 # Where there is no Go, a bin/reckon that is there will do.
 BINARY = $(if $(shell command -v $(GO)),build,bin/reckon)
 bin/reckon:
 	@echo "there is neither Go here nor bin/reckon: make docker-build builds that in a container" >&2; exit 1
 
+bin/NOTICES: go.mod scripts/notices
+	mkdir -p bin && GO='$(GO)' scripts/notices >$@.part && mv $@.part $@
+
 .PHONY: image
-image: $(BINARY) ## build the container image: the binary and examples (needs a Docker engine, no registry)
-	rm -rf bin/image && mkdir -p bin/image/bin && cp bin/reckon bin/image/bin/ && tar -c --exclude=examples/raftkv/raftkv examples | tar -x --no-same-owner -C bin/image
+image: $(BINARY) bin/NOTICES ## build the container image: the binary and examples (needs a Docker engine, no registry)
+	rm -rf bin/image && mkdir -p bin/image/bin && cp bin/reckon bin/image/bin/ && cp LICENSE bin/NOTICES bin/image/ && tar -c --exclude=examples/raftkv/raftkv examples | tar -x --no-same-owner -C bin/image
 	$(BUILD_IMAGE) --build-arg ROOT=bin/image -t $(IMAGE) .
 
 .PHONY: image-debug
-image-debug: $(BINARY) ## build the image with a shell, ping, etcdctl and tcpdump beside it (needs those of this machine, a Debian)
+image-debug: $(BINARY) bin/NOTICES ## build the image with a shell, ping, etcdctl and tcpdump beside it (needs those of this machine, a Debian)
 	scripts/image-root bin/image-debug
 	$(BUILD_IMAGE) --build-arg ROOT=bin/image-debug -t $(IMAGE)-debug .
 
 .PHONY: image-kibishii
-image-kibishii: $(BINARY) ## build the image of deploy/kibishii: workers, their etcd, and the scripts that command them
+image-kibishii: $(BINARY) bin/NOTICES ## build the image of deploy/kibishii: workers, their etcd, and the scripts that command them
 	scripts/image-root bin/image-kibishii kibishii
 	$(BUILD_IMAGE) --build-arg ROOT=bin/image-kibishii -t $(IMAGE)-kibishii .
 
@@ -211,7 +214,7 @@ test-kubernetes: build ## run a Kubernetes control plane while its etcd fails, a
 	scripts/test-kubernetes $(KUBERNETES)
 
 .PHONY: test-docker-build
-test-docker-build: build ## build the image from the source alone, as docker build does in a fresh clone
+test-docker-build: build bin/NOTICES ## build the image from the source alone, as docker build does in a fresh clone
 	DOCKER=$(DOCKER) scripts/test-docker-build
 
 .PHONY: test-examples
@@ -221,7 +224,7 @@ test-examples: build ## test and build a store that reckon does not know, and ru
 	scripts/run bin/reckon program simple uniform leader --program examples/program/raftkv.yaml --duration 12s --rate 50 --link-latency 1ms
 
 .PHONY: test-stores
-test-stores: build ## run ZooKeeper, NATS, Redis and PostgreSQL under faults (needs their packages, which .ci/run installs; some four minutes)
+test-stores: build ## run ZooKeeper, NATS, Redis and PostgreSQL under faults, and Redis from a Debian 13 and an image (needs what .ci/run installs)
 	cd examples/stores && $(GO) vet ./... && $(GO) test ./...
 	scripts/test-stores
 
@@ -238,11 +241,11 @@ cross: ## build for amd64 and arm64, and the pure packages for macOS and Windows
 
 PREFIX ?= /usr/local
 .PHONY: install
-install: build ## install reckon with its manual pages, completions, documentation and examples below PREFIX (/usr/local)
+install: build bin/NOTICES ## install reckon with its manual pages, completions, documentation and examples below PREFIX (/usr/local)
 	scripts/install bin/reckon $(DESTDIR)$(PREFIX)
 
 .PHONY: release
-release: ## make dist/: archives and Debian packages for amd64 and arm64, with checksums and lists of their parts
+release: bin/NOTICES ## make dist/: archives and Debian packages for amd64 and arm64, with checksums and lists of their parts
 	GO='$(GO)' RELEASE='$(RELEASE)' LDFLAGS='$(LDFLAGS)' scripts/release
 
 .PHONY: test-packages
