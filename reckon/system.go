@@ -52,6 +52,11 @@ type Command struct {
 	// User is the machine's user as whom the program runs; "" is root, or whoever started reckon. All that
 	// root has belongs to that user, as far as the program sees.
 	User string
+	// Root is the directory that the program has as its file system, and which has Path and User; "" is the
+	// machine's. The program then has no other variables than Env, and of the machine's files only its data
+	// directory and Shared.
+	Root   string
+	Shared []string
 }
 
 // Status is a member's answer to a status request.
@@ -292,6 +297,7 @@ type Prepared struct {
 	// it does not need the flag.
 	Renamed map[string]string `json:"renamed_flags,omitempty"`
 	Dir     string            `json:"dir,omitempty"`  // of other programs that were built for it
+	Root    string            `json:"root,omitempty"` // the file system that has Path, unless that is the machine's
 	Next    *Prepared         `json:"next,omitempty"` // the program that a fault has members switch to
 	// Front has the programs of the workload's servers before the store. Word is the value of the flag that named
 	// them, exact, and Path their directory.

@@ -6,10 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"maps"
-	"os"
-	"os/exec"
-	"os/user"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -33,6 +31,8 @@ func init() {
 			flags.FailureTimeoutVar(fs, &p.electionTimeout)
 			fs.Var(&p.description, "program", "the YAML file that describes the system program, or the name of a store that comes with reckon; "+manual.Page("systems")+" has its keys")
 			fs.Var(&p.set, "program-set", "the value of one of the description's settings, as name=value; may be repeated")
+			fs.Var(&p.root, "program-root", "a directory that members have as their file system, such as debootstrap makes; it is not changed")
+			fs.StringVar(&p.image, "program-image", "", "an image of the local Docker engine that members have as their file system")
 			return p
 		},
 	})
@@ -42,8 +42,11 @@ func init() {
 type program struct {
 	description     description
 	set             assignments // of the description's settings
+	root            directory
+	image           string
 	electionTimeout time.Duration
 	found           reckon.Prepared
+	files           fileSystem // of the members, as it was found
 	seen            seenFields
 	fromZero        atomic.Bool // a leader had the term 0, which stands for none in a reckon.Status: all count one more
 }
@@ -52,6 +55,9 @@ type program struct {
 func (p *program) Validate(reckon.Setting) error {
 	if len(p.description.Command) == 0 {
 		return errors.New("wants a description of the store: --program FILE.yaml (" + manual.Page("systems") + ")")
+	}
+	if p.root != "" && p.image != "" {
+		return errors.New("--program-root and --program-image: want one of them")
 	}
 	known := slices.Sorted(maps.Keys(p.description.Settings))
 	for _, s := range p.set {
@@ -66,41 +72,68 @@ func (p *program) Validate(reckon.Setting) error {
 	return nil
 }
 
-// Prepare finds what the store needs on this machine, and builds the programs that the description has
-// built.
-func (p *program) Prepare(ctx context.Context, progress io.Writer) (*reckon.Prepared, error) {
+// Prepare finds what the store needs, and builds the programs that the description has built.
+func (p *program) Prepare(ctx context.Context, progress io.Writer) (_ *reckon.Prepared, err error) {
+	if p.files, err = p.fileSystem(ctx, progress); err != nil {
+		return nil, err
+	}
 	if err := cmp.Or(p.needs(), p.knowsUser()); err != nil {
 		return nil, err
 	}
-	found := reckon.Prepared{Word: "program"}
-	var err error
-	if found.Dir, err = buildPrograms(ctx, p.sources(), progress); err != nil {
+	p.found = reckon.Prepared{Word: "program", Root: p.files.root}
+	if p.found.Dir, err = buildPrograms(ctx, p.sources(), progress); err != nil {
 		return nil, err
 	}
-	p.found = found
-	if _, err := find("client", p.fill().Replace(p.description.Client[0])); err != nil {
+	if _, _, err := find(fileSystem{}, "client", p.fill().Replace(p.description.Client[0])); err != nil {
 		return nil, err
 	}
-	if found.Path, err = find("command", p.fill().Replace(p.description.Command[0])); err != nil {
+	in, name := p.files, p.fill().Replace(p.description.Command[0])
+	if slices.ContainsFunc(p.shared(p.fill()), func(path string) bool { return strings.HasPrefix(name+"/", path+"/") }) {
+		in = fileSystem{}
+	}
+	var file string
+	if p.found.Path, file, err = find(in, "command", name); err != nil {
 		return nil, err
 	}
-	if found.SHA256, err = hashFile(found.Path); err != nil {
+	if p.found.SHA256, err = hashFile(file); err != nil {
 		return nil, err
 	}
-	p.found = found
 	return &p.found, nil
 }
 
-// needs returns an error that names the packages of what is missing here.
+// fileSystem returns the one in which members run. A flag goes before the description.
+func (p *program) fileSystem(ctx context.Context, progress io.Writer) (fileSystem, error) {
+	if p.image != "" {
+		files, err := openImage(ctx, p.image, progress)
+		if err != nil {
+			err = fmt.Errorf("--program-image %s: %w", p.image, err)
+		}
+		return files, err
+	}
+	if root := cmp.Or(string(p.root), p.description.Root); root != "" {
+		return openRoot(root)
+	}
+	return fileSystem{}, nil
+}
+
+// shared returns the machine's files that members see in a root of their own.
+func (p *program) shared(fill *strings.Replacer) (all []string) {
+	for _, path := range append([]string{"{bin}"}, p.description.Share...) {
+		if path = fill.Replace(path); path != "" {
+			all = append(all, path)
+		}
+	}
+	return all
+}
+
+// needs returns an error that names the packages of what is missing.
 func (p *program) needs() error {
 	var missing, packages []string
 	for _, name := range slices.Sorted(maps.Keys(p.description.Needs)) {
 		file := p.fill().Replace(name)
-		_, err := os.Stat(file)
-		if !filepath.IsAbs(file) {
-			_, err = exec.LookPath(file)
-		}
-		if err != nil {
+		if err := p.files.has(file); errors.Is(err, fs.ErrPermission) {
+			return fmt.Errorf("the store needs %s: %w; run as root, or as the owner of the files", file, err)
+		} else if err != nil {
 			missing, packages = append(missing, file), append(packages, p.description.Needs[name])
 		}
 	}
@@ -108,16 +141,17 @@ func (p *program) needs() error {
 		return nil
 	}
 	slices.Sort(packages)
-	return fmt.Errorf("the store needs %s: apt-get install %s", strings.Join(missing, ", "), strings.Join(slices.Compact(packages), " "))
+	what, install := strings.Join(missing, ", "), "apt-get install "+strings.Join(slices.Compact(packages), " ")
+	if p.files.root != "" {
+		return fmt.Errorf("the store needs %s in %s: %s there", what, cmp.Or(p.image, p.files.root), install)
+	}
+	return fmt.Errorf("the store needs %s: %s", what, install)
 }
 
-// knowsUser returns an error if members are to run as a user that this machine does not have.
+// knowsUser returns an error if members are to run as a user that their file system does not have.
 func (p *program) knowsUser() error {
-	if p.description.User == "" {
-		return nil
-	}
-	if _, err := user.Lookup(p.description.User); err != nil {
-		return fmt.Errorf("--program: user: this machine has no user %s: it comes with the store's package, or name another", p.description.User)
+	if name := p.description.User; name != "" && !p.files.knows(name) {
+		return fmt.Errorf("--program: user: %s has no user %s: it comes with the store's package, or name another", p.files, name)
 	}
 	return nil
 }
@@ -131,17 +165,26 @@ func (p *program) sources() map[string]string {
 	return all
 }
 
-// find returns the absolute path of the program that a key of the description names.
-func find(key, name string) (string, error) {
-	path, err := exec.LookPath(name)
-	if err != nil {
-		return "", fmt.Errorf("--program: %s: %w; want a program on the PATH, {here}/FILE beside the description, or {bin}/NAME of build", key, err)
+// find returns the absolute path that the program which a key of the description names has in the file system, and
+// where this process finds its file.
+func find(in fileSystem, key, name string) (path, file string, err error) {
+	if path, err = in.lookPath(name); err != nil {
+		return "", "", fmt.Errorf("--program: %s: %w; want a program on the PATH, {here}/FILE beside the description, or {bin}/NAME of build", key, err)
 	}
-	return filepath.Abs(path)
+	if err := in.runs(path); err != nil {
+		return "", "", fmt.Errorf("--program: %s: %w", key, err)
+	}
+	file, err = in.outside(path)
+	return path, file, err
 }
 
 // Use has Command run the program that was found.
-func (p *program) Use(found reckon.Prepared) { p.found = found }
+func (p *program) Use(found reckon.Prepared) {
+	p.found, p.files = found, fileSystem{root: found.Root}
+	if p.image != "" {
+		p.files = unpacked(found.Root)
+	}
+}
 
 // Command fills the member's command line in.
 func (p *program) Command(m reckon.Member, peers []reckon.Member) reckon.Command {
@@ -153,6 +196,9 @@ func (p *program) Command(m reckon.Member, peers []reckon.Member) reckon.Command
 		return strings.ReplaceAll(p.of(m).Replace(text), "{peers}", strings.Join(list, ","))
 	}
 	c := reckon.Command{Path: cmp.Or(p.found.Path, fill(p.description.Command[0])), User: p.description.User}
+	if p.files.root != "" {
+		c.Root, c.Shared, c.Env = p.files.root, p.shared(p.of(m)), p.files.environment()
+	}
 	for _, arg := range p.description.Command {
 		c.Args = append(c.Args, fill(arg))
 	}
@@ -202,10 +248,16 @@ func (p *program) Guarantees(check string) bool {
 	return slices.ContainsFunc(p.description.Guarantees, func(name string) bool { return slices.Contains(promises[name], check) })
 }
 
-// Version is for the record: the store's name, with the settings that were given.
+// Version is for the record: the store's name, with the settings that were given, and its file system.
 func (p *program) Version() (string, error) {
 	if p.description.Name == "" { // as recorded by earlier releases
 		return "program " + strings.Join(p.description.Command, " "), nil
 	}
-	return strings.TrimSpace(p.description.Name + " " + p.set.String()), nil
+	version := strings.TrimSpace(p.description.Name + " " + p.set.String())
+	if root := cmp.Or(string(p.root), p.description.Root); p.image != "" {
+		version += " in " + p.image
+	} else if root != "" {
+		version += " in " + filepath.Base(root)
+	}
+	return version, nil
 }

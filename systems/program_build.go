@@ -52,12 +52,12 @@ func buildPrograms(ctx context.Context, sources map[string]string, progress io.W
 	defer unlock()
 	if _, err := os.Stat(dir); err == nil {
 		now := time.Now()
-		return dir, os.Chtimes(dir, now, now) // it is in use: see sweepPrograms
+		return dir, os.Chtimes(dir, now, now) // it is in use: see sweepUnused
 	}
 	if _, err := exec.LookPath("go"); err != nil {
 		return "", fmt.Errorf("building %s needs a Go toolchain, and there is no go on the PATH", strings.Join(names, ", "))
 	}
-	sweepPrograms(cache.Dir)
+	sweepUnused(cache.Dir)
 	fmt.Fprintf(progress, "building %s, once; kept in %s\n", strings.Join(names, ", "), dir)
 	m, err := cache.Module(ctx, "programs")
 	if err != nil {
@@ -184,12 +184,11 @@ func buildProgram(ctx context.Context, m *workshop.Module, source, path string) 
 	return m.Build(ctx, what, path)
 }
 
-// unused is how long programs are kept that no run has used.
+// unused is how long programs and images are kept that no run has used.
 const unused = 60 * 24 * time.Hour
 
-// sweepPrograms removes programs that have not been used for long: an edited client leaves one behind for each
-// edit.
-func sweepPrograms(cache string) {
+// sweepUnused removes what has not been used for long: an edited client leaves a program behind for each edit.
+func sweepUnused(cache string) {
 	all, _ := filepath.Glob(filepath.Join(cache, "*")) // the pattern is well formed
 	for _, path := range all {
 		if info, err := os.Stat(path); err == nil && time.Since(info.ModTime()) > unused {

@@ -31,7 +31,11 @@ type description struct {
 	Needs map[string]string `yaml:"needs" json:"needs,omitempty"`
 	// Build has the source of each Go program that {bin} is to have; see buildPrograms.
 	Build map[string]string `yaml:"build" json:"build,omitempty"`
-	// User is the machine's user as whom members run.
+	// Root is the directory that members have as their file system, in place of the machine's.
+	Root string `yaml:"root" json:"root,omitempty"`
+	// Share has the machine's files that members see in a root, beside {dir} and {bin}; see locate.
+	Share []string `yaml:"share" json:"share,omitempty"`
+	// User is the user as whom members run.
 	User string `yaml:"user" json:"user,omitempty"`
 	// Command is the program of a member, and its arguments.
 	Command []string `yaml:"command" json:"command"`
@@ -118,7 +122,9 @@ func (d *description) Set(s string) error {
 	if err != nil {
 		return fmt.Errorf("%v", err)
 	}
-	read.locate(here)
+	if here != "" {
+		read.locate(here)
+	}
 	*d = read
 	return nil
 }
@@ -188,6 +194,8 @@ func (d *description) entries() (all []entry) {
 	for _, name := range slices.Sorted(maps.Keys(d.Build)) {
 		add("build."+name, slices.Concat([]string{"{here}"}, own), d.Build[name])
 	}
+	add("root", []string{"{here}"}, d.Root)
+	add("share", slices.Concat([]string{"{here}", "{name}", "{number}"}, own), d.Share...)
 	add("client", slices.Concat(ofFile, []string{"{targets}"}, own), d.Client...)
 	asked := slices.Concat(ofMember, own)
 	add("peer", asked, d.Peer)
@@ -262,8 +270,24 @@ func (d *description) dialable() error {
 	return nil
 }
 
-// locate fills {here} in, the directory of the file.
+// beside matches the path of a file that comes with a description.
+var beside = regexp.MustCompile(`\{here\}[^\s,:;"']*`)
+
+// locate fills {here} in, the directory of the file. What a member's command names by it is shared.
 func (d *description) locate(here string) {
+	for _, value := range slices.Concat(d.Command, slices.Sorted(maps.Values(d.Environment))) {
+		d.Share = append(d.Share, beside.FindAllString(value, -1)...)
+	}
+	absolute := func(path string) string {
+		if path == "" || filepath.IsAbs(path) || strings.HasPrefix(path, "{here}") {
+			return strings.ReplaceAll(path, "{here}", here)
+		}
+		return filepath.Join(here, path)
+	}
+	d.Root = absolute(d.Root)
+	for i := range d.Share {
+		d.Share[i] = absolute(d.Share[i])
+	}
 	for _, list := range [][]string{d.Command, d.Client, d.Status.Command} {
 		for i := range list {
 			list[i] = strings.ReplaceAll(list[i], "{here}", here)

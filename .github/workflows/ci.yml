@@ -77,6 +77,8 @@ jobs:
           go-version-file: go.mod
       - name: Run each of them under faults
         run: .ci/run test-stores
+        env:
+          RECKON_TEST_WITHOUT: a Docker engine # the container has none
 
   kubernetes: # a control plane while its etcd fails; it is compiled once for each version of Go and of what builds it
     runs-on: ubuntu-24.04

@@ -199,7 +199,10 @@ func (w *worker) try(ctx context.Context, x Image, path string) (r Result, err e
 	defer log.Close()
 	last := lastwords.New(log)
 	c := system.Command(m, []reckon.Member{m})
-	p, err := w.host.Start(host.Command{Path: c.Path, Args: c.Args, Env: c.Env, User: c.User, Dir: m.Dir, Stdout: last, Stderr: last})
+	p, err := w.host.Start(host.Command{
+		Path: c.Path, Args: c.Args, Env: c.Env, User: c.User, Root: c.Root, Shared: c.Shared,
+		Dir: m.Dir, Stdout: last, Stderr: last,
+	})
 	if err != nil {
 		return r, errors.Join(err, v.Close())
 	}

@@ -28,6 +28,11 @@ type Command struct {
 	Stderr io.Writer
 	// ExtraFiles are open in the process from descriptor 3 on.
 	ExtraFiles []*os.File
+	// Root is the directory that the process has as its file system, below a writable layer that ends with it; ""
+	// is this process's. Path and User are looked up there, and Env is its whole environment. Of this process's
+	// files it sees /proc, /sys, /dev, Dir and Shared. All are absolute paths, and Root has no symbolic links.
+	Root   string
+	Shared []string
 	// Main: the host is there for it, so what pauses, resumes or kills it does so to all processes on the host
 	// that were not started by themselves, even if they have left its process group.
 	Main bool
@@ -61,15 +66,24 @@ func (h *Host) Start(c Command) (*Process, error) {
 }
 
 func (h *Host) start(c Command) (*Process, error) {
-	cmd, err := c.cmd()
+	var cmd *exec.Cmd
+	fork := func() (err error) {
+		if cmd, err = c.cmd(); err != nil {
+			return err
+		}
+		return cmd.Start()
+	}
+	// The child inherits the namespaces of the thread that forks it, and dies with that thread.
+	err := h.Do(func() error {
+		if c.Root == "" {
+			return fork()
+		}
+		return inRoot(c.Root, append([]string{c.Dir}, c.Shared...), fork)
+	})
 	if err != nil {
 		return nil, err
 	}
 	p := &Process{host: h, name: c.name() + " on " + h.name, main: c.Main, cmd: cmd, done: make(chan struct{})}
-	// The child inherits the namespace of the thread that forks it, and dies with that thread.
-	if err := h.Do(cmd.Start); err != nil {
-		return nil, err
-	}
 	stopped := make(chan bool, 1)
 	ended := make(chan struct{})
 	go func() { stopped <- c.Own && endIfStopped(p.PID(), ended, func() { _ = p.signal(unix.SIGKILL) }) }()
@@ -130,10 +144,14 @@ func (c Command) cmd() (*exec.Cmd, error) {
 			return nil, err
 		}
 	}
+	env := []string{}
+	if c.Root == "" {
+		env = os.Environ()
+	}
 	return &exec.Cmd{
 		Path:        path,
 		Args:        c.Args,
-		Env:         append(os.Environ(), c.Env...),
+		Env:         append(env, c.Env...),
 		Dir:         c.Dir,
 		Stdin:       c.Stdin,
 		Stdout:      c.Stdout,

@@ -193,6 +193,9 @@ func bring(m *vm.Machine, found *reckon.Prepared) error {
 	if found == nil {
 		return nil
 	}
+	if found.Root != "" {
+		return errors.New("the lab has no room for a store's own file system: run it without --lab")
+	}
 	m.Files = map[string][]byte{}
 	there := *found
 	if found.Next != nil {

@@ -32,6 +32,9 @@ func New(group string) *cobra.Command {
 	return suite.New(parent, newCheck())
 }
 
+// ownFiles are the flags that give members a file system of their own.
+var ownFiles = []string{"program-root", "program-image"}
+
 func newCheck() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "check <file or name>", Short: "Start the store's members, ask them for their state, write and read, and name the key that is wrong",
@@ -42,11 +45,18 @@ Exit status: 0, or 1 if something does not work; 2 if nothing was started.`,
 		Args: cobra.ExactArgs(1),
 	}
 	set := cmd.Flags().StringArray("program-set", nil, "the value of one of the description's settings, as name=value; may be repeated")
+	cmd.Flags().String("program-root", "", "a directory that members have as their file system")
+	cmd.Flags().String("program-image", "", "an image of the local Docker engine that members have as their file system")
 	timeout := cmd.Flags().Duration("failure-timeout", 0, "the election timeout, which the description may use (default that of runs)")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		given := plan.Flags{"program": args}
 		if len(*set) > 0 {
 			given["program-set"] = *set
+		}
+		for _, name := range ownFiles {
+			if f := cmd.Flags().Lookup(name); f.Changed {
+				given[name] = []string{f.Value.String()}
+			}
 		}
 		if *timeout != 0 {
 			given["failure-timeout"] = []string{timeout.String()}
@@ -89,6 +99,12 @@ func check(given plan.Flags) error {
 	case err != nil:
 		return err
 	}
-	fmt.Println("It works. A run: reckon program simple uniform leader --program " + results.Quote(given["program"][0]))
+	run := "reckon program simple uniform leader"
+	for _, name := range append([]string{"program", "program-set"}, ownFiles...) {
+		for _, value := range given[name] {
+			run += " --" + name + " " + results.Quote(value)
+		}
+	}
+	fmt.Println("It works. A run: " + run)
 	return nil
 }

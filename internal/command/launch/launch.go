@@ -20,6 +20,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/child"
+	"github.com/reckon-bench/reckon/reckon/host"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/trigger"
 	"github.com/reckon-bench/reckon/reckon/uprobe"
@@ -63,6 +64,9 @@ func Prepare(p *plan.Plan) error {
 	if ctx.Err() != nil {
 		return exit.Harness(fmt.Errorf("prepare %s: interrupted; nothing was started", p.Words.System))
 	}
+	if err == nil && p.Prepared != nil && p.Prepared.Root != "" {
+		err = host.TryRoot(p.Prepared.Root)
+	}
 	return cmp.Or(err, probed(p))
 }
 
@@ -72,7 +76,11 @@ func probed(p *plan.Plan) error {
 		if s.Once.Kind != trigger.Uprobe {
 			continue
 		}
-		path, err := uprobe.Own(p.System.Command(p.Members[0], p.Members).Path)
+		command := p.System.Command(p.Members[0], p.Members)
+		if command.Root != "" {
+			return fmt.Errorf("fault %s, once %s: want a program of this machine, not one in a root of its own", s.Fault, s.Once)
+		}
+		path, err := uprobe.Own(command.Path)
 		if err == nil {
 			_, err = uprobe.Find(path, s.Once.Name)
 		}

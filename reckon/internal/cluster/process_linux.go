@@ -30,7 +30,10 @@ func (n *node) start() error {
 		return fmt.Errorf("start %s: %w", n.Name(), err)
 	}
 	cmd := n.system.Command(n.member, c.Members)
-	command := host.Command{Path: cmd.Path, Args: cmd.Args, Env: cmd.Env, User: cmd.User, Dir: n.member.Dir, Stdout: n.log, Stderr: n.log, Main: true}
+	command := host.Command{
+		Path: cmd.Path, Args: cmd.Args, Env: cmd.Env, User: cmd.User, Root: cmd.Root, Shared: cmd.Shared,
+		Dir: n.member.Dir, Stdout: n.log, Stderr: n.log, Main: true,
+	}
 	if len(n.groups) > 0 {
 		args, opened, err := cgroup.Enter(n.groups, cmd.Path, cmd.Args)
 		if err != nil {
