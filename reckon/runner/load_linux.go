@@ -15,12 +15,12 @@ import (
 // to the cluster is no part of a plan.
 func (s *Session) Load(ctx context.Context, p *plan.Plan) error {
 	r := s.run
-	if r.steps.Loaded() {
+	if r.conductor.Loaded() {
 		return errors.New("a session has one load, and this one had it")
 	}
 	own := *p
 	own.Members = r.plan.Members // which know where their data are
-	r.plan, r.steps.Plan, r.fleet.Plan = &own, &own, &own
+	r.plan, r.conductor.Plan, r.fleet.Plan = &own, &own, &own
 	if err := r.fleet.Start(); err != nil {
 		return err
 	}
@@ -32,7 +32,7 @@ func (s *Session) Load(ctx context.Context, p *plan.Plan) error {
 	if err := r.preload(ctx); err != nil {
 		return fmt.Errorf("write what the load needs: %w", err)
 	}
-	_, err := r.steps.Begin()
+	_, err := r.conductor.Begin()
 	return err
 }
 
@@ -50,10 +50,10 @@ func (s *Session) EndLoad(ctx context.Context) (healed string, err error) {
 	defer cancel()
 	healed = r.cluster.Undo(owed, clusterstate.ByHand)
 	r.recordLinks(owed)
-	if settled, err := r.steps.Settle(owed); err != nil || !settled {
+	if settled, err := r.conductor.Settle(owed); err != nil || !settled {
 		return healed, errors.Join(err, fmt.Errorf("the cluster did not settle within %v", r.plan.Bounds.Settle))
 	}
-	return healed, r.steps.Final(ctx, true)
+	return healed, r.conductor.Final(ctx, true)
 }
 
 // Unanswered returns how many operations of the load the member did not answer.

@@ -4,21 +4,27 @@
 //
 // # What to read first
 //
-// Run, which lists the steps; conducted, which says what each does; and Run.steps of
+// Run, which lists the steps; conducted, which has the function of each; and Run.steps of
 // reckon/internal/conductor, which has their order for every kind of run.
 //
 // # Where things are
 //
 //	run_linux.go        what the steps up to the load do
-//	maintain_linux.go   compaction, defragmentation and hashes during the load
+//	maintain_linux.go   compaction and defragmentation during the load; hashes, also the last
 //	settle_linux.go     when a cluster has settled
-//	account_linux.go    what members are asked at the end: their changes, and hashes of their state
+//	account_linux.go    what members are asked at the end (collect)
 //	workers_linux.go    workloads with processes of their own
 //	session_linux.go    the prompt; load_linux.go has its load
 //
 // The parts that they use are in reckon/internal: testbed (hosts, links and disks), cluster (members, and what
 // faults do to them), nemesis (when faults strike), links (partitions and their verification), fleet and driver
 // (the load), journal (the record).
+//
+// # Another step after the load
+//
+// A question to the settled cluster is a call in collect (account_linux.go). What a store answers it by is an
+// interface in reckon/system.go with a field in reckon/abilities.go, and the answer is an event of
+// reckon/history/facts.go. Only a new phase changes the conductor, and phaseNames in results/premise/phases.go.
 //
 // # How to test only this
 //
@@ -72,10 +78,11 @@ type (
 //  2. probe:   the links are measured
 //  3. start:   a process for every member, a load driver for every client
 //  4. ready:   every member answers and one of them leads; then workloads that have workers of their own start them
-//  5. preload: what must be in the store before the load
-//  6. load, while the nemesis strikes
-//  7. release: whatever is still in effect is healed, while the last operations end (drain); the links' counters are recorded
-//  8. settle:  every member serves clients that use it alone, and the same leader has led for two election timeouts; where that does not come about, nothing follows
+//  5. preload: what must be in the store before the load; then the member that is to lead is made the leader
+//  6. load:    operations are sent, while the nemesis injects faults
+//  7. drain:   faults still in effect are healed, while the last operations end; the links' counters are recorded
+//  8. settle:  every member serves clients that use it alone, and the same leader has led for two election
+//     timeouts; where that does not come about, nothing follows
 //  9. final:   workers do the last of their work; every key is read through every member
 //  10. collect: the store's own account of its past, its replicas' hashes
 //
@@ -87,7 +94,7 @@ func Run(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(Prog
 	r, ctx := newRun(ctx, p, rec, watch)
 	defer func() { err = r.finish(err) }()
 
-	return r.steps.Carry(ctx)
+	return r.conductor.Carry(ctx)
 }
 
 // conducted returns the steps of a cluster that reckon starts.
@@ -116,16 +123,16 @@ func (recorded) Is(target error) bool { return target == ErrRecorded }
 
 // run is a plan that is being carried out: the parts that its steps use.
 type run struct {
-	steps    *conductor.Run
-	plan     *plan.Plan
-	journal  *journal.Journal
-	fate     *journal.Fate
-	bed      *testbed.Testbed
-	prober   *links.Prober
-	verifier *links.Verifier
-	fleet    *fleet.Fleet
-	workers  workers
-	account  account
+	conductor *conductor.Run
+	plan      *plan.Plan
+	journal   *journal.Journal
+	fate      *journal.Fate
+	bed       *testbed.Testbed
+	prober    *links.Prober
+	verifier  *links.Verifier
+	fleet     *fleet.Fleet
+	workers   workers
+	account   account
 
 	// Each of these is made of those above it, and knows none below it.
 	monitor       *clusterstate.Monitor
@@ -160,7 +167,7 @@ func newRun(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(P
 	})
 	r.life, r.stop = context.WithCancel(context.WithoutCancel(ctx))
 	r.background.Go(func() { r.journal.Show(r.life, watch) })
-	r.steps = r.conducted()
+	r.conductor = r.conducted()
 	return r, ctx
 }
 
@@ -324,7 +331,8 @@ func (r *run) recordLinks(ctx context.Context) {
 	}
 }
 
-// finish ends every process and returns errors of the record itself.
+// finish ends every process and returns errors of the record itself. The monitor ends first, so that the end of
+// members is no outage; all that records ends before the journal, and the hosts go last.
 func (r *run) finish(err error) error {
 	defer r.fate.Abort(nil)
 	r.endAccount()

@@ -166,7 +166,7 @@ func neverSettles(t *testing.T, answers, want string) {
 			}
 		})
 	})
-	settled, err := r.steps.Settle(ctx)
+	settled, err := r.conductor.Settle(ctx)
 	if settled || err != nil {
 		t.Fatalf("it settled: %v, %v", settled, err)
 	}

@@ -32,7 +32,7 @@ func Attempt(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(
 func debug(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(Progress), ready func(*run, context.Context) error, use func(context.Context, *Session)) (err error) {
 	r, ctx := newRun(ctx, p, rec, watch)
 	defer func() { err = r.finish(err) }()
-	return r.steps.Prepare(ctx, r.build, func(context.Context) error { return r.startMembers() }, func(ctx context.Context) error { return ready(r, ctx) },
+	return r.conductor.Prepare(ctx, r.build, func(context.Context) error { return r.startMembers() }, func(ctx context.Context) error { return ready(r, ctx) },
 		func(ctx context.Context) error {
 			r.journal.Phase("debug")
 			use(ctx, &Session{Notes: r.unnamed, run: r})

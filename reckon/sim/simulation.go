@@ -19,14 +19,16 @@
 //	simulate atlas             the commands
 //	internal/loop              the queue of events, and the only clock
 //	internal/world             hosts, links and clients put together, and the steps of a run
-//	internal/face              those calls as text, for scenarios, faults and the prompt. A new trouble of disks:
-//	                           its method in disk/face.go and its name in internal/face/disk.go; for a fault word
-//	                           also its kind in reckon/disk/trouble.go, and a case in internal/cluster/disk.go
+//	internal/face              those calls as text, for scenarios, faults and the prompt
 //	internal/cluster           the world as faults see it: reckon.Cluster
 //	internal/scenario          scenarios from files, and random trials
 //	internal/shrink            makes a failing scenario smaller
 //	internal/coverage trace    what trials exercised; a picture of the messages
 //	internal/wal kv jitter     parts of simulated etcd
+//
+// A new trouble of disks has its method in disk/face.go, its effect in disk/disk.go, and its name in
+// internal/face/disk.go. A fault word also needs a kind in reckon/disk/trouble.go, a case in internal/cluster/disk.go
+// and a file in faults/; real disks suffer it in reckon/blockdev and reckon/volume.
 //
 // # How to test only this
 //

@@ -42,7 +42,7 @@ type Run struct {
 	Settled func(context.Context) (history.Event, error)
 	// Finish has workers end their work before the final reads; nil without workers.
 	Finish func(context.Context) error
-	// Reads says through which members the final reads go; those of this Run are filled in.
+	// Reads says through which members the final reads go; Final sets its Plan and Journal.
 	Reads func() finals.Config
 	// Collect collects what the store knows of its past.
 	Collect func(ctx context.Context, settled bool) error
@@ -50,10 +50,10 @@ type Run struct {
 	loaded bool // the load has begun
 }
 
-// After is what is left of the faults and of other work when the load ends.
+// After is what is left of the faults and of other work when the load ends. Both functions are required.
 type After struct {
 	Heal func(context.Context) error // ends faults still in effect, while clients wait for their last answers
-	Wait func() error                // returns when all other work has ended, whose context has by then
+	Wait func() error                // waits for all other work, after the context of During has ended
 }
 
 // Carry carries out the steps, and records how they ended where that was before their time. An error means that the
@@ -79,7 +79,11 @@ func (r *Run) ended(ctx context.Context, err error) error {
 	switch {
 	case err != nil && r.interrupted(ctx, err):
 		if r.Fate.Err() == nil {
-			r.Journal.Event(history.NewInterrupted("before the load, " + journal.CutShort(ctx)))
+			when := "before the load, "
+			if r.loaded {
+				when = ""
+			}
+			r.Journal.Event(history.NewInterrupted(when + journal.CutShort(ctx)))
 		}
 		return nil
 	case err != nil && r.Fate.Err() == nil:
