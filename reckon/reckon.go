@@ -2,7 +2,7 @@
 // store does while its network, its disks and its processes fail. To write a system, a topology, a
 // workload or a fault, this package and little else is needed.
 //
-// Begin with these types. All others are for special needs.
+// Begin with these types. All others are for special needs. Package runner has the steps of a run.
 //
 //	System, Member, Command, Status   a store: what to run, and how a member is
 //	Client, Op                        one operation on it, and how it ended
@@ -45,14 +45,6 @@
 // The history is the record of a run: operations, events, the store's own account of its changes,
 // passes. A [Check] decides from the history whether one guarantee held: valid, invalid or unknown.
 // A run in which the harness itself misbehaved is inconclusive ("harness").
-//
-// # Pipeline
-//
-// Words and flags make a plan (package plan); the runner (package runner) carries it out: build
-// hosts and links, probe the links, start the members, wait until they are ready, preload, offer
-// the load while the nemesis strikes, heal everything, settle, read every key through every member,
-// collect the store's own account. The record (package history) is then checked (package check),
-// summarised and drawn (package results), as often as needed.
 //
 // This package knows no concrete word, reads no clock and starts nothing; it builds on any
 // operating system.

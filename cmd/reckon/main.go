@@ -16,9 +16,9 @@ import (
 	"github.com/moby/sys/reexec"
 	"github.com/spf13/cobra"
 
-	"github.com/reckon-bench/reckon/cmd/reckon/ping"
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/internal/command/exit"
+	"github.com/reckon-bench/reckon/internal/command/ping"
 	"github.com/reckon-bench/reckon/internal/command/screen"
 	"github.com/reckon-bench/reckon/internal/command/shell"
 	"github.com/reckon-bench/reckon/reckon/history"

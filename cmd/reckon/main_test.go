@@ -18,7 +18,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"github.com/reckon-bench/reckon/cmd/reckon/doctor"
+	"github.com/reckon-bench/reckon/internal/command/doctor"
 	"github.com/reckon-bench/reckon/internal/loopback"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/results"

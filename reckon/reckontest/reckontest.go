@@ -25,8 +25,8 @@ import (
 	"github.com/moby/sys/reexec"
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/cmd/reckon/doctor"
 	_ "github.com/reckon-bench/reckon/faults" // the words that come with reckon
+	"github.com/reckon-bench/reckon/internal/command/doctor"
 	"github.com/reckon-bench/reckon/internal/command/launch"
 	"github.com/reckon-bench/reckon/internal/command/words"
 	"github.com/reckon-bench/reckon/reckon/check"

@@ -17,18 +17,18 @@ import (
 
 const module = "github.com/reckon-bench/reckon"
 
-// rules are what Go's internal folders cannot express: packages of from import none of never, but those of except.
+// rules are what Go's internal folders cannot express: packages of from import none of never.
 // Patterns are as of go list.
-var rules = []struct{ from, never, except, why string }{
-	{"systems", "topologies topologies/... workloads workloads/... faults", "", "words do not know each other"},
-	{"topologies/...", "systems systems/... workloads workloads/... faults", "", "words do not know each other"},
-	{"workloads", "systems systems/... topologies topologies/... faults", "", "words do not know each other"},
-	{"faults", "systems systems/... topologies topologies/... workloads workloads/...", "", "words do not know each other"},
-	{"results/...", "reckon/runner reckon/observe reckon/host/... reckon/link/direct reckon/link/userspace reckon/link/netem reckon/reckontest", "", "recorded runs are read without running anything"},
-	{"reckon/...", "results/...", "", "a run knows nothing of how its record is read"},
-	{"reckon/sim", "reckon/runner reckon/host/...", "", "simulated runs touch no machine"},
-	{"reckon/... results/... systems/... topologies/... workloads/... faults internal/...", "cmd/...", "cmd/reckon/doctor cmd/reckon/ping", "parts are used by commands, not the other way around"},
-	{"...", "go.etcd.io/etcd/server/v3/embed go.etcd.io/etcd/server/v3/etcdmain", "", "whatever imports it takes seconds more to link"},
+var rules = []struct{ from, never, why string }{
+	{"systems", "topologies topologies/... workloads workloads/... faults", "words do not know each other"},
+	{"topologies/...", "systems systems/... workloads workloads/... faults", "words do not know each other"},
+	{"workloads", "systems systems/... topologies topologies/... faults", "words do not know each other"},
+	{"faults", "systems systems/... topologies topologies/... workloads workloads/...", "words do not know each other"},
+	{"results/...", "reckon/runner reckon/observe reckon/host/... reckon/link/direct reckon/link/userspace reckon/link/netem reckon/reckontest", "recorded runs are read without running anything"},
+	{"reckon/...", "results/...", "a run knows nothing of how its record is read"},
+	{"reckon/sim", "reckon/runner reckon/host/...", "simulated runs touch no machine"},
+	{"reckon/... results/... systems/... topologies/... workloads/... faults internal/...", "cmd/...", "parts are used by commands, not the other way around"},
+	{"...", "go.etcd.io/etcd/server/v3/embed go.etcd.io/etcd/server/v3/etcdmain", "whatever imports it takes seconds more to link"},
 }
 
 // exempt are packages that are made of others of all parts: commands, and what Go tests use.
@@ -55,7 +55,7 @@ func TestImportsFollowTheRules(t *testing.T) {
 			judged = true
 			for _, to := range imports[from] {
 				to = strings.TrimPrefix(to, module+"/")
-				if matches(r.never, to) && !matches(r.except, to) {
+				if matches(r.never, to) {
 					t.Errorf("%s must not import %s: %s", from, to, r.why)
 				}
 			}

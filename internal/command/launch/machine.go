@@ -5,7 +5,7 @@ import (
 	"os"
 	"syscall"
 
-	"github.com/reckon-bench/reckon/cmd/reckon/doctor"
+	"github.com/reckon-bench/reckon/internal/command/doctor"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/cmd/reckon/doctor"
 	_ "github.com/reckon-bench/reckon/faults"
+	"github.com/reckon-bench/reckon/internal/command/doctor"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	_ "github.com/reckon-bench/reckon/systems"
