@@ -26,11 +26,22 @@ import (
 func (c *containers) comesBack() {
 	i := (c.leader() + 1) % len(c.names)
 	docker(c.t, "kill", c.names[i])
-	sum, h := c.observes(true, func() []string {
-		return append(c.as(visitor), "--duration", "12s", "--fault-at", "1s", "--fault-for", "5s",
-			"--fault-cmd", "docker start "+c.names[i])
-	})
-	member := "n" + string(rune('1'+i))
+	member := fmt.Sprintf("n%d", i+1)
+	run, cmd, out := c.begin("load", append(c.as(visitor), "--duration", "10m")...)
+	time.Sleep(2 * time.Second) // for so long it is away at least
+	docker(c.t, "start", c.names[i])
+	if err := awaitMatch(filepath.Join(run, results.EventsFile), `"kind":"up","subject":"`+member); err != nil {
+		c.t.Fatal(err)
+	}
+	time.Sleep(10 * time.Second)         // of load with it, which is longer than clients may take to connect
+	_ = cmd.Process.Signal(os.Interrupt) // it runs
+	_ = cmd.Wait()                       // its record is below
+	c.t.Log(out)
+	c.untouched(run)
+	sum, h := c.recorded(run)
+	if sum.Writes == nil || sum.Writes.Lost != 0 {
+		c.t.Errorf("writes are said to be lost: %+v", sum.Writes)
+	}
 	load, _ := h.PhaseStart("load")
 	var before bool
 	var back time.Duration // after the load began
@@ -44,12 +55,12 @@ func (c *containers) comesBack() {
 		}
 	}
 	if !before || back < time.Second {
-		c.t.Errorf("%s was down before the load: %v; it was started 1 s into it, and came back after %v", member, before, back)
+		c.t.Errorf("%s was down before the load: %v; it was started 2 s into it, and came back after %v", member, before, back)
 	}
 	const connecting = 8 // seconds at most, for clients that have tried in vain
 	for _, m := range sum.Outages.Members {
 		if away := m.Gap.Length / 1e3; m.Name == member && (away < 0.5 || away > back.Seconds()+connecting) {
-			c.t.Errorf("%s is said to have been away for %.2f s of a load of 12 s, and answered again after %v", member, away, back)
+			c.t.Errorf("%s is said to have been away for %.2f s, and answered again after %v", member, away, back)
 		}
 	}
 }
