@@ -17,7 +17,9 @@ import (
 	"net/http"
 	"net/netip"
 	"net/url"
+	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -140,10 +142,16 @@ func (s *server) open(ctx context.Context, method, path string, query url.Values
 	said, _ := io.ReadAll(io.LimitReader(resp.Body, mostRefusal))
 	r := &refusal{}
 	if json.Unmarshal(said, r) != nil {
-		r.Message = string(said)
+		r.Message = gist(string(said))
 	}
 	r.Code = resp.StatusCode
 	return nil, r
+}
+
+// gist returns a text in one line: of a list of health checks, those that failed.
+func gist(text string) string {
+	lines := strings.Split(strings.TrimSpace(text), "\n")
+	return strings.Join(slices.DeleteFunc(lines, func(l string) bool { return strings.HasPrefix(l, "[+]") }), "; ")
 }
 
 // mostRefusal bounds what is read of a refusal.

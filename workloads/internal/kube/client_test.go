@@ -196,3 +196,11 @@ func TestModuleBuildsKubernetesFromPublishedModules(t *testing.T) {
 		}
 	}
 }
+
+func TestHealthChecksAreSaidInALine(t *testing.T) {
+	t.Parallel()
+	got := gist("[+]ping ok\n[-]etcd failed: reason withheld\n[+]log ok\nreadyz check failed\n")
+	if want := "[-]etcd failed: reason withheld; readyz check failed"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
