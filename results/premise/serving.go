@@ -101,7 +101,8 @@ func (r *reading) recovered(answered map[time.Duration][]string, asked bool) {
 	}
 	for n, a := range r.acted {
 		for _, e := range a.released {
-			if asked && r.settled && got[heal{n, e.Subject}] == 0 {
+			// Of a server that was held in place of a member, nobody asks.
+			if asked && r.settled && r.member(e.Subject) && got[heal{n, e.Subject}] == 0 {
 				r.doubt(Serving, "fault %d released %s, which is not recorded as serving again", n+1, e.Subject)
 			}
 		}
