@@ -10,4 +10,5 @@ include:
   - {flags: {fault-for: 10s, duration: 45s}}
   - {flags: {fault-for: 60s, duration: 135s}}
   - {flags: {apiserver-liveness: "/livez?exclude=etcd", duration: 480s}}
+  - {fault: leader, flags: {fault-target: leader, apiserver-etcd: [own, all], fault-for: 70s, duration: 90s}}
   - {fault: leader, flags: {fault-target: leader, apiserver-etcd: [own, all], duration: 420s}}
