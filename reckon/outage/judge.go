@@ -132,7 +132,9 @@ func (q questions) service(w Window) (Service, iter.Seq[Stretch]) {
 			}
 		}
 	}
-	s.gather(judged)
+	if s.gather(judged); s.Longest == (Stretch{}) { // it was asked only while clients connected
+		return Service{}, judged
+	}
 	return s, judged
 }
 

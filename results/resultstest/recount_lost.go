@@ -1,7 +1,9 @@
 package resultstest
 
 import (
+	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -17,12 +19,22 @@ func (c *recount) lost() int {
 }
 
 // staleReads counts reads that answered what had been overwritten, by an acknowledged write, before they were called:
-// every write that the answer may be of had been acknowledged before that one was called.
+// every write that the answer may be of had been acknowledged before that one was called. Keys that
+// transactions write are those of another workload, whose check counts no stale reads.
 func (c *recount) staleReads() (n int) {
 	writes := map[string][]*history.Op{}
 	for i := range c.h.Ops {
 		if o := &c.h.Ops[i]; o.Kind == history.Write && o.Outcome != history.Failed && o.Stage != history.Probing {
 			writes[o.Key] = append(writes[o.Key], o)
+		}
+	}
+	for i := range c.h.Ops {
+		if txn := c.h.Ops[i].Txn; txn != nil {
+			for _, a := range slices.Concat(txn.Then, txn.Else) {
+				maps.DeleteFunc(writes, func(key string, _ []*history.Op) bool {
+					return a.Do != history.Get && (key == a.Key || a.Prefix && strings.HasPrefix(key, a.Key))
+				})
+			}
 		}
 	}
 	for _, read := range c.load {
