@@ -14,7 +14,7 @@ type Watching struct {
 // LateStream is the stream that received an event the latest.
 type LateStream struct {
 	Stream string  `json:"stream"`           // "c1/2": the client, and the number of its stream
-	Member string  `json:"member,omitempty"` // through which the event came; "" where it never did
+	Member string  `json:"member,omitempty"` // on which it waited longest for the event; "" where that never came
 	Late   float64 `json:"late_ms"`
 	At     float64 `json:"at_s"` // when the write was acknowledged
 }

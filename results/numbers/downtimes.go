@@ -149,12 +149,8 @@ func attribute(s results.Summary, d *results.Downtime, floor float64) {
 	if heal && *s.Strikes[of].Healed-d.From > underWay {
 		heal = false
 	}
-	for i, k := range s.Strikes { // what was done to the member itself is the likelier cause
-		own := d.Scope == results.OfMember && k.Did != nil && slices.Contains(k.Did.Hosts, d.Of)
-		if own && k.Struck != nil && math.Abs(*k.Acted-d.From) <= near/2e3 {
-			of, heal = i, false
-			break
-		}
+	if i := hit(s.Strikes, *d, near/2e3); i >= 0 {
+		of, heal = i, false
 	}
 	if i := typedAt(s, d.From, floor); i >= 0 && (of < 0 || heal || math.Abs(*s.Strikes[of].Acted-d.From) > math.Abs(s.Typed[i].At-d.From)) {
 		d.Typed = &i
@@ -170,6 +166,23 @@ func attribute(s results.Summary, d *results.Downtime, floor float64) {
 	if d.Late = late(*s.Strikes[of].Struck); heal {
 		d.Late = late(*s.Strikes[of].Healed)
 	}
+}
+
+// hit returns the strike that did something to the member itself, within so many seconds of when its outage began: one
+// that stopped it rather than one that cut it off. It is -1 where there is none, or the outage is no member's.
+func hit(strikes []results.Strike, d results.Downtime, within float64) int {
+	cut := -1
+	for i, k := range strikes {
+		own := d.Scope == results.OfMember && k.Did != nil && slices.Contains(k.Did.Hosts, d.Of)
+		switch {
+		case !own || k.Struck == nil || math.Abs(*k.Acted-d.From) > within:
+		case k.Did.Did != results.Partitioned:
+			return i
+		case cut < 0:
+			cut = i
+		}
+	}
+	return cut
 }
 
 // typedAt returns the last command on a host that began or ended about when the outage began; -1 where there was

@@ -88,6 +88,23 @@ func TestNamedCause(t *testing.T) {
 	}
 }
 
+// TestFaultOfAMember: of faults that act at almost the same time, a member's outage belongs to the one that stopped it.
+func TestFaultOfAMember(t *testing.T) {
+	did := func(at float64, did results.Did, hosts ...string) results.Strike {
+		return results.Strike{Acted: &at, Struck: &at, Did: &results.Deed{Did: did, Hosts: hosts}}
+	}
+	s := results.Summary{Strikes: []results.Strike{
+		did(3.3, results.Partitioned, "n1", "n2"), did(3.4, results.PoweredOff, "n2"), did(3.5, results.Killed, "n3"),
+	}}
+	s.Strikes[2].TookLeader = true
+	for member, want := range map[string]int{"n1": 0, "n2": 1, "n3": 2, "n4": 2} {
+		d := results.Downtime{Scope: results.OfMember, Of: member, From: 2.8}
+		if attribute(s, &d, 500); *d.Strike != want {
+			t.Errorf("%s: fault %d, want %d", member, *d.Strike, want)
+		}
+	}
+}
+
 // TestOutageOfARestart: reckon starts the leader again at 10 s, so as to limit its memory, which is in force at 11 s.
 func TestOutageOfARestart(t *testing.T) {
 	const began, effect, end = 10 * time.Second, 11 * time.Second, 30 * time.Second

@@ -93,6 +93,22 @@ func (s *watched) take(n *history.Notice) {
 	}
 }
 
+// waitedOn returns the member on which the stream waited longest for the event. A stream that hangs is moved, so the
+// member that delivers is often not the one that was late.
+func (r *Reading) waitedOn(d Delay) string {
+	member, until, waited := d.Member, d.Acked+d.Late, map[string]time.Duration{}
+	for _, n := range slices.Backward(r.H.Notices) {
+		if n.Stream != d.Stream || n.Kind != history.WatchOpened || n.Member == "" || n.At >= until {
+			continue
+		}
+		if waited[n.Member] += max(0, until-max(n.At, d.Acked)); waited[n.Member] > waited[member] {
+			member = n.Member
+		}
+		until = n.At
+	}
+	return member
+}
+
 // watching returns how late watchers were; nil where no stream was to have an event.
 func (r *Reading) watching() *results.Watching {
 	all := r.Delays()
@@ -122,6 +138,9 @@ func (r *Reading) watching() *results.Watching {
 		by[p] = append(by[p], d.Late)
 	}
 	w.Streams = len(streams)
+	if worst.Member != "" {
+		worst.Member = r.waitedOn(worst)
+	}
 	w.Worst = results.LateStream{Stream: worst.Stream, Member: worst.Member, Late: Millis(worst.Late), At: r.Since(worst.Acked)}
 	w.Late = results.ByPhase[*results.Quantiles]{
 		All: quantiles(slices.Concat(by[:]...), Millis), Before: quantiles(by[Before], Millis), During: quantiles(by[During], Millis), After: quantiles(by[After], Millis),

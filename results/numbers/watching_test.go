@@ -81,3 +81,21 @@ func TestMissingEventsAreTheLatest(t *testing.T) {
 		t.Errorf("%+v, %+v; want a p99 of 9 ms", w, w.Late.All)
 	}
 }
+
+// A stream hangs on n3, and n1 delivers at once when it is moved there.
+func TestTheMemberThatWasLate(t *testing.T) {
+	const ms = time.Millisecond
+	for acked, want := range map[time.Duration]string{100 * ms: "n3", 8990 * ms: "n1", 9010 * ms: "n1"} {
+		h := &history.History{Events: []history.Event{history.NewPhase("load")}, Notices: []history.Notice{
+			{Stream: "c1/1", Kind: history.WatchOpened, Member: "n3", Prefix: true, From: 2},
+			{Stream: "c1/2", At: ms, Kind: history.WatchOpened, Member: "n2", Key: "other"},
+			{Stream: "c1/1", At: 9000 * ms, Kind: history.WatchLost, Member: "n3"},
+			{Stream: "c1/1", At: 9000 * ms, Kind: history.WatchOpened, Member: "n1", Prefix: true, From: 2},
+			{Stream: "c1/1", At: 9040 * ms, Kind: history.WatchEvents, Member: "n1", Changes: []history.Change{{Revision: 2}}},
+		}}
+		h.Ops = []history.Op{{Kind: history.Write, Outcome: history.OK, Key: "k", Return: acked, Revision: 2}}
+		if got := NewReading(h, Info{Duration: 10 * time.Second}).watching().Worst; got.Member != want {
+			t.Errorf("acknowledged at %v: %+v, want %s", acked, got, want)
+		}
+	}
+}

@@ -86,7 +86,7 @@ func tiles(s results.Summary) (t []tile) {
 	if s.Ops.Offered > 0 {
 		t = append(t, outageTiles(s)...)
 		if d := s.Degradation; d != nil {
-			t = append(t, goodTile(*d, len(summary.Acted(s))))
+			t = append(t, goodTile(summary.Shown(s), len(summary.Acted(s))))
 		}
 	}
 	if s.Kibishii != nil {

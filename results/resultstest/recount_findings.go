@@ -16,6 +16,8 @@ func (c *recount) findings() {
 	if len(c.load) > 0 {
 		c.away(f)
 	}
+	c.stoppedMembers(f)
+	c.lateMember()
 	if f.Stale != nil {
 		c.same("stale reads", f.Stale.N, c.staleReads())
 	}
@@ -66,5 +68,49 @@ func (c *recount) away(f results.Findings) {
 	_, floor := c.felt(c.served)
 	if f.Gap != nil && f.Gap.Unclear == "" && to == c.end && 3*(to-from) >= floor {
 		c.wrong = append(c.wrong, fmt.Sprintf("nobody was served in the last %v of the load, and that is said to be no outage", to-from))
+	}
+}
+
+// stoppedMembers wants the outage of a member to belong to a fault that killed or paused it, where one acted within a
+// second of its beginning, and did nothing else.
+func (c *recount) stoppedMembers(f results.Findings) {
+	for _, d := range f.Outages {
+		var own []int
+		for _, e := range c.h.Events {
+			i, _ := e.Strike()
+			held := e.Kind == history.Held && e.Subject == d.Of && (e.State == history.Dead || e.State == history.Paused)
+			if k := c.strikes[i]; held && k != nil && i < len(c.s.Strikes) && c.s.Strikes[i].Did != nil {
+				if after := c.seconds(k.acted) - d.From; -1 <= after && after <= 1 {
+					own = append(own, i)
+				}
+			}
+		}
+		named := d.Typed != nil || d.Strike != nil && slices.Contains(own, *d.Strike)
+		if d.Scope == results.OfMember && len(own) > 0 && !named {
+			c.wrong = append(c.wrong, fmt.Sprintf("the outage of %s from %v s on is of none of the strikes %v", d.Of, d.From, own))
+		}
+	}
+}
+
+// lateMember wants the stream with the latest event to have waited on no member for longer than on the one named.
+func (c *recount) lateMember() {
+	if c.s.Watch == nil || c.s.Watch.Worst.Member == "" {
+		return
+	}
+	w := c.s.Watch.Worst
+	end := w.At + w.Late/1e3
+	waited, on := map[string]float64{}, ""
+	for _, n := range c.h.Notices {
+		if n.Stream == w.Stream && n.Kind == history.WatchOpened && n.Member != "" {
+			rest := max(0, end-max(w.At, c.seconds(n.At))) // of the wait, which goes to the new member
+			waited[on] -= rest
+			waited[n.Member] += rest
+			on = n.Member
+		}
+	}
+	for member, s := range waited {
+		if s > waited[w.Member]+0.001 {
+			c.wrong = append(c.wrong, fmt.Sprintf("%s waited longer on %s than on %s", w.Stream, member, w.Member))
+		}
 	}
 }

@@ -243,6 +243,8 @@ func cause(s results.Summary, d results.Downtime) string {
 		return " while " + d.Defragmenting + " was defragmented"
 	case d.Strike == nil && s.FaultFrom == nil:
 		return from + "without any " + known(&s) + "fault"
+	case d.Strike == nil && d.To() > *s.FaultFrom:
+		return fmt.Sprintf(" from %.1f s on (it began before any %sfault)", d.From, known(&s))
 	case d.Strike == nil:
 		return from + "before any " + known(&s) + "fault"
 	case d.Heal:

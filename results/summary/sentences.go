@@ -167,8 +167,8 @@ func withinSLO(s results.Summary) []string {
 		when = "From the first fault to the end of the last"
 	}
 	say := fmt.Sprintf("%s, %s of the operations were within SLO (%s)", when, amount.Share(d.Good.During.Ratio), amount.Length(d.Limit))
-	if d.Good.Before != nil {
-		say += fmt.Sprintf(", against %s before", amount.Share(d.Good.Before.Ratio))
+	if before := Shown(s).Good.Before; before != nil {
+		say += fmt.Sprintf(", against %s before", amount.Share(before.Ratio))
 	}
 	return []string{say + "."}
 }
@@ -181,6 +181,16 @@ func defragmented(s results.Summary) []string {
 	}
 	return []string{fmt.Sprintf("Defragmentation took up to %s (%s; %s in all).",
 		amount.Length(d.Took), d.Member, amount.Count(len(s.Defragmentations)))}
+}
+
+// Shown returns the degradation, which the run must have, as people are shown it. Where service was down before the
+// fault, there is no share before: that counts only operations that had ended by then, and so none that hung.
+func Shown(s results.Summary) results.Degradation {
+	d := *s.Degradation
+	if slices.Contains(s.Findings.Doubts, results.DoubtTrouble) {
+		d.Good.Before = nil
+	}
+	return d
 }
 
 // stopped says which faults did not go on, as a member did not serve.

@@ -285,9 +285,9 @@ func (r reading) driverDefects(s *results.Summary) []defect {
 		n, reported := offered[c]
 		switch {
 		case reported && n != recorded[c]:
-			d = append(d, defect{fmt.Sprintf("operations vanished: %s offered %d, %d are on record", c, n, recorded[c]), true})
+			d = append(d, defect{fmt.Sprintf("operations vanished: %s sent %d, %d are on record", c, n, recorded[c]), true})
 		case !reported && !s.Interrupted:
-			d = append(d, defect{"the load driver of " + c + " did not report what it offered", true})
+			d = append(d, defect{"the load driver of " + c + " did not report what it sent", true})
 		}
 	}
 	return d

@@ -127,7 +127,7 @@ func printOutages(w io.Writer, s results.Summary) {
 		fmt.Fprintf(w, "  \t%d more, which summary.json has\n", more)
 	}
 	if d := s.Degradation; d != nil {
-		fmt.Fprintf(w, "  within SLO\t%s; the SLO is %s\n", goodWords(d.Good), amount.Length(d.Limit))
+		fmt.Fprintf(w, "  within SLO\t%s; the SLO is %s\n", goodWords(summary.Shown(s).Good), amount.Length(d.Limit))
 		if d.From != nil && d.Degraded != nil && d.Lost != nil {
 			fmt.Fprintf(w, "  degraded\t%s in all, from %.2f to %.2f s; %.2f s of service lost\n", amount.Length(*d.Degraded), *d.From, *d.To, *d.Lost)
 		}
