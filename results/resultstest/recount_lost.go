@@ -20,7 +20,7 @@ func (c *recount) lost() int {
 
 // staleReads counts reads that answered what had been overwritten, by an acknowledged write, before they were called:
 // every write that the answer may be of had been acknowledged before that one was called. Keys that
-// transactions write are those of another workload, whose check counts no stale reads.
+// transactions write, and serializable reads beside them, are those of another workload, whose check counts none.
 func (c *recount) staleReads() (n int) {
 	writes := map[string][]*history.Op{}
 	for i := range c.h.Ops {
@@ -28,8 +28,10 @@ func (c *recount) staleReads() (n int) {
 			writes[o.Key] = append(writes[o.Key], o)
 		}
 	}
+	transactions := false
 	for i := range c.h.Ops {
 		if txn := c.h.Ops[i].Txn; txn != nil {
+			transactions = true
 			for _, a := range slices.Concat(txn.Then, txn.Else) {
 				maps.DeleteFunc(writes, func(key string, _ []*history.Op) bool {
 					return a.Do != history.Get && (key == a.Key || a.Prefix && strings.HasPrefix(key, a.Key))
@@ -50,7 +52,7 @@ func (c *recount) staleReads() (n int) {
 				written = never
 			}
 		}
-		if known && slices.ContainsFunc(writes[read.Key], func(w *history.Op) bool {
+		if known && !(transactions && read.Serializable) && slices.ContainsFunc(writes[read.Key], func(w *history.Op) bool {
 			return w.Outcome == history.OK && w.Return < read.Call && written < w.Call
 		}) {
 			n++
