@@ -2,7 +2,9 @@ package main
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
 	"path/filepath"
 	"regexp"
@@ -39,6 +41,12 @@ func (u upgrade) row() string {
 }
 
 func (u upgrade) down() bool { return semver.Compare("v"+u.from, "v"+u.to) > 0 }
+
+// conclusive reports whether the run failed, or changed the version of every member: one that stopped before a member,
+// as another was still away, is valid and shows nothing.
+func (u upgrade) conclusive() bool {
+	return u.Verdict == results.StatusInvalid || u.Verdict == results.StatusValid && len(u.Findings.Stopped) == 0
+}
 
 // outage returns the longest that clients had from the first change of a version on, in milliseconds. What was done to
 // the cluster before does not count.
@@ -87,9 +95,10 @@ func writeUpgrades(doc string, matrices []string) error {
 		for _, path := range append(dirs, aside...) {
 			u, plan, err := readUpgrade(path)
 			switch {
+			case errors.Is(err, fs.ErrNotExist): // it still runs
 			case err != nil:
 				return err
-			case u.Verdict == results.StatusValid || u.Verdict == results.StatusInvalid:
+			case u.conclusive():
 				all = append(all, u)
 				machine = fmt.Sprintf("on %s on %s processors (%s)",
 					plan.Started.Format("2006-01-02"), plan.Machine["processors"], plan.Machine["processor"])
