@@ -206,7 +206,7 @@ test-manifests: ## hold the manifests of deploy/ to Kubernetes' own types, and l
 	cd deploy/test && $(GO) test -count 1 -skip '^TestServerTakesThem$$' .
 
 .PHONY: test-apiserver
-test-apiserver: build ## create what deploy/ has in a real Kubernetes API server, which is compiled first (some ten minutes)
+test-apiserver: build ## create what deploy/ has in a real Kubernetes API server, which is compiled first, once (some ten minutes)
 	cd deploy/test && $(GO) vet . && $(GO) test -count 1 -timeout 40m -v -run '^TestServerTakesThem$$' .
 
 .PHONY: test-kubernetes

@@ -232,7 +232,11 @@ func (t Trial) tryClient(ctx context.Context, c reckon.Client, through string, o
 		case silent:
 			return fmt.Errorf("client: it gave no answer to a %s of %q through %s within %v", op.Kind, op.Key, through, t.Answer)
 		case done.Outcome == history.OK && done.Value != want && op.Kind == history.Read && (want == "" || time.Since(begun) > t.Patient):
-			return fmt.Errorf("client: it read %q through %s, want %q", done.Value, through, want)
+			err := fmt.Errorf("client: it read %q through %s, want %q", done.Value, through, want)
+			if done.Value == "" {
+				return fmt.Errorf("%w: either the store did not replicate the write to %s, or the client lost it", err, through)
+			}
+			return err
 		case done.Outcome == history.OK && done.Value != want && op.Kind == history.Read: // a member may lag
 		case done.Outcome == history.OK && done.Via == "":
 			return errors.New("client: its answers name no target, or none as it stands in {targets}: outages could not be told apart by member")

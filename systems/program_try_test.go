@@ -78,7 +78,7 @@ func TestProgramTry(t *testing.T) {
 		{right, address, "id", "the client program answered operation 51, and was given 1 to 1"},
 		{right, address, "ends", "the client program ended"},
 		{statusFields{URL: member.URL}, address, "targetless", "client: its answers name no target"},
-		{right, address, "forgets", `client: it read "" through n1, want "n1 1"`},
+		{right, address, "forgets", `client: it read "" through n1, want "n1 1": either the store did not replicate`},
 		{right, address, "null", `client: it read "nil" through all members, want "": a key that does not exist`},
 		{right, address, "refused", `client: a write of "reckon/serves" through all members: failed: no such bucket`},
 		{right, address, "slash", `client: a write of "reckon/serves" through all members: failed: 404`},

@@ -37,7 +37,7 @@ def do(connection, request):
 
 
 def worker(target):
-    connection = http.client.HTTPConnection(target, timeout=5)
+    connection = http.client.HTTPConnection(target, timeout=4)  # before reckon gives up, to name the target
     while True:
         request = work[target].get()
         answer = do(connection, request)

@@ -54,8 +54,8 @@ func figure(all []Point) canvas.Chart {
 	})
 	replaced := panel(func(p Point) (mid, low, high float64) {
 		mid, low, high = p.Daily()
-		if p.Changes == 0 && slices.ContainsFunc(shown, func(q Point) bool { return q.Calm > p.Calm }) {
-			high = 0 // its wider interval would make it look worse than one that was only watched for longer
+		if p.Changes == 0 && slices.ContainsFunc(shown, func(q Point) bool { return q.Calm != p.Calm }) {
+			high = 0 // the intervals would only show which was watched for longer
 		}
 		return math.Log10(mid + 1), math.Log10(low + 1), math.Log10(high + 1)
 	})
