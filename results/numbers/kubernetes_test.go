@@ -1,7 +1,9 @@
 package numbers_test
 
 import (
+	"errors"
 	"reflect"
+	"slices"
 	"testing"
 	"time"
 
@@ -55,5 +57,26 @@ func TestControlPlaneIsSummarised(t *testing.T) {
 	}
 	if none := numbers.NewReading(&history.History{}, numbers.Info{}).Numbers().Kubernetes; none != nil {
 		t.Errorf("a run without a control plane has %+v", none)
+	}
+}
+
+// An API server that uses all members accepts changes while the member beside it is dead.
+func TestServerBesideADeadMemberIsJudgedByItsAnswers(t *testing.T) {
+	t.Parallel()
+	h := &history.History{Events: []history.Event{
+		history.NewPhase("load").When(time.Second), history.NewDown("n1", errors.New("refused")).When(20 * time.Second),
+	}}
+	for due := time.Second; due < time.Minute; due += 300 * time.Millisecond {
+		h.Ops = append(h.Ops, history.Op{
+			Stage: history.Load, Kind: history.Write, Client: "c1", Via: "n1", Member: "n1", Outcome: history.OK,
+			Due: due, Call: due, Return: due + time.Millisecond,
+		})
+	}
+	h.Ops = slices.Delete(h.Ops, 100, 120) // nothing is asked for six seconds
+	for fronted, down := range map[bool]bool{true: false, false: true} {
+		s := numbers.NewReading(h, numbers.Info{Duration: time.Minute, Fronted: fronted}).Numbers()
+		if got := s.Outages.Members[0].Writes; (got.Down > 0) != down {
+			t.Errorf("with servers before the store: %v; writes through n1: %+v", fronted, got)
+		}
 	}
 }

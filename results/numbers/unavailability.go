@@ -28,6 +28,9 @@ func (r *Reading) service() outage.Parts {
 		}
 	}
 	for member, spans := range r.down() {
+		if r.Info.Fronted { // the server beside a dead member may use the others
+			break
+		}
 		for _, s := range spans {
 			load.Down(member, s.From, s.To)
 		}
