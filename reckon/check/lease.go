@@ -13,7 +13,7 @@ import (
 // SOSP 1989), and by the deletions that watch streams got, or the store's own account has:
 //
 //   - one that is kept alive is not lost: no key goes before the time to live has passed since the
-//     call of the last keep-alive that was acknowledged;
+//     call of the last keep-alive that was acknowledged, and no client is told that it is gone (see denied);
 //   - one that expired goes with its keys within a bound, which counts from its last renewal, or from the
 //     last change of leader if that was later (see tenures);
 //   - one that was revoked is gone by the revision at which that was acknowledged, also by the store's
@@ -70,6 +70,7 @@ type leased struct {
 	wanted  time.Duration // when somebody last tried to renew it
 	session bool          // its client keeps it alive by itself
 	left    *history.Op   // a revocation, whatever came of it: from then on nobody renews the lease
+	denials []denial
 }
 
 // noLease is how the error ends by which etcd refuses a lease that is gone. It has others that say nothing of that.
@@ -84,6 +85,10 @@ func (l *leases) collect() {
 		}
 		if x := l.by[o.Lease]; x != nil && o.Verb == history.KeepAlive {
 			x.wanted = max(x.wanted, o.Call)
+			if last := x.renewed; strings.HasSuffix(o.Error, noLease) && last != nil && last.Verb == history.KeepAlive &&
+				last.Client == o.Client && last.Return < o.Call {
+				x.denials = append(x.denials, denial{last, o})
+			}
 		} else if x != nil && o.Verb == history.Revoke {
 			x.left = o
 		}
@@ -226,6 +231,9 @@ func (l *leases) judge() Result {
 			early = append(early, l.since(at, x.begun))
 		}
 		for _, put := range puts {
+			if r := l.denied(x, put); r != nil {
+				return *r
+			}
 			d, gone := l.gone[put.Key]
 			switch {
 			case x.revoked != nil:

@@ -15,7 +15,8 @@ import (
 // that order explains it, which makes it strictly serializable (linearizable as one object):
 //
 //   - no operation's revision is below the highest that had been answered before it was called; reads
-//     that may be served from a member's own state (serializable ones) are exempt;
+//     that may be served from a member's own state (serializable ones) are only held to what that
+//     member had answered (see backwards);
 //   - carried out in order of revision, every read, range, comparison and count answers what it did;
 //   - each write has its revision alone, which all changes of a transaction share;
 //   - a read of an old revision sees exactly that past;
@@ -91,6 +92,8 @@ type sweep struct {
 	// as well.
 	repeated map[valueAt]bool
 
+	local map[pairing]*history.Op // the serializable read that was called last among what was carried out
+
 	latest  place // what was called last among what was carried out
 	written place // the last write that was carried out
 	certify bool
@@ -106,7 +109,10 @@ type sweep struct {
 const block = 1024
 
 func newSweep(in Recording) *sweep {
-	return &sweep{in: in, keys: newKeyspace(), unsure: newUnsures(), touched: map[string]bool{}, clocks: newClocks()}
+	return &sweep{
+		in: in, keys: newKeyspace(), unsure: newUnsures(), touched: map[string]bool{}, clocks: newClocks(),
+		local: map[pairing]*history.Op{},
+	}
 }
 
 func (s *sweep) result() (r Result) {

@@ -83,7 +83,7 @@ func (s *sweep) untimely(p *place) *Result {
 	if (last == nil || o.Call > last.Call) && orders {
 		s.latest = *p
 	}
-	return nil
+	return s.backwards(p)
 }
 
 // behind is the violation of an operation that was called after a higher revision had been answered.

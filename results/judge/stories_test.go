@@ -141,6 +141,66 @@ var stories = []story{
 	}},
 	{"a path was never cut", string(premise.Traffic), uncut},
 	{"an acknowledged append vanishes", "cycles", vanished},
+	{"a live lease is not found", "lease", notFound},
+	{"a member goes back", "revisions", goesBack},
+	{"a killed member is the same process afterwards", string(premise.Observed), neverKilled},
+}
+
+// killedBy reports whether a member had been killed by then.
+func killedBy(h *history.History, at time.Duration) bool {
+	return slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.State == history.Dead && e.At <= at })
+}
+
+// notFound has the fourth of five keep-alives of a lease be answered that there is no such lease.
+func notFound(h *history.History) bool {
+	renewed := map[int64][]*history.Op{}
+	for i := range h.Ops {
+		if o := &h.Ops[i]; o.Verb == history.KeepAlive && o.Outcome == history.OK {
+			renewed[o.Lease] = append(renewed[o.Lease], o)
+			if all := renewed[o.Lease]; len(all) == 5 {
+				o = all[3]
+				o.Outcome, o.Error = history.Unknown, "through "+o.Via+": etcdserver: requested lease not found"
+				o.Process, o.Member, o.TTL, o.Store = 1_000_000, "", 0, 0
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// goesBack has a serializable read be called only after its member had answered a newer revision.
+func goesBack(h *history.History) bool {
+	return each(h, func(o *history.Op) bool {
+		if !o.Serializable {
+			return false
+		}
+		i := slices.IndexFunc(h.Ops, func(w history.Op) bool {
+			return w.Client == o.Client && w.Member == o.Member && w.Verb == history.Data && w.Store > o.Store
+		})
+		if i < 0 || killedBy(h, h.Ops[i].Return+time.Second) {
+			return false
+		}
+		by := h.Ops[i].Return + 1 - o.Call
+		o.Process, o.Call, o.Return = 1_000_000+o.Process, o.Call+by, o.Return+by
+		return true
+	})
+}
+
+// neverKilled has a member that was killed say in two samples before and two after that it started at one time.
+func neverKilled(h *history.History) bool {
+	i := slices.IndexFunc(h.Events, func(e history.Event) bool { return e.State == history.Dead })
+	if i < 0 {
+		return false
+	}
+	held, samples := h.Events[i], map[bool]int{}
+	edit(h, history.Metrics, func(_ int, e *history.Event) bool {
+		if e.Subject == held.Subject {
+			e.Data["process_start_time_seconds"] = 1798226063.6
+			samples[e.At < held.At]++
+		}
+		return true
+	})
+	return samples[true] >= 2 && samples[false] >= 2
 }
 
 // each does something to all acknowledged operations of the load, and reports whether it was done to any.

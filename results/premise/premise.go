@@ -82,7 +82,7 @@ func Violated(p *plan.Plan, h *history.History) []Defect {
 	return r.ask(slices.Concat([]func(*reading){
 		(*reading).phases, (*reading).numbers, (*reading).places,
 		(*reading).clients, (*reading).preload, (*reading).final, (*reading).times, (*reading).processes, (*reading).clocks,
-		(*reading).strikes, (*reading).effects, (*reading).observed,
+		(*reading).strikes, (*reading).effects, (*reading).observed, (*reading).restarts,
 		(*reading).answers, // by what strikes and effects have worked out
 		(*reading).leaders, (*reading).serving,
 	}, r.links(), []func(*reading){
@@ -99,7 +99,7 @@ func ViolatedByEvents(p *plan.Plan, events []history.Event) []Defect {
 	}
 	return r.ask(slices.Concat([]func(*reading){
 		(*reading).phases, (*reading).numbers, (*reading).places,
-		(*reading).strikes, (*reading).effects, (*reading).observed, (*reading).leaders,
+		(*reading).strikes, (*reading).effects, (*reading).observed, (*reading).restarts, (*reading).leaders,
 	}, r.links(), []func(*reading){(*reading).hashes, (*reading).upkeep})...)
 }
 

@@ -95,3 +95,32 @@ func TestStreamOpenedTooEarly(t *testing.T) {
 		t.Error("no premise is violated")
 	}
 }
+
+// A member that was killed says afterwards that it started later.
+func TestNeverKilled(t *testing.T) {
+	for _, c := range []struct {
+		name     string
+		started  [4]float64 // twice before the kill, twice after
+		violated bool
+	}{
+		{"the same process", [4]float64{7.5, 7.5, 7.5, 7.5}, true},
+		{"another", [4]float64{7.5, 7.5, 9.5, 9.5}, false},
+		{"a sample was recorded late", [4]float64{7.5, 7.5, 7.5, 9.5}, false},
+		{"a sample was answered late", [4]float64{7.5, 9.5, 9.5, 9.5}, false},
+		{"the kernel does not tell", [4]float64{7, 7, 7, 7}, false},
+	} {
+		p, h := read(t, "../judge/testdata/kinds/lease")
+		h.Events = slices.DeleteFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Metrics })
+		i := slices.IndexFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Held })
+		held := h.Events[i]
+		for n, at := range []time.Duration{-200, -100, 2700, 2800} {
+			sample := history.NewMetrics(held.Subject, map[string]float64{"process_start_time_seconds": c.started[n]})
+			h.Events = append(h.Events, sample.When(held.At+at*time.Millisecond))
+		}
+		slices.SortStableFunc(h.Events, func(a, b history.Event) int { return int(a.At - b.At) })
+		found := premise.Violated(p, h)
+		if slices.ContainsFunc(found, func(d premise.Defect) bool { return d.Premise == premise.Observed }) != c.violated {
+			t.Errorf("%s: %v", c.name, found)
+		}
+	}
+}
