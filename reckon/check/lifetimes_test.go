@@ -62,7 +62,8 @@ func TestMemberGoesBack(t *testing.T) {
 		}
 	}
 	for name, h := range map[string]*history.History{
-		"it stays": record("c1", "n1", 3), "another member": record("c1", "n2", 2), "another clock": record("c2", "n1", 2),
+		"it stays": record("c1", "n1", 3), "another member": record("c1", "n2", 2),
+		"another clock": record("c2", "n1", 2),
 	} {
 		if r := Revisions(circumstances()[0].of(h)); r.Verdict != Valid {
 			t.Errorf("%s: %v", name, r)

@@ -193,14 +193,20 @@ func neverKilled(h *history.History) bool {
 		return false
 	}
 	held, samples := h.Events[i], map[bool]int{}
-	edit(h, history.Metrics, func(_ int, e *history.Event) bool {
-		if e.Subject == held.Subject {
-			e.Data["process_start_time_seconds"] = 1798226063.6
+	var all []map[string]float64
+	for _, e := range h.Events {
+		if e.Kind == history.Metrics && e.Subject == held.Subject {
+			all = append(all, e.Data)
 			samples[e.At < held.At]++
 		}
-		return true
-	})
-	return samples[true] >= 2 && samples[false] >= 2
+	}
+	if samples[true] < 2 || samples[false] < 2 {
+		return false
+	}
+	for _, sample := range all {
+		sample["process_start_time_seconds"] = 1798226063.6
+	}
+	return true
 }
 
 // each does something to all acknowledged operations of the load, and reports whether it was done to any.

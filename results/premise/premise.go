@@ -76,13 +76,13 @@ func Violated(p *plan.Plan, h *history.History) []Defect {
 	if p.Observed || r.stopped { // members, links and faults are not the run's, or not as the plan has them
 		return r.ask(
 			(*reading).numbers, (*reading).clients, (*reading).preload, (*reading).final, (*reading).times, (*reading).processes, (*reading).clocks,
-			(*reading).account, (*reading).watches,
+			(*reading).lapses, (*reading).account, (*reading).watches,
 		)
 	}
 	return r.ask(slices.Concat([]func(*reading){
 		(*reading).phases, (*reading).numbers, (*reading).places,
 		(*reading).clients, (*reading).preload, (*reading).final, (*reading).times, (*reading).processes, (*reading).clocks,
-		(*reading).strikes, (*reading).effects, (*reading).observed, (*reading).restarts,
+		(*reading).lapses, (*reading).strikes, (*reading).effects, (*reading).observed, (*reading).restarts,
 		(*reading).answers, // by what strikes and effects have worked out
 		(*reading).leaders, (*reading).serving,
 	}, r.links(), []func(*reading){

@@ -119,7 +119,8 @@ func TestNeverKilled(t *testing.T) {
 		}
 		slices.SortStableFunc(h.Events, func(a, b history.Event) int { return int(a.At - b.At) })
 		found := premise.Violated(p, h)
-		if slices.ContainsFunc(found, func(d premise.Defect) bool { return d.Premise == premise.Observed }) != c.violated {
+		violated := slices.ContainsFunc(found, func(d premise.Defect) bool { return d.Premise == premise.Observed })
+		if violated != c.violated {
 			t.Errorf("%s: %v", c.name, found)
 		}
 	}

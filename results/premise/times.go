@@ -190,3 +190,18 @@ func (r *reading) processes() {
 		}
 	}
 }
+
+// lapses: no client gave a session up before it had asked for it.
+func (r *reading) lapses() {
+	asked := map[int64]time.Duration{}
+	for _, o := range r.h.Each() {
+		if at, known := asked[o.Lease]; o.Verb == history.Grant && (!known || o.Call < at) {
+			asked[o.Lease] = o.Call
+		}
+	}
+	for _, o := range r.h.Each() {
+		if at, known := asked[o.Lease]; known && o.Lapsed > 0 && o.Call-o.Lapsed < at-time.Second {
+			r.broken(Times, "%s gave lease %x up %v before it asked for it", o.Client, o.Lease, at-o.Call+o.Lapsed)
+		}
+	}
+}
