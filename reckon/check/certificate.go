@@ -120,7 +120,9 @@ func (m *model) step(o *history.Op, p Placed) error {
 		_, got := m.act(t.Taken()[p.Action], p.Revision)
 		return equal(got, t.Answers[p.Action])
 	}
-	held := !slices.ContainsFunc(t.If, func(c history.Compare) bool { return !m.holds(c) })
+	held := !slices.ContainsFunc(t.If, func(c history.Compare) bool {
+		return (o.Outcome == history.OK || !unfilled(c)) && !m.holds(c)
+	})
 	if o.Outcome == history.OK && held != t.Held && len(t.If) > 0 {
 		return fmt.Errorf("its conditions hold: %v", held)
 	}

@@ -250,6 +250,10 @@ func (k *keyspace) read(o *history.Op) *difference {
 	return d
 }
 
+// unfilled reports whether the record lacks what the client compared with, as it never returned from the operation.
+// If that took effect, the comparison held.
+func unfilled(c history.Compare) bool { return c.Number == history.LastSeen }
+
 func (k *keyspace) transact(t *history.Txn, i int32, revision int64, answered bool) (first *difference) {
 	note := func(d *difference) {
 		if first == nil {
@@ -258,7 +262,7 @@ func (k *keyspace) transact(t *history.Txn, i int32, revision int64, answered bo
 	}
 	held := true
 	for n := range t.If {
-		if c := &t.If[n]; !k.holds(c) {
+		if c := &t.If[n]; (answered || !unfilled(*c)) && !k.holds(c) {
 			held = false
 			if answered && t.Held {
 				note(&difference{key: c.Key, is: asIs(k.cells[c.Key]), got: "that " + c.String() + " holds", want: nameKey(k.get(c.Key))})

@@ -106,3 +106,24 @@ func TestRevisionsOfARepeatedValue(t *testing.T) {
 		}
 	}
 }
+
+// A load driver that stood still records an operation as it was planned: without the revision that it compared.
+func TestRevisionsOfAnAbandonedComparison(t *testing.T) {
+	for compared, want := range map[int64]Verdict{history.LastSeen: Valid, 2: Valid, 1: Invalid} {
+		swap := &history.Txn{
+			If:   []history.Compare{{Key: "a", What: history.ModifiedOf, Is: "=", Number: compared}},
+			Then: []history.Action{{Do: history.Put, Key: "a", Value: "y"}},
+		}
+		h := &history.History{
+			Ops: []history.Op{
+				{Client: "c1", Kind: history.Write, Key: "a", Value: "x", Call: 1, Return: 2, Outcome: history.OK, Revision: 2, Store: 2},
+				{Client: "c1", Kind: history.Write, Key: "a", Txn: swap, Call: 3, Return: 4, Outcome: history.Unknown},
+			},
+			Changes: []history.Change{{Key: "a", Value: "x", Revision: 2}, {Key: "a", Value: "y", Revision: 3}},
+			Events:  []history.Event{history.NewCollected("n1", 2, 3), history.NewPhase("done")},
+		}
+		if r := Revisions(h); r.Verdict != want {
+			t.Errorf("compared with %d: %v, want %v: %s", compared, r.Verdict, want, r.Detail)
+		}
+	}
+}
