@@ -40,10 +40,12 @@ func overlayText(layers []history.Layer) string {
 	return fmt.Sprintf("overlay %v", layers)
 }
 
-// A choice is what a strike may have seen: who led, and the instant whose states it saw.
+// A choice is what a strike may have seen: who led, the instant whose states it saw, and whether members that it
+// waited for did not serve.
 type choice struct {
-	leader string
-	states time.Duration
+	leader  string
+	states  time.Duration
+	unready bool
 }
 
 // replay lets the plan's strikes act on a model of the cluster, in the order in which they did, and
@@ -62,6 +64,9 @@ func (r *reading) replay() {
 	for k, s := range order {
 		did, want := "", fmt.Sprint(effectsOf(r.acted[s.Index].held, r.acted[s.Index].degraded))
 		choices := r.choices(s)
+		if want == fmt.Sprint([]string{overlayText(nil)}) { // as a random fault does that cannot go on
+			choices = append(choices, choice{choices[0].leader, choices[0].states, true})
+		}
 		ok := false
 		for i, c := range choices {
 			if i > 0 { // what strikes share was changed by the wrong choice
@@ -113,7 +118,7 @@ func (r *reading) choices(s plan.Strike) (all []choice) {
 	leaders = append(leaders, r.leader(earliest))
 	for _, t := range instants {
 		for _, l := range leaders {
-			if c := (choice{l, t}); !slices.Contains(all, c) && len(all) < most {
+			if c := (choice{leader: l, states: t}); !slices.Contains(all, c) && len(all) < most {
 				all = append(all, c)
 			}
 		}
@@ -231,8 +236,14 @@ type modelNode struct {
 	name string
 }
 
-func (n modelNode) Name() string                { return n.name }
-func (n modelNode) Ready(context.Context) error { return nil }
+func (n modelNode) Name() string { return n.name }
+
+func (n modelNode) Ready(context.Context) error {
+	if n.m.sees.unready {
+		return reckon.ErrNotReady
+	}
+	return nil
+}
 
 // State returns what other strikes held the node in at the instant that the strike saw.
 func (n modelNode) State() reckon.State {

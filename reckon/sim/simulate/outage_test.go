@@ -1,6 +1,7 @@
 package simulate
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -136,6 +137,18 @@ func TestOperatorWouldStopToo(t *testing.T) {
 	const want = "Fault 4 (rolling) stopped, as an operator would have: wait for the other nodes before killing n3"
 	if s.Verdict != results.StatusValid || len(s.Findings.Stopped) != 1 || !strings.Contains(s.Answer, want) {
 		t.Errorf("%s: %s %s", s.Verdict, s.Reason, s.Answer)
+	}
+}
+
+// TestRandomRestartThatCannotGoOn: neither does one among random faults, which then does nothing.
+func TestRandomRestartThatCannotGoOn(t *testing.T) {
+	h, _, s := simulated(t, "etcd simple kubernetes,lease random", 28,
+		"duration=21s", "link-latency=15ms", "number-clients=2", "rate=25")
+	waited := slices.ContainsFunc(h.Events, func(e history.Event) bool {
+		return strings.HasPrefix(e.Detail, "nothing: wait for the other nodes")
+	})
+	if !waited || s.Verdict != results.StatusValid {
+		t.Errorf("a restart waited in vain: %t; %s: %s", waited, s.Verdict, s.Reason)
 	}
 }
 
