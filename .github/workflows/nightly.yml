@@ -53,6 +53,8 @@ jobs:
           go-version-file: go.mod
       - name: Tell every lie about recorded runs
         run: make lies
+      - name: Count the outages of a thousand simulated runs again
+        run: make outages
       - name: Fuzz every decoder
         run: make fuzz
 
