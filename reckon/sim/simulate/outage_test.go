@@ -156,7 +156,7 @@ func TestRandomRestartThatCannotGoOn(t *testing.T) {
 func TestTwinsFloodNobody(t *testing.T) {
 	_, _, s := simulated(t, "etcd simple append twin-identity", 1001, "duration=12s")
 	if s.Links.Packets > 50_000 || s.Verdict != results.StatusInvalid {
-		t.Errorf("%d packets; %s: %s", s.Links.Packets, s.Verdict, s.Reason)
+		t.Errorf("%v packets; %s: %s", s.Links.Packets, s.Verdict, s.Reason)
 	}
 	if !strings.HasSuffix(s.Answer, "Doubtful: the load ended earlier than planned.") { // as the twin panics
 		t.Error(s.Answer)
