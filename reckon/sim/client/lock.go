@@ -11,7 +11,6 @@ import (
 
 // How locks are acquired (systems/etcd_lock.go, and etcd's client/v3/concurrency).
 const (
-	unlockWithin = time.Second
 	// lookAgain is how often a client that waits for a lock looks whether it is its turn. etcd's
 	// recipe watches the key before its own instead.
 	lookAgain = 50 * time.Millisecond
