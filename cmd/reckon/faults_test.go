@@ -220,7 +220,7 @@ var faultRuns = []faultRun{
 	{words: "etcd full-disk", nodes: 3, strikes: 1, want: []effect{answers}},
 	{words: "etcd bit-rot", nodes: 3, strikes: 1, want: []effect{answers}},
 	{words: "etcd bad-sector", nodes: 3, strikes: 1, want: []effect{answers}},
-	{words: "etcd torn-write", nodes: 3, strikes: 1, want: []effect{unseats, answers}},
+	{words: "etcd torn-write --fault-for 3s", nodes: 3, strikes: 1, want: []effect{unseats, answers}},
 	{words: "etcd lost-flush", nodes: 3, strikes: 2, invalid: true},
 	{words: "etcd rolling --fault-at 1s --fault-for 6s", nodes: 3, strikes: 3, want: []effect{unseats}},
 	{words: "etcd rolling --fault-at 1s --fault-for 3s --signal term --order followers-first --move-leader", nodes: 3, strikes: 3, want: []effect{unseats, answers}},

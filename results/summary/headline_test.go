@@ -203,6 +203,10 @@ func TestOutageLongAfterTheHeal(t *testing.T) {
 		if got := summary.RecoveryWords(s, 0); got != want[1] {
 			t.Errorf("%q, want %q", got, want[1])
 		}
+		s.Strikes[0].Marked = true // by people, whose member may still be dead
+		if got := summary.RecoveryWords(s, 0); got != strings.Replace(want[1], "healed", "marked as over", 1) {
+			t.Errorf("of a marked fault: %q", got)
+		}
 	}
 }
 

@@ -13,6 +13,9 @@ func RecoveryWords(s results.Summary, i int) string {
 		return ""
 	}
 	back, end := u.Recoveries[i], s.Strikes[i].Did.Undone()
+	if s.Strikes[i].Marked { // reckon does not know that it was healed
+		end = "marked as over"
+	}
 	if back.Kind == results.RecoveredNoOutage {
 		say, longest := "no outage", 1e3*(back.Gap[1]-back.Gap[0])
 		if longest >= goneFor || back.Gap[1] >= s.LoadEnd && 3*longest >= *u.Usual || unclear(s) { // as the answer has it
