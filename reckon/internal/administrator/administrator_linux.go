@@ -409,8 +409,9 @@ func (t task) disconnect() (string, func(context.Context) error, error) {
 		return "", nil, err
 	}
 	after, err := resets(h)
-	if err != nil || n == 0 || after-before < n {
+	// The kernel sends no reset for a connection that is still being opened, or nearly closed.
+	if err != nil || n == 0 || after <= before {
 		return "", nil, fmt.Errorf("reset the connections of %s: %d were closed, and the kernel counts %d more resets (%v)", t.m.Name, n, after-before, err)
 	}
-	return fmt.Sprintf("%d connections were reset, by the kernel's count", n), t.forGood, nil
+	return fmt.Sprintf("%d connections were reset, by the kernel's count", min(n, after-before)), t.forGood, nil
 }
