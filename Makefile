@@ -232,7 +232,8 @@ test-stores: build ## run ZooKeeper, NATS, Redis and PostgreSQL under faults, an
 test-image: image image-debug ## run the images: privileged, reduced, stopped, at a prompt, by Compose
 	IMAGE=$(IMAGE) DOCKER=$(DOCKER) scripts/test-image
 
-PORTABLE = ./reckon ./reckon/history ./reckon/seed ./reckon/flags ./reckon/stats ./reckon/link ./reckon/check ./reckon/plan ./reckon/preview ./reckon/expect ./reckon/internal/clusterstate ./reckon/internal/nemesis ./reckon/internal/load ./reckon/sim/...
+PORTABLE = ./reckon ./reckon/history ./reckon/seed ./reckon/flags ./reckon/stats ./reckon/link ./reckon/check ./reckon/plan ./reckon/preview ./reckon/expect ./reckon/internal/clusterstate ./reckon/internal/nemesis ./reckon/internal/load
+PORTABLE += $(filter-out %/simulate %/atlas,$(shell $(GO) list ./reckon/sim/...)) # its commands also start real clusters
 PORTABLE += $(addprefix ./workloads/internal/data/,draw stream codec tree config trace damage expect serve remote)
 .PHONY: cross
 cross: ## build for amd64 and arm64, and the pure packages for macOS and Windows
