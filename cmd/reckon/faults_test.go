@@ -90,6 +90,19 @@ var (
 		}
 		return ""
 	}}
+	// defragments: one member after the other, each to its end, and the findings have the longest.
+	defragments = effect{"defragments members in turn", func(s results.Summary) string {
+		all := s.Defragmentations
+		right := len(all) > 1 && s.Findings.Defragmented != nil
+		for i := 1; i < len(all); i++ {
+			last := all[i-1]
+			right = right && last.Failed == "" && last.Member != all[i].Member && last.At+last.Took/1e3 <= all[i].At
+		}
+		if !right {
+			return fmt.Sprintf("%+v, the longest %v", all, s.Findings.Defragmented)
+		}
+		return ""
+	}}
 	// answersOthers: a region that was not cut off had answers again before the heal. All clients together may be
 	// said to have had none: those who are cut off ask too, and the others go on to ask members there.
 	answersOthers = effect{"answers another region again before the heal", func(s results.Summary) string {
@@ -236,6 +249,7 @@ var faultRuns = []faultRun{
 	{words: "etcd restore-snapshot --fault-for 1s", load: "watch", nodes: 3, strikes: 2, want: []effect{deceivesWatchers}},
 	{words: "etcd restore-snapshot --bump-revision 1000000000 --mark-compacted --fault-for 1s", load: "watch",
 		nodes: 3, strikes: 2, want: []effect{losesWithQuorum, tellsWatchers}},
+	{words: "etcd none --defrag-every 2s", nodes: 3, want: []effect{defragments}},
 	{words: "etcd defrag --order followers-first", nodes: 3, strikes: 3, want: []effect{inTurn, answers}},
 	{words: "etcd rotate-ca --tls all --duration 27s --fault-at 1s --fault-for 14s",
 		nodes: 3, strikes: 7, want: []effect{inTurn, answers}},
