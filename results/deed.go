@@ -5,6 +5,8 @@ type Deed struct {
 	Did   Did      `json:"did"`
 	Hosts []string `json:"hosts"`
 	From  []string `json:"from,omitempty"` // of a partition: the other side
+	// Region is where the hosts are, if they are several, and all of its nodes are among them.
+	Region string `json:"region,omitempty"`
 	// Rest: From is "the other nodes", or "all others", clients too.
 	Rest string `json:"from_rest,omitempty"`
 }

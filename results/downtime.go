@@ -32,6 +32,8 @@ type Downtime struct {
 	Late float64 `json:"late_ms,omitempty"`
 	// Kept: of a member, that a fault held it or cut it off for most of the time. Then it could not serve.
 	Kept bool `json:"kept_away,omitempty"`
+	// After is how long such a member stayed down once no fault kept it away any more.
+	After float64 `json:"after_fault_ms,omitempty"`
 }
 
 // A Scope is whose operations an outage is of.

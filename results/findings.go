@@ -35,6 +35,11 @@ type Findings struct {
 	// Rare is "reads" or "writes" where these alone were too rare to tell whether they had an outage, or a longer one
 	// than all operations together.
 	Rare string `json:"too_rare,omitempty"`
+	// Slow is the median latency from the last outage to the heal, where nearly all answers were as late as an outage
+	// is long; else absent.
+	Slow float64 `json:"slow_ms,omitempty"`
+	// LockWait is the longest wait for another client's lock, which is in no gap; absent where it was short.
+	LockWait float64 `json:"lock_wait_ms,omitempty"`
 	// Defragmented is the longest of Summary.Defragmentations; absent where there was none.
 	Defragmented *Defragmentation `json:"longest_defragmentation,omitempty"`
 	// Undecided are the names of the checks that came to no verdict.
@@ -50,7 +55,7 @@ type Findings struct {
 type LostWrites struct {
 	N  int `json:"n"`
 	Of int `json:"of"` // that could be followed to the end
-	// Partly: more were acknowledged and overwritten, and cannot be followed.
+	// Partly: more were acknowledged, and cannot be followed, as they were overwritten or not read in the end.
 	Partly bool `json:"some_not_followed,omitempty"`
 	// Allowed is why the loss violates nothing; "" where it does, or nothing was lost.
 	Allowed Excuse   `json:"allowed_as,omitempty"`

@@ -65,10 +65,22 @@ type Part struct {
 	Gap
 	// Kept is for how much of the longest gap a fault kept the member dead, paused or cut off from a
 	// majority; 0 for clients and regions.
-	Kept   float64         `json:"kept_away_ms"`
+	Kept float64 `json:"kept_away_ms"`
+	// Absences are a member's outages, also the possible ones, beside what faults did to it.
+	Absences []Absence `json:"absences,omitempty"`
+
 	Reads  *Gap            `json:"reads"`  // null where none was offered
 	Writes *Gap            `json:"writes"` // likewise
 	Good   ByPhase[*Share] `json:"good"`
+}
+
+// An Absence is an outage of a member. Times are seconds since the start of the load.
+type Absence struct {
+	From   float64 `json:"from_s"`   // its last answer
+	Failed float64 `json:"failed_s"` // when it was first asked in vain: nothing later is the cause
+	Kept   float64 `json:"kept_away_ms"`
+	// After is how long the outage went on after the last fault had stopped keeping the member away; 0 where none had.
+	After float64 `json:"after_fault_ms,omitempty"`
 }
 
 // Outages are the outages of parts: of reads and of writes, of each client, through each member,
@@ -81,6 +93,8 @@ type Outages struct {
 	// Members are those that clients use, by the field via of operations. Empty where no operation has it.
 	Members []Part `json:"members"`
 	Regions []Part `json:"regions"` // of clients; empty where the topology has none
+	// LockWait is the longest that an operation waited for another client's lock, which is in no gap.
+	LockWait float64 `json:"lock_wait_ms,omitempty"`
 	// LocalReads: members answer reads from their own state, so only writes show whether there is service.
 	LocalReads bool `json:"local_reads"`
 }
@@ -247,6 +261,8 @@ type Recovery struct {
 type StageCount struct {
 	Ops
 	Writes int `json:"writes_ok"` // writes that were acknowledged
+	// Idle of them changed no key: requests for leases and locks, and transactions that wrote nothing.
+	Idle int `json:"writes_without_change,omitempty"`
 }
 
 // Stages has the operations of each stage of a run. Figures are of the load alone; checks judge the
@@ -257,8 +273,13 @@ type Stages struct {
 	Final   StageCount `json:"final"`
 }
 
-// Writes returns how many writes were acknowledged in all stages.
-func (s Stages) Writes() int { return s.Preload.Writes + s.Load.Writes + s.Final.Writes }
+// Writes returns how many writes of keys were acknowledged in all stages.
+func (s Stages) Writes() (n int) {
+	for _, c := range []StageCount{s.Preload, s.Load, s.Final} {
+		n += c.Writes - c.Idle
+	}
+	return n
+}
 
 // An ErrorCount is how many operations of the load ended with one error.
 type ErrorCount struct {

@@ -102,22 +102,26 @@ func (p *past) misses(o *history.Op, by time.Duration) bool {
 func Unseen(h *history.History) (unseen, writes int) {
 	p := newPast(h)
 	for _, key := range p.keys {
-		var version int64
-		for _, o := range p.finals(key) {
-			version = max(version, o.Version)
-		}
-		n, known := 0, version > 0
-		for _, i := range p.writes[key] {
-			o := &h.Ops[i]
-			known = known && o.Outcome != history.Unknown && o.Value != ""
-			if o.Outcome == history.OK {
-				n++
-			}
-		}
-		if known {
-			writes += n
-			unseen += max(0, n-int(version))
-		}
+		n, of := p.unseen(key)
+		unseen, writes = unseen+n, writes+of
 	}
 	return unseen, writes
+}
+
+// unseen is Unseen for one key.
+func (p *past) unseen(key string) (unseen, writes int) {
+	var version int64
+	for _, o := range p.finals(key) {
+		version = max(version, o.Version)
+	}
+	for _, i := range p.writes[key] {
+		o := &p.h.Ops[i]
+		if version == 0 || o.Outcome == history.Unknown || o.Value == "" {
+			return 0, 0
+		}
+		if o.Outcome == history.OK {
+			writes++
+		}
+	}
+	return max(0, writes-int(version)), writes
 }

@@ -19,13 +19,18 @@ func LostUpdate(h *history.History) Result {
 		return *b
 	}
 	var lost []string
-	judged, sum := 0, fate{}
+	judged, sum, kept := 0, fate{}, &Kept{}
 	for _, key := range p.keys {
 		finals := p.finals(key)
 		if len(finals) > 0 {
 			judged++
 			f := p.fate(key, finals)
 			sum = fate{sum.followed + f.followed, sum.gone + f.gone, sum.overwritten + f.overwritten}
+			if unseen, of := p.unseen(key); of > 0 {
+				kept.Writes, kept.Unseen = kept.Writes+of, kept.Unseen+unseen
+			} else { // without a count of the key's writes, those that were overwritten cannot be followed
+				kept.Writes, kept.Overwritten = kept.Writes+f.followed, kept.Overwritten+f.overwritten
+			}
 		}
 		for _, final := range finals {
 			if evidence := p.undone(final); evidence != nil {
@@ -47,12 +52,9 @@ func LostUpdate(h *history.History) Result {
 	default:
 		r.Verdict = Valid
 		r.Detail = fmt.Sprintf("the final values of %s are of writes that no acknowledged write followed", count(judged, "key"))
-		unseen, of := Unseen(h)
-		if r.Kept = (&Kept{Writes: of, Unseen: unseen}); unseen > 0 {
-			r.Detail += fmt.Sprintf("; %d of %s were overwritten by writes whose members had not seen them", unseen, count(of, "acknowledged write"))
-		}
-		if of == 0 { // answers have no versions, so what was overwritten cannot be followed
-			r.Kept.Writes, r.Kept.Overwritten = sum.followed, sum.overwritten
+		if r.Kept = kept; kept.Unseen > 0 {
+			r.Detail += fmt.Sprintf("; %d of %s were overwritten by writes whose members had not seen them",
+				kept.Unseen, count(kept.Writes, "acknowledged write"))
 		}
 	}
 	return p.dated(r)

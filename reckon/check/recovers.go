@@ -65,6 +65,9 @@ func Recovers(h *history.History) Result {
 	}
 	if _, asked := h.PhaseStart("final"); asked || settled != nil { // final reads follow settling alone
 		r.Verdict, r.Detail = Valid, "after the load every member served"
+		if e := eventOf(h, history.Collected); e != nil && e.FromBefore() { // observed: one may be a load balancer
+			r.Detail = "after the load every endpoint served"
+		}
 		if settled != nil && len(settled.Waived()) > 0 {
 			r.Detail += " but " + strings.Join(settled.Waived(), ", ") + ", which did not before the run either"
 		}

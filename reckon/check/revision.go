@@ -59,7 +59,7 @@ func KeptBy(h *history.History) *Kept {
 	}
 	k := &Kept{}
 	for _, o := range h.Each() {
-		if o.Kind == history.Write && o.Outcome == history.OK && o.Verb == history.Data && o.Stage != history.Probing {
+		if o.Wrote() && o.Stage != history.Probing {
 			k.Writes++
 		}
 	}
@@ -218,7 +218,7 @@ func (s *sweep) answered(o *history.Op, i int32) *Result {
 		return nil
 	}
 	s.judged++
-	if o.Kind == history.Write {
+	if o.Wrote() {
 		s.writes++
 	}
 	s.keys.brief = s.keys.brief && !detailed(o)
@@ -253,12 +253,7 @@ func effective(o *history.Op) bool {
 	if o.Txn == nil {
 		return !o.Delete || o.Revision != 0
 	}
-	for n, a := range o.Txn.Taken() {
-		if a.Do == history.Put || a.Do == history.Append || a.Do == history.Delete && o.Txn.Answers[n].Count > 0 {
-			return true
-		}
-	}
-	return false
+	return o.Txn.Changed()
 }
 
 // resolve finds out where writes took effect that were not acknowledged: whoever saw a value saw its

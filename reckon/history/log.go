@@ -41,6 +41,7 @@ const (
 	isUnobserved
 	isDelete
 	isMore
+	isWrote
 )
 
 // Latency is that of the operation.
@@ -51,6 +52,9 @@ func (r *Row) Serializable() bool { return r.flags&isSerializable != 0 }
 func (r *Row) Unobserved() bool   { return r.flags&isUnobserved != 0 }
 func (r *Row) Delete() bool       { return r.flags&isDelete != 0 }
 
+// Wrote is the operation's.
+func (r *Row) Wrote() bool { return r.flags&isWrote != 0 }
+
 // Plain reports whether the operation reads or writes one key, and nothing else is to be said of it: no
 // transaction, lease or lock.
 func (r *Row) Plain() bool { return r.flags&isMore == 0 }
@@ -58,7 +62,17 @@ func (r *Row) Plain() bool { return r.flags&isMore == 0 }
 const logBlock = 1 << 12 // operations
 
 // Add appends the operation.
-func (l *Log) Add(o *Op) {
+func (l *Log) Add(o *Op) { l.add(o, o.Wrote()) }
+
+// AddBrief appends the operation without what takes room, and what no number or figure depends on.
+func (l *Log) AddBrief(o *Op) {
+	brief := *o
+	brief.Key, brief.Value, brief.Txn = "", "", nil
+	brief.Verb, brief.Lease, brief.TTL, brief.Lock, brief.Paused = Data, 0, 0, "", 0
+	l.add(&brief, o.Wrote())
+}
+
+func (l *Log) add(o *Op, wrote bool) {
 	r := Row{
 		Due: o.Due, Call: o.Call, Return: o.Return, Key: l.keys.number(o.Key), Value: l.values.number(o.Value),
 		Stage: o.Stage, Kind: o.Kind, Outcome: o.Outcome,
@@ -72,6 +86,9 @@ func (l *Log) Add(o *Op) {
 	}
 	if o.Delete {
 		r.flags |= isDelete
+	}
+	if wrote {
+		r.flags |= isWrote
 	}
 	if !l.pack(o, &r) {
 		r.flags |= isMore

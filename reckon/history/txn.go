@@ -134,6 +134,22 @@ func (t *Txn) Taken() []Action {
 	return t.Else
 }
 
+// Wrote reports whether the operation is an acknowledged write that the store has to keep. Requests for leases and locks
+// are not, nor is a transaction that changed no key.
+func (o *Op) Wrote() bool {
+	return o.Kind == Write && o.Outcome == OK && o.Verb == Data && (o.Txn == nil || o.Txn.Changed())
+}
+
+// Changed reports whether a transaction that was answered changed any key.
+func (t *Txn) Changed() bool {
+	for n, a := range t.Taken() {
+		if a.Do == Put || a.Do == Append || a.Do == Delete && n < len(t.Answers) && t.Answers[n].Count > 0 {
+			return true
+		}
+	}
+	return false
+}
+
 // Writes reports whether any action may change a key.
 func (t *Txn) Writes() bool {
 	for _, steps := range [][]Action{t.Then, t.Else} {

@@ -118,7 +118,11 @@ const sealWithin = 10 * time.Second
 func (a *account) seal(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, sealWithin)
 	defer cancel()
-	done := a.client.Do(ctx, reckon.Op{Kind: history.Write, Key: history.ServingKey, Value: "collect"})
+	write := reckon.Op{Kind: history.Write, Key: history.ServingKey, Value: "collect"}
+	done := a.client.Do(ctx, write)
+	for done.Outcome != history.OK && clock.Rest(ctx, 100*time.Millisecond) == nil {
+		done = a.client.Do(ctx, write)
+	}
 	for done.Outcome == history.OK && !a.sealed && clock.Rest(ctx, 10*time.Millisecond) == nil {
 		a.mu.Lock()
 		a.sealed = a.newest >= done.Revision
@@ -126,15 +130,17 @@ func (a *account) seal(ctx context.Context) {
 	}
 }
 
-// collect closes the watch and records that the account is whole, if it is.
+// collect closes the watch and records that the account is whole, if it is. Where the store takes no write any more, it
+// is not: what a watch delivered earlier does not show that the store still has it.
 func (a *account) collect(ctx context.Context, s *Stay) {
-	if slices.ContainsFunc(s.members, func(m Member) bool { return m.Front }) || !s.unwelcome.Load() {
+	seals := slices.ContainsFunc(s.members, func(m Member) bool { return m.Front }) || !s.unwelcome.Load()
+	if seals {
 		a.seal(ctx)
 	}
 	a.end()
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if (a.whole || a.sealed) && a.missing == "" {
+	if (a.sealed || a.whole && !seals) && a.missing == "" {
 		s.journal.Event(history.NewFollowed(s.narrator(), a.changes, a.newest))
 	}
 }

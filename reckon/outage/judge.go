@@ -87,10 +87,10 @@ func Longer(a, b Stretch) bool {
 func (l *Load) member(name string, k *kinds, w Window) Part {
 	reads, writes := k.of[history.Read], k.of[history.Write]
 	p := Part{Name: name}
-	p.Reads, _ = questions{reads, writes.acknowledged, k.down}.service(w)
-	p.Writes, p.all = questions{writes, reads.acknowledged, k.down}.service(w)
+	p.Reads, _ = questions{reads, writes.acknowledged, k.down, l.unnamed}.service(w)
+	p.Writes, p.all = questions{writes, reads.acknowledged, k.down, l.unnamed}.service(w)
 	if p.Service = p.Writes; !l.LocalReads || p.Writes.Asked == 0 { // a prober may write once the load has ended
-		p.Service, p.all = questions{reads.with(writes), nil, k.down}.service(w)
+		p.Service, p.all = questions{reads.with(writes), nil, k.down, l.unnamed}.service(w)
 	}
 	return p
 }
@@ -100,6 +100,8 @@ type questions struct {
 	instants
 	others marks              // its answers to other operations
 	down   [][2]time.Duration // when it did not answer when asked for its status
+	// unnamed has the operations that failed and name no member, as when a client program did not answer in time.
+	unnamed instants
 }
 
 func (q questions) service(w Window) (Service, iter.Seq[Stretch]) {
@@ -178,7 +180,7 @@ func (q questions) unreachable(s Stretch) (all [][2]time.Duration) {
 
 // narrowed returns the part of the silence in which the member answered nothing else either: from its last answer
 // before the first failure, to its next one after the last. Where nobody asks it for a second before or after, its
-// status is its answer.
+// status is its answer; an operation that failed and names no member may have asked it.
 func (q questions) narrowed(s Stretch, failed []failure, down [][2]time.Duration) Stretch {
 	first, last := s.To, s.From
 	for _, f := range failed {
@@ -191,8 +193,13 @@ func (q questions) narrowed(s Stretch, failed []failure, down [][2]time.Duration
 	if before := q.others.before(returned(first)); len(before) > 0 {
 		s.From = max(s.From, instant(before[len(before)-1]))
 	}
-	if first-s.From > unasked {
-		s.From = first
+	if s.Failed = first; first-s.From > unasked {
+		if maybe := q.unnamed.failed(s.From, first); len(maybe) > 0 {
+			first = maybe[0].due
+		}
+		if first-s.From > unasked {
+			s.From = first
+		}
 	}
 	if after := q.others.between(up, s.To); len(after) > 0 {
 		s.To, s.Open = instant(after[0]), false

@@ -46,6 +46,8 @@ import (
 // A Stretch is a time in which fewer than half of the operations that became due were acknowledged.
 type Stretch struct {
 	From, To time.Duration // since the run's epoch
+	// Failed is when a member was first asked in vain, or did not answer for its status.
+	Failed time.Duration
 	// Due and Acked count operations that became due, and acknowledgements, until the last new height.
 	Due, Acked int
 	// Open: the load ended before service came back, so how long it would have lasted is not known.
@@ -108,6 +110,7 @@ type Config struct {
 type Load struct {
 	Config
 	clients, members map[string]*kinds
+	unnamed          instants // only the failures, of operations that name no member
 }
 
 // kinds has the instants of reads and of writes and, of a member, when it did not answer when asked for its status.
@@ -133,6 +136,8 @@ func (l *Load) Add(o *history.Op) {
 	}
 	if o.Via != "" {
 		of(l.members, o.Via).of[o.Kind].add(o)
+	} else if o.Outcome != history.OK {
+		l.unnamed.failures = append(l.unnamed.failures, failure{o.Due + o.Waited, o.Return, true})
 	}
 }
 
@@ -165,6 +170,7 @@ type Parts struct {
 
 // Parts judges what was added so far.
 func (l *Load) Parts(w Window) Parts {
+	byDue(l.unnamed.failures)
 	clients, regions, all := ordered(l.clients), map[string]*kinds{}, &kinds{}
 	for _, name := range slices.SortedFunc(maps.Keys(clients), link.CompareHosts) {
 		if region := l.Regions[name]; region != "" {

@@ -141,10 +141,7 @@ func (s *skimmer) take(o *history.Op) {
 	if o.Stage == history.Load && o.Kind == history.Read && o.Outcome == history.OK && !o.Unobserved {
 		s.reads++
 	}
-	brief := *o // without what takes room, and what no number or figure depends on
-	brief.Key, brief.Value, brief.Txn = "", "", nil
-	brief.Verb, brief.Lease, brief.TTL, brief.Lock, brief.Paused = history.Data, 0, 0, "", 0
-	s.log.Add(&brief)
+	s.log.AddBrief(o)
 }
 
 // finish reads what is left, and returns the record.

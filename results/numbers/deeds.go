@@ -46,8 +46,23 @@ func (r *Reading) deeds() map[int]*results.Deed {
 			held[i] = d
 		}
 	}
-	maps.DeleteFunc(held, func(i int, d *results.Deed) bool { slices.SortFunc(d.Hosts, link.CompareHosts); return other[i] })
+	maps.DeleteFunc(held, func(i int, _ *results.Deed) bool { return other[i] })
+	for _, d := range held {
+		slices.SortFunc(d.Hosts, link.CompareHosts)
+		d.Region = r.wholeRegion(d.Hosts)
+	}
 	return held
+}
+
+// wholeRegion returns the region of several hosts, if they share one and no other node is there.
+func (r *Reading) wholeRegion(hosts []string) string {
+	region := r.Info.Regions[hosts[0]]
+	for _, h := range slices.Concat(hosts, r.Info.NodesIn(r.H)) {
+		if len(hosts) == 1 || slices.Contains(hosts, h) != (r.Info.Regions[h] == region) {
+			return ""
+		}
+	}
+	return region
 }
 
 // deedOf returns what was done to the member of a Held event; "" for what was done to its disk.

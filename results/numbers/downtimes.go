@@ -85,8 +85,16 @@ func unnamed(s results.Summary, p part, wider []results.Downtime) (all []results
 		if p.Part != nil {
 			d.Of = p.Part.Name
 		}
+		known := s
 		if p.scope == results.OfMember {
-			d.Kept = at == p.At && p.Part.Kept > p.Length/2
+			d.Kept = at == p.At && p.Part.Kept > p.Length/2 // all that older summaries tell
+			if i := slices.IndexFunc(p.Part.Absences, func(a results.Absence) bool { return a.From == d.From }); i >= 0 {
+				a := p.Part.Absences[i]
+				if d.Kept = a.Kept > d.Length/2; d.Kept && !servedIn(s.Strikes, d, *p.Usual) {
+					d.After = a.After
+				}
+				known.Strikes = until(s.Strikes, a.Failed+*p.Usual/2e3)
+			}
 		}
 		if t := s.Unavailability.Total(); p.scope == results.OfMember && t.Usual != nil && !t.Outage() && beyond(d, results.Downtime{From: t.At[0], Length: t.Length}) < *p.Usual {
 			continue // nobody was served, for less than an outage
@@ -101,13 +109,37 @@ func unnamed(s results.Summary, p part, wider []results.Downtime) (all []results
 		if within(p.Kind) || p.Kind == "" && within("reads") && within("writes") {
 			continue
 		}
-		if attribute(s, &d, *p.Usual); d.Typed == nil && (d.Strike == nil || d.Late > 0) {
+		if attribute(known, &d, *p.Usual); d.Typed == nil && (d.Strike == nil || d.Late > 0) {
 			only := map[results.Scope]string{results.OfMember: d.Of}[d.Scope]
 			d.Defragmenting = defragmenting(s.Defragmentations, only, d.From, d.To())
 		}
 		all = append(all, d)
 	}
 	return all
+}
+
+// servedIn reports whether the member was seen to serve after a heal, more than a floor before its outage ended: it
+// answered a read, but no write.
+func servedIn(strikes []results.Strike, d results.Downtime, floor float64) bool {
+	for _, k := range strikes {
+		for _, m := range k.Served {
+			if m.Member == d.Of && m.At > d.From && m.At < d.To()-floor/1e3 {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// until returns the strikes as if those that acted after the instant never had.
+func until(strikes []results.Strike, at float64) []results.Strike {
+	strikes = slices.Clone(strikes)
+	for i, k := range strikes {
+		if k.Acted != nil && *k.Acted > at {
+			strikes[i] = results.Strike{}
+		}
+	}
+	return strikes
 }
 
 // contains reports whether the operations that the outage is of have those of the part among them.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"reflect"
+	"slices"
 	"testing"
 	"time"
 
@@ -175,5 +176,63 @@ func TestDeadMember(t *testing.T) {
 	s := NewReading(h, Info{Duration: end, ElectionTimeout: time.Second, Used: []string{"n1", "n3"}}).Numbers()
 	if n3 := s.Outages.Members[1]; n3.Name != "n3" || !reflect.DeepEqual(n3.Outages, [][2]float64{{2.99, 8.9}}) {
 		t.Errorf("%+v, want one outage of 5.9 s", n3)
+	}
+}
+
+// served returns a record of 30 s in which n1 always answers, and n3 does where the function leaves an operation alone.
+func served(spoil func(o *history.Op), events ...history.Event) results.Summary {
+	const end = 30 * time.Second
+	h := &history.History{Events: slices.Concat(
+		[]history.Event{history.NewPhase("load")}, events, []history.Event{history.NewPhase("drain").When(end)})}
+	for due := time.Duration(0); due < end; due += 10 * time.Millisecond {
+		via := []string{"n1", "n2", "n3"}[due/(10*time.Millisecond)%3]
+		o := history.Op{Client: "c1", Via: via, Outcome: history.OK, Due: due, Call: due, Return: due + time.Millisecond}
+		if via == "n3" {
+			spoil(&o)
+		}
+		h.Ops = append(h.Ops, o)
+	}
+	info := Info{Duration: end, ElectionTimeout: time.Second, Nodes: []string{"n1", "n2", "n3"}, Clients: []string{"c1"}}
+	return NewReading(h, info).Numbers()
+}
+
+// TestMemberAroundItsFault: n3 is killed at 10 s and restarted at 20 s.
+func TestMemberAroundItsFault(t *testing.T) {
+	const killed, restarted = 10 * time.Second, 20 * time.Second
+	for name, c := range map[string]struct {
+		from, to time.Duration // when it fails
+		strike   *int
+		after    float64
+	}{
+		"it is slow to return":   {killed, restarted + 6*time.Second, new(0), 6000},
+		"it had failed already":  {killed - 800*time.Millisecond, restarted, nil, 0},
+		"a request was underway": {killed - 100*time.Millisecond, restarted, new(0), 0},
+	} {
+		got := Downtimes(served(func(o *history.Op) {
+			if o.Due >= c.from && o.Due < c.to {
+				o.Outcome = history.Failed
+			}
+		},
+			history.NewHeld(0, "n3", history.Dead).When(killed), history.NewStruck(history.Injection{Fault: "kill-n"}).When(killed),
+			history.NewReleased(0, "n3", history.Dead).When(restarted), history.NewHealed(0, "kill-n").When(restarted),
+		))
+		if len(got) != 1 || !got[0].Kept || !reflect.DeepEqual(got[0].Strike, c.strike) || math.Abs(got[0].After-c.after) > 50 {
+			t.Errorf("%s: %+v", name, got)
+		}
+	}
+}
+
+// TestFailuresThatNameNoMember: from 10 s on, a client program does not answer what it sent to n3, and so names no member.
+// A prober fails there from 13 s on.
+func TestFailuresThatNameNoMember(t *testing.T) {
+	s := served(func(o *history.Op) {
+		if at := o.Due.Seconds(); at >= 10 && at < 20 {
+			if o.Outcome, o.Via = history.Failed, ""; at >= 13 {
+				o.Stage, o.Via = history.Probing, "n3"
+			}
+		}
+	})
+	if n3 := s.Outages.Members[2]; math.Abs(n3.At[0]-10) > 0.05 || math.Abs(n3.At[1]-20) > 0.05 {
+		t.Errorf("down from %v to %v s, want from 10 to 20", n3.At[0], n3.At[1])
 	}
 }

@@ -152,6 +152,17 @@ func (f *force) keptAway(member string, from, to time.Duration) (total time.Dura
 	return total
 }
 
+// freeFor returns how long before the end of the span the member was last kept from a majority; 0 where it never was in
+// the span.
+func (f *force) freeFor(member string, from, to time.Duration) (free time.Duration) {
+	for _, s := range f.away[member] {
+		if s.From < to && s.To > from {
+			free = max(0, to-s.To)
+		}
+	}
+	return free
+}
+
 // leaderAt returns who led at the instant; "" where nobody was seen to.
 func (r *Reading) leaderAt(at time.Duration) (leader string) {
 	for _, e := range r.H.Events {

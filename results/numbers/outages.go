@@ -42,6 +42,7 @@ func (s *share) add(r *Reading, o *history.Row, limit time.Duration) {
 type shares struct {
 	offered                   bool
 	clients, members, regions map[string]*share
+	lockWait                  time.Duration // the longest
 }
 
 // gather goes through the load once; limit is that within which an operation is good.
@@ -56,7 +57,9 @@ func (r *Reading) gather(limit time.Duration) *shares {
 		if o.Stage != history.Load {
 			continue
 		}
-		s.offered = true
+		if s.offered = true; !o.Plain() {
+			s.lockWait = max(s.lockWait, r.H.At(i).Waited)
+		}
 		client, via := r.H.Hosts(i)
 		at(s.clients, client).add(r, o, limit)
 		if via != "" {
@@ -85,8 +88,23 @@ func (r *Reading) outages(s *shares, service outage.Parts) results.Outages {
 	for i := range out.Members {
 		m := &out.Members[i]
 		m.Kept = Millis(r.force.keptAway(m.Name, r.at(m.At[0]), r.at(m.At[1])))
+		if at := slices.IndexFunc(service.Members, func(p outage.Part) bool { return p.Name == m.Name }); at >= 0 {
+			m.Absences = r.absences(service.Members[at])
+		}
 	}
+	out.LockWait = Millis(s.lockWait)
 	return out
+}
+
+// absences returns the outages of a member beside what faults did to it.
+func (r *Reading) absences(member outage.Part) (all []results.Absence) {
+	for _, o := range slices.Concat(member.Outages, member.Possible) {
+		all = append(all, results.Absence{
+			From: r.Since(o.From), Failed: r.Since(o.Failed),
+			Kept: Millis(r.force.keptAway(member.Name, o.From, o.To)), After: Millis(r.force.freeFor(member.Name, o.From, o.To)),
+		})
+	}
+	return all
 }
 
 func at(of map[string]*share, name string) *share {
@@ -146,7 +164,9 @@ func (r *Reading) stages() (s results.Stages) {
 		case history.OK:
 			to.OK++
 			if o.Kind == history.Write {
-				to.Writes++
+				if to.Writes++; !o.Wrote() {
+					to.Idle++
+				}
 			}
 		case history.Failed:
 			to.Failed++

@@ -24,6 +24,9 @@ func (c *recount) findings() {
 	if f.Lost != nil && f.Lost.Allowed != results.QuorumLost {
 		c.same("lost writes", f.Lost.N, c.lost())
 	}
+	if f.Lost != nil && !f.Lost.Partly {
+		c.same("the writes that were followed", f.Lost.Of, c.written())
+	}
 	if f.Changes != nil {
 		c.same("leader changes", *f.Changes, c.s.Leaders.Changes)
 	}
@@ -37,6 +40,18 @@ func (c *recount) findings() {
 	if early := partial || !done && len(f.Violated) > 0; early != doubted && c.s.Verdict != results.StatusHarness {
 		c.wrong = append(c.wrong, fmt.Sprintf("the record ends early: %v, and the doubts are %q", early, f.Doubts))
 	}
+}
+
+// written counts the acknowledged writes of keys: a transaction is one if the store gave it a revision.
+func (c *recount) written() (n int) {
+	for i := range c.h.Ops {
+		o := &c.h.Ops[i]
+		acked := o.Kind == history.Write && o.Outcome == history.OK && o.Stage != history.Probing
+		if acked && o.Verb == history.Data && (o.Txn == nil || o.Revision > 0) {
+			n++
+		}
+	}
+	return n
 }
 
 // away holds the first outage against the longest of all clients, of any client or region, and of the reads or writes of
@@ -72,15 +87,19 @@ func (c *recount) away(f results.Findings) {
 }
 
 // stoppedMembers wants the outage of a member to belong to a fault that killed or paused it, where one acted within a
-// second of its beginning, and did nothing else.
+// second of its beginning, and did nothing else; but to none that acted when the member had long been failing.
 func (c *recount) stoppedMembers(f results.Findings) {
 	for _, d := range f.Outages {
 		var own []int
+		failing := c.failing(d) + 1 // half a floor at most
+		if d.Scope == results.OfMember && d.Strike != nil && c.strikes[*d.Strike] != nil && c.seconds(c.strikes[*d.Strike].acted) > failing {
+			c.wrong = append(c.wrong, fmt.Sprintf("%s failed at %v s, before strike %d acted", d.Of, failing-1, *d.Strike))
+		}
 		for _, e := range c.h.Events {
 			i, _ := e.Strike()
 			held := e.Kind == history.Held && e.Subject == d.Of && (e.State == history.Dead || e.State == history.Paused)
 			if k := c.strikes[i]; held && k != nil && i < len(c.s.Strikes) && c.s.Strikes[i].Did != nil {
-				if after := c.seconds(k.acted) - d.From; -1 <= after && after <= 1 {
+				if after := c.seconds(k.acted) - d.From; -1 <= after && after <= 1 && d.From+after <= failing-0.75 {
 					own = append(own, i)
 				}
 			}
@@ -90,6 +109,24 @@ func (c *recount) stoppedMembers(f results.Findings) {
 			c.wrong = append(c.wrong, fmt.Sprintf("the outage of %s from %v s on is of none of the strikes %v", d.Of, d.From, own))
 		}
 	}
+}
+
+// failing returns when the member of the outage first failed in it, in seconds.
+func (c *recount) failing(d results.Downtime) float64 {
+	first := d.To()
+	for i := range c.h.Ops {
+		o := &c.h.Ops[i]
+		vain := o.Outcome != history.OK || o.Return-turn(o) >= 500*time.Millisecond
+		if at := c.seconds(turn(o)); vain && o.Via == d.Of && !o.Serializable && at >= d.From-1e-6 {
+			first = min(first, at)
+		}
+	}
+	for _, s := range c.sick(d.Of) {
+		if s.open || c.seconds(s.to) > d.From {
+			first = min(first, c.seconds(s.from))
+		}
+	}
+	return first
 }
 
 // lateMember wants the stream with the latest event to have waited on no member for longer than on the one named.

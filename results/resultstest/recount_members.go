@@ -19,6 +19,9 @@ func (c *recount) unanswered(ops []*history.Op) (all []away, floor time.Duration
 	}
 	for i := range c.h.Ops {
 		o := &c.h.Ops[i]
+		if o.Via == "" && o.Outcome != history.OK && !o.Serializable && (o.Stage == history.Load || o.Stage == history.Probing) {
+			m.nameless = append(m.nameless, turn(o))
+		}
 		if o.Via == ops[0].Via && !mine[o] && !o.Serializable && (o.Stage == history.Load || o.Stage == history.Probing) && o.Outcome == history.OK {
 			m.others = append(m.others, o.Return)
 		}
@@ -70,6 +73,7 @@ func (c *recount) sick(member string) (all []away) {
 type questioned struct {
 	ops             []*history.Op
 	answers, others []time.Duration
+	nameless        []time.Duration // when operations were due that failed and name no member
 	sick            []away
 	ten             time.Duration // in which ten operations become due
 }
@@ -136,6 +140,11 @@ func (m *questioned) fails(a *away, due []*history.Op, floor time.Duration) bool
 		}
 		if at >= max(last, back) && at < a.to {
 			a.to, a.open = at, false
+		}
+	}
+	for _, at := range m.nameless {
+		if at >= a.from {
+			first = min(first, at)
 		}
 	}
 	if a.from < first-time.Second {

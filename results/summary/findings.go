@@ -32,6 +32,12 @@ func find(s *results.Summary, r reading) results.Findings {
 	if s.Watch != nil {
 		f.Events = &results.LateEvents{Latest: s.Watch.Late.All.Max, Missing: s.Watch.Missing}
 	}
+	if d := s.Degradation; d != nil && d.Late != nil && !notBack(s) {
+		f.Slow = *d.Late
+	}
+	if s.Outages.LockWait >= goneFor {
+		f.LockWait = s.Outages.LockWait
+	}
 	for _, d := range s.Defragmentations {
 		if f.Defragmented == nil || d.Took > f.Defragmented.Took {
 			f.Defragmented = &d
@@ -75,8 +81,8 @@ func lostWrites(s *results.Summary) (l *results.LostWrites) {
 			return l
 		case c.Verdict != check.Valid:
 		case k != nil && (l == nil || k.Writes+k.WithQuorum > l.Of):
-			l = &results.LostWrites{N: k.WithQuorum, Of: k.Writes + k.WithQuorum, Unseen: k.Unseen, Partly: k.Overwritten > 0}
-			if k.WithQuorum > 0 {
+			l = &results.LostWrites{N: k.WithQuorum, Of: k.Writes + k.WithQuorum, Unseen: k.Unseen}
+			if l.Partly = l.Of < all; k.WithQuorum > 0 {
 				l.Allowed = results.QuorumLost
 			}
 		case k == nil && IsCheck(c, "durable"): // as earlier releases recorded it

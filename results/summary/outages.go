@@ -33,10 +33,10 @@ func outages(s results.Summary) string {
 	if s.Findings.Rare != "" {
 		say += "; " + s.Findings.Rare + " were too rare to tell"
 	}
-	if d := s.Degradation; d != nil && d.Late != nil && !notBack(&s) {
-		say += "; then every answer took " + amount.Length(*d.Late)
+	if slow := s.Findings.Slow; slow > 0 {
+		say += "; answers were slow while the fault lasted (median " + amount.Length(slow) + ")"
 	}
-	return say + throughMember(s, load)
+	return say + throughMember(s, load) + lateReturn(s, load)
 }
 
 // widest returns the first outage of all operations, else of all reads or writes, else of anybody.
@@ -220,6 +220,27 @@ func throughMember(s results.Summary, load []results.Downtime) string {
 	return ""
 }
 
+// slowReturn is from how many milliseconds on it is worth a word that a member stayed down after its fault.
+const slowReturn = 3000
+
+// lateReturn names the member that stayed down the longest after its fault had ended, while clients were served.
+func lateReturn(s results.Summary, load []results.Downtime) string {
+	var last results.Downtime
+	for _, d := range s.Findings.Outages {
+		alone := !slices.ContainsFunc(load, func(w results.Downtime) bool {
+			return w.Scope == results.OfAll && w.From < d.To() && d.To() < w.To()+goneFor/1e3
+		})
+		if alone && !d.Possibly && d.After > last.After {
+			last = d
+		}
+	}
+	if last.After < slowReturn {
+		return ""
+	}
+	return "; " + last.Of + " stayed down for " + amount.Length(last.After) + " after its fault had ended" +
+		untilEnd([]results.Downtime{last})
+}
+
 // untilEnd returns a clause if the longest outage, which comes first, or the last one had not ended when the load did.
 func untilEnd(all []results.Downtime) string {
 	switch {
@@ -333,6 +354,9 @@ func When(d results.Downtime) string {
 	}
 	if d.Kept {
 		say += "; a fault kept it from serving"
+	}
+	if d.After >= goneFor {
+		say += " but for the last " + amount.Length(d.After)
 	}
 	return say
 }

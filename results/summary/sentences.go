@@ -30,7 +30,7 @@ func Sentences(s results.Summary) string {
 	} else if p := peak(s); p != "" && len(f.Violated) == 0 {
 		say = slices.Insert(say, 0, p)
 	}
-	say = slices.Concat(say, defragmented(s), withinSLO(s), felt(s), stopped(s), undecided(f), kept(s))
+	say = slices.Concat(say, lockWait(f), defragmented(s), withinSLO(s), felt(s), stopped(s), undecided(f), kept(s))
 	if f.Changes != nil {
 		say = append(say, changed(*f.Changes))
 	}
@@ -173,6 +173,14 @@ func withinSLO(s results.Summary) []string {
 	return []string{say + "."}
 }
 
+// lockWait says what the gaps leave out.
+func lockWait(f results.Findings) []string {
+	if f.LockWait == 0 {
+		return nil
+	}
+	return []string{"Waiting for another client's lock took up to " + amount.Length(f.LockWait) + ", and is in no gap."}
+}
+
 // defragmented says how long members took to rewrite their databases.
 func defragmented(s results.Summary) []string {
 	d := s.Findings.Defragmented
@@ -217,7 +225,8 @@ func kept(s results.Summary) (say []string) {
 	case l == nil:
 		say = append(say, "Whether an acknowledged write was lost is not known.")
 	case l.Partly:
-		say = append(say, fmt.Sprintf("No acknowledged write lost, of the %s that were not overwritten.", amount.Count(l.Of)))
+		say = append(say, fmt.Sprintf("No acknowledged write lost, of the %s that could be followed (of %s).",
+			amount.Count(l.Of), amount.Count(writes)))
 	default:
 		say = append(say, fmt.Sprintf("No acknowledged write lost (%[1]s of %[1]s).", amount.Count(l.Of)))
 	}

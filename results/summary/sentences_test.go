@@ -47,7 +47,7 @@ func TestSentences(t *testing.T) {
 		quiet + " No acknowledged write lost (500 of 500).": func(s *results.Summary) {
 			s.Stages.Load.Writes, s.Findings.Lost = 500, &results.LostWrites{Of: 500}
 		},
-		quiet + " No acknowledged write lost, of the 80 that were not overwritten.": func(s *results.Summary) {
+		quiet + " No acknowledged write lost, of the 80 that could be followed (of 500).": func(s *results.Summary) {
 			s.Stages.Load.Writes, s.Findings.Lost = 500, &results.LostWrites{Of: 80, Partly: true}
 		},
 		quiet + " Linearizable.": func(s *results.Summary) { s.Checks = []check.Result{{Name: "linearizable", Verdict: check.Valid}} },
@@ -136,6 +136,21 @@ func TestSentences(t *testing.T) {
 			of(results.OfClient, "c1", "", 10, 6000), of(results.OfClient, "c2", "", 10, 5000), all(10, 1800)),
 		"Down for 1.80 s after the leader (n1) was killed; through n2 it was down for 3.00 s from 2.0 s on, before any fault.": down(
 			all(10, 1800), results.Downtime{Scope: results.OfMember, Of: "n2", From: 2, Length: 3000}),
+		"Down for 1.80 s after the leader (n1) was killed; n1 stayed down for 4.00 s after its fault had ended.": down(
+			all(10, 1800), results.Downtime{Scope: results.OfMember, Of: "n1", From: 10, Length: 14000, Kept: true, After: 4000}),
+		"Down for 14.0 s after the leader (n1) was killed.": down( // which says it
+			all(10, 14000), results.Downtime{Scope: results.OfMember, Of: "n1", From: 9, Length: 15100, Kept: true, After: 4100}),
+		"Down for 1.80 s after the leader (n1) was killed; answers were slow while the fault lasted (median 4.20 s).": func(s *results.Summary) {
+			s.Findings.Slow = 4200
+			down(all(10, 1800))(s)
+		},
+		quiet + " Waiting for another client's lock took up to 7.00 s, and is in no gap.": func(s *results.Summary) {
+			s.Findings.LockWait = 7000
+		},
+		"Down for 1.80 s after n1 (the leader) and n2 in london were killed.": func(s *results.Summary) {
+			s.Strikes[0].Did = &results.Deed{Did: results.Killed, Hosts: []string{"n1", "n2"}, Region: "london"}
+			down(all(10, 1800))(s)
+		},
 		"Nothing was measured.": func(s *results.Summary) {
 			s.Ops, s.Findings = results.Ops{}, results.Findings{Doubts: []results.Doubt{results.DoubtHarness}}
 		},

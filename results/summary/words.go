@@ -26,7 +26,11 @@ func what(s *results.Summary, i int) string {
 			}
 			from = " from " + from
 		}
-		return list(k.Did.Hosts, leaderAt(s, k)) + was(k.Did) + string(k.Did.Did) + from + ordinal(s, i)
+		hosts := list(k.Did.Hosts, leaderAt(s, k))
+		if k.Did.Region != "" {
+			hosts += " in " + k.Did.Region
+		}
+		return hosts + was(k.Did) + string(k.Did.Did) + from + ordinal(s, i)
 	case k.Detail != "":
 		return said + " (" + k.Detail + ")"
 	}

@@ -113,7 +113,7 @@ func TestAllowedLosses(t *testing.T) {
 	for value, want := range map[string]string{
 		"a1": "2 of the 3 acknowledged writes that could be followed were lost, which this store does not exclude.",
 		"":   "3 of the 4 acknowledged writes that could be followed were lost, which this store does not exclude.",
-		"a3": "No acknowledged write lost, of the 2 that were not overwritten.",
+		"a3": "No acknowledged write lost, of the 2 that could be followed (of 501).",
 	} {
 		was := len(h.Ops)
 		final("a", value)

@@ -64,7 +64,7 @@ func TestFirstSentence(t *testing.T) {
 		{"a fault that acts later does not own the outage", "etcd simple uniform timeline",
 			[]string{"faults=leader at=5s for=10s; shape between=c1,n3 latency=1ms at=5.05s for=5s", "duration=30s"}, []string{"Down for ", "the leader (n", "was killed"}},
 		{"late is not down", "etcd simple uniform shape",
-			[]string{"fault-between=clients,nodes", "fault-latency=2s", "failure-timeout=5s", "duration=30s"}, []string{"Down for 4.", "then every answer took 4."}},
+			[]string{"fault-between=clients,nodes", "fault-latency=2s", "failure-timeout=5s", "duration=30s"}, []string{"Down for 4.", "answers were slow while the fault lasted (median 4."}},
 		{"writes that are too rare to tell", "etcd simple uniform isolate", []string{"write-ratio=0.02", "duration=30s"},
 			[]string{"Down for ", "writes were too rare to tell"}},
 		{"a lossy link", "etcd wan uniform lossy", []string{"duration=30s"}, []string{"Never down"}},
