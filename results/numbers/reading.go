@@ -1,6 +1,8 @@
 package numbers
 
 import (
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -52,6 +54,9 @@ func NewReading(h *history.History, info Info) *Reading {
 	for i, did := range r.deeds() {
 		if i < len(r.strikes) {
 			r.strikes[i].Did = did
+			if r.Info.Fronted && !slices.Contains(r.force.members, did.Hosts[0]) && did.Did != results.Partitioned {
+				r.strikes[i].Detail = string(did.Did) + " " + strings.Join(did.Hosts, ", ") // servers, not the members that the fault chose
+			}
 		}
 	}
 	for i, did := range r.force.strikes {
