@@ -93,7 +93,7 @@ func unnamed(s results.Summary, p part, wider []results.Downtime) (all []results
 				if d.Kept = a.Kept > d.Length/2; d.Kept && !servedIn(s.Strikes, d, *p.Usual) {
 					d.After = a.After
 				}
-				known.Strikes = until(s.Strikes, a.Failed+*p.Usual/2e3)
+				known.Strikes = until(s.Strikes, a.Failed+overdue)
 			}
 		}
 		if t := s.Unavailability.Total(); p.scope == results.OfMember && t.Usual != nil && !t.Outage() && beyond(d, results.Downtime{From: t.At[0], Length: t.Length}) < *p.Usual {
@@ -113,10 +113,18 @@ func unnamed(s results.Summary, p part, wider []results.Downtime) (all []results
 			only := map[results.Scope]string{results.OfMember: d.Of}[d.Scope]
 			d.Defragmenting = defragmenting(s.Defragmentations, only, d.From, d.To())
 		}
+		for i, k := range s.Strikes {
+			if own := d.Strike != nil && *d.Strike == i; !own && k.Struck != nil && !k.Nothing && *k.Acted > d.From && *k.Acted < d.To() {
+				d.Meanwhile++
+			}
+		}
 		all = append(all, d)
 	}
 	return all
 }
+
+// overdue is after how many seconds an operation has failed that was not answered: what acts later is not the cause.
+const overdue = 0.5
 
 // servedIn reports whether the member was seen to serve after a heal, more than a floor before its outage ended: it
 // answered a read, but no write.

@@ -49,7 +49,8 @@ func TestTheAnswerComesFirst(t *testing.T) {
 // The tiles begin with what was lost, and name the longest outage and the next one; they are the findings.
 func TestTiles(t *testing.T) {
 	h, info := resultstest.Scene{Ops: 3000, Duration: 30 * time.Second, Seed: 1, Outage: 1300 * time.Millisecond}.Run()
-	durable := check.Result{Name: "durable", Verdict: check.Valid, Kept: &check.Kept{Writes: 1400}}
+	writes := summary.Of(h, info, nil).Stages.Writes()
+	durable := check.Result{Name: "durable", Verdict: check.Valid, Kept: &check.Kept{Writes: writes}}
 	s := summary.Of(h, info, []check.Result{durable})
 	f := &s.Findings
 	share := amount.Share(s.Degradation.Good.During.Ratio)
@@ -62,7 +63,7 @@ func TestTiles(t *testing.T) {
 		}
 	}
 	f.Outages = f.Outages[:1]
-	want(down, within, tile{"acknowledged writes lost", "0", "of 1,400"})
+	want(down, within, tile{"acknowledged writes lost", "0", "of " + amount.Count(writes)})
 
 	f.Lost, f.Stale = &results.LostWrites{N: 20, Of: 1400, Partly: true, Allowed: results.QuorumLost}, &results.StaleReads{N: 3, Of: 900, Oldest: 1234}
 	f.Outages = append(f.Outages, results.Downtime{Scope: results.OfClient, Of: "c2", Kind: "writes", From: 20, Length: 1000, Lasted: true})

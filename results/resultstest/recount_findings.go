@@ -91,15 +91,15 @@ func (c *recount) away(f results.Findings) {
 func (c *recount) stoppedMembers(f results.Findings) {
 	for _, d := range f.Outages {
 		var own []int
-		failing := c.failing(d) + 1 // half a floor at most
-		if d.Scope == results.OfMember && d.Strike != nil && c.strikes[*d.Strike] != nil && c.seconds(c.strikes[*d.Strike].acted) > failing {
-			c.wrong = append(c.wrong, fmt.Sprintf("%s failed at %v s, before strike %d acted", d.Of, failing-1, *d.Strike))
+		failing := c.failing(d) + 0.5
+		if d.Scope == results.OfMember && d.Strike != nil && c.strikes[*d.Strike] != nil && c.seconds(c.strikes[*d.Strike].acted) > failing+1e-5 {
+			c.wrong = append(c.wrong, fmt.Sprintf("%s failed at %v s, before strike %d acted", d.Of, failing-0.5, *d.Strike))
 		}
 		for _, e := range c.h.Events {
 			i, _ := e.Strike()
 			held := e.Kind == history.Held && e.Subject == d.Of && (e.State == history.Dead || e.State == history.Paused)
 			if k := c.strikes[i]; held && k != nil && i < len(c.s.Strikes) && c.s.Strikes[i].Did != nil {
-				if after := c.seconds(k.acted) - d.From; -1 <= after && after <= 1 && d.From+after <= failing-0.75 {
+				if after := c.seconds(k.acted) - d.From; -1 <= after && after <= 1 && d.From+after < failing-1e-5 {
 					own = append(own, i)
 				}
 			}

@@ -113,7 +113,18 @@ func lasting(s results.Summary, all []results.Downtime, before *results.Downtime
 	if len(all) > 1 && why != "" {
 		say += ","
 	}
-	return say + why + untilEnd(all) + afterHeal(s, d) + otherCause(s, all)
+	return say + why + meanwhile(d) + untilEnd(all) + afterHeal(s, d) + otherCause(s, all)
+}
+
+// meanwhile says that the outage need not have been one fault's alone.
+func meanwhile(d results.Downtime) string {
+	switch d.Meanwhile {
+	case 0:
+		return ""
+	case 1:
+		return ", with another fault meanwhile"
+	}
+	return fmt.Sprintf(", with %d more faults meanwhile", d.Meanwhile)
 }
 
 // howLong says how often and how long outages were; the longest comes first.
@@ -132,7 +143,7 @@ func howLong(all []results.Downtime) string {
 func otherCause(s results.Summary, all []results.Downtime) string {
 	for _, d := range all[1:] {
 		if a, b := all[0].Strike, d.Strike; (a == nil) != (b == nil) || a != nil && *a != *b {
-			return ", and for " + amount.Length(d.Length) + cause(s, d)
+			return ", and for " + amount.Length(d.Length) + cause(s, d) + meanwhile(d)
 		}
 	}
 	return ""
@@ -214,7 +225,7 @@ func throughMember(s results.Summary, load []results.Downtime) string {
 			if len(all) > 1 && why != "" {
 				why = "," + why
 			}
-			return "; " + lower(whose(s, d)) + howLong(all) + why + untilEnd(all)
+			return "; " + lower(whose(s, d)) + howLong(all) + why + meanwhile(d) + untilEnd(all)
 		}
 	}
 	return ""
@@ -300,7 +311,7 @@ func halfServed(u results.Unavailability) bool {
 
 // afterHeal says that service came back only because the fault had ended.
 func afterHeal(s results.Summary, d results.Downtime) string {
-	if d.Scope != results.OfAll || d.Lasted {
+	if d.Scope != results.OfAll || d.Lasted || d.Meanwhile > 0 {
 		return ""
 	}
 	for _, r := range s.Unavailability.Recoveries {

@@ -100,7 +100,7 @@ func (c *Client) Do(op history.Op, done func(history.Op)) {
 // Ask is Do through the member of that number alone.
 func (c *Client) Ask(member int, op history.Op, done func(history.Op)) { c.do(op, member, done) }
 
-func (c *Client) do(op history.Op, only int, done func(history.Op)) {
+func (c *Client) do(op history.Op, only int, done func(history.Op)) *call {
 	c.ids++
 	x := &call{id: c.ids, due: c.loop.Now() + c.timeout, op: op, only: only, done: done}
 	x.op.Call, x.op.Outcome = c.loop.Now(), history.Unknown
@@ -111,6 +111,13 @@ func (c *Client) do(op history.Op, only int, done func(history.Op)) {
 		c.time()
 	}
 	c.assign(x)
+	return x
+}
+
+// doUntil is do for a step of an operation that times out at the instant.
+func (c *Client) doUntil(until time.Duration, op history.Op, only int, done func(history.Op)) {
+	x := c.do(op, only, done)
+	c.loop.At(max(until, c.loop.Now()), loop.Label{Kind: loop.Timer, Subject: c.host, Content: x.id}, func() { c.expire(x) })
 }
 
 // time sees to it that the call that times out next does. Most calls are over by then, so one timer

@@ -24,6 +24,7 @@ type holder struct {
 	key     string
 	created int64
 	entered time.Duration // when it began to wait for its turn
+	until   time.Duration // when the whole operation times out
 	paused  bool
 	gone    bool
 }
@@ -34,7 +35,7 @@ func (c *Client) locked(op history.Op, only int, done func(history.Op)) {
 	called := c.loop.Now()
 	c.locks++
 	c.ids++
-	h := &holder{client: c, lease: int64(c.host+1)<<40 | int64(c.ids)}
+	h := &holder{client: c, lease: int64(c.host+1)<<40 | int64(c.ids), until: called + c.timeout}
 	h.key = fmt.Sprintf("%s/%x", op.Lock, h.lease)
 	c.loop.Go("lock "+h.key, func(task *loop.Coroutine) {
 		h.task = task
@@ -44,17 +45,19 @@ func (c *Client) locked(op history.Op, only int, done func(history.Op)) {
 			done(op)
 			h.release()
 		}
-		if err := h.acquire(op.Lock, called+c.timeout); err != "" {
+		err := h.acquire(op.Lock)
+		if h.paused = err == "" && op.Paused > 0; h.paused { // as a process that stands still
+			if task.WaitUntil(min(c.loop.Now()+op.Paused, h.until)); c.loop.Now() >= h.until {
+				err = timedOut
+			}
+		}
+		if err != "" {
 			op.Outcome, op.Error = history.Failed, fmt.Sprintf("never sent: the lock %s was not acquired: %s", op.Lock, err)
 			if op.Return = c.loop.Now(); h.entered > 0 {
 				op.Waited = op.Return - h.entered
 			}
 			end(op)
 			return
-		}
-		if op.Paused > 0 {
-			h.paused = true // as a process that stands still
-			task.WaitUntil(c.loop.Now() + op.Paused)
 		}
 		op.Waited = c.loop.Now() - h.entered
 		if op.Txn != nil {
@@ -63,7 +66,7 @@ func (c *Client) locked(op history.Op, only int, done func(history.Op)) {
 			op.Txn = t
 		}
 		op.Lock = ""
-		c.do(op, only, func(op history.Op) {
+		c.doUntil(h.until, op, only, func(op history.Op) {
 			op.Lock = h.key
 			end(op)
 		})
@@ -73,13 +76,15 @@ func (c *Client) locked(op history.Op, only int, done func(history.Op)) {
 // ask carries out an operation of the recipe, which is not recorded.
 func (h *holder) ask(op history.Op) history.Op {
 	var got *history.Op
-	h.client.do(op, -1, func(op history.Op) { got = &op })
+	h.client.doUntil(h.until, op, -1, func(op history.Op) { got = &op })
 	h.task.Await(2*h.client.timeout, func() bool { return got != nil })
 	return *got // every operation ends within its timeout
 }
 
-// acquire waits for the lock until the instant. It returns why it did not get it; "" where it did.
-func (h *holder) acquire(lock string, until time.Duration) string {
+const timedOut = "context deadline exceeded"
+
+// acquire waits for the lock until the operation times out. It returns why it did not get it; "" where it did.
+func (h *holder) acquire(lock string) string {
 	if got := h.ask(history.Op{Kind: history.Write, Verb: history.Grant, Lease: h.lease, TTL: check.LockTTL}); got.Outcome != history.OK {
 		return got.Error
 	}
@@ -92,7 +97,7 @@ func (h *holder) acquire(lock string, until time.Duration) string {
 	if got := h.ask(enter); got.Outcome != history.OK {
 		return got.Error
 	}
-	for h.client.loop.Now() < until {
+	for h.client.loop.Now() < h.until {
 		got := h.ask(history.Op{Txn: &history.Txn{Then: []history.Action{{Do: history.Get, Key: lock + "/", Prefix: true}}}})
 		if got.Outcome == history.OK {
 			first, own := history.KV{}, history.KV{}
@@ -115,7 +120,7 @@ func (h *holder) acquire(lock string, until time.Duration) string {
 		}
 		h.task.WaitUntil(h.client.loop.Now() + lookAgain)
 	}
-	return "context deadline exceeded"
+	return timedOut
 }
 
 // keepAlive renews the lease three times in its time to live, until the holder has gone or stands

@@ -104,13 +104,13 @@ func TestWasAnythingLost(t *testing.T) {
 		t.Run(words, func(t *testing.T) {
 			t.Parallel()
 			_, _, s := simulated(t, words, 1, "duration=15s")
-			if !strings.Contains(s.Answer, "No acknowledged write lost (") {
+			if l := s.Findings.Lost; l == nil || l.N > 0 || l.Partly != strings.Contains(words, "sessions") {
 				t.Errorf("%s", s.Answer)
 			}
 		})
 	}
 	_, _, s := simulated(t, "gossip wan uniform isolate", 1, "duration=30s")
-	if say := firstSentence(s); !strings.Contains(say, "acknowledged writes were overwritten by writes that had not seen them, which this store does not exclude") {
+	if say := firstSentence(s); !strings.Contains(say, " were overwritten by writes that had not seen them, which this store does not exclude") {
 		t.Errorf("%s", s.Answer)
 	}
 }

@@ -63,6 +63,9 @@ func TestOutagesOfRandomRuns(t *testing.T) {
 			t.Run(fmt.Sprint(seed), func(t *testing.T) {
 				t.Parallel()
 				h, info, s := simulated(t, load.words+" random", seed, "duration=30s")
+				if s.Verdict == results.StatusHarness { // nothing misbehaves in virtual time
+					t.Errorf("%s, seed %d: %s", load.words, seed, s.Reason)
+				}
 				if load.callers > 0 {
 					closed(h, load.callers)
 					info.InFlight = load.callers
