@@ -4,8 +4,8 @@ package results
 type Kubernetes struct {
 	// Accepted is the share of the writes due during the faults that were acknowledged; null where none was due.
 	Accepted *float64 `json:"accepted_ratio"`
-	// InOutages is how many writes were acknowledged in their outages, as a share of those due in them: below a half.
-	InOutages float64 `json:"accepted_in_outages_ratio"`
+	// Scarce is when some writes were acknowledged, but too few; absent where there was no such time.
+	Scarce *Scarce `json:"scarce,omitempty"`
 
 	Restarts []Restart `json:"restarts"`
 	Leases   []Tenure  `json:"leases"`
@@ -18,6 +18,13 @@ type Kubernetes struct {
 	Unfinished float64 `json:"unfinished_rollout_ms,omitempty"`
 	// Unwell is what was not as before the load a minute after the store had settled; "" where all was.
 	Unwell string `json:"unwell,omitempty"`
+}
+
+// Scarce is the time from the first to the last outage of writes in which a tenth or more were acknowledged, as when one
+// of three API servers is left. Chance decides into how many outages that time falls.
+type Scarce struct {
+	At       [2]float64 `json:"at_s"`
+	Accepted float64    `json:"accepted_ratio"` // of the writes due in it
 }
 
 // A Restart is when a component ended by itself.

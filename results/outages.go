@@ -77,7 +77,7 @@ type Part struct {
 // An Absence is an outage of a member. Times are seconds since the start of the load.
 type Absence struct {
 	From   float64 `json:"from_s"`   // its last answer
-	Failed float64 `json:"failed_s"` // when it was first asked in vain: nothing later is the cause
+	Failed float64 `json:"failed_s"` // when it had first failed: nothing later is the cause
 	Kept   float64 `json:"kept_away_ms"`
 	// After is how long the outage went on after the last fault had stopped keeping the member away; 0 where none had.
 	After float64 `json:"after_fault_ms,omitempty"`

@@ -98,6 +98,8 @@ type Strike struct {
 	Stopped bool `json:"stopped,omitempty"`
 	// Did is what it did to hosts; absent where that is several things, or the record does not have it as facts.
 	Did *Deed `json:"did,omitempty"`
+	// Troubled are the members whose disk, clock or process it harmed without stopping them.
+	Troubled []string `json:"troubled,omitempty"`
 	// Marked: people did it to a cluster of their own, and said so; Fault is what they called it.
 	Marked bool `json:"marked,omitempty"`
 	// StillDown are the members that did not answer when people marked its end, and had when it began.
@@ -176,9 +178,12 @@ type Leadership struct {
 // Load is how well the generator kept to its schedule.
 type Load struct {
 	// from due to dispatched, in microseconds, over all operations of the load
-	Lag   *Lateness `json:"lag_us"`
-	Bound float64   `json:"lag_bound_us"` // on its p99
-	Late  float64   `json:"late_bound_us"`
+	Lag *Lateness `json:"lag_us"`
+	// InP99 is by how much the p99 of latency before the first fault would be lower without each operation's lag, in
+	// milliseconds; absent where nothing was acknowledged then.
+	InP99 *float64 `json:"lag_in_p99_ms,omitempty"`
+	Bound float64  `json:"lag_bound_us"` // on its p99
+	Late  float64  `json:"late_bound_us"`
 	// InFlight is how many callers waited for each answer; absent where operations were due at times of their own.
 	InFlight int `json:"in_flight,omitempty"`
 }

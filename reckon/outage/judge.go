@@ -183,17 +183,18 @@ func (q questions) unreachable(s Stretch) (all [][2]time.Duration) {
 // status is its answer; an operation that failed and names no member may have asked it.
 func (q questions) narrowed(s Stretch, failed []failure, down [][2]time.Duration) Stretch {
 	first, last := s.To, s.From
+	s.Failed = s.To
 	for _, f := range failed {
-		first, last = min(first, f.due), max(last, f.end)
+		first, last, s.Failed = min(first, f.due), max(last, f.end), min(s.Failed, f.end, f.due+settled)
 	}
 	up := last
 	for _, d := range down {
-		first, up = min(first, d[0]), max(up, d[1])
+		first, up, s.Failed = min(first, d[0]), max(up, d[1]), min(s.Failed, d[0])
 	}
 	if before := q.others.before(returned(first)); len(before) > 0 {
 		s.From = max(s.From, instant(before[len(before)-1]))
 	}
-	if s.Failed = first; first-s.From > unasked {
+	if first-s.From > unasked {
 		if maybe := q.unnamed.failed(s.From, first); len(maybe) > 0 {
 			first = maybe[0].due
 		}

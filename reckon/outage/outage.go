@@ -46,7 +46,7 @@ import (
 // A Stretch is a time in which fewer than half of the operations that became due were acknowledged.
 type Stretch struct {
 	From, To time.Duration // since the run's epoch
-	// Failed is when a member was first asked in vain, or did not answer for its status.
+	// Failed is when a member had first failed to answer, an operation or for its status.
 	Failed time.Duration
 	// Due and Acked count operations that became due, and acknowledgements, until the last new height.
 	Due, Acked int

@@ -90,10 +90,10 @@ func unnamed(s results.Summary, p part, wider []results.Downtime) (all []results
 			d.Kept = at == p.At && p.Part.Kept > p.Length/2 // all that older summaries tell
 			if i := slices.IndexFunc(p.Part.Absences, func(a results.Absence) bool { return a.From == d.From }); i >= 0 {
 				a := p.Part.Absences[i]
-				if d.Kept = a.Kept > d.Length/2; d.Kept && !servedIn(s.Strikes, d, *p.Usual) {
+				if d.Kept = a.Kept > d.Length/2; d.Kept {
 					d.After = a.After
 				}
-				known.Strikes = until(s.Strikes, a.Failed+overdue)
+				known.Strikes = until(s.Strikes, a.Failed)
 			}
 		}
 		if t := s.Unavailability.Total(); p.scope == results.OfMember && t.Usual != nil && !t.Outage() && beyond(d, results.Downtime{From: t.At[0], Length: t.Length}) < *p.Usual {
@@ -109,12 +109,15 @@ func unnamed(s results.Summary, p part, wider []results.Downtime) (all []results
 		if within(p.Kind) || p.Kind == "" && within("reads") && within("writes") {
 			continue
 		}
+		if p.scope == results.OfMember && s.Outages.LocalReads && readsWentOn(p.Part.Reads, d) {
+			d.Kind = "writes"
+		}
 		if attribute(known, &d, *p.Usual); d.Typed == nil && (d.Strike == nil || d.Late > 0) {
 			only := map[results.Scope]string{results.OfMember: d.Of}[d.Scope]
 			d.Defragmenting = defragmenting(s.Defragmentations, only, d.From, d.To())
 		}
 		for i, k := range s.Strikes {
-			if own := d.Strike != nil && *d.Strike == i; !own && k.Struck != nil && !k.Nothing && *k.Acted > d.From && *k.Acted < d.To() {
+			if other := d.Strike != nil && *d.Strike != i; other && k.Struck != nil && !k.Nothing && *k.Acted > d.From && *k.Acted < d.To() {
 				d.Meanwhile++
 			}
 		}
@@ -123,20 +126,11 @@ func unnamed(s results.Summary, p part, wider []results.Downtime) (all []results
 	return all
 }
 
-// overdue is after how many seconds an operation has failed that was not answered: what acts later is not the cause.
-const overdue = 0.5
-
-// servedIn reports whether the member was seen to serve after a heal, more than a floor before its outage ended: it
-// answered a read, but no write.
-func servedIn(strikes []results.Strike, d results.Downtime, floor float64) bool {
-	for _, k := range strikes {
-		for _, m := range k.Served {
-			if m.Member == d.Of && m.At > d.From && m.At < d.To()-floor/1e3 {
-				return true
-			}
-		}
-	}
-	return false
+// readsWentOn reports whether there were reads, and had no outage during the one of writes.
+func readsWentOn(reads *results.Gap, d results.Downtime) bool {
+	return reads != nil && !slices.ContainsFunc(slices.Concat(reads.Outages, reads.Possible), func(at [2]float64) bool {
+		return at[0] < d.To() && d.From < at[1]
+	})
 }
 
 // until returns the strikes as if those that acted after the instant never had.
@@ -209,10 +203,16 @@ func attribute(s results.Summary, d *results.Downtime, floor float64) {
 }
 
 // hit returns the strike that did something to the member itself, within so many seconds of when its outage began: one
-// that stopped it rather than one that cut it off. It is -1 where there is none, or the outage is no member's.
+// that stopped it rather than one that cut it off. Else it is the last that troubled the member until about
+// when it came back. It is -1 where there is none, or the outage is no member's.
 func hit(strikes []results.Strike, d results.Downtime, within float64) int {
-	cut := -1
+	cut, troubled := -1, -1
 	for i, k := range strikes {
+		if d.Scope == results.OfMember && !d.Kept && k.Struck != nil && slices.Contains(k.Troubled, d.Of) {
+			if k.Healed == nil || math.Abs(*k.Healed-d.To()) < within && *k.Healed > d.From {
+				troubled = i
+			}
+		}
 		own := d.Scope == results.OfMember && k.Did != nil && slices.Contains(k.Did.Hosts, d.Of)
 		switch {
 		case !own || k.Struck == nil || math.Abs(*k.Acted-d.From) > within:
@@ -221,6 +221,9 @@ func hit(strikes []results.Strike, d results.Downtime, within float64) int {
 		case cut < 0:
 			cut = i
 		}
+	}
+	if cut < 0 {
+		return troubled
 	}
 	return cut
 }

@@ -206,11 +206,11 @@ func TestMemberAroundItsFault(t *testing.T) {
 	}{
 		"it is slow to return":   {killed, restarted + 6*time.Second, new(0), 6000},
 		"it had failed already":  {killed - 800*time.Millisecond, restarted, nil, 0},
-		"a request was underway": {killed - 100*time.Millisecond, restarted, new(0), 0},
+		"a request was underway": {killed - 100*time.Millisecond, restarted, new(0), 0}, // and timed out
 	} {
 		got := Downtimes(served(func(o *history.Op) {
 			if o.Due >= c.from && o.Due < c.to {
-				o.Outcome = history.Failed
+				o.Outcome, o.Return = history.Failed, o.Due+time.Second
 			}
 		},
 			history.NewHeld(0, "n3", history.Dead).When(killed), history.NewStruck(history.Injection{Fault: "kill-n"}).When(killed),
@@ -219,6 +219,23 @@ func TestMemberAroundItsFault(t *testing.T) {
 		if len(got) != 1 || !got[0].Kept || !reflect.DeepEqual(got[0].Strike, c.strike) || math.Abs(got[0].After-c.after) > 50 {
 			t.Errorf("%s: %+v", name, got)
 		}
+	}
+}
+
+// TestTroubledMember: n3 refuses everything from 12 s on, until its disk has room again. Other faults act at that time.
+func TestTroubledMember(t *testing.T) {
+	const s = time.Second
+	got := Downtimes(served(func(o *history.Op) {
+		if o.Due >= 12*s && o.Due < 20*s {
+			o.Outcome = history.Failed
+		}
+	},
+		history.NewHeld(0, "n3", "full disk").When(10*s), history.NewStruck(history.Injection{Fault: "full-disk"}).When(10*s),
+		history.NewHeld(1, "n1", "slow disk").When(12*s), history.NewStruck(history.Injection{Strike: 1, Fault: "slow-disk"}).When(12*s),
+		history.NewHealed(0, "full-disk").When(20*s),
+	))
+	if len(got) != 1 || got[0].Strike == nil || *got[0].Strike != 0 {
+		t.Errorf("%+v, want one outage, of the full disk", got)
 	}
 }
 

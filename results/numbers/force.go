@@ -27,6 +27,7 @@ type effect struct {
 	empty      bool     // it was seen to act on none
 	tookLeader bool     // from a majority
 	restarted  string   // the member that it started again, so as to act on its process
+	troubled   []string // members that it harmed without stopping them
 	could      []string // members that could serve a client when its heal began
 	healing    bool
 }
@@ -103,6 +104,8 @@ func (f *force) apply(e history.Event, of *effect) {
 		of.something = true
 		if e.State == history.Dead || e.State == history.Paused {
 			f.held[e.Subject] = max(0, f.held[e.Subject]+by)
+		} else if e.Kind == history.Held && !slices.Contains(of.troubled, e.Subject) {
+			of.troubled = append(of.troubled, e.Subject)
 		}
 	case history.Degraded, history.Restored:
 		of.something, of.empty = of.something || len(e.Overlay) > 0, of.empty || len(e.Overlay) == 0

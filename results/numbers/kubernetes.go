@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/outage"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -51,7 +52,8 @@ func (r *Reading) kubernetes() *results.Kubernetes {
 	if !there || !r.Loaded {
 		return nil
 	}
-	k.Accepted, k.InOutages = r.accepted()
+	k.Accepted = r.accepted(func(due time.Duration) bool { return r.phaseOf(due, due) == During })
+	k.Scarce = r.scarce()
 	k.Rollouts = results.PassTimes{
 		All:    passTime(slices.Concat(took[:]...)),
 		Before: passTime(took[Before]), During: passTime(took[During]), After: passTime(took[After]),
@@ -59,24 +61,36 @@ func (r *Reading) kubernetes() *results.Kubernetes {
 	return k
 }
 
-// accepted returns the shares of writes that were acknowledged: of those due during the faults, and in outages.
-func (r *Reading) accepted() (during *float64, inOutages float64) {
+// accepted returns the share that was acknowledged of the writes that were due then; nil where none was due.
+func (r *Reading) accepted(then func(due time.Duration) bool) *float64 {
 	due, acked := 0, 0
 	for _, o := range r.H.Rows() {
-		if o.Stage == history.Load && o.Kind == history.Write && r.phaseOf(o.Due, o.Due) == During {
+		if o.Stage == history.Load && o.Kind == history.Write && then(o.Due) {
 			if due++; o.Outcome == history.OK {
 				acked++
 			}
 		}
 	}
-	if due > 0 {
-		during = new(stats.Round(float64(acked)/float64(due), 6))
+	if due == 0 {
+		return nil
 	}
-	due, acked = 0, 0
-	for _, o := range r.service().All.Writes.Outages {
-		due, acked = due+o.Due, acked+o.Acked
+	return new(stats.Round(float64(acked)/float64(due), 6))
+}
+
+// hardlyAny is one in how many writes may be acknowledged in an outage, at its edges, of which one says "none".
+const hardlyAny = 10
+
+// scarce returns when some writes were acknowledged, but too few.
+func (r *Reading) scarce() *results.Scarce {
+	some := slices.DeleteFunc(slices.Clone(r.service().All.Writes.Outages), func(o outage.Stretch) bool {
+		return hardlyAny*o.Acked < o.Due
+	})
+	if len(some) == 0 {
+		return nil
 	}
-	return during, stats.Round(float64(acked)/float64(max(1, due)), 6)
+	from, to := some[0].From, some[len(some)-1].To
+	share := r.accepted(func(due time.Duration) bool { return from <= due && due < to }) // an outage begins with one
+	return &results.Scarce{At: [2]float64{r.Since(from), r.Since(to)}, Accepted: *share}
 }
 
 // byTime returns the events in the order of time: some are recorded later than they happened.

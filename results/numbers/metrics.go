@@ -60,11 +60,18 @@ func foldHistograms(sample map[string]float64) map[string]float64 {
 
 func (r *Reading) load() results.Load {
 	l := results.Load{Bound: Micros(r.Info.LagBound), Late: Micros(r.Info.LateBound)}
-	var lags []time.Duration
+	var lags, with, without []time.Duration
 	for _, o := range r.H.Rows() {
-		if o.Stage == history.Load {
-			lags = append(lags, o.Call-o.Due)
+		if o.Stage != history.Load {
+			continue
 		}
+		lags = append(lags, o.Call-o.Due)
+		if o.Outcome == history.OK && r.phaseOf(o.Due, o.Return) == Before {
+			with, without = append(with, o.Latency()), append(without, o.Return-o.Call)
+		}
+	}
+	if len(with) > 0 {
+		l.InP99 = new(Millis(stats.Quantile(stats.Ordered(with), 0.99) - stats.Quantile(stats.Ordered(without), 0.99)))
 	}
 	if q := quantiles(lags, Micros); q != nil {
 		l.Lag = &results.Lateness{P50: q.P50, P99: q.P99, Max: q.Max}

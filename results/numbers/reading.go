@@ -63,6 +63,7 @@ func NewReading(h *history.History, info Info) *Reading {
 		if i >= len(r.strikes) {
 			continue // it did something, and was never said to be in effect
 		}
+		r.strikes[i].Troubled = did.troubled
 		r.strikes[i].TookLeader, r.strikes[i].Nothing = did.tookLeader, did.empty && !did.something
 		r.strikes[i].Restarted = did.restarted
 	}

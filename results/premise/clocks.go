@@ -29,7 +29,11 @@ func (r *reading) foretold() {
 	}
 	for i := range r.h.Notices {
 		n := &r.h.Notices[i]
-		for _, revision := range []int64{n.Store, n.Compacted, newest(n.Changes)} {
+		compacted := n.Compacted
+		if r.p.Front() != nil { // an informer that lists again goes on with the next revision, which need not exist yet
+			compacted--
+		}
+		for _, revision := range []int64{n.Store, compacted, newest(n.Changes)} {
 			if at, written := called[revision]; written && n.At < at {
 				r.doubt(Clocks, "%v came %v before the write of revision %d was called", n, at-n.At, revision)
 				break

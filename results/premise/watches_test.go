@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
 // etcd refuses a stream from a compacted revision without its own revision and without a reason; no
@@ -20,6 +21,25 @@ func TestRefusalOfCompactedRevisions(t *testing.T) {
 	} {
 		if why := plausible(&x.n); (why == "") != x.ok {
 			t.Errorf("%+v: %q", x.n, why)
+		}
+	}
+}
+
+// An informer that has listed again at a revision goes on with the next, which may be written only later. etcd cannot
+// have compacted up to such a revision.
+func TestListedAgain(t *testing.T) {
+	h := &history.History{
+		Ops:     []history.Op{{Kind: history.Write, Outcome: history.OK, Revision: 8, Call: 20, Return: 30}},
+		Notices: []history.Notice{{Kind: history.WatchCanceled, At: 10, Store: 7, Compacted: 8}},
+	}
+	for workload, want := range map[string]int{"control-plane": 0, "watch": 1} {
+		p, err := plan.New(plan.Words{System: "etcd", Topology: "simple", Workload: workload, Fault: "none"}, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		r := newReading(p, h)
+		if r.clocks(); len(r.found) != want {
+			t.Errorf("%s: %v", workload, r.found)
 		}
 	}
 }

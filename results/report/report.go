@@ -69,7 +69,7 @@ func report(d *results.Dir, load0 time.Duration, s results.Summary, info summary
 		p.Mischief = mischief(s.Links)
 		p.Links, p.LinkMatrix, p.LinkWorst = linkSummary(s.Links), linkMatrix(s.Links), worstPaths(s.Links)
 	}
-	p.Beside, p.Parts = besideLoad(s), partRows(s)
+	p.Beside, p.Parts, p.Tail = besideLoad(s), partRows(s), summary.Tail(s)
 	if s.Degradation != nil {
 		p.GoodWithin = amount.Length(s.Degradation.Limit)
 	}
@@ -118,6 +118,7 @@ type sheet struct {
 	Checks         []checkRow
 	Latency        []latencyRow
 	Watchers       []latencyRow // how late watch streams were
+	Tail           string       // how much of the p99 may be the harness'
 	Beside         string       // what the checks judge beside the load
 	GoodWithin     string
 	Parts          []partRow

@@ -87,13 +87,13 @@ func (c *recount) away(f results.Findings) {
 }
 
 // stoppedMembers wants the outage of a member to belong to a fault that killed or paused it, where one acted within a
-// second of its beginning, and did nothing else; but to none that acted when the member had long been failing.
+// second of its beginning, and did nothing else; but to none that acted when the member had failed already.
 func (c *recount) stoppedMembers(f results.Findings) {
 	for _, d := range f.Outages {
 		var own []int
-		failing := c.failing(d) + 0.5
+		failing := c.failing(d)
 		if d.Scope == results.OfMember && d.Strike != nil && c.strikes[*d.Strike] != nil && c.seconds(c.strikes[*d.Strike].acted) > failing+1e-5 {
-			c.wrong = append(c.wrong, fmt.Sprintf("%s failed at %v s, before strike %d acted", d.Of, failing-0.5, *d.Strike))
+			c.wrong = append(c.wrong, fmt.Sprintf("%s failed at %v s, before strike %d acted", d.Of, failing, *d.Strike))
 		}
 		for _, e := range c.h.Events {
 			i, _ := e.Strike()
@@ -118,7 +118,7 @@ func (c *recount) failing(d results.Downtime) float64 {
 		o := &c.h.Ops[i]
 		vain := o.Outcome != history.OK || o.Return-turn(o) >= 500*time.Millisecond
 		if at := c.seconds(turn(o)); vain && o.Via == d.Of && !o.Serializable && at >= d.From-1e-6 {
-			first = min(first, at)
+			first = min(first, at+0.5, c.seconds(o.Return))
 		}
 	}
 	for _, s := range c.sick(d.Of) {

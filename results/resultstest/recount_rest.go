@@ -111,9 +111,15 @@ func (c *recount) rates() {
 			}
 		}
 	}
-	var lag []float64
+	var lag, sinceCall []float64
 	for _, o := range c.load {
 		lag = append(lag, float64(o.Call-o.Due)/1e3)
+		if o.Outcome == history.OK && (!c.faulty || o.Return < c.struck) {
+			sinceCall = append(sinceCall, millis(o.Return-o.Call))
+		}
+	}
+	if before, part := c.s.Latency.Before, c.s.Load.InP99; before != nil && part != nil {
+		c.is("the p99 before the fault without the lag", before.P99-*part, smallest(sinceCall, 0.99))
 	}
 	if l := c.s.Load.Lag; l != nil {
 		c.is("lag p50", l.P50, smallest(lag, 0.5))

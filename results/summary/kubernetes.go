@@ -1,6 +1,7 @@
 package summary
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -69,45 +70,73 @@ func tenures(all []results.Tenure) (say []string) {
 	return say
 }
 
-const (
-	// hardlyAny is the share of changes that may be accepted in an outage, at its edges, of which one says "none".
-	hardlyAny = 0.1
-	// noticeable is from how many milliseconds on a gap is named that is no outage, as changes were rare.
-	noticeable = 500
-)
+// noticeable is from how many milliseconds on a gap is named that is no outage, as changes were rare.
+const noticeable = 500
 
-// noChanges says for how long the API accepted no changes, through all servers together and through the worst. It has
-// no full stop yet.
+// noChanges says for how long the API accepted no changes, through all servers together and through the worst, and for
+// how long only some. It has no full stop yet.
 func noChanges(s results.Summary) string {
 	if !s.Outages.Writes.Measured() {
 		return ""
 	}
-	all := numbers.DowntimesOf(s, results.OfAll, results.PartGap{Kind: "writes", Gap: s.Outages.Writes})
+	none, some := refusals(s)
 	var worst []results.Downtime
 	for i := range s.Outages.Members {
 		m := &s.Outages.Members[i]
-		if d := numbers.DowntimesOf(s, results.OfMember, results.PartGap{Part: m, Kind: "writes", Gap: m.Writes}); length(d) > length(worst) {
+		d := numbers.DowntimesOf(s, results.OfMember, results.PartGap{Part: m, Kind: "writes", Gap: m.Writes})
+		if length(d) > length(worst) {
 			worst = d
 		}
 	}
-	say := "The API accepted changes all the time"
-	switch some, gap := s.Kubernetes.InOutages, s.Outages.Writes.Length; {
-	case len(all) > 0 && some >= hardlyAny:
-		say = "The API accepted only " + amount.Share(some) + " of the changes" + lasting(s, all, nil)
-	case len(all) > 0:
-		say = "The API accepted no changes" + lasting(s, all, nil)
+	say, through := "The API accepted ", ", and none for "
+	switch gap := s.Outages.Writes.Length; {
+	case len(none) > 0 && some != nil:
+		say += "no changes" + lasting(s, none, nil) + fmt.Sprintf("; only %s for %s from %.1f s on",
+			amount.Share(s.Kubernetes.Scarce.Accepted), amount.Length(some.Length), some.From)
+		say += untilEnd([]results.Downtime{*some})
+	case len(none) > 0:
+		say, through = say+"no changes"+lasting(s, none, nil), ", and for "
+	case some != nil:
+		say += "only " + amount.Share(s.Kubernetes.Scarce.Accepted) + " of the changes"
+		say += lasting(s, []results.Downtime{*some}, nil)
 	case gap >= noticeable:
-		say = "The API accepted changes with gaps of up to " + amount.Length(gap)
+		say += "changes with gaps of up to " + amount.Length(gap)
+	default:
+		say += "changes all the time"
 	}
 	switch {
-	case len(worst) == 0 || len(all) > 0 && length(worst) < results.AsGood*length(all):
-		return say
-	case len(all) > 0 && s.Kubernetes.InOutages >= hardlyAny:
-		return say + ", and none for " + amount.Length(length(worst)) + " through " + worst[0].Of
-	case len(all) > 0:
-		return say + ", and for " + amount.Length(length(worst)) + " through " + worst[0].Of
+	case len(worst) == 0 || length(worst) < results.AsGood*length(none):
+		return say + lateReturn(s, none)
+	case len(none) > 0 || some != nil:
+		say += through + amount.Length(length(worst)) + " through " + worst[0].Of + untilEnd(worst)
+	default:
+		say += ", but through " + worst[0].Of + " none" + lasting(s, worst, nil)
 	}
-	return say + ", but through " + worst[0].Of + " none" + lasting(s, worst, nil)
+	switch last, late := lastBack(s, none); {
+	case !late || last.Of != worst[0].Of:
+		return say + lateReturn(s, none)
+	case last.Lasted: // which has been said
+		return say
+	default:
+		return say + ", until " + amount.Length(last.After) + " after its fault had ended"
+	}
+}
+
+// refusals returns the outages in which the API accepted no changes, the longest first, and as one the time in which it
+// accepted some.
+func refusals(s results.Summary) (none []results.Downtime, some *results.Downtime) {
+	all := numbers.DowntimesOf(s, results.OfAll, results.PartGap{Kind: "writes", Gap: s.Outages.Writes})
+	for _, d := range all {
+		switch x := s.Kubernetes.Scarce; {
+		case x == nil || d.From < x.At[0] || d.From >= x.At[1]:
+			none = append(none, d)
+		case some == nil:
+			d.Length, d.Lasted = 1e3*(x.At[1]-d.From), x.At[1] >= s.LoadEnd
+			some = &d
+		}
+	}
+	slices.SortStableFunc(none, func(a, b results.Downtime) int { return cmp.Compare(b.Length, a.Length) })
+	return none, some
 }
 
 // restarted says which components ended by themselves.

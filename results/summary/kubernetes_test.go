@@ -31,11 +31,23 @@ func TestAnswerSaysWhatKubernetesFelt(t *testing.T) {
 	if got, want := strings.Join(felt(s), " "), "The scheduler on n1 restarted. No node became NotReady, no pod was evicted."; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
-	s.Kubernetes.InOutages = 0.4
+	s.Kubernetes.Scarce = &results.Scarce{At: s.Outages.Writes.At, Accepted: 0.4}
 	if got, want := noChanges(s), "The API accepted only 40 % of the changes "+
 		"for 1.40 s after n1 was paused, and none for 12.1 s through n1"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
+	s.Outages.Writes.Outages = append(s.Outages.Writes.Outages, [2]float64{23, 25}, [2]float64{26, 27}, [2]float64{28, 30})
+	s.Kubernetes.Scarce.At = [2]float64{23, 30}
+	if got, want := noChanges(s), "The API accepted no changes for 1.40 s after n1 was paused; "+
+		"only 40 % for 7.00 s from 23.0 s on, and none for 12.1 s through n1"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	s.Kubernetes.Scarce, s.Outages.Writes = nil, gap(1400)
+	s.Findings.Outages = []results.Downtime{{Scope: results.OfMember, Of: "n1", From: 20, Length: 12100, After: 4000}}
+	if got, want := noChanges(s), "through n1, until 4.00 s after its fault had ended"; !strings.HasSuffix(got, want) {
+		t.Errorf("got %q, want %q at its end", got, want)
+	}
+	s.Findings.Outages = nil
 	if got := noChanges(results.Summary{Kubernetes: s.Kubernetes}); got != "" {
 		t.Errorf("of a run in which nothing was written it says %q", got)
 	}

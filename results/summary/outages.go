@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/parts"
@@ -215,7 +216,7 @@ func others(s results.Summary, load []results.Downtime) string {
 // serving for most of that.
 func throughMember(s results.Summary, load []results.Downtime) string {
 	for _, d := range s.Findings.Outages {
-		longer := len(load) == 0 || d.Length >= load[0].Length+goneFor
+		longer := len(load) == 0 || d.Length >= load[0].Length/results.AsGood+goneFor
 		if d.Scope == results.OfMember && !d.Kept && !d.Possibly && longer {
 			why := cause(s, d)
 			if d.Strike != nil && d.Defragmenting == "" && len(Acted(s)) == 1 || len(load) > 0 && why == cause(s, load[0]) {
@@ -234,9 +235,9 @@ func throughMember(s results.Summary, load []results.Downtime) string {
 // slowReturn is from how many milliseconds on it is worth a word that a member stayed down after its fault.
 const slowReturn = 3000
 
-// lateReturn names the member that stayed down the longest after its fault had ended, while clients were served.
-func lateReturn(s results.Summary, load []results.Downtime) string {
-	var last results.Downtime
+// lastBack returns the outage of the member that stayed down the longest after its fault had ended, while clients were
+// served; false where none did for long.
+func lastBack(s results.Summary, load []results.Downtime) (last results.Downtime, late bool) {
 	for _, d := range s.Findings.Outages {
 		alone := !slices.ContainsFunc(load, func(w results.Downtime) bool {
 			return w.Scope == results.OfAll && w.From < d.To() && d.To() < w.To()+goneFor/1e3
@@ -245,11 +246,20 @@ func lateReturn(s results.Summary, load []results.Downtime) string {
 			last = d
 		}
 	}
-	if last.After < slowReturn {
+	return last, last.After >= slowReturn
+}
+
+// lateReturn names that member.
+func lateReturn(s results.Summary, load []results.Downtime) string {
+	last, late := lastBack(s, load)
+	if !late {
 		return ""
 	}
-	return "; " + last.Of + " stayed down for " + amount.Length(last.After) + " after its fault had ended" +
-		untilEnd([]results.Downtime{last})
+	when := "until "
+	if last.Lasted {
+		when = "when the load ended, "
+	}
+	return "; " + lower(whose(s, last)) + " " + when + amount.Length(last.After) + " after its fault had ended"
 }
 
 // untilEnd returns a clause if the longest outage, which comes first, or the last one had not ended when the load did.
@@ -315,8 +325,8 @@ func afterHeal(s results.Summary, d results.Downtime) string {
 		return ""
 	}
 	for _, r := range s.Unavailability.Recoveries {
-		if r.Kind == results.RecoveredAfterHeal && !r.Prolonged && r.Gap != nil && r.Gap[0] == d.From {
-			return ", until " + amount.Length(*r.AfterHeal) + " after the fault had ended"
+		if r.Kind == results.RecoveredAfterHeal && !r.Prolonged && r.Gap != nil && r.Gap[0] < d.To() && d.From < r.Gap[1] && d.To() > r.Gap[1]-*r.AfterHeal/1e3 {
+			return ", until " + amount.Length(*r.AfterHeal+1e3*(d.To()-r.Gap[1])) + " after the fault had ended"
 		}
 	}
 	return ""
@@ -348,7 +358,7 @@ func noOutage(s results.Summary) string {
 func Name(s results.Summary, d results.Downtime) string {
 	switch {
 	case d.Scope == results.OfMember:
-		return "through " + d.Of
+		return strings.TrimSpace(d.Kind + " through " + d.Of)
 	case d.Of == "":
 		return d.Kind
 	case d.Kind != "":
@@ -367,7 +377,7 @@ func When(d results.Downtime) string {
 		say += "; a fault kept it from serving"
 	}
 	if d.After >= goneFor {
-		say += " but for the last " + amount.Length(d.After)
+		say += fmt.Sprintf(" until %.2f s", d.To()-d.After/1e3)
 	}
 	return say
 }

@@ -136,7 +136,7 @@ func TestSentences(t *testing.T) {
 			of(results.OfClient, "c1", "", 10, 6000), of(results.OfClient, "c2", "", 10, 5000), all(10, 1800)),
 		"Down for 1.80 s after the leader (n1) was killed; through n2 it was down for 3.00 s from 2.0 s on, before any fault.": down(
 			all(10, 1800), results.Downtime{Scope: results.OfMember, Of: "n2", From: 2, Length: 3000}),
-		"Down for 1.80 s after the leader (n1) was killed; n1 stayed down for 4.00 s after its fault had ended.": down(
+		"Down for 1.80 s after the leader (n1) was killed; through n1 it was down until 4.00 s after its fault had ended.": down(
 			all(10, 1800), results.Downtime{Scope: results.OfMember, Of: "n1", From: 10, Length: 14000, Kept: true, After: 4000}),
 		"Down for 14.0 s after the leader (n1) was killed.": down( // which says it
 			all(10, 14000), results.Downtime{Scope: results.OfMember, Of: "n1", From: 9, Length: 15100, Kept: true, After: 4100}),

@@ -201,6 +201,9 @@ func strikeLine(s results.Summary, i int, st results.Strike) string {
 		line += recoveryWords(s, i)
 	}
 	for _, m := range st.Served {
+		if s.Kubernetes != nil { // and not the API server there
+			m.Member = "etcd on " + m.Member
+		}
 		line += fmt.Sprintf("; %s served again %.2f s later", m.Member, m.After)
 	}
 	return line
