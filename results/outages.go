@@ -93,6 +93,8 @@ type Outages struct {
 	// Members are those that clients use, by the field via of operations. Empty where no operation has it.
 	Members []Part `json:"members"`
 	Regions []Part `json:"regions"` // of clients; empty where the topology has none
+	// NoMajority are the times in which faults left no majority that ran and was connected: each from, to.
+	NoMajority [][2]float64 `json:"no_majority_s,omitempty"`
 	// LockWait is the longest that an operation waited for another client's lock, which is in no gap.
 	LockWait float64 `json:"lock_wait_ms,omitempty"`
 	// LocalReads: members answer reads from their own state, so only writes show whether there is service.

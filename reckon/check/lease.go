@@ -3,7 +3,6 @@ package check
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -73,9 +72,6 @@ type leased struct {
 	denials []denial
 }
 
-// noLease is how the error ends by which etcd refuses a lease that is gone. It has others that say nothing of that.
-const noLease = "requested lease not found"
-
 func (l *leases) collect() {
 	var f finals
 	for _, o := range l.in.Ops() {
@@ -85,7 +81,7 @@ func (l *leases) collect() {
 		}
 		if x := l.by[o.Lease]; x != nil && o.Verb == history.KeepAlive {
 			x.wanted = max(x.wanted, o.Call)
-			if last := x.renewed; strings.HasSuffix(o.Error, noLease) && last != nil && last.Verb == history.KeepAlive &&
+			if last := x.renewed; o.NoLease() && last != nil && last.Verb == history.KeepAlive &&
 				last.Client == o.Client && last.Return < o.Call {
 				x.denials = append(x.denials, denial{last, o})
 			}
@@ -297,7 +293,7 @@ func (l *leases) early(x *leased) (at time.Duration, ended bool) {
 	case o != nil && o.Lapsed > 0:
 		at, ended, left = o.Call-o.Lapsed, true, o.Call
 	case o != nil:
-		at, ended, left = o.Return, strings.HasSuffix(o.Error, noLease), o.Call
+		at, ended, left = o.Return, o.NoLease(), o.Call
 	case !x.session && x.wanted <= x.renewed.Call: // nobody tried to renew it any more
 		return 0, false
 	case !x.session:

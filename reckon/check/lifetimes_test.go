@@ -8,6 +8,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
+const noLease = "etcdserver: requested lease not found"
+
 // A circumstance is what else happened in a run whose store contradicts itself between 2 s and 2.5 s.
 type circumstance struct {
 	name   string

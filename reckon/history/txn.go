@@ -140,6 +140,11 @@ func (o *Op) Wrote() bool {
 	return o.Kind == Write && o.Outcome == OK && o.Verb == Data && (o.Txn == nil || o.Txn.Changed())
 }
 
+// NoLease reports whether the store refused the operation because its lease was gone. That is an answer.
+func (o *Op) NoLease() bool {
+	return o.Outcome != OK && strings.HasSuffix(o.Error, "requested lease not found")
+}
+
 // Changed reports whether a transaction that was answered changed any key.
 func (t *Txn) Changed() bool {
 	for n, a := range t.Taken() {

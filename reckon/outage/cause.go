@@ -22,7 +22,7 @@ type Cause struct {
 }
 
 // CauseOf returns what an outage belongs to that began at the instant: of the faults that acted within half
-// a floor of it, the last one that took the leader from a majority; else the last that acted before it, or
+// a floor of it, the last one that took the leader from a majority; else the last that acted before it (one in force first), or
 // the first after; else the last that is still in force half a floor later; else the last that was healed.
 // The faults are in the order in which they acted.
 //
@@ -37,7 +37,9 @@ func CauseOf(begin time.Duration, faults []Fault, floor time.Duration) Cause {
 		case near && f.Leader:
 			leader = i
 		case near && f.Acted <= begin:
-			last = i
+			if last < 0 || f.Healed > begin || faults[last].Healed <= begin {
+				last = i
+			}
 		case near && next < 0:
 			next = i
 		}

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -116,14 +117,25 @@ func unnamed(s results.Summary, p part, wider []results.Downtime) (all []results
 			only := map[results.Scope]string{results.OfMember: d.Of}[d.Scope]
 			d.Defragmenting = defragmenting(s.Defragmentations, only, d.From, d.To())
 		}
-		for i, k := range s.Strikes {
-			if other := d.Strike != nil && *d.Strike != i; other && k.Struck != nil && !k.Nothing && *k.Acted > d.From && *k.Acted < d.To() {
-				d.Meanwhile++
-			}
-		}
+		meanwhile(s, &d)
 		all = append(all, d)
 	}
 	return all
+}
+
+// meanwhile says what other faults than its own were in force during the outage. One that ends as it begins is not.
+func meanwhile(s results.Summary, d *results.Downtime) {
+	for i, k := range s.Strikes {
+		other := d.Strike != nil && *d.Strike != i && k.Struck != nil && !k.Nothing
+		if other && *k.Acted < d.To() && (k.Healed == nil || *k.Healed > d.From+underWay) {
+			d.Meanwhile++
+		}
+	}
+	if d.Meanwhile > 0 && d.Scope != results.OfMember && !s.Outages.LocalReads {
+		for _, at := range s.Outages.NoMajority {
+			d.NoMajority += stats.Round(1e3*max(0, min(at[1], d.To())-max(at[0], d.From)), 3)
+		}
+	}
 }
 
 // readsWentOn reports whether there were reads, and had no outage during the one of writes.

@@ -253,3 +253,32 @@ func TestFailuresThatNameNoMember(t *testing.T) {
 		t.Errorf("down from %v to %v s, want from 10 to 20", n3.At[0], n3.At[1])
 	}
 }
+
+// TestOutageWithoutAMajority: n1 has been dead since 5 s when n2 is killed at 10 s, and returns at 15 s.
+func TestOutageWithoutAMajority(t *testing.T) {
+	const s, end = time.Second, 30 * time.Second
+	h := &history.History{Events: []history.Event{
+		history.NewPhase("load"),
+		history.NewHeld(0, "n1", history.Dead).When(5 * s), history.NewStruck(history.Injection{}).When(5 * s),
+		history.NewHeld(1, "n2", history.Dead).When(10 * s), history.NewStruck(history.Injection{Strike: 1}).When(10 * s),
+		history.NewReleased(0, "n1", history.Dead).When(15 * s), history.NewHealed(0, "").When(15 * s),
+		history.NewPhase("drain").When(end),
+	}}
+	for due := time.Duration(0); due < end; due += 10 * time.Millisecond {
+		o := history.Op{Client: "c1", Outcome: history.OK, Due: due, Call: due, Return: due + time.Millisecond}
+		switch {
+		case due >= 10*s && due < 16*s:
+			o.Outcome = history.Failed
+		case due >= 16*s && due < 20*s: // which is an answer
+			o.Outcome, o.Error = history.Failed, "etcdserver: requested lease not found"
+			if due%(100*time.Millisecond) == 0 {
+				o.Outcome, o.Error = history.OK, ""
+			}
+		}
+		h.Ops = append(h.Ops, o)
+	}
+	got := Downtimes(NewReading(h, Info{Duration: end, Nodes: []string{"n1", "n2", "n3"}, Clients: []string{"c1"}}).Numbers())
+	if len(got) != 1 || *got[0].Strike != 1 || got[0].Meanwhile != 1 || got[0].NoMajority != 5000 || got[0].To() > 16.1 {
+		t.Errorf("%+v, want one outage until 16 s, with 5 s without a majority", got)
+	}
+}

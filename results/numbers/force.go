@@ -21,6 +21,9 @@ type force struct {
 	away    map[string][]Span // by member: when it was kept from a majority
 }
 
+// anybody stands for all members together, in force.away.
+const anybody = ""
+
 // effect is what a strike did.
 type effect struct {
 	something  bool     // it acted on a member or a link
@@ -68,9 +71,9 @@ func (r *Reading) forces() *force {
 		if led && !f.majority(f.leader) {
 			f.strikes[i].tookLeader = true
 		}
-		for _, m := range f.members {
+		for _, m := range append(slices.Clip(f.members), anybody) {
 			from, gone := since[m]
-			switch with := f.majority(m); {
+			switch with := f.majority(m) || m == anybody && slices.ContainsFunc(f.members, f.majority); {
 			case !with && !gone:
 				since[m] = e.At
 			case with && gone:

@@ -92,6 +92,9 @@ func (r *Reading) outages(s *shares, service outage.Parts) results.Outages {
 			m.Absences = r.absences(service.Members[at])
 		}
 	}
+	for _, none := range r.force.away[anybody] {
+		out.NoMajority = append(out.NoMajority, [2]float64{r.Since(none.From), r.Since(min(none.To, r.end))})
+	}
 	out.LockWait = Millis(s.lockWait)
 	return out
 }

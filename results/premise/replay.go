@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -37,7 +38,14 @@ func overlayText(layers []history.Layer) string {
 	layers = slices.SortedFunc(slices.Values(layers), func(a, b history.Layer) int {
 		return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To), cmp.Compare(a.Shape, b.Shape))
 	})
-	return fmt.Sprintf("overlay %v", layers)
+	say := []string{"links:"}
+	for _, l := range layers {
+		say = append(say, strings.TrimSpace(l.From+">"+l.To+" "+map[bool]string{true: "cut "}[l.Cut]+l.Shape))
+	}
+	if len(layers) == 0 {
+		say = append(say, "unchanged")
+	}
+	return strings.Join(say, " ")
 }
 
 // A choice is what a strike may have seen: who led, the instant whose states it saw, and whether members that it
@@ -116,6 +124,9 @@ func (r *reading) choices(s plan.Strike) (all []choice) {
 		}
 	}
 	leaders = append(leaders, r.leader(earliest))
+	if r.p.Simulated { // where a strike sees who leads before the next sample records it
+		leaders = append(leaders, r.leader(struck.At+r.p.Options.FailureTimeout/10))
+	}
 	for _, t := range instants {
 		for _, l := range leaders {
 			if c := (choice{leader: l, states: t}); !slices.Contains(all, c) && len(all) < most {

@@ -117,7 +117,7 @@ func (c *recount) failing(d results.Downtime) float64 {
 	for i := range c.h.Ops {
 		o := &c.h.Ops[i]
 		vain := o.Outcome != history.OK || o.Return-turn(o) >= 500*time.Millisecond
-		if at := c.seconds(turn(o)); vain && o.Via == d.Of && !o.Serializable && at >= d.From-1e-6 {
+		if at := c.seconds(turn(o)); vain && o.Via == d.Of && !uncounted(o) && at >= d.From-1e-6 {
 			first = min(first, at+0.5, c.seconds(o.Return))
 		}
 	}

@@ -19,7 +19,7 @@ func (c *recount) unanswered(ops []*history.Op) (all []away, floor time.Duration
 	}
 	for i := range c.h.Ops {
 		o := &c.h.Ops[i]
-		if o.Via == "" && o.Outcome != history.OK && !o.Serializable && (o.Stage == history.Load || o.Stage == history.Probing) {
+		if o.Via == "" && o.Outcome != history.OK && !uncounted(o) && (o.Stage == history.Load || o.Stage == history.Probing) {
 			m.nameless = append(m.nameless, turn(o))
 		}
 		if o.Via == ops[0].Via && !mine[o] && !o.Serializable && (o.Stage == history.Load || o.Stage == history.Probing) && o.Outcome == history.OK {

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 	"sort"
+	"strings"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -33,7 +34,7 @@ func (c *recount) felt(wanted func(*history.Op) bool) (all []away, floor time.Du
 	var anywhere history.Op // the operation, as if sent through no member
 	for i := range c.h.Ops {
 		o := &c.h.Ops[i]
-		if o.Serializable || o.Stage != history.Load && o.Stage != history.Probing || !wanted(o) {
+		if uncounted(o) || o.Stage != history.Load && o.Stage != history.Probing || !wanted(o) {
 			continue
 		}
 		anywhere = *o
@@ -48,6 +49,11 @@ func (c *recount) felt(wanted func(*history.Op) bool) (all []away, floor time.Du
 		return c.unanswered(member)
 	}
 	return c.underserved(load)
+}
+
+// uncounted reports whether the operation says nothing of service.
+func uncounted(o *history.Op) bool {
+	return o.Serializable || strings.Contains(o.Error, "lease not found")
 }
 
 // turn returns when it was the store's turn.

@@ -105,7 +105,7 @@ func noChanges(s results.Summary) string {
 		say += "changes all the time"
 	}
 	switch {
-	case len(worst) == 0 || length(worst) < results.AsGood*length(none):
+	case len(worst) == 0 || results.AsGood*length(worst) < length(none):
 		return say + lateReturn(s, none)
 	case len(none) > 0 || some != nil:
 		say += through + amount.Length(length(worst)) + " through " + worst[0].Of + untilEnd(worst)

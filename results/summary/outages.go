@@ -106,7 +106,7 @@ func lasting(s results.Summary, all []results.Downtime, before *results.Downtime
 	why := cause(s, d)
 	switch {
 	case before == nil:
-	case why == cause(s, *before):
+	case why == cause(s, *before) && d.Meanwhile == 0:
 		why = ""
 	case before.Strike != nil && d.Strike != nil && *d.Strike == *before.Strike && d.Heal == before.Heal:
 		why = fmt.Sprintf(" from %.1f s on", d.From)
@@ -119,13 +119,17 @@ func lasting(s results.Summary, all []results.Downtime, before *results.Downtime
 
 // meanwhile says that the outage need not have been one fault's alone.
 func meanwhile(d results.Downtime) string {
-	switch d.Meanwhile {
-	case 0:
+	if d.Meanwhile == 0 {
 		return ""
-	case 1:
-		return ", with another fault meanwhile"
 	}
-	return fmt.Sprintf(", with %d more faults meanwhile", d.Meanwhile)
+	say := fmt.Sprintf(", with %d more faults in force", d.Meanwhile)
+	if d.Meanwhile == 1 {
+		say = ", with another fault in force"
+	}
+	if d.NoMajority >= goneFor {
+		say += " and no majority for " + amount.Length(d.NoMajority)
+	}
+	return say
 }
 
 // howLong says how often and how long outages were; the longest comes first.
@@ -219,7 +223,7 @@ func throughMember(s results.Summary, load []results.Downtime) string {
 		longer := len(load) == 0 || d.Length >= load[0].Length/results.AsGood+goneFor
 		if d.Scope == results.OfMember && !d.Kept && !d.Possibly && longer {
 			why := cause(s, d)
-			if d.Strike != nil && d.Defragmenting == "" && len(Acted(s)) == 1 || len(load) > 0 && why == cause(s, load[0]) {
+			if d.Strike != nil && d.Defragmenting == "" && len(Acted(s)) == 1 || len(load) > 0 && why == cause(s, load[0]) && d.Meanwhile == 0 {
 				why = "" // it has been said
 			}
 			all := slices.DeleteFunc(alike(s.Findings.Outages, d), func(d results.Downtime) bool { return d.Kept })

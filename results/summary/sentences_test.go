@@ -151,8 +151,8 @@ func TestSentences(t *testing.T) {
 			s.Strikes[0].Did = &results.Deed{Did: results.Killed, Hosts: []string{"n1", "n2"}, Region: "london"}
 			down(all(10, 1800))(s)
 		},
-		"Down for 9.00 s after the leader (n1) was killed, with 2 more faults meanwhile.": down(
-			results.Downtime{Scope: results.OfAll, From: 10, Length: 9000, Strike: new(0), Meanwhile: 2}),
+		"Down for 9.00 s after the leader (n1) was killed, with 2 more faults in force and no majority for 7.00 s.": down(
+			results.Downtime{Scope: results.OfAll, From: 10, Length: 9000, Strike: new(0), Meanwhile: 2, NoMajority: 7000}),
 		"Nothing was measured.": func(s *results.Summary) {
 			s.Ops, s.Findings = results.Ops{}, results.Findings{Doubts: []results.Doubt{results.DoubtHarness}}
 		},

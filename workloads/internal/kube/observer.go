@@ -174,12 +174,16 @@ func (o *observer) lease(t *thing, gone bool) {
 		return
 	}
 	node, _, _ := strings.Cut(t.Spec.Holder, "_") // the host's name, and a number
-	vacant := time.Duration(0)
+	// The lease has the time at which it was asked for, and the request may have waited for etcd.
+	taken, vacant := t.Spec.Acquired.Add(min(time.Since(t.Spec.Acquired), longestRequest)), time.Duration(0)
 	if !was.Renewed.IsZero() {
-		vacant = max(0, t.Spec.Acquired.Sub(was.Renewed))
+		vacant = max(0, taken.Sub(was.Renewed))
 	}
-	o.env.Event(history.NewTaken(t.Meta.Name, node, vacant).When(o.at(t.Spec.Acquired)))
+	o.env.Event(history.NewTaken(t.Meta.Name, node, vacant).When(o.at(taken)))
 }
+
+// longestRequest is after how long a candidate gives up its request for a lease: half of the deadline for renewing it.
+const longestRequest = 5 * time.Second
 
 // at converts a time of the wall clock to the run's clock.
 func (o *observer) at(t time.Time) time.Duration { return o.env.Clock.Now() - time.Since(t) }

@@ -22,8 +22,8 @@ func TestObserverRecordsChangesOnce(t *testing.T) {
 		mu.Lock()
 		defer mu.Unlock()
 		got = append(got, e.Subject+" "+string(e.Step)+" "+e.Detail)
-		if e.Detail == "n2" && e.Vacant() != time.Minute {
-			t.Errorf("nobody had renewed the lease for %v, want a minute", e.Vacant())
+		if e.Detail == "n2" && (e.Vacant() < time.Minute || e.Vacant() > time.Minute+longestRequest) {
+			t.Errorf("nobody had renewed the lease for %v, want a minute: until it was seen taken, not asked for", e.Vacant())
 		}
 	}}
 	o := observe(servers([]reckon.Member{m, m}, dial), env)
@@ -51,7 +51,7 @@ func TestObserverRecordsChangesOnce(t *testing.T) {
 	seen("that the node is not ready", func() bool { return !o.nodes["node-1"] })
 	f.set(nodesPath+"/node-1", node("True"))
 	f.set(leasesPath+"/"+Scheduler, lease("", now))
-	f.set(leasesPath+"/"+Scheduler, lease("n2_def", now))
+	f.set(leasesPath+"/"+Scheduler, lease("n2_def", now.Add(-3*time.Second))) // the request waited
 	f.set(podsPath+"/web-1", object{"metadata": object{"name": "web-1"}, "status": object{"conditions": []object{
 		{"type": "DisruptionTarget", "status": "True", "reason": "DeletionByTaintManager"},
 	}}})
