@@ -1,10 +1,14 @@
-# The table of scripts/kubernetes, from the summaries of runs, each with its plan: a row for each kind of run, with the least
-# and the most of its runs.
+# The tables of scripts/kubernetes, from the summaries of runs, each with its plan and its times of evictions:
+# a row for each kind of run, with the least and the most of its runs.
 def seconds: if . < 9.95 then (. * 10 | round) / 10 else round end;
 def spread(unit): if min == max then "\(min)" else "\(min)–\(max)" end + unit;
 # A time that had not ended with the load is a lower bound.
 def times: if any(.open) then "≥ " else "" end + (map(.ms / 1000 | seconds) | spread(" s"));
 def gap: {ms: .longest_gap_ms, open: .lasted};
+def row: "| " + (map(tostring) | join(" | ")) + " |";
+# When it first happened, since the fault began, in the runs in which it did.
+def first_of(times): length as $runs | map(.fault_from_s as $from | [times - $from] | min // empty | seconds)
+	| if length == 0 then "never" else spread("") + if length < $runs then " (\(length) of \($runs))" else "" end end;
 def kind: .plan.flags as $f | def flag($name): [$f[$name]] | flatten[0];
 	[
 		if flag("fault-target") == "majority" then "two members paused" else "`\(.words[3])`" end + ", \(.plan.strikes | .[-1].to_s - .[0].from_s | round) s",
@@ -25,4 +29,14 @@ def kind: .plan.flags as $f | def flag($name): [$f[$name]] | flatten[0];
 	(map(.kubernetes.not_ready | map(.node) | unique | length) | spread("")),
 	(map(.kubernetes.evicted | length) | spread("")),
 	(map(.kubernetes | [{ms: .rollouts_ms.all.max}, {ms: .unfinished_rollout_ms, open: true}] | max_by(.ms)) | times)
-] | "| " + (map(tostring) | join(" | ")) + " |")
+] | row),
+"",
+"| seconds until | scheduler or controllers restart | an API server restarts | a node is NotReady | a pod is evicted |",
+"| --- | --- | --- | --- | --- |",
+(map(select(.duration_s > 60 or (kind | startswith("two")))) | group_by(kind)[] | [
+	(.[0] | kind),
+	first_of(.kubernetes.restarts[] | select(.component != "kube-apiserver").at_s),
+	first_of(.kubernetes.restarts[] | select(.component == "kube-apiserver").at_s),
+	first_of(.kubernetes.not_ready[].at_s),
+	first_of(.evicted_s[])
+] | row)
