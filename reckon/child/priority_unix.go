@@ -1,26 +1,24 @@
-package driver
+//go:build unix
+
+package child
 
 import (
 	"os"
 	"strconv"
-
-	"golang.org/x/sys/unix"
+	"syscall"
 )
 
-// driverNice is the niceness of load drivers where that is permitted: a store that takes
-// all the processors there are must not slow down the load that is measured against it.
-const driverNice = -15
-
-// hurry gives every thread of this process precedence, and so every thread it makes from now on
-// (setpriority(2) is per thread). Refused, it shows in the generator's lag, which is measured.
-func hurry() {
-	tasks, err := os.ReadDir("/proc/self/task")
-	if err != nil {
-		return
-	}
-	for _, t := range tasks {
-		if id, err := strconv.Atoi(t.Name()); err == nil {
-			_ = unix.Setpriority(unix.PRIO_PROCESS, id, driverNice)
+// Nice sets the niceness of every thread of this process, and so of every thread that it makes from now on: on Linux,
+// setpriority(2) sets that of one thread. Where it is not permitted, nothing changes.
+func Nice(niceness int) {
+	_ = syscall.Setpriority(syscall.PRIO_PROCESS, 0, niceness) // elsewhere, that is all of them
+	// Twice, for a thread that was made meanwhile.
+	for range 2 {
+		tasks, _ := os.ReadDir("/proc/self/task")
+		for _, t := range tasks {
+			if id, err := strconv.Atoi(t.Name()); err == nil {
+				_ = syscall.Setpriority(syscall.PRIO_PROCESS, id, niceness)
+			}
 		}
 	}
 }

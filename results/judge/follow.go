@@ -5,9 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
-	"os"
 	"runtime"
-	"syscall"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -64,7 +62,7 @@ var errFound = errors.New("a violation was found")
 // finds, and ends.
 func follow(ctx context.Context, path string, w io.Writer) error {
 	runtime.GOMAXPROCS(1)
-	_ = syscall.Setpriority(syscall.PRIO_PROCESS, os.Getpid(), 19) // it takes what the run leaves
+	child.Nice(19) // it takes what the run leaves
 	dir, err := results.Open(path)
 	if err != nil {
 		return err

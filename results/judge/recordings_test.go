@@ -394,7 +394,7 @@ func TestFollow(t *testing.T) {
 		if r.Verdict != check.Invalid || len(r.Evidence) == 0 || !strings.Contains(r.Detail, "revision") {
 			t.Errorf("found %v", r)
 		}
-	case <-time.After(time.Minute):
+	case <-time.After(5 * time.Minute): // it has the lowest priority
 		t.Error("nothing was found")
 	}
 }

@@ -62,6 +62,7 @@ type Cluster struct {
 	Filled atomic.Int32
 
 	ledger    clusterstate.Ledger
+	stirred   atomic.Int64   // when something last happened or was waited for, by the clock
 	verifying sync.WaitGroup // heals that have not been observed yet
 
 	mu    sync.Mutex
@@ -106,13 +107,17 @@ func (c *Cluster) find(name string) *node {
 
 func (c *Cluster) record(events []history.Event) {
 	for _, e := range events {
+		c.stir()
 		c.Event(e)
 	}
 }
 
 // await is Await for this cluster.
 func (c *Cluster) await(ctx context.Context, condition func(clusterstate.View) error) error {
-	return Await(ctx, c.Monitor, c.ElectionTimeout, condition)
+	return Await(ctx, c.Monitor, c.ElectionTimeout, func(v clusterstate.View) error {
+		c.stir()
+		return condition(v)
+	})
 }
 
 // Await waits until the condition holds, evaluating it whenever the monitor sees a change. When ctx ends

@@ -21,6 +21,7 @@ const leaderBound = 20
 // As returns the cluster for one strike, as the snapshot shows it; nil shows the present state.
 // Actions on it are recorded under the strike's number.
 func (c *Cluster) As(strike int, shown *clusterstate.Snapshot) *View {
+	c.stir()
 	return &View{cluster: c, strike: strike, shown: shown}
 }
 

@@ -55,6 +55,18 @@ func (l *Ledger) remove(strike int, e *entry) {
 	l.entries[strike] = slices.DeleteFunc(l.entries[strike], func(x *entry) bool { return x == e })
 }
 
+// Open reports whether any strike has something in effect.
+func (l *Ledger) Open() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, left := range l.entries {
+		if len(left) > 0 {
+			return true
+		}
+	}
+	return false
+}
+
 // Undo undoes everything that the strike still has in effect, the latest first, and returns a
 // description of it, "" for nothing. A strike that failed, or was healed, must leave nothing
 // behind: a fault that never ends would make the rest of the run meaningless.

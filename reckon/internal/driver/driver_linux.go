@@ -36,6 +36,10 @@ import (
 // gains: memory that is touched for the first time is slow.
 const driverGC = 400
 
+// driverNice is the niceness of load drivers: a store that takes all the processors there are must not slow down the
+// load that is measured against it. Where that is not permitted, it shows in the generator's lag.
+const driverNice = -15
+
 func init() { reexec.Register(Role, Main) }
 
 // Main is the load driver's main. It leaves half of the processors to the store: with as many threads
@@ -44,7 +48,7 @@ func init() { reexec.Register(Role, Main) }
 func Main() {
 	debug.SetGCPercent(driverGC)
 	runtime.GOMAXPROCS(max(1, runtime.GOMAXPROCS(0)/2))
-	hurry()
+	child.Nice(driverNice)
 	child.EaseMonitor()
 	out := newLineWriter(os.Stdout)
 	if err := drive(os.Stdin, out); err != nil {
