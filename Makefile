@@ -123,8 +123,8 @@ bin/benchmark: scripts/peers/go.mod
 	cd scripts/peers && $(GO) build -o $(CURDIR)/bin/benchmark go.etcd.io/etcd/v3/tools/benchmark
 
 .PHONY: bench-overhead
-bench-overhead: build bin/benchmark ## measure what reckon costs beside plain loopback and etcd's benchmark, and write the table into cmd/reckon/overhead/README.md (8 minutes)
-	$(GO) test -run '^$$' -bench '^BenchmarkOverhead$$' -benchtime 1x -timeout 15m ./cmd/reckon/overhead -doc=$(CURDIR)/cmd/reckon/overhead/README.md
+bench-overhead: build bin/benchmark ## measure what reckon costs beside plain loopback and etcd's benchmark, and write the table into cmd/reckon/overhead/README.md (15 minutes)
+	$(GO) test -run '^$$' -bench '^BenchmarkOverhead$$' -benchtime 1x -timeout 30m ./cmd/reckon/overhead -doc=$(CURDIR)/cmd/reckon/overhead/README.md
 
 .PHONY: bench-scale
 bench-scale: build ## measure what growing runs and long records cost, and write the tables into cmd/reckon/overhead/README.md (10 minutes)

@@ -33,7 +33,7 @@ def kind: .plan.flags as $f | def flag($name): [$f[$name]] | flatten[0];
 "",
 "| seconds until | scheduler or controllers restart | an API server restarts | a node is NotReady | a pod is evicted |",
 "| --- | --- | --- | --- | --- |",
-(map(select(.duration_s > 60 or (kind | startswith("two")))) | group_by(kind)[] | [
+(group_by(kind)[] | select(any(.kubernetes | .restarts + .not_ready != []) and (.[0] | kind | test("timeout") | not)) | [
 	(.[0] | kind),
 	first_of(.kubernetes.restarts[] | select(.component != "kube-apiserver").at_s),
 	first_of(.kubernetes.restarts[] | select(.component == "kube-apiserver").at_s),

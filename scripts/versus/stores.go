@@ -30,10 +30,13 @@ type trial struct {
 	lost, stale    int     // acknowledged writes that are missing at the end, and stale reads; -1 where nothing was read
 }
 
+// oldPatroni is PostgreSQL as Debian 12 has it, which shows what was mended since.
+const oldPatroni = "PostgreSQL 15, Patroni 3.0.2"
+
 var (
 	// trialStores are the names of the stores, by their descriptions; "" is reckon's own.
 	trialStores = map[string]string{"": "etcd", "zookeeper": "ZooKeeper", "nats": "NATS", "redis": "Redis", "postgresql": "PostgreSQL"}
-	trialOrder  = []string{"etcd", "ZooKeeper", "NATS", "Redis", "PostgreSQL"}
+	trialOrder  = []string{"etcd", "ZooKeeper", "NATS", "Redis", "PostgreSQL", oldPatroni}
 	trialFaults = []string{"leader", "isolate", "partial-partition", "pause", "power-cut", "power-cut of all"}
 )
 
@@ -68,7 +71,7 @@ func writeStores(doc string, matrices []string) error {
 
 // recorded are the columns of the record beside the page, which has a row for every finished run of every pass.
 // The first tells runs apart: a cell's seed is derived from the pass and from all that the cell is.
-var recorded = strings.Fields("seed name state run_verdict program program-set fault fault-target " +
+var recorded = strings.Fields("seed name state run_verdict program program-root program-set fault fault-target " +
 	"unavailability_ms ttr_censored in_fault_gap_ms in_fault_lasted at_heal_gap_ms at_heal_lasted " +
 	"lost_writes stale_reads recovers")
 
@@ -99,7 +102,10 @@ func recordTrials(record string, matrices []string) ([][]string, error) {
 			for i, at := range from {
 				kept[i] = row[at]
 			}
-			kept[1] = strings.TrimLeft(kept[1], "0123456789-") // the cell without its number in the matrix
+			kept[1] = strings.TrimLeft(kept[1], "0123456789-")                    // the cell without its number in the matrix
+			if kept[1], _, _ = strings.Cut(kept[1], "-program-"); kept[5] != "" { // nor the directories of this machine
+				kept[5] = filepath.Base(kept[5])
+			}
 			if kept[2] != "finished" {
 				continue
 			}
@@ -158,7 +164,10 @@ func trialsOf(rows [][]string) (all []trial, left int, err error) {
 			left++
 			continue
 		}
-		t := trial{store: trialStores[col("program")], setting: col("program-set"), fault: col("fault")}
+		t := trial{store: trialStores[col("program")], setting: chosen(col("program-set")), fault: col("fault")}
+		if col("program-root") == "debian12" {
+			t.store = oldPatroni
+		}
 		if col("fault-target") == "all" {
 			t.fault += " of all"
 		}
@@ -191,6 +200,16 @@ func trialsOf(rows [][]string) (all []trial, left int, err error) {
 		all = append(all, t)
 	}
 	return all, left, nil
+}
+
+// chosen returns the settings without those that all runs of a store have.
+func chosen(settings string) string {
+	all := strings.FieldsFunc(settings, func(r rune) bool { return r == ',' || r == ' ' })
+	common := func(s string) bool {
+		name, _, _ := strings.Cut(s, "=")
+		return name == "ttl" || name == "programs" || name == "version"
+	}
+	return strings.Join(slices.DeleteFunc(all, common), ", ")
 }
 
 // trialTable returns a table with a row for each store and setting, and a column for each fault.
@@ -302,7 +321,7 @@ func most(of []trial, number func(trial) int) string {
 func drawOutages(trials []trial) ([]byte, error) {
 	var runs []compare.Run
 	for _, t := range trials {
-		if t.setting == "" && t.fault != "power-cut of all" {
+		if t.setting == "" && t.store != oldPatroni && t.fault != "power-cut of all" {
 			runs = append(runs, compare.Run{
 				Axes: map[string]string{"system": t.store, "fault": t.fault}, Values: map[string]float64{measure.Unavailability: t.outage},
 			})

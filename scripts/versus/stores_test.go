@@ -11,15 +11,17 @@ import (
 // TestTrials: each store and setting has a row, each fault a column; runs that are inconclusive do not count,
 // and losses that nobody could see are no zeros.
 func TestTrials(t *testing.T) {
-	text := "name state run_verdict program program-set fault fault-target unavailability_ms ttr_censored " +
+	text := "name state run_verdict program program-root program-set fault fault-target unavailability_ms ttr_censored " +
 		"in_fault_gap_ms in_fault_lasted at_heal_gap_ms at_heal_lasted lost_writes stale_reads recovers" + `
-a finished valid - - leader - 1500 false 1500 false 0 false 0 0 valid
-b finished valid - - leader - 2500 true 2500 false 700 true 0 0 valid
-c finished invalid nats - power-cut all 9000 true 7000 true 2000 true 200 3 valid
-c finished invalid nats - power-cut all 8000 false 7000 true 1000 false 100 0 valid
-d finished invalid redis appendfsync=everysec power-cut all 9000 true 7000 true 2000 true - - invalid
-e finished harness redis - leader - - - - - - - - - -
-f waiting - redis - leader - - - - - - - - - -`
+a finished valid - - - leader - 1500 false 1500 false 0 false 0 0 valid
+b finished valid - - - leader - 2500 true 2500 false 700 true 0 0 valid
+c finished invalid nats - - power-cut all 9000 true 7000 true 2000 true 200 3 valid
+c finished invalid nats - - power-cut all 8000 false 7000 true 1000 false 100 0 valid
+d finished invalid redis - appendfsync=everysec power-cut all 9000 true 7000 true 2000 true - - invalid
+d finished valid postgresql debian13 ttl=20,programs=/bin,synchronous=true leader - 9000 false 9000 false 0 false 0 0 valid
+d finished valid postgresql debian12 ttl=20 leader - 9000 false 9000 false 0 false 7 0 valid
+e finished harness redis - - leader - - - - - - - - - -
+f waiting - redis - - leader - - - - - - - - - -`
 	var rows [][]string
 	for line := range strings.Lines(text) {
 		row := strings.Fields(line)
@@ -32,15 +34,17 @@ f waiting - redis - leader - - - - - - - - - -`
 		rows = append(rows, row)
 	}
 	trials, left, err := trialsOf(rows)
-	if err != nil || len(trials) != 5 || left != 1 {
+	if err != nil || len(trials) != 7 || left != 1 {
 		t.Fatalf("%d trials, %d inconclusive, %v", len(trials), left, err)
 	}
 	for _, c := range []struct {
 		cell func([]trial) string
 		want string
 	}{
-		{outages, "| etcd | 2; in 1 of 2 down again at the end |  |  |  |  |  |\n| NATS |  |  |  |  |  | 8 or to the end |\n| Redis, `appendfsync=everysec` |  |  |  |  |  | to the end |\n"},
-		{lost, "| etcd | 0 |  |  |  |  |  |\n| NATS |  |  |  |  |  | up to 200 in 2 of 2 runs |\n| Redis, `appendfsync=everysec` |  |  |  |  |  | ?; 1 of 1 did not come back |\n"},
+		{outages, "| etcd | 2; in 1 of 2 down again at the end |  |  |  |  |  |\n| NATS |  |  |  |  |  | 8 or to the end |\n| Redis, `appendfsync=everysec` |  |  |  |  |  | to the end |\n" +
+			"| PostgreSQL, `synchronous=true` | 9 |  |  |  |  |  |\n| PostgreSQL 15, Patroni 3.0.2 | 9 |  |  |  |  |  |\n"},
+		{lost, "| etcd | 0 |  |  |  |  |  |\n| NATS |  |  |  |  |  | up to 200 in 2 of 2 runs |\n| Redis, `appendfsync=everysec` |  |  |  |  |  | ?; 1 of 1 did not come back |\n" +
+			"| PostgreSQL, `synchronous=true` | 0 |  |  |  |  |  |\n| PostgreSQL 15, Patroni 3.0.2 | 7 in 1 of 1 runs |  |  |  |  |  |\n"},
 	} {
 		if got := trialTable(trials, c.cell); !strings.HasSuffix(got, c.want) {
 			t.Errorf("got\n%swant\n%s", got, c.want)
@@ -63,11 +67,11 @@ func TestRecordOfPasses(t *testing.T) {
 		}
 		return path
 	}
-	first := matrix("1,1,a,finished,harness,,,leader,,,,,,,,,,", "2,2,b,finished,valid,,,pause,,900,false,,,,,0,0,valid", "3,3,c,waiting,,,,isolate,,,,,,,,,,")
+	first := matrix("1,1,a,finished,harness,,,,leader,,,,,,,,,,", "2,2,b,finished,valid,,,,pause,,900,false,,,,,0,0,valid", "3,3,c,waiting,,,,,isolate,,,,,,,,,,")
 	if _, err := recordTrials(record, []string{first}); err != nil {
 		t.Fatal(err)
 	}
-	next := matrix("1,1,a,finished,valid,,,leader,,1500,false,,,,,0,0,valid", "1,4,a,finished,valid,,,leader,,2500,false,,,,,0,0,valid")
+	next := matrix("1,1,a,finished,valid,,,,leader,,1500,false,,,,,0,0,valid", "1,4,a,finished,valid,,,,leader,,2500,false,,,,,0,0,valid")
 	rows, err := recordTrials(record, []string{next})
 	if err != nil {
 		t.Fatal(err)

@@ -22,8 +22,8 @@ import (
 func TestMain(m *testing.M) { hosttest.Main(m) }
 
 var (
-	repeats = flag.Int("repeats", 5, "how often each side is measured")
-	within  = flag.Duration("within", 450*time.Second, "do not begin a repeat that would end later than this")
+	repeats = flag.Int("repeats", 10, "how often each side is measured")
+	within  = flag.Duration("within", 20*time.Minute, "do not begin a repeat that would end later than this")
 	seconds = flag.Float64("seconds", 3, "how long each load lasts")
 	only    = flag.String("rows", "", "a regular expression: measure only the rows whose names match")
 	links   = flag.String("links", "userspace,direct", "what carries reckon's packets, one after the other")
@@ -102,9 +102,9 @@ func binary(b *testing.B) string {
 // BenchmarkOverhead prints what reckon costs beside plain loopback. Run it with -benchtime 1x.
 func BenchmarkOverhead(b *testing.B) {
 	rows := measure(b, true, []*row{
-		{name: "1,000 puts/s", load: load{Rate: 1000}, p50: map[string]float64{"direct": 1, "userspace": 1.3}},
-		{name: "2,000 puts/s", load: load{Rate: 2000}, p50: map[string]float64{"direct": 1.2, "userspace": 1.5}},
-		{name: "4,000 puts/s", load: load{Rate: 4000}, p50: map[string]float64{"direct": 1.5, "userspace": 2}},
+		{name: "1,000 puts/s", load: load{Rate: 1000}, most: map[string]ratios{"direct": {1.1, 1.3}, "userspace": {1.3, 1.5}}},
+		{name: "2,000 puts/s", load: load{Rate: 2000}, most: map[string]ratios{"direct": {1.2, 1.3}, "userspace": {1.5, 1.8}}},
+		{name: "4,000 puts/s", load: load{Rate: 4000}, most: map[string]ratios{"direct": {1.5, 2}, "userspace": {2, 2.5}}},
 		{name: "2,000 puts/s, 5 ms each way", load: load{Rate: 2000, delay: 5 * time.Millisecond}, share: 0.6},
 		{name: "256 puts in flight", load: load{callers: 256}, least: 0.95},
 	})

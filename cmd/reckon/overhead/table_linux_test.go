@@ -14,11 +14,14 @@ import (
 type row struct {
 	name  string
 	load  load
-	p50   map[string]float64 // by kind of links: the median, beside loopback's
-	share float64            // of the store's CPU that reckon's own processes may take
-	least float64            // of the peer's throughput
+	most  map[string]ratios // by kind of links
+	share float64           // of the store's CPU that reckon's own processes may take
+	least float64           // of the peer's throughput
 	sides []*side
 }
+
+// ratios are the median and the p99 of latency, beside loopback's.
+type ratios [2]float64
 
 // A side is what carried the packets of a load: loopback, or reckon's links of some kind.
 type side struct {
@@ -107,10 +110,13 @@ func targets(rows []*row) string {
 		}
 	}
 	for _, links := range []string{"direct", "userspace"} {
-		line("median latency beside loopback's, links "+links, "at most ", func(r *row, s *side) (float64, float64, bool) {
-			x := r.ratio(s, p50)
-			return x, r.p50[links], x <= r.p50[links]
-		}, links)
+		for i, number := range []func(result) float64{p50, p99} {
+			what := []string{"median", "p99 of"}[i] + " latency beside loopback's, links " + links
+			line(what, "at most ", func(r *row, s *side) (float64, float64, bool) {
+				x := r.ratio(s, number)
+				return x, r.most[links][i], x <= r.most[links][i]
+			}, links)
+		}
 	}
 	line("CPU of driver, switch and runner beside etcd's", "at most ", func(r *row, s *side) (float64, float64, bool) {
 		x := s.over(own)
@@ -228,15 +234,29 @@ func memory(rows []*row) string {
 
 func percent(x float64) string { return fmt.Sprintf("%.1f %%", 100*x) }
 
-// ratio returns the side's number divided by that of the first side.
-func (r *row) ratio(s *side, number func(result) float64) float64 {
-	return s.over(number) / r.sides[0].over(number)
+// pairs returns, in ascending order, the side's number divided by that of the first side in each repeat.
+func (r *row) pairs(s *side, number func(result) float64) (all []float64) {
+	for i, x := range s.results {
+		all = append(all, number(x)/number(r.sides[0].results[i]))
+	}
+	slices.Sort(all)
+	return all
 }
 
-// beside returns the ratio, where the first side is loopback.
+// ratio returns the median of the pairs.
+func (r *row) ratio(s *side, number func(result) float64) float64 {
+	return stats.Median(r.pairs(s, number))
+}
+
+// beside returns the ratio with its 95 % interval, where the first side is loopback.
 func (r *row) beside(s *side, number func(result) float64) string {
 	if r.sides[0].name != "loopback" {
 		return ""
 	}
-	return fmt.Sprintf("%.2f", r.ratio(s, number))
+	all := r.pairs(s, number)
+	say := fmt.Sprintf("%.2f", stats.Median(all))
+	if k := stats.MedianRank(len(all)); k > 0 {
+		say += fmt.Sprintf(" (%.2f–%.2f)", all[k-1], all[len(all)-k])
+	}
+	return say
 }
