@@ -19,13 +19,13 @@ func LostUpdate(h *history.History) Result {
 		return *b
 	}
 	var lost []string
-	judged, sum, kept := 0, fate{}, &Kept{}
+	judged, followed, gone, kept := 0, 0, 0, &Kept{}
 	for _, key := range p.keys {
 		finals := p.finals(key)
 		if len(finals) > 0 {
 			judged++
 			f := p.fate(key, finals)
-			sum = fate{sum.followed + f.followed, sum.gone + f.gone, sum.overwritten + f.overwritten}
+			followed, gone = followed+f.followed, gone+f.gone
 			if unseen, of := p.unseen(key); of > 0 {
 				kept.Writes, kept.Unseen = kept.Writes+of, kept.Unseen+unseen
 			} else { // without a count of the key's writes, those that were overwritten cannot be followed
@@ -45,7 +45,7 @@ func LostUpdate(h *history.History) Result {
 	switch {
 	case len(lost) > 0:
 		r.Verdict = Invalid
-		r.Missing = &Missing{Writes: max(sum.gone, len(lost)), Of: max(sum.followed, len(lost)), Keys: slices.SortedFunc(slices.Values(lost), byNumber)}
+		r.Missing = &Missing{Writes: max(gone, len(lost)), Of: max(followed, len(lost)), Keys: slices.SortedFunc(slices.Values(lost), byNumber)}
 		r.Detail = fmt.Sprintf("acknowledged writes of %s were undone by earlier ones, or are gone: %s", count(len(lost), "key"), some(lost))
 	case judged == 0:
 		r.Detail = unseen("no final read was answered").Detail

@@ -4,6 +4,7 @@ package child
 
 import (
 	"os"
+	"slices"
 	"strconv"
 	"syscall"
 )
@@ -14,11 +15,20 @@ func Nice(niceness int) {
 	_ = syscall.Setpriority(syscall.PRIO_PROCESS, 0, niceness) // elsewhere, that is all of them
 	// Twice, for a thread that was made meanwhile.
 	for range 2 {
-		tasks, _ := os.ReadDir("/proc/self/task")
-		for _, t := range tasks {
-			if id, err := strconv.Atoi(t.Name()); err == nil {
-				_ = syscall.Setpriority(syscall.PRIO_PROCESS, id, niceness)
-			}
+		for _, id := range threads() {
+			_ = syscall.Setpriority(syscall.PRIO_PROCESS, id, niceness)
 		}
 	}
+}
+
+// threads returns the ids of this process's threads in ascending order; none without /proc.
+func threads() (ids []int) {
+	tasks, _ := os.ReadDir("/proc/self/task")
+	for _, t := range tasks {
+		if id, err := strconv.Atoi(t.Name()); err == nil {
+			ids = append(ids, id)
+		}
+	}
+	slices.Sort(ids)
+	return ids
 }

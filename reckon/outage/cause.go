@@ -22,8 +22,8 @@ type Cause struct {
 }
 
 // CauseOf returns what an outage belongs to that began at the instant: of the faults that acted within half
-// a floor of it, the last one that took the leader from a majority; else the last that acted before it (one in force first), or
-// the first after; else the last that is still in force half a floor later; else the last that was healed.
+// a floor of it, the last one that took the leader from a majority; else the last that acted before it (one in force
+// first), or the first after; else the last that is still in force half a floor later; else the last that was healed.
 // The faults are in the order in which they acted.
 //
 // Why half a floor on both sides: an operation that is under way as a leader is killed, or as a heal causes an

@@ -126,7 +126,8 @@ func NewLoad(c Config) *Load {
 
 // Add adds an operation. Operations of the load count for their client and member, those of a prober only for the
 // member, and all others are ignored. So are reads that a member may answer from its own state, because service
-// needs a majority, and refusals for a lease that is gone. Operations may come in any order; those in the order in which they returned take less time.
+// needs a majority, and refusals for a lease that is gone. Operations may come in any order; those in the order in
+// which they returned take less time.
 func (l *Load) Add(o *history.Op) {
 	if o.Stage != history.Load && (o.Stage != history.Probing || l.Fronted) || o.Serializable || o.NoLease() {
 		return

@@ -89,7 +89,8 @@ func unnamed(s results.Summary, p part, wider []results.Downtime) (all []results
 		known := s
 		if p.scope == results.OfMember {
 			d.Kept = at == p.At && p.Part.Kept > p.Length/2 // all that older summaries tell
-			if i := slices.IndexFunc(p.Part.Absences, func(a results.Absence) bool { return a.From == d.From }); i >= 0 {
+			same := func(a results.Absence) bool { return a.From == d.From }
+			if i := slices.IndexFunc(p.Part.Absences, same); i >= 0 {
 				a := p.Part.Absences[i]
 				if d.Kept = a.Kept > d.Length/2; d.Kept {
 					d.After = a.After
@@ -123,7 +124,8 @@ func unnamed(s results.Summary, p part, wider []results.Downtime) (all []results
 	return all
 }
 
-// meanwhile says what other faults than its own were in force during the outage. One that ends as it begins is not.
+// meanwhile counts the other faults in force during the outage, except those that ended as it began, and the time
+// without a majority.
 func meanwhile(s results.Summary, d *results.Downtime) {
 	for i, k := range s.Strikes {
 		other := d.Strike != nil && *d.Strike != i && k.Struck != nil && !k.Nothing

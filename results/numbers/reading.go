@@ -55,7 +55,8 @@ func NewReading(h *history.History, info Info) *Reading {
 		if i < len(r.strikes) {
 			r.strikes[i].Did = did
 			if r.Info.Fronted && !slices.Contains(r.force.members, did.Hosts[0]) && did.Did != results.Partitioned {
-				r.strikes[i].Detail = string(did.Did) + " " + strings.Join(did.Hosts, ", ") // servers, not the members that the fault chose
+				// It struck servers, not the members that it chose.
+				r.strikes[i].Detail = string(did.Did) + " " + strings.Join(did.Hosts, ", ")
 			}
 		}
 	}

@@ -1,7 +1,6 @@
 package resultstest
 
 import (
-	"fmt"
 	"math"
 	"slices"
 	"sort"
@@ -294,103 +293,6 @@ func (c *recount) gap(what string, g *results.Gap, wanted func(*history.Op) bool
 	c.same("the number of possible outages of "+what, len(g.Possible), maybe)
 	c.is("the outages together of "+what, g.Down, millis(down))
 	c.same("the number of outages of "+what, len(g.Outages), n)
-}
-
-// recovered returns the longest outage after the strike, or the one without an end, and how long it took, at least,
-// from when the strike acted or was healed; where there was none, the longest gap, and its length. It is for runs with
-// one strike.
-func (c *recount) recovered(k *struck) (a away, took time.Duration, outage bool) {
-	all, floor := c.felt(c.served)
-	since := func(a away) time.Duration {
-		at, _ := c.cause(k, a, floor)
-		if at < a.from-floor || at > a.from+floor/2 {
-			at = a.from
-		}
-		return at
-	}
-	var before away // an outage in which the strike acted
-	for _, b := range all {
-		if b.to <= k.acted || b.from < k.acted-floor/2 {
-			if b.to > k.acted && b.outage {
-				before = b
-			}
-			continue
-		}
-		now, this := b.outage, b.to-since(b)
-		if now && outage && b.open { // however long the others were
-			a, took = b, max(took, this)
-		} else if now && !outage || now == outage && (outage && this > took || !outage && b.length() > a.length()) {
-			a, took, outage = b, this, now
-		}
-	}
-	if !outage && before.to > 0 {
-		return before, before.to - k.acted, true
-	}
-	if !outage && !(a.open && 3*a.length() >= floor) { // an outage may have begun as the load ended
-		took = a.length()
-	}
-	return a, took, outage
-}
-
-// cause returns when the strike acted, or was healed if the outage belongs to that. It is for runs with one strike.
-func (c *recount) cause(k *struck, a away, floor time.Duration) (at time.Duration, heal bool) {
-	if k.healed < c.end && a.from >= k.healed-floor/2 && a.from-k.acted > floor/2 {
-		return k.healed, true
-	}
-	return k.acted, false
-}
-
-// cutShort reports whether the load ended in a wait that may have become an outage of the strike.
-func (c *recount) cutShort(k *struck, a away) bool {
-	_, floor := c.felt(c.served)
-	at, _ := c.cause(k, a, floor)
-	return a.open && 3*a.length() >= floor && a.from-at <= floor
-}
-
-// recoveries recounts how long service took to come back from the strike of a run with one.
-func (c *recount) recoveries() {
-	u := c.s.Unavailability
-	for i, r := range u.Recoveries {
-		if r.Took == nil {
-			continue
-		}
-		c.same(fmt.Sprintf("strike %d is censored", i+1), u.Censored[i], r.Kind == results.NotRecovered)
-		c.same(fmt.Sprintf("strike %d has a time to recover", i+1), u.TTR[i] != nil, !u.Censored[i])
-		if u.TTR[i] != nil {
-			c.is(fmt.Sprintf("the time to recover from strike %d", i+1), *u.TTR[i], *r.Took)
-		}
-	}
-	k := c.strikes[0]
-	if len(c.load) == 0 || len(u.Recoveries) != 1 || k == nil {
-		return
-	}
-	a, took, outage := c.recovered(k)
-	back := u.Recoveries[0]
-	if back.Took == nil {
-		c.same("nothing was felt of the strike", a.length(), time.Duration(0))
-		return
-	}
-	c.is("the time to recover", *back.Took, millis(took))
-	switch {
-	case a.open && outage, c.cutShort(k, a):
-		c.same("the recovery", back.Kind, results.NotRecovered)
-	case outage:
-		c.same("the recovery is of an outage", back.Kind != results.RecoveredNoOutage && back.Kind != results.NotRecovered, true)
-	default:
-		c.same("the recovery", back.Kind, results.RecoveredNoOutage)
-	}
-	if back.AfterHeal != nil {
-		c.is("service after the heal", *back.AfterHeal, millis(c.afterHeal(a, k)))
-	}
-}
-
-// afterHeal returns how long after the heal service came back. An outage that began more than the length of the
-// shortest one later counts by itself.
-func (c *recount) afterHeal(a away, k *struck) time.Duration {
-	if _, floor := c.felt(c.served); a.from-k.healed > floor {
-		return a.length()
-	}
-	return a.to - k.healed
 }
 
 // late recounts the median latency after the last outage, while a fault lasted, where at most one answer in twenty

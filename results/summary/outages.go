@@ -117,7 +117,7 @@ func lasting(s results.Summary, all []results.Downtime, before *results.Downtime
 	return say + why + meanwhile(d) + untilEnd(all) + afterHeal(s, d) + otherCause(s, all)
 }
 
-// meanwhile says that the outage need not have been one fault's alone.
+// meanwhile returns a clause on other faults that overlapped the outage.
 func meanwhile(d results.Downtime) string {
 	if d.Meanwhile == 0 {
 		return ""
@@ -223,7 +223,8 @@ func throughMember(s results.Summary, load []results.Downtime) string {
 		longer := len(load) == 0 || d.Length >= load[0].Length/results.AsGood+goneFor
 		if d.Scope == results.OfMember && !d.Kept && !d.Possibly && longer {
 			why := cause(s, d)
-			if d.Strike != nil && d.Defragmenting == "" && len(Acted(s)) == 1 || len(load) > 0 && why == cause(s, load[0]) && d.Meanwhile == 0 {
+			onlyFault := d.Strike != nil && d.Defragmenting == "" && len(Acted(s)) == 1
+			if onlyFault || len(load) > 0 && why == cause(s, load[0]) && d.Meanwhile == 0 {
 				why = "" // it has been said
 			}
 			all := slices.DeleteFunc(alike(s.Findings.Outages, d), func(d results.Downtime) bool { return d.Kept })
@@ -329,8 +330,12 @@ func afterHeal(s results.Summary, d results.Downtime) string {
 		return ""
 	}
 	for _, r := range s.Unavailability.Recoveries {
-		if r.Kind == results.RecoveredAfterHeal && !r.Prolonged && r.Gap != nil && r.Gap[0] < d.To() && d.From < r.Gap[1] && d.To() > r.Gap[1]-*r.AfterHeal/1e3 {
-			return ", until " + amount.Length(*r.AfterHeal+1e3*(d.To()-r.Gap[1])) + " after the fault had ended"
+		if r.Kind != results.RecoveredAfterHeal || r.Prolonged || r.Gap == nil {
+			continue
+		}
+		after := *r.AfterHeal + 1e3*(d.To()-r.Gap[1]) // an outage of writes may end later than that of all
+		if after > 0 && r.Gap[0] < d.To() && d.From < r.Gap[1] {
+			return ", until " + amount.Length(after) + " after the fault had ended"
 		}
 	}
 	return ""

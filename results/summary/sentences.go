@@ -173,7 +173,7 @@ func withinSLO(s results.Summary) []string {
 	return []string{say + "."}
 }
 
-// lockWait says what the gaps leave out.
+// lockWait returns a sentence on waits for locks, which gaps exclude.
 func lockWait(f results.Findings) []string {
 	if f.LockWait == 0 {
 		return nil

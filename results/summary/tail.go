@@ -7,8 +7,8 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// Tail says how much of the p99 of latency before any fault may be the harness' and not the store's; "" where there is
-// none, or time was simulated.
+// Tail describes the harness' share of the p99 latency before any fault. It returns "" for a simulated run, and if no
+// operation was acknowledged before the fault.
 func Tail(s results.Summary) string {
 	before, lag := s.Latency.Before, s.Load.InP99
 	if before == nil || lag == nil || before.P99 == 0 || s.Links.Backend == results.Simulated {

@@ -102,8 +102,9 @@ func recordTrials(record string, matrices []string) ([][]string, error) {
 			for i, at := range from {
 				kept[i] = row[at]
 			}
-			kept[1] = strings.TrimLeft(kept[1], "0123456789-")                    // the cell without its number in the matrix
-			if kept[1], _, _ = strings.Cut(kept[1], "-program-"); kept[5] != "" { // nor the directories of this machine
+			// The cell without its number in the matrix, and without this machine's directories.
+			kept[1], _, _ = strings.Cut(strings.TrimLeft(kept[1], "0123456789-"), "-program-")
+			if kept[5] != "" {
 				kept[5] = filepath.Base(kept[5])
 			}
 			if kept[2] != "finished" {

@@ -11,8 +11,8 @@ import (
 )
 
 // Each node is asked for its status samplesPerTimeout times in an election timeout, but at most once in leastSample,
-// and for its metrics once in metricsEvery. Answering takes processor time from the store, so in a cluster in which nothing
-// has happened for calmAfter election timeouts only one turn in calmTurns is taken.
+// and for its metrics once in metricsEvery. Answering takes processor time from the store, so in a cluster in which
+// nothing has happened for calmAfter election timeouts only one turn in calmTurns is taken.
 const (
 	samplesPerTimeout = 20
 	leastSample       = 20 * time.Millisecond
@@ -39,7 +39,8 @@ func (c *Cluster) Sample(ctx context.Context) {
 	for i, n := range nodes {
 		wg.Go(func() { n.sample(ctx) })
 		if m := c.Can.MetricsReader; m != nil {
-			wg.Go(func() { // in turn: a member takes milliseconds to gather them, and all at once would hold up a quorum
+			// In turn: a member takes milliseconds to gather them, and all at once would hold up a quorum.
+			wg.Go(func() {
 				if clock.Rest(ctx, metricsEvery*time.Duration(i)/time.Duration(len(nodes))) == nil {
 					n.sampleMetrics(ctx, m)
 				}

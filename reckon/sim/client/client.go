@@ -117,7 +117,8 @@ func (c *Client) do(op history.Op, only int, done func(history.Op)) *call {
 // doUntil is do for a step of an operation that times out at the instant.
 func (c *Client) doUntil(until time.Duration, op history.Op, only int, done func(history.Op)) {
 	x := c.do(op, only, done)
-	c.loop.At(max(until, c.loop.Now()), loop.Label{Kind: loop.Timer, Subject: c.host, Content: x.id}, func() { c.expire(x) })
+	label := loop.Label{Kind: loop.Timer, Subject: c.host, Content: x.id}
+	c.loop.At(max(until, c.loop.Now()), label, func() { c.expire(x) })
 }
 
 // time sees to it that the call that times out next does. Most calls are over by then, so one timer
@@ -301,7 +302,7 @@ func (c *Client) expire(x *call) {
 		c.lost(k, "connection timed out")
 		c.calls[x.id] = x
 	}
-	c.end(x, "context deadline exceeded")
+	c.end(x, timedOut)
 }
 
 func (c *Client) end(x *call, why string) {

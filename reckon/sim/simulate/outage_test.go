@@ -104,13 +104,19 @@ func TestWasAnythingLost(t *testing.T) {
 		t.Run(words, func(t *testing.T) {
 			t.Parallel()
 			_, _, s := simulated(t, words, 1, "duration=15s")
-			if l := s.Findings.Lost; l == nil || l.N > 0 || l.Partly != strings.Contains(words, "sessions") {
+			want := "No acknowledged write lost ("
+			if strings.Contains(words, "sessions") { // which overwrites keys, and has no account of changes
+				want = "No acknowledged write lost, of the "
+			}
+			if !strings.Contains(s.Answer, want) {
 				t.Errorf("%s", s.Answer)
 			}
 		})
 	}
 	_, _, s := simulated(t, "gossip wan uniform isolate", 1, "duration=30s")
-	if say := firstSentence(s); !strings.Contains(say, " were overwritten by writes that had not seen them, which this store does not exclude") {
+	const want = "acknowledged writes that could be followed were overwritten by writes that had not seen them, " +
+		"which this store does not exclude"
+	if !strings.Contains(firstSentence(s), want) {
 		t.Errorf("%s", s.Answer)
 	}
 }
