@@ -46,7 +46,7 @@ func TestObserverRecordsChangesOnce(t *testing.T) {
 			t.Fatalf("%s was never seen", what)
 		}
 	}
-	seen("the node", func() bool { return o.nodes["node-1"] })
+	seen("the node and the lease", func() bool { return o.nodes["node-1"] && o.leases[Scheduler].Holder == "n1_abc" })
 	f.set(nodesPath+"/node-1", node("Unknown"))
 	seen("that the node is not ready", func() bool { return !o.nodes["node-1"] })
 	f.set(nodesPath+"/node-1", node("True"))
