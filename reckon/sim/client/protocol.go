@@ -121,3 +121,9 @@ func (r *Response) Hash() uint64 {
 
 // Hash returns the hash of the message's content.
 func (r *WatchResponse) Hash() uint64 { return xxhash.Sum64String(r.Notice.String()) ^ r.Number }
+
+// Connected makes it a node.Connected.
+func (*Request) Connected() {}
+
+// Connected makes it a node.Connected.
+func (*WatchRequest) Connected() {}

@@ -118,6 +118,9 @@ type (
 	Closed  struct{} // refuses it, or has closed it
 )
 
+// A Connected message is sent only on a connection that Hello has opened. A host that knows of none resets it.
+type Connected interface{ Connected() }
+
 // receive is what the host's kernel does with a packet.
 func (n *Node) receive(p network.Packet) {
 	if n.state == Off {
@@ -125,10 +128,13 @@ func (n *Node) receive(p network.Packet) {
 	}
 	_, closed := p.Payload.(Closed)
 	_, hello := p.Payload.(Hello)
+	_, connected := p.Payload.(Connected)
 	switch {
 	case n.program == nil && !closed:
 		n.say(p.From, Closed{})
 	case n.program == nil:
+	case (connected || hello && p.Stream) && !n.peers[p.From]: // the connection is from before a power cut
+		n.say(p.From, Closed{})
 	case hello:
 		n.peers[p.From] = true
 		n.say(p.From, Welcome{})

@@ -32,7 +32,7 @@ var defects = []struct {
 	{Trial{Defect: raftkv.NeverCompacts}, 5, []string{world.Leak}},
 	{Trial{Defect: raftkv.SkipDirSync}, 1, []string{invariant.EntryDurable, invariant.CommitDurable, invariant.VoteDurable}},
 	{Trial{Defect: raftkv.SkipOpenSync, Strikes: 40, Kinds: []Kind{Kill, SlowDisk}}, 132, []string{invariant.EntryDurable, invariant.CommitDurable}},
-	{Trial{Defect: raftkv.CountEarlierTerms, Nodes: 3, Strikes: 60, Kinds: churn}, 370, []string{invariant.LeaderCompleteness}},
+	{Trial{Defect: raftkv.CountEarlierTerms, Nodes: 3, Strikes: 60, Kinds: churn}, 1212, []string{invariant.LeaderCompleteness}},
 	{Trial{Kinds: append(Honest(), Twin, Twin, Twin)}, 2, []string{invariant.CommitDurable, invariant.ElectionSafety, invariant.LeaderCompleteness, invariant.StateMachineSafety}},
 }
 
