@@ -42,6 +42,8 @@ type Findings struct {
 	LockWait float64 `json:"lock_wait_ms,omitempty"`
 	// Defragmented is the longest of Summary.Defragmentations; absent where there was none.
 	Defragmented *Defragmentation `json:"longest_defragmentation,omitempty"`
+	// Exits are those of Summary.Outages.
+	Exits []Exit `json:"exits,omitempty"`
 	// Undecided are the names of the checks that came to no verdict.
 	Undecided []string `json:"undecided"`
 	// Changes is how often the leader changed; null where nobody was seen to lead.

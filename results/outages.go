@@ -83,6 +83,13 @@ type Absence struct {
 	After float64 `json:"after_fault_ms,omitempty"`
 }
 
+// An Exit is the end of a member's process under a fault that accounts for it, such as a full disk. It violates nothing.
+type Exit struct {
+	Member string  `json:"member"`
+	At     float64 `json:"at_s"`
+	Why    string  `json:"why"`
+}
+
 // Outages are the outages of parts: of reads and of writes, of each client, through each member,
 // and in each region. Unavailability has that of all together, which is none while anybody is
 // served.
@@ -93,8 +100,10 @@ type Outages struct {
 	// Members are those that clients use, by the field via of operations. Empty where no operation has it.
 	Members []Part `json:"members"`
 	Regions []Part `json:"regions"` // of clients; empty where the topology has none
-	// NoMajority are the times in which faults left no majority that ran and was connected: each from, to.
+	// NoMajority are the times in which faults and exits left no majority that ran and was connected: each from, to.
 	NoMajority [][2]float64 `json:"no_majority_s,omitempty"`
+	// Exits are when members' processes ended under faults, in the order of time.
+	Exits []Exit `json:"exits,omitempty"`
 	// LockWait is the longest that an operation waited for another client's lock, which is in no gap.
 	LockWait float64 `json:"lock_wait_ms,omitempty"`
 	// LocalReads: members answer reads from their own state, so only writes show whether there is service.

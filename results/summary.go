@@ -106,6 +106,8 @@ type Strike struct {
 	StillDown []string `json:"still_down,omitempty"`
 	// TookLeader: it killed or paused the leader, or cut it off from a majority.
 	TookLeader bool `json:"took_leader"`
+	// TookMajority: a majority ran and was connected before it, and none after.
+	TookMajority bool `json:"took_majority,omitempty"`
 	// Restarted is the member whose process it first started again, before it was in effect, as one whose memory is to be
 	// limited; "" where there was none.
 	Restarted string `json:"restarted,omitempty"`
@@ -166,6 +168,16 @@ type Leaders struct {
 	// after the load began.
 	Changes int          `json:"changes"`
 	List    []Leadership `json:"list"` // the first may have begun before the load
+}
+
+// At returns who was last seen to lead at so many seconds into the load; "" where nobody was.
+func (l Leaders) At(s float64) (leader string) {
+	for _, x := range l.List {
+		if x.At <= s && x.Node != "" {
+			leader = x.Node
+		}
+	}
+	return leader
 }
 
 // Leadership is the first sight of a node leading a term. Node "" means that none led any more.

@@ -114,7 +114,7 @@ const (
 	// Leads: node Subject was first observed to lead term Data["term"]. Subject "" means that no
 	// node leads any more.
 	Leads EventKind = "leads"
-	// Up and Down: node Subject began, or ceased, to answer.
+	// Up and Down: node Subject began, or ceased, to answer. Data["exited"] is 1 where its process ended under a fault.
 	Up   EventKind = "up"
 	Down EventKind = "down"
 	// Noise: one sample of the host machine's activity. Data holds "steal_pct", "busy_pct",

@@ -235,6 +235,16 @@ func NewDown(node string, why error) Event {
 	return Event{Kind: Down, Subject: node, Detail: why.Error()}
 }
 
+// NewExited: the node is down, as its process ended under a fault that accounts for it. It may have been down before.
+func NewExited(node string, why error) Event {
+	e := NewDown(node, why)
+	e.Data = data{"exited": 1}
+	return e
+}
+
+// Exited reports whether the event is one of NewExited.
+func (e Event) Exited() bool { return e.Kind == Down && e.Data["exited"] == 1 }
+
 // NewNoise: a sample of what the host machine did, in percent by name.
 func NewNoise(sample map[string]float64) Event { return Event{Kind: Noise, Data: sample} }
 

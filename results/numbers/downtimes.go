@@ -86,7 +86,7 @@ func unnamed(s results.Summary, p part, wider []results.Downtime) (all []results
 		if p.Part != nil {
 			d.Of = p.Part.Name
 		}
-		known := s
+		known, began := s, d.From
 		if p.scope == results.OfMember {
 			d.Kept = at == p.At && p.Part.Kept > p.Length/2 // all that older summaries tell
 			same := func(a results.Absence) bool { return a.From == d.From }
@@ -95,7 +95,7 @@ func unnamed(s results.Summary, p part, wider []results.Downtime) (all []results
 				if d.Kept = a.Kept > d.Length/2; d.Kept {
 					d.After = a.After
 				}
-				known.Strikes = until(s.Strikes, a.Failed)
+				known.Strikes, began = until(s.Strikes, d.Of, a.Failed), a.Failed
 			}
 		}
 		if t := s.Unavailability.Total(); p.scope == results.OfMember && t.Usual != nil && !t.Outage() && beyond(d, results.Downtime{From: t.At[0], Length: t.Length}) < *p.Usual {
@@ -114,7 +114,7 @@ func unnamed(s results.Summary, p part, wider []results.Downtime) (all []results
 		if p.scope == results.OfMember && s.Outages.LocalReads && readsWentOn(p.Part.Reads, d) {
 			d.Kind = "writes"
 		}
-		if attribute(known, &d, *p.Usual); d.Typed == nil && (d.Strike == nil || d.Late > 0) {
+		if attribute(known, &d, began, *p.Usual); d.Typed == nil && (d.Strike == nil || d.Late > 0) {
 			only := map[results.Scope]string{results.OfMember: d.Of}[d.Scope]
 			d.Defragmenting = defragmenting(s.Defragmentations, only, d.From, d.To())
 		}
@@ -133,12 +133,44 @@ func meanwhile(s results.Summary, d *results.Downtime) {
 			d.Meanwhile++
 		}
 	}
-	if d.Meanwhile > 0 && d.Scope != results.OfMember && !s.Outages.LocalReads {
-		for _, at := range s.Outages.NoMajority {
-			d.NoMajority += stats.Round(1e3*max(0, min(at[1], d.To())-max(at[0], d.From)), 3)
+	if d.Meanwhile == 0 || d.Scope == results.OfMember || s.Outages.LocalReads {
+		return
+	}
+	known := true
+	for _, at := range s.Outages.NoMajority {
+		part := min(at[1], d.To()) - max(at[0], d.From)
+		if d.NoMajority += stats.Round(1e3*max(0, part), 3); part < telling {
+			continue
 		}
+		i := slices.IndexFunc(s.Strikes, func(k results.Strike) bool {
+			return k.TookMajority && k.Struck != nil && *k.Acted <= at[0] && at[0] <= *k.Struck+1e-6
+		})
+		known, d.TookMajority = known && i >= 0, append(d.TookMajority, i)
+	}
+	if !known {
+		d.TookMajority = nil
+	}
+	if d.NoMajority < 1e3*telling {
+		d.HitLeader = hitLeader(s, *d)
 	}
 }
+
+// hitLeader returns the first other strike that took the leader during the outage, or else harmed it; nil for none.
+func hitLeader(s results.Summary, d results.Downtime) (harmed *int) {
+	for i, k := range s.Strikes {
+		switch {
+		case i == *d.Strike || k.Struck == nil || *k.Acted <= d.From || *k.Acted+telling >= d.To():
+		case k.TookLeader:
+			return &i
+		case harmed == nil && slices.Contains(k.Troubled, s.Leaders.At(*k.Acted)):
+			harmed = &i
+		}
+	}
+	return harmed
+}
+
+// telling is for how many seconds of an outage another fault must have mattered, to be named.
+const telling = 0.5
 
 // readsWentOn reports whether there were reads, and had no outage during the one of writes.
 func readsWentOn(reads *results.Gap, d results.Downtime) bool {
@@ -147,11 +179,12 @@ func readsWentOn(reads *results.Gap, d results.Downtime) bool {
 	})
 }
 
-// until returns the strikes as if those that acted after the instant never had.
-func until(strikes []results.Strike, at float64) []results.Strike {
+// until returns the strikes as if those that acted after the instant never had, at which an operation through the member
+// became due and failed. One that harmed the member while that was under way stays.
+func until(strikes []results.Strike, member string, at float64) []results.Strike {
 	strikes = slices.Clone(strikes)
 	for i, k := range strikes {
-		if k.Acted != nil && *k.Acted > at {
+		if k.Acted != nil && *k.Acted > at && !(*k.Acted < at+underWay && slices.Contains(k.Troubled, member)) {
 			strikes[i] = results.Strike{}
 		}
 	}
@@ -181,8 +214,8 @@ func beyond(d, w results.Downtime) float64 {
 // under way.
 const underWay = 0.25
 
-// attribute says what the outage belongs to; floor is how long it is at least.
-func attribute(s results.Summary, d *results.Downtime, floor float64) {
+// attribute says what the outage belongs to, whose first failure was at began; floor is how long it is at least.
+func attribute(s results.Summary, d *results.Downtime, began, floor float64) {
 	late := func(cause float64) float64 {
 		if ms := 1e3 * (d.From - cause); ms > floor {
 			return ms
@@ -190,14 +223,14 @@ func attribute(s results.Summary, d *results.Downtime, floor float64) {
 		return 0
 	}
 	near := floor
-	if d.Scope == results.OfMember { // it begins with the last answer, which may be a second before the first failure
+	if d.Scope == results.OfMember { // which clients may not ask for a second
 		near = max(floor, 2000)
 	}
-	of, heal := CauseOf(s.Strikes, d.From, near)
-	if heal && *s.Strikes[of].Healed-d.From > underWay {
+	of, heal := CauseOf(s.Strikes, began, near)
+	if heal && *s.Strikes[of].Healed-began > underWay {
 		heal = false
 	}
-	if i := hit(s.Strikes, *d, near/2e3); i >= 0 {
+	if i := hit(s, *d, near/2e3); i >= 0 {
 		of, heal = i, false
 	}
 	if i := typedAt(s, d.From, floor); i >= 0 && (of < 0 || heal || math.Abs(*s.Strikes[of].Acted-d.From) > math.Abs(s.Typed[i].At-d.From)) {
@@ -217,12 +250,16 @@ func attribute(s results.Summary, d *results.Downtime, floor float64) {
 }
 
 // hit returns the strike that did something to the member itself, within so many seconds of when its outage began: one
-// that stopped it rather than one that cut it off. Else it is the last that troubled the member until about
+// that stopped it, or under which it exited at once, rather than one that cut it off. Else it is the last that troubled the member until about
 // when it came back. It is -1 where there is none, or the outage is no member's.
-func hit(strikes []results.Strike, d results.Downtime, within float64) int {
+func hit(s results.Summary, d results.Downtime, within float64) int {
 	cut, troubled := -1, -1
-	for i, k := range strikes {
+	for i, k := range s.Strikes {
 		if d.Scope == results.OfMember && !d.Kept && k.Struck != nil && slices.Contains(k.Troubled, d.Of) {
+			atOnce := func(e results.Exit) bool { return e.Member == d.Of && *k.Acted <= e.At && e.At < *k.Struck+underWay }
+			if math.Abs(*k.Acted-d.From) <= within && slices.ContainsFunc(s.Outages.Exits, atOnce) {
+				return i
+			}
 			if k.Healed == nil || math.Abs(*k.Healed-d.To()) < within && *k.Healed > d.From {
 				troubled = i
 			}

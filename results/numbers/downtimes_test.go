@@ -1,6 +1,7 @@
 package numbers
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"reflect"
@@ -82,7 +83,7 @@ func TestNamedCause(t *testing.T) {
 		{From: 19.8, Scope: results.OfMember, Of: "n1", Strike: new(2)},
 	} {
 		got := results.Downtime{From: want.From, Scope: want.Scope, Of: want.Of}
-		attribute(s, &got, 2000)
+		attribute(s, &got, got.From, 2000)
 		if got.Late = math.Round(got.Late); !reflect.DeepEqual(got, want) {
 			t.Errorf("fault %d, %+v; want %d, %+v", *got.Strike, got, *want.Strike, want)
 		}
@@ -100,7 +101,7 @@ func TestFaultOfAMember(t *testing.T) {
 	s.Strikes[2].TookLeader = true
 	for member, want := range map[string]int{"n1": 0, "n2": 1, "n3": 2, "n4": 2} {
 		d := results.Downtime{Scope: results.OfMember, Of: member, From: 2.8}
-		if attribute(s, &d, 500); *d.Strike != want {
+		if attribute(s, &d, d.From, 500); *d.Strike != want {
 			t.Errorf("%s: fault %d, want %d", member, *d.Strike, want)
 		}
 	}
@@ -280,5 +281,64 @@ func TestOutageWithoutAMajority(t *testing.T) {
 	got := Downtimes(NewReading(h, Info{Duration: end, Nodes: []string{"n1", "n2", "n3"}, Clients: []string{"c1"}}).Numbers())
 	if len(got) != 1 || *got[0].Strike != 1 || got[0].Meanwhile != 1 || got[0].NoMajority != 5000 || got[0].To() > 16.1 {
 		t.Errorf("%+v, want one outage until 16 s, with 5 s without a majority", got)
+	}
+}
+
+// TestWhatElseHappenedInAnOutage: service is down from a harmless fault at 10 s until 16 s, and n1 leads.
+func TestWhatElseHappenedInAnOutage(t *testing.T) {
+	const s, end = time.Second, 30 * time.Second
+	strike := func(i int, member string, state history.State, at time.Duration) []history.Event {
+		return []history.Event{history.NewHeld(i, member, state).When(at), history.NewStruck(history.Injection{Strike: i}).When(at)}
+	}
+	exit := history.NewExited("n3", errors.New("no space left")).When(12 * s)
+	back := []history.Event{history.NewUp("n3").When(15 * s)}
+	for name, c := range map[string]struct {
+		events []history.Event
+		want   results.Downtime
+	}{
+		"the leader is paused": {strike(1, "n1", history.Paused, 11*s), results.Downtime{HitLeader: new(1)}},
+		"its disk stalls":      {strike(1, "n1", "stalled disk", 11*s), results.Downtime{HitLeader: new(1)}},
+		"one is dead, and one exits": {
+			slices.Concat(strike(1, "n2", history.Dead, 11*s), []history.Event{exit}, back), results.Downtime{NoMajority: 3000},
+		},
+		"one exits, and one is killed": {
+			slices.Concat([]history.Event{exit}, strike(1, "n2", history.Dead, 13*s), back),
+			results.Downtime{NoMajority: 2000, TookMajority: []int{1}},
+		},
+	} {
+		h := &history.History{Events: slices.Concat(
+			[]history.Event{history.NewPhase("load"), history.NewLeads("n1", 2)}, strike(0, "n3", "full disk", 10*s),
+			c.events, []history.Event{history.NewPhase("drain").When(end)},
+		)}
+		for due := time.Duration(0); due < end; due += 10 * time.Millisecond {
+			o := history.Op{Client: "c1", Outcome: history.OK, Due: due, Call: due, Return: due + time.Millisecond}
+			if due >= 10*s && due < 16*s {
+				o.Outcome = history.Failed
+			}
+			h.Ops = append(h.Ops, o)
+		}
+		info := Info{Duration: end, Nodes: []string{"n1", "n2", "n3"}, Clients: []string{"c1"}}
+		d := Downtimes(NewReading(h, info).Numbers())[0]
+		got := results.Downtime{NoMajority: d.NoMajority, TookMajority: d.TookMajority, HitLeader: d.HitLeader}
+		if !reflect.DeepEqual(got, c.want) {
+			t.Errorf("%s: %+v, want %+v", name, got, c.want)
+		}
+	}
+}
+
+// TestMemberThatExits: an operation through n3 is under way when its disk is damaged, and it exits. Another fault is older.
+func TestMemberThatExits(t *testing.T) {
+	const s, at = time.Second, 12*time.Second + 50*time.Millisecond
+	got := Downtimes(served(func(o *history.Op) {
+		if o.Due >= 12*s && o.Due < 20*s {
+			o.Outcome = history.Failed
+		}
+	},
+		history.NewHeld(0, "n1", "slow disk").When(11*s+900*time.Millisecond), history.NewStruck(history.Injection{}).When(11*s+900*time.Millisecond),
+		history.NewHeld(1, "n3", "bit rot").When(at), history.NewStruck(history.Injection{Strike: 1}).When(at),
+		history.NewExited("n3", errors.New("checksum mismatch")).When(at), history.NewHealed(1, "bit-rot").When(15*s),
+	))
+	if len(got) != 1 || got[0].Strike == nil || *got[0].Strike != 1 {
+		t.Errorf("%+v, want one outage, of the damaged disk", got)
 	}
 }

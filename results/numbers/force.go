@@ -2,6 +2,7 @@ package numbers
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -15,6 +16,7 @@ type force struct {
 	members, clients []string
 	held             map[string]int    // by member: how often it is dead or paused
 	cut, impaired    map[[2]string]int // by path; a cut one is impaired too
+	exited           map[string]bool   // by member: its process ended under a fault, and has not answered since
 	leader           string
 
 	strikes map[int]*effect
@@ -26,24 +28,38 @@ const anybody = ""
 
 // effect is what a strike did.
 type effect struct {
-	something  bool     // it acted on a member or a link
-	empty      bool     // it was seen to act on none
-	tookLeader bool     // from a majority
-	restarted  string   // the member that it started again, so as to act on its process
-	troubled   []string // members that it harmed without stopping them
-	could      []string // members that could serve a client when its heal began
-	healing    bool
+	something    bool // it acted on a member or a link
+	empty        bool // it was seen to act on none
+	tookLeader   bool // from a majority
+	tookMajority bool
+	restarted    string   // the member that it started again, so as to act on its process
+	troubled     []string // members that it harmed without stopping them
+	could        []string // members that could serve a client when its heal began
+	healing      bool
 }
 
 // forces replays what the record says was done to members and links.
 func (r *Reading) forces() *force {
 	f := &force{
 		members: r.Info.NodesIn(r.H), clients: r.Info.ClientsIn(r.H), held: map[string]int{}, cut: map[[2]string]int{}, impaired: map[[2]string]int{},
-		strikes: map[int]*effect{}, away: map[string][]Span{},
+		strikes: map[int]*effect{}, away: map[string][]Span{}, exited: map[string]bool{},
 	}
 	since, ended := map[string]time.Duration{}, map[string]time.Duration{}
+	note := func(member string, with bool, at time.Duration) {
+		switch from, gone := since[member]; {
+		case !with && !gone:
+			since[member] = at
+		case with && gone:
+			f.away[member] = append(f.away[member], Span{from, at})
+			delete(since, member)
+		}
+	}
 	for _, e := range r.H.Events {
 		i, struck := e.Strike()
+		if e.Exited() || e.Kind == history.Up && f.exited[e.Subject] {
+			f.exited[e.Subject] = e.Exited()
+			note(anybody, f.anyMajority(), e.At)
+		}
 		switch {
 		case e.Kind == history.Leads:
 			if e.Subject != "" { // that nobody leads is recorded before the kill that caused it
@@ -66,21 +82,18 @@ func (r *Reading) forces() *force {
 		if at, down := ended[e.Subject]; down && e.Kind == history.Held && e.State != history.Dead && e.State != history.Paused && r.began(i, at) {
 			f.strikes[i].restarted, f.strikes[i].tookLeader = e.Subject, f.leader == e.Subject
 		}
-		led := f.majority(f.leader)
+		led, whole := f.majority(f.leader), f.anyMajority()
 		f.apply(e, f.strikes[i])
 		if led && !f.majority(f.leader) {
 			f.strikes[i].tookLeader = true
 		}
-		for _, m := range append(slices.Clip(f.members), anybody) {
-			from, gone := since[m]
-			switch with := f.majority(m) || m == anybody && slices.ContainsFunc(f.members, f.majority); {
-			case !with && !gone:
-				since[m] = e.At
-			case with && gone:
-				f.away[m] = append(f.away[m], Span{from, e.At})
-				delete(since, m)
-			}
+		if whole && !f.anyMajority() {
+			f.strikes[i].tookMajority = true
 		}
+		for _, m := range f.members {
+			note(m, f.majority(m), e.At)
+		}
+		note(anybody, f.anyMajority(), e.At)
 	}
 	for m, from := range since {
 		f.away[m] = append(f.away[m], Span{from, outage.Never})
@@ -124,6 +137,19 @@ func (f *force) apply(e history.Event, of *effect) {
 
 // majority reports whether the member runs and exchanges packets with a majority, itself among it.
 func (f *force) majority(member string) bool { return f.reaches(member, f.cut) }
+
+// anyMajority reports whether some member has a majority without those that exited. For a member's own outage these
+// count as running: an exit is the store's doing.
+func (f *force) anyMajority() bool {
+	g := *f
+	g.held = maps.Clone(f.held)
+	for m, gone := range f.exited {
+		if gone {
+			g.held[m]++
+		}
+	}
+	return slices.ContainsFunc(g.members, g.majority)
+}
 
 func (f *force) reaches(member string, broken map[[2]string]int) bool {
 	if member == "" || f.held[member] > 0 {

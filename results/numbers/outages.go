@@ -95,6 +95,11 @@ func (r *Reading) outages(s *shares, service outage.Parts) results.Outages {
 	for _, none := range r.force.away[anybody] {
 		out.NoMajority = append(out.NoMajority, [2]float64{r.Since(none.From), r.Since(min(none.To, r.end))})
 	}
+	for _, e := range r.H.Events {
+		if e.Exited() {
+			out.Exits = append(out.Exits, results.Exit{Member: e.Subject, At: r.Since(e.At), Why: e.Detail})
+		}
+	}
 	out.LockWait = Millis(s.lockWait)
 	return out
 }

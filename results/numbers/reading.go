@@ -66,7 +66,7 @@ func NewReading(h *history.History, info Info) *Reading {
 		}
 		r.strikes[i].Troubled = did.troubled
 		r.strikes[i].TookLeader, r.strikes[i].Nothing = did.tookLeader, did.empty && !did.something
-		r.strikes[i].Restarted = did.restarted
+		r.strikes[i].Restarted, r.strikes[i].TookMajority = did.restarted, did.tookMajority
 	}
 	for _, s := range r.strikes {
 		if s.Struck == nil || s.Nothing {

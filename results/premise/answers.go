@@ -41,7 +41,7 @@ func (s *spans) contains(o *history.Op) bool {
 		}
 		return 1
 	})
-	return n > 0 && o.Return <= s.within[n-1]
+	return n > 0 && o.Return < s.within[n-1] // in a simulation, an answer may come at the instant of the release
 }
 
 // A reach is what the record and the plan say of who could answer whom, and how soon.

@@ -93,7 +93,7 @@ func (r *reading) leaders() {
 		switch e.Kind {
 		case history.Up, history.Down:
 			again := up[e.Subject] == (e.Kind == history.Up)
-			if again && !(r.p.Simulated && e.Kind == history.Down) { // of which the end of its program is recorded as well
+			if again && !e.Exited() && !(r.p.Simulated && e.Kind == history.Down) { // of which the end of its program is recorded as well
 				r.doubt(Leaders, "%s is recorded as %q twice in a row, at %s", e.Subject, e.Kind, r.since(e.At))
 			}
 			up[e.Subject] = e.Kind == history.Up

@@ -76,7 +76,7 @@ func (r *reading) replay() {
 			choices = append(choices, choice{choices[0].leader, choices[0].states, true})
 		}
 		ok := false
-		for i, c := range choices {
+		for i, c := range slices.Concat(choices, choices) { // first one that was observed too, and else any
 			if i > 0 { // what strikes share was changed by the wrong choice
 				m = newModel(r)
 				for j, earlier := range order[:k] {
@@ -84,7 +84,7 @@ func (r *reading) replay() {
 				}
 			}
 			got := m.inject(s, c)
-			if did = cmp.Or(did, got); got == want {
+			if did = cmp.Or(did, got); got == want && (i >= len(choices) || r.acted[s.Index].observed(m.workers)) {
 				chosen, ok = append(chosen, c), true
 				break
 			}
@@ -96,6 +96,13 @@ func (r *reading) replay() {
 		a := r.acted[s.Index]
 		a.overlay, a.beyond, a.down, a.workers, a.regrouped = m.overlay, m.beyond, m.down, m.workers, m.regrouped
 	}
+}
+
+// observed reports whether something was observed of each of the subjects.
+func (a *strike) observed(subjects []string) bool {
+	return !slices.ContainsFunc(subjects, func(s string) bool {
+		return !slices.ContainsFunc(a.verified, func(e history.Event) bool { return e.Subject == s })
+	})
 }
 
 // most is how many things that a strike may have seen are tried.
@@ -124,9 +131,6 @@ func (r *reading) choices(s plan.Strike) (all []choice) {
 		}
 	}
 	leaders = append(leaders, r.leader(earliest))
-	if r.p.Simulated { // where a strike sees who leads before the next sample records it
-		leaders = append(leaders, r.leader(struck.At+r.p.Options.FailureTimeout/10))
-	}
 	for _, t := range instants {
 		for _, l := range leaders {
 			if c := (choice{leader: l, states: t}); !slices.Contains(all, c) && len(all) < most {

@@ -87,13 +87,17 @@ func (c *recount) away(f results.Findings) {
 }
 
 // stoppedMembers wants the outage of a member to belong to a fault that killed or paused it, where one acted within a
-// second of its beginning, and did nothing else; but to none that acted when the member had failed already.
+// second of its beginning, and did nothing else; but to none that acted when the member had failed already, unless
+// that harmed it within a quarter of a second.
 func (c *recount) stoppedMembers(f results.Findings) {
 	for _, d := range f.Outages {
 		var own []int
 		failing := c.failing(d)
-		if d.Scope == results.OfMember && d.Strike != nil && c.strikes[*d.Strike] != nil && c.seconds(c.strikes[*d.Strike].acted) > failing+1e-5 {
-			c.wrong = append(c.wrong, fmt.Sprintf("%s failed at %v s, before strike %d acted", d.Of, failing, *d.Strike))
+		if d.Scope == results.OfMember && d.Strike != nil && c.strikes[*d.Strike] != nil {
+			late := c.seconds(c.strikes[*d.Strike].acted) - failing
+			if late > 1e-5 && (late > 0.25 || !slices.Contains(c.s.Strikes[*d.Strike].Troubled, d.Of)) {
+				c.wrong = append(c.wrong, fmt.Sprintf("%s failed at %v s, before strike %d acted", d.Of, failing, *d.Strike))
+			}
 		}
 		for _, e := range c.h.Events {
 			i, _ := e.Strike()

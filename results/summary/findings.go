@@ -13,7 +13,7 @@ import (
 // find decides what the run showed. Everything that people read of a run first comes of it.
 func find(s *results.Summary, r reading) results.Findings {
 	f := results.Findings{
-		Lost: lostWrites(s), Outages: numbers.Downtimes(*s), Gap: longestGap(s, r),
+		Lost: lostWrites(s), Outages: numbers.Downtimes(*s), Gap: longestGap(s, r), Exits: s.Outages.Exits,
 		Violated: nonNil(named(s.Checks, check.Invalid)), Undecided: nonNil(named(s.Checks, check.Unknown)),
 	}
 	f.Outages = nonNil(f.Outages)

@@ -114,41 +114,48 @@ func lasting(s results.Summary, all []results.Downtime, before *results.Downtime
 	if len(all) > 1 && why != "" {
 		say += ","
 	}
-	return say + why + meanwhile(d) + untilEnd(all) + afterHeal(s, d) + otherCause(s, all)
+	return say + why + meanwhile(s, d) + untilEnd(all) + afterHeal(s, d) + otherCause(s, all)
 }
 
 // meanwhile returns a clause on other faults that overlapped the outage.
-func meanwhile(d results.Downtime) string {
+func meanwhile(s results.Summary, d results.Downtime) string {
 	if d.Meanwhile == 0 {
 		return ""
 	}
-	say := fmt.Sprintf(", with %d more faults in force", d.Meanwhile)
+	say := fmt.Sprintf(", with %d more faults meanwhile", d.Meanwhile)
 	if d.Meanwhile == 1 {
-		say = ", with another fault in force"
+		say = ", with another fault meanwhile"
 	}
 	if d.NoMajority >= goneFor {
 		say += " and no majority for " + amount.Length(d.NoMajority)
+	}
+	var took []string
+	for _, i := range d.TookMajority {
+		took = append(took, fmt.Sprintf("fault %d, %s", i+1, s.Strikes[i].Fault))
+	}
+	switch {
+	case d.HitLeader != nil:
+		say += fmt.Sprintf(" (fault %d, %s, hit the leader)", *d.HitLeader+1, s.Strikes[*d.HitLeader].Fault)
+	case len(took) > 1 || len(took) == 1 && d.TookMajority[0] != *d.Strike:
+		say += " (" + strings.Join(took, ", and ") + ", took it)"
 	}
 	return say
 }
 
 // howLong says how often and how long outages were; the longest comes first.
 func howLong(all []results.Downtime) string {
-	longest, often := amount.Length(all[0].Length), fmt.Sprintf("%d times", len(all))
-	switch len(all) {
-	case 1:
+	longest := amount.Length(all[0].Length)
+	if len(all) == 1 {
 		return " for " + longest
-	case 2:
-		often = "twice"
 	}
-	return fmt.Sprintf(" %s, for %s in all, %s at the longest", often, amount.Length(length(all)), longest)
+	return fmt.Sprintf(" %s, for %s in all, %s at the longest", often(len(all)), amount.Length(length(all)), longest)
 }
 
 // otherCause names the longest outage that belongs to another fault than the first one does, or to none.
 func otherCause(s results.Summary, all []results.Downtime) string {
 	for _, d := range all[1:] {
 		if a, b := all[0].Strike, d.Strike; (a == nil) != (b == nil) || a != nil && *a != *b {
-			return ", and for " + amount.Length(d.Length) + cause(s, d) + meanwhile(d)
+			return ", and for " + amount.Length(d.Length) + cause(s, d) + meanwhile(s, d)
 		}
 	}
 	return ""
@@ -231,7 +238,7 @@ func throughMember(s results.Summary, load []results.Downtime) string {
 			if len(all) > 1 && why != "" {
 				why = "," + why
 			}
-			return "; " + lower(whose(s, d)) + howLong(all) + why + meanwhile(d) + untilEnd(all)
+			return "; " + lower(whose(s, d)) + howLong(all) + why + meanwhile(s, d) + untilEnd(all)
 		}
 	}
 	return ""
@@ -294,6 +301,8 @@ func cause(s results.Summary, d results.Downtime) string {
 		return fmt.Sprintf(" from %.1f s on (it began before any %sfault)", d.From, known(&s))
 	case d.Strike == nil:
 		return from + "before any " + known(&s) + "fault"
+	case d.Heal && s.Strikes[*d.Strike].Healed != nil && *s.Strikes[*d.Strike].Healed-d.From >= 0.1:
+		return from + "just before " + ended(s, *d.Strike) // with an operation that was under way then
 	case d.Heal:
 		after = "after " + ended(s, *d.Strike)
 	case d.Restarted != "":

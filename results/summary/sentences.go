@@ -7,6 +7,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -30,7 +31,7 @@ func Sentences(s results.Summary) string {
 	} else if p := peak(s); p != "" && len(f.Violated) == 0 {
 		say = slices.Insert(say, 0, p)
 	}
-	say = slices.Concat(say, lockWait(f), defragmented(s), withinSLO(s), felt(s), stopped(s), undecided(f), kept(s))
+	say = slices.Concat(say, exited(f.Exits), lockWait(f), defragmented(s), withinSLO(s), felt(s), stopped(s), undecided(f), kept(s))
 	if f.Changes != nil {
 		say = append(say, changed(*f.Changes))
 	}
@@ -171,6 +172,23 @@ func withinSLO(s results.Summary) []string {
 		say += fmt.Sprintf(", against %s before", amount.Share(before.Ratio))
 	}
 	return []string{say + "."}
+}
+
+// exited says which members' processes ended under faults.
+func exited(all []results.Exit) []string {
+	var members []string
+	for _, e := range all {
+		members = append(members, e.Member)
+	}
+	slices.SortFunc(members, link.CompareHosts)
+	switch len(all) {
+	case 0:
+		return nil
+	case 1:
+		return []string{fmt.Sprintf("The process of %s exited at %.1f s.", members[0], all[0].At)}
+	}
+	return []string{fmt.Sprintf("Processes exited %s (%s), first at %.1f s.",
+		often(len(all)), list(slices.Compact(members), ""), all[0].At)}
 }
 
 // lockWait returns a sentence on waits for locks, which gaps exclude.

@@ -28,6 +28,12 @@ func TestSentences(t *testing.T) {
 	down := func(d ...results.Downtime) func(s *results.Summary) {
 		return func(s *results.Summary) { s.Findings.Outages, s.Findings.Gap = d, nil }
 	}
+	two := func(d results.Downtime) func(s *results.Summary) {
+		return func(s *results.Summary) {
+			s.Strikes = append(s.Strikes, results.Strike{Fault: "pause"})
+			down(d)(s)
+		}
+	}
 	lasted, late, healed, alone := all(10, 20000), all(14, 2000), all(20.1, 900), all(4, 800)
 	lasted.Lasted, late.Late, healed.Heal, alone.Strike = true, 4000, true, nil
 	maybe, typed := all(12, 1600), all(5, 700)
@@ -151,8 +157,25 @@ func TestSentences(t *testing.T) {
 			s.Strikes[0].Did = &results.Deed{Did: results.Killed, Hosts: []string{"n1", "n2"}, Region: "london"}
 			down(all(10, 1800))(s)
 		},
-		"Down for 9.00 s after the leader (n1) was killed, with 2 more faults in force and no majority for 7.00 s.": down(
+		"Down for 9.00 s after the leader (n1) was killed, with 2 more faults meanwhile and no majority for 7.00 s.": down(
 			results.Downtime{Scope: results.OfAll, From: 10, Length: 9000, Strike: new(0), Meanwhile: 2, NoMajority: 7000}),
+		"Down for 9.00 s after the leader (n1) was killed (fault 1 of 2), with another fault meanwhile and no majority for 7.00 s (fault 2, pause, took it).": two(
+			results.Downtime{Scope: results.OfAll, From: 10, Length: 9000, Strike: new(0), Meanwhile: 1, NoMajority: 7000, TookMajority: []int{1}}),
+		"Down for 9.00 s after the leader (n1) was killed (fault 1 of 2), with another fault meanwhile (fault 2, pause, hit the leader).": two(
+			results.Downtime{Scope: results.OfAll, From: 10, Length: 9000, Strike: new(0), Meanwhile: 1, HitLeader: new(1)}),
+		"Down for 9.00 s after the leader (n1) was killed (fault 1 of 2), with another fault meanwhile and no majority for 7.00 s (fault 1, leader, and fault 2, pause, took it).": two(
+			results.Downtime{Scope: results.OfAll, From: 10, Length: 9000, Strike: new(0), Meanwhile: 1, NoMajority: 7000, TookMajority: []int{0, 1}}),
+		"Down for 900 ms from 19.8 s on, just before n1 was restarted.": down(
+			results.Downtime{Scope: results.OfAll, From: 19.8, Length: 900, Strike: new(0), Heal: true}),
+		"Down for 1.80 s after the fault full-disk (full disk: n1, the leader).": func(s *results.Summary) {
+			k := &s.Strikes[0]
+			k.Fault, k.Detail, k.Did, k.Troubled = "full-disk", "full disk: n1", nil, []string{"n1"}
+			down(all(10, 1800))(s)
+		},
+		quiet + " The process of n2 exited at 11.0 s.": func(s *results.Summary) { s.Findings.Exits = []results.Exit{{Member: "n2", At: 11}} },
+		quiet + " Processes exited 3 times (n1 and n2), first at 11.0 s.": func(s *results.Summary) {
+			s.Findings.Exits = []results.Exit{{Member: "n2", At: 11}, {Member: "n1", At: 12}, {Member: "n2", At: 13}}
+		},
 		"Nothing was measured.": func(s *results.Summary) {
 			s.Ops, s.Findings = results.Ops{}, results.Findings{Doubts: []results.Doubt{results.DoubtHarness}}
 		},

@@ -31,6 +31,8 @@ func what(s *results.Summary, i int) string {
 			hosts += " in " + k.Did.Region
 		}
 		return hosts + was(k.Did) + string(k.Did.Did) + from + ordinal(s, i)
+	case slices.Equal(k.Troubled, []string{leaderAt(s, k)}) && strings.HasSuffix(k.Detail, " "+k.Troubled[0]):
+		return said + " (" + k.Detail + ", the leader)"
 	case k.Detail != "":
 		return said + " (" + k.Detail + ")"
 	}
@@ -53,6 +55,14 @@ func ended(s results.Summary, i int) string {
 
 func was(d *results.Deed) string {
 	return map[bool]string{true: " was ", false: " were "}[len(d.Hosts) == 1]
+}
+
+// often says how often something happened that did so more than once.
+func often(n int) string {
+	if n == 2 {
+		return "twice"
+	}
+	return fmt.Sprintf("%d times", n)
 }
 
 // quoted returns what people called the fault that they made.
@@ -87,13 +97,11 @@ func list(hosts []string, leader string) string {
 func upper(sentence string) string { return strings.ToUpper(sentence[:1]) + sentence[1:] }
 
 // leaderAt returns who led when the strike began to act; "" where nobody was seen to.
-func leaderAt(s *results.Summary, k results.Strike) (leader string) {
-	for _, l := range s.Leaders.List {
-		if k.Acted != nil && l.At <= *k.Acted && l.Node != "" {
-			leader = l.Node
-		}
+func leaderAt(s *results.Summary, k results.Strike) string {
+	if k.Acted == nil {
+		return ""
 	}
-	return leader
+	return s.Leaders.At(*k.Acted)
 }
 
 // properties names what a check judges, for "... violated".

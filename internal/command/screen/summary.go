@@ -8,6 +8,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/text"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/summary"
 )
@@ -105,8 +106,18 @@ func latestWords(w *results.Watching) string {
 // errorsShown is how many errors are printed; summary.json has more.
 const errorsShown = 5
 
-// outagesShown is how many outages are printed; summary.json has more.
+// outagesShown is how many outages and exits are printed; summary.json has more.
 const outagesShown = 5
+
+// gravest returns the first outages, and beyond them the longest through a member, and those that had not ended.
+func gravest(all []results.Downtime) (some []results.Downtime) {
+	for i, d := range all {
+		if i < outagesShown || d.Lasted || d.Scope == results.OfMember && all[i-1].Scope != results.OfMember {
+			some = append(some, d)
+		}
+	}
+	return some
+}
 
 // printOutages prints the outages, and how much of the service was left.
 func printOutages(w io.Writer, s results.Summary) {
@@ -115,17 +126,26 @@ func printOutages(w io.Writer, s results.Summary) {
 		none, gap := summary.None(s)
 		fmt.Fprintf(w, "  longest outage\t%s; the longest gap was %s\n", none, amount.Length(gap))
 	}
-	for i, d := range all[:min(len(all), outagesShown)] {
-		name := map[bool]string{true: "outages"}[i == 0]
+	shown := gravest(all)
+	for i, d := range shown {
+		name := map[bool]string{true: "outages"}[i == 0 || shown[i-1].Possibly]
 		if d.Possibly {
 			name = "possible outage"
 		}
 		who := cmp.Or(summary.Name(s, d), "all clients")
 		fmt.Fprintf(w, "  %s\t%s: %s, %s\n", name, who, amount.Length(d.Length), summary.When(d))
 	}
-	if more := len(all) - outagesShown; more > 0 {
-		fmt.Fprintf(w, "  \t%d more, which summary.json has\n", more)
+	more := func(n int) {
+		if n > 0 {
+			fmt.Fprintf(w, "  \t%d more, which summary.json has\n", n)
+		}
 	}
+	more(len(all) - len(shown))
+	exits := s.Findings.Exits
+	for i, e := range exits[:min(len(exits), outagesShown)] {
+		fmt.Fprintf(w, "  %s\t%s at %.2f s: %s\n", map[bool]string{true: "exits"}[i == 0], e.Member, e.At, text.Line(e.Why, 240))
+	}
+	more(len(exits) - outagesShown)
 	if d := s.Degradation; d != nil {
 		fmt.Fprintf(w, "  within SLO\t%s; the SLO is %s\n", goodWords(summary.Shown(s).Good), amount.Length(d.Limit))
 		if d.From != nil && d.Degraded != nil && d.Lost != nil {

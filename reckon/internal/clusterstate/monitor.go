@@ -136,6 +136,16 @@ func (m *Monitor) Stopped(now time.Duration, node string, why error) []history.E
 	return m.Saw(now, node, reckon.Status{}, why)
 }
 
+// Exited records that the node's process ended under a fault that accounts for it, and returns the events that follow.
+func (m *Monitor) Exited(now time.Duration, node string, why error) []history.Event {
+	events := m.Stopped(now, node, why)
+	if m.Over() {
+		return events
+	}
+	events = slices.DeleteFunc(events, func(e history.Event) bool { return e.Kind == history.Down })
+	return slices.Insert(events, 0, history.NewExited(node, why).When(now))
+}
+
 // Fell records that the node's process ended by itself, and returns the events that follow from it.
 func (m *Monitor) Fell(now time.Duration, node string, err error) []history.Event {
 	m.mu.Lock()

@@ -85,6 +85,31 @@ func TestOutagesOfRandomRuns(t *testing.T) {
 	}
 }
 
+// TestInstantsAreConclusive has runs in which two things happen within one sample, or at one instant.
+func TestInstantsAreConclusive(t *testing.T) {
+	for what, c := range map[string]struct {
+		words         string
+		seed, clients int
+	}{
+		"a leader loses its power as soon as it is elected": {"etcd wan lease random", 1403, 2},
+		"a member answers at the instant when it resumes":   {"etcd wan watch random", 1418, 1},
+	} {
+		_, _, s := simulated(t, c.words, c.seed, "duration=24s", fmt.Sprint("number-clients=", c.clients))
+		if s.Verdict != results.StatusValid {
+			t.Errorf("%s: %s", what, s.Reason)
+		}
+	}
+}
+
+// TestWatchesOutliveNoPowerCut: a member that has its power back resets the connections of before, so no stream waits
+// there for events.
+func TestWatchesOutliveNoPowerCut(t *testing.T) {
+	_, _, s := simulated(t, "etcd simple watch power-cut", 1, "duration=30s", "fault-at=5s", "fault-for=1s", "rate=100")
+	if e := s.Findings.Events; e == nil || e.Latest > 5000 {
+		t.Errorf("%+v: %s", e, s.Answer)
+	}
+}
+
 // TestOutagesOfRecordedRuns recounts every run below the directory RECKON_OUTAGE_DIR; by default those of a release
 // with other definitions.
 func TestOutagesOfRecordedRuns(t *testing.T) {

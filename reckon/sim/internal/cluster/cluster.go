@@ -30,6 +30,7 @@ type Cluster struct {
 	holds    map[string]*hold
 	over     bool // nothing more is verified
 	calls    []*Call
+	look     func() // see Watch; nil before
 }
 
 // A Call is what was done to the cluster, as a test face has it.
@@ -170,6 +171,9 @@ func (v *view) Leader(context.Context) (reckon.Node, error) {
 		l := v.s.Leader()
 		if l == nil {
 			return nil, reckon.ErrNoLeader
+		}
+		if v.s.look != nil {
+			v.s.look() // the strike may end the term before the next sample
 		}
 		name = v.shown.Found(l.Name, v.s.states())
 	}
@@ -394,5 +398,6 @@ func (s *Cluster) Watch() (look func()) {
 		}
 	}
 	again()
+	s.look = look
 	return look
 }

@@ -164,7 +164,7 @@ func (w *World) ended(n *node.Node, err error) {
 		n.Start(w.Boot)
 		fallthrough
 	case failed, w.excused[n] > 0:
-		w.Event(history.NewDown(n.Name, err))
+		w.Event(history.NewExited(n.Name, err))
 		return
 	}
 	w.Event(history.NewEnded(n.Name, err.Error()))
