@@ -172,6 +172,13 @@ func TestSentences(t *testing.T) {
 			k.Fault, k.Detail, k.Did, k.Troubled = "full-disk", "full disk: n1", nil, []string{"n1"}
 			down(all(10, 1800))(s)
 		},
+		quiet + " Not decided: linearizable.": func(s *results.Summary) {
+			s.Checks, s.Findings.Undecided = []check.Result{{Name: "linearizable", Verdict: check.Unknown}}, []string{"linearizable"}
+		},
+		"Down for 1.80 s after n2 was killed.": func(s *results.Summary) { // a follower
+			s.Strikes[0].Did.Hosts = []string{"n2"}
+			down(all(10, 1800))(s)
+		},
 		quiet + " The process of n2 exited at 11.0 s.": func(s *results.Summary) { s.Findings.Exits = []results.Exit{{Member: "n2", At: 11}} },
 		quiet + " Processes exited 3 times (n1 and n2), first at 11.0 s.": func(s *results.Summary) {
 			s.Findings.Exits = []results.Exit{{Member: "n2", At: 11}, {Member: "n1", At: 12}, {Member: "n2", At: 13}}

@@ -26,7 +26,7 @@ var defects = []struct {
 	{Trial{Defect: raftkv.AckBeforeSync}, 1, []string{invariant.EntryDurable, invariant.CommitDurable}},
 	{Trial{Defect: raftkv.SkipTerm}, 1, []string{invariant.VoteDurable, invariant.EntryDurable}},
 	{Trial{Defect: raftkv.KeepConflicts}, 2, []string{invariant.EntryDurable, invariant.LogMatching, invariant.StateMachineSafety}},
-	{Trial{Defect: raftkv.LocalReads}, 6, []string{"linearizable"}},
+	{Trial{Defect: raftkv.LocalReads}, 1, []string{"linearizable"}},
 	{Trial{Defect: raftkv.SkipReplay}, 1, []string{invariant.StateMachineSafety}},
 	{Trial{Defect: raftkv.AcceptDuplicates}, 1, []string{"durable"}},
 	{Trial{Defect: raftkv.NeverCompacts}, 5, []string{world.Leak}},
