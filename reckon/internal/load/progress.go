@@ -1,7 +1,11 @@
 package load
 
 import (
+	"bytes"
+	"cmp"
 	"fmt"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
@@ -57,23 +61,32 @@ func (l Latencies) Quantile(q float64) time.Duration {
 	return time.Duration(l.h.ValueAtQuantile(100*q)) * time.Microsecond
 }
 
-// MarshalText and UnmarshalText use hdrhistogram's own compressed form; empty is no latencies.
-func (l Latencies) MarshalText() ([]byte, error) {
+// MarshalText and UnmarshalText use pairs of microseconds and count: "2047:3 2063:1"; empty is no latencies.
+// hdrhistogram's own form makes a compressor for each call, which took the runner 1 % of a processor, in bursts.
+func (l Latencies) MarshalText() (b []byte, err error) {
 	if l.h == nil {
 		return nil, nil
 	}
-	return l.h.Encode(hdrhistogram.V2CompressedEncodingCookieBase)
+	for _, bar := range l.h.Distribution() {
+		if bar.Count > 0 {
+			b = fmt.Appendf(b, "%d:%d ", bar.From, bar.Count)
+		}
+	}
+	return bytes.TrimSpace(b), nil
 }
 
 func (l *Latencies) UnmarshalText(b []byte) error {
 	l.h = nil
-	if len(b) == 0 {
-		return nil
+	for pair := range strings.FieldsSeq(string(b)) {
+		value, count, _ := strings.Cut(pair, ":")
+		us, err1 := strconv.ParseUint(value, 10, 63)
+		n, err2 := strconv.ParseUint(count, 10, 48)
+		if l.h == nil {
+			l.h = hdrhistogram.New(1, longestLatency.Microseconds(), latencyDigits)
+		}
+		if err := cmp.Or(err1, err2, l.h.RecordValues(int64(us), int64(n))); err != nil {
+			return fmt.Errorf("decode latencies: %w", err)
+		}
 	}
-	h, err := hdrhistogram.Decode(b)
-	if err != nil {
-		return fmt.Errorf("decode latencies: %w", err)
-	}
-	l.h = h
 	return nil
 }

@@ -51,3 +51,18 @@ func TestNoLatencies(t *testing.T) {
 		t.Errorf("%s is read as %+v, %v", b, p, err)
 	}
 }
+
+func FuzzLatencies(f *testing.F) {
+	f.Add("2047:3 2063:1")
+	f.Add("99999999999999:1 x")
+	f.Fuzz(func(t *testing.T, text string) {
+		var l, again Latencies
+		if l.UnmarshalText([]byte(text)) != nil {
+			return
+		}
+		b, _ := l.MarshalText() // never fails
+		if err := again.UnmarshalText(b); err != nil || again.Count() != l.Count() || again.Quantile(0.5) != l.Quantile(0.5) {
+			t.Errorf("%q became %q: %v", text, b, err)
+		}
+	})
+}
