@@ -203,6 +203,26 @@ func testDegraded(t *testing.T, c *containers) {
 	c.whole()
 }
 
+// Of a cluster that is gone for good, nobody knows what it kept: what a watch delivered before does not show it.
+func TestObservedClusterIsGone(t *testing.T) {
+	if testing.Short() {
+		t.Skip("left out with -short: it waits in vain for the cluster to recover")
+	}
+	s, members := onLoopback(t)
+	stop := "kill -STOP"
+	for _, m := range members {
+		stop += " " + strconv.Itoa(m.Process.Pid)
+	}
+	run, cmd, out := s.begin("load", "--duration", "6s", "--fault-at", "2s", "--fault-for", "1s",
+		"--fault-cmd", stop, "--heal-cmd", "true", "--failure-timeout", "1s")
+	_ = cmd.Wait() // its record is below
+	sum, _ := s.recorded(run)
+	if sum.Verdict == results.StatusValid || sum.Findings.Lost != nil {
+		t.Errorf("verdict %s, lost %+v; want no pass, and nothing known:\n%s", sum.Verdict, sum.Findings.Lost, out)
+	}
+	s.says(sum.Answer, "until the load ended", "Whether an acknowledged write was lost is not known.")
+}
+
 // What depends on the load has one default in the help, and that in words.
 func TestObserveHelpHasOneDefault(t *testing.T) {
 	out, err := exec.Command("reckon", "observe", "--help").Output()

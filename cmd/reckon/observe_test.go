@@ -349,6 +349,7 @@ func TestObserve(t *testing.T) {
 	if len(sum.Strikes) != 1 || !sum.Strikes[0].Marked || sum.Strikes[0].Healed == nil {
 		t.Errorf("strikes: %+v", sum.Strikes)
 	}
+	s.says(s.said, "after the load every endpoint served") // one may be a load balancer
 	if len(h.Changes) < 100 || len(sum.Members) != 3 {
 		t.Errorf("%d changes, metrics of %d members", len(h.Changes), len(sum.Members))
 	}

@@ -264,9 +264,9 @@ func hit(s results.Summary, d results.Downtime, within float64) int {
 				troubled = i
 			}
 		}
-		own := d.Scope == results.OfMember && k.Did != nil && slices.Contains(k.Did.Hosts, d.Of)
 		switch {
-		case !own || k.Struck == nil || math.Abs(*k.Acted-d.From) > within:
+		case d.Scope != results.OfMember || k.Did == nil || k.Struck == nil || math.Abs(*k.Acted-d.From) > within:
+		case !slices.Contains(k.Did.Hosts, d.Of) && !cutFromLeader(s, k, d.Of):
 		case k.Did.Did != results.Partitioned:
 			return i
 		case cut < 0:
@@ -277,6 +277,11 @@ func hit(s results.Summary, d results.Downtime, within float64) int {
 		return troubled
 	}
 	return cut
+}
+
+// cutFromLeader reports whether the strike cut the leader from some members only, and this is one of them.
+func cutFromLeader(s results.Summary, k results.Strike, member string) bool {
+	return k.Did.Rest == "" && slices.Contains(k.Did.From, member) && slices.Contains(k.Did.Hosts, s.Leaders.At(*k.Acted))
 }
 
 // typedAt returns the last command on a host that began or ended about when the outage began; -1 where there was

@@ -105,6 +105,12 @@ func TestFaultOfAMember(t *testing.T) {
 			t.Errorf("%s: fault %d, want %d", member, *d.Strike, want)
 		}
 	}
+
+	s.Leaders.List, s.Strikes[0].Did.From = []results.Leadership{{Node: "n1"}}, []string{"n4"}
+	d := results.Downtime{Scope: results.OfMember, Of: "n4", From: 2.8}
+	if attribute(s, &d, d.From, 500); *d.Strike != 0 {
+		t.Errorf("n4: fault %d, want the one that cut it from the leader", *d.Strike)
+	}
 }
 
 // TestOutageOfARestart: reckon starts the leader again at 10 s, so as to limit its memory, which is in force at 11 s.

@@ -223,13 +223,15 @@ func (r *Reading) felt(parts outage.Parts, faults []outage.Fault) []felt {
 		}
 	}
 	for i := len(faults) - 1; i >= 0; i-- {
-		if all[i].there {
+		if all[i].Outage {
 			continue
 		}
-		if longest[i].Length() == 0 && i+1 < len(faults) {
-			longest[i] = longest[i+1] // they acted at almost the same time
+		if !all[i].there {
+			if longest[i].Length() == 0 && i+1 < len(faults) {
+				longest[i] = longest[i+1] // they acted at almost the same time
+			}
+			all[i] = felt{Stretch: longest[i], took: longest[i].Length(), there: longest[i].Length() > 0}
 		}
-		all[i] = felt{Stretch: longest[i], took: longest[i].Length(), there: longest[i].Length() > 0}
 		for _, o := range parts.All.Outages {
 			if o.From < faults[i].Acted && faults[i].Acted < o.To {
 				all[i] = felt{Stretch: o, took: o.To - faults[i].Acted, there: true}

@@ -41,7 +41,7 @@ func (s *spans) contains(o *history.Op) bool {
 		}
 		return 1
 	})
-	return n > 0 && o.Return < s.within[n-1] // in a simulation, an answer may come at the instant of the release
+	return n > 0 && o.Return <= s.within[n-1]
 }
 
 // A reach is what the record and the plan say of who could answer whom, and how soon.
@@ -72,7 +72,7 @@ func (r *reading) reach() *reach {
 		for _, e := range a.held {
 			if by := x.held[e.State]; by != nil {
 				span := r.lasting(a, e, a.released, func(end history.Event) bool { return end.Subject == e.Subject && end.State == e.State })
-				widen(by, e.Subject, span)
+				widen(by, e.Subject, r.silence(span))
 				effects = append(effects, effect{span: span, held: e.Subject})
 			}
 		}
@@ -81,7 +81,7 @@ func (r *reading) reach() *reach {
 			for _, l := range e.Overlay {
 				p := link.Path{From: l.From, To: l.To}
 				if l.Cut {
-					widen(x.cut, p, span)
+					widen(x.cut, p, r.silence(span))
 				}
 				if s := a.overlay[p]; s.Cut == l.Cut && (l.Cut || s.String() == l.Shape) {
 					effects = append(effects, effect{span: span, path: p, shape: s})
@@ -101,6 +101,15 @@ func (r *reading) reach() *reach {
 	x.delays = r.delays(effects)
 	x.leaderless()
 	return x
+}
+
+// silence returns when no answer can have come, of the time that an effect lasted. A simulated one can come at the very
+// instant of the heal.
+func (r *reading) silence(s span) span {
+	if r.p.Simulated {
+		s.to--
+	}
+	return s
 }
 
 func widen[K comparable](by map[K]*spans, key K, s span) {

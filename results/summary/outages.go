@@ -211,13 +211,13 @@ func others(s results.Summary, load []results.Downtime) string {
 			return "; the longest gap of all clients together was " + amount.Length(s.Unavailability.LongestGap)
 		}
 		return "; never down for all clients at once"
-	} else if first.Scope == results.OfAll && first.Kind != "" && first.Kind != readsAndWrites {
-		other, gap := "reads", s.Outages.Reads
-		if first.Kind == other {
-			other, gap = "writes", s.Outages.Writes
-		}
-		if gap != nil && gap.Length < goneFor && other != s.Findings.Rare && !scope(results.OfAll, other) {
-			return "; " + other + " had no outage"
+	} else if first.Scope == results.OfAll && first.Kind != readsAndWrites {
+		for i, gap := range []*results.Gap{s.Outages.Reads, s.Outages.Writes} {
+			kind := []string{"reads", "writes"}[i]
+			named := slices.ContainsFunc(load, func(d results.Downtime) bool { return d.Scope == results.OfAll && d.Kind == kind })
+			if gap != nil && gap.Length < min(goneFor, first.Length/2) && kind != s.Findings.Rare && !named {
+				return "; " + kind + " had no outage"
+			}
 		}
 	}
 	return ""

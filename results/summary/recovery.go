@@ -41,8 +41,10 @@ func RecoveryWords(s results.Summary, i int) string {
 	if late := longAfter(*s.Strikes[i].Acted, back.Gap[0], *u.Usual); late > 0 && back.Kind != results.NotRecovered {
 		say += ", in an outage that began " + amount.Length(late) + " after the fault"
 	}
-	if back.Prolonged {
+	if back.Prolonged && back.Gap[0] < *s.Strikes[i].Acted {
 		say += " (the outage had begun before)"
+	} else if back.Prolonged {
+		say += " (the outage is that of another fault)"
 	}
 	return say
 }

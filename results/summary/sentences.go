@@ -124,7 +124,7 @@ func leases(l *results.EndedLeases) []string {
 	say := fmt.Sprintf("%s of %s leases expired while clients were trying to renew them", amount.Count(l.N), amount.Count(l.Of))
 	if l.Last > 0 {
 		after := slices.Compact([]string{amount.Length(l.First), amount.Length(l.Last)})
-		say += ", after " + strings.Join(after, " to ")
+		say += ", " + strings.Join(after, " to ") + " after the last fault began"
 	}
 	return []string{say + "."}
 }

@@ -85,7 +85,7 @@ func TestSentences(t *testing.T) {
 		"2 of 40 leases expired while clients were trying to renew them. 3 watch events never came. Watch events came up to 4.90 s late. " + quiet: func(s *results.Summary) {
 			s.Findings.Leases, s.Findings.Events = &results.EndedLeases{N: 2, Of: 40}, &results.LateEvents{Latest: 4900, Missing: 3}
 		},
-		"2 of 40 leases expired while clients were trying to renew them, after 3.00 s to 4.50 s. " + quiet: func(s *results.Summary) {
+		"2 of 40 leases expired while clients were trying to renew them, 3.00 s to 4.50 s after the last fault began. " + quiet: func(s *results.Summary) {
 			s.Findings.Leases = &results.EndedLeases{N: 2, Of: 40, First: 3000, Last: 4500}
 		},
 		"7 of 10 watch streams were not told that revisions were lost, and missed 1,200 of the later events. 2 of 10 watch streams were told to start anew. " + quiet: func(s *results.Summary) {
@@ -167,7 +167,7 @@ func TestSentences(t *testing.T) {
 			results.Downtime{Scope: results.OfAll, From: 10, Length: 9000, Strike: new(0), Meanwhile: 1, NoMajority: 7000, TookMajority: []int{0, 1}}),
 		"Down for 900 ms from 19.8 s on, just before n1 was restarted.": down(
 			results.Downtime{Scope: results.OfAll, From: 19.8, Length: 900, Strike: new(0), Heal: true}),
-		"Down for 1.80 s after the fault full-disk (full disk: n1, the leader).": func(s *results.Summary) {
+		"Down for 1.80 s after the fault full-disk (full disk: n1; n1 led).": func(s *results.Summary) {
 			k := &s.Strikes[0]
 			k.Fault, k.Detail, k.Did, k.Troubled = "full-disk", "full disk: n1", nil, []string{"n1"}
 			down(all(10, 1800))(s)
@@ -178,6 +178,10 @@ func TestSentences(t *testing.T) {
 		"Down for 1.80 s after n2 was killed.": func(s *results.Summary) { // a follower
 			s.Strikes[0].Did.Hosts = []string{"n2"}
 			down(all(10, 1800))(s)
+		},
+		"Down for 5.00 s after the leader (n1) was killed; reads had no outage.": func(s *results.Summary) { // most are writes
+			s.Outages.Reads, s.Outages.Writes = &results.Gap{Length: 40}, &results.Gap{Length: 5000}
+			down(all(10, 5000))(s)
 		},
 		quiet + " The process of n2 exited at 11.0 s.": func(s *results.Summary) { s.Findings.Exits = []results.Exit{{Member: "n2", At: 11}} },
 		quiet + " Processes exited 3 times (n1 and n2), first at 11.0 s.": func(s *results.Summary) {

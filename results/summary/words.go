@@ -31,8 +31,8 @@ func what(s *results.Summary, i int) string {
 			hosts += " in " + k.Did.Region
 		}
 		return hosts + was(k.Did) + string(k.Did.Did) + from + ordinal(s, i)
-	case slices.Equal(k.Troubled, []string{leaderAt(s, k)}) && strings.HasSuffix(k.Detail, " "+k.Troubled[0]):
-		return said + " (" + k.Detail + ", the leader)"
+	case k.Detail != "" && (k.TookLeader || slices.Contains(k.Troubled, leaderAt(s, k))) && leaderAt(s, k) != "":
+		return said + " (" + k.Detail + "; " + leaderAt(s, k) + " led)"
 	case k.Detail != "":
 		return said + " (" + k.Detail + ")"
 	}

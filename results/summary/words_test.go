@@ -36,13 +36,14 @@ func TestWhatWasStruck(t *testing.T) {
 		"n1 was partitioned from n3":                         {cuts("n1>n3")},
 		"the fault f (lost 30% of the packets between them)": {slow},
 		"the fault f (lost the packets from n1 to n2)":       {oneWay},
-		"the fault f (killed n1, and cut n2 from n3)":        {dead("n1"), cuts("n2>n3")},
-		"the fault f (killed n1 and paused n2)":              {dead("n1"), history.NewHeld(0, "n2", history.Paused)},
+		"the fault f (killed n1, and cut n2 from n3; n2 led)":        {dead("n1"), cuts("n2>n3")},
+		"the fault f (killed n1 and paused n2; n2 led)":              {dead("n1"), history.NewHeld(0, "n2", history.Paused)},
 		"the fault f (bit rot: n1)":                          {history.NewHeld(0, "n1", history.BitRot)},
 		"the fault f (killed n2)":                            nil, // as old records have it
 		"the fault f":                                        nil,
 	} {
 		detail := strings.TrimSuffix(strings.TrimPrefix(strings.TrimPrefix(want, "the fault f"), " ("), ")")
+		detail = strings.TrimSuffix(detail, "; n2 led")
 		h := &history.History{Events: []history.Event{
 			{Kind: history.Phase, Subject: "load"},
 			{Kind: history.Leads, Subject: "n2", Data: map[string]float64{"term": 2}},

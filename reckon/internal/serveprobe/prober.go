@@ -91,9 +91,9 @@ func New(c Config) *Prober {
 }
 
 // Saw takes in an operation of the load that has ended. It reports the outcome where it is new: the
-// first success, the first failure, and then one from time to time.
+// first success, the first failure, and then one from time to time. A read from the member's own state says nothing.
 func (p *Prober) Saw(op reckon.Op) {
-	if op.Via != "" && p.news(op) {
+	if op.Via != "" && !op.Serializable && p.news(op) {
 		p.pass(op)
 	}
 }

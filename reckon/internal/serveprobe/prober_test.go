@@ -250,6 +250,7 @@ func TestWhatIsPassedOn(t *testing.T) {
 	saw(history.Read, history.Failed, 300, 700)
 	saw(history.Read, history.Failed, 650, 701)
 	saw(history.Read, history.Failed, 651, 702)
+	p.Saw(reckon.Op{Via: "n1", Serializable: true, Outcome: history.OK, Call: 702 * time.Millisecond, Return: 703 * time.Millisecond})
 	saw(history.Read, history.OK, 703, 704)
 	p.Saw(reckon.Op{Outcome: history.Failed, Error: "never sent"})
 	want := "[n1 read true 1 n1 read true 251 n1 read true 501 n1 write true 601 n1 read false 701 n1 read true 704]"

@@ -110,6 +110,19 @@ func TestWatchesOutliveNoPowerCut(t *testing.T) {
 	}
 }
 
+// TestFaultsAmongOthers: no fault that acts during an outage is said to have had none.
+func TestFaultsAmongOthers(t *testing.T) {
+	for seed := range 8 {
+		_, _, s := simulated(t, "etcd simple uniform random", seed, "duration=24s")
+		for i, k := range s.Strikes {
+			during := func(o results.Outage) bool { return o.At[0] < *k.Acted && *k.Acted < o.At[1] }
+			if s.Unavailability.Recoveries[i].Kind == results.RecoveredNoOutage && slices.ContainsFunc(s.Unavailability.Outages, during) {
+				t.Errorf("seed %d: fault %d acted during an outage, and had %s", seed, i+1, summary.RecoveryWords(s, i))
+			}
+		}
+	}
+}
+
 // TestOutagesOfRecordedRuns recounts every run below the directory RECKON_OUTAGE_DIR; by default those of a release
 // with other definitions.
 func TestOutagesOfRecordedRuns(t *testing.T) {
