@@ -1,4 +1,4 @@
-# Five stores under the same faults: scripts/stores makes ten passes, and writes docs/studies/stores.md. It replaces DIR.
+# Four stores under the same faults; stores-alone.yaml has the fifth. scripts/stores makes passes over both, and replaces DIR.
 #
 # Each store is to miss a leader after a second, or as soon after that as it can be set: NATS elects after 4 to 9 seconds, and
 # Patroni replaces a primary after 20. Their faults last longer, so that they end with a new leader and not with the heal.
@@ -13,8 +13,8 @@ include:
   - {fault: power-cut}
   - {fault: power-cut, flags: {duration: 20s, fault-target: all}}
 
-  - {system: program, fault: &one [leader, isolate, partial-partition, pause, power-cut], flags: {program: [zookeeper, redis], program-root: &new DIR/debian13}}
-  - {system: program, fault: power-cut, flags: {program: [zookeeper, redis], program-root: *new, duration: 20s, fault-target: all}}
+  - {system: program, fault: &one [leader, isolate, partial-partition, pause, power-cut], flags: {program: redis, program-root: &new DIR/debian13}}
+  - {system: program, fault: power-cut, flags: {program: redis, program-root: *new, duration: 20s, fault-target: all}}
   - {system: program, fault: power-cut, flags: {program: redis, program-root: *new, program-set: appendfsync=everysec}}
   - {system: program, fault: power-cut, flags: {program: redis, program-root: *new, program-set: appendfsync=everysec, duration: 20s, fault-target: all}}
   - {system: program, fault: [leader, isolate], flags: {program: redis, program-root: *new, program-set: min_replicas=1}} # its guard against two masters
@@ -30,9 +30,9 @@ include:
   - system: program
     fault: power-cut
     flags: {program: postgresql, program-root: *new, program-set: *async, duration: 36s, fault-target: all}
-  - system: program
+  - system: program # later, as Patroni promotes only a standby that it has named synchronous, which takes it some seconds
     fault: power-cut
-    flags: {program: postgresql, program-root: *new, program-set: &sync [[ttl=20, programs=/usr/lib/postgresql/17/bin, synchronous=true]], duration: 36s, fault-for: 28s}
+    flags: {program: postgresql, program-root: *new, program-set: &sync [[ttl=20, programs=/usr/lib/postgresql/17/bin, synchronous=true]], duration: 42s, fault-at: 8s, fault-for: 28s}
   - system: program
     fault: power-cut
     flags: {program: postgresql, program-root: *new, program-set: *sync, duration: 36s, fault-target: all}

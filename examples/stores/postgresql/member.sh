@@ -18,7 +18,7 @@ bootstrap:
     postgresql:
       use_pg_rewind: true
       parameters:
-        max_connections: 500 # a client has up to 50 for operations
+        max_connections: 200 # a client has up to 8 for operations, as each is a process that must be started
         unix_socket_directories: "" # of the machine, which all members share
         dynamic_shared_memory_type: mmap
   initdb: [data-checksums, encoding: UTF8]

@@ -139,7 +139,7 @@ func (x *servers) at(target string) (*server, error) {
 		return nil, err
 	}
 	connect := fmt.Sprintf("host=%s port=%s user=postgres dbname=postgres sslmode=disable "+
-		"connect_timeout=5 pool_max_conns=50", host, port)
+		"connect_timeout=5 pool_max_conns=8", host, port)
 	pool, err := newPool(connect)
 	if err != nil {
 		return nil, err
