@@ -294,6 +294,9 @@ func (n modelNode) Hold(_ context.Context, s reckon.State) (func(context.Context
 }
 
 func (n modelNode) Harm(_ context.Context, h reckon.Harm) (func(context.Context) error, error) {
+	if n.m.sees.unready && n.m.r.p.Simulated { // not every simulated store can suffer every harm
+		return nil, reckon.ErrNotReady
+	}
 	n.m.did = append(n.m.did, n.name+" "+h.String())
 	return healed, nil
 }

@@ -42,7 +42,7 @@ func outages(s results.Summary) string {
 
 // widest returns the first outage of all operations, else of all reads or writes, else of anybody.
 func widest(all []results.Downtime) results.Downtime {
-	for _, kinds := range [][]string{{""}, {"reads", "writes"}} {
+	for _, kinds := range [][]string{{"", readsAndWrites}, {"reads", "writes"}} {
 		for _, d := range all {
 			if d.Scope == results.OfAll && !d.Possibly && slices.Contains(kinds, d.Kind) {
 				return d
@@ -55,18 +55,21 @@ func widest(all []results.Downtime) results.Downtime {
 // readsAndWrites is the kind of an outage of both, where members answer reads alone and only writes count for all.
 const readsAndWrites = "reads and writes"
 
-// joined returns the outages with the first of writes and of reads as one, where all of them were down at the same time.
+// joined returns the outages with those of all writes and of all reads as one, where they were at the same time.
 func joined(load []results.Downtime) []results.Downtime {
-	if len(load) < 2 {
-		return load
+	for i := 0; i < len(load); i++ {
+		a := load[i]
+		with := slices.IndexFunc(load[i+1:], func(b results.Downtime) bool {
+			kinds := a.Kind == "reads" && b.Kind == "writes" || a.Kind == "writes" && b.Kind == "reads"
+			return kinds && a.Scope == results.OfAll && b.Scope == results.OfAll && b.Length >= results.AsGood*a.Length &&
+				min(a.To(), b.To())-max(a.From, b.From) >= results.AsGood*b.Length/1e3
+		})
+		if with >= 0 {
+			load[i].Kind = readsAndWrites
+			load = slices.Delete(load, i+1+with, i+2+with)
+		}
 	}
-	a, b := load[0], load[1]
-	kinds := a.Scope == results.OfAll && b.Scope == results.OfAll && a.Kind != "" && b.Kind != "" && a.Kind != b.Kind
-	if !kinds || b.Length < results.AsGood*a.Length || min(a.To(), b.To())-max(a.From, b.From) < results.AsGood*b.Length/1e3 {
-		return load
-	}
-	a.Kind = readsAndWrites
-	return append([]results.Downtime{a}, load[2:]...)
+	return load
 }
 
 // same reports whether both outages are of the same operations.
@@ -244,7 +247,8 @@ func throughMember(s results.Summary, load []results.Downtime) string {
 	return ""
 }
 
-// slowReturn is from how many milliseconds on it is worth a word that a member stayed down after its fault.
+// slowReturn is from how many milliseconds on it is worth a word that a member stayed down after its fault; a third
+// of that, if it was still down when the load ended.
 const slowReturn = 3000
 
 // lastBack returns the outage of the member that stayed down the longest after its fault had ended, while clients were
@@ -258,7 +262,7 @@ func lastBack(s results.Summary, load []results.Downtime) (last results.Downtime
 			last = d
 		}
 	}
-	return last, last.After >= slowReturn
+	return last, last.After >= slowReturn || last.Lasted && last.After >= slowReturn/3
 }
 
 // lateReturn names that member.

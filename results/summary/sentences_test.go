@@ -183,6 +183,11 @@ func TestSentences(t *testing.T) {
 			s.Outages.Reads, s.Outages.Writes = &results.Gap{Length: 40}, &results.Gap{Length: 5000}
 			down(all(10, 5000))(s)
 		},
+		"Reads and writes were down twice, for 9.00 s in all, 6.00 s at the longest, after the leader (n1) was killed.": down(
+			of(results.OfAll, "", "reads", 10, 6000), of(results.OfAll, "", "writes", 10, 5900),
+			of(results.OfAll, "", "writes", 18, 3000), of(results.OfAll, "", "reads", 18, 2950)),
+		"Down for 1.80 s after the leader (n1) was killed; through n1 it was down when the load ended, 2.00 s after its fault had ended.": down(
+			all(10, 1800), results.Downtime{Scope: results.OfMember, Of: "n1", From: 10, Length: 20000, Kept: true, After: 2000, Lasted: true}),
 		quiet + " The process of n2 exited at 11.0 s.": func(s *results.Summary) { s.Findings.Exits = []results.Exit{{Member: "n2", At: 11}} },
 		quiet + " Processes exited 3 times (n1 and n2), first at 11.0 s.": func(s *results.Summary) {
 			s.Findings.Exits = []results.Exit{{Member: "n2", At: 11}, {Member: "n1", At: 12}, {Member: "n2", At: 13}}

@@ -11,7 +11,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/judge"
+	"github.com/reckon-bench/reckon/results/premise"
 	"github.com/reckon-bench/reckon/results/resultstest"
 	"github.com/reckon-bench/reckon/results/summary"
 
@@ -41,7 +41,9 @@ func simulated(t *testing.T, words string, seed int, flags ...string) (*history.
 	defer s.Close()
 	_ = s.Carry() // what it found is in the record
 	file := results.PlanFile{Backend: results.Simulated}
-	return &s.History, summary.InfoOfPlan(p, file, nil), judge.Of(p, file, &s.History, s.Verdicts(t.Context()))
+	info := summary.InfoOfPlan(p, file, nil)
+	info.Premises = premise.Violated(p, &s.History)
+	return &s.History, info, summary.Of(&s.History, info, s.Verdicts(t.Context()))
 }
 
 // first returns the first sentence.

@@ -91,8 +91,9 @@ func TestInstantsAreConclusive(t *testing.T) {
 		words         string
 		seed, clients int
 	}{
-		"a leader loses its power as soon as it is elected": {"etcd wan lease random", 1403, 2},
-		"a member answers at the instant when it resumes":   {"etcd wan watch random", 1418, 1},
+		"a leader loses its power as soon as it is elected":  {"etcd wan lease random", 1403, 2},
+		"a fault finds no leader, just before a sample does": {"etcd simple mixed random", 1601, 2},
+		"a member answers at the instant when it resumes":    {"etcd wan watch random", 1418, 1},
 	} {
 		_, _, s := simulated(t, c.words, c.seed, "duration=24s", fmt.Sprint("number-clients=", c.clients))
 		if s.Verdict != results.StatusValid {

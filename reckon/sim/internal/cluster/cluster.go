@@ -130,10 +130,18 @@ func (s *Cluster) states() map[string]reckon.State {
 // Look takes the snapshot that the strikes of one instant share.
 func (s *Cluster) Look() *clusterstate.Snapshot {
 	leader := ""
-	if l := s.Leader(); l != nil {
+	if l := s.seenLeader(); l != nil {
 		leader = l.Name
 	}
 	return clusterstate.NewSnapshot(leader, s.states())
+}
+
+// seenLeader returns the leader for a strike, and has it on record: the strike may end the term before the next sample.
+func (s *Cluster) seenLeader() *node.Node {
+	if s.look != nil {
+		s.look()
+	}
+	return s.Leader()
 }
 
 // As returns the cluster for one strike, as the snapshot shows it.
@@ -168,12 +176,9 @@ func (v *view) Nodes() (all []reckon.Node) {
 func (v *view) Leader(context.Context) (reckon.Node, error) {
 	name := v.shown.Leader()
 	if name == "" {
-		l := v.s.Leader()
+		l := v.s.seenLeader()
 		if l == nil {
 			return nil, reckon.ErrNoLeader
-		}
-		if v.s.look != nil {
-			v.s.look() // the strike may end the term before the next sample
 		}
 		name = v.shown.Found(l.Name, v.s.states())
 	}
