@@ -3,6 +3,7 @@ package summary
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -83,7 +84,7 @@ func noChanges(s results.Summary) string {
 	var worst []results.Downtime
 	for i := range s.Outages.Members {
 		m := &s.Outages.Members[i]
-		d := numbers.DowntimesOf(s, results.OfMember, results.PartGap{Part: m, Kind: "writes", Gap: m.Writes})
+		d := asListed(s, results.OfMember, results.PartGap{Part: m, Kind: "writes", Gap: m.Writes})
 		if length(d) > length(worst) {
 			worst = d
 		}
@@ -122,13 +123,29 @@ func noChanges(s results.Summary) string {
 	}
 }
 
+// sameEnds is by how many seconds the ends of one outage may differ between all operations and the changes among them.
+const sameEnds = 0.25
+
+// asListed returns the outages of a part, each with the times that it has among the findings: one outage has one length.
+func asListed(s results.Summary, scope results.Scope, p results.PartGap) []results.Downtime {
+	all := numbers.DowntimesOf(s, scope, p)
+	for i, d := range all {
+		for _, f := range s.Findings.Outages {
+			if f.Scope == d.Scope && f.Of == d.Of && f.Kind == "" && max(math.Abs(f.From-d.From), math.Abs(f.To()-d.To())) <= sameEnds {
+				all[i].From, all[i].Length = f.From, f.Length
+			}
+		}
+	}
+	return all
+}
+
 // refusals returns the outages in which the API accepted no changes, the longest first, and as one the time in which it
 // accepted some.
 func refusals(s results.Summary) (none []results.Downtime, some *results.Downtime) {
-	all := numbers.DowntimesOf(s, results.OfAll, results.PartGap{Kind: "writes", Gap: s.Outages.Writes})
+	all := asListed(s, results.OfAll, results.PartGap{Kind: "writes", Gap: s.Outages.Writes})
 	for _, d := range all {
 		switch x := s.Kubernetes.Scarce; {
-		case x == nil || d.From < x.At[0] || d.From >= x.At[1]:
+		case x == nil || d.From < x.At[0]-sameEnds || d.From >= x.At[1]:
 			none = append(none, d)
 		case some == nil:
 			d.Length, d.Lasted = 1e3*(x.At[1]-d.From), x.At[1] >= s.LoadEnd

@@ -47,6 +47,10 @@ func TestAnswerSaysWhatKubernetesFelt(t *testing.T) {
 	if got, want := noChanges(s), "through n1, until 4.00 s after its fault had ended"; !strings.HasSuffix(got, want) {
 		t.Errorf("got %q, want %q at its end", got, want)
 	}
+	s.Findings.Outages = []results.Downtime{{Scope: results.OfAll, From: 20.03, Length: 1350}}
+	if got, want := noChanges(s), "no changes for 1.35 s after"; !strings.Contains(got, want) {
+		t.Errorf("got %q, want the length that is listed: %q", got, want)
+	}
 	s.Findings.Outages = nil
 	if got := noChanges(results.Summary{Kubernetes: s.Kubernetes}); got != "" {
 		t.Errorf("of a run in which nothing was written it says %q", got)
