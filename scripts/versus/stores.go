@@ -93,14 +93,16 @@ func recordTrials(record string, matrices []string) ([][]string, error) {
 		}
 		from := make([]int, len(recorded))
 		for i, name := range recorded {
-			if from[i], err = column(rows[0], name); err != nil {
+			if from[i], err = column(rows[0], name); err != nil && name != "program-set" { // which no cell may have set
 				return nil, fmt.Errorf("read %s: %w", file, err)
 			}
 		}
 		for _, row := range rows[1:] {
 			kept := make([]string, len(recorded))
 			for i, at := range from {
-				kept[i] = row[at]
+				if at >= 0 {
+					kept[i] = row[at]
+				}
 			}
 			// The cell without its number in the matrix, and without this machine's directories.
 			kept[1], _, _ = strings.Cut(strings.TrimLeft(kept[1], "0123456789-"), "-program-")
@@ -139,7 +141,7 @@ func inconclusive(n int) string {
 func column(names []string, name string) (int, error) {
 	i := slices.Index(names, name)
 	if i < 0 {
-		return 0, fmt.Errorf("there is no column %s", name)
+		return -1, fmt.Errorf("there is no column %s", name)
 	}
 	return i, nil
 }
