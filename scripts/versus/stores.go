@@ -75,6 +75,9 @@ var recorded = strings.Fields("seed name state run_verdict program program-root 
 	"unavailability_ms ttr_censored in_fault_gap_ms in_fault_lasted at_heal_gap_ms at_heal_lasted " +
 	"lost_writes stale_reads recovers")
 
+// optional are the columns that a matrix lacks where no cell has the flag.
+var optional = []string{"program", "program-root", "program-set", "fault-target"}
+
 // recordTrials adds the finished runs of the matrices to the record, in place of earlier ones of the same pass, and
 // returns all that it has then.
 func recordTrials(record string, matrices []string) ([][]string, error) {
@@ -93,7 +96,7 @@ func recordTrials(record string, matrices []string) ([][]string, error) {
 		}
 		from := make([]int, len(recorded))
 		for i, name := range recorded {
-			if from[i], err = column(rows[0], name); err != nil && name != "program-set" { // which no cell may have set
+			if from[i], err = column(rows[0], name); err != nil && !slices.Contains(optional, name) {
 				return nil, fmt.Errorf("read %s: %w", file, err)
 			}
 		}
