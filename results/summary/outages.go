@@ -7,8 +7,6 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/reckon/amount"
-	"github.com/reckon-bench/reckon/reckon/parts"
-	"github.com/reckon-bench/reckon/reckon/text"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -120,31 +118,6 @@ func lasting(s results.Summary, all []results.Downtime, before *results.Downtime
 	return say + why + meanwhile(s, d) + untilEnd(all) + afterHeal(s, d) + otherCause(s, all)
 }
 
-// meanwhile returns a clause on other faults that overlapped the outage.
-func meanwhile(s results.Summary, d results.Downtime) string {
-	if d.Meanwhile == 0 {
-		return ""
-	}
-	say := fmt.Sprintf(", with %d more faults meanwhile", d.Meanwhile)
-	if d.Meanwhile == 1 {
-		say = ", with another fault meanwhile"
-	}
-	if d.NoMajority >= goneFor {
-		say += " and no majority for " + amount.Length(d.NoMajority)
-	}
-	var took []string
-	for _, i := range d.TookMajority {
-		took = append(took, fmt.Sprintf("fault %d, %s", i+1, s.Strikes[i].Fault))
-	}
-	switch {
-	case d.HitLeader != nil:
-		say += fmt.Sprintf(" (fault %d, %s, hit the leader)", *d.HitLeader+1, s.Strikes[*d.HitLeader].Fault)
-	case len(took) > 1 || len(took) == 1 && d.TookMajority[0] != *d.Strike:
-		say += " (" + strings.Join(took, ", and ") + ", took it)"
-	}
-	return say
-}
-
 // howLong says how often and how long outages were; the longest comes first.
 func howLong(all []results.Downtime) string {
 	longest := amount.Length(all[0].Length)
@@ -152,16 +125,6 @@ func howLong(all []results.Downtime) string {
 		return " for " + longest
 	}
 	return fmt.Sprintf(" %s, for %s in all, %s at the longest", often(len(all)), amount.Length(length(all)), longest)
-}
-
-// otherCause names the longest outage that belongs to another fault than the first one does, or to none.
-func otherCause(s results.Summary, all []results.Downtime) string {
-	for _, d := range all[1:] {
-		if a, b := all[0].Strike, d.Strike; (a == nil) != (b == nil) || a != nil && *a != *b {
-			return ", and for " + amount.Length(d.Length) + cause(s, d) + meanwhile(s, d)
-		}
-	}
-	return ""
 }
 
 // length returns how long the outages lasted together, in milliseconds.
@@ -289,69 +252,10 @@ func untilEnd(all []results.Downtime) string {
 	return ""
 }
 
-// cause says after what the outage began.
-func cause(s results.Summary, d results.Downtime) string {
-	from := fmt.Sprintf(" from %.1f s on, ", d.From)
-	after := ""
-	switch {
-	case d.Typed != nil:
-		t := s.Typed[*d.Typed]
-		after = "after `" + text.Line(t.Command, 60) + "` was run on " + t.Host
-	case d.Defragmenting != "":
-		return " while " + d.Defragmenting + " was defragmented"
-	case d.Strike == nil && s.FaultFrom == nil:
-		return from + "without any " + known(&s) + "fault"
-	case d.Strike == nil && d.To() > *s.FaultFrom:
-		return fmt.Sprintf(" from %.1f s on (it began before any %sfault)", d.From, known(&s))
-	case d.Strike == nil:
-		return from + "before any " + known(&s) + "fault"
-	case d.Heal && s.Strikes[*d.Strike].Healed != nil && *s.Strikes[*d.Strike].Healed-d.From >= 0.1:
-		return from + "just before " + ended(s, *d.Strike) // with an operation that was under way then
-	case d.Heal:
-		after = "after " + ended(s, *d.Strike)
-	case d.Restarted != "":
-		k := s.Strikes[*d.Strike]
-		after = "after reckon restarted " + list([]string{d.Restarted}, leaderAt(&s, k)) + " to prepare the fault " +
-			k.Fault + ordinal(&s, *d.Strike)
-	default:
-		after = "after " + what(&s, *d.Strike)
-	}
-	if d.Late > 0 {
-		return from + amount.Length(d.Late) + " " + after
-	}
-	return " " + after
-}
-
-// known stands before "fault" where people may have made some that are not on record: in a cluster of their own, or
-// by commands on hosts.
-func known(s *results.Summary) string {
-	if slices.Contains(s.Words, parts.ObservedTopology) || len(s.Typed) > 0 {
-		return "known "
-	}
-	return ""
-}
-
 // halfServed reports whether about half of the operations were answered all the time from the first outage
 // to the last: chance then decides how many there were, and how long.
 func halfServed(u results.Unavailability) bool {
 	return u.Answered != nil && *u.Answered >= 0.4 && *u.Answered <= 0.65
-}
-
-// afterHeal says that service came back only because the fault had ended.
-func afterHeal(s results.Summary, d results.Downtime) string {
-	if d.Scope != results.OfAll || d.Lasted || d.Meanwhile > 0 {
-		return ""
-	}
-	for _, r := range s.Unavailability.Recoveries {
-		if r.Kind != results.RecoveredAfterHeal || r.Prolonged || r.Gap == nil {
-			continue
-		}
-		after := *r.AfterHeal + 1e3*(d.To()-r.Gap[1]) // an outage of writes may end later than that of all
-		if after > 0 && r.Gap[0] < d.To() && d.From < r.Gap[1] {
-			return ", until " + amount.Length(after) + " after the fault had ended"
-		}
-	}
-	return ""
 }
 
 // noOutage says that nothing was long enough to be an outage, or why nobody can tell.

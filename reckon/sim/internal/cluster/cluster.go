@@ -136,14 +136,6 @@ func (s *Cluster) Look() *clusterstate.Snapshot {
 	return clusterstate.NewSnapshot(leader, s.states())
 }
 
-// seenLeader returns the leader for a strike, and has it on record: the strike may end the term before the next sample.
-func (s *Cluster) seenLeader() *node.Node {
-	if s.look != nil {
-		s.look()
-	}
-	return s.Leader()
-}
-
 // As returns the cluster for one strike, as the snapshot shows it.
 func (s *Cluster) As(strike int, shown *clusterstate.Snapshot) reckon.Cluster {
 	return &view{s: s, strike: strike, shown: shown}
@@ -365,44 +357,4 @@ func (n nodeView) back() {
 		}
 		s.Event(history.NewVerified(n.v.strike, history.EndHealed, n.Name(), seen))
 	})
-}
-
-var errSilent = errors.New("its program is dead or stands still")
-
-// Watch records who leads, and which members answer, as the monitor of a real run does: now and then, and whenever look is
-// called.
-func (s *Cluster) Watch() (look func()) {
-	every := s.ElectionTimeout / 20
-	var leader string
-	up := map[string]bool{}
-	look = func() {
-		if l := s.Leader(); (l != nil && l.Name != leader) || l == nil && leader != "" {
-			leader = ""
-			e := history.NewLeaderless()
-			if l != nil {
-				leader = l.Name
-				e = history.NewLeads(l.Name, world.Member(l).Status().Term)
-			}
-			s.Event(e)
-		}
-		for _, n := range s.Nodes {
-			if now := world.Member(n) != nil && !n.Frozen(); now != up[n.Name] {
-				up[n.Name] = now
-				if now {
-					s.Event(history.NewUp(n.Name))
-				} else {
-					s.Event(history.NewDown(n.Name, errSilent))
-				}
-			}
-		}
-	}
-	var again func()
-	again = func() {
-		if look(); !s.over {
-			s.Loop.After(every, loop.Label{Kind: loop.Scenario, Subject: loop.Nobody}, again)
-		}
-	}
-	again()
-	s.look = look
-	return look
 }
