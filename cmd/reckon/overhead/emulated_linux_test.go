@@ -74,7 +74,7 @@ func recorded(dir string, length time.Duration) (o offered, err error) {
 		}
 		o.Offered++
 		if op.Outcome == history.OK {
-			o.Latencies = append(o.Latencies, op.Return-op.Due)
+			o.acknowledged(op.Due-(end-length), op.Return-op.Due)
 			if op.Return <= end {
 				o.answered++
 			}

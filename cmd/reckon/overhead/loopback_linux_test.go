@@ -40,10 +40,21 @@ type plainJob struct {
 type offered struct {
 	Start     time.Time       // of the load
 	Latencies []time.Duration // of what was acknowledged, from when it was due
+	Warm      []time.Duration // of those, what was due after warmAfter
 	Offered   int
 	answered  int // before the load ended
 	packets   float64
 	lag       float64 // 99th percentile, in milliseconds
+}
+
+// warmAfter is from when on a load counts as warm: heaps and stacks of all processes have grown by then.
+const warmAfter = time.Second
+
+// acknowledged takes in an operation that was due so long after the start.
+func (o *offered) acknowledged(due, took time.Duration) {
+	if o.Latencies = append(o.Latencies, took); due >= warmAfter {
+		o.Warm = append(o.Warm, took)
+	}
 }
 
 // A cluster is members on loopback addresses.
@@ -171,7 +182,7 @@ func plainClient() {
 			took := time.Since(o.Start) - due
 			if err == nil {
 				mu.Lock()
-				o.Latencies = append(o.Latencies, took)
+				o.acknowledged(due, took)
 				mu.Unlock()
 			}
 		})

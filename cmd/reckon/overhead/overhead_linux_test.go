@@ -23,7 +23,7 @@ func TestMain(m *testing.M) { hosttest.Main(m) }
 
 var (
 	repeats = flag.Int("repeats", 10, "how often each side is measured")
-	within  = flag.Duration("within", 20*time.Minute, "do not begin a repeat that would end later than this")
+	within  = flag.Duration("within", 25*time.Minute, "do not begin a repeat that would end later than this")
 	seconds = flag.Float64("seconds", 3, "how long each load lasts")
 	only    = flag.String("rows", "", "a regular expression: measure only the rows whose names match")
 	links   = flag.String("links", "userspace,direct", "what carries reckon's packets, one after the other")
@@ -53,15 +53,16 @@ func (l load) duration() time.Duration { return time.Duration(l.Seconds * float6
 
 // A result is what one side of a comparison did.
 type result struct {
-	p50, p99     time.Duration
-	lag          float64 // 99th percentile of how late reckon's driver dispatched, in milliseconds
-	acknowledged float64 // share
-	rate         float64 // operations that were acknowledged in a second of the load
-	offered      int
-	seconds      float64 // that the load took
-	packets      float64 // an operation
-	used         map[string]usage
-	memory       []map[string]float64 // by process, at the end of each tenth of the load
+	p50, p99       time.Duration
+	warm50, warm99 time.Duration // without the beginning of the load
+	lag            float64       // 99th percentile of how late reckon's driver dispatched, in milliseconds
+	acknowledged   float64       // share
+	rate           float64       // operations that were acknowledged in a second of the load
+	offered        int
+	seconds        float64 // that the load took
+	packets        float64 // an operation
+	used           map[string]usage
+	memory         []map[string]float64 // by process, at the end of each tenth of the load
 }
 
 func newResult(o offered, m *meter, l load) result {
@@ -74,6 +75,9 @@ func newResult(o offered, m *meter, l load) result {
 	if len(o.Latencies) > 0 {
 		slices.Sort(o.Latencies)
 		r.p50, r.p99 = stats.Quantile(o.Latencies, 0.5), stats.Quantile(o.Latencies, 0.99)
+	}
+	if slices.Sort(o.Warm); len(o.Warm) > 0 {
+		r.warm50, r.warm99 = stats.Quantile(o.Warm, 0.5), stats.Quantile(o.Warm, 0.99)
 	}
 	for i := range tenths {
 		memory := map[string]float64{}
@@ -108,7 +112,7 @@ func BenchmarkOverhead(b *testing.B) {
 		{name: "2,000 puts/s, 5 ms each way", load: load{Rate: 2000, delay: 5 * time.Millisecond}, share: 0.6},
 		{name: "256 puts in flight", load: load{callers: 256}, least: 0.95},
 	})
-	publish(b, "overhead", targets(rows)+"\n"+latencies(rows)+"\n"+processors(rows)+"\n"+peaks(rows)+"\n"+machine())
+	publish(b, "overhead", targets(rows)+"\n"+latencies(rows)+"\n"+causes(rows)+"\n"+processors(rows)+"\n"+peaks(rows)+"\n"+machine())
 }
 
 // BenchmarkScale prints what runs of growing size cost. Run it with -benchtime 1x.
@@ -170,18 +174,25 @@ func (r *row) measure(b *testing.B, compare bool) {
 	l := &r.load
 	l.system, l.nodes = cmp.Or(l.system, "etcd"), cmp.Or(l.nodes, 3)
 	l.size, l.Seconds = cmp.Or(l.size, 10), cmp.Or(l.Seconds, *seconds)
+	var plain result
 	switch {
 	case l.callers > 0:
 		r.add(peer, peerPuts(b, *l))
 	case compare && l.delay == 0:
-		r.add("loopback", loopback(b, *l))
+		plain = loopback(b, *l)
+		r.add("loopback", plain)
 	}
 	for name := range strings.SplitSeq(*links, ",") {
 		if l.callers > 0 && name != "direct" {
 			continue // the peer has no switch in its way either
 		}
-		if l.links = name; name != "direct" || l.delay == 0 { // with a delay, nothing is direct
-			r.add(name, emulated(b, *l))
+		if l.links = name; name == "direct" && l.delay > 0 {
+			continue // with a delay, nothing is direct
+		}
+		run := emulated(b, *l)
+		r.add(name, run)
+		if plain.offered > 0 {
+			r.add(control+name, ballasted(b, *l, plain, run))
 		}
 	}
 }

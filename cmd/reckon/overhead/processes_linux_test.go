@@ -15,8 +15,15 @@ import (
 // A usage is what processes have used so far.
 type usage struct {
 	cpu    time.Duration
-	wakes  float64 // times a thread went to sleep by itself, and so was woken again
-	memory float64 // resident now, in bytes
+	waited time.Duration // for a processor, by threads that were ready to run
+	turns  float64       // times that a thread got one
+	memory float64       // resident now, in bytes
+}
+
+// plus returns the usage with so many times another.
+func (u usage) plus(times float64, o usage) usage {
+	part := func(d time.Duration) time.Duration { return time.Duration(times * float64(d)) }
+	return usage{u.cpu + part(o.cpu), u.waited + part(o.waited), u.turns + times*o.turns, u.memory + times*o.memory}
 }
 
 // A sample is the usage of every process of the tree at one instant, by the process's name.
@@ -64,8 +71,8 @@ func (m *meter) between(from, to time.Time) map[string]usage {
 	used := map[string]usage{}
 	first, last := m.at(from), m.at(to)
 	for name, u := range last {
-		u.cpu -= first[name].cpu
-		u.wakes -= first[name].wakes
+		u = u.plus(-1, first[name])
+		u.memory = last[name].memory
 		for _, s := range m.samples {
 			if !s.at.Before(from) && !s.at.After(to) {
 				u.memory = max(u.memory, s.by[name].memory)
@@ -88,11 +95,9 @@ func (m *meter) at(t time.Time) map[string]usage {
 	between := maps.Clone(before.by)
 	for name, b := range after.by {
 		a := before.by[name]
-		between[name] = usage{
-			cpu:    a.cpu + time.Duration(share*float64(b.cpu-a.cpu)),
-			wakes:  a.wakes + share*(b.wakes-a.wakes),
-			memory: b.memory,
-		}
+		u := a.plus(share, b.plus(-1, a))
+		u.memory = b.memory
+		between[name] = u
 	}
 	return between
 }
@@ -108,8 +113,7 @@ func readProcesses() sample {
 		if !ok {
 			continue // it has ended
 		}
-		sum := s.by[name]
-		s.by[name] = usage{sum.cpu + u.cpu, sum.wakes + u.wakes, sum.memory + u.memory}
+		s.by[name] = s.by[name].plus(1, u)
 	}
 	return s
 }
@@ -130,12 +134,12 @@ func readProcess(dir string) (name string, u usage, ok bool) {
 	fields := strings.Fields(string(stat[end+1:]))
 	u.cpu = time.Duration(number(fields[utime])+number(fields[stime])) * tick
 	u.memory = number(fields[rss]) * float64(os.Getpagesize())
-	threads, _ := filepath.Glob(dir + "/task/*/status")
+	threads, _ := filepath.Glob(dir + "/task/*/schedstat")
 	for _, thread := range threads {
-		status, _ := os.ReadFile(thread)
-		_, rest, _ := strings.Cut(string(status), "\nvoluntary_ctxt_switches:")
-		count, _, _ := strings.Cut(rest, "\n")
-		u.wakes += number(strings.TrimSpace(count))
+		line, _ := os.ReadFile(thread)
+		if fields := strings.Fields(string(line)); len(fields) == 3 { // ran, waited, turns
+			u.waited, u.turns = u.waited+time.Duration(number(fields[1])), u.turns+number(fields[2])
+		}
 	}
 	return filepath.Base(argv0), u, true
 }

@@ -29,6 +29,14 @@ type side struct {
 	results []result
 }
 
+// control begins the name of the side that is the control of another.
+const control = "control of "
+
+// measured returns the sides but the controls.
+func (r *row) measured() []*side {
+	return slices.DeleteFunc(slices.Clone(r.sides), func(s *side) bool { return strings.HasPrefix(s.name, control) })
+}
+
 // add adds a result of the side of that name.
 func (r *row) add(name string, x result) {
 	i := slices.IndexFunc(r.sides, func(s *side) bool { return s.name == name })
@@ -49,6 +57,8 @@ func (s *side) over(number func(result) float64) float64 {
 
 func p50(r result) float64          { return float64(r.p50) / float64(time.Millisecond) }
 func p99(r result) float64          { return float64(r.p99) / float64(time.Millisecond) }
+func warm50(r result) float64       { return float64(r.warm50) }
+func warm99(r result) float64       { return float64(r.warm99) }
 func acknowledged(r result) float64 { return r.acknowledged }
 func rate(r result) float64         { return r.rate }
 
@@ -68,8 +78,7 @@ func (s *side) cpu(names []string) float64 {
 // of returns what the processes used together.
 func (r result) of(names []string) (sum usage) {
 	for _, name := range names {
-		u := r.used[name]
-		sum = usage{sum.cpu + u.cpu, sum.wakes + u.wakes, sum.memory + u.memory}
+		sum = sum.plus(1, r.used[name])
 	}
 	return sum
 }
@@ -133,7 +142,7 @@ func targets(rows []*row) string {
 func latencies(rows []*row) string {
 	var cells [][]string
 	for _, r := range rows {
-		for _, s := range r.sides {
+		for _, s := range r.measured() {
 			if r.load.callers > 0 {
 				continue
 			}
@@ -153,11 +162,39 @@ func latencies(rows []*row) string {
 	}, cells)
 }
 
+// causes returns the table of what loopback's latency becomes with as little processor time as reckon leaves, of reckon's
+// without the beginning of the load, and of how long threads wait for a processor.
+func causes(rows []*row) string {
+	wait := func(s *side, names []string) string {
+		return fmt.Sprintf("%.0f", s.over(func(r result) float64 {
+			return float64(r.of(names).waited.Microseconds()) / max(1, r.of(names).turns)
+		}))
+	}
+	var cells [][]string
+	for _, r := range rows {
+		for i, c := range r.sides {
+			if !strings.HasPrefix(c.name, control) {
+				continue
+			}
+			s := r.sides[i-1]
+			cells = append(cells, []string{
+				r.name, s.name, percent(c.cpu([]string{ballastRole})), r.beside(c, p50), r.beside(c, p99),
+				r.beside(s, warm50), r.beside(s, warm99),
+				wait(r.sides[0], store) + ", " + wait(c, store) + ", " + wait(s, store), wait(s, carrier),
+			})
+		}
+	}
+	return "Latency beside loopback's of the control, and of reckon after the first second; the mean wait for a turn on a processor:\n\n" + table([]string{
+		"load", "links", "ballast", "control, p50", "control, p99", "warm, p50", "warm, p99",
+		"etcd waits, µs: loopback, control, reckon", "the switch waits, µs",
+	}, cells)
+}
+
 // processors returns the table of CPU by process.
 func processors(rows []*row) string {
 	var cells [][]string
 	for _, r := range rows {
-		for _, s := range r.sides {
+		for _, s := range r.measured() {
 			line := []string{r.name, s.name}
 			for _, names := range [][]string{store, client, carrier, runner} {
 				line = append(line, percent(s.cpu(names)))
