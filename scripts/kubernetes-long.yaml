@@ -9,6 +9,6 @@ flags: {kubernetes: v1.37.3, link-latency: 1ms, rate: 10, duration: 600s, fault-
 include:
   - {flags: {fault-for: 10s, duration: 45s}}
   - {flags: {fault-for: 60s, duration: 135s}}
-  - {flags: {apiserver-liveness: "/livez?exclude=etcd", duration: 480s}}
+  - {flags: {apiserver-liveness: "/livez?exclude=etcd"}}
   - {fault: leader, flags: {fault-target: leader, duration: 420s}}
   - {fault: leader, flags: {fault-target: leader, apiserver-etcd: all, fault-for: 70s, duration: 90s}}
