@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/numbers"
@@ -15,6 +16,9 @@ func find(s *results.Summary, r reading) results.Findings {
 	f := results.Findings{
 		Lost: lostWrites(s), Outages: numbers.Downtimes(*s), Gap: longestGap(s, r), Exits: s.Outages.Exits,
 		Violated: nonNil(named(s.Checks, check.Invalid)), Undecided: nonNil(named(s.Checks, check.Unknown)),
+	}
+	if l := f.Lost; l != nil && l.N+l.Unseen == 0 && gone(s, f) {
+		f.Lost = nil
 	}
 	f.Outages = nonNil(f.Outages)
 	for i := range f.Outages {
@@ -56,6 +60,14 @@ func find(s *results.Summary, r reading) results.Findings {
 	}
 	f.Doubts = doubts(s, r, f)
 	return f
+}
+
+// gone reports whether an observed cluster was down when the load of an inconclusive run ended, and answered no final
+// read. What its watch had delivered before does not show that it kept anything.
+func gone(s *results.Summary, f results.Findings) bool {
+	away := f.Away()
+	return slices.Contains(s.Words, parts.ObservedTopology) && s.Verdict == results.StatusHarness &&
+		s.Stages.Final.OK == 0 && away != nil && away.Lasted
 }
 
 func nonNil[T any](s []T) []T {
