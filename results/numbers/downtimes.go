@@ -214,7 +214,7 @@ func beyond(d, w results.Downtime) float64 {
 // under way.
 const underWay = 0.25
 
-// attribute says what the outage belongs to, whose first failure was at began; floor is how long it is at least.
+// attribute sets the cause of the outage. began is the time of its first failure, and floor its minimum length.
 func attribute(s results.Summary, d *results.Downtime, began, floor float64) {
 	late := func(cause float64) float64 {
 		if ms := 1e3 * (d.From - cause); ms > floor {
@@ -250,8 +250,8 @@ func attribute(s results.Summary, d *results.Downtime, began, floor float64) {
 }
 
 // hit returns the strike that did something to the member itself, within so many seconds of when its outage began: one
-// that stopped it, or under which it exited at once, rather than one that cut it off. Else it is the last that troubled the member until about
-// when it came back. It is -1 where there is none, or the outage is no member's.
+// that stopped it, or under which it exited at once, rather than one that cut it off. Else it is the last that troubled
+// the member until about when it came back. It is -1 where there is none, or the outage is no member's.
 func hit(s results.Summary, d results.Downtime, within float64) int {
 	cut, troubled := -1, -1
 	for i, k := range s.Strikes {

@@ -88,7 +88,7 @@ func meanwhile(s results.Summary, d results.Downtime) string {
 	return say
 }
 
-// afterHeal says that service came back only because the fault had ended.
+// afterHeal returns a clause if service came back only because the fault had ended.
 func afterHeal(s results.Summary, d results.Downtime) string {
 	if d.Scope != results.OfAll || d.Lasted || d.Meanwhile > 0 {
 		return ""

@@ -57,7 +57,7 @@ func was(d *results.Deed) string {
 	return map[bool]string{true: " was ", false: " were "}[len(d.Hosts) == 1]
 }
 
-// often says how often something happened that did so more than once.
+// often formats a count of two or more: "twice", "3 times".
 func often(n int) string {
 	if n == 2 {
 		return "twice"
