@@ -182,6 +182,6 @@ func orNothing(inject func(context.Context, reckon.Cluster) (reckon.Injection, e
 			return in, err
 		}
 		heal, nothing := c.Degrade(ctx, link.Matrix{}) // which is seen to be in effect
-		return reckon.Injection{Detail: "nothing: " + err.Error(), Heal: heal}, nothing
+		return reckon.Injection{Detail: "skipped: " + err.Error(), Heal: heal}, nothing
 	}
 }

@@ -34,6 +34,9 @@ type Downtime struct {
 	Meanwhile int `json:"faults_meanwhile,omitempty"`
 	// Others are those faults, by their places in Summary.Strikes.
 	Others []int `json:"strikes_meanwhile,omitempty"`
+	// Already are the members that had failed before that fault, and were still down when the outage began. Absent for
+	// the outage of a member.
+	Already []string `json:"already_down,omitempty"`
 	// NoMajority is for how much of such an outage the faults together left no majority that ran and was connected.
 	NoMajority float64 `json:"no_majority_ms,omitempty"`
 	// TookMajority are the faults with which the times without a majority began; absent where one is not known.
@@ -43,14 +46,18 @@ type Downtime struct {
 	HitLeader    *int  `json:"leader_hit_by,omitempty"`
 	// Kept: of a member, that a fault held it or cut it off for most of the time. Then it could not serve.
 	Kept bool `json:"kept_away,omitempty"`
-	// After is how long such a member stayed down once no fault kept it away any more.
+	// After is how long such a member stayed down after the last fault had ended that may have kept it away.
 	After float64 `json:"after_fault_ms,omitempty"`
-	// KeptFor is how long faults held a member or cut it off, where that was not most of the time.
+	// KeptFor is how long faults held a member or cut it off.
 	KeptFor float64 `json:"kept_away_ms,omitempty"`
 	// Lone is as in Outage.
 	Lone float64 `json:"lone_ms,omitempty"`
 	// Unasked is as in Absence: the member may have served that much sooner.
 	Unasked float64 `json:"unasked_ms,omitempty"`
+	// Unlisted is how many more outages the same operations had as parts of wider ones, and UnlistedFor how long those
+	// lasted together.
+	Unlisted    int     `json:"unlisted,omitempty"`
+	UnlistedFor float64 `json:"unlisted_ms,omitempty"`
 }
 
 // A Scope is whose operations an outage is of.

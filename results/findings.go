@@ -29,6 +29,8 @@ type Findings struct {
 	Watchers *check.Watchers `json:"watchers,omitempty"`
 	// Outages are those that Downtime describes: of the load, the longest first, and then through members.
 	Outages []Downtime `json:"outages"`
+	// Members says how long each was down in all, the longest first; absent where none was.
+	Members []MemberDown `json:"members_down,omitempty"`
 	// Gap is the longest wait of all clients together that was no outage, since the fault where there was one; null
 	// where there was an outage, or nothing was asked.
 	Gap *LongestGap `json:"longest_gap"`
@@ -42,6 +44,8 @@ type Findings struct {
 	Degraded *DegradedService `json:"degraded,omitempty"`
 	// LockWait is the longest wait for another client's lock, which is in no gap; absent where it was short.
 	LockWait float64 `json:"lock_wait_ms,omitempty"`
+	// Unfenced counts writes under a lock without a fencing token; absent where none took effect too late.
+	Unfenced *check.Unfenced `json:"unfenced_writes,omitempty"`
 	// Defragmented is the longest of Summary.Defragmentations; absent where there was none.
 	Defragmented *Defragmentation `json:"longest_defragmentation,omitempty"`
 	// Exits are those of Summary.Outages.
@@ -53,6 +57,13 @@ type Findings struct {
 	// Stopped are the strikes, by their place in Summary.Strikes, that were not injected because the cluster was not
 	// in a state in which an operator would have gone on.
 	Stopped []int `json:"stopped_strikes,omitempty"`
+}
+
+// MemberDown is how long all outages of a member lasted together, also those that it shared with all clients.
+type MemberDown struct {
+	Member string  `json:"member"`
+	Length float64 `json:"length_ms"`
+	Lasted bool    `json:"lasted,omitempty"` // it was down when the load ended
 }
 
 // LostWrites is what became of acknowledged writes.
@@ -123,6 +134,8 @@ type LongestGap struct {
 	Strike *int    `json:"strike,omitempty"` // the only fault, where the wait is one since it acted
 	// Unclear is why it may have been an outage all the same; "" where it was none.
 	Unclear Unclear `json:"unclear,omitempty"`
+	// NoMajority is for how much of the load faults left no majority all the same.
+	NoMajority float64 `json:"no_majority_ms,omitempty"`
 }
 
 // Unclear is why nobody can tell whether there was an outage.

@@ -20,13 +20,14 @@ type CaughtUp struct {
 // another, acknowledged before the heal.
 func CatchUps(h *history.History) (all []CaughtUp) {
 	p := newPast(h)
+	events := withoutSkipped(h.Events)
 	var struck []time.Duration
-	for _, e := range h.Events {
+	for _, e := range events {
 		if e.Kind == history.Struck {
 			struck = append(struck, e.At)
 		}
 	}
-	for _, e := range h.Events {
+	for _, e := range events {
 		if e.Kind != history.Healed {
 			continue
 		}
@@ -124,4 +125,19 @@ func (p *past) unseen(key string) (unseen, writes int) {
 		}
 	}
 	return max(0, writes-int(version)), writes
+}
+
+// withoutSkipped returns the events but for those of strikes that did nothing: they degraded no path, and held no member.
+func withoutSkipped(events []history.Event) []history.Event {
+	empty, acted := map[int]bool{}, map[int]bool{}
+	for _, e := range events {
+		if i, struck := e.Strike(); struck {
+			empty[i] = empty[i] || e.Kind == history.Degraded && len(e.Overlay) == 0
+			acted[i] = acted[i] || e.Kind == history.Held || len(e.Overlay) > 0
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(events), func(e history.Event) bool {
+		i, struck := e.Strike()
+		return struck && empty[i] && !acted[i]
+	})
 }

@@ -79,6 +79,8 @@ type Result struct {
 	Leases *Leases `json:"leases,omitempty"`
 	// Watchers says what watch streams noticed of a cluster that was made anew; nil where none was.
 	Watchers *Watchers `json:"watchers,omitempty"`
+	// Unfenced says how many writes without a fencing token took effect too late; nil where none did.
+	Unfenced *Unfenced `json:"unfenced,omitempty"`
 	// NotGuaranteed says that the system does not give the guarantee: the check is a control, and
 	// does not decide the run's verdict.
 	NotGuaranteed bool `json:"not_guaranteed,omitempty"`
@@ -119,6 +121,12 @@ type Leases struct {
 	Last  float64 `json:"last_ended_ms,omitempty"`
 	// Outlived is for how many milliseconds after its lease's time to live a key was not yet seen to be gone, at the most.
 	Outlived float64 `json:"outlived_ms,omitempty"`
+}
+
+// Unfenced counts the acknowledged writes under a lock that had no fencing token.
+type Unfenced struct {
+	Writes int `json:"writes"`
+	Late   int `json:"late"` // took effect after their client had lost the lock
 }
 
 // Missing are acknowledged writes that are not in the store's own history or, where it keeps none, that are

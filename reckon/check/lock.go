@@ -66,9 +66,13 @@ func (l *locks) judge() Result {
 	if l.fenced == 0 {
 		return unseen("no fenced write took effect")
 	}
-	return Result{Verdict: Valid, Detail: fmt.Sprintf("%s by holders of the locks alone. "+
+	r := Result{Verdict: Valid, Detail: fmt.Sprintf("%s by holders of the locks alone. "+
 		"Of clients that had lost their lock, the fence refused %s; without a fence, %d of %d took effect too late",
 		count(l.fenced, "fenced write"), count(l.refused, "write"), l.late, l.late+l.unfenced)}
+	if l.late > 0 {
+		r.Unfenced = &Unfenced{Writes: l.late + l.unfenced, Late: l.late}
+	}
+	return r
 }
 
 // wrote judges a write under a lock by who is in the lock as it takes effect.

@@ -37,6 +37,15 @@ func locking(steps string, took time.Duration) *history.History {
 	return h
 }
 
+func TestLateWritesAreCounted(t *testing.T) {
+	if u := Lock(locking("+a +b w:a -a w:a w:b", LockTTL*time.Second)).Unfenced; u == nil || *u != (Unfenced{Writes: 3, Late: 1}) {
+		t.Errorf("%+v, want 1 of 3", u)
+	}
+	if u := Lock(locking("+a w:a", LockTTL*time.Second)).Unfenced; u != nil {
+		t.Errorf("%+v, though none was late", u)
+	}
+}
+
 func TestLock(t *testing.T) {
 	const brief, long = 1900 * time.Millisecond, LockTTL * time.Second
 	for _, c := range []struct {

@@ -113,7 +113,7 @@ func (p *past) absentBefore(read, w *history.Op) bool { return p.older(read, nil
 // has only a before.
 func struckSpan(h *history.History) (from, to time.Duration) {
 	from, to = math.MaxInt64, 0
-	for _, e := range h.Events {
+	for _, e := range withoutSkipped(h.Events) {
 		switch e.Kind {
 		case history.Struck:
 			from = min(from, e.At)
@@ -135,6 +135,9 @@ func Stale(h *history.History) Result {
 	}
 	r.Verdict, r.Reads = Valid, StaleReads(h)
 	r.Detail = fmt.Sprintf("%s of %s fresh", percent(s.Fresh, s.Reads), count(s.Reads, "read"))
+	if s.Fresh == s.Reads {
+		return r
+	}
 	var curve []string
 	for _, f := range s.Since {
 		if f.Reads > 0 && f.Below < math.MaxInt64 {

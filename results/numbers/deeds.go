@@ -13,13 +13,16 @@ import (
 // facts: members that it killed or paused, or a partition.
 func (r *Reading) deeds() map[int]*results.Deed {
 	held, cut, other := map[int]*results.Deed{}, map[int]map[link.Path]bool{}, map[int]bool{}
+	disk := map[int]bool{} // which is a part of a power cut, where it tears writes
 	for _, e := range r.H.Events {
 		i, struck := e.Strike()
 		switch {
 		case !struck:
 		case e.Kind == history.Held:
 			did := deedOf(e)
-			if d := held[i]; did == "" || d != nil && d.Did != did {
+			if d := held[i]; did == "" {
+				disk[i] = true
+			} else if d != nil && d.Did != did {
 				other[i] = true
 			} else if d == nil {
 				held[i] = &results.Deed{Did: did, Hosts: []string{e.Subject}}
@@ -46,7 +49,7 @@ func (r *Reading) deeds() map[int]*results.Deed {
 			held[i] = d
 		}
 	}
-	maps.DeleteFunc(held, func(i int, _ *results.Deed) bool { return other[i] })
+	maps.DeleteFunc(held, func(i int, d *results.Deed) bool { return other[i] || disk[i] && d.Did != results.PoweredOff })
 	for _, d := range held {
 		slices.SortFunc(d.Hosts, link.CompareHosts)
 		d.Region = r.wholeRegion(d.Hosts)

@@ -99,10 +99,8 @@ func unnamed(s results.Summary, p part, wider []results.Downtime) (all []results
 				a := p.Part.Absences[i]
 				if d.Kept = a.Kept > d.Length/2; d.Kept {
 					d.After = a.After
-				} else {
-					d.KeptFor = a.Kept
 				}
-				d.Unasked = a.Unasked
+				d.KeptFor, d.Unasked = a.Kept, a.Unasked
 				known.Strikes, began = until(s.Strikes, d.Of, a.Failed), a.Failed
 			}
 		}
@@ -126,63 +124,23 @@ func unnamed(s results.Summary, p part, wider []results.Downtime) (all []results
 			only := map[results.Scope]string{results.OfMember: d.Of}[d.Scope]
 			d.Defragmenting = defragmenting(s.Defragmentations, only, d.From, d.To())
 		}
-		if d.After > 0 && d.Strike != nil && s.Strikes[*d.Strike].Healed != nil { // its own fault may have lasted longer
-			d.After = stats.Round(max(0, min(d.After, 1e3*(d.To()-*s.Strikes[*d.Strike].Healed))), 3)
-		}
 		meanwhile(s, &d)
+		d.After, d.Already = afterFaults(s, d), alreadyDown(s, d)
 		all = append(all, d)
+	}
+	n, ms := len(p.Outages), p.Down
+	for _, d := range all {
+		if !d.Possibly {
+			n, ms = n-1, ms-d.Length
+		}
+	}
+	for i := range all {
+		if n > 0 && !all[i].Possibly {
+			all[i].Unlisted, all[i].UnlistedFor = n, stats.Round(ms, 3)
+		}
 	}
 	return all
 }
-
-// meanwhile finds the other faults in force during the outage, except those that ended as it began, and the time
-// without a majority.
-func meanwhile(s results.Summary, d *results.Downtime) {
-	for i, k := range s.Strikes {
-		other := d.Strike != nil && *d.Strike != i && k.Struck != nil && !k.Nothing
-		if other && *k.Acted < d.To() && (k.Healed == nil || *k.Healed > d.From+underWay) {
-			d.Meanwhile, d.Others = d.Meanwhile+1, append(d.Others, i)
-		}
-	}
-	if d.Meanwhile == 0 || d.Scope == results.OfMember || s.Outages.LocalReads {
-		return
-	}
-	known := true
-	for _, at := range s.Outages.NoMajority {
-		part := min(at[1], d.To()) - max(at[0], d.From)
-		if d.NoMajority += stats.Round(1e3*max(0, part), 3); part < telling {
-			continue
-		}
-		i := slices.IndexFunc(s.Strikes, func(k results.Strike) bool {
-			acted := k.Struck != nil && *k.Acted <= at[0] && at[0] <= *k.Struck+1e-6
-			return k.TookMajority && (acted || k.Felled != nil && *k.Felled == at[0])
-		})
-		known, d.TookMajority = known && i >= 0, append(d.TookMajority, i)
-	}
-	if !known {
-		d.TookMajority = nil
-	}
-	d.HitLeader = hitLeader(s, *d)
-}
-
-// hitLeader returns the first other strike that took the leader as the outage began or during it, or else harmed it; nil
-// for none.
-func hitLeader(s results.Summary, d results.Downtime) (harmed *int) {
-	for i, k := range s.Strikes {
-		switch {
-		case i == *d.Strike || !slices.Contains(d.Others, i) || *k.Acted <= d.From-underWay || *k.Acted+telling >= d.To():
-		case len(s.Leaders.List) > 0 && s.Leaders.Leading(*k.Acted) == "":
-		case k.TookLeader && (k.Did == nil || slices.Contains(slices.Concat(k.Did.Hosts, k.Did.From), s.Leaders.At(*k.Acted))):
-			return &i // and not only the leader's last follower
-		case harmed == nil && k.HarmedLeader:
-			harmed = &i
-		}
-	}
-	return harmed
-}
-
-// telling is for how many seconds of an outage another fault must have mattered, to be named.
-const telling = 0.5
 
 // readsWentOn reports whether there were reads, and had no outage during the one of writes.
 func readsWentOn(reads *results.Gap, d results.Downtime) bool {

@@ -450,3 +450,23 @@ func TestMemberThatExits(t *testing.T) {
 		t.Errorf("%+v, want one outage, of the damaged disk", got)
 	}
 }
+
+// TestReturnCountsFromTheLastFault: n3 is dead from 10 to 20 s and serves again at 26 s, and a disk stalls until 25 s.
+func TestReturnCountsFromTheLastFault(t *testing.T) {
+	const s = time.Second
+	for disk, want := range map[string]float64{"n3": 1000, "n2": 6000} {
+		got := Downtimes(served(func(o *history.Op) {
+			if o.Due >= 10*s && o.Due < 26*s {
+				o.Outcome = history.Failed
+			}
+		},
+			history.NewHeld(0, "n3", history.Dead).When(10*s), history.NewStruck(history.Injection{}).When(10*s),
+			history.NewHeld(1, disk, "stalled disk").When(15*s), history.NewStruck(history.Injection{Strike: 1}).When(15*s),
+			history.NewReleased(0, "n3", history.Dead).When(20*s), history.NewHealed(0, "").When(20*s),
+			history.NewReleased(1, disk, "stalled disk").When(25*s), history.NewHealed(1, "").When(25*s),
+		))
+		if len(got) != 1 || got[0].After < want || got[0].After > want+50 {
+			t.Errorf("the disk of %s: %+v, want it back after %v ms", disk, got, want)
+		}
+	}
+}

@@ -10,33 +10,51 @@ import (
 // A Span is a time, since the epoch.
 type Span struct{ From, To time.Duration }
 
+// A Silence is a time in which a member did not answer.
+type Silence struct {
+	Span
+	Few int // how often it was asked, where that is too seldom for an outage; else 0
+}
+
 // Unanswered returns, by member, the times longer than an election timeout in which it did not answer those who
 // asked it. Where the record names nobody who did, it is when it did not answer when it was asked for its status.
-func (r *Reading) Unanswered() map[string][]Span { return r.unanswered(0) }
-
-// unanswered is Unanswered, but for times that are no outage, and in which the member was asked less often than least.
-func (r *Reading) unanswered(least int) map[string][]Span {
-	members := r.service().Members
-	if len(members) == 0 {
-		return r.down()
-	}
+func (r *Reading) Unanswered() map[string][]Span {
 	spans := map[string][]Span{}
-	for _, m := range members {
-		for s := range m.Stretches() {
-			if s.Length() > r.Info.ElectionTimeout && (s.Outage || s.Due >= least) {
-				spans[m.Name] = append(spans[m.Name], Span{s.From, s.To})
-			}
+	for member, all := range r.unanswered(0) {
+		for _, s := range all {
+			spans[member] = append(spans[member], s.Span)
 		}
 	}
 	return spans
 }
 
+// unanswered is Unanswered, but for times that are no outage, and in which the member was asked less often than least.
+func (r *Reading) unanswered(least int) map[string][]Silence {
+	members := r.service().Members
+	if len(members) == 0 {
+		return r.down()
+	}
+	all := map[string][]Silence{}
+	for _, m := range members {
+		for s := range m.Stretches() {
+			switch {
+			case s.Length() <= r.Info.ElectionTimeout:
+			case s.Outage:
+				all[m.Name] = append(all[m.Name], Silence{Span: Span{s.From, s.To}})
+			case s.Due >= least:
+				all[m.Name] = append(all[m.Name], Silence{Span{s.From, s.To}, s.Due})
+			}
+		}
+	}
+	return all
+}
+
 // Silences returns, by member, when it answered no client for longer than an election timeout during
 // the load although no fault was active, or had been for an election timeout, and it was not defragmented.
-func (r *Reading) Silences() map[string][]Span {
+func (r *Reading) Silences() map[string][]Silence {
 	all, upkeep := r.unanswered(3), r.defragmentations()
 	for member, spans := range all {
-		all[member] = slices.DeleteFunc(spans, func(s Span) bool {
+		all[member] = slices.DeleteFunc(spans, func(s Silence) bool {
 			struck := r.FaultFrom >= 0 && s.From < r.faultTo+r.Info.ElectionTimeout && s.To > r.FaultFrom
 			struck = struck || defragmenting(upkeep, member, r.Since(s.From), r.Since(s.To)) != ""
 			return struck || s.From < r.load0 || s.From >= r.LoadEnd || s.To >= r.end || s.To-s.From <= r.Info.ElectionTimeout
@@ -46,20 +64,20 @@ func (r *Reading) Silences() map[string][]Span {
 }
 
 // down returns, by node, when it did not answer when it was asked for its status.
-func (r *Reading) down() map[string][]Span {
-	spans, since := map[string][]Span{}, map[string]time.Duration{}
+func (r *Reading) down() map[string][]Silence {
+	spans, since := map[string][]Silence{}, map[string]time.Duration{}
 	for _, e := range r.H.Events {
 		from, down := since[e.Subject]
 		switch {
 		case e.Kind == history.Down && !down:
 			since[e.Subject] = e.At
 		case e.Kind == history.Up && down:
-			spans[e.Subject] = append(spans[e.Subject], Span{from, e.At})
+			spans[e.Subject] = append(spans[e.Subject], Silence{Span: Span{from, e.At}})
 			delete(since, e.Subject)
 		}
 	}
 	for node, from := range since {
-		spans[node] = append(spans[node], Span{from, r.end})
+		spans[node] = append(spans[node], Silence{Span: Span{from, r.end}})
 	}
 	return spans
 }

@@ -15,6 +15,7 @@ func (c *recount) findings() {
 	f := c.s.Findings
 	if len(c.load) > 0 {
 		c.away(f)
+		c.circumstances(f)
 	}
 	c.stoppedMembers(f)
 	c.lateMember()

@@ -11,37 +11,46 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// cause says after what the outage began.
+// cause says after what the outage began, as it follows its length: " after n1 was killed".
 func cause(s results.Summary, d results.Downtime) string {
-	from := fmt.Sprintf(" from %.1f s on, ", d.From)
-	after := ""
+	say, dated := onset(s, d)
+	if d.Strike == nil && d.Typed == nil && dated && s.FaultFrom != nil && d.To() > *s.FaultFrom {
+		return from(d) + " (it began " + say + ")"
+	} else if dated {
+		return from(d) + ", " + say
+	}
+	return " " + say
+}
+
+func from(d results.Downtime) string { return fmt.Sprintf(" from %.1f s on", d.From) }
+
+// onset says after what the outage began, and reports whether that leaves open when.
+func onset(s results.Summary, d results.Downtime) (say string, dated bool) {
 	switch {
 	case d.Typed != nil:
 		t := s.Typed[*d.Typed]
-		after = "after `" + text.Line(t.Command, 60) + "` was run on " + t.Host
+		say = "after `" + text.Line(t.Command, 60) + "` was run on " + t.Host
 	case d.Defragmenting != "":
-		return " while " + d.Defragmenting + " was defragmented"
+		return "while " + d.Defragmenting + " was defragmented", false
 	case d.Strike == nil && s.FaultFrom == nil:
-		return from + "without any " + known(&s) + "fault"
-	case d.Strike == nil && d.To() > *s.FaultFrom:
-		return fmt.Sprintf(" from %.1f s on (it began before any %sfault)", d.From, known(&s))
+		return "without any " + known(&s) + "fault", true
 	case d.Strike == nil:
-		return from + "before any " + known(&s) + "fault"
+		return "before any " + known(&s) + "fault", true
 	case d.Heal && s.Strikes[*d.Strike].Healed != nil && *s.Strikes[*d.Strike].Healed-d.From >= 0.1:
-		return from + "just before " + ended(s, *d.Strike) // with an operation that was under way then
+		return "just before " + ended(s, *d.Strike), true // with an operation that was under way then
 	case d.Heal:
-		after = "after " + ended(s, *d.Strike)
+		say = "after " + ended(s, *d.Strike)
 	case d.Restarted != "":
 		k := s.Strikes[*d.Strike]
-		after = "after reckon restarted " + list([]string{d.Restarted}, leaderAt(&s, k)) + " to prepare the fault " +
+		say = "after reckon restarted " + list([]string{d.Restarted}, leaderAt(&s, k)) + " to prepare the fault " +
 			k.Fault + ordinal(&s, *d.Strike)
 	default:
-		after = "after " + what(&s, *d.Strike)
+		say = "after " + what(&s, *d.Strike)
 	}
 	if d.Late > 0 {
-		return from + amount.Length(d.Late) + " " + after
+		return amount.Length(d.Late) + " " + say, true
 	}
-	return " " + after
+	return say, false
 }
 
 // known stands before "fault" where people may have made some that are not on record: in a cluster of their own, or
@@ -53,78 +62,139 @@ func known(s *results.Summary) string {
 	return ""
 }
 
-// otherCause names the longest outage that belongs to another fault than the first one does, or to none; or to its
-// heal, where the first one belongs to the fault, and the other way round.
-func otherCause(s results.Summary, all []results.Downtime) string {
-	for _, d := range all[1:] {
-		if a, b := all[0].Strike, d.Strike; (a == nil) != (b == nil) || a != nil && (*a != *b || d.Heal != all[0].Heal) {
-			return ", and for " + amount.Length(d.Length) + cause(s, d) + meanwhile(s, d)
-		}
+// sameCause reports whether both outages belong to the same fault, or both to its heal, or to none.
+func sameCause(a, b results.Downtime) bool {
+	if a.Strike == nil || b.Strike == nil {
+		return a.Strike == b.Strike
 	}
-	return ""
+	return *a.Strike == *b.Strike && a.Heal == b.Heal
 }
 
-// meanwhile returns a clause on other faults that overlapped the outage.
-func meanwhile(s results.Summary, d results.Downtime) string {
-	if d.Meanwhile == 0 {
-		return ""
+// crowded reports whether the outage's fault was not all that was wrong, so that it alone need not explain it.
+func crowded(d results.Downtime) bool { return len(d.Others) > 0 }
+
+// circumstances returns sentences on what else was wrong when the outage began, and on what came during it. They have no
+// full stops yet.
+func circumstances(s results.Summary, d results.Downtime) (say []string) {
+	var before, during []int
+	for _, i := range d.Others {
+		if k := s.Strikes[i]; k.Acted != nil && *k.Acted <= d.From {
+			before = append(before, i)
+		} else {
+			during = append(during, i)
+		}
 	}
-	say := fmt.Sprintf(", with %d more faults meanwhile", d.Meanwhile)
-	if d.Meanwhile == 1 {
-		say = ", with another fault meanwhile"
+	var first, then []string
+	if len(d.Already) > 0 && (crowded(d) || len(Acted(s)) > 1) {
+		first = append(first, list(d.Already, "")+be(len(d.Already))+map[bool]string{false: "already", true: "still"}[d.Heal]+" down")
 	}
-	if others := otherFaults(s, d); others != "" {
-		say += " (" + others + ")"
+	if len(before) > 0 {
+		first = append(first, faults(s, d, before)+be(len(before))+"in force"+among(s, d, before))
 	}
-	if d.NoMajority < goneFor {
-		return say
+	if len(first) > 0 {
+		say = append(say, "When it began, "+strings.Join(first, ", and "))
 	}
-	say += " and no majority for " + amount.Length(d.NoMajority)
-	var took []string
-	for _, i := range d.TookMajority {
-		took = append(took, fmt.Sprintf("fault %d, %s", i+1, s.Strikes[i].Fault))
+	if len(during) > 0 {
+		then = append(then, faults(s, d, during)+" began"+among(s, d, during))
 	}
-	if len(took) > 1 || len(took) == 1 && d.TookMajority[0] != *d.Strike {
-		say += " (" + strings.Join(took, ", and ") + ", took it)"
+	if d.NoMajority >= goneFor {
+		then = append(then, "there was no majority for "+amount.Length(d.NoMajority))
+	}
+	if len(then) > 0 {
+		say = append(say, "During it, "+strings.Join(then, ", and "))
 	}
 	return say
 }
 
-// mostNamed is how many kinds of other faults are named for an outage.
-const mostNamed = 8
+// mostNamed is how many faults a clause names.
+const mostNamed = 3
 
-// otherFaults names the kinds of the other faults, and last the one that hit the leader: "lossy, bridge; fault 7, pause,
-// hit the leader".
-func otherFaults(s results.Summary, d results.Downtime) string {
-	var words, say []string
-	times := map[string]int{}
-	for _, i := range d.Others {
-		if w := s.Strikes[i].Fault; d.HitLeader == nil || *d.HitLeader != i {
-			if times[w]++; times[w] == 1 {
-				words = append(words, w)
-			}
+// faults names some strikes beside the outage's own, "faults 3 (lossy) and 7 (n2 paused)", or counts them.
+func faults(s results.Summary, d results.Downtime, strikes []int) string {
+	if len(strikes) > mostNamed {
+		return fmt.Sprintf("%d other faults", len(strikes))
+	}
+	var say []string
+	for _, i := range strikes {
+		say = append(say, fmt.Sprintf("%d (%s)", i+1, briefly(s, i, d.HitLeader != nil && *d.HitLeader == i)))
+	}
+	return faultWord(len(say)) + list(say, "")
+}
+
+func faultWord(n int) string { return map[bool]string{true: "fault ", false: "faults "}[n == 1] }
+
+// briefly says what the strike did: "n2 paused", "full-disk on n3", "lossy".
+func briefly(s results.Summary, i int, hitLeader bool) string {
+	k := s.Strikes[i]
+	hosts := func(all []string) string {
+		if hitLeader && slices.Equal(all, []string{leaderAt(&s, k)}) {
+			return "the leader " + all[0]
+		}
+		return list(all, "")
+	}
+	switch d := k.Did; {
+	case d != nil && d.Did == results.Partitioned && d.Rest == "":
+		return hosts(d.Hosts) + " partitioned from " + hosts(d.From)
+	case d != nil:
+		return hosts(d.Hosts) + " " + string(d.Did)
+	case len(k.Troubled) > 0:
+		return k.Fault + " on " + hosts(k.Troubled)
+	case hitLeader:
+		return k.Fault + " on the leader"
+	}
+	return k.Fault
+}
+
+// among names those of strikes too many to name that hit the leader or took the majority.
+func among(s results.Summary, d results.Downtime, strikes []int) string {
+	grave := slices.DeleteFunc(slices.Clone(strikes), func(i int) bool {
+		return !slices.Contains(d.TookMajority, i) && (d.HitLeader == nil || *d.HitLeader != i)
+	})
+	if len(strikes) <= mostNamed || len(grave) == 0 || len(grave) > mostNamed {
+		return ""
+	}
+	return ", among them " + faults(s, d, grave)
+}
+
+// Faults says for a list of outages under which faults this one was, where the run has several: "after fault 3", or
+// "overlaps faults 8 and 10 to 13; no majority for 5.08 s". Else it returns "".
+func Faults(s results.Summary, d results.Downtime) string {
+	switch {
+	case d.Strike == nil || d.Typed != nil || d.Defragmenting != "" || len(s.Strikes) == 1:
+		return ""
+	case !crowded(d) && d.Heal:
+		return fmt.Sprintf("after the end of fault %d", *d.Strike+1)
+	case !crowded(d) && d.Late > 0:
+		return fmt.Sprintf("during fault %d", *d.Strike+1)
+	case !crowded(d):
+		return fmt.Sprintf("after fault %d", *d.Strike+1)
+	}
+	all := slices.Clone(d.Others)
+	if !d.Heal {
+		all = append(all, *d.Strike)
+	}
+	slices.Sort(all)
+	var say []string
+	for first := 0; first < len(all); first++ {
+		last := first
+		for last+1 < len(all) && all[last+1] == all[last]+1 {
+			last++
+		}
+		if say = append(say, fmt.Sprint(all[first]+1)); last > first+1 {
+			say[len(say)-1] += fmt.Sprintf(" to %d", all[last]+1)
+			first = last
 		}
 	}
-	for i, w := range words {
-		if times[w] > 1 {
-			words[i] += " " + often(times[w])
-		}
+	during := "overlaps " + faultWord(len(all)) + list(say, "")
+	if d.NoMajority >= goneFor {
+		during += "; no majority for " + amount.Length(d.NoMajority)
 	}
-	if len(words) > mostNamed {
-		words = append(words[:mostNamed], "...")
-	}
-	if len(words) > 0 {
-		say = append(say, strings.Join(words, ", "))
-	}
-	if i := d.HitLeader; i != nil {
-		say = append(say, fmt.Sprintf("fault %d, %s, hit the leader", *i+1, s.Strikes[*i].Fault))
-	}
-	return strings.Join(say, "; ")
+	return during
 }
 
 // afterHeal returns a clause if service came back only because the fault had ended.
 func afterHeal(s results.Summary, d results.Downtime) string {
-	if d.Scope != results.OfAll || d.Lasted || d.Meanwhile > 0 {
+	if d.Scope != results.OfAll || d.Lasted || crowded(d) {
 		return ""
 	}
 	for _, r := range s.Unavailability.Recoveries {

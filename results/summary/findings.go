@@ -15,6 +15,7 @@ import (
 func find(s *results.Summary, r reading) results.Findings {
 	f := results.Findings{
 		Lost: lostWrites(s), Outages: numbers.Downtimes(*s), Gap: longestGap(s, r), Exits: s.Outages.Exits,
+		Members:  membersDown(s),
 		Violated: nonNil(named(s.Checks, check.Invalid)), Undecided: nonNil(named(s.Checks, check.Unknown)),
 	}
 	if l := f.Lost; l != nil && l.N+l.Unseen == 0 && gone(s, f) {
@@ -34,7 +35,7 @@ func find(s *results.Summary, r reading) results.Findings {
 				f.Leases.Outlived = c.Leases.Outlived
 			}
 		}
-		f.Watchers = cmp.Or(c.Watchers, f.Watchers)
+		f.Watchers, f.Unfenced = cmp.Or(c.Watchers, f.Watchers), cmp.Or(c.Unfenced, f.Unfenced)
 	}
 	if s.Watch != nil {
 		f.Events = &results.LateEvents{Latest: s.Watch.Late.All.Max, Missing: s.Watch.Missing}
@@ -64,6 +65,16 @@ func find(s *results.Summary, r reading) results.Findings {
 	f.Doubts = doubts(s, r, f)
 	f.Degraded = degraded(s, f)
 	return f
+}
+
+func membersDown(s *results.Summary) (all []results.MemberDown) {
+	for _, m := range s.Outages.Members {
+		if m.Down > 0 {
+			all = append(all, results.MemberDown{Member: m.Name, Length: m.Down, Lasted: m.DownAtEnd(s.LoadEnd)})
+		}
+	}
+	slices.SortStableFunc(all, func(a, b results.MemberDown) int { return cmp.Compare(b.Length, a.Length) })
+	return all
 }
 
 // longOutlived is from how many milliseconds on it is worth a word that keys outlived their leases.
@@ -190,6 +201,11 @@ func longestGap(s *results.Summary, r reading) *results.LongestGap {
 	if acted := Acted(*s); len(acted) == 1 {
 		if gap := s.Unavailability.Recoveries[acted[0]].Gap; gap != nil { // nil: nothing was asked after it
 			g.Length, g.Strike = stats.Round(1e3*(gap[1]-gap[0]), 3), &acted[0]
+		}
+	}
+	for _, at := range s.Outages.NoMajority {
+		if !s.Outages.LocalReads { // such a store needs none
+			g.NoMajority = stats.Round(g.NoMajority+1e3*max(0, min(at[1], s.LoadEnd)-max(at[0], 0)), 3)
 		}
 	}
 	switch {

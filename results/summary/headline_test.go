@@ -157,7 +157,7 @@ func TestReadsAwayLaterThanWrites(t *testing.T) {
 	}
 	s := scenario{length: at(40), from: at(9), to: at(30), every: 5 * ms, answered: away}.run()
 	recounted(t, s)
-	begins(t, s, "Writes were down for 21.0 s after the fault f (struck n2); down for 1.67 s from 19.9 s on.")
+	begins(t, s, "Writes were down for 21.0 s after the fault f (struck n2); all operations together were down for 1.67 s from 19.9 s on.")
 }
 
 // Where members answer reads alone and a client only reads, it is not writes that were down for it.
@@ -199,7 +199,7 @@ func TestOutageLongAfterTheHeal(t *testing.T) {
 		away := except([2]float64{10, 10.6}, [2]float64{began, began + 0.9})
 		s := scenario{length: at(40), from: at(10), to: at(15), every: 10 * ms, answered: away}.run()
 		recounted(t, s)
-		begins(t, s, "Down twice, for 1.51 s in all, 904 ms at the longest,"+want[0])
+		begins(t, s, "Down twice, for 1.51 s in all: for 904 ms"+want[0]+", and for 604 ms after the fault f (struck n2).")
 		if got := summary.RecoveryWords(s, 0); got != want[1] {
 			t.Errorf("%q, want %q", got, want[1])
 		}

@@ -92,30 +92,34 @@ func noChanges(s results.Summary) string {
 	say, through := "The API accepted ", ", and none for "
 	switch gap := s.Outages.Writes.Length; {
 	case len(none) > 0 && some != nil:
-		say += "no changes" + lasting(s, none, nil) + fmt.Sprintf("; only %s for %s from %.1f s on",
+		say += "no changes" + lasting(s, none) + fmt.Sprintf("; only %s for %s from %.1f s on",
 			amount.Share(s.Kubernetes.Scarce.Accepted), amount.Length(some.Length), some.From)
 		say += untilEnd([]results.Downtime{*some})
 	case len(none) > 0:
-		say, through = say+"no changes"+lasting(s, none, nil), ", and for "
+		say, through = say+"no changes"+lasting(s, none), ", and for "
 	case some != nil:
 		say += "only " + amount.Share(s.Kubernetes.Scarce.Accepted) + " of the changes"
-		say += lasting(s, []results.Downtime{*some}, nil)
+		say += lasting(s, []results.Downtime{*some})
 	case gap >= noticeable:
 		say += "changes with gaps of up to " + amount.Length(gap)
 	default:
 		say += "changes all the time"
 	}
+	late := lateReturn(s, none)
+	if late != "" {
+		late = "; " + late
+	}
 	switch {
 	case len(worst) == 0 || results.AsGood*length(worst) < length(none):
-		return say + lateReturn(s, none)
+		return say + late
 	case len(none) > 0 || some != nil:
 		say += through + amount.Length(length(worst)) + " through " + worst[0].Of + untilEnd(worst)
 	default:
-		say += ", but through " + worst[0].Of + " none" + lasting(s, worst, nil)
+		say += ", but through " + worst[0].Of + " none" + lasting(s, worst)
 	}
-	switch last, late := lastBack(s, none); {
-	case !late || last.Of != worst[0].Of:
-		return say + lateReturn(s, none)
+	switch last, slow := lastBack(s, none); {
+	case !slow || last.Of != worst[0].Of:
+		return say + late
 	case last.Lasted: // which has been said
 		return say
 	default:

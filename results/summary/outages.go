@@ -10,49 +10,45 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// outages is the sentence that people quote: for how long service was away, for whom, and after what. It begins with
-// the longest outage. It has no full stop yet; it is "" where nothing was asked.
+// outages is what people quote: for how long service was away, for whom, and after what. It begins with the longest
+// outage. It has no last full stop yet; it is "" where nothing was asked.
 func outages(s results.Summary) string {
 	if s.Ops.Offered == 0 {
 		return ""
 	}
-	load := slices.DeleteFunc(slices.Clone(s.Findings.Outages), func(d results.Downtime) bool { return d.Scope == results.OfMember })
-	load = joined(load)
-	say := ""
+	load := joined(slices.DeleteFunc(slices.Clone(s.Findings.Outages), func(d results.Downtime) bool {
+		return d.Scope == results.OfMember
+	}))
+	head, more := []string{""}, []string(nil)
 	if len(load) == 0 {
-		say = noOutage(s)
+		head[0] = noOutage(s)
 	} else {
-		first := alike(load, load[0])
-		say = down(s, first, nil)
+		head = longest(s, alike(load, load[0]))
 		if rest := slices.DeleteFunc(slices.Clone(load), func(d results.Downtime) bool { return same(d, load[0]) }); len(rest) > 0 {
-			say += "; " + lower(down(s, alike(rest, widest(rest)), &first[0]))
+			more = append(more, besides(s, alike(rest, widest(rest)), load[0]))
 		}
-		say += others(s, load)
+		more = append(more, others(s, load))
+	}
+	if g := s.Findings.Gap; g != nil && g.NoMajority >= goneFor && (len(load) == 0 || load[0].NoMajority < goneFor) {
+		more = append(more, "there was no majority for "+amount.Length(g.NoMajority)+" in all")
 	}
 	if s.Findings.Rare != "" {
-		say += "; " + s.Findings.Rare + " were too rare to tell"
+		more = append(more, s.Findings.Rare+" were too rare to tell")
 	}
 	if slow := s.Findings.Slow; slow > 0 {
-		say += "; answers were slow while the fault lasted (median " + amount.Length(slow) + ")"
+		more = append(more, "answers were slow while the fault lasted (median "+amount.Length(slow)+")")
 	}
-	return say + cmp.Or(throughMember(s, load)+lateReturn(s, load), keptAway(s, load))
-}
-
-// keptAway names the member that faults kept away for the longest, where nothing else says whom they hit.
-func keptAway(s results.Summary, load []results.Downtime) string {
-	if g := s.Findings.Gap; len(load) > 0 || g == nil || g.Strike != nil {
-		return ""
-	}
-	var most []results.Downtime
-	for _, d := range s.Findings.Outages {
-		if all := alike(s.Findings.Outages, d); d.Kept && length(all) > length(most) {
-			most = all
+	say, apart := strings.Join(head, ". "), len(head) > 1 || slices.ContainsFunc(s.Findings.Outages, crowded)
+	for _, clause := range append(more, members(s, load)...) {
+		switch {
+		case clause == "":
+		case apart:
+			say += ". " + upper(clause)
+		default:
+			say += "; " + clause
 		}
 	}
-	if length(most) < goneFor {
-		return ""
-	}
-	return "; " + lower(whose(s, most[0])) + howLong(most) + untilEnd(most)
+	return say
 }
 
 // widest returns the first outage of all operations, else of all reads or writes, else of anybody.
@@ -70,21 +66,25 @@ func widest(all []results.Downtime) results.Downtime {
 // readsAndWrites is the kind of an outage of both, where members answer reads alone and only writes count for all.
 const readsAndWrites = "reads and writes"
 
-// joined returns the outages with those of all writes and of all reads as one, where they were at the same time.
+// joined returns the outages with those of all writes and of all reads as one, if all of them were at the same times.
 func joined(load []results.Downtime) []results.Downtime {
-	for i := 0; i < len(load); i++ {
-		a := load[i]
-		with := slices.IndexFunc(load[i+1:], func(b results.Downtime) bool {
-			kinds := a.Kind == "reads" && b.Kind == "writes" || a.Kind == "writes" && b.Kind == "reads"
-			return kinds && a.Scope == results.OfAll && b.Scope == results.OfAll && b.Length >= results.AsGood*a.Length &&
-				min(a.To(), b.To())-max(a.From, b.From) >= results.AsGood*b.Length/1e3
+	var both []results.Downtime
+	for i, a := range load {
+		with := slices.IndexFunc(load, func(b results.Downtime) bool {
+			together := 1e3 * (min(a.To(), b.To()) - max(a.From, b.From))
+			return b.Scope == results.OfAll && b.Kind != "" && b.Kind != a.Kind && together >= results.AsGood*max(a.Length, b.Length)
 		})
-		if with >= 0 {
-			load[i].Kind = readsAndWrites
-			load = slices.Delete(load, i+1+with, i+2+with)
+		switch {
+		case a.Scope != results.OfAll || a.Kind == "":
+			both = append(both, a)
+		case with < 0:
+			return load
+		case with > i:
+			a.Kind = readsAndWrites
+			both = append(both, a)
 		}
 	}
-	return load
+	return both
 }
 
 // same reports whether both outages are of the same operations.
@@ -101,50 +101,136 @@ func alike(all []results.Downtime, as results.Downtime) (some []results.Downtime
 	return some
 }
 
-// down says for how long some operations were not answered, "Down for 1.80 s after n1 was killed", or "Writes were
-// down twice, for 4.50 s in all, 1.80 s at the longest, after n1 was killed"; the longest outage comes first. What was
-// said of the outage before need not be said again.
-func down(s results.Summary, all []results.Downtime, before *results.Downtime) string {
+// longest returns the sentences on the outages of some operations, of which the longest comes first: "Down for 1.80 s
+// after n1 was killed". They have no full stops yet.
+func longest(s results.Summary, all []results.Downtime) []string {
 	d := all[0]
-	if u := s.Unavailability; d.Scope == results.OfAll && d.Kind == "" && halfServed(u) {
-		first, to := slices.MinFunc(all, func(a, b results.Downtime) int { return cmp.Compare(a.From, b.From) }), u.Outages[len(u.Outages)-1]
-		d, d.Length, d.Lasted = first, 1e3*(to.At[1]-first.From), to.Lasted
-		say := fmt.Sprintf("For %s only %s of the operations were answered,", amount.Length(d.Length), amount.Share(*u.Answered))
-		return say + cause(s, d) + untilEnd([]results.Downtime{d})
+	switch {
+	case halfServed(s, d):
+		return []string{half(s, all)}
+	case len(all)+d.Unlisted == 1:
+		return append([]string{whose(s, d) + lone(all) + cause(s, d) + untilEnd(all) + afterHeal(s, d)}, circumstances(s, d)...)
+	case plainly(s, all):
+		return []string{whose(s, d) + lasting(s, all)}
 	}
-	if d.Scope == results.OfAll && before != nil && before.Scope != results.OfAll {
-		d.Of = "all clients" // and not those that were named before
+	say, _ := onset(s, d)
+	say = fmt.Sprintf("The longest outage (%s) began at %.1f s, %s", amount.Length(d.Length), d.From, say)
+	if d.Lasted {
+		say += ", and lasted until the load ended"
 	}
-	return whose(s, d) + lasting(s, all, before)
+	if d.Lone > 0 {
+		say += "; its first " + amount.Length(d.Lone) + " rest on one operation"
+	}
+	return append([]string{whose(s, d) + inAll(all) + stillDown(all[1:]), say}, circumstances(s, d)...)
+}
+
+// plainly reports whether one clause can say after what all the outages began: no other faults overlap them, and they are
+// two, or have one cause.
+func plainly(s results.Summary, all []results.Downtime) bool {
+	if slices.ContainsFunc(all, crowded) || all[0].Unlisted > 0 && len(Acted(s)) > 1 {
+		return false
+	}
+	return oneCause(all) || len(all)+all[0].Unlisted == 2
+}
+
+func oneCause(all []results.Downtime) bool {
+	return !slices.ContainsFunc(all, func(d results.Downtime) bool { return !sameCause(d, all[0]) })
 }
 
 // lasting says how long outages lasted, and after what: " for 1.80 s after n1 was killed".
-func lasting(s results.Summary, all []results.Downtime, before *results.Downtime) string {
-	d, say := all[0], howLong(all)
-	if d.Lone > 0 {
-		say += " (the first " + amount.Length(d.Lone) + " rest on one operation)"
-	}
-	why := cause(s, d)
+func lasting(s results.Summary, all []results.Downtime) string {
+	d, say := all[0], lone(all)
 	switch {
-	case before == nil:
-	case why == cause(s, *before) && d.Meanwhile == 0:
-		why = ""
-	case before.Strike != nil && d.Strike != nil && *d.Strike == *before.Strike && d.Heal == before.Heal:
-		why = fmt.Sprintf(" from %.1f s on", d.From)
+	case plainly(s, all) && !oneCause(all):
+		each := func(d results.Downtime) string {
+			one := []results.Downtime{d}
+			return lone(one) + cause(s, d) + untilEnd(one) + afterHeal(s, d)
+		}
+		return inAll(all) + ":" + each(d) + ", and" + each(all[1])
+	case len(all)+d.Unlisted > 1 && !oneCause(all):
+		say += ", which was" + cause(s, d)
+	case len(all)+d.Unlisted > 1:
+		say += "," + cause(s, d)
+	default:
+		say += cause(s, d)
 	}
-	if len(all) > 1 && why != "" {
-		say += ","
+	if crowded(d) {
+		say += ", overlapping " + faults(s, d, d.Others)
 	}
-	return say + why + meanwhile(s, d) + untilEnd(all) + afterHeal(s, d) + otherCause(s, all)
+	return say + untilEnd(all) + afterHeal(s, d)
+}
+
+// besides returns a clause on the outages of other operations than those of the one before, without what has been said
+// of that.
+func besides(s results.Summary, all []results.Downtime, before results.Downtime) string {
+	d := all[0]
+	if halfServed(s, d) {
+		return lower(half(s, all))
+	}
+	if d.Scope == results.OfAll && before.Scope != results.OfAll {
+		d.Of = "all clients" // and not those that were named before
+	}
+	alone := !slices.ContainsFunc(s.Findings.Outages, func(w results.Downtime) bool {
+		return same(w, before) && w.From < d.To() && d.From < w.To()
+	})
+	who, state := lower(whose(s, d)), down(d)
+	switch {
+	case d.Of != "" || d.Kind != "":
+	case before.Kind != "":
+		who = "all operations together were " + state
+	default:
+		who = "it was " + state
+	}
+	also := strings.TrimSuffix(who, state) + "also " + state
+	switch {
+	case d.Unlisted > 0 && alone, d.Scope == before.Scope && d.Of == before.Of && d.Kind == before.Kind:
+		return also + " for " + amount.Length(d.Length) + from(d) + untilEnd(all[:1])
+	case d.Unlisted > 0:
+		return who + " for " + amount.Length(d.Length) + from(d) + untilEnd(all[:1])
+	case plainly(s, all) && !(oneCause(all) && sameCause(d, before)):
+		return who + lasting(s, all)
+	case !crowded(d) && cause(s, d) == cause(s, before):
+		who += lone(all)
+	case len(all) > 1:
+		who += lone(all) + "," + from(d)
+	default:
+		who += lone(all) + from(d)
+	}
+	return who + untilEnd(all) + afterHeal(s, d)
+}
+
+// half says that about half of the operations were answered from the first outage to the last.
+func half(s results.Summary, all []results.Downtime) string {
+	u := s.Unavailability
+	d, last := slices.MinFunc(all, func(a, b results.Downtime) int { return cmp.Compare(a.From, b.From) }), u.Outages[len(u.Outages)-1]
+	d.Length, d.Lasted = 1e3*(last.At[1]-d.From), last.Lasted
+	say := fmt.Sprintf("For %s only %s of the operations were answered,", amount.Length(d.Length), amount.Share(*u.Answered))
+	return say + cause(s, d) + untilEnd([]results.Downtime{d})
+}
+
+// lone is howLong, and says if the beginning of the longest outage is not certain.
+func lone(all []results.Downtime) string {
+	if ms := all[0].Lone; ms > 0 {
+		return howLong(all) + " (the first " + amount.Length(ms) + " rest on one operation)"
+	}
+	return howLong(all)
 }
 
 // howLong says how often and how long outages were; the longest comes first.
 func howLong(all []results.Downtime) string {
 	longest := amount.Length(all[0].Length)
-	if len(all) == 1 {
+	switch {
+	case len(all)+all[0].Unlisted == 1:
 		return " for " + longest
+	case all[0].UnlistedFor > all[0].Length: // one of those may be longer
+		return inAll(all) + ", once for " + longest
 	}
-	return fmt.Sprintf(" %s, for %s in all, %s at the longest", often(len(all)), amount.Length(length(all)), longest)
+	return inAll(all) + ", " + longest + " at the longest"
+}
+
+// inAll counts several outages, with those that the same operations had as parts of wider ones.
+func inAll(all []results.Downtime) string {
+	return " " + often(len(all)+all[0].Unlisted) + ", for " + amount.Length(length(all)+all[0].UnlistedFor) + " in all"
 }
 
 // length returns how long the outages lasted together, in milliseconds.
@@ -157,10 +243,7 @@ func length(all []results.Downtime) (ms float64) {
 
 // whose says which operations were not answered: "Down", "Writes were down", "For c2 reads were down".
 func whose(s results.Summary, d results.Downtime) string {
-	say := "down"
-	if d.Possibly {
-		say = "possibly down"
-	}
+	say := down(d)
 	if d.Kind != "" {
 		say = d.Kind + " were " + say
 	} else if d.Of != "" {
@@ -172,6 +255,13 @@ func whose(s results.Summary, d results.Downtime) string {
 		say = "for " + Place(s, d) + " " + say
 	}
 	return upper(say)
+}
+
+func down(d results.Downtime) string {
+	if d.Possibly {
+		return "possibly down"
+	}
+	return "down"
 }
 
 // Place returns the name of the client, the region or the member that the outage was of, a client's with its region:
@@ -194,100 +284,41 @@ func others(s results.Summary, load []results.Downtime) string {
 	}
 	if first := load[0]; first.Scope != results.OfAll && !scope(results.OfAll, "reads") && !scope(results.OfAll, "writes") {
 		if g := s.Findings.Gap; g == nil || g.Unclear != "" {
-			return "; the longest gap of all clients together was " + amount.Length(s.Unavailability.LongestGap)
+			return "the longest gap of all clients together was " + amount.Length(s.Unavailability.LongestGap)
 		}
-		return "; never down for all clients at once"
+		return "never down for all clients at once"
 	} else if first.Scope == results.OfAll && first.Kind != readsAndWrites {
 		for i, gap := range []*results.Gap{s.Outages.Reads, s.Outages.Writes} {
 			kind := []string{"reads", "writes"}[i]
 			named := slices.ContainsFunc(load, func(d results.Downtime) bool { return d.Scope == results.OfAll && d.Kind == kind })
 			if gap != nil && gap.Length < min(goneFor, first.Length/2) && kind != s.Findings.Rare && !named {
-				return "; " + kind + " had no outage"
+				return kind + " had no outage"
 			}
 		}
 	}
 	return ""
-}
-
-// throughMember names the member that was away for longer than any part of the load, though no fault kept it from
-// serving for most of that.
-func throughMember(s results.Summary, load []results.Downtime) string {
-	for _, d := range s.Findings.Outages {
-		longer := len(load) == 0 || d.Length >= load[0].Length/results.AsGood+goneFor
-		if d.Scope == results.OfMember && !d.Kept && !d.Possibly && longer {
-			why := cause(s, d)
-			onlyFault := d.Strike != nil && d.Defragmenting == "" && len(Acted(s)) == 1
-			if onlyFault || len(load) > 0 && why == cause(s, load[0]) && d.Meanwhile == 0 {
-				why = "" // it has been said
-			}
-			all := slices.DeleteFunc(alike(s.Findings.Outages, d), func(d results.Downtime) bool { return d.Kept })
-			if len(all) > 1 && why != "" {
-				why = "," + why
-			}
-			say := "; " + lower(whose(s, d)) + howLong(all) + unasked(d) + why + meanwhile(s, d) + untilEnd(all)
-			if kept := length(alike(s.Findings.Outages, d)) - length(all); kept >= goneFor {
-				say += ", and for " + amount.Length(kept) + " more when a fault kept it away"
-			}
-			return say
-		}
-	}
-	return ""
-}
-
-// slowReturn is from how many milliseconds on it is worth a word that a member stayed down after its fault; a third
-// of that, if it was still down when the load ended.
-const slowReturn = 3000
-
-// lastBack returns the outage of the member that stayed down the longest after its fault had ended, while clients were
-// served; false where none did for long.
-func lastBack(s results.Summary, load []results.Downtime) (last results.Downtime, late bool) {
-	for _, d := range s.Findings.Outages {
-		alone := !slices.ContainsFunc(load, func(w results.Downtime) bool {
-			return w.Scope == results.OfAll && w.From < d.To() && d.To() < w.To()+goneFor/1e3
-		})
-		if alone && !d.Possibly && d.After > last.After {
-			last = d
-		}
-	}
-	return last, last.After >= slowReturn || last.Lasted && last.After >= slowReturn/3
-}
-
-// lateReturn names that member.
-func lateReturn(s results.Summary, load []results.Downtime) string {
-	last, late := lastBack(s, load)
-	if !late {
-		return ""
-	}
-	when := "until "
-	if last.Lasted {
-		when = "when the load ended, "
-	}
-	return "; " + lower(whose(s, last)) + " " + when + amount.Length(last.After) + " after its fault had ended" + unasked(last)
-}
-
-// unasked returns a clause if the member may have served sooner than it was seen to.
-func unasked(d results.Downtime) string {
-	if d.Unasked == 0 {
-		return ""
-	}
-	return " (or up to " + amount.Length(d.Unasked) + " less, in which nobody asked it)"
 }
 
 // untilEnd returns a clause if the longest outage, which comes first, or the last one had not ended when the load did.
 func untilEnd(all []results.Downtime) string {
-	switch {
-	case all[0].Lasted:
+	if all[0].Lasted {
 		return ", until the load ended"
-	case slices.ContainsFunc(all, func(d results.Downtime) bool { return d.Lasted }):
+	}
+	return stillDown(all)
+}
+
+func stillDown(all []results.Downtime) string {
+	if slices.ContainsFunc(all, func(d results.Downtime) bool { return d.Lasted }) {
 		return ", and still down when the load ended"
 	}
 	return ""
 }
 
-// halfServed reports whether about half of the operations were answered all the time from the first outage
-// to the last: chance then decides how many there were, and how long.
-func halfServed(u results.Unavailability) bool {
-	return u.Answered != nil && *u.Answered >= 0.4 && *u.Answered <= 0.65
+// halfServed reports whether the outage is of all operations, and about half of them were answered all the time from the
+// first outage to the last: chance then decides how many there were, and how long.
+func halfServed(s results.Summary, d results.Downtime) bool {
+	share := s.Unavailability.Answered
+	return d.Scope == results.OfAll && d.Kind == "" && share != nil && *share >= 0.4 && *share <= 0.65
 }
 
 // noOutage says that nothing was long enough to be an outage, or why nobody can tell.
@@ -331,14 +362,13 @@ func When(d results.Downtime) string {
 	if d.Lasted {
 		say += ", when the load ended"
 	}
-	if d.Kept {
+	switch rest := d.Length - d.KeptFor; {
+	case d.Kept && (rest < goneFor || d.KeptFor == 0): // older summaries do not say for how long
 		say += "; a fault kept it from serving"
-	}
-	if d.After >= goneFor {
-		say += fmt.Sprintf(" until %.2f s", d.To()-d.After/1e3)
-	}
-	if d.KeptFor >= goneFor {
-		say += "; a fault kept it from serving for " + amount.Length(d.KeptFor)
+	case d.After >= goneFor && rest-d.After < goneFor:
+		say += fmt.Sprintf("; a fault kept it from serving until %.2f s", d.To()-d.After/1e3)
+	case d.KeptFor >= goneFor:
+		say += "; stopped or without a majority for " + amount.Length(d.KeptFor) + " of that"
 	}
 	if d.Unasked > 0 {
 		say += "; at the end nobody asked it for " + amount.Length(d.Unasked)

@@ -27,15 +27,19 @@ func RecoveryWords(s results.Summary, i int) string {
 		if away := s.Findings.Away(); away != nil && (away.Scope != results.OfAll || s.Findings.Gap != nil) { // of a part
 			say += " of all operations together"
 		}
-		for _, d := range s.Findings.Outages {
-			if d.Scope == results.OfAll && d.Kind == "" && !d.Possibly && slices.Contains(d.Others, i) {
-				return fmt.Sprintf("none of its own; it was in force during the outage of fault %d", *d.Strike+1)
-			}
+		if from, overlaps := overlapped(s, i); overlaps {
+			return fmt.Sprintf("none of its own; it overlaps the outage from %.2f s on", from)
 		}
 		return say + "; the longest gap was " + amount.Length(longest)
 	}
 	say := amount.Length(*back.Took)
+	_, shared := overlapped(s, i)
+	for _, d := range s.Findings.Outages {
+		shared = shared || d.Scope == results.OfAll && crowded(d) && *d.Strike == i && d.From < back.Gap[1] && back.Gap[0] < d.To()
+	}
 	switch {
+	case shared && back.Kind != results.NotRecovered: // so the end of this fault need not be what helped
+		return fmt.Sprintf("%s, until %.2f s (shared with other faults)", say, back.Gap[1])
 	case back.Kind == results.NotRecovered:
 		say = "more than " + say + ", as the load ended before"
 	case back.Kind == results.RecoveredAfterHeal && back.AfterHeal != nil:
@@ -55,6 +59,16 @@ func RecoveryWords(s results.Summary, i int) string {
 		say += " (the outage is that of another fault)"
 	}
 	return say
+}
+
+// overlapped returns when the first outage of all clients began that overlaps the i-th strike and belongs to another.
+func overlapped(s results.Summary, i int) (from float64, so bool) {
+	for _, d := range s.Findings.Outages {
+		if d.Scope == results.OfAll && !d.Possibly && slices.Contains(d.Others, i) && (!so || d.From < from) {
+			from, so = d.From, true
+		}
+	}
+	return from, so
 }
 
 // longAfter returns how long after its cause, a fault or its end, an outage began, in milliseconds, if that is longer

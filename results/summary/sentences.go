@@ -31,8 +31,8 @@ func Sentences(s results.Summary) string {
 	} else if p := peak(s); p != "" && len(f.Violated) == 0 {
 		say = slices.Insert(say, 0, p)
 	}
-	say = slices.Concat(say, exited(f.Exits), outlived(f.Leases), lockWait(f), defragmented(s), withinSLO(s), felt(s),
-		stopped(s), undecided(f), kept(s))
+	say = slices.Concat(say, exited(f.Exits), outlived(f.Leases), unfenced(f.Unfenced), lockWait(f), defragmented(s),
+		withinSLO(s), felt(s), stopped(s), undecided(f), kept(s))
 	if f.Changes != nil {
 		say = append(say, changed(*f.Changes))
 	}
@@ -98,7 +98,7 @@ func lost(l *results.LostWrites) []string {
 	if l.Partly {
 		of = "the " + of + " that could be followed"
 	}
-	were := func(n int) string { return map[bool]string{true: " was", false: " were"}[n == 1] }
+	were := func(n int) string { return strings.TrimSuffix(be(n), " ") }
 	gone := amount.Count(l.N) + " of " + of + were(l.N)
 	switch {
 	case l.N == 0:
@@ -134,7 +134,15 @@ func outlived(l *results.EndedLeases) []string {
 	if l == nil || l.Outlived == 0 {
 		return nil
 	}
-	return []string{"Keys of expired leases were seen to go up to " + amount.Length(l.Outlived) + " late."}
+	return []string{"Keys outlived their leases' time to live by up to " + amount.Length(l.Outlived) + "."}
+}
+
+func unfenced(u *check.Unfenced) []string {
+	if u == nil {
+		return nil
+	}
+	return []string{fmt.Sprintf("%s of %s writes without a fencing token took effect after the client had lost its lock.",
+		amount.Count(u.Late), amount.Count(u.Writes))}
 }
 
 // watchers says what watch streams noticed of a cluster that was made anew.
@@ -220,8 +228,7 @@ func lockWait(f results.Findings) []string {
 	if f.LockWait == 0 {
 		return nil
 	}
-	return []string{"Waiting for a lock, held by another client or not yet granted by the store, took up to " +
-		amount.Length(f.LockWait) + ", and is in no gap."}
+	return []string{"Clients waited up to " + amount.Length(f.LockWait) + " for a lock; such waits do not count as outages."}
 }
 
 // defragmented says how long members took to rewrite their databases.

@@ -28,12 +28,6 @@ func TestSentences(t *testing.T) {
 	down := func(d ...results.Downtime) func(s *results.Summary) {
 		return func(s *results.Summary) { s.Findings.Outages, s.Findings.Gap = d, nil }
 	}
-	two := func(d results.Downtime) func(s *results.Summary) {
-		return func(s *results.Summary) {
-			s.Strikes = append(s.Strikes, results.Strike{Fault: "pause"})
-			down(d)(s)
-		}
-	}
 	lasted, late, healed, alone := all(10, 20000), all(14, 2000), all(20.1, 900), all(4, 800)
 	lasted.Lasted, late.Late, healed.Heal, alone.Strike = true, 4000, true, nil
 	maybe, typed := all(12, 1600), all(5, 700)
@@ -79,7 +73,7 @@ func TestSentences(t *testing.T) {
 			all(10, 1800), results.Downtime{Scope: results.OfMember, Of: "n2", From: 10, Length: 6000, Strike: new(0), Unasked: 3500}),
 		"Down for 1.80 s after the leader (n1) was killed; through n2 it was down for 6.00 s, and for 3.10 s more when a fault kept it away.": down(
 			all(10, 1800), member, results.Downtime{Scope: results.OfMember, Of: "n2", From: 20, Length: 3100, Kept: true}),
-		"Down twice, for 2.70 s in all, 1.80 s at the longest, after the leader (n1) was killed, and for 900 ms after n1 was restarted.": down(
+		"Down twice, for 2.70 s in all: for 1.80 s after the leader (n1) was killed, and for 900 ms after n1 was restarted.": down(
 			all(10, 1800), healed),
 		"Never down: the longest gap was 130 ms; through n1 it was down twice, for 10.0 s in all, 9.00 s at the longest.": func(s *results.Summary) {
 			s.Findings.Gap.Strike = nil
@@ -94,12 +88,8 @@ func TestSentences(t *testing.T) {
 			s.Strikes[0].Did = &results.Deed{Did: results.Partitioned, Hosts: []string{"n2"}, From: []string{"n1"}}
 			down(all(10, 1800))(s)
 		},
-		quiet + " Keys of expired leases were seen to go up to 19.9 s late.": func(s *results.Summary) {
+		quiet + " Keys outlived their leases' time to live by up to 19.9 s.": func(s *results.Summary) {
 			s.Findings.Leases = &results.EndedLeases{Of: 12, Outlived: 19900}
-		},
-		"Down for 9.00 s after the leader (n1) was killed (fault 1 of 4), with 3 more faults meanwhile (lossy twice; fault 4, pause, hit the leader) and no majority for 7.00 s.": func(s *results.Summary) {
-			s.Strikes = append(s.Strikes, results.Strike{Fault: "lossy"}, results.Strike{Fault: "lossy"})
-			two(results.Downtime{Scope: results.OfAll, From: 10, Length: 9000, Strike: new(0), Meanwhile: 3, Others: []int{1, 2, 3}, HitLeader: new(3), NoMajority: 7000})(s)
 		},
 		"Peak: 4,100 operations/s with 10 in flight. " + quiet: func(s *results.Summary) { s.Throughput.Peak, s.Load.InFlight = new(4100.0), 10 },
 
@@ -184,24 +174,16 @@ func TestSentences(t *testing.T) {
 			s.Findings.Slow = 4200
 			down(all(10, 1800))(s)
 		},
-		quiet + " Waiting for a lock, held by another client or not yet granted by the store, took up to 7.00 s, and is in no gap.": func(s *results.Summary) {
+		quiet + " Clients waited up to 7.00 s for a lock; such waits do not count as outages.": func(s *results.Summary) {
 			s.Findings.LockWait = 7000
 		},
 		"Down for 1.80 s after n1 (the leader) and n2 in london were killed.": func(s *results.Summary) {
 			s.Strikes[0].Did = &results.Deed{Did: results.Killed, Hosts: []string{"n1", "n2"}, Region: "london"}
 			down(all(10, 1800))(s)
 		},
-		"Down for 9.00 s after the leader (n1) was killed, with 2 more faults meanwhile and no majority for 7.00 s.": down(
-			results.Downtime{Scope: results.OfAll, From: 10, Length: 9000, Strike: new(0), Meanwhile: 2, NoMajority: 7000}),
-		"Down for 9.00 s after the leader (n1) was killed (fault 1 of 2), with another fault meanwhile and no majority for 7.00 s (fault 2, pause, took it).": two(
-			results.Downtime{Scope: results.OfAll, From: 10, Length: 9000, Strike: new(0), Meanwhile: 1, NoMajority: 7000, TookMajority: []int{1}}),
-		"Down for 9.00 s after the leader (n1) was killed (fault 1 of 2), with another fault meanwhile (fault 2, pause, hit the leader).": two(
-			results.Downtime{Scope: results.OfAll, From: 10, Length: 9000, Strike: new(0), Meanwhile: 1, HitLeader: new(1)}),
-		"Down for 9.00 s after the leader (n1) was killed (fault 1 of 2), with another fault meanwhile and no majority for 7.00 s (fault 1, leader, and fault 2, pause, took it).": two(
-			results.Downtime{Scope: results.OfAll, From: 10, Length: 9000, Strike: new(0), Meanwhile: 1, NoMajority: 7000, TookMajority: []int{0, 1}}),
 		"Down for 900 ms from 19.8 s on, just before n1 was restarted.": down(
 			results.Downtime{Scope: results.OfAll, From: 19.8, Length: 900, Strike: new(0), Heal: true}),
-		"Down for 1.80 s after the fault full-disk (full disk: n1; n1 led).": func(s *results.Summary) {
+		"Down for 1.80 s after the fault full-disk hit the leader (n1).": func(s *results.Summary) {
 			k := &s.Strikes[0]
 			k.Fault, k.Detail, k.Did, k.Troubled = "full-disk", "full disk: n1", nil, []string{"n1"}
 			down(all(10, 1800))(s)
@@ -226,10 +208,16 @@ func TestSentences(t *testing.T) {
 		quiet + " Processes exited 3 times (n1 and n2), first at 11.0 s.": func(s *results.Summary) {
 			s.Findings.Exits = []results.Exit{{Member: "n2", At: 11}, {Member: "n1", At: 12}, {Member: "n2", At: 13}}
 		},
+		quiet + " 3 of 52 writes without a fencing token took effect after the client had lost its lock.": func(s *results.Summary) {
+			s.Findings.Unfenced = &check.Unfenced{Writes: 52, Late: 3}
+		},
+		"Not clearly down: the longest gap was 2.10 s, and operations were too rare to tell; there was no majority for 1.90 s in all.": func(s *results.Summary) {
+			s.Findings.Gap = &results.LongestGap{Length: 2100, Unclear: results.UnclearRare, NoMajority: 1900}
+		},
 		"Nothing was measured.": func(s *results.Summary) {
 			s.Ops, s.Findings = results.Ops{}, results.Findings{Doubts: []results.Doubt{results.DoubtHarness}}
 		},
-		"Down twice, for 2.60 s in all, 1.80 s at the longest, after the leader (n1) was killed, and for 800 ms from 4.0 s on, before any fault.": down(
+		"Down twice, for 2.60 s in all: for 1.80 s after the leader (n1) was killed, and for 800 ms from 4.0 s on, before any fault.": down(
 			all(10, 1800), alone),
 		"Down for 1.80 s after the leader (n1) was killed; through n2 it was down twice, for 7.00 s in all, 6.00 s at the longest.": down(
 			all(10, 1800), member, of(results.OfMember, "n2", "", 18, 1000)),

@@ -93,9 +93,10 @@ func injected(strikes []results.Strike) string {
 	case 0:
 		return ", and every planned fault was injected, observed and healed."
 	case len(strikes):
-		return "; no planned fault found anything to act on."
+		return "; all planned faults were skipped, as they had no target."
 	}
-	return fmt.Sprintf("; %d of %d planned faults found nothing to act on, and all others were injected, observed and healed.", idle, len(strikes))
+	return fmt.Sprintf("; %d of %d planned faults%sskipped for lack of a target, and all others were injected, observed and healed.",
+		idle, len(strikes), be(idle))
 }
 
 // cutBy says by what the run was cut short, as far as it said so itself.

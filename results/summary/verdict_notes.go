@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -33,13 +32,17 @@ func (r reading) silences(known string) (notes []string) {
 		if len(all[node]) == 0 {
 			continue
 		}
-		longest := slices.MaxFunc(all[node], func(a, b numbers.Span) int { return cmp.Compare(a.To-a.From, b.To-b.From) })
+		longest := slices.MaxFunc(all[node], func(a, b numbers.Silence) int { return cmp.Compare(a.To-a.From, b.To-b.From) })
 		often := ""
 		if n := len(all[node]); n > 1 {
 			often = fmt.Sprintf("%d times, at the longest ", n)
 		}
-		notes = append(notes, fmt.Sprintf("%s did not answer %sfor %v from %.2f s on, with no %sfault active",
-			node, often, (longest.To-longest.From).Round(time.Millisecond), r.Since(longest.From), known))
+		say := fmt.Sprintf("%s did not answer %sfor %s from %.2f s on, with no %sfault active",
+			node, often, amount.Length(numbers.Millis(longest.To-longest.From)), r.Since(longest.From), known)
+		if longest.Few > 0 {
+			say += fmt.Sprintf("; %d operations were sent to it, too few to be sure of an outage", longest.Few)
+		}
+		notes = append(notes, say)
 	}
 	return notes
 }

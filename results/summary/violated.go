@@ -5,12 +5,13 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/measure"
 )
 
 // Promise returns the check's name without that of the workload, which it has in a run with several.
 // A limit that stands among the checks keeps its whole text.
 func Promise(r check.Result) string {
-	if strings.ContainsAny(r.Name, "<>") {
+	if measure.IsThreshold(r.Name) {
 		return r.Name
 	}
 	return r.Name[strings.LastIndexByte(r.Name, ' ')+1:]

@@ -31,7 +31,9 @@ func what(s *results.Summary, i int) string {
 			hosts += " in " + k.Did.Region
 		}
 		return hosts + was(k.Did) + string(k.Did.Did) + from + ordinal(s, i)
-	case k.Detail != "" && (k.TookLeader || slices.Contains(k.Troubled, leaderAt(s, k))) && leaderAt(s, k) != "":
+	case len(k.Troubled) > 0:
+		return "the fault " + k.Fault + " hit " + list(k.Troubled, leaderAt(s, k)) + ordinal(s, i)
+	case k.Detail != "" && k.TookLeader && leaderAt(s, k) != "":
 		return said + " (" + k.Detail + "; " + leaderAt(s, k) + " led)"
 	case k.Detail != "":
 		return said + " (" + k.Detail + ")"
@@ -53,9 +55,9 @@ func ended(s results.Summary, i int) string {
 	}
 }
 
-func was(d *results.Deed) string {
-	return map[bool]string{true: " was ", false: " were "}[len(d.Hosts) == 1]
-}
+func was(d *results.Deed) string { return be(len(d.Hosts)) }
+
+func be(n int) string { return map[bool]string{true: " was ", false: " were "}[n == 1] }
 
 // often formats a count of two or more: "twice", "3 times".
 func often(n int) string {

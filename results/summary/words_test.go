@@ -38,7 +38,8 @@ func TestWhatWasStruck(t *testing.T) {
 		"the fault f (lost the packets from n1 to n2)":        {oneWay},
 		"the fault f (killed n1, and cut n2 from n3; n2 led)": {dead("n1"), cuts("n2>n3")},
 		"the fault f (killed n1 and paused n2; n2 led)":       {dead("n1"), history.NewHeld(0, "n2", history.Paused)},
-		"the fault f (bit rot: n1)":                           {history.NewHeld(0, "n1", history.BitRot)},
+		"the fault f hit n1":                                  {history.NewHeld(0, "n1", history.BitRot)},
+		"n1 was powered off":                                  {history.NewHeld(0, "n1", "torn writes"), history.NewUnpowered(0, "n1")},
 		"the fault f (killed n2)":                             nil, // as old records have it
 		"the fault f":                                         nil,
 	} {
@@ -133,7 +134,7 @@ func TestAllowedLosses(t *testing.T) {
 
 // A strike that found nothing to act on was not injected, and there is nothing to recover from.
 func TestStrikesThatDidNothing(t *testing.T) {
-	for idle, want := range map[int]string{0: "every planned fault was injected", 1: "1 of 7 planned faults found nothing to act on", 7: "no planned fault found anything"} {
+	for idle, want := range map[int]string{0: "every planned fault was injected", 1: "1 of 7 planned faults was skipped for lack of a target", 7: "all planned faults were skipped"} {
 		h, info := resultstest.Scene{Ops: 3000, Duration: 30 * time.Second, Seed: 1}.ManyFaults()
 		info.Clients = []string{"c1"} // which offers all operations
 		for i, e := range h.Events {

@@ -109,14 +109,25 @@ const errorsShown = 5
 // outagesShown is how many outages and exits are printed; summary.json has more.
 const outagesShown = 5
 
-// gravest returns the first outages, and beyond them the longest through a member, and those that had not ended.
-func gravest(all []results.Downtime) (some []results.Downtime) {
+// gravest returns the first outages, and beyond them the first of all clients, the longest of each member, and those that
+// had not ended; the possible ones last.
+func gravest(all []results.Downtime) []results.Downtime {
+	var some, possible []results.Downtime
+	seen := map[string]int{}
 	for i, d := range all {
-		if i < outagesShown || d.Lasted || d.Scope == results.OfMember && all[i-1].Scope != results.OfMember {
+		if d.Scope == results.OfMember || d.Scope == results.OfAll {
+			seen[d.Of]++
+		}
+		switch {
+		case i >= outagesShown && !d.Lasted && !(d.Scope == results.OfMember && seen[d.Of] == 1) &&
+			!(d.Scope == results.OfAll && seen[""] <= 2*outagesShown):
+		case d.Possibly:
+			possible = append(possible, d)
+		default:
 			some = append(some, d)
 		}
 	}
-	return some
+	return append(some, possible...)
 }
 
 // printOutages prints the outages, and how much of the service was left.
@@ -128,12 +139,16 @@ func printOutages(w io.Writer, s results.Summary) {
 	}
 	shown := gravest(all)
 	for i, d := range shown {
-		name := map[bool]string{true: "outages"}[i == 0 || shown[i-1].Possibly]
+		name := map[bool]string{true: "outages"}[i == 0]
 		if d.Possibly {
 			name = "possible outage"
 		}
 		who := cmp.Or(summary.Name(s, d), "all clients")
-		fmt.Fprintf(w, "  %s\t%s: %s, %s\n", name, who, amount.Length(d.Length), summary.When(d))
+		when := summary.When(d)
+		if faults := summary.Faults(s, d); faults != "" && d.Scope != results.OfMember {
+			when += "; " + faults
+		}
+		fmt.Fprintf(w, "  %s\t%s: %s, %s\n", name, who, amount.Length(d.Length), when)
 	}
 	more := func(n int) {
 		if n > 0 {
@@ -198,10 +213,10 @@ func strikeLine(s results.Summary, i int, st results.Strike) string {
 		}
 		return line
 	}
-	line := fmt.Sprintf("%s: %s at %.2f s", st.Fault, cmp.Or(st.Detail, "marked"), *st.Struck)
 	if st.Nothing && st.Verified { // so there was nothing to heal
-		return line
+		return fmt.Sprintf("%s at %.2f s: %s", st.Fault, *st.Struck, st.Detail)
 	}
+	line := fmt.Sprintf("%s: %s at %.2f s", st.Fault, cmp.Or(st.Detail, "marked"), *st.Struck)
 	switch {
 	case st.Healed != nil && st.Marked:
 		line += fmt.Sprintf(", marked as over at %.2f s", *st.Healed)

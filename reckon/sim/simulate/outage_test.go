@@ -72,7 +72,7 @@ func TestFirstSentence(t *testing.T) {
 		{"a lossy link", "etcd wan uniform lossy", []string{"duration=30s"}, []string{"Never down"}},
 		{"reads come back, and writes do not", "gossip simple uniform timeline",
 			[]string{"faults=restart-all at=3s for=5s; kill-n kill-n=2 at=3s", "ack=majority", "duration=12s", "link-latency=1ms"},
-			[]string{"Writes were down for 9", "until the load ended", "reads were down for 7"}},
+			[]string{"Writes were down for 9", "until the load ended"}},
 		{"clients that wait for each other's locks", "etcd simple lock none", []string{"duration=30s"}, []string{"Never down"}},
 	} {
 		t.Run(c.what, func(t *testing.T) {
@@ -153,7 +153,7 @@ func TestRandomRestartThatCannotGoOn(t *testing.T) {
 	h, _, s := simulated(t, "etcd simple kubernetes,lease random", 28,
 		"duration=21s", "link-latency=15ms", "number-clients=2", "rate=25")
 	waited := slices.ContainsFunc(h.Events, func(e history.Event) bool {
-		return strings.HasPrefix(e.Detail, "nothing: wait for the other nodes")
+		return strings.HasPrefix(e.Detail, "skipped: wait for the other nodes")
 	})
 	if !waited || s.Verdict != results.StatusValid {
 		t.Errorf("a restart waited in vain: %t; %s: %s", waited, s.Verdict, s.Reason)

@@ -124,6 +124,26 @@ func TestFaultsAmongOthers(t *testing.T) {
 	}
 }
 
+// TestWrongCircumstancesAreFound plants errors in what is said of a run with overlapping faults.
+func TestWrongCircumstancesAreFound(t *testing.T) {
+	for name, spoil := range map[string]func(f *results.Findings){
+		"a member's total":  func(f *results.Findings) { f.Members[0].Length -= 500 },
+		"a member left out": func(f *results.Findings) { f.Members = f.Members[:2] },
+		"down at the end":   func(f *results.Findings) { f.Members[2].Lasted = true },
+		"already down":      func(f *results.Findings) { f.Outages[0].Already = []string{"n1"} },
+		"no majority":       func(f *results.Findings) { f.Outages[0].NoMajority += 100 },
+		"unlisted outages":  func(f *results.Findings) { f.Outages[1].Unlisted = 0 },
+	} {
+		h, info, s := simulated(t, "etcd wan uniform random", 3102, "duration=24s")
+		if wrong := resultstest.Recount(h, info, s); len(wrong) > 0 || !slices.Equal(s.Findings.Outages[0].Already, []string{"n3"}) {
+			t.Fatalf("%q: %s", wrong, s.Answer)
+		}
+		if spoil(&s.Findings); len(resultstest.Recount(h, info, s)) == 0 {
+			t.Errorf("not found: %s", name)
+		}
+	}
+}
+
 // TestOutagesOfRecordedRuns recounts every run below the directory RECKON_OUTAGE_DIR; by default those of a release
 // with other definitions.
 func TestOutagesOfRecordedRuns(t *testing.T) {

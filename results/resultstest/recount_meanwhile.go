@@ -1,0 +1,121 @@
+package resultstest
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// circumstances recounts what the findings say beside the lengths of single outages: totals, who was down already, and the
+// time without a majority.
+func (c *recount) circumstances(f results.Findings) {
+	down := map[string][]away{}
+	for _, m := range c.s.Outages.Members {
+		down[m.Name] = c.certain(c.servedTo(m.Name))
+		said := results.MemberDown{}
+		if i := slices.IndexFunc(f.Members, func(d results.MemberDown) bool { return d.Member == m.Name }); i >= 0 {
+			said = f.Members[i]
+		}
+		c.about("all outages of "+m.Name, said.Length, together(down[m.Name]))
+		c.same(m.Name+" is down at the end", said.Lasted, slices.ContainsFunc(down[m.Name], func(a away) bool { return a.to >= c.end }))
+	}
+	if g := f.Gap; g != nil && !c.s.Outages.LocalReads {
+		c.about("the time without a majority", g.NoMajority, c.noMajority(c.start, c.end))
+	}
+	for _, d := range f.Outages {
+		if d.Scope == results.OfMember {
+			continue
+		}
+		from, to := c.start+time.Duration(1e9*d.From), c.start+time.Duration(1e9*d.To())
+		if len(d.Others) > 0 && !c.s.Outages.LocalReads {
+			c.about(fmt.Sprintf("the time without a majority from %v s on", d.From), d.NoMajority, c.noMajority(from, to))
+		}
+		for _, m := range d.Already {
+			was := slices.ContainsFunc(down[m], func(a away) bool { return a.from < from && from < a.to })
+			c.same(fmt.Sprintf("%s is down already at %v s", m, d.From), true, was)
+		}
+		if !d.Possibly {
+			c.total(f, d)
+		}
+	}
+}
+
+// total holds the listed outages of the same operations, and the unlisted ones, against all that these had.
+func (c *recount) total(f results.Findings, d results.Downtime) {
+	n, ms := d.Unlisted, d.UnlistedFor
+	for _, o := range f.Outages {
+		if o.Scope == d.Scope && o.Of == d.Of && o.Kind == d.Kind && !o.Possibly {
+			n, ms = n+1, ms+o.Length
+		}
+	}
+	all := c.certain(func(o *history.Op) bool {
+		return (d.Of == "" || c.belongs(o, d.Of)) && (d.Kind == "" || d.Kind == servedAs(o).String()+"s")
+	})
+	c.same(fmt.Sprintf("the number of outages of %s %s %s", d.Scope, d.Of, d.Kind), n, len(all))
+	c.about(fmt.Sprintf("all outages of %s %s %s", d.Scope, d.Of, d.Kind), ms, together(all))
+}
+
+// about is for sums of rounded milliseconds.
+func (c *recount) about(what string, got, want float64) {
+	if got < want-0.1 || got > want+0.1 {
+		c.is(what, got, want)
+	}
+}
+
+// certain returns the outages of the operations.
+func (c *recount) certain(wanted func(*history.Op) bool) []away {
+	all, _ := c.felt(wanted)
+	return slices.DeleteFunc(all, func(a away) bool { return !a.outage })
+}
+
+func together(all []away) (ms float64) {
+	for _, a := range all {
+		ms += millis(a.length())
+	}
+	return ms
+}
+
+// noMajority returns for how many milliseconds of the time no member ran that exchanged packets with a majority that ran.
+func (c *recount) noMajority(from, to time.Duration) (ms float64) {
+	changes := slices.DeleteFunc(slices.Clone(c.h.Events), func(e history.Event) bool {
+		return !e.Exited() && !slices.Contains([]history.EventKind{history.Up, history.Held, history.Released, history.Degraded, history.Restored}, e.Kind)
+	})
+	for i, e := range changes {
+		next := to
+		if i+1 < len(changes) {
+			next = min(to, changes[i+1].At)
+		}
+		if part := next - max(from, e.At); part > 0 && !hasMajority(c.info.NodesIn(c.h), changes[:i+1]) {
+			ms += millis(part)
+		}
+	}
+	return ms
+}
+
+func hasMajority(members []string, past []history.Event) bool {
+	sign := map[history.EventKind]int{history.Held: 1, history.Degraded: 1, history.Released: -1, history.Restored: -1}
+	talk := func(a, b string) bool {
+		broken, exited := 0, map[string]bool{}
+		for _, e := range past {
+			switch {
+			case e.Subject != a && e.Subject != b:
+			case e.State == history.Dead || e.State == history.Paused:
+				broken += sign[e.Kind]
+			case e.Exited() || e.Kind == history.Up:
+				exited[e.Subject] = e.Exited()
+			}
+			for _, l := range e.Overlay {
+				if l.Cut && (l.From == a && l.To == b || l.From == b && l.To == a) {
+					broken += sign[e.Kind]
+				}
+			}
+		}
+		return broken <= 0 && !exited[a] && !exited[b]
+	}
+	return slices.ContainsFunc(members, func(a string) bool {
+		return 2*len(slices.DeleteFunc(slices.Clone(members), func(b string) bool { return !talk(a, b) })) > len(members)
+	})
+}

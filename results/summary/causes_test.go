@@ -1,0 +1,108 @@
+package summary_test
+
+import (
+	"testing"
+
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/summary"
+)
+
+// overlapping returns a run with seven faults, of which the third kills the leader at 10 s.
+func overlapping(outages ...results.Downtime) results.Summary {
+	s := told()
+	strike := func(fault string, at float64, did *results.Deed, troubled ...string) results.Strike {
+		return results.Strike{Fault: fault, Acted: &at, Struck: &at, Healed: new(at + 5), Did: did, Troubled: troubled}
+	}
+	s.Strikes = []results.Strike{
+		strike("lossy", 7, nil), strike("full-disk", 8, nil, "n2"), s.Strikes[0],
+		strike("pause", 12, &results.Deed{Did: results.Paused, Hosts: []string{"n3"}}),
+		strike("chained", 13, &results.Deed{Did: results.Partitioned, Hosts: []string{"n2"}, From: []string{"n3"}}),
+		strike("one-way", 14, nil), strike("slow-link", 15, nil),
+	}
+	s.Leaders.List = append(s.Leaders.List, results.Leadership{At: 11.5, Node: "n3", Term: 3})
+	s.Findings.Outages = outages
+	return s
+}
+
+// TestSentencesOnOverlappingFaults has a plain expectation for each sentence on what else was wrong.
+func TestSentencesOnOverlappingFaults(t *testing.T) {
+	const killed = "Down for 9.00 s after the leader (n1) was killed (fault 3 of 7)."
+	type outage = results.Downtime
+	with := func(d outage) outage {
+		d.Scope, d.From, d.Length, d.Strike = results.OfAll, 10, 9000, new(2)
+		return d
+	}
+	one, early := with(outage{Others: []int{0}}), outage{Scope: results.OfAll, From: 7, Length: 1000, Strike: new(0)}
+	last := outage{Scope: results.OfAll, From: 29, Length: 1000, Strike: new(6), Lasted: true}
+	reads := outage{Scope: results.OfAll, Kind: "reads", From: 22, Length: 800, Strike: new(6), Unlisted: 1, UnlistedFor: 9000}
+	longer := reads
+	longer.From, longer.Length = 6.5, 2000
+	const lossy = " When it began, fault 1 (lossy) was in force."
+
+	for want, given := range map[string][]outage{
+		killed + lossy: {one},
+		killed + " When it began, n2 was already down.": {with(outage{Already: []string{"n2"}})},
+		killed + " When it began, n2 and n3 were already down, and faults 1 (lossy) and 2 (full-disk on n2) were in force.": {
+			with(outage{Already: []string{"n2", "n3"}, Others: []int{0, 1}})},
+		killed + " During it, faults 4 (the leader n3 paused) and 5 (n2 partitioned from n3) began, and there was no majority for 7.00 s.": {
+			with(outage{Others: []int{3, 4}, HitLeader: new(3), NoMajority: 7000})},
+		killed + " During it, fault 6 (one-way on the leader) began.": {with(outage{Others: []int{5}, HitLeader: new(5), NoMajority: 400})},
+		killed + " During it, 4 other faults began, among them fault 4 (n3 paused).": {
+			with(outage{Others: []int{3, 4, 5, 6}, TookMajority: []int{3}})},
+		"Down for 9.00 s after n1 was restarted (fault 3 of 7). When it began, n1 was still down.": {
+			{Scope: results.OfAll, From: 20, Length: 9000, Strike: new(2), Heal: true, Already: []string{"n1"}}},
+		"Down 3 times, for 11.0 s in all, and still down when the load ended. " +
+			"The longest outage (9.00 s) began at 10.0 s, after the leader (n1) was killed (fault 3 of 7)." + lossy: {one, early, last},
+		killed + lossy + " Reads were also down for 800 ms from 22.0 s on.": {one, reads},
+		"Down twice, for 10.0 s in all. The longest outage (9.00 s) began at 10.0 s, after the leader (n1) was killed (fault 3 of 7)." +
+			lossy + " Reads were down for 2.00 s from 6.5 s on.": {one, longer, early},
+		"Reads were down twice, for 9.50 s in all. The longest outage (9.00 s) began at 10.0 s, after the leader (n1) was killed (fault 3 of 7).": {
+			with(outage{Kind: "reads", Unlisted: 1, UnlistedFor: 500})},
+		killed + lossy + " Only at 24.0 s did n1 serve again, 4.00 s after its last fault had ended.": {
+			one, {Scope: results.OfMember, Of: "n1", From: 10, Length: 14000, Strike: new(2), Others: []int{0}, Kept: true, After: 4000}},
+	} {
+		if got := summary.Sentences(overlapping(given...)); got != want {
+			t.Errorf("\n got %s\nwant %s", got, want)
+		}
+	}
+
+	s := overlapping(one)
+	s.Findings.Members = []results.MemberDown{{Member: "n2", Length: 21000, Lasted: true}, {Member: "n1", Length: 12000}}
+	for local, served := range map[bool]string{false: "served nobody", true: "took no writes"} {
+		s.Outages.LocalReads = local
+		want := killed + lossy + " In all, n2 " + served + " for 21.0 s and n1 for 12.0 s; n2 was still down when the load ended."
+		if got := summary.Sentences(s); got != want {
+			t.Errorf("\n got %s\nwant %s", got, want)
+		}
+	}
+}
+
+func TestFaultsOfAListedOutage(t *testing.T) {
+	for want, d := range map[string]results.Downtime{
+		"":                         {},
+		"after fault 3":            {Strike: new(2)},
+		"during fault 3":           {Strike: new(2), Late: 2000},
+		"after the end of fault 3": {Strike: new(2), Heal: true},
+		"overlaps fault 5":         {Strike: new(2), Heal: true, Others: []int{4}},
+		"overlaps faults 2 and 3":  {Strike: new(2), Others: []int{1}},
+		"overlaps faults 1, 3 to 5 and 7; no majority for 2.00 s": {Strike: new(2), Others: []int{0, 3, 4, 6}, NoMajority: 2000},
+	} {
+		if got := summary.Faults(overlapping(), d); got != want {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}
+
+// A fault is said to have kept a member from serving only for as long as it did.
+func TestWhenAMemberWasKeptAway(t *testing.T) {
+	for want, kept := range map[string][2]float64{
+		"; a fault kept it from serving":                     {9900, 100},
+		"; a fault kept it from serving until 18.00 s":       {8000, 2000},
+		"; stopped or without a majority for 6.00 s of that": {6000, 2000}, // with a wait between two faults
+	} {
+		d := results.Downtime{Scope: results.OfMember, From: 10, Length: 10000, Kept: true, KeptFor: kept[0], After: kept[1]}
+		if got := summary.When(d); got != "from 10.00 to 20.00 s"+want {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}

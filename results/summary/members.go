@@ -1,0 +1,137 @@
+package summary
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// members returns clauses on the outages of single members, beside those of the load.
+func members(s results.Summary, load []results.Downtime) []string {
+	if slices.ContainsFunc(s.Findings.Outages, crowded) {
+		return []string{allMembers(s), lateReturn(s, load)}
+	}
+	if through, late := throughMember(s, load), lateReturn(s, load); through+late != "" {
+		return []string{through, late}
+	}
+	return []string{keptAway(s, load)}
+}
+
+// mostMembers is how many members a clause names.
+const mostMembers = 5
+
+// allMembers says how long each member was down. Where faults overlap, nobody can tell which outage is worth a word.
+func allMembers(s results.Summary) string {
+	all := s.Findings.Members
+	verb := " served nobody"
+	if s.Outages.LocalReads {
+		verb = " took no writes"
+	}
+	var each, lasted []string
+	for i, m := range all {
+		if i < mostMembers {
+			each, verb = append(each, m.Member+verb+" for "+amount.Length(m.Length)), ""
+		}
+		if m.Lasted {
+			lasted = append(lasted, m.Member)
+		}
+	}
+	if len(all) == 0 {
+		return ""
+	} else if len(all) > mostMembers {
+		each = append(each, fmt.Sprintf("%d more for less", len(all)-mostMembers))
+	}
+	say := "in all, " + list(each, "")
+	if slices.SortFunc(lasted, link.CompareHosts); len(lasted) > 0 {
+		say += "; " + list(lasted, "") + be(len(lasted)) + "still down when the load ended"
+	}
+	return say
+}
+
+// keptAway names the member that faults kept away for the longest, where nothing else says whom they hit.
+func keptAway(s results.Summary, load []results.Downtime) string {
+	if g := s.Findings.Gap; len(load) > 0 || g == nil || g.Strike != nil {
+		return ""
+	}
+	var most []results.Downtime
+	for _, d := range s.Findings.Outages {
+		if all := alike(s.Findings.Outages, d); d.Kept && length(all) > length(most) {
+			most = all
+		}
+	}
+	if length(most) < goneFor {
+		return ""
+	}
+	return lower(whose(s, most[0])) + howLong(most) + untilEnd(most)
+}
+
+// throughMember names the member that was away for longer than any part of the load, though no fault kept it from
+// serving for most of that.
+func throughMember(s results.Summary, load []results.Downtime) string {
+	for _, d := range s.Findings.Outages {
+		longer := len(load) == 0 || d.Length >= load[0].Length/results.AsGood+goneFor
+		if d.Scope == results.OfMember && !d.Kept && !d.Possibly && longer {
+			why := cause(s, d)
+			onlyFault := d.Strike != nil && d.Defragmenting == "" && len(Acted(s)) == 1
+			if onlyFault || len(load) > 0 && why == cause(s, load[0]) {
+				why = "" // it has been said
+			}
+			all := slices.DeleteFunc(alike(s.Findings.Outages, d), func(d results.Downtime) bool { return d.Kept })
+			if len(all)+d.Unlisted > 1 && why != "" {
+				why = "," + why
+			}
+			say := lower(whose(s, d)) + howLong(all) + unasked(d) + why + untilEnd(all)
+			if kept := length(alike(s.Findings.Outages, d)) - length(all); kept >= goneFor {
+				say += ", and for " + amount.Length(kept) + " more when a fault kept it away"
+			}
+			return say
+		}
+	}
+	return ""
+}
+
+// slowReturn is from how many milliseconds on it is worth a word that a member stayed down after its fault; a third
+// of that, if it was still down when the load ended.
+const slowReturn = 3000
+
+// lastBack returns the outage of the member that stayed down the longest after its fault had ended, while clients were
+// served; false where none did for long.
+func lastBack(s results.Summary, load []results.Downtime) (last results.Downtime, late bool) {
+	for _, d := range s.Findings.Outages {
+		alone := !slices.ContainsFunc(load, func(w results.Downtime) bool {
+			return w.Scope == results.OfAll && w.From < d.To() && d.To() < w.To()+goneFor/1e3
+		})
+		if alone && !d.Possibly && d.After > last.After {
+			last = d
+		}
+	}
+	return last, last.After >= slowReturn || last.Lasted && last.After >= slowReturn/3
+}
+
+// lateReturn names that member.
+func lateReturn(s results.Summary, load []results.Downtime) string {
+	last, late := lastBack(s, load)
+	switch {
+	case !late || last.Lasted && crowded(last): // allMembers says so
+		return ""
+	case crowded(last):
+		return fmt.Sprintf("only at %.1f s did %s serve again, %s after its last fault had ended", last.To(), last.Of,
+			amount.Length(last.After)) + unasked(last)
+	}
+	when := "until "
+	if last.Lasted {
+		when = "when the load ended, "
+	}
+	return lower(whose(s, last)) + " " + when + amount.Length(last.After) + " after its fault had ended" + unasked(last)
+}
+
+// unasked returns a clause if the member may have served sooner than it was seen to.
+func unasked(d results.Downtime) string {
+	if d.Unasked == 0 {
+		return ""
+	}
+	return " (or up to " + amount.Length(d.Unasked) + " less, in which nobody asked it)"
+}
