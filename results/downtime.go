@@ -54,6 +54,9 @@ type Downtime struct {
 	Lone float64 `json:"lone_ms,omitempty"`
 	// Unasked is as in Absence: the member may have served that much sooner.
 	Unasked float64 `json:"unasked_ms,omitempty"`
+	// Unseen and Unable are as in Absence: the member may have been down that much longer, and could not serve for so long.
+	Unseen float64 `json:"unseen_ms,omitempty"`
+	Unable float64 `json:"unable_ms,omitempty"`
 	// Unlisted is how many more outages the same operations had as parts of wider ones, and UnlistedFor how long those
 	// lasted together.
 	Unlisted    int     `json:"unlisted,omitempty"`

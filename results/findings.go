@@ -64,6 +64,10 @@ type MemberDown struct {
 	Member string  `json:"member"`
 	Length float64 `json:"length_ms"`
 	Lasted bool    `json:"lasted,omitempty"` // it was down when the load ended
+	// Possibly is how much longer it may have been down, when it was asked too seldom to be sure.
+	Possibly float64 `json:"possibly_ms,omitempty"`
+	// Reads is how long it answered no reads, where members answer those alone and Length is of writes.
+	Reads float64 `json:"reads_ms,omitempty"`
 }
 
 // LostWrites is what became of acknowledged writes.

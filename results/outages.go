@@ -83,6 +83,10 @@ type Absence struct {
 	After float64 `json:"after_fault_ms,omitempty"`
 	// Unasked is for how long, at its end, nobody asked the member; 0 below a second.
 	Unasked float64 `json:"unasked_ms,omitempty"`
+	// Unseen is for how long before and after it nobody asked the member, and only its status showed that it ran.
+	Unseen float64 `json:"unseen_ms,omitempty"`
+	// Unable is for how long of it the member did not run or had no majority, also where processes had exited.
+	Unable float64 `json:"unable_ms,omitempty"`
 }
 
 // An Exit is the end of a member's process under a fault that accounts for it, such as a full disk. It violates nothing.

@@ -112,7 +112,7 @@ type Strike struct {
 	Felled *float64 `json:"exit_s,omitempty"`
 	// Clock: it only set a clock.
 	Clock bool `json:"clock,omitempty"`
-	// Redundant: it only cut paths that other strikes cut from before it until after it.
+	// Redundant: it only acted on paths that were cut, or of stopped members, from before it until after it.
 	Redundant bool `json:"redundant,omitempty"`
 	// TookMajority: a majority ran and was connected before it, and none after.
 	TookMajority bool `json:"took_majority,omitempty"`

@@ -199,14 +199,14 @@ func (q questions) narrowed(s Stretch, failed []failure, down [][2]time.Duration
 			first = maybe[0].due
 		}
 		if first-s.From > unasked {
-			s.From = first
+			s.From, s.Unseen = first, first-s.From
 		}
 	}
 	if after := q.others.between(up, s.To); len(after) > 0 {
 		s.To, s.Open = instant(after[0]), false
 	}
 	if up > last && up < s.To && len(q.due.between(up, min(up+unasked, s.To))) == 0 {
-		s.To, s.Open = up, false
+		s.To, s.Open, s.Unseen = up, false, s.Unseen+s.To-up
 	}
 	asked := s.To
 	if next := q.due.between(up, s.To); len(next) > 0 {

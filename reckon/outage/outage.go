@@ -53,6 +53,8 @@ type Stretch struct {
 	// Unasked is for how long a member that had its status back was asked nothing, before the operation that ended the
 	// stretch; 0 below a second.
 	Unasked time.Duration
+	// Unseen is how much longer a member's stretch would be if its status did not count as an answer while nobody asks it.
+	Unseen time.Duration
 	// Due and Acked count operations that became due, and acknowledgements, until the last new height.
 	Due, Acked int
 	// Open: the load ended before service came back, so how long it would have lasted is not known.

@@ -100,7 +100,7 @@ func unnamed(s results.Summary, p part, wider []results.Downtime) (all []results
 				if d.Kept = a.Kept > d.Length/2; d.Kept {
 					d.After = a.After
 				}
-				d.KeptFor, d.Unasked = a.Kept, a.Unasked
+				d.KeptFor, d.Unasked, d.Unseen, d.Unable = a.Kept, a.Unasked, a.Unseen, a.Unable
 				known.Strikes, began = until(s.Strikes, d.Of, a.Failed), a.Failed
 			}
 		}

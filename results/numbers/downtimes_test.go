@@ -160,6 +160,7 @@ func TestCutsThatCauseNothing(t *testing.T) {
 	add(10*s, history.NewExited("n3", errors.New("no space left")))
 	add(10*s+90*ms, history.NewDegraded(2, cut, ""), struck(2))
 	add(12*s, history.NewDegraded(3, cut, ""), struck(3))
+	add(16*s, history.NewUp("n2"), history.NewUp("n3"))
 	add(end, history.NewPhase("drain"))
 	for due := time.Duration(0); due < end; due += 10 * ms {
 		o := history.Op{Client: "c1", Outcome: history.OK, Due: due, Call: due, Return: due + ms}
@@ -467,6 +468,24 @@ func TestReturnCountsFromTheLastFault(t *testing.T) {
 		))
 		if len(got) != 1 || got[0].After < want || got[0].After > want+50 {
 			t.Errorf("the disk of %s: %+v, want it back after %v ms", disk, got, want)
+		}
+	}
+}
+
+// A lossy link to a member causes nothing as long as that is dead.
+func TestLinkOfAStoppedMember(t *testing.T) {
+	const s = time.Second
+	lossy := []history.Layer{{From: "n1", To: "n3", Shape: "loss 30%"}}
+	for restarted, want := range map[time.Duration]bool{20 * s: true, 13 * s: false} {
+		events := []history.Event{
+			history.NewHeld(0, "n3", history.Dead).When(10 * s), history.NewStruck(history.Injection{}).When(10 * s),
+			history.NewDegraded(1, lossy, "").When(12 * s), history.NewStruck(history.Injection{Strike: 1}).When(12 * s),
+			history.NewRestored(1, lossy, "").When(15 * s), history.NewHealed(1, "").When(15 * s),
+			history.NewReleased(0, "n3", history.Dead).When(restarted), history.NewHealed(0, "").When(restarted),
+		}
+		slices.SortStableFunc(events, func(a, b history.Event) int { return int(a.At - b.At) })
+		if got := served(func(*history.Op) {}, events...).Strikes[1].Redundant; got != want {
+			t.Errorf("restarted at %v: redundant is %v", restarted, got)
 		}
 	}
 }

@@ -21,7 +21,29 @@ type force struct {
 	leader           string
 
 	strikes map[int]*effect
-	away    map[string][]Span // by member: when it was kept from a majority
+	away    timeline // when each member was kept from a majority
+	out     timeline // the same, but members that exited do not count as running
+}
+
+// A timeline has, by member, the times in which it lacked something; the last one may end never.
+type timeline map[string][]Span
+
+func (t timeline) note(member string, has bool, at time.Duration) {
+	last := len(t[member]) - 1
+	switch lacked := last >= 0 && t[member][last].To == outage.Never; {
+	case !has && !lacked:
+		t[member] = append(t[member], Span{at, outage.Never})
+	case has && lacked:
+		t[member][last].To = at
+	}
+}
+
+// within returns for how long of the span the member lacked it.
+func (t timeline) within(member string, from, to time.Duration) (total time.Duration) {
+	for _, s := range t[member] {
+		total += max(0, min(s.To, to)-max(s.From, from))
+	}
+	return total
 }
 
 // anybody stands for all members together, in force.away.
@@ -36,7 +58,8 @@ type effect struct {
 	harmedLeader bool // its disk or process; a wrong clock stops nobody
 	tookMajority bool
 	felled       time.Duration // when a member that it harmed exited, and left no majority or no leader; 0: never
-	redundant    bool          // it only cut paths that other strikes cut from before it until after it
+	redundant    bool          // it only acted on paths that were cut, or of stopped members, from before it until after it
+	unused       [][2]string   // those paths of stopped members
 	restarted    string        // the member that it started again, so as to act on its process
 	troubled     []string      // members that it harmed without stopping them
 	could        []string      // members that could serve a client when its heal began
@@ -47,16 +70,20 @@ type effect struct {
 func (r *Reading) forces() *force {
 	f := &force{
 		members: r.Info.NodesIn(r.H), clients: r.Info.ClientsIn(r.H), held: map[string]int{}, cut: map[[2]string]int{}, impaired: map[[2]string]int{},
-		strikes: map[int]*effect{}, away: map[string][]Span{}, exited: map[string]bool{},
+		strikes: map[int]*effect{}, away: timeline{}, out: timeline{}, exited: map[string]bool{},
 	}
-	since, ended := map[string]time.Duration{}, map[string]time.Duration{}
-	note := func(member string, with bool, at time.Duration) {
-		switch from, gone := since[member]; {
-		case !with && !gone:
-			since[member] = at
-		case with && gone:
-			f.away[member] = append(f.away[member], Span{from, at})
-			delete(since, member)
+	ended := map[string]time.Duration{}
+	note := func(at time.Duration) {
+		running := f.withExits()
+		for _, m := range f.members {
+			f.away.note(m, f.majority(m), at)
+			f.out.note(m, running.majority(m) || r.Info.LocalReads && running.held[m] == 0, at) // such a store needs none
+		}
+		f.away.note(anybody, f.anyMajority(), at)
+		for _, k := range f.strikes {
+			if !k.healing && slices.ContainsFunc(k.unused, func(p [2]string) bool { return running.held[p[0]]+running.held[p[1]] == 0 }) {
+				k.redundant = false
+			}
 		}
 	}
 	for _, e := range r.H.Events {
@@ -66,7 +93,7 @@ func (r *Reading) forces() *force {
 			if f.exited[e.Subject] = e.Exited(); e.Exited() && whole && (!f.anyMajority() || e.Subject == f.leader) {
 				f.fell(e)
 			}
-			note(anybody, f.anyMajority(), e.At)
+			note(e.At)
 		}
 		switch {
 		case e.Kind == history.Leads:
@@ -98,13 +125,7 @@ func (r *Reading) forces() *force {
 		if whole && !f.anyMajority() {
 			f.strikes[i].tookMajority = true
 		}
-		for _, m := range f.members {
-			note(m, f.majority(m), e.At)
-		}
-		note(anybody, f.anyMajority(), e.At)
-	}
-	for m, from := range since {
-		f.away[m] = append(f.away[m], Span{from, outage.Never})
+		note(e.At)
 	}
 	return f
 }
@@ -146,9 +167,12 @@ func (f *force) apply(e history.Event, of *effect) {
 	case history.Degraded, history.Restored:
 		of.redundant = of.redundant || !of.something && len(e.Overlay) > 0
 		of.something, of.empty = of.something || len(e.Overlay) > 0, of.empty || len(e.Overlay) == 0
+		stopped := f.withExits().held
 		for _, l := range e.Overlay {
 			path := [2]string{l.From, l.To}
-			of.redundant = of.redundant && min(f.cut[path], f.cut[path]+by) > 0
+			if min(f.cut[path], f.cut[path]+by) <= 0 {
+				of.redundant, of.unused = of.redundant && stopped[l.From]+stopped[l.To] > 0, append(of.unused, path)
+			}
 			f.impaired[path] = max(0, f.impaired[path]+by)
 			if l.Cut {
 				f.cut[path] = max(0, f.cut[path]+by)
@@ -163,6 +187,11 @@ func (f *force) majority(member string) bool { return f.reaches(member, f.cut) }
 // anyMajority reports whether some member has a majority without those that exited. For a member's own outage these
 // count as running: an exit is the store's doing.
 func (f *force) anyMajority() bool {
+	return slices.ContainsFunc(f.members, f.withExits().majority)
+}
+
+// withExits returns the state as if members that exited had been killed.
+func (f *force) withExits() *force {
 	g := *f
 	g.held = maps.Clone(f.held)
 	for m, gone := range f.exited {
@@ -170,7 +199,7 @@ func (f *force) anyMajority() bool {
 			g.held[m]++
 		}
 	}
-	return slices.ContainsFunc(g.members, g.majority)
+	return &g
 }
 
 func (f *force) reaches(member string, broken map[[2]string]int) bool {
@@ -196,14 +225,6 @@ func (f *force) couldServe() (able []string) {
 		}
 	}
 	return able
-}
-
-// keptAway returns for how long of the span the member was kept from a majority.
-func (f *force) keptAway(member string, from, to time.Duration) (total time.Duration) {
-	for _, s := range f.away[member] {
-		total += max(0, min(s.To, to)-max(s.From, from))
-	}
-	return total
 }
 
 // freeFor returns how long before the end of the span the member was last kept from a majority; 0 where it never was in

@@ -57,20 +57,21 @@ func hitLeader(s results.Summary, d results.Downtime) (harmed *int) {
 const telling = 0.5
 
 // alreadyDown returns the members that had failed before the fault of an outage of clients acted, and had not come back
-// when the outage began.
+// when the outage began. If that was long after the fault, it is all that had failed by then.
 func alreadyDown(s results.Summary, d results.Downtime) (members []string) {
-	if d.Scope == results.OfMember || d.Strike == nil || d.Kind == "reads" && s.Outages.LocalReads {
+	if d.Scope == results.OfMember || d.Strike == nil {
 		return nil
 	}
 	since := d.From
-	if !d.Heal {
+	if !d.Heal && (d.Late == 0 || len(d.Others) == 0) {
 		since = min(since, *s.Strikes[*d.Strike].Acted)
 	}
+	during := func(at [2]float64) bool { return at[0] < since && at[1] > d.From+underWay }
 	for _, m := range s.Outages.Members {
-		for i, at := range m.Outages { // which come first among the absences
-			if i < len(m.Absences) && m.Absences[i].Failed < since-underWay && at[0] < since && at[1] > d.From+underWay {
-				members = append(members, m.Name)
-			}
+		i := slices.IndexFunc(m.Outages, during) // outages come first among the absences
+		reads := d.Kind != "reads" || m.Reads != nil && slices.ContainsFunc(m.Reads.Outages, during)
+		if reads && i >= 0 && i < len(m.Absences) && m.Absences[i].Failed < since {
+			members = append(members, m.Name)
 		}
 	}
 	return members

@@ -88,7 +88,7 @@ func (r *Reading) outages(s *shares, service outage.Parts) results.Outages {
 	out.Clients, out.Members, out.Regions = r.parts(s.clients, service.Clients), r.parts(s.members, service.Members), r.parts(s.regions, service.Regions)
 	for i := range out.Members {
 		m := &out.Members[i]
-		m.Kept = Millis(r.force.keptAway(m.Name, r.at(m.At[0]), r.at(m.At[1])))
+		m.Kept = Millis(r.force.away.within(m.Name, r.at(m.At[0]), r.at(m.At[1])))
 		if at := slices.IndexFunc(service.Members, func(p outage.Part) bool { return p.Name == m.Name }); at >= 0 {
 			m.Absences = r.absences(service.Members[at])
 		}
@@ -110,8 +110,8 @@ func (r *Reading) absences(member outage.Part) (all []results.Absence) {
 	for _, o := range slices.Concat(member.Outages, member.Possible) {
 		all = append(all, results.Absence{
 			From: r.Since(o.From), Failed: r.Since(o.Failed),
-			Kept: Millis(r.force.keptAway(member.Name, o.From, o.To)), After: Millis(r.force.freeFor(member.Name, o.From, o.To)),
-			Unasked: Millis(o.Unasked),
+			Kept: Millis(r.force.away.within(member.Name, o.From, o.To)), After: Millis(r.force.freeFor(member.Name, o.From, o.To)),
+			Unasked: Millis(o.Unasked), Unseen: Millis(o.Unseen), Unable: Millis(r.force.out.within(member.Name, o.From, o.To)),
 		})
 	}
 	return all

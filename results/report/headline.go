@@ -113,7 +113,7 @@ func outageTiles(s results.Summary) (t []tile) {
 		if slices.ContainsFunc(t, func(has tile) bool { return has.Name == name }) || d.Possibly {
 			continue
 		}
-		if t = append(t, tile{name, amount.Length(d.Length), summary.When(d)}); len(t) == 2 {
+		if t = append(t, tile{name, amount.Length(d.Length), summary.When(s, d)}); len(t) == 2 {
 			break
 		}
 	}

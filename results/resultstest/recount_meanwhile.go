@@ -19,17 +19,25 @@ func (c *recount) circumstances(f results.Findings) {
 		if i := slices.IndexFunc(f.Members, func(d results.MemberDown) bool { return d.Member == m.Name }); i >= 0 {
 			said = f.Members[i]
 		}
-		c.about("all outages of "+m.Name, said.Length, together(down[m.Name]))
-		c.same(m.Name+" is down at the end", said.Lasted, slices.ContainsFunc(down[m.Name], func(a away) bool { return a.to >= c.end }))
+		shared, maybe := c.uncertain(c.servedTo(m.Name))
+		sure := slices.Concat(down[m.Name], shared)
+		c.about("all outages of "+m.Name, said.Length, together(sure))
+		c.about("how much longer "+m.Name+" may have been down", said.Possibly, maybe)
+		if c.s.Outages.LocalReads {
+			reads := c.certain(func(o *history.Op) bool { return c.belongs(o, m.Name) && servedAs(o) == history.Read })
+			c.about("all outages of reads through "+m.Name, said.Reads, together(reads))
+		}
+		c.same(m.Name+" is down at the end", said.Lasted, slices.ContainsFunc(sure, func(a away) bool { return a.to >= c.end }))
 	}
 	if g := f.Gap; g != nil && !c.s.Outages.LocalReads {
 		c.about("the time without a majority", g.NoMajority, c.noMajority(c.start, c.end))
 	}
 	for _, d := range f.Outages {
+		from, to := c.start+time.Duration(1e9*d.From), c.start+time.Duration(1e9*d.To())
 		if d.Scope == results.OfMember {
+			c.about(fmt.Sprintf("the time in which %s could not serve from %v s on", d.Of, d.From), d.Unable, c.noMajority(from, to, d.Of))
 			continue
 		}
-		from, to := c.start+time.Duration(1e9*d.From), c.start+time.Duration(1e9*d.To())
 		if len(d.Others) > 0 && !c.s.Outages.LocalReads {
 			c.about(fmt.Sprintf("the time without a majority from %v s on", d.From), d.NoMajority, c.noMajority(from, to))
 		}
@@ -71,6 +79,28 @@ func (c *recount) certain(wanted func(*history.Op) bool) []away {
 	return slices.DeleteFunc(all, func(a away) bool { return !a.outage })
 }
 
+// uncertain returns the parts of a member's possible outages in which all clients had one, and for how many milliseconds
+// more it may have been down.
+func (c *recount) uncertain(wanted func(*history.Op) bool) (shared []away, ms float64) {
+	all, _ := c.felt(wanted)
+	everybody := c.certain(c.served)
+	for _, a := range all {
+		if a.possibly || a.outage {
+			ms += millis(a.unseen)
+		}
+		if !a.possibly {
+			continue
+		}
+		ms += millis(a.length())
+		for _, b := range everybody {
+			if b.from < a.to && a.from < b.to {
+				shared = append(shared, away{from: max(a.from, b.from), to: min(a.to, b.to)})
+			}
+		}
+	}
+	return shared, ms - together(shared)
+}
+
 func together(all []away) (ms float64) {
 	for _, a := range all {
 		ms += millis(a.length())
@@ -78,8 +108,15 @@ func together(all []away) (ms float64) {
 	return ms
 }
 
-// noMajority returns for how many milliseconds of the time no member ran that exchanged packets with a majority that ran.
-func (c *recount) noMajority(from, to time.Duration) (ms float64) {
+// noMajority returns for how many milliseconds of the time no member ran that exchanged packets with a majority that ran;
+// none of those named, if any is. Where members answer reads alone, each is its own majority.
+func (c *recount) noMajority(from, to time.Duration, some ...string) (ms float64) {
+	members := c.info.NodesIn(c.h)
+	if len(some) == 0 {
+		some = members
+	} else if c.info.LocalReads {
+		members = some
+	}
 	changes := slices.DeleteFunc(slices.Clone(c.h.Events), func(e history.Event) bool {
 		return !e.Exited() && !slices.Contains([]history.EventKind{history.Up, history.Held, history.Released, history.Degraded, history.Restored}, e.Kind)
 	})
@@ -88,14 +125,14 @@ func (c *recount) noMajority(from, to time.Duration) (ms float64) {
 		if i+1 < len(changes) {
 			next = min(to, changes[i+1].At)
 		}
-		if part := next - max(from, e.At); part > 0 && !hasMajority(c.info.NodesIn(c.h), changes[:i+1]) {
+		if part := next - max(from, e.At); part > 0 && !hasMajority(some, members, changes[:i+1]) {
 			ms += millis(part)
 		}
 	}
 	return ms
 }
 
-func hasMajority(members []string, past []history.Event) bool {
+func hasMajority(some, members []string, past []history.Event) bool {
 	sign := map[history.EventKind]int{history.Held: 1, history.Degraded: 1, history.Released: -1, history.Restored: -1}
 	talk := func(a, b string) bool {
 		broken, exited := 0, map[string]bool{}
@@ -115,7 +152,7 @@ func hasMajority(members []string, past []history.Event) bool {
 		}
 		return broken <= 0 && !exited[a] && !exited[b]
 	}
-	return slices.ContainsFunc(members, func(a string) bool {
+	return slices.ContainsFunc(some, func(a string) bool {
 		return 2*len(slices.DeleteFunc(slices.Clone(members), func(b string) bool { return !talk(a, b) })) > len(members)
 	})
 }

@@ -147,6 +147,7 @@ func (m *questioned) fails(a *away, due []*history.Op, floor time.Duration) bool
 			first = min(first, at)
 		}
 	}
+	whole := a.length()
 	if a.from < first-time.Second {
 		a.from = first
 	}
@@ -154,6 +155,7 @@ func (m *questioned) fails(a *away, due []*history.Op, floor time.Duration) bool
 	if back > last && back < a.to && !asked {
 		a.to, a.open = back, false
 	}
+	a.unseen = whole - a.length()
 	sick = slices.ContainsFunc(m.sick, func(s away) bool { return s.from < a.to && s.to > a.from })
 	if a.length() >= floor {
 		a.outage = failed >= 3 && a.length() >= m.ten || sick

@@ -16,6 +16,8 @@ func cause(s results.Summary, d results.Downtime) string {
 	say, dated := onset(s, d)
 	if d.Strike == nil && d.Typed == nil && dated && s.FaultFrom != nil && d.To() > *s.FaultFrom {
 		return from(d) + " (it began " + say + ")"
+	} else if say == "" {
+		return from(d)
 	} else if dated {
 		return from(d) + ", " + say
 	}
@@ -24,7 +26,8 @@ func cause(s results.Summary, d results.Downtime) string {
 
 func from(d results.Downtime) string { return fmt.Sprintf(" from %.1f s on", d.From) }
 
-// onset says after what the outage began, and reports whether that leaves open when.
+// onset says after what the outage began, and reports whether that leaves open when. It says nothing where no fault
+// stands out.
 func onset(s results.Summary, d results.Downtime) (say string, dated bool) {
 	switch {
 	case d.Typed != nil:
@@ -36,6 +39,8 @@ func onset(s results.Summary, d results.Downtime) (say string, dated bool) {
 		return "without any " + known(&s) + "fault", true
 	case d.Strike == nil:
 		return "before any " + known(&s) + "fault", true
+	case amid(d):
+		return "", true
 	case d.Heal && s.Strikes[*d.Strike].Healed != nil && *s.Strikes[*d.Strike].Healed-d.From >= 0.1:
 		return "just before " + ended(s, *d.Strike), true // with an operation that was under way then
 	case d.Heal:
@@ -73,16 +78,34 @@ func sameCause(a, b results.Downtime) bool {
 // crowded reports whether the outage's fault was not all that was wrong, so that it alone need not explain it.
 func crowded(d results.Downtime) bool { return len(d.Others) > 0 }
 
+// early reports whether the outage visibly began before its fault acted.
+func early(s results.Summary, d results.Downtime) bool {
+	return d.Strike != nil && d.Typed == nil && d.Defragmenting == "" && *s.Strikes[*d.Strike].Acted-d.From >= 0.05
+}
+
+// amid reports whether the outage began long after its fault, and among others.
+func amid(d results.Downtime) bool {
+	return crowded(d) && d.Late > 0 && !d.Heal && d.Typed == nil && d.Defragmenting == ""
+}
+
 // circumstances returns sentences on what else was wrong when the outage began, and on what came during it. They have no
 // full stops yet.
 func circumstances(s results.Summary, d results.Downtime) (say []string) {
 	var before, during []int
+	began := d.From
+	if d.Strike != nil && !d.Heal { // which may be later, by an operation that was under way
+		began = max(began, *s.Strikes[*d.Strike].Acted)
+	}
 	for _, i := range d.Others {
-		if k := s.Strikes[i]; k.Acted != nil && *k.Acted <= d.From {
+		if k := s.Strikes[i]; *k.Acted <= began {
 			before = append(before, i)
 		} else {
 			during = append(during, i)
 		}
+	}
+	if amid(d) {
+		before = append(before, *d.Strike)
+		slices.Sort(before)
 	}
 	var first, then []string
 	if len(d.Already) > 0 && (crowded(d) || len(Acted(s)) > 1) {
@@ -112,7 +135,7 @@ const mostNamed = 3
 // faults names some strikes beside the outage's own, "faults 3 (lossy) and 7 (n2 paused)", or counts them.
 func faults(s results.Summary, d results.Downtime, strikes []int) string {
 	if len(strikes) > mostNamed {
-		return fmt.Sprintf("%d other faults", len(strikes))
+		return fmt.Sprintf("%d %sfaults", len(strikes), map[bool]string{false: "other "}[amid(d)])
 	}
 	var say []string
 	for _, i := range strikes {
@@ -145,12 +168,29 @@ func briefly(s results.Summary, i int, hitLeader bool) string {
 	return k.Fault
 }
 
-// among names those of strikes too many to name that hit the leader or took the majority.
+// among names the gravest of strikes that are too many to name: those that hit the leader or took the majority, and then
+// those that stopped members, or harmed one that was down.
 func among(s results.Summary, d results.Downtime, strikes []int) string {
-	grave := slices.DeleteFunc(slices.Clone(strikes), func(i int) bool {
-		return !slices.Contains(d.TookMajority, i) && (d.HitLeader == nil || *d.HitLeader != i)
-	})
-	if len(strikes) <= mostNamed || len(grave) == 0 || len(grave) > mostNamed {
+	if len(strikes) <= mostNamed {
+		return ""
+	}
+	var grave []int
+	for _, is := range []func(i int, k results.Strike) bool{
+		func(i int, _ results.Strike) bool { return d.HitLeader != nil && *d.HitLeader == i },
+		func(_ int, k results.Strike) bool { return k.Did != nil && k.Did.Did != results.Partitioned },
+		func(i int, _ results.Strike) bool { return slices.Contains(d.TookMajority, i) },
+		func(_ int, k results.Strike) bool {
+			return !k.Clock && slices.ContainsFunc(k.Troubled, func(m string) bool { return slices.Contains(d.Already, m) })
+		},
+		func(_ int, k results.Strike) bool { return k.Did != nil && !k.Redundant },
+	} {
+		for _, i := range strikes {
+			if is(i, s.Strikes[i]) && len(grave) < mostNamed && !slices.Contains(grave, i) {
+				grave = append(grave, i)
+			}
+		}
+	}
+	if slices.Sort(grave); len(grave) == 0 {
 		return ""
 	}
 	return ", among them " + faults(s, d, grave)

@@ -47,8 +47,17 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 		killed + " During it, faults 4 (the leader n3 paused) and 5 (n2 partitioned from n3) began, and there was no majority for 7.00 s.": {
 			with(outage{Others: []int{3, 4}, HitLeader: new(3), NoMajority: 7000})},
 		killed + " During it, fault 6 (one-way on the leader) began.": {with(outage{Others: []int{5}, HitLeader: new(5), NoMajority: 400})},
-		killed + " During it, 4 other faults began, among them fault 4 (n3 paused).": {
+		killed + " During it, 4 other faults began, among them faults 4 (n3 paused) and 5 (n2 partitioned from n3).": {
 			with(outage{Others: []int{3, 4, 5, 6}, TookMajority: []int{3}})},
+		"Down for 1.00 s from 12.5 s on. When it began, 4 faults were in force, among them faults 3 (n1 killed) and 4 (n3 paused).": {
+			{Scope: results.OfAll, From: 12.5, Length: 1000, Strike: new(1), Late: 4500, Others: []int{0, 2, 3}}},
+		"Down twice, for 10.0 s in all. The longest outage (9.00 s) began at 9.8 s, with operations that were due just before " +
+			"the leader (n1) was killed (fault 3 of 7)." + lossy: {
+			{Scope: results.OfAll, From: 9.8, Length: 9000, Strike: new(2), Others: []int{0}}, early},
+		"Writes were down twice, for 9.90 s in all: for 8.90 s after the leader (n1) was killed (fault 3 of 7), and for 1.00 s after " +
+			"fault 1 of 7, lossy; reads were down for 9.00 s.": {
+			with(outage{Kind: "reads"}), {Scope: results.OfAll, Kind: "writes", From: 10, Length: 8900, Strike: new(2)},
+			{Scope: results.OfAll, Kind: "writes", From: 7, Length: 1000, Strike: new(0)}},
 		"Down for 9.00 s after n1 was restarted (fault 3 of 7). When it began, n1 was still down.": {
 			{Scope: results.OfAll, From: 20, Length: 9000, Strike: new(2), Heal: true, Already: []string{"n1"}}},
 		"Down 3 times, for 11.0 s in all, and still down when the load ended. " +
@@ -67,13 +76,18 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 	}
 
 	s := overlapping(one)
-	s.Findings.Members = []results.MemberDown{{Member: "n2", Length: 21000, Lasted: true}, {Member: "n1", Length: 12000}}
-	for local, served := range map[bool]string{false: "served nobody", true: "took no writes"} {
-		s.Outages.LocalReads = local
-		want := killed + lossy + " In all, n2 " + served + " for 21.0 s and n1 for 12.0 s; n2 was still down when the load ended."
-		if got := summary.Sentences(s); got != want {
-			t.Errorf("\n got %s\nwant %s", got, want)
-		}
+	s.Findings.Members = []results.MemberDown{
+		{Member: "n2", Length: 21000, Lasted: true}, {Member: "n1", Length: 12000, Possibly: 3000}, {Member: "n3", Possibly: 900},
+	}
+	const each = " for 21.0 s, n1 for 12.0 s (possibly 15.0 s) and n3 for possibly 900 ms; "
+	if got, want := summary.Sentences(s), killed+lossy+" In all, n2 was down"+each+"n2 was still down when the load ended."; got != want {
+		t.Errorf("\n got %s\nwant %s", got, want)
+	}
+	s.Outages.LocalReads, s.Findings.Members[0].Lasted = true, false
+	s.Findings.Members[0].Reads, s.Findings.Members[1].Reads = 20000, 1000
+	want := killed + lossy + " In all, n2 took no writes" + each + "n2 answered no reads for 20.0 s and n1 for 1.00 s."
+	if got := summary.Sentences(s); got != want {
+		t.Errorf("\n got %s\nwant %s", got, want)
 	}
 }
 
@@ -96,12 +110,12 @@ func TestFaultsOfAListedOutage(t *testing.T) {
 // A fault is said to have kept a member from serving only for as long as it did.
 func TestWhenAMemberWasKeptAway(t *testing.T) {
 	for want, kept := range map[string][2]float64{
-		"; a fault kept it from serving":                     {9900, 100},
-		"; a fault kept it from serving until 18.00 s":       {8000, 2000},
-		"; stopped or without a majority for 6.00 s of that": {6000, 2000}, // with a wait between two faults
+		"; a fault kept it from serving":                         {9900, 100},
+		"; a fault kept it from serving until 18.00 s":           {8000, 2000},
+		"; not running or without a majority for 7.00 s of that": {6000, 2000}, // with a wait between two faults
 	} {
-		d := results.Downtime{Scope: results.OfMember, From: 10, Length: 10000, Kept: true, KeptFor: kept[0], After: kept[1]}
-		if got := summary.When(d); got != "from 10.00 to 20.00 s"+want {
+		d := results.Downtime{Scope: results.OfMember, From: 10, Length: 10000, Kept: true, KeptFor: kept[0], After: kept[1], Unable: kept[0] + 1000}
+		if got := summary.When(told(), d); got != "from 10.00 to 20.00 s"+want {
 			t.Errorf("%q, want %q", got, want)
 		}
 	}

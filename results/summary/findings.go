@@ -69,8 +69,23 @@ func find(s *results.Summary, r reading) results.Findings {
 
 func membersDown(s *results.Summary) (all []results.MemberDown) {
 	for _, m := range s.Outages.Members {
-		if m.Down > 0 {
-			all = append(all, results.MemberDown{Member: m.Name, Length: m.Down, Lasted: m.DownAtEnd(s.LoadEnd)})
+		d := results.MemberDown{Member: m.Name, Length: m.Down, Lasted: m.DownAtEnd(s.LoadEnd)}
+		for _, at := range m.Possible {
+			d.Possibly += 1e3 * (at[1] - at[0])
+			for _, all := range s.Unavailability.Outages { // it answered nothing while others were asked in vain, too
+				both := 1e3 * max(0, min(at[1], all.At[1])-max(at[0], all.At[0]))
+				d.Length, d.Possibly = d.Length+both, d.Possibly-both
+				d.Lasted = d.Lasted || min(at[1], all.At[1]) >= s.LoadEnd
+			}
+		}
+		for _, a := range m.Absences {
+			d.Possibly += a.Unseen
+		}
+		if s.Outages.LocalReads && m.Reads != nil {
+			d.Reads = m.Reads.Down
+		}
+		if d.Length, d.Possibly = stats.Round(d.Length, 3), stats.Round(d.Possibly, 3); d.Length+d.Possibly+d.Reads > 0 {
+			all = append(all, d)
 		}
 	}
 	slices.SortStableFunc(all, func(a, b results.MemberDown) int { return cmp.Compare(b.Length, a.Length) })

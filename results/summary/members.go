@@ -3,6 +3,7 @@ package summary
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -26,17 +27,29 @@ const mostMembers = 5
 // allMembers says how long each member was down. Where faults overlap, nobody can tell which outage is worth a word.
 func allMembers(s results.Summary) string {
 	all := s.Findings.Members
-	verb := " served nobody"
+	verb := " was down"
 	if s.Outages.LocalReads {
 		verb = " took no writes"
 	}
-	var each, lasted []string
+	var each, reads, lasted []string
 	for i, m := range all {
-		if i < mostMembers {
-			each, verb = append(each, m.Member+verb+" for "+amount.Length(m.Length)), ""
-		}
 		if m.Lasted {
 			lasted = append(lasted, m.Member)
+		}
+		if i >= mostMembers {
+			continue
+		}
+		say, most := amount.Length(m.Length), amount.Length(m.Length+m.Possibly)
+		if m.Length == 0 {
+			say = "possibly " + most
+		} else if m.Possibly >= goneFor {
+			say += " (possibly " + most + ")"
+		}
+		if m.Length+m.Possibly > 0 {
+			each, verb = append(each, m.Member+verb+" for "+say), ""
+		}
+		if m.Reads > 0 {
+			reads = append(reads, m.Member+map[bool]string{true: " answered no reads"}[reads == nil]+" for "+amount.Length(m.Reads))
 		}
 	}
 	if len(all) == 0 {
@@ -44,7 +57,7 @@ func allMembers(s results.Summary) string {
 	} else if len(all) > mostMembers {
 		each = append(each, fmt.Sprintf("%d more for less", len(all)-mostMembers))
 	}
-	say := "in all, " + list(each, "")
+	say := "in all, " + strings.Trim(list(each, "")+"; "+list(reads, ""), "; ")
 	if slices.SortFunc(lasted, link.CompareHosts); len(lasted) > 0 {
 		say += "; " + list(lasted, "") + be(len(lasted)) + "still down when the load ended"
 	}
@@ -65,7 +78,7 @@ func keptAway(s results.Summary, load []results.Downtime) string {
 	if length(most) < goneFor {
 		return ""
 	}
-	return lower(whose(s, most[0])) + howLong(most) + untilEnd(most)
+	return lower(whose(s, most[0])) + howLong(most) + unseen(most[0]) + untilEnd(most)
 }
 
 // throughMember names the member that was away for longer than any part of the load, though no fault kept it from
@@ -83,7 +96,7 @@ func throughMember(s results.Summary, load []results.Downtime) string {
 			if len(all)+d.Unlisted > 1 && why != "" {
 				why = "," + why
 			}
-			say := lower(whose(s, d)) + howLong(all) + unasked(d) + why + untilEnd(all)
+			say := lower(whose(s, d)) + howLong(all) + unasked(d) + unseen(d) + why + untilEnd(all)
 			if kept := length(alike(s.Findings.Outages, d)) - length(all); kept >= goneFor {
 				say += ", and for " + amount.Length(kept) + " more when a fault kept it away"
 			}
@@ -134,4 +147,12 @@ func unasked(d results.Downtime) string {
 		return ""
 	}
 	return " (or up to " + amount.Length(d.Unasked) + " less, in which nobody asked it)"
+}
+
+// unseen returns a clause if the member may have been down for longer than it was seen to be.
+func unseen(d results.Downtime) string {
+	if d.Unseen < goneFor {
+		return ""
+	}
+	return " (or up to " + amount.Length(d.Unseen) + " more, in which nobody asked it)"
 }

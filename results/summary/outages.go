@@ -19,12 +19,19 @@ func outages(s results.Summary) string {
 	load := joined(slices.DeleteFunc(slices.Clone(s.Findings.Outages), func(d results.Downtime) bool {
 		return d.Scope == results.OfMember
 	}))
+	worstFirst(load)
 	head, more := []string{""}, []string(nil)
 	if len(load) == 0 {
 		head[0] = noOutage(s)
 	} else {
 		head = longest(s, alike(load, load[0]))
-		if rest := slices.DeleteFunc(slices.Clone(load), func(d results.Downtime) bool { return same(d, load[0]) }); len(rest) > 0 {
+		maybe := load[0]
+		maybe.Possibly = true
+		if all := alike(load, maybe); len(all) > 0 && !load[0].Possibly {
+			more = append(more, subject(s, maybe)+" for "+amount.Length(length(all))+" more, when too few operations were due to be sure")
+		}
+		named := func(d results.Downtime) bool { return same(d, load[0]) || same(d, maybe) }
+		if rest := slices.DeleteFunc(slices.Clone(load), named); len(rest) > 0 {
 			more = append(more, besides(s, alike(rest, widest(rest)), load[0]))
 		}
 		more = append(more, others(s, load))
@@ -49,6 +56,18 @@ func outages(s results.Summary) string {
 		}
 	}
 	return say
+}
+
+// worstFirst puts writes before reads, or reads before writes, if they were down for longer in all and their longest
+// outage was about as long.
+func worstFirst(load []results.Downtime) {
+	for i, d := range load {
+		rival := d.Scope == load[0].Scope && d.Of == load[0].Of && d.Kind != "" && load[0].Kind != "" && !d.Possibly
+		if rival && d.Length >= results.AsGood*load[0].Length && length(alike(load, d)) > length(alike(load, load[0])) {
+			copy(load[1:i+1], load[:i])
+			load[0] = d
+		}
+	}
 }
 
 // widest returns the first outage of all operations, else of all reads or writes, else of anybody.
@@ -113,8 +132,12 @@ func longest(s results.Summary, all []results.Downtime) []string {
 	case plainly(s, all):
 		return []string{whose(s, d) + lasting(s, all)}
 	}
-	say, _ := onset(s, d)
-	say = fmt.Sprintf("The longest outage (%s) began at %.1f s, %s", amount.Length(d.Length), d.From, say)
+	say := fmt.Sprintf("The longest outage (%s) began at %.1f s", amount.Length(d.Length), d.From)
+	if after, _ := onset(s, d); early(s, d) {
+		say += ", with operations that were due just before " + what(&s, *d.Strike)
+	} else if after != "" {
+		say += ", " + after
+	}
 	if d.Lasted {
 		say += ", and lasted until the load ended"
 	}
@@ -173,18 +196,13 @@ func besides(s results.Summary, all []results.Downtime, before results.Downtime)
 	alone := !slices.ContainsFunc(s.Findings.Outages, func(w results.Downtime) bool {
 		return same(w, before) && w.From < d.To() && d.From < w.To()
 	})
-	who, state := lower(whose(s, d)), down(d)
-	switch {
-	case d.Of != "" || d.Kind != "":
-	case before.Kind != "":
+	who, state := subject(s, d), down(d)
+	if d.Of == "" && d.Kind == "" && before.Kind != "" {
 		who = "all operations together were " + state
-	default:
-		who = "it was " + state
 	}
-	also := strings.TrimSuffix(who, state) + "also " + state
 	switch {
-	case d.Unlisted > 0 && alone, d.Scope == before.Scope && d.Of == before.Of && d.Kind == before.Kind:
-		return also + " for " + amount.Length(d.Length) + from(d) + untilEnd(all[:1])
+	case d.Unlisted > 0 && alone:
+		return strings.TrimSuffix(who, state) + "also " + state + " for " + amount.Length(d.Length) + from(d) + untilEnd(all[:1])
 	case d.Unlisted > 0:
 		return who + " for " + amount.Length(d.Length) + from(d) + untilEnd(all[:1])
 	case plainly(s, all) && !(oneCause(all) && sameCause(d, before)):
@@ -255,6 +273,14 @@ func whose(s results.Summary, d results.Downtime) string {
 		say = "for " + Place(s, d) + " " + say
 	}
 	return upper(say)
+}
+
+// subject is whose for the middle of a sentence: "it was down".
+func subject(s results.Summary, d results.Downtime) string {
+	if d.Of == "" && d.Kind == "" {
+		return "it was " + down(d)
+	}
+	return lower(whose(s, d))
 }
 
 func down(d results.Downtime) string {
@@ -357,18 +383,21 @@ func Name(s results.Summary, d results.Downtime) string {
 }
 
 // When returns when the outage was: "from 10.00 to 11.80 s".
-func When(d results.Downtime) string {
+func When(s results.Summary, d results.Downtime) string {
 	say := fmt.Sprintf("from %.2f to %.2f s", d.From, d.To())
 	if d.Lasted {
 		say += ", when the load ended"
 	}
+	say += unseen(d)
 	switch rest := d.Length - d.KeptFor; {
 	case d.Kept && (rest < goneFor || d.KeptFor == 0): // older summaries do not say for how long
 		say += "; a fault kept it from serving"
 	case d.After >= goneFor && rest-d.After < goneFor:
 		say += fmt.Sprintf("; a fault kept it from serving until %.2f s", d.To()-d.After/1e3)
-	case d.KeptFor >= goneFor:
-		say += "; stopped or without a majority for " + amount.Length(d.KeptFor) + " of that"
+	case d.Unable >= goneFor && s.Outages.LocalReads:
+		say += "; not running for " + amount.Length(d.Unable) + " of that"
+	case d.Unable >= goneFor:
+		say += "; not running or without a majority for " + amount.Length(d.Unable) + " of that"
 	}
 	if d.Unasked > 0 {
 		say += "; at the end nobody asked it for " + amount.Length(d.Unasked)

@@ -15,7 +15,7 @@ import (
 // findings is not said.
 func Sentences(s results.Summary) string {
 	f := s.Findings
-	say := slices.Concat(lost(f.Lost), broken(s), watchers(f.Watchers), stale(f.Stale), leases(f.Leases),
+	say := slices.Concat(lost(f.Lost, s.Stages.Writes()), broken(s), watchers(f.Watchers), stale(f.Stale), leases(f.Leases),
 		lateEvents(f.Events))
 	away := outages(s)
 	if s.Kubernetes != nil {
@@ -90,13 +90,16 @@ func broken(s results.Summary) (say []string) {
 }
 
 // lost says how many acknowledged writes are gone, also where that violates nothing.
-func lost(l *results.LostWrites) []string {
+func lost(l *results.LostWrites, all int) []string {
 	if l == nil || l.N+l.Unseen == 0 {
 		return nil
 	}
 	of := amount.Count(l.Of) + " acknowledged writes"
 	if l.Partly {
 		of = "the " + of + " that could be followed"
+		if all > l.Of {
+			of += " (of " + amount.Count(all) + ")"
+		}
 	}
 	were := func(n int) string { return strings.TrimSuffix(be(n), " ") }
 	gone := amount.Count(l.N) + " of " + of + were(l.N)
@@ -193,7 +196,7 @@ func withinSLO(s results.Summary) (say []string) {
 	if d.After != nil {
 		until := fmt.Sprintf("was degraded until %.1f s", d.Until)
 		if d.Lasted {
-			until = "was still degraded when the load ended"
+			until = "was still degraded in the last full second of the load"
 		}
 		if d.Failed > 0 {
 			were += ", and " + amount.Share(d.Failed) + " failed or timed out"

@@ -60,13 +60,13 @@ func TestSentences(t *testing.T) {
 		quiet + " While the fault lasted, 66 % of the operations were within SLO (1.00 s), against 100 % before.": func(s *results.Summary) {
 			s.Findings.Degraded = &results.DegradedService{Limit: 1000, Before: new(1.0), During: new(0.66)}
 		},
-		quiet + " While the fault lasted, 66 % of the operations were within SLO (1.00 s). After the fault had ended, 52 % were; service was still degraded when the load ended.": func(s *results.Summary) {
+		quiet + " While the fault lasted, 66 % of the operations were within SLO (1.00 s). After the fault had ended, 52 % were; service was still degraded in the last full second of the load.": func(s *results.Summary) {
 			s.Findings.Degraded = &results.DegradedService{Limit: 1000, During: new(0.66), After: new(0.52), Until: 30, Lasted: true}
 		},
 		quiet + " After the fault had ended, 80 % of the operations were within SLO (1.00 s), against 100 % before; service was degraded until 24.0 s.": func(s *results.Summary) {
 			s.Findings.Degraded = &results.DegradedService{Limit: 1000, Before: new(1.0), After: new(0.8), Until: 24}
 		},
-		quiet + " After the fault had ended, 56 % of the operations were within SLO (1.00 s), and 44 % failed or timed out, most of them through n1; service was still degraded when the load ended.": func(s *results.Summary) {
+		quiet + " After the fault had ended, 56 % of the operations were within SLO (1.00 s), and 44 % failed or timed out, most of them through n1; service was still degraded in the last full second of the load.": func(s *results.Summary) {
 			s.Findings.Degraded = &results.DegradedService{Limit: 1000, After: new(0.56), Lasted: true, Failed: 0.44, Through: "n1"}
 		},
 		"Down for 1.80 s after the leader (n1) was killed; through n2 it was down for 6.00 s (or up to 3.50 s less, in which nobody asked it).": down(
@@ -213,6 +213,13 @@ func TestSentences(t *testing.T) {
 		},
 		"Not clearly down: the longest gap was 2.10 s, and operations were too rare to tell; there was no majority for 1.90 s in all.": func(s *results.Summary) {
 			s.Findings.Gap = &results.LongestGap{Length: 2100, Unclear: results.UnclearRare, NoMajority: 1900}
+		},
+		"Down for 1.80 s after the leader (n1) was killed; it was possibly down for 1.60 s more, when too few operations were due to be sure.": down(
+			all(10, 1800), maybe),
+		"Down for 1.80 s after the leader (n1) was killed; through n2 it was down for 6.00 s (or up to 2.00 s more, in which nobody asked it).": down(
+			all(10, 1800), results.Downtime{Scope: results.OfMember, Of: "n2", From: 10, Length: 6000, Strike: new(0), Unseen: 2000}),
+		"1 of the 9 acknowledged writes that could be followed (of 20) was lost: key 4. " + quiet: func(s *results.Summary) {
+			s.Stages.Load.Writes, s.Findings.Lost = 20, &results.LostWrites{N: 1, Of: 9, Partly: true, Keys: []string{"4"}}
 		},
 		"Nothing was measured.": func(s *results.Summary) {
 			s.Ops, s.Findings = results.Ops{}, results.Findings{Doubts: []results.Doubt{results.DoubtHarness}}

@@ -93,9 +93,9 @@ func injected(strikes []results.Strike) string {
 	case 0:
 		return ", and every planned fault was injected, observed and healed."
 	case len(strikes):
-		return "; all planned faults were skipped, as they had no target."
+		return "; all planned faults were skipped."
 	}
-	return fmt.Sprintf("; %d of %d planned faults%sskipped for lack of a target, and all others were injected, observed and healed.",
+	return fmt.Sprintf("; %d of %d planned faults%sskipped, and all others were injected, observed and healed.",
 		idle, len(strikes), be(idle))
 }
 

@@ -113,8 +113,8 @@ func TestAllowedLosses(t *testing.T) {
 	}
 	final("b", "b1")
 	for value, want := range map[string]string{
-		"a1": "2 of the 3 acknowledged writes that could be followed were lost, which this store does not exclude.",
-		"":   "3 of the 4 acknowledged writes that could be followed were lost, which this store does not exclude.",
+		"a1": "2 of the 3 acknowledged writes that could be followed (of 501) were lost, which this store does not exclude.",
+		"":   "3 of the 4 acknowledged writes that could be followed (of 501) were lost, which this store does not exclude.",
 		"a3": "No acknowledged write lost, of the 2 that could be followed (of 501).",
 	} {
 		was := len(h.Ops)
@@ -134,7 +134,7 @@ func TestAllowedLosses(t *testing.T) {
 
 // A strike that found nothing to act on was not injected, and there is nothing to recover from.
 func TestStrikesThatDidNothing(t *testing.T) {
-	for idle, want := range map[int]string{0: "every planned fault was injected", 1: "1 of 7 planned faults was skipped for lack of a target", 7: "all planned faults were skipped"} {
+	for idle, want := range map[int]string{0: "every planned fault was injected", 1: "1 of 7 planned faults was skipped", 7: "all planned faults were skipped"} {
 		h, info := resultstest.Scene{Ops: 3000, Duration: 30 * time.Second, Seed: 1}.ManyFaults()
 		info.Clients = []string{"c1"} // which offers all operations
 		for i, e := range h.Events {

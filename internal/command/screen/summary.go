@@ -144,8 +144,8 @@ func printOutages(w io.Writer, s results.Summary) {
 			name = "possible outage"
 		}
 		who := cmp.Or(summary.Name(s, d), "all clients")
-		when := summary.When(d)
-		if faults := summary.Faults(s, d); faults != "" && d.Scope != results.OfMember {
+		when := summary.When(s, d)
+		if faults := summary.Faults(s, d); faults != "" && !d.Kept {
 			when += "; " + faults
 		}
 		fmt.Fprintf(w, "  %s\t%s: %s, %s\n", name, who, amount.Length(d.Length), when)

@@ -116,7 +116,7 @@ func TestWasAnythingLost(t *testing.T) {
 		})
 	}
 	_, _, s := simulated(t, "gossip wan uniform isolate", 1, "duration=30s")
-	const want = "acknowledged writes that could be followed were overwritten by writes that had not seen them, " +
+	const want = "acknowledged writes that could be followed (of 1,562) were overwritten by writes that had not seen them, " +
 		"which this store does not exclude"
 	if !strings.Contains(firstSentence(s), want) {
 		t.Errorf("%s", s.Answer)

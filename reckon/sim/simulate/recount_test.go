@@ -129,6 +129,8 @@ func TestWrongCircumstancesAreFound(t *testing.T) {
 	for name, spoil := range map[string]func(f *results.Findings){
 		"a member's total":  func(f *results.Findings) { f.Members[0].Length -= 500 },
 		"a member left out": func(f *results.Findings) { f.Members = f.Members[:2] },
+		"possibly longer":   func(f *results.Findings) { f.Members[0].Possibly += 500 },
+		"unable to serve":   func(f *results.Findings) { f.Outages[len(f.Outages)-1].Unable += 500 },
 		"down at the end":   func(f *results.Findings) { f.Members[2].Lasted = true },
 		"already down":      func(f *results.Findings) { f.Outages[0].Already = []string{"n1"} },
 		"no majority":       func(f *results.Findings) { f.Outages[0].NoMajority += 100 },
