@@ -69,6 +69,10 @@ type Part struct {
 	// Absences are a member's outages, also the possible ones, beside what faults did to it.
 	Absences []Absence `json:"absences,omitempty"`
 
+	// NoReads is for how long of its outages, and those of its reads, a member answered no read, where members answer
+	// reads alone. Clients send a read to another member if one does not answer, so Reads need not show that.
+	NoReads float64 `json:"no_reads_ms,omitempty"`
+
 	Reads  *Gap            `json:"reads"`  // null where none was offered
 	Writes *Gap            `json:"writes"` // likewise
 	Good   ByPhase[*Share] `json:"good"`

@@ -3,6 +3,7 @@ package check
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -70,6 +71,7 @@ type leased struct {
 	wanted  time.Duration // when somebody last tried to renew it
 	session bool          // its client keeps it alive by itself
 	left    *history.Op   // a revocation, whatever came of it: from then on nobody renews the lease
+	refused time.Duration // when a keep-alive that was called after acked first found it gone; 0: none did
 	denials []denial
 }
 
@@ -82,6 +84,9 @@ func (l *leases) collect() {
 		}
 		if x := l.by[o.Lease]; x != nil && o.Verb == history.KeepAlive {
 			x.wanted = max(x.wanted, o.Call)
+			if o.NoLease() && x.acked > 0 && x.acked < o.Call && x.refused < x.acked {
+				x.refused = o.Return
+			}
 			if last := x.renewed; o.NoLease() && last != nil && last.Verb == history.KeepAlive &&
 				last.Client == o.Client && last.Return < o.Call {
 				x.denials = append(x.denials, denial{last, o})
@@ -282,7 +287,7 @@ func (l *leases) judge() Result {
 		d += fmt.Sprintf("; %s ended although the client lived", count(len(early), "session"))
 		if first, last := slices.Min(early), slices.Max(early); first > 0 {
 			kept.First, kept.Last = float64(first.Milliseconds()), float64(last.Milliseconds())
-			d += fmt.Sprintf(", %s to %s after the start of the preceding fault", human(first), human(last))
+			d += ", " + strings.Join(slices.Compact([]string{human(first), human(last)}), " to ") + " after the start of the preceding fault"
 		}
 	}
 	return Result{Verdict: Valid, Detail: d, Leases: kept}
@@ -310,12 +315,15 @@ func (l *leases) early(x *leased) (at time.Duration, ended bool) {
 	switch o := x.left; {
 	case o != nil && o.Lapsed > 0:
 		at, ended, left = o.Call-o.Lapsed, true, o.Call
-	case o != nil:
-		at, ended, left = o.Return, o.NoLease(), o.Call
+	case o != nil: // a revocation that was called in time may wait until the lease has expired
+		at, ended, left = o.Return, o.NoLease() && x.renewed.Call+x.ttl <= o.Call, o.Call
 	case !x.session && x.wanted <= x.renewed.Call: // nobody tried to renew it any more
 		return 0, false
 	case !x.session:
 		left = x.wanted + x.ttl/2 // a client that still wanted it would have tried again by then
+	}
+	if x.refused > x.acked && (x.left == nil || x.refused < left) && (!ended || x.refused < at) {
+		at, ended = x.refused, true
 	}
 	for _, put := range x.keys {
 		if d, gone := l.gone[put.Key]; gone && d.at < left && (!ended || d.at < at) {

@@ -96,10 +96,10 @@ func TestSessionsThatEnd(t *testing.T) {
 		want    Verdict
 		counted string // in the detail; "" for none
 	}{
-		{"9 s after the fault", 14 * time.Second, gone, 0, Valid, "1 session ended although the client lived, 9 s to 9 s"},
-		{"before a stream that hung said so", 41 * time.Second, gone, 0, Valid, "35 s to 35 s"},
+		{"9 s after the fault", 14 * time.Second, gone, 0, Valid, "1 session ended although the client lived, 9 s after"},
+		{"before a stream that hung said so", 41 * time.Second, gone, 0, Valid, "lived, 35 s after"},
 		{"with the client", 40*time.Second + time.Millisecond, "", 0, Valid, ""},
-		{"for its client, not for the store", 40*time.Second + time.Millisecond, "", 32 * time.Second, Valid, "3 s to 3 s"},
+		{"for its client, not for the store", 40*time.Second + time.Millisecond, "", 32 * time.Second, Valid, "lived, 3 s after"},
 		{"after a client that could not say that it left", 44 * time.Second, "raft proposal dropped", 0, Valid, ""},
 		{"within its time to live", 3 * time.Second, gone, 0, Invalid, ""},
 	} {
@@ -196,6 +196,30 @@ func TestLeasesThatWereWanted(t *testing.T) {
 		if r.Verdict != Valid || r.Leases.Ended != c.ended || said != (c.ended > 0) ||
 			strings.Contains(r.Detail, "none lost") {
 			t.Errorf("%s: %v, %+v; want %d counted", c.name, r, r.Leases, c.ended)
+		}
+	}
+}
+
+// What a client is told of a lease without a key: lease 1, which has one, only lets the check come to a verdict.
+func TestLeasesThatWereRefused(t *testing.T) {
+	const ms = time.Millisecond
+	for name, c := range map[string]struct {
+		verb           history.Verb
+		called, failed time.Duration
+		ended          int
+	}{
+		"a renewal after its time to live":     {history.KeepAlive, 5 * time.Second, 6 * time.Second, 1},
+		"a renewal that overtook the grant":    {history.KeepAlive, 5 * ms, 8 * ms, 0},
+		"a revocation after its time to live":  {history.Revoke, 5 * time.Second, 6 * time.Second, 1},
+		"a revocation that waited beyond that": {history.Revoke, 3 * time.Second, 6 * time.Second, 0},
+	} {
+		h := leasing{leases: 1, went: 4500 * ms}.history()
+		h.Ops = append(h.Ops,
+			history.Op{Client: "c1", Kind: history.Write, Verb: history.Grant, Lease: 9, TTL: 4, Return: 10 * ms, Outcome: history.OK},
+			history.Op{Client: "c1", Kind: history.Write, Verb: c.verb, Lease: 9, Call: c.called, Return: c.failed,
+				Outcome: history.Failed, Error: "etcdserver: requested lease not found"})
+		if r := Lease(h, time.Second); r.Verdict != Valid || r.Leases.Ended != c.ended {
+			t.Errorf("%s: %v, want %d counted", name, r, c.ended)
 		}
 	}
 }

@@ -91,6 +91,11 @@ func unnamed(s results.Summary, p part, wider []results.Downtime) (all []results
 				d.Lone = o.Lone
 			}
 		}
+		for _, none := range s.Outages.NoMajority { // which is evidence enough
+			if !s.Outages.LocalReads && none[0] < d.From+d.Lone/1e3 && d.From < none[1] {
+				d.Lone = 0
+			}
+		}
 		known, began := s, d.From
 		if p.scope == results.OfMember {
 			d.Kept = at == p.At && p.Part.Kept > p.Length/2 // all that older summaries tell
@@ -101,6 +106,9 @@ func unnamed(s results.Summary, p part, wider []results.Downtime) (all []results
 					d.After = a.After
 				}
 				d.KeptFor, d.Unasked, d.Unseen, d.Unable = a.Kept, a.Unasked, a.Unseen, a.Unable
+				if a.Kept > 0 && a.After < a.Unasked { // it cannot have served while a fault kept it away
+					d.Unasked = map[bool]float64{true: a.After}[a.After >= 1000]
+				}
 				known.Strikes, began = until(s.Strikes, d.Of, a.Failed), a.Failed
 			}
 		}

@@ -90,7 +90,7 @@ func (r *Reading) outages(s *shares, service outage.Parts) results.Outages {
 		m := &out.Members[i]
 		m.Kept = Millis(r.force.away.within(m.Name, r.at(m.At[0]), r.at(m.At[1])))
 		if at := slices.IndexFunc(service.Members, func(p outage.Part) bool { return p.Name == m.Name }); at >= 0 {
-			m.Absences = r.absences(service.Members[at])
+			m.Absences, m.NoReads = r.absences(service.Members[at]), Millis(r.noReads(service.Members[at]))
 		}
 	}
 	for _, none := range r.force.away[anybody] {
@@ -115,6 +115,35 @@ func (r *Reading) absences(member outage.Part) (all []results.Absence) {
 		})
 	}
 	return all
+}
+
+// noReads returns the time that results.Part.NoReads describes, in stretches of half a second or more.
+func (r *Reading) noReads(member outage.Part) (total time.Duration) {
+	if !r.Info.LocalReads || member.Reads.Asked == 0 {
+		return 0
+	}
+	down := timeline{}
+	both := slices.Concat(member.Outages, member.Reads.Outages)
+	slices.SortFunc(both, func(a, b outage.Stretch) int { return cmp.Compare(a.From, b.From) })
+	end := time.Duration(0)
+	for _, o := range both {
+		down[anybody], end = append(down[anybody], Span{max(end, o.From), max(end, o.To)}), max(end, o.To)
+	}
+	answers := []time.Duration{0, end}
+	for i, o := range r.H.Rows() {
+		if o.Kind == history.Read && o.Outcome == history.OK && (o.Stage == history.Load || o.Stage == history.Probing) {
+			if _, via := r.H.Hosts(i); via == member.Name {
+				answers = append(answers, o.Return)
+			}
+		}
+	}
+	slices.Sort(answers)
+	for i, to := range answers[1:] {
+		if to-answers[i] >= time.Second/2 {
+			total += down.within(anybody, answers[i], to)
+		}
+	}
+	return total
 }
 
 func at(of map[string]*share, name string) *share {

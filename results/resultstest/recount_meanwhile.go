@@ -24,8 +24,7 @@ func (c *recount) circumstances(f results.Findings) {
 		c.about("all outages of "+m.Name, said.Length, together(sure))
 		c.about("how much longer "+m.Name+" may have been down", said.Possibly, maybe)
 		if c.s.Outages.LocalReads {
-			reads := c.certain(func(o *history.Op) bool { return c.belongs(o, m.Name) && servedAs(o) == history.Read })
-			c.about("all outages of reads through "+m.Name, said.Reads, together(reads))
+			c.about("the time in which "+m.Name+" answered no reads", said.Reads, c.noReads(m.Name, down[m.Name]))
 		}
 		c.same(m.Name+" is down at the end", said.Lasted, slices.ContainsFunc(sure, func(a away) bool { return a.to >= c.end }))
 	}
@@ -77,6 +76,37 @@ func (c *recount) about(what string, got, want float64) {
 func (c *recount) certain(wanted func(*history.Op) bool) []away {
 	all, _ := c.felt(wanted)
 	return slices.DeleteFunc(all, func(a away) bool { return !a.outage })
+}
+
+// noReads returns for how many milliseconds the member was down, or its reads were, half a second or more between two
+// answers to reads.
+func (c *recount) noReads(member string, down []away) (ms float64) {
+	read := func(o *history.Op) bool { return o.Via == member && o.Kind == history.Read }
+	if asked, _ := c.felt(read); len(asked) == 0 {
+		return 0
+	}
+	down = slices.Concat(down, c.certain(read))
+	answers := []time.Duration{0}
+	for i := range c.h.Ops {
+		if o := &c.h.Ops[i]; read(o) && o.Outcome == history.OK && (o.Stage == history.Load || o.Stage == history.Probing) {
+			answers = append(answers, o.Return)
+		}
+	}
+	edges, last := slices.Clone(answers), time.Duration(0)
+	for _, a := range down {
+		edges, last = append(edges, a.from, a.to), max(last, a.to)
+	}
+	answers = append(answers, last)
+	slices.Sort(answers)
+	slices.Sort(edges)
+	for i, to := range edges[1:] {
+		next, _ := slices.BinarySearch(answers, to)
+		inside := slices.ContainsFunc(down, func(a away) bool { return a.from <= edges[i] && to <= a.to })
+		if inside && to > edges[i] && answers[next]-answers[next-1] >= 500*time.Millisecond {
+			ms += millis(to - edges[i])
+		}
+	}
+	return ms
 }
 
 // uncertain returns the parts of a member's possible outages in which all clients had one, and for how many milliseconds

@@ -2,10 +2,12 @@ package summary
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
 	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/reckon/text"
 	"github.com/reckon-bench/reckon/results"
@@ -108,14 +110,24 @@ func circumstances(s results.Summary, d results.Downtime) (say []string) {
 		slices.Sort(before)
 	}
 	var first, then []string
-	if len(d.Already) > 0 && (crowded(d) || len(Acted(s)) > 1) {
-		first = append(first, list(d.Already, "")+be(len(d.Already))+map[bool]string{false: "already", true: "still"}[d.Heal]+" down")
+	var exited []string
+	for _, e := range s.Findings.Exits {
+		if crowded(d) && math.Abs(e.At-d.From) <= justThen && !slices.Contains(exited, e.Member) {
+			exited = append(exited, e.Member)
+		}
+	}
+	if slices.SortFunc(exited, link.CompareHosts); len(exited) > 0 {
+		first = append(first, list(exited, "")+" exited")
+	}
+	down := slices.DeleteFunc(slices.Clone(d.Already), func(m string) bool { return slices.Contains(exited, m) })
+	if len(down) > 0 && len(Acted(s)) > 1 {
+		first = append(first, list(down, "")+be(len(down))+map[bool]string{false: "already", true: "still"}[d.Heal]+" down")
 	}
 	if len(before) > 0 {
 		first = append(first, faults(s, d, before)+be(len(before))+"in force"+among(s, d, before))
 	}
 	if len(first) > 0 {
-		say = append(say, "When it began, "+strings.Join(first, ", and "))
+		say = append(say, "When it began, "+clauses(first))
 	}
 	if len(during) > 0 {
 		then = append(then, faults(s, d, during)+" began"+among(s, d, during))
@@ -124,9 +136,20 @@ func circumstances(s results.Summary, d results.Downtime) (say []string) {
 		then = append(then, "there was no majority for "+amount.Length(d.NoMajority))
 	}
 	if len(then) > 0 {
-		say = append(say, "During it, "+strings.Join(then, ", and "))
+		say = append(say, "During it, "+clauses(then))
 	}
 	return say
+}
+
+// justThen is by how many seconds an exit may miss the beginning of an outage, and be said to come with it.
+const justThen = 0.25
+
+// clauses joins them: "a, b, and c".
+func clauses(all []string) string {
+	if last := len(all) - 1; last > 0 {
+		return strings.Join(all[:last], ", ") + ", and " + all[last]
+	}
+	return all[0]
 }
 
 // mostNamed is how many faults a clause names.

@@ -51,7 +51,7 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 			with(outage{Others: []int{3, 4, 5, 6}, TookMajority: []int{3}})},
 		"Down for 1.00 s from 12.5 s on. When it began, 4 faults were in force, among them faults 3 (n1 killed) and 4 (n3 paused).": {
 			{Scope: results.OfAll, From: 12.5, Length: 1000, Strike: new(1), Late: 4500, Others: []int{0, 2, 3}}},
-		"Down twice, for 10.0 s in all. The longest outage (9.00 s) began at 9.8 s, with operations that were due just before " +
+		"Down twice, for 10.0 s in all. The longest (9.00 s) began at 9.8 s, with operations that were due just before " +
 			"the leader (n1) was killed (fault 3 of 7)." + lossy: {
 			{Scope: results.OfAll, From: 9.8, Length: 9000, Strike: new(2), Others: []int{0}}, early},
 		"Writes were down twice, for 9.90 s in all: for 8.90 s after the leader (n1) was killed (fault 3 of 7), and for 1.00 s after " +
@@ -61,11 +61,11 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 		"Down for 9.00 s after n1 was restarted (fault 3 of 7). When it began, n1 was still down.": {
 			{Scope: results.OfAll, From: 20, Length: 9000, Strike: new(2), Heal: true, Already: []string{"n1"}}},
 		"Down 3 times, for 11.0 s in all, and still down when the load ended. " +
-			"The longest outage (9.00 s) began at 10.0 s, after the leader (n1) was killed (fault 3 of 7)." + lossy: {one, early, last},
+			"The longest (9.00 s) began at 10.0 s, after the leader (n1) was killed (fault 3 of 7)." + lossy: {one, early, last},
 		killed + lossy + " Reads were also down for 800 ms from 22.0 s on.": {one, reads},
-		"Down twice, for 10.0 s in all. The longest outage (9.00 s) began at 10.0 s, after the leader (n1) was killed (fault 3 of 7)." +
+		"Down twice, for 10.0 s in all. The longest (9.00 s) began at 10.0 s, after the leader (n1) was killed (fault 3 of 7)." +
 			lossy + " Reads were down for 2.00 s from 6.5 s on.": {one, longer, early},
-		"Reads were down twice, for 9.50 s in all. The longest outage (9.00 s) began at 10.0 s, after the leader (n1) was killed (fault 3 of 7).": {
+		"Reads were down twice, for 9.50 s in all. The longest (9.00 s) began at 10.0 s, after the leader (n1) was killed (fault 3 of 7).": {
 			with(outage{Kind: "reads", Unlisted: 1, UnlistedFor: 500})},
 		killed + lossy + " Only at 24.0 s did n1 serve again, 4.00 s after its last fault had ended.": {
 			one, {Scope: results.OfMember, Of: "n1", From: 10, Length: 14000, Strike: new(2), Others: []int{0}, Kept: true, After: 4000}},
@@ -75,7 +75,18 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 		}
 	}
 
-	s := overlapping(one)
+	part := outage{Scope: results.OfClient, Of: "c1", From: 7, Length: 12000, Strike: new(0)}
+	other := part
+	other.Of, early.Length = "c2", 2900
+	s := overlapping(part, other, one, early)
+	s.Findings.Exits = []results.Exit{{Member: "n2", At: 9.9}}
+	if got, want := summary.Sentences(s), "Down twice, for 11.9 s in all. The longest (9.00 s) began at 10.0 s, after the leader (n1) was "+
+		"killed (fault 3 of 7). When it began, n2 exited, and fault 1 (lossy) was in force. For c1, among others, it was down "+
+		"for 12.0 s in one outage, from 7.0 s on. The process of n2 exited at 9.9 s."; got != want {
+		t.Errorf("\n got %s\nwant %s", got, want)
+	}
+
+	s = overlapping(one)
 	s.Findings.Members = []results.MemberDown{
 		{Member: "n2", Length: 21000, Lasted: true}, {Member: "n1", Length: 12000, Possibly: 3000}, {Member: "n3", Possibly: 900},
 	}

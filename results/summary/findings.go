@@ -69,7 +69,7 @@ func find(s *results.Summary, r reading) results.Findings {
 
 func membersDown(s *results.Summary) (all []results.MemberDown) {
 	for _, m := range s.Outages.Members {
-		d := results.MemberDown{Member: m.Name, Length: m.Down, Lasted: m.DownAtEnd(s.LoadEnd)}
+		d := results.MemberDown{Member: m.Name, Length: m.Down, Reads: m.NoReads, Lasted: m.DownAtEnd(s.LoadEnd)}
 		for _, at := range m.Possible {
 			d.Possibly += 1e3 * (at[1] - at[0])
 			for _, all := range s.Unavailability.Outages { // it answered nothing while others were asked in vain, too
@@ -80,9 +80,6 @@ func membersDown(s *results.Summary) (all []results.MemberDown) {
 		}
 		for _, a := range m.Absences {
 			d.Possibly += a.Unseen
-		}
-		if s.Outages.LocalReads && m.Reads != nil {
-			d.Reads = m.Reads.Down
 		}
 		if d.Length, d.Possibly = stats.Round(d.Length, 3), stats.Round(d.Possibly, 3); d.Length+d.Possibly+d.Reads > 0 {
 			all = append(all, d)

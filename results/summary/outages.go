@@ -28,7 +28,7 @@ func outages(s results.Summary) string {
 		maybe := load[0]
 		maybe.Possibly = true
 		if all := alike(load, maybe); len(all) > 0 && !load[0].Possibly {
-			more = append(more, subject(s, maybe)+" for "+amount.Length(length(all))+" more, when too few operations were due to be sure")
+			more = append(more, subject(s, maybe)+" for "+amount.Length(length(all))+" more (too few operations to be sure)")
 		}
 		named := func(d results.Downtime) bool { return same(d, load[0]) || same(d, maybe) }
 		if rest := slices.DeleteFunc(slices.Clone(load), named); len(rest) > 0 {
@@ -58,12 +58,17 @@ func outages(s results.Summary) string {
 	return say
 }
 
-// worstFirst puts writes before reads, or reads before writes, if they were down for longer in all and their longest
-// outage was about as long.
+// worstFirst moves the outage to the front that the answer begins with, where that is not the longest: that of all
+// operations, if these were down several times and in all about as long; that of writes or reads, if it was about as
+// long as the other's and they were down for longer in all.
 func worstFirst(load []results.Downtime) {
+	total := func(d results.Downtime) float64 { return length(alike(load, d)) + d.UnlistedFor }
 	for i, d := range load {
-		rival := d.Scope == load[0].Scope && d.Of == load[0].Of && d.Kind != "" && load[0].Kind != "" && !d.Possibly
-		if rival && d.Length >= results.AsGood*load[0].Length && length(alike(load, d)) > length(alike(load, load[0])) {
+		first := load[0]
+		all := d.Scope == results.OfAll && d.Kind == "" && len(alike(load, d)) > 1 && total(d) >= results.AsGood*total(first)
+		other := d.Scope == first.Scope && d.Of == first.Of && d.Kind != "" && first.Kind != "" &&
+			d.Length >= results.AsGood*first.Length && total(d) > total(first)
+		if !d.Possibly && !same(d, first) && (all || other) {
 			copy(load[1:i+1], load[:i])
 			load[0] = d
 		}
@@ -132,7 +137,7 @@ func longest(s results.Summary, all []results.Downtime) []string {
 	case plainly(s, all):
 		return []string{whose(s, d) + lasting(s, all)}
 	}
-	say := fmt.Sprintf("The longest outage (%s) began at %.1f s", amount.Length(d.Length), d.From)
+	say := fmt.Sprintf("The longest (%s) began at %.1f s", amount.Length(d.Length), d.From)
 	if after, _ := onset(s, d); early(s, d) {
 		say += ", with operations that were due just before " + what(&s, *d.Strike)
 	} else if after != "" {
@@ -193,15 +198,27 @@ func besides(s results.Summary, all []results.Downtime, before results.Downtime)
 	if d.Scope == results.OfAll && before.Scope != results.OfAll {
 		d.Of = "all clients" // and not those that were named before
 	}
-	alone := !slices.ContainsFunc(s.Findings.Outages, func(w results.Downtime) bool {
-		return same(w, before) && w.From < d.To() && d.From < w.To()
-	})
+	overlapping := func(like func(results.Downtime) bool) (n int) {
+		for _, w := range s.Findings.Outages {
+			if like(w) && w.From < d.To() && d.From < w.To() {
+				n++
+			}
+		}
+		return n
+	}
+	spans := overlapping(func(w results.Downtime) bool { return same(w, before) })
 	who, state := subject(s, d), down(d)
 	if d.Of == "" && d.Kind == "" && before.Kind != "" {
 		who = "all operations together were " + state
 	}
+	peer := func(w results.Downtime) bool { return w.Scope == d.Scope && w.Scope != results.OfAll && !w.Possibly }
+	if overlapping(peer) > 1 && before.Scope == results.OfAll {
+		who = strings.Replace(who, Place(s, d), Place(s, d)+", among others,", 1)
+	}
 	switch {
-	case d.Unlisted > 0 && alone:
+	case spans > 1 && d.Length > before.Length:
+		return who + " for " + amount.Length(d.Length) + " in one outage," + from(d) + untilEnd(all[:1])
+	case d.Unlisted > 0 && spans == 0:
 		return strings.TrimSuffix(who, state) + "also " + state + " for " + amount.Length(d.Length) + from(d) + untilEnd(all[:1])
 	case d.Unlisted > 0:
 		return who + " for " + amount.Length(d.Length) + from(d) + untilEnd(all[:1])

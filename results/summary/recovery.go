@@ -27,7 +27,7 @@ func RecoveryWords(s results.Summary, i int) string {
 		if away := s.Findings.Away(); away != nil && (away.Scope != results.OfAll || s.Findings.Gap != nil) { // of a part
 			say += " of all operations together"
 		}
-		if from, overlaps := overlapped(s, i); overlaps {
+		if from, overlaps := overlapped(s, i); overlaps && longest < goneFor {
 			return fmt.Sprintf("none of its own; it overlaps the outage from %.2f s on", from)
 		}
 		return say + "; the longest gap was " + amount.Length(longest)

@@ -15,7 +15,7 @@ import (
 // findings is not said.
 func Sentences(s results.Summary) string {
 	f := s.Findings
-	say := slices.Concat(lost(f.Lost, s.Stages.Writes()), broken(s), watchers(f.Watchers), stale(f.Stale), leases(f.Leases),
+	say := slices.Concat(lost(f.Lost, s.Stages.Writes()), broken(s), watchers(f.Watchers), stale(f.Stale), leases(f.Leases, slices.ContainsFunc(f.Outages, crowded)),
 		lateEvents(f.Events))
 	away := outages(s)
 	if s.Kubernetes != nil {
@@ -121,12 +121,13 @@ func stale(r *results.StaleReads) []string {
 	return []string{fmt.Sprintf("%s of %s reads missed a write that had been acknowledged up to %s before.", amount.Count(r.N), amount.Count(r.Of), amount.Length(r.Oldest))}
 }
 
-func leases(l *results.EndedLeases) []string {
+// leases says how many ended early, and how long after their fault unless faults overlap.
+func leases(l *results.EndedLeases, overlap bool) []string {
 	if l == nil || l.N == 0 {
 		return nil
 	}
 	say := fmt.Sprintf("%s of %s leases ended early, as renewals did not get through", amount.Count(l.N), amount.Count(l.Of))
-	if l.Last > 0 {
+	if l.Last > 0 && !overlap {
 		after := slices.Compact([]string{amount.Length(l.First), amount.Length(l.Last)})
 		say += ", " + strings.Join(after, " to ") + " after the start of the preceding fault"
 	}

@@ -214,7 +214,7 @@ func TestSentences(t *testing.T) {
 		"Not clearly down: the longest gap was 2.10 s, and operations were too rare to tell; there was no majority for 1.90 s in all.": func(s *results.Summary) {
 			s.Findings.Gap = &results.LongestGap{Length: 2100, Unclear: results.UnclearRare, NoMajority: 1900}
 		},
-		"Down for 1.80 s after the leader (n1) was killed; it was possibly down for 1.60 s more, when too few operations were due to be sure.": down(
+		"Down for 1.80 s after the leader (n1) was killed; it was possibly down for 1.60 s more (too few operations to be sure).": down(
 			all(10, 1800), maybe),
 		"Down for 1.80 s after the leader (n1) was killed; through n2 it was down for 6.00 s (or up to 2.00 s more, in which nobody asked it).": down(
 			all(10, 1800), results.Downtime{Scope: results.OfMember, Of: "n2", From: 10, Length: 6000, Strike: new(0), Unseen: 2000}),
