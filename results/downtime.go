@@ -39,6 +39,8 @@ type Downtime struct {
 	Already []string `json:"already_down,omitempty"`
 	// NoMajority is for how much of such an outage the faults together left no majority that ran and was connected.
 	NoMajority float64 `json:"no_majority_ms,omitempty"`
+	// NoLeader is for how much of it no member was seen to lead.
+	NoLeader float64 `json:"no_leader_ms,omitempty"`
 	// TookMajority are the faults with which the times without a majority began; absent where one is not known.
 	// HitLeader is the first other fault that took the leader during the outage, or else harmed it. Both are places
 	// in Summary.Strikes.
@@ -50,12 +52,15 @@ type Downtime struct {
 	After float64 `json:"after_fault_ms,omitempty"`
 	// KeptFor is how long faults held a member or cut it off.
 	KeptFor float64 `json:"kept_away_ms,omitempty"`
-	// Lone is as in Outage.
-	Lone float64 `json:"lone_ms,omitempty"`
+	// Idle is for how long of it no operation became due, as far as a missing leader or majority does not show the outage.
+	Idle float64 `json:"idle_ms,omitempty"`
+	// AllSlow: it is of a part of the load, and all clients together got their answers late meanwhile.
+	AllSlow bool `json:"all_slow,omitempty"`
 	// Unasked is as in Absence: the member may have served that much sooner.
 	Unasked float64 `json:"unasked_ms,omitempty"`
-	// Unseen and Unable are as in Absence: the member may have been down that much longer, and could not serve for so long.
+	// Unseen is how much longer it may have been: nobody asked the member, or no operation became due just before.
 	Unseen float64 `json:"unseen_ms,omitempty"`
+	// Unable is as in Absence.
 	Unable float64 `json:"unable_ms,omitempty"`
 	// Unlisted is how many more outages the same operations had as parts of wider ones, and UnlistedFor how long those
 	// lasted together.

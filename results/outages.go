@@ -31,6 +31,15 @@ type Gap struct {
 	Outages [][2]float64 `json:"outages_s"` // each from, to; in order of time
 	// Possible are those that were possibly outages: too few operations were due to be sure, and none was answered.
 	Possible [][2]float64 `json:"possibly_s,omitempty"`
+	// Pauses are those of the load in and before the outages, also the possible ones; absent for members.
+	Pauses []Pause `json:"pauses,omitempty"`
+}
+
+// A Pause says for how long no operation became due in the outage that began at From, and just before it.
+type Pause struct {
+	From   float64 `json:"from_s"`
+	In     float64 `json:"in_ms"`
+	Before float64 `json:"before_ms"`
 }
 
 // Measured reports whether any operation was due. Else the numbers are 0, and null in JSON.
@@ -89,6 +98,8 @@ type Absence struct {
 	Unasked float64 `json:"unasked_ms,omitempty"`
 	// Unseen is for how long before and after it nobody asked the member, and only its status showed that it ran.
 	Unseen float64 `json:"unseen_ms,omitempty"`
+	// NoReads is for how long of it the member answered no read; see Part.
+	NoReads float64 `json:"no_reads_ms,omitempty"`
 	// Unable is for how long of it the member did not run or had no majority, also where processes had exited.
 	Unable float64 `json:"unable_ms,omitempty"`
 }
@@ -114,6 +125,8 @@ type Outages struct {
 	NoMajority [][2]float64 `json:"no_majority_s,omitempty"`
 	// Exits are when members' processes ended under faults, in the order of time.
 	Exits []Exit `json:"exits,omitempty"`
+	// KeepAlives: all that counts as reads are keep-alives.
+	KeepAlives bool `json:"reads_are_keep_alives,omitempty"`
 	// LockWait is the longest that an operation waited for another client's lock, which is in no gap.
 	LockWait float64 `json:"lock_wait_ms,omitempty"`
 	// LocalReads: members answer reads from their own state, so only writes show whether there is service.
@@ -312,6 +325,8 @@ type ErrorCount struct {
 	Outcome string         `json:"outcome"`
 	N       int            `json:"n"`
 	Via     map[string]int `json:"via"` // by member; "" stands for never sent, or not known
+	// Served: it is the store's answer that a lease is gone, which counts as service.
+	Served bool `json:"served,omitempty"`
 }
 
 // Compare orders errors by how often they came, the most frequent first.

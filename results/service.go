@@ -58,6 +58,9 @@ type Unavailability struct {
 	Outages    []Outage   `json:"outages"` // in order of time
 	// Possible are those that were possibly outages, as in Gap.
 	Possible [][2]float64 `json:"possibly_s,omitempty"`
+	Pauses   []Pause      `json:"pauses,omitempty"` // as in Gap
+	// Slow are the gaps that were long enough for outages, but whose operations were only answered late.
+	Slow [][2]float64 `json:"slow_s,omitempty"`
 	// Answered is the share of the operations due from the first outage to the last that was acknowledged;
 	// null where there was no outage, or less than a third was in the outages themselves.
 	Answered *float64 `json:"answered_ratio"`
@@ -79,13 +82,11 @@ type Outage struct {
 	Answered float64 `json:"answered_ratio"`
 	Strike   *int    `json:"strike"` // to which it belongs, from 0; null where none had acted
 	Heal     bool    `json:"heal"`   // it belongs to the heal of that strike
-	// Lone is for how long, at its beginning, only one operation was due; 0 below a second, and in a closed loop.
-	Lone float64 `json:"lone_ms,omitempty"`
 }
 
 // Total returns the gap of all clients together.
 func (u Unavailability) Total() Gap {
-	g := Gap{Length: u.LongestGap, At: u.Gap, Lasted: u.Lasted, Usual: u.Usual, Down: u.Down, Possible: u.Possible}
+	g := Gap{Length: u.LongestGap, At: u.Gap, Lasted: u.Lasted, Usual: u.Usual, Down: u.Down, Possible: u.Possible, Pauses: u.Pauses}
 	if u.Outages != nil {
 		g.Outages = make([][2]float64, 0, len(u.Outages))
 	}

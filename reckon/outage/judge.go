@@ -28,6 +28,10 @@ func (i instants) service(w Window, closed bool) (Service, iter.Seq[Stretch]) {
 			if x.Length() >= s.Floor {
 				x.Outage = x.Due >= least && (i.silent(x) || 2*i.lost(x) >= x.Due)
 				x.Possibly = x.Due < least && x.Due >= few && x.Acked == 0
+				x.Slow = x.Due >= least && !x.Outage
+			}
+			if (x.Outage || x.Possibly) && !closed {
+				x.Idle, x.Unseen = i.pauses(x, max(unasked, s.Ten/2))
 			}
 			if !yield(x) {
 				return
@@ -36,6 +40,25 @@ func (i instants) service(w Window, closed bool) (Service, iter.Seq[Stretch]) {
 	}
 	s.gather(judged)
 	return s, judged
+}
+
+// pauses returns for how long no operation became due in the stretch, and just before it; pauses shorter than least do not
+// count.
+func (i instants) pauses(s Stretch, least time.Duration) (in, before time.Duration) {
+	long := func(from, to time.Duration) time.Duration {
+		if to-from < least {
+			return 0
+		}
+		return to - from
+	}
+	if earlier := i.due.before(due(s.From)); len(earlier) > 0 {
+		before = long(instant(earlier[len(earlier)-1]), s.From)
+	}
+	last := s.From
+	for _, m := range i.due.between(s.From, s.To) {
+		in, last = in+long(last, instant(m)), instant(m)
+	}
+	return in + long(last, s.To), before
 }
 
 // silent reports whether nothing was acknowledged for half a second of the stretch.

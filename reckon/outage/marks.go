@@ -48,7 +48,7 @@ type failure struct {
 func (i *instants) add(o *history.Op) {
 	at := o.Due + o.Waited // for others: only then is it the store's turn
 	i.due = append(i.due, due(at))
-	lost := o.Outcome != history.OK
+	lost := !answered(o)
 	if !lost {
 		i.acknowledged = append(i.acknowledged, returned(o.Return)) // they are recorded in order
 	}
@@ -143,9 +143,7 @@ func (m marks) stretches(end time.Duration) iter.Seq[Stretch] {
 			}
 			marks := last - first + 1
 			s := Stretch{From: instant(m[first]), To: end, Acked: (marks - height) / 3, Open: last+1 == len(m)}
-			if s.Due = marks - s.Acked; last > first && instant(m[first+1])-s.From >= unasked {
-				s.Lone = instant(m[first+1]) - s.From
-			}
+			s.Due = marks - s.Acked
 			if !s.Open { // what follows a new height is an acknowledgement
 				s.To = instant(m[last+1])
 			}

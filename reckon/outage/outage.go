@@ -48,12 +48,14 @@ type Stretch struct {
 	From, To time.Duration // since the run's epoch
 	// Failed is when a member had first failed to answer, an operation or for its status.
 	Failed time.Duration
-	// Lone is how long after the first operation of a stretch of the load the second became due; 0 below a second.
-	Lone time.Duration
+	// Idle is for how long of an outage of the load, or a possible one, no operation became due. Only pauses count that last
+	// a second, and as long as five operations take to become due.
+	Idle time.Duration
 	// Unasked is for how long a member that had its status back was asked nothing, before the operation that ended the
 	// stretch; 0 below a second.
 	Unasked time.Duration
-	// Unseen is how much longer a member's stretch would be if its status did not count as an answer while nobody asks it.
+	// Unseen is how much longer the outage may have been. Of the load, it is such a pause just before it. Of a member, it is
+	// the time in which nobody asked it, and its status counted as an answer.
 	Unseen time.Duration
 	// Due and Acked count operations that became due, and acknowledgements, until the last new height.
 	Due, Acked int
@@ -61,6 +63,8 @@ type Stretch struct {
 	Open bool
 	// Outage: it is one. Possibly: it would be one, had more operations become due in it; none was answered.
 	Outage, Possibly bool
+	// Slow: it lasts long enough for an outage and has enough operations, but these were answered late.
+	Slow bool
 }
 
 // Length returns how long the stretch lasted.
@@ -133,10 +137,9 @@ func NewLoad(c Config) *Load {
 
 // Add adds an operation. Operations of the load count for their client and member, those of a prober only for the
 // member, and all others are ignored. So are reads that a member may answer from its own state, because service
-// needs a majority, and refusals for a lease that is gone. Operations may come in any order; those in the order in
-// which they returned take less time.
+// needs a majority. Operations may come in any order; those in the order in which they returned take less time.
 func (l *Load) Add(o *history.Op) {
-	if o.Stage != history.Load && (o.Stage != history.Probing || l.Fronted) || o.Serializable || o.NoLease() {
+	if o.Stage != history.Load && (o.Stage != history.Probing || l.Fronted) || o.Serializable {
 		return
 	}
 	kind := o.Kind
@@ -148,10 +151,13 @@ func (l *Load) Add(o *history.Op) {
 	}
 	if o.Via != "" {
 		of(l.members, o.Via).of[kind].add(o)
-	} else if o.Outcome != history.OK {
+	} else if !answered(o) {
 		l.unnamed.failures = append(l.unnamed.failures, failure{o.Due + o.Waited, o.Return, true})
 	}
 }
+
+// answered reports whether the store served the operation: that a lease is gone takes a leader to say, too.
+func answered(o *history.Op) bool { return o.Outcome == history.OK || o.NoLease() }
 
 // Down adds that from then on, until the other instant, the member did not answer when it was asked for its status. It
 // may follow its operations only.

@@ -86,17 +86,10 @@ func unnamed(s results.Summary, p part, wider []results.Downtime) (all []results
 		if p.Part != nil {
 			d.Of = p.Part.Name
 		}
-		for _, o := range s.Unavailability.Outages {
-			if p.scope == results.OfAll && o.At == at {
-				d.Lone = o.Lone
-			}
+		if p.scope != results.OfMember {
+			paused(s, p, &d)
 		}
-		for _, none := range s.Outages.NoMajority { // which is evidence enough
-			if !s.Outages.LocalReads && none[0] < d.From+d.Lone/1e3 && d.From < none[1] {
-				d.Lone = 0
-			}
-		}
-		known, began := s, d.From
+		known, began, writes := s, d.From, false
 		if p.scope == results.OfMember {
 			d.Kept = at == p.At && p.Part.Kept > p.Length/2 // all that older summaries tell
 			same := func(a results.Absence) bool { return a.From == d.From }
@@ -106,6 +99,7 @@ func unnamed(s results.Summary, p part, wider []results.Downtime) (all []results
 					d.After = a.After
 				}
 				d.KeptFor, d.Unasked, d.Unseen, d.Unable = a.Kept, a.Unasked, a.Unseen, a.Unable
+				writes = s.Outages.LocalReads && p.Part.Reads != nil && a.NoReads < results.AsGood*d.Length
 				if a.Kept > 0 && a.After < a.Unasked { // it cannot have served while a fault kept it away
 					d.Unasked = map[bool]float64{true: a.After}[a.After >= 1000]
 				}
@@ -119,13 +113,17 @@ func unnamed(s results.Summary, p part, wider []results.Downtime) (all []results
 			of := p
 			of.Kind = kind
 			return slices.ContainsFunc(wider, func(w results.Downtime) bool {
-				return (d.Possibly || !w.Possibly) && contains(w, of) && beyond(d, w) < *p.Usual
+				rest := beyond(d, w)
+				if rest < d.Length { // they overlap
+					rest -= d.Idle
+				}
+				return (d.Possibly || !w.Possibly) && contains(w, of) && rest < *p.Usual
 			})
 		}
 		if within(p.Kind) || p.Kind == "" && within("reads") && within("writes") {
 			continue
 		}
-		if p.scope == results.OfMember && s.Outages.LocalReads && readsWentOn(p.Part.Reads, d) {
+		if writes {
 			d.Kind = "writes"
 		}
 		if attribute(known, &d, began, *p.Usual); d.Typed == nil && (d.Strike == nil || d.Late > 0) {
@@ -148,13 +146,6 @@ func unnamed(s results.Summary, p part, wider []results.Downtime) (all []results
 		}
 	}
 	return all
-}
-
-// readsWentOn reports whether there were reads, and had no outage during the one of writes.
-func readsWentOn(reads *results.Gap, d results.Downtime) bool {
-	return reads != nil && !slices.ContainsFunc(slices.Concat(reads.Outages, reads.Possible), func(at [2]float64) bool {
-		return at[0] < d.To() && d.From < at[1]
-	})
 }
 
 // until returns the strikes as if those that acted after the instant never had, at which an operation through the member

@@ -10,15 +10,20 @@ import (
 // meanwhile finds the other faults in force during the outage, except those that ended as it began, and the time
 // without a majority.
 func meanwhile(s results.Summary, d *results.Downtime) {
+	from := d.From + underWay
+	if d.Scope != results.OfMember && d.Unseen > 0 {
+		from = d.From - d.Unseen/1e3
+	}
 	for i, k := range s.Strikes {
 		other := d.Strike != nil && *d.Strike != i && k.Struck != nil && !k.Nothing
-		if other && *k.Acted < d.To() && (k.Healed == nil || *k.Healed > d.From+underWay) {
+		if other && *k.Acted < d.To() && (k.Healed == nil || *k.Healed > from) {
 			d.Meanwhile, d.Others = d.Meanwhile+1, append(d.Others, i)
 		}
 	}
 	if d.Meanwhile == 0 || d.Scope == results.OfMember || s.Outages.LocalReads {
 		return
 	}
+	d.NoLeader = noLeader(s, *d)
 	known := true
 	for _, at := range s.Outages.NoMajority {
 		part := min(at[1], d.To()) - max(at[0], d.From)
@@ -35,6 +40,41 @@ func meanwhile(s results.Summary, d *results.Downtime) {
 		d.TookMajority = nil
 	}
 	d.HitLeader = hitLeader(s, *d)
+}
+
+// noLeader returns for how many milliseconds of the outage no member was seen to lead.
+func noLeader(s results.Summary, d results.Downtime) (ms float64) {
+	for i, l := range s.Leaders.List {
+		to := d.To()
+		if i+1 < len(s.Leaders.List) {
+			to = min(to, s.Leaders.List[i+1].At)
+		}
+		if l.Node == "" {
+			ms += 1e3 * max(0, to-max(l.At, d.From))
+		}
+	}
+	return stats.Round(ms, 3)
+}
+
+// paused notes how much of an outage of the load rests on few operations, and whether others were slow meanwhile.
+func paused(s results.Summary, p part, d *results.Downtime) {
+	overlap := func(at [2]float64) float64 { return 1e3 * max(0, min(at[1], d.To())-max(at[0], d.From)) }
+	if i := slices.IndexFunc(p.Pauses, func(x results.Pause) bool { return x.From == d.From }); i >= 0 {
+		none := 0.0
+		for _, at := range s.Outages.NoMajority {
+			none += overlap(at)
+		}
+		if s.Outages.LocalReads {
+			none = 0
+		}
+		d.Unseen = p.Pauses[i].Before
+		if idle := min(p.Pauses[i].In, d.Length-max(none, noLeader(s, *d))); idle >= 1000 {
+			d.Idle = stats.Round(idle, 3)
+		}
+	}
+	d.AllSlow = p.scope != results.OfAll && slices.ContainsFunc(s.Unavailability.Slow, func(at [2]float64) bool {
+		return overlap(at) >= results.AsGood*d.Length
+	})
 }
 
 // hitLeader returns the first other strike that took the leader as the outage began or during it, or else harmed it; nil

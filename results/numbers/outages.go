@@ -42,6 +42,7 @@ func (s *share) add(r *Reading, o *history.Row, good bool) {
 type shares struct {
 	offered                   bool
 	clients, members, regions map[string]*share
+	keepAlives, reads         bool          // there were some
 	lockWait                  time.Duration // the longest
 }
 
@@ -57,8 +58,9 @@ func (r *Reading) gather(limit time.Duration) *shares {
 		if o.Stage != history.Load {
 			continue
 		}
-		if s.offered = true; !o.Plain() {
-			s.lockWait = max(s.lockWait, r.H.At(i).Waited)
+		if s.offered, s.reads = true, s.reads || o.Kind == history.Read; !o.Plain() {
+			op := r.H.At(i)
+			s.lockWait, s.keepAlives = max(s.lockWait, op.Waited), s.keepAlives || op.Verb == history.KeepAlive
 		}
 		client, via := r.H.Hosts(i)
 		good := r.isGood(i, o, limit)
@@ -90,7 +92,7 @@ func (r *Reading) outages(s *shares, service outage.Parts) results.Outages {
 		m := &out.Members[i]
 		m.Kept = Millis(r.force.away.within(m.Name, r.at(m.At[0]), r.at(m.At[1])))
 		if at := slices.IndexFunc(service.Members, func(p outage.Part) bool { return p.Name == m.Name }); at >= 0 {
-			m.Absences, m.NoReads = r.absences(service.Members[at]), Millis(r.noReads(service.Members[at]))
+			m.Absences, m.NoReads = r.absences(service.Members[at])
 		}
 	}
 	for _, none := range r.force.away[anybody] {
@@ -101,35 +103,36 @@ func (r *Reading) outages(s *shares, service outage.Parts) results.Outages {
 			out.Exits = append(out.Exits, results.Exit{Member: e.Subject, At: r.Since(e.At), Why: e.Detail})
 		}
 	}
-	out.LockWait = Millis(s.lockWait)
+	out.LockWait, out.KeepAlives = Millis(s.lockWait), s.keepAlives && !s.reads
 	return out
 }
 
-// absences returns the outages of a member beside what faults did to it.
-func (r *Reading) absences(member outage.Part) (all []results.Absence) {
+// absences returns the outages of a member beside what faults did to it, and its results.Part.NoReads.
+func (r *Reading) absences(member outage.Part) (all []results.Absence, noReads float64) {
+	name, unread := member.Name, r.unread(member)
 	for _, o := range slices.Concat(member.Outages, member.Possible) {
 		all = append(all, results.Absence{
-			From: r.Since(o.From), Failed: r.Since(o.Failed),
-			Kept: Millis(r.force.away.within(member.Name, o.From, o.To)), After: Millis(r.force.freeFor(member.Name, o.From, o.To)),
-			Unasked: Millis(o.Unasked), Unseen: Millis(o.Unseen), Unable: Millis(r.force.out.within(member.Name, o.From, o.To)),
+			From: r.Since(o.From), Failed: r.Since(o.Failed), Unasked: Millis(o.Unasked), Unseen: Millis(o.Unseen),
+			Kept: Millis(r.force.away.within(name, o.From, o.To)), After: Millis(r.force.freeFor(name, o.From, o.To)),
+			Unable: Millis(r.force.out.within(name, o.From, o.To)), NoReads: Millis(unread.within(name, o.From, o.To)),
 		})
 	}
-	return all
-}
-
-// noReads returns the time that results.Part.NoReads describes, in stretches of half a second or more.
-func (r *Reading) noReads(member outage.Part) (total time.Duration) {
-	if !r.Info.LocalReads || member.Reads.Asked == 0 {
-		return 0
-	}
-	down := timeline{}
 	both := slices.Concat(member.Outages, member.Reads.Outages)
 	slices.SortFunc(both, func(a, b outage.Stretch) int { return cmp.Compare(a.From, b.From) })
-	end := time.Duration(0)
+	var total, end time.Duration
 	for _, o := range both {
-		down[anybody], end = append(down[anybody], Span{max(end, o.From), max(end, o.To)}), max(end, o.To)
+		total, end = total+unread.within(name, max(end, o.From), o.To), max(end, o.To)
 	}
-	answers := []time.Duration{0, end}
+	return all, Millis(total)
+}
+
+// unread returns the times of half a second or more in which the member answered no read, where members answer reads
+// alone and it was asked for some.
+func (r *Reading) unread(member outage.Part) timeline {
+	if !r.Info.LocalReads || member.Reads.Asked == 0 {
+		return nil
+	}
+	answers := []time.Duration{0, outage.Never}
 	for i, o := range r.H.Rows() {
 		if o.Kind == history.Read && o.Outcome == history.OK && (o.Stage == history.Load || o.Stage == history.Probing) {
 			if _, via := r.H.Hosts(i); via == member.Name {
@@ -138,12 +141,13 @@ func (r *Reading) noReads(member outage.Part) (total time.Duration) {
 		}
 	}
 	slices.Sort(answers)
+	unread := timeline{}
 	for i, to := range answers[1:] {
 		if to-answers[i] >= time.Second/2 {
-			total += down.within(anybody, answers[i], to)
+			unread[member.Name] = append(unread[member.Name], Span{answers[i], to})
 		}
 	}
-	return total
+	return unread
 }
 
 func at(of map[string]*share, name string) *share {
@@ -231,7 +235,7 @@ func (r *Reading) errors() []results.ErrorCount {
 		o := r.H.At(i)
 		k := kind{cmp.Or(strings.TrimPrefix(o.Error, "through "+o.Via+": "), "no reason given"), o.Outcome.String()}
 		if counts[k] == nil {
-			counts[k] = &results.ErrorCount{Text: k.text, Outcome: k.outcome, Via: map[string]int{}}
+			counts[k] = &results.ErrorCount{Text: k.text, Outcome: k.outcome, Via: map[string]int{}, Served: o.NoLease()}
 		}
 		counts[k].N++
 		counts[k].Via[o.Via]++

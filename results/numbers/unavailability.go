@@ -75,6 +75,11 @@ func (r *Reading) gap(s outage.Service) *results.Gap {
 	for _, o := range s.Possible {
 		g.Possible = append(g.Possible, r.span(o))
 	}
+	for _, o := range slices.Concat(s.Outages, s.Possible) {
+		if o.Failed == 0 && o.Idle+o.Unseen > 0 { // and so not of a member
+			g.Pauses = append(g.Pauses, results.Pause{From: r.Since(o.From), In: Millis(o.Idle), Before: Millis(o.Unseen)})
+		}
+	}
 	return g
 }
 
@@ -130,14 +135,17 @@ func (r *Reading) unavailability(parts outage.Parts) results.Unavailability {
 	}
 	total := r.gap(all.Service)
 	u.LongestGap, u.Gap, u.Lasted, u.Usual, u.Down, u.Possible = total.Length, total.At, total.Lasted, total.Usual, total.Down, total.Possible
+	u.Pauses = total.Pauses
+	for x := range all.Stretches() {
+		if x.Slow {
+			u.Slow = append(u.Slow, r.span(x))
+		}
+	}
 	faults, place := r.faults()
 	for _, o := range all.Outages {
 		out := results.Outage{At: r.span(o), Lasted: o.Open, Answered: stats.Round(float64(o.Acked)/float64(o.Due), 6)}
 		if c := outage.CauseOf(o.From, faults, all.Floor); c.Fault >= 0 {
 			out.Strike, out.Heal = new(place[c.Fault]), c.Heal
-		}
-		if r.Info.InFlight == 0 {
-			out.Lone = Millis(o.Lone)
 		}
 		u.Outages = append(u.Outages, out)
 	}

@@ -64,7 +64,7 @@ func (c *recount) unasked(d results.Downtime) {
 	times := []float64{d.From, d.To()}
 	for i := range c.h.Ops {
 		o := &c.h.Ops[i]
-		counts := !uncounted(o) && (o.Kind == history.Write || !c.s.Outages.LocalReads)
+		counts := !o.Serializable && (o.Kind == history.Write || !c.s.Outages.LocalReads)
 		if at := c.seconds(turn(o)); counts && o.Via == d.Of && d.From < at && at < d.To() {
 			times = append(times, at)
 		}
@@ -102,7 +102,7 @@ func (c *recount) away(f results.Findings) {
 			all, floor := c.felt(func(o *history.Op) bool { return mine(o) && of(o) })
 			for _, a := range all {
 				if a.outage && a.length() > worst.length() {
-					who, worst, least = name+kind, a, floor
+					who, worst, least = name+kind, a, floor+c.pauses(a.from, a.to, func(o *history.Op) bool { return mine(o) && of(o) })
 				}
 			}
 		}
@@ -158,8 +158,8 @@ func (c *recount) failing(d results.Downtime) float64 {
 	first := d.To()
 	for i := range c.h.Ops {
 		o := &c.h.Ops[i]
-		vain := o.Outcome != history.OK || o.Return-turn(o) >= 500*time.Millisecond
-		if at := c.seconds(turn(o)); vain && o.Via == d.Of && !uncounted(o) && at >= d.From-1e-6 {
+		vain := !replied(o) || o.Return-turn(o) >= 500*time.Millisecond
+		if at := c.seconds(turn(o)); vain && o.Via == d.Of && !o.Serializable && at >= d.From-1e-6 {
 			first = min(first, at+0.5, c.seconds(o.Return))
 		}
 	}

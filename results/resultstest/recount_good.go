@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -12,7 +11,7 @@ import (
 )
 
 func (c *recount) good(o *history.Op) bool {
-	answered := o.Outcome == history.OK || strings.Contains(o.Error, "lease not found")
+	answered := replied(o)
 	return answered && o.Return-turn(o) <= c.limit
 }
 
@@ -51,7 +50,7 @@ func (c *recount) shares() {
 	}
 	var unanswered []string // the member of each
 	for _, o := range c.load {
-		if c.phase(o) == 2 && o.Outcome != history.OK && !strings.Contains(o.Error, "lease not found") {
+		if c.phase(o) == 2 && !replied(o) {
 			unanswered = append(unanswered, o.Via)
 		}
 	}

@@ -2,6 +2,7 @@ package resultstest
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -40,6 +41,14 @@ func (c *recount) circumstances(f results.Findings) {
 		if len(d.Others) > 0 && !c.s.Outages.LocalReads {
 			c.about(fmt.Sprintf("the time without a majority from %v s on", d.From), d.NoMajority, c.noMajority(from, to))
 		}
+		if d.NoLeader > 0 {
+			c.about(fmt.Sprintf("the time without a leader from %v s on", d.From), d.NoLeader, c.noLeader(from, to))
+		}
+		its := func(o *history.Op) bool { return c.isOf(o, d) }
+		before := from - time.Duration(1e6*d.Unseen)
+		if idle := c.pauses(from, to, its); d.Idle > millis(idle)+0.1 || d.Unseen > millis(c.pauses(before, from, its))+0.1 {
+			c.wrong = append(c.wrong, fmt.Sprintf("operations became due in the pauses of the outage from %v s on", d.From))
+		}
 		for _, m := range d.Already {
 			was := slices.ContainsFunc(down[m], func(a away) bool { return a.from < from && from < a.to })
 			c.same(fmt.Sprintf("%s is down already at %v s", m, d.From), true, was)
@@ -58,11 +67,48 @@ func (c *recount) total(f results.Findings, d results.Downtime) {
 			n, ms = n+1, ms+o.Length
 		}
 	}
-	all := c.certain(func(o *history.Op) bool {
-		return (d.Of == "" || c.belongs(o, d.Of)) && (d.Kind == "" || d.Kind == servedAs(o).String()+"s")
-	})
+	all := c.certain(func(o *history.Op) bool { return c.isOf(o, d) })
 	c.same(fmt.Sprintf("the number of outages of %s %s %s", d.Scope, d.Of, d.Kind), n, len(all))
 	c.about(fmt.Sprintf("all outages of %s %s %s", d.Scope, d.Of, d.Kind), ms, together(all))
+}
+
+func (c *recount) isOf(o *history.Op, d results.Downtime) bool {
+	return (d.Of == "" || c.belongs(o, d.Of)) && (d.Kind == "" || d.Kind == servedAs(o).String()+"s")
+}
+
+// pauses returns how much of the time lies in pauses of a second or more, in which none of the operations became due.
+func (c *recount) pauses(from, to time.Duration, wanted func(*history.Op) bool) (total time.Duration) {
+	edges := []time.Duration{from, to}
+	for _, o := range c.load {
+		if wanted(o) && !o.Serializable && from < turn(o) && turn(o) < to {
+			edges = append(edges, turn(o))
+		}
+	}
+	slices.Sort(edges)
+	for i, at := range edges[1:] {
+		if at-edges[i] >= time.Second-10*time.Microsecond {
+			total += at - edges[i]
+		}
+	}
+	return total
+}
+
+// noLeader returns for how many milliseconds of the time nobody led, or only a member that had been deposed.
+func (c *recount) noLeader(from, to time.Duration) (ms float64) {
+	since, newest := never, uint64(0)
+	for _, e := range append(slices.Clone(c.h.Events), history.NewLeads("the end", math.MaxInt32).When(to)) {
+		switch {
+		case e.Kind == history.Salvaged:
+			newest = 0
+		case e.Kind != history.Leads:
+		case e.Subject == "" || e.Term() < newest:
+			since = min(since, e.At)
+		default:
+			ms += millis(max(0, min(e.At, to)-max(since, from)))
+			since, newest = never, e.Term()
+		}
+	}
+	return ms
 }
 
 // about is for sums of rounded milliseconds.
@@ -92,11 +138,11 @@ func (c *recount) noReads(member string, down []away) (ms float64) {
 			answers = append(answers, o.Return)
 		}
 	}
-	edges, last := slices.Clone(answers), time.Duration(0)
+	edges := slices.Clone(answers)
 	for _, a := range down {
-		edges, last = append(edges, a.from, a.to), max(last, a.to)
+		edges = append(edges, a.from, a.to)
 	}
-	answers = append(answers, last)
+	answers = append(answers, never)
 	slices.Sort(answers)
 	slices.Sort(edges)
 	for i, to := range edges[1:] {

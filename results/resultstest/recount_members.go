@@ -13,16 +13,16 @@ func (c *recount) unanswered(ops []*history.Op) (all []away, floor time.Duration
 	mine := map[*history.Op]bool{}
 	for _, o := range ops {
 		mine[o] = true
-		if o.Outcome == history.OK {
+		if replied(o) {
 			m.answers = append(m.answers, o.Return)
 		}
 	}
 	for i := range c.h.Ops {
 		o := &c.h.Ops[i]
-		if o.Via == "" && o.Outcome != history.OK && !uncounted(o) && (o.Stage == history.Load || o.Stage == history.Probing) {
+		if o.Via == "" && !replied(o) && !o.Serializable && (o.Stage == history.Load || o.Stage == history.Probing) {
 			m.nameless = append(m.nameless, turn(o))
 		}
-		if o.Via == ops[0].Via && !mine[o] && !o.Serializable && (o.Stage == history.Load || o.Stage == history.Probing) && o.Outcome == history.OK {
+		if o.Via == ops[0].Via && !mine[o] && !o.Serializable && (o.Stage == history.Load || o.Stage == history.Probing) && replied(o) {
 			m.others = append(m.others, o.Return)
 		}
 	}
@@ -118,7 +118,7 @@ func (m *questioned) fails(a *away, due []*history.Op, floor time.Duration) bool
 	failed, sick := 0, false
 	first, last, back := a.to, a.from, a.from
 	for _, o := range due {
-		if o.Outcome != history.OK || o.Return-turn(o) >= 500*time.Millisecond {
+		if !replied(o) || o.Return-turn(o) >= 500*time.Millisecond {
 			failed++
 			first, last = min(first, turn(o)), max(last, o.Return)
 		}

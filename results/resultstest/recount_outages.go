@@ -34,7 +34,7 @@ func (c *recount) felt(wanted func(*history.Op) bool) (all []away, floor time.Du
 	var anywhere history.Op // the operation, as if sent through no member
 	for i := range c.h.Ops {
 		o := &c.h.Ops[i]
-		if uncounted(o) || o.Stage != history.Load && o.Stage != history.Probing || !wanted(o) {
+		if o.Serializable || o.Stage != history.Load && o.Stage != history.Probing || !wanted(o) {
 			continue
 		}
 		anywhere = *o
@@ -51,9 +51,9 @@ func (c *recount) felt(wanted func(*history.Op) bool) (all []away, floor time.Du
 	return c.underserved(load)
 }
 
-// uncounted reports whether the operation says nothing of service.
-func uncounted(o *history.Op) bool {
-	return o.Serializable || strings.Contains(o.Error, "lease not found")
+// replied reports whether the store carried the operation out, or said that its lease is gone.
+func replied(o *history.Op) bool {
+	return o.Outcome == history.OK || strings.Contains(o.Error, "lease not found")
 }
 
 // turn returns when it was the store's turn.
@@ -67,7 +67,7 @@ func (c *recount) underserved(ops []*history.Op) (all []away, floor time.Duratio
 		if turn(o) < c.end {
 			steps = append(steps, step{turn(o), 1})
 		}
-		if o.Outcome == history.OK && o.Return <= c.end {
+		if replied(o) && o.Return <= c.end {
 			if steps = append(steps, step{o.Return, -2}); o.Return > c.start {
 				first = min(first, o.Return)
 			}
@@ -122,11 +122,11 @@ func (c *recount) convict(a *away, ops []*history.Op) {
 	for _, o := range ops {
 		if turn(o) >= a.from && turn(o) < a.to {
 			due++
-			if o.Outcome != history.OK {
+			if !replied(o) {
 				lost++
 			}
 		}
-		if o.Outcome == history.OK && o.Return > a.from && o.Return < a.to {
+		if replied(o) && o.Return > a.from && o.Return < a.to {
 			answers = append(answers, o.Return)
 		}
 	}

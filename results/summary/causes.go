@@ -126,19 +126,32 @@ func circumstances(s results.Summary, d results.Downtime) (say []string) {
 	if len(before) > 0 {
 		first = append(first, faults(s, d, before)+be(len(before))+"in force"+among(s, d, before))
 	}
+	vague := len(exited) > 0 || d.Unseen > 0 || began-d.From >= 0.05
 	if len(first) > 0 {
-		say = append(say, "When it began, "+clauses(first))
+		say = append(say, map[bool]string{false: "When it began, ", true: "Around its beginning, "}[vague]+clauses(first))
 	}
 	if len(during) > 0 {
 		then = append(then, faults(s, d, during)+" began"+among(s, d, during))
 	}
-	if d.NoMajority >= goneFor {
-		then = append(then, "there was no majority for "+amount.Length(d.NoMajority))
+	if none := lacking(d); none != "" {
+		then = append(then, "there was "+none)
 	}
 	if len(then) > 0 {
 		say = append(say, "During it, "+clauses(then))
 	}
 	return say
+}
+
+// lacking says for how long of the outage there was no majority, and no leader where that was longer; "" for neither.
+func lacking(d results.Downtime) string {
+	var say []string
+	if d.NoMajority >= goneFor {
+		say = append(say, "no majority for "+amount.Length(d.NoMajority))
+	}
+	if d.NoLeader >= d.NoMajority+goneFor {
+		say = append(say, "no leader for "+amount.Length(d.NoLeader))
+	}
+	return list(say, "")
 }
 
 // justThen is by how many seconds an exit may miss the beginning of an outage, and be said to come with it.
@@ -158,7 +171,7 @@ const mostNamed = 3
 // faults names some strikes beside the outage's own, "faults 3 (lossy) and 7 (n2 paused)", or counts them.
 func faults(s results.Summary, d results.Downtime, strikes []int) string {
 	if len(strikes) > mostNamed {
-		return fmt.Sprintf("%d %sfaults", len(strikes), map[bool]string{false: "other "}[amid(d)])
+		return fmt.Sprintf("%d %sfaults", len(strikes), map[bool]string{false: "other "}[slices.Contains(strikes, *d.Strike)])
 	}
 	var say []string
 	for _, i := range strikes {
@@ -191,8 +204,8 @@ func briefly(s results.Summary, i int, hitLeader bool) string {
 	return k.Fault
 }
 
-// among names the gravest of strikes that are too many to name: those that hit the leader or took the majority, and then
-// those that stopped members, or harmed one that was down.
+// among names the gravest of strikes that are too many to name: those that hit the leader, stopped members or took the
+// majority, then those of links, and last those that harmed a member that was down.
 func among(s results.Summary, d results.Downtime, strikes []int) string {
 	if len(strikes) <= mostNamed {
 		return ""
@@ -202,10 +215,12 @@ func among(s results.Summary, d results.Downtime, strikes []int) string {
 		func(i int, _ results.Strike) bool { return d.HitLeader != nil && *d.HitLeader == i },
 		func(_ int, k results.Strike) bool { return k.Did != nil && k.Did.Did != results.Partitioned },
 		func(i int, _ results.Strike) bool { return slices.Contains(d.TookMajority, i) },
+		func(_ int, k results.Strike) bool { return k.TookLeader || k.HarmedLeader },
+		func(_ int, k results.Strike) bool { return k.Did != nil && !k.Redundant },
+		func(_ int, k results.Strike) bool { return len(k.Troubled) == 0 && !k.Redundant },
 		func(_ int, k results.Strike) bool {
 			return !k.Clock && slices.ContainsFunc(k.Troubled, func(m string) bool { return slices.Contains(d.Already, m) })
 		},
-		func(_ int, k results.Strike) bool { return k.Did != nil && !k.Redundant },
 	} {
 		for _, i := range strikes {
 			if is(i, s.Strikes[i]) && len(grave) < mostNamed && !slices.Contains(grave, i) {
@@ -225,6 +240,8 @@ func Faults(s results.Summary, d results.Downtime) string {
 	switch {
 	case d.Strike == nil || d.Typed != nil || d.Defragmenting != "" || len(s.Strikes) == 1:
 		return ""
+	case d.Scope == results.OfMember && !d.Heal && !s.Strikes[*d.Strike].Clock && slices.Contains(s.Strikes[*d.Strike].Troubled, d.Of):
+		return fmt.Sprintf("after fault %d (%s)", *d.Strike+1, briefly(s, *d.Strike, false))
 	case !crowded(d) && d.Heal:
 		return fmt.Sprintf("after the end of fault %d", *d.Strike+1)
 	case !crowded(d) && d.Late > 0:
@@ -249,8 +266,8 @@ func Faults(s results.Summary, d results.Downtime) string {
 		}
 	}
 	during := "overlaps " + faultWord(len(all)) + list(say, "")
-	if d.NoMajority >= goneFor {
-		during += "; no majority for " + amount.Length(d.NoMajority)
+	if none := lacking(d); none != "" {
+		during += "; " + none
 	}
 	return during
 }

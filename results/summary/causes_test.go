@@ -47,17 +47,19 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 		killed + " During it, faults 4 (the leader n3 paused) and 5 (n2 partitioned from n3) began, and there was no majority for 7.00 s.": {
 			with(outage{Others: []int{3, 4}, HitLeader: new(3), NoMajority: 7000})},
 		killed + " During it, fault 6 (one-way on the leader) began.": {with(outage{Others: []int{5}, HitLeader: new(5), NoMajority: 400})},
-		killed + " During it, 4 other faults began, among them faults 4 (n3 paused) and 5 (n2 partitioned from n3).": {
+		killed + " During it, 4 other faults began, among them faults 4 (n3 paused), 5 (n2 partitioned from n3) and 6 (one-way).": {
 			with(outage{Others: []int{3, 4, 5, 6}, TookMajority: []int{3}})},
-		"Down for 1.00 s from 12.5 s on. When it began, 4 faults were in force, among them faults 3 (n1 killed) and 4 (n3 paused).": {
+		"Down for 1.00 s from 12.5 s on. When it began, 4 faults were in force, among them faults 1 (lossy), 3 (n1 killed) and 4 (n3 paused).": {
 			{Scope: results.OfAll, From: 12.5, Length: 1000, Strike: new(1), Late: 4500, Others: []int{0, 2, 3}}},
 		"Down twice, for 10.0 s in all. The longest (9.00 s) began at 9.8 s, with operations that were due just before " +
-			"the leader (n1) was killed (fault 3 of 7)." + lossy: {
+			"the leader (n1) was killed (fault 3 of 7). Around its beginning, fault 1 (lossy) was in force.": {
 			{Scope: results.OfAll, From: 9.8, Length: 9000, Strike: new(2), Others: []int{0}}, early},
 		"Writes were down twice, for 9.90 s in all: for 8.90 s after the leader (n1) was killed (fault 3 of 7), and for 1.00 s after " +
 			"fault 1 of 7, lossy; reads were down for 9.00 s.": {
 			with(outage{Kind: "reads"}), {Scope: results.OfAll, Kind: "writes", From: 10, Length: 8900, Strike: new(2)},
 			{Scope: results.OfAll, Kind: "writes", From: 7, Length: 1000, Strike: new(0)}},
+		killed + lossy + " During it, there was no majority for 2.00 s and no leader for 8.00 s.": {
+			with(outage{Others: []int{0}, NoMajority: 2000, NoLeader: 8000})},
 		"Down for 9.00 s after n1 was restarted (fault 3 of 7). When it began, n1 was still down.": {
 			{Scope: results.OfAll, From: 20, Length: 9000, Strike: new(2), Heal: true, Already: []string{"n1"}}},
 		"Down 3 times, for 11.0 s in all, and still down when the load ended. " +
@@ -81,7 +83,7 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 	s := overlapping(part, other, one, early)
 	s.Findings.Exits = []results.Exit{{Member: "n2", At: 9.9}}
 	if got, want := summary.Sentences(s), "Down twice, for 11.9 s in all. The longest (9.00 s) began at 10.0 s, after the leader (n1) was "+
-		"killed (fault 3 of 7). When it began, n2 exited, and fault 1 (lossy) was in force. For c1, among others, it was down "+
+		"killed (fault 3 of 7). Around its beginning, n2 exited, and fault 1 (lossy) was in force. From 7.0 to 19.0 s, outages followed each other with breaks of less than 500 ms. For c1, among others, it was down "+
 		"for 12.0 s in one outage, from 7.0 s on. The process of n2 exited at 9.9 s."; got != want {
 		t.Errorf("\n got %s\nwant %s", got, want)
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/results"
@@ -40,7 +41,7 @@ func outages(s results.Summary) string {
 		more = append(more, "there was no majority for "+amount.Length(g.NoMajority)+" in all")
 	}
 	if s.Findings.Rare != "" {
-		more = append(more, s.Findings.Rare+" were too rare to tell")
+		more = append(more, kindOf(s, s.Findings.Rare)+" were too rare to tell")
 	}
 	if slow := s.Findings.Slow; slow > 0 {
 		more = append(more, "answers were slow while the fault lasted (median "+amount.Length(slow)+")")
@@ -133,7 +134,7 @@ func longest(s results.Summary, all []results.Downtime) []string {
 	case halfServed(s, d):
 		return []string{half(s, all)}
 	case len(all)+d.Unlisted == 1:
-		return append([]string{whose(s, d) + lone(all) + cause(s, d) + untilEnd(all) + afterHeal(s, d)}, circumstances(s, d)...)
+		return append([]string{whose(s, d) + qualified(all) + cause(s, d) + untilEnd(all) + afterHeal(s, d)}, circumstances(s, d)...)
 	case plainly(s, all):
 		return []string{whose(s, d) + lasting(s, all)}
 	}
@@ -146,10 +147,8 @@ func longest(s results.Summary, all []results.Downtime) []string {
 	if d.Lasted {
 		say += ", and lasted until the load ended"
 	}
-	if d.Lone > 0 {
-		say += "; its first " + amount.Length(d.Lone) + " rest on one operation"
-	}
-	return append([]string{whose(s, d) + inAll(all) + stillDown(all[1:]), say}, circumstances(s, d)...)
+	say += unsure(d)
+	return append([]string{whose(s, d) + inAll(all) + stillDown(all[1:]), say}, append(circumstances(s, d), chained(all)...)...)
 }
 
 // plainly reports whether one clause can say after what all the outages began: no other faults overlap them, and they are
@@ -167,12 +166,12 @@ func oneCause(all []results.Downtime) bool {
 
 // lasting says how long outages lasted, and after what: " for 1.80 s after n1 was killed".
 func lasting(s results.Summary, all []results.Downtime) string {
-	d, say := all[0], lone(all)
+	d, say := all[0], qualified(all)
 	switch {
 	case plainly(s, all) && !oneCause(all):
 		each := func(d results.Downtime) string {
 			one := []results.Downtime{d}
-			return lone(one) + cause(s, d) + untilEnd(one) + afterHeal(s, d)
+			return qualified(one) + cause(s, d) + untilEnd(one) + afterHeal(s, d)
 		}
 		return inAll(all) + ":" + each(d) + ", and" + each(all[1])
 	case len(all)+d.Unlisted > 1 && !oneCause(all):
@@ -217,19 +216,19 @@ func besides(s results.Summary, all []results.Downtime, before results.Downtime)
 	}
 	switch {
 	case spans > 1 && d.Length > before.Length:
-		return who + " for " + amount.Length(d.Length) + " in one outage," + from(d) + untilEnd(all[:1])
+		return who + " for " + amount.Length(d.Length) + " in one outage," + from(d) + unsure(d) + untilEnd(all[:1])
 	case d.Unlisted > 0 && spans == 0:
-		return strings.TrimSuffix(who, state) + "also " + state + " for " + amount.Length(d.Length) + from(d) + untilEnd(all[:1])
+		return strings.TrimSuffix(who, state) + "also " + state + " for " + amount.Length(d.Length) + from(d) + unsure(d) + untilEnd(all[:1])
 	case d.Unlisted > 0:
-		return who + " for " + amount.Length(d.Length) + from(d) + untilEnd(all[:1])
+		return who + " for " + amount.Length(d.Length) + from(d) + unsure(d) + untilEnd(all[:1])
 	case plainly(s, all) && !(oneCause(all) && sameCause(d, before)):
 		return who + lasting(s, all)
 	case !crowded(d) && cause(s, d) == cause(s, before):
-		who += lone(all)
+		who += qualified(all)
 	case len(all) > 1:
-		who += lone(all) + "," + from(d)
+		who += qualified(all) + "," + from(d)
 	default:
-		who += lone(all) + from(d)
+		who += qualified(all) + from(d)
 	}
 	return who + untilEnd(all) + afterHeal(s, d)
 }
@@ -243,12 +242,44 @@ func half(s results.Summary, all []results.Downtime) string {
 	return say + cause(s, d) + untilEnd([]results.Downtime{d})
 }
 
-// lone is howLong, and says if the beginning of the longest outage is not certain.
-func lone(all []results.Downtime) string {
-	if ms := all[0].Lone; ms > 0 {
-		return howLong(all) + " (the first " + amount.Length(ms) + " rest on one operation)"
+// qualified is howLong, and says how much of the longest outage is not certain.
+func qualified(all []results.Downtime) string { return howLong(all) + unsure(all[0]) }
+
+// unsure returns a clause if the load paused in or before the outage, or if all clients were slow in one of a part.
+func unsure(d results.Downtime) string {
+	var say []string
+	if d.Unseen > 0 && d.Scope != results.OfMember {
+		say = append(say, "the "+amount.Length(d.Unseen)+" before")
 	}
-	return howLong(all)
+	if d.Idle > 0 {
+		say = append(say, amount.Length(d.Idle)+" of it")
+	}
+	if len(say) > 0 {
+		return " (no operation became due in " + strings.Join(say, ", nor in ") + ")"
+	} else if d.AllSlow {
+		return " (all clients got their answers late then)"
+	}
+	return ""
+}
+
+// chained returns a sentence on outages that followed each other so closely that together they were much longer than the
+// longest.
+func chained(all []results.Downtime) []string {
+	var first, last, begin float64
+	byTime := slices.SortedFunc(slices.Values(all), func(a, b results.Downtime) int { return cmp.Compare(a.From, b.From) })
+	for i, d := range byTime {
+		if i == 0 || 1e3*(d.From-byTime[i-1].To()) >= goneFor {
+			begin = d.From
+		}
+		if d.To()-begin > last-first {
+			first, last = begin, d.To()
+		}
+	}
+	if 1e3*(last-first) < all[0].Length+2*goneFor {
+		return nil
+	}
+	return []string{fmt.Sprintf("From %.1f to %.1f s, outages followed each other with breaks of less than %s", first, last,
+		amount.Duration(goneFor*time.Millisecond))}
 }
 
 // howLong says how often and how long outages were; the longest comes first.
@@ -280,7 +311,7 @@ func length(all []results.Downtime) (ms float64) {
 func whose(s results.Summary, d results.Downtime) string {
 	say := down(d)
 	if d.Kind != "" {
-		say = d.Kind + " were " + say
+		say = kindOf(s, d.Kind) + " were " + say
 	} else if d.Of != "" {
 		say = "it was " + say
 	}
@@ -298,6 +329,14 @@ func subject(s results.Summary, d results.Downtime) string {
 		return "it was " + down(d)
 	}
 	return lower(whose(s, d))
+}
+
+// kindOf returns what people call the operations of the kind.
+func kindOf(s results.Summary, kind string) string {
+	if s.Outages.KeepAlives {
+		return strings.Replace(kind, "reads", "keep-alives", 1)
+	}
+	return kind
 }
 
 func down(d results.Downtime) string {
@@ -335,7 +374,7 @@ func others(s results.Summary, load []results.Downtime) string {
 			kind := []string{"reads", "writes"}[i]
 			named := slices.ContainsFunc(load, func(d results.Downtime) bool { return d.Scope == results.OfAll && d.Kind == kind })
 			if gap != nil && gap.Length < min(goneFor, first.Length/2) && kind != s.Findings.Rare && !named {
-				return kind + " had no outage"
+				return kindOf(s, kind) + " had no outage"
 			}
 		}
 	}
@@ -388,7 +427,7 @@ func noOutage(s results.Summary) string {
 // Name returns whose the outage was, in a few words: "" for all clients together, else "writes", "c2", "writes of
 // london (c3)" or "through n2".
 func Name(s results.Summary, d results.Downtime) string {
-	switch {
+	switch d.Kind = kindOf(s, d.Kind); {
 	case d.Scope == results.OfMember:
 		return strings.TrimSpace(d.Kind + " through " + d.Of)
 	case d.Of == "":
@@ -405,7 +444,9 @@ func When(s results.Summary, d results.Downtime) string {
 	if d.Lasted {
 		say += ", when the load ended"
 	}
-	say += unseen(d)
+	if say += unsure(d); d.Scope == results.OfMember {
+		say += unseen(d)
+	}
 	switch rest := d.Length - d.KeptFor; {
 	case d.Kept && (rest < goneFor || d.KeptFor == 0): // older summaries do not say for how long
 		say += "; a fault kept it from serving"

@@ -24,10 +24,13 @@ func RecoveryWords(s results.Summary, i int) string {
 		if longest >= goneFor || back.Gap[1] >= s.LoadEnd && 3*longest >= *u.Usual || unclear(s) { // as the answer has it
 			say = "no clear outage"
 		}
-		if away := s.Findings.Away(); away != nil && (away.Scope != results.OfAll || s.Findings.Gap != nil) { // of a part
+		own := slices.ContainsFunc(s.Findings.Outages, func(d results.Downtime) bool {
+			return d.Scope != results.OfMember && !d.Possibly && d.Strike != nil && *d.Strike == i
+		})
+		if away := s.Findings.Away(); own || away != nil && (away.Scope != results.OfAll || s.Findings.Gap != nil) { // of a part
 			say += " of all operations together"
 		}
-		if from, overlaps := overlapped(s, i); overlaps && longest < goneFor {
+		if from, overlaps := overlapped(s, i); overlaps && !own && longest < goneFor {
 			return fmt.Sprintf("none of its own; it overlaps the outage from %.2f s on", from)
 		}
 		return say + "; the longest gap was " + amount.Length(longest)
@@ -38,6 +41,8 @@ func RecoveryWords(s results.Summary, i int) string {
 		shared = shared || d.Scope == results.OfAll && crowded(d) && *d.Strike == i && d.From < back.Gap[1] && back.Gap[0] < d.To()
 	}
 	switch {
+	case shared && back.Kind != results.NotRecovered && back.Prolonged && back.Gap[0] < *s.Strikes[i].Acted:
+		return fmt.Sprintf("%s, the rest of the outage from %.2f to %.2f s", say, back.Gap[0], back.Gap[1])
 	case shared && back.Kind != results.NotRecovered: // so the end of this fault need not be what helped
 		return fmt.Sprintf("%s, until %.2f s (shared with other faults)", say, back.Gap[1])
 	case back.Kind == results.NotRecovered:

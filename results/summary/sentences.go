@@ -31,7 +31,7 @@ func Sentences(s results.Summary) string {
 	} else if p := peak(s); p != "" && len(f.Violated) == 0 {
 		say = slices.Insert(say, 0, p)
 	}
-	say = slices.Concat(say, exited(f.Exits), outlived(f.Leases), unfenced(f.Unfenced), lockWait(f), defragmented(s),
+	say = slices.Concat(say, exited(f.Exits), outlived(f), unfenced(f.Unfenced), lockWait(f), defragmented(s),
 		withinSLO(s), felt(s), stopped(s), undecided(f), kept(s))
 	if f.Changes != nil {
 		say = append(say, changed(*f.Changes))
@@ -134,11 +134,15 @@ func leases(l *results.EndedLeases, overlap bool) []string {
 	return []string{say + "."}
 }
 
-func outlived(l *results.EndedLeases) []string {
-	if l == nil || l.Outlived == 0 {
+func outlived(f results.Findings) []string {
+	if f.Leases == nil || f.Leases.Outlived == 0 {
 		return nil
 	}
-	return []string{"Keys outlived their leases' time to live by up to " + amount.Length(l.Outlived) + "."}
+	say := "Keys outlived their leases' time to live by up to " + amount.Length(f.Leases.Outlived)
+	if f.Changes != nil && *f.Changes > 0 {
+		say += " (it starts anew with each leader)"
+	}
+	return []string{say + "."}
 }
 
 func unfenced(u *check.Unfenced) []string {

@@ -82,8 +82,8 @@ func TestSentences(t *testing.T) {
 				{Scope: results.OfMember, Of: "n1", From: 20, Length: 1000, Kept: true},
 			}
 		},
-		"Down for 5.43 s (the first 2.00 s rest on one operation) after the leader (n1) was killed.": down(
-			results.Downtime{Scope: results.OfAll, From: 10, Length: 5430, Strike: new(0), Lone: 2000}),
+		"Down for 5.43 s (no operation became due in the 1.50 s before, nor in 2.00 s of it) after the leader (n1) was killed.": down(
+			results.Downtime{Scope: results.OfAll, From: 10, Length: 5430, Strike: new(0), Idle: 2000, Unseen: 1500}),
 		"Down for 1.80 s after n2 was partitioned from the leader (n1).": func(s *results.Summary) {
 			s.Strikes[0].Did = &results.Deed{Did: results.Partitioned, Hosts: []string{"n2"}, From: []string{"n1"}}
 			down(all(10, 1800))(s)
@@ -220,6 +220,13 @@ func TestSentences(t *testing.T) {
 			all(10, 1800), results.Downtime{Scope: results.OfMember, Of: "n2", From: 10, Length: 6000, Strike: new(0), Unseen: 2000}),
 		"1 of the 9 acknowledged writes that could be followed (of 20) was lost: key 4. " + quiet: func(s *results.Summary) {
 			s.Stages.Load.Writes, s.Findings.Lost = 20, &results.LostWrites{N: 1, Of: 9, Partly: true, Keys: []string{"4"}}
+		},
+		"For c1 it was down for 1.20 s (all clients got their answers late then) after the leader (n1) was killed; never down for all clients at once.": func(s *results.Summary) {
+			s.Findings.Outages = []results.Downtime{{Scope: results.OfClient, Of: "c1", From: 10, Length: 1200, Strike: new(0), AllSlow: true}}
+		},
+		"Keep-alives were down for 6.00 s after the leader (n1) was killed. Keys outlived their leases' time to live by up to 5.00 s (it starts anew with each leader). One leader change.": func(s *results.Summary) {
+			s.Outages.KeepAlives, s.Findings.Changes, s.Findings.Leases = true, new(1), &results.EndedLeases{Of: 12, Outlived: 5000}
+			down(of(results.OfAll, "", "reads", 10, 6000))(s)
 		},
 		"Nothing was measured.": func(s *results.Summary) {
 			s.Ops, s.Findings = results.Ops{}, results.Findings{Doubts: []results.Doubt{results.DoubtHarness}}

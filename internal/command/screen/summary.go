@@ -59,7 +59,8 @@ func printOps(w io.Writer, s results.Summary) {
 	}
 	for i, e := range s.Errors[:min(len(s.Errors), errorsShown)] {
 		name := map[bool]string{true: "errors"}[i == 0]
-		fmt.Fprintf(w, "  %s\t%s %s: %s\n", name, amount.Count(e.N), e.Outcome, OneLine(e.Text))
+		served := map[bool]string{true: " (an answer, so it counts as service)"}[e.Served]
+		fmt.Fprintf(w, "  %s\t%s %s: %s%s\n", name, amount.Count(e.N), e.Outcome, OneLine(e.Text), served)
 	}
 	rest := 0
 	for _, e := range s.Errors[min(len(s.Errors), errorsShown):] {

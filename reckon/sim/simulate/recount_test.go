@@ -127,14 +127,16 @@ func TestFaultsAmongOthers(t *testing.T) {
 // TestWrongCircumstancesAreFound plants errors in what is said of a run with overlapping faults.
 func TestWrongCircumstancesAreFound(t *testing.T) {
 	for name, spoil := range map[string]func(f *results.Findings){
-		"a member's total":  func(f *results.Findings) { f.Members[0].Length -= 500 },
-		"a member left out": func(f *results.Findings) { f.Members = f.Members[:2] },
-		"possibly longer":   func(f *results.Findings) { f.Members[0].Possibly += 500 },
-		"unable to serve":   func(f *results.Findings) { f.Outages[len(f.Outages)-1].Unable += 500 },
-		"down at the end":   func(f *results.Findings) { f.Members[2].Lasted = true },
-		"already down":      func(f *results.Findings) { f.Outages[0].Already = []string{"n1"} },
-		"no majority":       func(f *results.Findings) { f.Outages[0].NoMajority += 100 },
-		"unlisted outages":  func(f *results.Findings) { f.Outages[1].Unlisted = 0 },
+		"a member's total":    func(f *results.Findings) { f.Members[0].Length -= 500 },
+		"a member left out":   func(f *results.Findings) { f.Members = f.Members[:2] },
+		"possibly longer":     func(f *results.Findings) { f.Members[0].Possibly += 500 },
+		"unable to serve":     func(f *results.Findings) { f.Outages[len(f.Outages)-1].Unable += 500 },
+		"no leader":           func(f *results.Findings) { f.Outages[0].NoLeader += 100 },
+		"a pause of the load": func(f *results.Findings) { f.Outages[0].Idle = 1000 },
+		"down at the end":     func(f *results.Findings) { f.Members[2].Lasted = true },
+		"already down":        func(f *results.Findings) { f.Outages[0].Already = []string{"n1"} },
+		"no majority":         func(f *results.Findings) { f.Outages[0].NoMajority += 100 },
+		"unlisted outages":    func(f *results.Findings) { f.Outages[1].Unlisted = 0 },
 	} {
 		h, info, s := simulated(t, "etcd wan uniform random", 3102, "duration=24s")
 		if wrong := resultstest.Recount(h, info, s); len(wrong) > 0 || !slices.Equal(s.Findings.Outages[0].Already, []string{"n3"}) {
