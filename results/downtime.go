@@ -30,10 +30,12 @@ type Downtime struct {
 	// Late is how long after the fault, heal or command the outage began, where there was service in between;
 	// else 0.
 	Late float64 `json:"late_ms,omitempty"`
-	// Meanwhile is how many other faults were in force at some time of the outage, and may have caused or prolonged it.
-	Meanwhile int `json:"faults_meanwhile,omitempty"`
-	// Others are those faults, by their places in Summary.Strikes.
+	// Others are the other faults that were in force at some time of the outage, and may have caused or prolonged it, by
+	// their places in Summary.Strikes.
 	Others []int `json:"strikes_meanwhile,omitempty"`
+	// Amid: other faults were in force as it began, and Strike took neither the leader nor the majority then. So the answer
+	// names them all alike.
+	Amid bool `json:"amid_faults,omitempty"`
 	// Already are the members that had failed before that fault, and were still down when the outage began. Absent for
 	// the outage of a member.
 	Already []string `json:"already_down,omitempty"`
@@ -41,20 +43,15 @@ type Downtime struct {
 	NoMajority float64 `json:"no_majority_ms,omitempty"`
 	// NoLeader is for how much of it no member was seen to lead.
 	NoLeader float64 `json:"no_leader_ms,omitempty"`
-	// TookMajority are the faults with which the times without a majority began; absent where one is not known.
-	// HitLeader is the first other fault that took the leader during the outage, or else harmed it. Both are places
-	// in Summary.Strikes.
-	TookMajority []int `json:"majority_taken_by,omitempty"`
-	HitLeader    *int  `json:"leader_hit_by,omitempty"`
 	// Kept: of a member, that a fault held it or cut it off for most of the time. Then it could not serve.
 	Kept bool `json:"kept_away,omitempty"`
-	// After is how long such a member stayed down after the last fault had ended that may have kept it away.
+	// After is how long such a member, or one under overlapping faults, stayed down after the last fault had ended that may have kept it away.
 	After float64 `json:"after_fault_ms,omitempty"`
 	// KeptFor is how long faults held a member or cut it off.
 	KeptFor float64 `json:"kept_away_ms,omitempty"`
 	// Idle is for how long of it no operation became due, as far as a missing leader or majority does not show the outage.
 	Idle float64 `json:"idle_ms,omitempty"`
-	// AllSlow: it is of a part of the load, and all clients together got their answers late meanwhile.
+	// AllSlow: it is of a part of the load, and all clients together had a gap meanwhile that was no outage.
 	AllSlow bool `json:"all_slow,omitempty"`
 	// Unasked is as in Absence: the member may have served that much sooner.
 	Unasked float64 `json:"unasked_ms,omitempty"`

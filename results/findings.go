@@ -31,6 +31,9 @@ type Findings struct {
 	Outages []Downtime `json:"outages"`
 	// Members says how long each was down in all, the longest first; absent where none was.
 	Members []MemberDown `json:"members_down,omitempty"`
+	// Unfelt is for how long of the load there was no leader or no majority, outside the outages of all clients; absent
+	// below a second.
+	Unfelt float64 `json:"no_leader_outside_ms,omitempty"`
 	// Gap is the longest wait of all clients together that was no outage, since the fault where there was one; null
 	// where there was an outage, or nothing was asked.
 	Gap *LongestGap `json:"longest_gap"`
@@ -64,6 +67,8 @@ type MemberDown struct {
 	Member string  `json:"member"`
 	Length float64 `json:"length_ms"`
 	Lasted bool    `json:"lasted,omitempty"` // it was down when the load ended
+	// Lacked is "reads" or "writes" where only these were down through it when the load ended.
+	Lacked string `json:"lasted_for,omitempty"`
 	// Possibly is how much longer it may have been down, when it was asked too seldom to be sure.
 	Possibly float64 `json:"possibly_ms,omitempty"`
 	// Reads is how long it answered no reads, where members answer those alone and Length is of writes.
@@ -138,8 +143,6 @@ type LongestGap struct {
 	Strike *int    `json:"strike,omitempty"` // the only fault, where the wait is one since it acted
 	// Unclear is why it may have been an outage all the same; "" where it was none.
 	Unclear Unclear `json:"unclear,omitempty"`
-	// NoMajority is for how much of the load faults left no majority all the same.
-	NoMajority float64 `json:"no_majority_ms,omitempty"`
 }
 
 // Unclear is why nobody can tell whether there was an outage.

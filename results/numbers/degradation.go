@@ -73,6 +73,17 @@ func (r *Reading) usualLimit() (limit time.Duration, basis string) {
 	return limit, basis
 }
 
+// BadSince reports whether an operation that was due so many seconds into the load, or later, missed the SLO.
+func (r *Reading) BadSince(at float64) bool {
+	limit, _ := r.goodLimit()
+	for i, o := range r.H.Rows() {
+		if o.Stage == history.Load && o.Due >= r.at(at) && !r.isGood(i, o, limit) {
+			return true
+		}
+	}
+	return false
+}
+
 // troubled returns the outages that began before any fault, and not about when the first one acted.
 func (r *Reading) troubled() (all []outage.Stretch) {
 	service := r.service().All

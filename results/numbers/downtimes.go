@@ -37,6 +37,35 @@ func DowntimesOf(s results.Summary, scope results.Scope, p results.PartGap) []re
 	return unnamed(s, part{scope, "", p}, nil)
 }
 
+// MembersDown returns how long each member was down in all, the longest first. A possible outage counts as certain for as
+// long as all clients had one, or the member did not run or had no majority.
+func MembersDown(s results.Summary) (all []results.MemberDown) {
+	for _, m := range s.Outages.Members {
+		d := results.MemberDown{Member: m.Name, Length: m.Down, Reads: m.NoReads, Lasted: m.DownAtEnd(s.LoadEnd)}
+		for i, a := range m.Absences {
+			if d.Possibly += a.Unseen; i < len(m.Outages) {
+				continue
+			}
+			at, shared := m.Possible[i-len(m.Outages)], 0.0
+			for _, o := range s.Unavailability.Outages {
+				shared += 1e3 * max(0, min(at[1], o.At[1])-max(at[0], o.At[0]))
+				d.Lasted = d.Lasted || min(at[1], o.At[1]) >= s.LoadEnd
+			}
+			sure := max(shared, a.Unable)
+			d.Length, d.Possibly = d.Length+sure, d.Possibly+1e3*(at[1]-at[0])-sure
+		}
+		if reads, writes := m.Reads.DownAtEnd(s.LoadEnd), m.Writes.DownAtEnd(s.LoadEnd); !d.Lasted && reads != writes {
+			d.Lacked = map[bool]string{true: "reads", false: "writes"}[reads]
+		}
+		d.Length, d.Possibly = stats.Round(d.Length, 3), stats.Round(max(0, d.Possibly), 3)
+		if d.Length+d.Possibly+d.Reads > 0 || d.Lacked != "" {
+			all = append(all, d)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b results.MemberDown) int { return cmp.Compare(b.Length, a.Length) })
+	return all
+}
+
 // A part of the load.
 type part struct {
 	scope  results.Scope
@@ -103,7 +132,7 @@ func unnamed(s results.Summary, p part, wider []results.Downtime) (all []results
 				if a.Kept > 0 && a.After < a.Unasked { // it cannot have served while a fault kept it away
 					d.Unasked = map[bool]float64{true: a.After}[a.After >= 1000]
 				}
-				known.Strikes, began = until(s.Strikes, d.Of, a.Failed), a.Failed
+				known.Strikes, began = until(s.Strikes, d.Of, a.Failed, d.To()), a.Failed
 			}
 		}
 		if t := s.Unavailability.Total(); p.scope == results.OfMember && t.Usual != nil && !t.Outage() && beyond(d, results.Downtime{From: t.At[0], Length: t.Length}) < *p.Usual {
@@ -131,6 +160,7 @@ func unnamed(s results.Summary, p part, wider []results.Downtime) (all []results
 			d.Defragmenting = defragmenting(s.Defragmentations, only, d.From, d.To())
 		}
 		meanwhile(s, &d)
+		d.Amid = amid(s, d)
 		d.After, d.Already = afterFaults(s, d), alreadyDown(s, d)
 		all = append(all, d)
 	}
@@ -149,11 +179,11 @@ func unnamed(s results.Summary, p part, wider []results.Downtime) (all []results
 }
 
 // until returns the strikes as if those that acted after the instant never had, at which an operation through the member
-// became due and failed. One that harmed the member while that was under way stays.
-func until(strikes []results.Strike, member string, at float64) []results.Strike {
+// became due and failed. One that harmed the member while that was under way, and before the end of its outage, stays.
+func until(strikes []results.Strike, member string, at, end float64) []results.Strike {
 	strikes = slices.Clone(strikes)
 	for i, k := range strikes {
-		if k.Acted != nil && *k.Acted > at && !(*k.Acted < at+underWay && slices.Contains(k.Troubled, member)) {
+		if k.Acted != nil && *k.Acted > at && !(*k.Acted < min(at+underWay, end) && slices.Contains(k.Troubled, member)) {
 			strikes[i] = results.Strike{}
 		}
 	}
@@ -176,7 +206,7 @@ func contains(w results.Downtime, p part) bool {
 
 // beyond returns for how long the first outage lasted while the second did not, in milliseconds.
 func beyond(d, w results.Downtime) float64 {
-	return d.Length - 1e3*max(0, min(d.To(), w.To())-max(d.From, w.From))
+	return d.Length - during(d, [2]float64{w.From, w.To()})
 }
 
 // underWay is how many seconds before a heal an outage may begin that is said to follow it, with an operation that was

@@ -175,15 +175,27 @@ func TestCutsThatCauseNothing(t *testing.T) {
 	}
 }
 
-// A fault that harmed the leader just before the one that an outage belongs to is named; one that hit a former leader is not.
-func TestLeaderHitAsTheOutageBegan(t *testing.T) {
-	at := func(t float64) results.Strike { return results.Strike{Acted: &t, Struck: &t} }
-	s := results.Summary{Strikes: []results.Strike{at(7.051), at(7.055), at(12)}}
-	s.Strikes[0].HarmedLeader, s.Strikes[2].TookLeader = true, true
-	s.Leaders.List = []results.Leadership{{Node: "n1"}, {At: 10}}
-	d := results.Downtime{Scope: results.OfAll, From: 7.06, Length: 16_000, Strike: new(1)}
-	if meanwhile(s, &d); d.HitLeader == nil || *d.HitLeader != 0 || !slices.Equal(d.Others, []int{0, 2}) {
-		t.Errorf("%+v, want the first fault to have hit the leader", d)
+// Among others, a fault stands out only if it took the leader or the majority as the outage began.
+func TestAmidFaults(t *testing.T) {
+	for name, c := range map[string]struct {
+		own   results.Strike
+		other float64 // when it acted
+		amid  bool
+	}{
+		"it took the leader":             {results.Strike{TookLeader: true}, 5, false},
+		"it took the majority":           {results.Strike{TookMajority: true}, 5, false},
+		"a member exited under it":       {results.Strike{TookMajority: true, Felled: new(7.1)}, 5, false},
+		"that was much later":            {results.Strike{TookMajority: true, Felled: new(9.0)}, 5, true},
+		"it slowed the leader's disk":    {results.Strike{HarmedLeader: true}, 5, true},
+		"another came a moment after it": {results.Strike{HarmedLeader: true}, 7.3, true},
+		"another came long after it":     {results.Strike{HarmedLeader: true}, 9, false},
+	} {
+		c.own.Acted, c.own.Struck = new(7.0), new(7.0)
+		s := results.Summary{Strikes: []results.Strike{c.own, {Acted: &c.other, Struck: &c.other}}}
+		d := results.Downtime{Scope: results.OfAll, From: 7.01, Length: 16_000, Strike: new(0)}
+		if meanwhile(s, &d); amid(s, d) != c.amid {
+			t.Errorf("%s: amid is not %v", name, c.amid)
+		}
 	}
 }
 
@@ -387,7 +399,7 @@ func TestOutageWithoutAMajority(t *testing.T) {
 		h.Ops = append(h.Ops, o)
 	}
 	got := Downtimes(NewReading(h, Info{Duration: end, Nodes: []string{"n1", "n2", "n3"}, Clients: []string{"c1"}}).Numbers())
-	if len(got) != 1 || *got[0].Strike != 1 || got[0].Meanwhile != 1 || got[0].NoMajority != 5000 || got[0].To() > 16.1 {
+	if len(got) != 1 || *got[0].Strike != 1 || len(got[0].Others) != 1 || got[0].NoMajority != 5000 || got[0].To() > 16.1 {
 		t.Errorf("%+v, want one outage until 16 s, with 5 s without a majority", got)
 	}
 }
@@ -404,15 +416,17 @@ func TestWhatElseHappenedInAnOutage(t *testing.T) {
 		events []history.Event
 		want   results.Downtime
 	}{
-		"the leader is paused": {strike(1, "n1", history.Paused, 11*s), results.Downtime{HitLeader: new(1)}},
-		"its disk stalls":      {strike(1, "n1", "stalled disk", 11*s), results.Downtime{HitLeader: new(1)}},
+		"the leader is paused": {
+			append(strike(1, "n1", history.Paused, 11*s), history.NewLeaderless().When(12*s), history.NewLeads("n2", 3).When(15*s)),
+			results.Downtime{NoLeader: 3000},
+		},
 		"one is dead, and one exits": {
 			slices.Concat(strike(1, "n2", history.Dead, 11*s), []history.Event{exit}, back),
-			results.Downtime{NoMajority: 3000, TookMajority: []int{0}},
+			results.Downtime{NoMajority: 3000},
 		},
 		"one exits, and one is killed": {
 			slices.Concat([]history.Event{exit}, strike(1, "n2", history.Dead, 13*s), back),
-			results.Downtime{NoMajority: 2000, TookMajority: []int{1}},
+			results.Downtime{NoMajority: 2000},
 		},
 	} {
 		h := &history.History{Events: slices.Concat(
@@ -428,7 +442,7 @@ func TestWhatElseHappenedInAnOutage(t *testing.T) {
 		}
 		info := Info{Duration: end, Nodes: []string{"n1", "n2", "n3"}, Clients: []string{"c1"}}
 		d := Downtimes(NewReading(h, info).Numbers())[0]
-		got := results.Downtime{NoMajority: d.NoMajority, TookMajority: d.TookMajority, HitLeader: d.HitLeader}
+		got := results.Downtime{NoMajority: d.NoMajority, NoLeader: d.NoLeader}
 		if !reflect.DeepEqual(got, c.want) {
 			t.Errorf("%s: %+v, want %+v", name, got, c.want)
 		}

@@ -1,6 +1,7 @@
 package numbers
 
 import (
+	"math"
 	"slices"
 
 	"github.com/reckon-bench/reckon/reckon/stats"
@@ -13,33 +14,68 @@ func meanwhile(s results.Summary, d *results.Downtime) {
 	from := d.From + underWay
 	if d.Scope != results.OfMember && d.Unseen > 0 {
 		from = d.From - d.Unseen/1e3
+	} else if d.Scope != results.OfMember && d.Strike != nil && !d.Heal {
+		from = max(d.From, *s.Strikes[*d.Strike].Acted)
 	}
 	for i, k := range s.Strikes {
 		other := d.Strike != nil && *d.Strike != i && k.Struck != nil && !k.Nothing
 		if other && *k.Acted < d.To() && (k.Healed == nil || *k.Healed > from) {
-			d.Meanwhile, d.Others = d.Meanwhile+1, append(d.Others, i)
+			d.Others = append(d.Others, i)
 		}
 	}
-	if d.Meanwhile == 0 || d.Scope == results.OfMember || s.Outages.LocalReads {
-		return
+	if len(d.Others) > 0 && d.Scope != results.OfMember && !s.Outages.LocalReads {
+		d.NoMajority, d.NoLeader = during(*d, s.Outages.NoMajority...), noLeader(s, *d)
 	}
-	d.NoLeader = noLeader(s, *d)
-	known := true
-	for _, at := range s.Outages.NoMajority {
-		part := min(at[1], d.To()) - max(at[0], d.From)
-		if d.NoMajority += stats.Round(1e3*max(0, part), 3); part < telling {
-			continue
+}
+
+// during returns how many milliseconds of the spans lie in the outage.
+func during(d results.Downtime, spans ...[2]float64) (ms float64) {
+	for _, at := range spans {
+		ms += 1e3 * max(0, min(at[1], d.To())-max(at[0], d.From))
+	}
+	return stats.Round(ms, 3)
+}
+
+// amid reports whether no fault stands out among those that were in force as the outage began.
+func amid(s results.Summary, d results.Downtime) bool {
+	rival := func(i int) bool { return *s.Strikes[i].Acted <= d.From+telling }
+	if !slices.ContainsFunc(d.Others, rival) || d.Heal || d.Restarted != "" || d.Typed != nil || d.Defragmenting != "" {
+		return false
+	}
+	switch k := s.Strikes[*d.Strike]; {
+	case k.Felled != nil && math.Abs(*k.Felled-d.From) <= telling && !s.Outages.LocalReads:
+		return d.Late > 0
+	case s.Outages.LocalReads: // where neither a leader nor a majority matters
+		return d.Late > 0 || k.Did == nil || k.Did.Did == results.Partitioned || len(k.Did.Hosts) < len(s.Outages.Members)
+	default:
+		return d.Late > 0 || !k.TookLeader && !(k.TookMajority && k.Felled == nil)
+	}
+}
+
+// Unfelt returns for how many milliseconds of the load there was no leader or no majority, outside the outages of all
+// clients.
+func Unfelt(s results.Summary) (ms float64) {
+	if s.Outages.LocalReads {
+		return 0
+	}
+	felt := s.Unavailability.Total().Outages
+	edges := []float64{0, s.LoadEnd}
+	for _, at := range slices.Concat(felt, s.Outages.NoMajority) {
+		edges = append(edges, at[0], at[1])
+	}
+	for _, l := range s.Leaders.List {
+		edges = append(edges, l.At)
+	}
+	slices.Sort(edges)
+	for i, to := range edges[1:] {
+		at := (edges[i] + to) / 2
+		in := func(span [2]float64) bool { return span[0] <= at && at < span[1] }
+		none := s.Leaders.At(at) != "" && s.Leaders.Leading(at) == "" || slices.ContainsFunc(s.Outages.NoMajority, in)
+		if none && in([2]float64{0, s.LoadEnd}) && !slices.ContainsFunc(felt, in) {
+			ms += 1e3 * (to - edges[i])
 		}
-		i := slices.IndexFunc(s.Strikes, func(k results.Strike) bool {
-			acted := k.Struck != nil && *k.Acted <= at[0] && at[0] <= *k.Struck+1e-6
-			return k.TookMajority && (acted || k.Felled != nil && *k.Felled == at[0])
-		})
-		known, d.TookMajority = known && i >= 0, append(d.TookMajority, i)
 	}
-	if !known {
-		d.TookMajority = nil
-	}
-	d.HitLeader = hitLeader(s, *d)
+	return stats.Round(ms, 3)
 }
 
 // noLeader returns for how many milliseconds of the outage no member was seen to lead.
@@ -58,12 +94,8 @@ func noLeader(s results.Summary, d results.Downtime) (ms float64) {
 
 // paused notes how much of an outage of the load rests on few operations, and whether others were slow meanwhile.
 func paused(s results.Summary, p part, d *results.Downtime) {
-	overlap := func(at [2]float64) float64 { return 1e3 * max(0, min(at[1], d.To())-max(at[0], d.From)) }
 	if i := slices.IndexFunc(p.Pauses, func(x results.Pause) bool { return x.From == d.From }); i >= 0 {
-		none := 0.0
-		for _, at := range s.Outages.NoMajority {
-			none += overlap(at)
-		}
+		none := during(*d, s.Outages.NoMajority...)
 		if s.Outages.LocalReads {
 			none = 0
 		}
@@ -73,43 +105,27 @@ func paused(s results.Summary, p part, d *results.Downtime) {
 		}
 	}
 	d.AllSlow = p.scope != results.OfAll && slices.ContainsFunc(s.Unavailability.Slow, func(at [2]float64) bool {
-		return overlap(at) >= results.AsGood*d.Length
+		return during(*d, at) >= results.AsGood*d.Length
 	})
 }
 
-// hitLeader returns the first other strike that took the leader as the outage began or during it, or else harmed it; nil
-// for none.
-func hitLeader(s results.Summary, d results.Downtime) (harmed *int) {
-	for i, k := range s.Strikes {
-		switch {
-		case i == *d.Strike || !slices.Contains(d.Others, i) || *k.Acted <= d.From-underWay || *k.Acted+telling >= d.To():
-		case len(s.Leaders.List) > 0 && s.Leaders.Leading(*k.Acted) == "":
-		case k.TookLeader && (k.Did == nil || slices.Contains(slices.Concat(k.Did.Hosts, k.Did.From), s.Leaders.At(*k.Acted))):
-			return &i // and not only the leader's last follower
-		case harmed == nil && k.HarmedLeader:
-			harmed = &i
-		}
-	}
-	return harmed
-}
-
-// telling is for how many seconds of an outage another fault must have mattered, to be named.
+// telling is by how many seconds a fault or an exit may miss the beginning of an outage, and still come with it.
 const telling = 0.5
 
 // alreadyDown returns the members that had failed before the fault of an outage of clients acted, and had not come back
-// when the outage began. If that was long after the fault, it is all that had failed by then.
+// when the outage began. If no fault stands out, it is all that had failed by then.
 func alreadyDown(s results.Summary, d results.Downtime) (members []string) {
 	if d.Scope == results.OfMember || d.Strike == nil {
 		return nil
 	}
 	since := d.From
-	if !d.Heal && (d.Late == 0 || len(d.Others) == 0) {
+	if !d.Heal && !d.Amid {
 		since = min(since, *s.Strikes[*d.Strike].Acted)
 	}
-	during := func(at [2]float64) bool { return at[0] < since && at[1] > d.From+underWay }
+	then := func(at [2]float64) bool { return at[0] < since && at[1] > d.From+underWay }
 	for _, m := range s.Outages.Members {
-		i := slices.IndexFunc(m.Outages, during) // outages come first among the absences
-		reads := d.Kind != "reads" || m.Reads != nil && slices.ContainsFunc(m.Reads.Outages, during)
+		i := slices.IndexFunc(m.Outages, then) // outages come first among the absences
+		reads := d.Kind != "reads" || m.Reads != nil && slices.ContainsFunc(m.Reads.Outages, then)
 		if reads && i >= 0 && i < len(m.Absences) && m.Absences[i].Failed < since {
 			members = append(members, m.Name)
 		}
@@ -117,11 +133,14 @@ func alreadyDown(s results.Summary, d results.Downtime) (members []string) {
 	return members
 }
 
-// afterFaults returns d.After, but no more than the time since the end of any fault that may have kept the member from
+// afterFaults returns results.Downtime.After, which counts from the end of any fault that may have kept the member from
 // serving: one that cuts it from the leader alone, or harms its disk, leaves it a majority.
 func afterFaults(s results.Summary, d results.Downtime) float64 {
 	if d.Strike == nil {
 		return d.After
+	}
+	if d.Scope == results.OfMember && !d.Kept && len(d.Others) > 0 {
+		d.After = d.Length
 	}
 	for _, i := range append([]int{*d.Strike}, d.Others...) {
 		k := s.Strikes[i]
@@ -133,7 +152,7 @@ func afterFaults(s results.Summary, d results.Downtime) float64 {
 		case elsewhere && i != *d.Strike:
 		case k.Healed != nil:
 			d.After = min(d.After, 1e3*(d.To()-*k.Healed))
-		case i != *d.Strike:
+		default:
 			return 0
 		}
 	}

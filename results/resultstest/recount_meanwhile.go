@@ -2,7 +2,6 @@ package resultstest
 
 import (
 	"fmt"
-	"math"
 	"slices"
 	"time"
 
@@ -20,17 +19,20 @@ func (c *recount) circumstances(f results.Findings) {
 		if i := slices.IndexFunc(f.Members, func(d results.MemberDown) bool { return d.Member == m.Name }); i >= 0 {
 			said = f.Members[i]
 		}
-		shared, maybe := c.uncertain(c.servedTo(m.Name))
-		sure := slices.Concat(down[m.Name], shared)
-		c.about("all outages of "+m.Name, said.Length, together(sure))
+		sure, maybe, lasted := c.uncertain(m.Name)
+		c.about("all outages of "+m.Name, said.Length, together(down[m.Name])+sure)
 		c.about("how much longer "+m.Name+" may have been down", said.Possibly, maybe)
 		if c.s.Outages.LocalReads {
 			c.about("the time in which "+m.Name+" answered no reads", said.Reads, c.noReads(m.Name, down[m.Name]))
 		}
-		c.same(m.Name+" is down at the end", said.Lasted, slices.ContainsFunc(sure, func(a away) bool { return a.to >= c.end }))
+		c.same(m.Name+" is down at the end", said.Lasted, lasted || slices.ContainsFunc(down[m.Name], c.unended))
+		if said.Lacked != "" {
+			its := func(o *history.Op) bool { return c.isOf(o, results.Downtime{Of: m.Name, Kind: said.Lacked}) }
+			c.same(m.Name+" lacks "+said.Lacked+" at the end", true, slices.ContainsFunc(c.certain(its), c.unended))
+		}
 	}
-	if g := f.Gap; g != nil && !c.s.Outages.LocalReads {
-		c.about("the time without a majority", g.NoMajority, c.noMajority(c.start, c.end))
+	if none := c.unfelt(); !c.s.Outages.LocalReads && (f.Unfelt > 0 || none > 1000.1) {
+		c.about("the time without a leader or a majority outside the outages", f.Unfelt, none)
 	}
 	for _, d := range f.Outages {
 		from, to := c.start+time.Duration(1e9*d.From), c.start+time.Duration(1e9*d.To())
@@ -95,20 +97,17 @@ func (c *recount) pauses(from, to time.Duration, wanted func(*history.Op) bool) 
 
 // noLeader returns for how many milliseconds of the time nobody led, or only a member that had been deposed.
 func (c *recount) noLeader(from, to time.Duration) (ms float64) {
-	since, newest := never, uint64(0)
-	for _, e := range append(slices.Clone(c.h.Events), history.NewLeads("the end", math.MaxInt32).When(to)) {
+	since := to
+	for _, e := range c.h.Events {
 		switch {
-		case e.Kind == history.Salvaged:
-			newest = 0
 		case e.Kind != history.Leads:
-		case e.Subject == "" || e.Term() < newest:
+		case e.Subject == "" || c.deposed(e):
 			since = min(since, e.At)
 		default:
-			ms += millis(max(0, min(e.At, to)-max(since, from)))
-			since, newest = never, e.Term()
+			ms, since = ms+millis(max(0, min(e.At, to)-max(since, from))), to
 		}
 	}
-	return ms
+	return ms + millis(max(0, to-max(since, from)))
 }
 
 // about is for sums of rounded milliseconds.
@@ -155,26 +154,49 @@ func (c *recount) noReads(member string, down []away) (ms float64) {
 	return ms
 }
 
-// uncertain returns the parts of a member's possible outages in which all clients had one, and for how many milliseconds
-// more it may have been down.
-func (c *recount) uncertain(wanted func(*history.Op) bool) (shared []away, ms float64) {
-	all, _ := c.felt(wanted)
+func (c *recount) unended(a away) bool { return a.to >= c.end }
+
+// uncertain returns for how many milliseconds of a member's possible outages it was certainly down, and for how many more it
+// may have been, and reports whether it certainly was at the end.
+func (c *recount) uncertain(member string) (sure, maybe float64, lasted bool) {
+	all, _ := c.felt(c.servedTo(member))
 	everybody := c.certain(c.served)
 	for _, a := range all {
 		if a.possibly || a.outage {
-			ms += millis(a.unseen)
+			maybe += millis(a.unseen)
 		}
 		if !a.possibly {
 			continue
 		}
-		ms += millis(a.length())
+		var shared []away
 		for _, b := range everybody {
 			if b.from < a.to && a.from < b.to {
 				shared = append(shared, away{from: max(a.from, b.from), to: min(a.to, b.to)})
 			}
 		}
+		part := max(together(shared), c.noMajority(a.from, a.to, member))
+		sure, maybe, lasted = sure+part, maybe+millis(a.length())-part, lasted || slices.ContainsFunc(shared, c.unended)
 	}
-	return shared, ms - together(shared)
+	return sure, maybe, lasted
+}
+
+// unfelt returns for how many milliseconds between the outages of all clients there was no leader or no majority.
+func (c *recount) unfelt() (ms float64) {
+	from := c.start
+	for _, a := range append(c.certain(c.served), away{from: c.end}) {
+		edges := []time.Duration{from, a.from}
+		for _, e := range c.h.Events {
+			if e.Kind == history.Leads && from < e.At && e.At < a.from {
+				edges = append(edges, e.At)
+			}
+		}
+		slices.Sort(edges)
+		for i, to := range edges[1:] { // in which somebody leads throughout, or nobody
+			ms += max(c.noLeader(edges[i], to), c.noMajority(edges[i], to))
+		}
+		from = a.to
+	}
+	return ms
 }
 
 func together(all []away) (ms float64) {

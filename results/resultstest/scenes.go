@@ -109,7 +109,7 @@ func (s Scene) None() (*history.History, summary.Info) {
 	s.Outage = -time.Hour
 	h, info := s.Run()
 	h.Events = without(h.Events, history.Struck, history.Healed, history.Verified, history.Held, history.Released, history.Down)
-	h.Events = slices.DeleteFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Leads && e.At > LoadAt })
+	h.Events = slices.DeleteFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Leads && (e.At > LoadAt || e.At < 0) })
 	info.Planned, info.Words[3] = nil, "none"
 	return h, info
 }

@@ -41,7 +41,7 @@ func onset(s results.Summary, d results.Downtime) (say string, dated bool) {
 		return "without any " + known(&s) + "fault", true
 	case d.Strike == nil:
 		return "before any " + known(&s) + "fault", true
-	case amid(d):
+	case d.Amid:
 		return "", true
 	case d.Heal && s.Strikes[*d.Strike].Healed != nil && *s.Strikes[*d.Strike].Healed-d.From >= 0.1:
 		return "just before " + ended(s, *d.Strike), true // with an operation that was under way then
@@ -82,12 +82,7 @@ func crowded(d results.Downtime) bool { return len(d.Others) > 0 }
 
 // early reports whether the outage visibly began before its fault acted.
 func early(s results.Summary, d results.Downtime) bool {
-	return d.Strike != nil && d.Typed == nil && d.Defragmenting == "" && *s.Strikes[*d.Strike].Acted-d.From >= 0.05
-}
-
-// amid reports whether the outage began long after its fault, and among others.
-func amid(d results.Downtime) bool {
-	return crowded(d) && d.Late > 0 && !d.Heal && d.Typed == nil && d.Defragmenting == ""
+	return d.Strike != nil && !d.Amid && d.Typed == nil && d.Defragmenting == "" && *s.Strikes[*d.Strike].Acted-d.From >= 0.05
 }
 
 // circumstances returns sentences on what else was wrong when the outage began, and on what came during it. They have no
@@ -95,6 +90,9 @@ func amid(d results.Downtime) bool {
 func circumstances(s results.Summary, d results.Downtime) (say []string) {
 	var before, during []int
 	began := d.From
+	if d.Amid {
+		began += justThen
+	}
 	if d.Strike != nil && !d.Heal { // which may be later, by an operation that was under way
 		began = max(began, *s.Strikes[*d.Strike].Acted)
 	}
@@ -105,12 +103,11 @@ func circumstances(s results.Summary, d results.Downtime) (say []string) {
 			during = append(during, i)
 		}
 	}
-	if amid(d) {
+	if d.Amid {
 		before = append(before, *d.Strike)
 		slices.Sort(before)
 	}
-	var first, then []string
-	var exited []string
+	var first, then, exited []string
 	for _, e := range s.Findings.Exits {
 		if crowded(d) && math.Abs(e.At-d.From) <= justThen && !slices.Contains(exited, e.Member) {
 			exited = append(exited, e.Member)
@@ -154,8 +151,8 @@ func lacking(d results.Downtime) string {
 	return list(say, "")
 }
 
-// justThen is by how many seconds an exit may miss the beginning of an outage, and be said to come with it.
-const justThen = 0.25
+// justThen is by how many seconds an exit or a fault may miss the beginning of an outage, and be said to come with it.
+const justThen = 0.5
 
 // clauses joins them: "a, b, and c".
 func clauses(all []string) string {
@@ -166,7 +163,7 @@ func clauses(all []string) string {
 }
 
 // mostNamed is how many faults a clause names.
-const mostNamed = 3
+const mostNamed = 4
 
 // faults names some strikes beside the outage's own, "faults 3 (lossy) and 7 (n2 paused)", or counts them.
 func faults(s results.Summary, d results.Downtime, strikes []int) string {
@@ -175,19 +172,24 @@ func faults(s results.Summary, d results.Downtime, strikes []int) string {
 	}
 	var say []string
 	for _, i := range strikes {
-		say = append(say, fmt.Sprintf("%d (%s)", i+1, briefly(s, i, d.HitLeader != nil && *d.HitLeader == i)))
+		say = append(say, fmt.Sprintf("%d (%s)", i+1, briefly(s, d, i)))
 	}
 	return faultWord(len(say)) + list(say, "")
 }
 
 func faultWord(n int) string { return map[bool]string{true: "fault ", false: "faults "}[n == 1] }
 
-// briefly says what the strike did: "n2 paused", "full-disk on n3", "lossy".
-func briefly(s results.Summary, i int, hitLeader bool) string {
+// briefly says what the strike did: "n2 paused", "full-disk on the leader n3", "lossy". A member that had lost the lead
+// before the outage is not called the leader.
+func briefly(s results.Summary, d results.Downtime, i int) string {
 	k := s.Strikes[i]
+	leader := leaderAt(&s, k)
+	if s.Outages.LocalReads || *k.Acted < d.From && s.Leaders.At(d.From) != leader {
+		leader = ""
+	}
 	hosts := func(all []string) string {
-		if hitLeader && slices.Equal(all, []string{leaderAt(&s, k)}) {
-			return "the leader " + all[0]
+		if slices.Equal(all, []string{leader}) {
+			return "the leader " + leader
 		}
 		return list(all, "")
 	}
@@ -198,39 +200,34 @@ func briefly(s results.Summary, i int, hitLeader bool) string {
 		return hosts(d.Hosts) + " " + string(d.Did)
 	case len(k.Troubled) > 0:
 		return k.Fault + " on " + hosts(k.Troubled)
-	case hitLeader:
+	case k.TookLeader && leader != "":
 		return k.Fault + " on the leader"
 	}
 	return k.Fault
 }
 
-// among names the gravest of strikes that are too many to name: those that hit the leader, stopped members or took the
-// majority, then those of links, and last those that harmed a member that was down.
+// among names the gravest of strikes that are too many to name.
 func among(s results.Summary, d results.Downtime, strikes []int) string {
 	if len(strikes) <= mostNamed {
 		return ""
 	}
-	var grave []int
-	for _, is := range []func(i int, k results.Strike) bool{
-		func(i int, _ results.Strike) bool { return d.HitLeader != nil && *d.HitLeader == i },
-		func(_ int, k results.Strike) bool { return k.Did != nil && k.Did.Did != results.Partitioned },
-		func(i int, _ results.Strike) bool { return slices.Contains(d.TookMajority, i) },
-		func(_ int, k results.Strike) bool { return k.TookLeader || k.HarmedLeader },
-		func(_ int, k results.Strike) bool { return k.Did != nil && !k.Redundant },
-		func(_ int, k results.Strike) bool { return len(k.Troubled) == 0 && !k.Redundant },
-		func(_ int, k results.Strike) bool {
-			return !k.Clock && slices.ContainsFunc(k.Troubled, func(m string) bool { return slices.Contains(d.Already, m) })
-		},
-	} {
-		for _, i := range strikes {
-			if is(i, s.Strikes[i]) && len(grave) < mostNamed && !slices.Contains(grave, i) {
-				grave = append(grave, i)
-			}
+	rank := func(i int) int {
+		k := s.Strikes[i]
+		down := slices.ContainsFunc(k.Troubled, func(m string) bool {
+			return slices.Contains(d.Already, m) || slices.ContainsFunc(s.Findings.Exits, func(e results.Exit) bool { return e.Member == m })
+		})
+		switch {
+		case k.Clock || k.Redundant:
+			return 3
+		case k.TookLeader || k.TookMajority || k.Did != nil && k.Did.Did != results.Partitioned:
+			return 0
+		case k.HarmedLeader || k.Did != nil || down:
+			return 1
 		}
+		return 2
 	}
-	if slices.Sort(grave); len(grave) == 0 {
-		return ""
-	}
+	grave := slices.SortedStableFunc(slices.Values(strikes), func(a, b int) int { return rank(a) - rank(b) })[:mostNamed]
+	slices.Sort(grave)
 	return ", among them " + faults(s, d, grave)
 }
 
@@ -241,7 +238,7 @@ func Faults(s results.Summary, d results.Downtime) string {
 	case d.Strike == nil || d.Typed != nil || d.Defragmenting != "" || len(s.Strikes) == 1:
 		return ""
 	case d.Scope == results.OfMember && !d.Heal && !s.Strikes[*d.Strike].Clock && slices.Contains(s.Strikes[*d.Strike].Troubled, d.Of):
-		return fmt.Sprintf("after fault %d (%s)", *d.Strike+1, briefly(s, *d.Strike, false))
+		return fmt.Sprintf("after fault %d (%s)", *d.Strike+1, briefly(s, d, *d.Strike))
 	case !crowded(d) && d.Heal:
 		return fmt.Sprintf("after the end of fault %d", *d.Strike+1)
 	case !crowded(d) && d.Late > 0:

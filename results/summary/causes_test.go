@@ -19,6 +19,7 @@ func overlapping(outages ...results.Downtime) results.Summary {
 		strike("chained", 13, &results.Deed{Did: results.Partitioned, Hosts: []string{"n2"}, From: []string{"n3"}}),
 		strike("one-way", 14, nil), strike("slow-link", 15, nil),
 	}
+	s.Strikes[5].TookLeader = true
 	s.Leaders.List = append(s.Leaders.List, results.Leadership{At: 11.5, Node: "n3", Term: 3})
 	s.Findings.Outages = outages
 	return s
@@ -44,13 +45,13 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 		killed + " When it began, n2 was already down.": {with(outage{Already: []string{"n2"}})},
 		killed + " When it began, n2 and n3 were already down, and faults 1 (lossy) and 2 (full-disk on n2) were in force.": {
 			with(outage{Already: []string{"n2", "n3"}, Others: []int{0, 1}})},
-		killed + " During it, faults 4 (the leader n3 paused) and 5 (n2 partitioned from n3) began, and there was no majority for 7.00 s.": {
-			with(outage{Others: []int{3, 4}, HitLeader: new(3), NoMajority: 7000})},
-		killed + " During it, fault 6 (one-way on the leader) began.": {with(outage{Others: []int{5}, HitLeader: new(5), NoMajority: 400})},
-		killed + " During it, 4 other faults began, among them faults 4 (n3 paused), 5 (n2 partitioned from n3) and 6 (one-way).": {
-			with(outage{Others: []int{3, 4, 5, 6}, TookMajority: []int{3}})},
-		"Down for 1.00 s from 12.5 s on. When it began, 4 faults were in force, among them faults 1 (lossy), 3 (n1 killed) and 4 (n3 paused).": {
-			{Scope: results.OfAll, From: 12.5, Length: 1000, Strike: new(1), Late: 4500, Others: []int{0, 2, 3}}},
+		killed + " During it, faults 4 (the leader n3 paused) and 5 (n2 partitioned from the leader n3) began, and there was no majority for 7.00 s.": {
+			with(outage{Others: []int{3, 4}, NoMajority: 7000})},
+		killed + " During it, fault 6 (one-way on the leader) began.": {with(outage{Others: []int{5}, NoMajority: 400})},
+
+		"Down for 1.00 s from 12.5 s on. Around its beginning, 5 faults were in force, among them faults 1 (lossy), " +
+			"3 (n1 killed), 4 (the leader n3 paused) and 5 (n2 partitioned from the leader n3).": {
+			{Scope: results.OfAll, From: 12.5, Length: 1000, Strike: new(1), Amid: true, Others: []int{0, 2, 3, 4}}},
 		"Down twice, for 10.0 s in all. The longest (9.00 s) began at 9.8 s, with operations that were due just before " +
 			"the leader (n1) was killed (fault 3 of 7). Around its beginning, fault 1 (lossy) was in force.": {
 			{Scope: results.OfAll, From: 9.8, Length: 9000, Strike: new(2), Others: []int{0}}, early},
@@ -83,8 +84,8 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 	s := overlapping(part, other, one, early)
 	s.Findings.Exits = []results.Exit{{Member: "n2", At: 9.9}}
 	if got, want := summary.Sentences(s), "Down twice, for 11.9 s in all. The longest (9.00 s) began at 10.0 s, after the leader (n1) was "+
-		"killed (fault 3 of 7). Around its beginning, n2 exited, and fault 1 (lossy) was in force. From 7.0 to 19.0 s, outages followed each other with breaks of less than 500 ms. For c1, among others, it was down "+
-		"for 12.0 s in one outage, from 7.0 s on. The process of n2 exited at 9.9 s."; got != want {
+		"killed (fault 3 of 7). Around its beginning, n2 exited, and fault 1 (lossy) was in force. From 7.0 to 19.0 s, outages followed each other with breaks of less than 500 ms. For c1 it was down "+
+		"for 12.0 s in one outage, from 7.0 s on. At the same time it was down for london (c2) for 12.0 s. The process of n2 exited at 9.9 s."; got != want {
 		t.Errorf("\n got %s\nwant %s", got, want)
 	}
 
@@ -96,7 +97,12 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 	if got, want := summary.Sentences(s), killed+lossy+" In all, n2 was down"+each+"n2 was still down when the load ended."; got != want {
 		t.Errorf("\n got %s\nwant %s", got, want)
 	}
-	s.Outages.LocalReads, s.Findings.Members[0].Lasted = true, false
+	s.Findings.Members[1].Lacked, s.Findings.Unfelt = "reads", 1500
+	if got, want := summary.Sentences(s), killed+lossy+" Apart from the certain outages, there was no leader or no majority "+
+		"for 1.50 s. In all, n2 was down"+each+"n2 was still down, and n1 still answered no reads when the load ended."; got != want {
+		t.Errorf("\n got %s\nwant %s", got, want)
+	}
+	s.Outages.LocalReads, s.Findings.Members[0].Lasted, s.Findings.Members[1].Lacked, s.Findings.Unfelt = true, false, "", 0
 	s.Findings.Members[0].Reads, s.Findings.Members[1].Reads = 20000, 1000
 	want := killed + lossy + " In all, n2 took no writes" + each + "n2 answered no reads for 20.0 s and n1 for 1.00 s."
 	if got := summary.Sentences(s); got != want {

@@ -15,7 +15,7 @@ import (
 func find(s *results.Summary, r reading) results.Findings {
 	f := results.Findings{
 		Lost: lostWrites(s), Outages: numbers.Downtimes(*s), Gap: longestGap(s, r), Exits: s.Outages.Exits,
-		Members:  membersDown(s),
+		Members:  numbers.MembersDown(*s),
 		Violated: nonNil(named(s.Checks, check.Invalid)), Undecided: nonNil(named(s.Checks, check.Unknown)),
 	}
 	if l := f.Lost; l != nil && l.N+l.Unseen == 0 && gone(s, f) {
@@ -43,6 +43,9 @@ func find(s *results.Summary, r reading) results.Findings {
 	if d := s.Degradation; d != nil && d.Late != nil && !notBack(s) {
 		f.Slow = *d.Late
 	}
+	if none := numbers.Unfelt(*s); none >= 2*goneFor && s.Ops.Offered > 0 {
+		f.Unfelt = none
+	}
 	if s.Outages.LockWait >= goneFor {
 		f.LockWait = s.Outages.LockWait
 	}
@@ -63,30 +66,8 @@ func find(s *results.Summary, r reading) results.Findings {
 		f.Rare = r.Rare()
 	}
 	f.Doubts = doubts(s, r, f)
-	f.Degraded = degraded(s, f)
+	f.Degraded = degraded(s, r, f)
 	return f
-}
-
-func membersDown(s *results.Summary) (all []results.MemberDown) {
-	for _, m := range s.Outages.Members {
-		d := results.MemberDown{Member: m.Name, Length: m.Down, Reads: m.NoReads, Lasted: m.DownAtEnd(s.LoadEnd)}
-		for _, at := range m.Possible {
-			d.Possibly += 1e3 * (at[1] - at[0])
-			for _, all := range s.Unavailability.Outages { // it answered nothing while others were asked in vain, too
-				both := 1e3 * max(0, min(at[1], all.At[1])-max(at[0], all.At[0]))
-				d.Length, d.Possibly = d.Length+both, d.Possibly-both
-				d.Lasted = d.Lasted || min(at[1], all.At[1]) >= s.LoadEnd
-			}
-		}
-		for _, a := range m.Absences {
-			d.Possibly += a.Unseen
-		}
-		if d.Length, d.Possibly = stats.Round(d.Length, 3), stats.Round(d.Possibly, 3); d.Length+d.Possibly+d.Reads > 0 {
-			all = append(all, d)
-		}
-	}
-	slices.SortStableFunc(all, func(a, b results.MemberDown) int { return cmp.Compare(b.Length, a.Length) })
-	return all
 }
 
 // longOutlived is from how many milliseconds on it is worth a word that keys outlived their leases.
@@ -97,7 +78,7 @@ const fewBad = 5
 
 // degraded returns how much of the service was left, where that was little for a second or more: under the faults, or
 // after them and after the last outage of all operations.
-func degraded(s *results.Summary, f results.Findings) *results.DegradedService {
+func degraded(s *results.Summary, r reading, f results.Findings) *results.DegradedService {
 	d := s.Degradation
 	if d == nil || d.Degraded == nil || *d.Degraded < 1000 {
 		return nil
@@ -114,7 +95,7 @@ func degraded(s *results.Summary, f results.Findings) *results.DegradedService {
 			}
 		}
 		if *d.To >= over+1 {
-			left.After, left.Until, left.Lasted = &after.Ratio, *d.To, *d.To > s.LoadEnd-1 // the last window is shorter
+			left.After, left.Until, left.Lasted = &after.Ratio, *d.To, *d.To > s.LoadEnd-1 && r.BadSince(min(*d.To, s.LoadEnd-goneFor/1e3))
 			if 20*d.Unanswered >= after.Offered {
 				left.Failed, left.Through = stats.Round(float64(d.Unanswered)/float64(after.Offered), 6), d.Through
 			}
@@ -213,11 +194,6 @@ func longestGap(s *results.Summary, r reading) *results.LongestGap {
 	if acted := Acted(*s); len(acted) == 1 {
 		if gap := s.Unavailability.Recoveries[acted[0]].Gap; gap != nil { // nil: nothing was asked after it
 			g.Length, g.Strike = stats.Round(1e3*(gap[1]-gap[0]), 3), &acted[0]
-		}
-	}
-	for _, at := range s.Outages.NoMajority {
-		if !s.Outages.LocalReads { // such a store needs none
-			g.NoMajority = stats.Round(g.NoMajority+1e3*max(0, min(at[1], s.LoadEnd)-max(at[0], 0)), 3)
 		}
 	}
 	switch {

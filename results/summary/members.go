@@ -31,10 +31,12 @@ func allMembers(s results.Summary) string {
 	if s.Outages.LocalReads {
 		verb = " took no writes"
 	}
-	var each, reads, lasted []string
+	var each, reads, lasted, lacked []string
 	for i, m := range all {
 		if m.Lasted {
 			lasted = append(lasted, m.Member)
+		} else if m.Lacked != "" {
+			lacked = append(lacked, m.Member+" still answered no "+kindOf(s, m.Lacked))
 		}
 		if i >= mostMembers {
 			continue
@@ -59,7 +61,10 @@ func allMembers(s results.Summary) string {
 	}
 	say := "in all, " + strings.Trim(list(each, "")+"; "+list(reads, ""), "; ")
 	if slices.SortFunc(lasted, link.CompareHosts); len(lasted) > 0 {
-		say += "; " + list(lasted, "") + be(len(lasted)) + "still down when the load ended"
+		lacked = slices.Insert(lacked, 0, list(lasted, "")+be(len(lasted))+"still down")
+	}
+	if len(lacked) > 0 {
+		say += "; " + clauses(lacked) + " when the load ended"
 	}
 	return say
 }
@@ -131,8 +136,8 @@ func lateReturn(s results.Summary, load []results.Downtime) string {
 	case !late || last.Lasted && crowded(last): // allMembers says so
 		return ""
 	case crowded(last):
-		return fmt.Sprintf("only at %.1f s did %s serve again, %s after its last fault had ended", last.To(), last.Of,
-			amount.Length(last.After)) + unasked(last)
+		return fmt.Sprintf("only at %.1f s did %s %s again, %s after its last fault had ended", last.To(), last.Of,
+			map[bool]string{false: "serve", true: "take writes"}[last.Kind == "writes"], amount.Length(last.After)) + unasked(last)
 	}
 	when := "until "
 	if last.Lasted {

@@ -31,14 +31,18 @@ func outages(s results.Summary) string {
 		if all := alike(load, maybe); len(all) > 0 && !load[0].Possibly {
 			more = append(more, subject(s, maybe)+" for "+amount.Length(length(all))+" more (too few operations to be sure)")
 		}
-		named := func(d results.Downtime) bool { return same(d, load[0]) || same(d, maybe) }
+		more = append(more, likewise(s, load, load[0]))
+		named := func(d results.Downtime) bool {
+			return same(d, load[0]) || d.Possibly && !load[0].Possibly || peers(d, load[0])
+		}
 		if rest := slices.DeleteFunc(slices.Clone(load), named); len(rest) > 0 {
-			more = append(more, besides(s, alike(rest, widest(rest)), load[0]))
+			more = append(more, besides(s, alike(rest, widest(rest)), load[0]), likewise(s, rest, widest(rest)))
 		}
 		more = append(more, others(s, load))
 	}
-	if g := s.Findings.Gap; g != nil && g.NoMajority >= goneFor && (len(load) == 0 || load[0].NoMajority < goneFor) {
-		more = append(more, "there was no majority for "+amount.Length(g.NoMajority)+" in all")
+	if none := s.Findings.Unfelt; none > 0 {
+		outside := map[bool]string{true: "apart from the certain outages, "}[s.Findings.Gap == nil]
+		more = append(more, outside+"there was no leader or no majority for "+amount.Length(none))
 	}
 	if s.Findings.Rare != "" {
 		more = append(more, kindOf(s, s.Findings.Rare)+" were too rare to tell")
@@ -57,6 +61,29 @@ func outages(s results.Summary) string {
 		}
 	}
 	return say
+}
+
+// peers reports whether the outages are of two clients, or of two regions, at the same time.
+func peers(a, b results.Downtime) bool {
+	return a.Scope == b.Scope && a.Of != b.Of && a.Kind == b.Kind && a.Possibly == b.Possibly && a.From < b.To() && b.From < a.To()
+}
+
+// likewise names the peers of the outage.
+func likewise(s results.Summary, load []results.Downtime, d results.Downtime) string {
+	var say []string
+	seen := map[string]bool{}
+	for _, p := range load {
+		if peers(p, d) && !seen[p.Of] {
+			say, seen[p.Of] = append(say, "for "+Place(s, p)+" for "+amount.Length(p.Length)), true
+		}
+	}
+	if len(say) == 0 {
+		return ""
+	} else if len(say) > mostNamed {
+		say = []string{fmt.Sprintf("for %d others", len(say))}
+	}
+	d.Of = ""
+	return "at the same time " + subject(s, d) + " " + clauses(say)
 }
 
 // worstFirst moves the outage to the front that the answer begins with, where that is not the longest: that of all
@@ -181,7 +208,9 @@ func lasting(s results.Summary, all []results.Downtime) string {
 	default:
 		say += cause(s, d)
 	}
-	if crowded(d) {
+	if d.Amid {
+		say += ", under " + faults(s, d, append([]int{*d.Strike}, d.Others...))
+	} else if crowded(d) {
 		say += ", overlapping " + faults(s, d, d.Others)
 	}
 	return say + untilEnd(all) + afterHeal(s, d)
@@ -197,22 +226,15 @@ func besides(s results.Summary, all []results.Downtime, before results.Downtime)
 	if d.Scope == results.OfAll && before.Scope != results.OfAll {
 		d.Of = "all clients" // and not those that were named before
 	}
-	overlapping := func(like func(results.Downtime) bool) (n int) {
-		for _, w := range s.Findings.Outages {
-			if like(w) && w.From < d.To() && d.From < w.To() {
-				n++
-			}
+	spans := 0
+	for _, w := range alike(s.Findings.Outages, before) {
+		if w.From < d.To() && d.From < w.To() {
+			spans++
 		}
-		return n
 	}
-	spans := overlapping(func(w results.Downtime) bool { return same(w, before) })
 	who, state := subject(s, d), down(d)
 	if d.Of == "" && d.Kind == "" && before.Kind != "" {
 		who = "all operations together were " + state
-	}
-	peer := func(w results.Downtime) bool { return w.Scope == d.Scope && w.Scope != results.OfAll && !w.Possibly }
-	if overlapping(peer) > 1 && before.Scope == results.OfAll {
-		who = strings.Replace(who, Place(s, d), Place(s, d)+", among others,", 1)
 	}
 	switch {
 	case spans > 1 && d.Length > before.Length:
@@ -257,12 +279,12 @@ func unsure(d results.Downtime) string {
 	if len(say) > 0 {
 		return " (no operation became due in " + strings.Join(say, ", nor in ") + ")"
 	} else if d.AllSlow {
-		return " (all clients got their answers late then)"
+		return " (all clients together got less than half of their answers in time)"
 	}
 	return ""
 }
 
-// chained returns a sentence on outages that followed each other so closely that together they were much longer than the
+// chained returns a sentence on outages that followed each other so closely that together they were longer than the
 // longest.
 func chained(all []results.Downtime) []string {
 	var first, last, begin float64
@@ -275,7 +297,7 @@ func chained(all []results.Downtime) []string {
 			first, last = begin, d.To()
 		}
 	}
-	if 1e3*(last-first) < all[0].Length+2*goneFor {
+	if 1e3*(last-first) < all[0].Length+goneFor {
 		return nil
 	}
 	return []string{fmt.Sprintf("From %.1f to %.1f s, outages followed each other with breaks of less than %s", first, last,
@@ -450,7 +472,7 @@ func When(s results.Summary, d results.Downtime) string {
 	switch rest := d.Length - d.KeptFor; {
 	case d.Kept && (rest < goneFor || d.KeptFor == 0): // older summaries do not say for how long
 		say += "; a fault kept it from serving"
-	case d.After >= goneFor && rest-d.After < goneFor:
+	case d.Kept && d.After >= goneFor && rest-d.After < goneFor:
 		say += fmt.Sprintf("; a fault kept it from serving until %.2f s", d.To()-d.After/1e3)
 	case d.Unable >= goneFor && s.Outages.LocalReads:
 		say += "; not running for " + amount.Length(d.Unable) + " of that"

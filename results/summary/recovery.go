@@ -31,7 +31,7 @@ func RecoveryWords(s results.Summary, i int) string {
 			say += " of all operations together"
 		}
 		if from, overlaps := overlapped(s, i); overlaps && !own && longest < goneFor {
-			return fmt.Sprintf("none of its own; it overlaps the outage from %.2f s on", from)
+			return fmt.Sprintf("not measured alone; it shares the outage from %.2f s on with other faults", from)
 		}
 		return say + "; the longest gap was " + amount.Length(longest)
 	}
@@ -41,10 +41,8 @@ func RecoveryWords(s results.Summary, i int) string {
 		shared = shared || d.Scope == results.OfAll && crowded(d) && *d.Strike == i && d.From < back.Gap[1] && back.Gap[0] < d.To()
 	}
 	switch {
-	case shared && back.Kind != results.NotRecovered && back.Prolonged && back.Gap[0] < *s.Strikes[i].Acted:
-		return fmt.Sprintf("%s, the rest of the outage from %.2f to %.2f s", say, back.Gap[0], back.Gap[1])
-	case shared && back.Kind != results.NotRecovered: // so the end of this fault need not be what helped
-		return fmt.Sprintf("%s, until %.2f s (shared with other faults)", say, back.Gap[1])
+	case shared && back.Kind != results.NotRecovered: // so this fault need not be what began it, nor its end what helped
+		return fmt.Sprintf("%s, to the end of the outage from %.2f to %.2f s, shared with other faults", say, back.Gap[0], back.Gap[1])
 	case back.Kind == results.NotRecovered:
 		say = "more than " + say + ", as the load ended before"
 	case back.Kind == results.RecoveredAfterHeal && back.AfterHeal != nil:

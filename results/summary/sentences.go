@@ -201,7 +201,7 @@ func withinSLO(s results.Summary) (say []string) {
 	if d.After != nil {
 		until := fmt.Sprintf("was degraded until %.1f s", d.Until)
 		if d.Lasted {
-			until = "was still degraded in the last full second of the load"
+			until = "was still degraded when the load ended"
 		}
 		if d.Failed > 0 {
 			were += ", and " + amount.Share(d.Failed) + " failed or timed out"
@@ -236,7 +236,8 @@ func lockWait(f results.Findings) []string {
 	if f.LockWait == 0 {
 		return nil
 	}
-	return []string{"Clients waited up to " + amount.Length(f.LockWait) + " for a lock; such waits do not count as outages."}
+	return []string{"Clients waited up to " + amount.Length(f.LockWait) + " for a lock. Such waits are no outages, " +
+		"and what the store answered in them is not recorded."}
 }
 
 // defragmented says how long members took to rewrite their databases.

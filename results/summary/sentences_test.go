@@ -60,13 +60,13 @@ func TestSentences(t *testing.T) {
 		quiet + " While the fault lasted, 66 % of the operations were within SLO (1.00 s), against 100 % before.": func(s *results.Summary) {
 			s.Findings.Degraded = &results.DegradedService{Limit: 1000, Before: new(1.0), During: new(0.66)}
 		},
-		quiet + " While the fault lasted, 66 % of the operations were within SLO (1.00 s). After the fault had ended, 52 % were; service was still degraded in the last full second of the load.": func(s *results.Summary) {
+		quiet + " While the fault lasted, 66 % of the operations were within SLO (1.00 s). After the fault had ended, 52 % were; service was still degraded when the load ended.": func(s *results.Summary) {
 			s.Findings.Degraded = &results.DegradedService{Limit: 1000, During: new(0.66), After: new(0.52), Until: 30, Lasted: true}
 		},
 		quiet + " After the fault had ended, 80 % of the operations were within SLO (1.00 s), against 100 % before; service was degraded until 24.0 s.": func(s *results.Summary) {
 			s.Findings.Degraded = &results.DegradedService{Limit: 1000, Before: new(1.0), After: new(0.8), Until: 24}
 		},
-		quiet + " After the fault had ended, 56 % of the operations were within SLO (1.00 s), and 44 % failed or timed out, most of them through n1; service was still degraded in the last full second of the load.": func(s *results.Summary) {
+		quiet + " After the fault had ended, 56 % of the operations were within SLO (1.00 s), and 44 % failed or timed out, most of them through n1; service was still degraded when the load ended.": func(s *results.Summary) {
 			s.Findings.Degraded = &results.DegradedService{Limit: 1000, After: new(0.56), Lasted: true, Failed: 0.44, Through: "n1"}
 		},
 		"Down for 1.80 s after the leader (n1) was killed; through n2 it was down for 6.00 s (or up to 3.50 s less, in which nobody asked it).": down(
@@ -162,7 +162,7 @@ func TestSentences(t *testing.T) {
 		quiet + " Doubtful: the machine was busy, the load generator lagged.": func(s *results.Summary) {
 			s.Findings.Doubts = []results.Doubt{results.DoubtBusy, results.DoubtGenerator, results.DoubtRare}
 		},
-		"For c1 it was down for 6.00 s after the leader (n1) was killed; for all clients it was down for 1.80 s.": down(
+		"For c1 it was down for 6.00 s after the leader (n1) was killed; at the same time it was down for london (c2) for 5.00 s; for all clients it was down for 1.80 s.": down(
 			of(results.OfClient, "c1", "", 10, 6000), of(results.OfClient, "c2", "", 10, 5000), all(10, 1800)),
 		"Down for 1.80 s after the leader (n1) was killed; through n2 it was down for 3.00 s from 2.0 s on, before any fault.": down(
 			all(10, 1800), results.Downtime{Scope: results.OfMember, Of: "n2", From: 2, Length: 3000}),
@@ -174,7 +174,7 @@ func TestSentences(t *testing.T) {
 			s.Findings.Slow = 4200
 			down(all(10, 1800))(s)
 		},
-		quiet + " Clients waited up to 7.00 s for a lock; such waits do not count as outages.": func(s *results.Summary) {
+		quiet + " Clients waited up to 7.00 s for a lock. Such waits are no outages, and what the store answered in them is not recorded.": func(s *results.Summary) {
 			s.Findings.LockWait = 7000
 		},
 		"Down for 1.80 s after n1 (the leader) and n2 in london were killed.": func(s *results.Summary) {
@@ -211,8 +211,9 @@ func TestSentences(t *testing.T) {
 		quiet + " 3 of 52 writes without a fencing token took effect after the client had lost its lock.": func(s *results.Summary) {
 			s.Findings.Unfenced = &check.Unfenced{Writes: 52, Late: 3}
 		},
-		"Not clearly down: the longest gap was 2.10 s, and operations were too rare to tell; there was no majority for 1.90 s in all.": func(s *results.Summary) {
-			s.Findings.Gap = &results.LongestGap{Length: 2100, Unclear: results.UnclearRare, NoMajority: 1900}
+		"Not clearly down: the longest gap was 2.10 s, and operations were too rare to tell; there was no leader or no majority for 1.90 s.": func(s *results.Summary) {
+			s.Findings.Gap = &results.LongestGap{Length: 2100, Unclear: results.UnclearRare}
+			s.Findings.Unfelt = 1900
 		},
 		"Down for 1.80 s after the leader (n1) was killed; it was possibly down for 1.60 s more (too few operations to be sure).": down(
 			all(10, 1800), maybe),
@@ -221,7 +222,7 @@ func TestSentences(t *testing.T) {
 		"1 of the 9 acknowledged writes that could be followed (of 20) was lost: key 4. " + quiet: func(s *results.Summary) {
 			s.Stages.Load.Writes, s.Findings.Lost = 20, &results.LostWrites{N: 1, Of: 9, Partly: true, Keys: []string{"4"}}
 		},
-		"For c1 it was down for 1.20 s (all clients got their answers late then) after the leader (n1) was killed; never down for all clients at once.": func(s *results.Summary) {
+		"For c1 it was down for 1.20 s (all clients together got less than half of their answers in time) after the leader (n1) was killed; never down for all clients at once.": func(s *results.Summary) {
 			s.Findings.Outages = []results.Downtime{{Scope: results.OfClient, Of: "c1", From: 10, Length: 1200, Strike: new(0), AllSlow: true}}
 		},
 		"Keep-alives were down for 6.00 s after the leader (n1) was killed. Keys outlived their leases' time to live by up to 5.00 s (it starts anew with each leader). One leader change.": func(s *results.Summary) {
