@@ -51,8 +51,8 @@ type Downtime struct {
 	KeptFor float64 `json:"kept_away_ms,omitempty"`
 	// Idle is for how long of it no operation became due, as far as a missing leader or majority does not show the outage.
 	Idle float64 `json:"idle_ms,omitempty"`
-	// AllSlow: it is of a part of the load, and all clients together had a gap meanwhile that was no outage.
-	AllSlow bool `json:"all_slow,omitempty"`
+	// Answered is the share of all operations that was acknowledged in time all the same; absent below a fifth.
+	Answered float64 `json:"answered_ratio,omitempty"`
 	// Unasked is as in Absence: the member may have served that much sooner.
 	Unasked float64 `json:"unasked_ms,omitempty"`
 	// Unseen is how much longer it may have been: nobody asked the member, or no operation became due just before.

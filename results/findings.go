@@ -31,6 +31,8 @@ type Findings struct {
 	Outages []Downtime `json:"outages"`
 	// Members says how long each was down in all, the longest first; absent where none was.
 	Members []MemberDown `json:"members_down,omitempty"`
+	// Short are the gaps of all clients that fell short of an outage, and lasted a second or more; the longest first.
+	Short []SlowGap `json:"short_of_outages,omitempty"`
 	// Unfelt is for how long of the load there was no leader or no majority, outside the outages of all clients; absent
 	// below a second.
 	Unfelt float64 `json:"no_leader_outside_ms,omitempty"`
@@ -152,6 +154,7 @@ const (
 	UnclearEnd   Unclear = "load-ended"     // service had not come back when the load ended
 	UnclearRare  Unclear = "few-operations" // an outage could have passed between two operations
 	UnclearUsual Unclear = "usual-before"   // there had been such waits before any fault
+	UnclearLost  Unclear = "many-failed"    // a tenth or more of its operations were never acknowledged
 	UnclearNone  Unclear = "no-answer"      // nothing was acknowledged, and too little asked to call that an outage
 )
 

@@ -59,8 +59,9 @@ type Unavailability struct {
 	// Possible are those that were possibly outages, as in Gap.
 	Possible [][2]float64 `json:"possibly_s,omitempty"`
 	Pauses   []Pause      `json:"pauses,omitempty"` // as in Gap
-	// Slow are the gaps that were long enough for outages, but whose operations were only answered late.
-	Slow [][2]float64 `json:"slow_s,omitempty"`
+	// Slow are the gaps that were long enough for outages, and none. Where members answer reads alone, those of writes
+	// come first.
+	Slow []SlowGap `json:"slow,omitempty"`
 	// Answered is the share of the operations due from the first outage to the last that was acknowledged;
 	// null where there was no outage, or less than a third was in the outages themselves.
 	Answered *float64 `json:"answered_ratio"`
@@ -73,6 +74,18 @@ type Unavailability struct {
 	// Recoveries says, for each strike, what TTR and Censored come of.
 	Recoveries []Recovery `json:"recoveries"`
 }
+
+// A SlowGap is no outage, as most of its operations were answered in the end, and some all the time.
+type SlowGap struct {
+	Kind string     `json:"kind,omitempty"` // "reads" or "writes", where members answer reads alone
+	At   [2]float64 `json:"at_s"`
+	// Answered is as in Outage. Lost is the share of the same operations that was never acknowledged.
+	Answered float64 `json:"answered_ratio"`
+	Lost     float64 `json:"lost_ratio"`
+}
+
+// Length returns how long it lasted, in milliseconds.
+func (g SlowGap) Length() float64 { return 1e3 * (g.At[1] - g.At[0]) }
 
 // An Outage of all clients together, and what it belongs to.
 type Outage struct {

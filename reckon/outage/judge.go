@@ -28,7 +28,9 @@ func (i instants) service(w Window, closed bool) (Service, iter.Seq[Stretch]) {
 			if x.Length() >= s.Floor {
 				x.Outage = x.Due >= least && (i.silent(x) || 2*i.lost(x) >= x.Due)
 				x.Possibly = x.Due < least && x.Due >= few && x.Acked == 0
-				x.Slow = x.Due >= least && !x.Outage
+				if x.Slow = x.Due >= least && !x.Outage; x.Slow {
+					x.Lost = i.lost(x)
+				}
 			}
 			if (x.Outage || x.Possibly) && !closed {
 				x.Idle, x.Unseen = i.pauses(x, max(unasked, s.Ten/2))
@@ -90,6 +92,8 @@ func (s *Service) gather(all iter.Seq[Stretch]) {
 			s.Outages = append(s.Outages, x)
 		} else if x.Possibly {
 			s.Possible = append(s.Possible, x)
+		} else if x.Slow {
+			s.Slow = append(s.Slow, x)
 		}
 		if Longer(x, s.Longest) {
 			s.Longest = x

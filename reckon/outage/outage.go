@@ -63,8 +63,10 @@ type Stretch struct {
 	Open bool
 	// Outage: it is one. Possibly: it would be one, had more operations become due in it; none was answered.
 	Outage, Possibly bool
-	// Slow: it lasts long enough for an outage and has enough operations, but these were answered late.
+	// Slow: it lasts long enough for an outage and has enough operations, but most were answered in the end, and some all
+	// the time. Lost of them never were.
 	Slow bool
+	Lost int
 }
 
 // Length returns how long the stretch lasted.
@@ -85,6 +87,8 @@ type Service struct {
 	Longest  Stretch
 	Outages  []Stretch // in order of time
 	Possible []Stretch // that were possibly outages, likewise
+	// Slow are the stretches that were slow, in the order of time.
+	Slow []Stretch
 }
 
 // Down returns how long all outages lasted together.

@@ -135,7 +135,7 @@ func unnamed(s results.Summary, p part, wider []results.Downtime) (all []results
 				known.Strikes, began = until(s.Strikes, d.Of, a.Failed, d.To()), a.Failed
 			}
 		}
-		if t := s.Unavailability.Total(); p.scope == results.OfMember && t.Usual != nil && !t.Outage() && beyond(d, results.Downtime{From: t.At[0], Length: t.Length}) < *p.Usual {
+		if t := s.Unavailability.Total(); p.scope == results.OfMember && t.Usual != nil && !t.Outage() && len(s.Unavailability.Slow) == 0 && beyond(d, results.Downtime{From: t.At[0], Length: t.Length}) < *p.Usual {
 			continue // nobody was served, for less than an outage
 		}
 		within := func(kind string) bool {

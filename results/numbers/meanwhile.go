@@ -92,7 +92,7 @@ func noLeader(s results.Summary, d results.Downtime) (ms float64) {
 	return stats.Round(ms, 3)
 }
 
-// paused notes how much of an outage of the load rests on few operations, and whether others were slow meanwhile.
+// paused notes how much of an outage of the load rests on few operations, and how many were answered in it.
 func paused(s results.Summary, p part, d *results.Downtime) {
 	if i := slices.IndexFunc(p.Pauses, func(x results.Pause) bool { return x.From == d.From }); i >= 0 {
 		none := during(*d, s.Outages.NoMajority...)
@@ -104,10 +104,15 @@ func paused(s results.Summary, p part, d *results.Downtime) {
 			d.Idle = stats.Round(idle, 3)
 		}
 	}
-	d.AllSlow = p.scope != results.OfAll && slices.ContainsFunc(s.Unavailability.Slow, func(at [2]float64) bool {
-		return during(*d, at) >= results.AsGood*d.Length
-	})
+	for _, o := range s.Unavailability.Outages {
+		if p.scope == results.OfAll && o.At[0] == d.From && math.Abs(o.At[1]-d.To()) < 1e-6 && o.Answered >= someAnswered {
+			d.Answered = o.Answered
+		}
+	}
 }
+
+// someAnswered is from which share on it is worth a word that operations were answered in an outage.
+const someAnswered = 0.2
 
 // telling is by how many seconds a fault or an exit may miss the beginning of an outage, and still come with it.
 const telling = 0.5

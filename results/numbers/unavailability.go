@@ -136,10 +136,17 @@ func (r *Reading) unavailability(parts outage.Parts) results.Unavailability {
 	total := r.gap(all.Service)
 	u.LongestGap, u.Gap, u.Lasted, u.Usual, u.Down, u.Possible = total.Length, total.At, total.Lasted, total.Usual, total.Down, total.Possible
 	u.Pauses = total.Pauses
-	for x := range all.Stretches() {
-		if x.Slow {
-			u.Slow = append(u.Slow, r.span(x))
+	slow := func(kind string, of outage.Service) {
+		for _, x := range of.Slow {
+			share := func(n int) float64 { return stats.Round(float64(n)/float64(x.Due), 6) }
+			u.Slow = append(u.Slow, results.SlowGap{Kind: kind, At: r.span(x), Answered: share(x.Acked), Lost: share(x.Lost)})
 		}
+	}
+	if r.Info.LocalReads {
+		slow("writes", all.Writes)
+		slow("reads", all.Reads)
+	} else {
+		slow("", all.Service)
 	}
 	faults, place := r.faults()
 	for _, o := range all.Outages {

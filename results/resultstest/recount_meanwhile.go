@@ -2,6 +2,7 @@ package resultstest
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -34,6 +35,9 @@ func (c *recount) circumstances(f results.Findings) {
 	if none := c.unfelt(); !c.s.Outages.LocalReads && (f.Unfelt > 0 || none > 1000.1) {
 		c.about("the time without a leader or a majority outside the outages", f.Unfelt, none)
 	}
+	for _, g := range f.Short {
+		c.short(g)
+	}
 	for _, d := range f.Outages {
 		from, to := c.start+time.Duration(1e9*d.From), c.start+time.Duration(1e9*d.To())
 		if d.Scope == results.OfMember {
@@ -59,6 +63,33 @@ func (c *recount) circumstances(f results.Findings) {
 			c.total(f, d)
 		}
 	}
+}
+
+// short wants a gap that is no outage at that time, and counts its operations.
+func (c *recount) short(g results.SlowGap) {
+	its := func(o *history.Op) bool { return c.isOf(o, results.Downtime{Kind: g.Kind}) }
+	all, _ := c.felt(its)
+	i := slices.IndexFunc(all, func(a away) bool { return !a.outage && math.Abs(c.seconds(a.from)-g.At[0]) < 1e-5 })
+	if c.same(fmt.Sprintf("the gap from %v s on is no outage", g.At[0]), true, i >= 0); i < 0 {
+		return
+	}
+	var due, answered, lost float64
+	for _, o := range c.load {
+		if !its(o) || o.Serializable {
+			continue
+		}
+		if all[i].from <= turn(o) && turn(o) < all[i].to {
+			if due++; !replied(o) {
+				lost++
+			}
+		}
+		if replied(o) && all[i].from < o.Return && o.Return < all[i].to {
+			answered++
+		}
+	}
+	c.is("the end of that gap", g.At[1], c.seconds(all[i].to))
+	c.is("the share that was answered in that gap", g.Answered, answered/due)
+	c.is("the share that was lost in that gap", g.Lost, lost/due)
 }
 
 // total holds the listed outages of the same operations, and the unlisted ones, against all that these had.

@@ -79,13 +79,12 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 	}
 
 	part := outage{Scope: results.OfClient, Of: "c1", From: 7, Length: 12000, Strike: new(0)}
-	other := part
-	other.Of, early.Length = "c2", 2900
-	s := overlapping(part, other, one, early)
+	early.Length = 2900
+	s := overlapping(part, one, early)
 	s.Findings.Exits = []results.Exit{{Member: "n2", At: 9.9}}
 	if got, want := summary.Sentences(s), "Down twice, for 11.9 s in all. The longest (9.00 s) began at 10.0 s, after the leader (n1) was "+
-		"killed (fault 3 of 7). Around its beginning, n2 exited, and fault 1 (lossy) was in force. From 7.0 to 19.0 s, outages followed each other with breaks of less than 500 ms. For c1 it was down "+
-		"for 12.0 s in one outage, from 7.0 s on. At the same time it was down for london (c2) for 12.0 s. The process of n2 exited at 9.9 s."; got != want {
+		"killed (fault 3 of 7). Around its beginning, n2 exited, and fault 1 (lossy) was in force. If breaks of less than half a second do not count, the longest lasted 12.0 s from 7.0 s on, after fault 1 of 7, lossy. For c1 it was down "+
+		"for 12.0 s in one outage, from 7.0 s on. The process of n2 exited at 9.9 s."; got != want {
 		t.Errorf("\n got %s\nwant %s", got, want)
 	}
 

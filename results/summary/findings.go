@@ -43,6 +43,12 @@ func find(s *results.Summary, r reading) results.Findings {
 	if d := s.Degradation; d != nil && d.Late != nil && !notBack(s) {
 		f.Slow = *d.Late
 	}
+	for _, g := range s.Unavailability.Slow {
+		if g.Length() >= 2*goneFor {
+			f.Short = append(f.Short, g)
+		}
+	}
+	slices.SortStableFunc(f.Short, func(a, b results.SlowGap) int { return cmp.Compare(b.Length(), a.Length()) })
 	if none := numbers.Unfelt(*s); none >= 2*goneFor && s.Ops.Offered > 0 {
 		f.Unfelt = none
 	}
@@ -179,6 +185,9 @@ func doubts(s *results.Summary, r reading, f results.Findings) []results.Doubt {
 	return all
 }
 
+// manyLost is from which share of operations without an acknowledgement on a gap is more than slow.
+const manyLost = 0.1
+
 // goneFor is how long a wait is at least that may be an outage, in milliseconds.
 const goneFor = 500
 
@@ -201,6 +210,8 @@ func longestGap(s *results.Summary, r reading) *results.LongestGap {
 		g.Unclear = results.UnclearNone
 	case notBack(s):
 		g.Unclear = results.UnclearEnd
+	case slices.ContainsFunc(s.Unavailability.Slow, func(x results.SlowGap) bool { return x.Lost >= manyLost && x.Length() >= 2*goneFor }):
+		g.Unclear = results.UnclearLost
 	case r.TooRare(g.Length):
 		g.Unclear = results.UnclearRare
 	case g.Length >= goneFor && total.Usual != nil && g.Length < *total.Usual: // else it was slow, and not down

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/results"
@@ -31,15 +30,20 @@ func outages(s results.Summary) string {
 		if all := alike(load, maybe); len(all) > 0 && !load[0].Possibly {
 			more = append(more, subject(s, maybe)+" for "+amount.Length(length(all))+" more (too few operations to be sure)")
 		}
-		more = append(more, likewise(s, load, load[0]))
 		named := func(d results.Downtime) bool {
 			return same(d, load[0]) || d.Possibly && !load[0].Possibly || peers(d, load[0])
 		}
+		part := load[0]
 		if rest := slices.DeleteFunc(slices.Clone(load), named); len(rest) > 0 {
-			more = append(more, besides(s, alike(rest, widest(rest)), load[0]), likewise(s, rest, widest(rest)))
+			more = append(more, besides(s, alike(rest, widest(rest)), load[0]))
+			if part.Scope == results.OfAll {
+				part = widest(rest)
+			}
 		}
+		more = append(more, eachClient(s, load, part))
 		more = append(more, others(s, load))
 	}
+	more = append(more, short(s))
 	if none := s.Findings.Unfelt; none > 0 {
 		outside := map[bool]string{true: "apart from the certain outages, "}[s.Findings.Gap == nil]
 		more = append(more, outside+"there was no leader or no majority for "+amount.Length(none))
@@ -63,37 +67,67 @@ func outages(s results.Summary) string {
 	return say
 }
 
-// peers reports whether the outages are of two clients, or of two regions, at the same time.
+// peers reports whether the outages are of the same operations of two clients, or of two regions.
 func peers(a, b results.Downtime) bool {
-	return a.Scope == b.Scope && a.Of != b.Of && a.Kind == b.Kind && a.Possibly == b.Possibly && a.From < b.To() && b.From < a.To()
+	return a.Scope == b.Scope && a.Of != b.Of && a.Kind == b.Kind && a.Possibly == b.Possibly
 }
 
-// likewise names the peers of the outage.
-func likewise(s results.Summary, load []results.Downtime, d results.Downtime) string {
-	var say []string
-	seen := map[string]bool{}
-	for _, p := range load {
-		if peers(p, d) && !seen[p.Of] {
-			say, seen[p.Of] = append(say, "for "+Place(s, p)+" for "+amount.Length(p.Length)), true
+// eachClient says how long each client or region was down in all, if the outage is of one and others had such outages too.
+func eachClient(s results.Summary, load []results.Downtime, d results.Downtime) string {
+	if d.Possibly || !slices.ContainsFunc(load, func(p results.Downtime) bool { return peers(p, d) }) {
+		return ""
+	}
+	var all []results.Downtime
+	for _, p := range map[results.Scope][]results.Part{results.OfClient: s.Outages.Clients, results.OfRegion: s.Outages.Regions}[d.Scope] {
+		if g := map[string]*results.Gap{"": &p.Gap, "reads": p.Reads, "writes": p.Writes}[d.Kind]; g != nil && g.Down > 0 {
+			all = append(all, results.Downtime{Scope: d.Scope, Of: p.Name, Length: g.Down})
 		}
 	}
-	if len(say) == 0 {
-		return ""
-	} else if len(say) > mostNamed {
-		say = []string{fmt.Sprintf("for %d others", len(say))}
+	slices.SortStableFunc(all, func(a, b results.Downtime) int { return cmp.Compare(b.Length, a.Length) })
+	var say []string
+	for _, p := range all[:min(len(all), mostMembers)] {
+		say = append(say, amount.Length(p.Length)+" for "+Place(s, p))
+	}
+	if len(all) > mostMembers {
+		say = append(say, fmt.Sprintf("less for %d more", len(all)-mostMembers))
 	}
 	d.Of = ""
-	return "at the same time " + subject(s, d) + " " + clauses(say)
+	return "in all, " + subject(s, d) + " " + list(say, "")
 }
 
-// worstFirst moves the outage to the front that the answer begins with, where that is not the longest: that of all
-// operations, if these were down several times and in all about as long; that of writes or reads, if it was about as
-// long as the other's and they were down for longer in all.
+// short returns a clause on the gaps that fell short of outages.
+func short(s results.Summary) string {
+	all := s.Findings.Short
+	if len(all) == 0 {
+		return ""
+	}
+	g, total := all[0], 0.0
+	say := fmt.Sprintf("for %s from %.1f s on, only %s of the %s were answered in that time", amount.Length(g.Length()), g.At[0],
+		amount.Share(g.Answered), cmp.Or(g.Kind, "operations"))
+	if g.Lost > 0 {
+		say += ", and " + amount.Share(g.Lost) + " never were"
+	}
+	say += "; that counts as slow, not down"
+	for _, x := range all {
+		if x.Kind == g.Kind {
+			total += x.Length()
+		}
+	}
+	if total > g.Length() {
+		say += " (" + amount.Length(total) + " of such gaps in all)"
+	}
+	return say
+}
+
+// worstFirst moves the outage to the front that the answer begins with, where that is not the longest. It is that of all
+// clients, if these were down several times or among overlapping faults, and in all at least half as long. Else it is that
+// of writes or reads, if it was about as long as the other's and they were down for longer in all.
 func worstFirst(load []results.Downtime) {
 	total := func(d results.Downtime) float64 { return length(alike(load, d)) + d.UnlistedFor }
 	for i, d := range load {
 		first := load[0]
-		all := d.Scope == results.OfAll && d.Kind == "" && len(alike(load, d)) > 1 && total(d) >= results.AsGood*total(first)
+		wider := d.Scope == results.OfAll && (d.Kind == "" || first.Scope != results.OfAll)
+		all := wider && (len(alike(load, d)) > 1 || crowded(d)) && 2*total(d) >= total(first)
 		other := d.Scope == first.Scope && d.Of == first.Of && d.Kind != "" && first.Kind != "" &&
 			d.Length >= results.AsGood*first.Length && total(d) > total(first)
 		if !d.Possibly && !same(d, first) && (all || other) {
@@ -175,7 +209,7 @@ func longest(s results.Summary, all []results.Downtime) []string {
 		say += ", and lasted until the load ended"
 	}
 	say += unsure(d)
-	return append([]string{whose(s, d) + inAll(all) + stillDown(all[1:]), say}, append(circumstances(s, d), chained(all)...)...)
+	return append([]string{whose(s, d) + inAll(all) + stillDown(all[1:]), say}, append(circumstances(s, d), chained(s, all)...)...)
 }
 
 // plainly reports whether one clause can say after what all the outages began: no other faults overlap them, and they are
@@ -224,7 +258,7 @@ func besides(s results.Summary, all []results.Downtime, before results.Downtime)
 		return lower(half(s, all))
 	}
 	if d.Scope == results.OfAll && before.Scope != results.OfAll {
-		d.Of = "all clients" // and not those that were named before
+		d.Of = "all clients together" // and not those that were named before
 	}
 	spans := 0
 	for _, w := range alike(s.Findings.Outages, before) {
@@ -267,7 +301,7 @@ func half(s results.Summary, all []results.Downtime) string {
 // qualified is howLong, and says how much of the longest outage is not certain.
 func qualified(all []results.Downtime) string { return howLong(all) + unsure(all[0]) }
 
-// unsure returns a clause if the load paused in or before the outage, or if all clients were slow in one of a part.
+// unsure returns a clause if the load paused in or before the outage, or if a good part of it was answered.
 func unsure(d results.Downtime) string {
 	var say []string
 	if d.Unseen > 0 && d.Scope != results.OfMember {
@@ -278,30 +312,37 @@ func unsure(d results.Downtime) string {
 	}
 	if len(say) > 0 {
 		return " (no operation became due in " + strings.Join(say, ", nor in ") + ")"
-	} else if d.AllSlow {
-		return " (all clients together got less than half of their answers in time)"
+	} else if d.Answered > 0 {
+		return " (" + amount.Share(d.Answered) + " were still answered in it)"
 	}
 	return ""
 }
 
+// unbroken returns when the outage ended with those of the same operations that followed it, each after a break of less
+// than half a second.
+func unbroken(all []results.Downtime, d results.Downtime) (to float64) {
+	for to = d.To(); ; {
+		i := slices.IndexFunc(all, func(x results.Downtime) bool { return same(x, d) && x.To() > to && 1e3*(x.From-to) < goneFor })
+		if i < 0 {
+			return to
+		}
+		to = all[i].To()
+	}
+}
+
 // chained returns a sentence on outages that followed each other so closely that together they were longer than the
 // longest.
-func chained(all []results.Downtime) []string {
-	var first, last, begin float64
-	byTime := slices.SortedFunc(slices.Values(all), func(a, b results.Downtime) int { return cmp.Compare(a.From, b.From) })
-	for i, d := range byTime {
-		if i == 0 || 1e3*(d.From-byTime[i-1].To()) >= goneFor {
-			begin = d.From
-		}
-		if d.To()-begin > last-first {
-			first, last = begin, d.To()
-		}
-	}
-	if 1e3*(last-first) < all[0].Length+goneFor {
+func chained(s results.Summary, all []results.Downtime) []string {
+	span := func(d results.Downtime) float64 { return 1e3 * (unbroken(all, d) - d.From) }
+	first := slices.MaxFunc(all, func(a, b results.Downtime) int { return cmp.Compare(span(a), span(b)) })
+	if span(first) < all[0].Length+goneFor/2 {
 		return nil
 	}
-	return []string{fmt.Sprintf("From %.1f to %.1f s, outages followed each other with breaks of less than %s", first, last,
-		amount.Duration(goneFor*time.Millisecond))}
+	say := "If breaks of less than half a second do not count, the longest lasted " + amount.Length(span(first)) + from(first)
+	if after, _ := onset(s, first); after != "" && first.From != all[0].From {
+		say += ", " + after
+	}
+	return []string{say}
 }
 
 // howLong says how often and how long outages were; the longest comes first.

@@ -2,6 +2,7 @@ package summary
 
 import (
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/reckon-bench/reckon/reckon/amount"
@@ -36,13 +37,20 @@ func RecoveryWords(s results.Summary, i int) string {
 		return say + "; the longest gap was " + amount.Length(longest)
 	}
 	say := amount.Length(*back.Took)
-	_, shared := overlapped(s, i)
-	for _, d := range s.Findings.Outages {
-		shared = shared || d.Scope == results.OfAll && crowded(d) && *d.Strike == i && d.From < back.Gap[1] && back.Gap[0] < d.To()
+	at := slices.IndexFunc(s.Findings.Outages, func(d results.Downtime) bool {
+		return d.Scope == results.OfAll && d.From == back.Gap[0] && math.Abs(d.To()-back.Gap[1]) < 1e-3
+	})
+	again, shared := "", false
+	if at >= 0 {
+		d := s.Findings.Outages[at]
+		if to := unbroken(s.Findings.Outages, d); to > d.To() {
+			again = fmt.Sprintf("; down again within half a second, until %.2f s", to)
+		}
+		shared = crowded(d)
 	}
 	switch {
 	case shared && back.Kind != results.NotRecovered: // so this fault need not be what began it, nor its end what helped
-		return fmt.Sprintf("%s, to the end of the outage from %.2f to %.2f s, shared with other faults", say, back.Gap[0], back.Gap[1])
+		return fmt.Sprintf("%s, to the end of the outage from %.2f to %.2f s, shared with other faults%s", say, back.Gap[0], back.Gap[1], again)
 	case back.Kind == results.NotRecovered:
 		say = "more than " + say + ", as the load ended before"
 	case back.Kind == results.RecoveredAfterHeal && back.AfterHeal != nil:
@@ -61,7 +69,7 @@ func RecoveryWords(s results.Summary, i int) string {
 	} else if back.Prolonged {
 		say += " (the outage is that of another fault)"
 	}
-	return say
+	return say + again
 }
 
 // overlapped returns when the first outage of all clients began that overlaps the i-th strike and belongs to another.

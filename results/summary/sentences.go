@@ -126,7 +126,7 @@ func leases(l *results.EndedLeases, overlap bool) []string {
 	if l == nil || l.N == 0 {
 		return nil
 	}
-	say := fmt.Sprintf("%s of %s leases ended early, as renewals did not get through", amount.Count(l.N), amount.Count(l.Of))
+	say := fmt.Sprintf("%s of %s leases ended against their clients' will, as renewals did not get through", amount.Count(l.N), amount.Count(l.Of))
 	if l.Last > 0 && !overlap {
 		after := slices.Compact([]string{amount.Length(l.First), amount.Length(l.Last)})
 		say += ", " + strings.Join(after, " to ") + " after the start of the preceding fault"

@@ -106,10 +106,10 @@ func TestSentences(t *testing.T) {
 		"7 of the 9 acknowledged writes that could be followed were lost: keys 1, 2, 3, 4, 5 and 2 more. " + quiet: func(s *results.Summary) {
 			s.Findings.Lost = &results.LostWrites{N: 7, Of: 9, Partly: true, Keys: []string{"1", "2", "3", "4", "5", "6", "7"}}
 		},
-		"2 of 40 leases ended early, as renewals did not get through. 3 watch events never came. Watch events came up to 4.90 s late. " + quiet: func(s *results.Summary) {
+		"2 of 40 leases ended against their clients' will, as renewals did not get through. 3 watch events never came. Watch events came up to 4.90 s late. " + quiet: func(s *results.Summary) {
 			s.Findings.Leases, s.Findings.Events = &results.EndedLeases{N: 2, Of: 40}, &results.LateEvents{Latest: 4900, Missing: 3}
 		},
-		"2 of 40 leases ended early, as renewals did not get through, 3.00 s to 4.50 s after the start of the preceding fault. " + quiet: func(s *results.Summary) {
+		"2 of 40 leases ended against their clients' will, as renewals did not get through, 3.00 s to 4.50 s after the start of the preceding fault. " + quiet: func(s *results.Summary) {
 			s.Findings.Leases = &results.EndedLeases{N: 2, Of: 40, First: 3000, Last: 4500}
 		},
 		"7 of 10 watch streams were not told that revisions were lost, and missed 1,200 of the later events. 2 of 10 watch streams were told to start anew. " + quiet: func(s *results.Summary) {
@@ -137,20 +137,20 @@ func TestSentences(t *testing.T) {
 		},
 		"No operation was acknowledged.": func(s *results.Summary) { s.Findings.Gap = &results.LongestGap{Unclear: results.UnclearNone} },
 
-		"Down for 1.80 s after the leader (n1) was killed.":                                                                                   down(all(10, 1800)),
-		"Down for 20.0 s after the leader (n1) was killed, until the load ended.":                                                             down(lasted),
-		"Down for 2.00 s from 14.0 s on, 4.00 s after the leader (n1) was killed.":                                                            down(late),
-		"Down for 900 ms after n1 was restarted.":                                                                                             down(healed),
-		"Down for 800 ms from 4.0 s on, before any fault.":                                                                                    down(alone),
-		"Possibly down for 1.60 s after the leader (n1) was killed.":                                                                          down(maybe),
-		"Down twice, for 2.70 s in all, 1.80 s at the longest, after the leader (n1) was killed.":                                             down(all(10, 1800), all(15, 900)),
-		"Down 3 times, for 3.30 s in all, 1.80 s at the longest, after the leader (n1) was killed.":                                           down(all(10, 1800), all(15, 900), all(17, 600)),
-		"Down for 1.80 s after the leader (n1) was killed; through n2 it was down for 6.00 s.":                                                down(all(10, 1800), member, kept),
-		"For london (c2) it was down for 6.00 s after the leader (n1) was killed; for all clients it was down for 1.80 s.":                    down(of(results.OfClient, "c2", "", 10, 6000), all(10, 1800)),
-		"Reads were down for 6.00 s after the leader (n1) was killed; writes were down for 700 ms.":                                           down(of(results.OfAll, "", "reads", 10, 6000), of(results.OfAll, "", "writes", 10, 700)),
-		"For c1 writes were down for 6.00 s after the leader (n1) was killed; for all clients it was down for 900 ms after n1 was restarted.": down(of(results.OfClient, "c1", "writes", 10, 6000), healed),
-		"Reads and writes were down for 6.00 s after the leader (n1) was killed.":                                                             down(of(results.OfAll, "", "reads", 10, 6000), of(results.OfAll, "", "writes", 10, 5900)),
-		"Down for 1.50 s after reckon restarted the leader (n1) to prepare the fault leader.":                                                 down(restarted),
+		"Down for 1.80 s after the leader (n1) was killed.":                                                                                            down(all(10, 1800)),
+		"Down for 20.0 s after the leader (n1) was killed, until the load ended.":                                                                      down(lasted),
+		"Down for 2.00 s from 14.0 s on, 4.00 s after the leader (n1) was killed.":                                                                     down(late),
+		"Down for 900 ms after n1 was restarted.":                                                                                                      down(healed),
+		"Down for 800 ms from 4.0 s on, before any fault.":                                                                                             down(alone),
+		"Possibly down for 1.60 s after the leader (n1) was killed.":                                                                                   down(maybe),
+		"Down twice, for 2.70 s in all, 1.80 s at the longest, after the leader (n1) was killed.":                                                      down(all(10, 1800), all(15, 900)),
+		"Down 3 times, for 3.30 s in all, 1.80 s at the longest, after the leader (n1) was killed.":                                                    down(all(10, 1800), all(15, 900), all(17, 600)),
+		"Down for 1.80 s after the leader (n1) was killed; through n2 it was down for 6.00 s.":                                                         down(all(10, 1800), member, kept),
+		"For london (c2) it was down for 6.00 s after the leader (n1) was killed; for all clients together it was down for 1.80 s.":                    down(of(results.OfClient, "c2", "", 10, 6000), all(10, 1800)),
+		"Reads were down for 6.00 s after the leader (n1) was killed; writes were down for 700 ms.":                                                    down(of(results.OfAll, "", "reads", 10, 6000), of(results.OfAll, "", "writes", 10, 700)),
+		"For c1 writes were down for 6.00 s after the leader (n1) was killed; for all clients together it was down for 900 ms after n1 was restarted.": down(of(results.OfClient, "c1", "writes", 10, 6000), healed),
+		"Reads and writes were down for 6.00 s after the leader (n1) was killed.":                                                                      down(of(results.OfAll, "", "reads", 10, 6000), of(results.OfAll, "", "writes", 10, 5900)),
+		"Down for 1.50 s after reckon restarted the leader (n1) to prepare the fault leader.":                                                          down(restarted),
 		"Down for 1.80 s after the leader (n1) was killed; writes were too rare to tell.": func(s *results.Summary) {
 			s.Findings.Rare = "writes"
 			down(all(10, 1800))(s)
@@ -162,8 +162,10 @@ func TestSentences(t *testing.T) {
 		quiet + " Doubtful: the machine was busy, the load generator lagged.": func(s *results.Summary) {
 			s.Findings.Doubts = []results.Doubt{results.DoubtBusy, results.DoubtGenerator, results.DoubtRare}
 		},
-		"For c1 it was down for 6.00 s after the leader (n1) was killed; at the same time it was down for london (c2) for 5.00 s; for all clients it was down for 1.80 s.": down(
-			of(results.OfClient, "c1", "", 10, 6000), of(results.OfClient, "c2", "", 10, 5000), all(10, 1800)),
+		"For c1 it was down for 6.00 s after the leader (n1) was killed; for all clients together it was down for 1.80 s; in all, it was down 6.00 s for c1 and 5.00 s for london (c2).": func(s *results.Summary) {
+			s.Outages.Clients[0].Down, s.Outages.Clients[1].Down = 6000, 5000
+			down(of(results.OfClient, "c1", "", 10, 6000), of(results.OfClient, "c2", "", 10, 5000), all(10, 1800))(s)
+		},
 		"Down for 1.80 s after the leader (n1) was killed; through n2 it was down for 3.00 s from 2.0 s on, before any fault.": down(
 			all(10, 1800), results.Downtime{Scope: results.OfMember, Of: "n2", From: 2, Length: 3000}),
 		"Down for 1.80 s after the leader (n1) was killed; through n1 it was down until 4.00 s after its fault had ended.": down(
@@ -222,8 +224,13 @@ func TestSentences(t *testing.T) {
 		"1 of the 9 acknowledged writes that could be followed (of 20) was lost: key 4. " + quiet: func(s *results.Summary) {
 			s.Stages.Load.Writes, s.Findings.Lost = 20, &results.LostWrites{N: 1, Of: 9, Partly: true, Keys: []string{"4"}}
 		},
-		"For c1 it was down for 1.20 s (all clients together got less than half of their answers in time) after the leader (n1) was killed; never down for all clients at once.": func(s *results.Summary) {
-			s.Findings.Outages = []results.Downtime{{Scope: results.OfClient, Of: "c1", From: 10, Length: 1200, Strike: new(0), AllSlow: true}}
+		"Down for 1.20 s (31 % were still answered in it) after the leader (n1) was killed.": down(
+			results.Downtime{Scope: results.OfAll, From: 10, Length: 1200, Strike: new(0), Answered: 0.31}),
+		"Not clearly down: the longest gap was 3.00 s; for 3.00 s from 15.0 s on, only 34 % of the writes were answered in that time, and 41 % never were; that counts as slow, not down (4.50 s of such gaps in all).": func(s *results.Summary) {
+			s.Findings.Gap = &results.LongestGap{Length: 3000, Unclear: results.UnclearLost}
+			s.Findings.Short = []results.SlowGap{
+				{Kind: "writes", At: [2]float64{15, 18}, Answered: 0.34, Lost: 0.41}, {Kind: "reads", At: [2]float64{15, 17}}, {Kind: "writes", At: [2]float64{20, 21.5}},
+			}
 		},
 		"Keep-alives were down for 6.00 s after the leader (n1) was killed. Keys outlived their leases' time to live by up to 5.00 s (it starts anew with each leader). One leader change.": func(s *results.Summary) {
 			s.Outages.KeepAlives, s.Findings.Changes, s.Findings.Leases = true, new(1), &results.EndedLeases{Of: 12, Outlived: 5000}

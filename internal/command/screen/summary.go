@@ -146,7 +146,7 @@ func printOutages(w io.Writer, s results.Summary) {
 		}
 		who := cmp.Or(summary.Name(s, d), "all clients")
 		when := summary.When(s, d)
-		if faults := summary.Faults(s, d); faults != "" && !d.Kept {
+		if faults := summary.Faults(s, d); faults != "" {
 			when += "; " + faults
 		}
 		fmt.Fprintf(w, "  %s\t%s: %s, %s\n", name, who, amount.Length(d.Length), when)
@@ -157,6 +157,11 @@ func printOutages(w io.Writer, s results.Summary) {
 		}
 	}
 	more(len(all) - len(shown))
+	for i, g := range s.Findings.Short[:min(len(s.Findings.Short), outagesShown)] {
+		fmt.Fprintf(w, "  %s\t%s: %s, from %.2f to %.2f s; %s answered in it, %s never\n", map[bool]string{true: "slow"}[i == 0],
+			cmp.Or(g.Kind, "all clients"), amount.Length(g.Length()), g.At[0], g.At[1], amount.Share(g.Answered), amount.Share(g.Lost))
+	}
+	more(len(s.Findings.Short) - outagesShown)
 	exits := s.Findings.Exits
 	for i, e := range exits[:min(len(exits), outagesShown)] {
 		fmt.Fprintf(w, "  %s\t%s at %.2f s: %s\n", map[bool]string{true: "exits"}[i == 0], e.Member, e.At, text.Line(e.Why, 240))
