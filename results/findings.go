@@ -33,9 +33,9 @@ type Findings struct {
 	Members []MemberDown `json:"members_down,omitempty"`
 	// Short are the gaps of all clients that fell short of an outage, and lasted a second or more; the longest first.
 	Short []SlowGap `json:"short_of_outages,omitempty"`
-	// Unfelt is for how long of the load there was no leader or no majority, outside the outages of all clients; absent
-	// below a second.
-	Unfelt float64 `json:"no_leader_outside_ms,omitempty"`
+	// Unfelt are the times of half a second or more in which there was no leader or no majority, outside the outages of
+	// all clients; each from, to.
+	Unfelt [][2]float64 `json:"no_leader_outside_s,omitempty"`
 	// Gap is the longest wait of all clients together that was no outage, since the fault where there was one; null
 	// where there was an outage, or nothing was asked.
 	Gap *LongestGap `json:"longest_gap"`
@@ -116,6 +116,7 @@ type EndedLeases struct {
 	Last  float64 `json:"last_ms,omitempty"`
 	// Outlived is as in check.Leases, where that was long; else absent.
 	Outlived float64 `json:"outlived_ms,omitempty"`
+	Remain   int     `json:"keys_remain,omitempty"` // likewise
 }
 
 // DegradedService has shares of the operations that were within the SLO; each is absent where it is not worth a word.

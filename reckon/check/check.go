@@ -121,6 +121,8 @@ type Leases struct {
 	Last  float64 `json:"last_ended_ms,omitempty"`
 	// Outlived is for how many milliseconds after its lease's time to live a key was not yet seen to be gone, at the most.
 	Outlived float64 `json:"outlived_ms,omitempty"`
+	// Remain counts keys that were still there in the end, after their lease's time to live.
+	Remain int `json:"keys_remain,omitempty"`
 }
 
 // Unfenced counts the acknowledged writes under a lock that had no fencing token.

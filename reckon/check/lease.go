@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -28,7 +29,7 @@ func Lease(h *history.History, election time.Duration) Result { return LeaseOf(i
 // LeaseOf is Lease for a recording that need not be in memory.
 func LeaseOf(in Recording, election time.Duration) Result {
 	l := leases{in: in, election: election, by: map[int64]*leased{}, gone: map[string]deletion{}, changed: map[string][]int64{}}
-	l.account, l.tenures, l.faults = readLedger(in), tenuresOf(in), faultsOf(in.Events())
+	l.account, l.tenures, l.faults = readLedger(in), tenuresOf(in), faultsOf(withoutSkipped(in.Events()))
 	l.collect()
 	l.count()
 	r := l.judge()
@@ -50,6 +51,8 @@ type leases struct {
 	faults   []fault
 	granted  []time.Duration // when leases were, and when those ended that are known to have; both in order
 	ended    []time.Duration
+	last     time.Duration // when the last operation was called that the store answered
+	unmade   int           // refusals for leases whose grant had not been acknowledged
 }
 
 // A deletion is that of a key.
@@ -64,6 +67,7 @@ type leased struct {
 	begun   time.Duration // when it was first asked for
 	keys    []*history.Op // writes that it was given
 	renewed *history.Op   // the grant or acknowledged keep-alive that makes it last longest
+	made    time.Duration // when a grant or a renewal was first acknowledged
 	acked   time.Duration // when a renewal was last acknowledged
 	latest  time.Duration // until when a renewal may have reached the store
 	ttl     time.Duration
@@ -79,6 +83,12 @@ func (l *leases) collect() {
 	var f finals
 	for _, o := range l.in.Ops() {
 		f.see(o, l.account.member)
+		if o.Outcome == history.OK {
+			l.last = max(l.last, o.Call)
+		}
+		if x := l.by[o.Lease]; o.NoLease() && (x == nil || x.made == 0 || x.made > o.Call) {
+			l.unmade++
+		}
 		if o.Lease != 0 && o.Outcome != history.Failed {
 			l.take(o)
 		}
@@ -164,7 +174,7 @@ func (l *leases) take(o *history.Op) {
 		x.session = x.session || o.Verb == history.Grant && o.Key != ""
 		x.ttl, x.latest = max(x.ttl, time.Duration(o.TTL)*time.Second), max(x.latest, l.reached(o))
 		if o.Outcome == history.OK {
-			x.acked = max(x.acked, o.Return)
+			x.made, x.acked = cmp.Or(x.made, o.Return), max(x.acked, o.Return)
 		}
 		if (o.Outcome == history.OK || o.Verb == history.Grant) && (x.renewed == nil || o.Call > x.renewed.Call) {
 			x.renewed = o
@@ -225,7 +235,7 @@ func (l *leases) count() {
 }
 
 func (l *leases) judge() Result {
-	var outlived, early []time.Duration
+	var outlived, remain, early []time.Duration
 	granted, ended, revoked, either := 0, 0, 0, 0 // leases, and then keys
 	for _, x := range l.order {
 		puts := l.written(x)
@@ -262,6 +272,10 @@ func (l *leases) judge() Result {
 			case gone:
 				outlived = append(outlived, d.at-max(x.renewed.Return, x.acked)-x.ttl)
 				ended++
+			case !x.session && l.next(put) > l.account.last:
+				if late := l.last - max(x.renewed.Return, x.acked) - x.ttl; late > 0 {
+					remain = append(remain, late)
+				}
 			}
 			if o := l.outlived(x, put); !x.session && o != nil {
 				return *violation(fmt.Sprintf("lease %x was renewed last for %v, and by revision %d its key %s was still there %s later, when %s was called",
@@ -280,8 +294,12 @@ func (l *leases) judge() Result {
 		kept.Outlived = float64(longest.Milliseconds())
 		d += fmt.Sprintf(", which outlived their time to live by %s (median) and at most %s", human(max(0, outlived[len(outlived)/2])), human(longest))
 	}
+	if len(remain) > 0 {
+		kept.Remain, kept.Outlived = len(remain), max(kept.Outlived, float64(slices.Max(remain).Milliseconds()))
+		d += fmt.Sprintf("; %d had outlived it by up to %s in the end", len(remain), human(slices.Max(remain)))
+	}
 	if either > 0 {
-		d += fmt.Sprintf("; %d more may have been either", either)
+		d += fmt.Sprintf("; %d more may have been revoked or have expired", either)
 	}
 	if len(early) > 0 {
 		d += fmt.Sprintf("; %s ended although the client lived", count(len(early), "session"))
@@ -289,6 +307,9 @@ func (l *leases) judge() Result {
 			kept.First, kept.Last = float64(first.Milliseconds()), float64(last.Milliseconds())
 			d += ", " + strings.Join(slices.Compact([]string{human(first), human(last)}), " to ") + " after the start of the preceding fault"
 		}
+	}
+	if l.unmade > 0 {
+		d += fmt.Sprintf("; %s for leases whose grant had not been acknowledged", count(l.unmade, "refusal"))
 	}
 	return Result{Verdict: Valid, Detail: d, Leases: kept}
 }

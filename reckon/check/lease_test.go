@@ -223,3 +223,21 @@ func TestLeasesThatWereRefused(t *testing.T) {
 		}
 	}
 }
+
+// A key that is still there in the end has outlived its lease, too.
+func TestKeysThatRemain(t *testing.T) {
+	h := leasing{leases: 1, went: 4500 * time.Millisecond}.history()
+	last := h.Changes[len(h.Changes)-1].Revision + 1
+	h.Changes = append(h.Changes, history.Change{Revision: last, Key: "late", Value: "late", Version: 1, Created: last})
+	for i, o := range []history.Op{
+		{Verb: history.Grant, Lease: 9, TTL: 4, Call: 61 * time.Second},
+		{Key: "late", Value: "late", Lease: 9, Revision: last, Store: last, Call: 62 * time.Second},
+		{Verb: history.Grant, Lease: 10, TTL: 4, Store: last, Call: 71 * time.Second},
+	} {
+		o.Client, o.Process, o.Kind, o.Outcome, o.Return = "c2", 9000+i, history.Write, history.OK, o.Call
+		h.Ops = append(h.Ops, o)
+	}
+	if r := Lease(h, time.Second); r.Verdict != Valid || r.Leases.Remain != 1 || r.Leases.Outlived != 6000 {
+		t.Errorf("%v, %+v; want one key 6 s late", r, r.Leases)
+	}
+}

@@ -186,7 +186,8 @@ func TestAmidFaults(t *testing.T) {
 		"it took the majority":           {results.Strike{TookMajority: true}, 5, false},
 		"a member exited under it":       {results.Strike{TookMajority: true, Felled: new(7.1)}, 5, false},
 		"that was much later":            {results.Strike{TookMajority: true, Felled: new(9.0)}, 5, true},
-		"it slowed the leader's disk":    {results.Strike{HarmedLeader: true}, 5, true},
+		"it slowed the leader's disk":    {results.Strike{HarmedLeader: true}, 5, false},
+		"it harmed a follower":           {results.Strike{}, 5, true},
 		"another came a moment after it": {results.Strike{HarmedLeader: true}, 7.3, true},
 		"another came long after it":     {results.Strike{HarmedLeader: true}, 9, false},
 	} {

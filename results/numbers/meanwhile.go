@@ -42,21 +42,24 @@ func amid(s results.Summary, d results.Downtime) bool {
 	if !slices.ContainsFunc(d.Others, rival) || d.Heal || d.Restarted != "" || d.Typed != nil || d.Defragmenting != "" {
 		return false
 	}
-	switch k := s.Strikes[*d.Strike]; {
-	case k.Felled != nil && math.Abs(*k.Felled-d.From) <= telling && !s.Outages.LocalReads:
-		return d.Late > 0
+	k := s.Strikes[*d.Strike]
+	near := func(at float64) bool { return math.Abs(at-d.From) <= telling }
+	switch {
+	case d.Late > 0:
+		return true
 	case s.Outages.LocalReads: // where neither a leader nor a majority matters
-		return d.Late > 0 || k.Did == nil || k.Did.Did == results.Partitioned || len(k.Did.Hosts) < len(s.Outages.Members)
-	default:
-		return d.Late > 0 || !k.TookLeader && !(k.TookMajority && k.Felled == nil)
+		return k.Did == nil || k.Did.Did == results.Partitioned || 2*len(k.Did.Hosts) <= len(s.Outages.Members)
+	case k.TookLeader || k.TookMajority && k.Felled == nil || k.Felled != nil && near(*k.Felled):
+		return false
 	}
+	return !k.HarmedLeader || slices.ContainsFunc(d.Others, func(i int) bool { return near(*s.Strikes[i].Acted) })
 }
 
-// Unfelt returns for how many milliseconds of the load there was no leader or no majority, outside the outages of all
-// clients.
-func Unfelt(s results.Summary) (ms float64) {
+// Unfelt returns when there was no leader or no majority during the load, outside the outages of all clients, for half a
+// second or more.
+func Unfelt(s results.Summary) (spans [][2]float64) {
 	if s.Outages.LocalReads {
-		return 0
+		return nil
 	}
 	felt := s.Unavailability.Total().Outages
 	edges := []float64{0, s.LoadEnd}
@@ -71,11 +74,15 @@ func Unfelt(s results.Summary) (ms float64) {
 		at := (edges[i] + to) / 2
 		in := func(span [2]float64) bool { return span[0] <= at && at < span[1] }
 		none := s.Leaders.At(at) != "" && s.Leaders.Leading(at) == "" || slices.ContainsFunc(s.Outages.NoMajority, in)
-		if none && in([2]float64{0, s.LoadEnd}) && !slices.ContainsFunc(felt, in) {
-			ms += 1e3 * (to - edges[i])
+		switch last := len(spans) - 1; {
+		case !none || !in([2]float64{0, s.LoadEnd}) || slices.ContainsFunc(felt, in):
+		case last >= 0 && spans[last][1] == edges[i]:
+			spans[last][1] = to
+		default:
+			spans = append(spans, [2]float64{edges[i], to})
 		}
 	}
-	return stats.Round(ms, 3)
+	return slices.DeleteFunc(spans, func(at [2]float64) bool { return at[1]-at[0] < telling })
 }
 
 // noLeader returns for how many milliseconds of the outage no member was seen to lead.

@@ -20,20 +20,24 @@ func (c *recount) circumstances(f results.Findings) {
 		if i := slices.IndexFunc(f.Members, func(d results.MemberDown) bool { return d.Member == m.Name }); i >= 0 {
 			said = f.Members[i]
 		}
-		sure, maybe, lasted := c.uncertain(m.Name)
+		sure, maybe := c.uncertain(m.Name)
 		c.about("all outages of "+m.Name, said.Length, together(down[m.Name])+sure)
 		c.about("how much longer "+m.Name+" may have been down", said.Possibly, maybe)
 		if c.s.Outages.LocalReads {
 			c.about("the time in which "+m.Name+" answered no reads", said.Reads, c.noReads(m.Name, down[m.Name]))
 		}
-		c.same(m.Name+" is down at the end", said.Lasted, lasted || slices.ContainsFunc(down[m.Name], c.unended))
+		c.same(m.Name+" is down at the end", said.Lasted, slices.ContainsFunc(down[m.Name], c.unended))
 		if said.Lacked != "" {
 			its := func(o *history.Op) bool { return c.isOf(o, results.Downtime{Of: m.Name, Kind: said.Lacked}) }
 			c.same(m.Name+" lacks "+said.Lacked+" at the end", true, slices.ContainsFunc(c.certain(its), c.unended))
 		}
 	}
-	if none := c.unfelt(); !c.s.Outages.LocalReads && (f.Unfelt > 0 || none > 1000.1) {
-		c.about("the time without a leader or a majority outside the outages", f.Unfelt, none)
+	if !c.s.Outages.LocalReads {
+		none := 0.0
+		for _, at := range f.Unfelt {
+			none += 1e3 * (at[1] - at[0])
+		}
+		c.about("the time without a leader or a majority outside the outages", none, c.unfelt())
 	}
 	for _, g := range f.Short {
 		c.short(g)
@@ -131,7 +135,7 @@ func (c *recount) noLeader(from, to time.Duration) (ms float64) {
 	since := to
 	for _, e := range c.h.Events {
 		switch {
-		case e.Kind != history.Leads:
+		case e.Kind != history.Leads || c.info.Leaderless:
 		case e.Subject == "" || c.deposed(e):
 			since = min(since, e.At)
 		default:
@@ -187,47 +191,50 @@ func (c *recount) noReads(member string, down []away) (ms float64) {
 
 func (c *recount) unended(a away) bool { return a.to >= c.end }
 
-// uncertain returns for how many milliseconds of a member's possible outages it was certainly down, and for how many more it
-// may have been, and reports whether it certainly was at the end.
-func (c *recount) uncertain(member string) (sure, maybe float64, lasted bool) {
+// uncertain returns for how many milliseconds of a member's possible outages it cannot have served, and for how many more
+// it may have been down.
+func (c *recount) uncertain(member string) (sure, maybe float64) {
 	all, _ := c.felt(c.servedTo(member))
-	everybody := c.certain(c.served)
 	for _, a := range all {
 		if a.possibly || a.outage {
 			maybe += millis(a.unseen)
 		}
-		if !a.possibly {
-			continue
+		if a.possibly {
+			part := max(c.noLeader(a.from, a.to), c.noMajority(a.from, a.to, member))
+			sure, maybe = sure+part, maybe+millis(a.length())-part
 		}
-		var shared []away
-		for _, b := range everybody {
-			if b.from < a.to && a.from < b.to {
-				shared = append(shared, away{from: max(a.from, b.from), to: min(a.to, b.to)})
-			}
-		}
-		part := max(together(shared), c.noMajority(a.from, a.to, member))
-		sure, maybe, lasted = sure+part, maybe+millis(a.length())-part, lasted || slices.ContainsFunc(shared, c.unended)
 	}
-	return sure, maybe, lasted
+	return sure, maybe
 }
 
-// unfelt returns for how many milliseconds between the outages of all clients there was no leader or no majority.
+// unfelt returns for how many milliseconds between the outages of all clients there was no leader or no majority, in
+// stretches of half a second or more.
 func (c *recount) unfelt() (ms float64) {
 	from := c.start
 	for _, a := range append(c.certain(c.served), away{from: c.end}) {
 		edges := []time.Duration{from, a.from}
 		for _, e := range c.h.Events {
-			if e.Kind == history.Leads && from < e.At && e.At < a.from {
+			if (e.Kind == history.Leads || changes(e)) && from < e.At && e.At < a.from {
 				edges = append(edges, e.At)
 			}
 		}
 		slices.Sort(edges)
-		for i, to := range edges[1:] { // in which somebody leads throughout, or nobody
-			ms += max(c.noLeader(edges[i], to), c.noMajority(edges[i], to))
+		edges, stretch := slices.Compact(edges), 0.0
+		for i, to := range edges[1:] { // in which nothing changes
+			part := max(c.noLeader(edges[i], to), c.noMajority(edges[i], to))
+			if stretch += part; part == 0 || to == a.from {
+				ms, stretch = ms+map[bool]float64{true: stretch}[stretch >= 500], 0
+			}
 		}
 		from = a.to
 	}
 	return ms
+}
+
+// changes reports whether the event may change who has a majority.
+func changes(e history.Event) bool {
+	kinds := []history.EventKind{history.Up, history.Held, history.Released, history.Degraded, history.Restored}
+	return e.Exited() || slices.Contains(kinds, e.Kind)
 }
 
 func together(all []away) (ms float64) {
@@ -246,15 +253,13 @@ func (c *recount) noMajority(from, to time.Duration, some ...string) (ms float64
 	} else if c.info.LocalReads {
 		members = some
 	}
-	changes := slices.DeleteFunc(slices.Clone(c.h.Events), func(e history.Event) bool {
-		return !e.Exited() && !slices.Contains([]history.EventKind{history.Up, history.Held, history.Released, history.Degraded, history.Restored}, e.Kind)
-	})
-	for i, e := range changes {
+	past := slices.DeleteFunc(slices.Clone(c.h.Events), func(e history.Event) bool { return !changes(e) })
+	for i, e := range past {
 		next := to
-		if i+1 < len(changes) {
-			next = min(to, changes[i+1].At)
+		if i+1 < len(past) {
+			next = min(to, past[i+1].At)
 		}
-		if part := next - max(from, e.At); part > 0 && !hasMajority(some, members, changes[:i+1]) {
+		if part := next - max(from, e.At); part > 0 && !hasMajority(some, members, past[:i+1]) {
 			ms += millis(part)
 		}
 	}

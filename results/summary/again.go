@@ -78,7 +78,7 @@ func InfoOfPlan(p *plan.Plan, f results.PlanFile, notes []string) Info {
 		InFlight: p.Setting.InFlight, Regions: p.Setting.Regions, Session: f.Session,
 	}
 	if in.Leaderless = p.Setting.Leaderless; in.Leaderless && len(p.Strikes) > 0 {
-		in.Notes = append(in.Notes, p.Words.System+" has no leader: a fault of the leader hits a member drawn by the seed, among those that are ready")
+		in.Notes = append(in.Notes, p.Words.System+" has no leader: a fault of the leader hits a member drawn by the seed, among those that are ready; if none is, it finds \"no leader\"")
 	}
 	if p.Setting.InFlight > 0 {
 		in.Notes = append(in.Notes, omission(p.Setting.InFlight))

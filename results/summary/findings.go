@@ -32,7 +32,7 @@ func find(s *results.Summary, r reading) results.Findings {
 		if c.Leases != nil {
 			f.Leases = &results.EndedLeases{N: c.Leases.Ended, Of: c.Leases.Kept, First: c.Leases.First, Last: c.Leases.Last}
 			if c.Leases.Outlived >= longOutlived {
-				f.Leases.Outlived = c.Leases.Outlived
+				f.Leases.Outlived, f.Leases.Remain = c.Leases.Outlived, c.Leases.Remain
 			}
 		}
 		f.Watchers, f.Unfenced = cmp.Or(c.Watchers, f.Watchers), cmp.Or(c.Unfenced, f.Unfenced)
@@ -44,13 +44,16 @@ func find(s *results.Summary, r reading) results.Findings {
 		f.Slow = *d.Late
 	}
 	for _, g := range s.Unavailability.Slow {
-		if g.Length() >= 2*goneFor {
+		named := slices.ContainsFunc(f.Outages, func(d results.Downtime) bool { // as an outage of reads or of writes
+			return d.Scope == results.OfAll && g.Kind == "" && 2e3*(min(d.To(), g.At[1])-max(d.From, g.At[0])) >= g.Length()
+		})
+		if g.Length() >= 2*goneFor && !named {
 			f.Short = append(f.Short, g)
 		}
 	}
 	slices.SortStableFunc(f.Short, func(a, b results.SlowGap) int { return cmp.Compare(b.Length(), a.Length()) })
-	if none := numbers.Unfelt(*s); none >= 2*goneFor && s.Ops.Offered > 0 {
-		f.Unfelt = none
+	if s.Ops.Offered > 0 {
+		f.Unfelt = numbers.Unfelt(*s)
 	}
 	if s.Outages.LockWait >= goneFor {
 		f.LockWait = s.Outages.LockWait

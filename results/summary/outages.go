@@ -22,16 +22,12 @@ func outages(s results.Summary) string {
 	worstFirst(load)
 	head, more := []string{""}, []string(nil)
 	if len(load) == 0 {
-		head[0] = noOutage(s)
+		head[0], more = noOutage(s), []string{unfelt(s)}
 	} else {
-		head = longest(s, alike(load, load[0]))
-		maybe := load[0]
-		maybe.Possibly = true
-		if all := alike(load, maybe); len(all) > 0 && !load[0].Possibly {
-			more = append(more, subject(s, maybe)+" for "+amount.Length(length(all))+" more (too few operations to be sure)")
-		}
+		head, more = longest(s, alike(load, load[0])), []string{unfelt(s), possibly(s, load)}
 		named := func(d results.Downtime) bool {
-			return same(d, load[0]) || d.Possibly && !load[0].Possibly || peers(d, load[0])
+			slight := d.Scope != results.OfAll && crowded(load[0]) && d.Length < min(slightFor, load[0].Length/2)
+			return same(d, load[0]) || d.Possibly && !load[0].Possibly || peers(d, load[0]) || slight
 		}
 		part := load[0]
 		if rest := slices.DeleteFunc(slices.Clone(load), named); len(rest) > 0 {
@@ -44,10 +40,6 @@ func outages(s results.Summary) string {
 		more = append(more, others(s, load))
 	}
 	more = append(more, short(s))
-	if none := s.Findings.Unfelt; none > 0 {
-		outside := map[bool]string{true: "apart from the certain outages, "}[s.Findings.Gap == nil]
-		more = append(more, outside+"there was no leader or no majority for "+amount.Length(none))
-	}
 	if s.Findings.Rare != "" {
 		more = append(more, kindOf(s, s.Findings.Rare)+" were too rare to tell")
 	}
@@ -67,9 +59,42 @@ func outages(s results.Summary) string {
 	return say
 }
 
-// peers reports whether the outages are of the same operations of two clients, or of two regions.
-func peers(a, b results.Downtime) bool {
-	return a.Scope == b.Scope && a.Of != b.Of && a.Kind == b.Kind && a.Possibly == b.Possibly
+// slightFor is below how many milliseconds the outage of one client is only listed, beside a longer one among
+// overlapping faults.
+const slightFor = 2000
+
+// unfelt returns a clause on the time without a leader or a majority that no outage has.
+func unfelt(s results.Summary) string {
+	all := s.Findings.Unfelt
+	if len(all) == 0 {
+		return ""
+	}
+	ms, first := 0.0, slices.MaxFunc(all, func(a, b [2]float64) int { return cmp.Compare(a[1]-a[0], b[1]-b[0]) })
+	for _, at := range all {
+		ms += 1e3 * (at[1] - at[0])
+	}
+	when := fmt.Sprintf("%s (%sfrom %.1f s on)", amount.Length(ms), map[bool]string{true: "the longest part "}[len(all) > 1], first[0])
+	if down := s.Unavailability.Down; down > 0 {
+		return "for another " + when + " there was no leader or no majority, which makes " + amount.Length(down+ms) + " without service"
+	}
+	return "for " + when + " there was no leader or no majority"
+}
+
+// possibly returns a clause on the possible outages of the operations that the answer begins with, but for the times that
+// unfelt has.
+func possibly(s results.Summary, load []results.Downtime) string {
+	maybe, ms := load[0], 0.0
+	maybe.Possibly = true
+	for _, d := range alike(load, maybe) {
+		ms += d.Length
+		for _, at := range s.Findings.Unfelt {
+			ms -= 1e3 * max(0, min(at[1], d.To())-max(at[0], d.From))
+		}
+	}
+	if load[0].Possibly || ms < goneFor {
+		return ""
+	}
+	return subject(s, maybe) + " for " + amount.Length(ms) + " more (too few operations to be sure)"
 }
 
 // eachClient says how long each client or region was down in all, if the outage is of one and others had such outages too.
@@ -119,137 +144,6 @@ func short(s results.Summary) string {
 	return say
 }
 
-// worstFirst moves the outage to the front that the answer begins with, where that is not the longest. It is that of all
-// clients, if these were down several times or among overlapping faults, and in all at least half as long. Else it is that
-// of writes or reads, if it was about as long as the other's and they were down for longer in all.
-func worstFirst(load []results.Downtime) {
-	total := func(d results.Downtime) float64 { return length(alike(load, d)) + d.UnlistedFor }
-	for i, d := range load {
-		first := load[0]
-		wider := d.Scope == results.OfAll && (d.Kind == "" || first.Scope != results.OfAll)
-		all := wider && (len(alike(load, d)) > 1 || crowded(d)) && 2*total(d) >= total(first)
-		other := d.Scope == first.Scope && d.Of == first.Of && d.Kind != "" && first.Kind != "" &&
-			d.Length >= results.AsGood*first.Length && total(d) > total(first)
-		if !d.Possibly && !same(d, first) && (all || other) {
-			copy(load[1:i+1], load[:i])
-			load[0] = d
-		}
-	}
-}
-
-// widest returns the first outage of all operations, else of all reads or writes, else of anybody.
-func widest(all []results.Downtime) results.Downtime {
-	for _, kinds := range [][]string{{"", readsAndWrites}, {"reads", "writes"}} {
-		for _, d := range all {
-			if d.Scope == results.OfAll && !d.Possibly && slices.Contains(kinds, d.Kind) {
-				return d
-			}
-		}
-	}
-	return all[0]
-}
-
-// readsAndWrites is the kind of an outage of both, where members answer reads alone and only writes count for all.
-const readsAndWrites = "reads and writes"
-
-// joined returns the outages with those of all writes and of all reads as one, if all of them were at the same times.
-func joined(load []results.Downtime) []results.Downtime {
-	var both []results.Downtime
-	for i, a := range load {
-		with := slices.IndexFunc(load, func(b results.Downtime) bool {
-			together := 1e3 * (min(a.To(), b.To()) - max(a.From, b.From))
-			return b.Scope == results.OfAll && b.Kind != "" && b.Kind != a.Kind && together >= results.AsGood*max(a.Length, b.Length)
-		})
-		switch {
-		case a.Scope != results.OfAll || a.Kind == "":
-			both = append(both, a)
-		case with < 0:
-			return load
-		case with > i:
-			a.Kind = readsAndWrites
-			both = append(both, a)
-		}
-	}
-	return both
-}
-
-// same reports whether both outages are of the same operations.
-func same(a, b results.Downtime) bool {
-	return a.Scope == b.Scope && a.Of == b.Of && a.Kind == b.Kind && a.Possibly == b.Possibly
-}
-
-func alike(all []results.Downtime, as results.Downtime) (some []results.Downtime) {
-	for _, d := range all {
-		if same(d, as) {
-			some = append(some, d)
-		}
-	}
-	return some
-}
-
-// longest returns the sentences on the outages of some operations, of which the longest comes first: "Down for 1.80 s
-// after n1 was killed". They have no full stops yet.
-func longest(s results.Summary, all []results.Downtime) []string {
-	d := all[0]
-	switch {
-	case halfServed(s, d):
-		return []string{half(s, all)}
-	case len(all)+d.Unlisted == 1:
-		return append([]string{whose(s, d) + qualified(all) + cause(s, d) + untilEnd(all) + afterHeal(s, d)}, circumstances(s, d)...)
-	case plainly(s, all):
-		return []string{whose(s, d) + lasting(s, all)}
-	}
-	say := fmt.Sprintf("The longest (%s) began at %.1f s", amount.Length(d.Length), d.From)
-	if after, _ := onset(s, d); early(s, d) {
-		say += ", with operations that were due just before " + what(&s, *d.Strike)
-	} else if after != "" {
-		say += ", " + after
-	}
-	if d.Lasted {
-		say += ", and lasted until the load ended"
-	}
-	say += unsure(d)
-	return append([]string{whose(s, d) + inAll(all) + stillDown(all[1:]), say}, append(circumstances(s, d), chained(s, all)...)...)
-}
-
-// plainly reports whether one clause can say after what all the outages began: no other faults overlap them, and they are
-// two, or have one cause.
-func plainly(s results.Summary, all []results.Downtime) bool {
-	if slices.ContainsFunc(all, crowded) || all[0].Unlisted > 0 && len(Acted(s)) > 1 {
-		return false
-	}
-	return oneCause(all) || len(all)+all[0].Unlisted == 2
-}
-
-func oneCause(all []results.Downtime) bool {
-	return !slices.ContainsFunc(all, func(d results.Downtime) bool { return !sameCause(d, all[0]) })
-}
-
-// lasting says how long outages lasted, and after what: " for 1.80 s after n1 was killed".
-func lasting(s results.Summary, all []results.Downtime) string {
-	d, say := all[0], qualified(all)
-	switch {
-	case plainly(s, all) && !oneCause(all):
-		each := func(d results.Downtime) string {
-			one := []results.Downtime{d}
-			return qualified(one) + cause(s, d) + untilEnd(one) + afterHeal(s, d)
-		}
-		return inAll(all) + ":" + each(d) + ", and" + each(all[1])
-	case len(all)+d.Unlisted > 1 && !oneCause(all):
-		say += ", which was" + cause(s, d)
-	case len(all)+d.Unlisted > 1:
-		say += "," + cause(s, d)
-	default:
-		say += cause(s, d)
-	}
-	if d.Amid {
-		say += ", under " + faults(s, d, append([]int{*d.Strike}, d.Others...))
-	} else if crowded(d) {
-		say += ", overlapping " + faults(s, d, d.Others)
-	}
-	return say + untilEnd(all) + afterHeal(s, d)
-}
-
 // besides returns a clause on the outages of other operations than those of the one before, without what has been said
 // of that.
 func besides(s results.Summary, all []results.Downtime, before results.Downtime) string {
@@ -270,104 +164,27 @@ func besides(s results.Summary, all []results.Downtime, before results.Downtime)
 	if d.Of == "" && d.Kind == "" && before.Kind != "" {
 		who = "all operations together were " + state
 	}
+	when := from(d) + unsure(d)
+	if after, dated := onset(s, d); !dated && !sameCause(d, before) {
+		when += ", " + after
+	}
 	switch {
 	case spans > 1 && d.Length > before.Length:
-		return who + " for " + amount.Length(d.Length) + " in one outage," + from(d) + unsure(d) + untilEnd(all[:1])
+		return who + " for " + amount.Length(d.Length) + " in one outage," + when + untilEnd(all[:1])
 	case d.Unlisted > 0 && spans == 0:
-		return strings.TrimSuffix(who, state) + "also " + state + " for " + amount.Length(d.Length) + from(d) + unsure(d) + untilEnd(all[:1])
+		return strings.TrimSuffix(who, state) + "also " + state + " for " + amount.Length(d.Length) + when + untilEnd(all[:1])
 	case d.Unlisted > 0:
-		return who + " for " + amount.Length(d.Length) + from(d) + unsure(d) + untilEnd(all[:1])
+		return who + " for " + amount.Length(d.Length) + when + untilEnd(all[:1])
 	case plainly(s, all) && !(oneCause(all) && sameCause(d, before)):
 		return who + lasting(s, all)
 	case !crowded(d) && cause(s, d) == cause(s, before):
 		who += qualified(all)
 	case len(all) > 1:
-		who += qualified(all) + "," + from(d)
+		who += howLong(all) + "," + when
 	default:
-		who += qualified(all) + from(d)
+		who += howLong(all) + when
 	}
 	return who + untilEnd(all) + afterHeal(s, d)
-}
-
-// half says that about half of the operations were answered from the first outage to the last.
-func half(s results.Summary, all []results.Downtime) string {
-	u := s.Unavailability
-	d, last := slices.MinFunc(all, func(a, b results.Downtime) int { return cmp.Compare(a.From, b.From) }), u.Outages[len(u.Outages)-1]
-	d.Length, d.Lasted = 1e3*(last.At[1]-d.From), last.Lasted
-	say := fmt.Sprintf("For %s only %s of the operations were answered,", amount.Length(d.Length), amount.Share(*u.Answered))
-	return say + cause(s, d) + untilEnd([]results.Downtime{d})
-}
-
-// qualified is howLong, and says how much of the longest outage is not certain.
-func qualified(all []results.Downtime) string { return howLong(all) + unsure(all[0]) }
-
-// unsure returns a clause if the load paused in or before the outage, or if a good part of it was answered.
-func unsure(d results.Downtime) string {
-	var say []string
-	if d.Unseen > 0 && d.Scope != results.OfMember {
-		say = append(say, "the "+amount.Length(d.Unseen)+" before")
-	}
-	if d.Idle > 0 {
-		say = append(say, amount.Length(d.Idle)+" of it")
-	}
-	if len(say) > 0 {
-		return " (no operation became due in " + strings.Join(say, ", nor in ") + ")"
-	} else if d.Answered > 0 {
-		return " (" + amount.Share(d.Answered) + " were still answered in it)"
-	}
-	return ""
-}
-
-// unbroken returns when the outage ended with those of the same operations that followed it, each after a break of less
-// than half a second.
-func unbroken(all []results.Downtime, d results.Downtime) (to float64) {
-	for to = d.To(); ; {
-		i := slices.IndexFunc(all, func(x results.Downtime) bool { return same(x, d) && x.To() > to && 1e3*(x.From-to) < goneFor })
-		if i < 0 {
-			return to
-		}
-		to = all[i].To()
-	}
-}
-
-// chained returns a sentence on outages that followed each other so closely that together they were longer than the
-// longest.
-func chained(s results.Summary, all []results.Downtime) []string {
-	span := func(d results.Downtime) float64 { return 1e3 * (unbroken(all, d) - d.From) }
-	first := slices.MaxFunc(all, func(a, b results.Downtime) int { return cmp.Compare(span(a), span(b)) })
-	if span(first) < all[0].Length+goneFor/2 {
-		return nil
-	}
-	say := "If breaks of less than half a second do not count, the longest lasted " + amount.Length(span(first)) + from(first)
-	if after, _ := onset(s, first); after != "" && first.From != all[0].From {
-		say += ", " + after
-	}
-	return []string{say}
-}
-
-// howLong says how often and how long outages were; the longest comes first.
-func howLong(all []results.Downtime) string {
-	longest := amount.Length(all[0].Length)
-	switch {
-	case len(all)+all[0].Unlisted == 1:
-		return " for " + longest
-	case all[0].UnlistedFor > all[0].Length: // one of those may be longer
-		return inAll(all) + ", once for " + longest
-	}
-	return inAll(all) + ", " + longest + " at the longest"
-}
-
-// inAll counts several outages, with those that the same operations had as parts of wider ones.
-func inAll(all []results.Downtime) string {
-	return " " + often(len(all)+all[0].Unlisted) + ", for " + amount.Length(length(all)+all[0].UnlistedFor) + " in all"
-}
-
-// length returns how long the outages lasted together, in milliseconds.
-func length(all []results.Downtime) (ms float64) {
-	for _, d := range all {
-		ms += d.Length
-	}
-	return ms
 }
 
 // whose says which operations were not answered: "Down", "Writes were down", "For c2 reads were down".
@@ -409,19 +226,6 @@ func down(d results.Downtime) string {
 	return "down"
 }
 
-// Place returns the name of the client, the region or the member that the outage was of, a client's with its region:
-// "london (c3)".
-func Place(s results.Summary, d results.Downtime) string {
-	if d.Scope == results.OfClient {
-		for i := range s.Outages.Clients {
-			if c := &s.Outages.Clients[i]; c.Name == d.Of {
-				return c.Place()
-			}
-		}
-	}
-	return d.Of
-}
-
 // others says what became of the operations that had no outage, where others had one.
 func others(s results.Summary, load []results.Downtime) string {
 	scope := func(scope results.Scope, kind string) bool {
@@ -444,28 +248,6 @@ func others(s results.Summary, load []results.Downtime) string {
 	return ""
 }
 
-// untilEnd returns a clause if the longest outage, which comes first, or the last one had not ended when the load did.
-func untilEnd(all []results.Downtime) string {
-	if all[0].Lasted {
-		return ", until the load ended"
-	}
-	return stillDown(all)
-}
-
-func stillDown(all []results.Downtime) string {
-	if slices.ContainsFunc(all, func(d results.Downtime) bool { return d.Lasted }) {
-		return ", and still down when the load ended"
-	}
-	return ""
-}
-
-// halfServed reports whether the outage is of all operations, and about half of them were answered all the time from the
-// first outage to the last: chance then decides how many there were, and how long.
-func halfServed(s results.Summary, d results.Downtime) bool {
-	share := s.Unavailability.Answered
-	return d.Scope == results.OfAll && d.Kind == "" && share != nil && *share >= 0.4 && *share <= 0.65
-}
-
 // noOutage says that nothing was long enough to be an outage, or why nobody can tell.
 func noOutage(s results.Summary) string {
 	g := s.Findings.Gap
@@ -485,51 +267,4 @@ func noOutage(s results.Summary) string {
 		results.UnclearRare:  ", and operations were too rare to tell",
 		results.UnclearUsual: ", and there had been long ones before any fault",
 	}[g.Unclear]
-}
-
-// Name returns whose the outage was, in a few words: "" for all clients together, else "writes", "c2", "writes of
-// london (c3)" or "through n2".
-func Name(s results.Summary, d results.Downtime) string {
-	switch d.Kind = kindOf(s, d.Kind); {
-	case d.Scope == results.OfMember:
-		return strings.TrimSpace(d.Kind + " through " + d.Of)
-	case d.Of == "":
-		return d.Kind
-	case d.Kind != "":
-		return d.Kind + " of " + Place(s, d)
-	}
-	return Place(s, d)
-}
-
-// When returns when the outage was: "from 10.00 to 11.80 s".
-func When(s results.Summary, d results.Downtime) string {
-	say := fmt.Sprintf("from %.2f to %.2f s", d.From, d.To())
-	if d.Lasted {
-		say += ", when the load ended"
-	}
-	if say += unsure(d); d.Scope == results.OfMember {
-		say += unseen(d)
-	}
-	switch rest := d.Length - d.KeptFor; {
-	case d.Kept && (rest < goneFor || d.KeptFor == 0): // older summaries do not say for how long
-		say += "; a fault kept it from serving"
-	case d.Kept && d.After >= goneFor && rest-d.After < goneFor:
-		say += fmt.Sprintf("; a fault kept it from serving until %.2f s", d.To()-d.After/1e3)
-	case d.Unable >= goneFor && s.Outages.LocalReads:
-		say += "; not running for " + amount.Length(d.Unable) + " of that"
-	case d.Unable >= goneFor:
-		say += "; not running or without a majority for " + amount.Length(d.Unable) + " of that"
-	}
-	if d.Unasked > 0 {
-		say += "; at the end nobody asked it for " + amount.Length(d.Unasked)
-	}
-	return say
-}
-
-// None returns what is said in place of a longest outage where clients had none, and the longest gap.
-func None(s results.Summary) (say string, gap float64) {
-	if g := s.Findings.Gap; g != nil {
-		return s.Findings.NoOutage(), g.Length
-	}
-	return s.Findings.NoOutage(), s.Unavailability.LongestGap
 }

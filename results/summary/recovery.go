@@ -31,6 +31,11 @@ func RecoveryWords(s results.Summary, i int) string {
 		if away := s.Findings.Away(); own || away != nil && (away.Scope != results.OfAll || s.Findings.Gap != nil) { // of a part
 			say += " of all operations together"
 		}
+		for _, at := range s.Findings.Unfelt {
+			if acted := *s.Strikes[i].Acted; at[0] < acted+2*justThen && acted < at[1] {
+				return fmt.Sprintf("not measured; there was no leader or no majority from %.2f to %.2f s", at[0], at[1])
+			}
+		}
 		if from, overlaps := overlapped(s, i); overlaps && !own && longest < goneFor {
 			return fmt.Sprintf("not measured alone; it shares the outage from %.2f s on with other faults", from)
 		}
@@ -51,6 +56,9 @@ func RecoveryWords(s results.Summary, i int) string {
 	switch {
 	case shared && back.Kind != results.NotRecovered: // so this fault need not be what began it, nor its end what helped
 		return fmt.Sprintf("%s, to the end of the outage from %.2f to %.2f s, shared with other faults%s", say, back.Gap[0], back.Gap[1], again)
+	case back.Kind == results.NotRecovered && *back.Took > 1e3*(back.Gap[1]-back.Gap[0])+goneFor &&
+		*s.Strikes[i].Acted+*back.Took/1e3 < back.Gap[0]: // that is the time of an earlier outage
+		return fmt.Sprintf("%s at first, and down again from %.2f s until the load ended", say, back.Gap[0])
 	case back.Kind == results.NotRecovered:
 		say = "more than " + say + ", as the load ended before"
 	case back.Kind == results.RecoveredAfterHeal && back.AfterHeal != nil:

@@ -15,8 +15,12 @@ import (
 // findings is not said.
 func Sentences(s results.Summary) string {
 	f := s.Findings
-	say := slices.Concat(lost(f.Lost, s.Stages.Writes()), broken(s), watchers(f.Watchers), stale(f.Stale), leases(f.Leases, slices.ContainsFunc(f.Outages, crowded)),
-		lateEvents(f.Events))
+	say := slices.Concat(lost(f.Lost, s.Stages.Writes()), broken(s), watchers(f.Watchers), stale(f.Stale),
+		leases(f.Leases, slices.ContainsFunc(f.Outages, crowded)))
+	late := lateEvents(f.Events)
+	if d := f.Away(); d == nil || f.Events == nil || f.Events.Missing > 0 || f.Events.Latest > d.Length {
+		say, late = append(say, late...), nil
+	}
 	away := outages(s)
 	if s.Kubernetes != nil {
 		away = noChanges(s)
@@ -24,6 +28,7 @@ func Sentences(s results.Summary) string {
 	if away != "" {
 		say = append(say, away+".")
 	}
+	say = append(say, late...)
 	if d := doubtful(f); d != "" && len(say) > 0 { // none is quoted without it
 		say = []string{d + lower(oneSentence(say))}
 	} else if d != "" && s.Kibishii == nil {
@@ -141,6 +146,9 @@ func outlived(f results.Findings) []string {
 	say := "Keys outlived their leases' time to live by up to " + amount.Length(f.Leases.Outlived)
 	if f.Changes != nil && *f.Changes > 0 {
 		say += " (it starts anew with each leader)"
+	}
+	if n := f.Leases.Remain; n > 0 {
+		say += ", and " + amount.Count(n) + be(n) + "still there when the run ended"
 	}
 	return []string{say + "."}
 }

@@ -213,9 +213,9 @@ func TestSentences(t *testing.T) {
 		quiet + " 3 of 52 writes without a fencing token took effect after the client had lost its lock.": func(s *results.Summary) {
 			s.Findings.Unfenced = &check.Unfenced{Writes: 52, Late: 3}
 		},
-		"Not clearly down: the longest gap was 2.10 s, and operations were too rare to tell; there was no leader or no majority for 1.90 s.": func(s *results.Summary) {
+		"Not clearly down: the longest gap was 2.10 s, and operations were too rare to tell; for 1.90 s (from 10.0 s on) there was no leader or no majority.": func(s *results.Summary) {
 			s.Findings.Gap = &results.LongestGap{Length: 2100, Unclear: results.UnclearRare}
-			s.Findings.Unfelt = 1900
+			s.Findings.Unfelt = [][2]float64{{10, 11.9}}
 		},
 		"Down for 1.80 s after the leader (n1) was killed; it was possibly down for 1.60 s more (too few operations to be sure).": down(
 			all(10, 1800), maybe),
@@ -235,6 +235,10 @@ func TestSentences(t *testing.T) {
 		"Keep-alives were down for 6.00 s after the leader (n1) was killed. Keys outlived their leases' time to live by up to 5.00 s (it starts anew with each leader). One leader change.": func(s *results.Summary) {
 			s.Outages.KeepAlives, s.Findings.Changes, s.Findings.Leases = true, new(1), &results.EndedLeases{Of: 12, Outlived: 5000}
 			down(of(results.OfAll, "", "reads", 10, 6000))(s)
+		},
+		"Down for 1.80 s after the leader (n1) was killed. Watch events came up to 900 ms late. Keys outlived their leases' time to live by up to 16.9 s, and 9 were still there when the run ended.": func(s *results.Summary) {
+			s.Findings.Events, s.Findings.Leases = &results.LateEvents{Latest: 900}, &results.EndedLeases{Of: 12, Outlived: 16900, Remain: 9}
+			down(all(10, 1800))(s)
 		},
 		"Nothing was measured.": func(s *results.Summary) {
 			s.Ops, s.Findings = results.Ops{}, results.Findings{Doubts: []results.Doubt{results.DoubtHarness}}

@@ -156,7 +156,14 @@ func printOutages(w io.Writer, s results.Summary) {
 			fmt.Fprintf(w, "  \t%d more, which summary.json has\n", n)
 		}
 	}
-	more(len(all) - len(shown))
+	if n := len(all) - len(shown); n > 0 {
+		fmt.Fprintf(w, "  other outages\t%d more, which summary.json has\n", n)
+	}
+	for i, at := range s.Findings.Unfelt[:min(len(s.Findings.Unfelt), outagesShown)] {
+		fmt.Fprintf(w, "  %s\t%s, from %.2f to %.2f s, outside the outages of all clients\n",
+			map[bool]string{true: "no leader or majority"}[i == 0], amount.Length(1e3*(at[1]-at[0])), at[0], at[1])
+	}
+	more(len(s.Findings.Unfelt) - outagesShown)
 	for i, g := range s.Findings.Short[:min(len(s.Findings.Short), outagesShown)] {
 		fmt.Fprintf(w, "  %s\t%s: %s, from %.2f to %.2f s; %s answered in it, %s never\n", map[bool]string{true: "slow"}[i == 0],
 			cmp.Or(g.Kind, "all clients"), amount.Length(g.Length()), g.At[0], g.At[1], amount.Share(g.Answered), amount.Share(g.Lost))

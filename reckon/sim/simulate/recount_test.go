@@ -133,7 +133,7 @@ func TestWrongCircumstancesAreFound(t *testing.T) {
 		"unable to serve":     func(f *results.Findings) { f.Outages[len(f.Outages)-1].Unable += 500 },
 		"no leader":           func(f *results.Findings) { f.Outages[0].NoLeader += 100 },
 		"a pause of the load": func(f *results.Findings) { f.Outages[0].Idle = 1000 },
-		"no leader between":   func(f *results.Findings) { f.Unfelt += 1000 },
+		"no leader between":   func(f *results.Findings) { f.Unfelt = append(f.Unfelt, [2]float64{1, 2}) },
 		"no reads at the end": func(f *results.Findings) { f.Members[2].Lacked = "reads" },
 		"down at the end":     func(f *results.Findings) { f.Members[2].Lasted = true },
 		"already down":        func(f *results.Findings) { f.Outages[0].Already = []string{"n1"} },

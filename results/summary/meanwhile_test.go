@@ -37,7 +37,7 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 	last := outage{Scope: results.OfAll, From: 29, Length: 1000, Strike: new(6), Lasted: true}
 	reads := outage{Scope: results.OfAll, Kind: "reads", From: 22, Length: 800, Strike: new(6), Unlisted: 1, UnlistedFor: 9000}
 	longer := reads
-	longer.From, longer.Length = 6.5, 2000
+	longer.From, longer.Length, longer.Strike = 6.5, 2000, new(0)
 	const lossy = " When it began, fault 1 (lossy) was in force."
 
 	for want, given := range map[string][]outage{
@@ -49,7 +49,7 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 			with(outage{Others: []int{3, 4}, NoMajority: 7000})},
 		killed + " During it, fault 6 (one-way on the leader) began.": {with(outage{Others: []int{5}, NoMajority: 400})},
 
-		"Down for 1.00 s from 12.5 s on. Around its beginning, 5 faults were in force, among them faults 1 (lossy), " +
+		"Down for 1.00 s from 12.5 s on. Around its beginning, 5 faults were in force, among them faults 2 (full-disk on n2), " +
 			"3 (n1 killed), 4 (the leader n3 paused) and 5 (n2 partitioned from the leader n3).": {
 			{Scope: results.OfAll, From: 12.5, Length: 1000, Strike: new(1), Amid: true, Others: []int{0, 2, 3, 4}}},
 		"Down twice, for 10.0 s in all. The longest (9.00 s) began at 9.8 s, with operations that were due just before " +
@@ -65,9 +65,9 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 			{Scope: results.OfAll, From: 20, Length: 9000, Strike: new(2), Heal: true, Already: []string{"n1"}}},
 		"Down 3 times, for 11.0 s in all, and still down when the load ended. " +
 			"The longest (9.00 s) began at 10.0 s, after the leader (n1) was killed (fault 3 of 7)." + lossy: {one, early, last},
-		killed + lossy + " Reads were also down for 800 ms from 22.0 s on.": {one, reads},
+		killed + lossy + " Reads were also down for 800 ms from 22.0 s on, after fault 7 of 7, slow-link.": {one, reads},
 		"Down twice, for 10.0 s in all. The longest (9.00 s) began at 10.0 s, after the leader (n1) was killed (fault 3 of 7)." +
-			lossy + " Reads were down for 2.00 s from 6.5 s on.": {one, longer, early},
+			lossy + " Reads were down for 2.00 s from 6.5 s on, after fault 1 of 7, lossy.": {one, longer, early},
 		"Reads were down twice, for 9.50 s in all. The longest (9.00 s) began at 10.0 s, after the leader (n1) was killed (fault 3 of 7).": {
 			with(outage{Kind: "reads", Unlisted: 1, UnlistedFor: 500})},
 		killed + lossy + " Only at 24.0 s did n1 serve again, 4.00 s after its last fault had ended.": {
@@ -84,7 +84,7 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 	s.Findings.Exits = []results.Exit{{Member: "n2", At: 9.9}}
 	if got, want := summary.Sentences(s), "Down twice, for 11.9 s in all. The longest (9.00 s) began at 10.0 s, after the leader (n1) was "+
 		"killed (fault 3 of 7). Around its beginning, n2 exited, and fault 1 (lossy) was in force. If breaks of less than half a second do not count, the longest lasted 12.0 s from 7.0 s on, after fault 1 of 7, lossy. For c1 it was down "+
-		"for 12.0 s in one outage, from 7.0 s on. The process of n2 exited at 9.9 s."; got != want {
+		"for 12.0 s in one outage, from 7.0 s on, after fault 1 of 7, lossy. The process of n2 exited at 9.9 s."; got != want {
 		t.Errorf("\n got %s\nwant %s", got, want)
 	}
 
@@ -96,12 +96,13 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 	if got, want := summary.Sentences(s), killed+lossy+" In all, n2 was down"+each+"n2 was still down when the load ended."; got != want {
 		t.Errorf("\n got %s\nwant %s", got, want)
 	}
-	s.Findings.Members[1].Lacked, s.Findings.Unfelt = "reads", 1500
-	if got, want := summary.Sentences(s), killed+lossy+" Apart from the certain outages, there was no leader or no majority "+
-		"for 1.50 s. In all, n2 was down"+each+"n2 was still down, and n1 still answered no reads when the load ended."; got != want {
+	s.Findings.Members[1].Lacked, s.Findings.Unfelt = "reads", [][2]float64{{2, 2.5}, {22, 23}}
+	s.Unavailability.Down = 9000
+	if got, want := summary.Sentences(s), killed+lossy+" For another 1.50 s (the longest part from 22.0 s on) there was no leader "+
+		"or no majority, which makes 10.5 s without service. In all, n2 was down"+each+"n2 was still down, and n1 still answered no reads when the load ended."; got != want {
 		t.Errorf("\n got %s\nwant %s", got, want)
 	}
-	s.Outages.LocalReads, s.Findings.Members[0].Lasted, s.Findings.Members[1].Lacked, s.Findings.Unfelt = true, false, "", 0
+	s.Outages.LocalReads, s.Findings.Members[0].Lasted, s.Findings.Members[1].Lacked, s.Findings.Unfelt = true, false, "", nil
 	s.Findings.Members[0].Reads, s.Findings.Members[1].Reads = 20000, 1000
 	want := killed + lossy + " In all, n2 took no writes" + each + "n2 answered no reads for 20.0 s and n1 for 1.00 s."
 	if got := summary.Sentences(s); got != want {
@@ -135,6 +136,32 @@ func TestWhenAMemberWasKeptAway(t *testing.T) {
 		d := results.Downtime{Scope: results.OfMember, From: 10, Length: 10000, Kept: true, KeptFor: kept[0], After: kept[1], Unable: kept[0] + 1000}
 		if got := summary.When(told(), d); got != "from 10.00 to 20.00 s"+want {
 			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}
+
+func TestRecoveryAmongOtherFaults(t *testing.T) {
+	first := results.Downtime{Scope: results.OfAll, From: 10, Length: 2000, Strike: new(2), Others: []int{0}}
+	next := results.Downtime{Scope: results.OfAll, From: 12.1, Length: 1900, Strike: new(3)}
+	s := overlapping(first, next)
+	s.Findings.Unfelt, s.Unavailability.Usual = [][2]float64{{15.2, 17}}, new(500.0)
+	back := func(kind results.RecoveryKind, from, to, took float64) results.Recovery {
+		return results.Recovery{Kind: kind, Gap: &[2]float64{from, to}, Took: &took}
+	}
+	s.Unavailability.Recoveries = []results.Recovery{
+		0: back(results.RecoveredNoOutage, 7, 7.1, 100), 2: back(results.RecoveredInFault, 10, 12, 2000),
+		3: back(results.RecoveredInFault, 12.1, 14, 2000), 5: back(results.NotRecovered, 29, 30, 3000),
+		6: back(results.RecoveredNoOutage, 15, 15.4, 400),
+	}
+	for i, want := range map[int]string{
+		0: "not measured alone; it shares the outage from 10.00 s on with other faults",
+		2: "2.00 s, to the end of the outage from 10.00 to 12.00 s, shared with other faults; down again within half a second, until 14.00 s",
+		3: "2.00 s",
+		5: "3.00 s at first, and down again from 29.00 s until the load ended",
+		6: "not measured; there was no leader or no majority from 15.20 to 17.00 s",
+	} {
+		if got := summary.RecoveryWords(s, i); got != want {
+			t.Errorf("fault %d: %q, want %q", i+1, got, want)
 		}
 	}
 }

@@ -1,0 +1,177 @@
+package summary
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// longest returns the sentences on the outages of some operations, of which the longest comes first: "Down for 1.80 s
+// after n1 was killed". They have no full stops yet.
+func longest(s results.Summary, all []results.Downtime) []string {
+	d := all[0]
+	switch {
+	case halfServed(s, d):
+		return []string{half(s, all)}
+	case len(all)+d.Unlisted == 1:
+		return append([]string{whose(s, d) + qualified(all) + cause(s, d) + untilEnd(all) + afterHeal(s, d)}, circumstances(s, d)...)
+	case plainly(s, all):
+		return []string{whose(s, d) + lasting(s, all)}
+	}
+	say := fmt.Sprintf("The longest (%s) began at %.1f s", amount.Length(d.Length), d.From)
+	if after, _ := onset(s, d); early(s, d) {
+		say += ", with operations that were due just before " + what(&s, *d.Strike)
+	} else if after != "" {
+		say += ", " + after
+	}
+	if d.Lasted {
+		say += ", and lasted until the load ended"
+	}
+	say += unsure(d)
+	return append([]string{whose(s, d) + inAll(all) + stillDown(all[1:]), say}, append(circumstances(s, d), chained(s, all)...)...)
+}
+
+// plainly reports whether one clause can say after what all the outages began: no other faults overlap them, and they are
+// two, or have one cause.
+func plainly(s results.Summary, all []results.Downtime) bool {
+	if slices.ContainsFunc(all, crowded) || all[0].Unlisted > 0 && len(Acted(s)) > 1 {
+		return false
+	}
+	return oneCause(all) || len(all)+all[0].Unlisted == 2
+}
+
+func oneCause(all []results.Downtime) bool {
+	return !slices.ContainsFunc(all, func(d results.Downtime) bool { return !sameCause(d, all[0]) })
+}
+
+// lasting says how long outages lasted, and after what: " for 1.80 s after n1 was killed".
+func lasting(s results.Summary, all []results.Downtime) string {
+	d, say := all[0], qualified(all)
+	switch {
+	case plainly(s, all) && !oneCause(all):
+		each := func(d results.Downtime) string {
+			one := []results.Downtime{d}
+			return qualified(one) + cause(s, d) + untilEnd(one) + afterHeal(s, d)
+		}
+		return inAll(all) + ":" + each(d) + ", and" + each(all[1])
+	case len(all)+d.Unlisted > 1 && !oneCause(all):
+		say += ", which was" + cause(s, d)
+	case len(all)+d.Unlisted > 1:
+		say += "," + cause(s, d)
+	default:
+		say += cause(s, d)
+	}
+	if d.Amid {
+		say += ", under " + faults(s, d, append([]int{*d.Strike}, d.Others...))
+	} else if crowded(d) {
+		say += ", overlapping " + faults(s, d, d.Others)
+	}
+	return say + untilEnd(all) + afterHeal(s, d)
+}
+
+// half says that about half of the operations were answered from the first outage to the last.
+func half(s results.Summary, all []results.Downtime) string {
+	u := s.Unavailability
+	d, last := slices.MinFunc(all, func(a, b results.Downtime) int { return cmp.Compare(a.From, b.From) }), u.Outages[len(u.Outages)-1]
+	d.Length, d.Lasted = 1e3*(last.At[1]-d.From), last.Lasted
+	say := fmt.Sprintf("For %s only %s of the operations were answered,", amount.Length(d.Length), amount.Share(*u.Answered))
+	return say + cause(s, d) + untilEnd([]results.Downtime{d})
+}
+
+// halfServed reports whether the outage is of all operations, and about half of them were answered all the time from the
+// first outage to the last: chance then decides how many there were, and how long.
+func halfServed(s results.Summary, d results.Downtime) bool {
+	share := s.Unavailability.Answered
+	return d.Scope == results.OfAll && d.Kind == "" && share != nil && *share >= 0.4 && *share <= 0.65
+}
+
+// qualified is howLong, and says how much of the longest outage is not certain.
+func qualified(all []results.Downtime) string { return howLong(all) + unsure(all[0]) }
+
+// unsure returns a clause if the load paused in or before the outage, or if a good part of it was answered.
+func unsure(d results.Downtime) string {
+	var say []string
+	if d.Unseen > 0 && d.Scope != results.OfMember {
+		say = append(say, "the "+amount.Length(d.Unseen)+" before")
+	}
+	if d.Idle > 0 {
+		say = append(say, amount.Length(d.Idle)+" of it")
+	}
+	if len(say) > 0 {
+		return " (no operation became due in " + strings.Join(say, ", nor in ") + ")"
+	} else if d.Answered > 0 {
+		return " (" + amount.Share(d.Answered) + " were still answered in it)"
+	}
+	return ""
+}
+
+// howLong says how often and how long outages were; the longest comes first.
+func howLong(all []results.Downtime) string {
+	longest := amount.Length(all[0].Length)
+	switch {
+	case len(all)+all[0].Unlisted == 1:
+		return " for " + longest
+	case all[0].UnlistedFor > all[0].Length: // one of those may be longer
+		return inAll(all) + ", once for " + longest
+	}
+	return inAll(all) + ", " + longest + " at the longest"
+}
+
+// inAll counts several outages, with those that the same operations had as parts of wider ones.
+func inAll(all []results.Downtime) string {
+	return " " + often(len(all)+all[0].Unlisted) + ", for " + amount.Length(length(all)+all[0].UnlistedFor) + " in all"
+}
+
+// length returns how long the outages lasted together, in milliseconds.
+func length(all []results.Downtime) (ms float64) {
+	for _, d := range all {
+		ms += d.Length
+	}
+	return ms
+}
+
+// untilEnd returns a clause if the longest outage, which comes first, or the last one had not ended when the load did.
+func untilEnd(all []results.Downtime) string {
+	if all[0].Lasted {
+		return ", until the load ended"
+	}
+	return stillDown(all)
+}
+
+func stillDown(all []results.Downtime) string {
+	if slices.ContainsFunc(all, func(d results.Downtime) bool { return d.Lasted }) {
+		return ", and still down when the load ended"
+	}
+	return ""
+}
+
+// chained returns a sentence on outages that followed each other so closely that together they were longer than the
+// longest.
+func chained(s results.Summary, all []results.Downtime) []string {
+	span := func(d results.Downtime) float64 { return 1e3 * (unbroken(all, d) - d.From) }
+	first := slices.MaxFunc(all, func(a, b results.Downtime) int { return cmp.Compare(span(a), span(b)) })
+	if span(first) < all[0].Length+goneFor/2 {
+		return nil
+	}
+	say := "If breaks of less than half a second do not count, the longest lasted " + amount.Length(span(first)) + from(first)
+	if after, _ := onset(s, first); after != "" && first.From != all[0].From {
+		say += ", " + after
+	}
+	return []string{say}
+}
+
+// unbroken returns when the outage ended with those of the same operations that followed it, each after a break of less
+// than half a second.
+func unbroken(all []results.Downtime, d results.Downtime) (to float64) {
+	for to = d.To(); ; {
+		i := slices.IndexFunc(all, func(x results.Downtime) bool { return same(x, d) && x.To() > to && 1e3*(x.From-to) < goneFor })
+		if i < 0 {
+			return to
+		}
+		to = all[i].To()
+	}
+}

@@ -1,0 +1,163 @@
+package summary
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// crowded reports whether the outage's fault was not all that was wrong, so that it alone need not explain it.
+func crowded(d results.Downtime) bool { return len(d.Others) > 0 }
+
+// circumstances returns sentences on what else was wrong when the outage began, and on what came during it. They have no
+// full stops yet.
+func circumstances(s results.Summary, d results.Downtime) (say []string) {
+	var before, during []int
+	began := d.From
+	if d.Amid {
+		began += justThen
+	}
+	if d.Strike != nil && !d.Heal { // which may be later, by an operation that was under way
+		began = max(began, *s.Strikes[*d.Strike].Acted)
+	}
+	for _, i := range d.Others {
+		if k := s.Strikes[i]; *k.Acted <= began {
+			before = append(before, i)
+		} else {
+			during = append(during, i)
+		}
+	}
+	if d.Amid {
+		before = append(before, *d.Strike)
+		slices.Sort(before)
+	}
+	var first, then, exited []string
+	for _, e := range s.Findings.Exits {
+		if crowded(d) && math.Abs(e.At-d.From) <= justThen && !slices.Contains(exited, e.Member) {
+			exited = append(exited, e.Member)
+		}
+	}
+	if slices.SortFunc(exited, link.CompareHosts); len(exited) > 0 {
+		first = append(first, list(exited, "")+" exited")
+	}
+	down := slices.DeleteFunc(slices.Clone(d.Already), func(m string) bool { return slices.Contains(exited, m) })
+	if len(down) > 0 && len(Acted(s)) > 1 {
+		first = append(first, list(down, "")+be(len(down))+map[bool]string{false: "already", true: "still"}[d.Heal]+" down")
+	}
+	if len(before) > 0 {
+		first = append(first, faults(s, d, before)+be(len(before))+"in force"+among(s, d, before))
+	}
+	vague := len(exited) > 0 || d.Unseen > 0 || began-d.From >= 0.05
+	if len(first) > 0 {
+		say = append(say, map[bool]string{false: "When it began, ", true: "Around its beginning, "}[vague]+clauses(first))
+	}
+	if len(during) > 0 {
+		then = append(then, faults(s, d, during)+" began"+among(s, d, during))
+	}
+	if none := lacking(d); none != "" {
+		then = append(then, "there was "+none)
+	}
+	if len(then) > 0 {
+		say = append(say, "During it, "+clauses(then))
+	}
+	return say
+}
+
+// justThen is by how many seconds an exit or a fault may miss the beginning of an outage, and be said to come with it.
+const justThen = 0.5
+
+// lacking says for how long of the outage there was no majority, and no leader where that was longer; "" for neither.
+func lacking(d results.Downtime) string {
+	var say []string
+	if d.NoMajority >= goneFor {
+		say = append(say, "no majority for "+amount.Length(d.NoMajority))
+	}
+	if d.NoLeader >= d.NoMajority+goneFor {
+		say = append(say, "no leader for "+amount.Length(d.NoLeader))
+	}
+	return list(say, "")
+}
+
+// clauses joins them: "a, b, and c".
+func clauses(all []string) string {
+	if last := len(all) - 1; last > 0 {
+		return strings.Join(all[:last], ", ") + ", and " + all[last]
+	}
+	return all[0]
+}
+
+// mostNamed is how many faults a clause names.
+const mostNamed = 4
+
+// faults names some strikes beside the outage's own, "faults 3 (lossy) and 7 (n2 paused)", or counts them.
+func faults(s results.Summary, d results.Downtime, strikes []int) string {
+	if len(strikes) > mostNamed {
+		return fmt.Sprintf("%d %sfaults", len(strikes), map[bool]string{false: "other "}[slices.Contains(strikes, *d.Strike)])
+	}
+	var say []string
+	for _, i := range strikes {
+		say = append(say, fmt.Sprintf("%d (%s)", i+1, briefly(s, d, i)))
+	}
+	return faultWord(len(say)) + list(say, "")
+}
+
+func faultWord(n int) string { return map[bool]string{true: "fault ", false: "faults "}[n == 1] }
+
+// briefly says what the strike did: "n2 paused", "full-disk on the leader n3", "lossy". A member that had lost the lead
+// before the outage is not called the leader.
+func briefly(s results.Summary, d results.Downtime, i int) string {
+	k := s.Strikes[i]
+	leader := leaderAt(&s, k)
+	if s.Outages.LocalReads || *k.Acted < d.From && s.Leaders.At(d.From) != leader {
+		leader = ""
+	}
+	hosts := func(all []string) string {
+		if slices.Equal(all, []string{leader}) {
+			return "the leader " + leader
+		}
+		return list(all, "")
+	}
+	switch d := k.Did; {
+	case d != nil && d.Did == results.Partitioned && d.Rest == "":
+		return hosts(d.Hosts) + " partitioned from " + hosts(d.From)
+	case d != nil:
+		return hosts(d.Hosts) + " " + string(d.Did)
+	case len(k.Troubled) > 0:
+		return k.Fault + " on " + hosts(k.Troubled)
+	case k.TookLeader && leader != "":
+		return k.Fault + " on the leader"
+	}
+	return k.Fault
+}
+
+// among names the gravest of strikes that are too many to name.
+func among(s results.Summary, d results.Downtime, strikes []int) string {
+	if len(strikes) <= mostNamed {
+		return ""
+	}
+	harm := func(i int) float64 { // how long it lasted in the outage, times a weight for what it did
+		k, to := s.Strikes[i], d.To()
+		if k.Healed != nil {
+			to = min(to, *k.Healed)
+		}
+		weight := 1
+		switch {
+		case k.Clock || k.Redundant:
+			weight = 0
+		case k.Did != nil && k.Did.Did != results.Partitioned:
+			weight = 3 * len(k.Did.Hosts)
+		case k.Did != nil || len(k.Troubled) > 0 || k.TookLeader:
+			weight = 2
+		}
+		return float64(weight) * max(justThen, to-max(*k.Acted, d.From))
+	}
+	grave := slices.SortedStableFunc(slices.Values(strikes), func(a, b int) int { return cmp.Compare(harm(b), harm(a)) })[:mostNamed]
+	slices.Sort(grave)
+	return ", among them " + faults(s, d, grave)
+}
