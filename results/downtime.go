@@ -45,7 +45,7 @@ type Downtime struct {
 	NoLeader float64 `json:"no_leader_ms,omitempty"`
 	// Kept: of a member, that a fault held it or cut it off for most of the time. Then it could not serve.
 	Kept bool `json:"kept_away,omitempty"`
-	// After is how long such a member, or one under overlapping faults, stayed down after the last fault had ended that may have kept it away.
+	// After is how long such a member, or anybody under overlapping faults, stayed down after the last fault had ended that may have kept it away.
 	After float64 `json:"after_fault_ms,omitempty"`
 	// KeptFor is how long faults held a member or cut it off.
 	KeptFor float64 `json:"kept_away_ms,omitempty"`

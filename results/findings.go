@@ -64,11 +64,13 @@ type Findings struct {
 	Stopped []int `json:"stopped_strikes,omitempty"`
 }
 
-// MemberDown is how long all outages of a member lasted together, also those that it shared with all clients.
+// MemberDown is how long a member was down in all: in its outages, also those that it shared with all clients, and while
+// it cannot have served.
 type MemberDown struct {
-	Member string  `json:"member"`
-	Length float64 `json:"length_ms"`
-	Lasted bool    `json:"lasted,omitempty"` // it was down when the load ended
+	Member         string  `json:"member"`
+	Length         float64 `json:"length_ms"`
+	Lasted         bool    `json:"lasted,omitempty"` // it was down when the load ended
+	PossiblyLasted bool    `json:"possibly_lasted,omitempty"`
 	// Lacked is "reads" or "writes" where only these were down through it when the load ended.
 	Lacked string `json:"lasted_for,omitempty"`
 	// Possibly is how much longer it may have been down, when it was asked too seldom to be sure.

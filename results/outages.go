@@ -78,6 +78,8 @@ type Part struct {
 	// Absences are a member's outages, also the possible ones, beside what faults did to it.
 	Absences []Absence `json:"absences,omitempty"`
 
+	// Unable is when a member did not run or had no majority; each from, to.
+	Unable [][2]float64 `json:"unable_s,omitempty"`
 	// NoReads is for how long of its outages, and those of its reads, a member answered no read, where members answer
 	// reads alone. Clients send a read to another member if one does not answer, so Reads need not show that.
 	NoReads float64 `json:"no_reads_ms,omitempty"`

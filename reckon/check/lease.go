@@ -283,9 +283,6 @@ func (l *leases) judge() Result {
 			}
 		}
 	}
-	if ended+revoked+either == 0 {
-		return unseen("no lease with a key ended")
-	}
 	d := fmt.Sprintf("%s, none ended within its time to live; of their keys, %d were revoked and %d expired", count(granted, "lease"), revoked, ended)
 	kept := &Leases{Kept: granted, Ended: len(early)}
 	if len(outlived) > 0 {
@@ -297,6 +294,13 @@ func (l *leases) judge() Result {
 	if len(remain) > 0 {
 		kept.Remain, kept.Outlived = len(remain), max(kept.Outlived, float64(slices.Max(remain).Milliseconds()))
 		d += fmt.Sprintf("; %d had outlived it by up to %s in the end", len(remain), human(slices.Max(remain)))
+	}
+	if ended+revoked+either == 0 {
+		r := unseen("no lease with a key ended")
+		if kept.Remain > 0 {
+			r.Leases = kept
+		}
+		return r
 	}
 	if either > 0 {
 		d += fmt.Sprintf("; %d more may have been revoked or have expired", either)
@@ -336,8 +340,8 @@ func (l *leases) early(x *leased) (at time.Duration, ended bool) {
 	switch o := x.left; {
 	case o != nil && o.Lapsed > 0:
 		at, ended, left = o.Call-o.Lapsed, true, o.Call
-	case o != nil: // a revocation that was called in time may wait until the lease has expired
-		at, ended, left = o.Return, o.NoLease() && x.renewed.Call+x.ttl <= o.Call, o.Call
+	case o != nil: // a revocation may overtake the grant, or be called in time and wait until the lease has expired
+		at, ended, left = o.Return, o.NoLease() && x.made > 0 && max(x.made, x.renewed.Call+x.ttl) <= o.Call, o.Call
 	case !x.session && x.wanted <= x.renewed.Call: // nobody tried to renew it any more
 		return 0, false
 	case !x.session:

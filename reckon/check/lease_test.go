@@ -211,6 +211,7 @@ func TestLeasesThatWereRefused(t *testing.T) {
 		"a renewal after its time to live":     {history.KeepAlive, 5 * time.Second, 6 * time.Second, 1},
 		"a renewal that overtook the grant":    {history.KeepAlive, 5 * ms, 8 * ms, 0},
 		"a revocation after its time to live":  {history.Revoke, 5 * time.Second, 6 * time.Second, 1},
+		"a revocation that overtook the grant": {history.Revoke, 5 * ms, 8 * ms, 0},
 		"a revocation that waited beyond that": {history.Revoke, 3 * time.Second, 6 * time.Second, 0},
 	} {
 		h := leasing{leases: 1, went: 4500 * ms}.history()

@@ -36,24 +36,25 @@ func DowntimesOf(s results.Summary, scope results.Scope, p results.PartGap) []re
 	return unnamed(s, part{scope, "", p}, nil)
 }
 
-// MembersDown returns how long each member was down in all, the longest first. A possible outage counts as certain for as
-// long as nobody led, or the member did not run or had no majority.
+// MembersDown returns how long each member was down in all, the longest first. Whether it was asked or not, it is down
+// while nobody leads, or it does not run or has no majority, for half a second or more.
 func MembersDown(s results.Summary) (all []results.MemberDown) {
+	load := results.Downtime{Length: 1e3 * s.LoadEnd}
+	ends := func(spans [][2]float64) bool { return len(spans) > 0 && spans[len(spans)-1][1] >= s.LoadEnd }
 	for _, m := range s.Outages.Members {
-		d := results.MemberDown{Member: m.Name, Length: m.Down, Reads: m.NoReads, Lasted: m.DownAtEnd(s.LoadEnd)}
-		for i, a := range m.Absences {
-			if d.Possibly += a.Unseen; i < len(m.Outages) {
-				continue
-			}
-			at := m.Possible[i-len(m.Outages)]
-			maybe := results.Downtime{From: at[0], Length: 1e3 * (at[1] - at[0])}
-			sure := max(a.Unable, noLeader(s, maybe))
-			d.Length, d.Possibly = d.Length+sure, d.Possibly+maybe.Length-sure
+		sure := united(s.LoadEnd, m.Outages, lasting(united(s.LoadEnd, m.Unable, noLeader(s))))
+		most := united(s.LoadEnd, sure, m.Possible)
+		d := results.MemberDown{
+			Member: m.Name, Length: during(load, sure...), Possibly: during(load, most...), Reads: m.NoReads,
+			Lasted: ends(sure), PossiblyLasted: ends(most) && !ends(sure),
 		}
+		for _, a := range m.Absences {
+			d.Possibly += a.Unseen
+		}
+		d.Possibly = stats.Round(min(d.Possibly, load.Length)-d.Length, 3)
 		if reads, writes := m.Reads.DownAtEnd(s.LoadEnd), m.Writes.DownAtEnd(s.LoadEnd); !d.Lasted && reads != writes {
 			d.Lacked = map[bool]string{true: "reads", false: "writes"}[reads]
 		}
-		d.Length, d.Possibly = stats.Round(d.Length, 3), stats.Round(max(0, d.Possibly), 3)
 		if d.Length+d.Possibly+d.Reads > 0 || d.Lacked != "" {
 			all = append(all, d)
 		}

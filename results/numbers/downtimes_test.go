@@ -182,14 +182,16 @@ func TestAmidFaults(t *testing.T) {
 		other float64 // when it acted
 		amid  bool
 	}{
-		"it took the leader":             {results.Strike{TookLeader: true}, 5, false},
-		"it took the majority":           {results.Strike{TookMajority: true}, 5, false},
-		"a member exited under it":       {results.Strike{TookMajority: true, Felled: new(7.1)}, 5, false},
-		"that was much later":            {results.Strike{TookMajority: true, Felled: new(9.0)}, 5, true},
-		"it slowed the leader's disk":    {results.Strike{HarmedLeader: true}, 5, false},
-		"it harmed a follower":           {results.Strike{}, 5, true},
-		"another came a moment after it": {results.Strike{HarmedLeader: true}, 7.3, true},
-		"another came long after it":     {results.Strike{HarmedLeader: true}, 9, false},
+		"it took the leader":                     {results.Strike{TookLeader: true}, 5, false},
+		"it took the majority":                   {results.Strike{TookMajority: true}, 5, false},
+		"a member exited under it":               {results.Strike{TookMajority: true, Felled: new(7.1)}, 5, false},
+		"that was much later":                    {results.Strike{TookMajority: true, Felled: new(9.0)}, 5, true},
+		"it slowed the leader's disk":            {results.Strike{HarmedLeader: true}, 5, false},
+		"it harmed a follower":                   {results.Strike{}, 5, true},
+		"another came a moment after it":         {results.Strike{HarmedLeader: true}, 7.3, true},
+		"it took the leader just after another":  {results.Strike{TookLeader: true, Did: &results.Deed{Did: results.Killed}}, 6.9, true},
+		"it took the leader just before another": {results.Strike{TookLeader: true, Did: &results.Deed{Did: results.Killed}}, 7.1, false},
+		"another came long after it":             {results.Strike{HarmedLeader: true}, 9, false},
 	} {
 		c.own.Acted, c.own.Struck = new(7.0), new(7.0)
 		s := results.Summary{Strikes: []results.Strike{c.own, {Acted: &c.other, Struck: &c.other}}}

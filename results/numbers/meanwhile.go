@@ -1,6 +1,7 @@
 package numbers
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
@@ -24,7 +25,7 @@ func meanwhile(s results.Summary, d *results.Downtime) {
 		}
 	}
 	if len(d.Others) > 0 && d.Scope != results.OfMember && !s.Outages.LocalReads {
-		d.NoMajority, d.NoLeader = during(*d, s.Outages.NoMajority...), noLeader(s, *d)
+		d.NoMajority, d.NoLeader = during(*d, s.Outages.NoMajority...), during(*d, noLeader(s)...)
 	}
 }
 
@@ -38,21 +39,28 @@ func during(d results.Downtime, spans ...[2]float64) (ms float64) {
 
 // amid reports whether no fault stands out among those that were in force as the outage began.
 func amid(s results.Summary, d results.Downtime) bool {
-	rival := func(i int) bool { return *s.Strikes[i].Acted <= d.From+telling }
-	if !slices.ContainsFunc(d.Others, rival) || d.Heal || d.Restarted != "" || d.Typed != nil || d.Defragmenting != "" {
+	if d.Strike == nil || d.Heal || d.Restarted != "" || d.Typed != nil || d.Defragmenting != "" {
 		return false
 	}
 	k := s.Strikes[*d.Strike]
 	near := func(at float64) bool { return math.Abs(at-d.From) <= telling }
+	rival := func(i int) bool { return near(*s.Strikes[i].Acted) && !s.Strikes[i].Clock && !s.Strikes[i].Redundant }
 	switch {
-	case d.Late > 0:
+	case !slices.ContainsFunc(d.Others, func(i int) bool { return *s.Strikes[i].Acted <= d.From+telling }):
+		return false
+	case d.Late > 0 || slices.ContainsFunc(d.Others, rival) && !first(s, d):
 		return true
 	case s.Outages.LocalReads: // where neither a leader nor a majority matters
 		return k.Did == nil || k.Did.Did == results.Partitioned || 2*len(k.Did.Hosts) <= len(s.Outages.Members)
-	case k.TookLeader || k.TookMajority && k.Felled == nil || k.Felled != nil && near(*k.Felled):
-		return false
 	}
-	return !k.HarmedLeader || slices.ContainsFunc(d.Others, func(i int) bool { return near(*s.Strikes[i].Acted) })
+	return !k.TookLeader && !k.HarmedLeader && !(k.TookMajority && k.Felled == nil) && !(k.Felled != nil && near(*k.Felled))
+}
+
+// first reports whether the fault of the outage stopped the leader, and no other acted just before.
+func first(s results.Summary, d results.Downtime) bool {
+	k := s.Strikes[*d.Strike]
+	earlier := func(i int) bool { at := *s.Strikes[i].Acted; return d.From-telling <= at && at < *k.Acted-0.01 }
+	return k.TookLeader && k.Did != nil && k.Did.Did != results.Partitioned && !slices.ContainsFunc(d.Others, earlier)
 }
 
 // Unfelt returns when there was no leader or no majority during the load, outside the outages of all clients, for half a
@@ -61,42 +69,54 @@ func Unfelt(s results.Summary) (spans [][2]float64) {
 	if s.Outages.LocalReads {
 		return nil
 	}
-	felt := s.Unavailability.Total().Outages
-	edges := []float64{0, s.LoadEnd}
-	for _, at := range slices.Concat(felt, s.Outages.NoMajority) {
-		edges = append(edges, at[0], at[1])
-	}
-	for _, l := range s.Leaders.List {
-		edges = append(edges, l.At)
-	}
-	slices.Sort(edges)
-	for i, to := range edges[1:] {
-		at := (edges[i] + to) / 2
-		in := func(span [2]float64) bool { return span[0] <= at && at < span[1] }
-		none := s.Leaders.At(at) != "" && s.Leaders.Leading(at) == "" || slices.ContainsFunc(s.Outages.NoMajority, in)
-		switch last := len(spans) - 1; {
-		case !none || !in([2]float64{0, s.LoadEnd}) || slices.ContainsFunc(felt, in):
-		case last >= 0 && spans[last][1] == edges[i]:
-			spans[last][1] = to
-		default:
-			spans = append(spans, [2]float64{edges[i], to})
+	for _, at := range united(s.LoadEnd, noLeader(s), s.Outages.NoMajority) {
+		for _, o := range s.Unavailability.Outages {
+			if o.At[0] < at[1] && at[0] < o.At[1] {
+				spans, at[0] = append(spans, [2]float64{at[0], o.At[0]}), o.At[1]
+			}
 		}
+		spans = append(spans, at)
 	}
-	return slices.DeleteFunc(spans, func(at [2]float64) bool { return at[1]-at[0] < telling })
+	return lasting(spans)
 }
 
-// noLeader returns for how many milliseconds of the outage no member was seen to lead.
-func noLeader(s results.Summary, d results.Downtime) (ms float64) {
-	for i, l := range s.Leaders.List {
-		to := d.To()
-		if i+1 < len(s.Leaders.List) {
-			to = min(to, s.Leaders.List[i+1].At)
-		}
-		if l.Node == "" {
-			ms += 1e3 * max(0, to-max(l.At, d.From))
+// united returns the times between 0 and the end that lie in any of the spans, in order.
+func united(end float64, spans ...[][2]float64) (all [][2]float64) {
+	sorted := slices.SortedFunc(slices.Values(slices.Concat(spans...)), func(a, b [2]float64) int { return cmp.Compare(a[0], b[0]) })
+	for _, at := range sorted {
+		switch last, from, to := len(all)-1, max(0, at[0]), min(end, at[1]); {
+		case to <= from:
+		case last >= 0 && from <= all[last][1]:
+			all[last][1] = max(all[last][1], to)
+		default:
+			all = append(all, [2]float64{from, to})
 		}
 	}
-	return stats.Round(ms, 3)
+	return all
+}
+
+// lasting returns the spans of half a second or more; nil for none.
+func lasting(spans [][2]float64) (long [][2]float64) {
+	for _, at := range spans {
+		if at[1]-at[0] >= telling {
+			long = append(long, at)
+		}
+	}
+	return long
+}
+
+// noLeader returns when no member was seen to lead.
+func noLeader(s results.Summary) (spans [][2]float64) {
+	for i, l := range s.Leaders.List {
+		to := max(l.At, s.LoadEnd)
+		if i+1 < len(s.Leaders.List) {
+			to = s.Leaders.List[i+1].At
+		}
+		if l.Node == "" {
+			spans = append(spans, [2]float64{l.At, to})
+		}
+	}
+	return spans
 }
 
 // paused notes how much of an outage of the load rests on few operations, and how many were answered in it.
@@ -107,7 +127,7 @@ func paused(s results.Summary, p part, d *results.Downtime) {
 			none = 0
 		}
 		d.Unseen = p.Pauses[i].Before
-		if idle := min(p.Pauses[i].In, d.Length-max(none, noLeader(s, *d))); idle >= 1000 {
+		if idle := min(p.Pauses[i].In, d.Length-max(none, during(*d, noLeader(s)...))); idle >= 1000 {
 			d.Idle = stats.Round(idle, 3)
 		}
 	}
@@ -145,13 +165,13 @@ func alreadyDown(s results.Summary, d results.Downtime) (members []string) {
 	return members
 }
 
-// afterFaults returns results.Downtime.After, which counts from the end of any fault that may have kept the member from
+// afterFaults returns results.Downtime.After. For a member it counts from the end of any fault that may have kept it from
 // serving: one that cuts it from the leader alone, or harms its disk, leaves it a majority.
 func afterFaults(s results.Summary, d results.Downtime) float64 {
 	if d.Strike == nil {
 		return d.After
 	}
-	if d.Scope == results.OfMember && !d.Kept && len(d.Others) > 0 {
+	if !d.Kept && len(d.Others) > 0 {
 		d.After = d.Length
 	}
 	for _, i := range append([]int{*d.Strike}, d.Others...) {
@@ -160,7 +180,7 @@ func afterFaults(s results.Summary, d results.Downtime) float64 {
 		if k.Did != nil && k.Did.Did != results.Partitioned {
 			hit = k.Did.Hosts
 		}
-		switch elsewhere := k.Clock || len(hit) > 0 && !slices.Contains(hit, d.Of); {
+		switch elsewhere := k.Clock || d.Scope == results.OfMember && len(hit) > 0 && !slices.Contains(hit, d.Of); {
 		case elsewhere && i != *d.Strike:
 		case k.Healed != nil:
 			d.After = min(d.After, 1e3*(d.To()-*k.Healed))

@@ -91,13 +91,12 @@ func (r *Reading) outages(s *shares, service outage.Parts) results.Outages {
 	for i := range out.Members {
 		m := &out.Members[i]
 		m.Kept = Millis(r.force.away.within(m.Name, r.at(m.At[0]), r.at(m.At[1])))
+		m.Unable = r.seconds(r.force.out[m.Name])
 		if at := slices.IndexFunc(service.Members, func(p outage.Part) bool { return p.Name == m.Name }); at >= 0 {
 			m.Absences, m.NoReads = r.absences(service.Members[at])
 		}
 	}
-	for _, none := range r.force.away[anybody] {
-		out.NoMajority = append(out.NoMajority, [2]float64{r.Since(none.From), r.Since(min(none.To, r.end))})
-	}
+	out.NoMajority = r.seconds(r.force.away[anybody])
 	for _, e := range r.H.Events {
 		if e.Exited() {
 			out.Exits = append(out.Exits, results.Exit{Member: e.Subject, At: r.Since(e.At), Why: e.Detail})
@@ -105,6 +104,14 @@ func (r *Reading) outages(s *shares, service outage.Parts) results.Outages {
 	}
 	out.LockWait, out.KeepAlives = Millis(s.lockWait), s.keepAlives && !s.reads
 	return out
+}
+
+// seconds returns the spans in seconds since the start of the load; one without an end ends with the record.
+func (r *Reading) seconds(spans []Span) (all [][2]float64) {
+	for _, s := range spans {
+		all = append(all, [2]float64{r.Since(s.From), r.Since(min(s.To, r.end))})
+	}
+	return all
 }
 
 // absences returns the outages of a member beside what faults did to it, and its results.Part.NoReads.

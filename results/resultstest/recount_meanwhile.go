@@ -20,13 +20,13 @@ func (c *recount) circumstances(f results.Findings) {
 		if i := slices.IndexFunc(f.Members, func(d results.MemberDown) bool { return d.Member == m.Name }); i >= 0 {
 			said = f.Members[i]
 		}
-		sure, maybe := c.uncertain(m.Name)
-		c.about("all outages of "+m.Name, said.Length, together(down[m.Name])+sure)
+		sure, maybe, lasted := c.memberDown(m.Name)
+		c.about("the time in which "+m.Name+" was down", said.Length, sure)
 		c.about("how much longer "+m.Name+" may have been down", said.Possibly, maybe)
 		if c.s.Outages.LocalReads {
 			c.about("the time in which "+m.Name+" answered no reads", said.Reads, c.noReads(m.Name, down[m.Name]))
 		}
-		c.same(m.Name+" is down at the end", said.Lasted, slices.ContainsFunc(down[m.Name], c.unended))
+		c.same(m.Name+" is down at the end", said.Lasted, lasted)
 		if said.Lacked != "" {
 			its := func(o *history.Op) bool { return c.isOf(o, results.Downtime{Of: m.Name, Kind: said.Lacked}) }
 			c.same(m.Name+" lacks "+said.Lacked+" at the end", true, slices.ContainsFunc(c.certain(its), c.unended))
@@ -191,44 +191,64 @@ func (c *recount) noReads(member string, down []away) (ms float64) {
 
 func (c *recount) unended(a away) bool { return a.to >= c.end }
 
-// uncertain returns for how many milliseconds of a member's possible outages it cannot have served, and for how many more
-// it may have been down.
-func (c *recount) uncertain(member string) (sure, maybe float64) {
-	all, _ := c.felt(c.servedTo(member))
-	for _, a := range all {
-		if a.possibly || a.outage {
+// memberDown returns for how many milliseconds the member was down, and for how many more it may have been, and reports
+// whether it was at the end.
+func (c *recount) memberDown(member string) (sure, maybe float64, lasted bool) {
+	own, _ := c.felt(c.servedTo(member))
+	unable := c.unable(c.start, c.end, member)
+	edges := []time.Duration{c.start, c.end}
+	for _, a := range slices.Concat(own, unable) {
+		if edges = append(edges, a.from, a.to); a.possibly || a.outage {
 			maybe += millis(a.unseen)
 		}
-		if a.possibly {
-			part := max(c.noLeader(a.from, a.to), c.noMajority(a.from, a.to, member))
-			sure, maybe = sure+part, maybe+millis(a.length())-part
+	}
+	slices.Sort(edges)
+	edges = slices.Compact(edges)
+	for i, to := range edges[1:] {
+		var certain, possible bool
+		for _, a := range slices.Concat(own, unable) {
+			if a.from <= edges[i] && to <= a.to {
+				certain, possible = certain || a.outage, possible || a.possibly
+			}
+		}
+		if lasted = certain; certain {
+			sure += millis(to - edges[i])
+		} else if possible {
+			maybe += millis(to - edges[i])
 		}
 	}
-	return sure, maybe
+	return sure, min(maybe, millis(c.end-c.start)-sure), lasted
 }
 
-// unfelt returns for how many milliseconds between the outages of all clients there was no leader or no majority, in
-// stretches of half a second or more.
+// unfelt returns for how many milliseconds between the outages of all clients there was no leader or no majority.
 func (c *recount) unfelt() (ms float64) {
 	from := c.start
 	for _, a := range append(c.certain(c.served), away{from: c.end}) {
-		edges := []time.Duration{from, a.from}
-		for _, e := range c.h.Events {
-			if (e.Kind == history.Leads || changes(e)) && from < e.At && e.At < a.from {
-				edges = append(edges, e.At)
-			}
-		}
-		slices.Sort(edges)
-		edges, stretch := slices.Compact(edges), 0.0
-		for i, to := range edges[1:] { // in which nothing changes
-			part := max(c.noLeader(edges[i], to), c.noMajority(edges[i], to))
-			if stretch += part; part == 0 || to == a.from {
-				ms, stretch = ms+map[bool]float64{true: stretch}[stretch >= 500], 0
-			}
-		}
-		from = a.to
+		ms, from = ms+together(c.unable(from, a.from)), a.to
 	}
 	return ms
+}
+
+// unable returns the times of half a second or more in which there was no leader, or no majority as noMajority has it.
+func (c *recount) unable(from, to time.Duration, some ...string) (all []away) {
+	edges := []time.Duration{from, to}
+	for _, e := range c.h.Events {
+		if (e.Kind == history.Leads || changes(e)) && from < e.At && e.At < to {
+			edges = append(edges, e.At)
+		}
+	}
+	slices.Sort(edges)
+	edges = slices.Compact(edges)
+	for i, at := range edges[1:] { // between which nothing changes
+		switch last := len(all) - 1; {
+		case c.noLeader(edges[i], at)+c.noMajority(edges[i], at, some...) == 0:
+		case last >= 0 && all[last].to == edges[i]:
+			all[last].to = at
+		default:
+			all = append(all, away{from: edges[i], to: at, outage: true})
+		}
+	}
+	return slices.DeleteFunc(all, func(a away) bool { return a.length() < 500*time.Millisecond })
 }
 
 // changes reports whether the event may change who has a majority.

@@ -43,18 +43,10 @@ func find(s *results.Summary, r reading) results.Findings {
 	if d := s.Degradation; d != nil && d.Late != nil && !notBack(s) {
 		f.Slow = *d.Late
 	}
-	for _, g := range s.Unavailability.Slow {
-		named := slices.ContainsFunc(f.Outages, func(d results.Downtime) bool { // as an outage of reads or of writes
-			return d.Scope == results.OfAll && g.Kind == "" && 2e3*(min(d.To(), g.At[1])-max(d.From, g.At[0])) >= g.Length()
-		})
-		if g.Length() >= 2*goneFor && !named {
-			f.Short = append(f.Short, g)
-		}
-	}
-	slices.SortStableFunc(f.Short, func(a, b results.SlowGap) int { return cmp.Compare(b.Length(), a.Length()) })
 	if s.Ops.Offered > 0 {
 		f.Unfelt = numbers.Unfelt(*s)
 	}
+	f.Short = shortGaps(s, f)
 	if s.Outages.LockWait >= goneFor {
 		f.LockWait = s.Outages.LockWait
 	}
@@ -77,6 +69,25 @@ func find(s *results.Summary, r reading) results.Findings {
 	f.Doubts = doubts(s, r, f)
 	f.Degraded = degraded(s, r, f)
 	return f
+}
+
+// shortGaps returns the slow gaps of a second or more, the longest first; but none of which half is named otherwise, as an
+// outage of reads or of writes, or as a time without a leader.
+func shortGaps(s *results.Summary, f results.Findings) (all []results.SlowGap) {
+	named := slices.Clone(f.Unfelt)
+	for _, d := range f.Outages {
+		if d.Scope == results.OfAll && !s.Outages.LocalReads {
+			named = append(named, [2]float64{d.From, d.To()})
+		}
+	}
+	for _, g := range s.Unavailability.Slow {
+		half := func(at [2]float64) bool { return 2e3*(min(at[1], g.At[1])-max(at[0], g.At[0])) >= g.Length() }
+		if g.Length() >= 2*goneFor && !slices.ContainsFunc(named, half) {
+			all = append(all, g)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b results.SlowGap) int { return cmp.Compare(b.Length(), a.Length()) })
+	return all
 }
 
 // longOutlived is from how many milliseconds on it is worth a word that keys outlived their leases.

@@ -96,7 +96,7 @@ func TestTheLastOutageHasNoEnd(t *testing.T) {
 	recounted(t, s)
 	begins(t, s, "Down twice, for 13.0 s in all, 8.00 s at the longest, after the fault f (struck n2)")
 	answers(t, s, "after the fault f (struck n2), and still down when the load ended.")
-	if got := summary.RecoveryWords(s, 0); got != "more than 8.00 s, as the load ended before" {
+	if got := summary.RecoveryWords(s, 0); got != "8.00 s at first, and down again from 25.00 s until the load ended" {
 		t.Error(got)
 	}
 	for limit, want := range map[string]check.Verdict{

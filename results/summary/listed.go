@@ -67,8 +67,6 @@ func Faults(s results.Summary, d results.Downtime) string {
 	switch {
 	case d.Strike == nil || d.Typed != nil || d.Defragmenting != "" || len(s.Strikes) == 1:
 		return ""
-	case d.Scope == results.OfMember && !d.Heal && !s.Strikes[*d.Strike].Clock && slices.Contains(s.Strikes[*d.Strike].Troubled, d.Of):
-		return fmt.Sprintf("after fault %d (%s)", *d.Strike+1, briefly(s, d, *d.Strike))
 	case !crowded(d) && d.Heal:
 		return fmt.Sprintf("after the end of fault %d", *d.Strike+1)
 	case !crowded(d) && d.Late > 0:

@@ -66,6 +66,9 @@ func circumstances(s results.Summary, d results.Downtime) (say []string) {
 	if len(then) > 0 {
 		say = append(say, "During it, "+clauses(then))
 	}
+	if d.After >= slowReturn*2/3 && crowded(d) {
+		say = append(say, "It went on for "+amount.Length(d.After)+" after the last of these faults had ended")
+	}
 	return say
 }
 

@@ -35,9 +35,9 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 	}
 	one, early := with(outage{Others: []int{0}}), outage{Scope: results.OfAll, From: 7, Length: 1000, Strike: new(0)}
 	last := outage{Scope: results.OfAll, From: 29, Length: 1000, Strike: new(6), Lasted: true}
-	reads := outage{Scope: results.OfAll, Kind: "reads", From: 22, Length: 800, Strike: new(6), Unlisted: 1, UnlistedFor: 9000}
+	reads := outage{Scope: results.OfAll, Kind: "reads", From: 22, Length: 2800, Strike: new(6), Unlisted: 1, UnlistedFor: 9000}
 	longer := reads
-	longer.From, longer.Length, longer.Strike = 6.5, 2000, new(0)
+	longer.From, longer.Length, longer.Strike = 6.5, 2000, new(3)
 	const lossy = " When it began, fault 1 (lossy) was in force."
 
 	for want, given := range map[string][]outage{
@@ -61,13 +61,16 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 			{Scope: results.OfAll, Kind: "writes", From: 7, Length: 1000, Strike: new(0)}},
 		killed + lossy + " During it, there was no majority for 2.00 s and no leader for 8.00 s.": {
 			with(outage{Others: []int{0}, NoMajority: 2000, NoLeader: 8000})},
+		killed + lossy + " It went on for 4.00 s after the last of these faults had ended.": {with(outage{Others: []int{0}, After: 4000})},
+		killed + lossy + " During it, fault 7 (slow-link) began.": { // and nothing of the short one
+			with(outage{Others: []int{0, 6}}), {Scope: results.OfClient, Of: "c1", From: 22, Length: 800, Strike: new(6)}},
 		"Down for 9.00 s after n1 was restarted (fault 3 of 7). When it began, n1 was still down.": {
 			{Scope: results.OfAll, From: 20, Length: 9000, Strike: new(2), Heal: true, Already: []string{"n1"}}},
 		"Down 3 times, for 11.0 s in all, and still down when the load ended. " +
 			"The longest (9.00 s) began at 10.0 s, after the leader (n1) was killed (fault 3 of 7)." + lossy: {one, early, last},
-		killed + lossy + " Reads were also down for 800 ms from 22.0 s on, after fault 7 of 7, slow-link.": {one, reads},
+		killed + lossy + " Reads were also down for 2.80 s from 22.0 s on, and for 11.8 s in all.": {one, reads},
 		"Down twice, for 10.0 s in all. The longest (9.00 s) began at 10.0 s, after the leader (n1) was killed (fault 3 of 7)." +
-			lossy + " Reads were down for 2.00 s from 6.5 s on, after fault 1 of 7, lossy.": {one, longer, early},
+			lossy + " Reads were down for 2.00 s from 6.5 s on, after the leader (n3) was paused (fault 4 of 7), and for 11.0 s in all.": {one, longer, early},
 		"Reads were down twice, for 9.50 s in all. The longest (9.00 s) began at 10.0 s, after the leader (n1) was killed (fault 3 of 7).": {
 			with(outage{Kind: "reads", Unlisted: 1, UnlistedFor: 500})},
 		killed + lossy + " Only at 24.0 s did n1 serve again, 4.00 s after its last fault had ended.": {
@@ -84,7 +87,7 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 	s.Findings.Exits = []results.Exit{{Member: "n2", At: 9.9}}
 	if got, want := summary.Sentences(s), "Down twice, for 11.9 s in all. The longest (9.00 s) began at 10.0 s, after the leader (n1) was "+
 		"killed (fault 3 of 7). Around its beginning, n2 exited, and fault 1 (lossy) was in force. If breaks of less than half a second do not count, the longest lasted 12.0 s from 7.0 s on, after fault 1 of 7, lossy. For c1 it was down "+
-		"for 12.0 s in one outage, from 7.0 s on, after fault 1 of 7, lossy. The process of n2 exited at 9.9 s."; got != want {
+		"for 12.0 s in one outage, from 7.0 s on. The process of n2 exited at 9.9 s."; got != want {
 		t.Errorf("\n got %s\nwant %s", got, want)
 	}
 
@@ -97,12 +100,13 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 		t.Errorf("\n got %s\nwant %s", got, want)
 	}
 	s.Findings.Members[1].Lacked, s.Findings.Unfelt = "reads", [][2]float64{{2, 2.5}, {22, 23}}
-	s.Unavailability.Down = 9000
+	s.Unavailability.Down, s.Findings.Members[2].PossiblyLasted = 9000, true
 	if got, want := summary.Sentences(s), killed+lossy+" For another 1.50 s (the longest part from 22.0 s on) there was no leader "+
-		"or no majority, which makes 10.5 s without service. In all, n2 was down"+each+"n2 was still down, and n1 still answered no reads when the load ended."; got != want {
+		"or no majority, which makes 10.5 s without service. In all, n2 was down"+each+"n2 was still down, n1 still answered no reads, and n3 was possibly still down when the load ended."; got != want {
 		t.Errorf("\n got %s\nwant %s", got, want)
 	}
 	s.Outages.LocalReads, s.Findings.Members[0].Lasted, s.Findings.Members[1].Lacked, s.Findings.Unfelt = true, false, "", nil
+	s.Findings.Members[2].PossiblyLasted = false
 	s.Findings.Members[0].Reads, s.Findings.Members[1].Reads = 20000, 1000
 	want := killed + lossy + " In all, n2 took no writes" + each + "n2 answered no reads for 20.0 s and n1 for 1.00 s."
 	if got := summary.Sentences(s); got != want {

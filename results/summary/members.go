@@ -31,12 +31,14 @@ func allMembers(s results.Summary) string {
 	if s.Outages.LocalReads {
 		verb = " took no writes"
 	}
-	var each, reads, lasted, lacked []string
+	var each, reads, lasted, maybe, lacked []string
 	for i, m := range all {
 		if m.Lasted {
 			lasted = append(lasted, m.Member)
 		} else if m.Lacked != "" {
 			lacked = append(lacked, m.Member+" still answered no "+kindOf(s, m.Lacked))
+		} else if m.PossiblyLasted {
+			maybe = append(maybe, m.Member)
 		}
 		if i >= mostMembers {
 			continue
@@ -62,6 +64,9 @@ func allMembers(s results.Summary) string {
 	say := "in all, " + strings.Trim(list(each, "")+"; "+list(reads, ""), "; ")
 	if slices.SortFunc(lasted, link.CompareHosts); len(lasted) > 0 {
 		lacked = slices.Insert(lacked, 0, list(lasted, "")+be(len(lasted))+"still down")
+	}
+	if slices.SortFunc(maybe, link.CompareHosts); len(maybe) > 0 {
+		lacked = append(lacked, list(maybe, "")+be(len(maybe))+"possibly still down")
 	}
 	if len(lacked) > 0 {
 		say += "; " + clauses(lacked) + " when the load ended"
@@ -122,7 +127,7 @@ func lastBack(s results.Summary, load []results.Downtime) (last results.Downtime
 		alone := !slices.ContainsFunc(load, func(w results.Downtime) bool {
 			return w.Scope == results.OfAll && w.From < d.To() && d.To() < w.To()+goneFor/1e3
 		})
-		if alone && !d.Possibly && d.After > last.After {
+		if alone && d.Scope == results.OfMember && !d.Possibly && d.After > last.After {
 			last = d
 		}
 	}

@@ -26,7 +26,8 @@ func outages(s results.Summary) string {
 	} else {
 		head, more = longest(s, alike(load, load[0])), []string{unfelt(s), possibly(s, load)}
 		named := func(d results.Downtime) bool {
-			slight := d.Scope != results.OfAll && crowded(load[0]) && d.Length < min(slightFor, load[0].Length/2)
+			part := d.Scope != results.OfAll || d.Kind != "" && !s.Outages.LocalReads
+			slight := part && crowded(load[0]) && d.Length < min(slightFor, load[0].Length/2)
 			return same(d, load[0]) || d.Possibly && !load[0].Possibly || peers(d, load[0]) || slight
 		}
 		part := load[0]
@@ -59,7 +60,7 @@ func outages(s results.Summary) string {
 	return say
 }
 
-// slightFor is below how many milliseconds the outage of one client is only listed, beside a longer one among
+// slightFor is below how many milliseconds the outage of a part is only listed, beside a longer one among
 // overlapping faults.
 const slightFor = 2000
 
@@ -132,7 +133,7 @@ func short(s results.Summary) string {
 	if g.Lost > 0 {
 		say += ", and " + amount.Share(g.Lost) + " never were"
 	}
-	say += "; that counts as slow, not down"
+	say += map[bool]string{false: "; that counts as slow, not down", true: "; that is just short of an outage"}[g.Lost >= manyLost]
 	for _, x := range all {
 		if x.Kind == g.Kind {
 			total += x.Length()
@@ -165,26 +166,36 @@ func besides(s results.Summary, all []results.Downtime, before results.Downtime)
 		who = "all operations together were " + state
 	}
 	when := from(d) + unsure(d)
-	if after, dated := onset(s, d); !dated && !sameCause(d, before) {
+	if after, dated := onset(s, d); !dated && !sameCause(d, before) && (!crowded(before) || grave(s, d)) {
 		when += ", " + after
+	}
+	if when += untilEnd(all[:1]); d.Unlisted > 0 {
+		when += ", and for " + amount.Length(length(all)+d.UnlistedFor) + " in all"
 	}
 	switch {
 	case spans > 1 && d.Length > before.Length:
-		return who + " for " + amount.Length(d.Length) + " in one outage," + when + untilEnd(all[:1])
+		return who + " for " + amount.Length(d.Length) + " in one outage," + when
 	case d.Unlisted > 0 && spans == 0:
-		return strings.TrimSuffix(who, state) + "also " + state + " for " + amount.Length(d.Length) + when + untilEnd(all[:1])
+		return strings.TrimSuffix(who, state) + "also " + state + " for " + amount.Length(d.Length) + when
 	case d.Unlisted > 0:
-		return who + " for " + amount.Length(d.Length) + when + untilEnd(all[:1])
+		return who + " for " + amount.Length(d.Length) + when
 	case plainly(s, all) && !(oneCause(all) && sameCause(d, before)):
 		return who + lasting(s, all)
 	case !crowded(d) && cause(s, d) == cause(s, before):
-		who += qualified(all)
+		return who + qualified(all) + untilEnd(all) + afterHeal(s, d)
 	case len(all) > 1:
-		who += howLong(all) + "," + when
-	default:
-		who += howLong(all) + when
+		when = "," + when
 	}
-	return who + untilEnd(all) + afterHeal(s, d)
+	return who + howLong(all) + when + stillDown(all[1:]) + afterHeal(s, d)
+}
+
+// grave reports whether the fault of the outage stopped members, or took the leader.
+func grave(s results.Summary, d results.Downtime) bool {
+	if d.Strike == nil || d.Heal {
+		return false
+	}
+	k := s.Strikes[*d.Strike]
+	return k.TookLeader && !s.Outages.LocalReads || k.Did != nil && k.Did.Did != results.Partitioned
 }
 
 // whose says which operations were not answered: "Down", "Writes were down", "For c2 reads were down".

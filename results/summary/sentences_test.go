@@ -226,7 +226,7 @@ func TestSentences(t *testing.T) {
 		},
 		"Down for 1.20 s (31 % were still answered in it) after the leader (n1) was killed.": down(
 			results.Downtime{Scope: results.OfAll, From: 10, Length: 1200, Strike: new(0), Answered: 0.31}),
-		"Not clearly down: the longest gap was 3.00 s; for 3.00 s from 15.0 s on, only 34 % of the writes were answered in that time, and 41 % never were; that counts as slow, not down (4.50 s of such gaps in all).": func(s *results.Summary) {
+		"Not clearly down: the longest gap was 3.00 s; for 3.00 s from 15.0 s on, only 34 % of the writes were answered in that time, and 41 % never were; that is just short of an outage (4.50 s of such gaps in all).": func(s *results.Summary) {
 			s.Findings.Gap = &results.LongestGap{Length: 3000, Unclear: results.UnclearLost}
 			s.Findings.Short = []results.SlowGap{
 				{Kind: "writes", At: [2]float64{15, 18}, Answered: 0.34, Lost: 0.41}, {Kind: "reads", At: [2]float64{15, 17}}, {Kind: "writes", At: [2]float64{20, 21.5}},
@@ -239,6 +239,9 @@ func TestSentences(t *testing.T) {
 		"Down for 1.80 s after the leader (n1) was killed. Watch events came up to 900 ms late. Keys outlived their leases' time to live by up to 16.9 s, and 9 were still there when the run ended.": func(s *results.Summary) {
 			s.Findings.Events, s.Findings.Leases = &results.LateEvents{Latest: 900}, &results.EndedLeases{Of: 12, Outlived: 16900, Remain: 9}
 			down(all(10, 1800))(s)
+		},
+		"Never down after the leader (n1) was killed: the longest gap was 130 ms; for 1.50 s from 15.0 s on, only 40 % of the operations were answered in that time; that counts as slow, not down.": func(s *results.Summary) {
+			s.Findings.Short = []results.SlowGap{{At: [2]float64{15, 16.5}, Answered: 0.4}}
 		},
 		"Nothing was measured.": func(s *results.Summary) {
 			s.Ops, s.Findings = results.Ops{}, results.Findings{Doubts: []results.Doubt{results.DoubtHarness}}
