@@ -294,7 +294,7 @@ func TestStale(t *testing.T) {
 		}
 	}
 	r := Stale(h)
-	if r.Verdict != Valid || !strings.Contains(r.Detail, "50.0 % of 4 reads fresh") || !strings.Contains(r.Detail, "at most 3 versions behind") || !strings.Contains(r.Detail, "during the faults 33.3 %") {
+	if r.Verdict != Valid || !strings.Contains(r.Detail, "50.0 % of 4 reads that followed a write were fresh") || !strings.Contains(r.Detail, "at most 3 versions behind") || !strings.Contains(r.Detail, "during the faults 33.3 %") {
 		t.Errorf("%v", r)
 	}
 	if r := Stale(&history.History{}); r.Verdict != Unknown {

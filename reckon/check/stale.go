@@ -134,7 +134,7 @@ func Stale(h *history.History) Result {
 		return r
 	}
 	r.Verdict, r.Reads = Valid, StaleReads(h)
-	r.Detail = fmt.Sprintf("%s of %s fresh", percent(s.Fresh, s.Reads), count(s.Reads, "read"))
+	r.Detail = fmt.Sprintf("%s of %s that followed a write were fresh", percent(s.Fresh, s.Reads), count(s.Reads, "read"))
 	if s.Fresh == s.Reads {
 		return r
 	}

@@ -13,6 +13,8 @@ type Fault struct {
 	Acted, Healed time.Duration // since the run's epoch; Healed may be Never
 	// Leader: it took the leader from a majority: killed or paused it, or cut it off.
 	Leader bool
+	// Majority: a majority ran and was connected before it, and none after.
+	Majority bool
 	// Harmed: it harmed the leader's disk or process without stopping it.
 	Harmed bool
 	// Felled is when a member exited under it, and left no majority or no leader; 0 for never.
@@ -86,4 +88,15 @@ func CauseOf(begin time.Duration, faults []Fault, floor time.Duration) Cause {
 		c.Since = begin
 	}
 	return c
+}
+
+// Began returns where to look for the cause of an outage of the load: at its beginning or, where the load had paused, at a
+// fault that took the leader or the majority in that pause and was still in force. No service was seen in between.
+func Began(from, pause time.Duration, faults []Fault) time.Duration {
+	for _, f := range faults {
+		if (f.Leader || f.Majority) && from-pause < f.Acted && f.Acted < from && from < f.Healed {
+			return f.Acted
+		}
+	}
+	return from
 }

@@ -486,3 +486,16 @@ func BenchmarkMillion(b *testing.B) {
 		load.Parts(Window{Fault: 12 * time.Second, End: 30 * time.Second})
 	}
 }
+
+// A leader that is lost while the load pauses is the cause of the outage that the next operation meets.
+func TestBegan(t *testing.T) {
+	const s = time.Second
+	for want, f := range map[time.Duration]Fault{
+		11 * s: {Acted: 11 * s, Healed: 20 * s, Leader: true},
+		12 * s: {Acted: 11 * s, Healed: 20 * s},
+	} {
+		if got := Began(12*s, 2*s, []Fault{{Acted: 9 * s, Healed: Never, Leader: true}, f}); got != want {
+			t.Errorf("%+v: %v, want %v", f, got, want)
+		}
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/reckon-bench/reckon/reckon/outage"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -14,7 +15,7 @@ const underWay = 0.25
 // attribute sets the cause of the outage. began is the time of its first failure, and floor its minimum length.
 func attribute(s results.Summary, d *results.Downtime, began, floor float64) {
 	late := func(cause float64) float64 {
-		if ms := 1e3 * (d.From - cause); ms > floor {
+		if ms := 1e3 * (min(d.From, began) - cause); ms > floor {
 			return ms
 		}
 		return 0
@@ -22,6 +23,8 @@ func attribute(s results.Summary, d *results.Downtime, began, floor float64) {
 	near := floor
 	if d.Scope == results.OfMember { // which clients may not ask for a second
 		near = max(floor, 2000)
+	} else if d.Scope != results.OfAll || d.Kind != "" && !s.Outages.LocalReads { // whose floor may be many seconds
+		near = min(floor, 2000)
 	}
 	of, heal := CauseOf(s.Strikes, began, near)
 	if heal && *s.Strikes[of].Healed-began > underWay {
@@ -44,6 +47,15 @@ func attribute(s results.Summary, d *results.Downtime, began, floor float64) {
 	if d.Late = late(*s.Strikes[of].Struck); heal {
 		d.Late = late(*s.Strikes[of].Healed)
 	}
+}
+
+// onset is outage.Began for an outage among the findings.
+func onset(s results.Summary, d results.Downtime) float64 {
+	if d.Scope == results.OfMember || d.Unseen == 0 {
+		return d.From
+	}
+	faults, _ := Faults(s.Strikes)
+	return outage.Began(duration(d.From), duration(d.Unseen/1e3), faults).Seconds()
 }
 
 // until returns the strikes as if those that acted after the instant never had, at which an operation through the member

@@ -158,7 +158,7 @@ func covered(s results.Summary, p part, d results.Downtime, wider []results.Down
 
 // explain adds what the outage belongs to, and what else was wrong.
 func explain(s results.Summary, p part, d *results.Downtime) {
-	known, began := s, d.From
+	known, began := s, onset(s, *d)
 	if p.scope == results.OfMember {
 		d.Kept = d.From == p.At[0] && p.Part.Kept > p.Length/2 // all that older summaries tell
 		if i := slices.IndexFunc(p.Part.Absences, func(a results.Absence) bool { return a.From == d.From }); i >= 0 {

@@ -177,6 +177,7 @@ func TestCutsThatCauseNothing(t *testing.T) {
 
 // Among others, a fault stands out only if it took the leader or the majority as the outage began.
 func TestAmidFaults(t *testing.T) {
+	killed := &results.Deed{Did: results.Killed, Hosts: []string{"n1"}}
 	for name, c := range map[string]struct {
 		own   results.Strike
 		other float64 // when it acted
@@ -189,8 +190,8 @@ func TestAmidFaults(t *testing.T) {
 		"it slowed the leader's disk":            {results.Strike{HarmedLeader: true}, 5, false},
 		"it harmed a follower":                   {results.Strike{}, 5, true},
 		"another came a moment after it":         {results.Strike{HarmedLeader: true}, 7.3, true},
-		"it took the leader just after another":  {results.Strike{TookLeader: true, Did: &results.Deed{Did: results.Killed}}, 6.9, true},
-		"it took the leader just before another": {results.Strike{TookLeader: true, Did: &results.Deed{Did: results.Killed}}, 7.1, false},
+		"it took the leader just after another":  {results.Strike{TookLeader: true, Did: killed}, 6.9, true},
+		"it took the leader just before another": {results.Strike{TookLeader: true, Did: killed}, 7.1, false},
 		"another came long after it":             {results.Strike{HarmedLeader: true}, 9, false},
 	} {
 		c.own.Acted, c.own.Struck = new(7.0), new(7.0)

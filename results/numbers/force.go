@@ -264,7 +264,7 @@ func Faults(strikes []results.Strike) (faults []outage.Fault, place []int) {
 		k := strikes[i]
 		f := outage.Fault{
 			Acted: duration(*k.Acted), Healed: outage.Never,
-			Leader: k.TookLeader, Harmed: k.HarmedLeader, Redundant: k.Redundant, Mild: k.Clock,
+			Leader: k.TookLeader, Majority: k.TookMajority, Harmed: k.HarmedLeader, Redundant: k.Redundant, Mild: k.Clock,
 		}
 		if k.Felled != nil {
 			f.Felled = duration(*k.Felled)

@@ -9,18 +9,21 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// meanwhile finds the other faults in force during the outage, except those that ended as it began, and the time
-// without a majority.
+// meanwhile finds the other faults in force during the outage, except those that ended as it began, and those that took
+// the leader or the majority in a pause of the load before it. It also finds the time without either.
 func meanwhile(s results.Summary, d *results.Downtime) {
-	from := d.From + underWay
-	if d.Scope != results.OfMember && d.Unseen > 0 {
-		from = d.From - d.Unseen/1e3
-	} else if d.Scope != results.OfMember && d.Strike != nil && !d.Heal {
-		from = max(d.From, *s.Strikes[*d.Strike].Acted)
+	from, pause := d.From+underWay, 0.0
+	if d.Scope != results.OfMember && d.Strike != nil && !d.Heal {
+		from = min(from, max(d.From, *s.Strikes[*d.Strike].Acted))
+	}
+	if d.Scope != results.OfMember {
+		pause = d.Unseen / 1e3
 	}
 	for i, k := range s.Strikes {
-		other := d.Strike != nil && *d.Strike != i && k.Struck != nil && !k.Nothing
-		if other && *k.Acted < d.To() && (k.Healed == nil || *k.Healed > from) {
+		if d.Strike == nil || *d.Strike == i || k.Struck == nil || k.Nothing || *k.Acted >= d.To() {
+			continue
+		}
+		if k.Healed == nil || *k.Healed > from || pause > 0 && *k.Healed > d.From-pause && (k.TookLeader || k.TookMajority) {
 			d.Others = append(d.Others, i)
 		}
 	}
@@ -42,25 +45,30 @@ func amid(s results.Summary, d results.Downtime) bool {
 	if d.Strike == nil || d.Heal || d.Restarted != "" || d.Typed != nil || d.Defragmenting != "" {
 		return false
 	}
-	k := s.Strikes[*d.Strike]
-	near := func(at float64) bool { return math.Abs(at-d.From) <= telling }
+	k, began := s.Strikes[*d.Strike], onset(s, d)
+	near := func(at float64) bool { return math.Abs(at-began) <= telling }
 	rival := func(i int) bool { return near(*s.Strikes[i].Acted) && !s.Strikes[i].Clock && !s.Strikes[i].Redundant }
-	switch {
-	case !slices.ContainsFunc(d.Others, func(i int) bool { return *s.Strikes[i].Acted <= d.From+telling }):
-		return false
-	case d.Late > 0 || slices.ContainsFunc(d.Others, rival) && !first(s, d):
-		return true
-	case s.Outages.LocalReads: // where neither a leader nor a majority matters
-		return k.Did == nil || k.Did.Did == results.Partitioned || 2*len(k.Did.Hosts) <= len(s.Outages.Members)
+	earlier := func(i int) bool { return rival(i) && *s.Strikes[i].Acted < *k.Acted-0.01 }
+	stopped := 0
+	if k.Did != nil && k.Did.Did != results.Partitioned {
+		stopped = len(k.Did.Hosts)
 	}
-	return !k.TookLeader && !k.HarmedLeader && !(k.TookMajority && k.Felled == nil) && !(k.Felled != nil && near(*k.Felled))
-}
-
-// first reports whether the fault of the outage stopped the leader, and no other acted just before.
-func first(s results.Summary, d results.Downtime) bool {
-	k := s.Strikes[*d.Strike]
-	earlier := func(i int) bool { at := *s.Strikes[i].Acted; return d.From-telling <= at && at < *k.Acted-0.01 }
-	return k.TookLeader && k.Did != nil && k.Did.Did != results.Partitioned && !slices.ContainsFunc(d.Others, earlier)
+	switch {
+	case len(d.Others) == 0:
+		return false
+	case d.Late > 0 || *k.Acted > began+telling:
+		return true
+	case !slices.ContainsFunc(d.Others, func(i int) bool { return *s.Strikes[i].Acted <= began+telling }):
+		return false
+	case 2*stopped > len(s.Outages.Members) && stopped > 1 && *k.Acted <= began+underWay: // which is enough
+		return false
+	case s.Outages.LocalReads: // where no leader matters
+		return true
+	case k.TookLeader && stopped > 0:
+		return slices.ContainsFunc(d.Others, earlier)
+	}
+	grave := k.TookLeader || k.HarmedLeader || k.TookMajority && k.Felled == nil || k.Felled != nil && near(*k.Felled)
+	return !grave || slices.ContainsFunc(d.Others, rival)
 }
 
 // Unfelt returns when there was no leader or no majority during the load, outside the outages of all clients, for half a
@@ -154,7 +162,7 @@ func alreadyDown(s results.Summary, d results.Downtime) (members []string) {
 	if !d.Heal && !d.Amid {
 		since = min(since, *s.Strikes[*d.Strike].Acted)
 	}
-	then := func(at [2]float64) bool { return at[0] < since && at[1] > d.From+underWay }
+	then := func(at [2]float64) bool { return at[0] < since-telling && at[1] > d.From+underWay }
 	for _, m := range s.Outages.Members {
 		i := slices.IndexFunc(m.Outages, then) // outages come first among the absences
 		reads := d.Kind != "reads" || m.Reads != nil && slices.ContainsFunc(m.Reads.Outages, then)

@@ -151,7 +151,7 @@ func (r *Reading) unavailability(parts outage.Parts) results.Unavailability {
 	faults, place := r.faults()
 	for _, o := range all.Outages {
 		out := results.Outage{At: r.span(o), Lasted: o.Open, Answered: stats.Round(float64(o.Acked)/float64(o.Due), 6)}
-		if c := outage.CauseOf(o.From, faults, all.Floor); c.Fault >= 0 {
+		if c := outage.CauseOf(outage.Began(o.From, o.Unseen, faults), faults, all.Floor); c.Fault >= 0 {
 			out.Strike, out.Heal = new(place[c.Fault]), c.Heal
 		}
 		u.Outages = append(u.Outages, out)
@@ -229,7 +229,7 @@ func (r *Reading) felt(parts outage.Parts, faults []outage.Fault) []felt {
 		}
 	}
 	for _, s := range own {
-		if c := outage.CauseOf(s.From, faults, parts.All.Floor); c.Fault >= 0 {
+		if c := outage.CauseOf(outage.Began(s.From, s.Unseen, faults), faults, parts.All.Floor); c.Fault >= 0 {
 			f, most := felt{s, s.To - c.Since, true, c.Heal, true}, all[c.Fault]
 			longer := f.took > most.took
 			if !s.Outage { // it counts as it is, after all outages

@@ -195,18 +195,16 @@ func (c *recount) unended(a away) bool { return a.to >= c.end }
 // whether it was at the end.
 func (c *recount) memberDown(member string) (sure, maybe float64, lasted bool) {
 	own, _ := c.felt(c.servedTo(member))
-	unable := c.unable(c.start, c.end, member)
+	all := append(slices.DeleteFunc(own, func(a away) bool { return !a.outage && !a.possibly }), c.unable(c.start, c.end, member)...)
 	edges := []time.Duration{c.start, c.end}
-	for _, a := range slices.Concat(own, unable) {
-		if edges = append(edges, a.from, a.to); a.possibly || a.outage {
-			maybe += millis(a.unseen)
-		}
+	for _, a := range all {
+		edges, maybe = append(edges, a.from, a.to), maybe+millis(a.unseen)
 	}
 	slices.Sort(edges)
 	edges = slices.Compact(edges)
 	for i, to := range edges[1:] {
 		var certain, possible bool
-		for _, a := range slices.Concat(own, unable) {
+		for _, a := range all {
 			if a.from <= edges[i] && to <= a.to {
 				certain, possible = certain || a.outage, possible || a.possibly
 			}

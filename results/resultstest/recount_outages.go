@@ -208,7 +208,10 @@ func (c *recount) floor(steps []step, first, until time.Duration) time.Duration 
 func (c *recount) servedTo(part string) func(*history.Op) bool {
 	mine := func(o *history.Op) bool { return part == "" || c.belongs(o, part) }
 	written := func(o *history.Op) bool { return o.Kind == history.Write && mine(o) }
-	if all, _ := c.felt(written); c.info.LocalReads && len(all) > 0 {
+	if !c.info.LocalReads {
+		return mine
+	}
+	if all, _ := c.felt(written); len(all) > 0 {
 		return written
 	}
 	return mine

@@ -14,6 +14,9 @@ func (c *recount) recovered(k *struck) (a away, took time.Duration, outage bool)
 	all, floor := c.felt(c.served)
 	since := func(a away) time.Duration {
 		at, _ := c.cause(k, a, floor)
+		if a.outage && c.inPause(k, a) {
+			return k.acted
+		}
 		if at < a.from-floor || at > a.from+floor/2 {
 			at = a.from
 		}
@@ -41,6 +44,18 @@ func (c *recount) recovered(k *struck) (a away, took time.Duration, outage bool)
 		took = a.length()
 	}
 	return a, took, outage
+}
+
+// inPause reports whether the strike took the leader or the majority in a pause of the load, and lasted until the outage that followed.
+func (c *recount) inPause(k *struck, a away) bool {
+	last := never
+	for _, o := range c.load {
+		if at := turn(o); c.served(o) && !o.Serializable && at < a.from && (last == never || at > last) {
+			last = at
+		}
+	}
+	paused := c.info.InFlight == 0 && last < k.acted && last <= a.from-time.Second
+	return paused && (c.s.Strikes[0].TookLeader || c.s.Strikes[0].TookMajority) && k.acted < a.from && a.from < k.healed
 }
 
 // cause returns when the strike acted, or was healed if the outage belongs to that. It is for runs with one strike.

@@ -152,21 +152,22 @@ func stillDown(all []results.Downtime) string {
 // chained returns a sentence on outages that followed each other so closely that together they were longer than the
 // longest.
 func chained(s results.Summary, all []results.Downtime) []string {
-	span := func(d results.Downtime) float64 { return 1e3 * (unbroken(all, d) - d.From) }
-	first := slices.MaxFunc(all, func(a, b results.Downtime) int { return cmp.Compare(span(a), span(b)) })
+	span := func(d results.Downtime) float64 { return 1e3 * (unbroken(s, d) - d.From) }
+	first := slices.MaxFunc(slices.Concat(all, unfeltAs(s, all[0])), func(a, b results.Downtime) int { return cmp.Compare(span(a), span(b)) })
 	if span(first) < all[0].Length+goneFor/2 {
 		return nil
 	}
-	say := "If breaks of less than half a second do not count, the longest lasted " + amount.Length(span(first)) + from(first)
-	if after, _ := onset(s, first); after != "" && first.From != all[0].From {
+	say := "If breaks of less than half a second do not count, the longest time without service lasted " + amount.Length(span(first)) + from(first)
+	if after, _ := onset(s, first); after != "" && first.Strike != nil && first.From != all[0].From {
 		say += ", " + after
 	}
 	return []string{say}
 }
 
-// unbroken returns when the outage ended with those of the same operations that followed it, each after a break of less
-// than half a second.
-func unbroken(all []results.Downtime, d results.Downtime) (to float64) {
+// unbroken returns when the outage ended with those of the same operations, and the times without a leader, that followed
+// it, each after a break of less than half a second.
+func unbroken(s results.Summary, d results.Downtime) (to float64) {
+	all := slices.Concat(s.Findings.Outages, unfeltAs(s, d))
 	for to = d.To(); ; {
 		i := slices.IndexFunc(all, func(x results.Downtime) bool { return same(x, d) && x.To() > to && 1e3*(x.From-to) < goneFor })
 		if i < 0 {
@@ -174,4 +175,14 @@ func unbroken(all []results.Downtime, d results.Downtime) (to float64) {
 		}
 		to = all[i].To()
 	}
+}
+
+// unfeltAs returns the times without a leader as if they were outages of the same operations, where these are all.
+func unfeltAs(s results.Summary, d results.Downtime) (all []results.Downtime) {
+	for _, at := range s.Findings.Unfelt {
+		if d.Scope == results.OfAll && d.Kind == "" && !d.Possibly {
+			all = append(all, results.Downtime{Scope: d.Scope, From: at[0], Length: 1e3 * (at[1] - at[0])})
+		}
+	}
+	return all
 }

@@ -78,6 +78,9 @@ func Faults(s results.Summary, d results.Downtime) string {
 	if !d.Heal {
 		all = append(all, *d.Strike)
 	}
+	if all = slices.DeleteFunc(all, func(i int) bool { return over(s.Strikes[i], d) }); len(all) == 0 {
+		return lacking(d)
+	}
 	slices.Sort(all)
 	var say []string
 	for first := 0; first < len(all); first++ {

@@ -18,7 +18,7 @@ func crowded(d results.Downtime) bool { return len(d.Others) > 0 }
 // circumstances returns sentences on what else was wrong when the outage began, and on what came during it. They have no
 // full stops yet.
 func circumstances(s results.Summary, d results.Downtime) (say []string) {
-	var before, during []int
+	var ended, before, during []int
 	began := d.From
 	if d.Amid {
 		began += justThen
@@ -27,7 +27,9 @@ func circumstances(s results.Summary, d results.Downtime) (say []string) {
 		began = max(began, *s.Strikes[*d.Strike].Acted)
 	}
 	for _, i := range d.Others {
-		if k := s.Strikes[i]; *k.Acted <= began {
+		if k := s.Strikes[i]; over(k, d) {
+			ended = append(ended, i)
+		} else if *k.Acted <= began {
 			before = append(before, i)
 		} else {
 			during = append(during, i)
@@ -53,6 +55,9 @@ func circumstances(s results.Summary, d results.Downtime) (say []string) {
 	if len(before) > 0 {
 		first = append(first, faults(s, d, before)+be(len(before))+"in force"+among(s, d, before))
 	}
+	if len(ended) > 0 {
+		first = append(first, faults(s, d, ended)+" had just ended")
+	}
 	vague := len(exited) > 0 || d.Unseen > 0 || began-d.From >= 0.05
 	if len(first) > 0 {
 		say = append(say, map[bool]string{false: "When it began, ", true: "Around its beginning, "}[vague]+clauses(first))
@@ -71,6 +76,9 @@ func circumstances(s results.Summary, d results.Downtime) (say []string) {
 	}
 	return say
 }
+
+// over reports whether the strike had ended when the outage began.
+func over(k results.Strike, d results.Downtime) bool { return k.Healed != nil && *k.Healed <= d.From }
 
 // justThen is by how many seconds an exit or a fault may miss the beginning of an outage, and be said to come with it.
 const justThen = 0.5
@@ -157,6 +165,12 @@ func among(s results.Summary, d results.Downtime, strikes []int) string {
 			weight = 3 * len(k.Did.Hosts)
 		case k.Did != nil || len(k.Troubled) > 0 || k.TookLeader:
 			weight = 2
+		}
+		if k.TookLeader {
+			weight *= 2
+		}
+		if weight > 0 && (i == *d.Strike || math.Abs(*k.Acted-d.From) <= justThen/2) { // it may have begun the outage
+			return math.Inf(1)
 		}
 		return float64(weight) * max(justThen, to-max(*k.Acted, d.From))
 	}

@@ -19,7 +19,7 @@ func overlapping(outages ...results.Downtime) results.Summary {
 		strike("chained", 13, &results.Deed{Did: results.Partitioned, Hosts: []string{"n2"}, From: []string{"n3"}}),
 		strike("one-way", 14, nil), strike("slow-link", 15, nil),
 	}
-	s.Strikes[5].TookLeader = true
+	s.Strikes[5].TookLeader, s.Strikes[5].Healed = true, new(14.7)
 	s.Leaders.List = append(s.Leaders.List, results.Leadership{At: 11.5, Node: "n3", Term: 3})
 	s.Findings.Outages = outages
 	return s
@@ -49,9 +49,9 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 			with(outage{Others: []int{3, 4}, NoMajority: 7000})},
 		killed + " During it, fault 6 (one-way on the leader) began.": {with(outage{Others: []int{5}, NoMajority: 400})},
 
-		"Down for 1.00 s from 12.5 s on. Around its beginning, 5 faults were in force, among them faults 2 (full-disk on n2), " +
-			"3 (n1 killed), 4 (the leader n3 paused) and 5 (n2 partitioned from the leader n3).": {
-			{Scope: results.OfAll, From: 12.5, Length: 1000, Strike: new(1), Amid: true, Others: []int{0, 2, 3, 4}}},
+		"Down for 3.00 s from 14.6 s on. Around its beginning, 5 faults were in force, among them faults 3 (n1 killed), " +
+			"4 (the leader n3 paused), 5 (n2 partitioned from the leader n3) and 7 (slow-link).": { // which it belongs to
+			{Scope: results.OfAll, From: 14.6, Length: 3000, Strike: new(6), Amid: true, Others: []int{2, 3, 4, 5}}},
 		"Down twice, for 10.0 s in all. The longest (9.00 s) began at 9.8 s, with operations that were due just before " +
 			"the leader (n1) was killed (fault 3 of 7). Around its beginning, fault 1 (lossy) was in force.": {
 			{Scope: results.OfAll, From: 9.8, Length: 9000, Strike: new(2), Others: []int{0}}, early},
@@ -64,6 +64,9 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 		killed + lossy + " It went on for 4.00 s after the last of these faults had ended.": {with(outage{Others: []int{0}, After: 4000})},
 		killed + lossy + " During it, fault 7 (slow-link) began.": { // and nothing of the short one
 			with(outage{Others: []int{0, 6}}), {Scope: results.OfClient, Of: "c1", From: 22, Length: 800, Strike: new(6)}},
+		"Down for 1.00 s (no operation became due in the 2.00 s before) after fault 7 of 7, slow-link. " +
+			"Around its beginning, fault 2 (full-disk on n2) had just ended.": {
+			{Scope: results.OfAll, From: 15, Length: 1000, Strike: new(6), Unseen: 2000, Others: []int{1}}},
 		"Down for 9.00 s after n1 was restarted (fault 3 of 7). When it began, n1 was still down.": {
 			{Scope: results.OfAll, From: 20, Length: 9000, Strike: new(2), Heal: true, Already: []string{"n1"}}},
 		"Down 3 times, for 11.0 s in all, and still down when the load ended. " +
@@ -86,7 +89,7 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 	s := overlapping(part, one, early)
 	s.Findings.Exits = []results.Exit{{Member: "n2", At: 9.9}}
 	if got, want := summary.Sentences(s), "Down twice, for 11.9 s in all. The longest (9.00 s) began at 10.0 s, after the leader (n1) was "+
-		"killed (fault 3 of 7). Around its beginning, n2 exited, and fault 1 (lossy) was in force. If breaks of less than half a second do not count, the longest lasted 12.0 s from 7.0 s on, after fault 1 of 7, lossy. For c1 it was down "+
+		"killed (fault 3 of 7). Around its beginning, n2 exited, and fault 1 (lossy) was in force. If breaks of less than half a second do not count, the longest time without service lasted 12.0 s from 7.0 s on, after fault 1 of 7, lossy. For c1 it was down "+
 		"for 12.0 s in one outage, from 7.0 s on. The process of n2 exited at 9.9 s."; got != want {
 		t.Errorf("\n got %s\nwant %s", got, want)
 	}

@@ -125,7 +125,7 @@ const slowReturn = 3000
 func lastBack(s results.Summary, load []results.Downtime) (last results.Downtime, late bool) {
 	for _, d := range s.Findings.Outages {
 		alone := !slices.ContainsFunc(load, func(w results.Downtime) bool {
-			return w.Scope == results.OfAll && w.From < d.To() && d.To() < w.To()+goneFor/1e3
+			return w.Scope == results.OfAll && w.From < d.To() && d.To() < w.To()+map[bool]float64{false: goneFor / 1e3, true: 1.5}[crowded(d)]
 		})
 		if alone && d.Scope == results.OfMember && !d.Possibly && d.After > last.After {
 			last = d

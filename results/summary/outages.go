@@ -250,7 +250,7 @@ func others(s results.Summary, load []results.Downtime) string {
 	} else if first.Scope == results.OfAll && first.Kind != readsAndWrites {
 		for i, gap := range []*results.Gap{s.Outages.Reads, s.Outages.Writes} {
 			kind := []string{"reads", "writes"}[i]
-			named := slices.ContainsFunc(load, func(d results.Downtime) bool { return d.Scope == results.OfAll && d.Kind == kind })
+			named := slices.ContainsFunc(load, func(d results.Downtime) bool { return d.Kind == kind })
 			if gap != nil && gap.Length < min(goneFor, first.Length/2) && kind != s.Findings.Rare && !named {
 				return kindOf(s, kind) + " had no outage"
 			}

@@ -48,7 +48,7 @@ func RecoveryWords(s results.Summary, i int) string {
 	again, shared := "", false
 	if at >= 0 {
 		d := s.Findings.Outages[at]
-		if to := unbroken(s.Findings.Outages, d); to > d.To() {
+		if to := unbroken(s, d); to > d.To() {
 			again = fmt.Sprintf("; down again within half a second, until %.2f s", to)
 		}
 		shared = crowded(d)

@@ -7,7 +7,6 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/check"
-	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -226,9 +225,10 @@ func withinSLO(s results.Summary) (say []string) {
 func exited(all []results.Exit) []string {
 	var members []string
 	for _, e := range all {
-		members = append(members, e.Member)
+		if !slices.Contains(members, e.Member) {
+			members = append(members, e.Member)
+		}
 	}
-	slices.SortFunc(members, link.CompareHosts)
 	switch len(all) {
 	case 0:
 		return nil
@@ -236,7 +236,7 @@ func exited(all []results.Exit) []string {
 		return []string{fmt.Sprintf("The process of %s exited at %.1f s.", members[0], all[0].At)}
 	}
 	return []string{fmt.Sprintf("Processes exited %s (%s), first at %.1f s.",
-		often(len(all)), list(slices.Compact(members), ""), all[0].At)}
+		often(len(all)), list(members, ""), all[0].At)}
 }
 
 // lockWait returns a sentence on waits for locks, which gaps exclude.

@@ -207,7 +207,7 @@ func TestSentences(t *testing.T) {
 		"Down for 1.80 s after the leader (n1) was killed; through n1 it was down when the load ended, 2.00 s after its fault had ended.": down(
 			all(10, 1800), results.Downtime{Scope: results.OfMember, Of: "n1", From: 10, Length: 20000, Kept: true, After: 2000, Lasted: true}),
 		quiet + " The process of n2 exited at 11.0 s.": func(s *results.Summary) { s.Findings.Exits = []results.Exit{{Member: "n2", At: 11}} },
-		quiet + " Processes exited 3 times (n1 and n2), first at 11.0 s.": func(s *results.Summary) {
+		quiet + " Processes exited 3 times (n2 and n1), first at 11.0 s.": func(s *results.Summary) {
 			s.Findings.Exits = []results.Exit{{Member: "n2", At: 11}, {Member: "n1", At: 12}, {Member: "n2", At: 13}}
 		},
 		quiet + " 3 of 52 writes without a fencing token took effect after the client had lost its lock.": func(s *results.Summary) {
