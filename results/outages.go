@@ -96,7 +96,7 @@ type Absence struct {
 	Kept   float64 `json:"kept_away_ms"`
 	// After is how long the outage went on after the last fault had stopped keeping the member away; 0 where none had.
 	After float64 `json:"after_fault_ms,omitempty"`
-	// Unasked is for how long, at its end, nobody asked the member; 0 below a second.
+	// Unasked is the longest time in it in which nobody asked the member; 0 below a second.
 	Unasked float64 `json:"unasked_ms,omitempty"`
 	// Unseen is for how long before and after it nobody asked the member, and only its status showed that it ran.
 	Unseen float64 `json:"unseen_ms,omitempty"`

@@ -1,7 +1,9 @@
 package outage
 
 import (
+	"cmp"
 	"iter"
+	"slices"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -235,14 +237,29 @@ func (q questions) narrowed(s Stretch, failed []failure, down [][2]time.Duration
 	if up > last && up < s.To && len(q.due.between(up, min(up+unasked, s.To))) == 0 {
 		s.To, s.Open, s.Unseen = up, false, s.Unseen+s.To-up
 	}
-	asked := s.To
-	if next := q.due.between(up, s.To); len(next) > 0 {
-		asked = instant(next[0])
-	}
-	if asked-up >= unasked {
-		s.Unasked = asked - up
-	}
+	s.Unasked = q.longestUnasked(s, failed, down)
 	return s
+}
+
+// longestUnasked returns the longest time after the member had failed in which nothing showed that it was down: no
+// operation was due or waiting, and it answered for its status. It returns 0 below a second.
+func (q questions) longestUnasked(s Stretch, failed []failure, down [][2]time.Duration) (longest time.Duration) {
+	seen := slices.Clone(down)
+	for _, f := range failed {
+		seen = append(seen, [2]time.Duration{f.due, f.end})
+	}
+	for _, m := range q.due.between(s.Failed, s.To) {
+		seen = append(seen, [2]time.Duration{instant(m), instant(m)})
+	}
+	slices.SortFunc(seen, func(a, b [2]time.Duration) int { return cmp.Compare(a[0], b[0]) })
+	until := s.Failed
+	for _, at := range append(seen, [2]time.Duration{s.To, s.To}) {
+		longest, until = max(longest, min(at[0], s.To)-until), max(until, at[1])
+	}
+	if longest < unasked {
+		return 0
+	}
+	return longest
 }
 
 // unasked is how long nobody asks a member until its status is all that is known of it.

@@ -51,8 +51,8 @@ type Stretch struct {
 	// Idle is for how long of an outage of the load, or a possible one, no operation became due. Only pauses count that last
 	// a second, and as long as five operations take to become due.
 	Idle time.Duration
-	// Unasked is for how long a member that had its status back was asked nothing, before the operation that ended the
-	// stretch; 0 below a second.
+	// Unasked is the longest time in it in which a member had its status back, and no operation was due or waiting; 0
+	// below a second.
 	Unasked time.Duration
 	// Unseen is how much longer the outage may have been. Of the load, it is such a pause just before it. Of a member, it is
 	// the time in which nobody asked it, and its status counted as an answer.

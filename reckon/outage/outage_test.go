@@ -499,3 +499,22 @@ func TestBegan(t *testing.T) {
 		}
 	}
 }
+
+// A member fails until 11 s, is not asked until 14 s, and fails again until 15 s: one outage, with a doubt in its middle.
+func TestUnaskedInTheMiddle(t *testing.T) {
+	const s = time.Second
+	load := NewLoad(Config{})
+	for due := time.Duration(0); due < 30*s; due += 10 * time.Millisecond {
+		o := history.Op{Client: "c1", Via: "n1", Outcome: history.OK, Due: due, Return: due + time.Millisecond}
+		if due >= 10*s && due < 15*s {
+			o.Outcome = history.Failed
+		}
+		if due < 11*s || due >= 14*s {
+			load.Add(&o)
+		}
+	}
+	got := load.Parts(Window{Fault: 10 * s, End: 30 * s}).Members[0].Outages
+	if len(got) != 1 || got[0].Unasked.Round(s/10) != 3*s {
+		t.Errorf("%+v, want one outage with 3 s in which nobody asked", got)
+	}
+}

@@ -48,8 +48,10 @@ func MembersDown(s results.Summary) (all []results.MemberDown) {
 			Member: m.Name, Length: during(load, sure...), Possibly: during(load, most...), Reads: m.NoReads,
 			Lasted: ends(sure), PossiblyLasted: ends(most) && !ends(sure),
 		}
-		for _, a := range m.Absences {
-			d.Possibly += a.Unseen
+		for i, a := range m.Absences {
+			if d.Possibly += a.Unseen; i < len(m.Outages) { // which come first
+				d.Unasked += unasked(a, 1e3*(m.Outages[i][1]-m.Outages[i][0]))
+			}
 		}
 		d.Possibly = stats.Round(min(d.Possibly, load.Length)-d.Length, 3)
 		if reads, writes := m.Reads.DownAtEnd(s.LoadEnd), m.Writes.DownAtEnd(s.LoadEnd); !d.Lasted && reads != writes {
@@ -184,10 +186,15 @@ func absent(d *results.Downtime, a results.Absence) {
 	if d.Kept = a.Kept > d.Length/2; d.Kept {
 		d.After = a.After
 	}
-	d.KeptFor, d.Unasked, d.Unseen, d.Unable = a.Kept, a.Unasked, a.Unseen, a.Unable
-	if a.Kept > 0 && a.After < a.Unasked { // it cannot have served while a fault kept it away
-		d.Unasked = map[bool]float64{true: a.After}[a.After >= 1000]
+	d.KeptFor, d.Unasked, d.Unseen, d.Unable = a.Kept, unasked(a, d.Length), a.Unseen, a.Unable
+}
+
+// unasked returns a.Unasked, but for no more of the absence's length than the member ran and had a majority.
+func unasked(a results.Absence, length float64) float64 {
+	if ms := stats.Round(min(a.Unasked, length-a.Unable), 3); ms >= 1000 {
+		return ms
 	}
+	return 0
 }
 
 // contains reports whether the operations that the outage is of have those of the part among them.

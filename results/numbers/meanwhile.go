@@ -166,7 +166,8 @@ func alreadyDown(s results.Summary, d results.Downtime) (members []string) {
 	for _, m := range s.Outages.Members {
 		i := slices.IndexFunc(m.Outages, then) // outages come first among the absences
 		reads := d.Kind != "reads" || m.Reads != nil && slices.ContainsFunc(m.Reads.Outages, then)
-		if reads && i >= 0 && i < len(m.Absences) && m.Absences[i].Failed < since {
+		if reads && i >= 0 && i < len(m.Absences) && m.Absences[i].Failed < since &&
+			(m.Absences[i].Unasked == 0 || slices.ContainsFunc(m.Unable, then)) {
 			members = append(members, m.Name)
 		}
 	}

@@ -23,6 +23,9 @@ func (c *recount) circumstances(f results.Findings) {
 		sure, maybe, lasted := c.memberDown(m.Name)
 		c.about("the time in which "+m.Name+" was down", said.Length, sure)
 		c.about("how much longer "+m.Name+" may have been down", said.Possibly, maybe)
+		if idle := c.pauses(c.start, c.end, c.servedTo(m.Name)); said.Unasked > millis(idle)+0.1 {
+			c.wrong = append(c.wrong, fmt.Sprintf("%s was not asked for %v at most, not %v ms", m.Name, idle, said.Unasked))
+		}
 		if c.s.Outages.LocalReads {
 			c.about("the time in which "+m.Name+" answered no reads", said.Reads, c.noReads(m.Name, down[m.Name]))
 		}

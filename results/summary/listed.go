@@ -56,7 +56,7 @@ func When(s results.Summary, d results.Downtime) string {
 		say += "; not running or without a majority for " + amount.Length(d.Unable) + " of that"
 	}
 	if d.Unasked > 0 {
-		say += "; at the end nobody asked it for " + amount.Length(d.Unasked)
+		say += "; nobody asked it for " + amount.Length(d.Unasked) + " of that"
 	}
 	return say
 }
@@ -67,17 +67,15 @@ func Faults(s results.Summary, d results.Downtime) string {
 	switch {
 	case d.Strike == nil || d.Typed != nil || d.Defragmenting != "" || len(s.Strikes) == 1:
 		return ""
-	case !crowded(d) && d.Heal:
+	case !crowded(d) && d.Heal && *s.Strikes[*d.Strike].Healed < d.From+justThen/2:
 		return fmt.Sprintf("after the end of fault %d", *d.Strike+1)
+	case d.Heal:
 	case !crowded(d) && d.Late > 0:
 		return fmt.Sprintf("during fault %d", *d.Strike+1)
 	case !crowded(d):
 		return fmt.Sprintf("after fault %d", *d.Strike+1)
 	}
-	all := slices.Clone(d.Others)
-	if !d.Heal {
-		all = append(all, *d.Strike)
-	}
+	all := append(slices.Clone(d.Others), *d.Strike)
 	if all = slices.DeleteFunc(all, func(i int) bool { return over(s.Strikes[i], d) }); len(all) == 0 {
 		return lacking(d)
 	}

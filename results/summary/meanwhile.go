@@ -31,7 +31,7 @@ func circumstances(s results.Summary, d results.Downtime) (say []string) {
 			ended = append(ended, i)
 		} else if *k.Acted <= began {
 			before = append(before, i)
-		} else {
+		} else if *k.Acted < d.To()-justThen/2 { // a later one has hardly prolonged it
 			during = append(during, i)
 		}
 	}

@@ -96,16 +96,16 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 
 	s = overlapping(one)
 	s.Findings.Members = []results.MemberDown{
-		{Member: "n2", Length: 21000, Lasted: true}, {Member: "n1", Length: 12000, Possibly: 3000}, {Member: "n3", Possibly: 900},
+		{Member: "n2", Length: 21000, Lasted: true}, {Member: "n1", Length: 12000, Possibly: 3000, Unasked: 2000}, {Member: "n3", Possibly: 900},
 	}
-	const each = " for 21.0 s, n1 for 12.0 s (possibly 15.0 s) and n3 for possibly 900 ms; "
+	const each = " for 21.0 s, n1 for 12.0 s (nobody asked it for 2.00 s of that; possibly 15.0 s) and n3 for possibly 900 ms; "
 	if got, want := summary.Sentences(s), killed+lossy+" In all, n2 was down"+each+"n2 was still down when the load ended."; got != want {
 		t.Errorf("\n got %s\nwant %s", got, want)
 	}
 	s.Findings.Members[1].Lacked, s.Findings.Unfelt = "reads", [][2]float64{{2, 2.5}, {22, 23}}
 	s.Unavailability.Down, s.Findings.Members[2].PossiblyLasted = 9000, true
 	if got, want := summary.Sentences(s), killed+lossy+" For another 1.50 s (the longest part from 22.0 s on) there was no leader "+
-		"or no majority, which makes 10.5 s without service. In all, n2 was down"+each+"n2 was still down, n1 still answered no reads, and n3 was possibly still down when the load ended."; got != want {
+		"or no majority, which makes 10.5 s together. In all, n2 was down"+each+"n2 was still down, n1 still answered no reads, and n3 was possibly still down when the load ended."; got != want {
 		t.Errorf("\n got %s\nwant %s", got, want)
 	}
 	s.Outages.LocalReads, s.Findings.Members[0].Lasted, s.Findings.Members[1].Lacked, s.Findings.Unfelt = true, false, "", nil
@@ -122,8 +122,9 @@ func TestFaultsOfAListedOutage(t *testing.T) {
 		"":                         {},
 		"after fault 3":            {Strike: new(2)},
 		"during fault 3":           {Strike: new(2), Late: 2000},
-		"after the end of fault 3": {Strike: new(2), Heal: true},
-		"overlaps fault 5":         {Strike: new(2), Heal: true, Others: []int{4}},
+		"after the end of fault 3": {From: 20, Strike: new(2), Heal: true},
+		"overlaps fault 3":         {From: 19, Strike: new(2), Heal: true},
+		"overlaps faults 3 and 5":  {Strike: new(2), Heal: true, Others: []int{4}},
 		"overlaps faults 2 and 3":  {Strike: new(2), Others: []int{1}},
 		"overlaps faults 1, 3 to 5 and 7; no majority for 2.00 s": {Strike: new(2), Others: []int{0, 3, 4, 6}, NoMajority: 2000},
 	} {
@@ -150,7 +151,7 @@ func TestWhenAMemberWasKeptAway(t *testing.T) {
 func TestRecoveryAmongOtherFaults(t *testing.T) {
 	first := results.Downtime{Scope: results.OfAll, From: 10, Length: 2000, Strike: new(2), Others: []int{0}}
 	next := results.Downtime{Scope: results.OfAll, From: 12.1, Length: 1900, Strike: new(3)}
-	s := overlapping(first, next)
+	s := overlapping(first, next, results.Downtime{Scope: results.OfAll, From: 29, Length: 1000, Strike: new(5)})
 	s.Findings.Unfelt, s.Unavailability.Usual = [][2]float64{{15.2, 17}}, new(500.0)
 	back := func(kind results.RecoveryKind, from, to, took float64) results.Recovery {
 		return results.Recovery{Kind: kind, Gap: &[2]float64{from, to}, Took: &took}
@@ -158,10 +159,11 @@ func TestRecoveryAmongOtherFaults(t *testing.T) {
 	s.Unavailability.Recoveries = []results.Recovery{
 		0: back(results.RecoveredNoOutage, 7, 7.1, 100), 2: back(results.RecoveredInFault, 10, 12, 2000),
 		3: back(results.RecoveredInFault, 12.1, 14, 2000), 5: back(results.NotRecovered, 29, 30, 3000),
-		6: back(results.RecoveredNoOutage, 15, 15.4, 400),
+		1: back(results.RecoveredInFault, 29, 30, 1000), 6: back(results.RecoveredNoOutage, 15, 15.4, 400),
 	}
 	for i, want := range map[int]string{
 		0: "not measured alone; it shares the outage from 10.00 s on with other faults",
+		1: "not measured; it had ended before the outage from 29.00 s on",
 		2: "2.00 s, to the end of the outage from 10.00 to 12.00 s, shared with other faults; down again within half a second, until 14.00 s",
 		3: "2.00 s",
 		5: "3.00 s at first, and down again from 29.00 s until the load ended",

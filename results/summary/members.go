@@ -43,14 +43,8 @@ func allMembers(s results.Summary) string {
 		if i >= mostMembers {
 			continue
 		}
-		say, most := amount.Length(m.Length), amount.Length(m.Length+m.Possibly)
-		if m.Length == 0 {
-			say = "possibly " + most
-		} else if m.Possibly >= goneFor {
-			say += " (possibly " + most + ")"
-		}
 		if m.Length+m.Possibly > 0 {
-			each, verb = append(each, m.Member+verb+" for "+say), ""
+			each, verb = append(each, m.Member+verb+" for "+between(m)), ""
 		}
 		if m.Reads > 0 {
 			reads = append(reads, m.Member+map[bool]string{true: " answered no reads"}[reads == nil]+" for "+amount.Length(m.Reads))
@@ -72,6 +66,25 @@ func allMembers(s results.Summary) string {
 		say += "; " + clauses(lacked) + " when the load ended"
 	}
 	return say
+}
+
+// between says how long the member was down, and how much less or more that may have been.
+func between(m results.MemberDown) string {
+	most := amount.Length(m.Length + m.Possibly)
+	var may []string
+	if m.Unasked > 0 {
+		may = append(may, "nobody asked it for "+amount.Length(m.Unasked)+" of that")
+	}
+	if m.Possibly >= goneFor {
+		may = append(may, "possibly "+most)
+	}
+	switch {
+	case m.Length == 0:
+		return "possibly " + most
+	case len(may) > 0:
+		return amount.Length(m.Length) + " (" + strings.Join(may, "; ") + ")"
+	}
+	return amount.Length(m.Length)
 }
 
 // keptAway names the member that faults kept away for the longest, where nothing else says whom they hit.

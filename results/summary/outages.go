@@ -24,21 +24,8 @@ func outages(s results.Summary) string {
 	if len(load) == 0 {
 		head[0], more = noOutage(s), []string{unfelt(s)}
 	} else {
-		head, more = longest(s, alike(load, load[0])), []string{unfelt(s), possibly(s, load)}
-		named := func(d results.Downtime) bool {
-			part := d.Scope != results.OfAll || d.Kind != "" && !s.Outages.LocalReads
-			slight := part && crowded(load[0]) && d.Length < min(slightFor, load[0].Length/2)
-			return same(d, load[0]) || d.Possibly && !load[0].Possibly || peers(d, load[0]) || slight
-		}
-		part := load[0]
-		if rest := slices.DeleteFunc(slices.Clone(load), named); len(rest) > 0 {
-			more = append(more, besides(s, alike(rest, widest(rest)), load[0]))
-			if part.Scope == results.OfAll {
-				part = widest(rest)
-			}
-		}
-		more = append(more, eachClient(s, load, part))
-		more = append(more, others(s, load))
+		head = longest(s, alike(load, load[0]))
+		more = slices.Concat([]string{unfelt(s), possibly(s, load)}, otherParts(s, load), []string{others(s, load)})
 	}
 	more = append(more, short(s))
 	if s.Findings.Rare != "" {
@@ -60,6 +47,31 @@ func outages(s results.Summary) string {
 	return say
 }
 
+// otherParts returns clauses on the outages of other operations than those that the answer begins with: the widest, and
+// the longest if that is longer than the first.
+func otherParts(s results.Summary, load []results.Downtime) (say []string) {
+	first := load[0]
+	rest := slices.DeleteFunc(slices.Clone(load), func(d results.Downtime) bool {
+		part := d.Scope != results.OfAll || d.Kind != "" && !s.Outages.LocalReads
+		slight := part && crowded(first) && d.Length < min(slightFor, first.Length/2)
+		return same(d, first) || d.Possibly && !first.Possibly || peers(d, first) || slight
+	})
+	named := []results.Downtime{first}
+	if len(rest) > 0 {
+		wide, worst := widest(rest), slices.MaxFunc(rest, func(a, b results.Downtime) int { return cmp.Compare(a.Length, b.Length) })
+		if named = append(named, wide); !same(worst, wide) && worst.Length > first.Length {
+			named = append(named, worst)
+		}
+	}
+	for _, d := range named[1:] {
+		say = append(say, besides(s, alike(rest, d), first))
+	}
+	if i := slices.IndexFunc(named, func(d results.Downtime) bool { return d.Scope != results.OfAll }); i >= 0 {
+		say = append(say, eachClient(s, load, named[i]))
+	}
+	return say
+}
+
 // slightFor is below how many milliseconds the outage of a part is only listed, beside a longer one among
 // overlapping faults.
 const slightFor = 2000
@@ -76,7 +88,7 @@ func unfelt(s results.Summary) string {
 	}
 	when := fmt.Sprintf("%s (%sfrom %.1f s on)", amount.Length(ms), map[bool]string{true: "the longest part "}[len(all) > 1], first[0])
 	if down := s.Unavailability.Down; down > 0 {
-		return "for another " + when + " there was no leader or no majority, which makes " + amount.Length(down+ms) + " without service"
+		return "for another " + when + " there was no leader or no majority, which makes " + amount.Length(down+ms) + " together"
 	}
 	return "for " + when + " there was no leader or no majority"
 }

@@ -51,7 +51,9 @@ func RecoveryWords(s results.Summary, i int) string {
 		if to := unbroken(s, d); to > d.To() {
 			again = fmt.Sprintf("; down again within half a second, until %.2f s", to)
 		}
-		shared = crowded(d)
+		if shared = crowded(d); d.Strike != nil && *d.Strike != i && over(s.Strikes[i], d) {
+			return fmt.Sprintf("not measured; it had ended before the outage from %.2f s on", d.From)
+		}
 	}
 	switch {
 	case shared && back.Kind != results.NotRecovered: // so this fault need not be what began it, nor its end what helped

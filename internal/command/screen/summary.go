@@ -110,21 +110,26 @@ const errorsShown = 5
 // outagesShown is how many outages and exits are printed; summary.json has more.
 const outagesShown = 5
 
-// gravest returns the first outages, and beyond them the first of all clients, the longest of each member, and those that
-// had not ended; the possible ones last.
+// longOutage is from how many milliseconds on more of a member's outages are printed than its longest.
+const longOutage = 3000
+
+// gravest returns the first outages, and beyond them the first of all clients, the long ones of each member, and those
+// that had not ended; the possible ones last.
 func gravest(all []results.Downtime) []results.Downtime {
 	var some, possible []results.Downtime
 	seen := map[string]int{}
 	for i, d := range all {
-		if d.Scope == results.OfMember || d.Scope == results.OfAll {
-			seen[d.Of]++
+		seen[d.Of]++
+		n, shown := seen[d.Of], i < outagesShown || d.Lasted
+		switch d.Scope {
+		case results.OfAll:
+			shown = shown || n <= 2*outagesShown
+		case results.OfMember:
+			shown = shown || n == 1 || n <= outagesShown && d.Length >= longOutage
 		}
-		switch {
-		case i >= outagesShown && !d.Lasted && !(d.Scope == results.OfMember && seen[d.Of] == 1) &&
-			!(d.Scope == results.OfAll && seen[""] <= 2*outagesShown):
-		case d.Possibly:
+		if shown && d.Possibly {
 			possible = append(possible, d)
-		default:
+		} else if shown {
 			some = append(some, d)
 		}
 	}
