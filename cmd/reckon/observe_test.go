@@ -224,7 +224,8 @@ func (s *staging) busy() (rest func()) {
 	go func() {
 		defer close(done)
 		clock.Every(ctx, 20*time.Millisecond, func() {
-			ctx, cancel := context.WithTimeout(ctx, time.Second)
+			// A write that is given up may still take effect, after the key has been deleted.
+			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
 			defer cancel()
 			_, _ = s.owner.Put(ctx, key, "k8s\x00") // the cluster may be away
 		})
