@@ -7,6 +7,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/sim/node"
 )
 
 // processes hands out logical process ids: one whose operation ended Unknown is never used again,
@@ -82,19 +83,20 @@ func (w *World) Settled(bound time.Duration) bool {
 // Phase records that the run enters the phase.
 func (w *World) Phase(name string) { w.Event(history.NewPhase(name)) }
 
-// Agreed reports whether all members are at one revision.
+// Agreed reports whether all members are at one revision, with one hash. The revision alone does not show that they have
+// applied the same: a lease without keys comes and goes without one.
 func (w *World) Agreed() bool {
-	var at int64
-	for _, n := range w.Nodes {
+	var first node.Status
+	for i, n := range w.Nodes {
 		m := Member(n)
 		if m == nil {
 			return false
 		}
-		r := m.Status().Revision
-		if at == 0 {
-			at = r
+		st := m.Status()
+		if i == 0 {
+			first = st
 		}
-		if r != at {
+		if st.Revision != first.Revision || st.Hash != first.Hash {
 			return false
 		}
 	}
