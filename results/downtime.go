@@ -33,8 +33,7 @@ type Downtime struct {
 	// Others are the other faults that were in force at some time of the outage, and may have caused or prolonged it, by
 	// their places in Summary.Strikes.
 	Others []int `json:"strikes_meanwhile,omitempty"`
-	// Amid: other faults were in force as it began, and Strike took neither the leader nor the majority then. So the answer
-	// names them all alike.
+	// Amid: other faults overlap it, and Strike does not stand out among them. So the answer names them all alike.
 	Amid bool `json:"amid_faults,omitempty"`
 	// Already are the members that had failed before that fault, and were still down when the outage began. Absent for
 	// the outage of a member.
@@ -53,6 +52,8 @@ type Downtime struct {
 	Idle float64 `json:"idle_ms,omitempty"`
 	// Answered is the share of all operations that was acknowledged in time all the same; absent below a fifth.
 	Answered float64 `json:"answered_ratio,omitempty"`
+	// Through is as in Outage.
+	Through string `json:"through,omitempty"`
 	// Unasked is as in Absence: the member may have served that much sooner.
 	Unasked float64 `json:"unasked_ms,omitempty"`
 	// Unseen is how much longer it may have been: nobody asked the member, or no operation became due just before.

@@ -77,7 +77,7 @@ type MemberDown struct {
 	Possibly float64 `json:"possibly_ms,omitempty"`
 	// Unasked is for how much of Length nobody asked it, so that it may have been able to serve.
 	Unasked float64 `json:"unasked_ms,omitempty"`
-	// Reads is how long it answered no reads, where members answer those alone and Length is of writes.
+	// Reads is for how long of its outages it answered no reads, where members answer those alone and Length is of writes.
 	Reads float64 `json:"reads_ms,omitempty"`
 }
 

@@ -80,9 +80,6 @@ type Part struct {
 
 	// Unable is when a member did not run or had no majority; each from, to.
 	Unable [][2]float64 `json:"unable_s,omitempty"`
-	// NoReads is for how long of its outages, and those of its reads, a member answered no read, where members answer
-	// reads alone. Clients send a read to another member if one does not answer, so Reads need not show that.
-	NoReads float64 `json:"no_reads_ms,omitempty"`
 
 	Reads  *Gap            `json:"reads"`  // null where none was offered
 	Writes *Gap            `json:"writes"` // likewise
@@ -100,7 +97,8 @@ type Absence struct {
 	Unasked float64 `json:"unasked_ms,omitempty"`
 	// Unseen is for how long before and after it nobody asked the member, and only its status showed that it ran.
 	Unseen float64 `json:"unseen_ms,omitempty"`
-	// NoReads is for how long of it the member answered no read; see Part.
+	// NoReads is for how long of it the member answered no read, where members answer reads alone. Clients send a read
+	// to another member if one does not answer, so Part.Reads need not show that.
 	NoReads float64 `json:"no_reads_ms,omitempty"`
 	// Unable is for how long of it the member did not run or had no majority, also where processes had exited.
 	Unable float64 `json:"unable_ms,omitempty"`

@@ -95,6 +95,9 @@ type Outage struct {
 	Answered float64 `json:"answered_ratio"`
 	Strike   *int    `json:"strike"` // to which it belongs, from 0; null where none had acted
 	Heal     bool    `json:"heal"`   // it belongs to the heal of that strike
+	// Through is the member to which four in five of the operations due in it were sent, or more; of the writes, where
+	// members answer reads alone.
+	Through string `json:"through,omitempty"`
 }
 
 // Total returns the gap of all clients together.

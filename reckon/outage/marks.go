@@ -45,14 +45,15 @@ type failure struct {
 	lost     bool // it never was
 }
 
-func (i *instants) add(o *history.Op) {
+// add adds an operation; if patient, it is no failure to be acknowledged late.
+func (i *instants) add(o *history.Op, patient bool) {
 	at := o.Due + o.Waited // for others: only then is it the store's turn
 	i.due = append(i.due, due(at))
 	lost := !answered(o)
 	if !lost {
 		i.acknowledged = append(i.acknowledged, returned(o.Return)) // they are recorded in order
 	}
-	if lost || o.Return-at >= settled {
+	if lost || o.Return-at >= settled && !patient {
 		i.failures = append(i.failures, failure{at, o.Return, lost})
 	}
 }

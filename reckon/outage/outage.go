@@ -151,10 +151,11 @@ func (l *Load) Add(o *history.Op) {
 		kind = history.Read
 	}
 	if o.Stage == history.Load {
-		of(l.clients, o.Client).of[kind].add(o)
+		of(l.clients, o.Client).of[kind].add(o, false)
 	}
 	if o.Via != "" {
-		of(l.members, o.Via).of[kind].add(o)
+		// An operation under a lock takes several requests, and only the last need have gone to this member.
+		of(l.members, o.Via).of[kind].add(o, o.Lock != "")
 	} else if !answered(o) {
 		l.unnamed.failures = append(l.unnamed.failures, failure{o.Due + o.Waited, o.Return, true})
 	}

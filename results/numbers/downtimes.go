@@ -45,11 +45,12 @@ func MembersDown(s results.Summary) (all []results.MemberDown) {
 		sure := united(s.LoadEnd, m.Outages, lasting(united(s.LoadEnd, m.Unable, noLeader(s))))
 		most := united(s.LoadEnd, sure, m.Possible)
 		d := results.MemberDown{
-			Member: m.Name, Length: during(load, sure...), Possibly: during(load, most...), Reads: m.NoReads,
+			Member: m.Name, Length: during(load, sure...), Possibly: during(load, most...),
 			Lasted: ends(sure), PossiblyLasted: ends(most) && !ends(sure),
 		}
 		for i, a := range m.Absences {
 			if d.Possibly += a.Unseen; i < len(m.Outages) { // which come first
+				d.Reads += a.NoReads
 				d.Unasked += unasked(a, 1e3*(m.Outages[i][1]-m.Outages[i][0]))
 			}
 		}
@@ -57,7 +58,7 @@ func MembersDown(s results.Summary) (all []results.MemberDown) {
 		if reads, writes := m.Reads.DownAtEnd(s.LoadEnd), m.Writes.DownAtEnd(s.LoadEnd); !d.Lasted && reads != writes {
 			d.Lacked = map[bool]string{true: "reads", false: "writes"}[reads]
 		}
-		if d.Length+d.Possibly+d.Reads > 0 || d.Lacked != "" {
+		if d.Length+d.Possibly > 0 || d.Lacked != "" {
 			all = append(all, d)
 		}
 	}

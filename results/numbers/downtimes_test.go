@@ -183,16 +183,17 @@ func TestAmidFaults(t *testing.T) {
 		other float64 // when it acted
 		amid  bool
 	}{
-		"it took the leader":                     {results.Strike{TookLeader: true}, 5, false},
-		"it took the majority":                   {results.Strike{TookMajority: true}, 5, false},
-		"a member exited under it":               {results.Strike{TookMajority: true, Felled: new(7.1)}, 5, false},
-		"that was much later":                    {results.Strike{TookMajority: true, Felled: new(9.0)}, 5, true},
-		"it slowed the leader's disk":            {results.Strike{HarmedLeader: true}, 5, false},
-		"it harmed a follower":                   {results.Strike{}, 5, true},
-		"another came a moment after it":         {results.Strike{HarmedLeader: true}, 7.3, true},
-		"it took the leader just after another":  {results.Strike{TookLeader: true, Did: killed}, 6.9, true},
-		"it took the leader just before another": {results.Strike{TookLeader: true, Did: killed}, 7.1, false},
-		"another came long after it":             {results.Strike{HarmedLeader: true}, 9, false},
+		"it took the leader":                           {results.Strike{TookLeader: true}, 5, false},
+		"it took the majority":                         {results.Strike{TookMajority: true}, 5, false},
+		"a member exited under it":                     {results.Strike{TookMajority: true, Felled: new(7.1)}, 5, false},
+		"that was much later":                          {results.Strike{TookMajority: true, Felled: new(9.0)}, 5, true},
+		"it slowed the leader's disk":                  {results.Strike{HarmedLeader: true}, 5, false},
+		"it harmed a follower, and another came later": {results.Strike{}, 9, true},
+		"it harmed a follower":                         {results.Strike{}, 5, true},
+		"another came a moment after it":               {results.Strike{HarmedLeader: true}, 7.3, true},
+		"it took the leader just after another":        {results.Strike{TookLeader: true, Did: killed}, 6.9, true},
+		"it took the leader just before another":       {results.Strike{TookLeader: true, Did: killed}, 7.1, false},
+		"another came long after it":                   {results.Strike{HarmedLeader: true}, 9, false},
 	} {
 		c.own.Acted, c.own.Struck = new(7.0), new(7.0)
 		s := results.Summary{Strikes: []results.Strike{c.own, {Acted: &c.other, Struck: &c.other}}}
@@ -252,7 +253,7 @@ func TestOutageOfARestart(t *testing.T) {
 	if k := s.Strikes[0]; k.Restarted != "n1" || !k.TookLeader {
 		t.Errorf("it ended the leader's process: %+v", k)
 	}
-	want := results.Downtime{Scope: results.OfAll, From: 10, Length: 1500, Strike: new(0), Restarted: "n1"}
+	want := results.Downtime{Scope: results.OfAll, From: 10, Length: 1500, Strike: new(0), Restarted: "n1", Through: "n1"}
 	if got := Downtimes(s); len(got) != 1 || !reflect.DeepEqual(got[0], want) {
 		t.Errorf("%+v, want %+v", got, want)
 	}

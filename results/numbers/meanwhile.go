@@ -58,8 +58,6 @@ func amid(s results.Summary, d results.Downtime) bool {
 		return false
 	case d.Late > 0 || *k.Acted > began+telling:
 		return true
-	case !slices.ContainsFunc(d.Others, func(i int) bool { return *s.Strikes[i].Acted <= began+telling }):
-		return false
 	case 2*stopped > len(s.Outages.Members) && stopped > 1 && *k.Acted <= began+underWay: // which is enough
 		return false
 	case s.Outages.LocalReads: // where no leader matters
@@ -140,7 +138,10 @@ func paused(s results.Summary, p part, d *results.Downtime) {
 		}
 	}
 	for _, o := range s.Unavailability.Outages {
-		if p.scope == results.OfAll && o.At[0] == d.From && math.Abs(o.At[1]-d.To()) < 1e-6 && o.Answered >= someAnswered {
+		if p.scope != results.OfAll || o.At[0] != d.From || math.Abs(o.At[1]-d.To()) > 1e-6 {
+			continue
+		}
+		if d.Through = o.Through; o.Answered >= someAnswered {
 			d.Answered = o.Answered
 		}
 	}

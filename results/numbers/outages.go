@@ -93,7 +93,7 @@ func (r *Reading) outages(s *shares, service outage.Parts) results.Outages {
 		m.Kept = Millis(r.force.away.within(m.Name, r.at(m.At[0]), r.at(m.At[1])))
 		m.Unable = r.seconds(r.force.out[m.Name])
 		if at := slices.IndexFunc(service.Members, func(p outage.Part) bool { return p.Name == m.Name }); at >= 0 {
-			m.Absences, m.NoReads = r.absences(service.Members[at])
+			m.Absences = r.absences(service.Members[at])
 		}
 	}
 	out.NoMajority = r.seconds(r.force.away[anybody])
@@ -114,8 +114,8 @@ func (r *Reading) seconds(spans []Span) (all [][2]float64) {
 	return all
 }
 
-// absences returns the outages of a member beside what faults did to it, and its results.Part.NoReads.
-func (r *Reading) absences(member outage.Part) (all []results.Absence, noReads float64) {
+// absences returns the outages of a member beside what faults did to it.
+func (r *Reading) absences(member outage.Part) (all []results.Absence) {
 	name, unread := member.Name, r.unread(member)
 	for _, o := range slices.Concat(member.Outages, member.Possible) {
 		all = append(all, results.Absence{
@@ -124,13 +124,7 @@ func (r *Reading) absences(member outage.Part) (all []results.Absence, noReads f
 			Unable: Millis(r.force.out.within(name, o.From, o.To)), NoReads: Millis(unread.within(name, o.From, o.To)),
 		})
 	}
-	both := slices.Concat(member.Outages, member.Reads.Outages)
-	slices.SortFunc(both, func(a, b outage.Stretch) int { return cmp.Compare(a.From, b.From) })
-	var total, end time.Duration
-	for _, o := range both {
-		total, end = total+unread.within(name, max(end, o.From), o.To), max(end, o.To)
-	}
-	return all, Millis(total)
+	return all
 }
 
 // unread returns the times of half a second or more in which the member answered no read, where members answer reads

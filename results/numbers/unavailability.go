@@ -1,6 +1,7 @@
 package numbers
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -156,6 +157,9 @@ func (r *Reading) unavailability(parts outage.Parts) results.Unavailability {
 		}
 		u.Outages = append(u.Outages, out)
 	}
+	for i, member := range r.sentTo(all.Outages) {
+		u.Outages[i].Through = member
+	}
 	u.Answered = r.answered(all.Outages)
 	for i, f := range r.felt(parts, faults) {
 		if f.there {
@@ -164,6 +168,35 @@ func (r *Reading) unavailability(parts outage.Parts) results.Unavailability {
 		}
 	}
 	return u
+}
+
+// sentTo returns results.Outage.Through for each of the outages, which are in order of time.
+func (r *Reading) sentTo(outages []outage.Stretch) []string {
+	if len(outages) == 0 {
+		return nil
+	}
+	sent, due := make([]map[string]int, len(outages)), make([]int, len(outages))
+	for i, o := range r.H.Rows() {
+		at, _ := slices.BinarySearchFunc(outages, o.Due, func(s outage.Stretch, t time.Duration) int { return cmp.Compare(s.To-1, t) })
+		if o.Stage != history.Load || at == len(outages) || o.Due < outages[at].From || r.Info.LocalReads && o.Kind == history.Read {
+			continue
+		}
+		if sent[at] == nil {
+			sent[at] = map[string]int{}
+		}
+		_, via := r.H.Hosts(i)
+		sent[at][via]++
+		due[at]++
+	}
+	through := make([]string, len(outages))
+	for i := range sent {
+		for member, n := range sent[i] {
+			if 5*n >= 4*due[i] {
+				through[i] = member
+			}
+		}
+	}
+	return through
 }
 
 // faults is Faults on the record's own time axis. A heal after the load caused nothing in it.
@@ -243,9 +276,7 @@ func (r *Reading) felt(parts outage.Parts, faults []outage.Fault) []felt {
 		}
 	}
 	for i := len(faults) - 1; i >= 0; i-- {
-		if all[i].Outage {
-			continue
-		}
+		own := all[i].Outage
 		if !all[i].there {
 			if longest[i].Length() == 0 && i+1 < len(faults) {
 				longest[i] = longest[i+1] // they acted at almost the same time
@@ -253,7 +284,8 @@ func (r *Reading) felt(parts outage.Parts, faults []outage.Fault) []felt {
 			all[i] = felt{Stretch: longest[i], took: longest[i].Length(), there: longest[i].Length() > 0}
 		}
 		for _, o := range parts.All.Outages {
-			if o.From < faults[i].Acted && faults[i].Acted < o.To {
+			longer := !own || !all[i].Open && o.From != all[i].From && o.To-faults[i].Acted > all[i].took
+			if o.From < faults[i].Acted && faults[i].Acted < o.To && longer {
 				all[i] = felt{Stretch: o, took: o.To - faults[i].Acted, there: true}
 			}
 		}

@@ -158,8 +158,7 @@ func (c *recount) failing(d results.Downtime) float64 {
 	first := d.To()
 	for i := range c.h.Ops {
 		o := &c.h.Ops[i]
-		vain := !replied(o) || o.Return-turn(o) >= 500*time.Millisecond
-		if at := c.seconds(turn(o)); vain && o.Via == d.Of && !o.Serializable && at >= d.From-1e-6 {
+		if at := c.seconds(turn(o)); inVain(o) && o.Via == d.Of && !o.Serializable && at >= d.From-1e-6 {
 			first = min(first, at+0.5, c.seconds(o.Return))
 		}
 	}

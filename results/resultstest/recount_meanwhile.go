@@ -62,6 +62,9 @@ func (c *recount) circumstances(f results.Findings) {
 		if idle := c.pauses(from, to, its); d.Idle > millis(idle)+0.1 || d.Unseen > millis(c.pauses(before, from, its))+0.1 {
 			c.wrong = append(c.wrong, fmt.Sprintf("operations became due in the pauses of the outage from %v s on", d.From))
 		}
+		if d.Through != "" {
+			c.sentTo(d.Through, from, to)
+		}
 		for _, m := range d.Already {
 			was := slices.ContainsFunc(down[m], func(a away) bool { return a.from < from && from < a.to })
 			c.same(fmt.Sprintf("%s is down already at %v s", m, d.From), true, was)
@@ -70,6 +73,19 @@ func (c *recount) circumstances(f results.Findings) {
 			c.total(f, d)
 		}
 	}
+}
+
+// sentTo wants four in five of the operations that were due in the time to have gone to the member, give or take one.
+func (c *recount) sentTo(member string, from, to time.Duration) {
+	n, all := 1, 0
+	for _, o := range c.load {
+		if from <= o.Due && o.Due < to && (o.Kind == history.Write || !c.info.LocalReads) {
+			if all++; o.Via == member {
+				n++
+			}
+		}
+	}
+	c.same(fmt.Sprintf("nearly all from %v s on were sent to %s", c.seconds(from), member), true, 5*n >= 4*all)
 }
 
 // short wants a gap that is no outage at that time, and counts its operations.
@@ -161,14 +177,13 @@ func (c *recount) certain(wanted func(*history.Op) bool) []away {
 	return slices.DeleteFunc(all, func(a away) bool { return !a.outage })
 }
 
-// noReads returns for how many milliseconds the member was down, or its reads were, half a second or more between two
+// noReads returns for how many milliseconds the member was down, half a second or more between two
 // answers to reads.
 func (c *recount) noReads(member string, down []away) (ms float64) {
 	read := func(o *history.Op) bool { return o.Via == member && o.Kind == history.Read }
 	if asked, _ := c.felt(read); len(asked) == 0 {
 		return 0
 	}
-	down = slices.Concat(down, c.certain(read))
 	answers := []time.Duration{0}
 	for i := range c.h.Ops {
 		if o := &c.h.Ops[i]; read(o) && o.Outcome == history.OK && (o.Stage == history.Load || o.Stage == history.Probing) {

@@ -113,12 +113,17 @@ func (m *questioned) between(from, to, floor time.Duration) (all []away) {
 	return all
 }
 
+// inVain reports whether the operation shows that its member failed.
+func inVain(o *history.Op) bool {
+	return !replied(o) || o.Return-turn(o) >= 500*time.Millisecond && o.Lock == ""
+}
+
 // fails judges the time between two answers; false where nothing was asked in it.
 func (m *questioned) fails(a *away, due []*history.Op, floor time.Duration) bool {
 	failed, sick := 0, false
 	first, last, back := a.to, a.from, a.from
 	for _, o := range due {
-		if !replied(o) || o.Return-turn(o) >= 500*time.Millisecond {
+		if inVain(o) {
 			failed++
 			first, last = min(first, turn(o)), max(last, o.Return)
 		}

@@ -37,7 +37,7 @@ func (c *recount) recovered(k *struck) (a away, took time.Duration, outage bool)
 			a, took, outage = b, this, now
 		}
 	}
-	if !outage && before.to > 0 {
+	if before.to > 0 && (!outage || !a.open && before.to-k.acted > took) {
 		return before, before.to - k.acted, true
 	}
 	if !outage && !(a.open && 3*a.length() >= floor) { // an outage may have begun as the load ended

@@ -157,7 +157,7 @@ func chained(s results.Summary, all []results.Downtime) []string {
 	if span(first) < all[0].Length+goneFor/2 {
 		return nil
 	}
-	say := "If breaks of less than half a second do not count, the longest time without service lasted " + amount.Length(span(first)) + from(first)
+	say := "If breaks of less than half a second do not count, the longest lasted " + amount.Length(span(first)) + from(first)
 	if after, _ := onset(s, first); after != "" && first.Strike != nil && first.From != all[0].From {
 		say += ", " + after
 	}

@@ -68,6 +68,9 @@ func circumstances(s results.Summary, d results.Downtime) (say []string) {
 	if none := lacking(d); none != "" {
 		then = append(then, "there was "+none)
 	}
+	if d.Through != "" && crowded(d) {
+		then = append(then, "clients sent nearly all "+map[bool]string{false: "operations", true: "writes"}[s.Outages.LocalReads]+" to "+d.Through)
+	}
 	if len(then) > 0 {
 		say = append(say, "During it, "+clauses(then))
 	}

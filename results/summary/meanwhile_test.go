@@ -67,6 +67,7 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 		"Down for 1.00 s (no operation became due in the 2.00 s before) after fault 7 of 7, slow-link. " +
 			"Around its beginning, fault 2 (full-disk on n2) had just ended.": {
 			{Scope: results.OfAll, From: 15, Length: 1000, Strike: new(6), Unseen: 2000, Others: []int{1}}},
+		killed + lossy + " During it, clients sent nearly all operations to n3.": {with(outage{Others: []int{0}, Through: "n3"})},
 		"Down for 9.00 s after n1 was restarted (fault 3 of 7). When it began, n1 was still down.": {
 			{Scope: results.OfAll, From: 20, Length: 9000, Strike: new(2), Heal: true, Already: []string{"n1"}}},
 		"Down 3 times, for 11.0 s in all, and still down when the load ended. " +
@@ -89,7 +90,7 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 	s := overlapping(part, one, early)
 	s.Findings.Exits = []results.Exit{{Member: "n2", At: 9.9}}
 	if got, want := summary.Sentences(s), "Down twice, for 11.9 s in all. The longest (9.00 s) began at 10.0 s, after the leader (n1) was "+
-		"killed (fault 3 of 7). Around its beginning, n2 exited, and fault 1 (lossy) was in force. If breaks of less than half a second do not count, the longest time without service lasted 12.0 s from 7.0 s on, after fault 1 of 7, lossy. For c1 it was down "+
+		"killed (fault 3 of 7). Around its beginning, n2 exited, and fault 1 (lossy) was in force. If breaks of less than half a second do not count, the longest lasted 12.0 s from 7.0 s on, after fault 1 of 7, lossy. For c1 it was down "+
 		"for 12.0 s in one outage, from 7.0 s on. The process of n2 exited at 9.9 s."; got != want {
 		t.Errorf("\n got %s\nwant %s", got, want)
 	}
@@ -159,11 +160,12 @@ func TestRecoveryAmongOtherFaults(t *testing.T) {
 	s.Unavailability.Recoveries = []results.Recovery{
 		0: back(results.RecoveredNoOutage, 7, 7.1, 100), 2: back(results.RecoveredInFault, 10, 12, 2000),
 		3: back(results.RecoveredInFault, 12.1, 14, 2000), 5: back(results.NotRecovered, 29, 30, 3000),
-		1: back(results.RecoveredInFault, 29, 30, 1000), 6: back(results.RecoveredNoOutage, 15, 15.4, 400),
+		4: back(results.RecoveredNoOutage, 13, 13.05, 50), 1: back(results.RecoveredInFault, 29, 30, 1000), 6: back(results.RecoveredNoOutage, 15, 15.4, 400),
 	}
 	for i, want := range map[int]string{
 		0: "not measured alone; it shares the outage from 10.00 s on with other faults",
 		1: "not measured; it had ended before the outage from 29.00 s on",
+		4: "no outage until the next fault, 1.00 s later; the longest gap was 50.0 ms",
 		2: "2.00 s, to the end of the outage from 10.00 to 12.00 s, shared with other faults; down again within half a second, until 14.00 s",
 		3: "2.00 s",
 		5: "3.00 s at first, and down again from 29.00 s until the load ended",

@@ -21,25 +21,7 @@ func RecoveryWords(s results.Summary, i int) string {
 		end = "marked as over"
 	}
 	if back.Kind == results.RecoveredNoOutage {
-		say, longest := "no outage", 1e3*(back.Gap[1]-back.Gap[0])
-		if longest >= goneFor || back.Gap[1] >= s.LoadEnd && 3*longest >= *u.Usual || unclear(s) { // as the answer has it
-			say = "no clear outage"
-		}
-		own := slices.ContainsFunc(s.Findings.Outages, func(d results.Downtime) bool {
-			return d.Scope != results.OfMember && !d.Possibly && d.Strike != nil && *d.Strike == i
-		})
-		if away := s.Findings.Away(); own || away != nil && (away.Scope != results.OfAll || s.Findings.Gap != nil) { // of a part
-			say += " of all operations together"
-		}
-		for _, at := range s.Findings.Unfelt {
-			if acted := *s.Strikes[i].Acted; at[0] < acted+2*justThen && acted < at[1] {
-				return fmt.Sprintf("not measured; there was no leader or no majority from %.2f to %.2f s", at[0], at[1])
-			}
-		}
-		if from, overlaps := overlapped(s, i); overlaps && !own && longest < goneFor {
-			return fmt.Sprintf("not measured alone; it shares the outage from %.2f s on with other faults", from)
-		}
-		return say + "; the longest gap was " + amount.Length(longest)
+		return unharmed(s, i)
 	}
 	say := amount.Length(*back.Took)
 	at := slices.IndexFunc(s.Findings.Outages, func(d results.Downtime) bool {
@@ -63,6 +45,9 @@ func RecoveryWords(s results.Summary, i int) string {
 		return fmt.Sprintf("%s at first, and down again from %.2f s until the load ended", say, back.Gap[0])
 	case back.Kind == results.NotRecovered:
 		say = "more than " + say + ", as the load ended before"
+		if shared {
+			return say + "; shared with other faults"
+		}
 	case back.Kind == results.RecoveredAfterHeal && back.AfterHeal != nil:
 		say += ", " + amount.Length(*back.AfterHeal) + " after it was " + end
 	case back.Kind == results.RecoveredFromHeal:
@@ -82,10 +67,45 @@ func RecoveryWords(s results.Summary, i int) string {
 	return say + again
 }
 
-// overlapped returns when the first outage of all clients began that overlaps the i-th strike and belongs to another.
+// unharmed says what is known of the i-th strike, after which all clients together had no outage until the next.
+func unharmed(s results.Summary, i int) string {
+	u, k := s.Unavailability, s.Strikes[i]
+	for _, at := range s.Findings.Unfelt {
+		if at[0] < *k.Acted+2*justThen && *k.Acted < at[1] {
+			return fmt.Sprintf("not measured; there was no leader or no majority from %.2f to %.2f s", at[0], at[1])
+		}
+	}
+	if from, overlaps := overlapped(s, i); overlaps {
+		return fmt.Sprintf("not measured alone; it shares the outage from %.2f s on with other faults", from)
+	}
+	gap := u.Recoveries[i].Gap
+	say, longest := "no outage", 1e3*(gap[1]-gap[0])
+	if longest >= goneFor || gap[1] >= s.LoadEnd && 3*longest >= *u.Usual || unclear(s) { // as the answer has it
+		say = "no clear outage"
+	}
+	own := slices.ContainsFunc(s.Findings.Outages, func(d results.Downtime) bool {
+		return d.Scope != results.OfMember && !d.Possibly && d.Strike != nil && *d.Strike == i
+	})
+	if away := s.Findings.Away(); own || away != nil && (away.Scope != results.OfAll || s.Findings.Gap != nil) { // of a part
+		say += " of all operations together"
+	}
+	next := math.Inf(1)
+	for _, j := range Acted(s) {
+		if at := *s.Strikes[j].Acted; at > *k.Acted {
+			next = min(next, at)
+		}
+	}
+	if k.Healed != nil && next < *k.Healed {
+		say += " until the next fault, " + amount.Length(1e3*(next-*k.Acted)) + " later"
+	}
+	return say + "; the longest gap was " + amount.Length(longest)
+}
+
+// overlapped returns when the first outage of all clients began that overlaps the i-th strike and others.
 func overlapped(s results.Summary, i int) (from float64, so bool) {
 	for _, d := range s.Findings.Outages {
-		if d.Scope == results.OfAll && !d.Possibly && slices.Contains(d.Others, i) && (!so || d.From < from) {
+		its := slices.Contains(d.Others, i) && !over(s.Strikes[i], d) || crowded(d) && *d.Strike == i
+		if d.Scope == results.OfAll && !d.Possibly && its && (!so || d.From < from) {
 			from, so = d.From, true
 		}
 	}

@@ -91,9 +91,10 @@ func TestInstantsAreConclusive(t *testing.T) {
 		words         string
 		seed, clients int
 	}{
-		"a leader loses its power as soon as it is elected":  {"etcd wan lease random", 1403, 2},
-		"a fault finds no leader, just before a sample does": {"etcd simple mixed random", 1601, 2},
-		"a member answers at the instant when it resumes":    {"etcd wan watch random", 1418, 1},
+		"a leader loses its power as soon as it is elected":   {"etcd wan lease random", 1403, 2},
+		"a fault finds no leader, just before a sample does":  {"etcd simple mixed random", 1601, 2},
+		"a lease without keys expires as hashes are compared": {"etcd simple lease random", 5920, 1},
+		"a member answers at the instant when it resumes":     {"etcd wan watch random", 1418, 1},
 	} {
 		_, _, s := simulated(t, c.words, c.seed, "duration=24s", fmt.Sprint("number-clients=", c.clients))
 		if s.Verdict != results.StatusValid {
@@ -135,6 +136,7 @@ func TestWrongCircumstancesAreFound(t *testing.T) {
 		"a pause of the load": func(f *results.Findings) { f.Outages[0].Idle = 1000 },
 		"no leader between":   func(f *results.Findings) { f.Unfelt = append(f.Unfelt, [2]float64{1, 2}) },
 		"no reads at the end": func(f *results.Findings) { f.Members[2].Lacked = "reads" },
+		"sent to one member":  func(f *results.Findings) { f.Outages[0].Through = "n1" },
 		"down at the end":     func(f *results.Findings) { f.Members[2].Lasted = true },
 		"already down":        func(f *results.Findings) { f.Outages[0].Already = []string{"n1"} },
 		"no majority":         func(f *results.Findings) { f.Outages[0].NoMajority += 100 },
