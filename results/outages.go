@@ -95,7 +95,7 @@ type Absence struct {
 	After float64 `json:"after_fault_ms,omitempty"`
 	// Unasked is the longest time in it in which nobody asked the member; 0 below a second.
 	Unasked float64 `json:"unasked_ms,omitempty"`
-	// Unseen is for how long before and after it nobody asked the member, and only its status showed that it ran.
+	// Unseen is for how long before and after it only its status, or an answer of the other kind, showed that the member ran.
 	Unseen float64 `json:"unseen_ms,omitempty"`
 	// NoReads is for how long of it the member answered no read, where members answer reads alone. Clients send a read
 	// to another member if one does not answer, so Part.Reads need not show that.

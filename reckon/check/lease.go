@@ -251,6 +251,8 @@ func (l *leases) judge() Result {
 				return *r
 			}
 			d, gone := l.gone[put.Key]
+			overdue := l.last - max(x.renewed.Return, x.acked) - x.ttl
+			remains := !gone && !x.session && l.next(put) > l.account.last && overdue > 0
 			switch {
 			case x.revoked != nil:
 				if r := l.revocation(x, put, d, gone); r != nil {
@@ -261,6 +263,8 @@ func (l *leases) judge() Result {
 					ended++
 				case x.revoked.Outcome == history.OK && x.revoked.Lapsed == 0:
 					revoked++
+				case remains:
+					remain = append(remain, overdue)
 				default: // the revocation was not answered, or may have found the lease gone
 					either++
 				}
@@ -272,10 +276,8 @@ func (l *leases) judge() Result {
 			case gone:
 				outlived = append(outlived, d.at-max(x.renewed.Return, x.acked)-x.ttl)
 				ended++
-			case !x.session && l.next(put) > l.account.last:
-				if late := l.last - max(x.renewed.Return, x.acked) - x.ttl; late > 0 {
-					remain = append(remain, late)
-				}
+			case remains:
+				remain = append(remain, overdue)
 			}
 			if o := l.outlived(x, put); !x.session && o != nil {
 				return *violation(fmt.Sprintf("lease %x was renewed last for %v, and by revision %d its key %s was still there %s later, when %s was called",

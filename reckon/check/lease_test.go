@@ -233,9 +233,13 @@ func TestKeysThatRemain(t *testing.T) {
 	for i, o := range []history.Op{
 		{Verb: history.Grant, Lease: 9, TTL: 4, Call: 61 * time.Second},
 		{Key: "late", Value: "late", Lease: 9, Revision: last, Store: last, Call: 62 * time.Second},
+		{Verb: history.Revoke, Lease: 9, Call: 63 * time.Second}, // which is not answered, and never takes effect
 		{Verb: history.Grant, Lease: 10, TTL: 4, Store: last, Call: 71 * time.Second},
 	} {
 		o.Client, o.Process, o.Kind, o.Outcome, o.Return = "c2", 9000+i, history.Write, history.OK, o.Call
+		if o.Verb == history.Revoke {
+			o.Outcome = history.Unknown
+		}
 		h.Ops = append(h.Ops, o)
 	}
 	if r := Lease(h, time.Second); r.Verdict != Valid || r.Leases.Remain != 1 || r.Leases.Outlived != 6000 {

@@ -211,7 +211,7 @@ func (q questions) unreachable(s Stretch) (all [][2]time.Duration) {
 // before the first failure, to its next one after the last. Where nobody asks it for a second before or after, its
 // status is its answer; an operation that failed and names no member may have asked it.
 func (q questions) narrowed(s Stretch, failed []failure, down [][2]time.Duration) Stretch {
-	first, last := s.To, s.From
+	whole, first, last := s, s.To, s.From
 	s.Failed = s.To
 	for _, f := range failed {
 		first, last, s.Failed = min(first, f.due), max(last, f.end), min(s.Failed, f.end, f.due+settled)
@@ -228,14 +228,19 @@ func (q questions) narrowed(s Stretch, failed []failure, down [][2]time.Duration
 			first = maybe[0].due
 		}
 		if first-s.From > unasked {
-			s.From, s.Unseen = first, first-s.From
+			s.From = first
 		}
 	}
 	if after := q.others.between(up, s.To); len(after) > 0 {
 		s.To, s.Open = instant(after[0]), false
 	}
 	if up > last && up < s.To && len(q.due.between(up, min(up+unasked, s.To))) == 0 {
-		s.To, s.Open, s.Unseen = up, false, s.Unseen+s.To-up
+		s.To, s.Open = up, false
+	}
+	for _, cut := range []time.Duration{s.From - whole.From, whole.To - s.To} {
+		if cut >= unasked {
+			s.Unseen += cut
+		}
 	}
 	s.Unasked = q.longestUnasked(s, failed, down)
 	return s

@@ -55,7 +55,7 @@ type Stretch struct {
 	// below a second.
 	Unasked time.Duration
 	// Unseen is how much longer the outage may have been. Of the load, it is such a pause just before it. Of a member, it is
-	// the time in which nobody asked it, and its status counted as an answer.
+	// the times of a second or more around it in which only its status, or an answer of the other kind, showed that it ran.
 	Unseen time.Duration
 	// Due and Acked count operations that became due, and acknowledgements, until the last new height.
 	Due, Acked int

@@ -167,7 +167,7 @@ func explain(s results.Summary, p part, d *results.Downtime) {
 		if i := slices.IndexFunc(p.Part.Absences, func(a results.Absence) bool { return a.From == d.From }); i >= 0 {
 			a := p.Part.Absences[i]
 			absent(d, a)
-			if s.Outages.LocalReads && p.Part.Reads != nil && a.NoReads < results.AsGood*d.Length {
+			if s.Outages.LocalReads && p.Part.Reads != nil && a.NoReads < max(results.AsGood*d.Length, d.Length-1000) {
 				d.Kind = "writes"
 			}
 			known.Strikes, began = until(s.Strikes, d.Of, a.Failed, d.To()), a.Failed

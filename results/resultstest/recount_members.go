@@ -139,6 +139,7 @@ func (m *questioned) fails(a *away, due []*history.Op, floor time.Duration) bool
 		}
 		return len(due) > 0
 	}
+	whole := *a
 	for _, at := range m.others {
 		if at < first {
 			a.from = max(a.from, at)
@@ -152,7 +153,6 @@ func (m *questioned) fails(a *away, due []*history.Op, floor time.Duration) bool
 			first = min(first, at)
 		}
 	}
-	whole := a.length()
 	if a.from < first-time.Second {
 		a.from = first
 	}
@@ -160,7 +160,12 @@ func (m *questioned) fails(a *away, due []*history.Op, floor time.Duration) bool
 	if back > last && back < a.to && !asked {
 		a.to, a.open = back, false
 	}
-	a.unseen = whole - a.length()
+	if early := a.from - whole.from; early >= time.Second {
+		a.unseen = early
+	}
+	if late := whole.to - a.to; late >= time.Second {
+		a.unseen += late
+	}
 	sick = slices.ContainsFunc(m.sick, func(s away) bool { return s.from < a.to && s.to > a.from })
 	if a.length() >= floor {
 		a.outage = failed >= 3 && a.length() >= m.ten || sick

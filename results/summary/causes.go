@@ -17,7 +17,7 @@ func cause(s results.Summary, d results.Downtime) string {
 		return from(d) + " (it began " + say + ")"
 	} else if say == "" {
 		return from(d)
-	} else if dated {
+	} else if dated || crowded(d) {
 		return from(d) + ", " + say
 	}
 	return " " + say

@@ -41,15 +41,14 @@ func circumstances(s results.Summary, d results.Downtime) (say []string) {
 	}
 	var first, then, exited []string
 	for _, e := range s.Findings.Exits {
-		if crowded(d) && math.Abs(e.At-d.From) <= justThen && !slices.Contains(exited, e.Member) {
+		if crowded(d) && math.Abs(e.At-d.From) <= justThen && !slices.Contains(exited, e.Member) && !slices.Contains(d.Already, e.Member) {
 			exited = append(exited, e.Member)
 		}
 	}
 	if slices.SortFunc(exited, link.CompareHosts); len(exited) > 0 {
 		first = append(first, list(exited, "")+" exited")
 	}
-	down := slices.DeleteFunc(slices.Clone(d.Already), func(m string) bool { return slices.Contains(exited, m) })
-	if len(down) > 0 && len(Acted(s)) > 1 {
+	if down := d.Already; len(down) > 0 && several(s) {
 		first = append(first, list(down, "")+be(len(down))+map[bool]string{false: "already", true: "still"}[d.Heal]+" down")
 	}
 	if len(before) > 0 {
@@ -68,7 +67,7 @@ func circumstances(s results.Summary, d results.Downtime) (say []string) {
 	if none := lacking(d); none != "" {
 		then = append(then, "there was "+none)
 	}
-	if d.Through != "" && crowded(d) {
+	if d.Through != "" && crowded(d) && 2*max(d.NoMajority, d.NoLeader) < d.Length {
 		then = append(then, "clients sent nearly all "+map[bool]string{false: "operations", true: "writes"}[s.Outages.LocalReads]+" to "+d.Through)
 	}
 	if len(then) > 0 {

@@ -1,6 +1,7 @@
 package summary_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/reckon-bench/reckon/results"
@@ -27,7 +28,7 @@ func overlapping(outages ...results.Downtime) results.Summary {
 
 // TestSentencesOnOverlappingFaults has a plain expectation for each sentence on what else was wrong.
 func TestSentencesOnOverlappingFaults(t *testing.T) {
-	const killed = "Down for 9.00 s after the leader (n1) was killed (fault 3 of 7)."
+	const killed = "Down for 9.00 s from 10.0 s on, after the leader (n1) was killed (fault 3 of 7)."
 	type outage = results.Downtime
 	with := func(d outage) outage {
 		d.Scope, d.From, d.Length, d.Strike = results.OfAll, 10, 9000, new(2)
@@ -42,7 +43,7 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 
 	for want, given := range map[string][]outage{
 		killed + lossy: {one},
-		killed + " When it began, n2 was already down.": {with(outage{Already: []string{"n2"}})},
+		"Down for 9.00 s after the leader (n1) was killed (fault 3 of 7). When it began, n2 was already down.": {with(outage{Already: []string{"n2"}})},
 		killed + " When it began, n2 and n3 were already down, and faults 1 (lossy) and 2 (full-disk on n2) were in force.": {
 			with(outage{Already: []string{"n2", "n3"}, Others: []int{0, 1}})},
 		killed + " During it, faults 4 (the leader n3 paused) and 5 (n2 partitioned from the leader n3) began, and there was no majority for 7.00 s.": {
@@ -56,7 +57,7 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 			"the leader (n1) was killed (fault 3 of 7). Around its beginning, fault 1 (lossy) was in force.": {
 			{Scope: results.OfAll, From: 9.8, Length: 9000, Strike: new(2), Others: []int{0}}, early},
 		"Writes were down twice, for 9.90 s in all: for 8.90 s after the leader (n1) was killed (fault 3 of 7), and for 1.00 s after " +
-			"fault 1 of 7, lossy; reads were down for 9.00 s.": {
+			"fault 1 of 7, lossy. Reads were down for 9.00 s.": {
 			with(outage{Kind: "reads"}), {Scope: results.OfAll, Kind: "writes", From: 10, Length: 8900, Strike: new(2)},
 			{Scope: results.OfAll, Kind: "writes", From: 7, Length: 1000, Strike: new(0)}},
 		killed + lossy + " During it, there was no majority for 2.00 s and no leader for 8.00 s.": {
@@ -64,7 +65,7 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 		killed + lossy + " It went on for 4.00 s after the last of these faults had ended.": {with(outage{Others: []int{0}, After: 4000})},
 		killed + lossy + " During it, fault 7 (slow-link) began.": { // and nothing of the short one
 			with(outage{Others: []int{0, 6}}), {Scope: results.OfClient, Of: "c1", From: 22, Length: 800, Strike: new(6)}},
-		"Down for 1.00 s (no operation became due in the 2.00 s before) after fault 7 of 7, slow-link. " +
+		"Down for 1.00 s (no operation became due in the 2.00 s before) from 15.0 s on, after fault 7 of 7, slow-link. " +
 			"Around its beginning, fault 2 (full-disk on n2) had just ended.": {
 			{Scope: results.OfAll, From: 15, Length: 1000, Strike: new(6), Unseen: 2000, Others: []int{1}}},
 		killed + lossy + " During it, clients sent nearly all operations to n3.": {with(outage{Others: []int{0}, Through: "n3"})},
@@ -72,6 +73,8 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 			{Scope: results.OfAll, From: 20, Length: 9000, Strike: new(2), Heal: true, Already: []string{"n1"}}},
 		"Down 3 times, for 11.0 s in all, and still down when the load ended. " +
 			"The longest (9.00 s) began at 10.0 s, after the leader (n1) was killed (fault 3 of 7)." + lossy: {one, early, last},
+		killed + lossy + " Reads were also down for 2.80 s from 22.0 s on, and for 12.4 s in all.": { // with one that is too short to name
+			one, reads, {Scope: results.OfAll, Kind: "reads", From: 27, Length: 600, Strike: new(6), Unlisted: 1, UnlistedFor: 9000}},
 		killed + lossy + " Reads were also down for 2.80 s from 22.0 s on, and for 11.8 s in all.": {one, reads},
 		"Down twice, for 10.0 s in all. The longest (9.00 s) began at 10.0 s, after the leader (n1) was killed (fault 3 of 7)." +
 			lossy + " Reads were down for 2.00 s from 6.5 s on, after the leader (n3) was paused (fault 4 of 7), and for 11.0 s in all.": {one, longer, early},
@@ -103,6 +106,12 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 	if got, want := summary.Sentences(s), killed+lossy+" In all, n2 was down"+each+"n2 was still down when the load ended."; got != want {
 		t.Errorf("\n got %s\nwant %s", got, want)
 	}
+	s.Findings.LockWait = 4000
+	if got, want := summary.Sentences(s), killed+lossy+" Operations under locks show too little of single members to say how long each was "+
+		"down. Clients waited"; !strings.HasPrefix(got, want) {
+		t.Errorf("\n got %s\nwant %s", got, want)
+	}
+	s.Findings.LockWait = 0
 	s.Findings.Members[1].Lacked, s.Findings.Unfelt = "reads", [][2]float64{{2, 2.5}, {22, 23}}
 	s.Unavailability.Down, s.Findings.Members[2].PossiblyLasted = 9000, true
 	if got, want := summary.Sentences(s), killed+lossy+" For another 1.50 s (the longest part from 22.0 s on) there was no leader "+

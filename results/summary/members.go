@@ -12,21 +12,24 @@ import (
 
 // members returns clauses on the outages of single members, beside those of the load.
 func members(s results.Summary, load []results.Downtime) []string {
-	if slices.ContainsFunc(s.Findings.Outages, crowded) {
+	if several(s) {
 		return []string{allMembers(s), lateReturn(s, load)}
 	}
-	if through, late := throughMember(s, load), lateReturn(s, load); through+late != "" {
-		return []string{through, late}
-	}
-	return []string{keptAway(s, load)}
+	return []string{throughMember(s, load), lateReturn(s, load)}
 }
+
+// several reports whether more than one fault acted.
+func several(s results.Summary) bool { return len(Acted(s)) > 1 }
 
 // mostMembers is how many members a clause names.
 const mostMembers = 5
 
-// allMembers says how long each member was down. Where faults overlap, nobody can tell which outage is worth a word.
+// allMembers says how long each member was down. Under several faults, no one outage would do.
 func allMembers(s results.Summary) string {
 	all := s.Findings.Members
+	if s.Findings.LockWait > 0 && len(all) > 0 {
+		return "operations under locks show too little of single members to say how long each was down"
+	}
 	verb := " was down"
 	if s.Outages.LocalReads {
 		verb = " took no writes"
@@ -87,23 +90,6 @@ func between(m results.MemberDown) string {
 	return amount.Length(m.Length)
 }
 
-// keptAway names the member that faults kept away for the longest, where nothing else says whom they hit.
-func keptAway(s results.Summary, load []results.Downtime) string {
-	if g := s.Findings.Gap; len(load) > 0 || g == nil || g.Strike != nil {
-		return ""
-	}
-	var most []results.Downtime
-	for _, d := range s.Findings.Outages {
-		if all := alike(s.Findings.Outages, d); d.Kept && length(all) > length(most) {
-			most = all
-		}
-	}
-	if length(most) < goneFor {
-		return ""
-	}
-	return lower(whose(s, most[0])) + howLong(most) + unseen(most[0]) + untilEnd(most)
-}
-
 // throughMember names the member that was away for longer than any part of the load, though no fault kept it from
 // serving for most of that.
 func throughMember(s results.Summary, load []results.Downtime) string {
@@ -111,7 +97,7 @@ func throughMember(s results.Summary, load []results.Downtime) string {
 		longer := len(load) == 0 || d.Length >= load[0].Length/results.AsGood+goneFor
 		if d.Scope == results.OfMember && !d.Kept && !d.Possibly && longer {
 			why := cause(s, d)
-			onlyFault := d.Strike != nil && d.Defragmenting == "" && len(Acted(s)) == 1
+			onlyFault := d.Strike != nil && d.Defragmenting == ""
 			if onlyFault || len(load) > 0 && why == cause(s, load[0]) {
 				why = "" // it has been said
 			}
@@ -151,9 +137,9 @@ func lastBack(s results.Summary, load []results.Downtime) (last results.Downtime
 func lateReturn(s results.Summary, load []results.Downtime) string {
 	last, late := lastBack(s, load)
 	switch {
-	case !late || last.Lasted && crowded(last): // allMembers says so
+	case !late || several(s) && (last.Lasted || s.Findings.LockWait > 0): // see allMembers
 		return ""
-	case crowded(last):
+	case several(s):
 		return fmt.Sprintf("only at %.1f s did %s %s again, %s after its last fault had ended", last.To(), last.Of,
 			map[bool]string{false: "serve", true: "take writes"}[last.Kind == "writes"], amount.Length(last.After)) + unasked(last)
 	}

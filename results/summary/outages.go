@@ -34,7 +34,7 @@ func outages(s results.Summary) string {
 	if slow := s.Findings.Slow; slow > 0 {
 		more = append(more, "answers were slow while the fault lasted (median "+amount.Length(slow)+")")
 	}
-	say, apart := strings.Join(head, ". "), len(head) > 1 || slices.ContainsFunc(s.Findings.Outages, crowded)
+	say, apart := strings.Join(head, ". "), len(head) > 1 || several(s)
 	for _, clause := range append(more, members(s, load)...) {
 		switch {
 		case clause == "":
@@ -64,7 +64,7 @@ func otherParts(s results.Summary, load []results.Downtime) (say []string) {
 		}
 	}
 	for _, d := range named[1:] {
-		say = append(say, besides(s, alike(rest, d), first))
+		say = append(say, besides(s, alike(load, d), first))
 	}
 	if i := slices.IndexFunc(named, func(d results.Downtime) bool { return d.Scope != results.OfAll }); i >= 0 {
 		say = append(say, eachClient(s, load, named[i]))

@@ -75,13 +75,6 @@ func TestSentences(t *testing.T) {
 			all(10, 1800), member, results.Downtime{Scope: results.OfMember, Of: "n2", From: 20, Length: 3100, Kept: true}),
 		"Down twice, for 2.70 s in all: for 1.80 s after the leader (n1) was killed, and for 900 ms after n1 was restarted.": down(
 			all(10, 1800), healed),
-		"Never down: the longest gap was 130 ms; through n1 it was down twice, for 10.0 s in all, 9.00 s at the longest.": func(s *results.Summary) {
-			s.Findings.Gap.Strike = nil
-			s.Findings.Outages = []results.Downtime{
-				{Scope: results.OfMember, Of: "n2", From: 1, Length: 9500, Kept: true}, kept,
-				{Scope: results.OfMember, Of: "n1", From: 20, Length: 1000, Kept: true},
-			}
-		},
 		"Down for 5.43 s (no operation became due in the 1.50 s before, nor in 2.00 s of it) after the leader (n1) was killed.": down(
 			results.Downtime{Scope: results.OfAll, From: 10, Length: 5430, Strike: new(0), Idle: 2000, Unseen: 1500}),
 		"Down for 1.80 s after n2 was partitioned from the leader (n1).": func(s *results.Summary) {
