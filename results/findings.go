@@ -75,6 +75,8 @@ type MemberDown struct {
 	Lacked string `json:"lasted_for,omitempty"`
 	// Possibly is how much longer it may have been down, when it was asked too seldom to be sure.
 	Possibly float64 `json:"possibly_ms,omitempty"`
+	// Brief is how much of Length lay in waits of less than a second, while it was able to serve; absent below a second.
+	Brief float64 `json:"brief_ms,omitempty"`
 	// Unasked is for how much of Length nobody asked it, so that it may have been able to serve.
 	Unasked float64 `json:"unasked_ms,omitempty"`
 	// Reads is for how long of its outages it answered no reads, where members answer those alone and Length is of writes.

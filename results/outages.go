@@ -97,6 +97,8 @@ type Absence struct {
 	Unasked float64 `json:"unasked_ms,omitempty"`
 	// Unseen is for how long before and after it only its status, or an answer of the other kind, showed that the member ran.
 	Unseen float64 `json:"unseen_ms,omitempty"`
+	// Widest is its beginning and end with those times.
+	Widest [2]float64 `json:"widest_s"`
 	// NoReads is for how long of it the member answered no read, where members answer reads alone. Clients send a read
 	// to another member if one does not answer, so Part.Reads need not show that.
 	NoReads float64 `json:"no_reads_ms,omitempty"`

@@ -67,7 +67,7 @@ func (l *locks) judge() Result {
 		return unseen("no fenced write took effect")
 	}
 	r := Result{Verdict: Valid, Detail: fmt.Sprintf("%s by holders of the locks alone. "+
-		"Of clients that had lost their lock, the fence refused %s; without a fence, %d of %d took effect too late",
+		"Of clients that had lost their lock, the fence refused %s; of those acknowledged without a fence, %d of %d took effect too late",
 		count(l.fenced, "fenced write"), count(l.refused, "write"), l.late, l.late+l.unfenced)}
 	if l.late > 0 {
 		r.Unfenced = &Unfenced{Writes: l.late + l.unfenced, Late: l.late}

@@ -237,10 +237,11 @@ func (q questions) narrowed(s Stretch, failed []failure, down [][2]time.Duration
 	if up > last && up < s.To && len(q.due.between(up, min(up+unasked, s.To))) == 0 {
 		s.To, s.Open = up, false
 	}
-	for _, cut := range []time.Duration{s.From - whole.From, whole.To - s.To} {
-		if cut >= unasked {
-			s.Unseen += cut
-		}
+	if cut := s.From - whole.From; cut >= unasked {
+		s.Unseen, s.Sooner = cut, cut
+	}
+	if cut := whole.To - s.To; cut >= unasked {
+		s.Unseen += cut
 	}
 	s.Unasked = q.longestUnasked(s, failed, down)
 	return s

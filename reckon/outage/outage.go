@@ -57,6 +57,8 @@ type Stretch struct {
 	// Unseen is how much longer the outage may have been. Of the load, it is such a pause just before it. Of a member, it is
 	// the times of a second or more around it in which only its status, or an answer of the other kind, showed that it ran.
 	Unseen time.Duration
+	// Sooner is the part of a member's Unseen that lies before it.
+	Sooner time.Duration
 	// Due and Acked count operations that became due, and acknowledgements, until the last new height.
 	Due, Acked int
 	// Open: the load ended before service came back, so how long it would have lasted is not known.

@@ -42,19 +42,28 @@ func MembersDown(s results.Summary) (all []results.MemberDown) {
 	load := results.Downtime{Length: 1e3 * s.LoadEnd}
 	ends := func(spans [][2]float64) bool { return len(spans) > 0 && spans[len(spans)-1][1] >= s.LoadEnd }
 	for _, m := range s.Outages.Members {
-		sure := united(s.LoadEnd, m.Outages, lasting(united(s.LoadEnd, m.Unable, noLeader(s))))
+		unable := lasting(united(s.LoadEnd, m.Unable, noLeader(s)))
+		sure := united(s.LoadEnd, m.Outages, unable)
+		long := united(s.LoadEnd, slices.DeleteFunc(slices.Clone(m.Outages), func(at [2]float64) bool { return at[1]-at[0] < 1 }), unable)
 		most := united(s.LoadEnd, sure, m.Possible)
+		lasted := ends(most)
+		for _, a := range m.Absences {
+			most = united(s.LoadEnd, most, [][2]float64{a.Widest})
+		}
 		d := results.MemberDown{
 			Member: m.Name, Length: during(load, sure...), Possibly: during(load, most...),
-			Lasted: ends(sure), PossiblyLasted: ends(most) && !ends(sure),
+			Lasted: ends(sure), PossiblyLasted: lasted && !ends(sure),
 		}
 		for i, a := range m.Absences {
-			if d.Possibly += a.Unseen; i < len(m.Outages) { // which come first
+			if i < len(m.Outages) { // which come first
 				d.Reads += a.NoReads
 				d.Unasked += unasked(a, 1e3*(m.Outages[i][1]-m.Outages[i][0]))
 			}
 		}
-		d.Possibly = stats.Round(min(d.Possibly, load.Length)-d.Length, 3)
+		d.Possibly = stats.Round(d.Possibly-d.Length, 3)
+		if brief := d.Length - during(load, long...); brief >= 1000 {
+			d.Brief = stats.Round(brief, 3)
+		}
 		if reads, writes := m.Reads.DownAtEnd(s.LoadEnd), m.Writes.DownAtEnd(s.LoadEnd); !d.Lasted && reads != writes {
 			d.Lacked = map[bool]string{true: "reads", false: "writes"}[reads]
 		}

@@ -120,7 +120,8 @@ func (r *Reading) absences(member outage.Part) (all []results.Absence) {
 	for _, o := range slices.Concat(member.Outages, member.Possible) {
 		all = append(all, results.Absence{
 			From: r.Since(o.From), Failed: r.Since(o.Failed), Unasked: Millis(o.Unasked), Unseen: Millis(o.Unseen),
-			Kept: Millis(r.force.away.within(name, o.From, o.To)), After: Millis(r.force.freeFor(name, o.From, o.To)),
+			Widest: [2]float64{r.Since(o.From - o.Sooner), r.Since(o.To + o.Unseen - o.Sooner)},
+			Kept:   Millis(r.force.away.within(name, o.From, o.To)), After: Millis(r.force.freeFor(name, o.From, o.To)),
 			Unable: Millis(r.force.out.within(name, o.From, o.To)), NoReads: Millis(unread.within(name, o.From, o.To)),
 		})
 	}

@@ -23,6 +23,8 @@ func (c *recount) circumstances(f results.Findings) {
 		sure, maybe, lasted := c.memberDown(m.Name)
 		c.about("the time in which "+m.Name+" was down", said.Length, sure)
 		c.about("how much longer "+m.Name+" may have been down", said.Possibly, maybe)
+		brief := together(slices.DeleteFunc(slices.Clone(down[m.Name]), func(a away) bool { return a.length() > time.Second }))
+		c.same("the brief waits of "+m.Name+" lie in its short outages", true, said.Brief <= brief+0.1)
 		if idle := c.pauses(c.start, c.end, c.servedTo(m.Name)); said.Unasked > millis(idle)+0.1 {
 			c.wrong = append(c.wrong, fmt.Sprintf("%s was not asked for %v at most, not %v ms", m.Name, idle, said.Unasked))
 		}
@@ -216,16 +218,15 @@ func (c *recount) memberDown(member string) (sure, maybe float64, lasted bool) {
 	all := append(slices.DeleteFunc(own, func(a away) bool { return !a.outage && !a.possibly }), c.unable(c.start, c.end, member)...)
 	edges := []time.Duration{c.start, c.end}
 	for _, a := range all {
-		edges, maybe = append(edges, a.from, a.to), maybe+millis(a.unseen)
+		edges = append(edges, a.from-a.sooner, a.from, a.to, a.to+a.later)
 	}
 	slices.Sort(edges)
 	edges = slices.Compact(edges)
 	for i, to := range edges[1:] {
 		var certain, possible bool
 		for _, a := range all {
-			if a.from <= edges[i] && to <= a.to {
-				certain, possible = certain || a.outage, possible || a.possibly
-			}
+			certain = certain || a.outage && a.from <= edges[i] && to <= a.to
+			possible = possible || a.from-a.sooner <= edges[i] && to <= a.to+a.later
 		}
 		if lasted = certain; certain {
 			sure += millis(to - edges[i])
@@ -233,7 +234,7 @@ func (c *recount) memberDown(member string) (sure, maybe float64, lasted bool) {
 			maybe += millis(to - edges[i])
 		}
 	}
-	return sure, min(maybe, millis(c.end-c.start)-sure), lasted
+	return sure, maybe, lasted
 }
 
 // unfelt returns for how many milliseconds between the outages of all clients there was no leader or no majority.

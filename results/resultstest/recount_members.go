@@ -115,7 +115,7 @@ func (m *questioned) between(from, to, floor time.Duration) (all []away) {
 
 // inVain reports whether the operation shows that its member failed.
 func inVain(o *history.Op) bool {
-	return !replied(o) || o.Return-turn(o) >= 500*time.Millisecond && o.Lock == ""
+	return !replied(o) || o.Return-turn(o) >= 500*time.Millisecond && o.Waited == 0
 }
 
 // fails judges the time between two answers; false where nothing was asked in it.
@@ -161,10 +161,10 @@ func (m *questioned) fails(a *away, due []*history.Op, floor time.Duration) bool
 		a.to, a.open = back, false
 	}
 	if early := a.from - whole.from; early >= time.Second {
-		a.unseen = early
+		a.sooner = early
 	}
 	if late := whole.to - a.to; late >= time.Second {
-		a.unseen += late
+		a.later = late
 	}
 	sick = slices.ContainsFunc(m.sick, func(s away) bool { return s.from < a.to && s.to > a.from })
 	if a.length() >= floor {

@@ -17,7 +17,7 @@ type away struct {
 	from, to         time.Duration
 	open             bool
 	outage, possibly bool
-	unseen           time.Duration // of a member: how much further apart the answers around it were
+	sooner, later    time.Duration // of a member: how much further off the answers around it were
 }
 
 func (a away) length() time.Duration { return a.to - a.from }

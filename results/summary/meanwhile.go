@@ -122,8 +122,8 @@ func faults(s results.Summary, d results.Downtime, strikes []int) string {
 
 func faultWord(n int) string { return map[bool]string{true: "fault ", false: "faults "}[n == 1] }
 
-// briefly says what the strike did: "n2 paused", "full-disk on the leader n3", "lossy". A member that had lost the lead
-// before the outage is not called the leader.
+// briefly says what the strike did: "n2 paused", "full-disk on the leader n3", or what its record says. A member that had lost
+// the lead before the outage is not called the leader.
 func briefly(s results.Summary, d results.Downtime, i int) string {
 	k := s.Strikes[i]
 	leader := leaderAt(&s, k)
@@ -143,10 +143,12 @@ func briefly(s results.Summary, d results.Downtime, i int) string {
 		return hosts(d.Hosts) + " " + string(d.Did)
 	case len(k.Troubled) > 0:
 		return k.Fault + " on " + hosts(k.Troubled)
+	case k.Marked:
+		return k.Fault
 	case k.TookLeader && leader != "":
-		return k.Fault + " on the leader"
+		return cmp.Or(k.Detail, k.Fault) + "; " + leader + " led"
 	}
-	return k.Fault
+	return cmp.Or(k.Detail, k.Fault)
 }
 
 // among names the gravest of strikes that are too many to name.

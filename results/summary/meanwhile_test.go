@@ -21,6 +21,7 @@ func overlapping(outages ...results.Downtime) results.Summary {
 		strike("one-way", 14, nil), strike("slow-link", 15, nil),
 	}
 	s.Strikes[5].TookLeader, s.Strikes[5].Healed = true, new(14.7)
+	s.Strikes[5].Detail = "lost the packets of n3"
 	s.Leaders.List = append(s.Leaders.List, results.Leadership{At: 11.5, Node: "n3", Term: 3})
 	s.Findings.Outages = outages
 	return s
@@ -48,7 +49,7 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 			with(outage{Already: []string{"n2", "n3"}, Others: []int{0, 1}})},
 		killed + " During it, faults 4 (the leader n3 paused) and 5 (n2 partitioned from the leader n3) began, and there was no majority for 7.00 s.": {
 			with(outage{Others: []int{3, 4}, NoMajority: 7000})},
-		killed + " During it, fault 6 (one-way on the leader) began.": {with(outage{Others: []int{5}, NoMajority: 400})},
+		killed + " During it, fault 6 (lost the packets of n3; n3 led) began.": {with(outage{Others: []int{5}, NoMajority: 400})},
 
 		"Down for 3.00 s from 14.6 s on. Around its beginning, 5 faults were in force, among them faults 3 (n1 killed), " +
 			"4 (the leader n3 paused), 5 (n2 partitioned from the leader n3) and 7 (slow-link).": { // which it belongs to
@@ -100,9 +101,9 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 
 	s = overlapping(one)
 	s.Findings.Members = []results.MemberDown{
-		{Member: "n2", Length: 21000, Lasted: true}, {Member: "n1", Length: 12000, Possibly: 3000, Unasked: 2000}, {Member: "n3", Possibly: 900},
+		{Member: "n2", Length: 21000, Lasted: true, Brief: 4000}, {Member: "n1", Length: 12000, Possibly: 3000, Unasked: 2000}, {Member: "n3", Possibly: 900},
 	}
-	const each = " for 21.0 s, n1 for 12.0 s (nobody asked it for 2.00 s of that; possibly 15.0 s) and n3 for possibly 900 ms; "
+	const each = " for 21.0 s (4.00 s of that in waits of less than a second), n1 for 12.0 s (nobody asked it for 2.00 s of that; possibly 15.0 s) and n3 for possibly 900 ms; "
 	if got, want := summary.Sentences(s), killed+lossy+" In all, n2 was down"+each+"n2 was still down when the load ended."; got != want {
 		t.Errorf("\n got %s\nwant %s", got, want)
 	}

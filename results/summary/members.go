@@ -75,6 +75,9 @@ func allMembers(s results.Summary) string {
 func between(m results.MemberDown) string {
 	most := amount.Length(m.Length + m.Possibly)
 	var may []string
+	if m.Brief > 0 {
+		may = append(may, amount.Length(m.Brief)+" of that in waits of less than a second")
+	}
 	if m.Unasked > 0 {
 		may = append(may, "nobody asked it for "+amount.Length(m.Unasked)+" of that")
 	}

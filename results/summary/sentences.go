@@ -156,7 +156,7 @@ func unfenced(u *check.Unfenced) []string {
 	if u == nil {
 		return nil
 	}
-	return []string{fmt.Sprintf("%s of %s writes without a fencing token took effect after the client had lost its lock.",
+	return []string{fmt.Sprintf("%s of %s acknowledged writes without a fencing token took effect after the client had lost its lock.",
 		amount.Count(u.Late), amount.Count(u.Writes))}
 }
 
