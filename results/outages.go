@@ -78,7 +78,7 @@ type Part struct {
 	// Absences are a member's outages, also the possible ones, beside what faults did to it.
 	Absences []Absence `json:"absences,omitempty"`
 
-	// Unable is when a member did not run or had no majority; each from, to.
+	// Unable is when a member did not run, or had no majority or no client; each from, to.
 	Unable [][2]float64 `json:"unable_s,omitempty"`
 
 	Reads  *Gap            `json:"reads"`  // null where none was offered
@@ -102,7 +102,7 @@ type Absence struct {
 	// NoReads is for how long of it the member answered no read, where members answer reads alone. Clients send a read
 	// to another member if one does not answer, so Part.Reads need not show that.
 	NoReads float64 `json:"no_reads_ms,omitempty"`
-	// Unable is for how long of it the member did not run or had no majority, also where processes had exited.
+	// Unable is for how long of it the member did not run, or had no majority or no client, also where processes had exited.
 	Unable float64 `json:"unable_ms,omitempty"`
 }
 

@@ -61,6 +61,9 @@ func MembersDown(s results.Summary) (all []results.MemberDown) {
 			}
 		}
 		d.Possibly = stats.Round(d.Possibly-d.Length, 3)
+		if s.Outages.LocalReads && m.Reads != nil { // nor does it answer any outside its outages, while it is unable to
+			d.Reads = stats.Round(d.Reads+d.Length-during(load, m.Outages...), 3)
+		}
 		if brief := d.Length - during(load, long...); brief >= 1000 {
 			d.Brief = stats.Round(brief, 3)
 		}

@@ -22,7 +22,7 @@ type force struct {
 
 	strikes map[int]*effect
 	away    timeline // when each member was kept from a majority
-	out     timeline // the same, but members that exited do not count as running
+	out     timeline // the same, or from all clients; members that exited do not count as running
 }
 
 // A timeline has, by member, the times in which it lacked something; the last one may end never.
@@ -77,7 +77,8 @@ func (r *Reading) forces() *force {
 		running := f.withExits()
 		for _, m := range f.members {
 			f.away.note(m, f.majority(m), at)
-			f.out.note(m, running.majority(m) || r.Info.LocalReads && running.held[m] == 0, at) // such a store needs none
+			able := running.majority(m) || r.Info.LocalReads && running.held[m] == 0 // such a store needs none
+			f.out.note(m, able && f.reachable(m), at)
 		}
 		f.away.note(anybody, f.anyMajority(), at)
 		for _, k := range f.strikes {
@@ -183,6 +184,13 @@ func (f *force) apply(e history.Event, of *effect) {
 
 // majority reports whether the member runs and exchanges packets with a majority, itself among it.
 func (f *force) majority(member string) bool { return f.reaches(member, f.cut) }
+
+// reachable reports whether some client exchanges packets with the member.
+func (f *force) reachable(member string) bool {
+	return len(f.clients) == 0 || slices.ContainsFunc(f.clients, func(c string) bool {
+		return f.cut[[2]string{c, member}]+f.cut[[2]string{member, c}] == 0
+	})
+}
 
 // anyMajority reports whether some member has a majority without those that exited. For a member's own outage these
 // count as running: an exit is the store's doing.

@@ -29,7 +29,7 @@ func (c *recount) circumstances(f results.Findings) {
 			c.wrong = append(c.wrong, fmt.Sprintf("%s was not asked for %v at most, not %v ms", m.Name, idle, said.Unasked))
 		}
 		if c.s.Outages.LocalReads {
-			c.about("the time in which "+m.Name+" answered no reads", said.Reads, c.noReads(m.Name, down[m.Name]))
+			c.about("the time in which "+m.Name+" answered no reads", said.Reads, c.noReads(m.Name, down[m.Name], sure-together(down[m.Name])))
 		}
 		c.same(m.Name+" is down at the end", said.Lasted, lasted)
 		if said.Lacked != "" {
@@ -180,8 +180,9 @@ func (c *recount) certain(wanted func(*history.Op) bool) []away {
 }
 
 // noReads returns for how many milliseconds the member was down, half a second or more between two
-// answers to reads.
-func (c *recount) noReads(member string, down []away) (ms float64) {
+// answers to reads; and for how many more it was unable to serve.
+func (c *recount) noReads(member string, down []away, unable float64) (ms float64) {
+	ms = unable
 	read := func(o *history.Op) bool { return o.Via == member && o.Kind == history.Read }
 	if asked, _ := c.felt(read); len(asked) == 0 {
 		return 0
@@ -282,11 +283,11 @@ func together(all []away) (ms float64) {
 }
 
 // noMajority returns for how many milliseconds of the time no member ran that exchanged packets with a majority that ran;
-// none of those named, if any is. Where members answer reads alone, each is its own majority.
+// none of those named, if any is, which must also reach a client. Where members answer reads alone, each is its own majority.
 func (c *recount) noMajority(from, to time.Duration, some ...string) (ms float64) {
-	members := c.info.NodesIn(c.h)
+	members, clients := c.info.NodesIn(c.h), c.info.ClientsIn(c.h)
 	if len(some) == 0 {
-		some = members
+		some, clients = members, nil
 	} else if c.info.LocalReads {
 		members = some
 	}
@@ -296,14 +297,14 @@ func (c *recount) noMajority(from, to time.Duration, some ...string) (ms float64
 		if i+1 < len(past) {
 			next = min(to, past[i+1].At)
 		}
-		if part := next - max(from, e.At); part > 0 && !hasMajority(some, members, past[:i+1]) {
+		if part := next - max(from, e.At); part > 0 && !hasMajority(some, members, clients, past[:i+1]) {
 			ms += millis(part)
 		}
 	}
 	return ms
 }
 
-func hasMajority(some, members []string, past []history.Event) bool {
+func hasMajority(some, members, clients []string, past []history.Event) bool {
 	sign := map[history.EventKind]int{history.Held: 1, history.Degraded: 1, history.Released: -1, history.Restored: -1}
 	talk := func(a, b string) bool {
 		broken, exited := 0, map[string]bool{}
@@ -324,6 +325,9 @@ func hasMajority(some, members []string, past []history.Event) bool {
 		return broken <= 0 && !exited[a] && !exited[b]
 	}
 	return slices.ContainsFunc(some, func(a string) bool {
+		if len(clients) > 0 && !slices.ContainsFunc(clients, func(b string) bool { return talk(a, b) }) {
+			return false
+		}
 		return 2*len(slices.DeleteFunc(slices.Clone(members), func(b string) bool { return !talk(a, b) })) > len(members)
 	})
 }

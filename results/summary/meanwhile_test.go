@@ -148,9 +148,9 @@ func TestFaultsOfAListedOutage(t *testing.T) {
 // A fault is said to have kept a member from serving only for as long as it did.
 func TestWhenAMemberWasKeptAway(t *testing.T) {
 	for want, kept := range map[string][2]float64{
-		"; a fault kept it from serving":                         {9900, 100},
-		"; a fault kept it from serving until 18.00 s":           {8000, 2000},
-		"; not running or without a majority for 7.00 s of that": {6000, 2000}, // with a wait between two faults
+		"; a fault kept it from serving":                                  {9900, 100},
+		"; a fault kept it from serving until 18.00 s":                    {8000, 2000},
+		"; not running, cut off or without a majority for 7.00 s of that": {6000, 2000}, // with a wait between two faults
 	} {
 		d := results.Downtime{Scope: results.OfMember, From: 10, Length: 10000, Kept: true, KeptFor: kept[0], After: kept[1], Unable: kept[0] + 1000}
 		if got := summary.When(told(), d); got != "from 10.00 to 20.00 s"+want {

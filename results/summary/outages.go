@@ -22,10 +22,10 @@ func outages(s results.Summary) string {
 	worstFirst(load)
 	head, more := []string{""}, []string(nil)
 	if len(load) == 0 {
-		head[0], more = noOutage(s), []string{unfelt(s)}
+		head[0], more = noOutage(s), []string{unfelt(s, nil)}
 	} else {
 		head = longest(s, alike(load, load[0]))
-		more = slices.Concat([]string{unfelt(s), possibly(s, load)}, otherParts(s, load), []string{others(s, load)})
+		more = slices.Concat([]string{unfelt(s, alike(load, load[0])), possibly(s, load)}, otherParts(s, load), []string{others(s, load)})
 	}
 	more = append(more, short(s))
 	if s.Findings.Rare != "" {
@@ -54,7 +54,10 @@ func otherParts(s results.Summary, load []results.Downtime) (say []string) {
 	rest := slices.DeleteFunc(slices.Clone(load), func(d results.Downtime) bool {
 		part := d.Scope != results.OfAll || d.Kind != "" && !s.Outages.LocalReads
 		slight := part && crowded(first) && d.Length < min(slightFor, first.Length/2)
-		return same(d, first) || d.Possibly && !first.Possibly || peers(d, first) || slight
+		shared := d.Scope != results.OfAll && slices.ContainsFunc(s.Findings.Short, func(g results.SlowGap) bool {
+			return 1e3*(min(d.To(), g.At[1])-max(d.From, g.At[0])) >= 0.8*d.Length // then all clients fared about as badly
+		})
+		return same(d, first) || d.Possibly && !first.Possibly || peers(d, first) || slight || shared
 	})
 	named := []results.Downtime{first}
 	if len(rest) > 0 {
@@ -76,18 +79,21 @@ func otherParts(s results.Summary, load []results.Downtime) (say []string) {
 // overlapping faults.
 const slightFor = 2000
 
-// unfelt returns a clause on the time without a leader or a majority that no outage has.
-func unfelt(s results.Summary) string {
-	all := s.Findings.Unfelt
+// unfelt returns a clause on the time without a leader or a majority that no outage of all clients has, nor one of those
+// that the answer begins with.
+func unfelt(s results.Summary, first []results.Downtime) string {
+	all := slices.DeleteFunc(slices.Clone(s.Findings.Unfelt), func(at [2]float64) bool {
+		return slices.ContainsFunc(first, func(d results.Downtime) bool { return !d.Possibly && d.From < at[0] && at[1] < d.To() })
+	})
 	if len(all) == 0 {
 		return ""
 	}
-	ms, first := 0.0, slices.MaxFunc(all, func(a, b [2]float64) int { return cmp.Compare(a[1]-a[0], b[1]-b[0]) })
+	ms, longest := 0.0, slices.MaxFunc(all, func(a, b [2]float64) int { return cmp.Compare(a[1]-a[0], b[1]-b[0]) })
 	for _, at := range all {
 		ms += 1e3 * (at[1] - at[0])
 	}
-	when := fmt.Sprintf("%s (%sfrom %.1f s on)", amount.Length(ms), map[bool]string{true: "the longest part "}[len(all) > 1], first[0])
-	if down := s.Unavailability.Down; down > 0 {
+	when := fmt.Sprintf("%s (%sfrom %.1f s on)", amount.Length(ms), map[bool]string{true: "the longest part "}[len(all) > 1], longest[0])
+	if down := s.Unavailability.Down; down > 0 && len(first) > 0 && first[0].Scope == results.OfAll && first[0].Kind == "" {
 		return "for another " + when + " there was no leader or no majority, which makes " + amount.Length(down+ms) + " together"
 	}
 	return "for " + when + " there was no leader or no majority"

@@ -236,6 +236,14 @@ func TestSentences(t *testing.T) {
 		"Never down after the leader (n1) was killed: the longest gap was 130 ms; for 1.50 s from 15.0 s on, only 40 % of the operations were answered in that time; that counts as slow, not down.": func(s *results.Summary) {
 			s.Findings.Short = []results.SlowGap{{At: [2]float64{15, 16.5}, Answered: 0.4}}
 		},
+		"Writes were down for 6.00 s after the leader (n1) was killed; for 1.00 s (from 20.0 s on) there was no leader or no majority.": func(s *results.Summary) {
+			s.Findings.Unfelt, s.Unavailability.Down = [][2]float64{{12, 14}, {20, 21}}, 700
+			down(of(results.OfAll, "", "writes", 10, 6000))(s)
+		},
+		"Down for 1.80 s after the leader (n1) was killed; for 6.00 s from 14.0 s on, only 33 % of the operations were answered in that time; that counts as slow, not down.": func(s *results.Summary) {
+			s.Findings.Short = []results.SlowGap{{At: [2]float64{14, 20}, Answered: 0.33}}
+			down(all(10, 1800), of(results.OfClient, "c1", "", 14.2, 1500))(s)
+		},
 		"Nothing was measured.": func(s *results.Summary) {
 			s.Ops, s.Findings = results.Ops{}, results.Findings{Doubts: []results.Doubt{results.DoubtHarness}}
 		},
