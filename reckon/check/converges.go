@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
 )
@@ -11,25 +12,46 @@ import (
 // Converges judges whether the members hold the same data once all faults are healed and the
 // cluster has settled: whether the final reads of every key, through every member, answer one
 // value. It is Unknown where a member was not asked for every key, or did not answer; different
-// answers are Invalid all the same.
+// answers are Invalid all the same. A key that changed between its final reads is left out, and counted.
 func Converges(h *history.History, members []string) Result {
 	r := Result{Name: "converges"}
 	p := newPast(h)
 	var apart, missing []string
 	asked := map[string]bool{}
+	lastAt := map[string]map[int64]time.Duration{} // by member and revision of its store: the last call of a read
 	for _, o := range h.In(history.Final) {
-		asked[o.Key] = asked[o.Key] || o.Kind == history.Read
+		if asked[o.Key] = asked[o.Key] || o.Kind == history.Read; o.Outcome == history.OK && o.Store > 0 {
+			if lastAt[o.Client] == nil {
+				lastAt[o.Client] = map[int64]time.Duration{}
+			}
+			lastAt[o.Client][o.Store] = max(lastAt[o.Client][o.Store], o.Call)
+		}
 	}
-	answered := false
+	unanswered := map[[2]string]bool{} // by key and value
+	for _, o := range h.In(history.Load) {
+		if o.Kind == history.Write && o.Outcome == history.Unknown {
+			unanswered[[2]string{o.Key, o.Value}] = true
+		}
+	}
+	// late reports whether the second read has a write of unknown outcome that its member got only after the first.
+	late := func(first, second *history.Op) bool {
+		for store, at := range lastAt[second.Client] {
+			if store < second.Revision && at >= first.Call {
+				return unanswered[[2]string{second.Key, second.Value}]
+			}
+		}
+		return false
+	}
+	answered, changed := false, 0
 	for _, key := range slices.Sorted(maps.Keys(asked)) {
 		finals := p.finals(key)
 		answered = answered || len(finals) > 0
-		for _, o := range finals {
-			if o.Value != finals[0].Value {
-				apart = append(apart, key)
-				r.Evidence = append(r.Evidence, *finals[0], *o)
-				break
-			}
+		differs := func(o *history.Op) bool { return o.Value != finals[0].Value }
+		unexplained := func(o *history.Op) bool { return differs(o) && !late(finals[0], o) && !late(o, finals[0]) }
+		if i := slices.IndexFunc(finals, unexplained); i >= 0 {
+			apart, r.Evidence = append(apart, key), append(r.Evidence, *finals[0], *finals[i])
+		} else if slices.ContainsFunc(finals, differs) {
+			changed++
 		}
 		for _, m := range members {
 			if !slices.ContainsFunc(finals, func(o *history.Op) bool { return o.Client == m }) {
@@ -47,7 +69,10 @@ func Converges(h *history.History, members []string) Result {
 		r.Detail = "all answers agree, but some final reads were never answered: " + some(missing)
 	default:
 		r.Verdict = Valid
-		r.Detail = fmt.Sprintf("%s agree on %s", count(len(members), "member"), count(len(asked), "key"))
+		r.Detail = fmt.Sprintf("%s agree on %s", count(len(members), "member"), count(len(asked)-changed, "key"))
+		if changed > 0 {
+			r.Detail += fmt.Sprintf("; %d more cannot be compared, as writes of unknown outcome took effect during the final reads", changed)
+		}
 	}
 	return r
 }

@@ -362,3 +362,25 @@ func linearizableHistory(seed uint64) *history.History {
 	}
 	return h
 }
+
+// A write of unknown outcome may take effect between two final reads. That is so only if the member that has it was
+// seen without it after the other's read was called.
+func TestConvergesWhileWritesTakeEffect(t *testing.T) {
+	for _, c := range []struct {
+		outcome history.Outcome
+		without time.Duration // when n2 was last seen at the older revision
+		want    Verdict
+	}{{history.Unknown, 11, Valid}, {history.Unknown, 9, Invalid}, {history.OK, 11, Invalid}} {
+		final := func(member, key, value string, at time.Duration, store int64) history.Op {
+			return history.Op{Stage: history.Final, Client: member, Key: key, Value: value, Call: at, Return: at + 1,
+				Outcome: history.OK, Store: store, Revision: map[bool]int64{true: store}[value != ""]}
+		}
+		h := &history.History{Ops: []history.Op{
+			{Stage: history.Load, Client: "c1", Kind: history.Write, Key: "k", Value: "a", Return: 1, Outcome: c.outcome},
+			final("n1", "j", "", 8, 5), final("n2", "j", "", c.without, 5), final("n1", "k", "", 10, 5), final("n2", "k", "a", 20, 6),
+		}}
+		if r := Converges(h, []string{"n1", "n2"}); r.Verdict != c.want {
+			t.Errorf("%+v: %v", c, r)
+		}
+	}
+}

@@ -94,6 +94,7 @@ func TestInstantsAreConclusive(t *testing.T) {
 		"a leader loses its power as soon as it is elected":   {"etcd wan lease random", 1403, 2},
 		"a fault finds no leader, just before a sample does":  {"etcd simple mixed random", 1601, 2},
 		"a lease without keys expires as hashes are compared": {"etcd simple lease random", 5920, 1},
+		"writes take effect during the final reads":           {"etcd simple set random", 6524, 1},
 		"a member answers at the instant when it resumes":     {"etcd wan watch random", 1418, 1},
 	} {
 		_, _, s := simulated(t, c.words, c.seed, "duration=24s", fmt.Sprint("number-clients=", c.clients))
