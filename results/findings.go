@@ -92,6 +92,9 @@ type LostWrites struct {
 	// Allowed is why the loss violates nothing; "" where it does, or nothing was lost.
 	Allowed Excuse   `json:"allowed_as,omitempty"`
 	Keys    []string `json:"keys,omitempty"` // of the lost writes, where the loss is a violation
+	// By are the members that acknowledged those, from At[0] to At[1]; absent unless each key was written once.
+	By []string    `json:"acknowledged_by,omitempty"`
+	At *[2]float64 `json:"acknowledged_s,omitempty"`
 	// Unseen of them were overwritten by writes that had not seen them, as the store does not exclude.
 	Unseen int `json:"overwritten_unseen,omitempty"`
 }

@@ -150,7 +150,7 @@ func TestSet(t *testing.T) {
 		{"lost at one member", `
 			c1/0 write x=a [0,10] ok
 			final n1/0 read x -> a [90,91] ok
-			final n2/0 read x -> none [90,91] ok`, Invalid, "x is lost at n2"},
+			final n2/0 read x -> none [90,91] ok`, Invalid, "x is missing in the final read through n2"},
 		{"not lost: never acknowledged", `
 			c1/0 write y=b [0,10] ok
 			c1/1 write x=a [0,10] unknown

@@ -87,7 +87,7 @@ func (p *past) element(key string, t *setTally) {
 	for _, o := range finals {
 		if o.Value == "" {
 			t.lost = append(t.lost, key)
-			wrong("is lost at "+o.Client, *add, *o)
+			wrong("is missing in the final read through "+o.Client, *add, *o)
 			break
 		}
 	}

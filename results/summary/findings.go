@@ -2,9 +2,12 @@ package summary
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
@@ -20,6 +23,9 @@ func find(s *results.Summary, r reading) results.Findings {
 	}
 	if l := f.Lost; l != nil && l.N+l.Unseen == 0 && gone(s, f) {
 		f.Lost = nil
+	}
+	if l := f.Lost; l != nil && l.N > 0 && l.N == len(l.Keys) {
+		l.By, l.At = acknowledged(r, l.Keys)
 	}
 	f.Outages = nonNil(f.Outages)
 	for i := range f.Outages {
@@ -170,6 +176,29 @@ func lostWrites(s *results.Summary) (l *results.LostWrites) {
 		}
 	}
 	return l
+}
+
+// acknowledged returns by which members and from when to when the lost writes were acknowledged; nil unless each of their
+// keys had but one acknowledged write.
+func acknowledged(r reading, keys []string) (by []string, at *[2]float64) {
+	writes := map[string]int{}
+	for _, key := range keys {
+		writes[key] = 0
+	}
+	at = &[2]float64{math.Inf(1), 0}
+	for _, o := range r.H.In(history.Load) {
+		if n, lost := writes[o.Key]; lost && o.Kind == history.Write && o.Outcome == history.OK {
+			if writes[o.Key]++; n > 0 || o.Member == "" {
+				return nil, nil
+			}
+			by, at[0], at[1] = append(by, o.Member), min(at[0], r.Since(o.Return)), max(at[1], r.Since(o.Return))
+		}
+	}
+	if len(by) < len(keys) {
+		return nil, nil
+	}
+	slices.SortFunc(by, link.CompareHosts)
+	return slices.Compact(by), at
 }
 
 // fewBefore is how many operations show at least what is usual before a fault.

@@ -74,7 +74,7 @@ func circumstances(s results.Summary, d results.Downtime) (say []string) {
 		say = append(say, "During it, "+clauses(then))
 	}
 	if d.After >= slowReturn*2/3 && crowded(d) {
-		say = append(say, "It went on for "+amount.Length(d.After)+" after the last of these faults had ended")
+		say = append(say, "It went on for "+map[bool]string{true: "at least "}[d.Lasted]+amount.Length(d.After)+" after the last of these faults had ended")
 	}
 	return say
 }
@@ -165,7 +165,7 @@ func among(s results.Summary, d results.Downtime, strikes []int) string {
 		switch {
 		case k.Clock || k.Redundant:
 			weight = 0
-		case k.Did != nil && k.Did.Did != results.Partitioned:
+		case k.Did != nil && (k.Did.Did != results.Partitioned || k.Did.Rest != ""):
 			weight = 3 * len(k.Did.Hosts)
 		case k.Did != nil || len(k.Troubled) > 0 || k.TookLeader:
 			weight = 2

@@ -1,7 +1,6 @@
 package summary_test
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/reckon-bench/reckon/results"
@@ -70,6 +69,8 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 			"Around its beginning, fault 2 (full-disk on n2) had just ended.": {
 			{Scope: results.OfAll, From: 15, Length: 1000, Strike: new(6), Unseen: 2000, Others: []int{1}}},
 		killed + lossy + " During it, clients sent nearly all operations to n3.": {with(outage{Others: []int{0}, Through: "n3"})},
+		"Down for 9.00 s from 10.0 s on, after the leader (n1) was killed (fault 3 of 7), until the load ended." + lossy +
+			" It went on for at least 4.00 s after the last of these faults had ended.": {with(outage{Others: []int{0}, After: 4000, Lasted: true})},
 		"Down for 9.00 s after n1 was restarted (fault 3 of 7). When it began, n1 was still down.": {
 			{Scope: results.OfAll, From: 20, Length: 9000, Strike: new(2), Heal: true, Already: []string{"n1"}}},
 		"Down 3 times, for 11.0 s in all, and still down when the load ended. " +
@@ -109,7 +110,8 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 	}
 	s.Findings.LockWait = 4000
 	if got, want := summary.Sentences(s), killed+lossy+" Operations under locks show too little of single members to say how long each was "+
-		"down. Clients waited"; !strings.HasPrefix(got, want) {
+		"down. Clients waited up to 4.00 s for a lock. The outages are those of operations under locks; the store may have served other "+
+		"requests in them."; got != want {
 		t.Errorf("\n got %s\nwant %s", got, want)
 	}
 	s.Findings.LockWait = 0

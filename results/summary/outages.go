@@ -48,22 +48,26 @@ func outages(s results.Summary) string {
 }
 
 // otherParts returns clauses on the outages of other operations than those that the answer begins with: the widest, and
-// the longest if that is longer than the first.
+// the longest of each kind that is longer than the first, or half as long if that is of a part too.
 func otherParts(s results.Summary, load []results.Downtime) (say []string) {
 	first := load[0]
 	rest := slices.DeleteFunc(slices.Clone(load), func(d results.Downtime) bool {
 		part := d.Scope != results.OfAll || d.Kind != "" && !s.Outages.LocalReads
 		slight := part && crowded(first) && d.Length < min(slightFor, first.Length/2)
 		shared := d.Scope != results.OfAll && slices.ContainsFunc(s.Findings.Short, func(g results.SlowGap) bool {
-			return 1e3*(min(d.To(), g.At[1])-max(d.From, g.At[0])) >= 0.8*d.Length // then all clients fared about as badly
+			return (g.Kind == "" || g.Kind == d.Kind) && 1e3*(min(d.To(), g.At[1])-max(d.From, g.At[0])) >= 0.8*d.Length // then all clients fared about as badly
 		})
 		return same(d, first) || d.Possibly && !first.Possibly || peers(d, first) || slight || shared
 	})
 	named := []results.Downtime{first}
 	if len(rest) > 0 {
-		wide, worst := widest(rest), slices.MaxFunc(rest, func(a, b results.Downtime) int { return cmp.Compare(a.Length, b.Length) })
-		if named = append(named, wide); !same(worst, wide) && worst.Length > first.Length {
-			named = append(named, worst)
+		named = append(named, widest(rest))
+	}
+	slices.SortStableFunc(rest, func(a, b results.Downtime) int { return cmp.Compare(b.Length, a.Length) })
+	for _, d := range rest {
+		like := func(n results.Downtime) bool { return same(d, n) || peers(d, n) }
+		if (d.Length > first.Length || first.Scope != results.OfAll && 2*d.Length > first.Length) && !slices.ContainsFunc(named, like) {
+			named = append(named, d)
 		}
 	}
 	for _, d := range named[1:] {

@@ -115,7 +115,13 @@ func lost(l *results.LostWrites, all int) []string {
 	case l.Allowed == results.QuorumLost:
 		return []string{gone + " lost with the disks of a majority."}
 	}
-	return []string{fmt.Sprintf("%s lost: %s.", gone, keys(l.Keys))}
+	say := []string{fmt.Sprintf("%s lost: %s.", gone, keys(l.Keys))}
+	if l.At != nil {
+		when := strings.Join(slices.Compact([]string{amount.Fixed(l.At[0], 1), amount.Fixed(l.At[1], 1)}), " to ")
+		say = append(say, fmt.Sprintf("%s acknowledged by %s, %s s into the load.",
+			map[bool]string{true: "It was", false: "They were"}[l.N == 1], list(l.By, ""), when))
+	}
+	return say
 }
 
 func stale(r *results.StaleReads) []string {
@@ -244,8 +250,11 @@ func lockWait(f results.Findings) []string {
 	if f.LockWait == 0 {
 		return nil
 	}
-	return []string{"Clients waited up to " + amount.Length(f.LockWait) + " for a lock. Such waits are no outages, " +
-		"and what the store answered in them is not recorded."}
+	say := "Clients waited up to " + amount.Length(f.LockWait) + " for a lock"
+	if f.Away() == nil {
+		return []string{say + ", which is no outage."}
+	}
+	return []string{say + ". The outages are those of operations under locks; the store may have served other requests in them."}
 }
 
 // defragmented says how long members took to rewrite their databases.

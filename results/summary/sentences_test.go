@@ -169,7 +169,7 @@ func TestSentences(t *testing.T) {
 			s.Findings.Slow = 4200
 			down(all(10, 1800))(s)
 		},
-		quiet + " Clients waited up to 7.00 s for a lock. Such waits are no outages, and what the store answered in them is not recorded.": func(s *results.Summary) {
+		quiet + " Clients waited up to 7.00 s for a lock, which is no outage.": func(s *results.Summary) {
 			s.Findings.LockWait = 7000
 		},
 		"Down for 1.80 s after n1 (the leader) and n2 in london were killed.": func(s *results.Summary) {
@@ -243,6 +243,9 @@ func TestSentences(t *testing.T) {
 		"Down for 1.80 s after the leader (n1) was killed; for 6.00 s from 14.0 s on, only 33 % of the operations were answered in that time; that counts as slow, not down.": func(s *results.Summary) {
 			s.Findings.Short = []results.SlowGap{{At: [2]float64{14, 20}, Answered: 0.33}}
 			down(all(10, 1800), of(results.OfClient, "c1", "", 14.2, 1500))(s)
+		},
+		"2 of 9 acknowledged writes were lost: keys a and b. They were acknowledged by n3, 4.4 to 7.9 s into the load. " + quiet: func(s *results.Summary) {
+			s.Findings.Lost = &results.LostWrites{N: 2, Of: 9, Keys: []string{"a", "b"}, By: []string{"n3"}, At: &[2]float64{4.4, 7.94}}
 		},
 		"Nothing was measured.": func(s *results.Summary) {
 			s.Ops, s.Findings = results.Ops{}, results.Findings{Doubts: []results.Doubt{results.DoubtHarness}}

@@ -153,6 +153,15 @@ func TestWrongCircumstancesAreFound(t *testing.T) {
 	}
 }
 
+// A member of gossip acknowledges writes while it is cut off, and then loses its log.
+func TestWhoAcknowledgedLostWrites(t *testing.T) {
+	_, _, s := simulated(t, "gossip wan set random", 6712, "duration=24s")
+	l, cut, rot := s.Findings.Lost, s.Strikes[1], s.Strikes[3]
+	if l == nil || l.At == nil || !slices.Equal(l.By, rot.Troubled) || l.At[0] < *cut.Acted || l.At[1] > *rot.Struck {
+		t.Errorf("%+v: %s", l, s.Answer)
+	}
+}
+
 // TestOutagesOfRecordedRuns recounts every run below the directory RECKON_OUTAGE_DIR; by default those of a release
 // with other definitions.
 func TestOutagesOfRecordedRuns(t *testing.T) {
