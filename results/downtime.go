@@ -50,7 +50,7 @@ type Downtime struct {
 	KeptFor float64 `json:"kept_away_ms,omitempty"`
 	// Idle is for how long of it no operation became due, as far as a missing leader or majority does not show the outage.
 	Idle float64 `json:"idle_ms,omitempty"`
-	// Answered is the share of all operations that was acknowledged in time all the same; absent below a fifth.
+	// Answered is the share of its operations that was acknowledged in time all the same; absent below a fifth.
 	Answered float64 `json:"answered_ratio,omitempty"`
 	// Through is as in Outage.
 	Through string `json:"through,omitempty"`

@@ -33,6 +33,8 @@ type Gap struct {
 	Possible [][2]float64 `json:"possibly_s,omitempty"`
 	// Pauses are those of the load in and before the outages, also the possible ones; absent for members.
 	Pauses []Pause `json:"pauses,omitempty"`
+	// Answered is, for each of Outages, as in Outage; absent for members.
+	Answered []float64 `json:"answered_ratios,omitempty"`
 }
 
 // A Pause says for how long no operation became due in the outage that began at From, and just before it.

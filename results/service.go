@@ -107,7 +107,7 @@ func (u Unavailability) Total() Gap {
 		g.Outages = make([][2]float64, 0, len(u.Outages))
 	}
 	for _, o := range u.Outages {
-		g.Outages = append(g.Outages, o.At)
+		g.Outages, g.Answered = append(g.Outages, o.At), append(g.Answered, o.Answered)
 	}
 	return g
 }

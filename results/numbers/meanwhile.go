@@ -137,12 +137,14 @@ func paused(s results.Summary, p part, d *results.Downtime) {
 			d.Idle = stats.Round(idle, 3)
 		}
 	}
-	for _, o := range s.Unavailability.Outages {
-		if p.scope != results.OfAll || o.At[0] != d.From || math.Abs(o.At[1]-d.To()) > 1e-6 {
-			continue
+	for i, share := range p.Answered {
+		if p.Outages[i][0] == d.From && share >= someAnswered {
+			d.Answered = share
 		}
-		if d.Through = o.Through; o.Answered >= someAnswered {
-			d.Answered = o.Answered
+	}
+	for _, o := range s.Unavailability.Outages {
+		if p.scope == results.OfAll && o.At[0] == d.From && math.Abs(o.At[1]-d.To()) < 1e-6 {
+			d.Through = o.Through
 		}
 	}
 }
@@ -190,7 +192,7 @@ func afterFaults(s results.Summary, d results.Downtime) float64 {
 		if k.Did != nil && k.Did.Did != results.Partitioned {
 			hit = k.Did.Hosts
 		}
-		switch elsewhere := k.Clock || d.Scope == results.OfMember && len(hit) > 0 && !slices.Contains(hit, d.Of); {
+		switch elsewhere := d.Scope == results.OfMember && len(hit) > 0 && !slices.Contains(hit, d.Of); {
 		case elsewhere && i != *d.Strike:
 		case k.Healed != nil:
 			d.After = min(d.After, 1e3*(d.To()-*k.Healed))

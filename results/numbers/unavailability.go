@@ -71,7 +71,9 @@ func (r *Reading) gap(s outage.Service) *results.Gap {
 		Usual: new(Millis(s.Floor)), Down: Millis(s.Down()), Outages: [][2]float64{},
 	}
 	for _, o := range s.Outages {
-		g.Outages = append(g.Outages, r.span(o))
+		if g.Outages = append(g.Outages, r.span(o)); o.Failed == 0 { // and so not of a member
+			g.Answered = append(g.Answered, stats.Round(float64(o.Acked)/float64(o.Due), 6))
+		}
 	}
 	for _, o := range s.Possible {
 		g.Possible = append(g.Possible, r.span(o))

@@ -64,6 +64,10 @@ func (c *recount) circumstances(f results.Findings) {
 		if idle := c.pauses(from, to, its); d.Idle > millis(idle)+0.1 || d.Unseen > millis(c.pauses(before, from, its))+0.1 {
 			c.wrong = append(c.wrong, fmt.Sprintf("operations became due in the pauses of the outage from %v s on", d.From))
 		}
+		if d.Answered > 0 {
+			answered, _ := c.shared(from-time.Microsecond, to-time.Microsecond, its)
+			c.same(fmt.Sprintf("about %v was answered from %v s on", d.Answered, d.From), true, math.Abs(answered-d.Answered) < 0.1)
+		}
 		if d.Through != "" {
 			c.sentTo(d.Through, from, to)
 		}
@@ -98,23 +102,30 @@ func (c *recount) short(g results.SlowGap) {
 	if c.same(fmt.Sprintf("the gap from %v s on is no outage", g.At[0]), true, i >= 0); i < 0 {
 		return
 	}
-	var due, answered, lost float64
+	answered, lost := c.shared(all[i].from, all[i].to, its)
+	c.is("the end of that gap", g.At[1], c.seconds(all[i].to))
+	c.is("the share that was answered in that gap", g.Answered, answered)
+	c.is("the share that was lost in that gap", g.Lost, lost)
+}
+
+// shared returns how many of the operations were answered in the time, and how many that were due in it never were, as
+// shares of those that were due.
+func (c *recount) shared(from, to time.Duration, its func(*history.Op) bool) (answered, lost float64) {
+	due := 0.0
 	for _, o := range c.load {
 		if !its(o) || o.Serializable {
 			continue
 		}
-		if all[i].from <= turn(o) && turn(o) < all[i].to {
+		if from <= turn(o) && turn(o) < to {
 			if due++; !replied(o) {
 				lost++
 			}
 		}
-		if replied(o) && all[i].from < o.Return && o.Return < all[i].to {
+		if replied(o) && from < o.Return && o.Return < to {
 			answered++
 		}
 	}
-	c.is("the end of that gap", g.At[1], c.seconds(all[i].to))
-	c.is("the share that was answered in that gap", g.Answered, answered/due)
-	c.is("the share that was lost in that gap", g.Lost, lost/due)
+	return answered / due, lost / due
 }
 
 // total holds the listed outages of the same operations, and the unlisted ones, against all that these had.

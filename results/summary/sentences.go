@@ -162,7 +162,8 @@ func unfenced(u *check.Unfenced) []string {
 	if u == nil {
 		return nil
 	}
-	return []string{fmt.Sprintf("%s of %s acknowledged writes without a fencing token took effect after the client had lost its lock.",
+	return []string{fmt.Sprintf("%s of %s acknowledged writes without a fencing token took effect after the client had lost its lock "+
+		"(the workload pauses some holders on purpose).",
 		amount.Count(u.Late), amount.Count(u.Writes))}
 }
 
