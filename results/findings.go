@@ -29,7 +29,7 @@ type Findings struct {
 	Watchers *check.Watchers `json:"watchers,omitempty"`
 	// Outages are those that Downtime describes: of the load, the longest first, and then through members.
 	Outages []Downtime `json:"outages"`
-	// Members says how long each was down in all, the longest first; absent where none was.
+	// Members has each member's total downtime, the longest first; absent where none was.
 	Members []MemberDown `json:"members_down,omitempty"`
 	// Short are the gaps of all clients that fell short of an outage, and lasted a second or more; the longest first.
 	Short []SlowGap `json:"short_of_outages,omitempty"`

@@ -79,7 +79,7 @@ type Result struct {
 	Leases *Leases `json:"leases,omitempty"`
 	// Watchers says what watch streams noticed of a cluster that was made anew; nil where none was.
 	Watchers *Watchers `json:"watchers,omitempty"`
-	// Unfenced says how many writes without a fencing token took effect too late; nil where none did.
+	// Unfenced counts the writes without a fencing token that took effect too late; nil where none did.
 	Unfenced *Unfenced `json:"unfenced,omitempty"`
 	// NotGuaranteed says that the system does not give the guarantee: the check is a control, and
 	// does not decide the run's verdict.

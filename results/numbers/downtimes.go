@@ -41,15 +41,17 @@ func DowntimesOf(s results.Summary, scope results.Scope, p results.PartGap) []re
 func MembersDown(s results.Summary) (all []results.MemberDown) {
 	load := results.Downtime{Length: 1e3 * s.LoadEnd}
 	ends := func(spans [][2]float64) bool { return len(spans) > 0 && spans[len(spans)-1][1] >= s.LoadEnd }
+	leaderless := noLeader(s)
 	for _, m := range s.Outages.Members {
-		unable := lasting(united(s.LoadEnd, m.Unable, noLeader(s)))
+		unable := lasting(united(s.LoadEnd, m.Unable, leaderless))
 		sure := united(s.LoadEnd, m.Outages, unable)
 		long := united(s.LoadEnd, slices.DeleteFunc(slices.Clone(m.Outages), func(at [2]float64) bool { return at[1]-at[0] < 1 }), unable)
 		most := united(s.LoadEnd, sure, m.Possible)
 		lasted := ends(most)
 		for _, a := range m.Absences {
-			most = united(s.LoadEnd, most, [][2]float64{a.Widest})
+			most = append(most, a.Widest)
 		}
+		most = united(s.LoadEnd, most)
 		d := results.MemberDown{
 			Member: m.Name, Length: during(load, sure...), Possibly: during(load, most...),
 			Lasted: ends(sure), PossiblyLasted: lasted && !ends(sure),

@@ -116,6 +116,9 @@ func (r *Reading) seconds(spans []Span) (all [][2]float64) {
 
 // absences returns the outages of a member beside what faults did to it.
 func (r *Reading) absences(member outage.Part) (all []results.Absence) {
+	if len(member.Outages)+len(member.Possible) == 0 {
+		return nil
+	}
 	name, unread := member.Name, r.unread(member)
 	for _, o := range slices.Concat(member.Outages, member.Possible) {
 		all = append(all, results.Absence{

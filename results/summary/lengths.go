@@ -38,7 +38,7 @@ func longest(s results.Summary, all []results.Downtime) []string {
 // plainly reports whether one clause can say after what all the outages began: no other faults overlap them, and they are
 // two, or have one cause.
 func plainly(s results.Summary, all []results.Downtime) bool {
-	if slices.ContainsFunc(all, crowded) || all[0].Unlisted > 0 && len(Acted(s)) > 1 {
+	if slices.ContainsFunc(all, crowded) || all[0].Unlisted > 0 && several(s) {
 		return false
 	}
 	return oneCause(all) || len(all)+all[0].Unlisted == 2
