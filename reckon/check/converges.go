@@ -1,10 +1,10 @@
 package check
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
 )
@@ -18,29 +18,26 @@ func Converges(h *history.History, members []string) Result {
 	p := newPast(h)
 	var apart, missing []string
 	asked := map[string]bool{}
-	lastAt := map[string]map[int64]time.Duration{} // by member and revision of its store: the last call of a read
+	stores := map[string][2]int64{} // by member: the lowest and the highest revision of its store in the final reads
 	for _, o := range h.In(history.Final) {
 		if asked[o.Key] = asked[o.Key] || o.Kind == history.Read; o.Outcome == history.OK && o.Store > 0 {
-			if lastAt[o.Client] == nil {
-				lastAt[o.Client] = map[int64]time.Duration{}
-			}
-			lastAt[o.Client][o.Store] = max(lastAt[o.Client][o.Store], o.Call)
+			seen := stores[o.Client]
+			stores[o.Client] = [2]int64{min(cmp.Or(seen[0], o.Store), o.Store), max(seen[1], o.Store)}
 		}
 	}
-	unanswered := map[[2]string]bool{} // by key and value
+	unanswered := map[[2]string]bool{} // by key and value, which a deletion lacks
 	for _, o := range h.In(history.Load) {
 		if o.Kind == history.Write && o.Outcome == history.Unknown {
 			unanswered[[2]string{o.Key, o.Value}] = true
 		}
 	}
-	// late reports whether the second read has a write of unknown outcome that its member got only after the first.
+	// late reports whether the second read shows a write of unknown outcome that took effect after the first: the store
+	// was seen to move on during the final reads, and the first was not called after the second had ended.
 	late := func(first, second *history.Op) bool {
-		for store, at := range lastAt[second.Client] {
-			if store < second.Revision && at >= first.Call {
-				return unanswered[[2]string{second.Key, second.Value}]
-			}
-		}
-		return false
+		written := cmp.Or(second.Revision, second.Store) // at the latest: a deleted key has no revision
+		moved := func(seen [2]int64) bool { return seen[0] < min(written, seen[1]) && first.Store < seen[1] }
+		return unanswered[[2]string{second.Key, second.Value}] && first.Store < written && first.Call <= second.Return &&
+			slices.ContainsFunc(slices.Collect(maps.Values(stores)), moved)
 	}
 	answered, changed := false, 0
 	for _, key := range slices.Sorted(maps.Keys(asked)) {

@@ -363,24 +363,32 @@ func linearizableHistory(seed uint64) *history.History {
 	return h
 }
 
-// A write of unknown outcome may take effect between two final reads. That is so only if the member that has it was
-// seen without it after the other's read was called.
+// A write or a deletion of unknown outcome may take effect between two final reads.
 func TestConvergesWhileWritesTakeEffect(t *testing.T) {
-	for _, c := range []struct {
-		outcome history.Outcome
-		without time.Duration // when n2 was last seen at the older revision
-		want    Verdict
-	}{{history.Unknown, 11, Valid}, {history.Unknown, 9, Invalid}, {history.OK, 11, Invalid}} {
+	for name, c := range map[string]struct {
+		outcome  history.Outcome
+		old, new string
+		earlier  int64         // the revision of n2 in its first read
+		without  time.Duration // when n1 read the old value; n2 read the new one at 20
+		want     Verdict
+	}{
+		"a write":                  {history.Unknown, "", "a", 5, 10, Valid},
+		"a deletion":               {history.Unknown, "a", "", 5, 10, Valid},
+		"the store did not move":   {history.Unknown, "", "a", 6, 10, Invalid},
+		"the old value read later": {history.Unknown, "", "a", 5, 30, Invalid},
+		"an acknowledged write":    {history.OK, "", "a", 5, 10, Invalid},
+		"an acknowledged deletion": {history.OK, "a", "", 5, 10, Invalid},
+	} {
 		final := func(member, key, value string, at time.Duration, store int64) history.Op {
 			return history.Op{Stage: history.Final, Client: member, Key: key, Value: value, Call: at, Return: at + 1,
 				Outcome: history.OK, Store: store, Revision: map[bool]int64{true: store}[value != ""]}
 		}
 		h := &history.History{Ops: []history.Op{
-			{Stage: history.Load, Client: "c1", Kind: history.Write, Key: "k", Value: "a", Return: 1, Outcome: c.outcome},
-			final("n1", "j", "", 8, 5), final("n2", "j", "", c.without, 5), final("n1", "k", "", 10, 5), final("n2", "k", "a", 20, 6),
+			{Stage: history.Load, Client: "c1", Kind: history.Write, Key: "k", Value: c.new, Delete: c.new == "", Return: 1, Outcome: c.outcome},
+			final("n1", "j", "", 8, 5), final("n2", "j", "", 9, c.earlier), final("n1", "k", c.old, c.without, 5), final("n2", "k", c.new, 20, 6),
 		}}
 		if r := Converges(h, []string{"n1", "n2"}); r.Verdict != c.want {
-			t.Errorf("%+v: %v", c, r)
+			t.Errorf("%s: %v", name, r)
 		}
 	}
 }

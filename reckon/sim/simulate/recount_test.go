@@ -63,7 +63,8 @@ func TestOutagesOfRandomRuns(t *testing.T) {
 			t.Run(fmt.Sprint(seed), func(t *testing.T) {
 				t.Parallel()
 				h, info, s := simulated(t, load.words+" random", seed, "duration=30s")
-				if s.Verdict == results.StatusHarness { // nothing misbehaves in virtual time
+				// Nothing misbehaves in virtual time, and etcd withstands all random faults. Gossip may lose a write's only copy.
+				if s.Verdict != results.StatusValid && (s.Verdict != results.StatusInvalid || strings.HasPrefix(load.words, "etcd")) {
 					t.Errorf("%s, seed %d: %s", load.words, seed, s.Reason)
 				}
 				if load.callers > 0 {
@@ -95,6 +96,7 @@ func TestInstantsAreConclusive(t *testing.T) {
 		"a fault finds no leader, just before a sample does":  {"etcd simple mixed random", 1601, 2},
 		"a lease without keys expires as hashes are compared": {"etcd simple lease random", 5920, 1},
 		"writes take effect during the final reads":           {"etcd simple set random", 6524, 1},
+		"deletions take effect during the final reads":        {"etcd simple sessions random", 7025, 1},
 		"a member answers at the instant when it resumes":     {"etcd wan watch random", 1418, 1},
 	} {
 		_, _, s := simulated(t, c.words, c.seed, "duration=24s", fmt.Sprint("number-clients=", c.clients))
