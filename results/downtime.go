@@ -1,5 +1,7 @@
 package results
 
+import "github.com/reckon-bench/reckon/reckon/stats"
+
 // A Downtime is one outage as reports name it: whose it was, when, and what it belongs to. What is not of all
 // clients together is listed only where it lasted longer than the outage of a wider part in which it lies: what the
 // same event did to one client or to writes is a part of it, and no outage of its own.
@@ -78,3 +80,17 @@ const (
 
 // To returns when the outage ended, in seconds since the start of the load.
 func (d Downtime) To() float64 { return d.From + d.Length/1e3 }
+
+// Span returns when the outage began and ended.
+func (d Downtime) Span() [2]float64 { return [2]float64{d.From, d.To()} }
+
+// Overlap returns how many milliseconds of the spans lie in the first one. Each is from, to, in seconds.
+func Overlap(in [2]float64, spans ...[2]float64) (ms float64) {
+	for _, at := range spans {
+		ms += 1e3 * max(0, min(at[1], in[1])-max(at[0], in[0]))
+	}
+	return stats.Round(ms, 3)
+}
+
+// JustThen is by how many seconds a fault or an exit may miss the beginning of an outage, and still come with it.
+const JustThen = 0.5

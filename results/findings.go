@@ -39,6 +39,8 @@ type Findings struct {
 	// Gap is the longest wait of all clients together that was no outage, since the fault where there was one; null
 	// where there was an outage, or nothing was asked.
 	Gap *LongestGap `json:"longest_gap"`
+	// End is how the load ended, where service, or a member, was not back then; else absent.
+	End *LoadEnd `json:"at_end,omitempty"`
 	// Rare is "reads" or "writes" where these alone were too rare to tell whether they had an outage, or a longer one
 	// than all operations together.
 	Rare string `json:"too_rare,omitempty"`
@@ -81,6 +83,16 @@ type MemberDown struct {
 	Unasked float64 `json:"unasked_ms,omitempty"`
 	// Reads is for how long of its outages it answered no reads, where members answer those alone and Length is of writes.
 	Reads float64 `json:"reads_ms,omitempty"`
+}
+
+// LoadEnd says what followed a load that ended in trouble. Times are seconds since its start.
+type LoadEnd struct {
+	// Silent is for how long before its end nothing was acknowledged, where that is long enough for an outage, and is none.
+	Silent float64 `json:"silent_ms,omitempty"`
+	// Answered is when an operation of the load was next acknowledged, if all clients were without service at its end.
+	Answered float64 `json:"answered_s,omitempty"`
+	// Settled is when every member was seen to serve under a stable leader; absent where that did not happen.
+	Settled float64 `json:"settled_s,omitempty"`
 }
 
 // LostWrites is what became of acknowledged writes.

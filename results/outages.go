@@ -80,7 +80,7 @@ type Part struct {
 	// Absences are a member's outages, also the possible ones, beside what faults did to it.
 	Absences []Absence `json:"absences,omitempty"`
 
-	// Unable is when a member did not run, or had no majority or no client; each from, to.
+	// Unable is when a member did not run, had no majority or no client, or nobody led; each from, to.
 	Unable [][2]float64 `json:"unable_s,omitempty"`
 
 	Reads  *Gap            `json:"reads"`  // null where none was offered
@@ -90,21 +90,21 @@ type Part struct {
 
 // An Absence is an outage of a member. Times are seconds since the start of the load.
 type Absence struct {
-	From   float64 `json:"from_s"`   // its last answer
+	// From and To are those of the outage, with the adjoining times of Part.Unable in which nobody asked the member.
+	From   float64 `json:"from_s"`
+	To     float64 `json:"to_s"`
 	Failed float64 `json:"failed_s"` // when it had first failed: nothing later is the cause
 	Kept   float64 `json:"kept_away_ms"`
 	// After is how long the outage went on after the last fault had stopped keeping the member away; 0 where none had.
 	After float64 `json:"after_fault_ms,omitempty"`
 	// Unasked is the longest time in it in which nobody asked the member; 0 below a second.
 	Unasked float64 `json:"unasked_ms,omitempty"`
-	// Unseen is for how long before and after it only its status, or an answer of the other kind, showed that the member ran.
-	Unseen float64 `json:"unseen_ms,omitempty"`
-	// Widest is its beginning and end with those times.
+	// Widest also has the times around it in which only its status, or an answer of the other kind, showed that it ran.
 	Widest [2]float64 `json:"widest_s"`
 	// NoReads is for how long of it the member answered no read, where members answer reads alone. Clients send a read
 	// to another member if one does not answer, so Part.Reads need not show that.
 	NoReads float64 `json:"no_reads_ms,omitempty"`
-	// Unable is for how long of it the member did not run, or had no majority or no client, also where processes had exited.
+	// Unable is how much of it lies in Part.Unable.
 	Unable float64 `json:"unable_ms,omitempty"`
 }
 

@@ -1,10 +1,8 @@
 package check
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -55,196 +53,16 @@ type leases struct {
 	unmade   int           // refusals for leases whose grant had not been acknowledged
 }
 
-// A deletion is that of a key.
-type deletion struct {
-	at       time.Duration // at the latest; after all else where nobody saw it
-	revision int64
-}
-
-// leased is what the record has of a lease.
-type leased struct {
-	id      int64
-	begun   time.Duration // when it was first asked for
-	keys    []*history.Op // writes that it was given
-	renewed *history.Op   // the grant or acknowledged keep-alive that makes it last longest
-	made    time.Duration // when a grant or a renewal was first acknowledged
-	acked   time.Duration // when a renewal was last acknowledged
-	latest  time.Duration // until when a renewal may have reached the store
-	ttl     time.Duration
-	revoked *history.Op   // nil where nobody tried
-	wanted  time.Duration // when somebody last tried to renew it
-	session bool          // its client keeps it alive by itself
-	left    *history.Op   // a revocation, whatever came of it: from then on nobody renews the lease
-	refused time.Duration // when a keep-alive that was called after acked first found it gone; 0: none did
-	denials []denial
-}
-
-func (l *leases) collect() {
-	var f finals
-	for _, o := range l.in.Ops() {
-		f.see(o, l.account.member)
-		if o.Outcome == history.OK {
-			l.last = max(l.last, o.Call)
-		}
-		if x := l.by[o.Lease]; o.NoLease() && (x == nil || x.made == 0 || x.made > o.Call) {
-			l.unmade++
-		}
-		if o.Lease != 0 && o.Outcome != history.Failed {
-			l.take(o)
-		}
-		if x := l.by[o.Lease]; x != nil && o.Verb == history.KeepAlive {
-			x.wanted = max(x.wanted, o.Call)
-			if o.NoLease() && x.acked > 0 && x.acked < o.Call && x.refused < x.acked {
-				x.refused = o.Return
-			}
-			if last := x.renewed; o.NoLease() && last != nil && last.Verb == history.KeepAlive &&
-				last.Client == o.Client && last.Return < o.Call {
-				x.denials = append(x.denials, denial{last, o})
-			}
-		} else if x != nil && o.Verb == history.Revoke {
-			x.left = o
-		}
-	}
-	l.account.judge(l.in.Events(), f)
-	for n := range l.in.Notices() {
-		for _, c := range n.Changes {
-			if d, known := l.gone[c.Key]; c.Deleted && (!known || n.At < d.at) {
-				l.gone[c.Key] = deletion{n.At, c.Revision}
-			}
-		}
-	}
-	for c := range l.account.of(l.in) {
-		all, leased := l.changed[c.Key]
-		if !leased {
-			continue
-		}
-		l.changed[c.Key] = append(all, c.Revision)
-		if _, known := l.gone[c.Key]; c.Deleted && !known { // a stream does not get what was compacted meanwhile
-			l.gone[c.Key] = deletion{time.Duration(after), c.Revision}
-		}
-	}
-	l.answered()
-}
-
-// answered has deletions be no later than the first answer of their revision or a newer one.
-func (l *leases) answered() {
-	var revisions []int64
-	for _, d := range l.gone {
-		revisions = append(revisions, d.revision)
-	}
-	slices.Sort(revisions)
-	first := make([]time.Duration, len(revisions)) // an answer that has this revision, and not the next
-	for i := range first {
-		first[i] = time.Duration(after)
-	}
-	for _, o := range l.in.Ops() {
-		if o.Outcome != history.OK {
-			continue
-		}
-		if n, _ := slices.BinarySearch(revisions, o.Store+1); n > 0 {
-			first[n-1] = min(first[n-1], o.Return)
-		}
-	}
-	for i := len(first) - 2; i >= 0; i-- {
-		first[i] = min(first[i], first[i+1])
-	}
-	for key, d := range l.gone {
-		n, _ := slices.BinarySearch(revisions, d.revision)
-		d.at = min(d.at, first[n])
-		l.gone[key] = d
-	}
-}
-
-// take takes in what was done with a lease.
-func (l *leases) take(o *history.Op) {
-	x := l.by[o.Lease]
-	if x == nil {
-		x = &leased{id: o.Lease, begun: o.Call}
-		l.by[o.Lease] = x
-		l.order = append(l.order, x)
-	}
-	x.begun = min(x.begun, o.Call)
-	switch o.Verb {
-	case history.Data:
-		x.keys = append(x.keys, o)
-		l.changed[o.Key] = nil
-	case history.Revoke:
-		x.revoked = o
-	default:
-		x.session = x.session || o.Verb == history.Grant && o.Key != ""
-		x.ttl, x.latest = max(x.ttl, time.Duration(o.TTL)*time.Second), max(x.latest, l.reached(o))
-		if o.Outcome == history.OK {
-			x.made, x.acked = cmp.Or(x.made, o.Return), max(x.acked, o.Return)
-		}
-		if (o.Outcome == history.OK || o.Verb == history.Grant) && (x.renewed == nil || o.Call > x.renewed.Call) {
-			x.renewed = o
-		}
-	}
-}
-
-// reached returns when, at the latest, the operation reached the store. One that was not answered may
-// have waited in a link that a fault had cut, and was sent again once that was healed: TCP waits twice as
-// long each time.
-func (l *leases) reached(o *history.Op) time.Duration {
-	if o.Outcome == history.OK {
-		return o.Return
-	}
-	at := o.Return
-	for _, f := range l.faults {
-		if f.struck <= o.Return && f.healed >= o.Call {
-			at = max(at, f.healed+f.healed-o.Call)
-		}
-	}
-	return at
-}
-
-// A fault is from when to when a strike was in effect.
-type fault struct{ struck, healed time.Duration }
-
-func faultsOf(events []history.Event) (all []fault) {
-	struck := map[int]time.Duration{}
-	for _, e := range events {
-		n, _ := e.Strike()
-		switch e.Kind {
-		case history.Struck:
-			struck[n] = e.At - e.Injection().Took
-		case history.Healed:
-			all = append(all, fault{struck[n], e.At})
-		}
-	}
-	return all
-}
-
-// count notes when leases began and ended.
-func (l *leases) count() {
-	for _, x := range l.order {
-		l.granted = append(l.granted, x.begun)
-		ended := time.Duration(after)
-		if x.revoked != nil && x.revoked.Outcome == history.OK {
-			ended = x.revoked.Return
-		}
-		for _, put := range x.keys {
-			if d, gone := l.gone[put.Key]; gone {
-				ended = min(ended, d.at)
-			}
-		}
-		l.ended = append(l.ended, ended)
-	}
-	slices.Sort(l.granted)
-	slices.Sort(l.ended)
-}
-
 func (l *leases) judge() Result {
-	var outlived, remain, early []time.Duration
-	granted, ended, revoked, either := 0, 0, 0, 0 // leases, and then keys
+	var t leaseTally
 	for _, x := range l.order {
 		puts := l.written(x)
 		if x.renewed == nil || x.renewed.Outcome != history.OK && len(puts) == 0 { // nothing shows that it was granted
 			continue
 		}
-		granted++
+		t.granted++
 		if at, ended := l.early(x); ended {
-			early = append(early, l.since(at))
+			t.early = append(t.early, l.since(at))
 		}
 		for _, put := range puts {
 			if r := l.denied(x, put); r != nil {
@@ -260,24 +78,26 @@ func (l *leases) judge() Result {
 				}
 				switch {
 				case gone && d.at < x.revoked.Call:
-					ended++
+					t.ended++
 				case x.revoked.Outcome == history.OK && x.revoked.Lapsed == 0:
-					revoked++
+					t.revoked++
 				case remains:
-					remain = append(remain, overdue)
+					t.remain = append(t.remain, overdue)
 				default: // the revocation was not answered, or may have found the lease gone
-					either++
+					if t.either++; gone && !x.session && d.at != time.Duration(after) {
+						t.unsure = max(t.unsure, d.at-max(x.renewed.Return, x.acked)-x.ttl)
+					}
 				}
 			case gone && d.at < x.renewed.Call+x.ttl:
 				return *violation(fmt.Sprintf("key %s went %s after lease %x had been renewed for %v: it was deleted at revision %d, and nobody revoked the lease",
 					put.Key, human(d.at-x.renewed.Call), x.id, x.ttl, d.revision), *put, *x.renewed)
 			case gone && (x.session || d.at == time.Duration(after)):
-				ended++
+				t.ended++
 			case gone:
-				outlived = append(outlived, d.at-max(x.renewed.Return, x.acked)-x.ttl)
-				ended++
+				t.outlived = append(t.outlived, d.at-max(x.renewed.Return, x.acked)-x.ttl)
+				t.ended++
 			case remains:
-				remain = append(remain, overdue)
+				t.remain = append(t.remain, overdue)
 			}
 			if o := l.outlived(x, put); !x.session && o != nil {
 				return *violation(fmt.Sprintf("lease %x was renewed last for %v, and by revision %d its key %s was still there %s later, when %s was called",
@@ -285,39 +105,7 @@ func (l *leases) judge() Result {
 			}
 		}
 	}
-	d := fmt.Sprintf("%s, none ended within its time to live; of their keys, %d were revoked and %d expired", count(granted, "lease"), revoked, ended)
-	kept := &Leases{Kept: granted, Ended: len(early)}
-	if len(outlived) > 0 {
-		slices.Sort(outlived)
-		longest := max(0, outlived[len(outlived)-1])
-		kept.Outlived = float64(longest.Milliseconds())
-		d += fmt.Sprintf(", which outlived their time to live by %s (median) and at most %s", human(max(0, outlived[len(outlived)/2])), human(longest))
-	}
-	if len(remain) > 0 {
-		kept.Remain, kept.Outlived = len(remain), max(kept.Outlived, float64(slices.Max(remain).Milliseconds()))
-		d += fmt.Sprintf("; %d had outlived it by up to %s in the end", len(remain), human(slices.Max(remain)))
-	}
-	if ended+revoked+either == 0 {
-		r := unseen("no lease with a key ended")
-		if kept.Remain > 0 {
-			r.Leases = kept
-		}
-		return r
-	}
-	if either > 0 {
-		d += fmt.Sprintf("; %d more may have been revoked or have expired", either)
-	}
-	if len(early) > 0 {
-		d += fmt.Sprintf("; %s ended although the client lived", count(len(early), "session"))
-		if first, last := slices.Min(early), slices.Max(early); first > 0 {
-			kept.First, kept.Last = float64(first.Milliseconds()), float64(last.Milliseconds())
-			d += ", " + strings.Join(slices.Compact([]string{human(first), human(last)}), " to ") + " after the start of the preceding fault"
-		}
-	}
-	if l.unmade > 0 {
-		d += fmt.Sprintf("; %s for leases whose grant had not been acknowledged", count(l.unmade, "refusal"))
-	}
-	return Result{Verdict: Valid, Detail: d, Leases: kept}
+	return t.result(l.unmade)
 }
 
 // written returns the writes with the lease that took effect: those that were not answered as well, at the revision
@@ -333,41 +121,6 @@ func (l *leases) written(x *leased) (puts []*history.Op) {
 		}
 	}
 	return puts
-}
-
-// early returns when, at the latest, a lease ended that its client had not left and that was not to expire. A session
-// has also ended once its client takes it for ended, whatever the store does.
-func (l *leases) early(x *leased) (at time.Duration, ended bool) {
-	left := time.Duration(after)
-	switch o := x.left; {
-	case o != nil && o.Lapsed > 0:
-		at, ended, left = o.Call-o.Lapsed, true, o.Call
-	case o != nil: // a revocation may overtake the grant, or be called in time and wait until the lease has expired
-		at, ended, left = o.Return, o.NoLease() && x.made > 0 && max(x.made, x.renewed.Call+x.ttl) <= o.Call, o.Call
-	case !x.session && x.wanted <= x.renewed.Call: // nobody tried to renew it any more
-		return 0, false
-	case !x.session:
-		left = x.wanted + x.ttl/2 // a client that still wanted it would have tried again by then
-	}
-	if x.refused > x.acked && (x.left == nil || x.refused < left) && (!ended || x.refused < at) {
-		at, ended = x.refused, true
-	}
-	for _, put := range x.keys {
-		if d, gone := l.gone[put.Key]; gone && d.at < left && (!ended || d.at < at) {
-			at, ended = d.at, true
-		}
-	}
-	return at, ended
-}
-
-// since returns how long before the instant the last fault began; 0 where none had.
-func (l *leases) since(at time.Duration) (least time.Duration) {
-	for _, f := range l.faults {
-		if f.struck <= at && (least == 0 || at-f.struck < least) {
-			least = at - f.struck
-		}
-	}
-	return least
 }
 
 // revocation judges a lease that somebody revoked, or tried to.

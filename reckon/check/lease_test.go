@@ -245,4 +245,11 @@ func TestKeysThatRemain(t *testing.T) {
 	if r := Lease(h, time.Second); r.Verdict != Valid || r.Leases.Remain != 1 || r.Leases.Outlived != 6000 {
 		t.Errorf("%v, %+v; want one key 6 s late", r, r.Leases)
 	}
+
+	// So has one that went in the end, by that revocation or not.
+	h.Changes = append(h.Changes, history.Change{Revision: last + 1, Key: "late", Deleted: true})
+	h.Ops[len(h.Ops)-1].Store++
+	if r := Lease(h, time.Second); r.Verdict != Valid || r.Leases.Remain != 0 || r.Leases.Outlived != 6000 {
+		t.Errorf("%v, %+v; want a key that went 6 s late", r, r.Leases)
+	}
 }

@@ -135,7 +135,7 @@ type questions struct {
 
 func (q questions) service(w Window) (Service, iter.Seq[Stretch]) {
 	asked := q.due.between(w.Begin, w.End)
-	s := Service{Asked: len(asked)}
+	s := Service{Asked: len(asked), OfMember: true}
 	if s.Asked == 0 {
 		return s, func(func(Stretch) bool) {}
 	}
@@ -238,10 +238,10 @@ func (q questions) narrowed(s Stretch, failed []failure, down [][2]time.Duration
 		s.To, s.Open = up, false
 	}
 	if cut := s.From - whole.From; cut >= unasked {
-		s.Unseen, s.Sooner = cut, cut
+		s.Sooner = cut
 	}
 	if cut := whole.To - s.To; cut >= unasked {
-		s.Unseen += cut
+		s.Later = cut
 	}
 	s.Unasked = q.longestUnasked(s, failed, down)
 	return s

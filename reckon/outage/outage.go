@@ -54,11 +54,11 @@ type Stretch struct {
 	// Unasked is the longest time in it in which a member had its status back, and no operation was due or waiting; 0
 	// below a second.
 	Unasked time.Duration
-	// Unseen is how much longer the outage may have been. Of the load, it is such a pause just before it. Of a member, it is
-	// the times of a second or more around it in which only its status, or an answer of the other kind, showed that it ran.
+	// Unseen is such a pause just before an outage of the load, which may have begun that much sooner.
 	Unseen time.Duration
-	// Sooner is the part of a member's Unseen that lies before it.
-	Sooner time.Duration
+	// Sooner and Later are the times of a second or more before and after a member's outage in which only its status, or
+	// an answer of the other kind, showed that it ran.
+	Sooner, Later time.Duration
 	// Due and Acked count operations that became due, and acknowledgements, until the last new height.
 	Due, Acked int
 	// Open: the load ended before service came back, so how long it would have lasted is not known.
@@ -78,6 +78,8 @@ func (s Stretch) Length() time.Duration { return s.To - s.From }
 type Service struct {
 	// Asked is how many operations became due before the load ended; without any, nothing is known.
 	Asked int
+	// OfMember: it is the service through a member, whose stretches are times between two answers.
+	OfMember bool
 	// Floor is how long a stretch is at least to be called an outage: half a second, three times the
 	// longest stretch before the first fault (of which at most two seconds count), or the time in which ten
 	// operations become due, whichever is longest. Shorter waits are latency.

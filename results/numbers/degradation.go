@@ -73,9 +73,10 @@ func (r *Reading) usualLimit() (limit time.Duration, basis string) {
 	return limit, basis
 }
 
-// BadSince reports whether an operation that was due so many seconds into the load, or later, missed the SLO.
-func (r *Reading) BadSince(at float64) bool {
-	limit, _ := r.goodLimit()
+// BadSince reports whether an operation that was due so many seconds into the load, or later, missed the SLO
+// of so many milliseconds.
+func (r *Reading) BadSince(at, ms float64) bool {
+	limit := duration(ms / 1e3)
 	for i, o := range r.H.Rows() {
 		if o.Stage == history.Load && o.Due >= r.at(at) && !r.isGood(i, o, limit) {
 			return true

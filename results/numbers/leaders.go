@@ -9,8 +9,17 @@ import (
 
 func (r *Reading) leaders() results.Leaders {
 	l := results.Leaders{List: []results.Leadership{}}
-	if r.Info.Leaderless {
-		return l
+	if !r.Info.Leaderless {
+		l.List = nonNil(r.leaderships())
+		l.Changes = changesBetween(l, 0, forever)
+	}
+	return l
+}
+
+// leaderships returns who led from when on. In a store without leaders that is any member that was ready.
+func (r *Reading) leaderships() (all []results.Leadership) {
+	if r.Info.Leaderless && !r.Info.LocalReads { // it may have a leader that reckon cannot see
+		return nil
 	}
 	newest := uint64(0) // of the terms that had a leader
 	for _, e := range r.H.Events {
@@ -21,17 +30,16 @@ func (r *Reading) leaders() results.Leaders {
 			continue
 		}
 		now := results.Leadership{At: r.Since(e.At), Node: e.Subject, Term: e.Term()}
-		if now.Term < newest { // a deposed leader that has not heard of it
+		if now.Term < newest && !r.Info.Leaderless { // a deposed leader that has not heard of it
 			now.Node, now.Term = "", 0
 		}
 		newest = max(newest, now.Term)
 		if now.At < 0 { // before the load: only who led as it began matters
-			l.List = l.List[:0]
+			all = all[:0]
 		}
-		l.List = append(l.List, now)
+		all = append(all, now)
 	}
-	l.Changes = changesBetween(l, 0, forever)
-	return l
+	return all
 }
 
 // forever is later than any instant of a run, in seconds.

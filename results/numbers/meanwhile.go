@@ -1,7 +1,6 @@
 package numbers
 
 import (
-	"cmp"
 	"math"
 	"slices"
 
@@ -28,16 +27,8 @@ func meanwhile(s results.Summary, d *results.Downtime) {
 		}
 	}
 	if len(d.Others) > 0 && d.Scope != results.OfMember && !s.Outages.LocalReads {
-		d.NoMajority, d.NoLeader = during(*d, s.Outages.NoMajority...), during(*d, noLeader(s)...)
+		d.NoMajority, d.NoLeader = results.Overlap(d.Span(), s.Outages.NoMajority...), results.Overlap(d.Span(), noLeader(s.Leaders.List, s.LoadEnd)...)
 	}
-}
-
-// during returns how many milliseconds of the spans lie in the outage.
-func during(d results.Downtime, spans ...[2]float64) (ms float64) {
-	for _, at := range spans {
-		ms += 1e3 * max(0, min(at[1], d.To())-max(at[0], d.From))
-	}
-	return stats.Round(ms, 3)
 }
 
 // amid reports whether no fault stands out among those that were in force as the outage began.
@@ -46,7 +37,7 @@ func amid(s results.Summary, d results.Downtime) bool {
 		return false
 	}
 	k, began := s.Strikes[*d.Strike], onset(s, d)
-	near := func(at float64) bool { return math.Abs(at-began) <= telling }
+	near := func(at float64) bool { return math.Abs(at-began) <= results.JustThen }
 	rival := func(i int) bool { return near(*s.Strikes[i].Acted) && !s.Strikes[i].Clock && !s.Strikes[i].Redundant }
 	earlier := func(i int) bool { return rival(i) && *s.Strikes[i].Acted < *k.Acted-0.01 }
 	stopped := 0
@@ -56,7 +47,7 @@ func amid(s results.Summary, d results.Downtime) bool {
 	switch {
 	case len(d.Others) == 0:
 		return false
-	case d.Late > 0 || *k.Acted > began+telling:
+	case d.Late > 0 || *k.Acted > began+results.JustThen:
 		return true
 	case 2*stopped > len(s.Outages.Members) && stopped > 1 && *k.Acted <= began+underWay: // which is enough
 		return false
@@ -75,7 +66,7 @@ func Unfelt(s results.Summary) (spans [][2]float64) {
 	if s.Outages.LocalReads {
 		return nil
 	}
-	for _, at := range united(s.LoadEnd, noLeader(s), s.Outages.NoMajority) {
+	for _, at := range united(s.LoadEnd, noLeader(s.Leaders.List, s.LoadEnd), s.Outages.NoMajority) {
 		for _, o := range s.Unavailability.Outages {
 			if o.At[0] < at[1] && at[0] < o.At[1] {
 				spans, at[0] = append(spans, [2]float64{at[0], o.At[0]}), o.At[1]
@@ -86,54 +77,15 @@ func Unfelt(s results.Summary) (spans [][2]float64) {
 	return lasting(spans)
 }
 
-// united returns the times between 0 and the end that lie in any of the spans, in order.
-func united(end float64, spans ...[][2]float64) (all [][2]float64) {
-	sorted := slices.SortedFunc(slices.Values(slices.Concat(spans...)), func(a, b [2]float64) int { return cmp.Compare(a[0], b[0]) })
-	for _, at := range sorted {
-		switch last, from, to := len(all)-1, max(0, at[0]), min(end, at[1]); {
-		case to <= from:
-		case last >= 0 && from <= all[last][1]:
-			all[last][1] = max(all[last][1], to)
-		default:
-			all = append(all, [2]float64{from, to})
-		}
-	}
-	return all
-}
-
-// lasting returns the spans of half a second or more; nil for none.
-func lasting(spans [][2]float64) (long [][2]float64) {
-	for _, at := range spans {
-		if at[1]-at[0] >= telling {
-			long = append(long, at)
-		}
-	}
-	return long
-}
-
-// noLeader returns when no member was seen to lead.
-func noLeader(s results.Summary) (spans [][2]float64) {
-	for i, l := range s.Leaders.List {
-		to := max(l.At, s.LoadEnd)
-		if i+1 < len(s.Leaders.List) {
-			to = s.Leaders.List[i+1].At
-		}
-		if l.Node == "" {
-			spans = append(spans, [2]float64{l.At, to})
-		}
-	}
-	return spans
-}
-
 // paused notes how much of an outage of the load rests on few operations, and how many were answered in it.
 func paused(s results.Summary, p part, d *results.Downtime) {
 	if i := slices.IndexFunc(p.Pauses, func(x results.Pause) bool { return x.From == d.From }); i >= 0 {
-		none := during(*d, s.Outages.NoMajority...)
+		none := results.Overlap(d.Span(), s.Outages.NoMajority...)
 		if s.Outages.LocalReads {
 			none = 0
 		}
 		d.Unseen = p.Pauses[i].Before
-		if idle := min(p.Pauses[i].In, d.Length-max(none, during(*d, noLeader(s)...))); idle >= 1000 {
+		if idle := min(p.Pauses[i].In, d.Length-max(none, results.Overlap(d.Span(), noLeader(s.Leaders.List, s.LoadEnd)...))); idle >= 1000 {
 			d.Idle = stats.Round(idle, 3)
 		}
 	}
@@ -152,9 +104,6 @@ func paused(s results.Summary, p part, d *results.Downtime) {
 // someAnswered is from which share on it is worth a word that operations were answered in an outage.
 const someAnswered = 0.2
 
-// telling is by how many seconds a fault or an exit may miss the beginning of an outage, and still come with it.
-const telling = 0.5
-
 // alreadyDown returns the members that had failed before the fault of an outage of clients acted, and had not come back
 // when the outage began. If no fault stands out, it is all that had failed by then.
 func alreadyDown(s results.Summary, d results.Downtime) (members []string) {
@@ -165,7 +114,7 @@ func alreadyDown(s results.Summary, d results.Downtime) (members []string) {
 	if !d.Heal && !d.Amid {
 		since = min(since, *s.Strikes[*d.Strike].Acted)
 	}
-	then := func(at [2]float64) bool { return at[0] < since-telling && at[1] > d.From+underWay }
+	then := func(at [2]float64) bool { return at[0] < since-results.JustThen && at[1] > d.From+underWay }
 	for _, m := range s.Outages.Members {
 		i := slices.IndexFunc(m.Outages, then) // outages come first among the absences
 		reads := d.Kind != "reads" || m.Reads != nil && slices.ContainsFunc(m.Reads.Outages, then)

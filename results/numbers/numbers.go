@@ -9,6 +9,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -164,10 +165,18 @@ func (r *Reading) settle() *float64 {
 	if r.faultTo >= 0 {
 		from = r.faultTo
 	}
-	for _, e := range r.H.Events {
-		if e.Kind == history.Settled {
-			return new(Seconds(max(0, e.At-from)))
-		}
+	if at, settled := r.Settled(); settled {
+		return new(Seconds(max(0, at-from)))
 	}
 	return nil
+}
+
+// Settled returns when the cluster had settled, and reports whether it did.
+func (r *Reading) Settled() (at time.Duration, settled bool) {
+	for _, e := range r.H.Events {
+		if e.Kind == history.Settled {
+			return e.At, true
+		}
+	}
+	return 0, false
 }

@@ -88,12 +88,13 @@ func (r *Reading) outages(s *shares, service outage.Parts) results.Outages {
 	}
 	out.Reads, out.Writes = r.gap(service.All.Reads), r.gap(service.All.Writes)
 	out.Clients, out.Members, out.Regions = r.parts(s.clients, service.Clients), r.parts(s.members, service.Members), r.parts(s.regions, service.Regions)
+	leaderless, unread := noLeader(r.leaderships(), r.Since(r.LoadEnd)), r.unread(service.Members)
 	for i := range out.Members {
 		m := &out.Members[i]
 		m.Kept = Millis(r.force.away.within(m.Name, r.at(m.At[0]), r.at(m.At[1])))
-		m.Unable = r.seconds(r.force.out[m.Name])
+		m.Unable = united(r.Since(r.end), r.seconds(r.force.out[m.Name]), leaderless)
 		if at := slices.IndexFunc(service.Members, func(p outage.Part) bool { return p.Name == m.Name }); at >= 0 {
-			m.Absences = r.absences(service.Members[at])
+			m.Absences = r.absences(service.Members[at], m.Unable, unread[m.Name])
 		}
 	}
 	out.NoMajority = r.seconds(r.force.away[anybody])
@@ -112,47 +113,6 @@ func (r *Reading) seconds(spans []Span) (all [][2]float64) {
 		all = append(all, [2]float64{r.Since(s.From), r.Since(min(s.To, r.end))})
 	}
 	return all
-}
-
-// absences returns the outages of a member beside what faults did to it.
-func (r *Reading) absences(member outage.Part) (all []results.Absence) {
-	if len(member.Outages)+len(member.Possible) == 0 {
-		return nil
-	}
-	name, unread := member.Name, r.unread(member)
-	for _, o := range slices.Concat(member.Outages, member.Possible) {
-		all = append(all, results.Absence{
-			From: r.Since(o.From), Failed: r.Since(o.Failed), Unasked: Millis(o.Unasked), Unseen: Millis(o.Unseen),
-			Widest: [2]float64{r.Since(o.From - o.Sooner), r.Since(o.To + o.Unseen - o.Sooner)},
-			Kept:   Millis(r.force.away.within(name, o.From, o.To)), After: Millis(r.force.freeFor(name, o.From, o.To)),
-			Unable: Millis(r.force.out.within(name, o.From, o.To)), NoReads: Millis(unread.within(name, o.From, o.To)),
-		})
-	}
-	return all
-}
-
-// unread returns the times of half a second or more in which the member answered no read, where members answer reads
-// alone and it was asked for some.
-func (r *Reading) unread(member outage.Part) timeline {
-	if !r.Info.LocalReads || member.Reads.Asked == 0 {
-		return nil
-	}
-	answers := []time.Duration{0, outage.Never}
-	for i, o := range r.H.Rows() {
-		if o.Kind == history.Read && o.Outcome == history.OK && (o.Stage == history.Load || o.Stage == history.Probing) {
-			if _, via := r.H.Hosts(i); via == member.Name {
-				answers = append(answers, o.Return)
-			}
-		}
-	}
-	slices.Sort(answers)
-	unread := timeline{}
-	for i, to := range answers[1:] {
-		if to-answers[i] >= time.Second/2 {
-			unread[member.Name] = append(unread[member.Name], Span{answers[i], to})
-		}
-	}
-	return unread
 }
 
 func at(of map[string]*share, name string) *share {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/outage"
 )
 
 // A Span is a time, since the epoch.
@@ -80,4 +81,29 @@ func (r *Reading) down() map[string][]Silence {
 		spans[node] = append(spans[node], Silence{Span: Span{from, r.end}})
 	}
 	return spans
+}
+
+// AroundEnd returns when the last operation of the load was answered before its end, and the first one after it; 0 for
+// none. Due counts those that became due from the last answer on. Reads of a member's own state do not count.
+func (r *Reading) AroundEnd() (last, next float64, due int) {
+	counts := func(o *history.Row) bool { return o.Stage == history.Load && !o.Serializable() }
+	before, after := r.load0, outage.Never
+	for _, o := range r.H.Rows() {
+		switch {
+		case !counts(o) || o.Outcome != history.OK && !o.NoLease():
+		case o.Return < r.LoadEnd:
+			before = max(before, o.Return)
+		default:
+			after = min(after, o.Return)
+		}
+	}
+	for _, o := range r.H.Rows() {
+		if counts(o) && o.Due >= before {
+			due++
+		}
+	}
+	if after != outage.Never {
+		next = r.Since(after)
+	}
+	return r.Since(before), next, due
 }

@@ -71,7 +71,7 @@ func (r *Reading) gap(s outage.Service) *results.Gap {
 		Usual: new(Millis(s.Floor)), Down: Millis(s.Down()), Outages: [][2]float64{},
 	}
 	for _, o := range s.Outages {
-		if g.Outages = append(g.Outages, r.span(o)); o.Failed == 0 { // and so not of a member
+		if g.Outages = append(g.Outages, r.span(o)); !s.OfMember {
 			g.Answered = append(g.Answered, stats.Round(float64(o.Acked)/float64(o.Due), 6))
 		}
 	}
@@ -79,7 +79,7 @@ func (r *Reading) gap(s outage.Service) *results.Gap {
 		g.Possible = append(g.Possible, r.span(o))
 	}
 	for _, o := range slices.Concat(s.Outages, s.Possible) {
-		if o.Failed == 0 && o.Idle+o.Unseen > 0 { // and so not of a member
+		if o.Idle+o.Unseen > 0 {
 			g.Pauses = append(g.Pauses, results.Pause{From: r.Since(o.From), In: Millis(o.Idle), Before: Millis(o.Unseen)})
 		}
 	}

@@ -16,6 +16,7 @@ func (c *recount) findings() {
 	if len(c.load) > 0 {
 		c.away(f)
 		c.circumstances(f)
+		c.afterLoad(f.End)
 	}
 	c.stoppedMembers(f)
 	c.lateMember()
@@ -45,6 +46,32 @@ func (c *recount) findings() {
 	if early := partial || !done && len(f.Violated) > 0; early != doubted && c.s.Verdict != results.StatusHarness {
 		c.wrong = append(c.wrong, fmt.Sprintf("the record ends early: %v, and the doubts are %q", early, f.Doubts))
 	}
+}
+
+// afterLoad recounts the answers next to the end of the load, and when the cluster settled.
+func (c *recount) afterLoad(said *results.LoadEnd) {
+	if said == nil {
+		return
+	}
+	answers := []time.Duration{c.start, never}
+	for _, o := range c.load {
+		if replied(o) && !o.Serializable {
+			answers = append(answers, o.Return)
+		}
+	}
+	slices.Sort(answers)
+	next, _ := slices.BinarySearch(answers, c.end)
+	if said.Silent > 0 {
+		c.about("the silence at the end", said.Silent, millis(c.end-answers[next-1]))
+	}
+	if said.Answered > 0 {
+		c.about("the first answer after the load", 1e3*said.Answered, 1e3*c.seconds(answers[next]))
+	}
+	settled := 0.0
+	if i := slices.IndexFunc(c.h.Events, func(e history.Event) bool { return e.Kind == history.Settled }); i >= 0 && c.h.Events[i].At > c.end {
+		settled = c.seconds(c.h.Events[i].At)
+	}
+	c.about("when the cluster settled", 1e3*said.Settled, 1e3*settled)
 }
 
 // oneCause wants an outage of all operations to have the same cause in the findings as among the numbers.

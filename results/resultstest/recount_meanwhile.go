@@ -50,7 +50,9 @@ func (c *recount) circumstances(f results.Findings) {
 	for _, d := range f.Outages {
 		from, to := c.start+time.Duration(1e9*d.From), c.start+time.Duration(1e9*d.To())
 		if d.Scope == results.OfMember {
-			c.about(fmt.Sprintf("the time in which %s could not serve from %v s on", d.Of, d.From), d.Unable, c.noMajority(from, to, d.Of))
+			what := fmt.Sprintf("the time in which %s could not serve from %v s on", d.Of, d.From)
+			c.about(what, d.Unable, together(c.lacking(from, to, d.Of)))
+			c.wholly(d)
 			continue
 		}
 		if len(d.Others) > 0 && !c.s.Outages.LocalReads {
@@ -167,8 +169,8 @@ func (c *recount) noLeader(from, to time.Duration) (ms float64) {
 	since := to
 	for _, e := range c.h.Events {
 		switch {
-		case e.Kind != history.Leads || c.info.Leaderless:
-		case e.Subject == "" || c.deposed(e):
+		case e.Kind != history.Leads || c.info.Leaderless && !c.info.LocalReads:
+		case e.Subject == "" || !c.info.Leaderless && c.deposed(e):
 			since = min(since, e.At)
 		default:
 			ms, since = ms+millis(max(0, min(e.At, to)-max(since, from))), to
@@ -258,8 +260,39 @@ func (c *recount) unfelt() (ms float64) {
 	return ms
 }
 
-// unable returns the times of half a second or more in which there was no leader, or no majority as noMajority has it.
-func (c *recount) unable(from, to time.Duration, some ...string) (all []away) {
+// wholly wants the listed outage of a member to be one of its outages, with the times next to it in which the member was
+// neither asked nor able to serve.
+func (c *recount) wholly(d results.Downtime) {
+	own, _ := c.felt(c.servedTo(d.Of))
+	for _, a := range own {
+		if !a.outage && !a.possibly || c.seconds(a.from) > d.To()-1e-5 || c.seconds(a.to) < d.From+1e-5 {
+			continue
+		}
+		from, to := a.from, a.to
+		for _, u := range c.unable(c.start, c.h.Events[len(c.h.Events)-1].At, d.Of) {
+			if a.outage && u.from < a.from && a.from <= u.to {
+				from = max(u.from, a.from-a.sooner)
+			}
+			if a.outage && u.from <= a.to && a.to < u.to {
+				to = min(u.to, a.to+a.later)
+			}
+		}
+		what := fmt.Sprintf("the outage of %s from %v s on", d.Of, d.From)
+		c.about("the beginning of "+what, 1e3*d.From, 1e3*c.seconds(from))
+		c.about("the length of "+what, d.Length, millis(to-from))
+		c.about("the unseen time around "+what, d.Unseen, millis(a.sooner+a.length()+a.later-(to-from)))
+		return
+	}
+	c.wrong = append(c.wrong, fmt.Sprintf("%s had no outage from %v s on", d.Of, d.From))
+}
+
+// unable returns those times of lacking that last half a second or more.
+func (c *recount) unable(from, to time.Duration, some ...string) []away {
+	return slices.DeleteFunc(c.lacking(from, to, some...), func(a away) bool { return a.length() < 500*time.Millisecond })
+}
+
+// lacking returns the times in which there was no leader, or no majority as noMajority has it.
+func (c *recount) lacking(from, to time.Duration, some ...string) (all []away) {
 	edges := []time.Duration{from, to}
 	for _, e := range c.h.Events {
 		if (e.Kind == history.Leads || changes(e)) && from < e.At && e.At < to {
@@ -277,7 +310,7 @@ func (c *recount) unable(from, to time.Duration, some ...string) (all []away) {
 			all = append(all, away{from: edges[i], to: at, outage: true})
 		}
 	}
-	return slices.DeleteFunc(all, func(a away) bool { return a.length() < 500*time.Millisecond })
+	return all
 }
 
 // changes reports whether the event may change who has a majority.

@@ -44,7 +44,7 @@ func joined(load []results.Downtime) []results.Downtime {
 	var both []results.Downtime
 	for i, a := range load {
 		with := slices.IndexFunc(load, func(b results.Downtime) bool {
-			together := 1e3 * (min(a.To(), b.To()) - max(a.From, b.From))
+			together := results.Overlap(a.Span(), b.Span())
 			return b.Scope == results.OfAll && b.Kind != "" && b.Kind != a.Kind && together >= results.AsGood*max(a.Length, b.Length)
 		})
 		switch {

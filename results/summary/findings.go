@@ -74,7 +74,32 @@ func find(s *results.Summary, r reading) results.Findings {
 	}
 	f.Doubts = doubts(s, r, f)
 	f.Degraded = degraded(s, r, f)
+	f.End = loadEnd(s, r, f)
 	return f
+}
+
+// loadEnd returns what followed the load, if anybody was down, degraded or without an answer when it ended.
+func loadEnd(s *results.Summary, r reading, f results.Findings) *results.LoadEnd {
+	floor := s.Unavailability.Usual
+	if floor == nil {
+		return nil
+	}
+	end := &results.LoadEnd{}
+	all := slices.ContainsFunc(f.Outages, func(d results.Downtime) bool { return d.Lasted && d.Scope == results.OfAll })
+	if last, next, due := r.AroundEnd(); 1e3*(s.LoadEnd-last) >= *floor && due >= 3 {
+		if end.Answered = next; !all && !notBack(s) {
+			end.Silent = stats.Round(1e3*(s.LoadEnd-last), 3)
+		}
+	}
+	if at, settled := r.Settled(); settled && r.Since(at) > s.LoadEnd {
+		end.Settled = r.Since(at)
+	}
+	lasted := slices.ContainsFunc(f.Outages, func(d results.Downtime) bool { return d.Lasted }) ||
+		slices.ContainsFunc(f.Members, func(m results.MemberDown) bool { return m.Lasted || m.Lacked != "" })
+	if *end == (results.LoadEnd{}) || !lasted && end.Silent == 0 && (f.Degraded == nil || !f.Degraded.Lasted) {
+		return nil
+	}
+	return end
 }
 
 // shortGaps returns the slow gaps of a second or more, the longest first; but none of which half is named otherwise, as an
@@ -83,11 +108,11 @@ func shortGaps(s *results.Summary, f results.Findings) (all []results.SlowGap) {
 	named := slices.Clone(f.Unfelt)
 	for _, d := range f.Outages {
 		if d.Scope == results.OfAll && !s.Outages.LocalReads {
-			named = append(named, [2]float64{d.From, d.To()})
+			named = append(named, d.Span())
 		}
 	}
 	for _, g := range s.Unavailability.Slow {
-		half := func(at [2]float64) bool { return 2e3*(min(at[1], g.At[1])-max(at[0], g.At[0])) >= g.Length() }
+		half := func(at [2]float64) bool { return 2*results.Overlap(g.At, at) >= g.Length() }
 		if g.Length() >= 2*goneFor && !slices.ContainsFunc(named, half) {
 			all = append(all, g)
 		}
@@ -121,7 +146,7 @@ func degraded(s *results.Summary, r reading, f results.Findings) *results.Degrad
 			}
 		}
 		if *d.To >= over+1 {
-			left.After, left.Until, left.Lasted = &after.Ratio, *d.To, *d.To > s.LoadEnd-1 && r.BadSince(min(*d.To, s.LoadEnd-goneFor/1e3))
+			left.After, left.Until, left.Lasted = &after.Ratio, *d.To, *d.To > s.LoadEnd-1 && r.BadSince(min(*d.To, s.LoadEnd-goneFor/1e3), d.Limit)
 			if 20*d.Unanswered >= after.Offered {
 				left.Failed, left.Through = stats.Round(float64(d.Unanswered)/float64(after.Offered), 6), d.Through
 			}

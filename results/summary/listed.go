@@ -51,9 +51,9 @@ func When(s results.Summary, d results.Downtime) string {
 	case d.Kept && d.After >= goneFor && rest-d.After < goneFor:
 		say += fmt.Sprintf("; a fault kept it from serving until %.2f s", d.To()-d.After/1e3)
 	case d.Unable >= goneFor && s.Outages.LocalReads:
-		say += "; not running or cut off from clients for " + amount.Length(d.Unable) + " of that"
+		say += "; not running, not ready or cut off from clients for " + amount.Length(d.Unable) + " of that"
 	case d.Unable >= goneFor:
-		say += "; not running, cut off or without a majority for " + amount.Length(d.Unable) + " of that"
+		say += "; not running, cut off, or without a majority or leader for " + amount.Length(d.Unable) + " of that"
 	}
 	if d.Unasked > 0 {
 		say += "; nobody asked it for " + amount.Length(d.Unasked) + " of that"
@@ -67,7 +67,7 @@ func Faults(s results.Summary, d results.Downtime) string {
 	switch {
 	case d.Strike == nil || d.Typed != nil || d.Defragmenting != "" || len(s.Strikes) == 1:
 		return ""
-	case !crowded(d) && d.Heal && *s.Strikes[*d.Strike].Healed < d.From+justThen/2:
+	case !crowded(d) && d.Heal && *s.Strikes[*d.Strike].Healed < d.From+results.JustThen/2:
 		return fmt.Sprintf("after the end of fault %d", *d.Strike+1)
 	case d.Heal:
 	case !crowded(d) && d.Late > 0:

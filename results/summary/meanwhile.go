@@ -18,51 +18,13 @@ func crowded(d results.Downtime) bool { return len(d.Others) > 0 }
 // circumstances returns sentences on what else was wrong when the outage began, and on what came during it. They have no
 // full stops yet.
 func circumstances(s results.Summary, d results.Downtime) (say []string) {
-	var ended, before, during []int
-	began := d.From
-	if d.Amid {
-		began += justThen
+	others := byTime(s, d)
+	if first := atFirst(s, d, others); first != "" {
+		say = append(say, first)
 	}
-	if d.Strike != nil && !d.Heal { // which may be later, by an operation that was under way
-		began = max(began, *s.Strikes[*d.Strike].Acted)
-	}
-	for _, i := range d.Others {
-		if k := s.Strikes[i]; over(k, d) {
-			ended = append(ended, i)
-		} else if *k.Acted <= began {
-			before = append(before, i)
-		} else if *k.Acted < d.To()-justThen/2 { // a later one has hardly prolonged it
-			during = append(during, i)
-		}
-	}
-	if d.Amid {
-		before = append(before, *d.Strike)
-		slices.Sort(before)
-	}
-	var first, then, exited []string
-	for _, e := range s.Findings.Exits {
-		if crowded(d) && math.Abs(e.At-d.From) <= justThen && !slices.Contains(exited, e.Member) && !slices.Contains(d.Already, e.Member) {
-			exited = append(exited, e.Member)
-		}
-	}
-	if slices.SortFunc(exited, link.CompareHosts); len(exited) > 0 {
-		first = append(first, list(exited, "")+" exited")
-	}
-	if down := d.Already; len(down) > 0 && several(s) {
-		first = append(first, list(down, "")+be(len(down))+map[bool]string{false: "already", true: "still"}[d.Heal]+" down")
-	}
-	if len(before) > 0 {
-		first = append(first, faults(s, d, before)+be(len(before))+"in force"+among(s, d, before))
-	}
-	if len(ended) > 0 {
-		first = append(first, faults(s, d, ended)+" had just ended")
-	}
-	vague := len(exited) > 0 || d.Unseen > 0 || began-d.From >= 0.05
-	if len(first) > 0 {
-		say = append(say, map[bool]string{false: "When it began, ", true: "Around its beginning, "}[vague]+clauses(first))
-	}
-	if len(during) > 0 {
-		then = append(then, faults(s, d, during)+" began"+among(s, d, during))
+	var then []string
+	if len(others.during) > 0 {
+		then = append(then, faults(s, d, others.during)+" began"+among(s, d, others.during))
 	}
 	if none := lacking(d); none != "" {
 		then = append(then, "there was "+none)
@@ -79,11 +41,71 @@ func circumstances(s results.Summary, d results.Downtime) (say []string) {
 	return say
 }
 
+// timing sorts the strikes beside an outage by when they acted.
+type timing struct {
+	ended, before, with, during []int
+	until                       float64 // when the beginning of the outage is over
+}
+
+func byTime(s results.Summary, d results.Downtime) timing {
+	t, all := timing{until: d.From}, d.Others
+	if d.Amid {
+		t.until, all = t.until+results.JustThen, slices.Sorted(slices.Values(append([]int{*d.Strike}, all...)))
+	}
+	if d.Strike != nil && !d.Heal { // which may be later, by an operation that was under way
+		t.until = max(t.until, *s.Strikes[*d.Strike].Acted)
+	}
+	for _, i := range all {
+		switch k := s.Strikes[i]; {
+		case over(k, d) && i != *d.Strike:
+			t.ended = append(t.ended, i)
+		case *k.Acted > t.until:
+			if *k.Acted < d.To()-results.JustThen/2 { // a later one has hardly prolonged it
+				t.during = append(t.during, i)
+			}
+		case *k.Acted >= d.From-results.JustThen && !k.Clock && !k.Redundant:
+			t.with = append(t.with, i)
+		default:
+			t.before = append(t.before, i)
+		}
+	}
+	return t
+}
+
+// atFirst says what was wrong already when the outage began, and what came just then; "" for nothing.
+func atFirst(s results.Summary, d results.Downtime, t timing) string {
+	var say, exited []string
+	if down := d.Already; len(down) > 0 && several(s) {
+		say = append(say, list(down, "")+be(len(down))+map[bool]string{false: "already", true: "still"}[d.Heal]+" down")
+	}
+	if len(t.before) > 0 {
+		say = append(say, faults(s, d, t.before)+be(len(t.before))+"in force"+among(s, d, t.before))
+	}
+	if len(t.ended) > 0 {
+		say = append(say, faults(s, d, t.ended)+" had just ended")
+	}
+	if len(t.with) > 0 {
+		say = append(say, faults(s, d, t.with)+" began"+among(s, d, t.with))
+	}
+	for _, e := range s.Findings.Exits {
+		if crowded(d) && math.Abs(e.At-d.From) <= results.JustThen && !slices.Contains(d.Already, e.Member) {
+			exited = append(exited, e.Member)
+		}
+	}
+	if slices.SortFunc(exited, link.CompareHosts); len(exited) > 0 {
+		say = append(say, list(slices.Compact(exited), "")+" exited")
+	}
+	switch {
+	case len(say) == 0:
+		return ""
+	case len(t.with)+len(exited) > 0 || d.Unseen > 0 || t.until-d.From >= 0.05:
+		return "Around its beginning, " + clauses(say)
+	}
+	return "When it began, " + clauses(say)
+}
+
 // over reports whether the strike had ended when the outage began.
 func over(k results.Strike, d results.Downtime) bool { return k.Healed != nil && *k.Healed <= d.From }
-
-// justThen is by how many seconds an exit or a fault may miss the beginning of an outage, and be said to come with it.
-const justThen = 0.5
 
 // lacking says for how long of the outage there was no majority, and no leader where that was longer; "" for neither.
 func lacking(d results.Downtime) string {
@@ -173,10 +195,10 @@ func among(s results.Summary, d results.Downtime, strikes []int) string {
 		if k.TookLeader {
 			weight *= 2
 		}
-		if weight > 0 && (i == *d.Strike || math.Abs(*k.Acted-d.From) <= justThen/2) { // it may have begun the outage
+		if weight > 0 && (i == *d.Strike || math.Abs(*k.Acted-d.From) <= results.JustThen/2) { // it may have begun the outage
 			return math.Inf(1)
 		}
-		return float64(weight) * max(justThen, to-max(*k.Acted, d.From))
+		return float64(weight) * max(results.JustThen, to-max(*k.Acted, d.From))
 	}
 	grave := slices.SortedStableFunc(slices.Values(strikes), func(a, b int) int { return cmp.Compare(harm(b), harm(a)) })[:mostNamed]
 	slices.Sort(grave)

@@ -19,7 +19,7 @@ func overlapping(outages ...results.Downtime) results.Summary {
 		strike("chained", 13, &results.Deed{Did: results.Partitioned, Hosts: []string{"n2"}, From: []string{"n3"}}),
 		strike("one-way", 14, nil), strike("slow-link", 15, nil),
 	}
-	s.Strikes[5].TookLeader, s.Strikes[5].Healed = true, new(14.7)
+	s.Strikes[5].TookLeader, s.Strikes[5].Healed = true, new(15.7)
 	s.Strikes[5].Detail = "lost the packets of n3"
 	s.Leaders.List = append(s.Leaders.List, results.Leadership{At: 11.5, Node: "n3", Term: 3})
 	s.Findings.Outages = outages
@@ -50,9 +50,12 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 			with(outage{Others: []int{3, 4}, NoMajority: 7000})},
 		killed + " During it, fault 6 (lost the packets of n3; n3 led) began.": {with(outage{Others: []int{5}, NoMajority: 400})},
 
-		"Down for 3.00 s from 14.6 s on. Around its beginning, 5 faults were in force, among them faults 3 (n1 killed), " +
+		"Down for 3.00 s from 14.6 s on. Around its beginning, faults 3 (n1 killed) and 4 (the leader n3 paused) were " +
+			"in force, and fault 7 (slow-link) began.": {
+			{Scope: results.OfAll, From: 14.6, Length: 3000, Strike: new(6), Amid: true, Others: []int{2, 3}}},
+		"Down for 3.00 s from 15.6 s on. Around its beginning, 5 faults were in force, among them faults 3 (n1 killed), " +
 			"4 (the leader n3 paused), 5 (n2 partitioned from the leader n3) and 7 (slow-link).": { // which it belongs to
-			{Scope: results.OfAll, From: 14.6, Length: 3000, Strike: new(6), Amid: true, Others: []int{2, 3, 4, 5}}},
+			{Scope: results.OfAll, From: 15.6, Length: 3000, Strike: new(6), Amid: true, Others: []int{2, 3, 4, 5}}},
 		"Down twice, for 10.0 s in all. The longest (9.00 s) began at 9.8 s, with operations that were due just before " +
 			"the leader (n1) was killed (fault 3 of 7). Around its beginning, fault 1 (lossy) was in force.": {
 			{Scope: results.OfAll, From: 9.8, Length: 9000, Strike: new(2), Others: []int{0}}, early},
@@ -95,9 +98,15 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 	s := overlapping(part, one, early)
 	s.Findings.Exits = []results.Exit{{Member: "n2", At: 9.9}}
 	if got, want := summary.Sentences(s), "Down twice, for 11.9 s in all. The longest (9.00 s) began at 10.0 s, after the leader (n1) was "+
-		"killed (fault 3 of 7). Around its beginning, n2 exited, and fault 1 (lossy) was in force. If breaks of less than half a second do not count, the longest lasted 12.0 s from 7.0 s on, after fault 1 of 7, lossy. For c1 it was down "+
+		"killed (fault 3 of 7). Around its beginning, fault 1 (lossy) was in force, and n2 exited. If breaks of less than half a second do not count, the longest lasted 12.0 s from 7.0 s on, after fault 1 of 7, lossy. For c1 it was down "+
 		"for 12.0 s in one outage, from 7.0 s on. The process of n2 exited at 9.9 s."; got != want {
 		t.Errorf("\n got %s\nwant %s", got, want)
+	}
+
+	s = overlapping(one, outage{Scope: results.OfAll, Kind: "reads", From: 10, Length: 9700, Strike: new(2)})
+	s.Unavailability.Outages, s.Unavailability.Down = []results.Outage{{At: one.Span()}}, one.Length
+	if got := summary.Sentences(s); got != killed+lossy {
+		t.Errorf("reads that were down hardly longer: %s", got)
 	}
 
 	s = overlapping(one)
@@ -124,9 +133,28 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 	s.Outages.LocalReads, s.Findings.Members[0].Lasted, s.Findings.Members[1].Lacked, s.Findings.Unfelt = true, false, "", nil
 	s.Findings.Members[2].PossiblyLasted = false
 	s.Findings.Members[0].Reads, s.Findings.Members[1].Reads = 20000, 1000
-	want := killed + lossy + " In all, n2 took no writes" + each + "n2 answered no reads for 20.0 s and n1 for 1.00 s."
+	want := killed + lossy + " In all, n2 took no writes" + each + "n2 answered no reads for 20.0 s and n1 for at least 1.00 s."
 	if got := summary.Sentences(s); got != want {
 		t.Errorf("\n got %s\nwant %s", got, want)
+	}
+	s.Findings.Members = []results.MemberDown{{Member: "n2", Length: 21000, Reads: 20900}}
+	if got, want := summary.Sentences(s), killed+lossy+" In all, n2 was down for 21.0 s."; got != want {
+		t.Errorf("\n got %s\nwant %s", got, want)
+	}
+}
+
+func TestSentencesOnTheEndOfTheLoad(t *testing.T) {
+	for want, end := range map[string]results.LoadEnd{
+		" The load ended at 30.0 s; every member served again by 33.5 s.": {Settled: 33.5},
+		" Nothing was acknowledged in the last 1.20 s of the load. The load ended at 30.0 s; the next answer came at 30.3 s, " +
+			"and every member served again by 33.5 s.": {Silent: 1200, Answered: 30.3, Settled: 33.5},
+	} {
+		s := overlapping(results.Downtime{Scope: results.OfAll, From: 10, Length: 9000, Strike: new(2)})
+		s.LoadEnd = 30
+		without := summary.Sentences(s)
+		if s.Findings.End = &end; summary.Sentences(s) != without+want {
+			t.Errorf("\n got %s\nwant %s", summary.Sentences(s), without+want)
+		}
 	}
 }
 
@@ -150,9 +178,9 @@ func TestFaultsOfAListedOutage(t *testing.T) {
 // A fault is said to have kept a member from serving only for as long as it did.
 func TestWhenAMemberWasKeptAway(t *testing.T) {
 	for want, kept := range map[string][2]float64{
-		"; a fault kept it from serving":                                  {9900, 100},
-		"; a fault kept it from serving until 18.00 s":                    {8000, 2000},
-		"; not running, cut off or without a majority for 7.00 s of that": {6000, 2000}, // with a wait between two faults
+		"; a fault kept it from serving":                                             {9900, 100},
+		"; a fault kept it from serving until 18.00 s":                               {8000, 2000},
+		"; not running, cut off, or without a majority or leader for 7.00 s of that": {6000, 2000}, // with a wait between two faults
 	} {
 		d := results.Downtime{Scope: results.OfMember, From: 10, Length: 10000, Kept: true, KeptFor: kept[0], After: kept[1], Unable: kept[0] + 1000}
 		if got := summary.When(told(), d); got != "from 10.00 to 20.00 s"+want {

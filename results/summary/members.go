@@ -31,7 +31,10 @@ func allMembers(s results.Summary) string {
 		return "operations under locks show too little of single members to say how long each was down"
 	}
 	verb := " was down"
-	if s.Outages.LocalReads {
+	apart := s.Outages.LocalReads && slices.ContainsFunc(all, func(m results.MemberDown) bool {
+		return m.Reads < max(results.AsGood*m.Length, m.Length-goneFor)
+	})
+	if apart {
 		verb = " took no writes"
 	}
 	var each, reads, lasted, maybe, lacked []string
@@ -49,8 +52,9 @@ func allMembers(s results.Summary) string {
 		if m.Length+m.Possibly > 0 {
 			each, verb = append(each, m.Member+verb+" for "+between(m)), ""
 		}
-		if m.Reads > 0 {
-			reads = append(reads, m.Member+map[bool]string{true: " answered no reads"}[reads == nil]+" for "+amount.Length(m.Reads))
+		if apart && m.Reads > 0 {
+			reads = append(reads, m.Member+map[bool]string{true: " answered no reads"}[reads == nil]+" for "+
+				map[bool]string{true: "at least "}[m.Possibly >= goneFor]+amount.Length(m.Reads))
 		}
 	}
 	if len(all) == 0 {
@@ -127,7 +131,7 @@ const slowReturn = 3000
 func lastBack(s results.Summary, load []results.Downtime) (last results.Downtime, late bool) {
 	for _, d := range s.Findings.Outages {
 		alone := !slices.ContainsFunc(load, func(w results.Downtime) bool {
-			return w.Scope == results.OfAll && w.From < d.To() && d.To() < w.To()+map[bool]float64{false: goneFor / 1e3, true: 1.5}[crowded(d)]
+			return w.Scope == results.OfAll && w.From < d.To() && d.To() < w.To()+map[bool]float64{false: goneFor / 1e3, true: slowReturn / 1e3}[crowded(d)]
 		})
 		if alone && d.Scope == results.OfMember && !d.Possibly && d.After > last.After {
 			last = d

@@ -55,9 +55,9 @@ func otherParts(s results.Summary, load []results.Downtime) (say []string) {
 		part := d.Scope != results.OfAll || d.Kind != "" && !s.Outages.LocalReads
 		slight := part && crowded(first) && d.Length < min(slightFor, first.Length/2)
 		shared := d.Scope != results.OfAll && slices.ContainsFunc(s.Findings.Short, func(g results.SlowGap) bool {
-			return (g.Kind == "" || g.Kind == d.Kind) && 1e3*(min(d.To(), g.At[1])-max(d.From, g.At[0])) >= 0.8*d.Length // then all clients fared about as badly
+			return (g.Kind == "" || g.Kind == d.Kind) && results.Overlap(d.Span(), g.At) >= 0.8*d.Length // all fared about as badly
 		})
-		return same(d, first) || d.Possibly && !first.Possibly || peers(d, first) || slight || shared
+		return same(d, first) || d.Possibly && !first.Possibly || peers(d, first) || slight || shared || addsLittle(s, load, d)
 	})
 	named := []results.Downtime{first}
 	if len(rest) > 0 {
@@ -77,6 +77,16 @@ func otherParts(s results.Summary, load []results.Downtime) (say []string) {
 		say = append(say, eachClient(s, load, named[i]))
 	}
 	return say
+}
+
+// addsLittle reports whether the outage, of all reads or all writes, adds little to those of all operations that the answer
+// begins with: it joins some of them, and its kind was hardly down for longer in all.
+func addsLittle(s results.Summary, load []results.Downtime, d results.Downtime) bool {
+	if d.Scope != results.OfAll || d.Kind == "" || load[0].Scope != results.OfAll || load[0].Kind != "" {
+		return false
+	}
+	all := s.Unavailability.Total()
+	return results.Overlap(d.Span(), all.Outages...) >= d.Length-2*goneFor && results.AsGood*(length(alike(load, d))+d.UnlistedFor) <= all.Down
 }
 
 // slightFor is below how many milliseconds the outage of a part is only listed, beside a longer one among
@@ -109,10 +119,7 @@ func possibly(s results.Summary, load []results.Downtime) string {
 	maybe, ms := load[0], 0.0
 	maybe.Possibly = true
 	for _, d := range alike(load, maybe) {
-		ms += d.Length
-		for _, at := range s.Findings.Unfelt {
-			ms -= 1e3 * max(0, min(at[1], d.To())-max(at[0], d.From))
-		}
+		ms += d.Length - results.Overlap(d.Span(), s.Findings.Unfelt...)
 	}
 	if load[0].Possibly || ms < goneFor {
 		return ""

@@ -38,7 +38,7 @@ func RecoveryWords(s results.Summary, i int) string {
 		}
 	}
 	switch {
-	case shared && back.Prolonged && back.Kind != results.NotRecovered && *back.Took < goneFor/2:
+	case shared && back.Prolonged && back.Kind != results.NotRecovered:
 		return fmt.Sprintf("not measured alone; it came %s before the end of the outage from %.2f to %.2f s%s", say, back.Gap[0], back.Gap[1], again)
 	case shared && back.Kind != results.NotRecovered: // so this fault need not be what began it, nor its end what helped
 		return fmt.Sprintf("%s, to the end of the outage from %.2f to %.2f s, shared with other faults%s", say, back.Gap[0], back.Gap[1], again)
@@ -73,7 +73,7 @@ func RecoveryWords(s results.Summary, i int) string {
 func unharmed(s results.Summary, i int) string {
 	u, k := s.Unavailability, s.Strikes[i]
 	for _, at := range s.Findings.Unfelt {
-		if at[0] < *k.Acted+2*justThen && *k.Acted < at[1] {
+		if at[0] < *k.Acted+2*results.JustThen && *k.Acted < at[1] {
 			return fmt.Sprintf("not measured; there was no leader or no majority from %.2f to %.2f s", at[0], at[1])
 		}
 	}
@@ -90,6 +90,8 @@ func unharmed(s results.Summary, i int) string {
 	})
 	if away := s.Findings.Away(); own || away != nil && (away.Scope != results.OfAll || s.Findings.Gap != nil) { // of a part
 		say += " of all operations together"
+	} else if slices.ContainsFunc(s.Outages.Members, func(m results.Part) bool { return under(k, m.Outages) }) {
+		say += " of all clients"
 	}
 	next := math.Inf(1)
 	for _, j := range Acted(s) {
@@ -101,6 +103,11 @@ func unharmed(s results.Summary, i int) string {
 		say += " until the next fault, " + amount.Length(1e3*(next-*k.Acted)) + " later"
 	}
 	return say + "; the longest gap was " + amount.Length(longest)
+}
+
+// under reports whether the strike was in force in one of the spans.
+func under(k results.Strike, spans [][2]float64) bool {
+	return slices.ContainsFunc(spans, func(at [2]float64) bool { return *k.Acted < at[1] && (k.Healed == nil || at[0] < *k.Healed) })
 }
 
 // overlapped returns when the first outage of all clients began that overlaps the i-th strike and others.

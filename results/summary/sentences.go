@@ -36,7 +36,7 @@ func Sentences(s results.Summary) string {
 		say = slices.Insert(say, 0, p)
 	}
 	say = slices.Concat(say, exited(f.Exits), outlived(f), unfenced(f.Unfenced), lockWait(f), defragmented(s),
-		withinSLO(s), felt(s), stopped(s), undecided(f), kept(s))
+		withinSLO(s), afterLoad(s), felt(s), stopped(s), undecided(f), kept(s))
 	if f.Changes != nil {
 		say = append(say, changed(*f.Changes))
 	}
@@ -224,6 +224,28 @@ func withinSLO(s results.Summary) (say []string) {
 			were += ", most of them through " + d.Through
 		}
 		say = append(say, after+", "+amount.Share(*d.After)+were+"; service "+until+".")
+	}
+	return say
+}
+
+// afterLoad says when service was back, where it was not at the end of the load.
+func afterLoad(s results.Summary) (say []string) {
+	end := s.Findings.End
+	if end == nil {
+		return nil
+	}
+	if end.Silent > 0 {
+		say = append(say, "Nothing was acknowledged in the last "+amount.Length(end.Silent)+" of the load.")
+	}
+	var back []string
+	if end.Answered > 0 {
+		back = append(back, fmt.Sprintf("the next answer came at %.1f s", end.Answered))
+	}
+	if end.Settled > 0 {
+		back = append(back, fmt.Sprintf("every member served again by %.1f s", end.Settled))
+	}
+	if len(back) > 0 {
+		say = append(say, fmt.Sprintf("The load ended at %.1f s; %s.", s.LoadEnd, clauses(back)))
 	}
 	return say
 }

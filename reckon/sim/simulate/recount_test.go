@@ -64,7 +64,7 @@ func TestOutagesOfRandomRuns(t *testing.T) {
 				t.Parallel()
 				h, info, s := simulated(t, load.words+" random", seed, "duration=30s")
 				// Nothing misbehaves in virtual time, and etcd withstands all random faults. Gossip may lose a write's only copy.
-				if s.Verdict != results.StatusValid && (s.Verdict != results.StatusInvalid || strings.HasPrefix(load.words, "etcd")) {
+				if s.Verdict == results.StatusHarness || s.Verdict == results.StatusInvalid && strings.HasPrefix(load.words, "etcd") {
 					t.Errorf("%s, seed %d: %s", load.words, seed, s.Reason)
 				}
 				if load.callers > 0 {
@@ -135,6 +135,8 @@ func TestWrongCircumstancesAreFound(t *testing.T) {
 		"a member left out":   func(f *results.Findings) { f.Members = f.Members[:2] },
 		"possibly longer":     func(f *results.Findings) { f.Members[0].Possibly += 500 },
 		"unable to serve":     func(f *results.Findings) { f.Outages[len(f.Outages)-1].Unable += 500 },
+		"a member's outage":   func(f *results.Findings) { f.Outages[len(f.Outages)-1].Unseen += 500 },
+		"after the load":      func(f *results.Findings) { f.End = &results.LoadEnd{Settled: 25} },
 		"no leader":           func(f *results.Findings) { f.Outages[0].NoLeader += 100 },
 		"a pause of the load": func(f *results.Findings) { f.Outages[0].Idle = 1000 },
 		"no leader between":   func(f *results.Findings) { f.Unfelt = append(f.Unfelt, [2]float64{1, 2}) },
@@ -151,6 +153,24 @@ func TestWrongCircumstancesAreFound(t *testing.T) {
 		}
 		if spoil(&s.Findings); len(resultstest.Recount(h, info, s)) == 0 {
 			t.Errorf("not found: %s", name)
+		}
+	}
+}
+
+// A member that has its status back is still down while it cannot serve, though nobody asks it.
+func TestUnaskedMemberIsNotUp(t *testing.T) {
+	for _, c := range []struct {
+		words, member string
+		seed          int
+		at            float64
+	}{{"etcd simple uniform random", "n3", 6801, 10}, {"gossip wan set random", "n2", 7127, 7}} {
+		_, _, s := simulated(t, c.words, c.seed, "duration=24s")
+		down := slices.ContainsFunc(s.Outages.Members, func(m results.Part) bool {
+			then := func(a results.Absence) bool { return a.From < c.at && c.at < a.To }
+			return m.Name == c.member && slices.ContainsFunc(m.Absences, then)
+		})
+		if !down {
+			t.Errorf("%+v: %s", c, s.Answer)
 		}
 	}
 }

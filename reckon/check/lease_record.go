@@ -1,0 +1,188 @@
+package check
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+)
+
+// A deletion is that of a key.
+type deletion struct {
+	at       time.Duration // at the latest; after all else where nobody saw it
+	revision int64
+}
+
+// leased is what the record has of a lease.
+type leased struct {
+	id      int64
+	begun   time.Duration // when it was first asked for
+	keys    []*history.Op // writes that it was given
+	renewed *history.Op   // the grant or acknowledged keep-alive that makes it last longest
+	made    time.Duration // when a grant or a renewal was first acknowledged
+	acked   time.Duration // when a renewal was last acknowledged
+	latest  time.Duration // until when a renewal may have reached the store
+	ttl     time.Duration
+	revoked *history.Op   // nil where nobody tried
+	wanted  time.Duration // when somebody last tried to renew it
+	session bool          // its client keeps it alive by itself
+	left    *history.Op   // a revocation, whatever came of it: from then on nobody renews the lease
+	refused time.Duration // when a keep-alive that was called after acked first found it gone; 0: none did
+	denials []denial
+}
+
+func (l *leases) collect() {
+	var f finals
+	for _, o := range l.in.Ops() {
+		f.see(o, l.account.member)
+		if o.Outcome == history.OK {
+			l.last = max(l.last, o.Call)
+		}
+		if x := l.by[o.Lease]; o.NoLease() && (x == nil || x.made == 0 || x.made > o.Call) {
+			l.unmade++
+		}
+		if o.Lease != 0 && o.Outcome != history.Failed {
+			l.take(o)
+		}
+		if x := l.by[o.Lease]; x != nil && o.Verb == history.KeepAlive {
+			x.wanted = max(x.wanted, o.Call)
+			if o.NoLease() && x.acked > 0 && x.acked < o.Call && x.refused < x.acked {
+				x.refused = o.Return
+			}
+			if last := x.renewed; o.NoLease() && last != nil && last.Verb == history.KeepAlive &&
+				last.Client == o.Client && last.Return < o.Call {
+				x.denials = append(x.denials, denial{last, o})
+			}
+		} else if x != nil && o.Verb == history.Revoke {
+			x.left = o
+		}
+	}
+	l.account.judge(l.in.Events(), f)
+	for n := range l.in.Notices() {
+		for _, c := range n.Changes {
+			if d, known := l.gone[c.Key]; c.Deleted && (!known || n.At < d.at) {
+				l.gone[c.Key] = deletion{n.At, c.Revision}
+			}
+		}
+	}
+	for c := range l.account.of(l.in) {
+		all, leased := l.changed[c.Key]
+		if !leased {
+			continue
+		}
+		l.changed[c.Key] = append(all, c.Revision)
+		if _, known := l.gone[c.Key]; c.Deleted && !known { // a stream does not get what was compacted meanwhile
+			l.gone[c.Key] = deletion{time.Duration(after), c.Revision}
+		}
+	}
+	l.answered()
+}
+
+// answered has deletions be no later than the first answer of their revision or a newer one.
+func (l *leases) answered() {
+	var revisions []int64
+	for _, d := range l.gone {
+		revisions = append(revisions, d.revision)
+	}
+	slices.Sort(revisions)
+	first := make([]time.Duration, len(revisions)) // an answer that has this revision, and not the next
+	for i := range first {
+		first[i] = time.Duration(after)
+	}
+	for _, o := range l.in.Ops() {
+		if o.Outcome != history.OK {
+			continue
+		}
+		if n, _ := slices.BinarySearch(revisions, o.Store+1); n > 0 {
+			first[n-1] = min(first[n-1], o.Return)
+		}
+	}
+	for i := len(first) - 2; i >= 0; i-- {
+		first[i] = min(first[i], first[i+1])
+	}
+	for key, d := range l.gone {
+		n, _ := slices.BinarySearch(revisions, d.revision)
+		d.at = min(d.at, first[n])
+		l.gone[key] = d
+	}
+}
+
+// take takes in what was done with a lease.
+func (l *leases) take(o *history.Op) {
+	x := l.by[o.Lease]
+	if x == nil {
+		x = &leased{id: o.Lease, begun: o.Call}
+		l.by[o.Lease] = x
+		l.order = append(l.order, x)
+	}
+	x.begun = min(x.begun, o.Call)
+	switch o.Verb {
+	case history.Data:
+		x.keys = append(x.keys, o)
+		l.changed[o.Key] = nil
+	case history.Revoke:
+		x.revoked = o
+	default:
+		x.session = x.session || o.Verb == history.Grant && o.Key != ""
+		x.ttl, x.latest = max(x.ttl, time.Duration(o.TTL)*time.Second), max(x.latest, l.reached(o))
+		if o.Outcome == history.OK {
+			x.made, x.acked = cmp.Or(x.made, o.Return), max(x.acked, o.Return)
+		}
+		if (o.Outcome == history.OK || o.Verb == history.Grant) && (x.renewed == nil || o.Call > x.renewed.Call) {
+			x.renewed = o
+		}
+	}
+}
+
+// reached returns when, at the latest, the operation reached the store. One that was not answered may
+// have waited in a link that a fault had cut, and was sent again once that was healed: TCP waits twice as
+// long each time.
+func (l *leases) reached(o *history.Op) time.Duration {
+	if o.Outcome == history.OK {
+		return o.Return
+	}
+	at := o.Return
+	for _, f := range l.faults {
+		if f.struck <= o.Return && f.healed >= o.Call {
+			at = max(at, f.healed+f.healed-o.Call)
+		}
+	}
+	return at
+}
+
+// A fault is from when to when a strike was in effect.
+type fault struct{ struck, healed time.Duration }
+
+func faultsOf(events []history.Event) (all []fault) {
+	struck := map[int]time.Duration{}
+	for _, e := range events {
+		n, _ := e.Strike()
+		switch e.Kind {
+		case history.Struck:
+			struck[n] = e.At - e.Injection().Took
+		case history.Healed:
+			all = append(all, fault{struck[n], e.At})
+		}
+	}
+	return all
+}
+
+// count notes when leases began and ended.
+func (l *leases) count() {
+	for _, x := range l.order {
+		l.granted = append(l.granted, x.begun)
+		ended := time.Duration(after)
+		if x.revoked != nil && x.revoked.Outcome == history.OK {
+			ended = x.revoked.Return
+		}
+		for _, put := range x.keys {
+			if d, gone := l.gone[put.Key]; gone {
+				ended = min(ended, d.at)
+			}
+		}
+		l.ended = append(l.ended, ended)
+	}
+	slices.Sort(l.granted)
+	slices.Sort(l.ended)
+}

@@ -1,0 +1,94 @@
+package check
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+)
+
+// leaseTally is what is measured of leases that violate nothing.
+type leaseTally struct {
+	granted                int             // leases
+	ended, revoked, either int             // keys; either: the revocation was not answered
+	outlived, remain       []time.Duration // by how much keys outlived their leases: those that expired, and those still there
+	unsure                 time.Duration   // the same of those counted in either, at the longest
+	early                  []time.Duration // how long after a fault leases ended that their clients wanted to keep
+}
+
+// result returns the verdict. unmade counts refusals for leases whose grant had not been acknowledged.
+func (t leaseTally) result(unmade int) Result {
+	outlived, remain, early := t.outlived, t.remain, t.early
+	d := fmt.Sprintf("%s, none ended within its time to live; of their keys, %d were revoked and %d expired",
+		count(t.granted, "lease"), t.revoked, t.ended)
+	kept := &Leases{Kept: t.granted, Ended: len(early)}
+	if len(outlived) > 0 {
+		slices.Sort(outlived)
+		longest := max(0, outlived[len(outlived)-1])
+		kept.Outlived = float64(longest.Milliseconds())
+		d += fmt.Sprintf(", which outlived their time to live by %s (median) and at most %s", human(max(0, outlived[len(outlived)/2])), human(longest))
+	}
+	if len(remain) > 0 {
+		kept.Remain, kept.Outlived = len(remain), max(kept.Outlived, float64(slices.Max(remain).Milliseconds()))
+		d += fmt.Sprintf("; %d had outlived it by up to %s in the end", len(remain), human(slices.Max(remain)))
+	}
+	if t.ended+t.revoked+t.either == 0 {
+		r := unseen("no lease with a key ended")
+		if kept.Remain > 0 {
+			r.Leases = kept
+		}
+		return r
+	}
+	if t.either > 0 {
+		d += fmt.Sprintf("; %d more may have been revoked or have expired", t.either)
+	}
+	if ms := float64(t.unsure.Milliseconds()); ms > kept.Outlived {
+		kept.Outlived, d = ms, d+", up to "+human(t.unsure)+" after their time to live"
+	}
+	if len(early) > 0 {
+		d += fmt.Sprintf("; %s ended although the client lived", count(len(early), "session"))
+		if first, last := slices.Min(early), slices.Max(early); first > 0 {
+			kept.First, kept.Last = float64(first.Milliseconds()), float64(last.Milliseconds())
+			d += ", " + strings.Join(slices.Compact([]string{human(first), human(last)}), " to ") + " after the start of the preceding fault"
+		}
+	}
+	if unmade > 0 {
+		d += fmt.Sprintf("; %s for leases whose grant had not been acknowledged", count(unmade, "refusal"))
+	}
+	return Result{Verdict: Valid, Detail: d, Leases: kept}
+}
+
+// early returns when, at the latest, a lease ended that its client had not left and that was not to expire. A session
+// has also ended once its client takes it for ended, whatever the store does.
+func (l *leases) early(x *leased) (at time.Duration, ended bool) {
+	left := time.Duration(after)
+	switch o := x.left; {
+	case o != nil && o.Lapsed > 0:
+		at, ended, left = o.Call-o.Lapsed, true, o.Call
+	case o != nil: // a revocation may overtake the grant, or be called in time and wait until the lease has expired
+		at, ended, left = o.Return, o.NoLease() && x.made > 0 && max(x.made, x.renewed.Call+x.ttl) <= o.Call, o.Call
+	case !x.session && x.wanted <= x.renewed.Call: // nobody tried to renew it any more
+		return 0, false
+	case !x.session:
+		left = x.wanted + x.ttl/2 // a client that still wanted it would have tried again by then
+	}
+	if x.refused > x.acked && (x.left == nil || x.refused < left) && (!ended || x.refused < at) {
+		at, ended = x.refused, true
+	}
+	for _, put := range x.keys {
+		if d, gone := l.gone[put.Key]; gone && d.at < left && (!ended || d.at < at) {
+			at, ended = d.at, true
+		}
+	}
+	return at, ended
+}
+
+// since returns how long before the instant the last fault began; 0 where none had.
+func (l *leases) since(at time.Duration) (least time.Duration) {
+	for _, f := range l.faults {
+		if f.struck <= at && (least == 0 || at-f.struck < least) {
+			least = at - f.struck
+		}
+	}
+	return least
+}

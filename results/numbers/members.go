@@ -1,0 +1,129 @@
+package numbers
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/outage"
+	"github.com/reckon-bench/reckon/reckon/stats"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// absences returns the outages of a member beside what faults did to it. Where nobody asked it around an outage, that
+// also has the adjoining times in which it was unable to serve.
+func (r *Reading) absences(member outage.Part, unable, unread [][2]float64) (all []results.Absence) {
+	for _, o := range slices.Concat(member.Outages, member.Possible) {
+		at, widest := r.span(o), [2]float64{r.Since(o.From - o.Sooner), r.Since(o.To + o.Later)}
+		for _, u := range lasting(unable) {
+			if o.Outage && u[0] <= at[1] && at[0] <= u[1] {
+				at = [2]float64{max(widest[0], min(at[0], u[0])), min(widest[1], max(at[1], u[1]))}
+			}
+		}
+		from, to := r.at(at[0]), r.at(at[1])
+		all = append(all, results.Absence{
+			From: at[0], To: at[1], Widest: widest, Failed: r.Since(o.Failed), Unasked: Millis(o.Unasked),
+			Kept: Millis(r.force.away.within(member.Name, from, to)), After: Millis(r.force.freeFor(member.Name, from, to)),
+			Unable: results.Overlap(at, unable...), NoReads: results.Overlap(at, unread...),
+		})
+	}
+	return all
+}
+
+// unread returns, by member that was asked for reads, the times of half a second or more in which it answered none;
+// nil unless members answer reads alone.
+func (r *Reading) unread(members []outage.Part) map[string][][2]float64 {
+	if !r.Info.LocalReads {
+		return nil
+	}
+	answers := map[string][]time.Duration{}
+	for _, m := range members {
+		if m.Reads.Asked > 0 && len(m.Outages)+len(m.Possible) > 0 {
+			answers[m.Name] = []time.Duration{0, r.end}
+		}
+	}
+	for i, o := range r.H.Rows() {
+		if o.Kind == history.Read && o.Outcome == history.OK && (o.Stage == history.Load || o.Stage == history.Probing) {
+			if _, via := r.H.Hosts(i); answers[via] != nil {
+				answers[via] = append(answers[via], o.Return)
+			}
+		}
+	}
+	unread := map[string][][2]float64{}
+	for member, at := range answers {
+		slices.Sort(at)
+		for i, to := range at[1:] {
+			if to-at[i] >= time.Second/2 {
+				unread[member] = append(unread[member], [2]float64{r.Since(at[i]), r.Since(to)})
+			}
+		}
+	}
+	return unread
+}
+
+// absent adds what is known of the member's i-th outage, and returns when it had first failed in it.
+func absent(s results.Summary, m *results.Part, i int, d *results.Downtime) (failed float64) {
+	if i >= len(m.Absences) { // older summaries tell only of the longest
+		d.Kept = d.From == m.At[0] && m.Kept > m.Length/2
+		return d.From
+	}
+	a := m.Absences[i]
+	d.From, d.Length, d.Lasted = a.From, 1e3*(a.To-a.From), a.To >= s.LoadEnd
+	if d.Kept = a.Kept > d.Length/2; d.Kept {
+		d.After = a.After
+	}
+	d.KeptFor, d.Unasked, d.Unable = a.Kept, unasked(a), a.Unable
+	d.Unseen = stats.Round(1e3*(a.Widest[1]-a.Widest[0])-d.Length, 3)
+	if s.Outages.LocalReads && m.Reads != nil && a.NoReads < max(results.AsGood*d.Length, d.Length-1000) {
+		d.Kind = "writes"
+	}
+	return a.Failed
+}
+
+// unasked returns a.Unasked, but for no more of the absence than the member was able to serve.
+func unasked(a results.Absence) float64 {
+	if ms := stats.Round(min(a.Unasked, 1e3*(a.To-a.From)-a.Unable), 3); ms >= 1000 {
+		return ms
+	}
+	return 0
+}
+
+// MembersDown returns how long each member was down in all, the longest first. Whether it was asked or not, it is down
+// while it is unable to serve for half a second or more.
+func MembersDown(s results.Summary) (all []results.MemberDown) {
+	for _, m := range s.Outages.Members {
+		if d := memberDown(s, m); d.Length+d.Possibly > 0 || d.Lacked != "" {
+			all = append(all, d)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b results.MemberDown) int { return cmp.Compare(b.Length, a.Length) })
+	return all
+}
+
+func memberDown(s results.Summary, m results.Part) results.MemberDown {
+	total := func(spans [][2]float64) float64 { return results.Overlap([2]float64{0, s.LoadEnd}, spans...) }
+	ends := func(spans [][2]float64) bool { return len(spans) > 0 && spans[len(spans)-1][1] >= s.LoadEnd }
+	unable := lasting(united(s.LoadEnd, m.Unable))
+	sure := united(s.LoadEnd, m.Outages, unable)
+	most := united(s.LoadEnd, sure, m.Possible)
+	d := results.MemberDown{Member: m.Name, Length: total(sure), Lasted: ends(sure), PossiblyLasted: ends(most) && !ends(sure)}
+	outside := d.Length // its outages; it answers no reads there either
+	for i, a := range m.Absences {
+		if most = append(most, a.Widest); i < len(m.Outages) { // which come first
+			d.Reads, d.Unasked, outside = d.Reads+a.NoReads, d.Unasked+unasked(a), outside-1e3*(a.To-a.From)
+		}
+	}
+	d.Possibly = stats.Round(total(united(s.LoadEnd, most))-d.Length, 3)
+	if s.Outages.LocalReads && m.Reads != nil {
+		d.Reads = stats.Round(d.Reads+outside, 3)
+	}
+	long := slices.DeleteFunc(slices.Clone(m.Outages), func(at [2]float64) bool { return at[1]-at[0] < 1 })
+	if brief := d.Length - total(united(s.LoadEnd, long, unable)); brief >= 1000 {
+		d.Brief = stats.Round(brief, 3)
+	}
+	if reads, writes := m.Reads.DownAtEnd(s.LoadEnd), m.Writes.DownAtEnd(s.LoadEnd); !d.Lasted && reads != writes {
+		d.Lacked = map[bool]string{true: "reads", false: "writes"}[reads]
+	}
+	return d
+}

@@ -1,0 +1,47 @@
+package numbers
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/reckon-bench/reckon/results"
+)
+
+// united returns the times between 0 and the end that lie in any of the spans, in order.
+func united(end float64, spans ...[][2]float64) (all [][2]float64) {
+	earlier := func(a, b [2]float64) int { return cmp.Compare(a[0], b[0]) }
+	for _, at := range slices.SortedFunc(slices.Values(slices.Concat(spans...)), earlier) {
+		switch last, from, to := len(all)-1, max(0, at[0]), min(end, at[1]); {
+		case to <= from:
+		case last >= 0 && from <= all[last][1]:
+			all[last][1] = max(all[last][1], to)
+		default:
+			all = append(all, [2]float64{from, to})
+		}
+	}
+	return all
+}
+
+// lasting returns the spans of half a second or more; nil for none.
+func lasting(spans [][2]float64) (long [][2]float64) {
+	for _, at := range spans {
+		if at[1]-at[0] >= results.JustThen {
+			long = append(long, at)
+		}
+	}
+	return long
+}
+
+// noLeader returns when no member was seen to lead, until the end of the load at least.
+func noLeader(leaders []results.Leadership, end float64) (spans [][2]float64) {
+	for i, l := range leaders {
+		to := max(l.At, end)
+		if i+1 < len(leaders) {
+			to = leaders[i+1].At
+		}
+		if l.Node == "" {
+			spans = append(spans, [2]float64{l.At, to})
+		}
+	}
+	return spans
+}
