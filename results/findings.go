@@ -138,6 +138,8 @@ type EndedLeases struct {
 	// Outlived is as in check.Leases, where that was long; else absent.
 	Outlived float64 `json:"outlived_ms,omitempty"`
 	Remain   int     `json:"keys_remain,omitempty"` // likewise
+	// Denied is as in check.Leases.
+	Denied int `json:"wrongly_refused,omitempty"`
 }
 
 // DegradedService has shares of the operations that were within the SLO; each is absent where it is not worth a word.

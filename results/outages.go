@@ -98,7 +98,8 @@ type Absence struct {
 	// After is how long the outage went on after the last fault had stopped keeping the member away; 0 where none had.
 	After float64 `json:"after_fault_ms,omitempty"`
 	// Unasked is the longest time in it in which nobody asked the member; 0 below a second.
-	Unasked float64 `json:"unasked_ms,omitempty"`
+	Unasked     float64 `json:"unasked_ms,omitempty"`
+	UnaskedFrom float64 `json:"unasked_from_s,omitempty"`
 	// Widest also has the times around it in which only its status, or an answer of the other kind, showed that it ran.
 	Widest [2]float64 `json:"widest_s"`
 	// NoReads is for how long of it the member answered no read, where members answer reads alone. Clients send a read

@@ -123,12 +123,16 @@ type Leases struct {
 	Outlived float64 `json:"outlived_ms,omitempty"`
 	// Remain counts keys that were still there in the end, after their lease's time to live.
 	Remain int `json:"keys_remain,omitempty"`
+	// Denied counts keep-alives that were told that their lease was gone, though it lived on and was renewed afterwards.
+	Denied int `json:"wrongly_refused,omitempty"`
 }
 
 // Unfenced counts the acknowledged writes under a lock that had no fencing token.
 type Unfenced struct {
 	Writes int `json:"writes"`
 	Late   int `json:"late"` // took effect after their client had lost the lock
+	// Paused of those were of clients that the workload had stand still.
+	Paused int `json:"paused"`
 }
 
 // Missing are acknowledged writes that are not in the store's own history or, where it keeps none, that are

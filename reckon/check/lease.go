@@ -64,12 +64,14 @@ func (l *leases) judge() Result {
 		if at, ended := l.early(x); ended {
 			t.early = append(t.early, l.since(at))
 		}
+		t.denied += l.wronglyRefused(x, puts)
 		for _, put := range puts {
 			if r := l.denied(x, put); r != nil {
 				return *r
 			}
 			d, gone := l.gone[put.Key]
-			overdue := l.last - max(x.renewed.Return, x.acked) - x.ttl
+			expires := max(x.renewed.Return, x.acked, l.born(x, put)) + x.ttl
+			overdue := l.last - expires
 			remains := !gone && !x.session && l.next(put) > l.account.last && overdue > 0
 			switch {
 			case x.revoked != nil:
@@ -85,7 +87,7 @@ func (l *leases) judge() Result {
 					t.remain = append(t.remain, overdue)
 				default: // the revocation was not answered, or may have found the lease gone
 					if t.either++; gone && !x.session && d.at != time.Duration(after) {
-						t.unsure = max(t.unsure, d.at-max(x.renewed.Return, x.acked)-x.ttl)
+						t.unsure = max(t.unsure, d.at-expires)
 					}
 				}
 			case gone && d.at < x.renewed.Call+x.ttl:
@@ -94,7 +96,7 @@ func (l *leases) judge() Result {
 			case gone && (x.session || d.at == time.Duration(after)):
 				t.ended++
 			case gone:
-				t.outlived = append(t.outlived, d.at-max(x.renewed.Return, x.acked)-x.ttl)
+				t.outlived = append(t.outlived, d.at-expires)
 				t.ended++
 			case remains:
 				t.remain = append(t.remain, overdue)
@@ -164,9 +166,10 @@ func (l *leases) outlived(x *leased, put *history.Op) *history.Op {
 	if next == 0 {
 		return nil
 	}
+	born := l.born(x, put)
 	for i := range l.tenures {
 		t := &l.tenures[i]
-		since := max(x.latest, t.from)
+		since := max(x.latest, t.from, born)
 		if t.to <= since {
 			continue
 		}
@@ -176,6 +179,24 @@ func (l *leases) outlived(x *leased, put *history.Op) *history.Op {
 		}
 	}
 	return nil
+}
+
+// born returns when, at the latest, a lease was granted of which neither grant nor renewal was acknowledged; else 0. Such
+// a grant may wait in the network for any time, but it preceded the write of the key.
+func (l *leases) born(x *leased, put *history.Op) time.Duration {
+	if x.made > 0 {
+		return 0
+	}
+	at := put.Return
+	if put.Outcome != history.OK {
+		at = l.last
+		for _, t := range l.tenures {
+			if i := t.below(put.Revision); i < len(t.seen) {
+				at = min(at, t.seen[i].Return)
+			}
+		}
+	}
+	return at
 }
 
 // next returns the revision of the change of the key that followed the write, or, where none did, one

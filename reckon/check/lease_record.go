@@ -30,6 +30,7 @@ type leased struct {
 	left    *history.Op   // a revocation, whatever came of it: from then on nobody renews the lease
 	refused time.Duration // when a keep-alive that was called after acked first found it gone; 0: none did
 	denials []denial
+	missed  []time.Duration // when keep-alives were refused that were called after it had been granted
 }
 
 func (l *leases) collect() {
@@ -47,6 +48,9 @@ func (l *leases) collect() {
 		}
 		if x := l.by[o.Lease]; x != nil && o.Verb == history.KeepAlive {
 			x.wanted = max(x.wanted, o.Call)
+			if o.NoLease() && x.made > 0 && x.made < o.Call {
+				x.missed = append(x.missed, o.Return)
+			}
 			if o.NoLease() && x.acked > 0 && x.acked < o.Call && x.refused < x.acked {
 				x.refused = o.Return
 			}

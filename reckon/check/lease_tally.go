@@ -5,10 +5,13 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/reckon-bench/reckon/reckon/history"
 )
 
 // leaseTally is what is measured of leases that violate nothing.
 type leaseTally struct {
+	denied                 int             // keep-alives that were refused though their lease lived on
 	granted                int             // leases
 	ended, revoked, either int             // keys; either: the revocation was not answered
 	outlived, remain       []time.Duration // by how much keys outlived their leases: those that expired, and those still there
@@ -21,7 +24,7 @@ func (t leaseTally) result(unmade int) Result {
 	outlived, remain, early := t.outlived, t.remain, t.early
 	d := fmt.Sprintf("%s, none ended within its time to live; of their keys, %d were revoked and %d expired",
 		count(t.granted, "lease"), t.revoked, t.ended)
-	kept := &Leases{Kept: t.granted, Ended: len(early)}
+	kept := &Leases{Kept: t.granted, Ended: len(early), Denied: t.denied}
 	if len(outlived) > 0 {
 		slices.Sort(outlived)
 		longest := max(0, outlived[len(outlived)-1])
@@ -52,6 +55,9 @@ func (t leaseTally) result(unmade int) Result {
 			d += ", " + strings.Join(slices.Compact([]string{human(first), human(last)}), " to ") + " after the start of the preceding fault"
 		}
 	}
+	if t.denied > 0 {
+		d += fmt.Sprintf("; %s for leases that lived on, which a deposed leader may not know", count(t.denied, "refusal"))
+	}
 	if unmade > 0 {
 		d += fmt.Sprintf("; %s for leases whose grant had not been acknowledged", count(unmade, "refusal"))
 	}
@@ -81,6 +87,16 @@ func (l *leases) early(x *leased) (at time.Duration, ended bool) {
 		}
 	}
 	return at, ended
+}
+
+// wronglyRefused counts the keep-alives that were told that the lease was gone, though a majority had it afterwards.
+func (l *leases) wronglyRefused(x *leased, puts []*history.Op) (n int) {
+	for _, at := range x.missed {
+		if x.acked > at && slices.ContainsFunc(puts, func(put *history.Op) bool { return l.lived(x, put, at) }) {
+			n++
+		}
+	}
+	return n
 }
 
 // since returns how long before the instant the last fault began; 0 where none had.

@@ -26,6 +26,7 @@ func Lock(h *history.History) Result {
 }
 
 type locks struct {
+	paused int // of the late writes, those whose client stood still on purpose
 	accounted
 	all     bool                // the account has every key that was in a lock
 	waiting map[string][]string // by lock: the keys in it, the oldest first
@@ -70,7 +71,7 @@ func (l *locks) judge() Result {
 		"Of clients that had lost their lock, the fence refused %s; of those acknowledged without a fence, %d of %d took effect too late",
 		count(l.fenced, "fenced write"), count(l.refused, "write"), l.late, l.late+l.unfenced)}
 	if l.late > 0 {
-		r.Unfenced = &Unfenced{Writes: l.late + l.unfenced, Late: l.late}
+		r.Unfenced = &Unfenced{Writes: l.late + l.unfenced, Late: l.late, Paused: l.paused}
 	}
 	return r
 }
@@ -95,7 +96,9 @@ func (l *locks) wrote(o *history.Op) *Result {
 	case own == 0 && l.all:
 		return violation(fmt.Sprintf("%s under the lock's key %s, which had never been in the lock", took, o.Lock), *o)
 	default:
-		l.late++
+		if l.late++; o.Paused > 0 {
+			l.paused++
+		}
 		return l.lost(o)
 	}
 	return nil

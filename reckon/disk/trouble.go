@@ -1,6 +1,7 @@
 package disk
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -85,3 +86,7 @@ const (
 
 // Requests lists the kinds of requests.
 var Requests = []string{string(Reads), string(Writes), string(Flushes), string(All)}
+
+// ErrDamaged refuses damage at rest that a disk has already: a bit that is flipped twice is right again, and the first
+// repair of a sector would end both faults.
+var ErrDamaged = errors.New("it has that damage already")

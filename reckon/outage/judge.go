@@ -243,13 +243,13 @@ func (q questions) narrowed(s Stretch, failed []failure, down [][2]time.Duration
 	if cut := whole.To - s.To; cut >= unasked {
 		s.Later = cut
 	}
-	s.Unasked = q.longestUnasked(s, failed, down)
+	s.Unasked, s.UnaskedFrom = q.longestUnasked(s, failed, down)
 	return s
 }
 
 // longestUnasked returns the longest time after the member had failed in which nothing showed that it was down: no
-// operation was due or waiting, and it answered for its status. It returns 0 below a second.
-func (q questions) longestUnasked(s Stretch, failed []failure, down [][2]time.Duration) (longest time.Duration) {
+// operation was due or waiting, and it answered for its status. It returns 0 below a second; else also when that began.
+func (q questions) longestUnasked(s Stretch, failed []failure, down [][2]time.Duration) (longest, from time.Duration) {
 	seen := slices.Clone(down)
 	for _, f := range failed {
 		seen = append(seen, [2]time.Duration{f.due, f.end})
@@ -260,12 +260,12 @@ func (q questions) longestUnasked(s Stretch, failed []failure, down [][2]time.Du
 	slices.SortFunc(seen, func(a, b [2]time.Duration) int { return cmp.Compare(a[0], b[0]) })
 	until := s.Failed
 	for _, at := range append(seen, [2]time.Duration{s.To, s.To}) {
-		longest, until = max(longest, min(at[0], s.To)-until), max(until, at[1])
+		if wait := min(at[0], s.To) - until; wait >= unasked && wait > longest {
+			longest, from = wait, until
+		}
+		until = max(until, at[1])
 	}
-	if longest < unasked {
-		return 0
-	}
-	return longest
+	return longest, from
 }
 
 // unasked is how long nobody asks a member until its status is all that is known of it.

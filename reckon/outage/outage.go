@@ -52,8 +52,8 @@ type Stretch struct {
 	// a second, and as long as five operations take to become due.
 	Idle time.Duration
 	// Unasked is the longest time in it in which a member had its status back, and no operation was due or waiting; 0
-	// below a second.
-	Unasked time.Duration
+	// below a second. It began at UnaskedFrom.
+	Unasked, UnaskedFrom time.Duration
 	// Unseen is such a pause just before an outage of the load, which may have begun that much sooner.
 	Unseen time.Duration
 	// Sooner and Later are the times of a second or more before and after a member's outage in which only its status, or

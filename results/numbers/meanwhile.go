@@ -119,11 +119,16 @@ func alreadyDown(s results.Summary, d results.Downtime) (members []string) {
 		i := slices.IndexFunc(m.Outages, then) // outages come first among the absences
 		reads := d.Kind != "reads" || m.Reads != nil && slices.ContainsFunc(m.Reads.Outages, then)
 		if reads && i >= 0 && i < len(m.Absences) && m.Absences[i].Failed < since &&
-			(m.Absences[i].Unasked == 0 || slices.ContainsFunc(m.Unable, then)) {
+			(!unaskedAt(m.Absences[i], d.From) || slices.ContainsFunc(m.Unable, then)) {
 			members = append(members, m.Name)
 		}
 	}
 	return members
+}
+
+// unaskedAt reports whether the instant lies in the time in which nobody asked the member.
+func unaskedAt(a results.Absence, at float64) bool {
+	return a.UnaskedFrom <= at && at < a.UnaskedFrom+a.Unasked/1e3-underWay
 }
 
 // afterFaults returns results.Downtime.After. For a member it counts from the end of any fault that may have kept it from

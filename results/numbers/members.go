@@ -27,6 +27,9 @@ func (r *Reading) absences(member outage.Part, unable, unread [][2]float64) (all
 			Kept: Millis(r.force.away.within(member.Name, from, to)), After: Millis(r.force.freeFor(member.Name, from, to)),
 			Unable: results.Overlap(at, unable...), NoReads: results.Overlap(at, unread...),
 		})
+		if o.Unasked > 0 {
+			all[len(all)-1].UnaskedFrom = r.Since(o.UnaskedFrom)
+		}
 	}
 	return all
 }

@@ -37,7 +37,7 @@ func find(s *results.Summary, r reading) results.Findings {
 		}
 		if c.Leases != nil {
 			f.Leases = &results.EndedLeases{N: c.Leases.Ended, Of: c.Leases.Kept, First: c.Leases.First, Last: c.Leases.Last}
-			if c.Leases.Outlived >= longOutlived {
+			if f.Leases.Denied = c.Leases.Denied; c.Leases.Outlived >= longOutlived {
 				f.Leases.Outlived, f.Leases.Remain = c.Leases.Outlived, c.Leases.Remain
 			}
 		}

@@ -32,7 +32,11 @@ func longest(s results.Summary, all []results.Downtime) []string {
 		say += ", and lasted until the load ended"
 	}
 	say += unsure(d)
-	return append([]string{whose(s, d) + inAll(all) + stillDown(all[1:]), say}, append(circumstances(s, d), chained(s, all)...)...)
+	more := append(circumstances(s, d), chained(s, all)...)
+	if i := slices.IndexFunc(all[1:], func(d results.Downtime) bool { return d.Length >= slightFor && sentTo(s, d) != "" }); i >= 0 {
+		more = append(more, "In the outage of "+amount.Length(all[1+i].Length)+from(all[1+i])+", "+sentTo(s, all[1+i]))
+	}
+	return append([]string{whose(s, d) + inAll(all) + stillDown(all[1:]), say}, more...)
 }
 
 // plainly reports whether one clause can say after what all the outages began: no other faults overlap them, and they are

@@ -95,6 +95,9 @@ func Faults(s results.Summary, d results.Downtime) string {
 	if none := lacking(d); none != "" {
 		during += "; " + none
 	}
+	if sent := sentTo(s, d); sent != "" {
+		during += "; " + sent
+	}
 	return during
 }
 

@@ -29,8 +29,8 @@ func circumstances(s results.Summary, d results.Downtime) (say []string) {
 	if none := lacking(d); none != "" {
 		then = append(then, "there was "+none)
 	}
-	if d.Through != "" && crowded(d) && 2*max(d.NoMajority, d.NoLeader) < d.Length {
-		then = append(then, "clients sent nearly all "+map[bool]string{false: "operations", true: "writes"}[s.Outages.LocalReads]+" to "+d.Through)
+	if sent := sentTo(s, d); sent != "" {
+		then = append(then, sent)
 	}
 	if len(then) > 0 {
 		say = append(say, "During it, "+clauses(then))
@@ -39,6 +39,14 @@ func circumstances(s results.Summary, d results.Downtime) (say []string) {
 		say = append(say, "It went on for "+map[bool]string{true: "at least "}[d.Lasted]+amount.Length(d.After)+" after the last of these faults had ended")
 	}
 	return say
+}
+
+// sentTo returns a clause if the outage may come of where clients sent their operations.
+func sentTo(s results.Summary, d results.Downtime) string {
+	if d.Through == "" || !crowded(d) || 2*max(d.NoMajority, d.NoLeader) >= d.Length {
+		return ""
+	}
+	return "clients sent nearly all " + map[bool]string{false: "operations", true: "writes"}[s.Outages.LocalReads] + " to " + d.Through
 }
 
 // timing sorts the strikes beside an outage by when they acted.
@@ -59,7 +67,7 @@ func byTime(s results.Summary, d results.Downtime) timing {
 		switch k := s.Strikes[i]; {
 		case over(k, d) && i != *d.Strike:
 			t.ended = append(t.ended, i)
-		case *k.Acted > t.until:
+		case *k.Acted > t.until || k.Clock && *k.Acted > d.From && i != *d.Strike:
 			if *k.Acted < d.To()-results.JustThen/2 { // a later one has hardly prolonged it
 				t.during = append(t.during, i)
 			}

@@ -71,6 +71,9 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 		"Down for 1.00 s (no operation became due in the 2.00 s before) from 15.0 s on, after fault 7 of 7, slow-link. " +
 			"Around its beginning, fault 2 (full-disk on n2) had just ended.": {
 			{Scope: results.OfAll, From: 15, Length: 1000, Strike: new(6), Unseen: 2000, Others: []int{1}}},
+		"Down twice, for 12.0 s in all. The longest (9.00 s) began at 10.0 s, after the leader (n1) was killed (fault 3 of 7)." + lossy +
+			" In the outage of 3.00 s from 22.0 s on, clients sent nearly all operations to n3.": {
+			one, {Scope: results.OfAll, From: 22, Length: 3000, Strike: new(6), Others: []int{0}, Through: "n3"}},
 		killed + lossy + " During it, clients sent nearly all operations to n3.": {with(outage{Others: []int{0}, Through: "n3"})},
 		"Down for 9.00 s from 10.0 s on, after the leader (n1) was killed (fault 3 of 7), until the load ended." + lossy +
 			" It went on for at least 4.00 s after the last of these faults had ended.": {with(outage{Others: []int{0}, After: 4000, Lasted: true})},
@@ -119,7 +122,7 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 	}
 	s.Findings.LockWait = 4000
 	if got, want := summary.Sentences(s), killed+lossy+" Operations under locks show too little of single members to say how long each was "+
-		"down. Clients waited up to 4.00 s for a lock. The outages are those of operations under locks; the store may have served other "+
+		"down in all. Clients waited up to 4.00 s for a lock. The outages are those of operations under locks; the store may have served other "+
 		"requests in them."; got != want {
 		t.Errorf("\n got %s\nwant %s", got, want)
 	}
@@ -145,9 +148,9 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 
 func TestSentencesOnTheEndOfTheLoad(t *testing.T) {
 	for want, end := range map[string]results.LoadEnd{
-		" The load ended at 30.0 s; every member served again by 33.5 s.": {Settled: 33.5},
+		" The load ended at 30.0 s; the cluster had settled by 33.5 s.": {Settled: 33.5},
 		" Nothing was acknowledged in the last 1.20 s of the load. The load ended at 30.0 s; the next answer came at 30.3 s, " +
-			"and every member served again by 33.5 s.": {Silent: 1200, Answered: 30.3, Settled: 33.5},
+			"and the cluster had settled by 33.5 s.": {Silent: 1200, Answered: 30.3, Settled: 33.5},
 	} {
 		s := overlapping(results.Downtime{Scope: results.OfAll, From: 10, Length: 9000, Strike: new(2)})
 		s.LoadEnd = 30

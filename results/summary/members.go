@@ -28,7 +28,7 @@ const mostMembers = 5
 func allMembers(s results.Summary) string {
 	all := s.Findings.Members
 	if s.Findings.LockWait > 0 && len(all) > 0 {
-		return "operations under locks show too little of single members to say how long each was down"
+		return "operations under locks show too little of single members to say how long each was down in all"
 	}
 	verb := " was down"
 	apart := s.Outages.LocalReads && slices.ContainsFunc(all, func(m results.MemberDown) bool {

@@ -35,7 +35,7 @@ func Sentences(s results.Summary) string {
 	} else if p := peak(s); p != "" && len(f.Violated) == 0 {
 		say = slices.Insert(say, 0, p)
 	}
-	say = slices.Concat(say, exited(f.Exits), outlived(f), unfenced(f.Unfenced), lockWait(f), defragmented(s),
+	say = slices.Concat(say, exited(f.Exits), denied(f.Leases), outlived(f), unfenced(f.Unfenced), lockWait(f), defragmented(s),
 		withinSLO(s), afterLoad(s), felt(s), stopped(s), undecided(f), kept(s))
 	if f.Changes != nil {
 		say = append(say, changed(*f.Changes))
@@ -144,6 +144,14 @@ func leases(l *results.EndedLeases, overlap bool) []string {
 	return []string{say + "."}
 }
 
+func denied(l *results.EndedLeases) []string {
+	if l == nil || l.Denied == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("%s of the keep-alives%stold that their lease was gone, though it lived on.",
+		amount.Count(l.Denied), be(l.Denied))}
+}
+
 func outlived(f results.Findings) []string {
 	if f.Leases == nil || f.Leases.Outlived == 0 {
 		return nil
@@ -163,8 +171,8 @@ func unfenced(u *check.Unfenced) []string {
 		return nil
 	}
 	return []string{fmt.Sprintf("%s of %s acknowledged writes without a fencing token took effect after the client had lost its lock "+
-		"(the workload pauses some holders on purpose).",
-		amount.Count(u.Late), amount.Count(u.Writes))}
+		"(the workload had paused %s of these holders on purpose).",
+		amount.Count(u.Late), amount.Count(u.Writes), amount.Count(u.Paused))}
 }
 
 // watchers says what watch streams noticed of a cluster that was made anew.
@@ -242,7 +250,7 @@ func afterLoad(s results.Summary) (say []string) {
 		back = append(back, fmt.Sprintf("the next answer came at %.1f s", end.Answered))
 	}
 	if end.Settled > 0 {
-		back = append(back, fmt.Sprintf("every member served again by %.1f s", end.Settled))
+		back = append(back, fmt.Sprintf("the cluster had settled by %.1f s", end.Settled))
 	}
 	if len(back) > 0 {
 		say = append(say, fmt.Sprintf("The load ended at %.1f s; %s.", s.LoadEnd, clauses(back)))

@@ -203,8 +203,8 @@ func TestSentences(t *testing.T) {
 		quiet + " Processes exited 3 times (n2 and n1), first at 11.0 s.": func(s *results.Summary) {
 			s.Findings.Exits = []results.Exit{{Member: "n2", At: 11}, {Member: "n1", At: 12}, {Member: "n2", At: 13}}
 		},
-		quiet + " 3 of 52 acknowledged writes without a fencing token took effect after the client had lost its lock (the workload pauses some holders on purpose).": func(s *results.Summary) {
-			s.Findings.Unfenced = &check.Unfenced{Writes: 52, Late: 3}
+		quiet + " 3 of 52 acknowledged writes without a fencing token took effect after the client had lost its lock (the workload had paused 2 of these holders on purpose).": func(s *results.Summary) {
+			s.Findings.Unfenced = &check.Unfenced{Writes: 52, Late: 3, Paused: 2}
 		},
 		"Not clearly down: the longest gap was 2.10 s, and operations were too rare to tell; for 1.90 s (from 10.0 s on) there was no leader or no majority.": func(s *results.Summary) {
 			s.Findings.Gap = &results.LongestGap{Length: 2100, Unclear: results.UnclearRare}

@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/disk"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -34,17 +35,21 @@ func (n *node) suffer(h reckon.Harm) (end func() (seen string, moves int, free b
 	if n.State() == reckon.Dead {
 		return nil, "", errors.New("it is dead")
 	}
+	if _, has := n.damaged.LoadOrStore(h.Disk, true); has && h.Disk.AtRest() {
+		return nil, "", disk.ErrDamaged
+	}
 	n.harms.Add(1)
 	n.harmed.Store(true)
 	over, seen, err := n.cluster.Harm(n.Name(), n.process.PID(), h, n.log, n.stop, n.within)
 	if err = errors.Join(err, n.again()); err != nil {
 		n.harms.Add(-1)
+		n.damaged.Delete(h.Disk)
 		return nil, "", err
 	}
 	var ended sync.Once // however often it is tried
 	return func() (string, int, bool, error) {
 		seen, err := over()
-		ended.Do(func() { n.harms.Add(-1) })
+		ended.Do(func() { n.harms.Add(-1); n.damaged.Delete(h.Disk) })
 		err = errors.Join(err, n.again())
 		n.cluster.Monitor.Moved(n.Name())
 		return seen, n.cluster.Monitor.Node(n.Name()).Moves, n.State() == reckon.Running, err

@@ -32,6 +32,7 @@ type node struct {
 	killed  bool               // the run ended the process, or its end has been recorded
 	harms   atomic.Int32       // in effect, which may have the process end by itself
 	harmed  atomic.Bool        // there has been one
+	damaged sync.Map           // has each disk.Trouble that it suffers
 	back    string             // what was seen of the disk when the process was last started
 	groups  []string           // the files of control groups in which it is started
 	speak   func() error       // ends the silence of a host without power; nil where it is not silent

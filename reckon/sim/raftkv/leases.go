@@ -71,8 +71,12 @@ func (v *Server) tellMember(host int, hash uint64, payload any) {
 }
 
 // prolong renews the lease with the leader's lessor. done is false while an expired one is being
-// revoked.
+// revoked, and until a new leader has applied the entries of earlier terms, which may grant or revoke the lease: etcd
+// promotes its lessor only after those (etcdserver/server.go, applyEntryNormal).
 func (v *Server) prolong(lease int64) (ttl int64, done bool) {
+	if term, err := v.storage.Term(v.applied + 1); err == nil && term < v.raw.BasicStatus().GetTerm() {
+		return 0, false
+	}
 	ttl, ok := v.store.TTL(lease)
 	if !ok {
 		return 0, true

@@ -175,6 +175,43 @@ func TestUnaskedMemberIsNotUp(t *testing.T) {
 	}
 }
 
+// Leases are not held to a grant that took effect long after it had timed out, and a new leader renews none that its
+// predecessor has revoked.
+func TestLeasesAroundLateRequests(t *testing.T) {
+	for seed, words := range map[int]string{3123: "etcd wan kubernetes", 2763: "etcd wan kubernetes", 2659: "etcd simple lease"} {
+		if _, _, s := simulated(t, words+" random", seed, "duration=30s"); s.Verdict != results.StatusValid {
+			t.Errorf("seed %d: %s", seed, s.Answer)
+		}
+	}
+}
+
+// A second flip of the same bit would mend the log.
+func TestNoBitRotsTwice(t *testing.T) {
+	_, _, s := simulated(t, "etcd simple sessions random", 7325, "duration=24s")
+	if k := s.Strikes[3]; !k.Nothing || !strings.Contains(k.Detail, "has that damage already") {
+		t.Errorf("%+v", k)
+	}
+}
+
+// A deposed leader that is resumed does not know the leases that its successor has granted.
+func TestWronglyRefusedKeepAlives(t *testing.T) {
+	h, _, s := simulated(t, "etcd simple lease random", 7205, "duration=24s")
+	n := 0
+	for _, o := range h.Ops {
+		acked := func(from, to time.Duration) bool {
+			return slices.ContainsFunc(h.Ops, func(p history.Op) bool {
+				return p.Lease == o.Lease && p.Outcome == history.OK && from < p.Call && p.Return < to
+			})
+		}
+		if o.Verb == history.KeepAlive && o.NoLease() && acked(0, o.Call) && acked(o.Return, time.Hour) {
+			n++
+		}
+	}
+	if n == 0 || s.Findings.Leases.Denied != n || !strings.Contains(s.Answer, "were told that their lease was gone, though it lived on") {
+		t.Errorf("%d were refused: %s", n, s.Answer)
+	}
+}
+
 // A member of gossip acknowledges writes while it is cut off, and then loses its log.
 func TestWhoAcknowledgedLostWrites(t *testing.T) {
 	_, _, s := simulated(t, "gossip wan set random", 6712, "duration=24s")

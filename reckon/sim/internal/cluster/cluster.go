@@ -30,6 +30,7 @@ type Cluster struct {
 	holds    map[string]*hold
 	over     bool // nothing more is verified
 	calls    []*Call
+	damaged  []damage
 	look     func() // see Watch; nil before
 }
 

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/disk"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/sim/internal/world"
@@ -24,6 +25,12 @@ type harm struct {
 	mend  func()
 	seen  string   // what shows that it is done
 	calls []string // of test faces that do the same
+}
+
+// damage is a trouble that a node's disk has.
+type damage struct {
+	node    string
+	trouble disk.Trouble
 }
 
 // inflict does to the node what h says.
@@ -57,10 +64,15 @@ func (s *Cluster) inflict(n *node.Node, h reckon.Harm) (harm, error) {
 
 // Harm harms the node, and records that as a hold.
 func (n nodeView) Harm(_ context.Context, h reckon.Harm) (func(context.Context) error, error) {
+	same := damage{n.Name(), h.Disk}
+	if h.Disk.AtRest() && slices.Contains(n.v.s.damaged, same) {
+		return nil, fmt.Errorf("%v of %s: %w", h, n.Name(), disk.ErrDamaged)
+	}
 	done, err := n.v.s.inflict(n.node, h)
 	if err != nil {
 		return nil, fmt.Errorf("%v of %s: %w", h, n.Name(), err)
 	}
+	n.v.s.damaged = append(n.v.s.damaged, same)
 	var over []func()
 	for _, call := range done.calls {
 		over = append(over, n.v.s.called("%s", call))
@@ -70,6 +82,7 @@ func (n nodeView) Harm(_ context.Context, h reckon.Harm) (func(context.Context) 
 	v.s.Event(history.NewVerified(v.strike, history.EndStruck, n.Name(), done.seen))
 	return v.s.ledger.Enter(v.strike, n.Name()+" "+h.String(), func(context.Context) error {
 		done.mend()
+		n.v.s.damaged = slices.DeleteFunc(n.v.s.damaged, func(d damage) bool { return d == same })
 		for _, f := range over {
 			f()
 		}
