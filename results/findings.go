@@ -21,6 +21,8 @@ type Findings struct {
 	Lost *LostWrites `json:"lost_writes"`
 	// Stale says how many reads missed an acknowledged write; null where no check looked.
 	Stale *StaleReads `json:"stale_reads"`
+	// Forgotten are the members that found nothing for keys that they had held, where members answer reads alone.
+	Forgotten []Forgotten `json:"forgotten,omitempty"`
 	// Leases says how many leases expired that their clients wanted to keep; null where no check looked.
 	Leases *EndedLeases `json:"ended_leases"`
 	// Events says how late watch streams had events; null where none was to have any.
@@ -126,6 +128,15 @@ type StaleReads struct {
 	N      int     `json:"n"`
 	Of     int     `json:"of"`
 	Oldest float64 `json:"oldest_ms"` // for how long the missed write had been acknowledged, at the longest
+}
+
+// Forgotten counts the reads for which a member found nothing, though it had answered with the key before and nobody
+// deleted it.
+type Forgotten struct {
+	Member string     `json:"member"`
+	Reads  int        `json:"reads"`
+	Keys   int        `json:"keys"`
+	At     [2]float64 `json:"at_s"` // the first and the last answer
 }
 
 // EndedLeases counts leases that expired though their clients went on renewing them.

@@ -26,6 +26,7 @@ func (c *recount) findings() {
 	}
 	if f.Stale != nil {
 		c.same("stale reads", f.Stale.N, c.staleReads())
+		c.forgotten(f)
 	}
 	if f.Lost != nil && f.Lost.Allowed != results.QuorumLost {
 		c.same("lost writes", f.Lost.N, c.lost())
@@ -46,6 +47,33 @@ func (c *recount) findings() {
 	if early := partial || !done && len(f.Violated) > 0; early != doubted && c.s.Verdict != results.StatusHarness {
 		c.wrong = append(c.wrong, fmt.Sprintf("the record ends early: %v, and the doubts are %q", early, f.Doubts))
 	}
+}
+
+// forgotten recounts the reads for which members found nothing of keys that they had held.
+func (c *recount) forgotten(f results.Findings) {
+	if f.Stale.N == 0 || !c.info.LocalReads {
+		return
+	}
+	byKey, reads, said := map[string][]history.Op{}, map[string]int{}, map[string]int{}
+	for _, o := range c.h.Ops {
+		byKey[o.Key] = append(byKey[o.Key], o)
+	}
+	for _, o := range c.load {
+		if o.Kind != history.Read || o.Outcome != history.OK || o.Value != "" || o.Member == "" || o.Txn != nil || o.Unobserved {
+			continue
+		}
+		had := func(p history.Op) bool {
+			return p.Member == o.Member && p.Outcome == history.OK && p.Value != "" && p.Return < o.Call
+		}
+		deletes := func(p history.Op) bool { return p.Delete || p.Lease != 0 }
+		if slices.ContainsFunc(byKey[o.Key], had) && !slices.ContainsFunc(byKey[o.Key], deletes) {
+			reads[o.Member]++
+		}
+	}
+	for _, m := range f.Forgotten {
+		said[m.Member] = m.Reads
+	}
+	c.same("the reads of forgotten keys", fmt.Sprint(said), fmt.Sprint(reads))
 }
 
 // afterLoad recounts the answers next to the end of the load, and when the cluster settled.

@@ -67,7 +67,8 @@ func (c *recount) circumstances(f results.Findings) {
 			c.wrong = append(c.wrong, fmt.Sprintf("operations became due in the pauses of the outage from %v s on", d.From))
 		}
 		if d.Answered > 0 {
-			answered, _ := c.shared(from-time.Microsecond, to-time.Microsecond, its)
+			const rounded = 2 * time.Microsecond // the answers that end it are not in it
+			answered, _ := c.shared(from-rounded, to-rounded, its)
 			c.same(fmt.Sprintf("about %v was answered from %v s on", d.Answered, d.From), true, math.Abs(answered-d.Answered) < 0.1)
 		}
 		if d.Through != "" {

@@ -64,18 +64,21 @@ func byTime(s results.Summary, d results.Downtime) timing {
 		t.until = max(t.until, *s.Strikes[*d.Strike].Acted)
 	}
 	for _, i := range all {
-		switch k := s.Strikes[i]; {
+		k := s.Strikes[i]
+		switch mild := (k.Clock || k.Redundant) && i != *d.Strike; {
 		case over(k, d) && i != *d.Strike:
 			t.ended = append(t.ended, i)
-		case *k.Acted > t.until || k.Clock && *k.Acted > d.From && i != *d.Strike:
-			if *k.Acted < d.To()-results.JustThen/2 { // a later one has hardly prolonged it
-				t.during = append(t.during, i)
-			}
-		case *k.Acted >= d.From-results.JustThen && !k.Clock && !k.Redundant:
+		case *k.Acted > t.until || mild && *k.Acted > d.From:
+			t.during = append(t.during, i)
+		case *k.Acted >= d.From-results.JustThen && !mild:
 			t.with = append(t.with, i)
 		default:
 			t.before = append(t.before, i)
 		}
+	}
+	late := func(i int) bool { return *s.Strikes[i].Acted >= d.To()-results.JustThen/2 }   // it has hardly prolonged the outage
+	if named := slices.DeleteFunc(slices.Clone(t.during), late); len(named) <= mostNamed { // a count has all
+		t.during = named
 	}
 	return t
 }

@@ -1,6 +1,7 @@
 package summary_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/reckon-bench/reckon/results"
@@ -94,6 +95,12 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 		if got := summary.Sentences(overlapping(given...)); got != want {
 			t.Errorf("\n got %s\nwant %s", got, want)
 		}
+	}
+
+	mild := overlapping(outage{Scope: results.OfAll, From: 12.9, Length: 2000, Strike: new(3), Amid: true, Others: []int{4}})
+	mild.Strikes[4].Redundant = true
+	if got := summary.Sentences(mild); !strings.HasSuffix(got, "During it, fault 5 (n2 partitioned from the leader n3) began.") {
+		t.Errorf("a fault that came later was not in force: %s", got)
 	}
 
 	part := outage{Scope: results.OfClient, Of: "c1", From: 7, Length: 12000, Strike: new(0)}

@@ -55,7 +55,7 @@ func otherParts(s results.Summary, load []results.Downtime) (say []string) {
 		part := d.Scope != results.OfAll || d.Kind != "" && !s.Outages.LocalReads
 		slight := part && crowded(first) && d.Length < min(slightFor, first.Length/2)
 		shared := d.Scope != results.OfAll && slices.ContainsFunc(s.Findings.Short, func(g results.SlowGap) bool {
-			return (g.Kind == "" || g.Kind == d.Kind) && results.Overlap(d.Span(), g.At) >= 0.8*d.Length // all fared about as badly
+			return within(d, g) && (g == s.Findings.Short[0] || d.Length < slightFor) // short names those in the longest
 		})
 		return same(d, first) || d.Possibly && !first.Possibly || peers(d, first) || slight || shared || addsLittle(s, load, d)
 	})
@@ -87,6 +87,11 @@ func addsLittle(s results.Summary, load []results.Downtime, d results.Downtime) 
 	}
 	all := s.Unavailability.Total()
 	return results.Overlap(d.Span(), all.Outages...) >= d.Length-2*goneFor && results.AsGood*(length(alike(load, d))+d.UnlistedFor) <= all.Down
+}
+
+// within reports whether most of the outage of a part lies in the slow gap of all clients.
+func within(d results.Downtime, g results.SlowGap) bool {
+	return (g.Kind == "" || g.Kind == d.Kind) && results.Overlap(d.Span(), g.At) >= 0.8*d.Length
 }
 
 // slightFor is below how many milliseconds the outage of a part is only listed, beside a longer one among
@@ -162,7 +167,20 @@ func short(s results.Summary) string {
 	if g.Lost > 0 {
 		say += ", and " + amount.Share(g.Lost) + " never were"
 	}
-	say += map[bool]string{false: "; that counts as slow, not down", true: "; that is just short of an outage"}[g.Lost >= manyLost]
+	var down []string
+	for _, d := range s.Findings.Outages {
+		if part := d.Scope == results.OfClient || d.Scope == results.OfRegion; part && !d.Possibly && within(d, g) {
+			down = append(down, subject(s, d)+" for "+amount.Length(d.Length))
+		}
+	}
+	switch {
+	case len(down) > 0:
+		say += "; " + clauses(down[:min(len(down), mostMembers)])
+	case g.Lost >= manyLost:
+		say += "; that is just short of an outage"
+	default:
+		say += "; that counts as slow, not down"
+	}
 	for _, x := range all {
 		if x.Kind == g.Kind {
 			total += x.Length()

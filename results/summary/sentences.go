@@ -14,7 +14,7 @@ import (
 // findings is not said.
 func Sentences(s results.Summary) string {
 	f := s.Findings
-	say := slices.Concat(lost(f.Lost, s.Stages.Writes()), broken(s), watchers(f.Watchers), stale(f.Stale),
+	say := slices.Concat(lost(f.Lost, s.Stages.Writes()), broken(s), watchers(f.Watchers), stale(f.Stale), forgotten(f.Forgotten),
 		leases(f.Leases, slices.ContainsFunc(f.Outages, crowded)))
 	late := lateEvents(f.Events)
 	if d := f.Away(); d == nil || f.Events == nil || f.Events.Missing > 0 || f.Events.Latest > d.Length {
@@ -129,6 +129,15 @@ func stale(r *results.StaleReads) []string {
 		return nil
 	}
 	return []string{fmt.Sprintf("%s of %s reads missed a write that had been acknowledged up to %s before.", amount.Count(r.N), amount.Count(r.Of), amount.Length(r.Oldest))}
+}
+
+func forgotten(all []results.Forgotten) (say []string) {
+	for _, f := range all[:min(len(all), mostMembers)] {
+		when := slices.Compact([]string{amount.Fixed(f.At[0], 1), amount.Fixed(f.At[1], 1)})
+		say = append(say, fmt.Sprintf("Member %s had lost data: at %s s, %s of its reads found nothing, for %s of the keys that it had held.",
+			f.Member, strings.Join(when, " to "), amount.Count(f.Reads), amount.Count(f.Keys)))
+	}
+	return say
 }
 
 // leases says how many ended early, and how long after their fault unless faults overlap.

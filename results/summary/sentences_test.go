@@ -242,6 +242,11 @@ func TestSentences(t *testing.T) {
 		},
 		"Down for 1.80 s after the leader (n1) was killed; for 6.00 s from 14.0 s on, only 33 % of the operations were answered in that time; that counts as slow, not down.": func(s *results.Summary) {
 			s.Findings.Short = []results.SlowGap{{At: [2]float64{14, 20}, Answered: 0.33}}
+			down(all(10, 1800))(s)
+		},
+		"Down for 1.80 s after the leader (n1) was killed; for 6.00 s from 14.0 s on, only 33 % of the operations were answered " +
+			"in that time; for c1 it was down for 1.50 s.": func(s *results.Summary) {
+			s.Findings.Short = []results.SlowGap{{At: [2]float64{14, 20}, Answered: 0.33}}
 			down(all(10, 1800), of(results.OfClient, "c1", "", 14.2, 1500))(s)
 		},
 		"2 of 9 acknowledged writes were lost: keys a and b. They were acknowledged by n3, 4.4 to 7.9 s into the load. " + quiet: func(s *results.Summary) {

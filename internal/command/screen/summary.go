@@ -113,8 +113,8 @@ const outagesShown = 5
 // longOutage is from how many milliseconds on more of a member's outages are printed than its longest.
 const longOutage = 3000
 
-// gravest returns the first outages, and beyond them the first of all clients, the long ones of each member, and those
-// that had not ended; the possible ones last.
+// gravest returns the first outages, and beyond them the first of all clients, the long ones of each member and of
+// some clients, and those that had not ended; the possible ones last.
 func gravest(all []results.Downtime) []results.Downtime {
 	var some, possible []results.Downtime
 	seen := map[string]int{}
@@ -126,6 +126,8 @@ func gravest(all []results.Downtime) []results.Downtime {
 			shown = shown || n <= 2*outagesShown
 		case results.OfMember:
 			shown = shown || n == 1 || n <= outagesShown && d.Length >= longOutage
+		default:
+			shown = shown || n == 1 && d.Length >= longOutage && len(some) < 2*outagesShown
 		}
 		if shown && d.Possibly {
 			possible = append(possible, d)

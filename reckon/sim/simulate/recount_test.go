@@ -185,6 +185,26 @@ func TestLeasesAroundLateRequests(t *testing.T) {
 	}
 }
 
+// A member of gossip comes back from bit rot without its data, while the others are down.
+func TestMemberWithoutItsData(t *testing.T) {
+	h, info, s := simulated(t, "gossip simple uniform random", 7411, "duration=24s")
+	const want = "Member n2 had lost data: at 14.6 to 19.8 s, 81 of its reads found nothing, for 51 of the keys that it had held."
+	if wrong := resultstest.Recount(h, info, s); len(wrong) > 0 || !strings.Contains(s.Answer, want) {
+		t.Fatalf("%q: %s", wrong, s.Answer)
+	}
+	if s.Findings.Forgotten = nil; len(resultstest.Recount(h, info, s)) == 0 {
+		t.Error("the recount does not miss it")
+	}
+}
+
+// Clients that were down are named, also where all together were only slow.
+func TestClientsDownInASlowGap(t *testing.T) {
+	_, _, s := simulated(t, "gossip wan set random", 7527, "duration=24s")
+	if strings.Contains(s.Answer, "not down") || !strings.Contains(s.Answer, "(c1) reads were down for 3.76 s") {
+		t.Error(s.Answer)
+	}
+}
+
 // A second flip of the same bit would mend the log.
 func TestNoBitRotsTwice(t *testing.T) {
 	_, _, s := simulated(t, "etcd simple sessions random", 7325, "duration=24s")
