@@ -62,7 +62,7 @@ func (l *leases) judge() Result {
 		}
 		t.granted++
 		if at, ended := l.early(x); ended {
-			t.early = append(t.early, l.since(at))
+			t.early = append(t.early, l.since(x, at))
 		}
 		t.denied += l.wronglyRefused(x, puts)
 		for _, put := range puts {

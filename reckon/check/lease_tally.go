@@ -21,6 +21,7 @@ type leaseTally struct {
 
 // result returns the verdict. unmade counts refusals for leases whose grant had not been acknowledged.
 func (t leaseTally) result(unmade int) Result {
+	ms := func(d time.Duration) float64 { return float64(d.Microseconds()) / 1e3 }
 	outlived, remain, early := t.outlived, t.remain, t.early
 	d := fmt.Sprintf("%s, none ended within its time to live; of their keys, %d were revoked and %d expired",
 		count(t.granted, "lease"), t.revoked, t.ended)
@@ -28,12 +29,12 @@ func (t leaseTally) result(unmade int) Result {
 	if len(outlived) > 0 {
 		slices.Sort(outlived)
 		longest := max(0, outlived[len(outlived)-1])
-		kept.Outlived = float64(longest.Milliseconds())
+		kept.Outlived = ms(longest)
 		d += fmt.Sprintf(", which outlived their time to live by %s (median) and at most %s", human(max(0, outlived[len(outlived)/2])), human(longest))
 	}
 	if len(remain) > 0 {
-		kept.Remain, kept.Outlived = len(remain), max(kept.Outlived, float64(slices.Max(remain).Milliseconds()))
-		d += fmt.Sprintf("; %d had outlived it by up to %s in the end", len(remain), human(slices.Max(remain)))
+		kept.Remain, kept.Outlived = len(remain), max(kept.Outlived, ms(slices.Max(remain)))
+		d += fmt.Sprintf("; %d had outlived it by up to %s at the last answer", len(remain), human(slices.Max(remain)))
 	}
 	if t.ended+t.revoked+t.either == 0 {
 		r := unseen("no lease with a key ended")
@@ -45,13 +46,13 @@ func (t leaseTally) result(unmade int) Result {
 	if t.either > 0 {
 		d += fmt.Sprintf("; %d more may have been revoked or have expired", t.either)
 	}
-	if ms := float64(t.unsure.Milliseconds()); ms > kept.Outlived {
-		kept.Outlived, d = ms, d+", up to "+human(t.unsure)+" after their time to live"
+	if ms(t.unsure) > kept.Outlived {
+		kept.Outlived, d = ms(t.unsure), d+", up to "+human(t.unsure)+" after their time to live"
 	}
 	if len(early) > 0 {
 		d += fmt.Sprintf("; %s ended although the client lived", count(len(early), "session"))
 		if first, last := slices.Min(early), slices.Max(early); first > 0 {
-			kept.First, kept.Last = float64(first.Milliseconds()), float64(last.Milliseconds())
+			kept.First, kept.Last = ms(first), ms(last)
 			d += ", " + strings.Join(slices.Compact([]string{human(first), human(last)}), " to ") + " after the start of the preceding fault"
 		}
 	}
@@ -82,7 +83,7 @@ func (l *leases) early(x *leased) (at time.Duration, ended bool) {
 		at, ended = x.refused, true
 	}
 	for _, put := range x.keys {
-		if d, gone := l.gone[put.Key]; gone && d.at < left && (!ended || d.at < at) {
+		if d, gone := l.gone[put.Key]; gone && (ended && d.at < at || !ended && d.at < left) {
 			at, ended = d.at, true
 		}
 	}
@@ -99,10 +100,15 @@ func (l *leases) wronglyRefused(x *leased, puts []*history.Op) (n int) {
 	return n
 }
 
-// since returns how long before the instant the last fault began; 0 where none had.
-func (l *leases) since(at time.Duration) (least time.Duration) {
+// since returns how long before the instant at which the lease had ended the last fault began; 0 where none had. One that
+// began after its time to live had run out did not end it.
+func (l *leases) since(x *leased, at time.Duration) (least time.Duration) {
+	latest := at
+	if !x.session { // whose renewals are not on record
+		latest = min(at, x.renewed.Call+x.ttl)
+	}
 	for _, f := range l.faults {
-		if f.struck <= at && (least == 0 || at-f.struck < least) {
+		if f.struck <= latest && (least == 0 || at-f.struck < least) {
 			least = at - f.struck
 		}
 	}

@@ -67,9 +67,13 @@ func (c *recount) circumstances(f results.Findings) {
 			c.wrong = append(c.wrong, fmt.Sprintf("operations became due in the pauses of the outage from %v s on", d.From))
 		}
 		if d.Answered > 0 {
-			const rounded = 2 * time.Microsecond // the answers that end it are not in it
-			answered, _ := c.shared(from-rounded, to-rounded, its)
-			c.same(fmt.Sprintf("about %v was answered from %v s on", d.Answered, d.From), true, math.Abs(answered-d.Answered) < 0.1)
+			answered := 0.0
+			for _, a := range c.certain(its) {
+				if math.Abs(c.seconds(a.from)-d.From) < 1e-5 {
+					answered, _ = c.shared(a.from, a.to, its)
+				}
+			}
+			c.is(fmt.Sprintf("the share that was answered from %v s on", d.From), d.Answered, answered)
 		}
 		if d.Through != "" {
 			c.sentTo(d.Through, from, to)

@@ -161,11 +161,7 @@ func chained(s results.Summary, all []results.Downtime) []string {
 	if span(first) < max(all[0].Length, first.Length)+goneFor/2 {
 		return nil
 	}
-	say := "If breaks of less than half a second do not count, the longest lasted " + amount.Length(span(first)) + from(first)
-	if after, _ := onset(s, first); after != "" && first.Strike != nil && first.From != all[0].From {
-		say += ", " + after
-	}
-	return []string{say}
+	return []string{"If breaks of less than half a second do not count, the longest lasted " + amount.Length(span(first)) + from(first)}
 }
 
 // unbroken returns when the outage ended with those of the same operations, and the times without a leader, that followed

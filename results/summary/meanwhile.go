@@ -87,7 +87,7 @@ func byTime(s results.Summary, d results.Downtime) timing {
 func atFirst(s results.Summary, d results.Downtime, t timing) string {
 	var say, exited []string
 	if down := d.Already; len(down) > 0 && several(s) {
-		say = append(say, list(down, "")+be(len(down))+map[bool]string{false: "already", true: "still"}[d.Heal]+" down")
+		say = append(say, list(down, "")+map[bool]string{false: " had already stopped serving", true: " did not serve yet"}[d.Heal])
 	}
 	if len(t.before) > 0 {
 		say = append(say, faults(s, d, t.before)+be(len(t.before))+"in force"+among(s, d, t.before))

@@ -44,8 +44,8 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 
 	for want, given := range map[string][]outage{
 		killed + lossy: {one},
-		"Down for 9.00 s after the leader (n1) was killed (fault 3 of 7). When it began, n2 was already down.": {with(outage{Already: []string{"n2"}})},
-		killed + " When it began, n2 and n3 were already down, and faults 1 (lossy) and 2 (full-disk on n2) were in force.": {
+		"Down for 9.00 s after the leader (n1) was killed (fault 3 of 7). When it began, n2 had already stopped serving.": {with(outage{Already: []string{"n2"}})},
+		killed + " When it began, n2 and n3 had already stopped serving, and faults 1 (lossy) and 2 (full-disk on n2) were in force.": {
 			with(outage{Already: []string{"n2", "n3"}, Others: []int{0, 1}})},
 		killed + " During it, faults 4 (the leader n3 paused) and 5 (n2 partitioned from the leader n3) began, and there was no majority for 7.00 s.": {
 			with(outage{Others: []int{3, 4}, NoMajority: 7000})},
@@ -78,7 +78,7 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 		killed + lossy + " During it, clients sent nearly all operations to n3.": {with(outage{Others: []int{0}, Through: "n3"})},
 		"Down for 9.00 s from 10.0 s on, after the leader (n1) was killed (fault 3 of 7), until the load ended." + lossy +
 			" It went on for at least 4.00 s after the last of these faults had ended.": {with(outage{Others: []int{0}, After: 4000, Lasted: true})},
-		"Down for 9.00 s after n1 was restarted (fault 3 of 7). When it began, n1 was still down.": {
+		"Down for 9.00 s after n1 was restarted (fault 3 of 7). When it began, n1 did not serve yet.": {
 			{Scope: results.OfAll, From: 20, Length: 9000, Strike: new(2), Heal: true, Already: []string{"n1"}}},
 		"Down 3 times, for 11.0 s in all, and still down when the load ended. " +
 			"The longest (9.00 s) began at 10.0 s, after the leader (n1) was killed (fault 3 of 7)." + lossy: {one, early, last},
@@ -108,7 +108,7 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 	s := overlapping(part, one, early)
 	s.Findings.Exits = []results.Exit{{Member: "n2", At: 9.9}}
 	if got, want := summary.Sentences(s), "Down twice, for 11.9 s in all. The longest (9.00 s) began at 10.0 s, after the leader (n1) was "+
-		"killed (fault 3 of 7). Around its beginning, fault 1 (lossy) was in force, and n2 exited. If breaks of less than half a second do not count, the longest lasted 12.0 s from 7.0 s on, after fault 1 of 7, lossy. For c1 it was down "+
+		"killed (fault 3 of 7). Around its beginning, fault 1 (lossy) was in force, and n2 exited. If breaks of less than half a second do not count, the longest lasted 12.0 s from 7.0 s on. For c1 it was down "+
 		"for 12.0 s in one outage, from 7.0 s on. The process of n2 exited at 9.9 s."; got != want {
 		t.Errorf("\n got %s\nwant %s", got, want)
 	}

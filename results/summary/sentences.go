@@ -166,6 +166,9 @@ func outlived(f results.Findings) []string {
 		return nil
 	}
 	say := "Keys outlived their leases' time to live by up to " + amount.Length(f.Leases.Outlived)
+	if f.Leases.Remain > 0 {
+		say = "Keys outlived their leases' time to live, one by at least " + amount.Length(f.Leases.Outlived)
+	}
 	if f.Changes != nil && *f.Changes > 0 {
 		say += " (it starts anew with each leader)"
 	}

@@ -229,7 +229,7 @@ func TestSentences(t *testing.T) {
 			s.Outages.KeepAlives, s.Findings.Changes, s.Findings.Leases = true, new(1), &results.EndedLeases{Of: 12, Outlived: 5000}
 			down(of(results.OfAll, "", "reads", 10, 6000))(s)
 		},
-		"Down for 1.80 s after the leader (n1) was killed. Watch events came up to 900 ms late. Keys outlived their leases' time to live by up to 16.9 s, and 9 were still there when the run ended.": func(s *results.Summary) {
+		"Down for 1.80 s after the leader (n1) was killed. Watch events came up to 900 ms late. Keys outlived their leases' time to live, one by at least 16.9 s, and 9 were still there when the run ended.": func(s *results.Summary) {
 			s.Findings.Events, s.Findings.Leases = &results.LateEvents{Latest: 900}, &results.EndedLeases{Of: 12, Outlived: 16900, Remain: 9}
 			down(all(10, 1800))(s)
 		},

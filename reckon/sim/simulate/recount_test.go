@@ -205,6 +205,15 @@ func TestClientsDownInASlowGap(t *testing.T) {
 	}
 }
 
+// Two leases expire while their renewals wait on a member that has exited. A clock jumps just before their clients hear
+// of it, which is not the cause.
+func TestLeasesEndAfterTheirOwnFault(t *testing.T) {
+	_, _, s := simulated(t, "etcd wan lease random", 7630, "duration=24s")
+	if l := s.Findings.Leases; l.N != 2 || l.First < 4500 || l.Last > 6000 {
+		t.Errorf("%+v", l)
+	}
+}
+
 // A second flip of the same bit would mend the log.
 func TestNoBitRotsTwice(t *testing.T) {
 	_, _, s := simulated(t, "etcd simple sessions random", 7325, "duration=24s")
