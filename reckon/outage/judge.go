@@ -251,7 +251,7 @@ func (q questions) narrowed(s Stretch, failed []failure, down [][2]time.Duration
 // operation was due or waiting, and it answered for its status. It returns 0 below a second; else also when that began.
 func (q questions) longestUnasked(s Stretch, failed []failure, down [][2]time.Duration) (longest, from time.Duration) {
 	seen := slices.Clone(down)
-	for _, f := range failed {
+	for _, f := range slices.Concat(failed, q.unnamed.failed(s.From, s.To)) { // which may have asked it
 		seen = append(seen, [2]time.Duration{f.due, f.end})
 	}
 	for _, m := range q.due.between(s.Failed, s.To) {

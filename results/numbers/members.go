@@ -76,7 +76,7 @@ func absent(s results.Summary, m *results.Part, i int, d *results.Downtime) (fai
 	if d.Kept = a.Kept > d.Length/2; d.Kept {
 		d.After = a.After
 	}
-	d.KeptFor, d.Unasked, d.Unable = a.Kept, unasked(a), a.Unable
+	d.KeptFor, d.Unasked, d.Unable = a.Kept, unasked(a, m.Unable), a.Unable
 	d.Unseen = stats.Round(1e3*(a.Widest[1]-a.Widest[0])-d.Length, 3)
 	if s.Outages.LocalReads && m.Reads != nil && a.NoReads < max(results.AsGood*d.Length, d.Length-1000) {
 		d.Kind = "writes"
@@ -84,9 +84,10 @@ func absent(s results.Summary, m *results.Part, i int, d *results.Downtime) (fai
 	return a.Failed
 }
 
-// unasked returns a.Unasked, but for no more of the absence than the member was able to serve.
-func unasked(a results.Absence) float64 {
-	if ms := stats.Round(min(a.Unasked, 1e3*(a.To-a.From)-a.Unable), 3); ms >= 1000 {
+// unasked returns a.Unasked without the times in which the member was unable to serve anyway; 0 below a second.
+func unasked(a results.Absence, unable [][2]float64) float64 {
+	at := [2]float64{a.UnaskedFrom, a.UnaskedFrom + a.Unasked/1e3}
+	if ms := stats.Round(a.Unasked-results.Overlap(at, unable...), 3); ms >= 1000 {
 		return ms
 	}
 	return 0
@@ -114,7 +115,7 @@ func memberDown(s results.Summary, m results.Part) results.MemberDown {
 	outside := d.Length // its outages; it answers no reads there either
 	for i, a := range m.Absences {
 		if most = append(most, a.Widest); i < len(m.Outages) { // which come first
-			d.Reads, d.Unasked, outside = d.Reads+a.NoReads, d.Unasked+unasked(a), outside-1e3*(a.To-a.From)
+			d.Reads, d.Unasked, outside = d.Reads+a.NoReads, d.Unasked+unasked(a, m.Unable), outside-1e3*(a.To-a.From)
 		}
 	}
 	d.Possibly = stats.Round(total(united(s.LoadEnd, most))-d.Length, 3)

@@ -120,7 +120,7 @@ func (c *recount) unasked(d results.Downtime) {
 	for i := range c.h.Ops {
 		o := &c.h.Ops[i]
 		counts := !o.Serializable && (o.Kind == history.Write || !c.s.Outages.LocalReads)
-		if at := c.seconds(turn(o)); counts && o.Via == d.Of && d.From < at && at < d.To() {
+		if at := c.seconds(turn(o)); counts && (o.Via == d.Of || o.Via == "" && !replied(o) && o.Stage == history.Load) && d.From < at && at < d.To() {
 			times = append(times, at)
 		}
 	}

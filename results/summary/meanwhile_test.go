@@ -225,4 +225,10 @@ func TestRecoveryAmongOtherFaults(t *testing.T) {
 			t.Errorf("fault %d: %q, want %q", i+1, got, want)
 		}
 	}
+	s.Unavailability.Recoveries[0] = back(results.RecoveredInFault, 10, 12, 2000)
+	s.Unavailability.Recoveries[0].Prolonged = true
+	const want = "not measured alone; it came 5.00 s before the end of the outage from 10.00 to 12.00 s"
+	if got := summary.RecoveryWords(s, 0); !strings.HasPrefix(got, want) {
+		t.Errorf("%q, want %q", got, want)
+	}
 }

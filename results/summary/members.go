@@ -170,5 +170,5 @@ func unseen(d results.Downtime) string {
 	if d.Unseen < goneFor {
 		return ""
 	}
-	return " (or up to " + amount.Length(d.Unseen) + " more, in which nobody asked it)"
+	return " (or up to " + amount.Length(d.Unseen) + " more, in which no operation is known to have asked it)"
 }

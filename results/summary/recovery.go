@@ -39,7 +39,8 @@ func RecoveryWords(s results.Summary, i int) string {
 	}
 	switch {
 	case shared && back.Prolonged && back.Kind != results.NotRecovered:
-		return fmt.Sprintf("not measured alone; it came %s before the end of the outage from %.2f to %.2f s%s", say, back.Gap[0], back.Gap[1], again)
+		return fmt.Sprintf("not measured alone; it came %s before the end of the outage from %.2f to %.2f s%s",
+			amount.Length(1e3*(back.Gap[1]-*s.Strikes[i].Acted)), back.Gap[0], back.Gap[1], again)
 	case shared && back.Kind != results.NotRecovered: // so this fault need not be what began it, nor its end what helped
 		return fmt.Sprintf("%s, to the end of the outage from %.2f to %.2f s, shared with other faults%s", say, back.Gap[0], back.Gap[1], again)
 	case back.Kind == results.NotRecovered && *back.Took > 1e3*(back.Gap[1]-back.Gap[0])+goneFor &&

@@ -214,6 +214,15 @@ func TestLeasesEndAfterTheirOwnFault(t *testing.T) {
 	}
 }
 
+// Requests for locks that failed name no member, and may have gone to any.
+func TestFailedLocksMayHaveAsked(t *testing.T) {
+	h, info, s := simulated(t, "etcd simple lock random", 7806, "duration=24s")
+	unasked := slices.ContainsFunc(s.Findings.Outages, func(d results.Downtime) bool { return d.Unasked > 0 })
+	if wrong := resultstest.Recount(h, info, s); unasked || len(wrong) > 0 {
+		t.Errorf("%q: %+v", wrong, s.Findings.Outages)
+	}
+}
+
 // A second flip of the same bit would mend the log.
 func TestNoBitRotsTwice(t *testing.T) {
 	_, _, s := simulated(t, "etcd simple sessions random", 7325, "duration=24s")
