@@ -50,6 +50,7 @@ type leases struct {
 	granted  []time.Duration // when leases were, and when those ended that are known to have; both in order
 	ended    []time.Duration
 	last     time.Duration // when the last operation was called that the store answered
+	loadEnd  time.Duration // after all else where the record has none
 	unmade   int           // refusals for leases whose grant had not been acknowledged
 }
 

@@ -34,6 +34,12 @@ type leased struct {
 }
 
 func (l *leases) collect() {
+	l.loadEnd = time.Duration(after)
+	for _, e := range l.in.Events() {
+		if e.Kind == history.Phase && e.Subject == "drain" {
+			l.loadEnd = e.At
+		}
+	}
 	var f finals
 	for _, o := range l.in.Ops() {
 		f.see(o, l.account.member)

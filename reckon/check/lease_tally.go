@@ -76,6 +76,8 @@ func (l *leases) early(x *leased) (at time.Duration, ended bool) {
 		at, ended, left = o.Return, o.NoLease() && x.made > 0 && max(x.made, x.renewed.Call+x.ttl) <= o.Call, o.Call
 	case !x.session && x.wanted <= x.renewed.Call: // nobody tried to renew it any more
 		return 0, false
+	case !x.session && x.renewed.Call+x.ttl > l.loadEnd: // nor did anybody once the load had ended
+		return 0, false
 	case !x.session:
 		left = x.wanted + x.ttl/2 // a client that still wanted it would have tried again by then
 	}

@@ -161,7 +161,11 @@ func chained(s results.Summary, all []results.Downtime) []string {
 	if span(first) < max(all[0].Length, first.Length)+goneFor/2 {
 		return nil
 	}
-	return []string{"If breaks of less than half a second do not count, the longest lasted " + amount.Length(span(first)) + from(first)}
+	with := "If breaks of less than half a second do not count"
+	if len(unfeltAs(s, first)) > 0 && results.Overlap([2]float64{first.From, unbroken(s, first)}, s.Findings.Unfelt...) > 0 {
+		with = "With the times without a leader or majority, and breaks of less than half a second"
+	}
+	return []string{with + ", the longest lasted " + amount.Length(span(first)) + from(first)}
 }
 
 // unbroken returns when the outage ended with those of the same operations, and the times without a leader, that followed

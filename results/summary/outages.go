@@ -57,7 +57,8 @@ func otherParts(s results.Summary, load []results.Downtime) (say []string) {
 		shared := d.Scope != results.OfAll && slices.ContainsFunc(s.Findings.Short, func(g results.SlowGap) bool {
 			return within(d, g) && (g == s.Findings.Short[0] || d.Length < slightFor) // short names those in the longest
 		})
-		return same(d, first) || d.Possibly && !first.Possibly || peers(d, first) || slight || shared || addsLittle(s, load, d)
+		return same(d, first) || d.Possibly && !first.Possibly || peers(d, first) || slight || shared || addsLittle(s, load, d) ||
+			d.Scope != results.OfAll && first.Scope == results.OfAll && leaderless(s, d)
 	})
 	named := []results.Downtime{first}
 	if len(rest) > 0 {
@@ -87,6 +88,13 @@ func addsLittle(s results.Summary, load []results.Downtime, d results.Downtime) 
 	}
 	all := s.Unavailability.Total()
 	return results.Overlap(d.Span(), all.Outages...) >= d.Length-2*goneFor && results.AsGood*(length(alike(load, d))+d.UnlistedFor) <= all.Down
+}
+
+// leaderless reports whether the outage of a part is longer than those of all clients only as it has times in which nobody
+// led. Nobody else was served then either.
+func leaderless(s results.Summary, d results.Downtime) bool {
+	none := results.Overlap(d.Span(), s.Findings.Unfelt...)
+	return none > 0 && d.Length-none-results.Overlap(d.Span(), s.Unavailability.Total().Outages...) < slightFor
 }
 
 // within reports whether most of the outage of a part lies in the slow gap of all clients.
@@ -139,7 +147,10 @@ func eachClient(s results.Summary, load []results.Downtime, d results.Downtime) 
 	}
 	var all []results.Downtime
 	for _, p := range map[results.Scope][]results.Part{results.OfClient: s.Outages.Clients, results.OfRegion: s.Outages.Regions}[d.Scope] {
-		if g := map[string]*results.Gap{"": &p.Gap, "reads": p.Reads, "writes": p.Writes}[d.Kind]; g != nil && g.Down > 0 {
+		g := map[string]*results.Gap{"": &p.Gap, "reads": p.Reads, "writes": p.Writes}[d.Kind]
+		if g != nil && g.Usual != nil && *g.Usual > slightFor { // it asks so seldom that its total lacks shorter outages
+			return ""
+		} else if g != nil && g.Down > 0 {
 			all = append(all, results.Downtime{Scope: d.Scope, Of: p.Name, Length: g.Down})
 		}
 	}

@@ -116,6 +116,9 @@ func lost(l *results.LostWrites, all int) []string {
 		return []string{gone + " lost with the disks of a majority."}
 	}
 	say := []string{fmt.Sprintf("%s lost: %s.", gone, keys(l.Keys))}
+	if l.Partly {
+		say = append(say, "Later writes may hide more losses.")
+	}
 	if l.At != nil {
 		when := strings.Join(slices.Compact([]string{amount.Fixed(l.At[0], 1), amount.Fixed(l.At[1], 1)}), " to ")
 		say = append(say, fmt.Sprintf("%s acknowledged by %s, %s s into the load.",

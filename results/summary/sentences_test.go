@@ -96,7 +96,7 @@ func TestSentences(t *testing.T) {
 		"4 of 9 acknowledged writes were overwritten by writes that had not seen them, which this store does not exclude. " + quiet: func(s *results.Summary) {
 			s.Findings.Lost = &results.LostWrites{Of: 9, Unseen: 4}
 		},
-		"7 of the 9 acknowledged writes that could be followed were lost: keys 1, 2, 3, 4, 5 and 2 more. " + quiet: func(s *results.Summary) {
+		"7 of the 9 acknowledged writes that could be followed were lost: keys 1, 2, 3, 4, 5 and 2 more. Later writes may hide more losses. " + quiet: func(s *results.Summary) {
 			s.Findings.Lost = &results.LostWrites{N: 7, Of: 9, Partly: true, Keys: []string{"1", "2", "3", "4", "5", "6", "7"}}
 		},
 		"2 of 40 leases ended against their clients' will, as renewals did not get through. 3 watch events never came. Watch events came up to 4.90 s late. " + quiet: func(s *results.Summary) {
@@ -214,7 +214,7 @@ func TestSentences(t *testing.T) {
 			all(10, 1800), maybe),
 		"Down for 1.80 s after the leader (n1) was killed; through n2 it was down for 6.00 s (or up to 2.00 s more, in which no operation is known to have asked it).": down(
 			all(10, 1800), results.Downtime{Scope: results.OfMember, Of: "n2", From: 10, Length: 6000, Strike: new(0), Unseen: 2000}),
-		"1 of the 9 acknowledged writes that could be followed (of 20) was lost: key 4. " + quiet: func(s *results.Summary) {
+		"1 of the 9 acknowledged writes that could be followed (of 20) was lost: key 4. Later writes may hide more losses. " + quiet: func(s *results.Summary) {
 			s.Stages.Load.Writes, s.Findings.Lost = 20, &results.LostWrites{N: 1, Of: 9, Partly: true, Keys: []string{"4"}}
 		},
 		"Down for 1.20 s (31 % were still answered in it) after the leader (n1) was killed.": down(

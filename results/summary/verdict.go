@@ -48,7 +48,7 @@ func judge(s *results.Summary, r reading) {
 	}
 	switch {
 	case len(invalid) > 0 && !doubtful:
-		s.Verdict, s.Reason = results.StatusInvalid, violations(s.Checks)
+		s.Verdict, s.Reason = results.StatusInvalid, violations(s.Checks, s.Stages.Writes())
 	case len(defects) > 0:
 		s.Verdict, s.Reason = results.StatusHarness, "Inconclusive: "+s.Harness[0]+"."
 		if len(defects) > 1 {
@@ -110,13 +110,16 @@ func (r reading) cutBy() string {
 }
 
 // violations names every guarantee that was violated, and the writes that were lost.
-func violations(checks []check.Result) string {
+func violations(checks []check.Result, writes int) string {
 	var say []string
 	for _, c := range checks {
 		switch {
 		case c.Verdict != check.Invalid || c.NotGuaranteed:
 		case c.Missing != nil:
 			n := map[bool]string{true: "1 acknowledged write", false: amount.Count(c.Missing.Writes) + " acknowledged writes"}[c.Missing.Writes == 1]
+			if c.Missing.Of > 0 && c.Missing.Of < writes { // the others were overwritten
+				n = "at least " + n
+			}
 			say = append(say, fmt.Sprintf("%s: %s lost (%s).", violated(c), n, keys(c.Missing.Keys)))
 		default:
 			say = append(say, violated(c)+".")

@@ -223,6 +223,24 @@ func TestFailedLocksMayHaveAsked(t *testing.T) {
 	}
 }
 
+// TestClaimsThatTheRecordDoesNotBear has runs whose answer easily says too much, or too little.
+func TestClaimsThatTheRecordDoesNotBear(t *testing.T) {
+	for _, c := range []struct {
+		words     string
+		seed      int
+		want, not string
+	}{
+		{"etcd simple lease", 8020, "Down 3 times", "against their clients' will"}, // two expire after the load
+		{"etcd wan lease", 8115, "With the times without a leader", "data centre"}, // all fare alike, and ask seldom
+		{"gossip simple uniform", 8011, "at least 1 acknowledged write lost", ": 1 acknowledged write lost"},
+	} {
+		_, _, s := simulated(t, c.words+" random", c.seed, "duration=24s")
+		if say := s.Answer + s.Reason; !strings.Contains(say, c.want) || strings.Contains(say, c.not) {
+			t.Errorf("seed %d: %s", c.seed, say)
+		}
+	}
+}
+
 // A second flip of the same bit would mend the log.
 func TestNoBitRotsTwice(t *testing.T) {
 	_, _, s := simulated(t, "etcd simple sessions random", 7325, "duration=24s")
