@@ -68,9 +68,9 @@ func byTime(s results.Summary, d results.Downtime) timing {
 		switch mild := (k.Clock || k.Redundant) && i != *d.Strike; {
 		case over(k, d) && i != *d.Strike:
 			t.ended = append(t.ended, i)
-		case *k.Acted > t.until || mild && *k.Acted > d.From:
+		case *k.Acted > t.until:
 			t.during = append(t.during, i)
-		case *k.Acted >= d.From-results.JustThen && !mild:
+		case *k.Acted > d.From || *k.Acted >= d.From-results.JustThen && !mild:
 			t.with = append(t.with, i)
 		default:
 			t.before = append(t.before, i)

@@ -99,7 +99,7 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 
 	mild := overlapping(outage{Scope: results.OfAll, From: 12.9, Length: 2000, Strike: new(3), Amid: true, Others: []int{4}})
 	mild.Strikes[4].Redundant = true
-	if got := summary.Sentences(mild); !strings.HasSuffix(got, "During it, fault 5 (n2 partitioned from the leader n3) began.") {
+	if got := summary.Sentences(mild); !strings.HasSuffix(got, "was in force, and fault 5 (n2 partitioned from the leader n3) began.") {
 		t.Errorf("a fault that came later was not in force: %s", got)
 	}
 
