@@ -128,7 +128,15 @@ func (j *Journal) Show(ctx context.Context, watch func(Progress)) {
 // Build records that the run begins.
 func (j *Journal) Build() {
 	j.progress.enter("build")
-	j.Event(history.NewBuild(time.Now().Add(-j.Clock.Now())))
+	// A pause between the readings of the two clocks makes the epoch seem earlier. Crash states would then date an
+	// acknowledgement before the flush that it waited for. So the latest of several readings counts.
+	var epoch time.Time
+	for range 10 {
+		if at := time.Now().Round(0).Add(-j.Clock.Now()); at.After(epoch) {
+			epoch = at
+		}
+	}
+	j.Event(history.NewBuild(epoch))
 }
 
 // Loaded returns how many operations of the load have ended, as drivers report every few hundred milliseconds. Their
