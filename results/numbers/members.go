@@ -22,10 +22,14 @@ func (r *Reading) absences(member outage.Part, unable, unread [][2]float64) (all
 			}
 		}
 		from, to := r.at(at[0]), r.at(at[1])
+		noReads := 0.0
+		if unread != nil { // it answers none while it is unable to serve
+			noReads = stats.Round(results.Overlap(r.span(o), unread...)+1e3*(at[1]-at[0])-Millis(o.Length()), 3)
+		}
 		all = append(all, results.Absence{
 			From: at[0], To: at[1], Widest: widest, Failed: r.Since(o.Failed), Unasked: Millis(o.Unasked),
 			Kept: Millis(r.force.away.within(member.Name, from, to)), After: Millis(r.force.freeFor(member.Name, from, to)),
-			Unable: results.Overlap(at, unable...), NoReads: results.Overlap(at, unread...),
+			Unable: results.Overlap(at, unable...), NoReads: noReads,
 		})
 		if o.Unasked > 0 {
 			all[len(all)-1].UnaskedFrom = r.Since(o.UnaskedFrom)
