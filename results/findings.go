@@ -87,7 +87,8 @@ type MemberDown struct {
 	Reads float64 `json:"reads_ms,omitempty"`
 }
 
-// LoadEnd says what followed a load that ended in trouble. Times are seconds since its start.
+// LoadEnd describes the recovery after a load that ended in an outage or with degraded service.
+// Times are seconds since its start.
 type LoadEnd struct {
 	// Silent is for how long before its end nothing was acknowledged, where that is long enough for an outage, and is none.
 	Silent float64 `json:"silent_ms,omitempty"`

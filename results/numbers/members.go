@@ -14,9 +14,10 @@ import (
 // absences returns the outages of a member beside what faults did to it. Where nobody asked it around an outage, that
 // also has the adjoining times in which it was unable to serve.
 func (r *Reading) absences(member outage.Part, unable, unread [][2]float64) (all []results.Absence) {
+	long := lasting(unable)
 	for _, o := range slices.Concat(member.Outages, member.Possible) {
 		at, widest := r.span(o), [2]float64{r.Since(o.From - o.Sooner), r.Since(o.To + o.Later)}
-		for _, u := range lasting(unable) {
+		for _, u := range long {
 			if o.Outage && u[0] <= at[1] && at[0] <= u[1] {
 				at = [2]float64{max(widest[0], min(at[0], u[0])), min(widest[1], max(at[1], u[1]))}
 			}

@@ -83,7 +83,7 @@ func byTime(s results.Summary, d results.Downtime) timing {
 	return t
 }
 
-// atFirst says what was wrong already when the outage began, and what came just then; "" for nothing.
+// atFirst returns a sentence on the failed members, faults and exits at the start of the outage; "" if there were none.
 func atFirst(s results.Summary, d results.Downtime, t timing) string {
 	var say, exited []string
 	if down := d.Already; len(down) > 0 && several(s) {
