@@ -169,7 +169,7 @@ func (s *Simulation) start() error {
 	for _, n := range s.Nodes { // not at one instant: their heartbeats would tick together
 		n.Start(s.Boot + time.Duration(rng.Int64N(int64(s.Boot))))
 	}
-	s.look = s.Watch()
+	s.look = s.Watch(reckon.ServingOf(s.plan.System).Leaderless)
 	return nil
 }
 

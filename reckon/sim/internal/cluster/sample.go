@@ -9,11 +9,15 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/node"
 )
 
-var errSilent = errors.New("its program is dead or stands still")
+var (
+	errSilent   = errors.New("its program is dead or stands still")
+	errNotReady = errors.New("it is not ready to serve")
+)
 
 // Watch records who leads, and which members answer, as the monitor of a real run does: now and then, and whenever look is
-// called.
-func (s *Cluster) Watch() (look func()) {
+// called. In a store without leaders, a member that is not ready counts as silent: clients that it refuses ask another,
+// and no prober has the refusals on record.
+func (s *Cluster) Watch(leaderless bool) (look func()) {
 	every := s.ElectionTimeout / 20
 	var leader string
 	up := map[string]bool{}
@@ -28,14 +32,20 @@ func (s *Cluster) Watch() (look func()) {
 			s.Event(e)
 		}
 		for _, n := range s.Nodes {
-			if now := world.Member(n) != nil && !n.Frozen(); now != up[n.Name] {
-				up[n.Name] = now
-				if now {
-					s.Event(history.NewUp(n.Name))
-				} else {
-					s.Event(history.NewDown(n.Name, errSilent))
-				}
+			var why error
+			if m := world.Member(n); m == nil || n.Frozen() {
+				why = errSilent
+			} else if leaderless && !m.Status().Serves {
+				why = errNotReady
 			}
+			switch {
+			case up[n.Name] == (why == nil):
+			case why == nil:
+				s.Event(history.NewUp(n.Name))
+			default:
+				s.Event(history.NewDown(n.Name, why))
+			}
+			up[n.Name] = why == nil
 		}
 	}
 	var again func()
