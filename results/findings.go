@@ -55,6 +55,10 @@ type Findings struct {
 	LockWait float64 `json:"lock_wait_ms,omitempty"`
 	// Unfenced counts writes under a lock without a fencing token; absent where none took effect too late.
 	Unfenced *check.Unfenced `json:"unfenced_writes,omitempty"`
+	// LateWrites is absent where there were none, or the store keeps no account of its changes.
+	LateWrites *LateWrites `json:"late_writes,omitempty"`
+	// Serializable counts the stale ones of the reads that asked to be serializable; absent likewise, and beside Stale ones.
+	Serializable *StaleReads `json:"stale_serializable_reads,omitempty"`
 	// Defragmented is the longest of Summary.Defragmentations; absent where there was none.
 	Defragmented *Defragmentation `json:"longest_defragmentation,omitempty"`
 	// Exits are those of Summary.Outages.
@@ -129,6 +133,13 @@ type StaleReads struct {
 	N      int     `json:"n"`
 	Of     int     `json:"of"`
 	Oldest float64 `json:"oldest_ms"` // for how long the missed write had been acknowledged, at the longest
+}
+
+// LateWrites counts writes of unknown outcome that took effect after a newer write of their key: one that was called
+// when their client had given up, and was acknowledged.
+type LateWrites struct {
+	N      int `json:"n"`
+	Remain int `json:"keys_remain"` // whose last change is of such a write
 }
 
 // Forgotten counts the reads for which a member found nothing, though it had answered with the key before and nobody

@@ -20,6 +20,7 @@ func (c *recount) findings() {
 	}
 	c.stoppedMembers(f)
 	c.lateMember()
+	c.allowed(f)
 	for _, d := range f.Outages {
 		c.unasked(d)
 		c.oneCause(d)

@@ -43,8 +43,10 @@ func find(s *results.Summary, r reading) results.Findings {
 		}
 		f.Watchers, f.Unfenced = cmp.Or(c.Watchers, f.Watchers), cmp.Or(c.Unfenced, f.Unfenced)
 	}
-	if f.Stale != nil && f.Stale.N > 0 && s.Outages.LocalReads {
-		f.Forgotten = r.Forgotten()
+	if f.LateWrites, f.Serializable = r.Allowed(); f.Stale != nil && f.Stale.N > 0 {
+		if f.Serializable = nil; s.Outages.LocalReads {
+			f.Forgotten = r.Forgotten()
+		}
 	}
 	if s.Watch != nil {
 		f.Events = &results.LateEvents{Latest: s.Watch.Late.All.Max, Missing: s.Watch.Missing}

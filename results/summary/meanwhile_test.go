@@ -137,11 +137,12 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 	s.Findings.Members[1].Lacked, s.Findings.Unfelt = "reads", [][2]float64{{2, 2.5}, {22, 23}}
 	s.Unavailability.Down, s.Findings.Members[2].PossiblyLasted = 9000, true
 	if got, want := summary.Sentences(s), killed+lossy+" For another 1.50 s (the longest part from 22.0 s on) there was no leader "+
-		"or no majority, which makes 10.5 s together. In all, n2 was down"+each+"n2 was still down, n1 still answered no reads, and n3 was possibly still down when the load ended."; got != want {
+		"or no majority, which makes 10.5 s together. In all, n2 was down"+each+"n2 was still down, n1 still answered no reads, and n3 was possibly still down when the load ended "+
+		"(the service is down if fewer than half of the operations are answered, so a member may be down for less)."; got != want {
 		t.Errorf("\n got %s\nwant %s", got, want)
 	}
 	s.Outages.LocalReads, s.Findings.Members[0].Lasted, s.Findings.Members[1].Lacked, s.Findings.Unfelt = true, false, "", nil
-	s.Findings.Members[2].PossiblyLasted = false
+	s.Unavailability.Down, s.Findings.Members[2].PossiblyLasted = 0, false
 	s.Findings.Members[0].Reads, s.Findings.Members[1].Reads = 20000, 1000
 	want := killed + lossy + " In all, n2 took no writes" + each + "n2 answered no reads for 20.0 s and n1 for at least 1.00 s."
 	if got := summary.Sentences(s); got != want {

@@ -72,6 +72,9 @@ func allMembers(s results.Summary) string {
 	if len(lacked) > 0 {
 		say += "; " + clauses(lacked) + " when the load ended"
 	}
+	if least := all[len(all)-1]; least.Length+least.Possibly < s.Unavailability.Down-goneFor/2 {
+		say += " (the service is down if fewer than half of the operations are answered, so a member may be down for less)"
+	}
 	return say
 }
 

@@ -36,7 +36,7 @@ func Sentences(s results.Summary) string {
 		say = slices.Insert(say, 0, p)
 	}
 	say = slices.Concat(say, exited(f.Exits), denied(f.Leases), outlived(f), unfenced(f.Unfenced), lockWait(f), defragmented(s),
-		withinSLO(s), afterLoad(s), felt(s), stopped(s), undecided(f), kept(s))
+		withinSLO(s), afterLoad(s), felt(s), stopped(s), undecided(f), allowed(f), kept(s))
 	if f.Changes != nil {
 		say = append(say, changed(*f.Changes))
 	}
@@ -132,6 +132,23 @@ func stale(r *results.StaleReads) []string {
 		return nil
 	}
 	return []string{fmt.Sprintf("%s of %s reads missed a write that had been acknowledged up to %s before.", amount.Count(r.N), amount.Count(r.Of), amount.Length(r.Oldest))}
+}
+
+// allowed says what violates no guarantee, and would surprise an application.
+func allowed(f results.Findings) (say []string) {
+	if r := f.Serializable; r != nil {
+		say = append(say, fmt.Sprintf("%s of %s serializable reads missed a write that had been acknowledged up to %s before, "+
+			"which is allowed.", amount.Count(r.N), amount.Count(r.Of), amount.Length(r.Oldest)))
+	}
+	if w := f.LateWrites; w != nil {
+		late := "At least " + amount.Count(w.N) + " of the writes of unknown outcome took effect after the client had " +
+			"given up, over a newer acknowledged write, which is allowed"
+		if w.Remain > 0 {
+			late += "; on at least " + amount.Count(w.Remain) + " of the keys such a write was the last"
+		}
+		say = append(say, late+".")
+	}
+	return say
 }
 
 func forgotten(all []results.Forgotten) (say []string) {

@@ -199,6 +199,14 @@ func TestSentences(t *testing.T) {
 			of(results.OfAll, "", "writes", 18, 3000), of(results.OfAll, "", "reads", 18, 2950)),
 		"Down for 1.80 s after the leader (n1) was killed; through n1 it was down when the load ended, 2.00 s after its fault had ended.": down(
 			all(10, 1800), results.Downtime{Scope: results.OfMember, Of: "n1", From: 10, Length: 20000, Kept: true, After: 2000, Lasted: true}),
+		quiet + " 14 of 127 serializable reads missed a write that had been acknowledged up to 4.20 s before, " +
+			"which is allowed.": func(s *results.Summary) {
+			s.Findings.Serializable = &results.StaleReads{N: 14, Of: 127, Oldest: 4200}
+		},
+		quiet + " At least 34 of the writes of unknown outcome took effect after the client had given up, over a newer " +
+			"acknowledged write, which is allowed; on at least 25 of the keys such a write was the last.": func(s *results.Summary) {
+			s.Findings.LateWrites = &results.LateWrites{N: 34, Remain: 25}
+		},
 		quiet + " The process of n2 exited at 11.0 s.": func(s *results.Summary) { s.Findings.Exits = []results.Exit{{Member: "n2", At: 11}} },
 		quiet + " Processes exited 3 times (n2 and n1), first at 11.0 s.": func(s *results.Summary) {
 			s.Findings.Exits = []results.Exit{{Member: "n2", At: 11}, {Member: "n1", At: 12}, {Member: "n2", At: 13}}

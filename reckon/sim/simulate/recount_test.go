@@ -197,6 +197,26 @@ func TestMemberWithoutItsData(t *testing.T) {
 	}
 }
 
+// Writes wait behind a partition for longer than their clients do, and members that are cut off answer from old state.
+func TestWhatEtcdAllows(t *testing.T) {
+	h, info, s := simulated(t, "etcd wan watch random", 8214, "duration=24s")
+	if wrong := resultstest.Recount(h, info, s); len(wrong) > 0 || s.Findings.LateWrites == nil || s.Findings.Serializable == nil {
+		t.Fatalf("%q: %s", wrong, s.Answer)
+	}
+	s.Findings.LateWrites.Remain--
+	if s.Findings.Serializable.N++; len(resultstest.Recount(h, info, s)) != 2 {
+		t.Errorf("of two errors the recount finds %q", resultstest.Recount(h, info, s))
+	}
+}
+
+// After bit rot, n3 of gossip refuses from 4.10 to 5.87 s, and clients ask the others. Later it is cut off for 3.42 s.
+func TestMemberThatRefuses(t *testing.T) {
+	h, info, s := simulated(t, "gossip wan set random", 8327, "duration=24s")
+	if wrong := resultstest.Recount(h, info, s); len(wrong) > 0 || !strings.Contains(s.Answer, "n3 for 5.18 s") {
+		t.Errorf("%q: %s", wrong, s.Answer)
+	}
+}
+
 // Clients that were down are named, also where all together were only slow.
 func TestClientsDownInASlowGap(t *testing.T) {
 	_, _, s := simulated(t, "gossip wan set random", 7527, "duration=24s")

@@ -1,0 +1,73 @@
+package resultstest
+
+import (
+	"slices"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// allowed recounts late writes and stale serializable reads, by comparing pairs of operations.
+func (c *recount) allowed(f results.Findings) {
+	if slices.ContainsFunc(c.h.Events, func(e history.Event) bool { return e.Kind == history.Salvaged }) {
+		return
+	}
+	writers, changed, last := map[int64]*history.Op{}, map[string][]*history.Op{}, map[string]int64{}
+	written, keys := map[[2]string]int64{}, map[int64][]string{}
+	for i := range c.h.Ops {
+		if o := &c.h.Ops[i]; acknowledgedWrite(o) {
+			writers[o.Revision] = o
+		}
+	}
+	for _, x := range c.h.Changes {
+		if w := writers[x.Revision]; w != nil {
+			changed[x.Key] = append(changed[x.Key], w)
+		}
+		keys[x.Revision] = append(keys[x.Revision], x.Key)
+		written[[2]string{x.Key, x.Value}], last[x.Key] = x.Revision, max(last[x.Key], x.Revision)
+	}
+	var late, said results.LateWrites
+	stale, oldest := 0, time.Duration(0)
+	for _, o := range c.load {
+		actions, revision := []history.Action{{Key: o.Key, Value: o.Value}}, int64(0)
+		if o.Txn != nil {
+			actions = o.Txn.Then
+		}
+		for _, a := range actions {
+			if a.Value != "" && o.Outcome == history.Unknown && o.Lock == "" && (o.Txn == nil || o.Txn.If == nil) {
+				revision = max(revision, written[[2]string{a.Key, a.Value}])
+			}
+		}
+		newer, over := func(w *history.Op) bool { return w.Call > o.Return && w.Revision < revision }, false
+		for _, key := range keys[revision] {
+			if slices.ContainsFunc(changed[key], newer) {
+				if over = true; last[key] == revision {
+					late.Remain++
+				}
+			}
+		}
+		if over {
+			late.N++
+		}
+		missed := false
+		for _, w := range changed[o.Key] {
+			if o.Serializable && o.Outcome == history.OK && o.Store > 0 && w.Revision > o.Store && w.Return < o.Call {
+				missed, oldest = true, max(oldest, o.Call-w.Return)
+			}
+		}
+		if missed {
+			stale++
+		}
+	}
+	if f.LateWrites != nil {
+		said = *f.LateWrites
+	}
+	c.same("late writes", said, late)
+	if f.Serializable != nil {
+		c.same("stale serializable reads", f.Serializable.N, stale)
+		c.about("the oldest write that a serializable read missed", f.Serializable.Oldest, millis(oldest))
+	} else if f.Stale == nil || f.Stale.N == 0 {
+		c.same("stale serializable reads", 0, stale)
+	}
+}
