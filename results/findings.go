@@ -114,6 +114,8 @@ type LostWrites struct {
 	// By are the members that acknowledged those, from At[0] to At[1]; absent unless each key was written once.
 	By []string    `json:"acknowledged_by,omitempty"`
 	At *[2]float64 `json:"acknowledged_s,omitempty"`
+	// Then are the strikes that harmed or stopped one of By between the last lost write that it acknowledged and its next.
+	Then []int `json:"strikes_then,omitempty"`
 	// Unseen of them were overwritten by writes that had not seen them, as the store does not exclude.
 	Unseen int `json:"overwritten_unseen,omitempty"`
 }

@@ -136,6 +136,22 @@ type Typed struct {
 	Status  int     `json:"exit_status"`
 }
 
+// Stops returns the members that the strike killed, terminated, paused or powered off.
+func (k Strike) Stops() []string {
+	if k.Did == nil || k.Did.Did == Partitioned {
+		return nil
+	}
+	return k.Did.Hosts
+}
+
+// Hit returns the members that the strike stopped or, if none, harmed otherwise.
+func (k Strike) Hit() []string {
+	if stopped := k.Stops(); stopped != nil {
+		return stopped
+	}
+	return k.Troubled
+}
+
 // A Defragmentation is a time during which a member rewrote its database.
 type Defragmentation struct {
 	Member string  `json:"member"`

@@ -40,10 +40,7 @@ func amid(s results.Summary, d results.Downtime) bool {
 	near := func(at float64) bool { return math.Abs(at-began) <= results.JustThen }
 	rival := func(i int) bool { return near(*s.Strikes[i].Acted) && !s.Strikes[i].Clock && !s.Strikes[i].Redundant }
 	earlier := func(i int) bool { return rival(i) && *s.Strikes[i].Acted < *k.Acted-0.01 }
-	stopped := 0
-	if k.Did != nil && k.Did.Did != results.Partitioned {
-		stopped = len(k.Did.Hosts)
-	}
+	stopped := len(k.Stops())
 	switch {
 	case len(d.Others) == 0:
 		return false
@@ -117,7 +114,8 @@ func alreadyDown(s results.Summary, d results.Downtime) (members []string) {
 	then := func(at [2]float64) bool { return at[0] < since-results.JustThen && at[1] > d.From+underWay }
 	for _, m := range s.Outages.Members {
 		i := slices.IndexFunc(m.Outages, then) // outages come first among the absences
-		reads := d.Kind != "reads" || m.Reads != nil && slices.ContainsFunc(m.Reads.Outages, then)
+		reads := d.Kind != "reads" || m.Reads != nil && slices.ContainsFunc(m.Reads.Outages, then) ||
+			slices.ContainsFunc(m.Unable, then)
 		if reads && i >= 0 && i < len(m.Absences) && m.Absences[i].Failed < since &&
 			(!unaskedAt(m.Absences[i], d.From) || slices.ContainsFunc(m.Unable, then)) {
 			members = append(members, m.Name)
@@ -142,10 +140,7 @@ func afterFaults(s results.Summary, d results.Downtime) float64 {
 	}
 	for _, i := range append([]int{*d.Strike}, d.Others...) {
 		k := s.Strikes[i]
-		hit := k.Troubled
-		if k.Did != nil && k.Did.Did != results.Partitioned {
-			hit = k.Did.Hosts
-		}
+		hit := k.Hit()
 		switch elsewhere := d.Scope == results.OfMember && len(hit) > 0 && !slices.Contains(hit, d.Of); {
 		case elsewhere && i != *d.Strike:
 		case k.Healed != nil:

@@ -2,6 +2,7 @@ package summary
 
 import (
 	"cmp"
+	"maps"
 	"math"
 	"slices"
 
@@ -25,7 +26,7 @@ func find(s *results.Summary, r reading) results.Findings {
 		f.Lost = nil
 	}
 	if l := f.Lost; l != nil && l.N > 0 && l.N == len(l.Keys) {
-		l.By, l.At = acknowledged(r, l.Keys)
+		acknowledged(s, r, l)
 	}
 	f.Outages = nonNil(f.Outages)
 	for i := range f.Outages {
@@ -208,27 +209,42 @@ func lostWrites(s *results.Summary) (l *results.LostWrites) {
 	return l
 }
 
-// acknowledged returns by which members and from when to when the lost writes were acknowledged; nil unless each of their
-// keys had but one acknowledged write.
-func acknowledged(r reading, keys []string) (by []string, at *[2]float64) {
+// acknowledged adds by which members and from when to when the lost writes were acknowledged, and what befell those
+// then; but nothing unless each of their keys had but one acknowledged write.
+func acknowledged(s *results.Summary, r reading, l *results.LostWrites) {
 	writes := map[string]int{}
-	for _, key := range keys {
+	for _, key := range l.Keys {
 		writes[key] = 0
 	}
-	at = &[2]float64{math.Inf(1), 0}
+	at, last, found := [2]float64{math.Inf(1), 0}, map[string]float64{}, 0
 	for _, o := range r.H.In(history.Load) {
 		if n, lost := writes[o.Key]; lost && o.Kind == history.Write && o.Outcome == history.OK {
 			if writes[o.Key]++; n > 0 || o.Member == "" {
-				return nil, nil
+				return
 			}
-			by, at[0], at[1] = append(by, o.Member), min(at[0], r.Since(o.Return)), max(at[1], r.Since(o.Return))
+			now := r.Since(o.Return)
+			at, last[o.Member], found = [2]float64{min(at[0], now), max(at[1], now)}, max(last[o.Member], now), found+1
 		}
 	}
-	if len(by) < len(keys) {
-		return nil, nil
+	if found < len(l.Keys) {
+		return
 	}
-	slices.SortFunc(by, link.CompareHosts)
-	return slices.Compact(by), at
+	l.By, l.At = slices.SortedFunc(maps.Keys(last), link.CompareHosts), &at
+	next := map[string]float64{}
+	for _, o := range r.H.In(history.Load) {
+		if now := r.Since(o.Return); o.Kind == history.Write && o.Outcome == history.OK && now > last[o.Member] {
+			next[o.Member] = min(cmp.Or(next[o.Member], now), now)
+		}
+	}
+	for _, i := range Acted(*s) {
+		k := s.Strikes[i]
+		then := func(member string) bool { // the last answer may have been on its way
+			return last[member] > 0 && last[member]-0.1 <= *k.Acted && *k.Acted < cmp.Or(next[member], s.LoadEnd)
+		}
+		if !k.Clock && slices.ContainsFunc(k.Hit(), then) {
+			l.Then = append(l.Then, i)
+		}
+	}
 }
 
 // fewBefore is how many operations show at least what is usual before a fault.

@@ -18,7 +18,7 @@ func longest(s results.Summary, all []results.Downtime) []string {
 	case halfServed(s, d):
 		return []string{half(s, all)}
 	case len(all)+d.Unlisted == 1:
-		return append([]string{whose(s, d) + qualified(all) + cause(s, d) + untilEnd(all) + afterHeal(s, d)}, circumstances(s, d)...)
+		return append([]string{whose(s, d) + qualified(s, all) + cause(s, d) + untilEnd(all) + afterHeal(s, d)}, circumstances(s, d)...)
 	case plainly(s, all):
 		return []string{whose(s, d) + lasting(s, all)}
 	}
@@ -31,7 +31,7 @@ func longest(s results.Summary, all []results.Downtime) []string {
 	if d.Lasted {
 		say += ", and lasted until the load ended"
 	}
-	say += unsure(d)
+	say += unsure(s, d)
 	more := append(circumstances(s, d), chained(s, all)...)
 	if i := slices.IndexFunc(all[1:], func(d results.Downtime) bool { return d.Length >= slightFor && sentTo(s, d) != "" }); i >= 0 {
 		more = append(more, "In the outage of "+amount.Length(all[1+i].Length)+from(all[1+i])+", "+sentTo(s, all[1+i]))
@@ -54,12 +54,12 @@ func oneCause(all []results.Downtime) bool {
 
 // lasting says how long outages lasted, and after what: " for 1.80 s after n1 was killed".
 func lasting(s results.Summary, all []results.Downtime) string {
-	d, say := all[0], qualified(all)
+	d, say := all[0], qualified(s, all)
 	switch {
 	case plainly(s, all) && !oneCause(all):
 		each := func(d results.Downtime) string {
-			one := []results.Downtime{d}
-			return qualified(one) + cause(s, d) + untilEnd(one) + afterHeal(s, d)
+			only := []results.Downtime{d}
+			return qualified(s, only) + cause(s, d) + untilEnd(only) + afterHeal(s, d)
 		}
 		return inAll(all) + ":" + each(d) + ", and" + each(all[1])
 	case len(all)+d.Unlisted > 1 && !oneCause(all):
@@ -94,10 +94,12 @@ func halfServed(s results.Summary, d results.Downtime) bool {
 }
 
 // qualified is howLong, and says how much of the longest outage is not certain.
-func qualified(all []results.Downtime) string { return howLong(all) + unsure(all[0]) }
+func qualified(s results.Summary, all []results.Downtime) string {
+	return howLong(all) + unsure(s, all[0])
+}
 
 // unsure returns a clause if the load paused in or before the outage, or if a good part of it was answered.
-func unsure(d results.Downtime) string {
+func unsure(s results.Summary, d results.Downtime) string {
 	var say []string
 	if d.Unseen > 0 && d.Scope != results.OfMember {
 		say = append(say, "the "+amount.Length(d.Unseen)+" before")
@@ -106,7 +108,7 @@ func unsure(d results.Downtime) string {
 		say = append(say, amount.Length(d.Idle)+" of it")
 	}
 	if len(say) > 0 {
-		return " (no operation became due in " + strings.Join(say, ", nor in ") + ")"
+		return " (no " + one(s, d.Kind) + " became due in " + strings.Join(say, ", nor in ") + ")"
 	} else if d.Answered > 0 {
 		return " (" + amount.Share(d.Answered) + " were still answered in it)"
 	}
@@ -171,6 +173,9 @@ func chained(s results.Summary, all []results.Downtime) []string {
 // unbroken returns when the outage ended with those of the same operations, and the times without a leader, that followed
 // it, each after a break of less than half a second.
 func unbroken(s results.Summary, d results.Downtime) (to float64) {
+	if d.Kind == readsAndWrites {
+		d.Kind = "writes"
+	}
 	all := slices.Concat(s.Findings.Outages, unfeltAs(s, d))
 	for to = d.To(); ; {
 		i := slices.IndexFunc(all, func(x results.Downtime) bool { return same(x, d) && x.To() > to && 1e3*(x.From-to) < goneFor })

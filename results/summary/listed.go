@@ -42,8 +42,8 @@ func When(s results.Summary, d results.Downtime) string {
 	if d.Lasted {
 		say += ", when the load ended"
 	}
-	if say += unsure(d); d.Scope == results.OfMember {
-		say += unseen(d)
+	if say += unsure(s, d); d.Scope == results.OfMember {
+		say += unseen(s, d)
 	}
 	switch rest := d.Length - d.KeptFor; {
 	case d.Kept && (rest < goneFor || d.KeptFor == 0): // older summaries do not say for how long

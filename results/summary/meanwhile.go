@@ -146,6 +146,11 @@ func faults(s results.Summary, d results.Downtime, strikes []int) string {
 	if len(strikes) > mostNamed {
 		return fmt.Sprintf("%d %sfaults", len(strikes), map[bool]string{false: "other "}[slices.Contains(strikes, *d.Strike)])
 	}
+	return numbered(s, d, strikes)
+}
+
+// numbered names them, however many they are.
+func numbered(s results.Summary, d results.Downtime, strikes []int) string {
 	var say []string
 	for _, i := range strikes {
 		say = append(say, fmt.Sprintf("%d (%s)", i+1, briefly(s, d, i)))
@@ -172,6 +177,8 @@ func briefly(s results.Summary, d results.Downtime, i int) string {
 	switch d := k.Did; {
 	case d != nil && d.Did == results.Partitioned && d.Rest == "":
 		return hosts(d.Hosts) + " partitioned from " + hosts(d.From)
+	case d != nil && d.Rest == "all others":
+		return hosts(d.Hosts) + " partitioned, also from clients"
 	case d != nil:
 		return hosts(d.Hosts) + " " + string(d.Did)
 	case len(k.Troubled) > 0:

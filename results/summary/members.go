@@ -32,7 +32,7 @@ func allMembers(s results.Summary) string {
 	}
 	verb := " was down"
 	apart := s.Outages.LocalReads && slices.ContainsFunc(all, func(m results.MemberDown) bool {
-		return m.Reads < max(results.AsGood*m.Length, m.Length-goneFor)
+		return m.Reads < max(results.AsGood*m.Length, m.Length-goneFor) || m.Possibly >= goneFor // which is of writes
 	})
 	if apart {
 		verb = " took no writes"
@@ -115,7 +115,7 @@ func throughMember(s results.Summary, load []results.Downtime) string {
 			if len(all)+d.Unlisted > 1 && why != "" {
 				why = "," + why
 			}
-			say := lower(whose(s, d)) + howLong(all) + unasked(d) + unseen(d) + why + untilEnd(all)
+			say := lower(whose(s, d)) + howLong(all) + unasked(d) + unseen(s, d) + why + untilEnd(all)
 			if kept := length(alike(s.Findings.Outages, d)) - length(all); kept >= goneFor {
 				say += ", and for " + amount.Length(kept) + " more when a fault kept it away"
 			}
@@ -169,9 +169,13 @@ func unasked(d results.Downtime) string {
 }
 
 // unseen returns a clause if the member may have been down for longer than it was seen to be.
-func unseen(d results.Downtime) string {
+func unseen(s results.Summary, d results.Downtime) string {
 	if d.Unseen < goneFor {
 		return ""
 	}
-	return " (or up to " + amount.Length(d.Unseen) + " more, in which no operation is known to have asked it)"
+	more := " (or up to " + amount.Length(d.Unseen) + " more"
+	if s.Outages.LocalReads && d.Kind == "" {
+		more, d.Kind = more+" for writes", "writes"
+	}
+	return more + ", in which no " + one(s, d.Kind) + " is known to have asked it)"
 }

@@ -71,13 +71,31 @@ func otherParts(s results.Summary, load []results.Downtime) (say []string) {
 			named = append(named, d)
 		}
 	}
-	for _, d := range named[1:] {
-		say = append(say, besides(s, alike(load, d), first))
+	each, part := "", slices.IndexFunc(named, func(d results.Downtime) bool { return d.Scope != results.OfAll })
+	if part >= 0 {
+		each = eachClient(s, load, named[part])
 	}
-	if i := slices.IndexFunc(named, func(d results.Downtime) bool { return d.Scope != results.OfAll }); i >= 0 {
-		say = append(say, eachClient(s, load, named[i]))
+	for i, d := range named[1:] {
+		say = append(say, besides(s, alike(load, d), first, each == "" || i+1 != part))
 	}
-	return say
+	return append(say, both(s, load), each)
+}
+
+// both returns a clause on the longest time in which reads and writes of all clients were down together, where members
+// answer reads alone and the two have outages of their own.
+func both(s results.Summary, load []results.Downtime) string {
+	longest := results.Downtime{Length: goneFor}
+	for _, r := range alike(load, results.Downtime{Scope: results.OfAll, Kind: "reads"}) {
+		for _, w := range alike(load, results.Downtime{Scope: results.OfAll, Kind: "writes"}) {
+			if ms := results.Overlap(r.Span(), w.Span()); ms > longest.Length {
+				longest.From, longest.Length = max(r.From, w.From), ms
+			}
+		}
+	}
+	if !s.Outages.LocalReads || longest.Length == goneFor {
+		return ""
+	}
+	return "reads and writes were down together for " + amount.Length(longest.Length) + from(longest)
 }
 
 // addsLittle reports whether the outage, of all reads or all writes, adds little to those of all operations that the answer
@@ -204,8 +222,8 @@ func short(s results.Summary) string {
 }
 
 // besides returns a clause on the outages of other operations than those of the one before, without what has been said
-// of that.
-func besides(s results.Summary, all []results.Downtime, before results.Downtime) string {
+// of that. Total: no later clause says how long they were down in all.
+func besides(s results.Summary, all []results.Downtime, before results.Downtime, total bool) string {
 	d := all[0]
 	if halfServed(s, d) {
 		return lower(half(s, all))
@@ -223,11 +241,16 @@ func besides(s results.Summary, all []results.Downtime, before results.Downtime)
 	if d.Of == "" && d.Kind == "" && before.Kind != "" {
 		who = "all operations together were " + state
 	}
-	when := from(d) + unsure(d)
+	when := from(d) + unsure(s, d)
 	if after, dated := onset(s, d); !dated && !sameCause(d, before) && (!crowded(before) || grave(s, d)) {
-		when += ", " + after
+		if when += ", " + after; crowded(d) { // so that fault alone need not explain it
+			when += ", overlapping " + faults(s, d, d.Others)
+			if none := lacking(d); none != "" {
+				when += ", with " + none
+			}
+		}
 	}
-	if when += untilEnd(all[:1]); d.Unlisted > 0 {
+	if when += untilEnd(all[:1]); d.Unlisted > 0 && total {
 		when += ", and for " + amount.Length(length(all)+d.UnlistedFor) + " in all"
 	}
 	switch {
@@ -240,7 +263,7 @@ func besides(s results.Summary, all []results.Downtime, before results.Downtime)
 	case plainly(s, all) && !(oneCause(all) && sameCause(d, before)):
 		return who + lasting(s, all)
 	case !crowded(d) && cause(s, d) == cause(s, before):
-		return who + qualified(all) + untilEnd(all) + afterHeal(s, d)
+		return who + qualified(s, all) + untilEnd(all) + afterHeal(s, d)
 	case len(all) > 1:
 		when = "," + when
 	}
@@ -253,7 +276,7 @@ func grave(s results.Summary, d results.Downtime) bool {
 		return false
 	}
 	k := s.Strikes[*d.Strike]
-	return k.TookLeader && !s.Outages.LocalReads || k.Did != nil && k.Did.Did != results.Partitioned
+	return k.TookLeader && !s.Outages.LocalReads || k.Stops() != nil
 }
 
 // whose says which operations were not answered: "Down", "Writes were down", "For c2 reads were down".
@@ -286,6 +309,14 @@ func kindOf(s results.Summary, kind string) string {
 		return strings.Replace(kind, "reads", "keep-alives", 1)
 	}
 	return kind
+}
+
+// one returns what people call a single operation of the kind.
+func one(s results.Summary, kind string) string {
+	if kind == "" || kind == readsAndWrites {
+		return "operation"
+	}
+	return strings.TrimSuffix(kindOf(s, kind), "s")
 }
 
 func down(d results.Downtime) string {

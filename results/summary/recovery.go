@@ -143,7 +143,7 @@ func ServedAgain(s results.Summary, i int) []results.ServedAgain {
 	k := s.Strikes[i]
 	return slices.DeleteFunc(slices.Clone(k.Served), func(m results.ServedAgain) bool {
 		at := slices.IndexFunc(s.Outages.Members, func(p results.Part) bool { return p.Name == m.Member })
-		if at < 0 || k.Healed == nil || s.Kubernetes != nil || k.Did != nil && k.Did.Did != results.Partitioned && slices.Contains(k.Did.Hosts, m.Member) {
+		if at < 0 || k.Healed == nil || s.Kubernetes != nil || slices.Contains(k.Stops(), m.Member) {
 			return false
 		}
 		p := s.Outages.Members[at]

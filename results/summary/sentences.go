@@ -14,7 +14,7 @@ import (
 // findings is not said.
 func Sentences(s results.Summary) string {
 	f := s.Findings
-	say := slices.Concat(lost(f.Lost, s.Stages.Writes()), broken(s), watchers(f.Watchers), stale(f.Stale), forgotten(f.Forgotten),
+	say := slices.Concat(lost(s), broken(s), watchers(f.Watchers), stale(s), forgotten(f.Forgotten),
 		leases(f.Leases, slices.ContainsFunc(f.Outages, crowded)))
 	late := lateEvents(f.Events)
 	if d := f.Away(); d == nil || f.Events == nil || f.Events.Missing > 0 || f.Events.Latest > d.Length {
@@ -94,7 +94,8 @@ func broken(s results.Summary) (say []string) {
 }
 
 // lost says how many acknowledged writes are gone, also where that violates nothing.
-func lost(l *results.LostWrites, all int) []string {
+func lost(s results.Summary) []string {
+	l, all := s.Findings.Lost, s.Stages.Writes()
 	if l == nil || l.N+l.Unseen == 0 {
 		return nil
 	}
@@ -124,21 +125,32 @@ func lost(l *results.LostWrites, all int) []string {
 		say = append(say, fmt.Sprintf("%s acknowledged by %s, %s s into the load.",
 			map[bool]string{true: "It was", false: "They were"}[l.N == 1], list(l.By, ""), when))
 	}
+	if len(l.Then) > 0 {
+		say = append(say, fmt.Sprintf("Then, before %s acknowledged another write, came %s.",
+			map[bool]string{true: l.By[0], false: "each"}[len(l.By) == 1], numbered(s, results.Downtime{}, l.Then)))
+	}
 	return say
 }
 
-func stale(r *results.StaleReads) []string {
+func stale(s results.Summary) []string {
+	r := s.Findings.Stale
 	if r == nil || r.N == 0 {
 		return nil
+	} else if s.Outages.LocalReads && len(s.Findings.Violated) == 0 {
+		return []string{missed(r, "reads") + ", which this store does not exclude."}
 	}
-	return []string{fmt.Sprintf("%s of %s reads missed a write that had been acknowledged up to %s before.", amount.Count(r.N), amount.Count(r.Of), amount.Length(r.Oldest))}
+	return []string{missed(r, "reads") + "."}
+}
+
+func missed(r *results.StaleReads, reads string) string {
+	return fmt.Sprintf("%s of %s %s missed a write that had been acknowledged up to %s before",
+		amount.Count(r.N), amount.Count(r.Of), reads, amount.Length(r.Oldest))
 }
 
 // allowed says what violates no guarantee, and would surprise an application.
 func allowed(f results.Findings) (say []string) {
 	if r := f.Serializable; r != nil {
-		say = append(say, fmt.Sprintf("%s of %s serializable reads missed a write that had been acknowledged up to %s before, "+
-			"which is allowed.", amount.Count(r.N), amount.Count(r.Of), amount.Length(r.Oldest)))
+		say = append(say, missed(r, "serializable reads")+", which is allowed.")
 	}
 	if w := f.LateWrites; w != nil {
 		late := "At least " + amount.Count(w.N) + " of the writes of unknown outcome took effect after the client had " +
@@ -256,6 +268,8 @@ func withinSLO(s results.Summary) (say []string) {
 		until := fmt.Sprintf("was degraded until %.1f s", d.Until)
 		if d.Lasted {
 			until = "was still degraded when the load ended"
+		} else if d.Until > s.LoadEnd-0.05 {
+			until = "was degraded into the last second of the load"
 		}
 		if d.Failed > 0 {
 			were += ", and " + amount.Share(d.Failed) + " failed or timed out"

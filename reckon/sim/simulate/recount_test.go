@@ -250,8 +250,13 @@ func TestClaimsThatTheRecordDoesNotBear(t *testing.T) {
 		seed      int
 		want, not string
 	}{
-		{"etcd simple lease", 8020, "Down 3 times", "against their clients' will"}, // two expire after the load
-		{"etcd wan lease", 8115, "With the times without a leader", "data centre"}, // all fare alike, and ask seldom
+		{"etcd simple lease", 8020, "Down 3 times", "against their clients' will"},                       // two expire after the load
+		{"etcd wan lease", 8115, "With the times without a leader", "data centre"},                       // all fare alike, and ask seldom
+		{"gossip wan set", 9227, "n1 for 5.95 s (possibly 9.12 s); n3 answered no reads", "n3 was down"}, // n1 answers reads meanwhile
+		{"gossip wan set", 9227, "Reads and writes were down together for 4.08 s from 16.7 s on", "Never"},
+		{"gossip wan set", 9112, "do not count, the longest lasted 11.4 s", "together"},
+		{"gossip wan set", 9212, "7 (bit-rot on n3), 8 (bit-rot on n2) and 9", "partitioned"},
+		{"etcd wan lease", 9230, "(fault 1 of 12), overlapping 8 other faults", "no operation became due in 8.50 s"},
 		{"gossip simple uniform", 8011, "at least 1 acknowledged write lost", ": 1 acknowledged write lost"},
 	} {
 		_, _, s := simulated(t, c.words+" random", c.seed, "duration=24s")
@@ -292,7 +297,8 @@ func TestWronglyRefusedKeepAlives(t *testing.T) {
 func TestWhoAcknowledgedLostWrites(t *testing.T) {
 	_, _, s := simulated(t, "gossip wan set random", 6712, "duration=24s")
 	l, cut, rot := s.Findings.Lost, s.Strikes[1], s.Strikes[3]
-	if l == nil || l.At == nil || !slices.Equal(l.By, rot.Troubled) || l.At[0] < *cut.Acted || l.At[1] > *rot.Struck {
+	if l == nil || l.At == nil || !slices.Equal(l.By, rot.Troubled) || l.At[0] < *cut.Acted || l.At[1] > *rot.Struck ||
+		!slices.Contains(l.Then, 3) {
 		t.Errorf("%+v: %s", l, s.Answer)
 	}
 }
