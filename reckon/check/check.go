@@ -123,6 +123,8 @@ type Leases struct {
 	Outlived float64 `json:"outlived_ms,omitempty"`
 	// Remain counts keys that were still there in the end, after their lease's time to live.
 	Remain int `json:"keys_remain,omitempty"`
+	// Overdue is by how many milliseconds those had outlived it by then, at the most.
+	Overdue float64 `json:"overdue_ms,omitempty"`
 	// Denied counts keep-alives that were told that their lease was gone, though it lived on and was renewed afterwards.
 	Denied int `json:"wrongly_refused,omitempty"`
 }

@@ -33,7 +33,8 @@ func (t leaseTally) result(unmade int) Result {
 		d += fmt.Sprintf(", which outlived their time to live by %s (median) and at most %s", human(max(0, outlived[len(outlived)/2])), human(longest))
 	}
 	if len(remain) > 0 {
-		kept.Remain, kept.Outlived = len(remain), max(kept.Outlived, ms(slices.Max(remain)))
+		kept.Remain, kept.Overdue = len(remain), ms(slices.Max(remain))
+		kept.Outlived = max(kept.Outlived, kept.Overdue)
 		d += fmt.Sprintf("; %d had outlived it by up to %s at the last answer", len(remain), human(slices.Max(remain)))
 	}
 	if t.ended+t.revoked+t.either == 0 {
@@ -93,9 +94,11 @@ func (l *leases) early(x *leased) (at time.Duration, ended bool) {
 }
 
 // wronglyRefused counts the keep-alives that were told that the lease was gone, though a majority had it afterwards.
+// Of a lease without keys, only a later renewal shows that.
 func (l *leases) wronglyRefused(x *leased, puts []*history.Op) (n int) {
 	for _, at := range x.missed {
-		if x.acked > at && slices.ContainsFunc(puts, func(put *history.Op) bool { return l.lived(x, put, at) }) {
+		lived := func(put *history.Op) bool { return l.lived(x, put, at) }
+		if x.acked > at && slices.ContainsFunc(puts, lived) || len(puts) == 0 && x.renewed.Call > at {
 			n++
 		}
 	}
