@@ -54,7 +54,7 @@ type Downtime struct {
 	Idle float64 `json:"idle_ms,omitempty"`
 	// Answered is the share of its operations that was acknowledged in time all the same; absent below a fifth.
 	Answered float64 `json:"answered_ratio,omitempty"`
-	// Through is as in Outage.
+	// Through is as in Outage, where another member was able to serve for most of the time.
 	Through string `json:"through,omitempty"`
 	// Unasked is as in Absence: the member may have served that much sooner.
 	Unasked float64 `json:"unasked_ms,omitempty"`

@@ -98,8 +98,16 @@ type LoadEnd struct {
 	Silent float64 `json:"silent_ms,omitempty"`
 	// Answered is when an operation of the load was next acknowledged, if all clients were without service at its end.
 	Answered float64 `json:"answered_s,omitempty"`
+	// Back has the members that were down at its end, and answered an operation of the load afterwards.
+	Back []MemberBack `json:"members_back,omitempty"`
 	// Settled is when every member was seen to serve under a stable leader; absent where that did not happen.
 	Settled float64 `json:"settled_s,omitempty"`
+}
+
+// MemberBack says by when a member had answered again.
+type MemberBack struct {
+	Member string  `json:"member"`
+	At     float64 `json:"at_s"`
 }
 
 // LostWrites is what became of acknowledged writes.
@@ -162,7 +170,9 @@ type EndedLeases struct {
 	Last  float64 `json:"last_ms,omitempty"`
 	// Outlived is as in check.Leases, where that was long; else absent.
 	Outlived float64 `json:"outlived_ms,omitempty"`
-	Remain   int     `json:"keys_remain,omitempty"` // likewise
+	// Remain and Overdue are as in check.Leases, where the latter was long; else absent.
+	Remain  int     `json:"keys_remain,omitempty"`
+	Overdue float64 `json:"overdue_ms,omitempty"`
 	// Denied is as in check.Leases.
 	Denied int `json:"wrongly_refused,omitempty"`
 }

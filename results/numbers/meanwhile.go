@@ -92,7 +92,10 @@ func paused(s results.Summary, p part, d *results.Downtime) {
 		}
 	}
 	for _, o := range s.Unavailability.Outages {
-		if p.scope == results.OfAll && o.At[0] == d.From && math.Abs(o.At[1]-d.To()) < 1e-6 {
+		if p.scope == results.OfAll && o.At[0] == d.From && math.Abs(o.At[1]-d.To()) < 1e-6 &&
+			slices.ContainsFunc(s.Outages.Members, func(m results.Part) bool { // another could have served
+				return m.Name != o.Through && 2*results.Overlap(d.Span(), m.Unable...) < d.Length
+			}) {
 			d.Through = o.Through
 		}
 	}
@@ -141,6 +144,9 @@ func afterFaults(s results.Summary, d results.Downtime) float64 {
 	for _, i := range append([]int{*d.Strike}, d.Others...) {
 		k := s.Strikes[i]
 		hit := k.Hit()
+		if k.Did != nil && k.Did.Rest != "" && !k.TookLeader && !k.TookMajority { // it cut off a minority
+			hit = k.Did.Hosts
+		}
 		switch elsewhere := d.Scope == results.OfMember && len(hit) > 0 && !slices.Contains(hit, d.Of); {
 		case elsewhere && i != *d.Strike:
 		case k.Healed != nil:

@@ -1,11 +1,11 @@
 package numbers
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/outage"
 )
 
 // A Span is a time, since the epoch.
@@ -83,27 +83,34 @@ func (r *Reading) down() map[string][]Silence {
 	return spans
 }
 
-// AroundEnd returns when the last operation of the load was answered before its end, and the first one after it; 0 for
-// none. Due counts those that became due from the last answer on. Reads of a member's own state do not count.
-func (r *Reading) AroundEnd() (last, next float64, due int) {
+// An Ending has the answers to the load next to its end, in seconds. Reads of a member's own state do not count.
+type Ending struct {
+	Last, Next float64            // before the end, and after it; 0 for none
+	Due        int                // operations that became due from Last on
+	Through    map[string]float64 // Next by member; only writes count where members answer reads alone
+}
+
+// AroundEnd returns the ending.
+func (r *Reading) AroundEnd() Ending {
 	counts := func(o *history.Row) bool { return o.Stage == history.Load && !o.Serializable() }
-	before, after := r.load0, outage.Never
-	for _, o := range r.H.Rows() {
-		switch {
+	end, before := Ending{Through: map[string]float64{}}, r.load0
+	for i, o := range r.H.Rows() {
+		switch at := r.Since(o.Return); {
 		case !counts(o) || o.Outcome != history.OK && !o.NoLease():
 		case o.Return < r.LoadEnd:
 			before = max(before, o.Return)
 		default:
-			after = min(after, o.Return)
+			end.Next = min(cmp.Or(end.Next, at), at)
+			if _, via := r.H.Hosts(i); o.Kind == history.Write || !r.Info.LocalReads {
+				end.Through[via] = min(cmp.Or(end.Through[via], at), at)
+			}
 		}
 	}
 	for _, o := range r.H.Rows() {
 		if counts(o) && o.Due >= before {
-			due++
+			end.Due++
 		}
 	}
-	if after != outage.Never {
-		next = r.Since(after)
-	}
-	return r.Since(before), next, due
+	end.Last = r.Since(before)
+	return end
 }

@@ -96,6 +96,16 @@ func (c *recount) afterLoad(said *results.LoadEnd) {
 	if said.Answered > 0 {
 		c.about("the first answer after the load", 1e3*said.Answered, 1e3*c.seconds(answers[next]))
 	}
+	for _, m := range said.Back {
+		first := time.Duration(never)
+		for _, o := range c.load {
+			counts := replied(o) && !o.Serializable && (o.Kind == history.Write || !c.info.LocalReads)
+			if counts && o.Via == m.Member && o.Return >= c.end {
+				first = min(first, o.Return)
+			}
+		}
+		c.about("the first answer of "+m.Member+" after the load", 1e3*m.At, 1e3*c.seconds(first))
+	}
 	settled := 0.0
 	if i := slices.IndexFunc(c.h.Events, func(e history.Event) bool { return e.Kind == history.Settled }); i >= 0 && c.h.Events[i].At > c.end {
 		settled = c.seconds(c.h.Events[i].At)

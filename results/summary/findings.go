@@ -39,7 +39,10 @@ func find(s *results.Summary, r reading) results.Findings {
 		if c.Leases != nil {
 			f.Leases = &results.EndedLeases{N: c.Leases.Ended, Of: c.Leases.Kept, First: c.Leases.First, Last: c.Leases.Last}
 			if f.Leases.Denied = c.Leases.Denied; c.Leases.Outlived >= longOutlived {
-				f.Leases.Outlived, f.Leases.Remain = c.Leases.Outlived, c.Leases.Remain
+				f.Leases.Outlived = c.Leases.Outlived
+			}
+			if c.Leases.Overdue >= longOutlived {
+				f.Leases.Remain, f.Leases.Overdue = c.Leases.Remain, c.Leases.Overdue
 			}
 		}
 		f.Watchers, f.Unfenced = cmp.Or(c.Watchers, f.Watchers), cmp.Or(c.Unfenced, f.Unfenced)
@@ -92,9 +95,15 @@ func loadEnd(s *results.Summary, r reading, f results.Findings) *results.LoadEnd
 	}
 	end := &results.LoadEnd{}
 	all := slices.ContainsFunc(f.Outages, func(d results.Downtime) bool { return d.Lasted && d.Scope == results.OfAll })
-	if last, next, due := r.AroundEnd(); 1e3*(s.LoadEnd-last) >= *floor && due >= 3 {
-		if end.Answered = next; !all && !notBack(s) {
-			end.Silent = stats.Round(1e3*(s.LoadEnd-last), 3)
+	around := r.AroundEnd()
+	if silent := 1e3 * (s.LoadEnd - around.Last); silent >= *floor && around.Due >= 3 {
+		if end.Answered = around.Next; !all && !notBack(s) {
+			end.Silent = stats.Round(silent, 3)
+		}
+	}
+	for _, m := range f.Members {
+		if at := around.Through[m.Member]; m.Lasted && at > 0 {
+			end.Back = append(end.Back, results.MemberBack{Member: m.Member, At: at})
 		}
 	}
 	if at, settled := r.Settled(); settled && r.Since(at) > s.LoadEnd {
@@ -102,7 +111,7 @@ func loadEnd(s *results.Summary, r reading, f results.Findings) *results.LoadEnd
 	}
 	lasted := slices.ContainsFunc(f.Outages, func(d results.Downtime) bool { return d.Lasted }) ||
 		slices.ContainsFunc(f.Members, func(m results.MemberDown) bool { return m.Lasted || m.Lacked != "" })
-	if *end == (results.LoadEnd{}) || !lasted && end.Silent == 0 && (f.Degraded == nil || !f.Degraded.Lasted) {
+	if end.Silent+end.Answered+end.Settled == 0 && end.Back == nil || !lasted && end.Silent == 0 && (f.Degraded == nil || !f.Degraded.Lasted) {
 		return nil
 	}
 	return end

@@ -26,6 +26,9 @@ func circumstances(s results.Summary, d results.Downtime) (say []string) {
 	if len(others.during) > 0 {
 		then = append(then, faults(s, d, others.during)+" began"+among(s, d, others.during))
 	}
+	if gone := exitedIn(s, d, d.From+results.JustThen, d.To()-results.JustThen/2); gone != "" {
+		then = append(then, gone)
+	}
 	if none := lacking(d); none != "" {
 		then = append(then, "there was "+none)
 	}
@@ -43,7 +46,7 @@ func circumstances(s results.Summary, d results.Downtime) (say []string) {
 
 // sentTo returns a clause if the outage may come of where clients sent their operations.
 func sentTo(s results.Summary, d results.Downtime) string {
-	if d.Through == "" || !crowded(d) || 2*max(d.NoMajority, d.NoLeader) >= d.Length {
+	if d.Through == "" || !crowded(d) {
 		return ""
 	}
 	return "clients sent nearly all " + map[bool]string{false: "operations", true: "writes"}[s.Outages.LocalReads] + " to " + d.Through
@@ -85,9 +88,13 @@ func byTime(s results.Summary, d results.Downtime) timing {
 
 // atFirst returns a sentence on the failed members, faults and exits at the start of the outage; "" if there were none.
 func atFirst(s results.Summary, d results.Downtime, t timing) string {
-	var say, exited []string
+	var say []string
 	if down := d.Already; len(down) > 0 && several(s) {
-		say = append(say, list(down, "")+map[bool]string{false: " had already stopped serving", true: " did not serve yet"}[d.Heal])
+		did := map[bool]string{false: " had already stopped serving", true: " did not serve yet"}
+		if s.Outages.LocalReads && d.Kind != "reads" { // it may have answered those
+			did = map[bool]string{false: " had already stopped taking writes", true: " took no writes yet"}
+		}
+		say = append(say, list(down, "")+did[d.Heal])
 	}
 	if len(t.before) > 0 {
 		say = append(say, faults(s, d, t.before)+be(len(t.before))+"in force"+among(s, d, t.before))
@@ -98,13 +105,9 @@ func atFirst(s results.Summary, d results.Downtime, t timing) string {
 	if len(t.with) > 0 {
 		say = append(say, faults(s, d, t.with)+" began"+among(s, d, t.with))
 	}
-	for _, e := range s.Findings.Exits {
-		if crowded(d) && math.Abs(e.At-d.From) <= results.JustThen && !slices.Contains(d.Already, e.Member) {
-			exited = append(exited, e.Member)
-		}
-	}
-	if slices.SortFunc(exited, link.CompareHosts); len(exited) > 0 {
-		say = append(say, list(slices.Compact(exited), "")+" exited")
+	exited := exitedIn(s, d, d.From-results.JustThen, d.From+results.JustThen)
+	if exited != "" {
+		say = append(say, exited)
 	}
 	switch {
 	case len(say) == 0:
@@ -115,16 +118,31 @@ func atFirst(s results.Summary, d results.Downtime, t timing) string {
 	return "When it began, " + clauses(say)
 }
 
+// exitedIn returns a clause on the members that exited in that time of an outage among several faults, unless they were down
+// before it.
+func exitedIn(s results.Summary, d results.Downtime, from, to float64) string {
+	var exited []string
+	for _, e := range s.Findings.Exits {
+		if crowded(d) && from <= e.At && e.At <= to && !slices.Contains(d.Already, e.Member) {
+			exited = append(exited, e.Member)
+		}
+	}
+	if slices.SortFunc(exited, link.CompareHosts); len(exited) == 0 {
+		return ""
+	}
+	return list(slices.Compact(exited), "") + " exited"
+}
+
 // over reports whether the strike had ended when the outage began.
 func over(k results.Strike, d results.Downtime) bool { return k.Healed != nil && *k.Healed <= d.From }
 
-// lacking says for how long of the outage there was no majority, and no leader where that was longer; "" for neither.
+// lacking says for how long of the outage there was no majority, and no leader; "" for neither.
 func lacking(d results.Downtime) string {
 	var say []string
 	if d.NoMajority >= goneFor {
 		say = append(say, "no majority for "+amount.Length(d.NoMajority))
 	}
-	if d.NoLeader >= d.NoMajority+goneFor {
+	if d.NoLeader >= goneFor {
 		say = append(say, "no leader for "+amount.Length(d.NoLeader))
 	}
 	return list(say, "")

@@ -81,21 +81,22 @@ func otherParts(s results.Summary, load []results.Downtime) (say []string) {
 	return append(say, both(s, load), each)
 }
 
-// both returns a clause on the longest time in which reads and writes of all clients were down together, where members
+// both returns a clause on the times in which reads and writes of all clients were down together, where members
 // answer reads alone and the two have outages of their own.
 func both(s results.Summary, load []results.Downtime) string {
-	longest := results.Downtime{Length: goneFor}
+	var all []results.Downtime
 	for _, r := range alike(load, results.Downtime{Scope: results.OfAll, Kind: "reads"}) {
 		for _, w := range alike(load, results.Downtime{Scope: results.OfAll, Kind: "writes"}) {
-			if ms := results.Overlap(r.Span(), w.Span()); ms > longest.Length {
-				longest.From, longest.Length = max(r.From, w.From), ms
+			if ms := results.Overlap(r.Span(), w.Span()); ms >= goneFor && s.Outages.LocalReads {
+				all = append(all, results.Downtime{From: max(r.From, w.From), Length: ms})
 			}
 		}
 	}
-	if !s.Outages.LocalReads || longest.Length == goneFor {
+	if len(all) == 0 {
 		return ""
 	}
-	return "reads and writes were down together for " + amount.Length(longest.Length) + from(longest)
+	slices.SortStableFunc(all, func(a, b results.Downtime) int { return cmp.Compare(b.Length, a.Length) })
+	return "reads and writes were down together" + howLong(all) + map[bool]string{true: ","}[len(all) > 1] + from(all[0])
 }
 
 // addsLittle reports whether the outage, of all reads or all writes, adds little to those of all operations that the answer

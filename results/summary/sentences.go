@@ -17,7 +17,7 @@ func Sentences(s results.Summary) string {
 	say := slices.Concat(lost(s), broken(s), watchers(f.Watchers), stale(s), forgotten(f.Forgotten),
 		leases(f.Leases, slices.ContainsFunc(f.Outages, crowded)))
 	late := lateEvents(f.Events)
-	if d := f.Away(); d == nil || f.Events == nil || f.Events.Missing > 0 || f.Events.Latest > d.Length {
+	if d := f.Away(); d == nil || f.Events == nil || f.Events.Missing > 0 || f.Events.Latest > max(d.Length, s.Unavailability.Down) {
 		say, late = append(say, late...), nil
 	}
 	away := outages(s)
@@ -198,7 +198,7 @@ func outlived(f results.Findings) []string {
 		return nil
 	}
 	say := "Keys outlived their leases' time to live by up to " + amount.Length(f.Leases.Outlived)
-	if f.Leases.Remain > 0 {
+	if f.Leases.Overdue >= f.Leases.Outlived {
 		say = "Keys outlived their leases' time to live, one by at least " + amount.Length(f.Leases.Outlived)
 	}
 	if f.Changes != nil && *f.Changes > 0 {
@@ -206,6 +206,9 @@ func outlived(f results.Findings) []string {
 	}
 	if n := f.Leases.Remain; n > 0 {
 		say += ", and " + amount.Count(n) + be(n) + "still there when the run ended"
+		if f.Leases.Overdue < f.Leases.Outlived {
+			say += ", up to " + amount.Length(f.Leases.Overdue) + " overdue"
+		}
 	}
 	return []string{say + "."}
 }
@@ -294,6 +297,14 @@ func afterLoad(s results.Summary) (say []string) {
 	var back []string
 	if end.Answered > 0 {
 		back = append(back, fmt.Sprintf("the next answer came at %.1f s", end.Answered))
+	}
+	var each []string
+	for _, m := range end.Back[:min(len(end.Back), mostMembers)] {
+		verb := map[bool]string{true: " had answered again"}[each == nil]
+		each = append(each, fmt.Sprintf("%s%s by %.1f s", m.Member, verb, m.At))
+	}
+	if each != nil {
+		back = append(back, list(each, ""))
 	}
 	if end.Settled > 0 {
 		back = append(back, fmt.Sprintf("the cluster had settled by %.1f s", end.Settled))

@@ -238,7 +238,7 @@ func TestSentences(t *testing.T) {
 			down(of(results.OfAll, "", "reads", 10, 6000))(s)
 		},
 		"Down for 1.80 s after the leader (n1) was killed. Watch events came up to 900 ms late. Keys outlived their leases' time to live, one by at least 16.9 s, and 9 were still there when the run ended.": func(s *results.Summary) {
-			s.Findings.Events, s.Findings.Leases = &results.LateEvents{Latest: 900}, &results.EndedLeases{Of: 12, Outlived: 16900, Remain: 9}
+			s.Findings.Events, s.Findings.Leases = &results.LateEvents{Latest: 900}, &results.EndedLeases{Of: 12, Outlived: 16900, Remain: 9, Overdue: 16900}
 			down(all(10, 1800))(s)
 		},
 		"Never down after the leader (n1) was killed: the longest gap was 130 ms; for 1.50 s from 15.0 s on, only 40 % of the operations were answered in that time; that counts as slow, not down.": func(s *results.Summary) {

@@ -257,6 +257,12 @@ func TestClaimsThatTheRecordDoesNotBear(t *testing.T) {
 		{"gossip wan set", 9112, "do not count, the longest lasted 11.4 s", "together"},
 		{"gossip wan set", 9212, "7 (bit-rot on n3), 8 (bit-rot on n2) and 9", "partitioned"},
 		{"etcd wan lease", 9230, "(fault 1 of 12), overlapping 8 other faults", "no operation became due in 8.50 s"},
+		{"etcd wan kubernetes", 9619, "time to live by up to 7.56 s", "still there"},          // four keys are due just before the end
+		{"etcd simple lease", 9520, "5 of the keep-alives were told", "2 of the keep-alives"}, // three of leases without keys
+		{"etcd wan append", 9623, "n2 had answered again by 24.0 s", "next answer"},
+		{"gossip simple uniform", 9626, "n2 had already stopped taking writes", "stopped serving"}, // its disk is full
+		{"gossip simple uniform", 9611, "together twice", "clients sent"},                          // while all were dead
+		{"etcd simple lease", 9605, "Only at 18.2 s did n2 serve again, 7.34 s after", "Never"},    // while n3 is cut off
 		{"gossip simple uniform", 8011, "at least 1 acknowledged write lost", ": 1 acknowledged write lost"},
 	} {
 		_, _, s := simulated(t, c.words+" random", c.seed, "duration=24s")
