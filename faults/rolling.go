@@ -100,7 +100,7 @@ func (r *rolling) roll(ctx context.Context, c reckon.Cluster, name string) (reck
 	does, did := verbs(r.signal)
 	it := slices.DeleteFunc(slices.Clone(c.Nodes()), func(n reckon.Node) bool { return n.Name() != name })
 	if len(it) > 0 && it[0].State() == reckon.Dead {
-		return reckon.Injection{}, fmt.Errorf("%s is dead already", name)
+		return reckon.Injection{}, fmt.Errorf("%w: %s is dead already", reckon.ErrNotReady, name)
 	}
 	var others []reckon.Node
 	if !r.haste {
