@@ -98,7 +98,7 @@ type LoadEnd struct {
 	Silent float64 `json:"silent_ms,omitempty"`
 	// Answered is when an operation of the load was next acknowledged, if all clients were without service at its end.
 	Answered float64 `json:"answered_s,omitempty"`
-	// Back has the members that were down at its end, and answered an operation of the load afterwards.
+	// Back has the members that were down at its end, if any of them answered an operation of the load afterwards.
 	Back []MemberBack `json:"members_back,omitempty"`
 	// Settled is when every member was seen to serve under a stable leader; absent where that did not happen.
 	Settled float64 `json:"settled_s,omitempty"`
@@ -107,7 +107,8 @@ type LoadEnd struct {
 // MemberBack says by when a member had answered again.
 type MemberBack struct {
 	Member string  `json:"member"`
-	At     float64 `json:"at_s"`
+	Kind   string  `json:"kind,omitempty"` // "reads" or "writes", where only these count
+	At     float64 `json:"at_s,omitempty"` // absent if it answered no more of the load
 }
 
 // LostWrites is what became of acknowledged writes.

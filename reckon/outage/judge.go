@@ -224,8 +224,9 @@ func (q questions) narrowed(s Stretch, failed []failure, down [][2]time.Duration
 		s.From = max(s.From, instant(before[len(before)-1]))
 	}
 	if first-s.From > unasked {
-		if maybe := q.unnamed.failed(s.From, first); len(maybe) > 0 {
-			first = maybe[0].due
+		maybe := q.unnamed.failed(s.From, first)
+		if i := slices.IndexFunc(maybe, func(f failure) bool { return !f.unsent }); i >= 0 {
+			first = maybe[i].due
 		}
 		if first-s.From > unasked {
 			s.From = first

@@ -43,6 +43,7 @@ type instants struct {
 type failure struct {
 	due, end time.Duration
 	lost     bool // it never was
+	unsent   bool // it is a write that surely had no effect, and names no member
 }
 
 // add adds an operation; if patient, it is no failure to be acknowledged late.
@@ -54,7 +55,7 @@ func (i *instants) add(o *history.Op, patient bool) {
 		i.acknowledged = append(i.acknowledged, returned(o.Return)) // they are recorded in order
 	}
 	if lost || o.Return-at >= settled && !patient {
-		i.failures = append(i.failures, failure{at, o.Return, lost})
+		i.failures = append(i.failures, failure{due: at, end: o.Return, lost: lost})
 	}
 }
 

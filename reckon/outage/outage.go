@@ -161,7 +161,8 @@ func (l *Load) Add(o *history.Op) {
 		// An operation under a lock takes several requests, and only the last need have gone to this member.
 		of(l.members, o.Via).of[kind].add(o, o.Waited > 0)
 	} else if !answered(o) {
-		l.unnamed.failures = append(l.unnamed.failures, failure{o.Due + o.Waited, o.Return, true})
+		unsent := o.Kind == history.Write && o.Outcome == history.Failed
+		l.unnamed.failures = append(l.unnamed.failures, failure{o.Due + o.Waited, o.Return, true, unsent})
 	}
 }
 

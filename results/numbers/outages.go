@@ -89,10 +89,17 @@ func (r *Reading) outages(s *shares, service outage.Parts) results.Outages {
 	out.Reads, out.Writes = r.gap(service.All.Reads), r.gap(service.All.Writes)
 	out.Clients, out.Members, out.Regions = r.parts(s.clients, service.Clients), r.parts(s.members, service.Members), r.parts(s.regions, service.Regions)
 	leaderless, unread := noLeader(r.leaderships(), r.Since(r.LoadEnd)), r.unread(service.Members)
+	var silent map[string][]Silence
+	if r.Info.Leaderless && r.Info.LocalReads {
+		silent = r.down()
+	}
 	for i := range out.Members {
 		m := &out.Members[i]
 		m.Kept = Millis(r.force.away.within(m.Name, r.at(m.At[0]), r.at(m.At[1])))
 		m.Unable = united(r.Since(r.end), r.seconds(r.force.out[m.Name]), leaderless)
+		for _, s := range silent[m.Name] {
+			m.Unable = united(r.Since(r.end), m.Unable, r.seconds([]Span{s.Span}))
+		}
 		if at := slices.IndexFunc(service.Members, func(p outage.Part) bool { return p.Name == m.Name }); at >= 0 {
 			m.Absences = r.absences(service.Members[at], m.Unable, unread[m.Name])
 		}

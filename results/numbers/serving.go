@@ -85,15 +85,16 @@ func (r *Reading) down() map[string][]Silence {
 
 // An Ending has the answers to the load next to its end, in seconds. Reads of a member's own state do not count.
 type Ending struct {
-	Last, Next float64            // before the end, and after it; 0 for none
-	Due        int                // operations that became due from Last on
-	Through    map[string]float64 // Next by member; only writes count where members answer reads alone
+	Last, Next float64 // before the end, and after it; 0 for none
+	Due        int     // operations that became due from Last on
+	// Through has Next by member and kind: "reads", "writes", and "" for both.
+	Through map[[2]string]float64
 }
 
 // AroundEnd returns the ending.
 func (r *Reading) AroundEnd() Ending {
 	counts := func(o *history.Row) bool { return o.Stage == history.Load && !o.Serializable() }
-	end, before := Ending{Through: map[string]float64{}}, r.load0
+	end, before := Ending{Through: map[[2]string]float64{}}, r.load0
 	for i, o := range r.H.Rows() {
 		switch at := r.Since(o.Return); {
 		case !counts(o) || o.Outcome != history.OK && !o.NoLease():
@@ -101,8 +102,13 @@ func (r *Reading) AroundEnd() Ending {
 			before = max(before, o.Return)
 		default:
 			end.Next = min(cmp.Or(end.Next, at), at)
-			if _, via := r.H.Hosts(i); o.Kind == history.Write || !r.Info.LocalReads {
-				end.Through[via] = min(cmp.Or(end.Through[via], at), at)
+			_, via := r.H.Hosts(i)
+			kind := o.Kind
+			if !o.Plain() && r.H.At(i).Verb == history.KeepAlive {
+				kind = history.Read
+			}
+			for _, of := range [][2]string{{via, ""}, {via, kind.String() + "s"}} {
+				end.Through[of] = min(cmp.Or(end.Through[of], at), at)
 			}
 		}
 	}

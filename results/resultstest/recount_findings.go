@@ -99,10 +99,13 @@ func (c *recount) afterLoad(said *results.LoadEnd) {
 	for _, m := range said.Back {
 		first := time.Duration(never)
 		for _, o := range c.load {
-			counts := replied(o) && !o.Serializable && (o.Kind == history.Write || !c.info.LocalReads)
+			counts := replied(o) && !o.Serializable && (m.Kind == "" || (m.Kind == "reads") == (servedAs(o) == history.Read))
 			if counts && o.Via == m.Member && o.Return >= c.end {
 				first = min(first, o.Return)
 			}
+		}
+		if first == never {
+			first = c.start // which is 0 s
 		}
 		c.about("the first answer of "+m.Member+" after the load", 1e3*m.At, 1e3*c.seconds(first))
 	}

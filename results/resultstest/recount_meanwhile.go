@@ -296,19 +296,25 @@ func (c *recount) unable(from, to time.Duration, some ...string) []away {
 	return slices.DeleteFunc(c.lacking(from, to, some...), func(a away) bool { return a.length() < 500*time.Millisecond })
 }
 
-// lacking returns the times in which there was no leader, or no majority as noMajority has it.
+// lacking returns the times in which there was no leader, or no majority as noMajority has it; without leaders,
+// also those in which the one member had no status.
 func (c *recount) lacking(from, to time.Duration, some ...string) (all []away) {
+	var sick []away
+	if len(some) == 1 && c.info.Leaderless && c.info.LocalReads {
+		sick = c.sick(some[0])
+	}
 	edges := []time.Duration{from, to}
 	for _, e := range c.h.Events {
-		if (e.Kind == history.Leads || changes(e)) && from < e.At && e.At < to {
+		if (e.Kind == history.Leads || e.Kind == history.Down || changes(e)) && from < e.At && e.At < to {
 			edges = append(edges, e.At)
 		}
 	}
 	slices.Sort(edges)
 	edges = slices.Compact(edges)
 	for i, at := range edges[1:] { // between which nothing changes
+		silent := slices.ContainsFunc(sick, func(a away) bool { return a.from <= edges[i] && at <= a.to })
 		switch last := len(all) - 1; {
-		case c.noLeader(edges[i], at)+c.noMajority(edges[i], at, some...) == 0:
+		case !silent && c.noLeader(edges[i], at)+c.noMajority(edges[i], at, some...) == 0:
 		case last >= 0 && all[last].to == edges[i]:
 			all[last].to = at
 		default:

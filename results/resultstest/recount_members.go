@@ -19,7 +19,8 @@ func (c *recount) unanswered(ops []*history.Op) (all []away, floor time.Duration
 	}
 	for i := range c.h.Ops {
 		o := &c.h.Ops[i]
-		if o.Via == "" && !replied(o) && !o.Serializable && (o.Stage == history.Load || o.Stage == history.Probing) {
+		sent := o.Kind == history.Read || o.Outcome == history.Unknown
+		if o.Via == "" && sent && !replied(o) && !o.Serializable && (o.Stage == history.Load || o.Stage == history.Probing) {
 			m.nameless = append(m.nameless, turn(o))
 		}
 		if o.Via == ops[0].Via && !mine[o] && !o.Serializable && (o.Stage == history.Load || o.Stage == history.Probing) && replied(o) {

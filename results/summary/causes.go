@@ -84,8 +84,8 @@ func afterHeal(s results.Summary, d results.Downtime) string {
 	if d.Scope != results.OfAll || d.Lasted || crowded(d) {
 		return ""
 	}
-	for _, r := range s.Unavailability.Recoveries {
-		if r.Kind != results.RecoveredAfterHeal || r.Prolonged || r.Gap == nil {
+	for i, r := range s.Unavailability.Recoveries {
+		if r.Kind != results.RecoveredAfterHeal || r.Prolonged || r.Gap == nil || d.Strike == nil || *d.Strike != i {
 			continue
 		}
 		after := *r.AfterHeal + 1e3*(d.To()-r.Gap[1]) // an outage of writes may end later than that of all

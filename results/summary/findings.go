@@ -102,9 +102,16 @@ func loadEnd(s *results.Summary, r reading, f results.Findings) *results.LoadEnd
 		}
 	}
 	for _, m := range f.Members {
-		if at := around.Through[m.Member]; m.Lasted && at > 0 {
-			end.Back = append(end.Back, results.MemberBack{Member: m.Member, At: at})
+		kind := m.Lacked
+		if m.Lasted && s.Outages.LocalReads {
+			kind = "writes"
 		}
+		if m.Lasted || kind != "" {
+			end.Back = append(end.Back, results.MemberBack{Member: m.Member, Kind: kind, At: around.Through[[2]string{m.Member, kind}]})
+		}
+	}
+	if !slices.ContainsFunc(end.Back, func(m results.MemberBack) bool { return m.At > 0 }) {
+		end.Back = nil
 	}
 	if at, settled := r.Settled(); settled && r.Since(at) > s.LoadEnd {
 		end.Settled = r.Since(at)

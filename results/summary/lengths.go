@@ -107,7 +107,9 @@ func unsure(s results.Summary, d results.Downtime) string {
 	if d.Idle > 0 {
 		say = append(say, amount.Length(d.Idle)+" of it")
 	}
-	if len(say) > 0 {
+	if len(say) > 0 && s.Findings.LockWait > 0 { // their turn comes when they have waited
+		return " (operations only waited for locks in " + strings.Join(say, ", and in ") + ")"
+	} else if len(say) > 0 {
 		return " (no " + one(s, d.Kind) + " became due in " + strings.Join(say, ", nor in ") + ")"
 	} else if d.Answered > 0 {
 		return " (" + amount.Share(d.Answered) + " were still answered in it)"

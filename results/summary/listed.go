@@ -51,7 +51,7 @@ func When(s results.Summary, d results.Downtime) string {
 	case d.Kept && d.After >= goneFor && rest-d.After < goneFor:
 		say += fmt.Sprintf("; a fault kept it from serving until %.2f s", d.To()-d.After/1e3)
 	case d.Unable >= goneFor && s.Outages.LocalReads:
-		say += "; not running, not ready or cut off from clients for " + amount.Length(d.Unable) + " of that"
+		say += "; not running, not ready or cut off from clients for at least " + amount.Length(d.Unable) + " of that"
 	case d.Unable >= goneFor:
 		say += "; not running, cut off, or without a majority or leader for " + amount.Length(d.Unable) + " of that"
 	}

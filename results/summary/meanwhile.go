@@ -79,8 +79,8 @@ func byTime(s results.Summary, d results.Downtime) timing {
 			t.before = append(t.before, i)
 		}
 	}
-	late := func(i int) bool { return *s.Strikes[i].Acted >= d.To()-results.JustThen/2 }   // it has hardly prolonged the outage
-	if named := slices.DeleteFunc(slices.Clone(t.during), late); len(named) <= mostNamed { // a count has all
+	late := func(i int) bool { return *s.Strikes[i].Acted >= d.To()-results.JustThen/2 }     // it has hardly prolonged the outage
+	if named := slices.DeleteFunc(slices.Clone(t.during), late); len(named) <= mostNamed+1 { // a count has all
 		t.during = named
 	}
 	return t
@@ -156,12 +156,12 @@ func clauses(all []string) string {
 	return all[0]
 }
 
-// mostNamed is how many faults a clause names.
+// mostNamed is how many faults a clause names; one more, if that is all of them.
 const mostNamed = 4
 
 // faults names some strikes beside the outage's own, "faults 3 (lossy) and 7 (n2 paused)", or counts them.
 func faults(s results.Summary, d results.Downtime, strikes []int) string {
-	if len(strikes) > mostNamed {
+	if len(strikes) > mostNamed+1 {
 		return fmt.Sprintf("%d %sfaults", len(strikes), map[bool]string{false: "other "}[slices.Contains(strikes, *d.Strike)])
 	}
 	return numbered(s, d, strikes)
@@ -211,7 +211,7 @@ func briefly(s results.Summary, d results.Downtime, i int) string {
 
 // among names the gravest of strikes that are too many to name.
 func among(s results.Summary, d results.Downtime, strikes []int) string {
-	if len(strikes) <= mostNamed {
+	if len(strikes) <= mostNamed+1 {
 		return ""
 	}
 	harm := func(i int) float64 { // how long it lasted in the outage, times a weight for what it did

@@ -54,8 +54,8 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 		"Down for 3.00 s from 14.6 s on. Around its beginning, faults 3 (n1 killed) and 4 (the leader n3 paused) were " +
 			"in force, and fault 7 (slow-link) began.": {
 			{Scope: results.OfAll, From: 14.6, Length: 3000, Strike: new(6), Amid: true, Others: []int{2, 3}}},
-		"Down for 3.00 s from 15.6 s on. Around its beginning, 5 faults were in force, among them faults 3 (n1 killed), " +
-			"4 (the leader n3 paused), 5 (n2 partitioned from the leader n3) and 7 (slow-link).": { // which it belongs to
+		"Down for 3.00 s from 15.6 s on. Around its beginning, faults 3 (n1 killed), 4 (the leader n3 paused), " +
+			"5 (n2 partitioned from the leader n3), 6 (lost the packets of n3; n3 led) and 7 (slow-link) were in force.": {
 			{Scope: results.OfAll, From: 15.6, Length: 3000, Strike: new(6), Amid: true, Others: []int{2, 3, 4, 5}}},
 		"Down twice, for 10.0 s in all. The longest (9.00 s) began at 9.8 s, with operations that were due just before " +
 			"the leader (n1) was killed (fault 3 of 7). Around its beginning, fault 1 (lossy) was in force.": {
@@ -119,6 +119,13 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 		t.Errorf("reads that were down hardly longer: %s", got)
 	}
 
+	s = overlapping(outage{Scope: results.OfAll, From: 15.6, Length: 3000, Strike: new(6), Amid: true, Others: []int{0, 2, 3, 4, 5}})
+	s.Strikes[0].Healed = nil
+	if got, want := summary.Sentences(s), "Down for 3.00 s from 15.6 s on. Around its beginning, 6 faults were in force, among them "+
+		"faults 3 (n1 killed), 4 (the leader n3 paused), 5 (n2 partitioned from the leader n3) and 7 (slow-link)."; got != want {
+		t.Errorf("\n got %s\nwant %s", got, want)
+	}
+
 	s = overlapping(one)
 	s.Findings.Members = []results.MemberDown{
 		{Member: "n2", Length: 21000, Lasted: true, Brief: 4000}, {Member: "n1", Length: 12000, Possibly: 3000, Unasked: 2000}, {Member: "n3", Possibly: 900},
@@ -128,9 +135,9 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 		t.Errorf("\n got %s\nwant %s", got, want)
 	}
 	s.Findings.LockWait = 4000
-	if got, want := summary.Sentences(s), killed+lossy+" Operations under locks show too little of single members to say how long each was "+
-		"down in all. Clients waited up to 4.00 s for a lock. The outages are those of operations under locks; the store may have served other "+
-		"requests in them."; got != want {
+	if got, want := summary.Sentences(s), "Operations under locks were d"+killed[1:]+lossy+" A load of locks shows too little of single "+
+		"members to say how long each was down in all. Clients waited up to 4.00 s for a lock. During these outages the store may "+
+		"have served requests without locks."; got != want {
 		t.Errorf("\n got %s\nwant %s", got, want)
 	}
 	s.Findings.LockWait = 0

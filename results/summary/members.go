@@ -28,7 +28,7 @@ const mostMembers = 5
 func allMembers(s results.Summary) string {
 	all := s.Findings.Members
 	if s.Findings.LockWait > 0 && len(all) > 0 {
-		return "operations under locks show too little of single members to say how long each was down in all"
+		return "a load of locks shows too little of single members to say how long each was down in all"
 	}
 	verb := " was down"
 	apart := s.Outages.LocalReads && slices.ContainsFunc(all, func(m results.MemberDown) bool {
@@ -173,9 +173,6 @@ func unseen(s results.Summary, d results.Downtime) string {
 	if d.Unseen < goneFor {
 		return ""
 	}
-	more := " (or up to " + amount.Length(d.Unseen) + " more"
-	if s.Outages.LocalReads && d.Kind == "" {
-		more, d.Kind = more+" for writes", "writes"
-	}
-	return more + ", in which no " + one(s, d.Kind) + " is known to have asked it)"
+	only := map[bool]string{true: " for writes"}[s.Outages.LocalReads && d.Kind == ""]
+	return " (or up to " + amount.Length(d.Unseen) + " more" + only + ", from its last answer to its next)"
 }

@@ -77,6 +77,11 @@ func otherParts(s results.Summary, load []results.Downtime) (say []string) {
 	}
 	for i, d := range named[1:] {
 		say = append(say, besides(s, alike(load, d), first, each == "" || i+1 != part))
+		for _, long := range chained(s, alike(load, d)) {
+			if d.Scope == results.OfAll && s.Outages.LocalReads {
+				say = append(say, lower(long))
+			}
+		}
 	}
 	return append(say, both(s, load), each)
 }
@@ -287,6 +292,8 @@ func whose(s results.Summary, d results.Downtime) string {
 		say = kindOf(s, d.Kind) + " were " + say
 	} else if d.Of != "" {
 		say = "it was " + say
+	} else if s.Findings.LockWait > 0 {
+		say = "operations under locks were " + say
 	}
 	if d.Scope == results.OfMember {
 		say = "through " + d.Of + " " + say
@@ -298,7 +305,7 @@ func whose(s results.Summary, d results.Downtime) string {
 
 // subject is whose for the middle of a sentence: "it was down".
 func subject(s results.Summary, d results.Downtime) string {
-	if d.Of == "" && d.Kind == "" {
+	if d.Of == "" && d.Kind == "" && s.Findings.LockWait == 0 {
 		return "it was " + down(d)
 	}
 	return lower(whose(s, d))

@@ -27,13 +27,13 @@ func RecoveryWords(s results.Summary, i int) string {
 	at := slices.IndexFunc(s.Findings.Outages, func(d results.Downtime) bool {
 		return d.Scope == results.OfAll && d.From == back.Gap[0] && math.Abs(d.To()-back.Gap[1]) < 1e-3
 	})
-	again, shared := "", false
+	again, shared, amid := "", false, false
 	if at >= 0 {
 		d := s.Findings.Outages[at]
 		if to := unbroken(s, d); to > d.To() {
 			again = fmt.Sprintf("; down again within half a second, until %.2f s", to)
 		}
-		if shared = crowded(d); d.Strike != nil && *d.Strike != i && over(s.Strikes[i], d) {
+		if shared, amid = crowded(d), d.Amid; d.Strike != nil && *d.Strike != i && over(s.Strikes[i], d) {
 			return fmt.Sprintf("not measured; it had ended before the outage from %.2f s on", d.From)
 		}
 	}
@@ -41,6 +41,9 @@ func RecoveryWords(s results.Summary, i int) string {
 	case shared && back.Prolonged && back.Kind != results.NotRecovered:
 		return fmt.Sprintf("not measured alone; it came %s before the end of the outage from %.2f to %.2f s%s",
 			amount.Length(1e3*(back.Gap[1]-*s.Strikes[i].Acted)), back.Gap[0], back.Gap[1], again)
+	case amid && back.Kind != results.NotRecovered: // no fault stands out, so none has the time to itself
+		return fmt.Sprintf("not measured alone; it shares the outage from %.2f to %.2f s with other faults%s",
+			back.Gap[0], back.Gap[1], again)
 	case shared && back.Kind != results.NotRecovered: // so this fault need not be what began it, nor its end what helped
 		return fmt.Sprintf("%s, to the end of the outage from %.2f to %.2f s, shared with other faults%s", say, back.Gap[0], back.Gap[1], again)
 	case back.Kind == results.NotRecovered && *back.Took > 1e3*(back.Gap[1]-back.Gap[0])+goneFor &&

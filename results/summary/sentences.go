@@ -1,6 +1,7 @@
 package summary
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -298,13 +299,13 @@ func afterLoad(s results.Summary) (say []string) {
 	if end.Answered > 0 {
 		back = append(back, fmt.Sprintf("the next answer came at %.1f s", end.Answered))
 	}
-	var each []string
 	for _, m := range end.Back[:min(len(end.Back), mostMembers)] {
-		verb := map[bool]string{true: " had answered again"}[each == nil]
-		each = append(each, fmt.Sprintf("%s%s by %.1f s", m.Member, verb, m.At))
-	}
-	if each != nil {
-		back = append(back, list(each, ""))
+		if m.At == 0 {
+			back = append(back, m.Member+" answered none of the remaining "+cmp.Or(kindOf(s, m.Kind), "operations"))
+		} else {
+			did := strings.TrimSpace("had answered " + kindOf(s, m.Kind))
+			back = append(back, fmt.Sprintf("%s %s again by %.1f s", m.Member, did, m.At))
+		}
 	}
 	if end.Settled > 0 {
 		back = append(back, fmt.Sprintf("the cluster had settled by %.1f s", end.Settled))
@@ -342,7 +343,7 @@ func lockWait(f results.Findings) []string {
 	if f.Away() == nil {
 		return []string{say + ", which is no outage."}
 	}
-	return []string{say + ". The outages are those of operations under locks; the store may have served other requests in them."}
+	return []string{say + ". During these outages the store may have served requests without locks."}
 }
 
 // defragmented says how long members took to rewrite their databases.

@@ -220,7 +220,7 @@ func TestSentences(t *testing.T) {
 		},
 		"Down for 1.80 s after the leader (n1) was killed; it was possibly down for 1.60 s more (too few operations to be sure).": down(
 			all(10, 1800), maybe),
-		"Down for 1.80 s after the leader (n1) was killed; through n2 it was down for 6.00 s (or up to 2.00 s more, in which no operation is known to have asked it).": down(
+		"Down for 1.80 s after the leader (n1) was killed; through n2 it was down for 6.00 s (or up to 2.00 s more, from its last answer to its next).": down(
 			all(10, 1800), results.Downtime{Scope: results.OfMember, Of: "n2", From: 10, Length: 6000, Strike: new(0), Unseen: 2000}),
 		"1 of the 9 acknowledged writes that could be followed (of 20) was lost: key 4. Later writes may hide more losses. " + quiet: func(s *results.Summary) {
 			s.Stages.Load.Writes, s.Findings.Lost = 20, &results.LostWrites{N: 1, Of: 9, Partly: true, Keys: []string{"4"}}

@@ -263,6 +263,10 @@ func TestClaimsThatTheRecordDoesNotBear(t *testing.T) {
 		{"gossip simple uniform", 9626, "n2 had already stopped taking writes", "stopped serving"}, // its disk is full
 		{"gossip simple uniform", 9611, "together twice", "clients sent"},                          // while all were dead
 		{"etcd simple lease", 9605, "Only at 18.2 s did n2 serve again, 7.34 s after", "Never"},    // while n3 is cut off
+		{"gossip wan set", 9727, "Reads were down", "6.63 s after the fault had ended"},            // which is another's end
+		{"etcd wan lease", 9715, "(possibly 8.27 s)", "n1 for 8.27 s"},                             // a keep-alive for n2 is never sent
+		{"etcd simple lock", 9806, "operations only waited for locks in the 1.80 s before", "became due"},
+		{"etcd wan append", 9723, "n1 answered none of the remaining operations", "n1 had answered"},
 		{"gossip simple uniform", 8011, "at least 1 acknowledged write lost", ": 1 acknowledged write lost"},
 	} {
 		_, _, s := simulated(t, c.words+" random", c.seed, "duration=24s")
