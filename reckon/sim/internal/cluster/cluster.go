@@ -31,7 +31,8 @@ type Cluster struct {
 	over     bool // nothing more is verified
 	calls    []*Call
 	damaged  []damage
-	look     func() // see Watch; nil before
+	look     func()          // see Watch; nil before
+	up       map[string]bool // by node: it is on record as answering
 }
 
 // A Call is what was done to the cluster, as a test face has it.

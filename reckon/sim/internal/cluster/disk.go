@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/reckon-bench/reckon/reckon/disk"
+	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/sim/internal/face"
 	"github.com/reckon-bench/reckon/reckon/sim/node"
 )
@@ -58,6 +59,10 @@ func (s *Cluster) ofLog(n *node.Node, name, seen string) (harm, error) {
 	newest := slices.Max(segments)
 	h, err := s.ofDisk(n, name+" "+path.Dir(newest), fmt.Sprintf(seen, newest))
 	if err == nil {
+		if s.up[n.Name] {
+			s.up[n.Name] = false
+			s.Event(history.NewDown(n.Name, errors.New("killed")))
+		}
 		n.Reboot()
 		h.calls = append(h.calls, n.Name+" reboot")
 	}

@@ -20,7 +20,7 @@ var (
 func (s *Cluster) Watch(leaderless bool) (look func()) {
 	every := s.ElectionTimeout / 20
 	var leader string
-	up := map[string]bool{}
+	s.up = map[string]bool{}
 	look = func() {
 		if l := s.Leader(); (l != nil && l.Name != leader) || l == nil && leader != "" {
 			leader = ""
@@ -39,13 +39,13 @@ func (s *Cluster) Watch(leaderless bool) (look func()) {
 				why = errNotReady
 			}
 			switch {
-			case up[n.Name] == (why == nil):
+			case s.up[n.Name] == (why == nil):
 			case why == nil:
 				s.Event(history.NewUp(n.Name))
 			default:
 				s.Event(history.NewDown(n.Name, why))
 			}
-			up[n.Name] = why == nil
+			s.up[n.Name] = why == nil
 		}
 	}
 	var again func()
