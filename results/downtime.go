@@ -56,6 +56,9 @@ type Downtime struct {
 	Answered float64 `json:"answered_ratio,omitempty"`
 	// Through is as in Outage, where another member was able to serve for most of the time.
 	Through string `json:"through,omitempty"`
+	// Chance is the one member that was down, for twice as long or more, under a fault that treated clients alike, if this
+	// client or region was served at first or in part: it happened to send much to that member.
+	Chance string `json:"by_chance_through,omitempty"`
 	// Unasked is as in Absence: the member may have served that much sooner.
 	Unasked float64 `json:"unasked_ms,omitempty"`
 	// Unseen is how much longer it may have been: nobody asked the member, or no operation became due just before.

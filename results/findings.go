@@ -183,6 +183,10 @@ type DegradedService struct {
 	Limit  float64  `json:"slo_ms"`
 	Before *float64 `json:"before,omitempty"`
 	During *float64 `json:"during,omitempty"`
+	// FailedDuring is the share of those that were never answered, where it is a twentieth or more. Missed is the member
+	// through which more than half of those went that missed the SLO.
+	FailedDuring float64 `json:"failed_during,omitempty"`
+	Missed       string  `json:"missed_through,omitempty"`
 	// After is set if service stayed degraded after the last fault and outage had ended; Until is when that ended.
 	After  *float64 `json:"after,omitempty"`
 	Until  float64  `json:"until_s,omitempty"`

@@ -114,6 +114,8 @@ type Exit struct {
 	Member string  `json:"member"`
 	At     float64 `json:"at_s"`
 	Why    string  `json:"why"`
+	// Starting is the strike for which reckon had restarted the member, if it had not answered since.
+	Starting *int `json:"restarted_for,omitempty"`
 }
 
 // Outages are the outages of parts: of reads and of writes, of each client, through each member,
@@ -268,6 +270,8 @@ type Degradation struct {
 	// than half of them went through, if there is one.
 	Unanswered int    `json:"unanswered_after,omitempty"`
 	Through    string `json:"unanswered_through,omitempty"`
+	// UnansweredDuring counts the same during the faults.
+	UnansweredDuring int `json:"unanswered_during,omitempty"`
 }
 
 // A RecoveryKind says how service came back from a strike. The zero value is that it was not

@@ -112,7 +112,9 @@ func (r *Reading) degradation(limit time.Duration, basis string) *results.Degrad
 		by[phase].Offered++
 		if r.isGood(i, o, limit) {
 			by[phase].Good++
-		} else if phase == After && o.Outcome != history.OK && !o.NoLease() {
+		} else if lost := o.Outcome != history.OK && !o.NoLease(); lost && phase == During {
+			d.UnansweredDuring++
+		} else if lost && phase == After {
 			_, via := r.H.Hosts(i)
 			unanswered[via]++
 			d.Unanswered++

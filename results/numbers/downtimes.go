@@ -26,6 +26,9 @@ func Downtimes(s results.Summary) []results.Downtime {
 		}
 		return cmp.Compare(b.Length, a.Length)
 	}
+	for i := range load {
+		load[i].Chance = chance(s, load[i], members)
+	}
 	slices.SortStableFunc(load, longest)
 	slices.SortStableFunc(members, longest)
 	return append(load, members...)

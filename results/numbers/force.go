@@ -76,8 +76,8 @@ func (r *Reading) forces() *force {
 	note := func(at time.Duration) {
 		running := f.withExits()
 		for _, m := range f.members {
-			f.away.note(m, f.majority(m), at)
-			able := running.majority(m) || r.Info.LocalReads && running.held[m] == 0 // such a store needs none
+			f.away.note(m, f.joined(m), at)
+			able := running.joined(m) || r.Info.LocalReads && running.held[m] == 0 // such a store needs none
 			f.out.note(m, able && f.reachable(m), at)
 		}
 		f.away.note(anybody, f.anyMajority(), at)
@@ -184,6 +184,13 @@ func (f *force) apply(e history.Event, of *effect) {
 
 // majority reports whether the member runs and exchanges packets with a majority, itself among it.
 func (f *force) majority(member string) bool { return f.reaches(member, f.cut) }
+
+// joined reports whether the member runs and exchanges packets with one that has a majority, and so may follow a leader.
+func (f *force) joined(member string) bool {
+	return f.held[member] == 0 && slices.ContainsFunc(f.members, func(m string) bool {
+		return f.cut[[2]string{m, member}]+f.cut[[2]string{member, m}] == 0 && f.majority(m)
+	})
+}
 
 // reachable reports whether some client exchanges packets with the member.
 func (f *force) reachable(member string) bool {

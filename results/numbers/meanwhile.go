@@ -33,7 +33,7 @@ func meanwhile(s results.Summary, d *results.Downtime) {
 
 // amid reports whether no fault stands out among those that were in force as the outage began.
 func amid(s results.Summary, d results.Downtime) bool {
-	if d.Strike == nil || d.Heal || d.Restarted != "" || d.Typed != nil || d.Defragmenting != "" {
+	if d.Strike == nil || d.Heal || d.Typed != nil || d.Defragmenting != "" {
 		return false
 	}
 	k, began := s.Strikes[*d.Strike], onset(s, d)
@@ -99,6 +99,30 @@ func paused(s results.Summary, p part, d *results.Downtime) {
 			d.Through = o.Through
 		}
 	}
+}
+
+// chance returns Downtime.Chance. members are the outages of these.
+func chance(s results.Summary, d results.Downtime, members []results.Downtime) (member string) {
+	if d.Scope == results.OfAll || d.Answered+d.Late == 0 || d.Strike == nil || len(d.Others) > 0 {
+		return ""
+	}
+	did := s.Strikes[*d.Strike].Did
+	client := func(p results.Part) bool {
+		return slices.Contains(did.Hosts, p.Name) || did.Rest == "" && slices.Contains(did.From, p.Name)
+	}
+	if did == nil || slices.ContainsFunc(s.Outages.Clients, client) { // it need not have treated clients alike
+		return ""
+	}
+	for _, m := range members {
+		switch both := results.Overlap(d.Span(), m.Span()); {
+		case both == 0:
+		case both < results.AsGood*d.Length || 2*d.Length > m.Length || member != "":
+			return ""
+		default:
+			member = m.Of
+		}
+	}
+	return member
 }
 
 // someAnswered is from which share on it is worth a word that operations were answered in an outage.

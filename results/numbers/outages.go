@@ -105,13 +105,26 @@ func (r *Reading) outages(s *shares, service outage.Parts) results.Outages {
 		}
 	}
 	out.NoMajority = r.seconds(r.force.away[anybody])
-	for _, e := range r.H.Events {
-		if e.Exited() {
-			out.Exits = append(out.Exits, results.Exit{Member: e.Subject, At: r.Since(e.At), Why: e.Detail})
-		}
-	}
+	out.Exits = r.exits()
 	out.LockWait, out.KeepAlives = Millis(s.lockWait), s.keepAlives && !s.reads
 	return out
+}
+
+// exits returns the ends of processes under faults.
+func (r *Reading) exits() (all []results.Exit) {
+	starting := map[string]*int{} // by member that has not answered since: the strike that restarted it
+	for _, e := range r.H.Events {
+		switch i, struck := e.Strike(); {
+		case e.Kind == history.Held && struck && i < len(r.strikes) && r.strikes[i].Restarted == e.Subject:
+			starting[e.Subject] = &i
+		case e.Kind == history.Up:
+			delete(starting, e.Subject)
+		case e.Exited():
+			all = append(all, results.Exit{Member: e.Subject, At: r.Since(e.At), Why: e.Detail, Starting: starting[e.Subject]})
+			delete(starting, e.Subject)
+		}
+	}
+	return all
 }
 
 // seconds returns the spans in seconds since the start of the load; one without an end ends with the record.

@@ -54,6 +54,15 @@ func (c *recount) shares() {
 			unanswered = append(unanswered, o.Via)
 		}
 	}
+	if d := c.s.Findings.Degraded; d != nil && d.During != nil {
+		during := slices.DeleteFunc(slices.Clone(c.load), func(o *history.Op) bool { return c.phase(o) != 1 })
+		failed, missed := slices.DeleteFunc(slices.Clone(during), replied), slices.DeleteFunc(slices.Clone(during), c.good)
+		if share := float64(len(failed)) / float64(len(during)); share >= 0.05 || d.FailedDuring > 0 {
+			c.is("the share that failed during the faults", d.FailedDuring, share)
+		}
+		others := slices.DeleteFunc(slices.Clone(missed), func(o *history.Op) bool { return o.Via == d.Missed })
+		c.same("most that missed the SLO went through "+d.Missed, true, d.Missed == "" || 2*len(others) < len(missed))
+	}
 	if d := c.s.Findings.Degraded; d != nil && d.Failed > 0 {
 		all := len(unanswered)
 		c.is("the share that failed after the faults", d.Failed, float64(all)/float64(c.s.Degradation.Good.After.Offered))

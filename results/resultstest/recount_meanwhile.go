@@ -75,6 +75,15 @@ func (c *recount) circumstances(f results.Findings) {
 			}
 			c.is(fmt.Sprintf("the share that was answered from %v s on", d.From), d.Answered, answered)
 		}
+		if d.Chance != "" {
+			n := map[bool]int{}
+			for _, o := range c.load {
+				if its(o) && from <= turn(o) && turn(o) < to {
+					n[o.Via == d.Chance]++
+				}
+			}
+			c.same(fmt.Sprintf("much from %v s on went through %s", d.From, d.Chance), true, 3*n[true] >= 2*n[false])
+		}
 		if d.Through != "" {
 			c.sentTo(d.Through, from, to)
 		}
@@ -383,6 +392,9 @@ func hasMajority(some, members, clients []string, past []history.Event) bool {
 		if len(clients) > 0 && !slices.ContainsFunc(clients, func(b string) bool { return talk(a, b) }) {
 			return false
 		}
-		return 2*len(slices.DeleteFunc(slices.Clone(members), func(b string) bool { return !talk(a, b) })) > len(members)
+		return slices.ContainsFunc(members, func(hub string) bool {
+			near := slices.DeleteFunc(slices.Clone(members), func(b string) bool { return !talk(hub, b) })
+			return slices.Contains(near, a) && 2*len(near) > len(members)
+		})
 	})
 }

@@ -158,7 +158,14 @@ func degraded(s *results.Summary, r reading, f results.Findings) *results.Degrad
 	}
 	left := &results.DegradedService{Limit: d.Limit}
 	if during := d.Good.During; during != nil && during.Ratio <= 0.99 {
-		left.During = &during.Ratio
+		if left.During = &during.Ratio; 20*d.UnansweredDuring >= during.Offered {
+			left.FailedDuring = stats.Round(float64(d.UnansweredDuring)/float64(during.Offered), 6)
+		}
+		for _, m := range s.Outages.Members {
+			if own := m.Good.During; own != nil && 2*(own.Offered-own.Good) > during.Offered-during.Good {
+				left.Missed = m.Name
+			}
+		}
 	}
 	if after := d.Good.After; after != nil && after.Ratio <= 0.95 && after.Offered-after.Good >= fewBad && s.FaultTo != nil {
 		over := *s.FaultTo

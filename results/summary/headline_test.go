@@ -341,7 +341,7 @@ func TestDownBeforeTheFault(t *testing.T) {
 	s := scenario{length: at(14), from: at(4.6), to: at(9), every: 10 * ms, answered: except([2]float64{0.2, 7})}.run()
 	recounted(t, s)
 	begins(t, s, "Down for 6.80 s from 0.2 s on (it began before any fault).")
-	answers(t, s, " of the operations were within SLO (1.00 s). ") // against no share before, which is of the first 0.2 s
+	answers(t, s, " of the operations were within SLO (1.00 s), and ") // against no share before, which is of the first 0.2 s
 	if s.Degradation.Good.Before == nil || summary.Shown(s).Good.Before != nil {
 		t.Errorf("the share before is to be kept, and not shown: %+v", s.Degradation.Good)
 	}

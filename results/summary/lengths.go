@@ -20,7 +20,7 @@ func longest(s results.Summary, all []results.Downtime) []string {
 	case len(all)+d.Unlisted == 1:
 		return append([]string{whose(s, d) + qualified(s, all) + cause(s, d) + untilEnd(all) + afterHeal(s, d)}, circumstances(s, d)...)
 	case plainly(s, all):
-		return []string{whose(s, d) + lasting(s, all)}
+		return append([]string{whose(s, d) + lasting(s, all)}, chained(s, all)...)
 	}
 	say := fmt.Sprintf("The longest (%s) began at %.1f s", amount.Length(d.Length), d.From)
 	if after, _ := onset(s, d); early(s, d) {

@@ -134,10 +134,10 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 	if got, want := summary.Sentences(s), killed+lossy+" In all, n2 was down"+each+"n2 was still down when the load ended."; got != want {
 		t.Errorf("\n got %s\nwant %s", got, want)
 	}
-	s.Findings.LockWait = 4000
+	s.Findings.LockWait, s.Links.Backend = 4000, results.Simulated
 	if got, want := summary.Sentences(s), "Operations under locks were d"+killed[1:]+lossy+" A load of locks shows too little of single "+
-		"members to say how long each was down in all. Clients waited up to 4.00 s for a lock. During these outages the store may "+
-		"have served requests without locks."; got != want {
+		"members to say how long each was down in all. Clients waited up to 4.00 s for a lock. The store may have served requests "+
+		"without locks during an outage."; got != want {
 		t.Errorf("\n got %s\nwant %s", got, want)
 	}
 	s.Findings.LockWait = 0
@@ -155,8 +155,8 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 	if got := summary.Sentences(s); got != want {
 		t.Errorf("\n got %s\nwant %s", got, want)
 	}
-	s.Findings.Members = []results.MemberDown{{Member: "n2", Length: 21000, Reads: 20900}}
-	if got, want := summary.Sentences(s), killed+lossy+" In all, n2 was down for 21.0 s."; got != want {
+	s.Findings.Members = []results.MemberDown{{Member: "n2", Length: 21000, Reads: 20900}, {Member: "n3", Length: 2970, Brief: 2970, Reads: 2970}}
+	if got, want := summary.Sentences(s), killed+lossy+" In all, n2 was down for 21.0 s; n3 was slow, with 2.97 s in waits of less than a second."; got != want {
 		t.Errorf("\n got %s\nwant %s", got, want)
 	}
 }

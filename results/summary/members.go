@@ -21,13 +21,18 @@ func members(s results.Summary, load []results.Downtime) []string {
 // several reports whether more than one fault acted.
 func several(s results.Summary) bool { return len(Acted(s)) > 1 }
 
+// unprobed reports whether only operations under locks asked the members. A simulated run has no prober.
+func unprobed(s results.Summary) bool {
+	return s.Findings.LockWait > 0 && s.Links.Backend == results.Simulated
+}
+
 // mostMembers is how many members a clause names.
 const mostMembers = 5
 
 // allMembers says how long each member was down. Under several faults, no one outage would do.
 func allMembers(s results.Summary) string {
 	all := s.Findings.Members
-	if s.Findings.LockWait > 0 && len(all) > 0 {
+	if unprobed(s) && len(all) > 0 {
 		return "a load of locks shows too little of single members to say how long each was down in all"
 	}
 	verb := " was down"
@@ -37,7 +42,7 @@ func allMembers(s results.Summary) string {
 	if apart {
 		verb = " took no writes"
 	}
-	var each, reads, lasted, maybe, lacked []string
+	var each, slow, reads, lasted, maybe, lacked []string
 	for i, m := range all {
 		if m.Lasted {
 			lasted = append(lasted, m.Member)
@@ -49,7 +54,9 @@ func allMembers(s results.Summary) string {
 		if i >= mostMembers {
 			continue
 		}
-		if m.Length+m.Possibly > 0 {
+		if m.Brief > 0 && m.Length+m.Possibly-m.Brief < 1 {
+			slow = append(slow, m.Member+" was slow, with "+amount.Length(m.Brief)+" in waits of less than a second")
+		} else if m.Length+m.Possibly > 0 {
 			each, verb = append(each, m.Member+verb+" for "+between(m)), ""
 		}
 		if apart && m.Reads > 0 {
@@ -62,7 +69,8 @@ func allMembers(s results.Summary) string {
 	} else if len(all) > mostMembers {
 		each = append(each, fmt.Sprintf("%d more for less", len(all)-mostMembers))
 	}
-	say := "in all, " + strings.Trim(list(each, "")+"; "+list(reads, ""), "; ")
+	said := slices.DeleteFunc([]string{list(each, ""), list(reads, ""), strings.Join(slow, "; ")}, func(s string) bool { return s == "" })
+	say := "in all, " + strings.Join(said, "; ")
 	if slices.SortFunc(lasted, link.CompareHosts); len(lasted) > 0 {
 		lacked = slices.Insert(lacked, 0, list(lasted, "")+be(len(lasted))+"still down")
 	}
@@ -125,6 +133,23 @@ func throughMember(s results.Summary, load []results.Downtime) string {
 	return ""
 }
 
+// missedThrough returns a clause on the member that the only fault kept from serving while clients went on asking it. member is
+// the one through which most operations missed the SLO, if there is one.
+func missedThrough(s results.Summary, member string) string {
+	i := slices.IndexFunc(s.Findings.Outages, func(d results.Downtime) bool {
+		asked := member == "" && d.Strike != nil && s.Strikes[*d.Strike].Stops() == nil
+		return d.Scope == results.OfMember && (d.Of == member || asked) && !d.Possibly
+	})
+	if i < 0 || several(s) || !s.Findings.Outages[i].Kept { // else another clause names it
+		return ""
+	}
+	all := alike(s.Findings.Outages, s.Findings.Outages[i])
+	if member == "" {
+		return "; " + subject(s, all[0]) + howLong(all)
+	}
+	return "; most that missed it went through " + member + ", where " + subject(s, results.Downtime{Kind: all[0].Kind}) + howLong(all)
+}
+
 // slowReturn is from how many milliseconds on it is worth a word that a member stayed down after its fault; a third
 // of that, if it was still down when the load ended.
 const slowReturn = 3000
@@ -147,7 +172,7 @@ func lastBack(s results.Summary, load []results.Downtime) (last results.Downtime
 func lateReturn(s results.Summary, load []results.Downtime) string {
 	last, late := lastBack(s, load)
 	switch {
-	case !late || several(s) && (last.Lasted || s.Findings.LockWait > 0): // see allMembers
+	case !late || several(s) && (last.Lasted || unprobed(s)): // see allMembers
 		return ""
 	case several(s):
 		return fmt.Sprintf("only at %.1f s did %s %s again, %s after its last fault had ended", last.To(), last.Of,

@@ -17,7 +17,7 @@ func outages(s results.Summary) string {
 		return ""
 	}
 	load := joined(slices.DeleteFunc(slices.Clone(s.Findings.Outages), func(d results.Downtime) bool {
-		return d.Scope == results.OfMember
+		return d.Scope == results.OfMember || d.Chance != ""
 	}))
 	worstFirst(load)
 	head, more := []string{""}, []string(nil)
@@ -35,7 +35,7 @@ func outages(s results.Summary) string {
 		more = append(more, "answers were slow while the fault lasted (median "+amount.Length(slow)+")")
 	}
 	say, apart := strings.Join(head, ". "), len(head) > 1 || several(s)
-	for _, clause := range append(more, members(s, load)...) {
+	for _, clause := range slices.Concat(more, members(s, load), []string{byChance(s)}) {
 		switch {
 		case clause == "":
 		case apart:
@@ -45,6 +45,16 @@ func outages(s results.Summary) string {
 		}
 	}
 	return say
+}
+
+// byChance returns a clause on the longest outage that a client had by chance.
+func byChance(s results.Summary) string {
+	for _, d := range s.Findings.Outages {
+		if d.Chance != "" {
+			return subject(s, d) + " for " + amount.Length(d.Length) + from(d) + ", as by chance many went through " + d.Chance
+		}
+	}
+	return ""
 }
 
 // otherParts returns clauses on the outages of other operations than those that the answer begins with: the widest, and
@@ -366,8 +376,13 @@ func noOutage(s results.Summary) string {
 	if g.Unclear != "" {
 		say = "Not clearly down"
 	}
+	if s.Findings.Away() != nil { // by chance
+		say += " for all clients at once"
+	}
 	if g.Strike != nil {
 		say += " after " + what(&s, *g.Strike)
+	} else if words := faultWords(s); several(s) && len(words) <= mostNamed {
+		say += " under " + list(words, "")
 	}
 	say += ": the longest gap was " + amount.Length(g.Length)
 	return say + map[results.Unclear]string{

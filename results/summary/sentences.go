@@ -36,7 +36,7 @@ func Sentences(s results.Summary) string {
 	} else if p := peak(s); p != "" && len(f.Violated) == 0 {
 		say = slices.Insert(say, 0, p)
 	}
-	say = slices.Concat(say, exited(f.Exits), denied(f.Leases), outlived(f), unfenced(f.Unfenced), lockWait(f), defragmented(s),
+	say = slices.Concat(say, exited(s), denied(f.Leases), outlived(f), unfenced(f.Unfenced), lockWait(f), defragmented(s),
 		withinSLO(s), afterLoad(s), felt(s), stopped(s), undecided(f), allowed(f), kept(s))
 	if f.Changes != nil {
 		say = append(say, changed(*f.Changes))
@@ -266,7 +266,10 @@ func withinSLO(s results.Summary) (say []string) {
 		were += ", against " + amount.Share(*d.Before) + " before"
 	}
 	if d.During != nil {
-		say, were = append(say, during+", "+amount.Share(*d.During)+were+"."), " were"
+		if d.FailedDuring > 0 {
+			were += ", and " + amount.Share(d.FailedDuring) + " failed or timed out"
+		}
+		say, were = append(say, during+", "+amount.Share(*d.During)+were+missedThrough(s, d.Missed)+"."), " were"
 	}
 	if d.After != nil {
 		until := fmt.Sprintf("was degraded until %.1f s", d.Until)
@@ -317,21 +320,32 @@ func afterLoad(s results.Summary) (say []string) {
 }
 
 // exited says which members' processes ended under faults.
-func exited(all []results.Exit) []string {
+func exited(s results.Summary) []string {
+	all := s.Findings.Exits
 	var members []string
+	starting := 0
 	for _, e := range all {
 		if !slices.Contains(members, e.Member) {
 			members = append(members, e.Member)
 		}
+		if e.Starting != nil {
+			starting++
+		}
 	}
-	switch len(all) {
-	case 0:
+	switch {
+	case len(all) == 0:
 		return nil
-	case 1:
+	case len(all) == 1 && starting == 1:
+		return []string{fmt.Sprintf("For the fault %s, reckon restarted %s, which failed to start and exited at %.1f s.",
+			s.Strikes[*all[0].Starting].Fault, members[0], all[0].At)}
+	case len(all) == 1:
 		return []string{fmt.Sprintf("The process of %s exited at %.1f s.", members[0], all[0].At)}
 	}
-	return []string{fmt.Sprintf("Processes exited %s (%s), first at %.1f s.",
-		often(len(all)), list(members, ""), all[0].At)}
+	say := fmt.Sprintf("Processes exited %s (%s), first at %.1f s", often(len(all)), list(members, ""), all[0].At)
+	if starting > 0 {
+		say += fmt.Sprintf("; %d of them failed to start when reckon restarted them for a fault", starting)
+	}
+	return []string{say + "."}
 }
 
 // lockWait returns a sentence on waits for locks, which gaps exclude.
@@ -343,7 +357,7 @@ func lockWait(f results.Findings) []string {
 	if f.Away() == nil {
 		return []string{say + ", which is no outage."}
 	}
-	return []string{say + ". During these outages the store may have served requests without locks."}
+	return []string{say + ". The store may have served requests without locks during an outage."}
 }
 
 // defragmented says how long members took to rewrite their databases.

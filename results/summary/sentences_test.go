@@ -207,6 +207,19 @@ func TestSentences(t *testing.T) {
 			"acknowledged write, which is allowed; on at least 25 of the keys such a write was the last.": func(s *results.Summary) {
 			s.Findings.LateWrites = &results.LateWrites{N: 34, Remain: 25}
 		},
+		quiet + " While the fault lasted, 66 % of the operations were within SLO (1.00 s), and 12 % failed or timed out; " +
+			"most that missed it went through n1, where it was down for 9.00 s.": func(s *results.Summary) {
+			s.Findings.Outages = []results.Downtime{kept}
+			s.Findings.Degraded = &results.DegradedService{Limit: 1000, During: new(0.66), FailedDuring: 0.12, Missed: "n1"}
+		},
+		"Never down for all clients at once after the leader (n1) was killed: the longest gap was 130 ms; " +
+			"for london (c2) writes were down for 1.32 s from 12.0 s on, as by chance many went through n1.": func(s *results.Summary) {
+			s.Findings.Outages = []results.Downtime{of(results.OfClient, "c2", "writes", 12, 1320)}
+			s.Findings.Outages[0].Chance = "n1"
+		},
+		quiet + " For the fault leader, reckon restarted n2, which failed to start and exited at 11.0 s.": func(s *results.Summary) {
+			s.Findings.Exits = []results.Exit{{Member: "n2", At: 11, Starting: new(0)}}
+		},
 		quiet + " The process of n2 exited at 11.0 s.": func(s *results.Summary) { s.Findings.Exits = []results.Exit{{Member: "n2", At: 11}} },
 		quiet + " Processes exited 3 times (n2 and n1), first at 11.0 s.": func(s *results.Summary) {
 			s.Findings.Exits = []results.Exit{{Member: "n2", At: 11}, {Member: "n1", At: 12}, {Member: "n2", At: 13}}

@@ -41,6 +41,20 @@ func what(s *results.Summary, i int) string {
 	return said
 }
 
+// faultWords returns the names of the faults that acted, each once.
+func faultWords(s results.Summary) (words []string) {
+	for _, i := range Acted(s) {
+		word := s.Strikes[i].Fault
+		if s.Strikes[i].Marked {
+			word = quoted(s.Strikes[i])
+		}
+		if !slices.Contains(words, word) {
+			words = append(words, word)
+		}
+	}
+	return words
+}
+
 // ended says what the end of the i-th strike did, as it follows "after": "n2 was restarted".
 func ended(s results.Summary, i int) string {
 	switch k := s.Strikes[i]; {

@@ -237,6 +237,9 @@ func strikeLine(s results.Summary, i int, st results.Strike) string {
 		return fmt.Sprintf("%s at %.2f s: %s", st.Fault, *st.Struck, st.Detail)
 	}
 	line := fmt.Sprintf("%s: %s at %.2f s", st.Fault, cmp.Or(st.Detail, "marked"), *st.Struck)
+	if st.Acted != nil && *st.Struck-*st.Acted >= 0.5 {
+		line += fmt.Sprintf(" (begun at %.2f s)", *st.Acted)
+	}
 	switch {
 	case st.Healed != nil && st.Marked:
 		line += fmt.Sprintf(", marked as over at %.2f s", *st.Healed)

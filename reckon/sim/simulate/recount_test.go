@@ -217,6 +217,36 @@ func TestMemberThatRefuses(t *testing.T) {
 	}
 }
 
+// Of five members, the old leader reaches only the new one, and serves through that.
+func TestFollowerNeedsNoMajorityOfItsOwn(t *testing.T) {
+	h, info, s := simulated(t, "etcd simple uniform no-quorum-leader", 1, "duration=18s", "number-nodes=5")
+	long := slices.DeleteFunc(slices.Clone(s.Findings.Members), func(m results.MemberDown) bool { return m.Length < 5500 })
+	if wrong := resultstest.Recount(h, info, s); len(wrong) > 0 || len(long) != 1 {
+		t.Errorf("%q; only the member that was killed is down for the 6 s of the fault: %+v", wrong, s.Findings.Members)
+	}
+}
+
+// All clients send a third of their operations to a follower that is cut off; for a moment one sends more.
+func TestClientDownByChance(t *testing.T) {
+	h, info, s := simulated(t, "etcd wan uniform detach-follower", 3, "duration=18s")
+	if wrong := resultstest.Recount(h, info, s); len(wrong) > 0 || !strings.HasPrefix(s.Answer, "Never down for all clients at once") {
+		t.Fatalf("%q: %s", wrong, s.Answer)
+	}
+	if s.Findings.Away().Chance = s.Leaders.List[0].Node; len(resultstest.Recount(h, info, s)) == 0 {
+		t.Error("the recount accepts another member")
+	}
+}
+
+// A member reads its log only when it starts, so reckon restarts it for bit rot.
+func TestExitAtStart(t *testing.T) {
+	for fault, starting := range map[string]bool{"bit-rot": true, "failing-disk": false} {
+		_, _, s := simulated(t, "etcd simple uniform "+fault, 1, "duration=9s")
+		if all := s.Findings.Exits; len(all) == 0 || (all[0].Starting != nil) != starting {
+			t.Errorf("%s: %s", fault, s.Answer)
+		}
+	}
+}
+
 // Clients that were down are named, also where all together were only slow.
 func TestClientsDownInASlowGap(t *testing.T) {
 	_, _, s := simulated(t, "gossip wan set random", 7527, "duration=24s")
