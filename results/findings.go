@@ -187,6 +187,8 @@ type DegradedService struct {
 	// through which more than half of those went that missed the SLO.
 	FailedDuring float64 `json:"failed_during,omitempty"`
 	Missed       string  `json:"missed_through,omitempty"`
+	// Refused is the share that counts in During as it was told in time that its lease was gone; absent below a twentieth.
+	Refused float64 `json:"refused_during,omitempty"`
 	// After is set if service stayed degraded after the last fault and outage had ended; Until is when that ended.
 	After  *float64 `json:"after,omitempty"`
 	Until  float64  `json:"until_s,omitempty"`

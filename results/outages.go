@@ -114,8 +114,10 @@ type Exit struct {
 	Member string  `json:"member"`
 	At     float64 `json:"at_s"`
 	Why    string  `json:"why"`
-	// Starting is the strike for which reckon had restarted the member, if it had not answered since.
-	Starting *int `json:"restarted_for,omitempty"`
+	// AtStart: the member had not answered since its last process ended.
+	AtStart bool `json:"at_start,omitempty"`
+	// Strike is the one that harmed its disk or process then, if there was just one.
+	Strike *int `json:"strike,omitempty"`
 }
 
 // Outages are the outages of parts: of reads and of writes, of each client, through each member,
@@ -272,6 +274,8 @@ type Degradation struct {
 	Through    string `json:"unanswered_through,omitempty"`
 	// UnansweredDuring counts the same during the faults.
 	UnansweredDuring int `json:"unanswered_during,omitempty"`
+	// RefusedDuring counts the good operations during the faults that were told that their lease was gone.
+	RefusedDuring int `json:"refused_during,omitempty"`
 }
 
 // A RecoveryKind says how service came back from a strike. The zero value is that it was not

@@ -73,16 +73,18 @@ func (r *Reading) usualLimit() (limit time.Duration, basis string) {
 	return limit, basis
 }
 
-// BadSince reports whether an operation that was due so many seconds into the load, or later, missed the SLO
-// of so many milliseconds.
-func (r *Reading) BadSince(at, ms float64) bool {
+// BadSince counts the operations that were due so many seconds into the load, or later, and those of them that missed the
+// SLO of so many milliseconds.
+func (r *Reading) BadSince(at, ms float64) (bad, all int) {
 	limit := duration(ms / 1e3)
 	for i, o := range r.H.Rows() {
-		if o.Stage == history.Load && o.Due >= r.at(at) && !r.isGood(i, o, limit) {
-			return true
+		if o.Stage == history.Load && o.Due >= r.at(at) {
+			if all++; !r.isGood(i, o, limit) {
+				bad++
+			}
 		}
 	}
-	return false
+	return bad, all
 }
 
 // troubled returns the outages that began before any fault, and not about when the first one acted.
@@ -111,7 +113,9 @@ func (r *Reading) degradation(limit time.Duration, basis string) *results.Degrad
 		phase := r.phaseOf(o.Due, o.Return)
 		by[phase].Offered++
 		if r.isGood(i, o, limit) {
-			by[phase].Good++
+			if by[phase].Good++; phase == During && o.NoLease() {
+				d.RefusedDuring++
+			}
 		} else if lost := o.Outcome != history.OK && !o.NoLease(); lost && phase == During {
 			d.UnansweredDuring++
 		} else if lost && phase == After {

@@ -127,6 +127,9 @@ func memberDown(s results.Summary, m results.Part) results.MemberDown {
 	if s.Outages.LocalReads && m.Reads != nil {
 		d.Reads = stats.Round(d.Reads+outside, 3)
 	}
+	if d.Reads < 0.05 { // what is left of rounding
+		d.Reads = 0
+	}
 	long := slices.DeleteFunc(slices.Clone(m.Outages), func(at [2]float64) bool { return at[1]-at[0] < 1 })
 	if brief := d.Length - total(united(s.LoadEnd, long, unable)); brief >= 1000 {
 		d.Brief = stats.Round(brief, 3)

@@ -112,19 +112,35 @@ func (r *Reading) outages(s *shares, service outage.Parts) results.Outages {
 
 // exits returns the ends of processes under faults.
 func (r *Reading) exits() (all []results.Exit) {
-	starting := map[string]*int{} // by member that has not answered since: the strike that restarted it
+	starting := map[string]bool{} // by member: it has not answered since its process ended
 	for _, e := range r.H.Events {
 		switch i, struck := e.Strike(); {
-		case e.Kind == history.Held && struck && i < len(r.strikes) && r.strikes[i].Restarted == e.Subject:
-			starting[e.Subject] = &i
+		case e.Kind == history.Held && struck && i < len(r.strikes):
+			starting[e.Subject] = starting[e.Subject] || e.State == history.Dead || r.strikes[i].Restarted == e.Subject
 		case e.Kind == history.Up:
-			delete(starting, e.Subject)
+			starting[e.Subject] = false
 		case e.Exited():
-			all = append(all, results.Exit{Member: e.Subject, At: r.Since(e.At), Why: e.Detail, Starting: starting[e.Subject]})
-			delete(starting, e.Subject)
+			at := r.Since(e.At)
+			all = append(all, results.Exit{
+				Member: e.Subject, At: at, Why: e.Detail, AtStart: starting[e.Subject], Strike: r.troubling(e.Subject, at),
+			})
+			starting[e.Subject] = true
 		}
 	}
 	return all
+}
+
+// troubling returns the strike that harmed the member's disk or process at the instant; nil unless there is just one.
+func (r *Reading) troubling(member string, at float64) (only *int) {
+	for i, k := range r.strikes {
+		if slices.Contains(k.Troubled, member) && !k.Clock && k.Acted != nil && *k.Acted <= at && (k.Healed == nil || at <= *k.Healed) {
+			if only != nil {
+				return nil
+			}
+			only = &i
+		}
+	}
+	return only
 }
 
 // seconds returns the spans in seconds since the start of the load; one without an end ends with the record.

@@ -60,6 +60,10 @@ func (c *recount) shares() {
 		if share := float64(len(failed)) / float64(len(during)); share >= 0.05 || d.FailedDuring > 0 {
 			c.is("the share that failed during the faults", d.FailedDuring, share)
 		}
+		refused := slices.DeleteFunc(slices.Clone(during), func(o *history.Op) bool { return !c.good(o) || o.Outcome == history.OK })
+		if share := float64(len(refused)) / float64(len(during)); share >= 0.05 || d.Refused > 0 {
+			c.is("the share that was refused during the faults", d.Refused, share)
+		}
 		others := slices.DeleteFunc(slices.Clone(missed), func(o *history.Op) bool { return o.Via == d.Missed })
 		c.same("most that missed the SLO went through "+d.Missed, true, d.Missed == "" || 2*len(others) < len(missed))
 	}

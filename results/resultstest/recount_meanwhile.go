@@ -87,6 +87,10 @@ func (c *recount) circumstances(f results.Findings) {
 		if d.Through != "" {
 			c.sentTo(d.Through, from, to)
 		}
+		for _, m := range d.Spared {
+			was := slices.ContainsFunc(down[m], func(a away) bool { return a.from < to-time.Millisecond && from+time.Millisecond < a.to })
+			c.same(fmt.Sprintf("%s is down in the outage from %v s on", m, d.From), false, was)
+		}
 		for _, m := range d.Already {
 			was := slices.ContainsFunc(down[m], func(a away) bool { return a.from < from && from < a.to })
 			c.same(fmt.Sprintf("%s is down already at %v s", m, d.From), true, was)

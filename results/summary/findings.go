@@ -158,9 +158,8 @@ func degraded(s *results.Summary, r reading, f results.Findings) *results.Degrad
 	}
 	left := &results.DegradedService{Limit: d.Limit}
 	if during := d.Good.During; during != nil && during.Ratio <= 0.99 {
-		if left.During = &during.Ratio; 20*d.UnansweredDuring >= during.Offered {
-			left.FailedDuring = stats.Round(float64(d.UnansweredDuring)/float64(during.Offered), 6)
-		}
+		left.During = &during.Ratio
+		left.FailedDuring, left.Refused = notable(d.UnansweredDuring, during.Offered), notable(d.RefusedDuring, during.Offered)
 		for _, m := range s.Outages.Members {
 			if own := m.Good.During; own != nil && 2*(own.Offered-own.Good) > during.Offered-during.Good {
 				left.Missed = m.Name
@@ -174,10 +173,11 @@ func degraded(s *results.Summary, r reading, f results.Findings) *results.Degrad
 				over = max(over, o.To())
 			}
 		}
-		if *d.To >= over+1 {
-			left.After, left.Until, left.Lasted = &after.Ratio, *d.To, *d.To > s.LoadEnd-1 && r.BadSince(min(*d.To, s.LoadEnd-goneFor/1e3), d.Limit)
-			if 20*d.Unanswered >= after.Offered {
-				left.Failed, left.Through = stats.Round(float64(d.Unanswered)/float64(after.Offered), 6), d.Through
+		if bad, all := r.BadSince(over, d.Limit); *d.To >= over+1 || bad >= fewBad && 5*bad >= all && over > s.LoadEnd-1 {
+			bad, _ = r.BadSince(min(*d.To, s.LoadEnd-goneFor/1e3), d.Limit)
+			left.After, left.Until, left.Lasted = &after.Ratio, *d.To, *d.To > s.LoadEnd-1 && bad > 0
+			if left.Failed = notable(d.Unanswered, after.Offered); left.Failed > 0 {
+				left.Through = d.Through
 			}
 		}
 	}
@@ -188,6 +188,14 @@ func degraded(s *results.Summary, r reading, f results.Findings) *results.Degrad
 		left.Before = &before.Ratio
 	}
 	return left
+}
+
+// notable returns the share, if it is a twentieth or more; else 0.
+func notable(n, of int) float64 {
+	if 20*n < of {
+		return 0
+	}
+	return stats.Round(float64(n)/float64(of), 6)
 }
 
 // gone reports whether an observed cluster was down when the load of an inconclusive run ended, and answered no final

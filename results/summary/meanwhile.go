@@ -35,6 +35,9 @@ func circumstances(s results.Summary, d results.Downtime) (say []string) {
 	if sent := sentTo(s, d); sent != "" {
 		then = append(then, sent)
 	}
+	if d.Spared != nil {
+		then = append(then, list(d.Spared, "")+" had no outage")
+	}
 	if len(then) > 0 {
 		say = append(say, "During it, "+clauses(then))
 	}
@@ -91,7 +94,11 @@ func atFirst(s results.Summary, d results.Downtime, t timing) string {
 	var say []string
 	if down := d.Already; len(down) > 0 && several(s) {
 		did := map[bool]string{false: " had already stopped serving", true: " did not serve yet"}
-		if s.Outages.LocalReads && d.Kind != "reads" { // it may have answered those
+		ran := func(m results.Part) bool {
+			before := func(at [2]float64) bool { return at[0] <= d.From-results.JustThen && d.From < at[1] }
+			return slices.Contains(down, m.Name) && !slices.ContainsFunc(m.Unable, before)
+		}
+		if s.Outages.LocalReads && d.Kind != "reads" && slices.ContainsFunc(s.Outages.Members, ran) { // and may have answered those
 			did = map[bool]string{false: " had already stopped taking writes", true: " took no writes yet"}
 		}
 		say = append(say, list(down, "")+did[d.Heal])

@@ -136,7 +136,7 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 	}
 	s.Findings.LockWait, s.Links.Backend = 4000, results.Simulated
 	if got, want := summary.Sentences(s), "Operations under locks were d"+killed[1:]+lossy+" A load of locks shows too little of single "+
-		"members to say how long each was down in all. Clients waited up to 4.00 s for a lock. The store may have served requests "+
+		"members to say how long each was down in all; n2 was still down when the load ended. Clients waited up to 4.00 s for a lock. The store may have served requests "+
 		"without locks during an outage."; got != want {
 		t.Errorf("\n got %s\nwant %s", got, want)
 	}

@@ -32,9 +32,6 @@ const mostMembers = 5
 // allMembers says how long each member was down. Under several faults, no one outage would do.
 func allMembers(s results.Summary) string {
 	all := s.Findings.Members
-	if unprobed(s) && len(all) > 0 {
-		return "a load of locks shows too little of single members to say how long each was down in all"
-	}
 	verb := " was down"
 	apart := s.Outages.LocalReads && slices.ContainsFunc(all, func(m results.MemberDown) bool {
 		return m.Reads < max(results.AsGood*m.Length, m.Length-goneFor) || m.Possibly >= goneFor // which is of writes
@@ -71,6 +68,9 @@ func allMembers(s results.Summary) string {
 	}
 	said := slices.DeleteFunc([]string{list(each, ""), list(reads, ""), strings.Join(slow, "; ")}, func(s string) bool { return s == "" })
 	say := "in all, " + strings.Join(said, "; ")
+	if unprobed(s) {
+		say, lacked, maybe = "a load of locks shows too little of single members to say how long each was down in all", nil, nil
+	}
 	if slices.SortFunc(lasted, link.CompareHosts); len(lasted) > 0 {
 		lacked = slices.Insert(lacked, 0, list(lasted, "")+be(len(lasted))+"still down")
 	}
@@ -80,7 +80,7 @@ func allMembers(s results.Summary) string {
 	if len(lacked) > 0 {
 		say += "; " + clauses(lacked) + " when the load ended"
 	}
-	if least := all[len(all)-1]; least.Length+least.Possibly < s.Unavailability.Down-goneFor/2 {
+	if least := all[len(all)-1]; least.Length < s.Unavailability.Down-100 && !unprobed(s) {
 		say += " (the service is down if fewer than half of the operations are answered, so a member may be down for less)"
 	}
 	return say

@@ -270,6 +270,10 @@ func withinSLO(s results.Summary) (say []string) {
 			were += ", and " + amount.Share(d.FailedDuring) + " failed or timed out"
 		}
 		say, were = append(say, during+", "+amount.Share(*d.During)+were+missedThrough(s, d.Missed)+"."), " were"
+		if d.Refused > 0 {
+			say = append(say, "That counts as served the "+amount.Share(d.Refused)+" that were told that their lease was gone.")
+			were = " were within SLO"
+		}
 	}
 	if d.After != nil {
 		until := fmt.Sprintf("was degraded until %.1f s", d.Until)
@@ -328,24 +332,32 @@ func exited(s results.Summary) []string {
 		if !slices.Contains(members, e.Member) {
 			members = append(members, e.Member)
 		}
-		if e.Starting != nil {
+		if e.AtStart {
 			starting++
 		}
 	}
-	switch {
-	case len(all) == 0:
+	if len(all) == 0 {
 		return nil
-	case len(all) == 1 && starting == 1:
+	}
+	e, how := all[0], ""
+	switch {
+	case starting == len(all):
+		how = " while starting"
+	case starting > 0:
+		how = fmt.Sprintf("; %d of them while starting", starting)
+	}
+	switch {
+	case len(all) > 1 && starting == len(all):
+		return []string{fmt.Sprintf("Processes exited %s%s (%s), first at %.1f s.", often(len(all)), how, list(members, ""), e.At)}
+	case len(all) > 1:
+		return []string{fmt.Sprintf("Processes exited %s (%s), first at %.1f s%s.", often(len(all)), list(members, ""), e.At, how)}
+	case e.Strike != nil && e.AtStart && s.Strikes[*e.Strike].Restarted == e.Member:
 		return []string{fmt.Sprintf("For the fault %s, reckon restarted %s, which failed to start and exited at %.1f s.",
-			s.Strikes[*all[0].Starting].Fault, members[0], all[0].At)}
-	case len(all) == 1:
-		return []string{fmt.Sprintf("The process of %s exited at %.1f s.", members[0], all[0].At)}
+			s.Strikes[*e.Strike].Fault, e.Member, e.At)}
+	case e.Strike != nil:
+		how += ", under the fault " + s.Strikes[*e.Strike].Fault
 	}
-	say := fmt.Sprintf("Processes exited %s (%s), first at %.1f s", often(len(all)), list(members, ""), all[0].At)
-	if starting > 0 {
-		say += fmt.Sprintf("; %d of them failed to start when reckon restarted them for a fault", starting)
-	}
-	return []string{say + "."}
+	return []string{fmt.Sprintf("The process of %s exited at %.1f s%s.", e.Member, e.At, how)}
 }
 
 // lockWait returns a sentence on waits for locks, which gaps exclude.

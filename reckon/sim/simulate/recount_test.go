@@ -241,7 +241,7 @@ func TestClientDownByChance(t *testing.T) {
 func TestExitAtStart(t *testing.T) {
 	for fault, starting := range map[string]bool{"bit-rot": true, "failing-disk": false} {
 		_, _, s := simulated(t, "etcd simple uniform "+fault, 1, "duration=9s")
-		if all := s.Findings.Exits; len(all) == 0 || (all[0].Starting != nil) != starting {
+		if all := s.Findings.Exits; len(all) == 0 || all[0].AtStart != starting || all[0].Strike == nil {
 			t.Errorf("%s: %s", fault, s.Answer)
 		}
 	}
@@ -297,6 +297,10 @@ func TestClaimsThatTheRecordDoesNotBear(t *testing.T) {
 		{"etcd wan lease", 9715, "(possibly 8.27 s)", "n1 for 8.27 s"},                             // a keep-alive for n2 is never sent
 		{"etcd simple lock", 9806, "operations only waited for locks in the 1.80 s before", "became due"},
 		{"etcd wan append", 9723, "n1 answered none of the remaining operations", "n1 had answered"},
+		{"etcd simple lock", 9906, "n1 was still down when the load ended", "Never"},
+		{"etcd simple lock", 9906, "service was still degraded when the load ended", "Never"}, // 0.7 s after its last outage
+		{"gossip simple uniform", 9926, "n2 for 5.12 s (", "µs"},
+		{"gossip wan set", 10027, "n3 had no outage", "Never"}, // all reads go to n2
 		{"gossip simple uniform", 8011, "at least 1 acknowledged write lost", ": 1 acknowledged write lost"},
 	} {
 		_, _, s := simulated(t, c.words+" random", c.seed, "duration=24s")
