@@ -53,6 +53,8 @@ type Findings struct {
 	Degraded *DegradedService `json:"degraded,omitempty"`
 	// LockWait is the longest wait for another client's lock, which is in no gap; absent where it was short.
 	LockWait float64 `json:"lock_wait_ms,omitempty"`
+	// WithWaits are the outages of all clients if those waits count, the longest first; absent unless they are longer so.
+	WithWaits []Downtime `json:"outages_with_lock_waits,omitempty"`
 	// Unfenced counts writes under a lock without a fencing token; absent where none took effect too late.
 	Unfenced *check.Unfenced `json:"unfenced_writes,omitempty"`
 	// LateWrites is absent where there were none, or the store keeps no account of its changes.

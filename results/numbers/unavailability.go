@@ -13,9 +13,22 @@ import (
 
 // service judges the load of all clients and members, once.
 func (r *Reading) service() outage.Parts {
-	if r.served != nil {
-		return *r.served
+	if r.served == nil {
+		r.served = new(r.judged(false))
 	}
+	return *r.served
+}
+
+// WithLockWaits returns the outages that all clients have if the waits for each other's locks count, the longest first.
+func (r *Reading) WithLockWaits(s results.Summary) []results.Downtime {
+	all := DowntimesOf(s, results.OfAll, results.PartGap{Gap: r.gap(r.judged(true).All.Service)})
+	all = slices.DeleteFunc(all, func(d results.Downtime) bool { return d.Possibly })
+	slices.SortStableFunc(all, func(a, b results.Downtime) int { return cmp.Compare(b.Length, a.Length) })
+	return all
+}
+
+// judged returns the service of all parts, with or without the time for which operations waited for a lock.
+func (r *Reading) judged(waits bool) outage.Parts {
 	w := outage.Window{Begin: r.load0, Fault: r.LoadEnd, End: r.LoadEnd}
 	if r.FaultFrom >= 0 {
 		w.Fault = r.FaultFrom
@@ -25,6 +38,9 @@ func (r *Reading) service() outage.Parts {
 	})
 	for _, stage := range []history.Stage{history.Load, history.Probing} {
 		for _, o := range r.H.In(stage) {
+			if waits { // o is overwritten by the next
+				o.Waited = 0
+			}
 			load.Add(o)
 		}
 	}
@@ -36,8 +52,7 @@ func (r *Reading) service() outage.Parts {
 			load.Down(member, s.From, s.To)
 		}
 	}
-	r.served = new(load.Parts(w))
-	return *r.served
+	return load.Parts(w)
 }
 
 // TooRare reports whether operations were too rare to tell whether service was down, though the longest gap, of so

@@ -2,6 +2,7 @@ package resultstest
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -17,6 +18,7 @@ func (c *recount) findings() {
 		c.away(f)
 		c.circumstances(f)
 		c.afterLoad(f.End)
+		c.withWaits(f.WithWaits)
 	}
 	c.stoppedMembers(f)
 	c.lateMember()
@@ -47,6 +49,27 @@ func (c *recount) findings() {
 	doubted := slices.Contains(f.Doubts, results.DoubtHarness) || slices.Contains(f.Doubts, results.DoubtRecord)
 	if early := partial || !done && len(f.Violated) > 0; early != doubted && c.s.Verdict != results.StatusHarness {
 		c.wrong = append(c.wrong, fmt.Sprintf("the record ends early: %v, and the doubts are %q", early, f.Doubts))
+	}
+}
+
+// withWaits recounts the outages of a record in which nobody is said to have waited for a lock.
+func (c *recount) withWaits(said []results.Downtime) {
+	if said == nil {
+		return
+	}
+	h := *c.h
+	h.Ops = slices.Clone(h.Ops)
+	for i := range h.Ops {
+		h.Ops[i].Waited = 0
+	}
+	plain := newRecount(&h, c.info)
+	all := plain.certain(plain.served)
+	c.same("the outages with the waits for locks", len(said), len(all))
+	for _, a := range all {
+		same := func(d results.Downtime) bool {
+			return math.Abs(d.From-c.seconds(a.from))+math.Abs(d.To()-c.seconds(a.to)) < 1e-4
+		}
+		c.same(fmt.Sprintf("with them, an outage begins at %v s", c.seconds(a.from)), slices.ContainsFunc(said, same), true)
 	}
 }
 

@@ -64,6 +64,10 @@ func find(s *results.Summary, r reading) results.Findings {
 	f.Short = shortGaps(s, f)
 	if s.Outages.LockWait >= goneFor {
 		f.LockWait = s.Outages.LockWait
+		all, without := r.WithLockWaits(*s), s.Unavailability.Total()
+		if len(all) > 0 && (all[0].Length >= without.Length+goneFor || length(all) >= without.Down+2*goneFor) {
+			f.WithWaits = all
+		}
 	}
 	for _, d := range s.Defragmentations {
 		if f.Defragmented == nil || d.Took > f.Defragmented.Took {

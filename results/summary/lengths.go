@@ -42,7 +42,8 @@ func longest(s results.Summary, all []results.Downtime) []string {
 // plainly reports whether one clause can say after what all the outages began: no other faults overlap them, and they are
 // two, or have one cause.
 func plainly(s results.Summary, all []results.Downtime) bool {
-	if slices.ContainsFunc(all, crowded) || all[0].Unlisted > 0 && several(s) {
+	mixed := func(d results.Downtime) bool { return crowded(d) || len(d.Already) > 0 && several(s) }
+	if slices.ContainsFunc(all, mixed) || all[0].Unlisted > 0 && several(s) {
 		return false
 	}
 	return oneCause(all) || len(all)+all[0].Unlisted == 2

@@ -71,9 +71,9 @@ func Faults(s results.Summary, d results.Downtime) string {
 		return fmt.Sprintf("after the end of fault %d", *d.Strike+1)
 	case d.Heal:
 	case !crowded(d) && d.Late > 0:
-		return fmt.Sprintf("during fault %d", *d.Strike+1)
+		return fmt.Sprintf("during fault %d", *d.Strike+1) + already(d)
 	case !crowded(d):
-		return fmt.Sprintf("after fault %d", *d.Strike+1)
+		return fmt.Sprintf("after fault %d", *d.Strike+1) + already(d)
 	}
 	all := append(slices.Clone(d.Others), *d.Strike)
 	if all = slices.DeleteFunc(all, func(i int) bool { return over(s.Strikes[i], d) }); len(all) == 0 {
@@ -99,6 +99,14 @@ func Faults(s results.Summary, d results.Downtime) string {
 		during += "; " + sent
 	}
 	return during
+}
+
+// already returns a clause on the members that were down before the outage, which its fault alone does not explain then.
+func already(d results.Downtime) string {
+	if len(d.Already) == 0 {
+		return ""
+	}
+	return ", when " + list(d.Already, "") + be(len(d.Already)) + "down already"
 }
 
 // None returns what is said in place of a longest outage where clients had none, and the longest gap.

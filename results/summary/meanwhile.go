@@ -125,12 +125,13 @@ func atFirst(s results.Summary, d results.Downtime, t timing) string {
 	return "When it began, " + clauses(say)
 }
 
-// exitedIn returns a clause on the members that exited in that time of an outage among several faults, unless they were down
-// before it.
+// exitedIn returns a clause on the members that exited in that time of an outage among several faults, unless that is no
+// news of one that was down already.
 func exitedIn(s results.Summary, d results.Downtime, from, to float64) string {
 	var exited []string
 	for _, e := range s.Findings.Exits {
-		if crowded(d) && from <= e.At && e.At <= to && !slices.Contains(d.Already, e.Member) {
+		known := slices.Contains(d.Already, e.Member) && (e.AtStart || from < d.From)
+		if crowded(d) && from <= e.At && e.At <= to && !known {
 			exited = append(exited, e.Member)
 		}
 	}

@@ -27,7 +27,7 @@ func outages(s results.Summary) string {
 		head = longest(s, alike(load, load[0]))
 		more = slices.Concat([]string{unfelt(s, alike(load, load[0])), possibly(s, load)}, otherParts(s, load), []string{others(s, load)})
 	}
-	more = append(more, short(s))
+	more = append(more, withWaits(s), short(s))
 	if s.Findings.Rare != "" {
 		more = append(more, kindOf(s, s.Findings.Rare)+" were too rare to tell")
 	}
@@ -43,6 +43,20 @@ func outages(s results.Summary) string {
 		default:
 			say += "; " + clause
 		}
+	}
+	return say
+}
+
+// withWaits returns a clause on the outages that clients had if their waits for each other's locks count.
+func withWaits(s results.Summary) string {
+	all := s.Findings.WithWaits
+	if len(all) == 0 {
+		return ""
+	}
+	say := "if waits for other clients' locks count, " + subject(s, all[0]) + howLong(all) + map[bool]string{true: ","}[len(all) > 1]
+	say += from(all[0]) + untilEnd(all)
+	if faults := Faults(s, all[0]); faults != "" {
+		say += " (" + faults + ")"
 	}
 	return say
 }

@@ -33,6 +33,9 @@ func RecoveryWords(s results.Summary, i int) string {
 		if to := unbroken(s, d); to > d.To() {
 			again = fmt.Sprintf("; down again within half a second, until %.2f s", to)
 		}
+		if !crowded(d) && !d.Heal && several(s) {
+			again = already(d) + again
+		}
 		if shared, amid = crowded(d), d.Amid; d.Strike != nil && *d.Strike != i && over(s.Strikes[i], d) {
 			return fmt.Sprintf("not measured; it had ended before the outage from %.2f s on", d.From)
 		}

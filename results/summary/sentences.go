@@ -271,7 +271,7 @@ func withinSLO(s results.Summary) (say []string) {
 		}
 		say, were = append(say, during+", "+amount.Share(*d.During)+were+missedThrough(s, d.Missed)+"."), " were"
 		if d.Refused > 0 {
-			say = append(say, "That counts as served the "+amount.Share(d.Refused)+" that were told that their lease was gone.")
+			say = append(say, "That counts as served the "+amount.Share(d.Refused)+" that were told in time that their lease did not exist.")
 			were = " were within SLO"
 		}
 	}
@@ -348,9 +348,9 @@ func exited(s results.Summary) []string {
 	}
 	switch {
 	case len(all) > 1 && starting == len(all):
-		return []string{fmt.Sprintf("Processes exited %s%s (%s), first at %.1f s.", often(len(all)), how, list(members, ""), e.At)}
+		return []string{fmt.Sprintf("Under faults, processes exited %s%s (%s), first at %.1f s.", often(len(all)), how, list(members, ""), e.At)}
 	case len(all) > 1:
-		return []string{fmt.Sprintf("Processes exited %s (%s), first at %.1f s%s.", often(len(all)), list(members, ""), e.At, how)}
+		return []string{fmt.Sprintf("Under faults, processes exited %s (%s), first at %.1f s%s.", often(len(all)), list(members, ""), e.At, how)}
 	case e.Strike != nil && e.AtStart && s.Strikes[*e.Strike].Restarted == e.Member:
 		return []string{fmt.Sprintf("For the fault %s, reckon restarted %s, which failed to start and exited at %.1f s.",
 			s.Strikes[*e.Strike].Fault, e.Member, e.At)}
@@ -366,7 +366,9 @@ func lockWait(f results.Findings) []string {
 		return nil
 	}
 	say := "Clients waited up to " + amount.Length(f.LockWait) + " for a lock"
-	if f.Away() == nil {
+	if f.Away() == nil && f.WithWaits != nil {
+		return []string{say + "."}
+	} else if f.Away() == nil {
 		return []string{say + ", which is no outage."}
 	}
 	return []string{say + ". The store may have served requests without locks during an outage."}

@@ -224,15 +224,15 @@ func TestSentences(t *testing.T) {
 		quiet + " The process of n2 exited at 11.0 s, under the fault leader.": func(s *results.Summary) {
 			s.Findings.Exits = []results.Exit{{Member: "n2", At: 11, Strike: new(0)}}
 		},
-		quiet + " Processes exited twice (n2), first at 11.0 s; 1 of them while starting.": func(s *results.Summary) {
+		quiet + " Under faults, processes exited twice (n2), first at 11.0 s; 1 of them while starting.": func(s *results.Summary) {
 			s.Findings.Exits = []results.Exit{{Member: "n2", At: 11}, {Member: "n2", At: 12, AtStart: true}}
 		},
 		quiet + " While the fault lasted, 66 % of the operations were within SLO (1.00 s). That counts as served the 18 % that " +
-			"were told that their lease was gone.": func(s *results.Summary) {
+			"were told in time that their lease did not exist.": func(s *results.Summary) {
 			s.Findings.Degraded = &results.DegradedService{Limit: 1000, During: new(0.66), Refused: 0.18}
 		},
 		quiet + " The process of n2 exited at 11.0 s.": func(s *results.Summary) { s.Findings.Exits = []results.Exit{{Member: "n2", At: 11}} },
-		quiet + " Processes exited 3 times (n2 and n1), first at 11.0 s.": func(s *results.Summary) {
+		quiet + " Under faults, processes exited 3 times (n2 and n1), first at 11.0 s.": func(s *results.Summary) {
 			s.Findings.Exits = []results.Exit{{Member: "n2", At: 11}, {Member: "n1", At: 12}, {Member: "n2", At: 13}}
 		},
 		quiet + " 3 of 52 acknowledged writes without a fencing token took effect after the client had lost its lock (the workload had paused 2 of these holders on purpose).": func(s *results.Summary) {

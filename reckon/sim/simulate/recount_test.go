@@ -301,6 +301,7 @@ func TestClaimsThatTheRecordDoesNotBear(t *testing.T) {
 		{"etcd simple lock", 9906, "service was still degraded when the load ended", "Never"}, // 0.7 s after its last outage
 		{"gossip simple uniform", 9926, "n2 for 5.12 s (", "µs"},
 		{"gossip wan set", 10027, "n3 had no outage", "Never"}, // all reads go to n2
+		{"etcd simple lock", 10306, "If waits for other clients' locks count, operations under locks were down", "Never"},
 		{"gossip simple uniform", 8011, "at least 1 acknowledged write lost", ": 1 acknowledged write lost"},
 	} {
 		_, _, s := simulated(t, c.words+" random", c.seed, "duration=24s")
