@@ -55,7 +55,8 @@ func (r *reading) labels(s plan.Strike) {
 		longest += reckon.Grace // a process may take its time to end, and a leader to hand over
 	}
 	if took < 0 || in.Took > longest || tries < 1 || tries > r.mostTries(s) {
-		r.doubt(Strikes, "fault %d (%s) took %v s, in %d tries", s.Index+1, s.Fault, took, tries)
+		r.doubt(Strikes, "fault %d (%s) took %.2f s to inject, at try %d; at most %v and %d tries are allowed",
+			s.Index+1, s.Fault, took, tries, longest.Round(time.Millisecond), r.mostTries(s))
 	}
 }
 
