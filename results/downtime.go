@@ -54,7 +54,7 @@ type Downtime struct {
 	Idle float64 `json:"idle_ms,omitempty"`
 	// Answered is the share of its operations that was acknowledged in time all the same; absent below a fifth.
 	Answered float64 `json:"answered_ratio,omitempty"`
-	// Through is as in Outage, where another member was able to serve for most of the time.
+	// Through is as in Outage, where that member was down and another was not, for most of the time.
 	Through string `json:"through,omitempty"`
 	// Spared are the members that had no outage, possible or not, in one of all clients' reads, where members answer those alone.
 	Spared []string `json:"spared,omitempty"`

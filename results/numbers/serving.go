@@ -83,6 +83,14 @@ func (r *Reading) down() map[string][]Silence {
 	return spans
 }
 
+// kindOf returns whether operation i, whose row is o, counts among the "reads" or the "writes".
+func (r *Reading) kindOf(i int, o *history.Row) string {
+	if o.Kind == history.Read || !o.Plain() && r.H.At(i).Verb == history.KeepAlive {
+		return "reads"
+	}
+	return "writes"
+}
+
 // An Ending has the answers to the load next to its end, in seconds. Reads of a member's own state do not count.
 type Ending struct {
 	Last, Next float64 // before the end, and after it; 0 for none
@@ -103,11 +111,7 @@ func (r *Reading) AroundEnd() Ending {
 		default:
 			end.Next = min(cmp.Or(end.Next, at), at)
 			_, via := r.H.Hosts(i)
-			kind := o.Kind
-			if !o.Plain() && r.H.At(i).Verb == history.KeepAlive {
-				kind = history.Read
-			}
-			for _, of := range [][2]string{{via, ""}, {via, kind.String() + "s"}} {
+			for _, of := range [][2]string{{via, ""}, {via, r.kindOf(i, o)}} {
 				end.Through[of] = min(cmp.Or(end.Through[of], at), at)
 			}
 		}

@@ -174,7 +174,7 @@ func (r *Reading) unavailability(parts outage.Parts) results.Unavailability {
 		}
 		u.Outages = append(u.Outages, out)
 	}
-	for i, member := range r.sentTo(all.Outages) {
+	for i, member := range r.sentTo(all.Outages, map[bool]string{true: "writes"}[r.Info.LocalReads]) {
 		u.Outages[i].Through = member
 	}
 	u.Answered = r.answered(all.Outages)
@@ -187,15 +187,15 @@ func (r *Reading) unavailability(parts outage.Parts) results.Unavailability {
 	return u
 }
 
-// sentTo returns results.Outage.Through for each of the outages, which are in order of time.
-func (r *Reading) sentTo(outages []outage.Stretch) []string {
+// sentTo returns results.Outage.Through for each of the outages, which are in order of time and of that kind.
+func (r *Reading) sentTo(outages []outage.Stretch, kind string) []string {
 	if len(outages) == 0 {
 		return nil
 	}
 	sent, due := make([]map[string]int, len(outages)), make([]int, len(outages))
 	for i, o := range r.H.Rows() {
 		at, _ := slices.BinarySearchFunc(outages, o.Due, func(s outage.Stretch, t time.Duration) int { return cmp.Compare(s.To-1, t) })
-		if o.Stage != history.Load || at == len(outages) || o.Due < outages[at].From || r.Info.LocalReads && o.Kind == history.Read {
+		if o.Stage != history.Load || at == len(outages) || o.Due < outages[at].From || kind != "" && r.kindOf(i, o) != kind {
 			continue
 		}
 		if sent[at] == nil {

@@ -85,7 +85,7 @@ func (c *recount) circumstances(f results.Findings) {
 			c.same(fmt.Sprintf("much from %v s on went through %s", d.From, d.Chance), true, 3*n[true] >= 2*n[false])
 		}
 		if d.Through != "" {
-			c.sentTo(d.Through, from, to)
+			c.sentTo(d, from, to)
 		}
 		for _, m := range d.Spared {
 			was := slices.ContainsFunc(down[m], func(a away) bool { return a.from < to-time.Millisecond && from+time.Millisecond < a.to })
@@ -102,10 +102,10 @@ func (c *recount) circumstances(f results.Findings) {
 }
 
 // sentTo wants four in five of the operations that were due in the time to have gone to the member, give or take one.
-func (c *recount) sentTo(member string, from, to time.Duration) {
-	n, all := 1, 0
+func (c *recount) sentTo(d results.Downtime, from, to time.Duration) {
+	member, n, all := d.Through, 1, 0
 	for _, o := range c.load {
-		if from <= o.Due && o.Due < to && (o.Kind == history.Write || !c.info.LocalReads) {
+		if from <= o.Due && o.Due < to && (d.Kind == "" || (d.Kind == "reads") == (servedAs(o) == history.Read)) {
 			if all++; o.Via == member {
 				n++
 			}

@@ -29,6 +29,7 @@ func find(s *results.Summary, r reading) results.Findings {
 		acknowledged(s, r, l)
 	}
 	f.Outages = nonNil(f.Outages)
+	r.Misdirected(*s, f.Outages)
 	for i := range f.Outages {
 		f.Outages[i].Length, f.Outages[i].Late = stats.Round(f.Outages[i].Length, 3), stats.Round(f.Outages[i].Late, 3)
 	}
@@ -67,6 +68,7 @@ func find(s *results.Summary, r reading) results.Findings {
 		all, without := r.WithLockWaits(*s), s.Unavailability.Total()
 		if len(all) > 0 && (all[0].Length >= without.Length+goneFor || length(all) >= without.Down+2*goneFor) {
 			f.WithWaits = all
+			r.Misdirected(*s, all)
 		}
 	}
 	for _, d := range s.Defragmentations {

@@ -20,7 +20,7 @@ func longest(s results.Summary, all []results.Downtime) []string {
 	case len(all)+d.Unlisted == 1:
 		return append([]string{whose(s, d) + qualified(s, all) + cause(s, d) + untilEnd(all) + afterHeal(s, d)}, circumstances(s, d)...)
 	case plainly(s, all):
-		return append([]string{whose(s, d) + lasting(s, all)}, chained(s, all)...)
+		return slices.Concat([]string{whose(s, d) + lasting(s, all)}, chained(s, all), misdirected(s, all))
 	}
 	say := fmt.Sprintf("The longest (%s) began at %.1f s", amount.Length(d.Length), d.From)
 	if after, _ := onset(s, d); early(s, d) {
@@ -32,11 +32,19 @@ func longest(s results.Summary, all []results.Downtime) []string {
 		say += ", and lasted until the load ended"
 	}
 	say += unsure(s, d)
-	more := append(circumstances(s, d), chained(s, all)...)
-	if i := slices.IndexFunc(all[1:], func(d results.Downtime) bool { return d.Length >= slightFor && sentTo(s, d) != "" }); i >= 0 {
-		more = append(more, "In the outage of "+amount.Length(all[1+i].Length)+from(all[1+i])+", "+sentTo(s, all[1+i]))
-	}
+	more := slices.Concat(circumstances(s, d), chained(s, all), misdirected(s, all[1:]))
 	return append([]string{whose(s, d) + inAll(all) + stillDown(all[1:]), say}, more...)
+}
+
+// misdirected returns a sentence on the first of the outages that may come of where clients sent their operations, unless
+// it is a slight one among overlapping faults.
+func misdirected(s results.Summary, all []results.Downtime) []string {
+	for _, d := range all {
+		if d.Through != "" && (d.Length >= slightFor || !crowded(d)) {
+			return []string{"In the outage of " + amount.Length(d.Length) + from(d) + ", " + sentTo(s, d)}
+		}
+	}
+	return nil
 }
 
 // plainly reports whether one clause can say after what all the outages began: no other faults overlap them, and they are

@@ -49,10 +49,14 @@ func circumstances(s results.Summary, d results.Downtime) (say []string) {
 
 // sentTo returns a clause if the outage may come of where clients sent their operations.
 func sentTo(s results.Summary, d results.Downtime) string {
-	if d.Through == "" || !crowded(d) {
+	if d.Through == "" {
 		return ""
 	}
-	return "clients sent nearly all " + map[bool]string{false: "operations", true: "writes"}[s.Outages.LocalReads] + " to " + d.Through
+	say := "clients sent nearly all " + one(s, d.Kind) + "s to " + d.Through
+	if !crowded(d) {
+		say += ", while others were up"
+	}
+	return say
 }
 
 // timing sorts the strikes beside an outage by when they acted.
@@ -112,7 +116,7 @@ func atFirst(s results.Summary, d results.Downtime, t timing) string {
 	if len(t.with) > 0 {
 		say = append(say, faults(s, d, t.with)+" began"+among(s, d, t.with))
 	}
-	exited := exitedIn(s, d, d.From-results.JustThen, d.From+results.JustThen)
+	exited := exitedIn(s, d, d.From-2*results.JustThen, d.From+results.JustThen)
 	if exited != "" {
 		say = append(say, exited)
 	}

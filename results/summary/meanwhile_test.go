@@ -75,6 +75,10 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 		"Down twice, for 12.0 s in all. The longest (9.00 s) began at 10.0 s, after the leader (n1) was killed (fault 3 of 7)." + lossy +
 			" In the outage of 3.00 s from 22.0 s on, clients sent nearly all operations to n3.": {
 			one, {Scope: results.OfAll, From: 22, Length: 3000, Strike: new(6), Others: []int{0}, Through: "n3"}},
+		"Down twice, for 2.80 s in all, 1.56 s at the longest, after the leader (n1) was killed (fault 3 of 7). " +
+			"In the outage of 1.24 s from 12.3 s on, clients sent nearly all operations to n1, while others were up.": {
+			{Scope: results.OfAll, From: 10, Length: 1560, Strike: new(2)},
+			{Scope: results.OfAll, From: 12.3, Length: 1240, Strike: new(2), Through: "n1"}},
 		killed + lossy + " During it, clients sent nearly all operations to n3.": {with(outage{Others: []int{0}, Through: "n3"})},
 		"Down for 9.00 s from 10.0 s on, after the leader (n1) was killed (fault 3 of 7), until the load ended." + lossy +
 			" It went on for at least 4.00 s after the last of these faults had ended.": {with(outage{Others: []int{0}, After: 4000, Lasted: true})},
@@ -136,8 +140,8 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 	}
 	s.Findings.LockWait, s.Links.Backend = 4000, results.Simulated
 	if got, want := summary.Sentences(s), "Operations under locks were d"+killed[1:]+lossy+" A load of locks shows too little of single "+
-		"members to say how long each was down in all; n2 was still down when the load ended. Clients waited up to 4.00 s for a lock. The store may have served requests "+
-		"without locks during an outage."; got != want {
+		"members to say how long each was down in all; n2 was still down when the load ended. Clients waited up to 4.00 s for a lock. Requests that need no lock were not "+
+		"measured, and may have been served."; got != want {
 		t.Errorf("\n got %s\nwant %s", got, want)
 	}
 	s.Findings.LockWait = 0

@@ -178,11 +178,11 @@ func lateReturn(s results.Summary, load []results.Downtime) string {
 		return fmt.Sprintf("only at %.1f s did %s %s again, %s after its last fault had ended", last.To(), last.Of,
 			map[bool]string{false: "serve", true: "take writes"}[last.Kind == "writes"], amount.Length(last.After)) + unasked(last)
 	}
-	when := "until "
+	when := ", until "
 	if last.Lasted {
-		when = "when the load ended, "
+		when = ", until the load ended, "
 	}
-	return lower(whose(s, last)) + " " + when + amount.Length(last.After) + " after its fault had ended" + unasked(last)
+	return lower(whose(s, last)) + " for " + amount.Length(last.Length) + when + amount.Length(last.After) + " after its fault had ended" + unasked(last)
 }
 
 // unasked returns a clause if the member may have served sooner than it was seen to.

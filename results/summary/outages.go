@@ -53,8 +53,11 @@ func withWaits(s results.Summary) string {
 	if len(all) == 0 {
 		return ""
 	}
-	say := "if waits for other clients' locks count, " + subject(s, all[0]) + howLong(all) + map[bool]string{true: ","}[len(all) > 1]
-	say += from(all[0]) + untilEnd(all)
+	say := "if waits for other clients' locks count, " + subject(s, all[0])
+	if len(all) > 1 && all[0].Length < s.Unavailability.Total().Length+goneFor {
+		return say + inAll(all) + stillDown(all)
+	}
+	say += howLong(all) + map[bool]string{true: ","}[len(all) > 1] + from(all[0]) + untilEnd(all)
 	if faults := Faults(s, all[0]); faults != "" {
 		say += " (" + faults + ")"
 	}
@@ -279,6 +282,9 @@ func besides(s results.Summary, all []results.Downtime, before results.Downtime,
 				when += ", with " + none
 			}
 		}
+	}
+	if d.Scope == results.OfAll && length(all)+d.UnlistedFor < results.AsGood*s.Unavailability.Down && !s.Outages.LocalReads {
+		total = false // they may be too rare to show the outages of all operations
 	}
 	if when += untilEnd(all[:1]); d.Unlisted > 0 && total {
 		when += ", and for " + amount.Length(length(all)+d.UnlistedFor) + " in all"

@@ -106,7 +106,9 @@ func unharmed(s results.Summary, i int) string {
 			next = min(next, at)
 		}
 	}
-	if k.Healed != nil && next < *k.Healed {
+	if next-*k.Acted < 0.05 {
+		return "not measured alone; it came together with another fault"
+	} else if k.Healed != nil && next < *k.Healed {
 		say += " until the next fault, " + amount.Length(1e3*(next-*k.Acted)) + " later"
 	}
 	return say + "; the longest gap was " + amount.Length(longest)

@@ -260,6 +260,8 @@ func withinSLO(s results.Summary) (say []string) {
 	during, after := "While the fault lasted", "After the fault had ended"
 	if len(Acted(s)) > 1 { // and there may be time between them
 		during, after = "From the first fault to the end of the last", "After the last fault had ended"
+	} else if s.FaultFrom != nil && s.FaultTo != nil && *s.FaultTo-*s.FaultFrom < 2 {
+		during += " (" + amount.Length(1e3*(*s.FaultTo-*s.FaultFrom)) + ")"
 	}
 	were := " of the operations were within SLO (" + amount.Length(d.Limit) + ")"
 	if d.Before != nil {
@@ -318,7 +320,11 @@ func afterLoad(s results.Summary) (say []string) {
 		back = append(back, fmt.Sprintf("the cluster had settled by %.1f s", end.Settled))
 	}
 	if len(back) > 0 {
-		say = append(say, fmt.Sprintf("The load ended at %.1f s; %s.", s.LoadEnd, clauses(back)))
+		ended := fmt.Sprintf("The load ended at %.1f s", s.LoadEnd)
+		if s.FaultTo != nil && *s.FaultTo < s.LoadEnd-0.05 && end.Back != nil {
+			ended += ", " + amount.Length(1e3*(s.LoadEnd-*s.FaultTo)) + " after the last fault"
+		}
+		say = append(say, ended+"; "+clauses(back)+".")
 	}
 	return say
 }
@@ -371,7 +377,7 @@ func lockWait(f results.Findings) []string {
 	} else if f.Away() == nil {
 		return []string{say + ", which is no outage."}
 	}
-	return []string{say + ". The store may have served requests without locks during an outage."}
+	return []string{say + ". Requests that need no lock were not measured, and may have been served."}
 }
 
 // defragmented says how long members took to rewrite their databases.

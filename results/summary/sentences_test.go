@@ -161,7 +161,7 @@ func TestSentences(t *testing.T) {
 		},
 		"Down for 1.80 s after the leader (n1) was killed; through n2 it was down for 3.00 s from 2.0 s on, before any fault.": down(
 			all(10, 1800), results.Downtime{Scope: results.OfMember, Of: "n2", From: 2, Length: 3000}),
-		"Down for 1.80 s after the leader (n1) was killed; through n1 it was down until 4.00 s after its fault had ended.": down(
+		"Down for 1.80 s after the leader (n1) was killed; through n1 it was down for 14.0 s, until 4.00 s after its fault had ended.": down(
 			all(10, 1800), results.Downtime{Scope: results.OfMember, Of: "n1", From: 10, Length: 14000, Kept: true, After: 4000}),
 		"Down for 14.0 s after the leader (n1) was killed.": down( // which says it
 			all(10, 14000), results.Downtime{Scope: results.OfMember, Of: "n1", From: 9, Length: 15100, Kept: true, After: 4100}),
@@ -197,7 +197,7 @@ func TestSentences(t *testing.T) {
 		"Reads and writes were down twice, for 9.00 s in all, 6.00 s at the longest, after the leader (n1) was killed.": down(
 			of(results.OfAll, "", "reads", 10, 6000), of(results.OfAll, "", "writes", 10, 5900),
 			of(results.OfAll, "", "writes", 18, 3000), of(results.OfAll, "", "reads", 18, 2950)),
-		"Down for 1.80 s after the leader (n1) was killed; through n1 it was down when the load ended, 2.00 s after its fault had ended.": down(
+		"Down for 1.80 s after the leader (n1) was killed; through n1 it was down for 20.0 s, until the load ended, 2.00 s after its fault had ended.": down(
 			all(10, 1800), results.Downtime{Scope: results.OfMember, Of: "n1", From: 10, Length: 20000, Kept: true, After: 2000, Lasted: true}),
 		quiet + " 14 of 127 serializable reads missed a write that had been acknowledged up to 4.20 s before, " +
 			"which is allowed.": func(s *results.Summary) {

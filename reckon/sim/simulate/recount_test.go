@@ -237,6 +237,25 @@ func TestClientDownByChance(t *testing.T) {
 	}
 }
 
+// Ten callers wait for the election, are served, and then all end up on the leader that is still cut off.
+func TestCallersStuckOnOneMember(t *testing.T) {
+	h, info, _ := simulated(t, "etcd simple uniform isolate", 1, "duration=18s")
+	closed(h, 10)
+	info.InFlight = 10
+	s := summary.Of(h, info, nil)
+	stuck := 0
+	for _, d := range s.Findings.Outages {
+		if d.Through != "" && (d.Through != s.Leaders.List[0].Node || d.From < *s.FaultFrom+1) {
+			t.Errorf("%+v: %s", d, s.Answer)
+		} else if d.Through != "" {
+			stuck++
+		}
+	}
+	if wrong := resultstest.Recount(h, info, s); len(wrong) > 0 || stuck == 0 {
+		t.Errorf("%q: %s", wrong, s.Answer)
+	}
+}
+
 // A member reads its log only when it starts, so reckon restarts it for bit rot.
 func TestExitAtStart(t *testing.T) {
 	for fault, starting := range map[string]bool{"bit-rot": true, "failing-disk": false} {
@@ -300,8 +319,9 @@ func TestClaimsThatTheRecordDoesNotBear(t *testing.T) {
 		{"etcd simple lock", 9906, "n1 was still down when the load ended", "Never"},
 		{"etcd simple lock", 9906, "service was still degraded when the load ended", "Never"}, // 0.7 s after its last outage
 		{"gossip simple uniform", 9926, "n2 for 5.12 s (", "µs"},
-		{"gossip wan set", 10027, "n3 had no outage", "Never"}, // all reads go to n2
+		{"gossip wan set", 10027, "clients sent nearly all reads to n2, and n3 had no outage", "Never"},
 		{"etcd simple lock", 10306, "If waits for other clients' locks count, operations under locks were down", "Never"},
+		{"etcd simple lease", 10420, "Writes were down for 2.59 s", "11.8 s in all"}, // which is less than all operations
 		{"gossip simple uniform", 8011, "at least 1 acknowledged write lost", ": 1 acknowledged write lost"},
 	} {
 		_, _, s := simulated(t, c.words+" random", c.seed, "duration=24s")
