@@ -296,3 +296,29 @@ func TestRevisionsAgainstTime(t *testing.T) {
 		}
 	}
 }
+
+// The exit of a process and a question that it no longer answers are timed apart, so either may come first.
+func TestExitBeforeItsSilence(t *testing.T) {
+	tried := 0
+	for _, s := range subjectsOf(t) {
+		h := s.history(t)
+		i := slices.IndexFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Down })
+		if i < 0 {
+			continue
+		}
+		tried++
+		twice := func() bool {
+			return slices.ContainsFunc(premise.Violated(s.p, h), func(d premise.Defect) bool { return d.Premise == premise.Leaders })
+		}
+		down := h.Events[i]
+		if h.Events = slices.Insert(h.Events, i, down); !twice() && !s.p.Simulated {
+			t.Errorf("%s: a member may cease to answer twice in a row", s.name)
+		}
+		if h.Events[i] = history.NewExited(down.Subject, os.ErrClosed).When(down.At); twice() {
+			t.Errorf("%s: %v", s.name, premise.Violated(s.p, h))
+		}
+	}
+	if tried == 0 {
+		t.Error("no record has a member that is down")
+	}
+}

@@ -82,7 +82,7 @@ func (r *reading) seen(n int, fault string, all []history.Event, end history.End
 // to answer in turn; a term has one leader; who is dead neither answers nor leads; and when the
 // cluster had settled, the one that had led for two election timeouts is the last that was seen to.
 func (r *reading) leaders() {
-	up, of := map[string]bool{}, map[uint64]string{}
+	up, exited, of := map[string]bool{}, map[string]bool{}, map[uint64]string{}
 	var last history.Event
 	started, ready := map[string]bool{}, false
 	begun := r.at["preload"]
@@ -93,7 +93,9 @@ func (r *reading) leaders() {
 		switch e.Kind {
 		case history.Up, history.Down:
 			again := up[e.Subject] == (e.Kind == history.Up)
-			if again && !e.Exited() && !(r.p.Simulated && e.Kind == history.Down) { // of which the end of its program is recorded as well
+			raced := e.Kind == history.Down && exited[e.Subject] // its exit and the failed question have their own clock readings
+			exited[e.Subject] = e.Exited()
+			if again && !e.Exited() && !raced && !(r.p.Simulated && e.Kind == history.Down) { // of which the end of its program is recorded as well
 				r.doubt(Leaders, "%s is recorded as %q twice in a row, at %s", e.Subject, e.Kind, r.since(e.At))
 			}
 			up[e.Subject] = e.Kind == history.Up

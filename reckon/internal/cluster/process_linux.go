@@ -82,7 +82,8 @@ func (n *node) excused() bool {
 func (n *node) fall(p *host.Process) {
 	c := n.cluster
 	if n.excused() {
-		c.record(c.Monitor.Exited(c.Clock.Now(), n.Name(), fmt.Errorf("%v, after: %s", p.State(), n.log.Complaint())))
+		why := fmt.Errorf("%v, after: %s", p.State(), n.log.Complaint()) // reads the log, so before the clock
+		c.record(c.Monitor.Exited(c.Clock.Now(), n.Name(), why))
 		return
 	}
 	err := fmt.Errorf("%s ended by itself (%v)%s", n.Name(), p.State(), n.log.Quote())
