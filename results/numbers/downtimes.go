@@ -19,6 +19,7 @@ func Downtimes(s results.Summary) []results.Downtime {
 	for i := range s.Outages.Members {
 		m := &s.Outages.Members[i]
 		members = append(members, unnamed(s, part{results.OfMember, "", results.PartGap{Part: m, Gap: &m.Gap}}, load)...)
+		members = append(members, oneKind(s, m)...)
 	}
 	longest := func(a, b results.Downtime) int {
 		if a.Possibly != b.Possibly {

@@ -89,6 +89,37 @@ func absent(s results.Summary, m *results.Part, i int, d *results.Downtime) (fai
 	return a.Failed
 }
 
+// oneKind returns the outages of the member's reads alone, or its writes, that lie mostly outside its other outages and
+// those of all clients, if that makes a second. Where members answer reads alone, absent tells the two apart.
+func oneKind(s results.Summary, m *results.Part) (all []results.Downtime) {
+	for i, g := range []*results.Gap{m.Reads, m.Writes} {
+		if g == nil || g.Usual == nil || s.Outages.LocalReads {
+			continue
+		}
+		wider := []*results.Gap{s.Outages.Reads, s.Outages.Writes}[i]
+		known := united(s.LoadEnd, m.Outages, m.Possible, m.Unable, s.Unavailability.Total().Outages)
+		if wider != nil {
+			known = united(s.LoadEnd, known, wider.Outages)
+		}
+		var some []results.Downtime
+		outside := 0.0
+		for _, at := range g.Outages {
+			d := results.Downtime{
+				Scope: results.OfMember, Of: m.Name, Kind: []string{"reads", "writes"}[i],
+				From: at[0], Length: 1e3 * (at[1] - at[0]), Lasted: at[1] >= s.LoadEnd, Unable: results.Overlap(at, m.Unable...),
+			}
+			if own := d.Length - results.Overlap(at, known...); 2*own >= d.Length {
+				explain(s, &d, d.From+*g.Usual/1e3, *g.Usual)
+				some, outside = append(some, d), outside+own
+			}
+		}
+		if outside >= 1000 {
+			all = append(all, some...)
+		}
+	}
+	return all
+}
+
 // unasked returns a.Unasked without the times in which the member was unable to serve anyway; 0 below a second.
 func unasked(a results.Absence, unable [][2]float64) float64 {
 	at := [2]float64{a.UnaskedFrom, a.UnaskedFrom + a.Unasked/1e3}

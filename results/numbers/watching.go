@@ -17,18 +17,37 @@ type Delay struct {
 	Late           time.Duration // from then until the stream had the event, or ended
 }
 
-// Delays returns how late each event was whose write a client had acknowledged after the stream was first
+// Delays returns how late each event was whose write, or revocation of a lease, was acknowledged after the stream was first
 // opened, in the order in which the streams received them, and last those that never came. Where a cluster was
 // made anew and gave out revisions again, they name no writes, and there is nothing to tell.
 func (r *Reading) Delays() (all []Delay) {
 	if len(r.H.Notices) == 0 || slices.ContainsFunc(r.H.Events, func(e history.Event) bool { return e.Kind == history.Salvaged }) {
 		return nil
 	}
-	acked := map[int64]time.Duration{} // by revision
-	for _, o := range r.H.Each() {
-		if o.Stage == history.Load && o.Kind == history.Write && o.Outcome == history.OK && o.Revision > 0 {
+	acked := map[int64]time.Duration{}                                   // by revision
+	leaseOf, revoked := map[string]int64{}, map[[2]int64]time.Duration{} // by key; by lease and the store's revision
+	for _, o := range r.H.In(history.Load) {
+		switch {
+		case o.Kind != history.Write:
+		case o.Outcome == history.OK && o.Revision > 0:
 			acked[o.Revision] = o.Return
+		case o.Outcome == history.OK && o.Verb == history.Revoke:
+			revoked[[2]int64{o.Lease, o.Store}] = o.Return
 		}
+		if o.Verb == history.Data && o.Lease != 0 {
+			leaseOf[o.Key] = o.Lease
+		}
+	}
+	revoke := func(changes []history.Change) { // a revocation has no revision of its own unless it deleted keys
+		for _, c := range changes {
+			if at, so := revoked[[2]int64{leaseOf[c.Key], c.Revision}]; so && c.Deleted {
+				acked[c.Revision] = at
+			}
+		}
+	}
+	revoke(r.H.Changes)
+	for _, n := range r.H.Notices {
+		revoke(n.Changes)
 	}
 	streams := map[string]*watched{}
 	var names []string

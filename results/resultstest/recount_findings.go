@@ -221,6 +221,9 @@ func (c *recount) away(f results.Findings) {
 // that harmed it within a quarter of a second.
 func (c *recount) stoppedMembers(f results.Findings) {
 	for _, d := range f.Outages {
+		if d.Kind != "" && !c.info.LocalReads { // it answered others, so it had not been stopped
+			continue
+		}
 		var own []int
 		failing := c.failing(d)
 		if d.Scope == results.OfMember && d.Strike != nil && c.strikes[*d.Strike] != nil {

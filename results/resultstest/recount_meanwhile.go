@@ -281,6 +281,12 @@ func (c *recount) unfelt() (ms float64) {
 // wholly wants the listed outage of a member to be one of its outages, with the times next to it in which the member was
 // neither asked nor able to serve.
 func (c *recount) wholly(d results.Downtime) {
+	if d.Kind != "" && !c.info.LocalReads {
+		same := func(a away) bool { return math.Abs(c.seconds(a.from)-d.From)+math.Abs(c.seconds(a.to)-d.To()) < 1e-4 }
+		its := c.certain(func(o *history.Op) bool { return c.isOf(o, d) })
+		c.same(fmt.Sprintf("the %s through %s are down from %v s on", d.Kind, d.Of, d.From), true, slices.ContainsFunc(its, same))
+		return
+	}
 	own, _ := c.felt(c.servedTo(d.Of))
 	for _, a := range own {
 		if !a.outage && !a.possibly || c.seconds(a.from) > d.To()-1e-5 || c.seconds(a.to) < d.From+1e-5 {

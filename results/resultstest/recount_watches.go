@@ -42,7 +42,9 @@ func (c *recount) lateness(phase string) (ms []float64) {
 		for _, x := range n.Changes {
 			at, ok := written[x.Key+"="+x.Value]
 			if x.Deleted {
-				at, ok = deleted[x.Revision]
+				if at, ok = deleted[x.Revision]; !ok {
+					at, ok = c.revocation(x)
+				}
 			}
 			got := max(at, n.At)
 			if ok && at >= opened[n.Stream] && c.part(phase)(&history.Op{Due: at, Return: got}) {
@@ -52,6 +54,17 @@ func (c *recount) lateness(phase string) (ms []float64) {
 	}
 	slices.Sort(ms)
 	return ms
+}
+
+// revocation returns when the revocation was acknowledged that made the deletion.
+func (c *recount) revocation(x history.Change) (at time.Duration, found bool) {
+	for _, o := range c.load {
+		its := func(put *history.Op) bool { return put.Key == x.Key && put.Lease == o.Lease }
+		if o.Verb == history.Revoke && o.Outcome == history.OK && o.Store == x.Revision && slices.ContainsFunc(c.load, its) {
+			return o.Return, true
+		}
+	}
+	return 0, false
 }
 
 // watchers recounts how late watch streams had their events.

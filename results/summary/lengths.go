@@ -171,7 +171,7 @@ func stillDown(all []results.Downtime) string {
 func chained(s results.Summary, all []results.Downtime) []string {
 	span := func(d results.Downtime) float64 { return 1e3 * (unbroken(s, d) - d.From) }
 	first := slices.MaxFunc(slices.Concat(all, unfeltAs(s, all[0])), func(a, b results.Downtime) int { return cmp.Compare(span(a), span(b)) })
-	if span(first) < max(all[0].Length, first.Length)+goneFor/2 {
+	if span(first) < all[0].Length+goneFor/2 {
 		return nil
 	}
 	with := "If breaks of less than half a second do not count"

@@ -13,9 +13,20 @@ import (
 // members returns clauses on the outages of single members, beside those of the load.
 func members(s results.Summary, load []results.Downtime) []string {
 	if several(s) {
-		return []string{allMembers(s), lateReturn(s, load)}
+		return []string{allMembers(s), oneKind(s), lateReturn(s, load)}
 	}
 	return []string{throughMember(s, load), lateReturn(s, load)}
+}
+
+// oneKind names the longest outage of a member's reads alone, or its writes, which the totals lack.
+func oneKind(s results.Summary) string {
+	for _, d := range s.Findings.Outages {
+		if d.Scope == results.OfMember && d.Kind != "" && !s.Outages.LocalReads && d.Length >= slightFor {
+			all := alike(s.Findings.Outages, d)
+			return subject(s, d) + howLong(all) + map[bool]string{true: ","}[len(all) > 1] + from(d)
+		}
+	}
+	return ""
 }
 
 // several reports whether more than one fault acted.

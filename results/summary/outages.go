@@ -366,15 +366,13 @@ func down(d results.Downtime) string {
 
 // others says what became of the operations that had no outage, where others had one.
 func others(s results.Summary, load []results.Downtime) string {
-	scope := func(scope results.Scope, kind string) bool {
-		return slices.ContainsFunc(load, func(d results.Downtime) bool { return d.Scope == scope && (d.Kind == "" || d.Kind == kind) })
-	}
-	if first := load[0]; first.Scope != results.OfAll && !scope(results.OfAll, "reads") && !scope(results.OfAll, "writes") {
+	ofAll := func(d results.Downtime) bool { return d.Scope == results.OfAll }
+	if first := load[0]; !slices.ContainsFunc(load, ofAll) {
 		if g := s.Findings.Gap; g == nil || g.Unclear != "" {
 			return "the longest gap of all clients together was " + amount.Length(s.Unavailability.LongestGap)
 		}
 		return "never down for all clients at once"
-	} else if first.Scope == results.OfAll && first.Kind != readsAndWrites {
+	} else if first.Scope == results.OfAll && first.Kind != readsAndWrites && s.Load.InFlight == 0 { // callers that wait ask nothing more
 		for i, gap := range []*results.Gap{s.Outages.Reads, s.Outages.Writes} {
 			kind := []string{"reads", "writes"}[i]
 			named := slices.ContainsFunc(load, func(d results.Downtime) bool { return d.Kind == kind })

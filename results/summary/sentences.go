@@ -157,7 +157,7 @@ func allowed(f results.Findings) (say []string) {
 		late := "At least " + amount.Count(w.N) + " of the writes of unknown outcome took effect after the client had " +
 			"given up, over a newer acknowledged write, which is allowed"
 		if w.Remain > 0 {
-			late += "; on at least " + amount.Count(w.Remain) + " of the keys such a write was the last"
+			late += "; on at least " + amount.Count(w.Remain) + " of the keys the older write was the last"
 		}
 		say = append(say, late+".")
 	}
@@ -206,7 +206,7 @@ func outlived(f results.Findings) []string {
 		say += " (it starts anew with each leader)"
 	}
 	if n := f.Leases.Remain; n > 0 {
-		say += ", and " + amount.Count(n) + be(n) + "still there when the run ended"
+		say += ", and at least " + amount.Count(n) + be(n) + "still there when the run ended"
 		if f.Leases.Overdue < f.Leases.Outlived {
 			say += ", up to " + amount.Length(f.Leases.Overdue) + " overdue"
 		}
@@ -260,7 +260,8 @@ func withinSLO(s results.Summary) (say []string) {
 	during, after := "While the fault lasted", "After the fault had ended"
 	if len(Acted(s)) > 1 { // and there may be time between them
 		during, after = "From the first fault to the end of the last", "After the last fault had ended"
-	} else if s.FaultFrom != nil && s.FaultTo != nil && *s.FaultTo-*s.FaultFrom < 2 {
+	}
+	if s.FaultFrom != nil && s.FaultTo != nil && *s.FaultTo-*s.FaultFrom < 2 {
 		during += " (" + amount.Length(1e3*(*s.FaultTo-*s.FaultFrom)) + ")"
 	}
 	were := " of the operations were within SLO (" + amount.Length(d.Limit) + ")"

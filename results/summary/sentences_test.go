@@ -204,7 +204,7 @@ func TestSentences(t *testing.T) {
 			s.Findings.Serializable = &results.StaleReads{N: 14, Of: 127, Oldest: 4200}
 		},
 		quiet + " At least 34 of the writes of unknown outcome took effect after the client had given up, over a newer " +
-			"acknowledged write, which is allowed; on at least 25 of the keys such a write was the last.": func(s *results.Summary) {
+			"acknowledged write, which is allowed; on at least 25 of the keys the older write was the last.": func(s *results.Summary) {
 			s.Findings.LateWrites = &results.LateWrites{N: 34, Remain: 25}
 		},
 		quiet + " While the fault lasted, 66 % of the operations were within SLO (1.00 s), and 12 % failed or timed out; " +
@@ -261,7 +261,7 @@ func TestSentences(t *testing.T) {
 			s.Outages.KeepAlives, s.Findings.Changes, s.Findings.Leases = true, new(1), &results.EndedLeases{Of: 12, Outlived: 5000}
 			down(of(results.OfAll, "", "reads", 10, 6000))(s)
 		},
-		"Down for 1.80 s after the leader (n1) was killed. Watch events came up to 900 ms late. Keys outlived their leases' time to live, one by at least 16.9 s, and 9 were still there when the run ended.": func(s *results.Summary) {
+		"Down for 1.80 s after the leader (n1) was killed. Watch events came up to 900 ms late. Keys outlived their leases' time to live, one by at least 16.9 s, and at least 9 were still there when the run ended.": func(s *results.Summary) {
 			s.Findings.Events, s.Findings.Leases = &results.LateEvents{Latest: 900}, &results.EndedLeases{Of: 12, Outlived: 16900, Remain: 9, Overdue: 16900}
 			down(all(10, 1800))(s)
 		},

@@ -243,6 +243,9 @@ func TestCallersStuckOnOneMember(t *testing.T) {
 	closed(h, 10)
 	info.InFlight = 10
 	s := summary.Of(h, info, nil)
+	if strings.Contains(s.Answer, "had no outage") {
+		t.Errorf("callers that wait show nothing of reads or writes alone: %s", s.Answer)
+	}
 	stuck := 0
 	for _, d := range s.Findings.Outages {
 		if d.Through != "" && (d.Through != s.Leaders.List[0].Node || d.From < *s.FaultFrom+1) {
@@ -253,6 +256,23 @@ func TestCallersStuckOnOneMember(t *testing.T) {
 	}
 	if wrong := resultstest.Recount(h, info, s); len(wrong) > 0 || stuck == 0 {
 		t.Errorf("%q: %s", wrong, s.Answer)
+	}
+}
+
+// Under loss a follower takes writes, and answers no reads. A stream on one that is cut off hears late of revoked leases.
+func TestWhatOnlySomeOperationsShow(t *testing.T) {
+	for _, c := range []struct {
+		words string
+		seed  int
+		want  string
+	}{
+		{"etcd simple uniform lossy", 8, "through n3 reads were down for 1.12 s"},
+		{"etcd simple lease partial-partition", 5, "Watch events came up to 3.94 s late"},
+	} {
+		h, info, s := simulated(t, c.words, c.seed, "duration=18s")
+		if wrong := resultstest.Recount(h, info, s); len(wrong) > 0 || !strings.Contains(s.Answer, c.want) {
+			t.Errorf("%s: %q: %s", c.words, wrong, s.Answer)
+		}
 	}
 }
 
@@ -321,7 +341,9 @@ func TestClaimsThatTheRecordDoesNotBear(t *testing.T) {
 		{"gossip simple uniform", 9926, "n2 for 5.12 s (", "µs"},
 		{"gossip wan set", 10027, "clients sent nearly all reads to n2, and n3 had no outage", "Never"},
 		{"etcd simple lock", 10306, "If waits for other clients' locks count, operations under locks were down", "Never"},
-		{"etcd simple lease", 10420, "Writes were down for 2.59 s", "11.8 s in all"}, // which is less than all operations
+		{"etcd simple lease", 10420, "Writes were down for 2.59 s", "11.8 s in all"},         // which is less than all operations
+		{"etcd wan lease", 10515, "n1 had already stopped serving", "n1 and n2 had already"}, // n2 leads, and is seldom asked
+		{"gossip wan set", 10512, "For 4.84 s from 5.4 s on", "the longest gap of all"},
 		{"gossip simple uniform", 8011, "at least 1 acknowledged write lost", ": 1 acknowledged write lost"},
 	} {
 		_, _, s := simulated(t, c.words+" random", c.seed, "duration=24s")
