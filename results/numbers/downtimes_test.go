@@ -253,7 +253,7 @@ func TestOutageOfARestart(t *testing.T) {
 	if k := s.Strikes[0]; k.Restarted != "n1" || !k.TookLeader {
 		t.Errorf("it ended the leader's process: %+v", k)
 	}
-	want := results.Downtime{Scope: results.OfAll, From: 10, Length: 1500, Strike: new(0), Restarted: "n1", Through: "n1"}
+	want := results.Downtime{Scope: results.OfAll, From: 10, Length: 1500, Strike: new(0), Restarted: "n1"}
 	if got := Downtimes(s); len(got) != 1 || !reflect.DeepEqual(got[0], want) {
 		t.Errorf("%+v, want %+v", got, want)
 	}

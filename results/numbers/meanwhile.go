@@ -1,11 +1,9 @@
 package numbers
 
 import (
-	"cmp"
 	"math"
 	"slices"
 
-	"github.com/reckon-bench/reckon/reckon/outage"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -99,67 +97,6 @@ func paused(s results.Summary, p part, d *results.Downtime) {
 			d.Answered = share
 		}
 	}
-	for _, o := range s.Unavailability.Outages {
-		if p.scope == results.OfAll && o.At[0] == d.From && math.Abs(o.At[1]-d.To()) < 1e-6 {
-			d.Through = o.Through
-		}
-	}
-}
-
-// Misdirected sets Through of the outages of all clients' reads or writes, and takes it from those that it does not explain.
-func (r *Reading) Misdirected(s results.Summary, all []results.Downtime) {
-	for _, kind := range []string{"reads", "writes"} {
-		var of []int
-		for i, d := range all {
-			if d.Scope == results.OfAll && d.Kind == kind {
-				of = append(of, i)
-			}
-		}
-		slices.SortFunc(of, func(a, b int) int { return cmp.Compare(all[a].From, all[b].From) })
-		spans := make([]outage.Stretch, len(of))
-		for n, i := range of {
-			spans[n].From, spans[n].To = r.at(all[i].From), r.at(all[i].To())
-		}
-		for n, member := range r.sentTo(spans, kind) {
-			all[of[n]].Through = member
-		}
-	}
-	for i, d := range all {
-		able := func(m results.Part) bool {
-			return m.Name != d.Through && 2*results.Overlap(d.Span(), united(s.LoadEnd, m.Unable, m.Outages)...) < d.Length
-		}
-		down := func(m results.Part) bool {
-			return m.Name == d.Through && results.Overlap(d.Span(), slices.Concat(m.Unable, m.Outages)...) > 0
-		}
-		own := len(d.Others) == 0 && d.Late == 0 // its fault explains it, and the others may have had to elect a leader
-		if d.Through != "" && (own || !slices.ContainsFunc(s.Outages.Members, able) || !slices.ContainsFunc(s.Outages.Members, down)) {
-			all[i].Through = ""
-		}
-	}
-}
-
-// chance returns Downtime.Chance. members are the outages of these.
-func chance(s results.Summary, d results.Downtime, members []results.Downtime) (member string) {
-	if d.Scope == results.OfAll || d.Answered+d.Late == 0 || d.Strike == nil || len(d.Others) > 0 {
-		return ""
-	}
-	did := s.Strikes[*d.Strike].Did
-	client := func(p results.Part) bool {
-		return slices.Contains(did.Hosts, p.Name) || did.Rest == "" && slices.Contains(did.From, p.Name)
-	}
-	if did == nil || slices.ContainsFunc(s.Outages.Clients, client) { // it need not have treated clients alike
-		return ""
-	}
-	for _, m := range members {
-		switch both := results.Overlap(d.Span(), m.Span()); {
-		case both == 0:
-		case both < results.AsGood*d.Length || 2*d.Length > m.Length || member != "":
-			return ""
-		default:
-			member = m.Of
-		}
-	}
-	return member
 }
 
 // someAnswered is from which share on it is worth a word that operations were answered in an outage.

@@ -174,7 +174,14 @@ func (r *Reading) unavailability(parts outage.Parts) results.Unavailability {
 		}
 		u.Outages = append(u.Outages, out)
 	}
-	for i, member := range r.sentTo(all.Outages, map[bool]string{true: "writes"}[r.Info.LocalReads]) {
+	whole := make([]results.Downtime, len(u.Outages))
+	for i, o := range u.Outages {
+		whole[i] = results.Downtime{Scope: results.OfAll, From: o.At[0], Length: 1e3 * (o.At[1] - o.At[0])}
+		if r.Info.LocalReads {
+			whole[i].Kind = "writes"
+		}
+	}
+	for i, member := range r.sentTo(whole) {
 		u.Outages[i].Through = member
 	}
 	u.Answered = r.answered(all.Outages)
@@ -185,35 +192,6 @@ func (r *Reading) unavailability(parts outage.Parts) results.Unavailability {
 		}
 	}
 	return u
-}
-
-// sentTo returns results.Outage.Through for each of the outages, which are in order of time and of that kind.
-func (r *Reading) sentTo(outages []outage.Stretch, kind string) []string {
-	if len(outages) == 0 {
-		return nil
-	}
-	sent, due := make([]map[string]int, len(outages)), make([]int, len(outages))
-	for i, o := range r.H.Rows() {
-		at, _ := slices.BinarySearchFunc(outages, o.Due, func(s outage.Stretch, t time.Duration) int { return cmp.Compare(s.To-1, t) })
-		if o.Stage != history.Load || at == len(outages) || o.Due < outages[at].From || kind != "" && r.kindOf(i, o) != kind {
-			continue
-		}
-		if sent[at] == nil {
-			sent[at] = map[string]int{}
-		}
-		_, via := r.H.Hosts(i)
-		sent[at][via]++
-		due[at]++
-	}
-	through := make([]string, len(outages))
-	for i := range sent {
-		for member, n := range sent[i] {
-			if 5*n >= 4*due[i] {
-				through[i] = member
-			}
-		}
-	}
-	return through
 }
 
 // faults is Faults on the record's own time axis. A heal after the load caused nothing in it.

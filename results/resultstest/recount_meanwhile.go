@@ -105,7 +105,7 @@ func (c *recount) circumstances(f results.Findings) {
 func (c *recount) sentTo(d results.Downtime, from, to time.Duration) {
 	member, n, all := d.Through, 1, 0
 	for _, o := range c.load {
-		if from <= o.Due && o.Due < to && (d.Kind == "" || (d.Kind == "reads") == (servedAs(o) == history.Read)) {
+		if from <= o.Due && o.Due < to && c.isOf(o, d) {
 			if all++; o.Via == member {
 				n++
 			}

@@ -44,7 +44,7 @@ func onset(s results.Summary, d results.Downtime) (say string, dated bool) {
 		return "just before " + ended(s, *d.Strike), true // with an operation that was under way then
 	case d.Heal:
 		say = "after " + ended(s, *d.Strike)
-	case d.Restarted != "":
+	case d.Restarted != "" && !crowded(d):
 		k := s.Strikes[*d.Strike]
 		say = "after reckon restarted " + list([]string{d.Restarted}, leaderAt(&s, k)) + " to prepare the fault " +
 			k.Fault + ordinal(&s, *d.Strike)

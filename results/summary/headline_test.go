@@ -326,8 +326,8 @@ func TestDegradedAfterTheHeal(t *testing.T) {
 		return scenario{length: at(30), from: at(10), to: at(20), every: 10 * ms, answered: answered}.run()
 	}
 	// Of the 999 operations after the heal, 149 fail in the outage, and then 283 or 150.
-	answers(t, run(30), "After the fault had ended, 56.8 % were, and 43.2 % failed or timed out", "; service was still degraded when the load ended.")
-	answers(t, run(26), "After the fault had ended, 70.1 % were, and 29.9 % failed or timed out", "; service was degraded until 26.0 s.")
+	answers(t, run(30), "After the fault had ended, 56.8 % were within SLO, and 43.2 % failed or timed out", "; service was still degraded when the load ended.")
+	answers(t, run(26), "After the fault had ended, 70.1 % were within SLO, and 29.9 % failed or timed out", "; service was degraded until 26.0 s.")
 	if brief := run(30).Findings.Brief(); brief != "degraded to the end" {
 		t.Errorf("in brief: %q", brief)
 	}

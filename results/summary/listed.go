@@ -71,7 +71,7 @@ func Faults(s results.Summary, d results.Downtime) string {
 		return fmt.Sprintf("after the end of fault %d", *d.Strike+1)
 	case d.Heal:
 	case !crowded(d) && d.Late > 0:
-		return fmt.Sprintf("during fault %d", *d.Strike+1) + already(d)
+		return strings.TrimSuffix(fmt.Sprintf("during fault %d%s; %s", *d.Strike+1, already(d), sentTo(s, d)), "; ")
 	case !crowded(d):
 		return fmt.Sprintf("after fault %d", *d.Strike+1) + already(d)
 	}

@@ -52,11 +52,8 @@ func sentTo(s results.Summary, d results.Downtime) string {
 	if d.Through == "" {
 		return ""
 	}
-	say := "clients sent nearly all " + one(s, d.Kind) + "s to " + d.Through
-	if !crowded(d) {
-		say += ", while others were up"
-	}
-	return say
+	who := map[bool]string{false: "clients", true: d.Of}[d.Scope == results.OfClient]
+	return who + " sent nearly all " + one(s, d.Kind) + "s to " + d.Through + " while another member was up"
 }
 
 // timing sorts the strikes beside an outage by when they acted.

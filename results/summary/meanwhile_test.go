@@ -73,13 +73,13 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 			"Around its beginning, fault 2 (full-disk on n2) had just ended.": {
 			{Scope: results.OfAll, From: 15, Length: 1000, Strike: new(6), Unseen: 2000, Others: []int{1}}},
 		"Down twice, for 12.0 s in all. The longest (9.00 s) began at 10.0 s, after the leader (n1) was killed (fault 3 of 7)." + lossy +
-			" In the outage of 3.00 s from 22.0 s on, clients sent nearly all operations to n3.": {
+			" In the outage of 3.00 s from 22.0 s on, clients sent nearly all operations to n3 while another member was up.": {
 			one, {Scope: results.OfAll, From: 22, Length: 3000, Strike: new(6), Others: []int{0}, Through: "n3"}},
 		"Down twice, for 2.80 s in all, 1.56 s at the longest, after the leader (n1) was killed (fault 3 of 7). " +
-			"In the outage of 1.24 s from 12.3 s on, clients sent nearly all operations to n1, while others were up.": {
+			"In the outage of 1.24 s from 12.3 s on, clients sent nearly all operations to n1 while another member was up.": {
 			{Scope: results.OfAll, From: 10, Length: 1560, Strike: new(2)},
 			{Scope: results.OfAll, From: 12.3, Length: 1240, Strike: new(2), Through: "n1"}},
-		killed + lossy + " During it, clients sent nearly all operations to n3.": {with(outage{Others: []int{0}, Through: "n3"})},
+		killed + lossy + " During it, clients sent nearly all operations to n3 while another member was up.": {with(outage{Others: []int{0}, Through: "n3"})},
 		"Down for 9.00 s from 10.0 s on, after the leader (n1) was killed (fault 3 of 7), until the load ended." + lossy +
 			" It went on for at least 4.00 s after the last of these faults had ended.": {with(outage{Others: []int{0}, After: 4000, Lasted: true})},
 		"Down for 9.00 s after n1 was restarted (fault 3 of 7). When it began, n1 did not serve yet.": {

@@ -23,7 +23,7 @@ func oneKind(s results.Summary) string {
 	for _, d := range s.Findings.Outages {
 		if d.Scope == results.OfMember && d.Kind != "" && !s.Outages.LocalReads && d.Length >= slightFor {
 			all := alike(s.Findings.Outages, d)
-			return subject(s, d) + howLong(all) + map[bool]string{true: ","}[len(all) > 1] + from(d)
+			return "through " + d.Of + " " + kindOf(s, d.Kind) + " alone were down" + howLong(all) + map[bool]string{true: ","}[len(all) > 1] + from(d)
 		}
 	}
 	return ""

@@ -104,6 +104,9 @@ func otherParts(s results.Summary, load []results.Downtime) (say []string) {
 	}
 	for i, d := range named[1:] {
 		say = append(say, besides(s, alike(load, d), first, each == "" || i+1 != part))
+		if d.Through != "" {
+			say = append(say, "in the outage"+from(d)+", "+sentTo(s, d))
+		}
 		for _, long := range chained(s, alike(load, d)) {
 			if d.Scope == results.OfAll && s.Outages.LocalReads {
 				say = append(say, lower(long))
@@ -193,7 +196,7 @@ func possibly(s results.Summary, load []results.Downtime) string {
 
 // eachClient says how long each client or region was down in all, if the outage is of one and others had such outages too.
 func eachClient(s results.Summary, load []results.Downtime, d results.Downtime) string {
-	if d.Possibly || !slices.ContainsFunc(load, func(p results.Downtime) bool { return peers(p, d) }) {
+	if d.Possibly || d.Through != "" || !slices.ContainsFunc(load, func(p results.Downtime) bool { return peers(p, d) }) {
 		return ""
 	}
 	var all []results.Downtime

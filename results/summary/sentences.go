@@ -272,10 +272,9 @@ func withinSLO(s results.Summary) (say []string) {
 		if d.FailedDuring > 0 {
 			were += ", and " + amount.Share(d.FailedDuring) + " failed or timed out"
 		}
-		say, were = append(say, during+", "+amount.Share(*d.During)+were+missedThrough(s, d.Missed)+"."), " were"
+		say, were = append(say, during+", "+amount.Share(*d.During)+were+missedThrough(s, d.Missed)+"."), " were within SLO"
 		if d.Refused > 0 {
 			say = append(say, "That counts as served the "+amount.Share(d.Refused)+" that were told in time that their lease did not exist.")
-			were = " were within SLO"
 		}
 	}
 	if d.After != nil {
@@ -421,7 +420,9 @@ func undecided(f results.Findings) []string {
 func kept(s results.Summary) (say []string) {
 	l := s.Findings.Lost
 	switch writes := s.Stages.Writes(); {
-	case writes == 0 || l != nil && l.N+l.Unseen > 0: // there is nothing to say, or it has been said
+	case writes == 0 || l != nil && l.N > 0: // there is nothing to say, or it has been said
+	case l != nil && l.Unseen > 0:
+		say = append(say, "No other of the writes that could be followed was lost.")
 	case l == nil:
 		say = append(say, "Whether an acknowledged write was lost is not known.")
 	case l.Partly:

@@ -50,6 +50,10 @@ func TestSentences(t *testing.T) {
 		quiet + " No acknowledged write lost, of the 80 that could be followed (of 500).": func(s *results.Summary) {
 			s.Stages.Load.Writes, s.Findings.Lost = 500, &results.LostWrites{Of: 80, Partly: true}
 		},
+		"3 of 500 acknowledged writes were overwritten by writes that had not seen them, which this store does not exclude. " +
+			quiet + " No other of the writes that could be followed was lost.": func(s *results.Summary) {
+			s.Stages.Load.Writes, s.Findings.Lost = 500, &results.LostWrites{Of: 500, Unseen: 3}
+		},
 		quiet + " Linearizable.": func(s *results.Summary) { s.Checks = []check.Result{{Name: "linearizable", Verdict: check.Valid}} },
 		quiet + " Not linearizable, which this system does not promise: c1 read 7.": func(s *results.Summary) {
 			s.Checks = []check.Result{{Name: "linearizable", Verdict: check.Invalid, NotGuaranteed: true, Detail: "c1 read 7"}}
@@ -60,7 +64,7 @@ func TestSentences(t *testing.T) {
 		quiet + " While the fault lasted, 66 % of the operations were within SLO (1.00 s), against 100 % before.": func(s *results.Summary) {
 			s.Findings.Degraded = &results.DegradedService{Limit: 1000, Before: new(1.0), During: new(0.66)}
 		},
-		quiet + " While the fault lasted, 66 % of the operations were within SLO (1.00 s). After the fault had ended, 52 % were; service was still degraded when the load ended.": func(s *results.Summary) {
+		quiet + " While the fault lasted, 66 % of the operations were within SLO (1.00 s). After the fault had ended, 52 % were within SLO; service was still degraded when the load ended.": func(s *results.Summary) {
 			s.Findings.Degraded = &results.DegradedService{Limit: 1000, During: new(0.66), After: new(0.52), Until: 30, Lasted: true}
 		},
 		quiet + " After the fault had ended, 80 % of the operations were within SLO (1.00 s), against 100 % before; service was degraded until 24.0 s.": func(s *results.Summary) {

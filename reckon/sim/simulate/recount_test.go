@@ -339,11 +339,13 @@ func TestClaimsThatTheRecordDoesNotBear(t *testing.T) {
 		{"etcd simple lock", 9906, "n1 was still down when the load ended", "Never"},
 		{"etcd simple lock", 9906, "service was still degraded when the load ended", "Never"}, // 0.7 s after its last outage
 		{"gossip simple uniform", 9926, "n2 for 5.12 s (", "µs"},
-		{"gossip wan set", 10027, "clients sent nearly all reads to n2, and n3 had no outage", "Never"},
+		{"gossip wan set", 10027, "clients sent nearly all reads to n2 while another member was up, and n3 had no outage", "Never"},
 		{"etcd simple lock", 10306, "If waits for other clients' locks count, operations under locks were down", "Never"},
 		{"etcd simple lease", 10420, "Writes were down for 2.59 s", "11.8 s in all"},         // which is less than all operations
 		{"etcd wan lease", 10515, "n1 had already stopped serving", "n1 and n2 had already"}, // n2 leads, and is seldom asked
 		{"gossip wan set", 10512, "For 4.84 s from 5.4 s on", "the longest gap of all"},
+		{"gossip wan set", 10727, "c1 sent nearly all writes to n2 while another member was up", "4.49 s for data centre 2"},
+		{"etcd simple sessions", 10710, "In the outage from 6.1 s on, clients sent nearly all writes to n3", "Never"},
 		{"gossip simple uniform", 8011, "at least 1 acknowledged write lost", ": 1 acknowledged write lost"},
 	} {
 		_, _, s := simulated(t, c.words+" random", c.seed, "duration=24s")
