@@ -56,7 +56,8 @@ type Downtime struct {
 	Answered float64 `json:"answered_ratio,omitempty"`
 	// Through is as in Outage, where that member was down and another was not, for most of the time.
 	Through string `json:"through,omitempty"`
-	// Spared are the members that had no outage, possible or not, in one of all clients' reads, where members answer those alone.
+	// Spared are the members that had no outage, possible or not, in one of all clients' reads, where members
+	// answer those alone.
 	Spared []string `json:"spared,omitempty"`
 	// Chance is the one member that was down, for twice as long or more, under a fault that treated clients alike, if this
 	// client or region was served at first or in part: it happened to send much to that member.

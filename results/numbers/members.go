@@ -106,7 +106,8 @@ func oneKind(s results.Summary, m *results.Part) (all []results.Downtime) {
 		for _, at := range g.Outages {
 			d := results.Downtime{
 				Scope: results.OfMember, Of: m.Name, Kind: []string{"reads", "writes"}[i],
-				From: at[0], Length: 1e3 * (at[1] - at[0]), Lasted: at[1] >= s.LoadEnd, Unable: results.Overlap(at, m.Unable...),
+				From: at[0], Length: 1e3 * (at[1] - at[0]), Lasted: at[1] >= s.LoadEnd,
+				Unable: results.Overlap(at, m.Unable...),
 			}
 			if own := d.Length - results.Overlap(at, known...); 2*own >= d.Length {
 				explain(s, &d, d.From+*g.Usual/1e3, *g.Usual)

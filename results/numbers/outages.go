@@ -133,7 +133,8 @@ func (r *Reading) exits() (all []results.Exit) {
 // troubling returns the strike that harmed the member's disk or process at the instant; nil unless there is just one.
 func (r *Reading) troubling(member string, at float64) (only *int) {
 	for i, k := range r.strikes {
-		if slices.Contains(k.Troubled, member) && !k.Clock && k.Acted != nil && *k.Acted <= at && (k.Healed == nil || at <= *k.Healed) {
+		inForce := k.Acted != nil && *k.Acted <= at && (k.Healed == nil || at <= *k.Healed)
+		if inForce && !k.Clock && slices.Contains(k.Troubled, member) {
 			if only != nil {
 				return nil
 			}

@@ -48,7 +48,8 @@ func (r *Reading) sentTo(all []results.Downtime) []string {
 	during = united(forever, during)
 	sent, due := make([]map[string]int, len(all)), make([]int, len(all))
 	count := func(w whose, at float64, via string) {
-		n, _ := slices.BinarySearchFunc(places[w], at, func(i int, at float64) int { return cmp.Compare(all[i].To()-1e-7, at) })
+		ends := func(i int, at float64) int { return cmp.Compare(all[i].To()-1e-7, at) } // the end is not in it
+		n, _ := slices.BinarySearchFunc(places[w], at, ends)
 		if n == len(places[w]) || at < all[places[w][n]].From {
 			return
 		}

@@ -93,9 +93,9 @@ func (r *reading) leaders() {
 		switch e.Kind {
 		case history.Up, history.Down:
 			again := up[e.Subject] == (e.Kind == history.Up)
-			raced := e.Kind == history.Down && exited[e.Subject] // its exit and the failed question have their own clock readings
-			exited[e.Subject] = e.Exited()
-			if again && !e.Exited() && !raced && !(r.p.Simulated && e.Kind == history.Down) { // of which the end of its program is recorded as well
+			// An exit and a failed question are timed apart; of a simulated member, the end of its program is recorded too.
+			apart := e.Exited() || e.Kind == history.Down && (exited[e.Subject] || r.p.Simulated)
+			if exited[e.Subject] = e.Exited(); again && !apart {
 				r.doubt(Leaders, "%s is recorded as %q twice in a row, at %s", e.Subject, e.Kind, r.since(e.At))
 			}
 			up[e.Subject] = e.Kind == history.Up

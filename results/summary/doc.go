@@ -7,6 +7,9 @@
 // hides nothing: a run whose fault was not injected, or whose load driver died, is inconclusive
 // (harness) whatever its numbers look like.
 //
+// The answer is decided in findings*.go, as a value. sentences.go puts that into words, with a file for each subject:
+// data.go, leases.go, service.go, and outages.go, which begins the sentences on who was down.
+//
 // Times lie on the axis of the record's clock, in durations since the run's epoch; in a Summary
 // they are seconds since the start of the load.
 package summary

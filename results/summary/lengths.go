@@ -138,6 +138,14 @@ func howLong(all []results.Downtime) string {
 	return inAll(all) + ", " + longest + " at the longest"
 }
 
+// howLongFrom is howLong, and says when the longest began.
+func howLongFrom(all []results.Downtime) string {
+	if len(all) > 1 {
+		return howLong(all) + "," + from(all[0])
+	}
+	return howLong(all) + from(all[0])
+}
+
 // inAll counts several outages, with those that the same operations had as parts of wider ones.
 func inAll(all []results.Downtime) string {
 	return " " + often(len(all)+all[0].Unlisted) + ", for " + amount.Length(length(all)+all[0].UnlistedFor) + " in all"

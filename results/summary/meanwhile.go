@@ -99,7 +99,7 @@ func atFirst(s results.Summary, d results.Downtime, t timing) string {
 			before := func(at [2]float64) bool { return at[0] <= d.From-results.JustThen && d.From < at[1] }
 			return slices.Contains(down, m.Name) && !slices.ContainsFunc(m.Unable, before)
 		}
-		if s.Outages.LocalReads && d.Kind != "reads" && slices.ContainsFunc(s.Outages.Members, ran) { // and may have answered those
+		if s.Outages.LocalReads && d.Kind != "reads" && slices.ContainsFunc(s.Outages.Members, ran) { // it may answer reads
 			did = map[bool]string{false: " had already stopped taking writes", true: " took no writes yet"}
 		}
 		say = append(say, list(down, "")+did[d.Heal])

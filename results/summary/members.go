@@ -22,8 +22,7 @@ func members(s results.Summary, load []results.Downtime) []string {
 func oneKind(s results.Summary) string {
 	for _, d := range s.Findings.Outages {
 		if d.Scope == results.OfMember && d.Kind != "" && !s.Outages.LocalReads && d.Length >= slightFor {
-			all := alike(s.Findings.Outages, d)
-			return "through " + d.Of + " " + kindOf(s, d.Kind) + " alone were down" + howLong(all) + map[bool]string{true: ","}[len(all) > 1] + from(d)
+			return "through " + d.Of + " " + kindOf(s, d.Kind) + " alone were down" + howLongFrom(alike(s.Findings.Outages, d))
 		}
 	}
 	return ""
@@ -77,10 +76,12 @@ func allMembers(s results.Summary) string {
 	} else if len(all) > mostMembers {
 		each = append(each, fmt.Sprintf("%d more for less", len(all)-mostMembers))
 	}
-	said := slices.DeleteFunc([]string{list(each, ""), list(reads, ""), strings.Join(slow, "; ")}, func(s string) bool { return s == "" })
+	said := append([]string{list(each, ""), list(reads, "")}, slow...)
+	said = slices.DeleteFunc(said, func(s string) bool { return s == "" })
 	say := "in all, " + strings.Join(said, "; ")
 	if unprobed(s) {
-		say, lacked, maybe = "a load of locks shows too little of single members to say how long each was down in all", nil, nil
+		say = "a load of locks shows too little of single members to say how long each was down in all"
+		lacked, maybe = nil, nil
 	}
 	if slices.SortFunc(lasted, link.CompareHosts); len(lasted) > 0 {
 		lacked = slices.Insert(lacked, 0, list(lasted, "")+be(len(lasted))+"still down")
@@ -144,8 +145,8 @@ func throughMember(s results.Summary, load []results.Downtime) string {
 	return ""
 }
 
-// missedThrough returns a clause on the member that the only fault kept from serving while clients went on asking it. member is
-// the one through which most operations missed the SLO, if there is one.
+// missedThrough returns a clause on the member that the only fault kept from serving while clients went on asking it.
+// member is the one through which most operations missed the SLO, if there is one.
 func missedThrough(s results.Summary, member string) string {
 	i := slices.IndexFunc(s.Findings.Outages, func(d results.Downtime) bool {
 		asked := member == "" && d.Strike != nil && s.Strikes[*d.Strike].Stops() == nil
@@ -158,7 +159,8 @@ func missedThrough(s results.Summary, member string) string {
 	if member == "" {
 		return "; " + subject(s, all[0]) + howLong(all)
 	}
-	return "; most that missed it went through " + member + ", where " + subject(s, results.Downtime{Kind: all[0].Kind}) + howLong(all)
+	return "; most that missed it went through " + member + ", where " +
+		subject(s, results.Downtime{Kind: all[0].Kind}) + howLong(all)
 }
 
 // slowReturn is from how many milliseconds on it is worth a word that a member stayed down after its fault; a third
@@ -193,7 +195,8 @@ func lateReturn(s results.Summary, load []results.Downtime) string {
 	if last.Lasted {
 		when = ", until the load ended, "
 	}
-	return lower(whose(s, last)) + " for " + amount.Length(last.Length) + when + amount.Length(last.After) + " after its fault had ended" + unasked(last)
+	return lower(whose(s, last)) + " for " + amount.Length(last.Length) + when +
+		amount.Length(last.After) + " after its fault had ended" + unasked(last)
 }
 
 // unasked returns a clause if the member may have served sooner than it was seen to.
