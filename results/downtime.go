@@ -59,6 +59,10 @@ type Downtime struct {
 	// Spared are the members that had no outage, possible or not, in one of all clients' reads, where members
 	// answer those alone.
 	Spared []string `json:"spared,omitempty"`
+	// Probed is set for the longest outage of all operations, if members answered the prober in it.
+	Probed *Answering `json:"probed,omitempty"`
+	// Unwritten is set for the same, in a load of keep-alives: from, to. No write was acknowledged from half a second sooner on.
+	Unwritten *[2]float64 `json:"no_writes_s,omitempty"`
 	// Chance is the one member that was down, for twice as long or more, under a fault that treated clients alike, if this
 	// client or region was served at first or in part: it happened to send much to that member.
 	Chance string `json:"by_chance_through,omitempty"`
@@ -72,6 +76,12 @@ type Downtime struct {
 	// lasted together.
 	Unlisted    int     `json:"unlisted,omitempty"`
 	UnlistedFor float64 `json:"unlisted_ms,omitempty"`
+}
+
+// Answering names the members that answered the prober's reads in an outage of the load, the first of them at From.
+type Answering struct {
+	Members []string `json:"members"`
+	From    float64  `json:"from_s"`
 }
 
 // A Scope is whose operations an outage is of.

@@ -83,14 +83,14 @@ func absent(s results.Summary, m *results.Part, i int, d *results.Downtime) (fai
 	}
 	d.KeptFor, d.Unasked, d.Unable = a.Kept, unasked(a, m.Unable), a.Unable
 	d.Unseen = stats.Round(1e3*(a.Widest[1]-a.Widest[0])-d.Length, 3)
-	if s.Outages.LocalReads && m.Reads != nil && a.NoReads < max(results.AsGood*d.Length, d.Length-1000) {
+	if s.Outages.LocalReads && m.Reads != nil && a.NoReads < min(d.Length-500, max(results.AsGood*d.Length, d.Length-1000)) {
 		d.Kind = "writes"
 	}
 	return a.Failed
 }
 
-// oneKind returns the outages of the member's reads alone, or its writes, that lie mostly outside its other outages and
-// those of all clients, if that makes a second. Where members answer reads alone, absent tells the two apart.
+// oneKind returns the outages of the member's reads alone, or its writes, that lie mostly or for a second outside its
+// other outages and those of all clients, if that makes a second in all. Where members answer reads alone, absent tells the two apart.
 func oneKind(s results.Summary, m *results.Part) (all []results.Downtime) {
 	for i, g := range []*results.Gap{m.Reads, m.Writes} {
 		if g == nil || g.Usual == nil || s.Outages.LocalReads {
@@ -109,7 +109,7 @@ func oneKind(s results.Summary, m *results.Part) (all []results.Downtime) {
 				From: at[0], Length: 1e3 * (at[1] - at[0]), Lasted: at[1] >= s.LoadEnd,
 				Unable: results.Overlap(at, m.Unable...),
 			}
-			if own := d.Length - results.Overlap(at, known...); 2*own >= d.Length {
+			if own := d.Length - results.Overlap(at, known...); 2*own >= d.Length || own >= 1000 {
 				explain(s, &d, d.From+*g.Usual/1e3, *g.Usual)
 				some, outside = append(some, d), outside+own
 			}

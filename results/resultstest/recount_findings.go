@@ -287,3 +287,33 @@ func (c *recount) lateMember() {
 		}
 	}
 }
+
+// evidence wants each member that is said to have answered the prober to have done so in time, and a write to be due at the
+// beginning of a time without acknowledged writes.
+func (c *recount) evidence(d results.Downtime) {
+	if p := d.Probed; p != nil {
+		first := math.Inf(1)
+		for _, m := range p.Members {
+			answered := false
+			for _, o := range c.h.Ops {
+				if o.Stage == history.Probing && o.Via == m && d.From <= c.seconds(o.Call) && c.seconds(o.Call) < d.To() {
+					if at := c.seconds(o.Return); o.Outcome == history.OK && p.From-1e-5 <= at && at < d.To()-0.499 {
+						answered, first = true, min(first, at)
+					}
+				}
+			}
+			c.same(fmt.Sprintf("%s answers the prober in the outage from %v s on", m, d.From), true, answered)
+		}
+		c.about("the prober's first answer", 1e3*p.From, 1e3*first)
+	}
+	if at := d.Unwritten; at != nil {
+		due, acknowledged := false, false
+		for _, o := range c.load {
+			if end := c.seconds(o.Return); servedAs(o) == history.Write {
+				due = due || math.Abs(c.seconds(o.Due)-at[0]) < 1e-5
+				acknowledged = acknowledged || replied(o) && at[0] < end && end < at[1]-1e-5
+			}
+		}
+		c.same(fmt.Sprintf("writes are due and not acknowledged from %v s on", at[0]), true, due && !acknowledged)
+	}
+}

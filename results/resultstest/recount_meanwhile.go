@@ -75,6 +75,7 @@ func (c *recount) circumstances(f results.Findings) {
 			}
 			c.is(fmt.Sprintf("the share that was answered from %v s on", d.From), d.Answered, answered)
 		}
+		c.evidence(d)
 		if d.Chance != "" {
 			n := map[bool]int{}
 			for _, o := range c.load {

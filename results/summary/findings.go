@@ -25,6 +25,16 @@ func find(s *results.Summary, r reading) results.Findings {
 	}
 	f.Outages = nonNil(f.Outages)
 	r.Misdirected(*s, f.Outages)
+	whole := func(d results.Downtime) bool { return d.Scope == results.OfAll && d.Kind == "" && !d.Possibly }
+	if i := slices.IndexFunc(f.Outages, whole); i >= 0 {
+		d := &f.Outages[i]
+		if d.Probed = r.Probed(*d); d.Probed != nil && slices.Contains(d.Probed.Members, d.Through) {
+			d.Through = ""
+		}
+		if s.Outages.KeepAlives {
+			d.Unwritten = r.Unwritten(*d)
+		}
+	}
 	for i := range f.Outages {
 		f.Outages[i].Length, f.Outages[i].Late = stats.Round(f.Outages[i].Length, 3), stats.Round(f.Outages[i].Late, 3)
 	}

@@ -41,7 +41,7 @@ func circumstances(s results.Summary, d results.Downtime) (say []string) {
 	if len(then) > 0 {
 		say = append(say, "During it, "+clauses(then))
 	}
-	if d.After >= slowReturn*2/3 && crowded(d) {
+	if d.After >= slowReturn*2/3 && crowded(d) && d.Probed == nil {
 		say = append(say, "It went on for "+map[bool]string{true: "at least "}[d.Lasted]+amount.Length(d.After)+" after the last of these faults had ended")
 	}
 	return say

@@ -149,7 +149,7 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 	s.Unavailability.Down, s.Findings.Members[2].PossiblyLasted = 9000, true
 	if got, want := summary.Sentences(s), killed+lossy+" For another 1.50 s (the longest part from 22.0 s on) there was no leader "+
 		"or no majority, which makes 10.5 s together. In all, n2 was down"+each+"n2 was still down, n1 still answered no reads, and n3 was possibly still down when the load ended "+
-		"(the service is down if fewer than half of the operations are answered, so a member may be down for less)."; got != want {
+		"(a member that answers some operations, or is not asked, may count as down for less than the service)."; got != want {
 		t.Errorf("\n got %s\nwant %s", got, want)
 	}
 	s.Outages.LocalReads, s.Findings.Members[0].Lasted, s.Findings.Members[1].Lacked, s.Findings.Unfelt = true, false, "", nil

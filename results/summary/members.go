@@ -15,14 +15,23 @@ func members(s results.Summary, load []results.Downtime) []string {
 	if several(s) {
 		return []string{allMembers(s), oneKind(s), lateReturn(s, load)}
 	}
-	return []string{throughMember(s, load), lateReturn(s, load)}
+	return []string{throughMember(s, load), oneKind(s), lateReturn(s, load)}
 }
 
-// oneKind names the longest outage of a member's reads alone, or its writes, which the totals lack.
+// wholly reports whether the outage is that of a member as a whole, and not of its reads or writes beside that.
+func wholly(s results.Summary, d results.Downtime) bool {
+	return d.Scope == results.OfMember && (d.Kind == "" || s.Outages.LocalReads)
+}
+
+// oneKind names the longest outage of a member's reads, or its writes, that goes beyond those of the member as a whole.
 func oneKind(s results.Summary) string {
 	for _, d := range s.Findings.Outages {
-		if d.Scope == results.OfMember && d.Kind != "" && !s.Outages.LocalReads && d.Length >= slightFor {
-			return "through " + d.Of + " " + kindOf(s, d.Kind) + " alone were down" + howLongFrom(alike(s.Findings.Outages, d))
+		if d.Scope == results.OfMember && !wholly(s, d) && (d.Length >= slightFor || !several(s)) {
+			say := subject(s, d) + " for " + amount.Length(d.Length) + from(d) + untilEnd([]results.Downtime{d})
+			if all := alike(s.Findings.Outages, d); len(all) > 1 {
+				say += ", and for at least " + amount.Length(length(all)) + " in all"
+			}
+			return say
 		}
 	}
 	return ""
@@ -93,7 +102,7 @@ func allMembers(s results.Summary) string {
 		say += "; " + clauses(lacked) + " when the load ended"
 	}
 	if least := all[len(all)-1]; least.Length < s.Unavailability.Down-100 && !unprobed(s) {
-		say += " (the service is down if fewer than half of the operations are answered, so a member may be down for less)"
+		say += " (a member that answers some operations, or is not asked, may count as down for less than the service)"
 	}
 	return say
 }
@@ -125,7 +134,7 @@ func between(m results.MemberDown) string {
 func throughMember(s results.Summary, load []results.Downtime) string {
 	for _, d := range s.Findings.Outages {
 		longer := len(load) == 0 || d.Length >= load[0].Length/results.AsGood+goneFor
-		if d.Scope == results.OfMember && !d.Kept && !d.Possibly && longer {
+		if wholly(s, d) && !d.Kept && !d.Possibly && longer {
 			why := cause(s, d)
 			onlyFault := d.Strike != nil && d.Defragmenting == ""
 			if onlyFault || len(load) > 0 && why == cause(s, load[0]) {
@@ -150,7 +159,7 @@ func throughMember(s results.Summary, load []results.Downtime) string {
 func missedThrough(s results.Summary, member string) string {
 	i := slices.IndexFunc(s.Findings.Outages, func(d results.Downtime) bool {
 		asked := member == "" && d.Strike != nil && s.Strikes[*d.Strike].Stops() == nil
-		return d.Scope == results.OfMember && (d.Of == member || asked) && !d.Possibly
+		return wholly(s, d) && (d.Of == member || asked) && !d.Possibly
 	})
 	if i < 0 || several(s) || !s.Findings.Outages[i].Kept { // else another clause names it
 		return ""
@@ -174,7 +183,7 @@ func lastBack(s results.Summary, load []results.Downtime) (last results.Downtime
 		alone := !slices.ContainsFunc(load, func(w results.Downtime) bool {
 			return w.Scope == results.OfAll && w.From < d.To() && d.To() < w.To()+map[bool]float64{false: goneFor / 1e3, true: slowReturn / 1e3}[crowded(d)]
 		})
-		if alone && d.Scope == results.OfMember && !d.Possibly && d.After > last.After {
+		if alone && wholly(s, d) && !d.Possibly && d.After > last.After {
 			last = d
 		}
 	}

@@ -25,6 +25,7 @@ func outages(s results.Summary) string {
 		head[0], more = noOutage(s), []string{unfelt(s, nil)}
 	} else {
 		head = longest(s, alike(load, load[0]))
+		head = append(head, evidence(s)...)
 		more = slices.Concat([]string{unfelt(s, alike(load, load[0])), possibly(s, load)}, otherParts(s, load), []string{others(s, load)})
 	}
 	more = append(more, withWaits(s), short(s))
@@ -42,6 +43,26 @@ func outages(s results.Summary) string {
 			say += ". " + upper(clause)
 		default:
 			say += "; " + clause
+		}
+	}
+	return say
+}
+
+// evidence returns sentences on what shows that the store was down for less than the load's longest outage, or for longer.
+// They have no full stops yet.
+func evidence(s results.Summary) (say []string) {
+	for _, d := range s.Findings.Outages {
+		if p := d.Probed; p != nil {
+			served := fmt.Sprintf("The store served reads sooner than the load shows: in the outage from %.1f to %.1f s, "+
+				"%s answered the prober from %.1f s on", d.From, d.To(), list(p.Members, ""), p.From)
+			if s.Load.InFlight > 0 {
+				served += ", while the callers waited for requests that hung"
+			}
+			say = append(say, served)
+		}
+		if at := d.Unwritten; at != nil {
+			say = append(say, fmt.Sprintf("No write was acknowledged for %s from %.1f s on; keep-alives, which need no log, "+
+				"were answered at first", amount.Length(1e3*(at[1]-at[0])), at[0]))
 		}
 	}
 	return say

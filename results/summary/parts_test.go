@@ -42,8 +42,15 @@ func TestSentencesOnParts(t *testing.T) {
 			s.Unavailability.LongestGap = 9000
 			s.Findings.LockWait, s.Findings.WithWaits = 4900, []outage{all("", 10, 9000), all("", 25, 2000)}
 		},
-		" Through n2 reads alone were down for 5.07 s from 20.0 s on.": func(s *results.Summary) {
+		" Through n2 reads were down for 5.07 s from 20.0 s on.": func(s *results.Summary) {
 			s.Findings.Outages = append(s.Findings.Outages, of(results.OfMember, "n2", "reads", 20, 5070))
+		},
+		" The store served reads sooner than the load shows: in the outage from 10.0 to 19.0 s, n2 and n3 answered the " +
+			"prober from 11.5 s on, while the callers waited for requests that hung.": func(s *results.Summary) {
+			s.Load.InFlight, s.Findings.Outages[0].Probed = 1, &results.Answering{Members: []string{"n2", "n3"}, From: 11.5}
+		},
+		" No write was acknowledged for 10.1 s from 8.9 s on; keep-alives, which need no log, were answered at first.": func(s *results.Summary) {
+			s.Findings.Outages[0].Unwritten = &[2]float64{8.9, 19}
 		},
 		" The load ended at 30.0 s, 4.20 s after the last fault; n3 had answered reads again by 31.5 s, " +
 			"n1 answered none of the remaining operations, and the cluster had settled by 36.0 s.": func(s *results.Summary) {

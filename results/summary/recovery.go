@@ -65,7 +65,7 @@ func RecoveryWords(s results.Summary, i int) string {
 		}
 		return say + " from when it was " + end
 	}
-	if late := longAfter(*s.Strikes[i].Acted, back.Gap[0], *u.Usual); late > 0 && back.Kind != results.NotRecovered {
+	if late := longAfter(*s.Strikes[i].Struck, back.Gap[0], *u.Usual); late > 0 && back.Kind != results.NotRecovered {
 		say += ", in an outage that began " + amount.Length(late) + " after the fault"
 	}
 	if back.Prolonged && back.Gap[0] < *s.Strikes[i].Acted {

@@ -1,0 +1,69 @@
+package numbers
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// Probed returns which members answered the prober in the outage until its end, from half a second before that or sooner;
+// nil where none did. The prober only reads, so that says nothing of writes.
+func (r *Reading) Probed(d results.Downtime) *results.Answering {
+	if r.Info.LocalReads || r.Info.Fronted { // the prober's reads show no service of the load's kind
+		return nil
+	}
+	var probes []history.Op
+	failed := map[string]float64{} // by member: the last call that was not answered
+	for _, o := range r.H.In(history.Probing) {
+		if at := r.Since(o.Call); d.From <= at && at < d.To() && o.Outcome == history.OK {
+			probes = append(probes, *o)
+		} else if d.From <= at && at < d.To() {
+			failed[o.Via] = max(failed[o.Via], at)
+		}
+	}
+	first := map[string]float64{}
+	for _, o := range probes {
+		if at := r.Since(o.Return); r.Since(o.Call) > failed[o.Via] && at <= d.To()-0.5 {
+			first[o.Via] = min(cmp.Or(first[o.Via], at), at)
+		}
+	}
+	if len(first) == 0 {
+		return nil
+	}
+	return &results.Answering{
+		Members: slices.SortedFunc(maps.Keys(first), link.CompareHosts), From: slices.Min(slices.Collect(maps.Values(first))),
+	}
+}
+
+// Unwritten returns the time around the outage in which writes were due and none was acknowledged, if that began half a second
+// sooner or more; else nil. A leader answers keep-alives until it notices that it has no majority, or no disk.
+func (r *Reading) Unwritten(d results.Downtime) *[2]float64 {
+	middle := d.From + d.Length/2e3
+	last, at := 0.0, [2]float64{forever, r.Since(r.LoadEnd)}
+	var due []float64
+	for i, o := range r.H.Rows() {
+		if o.Stage != history.Load || r.kindOf(i, o) != "writes" {
+			continue
+		}
+		switch due = append(due, r.Since(o.Due)); {
+		case o.Outcome != history.OK && !o.NoLease():
+		case r.Since(o.Return) < middle:
+			last = max(last, r.Since(o.Return))
+		default:
+			at[1] = min(at[1], r.Since(o.Return))
+		}
+	}
+	for _, then := range due {
+		if then > last {
+			at[0] = min(at[0], then)
+		}
+	}
+	if at[0] > d.From-0.5 {
+		return nil
+	}
+	return &at
+}
