@@ -82,6 +82,7 @@ type Downtime struct {
 type Answering struct {
 	Members []string `json:"members"`
 	From    float64  `json:"from_s"`
+	Always  bool     `json:"always,omitempty"` // none of them failed a read of the prober in it
 }
 
 // A Scope is whose operations an outage is of.

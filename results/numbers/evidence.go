@@ -34,8 +34,10 @@ func (r *Reading) Probed(d results.Downtime) *results.Answering {
 	if len(first) == 0 {
 		return nil
 	}
+	members := slices.SortedFunc(maps.Keys(first), link.CompareHosts)
 	return &results.Answering{
-		Members: slices.SortedFunc(maps.Keys(first), link.CompareHosts), From: slices.Min(slices.Collect(maps.Values(first))),
+		Members: members, From: slices.Min(slices.Collect(maps.Values(first))),
+		Always: !slices.ContainsFunc(members, func(m string) bool { return failed[m] > 0 }),
 	}
 }
 

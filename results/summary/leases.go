@@ -61,15 +61,17 @@ func unfenced(u *check.Unfenced) []string {
 }
 
 // lockWait returns a sentence on waits for locks, which gaps exclude.
-func lockWait(f results.Findings) []string {
+func lockWait(s results.Summary) []string {
+	f := s.Findings
 	if f.LockWait == 0 {
 		return nil
 	}
 	say := "Clients waited up to " + amount.Length(f.LockWait) + " for a lock"
-	if f.Away() == nil && f.WithWaits != nil {
-		return []string{say + "."}
-	} else if f.Away() == nil {
-		return []string{say + ", which is no outage."}
+	switch {
+	case f.Away() == nil && f.WithWaits == nil:
+		say += ", which is no outage"
+	case f.Away() != nil && unprobed(s): // else evidence says what the prober got
+		say += ". Requests that need no lock were not measured, and may have been served"
 	}
-	return []string{say + ". Requests that need no lock were not measured, and may have been served."}
+	return []string{say + "."}
 }

@@ -50,7 +50,12 @@ const mostMembers = 5
 
 // allMembers says how long each member was down. Under several faults, no one outage would do.
 func allMembers(s results.Summary) string {
-	all := s.Findings.Members
+	all := slices.DeleteFunc(slices.Clone(s.Findings.Members), func(m results.MemberDown) bool {
+		// It was only possibly down, for reads that it took over from a member on which they had hung.
+		return m.Length == 0 && m.Lacked == "" && slices.ContainsFunc(s.Findings.Outages, func(d results.Downtime) bool {
+			return d.Probed != nil && d.Probed.Always && slices.Contains(d.Probed.Members, m.Member)
+		})
+	})
 	verb := " was down"
 	apart := s.Outages.LocalReads && slices.ContainsFunc(all, func(m results.MemberDown) bool {
 		return m.Reads < max(results.AsGood*m.Length, m.Length-goneFor) || m.Possibly >= goneFor // which is of writes
@@ -158,7 +163,8 @@ func throughMember(s results.Summary, load []results.Downtime) string {
 // member is the one through which most operations missed the SLO, if there is one.
 func missedThrough(s results.Summary, member string) string {
 	i := slices.IndexFunc(s.Findings.Outages, func(d results.Downtime) bool {
-		asked := member == "" && d.Strike != nil && s.Strikes[*d.Strike].Stops() == nil
+		asked := member == "" && d.Strike != nil &&
+			(s.Strikes[*d.Strike].Stops() == nil || s.Findings.Degraded.FailedDuring > 0)
 		return wholly(s, d) && (d.Of == member || asked) && !d.Possibly
 	})
 	if i < 0 || several(s) || !s.Findings.Outages[i].Kept { // else another clause names it

@@ -52,18 +52,36 @@ func outages(s results.Summary) string {
 // They have no full stops yet.
 func evidence(s results.Summary) (say []string) {
 	for _, d := range s.Findings.Outages {
-		if p := d.Probed; p != nil {
-			served := fmt.Sprintf("The store served reads sooner than the load shows: in the outage from %.1f to %.1f s, "+
-				"%s answered the prober from %.1f s on", d.From, d.To(), list(p.Members, ""), p.From)
-			if s.Load.InFlight > 0 {
-				served += ", while the callers waited for requests that hung"
-			}
-			say = append(say, served)
+		if d.Probed != nil {
+			say = append(say, probed(s, d))
 		}
 		if at := d.Unwritten; at != nil {
 			say = append(say, fmt.Sprintf("No write was acknowledged for %s from %.1f s on; keep-alives, which need no log, "+
 				"were answered at first", amount.Length(1e3*(at[1]-at[0])), at[0]))
 		}
+	}
+	return say
+}
+
+// probed says which members answered the prober in the outage, and where callers may have hung meanwhile.
+func probed(s results.Summary, d results.Downtime) string {
+	p, how, when := d.Probed, "sooner than the load shows", "from %.1f s on"
+	if p.Always {
+		how, when = "while the load was stuck", "whenever it asked, first at %.1f s"
+	}
+	say := fmt.Sprintf("The store served reads %s: in the outage from %.1f to %.1f s, %s answered the prober "+when,
+		how, d.From, d.To(), list(p.Members, ""), p.From)
+	if s.Load.InFlight == 0 {
+		return say
+	}
+	var down []string
+	for _, m := range s.Outages.Members {
+		if !slices.Contains(p.Members, m.Name) && 2*results.Overlap(d.Span(), m.Outages...) > d.Length {
+			down = append(down, m.Name)
+		}
+	}
+	if say += "; the callers waited for requests that hung"; down != nil {
+		say += ", and " + list(down, "") + be(len(down)) + "down"
 	}
 	return say
 }

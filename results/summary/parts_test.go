@@ -46,8 +46,16 @@ func TestSentencesOnParts(t *testing.T) {
 			s.Findings.Outages = append(s.Findings.Outages, of(results.OfMember, "n2", "reads", 20, 5070))
 		},
 		" The store served reads sooner than the load shows: in the outage from 10.0 to 19.0 s, n2 and n3 answered the " +
-			"prober from 11.5 s on, while the callers waited for requests that hung.": func(s *results.Summary) {
+			"prober from 11.5 s on; the callers waited for requests that hung.": func(s *results.Summary) {
 			s.Load.InFlight, s.Findings.Outages[0].Probed = 1, &results.Answering{Members: []string{"n2", "n3"}, From: 11.5}
+		},
+		" from 10.0 s on. The store served reads while the load was stuck: in the outage from 10.0 to 19.0 s, n2 answered the " +
+			"prober whenever it asked, first at 11.0 s; the callers waited for requests that hung, and n1 was down. " +
+			"In all, n1 was down for 9.00 s.": func(s *results.Summary) {
+			d := &s.Findings.Outages[0]
+			s.Load.InFlight, d.Heal, d.Probed = 10, true, &results.Answering{Members: []string{"n2"}, From: 11, Always: true}
+			s.Outages.Members = []results.Part{{Name: "n1", Gap: results.Gap{Outages: [][2]float64{{10, 19}}}}}
+			s.Findings.Members = []results.MemberDown{{Member: "n1", Length: 9000}, {Member: "n2", Possibly: 1250}}
 		},
 		" No write was acknowledged for 10.1 s from 8.9 s on; keep-alives, which need no log, were answered at first.": func(s *results.Summary) {
 			s.Findings.Outages[0].Unwritten = &[2]float64{8.9, 19}

@@ -33,7 +33,7 @@ func Sentences(s results.Summary) string {
 	} else if p := peak(s); p != "" && len(f.Violated) == 0 {
 		say = slices.Insert(say, 0, p)
 	}
-	say = slices.Concat(say, exited(s), denied(f.Leases), outlived(f), unfenced(f.Unfenced), lockWait(f), defragmented(s),
+	say = slices.Concat(say, exited(s), denied(f.Leases), outlived(f), unfenced(f.Unfenced), lockWait(s), defragmented(s),
 		withinSLO(s), afterLoad(s), felt(s), stopped(s), undecided(f), allowed(f), kept(s))
 	if f.Changes != nil {
 		say = append(say, changed(*f.Changes))
