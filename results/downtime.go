@@ -63,6 +63,9 @@ type Downtime struct {
 	Probed *Answering `json:"probed,omitempty"`
 	// Unwritten is set for the same, in a load of keep-alives: from, to. No write was acknowledged from half a second sooner on.
 	Unwritten *[2]float64 `json:"no_writes_s,omitempty"`
+	// Backlog: the outage, of all operations under locks, is under no fault, and most of its operations had been due
+	// in the outage before it.
+	Backlog bool `json:"backlog,omitempty"`
 	// Chance is the one member that was down, for twice as long or more, under a fault that treated clients alike, if this
 	// client or region was served at first or in part: it happened to send much to that member.
 	Chance string `json:"by_chance_through,omitempty"`

@@ -69,3 +69,15 @@ func (r *Reading) Unwritten(d results.Downtime) *[2]float64 {
 	}
 	return &at
 }
+
+// Backlog reports whether most operations that had their turn in the outage were due before the earlier one had ended. The
+// record has how long they waited for locks, not when, so what they lost in that one may count again.
+func (r *Reading) Backlog(d results.Downtime, earlier float64) bool {
+	old := 0 // less the others
+	for _, o := range r.H.In(history.Load) {
+		if turn := r.Since(o.Due + o.Waited); d.From <= turn && turn < d.To() {
+			old += map[bool]int{true: 1, false: -1}[r.Since(o.Due) < earlier]
+		}
+	}
+	return old > 0
+}

@@ -117,18 +117,17 @@ func alreadyDown(s results.Summary, d results.Downtime) (members []string) {
 		i := slices.IndexFunc(m.Outages, then) // outages come first among the absences
 		reads := d.Kind != "reads" || m.Reads != nil && slices.ContainsFunc(m.Reads.Outages, then) ||
 			slices.ContainsFunc(m.Unable, then)
-		often := float64(m.Ops.Offered) >= oftenAsked*s.LoadEnd
 		if reads && i >= 0 && i < len(m.Absences) && m.Absences[i].Failed < since &&
-			(often && !unaskedAt(m.Absences[i], d.From) || slices.ContainsFunc(m.Unable, then)) {
+			(often(s, m) && !unaskedAt(m.Absences[i], d.From) || slices.ContainsFunc(m.Unable, then)) {
 			members = append(members, m.Name)
 		}
 	}
 	return members
 }
 
-// oftenAsked is from how many operations a second on a member's silence shows that it is down at any one instant. One
-// that is asked less often may have been able to serve for seconds since it failed.
-const oftenAsked = 10
+// often reports whether the member was asked ten times a second, so that its silence shows that it is down at any one
+// instant. One that is asked less often may have been able to serve for seconds since it failed.
+func often(s results.Summary, m results.Part) bool { return float64(m.Ops.Offered) >= 10*s.LoadEnd }
 
 // unaskedAt reports whether the instant lies in the time in which nobody asked the member.
 func unaskedAt(a results.Absence, at float64) bool {

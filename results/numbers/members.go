@@ -93,7 +93,7 @@ func absent(s results.Summary, m *results.Part, i int, d *results.Downtime) (fai
 // other outages and those of all clients, if that makes a second in all. Where members answer reads alone, absent tells the two apart.
 func oneKind(s results.Summary, m *results.Part) (all []results.Downtime) {
 	for i, g := range []*results.Gap{m.Reads, m.Writes} {
-		if g == nil || g.Usual == nil || s.Outages.LocalReads {
+		if g == nil || g.Usual == nil || s.Outages.LocalReads || !often(s, *m) {
 			continue
 		}
 		wider := []*results.Gap{s.Outages.Reads, s.Outages.Writes}[i]

@@ -291,6 +291,14 @@ func (c *recount) lateMember() {
 // evidence wants each member that is said to have answered the prober to have done so in time, and a write to be due at the
 // beginning of a time without acknowledged writes.
 func (c *recount) evidence(d results.Downtime) {
+	if d.Backlog {
+		before := slices.DeleteFunc(c.certain(c.served), func(a away) bool { return c.seconds(a.to) > d.From })
+		in := slices.DeleteFunc(slices.Clone(c.load), func(o *history.Op) bool {
+			return c.seconds(turn(o)) < d.From-1e-6 || c.seconds(turn(o)) >= d.To()
+		})
+		fresh := slices.DeleteFunc(slices.Clone(in), func(o *history.Op) bool { return len(before) > 0 && o.Due < before[len(before)-1].to })
+		c.same(fmt.Sprintf("the outage from %v s on is a backlog", d.From), true, 2*len(fresh) < len(in))
+	}
 	if p := d.Probed; p != nil {
 		first := math.Inf(1)
 		for _, m := range p.Members {

@@ -31,7 +31,10 @@ func find(s *results.Summary, r reading) results.Findings {
 		if d.Probed = r.Probed(*d); d.Probed != nil && slices.Contains(d.Probed.Members, d.Through) {
 			d.Through = ""
 		}
-		if s.Outages.KeepAlives {
+		named := func(w results.Downtime) bool {
+			return w.Scope == results.OfAll && w.Kind == "writes" && results.Overlap(w.Span(), d.Span()) > 0
+		}
+		if s.Outages.KeepAlives && !slices.ContainsFunc(f.Outages, named) {
 			d.Unwritten = r.Unwritten(*d)
 		}
 	}
@@ -70,6 +73,7 @@ func find(s *results.Summary, r reading) results.Findings {
 	f.Short = shortGaps(s, f)
 	if s.Outages.LockWait >= goneFor {
 		f.LockWait = s.Outages.LockWait
+		backlogs(s, r, f.Outages)
 		all, without := r.WithLockWaits(*s), s.Unavailability.Total()
 		if len(all) > 0 && (all[0].Length >= without.Length+goneFor || length(all) >= without.Down+2*goneFor) {
 			f.WithWaits = all

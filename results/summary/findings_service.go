@@ -98,3 +98,17 @@ func loadEnd(s *results.Summary, r reading, f results.Findings) *results.LoadEnd
 	}
 	return end
 }
+
+// backlogs sets Backlog of the outages of a load of locks.
+func backlogs(s *results.Summary, r reading, all []results.Downtime) {
+	for i, d := range all {
+		earlier := 0.0
+		for _, o := range s.Unavailability.Outages {
+			if o.At[1] <= d.From {
+				earlier = o.At[1]
+			}
+		}
+		faultless := !slices.ContainsFunc(Acted(*s), func(k int) bool { return under(s.Strikes[k], [][2]float64{d.Span()}) })
+		all[i].Backlog = d.Scope == results.OfAll && d.Kind == "" && earlier > 0 && faultless && r.Backlog(d, earlier)
+	}
+}

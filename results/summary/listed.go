@@ -67,6 +67,8 @@ func Faults(s results.Summary, d results.Downtime) string {
 	switch {
 	case d.Strike == nil || d.Typed != nil || d.Defragmenting != "" || len(s.Strikes) == 1:
 		return ""
+	case d.Backlog:
+		return "the queue for locks that the outage before it left"
 	case !crowded(d) && d.Heal && *s.Strikes[*d.Strike].Healed < d.From+results.JustThen/2:
 		return fmt.Sprintf("after the end of fault %d", *d.Strike+1)
 	case d.Heal:

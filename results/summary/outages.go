@@ -55,6 +55,10 @@ func evidence(s results.Summary) (say []string) {
 		if d.Probed != nil {
 			say = append(say, probed(s, d))
 		}
+		if d.Backlog {
+			say = append(say, "The outage of "+amount.Length(d.Length)+from(d)+" need be no relapse of the store: "+
+				"most of its operations were due in the one before, and had queued for locks since")
+		}
 		if at := d.Unwritten; at != nil {
 			say = append(say, fmt.Sprintf("No write was acknowledged for %s from %.1f s on; keep-alives, which need no log, "+
 				"were answered at first", amount.Length(1e3*(at[1]-at[0])), at[0]))

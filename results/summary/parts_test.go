@@ -57,6 +57,11 @@ func TestSentencesOnParts(t *testing.T) {
 			s.Outages.Members = []results.Part{{Name: "n1", Gap: results.Gap{Outages: [][2]float64{{10, 19}}}}}
 			s.Findings.Members = []results.MemberDown{{Member: "n1", Length: 9000}, {Member: "n2", Possibly: 1250}}
 		},
+		" The outage of 1.31 s from 21.0 s on need be no relapse of the store: most of its operations were due in the one " +
+			"before, and had queued for locks since.": func(s *results.Summary) {
+			s.Findings.Outages = append(s.Findings.Outages, all("", 21, 1310))
+			s.Findings.Outages[1].Backlog = true
+		},
 		" No write was acknowledged for 10.1 s from 8.9 s on; keep-alives, which need no log, were answered at first.": func(s *results.Summary) {
 			s.Findings.Outages[0].Unwritten = &[2]float64{8.9, 19}
 		},

@@ -21,7 +21,7 @@ func Of(h *history.History, info Info, checks []check.Result) results.Summary {
 	closedLoop(&s, info)
 	s.Checks = append([]check.Result{}, checks...) // [] in JSON, not null
 	s.Notes = append([]string{}, info.Notes...)
-	s.Notes = append(s.Notes, r.silences(known(&s))...)
+	s.Notes = append(s.Notes, r.silences(known(&s), s.Outages.LockWait > 0)...)
 	s.Notes = append(s.Notes, busy(&s)...)
 	s.Interrupted = r.interrupted()
 	if l := lostWrites(&s); l != nil {

@@ -26,9 +26,12 @@ func (r reading) interrupted() bool {
 
 // silences returns notes on members that did not answer while no fault was active. It may be the
 // system, or the machine: the reader must know. The faults are all that acted, or all known ones.
-func (r reading) silences(known string) (notes []string) {
+func (r reading) silences(known string, locks bool) (notes []string) {
 	all := r.Silences()
 	for _, node := range slices.SortedFunc(maps.Keys(all), link.CompareHosts) {
+		if locks { // an operation takes several requests, and the few that end on a member show nothing of it
+			all[node] = slices.DeleteFunc(all[node], func(s numbers.Silence) bool { return s.Few > 0 })
+		}
 		if len(all[node]) == 0 {
 			continue
 		}

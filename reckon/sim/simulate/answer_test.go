@@ -205,6 +205,7 @@ func TestClaimsThatTheRecordDoesNotBear(t *testing.T) {
 		{"gossip wan set", 10727, "c1 sent nearly all writes to n2 while another member was up", "4.49 s for data centre 2"},
 		{"etcd simple sessions", 10710, "In the outage from 6.1 s on, clients sent nearly all writes to n3", "Never"},
 		{"etcd simple lease", 10005, "No write was acknowledged for 6.47 s from 6.1 s on", "Never"}, // the leader's disk stalls
+		{"etcd simple lock", 11121, "The outage of 1.31 s from 21.1 s on need be no relapse", "Never"},
 		{"gossip simple uniform", 8011, "at least 1 acknowledged write lost", ": 1 acknowledged write lost"},
 	} {
 		_, _, s := simulated(t, c.words+" random", c.seed, "duration=24s")
