@@ -129,6 +129,8 @@ type LostWrites struct {
 	Then []int `json:"strikes_then,omitempty"`
 	// Unseen of them were overwritten by writes that had not seen them, as the store does not exclude.
 	Unseen int `json:"overwritten_unseen,omitempty"`
+	// Raced: the history is linearizable all the same, so those were overwritten by simultaneous writes.
+	Raced bool `json:"simultaneous,omitempty"`
 }
 
 // An Excuse is why a loss is not held against the store.

@@ -17,9 +17,9 @@ func (r *Reading) Probed(d results.Downtime) *results.Answering {
 		return nil
 	}
 	var probes []history.Op
-	failed := map[string]float64{} // by member: the last call that was not answered
+	failed := map[string]float64{} // by member: the last call that was not answered within half a second
 	for _, o := range r.H.In(history.Probing) {
-		if at := r.Since(o.Call); d.From <= at && at < d.To() && o.Outcome == history.OK {
+		if at := r.Since(o.Call); d.From <= at && at < d.To() && o.Outcome == history.OK && Millis(o.Return-o.Call) < 500 {
 			probes = append(probes, *o)
 		} else if d.From <= at && at < d.To() {
 			failed[o.Via] = max(failed[o.Via], at)
@@ -46,12 +46,12 @@ func (r *Reading) Probed(d results.Downtime) *results.Answering {
 func (r *Reading) Unwritten(d results.Downtime) *[2]float64 {
 	middle := d.From + d.Length/2e3
 	last, at := 0.0, [2]float64{forever, r.Since(r.LoadEnd)}
-	var due []float64
+	var due []int
 	for i, o := range r.H.Rows() {
 		if o.Stage != history.Load || r.kindOf(i, o) != "writes" {
 			continue
 		}
-		switch due = append(due, r.Since(o.Due)); {
+		switch due = append(due, i); {
 		case o.Outcome != history.OK && !o.NoLease():
 		case r.Since(o.Return) < middle:
 			last = max(last, r.Since(o.Return))
@@ -59,12 +59,14 @@ func (r *Reading) Unwritten(d results.Downtime) *[2]float64 {
 			at[1] = min(at[1], r.Since(o.Return))
 		}
 	}
-	for _, then := range due {
-		if then > last {
-			at[0] = min(at[0], then)
+	asked := map[string]bool{} // before the outage
+	for _, i := range due {
+		if then := r.Since(r.H.Row(i).Due); then > last && then < d.From {
+			_, via := r.H.Hosts(i)
+			at[0], asked[via] = min(at[0], then), true
 		}
 	}
-	if at[0] > d.From-0.5 {
+	if delete(asked, ""); at[0] > d.From-0.5 || len(asked) < 2 { // else one member may explain it
 		return nil
 	}
 	return &at

@@ -38,7 +38,7 @@ func onset(s results.Summary, d results.Downtime) (say string, dated bool) {
 		return "without any " + known(&s) + "fault", true
 	case d.Strike == nil:
 		return "before any " + known(&s) + "fault", true
-	case d.Amid, d.Heal && d.Probed != nil: // the store served after that heal
+	case d.Amid, d.Heal && (d.Probed != nil || crowded(d)): // the store served after that heal, or it may have healed nothing
 		return "", true
 	case d.Heal && s.Strikes[*d.Strike].Healed != nil && *s.Strikes[*d.Strike].Healed-d.From >= 0.1:
 		return "just before " + ended(s, *d.Strike), true // with an operation that was under way then

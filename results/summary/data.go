@@ -37,7 +37,7 @@ func sentence(detail string) string {
 // lost says how many acknowledged writes are gone, also where that violates nothing.
 func lost(s results.Summary) []string {
 	l, all := s.Findings.Lost, s.Stages.Writes()
-	if l == nil || l.N+l.Unseen == 0 {
+	if l == nil || l.N == 0 && (l.Unseen == 0 || l.Raced) {
 		return nil
 	}
 	of := amount.Count(l.Of) + " acknowledged writes"
@@ -146,8 +146,8 @@ func kept(s results.Summary) (say []string) {
 	l := s.Findings.Lost
 	switch writes := s.Stages.Writes(); {
 	case writes == 0 || l != nil && l.N > 0: // there is nothing to say, or it has been said
-	case l != nil && l.Unseen > 0:
-		say = append(say, "No other of the writes that could be followed was lost.")
+	case l != nil && l.Unseen > 0 && !l.Raced:
+		say = append(say, "None of the writes that could be followed was undone by an earlier one, or vanished.")
 	case l == nil:
 		say = append(say, "Whether an acknowledged write was lost is not known.")
 	case l.Partly:
@@ -155,6 +155,9 @@ func kept(s results.Summary) (say []string) {
 			amount.Count(l.Of), amount.Count(writes)))
 	default:
 		say = append(say, fmt.Sprintf("No acknowledged write lost (%[1]s of %[1]s).", amount.Count(l.Of)))
+	}
+	if l != nil && l.N == 0 && l.Raced {
+		say = append(say, amount.Count(l.Unseen)+be(l.Unseen)+"overwritten by simultaneous writes, as in any linearizable store.")
 	}
 	for _, c := range s.Checks {
 		switch {

@@ -20,6 +20,11 @@ func find(s *results.Summary, r reading) results.Findings {
 	if l := f.Lost; l != nil && l.N+l.Unseen == 0 && gone(s, f) {
 		f.Lost = nil
 	}
+	if l := f.Lost; l != nil && l.Unseen > 0 {
+		l.Raced = slices.ContainsFunc(s.Checks, func(c check.Result) bool {
+			return IsCheck(c, "linearizable") && c.Verdict == check.Valid
+		})
+	}
 	if l := f.Lost; l != nil && l.N > 0 && l.N == len(l.Keys) {
 		acknowledged(s, r, l)
 	}

@@ -152,7 +152,7 @@ func lacking(d results.Downtime) string {
 		say = append(say, "no majority for "+amount.Length(d.NoMajority))
 	}
 	if d.NoLeader >= goneFor {
-		say = append(say, "no leader for "+amount.Length(d.NoLeader))
+		say = append(say, "no leader seen for "+amount.Length(d.NoLeader))
 	}
 	return list(say, "")
 }

@@ -64,7 +64,7 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 			"fault 1 of 7, lossy. Reads were down for 9.00 s.": {
 			with(outage{Kind: "reads"}), {Scope: results.OfAll, Kind: "writes", From: 10, Length: 8900, Strike: new(2)},
 			{Scope: results.OfAll, Kind: "writes", From: 7, Length: 1000, Strike: new(0)}},
-		killed + lossy + " During it, there was no majority for 2.00 s and no leader for 8.00 s.": {
+		killed + lossy + " During it, there was no majority for 2.00 s and no leader seen for 8.00 s.": {
 			with(outage{Others: []int{0}, NoMajority: 2000, NoLeader: 8000})},
 		killed + lossy + " It went on for 4.00 s after the last of these faults had ended.": {with(outage{Others: []int{0}, After: 4000})},
 		killed + lossy + " During it, fault 7 (slow-link) began.": { // and nothing of the short one

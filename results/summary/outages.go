@@ -69,7 +69,7 @@ func evidence(s results.Summary) (say []string) {
 
 // probed says which members answered the prober in the outage, and where callers may have hung meanwhile.
 func probed(s results.Summary, d results.Downtime) string {
-	p, how, when := d.Probed, "sooner than the load shows", "from %.1f s on"
+	p, how, when := d.Probed, "sooner than the load shows", "in time, the first at %.1f s"
 	if p.Always {
 		how, when = "while the load was stuck", "whenever it asked, first at %.1f s"
 	}

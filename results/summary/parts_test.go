@@ -46,7 +46,7 @@ func TestSentencesOnParts(t *testing.T) {
 			s.Findings.Outages = append(s.Findings.Outages, of(results.OfMember, "n2", "reads", 20, 5070))
 		},
 		" The store served reads sooner than the load shows: in the outage from 10.0 to 19.0 s, n2 and n3 answered the " +
-			"prober from 11.5 s on; the callers waited for requests that hung.": func(s *results.Summary) {
+			"prober in time, the first at 11.5 s; the callers waited for requests that hung.": func(s *results.Summary) {
 			s.Load.InFlight, s.Findings.Outages[0].Probed = 1, &results.Answering{Members: []string{"n2", "n3"}, From: 11.5}
 		},
 		" from 10.0 s on. The store served reads while the load was stuck: in the outage from 10.0 to 19.0 s, n2 answered the " +

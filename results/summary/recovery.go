@@ -36,7 +36,7 @@ func RecoveryWords(s results.Summary, i int) string {
 		if !crowded(d) && !d.Heal && several(s) {
 			again = already(d) + again
 		}
-		if shared, amid = crowded(d), d.Amid; d.Strike != nil && *d.Strike != i && over(s.Strikes[i], d) {
+		if shared, amid = crowded(d), d.Amid || d.Heal && crowded(d); d.Strike != nil && *d.Strike != i && over(s.Strikes[i], d) {
 			return fmt.Sprintf("not measured; it had ended before the outage from %.2f s on", d.From)
 		}
 	}

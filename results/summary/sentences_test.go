@@ -51,8 +51,12 @@ func TestSentences(t *testing.T) {
 			s.Stages.Load.Writes, s.Findings.Lost = 500, &results.LostWrites{Of: 80, Partly: true}
 		},
 		"3 of 500 acknowledged writes were overwritten by writes that had not seen them, which this store does not exclude. " +
-			quiet + " No other of the writes that could be followed was lost.": func(s *results.Summary) {
+			quiet + " None of the writes that could be followed was undone by an earlier one, or vanished.": func(s *results.Summary) {
 			s.Stages.Load.Writes, s.Findings.Lost = 500, &results.LostWrites{Of: 500, Unseen: 3}
+		},
+		quiet + " No acknowledged write lost (500 of 500). 3 were overwritten by simultaneous writes, " +
+			"as in any linearizable store.": func(s *results.Summary) {
+			s.Stages.Load.Writes, s.Findings.Lost = 500, &results.LostWrites{Of: 500, Unseen: 3, Raced: true}
 		},
 		quiet + " Linearizable.": func(s *results.Summary) { s.Checks = []check.Result{{Name: "linearizable", Verdict: check.Valid}} },
 		quiet + " Not linearizable, which this system does not promise: c1 read 7.": func(s *results.Summary) {
