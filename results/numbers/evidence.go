@@ -83,3 +83,28 @@ func (r *Reading) Backlog(d results.Downtime, earlier float64) bool {
 	}
 	return old > 0
 }
+
+// Failing returns those of d.Already that the record shows to be down as the outage began: they
+// were asked often, could not serve, or left three operations of the last three seconds unanswered until then.
+func (r *Reading) Failing(s results.Summary, d results.Downtime) (members []string) {
+	for _, m := range s.Outages.Members {
+		unable := func(at [2]float64) bool { return at[0] < d.From && d.From < at[1] }
+		if slices.Contains(d.Already, m.Name) &&
+			(often(s, m) || slices.ContainsFunc(m.Unable, unable) || r.sent(m.Name, d.From-3, d.From) >= 3) {
+			members = append(members, m.Name)
+		}
+	}
+	return members
+}
+
+// sent counts the operations that were due in that time, went to the member, and had no answer by its end.
+func (r *Reading) sent(member string, from, to float64) (n int) {
+	for i, o := range r.H.Rows() {
+		if at := r.Since(o.Due); from <= at && at < to && (o.Outcome != history.OK || r.Since(o.Return) > to) {
+			if _, via := r.H.Hosts(i); via == member {
+				n++
+			}
+		}
+	}
+	return n
+}

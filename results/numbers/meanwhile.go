@@ -118,7 +118,7 @@ func alreadyDown(s results.Summary, d results.Downtime) (members []string) {
 		reads := d.Kind != "reads" || m.Reads != nil && slices.ContainsFunc(m.Reads.Outages, then) ||
 			slices.ContainsFunc(m.Unable, then)
 		if reads && i >= 0 && i < len(m.Absences) && m.Absences[i].Failed < since &&
-			(often(s, m) && !unaskedAt(m.Absences[i], d.From) || slices.ContainsFunc(m.Unable, then)) {
+			(!unaskedAt(m.Absences[i], d.From) || slices.ContainsFunc(m.Unable, then)) {
 			members = append(members, m.Name)
 		}
 	}

@@ -44,6 +44,7 @@ func find(s *results.Summary, r reading) results.Findings {
 		}
 	}
 	for i := range f.Outages {
+		f.Outages[i].Already = r.Failing(*s, f.Outages[i])
 		f.Outages[i].Length, f.Outages[i].Late = stats.Round(f.Outages[i].Length, 3), stats.Round(f.Outages[i].Late, 3)
 	}
 	for _, c := range s.Checks {

@@ -62,6 +62,9 @@ func TestSentencesOnParts(t *testing.T) {
 			s.Findings.Outages = append(s.Findings.Outages, all("", 21, 1310))
 			s.Findings.Outages[1].Backlog = true
 		},
+		" 82 % of the operations were within SLO (3.70 s, not counting waits for locks).": func(s *results.Summary) {
+			s.Findings.LockWait, s.Findings.Degraded = 4900, &results.DegradedService{Limit: 3700, During: new(0.82)}
+		},
 		" No write was acknowledged for 10.1 s from 8.9 s on; keep-alives, which need no log, were answered at first.": func(s *results.Summary) {
 			s.Findings.Outages[0].Unwritten = &[2]float64{8.9, 19}
 		},

@@ -23,7 +23,11 @@ func withinSLO(s results.Summary) (say []string) {
 	if s.FaultFrom != nil && s.FaultTo != nil && *s.FaultTo-*s.FaultFrom < 2 {
 		during += " (" + amount.Length(1e3*(*s.FaultTo-*s.FaultFrom)) + ")"
 	}
-	were := " of the operations were within SLO (" + amount.Length(d.Limit) + ")"
+	limit := amount.Length(d.Limit)
+	if s.Findings.LockWait > 0 {
+		limit += ", not counting waits for locks"
+	}
+	were := " of the operations were within SLO (" + limit + ")"
 	if d.Before != nil {
 		were += ", against " + amount.Share(*d.Before) + " before"
 	}

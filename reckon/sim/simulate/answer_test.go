@@ -206,8 +206,9 @@ func TestClaimsThatTheRecordDoesNotBear(t *testing.T) {
 		{"etcd simple sessions", 10710, "In the outage from 6.1 s on, clients sent nearly all writes to n3", "Never"},
 		{"etcd simple lease", 10005, "No write was acknowledged for 6.47 s from 6.1 s on", "Never"}, // the leader's disk stalls
 		{"etcd simple lock", 11121, "The outage of 1.31 s from 21.1 s on need be no relapse", "Never"},
-		{"etcd simple lock", 11306, "began at 4.2 s.", "was healed"},   // another fault keeps the link cut
-		{"etcd wan lease", 11315, "Down", "No write was acknowledged"}, // the first three go to one member that is down
+		{"etcd simple lock", 11306, "began at 4.2 s.", "was healed"},                   // another fault keeps the link cut
+		{"etcd wan lease", 11315, "Down", "No write was acknowledged"},                 // the first three go to one member that is down
+		{"etcd simple lease", 11520, "n1 and n2 had already stopped serving", "Never"}, // n2 is seldom asked, and always fails
 		{"gossip simple uniform", 8011, "at least 1 acknowledged write lost", ": 1 acknowledged write lost"},
 	} {
 		_, _, s := simulated(t, c.words+" random", c.seed, "duration=24s")
