@@ -9,9 +9,8 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// Allowed returns what the store's own account shows that violates nothing, and would surprise an application: writes
-// that took effect long after their clients had given up, and stale answers to reads that asked to be serializable.
-// Each is nil where there were none, or where the account cannot tell.
+// Allowed returns two anomalies that etcd permits: writes that took effect after their clients had timed out, and stale
+// serializable reads. Each is nil if there were none, or if the store's history cannot show them.
 func (r *Reading) Allowed() (*results.LateWrites, *results.StaleReads) {
 	var unknown, serializable []int
 	for i, o := range r.H.Rows() {
@@ -23,12 +22,16 @@ func (r *Reading) Allowed() (*results.LateWrites, *results.StaleReads) {
 			serializable = append(serializable, i)
 		}
 	}
-	anew := slices.ContainsFunc(r.H.Events, func(e history.Event) bool { return e.Kind == history.Salvaged })
-	if len(unknown)+len(serializable) == 0 || len(r.H.Changes) == 0 || anew { // which gives out revisions again
+	if len(unknown)+len(serializable) == 0 || len(r.H.Changes) == 0 || r.salvaged() {
 		return nil, nil
 	}
 	a := r.account()
 	return r.lateWrites(a, unknown), r.staleReads(a, serializable)
+}
+
+// salvaged reports whether the cluster was rebuilt during the run, and so reused revisions.
+func (r *Reading) salvaged() bool {
+	return slices.ContainsFunc(r.H.Events, func(e history.Event) bool { return e.Kind == history.Salvaged })
 }
 
 // An account has the changes of each key in the order of revisions.

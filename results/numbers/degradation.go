@@ -18,6 +18,9 @@ const goodMedians = 10
 // goodWindow is the length of the windows in which the share of good operations is looked at.
 const goodWindow = time.Second
 
+// gotAnswer reports whether the operation was acknowledged, or refused because its lease was gone.
+func gotAnswer(o *history.Row) bool { return o.Outcome == history.OK || o.NoLease() }
+
 // isGood reports whether operation i, whose row is o, was answered in time. That a lease is gone is an answer, and the
 // time that clients keep a lock from each other is not the store's.
 func (r *Reading) isGood(i int, o *history.Row, limit time.Duration) bool {
@@ -25,7 +28,7 @@ func (r *Reading) isGood(i int, o *history.Row, limit time.Duration) bool {
 	if took > limit && !o.Plain() {
 		took -= r.H.At(i).Waited
 	}
-	return (o.Outcome == history.OK || o.NoLease()) && took <= limit
+	return gotAnswer(o) && took <= limit
 }
 
 // goodLimit returns within what time an operation is good, and where that comes from: --slo, or what is usual. Nothing
@@ -116,9 +119,9 @@ func (r *Reading) degradation(limit time.Duration, basis string) *results.Degrad
 			if by[phase].Good++; phase == During && o.NoLease() {
 				d.RefusedDuring++
 			}
-		} else if lost := o.Outcome != history.OK && !o.NoLease(); lost && phase == During {
+		} else if !gotAnswer(o) && phase == During {
 			d.UnansweredDuring++
-		} else if lost && phase == After {
+		} else if !gotAnswer(o) && phase == After {
 			_, via := r.H.Hosts(i)
 			unanswered[via]++
 			d.Unanswered++

@@ -19,9 +19,11 @@ func (r *Reading) Probed(d results.Downtime) *results.Answering {
 	var probes []history.Op
 	failed := map[string]float64{} // by member: the last call that was not answered within half a second
 	for _, o := range r.H.In(history.Probing) {
-		if at := r.Since(o.Call); d.From <= at && at < d.To() && o.Outcome == history.OK && Millis(o.Return-o.Call) < 500 {
+		switch at := r.Since(o.Call); {
+		case at < d.From || at >= d.To():
+		case o.Outcome == history.OK && Millis(o.Return-o.Call) < 500:
 			probes = append(probes, *o)
-		} else if d.From <= at && at < d.To() {
+		default:
 			failed[o.Via] = max(failed[o.Via], at)
 		}
 	}
@@ -52,7 +54,7 @@ func (r *Reading) Unwritten(d results.Downtime) *[2]float64 {
 			continue
 		}
 		switch due = append(due, i); {
-		case o.Outcome != history.OK && !o.NoLease():
+		case !gotAnswer(o):
 		case r.Since(o.Return) < middle:
 			last = max(last, r.Since(o.Return))
 		default:

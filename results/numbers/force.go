@@ -187,16 +187,16 @@ func (f *force) majority(member string) bool { return f.reaches(member, f.cut) }
 
 // joined reports whether the member runs and exchanges packets with one that has a majority, and so may follow a leader.
 func (f *force) joined(member string) bool {
-	return f.held[member] == 0 && slices.ContainsFunc(f.members, func(m string) bool {
-		return f.cut[[2]string{m, member}]+f.cut[[2]string{member, m}] == 0 && f.majority(m)
-	})
+	return f.held[member] == 0 &&
+		slices.ContainsFunc(f.members, func(m string) bool { return f.linked(m, member) && f.majority(m) })
 }
+
+// linked reports whether neither direction between the hosts is cut.
+func (f *force) linked(a, b string) bool { return f.cut[[2]string{a, b}]+f.cut[[2]string{b, a}] == 0 }
 
 // reachable reports whether some client exchanges packets with the member.
 func (f *force) reachable(member string) bool {
-	return len(f.clients) == 0 || slices.ContainsFunc(f.clients, func(c string) bool {
-		return f.cut[[2]string{c, member}]+f.cut[[2]string{member, c}] == 0
-	})
+	return len(f.clients) == 0 || slices.ContainsFunc(f.clients, func(c string) bool { return f.linked(c, member) })
 }
 
 // anyMajority reports whether some member has a majority without those that exited. For a member's own outage these

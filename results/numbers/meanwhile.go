@@ -26,10 +26,11 @@ func meanwhile(s results.Summary, d *results.Downtime) {
 			d.Others = append(d.Others, i)
 		}
 	}
-	for _, m := range s.Outages.Members {
-		harmed := results.Overlap(d.Span(), slices.Concat(m.Outages, m.Possible, m.Unable)...) > 0
-		if s.Outages.LocalReads && d.Scope == results.OfAll && d.Kind == "reads" && m.Ops.OK > 0 && !harmed {
-			d.Spared = append(d.Spared, m.Name)
+	if s.Outages.LocalReads && d.Scope == results.OfAll && d.Kind == "reads" {
+		for _, m := range s.Outages.Members {
+			if m.Ops.OK > 0 && results.Overlap(d.Span(), slices.Concat(m.Outages, m.Possible, m.Unable)...) == 0 {
+				d.Spared = append(d.Spared, m.Name)
+			}
 		}
 	}
 	if len(d.Others) > 0 && d.Scope != results.OfMember && !s.Outages.LocalReads {

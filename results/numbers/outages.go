@@ -96,10 +96,11 @@ func (r *Reading) outages(s *shares, service outage.Parts) results.Outages {
 	for i := range out.Members {
 		m := &out.Members[i]
 		m.Kept = Millis(r.force.away.within(m.Name, r.at(m.At[0]), r.at(m.At[1])))
-		m.Unable = united(r.Since(r.end), r.seconds(r.force.out[m.Name]), leaderless)
+		var down []Span
 		for _, s := range silent[m.Name] {
-			m.Unable = united(r.Since(r.end), m.Unable, r.seconds([]Span{s.Span}))
+			down = append(down, s.Span)
 		}
+		m.Unable = united(r.Since(r.end), r.seconds(r.force.out[m.Name]), leaderless, r.seconds(down))
 		if at := slices.IndexFunc(service.Members, func(p outage.Part) bool { return p.Name == m.Name }); at >= 0 {
 			m.Absences = r.absences(service.Members[at], m.Unable, unread[m.Name])
 		}

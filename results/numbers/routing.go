@@ -11,11 +11,13 @@ import (
 // Misdirected sets Through of the outages that may come of where clients sent their operations: few callers all end up
 // on a member that hangs, and reads and writes that alternate may fall into step with the turns of two members.
 func (r *Reading) Misdirected(s results.Summary, all []results.Downtime) {
+	unavailable := map[string][][2]float64{}
+	for _, m := range s.Outages.Members {
+		unavailable[m.Name] = united(s.LoadEnd, m.Unable, m.Outages)
+	}
 	for i, member := range r.sentTo(all) {
 		d := all[i]
-		away := func(m results.Part) float64 {
-			return results.Overlap(d.Span(), united(s.LoadEnd, m.Unable, m.Outages)...)
-		}
+		away := func(m results.Part) float64 { return results.Overlap(d.Span(), unavailable[m.Name]...) }
 		up := func(m results.Part) bool { return m.Name != member && 2*away(m) < d.Length }
 		down := func(m results.Part) bool { return m.Name == member && away(m) > 0 }
 		own := len(d.Others) == 0 && d.Late == 0 // its fault explains it, and the others may have had to elect a leader

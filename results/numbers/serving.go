@@ -105,7 +105,7 @@ func (r *Reading) AroundEnd() Ending {
 	end, before := Ending{Through: map[[2]string]float64{}}, r.load0
 	for i, o := range r.H.Rows() {
 		switch at := r.Since(o.Return); {
-		case !counts(o) || o.Outcome != history.OK && !o.NoLease():
+		case !counts(o) || !gotAnswer(o):
 		case o.Return < r.LoadEnd:
 			before = max(before, o.Return)
 		default:

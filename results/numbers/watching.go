@@ -21,7 +21,7 @@ type Delay struct {
 // opened, in the order in which the streams received them, and last those that never came. Where a cluster was
 // made anew and gave out revisions again, they name no writes, and there is nothing to tell.
 func (r *Reading) Delays() (all []Delay) {
-	if len(r.H.Notices) == 0 || slices.ContainsFunc(r.H.Events, func(e history.Event) bool { return e.Kind == history.Salvaged }) {
+	if len(r.H.Notices) == 0 || r.salvaged() {
 		return nil
 	}
 	acked := map[int64]time.Duration{}                                   // by revision

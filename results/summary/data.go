@@ -34,7 +34,7 @@ func sentence(detail string) string {
 	return strings.TrimRight(first, ".:?")
 }
 
-// lost says how many acknowledged writes are gone, also where that violates nothing.
+// lost returns the sentences on lost acknowledged writes, including losses that the store permits.
 func lost(s results.Summary) []string {
 	l, all := s.Findings.Lost, s.Stages.Writes()
 	if l == nil || l.N == 0 && (l.Unseen == 0 || l.Raced) {
@@ -88,7 +88,7 @@ func missed(r *results.StaleReads, reads string) string {
 		amount.Count(r.N), amount.Count(r.Of), reads, amount.Length(r.Oldest))
 }
 
-// allowed says what violates no guarantee, and would surprise an application.
+// allowed returns the sentences on late writes and stale serializable reads.
 func allowed(f results.Findings) (say []string) {
 	if r := f.Serializable; r != nil {
 		say = append(say, missed(r, "serializable reads")+", which is allowed.")
@@ -113,7 +113,7 @@ func forgotten(all []results.Forgotten) (say []string) {
 	return say
 }
 
-// watchers says what watch streams noticed of a cluster that was made anew.
+// watchers returns the sentences on whether watch streams detected a rebuilt cluster.
 func watchers(w *check.Watchers) (say []string) {
 	if w == nil {
 		return nil
@@ -141,7 +141,7 @@ func lateEvents(e *results.LateEvents) (say []string) {
 	return say
 }
 
-// kept says what the store kept, or did not have to.
+// kept returns the closing sentences on durability and linearizability.
 func kept(s results.Summary) (say []string) {
 	l := s.Findings.Lost
 	switch writes := s.Stages.Writes(); {

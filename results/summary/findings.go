@@ -30,19 +30,7 @@ func find(s *results.Summary, r reading) results.Findings {
 	}
 	f.Outages = nonNil(f.Outages)
 	r.Misdirected(*s, f.Outages)
-	whole := func(d results.Downtime) bool { return d.Scope == results.OfAll && d.Kind == "" && !d.Possibly }
-	if i := slices.IndexFunc(f.Outages, whole); i >= 0 {
-		d := &f.Outages[i]
-		if d.Probed = r.Probed(*d); d.Probed != nil && slices.Contains(d.Probed.Members, d.Through) {
-			d.Through = ""
-		}
-		named := func(w results.Downtime) bool {
-			return w.Scope == results.OfAll && w.Kind == "writes" && results.Overlap(w.Span(), d.Span()) > 0
-		}
-		if s.Outages.KeepAlives && !slices.ContainsFunc(f.Outages, named) {
-			d.Unwritten = r.Unwritten(*d)
-		}
-	}
+	crossCheck(s, r, f.Outages)
 	for i := range f.Outages {
 		f.Outages[i].Already = r.Failing(*s, f.Outages[i])
 		f.Outages[i].Length, f.Outages[i].Late = stats.Round(f.Outages[i].Length, 3), stats.Round(f.Outages[i].Late, 3)
@@ -62,8 +50,10 @@ func find(s *results.Summary, r reading) results.Findings {
 		}
 		f.Watchers, f.Unfenced = cmp.Or(c.Watchers, f.Watchers), cmp.Or(c.Unfenced, f.Unfenced)
 	}
-	if f.LateWrites, f.Serializable = r.Allowed(); f.Stale != nil && f.Stale.N > 0 {
-		if f.Serializable = nil; s.Outages.LocalReads {
+	f.LateWrites, f.Serializable = r.Allowed()
+	if f.Stale != nil && f.Stale.N > 0 {
+		f.Serializable = nil
+		if s.Outages.LocalReads {
 			f.Forgotten = r.Forgotten()
 		}
 	}

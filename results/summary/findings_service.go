@@ -99,6 +99,26 @@ func loadEnd(s *results.Summary, r reading, f results.Findings) *results.LoadEnd
 	return end
 }
 
+// crossCheck compares the longest outage of all operations with the prober's reads and with the writes alone.
+func crossCheck(s *results.Summary, r reading, all []results.Downtime) {
+	i := slices.IndexFunc(all, func(d results.Downtime) bool {
+		return d.Scope == results.OfAll && d.Kind == "" && !d.Possibly
+	})
+	if i < 0 {
+		return
+	}
+	d := &all[i]
+	if d.Probed = r.Probed(*d); d.Probed != nil && slices.Contains(d.Probed.Members, d.Through) {
+		d.Through = ""
+	}
+	named := func(w results.Downtime) bool {
+		return w.Scope == results.OfAll && w.Kind == "writes" && results.Overlap(w.Span(), d.Span()) > 0
+	}
+	if s.Outages.KeepAlives && !slices.ContainsFunc(all, named) {
+		d.Unwritten = r.Unwritten(*d)
+	}
+}
+
 // backlogs sets Backlog of the outages of a load of locks.
 func backlogs(s *results.Summary, r reading, all []results.Downtime) {
 	for i, d := range all {

@@ -43,8 +43,8 @@ func otherParts(s results.Summary, load []results.Downtime) (say []string) {
 		if d.Through != "" {
 			say = append(say, "in the outage"+from(d)+", "+sentTo(s, d))
 		}
-		for _, long := range chained(s, alike(load, d)) {
-			if d.Scope == results.OfAll && s.Outages.LocalReads {
+		if d.Scope == results.OfAll && s.Outages.LocalReads {
+			for _, long := range chained(s, alike(load, d)) {
 				say = append(say, lower(long))
 			}
 		}
@@ -142,10 +142,13 @@ func grave(s results.Summary, d results.Downtime) bool {
 // both returns a clause on the times in which reads and writes of all clients were down together, where members
 // answer reads alone and the two have outages of their own.
 func both(s results.Summary, load []results.Downtime) string {
+	if !s.Outages.LocalReads {
+		return ""
+	}
 	var all []results.Downtime
 	for _, r := range alike(load, results.Downtime{Scope: results.OfAll, Kind: "reads"}) {
 		for _, w := range alike(load, results.Downtime{Scope: results.OfAll, Kind: "writes"}) {
-			if ms := results.Overlap(r.Span(), w.Span()); ms >= goneFor && s.Outages.LocalReads {
+			if ms := results.Overlap(r.Span(), w.Span()); ms >= goneFor {
 				all = append(all, results.Downtime{From: max(r.From, w.From), Length: ms})
 			}
 		}
