@@ -56,7 +56,7 @@ func (f *constrained) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike 
 			return reckon.Injection{}, err
 		}
 		hub = follower
-		return inject(ctx, fmt.Sprintf("cut %s from %s, which leads", hub, leader), cut(c, link.Cut([]string{hub}, []string{leader}).Paths(), f.mode))
+		return inject(ctx, fmt.Sprintf("cut %s from %s", hub, leader), cut(c, link.Cut([]string{hub}, []string{leader}).Paths(), f.mode))
 	}
 	second := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
 		if hub == "" {

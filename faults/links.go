@@ -378,6 +378,6 @@ func noQuorumLeader(ctx context.Context, g *site) (string, []act, error) {
 			five = append(five, n)
 		}
 	}
-	detail := fmt.Sprintf("killed %s, and cut %s, which leads, from %s; %s sees them all", fifth, four.Name(), list(inOrder([]string{one, three})), two)
+	detail := fmt.Sprintf("killed %s, and cut %s from %s; %s sees them all", fifth, four.Name(), list(inOrder([]string{one, three})), two)
 	return detail, append(holdAll(g.Cluster, five, reckon.Dead), g.cut(link.Cut([]string{four.Name()}, []string{one, three}))...), nil
 }

@@ -85,10 +85,11 @@ func newEtcdClient(members []reckon.Member, dial reckon.Dial, t encryption, opti
 		names[clientAddress(m)] = m.Name
 	}
 	return clientv3.New(clientv3.Config{
-		Endpoints:   endpoints,
-		TLS:         secure,
-		Logger:      zap.NewNop(), // every error is recorded with its operation
-		DialOptions: append(append(dialOptions(dial, reconnectDelay), grpc.WithStatsHandler(names), grpc.WithChainUnaryInterceptor(once)), options...),
+		Endpoints: endpoints,
+		TLS:       secure,
+		Logger:    zap.NewNop(), // every error is recorded with its operation
+		DialOptions: append(append(dialOptions(dial, reconnectDelay),
+			grpc.WithStatsHandler(names), grpc.WithChainUnaryInterceptor(once, noteQueued)), options...),
 	})
 }
 

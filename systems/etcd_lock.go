@@ -5,9 +5,12 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"time"
 
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/client/v3/concurrency"
+	"google.golang.org/grpc"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -21,7 +24,7 @@ const unlockWithin = time.Second
 // recipes. A transaction is fenced: it compares that the holder's key is still there. The lock is released after
 // that, in the background: the operation has ended when its outcome is known.
 func (c *etcdClient) locked(ctx context.Context, op reckon.Op) reckon.Op {
-	lock := op.Lock
+	lock, called := op.Lock, time.Now()
 	unheld := func(err error) reckon.Op { // the operation itself was never sent
 		err = cmp.Or(ctx.Err(), err) // the session's context says only that it was cancelled
 		op.Outcome, op.Error = history.Failed, fmt.Sprintf("never sent: the lock %s was not acquired: %v", lock, err)
@@ -34,9 +37,11 @@ func (c *etcdClient) locked(ctx context.Context, op reckon.Op) reckon.Op {
 		end()
 		return unheld(err)
 	}
-	asked := time.Now()
-	key, created, release, err := acquire(ctx, session, lock)
-	op.Waited = time.Since(asked)
+	queued := new(atomic.Pointer[time.Time])
+	key, created, release, err := acquire(context.WithValue(ctx, queuedKey{}, queued), session, lock)
+	if since := queued.Load(); since != nil {
+		op.Queued, op.Waited = since.Sub(called), time.Since(*since)
+	}
 	defer func() {
 		cutShort()
 		go func() {
@@ -52,13 +57,17 @@ func (c *etcdClient) locked(ctx context.Context, op reckon.Op) reckon.Op {
 	}
 	if op.Paused > 0 {
 		session.Orphan()
+		began := time.Now()
+		op.Queued = cmp.Or(op.Queued, began.Sub(called))
 		select {
 		case <-ctx.Done():
-			op.Waited = time.Since(asked)
-			return unheld(ctx.Err())
+			err = ctx.Err()
 		case <-time.After(op.Paused):
 		}
-		op.Waited = time.Since(asked)
+		if op.Waited += time.Since(began); err != nil {
+			op.Outcome, op.Error = history.Failed, fmt.Sprintf("never sent: paused with the lock %s: %v", lock, err)
+			return op
+		}
 	}
 	if op.Txn != nil {
 		t := op.Txn.Request()
@@ -69,6 +78,23 @@ func (c *etcdClient) locked(ctx context.Context, op reckon.Op) reckon.Op {
 	done := c.Do(ctx, op)
 	done.Lock = key
 	return done
+}
+
+// queuedKey is the key under which a context has the place for the time at which its client found the lock taken.
+type queuedKey struct{}
+
+// noteQueued notes when a recipe finds the lock taken: both read the key before their own, and wait if there is one.
+// Until then they have waited for the store alone.
+func noteQueued(ctx context.Context, method string, req, reply any, cc *grpc.ClientConn, invoke grpc.UnaryInvoker,
+	options ...grpc.CallOption,
+) error {
+	err := invoke(ctx, method, req, reply, cc, options...)
+	if read, is := reply.(*pb.RangeResponse); is && err == nil && len(read.Kvs) > 0 {
+		if queued, asks := ctx.Value(queuedKey{}).(*atomic.Pointer[time.Time]); asks {
+			queued.CompareAndSwap(nil, new(time.Now()))
+		}
+	}
+	return err
 }
 
 // acquire waits for the lock until ctx ends, and returns what recipe does. When that happens, the recipes

@@ -58,6 +58,44 @@ func TestLockedEndsInTime(t *testing.T) {
 	}
 }
 
+// TestOnlyATakenLockIsWaitedFor: the time that the store takes to hand out a free lock is the store's.
+func TestOnlyATakenLockIsWaitedFor(t *testing.T) {
+	t.Parallel()
+	s := word(t, "etcd").(*etcd)
+	c := start(t, s, 1)
+	for _, name := range []string{history.LockPrefix + "m", history.ElectionPrefix + "e"} {
+		// The holder lets go once the next one watches its key.
+		holder := name + "/holder"
+		kv := c.dial(c.members...).(*etcdClient).kv
+		watches := grpc.WithChainStreamInterceptor(func(
+			ctx context.Context, d *grpc.StreamDesc, cc *grpc.ClientConn, method string, open grpc.Streamer,
+			options ...grpc.CallOption,
+		) (grpc.ClientStream, error) {
+			if strings.HasSuffix(method, "/Watch") {
+				if _, err := kv.Delete(ctx, holder); err != nil {
+					return nil, err
+				}
+			}
+			return open(ctx, d, cc, method, options...)
+		})
+		client, err := s.client(c.members, direct, watches)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer client.Close()
+		if op := client.Do(c.ctx(), reckon.Op{Kind: history.Write, Key: "k", Value: "v", Lock: name + "-free"}); op.Waited != 0 {
+			t.Errorf("%s is free, and was waited for: %v", name, op.Waited)
+		}
+		if _, err := kv.Put(c.ctx(), holder, ""); err != nil {
+			t.Fatal(err)
+		}
+		op := client.Do(c.ctx(), reckon.Op{Kind: history.Write, Key: "k", Value: "w", Lock: name})
+		if c.ok(op); op.Waited == 0 || op.Queued == 0 {
+			t.Errorf("%s was taken, and was not waited for", name)
+		}
+	}
+}
+
 // TestLockedEndsBeforeItsRelease: an operation has ended when its outcome is known, and giving the lock back comes
 // after that.
 func TestLockedEndsBeforeItsRelease(t *testing.T) {

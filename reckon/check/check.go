@@ -115,6 +115,8 @@ type Leases struct {
 	// Ended of them expired though their clients had not stopped renewing them: the last renewal was refused, or
 	// never answered.
 	Ended int `json:"ended_unasked"`
+	// Leaving of those were not to be renewed again or revoked: they expired only sooner than their clients meant them to.
+	Leaving int `json:"ended_in_last_renewal,omitempty"`
 	// First and Last are how long after the last fault began they ended, at the least and at the most, in
 	// milliseconds; 0 where one ended before any fault.
 	First float64 `json:"first_ended_ms,omitempty"`

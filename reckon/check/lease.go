@@ -64,6 +64,9 @@ func (l *leases) judge() Result {
 		t.granted++
 		if at, ended := l.early(x); ended {
 			t.early = append(t.early, l.since(x, at))
+			if !x.session && x.left == nil && x.wanted < at && x.wanted < x.renewed.Call+x.ttl/2 {
+				t.leaving++
+			}
 		}
 		t.denied += l.wronglyRefused(x, puts)
 		for _, put := range puts {

@@ -26,6 +26,7 @@ type leased struct {
 	ttl     time.Duration
 	revoked *history.Op   // nil where nobody tried
 	wanted  time.Duration // when somebody last tried to renew it
+	waited  time.Duration // until when a renewal was under way, for at most the time that it asked for
 	session bool          // its client keeps it alive by itself
 	left    *history.Op   // a revocation, whatever came of it: from then on nobody renews the lease
 	refused time.Duration // when a keep-alive that was called after acked first found it gone; 0: none did
@@ -53,7 +54,7 @@ func (l *leases) collect() {
 			l.take(o)
 		}
 		if x := l.by[o.Lease]; x != nil && o.Verb == history.KeepAlive {
-			x.wanted = max(x.wanted, o.Call)
+			x.wanted, x.waited = max(x.wanted, o.Call), max(x.waited, min(o.Return, o.Call+x.ttl))
 			if o.NoLease() && x.made > 0 && x.made < o.Call {
 				x.missed = append(x.missed, o.Return)
 			}

@@ -12,6 +12,7 @@ import (
 // leaseTally is what is measured of leases that violate nothing.
 type leaseTally struct {
 	denied                 int             // keep-alives that were refused though their lease lived on
+	leaving                int             // of the early ones, see Leases
 	granted                int             // leases
 	ended, revoked, either int             // keys; either: the revocation was not answered
 	outlived, remain       []time.Duration // by how much keys outlived their leases: those that expired, and those still there
@@ -25,7 +26,7 @@ func (t leaseTally) result(unmade int) Result {
 	outlived, remain, early := t.outlived, t.remain, t.early
 	d := fmt.Sprintf("%s, none ended within its time to live; of their keys, %d were revoked and %d expired",
 		count(t.granted, "lease"), t.revoked, t.ended)
-	kept := &Leases{Kept: t.granted, Ended: len(early), Denied: t.denied}
+	kept := &Leases{Kept: t.granted, Ended: len(early), Leaving: t.leaving, Denied: t.denied}
 	if len(outlived) > 0 {
 		slices.Sort(outlived)
 		longest := max(0, outlived[len(outlived)-1])
@@ -80,7 +81,7 @@ func (l *leases) early(x *leased) (at time.Duration, ended bool) {
 	case !x.session && x.renewed.Call+x.ttl > l.loadEnd: // nor did anybody once the load had ended
 		return 0, false
 	case !x.session:
-		left = x.wanted + x.ttl/2 // a client that still wanted it would have tried again by then
+		left = max(x.wanted+x.ttl/2, x.waited) // a client that still wanted it would have tried again, or was waiting
 	}
 	if x.refused > x.acked && (x.left == nil || x.refused < left) && (!ended || x.refused < at) {
 		at, ended = x.refused, true

@@ -200,6 +200,19 @@ func TestLeasesThatWereWanted(t *testing.T) {
 	}
 }
 
+// A lease that expires while its last renewal hangs is counted, though its client is never told.
+func TestLeaseExpiresUnderARenewal(t *testing.T) {
+	for timeout, want := range map[time.Duration]int{2 * time.Second: 0, 5 * time.Second: 1} {
+		h := leasing{leases: 1, went: 4500 * time.Millisecond}.history()
+		renewal := onLease(history.KeepAlive, 1300, history.Unknown)
+		renewal.Return = renewal.Call + timeout
+		h.Ops = append(h.Ops, renewal)
+		if r := Lease(h, time.Second); r.Verdict != Valid || r.Leases.Ended != want || r.Leases.Leaving != want {
+			t.Errorf("a renewal that hangs for %v: %v, want %d counted", timeout, r, want)
+		}
+	}
+}
+
 // What a client is told of a lease without a key: lease 1, which has one, only lets the check come to a verdict.
 func TestLeasesThatWereRefused(t *testing.T) {
 	const ms = time.Millisecond

@@ -19,11 +19,20 @@ func answeredReads(h *history.History) (n int) {
 	return n
 }
 
-// StaleReads counts the reads of the load that were stale: those that Measure finds behind by a version or more,
-// in time that grows with the operations alone.
+// StaleReads counts the reads of the load that were stale.
 func StaleReads(h *history.History) *Reads {
 	h = h.Unpacked()
 	r := &Reads{Answered: answeredReads(h)}
+	EachStale(h, func(_ *history.Op, old time.Duration) {
+		r.Stale, r.Oldest = r.Stale+1, max(r.Oldest, float64(old.Microseconds())/1e3)
+	})
+	return r
+}
+
+// EachStale hands out the reads of the load that Measure finds behind by a version or more, each with how long the write
+// that it lacked had been acknowledged. Its time grows with the operations alone.
+func EachStale(h *history.History, stale func(read *history.Op, old time.Duration)) {
+	h = h.Unpacked()
 	p := newPast(h)
 	for _, key := range p.keys {
 		seen := p.acknowledged(key)
@@ -34,21 +43,14 @@ func StaleReads(h *history.History) *Reads {
 			}
 			switch got := p.author(o); {
 			case seen == nil || o.Value == "": // a deletion may explain it
-				if since, stale := p.lacks(o); stale {
-					r.count(o.Call - since)
+				if since, lacks := p.lacks(o); lacks {
+					stale(o, o.Call-since)
 				}
 			case got != nil && got.Outcome == history.OK && seen.before(o.Call) > got.Return:
-				r.count(o.Call - seen.after(got.Return))
+				stale(o, o.Call-seen.after(got.Return))
 			}
 		}
 	}
-	return r
-}
-
-// count counts a stale read, by for how long what it lacked had been acknowledged.
-func (r *Reads) count(old time.Duration) {
-	r.Stale++
-	r.Oldest = max(r.Oldest, float64(old.Microseconds())/1e3)
 }
 
 // lacks reports whether the read is behind by a version or more, and when the first write that it certainly lacks was

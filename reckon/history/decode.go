@@ -89,6 +89,8 @@ func (d *opDecoder) fast(line []byte, o *Op) bool {
 			o.Paused = time.Duration(r.number())
 		case "waited":
 			o.Waited = time.Duration(r.number())
+		case "queued":
+			o.Queued = time.Duration(r.number())
 		case "lapsed":
 			o.Lapsed = time.Duration(r.number())
 		case "txn":

@@ -55,6 +55,7 @@ type opJSON struct {
 	Lock         string        `json:"lock"`
 	Paused       time.Duration `json:"paused"`
 	Waited       time.Duration `json:"waited"`
+	Queued       time.Duration `json:"queued"`
 	Lapsed       time.Duration `json:"lapsed"`
 }
 
@@ -112,6 +113,7 @@ func (o *Op) appendMore(b []byte) []byte {
 	b = withNumber(b, `,"ttl":`, o.TTL)
 	b = withNumber(b, `,"paused":`, int64(o.Paused))
 	b = withNumber(b, `,"waited":`, int64(o.Waited))
+	b = withNumber(b, `,"queued":`, int64(o.Queued))
 	b = withNumber(b, `,"lapsed":`, int64(o.Lapsed))
 	b = withText(b, `,"lock":`, o.Lock)
 	if o.Txn != nil {
@@ -162,7 +164,8 @@ func (o *Op) UnmarshalJSON(b []byte) error {
 		Client: j.Client, Process: j.Process, Key: j.Key, Value: j.Value,
 		Due: j.Due, Call: j.Call, Return: j.Return, Error: j.Error,
 		Revision: j.Revision, Version: j.Version, Member: j.Member, Via: j.Via, Unobserved: j.Unobserved, Delete: j.Delete,
-		Txn: j.Txn, Serializable: j.Serializable, Store: j.Store, Created: j.Created, Lease: j.Lease, TTL: j.TTL, Lock: j.Lock, Paused: j.Paused, Waited: j.Waited,
+		Txn: j.Txn, Serializable: j.Serializable, Store: j.Store, Created: j.Created, Lease: j.Lease, TTL: j.TTL,
+		Lock: j.Lock, Paused: j.Paused, Waited: j.Waited, Queued: j.Queued,
 		Lapsed: j.Lapsed,
 	}
 	var ok [4]bool

@@ -119,6 +119,15 @@ func NewMissed(strike int, fault, why string) Event {
 	return Event{Kind: Missed, Subject: fault, Detail: why, Data: strikeData(strike)}
 }
 
+// Attempted returns the Missed event of a strike that began to act so long before, and did not reach its effect.
+func (e Event) Attempted(ago time.Duration) Event {
+	e.Data["took_s"] = ago.Seconds()
+	return e
+}
+
+// Attempt returns that time of a Missed event; 0 if the strike did nothing.
+func (e Event) Attempt() time.Duration { return max(0, seconds(e.Data["took_s"])) }
+
 // NewStopped: the strike was not injected, as a member did not serve that it needs to.
 func NewStopped(strike int, fault, why string) Event {
 	e := NewMissed(strike, fault, why)

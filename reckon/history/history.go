@@ -150,9 +150,11 @@ type Op struct {
 	// Paused is for how long the client stood still between acquiring the lock and doing this, as
 	// if its process had been suspended: it does not renew its lease then.
 	Paused time.Duration
-	// Waited is for how long the client waited for others to release the lock, and stood still with it:
+	// Waited is for how long the client waited, from when it found the lock taken, and stood still with it:
 	// that is by design, and says nothing of the store's service.
 	Waited time.Duration
+	// Queued is how long after the call that wait began; 0 without one, and in records of earlier releases.
+	Queued time.Duration
 	// Lapsed is, of the Revoke of a session, how long before the call the client had given the session up: the store
 	// had said that it was gone, or had answered no renewal for its time to live. It is 0 where the session lasted,
 	// and 1 where only the revocation showed that it had not.

@@ -70,8 +70,8 @@ func (l *Log) Add(o *Op) { l.add(o, o.Wrote()) }
 func (l *Log) AddBrief(o *Op) {
 	brief := *o
 	brief.Key, brief.Value, brief.Txn = "", "", nil
-	brief.Lease, brief.TTL, brief.Lock, brief.Paused = 0, 0, "", 0
-	if o.Verb != KeepAlive {
+	brief.Lease, brief.TTL = 0, 0
+	if o.Verb != KeepAlive && o.Verb != Revoke {
 		brief.Verb = Data
 	}
 	l.add(&brief, o.Wrote())
@@ -124,7 +124,7 @@ func appendBlock[T any](blocks [][]T, x T) [][]T {
 // pack puts the rest of the operation into the row, and reports whether that has a place for all of it.
 func (l *Log) pack(o *Op, r *Row) bool {
 	if o.Txn != nil || o.Verb != Data || o.Lease != 0 || o.Lock != "" || o.Paused != 0 || o.Waited != 0 ||
-		o.Lapsed != 0 || o.TTL != 0 {
+		o.Queued != 0 || o.Lapsed != 0 || o.TTL != 0 {
 		return false
 	}
 	client, member, via, err := l.names.number(o.Client), l.names.number(o.Member), l.names.number(o.Via), l.names.number(o.Error)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 )
 
 // A Verb is what an operation does where it neither reads nor writes keys.
@@ -140,9 +141,19 @@ func (o *Op) Wrote() bool {
 	return o.Kind == Write && o.Outcome == OK && o.Verb == Data && (o.Txn == nil || o.Txn.Changed())
 }
 
-// NoLease reports whether the store refused the operation because its lease was gone. That is an answer.
+// LockWait returns how long the client waited for others to release the lock, at least: Waited without its own pause,
+// which it never began if it did not get the lock.
+func (o *Op) LockWait() time.Duration {
+	if strings.Contains(o.Error, "was not acquired") {
+		return o.Waited
+	}
+	return max(0, o.Waited-o.Paused)
+}
+
+// NoLease reports whether the store refused the operation because its lease was gone. That is an answer; but
+// not if it was the lease of a lock, for then the operation was never sent.
 func (o *Op) NoLease() bool {
-	return o.Outcome != OK && strings.HasSuffix(o.Error, "requested lease not found")
+	return o.Outcome != OK && o.Lock == "" && strings.HasSuffix(o.Error, "requested lease not found")
 }
 
 // Changed reports whether a transaction that was answered changed any key.

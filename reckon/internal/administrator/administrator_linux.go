@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -147,6 +148,12 @@ func (o *Administrator) Do(ctx context.Context, s links.Strike, member string, s
 			}
 			seen, undo, err = t.restore(system, bump)
 		}
+	}
+	if errors.Is(err, syscall.ECONNREFUSED) { // as when another fault has made the member exit
+		err = fmt.Errorf("%w: %s refuses connections", reckon.ErrNotReady, member)
+	} else if asks := step == admin.Fill || step == admin.Compact || step == admin.Defragment; err != nil && asks &&
+		!slices.Contains(t.Running(), member) {
+		err = fmt.Errorf("%w: %s does not run", reckon.ErrNotReady, member)
 	}
 	if err != nil {
 		return nil, err
@@ -381,7 +388,6 @@ func (t task) fill(ctx context.Context, system admin.System) (string, func(conte
 			return fmt.Errorf("have the store take writes again: %w", err)
 		}
 		t.observe(func(ctx context.Context) (string, error) {
-			defer t.Filled.Add(-1)
 			return "all members answer that there is room again", eventually(ctx, func() error {
 				for _, name := range t.Running() {
 					if st, err := t.System.Status(ctx, t.member(name), t.Hosts[name].Dial); err != nil || st.Full != "" {

@@ -1,10 +1,12 @@
 package administrator
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"net/url"
+	"slices"
 	"syscall"
 	"time"
 
@@ -13,7 +15,7 @@ import (
 )
 
 // refuse has new connections from other hosts refused. That they are, and later that they are not, is
-// tried from another member's host.
+// tried from the other members' hosts.
 func (t task) refuse(ctx context.Context) (string, func(context.Context) error, error) {
 	system := t.Can.Endpointer
 	if system == nil {
@@ -23,33 +25,56 @@ func (t task) refuse(ctx context.Context) (string, func(context.Context) error, 
 	if err != nil {
 		return "", nil, err
 	}
-	from := t.Hosts[t.other()]
-	try := func(ctx context.Context) error {
-		ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
-		defer cancel()
-		c, err := from.Dial(ctx, "tcp", u.Host)
-		if err == nil {
-			err = c.Close()
-		}
-		return err
-	}
 	accept, err := firewall.Refuse(t.Hosts[t.m.Name])
 	if err != nil {
 		return "", nil, err
 	}
-	if err := try(ctx); !errors.Is(err, syscall.ECONNREFUSED) {
-		return "", nil, errors.Join(fmt.Errorf("refuse new connections to %s: one from %s was not refused (%v)", t.m.Name, from.Name(), err), accept())
+	from, err := t.connect(ctx, u.Host, syscall.ECONNREFUSED)
+	if err != nil {
+		return "", nil, errors.Join(fmt.Errorf("refuse new connections to %s: none was refused (%v)", t.m.Name, err), accept())
 	}
-	return "a new connection from " + from.Name() + " is refused", func(ctx context.Context) error {
+	return "a new connection from " + from + " is refused", func(ctx context.Context) error {
 		if err := accept(); err != nil {
 			return err
 		}
-		if err := try(ctx); err != nil {
+		from, err := t.connect(ctx, u.Host, nil)
+		if err != nil {
 			return fmt.Errorf("accept connections to %s again: %w", t.m.Name, err)
 		}
-		t.healed("a new connection from " + from.Name() + " is accepted")
+		t.healed("a new connection from " + from + " is accepted")
 		return nil
 	}, nil
+}
+
+// connect dials the address from all other members at once, as a partition may cut some of them off. It returns the first
+// whose attempt ends with the wanted error, or succeeds if that is nil.
+func (t task) connect(ctx context.Context, address string, want error) (from string, err error) {
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	type attempt struct {
+		from string
+		err  error
+	}
+	others := slices.DeleteFunc(slices.Clone(t.Members), func(m reckon.Member) bool { return m.Name == t.m.Name })
+	ended := make(chan attempt, len(others))
+	for _, m := range others {
+		go func() {
+			c, err := t.Hosts[m.Name].Dial(ctx, "tcp", address)
+			if err == nil {
+				err = c.Close()
+			}
+			ended <- attempt{m.Name, err}
+		}()
+	}
+	err = errors.New("there is no other member")
+	for range others {
+		a := <-ended
+		if errors.Is(a.err, want) {
+			return a.from, nil
+		}
+		err = cmp.Or(a.err, fmt.Errorf("%s could connect", a.from))
+	}
+	return "", err
 }
 
 // other returns another member than the task's.

@@ -58,7 +58,8 @@ type Config struct {
 // A Cluster is the system's processes, and what was observed of them.
 type Cluster struct {
 	Config
-	// Filled counts the strikes that have the store full, so that a member's alarm is no accident.
+	// Filled counts the strikes that had the store full, so that a member's alarm is no accident. Their end does not
+	// lower it: a member that lags raises the alarm when it catches up.
 	Filled atomic.Int32
 
 	ledger    clusterstate.Ledger

@@ -313,7 +313,8 @@ func TestNobodyKillsWhatHasEnded(t *testing.T) {
 	if err := n.process.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := b.As(0, nil).Nodes()[0].Hold(t.Context(), reckon.Dead); err == nil || !strings.Contains(err.Error(), "its process has ended by itself") {
+	if _, err := b.As(0, nil).Nodes()[0].Hold(t.Context(), reckon.Dead); !errors.Is(err, reckon.ErrNotReady) ||
+		!strings.Contains(err.Error(), "its process has ended by itself") {
 		t.Errorf("got %v", err)
 	}
 	if left := b.Undo(t.Context(), 0); left != "" {

@@ -87,7 +87,8 @@ func (n *node) enter(strike int, s reckon.State) (seen string, err error) {
 		return seen, nil
 	}
 	if n.ended() && strike != clusterstate.ByHand {
-		return "", fmt.Errorf("kill %s: its process has ended by itself (%v)", n.Name(), n.process.State())
+		return "", fmt.Errorf("%w: kill %s: its process has ended by itself (%v)",
+			reckon.ErrNotReady, n.Name(), n.process.State())
 	}
 	n.killed = true
 	end := n.process.Kill

@@ -134,6 +134,9 @@ func (n *Nemesis) trigger(ctx context.Context, s plan.Strike, due time.Duration)
 	return 0, false
 }
 
+// felt is how long an attempt that fails must have acted, for the store to have noticed.
+const felt = 100 * time.Millisecond
+
 // inject injects the strike, trying for a bounded time, and returns when it was in effect.
 func (n *Nemesis) inject(ctx context.Context, s plan.Strike, due time.Duration) (at time.Duration, ok bool) {
 	last := n.agenda.lastTry(s, due)
@@ -142,6 +145,15 @@ func (n *Nemesis) inject(ctx context.Context, s plan.Strike, due time.Duration) 
 		planned = due // it sees the cluster as it was when its condition held
 	}
 	shown := n.agenda.snapshotFor(planned, due)
+	var tried time.Duration // when the first attempt acted that the store may have felt
+	missed := func(why string) {
+		e := history.NewMissed(s.Index, s.Fault, why)
+		if tried > 0 {
+			now := n.Clock.Now()
+			e = e.Attempted(now - tried).When(now)
+		}
+		n.Event(e)
+	}
 	for tries := 1; ; tries++ {
 		c := n.Cluster(s.Index, shown)
 		begun := n.Clock.Now()
@@ -149,8 +161,11 @@ func (n *Nemesis) inject(ctx context.Context, s plan.Strike, due time.Duration) 
 		if err == nil {
 			return n.took(s, in, acted(c, begun), tries), true
 		}
+		if now := n.Clock.Now(); tried == 0 && now-acted(c, now) >= felt {
+			tried = acted(c, now)
+		}
 		if left := n.clear(ctx, s.Index); left != "" { // a mistake in the fault, which a retry does not fix
-			n.missed(s, fmt.Sprintf("%v, and it left %s", err, left))
+			missed(fmt.Sprintf("%v, and it left %s", err, left))
 			return 0, false
 		}
 		shown = n.agenda.snapshotAfter(shown, err)
@@ -160,11 +175,11 @@ func (n *Nemesis) inject(ctx context.Context, s plan.Strike, due time.Duration) 
 		}
 		switch cause := context.Cause(ctx); {
 		case cause == ErrOver && errors.Is(err, context.Canceled):
-			n.missed(s, ErrOver.Error())
+			missed(ErrOver.Error())
 		case errors.Is(err, reckon.ErrNotReady) && (cause == nil || cause == ErrOver):
 			n.Event(history.NewStopped(s.Index, s.Fault, err.Error()+timesTried(tries)))
 		case cause == nil || cause == ErrOver:
-			n.missed(s, err.Error()+timesTried(tries))
+			missed(err.Error() + timesTried(tries))
 		}
 		return 0, false
 	}

@@ -330,5 +330,18 @@ func TestStrikesSayWhenTheyBegan(t *testing.T) {
 		if e := events[0]; e.Kind != history.Struck || e.At != want || e.Data["took_s"] != 0.07 {
 			t.Errorf("got %v at %v, which took %v s; want one at %v that took 0.07 s", e.Kind, e.At, e.Data["took_s"], want)
 		}
+
+		// One that acts and never takes effect says since when the store may have felt it.
+		events, s.From, s.To = nil, 11*time.Second, 12*time.Second
+		s.Inject = func(context.Context, reckon.Cluster) (reckon.Injection, error) {
+			c.at = clock.Now()
+			time.Sleep(time.Second)
+			return reckon.Injection{}, errors.New("it does not hand over")
+		}
+		k.Run(t.Context(), 30*time.Second, []plan.Strike{s})
+		synctest.Wait()
+		if e := events[0]; e.Kind != history.Missed || e.At-e.Attempt() != s.From {
+			t.Errorf("got %+v, want one that began at %v", e, s.From)
+		}
 	})
 }

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -23,8 +24,9 @@ type holder struct {
 	lease   int64
 	key     string
 	created int64
-	entered time.Duration // when it began to wait for its turn
+	queued  time.Duration // when it found the lock taken; 0 if it did not
 	until   time.Duration // when the whole operation times out
+	via     string        // the member that did not grant its lease, or take its key
 	paused  bool
 	gone    bool
 }
@@ -47,19 +49,23 @@ func (c *Client) locked(op history.Op, only int, done func(history.Op)) {
 		}
 		err := h.acquire(op.Lock)
 		if h.paused = err == "" && op.Paused > 0; h.paused { // as a process that stands still
+			h.queued = cmp.Or(h.queued, c.loop.Now())
 			if task.WaitUntil(min(c.loop.Now()+op.Paused, h.until)); c.loop.Now() >= h.until {
 				err = timedOut
 			}
 		}
+		if h.queued > 0 {
+			op.Queued, op.Waited = h.queued-called, c.loop.Now()-h.queued
+		}
 		if err != "" {
 			op.Outcome, op.Error = history.Failed, fmt.Sprintf("never sent: the lock %s was not acquired: %s", op.Lock, err)
-			if op.Return = c.loop.Now(); h.entered > 0 {
-				op.Waited = op.Return - h.entered
+			if h.paused {
+				op.Error = fmt.Sprintf("never sent: paused with the lock %s: %s", op.Lock, err)
 			}
+			op.Return, op.Via = c.loop.Now(), h.via
 			end(op)
 			return
 		}
-		op.Waited = c.loop.Now() - h.entered
 		if op.Txn != nil {
 			t := op.Txn.Request()
 			t.If = append([]history.Compare{{Key: h.key, What: history.CreatedOf, Is: "=", Number: h.created}}, t.If...)
@@ -86,15 +92,16 @@ const timedOut = "context deadline exceeded"
 // acquire waits for the lock until the operation times out. It returns why it did not get it; "" where it did.
 func (h *holder) acquire(lock string) string {
 	if got := h.ask(history.Op{Kind: history.Write, Verb: history.Grant, Lease: h.lease, TTL: check.LockTTL}); got.Outcome != history.OK {
+		h.via = got.Via
 		return got.Error
 	}
 	h.keepAlive()
-	h.entered = h.client.loop.Now()
 	enter := history.Op{Kind: history.Write, Txn: &history.Txn{
 		If:   []history.Compare{{Key: h.key, What: history.CreatedOf, Is: "="}},
 		Then: []history.Action{{Do: history.Put, Key: h.key, Lease: h.lease}},
 	}}
 	if got := h.ask(enter); got.Outcome != history.OK {
+		h.via = got.Via
 		return got.Error
 	}
 	for h.client.loop.Now() < h.until {
@@ -114,6 +121,7 @@ func (h *holder) acquire(lock string) string {
 			case first.Key:
 				return ""
 			case own.Key:
+				h.queued = cmp.Or(h.queued, h.client.loop.Now())
 			default:
 				return "mutex: session is expired"
 			}

@@ -78,7 +78,8 @@ func (v *Server) request(from int, r *client.Request) {
 		v.renew()
 	case op.Kind == history.Write:
 		v.propose(who, op)
-	case op.Serializable || v.system.Defect == LocalReads && v.leads:
+	// etcd's database outlasts a restart, so it never answers from a store that is still being replayed.
+	case op.Serializable && v.applied >= v.replayTo || v.system.Defect == LocalReads && v.leads:
 		v.answerRead(question{asker: who, op: op})
 	default:
 		v.reads = append(v.reads, question{who, op, v.env.Uptime() + v.timeout()})

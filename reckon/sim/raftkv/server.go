@@ -32,7 +32,8 @@ type Server struct {
 	lessor  kv.Lessor
 
 	applied      uint64
-	installed    int // snapshots of a leader
+	replayTo     uint64 // what was committed at the start
+	installed    int    // snapshots of a leader
 	confState    *raftpb.ConfState
 	snapshotAt   uint64 // index of the newest snapshot
 	snapshotting bool
@@ -137,7 +138,7 @@ func (v *Server) restore(c *wal.Contents) (err error) {
 	if err := v.storage.MemoryStorage.Append(c.Entries); err != nil {
 		return fmt.Errorf("restore the entries: %w", err)
 	}
-	if v.system.Defect == SkipReplay {
+	if v.replayTo = v.hard.GetCommit(); v.system.Defect == SkipReplay {
 		v.applied = max(v.applied, v.hard.GetCommit())
 	}
 	return nil
