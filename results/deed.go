@@ -7,6 +7,8 @@ type Deed struct {
 	From  []string `json:"from,omitempty"` // of a partition: the other side
 	// Region is where the hosts are, if they are several, and all of its nodes are among them.
 	Region string `json:"region,omitempty"`
+	// More: it also administered the members that it ended, as by removing them from the cluster.
+	More bool `json:"more,omitempty"`
 	// Rest: From is "the other nodes", or "all others", clients too.
 	Rest string `json:"from_rest,omitempty"`
 }
@@ -23,10 +25,10 @@ const (
 )
 
 // Undone returns what the end of the strike did to the hosts: "restarted". It is "healed" where nothing is known of what
-// the strike did.
+// the strike did, or its end is more than a restart.
 func (d *Deed) Undone() string {
 	switch {
-	case d == nil || d.Did == Partitioned:
+	case d == nil || d.Did == Partitioned || d.More:
 		return "healed"
 	case d.Did == Paused:
 		return "resumed"

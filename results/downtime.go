@@ -23,6 +23,8 @@ type Downtime struct {
 	// Restarted is the member that reckon started again, so as to act on its process: the outage began with that, before
 	// the fault was in effect.
 	Restarted string `json:"restarted,omitempty"`
+	// Tried is the strike that began to act within a second before the outage, or with it, and failed.
+	Tried *int `json:"strike_tried,omitempty"`
 	// Typed is the command that a person had run on a host just before, by its place in Summary.Typed. It is a
 	// likelier cause than Strike; null where there was none.
 	Typed *int `json:"typed,omitempty"`
@@ -52,31 +54,33 @@ type Downtime struct {
 	KeptFor float64 `json:"kept_away_ms,omitempty"`
 	// Idle is for how long of it no operation became due, as far as a missing leader or majority does not show the outage.
 	Idle float64 `json:"idle_ms,omitempty"`
-	// Answered is the share of its operations that was acknowledged in time all the same; absent below a fifth.
+	// Answered is the share of its operations that was acknowledged in time all the same; absent below a tenth.
 	Answered float64 `json:"answered_ratio,omitempty"`
 	// Through is as in Outage, where that member was down and another was not, for most of the time.
 	Through string `json:"through,omitempty"`
+	// ThroughToo are other members that were down, if nearly all went to these and Through together.
+	ThroughToo []string `json:"through_too,omitempty"`
 	// Spared are the members that had no outage, possible or not, in one of all clients' reads, where members
 	// answer those alone.
 	Spared []string `json:"spared,omitempty"`
 	// Probed is set for the longest outage of all operations, if members answered the prober in it.
 	Probed *Answering `json:"probed,omitempty"`
-	// Unwritten is set for the same, in a load of keep-alives: from, to. No write was acknowledged from half a second sooner on.
+	// Unwritten is set for the same, in a load of keep-alives: from, to. No write was acknowledged for longer than it.
 	Unwritten *[2]float64 `json:"no_writes_s,omitempty"`
-	// Backlog: the outage, of all operations under locks, is under no fault, and most of its operations had been due
-	// in the outage before it.
-	Backlog bool `json:"backlog,omitempty"`
 	// Chance is the one member that was down, for twice as long or more, under a fault that treated clients alike, if this
 	// client or region was served at first or in part: it happened to send much to that member.
 	Chance string `json:"by_chance_through,omitempty"`
 	// Unasked is as in Absence: the member may have served that much sooner.
 	Unasked float64 `json:"unasked_ms,omitempty"`
+	// Unsent is the longest time in an outage of a member's writes alone in which none went to it, though it could serve
+	// for a second of that; else 0.
+	Unsent float64 `json:"no_write_sent_ms,omitempty"`
 	// Unseen is how much longer it may have been: nobody asked the member, or no operation became due just before.
 	Unseen float64 `json:"unseen_ms,omitempty"`
 	// Unable is as in Absence.
 	Unable float64 `json:"unable_ms,omitempty"`
 	// Unlisted is how many more outages the same operations had as parts of wider ones, and UnlistedFor how long those
-	// lasted together.
+	// lasted together. For a member's reads alone, or its writes, UnlistedFor is all other time in which they were down.
 	Unlisted    int     `json:"unlisted,omitempty"`
 	UnlistedFor float64 `json:"unlisted_ms,omitempty"`
 }
@@ -85,6 +89,7 @@ type Downtime struct {
 type Answering struct {
 	Members []string `json:"members"`
 	From    float64  `json:"from_s"`
+	Failed  []string `json:"failed,omitempty"` // other members, which left a read of the prober unanswered
 	Always  bool     `json:"always,omitempty"` // none of them failed a read of the prober in it
 }
 

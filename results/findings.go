@@ -46,8 +46,10 @@ type Findings struct {
 	// Rare is "reads" or "writes" where these alone were too rare to tell whether they had an outage, or a longer one
 	// than all operations together.
 	Rare string `json:"too_rare,omitempty"`
+	// Served is "reads" or "writes" where these went on being answered in the longest outage of all clients, and had none.
+	Served string `json:"still_served,omitempty"`
 	// Slow is the median latency from the last outage to the heal, where nearly all answers were as late as an outage
-	// is long; else absent.
+	// is long; or that under the only fault, where clients had no outage and it is thrice the usual and 250 ms; else absent.
 	Slow float64 `json:"slow_ms,omitempty"`
 	// Degraded is how much of the service was left, where that was little for seconds; else absent.
 	Degraded *DegradedService `json:"degraded,omitempty"`
@@ -96,11 +98,12 @@ type MemberDown struct {
 // LoadEnd describes the recovery after a load that ended in an outage or with degraded service.
 // Times are seconds since its start.
 type LoadEnd struct {
-	// Silent is for how long before its end nothing was acknowledged, where that is long enough for an outage, and is none.
+	// Silent is for how long before its end nothing was acknowledged, where that is long enough for an outage (or, with
+	// the time until Answered, for two), and is none.
 	Silent float64 `json:"silent_ms,omitempty"`
 	// Answered is when an operation of the load was next acknowledged, if all clients were without service at its end.
 	Answered float64 `json:"answered_s,omitempty"`
-	// Back has the members that were down at its end, if any of them answered an operation of the load afterwards.
+	// Back has the members that were down at its end, and were asked then or later, if any of them answered.
 	Back []MemberBack `json:"members_back,omitempty"`
 	// Settled is when every member was seen to serve under a stable leader; absent where that did not happen.
 	Settled float64 `json:"settled_s,omitempty"`
@@ -110,7 +113,7 @@ type LoadEnd struct {
 type MemberBack struct {
 	Member string  `json:"member"`
 	Kind   string  `json:"kind,omitempty"` // "reads" or "writes", where only these count
-	At     float64 `json:"at_s,omitempty"` // absent if it answered no more of the load
+	At     float64 `json:"at_s,omitempty"` // absent if it answered no more
 }
 
 // LostWrites is what became of acknowledged writes.
@@ -122,11 +125,17 @@ type LostWrites struct {
 	// Allowed is why the loss violates nothing; "" where it does, or nothing was lost.
 	Allowed Excuse   `json:"allowed_as,omitempty"`
 	Keys    []string `json:"keys,omitempty"` // of the lost writes, where the loss is a violation
-	// By are the members that acknowledged those, from At[0] to At[1]; absent unless each key was written once.
+	// By are the members that acknowledged those, from At[0] to At[1]; absent unless it is known which write of
+	// each key was lost.
 	By []string    `json:"acknowledged_by,omitempty"`
 	At *[2]float64 `json:"acknowledged_s,omitempty"`
-	// Then are the strikes that harmed or stopped one of By between the last lost write that it acknowledged and its next.
+	// Under are the strikes that impaired a path from one of By, or had stopped another member, at its last lost write.
+	Under []int `json:"strikes_before,omitempty"`
+	// Then are the strikes that harmed or stopped one of By after the last lost write that it acknowledged: before
+	// its next, or within two seconds.
 	Then []int `json:"strikes_then,omitempty"`
+	// Revocations of leases are no writes; so many were acknowledged and lost with the disks of a majority.
+	Revocations int `json:"revocations,omitempty"`
 	// Unseen of them were overwritten by writes that had not seen them, as the store does not exclude.
 	Unseen int `json:"overwritten_unseen,omitempty"`
 	// Raced: the history is linearizable all the same, so those were overwritten by simultaneous writes.
@@ -148,6 +157,11 @@ type StaleReads struct {
 	N      int     `json:"n"`
 	Of     int     `json:"of"`
 	Oldest float64 `json:"oldest_ms"` // for how long the missed write had been acknowledged, at the longest
+	// Member answered that read. Before of the stale reads were answered before any fault, and OldestBefore is Oldest
+	// of those. All three are absent unless members answer reads alone.
+	Member       string  `json:"oldest_through,omitempty"`
+	Before       int     `json:"before_faults,omitempty"`
+	OldestBefore float64 `json:"oldest_before_ms,omitempty"`
 }
 
 // LateWrites counts writes of unknown outcome that took effect after a newer write of their key: one that was called
@@ -170,9 +184,10 @@ type Forgotten struct {
 type EndedLeases struct {
 	N  int `json:"n"`
 	Of int `json:"of"`
-	// First and Last are as in check.Leases.
-	First float64 `json:"first_ms,omitempty"`
-	Last  float64 `json:"last_ms,omitempty"`
+	// Leaving, First and Last are as in check.Leases.
+	Leaving int     `json:"in_last_renewal,omitempty"`
+	First   float64 `json:"first_ms,omitempty"`
+	Last    float64 `json:"last_ms,omitempty"`
 	// Outlived is as in check.Leases, where that was long; else absent.
 	Outlived float64 `json:"outlived_ms,omitempty"`
 	// Remain and Overdue are as in check.Leases, where the latter was long; else absent.
@@ -187,17 +202,17 @@ type DegradedService struct {
 	Limit  float64  `json:"slo_ms"`
 	Before *float64 `json:"before,omitempty"`
 	During *float64 `json:"during,omitempty"`
-	// FailedDuring is the share of those that were never answered, where it is a twentieth or more. Missed is the member
+	// FailedDuring is the share of those that were never answered, where it is a hundredth or more. Missed is the member
 	// through which more than half of those went that missed the SLO.
 	FailedDuring float64 `json:"failed_during,omitempty"`
 	Missed       string  `json:"missed_through,omitempty"`
-	// Refused is the share that counts in During as it was told in time that its lease was gone; absent below a twentieth.
+	// Refused is the share that counts in During as it was told in time that its lease was gone; absent below a hundredth.
 	Refused float64 `json:"refused_during,omitempty"`
 	// After is set if service stayed degraded after the last fault and outage had ended; Until is when that ended.
 	After  *float64 `json:"after,omitempty"`
 	Until  float64  `json:"until_s,omitempty"`
 	Lasted bool     `json:"lasted,omitempty"` // until the load ended
-	// Failed is the share of the same operations that were never answered, where it is a twentieth or more. Through is
+	// Failed is the share of the same operations that were never answered, where it is a hundredth or more. Through is
 	// the member through which more than half of those went.
 	Failed  float64 `json:"failed_after,omitempty"`
 	Through string  `json:"failed_through,omitempty"`
@@ -212,7 +227,7 @@ type LateEvents struct {
 // LongestGap is a wait that was no outage.
 type LongestGap struct {
 	Length float64 `json:"length_ms"`
-	Strike *int    `json:"strike,omitempty"` // the only fault, where the wait is one since it acted
+	Strike *int    `json:"strike,omitempty"` // the only fault, if the wait is one since it acted; or what took the leader
 	// Unclear is why it may have been an outage all the same; "" where it was none.
 	Unclear Unclear `json:"unclear,omitempty"`
 }
@@ -221,11 +236,12 @@ type LongestGap struct {
 type Unclear string
 
 const (
-	UnclearEnd   Unclear = "load-ended"     // service had not come back when the load ended
-	UnclearRare  Unclear = "few-operations" // an outage could have passed between two operations
-	UnclearUsual Unclear = "usual-before"   // there had been such waits before any fault
-	UnclearLost  Unclear = "many-failed"    // a tenth or more of its operations were never acknowledged
-	UnclearNone  Unclear = "no-answer"      // nothing was acknowledged, and too little asked to call that an outage
+	UnclearEnd    Unclear = "load-ended"     // service had not come back when the load ended
+	UnclearRare   Unclear = "few-operations" // an outage could have passed between two operations
+	UnclearUsual  Unclear = "usual-before"   // there had been such waits before any fault
+	UnclearLeader Unclear = "no-leader"      // there was no leader or no majority for most of it
+	UnclearLost   Unclear = "many-failed"    // a tenth or more of its operations were never acknowledged
+	UnclearNone   Unclear = "no-answer"      // nothing was acknowledged, and too little asked to call that an outage
 )
 
 // A Doubt is why what a run shows may be wrong, or not the store's doing.
@@ -264,10 +280,12 @@ func (f Findings) NoOutage() string {
 	return "none"
 }
 
-// Listed returns what a list of runs has for the longest outage of all clients together: "1.80 s", "none (gap 130 ms)"
-// or "6.00 s, not over". It returns "" where nothing was asked, and for a summary without findings.
+// Listed returns what a list of runs has for the longest outage of all clients together: "1.80 s", "none (gap 130 ms)",
+// "6.00 s (writes)" or "6.00 s, not over". It returns "" where nothing was asked, and for a summary without findings.
 func (f Findings) Listed() string {
-	if f.Gap != nil {
+	if d := f.Away(); d != nil && d.Scope == OfAll && d.Kind != "" && (f.Gap != nil || f.Served != "") {
+		return amount.Length(d.Length) + " (" + d.Kind + ")" + map[bool]string{true: ", not over"}[d.Lasted]
+	} else if f.Gap != nil {
 		return f.NoOutage() + " (gap " + amount.Length(f.Gap.Length) + ")"
 	}
 	// Those of one kind stand for all only where members answer reads alone.

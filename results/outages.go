@@ -116,8 +116,10 @@ type Exit struct {
 	Why    string  `json:"why"`
 	// AtStart: the member had not answered since its last process ended.
 	AtStart bool `json:"at_start,omitempty"`
-	// Strike is the one that harmed its disk or process then, if there was just one.
+	// Strike is the one that harmed its disk or process then; absent where several did, and none damaged the disk.
 	Strike *int `json:"strike,omitempty"`
+	// Others damaged its disk too, so that any of them may be the cause.
+	Others []int `json:"other_strikes,omitempty"`
 }
 
 // Outages are the outages of parts: of reads and of writes, of each client, through each member,

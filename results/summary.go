@@ -1,6 +1,10 @@
 package results
 
-import "github.com/reckon-bench/reckon/reckon/check"
+import (
+	"slices"
+
+	"github.com/reckon-bench/reckon/reckon/check"
+)
 
 // A Summary has the verdict and the numbers of a run, for scripts and for the report. In JSON it is
 // a contract: keys are added, never renamed. Times whose name ends in _s are seconds since the
@@ -93,6 +97,8 @@ type Strike struct {
 	Healed   *float64 `json:"healed_s"`
 	Verified bool     `json:"verified"` // both its effect and its end were observed
 	Missed   string   `json:"missed,omitempty"`
+	// Tried is when it began to act, if it did and never reached its effect. The store may have felt that.
+	Tried *float64 `json:"tried_s,omitempty"`
 	// Stopped: it was not injected, as a member did not serve that it needs to: an operator would have stopped there
 	// too.
 	Stopped bool `json:"stopped,omitempty"`
@@ -112,6 +118,10 @@ type Strike struct {
 	Felled *float64 `json:"exit_s,omitempty"`
 	// Clock: it only set a clock.
 	Clock bool `json:"clock,omitempty"`
+	// Clients: it acted on links of clients.
+	Clients bool `json:"hit_clients,omitempty"`
+	// LinksOf are the hosts at one end of every path that it impaired.
+	LinksOf []string `json:"links_of,omitempty"`
 	// Redundant: it only acted on paths that were cut, or of stopped members, from before it until after it.
 	Redundant bool `json:"redundant,omitempty"`
 	// TookMajority: a majority ran and was connected before it, and none after.
@@ -134,6 +144,16 @@ type Typed struct {
 	Host    string  `json:"host"`
 	Command string  `json:"command"`
 	Status  int     `json:"exit_status"`
+}
+
+// InForce reports whether it had acted and was not yet healed, so many seconds into the load.
+func (k Strike) InForce(at float64) bool {
+	return k.Acted != nil && *k.Acted <= at && (k.Healed == nil || at <= *k.Healed)
+}
+
+// CutOff reports whether the host was on the smaller side of its partition from all others.
+func (k Strike) CutOff(host string) bool {
+	return k.Did != nil && k.Did.Rest == "all others" && slices.Contains(k.Did.Hosts, host)
 }
 
 // Stops returns the members that the strike killed, terminated, paused or powered off.
@@ -218,6 +238,7 @@ func (l Leaders) Leading(s float64) (leader string) {
 type Leadership struct {
 	At   float64 `json:"at_s"`
 	Node string  `json:"node"`
+	Anew bool    `json:"anew,omitempty"` // it is the first to lead a cluster that was made anew
 	Term uint64  `json:"term"`
 }
 

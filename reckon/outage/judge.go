@@ -12,6 +12,9 @@ import (
 // few is how many operations became due at least in what was possibly an outage.
 const few = 3
 
+// enough is how many failures in a row show that a member is down, however seldom it is asked.
+const enough = 5
+
 // service judges the operations of a part of the load. Closed: callers wait for each answer before they ask again, so
 // one operation that waits is evidence.
 func (i instants) service(w Window, closed bool) (Service, iter.Seq[Stretch]) {
@@ -155,7 +158,7 @@ func (q questions) service(w Window) (Service, iter.Seq[Stretch]) {
 		for x := range q.silences(from, w.End) {
 			if x.Length() >= s.Floor {
 				failed := len(q.failed(x.From, x.To))
-				x.Outage = failed >= few && x.Length() >= s.Ten || len(q.unreachable(x)) > 0
+				x.Outage = failed >= enough || failed >= few && x.Length() >= s.Ten || len(q.unreachable(x)) > 0
 				x.Possibly = failed > 0 && !x.Outage
 			}
 			if !yield(x) {
@@ -197,10 +200,12 @@ func (q questions) silences(from, to time.Duration) iter.Seq[Stretch] {
 	}
 }
 
-// unreachable returns the times in the stretch at which the member did not answer when asked for its status.
+// unreachable returns the times in the stretch at which the member did not answer when asked for its status. One that
+// begins as the answer is on its way, and outlasts that, belongs to the next stretch.
 func (q questions) unreachable(s Stretch) (all [][2]time.Duration) {
 	for _, d := range q.down {
-		if d[0] < s.To && s.From < d[1] {
+		next := !s.Open && d[0] > s.To-onItsWay && d[1] > s.To
+		if d[0] < s.To && s.From < d[1] && !next {
 			all = append(all, d)
 		}
 	}
@@ -268,6 +273,9 @@ func (q questions) longestUnasked(s Stretch, failed []failure, down [][2]time.Du
 	}
 	return longest, from
 }
+
+// onItsWay is how long an answer may take to reach its client.
+const onItsWay = 100 * time.Millisecond
 
 // unasked is how long nobody asks a member until its status is all that is known of it.
 const unasked = time.Second

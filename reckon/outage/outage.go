@@ -147,7 +147,7 @@ func NewLoad(c Config) *Load {
 // member, and all others are ignored. So are reads that a member may answer from its own state, because service
 // needs a majority. Operations may come in any order; those in the order in which they returned take less time.
 func (l *Load) Add(o *history.Op) {
-	if o.Stage != history.Load && (o.Stage != history.Probing || l.Fronted) || o.Serializable {
+	if o.Stage != history.Load && (o.Stage != history.Probing || l.Fronted) || o.Serializable || outOfTime(o) {
 		return
 	}
 	kind := o.Kind
@@ -155,11 +155,11 @@ func (l *Load) Add(o *history.Op) {
 		kind = history.Read
 	}
 	if o.Stage == history.Load {
-		of(l.clients, o.Client).of[kind].add(o, false)
+		of(l.clients, o.Client).of[kind].add(waitLast(o), false)
 	}
 	if o.Via != "" {
 		// An operation under a lock takes several requests, and only the last need have gone to this member.
-		of(l.members, o.Via).of[kind].add(o, o.Waited > 0)
+		of(l.members, o.Via).of[kind].add(o, o.Lock != "")
 	} else if !answered(o) {
 		unsent := o.Kind == history.Write && o.Outcome == history.Failed
 		l.unnamed.failures = append(l.unnamed.failures, failure{o.Due + o.Waited, o.Return, true, unsent})
@@ -168,6 +168,21 @@ func (l *Load) Add(o *history.Op) {
 
 // answered reports whether the store served the operation: that a lease is gone takes a leader to say, too.
 func answered(o *history.Op) bool { return o.Outcome == history.OK || o.NoLease() }
+
+// outOfTime reports whether the operation failed after it had spent four fifths of its time waiting for another's lock.
+// That says nothing of the store.
+func outOfTime(o *history.Op) bool { return !answered(o) && 5*o.Waited > 4*(o.Return-o.Due) }
+
+// waitLast returns the operation without its wait for a lock, if it had stalled before that, and for longer
+// than after: it belongs to the time of that trouble, not to the end of the queue.
+func waitLast(o *history.Op) *history.Op {
+	if before := o.Call + o.Queued - o.Due; o.Queued == 0 || before < settled || 2*before <= o.Return-o.Due-o.Waited {
+		return o
+	}
+	sooner := *o
+	sooner.Return, sooner.Waited = o.Return-o.Waited, 0
+	return &sooner
+}
 
 // Down adds that from then on, until the other instant, the member did not answer when it was asked for its status. It
 // may follow its operations only.

@@ -518,3 +518,37 @@ func TestUnaskedInTheMiddle(t *testing.T) {
 		t.Errorf("%+v, want one outage with 3 s in which nobody asked", got)
 	}
 }
+
+// A member is asked twice a second. Five failures in a row are an outage, though ten operations had no time to become due.
+func TestMemberThatIsSeldomAsked(t *testing.T) {
+	const s = time.Second
+	for failures, certain := range map[time.Duration]bool{4: false, 5: true} {
+		load := NewLoad(Config{})
+		for due := time.Duration(0); due < 30*s; due += s / 2 {
+			o := history.Op{Client: "c1", Via: "n1", Outcome: history.OK, Due: due, Return: due + time.Millisecond}
+			if due >= 10*s && due < 10*s+failures*s/2 {
+				o.Outcome = history.Failed
+			}
+			load.Add(&o)
+		}
+		m := load.Parts(Window{Fault: 10 * s, End: 30 * s}).Members[0]
+		if len(m.Outages)+len(m.Possible) != 1 || (len(m.Outages) == 1) != certain {
+			t.Errorf("%d failures: outages %+v, possible ones %+v", failures, m.Outages, m.Possible)
+		}
+	}
+}
+
+// A member is killed while an answer is on its way. It was not down in the quiet time before.
+func TestAnswerOnItsWay(t *testing.T) {
+	const s, ms = time.Second, time.Millisecond
+	load := NewLoad(Config{})
+	for due := time.Duration(0); due < 30*s; due += 600 * ms {
+		if due <= 12*s || due >= 15*s {
+			load.Add(&history.Op{Client: "c1", Via: "n1", Outcome: history.OK, Due: due, Return: due + 40*ms})
+		}
+	}
+	load.Down("n1", 12*s+30*ms, 15*s)
+	if got := load.Parts(Window{Fault: 12 * s, End: 30 * s}).Members[0].Outages; len(got) != 1 || got[0].From < 12*s {
+		t.Errorf("%+v, want one outage, from 12 s on", got)
+	}
+}

@@ -59,12 +59,12 @@ func (r *Reading) account() account {
 }
 
 // lateWrites counts those of the writes that took effect after an acknowledged one which was called when they had ended.
-// Only a value tells who made a change, so mere deletions are missing. A write under a condition or a lock is not blind.
+// Only a value tells who made a change, so mere deletions are missing. A write under a condition, such as a fence, is not blind.
 func (r *Reading) lateWrites(a account, unknown []int) *results.LateWrites {
 	puts := map[[2]string]time.Duration{} // by key and value: when the client gave up
 	for _, i := range unknown {
 		switch o := r.H.At(i); {
-		case o.Lock != "" || o.Verb != history.Data:
+		case o.Verb != history.Data:
 		case o.Txn == nil:
 			puts[[2]string{o.Key, o.Value}] = o.Return
 		case len(o.Txn.If) == 0:

@@ -14,6 +14,7 @@ import (
 func (r *Reading) deeds() map[int]*results.Deed {
 	held, cut, other := map[int]*results.Deed{}, map[int]map[link.Path]bool{}, map[int]bool{}
 	disk := map[int]bool{} // which is a part of a power cut, where it tears writes
+	seen := map[int]int{}  // how many things it was observed to do
 	for _, e := range r.H.Events {
 		i, struck := e.Strike()
 		switch {
@@ -29,6 +30,8 @@ func (r *Reading) deeds() map[int]*results.Deed {
 			} else if !slices.Contains(d.Hosts, e.Subject) {
 				d.Hosts = append(d.Hosts, e.Subject)
 			}
+		case e.Kind == history.Verified && e.End == history.EndStruck:
+			seen[i]++
 		case e.Kind == history.Degraded:
 			if cut[i] == nil {
 				cut[i] = map[link.Path]bool{}
@@ -50,11 +53,37 @@ func (r *Reading) deeds() map[int]*results.Deed {
 		}
 	}
 	maps.DeleteFunc(held, func(i int, d *results.Deed) bool { return other[i] || disk[i] && d.Did != results.PoweredOff })
-	for _, d := range held {
+	for i, d := range held {
+		d.More = (d.Did == results.Killed || d.Did == results.Terminated) && seen[i] > len(d.Hosts)
 		slices.SortFunc(d.Hosts, link.CompareHosts)
 		d.Region = r.wholeRegion(d.Hosts)
 	}
 	return held
+}
+
+// linksOf returns, by strike, the hosts at one end of every path that it impaired.
+func (r *Reading) linksOf() map[int][]string {
+	hosts := map[int][]string{}
+	for _, e := range r.H.Events {
+		if i, struck := e.Strike(); struck && e.Kind == history.Degraded {
+			for _, l := range e.Overlay {
+				if _, known := hosts[i]; !known {
+					hosts[i] = slices.SortedFunc(slices.Values([]string{l.From, l.To}), link.CompareHosts)
+				}
+				hosts[i] = slices.DeleteFunc(hosts[i], func(h string) bool { return h != l.From && h != l.To })
+			}
+		}
+	}
+	return hosts
+}
+
+// Impairs reports whether the strike impaired a path from the member to another.
+func (r *Reading) Impairs(strike int, member string) bool {
+	out := func(l history.Layer) bool { return l.From == member && slices.Contains(r.force.members, l.To) }
+	return slices.ContainsFunc(r.H.Events, func(e history.Event) bool {
+		i, struck := e.Strike()
+		return struck && i == strike && e.Kind == history.Degraded && slices.ContainsFunc(e.Overlay, out)
+	})
 }
 
 // wholeRegion returns the region of several hosts, if they share one and no other node is there.

@@ -1,6 +1,7 @@
 package numbers
 
 import (
+	"iter"
 	"maps"
 	"math"
 	"slices"
@@ -30,6 +31,26 @@ func (r *Reading) isGood(i int, o *history.Row, limit time.Duration) bool {
 	}
 	return gotAnswer(o) && took <= limit
 }
+
+// rated yields the operations of the load that count for shares within the limit.
+func (r *Reading) rated(limit time.Duration) iter.Seq2[int, *history.Row] {
+	return func(yield func(int, *history.Row) bool) {
+		for i, o := range r.H.Rows() {
+			if o.Stage == history.Load && !r.givenUp(o, limit) && !yield(i, o) {
+				return
+			}
+		}
+	}
+}
+
+// givenUp reports whether the operation was cancelled within the limit, because the load ended early.
+func (r *Reading) givenUp(o *history.Row, limit time.Duration) bool {
+	early := r.LoadEnd < r.load0+r.Info.Duration-givenUpWithin
+	return early && !gotAnswer(o) && (o.Return-r.LoadEnd).Abs() < givenUpWithin && o.Latency() < limit
+}
+
+// givenUpWithin is how near to an early end of the load its operations are cancelled.
+const givenUpWithin = 100 * time.Millisecond
 
 // goodLimit returns within what time an operation is good, and where that comes from: --slo, or what is usual. Nothing
 // is good for which a client would not have waited.
@@ -80,8 +101,8 @@ func (r *Reading) usualLimit() (limit time.Duration, basis string) {
 // SLO of so many milliseconds.
 func (r *Reading) BadSince(at, ms float64) (bad, all int) {
 	limit := duration(ms / 1e3)
-	for i, o := range r.H.Rows() {
-		if o.Stage == history.Load && o.Due >= r.at(at) {
+	for i, o := range r.rated(limit) {
+		if o.Due >= r.at(at) {
 			if all++; !r.isGood(i, o, limit) {
 				bad++
 			}
@@ -108,10 +129,7 @@ func (r *Reading) degradation(limit time.Duration, basis string) *results.Degrad
 	var by [3]results.Share
 	offered := false
 	unanswered := map[string]int{}
-	for i, o := range r.H.Rows() {
-		if o.Stage != history.Load {
-			continue
-		}
+	for i, o := range r.rated(limit) {
 		offered = true
 		phase := r.phaseOf(o.Due, o.Return)
 		by[phase].Offered++
@@ -146,10 +164,7 @@ func (r *Reading) degradation(limit time.Duration, basis string) *results.Degrad
 // counted from the fault in both directions; those before it are whole, where any is.
 func (r *Reading) degraded(d *results.Degradation, limit time.Duration) {
 	before, after := map[int]*results.Share{}, map[int]*results.Share{}
-	for i, o := range r.H.Rows() {
-		if o.Stage != history.Load {
-			continue
-		}
+	for i, o := range r.rated(limit) {
 		of, k := after, int(max(0, o.Due-r.FaultFrom)/goodWindow)
 		if r.phaseOf(o.Due, o.Return) == Before {
 			of, k = before, int((r.FaultFrom-o.Due-1)/goodWindow)

@@ -27,9 +27,6 @@ func Downtimes(s results.Summary) []results.Downtime {
 		}
 		return cmp.Compare(b.Length, a.Length)
 	}
-	for i := range load {
-		load[i].Chance = chance(s, load[i], members)
-	}
 	slices.SortStableFunc(load, longest)
 	slices.SortStableFunc(members, longest)
 	return append(load, members...)
@@ -146,6 +143,11 @@ func explain(s results.Summary, d *results.Downtime, failed, floor float64) {
 	if attribute(known, d, began, floor); d.Typed == nil && (d.Strike == nil || d.Late > 0) {
 		only := map[results.Scope]string{results.OfMember: d.Of}[d.Scope]
 		d.Defragmenting = defragmenting(s.Defragmentations, only, d.From, d.To())
+	}
+	for i, k := range s.Strikes {
+		if k.Tried != nil && d.From-1 <= *k.Tried && *k.Tried <= d.From+underWay {
+			d.Tried = &i
+		}
 	}
 	meanwhile(s, d)
 	d.Amid = amid(s, *d)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -17,6 +18,7 @@ func (r *Reading) Probed(d results.Downtime) *results.Answering {
 		return nil
 	}
 	var probes []history.Op
+	lost := map[string]bool{}
 	failed := map[string]float64{} // by member: the last call that was not answered within half a second
 	for _, o := range r.H.In(history.Probing) {
 		switch at := r.Since(o.Call); {
@@ -24,7 +26,9 @@ func (r *Reading) Probed(d results.Downtime) *results.Answering {
 		case o.Outcome == history.OK && Millis(o.Return-o.Call) < 500:
 			probes = append(probes, *o)
 		default:
-			failed[o.Via] = max(failed[o.Via], at)
+			if failed[o.Via] = max(failed[o.Via], at); o.Outcome != history.OK {
+				lost[o.Via] = true
+			}
 		}
 	}
 	first := map[string]float64{}
@@ -37,14 +41,16 @@ func (r *Reading) Probed(d results.Downtime) *results.Answering {
 		return nil
 	}
 	members := slices.SortedFunc(maps.Keys(first), link.CompareHosts)
+	maps.DeleteFunc(lost, func(m string, _ bool) bool { return m == "" || first[m] > 0 })
 	return &results.Answering{
+		Failed:  slices.SortedFunc(maps.Keys(lost), link.CompareHosts),
 		Members: members, From: slices.Min(slices.Collect(maps.Values(first))),
 		Always: !slices.ContainsFunc(members, func(m string) bool { return failed[m] > 0 }),
 	}
 }
 
 // Unwritten returns the time around the outage in which writes were due and none was acknowledged, if that began half a second
-// sooner or more; else nil. A leader answers keep-alives until it notices that it has no majority, or no disk.
+// sooner or ended a second later; else nil. A leader answers keep-alives until it notices that it has no majority, or no disk.
 func (r *Reading) Unwritten(d results.Downtime) *[2]float64 {
 	middle := d.From + d.Length/2e3
 	last, at := 0.0, [2]float64{forever, r.Since(r.LoadEnd)}
@@ -61,38 +67,71 @@ func (r *Reading) Unwritten(d results.Downtime) *[2]float64 {
 			at[1] = min(at[1], r.Since(o.Return))
 		}
 	}
-	asked := map[string]bool{} // before the outage
+	sooner, later := map[string]bool{}, map[string]bool{} // the members that were asked in vain then
 	for _, i := range due {
-		if then := r.Since(r.H.Row(i).Due); then > last && then < d.From {
-			_, via := r.H.Hosts(i)
-			at[0], asked[via] = min(at[0], then), true
+		client, via := r.H.Hosts(i)
+		then := r.Since(r.H.Row(i).Due)
+		if slices.ContainsFunc(r.strikes, func(k results.Strike) bool { return k.CutOff(client) && k.InForce(then) }) {
+			via = "" // it shows nothing of that member
+		}
+		if then <= last || then > at[1]-0.5 {
+			continue
+		}
+		if at[0] = min(at[0], then); via != "" && then < d.From {
+			sooner[via] = true
+		} else if via != "" && then > d.To() {
+			later[via] = true
 		}
 	}
-	if delete(asked, ""); at[0] > d.From-0.5 || len(asked) < 2 { // else one member may explain it
-		return nil
+	began, ended := at[0] <= d.From-0.5, at[1] >= d.To()+1 && at[1]-at[0] >= d.Length/1e3+1
+	if began && len(sooner) > 1 || ended && len(later) > 1 { // else one member may explain it
+		return &at
 	}
-	return &at
+	return nil
 }
 
-// Backlog reports whether most operations that had their turn in the outage were due before the earlier one had ended. The
-// record has how long they waited for locks, not when, so what they lost in that one may count again.
-func (r *Reading) Backlog(d results.Downtime, earlier float64) bool {
-	old := 0 // less the others
-	for _, o := range r.H.In(history.Load) {
-		if turn := r.Since(o.Due + o.Waited); d.From <= turn && turn < d.To() {
-			old += map[bool]int{true: 1, false: -1}[r.Since(o.Due) < earlier]
+// Answered counts the operations of the kind that became due in the outage, and were answered in it.
+func (r *Reading) Answered(d results.Downtime, kind string) (n int) {
+	for i, o := range r.H.Rows() {
+		within := d.From <= r.Since(o.Due) && r.Since(o.Return) < d.To()
+		if within && o.Stage == history.Load && gotAnswer(o) && r.kindOf(i, o) == kind {
+			n++
 		}
 	}
-	return old > 0
+	return n
+}
+
+// Unsent returns d.Unsent. A write that hangs shows nothing of the time in which it does.
+func (r *Reading) Unsent(s results.Summary, d results.Downtime) (ms float64) {
+	m := slices.IndexFunc(s.Outages.Members, func(m results.Part) bool { return m.Name == d.Of })
+	if d.Scope != results.OfMember || d.Kind != "writes" || s.Outages.LocalReads || m < 0 {
+		return 0
+	}
+	times := []float64{d.From, d.To()}
+	for i, o := range r.H.Rows() {
+		if at := r.Since(o.Due); d.From < at && at < d.To() && o.Kind == history.Write {
+			if _, via := r.H.Hosts(i); via == d.Of {
+				times = append(times, at)
+			}
+		}
+	}
+	slices.Sort(times)
+	for i, to := range times[1:] {
+		idle := 1e3 * (to - times[i])
+		if idle-results.Overlap([2]float64{times[i], to}, s.Outages.Members[m].Unable...) >= 1000 {
+			ms = max(ms, stats.Round(idle, 3))
+		}
+	}
+	return ms
 }
 
 // Failing returns those of d.Already that the record shows to be down as the outage began: they
-// were asked often, could not serve, or left three operations of the last three seconds unanswered until then.
+// were asked often, could not serve, or did not lead and left three operations of the last three seconds unanswered until then.
 func (r *Reading) Failing(s results.Summary, d results.Downtime) (members []string) {
 	for _, m := range s.Outages.Members {
 		unable := func(at [2]float64) bool { return at[0] < d.From && d.From < at[1] }
-		if slices.Contains(d.Already, m.Name) &&
-			(often(s, m) || slices.ContainsFunc(m.Unable, unable) || r.sent(m.Name, d.From-3, d.From) >= 3) {
+		if slices.Contains(d.Already, m.Name) && (often(s, m) || slices.ContainsFunc(m.Unable, unable) ||
+			s.Leaders.At(d.From) != m.Name && r.sent(m.Name, d.From-3, d.From) >= 3) {
 			members = append(members, m.Name)
 		}
 	}

@@ -22,6 +22,7 @@ type force struct {
 
 	strikes map[int]*effect
 	away    timeline // when each member was kept from a majority
+	stopped timeline // when each was held dead or paused
 	out     timeline // the same, or from all clients; members that exited do not count as running
 }
 
@@ -55,6 +56,7 @@ type effect struct {
 	empty        bool // it was seen to act on none
 	tookLeader   bool // from a majority
 	clock        bool // it only set a clock
+	clients      bool // it acted on their links
 	harmedLeader bool // its disk or process; a wrong clock stops nobody
 	tookMajority bool
 	felled       time.Duration // when a member that it harmed exited, and left no majority or no leader; 0: never
@@ -70,13 +72,14 @@ type effect struct {
 func (r *Reading) forces() *force {
 	f := &force{
 		members: r.Info.NodesIn(r.H), clients: r.Info.ClientsIn(r.H), held: map[string]int{}, cut: map[[2]string]int{}, impaired: map[[2]string]int{},
-		strikes: map[int]*effect{}, away: timeline{}, out: timeline{}, exited: map[string]bool{},
+		strikes: map[int]*effect{}, away: timeline{}, out: timeline{}, stopped: timeline{}, exited: map[string]bool{},
 	}
 	ended := map[string]time.Duration{}
 	note := func(at time.Duration) {
 		running := f.withExits()
 		for _, m := range f.members {
 			f.away.note(m, f.joined(m), at)
+			f.stopped.note(m, f.held[m] == 0, at)
 			able := running.joined(m) || r.Info.LocalReads && running.held[m] == 0 // such a store needs none
 			f.out.note(m, able && f.reachable(m), at)
 		}
@@ -117,6 +120,11 @@ func (r *Reading) forces() *force {
 		}
 		if at, down := ended[e.Subject]; down && e.Kind == history.Held && e.State != history.Dead && e.State != history.Paused && r.began(i, at) {
 			f.strikes[i].restarted, f.strikes[i].tookLeader = e.Subject, f.leader == e.Subject
+		}
+		for _, l := range e.Overlay {
+			if slices.Contains(f.clients, l.From) || slices.Contains(f.clients, l.To) {
+				f.strikes[i].clients = true
+			}
 		}
 		led, whole := f.majority(f.leader), f.anyMajority()
 		f.apply(e, f.strikes[i])

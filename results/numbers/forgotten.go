@@ -5,10 +5,40 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/results"
 )
+
+// PlaceStale adds which member answered the oldest of the stale reads, and those that were answered before any fault.
+func (r *Reading) PlaceStale(stale *results.StaleReads) {
+	var oldest, before time.Duration
+	check.EachStale(r.H, func(o *history.Op, old time.Duration) {
+		if old > oldest {
+			oldest, stale.Member = old, o.Member
+		}
+		if o.Return < r.FaultFrom {
+			stale.Before, before = stale.Before+1, max(before, old)
+		}
+	})
+	stale.OldestBefore = float64(before.Microseconds()) / 1e3
+}
+
+// LostRevocations counts the acknowledged revocations of leases that are newer than what a cluster was made anew from.
+func (r *Reading) LostRevocations() (n int) {
+	anew := slices.DeleteFunc(slices.Clone(r.H.Events), func(e history.Event) bool { return e.Kind != history.Salvaged })
+	if len(anew) == 0 {
+		return 0
+	}
+	for _, o := range r.H.In(history.Load) {
+		undone := func(e history.Event) bool { return o.Return <= e.At && o.Store > e.Salvaged() }
+		if o.Verb == history.Revoke && o.Outcome == history.OK && slices.ContainsFunc(anew, undone) {
+			n++
+		}
+	}
+	return n
+}
 
 // Forgotten returns the members that found nothing, during the load, for keys that they had held.
 func (r *Reading) Forgotten() (all []results.Forgotten) {

@@ -21,10 +21,10 @@ func (r *Reading) leaderships() (all []results.Leadership) {
 	if r.Info.Leaderless && !r.Info.LocalReads { // it may have a leader that reckon cannot see
 		return nil
 	}
-	newest := uint64(0) // of the terms that had a leader
+	newest, anew := uint64(0), false // of the terms that had a leader; the cluster has had none yet
 	for _, e := range r.H.Events {
 		if e.Kind == history.Salvaged { // terms begin anew
-			newest = 0
+			newest, anew = 0, true
 		}
 		if e.Kind != history.Leads {
 			continue
@@ -33,13 +33,38 @@ func (r *Reading) leaderships() (all []results.Leadership) {
 		if now.Term < newest && !r.Info.Leaderless { // a deposed leader that has not heard of it
 			now.Node, now.Term = "", 0
 		}
-		newest = max(newest, now.Term)
+		if newest = max(newest, now.Term); now.Node != "" {
+			now.Anew, anew = anew, false
+		}
 		if now.At < 0 { // before the load: only who led as it began matters
 			all = all[:0]
 		}
 		all = append(all, now)
 	}
 	return all
+}
+
+// unled returns the times in which nobody led, or only a member that a fault had stopped, as a pause does.
+func (r *Reading) unled() [][2]float64 {
+	all, end := r.leaderships(), r.Since(r.LoadEnd)
+	spans := noLeader(all, end)
+	for i, l := range all {
+		to := ledUntil(all, i, end)
+		for _, at := range r.seconds(r.force.stopped[l.Node]) {
+			if at = [2]float64{max(at[0], l.At), min(at[1], to)}; at[0] < at[1] && !r.Info.Leaderless {
+				spans = append(spans, at)
+			}
+		}
+	}
+	return spans
+}
+
+// ledUntil returns when the i-th leadership ended: with the next, or at the end.
+func ledUntil(all []results.Leadership, i int, end float64) float64 {
+	if i+1 < len(all) {
+		return all[i+1].At
+	}
+	return max(all[i].At, end)
 }
 
 // forever is later than any instant of a run, in seconds.
@@ -52,7 +77,8 @@ func changesBetween(l results.Leaders, from, to float64) (n int) {
 		if now.Node == "" {
 			continue
 		}
-		if last.Node != "" && (now.Node != last.Node || now.Term != last.Term) && now.At >= from && now.At < to {
+		other := now.Node != last.Node || now.Term != last.Term || now.Anew
+		if last.Node != "" && other && now.At >= from && now.At < to {
 			n++
 		}
 		last = now

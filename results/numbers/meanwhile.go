@@ -8,8 +8,8 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// meanwhile finds the other faults in force during the outage, except those that ended as it began, and those that took
-// the leader or the majority in a pause of the load before it. It also finds the time without either.
+// meanwhile finds the other faults in force during the outage, except those that ended as it began; those that linger; and
+// those that took the leader or the majority in a pause of the load before it. It also finds the time without either.
 func meanwhile(s results.Summary, d *results.Downtime) {
 	from, pause := d.From+underWay, 0.0
 	if d.Scope != results.OfMember && d.Strike != nil && !d.Heal {
@@ -22,7 +22,8 @@ func meanwhile(s results.Summary, d *results.Downtime) {
 		if d.Strike == nil || *d.Strike == i || k.Struck == nil || k.Nothing || *k.Acted >= d.To() {
 			continue
 		}
-		if k.Healed == nil || *k.Healed > from || pause > 0 && *k.Healed > d.From-pause && (k.TookLeader || k.TookMajority) {
+		if k.Healed == nil || *k.Healed > from || lingers(s, k, *d) ||
+			pause > 0 && *k.Healed > d.From-pause && (k.TookLeader || k.TookMajority) {
 			d.Others = append(d.Others, i)
 		}
 	}
@@ -36,6 +37,26 @@ func meanwhile(s results.Summary, d *results.Downtime) {
 	if len(d.Others) > 0 && d.Scope != results.OfMember && !s.Outages.LocalReads {
 		d.NoMajority, d.NoLeader = results.Overlap(d.Span(), s.Outages.NoMajority...), results.Overlap(d.Span(), noLeader(s.Leaders.List, s.LoadEnd)...)
 	}
+}
+
+// lingers reports whether the strike ended within two seconds before the outage of the load, and a member that it hit was
+// not back yet. Of those that hit only its links, the last counts.
+func lingers(s results.Summary, k results.Strike, d results.Downtime) bool {
+	away := func(at [2]float64) bool { return *k.Acted-1 <= at[0] && at[0] < *k.Healed && at[1] > d.From+underWay }
+	hit := func(k results.Strike, member string) bool {
+		if k.Did != nil {
+			return slices.Contains(k.Did.Hosts, member) || k.Did.Rest == "" && slices.Contains(k.Did.From, member)
+		}
+		return !k.Clock && (slices.Contains(k.Troubled, member) || slices.Contains(k.LinksOf, member))
+	}
+	return d.Scope != results.OfMember && *k.Healed >= d.From-2 &&
+		slices.ContainsFunc(s.Outages.Members, func(m results.Part) bool {
+			later := func(o results.Strike) bool {
+				return o.Healed != nil && *o.Healed > *k.Healed+results.JustThen && *o.Healed <= d.From && hit(o, m.Name)
+			}
+			last := k.Hit() != nil || !slices.ContainsFunc(s.Strikes, later) // a restart may take long by itself
+			return last && hit(k, m.Name) && slices.ContainsFunc(m.Outages, away)
+		})
 }
 
 // amid reports whether no fault stands out among those that were in force as the outage began.
@@ -59,6 +80,11 @@ func amid(s results.Summary, d results.Downtime) bool {
 		return true
 	case k.TookLeader && stopped > 0:
 		return slices.ContainsFunc(d.Others, earlier)
+	}
+	if slices.ContainsFunc(s.Unavailability.Outages, func(o results.Outage) bool {
+		return o.At[1] <= d.From && d.From-o.At[1] < results.JustThen
+	}) && d.Scope != results.OfMember && !k.TookLeader && !k.TookMajority {
+		return true // service had hardly been back
 	}
 	grave := k.TookLeader || k.HarmedLeader || k.TookMajority && k.Felled == nil || k.Felled != nil && near(*k.Felled)
 	return !grave || slices.ContainsFunc(d.Others, rival)
@@ -101,7 +127,7 @@ func paused(s results.Summary, p part, d *results.Downtime) {
 }
 
 // someAnswered is from which share on it is worth a word that operations were answered in an outage.
-const someAnswered = 0.2
+const someAnswered = 0.1
 
 // alreadyDown returns the members that had failed before the fault of an outage of clients acted, and had not come back
 // when the outage began. If no fault stands out, it is all that had failed by then.

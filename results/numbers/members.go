@@ -14,7 +14,12 @@ import (
 // absences returns the outages of a member beside what faults did to it. Where nobody asked it around an outage, that
 // also has the adjoining times in which it was unable to serve.
 func (r *Reading) absences(member outage.Part, unable, unread [][2]float64) (all []results.Absence) {
-	long := lasting(unable)
+	long, failing := lasting(unable), slices.Clone(unable)
+	for _, o := range slices.Concat(member.Reads.Outages, member.Reads.Possible) {
+		failing = append(failing, r.span(o))
+	}
+	// In the other times it was only not asked.
+	unread = slices.DeleteFunc(unread, func(at [2]float64) bool { return results.Overlap(at, failing...) == 0 })
 	for _, o := range slices.Concat(member.Outages, member.Possible) {
 		at, widest := r.span(o), [2]float64{r.Since(o.From - o.Sooner), r.Since(o.To + o.Later)}
 		for _, u := range long {
@@ -89,36 +94,47 @@ func absent(s results.Summary, m *results.Part, i int, d *results.Downtime) (fai
 	return a.Failed
 }
 
-// oneKind returns the outages of the member's reads alone, or its writes, that lie mostly or for a second outside its
-// other outages and those of all clients, if that makes a second in all. Where members answer reads alone, absent tells the two apart.
+// oneKind returns the outages of the member's reads alone, or its writes, where these have a second in all outside its
+// other outages and those of all clients. Where members answer reads alone, absent tells the two apart.
 func oneKind(s results.Summary, m *results.Part) (all []results.Downtime) {
 	for i, g := range []*results.Gap{m.Reads, m.Writes} {
 		if g == nil || g.Usual == nil || s.Outages.LocalReads || !often(s, *m) {
 			continue
 		}
-		wider := []*results.Gap{s.Outages.Reads, s.Outages.Writes}[i]
 		known := united(s.LoadEnd, m.Outages, m.Possible, m.Unable, s.Unavailability.Total().Outages)
-		if wider != nil {
+		if wider := []*results.Gap{s.Outages.Reads, s.Outages.Writes}[i]; wider != nil {
 			known = united(s.LoadEnd, known, wider.Outages)
 		}
 		var some []results.Downtime
 		outside := 0.0
+		unlisted := results.Overlap([2]float64{0, s.LoadEnd}, united(s.LoadEnd, g.Outages, surelyDown(s, *m))...)
 		for _, at := range g.Outages {
+			at = widened(at, m.Outages) // in which it answered nothing, whichever kind it was asked
 			d := results.Downtime{
 				Scope: results.OfMember, Of: m.Name, Kind: []string{"reads", "writes"}[i],
 				From: at[0], Length: 1e3 * (at[1] - at[0]), Lasted: at[1] >= s.LoadEnd,
 				Unable: results.Overlap(at, m.Unable...),
 			}
-			if own := d.Length - results.Overlap(at, known...); 2*own >= d.Length || own >= 1000 {
+			own := d.Length - results.Overlap(at, known...)
+			if outside += own; 2*own >= d.Length || own >= 500 {
 				explain(s, &d, d.From+*g.Usual/1e3, *g.Usual)
-				some, outside = append(some, d), outside+own
+				some, unlisted = append(some, d), unlisted-d.Length
 			}
 		}
-		if outside >= 1000 {
-			all = append(all, some...)
+		if outside < 1000 {
+			continue
+		}
+		for _, d := range some {
+			d.UnlistedFor = max(0, stats.Round(unlisted, 1))
+			all = append(all, d)
 		}
 	}
 	return all
+}
+
+// surelyDown returns the member's outages, with the times of half a second or more in which it was unable to serve.
+func surelyDown(s results.Summary, m results.Part) [][2]float64 {
+	return united(s.LoadEnd, m.Outages, lasting(united(s.LoadEnd, m.Unable)))
 }
 
 // unasked returns a.Unasked without the times in which the member was unable to serve anyway; 0 below a second.
@@ -146,7 +162,7 @@ func memberDown(s results.Summary, m results.Part) results.MemberDown {
 	total := func(spans [][2]float64) float64 { return results.Overlap([2]float64{0, s.LoadEnd}, spans...) }
 	ends := func(spans [][2]float64) bool { return len(spans) > 0 && spans[len(spans)-1][1] >= s.LoadEnd }
 	unable := lasting(united(s.LoadEnd, m.Unable))
-	sure := united(s.LoadEnd, m.Outages, unable)
+	sure := surelyDown(s, m)
 	most := united(s.LoadEnd, sure, m.Possible)
 	d := results.MemberDown{Member: m.Name, Length: total(sure), Lasted: ends(sure), PossiblyLasted: ends(most) && !ends(sure)}
 	outside := d.Length // its outages; it answers no reads there either
@@ -169,5 +185,14 @@ func memberDown(s results.Summary, m results.Part) results.MemberDown {
 	if reads, writes := m.Reads.DownAtEnd(s.LoadEnd), m.Writes.DownAtEnd(s.LoadEnd); !d.Lasted && reads != writes {
 		d.Lacked = map[bool]string{true: "reads", false: "writes"}[reads]
 	}
+	if Unprobed(s) && !ends(unable) {
+		d.Lasted, d.Lacked, d.PossiblyLasted = false, "", ends(united(s.LoadEnd, most))
+	}
 	return d
+}
+
+// Unprobed reports whether only operations under locks asked the members, of which each names the member of its last
+// request. A simulated run has no prober.
+func Unprobed(s results.Summary) bool {
+	return s.Outages.LockWait >= 500 && s.Links.Backend == results.Simulated
 }

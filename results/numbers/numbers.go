@@ -141,6 +141,9 @@ func (r *Reading) apply(e history.Event, s *results.Strike, v *verification) {
 	case history.Missed:
 		s.Fault = cmp.Or(s.Fault, e.Subject)
 		s.Missed, s.Stopped = cmp.Or(e.Detail, "no reason was given"), e.Stopped()
+		if ago := e.Attempt(); ago > 0 {
+			s.Tried = new(r.Since(e.At - ago))
+		}
 	case history.Verified:
 		s.Seen = append(s.Seen, fmt.Sprintf("%.3f s: %s", r.Since(e.At), e.Detail))
 		v.struck = v.struck || e.End == history.EndStruck

@@ -21,7 +21,7 @@ type share struct {
 	good [3]results.Share // by phase
 }
 
-func (s *share) add(r *Reading, o *history.Row, good bool) {
+func (s *share) add(r *Reading, o *history.Row, rated, good bool) {
 	s.ops.Offered++
 	switch o.Outcome {
 	case history.OK:
@@ -32,7 +32,9 @@ func (s *share) add(r *Reading, o *history.Row, good bool) {
 		s.ops.Unknown++
 	}
 	in := &s.good[r.phaseOf(o.Due, o.Return)]
-	in.Offered++
+	if rated {
+		in.Offered++
+	}
 	if good {
 		in.Good++
 	}
@@ -60,16 +62,17 @@ func (r *Reading) gather(limit time.Duration) *shares {
 		}
 		if s.offered, s.reads = true, s.reads || o.Kind == history.Read; !o.Plain() {
 			op := r.H.At(i)
-			s.lockWait, s.keepAlives = max(s.lockWait, op.Waited), s.keepAlives || op.Verb == history.KeepAlive
+			s.lockWait = max(s.lockWait, op.LockWait())
+			s.keepAlives = s.keepAlives || op.Verb == history.KeepAlive
 		}
 		client, via := r.H.Hosts(i)
-		good := r.isGood(i, o, limit)
-		at(s.clients, client).add(r, o, good)
+		rated, good := !r.givenUp(o, limit), r.isGood(i, o, limit)
+		at(s.clients, client).add(r, o, rated, good)
 		if via != "" {
-			at(s.members, via).add(r, o, good)
+			at(s.members, via).add(r, o, rated, good)
 		}
 		if region := r.Info.Regions[client]; region != "" {
-			at(s.regions, region).add(r, o, good)
+			at(s.regions, region).add(r, o, rated, good)
 		}
 	}
 	return s
@@ -88,17 +91,16 @@ func (r *Reading) outages(s *shares, service outage.Parts) results.Outages {
 	}
 	out.Reads, out.Writes = r.gap(service.All.Reads), r.gap(service.All.Writes)
 	out.Clients, out.Members, out.Regions = r.parts(s.clients, service.Clients), r.parts(s.members, service.Members), r.parts(s.regions, service.Regions)
-	leaderless, unread := noLeader(r.leaderships(), r.Since(r.LoadEnd)), r.unread(service.Members)
-	var silent map[string][]Silence
-	if r.Info.Leaderless && r.Info.LocalReads {
-		silent = r.down()
-	}
+	leaderless, unread := r.unled(), r.unread(service.Members)
+	silent := r.down()
 	for i := range out.Members {
 		m := &out.Members[i]
 		m.Kept = Millis(r.force.away.within(m.Name, r.at(m.At[0]), r.at(m.At[1])))
 		var down []Span
 		for _, s := range silent[m.Name] {
-			down = append(down, s.Span)
+			if r.Info.Leaderless && r.Info.LocalReads || r.killedIn(m.Name, s.Span) {
+				down = append(down, s.Span)
+			}
 		}
 		m.Unable = united(r.Since(r.end), r.seconds(r.force.out[m.Name]), leaderless, r.seconds(down))
 		if at := slices.IndexFunc(service.Members, func(p outage.Part) bool { return p.Name == m.Name }); at >= 0 {
@@ -109,6 +111,15 @@ func (r *Reading) outages(s *shares, service outage.Parts) results.Outages {
 	out.Exits = r.exits()
 	out.LockWait, out.KeepAlives = Millis(s.lockWait), s.keepAlives && !s.reads
 	return out
+}
+
+// killedIn reports whether a fault killed the member as that time without a status began, or in it. Such a member is
+// unable to serve until it has started.
+func (r *Reading) killedIn(member string, s Span) bool {
+	return !r.Info.Fronted && slices.ContainsFunc(r.H.Events, func(e history.Event) bool {
+		killed := e.Kind == history.Held && e.State == history.Dead && e.Subject == member
+		return killed && s.From-100*time.Millisecond <= e.At && e.At < s.To
+	})
 }
 
 // exits returns the ends of processes under faults.
@@ -125,24 +136,48 @@ func (r *Reading) exits() (all []results.Exit) {
 			all = append(all, results.Exit{
 				Member: e.Subject, At: at, Why: e.Detail, AtStart: starting[e.Subject], Strike: r.troubling(e.Subject, at),
 			})
+			r.blameDisk(&all[len(all)-1])
 			starting[e.Subject] = true
 		}
 	}
 	return all
 }
 
-// troubling returns the strike that harmed the member's disk or process at the instant; nil unless there is just one.
-func (r *Reading) troubling(member string, at float64) (only *int) {
-	for i, k := range r.strikes {
-		inForce := k.Acted != nil && *k.Acted <= at && (k.Healed == nil || at <= *k.Healed)
-		if inForce && !k.Clock && slices.Contains(k.Troubled, member) {
-			if only != nil {
-				return nil
-			}
-			only = &i
+// blameDisk adds the faults of the member's disk that may as well have made it exit.
+func (r *Reading) blameDisk(e *results.Exit) {
+	for _, fault := range []string{"bad-sector", "bit-rot", "failing-disk", "full-disk"} {
+		i := slices.IndexFunc(r.strikes, func(k results.Strike) bool {
+			return k.Fault == fault && k.InForce(e.At) && slices.Contains(k.Troubled, e.Member)
+		})
+		switch {
+		case i < 0:
+		case e.Strike == nil:
+			e.Strike = &i
+		case r.strikes[*e.Strike].Fault != fault:
+			e.Others = append(e.Others, i)
 		}
 	}
-	return only
+}
+
+// troubling returns the one strike that had just restarted the member at the instant, or else had just begun to harm its
+// disk or process, or else harmed them then; nil if there is none, or several.
+func (r *Reading) troubling(member string, at float64) *int {
+	var all, just []int
+	for i, k := range r.strikes {
+		if !k.InForce(at) || k.Clock || !slices.Contains(k.Troubled, member) {
+			continue
+		}
+		if all = append(all, i); at-*k.Acted < results.JustThen {
+			just = append(just, i)
+		}
+	}
+	restarted := slices.DeleteFunc(slices.Clone(just), func(i int) bool { return r.strikes[i].Restarted != member })
+	for _, some := range [][]int{restarted, just, all} {
+		if len(some) == 1 {
+			return &some[0]
+		}
+	}
+	return nil
 }
 
 // seconds returns the spans in seconds since the start of the load; one without an end ends with the record.

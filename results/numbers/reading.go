@@ -60,13 +60,18 @@ func NewReading(h *history.History, info Info) *Reading {
 			}
 		}
 	}
+	for i, hosts := range r.linksOf() {
+		if i < len(r.strikes) && len(hosts) > 0 {
+			r.strikes[i].LinksOf = hosts
+		}
+	}
 	for i, did := range r.force.strikes {
 		if i >= len(r.strikes) {
 			continue // it did something, and was never said to be in effect
 		}
 		r.strikes[i].Troubled, r.strikes[i].HarmedLeader = did.troubled, did.harmedLeader
 		r.strikes[i].TookLeader, r.strikes[i].Nothing = did.tookLeader, did.empty && !did.something
-		r.strikes[i].Redundant, r.strikes[i].Clock = did.redundant, did.clock
+		r.strikes[i].Redundant, r.strikes[i].Clock, r.strikes[i].Clients = did.redundant, did.clock, did.clients
 		if did.felled > 0 {
 			r.strikes[i].Felled = new(r.Since(did.felled))
 		}

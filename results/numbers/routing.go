@@ -8,27 +8,57 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// Misdirected sets Through of the outages that may come of where clients sent their operations: few callers all end up
+// Misdirected sets Through and Chance of the outages that may come of where clients sent their operations: few callers all end up
 // on a member that hangs, and reads and writes that alternate may fall into step with the turns of two members.
 func (r *Reading) Misdirected(s results.Summary, all []results.Downtime) {
 	unavailable := map[string][][2]float64{}
 	for _, m := range s.Outages.Members {
 		unavailable[m.Name] = united(s.LoadEnd, m.Unable, m.Outages)
 	}
-	for i, member := range r.sentTo(all) {
+	for i, shares := range r.sentTo(all) {
 		d := all[i]
+		if m := chance(s, d, all); shares[m] > 0.4 {
+			all[i].Chance = m
+		}
 		away := func(m results.Part) float64 { return results.Overlap(d.Span(), unavailable[m.Name]...) }
-		up := func(m results.Part) bool { return m.Name != member && 2*away(m) < d.Length }
-		down := func(m results.Part) bool { return m.Name == member && away(m) > 0 }
+		to, sum := []string(nil), 0.0
+		for _, m := range s.Outages.Members {
+			if 2*away(m) >= d.Length && shares[m.Name] > 0 {
+				to, sum = append(to, m.Name), sum+shares[m.Name]
+			}
+		}
+		if one := nearlyAll(shares); one != "" && results.Overlap(d.Span(), unavailable[one]...) > 0 {
+			to, sum = []string{one}, shares[one]
+		}
+		up := func(m results.Part) bool { return !slices.Contains(to, m.Name) && 2*away(m) < d.Length }
 		own := len(d.Others) == 0 && d.Late == 0 // its fault explains it, and the others may have had to elect a leader
-		if !own && slices.ContainsFunc(s.Outages.Members, down) && slices.ContainsFunc(s.Outages.Members, up) {
-			all[i].Through = member
+		if own && s.Load.InFlight > 0 && d.Strike != nil {
+			k := s.Strikes[*d.Strike]
+			own = k.TookLeader || k.HarmedLeader || k.TookMajority
+		}
+		if !own && sum >= nearly && slices.ContainsFunc(s.Outages.Members, up) {
+			if all[i].Through = to[0]; len(to) > 1 {
+				all[i].ThroughToo = to[1:]
+			}
 		}
 	}
 }
 
-// sentTo returns for each outage of the load the member to which four in five of its operations were last sent, or "".
-func (r *Reading) sentTo(all []results.Downtime) []string {
+// nearly is the share from which on operations are nearly all.
+const nearly = 0.8
+
+// nearlyAll returns the member whose share is four fifths or more, or "".
+func nearlyAll(shares map[string]float64) string {
+	for member, share := range shares {
+		if share >= nearly {
+			return member
+		}
+	}
+	return ""
+}
+
+// sentTo returns for each outage of the load the shares of its operations by the member to which they were last sent.
+func (r *Reading) sentTo(all []results.Downtime) []map[string]float64 {
 	type whose struct{ of, kind string }
 	places := map[whose][]int{} // in order of time
 	for i, d := range all {
@@ -36,9 +66,8 @@ func (r *Reading) sentTo(all []results.Downtime) []string {
 			places[whose{d.Of, d.Kind}] = append(places[whose{d.Of, d.Kind}], i)
 		}
 	}
-	through := make([]string, len(all))
 	if len(places) == 0 {
-		return through
+		return nil
 	}
 	var during [][2]float64
 	for _, some := range places {
@@ -48,7 +77,7 @@ func (r *Reading) sentTo(all []results.Downtime) []string {
 		}
 	}
 	during = united(forever, during)
-	sent, due := make([]map[string]int, len(all)), make([]int, len(all))
+	sent, due := make([]map[string]float64, len(all)), make([]float64, len(all))
 	count := func(w whose, at float64, via string) {
 		ends := func(i int, at float64) int { return cmp.Compare(all[i].To()-1e-7, at) } // the end is not in it
 		n, _ := slices.BinarySearchFunc(places[w], at, ends)
@@ -57,7 +86,7 @@ func (r *Reading) sentTo(all []results.Downtime) []string {
 		}
 		i := places[w][n]
 		if due[i]++; sent[i] == nil {
-			sent[i] = map[string]int{}
+			sent[i] = map[string]float64{}
 		}
 		sent[i][via]++
 	}
@@ -74,35 +103,59 @@ func (r *Reading) sentTo(all []results.Downtime) []string {
 		}
 	}
 	for i := range sent {
-		for member, n := range sent[i] {
-			if 5*n >= 4*due[i] {
-				through[i] = member
-			}
+		for member := range sent[i] {
+			sent[i][member] /= due[i]
 		}
 	}
-	return through
+	return sent
 }
 
-// chance returns Downtime.Chance. members are the outages of these.
-func chance(s results.Summary, d results.Downtime, members []results.Downtime) (member string) {
-	if d.Scope == results.OfAll || d.Answered+d.Late == 0 || d.Strike == nil || len(d.Others) > 0 {
+// chance returns the member whose outage may explain that of a client or region, if much was sent to it.
+func chance(s results.Summary, d results.Downtime, all []results.Downtime) (member string) {
+	uneven := func(i int) bool { return !evenly(s, s.Strikes[i]) }
+	if d.Scope == results.OfAll || d.Scope == results.OfMember || d.Strike == nil ||
+		uneven(*d.Strike) || slices.ContainsFunc(d.Others, uneven) {
 		return ""
 	}
-	did := s.Strikes[*d.Strike].Did
-	client := func(p results.Part) bool {
-		return slices.Contains(did.Hosts, p.Name) || did.Rest == "" && slices.Contains(did.From, p.Name)
-	}
-	if did == nil || slices.ContainsFunc(s.Outages.Clients, client) { // it need not have treated clients alike
+	if 2*results.Overlap(d.Span(), s.Unavailability.Total().Outages...) >= d.Length { // so were the others
 		return ""
 	}
-	for _, m := range members {
-		switch both := results.Overlap(d.Span(), m.Span()); {
-		case both == 0:
-		case both < results.AsGood*d.Length || 2*d.Length > m.Length || member != "":
+	var down [][2]float64
+	for _, m := range all {
+		if m.Scope != results.OfMember || results.Overlap(d.Span(), m.Span()) == 0 {
+			continue
+		} else if member != "" && member != m.Of {
 			return ""
-		default:
-			member = m.Of
 		}
+		member, down = m.Of, append(down, m.Span())
+	}
+	if down = united(forever, down); len(down) == 0 {
+		return ""
+	}
+	served := d.Answered+d.Late > 0 || down[0][0] < d.From-results.JustThen // so it does not depend on that member
+	if !served || results.Overlap(d.Span(), down...) < results.AsGood*d.Length || downFor(all, member) < 2*downFor(all, d.Of) {
+		return ""
 	}
 	return member
+}
+
+// downFor returns how many milliseconds lie in any outage of the member, client or region.
+func downFor(all []results.Downtime, of string) float64 {
+	var spans [][2]float64
+	for _, d := range all {
+		if d.Of == of {
+			spans = append(spans, d.Span())
+		}
+	}
+	return results.Overlap([2]float64{0, forever}, united(forever, spans)...)
+}
+
+// evenly reports whether the strike is known to have treated all clients alike.
+func evenly(s results.Summary, k results.Strike) bool {
+	if k.Did == nil {
+		return !k.Clients && !k.Marked
+	}
+	return !slices.ContainsFunc(s.Outages.Clients, func(p results.Part) bool {
+		return slices.Contains(k.Did.Hosts, p.Name) || k.Did.Rest == "" && slices.Contains(k.Did.From, p.Name)
+	})
 }

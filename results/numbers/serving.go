@@ -95,7 +95,8 @@ func (r *Reading) kindOf(i int, o *history.Row) string {
 type Ending struct {
 	Last, Next float64 // before the end, and after it; 0 for none
 	Due        int     // operations that became due from Last on
-	// Through has Next by member and kind: "reads", "writes", and "" for both.
+	// Through has the first answer after the end, to the load or the prober, by member and kind: "reads", "writes", and
+	// "" for both. It is 0 where all operations failed, and absent where there were none.
 	Through map[[2]string]float64
 }
 
@@ -104,16 +105,24 @@ func (r *Reading) AroundEnd() Ending {
 	counts := func(o *history.Row) bool { return o.Stage == history.Load && !o.Serializable() }
 	end, before := Ending{Through: map[[2]string]float64{}}, r.load0
 	for i, o := range r.H.Rows() {
-		switch at := r.Since(o.Return); {
+		at, probe := r.Since(o.Return), o.Stage == history.Probing && !r.Info.Fronted
+		switch {
 		case !counts(o) || !gotAnswer(o):
 		case o.Return < r.LoadEnd:
 			before = max(before, o.Return)
 		default:
 			end.Next = min(cmp.Or(end.Next, at), at)
-			_, via := r.H.Hosts(i)
-			for _, of := range [][2]string{{via, ""}, {via, r.kindOf(i, o)}} {
-				end.Through[of] = min(cmp.Or(end.Through[of], at), at)
+		}
+		if o.Return < r.LoadEnd || !counts(o) && !probe {
+			continue
+		}
+		_, via := r.H.Hosts(i)
+		for _, of := range [][2]string{{via, ""}, {via, r.kindOf(i, o)}} {
+			first := end.Through[of]
+			if gotAnswer(o) {
+				first = min(cmp.Or(first, at), at)
 			}
+			end.Through[of] = first
 		}
 	}
 	for _, o := range r.H.Rows() {

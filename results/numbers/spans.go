@@ -22,6 +22,17 @@ func united(end float64, spans ...[][2]float64) (all [][2]float64) {
 	return all
 }
 
+// widened returns the span with those of the others that overlap it.
+func widened(at [2]float64, others [][2]float64) [2]float64 {
+	wide := at
+	for _, o := range others {
+		if o[0] < at[1] && at[0] < o[1] {
+			wide = [2]float64{min(wide[0], o[0]), max(wide[1], o[1])}
+		}
+	}
+	return wide
+}
+
 // lasting returns the spans of half a second or more; nil for none.
 func lasting(spans [][2]float64) (long [][2]float64) {
 	for _, at := range spans {
@@ -35,12 +46,8 @@ func lasting(spans [][2]float64) (long [][2]float64) {
 // noLeader returns when no member was seen to lead, until the end of the load at least.
 func noLeader(leaders []results.Leadership, end float64) (spans [][2]float64) {
 	for i, l := range leaders {
-		to := max(l.At, end)
-		if i+1 < len(leaders) {
-			to = leaders[i+1].At
-		}
 		if l.Node == "" {
-			spans = append(spans, [2]float64{l.At, to})
+			spans = append(spans, [2]float64{l.At, ledUntil(leaders, i, end)})
 		}
 	}
 	return spans

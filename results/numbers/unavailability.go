@@ -59,6 +59,23 @@ func (r *Reading) judged(waits bool) outage.Parts {
 // many milliseconds, is no outage.
 func (r *Reading) TooRare(gap float64) bool { return r.service().All.TooRare(duration(gap / 1e3)) }
 
+// LockTime returns the median milliseconds that the four or more requests of an operation under a lock took before any
+// fault; 0 without such operations. A gap of that length is no sign of trouble.
+func (r *Reading) LockTime() float64 {
+	var took []time.Duration
+	for i, o := range r.H.Rows() {
+		if o.Stage == history.Load && o.Outcome == history.OK && !o.Plain() && (r.FaultFrom < 0 || o.Return < r.FaultFrom) {
+			if op := r.H.At(i); op.Lock != "" {
+				took = append(took, o.Latency()-op.Waited)
+			}
+		}
+	}
+	if took == nil {
+		return 0
+	}
+	return Millis(stats.Quantile(stats.Ordered(took), 0.5))
+}
+
 // Rare returns "writes" or "reads" if these had no outage, and were too rare to tell: one of theirs would have had to
 // last more than twice as long as one of all operations. Else it returns "".
 func (r *Reading) Rare() string {
@@ -181,8 +198,8 @@ func (r *Reading) unavailability(parts outage.Parts) results.Unavailability {
 			whole[i].Kind = "writes"
 		}
 	}
-	for i, member := range r.sentTo(whole) {
-		u.Outages[i].Through = member
+	for i, shares := range r.sentTo(whole) {
+		u.Outages[i].Through = nearlyAll(shares)
 	}
 	u.Answered = r.answered(all.Outages)
 	for i, f := range r.felt(parts, faults) {

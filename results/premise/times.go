@@ -109,7 +109,7 @@ func extended(o *history.Op, stores, global bool) string {
 		return "has the revision of a value, and read none"
 	case o.Paused != 0 && o.Lock == "":
 		return "stood still with a lock, and has none"
-	case o.Waited != 0 && o.Lock == "" || o.Waited < 0 || o.Waited > o.Return-o.Call:
+	case o.Waited != 0 && o.Lock == "" || min(o.Waited, o.Queued) < 0 || o.Queued+o.Waited > o.Return-o.Call:
 		return "waited for a lock that it did not ask for, or for longer than it took"
 	case o.Lapsed < 0 || o.Lapsed != 0 && o.Verb != history.Revoke:
 		return "says that a session had lapsed, and revokes none"

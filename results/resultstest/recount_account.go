@@ -35,7 +35,7 @@ func (c *recount) allowed(f results.Findings) {
 			actions = o.Txn.Then
 		}
 		for _, a := range actions {
-			if a.Value != "" && o.Outcome == history.Unknown && o.Lock == "" && (o.Txn == nil || o.Txn.If == nil) {
+			if a.Value != "" && o.Outcome == history.Unknown && (o.Txn == nil || o.Txn.If == nil) {
 				revision = max(revision, written[[2]string{a.Key, a.Value}])
 			}
 		}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -19,20 +20,34 @@ func (c *recount) findings() {
 		c.circumstances(f)
 		c.afterLoad(f.End)
 		c.withWaits(f.WithWaits)
+		c.lockWait()
 	}
 	c.stoppedMembers(f)
 	c.lateMember()
 	c.allowed(f)
 	for _, d := range f.Outages {
 		c.unasked(d)
+		c.unsent(d)
 		c.oneCause(d)
 	}
 	if f.Stale != nil {
-		c.same("stale reads", f.Stale.N, c.staleReads())
+		n, early, by := c.staleReads()
+		if c.same("stale reads", f.Stale.N, n); c.info.LocalReads && n > 0 {
+			c.same("stale reads before any fault", f.Stale.Before, early)
+			if !by[f.Stale.Member] {
+				c.wrong = append(c.wrong, "no stale read went through "+f.Stale.Member)
+			}
+		}
 		c.forgotten(f)
 	}
 	if f.Lost != nil && f.Lost.Allowed != results.QuorumLost {
 		c.same("lost writes", f.Lost.N, c.lost())
+	}
+	if f.Lost != nil {
+		c.same("lost revocations", f.Lost.Revocations, c.lostRevocations())
+	}
+	if f.Lost != nil && f.Lost.At != nil {
+		c.acknowledgedBy(*f.Lost)
 	}
 	if f.Lost != nil && !f.Lost.Partly {
 		c.same("the writes that were followed", f.Lost.Of, c.written())
@@ -50,6 +65,17 @@ func (c *recount) findings() {
 	if early := partial || !done && len(f.Violated) > 0; early != doubted && c.s.Verdict != results.StatusHarness {
 		c.wrong = append(c.wrong, fmt.Sprintf("the record ends early: %v, and the doubts are %q", early, f.Doubts))
 	}
+}
+
+// lockWait recounts the longest wait for a lock.
+func (c *recount) lockWait() {
+	waits := []time.Duration{0}
+	for _, o := range c.load {
+		if waits = append(waits, o.Waited); !strings.Contains(o.Error, "not acquired") {
+			waits[len(waits)-1] -= o.Paused
+		}
+	}
+	c.about("the longest wait for a lock", c.s.Outages.LockWait, millis(slices.Max(waits)))
 }
 
 // withWaits recounts the outages of a record in which nobody is said to have waited for a lock.
@@ -121,9 +147,10 @@ func (c *recount) afterLoad(said *results.LoadEnd) {
 	}
 	for _, m := range said.Back {
 		first := time.Duration(never)
-		for _, o := range c.load {
-			counts := replied(o) && !o.Serializable && (m.Kind == "" || (m.Kind == "reads") == (servedAs(o) == history.Read))
-			if counts && o.Via == m.Member && o.Return >= c.end {
+		for i := range c.h.Ops {
+			o := &c.h.Ops[i]
+			kind := m.Kind == "" || (m.Kind == "reads") == (servedAs(o) == history.Read)
+			if counts(o) && replied(o) && kind && (o.Stage == history.Load || !c.info.Fronted) && o.Via == m.Member && o.Return >= c.end {
 				first = min(first, o.Return)
 			}
 		}
@@ -156,8 +183,9 @@ func (c *recount) unasked(d results.Downtime) {
 	times := []float64{d.From, d.To()}
 	for i := range c.h.Ops {
 		o := &c.h.Ops[i]
-		counts := !o.Serializable && (o.Kind == history.Write || !c.s.Outages.LocalReads)
-		if at := c.seconds(turn(o)); counts && (o.Via == d.Of || o.Via == "" && !replied(o) && o.Stage == history.Load) && d.From < at && at < d.To() {
+		kind := o.Kind == history.Write || !c.s.Outages.LocalReads
+		asks := o.Via == d.Of || o.Via == "" && !replied(o) && o.Stage == history.Load
+		if at := c.seconds(turn(o)); counts(o) && kind && asks && d.From < at && at < d.To() {
 			times = append(times, at)
 		}
 	}
@@ -168,6 +196,21 @@ func (c *recount) unasked(d results.Downtime) {
 		}
 	}
 	c.wrong = append(c.wrong, fmt.Sprintf("%s was asked more often than every %v ms from %v s on", d.Of, d.Unasked, d.From))
+}
+
+// unsent wants so long a time in the outage, from its beginning or from a write, in which no write went to its member.
+func (c *recount) unsent(d results.Downtime) {
+	if d.Unsent == 0 {
+		return
+	}
+	writes := slices.DeleteFunc(slices.Clone(c.h.Ops), func(o history.Op) bool { return o.Via != d.Of || o.Kind != history.Write })
+	quiet := func(from float64) bool {
+		to := from + d.Unsent/1e3 - 1e-5
+		return d.From <= from && to <= d.To() &&
+			!slices.ContainsFunc(writes, func(o history.Op) bool { return from < c.seconds(o.Due) && c.seconds(o.Due) < to })
+	}
+	found := quiet(d.From) || slices.ContainsFunc(writes, func(o history.Op) bool { return quiet(c.seconds(o.Due)) })
+	c.same(fmt.Sprintf("no write went to %s for %v ms from %v s on", d.Of, d.Unsent, d.From), true, found)
 }
 
 // written counts the acknowledged writes of keys: a transaction is one if the store gave it a revision.
@@ -194,7 +237,7 @@ func (c *recount) away(f results.Findings) {
 			all, floor := c.felt(func(o *history.Op) bool { return mine(o) && of(o) })
 			for _, a := range all {
 				if a.outage && a.length() > worst.length() {
-					who, worst, least = name+kind, a, floor+c.pauses(a.from, a.to, func(o *history.Op) bool { return mine(o) && of(o) })
+					who, worst, least = name+kind, a, floor+c.pauses(a.from, a.to, false, func(o *history.Op) bool { return mine(o) && of(o) })
 				}
 			}
 		}
@@ -291,14 +334,6 @@ func (c *recount) lateMember() {
 // evidence wants each member that is said to have answered the prober to have done so in time, and a write to be due at the
 // beginning of a time without acknowledged writes.
 func (c *recount) evidence(d results.Downtime) {
-	if d.Backlog {
-		before := slices.DeleteFunc(c.certain(c.served), func(a away) bool { return c.seconds(a.to) > d.From })
-		in := slices.DeleteFunc(slices.Clone(c.load), func(o *history.Op) bool {
-			return c.seconds(turn(o)) < d.From-1e-6 || c.seconds(turn(o)) >= d.To()
-		})
-		fresh := slices.DeleteFunc(slices.Clone(in), func(o *history.Op) bool { return len(before) > 0 && o.Due < before[len(before)-1].to })
-		c.same(fmt.Sprintf("the outage from %v s on is a backlog", d.From), true, 2*len(fresh) < len(in))
-	}
 	if p := d.Probed; p != nil {
 		first := math.Inf(1)
 		for _, m := range p.Members {
@@ -311,6 +346,12 @@ func (c *recount) evidence(d results.Downtime) {
 				}
 			}
 			c.same(fmt.Sprintf("%s answers the prober in the outage from %v s on", m, d.From), true, answered)
+		}
+		for _, m := range p.Failed {
+			c.same(m+" leaves the prober unanswered", true, slices.ContainsFunc(c.h.Ops, func(o history.Op) bool {
+				then := d.From <= c.seconds(o.Call) && c.seconds(o.Call) < d.To()
+				return o.Stage == history.Probing && o.Via == m && then && o.Outcome != history.OK
+			}))
 		}
 		c.about("the prober's first answer", 1e3*p.From, 1e3*first)
 	}

@@ -15,19 +15,29 @@ func (c *recount) good(o *history.Op) bool {
 	return answered && o.Return-turn(o) <= c.limit
 }
 
+// rated returns the load without the operations that ended with it, before their time and its own were up.
+func (c *recount) rated() []*history.Op {
+	const near = 100 * time.Millisecond
+	return slices.DeleteFunc(slices.Clone(c.load), func(o *history.Op) bool {
+		with := c.end-near < o.Return && o.Return < c.end+near
+		return c.end+near < c.start+c.info.Duration && with && !replied(o) && o.Return-o.Due < c.limit
+	})
+}
+
 // shares recounts good operations by phase, of all and of every part, and acknowledged ones a
 // second.
 func (c *recount) shares() {
 	if len(c.load) == 0 {
 		return
 	}
+	rated := c.rated()
 	by := func(what string, g results.ByPhase[*results.Share], mine func(*history.Op) bool) {
 		for name, of := range map[string]struct {
 			s     *results.Share
 			phase int
 		}{"all": {g.All, -1}, "before": {g.Before, 0}, "during": {g.During, 1}, "after": {g.After, 2}} {
 			var want results.Share
-			for _, o := range c.load {
+			for _, o := range rated {
 				if mine(o) && (of.phase < 0 || c.phase(o) == of.phase) {
 					want.Offered++
 					if c.good(o) {
@@ -49,13 +59,13 @@ func (c *recount) shares() {
 		by(p.Name, p.Good, func(o *history.Op) bool { return c.belongs(o, p.Name) })
 	}
 	var unanswered []string // the member of each
-	for _, o := range c.load {
+	for _, o := range rated {
 		if c.phase(o) == 2 && !replied(o) {
 			unanswered = append(unanswered, o.Via)
 		}
 	}
 	if d := c.s.Findings.Degraded; d != nil && d.During != nil {
-		during := slices.DeleteFunc(slices.Clone(c.load), func(o *history.Op) bool { return c.phase(o) != 1 })
+		during := slices.DeleteFunc(slices.Clone(rated), func(o *history.Op) bool { return c.phase(o) != 1 })
 		failed, missed := slices.DeleteFunc(slices.Clone(during), replied), slices.DeleteFunc(slices.Clone(during), c.good)
 		if share := float64(len(failed)) / float64(len(during)); share >= 0.05 || d.FailedDuring > 0 {
 			c.is("the share that failed during the faults", d.FailedDuring, share)
@@ -83,9 +93,10 @@ func (c *recount) windows() {
 	if d == nil || !c.faulty || c.struck >= c.end {
 		return
 	}
+	rated := c.rated()
 	share := func(from, to time.Duration) (float64, bool) {
 		good, n := 0, 0
-		for _, o := range c.load {
+		for _, o := range rated {
 			due := o.Due
 			if due < c.struck && c.phase(o) != 0 {
 				due = c.struck // it was under way as the fault began

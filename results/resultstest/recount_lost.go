@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/results"
 )
 
 // lost counts acknowledged writes that the store lost: by its own account or, where it keeps none, by the final
@@ -18,10 +19,37 @@ func (c *recount) lost() int {
 	return c.unaccounted()
 }
 
+// lostRevocations counts the revocations that were acknowledged before a cluster was made anew from an older revision.
+func (c *recount) lostRevocations() int {
+	lost := map[*history.Op]bool{}
+	for _, e := range c.h.Events {
+		for _, o := range c.load {
+			revoked := o.Verb == history.Revoke && o.Outcome == history.OK
+			if e.Kind == history.Salvaged && revoked && e.At >= o.Return && e.Salvaged() < o.Store {
+				lost[o] = true
+			}
+		}
+	}
+	return len(lost)
+}
+
+// acknowledgedBy wants each lost key to have a write that one of the members acknowledged in the time, and that the store
+// does not have.
+func (c *recount) acknowledgedBy(l results.LostWrites) {
+	for _, key := range l.Keys {
+		c.same("a lost write of "+key+" is where and when it is said to be", true, c.acked(func(o *history.Op) bool {
+			then := l.At[0]-1e-6 <= c.seconds(o.Return) && c.seconds(o.Return) <= l.At[1]+1e-6
+			return o.Key == key && then && slices.Contains(l.By, o.Member) && (len(c.h.Changes) > 0 || c.outlived(o))
+		}) > 0)
+	}
+}
+
 // staleReads counts reads that answered what had been overwritten, by an acknowledged write, before they were called:
 // every write that the answer may be of had been acknowledged before that one was called. Keys that
 // transactions write, and serializable reads beside them, are those of another workload, whose check counts none.
-func (c *recount) staleReads() (n int) {
+// It also returns how many of them came before any fault, and their members.
+func (c *recount) staleReads() (n, early int, by map[string]bool) {
+	by = map[string]bool{}
 	writes := map[string][]*history.Op{}
 	for i := range c.h.Ops {
 		if o := &c.h.Ops[i]; o.Kind == history.Write && o.Outcome != history.Failed && o.Stage != history.Probing {
@@ -55,10 +83,12 @@ func (c *recount) staleReads() (n int) {
 		if known && !(transactions && read.Serializable) && slices.ContainsFunc(writes[read.Key], func(w *history.Op) bool {
 			return w.Outcome == history.OK && w.Return < read.Call && written < w.Call
 		}) {
-			n++
+			if n, by[read.Member] = n+1, true; c.faulty && read.Return < c.struck {
+				early++
+			}
 		}
 	}
-	return n
+	return n, early, by
 }
 
 // acked counts the acknowledged writes of all stages but probes that fit.
@@ -82,11 +112,18 @@ func (c *recount) lastAnswers(key string) map[string]string {
 	return by
 }
 
-// outlived reports whether a member has nothing in the end, or what had been written before the write was called.
+// outlived reports whether a member has nothing in the end that no deletion explains, or what had been written before
+// the write was called.
 func (c *recount) outlived(w *history.Op) bool {
 	for _, value := range c.lastAnswers(w.Key) {
+		deletes := func(o history.Op) bool {
+			return o.Key == w.Key && o.Delete && (o.Outcome == history.Unknown || o.Outcome == history.OK && o.Return >= w.Call)
+		}
 		if value == "" {
-			return true
+			if !slices.ContainsFunc(c.h.Ops, deletes) {
+				return true
+			}
+			continue
 		}
 		for i := range c.h.Ops {
 			o := &c.h.Ops[i]

@@ -13,30 +13,7 @@ import (
 // circumstances recounts what the findings say beside the lengths of single outages: totals, who was down already, and the
 // time without a majority.
 func (c *recount) circumstances(f results.Findings) {
-	down := map[string][]away{}
-	for _, m := range c.s.Outages.Members {
-		down[m.Name] = c.certain(c.servedTo(m.Name))
-		said := results.MemberDown{}
-		if i := slices.IndexFunc(f.Members, func(d results.MemberDown) bool { return d.Member == m.Name }); i >= 0 {
-			said = f.Members[i]
-		}
-		sure, maybe, lasted := c.memberDown(m.Name)
-		c.about("the time in which "+m.Name+" was down", said.Length, sure)
-		c.about("how much longer "+m.Name+" may have been down", said.Possibly, maybe)
-		brief := together(slices.DeleteFunc(slices.Clone(down[m.Name]), func(a away) bool { return a.length() > time.Second }))
-		c.same("the brief waits of "+m.Name+" lie in its short outages", true, said.Brief <= brief+0.1)
-		if idle := c.pauses(c.start, c.end, c.servedTo(m.Name)); said.Unasked > millis(idle)+0.1 {
-			c.wrong = append(c.wrong, fmt.Sprintf("%s was not asked for %v at most, not %v ms", m.Name, idle, said.Unasked))
-		}
-		if c.s.Outages.LocalReads {
-			c.about("the time in which "+m.Name+" answered no reads", said.Reads, c.noReads(m.Name, down[m.Name], sure-together(down[m.Name])))
-		}
-		c.same(m.Name+" is down at the end", said.Lasted, lasted)
-		if said.Lacked != "" {
-			its := func(o *history.Op) bool { return c.isOf(o, results.Downtime{Of: m.Name, Kind: said.Lacked}) }
-			c.same(m.Name+" lacks "+said.Lacked+" at the end", true, slices.ContainsFunc(c.certain(its), c.unended))
-		}
-	}
+	down := c.totals(f)
 	if !c.s.Outages.LocalReads {
 		none := 0.0
 		for _, at := range f.Unfelt {
@@ -47,12 +24,14 @@ func (c *recount) circumstances(f results.Findings) {
 	for _, g := range f.Short {
 		c.short(g)
 	}
+	c.stillServed(f)
+	c.exits(f.Exits)
 	for _, d := range f.Outages {
 		from, to := c.start+time.Duration(1e9*d.From), c.start+time.Duration(1e9*d.To())
 		if d.Scope == results.OfMember {
 			what := fmt.Sprintf("the time in which %s could not serve from %v s on", d.Of, d.From)
 			c.about(what, d.Unable, together(c.lacking(from, to, d.Of)))
-			c.wholly(d)
+			c.wholly(f, d)
 			continue
 		}
 		if len(d.Others) > 0 && !c.s.Outages.LocalReads {
@@ -63,7 +42,7 @@ func (c *recount) circumstances(f results.Findings) {
 		}
 		its := func(o *history.Op) bool { return c.isOf(o, d) }
 		before := from - time.Duration(1e6*d.Unseen)
-		if idle := c.pauses(from, to, its); d.Idle > millis(idle)+0.1 || d.Unseen > millis(c.pauses(before, from, its))+0.1 {
+		if idle := c.pauses(from, to, false, its); d.Idle > millis(idle)+0.1 || d.Unseen > millis(c.pauses(before, from, false, its))+0.1 {
 			c.wrong = append(c.wrong, fmt.Sprintf("operations became due in the pauses of the outage from %v s on", d.From))
 		}
 		if d.Answered > 0 {
@@ -102,12 +81,47 @@ func (c *recount) circumstances(f results.Findings) {
 	}
 }
 
+// stillServed wants the kind that is said to have been served to have no outage, and answers in that of the others.
+func (c *recount) stillServed(f results.Findings) {
+	if f.Served == "" {
+		return
+	}
+	its := func(o *history.Op) bool { return c.isOf(o, results.Downtime{Kind: f.Served}) }
+	c.same("the outages of the "+f.Served+" that were still served", 0, len(c.certain(its)))
+	d := f.Outages[slices.IndexFunc(f.Outages, func(d results.Downtime) bool { return d.Scope == results.OfAll })]
+	c.same(f.Served+" were answered in the outage", true, slices.ContainsFunc(c.load, func(o *history.Op) bool {
+		return its(o) && replied(o) && d.From <= c.seconds(o.Due) && c.seconds(o.Return) < d.To()
+	}))
+}
+
+// exits wants each exit in the record, and the fault that it is put down to to have held the member then.
+func (c *recount) exits(said []results.Exit) {
+	held, n := map[string]map[int]bool{}, 0
+	for _, e := range c.h.Events {
+		if i, struck := e.Strike(); struck && e.Kind == history.Held {
+			if held[e.Subject] == nil {
+				held[e.Subject] = map[int]bool{}
+			}
+			held[e.Subject][i] = true
+		} else if e.Exited() {
+			if n++; n <= len(said) {
+				c.same("the member that exited", said[n-1].Member, e.Subject)
+				c.is("the time of its exit", said[n-1].At, c.seconds(e.At))
+				if k := said[n-1].Strike; k != nil {
+					c.same(fmt.Sprintf("fault %d had hit %s before it exited", *k+1, e.Subject), true, held[e.Subject][*k])
+				}
+			}
+		}
+	}
+	c.same("the number of exits", len(said), n)
+}
+
 // sentTo wants four in five of the operations that were due in the time to have gone to the member, give or take one.
 func (c *recount) sentTo(d results.Downtime, from, to time.Duration) {
 	member, n, all := d.Through, 1, 0
 	for _, o := range c.load {
 		if from <= o.Due && o.Due < to && c.isOf(o, d) {
-			if all++; o.Via == member {
+			if all++; o.Via == member || slices.Contains(d.ThroughToo, o.Via) {
 				n++
 			}
 		}
@@ -134,10 +148,10 @@ func (c *recount) short(g results.SlowGap) {
 func (c *recount) shared(from, to time.Duration, its func(*history.Op) bool) (answered, lost float64) {
 	due := 0.0
 	for _, o := range c.load {
-		if !its(o) || o.Serializable {
+		if !its(o) || !counts(o) {
 			continue
 		}
-		if from <= turn(o) && turn(o) < to {
+		if o = asFelt(o); from <= turn(o) && turn(o) < to {
 			if due++; !replied(o) {
 				lost++
 			}
@@ -167,11 +181,15 @@ func (c *recount) isOf(o *history.Op, d results.Downtime) bool {
 }
 
 // pauses returns how much of the time lies in pauses of a second or more, in which none of the operations became due.
-func (c *recount) pauses(from, to time.Duration, wanted func(*history.Op) bool) (total time.Duration) {
+func (c *recount) pauses(from, to time.Duration, member bool, wanted func(*history.Op) bool) (total time.Duration) {
 	edges := []time.Duration{from, to}
 	for _, o := range c.load {
-		if wanted(o) && !o.Serializable && from < turn(o) && turn(o) < to {
-			edges = append(edges, turn(o))
+		at := turn(o)
+		if !member {
+			at = turn(asFelt(o))
+		}
+		if wanted(o) && counts(o) && from < at && at < to {
+			edges = append(edges, at)
 		}
 	}
 	slices.Sort(edges)
@@ -181,21 +199,6 @@ func (c *recount) pauses(from, to time.Duration, wanted func(*history.Op) bool) 
 		}
 	}
 	return total
-}
-
-// noLeader returns for how many milliseconds of the time nobody led, or only a member that had been deposed.
-func (c *recount) noLeader(from, to time.Duration) (ms float64) {
-	since := to
-	for _, e := range c.h.Events {
-		switch {
-		case e.Kind != history.Leads || c.info.Leaderless && !c.info.LocalReads:
-		case e.Subject == "" || !c.info.Leaderless && c.deposed(e):
-			since = min(since, e.At)
-		default:
-			ms, since = ms+millis(max(0, min(e.At, to)-max(since, from))), to
-		}
-	}
-	return ms + millis(max(0, to-max(since, from)))
 }
 
 // about is for sums of rounded milliseconds.
@@ -209,203 +212,4 @@ func (c *recount) about(what string, got, want float64) {
 func (c *recount) certain(wanted func(*history.Op) bool) []away {
 	all, _ := c.felt(wanted)
 	return slices.DeleteFunc(all, func(a away) bool { return !a.outage })
-}
-
-// noReads returns for how many milliseconds the member was down, half a second or more between two
-// answers to reads; and for how many more it was unable to serve.
-func (c *recount) noReads(member string, down []away, unable float64) (ms float64) {
-	ms = unable
-	read := func(o *history.Op) bool { return o.Via == member && o.Kind == history.Read }
-	if asked, _ := c.felt(read); len(asked) == 0 {
-		return 0
-	}
-	answers := []time.Duration{0}
-	for i := range c.h.Ops {
-		if o := &c.h.Ops[i]; read(o) && o.Outcome == history.OK && (o.Stage == history.Load || o.Stage == history.Probing) {
-			answers = append(answers, o.Return)
-		}
-	}
-	edges := slices.Clone(answers)
-	for _, a := range down {
-		edges = append(edges, a.from, a.to)
-	}
-	answers = append(answers, never)
-	slices.Sort(answers)
-	slices.Sort(edges)
-	for i, to := range edges[1:] {
-		next, _ := slices.BinarySearch(answers, to)
-		inside := slices.ContainsFunc(down, func(a away) bool { return a.from <= edges[i] && to <= a.to })
-		if inside && to > edges[i] && answers[next]-answers[next-1] >= 500*time.Millisecond {
-			ms += millis(to - edges[i])
-		}
-	}
-	return ms
-}
-
-func (c *recount) unended(a away) bool { return a.to >= c.end }
-
-// memberDown returns for how many milliseconds the member was down, and for how many more it may have been, and reports
-// whether it was at the end.
-func (c *recount) memberDown(member string) (sure, maybe float64, lasted bool) {
-	own, _ := c.felt(c.servedTo(member))
-	all := append(slices.DeleteFunc(own, func(a away) bool { return !a.outage && !a.possibly }), c.unable(c.start, c.end, member)...)
-	edges := []time.Duration{c.start, c.end}
-	for _, a := range all {
-		edges = append(edges, a.from-a.sooner, a.from, a.to, a.to+a.later)
-	}
-	slices.Sort(edges)
-	edges = slices.Compact(edges)
-	for i, to := range edges[1:] {
-		var certain, possible bool
-		for _, a := range all {
-			certain = certain || a.outage && a.from <= edges[i] && to <= a.to
-			possible = possible || a.from-a.sooner <= edges[i] && to <= a.to+a.later
-		}
-		if lasted = certain; certain {
-			sure += millis(to - edges[i])
-		} else if possible {
-			maybe += millis(to - edges[i])
-		}
-	}
-	return sure, maybe, lasted
-}
-
-// unfelt returns for how many milliseconds between the outages of all clients there was no leader or no majority.
-func (c *recount) unfelt() (ms float64) {
-	from := c.start
-	for _, a := range append(c.certain(c.served), away{from: c.end}) {
-		ms, from = ms+together(c.unable(from, a.from)), a.to
-	}
-	return ms
-}
-
-// wholly wants the listed outage of a member to be one of its outages, with the times next to it in which the member was
-// neither asked nor able to serve.
-func (c *recount) wholly(d results.Downtime) {
-	if d.Kind != "" && !c.info.LocalReads {
-		same := func(a away) bool { return math.Abs(c.seconds(a.from)-d.From)+math.Abs(c.seconds(a.to)-d.To()) < 1e-4 }
-		its := c.certain(func(o *history.Op) bool { return c.isOf(o, d) })
-		c.same(fmt.Sprintf("the %s through %s are down from %v s on", d.Kind, d.Of, d.From), true, slices.ContainsFunc(its, same))
-		return
-	}
-	own, _ := c.felt(c.servedTo(d.Of))
-	for _, a := range own {
-		if !a.outage && !a.possibly || c.seconds(a.from) > d.To()-1e-5 || c.seconds(a.to) < d.From+1e-5 {
-			continue
-		}
-		from, to := a.from, a.to
-		for _, u := range c.unable(c.start, c.h.Events[len(c.h.Events)-1].At, d.Of) {
-			if a.outage && u.from < a.from && a.from <= u.to {
-				from = max(u.from, a.from-a.sooner)
-			}
-			if a.outage && u.from <= a.to && a.to < u.to {
-				to = min(u.to, a.to+a.later)
-			}
-		}
-		what := fmt.Sprintf("the outage of %s from %v s on", d.Of, d.From)
-		c.about("the beginning of "+what, 1e3*d.From, 1e3*c.seconds(from))
-		c.about("the length of "+what, d.Length, millis(to-from))
-		c.about("the unseen time around "+what, d.Unseen, millis(a.sooner+a.length()+a.later-(to-from)))
-		return
-	}
-	c.wrong = append(c.wrong, fmt.Sprintf("%s had no outage from %v s on", d.Of, d.From))
-}
-
-// unable returns those times of lacking that last half a second or more.
-func (c *recount) unable(from, to time.Duration, some ...string) []away {
-	return slices.DeleteFunc(c.lacking(from, to, some...), func(a away) bool { return a.length() < 500*time.Millisecond })
-}
-
-// lacking returns the times in which there was no leader, or no majority as noMajority has it; without leaders,
-// also those in which the one member had no status.
-func (c *recount) lacking(from, to time.Duration, some ...string) (all []away) {
-	var sick []away
-	if len(some) == 1 && c.info.Leaderless && c.info.LocalReads {
-		sick = c.sick(some[0])
-	}
-	edges := []time.Duration{from, to}
-	for _, e := range c.h.Events {
-		if (e.Kind == history.Leads || e.Kind == history.Down || changes(e)) && from < e.At && e.At < to {
-			edges = append(edges, e.At)
-		}
-	}
-	slices.Sort(edges)
-	edges = slices.Compact(edges)
-	for i, at := range edges[1:] { // between which nothing changes
-		silent := slices.ContainsFunc(sick, func(a away) bool { return a.from <= edges[i] && at <= a.to })
-		switch last := len(all) - 1; {
-		case !silent && c.noLeader(edges[i], at)+c.noMajority(edges[i], at, some...) == 0:
-		case last >= 0 && all[last].to == edges[i]:
-			all[last].to = at
-		default:
-			all = append(all, away{from: edges[i], to: at, outage: true})
-		}
-	}
-	return all
-}
-
-// changes reports whether the event may change who has a majority.
-func changes(e history.Event) bool {
-	kinds := []history.EventKind{history.Up, history.Held, history.Released, history.Degraded, history.Restored}
-	return e.Exited() || slices.Contains(kinds, e.Kind)
-}
-
-func together(all []away) (ms float64) {
-	for _, a := range all {
-		ms += millis(a.length())
-	}
-	return ms
-}
-
-// noMajority returns for how many milliseconds of the time no member ran that exchanged packets with a majority that ran;
-// none of those named, if any is, which must also reach a client. Where members answer reads alone, each is its own majority.
-func (c *recount) noMajority(from, to time.Duration, some ...string) (ms float64) {
-	members, clients := c.info.NodesIn(c.h), c.info.ClientsIn(c.h)
-	if len(some) == 0 {
-		some, clients = members, nil
-	} else if c.info.LocalReads {
-		members = some
-	}
-	past := slices.DeleteFunc(slices.Clone(c.h.Events), func(e history.Event) bool { return !changes(e) })
-	for i, e := range past {
-		next := to
-		if i+1 < len(past) {
-			next = min(to, past[i+1].At)
-		}
-		if part := next - max(from, e.At); part > 0 && !hasMajority(some, members, clients, past[:i+1]) {
-			ms += millis(part)
-		}
-	}
-	return ms
-}
-
-func hasMajority(some, members, clients []string, past []history.Event) bool {
-	sign := map[history.EventKind]int{history.Held: 1, history.Degraded: 1, history.Released: -1, history.Restored: -1}
-	talk := func(a, b string) bool {
-		broken, exited := 0, map[string]bool{}
-		for _, e := range past {
-			switch {
-			case e.Subject != a && e.Subject != b:
-			case e.State == history.Dead || e.State == history.Paused:
-				broken += sign[e.Kind]
-			case e.Exited() || e.Kind == history.Up:
-				exited[e.Subject] = e.Exited()
-			}
-			for _, l := range e.Overlay {
-				if l.Cut && (l.From == a && l.To == b || l.From == b && l.To == a) {
-					broken += sign[e.Kind]
-				}
-			}
-		}
-		return broken <= 0 && !exited[a] && !exited[b]
-	}
-	return slices.ContainsFunc(some, func(a string) bool {
-		if len(clients) > 0 && !slices.ContainsFunc(clients, func(b string) bool { return talk(a, b) }) {
-			return false
-		}
-		return slices.ContainsFunc(members, func(hub string) bool {
-			near := slices.DeleteFunc(slices.Clone(members), func(b string) bool { return !talk(hub, b) })
-			return slices.Contains(near, a) && 2*len(near) > len(members)
-		})
-	})
 }

@@ -20,10 +20,10 @@ func (c *recount) unanswered(ops []*history.Op) (all []away, floor time.Duration
 	for i := range c.h.Ops {
 		o := &c.h.Ops[i]
 		sent := o.Kind == history.Read || o.Outcome == history.Unknown
-		if o.Via == "" && sent && !replied(o) && !o.Serializable && (o.Stage == history.Load || o.Stage == history.Probing) {
+		if o.Via == "" && sent && !replied(o) && counts(o) {
 			m.nameless = append(m.nameless, turn(o))
 		}
-		if o.Via == ops[0].Via && !mine[o] && !o.Serializable && (o.Stage == history.Load || o.Stage == history.Probing) && replied(o) {
+		if o.Via == ops[0].Via && !mine[o] && counts(o) && replied(o) {
 			m.others = append(m.others, o.Return)
 		}
 	}
@@ -116,7 +116,15 @@ func (m *questioned) between(from, to, floor time.Duration) (all []away) {
 
 // inVain reports whether the operation shows that its member failed.
 func inVain(o *history.Op) bool {
-	return !replied(o) || o.Return-turn(o) >= 500*time.Millisecond && o.Waited == 0
+	return !replied(o) || o.Return-turn(o) >= 500*time.Millisecond && o.Lock == ""
+}
+
+// silentIn reports whether the time without a status counts for that between two answers.
+func silentIn(s, a away) bool {
+	if !a.open && s.to > a.to {
+		return s.from <= a.to-100*time.Millisecond
+	}
+	return s.from < a.to && s.to > a.from
 }
 
 // fails judges the time between two answers; false where nothing was asked in it.
@@ -130,7 +138,7 @@ func (m *questioned) fails(a *away, due []*history.Op, floor time.Duration) bool
 		}
 	}
 	for _, s := range m.sick {
-		if s.from < a.to && s.to > a.from {
+		if silentIn(s, *a) {
 			sick, first, back = true, min(first, s.from), max(back, s.to)
 		}
 	}
@@ -167,9 +175,9 @@ func (m *questioned) fails(a *away, due []*history.Op, floor time.Duration) bool
 	if late := whole.to - a.to; late >= time.Second {
 		a.later = late
 	}
-	sick = slices.ContainsFunc(m.sick, func(s away) bool { return s.from < a.to && s.to > a.from })
+	sick = slices.ContainsFunc(m.sick, func(s away) bool { return silentIn(s, *a) })
 	if a.length() >= floor {
-		a.outage = failed >= 3 && a.length() >= m.ten || sick
+		a.outage = failed >= 5 || failed >= 3 && a.length() >= m.ten || sick
 		a.possibly = !a.outage
 	}
 	return true

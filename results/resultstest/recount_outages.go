@@ -34,7 +34,7 @@ func (c *recount) felt(wanted func(*history.Op) bool) (all []away, floor time.Du
 	var anywhere history.Op // the operation, as if sent through no member
 	for i := range c.h.Ops {
 		o := &c.h.Ops[i]
-		if o.Serializable || o.Stage != history.Load && o.Stage != history.Probing || !wanted(o) {
+		if !counts(o) || !wanted(o) {
 			continue
 		}
 		anywhere = *o
@@ -42,7 +42,7 @@ func (c *recount) felt(wanted func(*history.Op) bool) (all []away, floor time.Du
 		if !wanted(&anywhere) {
 			member = append(member, o)
 		} else if o.Stage == history.Load {
-			load = append(load, o)
+			load = append(load, asFelt(o))
 		}
 	}
 	if len(member) > 0 {
@@ -53,7 +53,25 @@ func (c *recount) felt(wanted func(*history.Op) bool) (all []away, floor time.Du
 
 // replied reports whether the store carried the operation out, or said that its lease is gone.
 func replied(o *history.Op) bool {
-	return o.Outcome == history.OK || strings.Contains(o.Error, "lease not found")
+	return o.Outcome == history.OK || o.Lock == "" && strings.Contains(o.Error, "lease not found")
+}
+
+// counts reports whether the operation says anything of service.
+func counts(o *history.Op) bool {
+	hadTime := replied(o) || o.Waited <= 4*(o.Return-turn(o))
+	return (o.Stage == history.Load || o.Stage == history.Probing) && !o.Serializable && hadTime
+}
+
+// asFelt returns the operation as the load counts it: the wait for a lock goes to the end, if half a second came before it,
+// and less after.
+func asFelt(o *history.Op) *history.Op {
+	if began := o.Call + o.Queued; o.Queued > 0 && began >= o.Due+time.Second/2 && o.Return-(began+o.Waited) < began-o.Due {
+		cut := *o
+		cut.Return -= o.Waited
+		cut.Waited = 0
+		return &cut
+	}
+	return o
 }
 
 // turn returns when it was the store's turn.

@@ -24,10 +24,10 @@ func (c *recount) recovered(k *struck) (a away, took time.Duration, outage bool)
 	}
 	var before away // an outage in which the strike acted
 	for _, b := range all {
-		if b.to <= k.acted || b.from < k.acted-floor/2 {
-			if b.to > k.acted && b.outage {
-				before = b
-			}
+		if b.to <= k.acted {
+			continue
+		} else if b.outage && b.from < k.acted-floor/2 {
+			before = b
 			continue
 		}
 		now, this := b.outage, b.to-since(b)

@@ -1,6 +1,7 @@
 package resultstest
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -58,6 +59,9 @@ func (c *recount) leaderChanges(from, to time.Duration) (n int) {
 	}
 	var last reign
 	for _, e := range c.h.Events {
+		if e.Kind == history.Salvaged { // no term is that of before
+			last.term = math.MaxUint64
+		}
 		if e.Kind != history.Leads || c.info.Leaderless || c.deposed(e) {
 			continue
 		}

@@ -13,7 +13,7 @@ import (
 // cause says after what the outage began, as it follows its length: " after n1 was killed".
 func cause(s results.Summary, d results.Downtime) string {
 	say, dated := onset(s, d)
-	if d.Strike == nil && d.Typed == nil && dated && s.FaultFrom != nil && d.To() > *s.FaultFrom {
+	if d.Strike == nil && d.Typed == nil && d.Tried == nil && dated && s.FaultFrom != nil && d.To() > *s.FaultFrom {
 		return from(d) + " (it began " + say + ")"
 	} else if say == "" {
 		return from(d)
@@ -28,6 +28,18 @@ func from(d results.Downtime) string { return fmt.Sprintf(" from %.1f s on", d.F
 // onset says after what the outage began, and reports whether that leaves open when. It says nothing where no fault
 // stands out.
 func onset(s results.Summary, d results.Downtime) (say string, dated bool) {
+	if say, dated = afterWhat(s, d); d.Tried == nil {
+		return say, dated
+	}
+	tried := "while the fault " + s.Strikes[*d.Tried].Fault + ordinal(&s, *d.Tried) + " was tried in vain"
+	if d.Strike == nil || say == "" {
+		return tried, true
+	}
+	return tried + ", and " + say, true
+}
+
+// afterWhat is onset without regard to faults that failed.
+func afterWhat(s results.Summary, d results.Downtime) (say string, dated bool) {
 	switch {
 	case d.Typed != nil:
 		t := s.Typed[*d.Typed]
@@ -40,7 +52,8 @@ func onset(s results.Summary, d results.Downtime) (say string, dated bool) {
 		return "before any " + known(&s) + "fault", true
 	case d.Amid, d.Heal && (d.Probed != nil || crowded(d)): // the store served after that heal, or it may have healed nothing
 		return "", true
-	case d.Heal && s.Strikes[*d.Strike].Healed != nil && *s.Strikes[*d.Strike].Healed-d.From >= 0.1:
+	case d.Heal && s.Strikes[*d.Strike].Healed != nil && (*s.Strikes[*d.Strike].Healed-d.From >= 0.1 ||
+		*s.Strikes[*d.Strike].Healed > d.From && d.Through != ""):
 		return "just before " + ended(s, *d.Strike), true // with an operation that was under way then
 	case d.Heal:
 		say = "after " + ended(s, *d.Strike)
@@ -48,6 +61,8 @@ func onset(s results.Summary, d results.Downtime) (say string, dated bool) {
 		k := s.Strikes[*d.Strike]
 		say = "after reckon restarted " + list([]string{d.Restarted}, leaderAt(&s, k)) + " to prepare the fault " +
 			k.Fault + ordinal(&s, *d.Strike)
+	case wellBefore(s, d):
+		return "with operations that were due just before " + what(&s, *d.Strike), true
 	default:
 		say = "after " + what(&s, *d.Strike)
 	}
@@ -77,6 +92,11 @@ func sameCause(a, b results.Downtime) bool {
 // early reports whether the outage visibly began before its fault acted.
 func early(s results.Summary, d results.Downtime) bool {
 	return d.Strike != nil && !d.Amid && d.Typed == nil && d.Defragmenting == "" && *s.Strikes[*d.Strike].Acted-d.From >= 0.05
+}
+
+// wellBefore reports whether the outage of the load began so long before its fault that "after" would be wrong.
+func wellBefore(s results.Summary, d results.Downtime) bool {
+	return d.Scope != results.OfMember && *s.Strikes[*d.Strike].Acted-d.From >= results.JustThen/2
 }
 
 // afterHeal returns a clause if service came back only because the fault had ended.

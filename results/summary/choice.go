@@ -6,17 +6,26 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
+// ofLoad returns the outages that clients had, but for those by chance. The answer begins with the first.
+func ofLoad(s results.Summary) []results.Downtime {
+	load := joined(slices.DeleteFunc(slices.Clone(s.Findings.Outages), func(d results.Downtime) bool {
+		return d.Scope == results.OfMember || d.Chance != ""
+	}))
+	worstFirst(load)
+	return load
+}
+
 // worstFirst moves the outage to the front that the answer begins with, where that is not the longest. It is that of all
 // clients, if these were down several times or among overlapping faults, and in all at least half as long. Else it is that
 // of writes or reads, if it was about as long as the other's and they were down for longer in all.
 func worstFirst(load []results.Downtime) {
-	total := func(d results.Downtime) float64 { return length(alike(load, d)) + d.UnlistedFor }
+	sum := func(d results.Downtime) float64 { return total(alike(load, d)) }
 	for i, d := range load {
 		first := load[0]
 		wider := d.Scope == results.OfAll && (d.Kind == "" || first.Scope != results.OfAll)
-		all := wider && (len(alike(load, d)) > 1 || crowded(d)) && 2*total(d) >= total(first)
+		all := wider && (len(alike(load, d)) > 1 || crowded(d)) && 2*sum(d) >= sum(first)
 		other := d.Scope == first.Scope && d.Of == first.Of && d.Kind != "" && first.Kind != "" &&
-			d.Length >= results.AsGood*first.Length && total(d) > total(first)
+			d.Length >= results.AsGood*first.Length && sum(d) > sum(first)
 		if !d.Possibly && !same(d, first) && (all || other) {
 			copy(load[1:i+1], load[:i])
 			load[0] = d
@@ -45,7 +54,8 @@ func joined(load []results.Downtime) []results.Downtime {
 	for i, a := range load {
 		with := slices.IndexFunc(load, func(b results.Downtime) bool {
 			together := results.Overlap(a.Span(), b.Span())
-			return b.Scope == results.OfAll && b.Kind != "" && b.Kind != a.Kind && together >= results.AsGood*max(a.Length, b.Length)
+			return b.Scope == results.OfAll && b.Kind != "" && b.Kind != a.Kind && (a.Answered > 0) == (b.Answered > 0) &&
+				together >= results.AsGood*max(a.Length, b.Length)
 		})
 		switch {
 		case a.Scope != results.OfAll || a.Kind == "":

@@ -58,29 +58,52 @@ func lost(s results.Summary) []string {
 		return []string{gone + " lost with the disks of a majority."}
 	}
 	say := []string{fmt.Sprintf("%s lost: %s.", gone, keys(l.Keys))}
-	if l.Partly {
-		say = append(say, "Later writes may hide more losses.")
-	}
 	if l.At != nil {
 		when := strings.Join(slices.Compact([]string{amount.Fixed(l.At[0], 1), amount.Fixed(l.At[1], 1)}), " to ")
-		say = append(say, fmt.Sprintf("%s acknowledged by %s, %s s into the load.",
+		when += " s into the load"
+		if len(l.Under) > 0 {
+			when += ", under " + numbered(s, results.Downtime{}, l.Under)
+		}
+		say = append(say, fmt.Sprintf("%s acknowledged by %s, %s.",
 			map[bool]string{true: "It was", false: "They were"}[l.N == 1], list(l.By, ""), when))
 	}
 	if len(l.Then) > 0 {
-		say = append(say, fmt.Sprintf("Then, before %s acknowledged another write, came %s.",
-			map[bool]string{true: l.By[0], false: "each"}[len(l.By) == 1], numbered(s, results.Downtime{}, l.Then)))
+		say = append(say, "Then came "+numbered(s, results.Downtime{}, l.Then)+".")
+	}
+	if l.Partly {
+		say = append(say, "Later writes may hide more losses.")
 	}
 	return say
+}
+
+// revived returns the sentence on revocations of leases that a new cluster did not have.
+func revived(l *results.LostWrites) []string {
+	if l == nil || l.Revocations == 0 {
+		return nil
+	}
+	return []string{"The new cluster lacks " + amount.Count(l.Revocations) +
+		" of the acknowledged revocations of leases, so keys that those had deleted may have come back."}
 }
 
 func stale(s results.Summary) []string {
 	r := s.Findings.Stale
 	if r == nil || r.N == 0 {
 		return nil
-	} else if s.Outages.LocalReads && len(s.Findings.Violated) == 0 {
-		return []string{missed(r, "reads") + ", which this store does not exclude."}
 	}
-	return []string{missed(r, "reads") + "."}
+	say := missed(r, "reads")
+	if r.Member != "" {
+		say += " (the oldest through " + r.Member + ")"
+	}
+	if s.Outages.LocalReads && len(s.Findings.Violated) == 0 {
+		say += ", which this store does not exclude"
+	}
+	switch {
+	case r.Before == r.N:
+		say += "; no read was stale once a fault had begun"
+	case r.Before > 0:
+		say += fmt.Sprintf("; %s of them came before any fault, up to %s behind", amount.Count(r.Before), amount.Length(r.OldestBefore))
+	}
+	return []string{say + "."}
 }
 
 func missed(r *results.StaleReads, reads string) string {
@@ -128,12 +151,17 @@ func watchers(w *check.Watchers) (say []string) {
 	return say
 }
 
-func lateEvents(e *results.LateEvents) (say []string) {
+func lateEvents(f results.Findings) (say []string) {
+	e, never := f.Events, "never came"
+	if slices.Contains(f.Doubts, results.DoubtShort) {
+		never = "had not come when the run stopped"
+	}
 	if e == nil {
 		return nil
 	}
 	if e.Missing > 0 {
-		say = append(say, fmt.Sprintf("%s watch event%s never came.", amount.Count(e.Missing), map[bool]string{false: "s"}[e.Missing == 1]))
+		plural := map[bool]string{false: "s"}[e.Missing == 1]
+		say = append(say, fmt.Sprintf("%s watch event%s %s.", amount.Count(e.Missing), plural, never))
 	}
 	if e.Latest >= results.LateFrom {
 		say = append(say, fmt.Sprintf("Watch events came up to %s late.", amount.Length(e.Latest)))

@@ -28,10 +28,14 @@ func find(s *results.Summary, r reading) results.Findings {
 	if l := f.Lost; l != nil && l.N > 0 && l.N == len(l.Keys) {
 		acknowledged(s, r, l)
 	}
+	if f.Lost != nil {
+		f.Lost.Revocations = r.LostRevocations()
+	}
 	f.Outages = nonNil(f.Outages)
 	r.Misdirected(*s, f.Outages)
 	crossCheck(s, r, f.Outages)
 	for i := range f.Outages {
+		f.Outages[i].Unsent = r.Unsent(*s, f.Outages[i])
 		f.Outages[i].Already = r.Failing(*s, f.Outages[i])
 		f.Outages[i].Length, f.Outages[i].Late = stats.Round(f.Outages[i].Length, 3), stats.Round(f.Outages[i].Late, 3)
 	}
@@ -41,7 +45,7 @@ func find(s *results.Summary, r reading) results.Findings {
 		}
 		if c.Leases != nil {
 			f.Leases = &results.EndedLeases{N: c.Leases.Ended, Of: c.Leases.Kept, First: c.Leases.First, Last: c.Leases.Last}
-			if f.Leases.Denied = c.Leases.Denied; c.Leases.Outlived >= longOutlived {
+			if f.Leases.Denied, f.Leases.Leaving = c.Leases.Denied, c.Leases.Leaving; c.Leases.Outlived >= longOutlived {
 				f.Leases.Outlived = c.Leases.Outlived
 			}
 			if c.Leases.Overdue >= longOutlived {
@@ -55,23 +59,22 @@ func find(s *results.Summary, r reading) results.Findings {
 		f.Serializable = nil
 		if s.Outages.LocalReads {
 			f.Forgotten = r.Forgotten()
+			r.PlaceStale(f.Stale)
 		}
 	}
 	if s.Watch != nil {
 		f.Events = &results.LateEvents{Latest: s.Watch.Late.All.Max, Missing: s.Watch.Missing}
 	}
-	if d := s.Degradation; d != nil && d.Late != nil && !notBack(s) {
-		f.Slow = *d.Late
-	}
+	f.Slow = slowMedian(s, f)
 	if s.Ops.Offered > 0 {
 		f.Unfelt = numbers.Unfelt(*s)
 	}
 	f.Short = shortGaps(s, f)
 	if s.Outages.LockWait >= goneFor {
 		f.LockWait = s.Outages.LockWait
-		backlogs(s, r, f.Outages)
 		all, without := r.WithLockWaits(*s), s.Unavailability.Total()
-		if len(all) > 0 && (all[0].Length >= without.Length+goneFor || length(all) >= without.Down+2*goneFor) {
+		longer := len(all) > 0 && all[0].Length >= without.Length+goneFor && length(all) >= without.Down
+		if longer || length(all) >= without.Down+2*goneFor {
 			f.WithWaits = all
 			r.Misdirected(*s, all)
 		}
@@ -91,6 +94,9 @@ func find(s *results.Summary, r reading) results.Findings {
 	}
 	if s.Ops.Offered > 0 && (f.Gap == nil || f.Gap.Unclear != results.UnclearRare) { // else all were too rare
 		f.Rare = r.Rare()
+	}
+	if f.Served = stillServed(s, r, f); f.Served != "" {
+		f.Outages = withoutMixed(f.Outages)
 	}
 	f.Doubts = doubts(s, r, f)
 	f.Degraded = degraded(s, r, f)
@@ -141,7 +147,8 @@ func doubts(s *results.Summary, r reading, f results.Findings) []results.Doubt {
 	record := r.unheard() || len(f.Violated) > 0 && s.Verdict != results.StatusInvalid
 	add(results.DoubtHarness, s.Verdict == results.StatusHarness)
 	add(results.DoubtRecord, s.Verdict != results.StatusHarness && record)
-	add(results.DoubtShort, len(all) == 0 && s.Ops.Offered > 0 && s.LoadEnd < s.Duration-goneFor/1e3)
+	cutShort := s.Ops.Offered > 0 && s.LoadEnd < s.Duration-goneFor/1e3
+	add(results.DoubtShort, cutShort && !slices.Contains(all, results.DoubtRecord))
 	add(results.DoubtBusy, len(busyWith(s)) > 0)
 	add(results.DoubtGenerator, lagging(s))
 	add(results.DoubtRare, f.Gap != nil && f.Gap.Unclear == results.UnclearRare)
@@ -174,17 +181,26 @@ func longestGap(s *results.Summary, r reading) *results.LongestGap {
 			g.Length, g.Strike = stats.Round(1e3*(gap[1]-gap[0]), 3), &acted[0]
 		}
 	}
-	switch {
+	switch beyond := g.Length - r.LockTime(); {
 	case s.Ops.OK == 0: // too few for an outage, as whether anybody asked would be known only from ten
 		g.Unclear = results.UnclearNone
 	case notBack(s):
 		g.Unclear = results.UnclearEnd
 	case slices.ContainsFunc(s.Unavailability.Slow, func(x results.SlowGap) bool { return x.Lost >= manyLost && x.Length() >= 2*goneFor }):
 		g.Unclear = results.UnclearLost
-	case r.TooRare(g.Length):
+	case r.TooRare(beyond):
 		g.Unclear = results.UnclearRare
-	case g.Length >= goneFor && total.Usual != nil && g.Length < *total.Usual: // else it was slow, and not down
+	case beyond >= goneFor && total.Usual != nil && g.Length < *total.Usual: // else it was slow, and not down
 		g.Unclear = results.UnclearUsual
+	}
+	none := results.Overlap(total.At, numbers.Unfelt(*s)...)
+	if (g.Unclear == "" || g.Unclear == results.UnclearUsual) && 2*none >= total.Length && none > 0 {
+		g.Length, g.Unclear, g.Strike = total.Length, results.UnclearLeader, nil
+		for _, i := range Acted(*s) {
+			if k := s.Strikes[i]; (k.TookLeader || k.TookMajority) && total.At[0]-1 <= *k.Acted && *k.Acted < total.At[1] {
+				g.Strike = cmp.Or(g.Strike, &i)
+			}
+		}
 	}
 	return g
 }

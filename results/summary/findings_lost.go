@@ -41,24 +41,28 @@ func lostWrites(s *results.Summary) (l *results.LostWrites) {
 }
 
 // acknowledged adds by which members and from when to when the lost writes were acknowledged, and what befell those
-// then; but nothing unless each of their keys had but one acknowledged write.
+// then. Where final reads show the loss, it is of a key's last write; else the key must have had but one.
 func acknowledged(s *results.Summary, r reading, l *results.LostWrites) {
-	writes := map[string]int{}
+	writes := map[string]*history.Op{}
 	for _, key := range l.Keys {
-		writes[key] = 0
+		writes[key] = nil
 	}
-	at, last, found := [2]float64{math.Inf(1), 0}, map[string]float64{}, 0
 	for _, o := range r.H.In(history.Load) {
-		if n, lost := writes[o.Key]; lost && o.Kind == history.Write && o.Outcome == history.OK {
-			if writes[o.Key]++; n > 0 || o.Member == "" {
+		if before, lost := writes[o.Key]; lost && o.Kind == history.Write && o.Outcome == history.OK {
+			if before != nil && len(r.H.Changes) > 0 {
 				return
+			} else if before == nil || o.Call > before.Call {
+				writes[o.Key] = new(*o)
 			}
-			now := r.Since(o.Return)
-			at, last[o.Member], found = [2]float64{min(at[0], now), max(at[1], now)}, max(last[o.Member], now), found+1
 		}
 	}
-	if found < len(l.Keys) {
-		return
+	at, last := [2]float64{math.Inf(1), 0}, map[string]float64{}
+	for _, o := range writes {
+		if o == nil || o.Member == "" {
+			return
+		}
+		now := r.Since(o.Return)
+		at, last[o.Member] = [2]float64{min(at[0], now), max(at[1], now)}, max(last[o.Member], now)
 	}
 	l.By, l.At = slices.SortedFunc(maps.Keys(last), link.CompareHosts), &at
 	next := map[string]float64{}
@@ -70,10 +74,16 @@ func acknowledged(s *results.Summary, r reading, l *results.LostWrites) {
 	for _, i := range Acted(*s) {
 		k := s.Strikes[i]
 		then := func(member string) bool { // the last answer may have been on its way
-			return last[member] > 0 && last[member]-0.1 <= *k.Acted && *k.Acted < cmp.Or(next[member], s.LoadEnd)
+			until := max(last[member]+2, cmp.Or(next[member], s.LoadEnd)) // the loss of later writes may not show
+			return last[member] > 0 && last[member]-0.1 <= *k.Acted && *k.Acted < until
+		}
+		alone := func(member string) bool { // the fault may have kept its writes from others
+			return k.InForce(last[member]) && (k.Stops() != nil || r.Impairs(i, member))
 		}
 		if !k.Clock && slices.ContainsFunc(k.Hit(), then) {
 			l.Then = append(l.Then, i)
+		} else if slices.ContainsFunc(l.By, alone) {
+			l.Under = append(l.Under, i)
 		}
 	}
 }

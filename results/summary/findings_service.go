@@ -35,9 +35,15 @@ func degraded(s *results.Summary, r reading, f results.Findings) *results.Degrad
 				over = max(over, o.To())
 			}
 		}
-		if bad, all := r.BadSince(over, d.Limit); *d.To >= over+1 || bad >= fewBad && 5*bad >= all && over > s.LoadEnd-1 {
+		bad, all := r.BadSince(over, d.Limit)
+		later, _ := r.BadSince(over+1, d.Limit)
+		anyway := f.LockWait > 0 && later < fewBad && 2*bad < all // a few waits for locks time out without any fault
+		if *d.To >= over+1 && !anyway || bad >= fewBad && 5*bad >= all && over > s.LoadEnd-1 {
 			bad, _ = r.BadSince(min(*d.To, s.LoadEnd-goneFor/1e3), d.Limit)
 			left.After, left.Until, left.Lasted = &after.Ratio, *d.To, *d.To > s.LoadEnd-1 && bad > 0
+			if slices.Contains(f.Doubts, results.DoubtShort) { // the last operations had no time to miss the SLO
+				left.Lasted = *d.To > s.LoadEnd-1-d.Limit/1e3
+			}
 			if left.Failed = notable(d.Unanswered, after.Offered); left.Failed > 0 {
 				left.Through = d.Through
 			}
@@ -52,9 +58,22 @@ func degraded(s *results.Summary, r reading, f results.Findings) *results.Degrad
 	return left
 }
 
-// notable returns the share, if it is a twentieth or more; else 0.
+// slowMedian returns Findings.Slow.
+func slowMedian(s *results.Summary, f results.Findings) float64 {
+	switch d, l := s.Degradation, s.Latency; {
+	case notBack(s):
+	case d != nil && d.Late != nil:
+		return *d.Late
+	case f.Away() != nil || several(*s) || l.Before == nil || l.During == nil:
+	case l.During.P50 >= max(3*l.Before.P50, goneFor/2):
+		return l.During.P50
+	}
+	return 0
+}
+
+// notable returns the share, if it is a hundredth or more; else 0.
 func notable(n, of int) float64 {
-	if 20*n < of {
+	if 100*n < of {
 		return 0
 	}
 	return stats.Round(float64(n)/float64(of), 6)
@@ -69,7 +88,8 @@ func loadEnd(s *results.Summary, r reading, f results.Findings) *results.LoadEnd
 	end := &results.LoadEnd{}
 	all := slices.ContainsFunc(f.Outages, func(d results.Downtime) bool { return d.Lasted && d.Scope == results.OfAll })
 	around := r.AroundEnd()
-	if silent := 1e3 * (s.LoadEnd - around.Last); silent >= *floor && around.Due >= 3 {
+	silent, across := 1e3*(s.LoadEnd-around.Last), 1e3*(around.Next-around.Last)
+	if (silent >= *floor || across >= 2**floor) && around.Due >= 3 {
 		if end.Answered = around.Next; !all && !notBack(s) {
 			end.Silent = stats.Round(silent, 3)
 		}
@@ -79,8 +99,7 @@ func loadEnd(s *results.Summary, r reading, f results.Findings) *results.LoadEnd
 		if m.Lasted && s.Outages.LocalReads {
 			kind = "writes"
 		}
-		if m.Lasted || kind != "" {
-			at := around.Through[[2]string{m.Member, kind}]
+		if at, asked := around.Through[[2]string{m.Member, kind}]; asked && (m.Lasted || kind != "") {
 			end.Back = append(end.Back, results.MemberBack{Member: m.Member, Kind: kind, At: at})
 		}
 	}
@@ -102,33 +121,52 @@ func loadEnd(s *results.Summary, r reading, f results.Findings) *results.LoadEnd
 // crossCheck compares the longest outage of all operations with the prober's reads and with the writes alone.
 func crossCheck(s *results.Summary, r reading, all []results.Downtime) {
 	i := slices.IndexFunc(all, func(d results.Downtime) bool {
-		return d.Scope == results.OfAll && d.Kind == "" && !d.Possibly
+		return d.Scope == results.OfAll && d.Kind == "" // possible ones come last
 	})
 	if i < 0 {
 		return
 	}
 	d := &all[i]
 	if d.Probed = r.Probed(*d); d.Probed != nil && slices.Contains(d.Probed.Members, d.Through) {
-		d.Through = ""
+		d.Through, d.ThroughToo = "", nil
 	}
 	named := func(w results.Downtime) bool {
 		return w.Scope == results.OfAll && w.Kind == "writes" && results.Overlap(w.Span(), d.Span()) > 0
 	}
-	if s.Outages.KeepAlives && !slices.ContainsFunc(all, named) {
+	if s.Outages.KeepAlives && !d.Possibly && !slices.ContainsFunc(all, named) {
 		d.Unwritten = r.Unwritten(*d)
 	}
 }
 
-// backlogs sets Backlog of the outages of a load of locks.
-func backlogs(s *results.Summary, r reading, all []results.Downtime) {
-	for i, d := range all {
-		earlier := 0.0
-		for _, o := range s.Unavailability.Outages {
-			if o.At[1] <= d.From {
-				earlier = o.At[1]
-			}
+// withoutMixed drops the outages of reads and writes together that lie in one of the kind that failed. As the other kind
+// was served, they show only how the two happened to be mixed.
+func withoutMixed(all []results.Downtime) []results.Downtime {
+	var spans [][2]float64
+	for _, d := range all {
+		if d.Scope == results.OfAll && d.Kind != "" && !d.Possibly {
+			spans = append(spans, d.Span())
 		}
-		faultless := !slices.ContainsFunc(Acted(*s), func(k int) bool { return under(s.Strikes[k], [][2]float64{d.Span()}) })
-		all[i].Backlog = d.Scope == results.OfAll && d.Kind == "" && earlier > 0 && faultless && r.Backlog(d, earlier)
 	}
+	return slices.DeleteFunc(all, func(d results.Downtime) bool {
+		return d.Scope != results.OfMember && d.Kind == "" && results.Overlap(d.Span(), spans...) >= results.AsGood*d.Length
+	})
+}
+
+// stillServed returns Findings.Served. That a kind had no gap shows nothing unless it was asked for in the outage, and
+// callers that wait ask nothing more.
+func stillServed(s *results.Summary, r reading, f results.Findings) string {
+	i := slices.IndexFunc(f.Outages, func(d results.Downtime) bool { return d.Scope == results.OfAll })
+	if i < 0 || s.Load.InFlight > 0 {
+		return ""
+	}
+	for k, gap := range []*results.Gap{s.Outages.Reads, s.Outages.Writes} {
+		kind, d := []string{"reads", "writes"}[k], f.Outages[i]
+		named := slices.ContainsFunc(f.Outages, func(d results.Downtime) bool {
+			return d.Scope != results.OfMember && d.Kind == kind
+		})
+		if gap != nil && gap.Length < min(goneFor, d.Length/2) && kind != f.Rare && !named && r.Answered(d, kind) >= 3 {
+			return kind
+		}
+	}
+	return ""
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/measure"
+	"github.com/reckon-bench/reckon/results/resultstest"
 	"github.com/reckon-bench/reckon/results/summary"
 )
 
@@ -46,7 +47,7 @@ func killedAt(at time.Duration) func(h *history.History, info *summary.Info) {
 
 const (
 	early        = "Not certain, as the record ends early and may lack operations: "
-	inconclusive = "Inconclusive, so none of this may be the store's doing: "
+	inconclusive = "Inconclusive, so this says nothing about the store: "
 )
 
 // A record that may lack operations accuses nobody, and does not show that service was there all the time.
@@ -218,7 +219,7 @@ func TestOutageLongAfterTheFault(t *testing.T) {
 	}{
 		"the longer of two": {
 			[][2]float64{{10, 10.6}, {25, 27}},
-			"Down twice, for 2.61 s in all, 2.00 s at the longest, from 25.0 s on, 15.0 s after the fault f (struck n2)",
+			"Down twice, for 2.61 s in all, 2.00 s at the longest (from 25.0 s on), the first after the fault f (struck n2)",
 			"2.00 s, in an outage that began 15.0 s after the fault",
 		},
 		"the only one": {
@@ -379,5 +380,21 @@ func TestListedOutage(t *testing.T) {
 		if s := c.run(); s.Findings.Listed() != want {
 			t.Errorf("%q, want %q: %s", s.Findings.Listed(), want, s.Answer)
 		}
+	}
+}
+
+// Without an outage, the time to recover is the longest gap since the fault, also one that had begun long before it.
+func TestGapAcrossTheFault(t *testing.T) {
+	gaps := except([2]float64{2, 2.7}, [2]float64{8.8, 10.6})
+	c := scenario{length: at(30), from: at(10), to: at(20), every: 10 * ms, answered: gaps}
+	var h *history.History
+	var info summary.Info
+	c.record = func(recorded *history.History, i *summary.Info) { h, info = recorded, *i }
+	s := c.run()
+	if took := s.Unavailability.Recoveries[0].Took; took == nil || *took < 1800 {
+		t.Errorf("%+v: %s", s.Unavailability.Recoveries, s.Answer)
+	}
+	for _, wrong := range resultstest.Recount(h, info, s) {
+		t.Error(wrong)
 	}
 }

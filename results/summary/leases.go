@@ -8,6 +8,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/numbers"
 )
 
 // leases says how many ended early, and how long after their fault unless faults overlap.
@@ -19,6 +20,10 @@ func leases(l *results.EndedLeases, overlap bool) []string {
 	if l.Last > 0 && !overlap {
 		after := slices.Compact([]string{amount.Length(l.First), amount.Length(l.Last)})
 		say += ", " + strings.Join(after, " to ") + " after the start of the preceding fault"
+	}
+	if l.Leaving > 0 {
+		who := map[bool]string{true: "each", false: amount.Count(l.Leaving) + " of them"}[l.Leaving == l.N]
+		say += "; " + who + " ran out in the last renewal, after which the workload lets a lease expire"
 	}
 	return []string{say + "."}
 }
@@ -70,7 +75,7 @@ func lockWait(s results.Summary) []string {
 	switch {
 	case f.Away() == nil && f.WithWaits == nil:
 		say += ", which is no outage"
-	case f.Away() != nil && unprobed(s): // else evidence says what the prober got
+	case f.Away() != nil && numbers.Unprobed(s): // real runs report the prober's reads instead
 		say += ". Requests that need no lock were not measured, and may have been served"
 	}
 	return []string{say + "."}

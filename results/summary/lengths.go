@@ -22,7 +22,11 @@ func longest(s results.Summary, all []results.Downtime) []string {
 	case plainly(s, all):
 		return slices.Concat([]string{whose(s, d) + lasting(s, all)}, chained(s, all), misdirected(s, all))
 	}
-	say := fmt.Sprintf("The longest (%s) began at %.1f s", amount.Length(d.Length), d.From)
+	about := amount.Length(d.Length)
+	if but := caveat(s, d); but != "" {
+		about += "; " + but
+	}
+	say := fmt.Sprintf("The longest (%s) began at %.1f s", about, d.From)
 	if after, _ := onset(s, d); early(s, d) {
 		say += ", with operations that were due just before " + what(&s, *d.Strike)
 	} else if after != "" {
@@ -31,9 +35,33 @@ func longest(s results.Summary, all []results.Downtime) []string {
 	if d.Lasted {
 		say += ", and lasted until the load ended"
 	}
-	say += unsure(s, d)
-	more := slices.Concat(circumstances(s, d), chained(s, all), misdirected(s, all[1:]))
-	return append([]string{whose(s, d) + inAll(all) + stillDown(all[1:]), say}, more...)
+	more := slices.Concat(circumstances(s, d), surest(s, all), chained(s, all), misdirected(s, all[1:]))
+	return append([]string{whose(s, d) + inAll(all) + certain(all) + stillDown(all[1:]), say}, more...)
+}
+
+// certain returns a clause on how much of the outages' total is certain, if the load paused in some.
+func certain(all []results.Downtime) string {
+	idle := 0.0
+	for _, d := range all {
+		idle += d.Idle
+	}
+	if idle == 0 {
+		return ""
+	}
+	return " (" + amount.Length(total(all)-idle) + " of that is certain)"
+}
+
+// surest returns a sentence on the outage that is the longest without the pauses of the load, unless that is the first.
+func surest(s results.Summary, all []results.Downtime) []string {
+	d := slices.MaxFunc(all, func(a, b results.Downtime) int { return cmp.Compare(a.Length-a.Idle, b.Length-b.Idle) })
+	if d.From == all[0].From {
+		return nil
+	}
+	say := "The longest that is certain lasted " + amount.Length(d.Length-d.Idle) + from(d)
+	if faults := Faults(s, d); faults != "" {
+		say += " (" + faults + ")"
+	}
+	return []string{say}
 }
 
 // misdirected returns a sentence on the first of the outages that may come of where clients sent their operations, unless
@@ -73,6 +101,8 @@ func lasting(s results.Summary, all []results.Downtime) string {
 		return inAll(all) + ":" + each(d) + ", and" + each(all[1])
 	case len(all)+d.Unlisted > 1 && !oneCause(all):
 		say += ", which was" + cause(s, d)
+	case d.Late > 0 && earliest(all).From < d.From:
+		say += " (" + strings.TrimSpace(from(d)) + "), the first" + cause(s, earliest(all))
 	case len(all)+d.Unlisted > 1:
 		say += "," + cause(s, d)
 	default:
@@ -86,10 +116,14 @@ func lasting(s results.Summary, all []results.Downtime) string {
 	return say + untilEnd(all) + afterHeal(s, d)
 }
 
+func earliest(all []results.Downtime) results.Downtime {
+	return slices.MinFunc(all, func(a, b results.Downtime) int { return cmp.Compare(a.From, b.From) })
+}
+
 // half says that about half of the operations were answered from the first outage to the last.
 func half(s results.Summary, all []results.Downtime) string {
 	u := s.Unavailability
-	d, last := slices.MinFunc(all, func(a, b results.Downtime) int { return cmp.Compare(a.From, b.From) }), u.Outages[len(u.Outages)-1]
+	d, last := earliest(all), u.Outages[len(u.Outages)-1]
 	d.Length, d.Lasted = 1e3*(last.At[1]-d.From), last.Lasted
 	say := fmt.Sprintf("For %s only %s of the operations were answered,", amount.Length(d.Length), amount.Share(*u.Answered))
 	return say + cause(s, d) + untilEnd([]results.Downtime{d})
@@ -107,21 +141,34 @@ func qualified(s results.Summary, all []results.Downtime) string {
 	return howLong(all) + unsure(s, all[0])
 }
 
-// unsure returns a clause if the load paused in or before the outage, or if a good part of it was answered.
+// unsure returns the outage's caveat in parentheses, if it has one.
 func unsure(s results.Summary, d results.Downtime) string {
+	if say := caveat(s, d); say != "" {
+		return " (" + say + ")"
+	}
+	return ""
+}
+
+// caveat returns a clause if the load paused in or before the outage, or if a good part of it was answered.
+func caveat(s results.Summary, d results.Downtime) string {
 	var say []string
 	if d.Unseen > 0 && d.Scope != results.OfMember {
 		say = append(say, "the "+amount.Length(d.Unseen)+" before")
 	}
-	if d.Idle > 0 {
+	if d.Idle > 0 && d.Possibly {
 		say = append(say, amount.Length(d.Idle)+" of it")
+	} else if d.Idle > 0 {
+		say = append(say, amount.Length(d.Idle)+" of it, so only "+amount.Length(d.Length-d.Idle)+" is certain")
 	}
-	if len(say) > 0 && s.Findings.LockWait > 0 { // their turn comes when they have waited
-		return " (operations only waited for locks in " + strings.Join(say, ", and in ") + ")"
-	} else if len(say) > 0 {
-		return " (no " + one(s, d.Kind) + " became due in " + strings.Join(say, ", nor in ") + ")"
-	} else if d.Answered > 0 {
-		return " (" + amount.Share(d.Answered) + " were still answered in it)"
+	switch {
+	case len(say) > 0 && s.Findings.LockWait > 0: // their turn comes when they have waited
+		return "operations only waited for locks in " + strings.Join(say, ", and in ")
+	case len(say) > 0:
+		return "no " + one(s, d.Kind) + " became due in " + strings.Join(say, ", nor in ")
+	case d.Unsent > 0:
+		return "no write was sent to it for " + amount.Length(d.Unsent) + " of that"
+	case d.Answered > 0:
+		return amount.Share(d.Answered) + " were still answered in it"
 	}
 	return ""
 }
@@ -148,7 +195,7 @@ func howLongFrom(all []results.Downtime) string {
 
 // inAll counts several outages, with those that the same operations had as parts of wider ones.
 func inAll(all []results.Downtime) string {
-	return " " + often(len(all)+all[0].Unlisted) + ", for " + amount.Length(length(all)+all[0].UnlistedFor) + " in all"
+	return " " + often(len(all)+all[0].Unlisted) + ", for " + amount.Length(total(all)) + " in all"
 }
 
 // length returns how long the outages lasted together, in milliseconds.
@@ -157,6 +204,14 @@ func length(all []results.Downtime) (ms float64) {
 		ms += d.Length
 	}
 	return ms
+}
+
+// total is length, with the outages that the same operations had as parts of wider ones.
+func total(all []results.Downtime) float64 {
+	if len(all) == 0 {
+		return 0
+	}
+	return length(all) + all[0].UnlistedFor
 }
 
 // untilEnd returns a clause if the longest outage, which comes first, or the last one had not ended when the load did.
@@ -182,11 +237,11 @@ func chained(s results.Summary, all []results.Downtime) []string {
 	if span(first) < all[0].Length+goneFor/2 {
 		return nil
 	}
-	with := "If breaks of less than half a second do not count"
-	if len(unfeltAs(s, first)) > 0 && results.Overlap([2]float64{first.From, unbroken(s, first)}, s.Findings.Unfelt...) > 0 {
-		with = "With the times without a leader or majority, and breaks of less than half a second"
+	what := "outages"
+	if results.Overlap([2]float64{first.From, unbroken(s, first)}, s.Findings.Unfelt...) > 0 && len(unfeltAs(s, first)) > 0 {
+		what += " and times without a leader or majority"
 	}
-	return []string{with + ", the longest lasted " + amount.Length(span(first)) + from(first)}
+	return []string{"For " + amount.Length(span(first)) + from(first) + ", " + what + " followed each other within half a second"}
 }
 
 // unbroken returns when the outage ended with those of the same operations, and the times without a leader, that followed

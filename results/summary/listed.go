@@ -2,11 +2,13 @@ package summary
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/numbers"
 )
 
 // Name returns whose the outage was, in a few words: "" for all clients together, else "writes", "c2", "writes of
@@ -53,10 +55,13 @@ func When(s results.Summary, d results.Downtime) string {
 	case d.Unable >= goneFor && s.Outages.LocalReads:
 		say += "; not running, not ready or cut off from clients for at least " + amount.Length(d.Unable) + " of that"
 	case d.Unable >= goneFor:
-		say += "; not running, cut off, or without a majority or leader for " + amount.Length(d.Unable) + " of that"
+		say += "; not running or still starting, cut off, or without a majority or leader for " +
+			amount.Length(d.Unable) + " of that"
 	}
 	if d.Unasked > 0 {
 		say += "; nobody asked it for " + amount.Length(d.Unasked) + " of that"
+	} else if d.Scope == results.OfMember && numbers.Unprobed(s) && d.Length-d.Unable >= slightFor {
+		say += "; it may have served in the rest, unseen by a load of locks"
 	}
 	return say
 }
@@ -67,21 +72,37 @@ func Faults(s results.Summary, d results.Downtime) string {
 	switch {
 	case d.Strike == nil || d.Typed != nil || d.Defragmenting != "" || len(s.Strikes) == 1:
 		return ""
-	case d.Backlog:
-		return "the queue for locks that the outage before it left"
 	case !crowded(d) && d.Heal && *s.Strikes[*d.Strike].Healed < d.From+results.JustThen/2:
 		return fmt.Sprintf("after the end of fault %d", *d.Strike+1)
-	case d.Heal:
+	case d.Heal, wellBefore(s, d):
+	case s.Strikes[*d.Strike].Restarted == d.Of && d.Of != "" && !crowded(d) && atHeal(s.Strikes[*d.Strike], d):
+		return fmt.Sprintf("as reckon undid fault %d", *d.Strike+1)
 	case !crowded(d) && d.Late > 0:
 		return strings.TrimSuffix(fmt.Sprintf("during fault %d%s; %s", *d.Strike+1, already(d), sentTo(s, d)), "; ")
 	case !crowded(d):
 		return fmt.Sprintf("after fault %d", *d.Strike+1) + already(d)
 	}
-	all := append(slices.Clone(d.Others), *d.Strike)
-	if all = slices.DeleteFunc(all, func(i int) bool { return over(s.Strikes[i], d) }); len(all) == 0 {
-		return lacking(d)
+	by := map[bool][]int{} // whether they had ended
+	for _, i := range slices.Sorted(slices.Values(append(slices.Clone(d.Others), *d.Strike))) {
+		by[over(s.Strikes[i], d)] = append(by[over(s.Strikes[i], d)], i)
 	}
-	slices.Sort(all)
+	say := []string{ranges("overlaps ", by[false]), ranges("follows ", by[true]), lacking(d), sentTo(s, d)}
+	if !crowded(d) && by[false] == nil {
+		return ""
+	}
+	return strings.Join(slices.DeleteFunc(say, func(s string) bool { return s == "" }), "; ")
+}
+
+// atHeal reports whether the outage began as the strike ended.
+func atHeal(k results.Strike, d results.Downtime) bool {
+	return k.Healed != nil && math.Abs(*k.Healed-d.From) < results.JustThen
+}
+
+// ranges names the strikes, which are in order, after the verb: "overlaps faults 8 and 10 to 13"; "" for none.
+func ranges(verb string, all []int) string {
+	if len(all) == 0 {
+		return ""
+	}
 	var say []string
 	for first := 0; first < len(all); first++ {
 		last := first
@@ -93,14 +114,7 @@ func Faults(s results.Summary, d results.Downtime) string {
 			first = last
 		}
 	}
-	during := "overlaps " + faultWord(len(all)) + list(say, "")
-	if none := lacking(d); none != "" {
-		during += "; " + none
-	}
-	if sent := sentTo(s, d); sent != "" {
-		during += "; " + sent
-	}
-	return during
+	return verb + faultWord(len(all)) + list(say, "")
 }
 
 // already returns a clause on the members that were down before the outage, which its fault alone does not explain then.

@@ -53,7 +53,13 @@ func sentTo(s results.Summary, d results.Downtime) string {
 		return ""
 	}
 	who := map[bool]string{false: "clients", true: d.Of}[d.Scope == results.OfClient]
-	return who + " sent nearly all " + one(s, d.Kind) + "s to " + d.Through + " while another member was up"
+	to := append([]string{d.Through}, d.ThroughToo...)
+	state := be(len(to)) + "down"
+	if d.Kind == "writes" && s.Outages.LocalReads {
+		state = " took none"
+	}
+	return who + " sent nearly all " + one(s, d.Kind) + "s to " + list(to, "") + ", which" + state +
+		", while another member was up"
 }
 
 // timing sorts the strikes beside an outage by when they acted.
@@ -70,12 +76,14 @@ func byTime(s results.Summary, d results.Downtime) timing {
 	if d.Strike != nil && !d.Heal { // which may be later, by an operation that was under way
 		t.until = max(t.until, *s.Strikes[*d.Strike].Acted)
 	}
+	explained := len(all) > 0 && !s.Outages.LocalReads && (s.Strikes[*d.Strike].TookLeader || 2*d.NoMajority >= d.Length)
 	for _, i := range all {
 		k := s.Strikes[i]
 		switch mild := (k.Clock || k.Redundant) && i != *d.Strike; {
+		case k.Clock && mild && explained:
 		case over(k, d) && i != *d.Strike:
 			t.ended = append(t.ended, i)
-		case *k.Acted > t.until:
+		case *k.Acted > t.until+0.05:
 			t.during = append(t.during, i)
 		case *k.Acted > d.From || *k.Acted >= d.From-results.JustThen && !mild:
 			t.with = append(t.with, i)
@@ -196,18 +204,27 @@ func briefly(s results.Summary, d results.Downtime, i int) string {
 		leader = ""
 	}
 	hosts := func(all []string) string {
-		if slices.Equal(all, []string{leader}) {
-			return "the leader " + leader
+		if i := slices.Index(all, leader); i >= 0 && (len(all) == 1 || len(all) < len(s.Outages.Members)) {
+			all = slices.Clone(all)
+			all[i] = "the leader " + leader
 		}
 		return list(all, "")
 	}
 	switch d := k.Did; {
 	case d != nil && d.Did == results.Partitioned && d.Rest == "":
 		return hosts(d.Hosts) + " partitioned from " + hosts(d.From)
+	case slices.ContainsFunc(s.Outages.Clients, func(c results.Part) bool { return k.CutOff(c.Name) }):
+		return hosts(d.Hosts) + " partitioned from all others"
 	case d != nil && d.Rest == "all others":
 		return hosts(d.Hosts) + " partitioned, also from clients"
+	case d != nil && d.Did == results.Partitioned && len(d.Hosts) > 1:
+		return hosts(d.Hosts) + " partitioned from the rest"
+	case d != nil && d.More:
+		return k.Fault + ": " + k.Detail
 	case d != nil:
 		return hosts(d.Hosts) + " " + string(d.Did)
+	case len(k.Troubled) > 0 && k.Restarted != "":
+		return k.Fault + " on " + hosts(k.Troubled) + ", with a restart"
 	case len(k.Troubled) > 0:
 		return k.Fault + " on " + hosts(k.Troubled)
 	case k.Marked:
@@ -246,6 +263,9 @@ func among(s results.Summary, d results.Downtime, strikes []int) string {
 		return float64(weight) * max(results.JustThen, to-max(*k.Acted, d.From))
 	}
 	grave := slices.SortedStableFunc(slices.Values(strikes), func(a, b int) int { return cmp.Compare(harm(b), harm(a)) })[:mostNamed]
+	if harm(grave[0]) > 0 {
+		grave = slices.DeleteFunc(grave, func(i int) bool { return harm(i) == 0 })
+	}
 	slices.Sort(grave)
 	return ", among them " + faults(s, d, grave)
 }

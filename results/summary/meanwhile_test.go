@@ -39,7 +39,7 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 	last := outage{Scope: results.OfAll, From: 29, Length: 1000, Strike: new(6), Lasted: true}
 	reads := outage{Scope: results.OfAll, Kind: "reads", From: 22, Length: 2800, Strike: new(6), Unlisted: 1, UnlistedFor: 9000}
 	longer := reads
-	longer.From, longer.Length, longer.Strike = 6.5, 2000, new(3)
+	longer.From, longer.Length, longer.Strike = 12, 2000, new(3)
 	const lossy = " When it began, fault 1 (lossy) was in force."
 
 	for want, given := range map[string][]outage{
@@ -73,13 +73,13 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 			"Around its beginning, fault 2 (full-disk on n2) had just ended.": {
 			{Scope: results.OfAll, From: 15, Length: 1000, Strike: new(6), Unseen: 2000, Others: []int{1}}},
 		"Down twice, for 12.0 s in all. The longest (9.00 s) began at 10.0 s, after the leader (n1) was killed (fault 3 of 7)." + lossy +
-			" In the outage of 3.00 s from 22.0 s on, clients sent nearly all operations to n3 while another member was up.": {
+			" In the outage of 3.00 s from 22.0 s on, clients sent nearly all operations to n3, which was down, while another member was up.": {
 			one, {Scope: results.OfAll, From: 22, Length: 3000, Strike: new(6), Others: []int{0}, Through: "n3"}},
 		"Down twice, for 2.80 s in all, 1.56 s at the longest, after the leader (n1) was killed (fault 3 of 7). " +
-			"In the outage of 1.24 s from 12.3 s on, clients sent nearly all operations to n1 while another member was up.": {
+			"In the outage of 1.24 s from 12.3 s on, clients sent nearly all operations to n1, which was down, while another member was up.": {
 			{Scope: results.OfAll, From: 10, Length: 1560, Strike: new(2)},
 			{Scope: results.OfAll, From: 12.3, Length: 1240, Strike: new(2), Through: "n1"}},
-		killed + lossy + " During it, clients sent nearly all operations to n3 while another member was up.": {with(outage{Others: []int{0}, Through: "n3"})},
+		killed + lossy + " During it, clients sent nearly all operations to n3, which was down, while another member was up.": {with(outage{Others: []int{0}, Through: "n3"})},
 		"Down for 9.00 s from 10.0 s on, after the leader (n1) was killed (fault 3 of 7), until the load ended." + lossy +
 			" It went on for at least 4.00 s after the last of these faults had ended.": {with(outage{Others: []int{0}, After: 4000, Lasted: true})},
 		"Down for 9.00 s after n1 was restarted (fault 3 of 7). When it began, n1 did not serve yet.": {
@@ -90,7 +90,7 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 			one, reads, {Scope: results.OfAll, Kind: "reads", From: 27, Length: 600, Strike: new(6), Unlisted: 1, UnlistedFor: 9000}},
 		killed + lossy + " Reads were also down for 2.80 s from 22.0 s on, and for 11.8 s in all.": {one, reads},
 		"Down twice, for 10.0 s in all. The longest (9.00 s) began at 10.0 s, after the leader (n1) was killed (fault 3 of 7)." +
-			lossy + " Reads were down for 2.00 s from 6.5 s on, after the leader (n3) was paused (fault 4 of 7), and for 11.0 s in all.": {one, longer, early},
+			lossy + " Reads were down for 2.00 s from 12.0 s on, after the leader (n3) was paused (fault 4 of 7), and for 11.0 s in all.": {one, longer, early},
 		"Reads were down twice, for 9.50 s in all. The longest (9.00 s) began at 10.0 s, after the leader (n1) was killed (fault 3 of 7).": {
 			with(outage{Kind: "reads", Unlisted: 1, UnlistedFor: 500})},
 		killed + lossy + " Only at 24.0 s did n1 serve again, 4.00 s after its last fault had ended.": {
@@ -112,7 +112,7 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 	s := overlapping(part, one, early)
 	s.Findings.Exits = []results.Exit{{Member: "n2", At: 9.9}}
 	if got, want := summary.Sentences(s), "Down twice, for 11.9 s in all. The longest (9.00 s) began at 10.0 s, after the leader (n1) was "+
-		"killed (fault 3 of 7). Around its beginning, fault 1 (lossy) was in force, and n2 exited. If breaks of less than half a second do not count, the longest lasted 12.0 s from 7.0 s on. For c1 it was down "+
+		"killed (fault 3 of 7). Around its beginning, fault 1 (lossy) was in force, and n2 exited. For 12.0 s from 7.0 s on, outages followed each other within half a second. For c1 it was down "+
 		"for 12.0 s in one outage, from 7.0 s on. The process of n2 exited at 9.9 s."; got != want {
 		t.Errorf("\n got %s\nwant %s", got, want)
 	}
@@ -138,17 +138,17 @@ func TestSentencesOnOverlappingFaults(t *testing.T) {
 	if got, want := summary.Sentences(s), killed+lossy+" In all, n2 was down"+each+"n2 was still down when the load ended."; got != want {
 		t.Errorf("\n got %s\nwant %s", got, want)
 	}
-	s.Findings.LockWait, s.Links.Backend = 4000, results.Simulated
+	s.Findings.LockWait, s.Outages.LockWait, s.Links.Backend = 4000, 4000, results.Simulated
 	if got, want := summary.Sentences(s), "Operations under locks were d"+killed[1:]+lossy+" A load of locks shows too little of single "+
 		"members to say how long each was down in all; n2 was still down when the load ended. Clients waited up to 4.00 s for a lock. Requests that need no lock were not "+
 		"measured, and may have been served."; got != want {
 		t.Errorf("\n got %s\nwant %s", got, want)
 	}
-	s.Findings.LockWait = 0
+	s.Findings.LockWait, s.Outages.LockWait = 0, 0
 	s.Findings.Members[1].Lacked, s.Findings.Unfelt = "reads", [][2]float64{{2, 2.5}, {22, 23}}
 	s.Unavailability.Down, s.Findings.Members[2].PossiblyLasted = 9000, true
-	if got, want := summary.Sentences(s), killed+lossy+" For another 1.50 s (the longest part from 22.0 s on) there was no leader "+
-		"or no majority, which makes 10.5 s together. In all, n2 was down"+each+"n2 was still down, n1 still answered no reads, and n3 was possibly still down when the load ended "+
+	if got, want := summary.Sentences(s), killed+lossy+" Outside the outages there was no leader or no majority for 1.50 s "+
+		"(the longest part from 22.0 s on); with them that makes 10.5 s. In all, n2 was down"+each+"n2 was still down, n1 still answered no reads, and n3 was possibly still down when the load ended "+
 		"(a member that answers some operations, or is not asked, may count as down for less than the service)."; got != want {
 		t.Errorf("\n got %s\nwant %s", got, want)
 	}
@@ -182,13 +182,14 @@ func TestSentencesOnTheEndOfTheLoad(t *testing.T) {
 
 func TestFaultsOfAListedOutage(t *testing.T) {
 	for want, d := range map[string]results.Downtime{
-		"":                         {},
-		"after fault 3":            {Strike: new(2)},
-		"during fault 3":           {Strike: new(2), Late: 2000},
-		"after the end of fault 3": {From: 20, Strike: new(2), Heal: true},
-		"overlaps fault 3":         {From: 19, Strike: new(2), Heal: true},
-		"overlaps faults 3 and 5":  {Strike: new(2), Heal: true, Others: []int{4}},
-		"overlaps faults 2 and 3":  {Strike: new(2), Others: []int{1}},
+		"":                                  {},
+		"after fault 3":                     {From: 10, Strike: new(2)},
+		"during fault 3":                    {From: 12, Strike: new(2), Late: 2000},
+		"after the end of fault 3":          {From: 20, Strike: new(2), Heal: true},
+		"overlaps fault 3":                  {From: 19, Strike: new(2), Heal: true},
+		"overlaps faults 3 and 5":           {Strike: new(2), Heal: true, Others: []int{4}},
+		"overlaps fault 3; follows fault 1": {From: 12.5, Strike: new(2), Others: []int{0}},
+		"overlaps faults 2 and 3":           {Strike: new(2), Others: []int{1}},
 		"overlaps faults 1, 3 to 5 and 7; no majority for 2.00 s": {Strike: new(2), Others: []int{0, 3, 4, 6}, NoMajority: 2000},
 	} {
 		if got := summary.Faults(overlapping(), d); got != want {
@@ -200,9 +201,9 @@ func TestFaultsOfAListedOutage(t *testing.T) {
 // A fault is said to have kept a member from serving only for as long as it did.
 func TestWhenAMemberWasKeptAway(t *testing.T) {
 	for want, kept := range map[string][2]float64{
-		"; a fault kept it from serving":                                             {9900, 100},
-		"; a fault kept it from serving until 18.00 s":                               {8000, 2000},
-		"; not running, cut off, or without a majority or leader for 7.00 s of that": {6000, 2000}, // with a wait between two faults
+		"; a fault kept it from serving":                                                               {9900, 100},
+		"; a fault kept it from serving until 18.00 s":                                                 {8000, 2000},
+		"; not running or still starting, cut off, or without a majority or leader for 7.00 s of that": {6000, 2000}, // with a wait between two faults
 	} {
 		d := results.Downtime{Scope: results.OfMember, From: 10, Length: 10000, Kept: true, KeptFor: kept[0], After: kept[1], Unable: kept[0] + 1000}
 		if got := summary.When(told(), d); got != "from 10.00 to 20.00 s"+want {

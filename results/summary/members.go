@@ -1,6 +1,7 @@
 package summary
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -8,6 +9,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/numbers"
 )
 
 // members returns clauses on the outages of single members, beside those of the load.
@@ -15,7 +17,7 @@ func members(s results.Summary, load []results.Downtime) []string {
 	if several(s) {
 		return []string{allMembers(s), oneKind(s), lateReturn(s, load)}
 	}
-	return []string{throughMember(s, load), oneKind(s), lateReturn(s, load)}
+	return []string{throughMember(s, load), oneKind(s), lateReturn(s, load), keptMembers(s, load)}
 }
 
 // wholly reports whether the outage is that of a member as a whole, and not of its reads or writes beside that.
@@ -23,27 +25,48 @@ func wholly(s results.Summary, d results.Downtime) bool {
 	return d.Scope == results.OfMember && (d.Kind == "" || s.Outages.LocalReads)
 }
 
-// oneKind names the longest outage of a member's reads, or its writes, that goes beyond those of the member as a whole.
+// oneKind names the reads of a member, or its writes, that were down the longest beyond the member as a whole, and the
+// other members that fared about as badly.
 func oneKind(s results.Summary) string {
+	var each [][]results.Downtime
 	for _, d := range s.Findings.Outages {
-		if d.Scope == results.OfMember && !wholly(s, d) && (d.Length >= slightFor || !several(s)) {
-			say := subject(s, d) + " for " + amount.Length(d.Length) + from(d) + untilEnd([]results.Downtime{d})
-			if all := alike(s.Findings.Outages, d); len(all) > 1 {
-				say += ", and for at least " + amount.Length(length(all)) + " in all"
-			}
-			return say
+		if all := alike(s.Findings.Outages, d); d.Scope == results.OfMember && !wholly(s, d) && all[0].From == d.From {
+			each = append(each, all)
 		}
 	}
-	return ""
+	slices.SortStableFunc(each, func(a, b []results.Downtime) int { return cmp.Compare(total(b), total(a)) })
+	if each == nil || several(s) && length(each[0]) < slightFor {
+		return ""
+	}
+	say := ofOneKind(s, each[0])
+	for _, all := range each[1:min(len(each), mostMembers)] {
+		if peers(all[0], each[0][0]) && total(all) >= results.AsGood*total(each[0]) {
+			say += ", and through " + all[0].Of + " for " + amount.Length(total(all)) + " in all"
+		}
+	}
+	return say
+}
+
+// ofOneKind says how long the reads of a member, or its writes, were down.
+func ofOneKind(s results.Summary, all []results.Downtime) string {
+	d := all[0]
+	say, once := subject(s, d), amount.Length(d.Length)+from(d)+unsure(s, d)+untilEnd(all)
+	brief := slices.DeleteFunc(slices.Clone(all), func(d results.Downtime) bool { return d.Length >= 1000 })
+	switch {
+	case d.Kind == "reads" && s.Outages.Reads == nil && s.Outages.Writes != nil:
+		return say + " for at least " + once + " (only the prober read, and it pauses while writes are answered)"
+	case total(all) < d.Length+goneFor/5:
+		return say + " for " + once
+	case d.Length < 1000:
+		return say + " or slow for " + amount.Length(total(all)) + " in all"
+	case length(brief) >= 1000:
+		say += " or slow"
+	}
+	return say + " for " + amount.Length(total(all)) + " in all, including " + once
 }
 
 // several reports whether more than one fault acted.
 func several(s results.Summary) bool { return len(Acted(s)) > 1 }
-
-// unprobed reports whether only operations under locks asked the members. A simulated run has no prober.
-func unprobed(s results.Summary) bool {
-	return s.Findings.LockWait > 0 && s.Links.Backend == results.Simulated
-}
 
 // mostMembers is how many members a clause names.
 const mostMembers = 5
@@ -75,8 +98,8 @@ func allMembers(s results.Summary) string {
 		if i >= mostMembers {
 			continue
 		}
-		if m.Brief > 0 && m.Length+m.Possibly-m.Brief < 1 {
-			slow = append(slow, m.Member+" was slow, with "+amount.Length(m.Brief)+" in waits of less than a second")
+		if onlySlow(m) {
+			slow = append(slow, m.Member+slowFor(m))
 		} else if m.Length+m.Possibly > 0 {
 			each, verb = append(each, m.Member+verb+" for "+between(m)), ""
 		}
@@ -93,7 +116,7 @@ func allMembers(s results.Summary) string {
 	said := append([]string{list(each, ""), list(reads, "")}, slow...)
 	said = slices.DeleteFunc(said, func(s string) bool { return s == "" })
 	say := "in all, " + strings.Join(said, "; ")
-	if unprobed(s) {
+	if numbers.Unprobed(s) {
 		say = "a load of locks shows too little of single members to say how long each was down in all"
 		lacked, maybe = nil, nil
 	}
@@ -106,10 +129,17 @@ func allMembers(s results.Summary) string {
 	if len(lacked) > 0 {
 		say += "; " + clauses(lacked) + " when the load ended"
 	}
-	if least := all[len(all)-1]; least.Length < s.Unavailability.Down-100 && !unprobed(s) {
+	if least := all[len(all)-1]; least.Length < s.Unavailability.Down-goneFor/2 && !numbers.Unprobed(s) {
 		say += " (a member that answers some operations, or is not asked, may count as down for less than the service)"
 	}
 	return say
+}
+
+// onlySlow reports whether all the member's outages were waits of less than a second.
+func onlySlow(m results.MemberDown) bool { return m.Brief > 0 && m.Length+m.Possibly-m.Brief < 1 }
+
+func slowFor(m results.MemberDown) string {
+	return " was slow, with " + amount.Length(m.Brief) + " in waits of less than a second"
 }
 
 // between says how long the member was down, and how much less or more that may have been.
@@ -140,6 +170,11 @@ func throughMember(s results.Summary, load []results.Downtime) string {
 	for _, d := range s.Findings.Outages {
 		longer := len(load) == 0 || d.Length >= load[0].Length/results.AsGood+goneFor
 		if wholly(s, d) && !d.Kept && !d.Possibly && longer {
+			if i := slices.IndexFunc(s.Findings.Members, func(m results.MemberDown) bool { return m.Member == d.Of }); i >= 0 {
+				if m := s.Findings.Members[i]; onlySlow(m) {
+					return "through " + m.Member + " it" + slowFor(m)
+				}
+			}
 			why := cause(s, d)
 			onlyFault := d.Strike != nil && d.Defragmenting == ""
 			if onlyFault || len(load) > 0 && why == cause(s, load[0]) {
@@ -153,29 +188,66 @@ func throughMember(s results.Summary, load []results.Downtime) string {
 			if kept := length(alike(s.Findings.Outages, d)) - length(all); kept >= goneFor {
 				say += ", and for " + amount.Length(kept) + " more when a fault kept it away"
 			}
-			return say
+			return say + likewise(s, d)
 		}
 	}
 	return ""
 }
 
-// missedThrough returns a clause on the member that the only fault kept from serving while clients went on asking it.
-// member is the one through which most operations missed the SLO, if there is one.
-func missedThrough(s results.Summary, member string) string {
+// likewise returns a clause on the other members that had much the same outage.
+func likewise(s results.Summary, d results.Downtime) (say string) {
+	for _, o := range s.Findings.Outages {
+		if peers(o, d) && !o.Kept && results.Overlap(o.Span(), d.Span()) >= 0.75*d.Length {
+			say += ", and through " + o.Of + " for " + amount.Length(o.Length)
+		}
+	}
+	return say
+}
+
+// keptAway returns the outages of the member if the only fault kept it from serving in the longest; else nil.
+func keptAway(s results.Summary, member string) []results.Downtime {
 	i := slices.IndexFunc(s.Findings.Outages, func(d results.Downtime) bool {
-		asked := member == "" && d.Strike != nil &&
-			(s.Strikes[*d.Strike].Stops() == nil || s.Findings.Degraded.FailedDuring > 0)
-		return wholly(s, d) && (d.Of == member || asked) && !d.Possibly
+		return wholly(s, d) && !d.Possibly && d.Of == member
 	})
 	if i < 0 || several(s) || !s.Findings.Outages[i].Kept { // else another clause names it
+		return nil
+	}
+	return alike(s.Findings.Outages, s.Findings.Outages[i])
+}
+
+// keptMembers says how long each member was down that the only fault kept from serving. It omits a member that
+// lateReturn or missedThrough names.
+func keptMembers(s results.Summary, load []results.Downtime) string {
+	var say []string
+	last, late := lastBack(s, load)
+	for _, m := range s.Findings.Members {
+		all := keptAway(s, m.Member)
+		missed := s.Findings.Degraded != nil && s.Findings.Degraded.Missed == m.Member
+		if all != nil && !missed && !(late && last.Of == m.Member) && len(say) < mostMembers {
+			say = append(say, subject(s, all[0])+howLong(all)+untilEnd(all))
+		}
+	}
+	if say == nil {
 		return ""
 	}
-	all := alike(s.Findings.Outages, s.Findings.Outages[i])
-	if member == "" {
-		return "; " + subject(s, all[0]) + howLong(all)
+	return clauses(say)
+}
+
+// missedThrough returns a clause on the member through which most operations missed the SLO, if the only fault kept it
+// from serving.
+func missedThrough(s results.Summary, member string) string {
+	all := keptAway(s, member)
+	if all == nil {
+		return ""
 	}
-	return "; most that missed it went through " + member + ", where " +
-		subject(s, results.Downtime{Kind: all[0].Kind}) + howLong(all)
+	say := "; most that missed it went through " + member
+	if last, late := lastBack(s, ofLoad(s)); late && last.Of == member && len(all) == 1 { // lateReturn has its length
+		return say
+	}
+	if all[0].Kind == "" {
+		return say + ", which was down" + howLong(all)
+	}
+	return say + ", where " + subject(s, results.Downtime{Kind: all[0].Kind}) + howLong(all)
 }
 
 // slowReturn is from how many milliseconds on it is worth a word that a member stayed down after its fault; a third
@@ -200,8 +272,10 @@ func lastBack(s results.Summary, load []results.Downtime) (last results.Downtime
 func lateReturn(s results.Summary, load []results.Downtime) string {
 	last, late := lastBack(s, load)
 	switch {
-	case !late || several(s) && (last.Lasted || unprobed(s)): // see allMembers
+	case !late || several(s) && (last.Lasted && last.After < slowReturn || numbers.Unprobed(s)): // see allMembers
 		return ""
+	case several(s) && last.Lasted:
+		return "member " + last.Of + " was not back " + amount.Length(last.After) + " after its last fault had ended" + unasked(last)
 	case several(s):
 		return fmt.Sprintf("only at %.1f s did %s %s again, %s after its last fault had ended", last.To(), last.Of,
 			map[bool]string{false: "serve", true: "take writes"}[last.Kind == "writes"], amount.Length(last.After)) + unasked(last)

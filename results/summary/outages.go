@@ -16,10 +16,7 @@ func outages(s results.Summary) string {
 	if s.Ops.Offered == 0 {
 		return ""
 	}
-	load := joined(slices.DeleteFunc(slices.Clone(s.Findings.Outages), func(d results.Downtime) bool {
-		return d.Scope == results.OfMember || d.Chance != ""
-	}))
-	worstFirst(load)
+	load := ofLoad(s)
 	head, more := []string{""}, []string(nil)
 	if len(load) == 0 {
 		head[0], more = noOutage(s), []string{unfelt(s, nil)}
@@ -28,7 +25,7 @@ func outages(s results.Summary) string {
 		head = append(head, evidence(s)...)
 		more = slices.Concat([]string{unfelt(s, alike(load, load[0])), possibly(s, load)}, otherParts(s, load), []string{others(s, load)})
 	}
-	more = append(more, withWaits(s), short(s))
+	more = append(more, cutOff(s, load), withWaits(s), short(s))
 	if s.Findings.Rare != "" {
 		more = append(more, kindOf(s, s.Findings.Rare)+" were too rare to tell")
 	}
@@ -55,13 +52,9 @@ func evidence(s results.Summary) (say []string) {
 		if d.Probed != nil {
 			say = append(say, probed(s, d))
 		}
-		if d.Backlog {
-			say = append(say, "The outage of "+amount.Length(d.Length)+from(d)+" need be no relapse of the store: "+
-				"most of its operations were due in the one before, and had queued for locks since")
-		}
 		if at := d.Unwritten; at != nil {
 			say = append(say, fmt.Sprintf("No write was acknowledged for %s from %.1f s on; keep-alives, which need no log, "+
-				"were answered at first", amount.Length(1e3*(at[1]-at[0])), at[0]))
+				"were answered for a part of that", amount.Length(1e3*(at[1]-at[0])), at[0]))
 		}
 	}
 	return say
@@ -73,19 +66,27 @@ func probed(s results.Summary, d results.Downtime) string {
 	if p.Always {
 		how, when = "while the load was stuck", "whenever it asked, first at %.1f s"
 	}
-	say := fmt.Sprintf("The store served reads %s: in the outage from %.1f to %.1f s, %s answered the prober "+when,
-		how, d.From, d.To(), list(p.Members, ""), p.From)
-	if s.Load.InFlight == 0 {
-		return say
-	}
+	who, hung := "The store", s.Load.InFlight > 0 || s.Findings.LockWait > 0
 	var down []string
 	for _, m := range s.Outages.Members {
-		if !slices.Contains(p.Members, m.Name) && 2*results.Overlap(d.Span(), m.Outages...) > d.Length {
+		if hung && !slices.Contains(p.Members, m.Name) && 2*results.Overlap(d.Span(), m.Outages...) > d.Length {
 			down = append(down, m.Name)
 		}
 	}
-	if say += "; the callers waited for requests that hung"; down != nil {
-		say += ", and " + list(down, "") + be(len(down)) + "down"
+	failed := slices.DeleteFunc(slices.Clone(p.Failed), func(m string) bool { return slices.Contains(down, m) })
+	if when = fmt.Sprintf(when, p.From); len(failed) > 0 {
+		who, when = "Some members", when+", and "+list(failed, "")+" left it unanswered"
+	}
+	say := fmt.Sprintf("%s served reads %s: in the outage from %.1f to %.1f s, %s answered the prober %s",
+		who, how, d.From, d.To(), list(p.Members, ""), when)
+	switch were := be(len(down)) + "down"; {
+	case s.Findings.LockWait > 0 && down != nil:
+		say += "; an operation under a lock is several requests, of which any may go to " +
+			list(down, "") + ", which" + were
+	case s.Findings.LockWait == 0 && down != nil:
+		say += "; the callers waited for requests that hung, and " + list(down, "") + were
+	case s.Findings.LockWait == 0 && hung:
+		say += "; the callers waited for requests that hung"
 	}
 	return say
 }
@@ -122,7 +123,8 @@ func unfelt(s results.Summary, first []results.Downtime) string {
 	}
 	when := fmt.Sprintf("%s (%sfrom %.1f s on)", amount.Length(ms), map[bool]string{true: "the longest part "}[len(all) > 1], longest[0])
 	if down := s.Unavailability.Down; down > 0 && len(first) > 0 && first[0].Scope == results.OfAll && first[0].Kind == "" {
-		return "for another " + when + " there was no leader or no majority, which makes " + amount.Length(down+ms) + " together"
+		return "outside the outages there was no leader or no majority for " + when +
+			"; with them that makes " + amount.Length(down+ms)
 	}
 	return "for " + when + " there was no leader or no majority"
 }
@@ -147,7 +149,7 @@ func short(s results.Summary) string {
 	if len(all) == 0 {
 		return ""
 	}
-	g, total := all[0], 0.0
+	g, sum := all[0], 0.0
 	say := fmt.Sprintf("for %s from %.1f s on, only %s of the %s were answered in that time", amount.Length(g.Length()), g.At[0],
 		amount.Share(g.Answered), cmp.Or(g.Kind, "operations"))
 	if g.Lost > 0 {
@@ -156,12 +158,14 @@ func short(s results.Summary) string {
 	var down []string
 	for _, d := range s.Findings.Outages {
 		if part := d.Scope == results.OfClient || d.Scope == results.OfRegion; part && !d.Possibly && within(d, g) {
-			down = append(down, subject(s, d)+" for "+amount.Length(d.Length))
+			down = append(down, subject(s, d)+" for "+amount.Length(d.Length)+from(d))
 		}
 	}
 	switch {
+	case len(down) > 3:
+		say += fmt.Sprintf("; %s, %s, and there were %d more such outages", down[0], down[1], len(down)-2)
 	case len(down) > 0:
-		say += "; " + clauses(down[:min(len(down), mostMembers)])
+		say += "; " + clauses(down)
 	case g.Lost >= manyLost:
 		say += "; that is just short of an outage"
 	default:
@@ -169,11 +173,11 @@ func short(s results.Summary) string {
 	}
 	for _, x := range all {
 		if x.Kind == g.Kind {
-			total += x.Length()
+			sum += x.Length()
 		}
 	}
-	if total > g.Length() {
-		say += " (" + amount.Length(total) + " of such gaps in all)"
+	if sum > g.Length() {
+		say += " (" + amount.Length(sum) + " of such gaps in all)"
 	}
 	return say
 }
@@ -186,16 +190,15 @@ func others(s results.Summary, load []results.Downtime) string {
 			return "the longest gap of all clients together was " + amount.Length(s.Unavailability.LongestGap)
 		}
 		return "never down for all clients at once"
-	} else if s.Load.InFlight > 0 { // callers that wait ask nothing more, of either kind
-		return ""
-	} else if first.Scope == results.OfAll && first.Kind != readsAndWrites {
-		for i, gap := range []*results.Gap{s.Outages.Reads, s.Outages.Writes} {
-			kind := []string{"reads", "writes"}[i]
-			named := slices.ContainsFunc(load, func(d results.Downtime) bool { return d.Kind == kind })
-			if gap != nil && gap.Length < min(goneFor, first.Length/2) && kind != s.Findings.Rare && !named {
-				return kindOf(s, kind) + " had no outage"
-			}
+	} else if kind := s.Findings.Served; kind != "" && first.Scope == results.OfAll {
+		say, other, g := kindOf(s, kind)+" had no outage", "writes", s.Outages.Writes
+		if kind == other {
+			other, g = "reads", s.Outages.Reads
 		}
+		if first.Kind == "" && g != nil && g.Outage() { // which is a part of that of all operations, and not listed
+			say = kindOf(s, other) + " were down for " + amount.Length(g.Down) + ", and " + say
+		}
+		return say
 	}
 	return ""
 }
@@ -206,6 +209,13 @@ func noOutage(s results.Summary) string {
 	if g == nil || g.Unclear == results.UnclearNone {
 		return "No operation was acknowledged"
 	}
+	if g.Unclear == results.UnclearLeader {
+		say := "Possibly down for " + amount.Length(g.Length)
+		if g.Strike != nil {
+			say += " after " + what(&s, *g.Strike)
+		}
+		return say + ", which is too short for this load to be sure"
+	}
 	say := "Never down"
 	if g.Unclear != "" {
 		say = "Not clearly down"
@@ -215,13 +225,15 @@ func noOutage(s results.Summary) string {
 	}
 	if g.Strike != nil {
 		say += " after " + what(&s, *g.Strike)
-	} else if words := faultWords(s); several(s) && len(words) <= mostNamed {
+	} else if words := faultWords(s); len(words) == 2 && len(Acted(s)) == 2 {
+		say += " under " + numbered(s, results.Downtime{}, Acted(s))
+	} else if several(s) && len(words) <= mostNamed {
 		say += " under " + list(words, "")
 	}
 	say += ": the longest gap was " + amount.Length(g.Length)
 	return say + map[results.Unclear]string{
 		results.UnclearEnd:   ", and service had not come back when the load ended",
 		results.UnclearRare:  ", and operations were too rare to tell",
-		results.UnclearUsual: ", and there had been long ones before any fault",
+		results.UnclearUsual: ", and gaps a third as long had occurred before any fault",
 	}[g.Unclear]
 }

@@ -21,7 +21,7 @@ func otherParts(s results.Summary, load []results.Downtime) (say []string) {
 			return within(d, g) && (g == s.Findings.Short[0] || d.Length < slightFor) // short names those in the longest
 		})
 		return same(d, first) || d.Possibly && !first.Possibly || peers(d, first) || slight || shared || addsLittle(s, load, d) ||
-			d.Scope != results.OfAll && first.Scope == results.OfAll && leaderless(s, d)
+			d.Scope != results.OfAll && first.Scope == results.OfAll && mostlyShared(s, d)
 	})
 	named := []results.Downtime{first}
 	if len(rest) > 0 {
@@ -40,7 +40,9 @@ func otherParts(s results.Summary, load []results.Downtime) (say []string) {
 	}
 	for i, d := range named[1:] {
 		say = append(say, besides(s, alike(load, d), first, each == "" || i+1 != part))
-		if d.Through != "" {
+		if d.Through != "" && d.Through == named[i].Through && d.ThroughToo == nil && i > 0 {
+			say[len(say)-1] += ", likewise through " + d.Through
+		} else if d.Through != "" {
 			say = append(say, "in the outage"+from(d)+", "+sentTo(s, d))
 		}
 		if d.Scope == results.OfAll && s.Outages.LocalReads {
@@ -63,14 +65,15 @@ func addsLittle(s results.Summary, load []results.Downtime, d results.Downtime) 
 		return false
 	}
 	all := s.Unavailability.Total()
-	return results.Overlap(d.Span(), all.Outages...) >= d.Length-2*goneFor && results.AsGood*(length(alike(load, d))+d.UnlistedFor) <= all.Down
+	return results.Overlap(d.Span(), all.Outages...) >= d.Length-2*goneFor && results.AsGood*total(alike(load, d)) <= all.Down
 }
 
-// leaderless reports whether the outage of a part is longer than those of all clients only as it has times in which nobody
-// led. Nobody else was served then either.
-func leaderless(s results.Summary, d results.Downtime) bool {
+// mostlyShared reports whether the outage of a part is longer than those of all clients only as it joins them, or has
+// times in which nobody led. Nobody else was served then either.
+func mostlyShared(s results.Summary, d results.Downtime) bool {
 	none := results.Overlap(d.Span(), s.Findings.Unfelt...)
-	return none > 0 && d.Length-none-results.Overlap(d.Span(), s.Unavailability.Total().Outages...) < slightFor
+	all := results.Overlap(d.Span(), s.Unavailability.Total().Outages...)
+	return none > 0 && d.Length-none-all < slightFor || d.Length-all < min(all/2, 2*goneFor)
 }
 
 // within reports whether most of the outage of a part lies in the slow gap of all clients.
@@ -79,8 +82,8 @@ func within(d results.Downtime, g results.SlowGap) bool {
 }
 
 // besides returns a clause on the outages of other operations than those of the one before, without what has been said
-// of that. Total: no later clause says how long they were down in all.
-func besides(s results.Summary, all []results.Downtime, before results.Downtime, total bool) string {
+// of that. If summed is true, it adds their total downtime, because no later clause does.
+func besides(s results.Summary, all []results.Downtime, before results.Downtime, summed bool) string {
 	d := all[0]
 	if halfServed(s, d) {
 		return lower(half(s, all))
@@ -99,6 +102,9 @@ func besides(s results.Summary, all []results.Downtime, before results.Downtime,
 		who = "all operations together were " + state
 	}
 	when := from(d) + unsure(s, d)
+	if to := goesOn(s, d); d.Unlisted > 0 && to > d.To() {
+		d.Length, when = 1e3*(to-d.From), when+", with breaks of less than half a second"
+	}
 	if after, dated := onset(s, d); !dated && !sameCause(d, before) && (!crowded(before) || grave(s, d)) {
 		if when += ", " + after; crowded(d) { // so that fault alone need not explain it
 			when += ", overlapping " + faults(s, d, d.Others)
@@ -107,11 +113,11 @@ func besides(s results.Summary, all []results.Downtime, before results.Downtime,
 			}
 		}
 	}
-	if d.Scope == results.OfAll && length(all)+d.UnlistedFor < results.AsGood*s.Unavailability.Down && !s.Outages.LocalReads {
-		total = false // they may be too rare to show the outages of all operations
+	if d.Scope == results.OfAll && total(all) < results.AsGood*s.Unavailability.Down && !s.Outages.LocalReads {
+		summed = false // they may be too rare to show the outages of all operations
 	}
-	if when += untilEnd(all[:1]); d.Unlisted > 0 && total {
-		when += ", and for " + amount.Length(length(all)+d.UnlistedFor) + " in all"
+	if when += untilEnd(all[:1]); d.Unlisted > 0 && summed {
+		when += ", and for " + amount.Length(total(all)) + " in all"
 	}
 	switch {
 	case spans > 1 && d.Length > before.Length:
@@ -128,6 +134,20 @@ func besides(s results.Summary, all []results.Downtime, before results.Downtime,
 		when = "," + when
 	}
 	return who + howLong(all) + when + stillDown(all[1:]) + afterHeal(s, d)
+}
+
+// goesOn returns when an outage of all reads or all writes ended with those that followed it within half a second,
+// also the ones that are parts of wider outages.
+func goesOn(s results.Summary, d results.Downtime) (to float64) {
+	g := map[string]*results.Gap{"reads": s.Outages.Reads, "writes": s.Outages.Writes}[d.Kind]
+	if to = d.To(); g != nil && d.Scope == results.OfAll {
+		for _, at := range g.Outages {
+			if at[1] > to+1e-3 && 1e3*(at[0]-to) < goneFor {
+				to = at[1]
+			}
+		}
+	}
+	return to
 }
 
 // grave reports whether the fault of the outage stopped members, or took the leader.
@@ -153,7 +173,8 @@ func both(s results.Summary, load []results.Downtime) string {
 			}
 		}
 	}
-	if len(all) == 0 {
+	whole := func(d results.Downtime) bool { return d.From == all[0].From && d.Length-all[0].Length < 1 }
+	if len(all) == 0 || len(all) == 1 && slices.ContainsFunc(load, whole) { // which is named with its times
 		return ""
 	}
 	slices.SortStableFunc(all, func(a, b results.Downtime) int { return cmp.Compare(b.Length, a.Length) })
@@ -177,19 +198,43 @@ func eachClient(s results.Summary, load []results.Downtime, d results.Downtime) 
 	slices.SortStableFunc(all, func(a, b results.Downtime) int { return cmp.Compare(b.Length, a.Length) })
 	var say []string
 	for _, p := range all[:min(len(all), mostMembers)] {
-		say = append(say, amount.Length(p.Length)+" for "+Place(s, p))
+		say = append(say, amount.Length(p.Length)+" at "+Place(s, p))
 	}
 	if len(all) > mostMembers {
-		say = append(say, fmt.Sprintf("less for %d more", len(all)-mostMembers))
+		say = append(say, fmt.Sprintf("less at %d more", len(all)-mostMembers))
 	}
 	d.Of = ""
-	return "in all, " + subject(s, d) + " " + list(say, "")
+	return "in all, " + subject(s, d) + " for " + list(say, "")
+}
+
+// cutOff returns a clause on the clients that a fault cut off, and that asked too seldom for an outage of their own.
+func cutOff(s results.Summary, load []results.Downtime) string {
+	var say []string
+	for _, i := range Acted(s) {
+		k := s.Strikes[i]
+		at := [2]float64{*k.Acted, min(s.LoadEnd, *cmp.Or(k.Healed, &s.LoadEnd))}
+		for _, c := range s.Outages.Clients {
+			shown := func(d results.Downtime) bool {
+				its := d.Scope == results.OfAll || d.Of == c.Name || d.Of == c.Region
+				return its && !d.Possibly && results.Overlap(at, d.Span()) >= 500*(at[1]-at[0])
+			}
+			if !k.CutOff(c.Name) || s.Outages.LocalReads || slices.ContainsFunc(load, shown) || len(say) == mostMembers {
+				continue
+			}
+			clause := "client " + c.Name + " was cut off for " + amount.Length(1e3*(at[1]-at[0]))
+			if own := c.Good.During; own != nil && !several(s) {
+				clause += fmt.Sprintf(", and %d of its %d operations then were within SLO", own.Good, own.Offered)
+			}
+			say = append(say, clause)
+		}
+	}
+	return strings.Join(say, "; ")
 }
 
 // byChance returns a clause on the longest outage that a client had by chance.
 func byChance(s results.Summary) string {
 	for _, d := range s.Findings.Outages {
-		if d.Chance != "" {
+		if d.Chance != "" && (d.Length >= slightFor || !crowded(d)) {
 			return subject(s, d) + " for " + amount.Length(d.Length) + from(d) + ", as by chance many went through " + d.Chance
 		}
 	}

@@ -12,10 +12,11 @@ import (
 // findings is not said.
 func Sentences(s results.Summary) string {
 	f := s.Findings
-	say := slices.Concat(lost(s), broken(s), watchers(f.Watchers), stale(s), forgotten(f.Forgotten),
+	say := slices.Concat(lost(s), revived(f.Lost), broken(s), watchers(f.Watchers), stale(s), forgotten(f.Forgotten),
 		leases(f.Leases, slices.ContainsFunc(f.Outages, crowded)))
-	late := lateEvents(f.Events)
-	if d, e := f.Away(), f.Events; d == nil || e == nil || e.Missing > 0 || e.Latest > max(d.Length, s.Unavailability.Down) {
+	late := lateEvents(f)
+	if d, e := f.Away(), f.Events; d == nil || e == nil || e.Missing > 0 ||
+		results.AsGood*e.Latest > max(d.Length, s.Unavailability.Down) {
 		say, late = append(say, late...), nil
 	}
 	away := outages(s)
@@ -38,14 +39,16 @@ func Sentences(s results.Summary) string {
 	if f.Changes != nil {
 		say = append(say, changed(*f.Changes))
 	}
-	return strings.Join(append(say, otherDoubts(f)...), " ")
+	return strings.Join(append(say, otherDoubts(s)...), " ")
 }
 
 // otherDoubts says why the measurements may not be the store's, as far as no sentence before has said so.
-func otherDoubts(f results.Findings) []string {
+func otherDoubts(s results.Summary) []string {
 	var say []string
-	for _, d := range f.Doubts {
-		if d != results.DoubtHarness && d != results.DoubtRecord && d != results.DoubtRare {
+	for _, d := range s.Findings.Doubts {
+		if d == results.DoubtShort {
+			say = append(say, fmt.Sprintf("the load ended at %.1f s, earlier than planned", s.LoadEnd))
+		} else if d != results.DoubtHarness && d != results.DoubtRecord && d != results.DoubtRare {
 			say = append(say, d.Words())
 		}
 	}
@@ -59,7 +62,7 @@ func otherDoubts(f results.Findings) []string {
 func doubtful(f results.Findings) string {
 	switch {
 	case slices.Contains(f.Doubts, results.DoubtHarness):
-		return "Inconclusive, so none of this may be the store's doing: "
+		return "Inconclusive, so this says nothing about the store: "
 	case slices.Contains(f.Doubts, results.DoubtRecord):
 		return "Not certain, as the record ends early and may lack operations: "
 	}

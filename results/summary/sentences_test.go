@@ -83,7 +83,7 @@ func TestSentences(t *testing.T) {
 			all(10, 1800), member, results.Downtime{Scope: results.OfMember, Of: "n2", From: 20, Length: 3100, Kept: true}),
 		"Down twice, for 2.70 s in all: for 1.80 s after the leader (n1) was killed, and for 900 ms after n1 was restarted.": down(
 			all(10, 1800), healed),
-		"Down for 5.43 s (no operation became due in the 1.50 s before, nor in 2.00 s of it) after the leader (n1) was killed.": down(
+		"Down for 5.43 s (no operation became due in the 1.50 s before, nor in 2.00 s of it, so only 3.43 s is certain) after the leader (n1) was killed.": down(
 			results.Downtime{Scope: results.OfAll, From: 10, Length: 5430, Strike: new(0), Idle: 2000, Unseen: 1500}),
 		"Down for 1.80 s after n2 was partitioned from the leader (n1).": func(s *results.Summary) {
 			s.Strikes[0].Did = &results.Deed{Did: results.Partitioned, Hosts: []string{"n2"}, From: []string{"n1"}}
@@ -123,11 +123,11 @@ func TestSentences(t *testing.T) {
 		"Not certain, as the record ends early and may lack operations: never down after the leader (n1) was killed: the longest gap was 130 ms.": func(s *results.Summary) {
 			s.Findings.Doubts = []results.Doubt{results.DoubtRecord}
 		},
-		"Inconclusive, so none of this may be the store's doing: 1 of 9 acknowledged writes was lost: key 4; never down after the leader (n1) was killed: the longest gap was 130 ms.": func(s *results.Summary) {
+		"Inconclusive, so this says nothing about the store: 1 of 9 acknowledged writes was lost: key 4; never down after the leader (n1) was killed: the longest gap was 130 ms.": func(s *results.Summary) {
 			s.Findings.Doubts, s.Findings.Lost = []results.Doubt{results.DoubtHarness}, &results.LostWrites{N: 1, Of: 9, Keys: []string{"4"}}
 		},
 
-		"Not clearly down: the longest gap was 600 ms, and there had been long ones before any fault.": func(s *results.Summary) {
+		"Not clearly down: the longest gap was 600 ms, and gaps a third as long had occurred before any fault.": func(s *results.Summary) {
 			s.Findings.Gap = &results.LongestGap{Length: 600, Unclear: results.UnclearUsual}
 		},
 		"Not clearly down: the longest gap was 60.0 ms, and operations were too rare to tell.": func(s *results.Summary) {
@@ -135,6 +135,12 @@ func TestSentences(t *testing.T) {
 		},
 		"Not clearly down: the longest gap was 450 ms, and service had not come back when the load ended.": func(s *results.Summary) {
 			s.Findings.Gap = &results.LongestGap{Length: 450, Unclear: results.UnclearEnd}
+		},
+		"Possibly down for 1.29 s after the leader (n1) was killed, which is too short for this load to be sure.": func(s *results.Summary) {
+			s.Findings.Gap = &results.LongestGap{Length: 1290, Unclear: results.UnclearLeader, Strike: new(0)}
+		},
+		"3 watch events had not come when the run stopped. " + quiet + " Doubtful: the load ended at 30.0 s, earlier than planned.": func(s *results.Summary) {
+			s.Findings.Events, s.Findings.Doubts = &results.LateEvents{Missing: 3}, []results.Doubt{results.DoubtShort}
 		},
 		"No operation was acknowledged.": func(s *results.Summary) { s.Findings.Gap = &results.LongestGap{Unclear: results.UnclearNone} },
 
@@ -163,7 +169,7 @@ func TestSentences(t *testing.T) {
 		quiet + " Doubtful: the machine was busy, the load generator lagged.": func(s *results.Summary) {
 			s.Findings.Doubts = []results.Doubt{results.DoubtBusy, results.DoubtGenerator, results.DoubtRare}
 		},
-		"For c1 it was down for 6.00 s after the leader (n1) was killed; for all clients together it was down for 1.80 s; in all, it was down 6.00 s for c1 and 5.00 s for london (c2).": func(s *results.Summary) {
+		"For c1 it was down for 6.00 s after the leader (n1) was killed; for all clients together it was down for 1.80 s; in all, it was down for 6.00 s at c1 and 5.00 s at london (c2).": func(s *results.Summary) {
 			s.Outages.Clients[0].Down, s.Outages.Clients[1].Down = 6000, 5000
 			down(of(results.OfClient, "c1", "", 10, 6000), of(results.OfClient, "c2", "", 10, 5000), all(10, 1800))(s)
 		},
@@ -199,7 +205,7 @@ func TestSentences(t *testing.T) {
 			down(all(10, 1800))(s)
 		},
 		"Down for 5.00 s after the leader (n1) was killed; reads had no outage.": func(s *results.Summary) { // most are writes
-			s.Outages.Reads, s.Outages.Writes = &results.Gap{Length: 40}, &results.Gap{Length: 5000}
+			s.Findings.Served = "reads"
 			down(all(10, 5000))(s)
 		},
 		"Reads and writes were down twice, for 9.00 s in all, 6.00 s at the longest, after the leader (n1) was killed.": down(
@@ -216,7 +222,7 @@ func TestSentences(t *testing.T) {
 			s.Findings.LateWrites = &results.LateWrites{N: 34, Remain: 25}
 		},
 		quiet + " While the fault lasted, 66 % of the operations were within SLO (1.00 s), and 12 % failed or timed out; " +
-			"most that missed it went through n1, where it was down for 9.00 s.": func(s *results.Summary) {
+			"most that missed it went through n1, which was down for 9.00 s.": func(s *results.Summary) {
 			s.Findings.Outages = []results.Downtime{kept}
 			s.Findings.Degraded = &results.DegradedService{Limit: 1000, During: new(0.66), FailedDuring: 0.12, Missed: "n1"}
 		},
@@ -225,22 +231,27 @@ func TestSentences(t *testing.T) {
 			s.Findings.Outages = []results.Downtime{of(results.OfClient, "c2", "writes", 12, 1320)}
 			s.Findings.Outages[0].Chance = "n1"
 		},
-		quiet + " For the fault leader, reckon restarted n2, which failed to start and exited at 11.0 s.": func(s *results.Summary) {
+		quiet + " The process of n2 exited at 11.0 s while starting, after reckon had restarted it for the fault leader; leader ended at 20.0 s.": func(s *results.Summary) {
 			s.Findings.Exits = []results.Exit{{Member: "n2", At: 11, Strike: new(0), AtStart: true}}
 			s.Strikes[0].Restarted = "n2"
 		},
-		quiet + " The process of n2 exited at 11.0 s, under the fault leader.": func(s *results.Summary) {
+		quiet + " The process of n2 exited twice, first at 11.0 s while starting, " +
+			"after reckon had restarted it for the fault leader.": func(s *results.Summary) {
+			s.Findings.Exits = []results.Exit{{Member: "n2", At: 11, Strike: new(0), AtStart: true}, {Member: "n2", At: 12, Strike: new(0)}}
+			s.Strikes[0].Restarted = "n2"
+		},
+		quiet + " The process of n2 exited at 11.0 s, under the fault leader; leader ended at 20.0 s.": func(s *results.Summary) {
 			s.Findings.Exits = []results.Exit{{Member: "n2", At: 11, Strike: new(0)}}
 		},
-		quiet + " Under faults, processes exited twice (n2), first at 11.0 s; 1 of them while starting.": func(s *results.Summary) {
+		quiet + " Processes exited twice: n2 at 11.0 s; n2 at 12.0 s while starting.": func(s *results.Summary) {
 			s.Findings.Exits = []results.Exit{{Member: "n2", At: 11}, {Member: "n2", At: 12, AtStart: true}}
 		},
-		quiet + " While the fault lasted, 66 % of the operations were within SLO (1.00 s). That counts as served the 18 % that " +
+		quiet + " While the fault lasted, 66 % of the operations were within SLO (1.00 s). The share within SLO includes the 18 % that " +
 			"were told in time that their lease did not exist.": func(s *results.Summary) {
 			s.Findings.Degraded = &results.DegradedService{Limit: 1000, During: new(0.66), Refused: 0.18}
 		},
 		quiet + " The process of n2 exited at 11.0 s.": func(s *results.Summary) { s.Findings.Exits = []results.Exit{{Member: "n2", At: 11}} },
-		quiet + " Under faults, processes exited 3 times (n2 and n1), first at 11.0 s.": func(s *results.Summary) {
+		quiet + " Processes exited 3 times: n2 at 11.0 s; n1 at 12.0 s; n2 at 13.0 s.": func(s *results.Summary) {
 			s.Findings.Exits = []results.Exit{{Member: "n2", At: 11}, {Member: "n1", At: 12}, {Member: "n2", At: 13}}
 		},
 		quiet + " 3 of 52 acknowledged writes without a fencing token took effect after the client had lost its lock (the workload had paused 2 of these holders on purpose).": func(s *results.Summary) {
@@ -285,7 +296,7 @@ func TestSentences(t *testing.T) {
 			down(all(10, 1800))(s)
 		},
 		"Down for 1.80 s after the leader (n1) was killed; for 6.00 s from 14.0 s on, only 33 % of the operations were answered " +
-			"in that time; for c1 it was down for 1.50 s.": func(s *results.Summary) {
+			"in that time; for c1 it was down for 1.50 s from 14.2 s on.": func(s *results.Summary) {
 			s.Findings.Short = []results.SlowGap{{At: [2]float64{14, 20}, Answered: 0.33}}
 			down(all(10, 1800), of(results.OfClient, "c1", "", 14.2, 1500))(s)
 		},
@@ -304,8 +315,13 @@ func TestSentences(t *testing.T) {
 			down(typed)(s)
 		},
 		"Writes were down for 6.00 s after the leader (n1) was killed; reads had no outage.": func(s *results.Summary) {
-			s.Outages.Reads = &results.Gap{Length: 40}
+			s.Findings.Served = "reads"
 			down(of(results.OfAll, "", "writes", 10, 6000))(s)
+		},
+		"Down for 6.00 s after the leader (n1) was killed; writes were down for 6.20 s, and reads had no outage.": func(s *results.Summary) {
+			s.Findings.Served = "reads"
+			s.Outages.Writes = &results.Gap{Length: 6200, Down: 6200, Usual: new(500.0), Outages: [][2]float64{{10, 16.2}}}
+			down(all(10, 6000))(s)
 		},
 		"For c1 it was down for 6.00 s after the leader (n1) was killed; never down for all clients at once.": func(s *results.Summary) {
 			s.Findings.Outages = []results.Downtime{of(results.OfClient, "c1", "", 10, 6000)}
@@ -329,6 +345,34 @@ func TestSentences(t *testing.T) {
 		if got := summary.Sentences(s); got != want {
 			t.Errorf("\n got %s\nwant %s", got, want)
 		}
+	}
+}
+
+// Where writes were down and reads served, the time to recover is that of writes, in lists too.
+func TestRecoveryOfOneKind(t *testing.T) {
+	s := told()
+	s.Unavailability.Recoveries = []results.Recovery{{Kind: results.RecoveredInFault, Took: new(1600.0), Gap: &[2]float64{13, 14.6}}}
+	s.Findings.Served = "reads"
+	s.Findings.Outages = []results.Downtime{{Scope: results.OfAll, Kind: "writes", From: 10, Length: 10040, Strike: new(0)}}
+	if got, want := summary.RecoveryWords(s, 0), "10.0 s for writes, which came back only with the fault's end"; got != want {
+		t.Errorf("\n got %s\nwant %s", got, want)
+	}
+	if got := s.Findings.Listed(); got != "10.0 s (writes)" {
+		t.Errorf("listed as %q", got)
+	}
+}
+
+// An answer after a restart is no stray one if another fault takes the member right then.
+func TestServedAgainBeforeTheNextFault(t *testing.T) {
+	s := told()
+	s.Strikes[0].Served = []results.ServedAgain{{Member: "n1", At: 21, After: 1}}
+	s.Outages.Members = []results.Part{{Name: "n1", Gap: results.Gap{Outages: [][2]float64{{10, 21}, {21, 28}}}}}
+	if got := summary.ServedAgain(s, 0); len(got) != 1 || got[0].After != 8 {
+		t.Errorf("after a stray answer: %+v", got)
+	}
+	s.Strikes = append(s.Strikes, results.Strike{Acted: new(21.05), Struck: new(21.05)})
+	if got := summary.ServedAgain(s, 0); len(got) != 1 || got[0].After != 1 {
+		t.Errorf("before another fault: %+v", got)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -28,6 +29,9 @@ func withinSLO(s results.Summary) (say []string) {
 		limit += ", not counting waits for locks"
 	}
 	were := " of the operations were within SLO (" + limit + ")"
+	if s.Load.InFlight > 0 && s.Findings.Away() != nil {
+		were = " of the operations (few are sent in an outage) were within SLO (" + limit + ")"
+	}
 	if d.Before != nil {
 		were += ", against " + amount.Share(*d.Before) + " before"
 	}
@@ -37,7 +41,7 @@ func withinSLO(s results.Summary) (say []string) {
 		}
 		say, were = append(say, during+", "+amount.Share(*d.During)+were+missedThrough(s, d.Missed)+"."), " were within SLO"
 		if d.Refused > 0 {
-			say = append(say, "That counts as served the "+amount.Share(d.Refused)+
+			say = append(say, "The share within SLO includes the "+amount.Share(d.Refused)+
 				" that were told in time that their lease did not exist.")
 		}
 	}
@@ -82,14 +86,7 @@ func afterLoad(s results.Summary) (say []string) {
 	if end.Answered > 0 {
 		back = append(back, fmt.Sprintf("the next answer came at %.1f s", end.Answered))
 	}
-	for _, m := range end.Back[:min(len(end.Back), mostMembers)] {
-		if m.At == 0 {
-			back = append(back, m.Member+" answered none of the remaining "+cmp.Or(kindOf(s, m.Kind), "operations"))
-		} else {
-			did := strings.TrimSpace("had answered " + kindOf(s, m.Kind))
-			back = append(back, fmt.Sprintf("%s %s again by %.1f s", m.Member, did, m.At))
-		}
-	}
+	back = append(back, answeredAgain(s, end.Back[:min(len(end.Back), mostMembers)])...)
 	if end.Settled > 0 {
 		back = append(back, fmt.Sprintf("the cluster had settled by %.1f s", end.Settled))
 	}
@@ -103,43 +100,88 @@ func afterLoad(s results.Summary) (say []string) {
 	return say
 }
 
-// exited says which members' processes ended under faults.
+// answeredAgain says by when the members had answered again, with one clause for all that fared alike.
+func answeredAgain(s results.Summary, all []results.MemberBack) (say []string) {
+	var order []string
+	members := map[string][]string{}
+	for _, m := range all {
+		did := " answered none of the remaining " + cmp.Or(kindOf(s, m.Kind), "operations")
+		if m.At > 0 {
+			did = fmt.Sprintf(" %s again by %.1f s", strings.TrimSpace("had answered "+kindOf(s, m.Kind)), m.At)
+		}
+		if members[did] = append(members[did], m.Member); len(members[did]) == 1 {
+			order = append(order, did)
+		}
+	}
+	for _, did := range order {
+		say = append(say, list(slices.SortedFunc(slices.Values(members[did]), link.CompareHosts), "")+did)
+	}
+	return say
+}
+
+// mostExits is how many exits a sentence describes.
+const mostExits = 3
+
+// exited says which members' processes ended under faults, and why. Of a member that exits again under the same fault,
+// it has the first time.
 func exited(s results.Summary) []string {
 	all := s.Findings.Exits
-	var members []string
-	starting := 0
+	var firsts []results.Exit
+	more := map[int]int{}
 	for _, e := range all {
-		if !slices.Contains(members, e.Member) {
-			members = append(members, e.Member)
-		}
-		if e.AtStart {
-			starting++
+		i := slices.IndexFunc(firsts, func(b results.Exit) bool {
+			return b.Member == e.Member && e.Strike != nil && b.Strike != nil && *b.Strike == *e.Strike
+		})
+		if more[i]++; i < 0 {
+			firsts = append(firsts, e)
 		}
 	}
-	if len(all) == 0 {
+	var each []string
+	for i, e := range firsts[:min(len(firsts), mostExits)] {
+		who := e.Member
+		if more[i] > 0 {
+			who += " " + often(1+more[i]) + ", first"
+		}
+		each = append(each, who+exit(s, e))
+	}
+	switch {
+	case len(all) == 0:
 		return nil
-	}
-	e, how := all[0], ""
-	switch {
-	case starting == len(all):
-		how = " while starting"
-	case starting > 0:
-		how = fmt.Sprintf("; %d of them while starting", starting)
-	}
-	switch {
-	case len(all) > 1:
-		where := fmt.Sprintf(" (%s), first at %.1f s", list(members, ""), e.At)
-		if starting == len(all) {
-			where, how = how+where, ""
+	case len(all) == 1:
+		say := "The process of " + all[0].Member + " exited" + exit(s, all[0])
+		if k := all[0].Strike; k != nil && s.Strikes[*k].Healed != nil {
+			say += fmt.Sprintf("; %s ended at %.1f s", s.Strikes[*k].Fault, *s.Strikes[*k].Healed)
 		}
-		return []string{"Under faults, processes exited " + often(len(all)) + where + how + "."}
-	case e.Strike != nil && e.AtStart && s.Strikes[*e.Strike].Restarted == e.Member:
-		return []string{fmt.Sprintf("For the fault %s, reckon restarted %s, which failed to start and exited at %.1f s.",
-			s.Strikes[*e.Strike].Fault, e.Member, e.At)}
-	case e.Strike != nil:
-		how += ", under the fault " + s.Strikes[*e.Strike].Fault
+		return []string{say + "."}
+	case len(firsts) == 1:
+		return []string{"The process of " + all[0].Member + " exited " + often(len(all)) + ", first" + exit(s, all[0]) + "."}
+	case len(each) < len(firsts):
+		return []string{"Processes exited " + often(len(all)) + ", among them " + strings.Join(each, "; ") + "."}
 	}
-	return []string{fmt.Sprintf("The process of %s exited at %.1f s%s.", e.Member, e.At, how)}
+	return []string{"Processes exited " + often(len(all)) + ": " + strings.Join(each, "; ") + "."}
+}
+
+// exit says when and why a process ended.
+func exit(s results.Summary, e results.Exit) string {
+	say := fmt.Sprintf(" at %.1f s", e.At)
+	if e.AtStart {
+		say += " while starting"
+	}
+	if e.Strike == nil {
+		return say
+	}
+	own := s.Strikes[*e.Strike]
+	if len(e.Others) > 0 {
+		names := []string{own.Fault}
+		for _, i := range e.Others {
+			names = append(names, s.Strikes[i].Fault)
+		}
+		return say + ", under the faults " + list(names, "")
+	}
+	if e.AtStart && own.Restarted == e.Member {
+		return say + ", after reckon had restarted it for the fault " + own.Fault
+	}
+	return say + ", under the fault " + own.Fault
 }
 
 // defragmented says how long members took to rewrite their databases.

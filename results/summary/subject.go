@@ -15,6 +15,8 @@ func whose(s results.Summary, d results.Downtime) string {
 		say = "it was " + say
 	} else if s.Findings.LockWait > 0 {
 		say = "operations under locks were " + say
+	} else if stuck(s, d) {
+		say = "for callers that wait for each answer, it was " + say
 	}
 	if d.Scope == results.OfMember {
 		say = "through " + d.Of + " " + say
@@ -24,9 +26,14 @@ func whose(s results.Summary, d results.Downtime) string {
 	return upper(say)
 }
 
+// stuck reports whether the callers of a closed loop waited in the outage, while some member may have served others.
+func stuck(s results.Summary, d results.Downtime) bool {
+	return s.Load.InFlight > 0 && (d.Probed != nil || d.Through != "")
+}
+
 // subject is whose for the middle of a sentence: "it was down".
 func subject(s results.Summary, d results.Downtime) string {
-	if d.Of == "" && d.Kind == "" && s.Findings.LockWait == 0 {
+	if d.Of == "" && d.Kind == "" && s.Findings.LockWait == 0 && !stuck(s, d) {
 		return "it was " + down(d)
 	}
 	return lower(whose(s, d))

@@ -18,7 +18,7 @@ func what(s *results.Summary, i int) string {
 	switch {
 	case k.Marked:
 		return quoted(k) + ordinal(s, i)
-	case k.Did != nil:
+	case k.Did != nil && !k.Did.More:
 		from := ""
 		if k.Did.Did == results.Partitioned {
 			if from = k.Did.Rest; from == "" {
@@ -31,9 +31,10 @@ func what(s *results.Summary, i int) string {
 			hosts += " in " + k.Did.Region
 		}
 		return hosts + was(k.Did) + string(k.Did.Did) + from + ordinal(s, i)
-	case len(k.Troubled) > 0:
-		return "the fault " + k.Fault + " hit " + list(k.Troubled, leaderAt(s, k)) + ordinal(s, i)
-	case k.Detail != "" && k.TookLeader && leaderAt(s, k) != "":
+	case len(k.Troubled) > 0 && k.Did == nil:
+		restart := map[bool]string{true: " with a restart"}[k.Restarted != ""]
+		return "the fault " + k.Fault + " hit " + list(k.Troubled, leaderAt(s, k)) + restart + ordinal(s, i)
+	case k.Detail != "" && leaderAt(s, k) != "" && (k.TookLeader || slices.Contains(k.LinksOf, leaderAt(s, k))):
 		return said + " (" + k.Detail + "; " + leaderAt(s, k) + " led)"
 	case k.Detail != "":
 		return said + " (" + k.Detail + ")"
@@ -60,8 +61,11 @@ func ended(s results.Summary, i int) string {
 	switch k := s.Strikes[i]; {
 	case k.Marked:
 		return "the end of " + quoted(k) + ordinal(&s, i)
-	case k.Did == nil:
+	case k.Did == nil || k.Did.More:
 		return "the end of the fault " + k.Fault + ordinal(&s, i)
+	case k.Did.Did == results.Partitioned && k.Did.Rest == "":
+		return "the partition of " + list(k.Did.Hosts, "") + " from " + list(k.Did.From, "") + " was healed" +
+			ordinal(&s, i)
 	case k.Did.Did == results.Partitioned:
 		return "the partition of " + list(k.Did.Hosts, "") + " was healed" + ordinal(&s, i)
 	default:

@@ -26,22 +26,22 @@ func TestWhatWasStruck(t *testing.T) {
 	slow := history.NewDegraded(0, []history.Layer{{From: "n1", To: "n2", Shape: "20ms"}, {From: "n2", To: "n1", Shape: "20ms"}}, "")
 	dead := func(n string) history.Event { return history.NewHeld(0, n, history.Dead) }
 	for want, did := range map[string][]history.Event{
-		"the leader (n2) was killed":                          {dead("n2")},
-		"n3 was paused":                                       {history.NewHeld(0, "n3", history.Paused)},
-		"n3 was terminated":                                   {history.NewTerminated(0, "n3")},
-		"n1 and n2 (the leader) were powered off":             {history.NewUnpowered(0, "n2"), history.NewUnpowered(0, "n1")},
-		"n1, n2 (the leader) and n3 were killed":              {dead("n3"), dead("n1"), dead("n2")},
-		"the leader (n2) was partitioned from all others":     {cuts("n2>n1", "n2>n3", "n2>c1")},
-		"n1 was partitioned from the other nodes":             {cuts("n2>n1", "n3>n1")},
-		"n1 was partitioned from n3":                          {cuts("n1>n3")},
-		"the fault f (lost 30% of the packets between them)":  {slow},
-		"the fault f (lost the packets from n1 to n2)":        {oneWay},
-		"the fault f (killed n1, and cut n2 from n3; n2 led)": {dead("n1"), cuts("n2>n3")},
-		"the fault f (killed n1 and paused n2; n2 led)":       {dead("n1"), history.NewHeld(0, "n2", history.Paused)},
-		"the fault f hit n1":                                  {history.NewHeld(0, "n1", history.BitRot)},
-		"n1 was powered off":                                  {history.NewHeld(0, "n1", "torn writes"), history.NewUnpowered(0, "n1")},
-		"the fault f (killed n2)":                             nil, // as old records have it
-		"the fault f":                                         nil,
+		"the leader (n2) was killed":                                 {dead("n2")},
+		"n3 was paused":                                              {history.NewHeld(0, "n3", history.Paused)},
+		"n3 was terminated":                                          {history.NewTerminated(0, "n3")},
+		"n1 and n2 (the leader) were powered off":                    {history.NewUnpowered(0, "n2"), history.NewUnpowered(0, "n1")},
+		"n1, n2 (the leader) and n3 were killed":                     {dead("n3"), dead("n1"), dead("n2")},
+		"the leader (n2) was partitioned from all others":            {cuts("n2>n1", "n2>n3", "n2>c1")},
+		"n1 was partitioned from the other nodes":                    {cuts("n2>n1", "n3>n1")},
+		"n1 was partitioned from n3":                                 {cuts("n1>n3")},
+		"the fault f (lost 30% of the packets between them; n2 led)": {slow},
+		"the fault f (lost the packets from n1 to n2; n2 led)":       {oneWay},
+		"the fault f (killed n1, and cut n2 from n3; n2 led)":        {dead("n1"), cuts("n2>n3")},
+		"the fault f (killed n1 and paused n2; n2 led)":              {dead("n1"), history.NewHeld(0, "n2", history.Paused)},
+		"the fault f hit n1":                                         {history.NewHeld(0, "n1", history.BitRot)},
+		"n1 was powered off":                                         {history.NewHeld(0, "n1", "torn writes"), history.NewUnpowered(0, "n1")},
+		"the fault f (killed n2)":                                    nil, // as old records have it
+		"the fault f":                                                nil,
 	} {
 		detail := strings.TrimSuffix(strings.TrimPrefix(strings.TrimPrefix(want, "the fault f"), " ("), ")")
 		detail = strings.TrimSuffix(detail, "; n2 led")
@@ -91,7 +91,7 @@ func TestLostWritesComeFirst(t *testing.T) {
 	if want := "Durability violated: 2 acknowledged writes lost (keys 30 and 41)."; s.Reason != want {
 		t.Errorf("the reason is %q, want %q", s.Reason, want)
 	}
-	if want := "2 of 492 acknowledged writes were lost: keys 30 and 41. Down for"; !strings.HasPrefix(s.Answer, want) {
+	if want := "2 of 492 acknowledged writes were lost: keys 30 and 41. They were"; !strings.HasPrefix(s.Answer, want) {
 		t.Errorf("the answer does not begin with %q: %s", want, s.Answer)
 	}
 }

@@ -228,6 +228,9 @@ func printPasses(w io.Writer, k *results.Kibishii) {
 func strikeLine(s results.Summary, i int, st results.Strike) string {
 	if st.Struck == nil {
 		line := st.Fault + ": not injected"
+		if st.Tried != nil {
+			line = fmt.Sprintf("%s: begun at %.2f s, and not completed", st.Fault, *st.Tried)
+		}
 		if st.Missed != "" {
 			line += ": " + st.Missed
 		}
@@ -237,10 +240,15 @@ func strikeLine(s results.Summary, i int, st results.Strike) string {
 		return fmt.Sprintf("%s at %.2f s: %s", st.Fault, *st.Struck, st.Detail)
 	}
 	line := fmt.Sprintf("%s: %s at %.2f s", st.Fault, cmp.Or(st.Detail, "marked"), *st.Struck)
-	if st.Acted != nil && *st.Struck-*st.Acted >= 0.5 {
-		line += fmt.Sprintf(" (begun at %.2f s)", *st.Acted)
+	if st.Acted != nil && *st.Struck-*st.Acted >= 0.1 {
+		line = fmt.Sprintf("%s: %s at %.2f s (confirmed at %.2f s)", st.Fault, st.Detail, *st.Acted, *st.Struck)
 	}
-	switch {
+	if st.Restarted != "" {
+		line += ", for which reckon restarted " + st.Restarted
+	}
+	switch by, held := summary.StillHeld(s, i); {
+	case held:
+		line += fmt.Sprintf(", ended at %.2f s without effect, as fault %d lasted", *st.Healed, by+1)
 	case st.Healed != nil && st.Marked:
 		line += fmt.Sprintf(", marked as over at %.2f s", *st.Healed)
 		if len(st.StillDown) > 0 {

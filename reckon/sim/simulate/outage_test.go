@@ -126,8 +126,8 @@ func TestWasAnythingLost(t *testing.T) {
 // TestWhatWorkloadsAreRunFor: what was stale or late comes first, also where the store was never down.
 func TestWhatWorkloadsAreRunFor(t *testing.T) {
 	for _, c := range []struct{ words, duration, want string }{
-		{"gossip simple set majority", "9s", "43 of 450 reads missed a write that had been acknowledged up to 3.43 s before, " +
-			"which this store does not exclude"},
+		{"gossip simple set majority", "9s", "43 of 450 reads missed a write that had been acknowledged up to 3.43 s before " +
+			"(the oldest through n1), which this store does not exclude"},
 		{"etcd simple watch detach-follower", "30s", "Watch events came up to 4.91 s late"},
 	} {
 		h, info, s := simulated(t, c.words, 1, "duration="+c.duration)
@@ -167,7 +167,7 @@ func TestTwinsFloodNobody(t *testing.T) {
 	if s.Links.Packets > 50_000 || s.Verdict != results.StatusInvalid {
 		t.Errorf("%v packets; %s: %s", s.Links.Packets, s.Verdict, s.Reason)
 	}
-	if !strings.HasSuffix(s.Answer, "Doubtful: the load ended earlier than planned.") { // as the twin panics
+	if !strings.HasSuffix(s.Answer, " s, earlier than planned.") { // as the twin panics
 		t.Error(s.Answer)
 	}
 }

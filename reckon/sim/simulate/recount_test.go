@@ -27,7 +27,8 @@ var loads = []struct {
 }{
 	{"etcd simple uniform", 0}, {"etcd wan uniform", 0}, {"etcd simple mixed", 0}, {"etcd wan kubernetes", 0}, {"etcd simple lease", 0},
 	{"etcd simple lock", 0}, {"etcd simple watch", 0}, {"etcd wan append", 0}, {"etcd simple set", 0}, {"etcd simple sessions", 0},
-	{"gossip simple uniform", 0}, {"gossip wan set", 0}, {"etcd simple uniform", 1}, {"etcd simple uniform", 10}, {"etcd wan uniform", 10},
+	{"gossip simple uniform", 0}, {"gossip wan set", 0}, {"gossip simple sessions", 0},
+	{"etcd simple uniform", 1}, {"etcd simple uniform", 10}, {"etcd wan uniform", 10},
 }
 
 // closed leaves of the load what so many callers ask that wait for each answer: a caller takes the next operation that is
