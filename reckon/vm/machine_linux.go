@@ -77,7 +77,7 @@ func (m Machine) Arguments() []string {
 		"-cpu", "max,la57=off,cx16=off,rdrand=off,rdseed=off,erms=off,fsrm=off",
 		"-accel", "tcg,thread=single,tb-size=256", "-icount", "shift=0,sleep=off", "-rtc", "base=2026-01-01,clock=vm", "-seed", "1",
 		"-append", kernelArguments,
-		"-device", "ivshmem-plain,memdev=region,master=on", "-device", "pvpanic-pci", "-action", "panic=pause",
+		"-device", "ivshmem-plain,memdev=region,master=on", "-device", "ib700", "-action", "watchdog=pause",
 	}
 }
 
@@ -89,7 +89,8 @@ type Guest struct {
 	monitor *monitor
 	files   []*os.File
 
-	read int // bytes of text that were passed on
+	read   int  // bytes of text that were passed on
+	asking bool // so what the job writes is undone, and written again
 
 	booted   booted
 	readThen int      // read, in the state to which the guest returns
@@ -255,7 +256,10 @@ func (g *Guest) used() time.Duration {
 
 // pass passes on what the job has written since the last time.
 func (g *Guest) pass() {
-	to := map[uint32]io.Writer{guest.Stdout: g.machine.Stdout, guest.Stderr: g.machine.Stderr, guest.Answers: g.machine.Answers}
+	to := map[uint32]io.Writer{guest.Answers: g.machine.Answers, guest.Complaints: g.machine.Stderr}
+	if !g.asking {
+		to[guest.Stdout], to[guest.Stderr] = g.machine.Stdout, g.machine.Stderr
+	}
 	g.read = g.region.Text(g.read, func(stream uint32, b []byte) {
 		if w := to[stream]; w != nil {
 			_, _ = w.Write(b) // a run goes on if nobody reads

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/moby/sys/reexec"
+	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon/vm/guest"
 )
@@ -60,7 +61,7 @@ func work() {
 }
 
 // The same seed gives the same output, files, console and times, to the byte and to the nanosecond;
-// another seed gives others.
+// another seed gives others. Being stopped and asked changes nothing, whichever of QEMU's threads comes first.
 func TestMachineRepeats(t *testing.T) {
 	if os.Getenv("RECKON_LAB_TESTS") == "" {
 		t.Skip("boots machines: make test-lab runs it")
@@ -73,14 +74,17 @@ func TestMachineRepeats(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	run := func(seed uint64, states string) string {
+	run := func(seed uint64, states string, stop time.Time) string {
 		var out, complaints bytes.Buffer
 		m := Machine{Kernel: kernel, Program: self, Memory: 512, Seed: seed, Args: []string{"/bin/vm-job"}, Stdout: &out, Stderr: &complaints, States: states}
-		g, err := m.Start(t.Context(), time.Time{})
+		g, err := m.Start(t.Context(), stop)
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer g.Close()
+		if !stop.IsZero() {
+			interrupt(t, g, stop)
+		}
 		o, err := g.Wait()
 		if err != nil || o.Status != 7 || !strings.HasSuffix(complaints.String(), "last words\n") || !bytes.Contains(o.Files, []byte("left")) {
 			t.Fatalf("%v, status %d, %q\n%s", err, o.Status, complaints.String(), o.Console)
@@ -88,16 +92,50 @@ func TestMachineRepeats(t *testing.T) {
 		t.Logf("%v up, %v idle, %v of a processor, %v of it to boot", o.Up, o.Idle, o.CPU, o.Boot)
 		return fmt.Sprintf("%s %x %s %v %v", out.String(), o.Files, o.Console, o.Up, o.Idle)
 	}
-	kept := t.TempDir()
-	first := run(1, kept)
-	if again := run(1, ""); again != first { // which boots anew
+	kept, never := t.TempDir(), time.Time{}
+	first := run(1, kept, never)
+	if again := run(1, "", never); again != first { // which boots anew
 		t.Errorf("seed 1 gave\n%s\nand then\n%s", first[:200], again[:200])
 	}
-	if again := run(1, kept); again != first {
+	if again := run(1, kept, never); again != first {
 		t.Errorf("seed 1 gave\n%s\nand from the kept state\n%s", first[:200], again[:200])
 	}
-	if other := run(2, kept); strings.Fields(other)[0] == strings.Fields(first)[0] {
-		t.Errorf("seeds 1 and 2 gave the same random numbers: %s", strings.Fields(other)[0])
+	var random string
+	var began int64
+	if _, err := fmt.Sscan(first, &random, &began); err != nil {
+		t.Fatal(err)
+	}
+	if again := run(1, kept, time.Unix(0, began).Add(3*guest.Beat)); again != first {
+		t.Errorf("seed 1 gave\n%s\nand with stops\n%s", first[:400], again[:400])
+	}
+	if other := run(2, kept, never); strings.HasPrefix(other, random) {
+		t.Errorf("seeds 1 and 2 gave the same random numbers: %s", random)
+	}
+}
+
+// interrupt asks the guest where it stops, and at one more stop. For that one, QEMU's main thread has
+// no precedence, as for an ordinary user.
+func interrupt(t *testing.T, g *Guest, stop time.Time) {
+	ask := func() {
+		if stopped, err := g.Stopped(); !stopped || err != nil {
+			t.Fatalf("it did not stop: %v", err)
+		}
+		var answer bytes.Buffer
+		g.machine.Answers = &answer
+		status, err := g.Ask("echo here; exit 3")
+		if err != nil || status != 3 || answer.String() != "here\n" {
+			t.Errorf("it answered %q, status %d: %v", &answer, status, err)
+		}
+	}
+	ask()
+	schedule(g.cmd.Process.Pid, unix.SchedAttr{Policy: unix.SCHED_BATCH})
+	if err := g.Continue(stop.Add(guest.Beat)); err != nil {
+		t.Fatal(err)
+	}
+	ask()
+	mainFirst(g.cmd.Process.Pid)
+	if err := g.Continue(time.Time{}); err != nil {
+		t.Fatal(err)
 	}
 }
 

@@ -13,7 +13,7 @@ import (
 type monitor struct {
 	out     *json.Encoder
 	answers chan answer
-	paused  chan struct{} // gets one for every time that the guest stopped itself
+	paused  chan struct{} // gets one when the machine has stopped
 
 	mu sync.Mutex // one command at a time
 }
@@ -26,23 +26,22 @@ type answer struct {
 
 // attach reads the monitor's lines until the socket ends, which closes paused.
 func attach(socket *os.File) *monitor {
-	m := &monitor{out: json.NewEncoder(socket), answers: make(chan answer), paused: make(chan struct{}, 16)}
+	m := &monitor{out: json.NewEncoder(socket), answers: make(chan answer), paused: make(chan struct{}, 1)}
 	go func() {
 		defer close(m.paused)
 		defer close(m.answers)
 		in := json.NewDecoder(socket)
-		asked := false // by the guest; it stands still only when QEMU says that it stopped
 		for {
 			var a answer
 			if in.Decode(&a) != nil {
 				return
 			}
 			switch {
-			case a.Event == "GUEST_PANICKED":
-				asked = true
-			case a.Event == "STOP" && asked:
-				asked = false
-				m.paused <- struct{}{}
+			case a.Event == "STOP":
+				select {
+				case m.paused <- struct{}{}:
+				default: // gdb stops it, and nobody waits
+				}
 			case a.Return != nil || a.Error != nil:
 				m.answers <- a
 			}

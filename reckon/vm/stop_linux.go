@@ -33,9 +33,16 @@ func (g *Guest) await() bool {
 }
 
 // Ask runs a line by sh -c in the stopped guest, where everything that belongs to the job is frozen, and
-// returns its exit status. What it writes goes where the job's output goes. What it changes is lost when
-// the guest goes on.
+// returns its exit status. What it writes goes to [Machine.Answers] and [Machine.Stderr]. What it changes is lost
+// when the guest goes on.
 func (g *Guest) Ask(line string) (status int, err error) {
+	g.asking = true
+	defer func() { g.asking = false }()
+	return g.command(line)
+}
+
+// command has the stopped guest run the line, and stop again.
+func (g *Guest) command(line string) (status int, err error) {
 	if err := g.region.PutCommand(line); err != nil {
 		return 0, err
 	}
@@ -66,7 +73,7 @@ func (g *Guest) Continue(until time.Time) error {
 	}
 	g.read = g.readThen
 	for _, line := range g.touches {
-		if _, err := g.Ask(line); err != nil {
+		if _, err := g.command(line); err != nil {
 			return err
 		}
 	}

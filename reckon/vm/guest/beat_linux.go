@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"runtime"
 	"strings"
 	"syscall"
 	"time"
@@ -19,30 +18,32 @@ const Beat = 10 * time.Millisecond
 // jobGroup is the cgroup of everything that the job starts.
 const jobGroup = "/sys/fs/cgroup/job"
 
-// beat stops the machine when its clock has reached stopAt, and then answers what the host asks.
+// beat stops the machine one beat before its clock reaches stopAt, and at the next answers what the host asks.
 //
 // A run that is stopped must be the run that was not, up to there. So every run asks, and asking takes
 // the same instructions whatever the answer is: there is no branch before the machine stands still.
-func (r Region) beat(panicked []byte) {
-	runtime.LockOSThread()
+func (r Region) beat() {
 	var now unix.Timespec
 	for {
 		_ = unix.ClockGettime(unix.CLOCK_REALTIME, &now)
 		next := unix.NsecToTimespec(now.Nano() - now.Nano()%int64(Beat) + int64(Beat))
 		for errors.Is(unix.ClockNanosleep(unix.CLOCK_REALTIME, unix.TIMER_ABSTIME, &next, nil), unix.EINTR) {
 		}
-		panicked[0] = reached(uint64(next.Nano()), r.get(stopAt))
 		if r.get(command) != 0 {
-			r.converse(panicked)
+			r.converse()
 		}
+		at := r.get(stopAt)
+		due := reached(uint64(next.Nano()+int64(Beat)), at)
+		r.set(stopAt, at|due*never) // it stops once
+		brake(due)
 	}
 }
 
 // reached returns 1 if now is at or past the time, and otherwise 0, by the same instructions.
-func reached(now, at uint64) byte { return byte((at - now - 1) >> 63) }
+func reached(now, at uint64) uint64 { return (at - now - 1) >> 63 }
 
 // converse answers commands, one after the other, while everything that the job started is frozen.
-func (r Region) converse(panicked []byte) {
+func (r Region) converse() {
 	err := freeze(true)
 	for r.get(command) != 0 {
 		line := string(r[commandAt : commandAt+r.get(command)])
@@ -52,10 +53,10 @@ func (r Region) converse(panicked []byte) {
 			status, err = r.answer(line)
 		}
 		if err != nil {
-			r.putText(Stderr, fmt.Appendln(nil, "lab:", err))
+			r.putText(Complaints, fmt.Appendln(nil, "lab:", err))
 		}
 		r.set(answered, uint64(status)+1)
-		panicked[0] = 1
+		awaitHost()
 	}
 	if err := freeze(false); err != nil {
 		r.putText(Stderr, fmt.Appendln(nil, "lab:", err))
@@ -65,7 +66,7 @@ func (r Region) converse(panicked []byte) {
 func (r Region) answer(line string) (status int, err error) {
 	cmd := exec.Command("/bin/sh", "-c", line)
 	cmd.Dir = Out
-	cmd.Stdout, cmd.Stderr = &stream{Region: r, number: Answers}, &stream{Region: r, number: Stderr}
+	cmd.Stdout, cmd.Stderr = &stream{Region: r, number: Answers}, &stream{Region: r, number: Complaints}
 	var exit *exec.ExitError
 	if err := r.within(Patience, cmd); err != nil && !errors.As(err, &exit) {
 		return lost, err
@@ -83,7 +84,7 @@ func (r Region) within(limit time.Duration, cmd *exec.Cmd) error {
 		return err
 	}
 	end := time.AfterFunc(limit, func() {
-		fmt.Fprintf(&stream{Region: r, number: Stderr}, "lab: the command is killed after %v of the machine's time\n", limit)
+		fmt.Fprintf(&stream{Region: r, number: Complaints}, "lab: the command is killed after %v of the machine's time\n", limit)
 		_ = unix.Kill(-cmd.Process.Pid, unix.SIGKILL) // it may have ended by now
 	})
 	defer end.Stop()

@@ -22,13 +22,19 @@ import (
 // Main is the machine's first process: it runs the job, leaves its files in the region and powers
 // the machine off.
 func Main() {
-	r, panicked, err := settle()
+	r, err := settle()
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "lab:", err) // to the console
 		off()
 	}
-	panicked[0] = 1 // stops the machine; when it goes on, there is a job
-	status, err := r.run(panicked)
+	awaitHost() // which leaves a job
+	go r.work()
+	r.beat()
+}
+
+// work runs the job and ends the machine.
+func (r Region) work() {
+	status, err := r.run()
 	if err != nil {
 		r.putText(Stderr, fmt.Appendln(nil, "lab:", err))
 		status = lost
@@ -53,36 +59,34 @@ func off() {
 // for others itself.
 var modules = []string{"tun", "veth", "sch_netem", "sch_htb", "sch_ingress", "cls_u32", "cls_flower", "cls_matchall", "cls_bpf", "act_mirred", "act_gact", "inet_diag", "tcp_diag"}
 
-// settle mounts what programs expect, and finds the region and the device that stops the machine.
-func settle() (r Region, panicked []byte, err error) {
+// settle mounts what programs expect, takes hold of the brake and finds the region.
+func settle() (Region, error) {
 	for _, m := range []struct{ kind, at string }{
 		{"proc", "/proc"}, {"sysfs", "/sys"}, {"devtmpfs", "/dev"}, {"devpts", "/dev/pts"}, {"tmpfs", "/dev/shm"},
 		{"tmpfs", "/run"}, {"tmpfs", "/tmp"}, {"cgroup2", "/sys/fs/cgroup"},
 	} {
 		if err := os.MkdirAll(m.at, 0o755); err != nil {
-			return nil, nil, err
+			return nil, err
 		}
 		if err := unix.Mount(m.kind, m.at, m.kind, 0, ""); err != nil && !errors.Is(err, unix.EBUSY) {
-			return nil, nil, fmt.Errorf("mount %s: %w", m.at, err)
+			return nil, fmt.Errorf("mount %s: %w", m.at, err)
 		}
 	}
 	if err := errors.Join(os.Symlink("/proc/self/fd", "/dev/fd"), unix.Sethostname([]byte("lab")), os.MkdirAll(Out, 0o755)); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	if out, err := exec.Command("/bin/busybox", append([]string{"modprobe", "-a"}, modules...)...).CombinedOutput(); err != nil {
-		return nil, nil, fmt.Errorf("load the kernel's modules: %w %s", err, out)
+		return nil, fmt.Errorf("load the kernel's modules: %w %s", err, out)
 	}
-	if r, err = device("0x1af4", "0x1110", 2, Size); err != nil { // which shares memory (ivshmem)
-		return nil, nil, err
+	if err := holdBrake(); err != nil {
+		return nil, err
 	}
-	// The device by which a guest says that it panicked (pvpanic): when 1 is written to it, the host stops
-	// the whole machine, at that very instruction. 0 does nothing.
-	panicked, err = device("0x1b36", "0x0011", 0, os.Getpagesize())
-	return r, panicked, err
+	return sharedMemory()
 }
 
-// device maps memory of the PCI device with these numbers: the resource, up to size bytes.
-func device(vendor, product string, resource, size int) ([]byte, error) {
+// sharedMemory maps the region, which is the memory of a PCI device (ivshmem).
+func sharedMemory() (Region, error) {
+	const vendor, product = "0x1af4", "0x1110"
 	devices, err := filepath.Glob("/sys/bus/pci/devices/*")
 	if err != nil {
 		return nil, err
@@ -96,18 +100,18 @@ func device(vendor, product string, resource, size int) ([]byte, error) {
 		if err := os.WriteFile(d+"/enable", []byte("1"), 0); err != nil {
 			return nil, err
 		}
-		f, err := os.OpenFile(fmt.Sprintf("%s/resource%d", d, resource), os.O_RDWR, 0)
+		f, err := os.OpenFile(d+"/resource2", os.O_RDWR, 0)
 		if err != nil {
 			return nil, err
 		}
 		defer f.Close()
-		return unix.Mmap(int(f.Fd()), 0, size, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED)
+		return unix.Mmap(int(f.Fd()), 0, Size, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED)
 	}
 	return nil, fmt.Errorf("the machine has no device %s:%s", vendor, product)
 }
 
 // run runs the job and leaves its files in the region.
-func (r Region) run(panicked []byte) (status int, err error) {
+func (r Region) run() (status int, err error) {
 	j, err := r.job()
 	if err != nil {
 		return 0, err
@@ -120,7 +124,6 @@ func (r Region) run(panicked []byte) (status int, err error) {
 		return 0, err
 	}
 	defer group.Close()
-	go r.beat(panicked)
 	cmd := &exec.Cmd{Path: Program, Args: j.Args, Dir: Out}
 	cmd.SysProcAttr = &syscall.SysProcAttr{UseCgroupFD: true, CgroupFD: int(group.Fd())}
 	cmd.Env = append([]string{"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/root", "TMPDIR=/tmp"}, j.Env...)

@@ -44,9 +44,10 @@ const (
 
 // Streams in frames of text.
 const (
-	Stdout  = 1
-	Stderr  = 2
-	Answers = 3 // what commands print that are run in the stopped machine
+	Stdout     = 1
+	Stderr     = 2
+	Answers    = 3 // the standard output of commands that are run in the stopped machine
+	Complaints = 4 // their standard error
 )
 
 func (r Region) word(at int) *uint64 { return (*uint64)(unsafe.Pointer(&r[at])) }
