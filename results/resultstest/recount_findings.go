@@ -293,10 +293,15 @@ func (c *recount) stoppedMembers(f results.Findings) {
 
 // failing returns when the member of the outage first failed in it, in seconds.
 func (c *recount) failing(d results.Downtime) float64 {
-	first := d.To()
+	first, from := d.To(), d.From-1e-6
+	for i := range c.h.Ops { // d.From is rounded, and an operation may be due less than that before the answer
+		if o := &c.h.Ops[i]; replied(o) && o.Via == d.Of && c.seconds(o.Return) <= d.From+1e-6 {
+			from = max(from, c.seconds(o.Return))
+		}
+	}
 	for i := range c.h.Ops {
 		o := &c.h.Ops[i]
-		if at := c.seconds(turn(o)); inVain(o) && o.Via == d.Of && !o.Serializable && at >= d.From-1e-6 {
+		if at := c.seconds(turn(o)); inVain(o) && o.Via == d.Of && !o.Serializable && at >= from {
 			first = min(first, at+0.5, c.seconds(o.Return))
 		}
 	}

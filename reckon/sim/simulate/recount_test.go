@@ -87,6 +87,16 @@ func TestOutagesOfRandomRuns(t *testing.T) {
 	}
 }
 
+// An operation that became due a microsecond before a member's last answer is not its first failure.
+func TestDueJustBeforeTheLastAnswer(t *testing.T) {
+	h, info, _ := simulated(t, "etcd wan uniform random", 5579, "duration=30s")
+	closed(h, 10)
+	info.InFlight = 10
+	for _, w := range resultstest.Recount(h, info, summary.Of(h, info, nil)) {
+		t.Error(w)
+	}
+}
+
 // TestInstantsAreConclusive has runs in which two things happen within one sample, or at one instant.
 func TestInstantsAreConclusive(t *testing.T) {
 	for what, c := range map[string]struct {
