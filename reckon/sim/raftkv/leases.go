@@ -21,10 +21,14 @@ type renewal struct {
 	due   time.Duration
 }
 
-// Messages by which members renew leases with the leader.
+// Messages by which members renew leases with the leader. In etcd each is an HTTP request of its own, so a late answer
+// to one renewal acknowledges no later one.
 type (
-	renewRequest struct{ lease int64 }
-	renewAnswer  struct{ lease, ttl int64 } // ttl 0: there is no such lease
+	renewRequest struct{ renewal }
+	renewAnswer  struct {
+		renewal
+		ttl int64 // 0: there is no such lease
+	}
 )
 
 // leastTTL is the shortest time to live that etcd grants, in seconds (server/etcdserver/server.go).
@@ -61,7 +65,7 @@ func (v *Server) renew() {
 	}
 	leader := slices.Index(v.system.IDs, v.lead)
 	for _, r := range v.renewals {
-		v.tellMember(leader, uint64(r.lease), &renewRequest{r.lease})
+		v.tellMember(leader, uint64(r.lease), &renewRequest{r})
 	}
 }
 
@@ -97,16 +101,16 @@ func (v *Server) renewAsked(from int, r *renewRequest) {
 		return // the member asks again
 	}
 	if ttl, done := v.prolong(r.lease); done {
-		v.tellMember(from, uint64(r.lease), &renewAnswer{r.lease, ttl})
+		v.tellMember(from, uint64(r.lease), &renewAnswer{r.renewal, ttl})
 	}
 }
 
 func (v *Server) renewAnswered(a *renewAnswer) {
 	v.renewals = slices.DeleteFunc(v.renewals, func(r renewal) bool {
-		if r.lease == a.lease {
+		if r == a.renewal {
 			v.renewed(r, a.ttl)
 		}
-		return r.lease == a.lease
+		return r == a.renewal
 	})
 }
 

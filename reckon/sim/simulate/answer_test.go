@@ -304,7 +304,7 @@ func TestClaimsThatTheRecordDoesNotBear(t *testing.T) {
 		{"etcd wan lease", 13130, "(4.75 s of that is certain). The longest (4.45 s; no operation", "Never"},
 		{"etcd wan lease", 13130, "The longest that is certain lasted 1.99 s from 15.9 s on", "Never"},
 		{"etcd wan lease", 13130, "n2 at 14.5 s while starting, after reckon had restarted it for the fault bit-rot", "Never"},
-		{"etcd simple lock", 13321, "began at 7.8 s.", "after the fault slow-disk"}, // service was back for 0.17 s
+		{"etcd simple lock", 13321, "began at 8.0 s.", "after the fault slow-disk"}, // service was back for a moment
 		{"etcd wan uniform", 13317, "from 5.8 s on, and through n1 for 17.0 s in all", "reads were down for"},
 		{"etcd simple set", 13309, "n1 exited at 11.7 s, under the fault full-disk", "Never"},
 		{"gossip simple uniform", 8011, "at least 1 acknowledged write lost", ": 1 acknowledged write lost"},

@@ -155,10 +155,12 @@ func TestWrongCircumstancesAreFound(t *testing.T) {
 	}
 }
 
-// Leases are not held to a grant that took effect long after it had timed out, and a new leader renews none that its
-// predecessor has revoked.
+// Leases are not held to a grant that took effect long after it had timed out, a new leader renews none that its
+// predecessor has revoked, and its late answer to one keep-alive acknowledges no other.
 func TestLeasesAroundLateRequests(t *testing.T) {
-	for seed, words := range map[int]string{3123: "etcd wan kubernetes", 2763: "etcd wan kubernetes", 2659: "etcd simple lease"} {
+	for seed, words := range map[int]string{
+		3123: "etcd wan kubernetes", 2763: "etcd wan kubernetes", 2659: "etcd simple lease", 4484: "etcd simple lease",
+	} {
 		if _, _, s := simulated(t, words+" random", seed, "duration=30s"); s.Verdict != results.StatusValid {
 			t.Errorf("seed %d: %s", seed, s.Answer)
 		}
