@@ -2,13 +2,40 @@ package administrator
 
 import (
 	"bufio"
+	"context"
 	"fmt"
+	"net/netip"
 	"os"
 	"strconv"
 	"strings"
 
 	"github.com/reckon-bench/reckon/reckon/host"
 )
+
+// disconnect resets the member's connections with all other hosts.
+func (t task) disconnect() (string, func(context.Context) error, error) {
+	h := t.Hosts[t.m.Name]
+	var peers []netip.Addr
+	for name, other := range t.Hosts {
+		if name != t.m.Name {
+			peers = append(peers, other.Port().Addr)
+		}
+	}
+	before, err := resets(h)
+	if err != nil {
+		return "", nil, err
+	}
+	n, err := h.Reset(peers...)
+	if err != nil {
+		return "", nil, err
+	}
+	after, err := resets(h)
+	// The kernel sends no reset for a connection that is still being opened, or nearly closed.
+	if err != nil || n == 0 || after <= before {
+		return "", nil, fmt.Errorf("reset the connections of %s: %d were closed, and the kernel counts %d more resets (%v)", t.m.Name, n, after-before, err)
+	}
+	return fmt.Sprintf("%d connections were reset, by the kernel's count", min(n, after-before)), t.forGood, nil
+}
 
 // resets returns how many connections of the host have been reset since it was made (EstabResets of
 // RFC 4022).

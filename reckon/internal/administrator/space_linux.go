@@ -1,0 +1,80 @@
+package administrator
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
+)
+
+// compact has the store forget what was before its newest revision, once the account of that is
+// recorded. That it did is asked of it: it no longer has the revision before.
+func (t task) compact(ctx context.Context, system admin.System) (string, func(context.Context) error, error) {
+	dial := t.Hosts[t.m.Name].Dial
+	st, err := t.System.Status(ctx, t.m, dial)
+	if err != nil {
+		return "", nil, err
+	}
+	err = eventually(ctx, func() error {
+		if have := t.Newest(); have < st.Revision {
+			return fmt.Errorf("compact the store: its account is recorded up to revision %d of %d", have, st.Revision)
+		}
+		return nil
+	})
+	if err != nil {
+		return "", nil, err
+	}
+	if err := system.Compact(ctx, t.m, st.Revision, dial); err != nil {
+		return "", nil, fmt.Errorf("compact the store up to revision %d: %w", st.Revision, err)
+	}
+	for _, err := range system.ChangesSince(ctx, t.m, st.Revision-2, dial) {
+		if err == nil {
+			return "", nil, fmt.Errorf("compact the store: it still has revision %d", st.Revision-1)
+		}
+		break
+	}
+	return fmt.Sprintf("it no longer has what was before revision %d", st.Revision), t.forGood, nil
+}
+
+// fill has the store full. Undone, it is compacted and defragmented, and takes writes again.
+func (t task) fill(ctx context.Context, system admin.System) (string, func(context.Context) error, error) {
+	dial := t.Hosts[t.m.Name].Dial
+	t.Filled.Add(1)
+	if err := system.Full(ctx, t.m, true, dial); err != nil {
+		t.Filled.Add(-1)
+		return "", nil, fmt.Errorf("fill the store: %w", err)
+	}
+	st, err := t.System.Status(ctx, t.m, dial)
+	if err != nil || st.Full == "" {
+		t.Filled.Add(-1)
+		return "", nil, errors.Join(fmt.Errorf("fill the store: %s has room", t.m.Name), err, system.Full(ctx, t.m, false, dial))
+	}
+	return "it answers that its space is used up", func(ctx context.Context) error {
+		if revision := t.Newest(); revision > reckon.FirstRevision {
+			if err := system.Compact(ctx, t.m, revision, dial); err != nil {
+				return fmt.Errorf("compact the store: %w", err)
+			}
+		}
+		for _, name := range t.Running() {
+			if err := system.Defragment(ctx, t.member(name), t.Hosts[name].Dial); err != nil {
+				return fmt.Errorf("defragment %s: %w", name, err)
+			}
+		}
+		if err := system.Full(ctx, t.m, false, dial); err != nil {
+			return fmt.Errorf("have the store take writes again: %w", err)
+		}
+		t.observe(func(ctx context.Context) (string, error) {
+			return "all members answer that there is room again", eventually(ctx, func() error {
+				for _, name := range t.Running() {
+					if st, err := t.System.Status(ctx, t.member(name), t.Hosts[name].Dial); err != nil || st.Full != "" {
+						return fmt.Errorf("heal: %s answers %q (%v)", name, st.Full, err)
+					}
+				}
+				return nil
+			})
+		})
+		return nil
+	}, nil
+}
