@@ -69,6 +69,7 @@ func TestExpiredAndKilled(t *testing.T) {
 // unseen is a strike of which nothing is recorded.
 type unseen struct{ links.Strike }
 
+func (unseen) Begin()                               {}
 func (unseen) Number() int                          { return 0 }
 func (unseen) Verified(history.End, string, string) {}
 

@@ -1,0 +1,63 @@
+package administrator
+
+import (
+	"context"
+	"errors"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
+)
+
+// quota is a store that can be filled, unless it fails with err.
+type quota struct {
+	dead
+	administered
+	err  error
+	full string
+}
+
+type administered struct{ admin.System }
+
+func (q *quota) Full(_ context.Context, _ reckon.Member, full bool, _ reckon.Dial) error {
+	if q.full = ""; full && q.err == nil {
+		q.full = "NOSPACE"
+	}
+	return q.err
+}
+
+func (q *quota) Status(context.Context, reckon.Member, reckon.Dial) (reckon.Status, error) {
+	return reckon.Status{Full: q.full}, nil
+}
+
+func (*quota) Defragment(context.Context, reckon.Member, reckon.Dial) error { return nil }
+
+// A member that another fault has killed at the same time is not ready to be filled, which spoils no run. One that
+// runs has no such excuse.
+func TestFilledAndKilled(t *testing.T) {
+	for running, notReady := range map[string]bool{"n1": true, "n2": false} {
+		o := operate(t, running)
+		o.System = &quota{err: errors.New("connection reset")}
+		_, err := o.Do(t.Context(), unseen{}, "n2", admin.Fill)
+		if err == nil || errors.Is(err, reckon.ErrNotReady) != notReady || o.Filled.Load() != 0 {
+			t.Errorf("%s runs: %v; filled %d times", running, err, o.Filled.Load())
+		}
+	}
+}
+
+// A member that lags raises its alarm after the heal: the cluster still knows then that it was filled on purpose.
+func TestAlarmAfterTheHeal(t *testing.T) {
+	o, store := operate(t, "n2"), &quota{}
+	o.System, o.Newest = store, func() int64 { return reckon.FirstRevision }
+	_, heal, err := task{o, unseen{}, o.member("n2")}.fill(t.Context(), store)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := heal(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	o.Verified()
+	if store.full != "" || o.Filled.Load() != 1 {
+		t.Errorf("the store answers %q, and was filled %d times", store.full, o.Filled.Load())
+	}
+}
