@@ -61,6 +61,11 @@ func (r *Reading) deeds() map[int]*results.Deed {
 	return held
 }
 
+// names reports whether the deed singles the host out: as a target, or as one from which the targets were partitioned.
+func names(d *results.Deed, host string) bool {
+	return slices.Contains(d.Hosts, host) || d.Rest == "" && slices.Contains(d.From, host)
+}
+
 // linksOf returns, by strike, the hosts at one end of every path that it impaired.
 func (r *Reading) linksOf() map[int][]string {
 	hosts := map[int][]string{}

@@ -48,10 +48,13 @@ func (r *Reading) leaderships() (all []results.Leadership) {
 func (r *Reading) unled() [][2]float64 {
 	all, end := r.leaderships(), r.Since(r.LoadEnd)
 	spans := noLeader(all, end)
+	if r.Info.Leaderless {
+		return spans
+	}
 	for i, l := range all {
 		to := ledUntil(all, i, end)
 		for _, at := range r.seconds(r.force.stopped[l.Node]) {
-			if at = [2]float64{max(at[0], l.At), min(at[1], to)}; at[0] < at[1] && !r.Info.Leaderless {
+			if at = [2]float64{max(at[0], l.At), min(at[1], to)}; at[0] < at[1] {
 				spans = append(spans, at)
 			}
 		}

@@ -45,7 +45,7 @@ func lingers(s results.Summary, k results.Strike, d results.Downtime) bool {
 	away := func(at [2]float64) bool { return *k.Acted-1 <= at[0] && at[0] < *k.Healed && at[1] > d.From+underWay }
 	hit := func(k results.Strike, member string) bool {
 		if k.Did != nil {
-			return slices.Contains(k.Did.Hosts, member) || k.Did.Rest == "" && slices.Contains(k.Did.From, member)
+			return names(k.Did, member)
 		}
 		return !k.Clock && (slices.Contains(k.Troubled, member) || slices.Contains(k.LinksOf, member))
 	}

@@ -171,7 +171,8 @@ func memberDown(s results.Summary, m results.Part) results.MemberDown {
 			d.Reads, d.Unasked, outside = d.Reads+a.NoReads, d.Unasked+unasked(a, m.Unable), outside-1e3*(a.To-a.From)
 		}
 	}
-	d.Possibly = stats.Round(total(united(s.LoadEnd, most))-d.Length, 3)
+	most = united(s.LoadEnd, most)
+	d.Possibly = stats.Round(total(most)-d.Length, 3)
 	if s.Outages.LocalReads && m.Reads != nil {
 		d.Reads = stats.Round(d.Reads+outside, 3)
 	}
@@ -186,7 +187,7 @@ func memberDown(s results.Summary, m results.Part) results.MemberDown {
 		d.Lacked = map[bool]string{true: "reads", false: "writes"}[reads]
 	}
 	if Unprobed(s) && !ends(unable) {
-		d.Lasted, d.Lacked, d.PossiblyLasted = false, "", ends(united(s.LoadEnd, most))
+		d.Lasted, d.Lacked, d.PossiblyLasted = false, "", ends(most)
 	}
 	return d
 }

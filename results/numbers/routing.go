@@ -155,7 +155,5 @@ func evenly(s results.Summary, k results.Strike) bool {
 	if k.Did == nil {
 		return !k.Clients && !k.Marked
 	}
-	return !slices.ContainsFunc(s.Outages.Clients, func(p results.Part) bool {
-		return slices.Contains(k.Did.Hosts, p.Name) || k.Did.Rest == "" && slices.Contains(k.Did.From, p.Name)
-	})
+	return !slices.ContainsFunc(s.Outages.Clients, func(p results.Part) bool { return names(k.Did, p.Name) })
 }

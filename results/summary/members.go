@@ -47,7 +47,7 @@ func oneKind(s results.Summary) string {
 	return say
 }
 
-// ofOneKind says how long the reads of a member, or its writes, were down.
+// ofOneKind returns a clause on the downtime of one member for one kind of operation, reads or writes.
 func ofOneKind(s results.Summary, all []results.Downtime) string {
 	d := all[0]
 	say, once := subject(s, d), amount.Length(d.Length)+from(d)+unsure(s, d)+untilEnd(all)
@@ -215,8 +215,8 @@ func keptAway(s results.Summary, member string) []results.Downtime {
 	return alike(s.Findings.Outages, s.Findings.Outages[i])
 }
 
-// keptMembers says how long each member was down that the only fault kept from serving. It omits a member that
-// lateReturn or missedThrough names.
+// keptMembers returns a clause on the downtime of each member that the run's single fault took out of service. It
+// omits members that lateReturn or missedThrough report.
 func keptMembers(s results.Summary, load []results.Downtime) string {
 	var say []string
 	last, late := lastBack(s, load)

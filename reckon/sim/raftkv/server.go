@@ -138,8 +138,9 @@ func (v *Server) restore(c *wal.Contents) (err error) {
 	if err := v.storage.MemoryStorage.Append(c.Entries); err != nil {
 		return fmt.Errorf("restore the entries: %w", err)
 	}
-	if v.replayTo = v.hard.GetCommit(); v.system.Defect == SkipReplay {
-		v.applied = max(v.applied, v.hard.GetCommit())
+	v.replayTo = v.hard.GetCommit()
+	if v.system.Defect == SkipReplay {
+		v.applied = max(v.applied, v.replayTo)
 	}
 	return nil
 }
