@@ -150,7 +150,7 @@ bench-kibishii: ## measure generating and verifying files beside dd and SHA-1, a
 
 .PHONY: bench-data
 bench-data: ## measure generating, writing and verifying data beside bare calls, cp and fio, and write what was reached into docs/studies/data.md
-	$(GO) test -run '^$$' -bench '^Benchmark(Aims|Tools)$$' -benchtime 1x -timeout 15m ./workloads/internal/data/disk -document='$(CURDIR)/docs/studies/data.md'
+	$(GO) test -run '^$$' -bench '^Benchmark(Aims|Tools)$$' -benchtime 1x -timeout 15m ./workloads/data/disk -document='$(CURDIR)/docs/studies/data.md'
 
 .PHONY: interfaces
 interfaces: ## generate the Go of data.proto and data.thrift anew (needs protoc, protoc-gen-go, protoc-gen-go-grpc and thrift)
@@ -159,7 +159,7 @@ interfaces: ## generate the Go of data.proto and data.thrift anew (needs protoc,
 
 .PHONY: test-arm64
 test-arm64: ## want the same bytes of generated data on arm64 (needs qemu-aarch64, Debian's qemu-user)
-	GOARCH=arm64 $(GO) test -exec qemu-aarch64 -run 'Golden|Known' ./workloads/internal/data/draw ./workloads/internal/data/stream ./workloads/internal/data/tree
+	GOARCH=arm64 $(GO) test -exec qemu-aarch64 -run 'Golden|Known' ./workloads/data/draw ./workloads/data/stream ./workloads/data/tree
 
 .PHONY: test-lab
 test-lab: build ## run one plan twice in the lab with one seed, and want the same bytes (a few minutes)
@@ -239,7 +239,7 @@ test-image: image image-debug ## run the images: privileged, reduced, stopped, a
 
 PORTABLE = ./reckon ./reckon/history ./reckon/seed ./reckon/flags ./reckon/stats ./reckon/link ./reckon/check ./reckon/plan ./reckon/preview ./reckon/expect ./reckon/internal/clusterstate ./reckon/internal/nemesis ./reckon/internal/load
 PORTABLE += $(filter-out %/simulate %/atlas,$(shell $(GO) list ./reckon/sim/...)) # its commands also start real clusters
-PORTABLE += $(addprefix ./workloads/internal/data/,draw stream codec tree config trace damage expect serve remote)
+PORTABLE += $(addprefix ./workloads/data/,draw stream tree trace damage expect) $(addprefix ./workloads/internal/data/,codec config serve remote)
 .PHONY: cross
 cross: ## build for amd64 and arm64, and the pure packages for macOS and Windows
 	for os in darwin windows; do GOOS=$$os GOARCH=arm64 $(GO) build $(PORTABLE) || exit 1; done

@@ -13,9 +13,9 @@ import (
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/seed"
-	"github.com/reckon-bench/reckon/workloads/internal/data/disk"
-	"github.com/reckon-bench/reckon/workloads/internal/data/draw"
-	"github.com/reckon-bench/reckon/workloads/internal/data/tree"
+	"github.com/reckon-bench/reckon/workloads/data/disk"
+	"github.com/reckon-bench/reckon/workloads/data/draw"
+	"github.com/reckon-bench/reckon/workloads/data/tree"
 	"github.com/reckon-bench/reckon/workloads/internal/kibishii"
 )
 

@@ -9,9 +9,9 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/reckon-bench/reckon/workloads/internal/data/damage"
-	"github.com/reckon-bench/reckon/workloads/internal/data/disk"
-	"github.com/reckon-bench/reckon/workloads/internal/data/tree"
+	"github.com/reckon-bench/reckon/workloads/data/damage"
+	"github.com/reckon-bench/reckon/workloads/data/disk"
+	"github.com/reckon-bench/reckon/workloads/data/tree"
 	"github.com/reckon-bench/reckon/workloads/internal/kibishii"
 )
 

@@ -14,8 +14,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/seed"
+	"github.com/reckon-bench/reckon/workloads/data/tree"
 	"github.com/reckon-bench/reckon/workloads/internal/data/config"
-	"github.com/reckon-bench/reckon/workloads/internal/data/tree"
 )
 
 func init() {

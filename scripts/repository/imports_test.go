@@ -40,8 +40,8 @@ var pure = strings.Fields("reckon reckon/admin reckon/manual reckon/amount recko
 	"reckon/preview reckon/expect reckon/internal/clusterstate reckon/internal/nemesis reckon/internal/load " +
 	"reckon/sim reckon/sim/client reckon/sim/internal/cluster reckon/sim/internal/coverage reckon/sim/disk reckon/sim/internal/face reckon/sim/invariant reckon/sim/internal/jitter reckon/sim/internal/kv reckon/sim/internal/loop reckon/sim/memory " +
 	"reckon/sim/network reckon/sim/node reckon/sim/raftkv reckon/sim/raftkv/wire reckon/sim/internal/scenario reckon/sim/internal/shrink reckon/sim/store reckon/sim/internal/trace reckon/sim/internal/wal reckon/sim/internal/world " +
-	"workloads/internal/data/draw workloads/internal/data/stream workloads/internal/data/codec workloads/internal/data/tree workloads/internal/data/config workloads/internal/data/trace " +
-	"workloads/internal/data/damage workloads/internal/data/expect workloads/internal/data/serve " +
+	"workloads/data/draw workloads/data/stream workloads/internal/data/codec workloads/data/tree workloads/internal/data/config workloads/data/trace " +
+	"workloads/data/damage workloads/data/expect workloads/internal/data/serve " +
 	"systems/internal/gossip/codec systems/internal/gossip/hlc systems/internal/gossip/riblt systems/internal/gossip/recon systems/internal/gossip/starts systems/internal/gossip/stability systems/internal/gossip/state systems/internal/gossip/records systems/internal/gossip/member systems/internal/gossip/core reckon/outage")
 
 func TestImportsFollowTheRules(t *testing.T) {

@@ -8,17 +8,20 @@
 // # Where things are
 //
 // One file for each command, such as stat.go with the columns of "reckon data stat"; show prints and draws.
-// What they use is in workloads/internal/data, each package only of those before it:
+// The packages below this one are a library. Each uses only those before it:
 //
 //	draw      random choices without state
 //	stream    the bytes of a file, at any offset
 //	tree      names, directories, links and attributes, at any generation
-//	codec     how well bytes compress
-//	config    what --config reads
 //	trace     which file, generation and offset bytes come from
 //	damage    what is wrong with a file system, in words
 //	disk      writes, advances and verifies a directory
 //	expect    compares what is written to a mount with what a restore should write
+//
+// The rest is in workloads/internal/data:
+//
+//	codec     how well bytes compress
+//	config    what --config reads
 //	serve     the same trees over HTTP, remote over gRPC and Thrift, mount through FUSE
 //
 // # How to test only this

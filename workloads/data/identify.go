@@ -10,9 +10,9 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/workloads/data/show"
-	"github.com/reckon-bench/reckon/workloads/internal/data/stream"
-	"github.com/reckon-bench/reckon/workloads/internal/data/trace"
-	"github.com/reckon-bench/reckon/workloads/internal/data/tree"
+	"github.com/reckon-bench/reckon/workloads/data/stream"
+	"github.com/reckon-bench/reckon/workloads/data/trace"
+	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
 // An identification is one call.

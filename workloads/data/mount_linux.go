@@ -11,8 +11,8 @@ import (
 	"github.com/hanwen/go-fuse/v2/fuse"
 	"github.com/spf13/cobra"
 
+	"github.com/reckon-bench/reckon/workloads/data/expect"
 	"github.com/reckon-bench/reckon/workloads/internal/data/config"
-	"github.com/reckon-bench/reckon/workloads/internal/data/expect"
 	"github.com/reckon-bench/reckon/workloads/internal/data/mount"
 )
 

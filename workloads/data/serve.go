@@ -15,14 +15,14 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/workloads/data/damage"
+	"github.com/reckon-bench/reckon/workloads/data/disk"
+	"github.com/reckon-bench/reckon/workloads/data/expect"
 	"github.com/reckon-bench/reckon/workloads/data/show"
+	"github.com/reckon-bench/reckon/workloads/data/tree"
 	"github.com/reckon-bench/reckon/workloads/internal/data/config"
-	"github.com/reckon-bench/reckon/workloads/internal/data/damage"
-	"github.com/reckon-bench/reckon/workloads/internal/data/disk"
-	"github.com/reckon-bench/reckon/workloads/internal/data/expect"
 	"github.com/reckon-bench/reckon/workloads/internal/data/remote"
 	"github.com/reckon-bench/reckon/workloads/internal/data/serve"
-	"github.com/reckon-bench/reckon/workloads/internal/data/tree"
 )
 
 func newServe() *cobra.Command {

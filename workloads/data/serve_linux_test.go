@@ -24,8 +24,8 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/unmet"
+	"github.com/reckon-bench/reckon/workloads/data/expect"
 	"github.com/reckon-bench/reckon/workloads/internal/data/config"
-	"github.com/reckon-bench/reckon/workloads/internal/data/expect"
 	"github.com/reckon-bench/reckon/workloads/internal/data/remote/datapb"
 	"github.com/reckon-bench/reckon/workloads/internal/data/remote/datathrift"
 )

@@ -12,8 +12,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon/flags"
+	"github.com/reckon-bench/reckon/workloads/data/disk"
 	"github.com/reckon-bench/reckon/workloads/internal/data/config"
-	"github.com/reckon-bench/reckon/workloads/internal/data/disk"
 )
 
 // A source is what file systems are meant, by a file and by flags that override it.

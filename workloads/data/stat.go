@@ -7,11 +7,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/reckon-bench/reckon/workloads/data/draw"
 	"github.com/reckon-bench/reckon/workloads/data/show"
+	"github.com/reckon-bench/reckon/workloads/data/tree"
 	"github.com/reckon-bench/reckon/workloads/internal/data/codec"
 	"github.com/reckon-bench/reckon/workloads/internal/data/config"
-	"github.com/reckon-bench/reckon/workloads/internal/data/draw"
-	"github.com/reckon-bench/reckon/workloads/internal/data/tree"
 )
 
 // A statement is what one file system will be.

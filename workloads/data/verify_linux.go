@@ -11,10 +11,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/reckon-bench/reckon/results/figure"
+	"github.com/reckon-bench/reckon/workloads/data/damage"
+	"github.com/reckon-bench/reckon/workloads/data/disk"
 	"github.com/reckon-bench/reckon/workloads/data/show"
-	"github.com/reckon-bench/reckon/workloads/internal/data/damage"
-	"github.com/reckon-bench/reckon/workloads/internal/data/disk"
-	"github.com/reckon-bench/reckon/workloads/internal/data/tree"
+	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
 // A verification is one call.

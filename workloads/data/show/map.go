@@ -7,7 +7,7 @@ import (
 	"html/template"
 	"os"
 
-	"github.com/reckon-bench/reckon/workloads/internal/data/trace"
+	"github.com/reckon-bench/reckon/workloads/data/trace"
 )
 
 // rows and columns of a map; each cell shows most of what is in its share of the file.

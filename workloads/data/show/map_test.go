@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/workloads/internal/data/trace"
+	"github.com/reckon-bench/reckon/workloads/data/trace"
 )
 
 // The map's cells cover all of the file, each in the colour of what is most in it.

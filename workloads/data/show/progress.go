@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/command/screen"
-	"github.com/reckon-bench/reckon/workloads/internal/data/disk"
-	"github.com/reckon-bench/reckon/workloads/internal/data/tree"
+	"github.com/reckon-bench/reckon/workloads/data/disk"
+	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
 // Progress shows the progress, where out is a terminal, until hide is called.

@@ -9,8 +9,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/figure"
-	"github.com/reckon-bench/reckon/workloads/internal/data/damage"
-	"github.com/reckon-bench/reckon/workloads/internal/data/tree"
+	"github.com/reckon-bench/reckon/workloads/data/damage"
+	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
 // Damage prints what is damaged, one a line, and returns the result in words. name is the tree's

@@ -16,8 +16,8 @@ import (
 	"github.com/klauspost/compress/zstd"
 	"github.com/pierrec/lz4/v4"
 
-	"github.com/reckon-bench/reckon/workloads/internal/data/draw"
-	"github.com/reckon-bench/reckon/workloads/internal/data/stream"
+	"github.com/reckon-bench/reckon/workloads/data/draw"
+	"github.com/reckon-bench/reckon/workloads/data/stream"
 )
 
 // A Codec is a codec's name and its level, e.g. zstd 3.

@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/reckon-bench/reckon/workloads/data/draw"
+	"github.com/reckon-bench/reckon/workloads/data/stream"
+	"github.com/reckon-bench/reckon/workloads/data/tree"
 	"github.com/reckon-bench/reckon/workloads/internal/data/codec"
-	"github.com/reckon-bench/reckon/workloads/internal/data/draw"
-	"github.com/reckon-bench/reckon/workloads/internal/data/stream"
-	"github.com/reckon-bench/reckon/workloads/internal/data/tree"
 )
 
 // The article's configuration is read as it stands.

@@ -9,10 +9,10 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon/flags"
+	"github.com/reckon-bench/reckon/workloads/data/draw"
+	"github.com/reckon-bench/reckon/workloads/data/stream"
+	"github.com/reckon-bench/reckon/workloads/data/tree"
 	"github.com/reckon-bench/reckon/workloads/internal/data/codec"
-	"github.com/reckon-bench/reckon/workloads/internal/data/draw"
-	"github.com/reckon-bench/reckon/workloads/internal/data/stream"
-	"github.com/reckon-bench/reckon/workloads/internal/data/tree"
 )
 
 // values are the parameters of one group of hosts.

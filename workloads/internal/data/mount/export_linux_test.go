@@ -10,8 +10,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/reckon-bench/reckon/workloads/internal/data/expect"
-	"github.com/reckon-bench/reckon/workloads/internal/data/tree"
+	"github.com/reckon-bench/reckon/workloads/data/expect"
+	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
 // A handle is how a server of NFS names a file.

@@ -14,12 +14,12 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/unmet"
-	"github.com/reckon-bench/reckon/workloads/internal/data/damage"
-	"github.com/reckon-bench/reckon/workloads/internal/data/disk"
-	"github.com/reckon-bench/reckon/workloads/internal/data/draw"
-	"github.com/reckon-bench/reckon/workloads/internal/data/expect"
+	"github.com/reckon-bench/reckon/workloads/data/damage"
+	"github.com/reckon-bench/reckon/workloads/data/disk"
+	"github.com/reckon-bench/reckon/workloads/data/draw"
+	"github.com/reckon-bench/reckon/workloads/data/expect"
+	"github.com/reckon-bench/reckon/workloads/data/tree"
 	"github.com/reckon-bench/reckon/workloads/internal/data/fusetest"
-	"github.com/reckon-bench/reckon/workloads/internal/data/tree"
 )
 
 // scene is a mounted tree with five generations, with -short three, each also to be restored.

@@ -10,8 +10,8 @@ import (
 	fusefs "github.com/hanwen/go-fuse/v2/fs"
 	"github.com/hanwen/go-fuse/v2/fuse"
 
-	"github.com/reckon-bench/reckon/workloads/internal/data/stream"
-	"github.com/reckon-bench/reckon/workloads/internal/data/tree"
+	"github.com/reckon-bench/reckon/workloads/data/stream"
+	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
 // A node is an entry of a view.

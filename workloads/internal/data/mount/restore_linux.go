@@ -11,8 +11,8 @@ import (
 	"github.com/hanwen/go-fuse/v2/fuse"
 	"golang.org/x/sys/unix"
 
-	"github.com/reckon-bench/reckon/workloads/internal/data/expect"
-	"github.com/reckon-bench/reckon/workloads/internal/data/tree"
+	"github.com/reckon-bench/reckon/workloads/data/expect"
+	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
 // restored is a node of a tree that is restored into.

@@ -3,8 +3,8 @@ package remote
 import (
 	"testing"
 
-	"github.com/reckon-bench/reckon/workloads/internal/data/expect"
-	"github.com/reckon-bench/reckon/workloads/internal/data/tree"
+	"github.com/reckon-bench/reckon/workloads/data/expect"
+	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
 // FuzzServer makes calls with any path, place and content: each is answered or refused, and what was

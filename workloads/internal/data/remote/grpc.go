@@ -8,9 +8,9 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/reckon-bench/reckon/workloads/internal/data/expect"
+	"github.com/reckon-bench/reckon/workloads/data/expect"
+	"github.com/reckon-bench/reckon/workloads/data/tree"
 	pb "github.com/reckon-bench/reckon/workloads/internal/data/remote/datapb"
-	"github.com/reckon-bench/reckon/workloads/internal/data/tree"
 )
 
 // NewGRPC returns a server of the interface in data.proto.

@@ -11,9 +11,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/reckon-bench/reckon/workloads/internal/data/damage"
-	"github.com/reckon-bench/reckon/workloads/internal/data/expect"
-	"github.com/reckon-bench/reckon/workloads/internal/data/tree"
+	"github.com/reckon-bench/reckon/workloads/data/damage"
+	"github.com/reckon-bench/reckon/workloads/data/expect"
+	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
 // Limits of one call.

@@ -13,11 +13,11 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/status"
 
-	"github.com/reckon-bench/reckon/workloads/internal/data/draw"
-	"github.com/reckon-bench/reckon/workloads/internal/data/expect"
+	"github.com/reckon-bench/reckon/workloads/data/draw"
+	"github.com/reckon-bench/reckon/workloads/data/expect"
+	"github.com/reckon-bench/reckon/workloads/data/tree"
 	pb "github.com/reckon-bench/reckon/workloads/internal/data/remote/datapb"
 	"github.com/reckon-bench/reckon/workloads/internal/data/remote/datathrift"
-	"github.com/reckon-bench/reckon/workloads/internal/data/tree"
 )
 
 // A client is what a restore needs of either interface.

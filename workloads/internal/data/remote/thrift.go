@@ -10,9 +10,9 @@ import (
 
 	"github.com/apache/thrift/lib/go/thrift"
 
-	"github.com/reckon-bench/reckon/workloads/internal/data/expect"
+	"github.com/reckon-bench/reckon/workloads/data/expect"
+	"github.com/reckon-bench/reckon/workloads/data/tree"
 	"github.com/reckon-bench/reckon/workloads/internal/data/remote/datathrift"
-	"github.com/reckon-bench/reckon/workloads/internal/data/tree"
 )
 
 // A server that is stopped waits so long for its clients to leave; by default it waits for ever.

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/reckon-bench/reckon/workloads/internal/data/tree"
+	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
 // A Handler serves views below paths. Add before it serves.

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/reckon-bench/reckon/workloads/internal/data/draw"
-	"github.com/reckon-bench/reckon/workloads/internal/data/tree"
+	"github.com/reckon-bench/reckon/workloads/data/draw"
+	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
 func TestRangesAreTheFiles(t *testing.T) {

@@ -1,0 +1,163 @@
+package disk
+
+import (
+	"context"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+
+	fusefs "github.com/hanwen/go-fuse/v2/fs"
+	"github.com/hanwen/go-fuse/v2/fuse"
+	"golang.org/x/sys/unix"
+
+	"github.com/reckon-bench/reckon/internal/unmet"
+	"github.com/reckon-bench/reckon/workloads/data/damage"
+	"github.com/reckon-bench/reckon/workloads/data/tree"
+	"github.com/reckon-bench/reckon/workloads/internal/data/fusetest"
+)
+
+// A mirror shows a directory as a mounted backup does, with what such file systems lack.
+type mirror struct {
+	noSeek bool                   // lseek finds no holes
+	unsaid func(string) bool      // names that no listing has, though they are found
+	fails  func(path string) bool // listings that end with an error
+	path   string                 // of what is shown
+}
+
+type mirrored struct {
+	*fusefs.LoopbackNode
+	m *mirror
+}
+
+func (n *mirrored) WrapChild(_ context.Context, child fusefs.InodeEmbedder) fusefs.InodeEmbedder {
+	return &mirrored{child.(*fusefs.LoopbackNode), n.m}
+}
+
+func (n *mirrored) Lseek(_ context.Context, f fusefs.FileHandle, off uint64, whence uint32) (uint64, syscall.Errno) {
+	if n.m.noSeek {
+		return 0, unix.ENOSYS
+	}
+	return f.(fusefs.FileLseeker).Lseek(context.Background(), off, whence)
+}
+
+// OpendirHandle lists the directory.
+func (n *mirrored) OpendirHandle(context.Context, uint32) (fusefs.FileHandle, uint32, syscall.Errno) {
+	path := n.Path(n.Root())
+	entries, err := os.ReadDir(filepath.Join(n.m.path, path))
+	if err != nil {
+		return nil, 0, fusefs.ToErrno(err)
+	}
+	l := &listed{}
+	for _, e := range entries {
+		if n.m.unsaid == nil || !n.m.unsaid(filepath.Join(path, e.Name())) {
+			l.entries = append(l.entries, fuse.DirEntry{Name: e.Name(), Off: uint64(len(l.entries) + 1)})
+		}
+	}
+	if n.m.fails != nil && n.m.fails(path) {
+		l.entries, l.end = l.entries[:len(l.entries)/2], unix.EIO
+	}
+	return l, 0, 0
+}
+
+// A listed directory is open.
+type listed struct {
+	entries []fuse.DirEntry
+	end     syscall.Errno
+}
+
+func (l *listed) Readdirent(context.Context) (*fuse.DirEntry, syscall.Errno) {
+	if len(l.entries) == 0 {
+		return nil, l.end
+	}
+	e := l.entries[0]
+	l.entries = l.entries[1:]
+	return &e, 0
+}
+
+// show mounts the mirror of the directory.
+func (m *mirror) show(t *testing.T, dir string) string {
+	t.Helper()
+	m.path = dir
+	root, err := fusefs.NewLoopbackRoot(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	at := t.TempDir()
+	o := &fusefs.Options{MountOptions: fuse.MountOptions{DirectMount: true}}
+	s, err := fusefs.Mount(at, &mirrored{root.(*fusefs.LoopbackNode), m}, o)
+	if err != nil {
+		unmet.Skip(t, "a mount through /dev/fuse: ", err)
+	}
+	fusetest.Unmount(t, s)
+	return at
+}
+
+// A sound tree is sound where the file system cannot say where its holes are, and says that holes were not
+// verified. Where it can, holes that were written out are found, be they all.
+func TestHolesWhereNoneAreReported(t *testing.T) {
+	t.Parallel()
+	s := newScene(t)
+	const unsaid = "holes (this file system reports none)"
+	want := s.v.Totals()
+	r := verify(t, (&mirror{noSeek: true}).show(t, s.dir), s.v)
+	if !r.OK() || r.Files != want.Files || !slices.Contains(r.Skipped, unsaid) {
+		t.Errorf("%d of %d files are right; skipped %q; %v", r.Files, want.Files, r.Skipped, r.Damage)
+	}
+	if r := verify(t, (&mirror{}).show(t, s.dir), s.v); !r.OK() || len(r.Skipped) != len(skipped(s.v.Tree(), options())) {
+		t.Errorf("skipped %q; %v", r.Skipped, r.Damage)
+	}
+	planted := plantHole(s)[0]
+	check := func(r *damage.Report) {
+		t.Helper()
+		if len(r.Damage) != 1 || r.Damage[0] != planted || r.Files != want.Files-1 || slices.Contains(r.Skipped, unsaid) {
+			t.Errorf("%d of %d files are right; skipped %q; %v, want %v", r.Files, want.Files, r.Skipped, r.Damage, planted)
+		}
+	}
+	check(verify(t, s.dir, s.v))
+	check(verify(t, (&mirror{}).show(t, s.dir), s.v))
+	full := filepath.Join(t.TempDir(), "full")
+	if out, err := exec.Command("cp", "-a", "--sparse=never", s.dir, full).CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	r = verify(t, full, s.v)
+	other := func(d damage.Damage) bool { return d.Kind != damage.Hole || !strings.Contains(d.What, "zeros") }
+	if len(r.Damage) < 5 || slices.ContainsFunc(r.Damage, other) {
+		t.Errorf("a copy without holes: %v", r.Damage)
+	}
+}
+
+// A name that its directory does not list is found, though it can be opened, and so is a listing that fails.
+func TestListingsAreVerified(t *testing.T) {
+	t.Parallel()
+	s := newScene(t)
+	_, file := s.pick(20, s.plain)
+	_, broken := s.pick(3, s.plain)
+	_, dir := s.pick(2, func(e tree.Entry) bool { return e.Kind == tree.Directory })
+	s.silently(broken, func(f *os.File) { s.write(f, []byte("wrong"), 100) })
+	gone := []string{file, broken, dir}
+	m := &mirror{unsaid: func(path string) bool { return slices.Contains(gone, path) }}
+	r := verify(t, m.show(t, s.dir), s.v)
+	for _, path := range gone {
+		want := damage.Damage{Path: path, Kind: damage.Missing, What: "is there, but its directory does not list it"}
+		if !slices.Contains(r.Damage, want) {
+			t.Errorf("%s is not listed: %v", path, r.Damage)
+		}
+	}
+	if want := s.v.Totals(); len(r.Damage) != 4 || r.Files != want.Files-2 || r.Directories != want.Directories-1 {
+		t.Errorf("%d files and %d directories of %+v are right; %v", r.Files, r.Directories, want, r.Damage)
+	}
+	s.silently(broken, func(f *os.File) {
+		e, _ := s.v.Resolve(broken)
+		s.write(f, s.bytes(e, 2, 100, 5), 100)
+	})
+	m = &mirror{fails: func(path string) bool { return path == dir }}
+	r = verify(t, m.show(t, s.dir), s.v)
+	want := damage.Damage{Path: dir, Kind: damage.Failed, What: "list: input/output error"}
+	if len(r.Damage) != 1 || r.Damage[0] != want {
+		t.Errorf("the listing of %s fails: %v", dir, r.Damage)
+	}
+}

@@ -1,0 +1,134 @@
+package disk
+
+import (
+	"context"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/workloads/data/draw"
+	"github.com/reckon-bench/reckon/workloads/data/tree"
+)
+
+// A snapshot that is taken while a tree advances has all that was written before, and nothing that was
+// begun after it. A copy is one too: it takes its time, in which the advance goes on.
+func TestSnapshotInTheMiddleOfAnAdvance(t *testing.T) {
+	tr, err := tree.New(tree.Spec{Seed: 4, Size: 3 << 20, Files: 400, Directories: 20, Fanout: 5, Symlinks: draw.One / 10, Holes: draw.One / 10, Change: draw.One / 2, Growth: draw.One / 10, Attributes: draw.One / 4}, 2)
+	if err != nil {
+		t.Fatal(err)
+	}
+	base := t.TempDir()
+	dir, snapshot := filepath.Join(base, "tree"), filepath.Join(base, "snapshot")
+	o := Options{NoOwners: true}
+	first := at(t, tr, 0)
+	if err := Generate(t.Context(), dir, first, o); err != nil {
+		t.Fatal(err)
+	}
+	o.Snapshot = func(ctx context.Context) error {
+		return exec.CommandContext(ctx, "cp", "-a", "--reflink=auto", dir, snapshot).Run()
+	}
+	if _, err := Advance(t.Context(), dir, o); err != nil {
+		t.Fatal(err)
+	}
+	cut, err := ReadCut(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	total := countChanges(first, at(t, tr, 1))
+	if cut.Generation != 1 || cut.Written != total/2 || len(cut.Writing) > 2*o.workers()+1 || cut.Begun < cut.Written || cut.Begun > total {
+		t.Errorf("%+v of %d changed files", cut, total)
+	}
+	verify := func() string {
+		r, err := VerifySnapshot(t.Context(), snapshot, tr, cut, o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if len(r.Damage) == 0 {
+			return ""
+		}
+		return r.Damage[0].String()
+	}
+	if wrong := verify(); wrong != "" {
+		t.Fatal(wrong)
+	}
+	if r, err := Verify(t.Context(), dir, at(t, tr, 1), o); err != nil || !r.OK() {
+		t.Fatalf("the tree itself: %+v, %v", r, err)
+	}
+	// A write that was acknowledged before the snapshot and is not in it: the first changed file is the old one.
+	before, after := at(t, tr, 0), at(t, tr, 1)
+	s := &snapshotted{before: before, after: after, cut: cut}
+	lost := findEntry(t, after, s.written(), func(e tree.Entry) bool {
+		return e.Kind == tree.File && before.Has(e) && after.Changed(e) && after.Size(e) > 100
+	})
+	old := filepath.Join(base, "old")
+	if err := Generate(t.Context(), old, before, Options{NoOwners: true}); err != nil {
+		t.Fatal(err)
+	}
+	path := after.Path(lost)
+	kept := filepath.Join(base, "kept")
+	move(t, filepath.Join(snapshot, path), kept)
+	move(t, filepath.Join(old, path), filepath.Join(snapshot, path))
+	if wrong := verify(); !strings.HasPrefix(wrong, path+": ") || !strings.Contains(wrong, "want") && !strings.Contains(wrong, "stale") {
+		t.Errorf("%s is as it was before its acknowledged write; found %q", path, wrong)
+	}
+	move(t, kept, filepath.Join(snapshot, path))
+	if wrong := verify(); wrong != "" {
+		t.Fatal(wrong)
+	}
+	// One that was begun only after it, and is in it. With an early end of the cut there are some.
+	cut.Begun = cut.Written
+	s.cut = cut
+	early := findEntry(t, after, s.untouched(), func(e tree.Entry) bool { return e.Kind == tree.File && !before.Has(e) })
+	path = after.Path(early)
+	if err := os.WriteFile(filepath.Join(snapshot, path), []byte("early"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if wrong := verify(); !strings.Contains(wrong, "made after the snapshot") && !strings.Contains(wrong, "want") {
+		t.Errorf("%s was written after the snapshot; found %q", path, wrong)
+	}
+}
+
+func at(t *testing.T, tr *tree.Tree, generation int) *tree.View {
+	t.Helper()
+	v, err := tr.At(generation)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return v
+}
+
+// findEntry returns the first, in the order of a walk, that both want.
+func findEntry(t *testing.T, v *tree.View, pick, want func(tree.Entry) bool) (found tree.Entry) {
+	t.Helper()
+	var walk func(d uint64) bool
+	walk = func(d uint64) bool {
+		var below []uint64
+		for e := range v.Entries(d) {
+			if e.Kind == tree.Directory {
+				below = append(below, e.Number)
+			} else if pick(e) && want(e) {
+				found = e
+				return true
+			}
+		}
+		for _, d := range below {
+			if walk(d) {
+				return true
+			}
+		}
+		return false
+	}
+	if !walk(0) {
+		t.Fatal("there is no such file")
+	}
+	return found
+}
+
+func move(t *testing.T, from, to string) {
+	t.Helper()
+	if err := os.Rename(from, to); err != nil {
+		t.Fatal(err)
+	}
+}
