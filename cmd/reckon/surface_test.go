@@ -11,7 +11,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -139,7 +138,7 @@ func exceptions(t *testing.T) map[string]string {
 	return all
 }
 
-// comparePackages compares the Go packages that users import with those of the last release.
+// comparePackages compares the Go packages that users can import with those of the last release.
 func comparePackages(t *testing.T) {
 	record, err := filepath.Abs(filepath.Join(surfaceDir, "packages.zip"))
 	if err != nil {
@@ -157,42 +156,16 @@ func comparePackages(t *testing.T) {
 	if err != nil {
 		t.Fatalf("%v: %s", err, stderr.Bytes())
 	}
-	reached := map[string]bool{}
-	reachable(reflect.TypeFor[results.Summary](), reached)
 	allowed := exceptions(t)
 	for line := range strings.Lines(string(out)) {
 		line = strings.TrimSuffix(line, "\n")
 		name, what, _ := strings.Cut(line, "\t")
-		if of, ok := strings.CutPrefix(name, "results."); ok && !reached[strings.Split(of, ".")[0]] {
-			continue // only the summary is offered
-		}
 		if allowed[line] == "" {
 			t.Errorf("%s: %s", name, what)
 		}
 	}
 	if t.Failed() {
 		t.Error(advice)
-	}
-}
-
-// reachable adds the names of those types of package results of which a value of this type consists.
-func reachable(of reflect.Type, names map[string]bool) {
-	if of.PkgPath() == reflect.TypeFor[results.Summary]().PkgPath() {
-		name, _, _ := strings.Cut(of.Name(), "[")
-		if names[of.Name()] {
-			return
-		}
-		names[name], names[of.Name()] = true, true
-	}
-	switch of.Kind() {
-	case reflect.Pointer, reflect.Slice, reflect.Array, reflect.Map:
-		reachable(of.Elem(), names)
-	case reflect.Struct:
-		for i := range of.NumField() {
-			if f := of.Field(i); f.IsExported() && (of.PkgPath() == "" || strings.Contains(of.PkgPath(), "/reckon/results")) {
-				reachable(f.Type, names)
-			}
-		}
 	}
 }
 

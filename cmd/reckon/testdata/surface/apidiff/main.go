@@ -1,4 +1,4 @@
-// Apidiff prints what became incompatible in the Go packages that users import: one line for each
+// Apidiff prints what became incompatible in the Go packages that users can import: one line for each
 // identifier, its package's path, a tab, and what changed.
 //
 //	go run . RECORD          compare the working tree's packages with the record
@@ -14,7 +14,9 @@ import (
 	"fmt"
 	"go/token"
 	"go/types"
+	"maps"
 	"os"
+	"slices"
 	"strings"
 
 	"golang.org/x/exp/apidiff"
@@ -24,11 +26,8 @@ import (
 
 const module = "github.com/reckon-bench/reckon/"
 
-// offered are the packages that the documentation names for import, and those whose types these use.
-var offered = []string{
-	"reckon", "reckon/flags", "reckon/history", "reckon/link", "reckon/reckontest",
-	"reckon/check", "reckon/clock", "reckon/disk", "reckon/limits", "reckon/registry", "reckon/trigger", "results",
-}
+// programDirs hold programs and their parts, which are not offered for import.
+var programDirs = []string{"cmd", "scripts", "examples", "deploy"}
 
 func main() {
 	write := flag.Bool("write", false, "record the packages instead")
@@ -53,8 +52,8 @@ func run(root, record string, write bool) error {
 	if err != nil {
 		return err
 	}
-	if len(old) < len(offered) {
-		return fmt.Errorf("%s has %d packages, want %d", record, len(old), len(offered))
+	if len(old) == 0 {
+		return fmt.Errorf("%s has no packages", record)
 	}
 	for _, was := range old {
 		is := now[was.Path()]
@@ -71,11 +70,28 @@ func run(root, record string, write bool) error {
 	return nil
 }
 
-// load returns the offered packages of the source in root, by their paths.
-func load(fset *token.FileSet, root string) (map[string]*types.Package, error) {
+// importablePaths returns the paths of the packages in root that another module can import.
+func importablePaths(root string) ([]string, error) {
+	all, err := packages.Load(&packages.Config{Dir: root, Mode: packages.NeedName | packages.NeedFiles}, "./...")
+	if err != nil {
+		return nil, err
+	}
 	var paths []string
-	for _, p := range offered {
-		paths = append(paths, module+p)
+	for _, p := range all {
+		dirs := strings.Split(strings.TrimPrefix(p.PkgPath, module), "/")
+		private := slices.Contains(programDirs, dirs[0]) || slices.Contains(dirs, "internal")
+		if !private && p.Name != "main" && len(p.GoFiles) > 0 {
+			paths = append(paths, p.PkgPath)
+		}
+	}
+	return paths, nil
+}
+
+// load returns the importable packages of the source in root, by their paths.
+func load(fset *token.FileSet, root string) (map[string]*types.Package, error) {
+	paths, err := importablePaths(root)
+	if err != nil {
+		return nil, err
 	}
 	all, err := packages.Load(&packages.Config{Fset: fset, Dir: root, Mode: packages.NeedName | packages.NeedTypes}, paths...)
 	if err != nil {
@@ -98,12 +114,12 @@ func save(record string, fset *token.FileSet, all map[string]*types.Package) err
 		return err
 	}
 	z := zip.NewWriter(f)
-	for _, p := range offered {
-		w, err := z.Create(p)
+	for _, p := range slices.Sorted(maps.Keys(all)) {
+		w, err := z.Create(strings.TrimPrefix(p, module))
 		if err != nil {
 			return err
 		}
-		if err := gcexportdata.Write(w, fset, all[module+p]); err != nil {
+		if err := gcexportdata.Write(w, fset, all[p]); err != nil {
 			return fmt.Errorf("record %s: %w", p, err)
 		}
 	}
