@@ -6,7 +6,7 @@
 # fault   a word of reckon list
 # at      since the start of the load; without it as --fault-at says, else the word's own time
 # for     how long; without it as --fault-for says, else the word's own length
-# target  leader, follower, random, majority or a node's name; without it the word's own
+# target  leader, follower, followers, random, majority, all, or nodes such as [n2, n3]; without it the word's own
 # with    the word's own flags
 - {fault: flaky-link, at: 5s, for: 20s}
 - {fault: leader, at: 10s, for: 5s}

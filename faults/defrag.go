@@ -34,7 +34,7 @@ func (*defrag) Only() reckon.ClusterKind { return reckon.RealOnly }
 
 func (f *defrag) Validate(s reckon.Setting) error {
 	errs := []error{s.Suffers(f), administrable(s)}
-	if s.Target == majority {
+	if isGroup(s.Target) && s.Target != everyone {
 		errs = append(errs, fmt.Errorf("target %s: want %s, %s, %s, %s or a node's name", s.Target, leads, follows, anyone, everyone))
 	}
 	return first(append(errs, anyTarget.check(s)))

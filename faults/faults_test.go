@@ -83,7 +83,7 @@ func newTrial(t *testing.T, d *datadriven.TestData) *trial {
 		case a.Key == "later":
 			x.later = a.Vals[0]
 		case a.Key == "target":
-			s.Target = a.Vals[0]
+			s.Target = strings.Join(a.Vals, ",")
 		case a.Key == "regions": // of the nodes; clients are in that of n1
 			s.Regions = map[string]string{"c1": a.Vals[0]}
 			for i, r := range a.Vals {
@@ -318,7 +318,7 @@ func TestNodesAreHeldAtOnce(t *testing.T) {
 // A word that took no notice of its target would strike somebody whom the timeline did not mean.
 func TestEveryWordJudgesItsTarget(t *testing.T) {
 	for _, w := range reckon.Faults.Words() {
-		for _, target := range []string{"nobody", "n9"} {
+		for _, target := range []string{"nobody", "n9", "n1,n9", "n1,n1", "n1,", "leader,n1"} {
 			s := setting(5, time.Minute)
 			s.Target = target
 			n, ok := w.New(pflag.NewFlagSet(w.Name, pflag.ContinueOnError)).(reckon.Validator)

@@ -82,8 +82,7 @@ func (l *hostList) Set(s string) error {
 
 // Names that stand for several hosts.
 const (
-	allFollow  = "followers" // all live nodes but the leader
-	few        = "minority"  // as many random live nodes as can be missing
+	few        = "minority" // as many random live nodes as can be missing
 	allNodes   = "nodes"
 	allClients = "clients"
 	others     = "others"

@@ -15,14 +15,29 @@ import (
 
 // Roles that a timeline may name as a target, in place of a node.
 const (
-	leads    = "leader"   // the leader at the time of the strike
-	follows  = "follower" // a random live node that does not lead
-	anyone   = "random"   // a random live node
-	majority = "majority" // more than half of the nodes, random live ones
-	everyone = "all"      // every live node
+	leads     = "leader"    // the leader at the time of the strike
+	follows   = "follower"  // a random live node that does not lead
+	allFollow = "followers" // all live nodes but the leader
+	anyone    = "random"    // a random live node
+	majority  = "majority"  // more than half of the nodes, random live ones
+	everyone  = "all"       // every live node
 )
 
-var roles = []string{leads, follows, anyone, majority, everyone}
+var roles = []string{leads, follows, allFollow, anyone, majority, everyone}
+
+// targetNames splits a target at its commas. Only a list of nodes has more than one name.
+func targetNames(target string) []string {
+	all := strings.Split(target, ",")
+	for i, name := range all {
+		all[i] = strings.TrimSpace(name)
+	}
+	return all
+}
+
+// isGroup reports whether the target can stand for more than one node.
+func isGroup(target string) bool {
+	return target == allFollow || target == majority || target == everyone || strings.Contains(target, ",")
+}
 
 // who returns the role in words.
 func who(role string) string {
@@ -31,6 +46,8 @@ func who(role string) string {
 		return "the leader"
 	case follows:
 		return "a follower"
+	case allFollow:
+		return "every follower"
 	case anyone:
 		return "a random node"
 	case majority:
@@ -38,7 +55,7 @@ func who(role string) string {
 	case everyone:
 		return "every node"
 	}
-	return role
+	return list(inOrder(targetNames(role)))
 }
 
 // takes is the set of targets that a word accepts in place of its own.
@@ -52,17 +69,40 @@ const (
 
 // check returns an error for a target that is unknown or that the word does not accept.
 func (t takes) check(s reckon.Setting) error {
-	known := slices.Concat(roles, s.Nodes)
-	switch {
-	case s.Target == "":
+	if s.Target == "" {
 		return nil
-	case !slices.Contains(known, s.Target):
-		return flags.Suggest("target", s.Target, known)
+	}
+	if err := checkTarget(s.Target, s.Nodes); err != nil {
+		return err
+	}
+	switch {
 	case t == noTarget:
 		return fmt.Errorf("target %s: this fault takes none", s.Target)
-	case t == oneTarget && (s.Target == majority || s.Target == everyone):
-		one := slices.DeleteFunc(known, func(r string) bool { return r == majority || r == everyone })
+	case t == oneTarget && isGroup(s.Target):
+		one := slices.DeleteFunc(slices.Concat(roles, s.Nodes), isGroup)
 		return fmt.Errorf("target %s: this fault affects one node; want %s", s.Target, strings.Join(one, ", "))
+	case s.Target == allFollow:
+		return wantNodes(s, 2, 0, "so that there is a follower")
+	}
+	return nil
+}
+
+// checkTarget returns an error unless the target is a role, one of the nodes, or a list of different nodes.
+func checkTarget(target string, nodes []string) error {
+	listed := targetNames(target)
+	if len(listed) == 1 {
+		if known := slices.Concat(roles, nodes); !slices.Contains(known, target) {
+			return flags.Suggest("target", target, known)
+		}
+		return nil
+	}
+	for i, name := range listed {
+		if !slices.Contains(nodes, name) {
+			return fmt.Errorf("target %s: %q is not a node; a list takes %s", target, name, strings.Join(nodes, ", "))
+		}
+		if slices.Contains(listed[:i], name) {
+			return fmt.Errorf("target %s: %s is there twice; want each node once", target, name)
+		}
 	}
 	return nil
 }
@@ -91,7 +131,7 @@ func wantNodes(s reckon.Setting, least, most int, why string) error {
 // resolved to nodes when one takes effect.
 type target struct {
 	setting reckon.Setting
-	role    string   // a role or a node's name
+	role    string   // a role, a node's name, or a comma list of nodes
 	order   []string // of preference among the nodes
 }
 
@@ -188,6 +228,8 @@ func (g *site) struck(ctx context.Context) ([]reckon.Node, error) {
 	case follows:
 		f, err := g.followers(ctx, 1)
 		return f[:min(1, len(f))], err
+	case allFollow:
+		return g.followers(ctx, 1)
 	case anyone:
 		return g.some(1)
 	case majority:
@@ -195,15 +237,28 @@ func (g *site) struck(ctx context.Context) ([]reckon.Node, error) {
 	case everyone:
 		return g.some(max(1, len(g.living())))
 	}
-	i := slices.IndexFunc(g.Nodes(), func(n reckon.Node) bool { return n.Name() == g.role })
+	var nodes []reckon.Node
+	for _, name := range targetNames(g.role) {
+		n, err := g.liveNode(name)
+		if err != nil {
+			return nil, err
+		}
+		nodes = append(nodes, n)
+	}
+	return nodes, nil
+}
+
+// liveNode returns the node with the name, which must be alive.
+func (g *site) liveNode(name string) (reckon.Node, error) {
+	i := slices.IndexFunc(g.Nodes(), func(n reckon.Node) bool { return n.Name() == name })
 	if i < 0 {
-		return nil, fmt.Errorf("there is no node %s", g.role)
+		return nil, fmt.Errorf("there is no node %s", name)
 	}
 	n := g.Nodes()[i]
 	if n.State() == reckon.Dead {
-		return nil, fmt.Errorf("%s is dead already", n.Name())
+		return nil, fmt.Errorf("%s is dead already", name)
 	}
-	return []reckon.Node{n}, nil
+	return n, nil
 }
 
 // one is struck for words whose target is a single node.

@@ -374,13 +374,14 @@ func role(n *yaml.Node) (string, error) {
 	if n == nil {
 		return "", nil
 	}
-	name, err := scalar(n)
+	target, err := scalars(n)
 	if err != nil {
 		return "", err
 	}
-	number, isNode := strings.CutPrefix(name, "n")
-	if slices.Contains(roles, name) || isNode && number != "" && strings.Trim(number, "0123456789") == "" {
-		return name, nil
+	if slices.Contains(roles, target) || nodeList.MatchString(target) {
+		return target, nil
 	}
-	return "", at(n, flags.Suggest("target", name, append(slices.Clone(roles), "a node's name such as n2")))
+	return "", at(n, flags.Suggest("target", target, append(slices.Clone(roles), "nodes such as n2 or n2,n3")))
 }
+
+var nodeList = regexp.MustCompile(`^n\d+(, ?n\d+)*$`)

@@ -54,7 +54,7 @@ func (o *Options) Bind(fs *pflag.FlagSet) {
 	flags.BoolVar(fs, &o.Pcap, "pcap", false, "record every host's packets in pcap/HOST.pcapng, which Wireshark reads; lost ones carry a comment (with netem only those sent into a cut)")
 	flags.ChoiceVar(fs, &o.Disk, "disk", "auto", []string{"auto", string(disk.Dir), string(disk.FS), string(disk.Block)}, "what each member's data is on: a directory of this machine's disk (dir), an ext4 file system of its own (fs), whose power can be cut, or one on a block device of reckon's own (block), which can be slow, fail and lie; auto takes the first that suffices for the faults")
 	flags.BoolVar(fs, &o.RecordDisks, "record-disks", false, "record all that each member writes to its disk, with every flush, in scratch/disks/NAME.requests: reckon crash-states reads it")
-	fs.StringVar(&o.FaultTarget, "fault-target", "", "whom the fault hits: leader, follower, random, majority, all, or a node's name (default: as the fault says)")
+	fs.StringVar(&o.FaultTarget, "fault-target", "", "whom the fault hits: leader, follower, followers, random, majority, all, a node's name, or a list such as n2,n3 (default: as the fault says)")
 	fs.StringVar(&o.Leader, "leader", "", "the node that is to lead as the load begins, or the region that it is to be in (default: whoever was elected)")
 	flags.MaybeSecondsVar(fs, &o.FaultAt, "fault-at", "when the faults are injected, from the start of the load (default: each fault's own time)")
 	flags.MaybeSecondsVar(fs, &o.FaultFor, "fault-for", "how long the faults last (default: each fault's own length)")
