@@ -24,7 +24,8 @@ import (
 type linkTrace struct {
 	text   string // as CSV, rows separated by semicolons, so that a recorded plan does not need the file
 	rows   []traced
-	period time.Duration // after which it begins again; 0: never
+	period time.Duration        // after which it begins again; 0: never
+	bare   map[string][]float64 // by column, the numbers above 0 that have no unit
 }
 
 // traced is what links do from that time on.
@@ -55,6 +56,9 @@ func (t *linkTrace) Set(s string) error {
 		return fmt.Errorf("want a file of times, latencies, losses and rates: %v", err)
 	}
 	trace, err := readTrace(read)
+	if err == nil && !table.Inline(s) { // a recorded plan must still open
+		err = trace.checkBareNumbers()
+	}
 	if err == nil {
 		*t = trace
 	}
@@ -109,6 +113,14 @@ func readTrace(from *table.Table) (t linkTrace, err error) {
 	if err != nil {
 		return t, fmt.Errorf("line %d: %v", from.Rows[head].Line, err)
 	}
+	for i, c := range columns {
+		if c.unit == "" {
+			if columns[i].unit, err = table.TitleUnit(from.Rows[:head], c.name, true); err != nil {
+				return t, err
+			}
+		}
+	}
+	t.bare = map[string][]float64{}
 	rows := from.Rows[head+1:]
 	if len(rows) > mostRows {
 		return t, fmt.Errorf("more than %d rows", mostRows)
@@ -137,11 +149,30 @@ func readTrace(from *table.Table) (t linkTrace, err error) {
 		default:
 			t.rows = append(t.rows, row)
 		}
+		for k, cell := range cells {
+			if x, err := strconv.ParseFloat(cell, 64); err == nil && x > 0 {
+				t.bare[names[k]] = append(t.bare[names[k]], x)
+			}
+		}
 		_ = w.Write(cells)
 	}
 	w.Flush()
 	t.text = strings.ReplaceAll(strings.TrimSpace(text.String()), "\n", ";")
 	return t, nil
+}
+
+// checkBareNumbers refuses a column whose numbers give an absurd link in their default unit.
+func (t linkTrace) checkBareNumbers() error {
+	const absurdRate = 1000 // bit/s, at which a full packet takes 12 s
+	if rates := t.bare["rate"]; len(rates) > 0 && slices.Max(rates) <= absurdRate {
+		return fmt.Errorf(`a bare rate is bits a second, so the link would carry at most %v bit/s: `+
+			`write the unit, as in %[1]vmbit, or call the column "rate (mbit)"`, slices.Max(rates))
+	}
+	if delays := t.bare["latency"]; len(delays) > 0 && table.LookLikeSeconds(slices.Min(delays), slices.Max(delays)) {
+		return fmt.Errorf(`a bare latency is milliseconds, so the fault would add at most %v ms: `+
+			`write the unit, as in %[1]vs, or call the column "latency (s)"`, slices.Max(delays))
+	}
+	return nil
 }
 
 // A tracedColumn is the flag of a shape's part that a column has, and the unit of its bare numbers.

@@ -34,6 +34,8 @@ func TestTraces(t *testing.T) {
 		"time,latency,loss\n0s,40ms,0\n4s,300ms,2.5\n",
 		"\uFEFFTime, Delay, Loss\r\n0, 40, 0\r\n4, 300, 2.5%\r\n",
 		"Uplink;;\n;;\nTime (ms);Latency (s);Loss %\n0;0,04;0\n4000;0,3;2,5\n",
+		"Time in ms; latency in seconds\ntime,latency,loss\n0,0.04,0\n4000,0.3,2.5\n",
+		"Measured in seconds\ntime,latency,loss\n0,40,0\n4,300,2.5\n",
 		"loss\ttime\tlatency\n-\t0\t40\n2.5\t4\t300\n",
 	} {
 		trace, err := traceOf(t, text)
@@ -45,6 +47,24 @@ func TestTraces(t *testing.T) {
 		if err := again.Set(trace.String()); err != nil || spans(&again, 10*time.Second) != want {
 			t.Errorf("%q is recorded as %s, which is %s, %v", text, trace, spans(&again, 10*time.Second), err)
 		}
+	}
+}
+
+func TestTraceWithBareNumbers(t *testing.T) {
+	for text, want := range map[string]string{
+		"time,rate\n0,20\n4,1\n":                  `write the unit, as in 20mbit, or call the column "rate (mbit)"`,
+		"time,latency\n0,0.04\n4,0.3\n":           `write the unit, as in 0.3s, or call the column "latency (s)"`,
+		"time,rate (mbit)\n0,20\n4,1\n":           "0s rate 20 Mbit/s; 4s rate 1 Mbit/s",
+		"Rates in Mbit/s\ntime,rate\n0,20\n4,1\n": "0s rate 20 Mbit/s; 4s rate 1 Mbit/s",
+		"time,rate\n0,2000000\n4,500\n":           "0s rate 2 Mbit/s; 4s rate 500 bit/s",
+	} {
+		trace, err := traceOf(t, text)
+		if got := fmt.Sprint(spans(trace, 10*time.Second), err); !strings.Contains(got, want) {
+			t.Errorf("%q: %s, want %s", text, got, want)
+		}
+	}
+	if err := new(linkTrace).Set("time,rate;0,20"); err != nil {
+		t.Errorf("the trace of a recorded plan: %v", err)
 	}
 }
 

@@ -29,6 +29,8 @@ type regions struct {
 	millis [][]float64
 	// wrong has the cells that are no time: they matter only to those who use them.
 	wrong map[[2]int]string
+	// hasUnit is set if the table states the unit of a time.
+	hasUnit bool
 }
 
 // The times that a matrix may hold.
@@ -105,10 +107,16 @@ func (v *matrixValue) Set(s string) error {
 		return fmt.Errorf("want %s or a CSV file of times between regions: %w", publicCloud, err)
 	}
 	v.word, v.encoding = "", t.Encoding
-	if v.regions, err = readRegions(t); err == nil && s == publicCloud {
+	if v.regions, err = readRegions(t); err != nil {
+		return err
+	}
+	if s == publicCloud {
 		v.word = s
 	}
-	return err
+	if table.Inline(s) { // recorded plans have milliseconds without a unit
+		return nil
+	}
+	return v.checkBareNumbers()
 }
 
 func (v *matrixValue) open(s string) (*table.Table, error) {

@@ -1,6 +1,7 @@
 package topologies
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -43,8 +44,14 @@ func readRegions(t *table.Table) (m regions, err error) {
 	if err := t.Numbers(rows, func(column int) bool { return column == 0 }); err != nil {
 		return m, err
 	}
-	what, unit := table.Heading(head.Cell(0))
-	m.what = whatOf(what)
+	what, _ := table.Heading(head.Cell(0))
+	if m.what = whatOf(what); m.what == "" && titleSaysOneWay(t.Rows[:at]) {
+		m.what = oneWay
+	}
+	units, err := columnUnits(t.Rows[:at], head, rows)
+	if err != nil {
+		return m, err
+	}
 	columns := make([]int, head.Len()) // the place of each column's region
 	place := map[string]int{}
 	for i := 1; i < head.Len(); i++ {
@@ -81,11 +88,71 @@ func readRegions(t *table.Table) (m regions, err error) {
 		m.millis[i] = slices.Repeat([]float64{math.NaN()}, len(m.names))
 	}
 	for i, row := range rows {
-		if err := m.row(row, places[i], columns, unit); err != nil {
+		if err := m.row(row, places[i], columns, units); err != nil {
 			return m, fmt.Errorf("line %d: %w", row.Line, err)
 		}
 	}
 	return m, nil
+}
+
+// columnUnits returns the unit of each column's bare numbers, or "" for none. A row of units below the
+// header overrides the first cell, which overrides the title.
+func columnUnits(titles []table.Row, head table.Row, rows []table.Row) (units []string, err error) {
+	_, unit := table.Heading(head.Cell(0))
+	if unit == "" {
+		unit = unitAlone(head.Cell(0))
+	}
+	if unit == "" {
+		if unit, err = table.TitleUnit(titles, "latency", false); err != nil {
+			return nil, err
+		}
+	}
+	units = slices.Repeat([]string{unit}, head.Len())
+	if len(rows) > 0 && rows[0].Cell(0) == "" {
+		for i := range units {
+			units[i] = cmp.Or(unitAlone(rows[0].Cell(i)), unit)
+		}
+	}
+	return units, nil
+}
+
+// unitAlone returns the unit of a cell that has nothing else, such as "ms" or "(s)".
+func unitAlone(cell string) string {
+	if name, unit := table.Heading(" " + cell); name == "" {
+		return unit
+	}
+	return ""
+}
+
+func titleSaysOneWay(titles []table.Row) bool {
+	var text strings.Builder
+	for _, row := range titles {
+		for i := range row.Len() {
+			text.WriteString(row.Cell(i) + ",")
+		}
+	}
+	return whatOf(text.String()) == oneWay
+}
+
+// checkBareNumbers refuses a table without a unit whose times are absurd as milliseconds.
+func (m regions) checkBareNumbers() error {
+	lowest, highest := math.Inf(1), 0.
+	for from, row := range m.millis {
+		for to, ms := range row {
+			if from != to && ms > 0 && !math.IsNaN(m.millis[to][from]) { // totals have no way back
+				lowest, highest = min(lowest, ms), max(highest, ms)
+			}
+		}
+	}
+	if m.hasUnit || !table.LookLikeSeconds(lowest, highest) {
+		return nil
+	}
+	what := roundTrips
+	if m.what == oneWay {
+		what = oneWay
+	}
+	return fmt.Errorf(`a bare number is milliseconds, so regions would be %v apart: `+
+		`write the unit in the first cell, "%s (s)" or "%[2]s (ms)"`, time.Duration(math.Round(lowest*1e6)), what)
 }
 
 func (m *regions) add(name string, place map[string]int) int {
@@ -94,12 +161,12 @@ func (m *regions) add(name string, place map[string]int) int {
 	return len(m.names) - 1
 }
 
-// row adds the times of a row, in the unit where they have none.
-func (m *regions) row(row table.Row, from int, columns []int, unit string) error {
+// row adds the times of a row, in the unit of their column where they have none.
+func (m *regions) row(row table.Row, from int, columns []int, units []string) error {
 	for i := 1; i < row.Len(); i++ {
 		cell := row.Cell(i)
-		if _, err := strconv.ParseFloat(cell, 64); err == nil && !table.Missing(cell) {
-			cell += unit
+		if _, err := strconv.ParseFloat(cell, 64); err == nil && !table.Missing(cell) && i < len(units) {
+			cell += units[i]
 		}
 		switch {
 		case table.Missing(cell):
@@ -119,6 +186,9 @@ func (m *regions) row(row table.Row, from int, columns []int, unit string) error
 			continue
 		}
 		m.millis[from][to] = ms
+		if _, err := strconv.ParseFloat(cell, 64); err != nil {
+			m.hasUnit = true
+		}
 	}
 	return nil
 }

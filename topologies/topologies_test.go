@@ -121,6 +121,13 @@ func TestTablesOfRegions(t *testing.T) {
 		{pair, "rtt,a,b\na,,about 10\nb,10,\n", `--wan-matrix: "about 10" from a to b: want milliseconds`},
 		{pair, "rtt (s),a,b\na,,1000\nb,10,\n", `"1000s" from a to b: want milliseconds`},
 		{pair, "rtt (ms);a;b\na;;1,5E+01\nb;1,5E+01;\n", "7.5ms"},
+		{pair, "Round trips in seconds\n,a,b\na,,0.008\nb,0.008,\n", "4ms"},
+		{pair, "One-way delays (µs),,\n,a,b\na,,8000\nb,8000,\n", "8ms"},
+		{pair, "Round trips in seconds\nrtt (ms),a,b\na,,8\nb,8,\n", "4ms"},
+		{pair, "Measured in US for 60 seconds\nrtt,a,b\na,,8\nb,8,\n", "4ms"},
+		{pair, "rtt,a,b\n,s,s\na,,0.008\nb,0.008,\n", "4ms"},
+		{pair, "rtt (ms),a,b\na,,0.008\nb,0.008,\n", "4µs"},
+		{pair, "rtt,a,b\na,0.02,0.3\nb,0.3,0.02\n", "150µs"}, // zones of one region
 		{pair, "rtt,a,b\na,,\nb,10,\n", "no time from a to b, only the way back"},
 		{"--number-nodes=3", "rtt,a,b,c\na,-,10,\nb,10,-,-\n", "no time from a to c"},
 	} {
@@ -158,9 +165,11 @@ func TestTablesThatAreRefused(t *testing.T) {
 		"From,To,Latency (ms)\nparis,tokyo,221.8\ntokyo,paris,222\n":                                               "a list of pairs: want the regions in the first row and in the first column",
 		"from,to,bits_per_s,rtt\noslo,lima,300000000,210.4\nlima,oslo,80000000,210.9\noslo,perth,95000000,290.1\n": "a list of pairs",
 		"| rtt | a | b |\n| --- | --- | --- |\n| a | | 34 |\n":                                                     "a Markdown table",
-		"rtt;a;b\na;;1,234\nb;20;\n": "cells are separated by ;, and 1,234 may be a thousand or a fraction",
-		"rtt,a,b\na,,1,5\nb,1,\n":    "5 has no region above it",
-		"rtt,a,b\nc,1,5\nd,1,\n":     "no row names regions that have a row of their own",
+		"rtt;a;b\na;;1,234\nb;20;\n":                  "cells are separated by ;, and 1,234 may be a thousand or a fraction",
+		"rtt,a,b\na,,1,5\nb,1,\n":                     "5 has no region above it",
+		"rtt,a,b\na,,0.008\nb,0.03,\n":                `8µs apart: write the unit in the first cell, "rtt (s)"`,
+		"RTT in ms or in seconds\n,a,b\na,,8\nb,8,\n": "the units ms and s",
+		"rtt,a,b\nc,1,5\nd,1,\n":                      "no row names regions that have a row of their own",
 	} {
 		path := filepath.Join(t.TempDir(), "table.csv")
 		if err := os.WriteFile(path, []byte(text), 0o666); err != nil {

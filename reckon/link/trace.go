@@ -123,26 +123,49 @@ func readDelays(r io.Reader) (delays []float64, what string, err error) {
 // delayColumn returns which column has the delays, what they are, the unit of those without one, and
 // the rows that have them: all, or those below a row that names what the column has.
 func delayColumn(rows []table.Row) (column int, what, unit string, below []table.Row, err error) {
+	head := -1 // the last row that names delays: those above it are titles
 	for at, row := range rows[:min(len(rows), mostTitles)] {
-		found := 0
-		for i := range row.Len() {
-			name, of := table.Heading(row.Cell(i))
-			name = strings.NewReplacer("-", "", " ", "", "time", "").Replace(name)
-			if w, ok := map[string]string{"rtt": "rtt", "roundtrip": "rtt", "oneway": "one-way", "onewaydelay": "one-way", "delay": "one-way", "latency": "one-way"}[name]; ok {
-				column, what, unit, found = i, w, of, found+1
-			}
-		}
-		if found == 1 {
-			return column, what, unit, rows[at+1:], nil
-		}
-		if found > 1 {
-			return 0, "", "", nil, fmt.Errorf("line %d: %d columns of delays: want one", row.Line, found)
+		if len(delayColumns(row)) > 0 {
+			head = at
 		}
 	}
-	if n := rows[0].Len(); n > 1 {
-		return 0, "", "", nil, fmt.Errorf("line %d: %d columns, and none is called delay or rtt: want one delay a line", rows[0].Line, n)
+	if head < 0 {
+		if n := rows[0].Len(); n > 1 {
+			return 0, "", "", nil, fmt.Errorf("line %d: %d columns, and none is called delay or rtt: "+
+				"want one delay a line, or a first row that names the columns", rows[0].Line, n)
+		}
+		return 0, "one-way", "", rows, nil
 	}
-	return 0, "one-way", "", rows, nil
+	columns := delayColumns(rows[head])
+	if len(columns) > 1 {
+		return 0, "", "", nil, fmt.Errorf("line %d: %d columns of delays: want one", rows[head].Line, len(columns))
+	}
+	name, unit := table.Heading(rows[head].Cell(columns[0]))
+	if unit == "" {
+		unit, err = table.TitleUnit(rows[:head], "latency", rows[head].Len() > 1)
+	}
+	return columns[0], delayKind(name), unit, rows[head+1:], err
+}
+
+// delayColumns returns the columns that the row names as delays.
+func delayColumns(row table.Row) (columns []int) {
+	for i := range row.Len() {
+		if name, _ := table.Heading(row.Cell(i)); delayKind(name) != "" {
+			columns = append(columns, i)
+		}
+	}
+	return columns
+}
+
+// delayKind returns "rtt" or "one-way" for the name of a column of delays, and "" for another name.
+func delayKind(name string) string {
+	switch strings.TrimSuffix(strings.NewReplacer("-", "", " ", "", "time", "").Replace(name), "s") {
+	case "rtt", "roundtrip":
+		return "rtt"
+	case "oneway", "onewaydelay", "delay", "latency", "latencie":
+		return "one-way"
+	}
+	return ""
 }
 
 // mostTitles bounds how many rows may precede the one that names the columns.

@@ -8,8 +8,10 @@ import (
 // units are those that headings name, as flags accept them.
 var units = map[string]string{
 	"ms": "ms", "msec": "ms", "milliseconds": "ms", "s": "s", "sec": "s", "seconds": "s", "us": "us", "µs": "us", "microseconds": "us",
+	"millisecond": "ms", "msecs": "ms", "secs": "s", "microsecond": "us", "usec": "us", "usecs": "us",
 	"%": "%", "percent": "%",
 	"bit": "bit", "kbit": "kbit", "mbit": "mbit", "gbit": "gbit",
+	"bps": "bit", "kbps": "kbit", "mbps": "mbit", "gbps": "gbit",
 }
 
 var heading = regexp.MustCompile(`^(.*?)[\s_,(\[]+([a-zµ]+)(/s)?[)\]]?$|^(.*?)[\s_,(\[]*(%)[)\]]?$`)

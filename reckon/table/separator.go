@@ -1,6 +1,9 @@
 package table
 
-import "strings"
+import (
+	"strconv"
+	"strings"
+)
 
 // mostExamined bounds how many lines decide about the separator.
 const mostExamined = 1000
@@ -14,6 +17,7 @@ func separator(content string) rune {
 		same[i] = map[int]int{}
 	}
 	lines, column, quoted := 0, true, false
+	var firstFields []string // before the first comma of each line; "" for a line without one
 	for line := range strings.Lines(content) {
 		if strings.TrimSpace(line) == "" {
 			continue
@@ -46,9 +50,13 @@ func separator(content string) rune {
 				same[i][k]++
 			}
 		}
-		if n[comma] > 0 {
-			_, number := parse(strings.TrimSpace(line[:end]))
+		if text := strings.TrimSpace(line[:end]); n[comma] > 0 {
+			_, number := parse(text)
 			column = column && number
+			first, _, _ := strings.Cut(text, ",")
+			firstFields = append(firstFields, first)
+		} else if text != "" {
+			firstFields = append(firstFields, "")
 		}
 	}
 	best, most := rune(0), 0
@@ -59,8 +67,26 @@ func separator(content string) rune {
 			}
 		}
 	}
-	if best == ',' && column { // all commas are in numbers: 12,3
+	if best == ',' && column && !isCounter(firstFields) { // all commas are in numbers: 12,3
 		return 0
 	}
 	return best
+}
+
+// isCounter reports whether the fields number their lines: 1, 2, 3, perhaps with gaps. A few numbers
+// can ascend by chance, so a short counter must begin at 0 or 1.
+func isCounter(fields []string) bool {
+	const shortest, long = 3, 10
+	last, steps := -1, 0
+	for i, field := range fields {
+		n, err := strconv.Atoi(field)
+		if err != nil || n <= last || (i == 0 && n > 1 && len(fields) < long) {
+			return false
+		}
+		if i > 0 && n == last+1 {
+			steps++
+		}
+		last = n
+	}
+	return len(fields) >= shortest && 2*steps >= len(fields)
 }

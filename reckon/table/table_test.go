@@ -57,6 +57,11 @@ func TestNumbers(t *testing.T) {
 		{"a;1,5e3;3", "a|1500|3"},
 		{"12,5\n13\n", "12.5\n13"},
 		{"12,5 # late, very\n13\n", "12.5\n13"},
+		{"1,10\n2,12\n3,11\n", "1|10\n2|12\n3|11"}, // a counter
+		{"# seq, delay\n0,10\n1,12\n3,11\n4,9\n", "0|10\n1|12\n3|11\n4|9"},
+		{"10,5\n11,2\n12,7\n", "10.5\n11.2\n12.7"},
+		{"1,5\n12,3\n40,1\n", "1.5\n12.3\n40.1"},
+		{"delay\n1,5\n2,5\n3,5\n", "delay\n1.5\n2.5\n3.5"},
 		{"a;10.0.0.1;2024-01-02;3,x", "a|10.0.0.1|2024-01-02|3,x"},
 		{"a;1.234.567;2", "a|1234567|2"},
 		{"a;1,234;20", "error: line 1: cells are separated by ;, and 1,234 may be a thousand or a fraction: want 1234 or 1.2340"},
@@ -106,6 +111,34 @@ func TestHeadings(t *testing.T) {
 	} {
 		if name, unit := Heading(given); name+" "+unit != want {
 			t.Errorf("%s is %q in %q, want %q", given, name, unit, want)
+		}
+	}
+}
+
+func TestTitleUnit(t *testing.T) {
+	for title, want := range map[string]string{ // of time, latency and rate
+		"Round trips in seconds, measured in May": ",s,",
+		"RTT [µs]":                    ",us,",
+		"latency in us":               ",us,",
+		"Unit: milliseconds":          ",ms,",
+		"Time in ms, delay (s), Mbps": "ms,s,mbit",
+		"All in seconds":              "s,,",
+		"Ping over 60 seconds":        ",,",
+		"Probe interval in seconds":   ",,",
+		"Latency in US":               ",,",
+		"Latency in us-east: eu, us":  ",,",
+		"Bob's pings, measured by us": ",,",
+	} {
+		var got []string
+		for _, column := range []string{"time", "latency", "rate"} {
+			unit, err := TitleUnit([]Row{{1, []string{title}}}, column, true)
+			if err != nil {
+				t.Fatal(err)
+			}
+			got = append(got, unit)
+		}
+		if strings.Join(got, ",") != want {
+			t.Errorf("%q gives %q, want %s", title, got, want)
 		}
 	}
 }

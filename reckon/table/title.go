@@ -1,0 +1,94 @@
+package table
+
+import (
+	"fmt"
+	"iter"
+	"regexp"
+	"strings"
+)
+
+const delayWords = `delay|latenc(?:y|ie)|rtt|round.?trip|ping|one.?way`
+
+// maxLead is how many bytes before a unit unitLead and listLead look at.
+const maxLead = 16
+
+var (
+	titleWord = regexp.MustCompile(`[\pL\d'/-]+`)
+	// unitLead and listLead match the end of the text before a unit: "RTT in ", "RTT (", "Unit: ".
+	unitLead  = regexp.MustCompile(`(?:\bin |[(\[]|\b(?:` + delayWords + `|time)s?[ _])$`)
+	listLead  = regexp.MustCompile(`(?:^|[,:] ?)$`)
+	delayWord = regexp.MustCompile(`\b(?:` + delayWords + `)`)
+	otherWord = regexp.MustCompile(`interval|duration|timeout|period`)
+)
+
+// TitleUnit returns the unit that the rows above a table's header give to a column, or "" if they give
+// none. The column is "time", "latency", "jitter" or "rate". In a table without a time column, which
+// timed reports, "times in seconds" means the latencies. Two units for one column are an error.
+func TitleUnit(titles []Row, column string, timed bool) (string, error) {
+	found := ""
+	for _, row := range titles {
+		for subject, unit := range statedUnits(strings.Join(row.cells, ", ")) {
+			if !describes(subject, unit, column, timed) {
+				continue
+			}
+			if found != "" && found != unit {
+				return "", fmt.Errorf("line %d: the title has the units %s and %s: want one", row.Line, found, unit)
+			}
+			found = unit
+		}
+	}
+	return found, nil
+}
+
+// statedUnits yields each unit of a title with the text since the last one, in lower case. It leaves
+// out the unit of an amount, as in "over 60 seconds".
+func statedUnits(title string) iter.Seq2[string, string] {
+	title = strings.ReplaceAll(title, "μ", "µ")
+	return func(yield func(subject, unit string) bool) {
+		start := 0
+		for _, at := range titleWord.FindAllStringIndex(title, -1) {
+			word := title[at[0]:at[1]]
+			unit := units[strings.TrimSuffix(strings.ToLower(word), "/s")]
+			if unit == "" {
+				continue
+			}
+			before := strings.ToLower(title[max(0, at[0]-maxLead):at[0]])
+			stated := unitLead.MatchString(before)
+			if strings.EqualFold(word, "us") { // "in US" and "eu, us" are places
+				stated = stated && word == "us"
+			} else {
+				stated = stated || listLead.MatchString(before)
+			}
+			if !stated {
+				continue
+			}
+			if !yield(strings.ToLower(title[start:at[0]]), unit) {
+				return
+			}
+			start = at[1]
+		}
+	}
+}
+
+// describes reports whether a title that gives the subject this unit means the column.
+func describes(subject, unit, column string, timed bool) bool {
+	delay, jitter := delayWord.MatchString(subject), strings.Contains(subject, "jitter")
+	switch {
+	case strings.HasSuffix(unit, "bit"):
+		return column == "rate"
+	case unit == "%":
+		return false
+	case delay || jitter:
+		return (delay && column == "latency") || (jitter && column == "jitter")
+	case otherWord.MatchString(subject):
+		return false
+	case timed && (unit == "s" || strings.Contains(subject, "time")):
+		return column == "time"
+	}
+	return column == "latency" || column == "jitter"
+}
+
+// LookLikeSeconds reports whether delays without a unit, from lowest to highest above 0, are absurd as
+// milliseconds: the lowest is quicker than a network between sites, and the highest is a round trip
+// on Earth if it is seconds.
+func LookLikeSeconds(lowest, highest float64) bool { return lowest < 0.1 && highest < 0.5 }
