@@ -28,6 +28,7 @@ type Quantiles struct {
 	P99  float64 `json:"p99"`
 	P999 float64 `json:"p999"`
 	Max  float64 `json:"max"`
+	Mean float64 `json:"mean,omitempty"` // absent in the summaries of earlier releases
 }
 
 // Throughput is in operations a second. An acknowledged operation counts in the phase in which it was
@@ -40,6 +41,9 @@ type Throughput struct {
 	After   *float64 `json:"after_ok_per_s"`
 	// Peak is what callers that wait for each answer got acknowledged before any fault; absent from other loads.
 	Peak *float64 `json:"peak_ok_per_s,omitempty"`
+	// Goodput counts only the operations that were acknowledged within the SLO and before the load ended. It is absent
+	// where no operation was sent.
+	Goodput *float64 `json:"goodput_per_s,omitempty"`
 }
 
 // Unavailability is how long service was away for all clients together, by the definition of package

@@ -58,6 +58,8 @@ type Summary struct {
 	Host map[string]Level `json:"host"`
 	// what members counted, by member and metric
 	Members map[string]map[string]Metric `json:"members"`
+	// Resources is what the nodes used; absent where they report no metrics.
+	Resources *Resources `json:"resources,omitempty"`
 
 	Phases    []PhaseAt `json:"phases"`
 	FaultFrom *float64  `json:"fault_from_s"` // the first strike that did anything began to act; "before" ends here

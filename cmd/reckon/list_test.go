@@ -1,11 +1,13 @@
 package main
 
 import (
+	"cmp"
 	"strings"
 	"testing"
 	"unicode/utf8"
 
 	"github.com/reckon-bench/reckon/internal/command/words"
+	"github.com/reckon-bench/reckon/results/measure"
 )
 
 // The list fits a terminal, and has every word with all that is said of it.
@@ -24,6 +26,23 @@ func TestListFitsATerminal(t *testing.T) {
 			entry += " to run a different one: " + strings.Join(x.Forms, " or ")
 		}
 		if entry = strings.TrimSpace(entry + " " + words.FlagNames(x.Flags)); !strings.Contains(all, entry) {
+			t.Errorf("not in the list: %s", entry)
+		}
+	}
+}
+
+func TestListMeasures(t *testing.T) {
+	var out strings.Builder
+	listMeasures(&out)
+	for line := range strings.Lines(out.String()) {
+		if utf8.RuneCountInString(strings.TrimRight(line, "\n")) > 80 {
+			t.Errorf("more than 80 columns: %s", line)
+		}
+	}
+	all := strings.Join(strings.Fields(out.String()), " ")
+	for _, m := range measure.All() {
+		unit, _ := m.Axis(0)
+		if entry := m.Called() + " " + cmp.Or(unit, "count") + " " + m.Doc; !strings.Contains(all, entry) {
 			t.Errorf("not in the list: %s", entry)
 		}
 	}

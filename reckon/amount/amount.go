@@ -76,7 +76,7 @@ func ShareCell(share float64) string {
 	return p + " %"
 }
 
-// In formats a number that is in a measure's unit: "ms", "%", "/s", or "" for a count.
+// In formats a number that is in a measure's unit: "ms", "%", "/s", "MB", or "" for a count.
 func In(unit string, x float64) string {
 	switch s, ok := missing(x); {
 	case ok:
@@ -85,6 +85,8 @@ func In(unit string, x float64) string {
 		return Length(x)
 	case unit == "%":
 		return Share(x / 100)
+	case unit == "MB":
+		return Size(x * 1e6)
 	}
 	return Number(x) + unit
 }

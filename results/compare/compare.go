@@ -37,7 +37,7 @@ import (
 //
 // P is corrected within each family of measures. Without primary measures, those of the time before
 // the fault are one, the controls, and all others the other; else the primary ones are a family, and
-// all others are secondary.
+// all others are secondary. Any measure may be primary; of the others, those of measure.Compared are tested.
 func Compare(a, b Side, force bool, primary ...measure.Measure) (*Comparison, error) {
 	c, err := match(a, b, force)
 	if err == nil {
@@ -233,6 +233,9 @@ func (c *Comparison) measure(primary []measure.Measure) {
 			c.Notes = append(c.Notes, note)
 		}
 		for _, m := range measures {
+			if !m.Compared && !isNamed(m, primary) {
+				continue
+			}
 			r := &Result{Measure: m.Name, Unit: m.Unit, Better: better(m), Family: familyOf(m, primary), of: m, P: Number(math.NaN()), Corrected: Number(math.NaN()), Detectable: Number(math.NaN())}
 			r.gather(cell)
 			r.BySeed = cell.bySeed(m.Name)
@@ -284,8 +287,12 @@ func better(m measure.Measure) string {
 	return "lower"
 }
 
+func isNamed(m measure.Measure, primary []measure.Measure) bool {
+	return slices.ContainsFunc(primary, func(p measure.Measure) bool { return p.Name == m.Name })
+}
+
 func familyOf(m measure.Measure, primary []measure.Measure) Family {
-	named := slices.ContainsFunc(primary, func(p measure.Measure) bool { return p.Name == m.Name })
+	named := isNamed(m, primary)
 	switch {
 	case len(primary) > 0 && !named:
 		return Secondary

@@ -11,7 +11,7 @@ import (
 )
 
 // measures are all measures, in the order in which they are compared.
-var measures = measure.Compared()
+var measures = measure.All()
 
 // formerly are those that earlier releases wrote under another name: files have them under both.
 var formerly = slices.DeleteFunc(measure.Compared(), func(m measure.Measure) bool { return m.Former == "" })

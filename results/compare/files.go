@@ -60,19 +60,25 @@ func Decimal(x float64) string {
 func (c *Comparison) runRows() (head []string, rows [][]string) {
 	head = append([]string{"side", "label"}, c.Axes...)
 	head = append(head, "run", "seed", "verdict")
-	for _, m := range measures {
-		head = append(head, columnName(m))
+	// Columns keep their places, so the measures that earlier releases did not write come last.
+	others := slices.DeleteFunc(measure.All(), func(m measure.Measure) bool { return m.Compared })
+	for _, m := range measure.Compared() {
+		head = append(head, m.Column())
 	}
 	for _, m := range formerly {
 		m.Name = m.Former
-		head = append(head, columnName(m))
+		head = append(head, m.Column())
 	}
+	for _, m := range others {
+		head = append(head, m.Column())
+	}
+	columns := slices.Concat(measure.Compared(), formerly, others)
 	for _, cell := range c.Cells {
 		for side, label := range []string{c.A.Label, c.B.Label} {
 			for _, r := range cell.Runs[side] {
 				row := append([]string{string(rune('A' + side)), label}, cell.Values...)
 				row = append(row, r.Dir, strconv.FormatUint(r.Seed, 10), r.Verdict.String())
-				for _, m := range slices.Concat(measures, formerly) {
+				for _, m := range columns {
 					v, ok := r.Values[m.Name]
 					if !ok {
 						v = math.NaN()
@@ -84,15 +90,6 @@ func (c *Comparison) runRows() (head []string, rows [][]string) {
 		}
 	}
 	return head, rows
-}
-
-// columnName returns the name of the measure's column, with its unit.
-func columnName(m measure.Measure) string {
-	name := strings.NewReplacer(" ", "_", ".", "").Replace(m.Name)
-	if m.Unit != "" {
-		name += "_" + strings.Replace(m.Unit, "/", "per_", 1)
-	}
-	return name
 }
 
 // resultRows returns a row for each cell and measure.

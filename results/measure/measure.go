@@ -1,8 +1,10 @@
-// Package measure names the numbers of a run that are compared, limited and followed over time: one
-// definition, unit and direction for all of them.
+// Package measure is the table of the numbers of a run. Thresholds, figures, comparisons, matrix.csv, lists of runs
+// and trends all read it, so a new row is known to all of them.
 package measure
 
 import (
+	"cmp"
+	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -18,17 +20,31 @@ type Measure struct {
 	// Former is the name under which earlier releases wrote the measure to files; "" for none.
 	Former string
 	Short  string // by which thresholds and flags may name it too; "" for none
-	Unit   string // "ms", "%", "/s", or "" for a count
+	Unit   string // "ms", "%", "/s", "MB", or "" for a count
+	// Label is what an axis or a legend calls it, without the unit: "p99 latency".
+	Label string
+	// Quantity is what an axis calls it that it shares with measures of its kind: "latency".
+	Quantity string
+	Doc      string // what it is, in a few words
+	Group    string // the heading under which it is listed
 	// Higher: the larger number is the better one. For all others it is the smaller one.
 	Higher bool
 	// Control: it is of the time before the fault, so it should not depend on what is compared.
 	Control bool
-	// Compared: comparisons test it. The others would say the same once more.
+	// Compared: every comparison tests it. The others are tested where they are named.
 	Compared bool
 	// ByLimit: it depends on within what time an operation is good.
 	ByLimit bool
 	// OfWatches: it is of watch streams, which few workloads have.
 	OfWatches bool
+	// needs is what a run must have for it; "" for a load of operations.
+	needs string
+	// anyRun: it does not depend on a fault, so a run without one does not keep a threshold on it by default.
+	anyRun bool
+	// never is what an unbounded value means; "" for service that did not recover.
+	never string
+	// undecided returns by how much the number may be larger than is known; nil where it is exact.
+	undecided func(o Outcome) float64
 	// of returns the number: NaN where it was not measured, +Inf where service did not recover or
 	// where nothing that was offered was acknowledged. Where there were too few operations, few is
 	// how many the measure needs.
@@ -48,7 +64,7 @@ const (
 // All returns every measure, in the order in which they are shown.
 func All() []Measure { return slices.Clone(all) }
 
-// Compared returns those that comparisons test.
+// Compared returns those that every comparison tests.
 func Compared() []Measure {
 	return slices.DeleteFunc(All(), func(m Measure) bool { return !m.Compared })
 }
@@ -64,7 +80,8 @@ func Find(name string) (Measure, error) {
 	for _, m := range all {
 		known = append(known, m.Called())
 	}
-	return Measure{}, flags.Suggest("measure", name, known)
+	hint := cmp.Or(flags.DidYouMean(name, known), ";")
+	return Measure{}, fmt.Errorf("unknown measure %q%s reckon list measures prints all", name, hint)
 }
 
 // Called returns the shorter name.
@@ -73,6 +90,15 @@ func (m Measure) Called() string {
 		return m.Short
 	}
 	return m.Name
+}
+
+// Column returns the name of the measure's column in CSV files, with its unit: "p99_during_ms".
+func (m Measure) Column() string {
+	name := strings.NewReplacer(" ", "_", ".", "").Replace(m.Name)
+	if m.Unit != "" {
+		name += "_" + strings.ToLower(strings.Replace(m.Unit, "/", "per_", 1))
+	}
+	return name
 }
 
 // Of returns the run's number: NaN where it was not measured, +Inf where service did not recover or
@@ -84,7 +110,7 @@ func (m Measure) Axis(most float64) (unit string, scale float64) {
 	if m.Unit == "ms" && most >= 2000 {
 		return "s", 1e-3
 	}
-	return strings.Replace(m.Unit, "/s", "per second", 1), 1
+	return strings.Replace(m.Unit, "/s", "ops/s", 1), 1
 }
 
 // Words return what the larger number is called, and the smaller.
@@ -116,6 +142,10 @@ type Outcome struct {
 	FaultTo     *float64             `json:"fault_to_s"`
 	LoadEnd     float64              `json:"load_end_s"`
 	Leases      *results.EndedLeases `json:"-"` // of the findings
+
+	Kibishii   *results.Kibishii   `json:"kibishii,omitempty"`
+	Kubernetes *results.Kubernetes `json:"kubernetes,omitempty"`
+	Resources  *results.Resources  `json:"resources,omitempty"`
 }
 
 // From returns what measures read of the summary.
@@ -123,6 +153,7 @@ func From(s results.Summary) Outcome {
 	o := Outcome{
 		Ops: s.Ops, Latency: s.Latency, Throughput: s.Throughput, Unavailability: s.Unavailability,
 		Writes: s.Writes, Reads: s.Reads, Watch: s.Watch, Outages: s.Outages, Degradation: s.Degradation, FaultFrom: s.FaultFrom, FaultTo: s.FaultTo, LoadEnd: s.LoadEnd,
+		Kibishii: s.Kibishii, Kubernetes: s.Kubernetes, Resources: s.Resources,
 	}
 	o.Leaders.Changes, o.Leases = s.Leaders.Changes, s.Findings.Leases
 	return o
@@ -204,4 +235,11 @@ func asked(o Outcome, v float64) (float64, int) {
 		return math.NaN(), 0
 	}
 	return v, 0
+}
+
+func orNaN(v *float64) float64 {
+	if v == nil {
+		return math.NaN()
+	}
+	return *v
 }

@@ -1,6 +1,7 @@
 package measure
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
@@ -8,56 +9,117 @@ import (
 )
 
 // all are the measures in the order in which they are shown.
-var all = slices.Concat(service, latencies(), rest, watching)
+var all = slices.Concat(
+	group("outages", outages), group("SLO", withinSLO()), group("latency", latencies()), group("operations", operations),
+	group("watches", watching), group("workers", workers()), group("nodes", nodes), group("Kubernetes", kubernetes),
+)
 
-// service is what clients noticed of the fault.
-var service = []Measure{
-	// A value per run, not per fault: the faults of one run share its cluster and its machine.
-	{Name: TimeToRecover, Short: "ttr", Unit: "ms", Compared: true, of: slowest},
-	{Name: Unavailability, Former: formerUnavailability, Short: "outage", Unit: "ms", Compared: true, of: outage},
-	// Of a client, a region, the reads or the writes: what one part felt while others were served.
-	{Name: PartOutage, Short: "part outage", Unit: "ms", of: partOutage},
-	{Name: "longest outage of a client", Short: "client outage", Unit: "ms", Compared: true, of: func(o Outcome) (float64, int) {
-		return longest(o.Outages.Clients, o.LoadEnd)
-	}},
-	{Name: "longest outage of a member", Short: "member outage", Unit: "ms", Compared: true, of: func(o Outcome) (float64, int) { return worst(o.Outages.Members) }},
-	{Name: "longest outage of reads", Short: "reads outage", Unit: "ms", of: func(o Outcome) (float64, int) {
-		return gap(o.Outages.Reads, o.LoadEnd)
-	}},
-	{Name: "longest outage of writes", Short: "writes outage", Unit: "ms", of: func(o Outcome) (float64, int) {
-		return gap(o.Outages.Writes, o.LoadEnd)
-	}},
-	{Name: "recovery after the heal", Short: "after heal", Unit: "ms", Compared: true, of: afterHeal},
-	{Name: "degraded", Unit: "ms", Compared: true, ByLimit: true, of: func(o Outcome) (float64, int) {
-		if o.Degradation == nil || o.Degradation.Degraded == nil {
-			return math.NaN(), 0
-		}
-		return *o.Degradation.Degraded, 0
-	}},
-	{Name: GoodDuring, Short: "good during", Unit: "%", Higher: true, ByLimit: true, Compared: true, of: good(func(b results.ByPhase[*results.Share]) *results.Share { return b.During })},
-	{Name: "good operations before", Short: "good before", Unit: "%", Higher: true, ByLimit: true, Control: true, of: good(func(b results.ByPhase[*results.Share]) *results.Share { return b.Before })},
-	{Name: "good operations after", Short: "good after", Unit: "%", Higher: true, ByLimit: true, of: good(func(b results.ByPhase[*results.Share]) *results.Share { return b.After })},
-	{Name: "good operations", Short: "good", Unit: "%", Higher: true, ByLimit: true, of: good(func(b results.ByPhase[*results.Share]) *results.Share { return b.All })},
+// group completes the rows of one group. A row need not repeat its name as its label, nor its label as its quantity or
+// its doc.
+func group(name string, rows []Measure) []Measure {
+	for i := range rows {
+		m := &rows[i]
+		m.Group, m.Label = name, cmp.Or(m.Label, m.Name)
+		m.Quantity, m.Doc = cmp.Or(m.Quantity, m.Label), cmp.Or(m.Doc, m.Label)
+	}
+	return rows
 }
 
-var rest = []Measure{
-	{Name: "throughput", Unit: "/s", Higher: true, Compared: true, of: func(o Outcome) (float64, int) { return asked(o, o.Throughput.OK) }},
-	{Name: "acknowledged operations", Short: "acknowledged", Unit: "%", Higher: true, of: func(o Outcome) (float64, int) {
-		return asked(o, 100*float64(o.Ops.OK)/float64(max(1, o.Ops.Offered)))
-	}},
-	{Name: "lost writes", of: func(o Outcome) (float64, int) {
+// needing marks rows that need something else than a load of operations. A threshold names it where they are missing.
+func needing(what string, rows []Measure) []Measure {
+	for i := range rows {
+		rows[i].needs = what
+	}
+	return rows
+}
+
+// outages is for how long clients had no service.
+var outages = []Measure{
+	{
+		// A value per run, not per fault: the faults of one run share its cluster and its machine.
+		Name: TimeToRecover, Short: "ttr", Unit: "ms", Quantity: "time", Compared: true, of: slowest,
+		Doc: "time to recover: from a fault to the end of its outage; the slowest of the run",
+	},
+	{
+		Name: Unavailability, Former: formerUnavailability, Short: "outage", Unit: "ms", Quantity: "time", Compared: true,
+		Doc: "longest outage of all clients together; without an outage, their longest gap", of: outage,
+	},
+	{
+		Name: PartOutage, Short: "part outage", Unit: "ms", Quantity: "time", of: partOutage,
+		Doc: "longest outage of any client, region, the reads or the writes, or of all together",
+	},
+	{
+		Name: "longest outage of a client", Short: "client outage", Unit: "ms", Quantity: "time", Compared: true,
+		of: func(o Outcome) (float64, int) { return longest(o.Outages.Clients, o.LoadEnd) },
+	},
+	{
+		Name: "longest outage of a member", Short: "member outage", Label: "longest outage of a node", Unit: "ms",
+		Quantity: "time", Compared: true, of: func(o Outcome) (float64, int) { return worst(o.Outages.Members) },
+	},
+	{
+		Name: "longest outage of reads", Short: "reads outage", Unit: "ms", Quantity: "time",
+		of: func(o Outcome) (float64, int) { return gap(o.Outages.Reads, o.LoadEnd) },
+	},
+	{
+		Name: "longest outage of writes", Short: "writes outage", Unit: "ms", Quantity: "time",
+		of: func(o Outcome) (float64, int) { return gap(o.Outages.Writes, o.LoadEnd) },
+	},
+	{
+		Name: "recovery after the heal", Short: "after heal", Unit: "ms", Quantity: "time", Compared: true, of: afterHeal,
+		Doc: "from the heal until service was back, if it was not back before",
+	},
+}
+
+// withinSLO returns the measures of how much of the service was within the SLO.
+func withinSLO() []Measure {
+	all := []Measure{{
+		Name: "degraded", Label: "time degraded", Unit: "ms", Quantity: "time", Compared: true, ByLimit: true,
+		Doc: "for how long fewer operations were within the SLO than before the fault",
+		of: func(o Outcome) (float64, int) {
+			if o.Degradation == nil {
+				return math.NaN(), 0
+			}
+			return orNaN(o.Degradation.Degraded), 0
+		},
+	}}
+	for _, p := range phases {
+		all = append(all, Measure{
+			Name: "good operations" + p.name, Short: "good" + p.name, Label: "within SLO" + p.label, Unit: "%",
+			Quantity: "operations", Doc: "operations within the SLO" + p.label, Higher: true, ByLimit: true,
+			Control: p.index == 0, Compared: p.index == 1, of: good(p),
+		})
+	}
+	return all
+}
+
+// operations is how many operations succeeded, and what became of them.
+var operations = []Measure{
+	{
+		Name: "throughput", Unit: "/s", Higher: true, Compared: true, Doc: "acknowledged operations, however late",
+		of: func(o Outcome) (float64, int) { return asked(o, o.Throughput.OK) },
+	},
+	{
+		Name: "goodput", Unit: "/s", Quantity: "throughput", Higher: true, ByLimit: true, anyRun: true,
+		Doc: "operations acknowledged within the SLO and before the load ended",
+		of:  func(o Outcome) (float64, int) { return orNaN(o.Throughput.Goodput), 0 },
+	},
+	{
+		Name: "acknowledged operations", Short: "acknowledged", Unit: "%", Quantity: "operations", Higher: true,
+		of: func(o Outcome) (float64, int) { return asked(o, 100*float64(o.Ops.OK)/float64(max(1, o.Ops.Offered))) },
+	},
+	{Name: "lost writes", Doc: "acknowledged writes that the store lost", of: func(o Outcome) (float64, int) {
 		if o.Writes == nil {
 			return math.NaN(), 0
 		}
 		return float64(o.Writes.Lost), 0
 	}},
-	{Name: "stale reads", of: func(o Outcome) (float64, int) {
+	{Name: "stale reads", Doc: "reads that missed an acknowledged write", of: func(o Outcome) (float64, int) {
 		if o.Reads == nil {
 			return math.NaN(), 0
 		}
 		return float64(o.Reads.Stale), 0
 	}},
-	{Name: "ended leases", of: func(o Outcome) (float64, int) {
+	{Name: "ended leases", Doc: "leases that expired while their clients renewed them", of: func(o Outcome) (float64, int) {
 		if o.Leases == nil {
 			return math.NaN(), 0
 		}
@@ -66,11 +128,19 @@ var rest = []Measure{
 	{Name: "leader changes", Compared: true, of: func(o Outcome) (float64, int) { return float64(o.Leaders.Changes), 0 }},
 }
 
-// watching is how late watch streams received events.
+// watching is how long after the acknowledgement of a write watch streams received its event.
 var watching = []Measure{
-	{Name: "watch p50", Unit: "ms", OfWatches: true, of: watchLate(0.5, 2, func(q *results.Quantiles) float64 { return q.P50 })},
-	{Name: "watch p99", Unit: "ms", OfWatches: true, Compared: true, of: watchLate(0.99, 100, func(q *results.Quantiles) float64 { return q.P99 })},
-	{Name: "watch max", Unit: "ms", OfWatches: true, of: watchLate(1, 1, func(q *results.Quantiles) float64 { return q.Max })},
+	watchDelay("p50", false, watchLate(0.5, 2, func(q *results.Quantiles) float64 { return q.P50 })),
+	watchDelay("p99", true, watchLate(0.99, 100, func(q *results.Quantiles) float64 { return q.P99 })),
+	watchDelay("max", false, watchLate(1, 1, func(q *results.Quantiles) float64 { return q.Max })),
+}
+
+func watchDelay(statistic string, compared bool, of func(Outcome) (float64, int)) Measure {
+	return Measure{
+		Name: "watch " + statistic, Label: statistic + " watch delay", Unit: "ms", Quantity: "watch delay",
+		Doc:       statistic + " delay from the acknowledgement of a write to its event",
+		OfWatches: true, Compared: compared, never: "events never came", of: of,
+	}
 }
 
 // watchLate returns the measure of a quantile of how late events were. It is unbounded where that event
@@ -89,50 +159,6 @@ func watchLate(share float64, least int, of func(*results.Quantiles) float64) fu
 		}
 		return of(o.Watch.Late.All), 0
 	}
-}
-
-// latencies are quantiles by phase. With fewer operations than a quantile needs it would be the
-// slowest of them.
-func latencies() (all []Measure) {
-	quantiles := []struct {
-		name  string
-		of    func(results.Quantiles) float64
-		least int
-	}{
-		{"p50", func(q results.Quantiles) float64 { return q.P50 }, 2},
-		{"p99", func(q results.Quantiles) float64 { return q.P99 }, 100},
-		{"p99.9", func(q results.Quantiles) float64 { return q.P999 }, 1000},
-	}
-	phases := []struct {
-		name string // with a space before it
-		of   func(Outcome) (*results.Quantiles, float64)
-	}{
-		{" before", func(o Outcome) (*results.Quantiles, float64) { return o.Latency.Before, o.lengths()[0] }},
-		{" during", func(o Outcome) (*results.Quantiles, float64) { return o.Latency.During, o.lengths()[1] }},
-		{" after", func(o Outcome) (*results.Quantiles, float64) { return o.Latency.After, o.lengths()[2] }},
-		{"", func(o Outcome) (*results.Quantiles, float64) { return o.Latency.All, o.LoadEnd }},
-	}
-	for _, ph := range phases {
-		for _, qu := range quantiles {
-			all = append(all, Measure{
-				Name: qu.name + ph.name, Unit: "ms", Control: ph.name == " before", Compared: ph.name != "",
-				of: func(o Outcome) (float64, int) {
-					q, length := ph.of(o)
-					due := o.Throughput.Offered * length * nearly
-					switch {
-					case o.Ops.Offered == 0 || q == nil && length <= 0:
-						return math.NaN(), 0 // there was no such phase, or no load
-					case due < float64(qu.least): // counted by what was due: counting what was acknowledged would leave out the worse runs
-						return math.NaN(), qu.least
-					case q == nil:
-						return math.Inf(1), 0 // operations were due, and none was acknowledged
-					}
-					return qu.of(*q), 0
-				},
-			})
-		}
-	}
-	return all
 }
 
 // worst returns the longest gap of the parts, as it is: a member that stays dead is no outage of the service.
@@ -167,12 +193,12 @@ func gap(g *results.Gap, end float64) (float64, int) {
 }
 
 // good returns the measure of a share of good operations, in percent.
-func good(phase func(results.ByPhase[*results.Share]) *results.Share) func(Outcome) (float64, int) {
+func good(p phase) func(Outcome) (float64, int) {
 	return func(o Outcome) (float64, int) {
-		if o.Degradation == nil || phase(o.Degradation.Good) == nil {
+		if o.Degradation == nil || in(p, o.Degradation.Good) == nil {
 			return math.NaN(), 0
 		}
-		return 100 * phase(o.Degradation.Good).Ratio, 0
+		return 100 * in(p, o.Degradation.Good).Ratio, 0
 	}
 }
 

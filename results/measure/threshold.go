@@ -1,6 +1,7 @@
 package measure
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"regexp"
@@ -26,7 +27,7 @@ type Threshold struct {
 	Calm bool
 }
 
-var thresholdForm = regexp.MustCompile(`^\s*([^<>=]+?)\s*(<=|>=|<|>)\s*([0-9.]+)\s*([a-zµ%/]*)\s*$`)
+var thresholdForm = regexp.MustCompile(`^\s*([^<>=]+?)\s*(<=|>=|<|>)\s*([0-9.]+)\s*([a-zA-Zµ%/]*)\s*$`)
 
 // ParseThreshold reads a threshold. Its error says what is allowed.
 func ParseThreshold(text string) (t Threshold, err error) {
@@ -49,10 +50,14 @@ func (t *Threshold) scale(unit string) error {
 	allowed := map[string]map[string]float64{
 		"ms": {"ns": 1e-6, "us": 1e-3, "µs": 1e-3, "ms": 1, "s": 1e3, "m": 6e4, "election": 1, "elections": 1},
 		"%":  {"": 100, "%": 1}, "/s": {"": 1, "/s": 1}, "": {"": 1},
+		"MB": {"kB": 1e-3, "MB": 1, "GB": 1e3, "KiB": 0x1p10 / 1e6, "MiB": 0x1p20 / 1e6, "GiB": 0x1p30 / 1e6},
 	}[t.Measure.Unit]
 	factor, ok := allowed[unit]
 	if !ok {
-		want := map[string]string{"ms": "a length such as 2s or 300ms, or 2 elections (timeouts)", "%": "a share from 0 to 1, or 60%", "/s": "operations a second", "": "a number"}[t.Measure.Unit]
+		want := map[string]string{
+			"ms": "a length such as 2s or 300ms, or 2 elections (timeouts)", "%": "a share from 0 to 1, or 60%",
+			"/s": "operations a second", "MB": "a size such as 200MB or 2GiB", "": "a number",
+		}[t.Measure.Unit]
 		return fmt.Errorf("threshold %q: the limit of %s is %s", t.Text, t.Measure.Name, want)
 	}
 	t.Limit *= factor
@@ -72,14 +77,11 @@ func (t Threshold) Hold(o Outcome, election time.Duration) (check.Verdict, strin
 	}
 	v, few := t.Measure.Of(o)
 	afterHeal := t.Measure.Name == "recovery after the heal"
-	never := ": service did not recover"
-	if t.Measure.OfWatches {
-		never = ": events never came"
-	}
+	never := ": " + cmp.Or(t.Measure.never, "service did not recover")
 	switch {
 	case t.Elections && election <= 0:
 		return check.Unknown, "the election timeout is not known"
-	case o.Ops.Offered == 0:
+	case o.Ops.Offered == 0 && t.Measure.needs == "":
 		return check.Unknown, "no operation was offered"
 	case math.IsNaN(v) && few == 0 && t.Measure.OfWatches:
 		return check.Unknown, "no watch stream was to have an event"
@@ -91,8 +93,13 @@ func (t Threshold) Hold(o Outcome, election time.Duration) (check.Verdict, strin
 		return check.Unknown, t.Measure.Name + " is not known, as service did not come back from every fault before the load ended"
 	case math.IsNaN(v) && afterHeal && slices.ContainsFunc(o.Unavailability.TTR, func(ms *float64) bool { return ms != nil }):
 		return check.Valid, "service came back before the heal"
-	case math.IsNaN(v) && o.FaultFrom == nil:
-		return map[bool]check.Verdict{true: check.Valid}[t.Calm], "no fault was injected"
+	case math.IsNaN(v) && o.FaultFrom == nil && !t.Measure.anyRun:
+		if t.Calm {
+			return check.Valid, "no fault was injected"
+		}
+		return check.Unknown, "no fault was injected"
+	case math.IsNaN(v) && t.Measure.needs != "":
+		return check.Unknown, t.Measure.Name + " was not measured; it needs " + t.Measure.needs
 	case math.IsNaN(v):
 		return check.Unknown, t.Measure.Name + " was not measured"
 	case math.IsInf(v, 1) && t.Below:
@@ -104,8 +111,20 @@ func (t Threshold) Hold(o Outcome, election time.Duration) (check.Verdict, strin
 	case math.IsInf(v, 1):
 		return check.Valid, t.Measure.Name + never
 	}
-	kept := t.Below && v < limit || !t.Below && v > limit || t.Equal && v == limit
-	return map[bool]check.Verdict{true: check.Valid, false: check.Invalid}[kept], t.Measure.Name + " was " + amount.Beside(t.Measure.Unit, v, limit) + ", the limit is " + amount.Beside(t.Measure.Unit, limit, v)
+	unit := t.Measure.Unit
+	detail := fmt.Sprintf("%s was %s, the limit is %s", t.Measure.Name, amount.Beside(unit, v, limit), amount.Beside(unit, limit, v))
+	if open := t.Measure.undecided; open != nil && t.keeps(v, limit) != t.keeps(v+open(o), limit) {
+		return check.Unknown, fmt.Sprintf("%s, and %s more did not end", detail, amount.In(unit, open(o)))
+	}
+	if t.keeps(v, limit) {
+		return check.Valid, detail
+	}
+	return check.Invalid, detail
+}
+
+// keeps reports whether the value is on the right side of the limit.
+func (t Threshold) keeps(v, limit float64) bool {
+	return (t.Below && v < limit) || (!t.Below && v > limit) || (t.Equal && v == limit)
 }
 
 // Hold holds a run to thresholds: Valid are those that it kept, Unknown those of which that is not

@@ -16,7 +16,14 @@ func quantiles(samples []time.Duration, unit func(time.Duration) float64) *resul
 	}
 	samples = stats.Ordered(samples)
 	q := func(p float64) float64 { return unit(stats.Quantile(samples, p)) }
-	return &results.Quantiles{N: len(samples), P50: q(0.5), P90: q(0.9), P99: q(0.99), P999: q(0.999), Max: q(1)}
+	sum := 0.0 // a sum of durations could overflow
+	for _, d := range samples {
+		sum += float64(d)
+	}
+	return &results.Quantiles{
+		N: len(samples), P50: q(0.5), P90: q(0.9), P99: q(0.99), P999: q(0.999), Max: q(1),
+		Mean: unit(time.Duration(sum / float64(len(samples)))),
+	}
 }
 
 // phase is a part of the load relative to its faults.
@@ -82,10 +89,10 @@ func (r *Reading) answeredIn(at time.Duration) phase {
 	return After
 }
 
-func (r *Reading) throughput() results.Throughput {
-	var offered, ok int
+func (r *Reading) throughput(slo time.Duration) results.Throughput {
+	var offered, ok, good int
 	var by [3]int
-	for _, o := range r.H.Rows() {
+	for i, o := range r.H.Rows() {
 		if o.Stage != history.Load {
 			continue
 		}
@@ -93,6 +100,9 @@ func (r *Reading) throughput() results.Throughput {
 		if o.Outcome == history.OK {
 			ok++
 			by[r.answeredIn(o.Return)]++
+			if o.Return <= r.LoadEnd && r.isGood(i, o, slo) {
+				good++
+			}
 		}
 	}
 	edges := [4]time.Duration{r.load0, r.LoadEnd, r.LoadEnd, r.LoadEnd}
@@ -112,6 +122,9 @@ func (r *Reading) throughput() results.Throughput {
 	}
 	if all := per(ok, r.load0, r.LoadEnd); all != nil {
 		t.OK, t.Offered = *all, *per(offered, r.load0, r.LoadEnd)
+	}
+	if offered > 0 {
+		t.Goodput = per(good, r.load0, r.LoadEnd)
 	}
 	return t
 }

@@ -24,7 +24,7 @@ func (r *Reading) Numbers() results.Summary {
 	s := results.Summary{
 		Definitions: results.DefinitionsVersion,
 		Seed:        info.Seed, Words: nonNil(info.Words), Duration: info.Duration.Seconds(),
-		Ops: r.ops(), Latency: r.latency(), Throughput: r.throughput(),
+		Ops: r.ops(), Latency: r.latency(), Throughput: r.throughput(limit),
 		Strikes: nonNil(r.strikes), Unavailability: r.unavailability(service), Leaders: r.leaders(), Outages: r.outages(r.gather(limit), service),
 		Degradation: r.degradation(limit, basis), Stages: r.stages(), Errors: r.errors(), Kibishii: r.kibishii(), Kubernetes: r.kubernetes(),
 		Links: r.links(), Captured: r.captured(), Typed: r.typed(), Watch: r.watching(), Load: r.load(), Host: r.host(), Members: r.members(),
@@ -33,6 +33,7 @@ func (r *Reading) Numbers() results.Summary {
 	if r.FaultFrom >= 0 {
 		s.FaultFrom, s.FaultTo = new(r.Since(r.FaultFrom)), new(r.Since(r.faultTo))
 	}
+	s.Resources = r.resources(s.Members)
 	s.InFault, s.AtHeal = r.stretches(service, s.Leaders)
 	if s.Degradation != nil {
 		s.Degradation.Late = r.late(service.All.Service)

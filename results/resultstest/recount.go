@@ -196,6 +196,11 @@ func (c *recount) quantiles() {
 			continue
 		}
 		c.same("latency "+q.name+" n", q.q.N, len(ms))
+		mean := 0.0
+		for _, x := range ms {
+			mean += x / float64(len(ms))
+		}
+		c.is("latency "+q.name+" mean", q.q.Mean, mean)
 		for p, got := range map[float64]float64{0.5: q.q.P50, 0.9: q.q.P90, 0.99: q.q.P99, 0.999: q.q.P999, 1: q.q.Max} {
 			c.is(fmt.Sprintf("latency %s p%v", q.name, 100*p), got, smallest(ms, p))
 		}

@@ -116,6 +116,12 @@ func (c *recount) rates() {
 			}
 		}
 	}
+	inTime := slices.DeleteFunc(slices.Clone(c.load), func(o *history.Op) bool {
+		return o.Outcome != history.OK || !c.good(o) || o.Return > c.end
+	})
+	if c.same("there is a goodput", t.Goodput != nil, true); t.Goodput != nil {
+		c.is("goodput_per_s", *t.Goodput, float64(len(inTime))/(c.end-c.start).Seconds())
+	}
 	var lag, sinceCall []float64
 	for _, o := range c.load {
 		lag = append(lag, float64(o.Call-o.Due)/1e3)

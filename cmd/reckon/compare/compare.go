@@ -59,7 +59,7 @@ func (c *comparing) bind(fs *pflag.FlagSet) {
 	fs.StringVar(&c.location, "result-location", "", "with --run: the directory of the runs; those that it has are not repeated (default runs/TIME-compare-WORDS)")
 	fs.BoolVar(&c.dryRun, "dry-run", false, "with --run: say how many runs there would be, how many are needed, and how long they take")
 	fs.IntVar(&c.retry, "retry-harness", series.Usual, "with --run: how often to repeat an inconclusive run")
-	fs.StringSliceVar(&c.measures, "measure", nil, "the primary measure, such as ttr or \"good during\": it is corrected for no other; repeatable")
+	fs.StringSliceVar(&c.measures, "measure", nil, "the primary measure, such as ttr or \"failed passes\" (reckon list measures): it is corrected for no other; repeatable")
 	fs.StringVar(&c.failOn, "fail-on", "", "regression: exit status 1 if a measure is worse in B than in A (with --measure, if a primary one is), or if B violates guarantees that A keeps; 4 if there are too few runs to tell")
 	fs.StringVar(&c.detect, "detect", "", "with --fail-on: exit status 4 if a change for the worse by so much, as in 20ms or 5%, might have been missed in a primary measure")
 	fs.BoolVar(&c.force, "force", false, "compare runs of different plans: the cells that both sides have")
@@ -179,24 +179,12 @@ func (c *comparing) primary() (all []measure.Measure, err error) {
 func named(names []string) (all []measure.Measure, err error) {
 	for _, name := range names {
 		m, err := measure.Find(name)
-		if err != nil || !m.Compared {
-			return nil, fmt.Errorf("--measure %s: want %s", name, strings.Join(comparable(name), ", "))
+		if err != nil {
+			return nil, fmt.Errorf("--measure: %w", err)
 		}
 		all = append(all, m)
 	}
 	return all, nil
-}
-
-// comparable returns the measures that are compared: those that the name is part of, if there are any.
-func comparable(name string) (all []string) {
-	for _, m := range measure.Compared() {
-		all = append(all, m.Called())
-	}
-	akin := slices.DeleteFunc(slices.Clone(all), func(called string) bool { return name == "" || !strings.Contains(called, name) })
-	if len(akin) > 0 {
-		return akin
-	}
-	return all
 }
 
 // runFlags returns the flags of a run that were given.

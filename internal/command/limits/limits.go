@@ -11,7 +11,6 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/screen"
 	"github.com/reckon-bench/reckon/reckon/check"
-	"github.com/reckon-bench/reckon/reckon/manual"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge"
 	"github.com/reckon-bench/reckon/results/matrix/index"
@@ -24,7 +23,7 @@ type Limits struct{ texts []string }
 
 // Bind declares --threshold.
 func (l *Limits) Bind(fs *pflag.FlagSet) {
-	fs.StringArrayVar(&l.texts, "threshold", nil, "a limit on a measure, as in 'ttr < 2s', 'ttr < 2 elections' or 'good during > 0.6': missed, the exit status is 1; repeatable. Writes junit.xml beside the run's summary ("+manual.Page("matrix")+" lists the measures)")
+	fs.StringArrayVar(&l.texts, "threshold", nil, "a limit on a measure, as in 'ttr < 2s', 'ttr < 2 elections' or 'good during > 0.6': missed, the exit status is 1; repeatable. Writes junit.xml beside the run's summary (reckon list measures prints the measures)")
 }
 
 // Parse returns the thresholds. It is called before anything is started.

@@ -31,7 +31,7 @@ func (s *Site) Export(out string, records bool) error {
 	matrices := newSheet("Matrices", "matrices", true)
 	matrices.Matrices = x.Matrices
 	all := map[string]*sheet{list.Links.Runs: list, list.Links.Matrices: matrices}
-	for _, m := range followed() {
+	for _, m := range followed(x.Runs) {
 		p := newSheet("Over time", "trends", true)
 		p.trends(x, archive.Query{}, m)
 		all[p.Links.Trends(m)] = p

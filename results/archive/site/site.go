@@ -132,14 +132,21 @@ func (links) To(path, file string) string {
 }
 
 func newSheet(title, here string, static bool) *sheet {
-	return &sheet{Title: title, Here: here, Static: static, Links: linksOf(static), Query: url.Values{}, Measures: followed(), Verdicts: []string{"valid", "invalid", "harness", "unknown"}}
+	return &sheet{Title: title, Here: here, Static: static, Links: linksOf(static), Query: url.Values{}, Measures: followed(nil), Verdicts: []string{"valid", "invalid", "harness", "unknown"}}
 }
 
-// followed are the measures that are shown over time.
-func followed() (all []measure.Measure) {
-	for _, name := range []string{"ttr", "outage", "part outage", "member outage", "good during", "p50 before", "p99 before", "p99 during", "throughput"} {
-		m, _ := measure.Find(name)
-		all = append(all, m)
+// alwaysFollowed are the measures that have a page of trends even if no run has them.
+var alwaysFollowed = []string{
+	"ttr", "outage", "part outage", "member outage", "good during", "p50 before", "p99 before", "p99 during", "throughput",
+}
+
+// followed returns the measures that pages offer: those of alwaysFollowed, and all that one of the runs has.
+func followed(runs []*archive.Run) (all []measure.Measure) {
+	for i, m := range measure.All() {
+		has := func(r *archive.Run) bool { return i < len(r.Values) && !math.IsNaN(r.Values[i]) }
+		if slices.Contains(alwaysFollowed, m.Called()) || slices.ContainsFunc(runs, has) {
+			all = append(all, m)
+		}
 	}
 	return all
 }
@@ -156,6 +163,7 @@ const perPage = 100
 // list fills in the runs that the query wants.
 func (s *sheet) list(x *archive.Index, q archive.Query, part int) {
 	all := q.Select(x.Runs)
+	s.Measures = followed(x.Runs)
 	s.All, s.Found, s.Left = len(x.Runs), len(all), x.Left
 	if !s.Static {
 		parts := (len(all) + perPage - 1) / perPage
@@ -212,7 +220,7 @@ func numbers(values []float64) string {
 const trendsShown = 60
 
 func (s *sheet) trends(x *archive.Index, q archive.Query, m measure.Measure) {
-	s.Measure = m
+	s.Measure, s.Measures = m, followed(x.Runs)
 	chosen := q.Select(x.Runs)
 	slices.SortStableFunc(chosen, func(a, b *archive.Run) int { return b.Started.Compare(a.Started) })
 	series := archive.SeriesOf(chosen, m)

@@ -15,6 +15,7 @@ const amount = (unit, v) => {
   const three = x => { const n = Math.abs(x) >= 99.95 ? 0 : Math.abs(x) >= 9.995 ? 1 : 2; return fixed(x, n, n); };
   if (unit == "ms") return size >= 999.5 ? three(v / 1e3) + " s" : size >= .0995 ? three(v) + " ms" : size >= .0005 ? fixed(v * 1e3, 0, 0) + " µs" : "0 ms";
   if (unit == "%") return fixed(v > 0 && v < .05 ? .1 : v >= 99.95 && v < 100 ? 99.9 : v, 0, 1) + " %";
+  if (unit == "MB") return size >= 999.5 ? fixed(v / 1e3, 0, 1) + " GB" : size >= .9995 ? fixed(v, 0, 1) + " MB" : fixed(v * 1e3, 0, 1) + " kB";
   return (size >= 99.95 ? fixed(v, 0, 0) : v.toLocaleString("en", {maximumSignificantDigits: 3})) + unit;
 };
 const difference = (unit, d) => Math.abs(d) == Infinity ? (d > 0 ? "+inf" : "-inf") : d > 0 ? "+" + amount(unit, d) : d < 0 ? "-" + amount(unit, -d) : amount(unit, d);

@@ -47,6 +47,20 @@ type Metrics struct {
 	Fresh *check.Reads    `json:"answered_reads,omitempty"`
 	// Recovers is the verdict of the check of that name: whether every member served after the load.
 	Recovers *check.Verdict `json:"recovers,omitempty"`
+	// Measures has every measure that the run has a value of, by name and in the measure's unit; null for an unbounded one.
+	Measures map[string]*float64 `json:"measures,omitempty"`
+}
+
+// Value returns the measure of that name: NaN where the run has none, +Inf where it is unbounded.
+func (m *Metrics) Value(name string) float64 {
+	switch v, ok := m.Measures[name]; {
+	case !ok:
+		return math.NaN()
+	case v == nil:
+		return math.Inf(1)
+	default:
+		return *v
+	}
 }
 
 // Tails are quantiles of latency in milliseconds.
@@ -80,7 +94,8 @@ func metricsOf(s results.Summary) *Metrics {
 		m.Recovers = &s.Checks[i].Verdict
 	}
 	m.parts(s)
-	m.Lasted, m.PartLasted = unbounded(measure.Unavailability, s), unbounded(measure.PartOutage, s)
+	m.Measures = measuresOf(s)
+	m.Lasted, m.PartLasted = math.IsInf(m.Value(measure.Unavailability), 1), math.IsInf(m.Value(measure.PartOutage), 1)
 	of, slowest := s.Unavailability.Slowest()
 	if m.Censored = math.IsInf(slowest, 1); of >= 0 && !m.Censored {
 		m.TTR = &slowest
@@ -88,14 +103,18 @@ func metricsOf(s results.Summary) *Metrics {
 	return m
 }
 
-// unbounded reports whether the run's measure of that name is.
-func unbounded(name string, s results.Summary) bool {
-	m, err := measure.Find(name)
-	if err != nil {
-		return false
+// measuresOf returns Metrics.Measures.
+func measuresOf(s results.Summary) map[string]*float64 {
+	all, o := map[string]*float64{}, measure.From(s)
+	for _, m := range measure.All() {
+		switch v, _ := m.Of(o); {
+		case math.IsInf(v, 0):
+			all[m.Name] = nil
+		case !math.IsNaN(v):
+			all[m.Name] = &v
+		}
 	}
-	v, _ := m.Of(measure.From(s))
-	return math.IsInf(v, 1)
+	return all
 }
 
 // parts takes the outages of parts and the degradation from the summary.

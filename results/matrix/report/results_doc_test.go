@@ -3,13 +3,15 @@ package report
 import (
 	"encoding/csv"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/reckon-bench/reckon/results/matrix/index"
+	"github.com/reckon-bench/reckon/results/measure"
 )
 
-// docs/files.md names every column of matrix.csv.
+// docs/files.md names every column of matrix.csv, except those that are named after a measure.
 func TestColumnsAreDocumented(t *testing.T) {
 	doc, err := os.ReadFile("../../../docs/files.md")
 	if err != nil {
@@ -26,7 +28,8 @@ func TestColumnsAreDocumented(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, c := range columns {
-		if !strings.Contains(section, "`"+c+"`") {
+		ofMeasure := slices.ContainsFunc(measure.All(), func(m measure.Measure) bool { return m.Column() == c })
+		if !ofMeasure && !strings.Contains(section, "`"+c+"`") {
 			t.Errorf("docs/files.md does not name the column `%s` of matrix.csv", c)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/csv"
 	"maps"
+	"math"
 	"slices"
 	"strconv"
 
@@ -11,18 +12,27 @@ import (
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/matrix/index"
+	"github.com/reckon-bench/reckon/results/measure"
 )
 
 // CSV returns matrix.csv: a row for each cell, finished or not, in the order of the file, and a
-// column for each word and for each flag that the file sets. A field is empty where nothing was
-// measured.
+// column for each word and for each flag that the file sets. Every measure has a column. A field is empty where nothing
+// was measured.
 func CSV(x *index.Index) ([]byte, error) {
 	var b bytes.Buffer
 	w := csv.NewWriter(&b)
 	flags := flagsSet(x.Cells)
-	_ = w.Write(columns(flags)) // errors stay with the writer
+	head := columns(flags)
+	measures := slices.DeleteFunc(measure.All(), func(m measure.Measure) bool { return slices.Contains(head, m.Column()) })
+	for _, m := range measures {
+		head = append(head, m.Column())
+	}
+	_ = w.Write(head) // errors stay with the writer
 	for _, c := range x.Cells {
 		cells := row(c, flags)
+		for _, m := range measures {
+			cells = append(cells, measureField(c, m))
+		}
 		if x.SafeCells {
 			cells = text.Cells(cells)
 		}
@@ -30,6 +40,21 @@ func CSV(x *index.Index) ([]byte, error) {
 	}
 	w.Flush()
 	return b.Bytes(), w.Error()
+}
+
+// measureField returns the cell's value of the measure; "inf" for an unbounded one.
+func measureField(c *index.Cell, m measure.Measure) string {
+	if c.Outcome == nil || c.Outcome.Metrics == nil {
+		return ""
+	}
+	switch v := c.Outcome.Metrics.Value(m.Name); {
+	case math.IsNaN(v):
+		return ""
+	case math.IsInf(v, 1):
+		return "inf"
+	default:
+		return plain(v)
+	}
 }
 
 // columns returns the names of the columns, with one for each of the flags.

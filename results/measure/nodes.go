@@ -1,0 +1,72 @@
+package measure
+
+import (
+	"math"
+
+	"github.com/reckon-bench/reckon/results"
+)
+
+// nodes is what the nodes of the store used.
+var nodes = needing("real nodes that report this metric, as etcd's do", []Measure{
+	{
+		Name: "peak memory", Unit: "MB", Doc: "the largest resident memory of any node", anyRun: true,
+		of: resource(1e6, func(r *results.Resources) *float64 { return r.PeakMemory }),
+	},
+	{
+		Name: "cpu time", Label: "CPU time", Unit: "ms", Doc: "CPU time of all nodes together during the load", anyRun: true,
+		of: resource(1, func(r *results.Resources) *float64 { return r.CPUTime }),
+	},
+	{
+		Name: "database size", Unit: "MB", Doc: "the largest database of any node", anyRun: true,
+		of: resource(1e6, func(r *results.Resources) *float64 { return r.Database }),
+	},
+	{
+		Name: "fsync p99", Label: "p99 fsync latency", Unit: "ms", Quantity: "latency", anyRun: true,
+		Doc: "p99 fsync latency of the slowest node's log during the load",
+		of:  resource(1, func(r *results.Resources) *float64 { return r.FsyncP99 }),
+	},
+})
+
+// resource returns a number of the summary's resources, divided by the size of the measure's unit.
+func resource(unit float64, of func(*results.Resources) *float64) func(Outcome) (float64, int) {
+	return func(o Outcome) (float64, int) {
+		if o.Resources == nil {
+			return math.NaN(), 0
+		}
+		return orNaN(of(o.Resources)) / unit, 0
+	}
+}
+
+// kubernetes is what a Kubernetes control plane went through.
+var kubernetes = needing("the workload control-plane", []Measure{
+	{
+		Name: "kubernetes restarts", Short: "restarts", Label: "control plane restarts", anyRun: true,
+		Doc: "how often a component of the control plane exited by itself",
+		of:  ofKubernetes(func(k *results.Kubernetes) int { return len(k.Restarts) }),
+	},
+	{
+		Name: "notready nodes", Label: "NotReady nodes", Doc: "nodes that were NotReady at some time", anyRun: true,
+		of: ofKubernetes(notReadyNodes),
+	},
+	{
+		Name: "evictions", Doc: "pods that were evicted from unreachable nodes", anyRun: true,
+		of: ofKubernetes(func(k *results.Kubernetes) int { return len(k.Evicted) }),
+	},
+})
+
+func ofKubernetes(count func(*results.Kubernetes) int) func(Outcome) (float64, int) {
+	return func(o Outcome) (float64, int) {
+		if o.Kubernetes == nil {
+			return math.NaN(), 0
+		}
+		return float64(count(o.Kubernetes)), 0
+	}
+}
+
+func notReadyNodes(k *results.Kubernetes) int {
+	seen := map[string]bool{}
+	for _, n := range k.NotReady {
+		seen[n.Node] = true
+	}
+	return len(seen)
+}

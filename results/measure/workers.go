@@ -1,0 +1,63 @@
+package measure
+
+import (
+	"math"
+
+	"github.com/reckon-bench/reckon/results"
+)
+
+// workers returns the measures of the passes of the workloads kibishii and filetree.
+func workers() []Measure {
+	all := []Measure{
+		{
+			Name: "failed passes", Doc: "generate and verify passes that failed", anyRun: true,
+			of:        ofPasses(func(k *results.Kibishii) float64 { return float64(k.Generate.Failed + k.Verify.Failed) }),
+			undecided: func(o Outcome) float64 { return float64(o.Kibishii.Generate.Unknown + o.Kibishii.Verify.Unknown) },
+		},
+		{
+			Name: "damaged files", Doc: "paths that a verify pass found missing, corrupted or extra", anyRun: true,
+			of: ofPasses(damagedFiles),
+		},
+	}
+	for _, p := range phases {
+		all = append(all, Measure{
+			Name: "pass time" + p.name, Label: "median pass time" + p.label, Unit: "ms", Quantity: "pass time",
+			Control: p.index == 0, anyRun: !p.needsFault(), never: "no pass succeeded",
+			of: ofPasses(func(k *results.Kibishii) float64 { return passTime(k, p) }),
+		})
+	}
+	all = append(all, Measure{
+		Name: "longest stall", Short: "stall", Unit: "ms", Doc: "the longest time in which a pass made no progress",
+		anyRun: true, of: ofPasses(func(k *results.Kibishii) float64 { return orNaN(k.Standstill.All) }),
+	})
+	return needing("the workload kibishii or filetree", all)
+}
+
+func ofPasses(of func(*results.Kibishii) float64) func(Outcome) (float64, int) {
+	return func(o Outcome) (float64, int) {
+		if o.Kibishii == nil {
+			return math.NaN(), 0
+		}
+		return of(o.Kibishii), 0
+	}
+}
+
+// damagedFiles returns NaN where nothing was verified: that shows no absence of damage.
+func damagedFiles(k *results.Kibishii) float64 {
+	n := int64(len(k.Damaged)) + k.DamagedMore
+	if n == 0 && k.Files == 0 && k.Verify.OK == 0 {
+		return math.NaN()
+	}
+	return float64(n)
+}
+
+// passTime returns the median time of the phase's passes that succeeded; +Inf where it had passes and none did.
+func passTime(k *results.Kibishii, p phase) float64 {
+	if t := in(p, k.Time); t != nil {
+		return t.P50
+	}
+	if in(p, k.Standstill) != nil {
+		return math.Inf(1)
+	}
+	return math.NaN()
+}

@@ -1,0 +1,79 @@
+package numbers
+
+import (
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/stats"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// The metrics of nodes that resources reads.
+const (
+	metricMemory   = "process_resident_memory_bytes"
+	metricCPU      = "process_cpu_seconds_total"
+	metricStart    = "process_start_time_seconds"
+	metricDatabase = "etcd_mvcc_db_total_size_in_bytes"
+	metricFsyncP99 = "etcd_disk_wal_fsync_duration_seconds_p99"
+)
+
+// resources returns what the nodes used; nil where they report none of it.
+func (r *Reading) resources(members map[string]map[string]results.Metric) *results.Resources {
+	var u results.Resources
+	raise := func(most **float64, v float64) {
+		if *most == nil || v > **most {
+			*most = &v
+		}
+	}
+	for _, metrics := range members {
+		if m, ok := metrics[metricMemory]; ok {
+			raise(&u.PeakMemory, m.Max)
+		}
+		if m, ok := metrics[metricDatabase]; ok {
+			raise(&u.Database, m.Max)
+		}
+	}
+	var cpu time.Duration // whole numbers, whose sum does not depend on the order of the map
+	for _, counted := range r.increases() {
+		if seconds, ok := counted[metricCPU]; ok {
+			cpu += duration(seconds)
+			u.CPUTime = new(Millis(cpu))
+		}
+		if seconds, ok := foldHistograms(counted)[metricFsyncP99]; ok {
+			raise(&u.FsyncP99, stats.Round(1e3*seconds, 3))
+		}
+	}
+	if u == (results.Resources{}) {
+		return nil
+	}
+	return &u
+}
+
+// increases returns by how much each counter of each node rose during the load. The time between two samples counts by
+// the share of it that lies in the load. A node that was restarted counts from zero again.
+func (r *Reading) increases() map[string]map[string]float64 {
+	all, last := map[string]map[string]float64{}, map[string]history.Event{}
+	for _, e := range r.H.Events {
+		if e.Kind != history.Metrics {
+			continue
+		}
+		previous, ok := last[e.Subject]
+		last[e.Subject] = e
+		inLoad := min(e.At, r.LoadEnd) - max(previous.At, r.load0)
+		if !ok || !r.Loaded || inLoad <= 0 {
+			continue
+		}
+		before, now := previous.Sample(), e.Sample()
+		if now[metricStart] != before[metricStart] || now[metricCPU] < before[metricCPU] {
+			before = nil
+		}
+		if all[e.Subject] == nil {
+			all[e.Subject] = map[string]float64{}
+		}
+		share := float64(inLoad) / float64(e.At-previous.At)
+		for name, v := range now {
+			all[e.Subject][name] += share * max(0, v-before[name])
+		}
+	}
+	return all
+}

@@ -1,0 +1,15 @@
+package results
+
+// Resources is what the nodes used, by the metrics that they report about once a second. A key is absent where no node
+// reports its metric.
+type Resources struct {
+	// PeakMemory is the largest resident memory of any node during the run.
+	PeakMemory *float64 `json:"peak_memory_bytes,omitempty"`
+	// CPUTime is that of all nodes together during the load.
+	CPUTime *float64 `json:"cpu_ms,omitempty"`
+	// Database is the largest size of any node's database during the run.
+	Database *float64 `json:"database_bytes,omitempty"`
+	// FsyncP99 is the 99th percentile of the fsyncs of the write-ahead log during the load, on the slowest node. It is
+	// interpolated within a bucket of the node's histogram.
+	FsyncP99 *float64 `json:"fsync_p99_ms,omitempty"`
+}
