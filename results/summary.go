@@ -21,6 +21,9 @@ type Summary struct {
 	Seed        uint64   `json:"seed"`
 	Words       []string `json:"words"`
 	Duration    float64  `json:"duration_s"` // planned length of the load
+	// Warmup is the beginning of the load, and part of Duration. Operations that were due in it are checked and counted
+	// in Ops and in outages, but not in latency, throughput or the shares within the SLO.
+	Warmup float64 `json:"warmup_s,omitempty"`
 
 	Checks  []check.Result `json:"checks"`
 	Harness []string       `json:"harness"` // why the run is inconclusive, if it is

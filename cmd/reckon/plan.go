@@ -64,6 +64,9 @@ func printPlan(cmd *cobra.Command, p *plan.Plan, _ local) error {
 	fmt.Fprintf(out, "\nTimeline, from the start of the load\n")
 	w = screen.Table(out)
 	fmt.Fprintf(w, "  %v\t\tload starts\n", time.Duration(0))
+	if warmup := p.Options.Warmup; warmup > 0 {
+		fmt.Fprintf(w, "  %v\t\twarm-up ends; the measurement starts\n", warmup)
+	}
 	for _, s := range strikeRows(p.Strikes) {
 		fmt.Fprintf(w, "  %v\t%v\t%s: %s\n", round(s.From), round(s.To), s.Fault, s.Name)
 	}

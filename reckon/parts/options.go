@@ -18,7 +18,8 @@ import (
 // Options are the flags that every run understands.
 type Options struct {
 	Seed           uint64
-	Duration       time.Duration
+	Duration       time.Duration // of the load; in assembled parts, --duration and Warmup together
+	Warmup         time.Duration // the beginning of the load, which is not measured
 	FailureTimeout time.Duration
 	OpTimeout      time.Duration
 	Links          string
@@ -45,6 +46,7 @@ type Options struct {
 func (o *Options) Bind(fs *pflag.FlagSet) {
 	flags.SeedVar(fs, &o.Seed)
 	flags.SecondsVar(fs, &o.Duration, "duration", time.Minute, "how long the load lasts")
+	flags.SecondsVar(fs, &o.Warmup, "warmup", 0, "how long load is sent before --duration and the faults' times begin; those operations are checked, but count in no latency, throughput or SLO")
 	flags.FailureTimeoutVar(fs, &o.FailureTimeout)
 	flags.SecondsVar(fs, &o.OpTimeout, "op-timeout", 5*time.Second, "how long a client waits for one operation")
 	flags.ChoiceVar(fs, &o.Links, "links", "auto", []string{"auto", "userspace", "direct", "netem"}, "what carries the packets; auto takes what this machine has; direct is userspace with a shortcut through the kernel for links without delay or loss, which auto takes where no link has any")
@@ -87,7 +89,10 @@ const maxOpTimeout = 10 * time.Minute
 
 // Validate refuses options that no run can have.
 func (o Options) Validate() error {
+	o.Duration -= o.Warmup // as the flag has it
 	switch {
+	case o.Warmup < 0 || o.Warmup > time.Hour:
+		return fmt.Errorf("--warmup %v: must be from 0 to 1h", o.Warmup)
 	case o.Duration < time.Second:
 		return fmt.Errorf("--duration %v: must be at least 1s", o.Duration)
 	case o.Duration > 24*time.Hour:

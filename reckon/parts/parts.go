@@ -105,6 +105,7 @@ func assemble(w Words, flags Flags, given []string) (Parts, error) {
 	p := Parts{Words: w, Given: given}
 	a := &assembler{flags: flags, given: given, effective: Flags{}}
 	a.declare("", p.Options.Bind)
+	p.Options.Duration += p.Options.Warmup
 	p.System = pick(a, &reckon.Systems, w.System)
 	p.Words.System = canonical(&reckon.Systems, w.System)
 	p.Topology = pick(a, &reckon.Topologies, w.Topology)

@@ -343,12 +343,21 @@ func (p *Plan) validate() error {
 	for _, w := range p.Workloads {
 		all = append(all, parts.Named[any]{Name: "workload " + w.Name, Value: w.Value})
 	}
+	var faults []parts.Named[any]
 	for _, f := range p.Faults {
-		all = append(all, parts.Named[any]{Name: "fault " + f.Name, Value: f.Value})
+		faults = append(faults, parts.Named[any]{Name: "fault " + f.Name, Value: f.Value})
 	}
-	for _, x := range all {
+	if err := validateAll(all, p.Setting); err != nil {
+		return err
+	}
+	return validateAll(faults, p.afterWarmup())
+}
+
+// validateAll returns the error of the first word that does not fit the setting.
+func validateAll(words []parts.Named[any], s reckon.Setting) error {
+	for _, x := range words {
 		if n, ok := x.Value.(reckon.Validator); ok {
-			if err := n.Validate(p.Setting); err != nil {
+			if err := n.Validate(s); err != nil {
 				return fmt.Errorf("%s: %w", x.Name, err)
 			}
 		}

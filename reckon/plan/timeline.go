@@ -25,9 +25,20 @@ func (p *Plan) StrikesAnew() []Strike {
 	return all
 }
 
+// afterWarmup returns the setting as faults see it: for them the load begins when the warm-up ends.
+func (p *Plan) afterWarmup() reckon.Setting {
+	s := p.Setting
+	s.Duration -= p.Options.Warmup
+	return s
+}
+
 func (p *Plan) strikes() (all []Strike, err error) {
 	for _, f := range p.Faults {
-		strikes := f.Value.Strikes(p.Setting, seed.Stream(p.Options.Seed, "fault "+f.Name))
+		strikes := slices.Clone(f.Value.Strikes(p.afterWarmup(), seed.Stream(p.Options.Seed, "fault "+f.Name)))
+		for i := range strikes {
+			strikes[i].From += p.Options.Warmup
+			strikes[i].To += p.Options.Warmup
+		}
 		if !p.Options.FaultWhen.None() {
 			if strikes, err = reckon.Once(p.Options.FaultWhen, p.Options.FaultWithin, strikes, p.Options.Duration); err != nil {
 				return nil, fmt.Errorf("fault %s: %w", f.Name, err)

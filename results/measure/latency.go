@@ -78,7 +78,7 @@ func latencies() (all []Measure) {
 
 func (s statistic) inPhase(p phase) func(Outcome) (float64, int) {
 	return func(o Outcome) (float64, int) {
-		l, length := o.Latency, o.LoadEnd
+		l, length := o.Latency, o.LoadEnd-o.Warmup
 		q := in(p, results.ByPhase[*results.Quantiles]{All: l.All, Before: l.Before, During: l.During, After: l.After})
 		if p.index >= 0 {
 			length = o.lengths()[p.index]

@@ -143,6 +143,7 @@ type Outcome struct {
 	LoadEnd     float64              `json:"load_end_s"`
 	Leases      *results.EndedLeases `json:"-"` // of the findings
 
+	Warmup     float64             `json:"warmup_s,omitempty"`
 	Kibishii   *results.Kibishii   `json:"kibishii,omitempty"`
 	Kubernetes *results.Kubernetes `json:"kubernetes,omitempty"`
 	Resources  *results.Resources  `json:"resources,omitempty"`
@@ -153,7 +154,7 @@ func From(s results.Summary) Outcome {
 	o := Outcome{
 		Ops: s.Ops, Latency: s.Latency, Throughput: s.Throughput, Unavailability: s.Unavailability,
 		Writes: s.Writes, Reads: s.Reads, Watch: s.Watch, Outages: s.Outages, Degradation: s.Degradation, FaultFrom: s.FaultFrom, FaultTo: s.FaultTo, LoadEnd: s.LoadEnd,
-		Kibishii: s.Kibishii, Kubernetes: s.Kubernetes, Resources: s.Resources,
+		Warmup: s.Warmup, Kibishii: s.Kibishii, Kubernetes: s.Kubernetes, Resources: s.Resources,
 	}
 	o.Leaders.Changes, o.Leases = s.Leaders.Changes, s.Findings.Leases
 	return o
@@ -223,10 +224,10 @@ const nearly = 1.02
 // lengths returns the lengths of the phases before, during and after faults, in seconds.
 func (o Outcome) lengths() [3]float64 {
 	if o.FaultFrom == nil || o.FaultTo == nil {
-		return [3]float64{o.LoadEnd}
+		return [3]float64{o.LoadEnd - o.Warmup}
 	}
 	from, to := min(*o.FaultFrom, o.LoadEnd), min(*o.FaultTo, o.LoadEnd)
-	return [3]float64{from, to - from, o.LoadEnd - to}
+	return [3]float64{from - o.Warmup, to - from, o.LoadEnd - to}
 }
 
 // asked returns the number, or NaN where no operation was offered, as in a run of Kibishii alone.

@@ -36,7 +36,7 @@ func (r *Reading) isGood(i int, o *history.Row, limit time.Duration) bool {
 func (r *Reading) rated(limit time.Duration) iter.Seq2[int, *history.Row] {
 	return func(yield func(int, *history.Row) bool) {
 		for i, o := range r.H.Rows() {
-			if o.Stage == history.Load && !r.givenUp(o, limit) && !yield(i, o) {
+			if r.measured(o) && !r.givenUp(o, limit) && !yield(i, o) {
 				return
 			}
 		}
@@ -81,7 +81,7 @@ func (r *Reading) usualLimit() (limit time.Duration, basis string) {
 	from := "before"
 	var usual []time.Duration
 	if len(r.troubled()) == 0 {
-		usual = samples(func(o *history.Row) bool { return o.Stage == history.Load && r.phaseOf(o.Due, o.Return) == Before })
+		usual = samples(func(o *history.Row) bool { return r.measured(o) && r.phaseOf(o.Due, o.Return) == Before })
 	}
 	if len(usual) == 0 {
 		from = "preload"
@@ -200,7 +200,7 @@ func (r *Reading) degraded(d *results.Degradation, limit time.Duration) {
 // fault, each by its number from the fault backwards; 1 where there is none. Windows in which there was an outage
 // set no yardstick.
 func (r *Reading) lowest(windows map[int]*results.Share) float64 {
-	whole, trouble := int((r.FaultFrom-r.load0)/goodWindow), r.troubled()
+	whole, trouble := int((r.FaultFrom-r.measuredFrom())/goodWindow), r.troubled()
 	var shares []float64
 	for k, s := range windows {
 		to := r.FaultFrom - time.Duration(k)*goodWindow

@@ -15,6 +15,7 @@ type Info struct {
 	Words           []string
 	Seed            uint64
 	Duration        time.Duration // of the load
+	Warmup          time.Duration // the part of Duration that is not measured
 	ElectionTimeout time.Duration
 	Nodes           []string    // members of the system
 	Clients         []string    // hosts with a load driver: each owes a Driver event

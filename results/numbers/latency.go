@@ -54,7 +54,7 @@ func (r *Reading) phaseOf(from, to time.Duration) phase {
 // record.
 func (r *Reading) Latencies() (by [3][]time.Duration, kinds [2][]time.Duration) {
 	for _, o := range r.H.Rows() {
-		if o.Stage == history.Load && o.Outcome == history.OK {
+		if r.measured(o) && o.Outcome == history.OK {
 			p := r.phaseOf(o.Due, o.Return)
 			by[p] = append(by[p], o.Latency())
 			kinds[o.Kind] = append(kinds[o.Kind], o.Latency())
@@ -93,7 +93,7 @@ func (r *Reading) throughput(slo time.Duration) results.Throughput {
 	var offered, ok, good int
 	var by [3]int
 	for i, o := range r.H.Rows() {
-		if o.Stage != history.Load {
+		if !r.measured(o) {
 			continue
 		}
 		offered++
@@ -105,7 +105,7 @@ func (r *Reading) throughput(slo time.Duration) results.Throughput {
 			}
 		}
 	}
-	edges := [4]time.Duration{r.load0, r.LoadEnd, r.LoadEnd, r.LoadEnd}
+	edges := [4]time.Duration{r.measuredFrom(), r.LoadEnd, r.LoadEnd, r.LoadEnd}
 	if r.FaultFrom >= 0 {
 		edges[1], edges[2] = min(r.FaultFrom, r.LoadEnd), min(r.faultTo, r.LoadEnd)
 	}
@@ -120,11 +120,11 @@ func (r *Reading) throughput(slo time.Duration) results.Throughput {
 		During: per(by[During], edges[1], edges[2]),
 		After:  per(by[After], edges[2], edges[3]),
 	}
-	if all := per(ok, r.load0, r.LoadEnd); all != nil {
-		t.OK, t.Offered = *all, *per(offered, r.load0, r.LoadEnd)
+	if all := per(ok, r.measuredFrom(), r.LoadEnd); all != nil {
+		t.OK, t.Offered = *all, *per(offered, r.measuredFrom(), r.LoadEnd)
 	}
 	if offered > 0 {
-		t.Goodput = per(good, r.load0, r.LoadEnd)
+		t.Goodput = per(good, r.measuredFrom(), r.LoadEnd)
 	}
 	return t
 }

@@ -66,7 +66,7 @@ func (r *Reading) load() results.Load {
 			continue
 		}
 		lags = append(lags, o.Call-o.Due)
-		if o.Outcome == history.OK && r.phaseOf(o.Due, o.Return) == Before {
+		if r.measured(o) && o.Outcome == history.OK && r.phaseOf(o.Due, o.Return) == Before {
 			with, without = append(with, o.Latency()), append(without, o.Return-o.Call)
 		}
 	}

@@ -33,7 +33,7 @@ func (r *Reading) Numbers() results.Summary {
 	if r.FaultFrom >= 0 {
 		s.FaultFrom, s.FaultTo = new(r.Since(r.FaultFrom)), new(r.Since(r.faultTo))
 	}
-	s.Resources = r.resources(s.Members)
+	s.Warmup, s.Resources = info.Warmup.Seconds(), r.resources(s.Members)
 	s.InFault, s.AtHeal = r.stretches(service, s.Leaders)
 	if s.Degradation != nil {
 		s.Degradation.Late = r.late(service.All.Service)

@@ -66,7 +66,7 @@ func (r *Reading) gather(limit time.Duration) *shares {
 			s.keepAlives = s.keepAlives || op.Verb == history.KeepAlive
 		}
 		client, via := r.H.Hosts(i)
-		rated, good := !r.givenUp(o, limit), r.isGood(i, o, limit)
+		rated, good := r.measured(o) && !r.givenUp(o, limit), r.isGood(i, o, limit)
 		at(s.clients, client).add(r, o, rated, good)
 		if via != "" {
 			at(s.members, via).add(r, o, rated, good)

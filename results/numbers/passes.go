@@ -66,7 +66,7 @@ func (r *Reading) passTimes(k *results.Kibishii) {
 	var stood [3]*float64
 	for i := range r.H.Passes {
 		p := &r.H.Passes[i]
-		if p.Stage != history.Load.String() {
+		if p.Stage != history.Load.String() || (r.Info.Warmup > 0 && p.Return < r.measuredFrom()) {
 			continue
 		}
 		in := r.phaseOf(p.Call, p.Return)

@@ -93,6 +93,14 @@ func NewReading(h *history.History, info Info) *Reading {
 	return r
 }
 
+// measuredFrom returns when the warm-up ended; without one, when the load began.
+func (r *Reading) measuredFrom() time.Duration { return r.load0 + r.Info.Warmup }
+
+// measured reports whether the operation is of the load, and was not due in its warm-up.
+func (r *Reading) measured(o *history.Row) bool {
+	return o.Stage == history.Load && (r.Info.Warmup == 0 || o.Due >= r.measuredFrom())
+}
+
 // Since is the instant in seconds since the start of the load, to the microsecond.
 func (r *Reading) Since(at time.Duration) float64 { return Seconds(at - r.load0) }
 

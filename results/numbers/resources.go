@@ -59,7 +59,7 @@ func (r *Reading) increases() map[string]map[string]float64 {
 		}
 		previous, ok := last[e.Subject]
 		last[e.Subject] = e
-		inLoad := min(e.At, r.LoadEnd) - max(previous.At, r.load0)
+		inLoad := min(e.At, r.LoadEnd) - max(previous.At, r.measuredFrom())
 		if !ok || !r.Loaded || inLoad <= 0 {
 			continue
 		}

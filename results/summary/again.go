@@ -75,10 +75,13 @@ func InfoOfPlan(p *plan.Plan, f results.PlanFile, notes []string) Info {
 		Nodes: p.Setting.Nodes, Clients: p.Setting.Clients, Backend: f.Backend, Links: p.Links,
 		LagBound: p.Bounds.Lag, LateBound: p.Bounds.Late, Command: f.Command, Notes: notes,
 		SLO: p.Options.GoodWithin(), OpTimeout: p.Options.OpTimeout, Used: usedBy(p.Setting), LocalReads: p.Setting.Eventual, Fronted: p.Front() != nil,
-		InFlight: p.Setting.InFlight, Regions: p.Setting.Regions, Session: f.Session,
+		InFlight: p.Setting.InFlight, Regions: p.Setting.Regions, Session: f.Session, Warmup: p.Options.Warmup,
 	}
 	if in.Leaderless = p.Setting.Leaderless; in.Leaderless && len(p.Strikes) > 0 {
 		in.Notes = append(in.Notes, p.Words.System+" has no leader: a fault of the leader hits a member drawn by the seed, among those that are ready; if none is, it finds \"no leader\"")
+	}
+	if in.Warmup > 0 {
+		in.Notes = append(in.Notes, fmt.Sprintf("the first %v were warm-up, and count in no latency or throughput", in.Warmup))
 	}
 	if p.Setting.InFlight > 0 {
 		in.Notes = append(in.Notes, omission(p.Setting.InFlight))

@@ -25,6 +25,7 @@ func emulated(b *testing.B, l load) result {
 		l.system, "simple", "uniform", "none", "--result-location", dir,
 		"--number-nodes", strconv.Itoa(l.nodes), "--links", l.links, "--link-latency", l.delay.String(),
 		"--duration", l.duration().String(), "--write-ratio", writes, "--payload-size", strconv.Itoa(l.size),
+		"--warmup", l.Warmup.String(),
 	}
 	if l.callers > 0 {
 		args = append(args, "--arrival-process", "closed", "--in-flight", strconv.Itoa(l.callers))
@@ -34,16 +35,15 @@ func emulated(b *testing.B, l load) result {
 	meter := startMeter()
 	out, err := exec.Command(binary(b), args...).CombinedOutput() // also a run that kept no time is measured
 	meter.end()
-	o, readErr := recorded(dir, l.duration())
+	o, readErr := recorded(dir, l)
 	if readErr != nil {
 		b.Fatalf("reckon %s: %v, %v\n%s", strings.Join(args, " "), err, readErr, out)
 	}
 	return newResult(o, meter, l)
 }
 
-// recorded reads what became of the load, which lasted so long, from the record of a run, not from its
-// summary.
-func recorded(dir string, length time.Duration) (o offered, err error) {
+// recorded reads what became of the load from the record of a run, not from its summary.
+func recorded(dir string, l load) (o offered, err error) {
 	run, err := results.Open(dir)
 	if err != nil {
 		return o, err
@@ -53,13 +53,14 @@ func recorded(dir string, length time.Duration) (o offered, err error) {
 		return o, err
 	}
 	var epoch time.Time
-	var end time.Duration
+	var start, end time.Duration
 	for _, e := range events {
 		if t, ok := e.Epoch(); ok {
 			epoch = t
 		}
 		if e.Kind == history.Phase && e.Subject == "load" {
-			o.Start, end = epoch.Add(e.At), e.At+length
+			start = e.At + l.Warmup
+			o.Start, end = epoch.Add(start), start+l.duration()
 		}
 		switch e.Kind {
 		case history.Links:
@@ -72,9 +73,13 @@ func recorded(dir string, length time.Duration) (o offered, err error) {
 		if op.Stage != history.Load {
 			return nil
 		}
+		if op.Due < start {
+			o.warming++
+			return nil
+		}
 		o.Offered++
 		if op.Outcome == history.OK {
-			o.acknowledged(op.Due-(end-length), op.Return-op.Due)
+			o.Latencies = append(o.Latencies, op.Return-op.Due)
 			if op.Return <= end {
 				o.answered++
 			}

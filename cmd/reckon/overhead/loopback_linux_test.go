@@ -38,23 +38,13 @@ type plainJob struct {
 
 // An offered is what became of a load.
 type offered struct {
-	Start     time.Time       // of the load
+	Start     time.Time       // of the load, after its warm-up
 	Latencies []time.Duration // of what was acknowledged, from when it was due
-	Warm      []time.Duration // of those, what was due after warmAfter
 	Offered   int
+	warming   int // operations of the warm-up
 	answered  int // before the load ended
 	packets   float64
 	lag       float64 // 99th percentile, in milliseconds
-}
-
-// warmAfter is from when on a load counts as warm: heaps and stacks of all processes have grown by then.
-const warmAfter = time.Second
-
-// acknowledged takes in an operation that was due so long after the start.
-func (o *offered) acknowledged(due, took time.Duration) {
-	if o.Latencies = append(o.Latencies, took); due >= warmAfter {
-		o.Warm = append(o.Warm, took)
-	}
 }
 
 // A cluster is members on loopback addresses.
@@ -161,15 +151,18 @@ func plainClient() {
 	var (
 		mu   sync.Mutex
 		done sync.WaitGroup
-		o    = offered{Start: time.Now()}
+		o    = offered{Start: time.Now().Add(job.Load.Warmup)}
 	)
-	for ; ; o.Offered++ {
-		due := time.Duration(float64(o.Offered) / job.Load.Rate * float64(time.Second))
+	for n := 0; ; n++ {
+		due := time.Duration(float64(n)/job.Load.Rate*float64(time.Second)) - job.Load.Warmup
 		if due >= job.Load.duration() {
 			break
 		}
+		if due >= 0 {
+			o.Offered++
+		}
 		time.Sleep(time.Until(o.Start.Add(due)))
-		key, value := strconv.Itoa(o.Offered*7%keys), fmt.Sprintf("%010d", o.Offered)
+		key, value := strconv.Itoa(n*7%keys), fmt.Sprintf("%010d", n)
 		done.Go(func() {
 			ctx, cancel := context.WithTimeout(context.Background(), opTimeout)
 			defer cancel()
@@ -180,9 +173,9 @@ func plainClient() {
 				_, err = kv.Put(ctx, key, value)
 			}
 			took := time.Since(o.Start) - due
-			if err == nil {
+			if err == nil && due >= 0 {
 				mu.Lock()
-				o.acknowledged(due, took)
+				o.Latencies = append(o.Latencies, took)
 				mu.Unlock()
 			}
 		})

@@ -25,6 +25,7 @@ var (
 	repeats = flag.Int("repeats", 10, "how often each side is measured")
 	within  = flag.Duration("within", 25*time.Minute, "do not begin a repeat that would end later than this")
 	seconds = flag.Float64("seconds", 3, "how long each load lasts")
+	warmup  = flag.Duration("warmup", time.Second, "how long both sides of BenchmarkOverhead send load before it is measured")
 	only    = flag.String("rows", "", "a regular expression: measure only the rows whose names match")
 	links   = flag.String("links", "userspace,direct", "what carries reckon's packets, one after the other")
 	doc     = flag.String("doc", "", "write the tables into this file, between the comments that name them")
@@ -37,9 +38,10 @@ const (
 
 // A load is what is offered to both sides.
 type load struct {
-	Rate    float64 // operations a second, one open-loop client
-	Reads   bool    // linearizable reads, else puts
-	Seconds float64 // 0 for as long as the flag says
+	Rate    float64       // operations a second, one open-loop client
+	Reads   bool          // linearizable reads, else puts
+	Seconds float64       // 0 for as long as the flag says
+	Warmup  time.Duration // of load before those seconds
 
 	callers int // that each wait for an answer, in place of the rate
 	system  string
@@ -53,31 +55,27 @@ func (l load) duration() time.Duration { return time.Duration(l.Seconds * float6
 
 // A result is what one side of a comparison did.
 type result struct {
-	p50, p99       time.Duration
-	warm50, warm99 time.Duration // without the beginning of the load
-	lag            float64       // 99th percentile of how late reckon's driver dispatched, in milliseconds
-	acknowledged   float64       // share
-	rate           float64       // operations that were acknowledged in a second of the load
-	offered        int
-	seconds        float64 // that the load took
-	packets        float64 // an operation
-	used           map[string]usage
-	memory         []map[string]float64 // by process, at the end of each tenth of the load
+	p50, p99     time.Duration
+	lag          float64 // 99th percentile of how late reckon's driver dispatched, in milliseconds
+	acknowledged float64 // share
+	rate         float64 // operations that were acknowledged in a second of the load
+	offered      int
+	seconds      float64 // that the load took
+	packets      float64 // an operation
+	used         map[string]usage
+	memory       []map[string]float64 // by process, at the end of each tenth of the load
 }
 
 func newResult(o offered, m *meter, l load) result {
 	end := o.Start.Add(l.duration())
 	r := result{
 		offered: o.Offered, used: m.between(o.Start, end), lag: o.lag,
-		acknowledged: float64(len(o.Latencies)) / float64(o.Offered), packets: o.packets / float64(o.Offered),
+		acknowledged: float64(len(o.Latencies)) / float64(o.Offered), packets: o.packets / float64(o.Offered+o.warming),
 		rate: float64(o.answered) / l.Seconds, seconds: l.Seconds,
 	}
 	if len(o.Latencies) > 0 {
 		slices.Sort(o.Latencies)
 		r.p50, r.p99 = stats.Quantile(o.Latencies, 0.5), stats.Quantile(o.Latencies, 0.99)
-	}
-	if slices.Sort(o.Warm); len(o.Warm) > 0 {
-		r.warm50, r.warm99 = stats.Quantile(o.Warm, 0.5), stats.Quantile(o.Warm, 0.99)
 	}
 	for i := range tenths {
 		memory := map[string]float64{}
@@ -174,6 +172,9 @@ func (r *row) measure(b *testing.B, compare bool) {
 	l := &r.load
 	l.system, l.nodes = cmp.Or(l.system, "etcd"), cmp.Or(l.nodes, 3)
 	l.size, l.Seconds = cmp.Or(l.size, 10), cmp.Or(l.Seconds, *seconds)
+	if compare {
+		l.Warmup = *warmup
+	}
 	var plain result
 	switch {
 	case l.callers > 0:

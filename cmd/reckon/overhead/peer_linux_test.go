@@ -38,10 +38,18 @@ func peerPuts(b *testing.B, l load) result {
 	preload(kv)
 	_ = kv.Close() // whose context ends with it
 	total := int(usualPeak * l.Seconds)
-	args := []string{
-		"put", "--endpoints", strings.Join(members.endpoints, ","), "--clients", strconv.Itoa(l.callers), "--conns", "1",
-		"--total", strconv.Itoa(total), "--key-space-size", strconv.Itoa(keys), "--val-size", strconv.Itoa(l.size),
+	puts := func(total int) []string {
+		return []string{
+			"put", "--endpoints", strings.Join(members.endpoints, ","), "--clients", strconv.Itoa(l.callers), "--conns", "1",
+			"--total", strconv.Itoa(total), "--key-space-size", strconv.Itoa(keys), "--val-size", strconv.Itoa(l.size),
+		}
 	}
+	if n := int(usualPeak * l.Warmup.Seconds()); n > 0 { // the peer has no warm-up, so this warms the members alone
+		if out, err := exec.Command(path, puts(n)...).CombinedOutput(); err != nil {
+			b.Fatalf("warm up with %s: %v\n%s", path, err, out)
+		}
+	}
+	args := puts(total)
 	meter, begin := startMeter(), time.Now()
 	out, err := exec.Command(path, args...).CombinedOutput()
 	end := time.Now()

@@ -57,8 +57,6 @@ func (s *side) over(number func(result) float64) float64 {
 
 func p50(r result) float64          { return float64(r.p50) / float64(time.Millisecond) }
 func p99(r result) float64          { return float64(r.p99) / float64(time.Millisecond) }
-func warm50(r result) float64       { return float64(r.warm50) }
-func warm99(r result) float64       { return float64(r.warm99) }
 func acknowledged(r result) float64 { return r.acknowledged }
 func rate(r result) float64         { return r.rate }
 
@@ -162,8 +160,8 @@ func latencies(rows []*row) string {
 	}, cells)
 }
 
-// causes returns the table of what loopback's latency becomes with as little processor time as reckon leaves, of reckon's
-// without the beginning of the load, and of how long threads wait for a processor.
+// causes returns the table of what loopback's latency becomes with as little processor time as reckon leaves, and
+// of how long threads wait for a processor.
 func causes(rows []*row) string {
 	wait := func(s *side, names []string) string {
 		return fmt.Sprintf("%.0f", s.over(func(r result) float64 {
@@ -179,13 +177,12 @@ func causes(rows []*row) string {
 			s := r.sides[i-1]
 			cells = append(cells, []string{
 				r.name, s.name, percent(c.cpu([]string{ballastRole})), r.beside(c, p50), r.beside(c, p99),
-				r.beside(s, warm50), r.beside(s, warm99),
 				wait(r.sides[0], store) + ", " + wait(c, store) + ", " + wait(s, store), wait(s, carrier),
 			})
 		}
 	}
-	return "Latency beside loopback's of the control, and of reckon after the first second; the mean wait for a turn on a processor:\n\n" + table([]string{
-		"load", "links", "ballast", "control, p50", "control, p99", "warm, p50", "warm, p99",
+	return "Latency beside loopback's of the control; the mean wait for a turn on a processor:\n\n" + table([]string{
+		"load", "links", "ballast", "control, p50", "control, p99",
 		"etcd waits, µs: loopback, control, reckon", "the switch waits, µs",
 	}, cells)
 }
