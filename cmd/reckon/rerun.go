@@ -56,5 +56,6 @@ func simulateAgain(cmd *cobra.Command, p *plan.Plan, l local) error {
 			return onlyReal(name, "a simulated one")
 		}
 	}
-	return simulate.Run(cmd, p, simulate.Options{Runs: 1, Location: l.location, Record: l.record, Debug: l.debug})
+	o := simulate.Options{Runs: 1, Location: l.location, Record: l.record, Debug: l.debug, Limits: &l.limits}
+	return simulate.Run(cmd, p, o)
 }

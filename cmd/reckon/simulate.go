@@ -8,7 +8,7 @@ import (
 )
 
 // notSimulated are the flags of real runs that simulated ones do not have.
-var notSimulated = []string{"keep-data", "threshold"}
+var notSimulated = []string{"keep-data"}
 
 func newSimulate() *cobra.Command {
 	var o simulate.Options
@@ -24,7 +24,7 @@ func newSimulate() *cobra.Command {
 	o.Bind(cmd.Flags())
 	cmd.AddCommand(simulate.Trials(), simulate.Scenarios())
 	takeWords(cmd, plan.Simulated, func(cmd *cobra.Command, p *plan.Plan, l local) error {
-		o.Location, o.Debug, o.Record = l.location, l.debug, l.record
+		o.Location, o.Debug, o.Record, o.Limits = l.location, l.debug, l.record, &l.limits
 		return simulate.Run(cmd, p, o)
 	})
 	refuse(cmd, notSimulated...)

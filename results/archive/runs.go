@@ -146,10 +146,20 @@ var patch = regexp.MustCompile(`@(v\d+\.\d+)\.\d+$`)
 func (r *Run) Configuration() string {
 	words := slices.Clone(r.Words)
 	words[0] = patch.ReplaceAllString(words[0], "@$1")
-	if r.Version == results.Simulated {
-		words = append([]string{"simulated:"}, words...)
+	return r.mark() + strings.Join(append(words, r.Flags...), " ")
+}
+
+// Simulated reports whether the run was made in virtual time.
+func (r *Run) Simulated() bool { return r.Version == results.Simulated }
+
+// Title returns what a list calls the run: "etcd simple uniform leader", after "simulated: " where it was.
+func (r *Run) Title() string { return r.mark() + strings.Join(r.Words, " ") }
+
+func (r *Run) mark() string {
+	if r.Simulated() {
+		return "simulated: "
 	}
-	return strings.Join(append(words, r.Flags...), " ")
+	return ""
 }
 
 // Differences returns for each run what tells it from the others, beside its words and date: flags

@@ -76,10 +76,24 @@ func match(a, b Side, force bool) (*Comparison, error) {
 		c.Notes = append(c.Notes, fmt.Sprintf("only one side has runs of %s: left out", name))
 	}
 	c.Violations = c.violations()
+	c.noteSimulated(a.Runs, b.Runs)
 	c.noteVersions(a.Runs, b.Runs)
 	c.noteWhere(a.Runs, b.Runs)
 	c.noteFindings(a.Runs, b.Runs)
 	return c, nil
+}
+
+// noteSimulated notes which sides have simulated runs.
+func (c *Comparison) noteSimulated(a, b []Run) {
+	var sides []string
+	for side, runs := range [][]Run{a, b} {
+		if slices.ContainsFunc(runs, func(r Run) bool { return r.Axes[VersionAxis] == results.Simulated }) {
+			sides = append(sides, string(rune('A'+side)))
+		}
+	}
+	if len(sides) > 0 {
+		c.Notes = append(c.Notes, "runs of "+strings.Join(sides, " and ")+" are simulated")
+	}
 }
 
 // noteFindings notes what was lost, stale or late in some runs, and why the measurements of some may not be the store's.

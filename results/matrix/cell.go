@@ -27,6 +27,9 @@ type Cell struct {
 	// MustFail reports that the file expects the cell to be invalid, because its damage is planted.
 	MustFail bool `json:"must_fail,omitempty"`
 
+	// Simulated reports that the cell runs in virtual time.
+	Simulated bool `json:"simulated,omitempty"`
+
 	// System is the system's word with its exact version: for etcd@v3.5 the newest patch when the
 	// cell was first prepared. Every run of the cell uses it, also after resuming. "" before the
 	// version is known.
@@ -102,7 +105,23 @@ func (c *Cell) Same(d *Cell) bool {
 const overhead = 7 * time.Second
 
 // Estimate returns roughly how long the cell takes. The cell must be planned.
-func (c *Cell) Estimate() time.Duration { return c.plan.Options.Duration + overhead }
+func (c *Cell) Estimate() time.Duration {
+	if c.Simulated {
+		return time.Second + c.plan.Options.Duration/simulationSpeed
+	}
+	return c.plan.Options.Duration + overhead
+}
+
+// simulationSpeed is about how many times faster than real time a run at the default rate is simulated and checked.
+const simulationSpeed = 50
+
+// Command returns the command of reckon that runs the cell, given its Arguments.
+func (c *Cell) Command() string {
+	if c.Simulated {
+		return "simulate"
+	}
+	return "run"
+}
 
 // maxCells bounds a file that multiplies to more than its author meant.
 const maxCells = 100_000
@@ -180,7 +199,7 @@ func (b block) size() int {
 func (b block) cells() func(yield func(*Cell) bool) {
 	return func(yield func(*Cell) bool) {
 		for i := range b.size() {
-			c := &Cell{Flags: plan.Flags{}, Repeat: i%b.repeats + 1, MustFail: b.invalid}
+			c := &Cell{Flags: plan.Flags{}, Repeat: i%b.repeats + 1, MustFail: b.invalid, Simulated: b.simulated}
 			rest := i / b.repeats
 			for k := len(b.axes) - 1; k >= 0; k-- {
 				a := b.axes[k]

@@ -44,6 +44,7 @@ func (f *File) namedFaults() map[string]bool {
 func (f *File) expand(used []bool) (blocks []block, err error) {
 	f.notes = nil
 	for _, b := range f.blocks {
+		b.simulated = f.Simulated
 		a, _ := b.axis("fault")
 		if a.set == "" {
 			blocks = append(blocks, b)

@@ -31,6 +31,8 @@ type File struct {
 	Name string // the path as it was given
 	Text []byte
 	Seed uint64
+	// Simulated has the cells run in virtual time. It is set before Cells is called.
+	Simulated bool
 
 	blocks     []block // the file's own product first, then those that it includes
 	exclude    []where
@@ -52,12 +54,13 @@ func (f *File) Notes() []string { return slices.Clone(f.notes) }
 
 // A block is one product of axes.
 type block struct {
-	axes    []axis // the four words, then flags in the order of the file
-	repeats int
-	trials  bool // a word that `all` or `others` brings runs with its own trial where it cannot run as the product says
-	invalid bool // every cell must be invalid: it is the trial of a fault that plants damage
-	include bool // it is one that the file includes, to which exclusions do not apply
-	line    int
+	axes      []axis // the four words, then flags in the order of the file
+	repeats   int
+	trials    bool // a word that `all` or `others` brings runs with its own trial where it cannot run as the product says
+	invalid   bool // every cell must be invalid: it is the trial of a fault that plants damage
+	include   bool // it is one that the file includes, to which exclusions do not apply
+	line      int
+	simulated bool // its cells run in virtual time
 }
 
 // An axis is a word or flag with the values that it takes in turn.

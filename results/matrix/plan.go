@@ -19,7 +19,11 @@ func (c *Cell) makePlan() (err error) {
 	for n, v := range c.Flags {
 		flags[n] = v
 	}
-	c.plan, err = plan.New(c.exact(), flags)
+	if c.Simulated {
+		c.plan, err = plan.Simulated(c.exact(), flags)
+	} else {
+		c.plan, err = plan.New(c.exact(), flags)
+	}
 	return err
 }
 

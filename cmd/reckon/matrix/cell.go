@@ -49,7 +49,7 @@ func (r Runner) Run(ctx context.Context, c *matrix.Cell, dir, log string, say fu
 
 // process returns the process that runs the cell in dir.
 func (r Runner) process(c *matrix.Cell, dir string, log io.Writer, say func(line string)) series.Process {
-	args := append(append([]string{"run"}, c.Arguments()...), "--result-location="+dir)
+	args := append(append([]string{c.Command()}, c.Arguments()...), "--result-location="+dir)
 	if r.KeepData {
 		args = append(args, "--keep-data")
 	}

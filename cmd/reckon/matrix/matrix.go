@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"runtime"
 	"slices"
 	"strings"
 
@@ -29,6 +30,7 @@ type matrixCall struct {
 	shard    string
 	dryRun   bool
 	example  bool
+	simulate bool
 	safe     bool
 	runner   Runner
 	submit   submission
@@ -56,6 +58,7 @@ The exit status is that of the worst cell: invalid 1, harness 3, unknown or not 
 		Example: `  reckon matrix --example >matrix.yaml           a file to start from
   reckon matrix matrix.yaml --dry-run            the cells and the time they take
   reckon matrix matrix.yaml                      results in runs/matrix-TIME
+  reckon matrix matrix.yaml --simulate           a draft in virtual time, without root
   reckon matrix --resume runs/matrix-TIME        go on after an interruption
   reckon matrix nightly.yaml --shard 2/4         a quarter of it; reckon merge joins them
   reckon matrix nightly.yaml --submit slurm --shards 20 | sh`,
@@ -71,6 +74,9 @@ The exit status is that of the worst cell: invalid 1, harness 3, unknown or not 
 				_, err := io.WriteString(cmd.OutOrStdout(), strings.ReplaceAll(examples.Matrix, "examples/", ""))
 				return err
 			}
+			if call.simulate && !cmd.Flags().Changed("jobs") && call.submit.Scheduler == "" {
+				call.Jobs = runtime.GOMAXPROCS(0)
+			}
 			return call.run(args)
 		},
 	}
@@ -80,7 +86,8 @@ The exit status is that of the worst cell: invalid 1, harness 3, unknown or not 
 	fs.StringVar(&call.shard, "shard", "", "run part i of n, as i/n, or all; auto takes it from a CI service, a Kubernetes Indexed Job, or an array of jobs of Slurm, AWS Batch or Google (default auto, but all in an array of jobs)")
 	fs.BoolVar(&call.dryRun, "dry-run", false, "list the cells and the time they take; run none")
 	fs.BoolVar(&call.example, "example", false, "print a matrix file to start from, and run nothing")
-	fs.IntVar(&call.Jobs, "jobs", 1, "how many cells to run at a time")
+	fs.BoolVar(&call.simulate, "simulate", false, "run every cell in virtual time, as reckon simulate does: fast, and the same on a busy machine")
+	fs.IntVar(&call.Jobs, "jobs", 1, "how many cells to run at a time; with --simulate, one for each core by default")
 	fs.BoolVar(&call.safe, "safe-cells", false, "put an apostrophe before text in matrix.csv that a spreadsheet would take for a formula")
 	fs.BoolVar(&call.FailFast, "fail-fast", false, "start no further cells once one is not valid")
 	fs.IntVar(&call.RetryHarness, "retry-harness", 0, "how often to repeat a cell whose run was inconclusive (harness), also with --resume; earlier attempts are kept and recorded")
@@ -92,10 +99,15 @@ The exit status is that of the worst cell: invalid 1, harness 3, unknown or not 
 	return cmd
 }
 
+var errSimulatedData = errors.New("--keep-data: simulated nodes leave no data; it goes with real runs only")
+
 // passedOn returns the flags that also hold for the jobs of a scheduler.
 func (m *matrixCall) passedOn() (given []string) {
 	if m.RetryHarness > 0 {
 		given = append(given, fmt.Sprintf("--retry-harness=%d", m.RetryHarness))
+	}
+	if m.simulate {
+		given = append(given, "--simulate")
 	}
 	if m.FailFast {
 		given = append(given, "--fail-fast")
@@ -116,6 +128,8 @@ func (m *matrixCall) run(args []string) error {
 		return fmt.Errorf("--jobs %d: must be at least 1", m.Jobs)
 	case m.RetryHarness < 0:
 		return fmt.Errorf("--retry-harness %d: must not be negative", m.RetryHarness)
+	case m.simulate && m.runner.KeepData:
+		return errSimulatedData
 	case m.runner.WorkDir != "" && m.submit.Scheduler != "":
 		return fmt.Errorf("--work-dir and --submit: jobs run their cells on the disk of their machine: $TMPDIR with slurm, an emptyDir with kubernetes")
 	case m.runner.WorkDir != "" && !isDirectory(m.runner.WorkDir):
@@ -131,6 +145,7 @@ func (m *matrixCall) run(args []string) error {
 	if err != nil {
 		return err
 	}
+	f.Simulated = m.simulate
 	cells, err := cellsOf(f)
 	if err != nil {
 		return err
@@ -177,7 +192,10 @@ func cellsOf(f *matrix.File) ([]*matrix.Cell, error) {
 		return nil, err
 	}
 	defer screen.Announce(os.Stderr, screen.Patience, fmt.Sprintf("planning %d cells", len(cells)))()
-	return cells, f.Plan(cells)
+	if err := f.Plan(cells); err != nil || !f.Simulated {
+		return cells, err
+	}
+	return cells, checkSimulable(f, cells)
 }
 
 // resumed goes on with a matrix. Its file and shard are those with which it was begun.
@@ -202,6 +220,12 @@ func (m *matrixCall) resumed(args []string) error {
 	dir, err := Reopen(m.resume)
 	if err != nil {
 		return err
+	}
+	if m.simulate && !dir.Index.Simulated {
+		return fmt.Errorf("--resume %s: it was begun with real runs: resume it without --simulate, or begin a new matrix", m.resume)
+	}
+	if m.runner.KeepData && dir.Index.Simulated {
+		return errSimulatedData
 	}
 	if f != nil && f.Sum() != dir.Index.Sum {
 		return fmt.Errorf("--resume %s: it was begun with another file than %s now is: resume it without naming a file, or begin a new matrix", m.resume, args[0])

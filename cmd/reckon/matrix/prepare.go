@@ -5,18 +5,25 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/internal/command/launch"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/sim"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/matrix/index"
 )
 
 // Prepare returns an error if this machine cannot run a cell that is not finished, and finds or
 // builds the program of every system, before the matrix's own directory is made.
 func Prepare(cells []*index.Cell) error {
+	if slices.ContainsFunc(cells, func(c *index.Cell) bool { return c.Simulated }) {
+		return nil // they need no hosts and no programs
+	}
 	if err := launch.Possible(); err != nil {
 		return err
 	}
@@ -54,6 +61,23 @@ func Prepare(cells []*index.Cell) error {
 			return err
 		}
 		seen[key(c)] = true
+	}
+	return nil
+}
+
+// checkSimulable returns an error for the first of the planned cells that the simulator refuses.
+func checkSimulable(f *matrix.File, cells []*matrix.Cell) error {
+	seen := map[*plan.Plan]bool{} // repeats share their plan
+	for _, c := range cells {
+		if seen[c.Plan()] {
+			continue
+		}
+		seen[c.Plan()] = true
+		s, err := sim.New(c.Plan())
+		if err != nil {
+			return fmt.Errorf("%s: cell %d (%s): %w", f.Name, c.Number, c.Words, err)
+		}
+		s.Close()
 	}
 	return nil
 }

@@ -118,7 +118,7 @@ func (r *shardedRun) medians(b *testing.B, whole string) {
 		if c.Outcome == nil {
 			b.Fatalf("%s is %s", c.Name, c.State)
 		}
-		run, err := recorded(dir.Path(index.CellsDir, c.Name), load{Seconds: *seconds}.duration())
+		run, err := recorded(dir.Path(index.CellsDir, c.Name), load{Seconds: *seconds})
 		if err != nil {
 			b.Fatal(err)
 		}

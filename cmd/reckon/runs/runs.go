@@ -102,11 +102,7 @@ func print(dir string, x *archive.Index, all []*archive.Run, limit int) {
 	differ := archive.Differences(shown)
 	for i, r := range shown {
 		n := r.Shown()
-		words := ""
-		for _, word := range r.Words {
-			words += word + " "
-		}
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", r.Started.Local().Format("2006-01-02 15:04"), words, r.Verdict.Word(), n.Found, n.Outage, n.Part, n.Good, n.P99, differ[i], filepath.Join(dir, r.Path))
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", r.Started.Local().Format("2006-01-02 15:04"), r.Title(), r.Verdict.Word(), n.Found, n.Outage, n.Part, n.Good, n.P99, differ[i], filepath.Join(dir, r.Path))
 	}
 	w.Flush()
 	if more := len(all) - len(shown); more > 0 {
@@ -135,18 +131,19 @@ func leave(x *archive.Index) {
 
 // listed is a run in JSON.
 type listed struct {
-	Dir     string              `json:"dir"`
-	Matrix  string              `json:"matrix,omitempty"`
-	Started time.Time           `json:"started"`
-	Words   []string            `json:"words"`
-	Version string              `json:"version"`
-	Flags   []string            `json:"flags"`
-	Seed    uint64              `json:"seed"`
-	Verdict string              `json:"verdict"`
-	Reason  string              `json:"reason"`
-	Numbers map[string]*float64 `json:"measures"`        // by name, in the measure's unit; null where service did not recover
-	Found   string              `json:"found,omitempty"` // what was lost, stale or late
-	Doubts  []results.Doubt     `json:"doubts,omitempty"`
+	Dir       string              `json:"dir"`
+	Matrix    string              `json:"matrix,omitempty"`
+	Started   time.Time           `json:"started"`
+	Words     []string            `json:"words"`
+	Version   string              `json:"version"`
+	Flags     []string            `json:"flags"`
+	Seed      uint64              `json:"seed"`
+	Verdict   string              `json:"verdict"`
+	Reason    string              `json:"reason"`
+	Numbers   map[string]*float64 `json:"measures"`        // by name, in the measure's unit; null where service did not recover
+	Found     string              `json:"found,omitempty"` // what was lost, stale or late
+	Doubts    []results.Doubt     `json:"doubts,omitempty"`
+	Simulated bool                `json:"simulated,omitempty"`
 }
 
 func printJSON(x *archive.Index, all []*archive.Run) error {
@@ -154,7 +151,7 @@ func printJSON(x *archive.Index, all []*archive.Run) error {
 	for _, r := range all {
 		l := listed{
 			filepath.Join(x.Root, r.Path), r.Matrix, r.Started, r.Words, r.Version, append([]string{}, r.Flags...),
-			r.Seed, r.Verdict.String(), r.Reason, map[string]*float64{}, r.Found, r.Doubts,
+			r.Seed, r.Verdict.String(), r.Reason, map[string]*float64{}, r.Found, r.Doubts, r.Simulated(),
 		}
 		for _, m := range measure.All() {
 			switch v := r.Value(m.Name); {

@@ -38,6 +38,9 @@ func (l *Limits) Parse() (all []measure.Threshold, err error) {
 	return all, nil
 }
 
+// Given reports whether there is any threshold. Nil Limits have none.
+func (l *Limits) Given() bool { return l != nil && len(l.texts) > 0 }
+
 // Recall takes the thresholds of an earlier verdict on the run, where the command line has none.
 func (l *Limits) Recall(dir *results.Dir) {
 	if s, err := dir.ReadSummary(); err == nil && len(l.texts) == 0 { // without one there were none
@@ -50,6 +53,9 @@ func (l *Limits) Recall(dir *results.Dir) {
 // Hold returns what holds a run to the thresholds, where its system has the election timeout given.
 func (l *Limits) Hold(election time.Duration) judge.Hold {
 	return func(s results.Summary) []check.Result {
+		if !l.Given() {
+			return nil
+		}
 		all, err := l.Parse()
 		if err != nil { // it was parsed before
 			return nil

@@ -3,6 +3,7 @@
 package simulate
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,6 +19,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/launch"
+	"github.com/reckon-bench/reckon/internal/command/limits"
 	"github.com/reckon-bench/reckon/internal/command/screen"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/child"
@@ -39,7 +41,9 @@ type Options struct {
 	Shrink   string // the directory for what a failing run is reduced to; "": it is not
 	Location string // of the directory; "": runs/TIME-WORDS
 	Record   bool   // leave checking and drawing to reckon check
-	replay   replay
+	// Limits are the thresholds that each run is held to; nil: none.
+	Limits *limits.Limits
+	replay replay
 }
 
 // Seed sets the flag --seed to that of --replay, where that is given.
@@ -76,6 +80,8 @@ func Run(cmd *cobra.Command, p *plan.Plan, o Options) error {
 		return errors.New("--runs 0: must be at least 1")
 	case (o.BreakAt != "" || o.Debug) && o.Runs > 1:
 		return errors.New("--break-at, --debug: stop one run, so they do not go with --runs")
+	case o.Limits.Given() && (o.BreakAt != "" || o.Shrink != ""):
+		return errors.New("--threshold: goes without --break-at and --shrink, which measure nothing")
 	}
 	for _, note := range sim.Ignored(p.Options) {
 		fmt.Fprintln(cmd.ErrOrStderr(), "note: "+note)
@@ -132,7 +138,7 @@ func simulateOne(p *plan.Plan, o Options) error {
 	}
 	var summary results.Summary
 	if !o.Record {
-		summary, err = judge.Conclude(dir)
+		summary, err = judge.Conclude(dir, o.Limits.Hold(p.Options.FailureTimeout))
 	}
 	if err := errors.Join(err, dir.GiveBack()); err != nil {
 		return exit.Harness(err)
@@ -143,7 +149,7 @@ func simulateOne(p *plan.Plan, o Options) error {
 		return nil
 	}
 	screen.Summary(os.Stdout, dir, summary)
-	return exit.Of(summary.Verdict)
+	return cmp.Or(exit.Of(summary.Verdict), limits.Report(os.Stdout, dir, summary), exit.Harness(dir.GiveBack()))
 }
 
 // recordOne simulates the plan, records the run, and returns the result in a few words. It releases the
@@ -196,6 +202,8 @@ type outcome struct {
 	seed   uint64
 	status results.Status
 	reason string
+	// limited: the run is valid, and its status is that of a threshold that it did not keep.
+	limited bool
 	// in milliseconds, +Inf where the load ended before service came back, and NaN where nothing was measured
 	outage, ttr float64
 	virtual     time.Duration
@@ -227,7 +235,7 @@ func Seed(ctx context.Context, p *plan.Plan, seed uint64, m sim.Machine) (result
 	return sum, s.Loop.Now(), s.Loop.Digest(), nil
 }
 
-func simulateSeed(ctx context.Context, p *plan.Plan, seed uint64) (outcome, error) {
+func simulateSeed(ctx context.Context, p *plan.Plan, seed uint64, l *limits.Limits) (outcome, error) {
 	sum, virtual, digest, err := Seed(ctx, p, seed, sim.Machine{})
 	if err != nil {
 		return outcome{}, err
@@ -242,7 +250,23 @@ func simulateSeed(ctx context.Context, p *plan.Plan, seed uint64) (outcome, erro
 	if strike, ms := sum.Unavailability.Slowest(); strike >= 0 {
 		o.ttr = ms
 	}
+	if sum.Verdict == results.StatusValid {
+		o.hold(l.Hold(p.Options.FailureTimeout)(sum))
+	}
 	return o, nil
+}
+
+// hold gives the outcome of a valid run the status and the reason of its worst threshold.
+func (o *outcome) hold(thresholds []check.Result) {
+	for _, t := range thresholds {
+		status := results.StatusUnknown
+		if t.Verdict == check.Invalid {
+			status = results.StatusInvalid
+		}
+		if t.Verdict != check.Valid && o.status.Worst(status) != o.status {
+			o.status, o.reason, o.limited = status, t.Name+": "+t.Detail, true
+		}
+	}
 }
 
 // reasonOf returns the first check that is not valid, or what the summary says.
@@ -263,6 +287,7 @@ func simulateMany(cmd *cobra.Command, p *plan.Plan, o Options) error {
 	ctx, stop := signal.NotifyContext(context.Background(), child.Interrupts()...)
 	defer stop()
 	t := newTally(cmd.ErrOrStderr(), o.Runs)
+	t.limits = o.Limits
 	c := sim.Campaign{
 		From: p.Options.Seed, Runs: o.Runs, Workers: runtime.GOMAXPROCS(0),
 		Run: func(_ context.Context, seed uint64) error {

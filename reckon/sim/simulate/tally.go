@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/command/limits"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/stats"
@@ -20,9 +21,10 @@ import (
 
 // A tally counts what the runs of a campaign came to. It is safe for concurrent use.
 type tally struct {
-	out   io.Writer // for progress
-	want  uint64
-	began time.Time
+	out    io.Writer // for progress
+	want   uint64
+	began  time.Time
+	limits *limits.Limits
 
 	mu      sync.Mutex
 	said    time.Time
@@ -42,7 +44,7 @@ func newTally(out io.Writer, want uint64) *tally {
 // simulate counts what the seed comes to. A run that an interrupt cuts short is not counted: its checks have not been
 // decided.
 func (t *tally) simulate(ctx context.Context, p *plan.Plan, seed uint64) error {
-	came, err := simulateSeed(ctx, p, seed)
+	came, err := simulateSeed(ctx, p, seed, t.limits)
 	if err == nil && ctx.Err() == nil {
 		t.add(came)
 	}
@@ -53,7 +55,11 @@ func (t *tally) add(o outcome) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.runs++
-	t.by[o.status]++
+	if o.limited {
+		t.by[results.StatusValid]++
+	} else {
+		t.by[o.status]++
+	}
 	t.virtual += o.virtual
 	if !math.IsNaN(o.outage) {
 		t.outages = append(t.outages, o.outage)
@@ -109,6 +115,9 @@ func (t *tally) print(out io.Writer, p *plan.Plan) {
 		t.runs, p.Words, p.Options.Seed, t.by[results.StatusValid], t.by[results.StatusInvalid], t.by[results.StatusUnknown], t.by[results.StatusHarness])
 	fmt.Fprintf(out, "  simulated %v in %v: %.1f runs a second, %.0f times real time\n",
 		t.virtual.Round(time.Second), took.Round(time.Millisecond), float64(t.runs)/took.Seconds(), t.virtual.Seconds()/took.Seconds())
+	if t.limits.Given() {
+		fmt.Fprintf(out, "  thresholds       %s\n", t.thresholds())
+	}
 	fmt.Fprintf(out, "  longest outage   %s\n", quantiles(t.outages))
 	if len(t.ttr) > 0 {
 		fmt.Fprintf(out, "  time to recover  %s\n", quantiles(t.ttr))
@@ -118,7 +127,7 @@ func (t *tally) print(out io.Writer, p *plan.Plan) {
 	}
 	slices.SortFunc(t.wrong, func(a, b outcome) int { return int(a.seed) - int(b.seed) })
 	for _, o := range t.wrong[:min(shown, len(t.wrong))] {
-		fmt.Fprintf(out, "  seed %d: %s: %s\n", o.seed, o.status, firstLine(o.reason))
+		fmt.Fprintf(out, "  seed %d: %s: %s\n", o.seed, o.word(), firstLine(o.reason))
 	}
 	if more := len(t.wrong) - shown; more > 0 {
 		fmt.Fprintf(out, "  and %d more\n", more)
@@ -126,6 +135,29 @@ func (t *tally) print(out io.Writer, p *plan.Plan) {
 	if len(t.wrong) > 0 {
 		fmt.Fprintf(out, "  again: %s\n", seedCommand(p, t.wrong[0]))
 	}
+}
+
+// thresholds says how many of the valid runs kept all thresholds.
+func (t *tally) thresholds() string {
+	by := map[results.Status]int{}
+	for _, o := range t.wrong {
+		if o.limited {
+			by[o.status]++
+		}
+	}
+	missed, unknown := by[results.StatusInvalid], by[results.StatusUnknown]
+	return fmt.Sprintf("%d kept, %d missed, %d unknown", t.by[results.StatusValid]-missed-unknown, missed, unknown)
+}
+
+// word returns what is wrong with the run.
+func (o outcome) word() string {
+	switch {
+	case !o.limited:
+		return o.status.String()
+	case o.status == results.StatusInvalid:
+		return "threshold missed"
+	}
+	return "threshold unknown"
 }
 
 // leftOpen returns the largest probability, in percent, that so many clean runs leave open at 95 %:
@@ -139,7 +171,11 @@ func seedCommand(p *plan.Plan, o outcome) string {
 	again.Options.Seed = o.seed
 	line := strings.Replace(results.CommandLine(&again), "reckon ", "reckon simulate ", 1)
 	line = strings.Replace(line, fmt.Sprintf(" --seed=%d", o.seed), "", 1)
-	return fmt.Sprintf("%s --replay %s --break-at invalid", line, replayed(o.seed, o.digest, provenance.Release))
+	line += " --replay " + replayed(o.seed, o.digest, provenance.Release)
+	if o.limited { // nothing became invalid
+		return line
+	}
+	return line + " --break-at invalid"
 }
 
 // quantiles prints the distribution of times in milliseconds. A run that did not recover took longer than
@@ -175,6 +211,9 @@ func (t *tally) status(interrupted bool) results.Status {
 	}
 	for status := range t.by {
 		worst = worst.Worst(status)
+	}
+	for _, o := range t.wrong {
+		worst = worst.Worst(o.status)
 	}
 	return worst
 }

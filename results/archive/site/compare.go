@@ -41,7 +41,7 @@ func (s *sheet) compare(x *archive.Index, a, b string) error {
 		r, m := find(path)
 		switch {
 		case r != nil:
-			s.Sides[i], of[i] = side{strings.Join(append(slices.Clone(r.Words), r.Flags...), " ") + ", " + local(r.Started, "2 January 2006 15:04"), s.Links.To(path, "report.html")}, r
+			s.Sides[i], of[i] = side{strings.Join(append([]string{r.Title()}, r.Flags...), " ") + ", " + local(r.Started, "2 January 2006 15:04"), s.Links.To(path, "report.html")}, r
 		case m != nil:
 			s.Sides[i] = side{m.Name + ", " + local(m.Started, "2 January 2006 15:04"), s.Links.To(path, "index.html")}
 		default:

@@ -53,7 +53,8 @@ func (d *Dir) Report() string { return d.Path(index.PageFile) }
 func Create(path string, f *matrix.File, cells []*matrix.Cell, shard matrix.Shard, reckon string) (*Dir, error) {
 	x := &index.Index{
 		Version: index.Version, File: f.Name, Sum: f.Sum(), Seed: f.Seed, Shard: shard, All: len(cells), Reckon: reckon,
-		Started: time.Now().Round(time.Millisecond), Notes: notes(f), Dimensions: matrix.Dimensions(cells),
+		Simulated: f.Simulated,
+		Started:   time.Now().Round(time.Millisecond), Notes: notes(f), Dimensions: matrix.Dimensions(cells),
 		Cells: index.Cells(slices.DeleteFunc(slices.Clone(cells), func(c *matrix.Cell) bool { return !shard.Has(c) })),
 	}
 	x.Directory, _ = os.Getwd() // without it, relative paths refer to the directory in which the matrix is resumed
@@ -61,7 +62,13 @@ func Create(path string, f *matrix.File, cells []*matrix.Cell, shard matrix.Shar
 }
 
 // notes returns the notes of the file; none is an empty list in JSON, not null.
-func notes(f *matrix.File) []string { return append([]string{}, f.Notes()...) }
+func notes(f *matrix.File) []string {
+	all := append([]string{}, f.Notes()...)
+	if f.Simulated {
+		all = append(all, "All runs are simulated: they test the protocol, and their latencies are those of a model.")
+	}
+	return all
+}
 
 func create(path string, f *matrix.File, x *index.Index) (*Dir, error) {
 	path, err := filepath.Abs(path)

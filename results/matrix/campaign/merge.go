@@ -28,6 +28,9 @@ func Merge(out string, paths []string) (*Dir, error) {
 		if len(shards) > 0 && d.Index.Sum != shards[0].Index.Sum {
 			return nil, fmt.Errorf("merge: %s and %s are of different files (%s and %s)", shards[0], d, shards[0].Index.File, d.Index.File)
 		}
+		if len(shards) > 0 && d.Index.Simulated != shards[0].Index.Simulated {
+			return nil, fmt.Errorf("merge: only one of %s and %s is simulated; shards must be all real or all simulated", shards[0], d)
+		}
 		if err := d.judgeAgain(); err != nil {
 			return nil, err
 		}

@@ -47,6 +47,7 @@ func Open(path string) (*Dir, error) {
 	if d.file, err = matrix.Parse(d.Index.File, text); err != nil {
 		return nil, fmt.Errorf("open matrix directory %s: %w", path, err)
 	}
+	d.file.Simulated = d.Index.Simulated
 	if d.file.Sum() != d.Index.Sum {
 		return nil, fmt.Errorf("open matrix directory %s: its %s was changed since it was begun", path, index.MatrixFile)
 	}
@@ -197,7 +198,7 @@ func (d *Dir) adopt(c *index.Cell) (o *index.Outcome, ok bool) {
 		}
 	}
 	plan, err := run.ReadPlan()
-	if err != nil || c.RanWith(plan.Flags) != nil {
+	if err != nil || c.RanWith(plan.Flags) != nil || c.Simulated != (plan.Backend == results.Simulated) {
 		return nil, false
 	}
 	o = index.Judge(c, s)

@@ -101,6 +101,8 @@ type Index struct {
 	// Directory is the working directory in which the matrix was begun, which relative paths in its
 	// file refer to; "" where shards were begun in different ones.
 	Directory string `json:"directory,omitempty"`
+	// Simulated reports that all cells run in virtual time.
+	Simulated bool `json:"simulated,omitempty"`
 	// SafeCells keeps spreadsheets from taking cells of matrix.csv for formulas.
 	SafeCells bool `json:"safe_cells,omitempty"`
 
@@ -195,13 +197,17 @@ func (x *Index) Settle() {
 	if x.Shard.Of > 1 {
 		shard = fmt.Sprintf(", shard %s of %d", x.Shard, x.All)
 	}
+	cell := "cell"
+	if x.Simulated {
+		cell = "simulated cell"
+	}
 	switch n := len(x.Cells); n {
 	case 0:
 		x.Reason = "No cells" + cmp.Or(shard, " in this shard") + "."
 	case 1:
-		x.Reason = fmt.Sprintf("1 cell%s: %s.", shard, tally(x.Counts, expected, x.Unfinished))
+		x.Reason = fmt.Sprintf("1 %s%s: %s.", cell, shard, tally(x.Counts, expected, x.Unfinished))
 	default:
-		x.Reason = fmt.Sprintf("%d cells%s: %s.", n, shard, tally(x.Counts, expected, x.Unfinished))
+		x.Reason = fmt.Sprintf("%d %ss%s: %s.", n, cell, shard, tally(x.Counts, expected, x.Unfinished))
 	}
 	if x.Missed > 0 {
 		x.Reason += fmt.Sprintf(" Thresholds missed: %d.", x.Missed)

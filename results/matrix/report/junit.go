@@ -17,7 +17,7 @@ import (
 // because it must not pass, and so is a cell that was to run and did not: CI services do not report
 // a skipped test as a problem. Properties have the numbers of a run, by the names of matrix.csv.
 func JUnit(x *index.Index) ([]byte, error) {
-	s := junit.Suite{Name: "reckon matrix " + x.File, Started: x.Started, Took: x.Took}
+	s := junit.Suite{Name: title(x), Started: x.Started, Took: x.Took}
 	for _, c := range x.Cells {
 		s.Cases = append(s.Cases, newTestCase(c, x.Dimensions))
 	}
@@ -71,7 +71,11 @@ func evidence(c *index.Cell) string {
 	for i, a := range o.Attempts {
 		lines = append(lines, fmt.Sprintf("attempt %d took %v: %s", i+1, took(a.Took), a.Reason))
 	}
-	lines = append(lines, "record: "+index.CellsDir+"/"+c.Name, "rerun: reckon "+strings.Join(c.Arguments(), " "))
+	command := "reckon "
+	if c.Simulated {
+		command += c.Command() + " "
+	}
+	lines = append(lines, "record: "+index.CellsDir+"/"+c.Name, "rerun: "+command+strings.Join(c.Arguments(), " "))
 	return history.Printable(strings.Join(lines, "\n"))
 }
 

@@ -85,7 +85,7 @@ const (
 // Page returns index.html: a single file that links only to the runs and files beside it.
 func Page(x *index.Index) ([]byte, error) {
 	groups := x.Groups()
-	s := sheet{X: x, Usual: x.Usual(), Title: "reckon matrix " + x.File, Meaning: pageMeanings[x.Verdict], Tiles: pageTiles(x), Open: len(groups) <= groupsShown}
+	s := sheet{X: x, Usual: x.Usual(), Title: title(x), Meaning: pageMeanings[x.Verdict], Tiles: pageTiles(x), Open: len(groups) <= groupsShown}
 	if len(x.Cells) > 0 {
 		ps := panels(x, groups)
 		s.Rows = rowDimension(x.Dimensions)

@@ -16,3 +16,11 @@ func Files() []File {
 		{index.CSVFile, CSV}, {index.JUnitFile, JUnit}, {index.SummaryFile, Markdown}, {index.PageFile, Page},
 	}
 }
+
+// title returns the command that made the matrix.
+func title(x *index.Index) string {
+	if x.Simulated {
+		return "reckon matrix --simulate " + x.File
+	}
+	return "reckon matrix " + x.File
+}

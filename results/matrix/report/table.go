@@ -71,7 +71,7 @@ func columns(flags []string) []string {
 		head = append(head, part+"_gap_ms", part+"_lasted", part+"_leader_changes")
 	}
 	return append(head, "client_gap_ms", "member_gap_ms", "reads_gap_ms", "writes_gap_ms", "good_ratio_during", "degraded_ms", "after_heal_ms", "thresholds",
-		"followed_writes", "lost_writes", "answered_reads", "stale_reads", "recovers")
+		"followed_writes", "lost_writes", "answered_reads", "stale_reads", "recovers", "simulated")
 }
 
 // flagsSet returns the flags that any of the cells sets, in order of name.
@@ -99,7 +99,7 @@ func row(c *index.Cell, flags []string) []string {
 			data[4] = v.String()
 		}
 	}
-	return append(service(c, flags), data[:]...)
+	return slices.Concat(service(c, flags), data[:], []string{strconv.FormatBool(c.Simulated)})
 }
 
 // service returns the fields of a cell up to its thresholds.
