@@ -115,15 +115,11 @@ func cellLine(c *index.Cell) string {
 	o := c.Outcome
 	parts := []string{fmt.Sprintf("%-8s %s", strings.ToUpper(c.Word()), c.Name)}
 	if m := o.Metrics; m != nil {
-		switch {
-		case m.Censored:
+		if m.Censored {
 			parts = append(parts, "never recovered")
-		case m.TTR != nil:
-			parts = append(parts, "ttr "+amount.Length(*m.TTR))
 		}
-		if m.Unavailability != nil {
-			more := map[bool]string{true: "more than "}[m.Lasted]
-			parts = append(parts, "longest outage "+more+amount.Length(*m.Unavailability))
+		if outage := c.LongestOutage(); outage != "" {
+			parts = append(parts, "longest outage "+outage)
 		}
 		if t := m.Latency["all"]; t != nil {
 			parts = append(parts, "p99 "+amount.Length(t.P99))

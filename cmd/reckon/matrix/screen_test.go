@@ -16,7 +16,8 @@ import (
 // Service that came back from one fault after its heal, and from the next not at all, never recovered.
 func TestNeverRecovered(t *testing.T) {
 	c := &index.Cell{Cell: &matrix.Cell{}, State: index.Finished, Outcome: &index.Outcome{Run: results.StatusValid, Verdict: results.StatusValid, Metrics: &index.Metrics{Censored: true, AfterHeal: new(400.0), Unavailability: new(6000.0), Lasted: true}}}
-	if line := cellLine(c); !strings.Contains(line, "never recovered  longest outage more than 6.00 s") {
+	c.Outcome.Findings = &results.Findings{Outages: []results.Downtime{{Scope: results.OfAll, Length: 6000, Lasted: true}}}
+	if line := cellLine(c); !strings.Contains(line, "never recovered  longest outage ≥ 6.00 s") {
 		t.Error(line)
 	}
 }

@@ -104,7 +104,7 @@ func (g *Group) Show(of Measure) string {
 	switch {
 	case len(xs)+never == 0:
 		return ""
-	case len(xs)+never == 1 || len(xs) == 0:
+	case len(xs) == 0 || (never == 0 && amount.Length(xs[0]) == amount.Length(xs[len(xs)-1])):
 		return amount.Length(g.Median(of))
 	case never > 0:
 		return fmt.Sprintf("%s (%s to never)", amount.Length(g.Median(of)), amount.Length(xs[0]))

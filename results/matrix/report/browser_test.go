@@ -26,7 +26,8 @@ func varied() *index.Index {
 			for r := range 4 {
 				n := len(cells) + 1
 				cells = append(cells, &matrix.Cell{Number: n, Order: n, Name: fmt.Sprintf("%02d", n), Repeat: r + 1, Seed: uint64(n),
-					Words: parts.Words{System: system, Topology: "simple", Workload: "uniform", Fault: fault}})
+					Words: parts.Words{System: system, Topology: "simple", Workload: "uniform", Fault: fault},
+					Flags: parts.Flags{"etcd-flag": {strings.Repeat("snapshot-catchup-entries=100,", 5) + system}}})
 			}
 		}
 	}
@@ -36,6 +37,7 @@ func varied() *index.Index {
 		s := results.Summary{Verdict: results.StatusValid, Reason: "All checks passed.", Ops: results.Ops{Offered: 900, OK: 880, Failed: 20}}
 		s.Unavailability.TTR, s.Unavailability.Censored, s.Unavailability.LongestGap = []*float64{&ttr}, []bool{false}, ttr
 		s.Latency.All = &results.Quantiles{N: 880, P50: 20, P99: 300, P999: ttr}
+		s.Findings.Outages = []results.Downtime{{Scope: results.OfAll, Length: ttr}}
 		switch i {
 		case 3:
 			s.Verdict, s.Reason = results.StatusInvalid, "Durability violated: 1 acknowledged write lost (key 7)."
@@ -76,5 +78,13 @@ func TestThePageInABrowser(t *testing.T) {
 			}
 			p.Check()
 		})
+	}
+	p := b.Open(t, "file://"+path, pagetest.Window{Width: 1200, Height: 800})
+	const cutOff = `(() => {
+		document.querySelectorAll("details").forEach(d => d.open = true);
+		return [...document.querySelectorAll("table")].filter(t => t.getBoundingClientRect().right > 1200).length;
+	})()`
+	if n := pagetest.Get[int](p, cutOff); n > 0 {
+		t.Errorf("%d tables are cut off at 1200 px", n)
 	}
 }

@@ -40,17 +40,17 @@ func configurations(b *bytes.Buffer, groups []*index.Group) {
 	if len(groups) == 0 {
 		return
 	}
-	b.WriteString("\n### Configurations\n\nMedians over the conclusive repeats, with the range in parentheses; never: service did not recover before the load ended. " +
-		"Of a run without an outage, the longest gap counts.\n\n" +
-		"| system | topology | workload | fault | flags | verdicts | time to recover | longest outage | of any part | p50 | p99 |\n" +
-		"|---|---|---|---|---|---|---:|---:|---:|---:|---:|\n")
+	b.WriteString("\n### Configurations\n\n" + keyNumbersCaption + "\n\n" +
+		"| system | topology | workload | fault | flags | verdicts | longest outage | lost writes | damaged files | p99 |\n" +
+		"|---|---|---|---|---|---|---:|---:|---:|---:|\n")
 	for _, g := range groups[:min(len(groups), summaryConfigurations)] {
 		row := g.Cells[0].Words.List()
 		row = append(row, g.Flags)
 		for i, text := range row {
 			row[i] = escape(text)
 		}
-		row = append(row, g.Verdicts(), g.Show(index.Recovery), g.Show(index.Outage), g.Show(index.Part), g.Show(index.Median), g.Show(index.P99))
+		n := groupNumbers(g)
+		row = append(row, g.Verdicts(), n.Outage, n.Lost, n.Damaged, n.P99)
 		fmt.Fprintf(b, "| %s |\n", strings.Join(row, " | "))
 	}
 	if more := len(groups) - summaryConfigurations; more > 0 {

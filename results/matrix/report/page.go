@@ -9,7 +9,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/matrix/index"
@@ -35,6 +34,7 @@ type sheet struct {
 	Walls          []wall
 	Figures        []multiples
 	Groups         []groupRow
+	Caption        string // of Groups
 	Runs           []line
 	Open           bool // few enough to show at once
 	Facts          [][2]string
@@ -44,10 +44,8 @@ type tile struct{ Name, Value, Class string }
 
 // A line is a cell in a list.
 type line struct {
-	Title, Link, Class, Word, Why, Found                   string
-	Seed                                                   uint64
-	Order                                                  int
-	TTR, Unavailable, Part, P50, P99, Changes, Ratio, Took string
+	Title, Link, Class, Word, Why, Found string
+	keyNumbers
 }
 
 // A wall is a panel of verdicts: a square for each run.
@@ -74,7 +72,10 @@ type drawn struct {
 	SVG   template.HTML
 }
 
-type groupRow struct{ Name, Verdicts, TTR, Unavailable, Part, P50, P99 string }
+type groupRow struct {
+	Name, Verdicts string
+	keyNumbers
+}
 
 // How much the page shows unfolded.
 const (
@@ -100,12 +101,12 @@ func Page(x *index.Index) ([]byte, error) {
 		}
 	}
 	for _, g := range groups {
-		s.Groups = append(s.Groups, groupRow{g.Name, g.Verdicts(), g.Show(index.Recovery), g.Show(index.Outage), g.Show(index.Part), g.Show(index.Median), g.Show(index.P99)})
+		s.Groups = append(s.Groups, groupRow{g.Name, g.Verdicts(), groupNumbers(g)})
 	}
 	for _, c := range x.Cells {
 		s.Runs = append(s.Runs, newLine(c, x.Dimensions))
 	}
-	s.Facts = pageFacts(x)
+	s.Facts, s.Caption = pageFacts(x), keyNumbersCaption
 	var b bytes.Buffer
 	err := pageTemplate().Execute(&b, s)
 	return b.Bytes(), err
@@ -195,7 +196,7 @@ func figures(ps []*panel, dims []matrix.Dimension) (all []multiples) {
 
 // newLine returns the cell as a line of a list.
 func newLine(c *index.Cell, dims []matrix.Dimension) line {
-	l := line{Title: c.Title(dims), Seed: c.Seed, Order: c.Order}
+	l := line{Title: c.Title(dims), keyNumbers: cellNumbers(c)}
 	if c.State != index.Finished {
 		l.Class, l.Word = "open", "not run yet"
 		if c.State == index.Interrupted {
@@ -214,27 +215,6 @@ func newLine(c *index.Cell, dims []matrix.Dimension) line {
 	}
 	if n := len(o.Attempts); n > 0 {
 		l.Why = strings.TrimSpace(l.Why + fmt.Sprintf(" It took %d attempts.", n+1))
-	}
-	l.Took = amount.Length(1e3 * o.Took)
-	m := o.Metrics
-	if m == nil {
-		return l
-	}
-	l.Changes = fmt.Sprint(m.LeaderChanges)
-	for field, of := range map[*string]index.Measure{
-		&l.TTR: index.Recovery, &l.Unavailable: index.Outage, &l.Part: index.Part, &l.P50: index.Median, &l.P99: index.P99,
-	} {
-		if x, ok := of(m); ok {
-			*field = amount.Length(x)
-		}
-	}
-	if f := c.Findings(); f.Listed() != "" {
-		if l.Unavailable = f.Listed(); f.Away() == nil {
-			l.Part = f.NoOutage()
-		}
-	}
-	if m.OKRatio != nil {
-		l.Ratio = fmt.Sprintf("%.4f", *m.OKRatio)
 	}
 	return l
 }

@@ -26,8 +26,8 @@ func TestNothingOfferedIsNotAvailable(t *testing.T) {
 	if got := column(t, x, "unavailability_ms"); got != "" {
 		t.Errorf("unavailability %q", got)
 	}
-	if l := newLine(c, nil); l.Unavailable != "" {
-		t.Errorf("the page says %q", l.Unavailable)
+	if l := newLine(c, nil); l.Outage != "-" {
+		t.Errorf("the page says %q", l.Outage)
 	}
 	if s := x.Groups()[0].Show(index.Outage); s != "" {
 		t.Errorf("the configuration says %q", s)
@@ -38,15 +38,48 @@ func TestNothingOfferedIsNotAvailable(t *testing.T) {
 func TestOutageThatLasted(t *testing.T) {
 	s := results.Summary{Verdict: results.StatusValid, Ops: results.Ops{Offered: 10, OK: 4}}
 	s.Unavailability.LongestGap, s.Unavailability.Lasted, s.Unavailability.Usual = 6000, true, new(500.0)
+	s.Findings.Outages = []results.Downtime{{Scope: results.OfAll, Length: 6000, Lasted: true}}
 	c := index.Cells([]*matrix.Cell{{Name: "c"}})[0]
 	c.State, c.Outcome = index.Finished, index.Judge(c, s)
 	x := &index.Index{Cells: []*index.Cell{c}}
-	if l := newLine(c, nil); l.Unavailable != "never" || l.Part != "never" {
-		t.Errorf("the list has %q and %q", l.Unavailable, l.Part)
+	if l := newLine(c, nil); l.Outage != "≥ 6.00 s" {
+		t.Errorf("the list has %q", l.Outage)
 	}
 	page, err := Page(x)
-	if err != nil || !bytes.Contains(page, []byte("service did not recover before the load ended</title>")) || bytes.Contains(page, []byte("6.00 s")) {
+	if err != nil || !bytes.Contains(page, []byte("service did not recover before the load ended</title>")) || bytes.Contains(page, []byte(">6.00 s")) {
 		t.Errorf("%v: the page has no triangle at never, or a length: %s", err, page)
+	}
+}
+
+// A gap that was no outage is shown as none, and stays in matrix.csv. Damage in one repeat is not hidden by the others.
+func TestKeyNumbers(t *testing.T) {
+	for _, c := range []struct {
+		outages []float64 // of the repeats; 0 for none
+		want    string
+	}{
+		{[]float64{0}, "none"}, {[]float64{0, 0, 0}, "none"}, {[]float64{1200, 0, 0}, "none (none to 1.20 s)"},
+		{[]float64{1200, 0}, "1.20 s (none to 1.20 s)"}, {[]float64{1500, 900, 1200}, "1.20 s (900 ms to 1.50 s)"},
+	} {
+		x := &index.Index{}
+		for i, ms := range c.outages {
+			s := results.Summary{Verdict: results.StatusValid, Ops: results.Ops{Offered: 900, OK: 900}, Writes: &results.Writes{}}
+			s.Unavailability.LongestGap, s.Findings.Gap = 210, &results.LongestGap{Length: 210}
+			if ms > 0 {
+				s.Findings = results.Findings{Outages: []results.Downtime{{Scope: results.OfAll, Length: ms}}}
+			}
+			if i == 0 {
+				s.Writes.Lost, s.Kibishii = 7, &results.Kibishii{Corrupted: 2, Damaged: make([]results.DamagedPath, 2)}
+			}
+			cell := &index.Cell{Cell: &matrix.Cell{Repeat: i + 1}, State: index.Finished}
+			cell.Outcome = index.Judge(cell, s)
+			x.Cells = append(x.Cells, cell)
+		}
+		if got, want := groupNumbers(x.Groups()[0]), (keyNumbers{c.want, "7", "2", "-"}); got != want {
+			t.Errorf("outages of %v ms: %+v, want %+v", c.outages, got, want)
+		}
+		if got := column(t, x, "unavailability_ms"); got != "210" {
+			t.Errorf("matrix.csv has a longest gap of %s ms, want 210", got)
+		}
 	}
 }
 

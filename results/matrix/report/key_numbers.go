@@ -1,0 +1,35 @@
+package report
+
+import (
+	"cmp"
+
+	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/results/matrix/index"
+)
+
+// keyNumbers are what the page and summary.md show of a run or a configuration; "-" for what was not measured.
+type keyNumbers struct{ Outage, Lost, Damaged, P99 string }
+
+// keyNumbersCaption explains those of configurations.
+const keyNumbersCaption = "Times are medians over the conclusive repeats, with the range in parentheses. " +
+	"Lost writes and damaged files are totals. ≥ marks an outage that had not ended when the load did."
+
+func groupNumbers(g *index.Group) keyNumbers {
+	return keyNumbers{
+		Outage: cmp.Or(g.LongestOutage(), "-"),
+		Lost:   amount.Number(g.Total("lost writes")), Damaged: amount.Number(g.Total("damaged files")),
+		P99: cmp.Or(g.Show(index.P99), "-"),
+	}
+}
+
+// cellNumbers returns those of one run, also of an inconclusive one.
+func cellNumbers(c *index.Cell) keyNumbers {
+	n := groupNumbers(&index.Group{Cells: []*index.Cell{c}})
+	n.Outage = cmp.Or(c.LongestOutage(), "-")
+	if c.State == index.Finished && c.Outcome.Metrics != nil {
+		if t := c.Outcome.Metrics.Latency["all"]; t != nil {
+			n.P99 = amount.Length(t.P99)
+		}
+	}
+	return n
+}
