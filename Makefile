@@ -207,7 +207,7 @@ test-slurm: build ## have a real Slurm run a matrix in shards, of which one is l
 	scripts/test-slurm
 
 .PHONY: test-manifests
-test-manifests: ## hold the manifests of deploy/ to Kubernetes' own types, and lint the workflows of GitHub Actions
+test-manifests: ## hold the manifests of deploy/ to Kubernetes' own types, lint the workflows of GitHub Actions, and run the steps of action.yml
 	cd deploy/test && $(GO) test -count 1 -skip '^TestServerTakesThem$$' .
 
 .PHONY: test-apiserver

@@ -28,17 +28,12 @@ jobs:
         with:
           go-version-file: go.mod
       - name: Run the cells
-        timeout-minutes: 50 # below the job's, after which nothing would be kept
-        run: scripts/nightly --shard ${{ matrix.shard }}/${{ strategy.job-total }} --result-location runs/shard-${{ matrix.shard }}
-      - name: Keep the runs for the merge
-        if: ${{ !cancelled() }}
-        uses: actions/upload-artifact@v6
+        uses: ./
         with:
+          matrix: scripts/nightly.yaml
+          shard: ${{ matrix.shard }}/${{ strategy.job-total }}
+          flags: --within 45m # below the job's limit, after which nothing would be kept
           name: shard-${{ matrix.shard }}
-          path: | # of the attempts that do not count, all but the data of their nodes
-            runs/shard-${{ matrix.shard }}
-            !runs/shard-${{ matrix.shard }}/aside/**/scratch/**
-          if-no-files-found: error
           retention-days: 2
 
   records: # what no cluster is needed for: lies about recorded runs, and decoders
@@ -92,24 +87,11 @@ jobs:
       - uses: actions/setup-go@v6
         with:
           go-version-file: go.mod
-      - uses: actions/download-artifact@v7
-        with:
-          pattern: shard-*
-          path: runs
-      - run: make build
       - name: Join the shards; the worst cell fails the job, and so does one that no shard ran
-        run: bin/reckon merge runs/shard-* --output runs/nightly
-      - name: Show the summary on this run's page
-        if: ${{ !cancelled() && hashFiles('runs/nightly/summary.md') != '' }}
-        run: cat runs/nightly/summary.md >>"$GITHUB_STEP_SUMMARY"
-      - name: Keep results and pages
-        if: ${{ !cancelled() && hashFiles('runs/nightly/summary.md') != '' }}
-        uses: actions/upload-artifact@v6
+        uses: ./
         with:
+          merge: shard-*
           name: nightly
-          path: runs/nightly
-          if-no-files-found: error
-          retention-days: 30
 
   zoo: # known bugs of etcd: each is found where it is, and nowhere else
     runs-on: ubuntu-24.04

@@ -1,0 +1,145 @@
+name: reckon
+description: Build reckon, run a matrix or merge its shards, write the job summary and upload the results.
+
+inputs:
+  matrix:
+    description: The matrix file to run.
+  shard:
+    description: The part of the matrix to run, such as 2/4.
+    default: all
+  flags:
+    description: More flags of reckon matrix, such as --simulate. They are split at white space, without quoting.
+  merge:
+    description: The artifacts of shards to merge in place of running a matrix, such as shard-*.
+  name:
+    description: The name of the artifact. Each job of a workflow needs its own.
+    default: reckon
+  retention-days:
+    description: For how many days the artifact is kept.
+    default: "30"
+
+outputs:
+  status:
+    description: The exit status of reckon, which is 0 if every cell passed.
+    value: ${{ steps.run.outputs.status }}
+  results:
+    description: The directory with index.html, matrix.csv and junit.xml.
+    value: ${{ steps.prepare.outputs.results }}
+  reckon:
+    description: The path of the program.
+    value: ${{ steps.prepare.outputs.reckon }}
+
+runs:
+  using: composite
+  steps:
+    - name: Check the inputs, and identify reckon's source
+      id: prepare
+      shell: bash
+      env:
+        MATRIX: ${{ inputs.matrix }}
+        MERGE: ${{ inputs.merge }}
+        NAME: ${{ inputs.name }}
+      run: |
+        refuse() { echo "::error::$1"; exit 2; }
+        [ -n "$MATRIX$MERGE" ] || refuse "set the input matrix to run a matrix file, or merge to join shards"
+        [ -z "$MATRIX" ] || [ -z "$MERGE" ] || refuse "set only one of the inputs matrix and merge"
+        [ -z "$MATRIX" ] || [ -f "$MATRIX" ] || refuse "the input matrix names no file; check out your repository first"
+        [[ $NAME =~ ^[A-Za-z0-9][A-Za-z0-9._-]*$ ]] || refuse "the input name may have letters, digits, '.', '_' and '-'"
+
+        cd "$GITHUB_ACTION_PATH"
+        if [ -e .git ]; then
+          release=$(git describe --tags --always --dirty)
+          sum=$({ git rev-parse HEAD; git diff HEAD; } | sha256sum)
+        else # GitHub unpacks an action into a directory that is named after its ref
+          release=$(basename "$PWD")
+          sum=$(find . \( -path ./bin -o -path ./runs \) -prune -o -type f -print0 | LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum)
+        fi
+        {
+          echo "release=$release"
+          echo "key=reckon-$RUNNER_OS-$RUNNER_ARCH-$release-${sum:0:16}"
+          echo "reckon=$RUNNER_TEMP/reckon/bin/reckon"
+          echo "shards=$RUNNER_TEMP/reckon/shards/$NAME"
+          echo "results=$RUNNER_TEMP/reckon/runs/$NAME"
+        } >>"$GITHUB_OUTPUT"
+
+    - name: Look for reckon in the cache
+      id: cache
+      uses: actions/cache/restore@v5
+      with:
+        key: ${{ steps.prepare.outputs.key }}
+        path: ${{ steps.prepare.outputs.reckon }}
+
+    - name: Build reckon
+      if: ${{ steps.cache.outputs.cache-hit != 'true' }}
+      shell: bash
+      env:
+        CGO_ENABLED: "0"
+        GOTOOLCHAIN: auto # the job's Go fetches the version that reckon needs
+        RECKON: ${{ steps.prepare.outputs.reckon }}
+        RELEASE: ${{ steps.prepare.outputs.release }}
+      run: >-
+        go build -C "$GITHUB_ACTION_PATH" -trimpath -o "$RECKON"
+        -ldflags "-s -w -X github.com/reckon-bench/reckon/results/provenance.Release=$RELEASE" ./cmd/reckon
+
+    - name: Cache reckon # now, because a job that fails saves no cache at its end
+      if: ${{ steps.cache.outputs.cache-hit != 'true' }}
+      uses: actions/cache/save@v5
+      with:
+        key: ${{ steps.prepare.outputs.key }}
+        path: ${{ steps.prepare.outputs.reckon }}
+
+    - name: Download the shards
+      if: ${{ inputs.merge != '' }}
+      uses: actions/download-artifact@v7
+      with:
+        pattern: ${{ inputs.merge }}
+        path: ${{ steps.prepare.outputs.shards }}
+
+    - name: Run reckon
+      id: run
+      shell: bash
+      env:
+        RECKON: ${{ steps.prepare.outputs.reckon }}
+        RESULTS: ${{ steps.prepare.outputs.results }}
+        SHARDS: ${{ steps.prepare.outputs.shards }}
+        MATRIX: ${{ inputs.matrix }}
+        SHARD: ${{ inputs.shard }}
+        FLAGS: ${{ inputs.flags }}
+      run: |
+        status=0
+        if [ -n "$MATRIX" ]; then
+          read -ra flags <<<"${FLAGS//$'\n'/ }"
+          run=("$GITHUB_ACTION_PATH/scripts/run") # which uses sudo where real runs need it
+          [[ " ${flags[*]} " != *" --simulate "* ]] || run=()
+          "${run[@]}" "$RECKON" matrix "$MATRIX" --shard "$SHARD" --result-location "$RESULTS" \
+            --retry-harness 2 "${flags[@]}" || status=$?
+        elif [ -d "$SHARDS" ]; then
+          shards=("$SHARDS"/*)
+          [ ! -f "$SHARDS/index.json" ] || shards=("$SHARDS") # a single artifact gets no directory of its own
+          "$RECKON" merge "${shards[@]}" --output "$RESULTS" || status=$?
+        else
+          echo "::error::no artifact matches the input merge, so no shard was run"
+          status=4
+        fi
+        echo "status=$status" >>"$GITHUB_OUTPUT"
+        if [ -f "$RESULTS/summary.md" ]; then
+          cat "$RESULTS/summary.md" >>"$GITHUB_STEP_SUMMARY"
+        else
+          echo "## reckon: no result (exit status $status)" >>"$GITHUB_STEP_SUMMARY"
+        fi
+
+    - name: Upload the results
+      uses: actions/upload-artifact@v6
+      with:
+        name: ${{ inputs.name }}
+        path: | # without the nodes' data of attempts that do not count
+          ${{ steps.prepare.outputs.results }}
+          !${{ steps.prepare.outputs.results }}/aside/**/scratch/**
+        if-no-files-found: ignore
+        retention-days: ${{ inputs.retention-days }}
+
+    - name: Fail unless every cell passed
+      shell: bash
+      env:
+        STATUS: ${{ steps.run.outputs.status }}
+      run: exit "$STATUS"

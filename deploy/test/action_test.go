@@ -1,0 +1,68 @@
+package test
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+const actionMatrix = `system: etcd
+topology: simple
+workload: uniform
+fault: [none, leader]
+flags: {duration: 6s}
+thresholds: ["outage < 400ms"]
+`
+
+// The steps of action.yml run two shards, of which one misses a threshold, and merge them.
+func TestAction(t *testing.T) {
+	hub := newHub(t)
+	if err := os.WriteFile(filepath.Join(hub.workspace, "my nightly.yaml"), []byte(actionMatrix), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	shard := func(n string) *job {
+		return hub.run(map[string]string{"matrix": "my nightly.yaml", "shard": n + "/2", "flags": "--simulate\n--jobs 1\n", "name": "shard-" + n})
+	}
+	merge := func(name string) *job { return hub.run(map[string]string{"merge": "shard-*", "name": name}) }
+
+	first := shard("1")
+	if half := merge("half"); half.status == 0 || !strings.Contains(half.summary(), "1 not finished") {
+		t.Errorf("with a shard missing, the status is %d and the summary\n%s", half.status, half.summary())
+	}
+	second := shard("2")
+	if !first.ran["Build reckon"] || second.ran["Build reckon"] {
+		t.Errorf("the first job built reckon: %v; the second, which has it in the cache: %v", first.ran["Build reckon"], second.ran["Build reckon"])
+	}
+	if first.status+second.status != 1 {
+		t.Errorf("the shards ended with %d and %d, want 0 and 1", first.status, second.status)
+	}
+	whole := merge("whole")
+	if summary := whole.summary(); whole.status != 1 || !strings.Contains(summary, "2 simulated cells") || !strings.Contains(summary, "400ms") {
+		t.Errorf("the merge ended with %d and the summary\n%s", whole.status, summary)
+	}
+	if got := whole.expand(hub.action.Outputs["status"].Value); got != "1" {
+		t.Errorf("the output status is %q, want 1", got)
+	}
+	for _, file := range []string{"index.html", "matrix.csv", "junit.xml"} {
+		if _, err := os.Stat(filepath.Join(hub.artifacts, "whole", file)); err != nil {
+			t.Errorf("not uploaded: %v", err)
+		}
+	}
+
+	for _, c := range []struct {
+		inputs map[string]string
+		status int
+	}{
+		{map[string]string{}, 2},
+		{map[string]string{"matrix": "my nightly.yaml", "merge": "shard-*"}, 2},
+		{map[string]string{"matrix": "missing.yaml"}, 2},
+		{map[string]string{"matrix": "my nightly.yaml", "name": "a/b"}, 2},
+		{map[string]string{"matrix": "my nightly.yaml", "flags": "--simulate", "shard": "3/2"}, 2},
+		{map[string]string{"merge": "other-*"}, 4},
+	} {
+		if j := hub.run(c.inputs); j.status != c.status {
+			t.Errorf("%v: status %d, want %d", c.inputs, j.status, c.status)
+		}
+	}
+}

@@ -1,0 +1,167 @@
+package test
+
+import (
+	"cmp"
+	"errors"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"sigs.k8s.io/yaml"
+)
+
+// An action is action.yml.
+type action struct {
+	Name, Description string
+	Inputs            map[string]struct{ Description, Default string }
+	Outputs           map[string]struct{ Description, Value string }
+	Runs              struct {
+		Using string
+		Steps []step
+	}
+}
+
+type step struct {
+	Name, ID, If, Shell, Run, Uses string
+	Env, With                      map[string]string
+}
+
+// A hub stands in for GitHub. It runs the shell steps of action.yml as they are, and keeps the cache and the artifacts
+// of the other steps in directories.
+type hub struct {
+	t                                 *testing.T
+	action                            action
+	source                            string
+	workspace, cache, artifacts, temp string
+}
+
+func newHub(t *testing.T) *hub {
+	h := &hub{t: t, workspace: t.TempDir(), cache: t.TempDir(), artifacts: t.TempDir(), temp: t.TempDir()}
+	var err error
+	h.source, err = filepath.Abs("../..")
+	h.check(err)
+	text, err := os.ReadFile(filepath.Join(h.source, "action.yml"))
+	h.check(err)
+	h.check(yaml.UnmarshalStrict(text, &h.action))
+	return h
+}
+
+func (h *hub) check(err error) {
+	h.t.Helper()
+	if err != nil {
+		h.t.Fatal(err)
+	}
+}
+
+// A job is one use of the action, on a fresh runner.
+type job struct {
+	*hub
+	files  string            // the directory of the files through which steps talk to the runner
+	values map[string]string // of expressions, such as "inputs.matrix"
+	ran    map[string]bool   // by the step's name
+	status int               // of the step that failed
+}
+
+// run runs the action's steps until one fails.
+func (h *hub) run(inputs map[string]string) *job {
+	h.check(os.RemoveAll(h.temp))
+	j := &job{hub: h, files: h.t.TempDir(), values: map[string]string{}, ran: map[string]bool{}}
+	for name, input := range h.action.Inputs {
+		j.values["inputs."+name] = cmp.Or(inputs[name], input.Default)
+	}
+	for _, s := range h.action.Runs.Steps {
+		if j.status != 0 || (s.If != "" && j.expand(s.If) != "true") {
+			continue
+		}
+		j.ran[s.Name] = true
+		if s.Uses != "" {
+			j.use(s)
+		} else {
+			j.shell(s)
+		}
+	}
+	return j
+}
+
+var expression = regexp.MustCompile(`\$\{\{ (.*?)(?: != '(.*?)')? \}\}`)
+
+// expand evaluates the expressions in a text. It knows NAME and NAME != 'TEXT', and fails the test for all else.
+func (j *job) expand(text string) string {
+	return expression.ReplaceAllStringFunc(text, func(e string) string {
+		m := expression.FindStringSubmatch(e)
+		value, ok := j.values[m[1]]
+		if !ok {
+			j.t.Fatalf("%s has no value", e)
+		}
+		if strings.Contains(e, "!=") {
+			return strconv.FormatBool(value != m[2])
+		}
+		return value
+	})
+}
+
+func (j *job) shell(s step) {
+	if s.Shell != "bash" || strings.Contains(s.Run, "${{") {
+		j.t.Fatalf("%s: expected a bash script that takes its inputs from the environment", s.Name)
+	}
+	output := filepath.Join(j.files, "output")
+	j.check(os.WriteFile(output, nil, 0o666))
+	cmd := exec.Command("bash", "--noprofile", "--norc", "-eo", "pipefail", "-c", s.Run)
+	cmd.Dir, cmd.Stdout, cmd.Stderr = j.workspace, j.t.Output(), j.t.Output()
+	cmd.Env = append(os.Environ(), "GITHUB_ACTION_PATH="+j.source, "RUNNER_TEMP="+j.temp, "RUNNER_OS=Linux", "RUNNER_ARCH=X64",
+		"GITHUB_OUTPUT="+output, "GITHUB_STEP_SUMMARY="+filepath.Join(j.files, "summary"))
+	for name, value := range s.Env {
+		cmd.Env = append(cmd.Env, name+"="+j.expand(value))
+	}
+	if err := cmd.Run(); cmd.ProcessState == nil {
+		j.check(err)
+	}
+	j.status = cmd.ProcessState.ExitCode()
+	outputs, err := os.ReadFile(output)
+	j.check(err)
+	for line := range strings.Lines(string(outputs)) {
+		name, value, _ := strings.Cut(strings.TrimSuffix(line, "\n"), "=")
+		j.values["steps."+s.ID+".outputs."+name] = value
+	}
+}
+
+// use does what one of GitHub's own actions would.
+func (j *job) use(s step) {
+	path, _, _ := strings.Cut(j.expand(s.With["path"]), "\n") // further lines are exclusions
+	cached := filepath.Join(j.cache, j.expand(s.With["key"]))
+	switch name, _, _ := strings.Cut(s.Uses, "@"); name {
+	case "actions/cache/restore":
+		j.check(os.MkdirAll(filepath.Dir(path), 0o777))
+		j.values["steps."+s.ID+".outputs.cache-hit"] = strconv.FormatBool(os.Link(cached, path) == nil)
+	case "actions/cache/save":
+		j.check(os.Link(path, cached))
+	case "actions/upload-artifact":
+		if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) {
+			j.check(os.CopyFS(filepath.Join(j.artifacts, j.expand(s.With["name"])), os.DirFS(path)))
+		}
+	case "actions/download-artifact":
+		found, err := filepath.Glob(filepath.Join(j.artifacts, j.expand(s.With["pattern"])))
+		j.check(err)
+		for _, artifact := range found {
+			to := path
+			if len(found) > 1 {
+				to = filepath.Join(path, filepath.Base(artifact))
+			}
+			j.check(os.CopyFS(to, os.DirFS(artifact)))
+		}
+	default:
+		j.t.Fatalf("%s: there is no stand-in for %s", s.Name, s.Uses)
+	}
+}
+
+// summary returns what the job wrote to its page.
+func (j *job) summary() string {
+	text, err := os.ReadFile(filepath.Join(j.files, "summary"))
+	j.check(err)
+	return string(text)
+}
