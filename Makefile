@@ -61,8 +61,12 @@ KINDS ?= .
 test-planted: ## plant a bug for each kind of fault in etcd, and want the search to find it; KINDS is a pattern of them (half an hour)
 	RECKON_PLANTED="$(KINDS)" $(GO) test ./cmd/reckon -count 1 -run '^TestSearchFindsPlantedBugs$$' -v -timeout 170m
 
+.PHONY: test-snapshot
+test-snapshot: ## replace a member of a cluster that starts from a snapshot of 1 GB, and search the result for its secret
+	RECKON_SNAPSHOT_MB=1000 $(GO) test ./cmd/reckon -count 1 -v -run '^TestRunFromSnapshot$$' -timeout 30m
+
 .PHONY: nightly
-nightly: ## run what runs every night: every fault, older etcds, planted damage (some 50 minutes)
+nightly: test-snapshot ## run what runs every night: every fault, older etcds, planted damage (some 50 minutes)
 	scripts/nightly
 
 LIES ?= -all

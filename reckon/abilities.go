@@ -11,6 +11,7 @@ type SystemAbilities struct {
 	Requirer    Requirer
 	Placer      Placer
 	Initializer Initializer
+	Prefiller   Prefiller
 	Certified   Certified
 	Guest       Guest
 
@@ -42,7 +43,8 @@ func AbilitiesOf(s System) SystemAbilities {
 	return SystemAbilities{
 		Preparer: as[Preparer](s), Versioner: as[Versioner](s), Validator: as[Validator](s), Requirer: as[Requirer](s), Placer: as[Placer](s),
 		Initializer: as[Initializer](s), Certified: as[Certified](s), Guest: as[Guest](s),
-		Server: as[Server](s), StickyDialer: as[StickyDialer](s), RequestLimiter: as[RequestLimiter](s), Powered: as[Powered](s),
+		Prefiller: as[Prefiller](s),
+		Server:    as[Server](s), StickyDialer: as[StickyDialer](s), RequestLimiter: as[RequestLimiter](s), Powered: as[Powered](s),
 		Endpointer: as[Endpointer](s), Tooler: as[Tooler](s),
 		Guarantor: as[Guarantor](s), Reviser: as[Reviser](s), Historian: as[Historian](s), Forgetter: as[Forgetter](s), Teller: as[Teller](s), Hasher: as[Hasher](s),
 		MetricsReader: as[MetricsReader](s), Measurer: as[Measurer](s),

@@ -14,7 +14,10 @@ type Certified interface {
 }
 
 // Certificates says who shows certificates.
-type Certificates struct{ Members, Clients bool }
+type Certificates struct {
+	Members, Clients bool
+	RSA              bool // the hosts' keys must be RSA; otherwise they are ECDSA
+}
 
 // Observer is the name of the certificate with which the run itself, and people at its prompt, come.
 const Observer = "observer"

@@ -70,6 +70,7 @@ type Setting struct {
 	Seed            uint64
 	Duration        time.Duration // of the load
 	ElectionTimeout time.Duration
+	SlowestElection time.Duration // the longest election timeout of a member, if members can differ; otherwise 0
 	OpTimeout       time.Duration
 	Nodes           []string          // those that are members of the system
 	Clients         []string          // hosts with a load driver

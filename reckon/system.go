@@ -302,6 +302,8 @@ type Prepared struct {
 	// Front has the programs of the workload's servers before the store. Word is the value of the flag that named
 	// them, exact, and Path their directory.
 	Front *Prepared `json:"front,omitempty"`
+	// Data is what the members start with; nil if they start empty.
+	Data *Dataset `json:"data,omitempty"`
 }
 
 // Tooler is a System with tools for people who debug it.

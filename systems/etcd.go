@@ -45,6 +45,8 @@ type etcd struct {
 	electionTimeout time.Duration
 	binary          binaryPath // --etcd-binary: another way to write etcd@PATH
 	flags           assignments
+	configFile      string // --etcd-config, until ImportFlags has replaced it
+	data            dataSource
 	reads           string   // how clients read
 	keepalive       liveness // of clients' connections
 	users           users
@@ -63,7 +65,10 @@ func newEtcd(fs *pflag.FlagSet, word string, preVote bool, ed edition) *etcd {
 	e.users.bind(fs)
 	e.tls.bind(fs)
 	fs.Var(&e.binary, "etcd-binary", "another etcd to run, instead of the one that is built in")
-	fs.Var(&e.flags, "etcd-flag", "a flag for etcd, as name=value; may be repeated")
+	fs.Var(&e.flags, "etcd-flag", "a flag for etcd, as name=value, or as n3:name=value for one member; may be repeated")
+	fs.StringVar(&e.configFile, configFlag, "", "take the tuning, timeouts and TLS settings from this file: "+
+		"etcd's YAML file, a static pod, ETCD_* variables or a list of flags")
+	e.data.bind(fs)
 	return e
 }
 
@@ -98,7 +103,7 @@ func (e *etcd) Command(m reckon.Member, peers []reckon.Member) reckon.Command {
 // commandFlags returns reckon's flags and the user's, which override them.
 func (e *etcd) commandFlags(m reckon.Member, peers []reckon.Member) (effective assignments) {
 	var all assignments
-	for _, f := range append(e.own(m, peers), e.flags...) {
+	for _, f := range append(e.own(m, peers), e.flagsOf(m.Name)...) {
 		name, renamed := e.program.Renamed[f.name]
 		switch {
 		case !renamed:
@@ -171,7 +176,11 @@ func milliseconds(d time.Duration) string { return strconv.FormatInt(d.Milliseco
 // Validate returns an error for what etcd would refuse when it starts, and for what would make the
 // plan differ from what runs.
 func (e *etcd) Validate(s reckon.Setting) error {
-	return cmp.Or(e.keepalive.validate(), e.users.validate(s), e.tls.validate(s), e.needsEdition(), e.needsTimeout(), e.needsFlags(), needsEnviron(os.Environ()), e.tls.needsNear(s))
+	return cmp.Or(
+		e.keepalive.validate(), e.users.validate(s), e.tls.validate(s), e.needsEdition(), e.needsTimeout(),
+		e.checkMembers(s.Nodes), e.needsFlags(), e.checkCipherSuites(), e.checkDataSource(s),
+		needsEnviron(os.Environ()), e.tls.needsNear(s),
+	)
 }
 
 // needsNear returns an error for links over which no client would ever connect.
@@ -192,20 +201,11 @@ func (e *etcd) needsTimeout() error {
 	switch d := e.electionTimeout; {
 	case d < electionGrain || d%electionGrain != 0:
 		return fmt.Errorf("--failure-timeout %v: must be a multiple of %v, as the heartbeat is a tenth of it and etcd counts milliseconds", d, electionGrain)
+	case d > maxElection && d%time.Second == 0 && d/1000 >= 100*time.Millisecond && d/1000 <= maxElection:
+		return fmt.Errorf("--failure-timeout %v: etcd's election timeout is at most %v; "+
+			"a bare number is seconds, so write %dms for milliseconds", d, maxElection, d/time.Second)
 	case d > maxElection:
 		return fmt.Errorf("--failure-timeout %v: etcd's election timeout is at most %v", d, maxElection)
-	}
-	return nil
-}
-
-// heartbeats checks an overridden heartbeat by etcd's rule (Validate in embed/config.go).
-func (e *etcd) heartbeats(f assignment) error {
-	if f.name != "heartbeat-interval" {
-		return nil
-	}
-	ms, err := strconv.ParseUint(f.value, 10, 32)
-	if most := e.electionTimeout.Milliseconds() / 5; err != nil || ms < 1 || int64(ms) > most {
-		return fmt.Errorf("must be from 1 to %d milliseconds, a fifth of the election timeout", most)
 	}
 	return nil
 }
@@ -217,7 +217,7 @@ func needsEnviron(environ []string) error {
 	for _, v := range environ {
 		name, _, _ := strings.Cut(v, "=")
 		if strings.HasPrefix(name, "ETCD_") && name != "ETCD_UNSUPPORTED_ARCH" && name != "ETCD_VERIFY" {
-			return fmt.Errorf("the environment variable %s would reach etcd unrecorded: unset it, and use --etcd-flag", name)
+			return fmt.Errorf("the environment variable %s would reach etcd unrecorded: unset it, and use --etcd-flag or --etcd-config", name)
 		}
 	}
 	return nil

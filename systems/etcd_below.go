@@ -24,6 +24,8 @@ type guest struct {
 	base   int64 // leases that the load numbers itself count from here
 	leases leases
 	tokens tokens
+	// permanent: keys get no lease of the guest's, since the cluster ends with the run.
+	permanent bool
 }
 
 // passes are the requests that a guest makes. None of them compacts, defragments, moves a leader or
@@ -170,7 +172,7 @@ func (g *guest) below(key, end []byte) (k, e []byte) {
 
 // put has the key end with a lease, if it has none.
 func (g *guest) put(ctx context.Context, cc *grpc.ClientConn, r *pb.PutRequest) (err error) {
-	if r.Lease == 0 {
+	if r.Lease == 0 && !g.permanent {
 		r.Lease, err = g.leases.with(ctx, cc, string(r.Key))
 	} else {
 		r.Lease = g.lease(r.Lease)

@@ -81,12 +81,15 @@ func (e *etcd) changes(ctx context.Context, m reckon.Member, after int64, dial r
 	}
 
 	next, newest := after+1, status.Header.Revision
+	if d := e.program.Data; d != nil {
+		next = max(next, d.Revision+1)
+	}
 	most := watchesFor(e.watches, status.DbSize, newest)
 	var open []watch
 	for {
 		for ; next <= newest && len(open) < most; next += watchSpan {
 			open = append(open, openWatch(ctx, client, next, min(next+watchSpan-1, newest)))
-			open[len(open)-1].told = e.told
+			open[len(open)-1].told = e.ownChange
 		}
 		if len(open) == 0 {
 			return nil
@@ -158,13 +161,7 @@ func (w *watch) pass(events []*clientv3.Event, m reckon.Member, yield func(histo
 		}
 		c := change((*mvccpb.Event)(e))
 		c.Member = m.Name
-		if w.told != nil {
-			var ours bool
-			if c, ours = w.told(c, string(kv.Value)); !ours {
-				continue
-			}
-		}
-		if !yield(c) {
+		if c, ours := w.told(c, string(kv.Value)); ours && !yield(c) {
 			return false, nil
 		}
 	}

@@ -62,12 +62,14 @@ func (e *etcd) DialSticky(_ context.Context, members []reckon.Member, dial recko
 
 func (e *etcd) client(members []reckon.Member, dial reckon.Dial, options ...grpc.DialOption) (reckon.Client, error) {
 	options = append(append(options, e.keepalive.option()), e.users.as(client)...)
+	options = append(options, e.prefixOptions()...)
 	c, err := newEtcdClient(members, dial, e.tls, options)
 	if err != nil {
 		return nil, fmt.Errorf("make an etcd client: %w", err)
 	}
 	return &etcdClient{
-		kv: c, options: options, tls: e.tls, serializable: e.reads == serializable, memory: new(sightings),
+		kv: c, options: options, tls: e.tls, serializable: e.reads == serializable,
+		memory:  &sightings{first: e.dataset().Revision},
 		members: members, dial: dial, single: map[string]*etcdClient{},
 	}, nil
 }

@@ -24,6 +24,7 @@ func (*etcd) Powers() []reckon.Power {
 // sightings are what a client last saw of the store. Compare-and-swaps compare with it, appends add
 // to it, and reads of the past go back from it.
 type sightings struct {
+	first  int64        // the store's revision when the run began; what is older may be compacted
 	newest atomic.Int64 // revision of the store
 	keys   sync.Map     // by key: its history.Sighting
 }
@@ -49,7 +50,7 @@ func (m *sightings) of(key string) history.Sighting {
 
 // transact carries out a transaction, or a range.
 func (c *etcdClient) transact(ctx context.Context, op *reckon.Op) error {
-	t, then := op.Txn.Fill(c.memory.of, max(c.memory.newest.Load()-pastBy, reckon.FirstRevision))
+	t, then := op.Txn.Fill(c.memory.of, max(c.memory.newest.Load()-pastBy, c.memory.first))
 	op.Txn = t
 	if t.IsRange() {
 		a := &t.Then[0]

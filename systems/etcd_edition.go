@@ -134,8 +134,10 @@ func (e *etcd) Prepare(ctx context.Context, progress io.Writer) (*reckon.Prepare
 		return nil, err
 	}
 	e.program = found
-	if err := e.acquaint(ctx); err != nil {
-		return nil, err
+	for _, member := range e.configurations() {
+		if err := e.acquaint(ctx, member); err != nil {
+			return nil, err
+		}
 	}
 	return &e.program, nil
 }
@@ -216,8 +218,8 @@ var undefined = regexp.MustCompile(`^flag provided but not defined: -+(\S+)`)
 // acquaint has the program parse its command line, with --version at the end, so that it ends once
 // its flags are parsed. A flag that it does not know is given by the name that it knows, or
 // refused.
-func (e *etcd) acquaint(ctx context.Context) error {
-	one := reckon.Member{Name: "n1", Addr: netip.AddrFrom4([4]byte{127, 0, 0, 1}), Dir: "/"}
+func (e *etcd) acquaint(ctx context.Context, member string) error {
+	one := reckon.Member{Name: cmp.Or(member, "any"), Addr: netip.AddrFrom4([4]byte{127, 0, 0, 1}), Dir: "/"}
 	for {
 		args := e.Command(one, []reckon.Member{one}).Args[1:]
 		out, err := askProgram(ctx, e.program.Path, append(args, "--version")...)
@@ -229,7 +231,7 @@ func (e *etcd) acquaint(ctx context.Context) error {
 			first, _, _ := strings.Cut(strings.TrimSpace(out), "\n")
 			return fmt.Errorf("etcd %s refuses its flags: %s (%w)", e.program.Version, first, err)
 		}
-		if err := e.rename(m[1]); err != nil { // it renames a flag once, so this ends
+		if err := e.rename(member, m[1]); err != nil { // it renames a flag once, so this ends
 			return err
 		}
 	}
@@ -253,7 +255,7 @@ func (e noFlag) Error() string      { return string(e) }
 func (noFlag) Is(target error) bool { return target == ErrNoFlag }
 
 // rename returns the name under which the program may know the flag.
-func (e *etcd) rename(flag string) error {
+func (e *etcd) rename(member, flag string) error {
 	unknown := fmt.Errorf("etcd %s %w --%s", e.program.Version, ErrNoFlag, flag)
 	for given, now := range e.program.Renamed {
 		if now == flag {
@@ -265,7 +267,7 @@ func (e *etcd) rename(flag string) error {
 	case flag == "pre-vote" && e.preVote:
 		return fmt.Errorf("%w: use the system etcd-no-pre-vote", unknown)
 	case ours:
-	case !slices.ContainsFunc(e.flags, func(f assignment) bool { return f.name == flag }):
+	case !slices.ContainsFunc(e.flagsOf(member), func(f assignment) bool { return f.name == flag }):
 		return fmt.Errorf("%w, which reckon needs", unknown)
 	case strings.HasPrefix(flag, experimental):
 		other = strings.TrimPrefix(flag, experimental)

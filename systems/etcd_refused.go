@@ -1,7 +1,10 @@
 package systems
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -23,7 +26,7 @@ var settled = map[string]string{
 	"discovery-srv":               "reckon lists the members",
 	"discovery-srv-name":          "reckon lists the members",
 	"discovery-token":             "reckon lists the members",
-	"config-file":                 "with a file etcd ignores all flags, those of reckon too",
+	"config-file":                 "give the file to --etcd-config",
 	"election-timeout":            "--failure-timeout sets it, for the run's bounds too",
 	"pre-vote":                    "the systems etcd and etcd-no-pre-vote set it",
 	"logger":                      "reckon keeps the log",
@@ -31,39 +34,53 @@ var settled = map[string]string{
 	"version":                     "etcd would print it and end",
 }
 
+// needsFlags returns an error for flags that etcd or reckon would refuse. It names all that reckon sets itself.
 func (e *etcd) needsFlags() error {
+	var refused []string
+	var first error
+	for _, f := range e.flags {
+		if err := e.settable(f); err != nil {
+			refused, first = append(refused, f.name), cmp.Or(first, err)
+		}
+	}
+	switch {
+	case len(refused) == 1:
+		return fmt.Errorf("--etcd-flag %s: not possible: %w", refused[0], first)
+	case len(refused) > 1:
+		return fmt.Errorf("--etcd-flag %s: not possible: reckon sets these itself; --etcd-config FILE takes a "+
+			"member's whole configuration and replaces them", strings.Join(refused, ", "))
+	}
 	known := BuiltInFlags()
 	for _, f := range e.flags {
-		if err := e.tls.allows(f.name); err != nil {
-			return fmt.Errorf("--etcd-flag %s: not possible: %w", f.name, err)
-		}
-		if why, ok := settled[f.name]; ok {
-			return fmt.Errorf("--etcd-flag %s: not possible: %s", f.name, why)
-		}
-		if err := f.valid(known); err != nil && e.builtIn() { // any other etcd checks its flags itself when it is prepared
-			return fmt.Errorf("--etcd-flag %s=%s: %w", f.name, f.value, err)
-		}
-		if err := e.heartbeats(f); err != nil {
+		_, plain := f.forMember()
+		if err := plain.valid(known); err != nil && e.builtIn() { // any other etcd checks its flags when it is prepared
 			return fmt.Errorf("--etcd-flag %s=%s: %w", f.name, f.value, err)
 		}
 	}
-	return nil
+	return e.checkTimeouts()
 }
 
-// forgets reports whether the members compact their history while the run lasts.
+// settable returns the reason why --etcd-flag may not set the flag, or nil.
+func (e *etcd) settable(f assignment) error {
+	member, plain := f.forMember()
+	if member != "" && (plain.name == "election-timeout" || plain.name == "pre-vote") {
+		return nil
+	}
+	if why, ok := settled[plain.name]; ok {
+		return errors.New(why)
+	}
+	return e.tls.allows(plain.name)
+}
+
+// forgets reports whether a member compacts the history while the run lasts.
 func (e *etcd) forgets() bool {
-	return strings.Trim(e.flag("auto-compaction-retention"), "0smh") != ""
+	return slices.ContainsFunc(e.configurations(), func(member string) bool {
+		return strings.Trim(e.flagOf(member, "auto-compaction-retention"), "0smh") != ""
+	})
 }
 
-// flag returns the value that --etcd-flag gives the flag of etcd; "" where it does not.
-func (e *etcd) flag(name string) (value string) {
-	for _, f := range e.flags {
-		if f.name == name {
-			value = f.value
-		}
-	}
-	return value
-}
+// flag returns the value that --etcd-flag gives the flag on all members; "" where it does not.
+func (e *etcd) flag(name string) string { return e.flagOf("", name) }
 
 const (
 	// mostRequest is what etcd takes by itself (DefaultMaxRequestBytes in embed/config.go).
@@ -74,8 +91,13 @@ const (
 
 // LargestRequest returns the least of what members take and clients send.
 func (e *etcd) LargestRequest() int {
-	if n, err := strconv.Atoi(e.flag("max-request-bytes")); err == nil {
-		return min(n, mostSent)
+	least := mostSent
+	for _, member := range e.configurations() {
+		n, err := strconv.Atoi(e.flagOf(member, "max-request-bytes"))
+		if err != nil {
+			n = mostRequest
+		}
+		least = min(least, n)
 	}
-	return mostRequest
+	return least
 }

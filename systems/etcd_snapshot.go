@@ -45,7 +45,8 @@ func (e *etcd) Save(ctx context.Context, m reckon.Member, file string, dial reck
 	if err = errors.Join(ignoreEnd(err), f.Close()); err != nil {
 		return 0, err
 	}
-	return revisionOf(file)
+	revision, err = revisionOf(file)
+	return max(revision, e.dataset().Revision), err
 }
 
 func ignoreEnd(err error) error {
@@ -103,8 +104,8 @@ func (e *etcd) Saved(file string) iter.Seq2[history.Change, error] {
 				changed := change(&mvccpb.Event{Kv: kv})
 				changed.Revision, changed.Deleted = placeOf(key)
 				ours := len(kv.Key) > 0 // an earlier bump left an entry without a key
-				if ours && e.told != nil {
-					changed, ours = e.told(changed, string(kv.Value))
+				if ours {
+					changed, ours = e.ownChange(changed, string(kv.Value))
 				}
 				if ours && !yield(changed, nil) {
 					break
@@ -127,8 +128,12 @@ func (*etcd) Bumped(restore reckon.Command, by int64) reckon.Command {
 // Restored runs etcdutl snapshot restore. The members are those of a new cluster, so that none of the old one
 // that is still somewhere can join them.
 func (e *etcd) Restored(file string, m reckon.Member, peers []reckon.Member) reckon.Command {
+	return e.restoreCommand(file, m, peers, "reckon-restored")
+}
+
+func (e *etcd) restoreCommand(file string, m reckon.Member, peers []reckon.Member, token string) reckon.Command {
 	return reckon.Command{Args: []string{
 		etcdutlRole, "snapshot", "restore", file, "--name", m.Name, "--data-dir", m.Dir, "--initial-cluster", e.initialCluster(peers),
-		"--initial-cluster-token", "reckon-restored", "--initial-advertise-peer-urls", e.peerURL(m),
+		"--initial-cluster-token", token, "--initial-advertise-peer-urls", e.peerURL(m),
 	}}
 }

@@ -103,7 +103,7 @@ func (t encryption) allows(flag string) error {
 
 // Certified returns who shows a certificate: members do where any connection has TLS.
 func (e *etcd) Certified() reckon.Certificates {
-	return reckon.Certificates{Members: e.tls.peers() || e.tls.clients(), Clients: e.tls.clients()}
+	return reckon.Certificates{Members: e.tls.peers() || e.tls.clients(), Clients: e.tls.clients(), RSA: e.needsRSA()}
 }
 
 // Shown returns an address of the member that has TLS.

@@ -30,7 +30,7 @@ const (
 func (c *etcdClient) Watch(ctx context.Context, w reckon.Watch, record func(history.Notice)) {
 	s := &etcdWatch{client: c, plan: w, record: record, member: w.First}
 	if w.From != 0 {
-		s.next = max(c.memory.newest.Load()+w.From, reckon.FirstRevision)
+		s.next = max(c.memory.newest.Load()+w.From, c.memory.first)
 	}
 	for ctx.Err() == nil {
 		s.run(ctx)

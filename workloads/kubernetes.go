@@ -130,6 +130,8 @@ func (k *kubernetes) Final(reckon.Setting) iter.Seq[reckon.Op] {
 func (k *kubernetes) Checks(s reckon.Setting) []reckon.Check {
 	return []reckon.Check{
 		whole("revisions", check.Revisions), whole("watch", check.Watch),
-		whole("lease", func(h *reckon.History) check.Result { return check.Lease(h, s.ElectionTimeout) }),
+		whole("lease", func(h *reckon.History) check.Result {
+			return check.Lease(h, max(s.ElectionTimeout, s.SlowestElection))
+		}),
 	}
 }

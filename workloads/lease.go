@@ -58,8 +58,9 @@ func (l *lease) Validate(s reckon.Setting) error {
 		return fmt.Errorf("--lease-ttl %v: must be whole seconds, from 2s to 1h", l.ttl)
 	case s.Shared && l.ttl > guestLease:
 		return fmt.Errorf("--lease-ttl %v: at most %v in a cluster of others, where nothing of a run that was killed stays for longer", l.ttl, guestLease)
-	case l.ttl < 2*s.ElectionTimeout:
-		return fmt.Errorf("--lease-ttl %v: etcd grants no less than one and a half election timeouts; at least %v", l.ttl, 2*s.ElectionTimeout)
+	case l.ttl < 2*max(s.ElectionTimeout, s.SlowestElection):
+		return fmt.Errorf("--lease-ttl %v: etcd grants no less than one and a half election timeouts; at least %v",
+			l.ttl, 2*max(s.ElectionTimeout, s.SlowestElection))
 	}
 	return nil
 }
@@ -132,7 +133,9 @@ func (l *lease) Watches(reckon.Setting, int) []reckon.Watch {
 // Checks hold leases to their time to live, and streams to their events.
 func (l *lease) Checks(s reckon.Setting) []reckon.Check {
 	return []reckon.Check{
-		whole("lease", func(h *reckon.History) check.Result { return check.Lease(h, s.ElectionTimeout) }),
+		whole("lease", func(h *reckon.History) check.Result {
+			return check.Lease(h, max(s.ElectionTimeout, s.SlowestElection))
+		}),
 		whole("watch", check.Watch),
 		whole("revisions", check.Revisions),
 	}

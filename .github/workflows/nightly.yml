@@ -107,6 +107,19 @@ jobs:
       - name: Provoke every bug, as root
         run: sudo -E env "PATH=$PATH" bin/reckon zoo all --tries 40 --result-location runs/zoo
 
+  snapshot: # a cluster with 1 GB of data replaces a member, and no secret reaches the result
+    runs-on: ubuntu-24.04
+    timeout-minutes: 40
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: go.mod
+      - name: Run from a snapshot, as root
+        run: sudo -E env "PATH=$PATH" make test-snapshot
+
   planted: # the search for unknown bugs finds planted ones
     runs-on: ubuntu-24.04
     timeout-minutes: 180

@@ -34,7 +34,11 @@ func debugWords(p *plan.Plan, l local) error {
 		return exit.Harness(err)
 	}
 	fmt.Fprintf(os.Stderr, "seed %d  %s  %s\n", p.Options.Seed, p.Words, dir)
+	printNotes(p.ImportNotes)
 	status, err := runShellIsolated(dir)
+	if !l.keepData {
+		err = errors.Join(err, launch.RemoveUserData(p, dir))
+	}
 	if t != nil {
 		err = errors.Join(err, t.Recover())
 	}

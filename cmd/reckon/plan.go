@@ -12,6 +12,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/doctor"
 	"github.com/reckon-bench/reckon/internal/command/screen"
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/preview"
@@ -39,6 +40,10 @@ func autoLinks(found []doctor.Finding, perfect bool) string {
 
 // printPlan prints what a run would do, without doing anything.
 func printPlan(cmd *cobra.Command, p *plan.Plan, _ local) error {
+	if err := p.PrepareData(cmd.Context()); err != nil {
+		return err
+	}
+	p.Use(p.Prepared)                                 // for the bounds
 	out := history.PrintableWriter(cmd.OutOrStdout()) // files of regions and faults come from anywhere
 	fmt.Fprintf(out, "seed %d  %s\n\nHosts\n", p.Options.Seed, p.Words)
 	w := screen.Table(out)
@@ -63,6 +68,10 @@ func printPlan(cmd *cobra.Command, p *plan.Plan, _ local) error {
 	}
 	fmt.Fprintf(out, "\nTimeline, from the start of the load\n")
 	w = screen.Table(out)
+	if keys, bytes := p.PreloadSize(); keys > 0 {
+		fmt.Fprintf(w, "  before\t\tpreload: %s keys are written, %s of values\n",
+			amount.Count(keys), amount.Size(float64(bytes)))
+	}
 	fmt.Fprintf(w, "  %v\t\tload starts\n", time.Duration(0))
 	if warmup := p.Options.Warmup; warmup > 0 {
 		fmt.Fprintf(w, "  %v\t\twarm-up ends; the measurement starts\n", warmup)
@@ -71,6 +80,9 @@ func printPlan(cmd *cobra.Command, p *plan.Plan, _ local) error {
 		fmt.Fprintf(w, "  %v\t%v\t%s: %s\n", round(s.From), round(s.To), s.Fault, s.Name)
 	}
 	fmt.Fprintf(w, "  %v\t\tload ends; every fault is healed, and the cluster settles within %v\n", p.Options.Duration, p.Bounds.Settle)
+	if keys := p.FinalKeys(); keys > 0 {
+		fmt.Fprintf(w, "  after\t\tfinal reads: %s keys are read through each node\n", amount.Count(keys))
+	}
 	w.Flush()
 	drawn := screen.Announce(cmd.ErrOrStderr(), screen.Patience, fmt.Sprintf("trying %d faults on a model of %d hosts", len(p.Strikes), len(p.Hosts)))
 	scenes := preview.Of(p)

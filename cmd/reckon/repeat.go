@@ -97,6 +97,10 @@ func repeat(p *plan.Plan, location string, times, retry int, more []string) erro
 	if err := launch.Ready(p, false); err != nil {
 		return err
 	}
+	if err := launch.CheckSpace(p, location); err != nil {
+		return err
+	}
+	printNotes(p.ImportNotes)
 	short := p.Words
 	short.System = launch.ShortSystem(short.System)
 	s := &series.Series{Location: launch.Place(location, "repeats-"+launch.InPath(short.String())), Repeats: retry}

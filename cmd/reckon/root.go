@@ -28,6 +28,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/atlas"
 	"github.com/reckon-bench/reckon/reckon/sim/simulate"
 	"github.com/reckon-bench/reckon/results/provenance"
+	"github.com/reckon-bench/reckon/systems"
 	"github.com/reckon-bench/reckon/systems/gossip"
 	"github.com/reckon-bench/reckon/workloads/data"
 	"github.com/reckon-bench/reckon/workloads/kibishii"
@@ -225,6 +226,13 @@ func flagError(cmd *cobra.Command, err error) error {
 	name, ok := strings.CutPrefix(err.Error(), "unknown flag: --")
 	if !ok {
 		return errors.New(flags.Plain(err.Error()))
+	}
+	if cmd.Flags().Lookup("etcd-flag") != nil && systems.BuiltInFlags().Lookup(name) != nil {
+		instead := "--etcd-flag " + name + "=VALUE"
+		if name == "election-timeout" {
+			instead = "--failure-timeout with a unit, as in 2000ms"
+		}
+		return fmt.Errorf("unknown flag %q: it is a flag of etcd; use %s, or --etcd-config FILE", "--"+name, instead)
 	}
 	var known []string
 	cmd.Flags().VisitAll(func(f *pflag.Flag) { known = append(known, "--"+f.Name) })

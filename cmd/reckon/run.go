@@ -36,6 +36,9 @@ func runWords(_ *cobra.Command, p *plan.Plan, l local) error {
 	if err := launch.Ready(p, false); err != nil {
 		return err
 	}
+	if err := launch.CheckSpace(p, l.location); err != nil {
+		return err
+	}
 	if l.debug {
 		return debugWords(p, l)
 	}
@@ -52,13 +55,17 @@ func runWords(_ *cobra.Command, p *plan.Plan, l local) error {
 		_ = results.PointLatest(dir.Path()) // only a convenience: the path is printed below
 	}
 	fmt.Fprintf(os.Stderr, "seed %d  %s  %s\n", p.Options.Seed, p.Words, dir)
-	for _, n := range preview.Notes(p) {
-		fmt.Fprintln(os.Stderr, "note:", history.Printable(n))
-	}
+	printNotes(preview.Notes(p))
 	judging, release := untilJudged(func() { os.Exit(results.StatusUnknown.Exit()) })
 	defer release()
 	runErr := launch.Run(dir, !l.record)
+	if !l.keepData {
+		runErr = errors.Join(runErr, launch.RemoveUserData(p, dir))
+	}
 	judging()
+	if errors.As(runErr, new(launch.SettingsError)) { // the run made the directory, and has measured nothing
+		return errors.Join(runErr, os.RemoveAll(dir.Path()), latestBack())
+	}
 	if launch.Refused(runErr) {
 		return errors.Join(runErr, removeEmpty(dir), latestBack())
 	}
@@ -74,7 +81,7 @@ func runWords(_ *cobra.Command, p *plan.Plan, l local) error {
 	if err != nil {
 		return exit.Harness(fmt.Errorf("%w\nThe record is kept: once this is fixed, run reckon check %s", errors.Join(runErr, err), results.Quote(dir.Path())))
 	}
-	if !evidence(summary) && !l.keepData {
+	if (!evidence(summary) || interruptedBeforeLoad(dir)) && !l.keepData {
 		if err := dir.RemoveScratch(); err != nil {
 			return exit.Harness(err)
 		}
@@ -90,6 +97,12 @@ func runWords(_ *cobra.Command, p *plan.Plan, l local) error {
 	return cmp.Or(exit.Of(summary.Verdict), limits.Report(os.Stdout, dir, summary), exit.Harness(dir.GiveBack()))
 }
 
+func printNotes(notes []string) {
+	for _, n := range notes {
+		fmt.Fprintln(os.Stderr, "note:", history.Printable(n))
+	}
+}
+
 // evidence reports whether the data of nodes may help to find a fault of the store: a check failed, or was not
 // decided. An inconclusive run without a failed check is no evidence.
 func evidence(s results.Summary) bool {
@@ -100,6 +113,13 @@ func evidence(s results.Summary) bool {
 		return slices.ContainsFunc(s.Checks, func(c check.Result) bool { return c.Verdict == check.Invalid && !c.NotGuaranteed })
 	}
 	return true
+}
+
+// interruptedBeforeLoad reports whether the run was interrupted while it was set up. Its data is then no evidence.
+func interruptedBeforeLoad(dir *results.Dir) bool {
+	events, _ := dir.Events() // without them, the data is kept
+	_, loaded := (&history.History{Events: events}).PhaseStart("load")
+	return !loaded && slices.ContainsFunc(events, func(e history.Event) bool { return e.Kind == history.Interrupted })
 }
 
 // leave ends a run whose record is checked later. Its error is that of a run that did not go to its end; a member that

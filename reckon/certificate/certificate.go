@@ -4,9 +4,11 @@
 package certificate
 
 import (
+	"crypto"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
+	"crypto/rsa"
 	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
@@ -49,6 +51,19 @@ const (
 // private key and its certificates, of which the valid one of the first authority is in use. The
 // authorities' own keys are kept nowhere.
 func Make(dir string, hosts map[string]netip.Addr, now time.Time) (Store, error) {
+	return makeWith(dir, hosts, now, func() (crypto.Signer, error) {
+		return ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	})
+}
+
+// MakeRSA is Make with RSA keys of 2048 bits for the hosts, which some cipher suites need.
+func MakeRSA(dir string, hosts map[string]netip.Addr, now time.Time) (Store, error) {
+	return makeWith(dir, hosts, now, func() (crypto.Signer, error) { return rsa.GenerateKey(rand.Reader, 2048) })
+}
+
+type keyGenerator func() (crypto.Signer, error)
+
+func makeWith(dir string, hosts map[string]netip.Addr, now time.Time, newKey keyGenerator) (Store, error) {
 	s := Store(dir)
 	authorities := map[Authority]*authority{}
 	for _, which := range []Authority{First, Second} {
@@ -62,15 +77,15 @@ func Make(dir string, hosts map[string]netip.Addr, now time.Time) (Store, error)
 		authorities[which] = a
 	}
 	for host, addr := range hosts {
-		if err := s.issue(authorities, host, addr, now); err != nil {
+		if err := s.issue(authorities, host, addr, now, newKey); err != nil {
 			return "", fmt.Errorf("make the certificates of %s: %w", host, err)
 		}
 	}
 	return s, s.Trust(First)
 }
 
-func (s Store) issue(by map[Authority]*authority, host string, addr netip.Addr, now time.Time) error {
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+func (s Store) issue(by map[Authority]*authority, host string, addr netip.Addr, now time.Time, newKey keyGenerator) error {
+	key, err := newKey()
 	if err != nil {
 		return err
 	}
@@ -170,7 +185,7 @@ func newAuthority(which Authority, now time.Time) (*authority, error) {
 // sign returns a certificate for serving and for connecting: a member of etcd does both with one. It names the host as
 // a unit, and not by a common name: with authentication etcd takes that for a user, and its JSON gateway refuses
 // clients that have one.
-func (a *authority) sign(host string, addr netip.Addr, key *ecdsa.PrivateKey, from, until time.Time) ([]byte, error) {
+func (a *authority) sign(host string, addr netip.Addr, key crypto.Signer, from, until time.Time) ([]byte, error) {
 	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 127))
 	if err != nil {
 		return nil, err

@@ -22,7 +22,11 @@ func durable(h *history.History) Result {
 	accounts := r.accounts()
 	if len(accounts) == 0 {
 		_, loaded := h.PhaseStart("load")
-		if _, asked := h.PhaseStart("collect"); loaded && !asked {
+		_, asked := h.PhaseStart("collect")
+		if !asked && slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Interrupted }) {
+			return Result{Detail: "the run was interrupted before the store's record of its changes was collected"}
+		}
+		if loaded && !asked {
 			return Result{Detail: "the run ended before the store's record of its changes was collected"}
 		}
 		return Result{Detail: "the system keeps no record of its changes, so there is nothing to check"}

@@ -24,3 +24,13 @@ func TestDurableHoldsCreation(t *testing.T) {
 		t.Errorf("%v: %s", r.Verdict, r.Detail)
 	}
 }
+
+func TestDurableNamesAnInterruptionOfThePreload(t *testing.T) {
+	h := &history.History{
+		Ops:    []history.Op{{Stage: history.Preload, Kind: history.Write, Key: "k", Value: "v", Outcome: history.OK}},
+		Events: []history.Event{history.NewPhase("preload"), history.NewInterrupted("before the load, by a signal")},
+	}
+	if r := Durable(h); r.Verdict != Unknown || !strings.Contains(r.Detail, "interrupted") {
+		t.Errorf("%v: %s", r.Verdict, r.Detail)
+	}
+}

@@ -67,6 +67,8 @@ type Parts struct {
 	Observed bool
 	// Recorded: they are those of a run on record.
 	Recorded bool
+	// ImportNotes say what became of the settings in a configuration file. A record does not have them.
+	ImportNotes []string
 
 	System    reckon.System
 	Topology  reckon.Topology
@@ -87,7 +89,7 @@ func (p *Parts) Can() reckon.SystemAbilities { return reckon.AbilitiesOf(p.Syste
 // Assemble finds the words and gives each the flags that it understands. A flag that none of them
 // understands is an error that lists the words that would.
 func Assemble(w Words, given Flags) (Parts, error) {
-	p, err := assemble(w, given, slices.Sorted(maps.Keys(given)))
+	p, err := assembleImported(w, given)
 	if t, ok := p.Topology.(reckon.Contradicted); ok && err == nil {
 		err = t.Contradiction()
 	}
@@ -332,6 +334,22 @@ func (p *Parts) Prepare(ctx context.Context, progress io.Writer) error {
 		}
 		found.Front = front
 	}
+	p.Use(found)
+	return p.PrepareData(ctx)
+}
+
+// PrepareData checks the data with which the members start, and records it in the plan. It is part of Prepare.
+func (p *Parts) PrepareData(ctx context.Context) error {
+	system := p.Can().Prefiller
+	if system == nil {
+		return nil
+	}
+	data, err := system.Dataset(ctx)
+	if err != nil || data == nil {
+		return err
+	}
+	found := cmp.Or(p.Prepared, &reckon.Prepared{Word: p.Words.System})
+	found.Data = data
 	p.Use(found)
 	return nil
 }

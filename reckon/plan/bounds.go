@@ -93,12 +93,18 @@ func (p *Plan) bounded() error {
 			return fmt.Errorf("fault %s: would last from %v to %v, outside the run, which lasts %v; --fault-at moves it and --fault-for sets its length", s.Fault, s.From, s.To, p.Options.Duration)
 		}
 	}
+	p.setBounds()
+	return nil
+}
+
+func (p *Plan) setBounds() {
 	et := p.Options.FailureTimeout
+	slowest := max(et, p.Setting.SlowestElection)
 	p.Bounds = Bounds{
 		Lag: p.lagBound(), Late: et / LatenessShare,
 		InFlight: MaxInFlight,
-		Settle:   30*time.Second + 20*et,
-		Ready:    60*time.Second + 10*et,
+		Settle:   30*time.Second + 20*slowest + p.datasetTime(),
+		Ready:    60*time.Second + 10*slowest + p.datasetTime(),
 	}
 	if p.Front() != nil { // whose servers start too, and take much more of the processors
 		p.Bounds.Ready += 2 * time.Minute
@@ -110,7 +116,6 @@ func (p *Plan) bounded() error {
 		p.Bounds.Preload += p.Options.ClientReady
 	}
 	p.Bounds.Final = p.Bounds.Settle + CollectBound + p.inTurn(keys)
-	return nil
 }
 
 // Patience returns how long an operation outside the load may take: as long as one of the load, but never
@@ -124,18 +129,12 @@ func (p *Plan) inTurn(n int) time.Duration {
 	return time.Duration((n+AtOnce-1)/AtOnce) * max(time.Second, p.Options.OpTimeout/5)
 }
 
-// carried bounds how long the links take to carry the first values: four times what the slowest
-// link takes for all of them.
+// carried bounds how long the links take to carry the first values.
 func (p *Plan) carried() time.Duration {
-	slowest, bytes := uint64(0), 0
-	for _, s := range p.Links {
-		if s.Rate > 0 && (slowest == 0 || s.Rate < slowest) {
-			slowest = s.Rate
-		}
-	}
-	if slowest == 0 {
+	if p.slowestRate() == 0 {
 		return 0
 	}
+	bytes := 0
 	for _, w := range p.Preloaders() {
 		for i := range p.Setting.Clients {
 			for op := range w.Value.Preload(p.Setting, i, 0) {
@@ -143,7 +142,25 @@ func (p *Plan) carried() time.Duration {
 			}
 		}
 	}
-	return time.Duration(4 * 8 * float64(bytes) / float64(slowest) * float64(time.Second))
+	return p.transferTime(int64(bytes))
+}
+
+// transferTime returns four times what the slowest link takes for that many bytes; 0 if no link has a rate.
+func (p *Plan) transferTime(bytes int64) time.Duration {
+	if p.slowestRate() == 0 {
+		return 0
+	}
+	return time.Duration(4 * 8 * float64(bytes) / float64(p.slowestRate()) * float64(time.Second))
+}
+
+// slowestRate returns the lowest rate of any link in bits per second; 0 if none has one.
+func (p *Plan) slowestRate() (slowest uint64) {
+	for _, s := range p.Links {
+		if s.Rate > 0 && (slowest == 0 || s.Rate < slowest) {
+			slowest = s.Rate
+		}
+	}
+	return slowest
 }
 
 // keys counts the keys of all workloads that read theirs at the end.

@@ -172,6 +172,9 @@ func (p *Plan) place(l reckon.Layout) {
 	}
 	p.Setting.Eventual = !reckon.Guarantees(p.System, reckon.Linearizable)
 	p.Setting.Leaderless = reckon.ServingOf(p.System).Leaderless
+	if s, ok := p.System.(interface{ SlowestElection() time.Duration }); ok {
+		p.Setting.SlowestElection = s.SlowestElection()
+	}
 	if l := can.RequestLimiter; l != nil {
 		p.Setting.LargestRequest = l.LargestRequest()
 	}
@@ -330,7 +333,7 @@ func (p *Plan) awaited() error {
 
 // validate asks every word whether it fits the setting.
 func (p *Plan) validate() error {
-	if err := cmp.Or(p.powerful(), p.maintained(), p.directed(), p.awaited()); err != nil {
+	if err := cmp.Or(p.powerful(), p.maintained(), p.directed(), p.awaited(), p.checkUserData()); err != nil {
 		return err
 	}
 	if p.Options.RecordDisks && p.Disk() != disk.Block {

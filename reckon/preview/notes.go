@@ -2,9 +2,11 @@ package preview
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -16,7 +18,35 @@ func Notes(p *plan.Plan) (all []string) {
 	if n, ok := p.Topology.(interface{ Notes() []string }); ok {
 		all = append(all, n.Notes()...)
 	}
-	return append(all, crowded(p)...)
+	return slices.Concat(all, p.ImportNotes, datasetNotes(p), upgradeNotes(p), crowded(p))
+}
+
+// datasetNotes says what the members start with.
+func datasetNotes(p *plan.Plan) []string {
+	d := p.Dataset()
+	if d == nil {
+		return nil
+	}
+	note := fmt.Sprintf("each member starts with a database of %s at revision %s",
+		amount.Size(float64(d.Bytes)), amount.Count(d.Revision))
+	if !p.HasUserData() {
+		return []string{note}
+	}
+	return []string{
+		note + "; the load uses the prefix " + d.Prefix,
+		"the snapshot's users, roles and alarms are left out, and its leases do not expire",
+	}
+}
+
+// upgradeNotes warns of an upgrade that the store's makers do not support.
+func upgradeNotes(p *plan.Plan) []string {
+	s, ok := p.System.(interface {
+		UpgradeWarnings(to reckon.System) []string
+	})
+	if !ok || p.Next == nil {
+		return nil
+	}
+	return s.UpgradeWarnings(p.Next)
 }
 
 // sampleOps and sampleTime bound how much of each client's load is examined.

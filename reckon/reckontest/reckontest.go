@@ -13,6 +13,7 @@ package reckontest
 
 import (
 	"flag"
+	"errors"
 	"fmt"
 	"math"
 	"os"
@@ -273,6 +274,9 @@ func carryOut(t testing.TB, p *plan.Plan) (*results.Dir, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := launch.CheckSpace(p, location); err != nil {
+		return nil, err
+	}
 	dir, err := launch.Create(p, location)
 	if err != nil {
 		return nil, err
@@ -280,7 +284,7 @@ func carryOut(t testing.TB, p *plan.Plan) (*results.Dir, error) {
 	if err := dir.WritePlan(results.NewPlanFile(p, dir.Path())); err != nil {
 		return nil, err
 	}
-	if err := launch.Run(dir, false); err != nil {
+	if err := errors.Join(launch.Run(dir, false), launch.RemoveUserData(p, dir)); err != nil {
 		return nil, err
 	}
 	return dir, nil

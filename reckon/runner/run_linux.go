@@ -121,6 +121,23 @@ type recorded struct{ error }
 
 func (recorded) Is(target error) bool { return target == ErrRecorded }
 
+// ErrSettings is wrapped, beside ErrRecorded, by the error of a run whose member cannot start with the settings that
+// the user gave.
+var ErrSettings = errors.New("cannot start with the given settings")
+
+// withCause marks an error as recorded, and as the user's if a member refused the user's settings.
+func (r *run) withCause(err error) error {
+	var exited cluster.StartError
+	if s, ok := r.plan.System.(interface{ Customized() bool }); ok && s.Customized() && errors.As(err, &exited) {
+		return settingsError{recorded{fmt.Errorf("%s %w: %s", exited.Member, ErrSettings, exited.Reason)}}
+	}
+	return recorded{err}
+}
+
+type settingsError struct{ recorded }
+
+func (settingsError) Is(target error) bool { return target == ErrSettings || target == ErrRecorded }
+
 // run is a plan that is being carried out: the parts that its steps use.
 type run struct {
 	conductor *conductor.Run
@@ -208,14 +225,14 @@ func (r *run) probe(ctx context.Context) error {
 
 // start starts the members and the load drivers.
 func (r *run) start(ctx context.Context) error {
-	if err := r.startMembers(); err != nil {
+	if err := r.startMembers(ctx); err != nil {
 		return err
 	}
 	return r.fleet.Start()
 }
 
 // startMembers starts the members, and samples their status from then on.
-func (r *run) startMembers() error {
+func (r *run) startMembers(ctx context.Context) error {
 	r.journal.Phase("start")
 	if err := r.certify(); err != nil {
 		return err
@@ -229,6 +246,9 @@ func (r *run) startMembers() error {
 		m.Dir = dir
 	}
 	r.assemble()
+	if err := r.prefill(ctx); err != nil {
+		return err
+	}
 	for _, m := range r.plan.Members {
 		if err := r.cluster.Start(m, r.bed.Hosts[m.Name]); err != nil {
 			return err
@@ -254,7 +274,7 @@ func (r *run) assemble() {
 		Links: links.New(links.Config{
 			Clock: r.journal.Clock, Event: r.event, Net: r.bed.Net, Verifier: r.verifier, Packets: r.bed.Packets, Hosts: r.bed.Hosts, Used: used, Downs: &r.bed.Downs,
 		}),
-		Workers: r.workers.each, Instead: r.instead,
+		Workers: r.workers.each, Instead: r.instead, Redact: r.redactor(),
 	})
 	r.administrator = administrator.New(administrator.Config{
 		Cluster: r.cluster, Next: r.plan.Next, Hosts: r.bed.Hosts, Newest: r.account.newest.Load, Skip: r.skip,
@@ -287,6 +307,8 @@ func (r *run) ready(ctx context.Context) error {
 // preload lets the drivers write what must be in the store.
 func (r *run) preload(ctx context.Context) error {
 	r.journal.Phase("preload")
+	keys, _ := r.plan.PreloadSize()
+	defer r.journal.ReportOps("preload", keys, "keys written")()
 	r.follow()
 	ctx, cancel := context.WithTimeout(ctx, r.plan.Bounds.Preload)
 	defer cancel()
@@ -356,7 +378,7 @@ func (r *run) finish(err error) error {
 		return errors.Join(failure, torn)
 	}
 	if err = cmp.Or(r.fate.Cause(), err); err != nil {
-		return recorded{err}
+		return r.withCause(err)
 	}
 	return nil
 }

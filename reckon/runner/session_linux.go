@@ -2,6 +2,7 @@ package runner
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"time"
@@ -32,7 +33,7 @@ func Attempt(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(
 func debug(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(Progress), ready func(*run, context.Context) error, use func(context.Context, *Session)) (err error) {
 	r, ctx := newRun(ctx, p, rec, watch)
 	defer func() { err = r.finish(err) }()
-	return r.conductor.Prepare(ctx, r.build, func(context.Context) error { return r.startMembers() }, func(ctx context.Context) error { return ready(r, ctx) },
+	return r.conductor.Prepare(ctx, r.build, r.startMembers, func(ctx context.Context) error { return ready(r, ctx) },
 		func(ctx context.Context) error {
 			r.journal.Phase("debug")
 			use(ctx, &Session{Notes: r.unnamed, run: r})
@@ -98,5 +99,9 @@ func (s *Session) Ready(ctx context.Context) error {
 
 // Capture captures the host's packets into the file, up to limit bytes, until stop is called.
 func (s *Session) Capture(name string, f *os.File, limit int64) (stop func() (capture.Account, error), err error) {
+	if s.run.plan.HasUserData() {
+		refusal := errors.New("a capture would record the snapshot's data; use --database-size in place of --from-snapshot")
+		return nil, errors.Join(refusal, f.Close())
+	}
 	return s.run.bed.Capture(name, f, limit)
 }

@@ -53,6 +53,9 @@ func (r *reading) account() {
 // ordered looks at the order of the account, which a store with global revisions gives in theirs.
 func (r *reading) ordered() {
 	last, anew := int64(reckon.FirstRevision), r.of(history.Salvaged)
+	if d := r.p.Dataset(); d != nil {
+		last = d.Revision
+	}
 	seen := map[string]bool{} // the keys that changed at the last revision
 	for i := range r.h.Changes {
 		c := &r.h.Changes[i]

@@ -160,6 +160,9 @@ func machine(ctx context.Context, p *plan.Plan, o Options) (m vm.Machine, err er
 	if err := static("this reckon", self, instead); err != nil {
 		return m, err
 	}
+	if p.HasUserData() {
+		return m, errors.New("--from-snapshot: the lab's machine cannot read your file; use --database-size")
+	}
 	if err := launch.Prepare(p); err != nil {
 		return m, err
 	}

@@ -25,6 +25,11 @@ import (
 // requires.
 var ErrLacking = errors.New("this machine cannot run it")
 
+// A SettingsError says why a member cannot start with the settings that the user gave. The exit status is 2.
+type SettingsError string
+
+func (e SettingsError) Error() string { return string(e) }
+
 // Refused reports whether the machine refused the run before anything was started, so that nothing
 // is lost. The exit status is 2.
 func Refused(err error) bool {
@@ -65,6 +70,8 @@ func Run(dir *results.Dir, follow bool) error {
 	switch exit.ExitCode() {
 	case Failed: // the record says why
 		return nil
+	case BadSettings:
+		return SettingsError(strings.TrimSpace(complaint.String()))
 	case broke:
 		return errors.New(strings.TrimSpace(complaint.String()))
 	case NotPermitted:

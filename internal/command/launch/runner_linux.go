@@ -23,6 +23,7 @@ const Role = "reckon-run"
 const (
 	Failed       = 3  // the run failed, and the record says why
 	NotPermitted = 77 // this machine does not permit what the run needs; standard error says what
+	BadSettings  = 79 // a member cannot start with the user's settings; standard error says why
 	broke        = 78 // the run failed, and so did recording why: standard error says it
 )
 
@@ -45,6 +46,8 @@ func Main() {
 	switch {
 	case Forbidden(err):
 		os.Exit(NotPermitted)
+	case errors.Is(err, runner.ErrSettings):
+		os.Exit(BadSettings)
 	case errors.Is(err, runner.ErrRecorded):
 		os.Exit(Failed)
 	}

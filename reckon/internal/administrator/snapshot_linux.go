@@ -68,7 +68,7 @@ func (t task) restore(system admin.System, bump int64) (string, func(context.Con
 		// Only now, as the last answers of the old cluster may have been under way.
 		t.Event(history.NewBumped(t.m.Name, s.revision, bump))
 		t.Monitor.Anew()
-		if err := t.execute(ctx, c); err != nil {
+		if err := t.Execute(ctx, t.m.Name, c); err != nil {
 			return fmt.Errorf("restore %s: %w", t.m.Name, err)
 		}
 		if bump == 0 {
@@ -80,10 +80,10 @@ func (t task) restore(system admin.System, bump int64) (string, func(context.Con
 	}, nil
 }
 
-// execute runs the program on the member's host, to its end.
-func (t task) execute(ctx context.Context, c reckon.Command) error {
+// Execute runs the program on the member's host, to its end.
+func (o *Administrator) Execute(ctx context.Context, member string, c reckon.Command) error {
 	var said bytes.Buffer
-	p, err := t.Hosts[t.m.Name].Start(host.Command{Path: c.Path, Args: c.Args, Env: c.Env, Stdout: &said, Stderr: &said})
+	p, err := o.Hosts[member].Start(host.Command{Path: c.Path, Args: c.Args, Env: c.Env, Stdout: &said, Stderr: &said})
 	if err != nil {
 		return err
 	}

@@ -37,6 +37,8 @@ type Config struct {
 	Fatal func(history.Event, error)
 	// Log opens the log of a process for appending.
 	Log func(name string) (io.WriteCloser, error)
+	// Redact removes the user's data from a line of a member's log; nil if members have none.
+	Redact func(line []byte) []byte
 	// Disks are those of members that have one of their own.
 	Disks map[string]*volume.Volume
 	// Harm harms a member's process until end is called; stop ends the process, which then starts again.

@@ -30,9 +30,10 @@ func (n *node) start() error {
 		return fmt.Errorf("start %s: %w", n.Name(), err)
 	}
 	cmd := n.system.Command(n.member, c.Members)
+	output := n.output()
 	command := host.Command{
 		Path: cmd.Path, Args: cmd.Args, Env: cmd.Env, User: cmd.User, Root: cmd.Root, Shared: cmd.Shared,
-		Dir: n.member.Dir, Stdout: n.log, Stderr: n.log, Main: true,
+		Dir: n.member.Dir, Stdout: output, Stderr: output, Main: true,
 	}
 	if len(n.groups) > 0 {
 		args, opened, err := cgroup.Enter(n.groups, cmd.Path, cmd.Args)
@@ -78,6 +79,12 @@ func (n *node) excused() bool {
 	return n.harms.Load() > 0 || n.harmed.Load() && n.log.Lacks() != ""
 }
 
+// A StartError says that a member exited before the cluster was ready, and that the machine was not the cause.
+type StartError struct {
+	error
+	Member, Reason string
+}
+
 // fall records that the process has ended by itself.
 func (n *node) fall(p *host.Process) {
 	c := n.cluster
@@ -88,8 +95,12 @@ func (n *node) fall(p *host.Process) {
 	}
 	err := fmt.Errorf("%s ended by itself (%v)%s", n.Name(), p.State(), n.log.Quote())
 	e := history.NewHarness(err.Error())
-	if c.Monitor.Started() && !byOthers(p.State()) && n.log.Lacks() == "" {
+	switch {
+	case byOthers(p.State()) || n.log.Lacks() != "":
+	case c.Monitor.Started():
 		e = history.NewEnded(n.Name(), fmt.Sprintf("%v, after: %s", p.State(), n.log.Complaint()))
+	default:
+		err = StartError{error: err, Member: n.Name(), Reason: n.log.Complaint()}
 	}
 	c.Fatal(e.When(c.Clock.Now()), err)
 	c.record(c.Monitor.Fell(c.Clock.Now(), n.Name(), err))

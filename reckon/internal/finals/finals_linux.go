@@ -29,6 +29,7 @@ type Config struct {
 // Read reads every key through every member.
 func Read(ctx context.Context, c Config) error {
 	c.Journal.Phase("final")
+	defer c.Journal.ReportOps("final", c.Plan.FinalKeys()*(len(c.Plan.Members)-len(c.Without)), "reads done")()
 	var g errgroup.Group
 	for _, m := range c.Plan.Members {
 		if !slices.Contains(c.Without, m.Name) {

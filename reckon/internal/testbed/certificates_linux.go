@@ -22,5 +22,8 @@ func (t *Testbed) Certify(dir string) (certificate.Store, error) {
 	for _, h := range t.Plan.Hosts {
 		hosts[h.Name] = h.Addr
 	}
+	if t.Plan.Setting.Certified.RSA {
+		return certificate.MakeRSA(dir, hosts, time.Now())
+	}
 	return certificate.Make(dir, hosts, time.Now())
 }

@@ -1,0 +1,64 @@
+package launch
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/reckon/disk"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/volume"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// memberOverhead is what a member needs beside its database: two segments of its log, and room to grow.
+const memberOverhead = 256 << 20
+
+// CheckSpace returns an error if the members' data would not fit on the disk that has the location.
+func CheckSpace(p *plan.Plan, location string) error {
+	d := p.Dataset()
+	if d == nil {
+		return nil
+	}
+	// A member that defragments or receives a snapshot has two copies of its database for a while.
+	if p.Disk() != disk.Dir && 2*d.Bytes+memberOverhead > volume.Size {
+		return fmt.Errorf("a database of %s does not fit twice on a member's own disk of %s, which --disk %s has; "+
+			"use a smaller one, or a fault that works with --disk dir",
+			amount.Size(float64(d.Bytes)), amount.Size(volume.Size), p.Disk())
+	}
+	dir, free, err := freeSpace(cmp.Or(location, "runs"))
+	if err != nil {
+		return err
+	}
+	members := int64(len(p.Members))
+	if need := (members+1)*d.Bytes + members*memberOverhead; need > free {
+		return fmt.Errorf("%d members with a database of %s need %s of disk space, but %s has %s free; "+
+			"choose another disk with --result-location",
+			members, amount.Size(float64(d.Bytes)), amount.Size(float64(need)), dir, amount.Size(float64(free)))
+	}
+	return nil
+}
+
+// freeSpace returns the path, or its nearest parent that exists, and the bytes that are free there.
+func freeSpace(path string) (dir string, bytes int64, err error) {
+	if dir, err = filepath.Abs(path); err != nil {
+		return "", 0, err
+	}
+	var fs unix.Statfs_t
+	for unix.Statfs(dir, &fs) != nil && dir != "/" {
+		dir = filepath.Dir(dir)
+	}
+	return dir, int64(fs.Bavail) * fs.Bsize, nil
+}
+
+// RemoveUserData removes the data of nodes if it is the user's own. Call it as soon as the nodes have ended, whatever
+// came of the run.
+func RemoveUserData(p *plan.Plan, dir *results.Dir) error {
+	if !p.HasUserData() {
+		return nil
+	}
+	return dir.RemoveScratch()
+}

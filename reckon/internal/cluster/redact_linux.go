@@ -1,0 +1,36 @@
+package cluster
+
+import (
+	"bytes"
+	"io"
+)
+
+// output returns the writer for the output of the node's next process.
+func (n *node) output() io.Writer {
+	if n.cluster.Redact == nil {
+		return n.log
+	}
+	return &redactingWriter{to: n.log, redact: n.cluster.Redact}
+}
+
+// A redactingWriter passes on whole lines, each redacted. A last line without its end is dropped, since the process
+// was killed while it wrote what may be a secret.
+type redactingWriter struct {
+	to      io.Writer
+	redact  func(line []byte) []byte
+	pending []byte
+}
+
+func (w *redactingWriter) Write(b []byte) (int, error) {
+	for part := range bytes.Lines(b) {
+		w.pending = append(w.pending, part...)
+		if !bytes.HasSuffix(part, []byte("\n")) {
+			break
+		}
+		if _, err := w.to.Write(w.redact(w.pending)); err != nil {
+			return 0, err
+		}
+		w.pending = w.pending[:0]
+	}
+	return len(b), nil
+}

@@ -1,0 +1,59 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"sync/atomic"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/reckon/plan"
+)
+
+// prefill gives every member the plan's dataset, before any of them starts.
+func (r *run) prefill(ctx context.Context) (err error) {
+	d, system := r.plan.Dataset(), r.plan.Can().Prefiller
+	if d == nil {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, r.plan.Bounds.Ready+plan.WorkBound)
+	defer cancel()
+	dir, err := r.journal.Scratch("dataset")
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+	file := filepath.Join(dir, "db")
+	var written, restored atomic.Int64
+	defer r.journal.Report(func() string {
+		return fmt.Sprintf("database: %s of %s written, %d of %d members restored",
+			amount.Size(float64(written.Load())), amount.Size(float64(d.Bytes)), restored.Load(), len(r.plan.Members))
+	})()
+	if err := system.WriteDataset(ctx, file, func(bytes int64) { written.Store(min(bytes, d.Bytes)) }); err != nil {
+		return fmt.Errorf("write the members' database: %w", err)
+	}
+	written.Store(d.Bytes)
+	var g errgroup.Group
+	for _, m := range r.plan.Members {
+		g.Go(func() error {
+			if err := r.administrator.Execute(ctx, m.Name, system.Prefill(file, m, r.plan.Members)); err != nil {
+				return fmt.Errorf("restore the database of %s: %w", m.Name, err)
+			}
+			restored.Add(1)
+			return nil
+		})
+	}
+	return g.Wait()
+}
+
+// redactor returns the function that removes the user's data from a line of a member's log, or nil if there is none.
+func (r *run) redactor() func(line []byte) []byte {
+	if !r.plan.HasUserData() {
+		return nil
+	}
+	return r.plan.Can().Prefiller.Redact
+}

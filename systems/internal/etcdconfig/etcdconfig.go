@@ -1,0 +1,92 @@
+// Package etcdconfig reads the files in which people keep the configuration of an etcd member: etcd's YAML file, a
+// Kubernetes manifest such as kubeadm's static pod, a file of ETCD_* variables, or a list of flags.
+// It opens no other file, and it does not judge the settings.
+package etcdconfig
+
+import (
+	"bytes"
+	"flag"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/reckon-bench/reckon/reckon/text"
+)
+
+// A Setting is one flag of etcd, without its dashes, and the value as a command line has it.
+type Setting struct{ Name, Value string }
+
+// A Config is what one file says.
+type Config struct {
+	Settings []Setting // each name once, and no empty value
+	Image    string    // of the container; "" unless the file is a manifest
+}
+
+// Value returns the value of a setting, or "" if the file has none.
+func (c Config) Value(name string) string {
+	if i := slices.IndexFunc(c.Settings, func(s Setting) bool { return s.Name == name }); i >= 0 {
+		return c.Settings[i].Value
+	}
+	return ""
+}
+
+// yamlStart matches a file that begins, after its comments, as YAML or JSON does.
+var yamlStart = regexp.MustCompile(`\A(\s*#.*\n)*\s*(---|\{|\[\s*"|["']?[\w.-]+["']?[ \t]*:(\s|\z))`)
+
+// Parse reads a file of any of these kinds. known has etcd's flags, whose types say how a value is written.
+func Parse(file []byte, known *flag.FlagSet) (Config, error) {
+	file, _, err := text.Decode(file)
+	if err != nil {
+		return Config{}, err
+	}
+	file = bytes.ReplaceAll(file, []byte("\r\n"), []byte("\n"))
+	file = bytes.ReplaceAll(file, []byte("\r"), []byte("\n"))
+	p := &parser{known: known, variables: map[string]string{}}
+	if yamlStart.Match(file) {
+		err = p.readYAML(file)
+	} else {
+		err = p.readScript(string(file))
+	}
+	if err != nil {
+		return Config{}, err
+	}
+	return Config{Settings: lastOfEach(append(p.fromVariables, p.fromFlags...)), Image: p.image}, nil
+}
+
+// A parser collects the settings of one file.
+type parser struct {
+	known         *flag.FlagSet
+	variables     map[string]string // all that the file defines
+	fromVariables []Setting
+	fromFlags     []Setting // which override those of variables
+	image         string
+}
+
+// lastOfEach returns the last value of each name, unless that is empty, in the order in which the names first appear.
+func lastOfEach(all []Setting) (last []Setting) {
+	index := map[string]int{}
+	for _, s := range all {
+		if i, seen := index[s.Name]; seen {
+			last[i] = s
+			continue
+		}
+		index[s.Name] = len(last)
+		last = append(last, s)
+	}
+	return slices.DeleteFunc(last, func(s Setting) bool { return s.Value == "" })
+}
+
+// flagValue returns the zero value of the flag's type, or nil if that is not a plain type or etcd has no such flag.
+func (p *parser) flagValue(name string) any {
+	if f := p.lookup(name); f != nil {
+		if g, ok := f.Value.(flag.Getter); ok {
+			return g.Get()
+		}
+	}
+	return nil
+}
+
+// lookup also finds a flag by the name that it had while it was experimental.
+func (p *parser) lookup(name string) *flag.Flag {
+	return p.known.Lookup(strings.TrimPrefix(name, "experimental-"))
+}
