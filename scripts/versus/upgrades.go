@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/mod/semver"
 
+	"github.com/reckon-bench/reckon/internal/etcdupgrade"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
@@ -32,10 +33,16 @@ type upgrade struct {
 	results.Summary
 }
 
-// row returns the versions as the scoreboard names them.
+// row returns the versions as the scoreboard names them, with a mark if etcd does not support the upgrade.
 func (u upgrade) row() string {
 	if u.down() {
 		return u.from + " back to " + u.to
+	}
+	if minimum := etcdupgrade.Minimum(u.from, u.to); minimum != "" {
+		return u.from + " to " + u.to + " (**unsupported**: " + minimum + " first)"
+	}
+	if !etcdupgrade.SupportsAuth(u.from, u.to) {
+		return u.from + " to " + u.to + " (**unsupported** with auth)"
 	}
 	return u.from + " to " + u.to
 }
@@ -152,6 +159,7 @@ func scoreboard(all []upgrade) string {
 	}
 	table += "\n|" + strings.Repeat(" --- |", 1+len(circumstances)) + "\n"
 	for len(all) > 0 {
+		versions, _, _ := strings.Cut(all[0].row(), " (")
 		row, cells := all[0].row(), make([][]upgrade, len(circumstances))
 		for ; len(all) > 0 && all[0].row() == row; all = all[1:] {
 			cells[all[0].column] = append(cells[all[0].column], all[0])
@@ -159,7 +167,7 @@ func scoreboard(all []upgrade) string {
 		table += "| " + row + " |"
 		for i, runs := range cells {
 			table += " " + score(runs) + " |"
-			notes += failures(row+", "+circumstances[i].name, runs)
+			notes += failures(versions+", "+circumstances[i].name, runs)
 		}
 		table += "\n"
 	}

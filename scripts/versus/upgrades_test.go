@@ -39,8 +39,8 @@ func TestScoreboard(t *testing.T) {
 			s.Checks = []check.Result{{Name: "durable", Verdict: check.Invalid, Detail: "2 are missing"}}
 		}),
 	}
-	const want = `| 3.5.2 to 3.6.17 |  | **1 of 1 failed** | no failure in 1; sessions ended: 3 |  |  |  |
-| 3.5.19 to 3.6.17 | no failure in 2; down 1.50 s (in 1) |  |  |  |  | **1 of 2 failed** |
+	const want = `| 3.5.2 to 3.6.17 (**unsupported**: 3.5.32 first) |  | **1 of 1 failed** | no failure in 1; sessions ended: 3 |  |  |  |
+| 3.5.19 to 3.6.17 (**unsupported**: 3.5.32 first) | no failure in 2; down 1.50 s (in 1) |  |  |  |  | **1 of 2 failed** |
 | 3.6.17 back to 3.5.36 | no failure in 1 |  |  |  |  |  |
 
 **3.5.2 to 3.6.17, auth**, in 1 of 1 runs: durable was violated: 2 are missing. Writes lost: 2.
