@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"strings"
 	"time"
@@ -14,7 +13,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/foreign"
 	"github.com/reckon-bench/reckon/results/robustness"
 )
@@ -30,7 +28,8 @@ type historyCheck struct {
 // bind declares the flags of the check.
 func (f *historyCheck) bind(fs *pflag.FlagSet) {
 	names, _ := foreign.Formats()
-	fs.StringVar(&f.file, "history", "", "judge this file, which another program recorded; of etcd-robustness also the directory of a report")
+	fs.StringVar(&f.file, "history", "", "judge this file, which another program recorded, also if compressed with gzip; "+
+		"or the directory of a Jepsen test, or of a report of etcd-robustness")
 	flags.ChoiceVar(fs, &f.format, "format", "jepsen-edn", append(names, robustnessFormat), "how it is written")
 	models, _ := foreign.Models()
 	flags.ChoiceVar(fs, &f.promise.Model, "model", "cas-register", models, "what the store is to behave like, each key by itself")
@@ -68,14 +67,8 @@ func (f *historyCheck) revisions(w io.Writer) error {
 	}
 	var h history.History
 	for _, path := range paths {
-		file, err := results.OpenRegular(path)
-		if err != nil {
-			return fmt.Errorf("--history: %w", err)
-		}
-		err = robustness.Read(file, &h)
-		_ = file.Close() // it was only read
-		if err != nil {
-			return fmt.Errorf("%s: %w", path, err)
+		if err := readHistory(path, func(r io.Reader) error { return robustness.Read(r, &h) }); err != nil {
+			return err
 		}
 	}
 	r := check.Revisions(&h)
@@ -111,24 +104,26 @@ func (f *historyCheck) run(w io.Writer) error {
 	if f.format == robustnessFormat {
 		return f.revisions(w)
 	}
-	if info, err := os.Stat(f.file); err == nil && info.IsDir() {
-		return fmt.Errorf("--history %s: is a directory; want a file, or with --format %s the directory of a report; what reckon recorded is checked by reckon check %s",
-			f.file, robustnessFormat, results.Quote(f.file))
-	}
-	file, err := results.OpenRegular(f.file)
+	path, err := historyFile(f.file)
 	if err != nil {
-		return fmt.Errorf("--history: %w", err)
+		return err
 	}
-	defer file.Close()
-	h, err := foreign.Read(f.format, file)
+	var h foreign.History
+	err = readHistory(path, func(r io.Reader) (err error) {
+		h, err = foreign.Read(f.format, r)
+		return err
+	})
 	if err != nil {
-		return fmt.Errorf("%s: %w", f.file, err)
+		return err
 	}
 	v, err := h.Judge(f.promise, f.limit)
 	if err != nil {
-		return fmt.Errorf("%s: %w", f.file, err)
+		return fmt.Errorf("%s: %w", path, err)
 	}
 	fmt.Fprintf(w, "%s: %s\n", v.Verdict, v.Detail)
+	for _, note := range h.Notes(f.promise) {
+		fmt.Fprintln(w, "note:", note)
+	}
 	if n := len(v.Evidence); n > 0 {
 		which := "These operations prove it"
 		if n > mostEvidence {

@@ -28,6 +28,7 @@ type Op struct {
 	Unbegun   bool               // only its end is in the history
 	Parts     []check.AppendPart // of a txn
 	Call, End int64
+	Final     bool // it carries :final?, as the last reads of Maelstrom do
 }
 
 func (o Op) String() string {

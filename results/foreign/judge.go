@@ -79,6 +79,16 @@ type Verdict struct {
 	Evidence History // the operations that prove a violation
 }
 
+// Notes returns what a reader of the verdict should know about the history under that promise.
+func (h History) Notes(p Promise) []string {
+	if p.Model != "counter" || !slices.ContainsFunc(h, func(o Op) bool { return o.Final }) {
+		return nil
+	}
+	return []string{"some reads carry :final?. Maelstrom judges only those, by another rule: each must be the sum of " +
+		"all acknowledged additions and any of the unknown ones. reckon holds every read to its bounds, " +
+		"so the two verdicts may differ"}
+}
+
 // Judge reports whether the history is as promised, each key by itself. It is Unknown where no
 // operation was acknowledged, or a search takes longer than limit.
 func (h History) Judge(p Promise, limit time.Duration) (v Verdict, err error) {
@@ -134,7 +144,14 @@ func (v Verdict) of(key string) Verdict {
 // knows returns an error for an operation that the model cannot judge.
 func (m *model) knows(o Op) error {
 	if !slices.Contains(m.does, o.Do) {
-		return fmt.Errorf("%.200v: model %s cannot judge that; it knows %s", o, m.name, strings.Join(m.does, ", "))
+		var able []string
+		for _, m := range models {
+			if slices.Contains(m.does, o.Do) {
+				able = append(able, m.name)
+			}
+		}
+		return fmt.Errorf("%.200v: model %s cannot judge that; it knows %s; try --model %s",
+			o, m.name, strings.Join(m.does, ", "), strings.Join(able, " or "))
 	}
 	if o.Unbegun && !m.timeless {
 		var able []string

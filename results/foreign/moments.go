@@ -28,6 +28,7 @@ type moment struct {
 	parts   []check.AppendPart
 	time    int64
 	timed   bool
+	final   bool // the entry carries :final?, as the last reads of Maelstrom do
 }
 
 // answer returns the value of a read, without its key.
@@ -102,6 +103,8 @@ func entry(v any, line int, take func(moment) error) error {
 			e.key = edn.Text(x.Value)
 		case "value":
 			e.value, e.valued = x.Value, true
+		case "final?":
+			e.final = x.Value == true
 		case "time":
 			e.time, e.timed = x.Value.(int64)
 		}
@@ -153,8 +156,12 @@ func (m moment) judged(take func(moment) error) (err error) {
 		}
 	}
 	do := verbs[m.do]
+	const known = ":read, :write, :cas, :get, :put, :append, :txn, :add or :transfer"
+	if m.do == "" {
+		return errors.New("the entry has no :f; expected " + known)
+	}
 	if do == "" {
-		return fmt.Errorf("operation :%s: expected :read, :write, :cas, :get, :put, :append, :txn, :add or :transfer", m.do)
+		return fmt.Errorf("reckon has no model for the operation :%s; it judges %s", m.do, known)
 	}
 	if m.do = do; do == "txn" {
 		if m.parts, err = parts(m.value); err != nil {
@@ -175,6 +182,10 @@ func parts(v any) (parts []check.AppendPart, err error) {
 		if len(part) == 2 && name(part[0]) == "r" {
 			part = append(part, nil) // before it was read
 		}
+		if isRegisterPart(part) {
+			return nil, fmt.Errorf("reckon has no model for transactions on registers, such as %.60s (Elle's rw-register); "+
+				"it judges those that append to lists (list-append)", edn.Text(x))
+		}
 		if len(part) != 3 || name(part[0]) != "append" && name(part[0]) != "r" {
 			return nil, fmt.Errorf("part %.60s: expected [:append KEY ELEMENT] or [:r KEY LIST]", edn.Text(x))
 		}
@@ -189,6 +200,15 @@ func parts(v any) (parts []check.AppendPart, err error) {
 		parts = append(parts, p)
 	}
 	return parts, nil
+}
+
+// isRegisterPart reports whether the part of a transaction writes a register, or has read a number from one.
+func isRegisterPart(part []any) bool {
+	if len(part) != 3 {
+		return false
+	}
+	_, number := part[2].(int64)
+	return name(part[0]) == "w" || (name(part[0]) == "r" && number)
 }
 
 func plain(v any) string { return shown(edn.Text(v)) }

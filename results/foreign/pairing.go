@@ -62,7 +62,7 @@ func (p *pairing) take(m moment) error {
 	}
 	p.places[i].end = p.moments
 	o := &p.ops[i]
-	o.End = m.time
+	o.End, o.Final = m.time, o.Final || m.final
 	p.untimed = p.untimed || o.End < o.Call
 	o.Failed, o.Unknown = m.what == "fail", m.what == "info"
 	switch {
@@ -80,6 +80,7 @@ func (p *pairing) take(m moment) error {
 // begin adds an operation. Until the end of the file its key and values are texts as of EDN.
 func (p *pairing) begin(m moment) error {
 	o := Op{Line: m.line, Process: m.process, Do: m.do, Key: m.key, Parts: m.parts, Call: m.time, End: after}
+	o.Final = m.final
 	v := m.value
 	if m.do != "txn" && m.key == "" {
 		if key, of, ok := independent(m.do, v); ok {
