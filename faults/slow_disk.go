@@ -1,11 +1,13 @@
 package faults
 
 import (
+	"errors"
 	"fmt"
 	"time"
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/flushtime"
 	"github.com/reckon-bench/reckon/reckon/disk"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
@@ -14,15 +16,23 @@ import (
 func init() {
 	registerTrouble(trouble{
 		word: "slow-disk",
-		doc:  "each flush of the leader's disk takes --disk-delay longer from a third of the load until two thirds, plus a random time with the mean --disk-spread",
+		doc: "each flush of the leader's disk takes --disk-delay longer from a third of the load until two thirds, plus a random time with the mean --disk-spread; " +
+			"or each fsync of its log takes a time from --disk-distribution",
 		from: "etcd's documentation (slow disks); fail-slow hardware (Gunawi et al., FAST'18)",
 		role: leads, does: "make the disk of WHO slow",
 		Trouble: disk.Trouble{Kind: disk.Slow},
 		flags: func(fs *pflag.FlagSet, t *disk.Trouble) {
 			flags.SecondsVar(fs, &t.Delay, "disk-delay", 100*time.Millisecond, "how much longer each flush of a slow disk takes")
 			flags.SecondsVar(fs, &t.Spread, "disk-spread", 0, "the mean of an exponentially distributed time that each flush of a slow disk takes on top of --disk-delay")
+			fs.Var(&measuredValue{trouble: t, flags: fs}, "disk-distribution", "in place of --disk-delay, "+flushtime.Usage)
 		},
 		check: func(t disk.Trouble) error {
+			if t.Times != "" {
+				if t.Delay != 0 || t.Spread != 0 {
+					return errors.New("--disk-distribution says how long fsyncs take: leave --disk-delay and --disk-spread out")
+				}
+				return nil
+			}
 			if t.Delay < time.Millisecond || t.Delay > time.Hour {
 				return fmt.Errorf("--disk-delay %v: must be from 1ms to 1h", t.Delay)
 			}
@@ -32,4 +42,31 @@ func init() {
 			return nil
 		},
 	})
+}
+
+// measuredValue is the value of --disk-distribution, which takes the place of the default of --disk-delay.
+type measuredValue struct {
+	flushtime.Distribution
+	trouble *disk.Trouble
+	flags   *pflag.FlagSet
+}
+
+func (v *measuredValue) Set(s string) error {
+	if err := v.Distribution.Set(s); err != nil {
+		return err
+	}
+	v.trouble.Times = v.String()
+	if !v.flags.Changed("disk-delay") {
+		v.trouble.Delay = 0
+	}
+	return nil
+}
+
+// Notes says what was read from a file of fsync times.
+func (f *trouble) Notes() []string {
+	times, err := flushtime.Parse(f.Times)
+	if err != nil { // there is none
+		return nil
+	}
+	return []string{"disk-distribution: " + times.Summary()}
 }

@@ -48,6 +48,9 @@ func (f *trouble) Validate(s reckon.Setting) error {
 	if s.Target == follows || s.Target == "" && f.role == follows {
 		errs = append(errs, wantNodes(s, 2, 0, "so that there is a follower"))
 	}
+	if f.Times != "" && !s.Simulated && !s.Administered { // only etcd's log is known to be allocated before it is written
+		errs = append(errs, errors.New("--disk-distribution: real runs support it for etcd only; want --disk-delay"))
+	}
 	if f.check != nil {
 		errs = append(errs, f.check(f.Trouble))
 	}

@@ -391,8 +391,13 @@ func recorded(t *testing.T, command []string) results.Summary {
 }
 
 // recordedBy is recorded for a command that follows how slow the machine is.
-func recordedBy(t *testing.T, commandOn func(slow int) []string) (s results.Summary) {
-	dir, slow := filepath.Join(t.TempDir(), "run"), slowness(t)
+func recordedBy(t *testing.T, commandOn func(slow int) []string) results.Summary {
+	return recordedIn(t, filepath.Join(t.TempDir(), "run"), commandOn)
+}
+
+// recordedIn is recordedBy with the run's directory.
+func recordedIn(t *testing.T, dir string, commandOn func(slow int) []string) (s results.Summary) {
+	slow := slowness(t)
 	resultstest.Real(t.Logf, dir, false, func() int {
 		command, timeout := commandOn(slow), 500*float64(slow) // ms; the election timeout of struckRun
 		slow = max(slow, slowMachine)

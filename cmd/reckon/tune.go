@@ -13,7 +13,7 @@ func newTune() *cobra.Command {
 		Use:   "tune etcd <topology> <workload> leader",
 		Short: "Find the election timeout and heartbeat that suit links and disks", GroupID: groupVirtual,
 		Example: `  reckon tune etcd wan uniform leader --wan-regions frankfurt,london,madrid --quick
-  reckon tune etcd wan uniform leader --wan-matrix mine.csv --flush-spread 5ms
+  reckon tune etcd wan uniform leader --wan-matrix mine.csv --disk-distribution metrics.txt
   reckon tune etcd simple uniform leader --link-latency 500us --dry-run`,
 	}
 	bindOwn(cmd, o.Bind)

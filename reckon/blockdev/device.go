@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/flushtime"
 	"github.com/reckon-bench/reckon/reckon/disk"
 )
 
@@ -33,7 +34,13 @@ type Orders struct {
 	Off      bool    `json:"off,omitempty"` // it has no power, and its cache is lost
 	Troubles []Flaw  `json:"troubles,omitempty"`
 	Record   *string `json:"record,omitempty"` // the file in which requests are recorded from now on; "": none
+	// Log is where the store's log is. A trouble with Times delays the first flush after a write to it, and no other:
+	// one fsync takes one or two flushes, and the store syncs other files too.
+	Log []Extent `json:"log,omitempty"`
 }
+
+// An Extent is a range of the device, in bytes. To is not part of it.
+type Extent struct{ From, To int64 }
 
 // A Flaw is a trouble, and where on the device it is.
 type Flaw struct {
@@ -55,6 +62,9 @@ type device struct {
 	changed chan struct{} // closed when there are new orders
 	rng     *rand.Rand
 	log     *recording // nil: nothing is recorded
+
+	measured   []flushtime.Distribution // of the troubles that have Times
+	logWritten bool                     // the store's log was written since the last flush began
 }
 
 // mostCached is how many blocks the cache holds: 64 MiB. A disk that never flushes writes them back then.
@@ -77,7 +87,11 @@ func sleep(d time.Duration, ended <-chan struct{}) {
 func (d *device) obey(o Orders) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	var err error
+	measured, err := measuredTimes(o.Troubles)
+	if err != nil {
+		return err
+	}
+	d.measured = measured
 	if o.Off && !d.now.Off {
 		err = d.lose()
 	}
@@ -96,6 +110,21 @@ func (d *device) obey(o Orders) error {
 	close(d.changed)
 	d.changed = make(chan struct{})
 	return err
+}
+
+// measuredTimes returns the distributions of the troubles that have one.
+func measuredTimes(troubles []Flaw) (all []flushtime.Distribution, err error) {
+	for _, f := range troubles {
+		if f.Times == "" {
+			continue
+		}
+		times, err := flushtime.Parse(f.Times)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, times)
+	}
+	return all, nil
 }
 
 // lose loses the cache, as the power goes; with torn writes, any of its sectors reach the medium before.
@@ -126,6 +155,12 @@ func (d *device) admit(kind disk.Request) error {
 				stalled = true
 			case f.Kind == disk.Slow && kind == disk.Flushes:
 				wait = max(wait, f.Delay+time.Duration(d.rng.ExpFloat64()*float64(f.Spread)))
+			}
+		}
+		if kind == disk.Flushes && d.logWritten && !stalled {
+			d.logWritten = false
+			for _, times := range d.measured {
+				wait = max(wait, times.Draw(d.rng))
 			}
 		}
 		changed := d.changed
@@ -187,6 +222,9 @@ func (d *device) write(b []byte, at int64) error {
 	defer d.mu.Unlock()
 	if err := d.admit(disk.Writes); err != nil {
 		return err
+	}
+	if len(d.measured) > 0 && !d.logWritten {
+		d.logWritten = slices.ContainsFunc(d.now.Log, func(e Extent) bool { return at < e.To && e.From < at+int64(len(b)) })
 	}
 	if d.log != nil {
 		if err := d.log.write(b, at); err != nil {

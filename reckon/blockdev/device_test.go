@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"errors"
 	"io"
+	"os"
 	"path/filepath"
+	"slices"
 	"syscall"
 	"testing"
 	"time"
@@ -167,5 +169,25 @@ func TestRecording(t *testing.T) {
 	must(t, err)
 	if len(all) != 3 || all[0].At != 100 || string(all[0].Data) != "one" || all[1].Data != nil || len(all[2].Data) != 2*block || all[2].When.Before(all[0].When) {
 		t.Errorf("%+v", all)
+	}
+}
+
+// Measured times are drawn once for each fsync of the log, however many flushes it takes, and not for other files.
+func TestMeasuredTimesFollowTheLog(t *testing.T) {
+	image, err := os.Create(filepath.Join(t.TempDir(), "image"))
+	must(t, err)
+	defer image.Close()
+	d := newDevice(image, 1)
+	var slept []time.Duration
+	d.sleep = func(wait time.Duration, _ <-chan struct{}) { slept = append(slept, wait) }
+	slow := Flaw{Trouble: disk.Trouble{Kind: disk.Slow, Times: "7ms-7ms:1"}}
+	must(t, d.obey(Orders{Troubles: []Flaw{slow}, Log: []Extent{{From: block, To: 3 * block}}}))
+	for n, waits := range []int{0, 1, 2, 2} {
+		must(t, d.write(make([]byte, block), int64(n)*block))
+		must(t, d.flush())
+		must(t, d.flush())
+		if !slices.Equal(slept, slices.Repeat([]time.Duration{7 * time.Millisecond}, waits)) {
+			t.Fatalf("after block %d the disk has waited for %v", n, slept)
+		}
 	}
 }

@@ -16,6 +16,9 @@ type Trouble struct {
 	// top of that. Of Slow.
 	Delay  time.Duration `json:"delay,omitempty"`
 	Spread time.Duration `json:"spread,omitempty"`
+	// Times, in place of Delay and Spread, is a histogram of how long fsyncs of the store's log take:
+	// "1ms-2ms:980,500ms-1s:20". Of Slow.
+	Times string `json:"times,omitempty"`
 	// On is which requests fail, and Share which part of them, from 0 to 1. Of Failing.
 	On    Request `json:"on,omitempty"`
 	Share float64 `json:"share,omitempty"`
@@ -52,6 +55,9 @@ func (t Trouble) AtRest() bool { return t.Kind == BadSector || t.Kind == Rot }
 func (t Trouble) String() string {
 	switch t.Kind {
 	case Slow:
+		if t.Times != "" {
+			return string(t.Kind) + " with measured fsync times"
+		}
 		s := fmt.Sprintf("%s %v", t.Kind, t.Delay)
 		if t.Spread > 0 {
 			s += fmt.Sprintf(" and %v on average", t.Spread)

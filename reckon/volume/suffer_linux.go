@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/reckon-bench/reckon/internal/flushtime"
 	"github.com/reckon-bench/reckon/reckon/blockdev"
 	"github.com/reckon-bench/reckon/reckon/disk"
 )
@@ -48,6 +49,18 @@ func (v *Volume) Suffer(t disk.Trouble, stop func() error) (end func() (seen str
 		if err := errors.Join(stop(), v.unmount()); err != nil {
 			return nil, "", err
 		}
+	}
+	if isMeasured(f) {
+		if err := v.responds(); err != nil {
+			return nil, "", err
+		}
+		if err := v.flushed.flush(); err != nil { // so that its file has a block
+			return nil, "", err
+		}
+		if err := v.locateLog(); err != nil {
+			return nil, "", err
+		}
+		go v.followLog(f)
 	}
 	err = v.order(func() { v.flaws = append(v.flaws, f) })
 	if err == nil && !v.on {
@@ -114,21 +127,14 @@ const (
 
 // suffers returns what shows that the disk suffers, or an error where nothing does.
 func (c *check) suffers() (seen string, err error) {
-	w := &c.v.flushed
 	switch c.flaw.Kind {
-	case disk.Slow, disk.Stalled: // it is not waited for, as it may take long
-		wait := hangs
-		if c.flaw.Kind == disk.Slow {
-			wait = min(wait, c.flaw.Delay)
+	case disk.Slow:
+		if isMeasured(c.flaw) {
+			return c.drawsTimes()
 		}
-		c.hung, c.of = make(chan error, 1), w.file
-		go func() { c.hung <- w.flush() }()
-		select {
-		case err := <-c.hung:
-			return "", errors.Join(fmt.Errorf("a flush returns within %v", wait), err)
-		case <-time.After(wait):
-			return fmt.Sprintf("a flush has not returned after %v", wait), nil
-		}
+		return c.flushHangs(min(hangs, c.flaw.Delay))
+	case disk.Stalled:
+		return c.flushHangs(hangs)
 	case disk.Failing:
 		for range failTries {
 			if err := c.request(); err != nil {
@@ -142,6 +148,34 @@ func (c *check) suffers() (seen string, err error) {
 		return "nothing to be seen before the power is cut", nil
 	}
 	return c.atRest()
+}
+
+// flushHangs returns an error if a flush returns within the time. It is not waited for, as it may take long.
+func (c *check) flushHangs(wait time.Duration) (seen string, err error) {
+	w, hung := &c.v.flushed, make(chan error, 1)
+	c.hung, c.of = hung, w.file
+	go func() { hung <- w.flush() }()
+	select {
+	case err := <-hung:
+		return "", errors.Join(fmt.Errorf("a flush returns within %v", wait), err)
+	case <-time.After(wait):
+		return fmt.Sprintf("a flush has not returned after %v", wait), nil
+	}
+}
+
+// drawsTimes flushes until a flush takes as long as the median of the measured times. Every other one must.
+func (c *check) drawsTimes() (seen string, err error) {
+	const tries = 30 // all fail by chance once in a billion times
+	times, err := flushtime.Parse(c.flaw.Times)
+	if err != nil {
+		return "", err
+	}
+	for range tries {
+		if seen, err = c.flushHangs(min(hangs, times.Quantile(0.5).Truncate(time.Microsecond))); err == nil {
+			break
+		}
+	}
+	return seen, err
 }
 
 // request makes one of the kind that fails.
@@ -209,7 +243,7 @@ func (c *check) aim() error {
 		return nil
 	})
 	if err != nil || c.file == "" {
-		return errors.Join(errors.New("the store has no log (a file in wal, or log-*) on its disk"), err)
+		return errors.Join(errNoLog, err)
 	}
 	f, err := os.Open(c.file)
 	if err != nil {
@@ -227,6 +261,8 @@ func (c *check) aim() error {
 	c.flaw.At, err = place(f, c.at)
 	return err
 }
+
+var errNoLog = errors.New("the store has no log (a file in wal, or log-*) on its disk")
 
 // ofLog reports whether a file is one of a store's log: etcd's are in a directory wal, gossip's are
 // called log-NUMBER.
@@ -285,7 +321,7 @@ func (c *check) cured() (seen string, err error) {
 			switch {
 			case err != nil:
 				return "", err
-			case took < c.flaw.Delay || time.Now().After(deadline):
+			case took < c.flaw.Delay || isMeasured(c.flaw) || time.Now().After(deadline):
 				return fmt.Sprintf("a flush takes %v", took.Round(time.Millisecond)), nil
 			}
 		}

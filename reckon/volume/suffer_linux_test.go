@@ -2,11 +2,15 @@ package volume
 
 import (
 	"bytes"
+	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon/disk"
 )
@@ -38,6 +42,7 @@ func TestTroubles(t *testing.T) {
 		ends int // how often the process must be ended
 	}{
 		{disk.Trouble{Kind: disk.Slow, Delay: 60 * time.Millisecond, Spread: time.Millisecond}, "has not returned after 60ms", 0},
+		{disk.Trouble{Kind: disk.Slow, Times: "1ms-1ms:1,60ms-60ms:2"}, "has not returned after 60ms", 0},
 		{disk.Trouble{Kind: disk.Stalled}, "has not returned", 0},
 		{disk.Trouble{Kind: disk.Full}, "no space left on device", 0},
 		{disk.Trouble{Kind: disk.Lying}, "not on the medium", 0},
@@ -62,6 +67,42 @@ func TestTroubles(t *testing.T) {
 		if after, err := os.ReadFile(log); err != nil || !bytes.Equal(before, after) {
 			t.Fatalf("%v: the log has changed: %v", c.t, err)
 		}
+	}
+}
+
+// A segment of the log that is made while the disk has measured times gets them too.
+func TestMeasuredTimesFollowANewSegment(t *testing.T) {
+	v, log := served(t)
+	write(t, log, "first", true)
+	if _, _, err := v.Suffer(disk.Trouble{Kind: disk.Slow, Times: "300ms-300ms:1"}, nothing); err != nil {
+		t.Fatal(err)
+	}
+	next, err := os.Create(filepath.Join(filepath.Dir(log), "1.tmp"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer next.Close()
+	if err := unix.Fallocate(int(next.Fd()), 0, 0, 1<<20); err != nil {
+		t.Fatal(err)
+	}
+	at, err := extents(next)
+	if err != nil || len(at) == 0 {
+		t.Fatalf("the segment is at %v, %v", at, err)
+	}
+	known := func() bool {
+		v.mu.Lock()
+		defer v.mu.Unlock()
+		return slices.Contains(v.log, at[0])
+	}
+	for deadline := time.Now().Add(30 * time.Second); !known(); time.Sleep(10 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			t.Fatalf("the device has not been told of %v", at)
+		}
+	}
+	begun := time.Now()
+	_, err = next.WriteString("entry")
+	if err := errors.Join(err, next.Sync()); err != nil || time.Since(begun) < 300*time.Millisecond {
+		t.Errorf("an fsync took %v, %v", time.Since(begun), err)
 	}
 }
 

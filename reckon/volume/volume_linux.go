@@ -57,7 +57,8 @@ type Volume struct {
 
 	ordering sync.Mutex // of the block device; nobody who holds it waits for the disk
 	flaws    []*blockdev.Flaw
-	off      bool // the block device has no power
+	log      []blockdev.Extent // where the store's log was found last; changed only while mu is held too
+	off      bool              // the block device has no power
 }
 
 // unmounting is held while a volume is unmounted. No block device may start meanwhile, because it does so with a copy of all
@@ -128,7 +129,7 @@ func (v *Volume) order(change func()) error {
 	if v.server == nil {
 		return nil
 	}
-	o := blockdev.Orders{Off: v.off}
+	o := blockdev.Orders{Off: v.off, Log: v.log}
 	for _, f := range v.flaws {
 		o.Troubles = append(o.Troubles, *f)
 	}

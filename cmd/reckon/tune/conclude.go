@@ -28,7 +28,7 @@ func (t *tuner) conclude(out, progress io.Writer) error {
 	if err != nil {
 		return err
 	}
-	text := table(all, real, t.floor) + "\n" + advice(all, t.floor, t.flush)
+	text := table(all, real, t.floor) + "\n" + advice(all, t.floor, t.describeDisks())
 	fmt.Fprint(out, text)
 	f := figure(all)
 	for _, kind := range []string{"svg", "pdf", "png"} {

@@ -174,8 +174,19 @@ func table(all []Point, real map[Setup]Point, floor time.Duration) string {
 	return b.String()
 }
 
-// advice says which flags to give etcd, what they gain, and what the answer assumes. flush is --flush-spread.
-func advice(all []Point, floor, flush time.Duration) string {
+// describeDisks says which disks were simulated.
+func (o *Options) describeDisks() string {
+	switch {
+	case o.fsyncs.String() != "":
+		return "disks like the one measured: " + o.fsyncs.Summary()
+	case o.flush > 0:
+		return fmt.Sprintf("flushes that take %v longer on average", o.flush)
+	}
+	return "fast disks (--disk-distribution or --flush-spread describes slower ones)"
+}
+
+// advice says which flags to give etcd, what they gain, and what the answer assumes. disks is what describeDisks returns.
+func advice(all []Point, floor time.Duration, disks string) string {
 	p, ok := Advise(all, floor)
 	if !ok {
 		return fmt.Sprintf("No setting can be advised: each replaced healthy leaders, or is shorter than ten round "+
@@ -196,10 +207,6 @@ func advice(all []Point, floor, flush time.Duration) string {
 		"a longer --calm lowers the bound.\n", p.Calm, daily(most))
 	fmt.Fprintf(&b, "- Nothing below ten round trips (%v here) is advised, as in etcd's tuning guide: "+
 		"a few late packets would cost a leader.\n", floor)
-	disks := "fast disks (--flush-spread describes slower ones)"
-	if flush > 0 {
-		disks = fmt.Sprintf("flushes that take %v longer on average", flush)
-	}
 	fmt.Fprintf(&b, "- Simulated with idle processors and %s.\n", disks)
 	return b.String()
 }

@@ -76,6 +76,9 @@ func (t *tuner) run(s Setup, death bool, seed uint64, lasts time.Duration) (plan
 	if t.flush > 0 {
 		strikes = append(strikes, fmt.Sprintf("slow-disk at=0s for=%v target=all disk-delay=1ms disk-spread=%v", lasts, t.flush))
 	}
+	if times := t.fsyncs.String(); times != "" {
+		strikes = append(strikes, fmt.Sprintf("slow-disk at=0s for=%v target=all disk-distribution=%s", lasts, times))
+	}
 	if death {
 		f["rate"] = []string{"50"} // so that gaps can be told from outages
 		strikes = append(strikes, fmt.Sprintf("leader at=%v for=%v", lasts/3, lasts/3))

@@ -19,6 +19,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/launch"
+	"github.com/reckon-bench/reckon/internal/flushtime"
 	"github.com/reckon-bench/reckon/reckon/child"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -35,7 +36,8 @@ type Options struct {
 	runs     int // in which the leader is killed
 	calm     time.Duration
 	flush    time.Duration
-	repeats  int // real ones
+	fsyncs   flushtime.Distribution // measured ones, in place of flush
+	repeats  int                    // real ones
 	quick    bool
 	shard    string
 	dryRun   bool
@@ -56,6 +58,7 @@ func (o *Options) Bind(fs *pflag.FlagSet) {
 	flags.SecondsVar(fs, &o.calm, "calm", 10*time.Hour,
 		"fault-free virtual time per setting, in which needless elections are counted")
 	flags.SecondsVar(fs, &o.flush, "flush-spread", 0, "each flush of a disk takes a random time longer, of this mean")
+	fs.Var(&o.fsyncs, "disk-distribution", flushtime.Usage)
 	fs.IntVar(&o.repeats, "repeats", 0, "confirm some settings by real runs, so many of each")
 	flags.Former(fs, "confirm", "repeats")
 	fs.StringVar(&o.shard, "shard", "all", "i/n: make the i-th of n parts of the runs")
@@ -167,6 +170,8 @@ func (t *tuner) plan(p *plan.Plan) error {
 		return fmt.Errorf("--calm %v: must be at least %v", t.calm, stretch)
 	case t.repeats < 0 || t.flush < 0:
 		return errors.New("--repeats, --flush-spread: not negative")
+	case t.flush > 0 && t.fsyncs.String() != "":
+		return errors.New("--disk-distribution says how long fsyncs take: leave --flush-spread out")
 	}
 	for _, name := range p.Given {
 		if slices.Contains(own, name) {
@@ -224,6 +229,9 @@ func (t *tuner) form() study.Form {
 		for _, v := range t.given[name] {
 			args = append(args, "--"+name+"="+v)
 		}
+	}
+	if times := t.fsyncs.String(); times != "" {
+		args = append(args, "--disk-distribution="+times)
 	}
 	return study.Form{
 		Title:   strings.Join(append(args, fmt.Sprintf("--flush-spread=%v", t.flush)), " "),

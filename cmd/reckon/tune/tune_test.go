@@ -51,11 +51,11 @@ func TestAdvise(t *testing.T) {
 		"--election-timeout=300 --heartbeat-interval=30 --pre-vote=true\n", "0.40 s after", "1.30 s with etcd's default",
 		"fewer than 3.7 a day", "fast disks",
 	} {
-		if text := advice(all, 0, 0); !strings.Contains(text, want) {
+		if text := advice(all, 0, new(Options).describeDisks()); !strings.Contains(text, want) {
 			t.Errorf("%q is not in\n%s", want, text)
 		}
 	}
-	if text := advice([]Point{fast}, 0, 0); !strings.Contains(text, "Try longer ones") {
+	if text := advice([]Point{fast}, 0, ""); !strings.Contains(text, "Try longer ones") {
 		t.Error(text)
 	}
 }
@@ -176,5 +176,24 @@ func TestStudy(t *testing.T) {
 				t.Errorf("%s", line)
 			}
 		}
+	}
+}
+
+// A disk that is fast but for one fsync in a hundred costs healthy leaders, unless the election timeout is longer than
+// that fsync.
+func TestRareLongFsyncs(t *testing.T) {
+	tuner := &tuner{words: planOf(t, "2ms").Words, given: plan.Flags{"link-latency": {"2ms"}}}
+	if err := tuner.fsyncs.Set("1ms-2ms:99,400ms-500ms:1"); err != nil {
+		t.Fatal(err)
+	}
+	for election, stable := range map[time.Duration]bool{100 * time.Millisecond: false, 2 * time.Second: true} {
+		setup := Setup{Election: election, Heartbeat: election / 10, PreVote: true}
+		changes, err := tuner.one(t.Context(), trial{Setup: setup, seed: 1})
+		if err != nil || (changes == "0") != stable {
+			t.Errorf("%v: %s leader changes, %v", election, changes, err)
+		}
+	}
+	if title := tuner.form().Title; !strings.Contains(title, "400ms-500ms:1") {
+		t.Errorf("a study of another disk would continue this one: %s", title)
 	}
 }

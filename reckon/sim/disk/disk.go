@@ -224,7 +224,7 @@ func (d *Disk) Sync(name string, done func(error)) {
 		covered = len(f.dirty)
 	}
 	lost := d.lie > 0
-	d.request(d.timing.Sync, d.later, func() {
+	d.request(d.syncLatency(), d.later, func() {
 		if err == nil {
 			err = d.fails()
 		}
@@ -310,6 +310,17 @@ func (d *Disk) open(name string) (*inode, error) {
 		return nil, ErrNotExist
 	}
 	return f, nil
+}
+
+// syncLatency returns the latency of a file's next sync.
+func (d *Disk) syncLatency() (l Latency) {
+	if len(d.measured) == 0 {
+		return d.timing.Sync
+	}
+	for _, draw := range d.measured {
+		l.Base = max(l.Base, (*draw)(d.rng))
+	}
+	return l
 }
 
 // later draws how much longer a sync takes.

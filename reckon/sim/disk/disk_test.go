@@ -432,6 +432,11 @@ func TestSlowSyncs(t *testing.T) {
 		t.Errorf("%v on average, and %d of %d above 302 ms; want 52ms, and about 248", mean, long, syncs)
 	}
 	mend()
+	measured := b.TimeSyncs(func(*rand.Rand) time.Duration { return 17 * time.Millisecond })
+	if d := took(sync); d != 17*time.Millisecond {
+		t.Errorf("a sync takes %v, expected the measured 17ms and none of its own", d)
+	}
+	measured()
 	if d := took(sync); d > 10*time.Millisecond {
 		t.Errorf("after it was mended a sync takes %v", d)
 	}

@@ -3,7 +3,9 @@ package disk
 import (
 	"fmt"
 	"maps"
+	"math/rand/v2"
 	"slices"
+	"time"
 )
 
 // This file is the disk's test face, but for the power cut (cut.go). What can be undone returns
@@ -11,10 +13,11 @@ import (
 
 // face is what has been done to a disk. Whatever overlaps is undone in any order.
 type face struct {
-	failing  []*float64 // probabilities that a request fails
-	slow     []*float64 // factors on every latency
-	late     []*Latency // what each sync takes longer
-	limits   []*int     // bytes at which the disk is full
+	failing  []*float64                        // probabilities that a request fails
+	slow     []*float64                        // factors on every latency
+	late     []*Latency                        // what each sync takes longer
+	measured []*func(*rand.Rand) time.Duration // what draws the whole time of each sync
+	limits   []*int                            // bytes at which the disk is full
 	detached int
 	lie      int // syncs put nothing on the medium
 	stalled  int // nothing is answered
@@ -114,6 +117,11 @@ func (d *Disk) Slow(factor float64) (mend func()) {
 
 // SlowSyncs has each sync take longer, by a time that is drawn for each; of several, the longest counts.
 func (d *Disk) SlowSyncs(by Latency) (mend func()) { return lay(&d.late, by) }
+
+// TimeSyncs has each sync take the time that draw returns, in place of the disk's own; of several, the longest counts.
+func (d *Disk) TimeSyncs(draw func(*rand.Rand) time.Duration) (mend func()) {
+	return lay(&d.measured, draw)
+}
 
 // Stall has the disk answer nothing until it goes on.
 func (d *Disk) Stall() (goOn func()) {

@@ -16,6 +16,9 @@ import (
 func (s *Cluster) trouble(n *node.Node, t disk.Trouble) (harm, error) {
 	switch t.Kind {
 	case disk.Slow:
+		if t.Times != "" {
+			return s.ofDisk(n, "slow-syncs "+t.Times, "each sync takes one of the measured times")
+		}
 		seen := fmt.Sprintf("each sync takes %v longer", t.Delay)
 		if t.Spread > 0 {
 			seen += fmt.Sprintf(", plus a random time of %v on average", t.Spread)

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/flushtime"
 	"github.com/reckon-bench/reckon/reckon/sim/disk"
 	"github.com/reckon-bench/reckon/reckon/sim/internal/world"
 	"github.com/reckon-bench/reckon/reckon/sim/node"
@@ -25,7 +26,9 @@ var diskFaces = []Face{
 	{Name: "disk slow", Example: "leader disk slow 100", Args: "FACTOR", Doc: "let every request take so many times as long", parse: number(0.001, 1e9, func(factor float64) act {
 		return each(func(_ *world.World, n *node.Node) (func(), error) { return n.Disk.Slow(factor), nil })
 	})},
-	{Name: "disk slow-syncs", Example: "n1 disk slow-syncs 100ms 50ms", Args: "TIME [MEAN]", Doc: "let each sync take so much longer, and a random time with the mean on top", parse: slowSyncs},
+	{Name: "disk slow-syncs", Example: "n1 disk slow-syncs 100ms 50ms", Args: "TIME [MEAN]",
+		Doc: "let each sync take so much longer, and a random time with the mean on top; " +
+			"or a time from a histogram such as 1ms-2ms:98,50ms-1s:2", parse: slowSyncs},
 	{Name: "disk stall", Example: "n2 disk stall", Doc: "let no request be answered", parse: none(each(func(_ *world.World, n *node.Node) (func(), error) { return n.Disk.Stall(), nil }))},
 	{Name: "disk torn-cuts", Example: "n1 disk torn-cuts", Doc: "let a power cut leave any sectors of the cache, where it would lose them all", parse: none(each(func(_ *world.World, n *node.Node) (func(), error) { return n.Disk.TearOnPowerCut(), nil }))},
 	{Name: "disk detach", Example: "n2 disk detach", Doc: "let every request fail; the contents stay", parse: none(failing(func(d *disk.Disk, _ float64) func() { return d.Detach() })(0))},
@@ -40,6 +43,9 @@ func slowSyncs(args []string) (act, error) {
 	if len(args) == 0 || len(args) > 2 {
 		return nil, fmt.Errorf("%d arguments, and it takes one or two", len(args))
 	}
+	if strings.Contains(args[0], ":") {
+		return syncTimes(args)
+	}
 	var times [2]time.Duration
 	for i, s := range args {
 		var err error
@@ -50,6 +56,14 @@ func slowSyncs(args []string) (act, error) {
 	return each(func(_ *world.World, n *node.Node) (func(), error) {
 		return n.Disk.SlowSyncs(disk.Latency{Base: times[0], Spread: times[1]}), nil
 	}), nil
+}
+
+func syncTimes(args []string) (act, error) {
+	times, err := flushtime.Parse(strings.Join(args, " "))
+	if err != nil {
+		return nil, err
+	}
+	return each(func(_ *world.World, n *node.Node) (func(), error) { return n.Disk.TimeSyncs(times.Draw), nil }), nil
 }
 
 // failing returns the act that has the disk refuse requests, by which a program may end itself.

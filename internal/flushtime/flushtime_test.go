@@ -1,0 +1,120 @@
+package flushtime
+
+import (
+	"math"
+	"math/rand/v2"
+	"strings"
+	"testing"
+	"time"
+)
+
+// histogram returns lines of the metric for pairs of a bound and a cumulative count.
+func histogram(pairs ...string) (lines string) {
+	for i := 0; i < len(pairs); i += 2 {
+		lines += bucketMetric + `{le="` + pairs[i] + `"} ` + pairs[i+1] + "\n"
+	}
+	return lines
+}
+
+var files = []struct{ name, content, want string }{
+	{"bare milliseconds", "# of the disk\n4\n4.5\n\n900\n", "4ms-4ms:1,4.5ms-4.5ms:1,900ms-900ms:1"},
+	{"units", "\uFEFF4.1ms\r\n4200 us\r\n1.5s\r\n", "4.1ms-4.2ms:2,1.5s-1.5s:1"},
+	{"seconds", "fsync (s)\n4e-3\n0.25\n", "4ms-4ms:1,250ms-250ms:1"},
+	{"a unit in the title", "Times in microseconds\n4000\n", "4ms-4ms:1"},
+	{"a table", "when;fsync_ms\n1;2,5\n2;-\n3;2,5\n", "2.5ms-2.5ms:2"},
+	{
+		"all metrics",
+		"# TYPE go_goroutines gauge\ngo_goroutines 7\n# TYPE " + metric + " histogram\n" +
+			histogram("0.001", "0", "0.002", "1e+06", "0.004", "1e+06", "0.008", "1.000002e+06", "+Inf", "1000003") +
+			metric + "_sum 1500\n" + metric + "_count 1000003\n",
+		"1ms-2ms:1000000,4ms-8ms:2,8ms-16ms:1",
+	},
+	{
+		"two members, pasted with a prompt",
+		strings.ReplaceAll("$ grep fsync metrics\n  "+strings.Repeat(histogram("0.001", "3", "+Inf", "4"), 2), "\n", "\r\n"),
+		"0s-1ms:6,1ms-2ms:2",
+	},
+}
+
+func TestRead(t *testing.T) {
+	for _, f := range files {
+		if d, err := Read([]byte(f.content)); err != nil || d.String() != f.want {
+			t.Errorf("%s: %v, %v; expected %s", f.name, d, err, f.want)
+		}
+	}
+}
+
+func TestRefusals(t *testing.T) {
+	for content, want := range map[string]string{
+		"":                           "no times",
+		"0.004\n0.005\n":             `"fsync (s)"`,
+		"4000\n5000\n":               `"fsync (us)"`,
+		"4\nslow\n":                  "line 2",
+		"4\n-1\n":                    "line 2",
+		"4\n2h\n":                    "line 2",
+		"10, 4200, 1\n20, 4300, 1\n": "3 columns",
+		"etcd_server_has_leader 1\n": "have no " + bucketMetric,
+
+		histogram("0.001", "3"):                            "incomplete",
+		histogram("0.001", "0", "+Inf", "0"):               "no fsync",
+		histogram("0.001", "5", "0.002", "3", "+Inf", "5"): "cumulative",
+		histogram("0.001", "0.25", "+Inf", "1"):            "not a rate",
+		histogram("soon", "1", "+Inf", "1"):                "want seconds",
+		"\n" + bucketMetric + "{le=\n":                     "line 2",
+	} {
+		if _, err := Read([]byte(content)); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: %v, expected %q", content, err, want)
+		}
+	}
+}
+
+func TestRareTimesKeepTheirShare(t *testing.T) {
+	const listed, draws = 10_000, 2_000_000
+	d, err := Read([]byte(strings.Repeat("2\n3\n", (listed-2)/2) + "1900\n2000\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	rng, long := rand.New(rand.NewPCG(1, 2)), 0.
+	for range draws {
+		if took := d.Draw(rng); took >= 1900*time.Millisecond && took <= 2*time.Second {
+			long++
+		} else if took != 2*time.Millisecond && took != 3*time.Millisecond {
+			t.Fatalf("drew %v, which is not in the list", took)
+		}
+	}
+	if want := 2. * draws / listed; math.Abs(long-want) > 4*math.Sqrt(want) {
+		t.Errorf("%v long fsyncs, expected about %v", long, want)
+	}
+}
+
+func TestSummary(t *testing.T) {
+	d, err := Parse("1ms-3ms:98,1s-2s:2")
+	if want := "100 fsyncs with a median of 2.02ms, a p99 of 1.5s and a maximum of 2s"; err != nil || d.Summary() != want {
+		t.Errorf("%s, %v", d.Summary(), err)
+	}
+	for _, wrong := range []string{"", "1ms-2ms:0", "2ms-1ms:1", "2ms-3ms:1,1ms-2ms:1", "1ms-2h:1", "1ms:4"} {
+		if _, err := Parse(wrong); err == nil {
+			t.Errorf("%q is taken", wrong)
+		}
+	}
+}
+
+// FuzzRead reads files: what is taken can be drawn from, and a plan can record it and read it again.
+func FuzzRead(f *testing.F) {
+	for _, file := range files {
+		f.Add([]byte(file.content))
+	}
+	f.Fuzz(func(t *testing.T, content []byte) {
+		d, err := Read(content)
+		if err != nil {
+			return
+		}
+		var again Distribution
+		if err := again.Set(d.String()); err != nil || again.String() != d.String() {
+			t.Fatalf("%v became %v, %v", d, again, err)
+		}
+		if low, high := d.Quantile(0), d.Quantile(1); low < 0 || high < low || high > maxTime {
+			t.Fatalf("%v has times from %v to %v", d, low, high)
+		}
+	})
+}
