@@ -84,6 +84,7 @@ func rows(t *testing.T) map[string]string {
 		}
 		var flags, sizes []string
 		link.NewFlags(0).Set.VisitAll(func(f *pflag.Flag) { sizes = append(sizes, "fault-"+f.Name) })
+		sizes = append(sizes, "fault-netem")
 		w.Flags().VisitAll(func(f *pflag.Flag) {
 			if !slices.Contains(sizes, f.Name) {
 				flags = append(flags, "`--"+f.Name+"`")

@@ -193,6 +193,8 @@ func noLinkDown(w reckon.CutMode) error {
 	return nil
 }
 
+func (f *links) Notes() []string { return f.size.notes() }
+
 func (f *links) Requires() []reckon.Requirement { return required(f.mode) }
 
 // HealsItself: churn draws among the faults for which this is true, so for a new row it is not, or

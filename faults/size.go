@@ -25,9 +25,23 @@ func (z *size) bind(fs *pflag.FlagSet) {
 		f.Value, f.DefValue = &givenValue{Value: f.Value, size: z}, ""
 	})
 	z.parts.Bind(fs, sizePrefix)
+	z.parts.BindNetem(fs, netemFlag)
+	line := fs.Lookup(netemFlag)
+	line.Value = &givenValue{Value: line.Value, size: z}
 }
 
-const sizePrefix = "fault-"
+// notes says what was read from a file of delays or a netem line.
+func (z *size) notes() []string {
+	if !z.given {
+		return nil
+	}
+	return z.parts.Notes()
+}
+
+const (
+	sizePrefix = "fault-"
+	netemFlag  = sizePrefix + "netem"
+)
 
 type givenValue struct {
 	pflag.Value

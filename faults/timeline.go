@@ -121,6 +121,18 @@ func (t *timeline) Requires() (all []reckon.Requirement) {
 	return all
 }
 
+// Notes returns those of the entries, each named by its place in the file.
+func (t *timeline) Notes() (all []string) {
+	for i, e := range t.entries {
+		if n, ok := e.fault.(interface{ Notes() []string }); ok {
+			for _, note := range n.Notes() {
+				all = append(all, fmt.Sprintf("faults, entry %d, %s", i+1, note))
+			}
+		}
+	}
+	return all
+}
+
 // upgrader returns the first entry that switches members to another version; nil where there is none.
 func (t *timeline) upgrader() admin.Upgrader {
 	for _, e := range t.entries {

@@ -62,18 +62,27 @@ func (t *timeline) Set(s string) error {
 	return nil
 }
 
+// A value on one line may have spaces if it is in quotation marks: netem="delay 80ms".
+var (
+	lineField   = regexp.MustCompile(`[^\s=]+=("[^"]*"|'[^']*')|\S+`)
+	quotedValue = regexp.MustCompile(`^("[^"]*"|'[^']*')$`)
+)
+
 // oneLine turns entries on one line, "shape between=n1,n3 loss=30 at=5s; leader at=20s", into YAML. A flag
 // without a value is set: both-ways. It returns false for entries without any value, such as a file's name.
 func oneLine(s string) (list []byte, ok bool) {
 	var entries []map[string]any
 	for text := range strings.SplitSeq(s, ";") {
-		fields := strings.Fields(text)
+		fields := lineField.FindAllString(text, -1)
 		if len(fields) < 2 || !slices.ContainsFunc(fields[1:], func(f string) bool { return strings.Contains(f, "=") }) {
 			return nil, false
 		}
 		entry, with := map[string]any{"fault": fields[0]}, map[string]string{}
 		for _, f := range fields[1:] {
 			key, value, valued := strings.Cut(f, "=")
+			if quotedValue.MatchString(value) {
+				value = value[1 : len(value)-1]
+			}
 			switch {
 			case slices.Contains(keys, key):
 				entry[key] = value
@@ -102,6 +111,9 @@ func readTimeline(text []byte) (entries []timed, err error) {
 		return nil, errors.New("empty: want a list of {fault: WORD, at: TIME, for: TIME, target: ROLE, with: {FLAG: VALUE}}")
 	case err != nil:
 		return nil, fmt.Errorf("line %d: %s", brokenLine(string(text)), yamlPrefix.ReplaceAllString(err.Error(), ""))
+	}
+	if err := refuseChaosMesh(&doc); err != nil {
+		return nil, err
 	}
 	if err := d.Decode(new(yaml.Node)); !errors.Is(err, io.EOF) {
 		return nil, errors.New("more than one document: want one list of faults")

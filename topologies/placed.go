@@ -72,7 +72,8 @@ func (w *wan) placed() (m regions, places []int, err error) {
 	case w.matrix.names == nil:
 		return m, nil, nil
 	case w.link.LatencyGiven(): // a recorded plan gives every flag, with its default too
-		return m, nil, errors.New("--link-latency: the latencies are those of --wan-matrix; leave one of them out")
+		return m, nil, errors.New("--link-latency: the latencies are those of --wan-matrix; leave one of them out; " +
+			"a delay in --netem counts as --link-latency")
 	default:
 		m = w.matrix.regions
 	}

@@ -36,6 +36,9 @@ func readRegions(t *table.Table) (m regions, err error) {
 	if len(t.Rows) == 0 {
 		return m, errors.New("empty: want a line of region names, and a line for each region")
 	}
+	if isPairList(t.Rows) {
+		return readPairs(t)
+	}
 	at, err := headRow(t.Rows)
 	if err != nil {
 		return m, err
@@ -214,15 +217,8 @@ func millis(cell string) (float64, error) {
 // of groups.
 func headRow(rows []table.Row) (int, error) {
 	last := map[string]int{} // the last row that begins with the name
-	pairs := 0               // rows such as paris,tokyo,221
 	for i, row := range rows {
 		last[fold(row.Cell(0))] = i
-		if isPair(row) {
-			pairs++
-		}
-	}
-	if pairs > 0 && pairs >= len(rows)-1 {
-		return 0, fmt.Errorf("this is a list of pairs: %s", wantedMatrix)
 	}
 	for i, row := range rows {
 		for c := 1; c < row.Len(); c++ {
@@ -232,19 +228,6 @@ func headRow(rows []table.Row) (int, error) {
 		}
 	}
 	return 0, fmt.Errorf("no row names regions that have a row of their own: %s", wantedMatrix)
-}
-
-// isPair reports whether the row has two names and then a time, perhaps behind other columns.
-func isPair(row table.Row) bool {
-	if _, err := millis(row.Cell(1)); err == nil || table.Missing(row.Cell(1)) {
-		return false
-	}
-	for i := 2; i < row.Len(); i++ {
-		if _, err := millis(row.Cell(i)); err == nil {
-			return true
-		}
-	}
-	return false
 }
 
 // whatOf returns what the first cell says of the numbers.

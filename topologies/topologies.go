@@ -28,6 +28,7 @@ func (f *far) bind(fs *pflag.FlagSet) {
 	fs.IntVar(&f.clients, "number-clients", 1, "client hosts; in wan, in each data centre")
 	f.link = link.NewFlags(defaultLatency)
 	f.link.Bind(fs, linkPrefix)
+	f.link.BindNetem(fs, "netem")
 }
 
 // maxHosts bounds the number of hosts on one machine.
@@ -45,7 +46,7 @@ func (f *far) validate(clients int) error {
 	return asFlag(f.link.Validate())
 }
 
-// Notes returns what was read from a file of delays.
+// Notes returns what was read from a file of delays or a netem line.
 func (f *far) Notes() []string { return f.link.Notes() }
 
 // shape returns the shape between two hosts that are far from each other.

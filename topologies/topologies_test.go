@@ -162,7 +162,9 @@ func TestTablesOfRegions(t *testing.T) {
 // What is no table of regions, or may be read in two ways, is refused with what is wanted.
 func TestTablesThatAreRefused(t *testing.T) {
 	for text, want := range map[string]string{
-		"From,To,Latency (ms)\nparis,tokyo,221.8\ntokyo,paris,222\n":                                               "a list of pairs: want the regions in the first row and in the first column",
+		"a b 90\nb a 90\na b 91\n": "a second time from a to b",
+		"a b 90\nb c 9o\n":         `line 2: "9o" in a list of pairs`,
+		"a b 0.09\nb c 0.15\n":     "write the unit",
 		"from,to,bits_per_s,rtt\noslo,lima,300000000,210.4\nlima,oslo,80000000,210.9\noslo,perth,95000000,290.1\n": "a list of pairs",
 		"| rtt | a | b |\n| --- | --- | --- |\n| a | | 34 |\n":                                                     "a Markdown table",
 		"rtt;a;b\na;;1,234\nb;20;\n":                  "cells are separated by ;, and 1,234 may be a thousand or a fraction",

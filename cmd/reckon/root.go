@@ -220,6 +220,11 @@ func parseWords(cmd *cobra.Command, args []string) (plan.Words, error) {
 	return plan.Words{System: args[0], Topology: args[1], Workload: args[2], Fault: args[3]}, nil
 }
 
+// flagSynonyms leads from names that people try to flags that are spelt quite differently.
+var flagSynonyms = map[string]string{
+	"link-delay": "link-latency", "fault-delay": "fault-latency", "link-netem": "netem",
+}
+
 // flagError words the error of a wrong flag, also for all commands below the root. For an unknown one it adds the
 // nearest known flag.
 func flagError(cmd *cobra.Command, err error) error {
@@ -236,6 +241,9 @@ func flagError(cmd *cobra.Command, err error) error {
 	}
 	var known []string
 	cmd.Flags().VisitAll(func(f *pflag.Flag) { known = append(known, "--"+f.Name) })
+	if meant, ok := flagSynonyms[name]; ok && cmd.Flags().Lookup(meant) != nil {
+		return fmt.Errorf("unknown flag %q, did you mean %q? (reckon list names every flag)", "--"+name, "--"+meant)
+	}
 	name = "--" + name
 	return fmt.Errorf("unknown flag %q%s (reckon list names every flag)", name, flags.DidYouMean(name, known))
 }

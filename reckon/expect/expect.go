@@ -77,11 +77,16 @@ func Of(s link.Shape, n int, slack time.Duration) Expectation {
 	if s.Reorder == 0 {                              // a packet that overtakes others skips the delay and the queue
 		e.Floor = max(low+wire-clockError, 0)
 	}
-	if s.Burst == (link.Burst{}) {
+	if IndependentLoss(s) {
 		e.Fewest, _ = binomial(n, s.Loss)
 		_, e.Most = binomial(n, s.Loss+s.Corrupt*(1-s.Loss)) // a flipped bit fails a checksum, if one is verified
 	}
 	return e
+}
+
+// IndependentLoss reports whether the loss of a packet says nothing about the next.
+func IndependentLoss(s link.Shape) bool {
+	return s.Burst == (link.Burst{}) && s.Correlation.Loss == 0 && s.Correlation.Corrupt == 0
 }
 
 // medianOf bounds the median of ten delays or more: the probability that five of ten deviates all
@@ -89,6 +94,9 @@ func Of(s link.Shape, n int, slack time.Duration) Expectation {
 func medianOf(s link.Shape) (low, high time.Duration) {
 	if s.Jitter == 0 {
 		return s.Delay, s.Delay
+	}
+	if s.Correlation.Jitter != 0 { // all delays may be the same
+		return Earliest(s), Latest(s)
 	}
 	lowest, highest := -1., 1.
 	if t := s.Distribution.Table(); t != nil {
@@ -160,6 +168,7 @@ func Enough(p float64) int {
 
 // Survives returns the probability that a packet arrives, in the long run.
 func Survives(s link.Shape) float64 {
+	s = s.Uncorrelated()
 	return (1 - s.Loss) * (1 - s.Burst.Loss()) * (1 - s.Corrupt)
 }
 

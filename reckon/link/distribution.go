@@ -18,7 +18,18 @@ const (
 	Uniform Distribution = ""       // even over [Delay-Jitter, Delay+Jitter]
 	Normal  Distribution = "normal" // Jitter is the standard deviation
 	Pareto  Distribution = "pareto" // a long tail of late packets, with exponent 3 as netem's; Jitter is the standard deviation
+
+	// ParetoNormal is tc's distribution of that name: a quarter of a normal deviate, and three quarters of one of tc's
+	// Pareto distribution. Jitter is its unit, as in tc.
+	ParetoNormal Distribution = "paretonormal"
+	// netemPareto is what pareto means in a netem line. Its standard deviation is 0.82 times the jitter.
+	netemPareto Distribution = "netem-pareto"
 )
+
+// namedTables has the table of each distribution with a name.
+var namedTables = map[Distribution]func() Table{
+	Normal: normalTable, Pareto: paretoTable, ParetoNormal: paretoNormalTable, netemPareto: netemParetoTable,
+}
 
 // trace is the prefix of the distributions that ReadTrace makes; a table follows it.
 const trace = "trace:"
@@ -47,13 +58,11 @@ func (d Distribution) Draw(rng *rand.Rand) float64 { return d.Table().Draw(rng) 
 // Table returns the distribution's table, which must not be modified; nil for Uniform and for what
 // Validate refuses.
 func (d Distribution) Table() Table {
-	switch d {
-	case Uniform:
+	if d == Uniform {
 		return nil
-	case Normal:
-		return normalTable()
-	case Pareto:
-		return paretoTable()
+	}
+	if table, ok := namedTables[d]; ok {
+		return table()
 	}
 	t, err := d.decode()
 	if err != nil {
@@ -64,14 +73,14 @@ func (d Distribution) Table() Table {
 
 // Validate returns what is wrong with the distribution, if anything.
 func (d Distribution) Validate() error {
-	if d == Uniform || d == Normal || d == Pareto {
+	if d == Uniform || namedTables[d] != nil {
 		return nil
 	}
 	_, err := d.decode()
 	return err
 }
 
-// String returns the distribution's name: "uniform", "normal", "pareto" or "trace".
+// String returns the distribution's name: "uniform", "normal", "trace" and so on.
 func (d Distribution) String() string {
 	switch {
 	case d == Uniform:
@@ -87,7 +96,18 @@ func (d Distribution) String() string {
 const tableSize = 4096
 
 var normalTable = sync.OnceValue(func() Table {
-	return standardTable(func(p float64) float64 { return math.Sqrt2 * math.Erfinv(2*p-1) })
+	return standardTable(normalQuantile)
+})
+
+func normalQuantile(p float64) float64 { return math.Sqrt2 * math.Erfinv(2*p-1) }
+
+// netemParetoQuantile is that of a Pareto distribution with exponent 3, less its mean and divided by its variance.
+func netemParetoQuantile(p float64) float64 { return min((math.Pow(1-p, -1./3)-1.5)/0.75, 4) }
+
+var netemParetoTable = sync.OnceValue(func() Table { return encode(sample(netemParetoQuantile), 0, 1) })
+
+var paretoNormalTable = sync.OnceValue(func() Table {
+	return encode(sample(func(p float64) float64 { return (normalQuantile(p) + 3*netemParetoQuantile(p)) / 4 }), 0, 1)
 })
 
 // paretoTable is a Pareto distribution with exponent 3, as iproute2's pareto.c makes it. That one
@@ -103,12 +123,18 @@ var paretoTable = sync.OnceValue(func() Table {
 // standardTable samples a quantile function evenly, and shifts and scales the sample to mean 0 and
 // standard deviation 1.
 func standardTable(quantile func(p float64) float64) Table {
+	values := sample(quantile)
+	mean, sd := moments(values)
+	return encode(values, mean, sd)
+}
+
+// sample returns a quantile function's values at evenly spaced probabilities.
+func sample(quantile func(p float64) float64) []float64 {
 	values := make([]float64, tableSize)
 	for i := range values {
 		values[i] = quantile((float64(i) + 0.5) / tableSize)
 	}
-	mean, sd := moments(values)
-	return encode(values, mean, sd)
+	return values
 }
 
 // encode returns a table of (value - mean) / unit.
@@ -148,7 +174,7 @@ func traceDistribution(t Table) Distribution {
 func (d Distribution) decode() (Table, error) {
 	text, ok := strings.CutPrefix(string(d), trace)
 	if !ok {
-		return nil, fmt.Errorf("distribution %q: must be normal, pareto or a trace; none is uniform", string(d))
+		return nil, fmt.Errorf("distribution %q: must be normal, pareto, paretonormal or a trace; none is uniform", string(d))
 	}
 	b, err := base64.RawStdEncoding.DecodeString(text)
 	if err != nil || len(b) != 2*traceSize {

@@ -20,6 +20,9 @@ import (
 // rateValue is bits per second: "100mbit", "1gbit", "2.5mbit"; a bare number is bit/s, as in tc(8).
 type rateValue uint64
 
+// maxRate bounds a rate, in bits a second.
+const maxRate = 1e13
+
 var rateUnits = []struct {
 	name string
 	size float64
@@ -37,6 +40,10 @@ func (v *rateValue) String() string {
 }
 
 func (v *rateValue) Set(s string) error {
+	if bits, unit, ok := tcQuantity(s, tcRates); ok && strings.HasSuffix(unit, "bps") && bits >= 8 && bits <= maxRate {
+		asBits, asBytes := rateValue(bits/8), rateValue(bits)
+		return fmt.Errorf("%s may mean bits or, as in tc, bytes; want %s or %s", unit, &asBits, &asBytes)
+	}
 	number, size := strings.ToLower(s), 1.
 	for _, u := range rateUnits {
 		if rest, ok := strings.CutSuffix(number, u.name); ok {
@@ -47,7 +54,7 @@ func (v *rateValue) Set(s string) error {
 	x, err := strconv.ParseFloat(strings.TrimSpace(number), 64)
 	bits := math.Round(x * size)
 	switch {
-	case err != nil || math.IsNaN(x) || x < 0 || bits > 1e13:
+	case err != nil || math.IsNaN(x) || x < 0 || bits > maxRate:
 		return errors.New("want a rate such as 100mbit or 1gbit; a bare number is bits a second")
 	case bits < 1:
 		return errors.New("must be above 0; leave it out for no limit")
@@ -78,6 +85,22 @@ func (v *mtuValue) Set(s string) error {
 	}
 	*v = mtuValue(n)
 	return nil
+}
+
+// latencyValue is a latency whose error leads from netem's "80ms 10ms 25%" to the flag that takes it.
+type latencyValue struct {
+	pflag.Value
+	owner *Flags
+}
+
+func (v latencyValue) Set(s string) error {
+	err := v.Value.Set(s)
+	if line := "delay " + s; err != nil && v.owner.netemFlag != "" && len(strings.Fields(s)) > 1 {
+		if new(netemValue).Set(line) == nil {
+			return fmt.Errorf("want one time; for netem's syntax write --%s '%s'", v.owner.netemFlag, line)
+		}
+	}
+	return err
 }
 
 // jitterValue is a spread of the latency: a time, of which a bare number is milliseconds, or with %
@@ -146,11 +169,10 @@ func (v *burstValue) Set(s string) error {
 		return errors.New(want)
 	}
 	for i, c := range cells {
-		x, err := strconv.ParseFloat(strings.TrimSuffix(strings.TrimSpace(c), "%"), 64)
-		if err != nil || !(x >= 0 && x <= 100) {
+		var ok bool
+		if p[i], ok = parsePercent(strings.TrimSpace(c)); !ok {
 			return errors.New(want)
 		}
-		p[i] = x / 100
 	}
 	b := Burst{P: p[0], R: p[1], Bad: p[2], Good: p[3]}
 	if err := b.Validate(); err != nil {
@@ -180,7 +202,7 @@ func (v *spreadValue) Set(s string) error {
 	case s == Uniform.String():
 		*v = spreadValue{}
 		return nil
-	case d == Normal, d == Pareto:
+	case namedTables[d] != nil:
 		*v = spreadValue{traced{Distribution: d}}
 		return nil
 	case strings.HasPrefix(s, "trace:"):
@@ -188,8 +210,8 @@ func (v *spreadValue) Set(s string) error {
 	}
 	text, err := flags.ReadFile(s, maxTraceFile)
 	if err != nil {
-		hint := flags.DidYouMean(s, []string{"uniform", "normal", "pareto"})
-		return fmt.Errorf("want uniform, normal, pareto or a file of delays, one a line: %w%s", err, hint)
+		hint := flags.DidYouMean(s, []string{"uniform", "normal", "pareto", "paretonormal"})
+		return fmt.Errorf("want uniform, normal, pareto, paretonormal or a file of delays, one a line: %w%s", err, hint)
 	}
 	v.traced, err = readTrace(bytes.NewReader(text))
 	return err

@@ -1,8 +1,10 @@
 package link
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/spf13/pflag"
@@ -25,20 +27,28 @@ type Flags struct {
 	mtu     mtuValue
 
 	loss, duplicate, corrupt, reorder float64
+	correlation                       correlationValue
+
+	netem     *netemValue // takes the place of the parts that it has
+	netemFlag string      // its flag's name; "" if there is none
 }
 
 // NewFlags declares the parts of a shape whose latency is the given one by default.
 func NewFlags(latency time.Duration) *Flags {
 	f := &Flags{Set: pflag.NewFlagSet("shape", pflag.ContinueOnError), bound: map[string]*pflag.Flag{}}
+	f.netem = &netemValue{}
 	fs := f.Set
 	flags.LatencyVar(fs, &f.latency, "latency", latency, "one way, end to end")
+	fs.Lookup("latency").Value = latencyValue{fs.Lookup("latency").Value, f}
 	fs.Var(&f.jitter, "jitter", "spread of the latency, such as 2ms or 10%: to both sides where it is uniform, else its standard deviation; reorders packets; a bare number is milliseconds")
-	fs.Var(&f.spread, "distribution", "of the latency around its mean; FILE has measured delays, one a line, and with them a latency and a jitter")
+	fs.Var(&f.spread, "distribution", "of the latency around its mean, also paretonormal; FILE has measured delays, one a line or as ping prints them, and with them a latency and a jitter")
 	flags.PercentVar(fs, &f.loss, "loss", 0, "packets lost, one way, end to end")
 	fs.Var(&f.burst, "burst", "packets lost in bursts as well (Gilbert-Elliott), in percent: that begin a burst, end it, are lost in it (100) and between (0)")
 	flags.PercentVar(fs, &f.duplicate, "duplicate", 0, "packets delivered twice")
 	flags.PercentVar(fs, &f.corrupt, "corrupt", 0, "packets with a bit flipped")
 	flags.PercentVar(fs, &f.reorder, "reorder", 0, "packets that skip the latency and so overtake others")
+	fs.Var(&f.correlation, "correlation", "netem's correlation of jitter, loss, duplicate, corrupt and reorder, "+
+		"such as jitter:25,loss:50; as in netem, it makes what is rare rarer")
 	fs.Var(&f.rate, "rate", "of each path, such as 100mbit or 1gbit; a bare number is bits a second, and without one there is no limit")
 	fs.Var(&f.mtu, "mtu", "packets above this size, IP header included, vanish, and no ICMP message says so: what a VPN or overlay does whose MTU is wrong; large requests hang, small ones pass")
 	fs.VisitAll(func(part *pflag.Flag) { f.bound[part.Name] = part })
@@ -55,39 +65,67 @@ func (f *Flags) Bind(fs *pflag.FlagSet, prefix string) {
 	})
 }
 
-// given reports whether the flag of the part was set on the command line, even if to its default.
-func (f *Flags) given(part string) bool { return f.bound[part].Changed }
+// BindNetem adds a flag of the given name to fs that sets several parts by a line in netem's syntax.
+func (f *Flags) BindNetem(fs *pflag.FlagSet, name string) {
+	f.netemFlag = name
+	fs.Var(f.netem, name, "delay, loss, rate and so on in netem's syntax, such as "+netemExample+
+		", or a whole tc qdisc line; it applies to each direction")
+}
+
+// inNetem reports whether the netem line sets the part.
+func (f *Flags) inNetem(part string) bool { return slices.Contains(f.netem.parts, part) }
+
+// given reports whether the part was set on the command line, even if to its default.
+func (f *Flags) given(part string) bool { return f.bound[part].Changed || f.inNetem(part) }
 
 // LatencyGiven reports whether the latency was set.
 func (f *Flags) LatencyGiven() bool { return f.given("latency") }
 
-// Notes says what was read from a file of delays, for people; nothing where there was none.
+// Notes says, for people, what was read from a file of delays or a netem line, and what correlations do.
 func (f *Flags) Notes() (all []string) {
-	for _, n := range f.spread.notes {
-		all = append(all, f.bound["distribution"].Name+": "+n)
+	add := func(flag string, notes []string) {
+		for _, n := range notes {
+			all = append(all, flag+": "+n)
+		}
 	}
+	add(f.bound["distribution"].Name, f.spread.notes)
+	add(f.netemFlag, f.netem.notes)
+	flag := f.bound["correlation"].Name
+	if f.inNetem("correlation") {
+		flag = f.netemFlag
+	}
+	add(flag, f.assemble(0).correlationNotes())
 	return all
 }
 
 // Validate returns an error for parts that make no sense together, or none at any latency. It
 // begins with the name of the part that is wrong.
 func (f *Flags) Validate() error {
-	switch {
-	case f.loss == 1:
-		return errors.New("loss 100: nothing would ever arrive; must be below 100")
-	case f.corrupt == 1:
-		return errors.New("corrupt 100: every packet would fail its checksum; must be below 100")
-	case f.spread.Distribution != Uniform && f.jitter == (jitterValue{}) && (f.spread.jitter == 0 || f.given("jitter")):
-		return fmt.Errorf("jitter %s: must be above 0 for the distribution %s", &f.jitter, f.spread.Distribution)
+	for _, part := range f.netem.parts {
+		if f.bound[part].Changed {
+			return fmt.Errorf("%s: --%s sets it too; leave one of them out", part, f.netemFlag)
+		}
 	}
-	return nil
+	switch s := f.assemble(time.Second); {
+	case s.Loss == 1:
+		return errors.New("loss 100: nothing would ever arrive; must be below 100")
+	case s.Corrupt == 1:
+		return errors.New("corrupt 100: every packet would fail its checksum; must be below 100")
+	case s.Distribution != Uniform && s.Jitter == 0:
+		return fmt.Errorf("jitter %s: must be above 0 for the distribution %s", &f.jitter, s.Distribution)
+	default:
+		return s.validateCorrelation()
+	}
 }
 
 // Shape returns the shape with the latency that was given or, where none was, that of the file of
 // measured delays. Its error begins with the name of the part that is wrong.
 func (f *Flags) Shape() (Shape, error) {
 	latency := f.latency
-	if f.spread.jitter != 0 && !f.LatencyGiven() {
+	switch {
+	case f.inNetem("latency"):
+		latency = f.netem.shape.Delay
+	case f.spread.jitter != 0 && !f.LatencyGiven():
 		latency = f.spread.mean
 	}
 	return f.ShapeAt(latency)
@@ -95,20 +133,31 @@ func (f *Flags) Shape() (Shape, error) {
 
 // ShapeAt is Shape with another latency.
 func (f *Flags) ShapeAt(latency time.Duration) (Shape, error) {
-	jitter := f.jitter.of(latency)
-	if !f.given("jitter") && f.spread.jitter != 0 {
-		jitter = f.spread.jitter
-	}
-	s := Shape{
-		Delay: latency, Jitter: jitter, Distribution: f.spread.Distribution,
-		Loss: f.loss, Burst: Burst(f.burst),
-		Duplicate: f.duplicate, Corrupt: f.corrupt, Reorder: f.reorder, Rate: uint64(f.rate), MTU: int(f.mtu),
-	}
+	s := f.assemble(latency)
 	switch {
 	case s.Jitter > latency && s.Distribution == Uniform:
 		return s, fmt.Errorf("jitter %v: must not exceed the latency, %v", s.Jitter, latency)
 	case s.Reorder > 0 && latency == 0:
 		return s, errors.New("reorder: needs a latency, which the packets that overtake others skip")
 	}
+	if s.Jitter == 0 { // a share of no latency
+		s.Correlation.Jitter = 0
+	}
 	return s, nil
+}
+
+// assemble returns the shape that the flags and the netem line describe, without checking it.
+func (f *Flags) assemble(latency time.Duration) Shape {
+	jitter := f.jitter.of(latency)
+	if !f.given("jitter") && f.spread.jitter != 0 {
+		jitter = f.spread.jitter
+	}
+	line := f.netem.shape // what it sets is zero in the flags, or Validate refuses them
+	return Shape{
+		Delay: latency, Jitter: cmp.Or(line.Jitter, jitter), Distribution: cmp.Or(line.Distribution, f.spread.Distribution),
+		Loss: cmp.Or(line.Loss, f.loss), Burst: cmp.Or(line.Burst, Burst(f.burst)),
+		Duplicate: cmp.Or(line.Duplicate, f.duplicate), Corrupt: cmp.Or(line.Corrupt, f.corrupt),
+		Reorder: cmp.Or(line.Reorder, f.reorder), Correlation: cmp.Or(line.Correlation, Correlation(f.correlation)),
+		Rate: cmp.Or(line.Rate, uint64(f.rate)), MTU: int(f.mtu),
+	}
 }

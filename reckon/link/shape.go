@@ -32,6 +32,8 @@ type Shape struct {
 	// Reorder is the probability that a packet overtakes those under way: it skips the delay and
 	// the queue for the rate, as netem's reorder does. It needs a Delay.
 	Reorder float64 `json:"reorder,omitempty"`
+	// Correlation makes the random draws for a packet depend on those for the last, as in netem.
+	Correlation Correlation `json:"correlation,omitzero"`
 	// Rate is how many bits a second leave the path, IP headers included; 0 is no limit. Packets
 	// queue for it after their delay, as in netem, and so leave in order despite jitter. A full
 	// queue (QueueLimit) drops packets.
@@ -57,11 +59,8 @@ func (s Shape) Then(t Shape) (Shape, error) {
 		Delay:        s.Delay + t.Delay,
 		Jitter:       s.Jitter + t.Jitter,
 		Distribution: s.Distribution,
-		Loss:         either(s.Loss, t.Loss),
+		Correlation:  Correlation{Jitter: max(s.Correlation.Jitter, t.Correlation.Jitter)},
 		Burst:        s.Burst,
-		Duplicate:    either(s.Duplicate, t.Duplicate),
-		Corrupt:      either(s.Corrupt, t.Corrupt),
-		Reorder:      either(s.Reorder, t.Reorder),
 		Rate:         s.Rate,
 		MTU:          s.MTU,
 		Cut:          s.Cut || t.Cut,
@@ -72,6 +71,7 @@ func (s Shape) Then(t Shape) (Shape, error) {
 	if t.Burst != (Burst{}) {
 		sum.Burst = t.Burst
 	}
+	combineChances(&sum, s, t)
 	if s.Rate == 0 || t.Rate != 0 && t.Rate < s.Rate {
 		sum.Rate = t.Rate
 	}
@@ -104,15 +104,12 @@ func (s Shape) Validate() error {
 			return fmt.Errorf("mtu %d: %w", s.MTU, err)
 		}
 	}
-	for _, p := range []struct {
-		name  string
-		value float64
-	}{{"loss", s.Loss}, {"duplicate", s.Duplicate}, {"corrupt", s.Corrupt}, {"reorder", s.Reorder}} {
-		if err := validProbability(p.name, p.value); err != nil {
+	for _, c := range s.chances() {
+		if err := validProbability(c.name, *c.probability); err != nil {
 			return err
 		}
 	}
-	return errors.Join(s.Distribution.Validate(), s.Burst.Validate())
+	return errors.Join(s.Distribution.Validate(), s.Burst.Validate(), s.validateCorrelation())
 }
 
 // Packets of leastMTU bytes pass every path of IPv4 (RFC 791), and hosts send none above their own MTU.
@@ -150,20 +147,16 @@ func (s Shape) String() string {
 		if s.Distribution != Uniform {
 			d += " " + s.Distribution.String()
 		}
-		parts = append(parts, d)
+		parts = append(parts, d+correlatedBy(s.Correlation.Jitter))
 	}
-	chance := func(name string, p float64) {
-		if p != 0 {
-			parts = append(parts, name+" "+percent(p))
+	for _, c := range s.chances() {
+		if *c.probability != 0 {
+			parts = append(parts, c.name+" "+percent(*c.probability)+correlatedBy(*c.correlation))
+		}
+		if c.probability == &s.Loss && s.Burst != (Burst{}) {
+			parts = append(parts, s.Burst.String())
 		}
 	}
-	chance("loss", s.Loss)
-	if s.Burst != (Burst{}) {
-		parts = append(parts, s.Burst.String())
-	}
-	chance("duplicate", s.Duplicate)
-	chance("corrupt", s.Corrupt)
-	chance("reorder", s.Reorder)
 	if s.Rate != 0 {
 		parts = append(parts, "rate "+rateString(s.Rate))
 	}
@@ -174,6 +167,13 @@ func (s Shape) String() string {
 		return "wire"
 	}
 	return strings.Join(parts, ", ")
+}
+
+func correlatedBy(correlation float64) string {
+	if correlation == 0 {
+		return ""
+	}
+	return " correlated " + percent(correlation)
 }
 
 func percent(p float64) string { return fmt.Sprintf("%.4g%%", p*100) }

@@ -19,7 +19,7 @@ const maxTrace = 1 << 20
 // ReadTrace reads measured delays, one a line, in milliseconds ("12.3") or with a unit ("12.3ms",
 // "900us"). The first line may say what they are: "one-way", which is what they are without it, or
 // "rtt" for round trips, of which one way is half; in a table it names the column that has them. Empty
-// lines and text after # are ignored. A path
+// lines and text after # are ignored. It also reads the output of ping. A path
 // with the mean as its Delay, and the jitter and distribution returned, has delays like those
 // measured: of the sorted delays it keeps the mean of each of 128 equal parts.
 //
@@ -85,6 +85,9 @@ func readDelays(r io.Reader) (delays []float64, what string, err error) {
 	b, err := io.ReadAll(r)
 	if err != nil {
 		return nil, "", err
+	}
+	if delays, err := readPing(b); err != nil || delays != nil {
+		return delays, "rtt", err
 	}
 	t, err := table.Read(b)
 	if err != nil {

@@ -75,6 +75,7 @@ func (s Shape) Words() string {
 		f.spread.traced = traced{Distribution: s.Distribution, mean: s.Delay, jitter: s.Jitter}
 	}
 	f.loss, f.duplicate, f.corrupt, f.reorder = s.Loss, s.Duplicate, s.Corrupt, s.Reorder
+	f.correlation = correlationValue(s.Correlation)
 	f.burst, f.rate, f.mtu = burstValue(s.Burst), rateValue(s.Rate), mtuValue(s.MTU)
 	var words []string
 	f.Set.VisitAll(func(part *pflag.Flag) {

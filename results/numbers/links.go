@@ -61,7 +61,7 @@ func (r *Reading) planned(name string) *results.LinkPath {
 	s := r.Info.Links[of]
 	p.Shape, p.Jittered = s.String(), s.Jitter > 0
 	p.Planned = new(Millis(s.Delay))
-	p.PlannedLoss = new(stats.Round(1-(1-s.Loss)*(1-s.Burst.Loss()), 6))
+	p.PlannedLoss = new(stats.Round(1-(1-s.Uncorrelated().Loss)*(1-s.Burst.Loss()), 6))
 	return p
 }
 

@@ -178,6 +178,7 @@ func (r *reading) overlays() (worst link.Matrix, touched map[link.Path]bool) {
 // counted compares what was counted on a path with what it may have done.
 func (r *reading) counted(p link.Path, t history.Traffic, worst link.Shape, touched bool) {
 	s := r.p.Links[p]
+	correlated := s.Correlation.Loss != 0 || worst.Correlation.Loss != 0 // the binomial bounds do not hold then
 	if sum, err := s.Then(worst); err == nil {
 		worst = sum
 	} else {
@@ -200,7 +201,7 @@ func (r *reading) counted(p link.Path, t history.Traffic, worst link.Shape, touc
 			r.doubt(Traffic, "path %s, planned %s, %s %d of %d packets", p, s, x.what, x.n, t.Packets)
 		}
 	}
-	if lost := int(min(t.Lost, math.MaxInt32)); !bursts && !worst.Cut && (lost < bounds.Fewest || lost > bounds.Most) {
+	if lost := int(min(t.Lost, math.MaxInt32)); !bursts && !correlated && !worst.Cut && (lost < bounds.Fewest || lost > bounds.Most) {
 		r.doubt(Traffic, "path %s, planned %s, lost %d of %d packets; expected are %d to %d", p, s, lost, t.Packets, bounds.Fewest, bounds.Most)
 	}
 }

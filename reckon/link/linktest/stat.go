@@ -17,6 +17,12 @@ const (
 	sigmaAll = 5.0
 )
 
+// Probabilities that a correct sample fails: for seeded draws, which are the same in every run, and for others.
+const (
+	rarelyByChance = 1e-3
+	neverByChance  = 1e-7
+)
+
 // binomial returns an error if k of n is inconsistent with probability p. One more or less allows
 // for the normal approximation.
 func binomial(what string, k, n int, p, sigma float64) error {
@@ -57,11 +63,11 @@ func bursts(lengths []int, r, sigma float64) error {
 
 // delays returns an error if the times that packets took are inconsistent with a path with jitter.
 // By the Dvoretzky-Kiefer-Wolfowitz inequality (Massart 1990) the empirical distribution of n
-// samples is nowhere further than eps from the true one, in all but 0.1 % of cases. Packets may be
+// samples is nowhere further than eps from the true one, except with the probability risk. Packets may be
 // late by the given time, and early by the error of the clocks.
-func delays(took []time.Duration, s link.Shape, late time.Duration) error {
+func delays(took []time.Duration, s link.Shape, late time.Duration, risk float64) error {
 	const early = 100 * time.Microsecond
-	eps := math.Sqrt(math.Log(2/0.001) / (2 * float64(len(took))))
+	eps := math.Sqrt(math.Log(2/risk) / (2 * float64(len(took))))
 	slices.Sort(took)
 	truth := reference(s)
 	for _, p := range []float64{0.05, 0.25, 0.5, 0.75, 0.95} {

@@ -12,6 +12,10 @@ var timeRules = []Rule{
 	{"a uniform jitter spreads the delay evenly", "tail latencies would be those of another network", jitterOf(link.Shape{Distribution: link.Uniform})},
 	{"a normal jitter follows the normal distribution", "tail latencies would be those of another network", jitterOf(link.Shape{Distribution: link.Normal})},
 	{"a Pareto jitter has a long tail", "tail latencies would be those of another network", jitterOf(link.Shape{Distribution: link.Pareto})},
+	{
+		"a paretonormal jitter follows tc's table", "tail latencies would be those of another network",
+		jitterOf(link.Shape{Distribution: link.ParetoNormal}),
+	},
 	{"a trace's delays are reproduced", "tail latencies would be those of another network", jitterOfTrace},
 	{"no packet overtakes another unless the path has jitter or reorder", "TCP takes reordering for loss and slows down", keepsOrder},
 	{"jitter is independent for each packet, so some overtake others", "the jitter would be a slowly changing delay", jitterReorders},
@@ -65,7 +69,7 @@ func (l *Lab) spreads(s link.Shape) {
 	for _, a := range f.all(samples, samples/4) {
 		took = append(took, a.took)
 	}
-	l.must(describe(s), delays(took, s, slack()))
+	l.must(describe(s), delays(took, s, slack(), rarelyByChance))
 }
 
 // jitterOfTrace tests a distribution with two peaks, which no formula has.

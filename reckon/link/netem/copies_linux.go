@@ -28,7 +28,7 @@ func (f *Fabric) duplicate(p *path, s link.Shape) error {
 	if duplicatePart(s) == duplicatePart(p.shape) && (!p.uncertain || p.copies == nil) {
 		return nil
 	}
-	q := queue{shape: duplicatePart(s), limit: ceiling, seed: p.draw(f.seed, "copies")}
+	q := queue{shape: duplicatePart(s), limit: ceiling, seed: p.draw(f.seed, "copies"), correlated: p.correlated}
 	if p.copies != nil {
 		if err := f.tc.queue(change, p.copies.queue(), "netem", q.options()); err != nil {
 			return fmt.Errorf("change the queue that duplicates: %w", err)

@@ -10,6 +10,7 @@ import (
 
 // Attributes of a netem queue, from linux/pkt_sched.h.
 const (
+	attrCorr      = 1  // TCA_NETEM_CORR
 	attrDelayDist = 2  // TCA_NETEM_DELAY_DIST
 	attrReorder   = 3  // TCA_NETEM_REORDER
 	attrCorrupt   = 4  // TCA_NETEM_CORRUPT
@@ -37,14 +38,20 @@ func lossPart(s link.Shape) link.Shape {
 	if s.Cut {
 		return link.Shape{Cut: true}
 	}
-	return link.Shape{Loss: s.Loss, Burst: s.Burst, Corrupt: s.Corrupt}
+	c := link.Correlation{Loss: s.Correlation.Loss, Corrupt: s.Correlation.Corrupt}
+	return link.Shape{Loss: s.Loss, Burst: s.Burst, Corrupt: s.Corrupt, Correlation: c}
 }
 
 func delayPart(s link.Shape) link.Shape {
-	return link.Shape{Delay: s.Delay, Jitter: s.Jitter, Distribution: s.Distribution, Reorder: s.Reorder, Rate: s.Rate}
+	return link.Shape{
+		Delay: s.Delay, Jitter: s.Jitter, Distribution: s.Distribution, Reorder: s.Reorder, Rate: s.Rate,
+		Correlation: link.Correlation{Jitter: s.Correlation.Jitter, Reorder: s.Correlation.Reorder},
+	}
 }
 
-func duplicatePart(s link.Shape) link.Shape { return link.Shape{Duplicate: s.Duplicate} }
+func duplicatePart(s link.Shape) link.Shape {
+	return link.Shape{Duplicate: s.Duplicate, Correlation: link.Correlation{Duplicate: s.Correlation.Duplicate}}
+}
 
 // perPacket reports whether the shape decides about each wire packet, so that super-frames would
 // make a difference.
@@ -59,6 +66,9 @@ type queue struct {
 	limit uint32     // packets
 	table link.Table // of the delay's distribution; nil keeps the queue's table
 	seed  uint64
+	// correlated: the queue has or had a correlation. Sending one takes numbers from the kernel's own random stream,
+	// which is a seed's in the lab, so other queues send none.
+	correlated bool
 }
 
 // options returns the queue's TCA_OPTIONS: struct tc_netem_qopt and attributes. What the shape does
@@ -82,8 +92,12 @@ func (q queue) options() []byte {
 	if s.Burst != (link.Burst{}) { // without the attribute the queue goes back to independent loss
 		b = attribute(b, attrLoss, attribute(nil, lossGilbertElliott, gemodel(s)))
 	}
-	b = attribute(b, attrReorder, words(probability(s.Reorder), 0))
-	b = attribute(b, attrCorrupt, words(probability(s.Corrupt), 0))
+	c := s.Correlation
+	if q.correlated {
+		b = attribute(b, attrCorr, words(probability(c.Jitter), probability(c.Loss), probability(c.Duplicate)))
+	}
+	b = attribute(b, attrReorder, words(probability(s.Reorder), probability(c.Reorder)))
+	b = attribute(b, attrCorrupt, words(probability(s.Corrupt), probability(c.Corrupt)))
 	rate := s.Rate / 8
 	if s.Rate > 0 {
 		rate = max(rate, 1)

@@ -22,6 +22,8 @@ func describe(b []byte) string {
 			s += fmt.Sprintf("\n%s %d", names[name], int64(binary.NativeEndian.Uint64(data)))
 		case attrReorder, attrCorrupt:
 			s += fmt.Sprintf("\n%s %#x correlation %d", names[name], u(data), u(data[4:]))
+		case attrCorr:
+			s += fmt.Sprintf("\ncorrelation of delay %#x loss %#x duplicate %#x", u(data), u(data[4:]), u(data[8:]))
 		case attrRate:
 			s += fmt.Sprintf("\nrate %d overhead %d cell %d %d", u(data), int32(u(data[4:])), u(data[8:]), u(data[12:]))
 		case attrLoss:
@@ -93,6 +95,17 @@ corrupt 0x80000000 correlation 0
 rate 4294967295 overhead -14 cell 0 0
 rate64 10000000000
 seed 7`},
+		{"correlations", queue{correlated: true, limit: 9, seed: 7, shape: link.Shape{
+			Correlation: link.Correlation{Jitter: 1, Loss: 0.5, Duplicate: 0.25, Corrupt: 0.125, Reorder: 0.0625},
+		}}, `
+latency 0 limit 9 loss 0x0 gap 0 duplicate 0x0 jitter 0
+latency64 0
+jitter64 0
+correlation of delay 0xffffffff loss 0x80000000 duplicate 0x40000000
+reorder 0x0 correlation 268435456
+corrupt 0x0 correlation 536870912
+rate 0 overhead -14 cell 0 0
+seed 7`},
 		{"no rate is rounded down to none", queue{shape: link.Shape{Rate: 1}, limit: 9, seed: 7}, `
 latency 0 limit 9 loss 0x0 gap 0 duplicate 0x0 jitter 0
 latency64 0
@@ -115,6 +128,7 @@ func TestPartsMakeTheWhole(t *testing.T) {
 	all := link.Shape{
 		Delay: 1, Jitter: 1, Distribution: link.Pareto, Loss: 0.1, Burst: link.Burst{P: 0.1, R: 0.1, Bad: 1},
 		Duplicate: 0.1, Corrupt: 0.1, Reorder: 0.1, Rate: 1,
+		Correlation: link.Correlation{Jitter: 0.1, Duplicate: 0.2, Corrupt: 0.3, Reorder: 0.4},
 	}
 	sum := link.Shape{}
 	for _, part := range []link.Shape{lossPart(all), delayPart(all), duplicatePart(all)} {

@@ -22,6 +22,7 @@ type path struct {
 
 	changes    map[string]int // number of changes by queue: each draws from a stream of its own
 	tabled     bool           // the delay queue has a table, which cannot be removed
+	correlated bool           // a shape had a correlation, which the queues keep until another is sent
 	delayMajor uint32
 
 	read       uint32 // the class's drops when they were last read
@@ -102,11 +103,11 @@ func (p *path) draw(s uint64, queue string) uint64 {
 }
 
 func (p *path) lossQueue(seed uint64, s link.Shape) queue {
-	return queue{shape: lossPart(s), limit: ceiling, seed: p.draw(seed, "fate")}
+	return queue{shape: lossPart(s), limit: ceiling, seed: p.draw(seed, "fate"), correlated: p.correlated}
 }
 
 func (p *path) delayQueue(seed uint64, s link.Shape) queue {
-	q := queue{shape: delayPart(s), limit: uint32(s.QueueLimit()), seed: p.draw(seed, "pace")}
+	q := queue{shape: delayPart(s), limit: uint32(s.QueueLimit()), seed: p.draw(seed, "pace"), correlated: p.correlated}
 	if s.Jitter > 0 {
 		if q.table = s.Distribution.Table(); q.table == nil && p.tabled {
 			q.table = evenTable()
@@ -129,6 +130,7 @@ func (f *Fabric) reshape(p *path, s link.Shape) error {
 }
 
 func (f *Fabric) change(p *path, s link.Shape) error {
+	p.correlated = p.correlated || s.Correlation != (link.Correlation{})
 	if err := p.readDrops(f, p.shape, p.shape); err != nil {
 		return err
 	}

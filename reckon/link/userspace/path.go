@@ -47,7 +47,7 @@ func (p *path) reshape(s link.Shape) {
 
 // lost draws whether a wire packet is lost. Chances that the shape does not have are not drawn.
 func (p *path) lost() bool {
-	single := p.draws.chance(&p.draws.loss, "loss", p.shape.Loss)
+	single := p.draws.chance(&p.draws.loss, "loss", p.shape.Loss, p.shape.Correlation.Loss)
 	return p.lostInBurst() || single // both are drawn, so that neither shifts the other
 }
 
@@ -74,27 +74,32 @@ func (p *path) lostInBurst() bool {
 }
 
 func (p *path) duplicated() bool {
-	return p.draws.chance(&p.draws.duplicate, "duplicate", p.shape.Duplicate)
+	return p.draws.chance(&p.draws.duplicate, "duplicate", p.shape.Duplicate, p.shape.Correlation.Duplicate)
 }
 
 // corrupted draws whether a packet has a bit flipped, and which of its n bits after the IP header.
 func (p *path) corrupted(n int) (bit int, ok bool) {
-	if n == 0 || !p.draws.chance(&p.draws.corrupt, "corrupt", p.shape.Corrupt) {
+	if n == 0 || !p.draws.chance(&p.draws.corrupt, "corrupt", p.shape.Corrupt, p.shape.Correlation.Corrupt) {
 		return 0, false
 	}
-	return p.draws.corrupt.IntN(n), true
+	return p.draws.corrupt.rng.IntN(n), true
 }
 
 // due returns when a packet of the given size that arrived at the given time leaves; the caller
 // must queue it. Without jitter packets leave in the order in which they were read, even if the
 // kernel's timestamps are out of order. A packet that overtakes others is due at once.
 func (p *path) due(arrival int64, bytes int) (due int64, overtakes bool) {
-	if p.draws.chance(&p.draws.reorder, "reorder", p.shape.Reorder) {
+	if p.draws.chance(&p.draws.reorder, "reorder", p.shape.Reorder, p.shape.Correlation.Reorder) {
 		return arrival, true
 	}
 	t := arrival + int64(p.shape.Delay)
 	if p.shape.Jitter > 0 {
-		t += int64(float64(p.shape.Jitter) * p.table.Draw(p.draws.stream(&p.draws.jitter, "jitter")))
+		rng := p.draws.stream(&p.draws.jitter, "jitter")
+		if c := p.shape.Correlation.Jitter; c != 0 {
+			t += int64(p.draws.jitter.Deviation(rng, p.table, p.shape.Jitter, c))
+		} else {
+			t += int64(float64(p.shape.Jitter) * p.table.Draw(rng))
+		}
 		t = max(t, arrival)
 		if p.shape.Rate == 0 {
 			return t, false

@@ -140,7 +140,7 @@ func TestDueWithoutJitter(t *testing.T) {
 	if got, _ := p.due(190, 1500); got != 191 {
 		t.Errorf("another shape: due at %d, want 191", got)
 	}
-	if p.draws.jitter != nil || p.draws.reorder != nil {
+	if p.draws.jitter.rng != nil || p.draws.reorder.rng != nil {
 		t.Error("something was drawn: other shapes' draws are shifted")
 	}
 }

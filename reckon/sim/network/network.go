@@ -16,6 +16,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon/internal/correlated"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/sim/internal/loop"
 )
@@ -69,6 +70,7 @@ type route struct {
 	shape    link.Shape
 	table    link.Table
 	rng      *rand.Rand
+	previous previousDraws
 	bad      bool          // the state of the shape's burst
 	free     time.Duration // when the shape's rate has sent what is queued
 	last     time.Duration // when the latest packet of a stream arrives
@@ -80,6 +82,9 @@ type route struct {
 	counters link.Counters
 	pathFace
 }
+
+// previousDraws are what the correlations of a path's shape depend on.
+type previousDraws struct{ jitter, loss, duplicate, corrupt, reorder correlated.Sequence }
 
 // New makes a network between the hosts, whose numbers are their places in the list. Every path is
 // a perfect wire.
@@ -171,7 +176,7 @@ func (n *Network) drops(r *route, p Packet) bool {
 	if r.loses(p.Size) {
 		return true
 	}
-	damaged := r.shape.Corrupt > 0 && r.rng.Float64() < r.shape.Corrupt
+	damaged := r.previous.corrupt.Happens(r.rng, r.shape.Corrupt, r.shape.Correlation.Corrupt)
 	if damaged {
 		r.counters.Corrupted++
 	}
@@ -190,7 +195,7 @@ func (n *Network) pass(r *route, p Packet) {
 		r.last = at
 	}
 	n.arrive(r, p, at)
-	if s := &r.shape; s.Duplicate > 0 && !p.Stream && r.rng.Float64() < s.Duplicate {
+	if s := &r.shape; !p.Stream && r.previous.duplicate.Happens(r.rng, s.Duplicate, s.Correlation.Duplicate) {
 		r.counters.Duplicated++
 		n.arrive(r, p, at)
 	}
@@ -215,7 +220,7 @@ func (r *route) loses(size int) bool {
 		r.counters.Lost++
 		return true
 	}
-	lost := s.Loss > 0 && r.rng.Float64() < s.Loss
+	lost := r.previous.loss.Happens(r.rng, s.Loss, s.Correlation.Loss)
 	if s.Burst != (link.Burst{}) {
 		p := s.Burst.Good
 		if r.bad {
@@ -240,13 +245,13 @@ func (r *route) loses(size int) bool {
 func (r *route) due(l *loop.Loop, p Packet) (at time.Duration, ok bool) {
 	s := &r.shape
 	at = l.Now()
-	if s.Reorder > 0 && r.rng.Float64() < s.Reorder {
+	if r.previous.reorder.Happens(r.rng, s.Reorder, s.Correlation.Reorder) {
 		r.counters.Reordered++
 		return at, true
 	}
 	at += s.Delay
 	if s.Jitter > 0 {
-		at = max(l.Now(), at+time.Duration(float64(s.Jitter)*r.table.Draw(r.rng)))
+		at = max(l.Now(), at+r.deviation())
 	}
 	if s.Rate == 0 {
 		return at, true
@@ -260,6 +265,14 @@ func (r *route) due(l *loop.Loop, p Packet) (at time.Duration, ok bool) {
 	r.free = max(r.free, at) + time.Duration(float64(p.Size)*8/float64(s.Rate)*float64(time.Second))
 	l.At(r.free, loop.Label{Kind: loop.Message, Subject: loop.Nobody}, func() { r.queued -= wire })
 	return r.free, true
+}
+
+// deviation draws by how much a packet's delay differs from the shape's, which has a jitter.
+func (r *route) deviation() time.Duration {
+	if c := r.shape.Correlation.Jitter; c != 0 {
+		return r.previous.jitter.Deviation(r.rng, r.table, r.shape.Jitter, c)
+	}
+	return time.Duration(float64(r.shape.Jitter) * r.table.Draw(r.rng))
 }
 
 // arrive delivers the packet at the instant, unless the path is cut meanwhile.

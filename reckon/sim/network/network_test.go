@@ -79,6 +79,10 @@ func TestShapesAreDrawnAsTheySay(t *testing.T) {
 	}{
 		{"loss", link.Shape{Loss: 0.1}, func(c link.Counters, got int) uint64 { return n - uint64(got) }, 0.1, 1},
 		{"burst", link.Shape{Burst: burst}, func(c link.Counters, got int) uint64 { return n - uint64(got) }, burst.Loss(), 4},
+		{
+			"correlated loss", link.Shape{Loss: 0.3, Correlation: link.Correlation{Loss: 0.5}},
+			func(c link.Counters, _ int) uint64 { return c.Lost }, 0.13, 2, // as the conformance suite finds in the kernel
+		},
 		{"duplicate", link.Shape{Duplicate: 0.2}, func(_ link.Counters, got int) uint64 { return uint64(got) - n }, 0.2, 1},
 		{"corrupt", link.Shape{Corrupt: 0.05}, func(c link.Counters, got int) uint64 { return n - uint64(got) }, 0.05, 1},
 		{"reorder", link.Shape{Delay: ms, Reorder: 0.3}, func(c link.Counters, _ int) uint64 { return c.Reordered }, 0.3, 1},
@@ -95,6 +99,17 @@ func TestShapesAreDrawnAsTheySay(t *testing.T) {
 				t.Errorf("a share of %.4f, want %.4f within %.4f", share, tt.p, bound)
 			}
 		})
+	}
+}
+
+func TestFullCorrelationKeepsTheDelay(t *testing.T) {
+	w := newWire(t, 1, link.Shape{Delay: 10 * ms, Jitter: 4 * ms, Correlation: link.Correlation{Jitter: 1}})
+	for i := range 100 {
+		w.send(i)
+	}
+	w.run()
+	if least, most := slices.Min(w.at), slices.Max(w.at); least != most || least == 10*ms {
+		t.Errorf("delays from %v to %v, expected one random delay", least, most)
 	}
 }
 

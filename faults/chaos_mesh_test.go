@@ -1,0 +1,53 @@
+package faults_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/plan"
+)
+
+// A manifest is refused with a line that can be run as it is printed.
+func TestChaosMeshManifests(t *testing.T) {
+	for _, c := range []struct{ kind, spec, want string }{
+		{
+			"NetworkChaos",
+			`{action: delay, mode: all, direction: both, duration: 10s, delay: {latency: 90ms, correlation: "100", jitter: 0ms}}`,
+			"--faults 'shape from=nodes to=nodes,clients both-ways=true delay=90ms for=10s' --duration 30s",
+		},
+		{
+			"NetworkChaos", `{action: loss, mode: one, loss: {loss: 25, correlation: "25"}}`,
+			"'shape from=follower to=nodes,clients correlation=loss:25 loss=25'",
+		},
+		{
+			"NetworkChaos", `{action: bandwidth, mode: fixed, value: "1", bandwidth: {rate: 1mbps, limit: 100, buffer: 10}}`,
+			"'shape from=minority to=nodes,clients rate=8mbit'",
+		},
+		{"NetworkChaos", `{action: partition, mode: one, direction: from, target: {mode: all}}`, "'cut from=nodes to=follower'"},
+		{"NetworkChaos", `{action: partition, mode: one, target: {mode: one}}`, "'cut from=follower to=leader'"},
+		{"Schedule", `{schedule: "@every 1m", type: PodChaos, podChaos: {action: pod-kill, mode: one}}`, "'leader target=random'"},
+		{"IOChaos", `{action: latency, mode: all, delay: 50ms}`, "'slow-disk target=all disk-delay=50ms'"},
+		{"StressChaos", `{mode: fixed, value: "2"}`, "'starve target=n1,n2'"},
+		{"DNSChaos", `{action: error}`, "no equivalent line: reckon list"},
+		{"NetworkChaos", `{action: delay, delay: {latency: "1s'; reboot"}}`, "no equivalent line: delay"},
+	} {
+		strikes := func(faults string) (int, error) {
+			x := &trial{words: "timeline", flags: plan.Flags{"faults": {faults}}, setting: setting(3, 30*time.Second)}
+			all, err := x.list()
+			return len(all), err
+		}
+		manifest := "apiVersion: chaos-mesh.org/v1alpha1\nkind: " + c.kind + "\nspec: " + c.spec + "\n---\n"
+		_, err := strikes(file(t, manifest))
+		if err == nil || !strings.Contains(err.Error(), "Chaos Mesh") || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%s %s: %v, expected %s", c.kind, c.spec, err, c.want)
+			continue
+		}
+		if _, line, ok := strings.Cut(err.Error(), "--faults '"); ok {
+			line, _, _ = strings.Cut(line, "'")
+			if n, err := strikes(line); n != 1 {
+				t.Errorf("%s has %d injections: %v", line, n, err)
+			}
+		}
+	}
+}

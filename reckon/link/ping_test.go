@@ -1,0 +1,38 @@
+package link_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/link"
+)
+
+// Each output has round trips with a mean of 40 ms.
+func TestPingOutput(t *testing.T) {
+	for name, output := range map[string]string{
+		"Linux": `PING db (192.0.2.1) 56(84) bytes of data.
+64 bytes from db (192.0.2.1): icmp_seq=1 ttl=60 time=30.5 ms
+64 bytes from db (192.0.2.1): icmp_seq=1 ttl=60 time=900 ms (DUP!)
+From 192.0.2.9 icmp_seq=2 Destination Host Unreachable
+[1700000000.25] 64 bytes from db (192.0.2.1): icmp_seq=3 ttl=60 time=49.5 ms
+^C
+--- db ping statistics ---
+3 packets transmitted, 2 received, +1 duplicates, 33% packet loss, time 2003ms
+rtt min/avg/max/mdev = 30.5/40.0/49.5/9.5 ms
+`,
+		"macOS": "16 bytes from 2001:db8::1, icmp_seq=0 hlim=57 time=35.000 ms\nRequest timeout for icmp_seq 1\n" +
+			"64 bytes from 192.0.2.1: icmp_seq=2 ttl=57 time=45.000 ms\n",
+		"Windows": "\uFEFFPinging 192.0.2.1 with 32 bytes of data:\r\nReply from 192.0.2.1: bytes=32 time=79.5ms TTL=54\r\n" +
+			"Request timed out.\r\nReply from 192.0.2.1: bytes=32 time<1ms TTL=54\r\n    Minimum = 0ms, Maximum = 79ms\r\n",
+		"German": "64 Bytes von 192.0.2.1: icmp_seq=1 ttl=60 Zeit=39,5 ms\n64 Bytes von 192.0.2.1: icmp_seq=2 ttl=60 Zeit=40,5 ms\n",
+	} {
+		if _, mean, _, err := link.ReadTrace(strings.NewReader(output)); err != nil || mean != 20*time.Millisecond {
+			t.Errorf("%s: a mean of %v one way, %v", name, mean, err)
+		}
+	}
+	quiet := "PING db (192.0.2.1) 56(84) bytes of data.\nrtt min/avg/max/mdev = 30.5/40.0/49.5/9.5 ms\n"
+	if _, _, _, err := link.ReadTrace(strings.NewReader(quiet)); err == nil || !strings.Contains(err.Error(), "-q") {
+		t.Errorf("a summary alone: %v", err)
+	}
+}

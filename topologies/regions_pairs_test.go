@@ -1,0 +1,50 @@
+package topologies_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/spf13/pflag"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/link"
+)
+
+func TestListsOfPairs(t *testing.T) {
+	wan, err := reckon.Topologies.Lookup("wan")
+	if err != nil {
+		t.Fatal(err)
+	}
+	// delays returns those from the first region to the second and back, and the matrix as a plan records it.
+	delays := func(matrix string) (got, recorded string) {
+		fs := pflag.NewFlagSet("", pflag.ContinueOnError)
+		topology := wan.New(fs)
+		if err := fs.Parse([]string{"--number-nodes=2", "--wan-matrix", matrix}); err != nil {
+			return err.Error(), matrix
+		}
+		l, err := topology.Layout()
+		there := link.Path{From: "n1", To: "n2"}
+		return fmt.Sprint(l.Links[there].Delay, l.Links[there.Back()].Delay, err), fs.Lookup("wan-matrix").Value.String()
+	}
+	for text, want := range map[string]string{
+		"oslo lima 90ms\nlima oslo 80ms\noslo perth 150ms\n":              "45ms 40ms <nil>",
+		"\uFEFF# measured\r\nus-east-1   ap-south-1  0.19 s # far\r\n":    "95ms 95ms <nil>",
+		"from to one-way\na b 10\nb a 20\n":                               "10ms 20ms <nil>",
+		"from to one-way\na b 10\n":                                       "only the way back",
+		"from,to,rtt (s)\nNew York,Lima,0.2\nLima,Perth,-\nLima,Oslo,-\n": "100ms 100ms <nil>",
+		"from;to;ms\na;b;20,5\n":                                          "10.25ms 10.25ms <nil>",
+		"From\tTo\tLatency (ms)\na\tb\t20\n":                              "--wan-unit",
+	} {
+		path := filepath.Join(t.TempDir(), "pairs.txt")
+		if err := os.WriteFile(path, []byte(text), 0o666); err != nil {
+			t.Fatal(err)
+		}
+		got, recorded := delays(path)
+		if again, _ := delays(recorded); !strings.Contains(got, want) || again != got {
+			t.Errorf("%q: %s, and %s as recorded; expected %s", text, got, again, want)
+		}
+	}
+}
