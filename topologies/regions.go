@@ -106,10 +106,11 @@ func (v *matrixValue) Set(s string) error {
 	if err != nil {
 		return fmt.Errorf("want %s or a CSV file of times between regions: %w", publicCloud, err)
 	}
-	v.word, v.encoding = "", t.Encoding
-	if v.regions, err = readRegions(t); err != nil {
+	read, err := readRegions(t)
+	if err != nil {
 		return err
 	}
+	v.regions, v.word, v.encoding = read, "", t.Encoding
 	if s == publicCloud {
 		v.word = s
 	}

@@ -1,7 +1,6 @@
 package topologies
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -11,63 +10,75 @@ import (
 	"github.com/reckon-bench/reckon/reckon/table"
 )
 
-// pairCells returns the cells of a row, which are its words if the table has no other separator.
-func pairCells(row table.Row) (cells []string) {
-	if row.Len() == 1 {
-		from, rest, _ := strings.Cut(row.Cell(0), " ")
-		to, time, _ := strings.Cut(rest, " ") // "90 ms" is one cell
-		return []string{from, to, time}
+// pairCells returns the cells of each row, which are its words if the table has no other separator.
+func pairCells(rows []table.Row) (all [][]string) {
+	spaced := !slices.ContainsFunc(rows, func(r table.Row) bool { return r.Len() > 1 })
+	for _, row := range rows {
+		cells := make([]string, max(row.Len(), 3))
+		for i := range cells {
+			cells[i] = row.Cell(i)
+		}
+		if spaced {
+			copy(cells, strings.SplitN(row.Cell(0), " ", 3)) // "90 ms" is one cell
+		}
+		all = append(all, cells)
 	}
-	for i := range row.Len() {
-		cells = append(cells, row.Cell(i))
-	}
-	return cells
+	return all
 }
 
 // startsWithDigit tells a time, whatever its unit and decimal sign, from a name.
 func startsWithDigit(cell string) bool { return strings.IndexAny(cell, "0123456789") == 0 }
 
-// isPair reports whether the row has two names and then a time, perhaps behind other columns.
-func isPair(row table.Row) bool {
-	cells := pairCells(row)
-	if _, err := millis(strings.Replace(cells[1], ",", ".", 1)); err == nil || table.Missing(cells[1]) {
-		return false
-	}
-	return slices.ContainsFunc(cells[2:], startsWithDigit)
+// isMatrixRow reports whether the second cell is a time or has none, where a pair has a name.
+func isMatrixRow(cells []string) bool {
+	_, err := millis(strings.Replace(cells[1], ",", ".", 1))
+	return err == nil || table.Missing(cells[1])
 }
 
-// isPairList reports whether the rows are pairs with a time, such as "paris tokyo 221", below at most a header. A
-// matrix has a time in the second column of its rows.
+// isPair reports whether the row has two names and then a time, perhaps behind other columns.
+func isPair(cells []string) bool {
+	return !isMatrixRow(cells) && slices.ContainsFunc(cells[2:], startsWithDigit)
+}
+
+// isPairList reports whether the rows are pairs with a time, such as "paris tokyo 221", and not a matrix.
 func isPairList(rows []table.Row) bool {
-	pairs, others := 0, 0
-	for _, row := range rows {
-		if cells := pairCells(row); isPair(row) {
-			pairs++
-		} else if len(cells) != 3 || cells[2] == "" || !table.Missing(cells[2]) || startsWithDigit(cells[1]) {
-			others++
-		}
+	all := pairCells(rows)
+	first := slices.IndexFunc(all, isPair)
+	if first < 0 {
+		return false
 	}
-	return pairs > 0 && others <= 1
+	if !slices.ContainsFunc(all[first:], func(cells []string) bool { return len(cells) > 3 || isMatrixRow(cells) }) {
+		return true
+	}
+	return len(slices.DeleteFunc(all, isPair)) <= 1 // pairs with more columns, which readPairs refuses by their name
 }
 
 // readPairs reads a list of pairs. A header above the times says what they are, as the first cell of a matrix does.
 // A round trip that is listed once holds for both directions.
 func readPairs(t *table.Table) (m regions, err error) {
-	rows, unit := t.Rows, ""
-	if head := pairCells(rows[0]); !isPair(rows[0]) && !table.Missing(head[len(head)-1]) {
+	start := slices.IndexFunc(pairCells(t.Rows), func(cells []string) bool { return cells[len(cells)-1] != "" })
+	titles, rows := t.Rows[:start], t.Rows[start:]
+	unit := ""
+	if head := pairCells(rows)[0]; !isPair(head) && !table.Missing(head[2]) {
 		var what string
-		if what, unit = table.Heading(" " + head[len(head)-1]); what != "" {
-			m.what = whatOf(what)
+		what, unit = table.Heading(" " + head[2])
+		m.what, rows = whatOf(what), rows[1:]
+	}
+	if m.what == "" && titleSaysOneWay(titles) {
+		m.what = oneWay
+	}
+	if unit == "" {
+		if unit, err = table.TitleUnit(titles, "latency", false); err != nil {
+			return m, err
 		}
-		rows = rows[1:]
 	}
 	if err := t.Numbers(rows, func(column int) bool { return column != 2 }); err != nil {
 		return m, err
 	}
 	place, times := map[string]int{}, map[[2]int]float64{}
-	for _, row := range rows {
-		cells := pairCells(row)
-		if len(cells) != 3 || regionName(cells[0]) == "" || regionName(cells[1]) == "" || cells[2] == "" {
+	for n, cells := range pairCells(rows) {
+		row := rows[n]
+		if len(cells) != 3 || regionName(cells[0]) == "" || regionName(cells[1]) == "" {
 			return m, fmt.Errorf("line %d: this is a list of pairs: want two regions and one time a line", row.Line)
 		}
 		if table.Missing(cells[2]) {
@@ -115,7 +126,7 @@ func (m *regions) fill(times map[[2]int]float64) {
 	for pair, ms := range times {
 		from, to := pair[0], pair[1]
 		m.millis[from][to] = ms
-		if _, listed := times[[2]int{to, from}]; !listed && cmp.Or(m.what, roundTrips) != oneWay {
+		if _, listed := times[[2]int{to, from}]; !listed && m.what != oneWay {
 			m.millis[to][from] = ms
 		}
 	}

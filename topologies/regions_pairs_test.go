@@ -23,7 +23,7 @@ func TestListsOfPairs(t *testing.T) {
 		fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 		topology := wan.New(fs)
 		if err := fs.Parse([]string{"--number-nodes=2", "--wan-matrix", matrix}); err != nil {
-			return err.Error(), matrix
+			return err.Error(), matrix + fs.Lookup("wan-matrix").Value.String() // which is empty
 		}
 		l, err := topology.Layout()
 		there := link.Path{From: "n1", To: "n2"}
@@ -35,6 +35,8 @@ func TestListsOfPairs(t *testing.T) {
 		"from to one-way\na b 10\nb a 20\n":                               "10ms 20ms <nil>",
 		"from to one-way\na b 10\n":                                       "only the way back",
 		"from,to,rtt (s)\nNew York,Lima,0.2\nLima,Perth,-\nLima,Oslo,-\n": "100ms 100ms <nil>",
+		"Round trips in seconds\n\na,b,0.2\nb,c,\n":                       "100ms 100ms <nil>",
+		"from,to,rtt\na,b,soon\nb,c,3\n":                                  `line 2: "soon"`,
 		"from;to;ms\na;b;20,5\n":                                          "10.25ms 10.25ms <nil>",
 		"From\tTo\tLatency (ms)\na\tb\t20\n":                              "--wan-unit",
 	} {

@@ -46,7 +46,7 @@ func readTimes(t *table.Table) (times []time.Duration, err error) {
 		return nil, errors.New("no times in it; want one a line, such as 4.2ms, or etcd's histogram " + metric)
 	}
 	rows := t.Rows[first:]
-	column, unit, err := timeColumn(t.Rows[:first], rows[0])
+	column, unit, err := timeColumn(t.Rows[:first], rows)
 	if err != nil {
 		return nil, err
 	}
@@ -93,12 +93,16 @@ func hasNumber(row table.Row) bool {
 }
 
 // timeColumn returns which column has the times, and the unit that the rows above give to them.
-func timeColumn(above []table.Row, first table.Row) (column int, unit string, err error) {
+func timeColumn(above, rows []table.Row) (column int, unit string, err error) {
 	var head table.Row
 	if len(above) > 0 {
 		head = above[len(above)-1]
 	}
-	if first.Len() > 1 {
+	widest := slices.MaxFunc(rows, func(a, b table.Row) int { return a.Len() - b.Len() })
+	if head.Len() > widest.Len() {
+		widest = head
+	}
+	if widest.Len() > 1 {
 		var named []int
 		for i := range head.Len() {
 			if name, _ := table.Heading(head.Cell(i)); timeHeading.MatchString(name) {
@@ -107,7 +111,7 @@ func timeColumn(above []table.Row, first table.Row) (column int, unit string, er
 		}
 		if len(named) != 1 {
 			return 0, "", fmt.Errorf("line %d: %d columns; want one time a line, or a first row that calls one column fsync",
-				first.Line, first.Len())
+				widest.Line, widest.Len())
 		}
 		column = named[0]
 	}
