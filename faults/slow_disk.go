@@ -16,7 +16,8 @@ import (
 func init() {
 	registerTrouble(trouble{
 		word: "slow-disk",
-		doc: "each flush of the leader's disk takes --disk-delay longer from a third of the load until two thirds, plus a random time with the mean --disk-spread; " +
+		doc: "each flush of the leader's disk takes --disk-delay longer from a third of the load until two thirds, " +
+			"plus a random time with the mean --disk-spread; " +
 			"or each fsync of its log takes a time from --disk-distribution",
 		from: "etcd's documentation (slow disks); fail-slow hardware (Gunawi et al., FAST'18)",
 		role: leads, does: "make the disk of WHO slow",
@@ -24,12 +25,14 @@ func init() {
 		flags: func(fs *pflag.FlagSet, t *disk.Trouble) {
 			flags.SecondsVar(fs, &t.Delay, "disk-delay", 100*time.Millisecond, "how much longer each flush of a slow disk takes")
 			flags.SecondsVar(fs, &t.Spread, "disk-spread", 0, "the mean of an exponentially distributed time that each flush of a slow disk takes on top of --disk-delay")
-			fs.Var(&measuredValue{trouble: t, flags: fs}, "disk-distribution", "in place of --disk-delay, "+flushtime.Usage)
+			measured := &measuredValue{trouble: t, flags: fs}
+			fs.Var(measured, "disk-distribution", "in place of --disk-delay, "+flushtime.Usage)
 		},
 		check: func(t disk.Trouble) error {
 			if t.Times != "" {
 				if t.Delay != 0 || t.Spread != 0 {
-					return errors.New("--disk-distribution says how long fsyncs take: leave --disk-delay and --disk-spread out")
+					return errors.New("--disk-distribution says how long fsyncs take: " +
+						"leave --disk-delay and --disk-spread out")
 				}
 				return nil
 			}

@@ -48,7 +48,8 @@ func (f *trouble) Validate(s reckon.Setting) error {
 	if s.Target == follows || s.Target == "" && f.role == follows {
 		errs = append(errs, wantNodes(s, 2, 0, "so that there is a follower"))
 	}
-	if f.Times != "" && !s.Simulated && !s.Administered { // only etcd's log is known to be allocated before it is written
+	// Only etcd's log is known to be allocated before it is written, which a real disk needs to recognise it.
+	if f.Times != "" && !s.Simulated && !s.Administered {
 		errs = append(errs, errors.New("--disk-distribution: real runs support it for etcd only; want --disk-delay"))
 	}
 	if f.check != nil {

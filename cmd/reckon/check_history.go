@@ -28,8 +28,8 @@ type historyCheck struct {
 // bind declares the flags of the check.
 func (f *historyCheck) bind(fs *pflag.FlagSet) {
 	names, _ := foreign.Formats()
-	fs.StringVar(&f.file, "history", "", "judge this file, which another program recorded, also if compressed with gzip; "+
-		"or the directory of a Jepsen test, or of a report of etcd-robustness")
+	fs.StringVar(&f.file, "history", "", "judge this file, which another program recorded, "+
+		"also if compressed with gzip; or the directory of a Jepsen test, or of a report of etcd-robustness")
 	flags.ChoiceVar(fs, &f.format, "format", "jepsen-edn", append(names, robustnessFormat), "how it is written")
 	models, _ := foreign.Models()
 	flags.ChoiceVar(fs, &f.promise.Model, "model", "cas-register", models, "what the store is to behave like, each key by itself")

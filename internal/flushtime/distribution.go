@@ -59,7 +59,8 @@ func (d Distribution) Quantile(q float64) time.Duration {
 // Summary describes the distribution for people.
 func (d Distribution) Summary() string {
 	at := func(q float64) time.Duration { return d.Quantile(q).Round(10 * time.Microsecond) }
-	return fmt.Sprintf("%d fsyncs with a median of %v, a p99 of %v and a maximum of %v", d.count(), at(0.5), at(0.99), at(1))
+	return fmt.Sprintf("%d fsyncs with a median of %v, a p99 of %v and a maximum of %v",
+		d.count(), at(0.5), at(0.99), at(1))
 }
 
 // String returns the buckets with their counts as Parse reads them: "1ms-2ms:980,512ms-1.024s:20".

@@ -32,7 +32,8 @@ var files = []struct{ name, content, want string }{
 	},
 	{
 		"two members, pasted with a prompt",
-		strings.ReplaceAll("$ grep fsync metrics\n  "+strings.Repeat(histogram("0.001", "3", "+Inf", "4"), 2), "\n", "\r\n"),
+		strings.ReplaceAll("$ grep fsync metrics\n  "+strings.Repeat(histogram("0.001", "3", "+Inf", "4"), 2),
+			"\n", "\r\n"),
 		"0s-1ms:6,1ms-2ms:2",
 	},
 }
@@ -90,7 +91,8 @@ func TestRareTimesKeepTheirShare(t *testing.T) {
 
 func TestSummary(t *testing.T) {
 	d, err := Parse("1ms-3ms:98,1s-2s:2")
-	if want := "100 fsyncs with a median of 2.02ms, a p99 of 1.5s and a maximum of 2s"; err != nil || d.Summary() != want {
+	const want = "100 fsyncs with a median of 2.02ms, a p99 of 1.5s and a maximum of 2s"
+	if err != nil || d.Summary() != want {
 		t.Errorf("%s, %v", d.Summary(), err)
 	}
 	for _, wrong := range []string{"", "1ms-2ms:0", "2ms-1ms:1", "2ms-3ms:1,1ms-2ms:1", "1ms-2h:1", "1ms:4"} {

@@ -81,7 +81,8 @@ func cumulativeCounts(metrics string) (map[float64]uint64, error) {
 		}
 		count := sample.GetUntyped().GetValue()
 		if !(count >= 0 && count <= float64(maxCount-counts[bound])) || count != math.Trunc(count) {
-			return nil, fmt.Errorf("le=%.40q has the value %v; want the counts that /metrics prints, not a rate", le, count)
+			return nil, fmt.Errorf("le=%.40q has the value %v; want the counts that /metrics prints, not a rate",
+				le, count)
 		}
 		counts[bound] += uint64(count)
 	}

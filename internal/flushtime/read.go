@@ -67,8 +67,8 @@ func readTimes(t *table.Table) (times []time.Duration, err error) {
 		}
 		d, err := time.ParseDuration(cell)
 		if err != nil || d < 0 || d > maxTime {
-			return nil, fmt.Errorf("line %d: %.40q: want a time from 0 to 1h, such as 4.2ms; a bare number is milliseconds",
-				row.Line, row.Cell(column))
+			return nil, fmt.Errorf("line %d: %.40q: want a time from 0 to 1h, such as 4.2ms; "+
+				"a bare number is milliseconds", row.Line, row.Cell(column))
 		}
 		times = append(times, d)
 	}
@@ -110,8 +110,8 @@ func timeColumn(above, rows []table.Row) (column int, unit string, err error) {
 			}
 		}
 		if len(named) != 1 {
-			return 0, "", fmt.Errorf("line %d: %d columns; want one time a line, or a first row that calls one column fsync",
-				widest.Line, widest.Len())
+			return 0, "", fmt.Errorf("line %d: %d columns; want one time a line, "+
+				"or a first row that calls one column fsync", widest.Line, widest.Len())
 		}
 		column = named[0]
 	}

@@ -224,7 +224,8 @@ func (d *device) write(b []byte, at int64) error {
 		return err
 	}
 	if len(d.measured) > 0 && !d.logWritten {
-		d.logWritten = slices.ContainsFunc(d.now.Log, func(e Extent) bool { return at < e.To && e.From < at+int64(len(b)) })
+		end := at + int64(len(b))
+		d.logWritten = slices.ContainsFunc(d.now.Log, func(e Extent) bool { return at < e.To && e.From < end })
 	}
 	if d.log != nil {
 		if err := d.log.write(b, at); err != nil {

@@ -183,8 +183,8 @@ func parts(v any) (parts []check.AppendPart, err error) {
 			part = append(part, nil) // before it was read
 		}
 		if isRegisterPart(part) {
-			return nil, fmt.Errorf("reckon has no model for transactions on registers, such as %.60s (Elle's rw-register); "+
-				"it judges those that append to lists (list-append)", edn.Text(x))
+			return nil, fmt.Errorf("reckon has no model for transactions on registers, such as %.60s "+
+				"(Elle's rw-register); it judges those that append to lists (list-append)", edn.Text(x))
 		}
 		if len(part) != 3 || name(part[0]) != "append" && name(part[0]) != "r" {
 			return nil, fmt.Errorf("part %.60s: expected [:append KEY ELEMENT] or [:r KEY LIST]", edn.Text(x))

@@ -185,7 +185,8 @@ func (o *Options) describeDisks() string {
 	return "fast disks (--disk-distribution or --flush-spread describes slower ones)"
 }
 
-// advice says which flags to give etcd, what they gain, and what the answer assumes. disks is what describeDisks returns.
+// advice says which flags to give etcd, what they gain, and what the answer assumes.
+// disks is what describeDisks returns.
 func advice(all []Point, floor time.Duration, disks string) string {
 	p, ok := Advise(all, floor)
 	if !ok {
