@@ -22,7 +22,7 @@ func All(h *history.History, s results.Summary, info summary.Info) []*canvas.Fig
 		return nil
 	}
 	v := newView(r, s)
-	all := []*canvas.Figure{v.latency(), v.throughput(), v.lanes(), v.streams(), v.watchers(), v.kubernetes(), v.passes(), v.wrongBytes(), v.reachability(), v.cdf(), v.flushes(), v.hostNoise()}
+	all := []*canvas.Figure{v.overview(), v.latency(), v.throughput(), v.lanes(), v.streams(), v.watchers(), v.kubernetes(), v.passes(), v.wrongBytes(), v.reachability(), v.cdf(), v.flushes(), v.hostNoise()}
 	for i, c := range s.Checks {
 		all = append(all, v.evidence(i, c))
 	}
@@ -125,7 +125,7 @@ func (v *view) shading() (say string) {
 		say = " Grey: a fault is active."
 	}
 	if len(v.down) > 0 {
-		say += " Orange: fewer than half of the operations were acknowledged, for as long as the label says."
+		say += " Orange: an outage, in which fewer than half of the operations were acknowledged."
 	}
 	return say
 }

@@ -37,11 +37,17 @@ func (v *view) passes() *canvas.Figure {
 	return &canvas.Figure{
 		Name: "passes", Title: "Passes over time",
 		Caption: "Each worker's part in each pass: generating its tree above the line, verifying it below. " +
-			"A part lasts from the command to the worker's result, or, where there was none, to the end of the pass. Shaded: a fault is active.",
+			"A part lasts from the command to the worker's result, or, where there was none, to the end of the pass. Shaded: a fault is active." +
+			finalPassCaption,
 		Faults: v.faults, Leaders: v.led,
 		Panels: []canvas.Panel{{Plot: v.lanePlot(nodes, passChart{nodes, parts}), Height: 30 + 24*vg.Length(len(nodes)), Legend: passLegend(parts)}},
 	}
 }
+
+const finalPassCaption = " A pass that fails after the load is drawn at the right edge."
+
+// red marks a failed pass. It differs from the colour of outages, and has enough contrast on light and dark pages.
+var red = color.RGBA{0xE0, 0x20, 0x28, 255}
 
 // A fate is how a worker's part in a pass ended.
 type fate int
@@ -62,7 +68,7 @@ var fates = [...]struct {
 }{
 
 	right:      {"success", canvas.Green, canvas.MarkBlock},
-	wrong:      {"failed", canvas.Vermilion, canvas.MarkCrossed},
+	wrong:      {"failed", red, canvas.MarkCrossed},
 	lost:       {"lost its lease", canvas.Dark, canvas.MarkBlock},
 	unfinished: {"not completed", canvas.Orange, canvas.MarkHollow},
 }
@@ -75,6 +81,36 @@ type passPart struct {
 	from, to float64
 }
 
+// command returns what the worker did.
+func (p passPart) command() string {
+	if p.verify {
+		return "verify"
+	}
+	return "generate"
+}
+
+// color tells the commands apart where they succeeded.
+func (p passPart) color() color.RGBA {
+	if p.fate == right && !p.verify {
+		return canvas.Sky
+	}
+	return fates[p.fate].color
+}
+
+// readPasses returns what each worker did, for readers who point at a time.
+func readPasses(workers []string, parts []passPart) []canvas.Readout {
+	spans := map[string][]canvas.Said{}
+	for _, p := range parts {
+		text := p.command() + ", " + fates[p.fate].name
+		spans[p.node] = append(spans[p.node], canvas.Said{From: p.from, To: p.to, Text: text})
+	}
+	read := make([]canvas.Readout, len(workers))
+	for i, w := range workers {
+		read[i] = canvas.Readout{Name: w, Spans: spans[w]}
+	}
+	return read
+}
+
 func (v *view) passParts() (parts []passPart) {
 	for i := range v.H.Passes {
 		p := &v.H.Passes[i]
@@ -83,7 +119,7 @@ func (v *view) passParts() (parts []passPart) {
 			if n.Completed > 0 {
 				part.to = v.Since(n.Completed)
 			}
-			if part.to > 0 && part.from < v.end {
+			if part.to > 0 && (part.from < v.end || part.fate != right) {
 				parts = append(parts, part)
 			}
 		}
@@ -104,8 +140,11 @@ func fateOf(state string) fate {
 }
 
 func passLegend(parts []passPart) (legend []canvas.Entry) {
+	for _, p := range []passPart{{verify: false}, {verify: true}} {
+		legend = append(legend, canvas.Entry{Text: p.command(), Mark: canvas.MarkBlock, Color: p.color()})
+	}
 	for f, x := range fates {
-		if f == int(right) || slices.ContainsFunc(parts, func(p passPart) bool { return p.fate == fate(f) }) {
+		if fate(f) != right && slices.ContainsFunc(parts, func(p passPart) bool { return p.fate == fate(f) }) {
 			legend = append(legend, canvas.Entry{Text: x.name, Mark: x.mark, Color: x.color})
 		}
 	}
@@ -128,31 +167,31 @@ func (k passChart) Plot(c draw.Canvas, p *plot.Plot) {
 			if part.fate != fate(f) || !ok {
 				continue
 			}
-			height := 0.26 * lane
+			height := 0.32 * lane
 			if part.fate != right {
-				height = 0.40 * lane
+				height = 0.48 * lane
 			}
 			if part.verify {
 				height = -height
 			}
-			x0, x1 := x(max(part.from, p.X.Min)), x(min(part.to, p.X.Max))
-			part.fate.draw(c, x0, at, x1, at+height)
+			x0, x1 := x(min(max(part.from, p.X.Min), p.X.Max)), x(min(part.to, p.X.Max))
+			part.draw(c, x0, at, x1, at+height)
 		}
 	}
 }
 
 // leastPart is the least width of what went wrong, and leastRight that of a success.
 const (
-	leastPart  = vg.Length(2)
+	leastPart  = vg.Length(4)
 	leastRight = vg.Length(0.5)
 )
 
-func (f fate) draw(c draw.Canvas, x0, y0, x1, y1 vg.Length) {
+func (p passPart) draw(c draw.Canvas, x0, y0, x1, y1 vg.Length) {
 	least := leastPart
-	if f == right {
+	if p.fate == right {
 		least = leastRight
 		x1 -= min(0.4, (x1-x0)/4) // so that passes that follow each other are told apart
 	}
 	x1 = max(x1, x0+least)
-	fates[f].mark.Box(c, fates[f].color, x0, y0, x1, y1)
+	fates[p.fate].mark.Box(c, p.color(), x0, y0, x1, y1)
 }

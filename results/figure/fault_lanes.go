@@ -1,0 +1,196 @@
+package figure
+
+import (
+	"cmp"
+	"image/color"
+	"slices"
+	"strings"
+
+	"gonum.org/v1/plot"
+	"gonum.org/v1/plot/vg"
+	"gonum.org/v1/plot/vg/draw"
+
+	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/canvas"
+	"github.com/reckon-bench/reckon/results/summary"
+)
+
+// Bars that overlap get rows of their own, up to these limits. Further ones are drawn over earlier ones.
+const (
+	maxFaultRows  = 4
+	maxOutageRows = 2
+)
+
+// axisWidth is about the length of the time axis on a page.
+const axisWidth = vg.Length(440)
+
+// An interval is a bar in the lane of faults or of outages. Times are seconds since the load started.
+type interval struct {
+	from, to float64
+	labels   []string // the most detailed first; the first that fits is drawn
+}
+
+func (i interval) shortestLabel() string { return i.labels[len(i.labels)-1] }
+
+// An intervalRow is one row of a lane, in the order of time.
+type intervalRow struct {
+	fill, ink color.Color
+	bars      []interval
+}
+
+// faultPanel has one lane for the faults and one for the outages that clients saw.
+func (v *view) faultPanel() *canvas.Panel {
+	var (
+		names []string
+		rows  intervalRows
+		read  []canvas.Readout
+	)
+	add := func(name string, bars []interval, maxRows int, fill, ink color.Color) {
+		for i, row := range packRows(bars, v.end, maxRows) {
+			rows = append(rows, intervalRow{fill, ink, row})
+			names = append(names, "")
+			if i == 0 {
+				names[len(names)-1] = name
+			}
+		}
+		r := canvas.Readout{Name: name}
+		for _, b := range bars {
+			r.Spans = append(r.Spans, canvas.Said{From: b.from, To: b.to, Text: b.labels[0]})
+		}
+		read = append(read, r)
+	}
+	add("faults", v.faultIntervals(), maxFaultRows, canvas.Grey, canvas.White)
+	add("outages", outageIntervals(v.s), maxOutageRows, canvas.Vermilion, canvas.OnPale)
+	if len(rows) == 0 {
+		return nil
+	}
+	unshaded := view{end: v.end} // shades and lines would cross the labels
+	return unshaded.lanePanel("", names, canvas.Part{Plotter: rows, Read: read}, nil)
+}
+
+// faultIntervals returns the faults that were injected and the commands that were typed on hosts.
+func (v *view) faultIntervals() (bars []interval) {
+	const maxLabel = 80 // characters
+	for _, i := range summary.Acted(v.s) {
+		k := v.s.Strikes[i]
+		name, detail := canvas.OneLine(k.Fault, maxLabel), canvas.OneLine(k.Detail, maxLabel)
+		b := interval{from: *k.Acted, to: v.end, labels: []string{name}}
+		if k.Healed != nil {
+			b.to = *k.Healed
+		}
+		if strings.HasPrefix(detail, strings.ReplaceAll(name, "-", " ")) { // "bit rot: n3" names its fault
+			b.labels = []string{detail, name}
+		} else if detail != "" {
+			b.labels = []string{name + ": " + detail, detail, name}
+		}
+		bars = append(bars, b)
+	}
+	for _, t := range v.s.Typed {
+		if t.At+t.Took >= 0 && t.At <= v.end {
+			label := t.Host + ": " + canvas.OneLine(t.Command, maxLabel)
+			bars = append(bars, interval{t.At, t.At + t.Took, []string{label, t.Host}})
+		}
+	}
+	return bars
+}
+
+// outageIntervals returns the outages of clients. The lanes of the nodes show those of single nodes.
+func outageIntervals(s results.Summary) (bars []interval) {
+	for _, d := range s.Findings.Outages {
+		if d.Scope == results.OfMember || d.Possibly {
+			continue
+		}
+		length := amount.Length(d.Length)
+		bars = append(bars, interval{d.From, d.To(), []string{strings.TrimSpace(length + " " + summary.Name(s, d)), length}})
+	}
+	return bars
+}
+
+// packRows puts each bar into the first row in which it covers no other bar or label. Repetitions of a fault stay in
+// one row and need no label each. If all maxRows rows are taken, a bar goes to the one whose last bar ends first.
+func packRows(bars []interval, axisEnd float64, maxRows int) (rows [][]interval) {
+	last := func(row []interval) interval { return row[len(row)-1] }
+	labelEnd := func(b interval) float64 {
+		width := canvas.TextStyle(canvas.Black).Width(b.shortestLabel()) + 2*labelPadding
+		if seconds := axisEnd * float64(width/axisWidth); seconds > b.to-b.from {
+			return b.to + seconds
+		}
+		return b.to
+	}
+	byStart := func(a, b interval) int { return cmp.Compare(a.from, b.from) }
+	for _, b := range slices.SortedStableFunc(slices.Values(bars), byStart) {
+		i := slices.IndexFunc(rows, func(row []interval) bool {
+			return last(row).shortestLabel() == b.shortestLabel() && last(row).to <= b.from
+		})
+		if i < 0 {
+			i = slices.IndexFunc(rows, func(row []interval) bool { return labelEnd(last(row)) <= b.from })
+		}
+		if i < 0 && len(rows) < maxRows {
+			i, rows = len(rows), append(rows, nil)
+		}
+		if i < 0 {
+			i = 0
+			for k, row := range rows {
+				if last(row).to < last(rows[i]).to {
+					i = k
+				}
+			}
+		}
+		rows[i] = append(rows[i], b)
+	}
+	return rows
+}
+
+// intervalRows draws the rows from top to bottom.
+type intervalRows []intervalRow
+
+// labelPadding is the space on each side of a label. minBarWidth keeps an instantaneous fault visible.
+const (
+	labelPadding = vg.Length(2)
+	minBarWidth  = vg.Length(1.5)
+)
+
+func (rows intervalRows) Plot(c draw.Canvas, p *plot.Plot) {
+	x, y := p.Transforms(&c)
+	place := func(t float64) vg.Length { return x(min(max(t, p.X.Min), p.X.Max)) }
+	half := 0.44 * (y(1) - y(0))
+	for i, row := range rows {
+		at := y(float64(len(rows) - 1 - i))
+		for k, b := range row.bars {
+			next := c.Max.X
+			if k+1 < len(row.bars) {
+				next = place(row.bars[k+1].from)
+			}
+			x0 := place(b.from)
+			x1 := max(place(b.to), x0+minBarWidth)
+			canvas.FillRect(c, row.fill, x0, at-half, x1, at+half)
+			if k > 0 && row.bars[k-1].to >= b.from { // an edge tells it from the bar below it
+				c.StrokeLine2(draw.LineStyle{Color: canvas.White, Width: 0.6}, x0, at-half, x0, at+half)
+			}
+			label, inside := b.fitLabel(min(x1, next)-x0-2*labelPadding, next-x1-2*labelPadding)
+			ink, left := row.ink, x0
+			if !inside {
+				ink, left = canvas.Black, x1
+			}
+			if label != "" {
+				c.FillText(canvas.TextStyle(ink), vg.Point{X: left + labelPadding, Y: at + 0.6}, label)
+			}
+		}
+	}
+}
+
+// fitLabel returns the first label that fits into the bar or to its right, and whether it goes into the bar. If none
+// fits, the last is shortened, or left out where too little of it would remain.
+func (i interval) fitLabel(within, beside vg.Length) (label string, inside bool) {
+	room := max(within, beside)
+	for _, label := range i.labels {
+		if width := canvas.TextStyle(canvas.Black).Width(label); width <= room {
+			return label, width <= within
+		}
+	}
+	if room < 4*canvas.SmallSize {
+		return "", false
+	}
+	return canvas.Fit(i.shortestLabel(), room), within >= beside
+}

@@ -1,0 +1,119 @@
+package figure
+
+import (
+	"cmp"
+	"slices"
+
+	"gonum.org/v1/plot"
+	"gonum.org/v1/plot/vg"
+
+	"github.com/reckon-bench/reckon/results/canvas"
+)
+
+// overviewPanels are the panels of the overview, from top to bottom. Each returns nil if the run has nothing to show
+// in it. Its Height leaves out the labels of the time axis, which only the last panel has. See lanePanel.
+var overviewPanels = []func(*view) *canvas.Panel{
+	(*view).faultPanel,
+	(*view).latencyPanel,
+	(*view).nodePanel,
+	(*view).workerPanel,
+}
+
+// These heights are in points, in a column. With them the overview of a run with five nodes, two workers and
+// overlapping faults fits on the first screen of the report.
+const (
+	laneHeight    = vg.Length(8.5)
+	panelMargin   = vg.Length(4)
+	latencyHeight = vg.Length(68)
+	axisHeight    = vg.Length(18)
+)
+
+// overview draws the whole run on one time axis.
+func (v *view) overview() *canvas.Figure {
+	flat := *v // one shade for all faults: their lane shows which overlap
+	flat.windows = mergeSpans(v.windows)
+	var panels []canvas.Panel
+	for _, panelOf := range overviewPanels {
+		if p := panelOf(&flat); p != nil {
+			panels = append(panels, *p)
+		}
+	}
+	if len(panels) == 0 {
+		return nil
+	}
+	last := len(panels) - 1
+	for _, p := range panels[:last] {
+		canvas.Upper(p.Plot)
+	}
+	panels[last].Height += axisHeight
+	return &canvas.Figure{Name: "overview", Title: "Overview", Caption: v.overviewCaption(), Wide: true, Panels: panels}
+}
+
+// mergeSpans returns the union of the spans, in the order of time.
+func mergeSpans(spans []canvas.Span) (merged []canvas.Span) {
+	byStart := func(a, b canvas.Span) int { return cmp.Compare(a.From, b.From) }
+	for _, s := range slices.SortedFunc(slices.Values(spans), byStart) {
+		if last := len(merged) - 1; last >= 0 && s.From <= merged[last].To {
+			merged[last].To = max(merged[last].To, s.To)
+		} else {
+			merged = append(merged, s)
+		}
+	}
+	return merged
+}
+
+func (v *view) overviewCaption() string {
+	caption := "The whole run on one time axis." + v.shading()
+	if len(v.changes) > 0 {
+		caption += " A dotted line marks a new leader."
+	}
+	if v.s.Ops.Offered > 0 {
+		caption += " Each operation is drawn at the time it was due. The median and the 99th percentile are over " +
+			"windows of " + canvas.Number(v.quantiles.width) + " s."
+	}
+	if len(v.H.Passes) > 0 {
+		caption += " A worker generates its files above its line and verifies them below it." + finalPassCaption
+	}
+	return caption
+}
+
+// lanePanel returns a panel of the overview with one lane for each name. The chart draws the first lane at
+// y = len(names)-1 and the last at y = 0, as spanLanes does. The title may be empty.
+func (v *view) lanePanel(title string, names []string, chart plot.Plotter, legend []canvas.Entry) *canvas.Panel {
+	height := panelMargin + laneHeight*vg.Length(len(names))
+	return &canvas.Panel{Plot: v.lanePlot(names, chart), Y: title, Height: height, Legend: legend}
+}
+
+func (v *view) latencyPanel() *canvas.Panel {
+	f := v.latency()
+	if f == nil {
+		return nil
+	}
+	p := f.Panels[0]
+	p.Height = latencyHeight
+	return &p
+}
+
+func (v *view) nodePanel() *canvas.Panel {
+	nodes := v.Info.NodesIn(v.H)
+	if len(nodes) == 0 {
+		return nil
+	}
+	bars := v.laneBars()
+	chart := canvas.Part{Plotter: laneChart{nodes, bars}, Read: readLanes(nodes, bars)}
+	p := v.lanePanel("nodes", nodes, chart, laneLegend(bars))
+	p.Height += vg.Length(len(nodes)) // a bar fills only a part of its lane, and has text in it
+	return p
+}
+
+func (v *view) workerPanel() *canvas.Panel {
+	workers := passNodes(v.H.Passes)
+	if len(workers) == 0 {
+		return nil
+	}
+	parts := v.passParts()
+	chart := canvas.Part{Plotter: passChart{workers, parts}, Read: readPasses(workers, parts)}
+	p := v.lanePanel("workers", workers, chart, passLegend(parts))
+	p.Height += 3 * vg.Length(len(workers)) // a lane has two halves
+	return p
+}

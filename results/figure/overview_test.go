@@ -1,0 +1,113 @@
+package figure
+
+import (
+	"math"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/results/canvas"
+	"github.com/reckon-bench/reckon/results/numbers"
+	"github.com/reckon-bench/reckon/results/resultstest"
+	"github.com/reckon-bench/reckon/results/summary"
+)
+
+var killedLeader = resultstest.Scene{Ops: 3000, Duration: 30 * time.Second, Seed: 1, Outage: 1300 * time.Millisecond}
+
+func viewOf(h *history.History, info summary.Info) *view {
+	return newView(numbers.NewReading(h, info), summary.Of(h, info, resultstest.Checks))
+}
+
+func TestOverviewHasOneTimeAxis(t *testing.T) {
+	h, info := killedLeader.Run()
+	h.Passes = resultstest.Worked()
+	v := viewOf(h, info)
+	f := v.overview()
+	if len(f.Panels) != 4 || len(f.Faults)+len(f.Leaders) > 0 {
+		t.Fatalf("%d panels, and labels above them: %v %v", len(f.Panels), f.Faults, f.Leaders)
+	}
+	for i, p := range f.Panels {
+		if x := p.Plot.X; x.Min != 0 || x.Max != 30 {
+			t.Errorf("panel %d shows %v to %v s", i, x.Min, x.Max)
+		}
+	}
+	svg := string(f.SVG(canvas.Page))
+	for _, text := range []string{
+		"time since the load started (s)", "faults", "leader: killed n2", "outages", "latency (ms)", "nodes", "dead",
+		"workers", "generate", "verify", amount.Length(v.s.Findings.Away().Length),
+	} {
+		if n := strings.Count(svg, ">"+text+"</text>"); n == 0 || (n > 1 && text != "dead") {
+			t.Errorf("%q is there %d times", text, n)
+		}
+	}
+}
+
+// The bars of faults are at the times of the record's own events.
+func TestFaultBarsMatchTheRecord(t *testing.T) {
+	h, info := killedLeader.Flaps()
+	bars := viewOf(h, info).faultIntervals()
+	heals := 0
+	for _, e := range h.Events {
+		if e.Kind != history.Healed {
+			continue
+		}
+		heals++
+		at := (e.At - resultstest.LoadAt).Seconds()
+		matches := func(b interval) bool { return b.shortestLabel() == e.Subject && math.Abs(b.to-at) < 1e-3 }
+		if !slices.ContainsFunc(bars, matches) {
+			t.Errorf("no bar of %s ends at %v s: %v", e.Subject, at, bars)
+		}
+	}
+	if heals < 5 || len(bars) != heals {
+		t.Errorf("%d bars for %d healed faults", len(bars), heals)
+	}
+}
+
+// A failed pass is red, also one after the load. A run without one has no red.
+func TestOverviewShowsFailedPasses(t *testing.T) {
+	for _, c := range []struct {
+		at    time.Duration
+		state string
+	}{{5 * time.Second, "success"}, {5 * time.Second, "failed"}, {33 * time.Second, "failed"}} {
+		h, info := killedLeader.Run()
+		call := resultstest.LoadAt + c.at
+		h.Passes = []history.Pass{{
+			Command: "verify", Call: call, Return: call + time.Second,
+			Nodes: []history.PassNode{{Node: "c1", State: c.state}},
+		}}
+		want := 0
+		if c.state == "failed" {
+			want = 2 // the pass and the legend
+		}
+		if got := strings.Count(string(viewOf(h, info).overview().SVG(canvas.Page)), "fill:#E02028"); got != want {
+			t.Errorf("%s at %v: %d red marks, want %d", c.state, c.at, got, want)
+		}
+	}
+}
+
+// No bar is lost, and none covers another while there are rows left.
+func TestPackRows(t *testing.T) {
+	rng := rand.New(rand.NewPCG(1, 2))
+	names := []string{"leader", "pause", "intermittent-partial"}
+	for range 200 {
+		bars := make([]interval, rng.IntN(20))
+		for i := range bars {
+			from := 30 * rng.Float64()
+			bars[i] = interval{from, from + 5*rng.Float64(), []string{names[rng.IntN(len(names))]}}
+		}
+		if rows := packRows(bars, 30, 2); len(rows) > 2 || len(slices.Concat(rows...)) != len(bars) {
+			t.Fatalf("%v in at most 2 rows: %v", bars, rows)
+		}
+		for _, row := range packRows(bars, 30, len(bars)) {
+			for i := 1; i < len(row); i++ {
+				if row[i].from < row[i-1].to {
+					t.Fatalf("%v covers %v", row[i], row[i-1])
+				}
+			}
+		}
+	}
+}
