@@ -78,6 +78,10 @@ lies: ## plant every lie in recorded runs, and want each found (make test-real d
 surface: ## want all commands, flags, words, files and Go packages of the last release to be there still; UPDATE=-update records today's, for a release
 	$(GO) test ./cmd/reckon -count 1 -v -run '^TestSurface' $(UPDATE)
 
+.PHONY: schema
+schema: ## write docs/summary.schema.json again from the Go types and their comments
+	$(GO) test ./scripts/schema -count 1 -update
+
 .PHONY: fuzz
 fuzz: ## fuzz every decoder for FUZZTIME (5m) each, some hours in all
 	GO='$(GO)' scripts/fuzz

@@ -47,15 +47,17 @@ type Findings struct {
 	// than all operations together.
 	Rare string `json:"too_rare,omitempty"`
 	// Served is "reads" or "writes" where these went on being answered in the longest outage of all clients, and had none.
+	// At least three of them were due and answered in it.
 	Served string `json:"still_served,omitempty"`
 	// Slow is the median latency from the last outage to the heal, where nearly all answers were as late as an outage
 	// is long; or that under the only fault, where clients had no outage and it is thrice the usual and 250 ms; else absent.
 	Slow float64 `json:"slow_ms,omitempty"`
-	// Degraded is how much of the service was left, where that was little for seconds; else absent.
+	// Degraded is how much of the service was left, where it was degraded for a second or more; else absent.
 	Degraded *DegradedService `json:"degraded,omitempty"`
 	// LockWait is the longest wait for another client's lock, which is in no gap; absent where it was short.
 	LockWait float64 `json:"lock_wait_ms,omitempty"`
-	// WithWaits are the outages of all clients if those waits count, the longest first; absent unless they are longer so.
+	// WithWaits are the outages of all clients if those waits count, the longest first. They are absent unless the
+	// longest is then half a second longer, or all together are a second longer.
 	WithWaits []Downtime `json:"outages_with_lock_waits,omitempty"`
 	// Unfenced counts writes under a lock without a fencing token; absent where none took effect too late.
 	Unfenced *check.Unfenced `json:"unfenced_writes,omitempty"`
@@ -165,7 +167,7 @@ type StaleReads struct {
 }
 
 // LateWrites counts writes of unknown outcome that took effect after a newer write of their key: one that was called
-// when their client had given up, and was acknowledged.
+// when their client had given up, and was acknowledged. Deletions and writes with a condition or a fence do not count.
 type LateWrites struct {
 	N      int `json:"n"`
 	Remain int `json:"keys_remain"` // whose last change is of such a write
@@ -188,9 +190,9 @@ type EndedLeases struct {
 	Leaving int     `json:"in_last_renewal,omitempty"`
 	First   float64 `json:"first_ms,omitempty"`
 	Last    float64 `json:"last_ms,omitempty"`
-	// Outlived is as in check.Leases, where that was long; else absent.
+	// Outlived is as in check.Leases, where that was 3 s or more; else absent.
 	Outlived float64 `json:"outlived_ms,omitempty"`
-	// Remain and Overdue are as in check.Leases, where the latter was long; else absent.
+	// Remain and Overdue are as in check.Leases, where the latter was 3 s or more; else absent.
 	Remain  int     `json:"keys_remain,omitempty"`
 	Overdue float64 `json:"overdue_ms,omitempty"`
 	// Denied is as in check.Leases.
@@ -208,7 +210,8 @@ type DegradedService struct {
 	Missed       string  `json:"missed_through,omitempty"`
 	// Refused is the share that counts in During as it was told in time that its lease was gone; absent below a hundredth.
 	Refused float64 `json:"refused_during,omitempty"`
-	// After is set if service stayed degraded after the last fault and outage had ended; Until is when that ended.
+	// After is set if service stayed degraded after the last fault and outage had ended, for a second or to the end of
+	// the load. Until is when that ended.
 	After  *float64 `json:"after,omitempty"`
 	Until  float64  `json:"until_s,omitempty"`
 	Lasted bool     `json:"lasted,omitempty"` // until the load ended

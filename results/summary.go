@@ -7,8 +7,9 @@ import (
 )
 
 // A Summary has the verdict and the numbers of a run, for scripts and for the report. In JSON it is
-// a contract: keys are added, never renamed. Times whose name ends in _s are seconds since the
-// start of the load; null stands for what did not happen or was not measured.
+// a contract: keys are added, never renamed. Times whose name ends in _s are seconds, and
+// instants count from the start of the load; _ms is milliseconds and _us microseconds. Null stands for
+// what did not happen or was not measured.
 type Summary struct {
 	// Definitions is the version of what the numbers mean, DefinitionsVersion as they were made.
 	Definitions int `json:"definitions"`
@@ -57,9 +58,9 @@ type Summary struct {
 	Load     Load       `json:"load"`
 	// those of --defrag-every; the fault defrag has its own among Strikes
 	Defragmentations []Defragmentation `json:"defragmentations,omitempty"`
-	// what the machine did, by the names of Noise events
+	// the machine's noise in percent: steal_pct, busy_pct, psi_cpu_pct, psi_io_pct and psi_memory_pct
 	Host map[string]Level `json:"host"`
-	// what members counted, by member and metric
+	// what members counted, by member and by the system's own name of each metric
 	Members map[string]map[string]Metric `json:"members"`
 	// Resources is what the nodes used; absent where they report no metrics.
 	Resources *Resources `json:"resources,omitempty"`
@@ -92,17 +93,17 @@ type Writes struct {
 // A Strike is one strike of a fault, planned and as it happened.
 type Strike struct {
 	Fault     string     `json:"fault"`
-	Name      string     `json:"name"`   // what the plan calls it
-	Detail    string     `json:"detail"` // what it acted on
-	Planned   [2]float64 `json:"planned_s"`
+	Name      string     `json:"name"`                  // what the plan calls it
+	Detail    string     `json:"detail"`                // what it acted on
+	Planned   [2]float64 `json:"planned_s"`             // from, to
 	Triggered *float64   `json:"triggered_s,omitempty"` // when the condition held that it waited for
 	// just before it first did something: it may be felt from here on
 	Acted    *float64 `json:"acted_s"`
 	Struck   *float64 `json:"struck_s"` // in effect, and seen to be
 	Healed   *float64 `json:"healed_s"`
-	Verified bool     `json:"verified"` // both its effect and its end were observed
-	Missed   string   `json:"missed,omitempty"`
-	// Tried is when it began to act, if it did and never reached its effect. The store may have felt that.
+	Verified bool     `json:"verified"`         // both its effect and its end were observed
+	Missed   string   `json:"missed,omitempty"` // why it was not injected or healed as planned
+	// Tried is when it began to act, if it acted for 0.1 s and never reached its effect. The store may have felt that.
 	Tried *float64 `json:"tried_s,omitempty"`
 	// Stopped: it was not injected, as a member did not serve that it needs to: an operator would have stopped there
 	// too.

@@ -1,7 +1,7 @@
 package results
 
-// Watching is how late watch streams received events: from when a client was told that its write had taken
-// effect until the stream had the event, in milliseconds; 0 where the event came first. Events of before a
+// Watching is how late watch streams received events: from when a client was told that its write or revocation
+// had taken effect until the stream had the event, in milliseconds; 0 where the event came first. Events of before a
 // stream was opened do not count.
 type Watching struct {
 	Streams int                 `json:"streams"` // that were to have an event

@@ -12,12 +12,11 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/export"
 )
 
 // docs/files.md names, in the section of each file, every key, event and column that the file
-// has.
+// has. The keys of summary.json are in its schema, which scripts/schema tests.
 func TestResultsAreDocumented(t *testing.T) {
 	b, err := os.ReadFile("../../docs/files.md")
 	if err != nil {
@@ -59,7 +58,6 @@ func TestResultsAreDocumented(t *testing.T) {
 		t.Fatal(err)
 	}
 	for title, names := range map[string][]string{
-		"summary.json":  keysOf(reflect.TypeFor[results.Summary]()),
 		"ops.jsonl":     ops,
 		"events.jsonl":  events,
 		"changes.jsonl": keysOf(reflect.TypeFor[history.Change]()),
