@@ -1,6 +1,7 @@
 package report
 
 import (
+	"bytes"
 	"fmt"
 	"math"
 	"os"
@@ -50,13 +51,55 @@ func TestPagesInABrowser(t *testing.T) {
 				continue
 			}
 			t.Run(name+" "+window, func(t *testing.T) {
-				p := b.Open(t, "file://"+d.Path(results.ReportFile), w)
+				p := openUnfolded(t, b, d, w)
 				if *pictures != "" {
 					p.Picture(filepath.Join(*pictures, strings.ReplaceAll(name+" "+window, " ", "-")+".png"))
 				}
 				p.Check()
 			})
 		}
+	}
+}
+
+// openUnfolded opens the run's page with all details unfolded.
+func openUnfolded(t *testing.T, b pagetest.Browser, d *results.Dir, w pagetest.Window) *pagetest.Page {
+	t.Helper()
+	page, err := os.ReadFile(d.Path(results.ReportFile))
+	must(t, err)
+	must(t, d.WriteFile("unfolded.html", bytes.ReplaceAll(page, []byte("<details"), []byte("<details open"))))
+	return b.Open(t, "file://"+d.Path("unfolded.html"), w)
+}
+
+// In a window of 1200 by 800 pixels, the first screen has the verdict, the headline and all of the overview. No table
+// is cut off, whatever texts and however many nodes it has.
+func TestFirstScreenAndTables(t *testing.T) {
+	b := pagetest.Start(t)
+	h, info := small.ManyFaults()
+	h.Passes = resultstest.Worked()
+	long := strings.Repeat("a_long_name_", 12)
+	for i := range h.Events {
+		if h.Events[i].Kind == history.Struck {
+			h.Events[i].Detail += long
+		}
+	}
+	for n := range 12 {
+		sample := map[string]float64{long + "seconds_p99": 0.0123, "bytes": 123456789012}
+		h.Events = append(h.Events, history.NewMetrics(fmt.Sprint("n", n+1), sample).When(h.Events[len(h.Events)-1].At))
+	}
+	stale := resultstest.StaleRead()
+	stale.Evidence[0].Key = long
+	d := render(t, filepath.Join(t.TempDir(), "run"), h, info, []check.Result{stale})
+	p := openUnfolded(t, b, d, pagetest.Window{Width: 1200})
+	for _, part := range []string{".word", ".answer", "#figure-overview svg.wide"} {
+		bottom := pagetest.Get[float64](p, fmt.Sprintf(`document.querySelector(%q).getBoundingClientRect().bottom`, part))
+		if bottom <= 0 || bottom > 800 {
+			t.Errorf("%s ends at %v pixels", part, bottom)
+		}
+	}
+	const cutOff = `[...document.querySelectorAll(".scroll")].filter(s => s.scrollWidth > s.clientWidth)
+		.map(s => s.querySelector("table").ariaLabel)`
+	if tables := pagetest.Get[[]string](p, cutOff); len(tables) > 0 {
+		t.Errorf("these tables are cut off: %q", tables)
 	}
 }
 
@@ -98,7 +141,7 @@ func TestPointingShowsTheValues(t *testing.T) {
 	must(t, err)
 	load, _ := h.PhaseStart("load")
 	for _, w := range []pagetest.Window{{Width: 1280}, {Width: 390}} {
-		p := b.Open(t, "file://"+d.Path(results.ReportFile), w)
+		p := openUnfolded(t, b, d, w)
 		for _, instant := range []float64{4.3, 12.6, 25.1} {
 			x, y := at(p, "throughput", instant)
 			p.Do(chromedp.MouseEvent(chromedp.MouseMoved, x, y))
@@ -125,10 +168,10 @@ func TestPointingShowsTheValues(t *testing.T) {
 				}
 			}
 			slices.Sort(ms)
-			near(t, fmt.Sprintf("median at %v s", instant), tip(p, "latency")["median"], "ms", ms[(len(ms)+1)/2-1])
-			near(t, fmt.Sprintf("p99 at %v s", instant), tip(p, "latency")["p99"], "ms", ms[int(math.Ceil(0.99*float64(len(ms))))-1])
+			near(t, fmt.Sprintf("median at %v s", instant), tip(p, "overview")["median"], "ms", ms[(len(ms)+1)/2-1])
+			near(t, fmt.Sprintf("p99 at %v s", instant), tip(p, "overview")["p99"], "ms", ms[int(math.Ceil(0.99*float64(len(ms))))-1])
 		}
-		if said := tip(p, "lanes"); !strings.HasPrefix(said["n3"], "leads, term") { // n2 led until it was killed
+		if said := tip(p, "overview"); !strings.HasPrefix(said["n3"], "leads, term") { // n2 led until it was killed
 			t.Errorf("at 25.1 s: %v", said)
 		}
 	}
@@ -151,7 +194,7 @@ func TestPointingBesideTheSamples(t *testing.T) {
 	flushed("n2", 5, 12)
 	slices.SortStableFunc(h.Events, func(a, b history.Event) int { return int(a.At - b.At) })
 	d := render(t, filepath.Join(t.TempDir(), "run"), h, info, resultstest.Checks)
-	p := b.Open(t, "file://"+d.Path(results.ReportFile), pagetest.Window{Width: 1280})
+	p := openUnfolded(t, b, d, pagetest.Window{Width: 1280})
 	for instant, want := range map[float64]string{2: "", 8: "10 ms", 20: ""} {
 		x, y := at(p, "flushes", instant)
 		p.Do(chromedp.MouseEvent(chromedp.MouseMoved, x, y))
@@ -194,14 +237,14 @@ func TestZoomingAndHiding(t *testing.T) {
 	d := render(t, filepath.Join(t.TempDir(), "run"), h, info, resultstest.Checks)
 	s, err := d.ReadSummary()
 	must(t, err)
-	p := b.Open(t, "file://"+d.Path(results.ReportFile), pagetest.Window{Width: 1280})
-	const drawn = `[...document.querySelectorAll("#figure-latency svg.wide path")].map(e => e.getAttribute("d")).join()`
+	p := openUnfolded(t, b, d, pagetest.Window{Width: 1280})
+	const drawn = `[...document.querySelectorAll("#figure-overview svg.wide path")].map(e => e.getAttribute("d")).join()`
 	whole := pagetest.Get[string](p, drawn)
-	left, y := at(p, "latency", 9)
-	right, _ := at(p, "latency", 13)
+	left, y := at(p, "overview", 9)
+	right, _ := at(p, "overview", 13)
 	p.Do(chromedp.MouseEvent(chromedp.MousePressed, left, y, chromedp.ButtonLeft), chromedp.MouseEvent(chromedp.MouseMoved, (left+right)/2, y, chromedp.ButtonLeft),
 		chromedp.MouseEvent(chromedp.MouseMoved, right, y, chromedp.ButtonLeft), chromedp.MouseEvent(chromedp.MouseReleased, right, y, chromedp.ButtonLeft))
-	for _, figure := range []string{"latency", "lanes"} {
+	for _, figure := range []string{"overview", "throughput"} {
 		x, _ := at(p, figure, *s.FaultFrom) // its shade begins there
 		edge := pagetest.Get[float64](p, fmt.Sprintf(`document.querySelector("#figure-%s svg.wide [data-d] path[style*=opacity]").getBoundingClientRect().x`, figure))
 		if math.Abs(x-edge) > 1.5 {
@@ -219,9 +262,9 @@ func TestZoomingAndHiding(t *testing.T) {
 	if pagetest.Get[string](p, drawn) != whole {
 		t.Error("the whole run is not drawn as before")
 	}
-	const median = `getComputedStyle(document.querySelector("#figure-latency svg.wide [data-s=median]")).display`
+	const median = `getComputedStyle(document.querySelector("#figure-overview svg.wide [data-s=median]")).display`
 	for _, want := range []string{"none", "inline"} {
-		p.Do(chromedp.Click(chromedp.CSS(`#figure-latency svg.wide [data-k=median] text`)))
+		p.Do(chromedp.Click(chromedp.CSS(`#figure-overview svg.wide [data-k=median] text`)))
 		if got := pagetest.Get[string](p, median); got != want {
 			t.Errorf("the median's line: display %s, want %s", got, want)
 		}

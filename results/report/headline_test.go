@@ -16,32 +16,41 @@ import (
 	"github.com/reckon-bench/reckon/results/summary"
 )
 
-// What is wrong comes before the figures of what happened; where nothing is, the checks come after it.
-func TestTheAnswerComesFirst(t *testing.T) {
-	scene := resultstest.Scene{Ops: 3000, Duration: 30 * time.Second, Seed: 1, Outage: 1300 * time.Millisecond}
-	h, info := scene.Run()
-	info.Facts = append(info.Facts, summary.Fact{Group: "Versions", Name: "system", Value: "etcd 9.9.9"}, summary.Fact{Group: "Machine", Name: "started", Value: "2026-12-19T00:11:10Z"})
-	broken := []check.Result{{Name: "durable", Verdict: check.Invalid, Detail: "key 30: ...", Missing: &check.Missing{Writes: 2, Keys: []string{"30", "41"}}}}
-	for name, c := range map[string]struct {
-		checks []check.Result
-		order  []string
+// The page begins with the verdict, the headline and the overview. Only the details of a violation are unfolded.
+func TestTheVerdictComesFirst(t *testing.T) {
+	h, info := small.Run()
+	info.Facts = append(info.Facts, summary.Fact{Group: "Versions", Name: "system", Value: "etcd 9.9.9"})
+	missing := &check.Missing{Writes: 2, Keys: []string{"30", "41"}}
+	broken := []check.Result{{Name: "durable", Verdict: check.Invalid, Detail: "key 30: ...", Missing: missing}}
+	missed := []check.Result{{Name: "outage < 1s", Verdict: check.Invalid, Detail: "1.31 s"}}
+	for status, c := range map[string]struct {
+		checks, thresholds []check.Result
+		class              string
+		unfolded           int
 	}{
-		"valid":   {resultstest.Checks, []string{"etcd 9.9.9", "19 December 2026", `class="answer">Down for`, `class="word">valid`, `class="tiles"`, "What happened", "<h2>Checks</h2>"}},
-		"invalid": {broken, []string{"etcd 9.9.9", `class="answer">2 of `, `class="word">invalid`, "Durability violated: 2 acknowledged writes lost", `class="tiles"`, "<h2>Checks</h2>", "What happened"}},
+		"VALID":   {resultstest.Checks, nil, "valid", 0},
+		"FAILED":  {resultstest.Checks, missed, "invalid", 0},
+		"INVALID": {broken, nil, "invalid", 1},
 	} {
-		d := render(t, filepath.Join(t.TempDir(), name), h, info, c.checks)
+		s := summary.Of(h, info, c.checks)
+		s.Thresholds = c.thresholds
+		d, err := results.Create(filepath.Join(t.TempDir(), status))
+		must(t, err)
+		must(t, Render(d, h, s, info))
 		page, err := os.ReadFile(d.Path(results.ReportFile))
 		must(t, err)
 		rest := string(page)
-		for _, w := range c.order {
-			_, after, ok := strings.Cut(rest, w)
-			if !ok {
-				t.Fatalf("%s: the page does not have %q after what comes before it in %q", name, w, c.order)
+		for _, want := range []string{
+			": " + status + "</title>", "etcd 9.9.9", `class="verdict ` + c.class, `class="word">` + status, `class="answer"`,
+			`id="figure-overview"`, `class="tiles"`, "<h2>Checks</h2>",
+		} {
+			var found bool
+			if _, rest, found = strings.Cut(rest, want); !found {
+				t.Fatalf("%s: %q is missing or out of order", status, want)
 			}
-			rest = after
 		}
-		if n := strings.Count(string(page), "<h2>Checks</h2>"); n != 1 {
-			t.Errorf("%s: the checks are there %d times", name, n)
+		if n := strings.Count(string(page), " open><summary><h2>"); n != c.unfolded {
+			t.Errorf("%s: %d details are unfolded, want %d", status, n, c.unfolded)
 		}
 	}
 }

@@ -39,7 +39,6 @@ func Render(d *results.Dir, h *history.History, s results.Summary, info summary.
 // A drawing is a figure in all the forms in which it is kept.
 type drawing struct {
 	*canvas.Figure
-	below   bool // on the page it stands below a figure that has the same labels
 	inlined string
 	files   [len(kinds)][]byte
 	err     error
@@ -53,10 +52,8 @@ func drawAll(figs []*canvas.Figure) []*drawing {
 	out := make([]*drawing, len(figs))
 	var wg sync.WaitGroup
 	slots := make(chan struct{}, runtime.GOMAXPROCS(0))
-	labelled := false
 	for i, f := range figs {
-		out[i] = &drawing{Figure: f, below: labelled && onTimeline(f)}
-		labelled = labelled || onTimeline(f) && len(f.Faults)+len(f.Leaders) > 0
+		out[i] = &drawing{Figure: f}
 		wg.Go(func() {
 			slots <- struct{}{}
 			defer func() { <-slots }()
@@ -73,11 +70,11 @@ func (d *drawing) draw() {
 		in = canvas.Page
 	}
 	var pdf, png error
-	onPage := *d.Figure
-	if d.below {
-		onPage.Faults, onPage.Leaders = nil, nil
+	if !inOverview(d.Figure) {
+		onPage := *d.Figure
+		onPage.Faults, onPage.Leaders = nil, nil // the overview has lanes for them
+		d.inlined = onPage.Inline()
 	}
-	d.inlined = onPage.Inline()
 	d.files[0] = d.Figure.SVG(in)
 	d.files[1], pdf = d.Figure.PDF(in)
 	d.files[2], png = d.Figure.PNG(in)

@@ -44,19 +44,19 @@ var reportTemplate = template.Must(template.New("report").Funcs(page.Functions).
 	"threshold": func(v check.Verdict) string {
 		return map[check.Verdict]string{check.Valid: "kept", check.Invalid: "missed", check.Unknown: "unknown"}[v]
 	},
-	"metrics": func(members []string, rows []metricRow) metricTable { return metricTable{members, rows} },
+	"metrics": metricTables,
 }).Parse(reportSource))
 
 // report returns the page: one file that refers to nothing outside the run's
 // directory, and loses only the links to plots where it is carried away from it.
 func report(d *results.Dir, load0 time.Duration, s results.Summary, info summary.Info, drawn []*drawing) ([]byte, error) {
 	p := sheet{S: s, Info: info, Title: "reckon " + strings.Join(s.Words, " "), Subtitle: subtitle(s, info), Meaning: meanings[results.Status(s.Verdict.String())]}
+	p.Status, p.Class = statusOf(s)
 	p.figures(drawn)
 	p.Tiles = tiles(s)
 	if k := s.Kibishii; k != nil {
 		p.PassRows, p.PassTimes = []passRow{{"generate", k.Generate}, {"verify", k.Verify}}, passTimeRows(k, s.FaultFrom != nil)
 	}
-	p.defects()
 	p.Strikes = strikeRows(s)
 	p.Observed = slices.ContainsFunc(s.Strikes, func(k results.Strike) bool { return len(k.Seen) > 0 })
 	p.Checks = checkRows(s, load0, drawn)
@@ -76,7 +76,6 @@ func report(d *results.Dir, load0 time.Duration, s results.Summary, info summary
 	p.Run = runFacts(s, info)
 	p.Facts = groups(info.Facts)
 	p.Files = files(d)
-	p.Contents = contents(p)
 	var b bytes.Buffer
 	if err := reportTemplate.Execute(&b, p); err != nil {
 		return nil, err
@@ -98,21 +97,20 @@ var meanings = map[results.Status]string{
 // A sheet is what the template shows.
 type sheet struct {
 	Title, Meaning string
-	Contents       []section
+	Status, Class  string
 	Subtitle       string
 	Mischief       string // what the links did to packets beside delaying and losing them
 	S              results.Summary
 	Info           summary.Info
 	Tiles          []tile
+	Overview       *picture
+	InOverview     []picture // figures that the page only links to
 	Timeline       []picture
 	CDF, Noise     *picture
 	Hearing        *picture // who heard whom
-	Passes         *picture
 	WrongBytes     *picture
 	PassRows       []passRow
 	PassTimes      []passTimeRow
-	Defects        []string // of the harness, where the verdict does not say them all
-	DefectsTitle   string
 	Strikes        []strikeRow
 	Observed       bool // something was observed of a strike
 	Checks         []checkRow
@@ -136,16 +134,13 @@ type sheet struct {
 	Files          []string
 }
 
-// defects lists what the harness did wrong, unless the verdict's own sentence says it all. A violation
-// stands whatever the harness did, but times may be wrong.
-func (p *sheet) defects() {
-	p.Defects, p.DefectsTitle = p.S.Harness, "Why the run is inconclusive"
-	switch {
-	case p.S.Verdict != results.StatusHarness:
-		p.DefectsTitle = "Why the times of this run are not to be trusted"
-	case len(p.S.Harness) == 1:
-		p.Defects = nil
+// statusOf returns the verdict as people read it, and the class that colours it.
+func statusOf(s results.Summary) (status, class string) {
+	missed := slices.ContainsFunc(s.Thresholds, func(t check.Result) bool { return t.Verdict == check.Invalid })
+	if missed && s.Verdict == results.StatusValid {
+		return "FAILED", "invalid"
 	}
+	return strings.ToUpper(s.Verdict.Word()), s.Verdict.String()
 }
 
 // leadersUpTo is how many changes the page lists; summary.json has all.
@@ -163,36 +158,9 @@ func newPicture(d *drawing) *picture {
 	return &picture{d.Name, d.Title, d.Caption, path.Join(results.PlotsDir, d.Name), kinds[:], template.HTML(d.inlined)}
 }
 
-// A section is a part of the page that its contents link to.
-type section struct{ ID, Title string }
-
-// contents lists the sections that the page has, in its order.
-func contents(p sheet) (all []section) {
-	checks := section{"checks", "Checks"}
-	bad := p.S.Verdict != results.StatusValid
-	for _, s := range []struct {
-		there bool
-		section
-	}{
-		{bad, checks},
-		{true, section{"happened", "What happened"}}, {true, section{"faults", "Faults"}}, {len(p.Leaders) > 0, section{"leaders", "Leaders"}},
-		{!bad, checks},
-		{p.S.Kibishii != nil, section{"passes", "Passes"}},
-		{true, section{"numbers", "Numbers"}}, {p.S.Ops.Offered > 0 && p.S.Watch != nil, section{"watchers", "Watch streams"}}, {p.S.Ops.Offered > 0, section{"outages", "Outages by part"}},
-		{p.S.Ops.Offered > 0 && len(p.S.Errors) > 0, section{"errors", "Errors"}},
-		{true, section{"trust", "Can they be trusted?"}}, {p.Links != "", section{"links", "Links"}}, {len(p.Members) > 0, section{"metrics", "Metrics"}},
-		{true, section{"again", "Run it again"}}, {true, section{"plan", "The plan"}},
-	} {
-		if s.there {
-			all = append(all, s.section)
-		}
-	}
-	return all
-}
-
-// onTimeline reports whether the figure is one of those that stand below each other, over the time of the load.
-func onTimeline(f *canvas.Figure) bool {
-	return f.Check == 0 && !slices.Contains([]string{"cdf", "hearing", "passes", "wrong-bytes", "noise"}, f.Name)
+// inOverview reports whether the overview has the figure as a panel. The page then only links to its files.
+func inOverview(f *canvas.Figure) bool {
+	return slices.Contains([]string{"latency", "lanes", "passes"}, f.Name)
 }
 
 // figures puts each figure where it belongs; evidence goes to its check.
@@ -200,12 +168,14 @@ func (p *sheet) figures(drawn []*drawing) {
 	for _, d := range drawn {
 		switch {
 		case d.Check > 0:
+		case d.Name == "overview":
+			p.Overview = newPicture(d)
+		case inOverview(d.Figure):
+			p.InOverview = append(p.InOverview, *newPicture(d))
 		case d.Name == "cdf":
 			p.CDF = newPicture(d)
 		case d.Name == "hearing":
 			p.Hearing = newPicture(d)
-		case d.Name == "passes":
-			p.Passes = newPicture(d)
 		case d.Name == "wrong-bytes":
 			p.WrongBytes = newPicture(d)
 		case d.Name == "noise":

@@ -51,7 +51,7 @@ func TestScenes(t *testing.T) {
 		"leader":  {small.Run, resultstest.Checks, []string{"valid", "killed n2", "reckon rerun .", "1.3"}},
 		"dense":   {large.Run, resultstest.Checks, []string{"valid", "darker: more"}},
 		"invalid": {small.Run, []check.Result{resultstest.StaleRead(), resultstest.Checks[1]}, []string{"invalid", "Evidence: linearizable", "read 7: 0000000003"}},
-		"flaps":   {small.Flaps, resultstest.Checks, []string{"intermittent-full, 5 times", "a link cut", "pause: stopped n1"}},
+		"flaps":   {small.Flaps, resultstest.Checks, []string{"intermittent-full", "a link cut", "pause: stopped n1"}},
 		"harness": {small.Vanished, resultstest.Checks, []string{"harness", "operations vanished: c1 sent 6010, 6000 are on record", "Detail of &lt;b&gt;a failure&lt;/b&gt;"}},
 		"down":    {small.Down, resultstest.Checks, []string{"until the load ended", "as the load ended before"}},
 		"regions": {small.Regions, resultstest.Checks, []string{"path c2&gt;n3, planned 118ms, delays by only 0.04 ms", "class=\"wrong\"", "84.0", "5% lost"}},

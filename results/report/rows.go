@@ -86,6 +86,22 @@ type metricTable struct {
 	Rows    []metricRow
 }
 
+// metricColumns is how many members fit side by side on the page.
+const metricColumns = 5
+
+// metricTables splits the members' columns into as many tables as they need.
+func metricTables(members []string, rows []metricRow) (tables []metricTable) {
+	for from := 0; from < len(members); from += metricColumns {
+		to := min(from+metricColumns, len(members))
+		t := metricTable{Members: members[from:to]}
+		for _, r := range rows {
+			t.Rows = append(t.Rows, metricRow{r.Name, r.Cells[from:to]})
+		}
+		tables = append(tables, t)
+	}
+	return tables
+}
+
 // metricRows returns the members' metrics: quantiles, which most readers want, apart from all
 // others.
 func metricRows(s results.Summary) (members []string, quantiles, others []metricRow) {
