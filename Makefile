@@ -5,8 +5,8 @@
 GO      ?= go
 RELEASE := $(shell git describe --tags --always --dirty 2>/dev/null || echo unreleased)
 LDFLAGS := -s -w -X github.com/reckon-bench/reckon/results/provenance.Release=$(RELEASE)
-WORDS   ?= etcd simple uniform leader
-FLAGS   ?= --duration 30s
+WORDS   ?= etcd simple uniform,kibishii leader
+FLAGS   ?= --number-clients 2 --duration 30s
 
 # All targets compile alike, so that each finds what the others compiled. The binary is static.
 export CGO_ENABLED := 0

@@ -9,8 +9,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/check"
 )
 
-// Findings is what a run showed, without prose. Package summary decides it once and puts it into sentences
-// (Summary.Answer); whatever shows a run shows these, or some of them. The gravest fields come first, and so do the
+// Findings is what a run showed, without prose. Package summary decides it once, and the scorecard presents
+// it; whatever shows a run shows these, or some of them. The gravest fields come first, and so do the
 // gravest entries of each list.
 type Findings struct {
 	// Doubts are why the rest may be wrong, or not the store's doing.
@@ -263,7 +263,7 @@ const (
 	DoubtRepeats   Doubt = "few-repeats"          // of several runs: too few to tell a difference from chance
 )
 
-// Away returns the longest outage that clients had; nil where they had none.
+// Away returns the longest outage that clients had, or nil if they had none.
 func (f Findings) Away() *Downtime {
 	for i := range f.Outages {
 		if f.Outages[i].Scope != OfMember && !f.Outages[i].Possibly {
@@ -280,8 +280,11 @@ func (f Findings) NoOutage() string {
 	if possible || f.Gap != nil && f.Gap.Unclear != "" {
 		return "not clear"
 	}
-	return "none"
+	return NoOutageText
 }
+
+// NoOutageText is what NoOutage returns if there certainly was no outage.
+const NoOutageText = "none"
 
 // Listed returns what a list of runs has for the longest outage of all clients together: "1.80 s", "none (gap 130 ms)",
 // "6.00 s (writes)" or "6.00 s, not over". It returns "" where nothing was asked, and for a summary without findings.

@@ -7,6 +7,8 @@ type Kibishii struct {
 
 	Files int64 `json:"verified_files"` // found right, over all passes
 	Bytes int64 `json:"verified_bytes"`
+	// Checked counts the files that verify passes found right, missing, corrupted or extra, also in passes that failed.
+	Checked int64 `json:"checked_files"`
 
 	// What verifying found wrong, over all passes; a pass that failed for another reason may have
 	// left its tree half written.

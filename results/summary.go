@@ -13,7 +13,7 @@ import (
 type Summary struct {
 	// Definitions is the version of what the numbers mean, DefinitionsVersion as they were made.
 	Definitions int `json:"definitions"`
-	// Answer is what happened, in a few sentences, which are made of Findings.
+	// Answer is the status and the headline of the scorecard, as one line for people.
 	Answer      string   `json:"answer"`
 	Findings    Findings `json:"findings"`
 	Verdict     Status   `json:"verdict"`

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/command/screen"
+	"github.com/reckon-bench/reckon/internal/scorecard"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -50,9 +51,10 @@ func TestOneAnswer(t *testing.T) {
 	}
 	const found, doubt = "225 writes lost, 113 reads stale", "the machine was busy"
 	outage, shown := amount.Length(s.Findings.Away().Length), placesOf(t, root, dir, s)
-	whole, listed := []string{s.Answer, "225 of 951", "113 of 700", outage, doubt}, []string{found, outage, doubt}
+	headline := scorecard.Of(s).Headline
+	whole, listed := []string{headline, "225 of 951", "113 of 700", outage, doubt}, []string{found, outage, doubt}
 	for place, want := range map[string][]string{
-		"terminal": whole, "report": whole, "junit.xml of a run": whole, index.JUnitFile: whole,
+		"terminal": whole, "report": whole, "junit.xml of a run": {s.Answer}, index.JUnitFile: {s.Answer},
 		"runs": listed, "serve": listed, "site": listed, index.PageFile: listed, index.SummaryFile: listed,
 		"runs --json": {found, string(results.DoubtBusy)}, "compare": listed,
 	} {
@@ -80,7 +82,7 @@ func placesOf(t *testing.T, root string, dir *results.Dir, s results.Summary) ma
 		}
 	}
 	var terminal, compared bytes.Buffer
-	screen.Result(&terminal, s)
+	screen.Result(&terminal, s, false)
 	keep("terminal")(terminal.Bytes(), nil)
 	keep("report")(os.ReadFile(dir.Path(results.ReportFile)))
 	keep("junit.xml of a run")(report.SingleJUnit(s, time.Time{}))

@@ -13,6 +13,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/figures"
 	"github.com/reckon-bench/reckon/internal/command/limits"
 	"github.com/reckon-bench/reckon/internal/command/screen"
+	"github.com/reckon-bench/reckon/internal/scorecard"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/heap"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -23,7 +24,7 @@ import (
 
 func newCheck() *cobra.Command {
 	var f historyCheck
-	var certificate, stream bool
+	var certificate, stream, verbose bool
 	var held limits.Limits
 	c := &cobra.Command{
 		Use: "check DIR", Short: "Check a recorded run again; its verdict is the exit status", GroupID: groupRecords,
@@ -66,19 +67,20 @@ func newCheck() *cobra.Command {
 			}
 			summary, err := conclude(dir, held.Hold(election))
 			if errors.Is(err, judge.ErrNotWritten) { // a directory that is read-only, for example
-				screen.Result(os.Stdout, summary)
+				screen.Result(os.Stdout, summary, verbose)
 				fmt.Fprintln(os.Stderr, "reckon:", history.Printable(err.Error()))
-				return exit.Of(summary.Verdict)
+				return exit.Of(scorecard.StatusOf(summary.Verdict, summary.Thresholds).Outcome())
 			}
 			if err != nil {
 				return exit.Harness(err)
 			}
-			screen.Summary(os.Stdout, dir, summary)
-			return cmp.Or(exit.Of(summary.Verdict), limits.Report(os.Stdout, dir, summary))
+			screen.Summary(os.Stdout, dir, summary, verbose)
+			return cmp.Or(exit.Of(summary.Verdict), limits.Report(dir, summary))
 		},
 	}
 	f.bind(c.Flags())
 	held.Bind(c.Flags())
+	screen.BindVerbose(c.Flags(), &verbose)
 	c.Flags().BoolVar(&certificate, "certificate", false, "find the order of operations that explains all answers, and verify it by a second, simpler program")
 	c.Flags().BoolVar(&stream, "stream", false,
 		"read the record several times instead of holding it in memory, as is always done with records that do not fit; "+

@@ -21,7 +21,7 @@ func newLab() *cobra.Command {
 	o.Bind(cmd.Flags())
 	cmd.AddCommand(newReplay())
 	takeWords(cmd, plan.New, func(_ *cobra.Command, p *plan.Plan, l local) error {
-		o.Location, o.KeepData = l.location, l.keepData
+		o.Location, o.KeepData, o.Verbose = l.location, l.keepData, l.verbose
 		return lab.Run(p, o)
 	})
 	refuse(cmd, "debug", "record-only", "threshold")

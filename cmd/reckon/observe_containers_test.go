@@ -87,7 +87,7 @@ func TestObserveContainers(t *testing.T) {
 			if marked := *s.Strikes[0].Struck; from < marked-0.1 || from > marked+5 {
 				t.Errorf("Docker acted at %.2f s, marked was %.2f s", from, marked)
 			}
-			if !strings.Contains(s.Answer, `after "`+fault+`"`) {
+			if !strings.Contains(s.Answer, `("`+fault+`")`) {
 				t.Errorf("the answer does not say what was done: %s", s.Answer)
 			}
 			away(t, s, member, from, to)

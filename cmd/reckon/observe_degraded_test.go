@@ -220,7 +220,7 @@ func TestObservedClusterIsGone(t *testing.T) {
 	if sum.Verdict == results.StatusValid || sum.Findings.Lost != nil {
 		t.Errorf("verdict %s, lost %+v; want no pass, and nothing known:\n%s", sum.Verdict, sum.Findings.Lost, out)
 	}
-	s.says(sum.Answer, "until the load ended", "Whether an acknowledged write was lost is not known.")
+	s.says(sum.Answer, "Longest outage ≥", "Lost writes unknown.")
 }
 
 // What depends on the load has one default in the help, and that in words.

@@ -26,6 +26,7 @@ import (
 	"go.uber.org/zap"
 
 	"github.com/reckon-bench/reckon/internal/loopback"
+	"github.com/reckon-bench/reckon/internal/scorecard"
 	"github.com/reckon-bench/reckon/reckon/clock"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -203,7 +204,7 @@ func (s *staging) observes(words bool, args func() []string) (results.Summary, *
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	if words && (!strings.Contains(string(out), sum.Answer) || !strings.Contains(string(page), html.EscapeString(sum.Answer))) {
+	if words && (!strings.Contains(string(out), sum.Answer) || !strings.Contains(string(page), html.EscapeString(scorecard.Of(sum).Headline))) {
 		s.t.Errorf("the terminal or the report lacks the answer: %s", sum.Answer)
 	}
 	s.untouched(path)
@@ -344,7 +345,7 @@ func TestObserve(t *testing.T) {
 			"--fault-cmd", fmt.Sprintf("kill -STOP %d", pid), "--heal-cmd", fmt.Sprintf("kill -CONT %d", pid),
 		}
 	})
-	if want := fmt.Sprintf(`after "kill -STOP %d"`, pid); !strings.Contains(sum.Answer, want) {
+	if want := fmt.Sprintf(`("kill -STOP %d")`, pid); !strings.Contains(sum.Answer, want) {
 		t.Errorf("the answer lacks %s: %s", want, sum.Answer)
 	}
 	if len(sum.Strikes) != 1 || !sum.Strikes[0].Marked || sum.Strikes[0].Healed == nil {

@@ -57,5 +57,6 @@ func simulateAgain(cmd *cobra.Command, p *plan.Plan, l local) error {
 		}
 	}
 	o := simulate.Options{Runs: 1, Location: l.location, Record: l.record, Debug: l.debug, Limits: &l.limits}
+	o.Verbose = l.verbose
 	return simulate.Run(cmd, p, o)
 }

@@ -51,7 +51,9 @@ func newRoot() *cobra.Command {
 		Short: "Measure and verify what a replicated store does while its network and processes fail",
 		Long: `reckon builds an emulated network on this machine, starts a real cluster on it, offers
 load, injects faults on a schedule, records every operation, verifies the record, and draws it.`,
-		Example: `  reckon etcd simple uniform leader                    kill the leader of a three-node etcd
+		Example: `  reckon etcd simple uniform,kibishii leader --number-clients 2
+                                                       kill etcd's leader while two workers verify files
+  reckon etcd simple uniform leader                    kill the leader of a three-node etcd
   reckon etcd@../etcd/bin/etcd simple uniform leader   the same with your own build
   reckon plan etcd simple uniform leader               what would be done, and when
   reckon etcd simple uniform leader -h                 the flags that these arguments take
@@ -88,6 +90,7 @@ load, injects faults on a schedule, records every operation, verifies the record
 
 // local holds the flags of the call, as opposed to those of the run.
 type local struct {
+	verbose  bool
 	location string
 	keepData bool
 	record   bool
@@ -97,6 +100,7 @@ type local struct {
 
 func (l *local) bind(fs *pflag.FlagSet) {
 	l.limits.Bind(fs)
+	screen.BindVerbose(fs, &l.verbose)
 	fs.StringVar(&l.location, "result-location", "", "the run's directory, which must not exist (default runs/TIME-WORDS)")
 	fs.BoolVar(&l.keepData, "keep-data", false, "keep the data of nodes and workers (without --record-only, kept in any case when the run is invalid or unknown)")
 	fs.BoolVar(&l.record, "record-only", false, "leave checking and drawing to reckon check, which needs neither this machine nor root; the data of nodes is kept with --keep-data only")

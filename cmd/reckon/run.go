@@ -89,12 +89,12 @@ func runWords(_ *cobra.Command, p *plan.Plan, l local) error {
 	if err := dir.GiveBack(); err != nil {
 		return exit.Harness(err)
 	}
-	screen.Summary(os.Stdout, dir, summary)
+	screen.Summary(os.Stdout, dir, summary, l.verbose)
 	launch.PrintPackets(os.Stdout, dir)
 	if size := sizeOf(dir.Path("scratch")); size > 0 {
 		fmt.Printf("data:   %s (%s; kept%s)\n", dir.Path("scratch"), amount.Size(float64(size)), map[bool]string{true: ", as asked", false: ", as the store may be wrong"}[l.keepData])
 	}
-	return cmp.Or(exit.Of(summary.Verdict), limits.Report(os.Stdout, dir, summary), exit.Harness(dir.GiveBack()))
+	return cmp.Or(exit.Of(summary.Verdict), limits.Report(dir, summary), exit.Harness(dir.GiveBack()))
 }
 
 func printNotes(notes []string) {

@@ -25,6 +25,7 @@ func newSimulate() *cobra.Command {
 	cmd.AddCommand(simulate.Trials(), simulate.Scenarios())
 	takeWords(cmd, plan.Simulated, func(cmd *cobra.Command, p *plan.Plan, l local) error {
 		o.Location, o.Debug, o.Record, o.Limits = l.location, l.debug, l.record, &l.limits
+		o.Verbose = l.verbose
 		return simulate.Run(cmd, p, o)
 	})
 	refuse(cmd, notSimulated...)

@@ -19,6 +19,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/heap"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/summary"
 )
 
 // Role is the name under which the binary judges a run: reckon-check DIR. It is a process of its
@@ -65,9 +66,7 @@ func judgeApart(dir *results.Dir, hold []Hold) account {
 		defer close(heard)
 		j.hear(json.NewDecoder(from), func(s *results.Summary) {
 			close(checked)
-			for _, h := range hold {
-				s.Thresholds = h(*s)
-			}
+			holdTo(s, hold)
 			_ = json.NewEncoder(answer).Encode(s.Thresholds) // it may have ended by now
 		})
 		_, _ = io.Copy(io.Discard, from)
@@ -162,6 +161,7 @@ func judge(path string, in io.Reader, out io.Writer) error {
 	if err := json.NewDecoder(in).Decode(&s.Thresholds); err != nil {
 		return err
 	}
+	s.Answer = summary.Sentences(s)
 	end := message{Drawn: true}
 	if err := r.draw(s, info); err != nil {
 		end.NotWritten = err.Error()

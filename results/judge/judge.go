@@ -89,9 +89,7 @@ func (r *record) withKept(checks []check.Result) []check.Result {
 // conclude summarises and draws the record, given the verdicts.
 func (r *record) conclude(checks []check.Result, hold []Hold) (results.Summary, error) {
 	s, info := r.summarise(checks)
-	for _, h := range hold {
-		s.Thresholds = h(s)
-	}
+	holdTo(&s, hold)
 	if err := r.draw(s, info); err != nil {
 		return s, fmt.Errorf("%w: %w", ErrNotWritten, err)
 	}
@@ -156,4 +154,12 @@ func (r *record) draw(s results.Summary, in summary.Info) error {
 		return err
 	}
 	return report.Render(r.dir, r.history, s, in)
+}
+
+// holdTo judges the thresholds, and updates the headline, which names a missed one.
+func holdTo(s *results.Summary, hold []Hold) {
+	for _, h := range hold {
+		s.Thresholds = h(*s)
+	}
+	s.Answer = summary.Sentences(*s)
 }

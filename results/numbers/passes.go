@@ -48,6 +48,7 @@ func (r *Reading) damage(k *results.Kibishii, p *history.Pass) {
 			k.Files, k.Bytes = k.Files+n.Files, k.Bytes+n.Bytes
 		}
 		k.Missing, k.Corrupted, k.Extra = k.Missing+n.Missing, k.Corrupted+n.Corrupted, k.Extra+n.Extra
+		k.Checked += n.Files + n.Missing + n.Corrupted + n.Extra
 		k.DamagedMore += n.More
 		for _, d := range n.Damage {
 			switch {

@@ -3,6 +3,7 @@ package numbers_test
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -192,7 +193,7 @@ func TestWaitAsTheLoadEnds(t *testing.T) {
 		if u := s.Unavailability; u.Recoveries[0].Kind != want || u.Censored[0] != (want == results.NotRecovered) {
 			t.Errorf("a fault at %v: %s, censored: %v; want %s", acted, u.Recoveries[0].Kind, u.Censored[0], want)
 		}
-		if got := summary.RecoveryWords(s, 0); want == results.RecoveredNoOutage && got != "no clear outage; the longest gap was 180 ms" {
+		if got := summary.RecoveryWords(s, 0); want == results.RecoveredNoOutage && !strings.HasPrefix(got, "180 ms, ") {
 			t.Error(got)
 		}
 	}

@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -42,7 +41,7 @@ func TestTheVerdictComesFirst(t *testing.T) {
 		rest := string(page)
 		for _, want := range []string{
 			": " + status + "</title>", "etcd 9.9.9", `class="verdict ` + c.class, `class="word">` + status, `class="answer"`,
-			`id="figure-overview"`, `class="tiles"`, "<h2>Checks</h2>",
+			`id="figure-overview"`, `class="scorecard"`, "<h2>Checks</h2>",
 		} {
 			var found bool
 			if _, rest, found = strings.Cut(rest, want); !found {
@@ -52,50 +51,6 @@ func TestTheVerdictComesFirst(t *testing.T) {
 		if n := strings.Count(string(page), " open><summary><h2>"); n != c.unfolded {
 			t.Errorf("%s: %d details are unfolded, want %d", status, n, c.unfolded)
 		}
-	}
-}
-
-// The tiles begin with what was lost, and name the longest outage and the next one; they are the findings.
-func TestTiles(t *testing.T) {
-	h, info := resultstest.Scene{Ops: 3000, Duration: 30 * time.Second, Seed: 1, Outage: 1300 * time.Millisecond}.Run()
-	writes := summary.Of(h, info, nil).Stages.Writes()
-	durable := check.Result{Name: "durable", Verdict: check.Valid, Kept: &check.Kept{Writes: writes}}
-	s := summary.Of(h, info, []check.Result{durable})
-	f := &s.Findings
-	share := amount.Share(s.Degradation.Good.During.Ratio)
-	down := tile{"longest outage", amount.Length(f.Outages[0].Length), "from 10.03 to 11.34 s"}
-	within := tile{"operations within SLO during the fault", share, "acknowledged within 1.00 s; 100 % before"}
-	want := func(want ...tile) {
-		t.Helper()
-		if got := tiles(s); !slices.Equal(got, want) {
-			t.Errorf("\n got %+v\nwant %+v", got, want)
-		}
-	}
-	f.Outages = f.Outages[:1]
-	want(down, within, tile{"acknowledged writes lost", "0", "of " + amount.Count(writes)})
-
-	f.Lost, f.Stale = &results.LostWrites{N: 20, Of: 1400, Partly: true, Allowed: results.QuorumLost}, &results.StaleReads{N: 3, Of: 900, Oldest: 1234}
-	f.Outages = append(f.Outages, results.Downtime{Scope: results.OfClient, Of: "c2", Kind: "writes", From: 20, Length: 1000, Lasted: true})
-	want(tile{"acknowledged writes lost", "20", "of 1,400 that could be followed"}, tile{"stale reads", "3", "of 900, by up to 1.23 s"},
-		down, tile{"longest outage, writes of c2", "1.00 s", "from 20.00 to 21.00 s, when the load ended"}, within)
-
-	f.Outages, f.Gap, f.Stale, f.Lost = nil, &results.LongestGap{Length: 1600, Unclear: results.UnclearRare}, nil, nil
-	want(tile{"longest outage", "not clear", "no gap above 1.60 s"}, within)
-}
-
-// The tiles do not hide that several faults had time between them, or that the record does not prove a loss.
-func TestTilesSayNoMoreThanIsKnown(t *testing.T) {
-	scene := resultstest.Scene{Ops: 3000, Duration: 30 * time.Second, Seed: 1, Outage: 1300 * time.Millisecond}
-	h, info := scene.ManyFaults()
-	several := func(t tile) bool { return t.Name == "operations within SLO, first to last fault" }
-	if got := tiles(summary.Of(h, info, nil)); !slices.ContainsFunc(got, several) {
-		t.Errorf("several faults: %+v", got)
-	}
-	h, info = scene.Vanished()
-	missing := &check.Missing{Writes: 2, Of: 9, Keys: []string{"30", "41"}}
-	lost := []check.Result{{Name: "durable", Verdict: check.Invalid, Missing: missing}}
-	if got, _ := lostTile(summary.Of(h, info, lost)); got.Value != "2" || got.More != "of 9 that could be followed; not certain" {
-		t.Errorf("operations vanished: %+v", got)
 	}
 }
 

@@ -1,7 +1,6 @@
 package report
 
 import (
-	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -25,15 +24,4 @@ func passTimeRows(k *results.Kibishii, struck bool) []passTimeRow {
 			passTimeRow{"during", k.Time.During, k.Standstill.During}, passTimeRow{"after", k.Time.After, k.Standstill.After})
 	}
 	return rows
-}
-
-// passTile shows the passes in a word.
-func passTile(k *results.Kibishii) tile {
-	ok, failed := k.Generate.OK+k.Verify.OK, k.Generate.Failed+k.Verify.Failed
-	t := tile{"passes of the workers", amount.Count(ok + failed + k.Generate.Unknown + k.Verify.Unknown),
-		amount.Count(ok) + " ok, " + amount.Count(failed) + " failed"}
-	if wrong := k.Missing + k.Corrupted + k.Extra; wrong > 0 {
-		t.More += ", " + amount.Count(wrong) + " paths wrong"
-	}
-	return t
 }

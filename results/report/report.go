@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 
+	"github.com/reckon-bench/reckon/internal/scorecard"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/figure"
@@ -51,9 +52,9 @@ var reportTemplate = template.Must(template.New("report").Funcs(page.Functions).
 // directory, and loses only the links to plots where it is carried away from it.
 func report(d *results.Dir, load0 time.Duration, s results.Summary, info summary.Info, drawn []*drawing) ([]byte, error) {
 	p := sheet{S: s, Info: info, Title: "reckon " + strings.Join(s.Words, " "), Subtitle: subtitle(s, info), Meaning: meanings[results.Status(s.Verdict.String())]}
-	p.Status, p.Class = statusOf(s)
+	p.Card = scorecard.Of(s)
+	p.Status, p.Class = string(p.Card.Status), string(p.Card.Status.Outcome())
 	p.figures(drawn)
-	p.Tiles = tiles(s)
 	if k := s.Kibishii; k != nil {
 		p.PassRows, p.PassTimes = []passRow{{"generate", k.Generate}, {"verify", k.Verify}}, passTimeRows(k, s.FaultFrom != nil)
 	}
@@ -102,7 +103,7 @@ type sheet struct {
 	Mischief       string // what the links did to packets beside delaying and losing them
 	S              results.Summary
 	Info           summary.Info
-	Tiles          []tile
+	Card           scorecard.Card
 	Overview       *picture
 	InOverview     []picture // figures that the page only links to
 	Timeline       []picture
@@ -132,15 +133,6 @@ type sheet struct {
 	Run            []summary.Fact
 	Facts          []factGroup
 	Files          []string
-}
-
-// statusOf returns the verdict as people read it, and the class that colours it.
-func statusOf(s results.Summary) (status, class string) {
-	missed := slices.ContainsFunc(s.Thresholds, func(t check.Result) bool { return t.Verdict == check.Invalid })
-	if missed && s.Verdict == results.StatusValid {
-		return "FAILED", "invalid"
-	}
-	return strings.ToUpper(s.Verdict.Word()), s.Verdict.String()
 }
 
 // leadersUpTo is how many changes the page lists; summary.json has all.

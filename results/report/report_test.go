@@ -53,7 +53,7 @@ func TestScenes(t *testing.T) {
 		"invalid": {small.Run, []check.Result{resultstest.StaleRead(), resultstest.Checks[1]}, []string{"invalid", "Evidence: linearizable", "read 7: 0000000003"}},
 		"flaps":   {small.Flaps, resultstest.Checks, []string{"intermittent-full", "a link cut", "pause: stopped n1"}},
 		"harness": {small.Vanished, resultstest.Checks, []string{"harness", "operations vanished: c1 sent 6010, 6000 are on record", "Detail of &lt;b&gt;a failure&lt;/b&gt;"}},
-		"down":    {small.Down, resultstest.Checks, []string{"until the load ended", "as the load ended before"}},
+		"down":    {small.Down, resultstest.Checks, []string{"Longest outage ≥", "not over when the load ended"}},
 		"regions": {small.Regions, resultstest.Checks, []string{"path c2&gt;n3, planned 118ms, delays by only 0.04 ms", "class=\"wrong\"", "84.0", "5% lost"}},
 		"crowd":   {small.Crowd, resultstest.Checks, []string{"300 of 870 paths were measured", "furthest from the plan"}},
 		"none":    {small.None, nil, []string{"Nothing was checked", "No fault was planned"}},

@@ -20,14 +20,6 @@ func closedLoop(s *results.Summary, info Info) {
 	}
 }
 
-// peak says what throughput was reached; "" where callers did not wait for each answer.
-func peak(s results.Summary) string {
-	if s.Ops.Offered == 0 || s.Throughput.Peak == nil {
-		return ""
-	}
-	return fmt.Sprintf("Peak: %s operations/s with %s in flight.", amount.Count(int(*s.Throughput.Peak+0.5)), amount.Count(s.Load.InFlight))
-}
-
 // omission warns of what a load of so many callers that wait does not show.
 func omission(callers int) string {
 	return fmt.Sprintf("each of %s callers sent its next operation when the last one was answered, so next to nothing was sent while the store did not answer, "+

@@ -21,9 +21,9 @@ func TestDefragmentationIsNamed(t *testing.T) {
 		want   string
 		noted  bool
 	}{
-		{"n2", 3 * time.Second, "while n2 was defragmented. Defragmentation took up to 3.00 s (n2; 2 in all).", false},
-		{"n3", 3 * time.Second, "without any fault. Defragmentation took up to 3.00 s (n3; 2 in all).", true},
-		{"n2", 200 * time.Millisecond, "without any fault. Defragmentation took up to 200 ms (n2; 2 in all).", true},
+		{"n2", 3 * time.Second, "3.00 s, n2", false},
+		{"n3", 3 * time.Second, "3.00 s, n3", true},
+		{"n2", 200 * time.Millisecond, "200 ms, n2", true},
 	} {
 		h, info := resultstest.Scene{Ops: 1000, Duration: 10 * time.Second, Seed: 1}.None()
 		load, _ := h.PhaseStart("load")
@@ -38,8 +38,9 @@ func TestDefragmentationIsNamed(t *testing.T) {
 		slices.SortStableFunc(h.Events, func(a, b history.Event) int { return cmp.Compare(a.At, b.At) })
 		s := summary.Of(h, info, nil)
 		noted := slices.ContainsFunc(s.Notes, func(n string) bool { return strings.HasPrefix(n, "n2 did not answer") })
-		if !strings.Contains(s.Answer, c.want) || noted != c.noted {
-			t.Errorf("%s for %v: %s %q\nwant %s", c.member, c.took, s.Answer, s.Notes, c.want)
+		shows(t, s, "defragmentation: "+c.want+", the longest of 2")
+		if noted != c.noted {
+			t.Errorf("%s for %v: the notes are %q", c.member, c.took, s.Notes)
 		}
 	}
 }

@@ -7,8 +7,8 @@
 // hides nothing: a run whose fault was not injected, or whose load driver died, is inconclusive
 // (harness) whatever its numbers look like.
 //
-// The answer is decided in findings*.go, as a value. sentences.go puts that into words, with a file for each subject:
-// data.go, leases.go, service.go, and outages.go, which begins the sentences on who was down.
+// Package numbers computes the numbers, findings*.go selects the findings from them, internal/verdict decides the
+// verdict, and internal/scorecard presents the result.
 //
 // Times lie on the axis of the record's clock, in durations since the run's epoch; in a Summary
 // they are seconds since the start of the load.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/reckon-bench/reckon/internal/verdict"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
@@ -14,8 +15,9 @@ import (
 func find(s *results.Summary, r reading) results.Findings {
 	f := results.Findings{
 		Lost: lostWrites(s), Outages: numbers.Downtimes(*s), Gap: longestGap(s, r), Exits: s.Outages.Exits,
-		Members:  numbers.MembersDown(*s),
-		Violated: nonNil(named(s.Checks, check.Invalid)), Undecided: nonNil(named(s.Checks, check.Unknown)),
+		Members:   numbers.MembersDown(*s),
+		Violated:  nonNil(verdict.CheckNames(s.Checks, check.Invalid)),
+		Undecided: nonNil(verdict.CheckNames(s.Checks, check.Unknown)),
 	}
 	if l := f.Lost; l != nil && l.N+l.Unseen == 0 && gone(s, f) {
 		f.Lost = nil
@@ -73,8 +75,8 @@ func find(s *results.Summary, r reading) results.Findings {
 	if s.Outages.LockWait >= goneFor {
 		f.LockWait = s.Outages.LockWait
 		all, without := r.WithLockWaits(*s), s.Unavailability.Total()
-		longer := len(all) > 0 && all[0].Length >= without.Length+goneFor && length(all) >= without.Down
-		if longer || length(all) >= without.Down+2*goneFor {
+		longer := len(all) > 0 && all[0].Length >= without.Length+goneFor && totalLength(all) >= without.Down
+		if longer || totalLength(all) >= without.Down+2*goneFor {
 			f.WithWaits = all
 			r.Misdirected(*s, all)
 		}
@@ -144,7 +146,7 @@ func doubts(s *results.Summary, r reading, f results.Findings) []results.Doubt {
 			all = append(all, d)
 		}
 	}
-	record := r.unheard() || len(f.Violated) > 0 && s.Verdict != results.StatusInvalid
+	record := verdict.LacksDriverReport(r.Reading) || (len(f.Violated) > 0 && s.Verdict != results.StatusInvalid)
 	add(results.DoubtHarness, s.Verdict == results.StatusHarness)
 	add(results.DoubtRecord, s.Verdict != results.StatusHarness && record)
 	cutShort := s.Ops.Offered > 0 && s.LoadEnd < s.Duration-goneFor/1e3
@@ -212,12 +214,10 @@ func notBack(s *results.Summary) bool {
 	return g.Lasted && g.Usual != nil && 3*g.Length >= *g.Usual || slices.ContainsFunc(s.Unavailability.Recoveries, never)
 }
 
-// Acted returns the strikes that did something, from 0.
-func Acted(s results.Summary) (strikes []int) {
-	for i, k := range s.Strikes {
-		if k.Struck != nil && !k.Nothing {
-			strikes = append(strikes, i)
-		}
+// totalLength returns the sum of the outages' lengths, in milliseconds.
+func totalLength(all []results.Downtime) (ms float64) {
+	for _, d := range all {
+		ms += d.Length
 	}
-	return strikes
+	return ms
 }

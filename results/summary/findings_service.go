@@ -64,7 +64,7 @@ func slowMedian(s *results.Summary, f results.Findings) float64 {
 	case notBack(s):
 	case d != nil && d.Late != nil:
 		return *d.Late
-	case f.Away() != nil || several(*s) || l.Before == nil || l.During == nil:
+	case f.Away() != nil || len(Acted(*s)) > 1 || l.Before == nil || l.During == nil:
 	case l.During.P50 >= max(3*l.Before.P50, goneFor/2):
 		return l.During.P50
 	}

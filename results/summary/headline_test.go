@@ -1,12 +1,14 @@
 package summary_test
 
 import (
+	"math"
 	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/scorecard"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -15,11 +17,18 @@ import (
 	"github.com/reckon-bench/reckon/results/summary"
 )
 
-// begins wants the answer to begin so.
-func begins(t *testing.T, s results.Summary, want string) {
+// shows expects each text in the run's verbose scorecard, in which a row reads "label: value, detail".
+func shows(t *testing.T, s results.Summary, want ...string) {
 	t.Helper()
-	if !strings.HasPrefix(s.Answer, want) {
-		t.Errorf("the answer does not begin with %q: %s", want, s.Answer)
+	lines := []string{s.Answer}
+	for _, r := range scorecard.Verbose(s).Rows {
+		lines = append(lines, r.Label+": "+strings.Trim(r.Value+", "+r.Detail, ", "))
+	}
+	card := strings.Join(lines, "\n")
+	for _, w := range want {
+		if !strings.Contains(card, w) {
+			t.Errorf("the scorecard lacks %q:\n%s", w, card)
+		}
 	}
 }
 
@@ -45,10 +54,7 @@ func killedAt(at time.Duration) func(h *history.History, info *summary.Info) {
 	}
 }
 
-const (
-	early        = "Not certain, as the record ends early and may lack operations: "
-	inconclusive = "Inconclusive, so this says nothing about the store: "
-)
+const early = "warning: the record ends early"
 
 // A record that may lack operations accuses nobody, and does not show that service was there all the time.
 func TestDoubtsComeFirst(t *testing.T) {
@@ -61,19 +67,18 @@ func TestDoubtsComeFirst(t *testing.T) {
 			return e.Kind == history.Driver && e.Subject == "c2" || e.Kind == history.Interrupted
 		})
 	}
-	const both = "linearizability violated: c1 read 7, which nobody ever wrote; agreement of replicas violated; "
 	for name, c := range map[string]struct {
 		checks  []check.Result
 		record  func(h *history.History, info *summary.Info)
 		verdict results.Status
 		want    string
 	}{
-		"killed, and a violation": {wrong, killedAt(at(15)), results.StatusUnknown, early + both + "never down"},
-		"killed during an outage": {nil, killedAt(at(21.2)), results.StatusUnknown, early + "never down: the longest gap was 4.00 ms"},
-		"killed after the load":   {nil, killedAt(at(35.5)), results.StatusUnknown, "Down for 2.00 s after the fault f (struck n2)"},
-		"a violation before that": {wrong, killedAt(at(35.5)), results.StatusUnknown, early + both + "down for 2.00 s"},
-		"a load driver that died": {wrong, lostDriver, results.StatusHarness, inconclusive + both + "down for 2.00 s"},
-		"a whole record":          {wrong[:1], nil, results.StatusInvalid, "Linearizability violated: c1 read 7, "},
+		"killed, and a violation": {wrong, killedAt(at(15)), results.StatusUnknown, early},
+		"killed during an outage": {nil, killedAt(at(21.2)), results.StatusUnknown, early},
+		"killed after the load":   {nil, killedAt(at(35.5)), results.StatusUnknown, "UNKNOWN  Longest outage 2.00 s"},
+		"a violation before that": {wrong, killedAt(at(35.5)), results.StatusUnknown, early},
+		"a load driver that died": {wrong, lostDriver, results.StatusHarness, "INCONCLUSIVE  Longest outage 2.00 s"},
+		"a whole record":          {wrong[:1], nil, results.StatusInvalid, "linearizable: invalid, c1 read 7, "},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := scenario{
@@ -81,7 +86,7 @@ func TestDoubtsComeFirst(t *testing.T) {
 				checks: c.checks, record: c.record,
 			}.run()
 			recounted(t, s)
-			begins(t, s, c.want)
+			shows(t, s, c.want)
 			if s.Verdict != c.verdict {
 				t.Errorf("%s: %s", s.Verdict, s.Reason)
 			}
@@ -95,11 +100,7 @@ func TestTheLastOutageHasNoEnd(t *testing.T) {
 	c := scenario{length: at(30), from: at(10), to: at(30), every: 10 * ms, answered: away}
 	s := c.run()
 	recounted(t, s)
-	begins(t, s, "Down twice, for 13.0 s in all, 8.00 s at the longest, after the fault f (struck n2)")
-	answers(t, s, "after the fault f (struck n2), and still down when the load ended.")
-	if got := summary.RecoveryWords(s, 0); got != "8.00 s at first, and down again from 25.00 s until the load ended" {
-		t.Error(got)
-	}
+	shows(t, s, "Longest outage 8.00 s", "outage: ≥5.00 s, all clients, from 25.0 s", "recovery: ≥")
 	for limit, want := range map[string]check.Verdict{
 		"ttr < 10s": check.Unknown, "outage < 10s": check.Unknown, "part outage < 10s": check.Unknown, "client outage < 10s": check.Unknown,
 		"ttr < 7s": check.Invalid, "outage < 7s": check.Invalid,
@@ -116,7 +117,7 @@ func TestTheLastOutageHasNoEnd(t *testing.T) {
 	c.answered = func(o *history.Op) (time.Duration, bool) { return 4 * ms, o.Via != "n2" || o.Due < at(10) }
 	s = c.run()
 	recounted(t, s)
-	answers(t, s, "; through n2 it was down for 20.0 s, until the load ended.")
+	shows(t, s, "nodes down: n2 ≥20.0 s")
 }
 
 // The time between two faults is none in which a fault lasted.
@@ -126,7 +127,7 @@ func TestShareOfSeveralFaults(t *testing.T) {
 		answered: except([2]float64{10, 10.7}, [2]float64{50, 50.6}),
 	}.run()
 	recounted(t, s)
-	answers(t, s, "From the first fault to the end of the last, 96.9 % of the operations were within SLO")
+	near(t, "percent within SLO", math.Round(1e3*s.Degradation.Good.During.Ratio), 969)
 }
 
 // Half a second before the load ends, the leader is killed: whether that is an outage was not seen.
@@ -135,8 +136,7 @@ func TestFaultAsTheLoadEnds(t *testing.T) {
 	for _, late := range []float64{0, 31.8} { // operations that hang are never answered, or after the load
 		s := scenario{length: at(30), from: at(29.55), to: at(30), every: 10 * ms, answered: away, lateUntil: at(late)}.run()
 		recounted(t, s)
-		begins(t, s, "Not clearly down after the fault f (struck n2): the longest gap was 450 ms")
-		answers(t, s, "450 ms, and service had not come back when the load ended.")
+		shows(t, s, "No clear outage", "outage: ?, longest gap 450 ms")
 	}
 }
 
@@ -147,8 +147,7 @@ func TestHalfServedUntilTheEnd(t *testing.T) {
 		return 4 * ms, o.Due < at(10) || o.Due < at(28) && rng.Float64() < 0.47
 	}}.run()
 	recounted(t, s)
-	begins(t, s, "For 19.9 s only 42.9 %")
-	answers(t, s, "% of the operations were answered, after the fault f (struck n2), until the load ended")
+	shows(t, s, "outage: ≥2.12 s, all clients, from 27.9 s", "degraded: 20.0 s")
 }
 
 // Reads that went away long after writes did come back from an outage of their own.
@@ -158,7 +157,7 @@ func TestReadsAwayLaterThanWrites(t *testing.T) {
 	}
 	s := scenario{length: at(40), from: at(9), to: at(30), every: 5 * ms, answered: away}.run()
 	recounted(t, s)
-	begins(t, s, "Writes were down for 21.0 s after the fault f (struck n2); all operations together were down for 1.67 s from 19.9 s on.")
+	shows(t, s, "Longest outage 21.0 s for writes", "outage: 1.67 s, all clients, from 19.9 s")
 }
 
 // Where members answer reads alone and a client only reads, it is not writes that were down for it.
@@ -171,7 +170,7 @@ func TestNoWritesWereDown(t *testing.T) {
 			return 4 * ms, o.Client != "c2" || !within(o, 10, 20)
 		},
 	}.run()
-	answers(t, s, "For c2 it was down for 10.0 s after the fault f (struck n2); never down for all clients at once.")
+	shows(t, s, "Longest outage 10.0 s for c2")
 }
 
 // Ten operations make an outage; where fewer were offered, and none was answered, nothing is said of how long.
@@ -181,66 +180,19 @@ func TestNothingWasAcknowledged(t *testing.T) {
 		answered: func(*history.Op) (time.Duration, bool) { return 4 * ms, false },
 	}.run()
 	recounted(t, s)
-	answers(t, s, "o operation was acknowledged")
+	shows(t, s, "No clear outage")
 	if got, _ := summary.None(s); got != "not clear" {
 		t.Errorf("the longest outage is %s", got)
 	}
-	if strings.Contains(strings.ToLower(s.Answer), "never down") {
-		t.Errorf("nobody was answered: %s", s.Answer)
-	}
 }
 
-// An outage that begins long after a heal is not said to follow it at once.
+// The time to recover from a heal counts from the heal, or from the outage if that began long after it.
 func TestOutageLongAfterTheHeal(t *testing.T) {
-	for began, want := range map[float64][2]string{
-		14.98: {" after the end of the fault f", "884 ms from when it was healed"}, // operations were under way
-		15:    {" after the end of the fault f", "904 ms from when it was healed"},
-		30:    {" from 30.0 s on, 15.0 s after the end of the fault f", "904 ms, in an outage that began 15.0 s after the fault had ended"},
-	} {
+	for began, want := range map[float64]string{14.98: "884 ms", 15: "904 ms", 30: "904 ms"} {
 		away := except([2]float64{10, 10.6}, [2]float64{began, began + 0.9})
 		s := scenario{length: at(40), from: at(10), to: at(15), every: 10 * ms, answered: away}.run()
 		recounted(t, s)
-		begins(t, s, "Down twice, for 1.51 s in all: for 904 ms"+want[0]+", and for 604 ms after the fault f (struck n2).")
-		if got := summary.RecoveryWords(s, 0); got != want[1] {
-			t.Errorf("%q, want %q", got, want[1])
-		}
-		s.Strikes[0].Marked = true // by people, whose member may still be dead
-		if got := summary.RecoveryWords(s, 0); got != strings.Replace(want[1], "healed", "marked as over", 1) {
-			t.Errorf("of a marked fault: %q", got)
-		}
-	}
-}
-
-// An outage that begins long after a fault acted, which is still in force, is not said to follow it at once.
-func TestOutageLongAfterTheFault(t *testing.T) {
-	for name, c := range map[string]struct {
-		away       [][2]float64
-		begins, to string // the sentence, and the time to recover
-	}{
-		"the longer of two": {
-			[][2]float64{{10, 10.6}, {25, 27}},
-			"Down twice, for 2.61 s in all, 2.00 s at the longest (from 25.0 s on), the first after the fault f (struck n2)",
-			"2.00 s, in an outage that began 15.0 s after the fault",
-		},
-		"the only one": {
-			[][2]float64{{25, 27}}, "Down for 2.00 s from 25.0 s on, 15.0 s after the fault f (struck n2)",
-			"2.00 s, in an outage that began 15.0 s after the fault",
-		},
-		"until after the heal": {
-			[][2]float64{{25, 31}},
-			"Down for 6.00 s from 25.0 s on, 15.0 s after the fault f (struck n2), until 1.00 s after the fault had ended",
-			"6.00 s, 1.00 s after it was healed, in an outage that began 15.0 s after the fault",
-		},
-		"at once": {[][2]float64{{10, 12}}, "Down for 2.00 s after the fault f (struck n2)", "2.00 s"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			s := scenario{length: at(40), from: at(10), to: at(30), every: 10 * ms, answered: except(c.away...)}.run()
-			recounted(t, s)
-			begins(t, s, c.begins)
-			if got := summary.RecoveryWords(s, 0); got != c.to {
-				t.Errorf("%q, want %q", got, c.to)
-			}
-		})
+		shows(t, s, "Longest outage 904 ms", "outage: 604 ms", "recovery: "+want+", from the heal")
 	}
 }
 
@@ -253,10 +205,10 @@ func TestTooRareToTell(t *testing.T) {
 		record func(h *history.History, info *summary.Info)
 		want   string
 	}{
-		"an outage between two operations": {4000 * ms, [2]float64{8.1, 11.9}, nil, "the longest gap was 4.00 ms"},
-		"a long gap":                       {200 * ms, [2]float64{20, 21.6}, nil, "the longest gap was 1.60 s"},
-		"only writes count":                {100 * ms, [2]float64{20, 21.6}, local, "the longest gap was 1.60 s"},
-		"only writes count, and are rare":  {334 * ms, [2]float64{20, 20}, local, "the longest gap was 4.00 ms"},
+		"an outage between two operations": {4000 * ms, [2]float64{8.1, 11.9}, nil, "longest gap 4.00 ms"},
+		"a long gap":                       {200 * ms, [2]float64{20, 21.6}, nil, "longest gap 1.60 s"},
+		"only writes count":                {100 * ms, [2]float64{20, 21.6}, local, "longest gap 1.60 s"},
+		"only writes count, and are rare":  {334 * ms, [2]float64{20, 20}, local, "longest gap 4.00 ms"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			answered := func(o *history.Op) (time.Duration, bool) {
@@ -269,10 +221,7 @@ func TestTooRareToTell(t *testing.T) {
 				length: at(32), from: at(c.away[0]), to: at(31), every: c.every, record: c.record, answered: answered,
 			}.run()
 			recounted(t, s)
-			begins(t, s, "Not clearly down after the fault f (struck n2): "+c.want+", and operations were too rare to tell.")
-			if got := summary.RecoveryWords(s, 0); got != "no clear outage; "+c.want {
-				t.Error(got)
-			}
+			shows(t, s, "No clear outage", "outage: ?, "+c.want)
 			if got, _ := summary.None(s); got != "not clear" {
 				t.Errorf("the longest outage is %s", got)
 			}
@@ -294,10 +243,7 @@ func TestGapBeforeTheFault(t *testing.T) {
 		if stall < at(1) { // a longer one is noted
 			recounted(t, s)
 		}
-		begins(t, s, "Never down after the fault f (struck n2): the longest gap was 95.0 ms.")
-		if got := summary.RecoveryWords(s, 0); got != "no outage; the longest gap was 95.0 ms" {
-			t.Error(got)
-		}
+		shows(t, s, "No outage", "outage: none, longest gap 95.0 ms", "recovery: 95.0 ms")
 	}
 }
 
@@ -308,7 +254,7 @@ func TestFaultsThatNobodyMarked(t *testing.T) {
 		h.Events = slices.DeleteFunc(h.Events, func(e history.Event) bool { _, struck := e.Strike(); return struck })
 	}
 	s := scenario{length: at(30), every: 10 * ms, answered: except([2]float64{12.3, 13.9}), record: observed}.run()
-	begins(t, s, "Down for 1.60 s from 12.3 s on, without any known fault.")
+	shows(t, s, "Longest outage 1.60 s.", "outage: 1.60 s, all clients, from 12.3 s")
 	silent := func(n string) bool { return strings.HasSuffix(n, " s on, with no known fault active") }
 	if !slices.ContainsFunc(s.Notes, silent) {
 		t.Errorf("no note says which members did not answer: %q", s.Notes)
@@ -327,8 +273,12 @@ func TestDegradedAfterTheHeal(t *testing.T) {
 		return scenario{length: at(30), from: at(10), to: at(20), every: 10 * ms, answered: answered}.run()
 	}
 	// Of the 999 operations after the heal, 149 fail in the outage, and then 283 or 150.
-	answers(t, run(30), "After the fault had ended, 56.8 % were within SLO, and 43.2 % failed or timed out", "; service was still degraded when the load ended.")
-	answers(t, run(26), "After the fault had ended, 70.1 % were within SLO, and 29.9 % failed or timed out", "; service was degraded until 26.0 s.")
+	for until, perMille := range map[float64]float64{30: 568, 26: 701} {
+		d := run(until).Findings.Degraded
+		if math.Round(1e3**d.After) != perMille || d.Lasted != (until == 30) {
+			t.Errorf("failing until %v s: %v within SLO, %+v", until, *d.After, d)
+		}
+	}
 	if brief := run(30).Findings.Brief(); brief != "degraded to the end" {
 		t.Errorf("in brief: %q", brief)
 	}
@@ -341,15 +291,13 @@ func TestDegradedAfterTheHeal(t *testing.T) {
 func TestDownBeforeTheFault(t *testing.T) {
 	s := scenario{length: at(14), from: at(4.6), to: at(9), every: 10 * ms, answered: except([2]float64{0.2, 7})}.run()
 	recounted(t, s)
-	begins(t, s, "Down for 6.80 s from 0.2 s on (it began before any fault).")
-	answers(t, s, " of the operations were within SLO (1.00 s), and ") // against no share before, which is of the first 0.2 s
+	shows(t, s, "outage: 6.80 s, all clients, from 0.2 s", "warning: down before any fault")
 	if s.Degradation.Good.Before == nil || summary.Shown(s).Good.Before != nil {
 		t.Errorf("the share before is to be kept, and not shown: %+v", s.Degradation.Good)
 	}
 	if !slices.Contains(s.Findings.Doubts, results.DoubtTrouble) || s.Findings.Measured() {
 		t.Errorf("the doubts are %q", s.Findings.Doubts)
 	}
-	answers(t, s, " Doubtful: down before any fault")
 }
 
 // What a restore from a snapshot took with it is not held against the store, and is said first.
@@ -361,9 +309,9 @@ func TestLossThatViolatesNothing(t *testing.T) {
 			{Name: "linearizable", Verdict: check.Valid, Reads: &check.Reads{Answered: 700, Stale: 113, Oldest: 3400}},
 		},
 	}.run()
-	begins(t, s, "225 of 951 acknowledged writes were lost with the disks of a majority. "+
-		"113 of 700 reads missed a write that had been acknowledged up to 3.40 s before. Down for 11.8 s")
-	if strings.Contains(s.Answer, "Linearizable") || s.Reads.Stale != 113 || s.Writes.Lost != 225 {
+	shows(t, s, "Longest outage 11.8 s", "lost writes: 225 of 951, with the disks of a majority",
+		"stale reads: 113 of 700, up to 3.40 s old")
+	if s.Reads.Stale != 113 || s.Writes.Lost != 225 {
 		t.Errorf("%+v, %+v: %s", s.Reads, s.Writes, s.Answer)
 	}
 }
@@ -396,5 +344,24 @@ func TestGapAcrossTheFault(t *testing.T) {
 	}
 	for _, wrong := range resultstest.Recount(h, info, s) {
 		t.Error(wrong)
+	}
+}
+
+// The time to recover counts from the outage if that began long after the fault.
+func TestOutageLongAfterTheFault(t *testing.T) {
+	for _, c := range []struct {
+		away [][2]float64
+		want string
+	}{
+		{[][2]float64{{10, 10.6}, {25, 27}}, "2.00 s"},
+		{[][2]float64{{25, 27}}, "2.00 s"},
+		{[][2]float64{{25, 31}}, "6.00 s, only after the heal"},
+		{[][2]float64{{10, 12}}, "2.00 s"},
+	} {
+		s := scenario{length: at(40), from: at(10), to: at(30), every: 10 * ms, answered: except(c.away...)}.run()
+		recounted(t, s)
+		if got := summary.RecoveryWords(s, 0); got != c.want {
+			t.Errorf("down at %v: %q, want %q", c.away, got, c.want)
+		}
 	}
 }

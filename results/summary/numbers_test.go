@@ -230,15 +230,6 @@ func recounted(t *testing.T, s results.Summary) {
 	}
 }
 
-func answers(t *testing.T, s results.Summary, want ...string) {
-	t.Helper()
-	for _, w := range want {
-		if !strings.Contains(s.Answer, w) {
-			t.Errorf("the answer does not say %q: %s", w, s.Answer)
-		}
-	}
-}
-
 // The client pinned to a member that is cut off has nothing acknowledged for 13.28 s; the others are
 // served all the time.
 func TestOutageOfAPinnedClient(t *testing.T) {
@@ -256,10 +247,7 @@ func TestOutageOfAPinnedClient(t *testing.T) {
 	if *s.Unavailability.TTR[0] > 20 || s.Unavailability.Recoveries[0].Kind != results.RecoveredNoOutage {
 		t.Errorf("%+v", s.Unavailability)
 	}
-	answers(t, s, "For c2 it was down for 13.3 s after the fault f (struck n2); never down for all clients at once.", "66.6 % of the operations were within SLO")
-	if got := summary.RecoveryWords(s, 0); got != "no outage of all operations together; the longest gap was 14.0 ms" {
-		t.Errorf("beside an outage of c2: %s", got)
-	}
+	shows(t, s, "Longest outage 13.3 s for c2", "recovery: 14.0 ms")
 }
 
 // Through n2 nothing is acknowledged for 4.43 s, ending 1.7 s after the heal.
@@ -274,7 +262,7 @@ func TestOutageOfAMemberEndsAfterTheHeal(t *testing.T) {
 	if u := s.Unavailability; u.LongestGap > 70 || *u.TTR[0] > 70 || u.Recoveries[0].Kind != results.RecoveredNoOutage {
 		t.Errorf("total: %+v", u)
 	}
-	answers(t, s, "Never down after the fault f (struck n2)", "through n2 it was down for 4.4")
+	shows(t, s, "No outage", "nodes down: n2 4.4")
 }
 
 // A leader is paused for 9 s: all stop for 1.6 s, and a third of the operations fails throughout.
@@ -290,7 +278,7 @@ func TestDegradationOfAPause(t *testing.T) {
 	if r := s.Degradation.Good.During.Ratio; r < 0.53 || r > 0.56 {
 		t.Errorf("good during: %v", r)
 	}
-	answers(t, s, "Down for 1.65 s after the fault f (struck n2); through n2 it was down for 9.0", "54.5 % of the operations were within SLO")
+	shows(t, s, "Longest outage 1.65 s", "nodes down: n2 9.0")
 }
 
 // A full quota: no write for 8.7 s, while reads go on.
@@ -301,10 +289,7 @@ func TestOutageOfWrites(t *testing.T) {
 	recounted(t, s)
 	near(t, "writes", s.Outages.Writes.Length, 8700)
 	near(t, "reads", s.Outages.Reads.Length, 50)
-	answers(t, s, "Writes were down for 8.6", "; reads had no outage")
-	if strings.Contains(s.Answer, "through") {
-		t.Errorf("no client and no member was worse off: %s", s.Answer)
-	}
+	shows(t, s, "Longest outage 8.6", " s for writes")
 }
 
 // Reads that are away at another time do not come back from the outage of writes.
@@ -314,7 +299,7 @@ func TestOutagesOfWritesAndThenOfReads(t *testing.T) {
 		return 4 * ms, !(writes && o.Kind == history.Write || reads && o.Kind == history.Read)
 	}}.run()
 	recounted(t, s)
-	answers(t, s, "Writes were down for 9.0", "; reads were down for 7.00 s from 22.0 s on.")
+	shows(t, s, "Longest outage 9.0", " s for writes", "outage: 7.00 s, reads, from 22.0 s")
 }
 
 func TestSeveralOutagesOfWrites(t *testing.T) {
@@ -323,7 +308,7 @@ func TestSeveralOutagesOfWrites(t *testing.T) {
 		return 4 * ms, !away || o.Kind == history.Read
 	}}.run()
 	recounted(t, s)
-	answers(t, s, "Writes were down twice, for 16.0 s in all, 9.0", " at the longest, after the fault f (struck n2)")
+	shows(t, s, "Longest outage 9.0", " s for writes", "outage: 7.0")
 }
 
 // Nearly half of the operations are answered: chance decides how many outages that makes, and their length.
@@ -333,10 +318,7 @@ func TestHalfServed(t *testing.T) {
 		return 4 * ms, o.Due < 10*time.Second || o.Due >= 20*time.Second || rng.Float64() < 0.46
 	}}.run()
 	recounted(t, s)
-	answers(t, s, "% of the operations were answered, after the fault f (struck n2)")
-	if !strings.HasPrefix(s.Answer, "For ") {
-		t.Error(s.Answer)
-	}
+	shows(t, s, "Longest outage ")
 }
 
 // Operations that hang as the load ends are answered 3.99 s later: the gap ends where the load does.
@@ -348,7 +330,7 @@ func TestGapsEndWithTheLoad(t *testing.T) {
 	if g := s.Unavailability; g.LongestGap > 30 || g.Gap[1] > 28 || *g.TTR[0] > 30 || g.Recoveries[0].Kind != results.RecoveredNoOutage {
 		t.Errorf("%+v", g)
 	}
-	answers(t, s, "Never down after the fault f (struck n2): the longest gap was 10")
+	shows(t, s, "outage: none, longest gap 10")
 }
 
 // Three of five members are dead for 10 s: service comes back only 1.43 s after they are started again. The
@@ -364,7 +346,7 @@ func TestRecoveryAfterTheHeal(t *testing.T) {
 	}
 	near(t, "time to recover", *u.TTR[0], 11430)
 	near(t, "after the heal", *u.Recoveries[0].AfterHeal, 1430)
-	answers(t, s, "Down for 11.4 s after the fault f (struck n2), until 1.43 s after the fault had ended")
+	shows(t, s, "Longest outage 11.4 s", "recovery: 11.4 s, only after the heal")
 }
 
 // An operation that was due just before the fault and waits through it is one of "during".

@@ -67,7 +67,7 @@ func TestSession(t *testing.T) {
 	if d := cmp.Diff([]fault{{"killed n1", 3, 6, true, "kill"}, {"cut n2>n3", 7, 8, false, "cut"}}, did); d != "" {
 		t.Errorf("faults (-want +got):\n%s", d)
 	}
-	if s.Duration != 9 || !strings.HasPrefix(s.Answer, "Down for 1.20 s after the leader (n1) was killed") {
+	if s.Duration != 9 || !strings.Contains(s.Answer, "Longest outage 1.20 s") {
 		t.Errorf("%v s: %s", s.Duration, s.Answer)
 	}
 
@@ -116,7 +116,7 @@ func TestCommandsOnHosts(t *testing.T) {
 	if d := cmp.Diff(want, s.Typed, cmpopts.EquateApprox(0, 1e-6)); d != "" {
 		t.Errorf("commands (-want +got):\n%s", d)
 	}
-	if want := "Down for 1.20 s after `iptables -A INPUT -p tcp -j DROP` was run on n1"; !strings.HasPrefix(s.Answer, want) {
-		t.Errorf("the answer does not begin with %q: %s", want, s.Answer)
+	if d := s.Findings.Away(); d == nil || d.Typed == nil || s.Typed[*d.Typed].Host != "n1" {
+		t.Errorf("the outage does not follow the command on n1: %+v", d)
 	}
 }

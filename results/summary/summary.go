@@ -1,6 +1,7 @@
 package summary
 
 import (
+	"github.com/reckon-bench/reckon/internal/verdict"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -23,7 +24,6 @@ func Of(h *history.History, info Info, checks []check.Result) results.Summary {
 	s.Notes = append([]string{}, info.Notes...)
 	s.Notes = append(s.Notes, r.silences(known(&s), s.Outages.LockWait > 0)...)
 	s.Notes = append(s.Notes, busy(&s)...)
-	s.Interrupted = r.interrupted()
 	if l := lostWrites(&s); l != nil {
 		s.Writes = &results.Writes{Followed: l.Of, Lost: l.N}
 	}
@@ -32,11 +32,11 @@ func Of(h *history.History, info Info, checks []check.Result) results.Summary {
 			s.Reads = c.Reads
 		}
 	}
-	judge(&s, r)
+	verdict.Decide(&s, r.Reading)
 	s.Findings = find(&s, r)
 	s.Answer = Sentences(s)
 	return s
 }
 
-// reading is a history whose verdict is to be found.
+// reading is a history that is being summarised.
 type reading struct{ *numbers.Reading }

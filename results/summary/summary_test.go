@@ -213,7 +213,7 @@ func TestControls(t *testing.T) {
 	}
 	checks[1].NotGuaranteed = true
 	s := Of(h, info, checks)
-	if s.Verdict != results.StatusValid || !strings.Contains(s.Answer, "Not linearizable, which this system does not promise: a stale read.") {
+	if s.Verdict != results.StatusValid || len(s.Findings.Violated) > 0 {
 		t.Errorf("%v: %s; %s", s.Verdict, s.Reason, s.Answer)
 	}
 	for _, v := range []check.Verdict{check.Invalid, check.Unknown, check.Valid} {

@@ -3,6 +3,7 @@ package summary
 import (
 	"strings"
 
+	"github.com/reckon-bench/reckon/internal/verdict"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/measure"
@@ -14,7 +15,7 @@ func Promise(r check.Result) string {
 	if measure.IsThreshold(r.Name) {
 		return r.Name
 	}
-	return r.Name[strings.LastIndexByte(r.Name, ' ')+1:]
+	return verdict.CheckName(r)
 }
 
 // Violated returns what the check found, if the run violates it; the name is as Promise returns it.
@@ -25,4 +26,9 @@ func Violated(s results.Summary, name string) (check.Result, bool) {
 		}
 	}
 	return check.Result{}, false
+}
+
+// IsCheck reports whether the check is the named one, whatever workload stands before its name.
+func IsCheck(c check.Result, name string) bool {
+	return c.Name == name || strings.HasSuffix(c.Name, " "+name)
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/reckon-bench/reckon/results/summary"
 )
 
-// The answer names what a strike did, and whom it met, by the record's facts; where it has none, the text stands as it is.
+// The headline names a fault by the record's facts, or else by its own name.
 func TestWhatWasStruck(t *testing.T) {
 	cuts := func(paths ...string) history.Event {
 		var all []history.Layer
@@ -25,49 +25,48 @@ func TestWhatWasStruck(t *testing.T) {
 	oneWay := history.NewDegraded(0, []history.Layer{{From: "n1", To: "n2", Cut: true}}, "")
 	slow := history.NewDegraded(0, []history.Layer{{From: "n1", To: "n2", Shape: "20ms"}, {From: "n2", To: "n1", Shape: "20ms"}}, "")
 	dead := func(n string) history.Event { return history.NewHeld(0, n, history.Dead) }
-	for want, did := range map[string][]history.Event{
-		"the leader (n2) was killed":                                 {dead("n2")},
-		"n3 was paused":                                              {history.NewHeld(0, "n3", history.Paused)},
-		"n3 was terminated":                                          {history.NewTerminated(0, "n3")},
-		"n1 and n2 (the leader) were powered off":                    {history.NewUnpowered(0, "n2"), history.NewUnpowered(0, "n1")},
-		"n1, n2 (the leader) and n3 were killed":                     {dead("n3"), dead("n1"), dead("n2")},
-		"the leader (n2) was partitioned from all others":            {cuts("n2>n1", "n2>n3", "n2>c1")},
-		"n1 was partitioned from the other nodes":                    {cuts("n2>n1", "n3>n1")},
-		"n1 was partitioned from n3":                                 {cuts("n1>n3")},
-		"the fault f (lost 30% of the packets between them; n2 led)": {slow},
-		"the fault f (lost the packets from n1 to n2; n2 led)":       {oneWay},
-		"the fault f (killed n1, and cut n2 from n3; n2 led)":        {dead("n1"), cuts("n2>n3")},
-		"the fault f (killed n1 and paused n2; n2 led)":              {dead("n1"), history.NewHeld(0, "n2", history.Paused)},
-		"the fault f hit n1":                                         {history.NewHeld(0, "n1", history.BitRot)},
-		"n1 was powered off":                                         {history.NewHeld(0, "n1", "torn writes"), history.NewUnpowered(0, "n1")},
-		"the fault f (killed n2)":                                    nil, // as old records have it
-		"the fault f":                                                nil,
+	for _, c := range []struct {
+		want string
+		did  []history.Event
+	}{
+		{"leader n2 killed", []history.Event{dead("n2")}},
+		{"n3 paused", []history.Event{history.NewHeld(0, "n3", history.Paused)}},
+		{"n3 terminated", []history.Event{history.NewTerminated(0, "n3")}},
+		{"leader n2, n1 powered off", []history.Event{history.NewUnpowered(0, "n2"), history.NewUnpowered(0, "n1")}},
+		{"leader n2, n1, n3 killed", []history.Event{dead("n3"), dead("n1"), dead("n2")}},
+		{"leader n2 cut off", []history.Event{cuts("n2>n1", "n2>n3", "n2>c1")}},
+		{"n1 cut off", []history.Event{cuts("n2>n1", "n3>n1")}},
+		{"f", []history.Event{cuts("n1>n3")}},
+		{"f", []history.Event{slow}},
+		{"f", []history.Event{oneWay}},
+		{"f", []history.Event{dead("n1"), cuts("n2>n3")}},
+		{"f on n1", []history.Event{history.NewHeld(0, "n1", history.BitRot)}},
+		{"n1 powered off", []history.Event{history.NewHeld(0, "n1", "torn writes"), history.NewUnpowered(0, "n1")}},
+		{"f", nil}, // as old records have it
 	} {
-		detail := strings.TrimSuffix(strings.TrimPrefix(strings.TrimPrefix(want, "the fault f"), " ("), ")")
-		detail = strings.TrimSuffix(detail, "; n2 led")
 		h := &history.History{Events: []history.Event{
 			{Kind: history.Phase, Subject: "load"},
 			{Kind: history.Leads, Subject: "n2", Data: map[string]float64{"term": 2}},
 		}}
-		for _, e := range did {
+		for _, e := range c.did {
 			h.Events = append(h.Events, e.When(time.Second))
 		}
-		h.Events = append(h.Events, history.NewStruck(history.Injection{Fault: "f", Target: detail}).When(time.Second),
+		h.Events = append(h.Events, history.NewStruck(history.Injection{Fault: "f"}).When(time.Second),
 			history.NewHealed(0, "f").When(2*time.Second), history.NewPhase("drain").When(3*time.Second))
 		for due := time.Duration(0); due < 3*time.Second; due += 10 * ms {
 			h.Ops = append(h.Ops, history.Op{Client: "c1", Key: "k", Due: due, Call: due, Return: due + ms, Outcome: history.OK})
 		}
 		info := summary.Info{Duration: 3 * time.Second, ElectionTimeout: time.Second, LagBound: 50 * ms, Nodes: []string{"n1", "n2", "n3"}, Clients: []string{"c1"},
 			Planned: []summary.Planned{{Fault: "f", From: time.Second, To: 2 * time.Second}}}
-		if got := summary.Of(h, info, nil).Answer; !strings.Contains(got, "after "+want+": the longest gap") {
-			t.Errorf("want %q in: %s", want, got)
+		if got := summary.Of(h, info, nil).Answer; !strings.Contains(got, "No outage ("+c.want+").") {
+			t.Errorf("want %q in: %s", c.want, got)
 		}
 	}
 }
 
 // Where members answer reads alone, writes show whether there is service; where there are none, reads do.
 func TestLocalReads(t *testing.T) {
-	for writes, want := range []string{"Down for 3.00 s from 4.0 s on, without any fault", "Writes were down for 3.0"} {
+	for writes, want := range []string{"Longest outage 3.00 s.", " s for writes."} {
 		h := &history.History{Events: []history.Event{history.NewPhase("load"), history.NewPhase("drain").When(9 * time.Second)}}
 		for n := range 900 {
 			o := history.Op{Client: "c1", Key: "k", Kind: history.Kind(writes * (n % 2)), Due: time.Duration(n) * 10 * ms, Outcome: history.OK}
@@ -77,7 +76,7 @@ func TestLocalReads(t *testing.T) {
 			h.Ops = append(h.Ops, o)
 		}
 		s := summary.Of(h, summary.Info{Duration: 9 * time.Second, ElectionTimeout: time.Second, LocalReads: true}, nil)
-		if !strings.Contains(s.Answer, want) && !strings.Contains(strings.ToLower(s.Answer), strings.ToLower(want)) {
+		if !strings.Contains(s.Answer, want) {
 			t.Errorf("want %q in: %s", want, s.Answer)
 		}
 	}
@@ -91,9 +90,7 @@ func TestLostWritesComeFirst(t *testing.T) {
 	if want := "Durability violated: 2 acknowledged writes lost (keys 30 and 41)."; s.Reason != want {
 		t.Errorf("the reason is %q, want %q", s.Reason, want)
 	}
-	if want := "2 of 492 acknowledged writes were lost: keys 30 and 41. They were"; !strings.HasPrefix(s.Answer, want) {
-		t.Errorf("the answer does not begin with %q: %s", want, s.Answer)
-	}
+	shows(t, s, "INVALID  ", "2 of 492 acknowledged writes lost. "+s.Reason)
 }
 
 // What a store lost within what it promises is said first, and is no violation.
@@ -113,9 +110,9 @@ func TestAllowedLosses(t *testing.T) {
 	}
 	final("b", "b1")
 	for value, want := range map[string]string{
-		"a1": "2 of the 3 acknowledged writes that could be followed (of 501) were lost, which this store does not exclude.",
-		"":   "3 of the 4 acknowledged writes that could be followed (of 501) were lost, which this store does not exclude.",
-		"a3": "No acknowledged write lost, of the 2 that could be followed (of 501).",
+		"a1": "2 of 3 acknowledged writes lost.",
+		"":   "3 of 4 acknowledged writes lost.",
+		"a3": "0 of 2 acknowledged writes lost.",
 	} {
 		was := len(h.Ops)
 		final("a", value)

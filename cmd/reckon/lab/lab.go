@@ -13,6 +13,7 @@ import (
 
 // Options are the flags of lab that are no part of a run.
 type Options struct {
+	Verbose  bool   // print all rows of the scorecard
 	Suite    string // the Debian release whose kernel the machine has
 	Memory   int    // MiB
 	Location string // of the directory; "": runs/TIME-WORDS

@@ -94,7 +94,7 @@ func (c carrier) carry(ctx context.Context) (dir *results.Dir, status, err error
 	if c.options.Location == "" {
 		_ = results.PointLatest(dir.Path()) // only a convenience: the path is printed below
 	}
-	screen.Summary(os.Stdout, dir, summary)
+	screen.Summary(os.Stdout, dir, summary, c.options.Verbose)
 	fmt.Println(repeats(h, touched))
 	return dir, exit.Of(summary.Verdict), nil
 }

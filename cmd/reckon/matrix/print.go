@@ -5,11 +5,11 @@ import (
 	"io"
 	"os"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/screen"
+	"github.com/reckon-bench/reckon/internal/scorecard"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/matrix"
@@ -22,7 +22,7 @@ import (
 func Print(out io.Writer, dir *campaign.Dir) error {
 	x := dir.Index
 	out = history.PrintableWriter(out)
-	fmt.Fprintf(out, "\n%s  %s\n", strings.ToUpper(x.Verdict.Word()), x.Reason)
+	fmt.Fprintf(out, "\n%s  %s\n", scorecard.StatusWith(x.Verdict, x.Worst()), x.Reason)
 	w, again := screen.Table(out), false
 	for _, n := range x.Notes {
 		fmt.Fprintf(w, "  note\t%s\n", n)

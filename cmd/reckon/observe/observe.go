@@ -49,6 +49,7 @@ type call struct {
 	quota    int64
 	location string
 	limits   limits.Limits
+	verbose  bool
 	own      *pflag.FlagSet // the flags that are no part of the plan
 }
 
@@ -92,6 +93,7 @@ func (c *call) bind(fs *pflag.FlagSet) {
 	flags.BytesVar(c.own, &c.quota, "quota-backend-bytes", 0, "etcd's quota, where members do not tell it (before 3.6, without /metrics on the client port)")
 	c.own.StringVar(&c.location, "result-location", "", "the run's directory, which must not exist (default runs/TIME-WORDS)")
 	c.limits.Bind(c.own)
+	screen.BindVerbose(c.own, &c.verbose)
 	fs.AddFlagSet(c.own)
 	options := pflag.NewFlagSet("", pflag.ContinueOnError)
 	new(parts.Options).BindObserved(options)
@@ -163,8 +165,8 @@ func (c *call) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return exit.Harness(fmt.Errorf("%w\nThe record is kept: once this is fixed, run reckon check %s", errors.Join(runErr, err), results.Quote(dir.Path())))
 	}
-	screen.Summary(os.Stdout, dir, summary)
-	return cmp.Or(exit.Of(summary.Verdict), limits.Report(os.Stdout, dir, summary), exit.Harness(dir.GiveBack()))
+	screen.Summary(os.Stdout, dir, summary, c.verbose)
+	return cmp.Or(exit.Of(summary.Verdict), limits.Report(dir, summary), exit.Harness(dir.GiveBack()))
 }
 
 // plan makes the plan of the flags that are no others.

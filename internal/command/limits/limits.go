@@ -3,13 +3,11 @@ package limits
 
 import (
 	"fmt"
-	"io"
 	"time"
 
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/command/screen"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge"
@@ -64,23 +62,17 @@ func (l *Limits) Hold(election time.Duration) judge.Hold {
 	}
 }
 
-// words are those for a threshold's verdict.
-var words = map[check.Verdict]string{check.Valid: "kept", check.Invalid: "MISSED", check.Unknown: "unknown"}
-
-// Report prints whether the run kept within its thresholds, and writes junit.xml. Its error has the exit
+// Report writes junit.xml for a run with thresholds. Its error has the exit
 // status of a missed one, or of one of which that is not known; nil where all were kept, and where
 // there are none.
-func Report(out io.Writer, dir *results.Dir, s results.Summary) error {
+func Report(dir *results.Dir, s results.Summary) error {
 	if len(s.Thresholds) == 0 {
 		return nil
 	}
 	worst := check.Valid
-	w := screen.Table(out)
 	for _, t := range s.Thresholds {
 		worst = worst.Worst(t.Verdict)
-		fmt.Fprintf(w, "threshold\t%s\t%s: %s\n", t.Name, words[t.Verdict], t.Detail)
 	}
-	w.Flush()
 	f, err := dir.ReadPlan()
 	if err != nil {
 		return exit.Harness(err)

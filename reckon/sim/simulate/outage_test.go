@@ -1,11 +1,13 @@
 package simulate
 
 import (
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/internal/scorecard"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -46,38 +48,32 @@ func simulated(t *testing.T, words string, seed int, flags ...string) (*history.
 	return &s.History, info, summary.Of(&s.History, info, s.Verdicts(t.Context()))
 }
 
-// first returns the first sentence.
-func firstSentence(s results.Summary) string {
-	say, _, _ := strings.Cut(s.Answer, ". ")
-	return say
-}
-
-// TestFirstSentence has runs of each kind in which another number than the right one is easily named.
-func TestFirstSentence(t *testing.T) {
+// TestHeadline has runs of each kind in which another number than the right one is easily named.
+func TestHeadline(t *testing.T) {
 	for _, c := range []struct {
 		what, words string
 		flags       []string
-		want        []string // in the first sentence
+		want        []string // in the headline
 	}{
 		{"a short pause does not hide the leader's death", "etcd simple uniform timeline",
-			[]string{"faults=leader at=5s for=8s; pause at=20s for=0.4s target=all", "failure-timeout=3s", "duration=30s"}, []string{"Down for 5.", "the leader (n", "was killed"}},
+			[]string{"faults=leader at=5s for=8s; pause at=20s for=0.4s target=all", "failure-timeout=3s", "duration=30s"}, []string{"Longest outage 5.", "(2 faults)"}},
 		{"reads from a member's own state are no service", "etcd wan kubernetes leader",
-			[]string{"wan-regions=sydney,sao-paulo,frankfurt", "duration=30s"}, []string{"Down for ", " s after the leader"}},
+			[]string{"wan-regions=sydney,sao-paulo,frankfurt", "duration=30s"}, []string{"Longest outage ", "(leader n"}},
 		{"a fault that acts later does not own the outage", "etcd simple uniform timeline",
-			[]string{"faults=leader at=5s for=10s; shape between=c1,n3 latency=1ms at=5.05s for=5s", "duration=30s"}, []string{"Down for ", "the leader (n", "was killed"}},
+			[]string{"faults=leader at=5s for=10s; shape between=c1,n3 latency=1ms at=5.05s for=5s", "duration=30s"}, []string{"Longest outage ", "(2 faults)"}},
 		{"late is not down", "etcd simple uniform shape",
-			[]string{"fault-between=clients,nodes", "fault-latency=2s", "failure-timeout=5s", "duration=30s"}, []string{"Down for 4.", "answers were slow while the fault lasted (median 4."}},
+			[]string{"fault-between=clients,nodes", "fault-latency=2s", "failure-timeout=5s", "duration=30s"}, []string{"Longest outage 4."}},
 		{"writes that are too rare to tell", "etcd simple uniform isolate", []string{"write-ratio=0.02", "duration=30s"},
-			[]string{"Down for ", "writes were too rare to tell"}},
-		{"a lossy link", "etcd wan uniform lossy", []string{"duration=30s"}, []string{"Never down"}},
+			[]string{"Longest outage "}},
+		{"a lossy link", "etcd wan uniform lossy", []string{"duration=30s"}, []string{"No outage"}},
 		{"reads come back, and writes do not", "gossip simple uniform timeline",
 			[]string{"faults=restart-all at=3s for=5s; kill-n kill-n=2 at=3s", "ack=majority", "duration=12s", "link-latency=1ms"},
-			[]string{"Writes were down for 9", "until the load ended"}},
-		{"clients that wait for each other's locks", "etcd simple lock none", []string{"duration=30s"}, []string{"Never down"}},
+			[]string{"Longest outage ≥9", "for writes"}},
+		{"clients that wait for each other's locks", "etcd simple lock none", []string{"duration=30s"}, []string{"No outage"}},
 	} {
 		t.Run(c.what, func(t *testing.T) {
 			h, info, s := simulated(t, c.words, 1, c.flags...)
-			say := firstSentence(s)
+			say := s.Answer
 			t.Log(say)
 			for _, w := range c.want {
 				if !strings.Contains(say, w) {
@@ -106,32 +102,27 @@ func TestWasAnythingLost(t *testing.T) {
 		t.Run(words, func(t *testing.T) {
 			t.Parallel()
 			_, _, s := simulated(t, words, 1, "duration=15s")
-			want := "No acknowledged write lost ("
-			if strings.Contains(words, "sessions") { // which overwrites keys, and has no account of changes
-				want = "No acknowledged write lost, of the "
-			}
-			if !strings.Contains(s.Answer, want) {
+			want := ". 0 of "
+			if !strings.Contains(s.Answer, want) || s.Findings.Lost.Partly != strings.Contains(words, "sessions") {
 				t.Errorf("%s", s.Answer)
 			}
 		})
 	}
 	_, _, s := simulated(t, "gossip wan uniform isolate", 1, "duration=30s")
-	const want = "acknowledged writes that could be followed (of 1,562) were overwritten by writes that had not seen them, " +
-		"which this store does not exclude"
-	if !strings.Contains(firstSentence(s), want) {
+	const want = "blind overwrites: "
+	if !strings.Contains(rowsOf(s), want) {
 		t.Errorf("%s", s.Answer)
 	}
 }
 
-// TestWhatWorkloadsAreRunFor: what was stale or late comes first, also where the store was never down.
+// TestWhatWorkloadsAreRunFor: what was stale or late has a row, also where the store was never down.
 func TestWhatWorkloadsAreRunFor(t *testing.T) {
 	for _, c := range []struct{ words, duration, want string }{
-		{"gossip simple set majority", "9s", "43 of 450 reads missed a write that had been acknowledged up to 3.43 s before " +
-			"(the oldest through n1), which this store does not exclude"},
-		{"etcd simple watch detach-follower", "30s", "Watch events came up to 4.91 s late"},
+		{"gossip simple set majority", "9s", "stale reads: 43 of 450, up to 3.43 s old"},
+		{"etcd simple watch detach-follower", "30s", "watch delay: 4.91 s"},
 	} {
 		h, info, s := simulated(t, c.words, 1, "duration="+c.duration)
-		if firstSentence(s) != c.want {
+		if !strings.Contains(rowsOf(s), c.want) {
 			t.Errorf("%s: %s", c.words, s.Answer)
 		}
 		for _, w := range resultstest.Recount(h, info, s) {
@@ -143,8 +134,8 @@ func TestWhatWorkloadsAreRunFor(t *testing.T) {
 // TestOperatorWouldStopToo: a rolling restart that stops at a member that does not serve spoils no run.
 func TestOperatorWouldStopToo(t *testing.T) {
 	_, _, s := simulated(t, "etcd simple uniform churn", 6)
-	const want = "Fault 4 (rolling) stopped, as an operator would have: wait for the other nodes before killing n3"
-	if s.Verdict != results.StatusValid || len(s.Findings.Stopped) != 1 || !strings.Contains(s.Answer, want) {
+	const want = "fault 4 (rolling) was abandoned: wait for the other nodes before killing n3"
+	if s.Verdict != results.StatusValid || len(s.Findings.Stopped) != 1 || !strings.Contains(rowsOf(s), want) {
 		t.Errorf("%s: %s %s", s.Verdict, s.Reason, s.Answer)
 	}
 }
@@ -167,7 +158,41 @@ func TestTwinsFloodNobody(t *testing.T) {
 	if s.Links.Packets > 50_000 || s.Verdict != results.StatusInvalid {
 		t.Errorf("%v packets; %s: %s", s.Links.Packets, s.Verdict, s.Reason)
 	}
-	if !strings.HasSuffix(s.Answer, " s, earlier than planned.") { // as the twin panics
+	if !slices.Contains(s.Findings.Doubts, results.DoubtShort) { // as the twin panics
 		t.Error(s.Answer)
+	}
+}
+
+// rowsOf returns the rows of the verbose scorecard, each as "label: value, detail".
+func rowsOf(s results.Summary) string {
+	var b strings.Builder
+	for _, r := range scorecard.Verbose(s).Rows {
+		b.WriteString(r.Label + ": " + r.Value + ", " + r.Detail + "\n")
+	}
+	return b.String()
+}
+
+var numberInText = regexp.MustCompile(`\d+([.,]\d+)*`)
+
+// checkHeadline expects at most 40 words, and every number of the headline in a row of the scorecard. A count of up to
+// three faults is the number of their rows.
+func checkHeadline(t *testing.T, s results.Summary) {
+	t.Helper()
+	if n := len(strings.Fields(s.Answer)); n > 40 {
+		t.Errorf("%d words: %s", n, s.Answer)
+	}
+	var inRows []string
+	faults := 0
+	for _, r := range scorecard.Of(s).Rows {
+		inRows = append(inRows, numberInText.FindAllString(r.Value+" "+r.Detail, -1)...)
+		if strings.HasPrefix(r.Label, "fault ") {
+			faults++
+		}
+	}
+	measured, _, _ := strings.Cut(s.Answer, " violated: ") // the rest quotes Summary.Reason
+	for _, number := range numberInText.FindAllString(measured, -1) {
+		if !slices.Contains(inRows, number) && number != strconv.Itoa(faults) {
+			t.Errorf("%s is in no row: %s\n%s", number, s.Answer, rowsOf(s))
+		}
 	}
 }

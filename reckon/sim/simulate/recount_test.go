@@ -76,6 +76,7 @@ func TestOutagesOfRandomRuns(t *testing.T) {
 				for _, w := range resultstest.Recount(h, info, s) {
 					t.Errorf("%s, %d callers that wait, seed %d: %s", load.words, load.callers, seed, w)
 				}
+				checkHeadline(t, s)
 				if total := s.Unavailability.Total(); total.Outage() {
 					down.Add(1)
 				}

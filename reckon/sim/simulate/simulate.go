@@ -42,8 +42,9 @@ type Options struct {
 	Location string // of the directory; "": runs/TIME-WORDS
 	Record   bool   // leave checking and drawing to reckon check
 	// Limits are the thresholds that each run is held to; nil: none.
-	Limits *limits.Limits
-	replay replay
+	Limits  *limits.Limits
+	Verbose bool // print all rows of the scorecard
+	replay  replay
 }
 
 // Seed sets the flag --seed to that of --replay, where that is given.
@@ -148,8 +149,8 @@ func simulateOne(p *plan.Plan, o Options) error {
 		fmt.Printf("recorded in %s; reckon check %s checks and draws it\n", dir, results.Quote(dir.Path()))
 		return nil
 	}
-	screen.Summary(os.Stdout, dir, summary)
-	return cmp.Or(exit.Of(summary.Verdict), limits.Report(os.Stdout, dir, summary), exit.Harness(dir.GiveBack()))
+	screen.Summary(os.Stdout, dir, summary, o.Verbose)
+	return cmp.Or(exit.Of(summary.Verdict), limits.Report(dir, summary), exit.Harness(dir.GiveBack()))
 }
 
 // recordOne simulates the plan, records the run, and returns the result in a few words. It releases the

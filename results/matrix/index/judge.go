@@ -5,8 +5,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/reckon-bench/reckon/internal/scorecard"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/measure"
 )
 
 // Limits of what an index quotes of a run.
@@ -25,6 +27,8 @@ func Judge(c *Cell, s results.Summary) *Outcome {
 	}
 	if t, any := judgeThresholds(c.Limits(), s, c.ElectionTimeout()); any {
 		o.hold(t)
+		s.Thresholds = measure.Hold(c.Limits(), s, c.ElectionTimeout())
+		o.Answer = scorecard.Answer(s)
 	}
 	if s.Interrupted && s.Verdict == results.StatusInvalid {
 		o.Reason += " It was interrupted."

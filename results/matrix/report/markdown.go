@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/reckon-bench/reckon/internal/scorecard"
 	"github.com/reckon-bench/reckon/results/matrix/index"
 )
 
@@ -19,7 +20,7 @@ const (
 func Markdown(x *index.Index) ([]byte, error) {
 	var b bytes.Buffer
 	fmt.Fprintf(&b, "## reckon matrix: %s\n\n%s `%s`, seed %d, %v.\n",
-		strings.ToUpper(x.Verdict.Word()), x.Reason, x.File, x.Seed, took(x.Took))
+		scorecard.StatusWith(x.Verdict, x.Worst()), x.Reason, x.File, x.Seed, took(x.Took))
 	if x.Interrupted {
 		b.WriteString("\nIt was interrupted.\n")
 	}

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/scorecard"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/matrix/index"
@@ -27,6 +28,7 @@ var pageTemplate = sync.OnceValue(func() *template.Template {
 type sheet struct {
 	X              *index.Index
 	Title, Meaning string
+	Status         scorecard.Status
 	Usual          string // the flags that titles leave out
 	Tiles          []tile
 	Troubles, More []line // the cells that are not valid: the first, and the rest
@@ -87,6 +89,7 @@ const (
 func Page(x *index.Index) ([]byte, error) {
 	groups := x.Groups()
 	s := sheet{X: x, Usual: x.Usual(), Title: title(x), Meaning: pageMeanings[x.Verdict], Tiles: pageTiles(x), Open: len(groups) <= groupsShown}
+	s.Status = scorecard.StatusWith(x.Verdict, x.Worst())
 	if len(x.Cells) > 0 {
 		ps := panels(x, groups)
 		s.Rows = rowDimension(x.Dimensions)

@@ -8,21 +8,11 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/reckon/amount"
-	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/numbers"
 )
-
-// interrupted reports whether the run was cut short: it says so itself, or its record ends before
-// the run did.
-func (r reading) interrupted() bool {
-	has := func(k history.EventKind) bool {
-		return slices.ContainsFunc(r.H.Events, func(e history.Event) bool { return e.Kind == k })
-	}
-	_, done := r.H.PhaseStart("done")
-	return has(history.Interrupted) || !done && !has(history.Harness)
-}
 
 // silences returns notes on members that did not answer while no fault was active. It may be the
 // system, or the machine: the reader must know. The faults are all that acted, or all known ones.
@@ -94,4 +84,13 @@ func busy(s *results.Summary) (notes []string) {
 			amount.Length(s.Load.Lag.P99/1e3), amount.Length(s.Latency.Before.P50)))
 	}
 	return notes
+}
+
+// known stands before "fault" where people may have made some that are not on record: in a cluster of their own, or
+// by commands on hosts.
+func known(s *results.Summary) string {
+	if slices.Contains(s.Words, parts.ObservedTopology) || len(s.Typed) > 0 {
+		return "known "
+	}
+	return ""
 }

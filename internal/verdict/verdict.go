@@ -1,4 +1,9 @@
-package summary
+// Package verdict decides whether a run is valid, invalid, inconclusive or unknown.
+//
+// It is pure, and decides nothing about the store: the results of the checks are given to it. It adds the validity
+// checks of the run itself. A run whose fault was not injected, or whose load driver died, is inconclusive whatever its
+// numbers look like.
+package verdict
 
 import (
 	"fmt"
@@ -6,7 +11,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -20,7 +24,10 @@ type defect struct {
 	record bool
 }
 
-// judge decides the run's verdict.
+// reading is a history whose verdict is to be found.
+type reading struct{ *numbers.Reading }
+
+// Decide sets Verdict, Reason, Harness and Interrupted in a summary that has its numbers and checks.
 //
 // A defect of the harness makes the run inconclusive, with one exception: a violation remains one.
 // Say that the generator lagged, and that a read returned a value which a later read contradicts:
@@ -30,7 +37,9 @@ type defect struct {
 // the "value that no client wrote" may be one whose write vanished; then harness wins, and the
 // checks' evidence is kept. If they are missing because the run was cut short, the verdict is
 // unknown.
-func judge(s *results.Summary, r reading) {
+func Decide(s *results.Summary, record *numbers.Reading) {
+	r := reading{record}
+	s.Interrupted = r.interrupted()
 	defects := r.defects(s)
 	s.Harness = []string{}
 	doubtful := r.torn()
@@ -38,7 +47,7 @@ func judge(s *results.Summary, r reading) {
 		s.Harness = append(s.Harness, d.why)
 		doubtful = doubtful || d.record
 	}
-	invalid, unknown := named(s.Checks, check.Invalid), named(s.Checks, check.Unknown)
+	invalid, unknown := CheckNames(s.Checks, check.Invalid), CheckNames(s.Checks, check.Unknown)
 	passed := "Consistent and correct: all checks passed"
 	if slices.ContainsFunc(s.Checks, func(c check.Result) bool {
 		return c.NotGuaranteed && c.Verdict != check.Valid || c.Kept != nil && c.Kept.WithQuorum+c.Kept.Unseen > 0 ||
@@ -48,7 +57,7 @@ func judge(s *results.Summary, r reading) {
 	}
 	switch {
 	case len(invalid) > 0 && !doubtful:
-		s.Verdict, s.Reason = results.StatusInvalid, violations(s.Checks, s.Stages.Writes())
+		s.Verdict, s.Reason = results.StatusInvalid, violations(*s)
 	case len(defects) > 0:
 		s.Verdict, s.Reason = results.StatusHarness, "Inconclusive: "+s.Harness[0]+"."
 		if len(defects) > 1 {
@@ -89,14 +98,18 @@ func injected(strikes []results.Strike) string {
 	if stopped > 0 {
 		return fmt.Sprintf("; %d of %d planned faults stopped, as a member did not serve, and none failed otherwise.", stopped, len(strikes))
 	}
+	verb := "were"
+	if idle == 1 {
+		verb = "was"
+	}
 	switch idle {
 	case 0:
 		return ", and every planned fault was injected, observed and healed."
 	case len(strikes):
 		return "; all planned faults were skipped."
 	}
-	return fmt.Sprintf("; %d of %d planned faults%sskipped, and all others were injected, observed and healed.",
-		idle, len(strikes), be(idle))
+	return fmt.Sprintf("; %d of %d planned faults %s skipped, and all others were injected, observed and healed.",
+		idle, len(strikes), verb)
 }
 
 // cutBy says by what the run was cut short, as far as it said so itself.
@@ -109,27 +122,8 @@ func (r reading) cutBy() string {
 	return ""
 }
 
-// violations names every guarantee that was violated, and the writes that were lost.
-func violations(checks []check.Result, writes int) string {
-	var say []string
-	for _, c := range checks {
-		switch {
-		case c.Verdict != check.Invalid || c.NotGuaranteed:
-		case c.Missing != nil:
-			n := map[bool]string{true: "1 acknowledged write", false: amount.Count(c.Missing.Writes) + " acknowledged writes"}[c.Missing.Writes == 1]
-			if c.Missing.Of > 0 && c.Missing.Of < writes { // the others were overwritten
-				n = "at least " + n
-			}
-			say = append(say, fmt.Sprintf("%s: %s lost (%s).", violated(c), n, keys(c.Missing.Keys)))
-		default:
-			say = append(say, violated(c)+".")
-		}
-	}
-	return strings.Join(say, " ")
-}
-
-// named returns the names of the checks with the verdict, of guarantees that the system gives.
-func named(checks []check.Result, v check.Verdict) []string {
+// CheckNames returns the names of the checks with the verdict, of guarantees that the system gives.
+func CheckNames(checks []check.Result, v check.Verdict) []string {
 	var names []string
 	for _, c := range checks {
 		if c.Verdict == v && !c.NotGuaranteed {
@@ -311,3 +305,17 @@ func (r reading) loadDefects(s *results.Summary) []defect {
 
 // decimal prints a number of seconds without noise: 0.1, 5, 2000.
 func decimal(s float64) string { return strconv.FormatFloat(s, 'f', -1, 32) }
+
+// interrupted reports whether the run was cut short: it says so itself, or its record ends before
+// the run did.
+func (r reading) interrupted() bool {
+	has := func(k history.EventKind) bool {
+		return slices.ContainsFunc(r.H.Events, func(e history.Event) bool { return e.Kind == k })
+	}
+	_, done := r.H.PhaseStart("done")
+	return has(history.Interrupted) || !done && !has(history.Harness)
+}
+
+// LacksDriverReport reports whether a load driver ended without reporting what it sent. Its last operations may then
+// be missing from the record.
+func LacksDriverReport(record *numbers.Reading) bool { return reading{record}.unheard() }

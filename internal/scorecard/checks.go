@@ -1,0 +1,130 @@
+package scorecard
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/reckon-bench/reckon/internal/verdict"
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// checkRows shows all checks in one row, and then what each found that did not pass.
+func checkRows(r run) []Row {
+	if len(r.Checks) == 0 {
+		return nil
+	}
+	var marks []string
+	var details []Row
+	for _, c := range r.Checks {
+		name := checkName(r.Checks, c)
+		marks = append(marks, checkMark(c)+" "+name)
+		if r.verbose || c.Verdict != check.Valid {
+			details = append(details, checkRow(name, c))
+		}
+	}
+	return append([]Row{{Label: "checks", Value: strings.Join(marks, "  ")}}, details...)
+}
+
+// checkName returns the check's name without its workload, unless another workload has the same check.
+func checkName(all []check.Result, c check.Result) string {
+	short := verdict.CheckName(c)
+	ambiguous := func(other check.Result) bool { return other.Name != c.Name && verdict.CheckName(other) == short }
+	if slices.ContainsFunc(all, ambiguous) {
+		return c.Name
+	}
+	return short
+}
+
+func checkMark(c check.Result) string {
+	switch {
+	case c.Verdict == check.Valid:
+		return "✓"
+	case c.NotGuaranteed:
+		return "-"
+	case c.Verdict == check.Invalid:
+		return "✗"
+	}
+	return uncertainMark
+}
+
+func checkRow(name string, c check.Result) Row {
+	row := Row{Label: name, Value: c.Verdict.String(), Detail: c.Detail}
+	switch {
+	case c.Verdict == check.Valid:
+	case c.NotGuaranteed:
+		row.Value = "not promised"
+	case c.Verdict == check.Invalid:
+		row.Level = Failure
+	default:
+		row.Level = Warning
+	}
+	return row
+}
+
+func isViolation(c check.Result) bool { return c.Verdict == check.Invalid && !c.NotGuaranteed }
+
+func thresholdRows(r run) (rows []Row) {
+	for _, t := range r.Thresholds {
+		row := Row{Label: "threshold", Value: thresholdWord(t.Verdict), Detail: t.Name + ": " + t.Detail}
+		switch t.Verdict {
+		case check.Invalid:
+			row.Level = Failure
+		case check.Unknown:
+			row.Level = Warning
+		}
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+func thresholdWord(v check.Verdict) string {
+	switch v {
+	case check.Valid:
+		return "met"
+	case check.Invalid:
+		return "missed"
+	}
+	return "unknown"
+}
+
+// inconclusiveRows shows the validity checks that the run failed, or why its verdict is unknown.
+func inconclusiveRows(r run) (rows []Row) {
+	for _, why := range r.Harness {
+		rows = append(rows, Row{Label: "inconclusive", Detail: why, Level: Warning})
+	}
+	if r.Verdict == results.StatusUnknown {
+		rows = append(rows, Row{Label: "unknown", Detail: r.Reason, Level: Warning})
+	}
+	return rows
+}
+
+func warningRows(r run) (rows []Row) {
+	warn := func(text string) { rows = append(rows, Row{Label: "warning", Detail: text, Level: Warning}) }
+	for _, d := range r.Findings.Doubts {
+		if d != results.DoubtHarness { // the status says so
+			warn(d.Words())
+		}
+	}
+	if kind := r.Findings.Rare; kind != "" {
+		warn("too few " + kind + " to rule out a longer outage of " + kind)
+	}
+	for _, k := range r.Strikes {
+		if len(k.StillDown) > 0 {
+			warn(fmt.Sprintf("%s still did not answer when %q was marked as over", strings.Join(k.StillDown, ", "), k.Fault))
+		}
+	}
+	for _, i := range r.Findings.Stopped {
+		k := r.Strikes[i]
+		warn(fmt.Sprintf("fault %d (%s) was abandoned: %s", i+1, k.Fault, k.Missed))
+	}
+	return rows
+}
+
+func noteRows(r run) (rows []Row) {
+	for _, note := range r.Notes {
+		rows = append(rows, Row{Label: "note", Detail: note})
+	}
+	return rows
+}

@@ -1,0 +1,117 @@
+package scorecard
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// The rows of this file show what became of the data: writes, reads, leases, locks and watches. They are warnings at
+// most, because the checks decide what is a failure.
+
+func lostWriteRows(r run) []Row {
+	l, acknowledged := r.Findings.Lost, r.Stages.Writes()
+	switch {
+	case l == nil && acknowledged > 0:
+		return []Row{{Label: "lost writes", Value: uncertainMark, Detail: "no check could follow the writes"}}
+	case l == nil || l.Of == 0:
+		return nil
+	}
+	lost := Row{Label: "lost writes", Value: countOf(l.N, l.Of), Level: levelIf(l.N > 0, Warning)}
+	switch l.Allowed {
+	case results.NotPromised:
+		lost.Detail = "allowed by this store"
+	case results.QuorumLost:
+		lost.Detail = "with the disks of a majority"
+	}
+	rows := []Row{lost}
+	if acknowledged > l.Of {
+		rows = append(rows, Row{Label: "not followed", Value: countOf(acknowledged-l.Of, acknowledged),
+			Detail: "writes that were overwritten or not read back"})
+	}
+	if l.Unseen > 0 {
+		rows = append(rows, Row{"blind overwrites", countOf(l.Unseen, l.Of),
+			"overwritten by a write that had not seen them", levelIf(!l.Raced, Warning)})
+	}
+	if l.Revocations > 0 {
+		rows = append(rows, Row{"lost revocations", amount.Count(l.Revocations), "of leases", Warning})
+	}
+	return rows
+}
+
+func lateWriteRows(r run) []Row {
+	w := r.Findings.LateWrites
+	if w == nil {
+		return nil
+	}
+	return []Row{{Label: "late writes", Value: amount.Count(w.N), Detail: "timed out, then overwrote a newer write"}}
+}
+
+func staleReadRows(r run) (rows []Row) {
+	if s := r.Findings.Stale; s != nil && s.Of > 0 {
+		rows = append(rows, Row{"stale reads", countOf(s.N, s.Of), staleness(s), levelIf(s.N > 0, Warning)})
+	}
+	if s := r.Findings.Serializable; s != nil {
+		rows = append(rows, Row{"stale reads", countOf(s.N, s.Of), joinDetails("serializable", staleness(s)), Normal})
+	}
+	return rows
+}
+
+func staleness(s *results.StaleReads) string {
+	if s.N == 0 {
+		return ""
+	}
+	return "up to " + amount.Length(s.Oldest) + " old"
+}
+
+func forgottenKeyRows(r run) []Row {
+	mostFirst := func(a, b results.Forgotten) int { return cmp.Compare(b.Keys, a.Keys) }
+	nodes := slices.SortedStableFunc(slices.Values(r.Findings.Forgotten), mostFirst)
+	return listRows(r, "missing keys", nodes, func(f results.Forgotten) Row {
+		return Row{"missing keys", amount.Count(f.Keys), "on " + f.Member + ", " + span(f.At[0], f.At[1]), Warning}
+	})
+}
+
+func leaseRows(r run) []Row {
+	l := r.Findings.Leases
+	if l == nil {
+		return nil
+	}
+	rows := []Row{{Label: "lost leases", Value: countOf(l.N, l.Of), Level: levelIf(l.N > 0, Warning)}}
+	if l.Outlived > 0 {
+		rows = append(rows, Row{Label: "late expiry", Value: amount.Length(l.Outlived), Detail: "past a lease's TTL"})
+	}
+	if l.Remain > 0 {
+		rows = append(rows, Row{"unexpired keys", amount.Count(l.Remain), "past their TTL at the end", Warning})
+	}
+	if l.Denied > 0 {
+		rows = append(rows, Row{"false expiries", amount.Count(l.Denied), "keep-alives refused for a live lease", Warning})
+	}
+	return rows
+}
+
+func lockRows(r run) (rows []Row) {
+	if wait := r.Findings.LockWait; wait > 0 {
+		rows = append(rows, Row{Label: "lock wait", Value: amount.Length(wait), Detail: "at most; not counted as outage"})
+	}
+	if u := r.Findings.Unfenced; u != nil {
+		rows = append(rows, Row{"unfenced writes", countOf(u.Late, u.Writes), "applied after the lock was lost", Warning})
+	}
+	return rows
+}
+
+func watchRows(r run) (rows []Row) {
+	if e := r.Findings.Events; e != nil {
+		rows = append(rows, Row{Label: "watch delay", Value: amount.Length(e.Latest), Detail: "at most"})
+		if e.Missing > 0 {
+			rows = append(rows, Row{"missing events", amount.Count(e.Missing), "never reached a watch", Warning})
+		}
+	}
+	if w := r.Findings.Watchers; w != nil {
+		rows = append(rows, Row{"stale watches", countOf(w.Unaware, w.Open), "not told that revisions were lost",
+			levelIf(w.Unaware > 0, Warning)})
+	}
+	return rows
+}

@@ -1,0 +1,171 @@
+package scorecard
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// Injected returns the indexes in Summary.Strikes of the faults that took effect.
+func Injected(s results.Summary) (indexes []int) {
+	for i, k := range s.Strikes {
+		if k.Struck != nil && !k.Nothing {
+			indexes = append(indexes, i)
+		}
+	}
+	return indexes
+}
+
+// faultRows shows the worst faults in the order of time. A verbose card also has those that were not injected.
+func faultRows(r run) (rows []Row) {
+	if r.verbose {
+		for i := range r.Strikes {
+			rows = append(rows, verboseFaultRow(r, i))
+		}
+		return rows
+	}
+	injected := Injected(*r.Summary)
+	if len(injected) == 0 {
+		return []Row{{Label: "fault", Value: "none"}}
+	}
+	worst := slices.SortedStableFunc(slices.Values(injected), func(a, b int) int {
+		return cmp.Compare(severity(r.Strikes[b]), severity(r.Strikes[a]))
+	})[:r.listed(len(injected))]
+	slices.Sort(worst)
+	for _, i := range worst {
+		k := r.Strikes[i]
+		rows = append(rows, Row{Label: numbered(r, "fault", i), Value: faultSpan(k), Detail: faultDetail(r, k)})
+	}
+	return append(rows, moreRow("faults", len(worst), len(injected))...)
+}
+
+// severity ranks a fault by what it took from the cluster.
+func severity(k results.Strike) int {
+	switch {
+	case k.TookMajority:
+		return 2
+	case k.TookLeader:
+		return 1
+	}
+	return 0
+}
+
+func verboseFaultRow(r run, i int) Row {
+	k := r.Strikes[i]
+	row := Row{Label: numbered(r, "fault", i)}
+	switch {
+	case k.Struck == nil:
+		row.Value, row.Detail = "not injected", joinDetails(k.Fault, k.Missed)
+	case k.Nothing:
+		row.Value, row.Detail = "skipped", joinDetails(k.Fault, k.Detail)
+	case k.Marked:
+		row.Value, row.Detail = faultSpan(k), faultDetail(r, k)
+	case k.Verified:
+		row.Value, row.Detail = faultSpan(k), joinDetails(k.Fault+": "+k.Detail, "verified")
+	default:
+		row.Value, row.Detail = faultSpan(k), joinDetails(k.Fault+": "+k.Detail, "not verified")
+	}
+	return row
+}
+
+// numbered adds the fault's number to a label if the run has several faults. Messages use the same numbers.
+func numbered(r run, label string, i int) string {
+	if len(r.Strikes) == 1 {
+		return label
+	}
+	return fmt.Sprintf("%s %d", label, i+1)
+}
+
+func faultSpan(k results.Strike) string {
+	from := *cmp.Or(k.Acted, k.Struck)
+	if k.Healed == nil {
+		return "from " + instant(from)
+	}
+	return span(from, *k.Healed)
+}
+
+// faultName names a fault in a few words: "leader n2 killed", "slow-disk on n1", "lossy".
+func faultName(r run, k results.Strike) string {
+	switch {
+	case k.Marked:
+		return `"` + firstWords(k.Fault, maxNameWords) + `"`
+	case k.Did != nil && !k.Did.More && k.Did.Did != results.Partitioned:
+		return targets(r, k, k.Did.Hosts) + " " + string(k.Did.Did)
+	case k.Did != nil && k.Did.Rest != "":
+		return targets(r, k, k.Did.Hosts) + " cut off"
+	case k.Did == nil && len(k.Troubled) > 0:
+		return k.Fault + " on " + targets(r, k, k.Troubled)
+	}
+	return k.Fault
+}
+
+// faultDetail is faultName, with what the fault did where the name does not say so.
+func faultDetail(r run, k results.Strike) string {
+	name := faultName(r, k)
+	if name == k.Fault && k.Detail != "" {
+		return name + ": " + k.Detail
+	}
+	return name
+}
+
+// targets lists the hosts that a fault hit, and marks the one that was the leader then.
+func targets(r run, k results.Strike, hosts []string) string {
+	names := slices.Clone(hosts)
+	if i := slices.Index(names, r.Leaders.Leading(*cmp.Or(k.Acted, k.Struck))); i >= 0 {
+		names = slices.Insert(slices.Delete(names, i, i+1), 0, "leader "+hosts[i])
+	}
+	return joinFirst(names, maxListed)
+}
+
+func recoveryRows(r run) (rows []Row) {
+	for i := range r.Strikes {
+		rows = append(rows, recoveryRow(r, i)...)
+	}
+	return rows
+}
+
+// RecoveryText returns the text of the row with the time to recover from fault i, or "" if that was not measured.
+func RecoveryText(s results.Summary, i int) string { return textOf(recoveryRow(run{Summary: &s}, i)) }
+
+// recoveryRow shows the time to recover of all clients together.
+func recoveryRow(r run, i int) []Row {
+	all := r.Unavailability.Recoveries
+	if i >= len(all) || all[i].Took == nil {
+		return nil
+	}
+	recovery := all[i]
+	row := Row{Label: numbered(r, "recovery", i), Value: amount.Length(*recovery.Took)}
+	switch recovery.Kind {
+	case results.RecoveredNoOutage:
+		row.Detail = "longest gap of all operations together"
+	case results.RecoveredAfterHeal:
+		row.Detail = "only after the heal"
+	case results.RecoveredFromHeal:
+		row.Detail = "from the heal"
+	case results.NotRecovered:
+		row.Value = atLeastMark + row.Value
+	}
+	if recovery.Prolonged {
+		row.Detail = joinDetails(row.Detail, "shared with another fault")
+	}
+	return []Row{row}
+}
+
+// FaultsOf names the faults that overlap an outage or precede it: "faults 3, 5". It returns "" if the run has only one.
+func FaultsOf(s results.Summary, d results.Downtime) string {
+	if d.Strike == nil || len(s.Strikes) == 1 {
+		return ""
+	}
+	var numbers []string
+	for _, i := range slices.Sorted(slices.Values(append([]int{*d.Strike}, d.Others...))) {
+		numbers = append(numbers, fmt.Sprint(i+1))
+	}
+	if len(numbers) == 1 {
+		return "fault " + numbers[0]
+	}
+	return "faults " + strings.Join(numbers, ", ")
+}

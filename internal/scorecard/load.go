@@ -1,0 +1,53 @@
+package scorecard
+
+import (
+	"fmt"
+	"math"
+
+	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/results"
+)
+
+func peakRows(r run) []Row {
+	if r.Ops.Offered == 0 || r.Throughput.Peak == nil {
+		return nil
+	}
+	rate := amount.Count(int(math.Round(*r.Throughput.Peak))) + " ops/s"
+	return []Row{{Label: "peak throughput", Value: rate, Detail: amount.Count(r.Load.InFlight) + " in flight"}}
+}
+
+func operationRows(r run) []Row {
+	if r.Ops.Offered == 0 {
+		return nil
+	}
+	outcomes := fmt.Sprintf("%s ok, %s failed, %s unknown",
+		amount.Count(r.Ops.OK), amount.Count(r.Ops.Failed), amount.Count(r.Ops.Unknown))
+	return []Row{{Label: "operations", Value: amount.Count(r.Ops.Offered), Detail: outcomes}}
+}
+
+func errorRows(r run) (rows []Row) {
+	for _, e := range r.Errors {
+		rows = append(rows, Row{Label: "error", Value: amount.Count(e.N) + " " + e.Outcome, Detail: e.Text})
+	}
+	return rows
+}
+
+func degradationRows(r run) []Row {
+	d := r.Degradation
+	if d == nil || d.From == nil || d.Degraded == nil {
+		return nil
+	}
+	return []Row{{Label: "degraded", Value: amount.Length(*d.Degraded), Detail: "within " + span(*d.From, *d.To)}}
+}
+
+// LagText returns the text of the row with the load generator's share of the p99 latency, or "" if there is none.
+func LagText(s results.Summary) string { return textOf(lagRows(run{Summary: &s})) }
+
+func lagRows(r run) []Row {
+	baseline, lag := r.Latency.Before, r.Load.InP99
+	if baseline == nil || lag == nil || baseline.P99 == 0 || r.Links.Backend == results.Simulated {
+		return nil
+	}
+	detail := "the load generator's share of the baseline p99 of " + amount.Length(baseline.P99)
+	return []Row{{Label: "lag in p99", Value: amount.Length(*lag), Detail: detail}}
+}

@@ -1,0 +1,161 @@
+package scorecard
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/reckon/text"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// outageRows shows the outages that clients had, the longest first. Without a certain one it shows the longest gap.
+func outageRows(r run) (rows []Row) {
+	if r.Ops.Offered == 0 {
+		return nil
+	}
+	if r.Findings.Away() == nil {
+		row := Row{Label: "outage", Value: "none", Detail: "longest gap " + amount.Length(LongestGap(*r.Summary))}
+		if r.Findings.NoOutage() != results.NoOutageText {
+			row.Value = uncertainMark
+		}
+		rows = append(rows, row)
+	}
+	ofClients := slices.DeleteFunc(slices.Clone(r.Findings.Outages), isOfNode)
+	return append(rows, listRows(r, "outages", ofClients, func(d results.Downtime) Row { return outageRow(r, d) })...)
+}
+
+func nodeOutageRows(r run) (rows []Row) {
+	for _, d := range r.Findings.Outages {
+		if isOfNode(d) {
+			rows = append(rows, outageRow(r, d))
+		}
+	}
+	return rows
+}
+
+func isOfNode(d results.Downtime) bool { return d.Scope == results.OfMember }
+
+func outageRow(r run, d results.Downtime) Row {
+	row := Row{Label: "outage", Value: outageLength(d)}
+	row.Detail = joinDetails(cmp.Or(Whose(*r.Summary, d), "all clients"), When(d))
+	if r.verbose {
+		row.Detail = joinDetails(row.Detail, FaultsOf(*r.Summary, d))
+	}
+	return row
+}
+
+func outageLength(d results.Downtime) string { return markedLength(d.Length, d.Lasted, d.Possibly) }
+
+// markedLength formats a length in milliseconds with at most one mark.
+func markedLength(ms float64, unfinished, uncertain bool) string {
+	switch {
+	case uncertain:
+		return amount.Length(ms) + uncertainMark
+	case unfinished:
+		return atLeastMark + amount.Length(ms)
+	}
+	return amount.Length(ms)
+}
+
+// LongestGap returns the longest wait of all clients in a run without an outage, in milliseconds.
+func LongestGap(s results.Summary) float64 {
+	if g := s.Findings.Gap; g != nil {
+		return g.Length
+	}
+	return s.Unavailability.LongestGap
+}
+
+// When returns when an outage began: "from 10.0 s".
+func When(d results.Downtime) string { return "from " + instant(d.From) }
+
+// Whose returns whose outage it was: "writes", "c2", "writes of london (c3)" or "through n2". It returns "" for all
+// operations of all clients.
+func Whose(s results.Summary, d results.Downtime) string {
+	kind := d.Kind
+	if kind == "reads" && s.Outages.KeepAlives {
+		kind = "keep-alives"
+	}
+	switch {
+	case isOfNode(d):
+		return strings.TrimSpace(kind + " through " + d.Of)
+	case d.Of == "":
+		return kind
+	case kind != "":
+		return kind + " of " + Place(s, d)
+	}
+	return Place(s, d)
+}
+
+// Place returns the client, region or node that had an outage. A client comes with its region: "london (c3)".
+func Place(s results.Summary, d results.Downtime) string {
+	i := slices.IndexFunc(s.Outages.Clients, func(c results.Part) bool { return c.Name == d.Of })
+	if d.Scope != results.OfClient || i < 0 {
+		return d.Of
+	}
+	return s.Outages.Clients[i].Place()
+}
+
+func slowGapRows(r run) (rows []Row) {
+	for _, g := range r.Findings.Short {
+		rows = append(rows, Row{Label: "slow", Value: amount.Length(g.Length()), Detail: joinDetails(
+			cmp.Or(g.Kind, "all clients"), "from "+instant(g.At[0]), amount.Share(g.Lost)+" never answered")})
+	}
+	return rows
+}
+
+// nodesDownRows shows for how long each node was down in total.
+func nodesDownRows(r run) []Row {
+	var nodes []string
+	for _, m := range r.Findings.Members {
+		switch {
+		case m.Length > 0:
+			nodes = append(nodes, m.Member+" "+markedLength(m.Length, m.Lasted, false))
+		case m.Possibly > 0:
+			nodes = append(nodes, m.Member+" "+markedLength(m.Possibly, false, true))
+		}
+	}
+	if len(nodes) == 0 {
+		return nil
+	}
+	return []Row{{Label: "nodes down", Value: joinFirst(nodes, r.listed(len(nodes)))}}
+}
+
+// leaderlessRows shows the total time without a leader or a majority that no outage covers, as under a sparse load.
+func leaderlessRows(r run) []Row {
+	spans := r.Findings.Unfelt
+	if len(spans) == 0 {
+		return nil
+	}
+	seconds := 0.0
+	for _, at := range spans {
+		seconds += at[1] - at[0]
+	}
+	return []Row{{Label: "no leader", Value: amount.Length(1e3 * seconds), Detail: "or no majority, outside the outages"}}
+}
+
+// maxQuoted is how many characters of a process's last words a row quotes.
+const maxQuoted = 160
+
+func exitRows(r run) []Row {
+	return listRows(r, "process exits", r.Findings.Exits, func(e results.Exit) Row {
+		return Row{"process exit", e.Member + " at " + instant(e.At), text.Line(e.Why, maxQuoted), Warning}
+	})
+}
+
+func leaderChangeRows(r run) []Row {
+	if r.Findings.Changes == nil {
+		return nil
+	}
+	return []Row{{Label: "leader changes", Value: amount.Count(*r.Findings.Changes)}}
+}
+
+func defragmentationRows(r run) []Row {
+	d := r.Findings.Defragmented
+	if d == nil {
+		return nil
+	}
+	detail := d.Member + ", the longest of " + amount.Count(len(r.Defragmentations))
+	return []Row{{Label: "defragmentation", Value: amount.Length(d.Took), Detail: detail}}
+}

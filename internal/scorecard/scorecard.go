@@ -1,0 +1,191 @@
+// Package scorecard presents the result of a run as a headline of fixed slots, followed by rows.
+//
+//	card := scorecard.Of(summary)
+//
+// The terminal and the report print the same card. A row reads one value of the summary and knows no other row, so
+// rows cannot contradict each other. To show a new fact, write a function that returns its rows, and add it to
+// sections. The package explains no causes: the overview figure shows what happened when.
+package scorecard
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// A Card is the result of a run, ready to print. Its text may come from users and stores, and must be escaped.
+type Card struct {
+	Status   Status
+	Headline string // without the status
+	Rows     []Row
+	Phases   Table  // latencies before, during and after the faults
+	Legend   string // explains the marks in the card; "" if it has none
+}
+
+// A Row shows one value.
+type Row struct {
+	Label  string // "outage"
+	Value  string // "1.21 s"; "" if the row is only text
+	Detail string // "all clients, from 10.0 s"
+	Level  Level
+}
+
+// A Level says how much attention a row needs.
+type Level string
+
+// The levels are also classes of the report's style sheet.
+const (
+	Normal  Level = ""
+	Warning Level = "warning"
+	Failure Level = "failure"
+)
+
+// The marks of uncertain values.
+const (
+	atLeastMark   = "≥"
+	uncertainMark = "?"
+)
+
+// A section returns the rows for one kind of fact, or none if the run has no such fact.
+type section struct {
+	rows        func(run) []Row
+	onlyVerbose bool
+}
+
+// sections are in the order of the card.
+var sections = []section{
+	{rows: faultRows},
+	{rows: recoveryRows, onlyVerbose: true},
+	{rows: outageRows},
+	{rows: nodeOutageRows, onlyVerbose: true},
+	{rows: slowGapRows, onlyVerbose: true},
+	{rows: nodesDownRows},
+	{rows: leaderlessRows},
+	{rows: exitRows},
+	{rows: leaderChangeRows},
+	{rows: defragmentationRows},
+	{rows: peakRows},
+	{rows: lostWriteRows},
+	{rows: lateWriteRows},
+	{rows: staleReadRows},
+	{rows: forgottenKeyRows},
+	{rows: leaseRows},
+	{rows: lockRows},
+	{rows: watchRows},
+	{rows: workerRows},
+	{rows: kubernetesRows},
+	{rows: operationRows, onlyVerbose: true},
+	{rows: errorRows, onlyVerbose: true},
+	{rows: degradationRows, onlyVerbose: true},
+	{rows: lagRows, onlyVerbose: true},
+	{rows: checkRows},
+	{rows: thresholdRows},
+	{rows: inconclusiveRows},
+	{rows: warningRows},
+	{rows: noteRows},
+}
+
+// run is a summary with the level of detail at which it is shown.
+type run struct {
+	*results.Summary
+	verbose bool
+}
+
+// Of returns the scorecard of a run. Lists show their worst entries and a count. Failures and warnings are all shown.
+func Of(s results.Summary) Card { return build(run{&s, false}) }
+
+// Verbose returns the scorecard with all faults, outages and errors, and the details of the checks.
+func Verbose(s results.Summary) Card { return build(run{&s, true}) }
+
+func build(r run) Card {
+	c := Card{Status: StatusOf(r.Verdict, r.Thresholds), Headline: headline(r), Phases: phaseTable(r)}
+	for _, s := range sections {
+		if r.verbose || !s.onlyVerbose {
+			c.Rows = append(c.Rows, s.rows(r)...)
+		}
+	}
+	c.Legend = legend(c.Rows)
+	return c
+}
+
+func legend(rows []Row) string {
+	var entries []string
+	for _, m := range []struct{ mark, meaning string }{
+		{atLeastMark, "not over when the load ended"},
+		{uncertainMark, "the record does not settle it"},
+	} {
+		if slices.ContainsFunc(rows, func(r Row) bool { return strings.Contains(r.Value, m.mark) }) {
+			entries = append(entries, m.mark+" "+m.meaning)
+		}
+	}
+	return strings.Join(entries, "; ")
+}
+
+// maxListed is how many entries of a list are shown unless the card is verbose.
+const maxListed = 3
+
+// listed returns how many of n entries are shown.
+func (r run) listed(n int) int {
+	if r.verbose {
+		return n
+	}
+	return min(n, maxListed)
+}
+
+// listRows returns a row for each of the first entries, which must be the worst, and one that counts the rest.
+func listRows[T any](r run, label string, entries []T, row func(T) Row) (rows []Row) {
+	for _, e := range entries[:r.listed(len(entries))] {
+		rows = append(rows, row(e))
+	}
+	return append(rows, moreRow(label, len(rows), len(entries))...)
+}
+
+// moreRow returns the row that counts the entries of a list that are not shown, if there are any.
+func moreRow(label string, shown, total int) []Row {
+	if shown >= total {
+		return nil
+	}
+	return []Row{{Label: label, Value: amount.Count(total-shown) + " more", Detail: amount.Count(total) + " in all"}}
+}
+
+// joinFirst joins the first n items, and counts the rest: "n1, n2, n3 and 2 more".
+func joinFirst(items []string, n int) string {
+	if len(items) <= n {
+		return strings.Join(items, ", ")
+	}
+	return strings.Join(items[:n], ", ") + " and " + amount.Count(len(items)-n) + " more"
+}
+
+// joinDetails joins the parts that are not empty.
+func joinDetails(parts ...string) string {
+	return strings.Join(slices.DeleteFunc(parts, func(p string) bool { return p == "" }), ", ")
+}
+
+// countOf formats a part of a whole: "0 of 1,605".
+func countOf[N ~int | ~int64](n, whole N) string {
+	return amount.Count(n) + " of " + amount.Count(whole)
+}
+
+// instant formats a time in seconds since the start of the load: "10.0 s".
+func instant(seconds float64) string { return amount.Fixed(seconds, 1) + " s" }
+
+// span formats a time from one instant to another: "10.0 to 20.0 s".
+func span(from, to float64) string { return amount.Fixed(from, 1) + " to " + instant(to) }
+
+// levelIf returns the level if the condition holds, and Normal otherwise.
+func levelIf(condition bool, l Level) Level {
+	if condition {
+		return l
+	}
+	return Normal
+}
+
+// textOf returns the value and the detail of the first row, or "" if there is none.
+func textOf(rows []Row) string {
+	if len(rows) == 0 {
+		return ""
+	}
+	return joinDetails(rows[0].Value, rows[0].Detail)
+}

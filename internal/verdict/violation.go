@@ -1,0 +1,96 @@
+package verdict
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// CheckName returns the check's name without that of its workload, which it has in a run with several workloads.
+func CheckName(c check.Result) string { return c.Name[strings.LastIndexByte(c.Name, ' ')+1:] }
+
+// guarantees names what a check judges, by the check's name.
+var guarantees = map[string]string{
+	"durable": "Durability", "linearizable": "Linearizability", "replicas": "Agreement of replicas", "recovers": "Recovery",
+}
+
+// violations returns a sentence for each guarantee that the run violated.
+func violations(s results.Summary) string {
+	var sentences []string
+	for _, c := range s.Checks {
+		if c.Verdict == check.Invalid && !c.NotGuaranteed {
+			sentences = append(sentences, Violation(s, c))
+		}
+	}
+	return strings.Join(sentences, " ")
+}
+
+// Violation returns one sentence that names the damage which an invalid check found.
+func Violation(s results.Summary, c check.Result) string {
+	name := CheckName(c)
+	ofFiles := name == "kibishii" || name == "filetree"
+	switch {
+	case c.Missing != nil:
+		return "Durability violated: " + lostWrites(c.Missing, s.Stages.Writes()) + "."
+	case ofFiles && s.Kibishii != nil && len(s.Kibishii.Damaged) > 0:
+		return "Damaged: " + damagedFiles(s.Kibishii) + "."
+	case guarantees[name] != "":
+		return guarantees[name] + " violated."
+	case c.Detail != "":
+		return "Violated: " + name + ": " + withoutQuotedOutput(c.Detail) + "."
+	}
+	return "Violated: " + name + "."
+}
+
+// How many keys and files a sentence names.
+const (
+	maxKeys  = 5
+	maxFiles = 3
+)
+
+func lostWrites(m *check.Missing, acknowledged int) string {
+	count, keys := amount.Count(m.Writes)+" acknowledged writes", "keys "
+	if m.Writes == 1 {
+		count = "1 acknowledged write"
+	}
+	if m.Of > 0 && m.Of < acknowledged { // the others were overwritten
+		count = "at least " + count
+	}
+	if len(m.Keys) == 1 {
+		keys = "key "
+	}
+	return count + " lost (" + keys + enumerate(m.Keys[:min(len(m.Keys), maxKeys)], len(m.Keys)) + ")"
+}
+
+func damagedFiles(k *results.Kibishii) string {
+	var files []string
+	for _, d := range k.Damaged[:min(len(k.Damaged), maxFiles)] {
+		files = append(files, d.Path+" on "+d.Node)
+	}
+	return enumerate(files, len(k.Damaged)+int(k.DamagedMore))
+}
+
+// enumerate lists the first of total items: "30 and 41", or "1, 2, 3 and 7 more".
+func enumerate(first []string, total int) string {
+	last := len(first) - 1
+	switch {
+	case total > len(first):
+		return fmt.Sprintf("%s and %d more", strings.Join(first, ", "), total-len(first))
+	case last < 1:
+		return strings.Join(first, "")
+	}
+	return strings.Join(first[:last], ", ") + " and " + first[last]
+}
+
+// withoutQuotedOutput returns the check's explanation without the output of a process that it may quote: that
+// stands in lines of its own, after a clause that introduces it.
+func withoutQuotedOutput(detail string) string {
+	first, _, quotes := strings.Cut(detail, "\n")
+	if i := strings.LastIndex(first, "; "); quotes && i > 0 {
+		first = first[:i]
+	}
+	return strings.TrimRight(first, ".:?")
+}
