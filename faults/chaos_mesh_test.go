@@ -13,7 +13,8 @@ func TestChaosMeshManifests(t *testing.T) {
 	for _, c := range []struct{ kind, spec, want string }{
 		{
 			"NetworkChaos",
-			`{action: delay, mode: all, direction: both, duration: 10s, delay: {latency: 90ms, correlation: "100", jitter: 0ms}}`,
+			`{action: delay, mode: all, direction: both, duration: 10s,
+			delay: {latency: 90ms, correlation: "100", jitter: 0ms}}`,
 			"--faults 'shape from=nodes to=nodes,clients both-ways=true delay=90ms for=10s' --duration 30s",
 		},
 		{
@@ -21,12 +22,16 @@ func TestChaosMeshManifests(t *testing.T) {
 			"'shape from=follower to=nodes,clients correlation=loss:25 loss=25'",
 		},
 		{
-			"NetworkChaos", `{action: bandwidth, mode: fixed, value: "1", bandwidth: {rate: 1mbps, limit: 100, buffer: 10}}`,
+			"NetworkChaos",
+			`{action: bandwidth, mode: fixed, value: "1", bandwidth: {rate: 1mbps, limit: 100, buffer: 10}}`,
 			"'shape from=minority to=nodes,clients rate=8mbit'",
 		},
-		{"NetworkChaos", `{action: partition, mode: one, direction: from, target: {mode: all}}`, "'cut from=nodes to=follower'"},
+		{
+			"NetworkChaos", `{action: partition, mode: one, direction: from, target: {mode: all}}`,
+			"'cut from=nodes to=follower'",
+		},
 		{"NetworkChaos", `{action: partition, mode: one, target: {mode: one}}`, "'cut from=follower to=leader'"},
-		{"Schedule", `{schedule: "@every 1m", type: PodChaos, podChaos: {action: pod-kill, mode: one}}`, "'leader target=random'"},
+		{"Schedule", `{type: PodChaos, podChaos: {action: pod-kill, mode: one}}`, "'leader target=random'"},
 		{"IOChaos", `{action: latency, mode: all, delay: 50ms}`, "'slow-disk target=all disk-delay=50ms'"},
 		{"StressChaos", `{mode: fixed, value: "2"}`, "'starve target=n1,n2'"},
 		{"DNSChaos", `{action: error}`, "no equivalent line: reckon list"},

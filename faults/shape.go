@@ -123,7 +123,8 @@ func (f *chosen) Validate(s reckon.Setting) error {
 		from, to := middle(s)
 		return fmt.Errorf("--fault-trace: it changes more than %d times in the %v of the fault: want fewer rows, or a shorter --fault-for", mostTraced, to-from)
 	case !f.cuts && !f.size.given && len(f.trace.rows) == 0:
-		return errors.New("what is to change? want one of --fault-latency, --fault-loss, --fault-rate, --fault-jitter, --fault-duplicate, --fault-reorder, --fault-corrupt, --fault-burst, --fault-mtu, " +
+		return errors.New("what is to change? want one of --fault-latency, --fault-loss, --fault-rate, " +
+			"--fault-jitter, --fault-duplicate, --fault-reorder, --fault-corrupt, --fault-burst, --fault-mtu, " +
 			"or a netem line in --fault-netem; --netem describes the links throughout the run")
 	}
 	errs := []error{noTarget.check(s), noLinkDown(f.mode)}

@@ -27,7 +27,8 @@ func TestListsOfPairs(t *testing.T) {
 		}
 		l, err := topology.Layout()
 		there := link.Path{From: "n1", To: "n2"}
-		return fmt.Sprint(l.Links[there].Delay, l.Links[there.Back()].Delay, err), fs.Lookup("wan-matrix").Value.String()
+		got = fmt.Sprint(l.Links[there].Delay, l.Links[there.Back()].Delay, err)
+		return got, fs.Lookup("wan-matrix").Value.String()
 	}
 	for text, want := range map[string]string{
 		"oslo lima 90ms\nlima oslo 80ms\noslo perth 150ms\n":              "45ms 40ms <nil>",

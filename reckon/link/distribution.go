@@ -174,7 +174,8 @@ func traceDistribution(t Table) Distribution {
 func (d Distribution) decode() (Table, error) {
 	text, ok := strings.CutPrefix(string(d), trace)
 	if !ok {
-		return nil, fmt.Errorf("distribution %q: must be normal, pareto, paretonormal or a trace; none is uniform", string(d))
+		return nil, fmt.Errorf("distribution %q: must be normal, pareto, paretonormal or a trace; none is uniform",
+			string(d))
 	}
 	b, err := base64.RawStdEncoding.DecodeString(text)
 	if err != nil || len(b) != 2*traceSize {

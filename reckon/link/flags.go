@@ -41,7 +41,8 @@ func NewFlags(latency time.Duration) *Flags {
 	flags.LatencyVar(fs, &f.latency, "latency", latency, "one way, end to end")
 	fs.Lookup("latency").Value = latencyValue{fs.Lookup("latency").Value, f}
 	fs.Var(&f.jitter, "jitter", "spread of the latency, such as 2ms or 10%: to both sides where it is uniform, else its standard deviation; reorders packets; a bare number is milliseconds")
-	fs.Var(&f.spread, "distribution", "of the latency around its mean, also paretonormal; FILE has measured delays, one a line or as ping prints them, and with them a latency and a jitter")
+	fs.Var(&f.spread, "distribution", "of the latency around its mean, also paretonormal; "+
+		"FILE has measured delays, one a line or as ping prints them, and with them a latency and a jitter")
 	flags.PercentVar(fs, &f.loss, "loss", 0, "packets lost, one way, end to end")
 	fs.Var(&f.burst, "burst", "packets lost in bursts as well (Gilbert-Elliott), in percent: that begin a burst, end it, are lost in it (100) and between (0)")
 	flags.PercentVar(fs, &f.duplicate, "duplicate", 0, "packets delivered twice")
@@ -154,8 +155,9 @@ func (f *Flags) assemble(latency time.Duration) Shape {
 	}
 	line := f.netem.shape // what it sets is zero in the flags, or Validate refuses them
 	return Shape{
-		Delay: latency, Jitter: cmp.Or(line.Jitter, jitter), Distribution: cmp.Or(line.Distribution, f.spread.Distribution),
-		Loss: cmp.Or(line.Loss, f.loss), Burst: cmp.Or(line.Burst, Burst(f.burst)),
+		Delay: latency, Jitter: cmp.Or(line.Jitter, jitter),
+		Distribution: cmp.Or(line.Distribution, f.spread.Distribution),
+		Loss:         cmp.Or(line.Loss, f.loss), Burst: cmp.Or(line.Burst, Burst(f.burst)),
 		Duplicate: cmp.Or(line.Duplicate, f.duplicate), Corrupt: cmp.Or(line.Corrupt, f.corrupt),
 		Reorder: cmp.Or(line.Reorder, f.reorder), Correlation: cmp.Or(line.Correlation, Correlation(f.correlation)),
 		Rate: cmp.Or(line.Rate, uint64(f.rate)), MTU: int(f.mtu),

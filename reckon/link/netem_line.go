@@ -268,7 +268,7 @@ func (p *netemParser) rate() error {
 	case !ok || bits > maxRate:
 		return fmt.Errorf("rate %q: want a rate such as 2mbit", word)
 	case p.atNumber():
-		return fmt.Errorf("rate %s %s: links count no overhead for packets or cells; want the rate alone", word, p.take())
+		return fmt.Errorf("rate %s %s: links count no overheads; want the rate alone", word, p.take())
 	case strings.HasSuffix(unit, "bps"):
 		p.notes = append(p.notes, fmt.Sprintf("rate %s is %s: tc reads bps as bytes a second",
 			word, rateString(uint64(bits))))

@@ -26,9 +26,9 @@ func netemShape(line string, others ...string) (s link.Shape, notes, recorded st
 }
 
 var netemLines = []struct{ line, shape, note string }{
-	{"delay 80ms 10ms 25% loss 1% rate 2mbit", "80ms ±10ms correlated 25%, loss 1%, rate 2 Mbit/s", "next to no effect"},
+	{"delay 80ms 10ms 25% loss 1% rate 2mbit", "80ms ±10ms correlated 25%, loss 1%, rate 2 Mbit/s", "no effect"},
 	{"sudo tc qdisc add dev eth0 root netem delay 0.1s # slow\r\n", "100ms", ""},
-	{"tc qdisc replace dev eth0 parent 1:1 handle 10: netem \\\n  loss random 2 duplicate 1%", "loss 2%, duplicate 1%", ""},
+	{"tc qdisc add dev eth0 parent 1:1 handle 10: netem \\\n  loss random 2 duplicate 1%", "loss 2%, duplicate 1%", ""},
 	{"qdisc netem 8001: dev eth0 root refcnt 2 limit 1000 delay 100ms  10ms reorder 25% gap 1 rate 1Mbit seed 77",
 		"100ms ±10ms, reorder 25%, rate 1 Mbit/s", "limit 1000 is ignored"},
 	{"delay 100msec 20ms distribution paretonormal", "100ms ±20ms paretonormal", ""},
@@ -104,7 +104,8 @@ func TestNetemBesideOtherFlags(t *testing.T) {
 // A second loss on a path adds to what the correlated one really loses, not to its nominal share.
 func TestCorrelatedShapesCombine(t *testing.T) {
 	base := link.Shape{Loss: 0.3, Correlation: link.Correlation{Loss: 0.5}}
-	if sum, err := base.Then(link.Shape{Delay: 1}); err != nil || sum.Loss != 0.3 || sum.Correlation != base.Correlation {
+	sum, err := base.Then(link.Shape{Delay: 1})
+	if err != nil || sum.Loss != 0.3 || sum.Correlation != base.Correlation {
 		t.Errorf("with a delay: %v, %v", sum, err)
 	}
 	const effective = 0.13

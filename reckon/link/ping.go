@@ -43,7 +43,7 @@ func readPing(file []byte) (delays []float64, err error) {
 		delays = append(delays, trip/2)
 	}
 	if len(delays) == 0 && pingBegin.Match(decoded) {
-		return nil, errors.New("this output of ping has no reply with a time; want its line for each packet, without -q")
+		return nil, errors.New("this output of ping has no reply with a time; want that of ping without -q")
 	}
 	return delays, nil
 }

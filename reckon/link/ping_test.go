@@ -23,9 +23,12 @@ rtt min/avg/max/mdev = 30.5/40.0/49.5/9.5 ms
 `,
 		"macOS": "16 bytes from 2001:db8::1, icmp_seq=0 hlim=57 time=35.000 ms\nRequest timeout for icmp_seq 1\n" +
 			"64 bytes from 192.0.2.1: icmp_seq=2 ttl=57 time=45.000 ms\n",
-		"Windows": "\uFEFFPinging 192.0.2.1 with 32 bytes of data:\r\nReply from 192.0.2.1: bytes=32 time=79.5ms TTL=54\r\n" +
-			"Request timed out.\r\nReply from 192.0.2.1: bytes=32 time<1ms TTL=54\r\n    Minimum = 0ms, Maximum = 79ms\r\n",
-		"German": "64 Bytes von 192.0.2.1: icmp_seq=1 ttl=60 Zeit=39,5 ms\n64 Bytes von 192.0.2.1: icmp_seq=2 ttl=60 Zeit=40,5 ms\n",
+		"Windows": "\uFEFFPinging 192.0.2.1 with 32 bytes of data:\r\n" +
+			"Reply from 192.0.2.1: bytes=32 time=79.5ms TTL=54\r\n" +
+			"Request timed out.\r\nReply from 192.0.2.1: bytes=32 time<1ms TTL=54\r\n" +
+			"    Minimum = 0ms, Maximum = 79ms\r\n",
+		"German": "64 Bytes von 192.0.2.1: icmp_seq=1 ttl=60 Zeit=39,5 ms\n" +
+			"64 Bytes von 192.0.2.1: icmp_seq=2 ttl=60 Zeit=40,5 ms\n",
 	} {
 		if _, mean, _, err := link.ReadTrace(strings.NewReader(output)); err != nil || mean != 20*time.Millisecond {
 			t.Errorf("%s: a mean of %v one way, %v", name, mean, err)

@@ -201,7 +201,8 @@ func (r *reading) counted(p link.Path, t history.Traffic, worst link.Shape, touc
 			r.doubt(Traffic, "path %s, planned %s, %s %d of %d packets", p, s, x.what, x.n, t.Packets)
 		}
 	}
-	if lost := int(min(t.Lost, math.MaxInt32)); !bursts && !correlated && !worst.Cut && (lost < bounds.Fewest || lost > bounds.Most) {
+	bounded := !bursts && !correlated && !worst.Cut
+	if lost := int(min(t.Lost, math.MaxInt32)); bounded && (lost < bounds.Fewest || lost > bounds.Most) {
 		r.doubt(Traffic, "path %s, planned %s, lost %d of %d packets; expected are %d to %d", p, s, lost, t.Packets, bounds.Fewest, bounds.Most)
 	}
 }

@@ -131,7 +131,8 @@ func (v *Verifier) neighbours(overlay link.Matrix, cut []link.Path, links link.M
 	for _, a := range hosts {
 		for _, t := range hosts {
 			p := link.Path{From: a, To: t}
-			if _, struck := overlay[p]; !struck && a != t && (touched[a] || touched[t]) && !links[p].Cut && expect.IndependentLoss(links[p]) {
+			passes := !links[p].Cut && expect.IndependentLoss(links[p])
+			if _, struck := overlay[p]; !struck && a != t && (touched[a] || touched[t]) && passes {
 				ps = append(ps, p)
 			}
 		}

@@ -78,7 +78,8 @@ func correlatedChances(l *Lab) {
 	f.size = 500 // so that nearly every flipped bit is in the payload
 	l.must("with a correlation", grouped("damaged", missing(f.through(n), n), n))
 
-	s := link.Shape{Delay: 200 * time.Millisecond, Reorder: nominal, Correlation: link.Correlation{Reorder: correlation}}
+	s := link.Shape{Delay: 200 * time.Millisecond, Reorder: nominal}
+	s.Correlation.Reorder = correlation
 	l.shape(s)
 	var overtook []int
 	for _, a := range l.flowTo(there, udpPort+2).all(n, n/5) {

@@ -71,7 +71,7 @@ func TestLiars(t *testing.T) {
 		{"a correlation makes losses", func(_ link.Path, s link.Shape) link.Shape { return s.Uncorrelated() }},
 		{"a correlation applies", func(_ link.Path, s link.Shape) link.Shape { s.Correlation.Reorder = 0; return s }},
 		{"a delay's correlation", func(_ link.Path, s link.Shape) link.Shape { return s.Uncorrelated() }},
-		{"a paretonormal jitter", func(_ link.Path, s link.Shape) link.Shape { s.Distribution = link.Normal; return s }},
+		{"a paretonormal", func(_ link.Path, s link.Shape) link.Shape { s.Distribution = link.Normal; return s }},
 	} {
 		t.Run(tt.rule, func(t *testing.T) {
 			if testing.Short() && i%3 != 0 {

@@ -81,7 +81,7 @@ func TestShapesAreDrawnAsTheySay(t *testing.T) {
 		{"burst", link.Shape{Burst: burst}, func(c link.Counters, got int) uint64 { return n - uint64(got) }, burst.Loss(), 4},
 		{
 			"correlated loss", link.Shape{Loss: 0.3, Correlation: link.Correlation{Loss: 0.5}},
-			func(c link.Counters, _ int) uint64 { return c.Lost }, 0.13, 2, // as the conformance suite finds in the kernel
+			func(c link.Counters, _ int) uint64 { return c.Lost }, 0.13, 2, // as in the kernel
 		},
 		{"duplicate", link.Shape{Duplicate: 0.2}, func(_ link.Counters, got int) uint64 { return uint64(got) - n }, 0.2, 1},
 		{"corrupt", link.Shape{Corrupt: 0.05}, func(c link.Counters, got int) uint64 { return n - uint64(got) }, 0.05, 1},
