@@ -48,13 +48,18 @@ func (w *wan) bind(fs *pflag.FlagSet) {
 
 // Notes returns what was read from files, and how far regions are apart that no matrix has.
 func (w *wan) Notes() []string {
-	all := append(w.far.Notes(), w.matrix.Notes()...)
-	if own := w.ownRegions(); len(own.names) > 1 {
-		if s, err := w.shape(); err == nil {
-			all = append(all, fmt.Sprintf("wan-regions: %s are names of your own, %v apart one way (--link-latency)", strings.Join(own.names, ", "), s.Delay))
-		}
+	return slices.Concat(w.far.Notes(), w.matrix.Notes(), w.Assumptions())
+}
+
+// Assumptions returns the distance between regions that no matrix has. The result of a run repeats it.
+func (w *wan) Assumptions() []string {
+	own := w.ownRegions()
+	shape, err := w.shape()
+	if len(own.names) < 2 || err != nil {
+		return nil
 	}
-	return all
+	return []string{fmt.Sprintf("wan-regions: %s are names of your own, %v apart one way (--link-latency)",
+		strings.Join(own.names, ", "), shape.Delay)}
 }
 
 // Layout numbers the clients by data centre: with two in each, c1 and c2 are beside n1.

@@ -83,6 +83,9 @@ func InfoOfPlan(p *plan.Plan, f results.PlanFile, notes []string) Info {
 	if in.Warmup > 0 {
 		in.Notes = append(in.Notes, fmt.Sprintf("the first %v were warm-up, and count in no latency or throughput", in.Warmup))
 	}
+	if t, ok := p.Topology.(interface{ Assumptions() []string }); ok {
+		in.Notes = append(in.Notes, t.Assumptions()...)
+	}
 	if p.Setting.InFlight > 0 {
 		in.Notes = append(in.Notes, omission(p.Setting.InFlight))
 	}
