@@ -12,8 +12,8 @@
 package reckontest
 
 import (
-	"flag"
 	"errors"
+	"flag"
 	"fmt"
 	"math"
 	"os"
