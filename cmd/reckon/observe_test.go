@@ -343,6 +343,7 @@ func TestObserve(t *testing.T) {
 		return []string{
 			"--duration", "12s", "--fault-at", "4s", "--fault-for", "4s",
 			"--fault-cmd", fmt.Sprintf("kill -STOP %d", pid), "--heal-cmd", fmt.Sprintf("kill -CONT %d", pid),
+			"--verbose",
 		}
 	})
 	if want := fmt.Sprintf(`("kill -STOP %d")`, pid); !strings.Contains(sum.Answer, want) {
