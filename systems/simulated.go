@@ -27,6 +27,9 @@ func (e *etcd) Simulate(s reckon.Setting, c *invariant.Checker) (node.System, er
 	o := raftkv.Etcd(len(s.Nodes), s.ElectionTimeout, e.preVote)
 	o.Streams, o.Checker = true, c
 	for _, f := range e.flags {
+		if f == (assignment{"quota-backend-bytes", strconv.Itoa(defaultQuota)}) {
+			continue // --etcd-config adds etcd's own default, and the simulated store has no quota
+		}
 		n, err := strconv.ParseUint(f.value, 10, 64)
 		switch f.name {
 		case "snapshot-count":
