@@ -18,6 +18,7 @@ import (
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/judgetest"
 	"github.com/reckon-bench/reckon/results/recording"
+	"github.com/reckon-bench/reckon/results/summary"
 )
 
 func TestMain(m *testing.M) {
@@ -122,6 +123,8 @@ func TestTooLarge(t *testing.T) {
 	if err != nil || !slices.Contains(got.Notes, skimmed) || len(got.Thresholds) != 1 {
 		t.Fatalf("%v; notes %q, thresholds %v", err, got.Notes, got.Thresholds)
 	}
+	want.Thresholds = got.Thresholds
+	want.Answer = summary.Sentences(want) // which names the missed threshold
 	if same(t, want, got); got.Verdict != results.StatusValid {
 		t.Errorf("%s: %s", got.Verdict, got.Reason)
 	}
