@@ -123,9 +123,10 @@ func TestTooLarge(t *testing.T) {
 	if err != nil || !slices.Contains(got.Notes, skimmed) || len(got.Thresholds) != 1 {
 		t.Fatalf("%v; notes %q, thresholds %v", err, got.Notes, got.Thresholds)
 	}
-	want.Thresholds = got.Thresholds
-	want.Answer = summary.Sentences(want) // which names the missed threshold
-	if same(t, want, got); got.Verdict != results.StatusValid {
+	failed := want
+	failed.Thresholds = got.Thresholds
+	failed.Answer = summary.Sentences(failed) // which names the missed threshold
+	if same(t, failed, got); got.Verdict != results.StatusValid {
 		t.Errorf("%s: %s", got.Verdict, got.Reason)
 	}
 	if err := os.Remove(dir.Path(results.ReportFile)); err != nil {
