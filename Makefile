@@ -65,8 +65,12 @@ test-planted: ## plant a bug for each kind of fault in etcd, and want the search
 test-snapshot: ## replace a member of a cluster that starts from a snapshot of 1 GB, and search the result for its secret
 	RECKON_SNAPSHOT_MB=1000 $(GO) test ./cmd/reckon -count 1 -v -run '^TestRunFromSnapshot$$' -timeout 30m
 
+.PHONY: test-tutorial
+test-tutorial: build ## run the commands of docs/tutorial.md (about five minutes)
+	scripts/test-tutorial
+
 .PHONY: nightly
-nightly: test-snapshot ## run what runs every night: every fault, older etcds, planted damage (some 50 minutes)
+nightly: test-snapshot test-tutorial ## run what runs every night: every fault, older etcds, planted damage (some 50 minutes)
 	scripts/nightly
 
 LIES ?= -all
@@ -157,8 +161,8 @@ bench-kibishii: ## measure generating and verifying files beside dd and SHA-1, a
 	$(GO) test -run '^$$' -bench '^Benchmark(Fleet|Thousand)$$' -benchtime 1x -timeout 15m ./workloads/internal/kibishii/fleet
 
 .PHONY: bench-data
-bench-data: ## measure generating, writing and verifying data beside bare calls, cp and fio, and write what was reached into docs/studies/data.md
-	$(GO) test -run '^$$' -bench '^Benchmark(Aims|Tools)$$' -benchtime 1x -timeout 15m ./workloads/data/disk -document='$(CURDIR)/docs/studies/data.md'
+bench-data: ## measure generating, writing and verifying data beside bare calls, cp and fio, and write what was reached into docs/data.md
+	$(GO) test -run '^$$' -bench '^Benchmark(Aims|Tools)$$' -benchtime 1x -timeout 15m ./workloads/data/disk -document='$(CURDIR)/docs/data.md'
 
 .PHONY: interfaces
 interfaces: ## generate the Go of data.proto and data.thrift anew (needs protoc, protoc-gen-go, protoc-gen-go-grpc and thrift)

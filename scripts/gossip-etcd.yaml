@@ -1,4 +1,4 @@
-# What gossip and etcd are compared by where links are long: docs/studies/gossip-etcd.md says what came of it, scripts/gossip-etcd
+# What gossip and etcd are compared by where links are long: docs/gossip.md says what came of it, scripts/gossip-etcd
 # runs it. Clients use the member beside them alone, so that each member's own availability is seen.
 #
 # Four ways to ask the same: gossip with one durable copy before the answer (ack local, its default), and with a majority,

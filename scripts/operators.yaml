@@ -1,5 +1,5 @@
 # What operators ask: what does a rolling restart cost, what happens when a region is lost that has most of the members, and how long
-# is a client down that does not notice? docs/studies/operators.md has the answers, and this file measured them:
+# is a client down that does not notice? docs/studies/scenarios.md has the answers, and this file measured them:
 #
 #     reckon matrix scripts/operators.yaml
 system: etcd

@@ -4,7 +4,7 @@
 # report a stale read and a lost write.
 #
 #     reckon matrix --resume runs/power-cuts scripts/power-cuts.yaml                 some 30 minutes; once more goes on with it
-#     awk -f scripts/csv.awk -f scripts/disks.awk runs/power-cuts/matrix.csv         the table of docs/studies/disks.md
+#     awk -f scripts/csv.awk -f scripts/disks.awk runs/power-cuts/matrix.csv         the table of docs/disks.md
 system: etcd
 topology: simple
 workload: uniform

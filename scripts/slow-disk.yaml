@@ -2,7 +2,7 @@
 # is a part or a multiple; the disk is slow for 16 election timeouts.
 #
 #     reckon matrix --resume runs/slow-disk scripts/slow-disk.yaml                   some 25 minutes; once more goes on with it
-#     awk -f scripts/csv.awk -f scripts/disks.awk runs/slow-disk/matrix.csv          the table of docs/studies/disks.md
+#     awk -f scripts/csv.awk -f scripts/disks.awk runs/slow-disk/matrix.csv          the table of docs/disks.md
 system: [etcd, etcd@v3.6.16, etcd@v3.5.35]
 topology: simple
 workload: uniform

@@ -120,6 +120,19 @@ jobs:
       - name: Run from a snapshot, as root
         run: sudo -E env "PATH=$PATH" make test-snapshot
 
+  tutorial: # the commands of docs/tutorial.md work
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: go.mod
+      - name: Follow the tutorial, as root
+        run: sudo -E env "PATH=$PATH" make test-tutorial
+
   planted: # the search for unknown bugs finds planted ones
     runs-on: ubuntu-24.04
     timeout-minutes: 180
