@@ -62,7 +62,7 @@ func live(t *testing.T, health string) *life {
 			l.said = append(l.said, fmt.Sprint(time.Since(l.begun), " ", e.Step))
 		},
 	}}
-	if err := l.start(); err != nil {
+	if err := l.supervised().Start(); err != nil {
 		t.Fatal(err)
 	}
 	return l
@@ -79,7 +79,7 @@ func (l *life) crash() { _ = l.last.Kill() }
 
 func (l *life) want(t *testing.T, said ...string) {
 	t.Helper()
-	if l.stop(); !slices.Equal(l.said, said) {
+	if l.Stop(); !slices.Equal(l.said, said) {
 		t.Errorf("recorded %q\nwant     %q", l.said, said)
 	}
 }
@@ -90,7 +90,7 @@ func TestComponentWaitsEverLongerUnlessItIsHurried(t *testing.T) {
 		l.at(5).crash()
 		l.at(10).crash()
 		l.at(30).crash()
-		l.at(35).hurry()
+		l.at(35).Hurry()
 		l.at(700).crash() // forgiven
 		l.at(800).want(t, "0s started", "5s finished", "6s started", "10s finished", "20s started", "30s finished",
 			"35s started", "11m40s finished", "11m41s started")
@@ -109,13 +109,13 @@ func TestComponentStaysDownWhileAnyFaultHoldsIt(t *testing.T) {
 		}
 		l.at(1).crash()
 		l.at(3).crash()
-		must(l.at(4).hold(reckon.Dead))
-		must(l.at(5).hold(reckon.PowerOff))
-		must(l.at(20).release(reckon.Dead))
-		l.at(25).hurry()
-		must(l.at(30).release(reckon.Dead))
-		must(l.at(40).hold(reckon.Dead))
-		must(l.release(reckon.Dead))
+		must(l.at(4).Hold(reckon.Dead))
+		must(l.at(5).Hold(reckon.PowerOff))
+		must(l.at(20).Release(reckon.Dead))
+		l.at(25).Hurry()
+		must(l.at(30).Release(reckon.Dead))
+		must(l.at(40).Hold(reckon.Dead))
+		must(l.Release(reckon.Dead))
 		l.at(100).want(t, "0s started", "1s finished", "2s started", "3s finished",
 			"30s started", "40s felled", "40s started")
 	})

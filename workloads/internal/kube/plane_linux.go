@@ -49,7 +49,7 @@ func Launch(ctx context.Context, c Config, env reckon.Env) (*Plane, error) {
 	for _, m := range env.Members {
 		c := p.component(APIServer, m, m.Name, p.files.apiServer(m, p.store(m), p.Flags))
 		p.apis = append(p.apis, c)
-		if err := c.start(); err != nil {
+		if err := c.Start(); err != nil {
 			return p, err
 		}
 	}
@@ -64,7 +64,7 @@ func Launch(ctx context.Context, c Config, env reckon.Env) (*Plane, error) {
 			p.component(Kwok, m, clients[i%len(clients)], p.files.kwok(m, p.Flags)))
 	}
 	for _, c := range p.others {
-		if err := c.start(); err != nil {
+		if err := c.Start(); err != nil {
 			return p, err
 		}
 	}
@@ -73,10 +73,11 @@ func Launch(ctx context.Context, c Config, env reckon.Env) (*Plane, error) {
 }
 
 func (p *Plane) component(name string, m reckon.Member, host string, args []string) *component {
-	return &component{
+	c := &component{
 		name: name, member: m, host: host, path: filepath.Join(p.Programs, name), args: args,
 		health: p.health(name, m), env: p.env,
 	}
+	return c.supervised()
 }
 
 // store returns how the API server beside the member reaches etcd.
@@ -152,7 +153,7 @@ func (p *Plane) Stop() {
 		p.felt.stop()
 	}
 	for _, c := range slices.Concat(p.others, p.apis) {
-		c.stop()
+		c.Stop()
 	}
 	for _, s := range p.servers {
 		s.close()

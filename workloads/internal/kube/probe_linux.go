@@ -52,20 +52,8 @@ func (c *component) probe(p reckon.Process) {
 		if failed++; err == nil {
 			failed, most = 0, probeFailures
 		}
-		if failed >= most && c.condemn(p, fmt.Sprintf("by its kubelet, after %d probes failed", failed)) {
-			terminate(p, probeGrace)
+		if failed >= most && c.Condemn(p, fmt.Sprintf("by its kubelet, after %d probes failed", failed), probeGrace) {
 			return
 		}
 	}
-}
-
-// condemn notes why the process is to end. It reports false while a fault pauses it: that decides for how long.
-func (c *component) condemn(p reckon.Process, why string) bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.process != p || c.paused > 0 {
-		return false
-	}
-	c.why = why
-	return true
 }

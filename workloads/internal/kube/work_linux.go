@@ -131,7 +131,7 @@ func (p *Plane) Finish(ctx context.Context) error {
 	bounded, cancel := context.WithTimeout(ctx, recovery)
 	defer cancel()
 	for _, c := range slices.Concat(p.apis, p.others) {
-		c.hurry()
+		c.Hurry()
 	}
 	if err := p.serving(bounded); err != nil {
 		return err
@@ -141,7 +141,7 @@ func (p *Plane) Finish(ctx context.Context) error {
 	}
 	p.felt.stop()
 	for _, c := range p.others {
-		c.stop()
+		c.Stop()
 	}
 	return nil
 }

@@ -1,0 +1,124 @@
+package supervisor
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/reckon-bench/reckon/reckon"
+)
+
+// Hold returns when the process is in the state, with what was observed. None is started while it is held.
+func (s *Supervisor) Hold(state reckon.State) (seen string, err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	p := s.process
+	if state == reckon.Paused {
+		s.paused++
+	} else {
+		s.dead++
+		s.exits = 0 // the supervisor of a host that boots knows of no earlier exits
+		s.cancelRestart()
+	}
+	switch {
+	case p == nil:
+		return "it has no process, and gets none", nil
+	case state == reckon.Paused:
+		return s.move(p, unix.SIGSTOP)
+	case state == reckon.Terminated:
+		terminate(p, reckon.Grace)
+	}
+	if err := p.Kill(); err != nil {
+		return "", fmt.Errorf("kill %s: %w", s.config.Name, err)
+	}
+	s.process = nil
+	if !s.stopped {
+		s.config.Exited(Exit{ByFault: true})
+	}
+	return fmt.Sprintf("process %d is gone", p.PID()), nil
+}
+
+// Release ends one hold. The process runs again after the last.
+func (s *Supervisor) Release(state reckon.State) (seen string, err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if state == reckon.Paused {
+		s.paused--
+	} else {
+		s.dead--
+	}
+	if s.dead+s.paused > 0 {
+		return "another fault still holds it", nil
+	}
+	if err := s.run(); err != nil {
+		return "", err
+	}
+	switch {
+	case s.finished:
+		return "it had exited, and is not restarted", nil
+	case s.process == nil:
+		return "its supervisor waits before it starts it again", nil
+	}
+	return s.move(s.process, unix.SIGCONT)
+}
+
+// moveTime bounds how long a process may take to stop, or to continue.
+const moveTime = 10 * time.Second
+
+// move stops or continues the process, and waits until the kernel says that it has, or that it has ended.
+func (s *Supervisor) move(p reckon.Process, sig unix.Signal) (seen string, err error) {
+	if err := signal(p, sig); err != nil {
+		return "", fmt.Errorf("send %s to %s: %w", unix.SignalName(sig), s.config.Name, err)
+	}
+	for begun := time.Now(); time.Since(begun) < moveTime; time.Sleep(time.Millisecond) {
+		status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.PID()))
+		switch stopped := strings.Contains(string(status), "State:\tT"); {
+		case err != nil:
+			return fmt.Sprintf("process %d has ended", p.PID()), nil
+		case stopped && sig == unix.SIGSTOP:
+			return fmt.Sprintf("process %d is stopped", p.PID()), nil
+		case !stopped && sig == unix.SIGCONT:
+			return fmt.Sprintf("process %d runs", p.PID()), nil
+		}
+	}
+	return "", fmt.Errorf("send %s to %s: no effect within %v", unix.SignalName(sig), s.config.Name, moveTime)
+}
+
+// terminate asks the process to end, and kills it if it has not within the grace period.
+func terminate(p reckon.Process, grace time.Duration) {
+	_ = signal(p, unix.SIGTERM) // it is killed in any case
+	select {
+	case <-p.Done():
+	case <-time.After(grace):
+		_ = p.Kill()
+	}
+}
+
+// signal sends the signal to the process and to what it started, unless it has ended.
+func signal(p reckon.Process, sig unix.Signal) error {
+	select {
+	case <-p.Done():
+		return nil
+	default:
+	}
+	if err := unix.Kill(-p.PID(), sig); err != nil && !errors.Is(err, unix.ESRCH) {
+		return err
+	}
+	// A host also knows the daemons that have left the process group.
+	switch tree, ok := p.(pauser); {
+	case ok && sig == unix.SIGSTOP:
+		_ = tree.Pause() // it fails if the process has just ended, which move observes
+	case ok && sig == unix.SIGCONT:
+		return tree.Resume()
+	}
+	return nil
+}
+
+type pauser interface {
+	Pause() error
+	Resume() error
+}

@@ -1,0 +1,166 @@
+// Package supervisor keeps a workload's process running, as a kubelet or a container engine does. It starts the process
+// again when it exits, and lets faults kill and pause it. Linux only.
+package supervisor
+
+import (
+	"cmp"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon"
+)
+
+// Config describes a supervised process. The supervisor calls one function at a time, except Watch.
+type Config struct {
+	Name  string // for errors
+	Start func() (reckon.Process, error)
+	// Watch runs in a goroutine for each process, and must return when that has ended. It may be nil.
+	Watch func(reckon.Process)
+	// Exited is told of each exit before Stop.
+	Exited func(Exit)
+	// Backoff returns how long to wait before the next start; restart is false if there is to be none.
+	Backoff func(Exit) (wait time.Duration, restart bool)
+	// Failed is told why a restart failed.
+	Failed func(error)
+}
+
+// An Exit is the end of a process.
+type Exit struct {
+	ByFault bool
+	Success bool   // its status was 0
+	Reason  string // "exit status 1", or what was given to Condemn
+	Earlier int    // exits that count towards the backoff
+}
+
+// resetAfter is how long a process must run for earlier exits to be forgotten, as in a kubelet.
+const resetAfter = 10 * time.Minute
+
+// A Supervisor runs one process at a time. It is safe for concurrent use.
+type Supervisor struct {
+	config Config
+
+	mu           sync.Mutex
+	process      reckon.Process // nil while none runs
+	reason       string         // given to Condemn
+	dead, paused int            // how many faults hold it so
+	exits        int
+	restart      *time.Timer // nil unless it waits for a restart
+	finished     bool        // it exited, and is not to be restarted
+	stopped      bool
+	watching     sync.WaitGroup
+}
+
+// New returns a supervisor without a process.
+func New(c Config) *Supervisor { return &Supervisor{config: c} }
+
+// Start starts the first process.
+func (s *Supervisor) Start() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.run()
+}
+
+// run starts a process, unless there is one, or there is to be none now. The caller holds the lock.
+func (s *Supervisor) run() error {
+	if s.process != nil || s.restart != nil || s.finished || s.stopped || s.dead+s.paused > 0 {
+		return nil
+	}
+	p, err := s.config.Start()
+	if err != nil {
+		return fmt.Errorf("start %s: %w", s.config.Name, err)
+	}
+	s.process, s.reason = p, ""
+	begun := time.Now()
+	if s.config.Watch != nil {
+		s.watching.Go(func() { s.config.Watch(p) })
+	}
+	s.watching.Go(func() {
+		<-p.Done()
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		if time.Since(begun) > resetAfter {
+			s.exits = 0
+		}
+		s.exited(p)
+	})
+	return nil
+}
+
+// exited reports the exit, unless a fault caused it, and schedules the restart. The caller holds the lock.
+func (s *Supervisor) exited(p reckon.Process) {
+	if s.process != p || s.stopped {
+		return
+	}
+	s.process = nil
+	if err := p.Kill(); err != nil { // what it left behind
+		s.config.Failed(err)
+	}
+	state := p.State()
+	exit := Exit{Success: state != nil && state.Success(), Reason: cmp.Or(s.reason, state.String()), Earlier: s.exits}
+	s.exits++
+	s.config.Exited(exit)
+	if wait, restart := s.config.Backoff(exit); restart {
+		s.restart = time.AfterFunc(wait, s.Hurry)
+	} else {
+		s.finished = true
+	}
+}
+
+// Hurry ends the backoff, if the supervisor is in one.
+func (s *Supervisor) Hurry() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.cancelRestart()
+	if err := s.run(); err != nil {
+		s.config.Failed(err)
+	}
+}
+
+func (s *Supervisor) cancelRestart() {
+	if s.restart != nil {
+		s.restart.Stop()
+		s.restart = nil
+	}
+}
+
+// Running reports whether there is a process, and no fault pauses it.
+func (s *Supervisor) Running() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.process != nil && s.paused == 0
+}
+
+// Finished reports whether the process has exited and will not be restarted.
+func (s *Supervisor) Finished() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.finished
+}
+
+// Condemn terminates the process for the reason, with SIGKILL after the grace period. It does nothing and reports false
+// if the process has ended, or while a fault pauses it.
+func (s *Supervisor) Condemn(p reckon.Process, reason string, grace time.Duration) bool {
+	s.mu.Lock()
+	condemned := s.process == p && s.paused == 0
+	if condemned {
+		s.reason = reason
+	}
+	s.mu.Unlock()
+	if condemned {
+		terminate(p, grace)
+	}
+	return condemned
+}
+
+// Stop kills the process, and starts no other.
+func (s *Supervisor) Stop() {
+	s.mu.Lock()
+	s.stopped = true
+	s.cancelRestart()
+	if s.process != nil {
+		_ = s.process.Kill() // it ends with the run's process tree in any case
+	}
+	s.mu.Unlock()
+	s.watching.Wait()
+}
