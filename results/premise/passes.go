@@ -64,8 +64,9 @@ func (r *reading) timed(x, before *history.Pass) {
 	if before != nil && x.Call < before.Return-apart {
 		r.broken(Passes, "pass %s was called at %s, before pass %s returned at %s", x.ID, r.since(x.Call), before.ID, r.since(before.Return))
 	}
-	// One that was decided on during the load asks the store who is there before it is sent.
-	from, to := r.load0, r.loadEnd+time.Second
+	// Workers go on until the load's last operation has ended, which can take as long as its timeout. A pass that was
+	// decided on during the load asks the store who is there before it is sent.
+	from, to := r.load0, max(r.loadEnd+time.Second, r.at["settle"])
 	switch x.Stage {
 	case history.Load.String():
 	case history.Final.String():

@@ -1,0 +1,73 @@
+package judge
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/results/premise"
+	"github.com/reckon-bench/reckon/results/summary"
+)
+
+// subjectsWithWorkers returns the recorded runs that have passes.
+func subjectsWithWorkers(t *testing.T) []subject {
+	all := slices.DeleteFunc(subjectsOf(t), func(s subject) bool { return len(s.honest.Passes) == 0 })
+	if len(all) == 0 {
+		t.Fatal("no recorded run has workers")
+	}
+	return all
+}
+
+// The files checked are the planned trees of all completed verify passes, and what the workers found beside them.
+func TestCheckedFilesAgreeWithPlan(t *testing.T) {
+	for _, s := range subjectsWithWorkers(t) {
+		h := s.history(t)
+		var want int64
+		var last *history.PassNode
+		for _, pass := range h.Passes {
+			for i, n := range pass.Nodes {
+				if pass.Command != "verify" || n.Completed == 0 {
+					continue
+				}
+				for _, w := range s.p.Workloads {
+					files, _, _, _ := reckon.TreeOf(w.Value, n.Node, pass.Number)
+					want += files
+				}
+				want += n.Extra
+				last = &pass.Nodes[i]
+			}
+		}
+		checked := func() int64 { return summary.Of(h, summary.InfoOfPlan(s.p, s.file, nil), nil).Kibishii.Checked }
+		if got := checked(); got != want || want == 0 {
+			t.Fatalf("%s: %d files were checked, want %d", s.name, got, want)
+		}
+		last.Files--
+		if got := checked(); got != want-1 {
+			t.Errorf("%s: %d files were checked after a worker skipped one of %d", s.name, got, want)
+		}
+	}
+}
+
+// Workers go on while the load's last operations wait for their timeout, but not after that.
+func TestPassDuringLongDrain(t *testing.T) {
+	s := subjectsWithWorkers(t)[0]
+	for offset, wantLate := range map[time.Duration]bool{-time.Second: false, time.Second: true} {
+		h := s.history(t)
+		i := slices.IndexFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Phase && e.Subject == "settle" })
+		for k := i; k < len(h.Events); k++ {
+			h.Events[k].At += 5 * time.Second
+		}
+		pass := &h.Passes[0]
+		pass.Call = h.Events[i].At + offset
+		pass.Return = pass.Call
+		late := slices.ContainsFunc(premise.Violated(s.p, h), func(d premise.Defect) bool {
+			return strings.Contains(d.String(), "pass "+pass.ID+" is of the load")
+		})
+		if late != wantLate {
+			t.Errorf("a pass called %v after the drain ended: late is %v", offset, late)
+		}
+	}
+}
