@@ -3,10 +3,10 @@
 services:
   reckon:
     image: ${RECKON_IMAGE:-reckon}
-    command: ["etcd", "wan", "uniform", "leader", "--duration", "${RECKON_DURATION:-30s}"]
+    command: ["etcd", "simple", "uniform,kibishii", "leader", "--number-clients", "2", "--duration", "${RECKON_DURATION:-30s}"]
     volumes: ["${RECKON_RUNS:-./runs}:/runs"]
     network_mode: none
     cap_drop: [ALL]
     cap_add: [SYS_ADMIN, NET_ADMIN, NET_RAW, DAC_OVERRIDE, CHOWN, SYS_NICE]
     security_opt: ["apparmor=unconfined"]
-    stop_grace_period: 2m # a run that is stopped heals what it struck, and judges what it has
+    stop_grace_period: 2m # a run that is stopped heals its faults, and judges what it has

@@ -36,7 +36,7 @@ func Violation(s results.Summary, c check.Result) string {
 	case c.Missing != nil:
 		return "Durability violated: " + lostWrites(c.Missing, s.Stages.Writes()) + "."
 	case ofFiles && s.Kibishii != nil && len(s.Kibishii.Damaged) > 0:
-		return "Damaged: " + damagedFiles(s.Kibishii) + "."
+		return "Damaged: " + DamagedFiles(s.Kibishii) + "."
 	case guarantees[name] != "":
 		return guarantees[name] + " violated."
 	case c.Detail != "":
@@ -65,7 +65,8 @@ func lostWrites(m *check.Missing, acknowledged int) string {
 	return count + " lost (" + keys + enumerate(m.Keys[:min(len(m.Keys), maxKeys)], len(m.Keys)) + ")"
 }
 
-func damagedFiles(k *results.Kibishii) string {
+// DamagedFiles names the first damaged files with their workers, and counts the rest.
+func DamagedFiles(k *results.Kibishii) string {
 	var files []string
 	for _, d := range k.Damaged[:min(len(k.Damaged), maxFiles)] {
 		files = append(files, d.Path+" on "+d.Node)

@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/measure"
@@ -47,6 +48,7 @@ type Summary struct {
 	Interrupted bool             `json:"interrupted"`
 	Harness     []string         `json:"harness"`
 	Findings    results.Findings `json:"findings"`
+	Thresholds  []check.Result   `json:"thresholds"`
 	measure.Outcome
 	Links struct {
 		Backend string `json:"backend"`

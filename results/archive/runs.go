@@ -15,6 +15,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/scorecard"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/measure"
@@ -33,15 +34,27 @@ type Run struct {
 	Reason  string
 	Values  []float64 // of measure.All; NaN where a measure has none
 	File    Stamp     // of its summary
-	Worse   string    // the part that had a longer outage than all clients together, and how long that was; "" for none
-	Found   string    // what was lost, stale or late, in a few words; "" for nothing
-	Longest string    // the longest outage of all clients together, or that there was none; "" without findings
+	Worse   string    // who had the longest outage: "all clients", "writes" or "c2"; "" if there was none
+	Found   string    // damaged files, what was lost, stale or late, and missed thresholds; "" for nothing
+	Longest string    // the longest outage, or that there was none; "" without findings
 	Doubts  []results.Doubt
 	// Outdated says by which definitions the values are, where not by today's, and why they could not be computed anew.
 	Outdated string
 	// Uncounted: its measurements do not count, whatever its checks found, because the harness misbehaved or it
 	// was interrupted.
 	Uncounted bool
+	// Outcome is the verdict with the thresholds, which decides the exit status.
+	Outcome results.Status
+}
+
+// Status returns the first word of the run's scorecard in lower case: "failed" if it only missed a threshold.
+func (r *Run) Status() string { return statusWord(r.Verdict, r.Outcome) }
+
+// Status returns the first word of the matrix's result in lower case.
+func (m *Matrix) Status() string { return statusWord(m.Verdict, m.Outcome) }
+
+func statusWord(verdict, outcome results.Status) string {
+	return strings.ToLower(string(scorecard.StatusWith(verdict, outcome)))
 }
 
 // A Matrix is what a list says of a matrix.
@@ -52,7 +65,8 @@ type Matrix struct {
 	Verdict results.Status
 	Reason  string
 	Cells   int
-	File    Stamp // of its index
+	File    Stamp          // of its index
+	Outcome results.Status // the verdict with the thresholds
 }
 
 // A Left is a directory that was left out.
@@ -184,10 +198,9 @@ func Differences(all []*Run) []string {
 	return out
 }
 
-// Shown are the numbers of a list, "-" for what was not measured: the longest outage of all clients
-// together, the part that was worse off with its own, the share of operations within the SLO (during the fault,
-// where there was one), and the 99th percentile of latency; and before them what was lost, stale or late. An asterisk marks
-// numbers by other definitions.
+// Shown are the cells of a run in a list, "-" for what was not measured: the findings, the longest outage and who had
+// it, the share of operations within the SLO (during the fault, if there was one), and the p99 latency. An asterisk
+// marks numbers by older definitions.
 type Shown struct{ Found, Outage, Part, Good, P99 string }
 
 // Shown returns the run's numbers for a list.

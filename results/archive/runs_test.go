@@ -12,6 +12,7 @@ import (
 	"time"
 
 	_ "github.com/reckon-bench/reckon/faults"
+	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/compare/comparetest"
 	"github.com/reckon-bench/reckon/results/matrix/index"
@@ -149,23 +150,28 @@ func TestNewerFormatsAreLeftOut(t *testing.T) {
 	}
 }
 
-// The list names the part that the run's first sentence names.
-func TestPartThatWasWorseOff(t *testing.T) {
-	for name, c := range map[string]struct {
-		total results.Gap
-		want  string
-	}{
-		"all were away as long":     {results.Gap{Length: 3100, Usual: new(500.0)}, "-"},
-		"all were served":           {results.Gap{Length: 40, Usual: new(500.0)}, "c2 3.30 s"},
-		"all had a wait, no outage": {results.Gap{Length: 3100, Usual: new(4000.0)}, "c2 3.30 s"},
+// The list shows the outage, the status and the damage that the run's scorecard shows.
+func TestEntryAgreesWithScorecard(t *testing.T) {
+	ofAll := results.Downtime{Scope: results.OfAll, Length: 1200}
+	ofClient := results.Downtime{Scope: results.OfClient, Of: "c2", Length: 3300}
+	damaged := &results.Kibishii{Damaged: []results.DamagedPath{{Node: "c1", Path: "dir0/file7"}}}
+	for want, edit := range map[string]func(*Summary){
+		"valid|-|1.20 s|all clients": func(*Summary) {},
+		"valid|-|3.30 s|c2":          func(s *Summary) { s.Findings.Outages = []results.Downtime{ofClient, ofAll} },
+		"failed|missed p99 < 1ms|1.20 s|all clients": func(s *Summary) {
+			s.Thresholds = []check.Result{{Name: "p99 < 1ms", Verdict: check.Invalid}}
+		},
+		"invalid|dir0/file7 on c1 damaged|1.20 s|all clients": func(s *Summary) {
+			s.Verdict, s.Kibishii = results.StatusInvalid, damaged
+		},
 	} {
 		var r Record
-		r.Plan.Words.System = "etcd"
-		r.Summary.Unavailability.LongestGap, r.Summary.Unavailability.Usual = c.total.Length, c.total.Usual
-		r.Summary.Ops.Offered = 100
-		r.Summary.Outages.Clients = []results.Part{{Name: "c1"}, {Name: "c2", Gap: results.Gap{Length: 3300, Usual: new(500.0)}}}
-		if got := runOf(r).Shown().Part; got != c.want {
-			t.Errorf("%s: %q, want %q", name, got, c.want)
+		r.Summary.Verdict, r.Summary.Findings.Outages = results.StatusValid, []results.Downtime{ofAll}
+		edit(&r.Summary)
+		run := runOf(r)
+		shown := run.Shown()
+		if got := strings.Join([]string{run.Status(), shown.Found, shown.Outage, shown.Part}, "|"); got != want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }

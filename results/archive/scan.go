@@ -12,10 +12,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/matrix/index"
-	"github.com/reckon-bench/reckon/results/summary"
 )
 
 // A scan looks for runs, and reads those that are not known.
@@ -105,6 +103,7 @@ func (s *scan) matrix(path string) {
 		Verdict results.Status    `json:"verdict"`
 		Reason  string            `json:"reason"`
 		Cells   []json.RawMessage `json:"cells"`
+		Missed  int               `json:"thresholds_missed"`
 	}
 	if err := readJSON(filepath.Join(s.next.Root, path, index.IndexFile), &x); err != nil {
 		s.leave(path, err.Error())
@@ -113,7 +112,11 @@ func (s *scan) matrix(path string) {
 		s.leave(path, fmt.Sprintf("its index has version %d, and this reckon reads version %d", x.Version, index.Version))
 		return
 	}
-	s.next.Matrices = append(s.next.Matrices, &Matrix{path, x.File, x.Started, x.Verdict, x.Reason, len(x.Cells), stamp})
+	m := &Matrix{path, x.File, x.Started, x.Verdict, x.Reason, len(x.Cells), stamp, x.Verdict}
+	if x.Missed > 0 {
+		m.Outcome = results.StatusInvalid
+	}
+	s.next.Matrices = append(s.next.Matrices, m)
 }
 
 // again takes over the known runs whose summary did not change, and has the others read. Asking for
@@ -164,45 +167,6 @@ func (s *scan) read() {
 		r.run.Path, r.run.Matrix, r.run.File = j.path, j.matrix, s.stamp(j.path, results.SummaryFile)
 		s.next.Runs = append(s.next.Runs, r.run)
 	}
-}
-
-// worse returns the part that had a longer outage than all clients together, and how long that was; "" for none.
-func worse(s Summary) string {
-	if s.Findings.Outages == nil { // a summary without findings
-		worst := s.Outages.WorseThan(s.Unavailability.Total())
-		if worst.Gap == nil {
-			return ""
-		}
-		return worst.Name() + " " + amount.Length(worst.Length)
-	}
-	d := s.Findings.Away()
-	if d == nil || d.Scope == results.OfAll && d.Kind == "" {
-		return ""
-	}
-	return summary.Name(results.Summary{Outages: s.Outages}, *d) + " " + amount.Length(d.Length)
-}
-
-func runOf(r Record) *Run {
-	p := r.Plan
-	run := &Run{Started: p.Started, Words: p.Words.List(), Seed: p.Seed, Verdict: results.Status(r.Summary.Verdict.String()), Reason: index.Shorten(r.Summary.Reason)}
-	run.Uncounted = r.Summary.Interrupted || len(r.Summary.Harness) > 0
-	run.Version, _, _ = strings.Cut(p.Versions["system"], ", ")
-	for _, name := range p.Given {
-		if name != "seed" {
-			run.Flags = append(run.Flags, index.Shorten(name+"="+strings.Join(p.Flags[name], " ")))
-		}
-	}
-	slices.Sort(run.Flags)
-	run.Worse, run.Found = worse(r.Summary), r.Summary.Findings.Brief()
-	run.Longest, run.Doubts = r.Summary.Findings.Listed(), r.Summary.Findings.Doubts
-	if r.Outdated != nil {
-		run.Outdated = index.Shorten(fmt.Sprintf("numbers by definitions %d, which could not be computed anew: %v", r.Summary.Definitions, r.Outdated))
-	}
-	for _, m := range measures {
-		v, _ := r.Value(m)
-		run.Values = append(run.Values, v)
-	}
-	return run
 }
 
 // Find returns the directories of the runs in a directory, which may be a run's own. It follows the

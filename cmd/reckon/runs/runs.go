@@ -52,10 +52,13 @@ func newRuns(group string) *cobra.Command {
 	var limit int
 	c := &cobra.Command{
 		Use: "runs [DIR]", Short: "List recorded runs: verdict, what was lost, outage, operations within SLO, latency, and what differs", GroupID: group,
-		Long: `runs lists the recorded runs below a directory (runs), those of matrices too. Outage: the longest of all
-clients together; worse for: the client, region, reads or writes with a longer one. Found: what was lost, stale or late,
-whether or not the store promises otherwise. Within SLO: the share of operations that were acknowledged soon enough, during
-the fault where there was one. What differs: flags that not all listed runs have, and versions.`,
+		Long: `runs lists the recorded runs below a directory (runs), including those of matrices.
+
+  verdict       the first word of the run's result; "failed" means that it missed a threshold
+  found         damaged files, what was lost, stale or late, and missed thresholds
+  outage, for   the longest outage, and who had it
+  within SLO    the share of operations that were acknowledged in time (during the fault, if there was one)
+  what differs  flags and versions that not all listed runs have`,
 		Example: `  reckon runs
   reckon runs --word leader --since 2026-12-01 --sort outage
   reckon runs runs/nightly --verdict invalid --json`,
@@ -98,11 +101,11 @@ func print(dir string, x *archive.Index, all []*archive.Run, limit int) {
 		shown = all[:min(limit, len(all))]
 	}
 	w := screen.Table(os.Stdout)
-	fmt.Fprintln(w, "began\trun\tverdict\tfound\toutage\tworse for\twithin SLO\tp99\twhat differs\tdirectory")
+	fmt.Fprintln(w, "began\trun\tverdict\tfound\toutage\tfor\twithin SLO\tp99\twhat differs\tdirectory")
 	differ := archive.Differences(shown)
 	for i, r := range shown {
 		n := r.Shown()
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", r.Started.Local().Format("2006-01-02 15:04"), r.Title(), r.Verdict.Word(), n.Found, n.Outage, n.Part, n.Good, n.P99, differ[i], filepath.Join(dir, r.Path))
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", r.Started.Local().Format("2006-01-02 15:04"), r.Title(), r.Status(), n.Found, n.Outage, n.Part, n.Good, n.P99, differ[i], filepath.Join(dir, r.Path))
 	}
 	w.Flush()
 	if more := len(all) - len(shown); more > 0 {

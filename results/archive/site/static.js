@@ -25,11 +25,11 @@ query.addEventListener("submit", e => {
   e.preventDefault();
   const f = query.elements, has = (r, w) => r.dataset.text.split(/[ ,]/).some(t => t == w || t.startsWith(w + "@") || t.startsWith(w + "="));
   const wanted = rows.filter(r => [...words(query, "word"), ...words(query, "flag")].every(w => has(r, w)) &&
-    (!f.verdict.value || r.querySelector(".tag").classList[1] == f.verdict.value) &&
+    (!f.verdict.value || r.querySelector(".tag").dataset.verdict == f.verdict.value) &&
     (!f.since.value || day(r) >= f.since.value) && (!f.until.value || day(r) <= f.until.value));
   const chosen = f.sort.selectedOptions[0].textContent.replace("worst ", ""), i = measures.findIndex(m => m[0] == chosen);
   const worst = r => { const v = number(values(r)[i]); return isNaN(v) ? -Infinity : measures[i][2] ? -v : v; };
-  const order = ["invalid", "harness", "unknown", "valid"], verdict = r => order.indexOf(r.querySelector(".tag").classList[1]);
+  const order = ["invalid", "harness", "unknown", "valid"], verdict = r => order.indexOf(r.querySelector(".tag").dataset.verdict);
   if (i >= 0) wanted.sort((a, b) => worst(b) - worst(a) || 0);
   else if (f.sort.value == "verdict") wanted.sort((a, b) => verdict(a) - verdict(b));
   body.replaceChildren(...wanted);

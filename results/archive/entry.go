@@ -1,0 +1,68 @@
+package archive
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/reckon-bench/reckon/internal/scorecard"
+	"github.com/reckon-bench/reckon/internal/verdict"
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/matrix/index"
+)
+
+// runOf returns the entry of a run in the list.
+func runOf(r Record) *Run {
+	p := r.Plan
+	run := &Run{
+		Started: p.Started, Words: p.Words.List(), Seed: p.Seed,
+		Verdict: results.Status(r.Summary.Verdict.String()), Reason: index.Shorten(r.Summary.Reason),
+	}
+	run.Uncounted = r.Summary.Interrupted || len(r.Summary.Harness) > 0
+	run.Version, _, _ = strings.Cut(p.Versions["system"], ", ")
+	for _, name := range p.Given {
+		if name != "seed" {
+			run.Flags = append(run.Flags, index.Shorten(name+"="+strings.Join(p.Flags[name], " ")))
+		}
+	}
+	slices.Sort(run.Flags)
+	run.Outcome = scorecard.StatusOf(r.Summary.Verdict, r.Summary.Thresholds).Outcome()
+	run.Worse, run.Found = whoseOutage(r.Summary), index.Shorten(briefFindings(r.Summary))
+	run.Longest, run.Doubts = r.Summary.Findings.Listed(), r.Summary.Findings.Doubts
+	if r.Outdated != nil {
+		run.Outdated = index.Shorten(fmt.Sprintf("numbers by definitions %d, which could not be computed anew: %v", r.Summary.Definitions, r.Outdated))
+	}
+	for _, m := range measures {
+		v, _ := r.Value(m)
+		run.Values = append(run.Values, v)
+	}
+	return run
+}
+
+// whoseOutage returns who had the longest outage, as the scorecard names it; "" if there was none.
+func whoseOutage(s Summary) string {
+	d := s.Findings.Away()
+	if d == nil {
+		return ""
+	}
+	return cmp.Or(scorecard.Whose(results.Summary{Outages: s.Outages}, *d), "all clients")
+}
+
+// briefFindings names damaged files, what was lost, stale or late, and the missed thresholds; "" if there is nothing.
+func briefFindings(s Summary) string {
+	var found []string
+	if k := s.Kibishii; k != nil && len(k.Damaged) > 0 {
+		found = append(found, verdict.DamagedFiles(k)+" damaged")
+	}
+	if brief := s.Findings.Brief(); brief != "" {
+		found = append(found, brief)
+	}
+	for _, t := range s.Thresholds {
+		if t.Verdict == check.Invalid {
+			found = append(found, "missed "+t.Name)
+		}
+	}
+	return strings.Join(found, ", ")
+}
