@@ -2,16 +2,30 @@ package summary
 
 import (
 	"cmp"
-	"maps"
-	"math"
 	"slices"
 
 	"github.com/reckon-bench/reckon/reckon/check"
-	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/results"
 )
+
+// addLostWrites sets f.Lost, unless the record does not show what became of the writes.
+func addLostWrites(f *results.Findings, s *results.Summary, r reading) {
+	l := lostWrites(s)
+	if l == nil || (l.N+l.Unseen == 0 && clusterVanished(s, *f)) {
+		return
+	}
+	if l.Unseen > 0 {
+		l.Raced = slices.ContainsFunc(s.Checks, func(c check.Result) bool {
+			return IsCheck(c, "linearizable") && c.Verdict == check.Valid
+		})
+	}
+	if l.N > 0 && l.N == len(l.Keys) {
+		traceLostWrites(s, r, l)
+	}
+	l.Revocations = r.LostRevocations()
+	f.Lost = l
+}
 
 // lostWrites says what became of the acknowledged writes, by the check that followed the most of them; nil where none
 // did.
@@ -40,57 +54,10 @@ func lostWrites(s *results.Summary) (l *results.LostWrites) {
 	return l
 }
 
-// acknowledged adds by which members and from when to when the lost writes were acknowledged, and what befell those
-// then. Where final reads show the loss, it is of a key's last write; else the key must have had but one.
-func acknowledged(s *results.Summary, r reading, l *results.LostWrites) {
-	writes := map[string]*history.Op{}
-	for _, key := range l.Keys {
-		writes[key] = nil
-	}
-	for _, o := range r.H.In(history.Load) {
-		if before, lost := writes[o.Key]; lost && o.Kind == history.Write && o.Outcome == history.OK {
-			if before != nil && len(r.H.Changes) > 0 {
-				return
-			} else if before == nil || o.Call > before.Call {
-				writes[o.Key] = new(*o)
-			}
-		}
-	}
-	at, last := [2]float64{math.Inf(1), 0}, map[string]float64{}
-	for _, o := range writes {
-		if o == nil || o.Member == "" {
-			return
-		}
-		now := r.Since(o.Return)
-		at, last[o.Member] = [2]float64{min(at[0], now), max(at[1], now)}, max(last[o.Member], now)
-	}
-	l.By, l.At = slices.SortedFunc(maps.Keys(last), link.CompareHosts), &at
-	next := map[string]float64{}
-	for _, o := range r.H.In(history.Load) {
-		if now := r.Since(o.Return); o.Kind == history.Write && o.Outcome == history.OK && now > last[o.Member] {
-			next[o.Member] = min(cmp.Or(next[o.Member], now), now)
-		}
-	}
-	for _, i := range Acted(*s) {
-		k := s.Strikes[i]
-		then := func(member string) bool { // the last answer may have been on its way
-			until := max(last[member]+2, cmp.Or(next[member], s.LoadEnd)) // the loss of later writes may not show
-			return last[member] > 0 && last[member]-0.1 <= *k.Acted && *k.Acted < until
-		}
-		alone := func(member string) bool { // the fault may have kept its writes from others
-			return k.InForce(last[member]) && (k.Stops() != nil || r.Impairs(i, member))
-		}
-		if !k.Clock && slices.ContainsFunc(k.Hit(), then) {
-			l.Then = append(l.Then, i)
-		} else if slices.ContainsFunc(l.By, alone) {
-			l.Under = append(l.Under, i)
-		}
-	}
-}
-
-// gone reports whether an observed cluster was down when the load of an inconclusive run ended, and answered no final
-// read. What its watch had delivered before does not show that it kept anything.
-func gone(s *results.Summary, f results.Findings) bool {
+// clusterVanished reports whether an observed cluster was down when the load of an inconclusive run ended, and
+// answered no final read.
+// What its watch had delivered before does not show that it kept anything.
+func clusterVanished(s *results.Summary, f results.Findings) bool {
 	away := f.Away()
 	return slices.Contains(s.Words, parts.ObservedTopology) && s.Verdict == results.StatusHarness &&
 		s.Stages.Final.OK == 0 && away != nil && away.Lasted

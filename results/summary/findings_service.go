@@ -58,84 +58,12 @@ func degraded(s *results.Summary, r reading, f results.Findings) *results.Degrad
 	return left
 }
 
-// slowMedian returns Findings.Slow.
-func slowMedian(s *results.Summary, f results.Findings) float64 {
-	switch d, l := s.Degradation, s.Latency; {
-	case notBack(s):
-	case d != nil && d.Late != nil:
-		return *d.Late
-	case f.Away() != nil || len(Acted(*s)) > 1 || l.Before == nil || l.During == nil:
-	case l.During.P50 >= max(3*l.Before.P50, goneFor/2):
-		return l.During.P50
-	}
-	return 0
-}
-
 // notable returns the share, if it is a hundredth or more; else 0.
 func notable(n, of int) float64 {
 	if 100*n < of {
 		return 0
 	}
 	return stats.Round(float64(n)/float64(of), 6)
-}
-
-// loadEnd returns what followed the load, if anybody was down, degraded or without an answer when it ended.
-func loadEnd(s *results.Summary, r reading, f results.Findings) *results.LoadEnd {
-	floor := s.Unavailability.Usual
-	if floor == nil {
-		return nil
-	}
-	end := &results.LoadEnd{}
-	all := slices.ContainsFunc(f.Outages, func(d results.Downtime) bool { return d.Lasted && d.Scope == results.OfAll })
-	around := r.AroundEnd()
-	silent, across := 1e3*(s.LoadEnd-around.Last), 1e3*(around.Next-around.Last)
-	if (silent >= *floor || across >= 2**floor) && around.Due >= 3 {
-		if end.Answered = around.Next; !all && !notBack(s) {
-			end.Silent = stats.Round(silent, 3)
-		}
-	}
-	for _, m := range f.Members {
-		kind := m.Lacked
-		if m.Lasted && s.Outages.LocalReads {
-			kind = "writes"
-		}
-		if at, asked := around.Through[[2]string{m.Member, kind}]; asked && (m.Lasted || kind != "") {
-			end.Back = append(end.Back, results.MemberBack{Member: m.Member, Kind: kind, At: at})
-		}
-	}
-	if !slices.ContainsFunc(end.Back, func(m results.MemberBack) bool { return m.At > 0 }) {
-		end.Back = nil
-	}
-	if at, settled := r.Settled(); settled && r.Since(at) > s.LoadEnd {
-		end.Settled = r.Since(at)
-	}
-	lasted := slices.ContainsFunc(f.Outages, func(d results.Downtime) bool { return d.Lasted }) ||
-		slices.ContainsFunc(f.Members, func(m results.MemberDown) bool { return m.Lasted || m.Lacked != "" })
-	empty := end.Silent+end.Answered+end.Settled == 0 && end.Back == nil
-	if empty || !lasted && end.Silent == 0 && (f.Degraded == nil || !f.Degraded.Lasted) {
-		return nil
-	}
-	return end
-}
-
-// crossCheck compares the longest outage of all operations with the prober's reads and with the writes alone.
-func crossCheck(s *results.Summary, r reading, all []results.Downtime) {
-	i := slices.IndexFunc(all, func(d results.Downtime) bool {
-		return d.Scope == results.OfAll && d.Kind == "" // possible ones come last
-	})
-	if i < 0 {
-		return
-	}
-	d := &all[i]
-	if d.Probed = r.Probed(*d); d.Probed != nil && slices.Contains(d.Probed.Members, d.Through) {
-		d.Through, d.ThroughToo = "", nil
-	}
-	named := func(w results.Downtime) bool {
-		return w.Scope == results.OfAll && w.Kind == "writes" && results.Overlap(w.Span(), d.Span()) > 0
-	}
-	if s.Outages.KeepAlives && !d.Possibly && !slices.ContainsFunc(all, named) {
-		d.Unwritten = r.Unwritten(*d)
-	}
 }
 
 // withoutMixed drops the outages of reads and writes together that lie in one of the kind that failed. As the other kind

@@ -57,9 +57,9 @@ func busyWith(s *results.Summary) (why []string) {
 		name, what string
 		from       float64
 	}{
-		{"busy_pct", "its processors were busy %.0f %% of the time", busyFrom},
+		{"busy_pct", "its CPUs were busy %.0f %% of the time", busyFrom},
 		{"steal_pct", "the hypervisor took %.0f %% of the time", stolenFrom},
-		{"psi_cpu_pct", "some task waited for a processor %.0f %% of the time", pressureFrom},
+		{"psi_cpu_pct", "some task waited for a CPU %.0f %% of the time", pressureFrom},
 	} {
 		if l, ok := s.Host[k.name]; ok && l.Mean >= k.from {
 			why = append(why, fmt.Sprintf(k.what, l.Mean))
@@ -77,7 +77,7 @@ func lagging(s *results.Summary) bool {
 // busy are notes on a machine and a generator that were too busy to measure well.
 func busy(s *results.Summary) (notes []string) {
 	if why := busyWith(s); len(why) > 0 {
-		notes = append(notes, "the machine was busy ("+strings.Join(why, ", ")+"), so latencies are partly the machine's, not the system's")
+		notes = append(notes, "latencies are partly the machine's: "+strings.Join(why, ", "))
 	}
 	if lagging(s) {
 		notes = append(notes, fmt.Sprintf("the generator lagged by %s at p99, which is part of every latency; the median before any fault is %s",

@@ -379,7 +379,7 @@ func TestBusyMachineIsNoted(t *testing.T) {
 	for i := range h.Ops {
 		h.Ops[i].Call += min(12*ms, h.Ops[i].Return-h.Ops[i].Call)
 	}
-	for _, want := range []string{"its processors were busy 98 % of the time", "the generator lagged by 12"} {
+	for _, want := range []string{"its CPUs were busy 98 % of the time", "the generator lagged by 12"} {
 		if !strings.Contains(notes(), want) {
 			t.Errorf("no note says %q: %s", want, notes())
 		}

@@ -1,0 +1,78 @@
+package results
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// A Doubt is why what a run shows may be wrong, or not the store's doing.
+type Doubt string
+
+// The doubts, the gravest first.
+const (
+	DoubtHarness   Doubt = "inconclusive"         // the verdict is harness
+	DoubtRecord    Doubt = "record-ends-early"    // operations may be missing from the record
+	DoubtShort     Doubt = "load-ended-early"     // before the time that was planned
+	DoubtBusy      Doubt = "busy-machine"         // latencies are partly the machine's
+	DoubtGenerator Doubt = "late-generator"       // its lag is a large part of the latencies
+	DoubtRare      Doubt = "few-operations"       // too few to tell whether there was an outage
+	DoubtTrouble   Doubt = "down-before-fault"    // service was down before any fault
+	DoubtNoBefore  Doubt = "no-time-before-fault" // nothing shows what is usual
+	DoubtRepeats   Doubt = "few-repeats"          // of several runs: too few to tell a difference from chance
+)
+
+// doubtWords are sentences without an end, the gravest first.
+var doubtWords = []struct {
+	Doubt
+	words string
+}{
+	{DoubtHarness, "inconclusive"},
+	{DoubtRecord, "the record ends early"},
+	{DoubtShort, "the load ended earlier than planned"},
+	{DoubtBusy, "the machine was busy"},
+	{DoubtGenerator, "the load generator lagged"},
+	{DoubtRare, "too few operations to rule out an outage"},
+	{DoubtTrouble, "down before any fault"},
+	{DoubtNoBefore, "too few operations before the fault to show what is usual"},
+	{DoubtRepeats, "too few repeats to tell a difference from chance"},
+}
+
+// Words returns the doubt for people: "the machine was busy".
+func (d Doubt) Words() string {
+	for _, w := range doubtWords {
+		if w.Doubt == d {
+			return w.words
+		}
+	}
+	return string(d)
+}
+
+// Doubts counts of how many runs each doubt is.
+type Doubts map[Doubt]int
+
+// Add counts the doubts of one more run.
+func (runs Doubts) Add(of []Doubt) {
+	for _, d := range of {
+		runs[d]++
+	}
+}
+
+// String returns them with the gravest first: "the machine was busy (6 runs)"; "" for none. That a run is inconclusive
+// is left out: verdicts say so.
+func (runs Doubts) String() string {
+	var say []string
+	for _, d := range doubtWords {
+		if n := runs[d.Doubt]; n > 0 && d.Doubt != DoubtHarness {
+			say = append(say, fmt.Sprintf("%s (%d %s)", d.words, n, plural("run", n)))
+		}
+	}
+	return strings.Join(say, ", ")
+}
+
+// Measured reports whether the run's latencies and lengths are those of the store, as far as is known.
+func (f Findings) Measured() bool {
+	return !slices.ContainsFunc(f.Doubts, func(d Doubt) bool {
+		return d == DoubtBusy || d == DoubtGenerator || d == DoubtTrouble
+	})
+}
