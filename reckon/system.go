@@ -57,6 +57,8 @@ type Command struct {
 	// directory and Shared.
 	Root   string
 	Shared []string
+	// Container, if set, makes Root a container's file system. Only workers can have one.
+	Container *Container
 }
 
 // Status is a member's answer to a status request.

@@ -17,6 +17,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/rootfs"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/manual"
@@ -42,11 +43,11 @@ func init() {
 type program struct {
 	description     description
 	set             assignments // of the description's settings
-	root            directory
+	root            rootfs.DirFlag
 	image           string
 	electionTimeout time.Duration
 	found           reckon.Prepared
-	files           fileSystem // of the members, as it was found
+	files           rootfs.FS // of the members, as it was found
 	seen            seenFields
 	fromZero        atomic.Bool // a leader had the term 0, which stands for none in a reckon.Status: all count one more
 }
@@ -80,16 +81,16 @@ func (p *program) Prepare(ctx context.Context, progress io.Writer) (_ *reckon.Pr
 	if err := cmp.Or(p.needs(), p.knowsUser()); err != nil {
 		return nil, err
 	}
-	p.found = reckon.Prepared{Word: "program", Root: p.files.root}
+	p.found = reckon.Prepared{Word: "program", Root: p.files.Root}
 	if p.found.Dir, err = buildPrograms(ctx, p.sources(), progress); err != nil {
 		return nil, err
 	}
-	if _, _, err := find(fileSystem{}, "client", p.fill().Replace(p.description.Client[0])); err != nil {
+	if _, _, err := find(rootfs.FS{}, "client", p.fill().Replace(p.description.Client[0])); err != nil {
 		return nil, err
 	}
 	in, name := p.files, p.fill().Replace(p.description.Command[0])
 	if slices.ContainsFunc(p.shared(p.fill()), func(path string) bool { return strings.HasPrefix(name+"/", path+"/") }) {
-		in = fileSystem{}
+		in = rootfs.FS{}
 	}
 	var file string
 	if p.found.Path, file, err = find(in, "command", name); err != nil {
@@ -102,18 +103,22 @@ func (p *program) Prepare(ctx context.Context, progress io.Writer) (_ *reckon.Pr
 }
 
 // fileSystem returns the one in which members run. A flag goes before the description.
-func (p *program) fileSystem(ctx context.Context, progress io.Writer) (fileSystem, error) {
+func (p *program) fileSystem(ctx context.Context, progress io.Writer) (rootfs.FS, error) {
 	if p.image != "" {
-		files, err := openImage(ctx, p.image, progress)
+		files, err := rootfs.OpenImage(ctx, p.image, progress)
 		if err != nil {
 			err = fmt.Errorf("--program-image %s: %w", p.image, err)
 		}
 		return files, err
 	}
 	if root := cmp.Or(string(p.root), p.description.Root); root != "" {
-		return openRoot(root)
+		files, err := rootfs.OpenDir(root)
+		if err != nil {
+			err = fmt.Errorf("--program-root: %w", err)
+		}
+		return files, err
 	}
-	return fileSystem{}, nil
+	return rootfs.FS{}, nil
 }
 
 // shared returns the machine's files that members see in a root of their own.
@@ -131,7 +136,7 @@ func (p *program) needs() error {
 	var missing, packages []string
 	for _, name := range slices.Sorted(maps.Keys(p.description.Needs)) {
 		file := p.fill().Replace(name)
-		if err := p.files.has(file); errors.Is(err, fs.ErrPermission) {
+		if err := p.files.Has(file); errors.Is(err, fs.ErrPermission) {
 			return fmt.Errorf("the store needs %s: %w; run as root, or as the owner of the files", file, err)
 		} else if err != nil {
 			missing, packages = append(missing, file), append(packages, p.description.Needs[name])
@@ -142,15 +147,15 @@ func (p *program) needs() error {
 	}
 	slices.Sort(packages)
 	what, install := strings.Join(missing, ", "), "apt-get install "+strings.Join(slices.Compact(packages), " ")
-	if p.files.root != "" {
-		return fmt.Errorf("the store needs %s in %s: %s there", what, cmp.Or(p.image, p.files.root), install)
+	if p.files.Root != "" {
+		return fmt.Errorf("the store needs %s in %s: %s there", what, cmp.Or(p.image, p.files.Root), install)
 	}
 	return fmt.Errorf("the store needs %s: %s", what, install)
 }
 
 // knowsUser returns an error if members are to run as a user that their file system does not have.
 func (p *program) knowsUser() error {
-	if name := p.description.User; name != "" && !p.files.knows(name) {
+	if name := p.description.User; name != "" && !p.files.HasUser(name) {
 		return fmt.Errorf("--program: user: %s has no user %s: it comes with the store's package, or name another", p.files, name)
 	}
 	return nil
@@ -167,22 +172,21 @@ func (p *program) sources() map[string]string {
 
 // find returns the absolute path that the program which a key of the description names has in the file system, and
 // where this process finds its file.
-func find(in fileSystem, key, name string) (path, file string, err error) {
-	if path, err = in.lookPath(name); err != nil {
+func find(in rootfs.FS, key, name string) (path, file string, err error) {
+	path, file, err = in.Find(name)
+	if errors.Is(err, rootfs.ErrCannotRun) {
+		return "", "", fmt.Errorf("--program: %s: %w", key, err)
+	} else if err != nil {
 		return "", "", fmt.Errorf("--program: %s: %w; want a program on the PATH, {here}/FILE beside the description, or {bin}/NAME of build", key, err)
 	}
-	if err := in.runs(path); err != nil {
-		return "", "", fmt.Errorf("--program: %s: %w", key, err)
-	}
-	file, err = in.outside(path)
-	return path, file, err
+	return path, file, nil
 }
 
 // Use has Command run the program that was found.
 func (p *program) Use(found reckon.Prepared) {
-	p.found, p.files = found, fileSystem{root: found.Root}
+	p.found, p.files = found, rootfs.FS{Root: found.Root}
 	if p.image != "" {
-		p.files = unpacked(found.Root)
+		p.files = rootfs.Unpacked(found.Root)
 	}
 }
 
@@ -196,8 +200,8 @@ func (p *program) Command(m reckon.Member, peers []reckon.Member) reckon.Command
 		return strings.ReplaceAll(p.of(m).Replace(text), "{peers}", strings.Join(list, ","))
 	}
 	c := reckon.Command{Path: cmp.Or(p.found.Path, fill(p.description.Command[0])), User: p.description.User}
-	if p.files.root != "" {
-		c.Root, c.Shared, c.Env = p.files.root, p.shared(p.of(m)), p.files.environment()
+	if p.files.Root != "" {
+		c.Root, c.Shared, c.Env = p.files.Root, p.shared(p.of(m)), p.files.Environment()
 	}
 	for _, arg := range p.description.Command {
 		c.Args = append(c.Args, fill(arg))

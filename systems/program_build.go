@@ -14,7 +14,6 @@ import (
 	"runtime"
 	"slices"
 	"strings"
-	"time"
 
 	"golang.org/x/mod/modfile"
 	"golang.org/x/mod/semver"
@@ -51,13 +50,12 @@ func buildPrograms(ctx context.Context, sources map[string]string, progress io.W
 	}
 	defer unlock()
 	if _, err := os.Stat(dir); err == nil {
-		now := time.Now()
-		return dir, os.Chtimes(dir, now, now) // it is in use: see sweepUnused
+		return dir, cache.MarkUsed(dir)
 	}
 	if _, err := exec.LookPath("go"); err != nil {
 		return "", fmt.Errorf("building %s needs a Go toolchain, and there is no go on the PATH", strings.Join(names, ", "))
 	}
-	sweepUnused(cache.Dir)
+	cache.RemoveUnused() // an edited client leaves a program behind for each edit
 	fmt.Fprintf(progress, "building %s, once; kept in %s\n", strings.Join(names, ", "), dir)
 	m, err := cache.Module(ctx, "programs")
 	if err != nil {
@@ -182,17 +180,4 @@ func buildProgram(ctx context.Context, m *workshop.Module, source, path string) 
 	}
 	what, _, _ := strings.Cut(source, "@")
 	return m.Build(ctx, what, path)
-}
-
-// unused is how long programs and images are kept that no run has used.
-const unused = 60 * 24 * time.Hour
-
-// sweepUnused removes what has not been used for long: an edited client leaves a program behind for each edit.
-func sweepUnused(cache string) {
-	all, _ := filepath.Glob(filepath.Join(cache, "*")) // the pattern is well formed
-	for _, path := range all {
-		if info, err := os.Stat(path); err == nil && time.Since(info.ModTime()) > unused {
-			_ = os.RemoveAll(path) // else the next build tries
-		}
-	}
 }

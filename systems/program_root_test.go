@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/internal/rootfs"
 	"github.com/reckon-bench/reckon/reckon"
 )
 
@@ -32,9 +33,13 @@ func rootedStore(t *testing.T, keys string) (file, root string) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	native := elf.EM_X86_64
+	if runtime.GOARCH == "arm64" {
+		native = elf.EM_AARCH64
+	}
 	for name, text := range map[string]string{
 		"kv.yaml": keys + "\nclient: [sh]\ntarget: '{addr}:1'\n", "member.sh": "#!/bin/sh\n",
-		"root/opt/kv": elfFor(machines[runtime.GOARCH]), "root/opt/foreign": elfFor(elf.EM_RISCV),
+		"root/opt/kv": elfFor(native), "root/opt/foreign": elfFor(elf.EM_RISCV),
 		"root/opt/script": "#! /opt/foreign -x\n", "root/opt/orphan": "#!/bin/sh\n",
 		"root/usr/bin/keep": "", "root/etc/passwd": "store:x:77:77::/:/bin/sh\n",
 	} {
@@ -67,7 +72,7 @@ func TestProgramRunsInItsRoot(t *testing.T) {
 	c, here := p.Command(m, []reckon.Member{m}), filepath.Dir(file)
 	if c.Root != root || c.Path != "/usr/bin/kv" || c.User != "store" ||
 		!slices.Equal(c.Shared, []string{here + "/n2.conf", here + "/certs", here + "/member.sh"}) ||
-		!slices.Equal(c.Env, []string{"PATH=" + usualPath, "HOME=/tmp", "HOME=/data"}) {
+		!slices.Equal(c.Env, append(rootfs.FS{Root: root}.Environment(), "HOME=/data")) {
 		t.Errorf("got %+v", c)
 	}
 	if version, _ := p.Version(); version != "kv in root" {

@@ -29,7 +29,7 @@ var ErrNotPermitted = errors.New("not permitted")
 // to it means that it has settled, and handles signals.
 const lifelineEnv = "RECKON_LIFELINE"
 
-// Isolate prepares the command to start as the first process of a private tree: in PID, IPC, mount and
+// Isolate prepares the command to start as the first process of a private tree: in PID, IPC, UTS, mount and
 // network namespaces of its own, and, where this process is not privileged, in a user namespace in
 // which the present user is root. The command gets a process group of its own, so Ctrl-C reaches
 // only the caller. It dies with the thread that starts it, which RunIsolated keeps alive. The
@@ -48,7 +48,7 @@ func isolate(cmd *exec.Cmd) (ours, theirs *os.File, err error) {
 		attr = &syscall.SysProcAttr{}
 		cmd.SysProcAttr = attr
 	}
-	attr.Cloneflags |= unix.CLONE_NEWPID | unix.CLONE_NEWNS | unix.CLONE_NEWNET | unix.CLONE_NEWIPC
+	attr.Cloneflags |= unix.CLONE_NEWPID | unix.CLONE_NEWNS | unix.CLONE_NEWNET | unix.CLONE_NEWIPC | unix.CLONE_NEWUTS
 	attr.Setpgid = true
 	attr.Pdeathsig = syscall.SIGKILL
 	if !privileged() {

@@ -7,13 +7,13 @@ import (
 	"maps"
 	"os"
 	"os/exec"
-	"os/user"
 	"slices"
-	"strconv"
 	"syscall"
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/reckon-bench/reckon/reckon"
 )
 
 // A Command says what to run on a host.
@@ -21,7 +21,7 @@ type Command struct {
 	Path   string   // "" runs this program again, under the name Args[0] (see moby/sys/reexec)
 	Args   []string // Args[0] is the program's name
 	Env    []string // added to this process's environment
-	User   string   // as whom it runs; "" is this process's user. See as
+	User   string   // USER or USER:GROUP, as names or numbers; "" is this process's user. See runAs
 	Dir    string   // "" is this process's directory
 	Stdin  io.Reader
 	Stdout io.Writer
@@ -33,6 +33,8 @@ type Command struct {
 	// files it sees /proc, /sys, /dev, Dir and Shared. All are absolute paths, and Root has no symbolic links.
 	Root   string
 	Shared []string
+	// Container, if set, has the process write to Root itself, without a layer of its own.
+	Container *reckon.Container
 	// Main: the host is there for it, so what pauses, resumes or kills it does so to all processes on the host
 	// that were not started by themselves, even if they have left its process group.
 	Main bool
@@ -78,7 +80,15 @@ func (h *Host) start(c Command) (*Process, error) {
 		if c.Root == "" {
 			return fork()
 		}
-		return inRoot(c.Root, append([]string{c.Dir}, c.Shared...), fork)
+		if c.Container != nil {
+			return c.inContainer(fork)
+		}
+		return c.inRoot(func() error {
+			if err := c.adoptFiles(); err != nil {
+				return fmt.Errorf("give %s its files: %w", c.User, err)
+			}
+			return fork()
+		})
 	})
 	if err != nil {
 		return nil, err
@@ -140,9 +150,11 @@ func (c Command) cmd() (*exec.Cmd, error) {
 	}
 	attr := &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 	if c.User != "" {
-		if err := as(attr, c.User); err != nil {
+		id, err := lookupIdentity(c.User)
+		if err != nil {
 			return nil, err
 		}
+		runAs(attr, id)
 	}
 	env := []string{}
 	if c.Root == "" {
@@ -160,28 +172,6 @@ func (c Command) cmd() (*exec.Cmd, error) {
 		WaitDelay:   drainTime,
 		SysProcAttr: attr,
 	}, nil
-}
-
-// as has the process be that user of the machine, in a user namespace in which this process's user has that
-// one's number: the process has no privileges, and what belongs to this process's user belongs to it. So
-// no file needs another owner, and an ordinary user may do it too.
-func as(attr *syscall.SysProcAttr, name string) error {
-	u, err := user.Lookup(name)
-	if err != nil {
-		return err
-	}
-	uid, err := strconv.Atoi(u.Uid)
-	if err != nil {
-		return fmt.Errorf("user %s: %w", name, err)
-	}
-	gid, err := strconv.Atoi(u.Gid)
-	if err != nil {
-		return fmt.Errorf("group of %s: %w", name, err)
-	}
-	attr.Cloneflags |= unix.CLONE_NEWUSER
-	attr.UidMappings = []syscall.SysProcIDMap{{ContainerID: uid, HostID: os.Geteuid(), Size: 1}}
-	attr.GidMappings = []syscall.SysProcIDMap{{ContainerID: gid, HostID: os.Getegid(), Size: 1}}
-	return nil
 }
 
 // PID returns the process ID in the caller's PID namespace.

@@ -12,17 +12,30 @@ import (
 	securejoin "github.com/cyphar/filepath-securejoin"
 	"github.com/moby/sys/reexec"
 	"golang.org/x/sys/unix"
+
+	"github.com/reckon-bench/reckon/reckon"
 )
 
 // ofMachine is what a process in a root of its own has of this process's file system in any case. A run
 // names its hosts in the last two.
 var ofMachine = []string{"/proc", "/sys", "/dev", "/etc/hosts", "/etc/resolv.conf"}
 
-// inRoot runs f with the directory as the root of the calling thread, which must be locked, so that the
+// mounts returns all files of the machine that the command sees in its root, in the order in which they are mounted.
+func (c Command) mounts() []reckon.Mount {
+	var all []reckon.Mount
+	for _, path := range slices.Concat(ofMachine, []string{c.Dir}, c.Shared) {
+		all = append(all, reckon.Mount{Source: path, Target: path})
+	}
+	if c.Container != nil {
+		all = append(all, c.Container.Mounts...)
+	}
+	return all
+}
+
+// inRoot runs f with c.Root as the root of the calling thread, which must be locked, so that the
 // processes that f starts stay there. What they write goes to a layer in memory, and ends with the last of
-// them. The shared files and directories are this process's, at the same paths; those that do not exist are
-// left out.
-func inRoot(dir string, shared []string, f func() error) (err error) {
+// them. Mounts whose source does not exist are left out.
+func (c Command) inRoot(f func() error) (err error) {
 	var before [3]*os.File
 	for i, path := range []string{"/proc/thread-self/ns/mnt", "/", "."} {
 		if before[i], err = os.Open(path); err != nil {
@@ -34,8 +47,8 @@ func inRoot(dir string, shared []string, f func() error) (err error) {
 		return fmt.Errorf("make a mount namespace: %w", explain(err))
 	}
 	defer func() { err = errors.Join(err, leaveRoot(before[0], before[1], before[2])) }()
-	if err := enterRoot(dir, slices.Concat(ofMachine, shared)); err != nil {
-		return fmt.Errorf("enter the root %s: %w", dir, err)
+	if err := c.enterRoot(); err != nil {
+		return fmt.Errorf("enter the root %s: %w", c.Root, err)
 	}
 	return f()
 }
@@ -51,24 +64,25 @@ func leaveRoot(namespace, root, working *os.File) error {
 
 // A share is a file or directory of the machine, and its place in a root.
 type share struct {
-	source *os.File
-	target string // without symbolic links
-	isDir  bool
+	source   *os.File
+	target   string // without symbolic links
+	isDir    bool
+	readOnly bool
 }
 
 // enterRoot mounts the layers in the thread's own mount namespace, and makes them its root.
-func enterRoot(dir string, shared []string) error {
+func (c Command) enterRoot() error {
 	if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_PRIVATE, ""); err != nil {
 		return fmt.Errorf("make mounts private: %w", err)
 	}
-	lower, err := os.Open(dir)
+	lower, err := os.Open(c.Root)
 	if err != nil {
 		return err
 	}
 	defer lower.Close()
 	var shares []share
-	for _, path := range shared {
-		s, err := openShare(dir, path)
+	for _, m := range c.mounts() {
+		s, err := openShare(c.Root, m)
 		if errors.Is(err, fs.ErrNotExist) {
 			continue
 		} else if err != nil {
@@ -77,7 +91,12 @@ func enterRoot(dir string, shared []string) error {
 		defer s.source.Close()
 		shares = append(shares, s)
 	}
-	if err := mountLayers(lower, shares); err != nil {
+	if c.Container != nil {
+		err = mountInPlace(lower)
+	} else {
+		err = mountLayers(lower, shares)
+	}
+	if err != nil {
 		return err
 	}
 	for _, s := range shares {
@@ -94,26 +113,41 @@ func enterRoot(dir string, shared []string) error {
 	return errors.Join(unix.Unmount(".", unix.MNT_DETACH), os.Chdir("/"))
 }
 
-func openShare(root, path string) (s share, err error) {
-	info, err := os.Stat(path)
+func openShare(root string, m reckon.Mount) (s share, err error) {
+	info, err := os.Stat(m.Source)
 	if err != nil {
 		return s, err
 	}
-	if s.target, err = securejoin.SecureJoin(root, path); err != nil {
+	if s.target, err = securejoin.SecureJoin(root, m.Target); err != nil {
 		return s, err
 	}
-	s.target, s.isDir = strings.TrimPrefix(s.target, root), info.IsDir()
-	s.source, err = os.OpenFile(path, unix.O_PATH, 0)
+	s.target, s.isDir, s.readOnly = strings.TrimPrefix(s.target, root), info.IsDir(), m.ReadOnly
+	s.source, err = os.OpenFile(m.Source, unix.O_PATH, 0)
 	return s, err
 }
 
-// mountLayers hides the lower layer's directory behind a file system in memory, which becomes the working
-// directory, and mounts both layers at "merged" there.
-func mountLayers(lower *os.File, shares []share) error {
-	if err := unix.Mount("layer", lower.Name(), "tmpfs", 0, ""); err != nil {
+// coverDir hides the directory behind a file system in memory, which becomes the working directory.
+func coverDir(dir *os.File) error {
+	if err := unix.Mount("layer", dir.Name(), "tmpfs", 0, ""); err != nil {
 		return fmt.Errorf("mount the writable layer: %w", err)
 	}
-	if err := os.Chdir(lower.Name()); err != nil {
+	return os.Chdir(dir.Name())
+}
+
+// mountInPlace covers the root's directory, and mounts the root itself at "merged" there.
+func mountInPlace(root *os.File) error {
+	if err := coverDir(root); err != nil {
+		return err
+	}
+	if err := os.Mkdir("merged", 0o755); err != nil {
+		return err
+	}
+	return unix.Mount(descriptor(root), "merged", "", unix.MS_BIND, "")
+}
+
+// mountLayers covers the lower layer's directory, and mounts both layers at "merged" there.
+func mountLayers(lower *os.File, shares []share) error {
+	if err := coverDir(lower); err != nil {
 		return err
 	}
 	err := errors.Join(os.MkdirAll("upper/tmp", 0o755), os.Chmod("upper/tmp", os.ModeSticky|0o777),
@@ -124,11 +158,17 @@ func mountLayers(lower *os.File, shares []share) error {
 	if err != nil {
 		return err
 	}
-	options := "lowerdir=" + descriptor(lower) + ",upperdir=upper,workdir=work"
+	return mountOverlay(lower, "upper", "work", "merged")
+}
+
+func mountOverlay(lower *os.File, upper, work, merged string) error {
+	options := "lowerdir=" + descriptor(lower) + ",upperdir=" + upper + ",workdir=" + work
 	if ids, _ := os.ReadFile("/proc/self/uid_map"); !strings.Contains(string(ids), "4294967295") {
 		options += ",userxattr" // in a user namespace
+	} else {
+		options += ",metacopy=on" // so that a change of owner copies no data
 	}
-	if err := unix.Mount("overlay", "merged", "overlay", unix.MS_NOSUID, options); err != nil {
+	if err := unix.Mount("overlay", merged, "overlay", unix.MS_NOSUID, options); err != nil {
 		return fmt.Errorf("mount an overlay, which needs root or Linux 5.11: %w", err)
 	}
 	return nil
@@ -152,12 +192,20 @@ func (s share) mount() error {
 			return err
 		}
 	}
-	if err := s.place("merged"); err != nil { // it may be below an earlier one
+	// It may be below an earlier share, whose symbolic links must not lead out of the root.
+	at, err := securejoin.SecureJoin("merged", s.target)
+	if err != nil {
 		return err
 	}
-	at := filepath.Join("merged", s.target)
+	s.target = strings.TrimPrefix(at, "merged")
+	if err := s.place("merged"); err != nil {
+		return err
+	}
 	if err := unix.Mount(descriptor(s.source), at, "", unix.MS_BIND|unix.MS_REC, ""); err != nil {
 		return err
+	}
+	if s.readOnly {
+		return remountReadOnly(at)
 	}
 	if info, err := os.Lstat(at + "/shm"); s.target == "/dev" && err == nil && info.IsDir() {
 		return unix.Mount("shm", at+"/shm", "tmpfs", unix.MS_NOSUID|unix.MS_NODEV, "")
@@ -179,7 +227,7 @@ func init() {
 				tried <- err
 				return
 			}
-			tried <- inRoot(os.Args[1], nil, func() error { return nil })
+			tried <- Command{Root: os.Args[1]}.inRoot(func() error { return nil })
 		})
 		if err := <-tried; err != nil {
 			fmt.Print(err)

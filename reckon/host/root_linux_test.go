@@ -1,16 +1,20 @@
 package host_test
 
 import (
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/moby/sys/reexec"
 
+	"github.com/reckon-bench/reckon/internal/unmet"
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/host"
 	"github.com/reckon-bench/reckon/reckon/host/hosttest"
 )
@@ -99,6 +103,86 @@ func TestProcessInARootChangesOnlyWhatIsShared(t *testing.T) {
 	var text []byte
 	if err := h.Do(func() (err error) { text, err = os.ReadFile(hidden); return err }); err != nil || string(text) != "hidden" {
 		t.Errorf("the host reads %q, %v", text, err)
+	}
+}
+
+func runScribe(t *testing.T, h *host.Host, c host.Command, paths ...string) string {
+	t.Helper()
+	var out strings.Builder
+	c.Args, c.Stdout, c.Stderr = append([]string{"test-scribe"}, paths...), &out, &out
+	p, err := h.Start(c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := p.Err(); err != nil {
+		t.Fatal(err, out.String())
+	}
+	return strings.Join(strings.Fields(out.String()), " ")
+}
+
+func TestUserOfARootCanUseItsOwnFiles(t *testing.T) {
+	h := newHost(t, "n1")
+	root, libraries := newRoot(t)
+	write(t, root+"/etc/store/conf", "own")
+	write(t, root+"/etc/other/conf", "foreign")
+	for path, owner := range map[string]int{"/etc/store": 77, "/etc/store/conf": 77, "/etc/other": 79} {
+		if err := errors.Join(os.Chmod(root+path, 0o700), os.Chown(root+path, owner, 78)); err != nil {
+			unmet.Skip(t, "files of other users:", err)
+		}
+	}
+	for _, user := range []string{"store", "77", "77:5"} {
+		c := host.Command{Root: root, Shared: libraries, User: user}
+		got := runScribe(t, h, c, "/etc/store/conf", "/etc/store/pid", "/etc/other/conf")
+		if want := `77 [] "own" true "" true "" false`; got != want {
+			t.Errorf("user %s: got %s, want %s", user, got, want)
+		}
+	}
+	if info, err := os.Stat(root + "/etc/store/conf"); err != nil || info.Sys().(*syscall.Stat_t).Uid != 77 {
+		t.Errorf("the owner in the root itself has changed: %v", err)
+	}
+}
+
+func TestContainerKeepsItsWritesAndLeavesItsSourcesUnchanged(t *testing.T) {
+	h := newHost(t, "n1")
+	image, libraries := newRoot(t)
+	source, outside := filepath.Join(t.TempDir(), "a:b,c"), t.TempDir()
+	write(t, source+"/data", "old")
+	if err := os.Symlink(outside, source+"/link"); err != nil {
+		t.Fatal(err)
+	}
+	all := func() []string { return slices.Concat(contents(image), contents(source), contents(outside)) }
+	before := all()
+	layers, err := host.NewLayers(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer layers.Close()
+	root, rootErr := layers.CopyOnWrite(image)
+	dir, dirErr := layers.CopyOnWrite(source)
+	file, fileErr := layers.CopyOnWrite(source + "/data")
+	if err := errors.Join(rootErr, dirErr, fileErr); err != nil {
+		t.Fatal(err)
+	}
+	c := host.Command{Root: root, Shared: libraries, Container: &reckon.Container{
+		Hostname: "web", WorkDir: "/srv/new", Mounts: []reckon.Mount{
+			{Source: dir, Target: "/srv/dir"}, {Source: file, Target: "/srv/dir/link/file"},
+			{Source: dir, Target: "/ro", ReadOnly: true},
+		},
+	}}
+	for _, want := range []string{
+		`0 [] "old" false "old" true "old" true "old" true`,
+		`0 [] "new" false "new" true "new" true "new" true`,
+	} {
+		if got := runScribe(t, h, c, "/ro/data", "../dir/data", "../dir/link/file", "/etc/motd"); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+	if after := all(); !slices.Equal(before, after) {
+		t.Errorf("the sources had %q, and have %q", before, after)
+	}
+	var name string
+	if err := h.Do(func() (err error) { name, err = os.Hostname(); return err }); err != nil || name == "web" {
+		t.Errorf("outside the container, the host name is %q, %v", name, err)
 	}
 }
 

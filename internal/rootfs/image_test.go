@@ -1,0 +1,55 @@
+package rootfs
+
+import (
+	"path/filepath"
+	"reflect"
+	"runtime"
+	"strings"
+	"testing"
+	"time"
+)
+
+func inspectOutput(config string) []byte {
+	return []byte(`[{"Id": "sha256:1", "Os": "linux", "Architecture": "` + runtime.GOARCH + `"` + config + `}]`)
+}
+
+// Docker 29 omits the empty fields that earlier engines print as null.
+func TestImageWithoutVariablesIsDecoded(t *testing.T) {
+	for _, config := range []string{``, `, "Config": null`, `, "Config": {}`, `, "Config": {"Env": null}`} {
+		if got, err := decodeImage(inspectOutput(config)); err != nil || got.ID != "sha256:1" || got.Config.Env != nil {
+			t.Errorf("%q: got %+v, %v", config, got, err)
+		}
+	}
+}
+
+func TestImageForAnotherPlatformIsRefused(t *testing.T) {
+	_, err := decodeImage([]byte(`[{"Os": "windows", "Architecture": "amd64"}]`))
+	if err == nil || !strings.HasPrefix(err.Error(), "it is for windows/amd64; want ") {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestUnpackedImageKeepsItsConfiguration(t *testing.T) {
+	found, err := decodeImage(inspectOutput(
+		`, "Config": {"Env": ["A=1\n2"], "Cmd": ["kv"], "Healthcheck": {"Interval": 2000000000}}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	if err := saveConfig(dir, found.Config); err != nil {
+		t.Fatal(err)
+	}
+	want := ImageConfig{Env: []string{"A=1\n2"}, Cmd: []string{"kv"}, Healthcheck: &Healthcheck{Interval: 2 * time.Second}}
+	if got := Unpacked(filepath.Join(dir, "root")).Image; !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v, want %+v", got, want)
+	}
+}
+
+func FuzzDecodeImage(f *testing.F) {
+	f.Add(inspectOutput(`, "Config": {"Env": ["A=b"]}`))
+	f.Fuzz(func(t *testing.T, data []byte) {
+		if got, err := decodeImage(data); err == nil && got.Architecture != runtime.GOARCH {
+			t.Errorf("accepted an image for %q", got.Architecture)
+		}
+	})
+}
