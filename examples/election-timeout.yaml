@@ -1,4 +1,4 @@
-# How long does etcd take to recover from the death of its leader, by election timeout, with pre-vote and without? It takes some nine minutes:
+# How long does etcd take to recover from the death of its leader, by election timeout, with pre-vote and without? It takes about nine minutes:
 #
 #     reckon matrix examples/election-timeout.yaml --result-location runs/elections
 #     reckon plot runs/elections --x failure-timeout --colour system

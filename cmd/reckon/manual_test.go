@@ -32,6 +32,28 @@ func TestTheManualNamesWhatThereIs(t *testing.T) {
 	}
 }
 
+func TestTheIndexListsEveryPage(t *testing.T) {
+	const index = "docs/README.md"
+	pages := manual(t)
+	for path := range pages {
+		name, inDocs := strings.CutPrefix(path, "docs/")
+		if inDocs && path != index && !strings.Contains(pages[index], "]("+name+")") {
+			t.Errorf("%s does not link to %s", index, name)
+		}
+	}
+}
+
+func TestBrokenLinksAreFound(t *testing.T) {
+	pages := map[string]string{"docs/ci.md": "# Run in CI\n\n## Exit status\n"}
+	for link, isBroken := range map[string]bool{
+		"docs/ci.md#exit-status": false, "docs/ci.md#exit": true, "docs/no-such-page.md": true,
+	} {
+		if why := broken(pages, "README.md", link); (why != "") != isBroken {
+			t.Errorf("%s: got %q, expected broken = %t", link, why, isBroken)
+		}
+	}
+}
+
 func TestTheManualsMakeTargetsExist(t *testing.T) {
 	makefile, err := os.ReadFile("../../Makefile")
 	if err != nil {
@@ -61,7 +83,11 @@ func TestTheManualsCommandsTakeTheirFlags(t *testing.T) {
 		}
 	}
 	line := regexp.MustCompile("(?m)(?:`|^    (?:\\$ )?)reckon ([a-z][^`\n]*)")
+	shellBlock := regexp.MustCompile("(?s)```sh\n.*?```")
 	for path, text := range manual(t) {
+		text = shellBlock.ReplaceAllStringFunc(text, func(block string) string {
+			return strings.ReplaceAll(block, "\n", "\n    ")
+		})
 		for _, m := range line.FindAllStringSubmatch(strings.ReplaceAll(text, "\\\n", " "), -1) {
 			args := strings.Fields(m[1])
 			if comment := slices.Index(args, "#"); comment >= 0 {

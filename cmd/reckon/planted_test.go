@@ -48,6 +48,8 @@ var plantedBugs = []plantedBug{
 const plantedBudget = 120
 
 // TestSearchFindsPlantedBugs searches as scripts/search does, from the beginning, but in a store with one planted bug.
+// A bug counts as found when a run with a fault of its kind is invalid, and the bug has acted in that run. Runs
+// overlap, so the number of runs needed differs from one search to the next.
 // RECKON_PLANTED is a pattern of the kinds (make test-planted).
 func TestSearchFindsPlantedBugs(t *testing.T) {
 	kinds := os.Getenv("RECKON_PLANTED")

@@ -13,7 +13,7 @@ metadata:
   name: reckon-matrix
 data:
   matrix.yaml: |
-    # Does pre-vote matter when the leader is killed, and does the link latency? It takes some six minutes:
+    # Does pre-vote matter when the leader is killed, and does the link latency? It takes about six minutes:
     #
     #     reckon matrix examples/matrix.yaml --dry-run
     #     reckon matrix examples/matrix.yaml
@@ -29,12 +29,10 @@ data:
 
     # Without a fault no outage may last longer than a second; with one, service must recover within five seconds.
     thresholds:
-      - max_unavailability_ms: 1000
-        min_ok_ratio: 0.99
+      - outage <= 1s
+      - acknowledged >= 99%
       - where: {fault: leader}
-        max_ttr_ms: 5000
-        max_unavailability_ms: 5000
-        min_ok_ratio: 0.7
+        limits: ["ttr <= 5s", "outage <= 5s", "acknowledged >= 70%"]
 
     # A server that lies, to test that the checks still detect it.
     include:

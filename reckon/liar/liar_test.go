@@ -271,7 +271,7 @@ func TestTable(t *testing.T) {
 		}
 		b.WriteString("\n")
 	}
-	fmt.Fprintf(&b, "\n%d runs a cell. None of %d runs without a lie was called invalid. Measured on %s, %d processors.\n",
+	fmt.Fprintf(&b, "\n%d runs a cell. None of %d runs without a lie was called invalid. Measured on %s, %d cores.\n",
 		*runs, *runs*len(rates), time.Now().Format(time.DateOnly), runtime.NumCPU())
 	page, err := os.ReadFile(tableFile)
 	must(t, err)

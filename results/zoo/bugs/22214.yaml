@@ -12,6 +12,6 @@ flags:
   fault-at: 3s
   fault-for: 6s
   link-latency: 0
-threshold: longest unavailability < 3s
+threshold: outage < 3s
 detected: {found: 3, runs: 3}
 clear: 3

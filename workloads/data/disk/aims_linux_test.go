@@ -100,7 +100,7 @@ func BenchmarkAims(b *testing.B) {
 	}
 }
 
-// aims are those of the speeds that reckon promises; see docs/studies/data.md.
+// aims are those of the speeds that reckon promises; see docs/data.md.
 func aims(r rates) []aim {
 	const gb, k, us = 1e9, 1e3, 1e-6
 	generate, verify := 9.0, 0.7 // by the standard library's AES
@@ -162,7 +162,7 @@ func machine(dir string) string {
 	kind := map[int64]string{unix.EXT4_SUPER_MAGIC: "ext4", unix.TMPFS_MAGIC: "tmpfs", unix.XFS_SUPER_MAGIC: "XFS", unix.BTRFS_SUPER_MAGIC: "btrfs"}[fs.Type]
 	kernel, _, _ := strings.Cut(unix.ByteSliceToString(u.Release[:]), "-")
 	load, _ := os.ReadFile("/proc/loadavg") // without it the line ends earlier
-	return fmt.Sprintf("Medians of %d rounds on %d processors (%s, %s), Linux %s, %s, load %.4s.", benchRounds, runtime.NumCPU(), model,
+	return fmt.Sprintf("Medians of %d rounds on %d cores (%s, %s), Linux %s, %s, load %.4s.", benchRounds, runtime.NumCPU(), model,
 		stream.Instructions(), kernel, kind, load)
 }
 

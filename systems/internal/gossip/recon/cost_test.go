@@ -17,7 +17,7 @@ import (
 
 var figure = flag.String("figure", "", "have BenchmarkCosts draw them into this file")
 
-// BenchmarkCosts measures what each method sends, and draws docs/studies/gossip-etcd-reconcile.svg.
+// BenchmarkCosts measures what each method sends, and draws docs/gossip-etcd-reconcile.svg.
 func BenchmarkCosts(b *testing.B) {
 	for b.Loop() {
 		costs, err := reconciliations()
