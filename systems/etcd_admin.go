@@ -201,11 +201,11 @@ func (e *etcd) number() string {
 	return e.program.Version
 }
 
-// CanLower refuses versions before 3.6, which have no downgrade that is finished.
+// CanLower refuses versions before 3.6. etcd 3.5 has a rolling downgrade too, but by another procedure.
 func (e *etcd) CanLower() error {
 	for _, old := range []string{"3.4", "3.5"} {
 		if minor(strings.TrimPrefix(e.edition.version, "v")) == old {
-			return fmt.Errorf("etcd %s cannot be downgraded while it runs; 3.6 and later can", old)
+			return fmt.Errorf("reckon cannot downgrade etcd %s; it can downgrade 3.6 and later", old)
 		}
 	}
 	return nil

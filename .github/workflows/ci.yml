@@ -91,7 +91,7 @@ jobs:
         id: go
         with:
           go-version-file: go.mod
-      - uses: actions/cache@v4
+      - uses: actions/cache@v5
         with:
           path: ~/.cache/reckon/kubernetes
           key: kubernetes-${{ runner.arch }}-${{ steps.go.outputs.go-version }}-${{ hashFiles('workloads/internal/kube/build.go') }}

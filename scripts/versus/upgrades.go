@@ -107,7 +107,7 @@ func writeUpgrades(doc string, matrices []string) error {
 				return err
 			case u.conclusive():
 				all = append(all, u)
-				machine = fmt.Sprintf("on %s on %s processors (%s)",
+				machine = fmt.Sprintf("on %s on %s cores (%s)",
 					plan.Started.Format("2006-01-02"), plan.Machine["processors"], plan.Machine["processor"])
 			case !u.Interrupted:
 				repeated++
@@ -236,7 +236,10 @@ func totals(all []upgrade, repeated int, machine string) string {
 			busy++
 		}
 	}
-	return fmt.Sprintf("Measured %s, which other work kept busy in %d of the %d runs. Inconclusive attempts, which do "+
-		"not count: %d.\nThe %d runs without a failure lost %d of %s acknowledged writes.\n",
-		machine, busy, len(all), repeated, passed, lost, amount.Count(writes))
+	text := fmt.Sprintf("The %d runs without a failure lost %d of %s acknowledged writes.\n"+
+		"Measured %s. %d inconclusive attempts were repeated.\n", passed, lost, amount.Count(writes), machine, repeated)
+	if busy > 0 {
+		text += "The machine was busy, so the outages are longer than on an idle one.\n"
+	}
+	return text
 }

@@ -3,6 +3,7 @@ package access
 import (
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/pflag"
@@ -21,7 +22,7 @@ func (d *discovery) bind(fs *pflag.FlagSet) {
 	fs.BoolVar(&d.insecure, "insecure-discovery", true, "take records of endpoints without TLS too; without them, certificates must be for the domain")
 }
 
-// endpoints returns those of the domain; none where none is asked for.
+// endpoints returns those of the domain, sorted; none where none is asked for.
 func (d *discovery) endpoints() (all []string, err error) {
 	if d.domain == "" {
 		return nil, nil
@@ -44,5 +45,6 @@ func (d *discovery) endpoints() (all []string, err error) {
 	if len(all) == 0 {
 		return nil, fmt.Errorf("--discovery-srv %s: it has no endpoint with TLS", d.domain)
 	}
+	slices.Sort(all) // DNS answers come in any order, and n1 must be the same node in every run
 	return all, nil
 }

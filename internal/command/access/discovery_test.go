@@ -19,7 +19,7 @@ func answer(t *testing.T) {
 	}
 	t.Cleanup(func() { server.Close() })
 	known := map[string][]string{
-		"_etcd-client-ssl._tcp.example.test.": {"a.example.test.", "b.example.test."},
+		"_etcd-client-ssl._tcp.example.test.": {"b.example.test.", "a.example.test."},
 		"_etcd-client._tcp.example.test.":     {"c.example.test."},
 	}
 	go func() {
@@ -62,7 +62,7 @@ func TestDiscovery(t *testing.T) {
 		domain, insecure string
 		want             []string // none where it is refused
 	}{
-		{"example.test", "", []string{"https://a.example.test:2379", "https://b.example.test:2379", "http://c.example.test:2379"}},
+		{"example.test", "", []string{"http://c.example.test:2379", "https://a.example.test:2379", "https://b.example.test:2379"}},
 		{"example.test", "false", []string{"https://a.example.test:2379", "https://b.example.test:2379"}},
 		{"nobody.test", "", nil},
 	} {
