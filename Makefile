@@ -69,8 +69,12 @@ test-snapshot: ## replace a member of a cluster that starts from a snapshot of 1
 test-tutorial: build ## run the commands of docs/tutorial.md (about five minutes)
 	scripts/test-tutorial
 
+.PHONY: test-app
+test-app: ## run an application with each of three planted bugs, and without them, ten times (10 minutes)
+	$(GO) test ./cmd/reckon -count 10 -run '^TestAppPlantedBugs$$' -timeout 30m
+
 .PHONY: nightly
-nightly: test-snapshot test-tutorial ## run what runs every night: every fault, older etcds, planted damage (some 50 minutes)
+nightly: test-snapshot test-tutorial test-app ## run what runs every night: every fault, older etcds, planted damage (some 50 minutes)
 	scripts/nightly
 
 LIES ?= -all

@@ -39,6 +39,9 @@ func verbs(s reckon.State) (does, did string) {
 }
 
 func (*hold) Validate(s reckon.Setting) error {
+	if targetsApp(s) {
+		return nil
+	}
 	if err := anyTarget.check(s); err != nil || s.Target != follows {
 		return err
 	}

@@ -157,6 +157,9 @@ type links struct {
 }
 
 func (f *links) Validate(s reckon.Setting) error {
+	if f.alone && f.takes == anyTarget && targetsApp(s) {
+		return nil
+	}
 	least := f.least
 	if f.takes == oneTarget && s.Target != "" && s.Target != leads {
 		least = max(least, 3) // the target may be a follower, and needs another

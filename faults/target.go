@@ -72,6 +72,9 @@ func (t takes) check(s reckon.Setting) error {
 	if s.Target == "" {
 		return nil
 	}
+	if slices.Contains(s.Clients, s.Target) {
+		return fmt.Errorf("target %s: a client host is a target only with the workload app, of leader, pause and isolate", s.Target)
+	}
 	if err := checkTarget(s.Target, s.Nodes); err != nil {
 		return err
 	}
@@ -85,6 +88,14 @@ func (t takes) check(s reckon.Setting) error {
 		return wantNodes(s, 2, 0, "so that there is a follower")
 	}
 	return nil
+}
+
+// targetsApp reports whether the target is the host of an instance of the user's application.
+func targetsApp(s reckon.Setting) bool { return s.HasApp && slices.Contains(s.Clients, s.Target) }
+
+// An appCluster is the Cluster of a run with a user's application.
+type appCluster interface {
+	Instance(host string) reckon.Node
 }
 
 // checkTarget returns an error unless the target is a role, one of the nodes, or a list of different nodes.
@@ -236,6 +247,9 @@ func (g *site) struck(ctx context.Context) ([]reckon.Node, error) {
 		return g.some(len(g.Nodes())/2 + 1)
 	case everyone:
 		return g.some(max(1, len(g.living())))
+	}
+	if c, ok := g.Cluster.(appCluster); ok && targetsApp(g.setting) {
+		return []reckon.Node{c.Instance(g.role)}, nil
 	}
 	var nodes []reckon.Node
 	for _, name := range targetNames(g.role) {

@@ -14,7 +14,7 @@ func wantWorkers(s reckon.Setting, f reckon.Fault) error {
 	if err := s.Suffers(f); err != nil {
 		return err
 	}
-	if !s.HasWorkers {
+	if !s.HasWorkers || s.HasApp {
 		return errors.New("it affects workers, and no workload of this run has any; kibishii and filetree have")
 	}
 	return noTarget.check(s)

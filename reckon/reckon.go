@@ -92,6 +92,7 @@ type Setting struct {
 	Shared          bool              // others use the store as well: its revisions have gaps, and its hashes are not the run's
 	Disk            disk.Kind         // of the members, as --disk says; "": whichever the faults need
 	HasWorkers      bool              // a workload has workers of its own
+	HasApp          bool              // those are the instances of a user's application, which faults can target
 	Pinned          bool              // a load driver uses only the member nearest to it
 	Sticky          bool              // a client uses one member until that connection ends
 	InFlight        int               // callers of all clients together that wait for each answer; 0: operations are due at times of their own

@@ -59,6 +59,8 @@ type Command struct {
 	Shared []string
 	// Container, if set, makes Root a container's file system. Only workers can have one.
 	Container *Container
+	// Daemons: a workload's process is killed and paused with all it started, even outside its process group.
+	Daemons bool
 }
 
 // Status is a member's answer to a status request.

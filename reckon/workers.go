@@ -49,10 +49,15 @@ type Env struct {
 	Clock   clock.Clock
 	// Certificates are those with which members want to be reached; "" without TLS.
 	Certificates certificate.Store
+	// User and Password log in to the store; "" without authentication.
+	User, Password string
 
 	// Start starts a process on a host. Its output goes to its log, which a restart
 	// continues; where stdout is not nil, what it writes to its standard output goes there instead.
+	// Where log is "", all its output goes to stdout.
 	Start func(host, log string, c Command, stdout io.Writer) (Process, error)
+	// Log opens a log of the run, which the runner closes.
+	Log func(name string) (io.Writer, error)
 	// Dial returns the function for connections from inside the host's namespace.
 	Dial func(host string) Dial
 	// Scratch makes a directory for data, on the disk that holds the run.

@@ -46,6 +46,7 @@ type Summary struct {
 	Errors         []ErrorCount   `json:"errors"`               // of the load, the most frequent first
 	Kibishii       *Kibishii      `json:"kibishii,omitempty"`   // where the run had workers
 	Kubernetes     *Kubernetes    `json:"kubernetes,omitempty"` // where the run had a control plane
+	App            *App           `json:"app,omitempty"`        // where the run had a user's application
 	Leaders        Leaders        `json:"leaders"`
 	// from the first strike to the last heal; null where nothing struck
 	InFault *Stretch `json:"in_fault"`

@@ -111,10 +111,21 @@ func (u users) validate(s reckon.Setting) error {
 		return nil
 	case s.Simulated:
 		return errors.New("--auth: simulated clusters have no users")
-	case s.HasWorkers:
+	case s.HasWorkers && !s.HasApp:
 		return errors.New("--auth: the workers of this workload use the store without being anyone: want a workload whose operations reckon sends")
 	}
 	return nil
+}
+
+// clientPassword is for applications, which cannot make tokens. It is no secret: only the run reaches the cluster.
+const clientPassword = "reckon"
+
+// Login returns how an application logs in; "" without --auth.
+func (e *etcd) Login() (user, password string) {
+	if !e.users.on {
+		return "", ""
+	}
+	return client, clientPassword
 }
 
 // Initialize makes the users, and has the cluster serve nobody else from then on.
@@ -143,7 +154,7 @@ func (e *etcd) Initialize(ctx context.Context, through reckon.Member, dial recko
 			return err
 		},
 		func() error {
-			_, err := auth.UserAdd(ctx, &pb.AuthUserAddRequest{Name: client, Options: &authpb.UserAddOptions{NoPassword: true}})
+			_, err := auth.UserAdd(ctx, &pb.AuthUserAddRequest{Name: client, Password: clientPassword, Options: &authpb.UserAddOptions{}})
 			return err
 		},
 		func() error {

@@ -76,6 +76,7 @@ var sections = []section{
 	{rows: watchRows},
 	{rows: workerRows},
 	{rows: kubernetesRows},
+	{rows: appRows},
 	{rows: operationRows, onlyVerbose: true},
 	{rows: errorRows, onlyVerbose: true},
 	{rows: degradationRows, onlyVerbose: true},

@@ -88,10 +88,12 @@ func (p *Process) signalStrays(s syscall.Signal) error {
 		return s == unix.SIGSTOP && (stopped || state == 'D') || s == unix.SIGCONT && !stopped
 	}
 	sent := map[int]bool{} // one that waits in the kernel obeys only once it has the signal
-	for deadline := time.Now().Add(freezeTime); ; time.Sleep(100 * time.Microsecond) {
+	deadline := time.Now().Add(freezeTime)
+	for scan := 0; ; scan++ {
 		left := 0
 		for pid, state := range p.strays() {
-			if state == 'Z' || sent[pid] && obeys(state) {
+			forkedSince := s == unix.SIGCONT && scan > 0 // so it was never stopped, and there may be no end of such
+			if state == 'Z' || ((sent[pid] || forkedSince) && obeys(state)) {
 				continue
 			}
 			left++
@@ -106,5 +108,6 @@ func (p *Process) signalStrays(s syscall.Signal) error {
 		if time.Now().After(deadline) {
 			return fmt.Errorf("send %s to %s: %d processes that it started do not obey within %v", unix.SignalName(s), p.name, left, freezeTime)
 		}
+		time.Sleep(100 * time.Microsecond)
 	}
 }

@@ -151,6 +151,9 @@ func (p *Plan) place(l reckon.Layout) {
 	for _, w := range p.Workloads {
 		has := reckon.AbilitiesOfWorkload(w.Value)
 		p.Setting.HasWorkers = p.Setting.HasWorkers || has.Launcher != nil
+		if _, ok := w.Value.(interface{ IsApplication() }); ok {
+			p.Setting.HasApp = true
+		}
 		if c := has.ClosedLoop; c != nil {
 			p.Setting.InFlight = max(p.Setting.InFlight, c.InFlight())
 		}

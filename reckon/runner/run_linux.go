@@ -125,8 +125,16 @@ func (recorded) Is(target error) bool { return target == ErrRecorded }
 // the user gave.
 var ErrSettings = errors.New("cannot start with the given settings")
 
-// withCause marks an error as recorded, and as the user's if a member refused the user's settings.
+// withCause marks an error as recorded, and as the user's if a member refused the user's settings or the user's
+// application did not start.
 func (r *run) withCause(err error) error {
+	var input interface {
+		error
+		BadInput()
+	}
+	if errors.As(err, &input) {
+		return settingsError{recorded{input}}
+	}
 	var exited cluster.StartError
 	if s, ok := r.plan.System.(interface{ Customized() bool }); ok && s.Customized() && errors.As(err, &exited) {
 		return settingsError{recorded{fmt.Errorf("%s %w: %s", exited.Member, ErrSettings, exited.Reason)}}
@@ -274,7 +282,7 @@ func (r *run) assemble() {
 		Links: links.New(links.Config{
 			Clock: r.journal.Clock, Event: r.event, Net: r.bed.Net, Verifier: r.verifier, Packets: r.bed.Packets, Hosts: r.bed.Hosts, Used: used, Downs: &r.bed.Downs,
 		}),
-		Workers: r.workers.each, Instead: r.instead, Redact: r.redactor(),
+		Workers: r.workers.each, Instead: r.instead, Application: r.workers.holder, Redact: r.redactor(),
 	})
 	r.administrator = administrator.New(administrator.Config{
 		Cluster: r.cluster, Next: r.plan.Next, Hosts: r.bed.Hosts, Newest: r.account.newest.Load, Skip: r.skip,

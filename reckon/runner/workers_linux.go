@@ -35,30 +35,57 @@ func (r *run) launch(ctx context.Context) (err error) {
 
 // env returns what the workers get from the run.
 func (r *run) env() reckon.Env {
-	return reckon.Env{
+	e := reckon.Env{
 		Setting: r.plan.Setting, Members: r.plan.Members, Clock: r.journal.Clock, Certificates: r.fleet.Certificates,
-		Start: func(hostName, logName string, c reckon.Command, stdout io.Writer) (reckon.Process, error) {
-			h := r.bed.Hosts[hostName]
-			if h == nil {
-				return nil, fmt.Errorf("start %s on %s: there is no such host", c.Args[0], hostName)
-			}
-			log, err := r.journal.Log(logName)
-			if err != nil {
-				return nil, err
-			}
-			r.workers.mu.Lock()
-			r.workers.logs = append(r.workers.logs, log)
-			r.workers.mu.Unlock()
-			if stdout == nil {
-				stdout = log
-			}
-			return h.Start(host.Command{Path: c.Path, Args: c.Args, Env: c.Env, Stdout: stdout, Stderr: log})
-		},
-		Dial:    r.dial,
-		Scratch: r.journal.Scratch,
-		Pass:    r.journal.Pass,
-		Event:   r.journal.Event,
+		Start: r.startWorker, Log: r.workerLog, Dial: r.dial,
+		Scratch: r.journal.Scratch, Pass: r.journal.Pass, Event: r.journal.Event,
 	}
+	if s, ok := r.plan.System.(interface {
+		Login() (user, password string)
+	}); ok {
+		e.User, e.Password = s.Login()
+	}
+	return e
+}
+
+// startWorker is Env.Start.
+func (r *run) startWorker(hostName, logName string, c reckon.Command, stdout io.Writer) (reckon.Process, error) {
+	h := r.bed.Hosts[hostName]
+	if h == nil {
+		return nil, fmt.Errorf("start %s on %s: there is no such host", c.Args[0], hostName)
+	}
+	stderr := stdout
+	if logName != "" {
+		log, err := r.workerLog(logName)
+		if err != nil {
+			return nil, err
+		}
+		if stderr = log; stdout == nil {
+			stdout = log
+		}
+	}
+	return h.Start(host.Command{
+		Path: c.Path, Args: c.Args, Env: c.Env, User: c.User, Root: c.Root, Shared: c.Shared,
+		Main: c.Daemons, Stdout: stdout, Stderr: stderr,
+	})
+}
+
+// workerLog opens a log that is closed when the workers have stopped.
+func (r *run) workerLog(name string) (io.Writer, error) {
+	log, err := r.journal.Log(name)
+	if err != nil {
+		return nil, err
+	}
+	r.workers.mu.Lock()
+	defer r.workers.mu.Unlock()
+	r.workers.logs = append(r.workers.logs, log)
+	return log, nil
+}
+
+// holder returns the workers if faults can hold them, or nil.
+func (w *workers) holder() reckon.Holder {
+	h, _ := w.Workers.(reckon.Holder)
+	return h
 }
 
 // each returns every worker, for faults that affect them.

@@ -17,6 +17,7 @@ var overviewPanels = []func(*view) *canvas.Panel{
 	(*view).latencyPanel,
 	(*view).nodePanel,
 	(*view).workerPanel,
+	(*view).appPanel,
 }
 
 // These heights are in points, in a column. With them the overview of a run with five nodes, two workers and

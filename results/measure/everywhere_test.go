@@ -37,7 +37,12 @@ func fill(s *results.Summary) map[string]float64 {
 		"pass time before": 410, "pass time during": 420, "pass time after": 430, "pass time": 440,
 		"peak memory": 64, "cpu time": 2500, "database size": 3.5, "fsync p99": 7.5,
 		"restarts": 3, "notready nodes": 2, "evictions": 4,
+		"app outage": 2100, "instance outage": 2200, "app exits": 6, "app no leader": 2300, "app two leaders": 2400,
 	}
+	s.App = &results.App{Exits: make([]results.AppExit, 6), Services: []results.AppService{{
+		Longest: results.AppGap{Length: 2100}, Instances: []results.AppInstance{{Longest: results.AppGap{Length: 2200}}},
+		Leadership: &results.AppLeadership{None: 2300, Several: 2400},
+	}}}
 	quantiles := func(of string, base float64) *results.Quantiles {
 		for i, name := range []string{"p50", "p90", "p99", "p99.9", "mean", "max"} {
 			want[name+of] = base + float64(i)
@@ -192,6 +197,7 @@ func TestUnmeasuredThresholds(t *testing.T) {
 		{"damaged files < 1", load, check.Unknown},
 		{"peak memory < 1GiB", load, check.Unknown},
 		{"evictions < 1", load, check.Unknown},
+		{"app exits = 0", load, check.Unknown},
 		{"goodput > 1", load, check.Unknown},
 		{"mean < 1s", load, check.Unknown},
 		{"p50 reads < 1s", load, check.Unknown},

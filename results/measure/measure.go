@@ -146,6 +146,7 @@ type Outcome struct {
 	Warmup     float64             `json:"warmup_s,omitempty"`
 	Kibishii   *results.Kibishii   `json:"kibishii,omitempty"`
 	Kubernetes *results.Kubernetes `json:"kubernetes,omitempty"`
+	App        *results.App        `json:"app,omitempty"`
 	Resources  *results.Resources  `json:"resources,omitempty"`
 }
 
@@ -154,7 +155,7 @@ func From(s results.Summary) Outcome {
 	o := Outcome{
 		Ops: s.Ops, Latency: s.Latency, Throughput: s.Throughput, Unavailability: s.Unavailability,
 		Writes: s.Writes, Reads: s.Reads, Watch: s.Watch, Outages: s.Outages, Degradation: s.Degradation, FaultFrom: s.FaultFrom, FaultTo: s.FaultTo, LoadEnd: s.LoadEnd,
-		Warmup: s.Warmup, Kibishii: s.Kibishii, Kubernetes: s.Kubernetes, Resources: s.Resources,
+		Warmup: s.Warmup, Kibishii: s.Kibishii, Kubernetes: s.Kubernetes, Resources: s.Resources, App: s.App,
 	}
 	o.Leaders.Changes, o.Leases = s.Leaders.Changes, s.Findings.Leases
 	return o

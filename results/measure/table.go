@@ -12,6 +12,7 @@ import (
 var all = slices.Concat(
 	group("outages", outages), group("SLO", withinSLO()), group("latency", latencies()), group("operations", operations),
 	group("watches", watching), group("workers", workers()), group("nodes", nodes), group("Kubernetes", kubernetes),
+	group("application", application),
 )
 
 // group completes the rows of one group. A row need not repeat its name as its label, nor its label as its quantity or

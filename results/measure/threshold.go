@@ -25,9 +25,11 @@ type Threshold struct {
 	Elections    bool
 	// Calm: a run without a fault keeps a limit on what faults do, as it is the control of others that have one.
 	Calm bool
+
+	exact bool // the number must equal the limit; Below and Equal are set too
 }
 
-var thresholdForm = regexp.MustCompile(`^\s*([^<>=]+?)\s*(<=|>=|<|>)\s*([0-9.]+)\s*([a-zA-Zµ%/]*)\s*$`)
+var thresholdForm = regexp.MustCompile(`^\s*([^<>=]+?)\s*(<=|>=|<|>|==?)\s*([0-9.]+)\s*([a-zA-Zµ%/]*)\s*$`)
 
 // ParseThreshold reads a threshold. Its error says what is allowed.
 func ParseThreshold(text string) (t Threshold, err error) {
@@ -36,11 +38,20 @@ func ParseThreshold(text string) (t Threshold, err error) {
 		return t, fmt.Errorf("threshold %q: want a measure, < or >, and a limit, as in \"ttr < 2s\", \"ttr < 2 elections\" or \"good during > 0.6\"", text)
 	}
 	t.Text, t.Below, t.Equal = strings.Join(strings.Fields(text), " "), m[2][0] == '<', len(m[2]) > 1
+	if t.exact = m[2][0] == '='; t.exact {
+		t.Below, t.Equal = true, true
+	}
 	if t.Measure, err = Find(m[1]); err != nil {
 		return t, fmt.Errorf("threshold %q: %w", text, err)
 	}
 	if t.Limit, err = strconv.ParseFloat(m[3], 64); err != nil {
 		return t, fmt.Errorf("threshold %q: %s is no number", text, m[3])
+	}
+	if t.exact && t.Limit == 0 && m[4] == "" { // zero needs no unit
+		return t, nil
+	}
+	if t.exact && t.Measure.Unit != "" && t.Limit != 0 {
+		return t, fmt.Errorf("threshold %q: = is for counts and for 0; want < or >", text)
 	}
 	return t, t.scale(m[4])
 }
@@ -124,6 +135,9 @@ func (t Threshold) Hold(o Outcome, election time.Duration) (check.Verdict, strin
 
 // keeps reports whether the value is on the right side of the limit.
 func (t Threshold) keeps(v, limit float64) bool {
+	if t.exact {
+		return v == limit
+	}
 	return (t.Below && v < limit) || (!t.Below && v > limit) || (t.Equal && v == limit)
 }
 
@@ -147,7 +161,7 @@ func Hold(all []Threshold, s results.Summary, election time.Duration) (held []ch
 }
 
 // IsThreshold reports whether a text that names a check or a threshold is the latter.
-func IsThreshold(text string) bool { return strings.ContainsAny(text, "<>") }
+func IsThreshold(text string) bool { return strings.ContainsAny(text, "<>=") }
 
 // HoldTo is Hold for the text of one threshold. The result is Unknown where that cannot be read.
 func HoldTo(text string, s results.Summary, election time.Duration) check.Result {

@@ -33,6 +33,7 @@ func (r *Reading) Numbers() results.Summary {
 	if r.FaultFrom >= 0 {
 		s.FaultFrom, s.FaultTo = new(r.Since(r.FaultFrom)), new(r.Since(r.faultTo))
 	}
+	s.App = r.app()
 	s.Warmup, s.Resources = info.Warmup.Seconds(), r.resources(s.Members)
 	s.InFault, s.AtHeal = r.stretches(service, s.Leaders)
 	if s.Degradation != nil {

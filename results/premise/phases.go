@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/reckon-bench/reckon/internal/apprecord"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/disk"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -176,12 +177,13 @@ func (r *reading) places() {
 // stray returns a field of the event that means nothing in events of its kind.
 func stray(e history.Event) string {
 	held, overlay := e.Kind == history.Held || e.Kind == history.Released, e.Kind == history.Degraded || e.Kind == history.Restored
+	stepped := e.Kind == history.Worked || e.Kind == history.Felt || e.Kind == apprecord.Kind
 	switch {
 	case e.End != "" && e.Kind != history.Verified:
 		return "an end"
 	case e.State != "" && !held:
 		return "a state"
-	case e.Pass != "" && e.Kind != history.Worked, e.Step != "" && e.Kind != history.Worked && e.Kind != history.Felt:
+	case e.Pass != "" && e.Kind != history.Worked, e.Step != "" && !stepped:
 		return "a part in a pass"
 	case len(e.Overlay) > 0 && !overlay:
 		return "an overlay"
@@ -194,8 +196,12 @@ func harmed(s history.State) bool {
 	return disk.Known(string(s)) || strings.HasPrefix(string(s), limits.Prefix) || s == history.State(reckon.LogUnread)
 }
 
-// holdable reports whether faults can hold what has that name: a member, or a server in its place.
+// holdable reports whether faults can hold what has that name: a member, a server in its place, or the host of an
+// application.
 func (r *reading) holdable(name string) bool {
+	if r.p.Setting.HasApp && r.client(name) {
+		return true
+	}
 	return r.member(name) || slices.ContainsFunc(r.p.Setting.Nodes, func(n string) bool { return r.p.Struck(n) == name })
 }
 
@@ -220,6 +226,8 @@ func (r *reading) placed(e history.Event) bool {
 		return r.client(e.Subject)
 	case history.Captured:
 		return slices.ContainsFunc(r.p.Hosts, func(h plan.Host) bool { return h.Name == e.Subject })
+	case apprecord.Kind:
+		return r.p.Setting.HasApp && e.Subject != ""
 	case history.Links, history.Felt:
 		return e.Subject != ""
 	case history.Phase, history.Struck, history.Triggered, history.Healed, history.Path, history.Probe: // compared one by one

@@ -55,6 +55,8 @@ type Config struct {
 	Workers func() []reckon.Worker
 	// Instead returns the server that is held in place of the member, and who holds it; nil where there is none.
 	Instead func(member string) (server string, by reckon.Holder)
+	// Application returns what holds the instances of a user's application, by their hosts.
+	Application func() reckon.Holder
 }
 
 // A Cluster is the system's processes, and what was observed of them.

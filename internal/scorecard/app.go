@@ -1,0 +1,58 @@
+package scorecard
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// appRows shows what happened to a user's application. The labels are the names of its measures.
+func appRows(r run) (rows []Row) {
+	if r.App == nil {
+		return nil
+	}
+	for _, s := range r.App.Services {
+		var service string
+		if len(r.App.Services) > 1 {
+			service = s.Name
+		}
+		rows = append(rows, appGapRow("app outage", service, s.Longest))
+		if len(s.Instances) > 1 {
+			worst := slices.MaxFunc(s.Instances, func(a, b results.AppInstance) int {
+				return cmp.Compare(a.Longest.Length, b.Longest.Length)
+			})
+			rows = append(rows, appGapRow("instance outage", worst.Name, worst.Longest))
+		}
+		rows = append(rows, appLeaderRows(service, s.Leadership)...)
+	}
+	exits := r.App.Exits
+	rows = append(rows, Row{Label: "app exits", Value: amount.Count(len(exits)), Level: levelIf(len(exits) > 0, Warning)})
+	return append(rows, listRows(r, "app exit", exits, func(e results.AppExit) Row {
+		return Row{Label: "app exit", Value: "at " + instant(e.At), Detail: joinDetails(e.Instance, e.Status, e.LastLine)}
+	})...)
+}
+
+func appGapRow(label, whose string, g results.AppGap) Row {
+	if !g.Outage {
+		return Row{Label: label, Value: "none", Detail: joinDetails(whose, "longest gap "+amount.Length(g.Length))}
+	}
+	return Row{Label: label, Value: markedLength(g.Length, g.Unfinished, false), Detail: joinDetails(whose, "from "+instant(g.At))}
+}
+
+func appLeaderRows(service string, l *results.AppLeadership) []Row {
+	if l == nil {
+		return nil
+	}
+	none := Row{Label: "app no leader", Value: "never", Detail: service}
+	if l.None > 0 {
+		none.Value = amount.Length(l.None)
+	}
+	two := Row{Label: "app two leaders", Value: "not seen", Detail: service}
+	if len(l.Overlaps) > 0 {
+		two.Value, two.Level = amount.Length(l.Several), Warning
+		two.Detail = joinDetails(service, "from "+instant(l.Overlaps[0][0]))
+	}
+	return []Row{none, two}
+}

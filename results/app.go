@@ -1,0 +1,58 @@
+package results
+
+// App is what the probes of a user's application showed, from the start of the load until every instance served again
+// or the run gave up on it.
+type App struct {
+	Services []AppService `json:"services"`
+	// Exits has every exit that no fault caused, in order.
+	Exits []AppExit `json:"exits"`
+}
+
+// An AppService is a program with one or more instances.
+type AppService struct {
+	Name string `json:"name"`
+	// Longest is the longest outage of all instances together; without an outage, their longest gap.
+	Longest   AppGap        `json:"longest"`
+	Instances []AppInstance `json:"instances"`
+	// Leadership is absent without a leader probe.
+	Leadership *AppLeadership `json:"leadership,omitempty"`
+}
+
+// An AppInstance is a service on one host.
+type AppInstance struct {
+	Name string `json:"name"` // "app on c1"
+	// Longest is the longest outage; without an outage, the longest gap.
+	Longest AppGap `json:"longest"`
+	// Failing has the times from a failed probe to the next one that succeeded.
+	Failing [][2]float64 `json:"failing_s"`
+	// Leading has the times in which it answered that it was the leader.
+	Leading [][2]float64 `json:"leading_s,omitempty"`
+}
+
+// An AppGap is a time in which fewer than half of the probes succeeded.
+type AppGap struct {
+	At     float64 `json:"at_s"`
+	Length float64 `json:"length_ms"`
+	// Outage says that the gap is long enough, and has enough probes, to be called an outage.
+	Outage bool `json:"outage"`
+	// Unfinished says that service had not come back when the probes ended.
+	Unfinished bool `json:"unfinished,omitempty"`
+}
+
+// AppLeadership is what the leader probes of a service showed.
+type AppLeadership struct {
+	// None is the total time in which no instance answered that it was the leader.
+	None float64 `json:"no_leader_ms"`
+	// Several is the total time in which the probes prove that two or more instances considered themselves the leader.
+	Several float64 `json:"two_leaders_ms"`
+	// Overlaps has those times.
+	Overlaps [][2]float64 `json:"two_leaders_s"`
+}
+
+// An AppExit is an exit of an instance.
+type AppExit struct {
+	Instance string  `json:"instance"`
+	At       float64 `json:"at_s"`
+	Status   string  `json:"status"`    // "exit status 1"
+	LastLine string  `json:"last_line"` // of its log
+}

@@ -1,0 +1,79 @@
+package measure
+
+import (
+	"math"
+
+	"github.com/reckon-bench/reckon/results"
+)
+
+// application is what the probes of a user's application showed. Of several services, the worst counts.
+var application = append(needing("the workload app", []Measure{
+	{
+		Name: "app outage", Unit: "ms", Quantity: "time", anyRun: true, never: "the application did not recover",
+		Doc: "longest outage of all instances of the application together; without an outage, their longest gap",
+		of:  worstService(func(s results.AppService) float64 { return gapLength(s.Longest) }),
+	},
+	{
+		Name: "instance outage", Unit: "ms", Quantity: "time", anyRun: true, never: "an instance did not recover",
+		Doc: "longest outage of any one instance", of: worstService(longestInstanceGap),
+	},
+	{Name: "app exits", Doc: "how often an instance exited by itself", anyRun: true, of: appExits},
+}), needing("the workload app with --app-leader", []Measure{
+	{
+		Name: "app no leader", Label: "app without a leader", Unit: "ms", Quantity: "time", anyRun: true,
+		Doc: "total time in which no instance considered itself the leader",
+		of:  ofLeadership(func(l *results.AppLeadership) float64 { return l.None }),
+	},
+	{
+		Name: "app two leaders", Label: "app with two leaders", Unit: "ms", Quantity: "time", anyRun: true,
+		Doc: "total time in which two instances provably considered themselves the leader",
+		of:  ofLeadership(func(l *results.AppLeadership) float64 { return l.Several }),
+	},
+})...)
+
+// worstService returns the largest number of any service that has one.
+func worstService(of func(results.AppService) float64) func(Outcome) (float64, int) {
+	return func(o Outcome) (float64, int) {
+		worst := math.NaN()
+		if o.App == nil {
+			return worst, 0
+		}
+		for _, s := range o.App.Services {
+			if v := of(s); math.IsNaN(worst) || v > worst {
+				worst = v
+			}
+		}
+		return worst, 0
+	}
+}
+
+// gapLength returns +Inf for an outage that never ended.
+func gapLength(g results.AppGap) float64 {
+	if g.Unfinished && g.Outage {
+		return math.Inf(1)
+	}
+	return g.Length
+}
+
+func longestInstanceGap(s results.AppService) (longest float64) {
+	for _, in := range s.Instances {
+		longest = max(longest, gapLength(in.Longest))
+	}
+	return longest
+}
+
+func appExits(o Outcome) (float64, int) {
+	if o.App == nil {
+		return math.NaN(), 0
+	}
+	return float64(len(o.App.Exits)), 0
+}
+
+func ofLeadership(of func(*results.AppLeadership) float64) func(Outcome) (float64, int) {
+	return worstService(func(s results.AppService) float64 {
+		if s.Leadership == nil {
+			return math.NaN()
+		}
+		return of(s.Leadership)
+	})
+}

@@ -1,0 +1,204 @@
+package numbers
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/reckon-bench/reckon/internal/apprecord"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/outage"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// appProbes are the probes of one instance, each list in the order of the calls.
+type appProbes struct {
+	instance        string
+	serving, leader []apprecord.Probe
+}
+
+// app returns what the probes of an application showed; nil if the run had none, or no load.
+func (r *Reading) app() *results.App {
+	a := &results.App{Exits: []results.AppExit{}}
+	var services []string
+	instances := map[string][]*appProbes{} // by service
+	ready := map[string]*appProbes{}       // by instance
+	for _, e := range r.H.Events {
+		if e.Kind != apprecord.Kind {
+			continue
+		}
+		switch in := ready[e.Subject]; {
+		case e.Step == apprecord.Ready:
+			service := apprecord.Service(e.Subject)
+			if instances[service] == nil {
+				services = append(services, service)
+			}
+			ready[e.Subject] = &appProbes{instance: e.Subject}
+			instances[service] = append(instances[service], ready[e.Subject])
+		case in == nil:
+		case e.Step == apprecord.Exited:
+			status, line := apprecord.Exit(e)
+			a.Exits = append(a.Exits, results.AppExit{Instance: e.Subject, At: r.Since(e.At), Status: status, LastLine: line})
+		case e.Step == apprecord.Probed:
+			in.serving = append(in.serving, apprecord.ProbeOf(e))
+		case e.Step == apprecord.LeaderProbe:
+			in.leader = append(in.leader, apprecord.ProbeOf(e))
+		}
+	}
+	if len(services) == 0 || !r.Loaded {
+		return nil
+	}
+	for _, name := range services {
+		a.Services = append(a.Services, r.appService(name, instances[name]))
+	}
+	return a
+}
+
+func (r *Reading) appService(name string, instances []*appProbes) results.AppService {
+	s := results.AppService{Name: name}
+	window := outage.Window{Begin: r.load0, End: r.load0}
+	byCall := func(a, b apprecord.Probe) int { return cmp.Compare(a.Call, b.Call) }
+	for _, in := range instances {
+		slices.SortFunc(in.serving, byCall)
+		slices.SortFunc(in.leader, byCall)
+		for _, p := range in.serving {
+			window.End = max(window.End, p.Return+1)
+		}
+	}
+	if window.Fault = window.End; r.FaultFrom >= 0 {
+		window.Fault = r.FaultFrom
+	}
+	s.Longest = r.appGap(window, instances...)
+	var claimed, proven []period
+	for _, in := range instances {
+		claims, proofs := leaderTerms(in.leader, window.End)
+		claimed, proven = append(claimed, claims...), append(proven, proofs...)
+		s.Instances = append(s.Instances, results.AppInstance{
+			Name: in.instance, Longest: r.appGap(window, in),
+			Failing: r.periodSeconds(failingPeriods(in.serving, window.End)), Leading: r.periodSeconds(claims),
+		})
+	}
+	if slices.ContainsFunc(instances, func(in *appProbes) bool { return len(in.leader) > 0 }) {
+		s.Leadership = r.appLeadership(instances, claimed, proven)
+	}
+	return s
+}
+
+// appGap judges the probes of the instances as the operations of a load.
+func (r *Reading) appGap(w outage.Window, instances ...*appProbes) results.AppGap {
+	load := outage.NewLoad(outage.Config{})
+	for _, in := range instances {
+		for _, p := range in.serving {
+			op := history.Op{
+				Stage: history.Load, Client: in.instance, Due: p.Call, Call: p.Call, Return: p.Return, Outcome: history.Failed,
+			}
+			if p.OK {
+				op.Outcome = history.OK
+			}
+			if p.Call >= w.Begin {
+				load.Add(&op)
+			}
+		}
+	}
+	gap := load.Parts(w).All.Longest
+	return results.AppGap{
+		At: r.Since(max(gap.From, w.Begin)), Length: Millis(gap.Length()), Outage: gap.Outage, Unfinished: gap.Open,
+	}
+}
+
+func (r *Reading) appLeadership(instances []*appProbes, claimed, proven []period) *results.AppLeadership {
+	// Leadership is known from when every instance has answered a probe, until the last call.
+	known := period{r.load0, r.load0}
+	for _, in := range instances {
+		if len(in.leader) > 0 {
+			known.from, known.to = max(known.from, in.leader[0].Return), max(known.to, in.leader[len(in.leader)-1].Call)
+		}
+	}
+	overlaps := coveredBy(2, proven, period{r.load0, known.to})
+	return &results.AppLeadership{
+		None:     Millis(max(0, known.to-known.from) - totalLength(coveredBy(1, claimed, known))),
+		Several:  Millis(totalLength(overlaps)),
+		Overlaps: r.periodSeconds(overlaps),
+	}
+}
+
+// A period is a time between two instants since the run's epoch.
+type period struct{ from, to time.Duration }
+
+// leaderTerms returns two periods for each series of successful probes. Both begin with the first answer. The claimed
+// one ends with the call of the next probe. The proven one ends with the call of the last successful probe, because an
+// instance may have formed its answer at any time between call and return.
+func leaderTerms(probes []apprecord.Probe, end time.Duration) (claimed, proven []period) {
+	for i := 0; i < len(probes); i++ {
+		if !probes[i].OK {
+			continue
+		}
+		from := probes[i].Return
+		for ; i+1 < len(probes) && probes[i+1].OK; i++ {
+			from = min(from, probes[i+1].Return)
+		}
+		next := max(end, probes[i].Return)
+		if i+1 < len(probes) {
+			next = probes[i+1].Call
+		}
+		claimed, proven = append(claimed, period{from, next}), append(proven, period{from, probes[i].Call})
+	}
+	return claimed, proven
+}
+
+// failingPeriods returns the times from the call of a failed probe to that of the next successful one.
+func failingPeriods(probes []apprecord.Probe, end time.Duration) (all []period) {
+	for i, p := range probes {
+		failedBefore := i > 0 && !probes[i-1].OK
+		switch {
+		case !p.OK && !failedBefore:
+			all = append(all, period{p.Call, end})
+		case p.OK && failedBefore:
+			all[len(all)-1].to = p.Call
+		}
+	}
+	return all
+}
+
+// coveredBy returns the parts of the window that lie in at least n of the periods.
+func coveredBy(n int, periods []period, window period) (covered []period) {
+	type edge struct {
+		at   time.Duration
+		step int
+	}
+	var edges []edge
+	for _, p := range periods {
+		if from, to := max(p.from, window.from), min(p.to, window.to); from < to {
+			edges = append(edges, edge{from, 1}, edge{to, -1})
+		}
+	}
+	slices.SortFunc(edges, func(a, b edge) int { return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.step, b.step)) })
+	depth := 0
+	for _, e := range edges {
+		switch depth += e.step; {
+		case e.step > 0 && depth == n:
+			covered = append(covered, period{from: e.at})
+		case e.step < 0 && depth == n-1:
+			covered[len(covered)-1].to = e.at
+		}
+	}
+	return covered
+}
+
+func totalLength(periods []period) (total time.Duration) {
+	for _, p := range periods {
+		total += p.to - p.from
+	}
+	return total
+}
+
+// periodSeconds returns the periods in seconds since the start of the load, without what lies before it.
+func (r *Reading) periodSeconds(periods []period) [][2]float64 {
+	all := [][2]float64{}
+	for _, p := range periods {
+		if from := max(p.from, r.load0); from < p.to {
+			all = append(all, [2]float64{r.Since(from), r.Since(p.to)})
+		}
+	}
+	return all
+}

@@ -1,0 +1,162 @@
+package workloads
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os/exec"
+	"path/filepath"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"github.com/reckon-bench/reckon/internal/apprecord"
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/flags"
+	"github.com/reckon-bench/reckon/workloads/internal/app"
+)
+
+func init() {
+	reckon.Workloads.Register(reckon.Word[reckon.Workload]{
+		Name: "app",
+		Doc:  "your own application (--app) on each client host, with probes, beside a light load of reads and writes",
+		New:  func(fs *pflag.FlagSet) reckon.Workload { return newApplication(fs) },
+	})
+}
+
+// application runs a user's program. Its light load shows whether the store itself served, and was correct.
+type application struct {
+	*uniform
+	command, probe, leader string
+	interval, timeout      time.Duration
+	ready, recovery        time.Duration
+	restart                bool
+}
+
+var _ reckon.Launcher = (*application)(nil)
+
+const (
+	appLoadRate = 50 // operations a second: enough to detect an outage of half a second
+	// The runner's own bounds on the steps in which these waits lie are no shorter.
+	maxAppReady, maxAppRecovery = time.Minute, 2 * time.Minute
+
+	minProbeInterval, maxProbeInterval = 10 * time.Millisecond, 10 * time.Second
+	maxPendingProbes                   = 200 // of one instance, if none is answered
+)
+
+func newApplication(fs *pflag.FlagSet) *application {
+	a := &application{uniform: uniformVars(pflag.NewFlagSet("app", pflag.ContinueOnError))}
+	a.rate = appLoadRate
+	fs.StringVar(&a.command, "app", "", "the command that starts an instance, such as './scheduler --etcd {endpoints}'")
+	fs.StringVar(&a.probe, "app-probe", "",
+		"an http, https or tcp URL, or a command, that succeeds while an instance serves (default: its process runs)")
+	fs.StringVar(&a.leader, "app-leader", "", "a probe that succeeds while an instance considers itself the leader")
+	flags.SecondsVar(fs, &a.interval, "app-probe-interval", 0, "time between probes; 0 is 100ms, or 1s for a command")
+	flags.SecondsVar(fs, &a.timeout, "app-probe-timeout", app.ProbeTimeout, "a probe fails if it takes longer")
+	flags.BoolVar(fs, &a.restart, "app-restart", false, "restart an instance that exits, after 1s, then 2s, up to 16s")
+	flags.SecondsVar(fs, &a.ready, "app-ready-timeout", 30*time.Second, "how long the instances may take to start")
+	flags.SecondsVar(fs, &a.recovery, "app-recovery-timeout", 30*time.Second,
+		"the run fails if an instance does not serve within this time after the cluster has settled")
+	return a
+}
+
+// IsApplication tells the plan that the workers are a user's application.
+func (*application) IsApplication() {}
+
+// Validate refuses what cannot be started.
+func (a *application) Validate(s reckon.Setting) error {
+	switch {
+	case s.Recorded: // the program need not be on this machine
+		return nil
+	case len(s.Endpoints) == 0:
+		return errors.New("an application needs a system with etcd's API, such as etcd")
+	case a.ready < 2*time.Second || a.ready > maxAppReady:
+		return fmt.Errorf("--app-ready-timeout %v: must be from 2s to %v", a.ready, maxAppReady)
+	case a.recovery < 2*time.Second || a.recovery > maxAppRecovery:
+		return fmt.Errorf("--app-recovery-timeout %v: must be from 2s to %v", a.recovery, maxAppRecovery)
+	case a.interval != 0 && (a.interval < minProbeInterval || a.interval > maxProbeInterval):
+		return fmt.Errorf("--app-probe-interval %v: must be from %v to %v", a.interval, minProbeInterval, maxProbeInterval)
+	case a.interval >= min(a.ready-time.Second, a.recovery):
+		return fmt.Errorf("--app-probe-interval %v: must be shorter than the time to start and the time to recover; "+
+			"raise --app-ready-timeout and --app-recovery-timeout", a.interval)
+	}
+	if longest := maxPendingProbes * cmp.Or(a.interval, app.NetworkInterval); a.timeout <= 0 || a.timeout > longest {
+		return fmt.Errorf("--app-probe-timeout %v: must be above 0 and at most %v", a.timeout, longest)
+	}
+	_, err := a.services(s)
+	return err
+}
+
+// services translates the flags.
+func (a *application) services(s reckon.Setting) ([]app.Service, error) {
+	service := app.Service{Name: "app", Hosts: s.Clients}
+	if a.restart {
+		service.Restart = app.Always
+	}
+	var err error
+	if service.Command, err = app.ParseCommand(a.command); err == nil {
+		err = a.locate(&service.Command)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("--app: %w", err)
+	}
+	if service.Serving, err = a.parseProbe(a.probe); err != nil {
+		return nil, fmt.Errorf("--app-probe: %w", err)
+	}
+	if service.Leader, err = a.parseProbe(a.leader); err != nil {
+		return nil, fmt.Errorf("--app-leader: %w", err)
+	}
+	if service.Serving == nil && service.Leader == nil && a.interval != 0 {
+		return nil, errors.New("--app-probe-interval only applies with --app-probe or --app-leader")
+	}
+	return []app.Service{service}, nil
+}
+
+// parseProbe returns nil for an empty text.
+func (a *application) parseProbe(text string) (*app.Probe, error) {
+	if text == "" {
+		return nil, nil
+	}
+	p, err := app.ParseProbe(text)
+	if err != nil {
+		return nil, err
+	}
+	p.Interval, p.Timeout = a.interval, a.timeout
+	if p.URL != "" {
+		return p, nil
+	}
+	if err := a.locate(&p.Command); err != nil {
+		return nil, fmt.Errorf("%w; a probe is a command, or a URL that begins with http://, https:// or tcp://", err)
+	}
+	return p, nil
+}
+
+// locate sets the path of the command's program. A machine without etcdctl gets the one that is built in.
+func (a *application) locate(c *reckon.Command) error {
+	path, err := exec.LookPath(c.Args[0])
+	if err != nil && c.Args[0] == "etcdctl" {
+		return nil
+	}
+	if failed := new(exec.Error); errors.As(err, &failed) {
+		return fmt.Errorf("cannot run %q: %w", c.Args[0], failed.Err)
+	}
+	c.Path, err = filepath.Abs(path)
+	return err
+}
+
+// Checks judge the application, and the store by the light load.
+func (a *application) Checks(s reckon.Setting) []reckon.Check {
+	recovers := whole(apprecord.CheckName, apprecord.Check)
+	recovers.Unobserved, recovers.Packed = true, true
+	return append([]reckon.Check{recovers}, a.uniform.Checks(s)...)
+}
+
+// Launch starts the instances.
+func (a *application) Launch(ctx context.Context, env reckon.Env) (reckon.Workers, error) {
+	services, err := a.services(env.Setting)
+	if err != nil {
+		return nil, err
+	}
+	return app.Launch(ctx, app.Config{Services: services, Ready: a.ready, Recovery: a.recovery}, env)
+}

@@ -1,0 +1,78 @@
+package app
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon"
+)
+
+func TestParseCommand(t *testing.T) {
+	c, err := ParseCommand(`LEVEL=debug ./a --name "x y" --etcd={endpoints} '${home}' K=v`)
+	if want := []string{"./a", "--name", "x y", "--etcd={endpoints}", "${home}", "K=v"}; err != nil ||
+		!slices.Equal(c.Args, want) || !slices.Equal(c.Env, []string{"LEVEL=debug"}) {
+		t.Errorf("got %q with %q, %v", c.Args, c.Env, err)
+	}
+	for line, want := range map[string]string{
+		"": "want a program", "A=b": "want a program", "a 'b": "quote", "a | b": "sh -c", "a > log": "sh -c",
+		"a && b": "sh -c", "a {endpoint}": "{endpoints}",
+	} {
+		if _, err := ParseCommand(line); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: %v, want an error with %q", line, err, want)
+		}
+	}
+}
+
+func TestParseProbe(t *testing.T) {
+	for text, valid := range map[string]bool{
+		"http://localhost/": true, "https://{host}:8443/z": true, "tcp://[::1]:1": true, "curl -f http://localhost": true,
+		"tcp://localhost": false, "grpc://localhost:1": false, "http://": false, "http://other.invalid/": false,
+	} {
+		if _, err := ParseProbe(text); (err == nil) != valid {
+			t.Errorf("%q: %v", text, err)
+		}
+	}
+}
+
+func FuzzParseProbe(f *testing.F) {
+	f.Add(`A=b c "d e" {host}`)
+	f.Add("tcp://{host}:1")
+	f.Fuzz(func(t *testing.T, text string) {
+		if p, err := ParseProbe(text); err == nil && p.URL == "" && len(p.Command.Args) == 0 {
+			t.Errorf("%q is neither a URL nor a command", text)
+		}
+	})
+}
+
+func TestValueIsArgumentOrVariable(t *testing.T) {
+	env := reckon.Env{Setting: reckon.Setting{Endpoints: []string{"http://a", "http://b"}}, User: "u", Password: "p"}
+	c := parametersOf(env, "c2").apply(reckon.Command{
+		Args: []string{"etcdctl", "--endpoints={endpoints}"}, Env: []string{"ID={host}"},
+	})
+	if want := []string{"etcdctl", "--endpoints=http://a,http://b"}; !slices.Equal(c.Args, want) {
+		t.Errorf("arguments %q, want %q", c.Args, want)
+	}
+	if want := []string{"ETCDCTL_USER=u", "ETCDCTL_PASSWORD=p", "ID=c2"}; !slices.Equal(c.Env, want) {
+		t.Errorf("environment %q, want %q", c.Env, want)
+	}
+}
+
+func TestLogKeepsBeginningAndEnd(t *testing.T) {
+	var file strings.Builder
+	log := &boundedLog{file: &file, limit: 10}
+	for _, text := range []string{"first\n", strings.Repeat("flood\n", 10_000), "\x1b[31mlast\n\n"} {
+		if n, err := log.Write([]byte(text)); n != len(text) || err != nil {
+			t.Fatal(n, err)
+		}
+	}
+	if err := log.finish(); err != nil {
+		t.Fatal(err)
+	}
+	if got := file.String(); !strings.HasPrefix(got, "first\nfloo\n[reckon: cut") || len(got) > 2*tailBytes {
+		t.Errorf("the log has %d bytes, and begins %.40q", len(got), got)
+	}
+	if got := log.lastLine(); got != " [31mlast" {
+		t.Errorf("last line %q", got)
+	}
+}

@@ -1,0 +1,182 @@
+package app
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/reckon-bench/reckon/internal/apprecord"
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/workloads/internal/supervisor"
+)
+
+const (
+	// minUptime is how long a process must have run to count as serving at the start and at the end of a run.
+	minUptime = time.Second
+	// The wait before a restart doubles with each exit.
+	firstBackoff, maxBackoff = time.Second, 16 * time.Second
+)
+
+// An instance is a service on one host.
+type instance struct {
+	service    *Service
+	name, host string
+	env        reckon.Env
+	parameters parameters
+	log        *boundedLog
+	supervisor *supervisor.Supervisor
+	serving    *prober // nil for a job
+	leader     *prober // nil without a leader probe
+
+	// Only Launch uses these.
+	launched   bool
+	launchedAt time.Duration
+
+	mu      sync.Mutex
+	started time.Duration // when the last process did
+	exits   []supervisor.Exit
+}
+
+func newInstance(s *Service, host string, env reckon.Env) (*instance, error) {
+	file, err := env.Log(s.Name + "-" + host)
+	if err != nil {
+		return nil, err
+	}
+	in := &instance{
+		service: s, name: apprecord.Instance(s.Name, host), host: host, env: env,
+		parameters: parametersOf(env, host), log: &boundedLog{file: file, limit: maxLogBytes},
+	}
+	in.supervisor = supervisor.New(supervisor.Config{
+		Name: in.name, Start: in.startProcess, Exited: in.recordExit, Backoff: s.Restart.backoff,
+		Failed: func(err error) { env.Event(history.NewHarness(err.Error())) },
+	})
+	if !s.Job {
+		in.serving = newProber(in, apprecord.Probed, s.Serving)
+	}
+	if s.Leader != nil {
+		in.leader = newProber(in, apprecord.LeaderProbe, s.Leader)
+	}
+	return in, nil
+}
+
+func (r Restart) backoff(e supervisor.Exit) (time.Duration, bool) {
+	restart := r == Always || (r == OnFailure && !e.Success)
+	return min(firstBackoff<<min(e.Earlier, 10), maxBackoff), restart
+}
+
+// launch starts the first process, and probes until ctx ends.
+func (in *instance) launch(ctx context.Context, probing *sync.WaitGroup) error {
+	in.launched, in.launchedAt = true, in.env.Clock.Now()
+	if err := in.supervisor.Start(); err != nil {
+		return err
+	}
+	for _, p := range []*prober{in.serving, in.leader} {
+		if p != nil {
+			probing.Go(func() { p.run(ctx) })
+		}
+	}
+	return nil
+}
+
+// command returns the command as it runs on the instance's host. In a root, it can read the certificates too.
+func (in *instance) command(c reckon.Command) reckon.Command {
+	if in.env.Certificates != "" {
+		c.Shared = append(slices.Clone(c.Shared), string(in.env.Certificates))
+	}
+	return in.parameters.apply(c)
+}
+
+func (in *instance) startProcess() (reckon.Process, error) {
+	c := in.command(in.service.Command)
+	c.Daemons = true
+	p, err := in.env.Start(in.host, "", c, in.log)
+	if err != nil {
+		return nil, err
+	}
+	in.env.Event(apprecord.New(apprecord.Started, in.name, ""))
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.started = in.env.Clock.Now()
+	return p, nil
+}
+
+func (in *instance) recordExit(e supervisor.Exit) {
+	if e.ByFault {
+		in.env.Event(apprecord.New(apprecord.Killed, in.name, ""))
+		return
+	}
+	in.env.Event(apprecord.NewExit(in.name, e.Reason, in.log.lastLine()))
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.exits = append(in.exits, e)
+}
+
+// lastExit returns the last exit that no fault caused, and how many there were.
+func (in *instance) lastExit() (last supervisor.Exit, count int) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	if len(in.exits) == 0 {
+		return last, 0
+	}
+	return in.exits[len(in.exits)-1], len(in.exits)
+}
+
+// serves reports whether the newest probe succeeded, and was called after since and after the process had run for
+// minUptime. A job serves once it has succeeded.
+func (in *instance) serves(since time.Duration) bool {
+	if in.service.Job {
+		last, _ := in.lastExit()
+		return last.Success
+	}
+	if !in.supervisor.Running() {
+		return false
+	}
+	p, _ := in.serving.latest()
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	return p.OK && p.Call >= max(since, in.started+minUptime)
+}
+
+// leads reports whether the newest leader probe succeeded.
+func (in *instance) leads() bool {
+	p, _ := in.leader.latest()
+	return p.OK
+}
+
+// trouble says why the instance does not serve.
+func (in *instance) trouble() string {
+	last, exits := in.lastExit()
+	if exits > 0 && !in.supervisor.Running() {
+		return fmt.Sprintf("it exited (%s)", last.Reason)
+	}
+	if in.service.Job {
+		return "it has not ended"
+	}
+	if _, answer := in.serving.latest(); answer != "" {
+		return "its probe answered: " + answer
+	}
+	return "it has only just started"
+}
+
+// quotedLines is how many lines of a log an error has.
+const quotedLines = 10
+
+// startError returns the error of an instance that is not ready, with the end of its log.
+func (in *instance) startError(problem string) error {
+	lines := in.log.lastLines(quotedLines)
+	if len(lines) == 0 {
+		return inputError(fmt.Sprintf("%s %s; it printed nothing", in.name, problem))
+	}
+	return inputError(fmt.Sprintf("%s %s; logs/%s-%s.log ends:\n  %s",
+		in.name, problem, in.service.Name, in.host, strings.Join(lines, "\n  ")))
+}
+
+// An inputError says that the user's application cannot start. The runner recognizes it by its method.
+type inputError string
+
+func (e inputError) Error() string { return string(e) }
+func (inputError) BadInput()       {}

@@ -1,0 +1,61 @@
+package app
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"net/url"
+	"regexp"
+
+	"github.com/mattn/go-shellwords"
+
+	"github.com/reckon-bench/reckon/reckon"
+)
+
+var assignment = regexp.MustCompile(`^[A-Za-z_]\w*=`)
+
+// ParseCommand splits a command line as a shell does, without expanding anything. Leading NAME=value arguments become
+// the environment. The caller sets Path.
+func ParseCommand(line string) (c reckon.Command, err error) {
+	if err := checkPlaceholders(line); err != nil {
+		return c, err
+	}
+	parser := &shellwords.Parser{}
+	args, err := parser.Parse(line)
+	if err != nil {
+		return c, errors.New("a quote is not closed, or a parenthesis is not quoted")
+	}
+	if parser.Position >= 0 {
+		return c, errors.New("no shell runs it; for pipes, lists and redirections, write sh -c '...'")
+	}
+	for len(args) > 0 && assignment.MatchString(args[0]) {
+		c.Env, args = append(c.Env, args[0]), args[1:]
+	}
+	if len(args) == 0 || args[0] == "" {
+		return c, errors.New("want a program and its arguments, such as './scheduler --etcd {endpoints}'")
+	}
+	c.Args = args
+	return c, nil
+}
+
+var urlScheme = regexp.MustCompile(`^[a-zA-Z]+://`)
+
+// ParseProbe reads a URL or a command line.
+func ParseProbe(text string) (*Probe, error) {
+	if !urlScheme.MatchString(text) {
+		c, err := ParseCommand(text)
+		return &Probe{Command: c}, err
+	}
+	if err := checkPlaceholders(text); err != nil {
+		return nil, err
+	}
+	const ownHost = "own-host"
+	u, err := url.Parse(parametersOf(reckon.Env{}, ownHost).expand(text))
+	if err != nil || !(u.Scheme == "http" || u.Scheme == "https" || (u.Scheme == "tcp" && u.Port() != "")) {
+		return nil, fmt.Errorf("%q: want a URL such as http://localhost:8080/healthz or tcp://localhost:8080, or a command", text)
+	}
+	if host := u.Hostname(); host != "localhost" && host != ownHost && !net.ParseIP(host).IsLoopback() {
+		return nil, fmt.Errorf("%q: a probe asks the instance on its own host; want localhost or {host}", text)
+	}
+	return &Probe{URL: text}, nil
+}

@@ -1,0 +1,83 @@
+package app
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/flags"
+)
+
+// A parameter is a value that an instance gets from the run.
+type parameter struct {
+	placeholder string
+	variable    string // of etcdctl; "" for none
+	value       string // "" if the run has none
+}
+
+type parameters []parameter
+
+// parametersOf returns what the instance on the host needs to reach the cluster.
+func parametersOf(env reckon.Env, host string) parameters {
+	var ca, cert, key string
+	if slices.ContainsFunc(env.Setting.Endpoints, func(url string) bool { return strings.HasPrefix(url, "https:") }) {
+		ca, cert, key = env.Certificates.CA(), env.Certificates.Certificate(host), env.Certificates.Key(host)
+	}
+	return parameters{
+		{"{endpoints}", "ETCDCTL_ENDPOINTS", strings.Join(env.Setting.Endpoints, ",")},
+		{"{host}", "", host},
+		{"{cacert}", "ETCDCTL_CACERT", ca},
+		{"{cert}", "ETCDCTL_CERT", cert},
+		{"{key}", "ETCDCTL_KEY", key},
+		{"{user}", "ETCDCTL_USER", env.User},
+		{"{password}", "ETCDCTL_PASSWORD", env.Password},
+	}
+}
+
+// expand replaces the placeholders in the text.
+func (ps parameters) expand(text string) string {
+	var pairs []string
+	for _, p := range ps {
+		pairs = append(pairs, p.placeholder, p.value)
+	}
+	return strings.NewReplacer(pairs...).Replace(text)
+}
+
+// apply returns the command with its placeholders replaced. A value that no argument has is added to the environment:
+// etcdctl refuses a flag together with its variable.
+func (ps parameters) apply(c reckon.Command) reckon.Command {
+	var args, env []string
+	for _, p := range ps {
+		inArgs := slices.ContainsFunc(c.Args, func(arg string) bool { return strings.Contains(arg, p.placeholder) })
+		if p.variable != "" && p.value != "" && !inArgs {
+			env = append(env, p.variable+"="+p.value)
+		}
+	}
+	for _, arg := range c.Args {
+		args = append(args, ps.expand(arg))
+	}
+	for _, variable := range c.Env {
+		env = append(env, ps.expand(variable))
+	}
+	c.Args, c.Env = args, env
+	return c
+}
+
+// placeholder also matches a shell's ${name} and curl's %{name}, so that they can be told apart.
+var placeholder = regexp.MustCompile(`[$%]?\{[a-z]+\}`)
+
+// checkPlaceholders returns an error if the text has an unknown placeholder.
+func checkPlaceholders(text string) error {
+	var known []string
+	for _, p := range parametersOf(reckon.Env{}, "") {
+		known = append(known, p.placeholder)
+	}
+	for _, p := range placeholder.FindAllString(text, -1) {
+		if p[0] == '{' && !slices.Contains(known, p) {
+			return fmt.Errorf("unknown placeholder %s%s; known: %s", p, flags.DidYouMean(p, known), strings.Join(known, ", "))
+		}
+	}
+	return nil
+}

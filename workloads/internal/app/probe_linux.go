@@ -1,0 +1,190 @@
+package app
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/reckon-bench/reckon/internal/apprecord"
+	"github.com/reckon-bench/reckon/reckon/history"
+)
+
+// A prober asks one instance one question at a fixed rate, whether or not earlier probes have been answered.
+type prober struct {
+	instance          *instance
+	step              history.Step
+	ask               func(context.Context) error // nil means yes
+	interval, timeout time.Duration
+
+	mu     sync.Mutex
+	last   apprecord.Probe // of those that have returned, the one that was called last
+	answer string          // of that probe, if it failed
+}
+
+// newProber returns a prober for the probe. Without one, it asks whether the process runs.
+func newProber(in *instance, step history.Step, p *Probe) *prober {
+	r := &prober{instance: in, step: step, interval: NetworkInterval, timeout: ProbeTimeout, answer: "no answer yet"}
+	switch {
+	case p == nil:
+		r.ask = in.askProcess
+		return r
+	case p.URL == "":
+		r.ask, r.interval = func(ctx context.Context) error { return in.askCommand(ctx, p) }, CommandInterval
+	default:
+		address := in.parameters.expand(p.URL)
+		r.ask = func(ctx context.Context) error { return in.askURL(ctx, address) }
+	}
+	r.interval, r.timeout = cmp.Or(p.Interval, r.interval), cmp.Or(p.Timeout, r.timeout)
+	return r
+}
+
+// run probes until ctx ends.
+func (r *prober) run(ctx context.Context) {
+	var pending sync.WaitGroup
+	defer pending.Wait()
+	tick := time.NewTicker(r.interval)
+	defer tick.Stop()
+	for {
+		pending.Go(func() { r.probe(ctx) })
+		select {
+		case <-tick.C:
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// probe asks once, and records the answer unless ctx has ended.
+func (r *prober) probe(ctx context.Context) {
+	env := r.instance.env
+	bounded, cancel := context.WithTimeout(ctx, r.timeout)
+	defer cancel()
+	p := apprecord.Probe{Call: env.Clock.Now()}
+	err := r.ask(bounded)
+	p.Return, p.OK = env.Clock.Now(), err == nil
+	var answer string
+	switch {
+	case ctx.Err() != nil:
+		return
+	case err != nil && bounded.Err() != nil:
+		answer = fmt.Sprintf("no answer within %v", r.timeout)
+	case err != nil:
+		answer = shorten(err.Error())
+	}
+	env.Event(apprecord.NewProbe(r.step, r.instance.name, p, answer))
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if p.Call >= r.last.Call {
+		r.last, r.answer = p, answer
+	}
+}
+
+// latest returns the newest probe that has returned, and its answer if it failed.
+func (r *prober) latest() (apprecord.Probe, string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.last, r.answer
+}
+
+func (in *instance) askProcess(context.Context) error {
+	if !in.supervisor.Running() {
+		return errors.New("the process does not run")
+	}
+	return nil
+}
+
+func (in *instance) askCommand(ctx context.Context, p *Probe) error {
+	c := in.service.Command
+	c.Path, c.Args, c.Env = p.Command.Path, p.Command.Args, slices.Concat(c.Env, p.Command.Env)
+	output := &boundedLog{file: io.Discard, limit: tailBytes}
+	process, err := in.env.Start(in.host, "", in.command(c), output)
+	if err != nil {
+		return err
+	}
+	select {
+	case <-process.Done():
+	case <-ctx.Done():
+	}
+	if err := process.Kill(); err != nil {
+		return err
+	}
+	if state := process.State(); !state.Success() {
+		return answerError(state.String(), output.lastLine())
+	}
+	return nil
+}
+
+// askURL opens a new connection each time, and does not verify certificates, like a kubelet. It follows no redirects.
+func (in *instance) askURL(ctx context.Context, address string) error {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
+	if err != nil {
+		return err
+	}
+	if request.URL.Scheme == "tcp" {
+		conn, err := in.dial(ctx, request.URL)
+		if err != nil {
+			return err
+		}
+		return conn.Close()
+	}
+	transport := &http.Transport{
+		DialContext:       func(context.Context, string, string) (net.Conn, error) { return in.dial(ctx, request.URL) },
+		TLSClientConfig:   &tls.Config{InsecureSkipVerify: true},
+		DisableKeepAlives: true,
+	}
+	defer transport.CloseIdleConnections()
+	response, err := transport.RoundTrip(request)
+	if err != nil {
+		return err
+	}
+	defer response.Body.Close()
+	if response.StatusCode < http.StatusBadRequest {
+		return nil
+	}
+	body, _ := io.ReadAll(io.LimitReader(response.Body, maxLineBytes)) // the status is the answer
+	return answerError(response.Status, strings.TrimSpace(string(body)))
+}
+
+// dial connects from the instance's host. It tries both addresses of localhost.
+func (in *instance) dial(ctx context.Context, u *url.URL) (net.Conn, error) {
+	dial, port := in.env.Dial(in.host), u.Port()
+	if port == "" {
+		port = map[string]string{"http": "80", "https": "443"}[u.Scheme]
+	}
+	addresses := []string{"127.0.0.1", "::1"}
+	if u.Hostname() != "localhost" {
+		var err error
+		if addresses, err = net.DefaultResolver.LookupHost(ctx, u.Hostname()); err != nil {
+			return nil, err
+		}
+	}
+	var first error
+	for _, address := range addresses {
+		conn, err := dial(ctx, "tcp", net.JoinHostPort(address, port))
+		if err == nil {
+			return conn, nil
+		}
+		first = cmp.Or(first, err)
+	}
+	if failed := new(net.OpError); errors.As(first, &failed) {
+		return nil, failed.Err // without the address, which is the probe's
+	}
+	return nil, first
+}
+
+func answerError(status, text string) error {
+	if text == "" {
+		return errors.New(status)
+	}
+	return errors.New(status + ": " + text)
+}

@@ -1,0 +1,63 @@
+// Package app runs a user's application on the client hosts, and probes it. A command line and a Compose file both
+// become a list of [Service], which Launch starts. Package apprecord has the events that it records.
+package app
+
+import (
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon"
+)
+
+// Config describes an application.
+type Config struct {
+	Services []Service
+	// Ready bounds the time from the first start until every instance serves.
+	Ready time.Duration
+	// Recovery bounds the time from when the cluster has settled until every instance serves again.
+	Recovery time.Duration
+}
+
+// A Service is a program with one or more instances.
+type Service struct {
+	Name string
+	// Hosts has the host of each instance. A host runs one instance at most, because the daemons of an instance are
+	// found by their network namespace.
+	Hosts []string
+	// Command may have placeholders in Args and Env. Env is never recorded.
+	Command reckon.Command
+	Serving *Probe // nil: an instance serves while its process runs
+	Leader  *Probe // nil: the service has no leader
+	Restart Restart
+	// DependsOn names the services that must be ready before this one starts.
+	DependsOn []string
+	// Job: it runs once before the load, and is ready when it has exited with status 0. It is not probed.
+	Job bool
+}
+
+// Restart says after which exits an instance is started again.
+type Restart int
+
+// The restart policies.
+const (
+	Never Restart = iota
+	OnFailure
+	Always
+)
+
+// A Probe asks an instance a question, on the instance's host.
+type Probe struct {
+	// URL has the scheme http, https or tcp. It may have placeholders.
+	URL string
+	// Command is run if URL is empty, and succeeds with status 0. Only its Path and Args count: the rest is the
+	// instance's.
+	Command reckon.Command
+	// Interval and Timeout have defaults if they are 0.
+	Interval, Timeout time.Duration
+}
+
+// The defaults of a probe.
+const (
+	NetworkInterval = 100 * time.Millisecond
+	CommandInterval = time.Second
+	ProbeTimeout    = 2 * time.Second
+)
