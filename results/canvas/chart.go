@@ -1,12 +1,14 @@
 package canvas
 
 import (
+	"cmp"
 	"fmt"
 	"image/color"
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/text"
 	"gonum.org/v1/plot/vg"
+	"gonum.org/v1/plot/vg/draw"
 )
 
 // A Chart is a figure of several runs, with the type, colours and margins of a run's own figures. It is as wide as a
@@ -17,6 +19,10 @@ type Chart struct {
 	Caption string
 	Left    float64 // points from the left edge to the data, where labels need more than is usual
 	Panels  []ChartPanel
+	Width   float64  // in points; 0 for PaperWidth
+	Heading string   // drawn above the panels
+	Keys    []Key    // of marks that all panels share, drawn below them
+	Notes   []string // drawn at the bottom, a line each
 }
 
 // PaperWidth is the width of all charts in points, and PaperMargin what is free on each side of the data where the y axis
@@ -28,18 +34,26 @@ const (
 
 // A ChartPanel is one plot, made by NewPlot, with its legend above it.
 type ChartPanel struct {
-	Plot   *plot.Plot
-	Y      string  // label of the y axis; the plot has none of its own
-	Height float64 // in points
-	Legend []Key
+	Plot     *plot.Plot
+	Y        string  // label of the y axis; the plot has none of its own
+	Height   float64 // in points
+	Legend   []Key
+	Beside   []*plot.Plot // further columns, which share the y axis of Plot
+	Headings []string     // of the columns
 }
 
 // A Key explains one mark.
 type Key struct {
 	Text   string
 	Color  color.Color
-	Dashed bool // a dashed line
-	Block  bool // a filled area instead of a line
+	Dashed bool   // a dashed line
+	Block  bool   // a filled area instead of a line
+	Swatch Swatch // draws the mark, if it is none of those
+}
+
+// A Swatch draws the mark of a legend's entry around a point.
+type Swatch interface {
+	DrawSwatch(c draw.Canvas, at vg.Point)
 }
 
 // The colours that stand for the sides of a comparison, and for what belongs to none (see
@@ -81,24 +95,38 @@ func (c Chart) Draw(kind string) ([]byte, error) {
 func (c Chart) figure() (*Figure, format) {
 	f, in := &Figure{Name: c.Name, Title: c.Title, Caption: c.Caption}, paperWithoutAxis
 	for _, p := range c.Panels {
-		q := Panel{Plot: p.Plot, Y: p.Y, Height: vg.Length(p.Height)}
-		for _, k := range p.Legend {
-			e := Entry{Text: k.Text, Color: k.Color}
-			switch {
-			case k.Block:
-				e.Mark = MarkBlock
-			case k.Dashed:
-				e.Mark = MarkDashes
-			}
-			q.Legend = append(q.Legend, e)
-		}
+		q := Panel{Plot: p.Plot, Y: p.Y, Height: vg.Length(p.Height), Legend: entries(p.Legend)}
+		q.beside, q.headings = p.Beside, p.Headings
 		if p.Y != "" {
 			in = paper
 		}
 		f.Panels = append(f.Panels, q)
 	}
 	in.left = max(in.left, vg.Length(c.Left))
+	in.width = vg.Length(cmp.Or(c.Width, PaperWidth))
+	f.heading, f.keys, f.notes = c.Heading, entries(c.Keys), c.Notes
 	return f, in
+}
+
+// ColumnWidth returns the width of the data of each of n columns, in points before the text is enlarged.
+func (c Chart) ColumnWidth(n int) float64 {
+	in := paper
+	in.width = vg.Length(cmp.Or(c.Width, PaperWidth))
+	return float64(smaller(in).columnWidth(n))
+}
+
+func entries(keys []Key) (all []Entry) {
+	for _, k := range keys {
+		e := Entry{Text: k.Text, Color: k.Color, own: k.Swatch}
+		switch {
+		case k.Block:
+			e.Mark = MarkBlock
+		case k.Dashed:
+			e.Mark = MarkDashes
+		}
+		all = append(all, e)
+	}
+	return all
 }
 
 // Pale returns the colour of an area whose outline has the colour given.

@@ -32,6 +32,10 @@ type Figure struct {
 	Across  int     // it is so many diagrams side by side, and as wide as they are; 0 where it is a plot
 	Narrow  *Figure // the same for a narrow page, where that is not the same in a column
 	Check   int     // the number of the check that it is evidence of, from 1; 0 for none
+
+	heading string   // drawn above the panels
+	keys    []Entry  // drawn below them
+	notes   []string // and below those
 }
 
 // A Panel is one plot with its legend above it.
@@ -40,6 +44,9 @@ type Panel struct {
 	Y      string    // label of the y axis; the plot has none of its own, which would move the data
 	Height vg.Length // of all of it but the legend, in a column
 	Legend []Entry
+
+	beside   []*plot.Plot // further columns
+	headings []string     // of all columns
 }
 
 // A Label is put above the data, at an instant or over a span of x.
@@ -53,6 +60,7 @@ type Entry struct {
 	Text  string
 	Mark  Mark
 	Color color.Color
+	own   Swatch // drawn in place of Mark
 }
 
 // Mark is how an entry's swatch is drawn.
@@ -81,19 +89,22 @@ func (f *Figure) height(in format) vg.Length {
 	h := headlineHeight*vg.Length(len(f.headlines(in))) + 2
 	for _, p := range f.Panels {
 		h += p.Height * in.stretch
-		h += legendHeight * vg.Length(len(p.rows(in)))
+		h += legendHeight*vg.Length(len(p.rows(in))) + p.headingsHeight()
 	}
-	return h
+	return h + f.headingHeight() + f.footerHeight(in)
 }
 
 // draw draws the figure.
 func (f *Figure) draw(c draw.Canvas, in format) {
-	top := c.Max.Y - 2
+	f.drawHeading(c, in)
+	top := c.Max.Y - 2 - f.headingHeight()
 	for i, p := range f.Panels {
 		for _, row := range p.rows(in) {
 			drawLegend(c, top-legendHeight/2, row, in)
 			top -= legendHeight
 		}
+		p.drawHeadings(c, top, in)
+		top -= p.headingsHeight()
 		head := top
 		if i == 0 {
 			top -= headlineHeight * vg.Length(len(f.headlines(in)))
@@ -107,13 +118,15 @@ func (f *Figure) draw(c draw.Canvas, in format) {
 		}
 		top = bottom
 	}
+	f.drawFooter(c, top, in)
 }
 
 // draw draws the panel between bottom and top, and returns where its data are.
 func (p Panel) draw(c draw.Canvas, bottom, top vg.Length, in format) draw.Canvas {
 	area := c
 	area.Min.Y, area.Max.Y = bottom, top-2
-	area = aligned(p.Plot, area, in)
+	p.drawBeside(area, in)
+	area = aligned(p.Plot, area, in.column(0, 1+len(p.beside)))
 	data := p.Plot.DataCanvas(area)
 	if l := liveIn(c); l != nil {
 		l.panel(data.Rectangle)

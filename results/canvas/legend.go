@@ -47,6 +47,10 @@ func drawLegend(c draw.Canvas, y vg.Length, row []Entry, in format) {
 
 func (e Entry) swatch(c draw.Canvas, x, y vg.Length) {
 	mid, end := x+swatchWidth/2, x+swatchWidth
+	if e.own != nil {
+		e.own.DrawSwatch(c, vg.Point{X: mid, Y: y})
+		return
+	}
 	switch e.Mark {
 	case MarkLine:
 		c.StrokeLine2(draw.LineStyle{Color: e.Color, Width: 1.2}, x, y, end, y)

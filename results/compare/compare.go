@@ -271,6 +271,7 @@ func (c *Comparison) measure(primary []measure.Measure) {
 		c.correct(slices.DeleteFunc(slices.Clone(tested), func(r *Result) bool { return r.Family != family }))
 	}
 	each(tested, func(r *Result) { r.couldShow(c.level(r)) })
+	c.countNone()
 	for _, r := range all {
 		r.Sentence = c.sentence(r)
 	}

@@ -89,6 +89,7 @@ type Result struct {
 	BySeed *BySeed `json:"by_seed,omitempty"`
 
 	Values [2][]float64 `json:"-"` // of A and B, in the order of their runs; +Inf for an unbounded one
+	None   [2]int       `json:"-"` // how many of them are gaps of runs without an outage
 
 	of    measure.Measure
 	side  int // 1 where, by the rank test, a value of B is more often the larger; -1 where the smaller

@@ -35,6 +35,8 @@ type Run struct {
 	limit float64
 	// Findings are what it showed.
 	Findings results.Findings
+	// Kibishii has its verification passes; nil without such a workload.
+	Kibishii *results.Kibishii
 	// began is when the run began, by which copies of it are found.
 	began time.Time
 	// Recoveries are the times to recover from its faults in milliseconds, +Inf where service did
@@ -134,7 +136,7 @@ func runOf(dir string, from archive.Record, err error) (r Run, why string) {
 		r.limit = out.Degradation.Limit
 	}
 	r.Recoveries = recoveries(out.Unavailability)
-	r.Findings = out.Findings
+	r.Findings, r.Kibishii = out.Findings, out.Kibishii
 	r.Values, r.Few = map[string]float64{}, map[string]int{}
 	for _, m := range measures {
 		v, few := from.Value(m)

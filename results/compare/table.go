@@ -89,5 +89,6 @@ func (r *Result) line() string {
 	case r.Differs:
 		word = "better"
 	}
-	return fmt.Sprintf("\t%s\t%s\t%s\t%s\t%s\t%s\t", amount.In(r.Unit, float64(r.A.Median)), amount.In(r.Unit, float64(r.B.Median)), difference, interval, probability(r.Corrected), word)
+	return fmt.Sprintf("\t%s\t%s\t%s\t%s\t%s\t%s\t",
+		r.medianText(0), r.medianText(1), difference, interval, probability(r.Corrected), word)
 }

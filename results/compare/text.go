@@ -45,9 +45,9 @@ func (r *Result) claim(a, b string) string {
 	s := ""
 	switch {
 	case math.IsInf(d, 1):
-		s = fmt.Sprintf("in %s at least half of the values are unbounded; in %s the median is %s", b, a, amount.In(r.Unit, float64(r.A.Median)))
+		s = fmt.Sprintf("in %s at least half of the values are unbounded; in %s the median is %s", b, a, r.medianText(0))
 	case math.IsInf(d, -1):
-		s = fmt.Sprintf("in %s at least half of the values are unbounded; in %s the median is %s", a, b, amount.In(r.Unit, float64(r.B.Median)))
+		s = fmt.Sprintf("in %s at least half of the values are unbounded; in %s the median is %s", a, b, r.medianText(1))
 	case math.IsNaN(d):
 		return "in both at least half of the values are unbounded; " + ranks
 	case d == 0:
@@ -256,7 +256,8 @@ func (c *Comparison) cellText(out io.Writer, cell *Cell) {
 		if !math.IsNaN(float64(r.Difference)) {
 			difference = amount.Difference(r.Unit, float64(r.Difference))
 		}
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t\n", r.Measure, amount.In(r.Unit, float64(r.A.Median)), amount.In(r.Unit, float64(r.B.Median)), difference, low, high,
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t\n",
+			r.Measure, r.medianText(0), r.medianText(1), difference, low, high,
 			probability(r.P), probability(r.Corrected), amount.In(r.Unit, float64(r.Detectable)))
 	}
 	w.Flush()
@@ -282,6 +283,7 @@ func (r *Result) remarks() string {
 	if r.A.N+r.B.N > 0 && r.A.Few+r.B.Few > 0 {
 		s += fmt.Sprintf(" Left out for having fewer than %d operations: %d runs of A and %d of B.", r.least, r.A.Few, r.B.Few)
 	}
+	s += r.noneText()
 	if r.BySeed != nil {
 		s += r.BySeed.text(r)
 	}

@@ -19,6 +19,8 @@ import (
 	"encoding/hex"
 	"slices"
 	"strings"
+
+	"github.com/reckon-bench/reckon/internal/plotspec"
 )
 
 // Kinds returns the kinds of a run's four words, in order.
@@ -37,6 +39,7 @@ type File struct {
 	blocks     []block // the file's own product first, then those that it includes
 	exclude    []where
 	thresholds []Threshold
+	figures    []plotspec.Spec
 	invalid    []where  // cells that are expected to be invalid
 	notes      []string // what the last call of Cells left out
 	pair       string   // the word or flag in which cells may differ that have the same seed; "" for none

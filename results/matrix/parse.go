@@ -28,7 +28,7 @@ const maxFile = 16 << 20
 
 // The keys of a matrix file, and those of a product that it includes.
 var (
-	fileKeys    = []string{"system", "topology", "workload", "fault", "flags", "repeats", "seed", "trials", "pair", "exclude", "include", "thresholds", "expect"}
+	fileKeys    = []string{"system", "topology", "workload", "fault", "flags", "repeats", "seed", "trials", "pair", "exclude", "include", "thresholds", "expect", "figures"}
 	includeKeys = fileKeys[:6]
 )
 
@@ -224,6 +224,11 @@ func (p *parser) file(f *File, n *yaml.Node) {
 	for _, e := range entries {
 		if read, ok := known[e.key]; ok && p.err == nil {
 			read(e.value)
+		}
+	}
+	for _, e := range entries {
+		if e.key == "figures" && p.err == nil {
+			p.figures(f, e.value)
 		}
 	}
 	if p.err == nil {

@@ -105,6 +105,12 @@ func (m Measure) Column() string {
 // nothing was acknowledged. Where there were too few operations for it, few is how many it needs.
 func (m Measure) Of(o Outcome) (v float64, few int) { return m.of(o) }
 
+// None reports whether the measure is the longest outage and the run had none. Its value is then the longest gap,
+// which people must not be shown as an outage.
+func (m Measure) None(f results.Findings) bool {
+	return m.Name == Unavailability && f.Gap != nil && f.Away() == nil && f.NoOutage() == results.NoOutageText
+}
+
 // Axis returns the unit of an axis up to most, and by what numbers are multiplied for it.
 func (m Measure) Axis(most float64) (unit string, scale float64) {
 	if m.Unit == "ms" && most >= 2000 {

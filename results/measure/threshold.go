@@ -154,6 +154,9 @@ func Hold(all []Threshold, s results.Summary, election time.Duration) (held []ch
 			h.Detail = "the run was interrupted, so its measurements do not count"
 		default:
 			h.Verdict, h.Detail = t.Hold(From(s), election)
+			if rest, ok := strings.CutPrefix(h.Detail, t.Measure.Name+" was "); ok && t.Measure.None(s.Findings) {
+				h.Detail = t.Measure.Name + ": none; the longest gap was " + rest
+			}
 		}
 		held = append(held, h)
 	}

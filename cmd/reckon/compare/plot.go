@@ -10,6 +10,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/figures"
+	"github.com/reckon-bench/reckon/internal/plotspec"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results/canvas"
@@ -20,18 +21,19 @@ import (
 
 // NewPlot returns the command plot, in the group of commands.
 func NewPlot(group string) *cobra.Command {
-	var axes plots.Axes
+	var spec plotspec.Spec
 	var names []string
 	var out string
 	var look figures.Look
 	c := &cobra.Command{
 		Use: "plot DIR...", Short: "Draw a figure of many runs: one flag or argument on x, another as colour", GroupID: group,
 		Long: `plot draws runs, such as those of a matrix: one argument or flag on x, another as colour, and a figure for each
-combination of the rest, at most twelve. Medians have their 95 % interval where there are at least six runs. Each figure is
-written as SVG, PDF, PNG and CSV.`,
+combination of the rest, at most twelve. Medians have their 95 % interval where there are at least six runs, else their range.
+Each figure is written as SVG, PDF, PNG and CSV.`,
 		Example: `  reckon plot runs/elections --x failure-timeout --colour system
-  reckon plot runs/matrix-* --measure "good during" --x fault --output figures`,
-		RunE: func(_ *cobra.Command, args []string) error {
+  reckon plot runs/matrix-* --measure "good during" --x fault --output figures
+  reckon plot runs/loss --x link-loss --color number-nodes --panel p50,p99 --panel goodput --log-y`,
+		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 0 {
 				return errors.New("plot wants directories of runs, for example: reckon plot runs/matrix-20261231-120000")
 			}
@@ -42,7 +44,7 @@ written as SVG, PDF, PNG and CSV.`,
 			if err := canvas.SetType(look.Type); err != nil {
 				return err
 			}
-			if axes.Labels, err = look.Labels(func(string) error { return nil }); err != nil {
+			if spec.Labels, err = look.Labels(func(string) error { return nil }); err != nil {
 				return err
 			}
 			side, err := compare.Load(args)
@@ -55,25 +57,33 @@ written as SVG, PDF, PNG and CSV.`,
 			if out == "" {
 				out = filepath.Join(args[0], "plots")
 			}
-			paths, err := plots.Draw(side.Runs, axes, all, out)
+			var specs []plotspec.Spec
+			if len(spec.Panels) > 0 {
+				specs = append(specs, spec)
+			}
+			if len(spec.Panels) == 0 || c.Flags().Changed("measure") {
+				specs = append(specs, plots.EachMeasure(spec, all)...)
+			}
+			drawn, err := plots.DrawFigures(side.Runs, specs, out)
 			if err != nil {
 				return err
 			}
-			for _, p := range paths {
+			for _, p := range drawn.Paths {
 				fmt.Println(p)
 			}
-			if n := plots.Undrawn(side.Runs, axes); n > 0 {
+			drawn.Report(os.Stderr)
+			if n := drawn.Undrawn; n > 0 {
 				fmt.Fprintf(os.Stderr, "too many combinations to draw all: plot leaves out the figures of %d; to draw them, name only their runs\n", n)
 			}
 			return exit.Harness(owner.Give(out, filepath.Dir(out)))
 		},
 	}
-	c.Flags().StringVar(&axes.X, "x", "", "the argument or flag on x, such as fault or rate (default: the numbers that vary most)")
-	c.Flags().StringVar(&axes.Colour, "colour", "", "the argument or flag that colours stand for (default: system, if it varies)")
-	c.Flags().StringSliceVar(&names, "measure", []string{"ttr", "outage"}, "what is drawn, such as ttr or \"p99 during\"; repeatable")
+	spec.Bind(c.Flags())
+	c.Flags().StringSliceVar(&names, "measure", []string{"ttr", "outage"},
+		"a measure with a figure of its own, such as ttr or \"p99 during\"; repeatable")
 	c.Flags().StringVarP(&out, "output", "o", "", "the directory of the figures (default: plots in the first directory)")
 	flags.Former(c.Flags(), "out", "output")
 	look.Bind(c.Flags())
-	look.BindLabels(c.Flags(), "VALUE=NAME: what figures call a value on x or of a colour")
+	look.BindLabels(c.Flags(), "VALUE=NAME or FLAG=VALUE=NAME: what figures call a series, a column or a value on x")
 	return c
 }

@@ -15,7 +15,6 @@ import (
 	"github.com/reckon-bench/reckon/results/compare/plots"
 	"github.com/reckon-bench/reckon/results/matrix/campaign"
 	"github.com/reckon-bench/reckon/results/matrix/index"
-	"github.com/reckon-bench/reckon/results/measure"
 	"github.com/reckon-bench/reckon/results/series"
 )
 
@@ -41,25 +40,28 @@ func Reopen(path string) (*campaign.Dir, error) {
 // the load generator and the links, which must never wait for the system.
 const coresACell = 2
 
-// figures draws the finished runs against what varies between them. A matrix in which nothing does, or
-// whose runs are inconclusive, has none.
+// figures draws the figures that the file lists, or else those that suit the finished runs. A matrix in which nothing
+// varies, or whose runs are inconclusive, has none.
 func figures(dir *campaign.Dir) (names []string) {
 	dir.Index.Undrawn = 0
 	side, err := compare.Load([]string{dir.Path(index.CellsDir)})
 	if err != nil {
 		return nil
 	}
-	var all []measure.Measure
-	for _, name := range []string{measure.TimeToRecover, measure.Unavailability, measure.GoodDuring} {
-		m, _ := measure.Find(name)
-		all = append(all, m)
+	listed := dir.File().Figures()
+	specs := listed
+	if len(listed) == 0 {
+		specs = plots.Defaults(side.Runs)
 	}
-	paths, err := plots.Draw(side.Runs, plots.Axes{}, all, dir.Path(results.PlotsDir))
-	if err != nil && !errors.Is(err, plots.ErrNothing) {
+	drawn, err := plots.DrawFigures(side.Runs, specs, dir.Path(results.PlotsDir))
+	if err != nil && (len(listed) > 0 || !errors.Is(err, plots.ErrNothing)) {
 		fmt.Fprintln(os.Stderr, "note:", history.Printable(err.Error()))
 	}
-	dir.Index.Undrawn = plots.Undrawn(side.Runs, plots.Axes{})
-	for _, p := range paths {
+	if len(listed) > 0 {
+		drawn.Report(os.Stderr)
+	}
+	dir.Index.Undrawn = drawn.Undrawn
+	for _, p := range drawn.Paths {
 		names = append(names, results.PlotsDir+"/"+filepath.Base(p))
 	}
 	return names

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"html/template"
 	"math"
+	"slices"
+	"strings"
 	"time"
 
 	"gonum.org/v1/plot"
@@ -14,6 +16,7 @@ import (
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/archive"
 	"github.com/reckon-bench/reckon/results/canvas"
+	"github.com/reckon-bench/reckon/results/measure"
 )
 
 // A panel shows one configuration over time.
@@ -70,15 +73,43 @@ func (s *sheet) panel(one *archive.Series) panel {
 	var dots canvas.DotPlot
 	for i, pt := range one.Points {
 		d := s.dot(pt, float64(i), y(pt.Value))
+		d.Hollow = s.hadNone(pt)
 		if dots = append(dots, d); d.Shape == canvas.Wedge {
 			d.Y = math.NaN() // the line ends, and begins anew behind it
 		}
 		line.Pts = append(line.Pts, plotter.XY{X: d.X, Y: d.Y})
 	}
 	chart.Add(canvas.Grid(), line, changes, levels, dots)
-	p.SVG = template.HTML(canvas.Chart{Title: s.Measure.Name + " of " + one.Configuration, Panels: []canvas.ChartPanel{{Plot: chart, Y: unit, Height: 105}}}.Inline())
-	p.Said = fmt.Sprintf("%d results, the latest %s", n, amount.In(s.Measure.Unit, one.Points[n-1].Value))
+	figure := canvas.Chart{
+		Title:  s.Measure.Name + " of " + one.Configuration,
+		Panels: []canvas.ChartPanel{{Plot: chart, Y: unit, Height: 105}},
+	}
+	if slices.ContainsFunc(one.Points, s.hadNone) {
+		figure.Notes = []string{"Hollow: none; the longest gap is drawn."}
+	}
+	p.SVG = template.HTML(figure.Inline())
+	p.Said = fmt.Sprintf("%d results, the latest %s", n, s.valueText(one.Points[n-1]))
 	return p
+}
+
+// hadNone reports whether the trend is of the longest outage, and most runs of the point had none.
+func (s *sheet) hadNone(pt archive.Point) bool {
+	none := 0
+	for _, r := range pt.Runs {
+		if strings.HasPrefix(r.Longest, results.NoOutageText) {
+			none++
+		}
+	}
+	return s.Measure.Name == measure.Unavailability && 2*none > len(pt.Runs)
+}
+
+// valueText returns the point's value for people: "1.20 s" or "none (gap 210 ms)".
+func (s *sheet) valueText(pt archive.Point) string {
+	text := amount.In(s.Measure.Unit, pt.Value)
+	if s.hadNone(pt) {
+		return results.NoOutageText + " (gap " + text + ")"
+	}
+	return text
 }
 
 // days returns the time that a series spans.
@@ -93,7 +124,7 @@ func days(first, last time.Time) string {
 // dot returns a point's dot.
 func (s *sheet) dot(pt archive.Point, x, y float64) canvas.Dot {
 	r := pt.Runs[0]
-	text := fmt.Sprintf("%s: %s, %s", local(pt.Started, "2 January 2006 15:04"), amount.In(s.Measure.Unit, pt.Value), pt.Verdict)
+	text := fmt.Sprintf("%s: %s, %s", local(pt.Started, "2 January 2006 15:04"), s.valueText(pt), pt.Verdict)
 	if len(pt.Runs) > 1 {
 		text += fmt.Sprintf(", median of %d", len(pt.Runs))
 	}

@@ -85,6 +85,7 @@ func boxes(c *compare.Comparison, measure string) (all []drawing) {
 	for i := range figures {
 		from, to := i*len(cells)/figures, (i+1)*len(cells)/figures
 		d := boxFigure(c, measure, cells[from:to], lo, hi)
+		d.chart.Notes = notes(cells[from:to], measure)
 		if figures > 1 {
 			d.chart.Name += fmt.Sprintf("-%d", i+1)
 		}

@@ -68,6 +68,7 @@ func formerName(name string) string {
 func drawings(c *compare.Comparison) (all []drawing) {
 	for i, cell := range c.Cells {
 		if d, ok := ecdf(c, cell, i); ok {
+			d.chart.Notes = notes([]*compare.Cell{cell}, measure.TimeToRecover)
 			all = append(all, d)
 		}
 	}
@@ -76,8 +77,26 @@ func drawings(c *compare.Comparison) (all []drawing) {
 	}
 	for _, m := range []string{measure.TimeToRecover, measure.Unavailability} {
 		if d, ok := heat(c, m); ok {
+			d.chart.Notes = notes(c.Cells, m)
 			all = append(all, d)
 		}
+	}
+	return all
+}
+
+// notes returns what a figure of the measure must say about the runs of the cells.
+func notes(cells []*compare.Cell, name string) []string {
+	var runs []compare.Run
+	none := 0
+	for _, cell := range cells {
+		runs = append(append(runs, cell.Runs[0]...), cell.Runs[1]...)
+		if r := cell.Result(name); r != nil {
+			none += r.None[0] + r.None[1]
+		}
+	}
+	all := compare.FigureNotes(runs)
+	if none > 0 {
+		all = append(all, fmt.Sprintf("None in %d of %d runs: their longest gap is drawn.", none, len(runs)))
 	}
 	return all
 }

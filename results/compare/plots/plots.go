@@ -5,14 +5,14 @@ package plots
 import (
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"math"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
-	"github.com/reckon-bench/reckon/reckon/flags"
+	"github.com/reckon-bench/reckon/internal/plotspec"
+	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/compare"
@@ -26,21 +26,11 @@ type Axes struct {
 	Labels    map[string]string // what figures call some of their values
 }
 
-// called returns what a figure calls the values.
-func (a Axes) called(values []string) []string {
-	short := compare.Legends(values)
-	for i, v := range values {
-		if own, ok := a.Labels[v]; ok {
-			short[i] = own
-		} else if own, ok := a.Labels[short[i]]; ok {
-			short[i] = own
-		}
-	}
-	return short
-}
-
 // mostFigures is how many combinations of the other axes are drawn.
 const mostFigures = 12
+
+// intervalRuns is the fewest runs with which a median has a 95 % interval.
+const intervalRuns = 6
 
 // mostColours is how many values of an axis can be told apart.
 const mostColours = 6
@@ -50,60 +40,99 @@ var ErrNothing = errors.New("plot: all conclusive runs have the same plan: nothi
 
 // Undrawn returns how many combinations of the other axes Draw leaves out: it draws the first twelve.
 func Undrawn(runs []compare.Run, a Axes) int {
-	_, _, all, err := a.arrange(runs)
+	l, err := newLayout(runs, a.spec())
 	if err != nil { // Draw returns it
 		return 0
 	}
-	return max(0, len(all)-mostFigures)
+	return max(0, len(l.groups)-mostFigures)
 }
 
-// arrange chooses the axes that were left open. It returns them with the values of all that vary, and the runs by the
-// rest of them.
-func (a Axes) arrange(runs []compare.Run) (chosen Axes, values map[string][]string, all []*group, err error) {
-	values = varying(runs)
-	if len(values) == 0 {
-		return a, nil, nil, ErrNothing
-	}
-	if chosen, err = a.choose(values); err != nil {
-		return a, nil, nil, err
-	}
-	rest := slices.DeleteFunc(slices.Sorted(maps.Keys(values)), func(name string) bool {
-		return name == chosen.X || name == chosen.Colour
-	})
-	return chosen, values, groups(runs, rest), nil
-}
+func (a Axes) spec() plotspec.Spec { return plotspec.Spec{X: a.X, Color: a.Colour, Labels: a.Labels} }
 
 // Draw draws the measures of the runs into a directory, which it makes: each figure as SVG, PDF and
 // PNG, with its numbers as CSV. It returns the paths of the SVG files. Undrawn tells what it leaves out.
 func Draw(runs []compare.Run, a Axes, measures []measure.Measure, out string) (paths []string, err error) {
-	a, varying, all, err := a.arrange(runs)
-	if err != nil {
+	if _, err := newLayout(runs, a.spec()); err != nil {
 		return nil, err
 	}
-	if err := results.MkdirAll(out); err != nil {
-		return nil, fmt.Errorf("plot: %w", err)
+	drawn, err := DrawFigures(runs, EachMeasure(a.spec(), measures), out)
+	return drawn.Paths, err
+}
+
+// EachMeasure returns a figure like s for each measure.
+func EachMeasure(s plotspec.Spec, measures []measure.Measure) (all []plotspec.Spec) {
+	for _, m := range measures {
+		one := s
+		one.Panels = plotspec.Panels{{Measures: []measure.Measure{m}}}
+		if s.Name != "" && len(measures) > 1 {
+			one.Name += "-" + strings.ReplaceAll(m.Called(), " ", "-")
+		}
+		all = append(all, one)
 	}
-	for _, g := range all[:min(len(all), mostFigures)] {
-		for _, m := range measures {
-			f := newFigure(g, a, m, varying)
-			if f == nil {
-				continue
-			}
-			path := filepath.Join(out, f.name())
-			for _, kind := range []string{"svg", "pdf", "png"} {
-				b, err := f.chart().Draw(kind)
-				if err = errors.Join(err, os.WriteFile(path+"."+kind, b, 0o666)); err != nil {
-					return paths, fmt.Errorf("plot: %w", err)
-				}
-			}
-			head, rows := f.table()
-			if err := compare.WriteTable(path+".csv", head, rows); err != nil {
-				return paths, fmt.Errorf("plot: %w", err)
-			}
-			paths = append(paths, path+".svg")
+	return all
+}
+
+// Drawn is what DrawFigures did.
+type Drawn struct {
+	Paths    []string // of the SVG files
+	Undrawn  int      // how many combinations of the other axes were left out
+	Missing  []string // what a figure was to show, and none of its runs has
+	Warnings []string
+}
+
+// Report prints the warnings and what is missing, a line each.
+func (d Drawn) Report(w io.Writer) {
+	for _, text := range d.Warnings {
+		fmt.Fprintln(w, "warning:", history.Printable(text))
+	}
+	if len(d.Missing) > 0 {
+		fmt.Fprintln(w, "warning: not drawn where no run measured it:", strings.Join(d.Missing, ", "))
+	}
+}
+
+// DrawFigures is Draw for figures of any kind. A figure that fails does not prevent the others.
+func DrawFigures(runs []compare.Run, specs []plotspec.Spec, out string) (d Drawn, err error) {
+	for _, s := range specs {
+		if failed := d.add(runs, s, out); err == nil {
+			err = failed
 		}
 	}
-	return paths, nil
+	slices.Sort(d.Warnings)
+	slices.Sort(d.Missing)
+	d.Warnings, d.Missing = slices.Compact(d.Warnings), slices.Compact(d.Missing)
+	return d, err
+}
+
+func (d *Drawn) add(runs []compare.Run, spec plotspec.Spec, out string) error {
+	l, err := newLayout(runs, spec)
+	if err != nil {
+		return err
+	}
+	if err := results.MkdirAll(out); err != nil {
+		return fmt.Errorf("plot: %w", err)
+	}
+	d.Warnings = append(d.Warnings, l.resolveLabels()...)
+	d.Undrawn = max(d.Undrawn, len(l.groups)-mostFigures)
+	for _, g := range l.groups[:min(len(l.groups), mostFigures)] {
+		s, err := l.newSheet(g)
+		if err != nil {
+			return err
+		}
+		d.Missing = append(d.Missing, s.missing...)
+		if len(s.chart.Panels) == 0 {
+			continue
+		}
+		if s.fewRuns {
+			d.Warnings = append(d.Warnings,
+				fmt.Sprintf("a 95%% interval needs %d runs; points with fewer show their range", intervalRuns))
+		}
+		path, err := s.write(out)
+		if err != nil {
+			return err
+		}
+		d.Paths = append(d.Paths, path)
+	}
+	return nil
 }
 
 // varying returns the axes on which the runs differ, with their values in order. The seed is none, and
@@ -130,53 +159,18 @@ func varying(runs []compare.Run) map[string][]string {
 			out[name] = slices.SortedFunc(maps.Keys(values), compare.Natural)
 		}
 	}
+	if i := slices.Index(out["fault"], "none"); i > 0 { // the baseline comes first
+		out["fault"] = slices.Insert(slices.Delete(out["fault"], i, i+1), 0, "none")
+	}
 	if told {
 		delete(out, compare.VersionAxis)
 	}
 	return out
 }
 
-// numbers reports whether all values are numbers.
-func numbers(values []string) bool {
+// allNumbers reports whether all values are numbers.
+func allNumbers(values []string) bool {
 	return !slices.ContainsFunc(values, func(v string) bool { _, ok := compare.Size(v); return !ok })
-}
-
-// choose fills in the axes that were left open: numbers on x before words, then whatever has the most
-// values. It refuses those on which the runs do not differ.
-func (a Axes) choose(varying map[string][]string) (Axes, error) {
-	names := slices.Sorted(maps.Keys(varying))
-	for _, given := range []*string{&a.X, &a.Colour} {
-		if *given = strings.TrimPrefix(*given, "--"); *given != "" && varying[*given] == nil {
-			return a, fmt.Errorf("plot: the runs do not vary in %q%s; they do in %s", *given, flags.DidYouMean(*given, names), strings.Join(names, ", "))
-		}
-	}
-	best := func(score func(name string) int) (found string) {
-		most := 0
-		for _, name := range names {
-			if s := score(name); name != a.X && name != a.Colour && s > most {
-				found, most = name, s
-			}
-		}
-		return found
-	}
-	if a.X == "" {
-		a.X = best(func(name string) int { return len(varying[name]) + 1000*map[bool]int{true: 1}[numbers(varying[name])] })
-	}
-	if a.Colour == "" {
-		a.Colour = best(func(name string) int {
-			if len(varying[name]) > mostColours {
-				return 0
-			}
-			return len(varying[name]) + 1000*map[bool]int{true: 1}[name == "system"]
-		})
-	}
-	if n := len(varying[a.Colour]); n > mostColours {
-		return a, fmt.Errorf("plot: %s has %d values, and at most %d colours can be told apart: put it on x", a.Colour, n, mostColours)
-	}
-	if a.X == a.Colour {
-		return a, fmt.Errorf("plot: %s is both x and colour", a.X)
-	}
-	return a, nil
 }
 
 // A group is the runs that have the same values on the remaining axes.
@@ -191,7 +185,10 @@ func groups(runs []compare.Run, axes []string) (all []*group) {
 		var parts []string
 		for _, name := range axes {
 			if v := valueOf(r, name); v != "" {
-				parts = append(parts, map[bool]string{true: v, false: name + " " + v}[isWord(name)])
+				if !isWord(name) {
+					v = name + " " + v
+				}
+				parts = append(parts, v)
 			}
 		}
 		key := strings.Join(parts, ", ")
@@ -216,13 +213,32 @@ func valueOf(r compare.Run, axis string) string {
 	return r.Axes[axis]
 }
 
+// runsWith returns the runs that have the value on the axis; all of them for the axis "".
+func runsWith(runs []compare.Run, axis, value string) []compare.Run {
+	return slices.DeleteFunc(slices.Clone(runs), func(r compare.Run) bool { return valueOf(r, axis) != value })
+}
+
 // A point is the runs with one value on x, in one colour.
 type point struct {
 	x         string
 	values    []float64 // in order; +Inf where service did not recover
 	median    float64
-	low, high float64 // of the median's interval; NaN where there are too few runs for one
-	doubtful  bool    // the measurements of some run are
+	low, high float64   // of the median's interval; NaN where there are too few runs for one
+	doubtful  bool      // the measurements of some run are
+	none      int       // how many runs had no outage, so that their value is only a gap
+	others    []float64 // the values of the other runs
+}
+
+func (p point) hasInterval() bool { return !math.IsNaN(p.low) }
+
+// drawn returns the point as a figure shows it: runs without an outage are at 0, which the axis calls "none".
+func (p point) drawn() point {
+	if p.none == 0 {
+		return p
+	}
+	shown := newPoint(p.x, append(make([]float64, p.none), p.others...))
+	shown.doubtful = p.doubtful
+	return shown
 }
 
 func newPoint(x string, values []float64) point {

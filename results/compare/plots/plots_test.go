@@ -3,6 +3,7 @@ package plots
 import (
 	"encoding/csv"
 	"flag"
+	"image/color"
 	"math"
 	"math/rand/v2"
 	"os"
@@ -137,7 +138,7 @@ func TestVersionsAreNotMixed(t *testing.T) {
 func TestIntervalsHoldTheMedian(t *testing.T) {
 	rng := rand.New(rand.NewPCG(4, 4))
 	for n := 1; n < 40; n++ {
-		if k := stats.MedianRank(n); n < 6 && k != 0 || n >= 6 && k == 0 {
+		if k := stats.MedianRank(n); (k > 0) != (n >= intervalRuns) {
 			t.Fatalf("%d values: %d", n, k)
 		}
 		if n < 6 {
@@ -166,14 +167,14 @@ func TestLinesEndWhereServiceDidNotRecover(t *testing.T) {
 		medians []float64
 		lines   int // from one value of x to the next
 	}{{[]float64{1, 2, 3}, 2}, {[]float64{1, math.Inf(1), 3}, 0}, {[]float64{1, 2, math.Inf(1), 3}, 1}} {
-		f := &figure{xs: []string{"1", "2", "3", "4"}[:len(c.medians)], series: []series{{}}}
+		d := dots{style: style{color: colours[0], line: true}, x: xScale{values: []string{"1", "2", "3", "4"}}}
 		for i, m := range c.medians {
-			f.series[0].points = append(f.series[0].points, newPoint(f.xs[i], []float64{m}))
+			d.points = append(d.points, newPoint(d.x.values[i], []float64{m}))
 		}
 		var drawn recorder.Canvas
 		p := plot.New()
-		p.X.Max, p.Y.Max = 4, 4
-		dots{f, 1}.Plot(draw.NewCanvas(&drawn, 300, 300), p)
+		p.X.Min, p.X.Max, p.Y.Min, p.Y.Max = 0, 4, 0, 4
+		d.Plot(draw.NewCanvas(&drawn, 300, 300), p)
 		lines := 0
 		for _, a := range drawn.Actions {
 			stroke, ok := a.(*recorder.Stroke)
@@ -201,8 +202,11 @@ func TestDoubtfulPointsAreHollow(t *testing.T) {
 			t.Errorf("%s is doubtful: %v", p.x, p.doubtful)
 		}
 		var drawn recorder.Canvas
-		mark(draw.NewCanvas(&drawn, 100, 100), vg.Point{X: 50, Y: 50}, 0, p.doubtful)
-		ring := slices.ContainsFunc(drawn.Actions, func(a recorder.Action) bool { _, is := a.(*recorder.Stroke); return is })
+		style{color: colours[0]}.mark(draw.NewCanvas(&drawn, 100, 100), vg.Point{X: 50, Y: 50}, p.doubtful)
+		ring := slices.ContainsFunc(drawn.Actions, func(a recorder.Action) bool {
+			set, is := a.(*recorder.SetColor)
+			return is && set.Color == color.White
+		})
 		if ring != p.doubtful {
 			t.Errorf("%s is drawn as a ring: %v", p.x, ring)
 		}

@@ -43,6 +43,9 @@ type Dir struct {
 // Path returns the path of something in the directory; without elements, of the directory itself.
 func (d *Dir) Path(elem ...string) string { return filepath.Join(append([]string{d.path}, elem...)...) }
 
+// File returns the matrix file.
+func (d *Dir) File() *matrix.File { return d.file }
+
 func (d *Dir) String() string { return d.path }
 
 // Report returns the path of the page for people.

@@ -164,7 +164,9 @@ func (m *merging) head(x *index.Index, s *Dir) {
 		x.Note("%s was run by reckon %s, %s by %s", filepath.Base(first.path), first.Index.Reckon, filepath.Base(s.path), s.Index.Reckon)
 	}
 	for _, n := range s.Index.Notes {
-		x.Note("%s: %s", filepath.Base(s.path), n)
+		if !slices.Contains(notes(first.file), n) { // those of the file are there already
+			x.Note("%s: %s", filepath.Base(s.path), n)
+		}
 	}
 }
 

@@ -175,9 +175,11 @@ var shown = []struct {
 	recovers       bool
 }{
 	{"Time to recover", "The slowest recovery of each run: from when a fault began to act to the end of the outage that belongs to it; where there was none, the longest gap.", index.Recovery, true},
-	{"Longest outage", "The longest time in each run in which fewer than half of the operations that became due were acknowledged.", index.Outage, true},
+	{outageTitle, "The longest time in each run in which fewer than half of the operations that became due were acknowledged.", index.Outage, true},
 	{"Latency, 99th percentile", "Of the acknowledged operations of each run, measured from when they were due.", index.P99, false},
 }
+
+const outageTitle = "Longest outage"
 
 // figures returns the panels of each metric that some run has.
 func figures(ps []*panel, dims []matrix.Dimension) (all []multiples) {
@@ -185,6 +187,9 @@ func figures(ps []*panel, dims []matrix.Dimension) (all []multiples) {
 		s, ok := newScale(ps, m.of, m.recovers)
 		if !ok {
 			continue
+		}
+		if m.title == outageTitle {
+			s.reserveNone(ps)
 		}
 		f := multiples{Title: m.title, Caption: m.caption}
 		for _, p := range ps {

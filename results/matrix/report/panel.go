@@ -1,10 +1,13 @@
 package report
 
 import (
+	"cmp"
 	"html/template"
 	"math"
 	"slices"
 	"strings"
+
+	gonum "gonum.org/v1/plot"
 
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/results"
@@ -76,6 +79,7 @@ type scale struct {
 	lo, hi float64
 	never  bool // some runs did not recover; they are drawn at the end of the axis
 	label  float64
+	none   float64 // where runs without an outage are drawn, below lo; 0 for no such place
 }
 
 // newScale returns the scale that holds all values of the measure; ok is false where there are
@@ -102,6 +106,21 @@ func newScale(ps []*panel, of index.Measure, unit bool) (s scale, ok bool) {
 	return s, true
 }
 
+// reserveNone gives runs without an outage a place of their own, if there are any.
+func (s *scale) reserveNone(ps []*panel) {
+	for _, p := range ps {
+		for _, r := range p.rows {
+			if slices.ContainsFunc(r.group.Cells, hadNoOutage) {
+				s.none = s.lo / math.Pow(s.hi/s.lo, 0.2)
+			}
+		}
+	}
+}
+
+func hadNoOutage(c *index.Cell) bool {
+	return c.Conclusive() && c.LongestOutage() == results.NoOutageText
+}
+
 // with returns the panel without the rows in which no run has the measure. Without a fault there is
 // no recovery.
 func (p *panel) with(of index.Measure) *panel {
@@ -123,15 +142,25 @@ func (p *panel) draw(s scale, of index.Measure, dims []matrix.Dimension) templat
 	if s.never {
 		never = canvas.Never(&plot.X)
 	}
+	if s.none > 0 {
+		ticks := plot.X.Tick.Marker.Ticks(plot.X.Min, plot.X.Max)
+		plot.X.Tick.Marker = gonum.ConstantTicks(append(ticks, gonum.Tick{Value: s.none, Label: results.NoOutageText}))
+		plot.X.Min = s.none / math.Pow(s.hi/s.lo, 0.06)
+	}
 	var labels []string
 	var dots canvas.DotPlot
 	medians := canvas.Polyline{Style: canvas.LineStyle(canvas.Entry{Color: canvas.Black})}
 	for i, r := range p.rows {
 		labels = append(labels, shortened(r.label))
 		y := float64(len(p.rows) - 1 - i)
-		dots = append(dots, r.dots(of, y, never, dims)...)
+		row := r.dots(of, y, never, s.none, dims)
+		dots = append(dots, row...)
 		if xs, censored := r.group.Numbers(of); len(xs)+censored >= 3 && !math.IsInf(r.group.Median(of), 1) {
 			median := max(r.group.Median(of), s.lo)
+			if s.none > 0 && slices.ContainsFunc(r.group.Cells, hadNoOutage) { // an outage and none have no mean
+				slices.SortFunc(row, func(a, b canvas.Dot) int { return cmp.Compare(a.X, b.X) })
+				median = row[len(row)/2].X
+			}
 			medians.Add(median, y-0.4, median, y+0.4)
 		}
 	}
@@ -144,13 +173,16 @@ func (p *panel) draw(s scale, of index.Measure, dims []matrix.Dimension) templat
 }
 
 // dots returns the runs of a row. Where never is no place, those that did not recover are left out.
-func (r panelRow) dots(of index.Measure, y, never float64, dims []matrix.Dimension) (all canvas.DotPlot) {
+func (r panelRow) dots(of index.Measure, y, never, none float64, dims []matrix.Dimension) (all canvas.DotPlot) {
 	for i, c := range r.group.Cells {
 		if !c.Conclusive() {
 			continue
 		}
 		x, ok := of(c.Outcome.Metrics)
 		d := canvas.Dot{X: max(x, 0.01), Y: y, Link: link(c), Text: c.Title(dims) + ": " + amount.Length(x), Hollow: !c.Findings().Measured()}
+		if none > 0 && hadNoOutage(c) {
+			d.X, d.Text = none, c.Title(dims)+": none (gap "+amount.Length(x)+")"
+		}
 		if len(r.group.Cells) > 3 { // many would hide each other
 			d.Y += 0.07 * float64(i%5-2)
 		}

@@ -189,7 +189,7 @@ func TestDoubtGoesUp(t *testing.T) {
 		}
 	}
 	var hollow []bool
-	for _, d := range (panelRow{group: x.Groups()[0]}).dots(index.Outage, 0, 1e4, nil) {
+	for _, d := range (panelRow{group: x.Groups()[0]}).dots(index.Outage, 0, 1e4, 0, nil) {
 		hollow = append(hollow, d.Hollow)
 	}
 	if !slices.Equal(hollow, []bool{false, true, true}) {

@@ -1,0 +1,196 @@
+// Package plotspec describes a figure of many runs. The flags of reckon plot and the keys of a matrix file's figures
+// are the same, so both are declared and checked here.
+package plotspec
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"github.com/reckon-bench/reckon/results/measure"
+)
+
+// A Spec describes one figure. Its zero values are the defaults.
+type Spec struct {
+	Name                  string // of its files
+	X, Color, Columns     string // each an argument's kind or a flag
+	Panels                Panels // from top to bottom
+	Title, XLabel, YLabel string
+	LogX, LogY            bool
+	XLimits, YLimits      Limits
+	Width                 Width
+	Labels                map[string]string // by VALUE or FLAG=VALUE
+}
+
+// Bind declares a flag for every field but Labels.
+func (s *Spec) Bind(fs *pflag.FlagSet) {
+	fs.StringVar(&s.X, "x", "", "the argument or flag on x, such as fault or rate (default: the numbers that vary most)")
+	fs.StringVar(&s.Color, "colour", "", "the argument or flag that colours stand for (default: system, if it varies)")
+	fs.StringVar(&s.Color, "color", "", "the same as --colour")
+	fs.StringVar(&s.Columns, "columns", "", "the argument or flag whose values stand side by side, with shared axes")
+	fs.Var(&s.Panels, "panel", "a panel of the figure: measures such as p50,p99, or cdf, or verification; repeatable")
+	fs.StringVar(&s.Name, "name", "", "the name of the figure's files (default: what it shows)")
+	fs.StringVar(&s.Title, "title", "", "a title above the figure")
+	fs.StringVar(&s.XLabel, "x-label", "", "the label of the x axis")
+	fs.StringVar(&s.YLabel, "y-label", "", "the label of the first panel's y axis")
+	fs.BoolVar(&s.LogX, "log-x", false, "make the x axis logarithmic")
+	fs.BoolVar(&s.LogY, "log-y", false, "make the first panel's y axis logarithmic")
+	fs.Var(&s.XLimits, "x-limits", "the range of the x axis in its unit, such as 0:10")
+	fs.Var(&s.YLimits, "y-limits", "the range of the first panel's y axis in its unit, such as 0:500")
+	fs.Var(&s.Width, "width", "the figure's width, such as 7in, 84mm or 240pt (default 3.3in, a column of a paper)")
+}
+
+var fileName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,79}$`)
+
+// Check returns an error for settings that do not go together, whatever the runs are.
+func (s Spec) Check() error {
+	switch {
+	case s.Name != "" && !fileName.MatchString(s.Name):
+		return fmt.Errorf("name %q: want at most 80 letters, digits, dots and dashes, such as latency", s.Name)
+	case s.LogX && s.XLimits.Given() && s.XLimits.Low <= 0, s.LogY && s.YLimits.Given() && s.YLimits.Low <= 0:
+		return errors.New("the limits of a logarithmic axis must be above 0")
+	case s.Color != "" && s.Has(Verification):
+		return errors.New("a verification panel uses colours for outcomes: use columns instead of colour")
+	case (s.LogY || s.YLimits.Given()) && len(s.Panels) > 0 && s.Panels[0].Kind != Measures:
+		return fmt.Errorf("log-y and y-limits need measures in the first panel, not %s", s.Panels[0].Kind)
+	case s.Has(CDF) && len(s.Panels) > 1:
+		return errors.New("a cdf has latency on x, so it must be the figure's only panel")
+	}
+	return nil
+}
+
+// Has reports whether the figure has a panel of the kind.
+func (s Spec) Has(k Kind) bool {
+	for _, p := range s.Panels {
+		if p.Kind == k {
+			return true
+		}
+	}
+	return false
+}
+
+// Kind is what a panel shows.
+type Kind string
+
+// The kinds of panels.
+const (
+	Measures     Kind = ""
+	CDF          Kind = "cdf"
+	Verification Kind = "verification"
+)
+
+// A Panel is one row of a figure.
+type Panel struct {
+	Kind     Kind
+	Measures []measure.Measure // all of one unit
+}
+
+// Panels is a flag that adds a panel each time it is set.
+type Panels []Panel
+
+// The most panels of a figure, and measures of a panel, that stay legible.
+const (
+	maxPanels   = 6
+	maxMeasures = 4
+)
+
+// Set adds the panel that the text describes: "p50,p99", "cdf" or "verification".
+func (p *Panels) Set(text string) error {
+	if len(*p) == maxPanels {
+		return fmt.Errorf("a figure has at most %d panels", maxPanels)
+	}
+	if k := Kind(text); k == CDF || k == Verification {
+		*p = append(*p, Panel{Kind: k})
+		return nil
+	}
+	var all []measure.Measure
+	for name := range strings.SplitSeq(text, ",") {
+		m, err := measure.Find(name)
+		switch {
+		case err != nil:
+			return err
+		case len(all) == maxMeasures:
+			return fmt.Errorf("a panel has at most %d measures", maxMeasures)
+		case len(all) > 0 && all[0].Unit != m.Unit:
+			return fmt.Errorf("%s and %s have different units: give each a panel", all[0].Called(), m.Called())
+		}
+		all = append(all, m)
+	}
+	*p = append(*p, Panel{Measures: all})
+	return nil
+}
+
+// String returns the names of all that the panels show.
+func (p *Panels) String() string {
+	var names []string
+	for _, panel := range *p {
+		if panel.Kind != Measures {
+			names = append(names, string(panel.Kind))
+		}
+		for _, m := range panel.Measures {
+			names = append(names, m.Called())
+		}
+	}
+	return strings.Join(names, " ")
+}
+
+// Type implements pflag.Value.
+func (*Panels) Type() string { return "measures" }
+
+// Limits is the range of an axis, in the unit of its label.
+type Limits struct{ Low, High float64 }
+
+// Given reports whether the limits were set.
+func (l Limits) Given() bool { return l.Low < l.High }
+
+// Set reads LOW:HIGH.
+func (l *Limits) Set(text string) error {
+	from, to, _ := strings.Cut(text, ":")
+	low, errLow := strconv.ParseFloat(from, 64)
+	high, errHigh := strconv.ParseFloat(to, 64)
+	if errLow != nil || errHigh != nil || !(high-low >= 1e-6) || math.Abs(low)+math.Abs(high) > 1e12 {
+		return errors.New("want two numbers, the lower first, such as 0:500")
+	}
+	*l = Limits{low, high}
+	return nil
+}
+
+func (l *Limits) String() string {
+	if !l.Given() {
+		return ""
+	}
+	return fmt.Sprintf("%g:%g", l.Low, l.High)
+}
+
+// Type implements pflag.Value.
+func (*Limits) Type() string { return "low:high" }
+
+// Width is a figure's width in points.
+type Width float64
+
+// Set reads a length with its unit.
+func (w *Width) Set(text string) error {
+	for unit, points := range map[string]float64{"in": 72, "cm": 72 / 2.54, "mm": 72 / 25.4, "pt": 1} {
+		number, ok := strings.CutSuffix(text, unit)
+		if v, err := strconv.ParseFloat(number, 64); ok && err == nil && v*points >= 2*72 && v*points <= 20*72 {
+			*w = Width(v * points)
+			return nil
+		}
+	}
+	return errors.New("want 2in to 20in, in the unit in, cm, mm or pt")
+}
+
+func (w *Width) String() string {
+	if *w == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%gpt", float64(*w))
+}
+
+// Type implements pflag.Value.
+func (*Width) Type() string { return "length" }

@@ -1,0 +1,30 @@
+package compare
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/reckon-bench/reckon/results"
+)
+
+// FigureNotes returns what a figure must say about its runs: whether they are simulated, and their warnings.
+func FigureNotes(runs []Run) (notes []string) {
+	note := func(what string, has func(Run) bool) {
+		if n := len(runs) - len(slices.DeleteFunc(slices.Clone(runs), has)); n > 0 {
+			notes = append(notes, fmt.Sprintf("%s: %d of %d runs.", what, n, len(runs)))
+		}
+	}
+	note("Simulated", func(r Run) bool { return r.Axes[VersionAxis] == results.Simulated })
+	note("Invalid", func(r Run) bool { return r.Verdict == results.StatusInvalid })
+	var warnings []results.Doubt
+	for _, r := range runs {
+		warnings = append(warnings, r.Findings.Doubts...)
+	}
+	slices.Sort(warnings)
+	for _, w := range slices.Compact(warnings) {
+		has := func(r Run) bool { return slices.Contains(r.Findings.Doubts, w) }
+		note("Warning, "+strings.ReplaceAll(string(w), "-", " "), has)
+	}
+	return notes
+}

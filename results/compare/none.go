@@ -1,0 +1,41 @@
+package compare
+
+import (
+	"fmt"
+
+	"github.com/reckon-bench/reckon/reckon/amount"
+)
+
+// countNone counts, for the longest outage, the runs that had none.
+func (c *Comparison) countNone() {
+	for _, cell := range c.Cells {
+		for _, r := range cell.Results {
+			for side, runs := range cell.Runs {
+				for _, run := range runs {
+					if _, ok := run.Values[r.Measure]; ok && r.of.None(run.Findings) {
+						r.None[side]++
+					}
+				}
+			}
+		}
+	}
+}
+
+// medianText returns a side's median for people: "1.20 s", or "none (gap 210 ms)" if most of its runs had no outage.
+func (r *Result) medianText(side int) string {
+	s := [2]Sample{r.A, r.B}[side]
+	text := amount.In(r.Unit, float64(s.Median))
+	if 2*r.None[side] > s.N {
+		return "none (gap " + text + ")"
+	}
+	return text
+}
+
+// noneText returns a sentence on the runs that had no outage; "" if all had one.
+func (r *Result) noneText() string {
+	if r.None == [2]int{} {
+		return ""
+	}
+	return fmt.Sprintf(" It is none in %d of %d runs of A and %d of %d of B; their longest gap is compared.",
+		r.None[0], r.A.N, r.None[1], r.B.N)
+}

@@ -1,0 +1,119 @@
+package plots
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"gonum.org/v1/plot"
+	"gonum.org/v1/plot/vg/draw"
+
+	"github.com/reckon-bench/reckon/results/canvas"
+	"github.com/reckon-bench/reckon/results/compare"
+)
+
+// An xScale places the values of x: numbers by their size, and names side by side.
+type xScale struct {
+	values   []string
+	numeric  bool
+	duration bool // they are shown in milliseconds
+}
+
+// xScale returns the scale of the values that the runs have. Bars stand side by side, even for numbers.
+func (l *layout) xScale(runs []compare.Run) xScale {
+	values := present(runs, l.X, l.varying[l.X])
+	return xScale{values, l.numericX(), l.numericX() && slices.ContainsFunc(values, isDuration)}
+}
+
+func (x xScale) place(value string) float64 {
+	if !x.numeric {
+		return float64(slices.Index(x.values, value))
+	}
+	v, _ := compare.Size(value)
+	if x.duration {
+		return v * 1e3
+	}
+	return v
+}
+
+// present returns those of an axis's values that some run has.
+func present(runs []compare.Run, axis string, values []string) []string {
+	return slices.DeleteFunc(slices.Clone(values), func(v string) bool { return len(runsWith(runs, axis, v)) == 0 })
+}
+
+// setX sets a plot's x axis, which is about width points long. It returns the height that slanted labels add.
+func (l *layout) setX(a *plot.Axis, x xScale, width float64) (extra float64) {
+	a.Min, a.Max = -0.6, float64(len(x.values))-0.4
+	if x.numeric {
+		a.Min, a.Max = math.Inf(1), math.Inf(-1)
+		for _, v := range x.values {
+			a.Min, a.Max = min(a.Min, x.place(v)), max(a.Max, x.place(v))
+		}
+		if l.LogX {
+			margin := max(math.Pow(a.Max/a.Min, 0.05), 1.01)
+			a.Scale, a.Min, a.Max = &canvas.LogScale{}, a.Min/margin, a.Max*margin
+		} else {
+			margin := cmp.Or(0.05*(a.Max-a.Min), 1)
+			a.Min, a.Max = a.Min-margin, a.Max+margin
+		}
+		if l.XLimits.Given() {
+			a.Min, a.Max = l.XLimits.Low, l.XLimits.High
+		}
+	}
+	var ticks plot.ConstantTicks
+	end, widest, crowded := math.Inf(-1), 0.0, false
+	for i, v := range x.values {
+		t := plot.Tick{Value: x.place(v), Label: canvas.Fit(l.tickLabel(x, i), 110)}
+		at, w := width*a.Norm(t.Value), float64(a.Tick.Label.Width(t.Label))
+		overlaps := at-w/2 < end+2
+		if overlaps && x.numeric {
+			t.Label = ""
+		} else {
+			end = at + w/2
+		}
+		ticks, widest, crowded = append(ticks, t), max(widest, w), crowded || overlaps
+	}
+	a.Tick.Marker = ticks
+	q := quantityOf(l.X)
+	if x.duration {
+		q.unit = "ms"
+	}
+	a.Label.Text = cmp.Or(l.XLabel, withUnit(q.name, q.unit))
+	if !crowded || x.numeric {
+		return 0
+	}
+	const slant = math.Pi / 4
+	a.Tick.Label.Rotation, a.Tick.Label.XAlign, a.Tick.Label.YAlign = slant, draw.XRight, draw.YTop
+	return widest * math.Sin(slant)
+}
+
+// setY sets the y axis of a panel whose values are those of the figures. Options for y apply to the first panel.
+func (l *layout) setY(a *plot.Axis, all []*figure, first bool) {
+	low, high, none := math.Inf(1), 0.0, false
+	for _, f := range all {
+		for p := range f.points() {
+			none = none || p.none > 0
+			for _, v := range p.drawn().values {
+				if v > 0 && !math.IsInf(v, 0) {
+					low, high = min(low, v), max(high, v)
+				}
+			}
+		}
+	}
+	if high == 0 {
+		low, high = 1, 1
+	}
+	if first && l.LogY {
+		canvas.LogAxis(a, low/1.05, high*1.05)
+	} else {
+		canvas.LinearAxis(a, 0, high*1.12, 5)
+	}
+	if first && l.YLimits.Given() {
+		a.Min, a.Max = l.YLimits.Low, l.YLimits.High
+	}
+	if none {
+		atBottom := func(t plot.Tick) bool { return a.Norm(t.Value) < 0.08 }
+		ticks := slices.DeleteFunc(a.Tick.Marker.Ticks(a.Min, a.Max), atBottom)
+		a.Tick.Marker = plot.ConstantTicks(append(ticks, plot.Tick{Value: a.Min, Label: "none"}))
+	}
+}

@@ -1,0 +1,139 @@
+package plots
+
+import (
+	"image/color"
+	"math"
+
+	"gonum.org/v1/plot"
+	"gonum.org/v1/plot/vg"
+	"gonum.org/v1/plot/vg/draw"
+
+	"github.com/reckon-bench/reckon/results/canvas"
+)
+
+// Colours, dashes and shapes tell series apart, also in black and white.
+var (
+	colours = [mostColours]color.Color{
+		canvas.Blue, canvas.Vermilion, canvas.Green, canvas.Purple, canvas.Orange, canvas.Dark,
+	}
+	dashes = [mostColours][]vg.Length{nil, {3, 1.5}, {1, 1.5}, {4, 1.5, 1, 1.5}, {6, 2}, {1, 3}}
+	shapes = [mostColours][]vg.Point{
+		nil, // a disc
+		{{X: -.9, Y: -.9}, {X: .9, Y: -.9}, {X: .9, Y: .9}, {X: -.9, Y: .9}},
+		{{X: -1.2}, {Y: -1.2}, {X: 1.2}, {Y: 1.2}},
+		{{X: -1.1, Y: .9}, {Y: -1.1}, {X: 1.1, Y: .9}},
+		{{X: -.9, Y: -1.1}, {X: 1.1}, {X: -.9, Y: 1.1}},
+		{{X: .9, Y: -1.1}, {X: -1.1}, {X: .9, Y: 1.1}},
+	}
+)
+
+// A style is how a series is drawn.
+type style struct {
+	color       color.Color
+	shape, dash int
+	line        bool // its medians are joined
+}
+
+func (s style) lineStyle() draw.LineStyle {
+	return draw.LineStyle{Color: s.color, Width: 0.9, Dashes: dashes[s.dash]}
+}
+
+// mark draws a median; hollow where some of its runs have a warning.
+func (s style) mark(c draw.Canvas, at vg.Point, hollow bool) {
+	fill := func(col color.Color, r vg.Length) {
+		if shapes[s.shape] == nil {
+			canvas.Disc(c, col, at, r, false)
+			return
+		}
+		var corners []vg.Point
+		for _, p := range shapes[s.shape] {
+			corners = append(corners, at.Add(p.Scale(r)))
+		}
+		c.FillPolygon(col, corners)
+	}
+	fill(s.color, 2.1)
+	if hollow {
+		fill(color.White, 1.3)
+	}
+}
+
+// A swatch draws a legend's mark around a point.
+type swatch func(c draw.Canvas, at vg.Point)
+
+func (s swatch) DrawSwatch(c draw.Canvas, at vg.Point) { s(c, at) }
+
+func (s style) key(text string) canvas.Key {
+	return canvas.Key{Text: text, Swatch: swatch(func(c draw.Canvas, at vg.Point) {
+		if s.line {
+			c.StrokeLine2(s.lineStyle(), at.X-6.5, at.Y, at.X+6.5, at.Y)
+		}
+		s.mark(c, at, false)
+	})}
+}
+
+// drawRun draws the value of one run.
+func drawRun(c draw.Canvas, col color.Color, at vg.Point) {
+	canvas.FillRect(c, canvas.Mix(col, 0.45), at.X-3, at.Y-0.3, at.X+3, at.Y+0.3)
+}
+
+// drawArrow marks a value beyond the top of the axis.
+func drawArrow(c draw.Canvas, col color.Color, at vg.Point) {
+	c.FillPolygon(col, []vg.Point{{X: at.X - 3, Y: at.Y - 2.5}, {X: at.X + 3, Y: at.Y - 2.5}, {X: at.X, Y: at.Y + 2.5}})
+}
+
+// drawBar draws an interval, which has caps, or a range, which has none.
+func drawBar(c draw.Canvas, col color.Color, x, low, high vg.Length, interval bool) {
+	line := draw.LineStyle{Color: col, Width: 0.7}
+	c.StrokeLine2(line, x, low, x, high)
+	if interval {
+		c.StrokeLine2(line, x-1.8, low, x+1.8, low)
+		c.StrokeLine2(line, x-1.8, high, x+1.8, high)
+	}
+}
+
+// dots draws a series: its runs, medians and intervals, and a line that has a gap where service did not recover.
+type dots struct {
+	series
+	style
+	x     xScale
+	shift float64 // in units of x; 0 where x has numbers
+}
+
+func (d dots) Plot(c draw.Canvas, p *plot.Plot) {
+	toX, toY := p.Transforms(&c)
+	y := func(v float64) vg.Length { return toY(min(max(v, p.Y.Min), p.Y.Max)) }
+	lines := [][]vg.Point{nil}
+	var marks []func()
+	for _, pt := range d.points {
+		pt, place := pt.drawn(), d.x.place(pt.x)+d.shift
+		if place < p.X.Min || place > p.X.Max {
+			continue
+		}
+		x := toX(place)
+		for _, v := range pt.values {
+			if v > p.Y.Max {
+				drawArrow(c, d.color, vg.Point{X: x, Y: c.Max.Y - 3})
+			} else if len(pt.values) > 1 {
+				drawRun(c, d.color, vg.Point{X: x, Y: y(v)})
+			}
+		}
+		if pt.hasInterval() {
+			drawBar(c, d.color, x, y(pt.low), y(pt.high), true)
+		} else if n := len(pt.values); n > 1 {
+			drawBar(c, d.color, x, y(pt.values[0]), y(pt.values[n-1]), false)
+		}
+		if pt.median > p.Y.Max || math.IsNaN(pt.median) {
+			lines = append(lines, nil)
+			continue
+		}
+		at := vg.Point{X: x, Y: y(pt.median)}
+		lines[len(lines)-1] = append(lines[len(lines)-1], at)
+		marks = append(marks, func() { d.mark(c, at, pt.doubtful) })
+	}
+	if d.line {
+		c.StrokeLines(d.lineStyle(), lines...)
+	}
+	for _, mark := range marks {
+		mark()
+	}
+}

@@ -1,0 +1,143 @@
+package plots
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/reckon-bench/reckon/results/canvas"
+	"github.com/reckon-bench/reckon/results/compare"
+	"github.com/reckon-bench/reckon/results/measure"
+)
+
+// A quantity is how figures print a flag.
+type quantity struct {
+	name, unit string
+	series     string // the format of a value in a legend; "" for the name and the value
+}
+
+var quantities = map[string]quantity{
+	"link-loss":       {"packet loss", "%", "%s%% loss"},
+	"link-latency":    {name: "one-way delay"},
+	"link-jitter":     {name: "jitter"},
+	"number-nodes":    {name: "nodes", series: "%s nodes"},
+	"number-clients":  {name: "clients", series: "%s clients"},
+	"failure-timeout": {name: "election timeout"},
+	"rate":            {"load", "ops/s", "%s ops/s"},
+}
+
+func quantityOf(axis string) quantity {
+	return cmp.Or(quantities[axis], quantity{name: strings.ReplaceAll(axis, "-", " ")})
+}
+
+func withUnit(label, unit string) string {
+	if unit == "" {
+		return label
+	}
+	return label + " (" + unit + ")"
+}
+
+// isDuration reports whether the value is a time with a unit.
+func isDuration(value string) bool {
+	_, err := time.ParseDuration(value)
+	return err == nil && value != "0"
+}
+
+// measureAxis is the axis under which the user's names for measures are kept.
+const measureAxis = "measure"
+
+// A labelKey is one value of one axis.
+type labelKey struct{ axis, value string }
+
+// resolveLabels finds what each of the user's labels names. A bare value names a series before a column or a tick.
+func (l *layout) resolveLabels() (warnings []string) {
+	values := maps.Clone(l.varying)
+	for _, p := range l.Panels {
+		for _, m := range p.Measures {
+			values[measureAxis] = append(values[measureAxis], m.Called())
+		}
+	}
+	l.labels = map[labelKey]string{}
+	for _, given := range slices.Sorted(maps.Keys(l.Labels)) {
+		axes, value := []string{l.Color, measureAxis, l.Columns, l.X}, given
+		if axis, rest, ok := strings.Cut(strings.TrimPrefix(given, "--"), "="); ok && slices.Contains(axes, axis) {
+			axes, value = []string{axis}, rest
+		}
+		if key, ok := findValue(values, axes, value); ok {
+			l.labels[key] = l.Labels[given]
+		} else {
+			warnings = append(warnings, fmt.Sprintf("the label for %q matches no series, column or value on x", given))
+		}
+	}
+	return warnings
+}
+
+// findValue returns the first of the axes that has the value, in full or as a legend shortens it.
+func findValue(values map[string][]string, axes []string, value string) (labelKey, bool) {
+	for _, axis := range axes {
+		for i, short := range compare.Legends(values[axis]) {
+			full := values[axis][i]
+			if short == value || strings.TrimSuffix(full, "%") == strings.TrimSuffix(value, "%") {
+				return labelKey{axis, full}, true
+			}
+		}
+	}
+	return labelKey{}, false
+}
+
+// seriesLabel returns what a legend or a column calls a value of an axis: "3 nodes".
+func (l *layout) seriesLabel(axis, value string) string {
+	if own, ok := l.labels[labelKey{axis, value}]; ok {
+		return own
+	}
+	if i := slices.Index(l.varying[axis], value); i >= 0 {
+		value = compare.Legends(l.varying[axis])[i]
+	}
+	q := quantityOf(axis)
+	switch {
+	case isWord(axis):
+		return value
+	case q.series == "":
+		return q.name + " " + value
+	case value == "1" && q.unit == "":
+		return "1 " + strings.TrimSuffix(q.name, "s")
+	}
+	return fmt.Sprintf(q.series, strings.TrimSuffix(value, "%"))
+}
+
+// tickLabel returns what the x axis calls a value. Its unit is in the label of the axis.
+func (l *layout) tickLabel(x xScale, i int) string {
+	if own, ok := l.labels[labelKey{l.X, x.values[i]}]; ok {
+		return own
+	}
+	if x.numeric {
+		return canvas.Number(x.place(x.values[i]))
+	}
+	return compare.Legends(x.values)[i]
+}
+
+// measureLabel returns a measure's label, which mentions a fault only if some run had one.
+func (l *layout) measureLabel(m measure.Measure) string {
+	if own, ok := l.labels[labelKey{measureAxis, m.Called()}]; ok {
+		return own
+	}
+	if !l.faulted {
+		return strings.TrimSuffix(m.Label, " before the fault")
+	}
+	return m.Label
+}
+
+// yLabel returns the label of an axis that the measures share.
+func (l *layout) yLabel(all []measure.Measure) string {
+	unit, _ := all[0].Axis(0) // one unit for a quantity, however large its values are
+	if len(all) == 1 {
+		return withUnit(l.measureLabel(all[0]), unit)
+	}
+	if slices.ContainsFunc(all, func(m measure.Measure) bool { return m.Quantity != all[0].Quantity }) {
+		return cmp.Or(unit, "count")
+	}
+	return withUnit(all[0].Quantity, unit)
+}

@@ -1,0 +1,145 @@
+package plots
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/reckon-bench/reckon/internal/plotspec"
+	"github.com/reckon-bench/reckon/reckon/flags"
+	"github.com/reckon-bench/reckon/results/canvas"
+	"github.com/reckon-bench/reckon/results/compare"
+	"github.com/reckon-bench/reckon/results/measure"
+)
+
+// A layout is a figure's description with its axes chosen, and the runs divided by the remaining axes.
+type layout struct {
+	plotspec.Spec
+	varying map[string][]string // the values of each axis on which the runs differ
+	groups  []*group
+	faulted bool // some run had a fault
+	labels  map[labelKey]string
+}
+
+func newLayout(runs []compare.Run, s plotspec.Spec) (*layout, error) {
+	if err := s.Check(); err != nil {
+		return nil, fmt.Errorf("plot: %w", err)
+	}
+	l := &layout{Spec: s, varying: varying(runs), faulted: hasFaults(runs)}
+	if len(l.varying) == 0 {
+		return nil, ErrNothing
+	}
+	names := slices.Sorted(maps.Keys(l.varying))
+	for _, given := range []*string{&l.X, &l.Color, &l.Columns} {
+		if *given = strings.TrimPrefix(*given, "--"); *given != "" && l.varying[*given] == nil {
+			return nil, fmt.Errorf("plot: the runs do not vary in %q%s; they do in %s",
+				*given, flags.DidYouMean(*given, names), strings.Join(names, ", "))
+		}
+	}
+	l.chooseAxes(names)
+	l.groups = groups(runs, slices.DeleteFunc(names, l.isUsed))
+	return l, l.checkAxes()
+}
+
+func hasFaults(runs []compare.Run) bool { return len(runsWith(runs, "fault", "none")) < len(runs) }
+
+func (l *layout) isUsed(axis string) bool { return axis == l.X || axis == l.Color || axis == l.Columns }
+
+// numericX reports whether the values of x stand at their size. Bars stand side by side, even for numbers.
+func (l *layout) numericX() bool { return allNumbers(l.varying[l.X]) && !l.Has(plotspec.Verification) }
+
+// valuesOr returns the values of an axis, or one empty value where the figure does not have that axis.
+func (l *layout) valuesOr(axis string) []string {
+	if axis == "" {
+		return []string{""}
+	}
+	return l.varying[axis]
+}
+
+// chooseAxes fills in the axes that were left open. It prefers numbers on x, or faults for bars, and the system as
+// colour; then whatever has the most values.
+func (l *layout) chooseAxes(names []string) {
+	best := func(limit int, preferred func(name string) bool) (found string) {
+		most := 0
+		for _, name := range names {
+			score := len(l.varying[name])
+			if l.isUsed(name) || score > limit {
+				continue
+			}
+			if preferred(name) {
+				score += 1000
+			}
+			if score > most {
+				found, most = name, score
+			}
+		}
+		return found
+	}
+	bars := l.Has(plotspec.Verification)
+	if l.X == "" {
+		l.X = best(math.MaxInt, func(name string) bool {
+			if bars {
+				return name == "fault"
+			}
+			return allNumbers(l.varying[name])
+		})
+	}
+	if l.Color == "" && !bars {
+		l.Color = best(mostColours, func(name string) bool { return name == "system" })
+	}
+}
+
+func (l *layout) checkAxes() error {
+	cdf := l.Has(plotspec.CDF)
+	notPositive := func(v string) bool { size, _ := compare.Size(v); return size <= 0 }
+	switch {
+	case l.X == "":
+		return errors.New("plot: nothing else varies that could be on x; leave out colour or columns")
+	case len(l.varying[l.Color]) > mostColours:
+		return fmt.Errorf("plot: %s has %d values, and at most %d colours can be told apart: put it on x",
+			l.Color, len(l.varying[l.Color]), mostColours)
+	case l.X == l.Color:
+		return fmt.Errorf("plot: %s is both x and colour", l.X)
+	case l.Columns != "" && (l.Columns == l.X || l.Columns == l.Color):
+		return fmt.Errorf("plot: %s is both columns and x or colour", l.Columns)
+	case canvas.Chart{Width: float64(l.Width)}.ColumnWidth(len(l.valuesOr(l.Columns))) < minColumnWidth:
+		return fmt.Errorf("plot: the %d columns of %s do not fit; give a larger width",
+			len(l.varying[l.Columns]), l.Columns)
+	case cdf && len(l.varying[l.X]) > mostColours:
+		return fmt.Errorf("plot: %s has %d values, and a cdf can tell at most %d apart: name fewer runs",
+			l.X, len(l.varying[l.X]), mostColours)
+	case !cdf && (l.LogX || l.XLimits.Given()) && !l.numericX():
+		return fmt.Errorf("plot: log-x and x-limits need numbers on x and no bars; x is %s", l.X)
+	case !cdf && l.LogX && slices.ContainsFunc(l.varying[l.X], notPositive):
+		return fmt.Errorf("plot: a logarithmic axis has no place for %s 0; leave out log-x", l.X)
+	}
+	return nil
+}
+
+// minColumnWidth is the least width of a column's data, in points.
+const minColumnWidth = 36
+
+// Defaults returns the figures that suit the runs: recovery where they had faults, else latency and goodput; and the
+// outcomes of verification passes where they had any.
+func Defaults(runs []compare.Run) (all []plotspec.Spec) {
+	figures := [][]string{{"p50,p99", "goodput"}}
+	if hasFaults(runs) {
+		figures = [][]string{{measure.TimeToRecover}, {measure.Unavailability}, {measure.GoodDuring}}
+	}
+	if countPasses(runs) != (passCounts{}) {
+		figures = append(figures, []string{string(plotspec.Verification)})
+	}
+	for _, panels := range figures {
+		var s plotspec.Spec
+		for _, text := range panels {
+			if err := s.Panels.Set(text); err != nil {
+				panic(err) // the names above are constants
+			}
+		}
+		all = append(all, s)
+	}
+	return all
+}

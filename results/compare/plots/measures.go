@@ -1,0 +1,140 @@
+package plots
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"gonum.org/v1/plot"
+	"gonum.org/v1/plot/vg"
+	"gonum.org/v1/plot/vg/draw"
+
+	"github.com/reckon-bench/reckon/results/canvas"
+	"github.com/reckon-bench/reckon/results/measure"
+)
+
+// addMeasures adds a panel of measures, unless no run has any of them.
+func (s *sheet) addMeasures(measures []measure.Measure) {
+	var all []*figure
+	plots, x := s.newPlots(), s.xScale(s.group.runs)
+	for i, column := range s.columns {
+		for k, m := range measures {
+			f := newFigure(column, Axes{X: s.X, Colour: s.Color}, m, s.varying)
+			if f == nil {
+				continue
+			}
+			all = append(all, f)
+			head, rows := f.table()
+			s.addRows("", column, head, rows)
+			for _, one := range f.series {
+				colour := max(0, slices.Index(s.varying[s.Color], one.value))
+				d := dots{series: one, style: s.style(colour, k, len(measures)), x: x}
+				if n := float64(max(1, len(s.varying[s.Color]))); !x.numeric {
+					d.shift = (float64(colour) - (n-1)/2) * min(0.25, 0.7/n)
+				}
+				plots[i].Add(d)
+			}
+		}
+	}
+	for _, m := range measures {
+		if !slices.ContainsFunc(all, func(f *figure) bool { return f.measure.Name == m.Name }) {
+			s.missing = append(s.missing, m.Called())
+		}
+	}
+	if len(all) == 0 {
+		return
+	}
+	for _, p := range plots {
+		s.setY(&p.Y, all, len(s.chart.Panels) == 0)
+	}
+	s.noteMarks(all, plots[0])
+	s.addPanel(plots, s.yLabel(measures), s.seriesKeys(measures))
+}
+
+// style returns the style of a colour's series of the kth measure of n. Shapes tell the measures of a panel apart,
+// or the colours where it has only one.
+func (l *layout) style(colour, k, n int) style {
+	s := style{color: colours[colour], shape: colour, dash: colour, line: l.numericX()}
+	if n > 1 {
+		s.dash = k
+	}
+	if l.Color == "" {
+		s.color, s.shape = colours[k], k
+	} else if n > 1 && !s.line {
+		s.shape = k
+	} else if len(l.Panels) > 1 && n == 1 { // a dash may stand for a measure in another panel
+		s.dash = 0
+	}
+	return s
+}
+
+// seriesKeys explains the measures of a panel, and in the first panel the colours.
+func (s *sheet) seriesKeys(measures []measure.Measure) (keys []canvas.Key) {
+	if len(s.chart.Panels) == 0 {
+		for i, v := range s.varying[s.Color] {
+			if len(runsWith(s.group.runs, s.Color, v)) > 0 {
+				keys = append(keys, s.style(i, 0, len(measures)).key(s.seriesLabel(s.Color, v)))
+			}
+		}
+	}
+	if len(measures) == 1 {
+		return keys
+	}
+	for k, m := range measures {
+		st, text := s.style(0, k, len(measures)), strings.Replace(s.measureLabel(m), " "+m.Quantity, "", 1)
+		switch {
+		case s.Color == "":
+			keys = append(keys, st.key(text))
+		case st.line:
+			st.color = canvas.Dark
+			keys = append(keys, st.lineKey(text))
+		default:
+			st.color = canvas.Dark
+			keys = append(keys, st.key(text))
+		}
+	}
+	return keys
+}
+
+func (s style) lineKey(text string) canvas.Key {
+	return canvas.Key{Text: text, Swatch: swatch(func(c draw.Canvas, at vg.Point) {
+		c.StrokeLine2(s.lineStyle(), at.X-6, at.Y, at.X+6, at.Y)
+	})}
+}
+
+// noteMarks adds a key for each kind of mark that the figures have in the plot.
+func (s *sheet) noteMarks(all []*figure, in *plot.Plot) {
+	grey := style{color: canvas.Dark}
+	add := func(text string, mark swatch) {
+		if !slices.ContainsFunc(s.chart.Keys, func(k canvas.Key) bool { return k.Text == text }) {
+			s.chart.Keys = append(s.chart.Keys, canvas.Key{Text: text, Swatch: mark})
+		}
+	}
+	arrow := func(c draw.Canvas, at vg.Point) { drawArrow(c, grey.color, at) }
+	for _, f := range all {
+		for p := range f.points() {
+			n := len(p.values)
+			s.fewRuns = s.fewRuns || !p.hasInterval()
+			if n > 1 {
+				text := "median and range"
+				if p.hasInterval() {
+					text = "median and 95% interval"
+				}
+				add(text, func(c draw.Canvas, at vg.Point) {
+					drawBar(c, grey.color, at.X, at.Y-4.5, at.Y+4.5, p.hasInterval())
+					grey.mark(c, at, false)
+				})
+				add("one run", func(c draw.Canvas, at vg.Point) { drawRun(c, grey.color, at) })
+			}
+			if p.doubtful {
+				add("has a warning", func(c draw.Canvas, at vg.Point) { grey.mark(c, at, true) })
+			}
+			if most := p.drawn().values[n-1]; math.IsInf(most, 1) {
+				add("unbounded", arrow)
+			} else if most > in.Y.Max {
+				add(fmt.Sprintf("above %g", in.Y.Max), arrow)
+			}
+		}
+	}
+}

@@ -1,0 +1,150 @@
+package plots
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"gonum.org/v1/plot"
+
+	"github.com/reckon-bench/reckon/internal/plotspec"
+	"github.com/reckon-bench/reckon/results/canvas"
+	"github.com/reckon-bench/reckon/results/compare"
+)
+
+// A sheet is the chart of one group of runs, with its numbers.
+type sheet struct {
+	*layout
+	group   *group
+	columns []*group // named by their values
+	chart   canvas.Chart
+	tables  map[string][][]string // by the suffix of the file's name; the first row is the header
+	missing []string              // what was asked for, and no run has
+	fewRuns bool                  // some point has too few runs for an interval
+}
+
+// The heights of a panel's data and of a labelled x axis, in points.
+const (
+	singleHeight  = 126
+	stackedHeight = 92
+	axisHeight    = 22
+)
+
+// newSheet lays out the group's chart. It has no panels where no run has what they show.
+func (l *layout) newSheet(g *group) (*sheet, error) {
+	s := &sheet{layout: l, group: g, tables: map[string][][]string{}}
+	for _, v := range l.valuesOr(l.Columns) {
+		if runs := runsWith(g.runs, l.Columns, v); len(runs) > 0 {
+			s.columns = append(s.columns, &group{v, runs})
+		}
+	}
+	s.chart = canvas.Chart{Name: s.fileName(), Heading: l.Title, Width: float64(l.Width)}
+	s.chart.Notes = compare.FigureNotes(g.runs)
+	s.chart.Title = cmp.Or(l.Title, strings.TrimSuffix(l.Panels.String()+": "+g.name, ": "))
+	for _, p := range l.Panels {
+		switch p.Kind {
+		case plotspec.Measures:
+			s.addMeasures(p.Measures)
+		case plotspec.Verification:
+			s.addVerification()
+		case plotspec.CDF:
+			if err := s.addCDF(); err != nil {
+				return nil, err
+			}
+		}
+	}
+	s.shareAxes()
+	s.chart.Caption = strings.Join(append([]string{s.chart.Title + " by " + l.X + "."}, s.chart.Notes...), " ")
+	return s, nil
+}
+
+// fileName returns the name of the sheet's files: "ttr-by-failure-timeout".
+func (s *sheet) fileName() string {
+	name := strings.TrimSpace(cmp.Or(s.Name, s.Panels.String()+" by "+s.X) + " " + s.group.name)
+	name = strings.Map(func(r rune) rune {
+		if r == '.' || r >= '0' && r <= '9' || r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' {
+			return r
+		}
+		return '-'
+	}, strings.ReplaceAll(name, ", ", "-"))
+	return name[:min(len(name), 120)]
+}
+
+// newPlots returns an empty plot for each column.
+func (s *sheet) newPlots() (all []*plot.Plot) {
+	for range s.columns {
+		p := canvas.NewPlot()
+		p.Add(canvas.Grid())
+		all = append(all, p)
+	}
+	return all
+}
+
+func (s *sheet) addPanel(plots []*plot.Plot, y string, keys []canvas.Key) {
+	p := canvas.ChartPanel{Plot: plots[0], Beside: plots[1:], Y: y, Height: singleHeight, Legend: keys}
+	if len(s.Panels) > 1 {
+		p.Height = stackedHeight
+	}
+	if len(s.chart.Panels) == 0 {
+		p.Y = cmp.Or(s.YLabel, y)
+		for _, c := range s.columns {
+			if s.Columns != "" {
+				p.Headings = append(p.Headings, s.seriesLabel(s.Columns, c.name))
+			}
+		}
+	}
+	s.chart.Panels = append(s.chart.Panels, p)
+}
+
+// shareAxes gives all plots the same x axis, and labels it below the last panel only.
+func (s *sheet) shareAxes() {
+	x, width := s.xScale(s.group.runs), s.chart.ColumnWidth(len(s.columns))
+	for i := range s.chart.Panels {
+		panel, last, slanted := &s.chart.Panels[i], i == len(s.chart.Panels)-1, 0.0
+		for _, p := range append([]*plot.Plot{panel.Plot}, panel.Beside...) {
+			if !s.Has(plotspec.CDF) {
+				slanted = s.setX(&p.X, x, width)
+			}
+			if !last {
+				canvas.HideLabels(&p.X)
+			}
+		}
+		if last {
+			panel.Height += axisHeight + slanted
+		}
+	}
+}
+
+// addRows adds rows to a table, with the column's value at their end.
+func (s *sheet) addRows(suffix string, column *group, head []string, rows [][]string) {
+	if s.Columns != "" {
+		head = append(head, s.Columns)
+		for i := range rows {
+			rows[i] = append(rows[i], column.name)
+		}
+	}
+	if s.tables[suffix] == nil {
+		s.tables[suffix] = [][]string{head}
+	}
+	s.tables[suffix] = append(s.tables[suffix], rows...)
+}
+
+// write writes the chart as SVG, PDF and PNG, and its tables as CSV. It returns the path of the SVG file.
+func (s *sheet) write(dir string) (string, error) {
+	path := filepath.Join(dir, s.chart.Name)
+	for _, kind := range []string{"svg", "pdf", "png"} {
+		b, err := s.chart.Draw(kind)
+		if err = errors.Join(err, os.WriteFile(path+"."+kind, b, 0o666)); err != nil {
+			return "", fmt.Errorf("plot: %w", err)
+		}
+	}
+	for suffix, table := range s.tables {
+		if err := compare.WriteTable(path+suffix+".csv", table[0], table[1:]); err != nil {
+			return "", fmt.Errorf("plot: %w", err)
+		}
+	}
+	return path + ".svg", nil
+}

@@ -1,0 +1,85 @@
+package plots
+
+import (
+	"math"
+	"slices"
+	"testing"
+
+	"gonum.org/v1/plot"
+
+	"github.com/reckon-bench/reckon/internal/plotspec"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/compare"
+)
+
+// sheetOf returns the first sheet of a figure with one panel.
+func sheetOf(t *testing.T, runs []compare.Run, panel string) *sheet {
+	t.Helper()
+	var spec plotspec.Spec
+	if err := spec.Panels.Set(panel); err != nil {
+		t.Fatal(err)
+	}
+	l, err := newLayout(runs, spec)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := l.newSheet(l.groups[0])
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+func TestTicksStandAtTheirValues(t *testing.T) {
+	axis := sheetOf(t, runs(t), "ttr").chart.Panels[0].Plot.X
+	want := []plot.Tick{{Value: 250, Label: "250"}, {Value: 500, Label: "500"}, {Value: 1000, Label: "1000"}}
+	if got := axis.Tick.Marker.Ticks(axis.Min, axis.Max); !slices.Equal(got, want) {
+		t.Errorf("ticks %v, want %v", got, want)
+	}
+	if axis.Label.Text != "election timeout (ms)" {
+		t.Errorf("label %q", axis.Label.Text)
+	}
+}
+
+func TestWarningsReachTheFigure(t *testing.T) {
+	all := runs(t)
+	if notes := sheetOf(t, all, "ttr").chart.Notes; len(notes) > 0 {
+		t.Errorf("runs without warnings have the notes %q", notes)
+	}
+	all[0].Findings.Doubts, all[1].Verdict = []results.Doubt{results.DoubtBusy}, results.StatusInvalid
+	want := []string{"Invalid: 1 of 48 runs.", "Warning, busy machine: 1 of 48 runs."}
+	if notes := sheetOf(t, all, "ttr").chart.Notes; !slices.Equal(notes, want) {
+		t.Errorf("notes %q, want %q", notes, want)
+	}
+}
+
+func TestPassesAreCountedByOutcome(t *testing.T) {
+	run := func(fault string, generate, verify results.PassCount, damaged float64) compare.Run {
+		return compare.Run{
+			Axes: map[string]string{"fault": fault}, Values: map[string]float64{"damaged files": damaged},
+			Kibishii: &results.Kibishii{Generate: generate, Verify: verify},
+		}
+	}
+	got := sheetOf(t, []compare.Run{
+		run("leader", results.PassCount{OK: 4, Failed: 1}, results.PassCount{OK: 3, Failed: 2}, 0),
+		run("leader", results.PassCount{OK: 1, Unknown: 1}, results.PassCount{OK: 1}, 0),
+		run("corrupt-data", results.PassCount{OK: 2}, results.PassCount{OK: 1, Failed: 1}, 7),
+	}, "verification").tables["-passes"]
+	want := [][]string{
+		{"fault", "passed", "failed", "damaged", "unfinished"},
+		{"corrupt-data", "3", "0", "1", "0"},
+		{"leader", "9", "3", "0", "1"},
+	}
+	if !slices.EqualFunc(got, want, slices.Equal) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+// A run without an outage is drawn at none, and keeps its value in the table.
+func TestGapsAreNotDrawnAsOutages(t *testing.T) {
+	p := newPoint("", []float64{200, 210, math.Inf(1)})
+	p.none, p.others = 2, []float64{math.Inf(1)}
+	if shown := p.drawn(); shown.median != 0 || len(shown.values) != 3 || p.median != 210 {
+		t.Errorf("%+v is drawn as %+v", p, shown)
+	}
+}

@@ -1,0 +1,94 @@
+package plots
+
+import (
+	"image/color"
+	"slices"
+	"strconv"
+
+	"gonum.org/v1/plot"
+	"gonum.org/v1/plot/vg/draw"
+
+	"github.com/reckon-bench/reckon/results/canvas"
+	"github.com/reckon-bench/reckon/results/compare"
+)
+
+// passOutcomes are the parts of a bar, from the bottom up.
+var passOutcomes = [...]struct {
+	name  string
+	color color.Color
+}{{"passed", canvas.Sky}, {"failed", canvas.Orange}, {"damaged", canvas.Black}, {"unfinished", canvas.Grey}}
+
+// passCounts counts passes in the order of passOutcomes.
+type passCounts [len(passOutcomes)]int
+
+// countPasses adds up the generate and verify passes of the runs. The failed verify passes of a run that found
+// damaged files count as damaged.
+func countPasses(runs []compare.Run) (n passCounts) {
+	for _, r := range runs {
+		k := r.Kibishii
+		if k == nil {
+			continue
+		}
+		n[0] += k.Generate.OK + k.Verify.OK
+		n[1] += k.Generate.Failed
+		if r.Values["damaged files"] > 0 {
+			n[2] += k.Verify.Failed
+		} else {
+			n[1] += k.Verify.Failed
+		}
+		n[3] += k.Generate.Unknown + k.Verify.Unknown
+	}
+	return n
+}
+
+// addVerification adds a panel with a stacked bar of passes for each value of x, unless no run had passes.
+func (s *sheet) addVerification() {
+	total := countPasses(s.group.runs)
+	if total == (passCounts{}) {
+		s.missing = append(s.missing, "verification passes")
+		return
+	}
+	plots, x, most := s.newPlots(), s.xScale(s.group.runs), 0
+	head := []string{s.X}
+	var keys []canvas.Key
+	for i, o := range passOutcomes {
+		head = append(head, o.name)
+		if o.name != "unfinished" || total[i] > 0 { // that none failed is a result, so those keys stay
+			text := o.name + " (" + strconv.Itoa(total[i]) + ")"
+			keys = append(keys, canvas.Key{Text: text, Color: o.color, Block: true})
+		}
+	}
+	for i, column := range s.columns {
+		var all bars
+		for _, v := range x.values {
+			counts, row, sum := countPasses(runsWith(column.runs, s.X, v)), []string{v}, 0
+			for _, n := range counts {
+				row, sum = append(row, strconv.Itoa(n)), sum+n
+			}
+			all, most = append(all, counts), max(most, sum)
+			s.addRows("-passes", column, slices.Clone(head), [][]string{row})
+		}
+		plots[i].Add(all)
+	}
+	for _, p := range plots {
+		canvas.LinearAxis(&p.Y, 0, float64(most)*1.08, 4)
+	}
+	s.addPanel(plots, "passes", keys)
+}
+
+// bars draws a stacked bar at each of 0, 1, 2 and so on.
+type bars []passCounts
+
+func (b bars) Plot(c draw.Canvas, p *plot.Plot) {
+	x, y := p.Transforms(&c)
+	for i, counts := range b {
+		bottom := y(0)
+		for k, n := range counts {
+			if n > 0 {
+				top := bottom + max(y(float64(n))-y(0), 0.8) // one pass among thousands stays visible
+				canvas.FillRect(c, passOutcomes[k].color, x(float64(i)-0.33), bottom, x(float64(i)+0.33), top)
+				bottom = top
+			}
+		}
+	}
+}
