@@ -90,6 +90,10 @@ surface: ## want all commands, flags, words, files and Go packages of the last r
 schema: ## write docs/summary.schema.json again from the Go types and their comments
 	$(GO) test ./scripts/schema -count 1 -update
 
+.PHONY: reference
+reference: ## write the tables of docs/flags.md and docs/measures.md again from the code
+	$(GO) test ./cmd/reckon -count 1 -run '^TestReference$$' -update
+
 .PHONY: fuzz
 fuzz: ## fuzz every decoder for FUZZTIME (5m) each, some hours in all
 	GO='$(GO)' scripts/fuzz

@@ -18,7 +18,7 @@ func init() {
 		Trouble: disk.Trouble{Kind: disk.Failing},
 		flags: func(fs *pflag.FlagSet, t *disk.Trouble) {
 			flags.ChoiceVar(fs, (*string)(&t.On), "disk-fails", string(disk.Flushes), disk.Requests, "which requests to a failing disk fail")
-			flags.PercentVar(fs, &t.Share, "disk-share", 1, "how many of them fail, in percent")
+			flags.PercentVar(fs, &t.Share, "disk-share", 1, "percentage of the requests in --disk-fails that fail")
 		},
 		check: func(t disk.Trouble) error {
 			if t.Share <= 0 {

@@ -24,7 +24,7 @@ func newHarm(h harm) func(*pflag.FlagSet) reckon.Fault {
 	return func(fs *pflag.FlagSet) reckon.Fault {
 		f := h
 		if f.By != 0 {
-			flags.SecondsVar(fs, &f.By, "clock-by", f.By, "by how much a clock is wrong")
+			flags.SecondsVar(fs, &f.By, "clock-by", f.By, "the offset of the faulty clock")
 		}
 		return &f
 	}

@@ -17,13 +17,13 @@ import (
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
 		Name:   "restore-snapshot",
-		Doc:    "a snapshot is saved halfway to a third of the load; at a third all nodes are lost with their disks, and at two thirds they are started anew from the snapshot (etcdutl snapshot restore). Acknowledged writes that are newer than it are lost by that; the loss of any other is a violation",
+		Doc:    "a snapshot is saved halfway to a third of the load; at a third all nodes are lost with their disks, and at two thirds they are restarted from the snapshot (etcdutl snapshot restore). Acknowledged writes that are newer than it are lost by that; the loss of any other is a violation",
 		Source: "etcd's guide to disaster recovery",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			f := &restoreSnapshot{}
-			fs.Int64Var(&f.bump, "bump-revision", 0, "revisions go on so many above the snapshot's; with --mark-compacted")
+			fs.Int64Var(&f.bump, "bump-revision", 0, "add this to the revision of the restored snapshot; use with --mark-compacted")
 			flags.BoolVar(fs, &f.compacted, "mark-compacted", false,
-				"revisions below the bumped one count as compacted, so that watchers are told to start anew")
+				"revisions below the bumped one count as compacted, so that watchers are told to start again")
 			return f
 		},
 	})

@@ -21,7 +21,7 @@ func init() {
 		Source: "etcd-io/etcd#11555; siderolabs/talos#8808",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			f := &rotateCA{}
-			flags.ChoiceVar(fs, &f.how, "rotation", stepwise, []string{stepwise, atOnce}, "how authorities are exchanged: both are trusted meanwhile, or all is replaced at once")
+			flags.ChoiceVar(fs, &f.how, "rotation", stepwise, []string{stepwise, atOnce}, "how the certificate authority is replaced: with a period in which both are trusted, or at once")
 			return f
 		},
 	})

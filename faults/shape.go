@@ -27,7 +27,7 @@ func init() {
 			f := &chosen{}
 			f.bind(fs)
 			f.size.bind(fs)
-			fs.Var(&f.trace, "fault-trace", "how the links vary over time, in place of one size: a CSV file with the columns time, and latency, loss, rate and so on, or a trace of Mahimahi's")
+			fs.Var(&f.trace, "fault-trace", "impairments that vary over time: a CSV file with columns such as time, latency, loss and rate, or a Mahimahi trace")
 			return f
 		},
 	})
@@ -57,9 +57,9 @@ type chosen struct {
 func (f *chosen) bind(fs *pflag.FlagSet) {
 	const hosts = ", of hosts, regions, leader, follower, followers, minority, nodes, clients and others (whoever is not named)"
 	fs.Var((*hostList)(&f.between), "fault-between", "the links between these, both ways: a comma list"+hosts+"; of one name, such as nodes, the links among them")
-	fs.Var((*hostList)(&f.from), "fault-from", "only the packets from these: a comma list as of --fault-between")
-	fs.Var((*hostList)(&f.to), "fault-to", "only the packets to these: a comma list as of --fault-between")
-	fs.BoolVar(&f.both, "fault-both-ways", false, "the packets back as well: --fault-from and --fault-to are the two sides of a split")
+	fs.Var((*hostList)(&f.from), "fault-from", "affect only packets from these hosts, named as in --fault-between")
+	fs.Var((*hostList)(&f.to), "fault-to", "affect only packets to these hosts, named as in --fault-between")
+	fs.BoolVar(&f.both, "fault-both-ways", false, "also affect packets from --fault-to to --fault-from")
 }
 
 // hostList is the value of a comma list.

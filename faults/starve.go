@@ -17,13 +17,13 @@ import (
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
 		Name:   starveWord,
-		Doc:    "the leader's process gets no more than --starve-cpu of a processor, --starve-memory and --starve-io from a third of the load until two thirds; for the last two it is first started again",
+		Doc:    "the leader's process gets no more than --starve-cpu of a core, --starve-memory and --starve-io from a third of the load until two thirds; for the last two it is first started again",
 		Source: "chaos-mesh (StressChaos); limits of containers",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			f := &starve{}
-			flags.PercentVar(fs, &f.CPU, "starve-cpu", 0.1, "how much of one processor a starved process gets, in percent; 0: as much as there is")
-			flags.SizeVar(fs, &f.Memory, "starve-memory", 0, "how much memory a starved process gets, its file cache included; 0: as much as there is")
-			flags.SizeVar(fs, &f.IO, "starve-io", 0, "how many bytes a second a starved process reads from its disk, and as many that it writes; 0: as many as it can")
+			flags.PercentVar(fs, &f.CPU, "starve-cpu", 0.1, "the CPU limit of a starved process, in percent of one core; 0: no limit")
+			flags.SizeVar(fs, &f.Memory, "starve-memory", 0, "the memory limit of a starved process, including its page cache; 0: no limit")
+			flags.SizeVar(fs, &f.IO, "starve-io", 0, "the disk bandwidth of a starved process, per second and direction; 0: no limit")
 			return f
 		},
 	})

@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"github.com/spf13/pflag"
 	"go.yaml.in/yaml/v3"
 
+	"github.com/reckon-bench/reckon/internal/yamlerr"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/trigger"
@@ -108,8 +110,11 @@ func readTimeline(text []byte) (entries []timed, err error) {
 	d := yaml.NewDecoder(strings.NewReader(string(text)))
 	switch err := d.Decode(&doc); {
 	case errors.Is(err, io.EOF):
-		return nil, errors.New("empty: want a list of {fault: WORD, at: TIME, for: TIME, target: ROLE, with: {FLAG: VALUE}}")
+		return nil, errors.New("empty: want a list of {fault: NAME, at: TIME, for: TIME, target: ROLE, with: {FLAG: VALUE}}")
 	case err != nil:
+		if cause := yamlerr.Whitespace(string(text)); cause != nil {
+			return nil, cause
+		}
 		return nil, fmt.Errorf("line %d: %s", brokenLine(string(text)), yamlPrefix.ReplaceAllString(err.Error(), ""))
 	}
 	if err := refuseChaosMesh(&doc); err != nil {
@@ -123,12 +128,12 @@ func readTimeline(text []byte) (entries []timed, err error) {
 		list = &yaml.Node{Kind: yaml.SequenceNode, Line: list.Line, Content: []*yaml.Node{list}}
 	}
 	if list.Kind != yaml.SequenceNode || len(list.Content) == 0 {
-		return nil, at(list, errors.New("want a list of {fault: WORD, at: TIME, for: TIME, target: ROLE, with: {FLAG: VALUE}}"))
+		return nil, at(list, errors.New("want a list of {fault: NAME, at: TIME, for: TIME, target: ROLE, with: {FLAG: VALUE}}"))
 	}
 	for _, n := range list.Content {
 		e, err := readEntry(n)
 		if err != nil {
-			return nil, err
+			return nil, cmp.Or(yamlerr.NoBreakSpace(string(text)), err)
 		}
 		entries = append(entries, e)
 	}
@@ -192,7 +197,7 @@ func readEntry(n *yaml.Node) (e timed, err error) {
 	}
 	word := fields["fault"]
 	if word == nil {
-		return e, at(n, errors.New("an entry without a fault; want {fault: WORD, ...}"))
+		return e, at(n, errors.New("an entry without a fault; want {fault: NAME, ...}"))
 	}
 	if e.Word, err = scalar(word); err != nil {
 		return e, err

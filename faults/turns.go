@@ -17,7 +17,7 @@ const (
 )
 
 func orderVar(fs *pflag.FlagSet, order *string) {
-	flags.ChoiceVar(fs, order, "order", byName, []string{byName, followersFirst}, "in which order nodes have their turn: by name, or the leader last")
+	flags.ChoiceVar(fs, order, "order", byName, []string{byName, followersFirst}, "the order of the nodes: by name, or with the leader last")
 }
 
 // turns are those of a fault that strikes every node once, one after the other.

@@ -31,7 +31,7 @@ func init() {
 			p := &program{}
 			flags.FailureTimeoutVar(fs, &p.electionTimeout)
 			fs.Var(&p.description, "program", "the YAML file that describes the system program, or the name of a store that comes with reckon; "+manual.Page("systems")+" has its keys")
-			fs.Var(&p.set, "program-set", "the value of one of the description's settings, as name=value; may be repeated")
+			fs.Var(&p.set, "program-set", "override a setting of the --program file, as name=value; repeatable")
 			fs.Var(&p.root, "program-root", "a directory that members have as their file system, such as debootstrap makes; it is not changed")
 			fs.StringVar(&p.image, "program-image", "", "an image of the local Docker engine that members have as their file system")
 			return p

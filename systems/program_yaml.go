@@ -9,6 +9,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/reckon-bench/reckon/internal/yamlerr"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
@@ -26,22 +27,40 @@ var (
 
 // unreadable returns the error of the YAML reader in the terms of a description.
 func unreadable(text string, err error) error {
-	s := err.Error()
+	if cause := yamlerr.NoBreakSpace(text); cause != nil {
+		return cause
+	}
+	s := yamlerr.Explain(text, err).Error()
 	wrong := new(yaml.TypeError)
 	read := errors.As(err, &wrong) // it is YAML
 	if read {
-		s = strings.Join(wrong.Errors, "; ")
+		s = describeMismatches(wrong.Errors)
 	}
-	s = unknownKey.ReplaceAllStringFunc(s, func(found string) string {
-		m := unknownKey.FindStringSubmatch(found)
-		return flags.Suggest("key", m[1], keysOf(m[2])).Error()
-	})
-	s = noList.ReplaceAllString(s, "want a list: [PROGRAM, ARGUMENT]")
 	m := unquoted.FindStringSubmatch(quoted.ReplaceAllString(text, `""`))
 	if m != nil && (!read || strings.HasPrefix(m[1]+m[2], "{")) {
 		s += fmt.Sprintf("; a value with a brace needs quotes: %q", m[1]+m[2])
 	}
 	return errors.New(s)
+}
+
+// describeMismatches joins the messages of a yaml.TypeError. It lists the known keys of a section only once.
+func describeMismatches(messages []string) string {
+	listed := map[string]bool{}
+	var causes []string
+	for _, message := range messages {
+		message = unknownKey.ReplaceAllStringFunc(message, func(found string) string {
+			m := unknownKey.FindStringSubmatch(found)
+			key, section := m[1], m[2]
+			if listed[section] {
+				return fmt.Sprintf("unknown key %q%s", key, flags.DidYouMean(key, keysOf(section)))
+			}
+			listed[section] = true
+			return flags.Suggest("key", key, keysOf(section)).Error()
+		})
+		message = noList.ReplaceAllString(message, "want a list: [PROGRAM, ARGUMENT]")
+		causes = append(causes, yamlerr.WithoutTypes(message))
+	}
+	return strings.Join(causes, "; ")
 }
 
 // keysOf returns the keys of that Go type of a description, in their order.

@@ -24,8 +24,8 @@ const (
 )
 
 func (f *far) bind(fs *pflag.FlagSet) {
-	fs.IntVar(&f.nodes, numberNodes, 3, "nodes of the system")
-	fs.IntVar(&f.clients, "number-clients", 1, "client hosts; in wan, in each data centre")
+	fs.IntVar(&f.nodes, numberNodes, 3, "number of nodes")
+	fs.IntVar(&f.clients, "number-clients", 1, "number of client hosts; in wan, per data centre")
 	f.link = link.NewFlags(defaultLatency)
 	f.link.Bind(fs, linkPrefix)
 	f.link.BindNetem(fs, "netem")

@@ -17,7 +17,7 @@ import (
 func init() {
 	reckon.Workloads.Register(reckon.Word[reckon.Workload]{
 		Name: "append",
-		Doc:  "transactions that read two lists and append to them, as Jepsen's; judged by the cycles of their dependencies",
+		Doc:  "transactions that read two lists and append to them, as in Jepsen; checked for dependency cycles",
 		New: func(fs *pflag.FlagSet) reckon.Workload {
 			a := &appends{}
 			rateVar(fs, &a.rate)

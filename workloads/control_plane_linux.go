@@ -68,7 +68,7 @@ func newControlPlane(fs *pflag.FlagSet) *controlPlane {
 	rateVar(fs, &k.rate)
 	fs.IntVar(&k.objects, "objects", 100, "objects that the clients read and update")
 	fs.IntVar(&k.Nodes, "kube-nodes", 30, "nodes of the Kubernetes cluster, for which kwok stands in")
-	fs.IntVar(&k.Pods, "kube-pods", 60, "pods that run on them")
+	fs.IntVar(&k.Pods, "kube-pods", 60, "pods on the nodes of --kube-nodes")
 	return k
 }
 

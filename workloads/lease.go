@@ -23,7 +23,7 @@ func init() {
 		New: func(fs *pflag.FlagSet) reckon.Workload {
 			l := &lease{}
 			fs.IntVar(&l.atOnce, "leases", 20, "leases that are kept alive at once, of all clients together")
-			flags.SecondsVar(fs, &l.ttl, "lease-ttl", 4*time.Second, "time to live of each, in whole seconds")
+			flags.SecondsVar(fs, &l.ttl, "lease-ttl", 4*time.Second, "time to live of each lease, in whole seconds")
 			return l
 		},
 	})

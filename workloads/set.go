@@ -29,7 +29,7 @@ func init() {
 
 // rateVar declares --rate, which workloads share.
 func rateVar(fs *pflag.FlagSet, rate *float64) {
-	fs.Float64Var(rate, "rate", 100, "operations a second, of all clients together")
+	fs.Float64Var(rate, "rate", 100, "operations per second, over all clients")
 }
 
 // set is a growing set. Arrival n of all clients, of which client n mod len(s.Clients) offers it,

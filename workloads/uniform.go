@@ -23,7 +23,7 @@ import (
 func init() {
 	reckon.Workloads.Register(reckon.Word[reckon.Workload]{
 		Name: "uniform",
-		Doc:  "reads and writes of registers with uniformly random keys, at a fixed rate whatever the store does",
+		Doc:  "reads and writes of registers with uniformly random keys, at a fixed rate, however slowly the store answers",
 		New:  func(fs *pflag.FlagSet) reckon.Workload { return uniformVars(fs) },
 	})
 }
@@ -32,12 +32,12 @@ func init() {
 func uniformVars(fs *pflag.FlagSet) *uniform {
 	u := &uniform{flags: fs, rate: 100, callers: 256}
 	flags.ChoiceVar(fs, &u.arrivalProcess, "arrival-process", "uniform", []string{"uniform", "poisson", closed}, "when operations are due: evenly spaced; with exponential gaps; or closed, for peak throughput: each caller sends its next operation when the last one is answered")
-	parameterVar(fs, &u.rate, condition{"arrival-process", &u.arrivalProcess, []string{"uniform", "poisson"}}, "rate", "operations a second, of all clients together")
+	parameterVar(fs, &u.rate, condition{"arrival-process", &u.arrivalProcess, []string{"uniform", "poisson"}}, "rate", "operations per second, over all clients")
 	parameterVar(fs, &u.callers, condition{"arrival-process", &u.arrivalProcess, []string{closed}}, "in-flight", "callers of a closed arrival process, of all clients together (default 256)")
 	u.keys.vars(fs)
 	fs.Float64Var(&u.writes, "write-ratio", 0.5, "share of operations that write, 0 to 1")
-	fs.IntVar(&u.maxKey, "max-key", 99, "keys are 0 to this")
-	fs.IntVar(&u.size, "payload-size", 10, "bytes of each value")
+	fs.IntVar(&u.maxKey, "max-key", 99, "the highest key; keys are numbered from 0")
+	fs.IntVar(&u.size, "payload-size", 10, "size of each value, in bytes")
 	return u
 }
 

@@ -22,7 +22,7 @@ func init() {
 			fs.IntVar(&w.streams, "watchers", 10, "watch streams, of all clients together")
 			flags.SecondsVar(fs, &w.move, "watch-move", 5*time.Second, "how often every second stream moves to the next member")
 			patientVar(fs, &w.patient)
-			flags.IntervalVar(fs, &w.progress, "watch-progress", "how often each stream is asked how far it is; 0: only at the end")
+			flags.IntervalVar(fs, &w.progress, "watch-progress", "how often each stream requests a progress notification; 0: only at the end")
 			return w
 		},
 	})
@@ -58,7 +58,7 @@ func (w *watch) Validate(s reckon.Setting) error {
 
 // patientVar declares --watch-patient.
 func patientVar(fs *pflag.FlagSet, p *bool) {
-	flags.BoolVar(fs, p, "watch-patient", false, "streams stay with a member that knows no leader, as those of clients do that do not ask etcd for a leader")
+	flags.BoolVar(fs, p, "watch-patient", false, "keep streams open on a node without a leader, like clients that do not use WithRequireLeader")
 }
 
 // checkPatient refuses patient streams of simulated clusters, whose clients always ask for a leader.

@@ -1,7 +1,9 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 
@@ -9,82 +11,184 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/internal/command/words"
+	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/reckon/sim/simulate"
+	"github.com/reckon-bench/reckon/results/canvas"
 )
 
-// everyRun is the title of the flags that do not belong to a word.
-const everyRun = "Flags of every run:"
-
-// helpAll is the flag that has help list the flags of every run too that few people need.
+// helpAll is the flag that makes help list the rarely needed flags too.
 const helpAll = "help-all"
 
-// mostUsed are those that it lists in any case.
-var mostUsed = []string{"duration", "seed", "failure-timeout", "op-timeout", "fault-at", "fault-for", "fault-target"}
+// commonFlags are the flags that most people need, in the order in which help shows them.
+var commonFlags = []string{
+	"number-nodes", "number-clients", "link-latency", "link-loss", "duration", "rate", "failure-timeout",
+	"fault-target", "fault-at", "fault-for", "threshold", "repeats", "seed",
+}
 
-// help prints what the command is for, and the flags that the line before -h understand, by word.
+// helpWidth is the number of columns at which the descriptions of flags are wrapped.
+const helpWidth = 100
+
+// help prints what the command is for, the common flags, and the flags of the arguments before -h.
 func help(cmd *cobra.Command, args []string) {
 	out := cmd.OutOrStdout()
-	line := slices.DeleteFunc(slices.Clone(args), func(a string) bool { return strings.HasPrefix(a, "-") })
-	given := slices.DeleteFunc(slices.Clone(args), func(a string) bool { return a == "-h" || a == "--help" || a == "--"+helpAll })
-	if len(line) > 0 && line[0] == cmd.Name() {
-		line = line[1:]
-	}
-	if cmd.Parent() == nil && len(line) == 0 {
+	if !cmd.HasParent() && len(positional(cmd, args)) == 0 {
 		fmt.Fprint(out, overview(cmd, false))
 		return
 	}
+	printUsage(out, cmd)
+	named := namedArguments(cmd, args)
+	shown := shownFlags{}
+	fmt.Fprintf(out, "\nCommon flags:\n%s", shown.usages(commonFlagsOf(cmd, named)))
+	for _, w := range named {
+		fmt.Fprintf(out, "\n%s%s", describe(w), shown.usages(w.Flags))
+	}
+	if own := shown.usages(ownFlags(cmd)); own != "" {
+		fmt.Fprintf(out, "\nFlags of this command:\n%s", own)
+	}
+	before := len(shown)
+	if rest := shown.usages(parts.OptionFlags()); slices.Contains(args, "--"+helpAll) {
+		fmt.Fprintf(out, "\nOther flags of every run:\n%s", rest)
+	} else {
+		fmt.Fprintf(out, "\n--%s lists %d more, for every run.\n", helpAll, len(shown)-before)
+	}
+	if len(named) == 0 {
+		fmt.Fprintf(out, "\nAfter arguments, -h also shows their flags: %s etcd simple uniform leader -h\n", cmd.CommandPath())
+	}
+}
+
+func printUsage(out io.Writer, cmd *cobra.Command) {
 	fmt.Fprintf(out, "%s\n\nUsage:\n  %s\n", cmd.Short, cmd.UseLine())
-	if cmd.HasParent() { // the root's commands and examples are in its overview
-		for _, c := range cmd.Commands() {
-			if c.IsAvailableCommand() {
-				fmt.Fprintf(out, "  %s\n", c.UseLine())
-			}
-		}
-		if cmd.HasExample() {
-			fmt.Fprintf(out, "\nExamples:\n%s\n", cmd.Example)
+	if !cmd.HasParent() {
+		return // its commands and examples are in the overview
+	}
+	for _, c := range cmd.Commands() {
+		if c.IsAvailableCommand() {
+			fmt.Fprintf(out, "  %s\n", c.UseLine())
 		}
 	}
-	known := append(words.All(), words.Word{Name: everyRun, Flags: parts.OptionFlags()})
-	seen, more := map[string]bool{}, 0
-	for _, k := range known {
-		if k.Name != everyRun && !k.In(line) {
+	if cmd.HasExample() {
+		fmt.Fprintf(out, "\nExamples:\n%s\n", cmd.Example)
+	}
+}
+
+// describe returns the full description of an argument, with its source.
+func describe(w words.Word) string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "%s %s:\n", w.Kind, names(w))
+	texts := []string{w.Doc}
+	if len(w.Forms) > 0 {
+		texts = append(texts, "To run a different one: "+strings.Join(w.Forms, " or "))
+	}
+	if w.Source != "" {
+		texts = append(texts, "Source: "+w.Source)
+	}
+	for _, text := range texts {
+		for _, line := range canvas.Wrap(text, helpWidth-2, len(text)) {
+			fmt.Fprintf(&b, "  %s\n", line)
+		}
+	}
+	return b.String()
+}
+
+// positional returns the arguments that are neither flags nor their values.
+func positional(cmd *cobra.Command, args []string) (found []string) {
+	for i := 0; i < len(args); i++ {
+		if !strings.HasPrefix(args[i], "-") {
+			found = append(found, args[i])
+		} else if f := cmd.Flags().Lookup(strings.TrimPrefix(args[i], "--")); f != nil && f.NoOptDefVal == "" {
+			i++
+		}
+	}
+	return found
+}
+
+// namedArguments returns the systems, topologies, workloads and faults on the line. Flags that the line's other flags
+// make meaningless are left out of them.
+func namedArguments(cmd *cobra.Command, args []string) (named []words.Word) {
+	line := positional(cmd, args)
+	given := slices.DeleteFunc(slices.Clone(args), func(a string) bool { return a == "-h" || a == "--help" })
+	for _, w := range words.All() {
+		if !w.In(line) {
 			continue
 		}
-		fs := pflag.NewFlagSet(k.Name, pflag.ContinueOnError)
-		k.Flags.ParseErrorsAllowlist.UnknownFlags = true
-		_ = k.Flags.Parse(given) // what is wrong does not matter to -h
-		k.Flags.VisitAll(func(f *pflag.Flag) {
-			if p, ok := f.Value.(interface{ Applies() bool }); ok && !p.Applies() {
-				return // a parameter of what another flag does not say
-			}
-			if k.Name == everyRun && !slices.Contains(mostUsed, f.Name) && !slices.Contains(args, "--"+helpAll) {
-				more++
-				return
-			}
-			if !seen[f.Name] {
-				seen[f.Name] = true
-				fs.AddFlag(f)
+		all := w.Flags
+		all.ParseErrorsAllowlist.UnknownFlags = true
+		_ = all.Parse(given) // a wrong value must not prevent help
+		w.Flags = pflag.NewFlagSet(w.Name, pflag.ContinueOnError)
+		all.VisitAll(func(f *pflag.Flag) {
+			if p, ok := f.Value.(interface{ Applies() bool }); !ok || p.Applies() {
+				w.Flags.AddFlag(f)
 			}
 		})
-		title := k.Name
-		if k.Kind != "" {
-			title = fmt.Sprintf("%s %s: %s", k.Kind, k.Name, k.Doc)
+		named = append(named, w)
+	}
+	return named
+}
+
+func isFault(w words.Word) bool { return w.Kind == "fault" }
+
+// commonFlagsOf returns the common flags that the command takes. Once a whole run is named, it leaves out those that
+// the run does not take.
+func commonFlagsOf(cmd *cobra.Command, named []words.Word) *pflag.FlagSet {
+	available := ownFlags(cmd)
+	available.AddFlagSet(parts.OptionFlags())
+	for _, w := range named {
+		available.AddFlagSet(w.Flags)
+	}
+	if !slices.ContainsFunc(named, isFault) {
+		available.AddFlagSet(runFlags())
+	}
+	common := pflag.NewFlagSet("", pflag.ContinueOnError)
+	common.SortFlags = false
+	for _, name := range commonFlags {
+		if f := available.Lookup(name); f != nil {
+			common.AddFlag(f)
 		}
-		if k.Source != "" {
-			title += "\n  Source: " + k.Source
+	}
+	return common
+}
+
+// shownFlags has the names of the flags that a help text has explained so far.
+type shownFlags map[string]bool
+
+// usages returns the help for those flags of the set that have not been shown yet, and marks them as shown.
+func (shown shownFlags) usages(fs *pflag.FlagSet) string {
+	fresh := pflag.NewFlagSet("", pflag.ContinueOnError)
+	fresh.SortFlags = false
+	fs.VisitAll(func(f *pflag.Flag) {
+		if shown[f.Name] || f.Hidden {
+			return
 		}
-		fmt.Fprintf(out, "\n%s\n%s", title, fs.FlagUsagesWrapped(100))
+		shown[f.Name] = true
+		short := *f
+		short.Usage = flagUsage(f)
+		if _, ok := f.Value.(interface{ Choices() []string }); ok && !strings.Contains(f.Usage, "`") {
+			// A long list of choices in the first column would squeeze every description.
+			short.Usage += " [" + f.Value.Type() + "]"
+			short.Value = choiceValue{f.Value}
+		}
+		fresh.AddFlag(&short)
+	})
+	return fresh.FlagUsagesWrapped(helpWidth)
+}
+
+// choiceValue shortens the type that help prints for a flag with choices.
+type choiceValue struct{ pflag.Value }
+
+func (choiceValue) Type() string { return "name" }
+
+// flagUsage returns the description of a flag of a run, with its alias.
+func flagUsage(f *pflag.Flag) string {
+	for _, a := range words.Aliases {
+		switch {
+		case a.Flag == f.Name && a.Unit != "":
+			return fmt.Sprintf("%s; also --%s, where a bare number is %s", f.Usage, a.Name, a.Unit)
+		case a.Flag == f.Name:
+			return f.Usage + "; also --" + a.Name
+		}
 	}
-	if own := ownFlags(cmd); own.HasAvailableFlags() {
-		fmt.Fprintf(out, "\nFlags of this command:\n%s", own.FlagUsagesWrapped(100))
-	}
-	if more > 0 {
-		fmt.Fprintf(out, "\n--%s lists %d more, for every run.\n", helpAll, more)
-	}
-	if len(line) == 0 {
-		fmt.Fprintf(out, "\nWith arguments before it, -h also shows the flags that they take: %s etcd simple uniform leader -h\n", cmd.CommandPath())
-	}
+	return f.Usage
 }
 
 // ownFlags returns the flags of the command that are no part of a run's plan.
@@ -141,7 +245,7 @@ func bindOwn(cmd *cobra.Command, bind func(*pflag.FlagSet)) {
 	})
 }
 
-// ofStudy words the help of a command that makes many runs, and goes on with those in its directory.
+// ofStudy adapts the help of a command that makes many runs, and goes on with those in its directory.
 func ofStudy(cmd *cobra.Command, location string) {
 	refuse(cmd, "debug", "keep-data", "record-only", "threshold")
 	cmd.Flags().Lookup("result-location").Usage = "the directory of the runs; those that it has are not repeated (default " + location + ")"
@@ -152,7 +256,7 @@ func ofStudy(cmd *cobra.Command, location string) {
 var groups = []*cobra.Group{
 	{ID: groupStart, Title: "Run:"},
 	{ID: groupRead, Title: "Read what was recorded:"},
-	{ID: groupMany, Title: "Many runs, or simulated ones:"},
+	{ID: groupMany, Title: "Many runs, figures and simulation:"},
 	{ID: groupBugs, Title: "Find bugs:"},
 	{ID: groupVirtual, Title: "In virtual time:"},
 	{ID: groupRecords, Title: "Records:"},
@@ -163,7 +267,7 @@ var groups = []*cobra.Group{
 const shownAtFirst = 3
 
 // overview returns the help of the bare command: the commands that people need first, or all. Its
-// flags are the words', and too many to show at once.
+// flags are those of all arguments, and too many to show at once.
 func overview(root *cobra.Command, all bool) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s\n\nUsage:\n  %s\n  reckon COMMAND\n\nExamples:\n%s\n", root.Long, root.UseLine(), root.Example)
@@ -190,10 +294,14 @@ machine that cannot run it (nothing was started); 3 inconclusive (reckon itself 
 too busy); 4 unknown. compare ends with 0 unless --fail-on regression finds one; kibishii has its own (reckon kibishii -h).
 `
 
-// newHelp returns the command help, which also knows "all".
+// newHelp returns the command help, which also explains the arguments of a run.
 func newHelp() *cobra.Command {
 	return &cobra.Command{
-		Use: "help [COMMAND | all]", Short: "Explain a command, or list all", GroupID: groupAbout,
+		Use: "help [COMMAND | ARGUMENT | all]", Short: "Explain a command, system, topology, workload or fault",
+		GroupID: groupAbout,
+		ValidArgsFunction: func(cmd *cobra.Command, args []string, prefix string) ([]string, cobra.ShellCompDirective) {
+			return completeFrom(helpTopics(cmd.Root()))(cmd, args, prefix)
+		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			root := cmd.Root()
 			if len(args) == 1 && args[0] == "all" {
@@ -204,8 +312,51 @@ func newHelp() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if found == root && len(args) > 0 {
+				return explainArguments(root, args)
+			}
 			found.InitDefaultHelpFlag()
 			return found.Help()
 		},
 	}
+}
+
+// helpTopics returns the names of all commands and arguments.
+func helpTopics(root *cobra.Command) []string {
+	topics := []string{"all"}
+	for _, c := range root.Commands() {
+		if c.IsAvailableCommand() {
+			topics = append(topics, c.Name())
+		}
+	}
+	for _, w := range words.All() {
+		topics = append(topics, w.Name)
+	}
+	return topics
+}
+
+// explainArguments prints the description and the flags of each named system, topology, workload or fault.
+func explainArguments(root *cobra.Command, args []string) error {
+	for _, arg := range args {
+		if len(namedArguments(root, []string{arg})) == 0 {
+			hint := cmp.Or(flags.DidYouMean(arg, helpTopics(root)), ";")
+			return fmt.Errorf("unknown help topic %q%s reckon help all and reckon list print the topics", arg, hint)
+		}
+	}
+	out, shown := root.OutOrStdout(), shownFlags{}
+	named := namedArguments(root, args)
+	for _, w := range named {
+		fmt.Fprintf(out, "%s\n", describe(w))
+		if usages := shown.usages(w.Flags); usages != "" {
+			fmt.Fprintf(out, "Flags:\n%s\n", usages)
+		}
+	}
+	if slices.ContainsFunc(named, isFault) {
+		placing := pflag.NewFlagSet("", pflag.ContinueOnError)
+		for _, name := range []string{"fault-at", "fault-for", "fault-target"} {
+			placing.AddFlag(runFlags().Lookup(name))
+		}
+		fmt.Fprintf(out, "When and where (not every fault takes a target):\n%s", shown.usages(placing))
+	}
+	return nil
 }

@@ -41,6 +41,6 @@ func newReplay() *cobra.Command {
 		},
 	}
 	o.BindBreak(cmd.Flags())
-	cmd.Flags().StringVar(&o.Location, "result-location", "", "the new run's directory, which must not exist (default runs/TIME-WORDS)")
+	cmd.Flags().StringVar(&o.Location, "result-location", "", "the new run's directory, which must not exist (default runs/TIME-ARGUMENTS)")
 	return cmd
 }

@@ -4,26 +4,102 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/reckon-bench/reckon/internal/command/words"
+	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/measure"
 )
 
 func newList() *cobra.Command {
+	var full bool
 	cmd := &cobra.Command{
-		Use: "list", Short: "List every system, topology, workload and fault, with its flags", GroupID: groupStart, Args: cobra.NoArgs,
-		Run: func(cmd *cobra.Command, _ []string) { list(cmd.OutOrStdout(), words.All()) },
+		Use: "list [KIND | GROUP | NAME]", Short: "List the systems, topologies, workloads and faults", GroupID: groupStart,
+		Example: `  reckon list faults       all faults, by group
+  reckon list disk         one group: crash, network, disk, overload, admin or other
+  reckon list --all        full descriptions, and the names of all flags`,
+		Args: cobra.MaximumNArgs(1), ValidArgsFunction: completeFrom(listTopics()),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			selected, err := selectArguments(args)
+			if err != nil {
+				return err
+			}
+			if full {
+				list(cmd.OutOrStdout(), selected)
+			} else {
+				listSummaries(cmd.OutOrStdout(), selected)
+			}
+			return nil
+		},
 	}
+	cmd.Flags().BoolVar(&full, "all", false, "print the full descriptions and the names of the flags")
 	cmd.AddCommand(&cobra.Command{
 		Use: "measures", Short: "List the measures that --threshold, plot, compare and runs take, with their units",
 		Args: cobra.NoArgs, Run: func(cmd *cobra.Command, _ []string) { listMeasures(cmd.OutOrStdout()) },
 	})
 	return cmd
+}
+
+// kinds are the kinds of arguments, by the plural that selects them.
+var kinds = map[string]string{"systems": "system", "topologies": "topology", "workloads": "workload", "faults": "fault"}
+
+func listTopics() []string {
+	topics := slices.Sorted(maps.Keys(kinds))
+	for _, g := range words.Groups {
+		topics = append(topics, g.Name)
+	}
+	return topics
+}
+
+// selectArguments returns the arguments of the kind, group or name in args, or all of them.
+func selectArguments(args []string) ([]words.Word, error) {
+	if len(args) == 0 {
+		return words.All(), nil
+	}
+	topic := args[0]
+	selected := slices.DeleteFunc(words.All(), func(w words.Word) bool {
+		inGroup := isFault(w) && (w.Group().Name == topic || strings.HasPrefix(strings.ToLower(w.Group().Title)+" ", topic+" "))
+		return !inGroup && w.Kind != topic && w.Kind != kinds[topic] && !w.In(args)
+	})
+	if len(selected) == 0 {
+		return nil, flags.Suggest("list", topic, append(listTopics(), "measures"))
+	}
+	return selected, nil
+}
+
+// listSummaries prints one line for each argument, and faults by group.
+func listSummaries(out io.Writer, all []words.Word) {
+	width := 0
+	for _, w := range all {
+		width = max(width, len(names(w)))
+	}
+	slices.SortStableFunc(all, func(a, b words.Word) int {
+		return slices.Index(words.Groups, a.Group()) - slices.Index(words.Groups, b.Group())
+	})
+	last := ""
+	for _, w := range all {
+		heading := strings.ToUpper(w.Kind)
+		if isFault(w) {
+			heading += ": " + w.Group().Title
+		}
+		if heading != last {
+			if last != "" {
+				fmt.Fprintln(out)
+			}
+			fmt.Fprintln(out, heading)
+			last = heading
+		}
+		fmt.Fprintf(out, "  %-*s  %s\n", width, names(w), w.Summary())
+	}
+	fmt.Fprint(out, "\nreckon help NAME explains one of these and its flags. --fault-target moves most\n"+
+		"faults to another node. Workloads and faults may be comma lists.\n"+
+		"reckon list measures prints what a run measures.\n")
 }
 
 // listMeasures prints every measure by its shorter name, with its unit and meaning.
@@ -48,7 +124,7 @@ func listMeasures(w io.Writer) {
 	fmt.Fprint(w, "\nUse them as in --threshold 'p99 < 200ms' or reckon plot DIR --measure goodput.\n")
 }
 
-// list prints the words of each kind, and the flags that every run takes.
+// list prints the arguments with their full descriptions and flags, and the flags that every run takes.
 func list(w io.Writer, all []words.Word) {
 	widest := map[string]int{} // by kind
 	for _, x := range all {

@@ -47,3 +47,20 @@ func TestListMeasures(t *testing.T) {
 		}
 	}
 }
+
+func TestListHasOneLinePerArgument(t *testing.T) {
+	var out strings.Builder
+	listSummaries(&out, words.All())
+	items := 0
+	for line := range strings.Lines(out.String()) {
+		if utf8.RuneCountInString(strings.TrimRight(line, "\n")) > 80 {
+			t.Errorf("more than 80 columns: %s", line)
+		}
+		if strings.HasPrefix(line, "  ") {
+			items++
+		}
+	}
+	if want := len(words.All()); items != want {
+		t.Errorf("%d lines for %d arguments", items, want)
+	}
+}

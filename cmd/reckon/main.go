@@ -69,6 +69,7 @@ func Main(args []string) int {
 	cobra.EnablePrefixMatching = false // etcdctl, which is built in, sets it for all; "generat" is a mistake, not a command
 	cobra.EnableCommandSorting = false // help lists them in the order of use
 	root := newRoot()
+	prepareCompletion(root, args)
 	root.SetArgs(args)
 	root.SetOut(screen.Data(os.Stdout))
 	root.SetErr(screen.Data(os.Stderr))

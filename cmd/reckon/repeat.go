@@ -35,8 +35,11 @@ const mostRepeats = 1000
 func repeatable(cmd *cobra.Command) func(*cobra.Command, *plan.Plan, local) error {
 	var times, retry int
 	bindOwn(cmd, func(fs *pflag.FlagSet) {
-		fs.IntVar(&times, "repeats", 1, "run the plan this often, with consecutive seeds, and print medians; runs that --result-location has are not repeated (for several configurations: reckon matrix)")
-		fs.IntVar(&retry, "retry-harness", 0, "how often to repeat an inconclusive run (with --repeats 2 unless given)")
+		fs.IntVar(&times, "repeats", 1,
+			"run this many times with consecutive seeds, and print medians; the same --result-location continues "+
+				"an interrupted series")
+		fs.IntVar(&retry, "retry-harness", 0,
+			"how often to repeat an inconclusive run (default: 0, or 2 with --repeats)")
 	})
 	return func(cmd *cobra.Command, p *plan.Plan, l local) error {
 		switch {

@@ -49,7 +49,7 @@ func newRoot() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "reckon <system> <topology> <workload> <fault>",
 		Short: "Measure and verify what a replicated store does while its network and processes fail",
-		Long: `reckon builds an emulated network on this machine, starts a real cluster on it, offers
+		Long: `reckon builds an emulated network on this machine, starts a real cluster on it, sends
 load, injects faults on a schedule, records every operation, verifies the record, and draws it.`,
 		Example: `  reckon etcd simple uniform,kibishii leader --number-clients 2
                                                        kill etcd's leader while two workers verify files
@@ -75,11 +75,11 @@ load, injects faults on a schedule, records every operation, verifies the record
 		c.GroupID = groupRecords
 	}
 	// In the order of use, in which help lists them.
-	root.AddCommand(run, observe.New(groupStart), observe.NewMark(groupStart), printed, newDoctor(), alsoSystem(program.New(groupStart)), newList(), many[0], newReport(), compare.New(groupRead), newRerun(), matrix.New(groupMany), newSimulate())
+	root.AddCommand(run, observe.New(groupStart), observe.NewMark(groupStart), printed, newDoctor(), alsoSystem(program.New(groupStart)), newList(), many[0], newReport(), compare.New(groupRead), newRerun(), matrix.New(groupMany), compare.NewPlot(groupMany), newSimulate())
 	root.AddCommand(newHunt(), hunt.NewSearch(groupBugs), hunt.NewShrink(groupBugs))
 	root.AddCommand(zoo.New(groupBugs)...)
 	root.AddCommand(crashstates.New(groupBugs), newLab(), newTwin(), newTune(), atlas.New(groupVirtual))
-	root.AddCommand(newCheck(), newExport(), compare.NewPlot(groupRecords))
+	root.AddCommand(newCheck(), newExport())
 	root.AddCommand(many[1:]...)
 	root.AddCommand(matrix.NewMerge(groupRecords), data.New(groupData), kibishii.New(groupData), alsoSystem(gossip.New(groupData)), newVersion(), newMan())
 	root.SetHelpCommand(newHelp())
@@ -101,9 +101,12 @@ type local struct {
 func (l *local) bind(fs *pflag.FlagSet) {
 	l.limits.Bind(fs)
 	screen.BindVerbose(fs, &l.verbose)
-	fs.StringVar(&l.location, "result-location", "", "the run's directory, which must not exist (default runs/TIME-WORDS)")
-	fs.BoolVar(&l.keepData, "keep-data", false, "keep the data of nodes and workers (without --record-only, kept in any case when the run is invalid or unknown)")
-	fs.BoolVar(&l.record, "record-only", false, "leave checking and drawing to reckon check, which needs neither this machine nor root; the data of nodes is kept with --keep-data only")
+	fs.StringVar(&l.location, "result-location", "", "the run's directory, which must not exist (default runs/TIME-ARGUMENTS)")
+	fs.BoolVar(&l.keepData, "keep-data", false,
+		"keep the data of nodes and workers; an invalid or unknown run keeps it anyway, except with "+
+			"--record-only")
+	fs.BoolVar(&l.record, "record-only", false,
+		"only record the run; reckon check can check and draw it later, on any machine and without root")
 	fs.BoolVarP(&l.debug, "debug", "d", false, "start the cluster and show a prompt, or run the commands of a script on standard input; load and faults are what you type there (help lists the commands)")
 }
 
@@ -130,6 +133,7 @@ func takeWords(cmd *cobra.Command, planned func(plan.Words, plan.Flags) (*plan.P
 	var l local
 	l.bind(cmd.Flags())
 	cmd.Flags().AddFlagSet(runFlags())
+	words.AddAliases(cmd.Flags())
 	cmd.Flags().BoolFunc(helpAll, "as --help, with every flag", func(string) error { return cmd.Flags().Set("help", "true") })
 	hide(cmd, helpAll)
 	cmd.Args = cobra.ArbitraryArgs // checked below, where the error can give an example
@@ -175,6 +179,9 @@ func given(fs *pflag.FlagSet) plan.Flags {
 	own.bind(ours)
 	out := plan.Flags{}
 	fs.Visit(func(f *pflag.Flag) {
+		if words.IsAlias(f) {
+			return
+		}
 		if ours.Lookup(f.Name) != nil || f.Name == "help" || f.Name == helpAll || f.Annotations[simulate.NotOfTheRun] != nil {
 			return
 		}
@@ -226,7 +233,8 @@ func parseWords(cmd *cobra.Command, args []string) (plan.Words, error) {
 
 // flagSynonyms leads from names that people try to flags that are spelt quite differently.
 var flagSynonyms = map[string]string{
-	"link-delay": "link-latency", "fault-delay": "fault-latency", "link-netem": "netem",
+	"fault-delay": "fault-latency", "link-netem": "netem", "target": "fault-target",
+	"latency": "link-latency", "delay": "link-latency", "loss": "link-loss", "jitter": "link-jitter",
 }
 
 // flagError words the error of a wrong flag, also for all commands below the root. For an unknown one it adds the
@@ -237,17 +245,13 @@ func flagError(cmd *cobra.Command, err error) error {
 		return errors.New(flags.Plain(err.Error()))
 	}
 	if cmd.Flags().Lookup("etcd-flag") != nil && systems.BuiltInFlags().Lookup(name) != nil {
-		instead := "--etcd-flag " + name + "=VALUE"
-		if name == "election-timeout" {
-			instead = "--failure-timeout with a unit, as in 2000ms"
-		}
-		return fmt.Errorf("unknown flag %q: it is a flag of etcd; use %s, or --etcd-config FILE", "--"+name, instead)
+		return fmt.Errorf("unknown flag %q: it is a flag of etcd; use --etcd-flag %s=VALUE, or --etcd-config FILE", "--"+name, name)
 	}
 	var known []string
 	cmd.Flags().VisitAll(func(f *pflag.Flag) { known = append(known, "--"+f.Name) })
 	if meant, ok := flagSynonyms[name]; ok && cmd.Flags().Lookup(meant) != nil {
-		return fmt.Errorf("unknown flag %q, did you mean %q? (reckon list names every flag)", "--"+name, "--"+meant)
+		return fmt.Errorf("unknown flag %q, did you mean %q? (reckon list --all names every flag)", "--"+name, "--"+meant)
 	}
 	name = "--" + name
-	return fmt.Errorf("unknown flag %q%s (reckon list names every flag)", name, flags.DidYouMean(name, known))
+	return fmt.Errorf("unknown flag %q%s (reckon list --all names every flag)", name, flags.DidYouMean(name, known))
 }

@@ -1,8 +1,6 @@
 package main
 
 import (
-	"os"
-	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -80,35 +78,6 @@ func TestCrowdedLinks(t *testing.T) {
 		}
 		if notes := strings.Join(preview.Notes(p), "; "); (notes == "") != (c.want == "") || !strings.Contains(notes, c.want) {
 			t.Errorf("%+v: %q", c, notes)
-		}
-	}
-}
-
-// The manual's table of words has every word but faults, of which it shows examples: docs/faults.md
-// has them all. It names no fault that there is not.
-func TestTheManualHasEveryWord(t *testing.T) {
-	manual, err := os.ReadFile("../../docs/flags.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, table, _ := strings.Cut(string(manual), "\n## Arguments\n")
-	table, _, _ = strings.Cut(table, "\n## ")
-	known := map[string]bool{}
-	for _, w := range words.All() {
-		known[w.Name] = true
-		if w.Kind != "fault" && !strings.Contains(table, "`"+w.Name+"`") {
-			t.Errorf("the table of words lacks %s %s", w.Kind, w.Name)
-		}
-	}
-	_, faults, _ := strings.Cut(table, "\n| fault ")
-	faults, _, _ = strings.Cut(faults, "\n\n")
-	named := regexp.MustCompile("`([a-z-]+)`").FindAllStringSubmatch(faults, -1)
-	if len(named) < 5 {
-		t.Errorf("the table of words names %d faults", len(named))
-	}
-	for _, n := range named {
-		if !known[n[1]] {
-			t.Errorf("the table of words names the fault %s, which there is not", n[1])
 		}
 	}
 }

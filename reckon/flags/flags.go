@@ -272,10 +272,10 @@ func UnknownChoice(word string, choices []string) error {
 
 // SeedVar declares --seed.
 func SeedVar(fs *pflag.FlagSet, p *uint64) {
-	fs.Uint64Var(p, "seed", 1, "what every random choice of the run is derived from")
+	fs.Uint64Var(p, "seed", 1, "the seed of every random choice in the run")
 }
 
 // FailureTimeoutVar declares --failure-timeout, which the run and its system share.
 func FailureTimeoutVar(fs *pflag.FlagSet, p *time.Duration) {
-	SecondsVar(fs, p, "failure-timeout", time.Second, "the system's election timeout")
+	SecondsVar(fs, p, "failure-timeout", time.Second, "the election timeout; etcd's heartbeat interval is a tenth of it")
 }

@@ -200,30 +200,40 @@ func privileged() bool {
 	return data[0].Effective&need == need
 }
 
-// explain adds to the kernel's refusal to make namespaces what to do about it.
+// explain puts the remedy before the kernel's refusal to make namespaces.
 func explain(err error) error {
 	switch {
 	case errors.Is(err, unix.ENOSPC) || errors.Is(err, unix.EUSERS):
-		return fmt.Errorf("%w: this machine's limit on namespaces is used up or zero: raise sysctl user.max_user_namespaces (and user.max_net_namespaces), or run as root (%v)", ErrNotPermitted, err)
+		return notPermitted("run as root, or raise sysctl user.max_user_namespaces and user.max_net_namespaces",
+			"this machine's limit on namespaces is used up or zero", err)
 	case !errors.Is(err, unix.EPERM) && !errors.Is(err, unix.EACCES):
 		return err
 	case os.Geteuid() == 0 && !privileged():
-		return fmt.Errorf("%w: root without CAP_SYS_ADMIN, CAP_NET_ADMIN and CAP_NET_RAW, as in a container: start it with --privileged, or with these three (%s) (%v)", ErrNotPermitted, manual.Page("container"), err)
+		return notPermitted("start the container with --privileged, or as "+manual.Page("container")+" describes",
+			"root needs CAP_SYS_ADMIN, CAP_NET_ADMIN and CAP_NET_RAW", err)
 	case sysctl("kernel/apparmor_restrict_unprivileged_userns") == "1":
-		return fmt.Errorf("%w: AppArmor denies user namespaces to ordinary programs: run as root, or sysctl kernel.apparmor_restrict_unprivileged_userns=0 (%v)", ErrNotPermitted, err)
+		return notPermitted("run as root, or set sysctl kernel.apparmor_restrict_unprivileged_userns=0",
+			"AppArmor denies user namespaces to ordinary programs", err)
 	case sysctl("kernel/unprivileged_userns_clone") == "0":
-		return fmt.Errorf("%w: ordinary users may not make user namespaces: run as root, or sysctl kernel.unprivileged_userns_clone=1 (%v)", ErrNotPermitted, err)
+		return notPermitted("run as root, or set sysctl kernel.unprivileged_userns_clone=1",
+			"ordinary users may not create user namespaces", err)
 	}
-	return fmt.Errorf("%w: the kernel or a container's seccomp profile forbids namespaces: run as root, or with --privileged (%v)", ErrNotPermitted, err)
+	return notPermitted("run as root, or start the container with --privileged",
+		"the kernel or a seccomp profile forbids namespaces", err)
 }
 
 // explainProc does the same for mounting /proc, which the kernel refuses where parts of the present
 // /proc are hidden.
 func explainProc(err error) error {
 	if errors.Is(err, unix.EPERM) || errors.Is(err, unix.EACCES) {
-		return fmt.Errorf("%w: parts of /proc are masked, as in an unprivileged container, so the kernel allows no fresh one: start the container with --privileged, or --security-opt systempaths=unconfined (%v)", ErrNotPermitted, err)
+		return notPermitted("start the container with --privileged, or with --security-opt systempaths=unconfined",
+			"parts of /proc are masked, so the kernel refuses to mount it again", err)
 	}
 	return err
+}
+
+func notPermitted(remedy, reason string, err error) error {
+	return fmt.Errorf("%s: %s (%w: %v)", remedy, reason, ErrNotPermitted, err)
 }
 
 // sysctl returns the setting's value; "" if the kernel does not have it.

@@ -38,20 +38,20 @@ func NewFlags(latency time.Duration) *Flags {
 	f := &Flags{Set: pflag.NewFlagSet("shape", pflag.ContinueOnError), bound: map[string]*pflag.Flag{}}
 	f.netem = &netemValue{}
 	fs := f.Set
-	flags.LatencyVar(fs, &f.latency, "latency", latency, "one way, end to end")
+	flags.LatencyVar(fs, &f.latency, "latency", latency, "one-way delay of a link")
 	fs.Lookup("latency").Value = latencyValue{fs.Lookup("latency").Value, f}
 	fs.Var(&f.jitter, "jitter", "spread of the latency, such as 2ms or 10%: to both sides where it is uniform, else its standard deviation; reorders packets; a bare number is milliseconds")
-	fs.Var(&f.spread, "distribution", "of the latency around its mean, also paretonormal; "+
+	fs.Var(&f.spread, "distribution", "distribution of the latency around its mean, also paretonormal; "+
 		"FILE has measured delays, one a line or as ping prints them, and with them a latency and a jitter")
-	flags.PercentVar(fs, &f.loss, "loss", 0, "packets lost, one way, end to end")
-	fs.Var(&f.burst, "burst", "packets lost in bursts as well (Gilbert-Elliott), in percent: that begin a burst, end it, are lost in it (100) and between (0)")
+	flags.PercentVar(fs, &f.loss, "loss", 0, "packet loss of a link, in each direction")
+	fs.Var(&f.burst, "burst", "burst loss (Gilbert-Elliott), as four percentages: a burst begins, a burst ends, loss in a burst (100), loss between bursts (0)")
 	flags.PercentVar(fs, &f.duplicate, "duplicate", 0, "packets delivered twice")
 	flags.PercentVar(fs, &f.corrupt, "corrupt", 0, "packets with a bit flipped")
 	flags.PercentVar(fs, &f.reorder, "reorder", 0, "packets that skip the latency and so overtake others")
 	fs.Var(&f.correlation, "correlation", "netem's correlation of jitter, loss, duplicate, corrupt and reorder, "+
 		"such as jitter:25,loss:50; as in netem, it makes what is rare rarer")
-	fs.Var(&f.rate, "rate", "of each path, such as 100mbit or 1gbit; a bare number is bits a second, and without one there is no limit")
-	fs.Var(&f.mtu, "mtu", "packets above this size, IP header included, vanish, and no ICMP message says so: what a VPN or overlay does whose MTU is wrong; large requests hang, small ones pass")
+	fs.Var(&f.rate, "rate", "bandwidth of a link, such as 100mbit or 1gbit; a bare number is bits per second (default: no limit)")
+	fs.Var(&f.mtu, "mtu", "silently drop packets above this size, including the IP header, as a VPN with a wrong MTU does")
 	fs.VisitAll(func(part *pflag.Flag) { f.bound[part.Name] = part })
 	return f
 }

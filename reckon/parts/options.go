@@ -46,27 +46,52 @@ type Options struct {
 func (o *Options) Bind(fs *pflag.FlagSet) {
 	flags.SeedVar(fs, &o.Seed)
 	flags.SecondsVar(fs, &o.Duration, "duration", time.Minute, "how long the load lasts")
-	flags.SecondsVar(fs, &o.Warmup, "warmup", 0, "how long load is sent before --duration and the faults' times begin; those operations are checked, but count in no latency, throughput or SLO")
+	flags.SecondsVar(fs, &o.Warmup, "warmup", 0,
+		"how long to send load before the measurement begins; these operations are checked, but do not count "+
+			"towards latency, throughput or SLO")
 	flags.FailureTimeoutVar(fs, &o.FailureTimeout)
 	flags.SecondsVar(fs, &o.OpTimeout, "op-timeout", 5*time.Second, "how long a client waits for one operation")
-	flags.ChoiceVar(fs, &o.Links, "links", "auto", []string{"auto", "userspace", "direct", "netem"}, "what carries the packets; auto takes what this machine has; direct is userspace with a shortcut through the kernel for links without delay or loss, which auto takes where no link has any")
-	flags.ChoiceVar(fs, &o.Balance, "balance", "balanced", balances, "which members a client uses: all in turn; the nearest one; or one of all, and another only once the connection to it is closed")
-	fs.StringVar(&o.ClientCmd, "client-cmd", "", "a program that sends the load from each client host in place of reckon's client, over frames of JSON on its standard input and output; {targets} and {id} are filled in")
+	flags.ChoiceVar(fs, &o.Links, "links", "auto", []string{"auto", "userspace", "direct", "netem"},
+		"how the network is emulated; auto picks what this machine supports; direct is userspace with a "+
+			"kernel shortcut for links without delay or loss")
+	flags.ChoiceVar(fs, &o.Balance, "balance", "balanced", balances,
+		"which nodes a client uses: all in turn (balanced), the nearest (pinned), or one until its connection"+
+			" drops (sticky)")
+	fs.StringVar(&o.ClientCmd, "client-cmd", "",
+		"a program that replaces reckon's client on each client host; it exchanges JSON frames on standard "+
+			"input and output; {targets} and {id} are filled in")
 	flags.SecondsVar(fs, &o.ClientReady, "client-ready", 30*time.Second, "how long the program of --client-cmd may take to read its operations and to report that it is ready")
 	flags.BoolVar(fs, &o.Pcap, "pcap", false, "record every host's packets in pcap/HOST.pcapng, which Wireshark reads; lost ones carry a comment (with netem only those sent into a cut)")
-	flags.ChoiceVar(fs, &o.Disk, "disk", "auto", []string{"auto", string(disk.Dir), string(disk.FS), string(disk.Block)}, "what each member's data is on: a directory of this machine's disk (dir), an ext4 file system of its own (fs), whose power can be cut, or one on a block device of reckon's own (block), which can be slow, fail and lie; auto takes the first that suffices for the faults")
-	flags.BoolVar(fs, &o.RecordDisks, "record-disks", false, "record all that each member writes to its disk, with every flush, in scratch/disks/NAME.requests: reckon crash-states reads it")
-	fs.StringVar(&o.FaultTarget, "fault-target", "", "whom the fault hits: leader, follower, followers, random, majority, all, a node's name, or a list such as n2,n3 (default: as the fault says)")
-	fs.StringVar(&o.Leader, "leader", "", "the node that is to lead as the load begins, or the region that it is to be in (default: whoever was elected)")
+	flags.ChoiceVar(fs, &o.Disk, "disk", "auto", []string{"auto", string(disk.Dir), string(disk.FS), string(disk.Block)},
+		"where each node keeps its data: a directory (dir), its own ext4 file system that can lose power "+
+			"(fs), or an emulated block device that can also be slow or fail (block); auto picks the simplest "+
+			"that the faults need")
+	flags.BoolVar(fs, &o.RecordDisks, "record-disks", false,
+		"record every disk write and flush in scratch/disks/NAME.requests, for reckon crash-states")
+	fs.StringVar(&o.FaultTarget, "fault-target", "",
+		"which nodes the fault hits: leader, follower, followers, random, majority, all, or names such as "+
+			"n2,n3 (default: each fault's own target)")
+	fs.StringVar(&o.Leader, "leader", "",
+		"the node or region that leads when the load begins (default: whoever was elected)")
 	flags.MaybeSecondsVar(fs, &o.FaultAt, "fault-at", "when the faults are injected, from the start of the load (default: each fault's own time)")
 	flags.MaybeSecondsVar(fs, &o.FaultFor, "fault-for", "how long the faults last (default: each fault's own length)")
 	fs.Var(&o.FaultWhen, "fault-when", "a condition that the faults wait for once they are due: leader-change, 'term > N', 'revision > N', 'ops > N', 'metric NAME > X', 'log ~ \"REGEXP\"' or 'uprobe SYMBOL'")
-	flags.MaybeSecondsVar(fs, &o.FaultWithin, "fault-within", "how long --fault-when is waited for, after which the run is inconclusive (default: as long as the load has room for)")
-	flags.MaybeSecondsVar(fs, &o.SLO, "slo", "within what time an operation must be acknowledged to count as good (default: ten times the median before the fault, or of the preload where nothing precedes the fault, and at least one election timeout)")
-	flags.IntervalVar(fs, &o.CompactEvery, "compact-every", "how often the store is compacted during the load, each time up to where it was the time before; 0: never")
-	flags.IntervalVar(fs, &o.DefragEvery, "defrag-every", "how often a member is defragmented during the load, one after the other; 0: never")
-	flags.IntervalVar(fs, &o.HashEvery, "hash-every", "how often all members hash their state at one revision during the load, for the check replicas; 0: only at the end. Each reads its whole database for that")
-	flags.SizeVar(fs, &o.PcapLimit, "pcap-limit", 64<<20, "how large the file of one host may become; it ends there")
+	flags.MaybeSecondsVar(fs, &o.FaultWithin, "fault-within",
+		"how long to wait for --fault-when before the run is inconclusive (default: as long as the load "+
+			"allows)")
+	flags.MaybeSecondsVar(fs, &o.SLO, "slo",
+		"the latency limit for an operation to count as within SLO (default: ten times the median before the "+
+			"fault, and at least one election timeout)")
+	flags.IntervalVar(fs, &o.CompactEvery, "compact-every",
+		"how often to compact the store during the load, up to the revision of the previous interval; 0: "+
+			"never")
+	flags.IntervalVar(fs, &o.DefragEvery, "defrag-every",
+		"how often to defragment a node during the load, taking them in turn; 0: never")
+	flags.IntervalVar(fs, &o.HashEvery, "hash-every",
+		"how often to compare the nodes' state hashes during the load; each reads its whole database for "+
+			"this; 0: only at the end")
+	flags.SizeVar(fs, &o.PcapLimit, "pcap-limit", 64<<20,
+		"the size at which a host's packet capture stops")
 }
 
 // Pinned reports whether a client uses only the member nearest to it.

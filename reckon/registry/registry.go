@@ -60,7 +60,7 @@ func (c *Catalogue[T]) Plural() string {
 // Words lists the catalogue in order of name.
 func (c *Catalogue[T]) Words() []Word[T] { return c.words }
 
-// Lookup finds the word; the error for an unknown one names the nearest and lists the known.
+// Lookup finds the word; the error for an unknown one names the nearest, and lists the known if they are few.
 // "etcd@v3.5.9" is the word etcd with an argument: it is found under that name, with the argument
 // in its New.
 func (c *Catalogue[T]) Lookup(name string) (Word[T], error) {
@@ -75,7 +75,37 @@ func (c *Catalogue[T]) Lookup(name string) (Word[T], error) {
 	for _, w := range c.words {
 		known = append(append(known, w.Name), w.Aliases...)
 	}
-	return Word[T]{}, flags.Suggest(c.Kind, name, known)
+	if len(known) <= maxListed {
+		return Word[T]{}, flags.Suggest(c.Kind, name, known)
+	}
+	hint := ";"
+	if near := cmp.Or(flags.Nearest(name, known), relatedName(name, known)); near != "" {
+		hint = fmt.Sprintf(", did you mean %q?", near)
+	}
+	return Word[T]{}, fmt.Errorf("unknown %s %q%s reckon list %s prints all", c.Kind, name, hint, c.Plural())
+}
+
+// maxListed is the largest number of names that an error lists.
+const maxListed = 20
+
+// relatedName returns the known name that shares the largest fraction of its hyphenated parts with name, or "" if none
+// shares half: slow-disk for disk-slow, and leader for kill-leader.
+func relatedName(name string, known []string) (related string) {
+	parts := strings.Split(name, "-")
+	best := 0.49
+	for _, k := range known {
+		others := strings.Split(k, "-")
+		shared := 0
+		for _, part := range others {
+			if slices.Contains(parts, part) {
+				shared++
+			}
+		}
+		if fraction := float64(shared) / float64(len(parts)+len(others)-shared); fraction > best {
+			best, related = fraction, k
+		}
+	}
+	return related
 }
 
 func (c *Catalogue[T]) find(name string) (Word[T], bool) {

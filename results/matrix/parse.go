@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/reckon-bench/reckon/internal/yamlerr"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/text"
 	"go.yaml.in/yaml/v3"
@@ -45,6 +46,9 @@ func Parse(name string, content []byte) (*File, error) {
 	p := &parser{name: name}
 	f := &File{Name: name, Text: content, Seed: 1}
 	if p.file(f, n); p.err != nil {
+		if cause := yamlerr.NoBreakSpace(string(content)); cause != nil {
+			return nil, fmt.Errorf("%s: %w", name, cause)
+		}
 		return nil, p.err
 	}
 	return f, nil
@@ -61,7 +65,7 @@ func document(name string, content []byte) (*yaml.Node, error) {
 	if err := dec.Decode(&doc); errors.Is(err, io.EOF) {
 		return nil, fmt.Errorf("%s: the file is empty; it needs %s", name, strings.Join(kinds, ", "))
 	} else if err != nil {
-		return nil, fmt.Errorf("%s: %w", name, err)
+		return nil, fmt.Errorf("%s: %w", name, yamlerr.Explain(string(decoded), err))
 	}
 	if err := dec.Decode(new(yaml.Node)); !errors.Is(err, io.EOF) {
 		return nil, fmt.Errorf("%s: a matrix file must hold a single document", name)
@@ -111,7 +115,9 @@ func (p *parser) mapping(n *yaml.Node, what string, known []string) (all []entry
 		case k.Kind != yaml.ScalarNode || k.Tag == "!!merge":
 			p.fail(k, "%s: a key must be a plain word", what)
 		case !slices.Contains(known, k.Value):
-			p.fail(k, "%s: %v", what, flags.Suggest("key", k.Value, known))
+			if p.err == nil {
+				p.fail(k, "%s: %v%s", what, flags.Suggest("key", k.Value, known), otherUnknownKeys(n.Content[i+2:], known))
+			}
 		case seen[k.Value]:
 			p.fail(k, "%s: key %q is given twice", what, k.Value)
 		}
@@ -119,6 +125,18 @@ func (p *parser) mapping(n *yaml.Node, what string, known []string) (all []entry
 		all = append(all, entry{k.Value, k, v})
 	}
 	return all
+}
+
+// otherUnknownKeys names the unknown keys in the rest of a mapping, so that one attempt shows them all.
+func otherUnknownKeys(rest []*yaml.Node, known []string) string {
+	const maxNamed = 10
+	var unknown []string
+	for i := 0; i < len(rest) && len(unknown) < maxNamed; i += 2 {
+		if k := rest[i]; k.Kind == yaml.ScalarNode && !slices.Contains(known, k.Value) {
+			unknown = append(unknown, fmt.Sprintf("; line %d: unknown key %q%s", k.Line, k.Value, flags.DidYouMean(k.Value, known)))
+		}
+	}
+	return strings.Join(unknown, "")
 }
 
 // list returns the elements of a list, aliases resolved. Keys and values alone are a list of one.

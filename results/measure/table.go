@@ -67,7 +67,7 @@ var outages = []Measure{
 	},
 	{
 		Name: "recovery after the heal", Short: "after heal", Unit: "ms", Quantity: "time", Compared: true, of: afterHeal,
-		Doc: "from the heal until service was back, if it was not back before",
+		Doc: "time from the end of the fault until service resumed, if it was still down",
 	},
 }
 
@@ -75,7 +75,7 @@ var outages = []Measure{
 func withinSLO() []Measure {
 	all := []Measure{{
 		Name: "degraded", Label: "time degraded", Unit: "ms", Quantity: "time", Compared: true, ByLimit: true,
-		Doc: "for how long fewer operations were within the SLO than before the fault",
+		Doc: "how long the share of operations within SLO stayed below its level before the fault",
 		of: func(o Outcome) (float64, int) {
 			if o.Degradation == nil {
 				return math.NaN(), 0
@@ -96,7 +96,7 @@ func withinSLO() []Measure {
 // operations is how many operations succeeded, and what became of them.
 var operations = []Measure{
 	{
-		Name: "throughput", Unit: "/s", Higher: true, Compared: true, Doc: "acknowledged operations, however late",
+		Name: "throughput", Unit: "/s", Higher: true, Compared: true, Doc: "acknowledged operations per second, including late ones",
 		of: func(o Outcome) (float64, int) { return asked(o, o.Throughput.OK) },
 	},
 	{

@@ -20,7 +20,7 @@ import (
 
 // bindOptions declares the flags that say how to go about it.
 func bindOptions(fs *pflag.FlagSet, o *disk.Options) {
-	flags.CountVar(fs, &o.Workers, "workers", 1000, "files at a time (default twice the processors)")
+	flags.CountVar(fs, &o.Workers, "workers", 1000, "files at a time (default twice the number of cores)")
 	fs.BoolVar(&o.NoOwners, "no-owners", os.Geteuid() != 0, "leave owners alone, which only root can set")
 	fs.BoolVar(&o.NoXattrs, "no-xattrs", false, "leave out extended attributes")
 	fs.BoolVar(&o.NoHoles, "no-holes", false, "write zeros out in place of holes")
@@ -133,7 +133,7 @@ goes on with what an interrupted one has left.
 	}
 	fs := cmd.Flags()
 	fs.StringVar(&s.host, "host", "", "only this of several file systems, e.g. host3")
-	flags.CountVar(fs, &o.Workers, "workers", 1000, "files at a time (default twice the processors)")
+	flags.CountVar(fs, &o.Workers, "workers", 1000, "files at a time (default twice the number of cores)")
 	fs.IntVar(&to, "to", 0, "the generation to go to (default the next)")
 	h.bind(fs)
 	return cmd

@@ -73,7 +73,7 @@ Exit status: 0 success, 1 failed, 2 not all nodes have completed, 64 wrong usage
 func (r *run) bind(fs *pflag.FlagSet) {
 	fs.IntVar(&r.nodes, "nodes", 1, "how many nodes must be present")
 	bindSpec(fs, &r.command.Spec)
-	fs.StringVar(&r.command.OpID, "op", "", "the operation's number (default the time in seconds, or the next that is free); the same call again follows the operation instead of starting it anew")
+	fs.StringVar(&r.command.OpID, "op", "", "the operation's number (default the time in seconds, or the next that is free); the same call again follows the operation instead of starting it again")
 	flags.SecondsVar(fs, &r.command.Timeout, "timeout", time.Hour, "the operation's deadline: then it has failed")
 	flags.SecondsVar(fs, &r.wait, "wait", time.Minute, "how long to wait for the nodes")
 	fs.BoolVar(&r.json, "json", false, "print one JSON object")

@@ -56,7 +56,7 @@ func (c *comparing) bind(fs *pflag.FlagSet) {
 	fs.IntVar(&c.repeats, "repeats", 20, "with --run: how often to run each system")
 	fs.BoolVar(&c.lab, "lab", false, "with --run: run them in the lab (reckon lab), where a run depends on its seed and on nothing else")
 	fs.StringVar(&c.seeds, "seeds", "", "with --run: a run of each system for every one of these seeds, as in 1..20, in place of --repeats")
-	fs.StringVar(&c.location, "result-location", "", "with --run: the directory of the runs; those that it has are not repeated (default runs/TIME-compare-WORDS)")
+	fs.StringVar(&c.location, "result-location", "", "with --run: the directory of the runs; those that it has are not repeated (default runs/TIME-compare-ARGUMENTS)")
 	fs.BoolVar(&c.dryRun, "dry-run", false, "with --run: say how many runs there would be, how many are needed, and how long they take")
 	fs.IntVar(&c.retry, "retry-harness", series.Usual, "with --run: how often to repeat an inconclusive run")
 	fs.StringSliceVar(&c.measures, "measure", nil, "the primary measure, such as ttr or \"failed passes\" (reckon list measures): it is corrected for no other; repeatable")
@@ -113,6 +113,7 @@ one plan, or of the same plans as the other; both may differ in one thing, which
 	}
 	c.bind(cmd.Flags())
 	words.AddFlags(cmd.Flags())
+	words.AddAliases(cmd.Flags())
 	words.CompleteChoices(cmd)
 	cmd.SetHelpFunc(help)
 	return cmd
@@ -130,7 +131,7 @@ func help(cmd *cobra.Command, _ []string) {
 			own.AddFlag(f)
 		}
 	})
-	fmt.Fprintf(cmd.OutOrStdout(), "%s\n\nUsage:\n  reckon compare [flags] A... -- B...\n  reckon compare --run SYSTEM_A SYSTEM_B <topology> <workload> <fault> [flags]\n\nExamples:\n%s\n\nThe comparison:\n%s\nRunning both first:\n%s\nWith --run also every flag of a run: reckon SYSTEM TOPOLOGY WORKLOAD FAULT -h shows those that its words have.\n",
+	fmt.Fprintf(cmd.OutOrStdout(), "%s\n\nUsage:\n  reckon compare [flags] A... -- B...\n  reckon compare --run SYSTEM_A SYSTEM_B <topology> <workload> <fault> [flags]\n\nExamples:\n%s\n\nThe comparison:\n%s\nRunning both first:\n%s\nWith --run also every flag of a run: reckon SYSTEM TOPOLOGY WORKLOAD FAULT -h shows those that its arguments take.\n",
 		cmd.Long, cmd.Example, own.FlagUsagesWrapped(100), ofRun.FlagUsagesWrapped(100))
 }
 
@@ -193,7 +194,7 @@ func runFlags(fs *pflag.FlagSet) plan.Flags {
 	new(comparing).bind(ours)
 	out := plan.Flags{}
 	fs.Visit(func(f *pflag.Flag) {
-		if ours.Lookup(f.Name) == nil && f.Name != "help" {
+		if ours.Lookup(f.Name) == nil && f.Name != "help" && !words.IsAlias(f) {
 			out[f.Name] = parts.FlagValues(f)
 		}
 	})
@@ -247,6 +248,7 @@ func parseSide(text string, both plan.Flags) (s side, err error) {
 	}
 	fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 	words.AddFlags(fs)
+	words.AddAliases(fs)
 	if err := fs.Parse(strings.Fields("--" + flags)); err != nil {
 		return s, fmt.Errorf("%q: %w", text, err)
 	}

@@ -39,7 +39,7 @@ type pairs struct {
 	Words    plan.Words // without the system
 	Flags    plan.Flags
 	Repeats  int      // runs per system
-	Location string   // the directory of all runs; "": runs/TIME-compare-WORDS. Those that it has are not made again
+	Location string   // the directory of all runs; "": runs/TIME-compare-ARGUMENTS. Those that it has are not made again
 	Again    int      // how often an inconclusive run is made again
 	Lab      bool     // run them in the lab, where a run depends on its seed and on nothing else
 	Seeds    []uint64 // one a repeat; nil: derived from the plan's

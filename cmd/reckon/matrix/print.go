@@ -40,7 +40,7 @@ func Print(out io.Writer, dir *campaign.Dir) error {
 	if again {
 		fmt.Fprintf(out, "\nto repeat what is inconclusive: reckon matrix --resume %s --retry-harness 2\n", results.Quote(dir.Path()))
 	}
-	fmt.Fprintf(out, "\nreport: %s\n", dir.Report())
+	fmt.Fprintf(out, "\nreport: %s\n", screen.ReportPath(dir.Report()))
 	return exit.Of(x.Worst())
 }
 

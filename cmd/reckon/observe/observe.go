@@ -91,7 +91,7 @@ func (c *call) bind(fs *pflag.FlagSet) {
 		c.own.Lookup(name).DefValue = "" // it depends on the load
 	}
 	flags.BytesVar(c.own, &c.quota, "quota-backend-bytes", 0, "etcd's quota, where members do not tell it (before 3.6, without /metrics on the client port)")
-	c.own.StringVar(&c.location, "result-location", "", "the run's directory, which must not exist (default runs/TIME-WORDS)")
+	c.own.StringVar(&c.location, "result-location", "", "the run's directory, which must not exist (default runs/TIME-ARGUMENTS)")
 	c.limits.Bind(c.own)
 	screen.BindVerbose(c.own, &c.verbose)
 	fs.AddFlagSet(c.own)

@@ -44,7 +44,7 @@ through each member. It names the key of the description to look at where someth
 Exit status: 0, or 1 if something does not work; 2 if nothing was started.`,
 		Args: cobra.ExactArgs(1),
 	}
-	set := cmd.Flags().StringArray("program-set", nil, "the value of one of the description's settings, as name=value; may be repeated")
+	set := cmd.Flags().StringArray("program-set", nil, "override a setting of the --program file, as name=value; repeatable")
 	cmd.Flags().String("program-root", "", "a directory that members have as their file system")
 	cmd.Flags().String("program-image", "", "an image of the local Docker engine that members have as their file system")
 	timeout := cmd.Flags().Duration("failure-timeout", 0, "the election timeout, which the description may use (default that of runs)")

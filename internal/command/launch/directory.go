@@ -39,7 +39,7 @@ func ShortSystem(word string) string {
 	return word
 }
 
-// Create makes the run's directory: the location, or runs/TIME-WORDS if that is empty, with a
+// Create makes the run's directory: the location, or runs/TIME-ARGUMENTS if that is empty, with a
 // number appended where that is taken.
 func Create(p *plan.Plan, location string) (*results.Dir, error) {
 	if location != "" {

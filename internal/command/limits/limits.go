@@ -21,7 +21,9 @@ type Limits struct{ texts []string }
 
 // Bind declares --threshold.
 func (l *Limits) Bind(fs *pflag.FlagSet) {
-	fs.StringArrayVar(&l.texts, "threshold", nil, "a limit on a measure, as in 'ttr < 2s', 'ttr < 2 elections' or 'good during > 0.6': missed, the exit status is 1; repeatable. Writes junit.xml beside the run's summary (reckon list measures prints the measures)")
+	fs.StringArrayVar(&l.texts, "threshold", nil,
+		"exit with status 1 if a measure misses this limit, such as 'ttr < 2s', 'ttr < 2 elections' or 'good "+
+			"during > 0.6'; repeatable; also writes junit.xml (see reckon list measures)")
 }
 
 // Parse returns the thresholds. It is called before anything is started.

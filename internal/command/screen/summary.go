@@ -23,7 +23,7 @@ func BindVerbose(fs *pflag.FlagSet, verbose *bool) {
 // Summary prints the result of the run in dir, and where its report is.
 func Summary(out io.Writer, dir *results.Dir, s results.Summary, verbose bool) {
 	Result(out, s, verbose)
-	fmt.Fprintf(history.PrintableWriter(out), "\nreport: %s\n", dir.Path("report.html"))
+	fmt.Fprintf(history.PrintableWriter(out), "\nreport: %s\n", ReportPath(dir.Path("report.html")))
 }
 
 // Result prints the scorecard of a run. On a terminal it has colours, unless NO_COLOR is set, and its lines are

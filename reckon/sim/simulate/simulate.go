@@ -39,7 +39,7 @@ type Options struct {
 	BreakAt  string // a point at which to stop for a person or a script; "": none
 	Debug    bool   // stop before anything happens
 	Shrink   string // the directory for what a failing run is reduced to; "": it is not
-	Location string // of the directory; "": runs/TIME-WORDS
+	Location string // of the directory; "": runs/TIME-ARGUMENTS
 	Record   bool   // leave checking and drawing to reckon check
 	// Limits are the thresholds that each run is held to; nil: none.
 	Limits  *limits.Limits

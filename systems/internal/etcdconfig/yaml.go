@@ -2,7 +2,6 @@ package etcdconfig
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -13,10 +12,9 @@ import (
 	"time"
 
 	"go.yaml.in/yaml/v3"
-)
 
-// tabIndent matches a line that is indented with a tab.
-var tabIndent = regexp.MustCompile(`(?m)^ *\t+ *[^\s#]`)
+	"github.com/reckon-bench/reckon/internal/yamlerr"
+)
 
 // readYAML reads etcd's own file, a list of flags, or manifests.
 func (p *parser) readYAML(file []byte) error {
@@ -28,7 +26,7 @@ func (p *parser) readYAML(file []byte) error {
 			return nil
 		}
 		if err != nil {
-			return syntaxError(file, err)
+			return yamlerr.Explain(string(file), err)
 		}
 		switch d := document.(type) {
 		case []any:
@@ -44,19 +42,6 @@ func (p *parser) readYAML(file []byte) error {
 			return err
 		}
 	}
-}
-
-// syntaxError returns the decoder's error in one line.
-func syntaxError(file []byte, err error) error {
-	if at := tabIndent.FindIndex(file); at != nil {
-		line := 1 + bytes.Count(file[:at[0]], []byte("\n"))
-		return fmt.Errorf("line %d is indented with a tab; YAML needs spaces", line)
-	}
-	var several *yaml.TypeError
-	if errors.As(err, &several) {
-		return errors.New(several.Errors[0])
-	}
-	return errors.New(strings.TrimPrefix(err.Error(), "yaml: "))
 }
 
 // sectionPrefixes has, for each section of etcd's file, what its keys begin with as flags.

@@ -30,13 +30,13 @@ type Tuning struct {
 
 // Bind declares the flags.
 func (u *Tuning) Bind(fs *pflag.FlagSet) {
-	flags.ChoiceVar(fs, &u.Ack, "ack", "local", core.Acks, "how many durable copies precede the answer to a write: the member's own, one more, a majority, all")
-	flags.ChoiceVar(fs, &u.Reconcile, "reconcile", "riblt", recon.Methods, "how members find what they lack of each other")
+	flags.ChoiceVar(fs, &u.Ack, "ack", "local", core.Acks, "how many durable copies a write waits for: the node's own, one more, a majority, or all")
+	flags.ChoiceVar(fs, &u.Reconcile, "reconcile", "riblt", recon.Methods, "the method by which nodes find their differences")
 	flags.ChoiceVar(fs, &u.Durability, "durability", "sync", wal.Durabilities, "what a write waits for: the disk, or the page cache, synced every 100 ms or never")
 	flags.LatencyVar(fs, &u.Interval, "gossip-interval", 250*time.Millisecond, "time between two rounds of anti-entropy")
 	fs.IntVar(&u.Contacts, "gossip-contacts", 2, "members with whom a round reconciles")
 	fs.IntVar(&u.Fanout, "gossip-fanout", 3, "members to whom a new entry is pushed")
-	flags.LatencyVar(fs, &u.MaxOffset, "max-clock-offset", 500*time.Millisecond, "how far ahead of the local clock a stamp may be")
+	flags.LatencyVar(fs, &u.MaxOffset, "max-clock-offset", 500*time.Millisecond, "how far a timestamp may be ahead of the local clock")
 	flags.LatencyVar(fs, &u.AckTimeout, "ack-timeout", time.Second, "how long a write waits for other members' copies until its outcome is unknown")
 	fs.StringVar(&u.Defect, "gossip-defect", "", "build in a defect, to show that the checks detect it: "+fmt.Sprint(core.Defects))
 	_ = fs.MarkHidden("gossip-defect") // the flag is there

@@ -11,13 +11,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/reckon-bench/reckon/internal/yamlerr"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/manual"
 	"github.com/reckon-bench/reckon/reckon/sim/internal/face"
@@ -118,9 +118,6 @@ func (e Entry) String() string {
 // most bounds a file, in bytes.
 const most = 4 << 20
 
-// yamlPrefix is what the YAML reader prints before the error proper.
-var yamlPrefix = regexp.MustCompile(`^yaml: (unmarshal errors:\n +)?`)
-
 // Read reads a scenario strictly. Its errors are one line.
 func Read(r io.Reader) (s Scenario, err error) {
 	text, err := io.ReadAll(io.LimitReader(r, most+1))
@@ -136,8 +133,7 @@ func Read(r io.Reader) (s Scenario, err error) {
 		if errors.Is(err, io.EOF) {
 			return s, errors.New("empty: want a scenario, as " + manual.Page("simulator") + " describes it")
 		}
-		first, _, _ := strings.Cut(yamlPrefix.ReplaceAllString(err.Error(), ""), "\n")
-		return s, errors.New(first)
+		return s, yamlerr.Explain(string(text), err)
 	}
 	return s, s.Validate()
 }

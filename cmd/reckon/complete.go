@@ -1,0 +1,74 @@
+package main
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/reckon-bench/reckon/reckon/parts"
+	"github.com/reckon-bench/reckon/results/measure"
+)
+
+// prepareCompletion adapts the commands to the line that the shell asks to complete. It does nothing for other calls.
+func prepareCompletion(root *cobra.Command, args []string) {
+	if len(args) < 2 || (args[0] != cobra.ShellCompRequestCmd && args[0] != cobra.ShellCompNoDescRequestCmd) {
+		return
+	}
+	line := args[1 : len(args)-1] // the last argument is incomplete
+	cmd, _, err := root.Find(line)
+	if err != nil {
+		return // cobra reports it
+	}
+	if cmd.Flags().Lookup(helpAll) != nil {
+		hideInapplicable(cmd, line)
+	}
+	targets := []string{"leader", "follower", "followers", "random", "majority", "all", "n1", "n2", "n3"}
+	values := map[string][]string{"fault-target": targets, "measure": measureNames(), "x": axisNames(), "colour": axisNames()}
+	for name, all := range values {
+		// This fails if the command lacks the flag or completes it itself.
+		_ = cmd.RegisterFlagCompletionFunc(name, completeFrom(all))
+	}
+}
+
+// hideInapplicable hides the flags that only apply to arguments that are not on the line.
+func hideInapplicable(cmd *cobra.Command, line []string) {
+	applicable := parts.OptionFlags()
+	named := namedArguments(cmd, line)
+	for _, w := range named {
+		applicable.AddFlagSet(w.Flags)
+	}
+	hasFault := slices.ContainsFunc(named, isFault)
+	runFlags().VisitAll(func(f *pflag.Flag) {
+		replacesFault := f.Name == faultsFlag && !hasFault
+		if applicable.Lookup(f.Name) == nil && !replacesFault {
+			f.Hidden = true
+		}
+	})
+}
+
+func completeFrom(values []string) cobra.CompletionFunc {
+	return func(_ *cobra.Command, _ []string, prefix string) ([]string, cobra.ShellCompDirective) {
+		differs := func(v string) bool { return !strings.HasPrefix(v, prefix) }
+		return slices.DeleteFunc(slices.Clone(values), differs), cobra.ShellCompDirectiveNoFileComp
+	}
+}
+
+func measureNames() (names []string) {
+	for _, m := range measure.All() {
+		names = append(names, m.Called()+"\t"+m.Doc)
+	}
+	return names
+}
+
+// axisNames returns what can vary between runs: the four arguments and the flags.
+func axisNames() []string {
+	names := []string{"system", "topology", "workload", "fault"}
+	runFlags().VisitAll(func(f *pflag.Flag) {
+		if !f.Hidden {
+			names = append(names, f.Name)
+		}
+	})
+	return names
+}

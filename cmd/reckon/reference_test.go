@@ -1,0 +1,191 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/reckon-bench/reckon/internal/command/words"
+	"github.com/reckon-bench/reckon/reckon/parts"
+	"github.com/reckon-bench/reckon/results/measure"
+)
+
+// TestReference compares the generated tables of the manual with the code. With -update it writes them.
+func TestReference(t *testing.T) {
+	checkGenerated(t, "flags.md", "arguments", argumentTables())
+	checkGenerated(t, "flags.md", "flags", flagTables())
+	checkGenerated(t, "measures.md", "measures", measureTables())
+}
+
+func checkGenerated(t *testing.T, page, part, want string) {
+	t.Helper()
+	path := "../../docs/" + page
+	begin, end := "<!-- make reference writes the "+part+" below from the code. -->\n", "\n<!-- End of the "+part+". -->\n"
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	before, rest, _ := strings.Cut(string(text), begin)
+	have, after, ok := strings.Cut(rest, end)
+	switch {
+	case !ok:
+		t.Fatalf("docs/%s lacks %q or %q", page, begin, end)
+	case *update:
+		if err := os.WriteFile(path, []byte(before+begin+want+end+after), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	case have != want:
+		t.Errorf("the %s in docs/%s are stale: run make reference", part, page)
+	}
+}
+
+func argumentTables() string {
+	var b strings.Builder
+	kind := ""
+	for _, w := range slices.DeleteFunc(words.All(), isFault) {
+		if w.Kind != kind {
+			kind = w.Kind
+			fmt.Fprintf(&b, "\n| %s | description |\n| --- | --- |\n", kind)
+		}
+		all := slices.Concat([]string{w.Name}, w.Aliases, w.Forms)
+		fmt.Fprintf(&b, "| `%s` | %s |\n", strings.Join(all, "`, `"), tableCell(w.Doc))
+	}
+	return b.String()
+}
+
+// flagTables returns the common flags, the other flags of every run, and the flags of each kind of argument.
+func flagTables() string {
+	root := newRoot()
+	every := parts.OptionFlags()
+	every.AddFlagSet(ownFlags(root))
+	byKind, takers := map[string]*pflag.FlagSet{}, map[string][]string{}
+	for _, w := range words.All() {
+		byKind[w.Kind] = cmp.Or(byKind[w.Kind], pflag.NewFlagSet(w.Kind, pflag.ContinueOnError))
+		byKind[w.Kind].AddFlagSet(w.Flags)
+		w.Flags.VisitAll(func(f *pflag.Flag) {
+			// churn and random also take the flags of every fault that they draw.
+			if drawsFaults := w.Name == "churn" || w.Name == "random"; !drawsFaults || strings.HasPrefix(f.Name, w.Name) {
+				takers[f.Name] = append(takers[f.Name], w.Name)
+			}
+		})
+	}
+	var b strings.Builder
+	shown := shownFlags{}
+	table := func(title string, fs *pflag.FlagSet, takers map[string][]string) {
+		fmt.Fprintf(&b, "\n### %s\n\n| flag | meaning | default |\n| --- | --- | --- |\n", title)
+		fs.VisitAll(func(f *pflag.Flag) {
+			if !f.Hidden && !shown[f.Name] {
+				shown[f.Name] = true
+				b.WriteString(flagRow(f, takers[f.Name]))
+			}
+		})
+	}
+	table("Common flags", commonFlagsOf(root, nil), nil)
+	table("Other flags of every run", every, nil)
+	table("Flags of systems", byKind["system"], takers)
+	table("Flags of topologies", byKind["topology"], takers)
+	table("Flags of workloads", byKind["workload"], takers)
+	table("Flags of faults", byKind["fault"], takers)
+	return b.String()
+}
+
+var describedDefault = regexp.MustCompile(` \(default:? (.*)\)$`)
+
+func flagRow(f *pflag.Flag, takers []string) string {
+	described, value := *f, ""
+	if m := describedDefault.FindStringSubmatch(f.Usage); m != nil {
+		described.Usage, value = strings.TrimSuffix(f.Usage, m[0]), tableCell(m[1])
+	} else if !slices.Contains([]string{"", "[]", "false", "0", "0s", "0B"}, f.DefValue) {
+		value = "`" + f.DefValue + "`"
+	}
+	meaning := tableCell(flagUsage(&described))
+	if c, ok := f.Value.(interface{ Choices() []string }); ok {
+		meaning += ". Values: `" + strings.Join(c.Choices(), "`, `") + "`"
+	}
+	const maxNamed = 5
+	if len(takers) > maxNamed {
+		meaning += ". For `" + strings.Join(takers[:3], "`, `") + "` and others"
+	} else if len(takers) > 0 {
+		meaning += ". For `" + strings.Join(takers, "`, `") + "`"
+	}
+	return fmt.Sprintf("| `--%s` | %s | %s |\n", f.Name, meaning, value)
+}
+
+func measureTables() string {
+	var b strings.Builder
+	group := ""
+	for _, m := range measure.All() {
+		if m.Group != group {
+			group = m.Group
+			fmt.Fprintf(&b, "\n## %s\n\n", strings.ToUpper(group[:1])+group[1:])
+			b.WriteString("| measure | unit | meaning | CSV column |\n| --- | --- | --- | --- |\n")
+		}
+		unit, _ := m.Axis(0)
+		fmt.Fprintf(&b, "| `%s` | %s | %s | `%s` |\n", m.Called(), cmp.Or(unit, "count"), tableCell(m.Doc), m.Column())
+	}
+	return b.String()
+}
+
+var flagInText = regexp.MustCompile(`(^|[ (])(--[a-z][a-z-]*)`)
+
+// tableCell returns help text as Markdown.
+func tableCell(text string) string {
+	text = strings.NewReplacer("`", "", "|", `\|`, "<", "&lt;", "*", `\*`, "\n", " ").Replace(text)
+	return flagInText.ReplaceAllString(text, "$1`$2`")
+}
+
+// The tables of docs/faults.md and reckon list have the same groups.
+func TestFaultGroupsMatchTheManual(t *testing.T) {
+	page := manual(t)["docs/faults.md"]
+	for _, w := range words.All() {
+		_, section, _ := strings.Cut(page, "# "+w.Group().Title+"\n")
+		section, _, _ = strings.Cut(section, "\n#")
+		if isFault(w) && !strings.Contains(section, "| `"+w.Name+"`") {
+			t.Errorf("reckon list has %s under %q, and docs/faults.md does not", w.Name, w.Group().Title)
+		}
+	}
+}
+
+// privateTerms are terms of the code that users do not know. A flag or placeholder may be named so.
+var privateTerms = regexp.MustCompile(`(?i)(^|[^-\w])(strikes?|struck|deeds?|harm(s|ed)?|troubles?|premises?|words?|` +
+	`processors?|offer(s|ed)?|doubts?|doubtful|anew)\b`)
+
+func TestHelpUsesOrdinaryTerms(t *testing.T) {
+	check := func(where string, texts ...string) {
+		for _, text := range texts {
+			if m := privateTerms.FindStringSubmatch(text); m != nil {
+				t.Errorf("%s: replace %q with the usual technical term: %s", where, m[2], text)
+			}
+		}
+	}
+	seen := map[*pflag.Flag]bool{}
+	var visit func(*cobra.Command)
+	visit = func(c *cobra.Command) {
+		check(c.CommandPath(), c.Use, c.Short, c.Long, c.Example)
+		c.Flags().VisitAll(func(f *pflag.Flag) {
+			if !seen[f] && !f.Hidden {
+				seen[f] = true
+				check(c.CommandPath()+" --"+f.Name, f.Usage, f.Value.Type())
+			}
+		})
+		for _, sub := range c.Commands() {
+			visit(sub)
+		}
+	}
+	root := newRoot()
+	visit(root)
+	check("reckon help all", overview(root, true))
+	for _, w := range words.All() {
+		check(w.Kind+" "+w.Name, w.Doc, w.Summary(), w.Source)
+	}
+	for _, m := range measure.All() {
+		check("measure "+m.Name, m.Doc, m.Label)
+	}
+}

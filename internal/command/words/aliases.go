@@ -1,0 +1,57 @@
+package words
+
+import (
+	"errors"
+	"strconv"
+
+	"github.com/spf13/pflag"
+)
+
+// An Alias is another name for a flag of a run. Plans and records have only the flag's own name.
+type Alias struct {
+	Name, Flag string
+	Unit       string // of a bare number, if it differs from the flag's
+}
+
+// Aliases are the names that people know from etcd and from other tools.
+var Aliases = []Alias{
+	{Name: "nodes", Flag: "number-nodes"},
+	{Name: "clients", Flag: "number-clients"},
+	{Name: "link-delay", Flag: "link-latency"},
+	{Name: "election-timeout", Flag: "failure-timeout", Unit: "ms"},
+}
+
+// AddAliases adds the aliases as hidden flags to a set that has the flags of a run.
+func AddAliases(fs *pflag.FlagSet) {
+	for _, a := range Aliases {
+		fs.AddFlag(&pflag.Flag{Name: a.Name, Usage: "an alias of --" + a.Flag, Hidden: true, Value: aliasValue{a, fs}})
+	}
+}
+
+// IsAlias reports whether the flag only passes its value on to another.
+func IsAlias(f *pflag.Flag) bool {
+	_, ok := f.Value.(aliasValue)
+	return ok
+}
+
+type aliasValue struct {
+	Alias
+	set *pflag.FlagSet
+}
+
+func (v aliasValue) String() string { return "" }
+func (v aliasValue) Type() string   { return v.set.Lookup(v.Flag).Value.Type() }
+
+func (v aliasValue) Set(s string) error {
+	if _, err := strconv.ParseFloat(s, 64); err == nil {
+		s += v.Unit
+	}
+	err := v.set.Set(v.Flag, s)
+	if invalid := new(pflag.InvalidValueError); errors.As(err, &invalid) {
+		err = invalid.Unwrap() // pflag adds the name that was typed
+	}
+	if err != nil && v.Unit != "" {
+		return errors.New("want a time such as 1500ms or 2s; a bare number is " + v.Unit)
+	}
+	return err
+}

@@ -1,0 +1,107 @@
+// Package yamlerr explains the errors of the YAML decoder in terms of the file, without Go's types.
+package yamlerr
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+)
+
+var (
+	tabIndent = regexp.MustCompile(`(?m)^ *\t[ \t]*[^\s#]`)
+	// noBreakSpace matches one where YAML needs a space: in the indentation, after a dash or after a key.
+	noBreakSpace = regexp.MustCompile(`(?m)^[ -]*(?:[\w.-]+: *)?[\x{a0}\x{2007}\x{202f}]`)
+	unknownField = regexp.MustCompile(`field (.+) not found in type .+`)
+	repeatedKey  = regexp.MustCompile(`field (.+) already set in type .+`)
+	wrongType    = regexp.MustCompile("(?s)cannot unmarshal (\\S+)(?: `(.*)`)? into (.+)")
+)
+
+// Explain returns the decoder's error for the text as one line that names the cause.
+func Explain(text string, err error) error {
+	if cause := NoBreakSpace(text); cause != nil {
+		return cause
+	}
+	if mismatch := new(yaml.TypeError); errors.As(err, &mismatch) {
+		var causes []string
+		for _, message := range mismatch.Errors {
+			causes = append(causes, WithoutTypes(message))
+		}
+		return errors.New(strings.Join(causes, "; "))
+	}
+	if cause := Whitespace(text); cause != nil {
+		return cause
+	}
+	return errors.New(strings.ReplaceAll(strings.TrimPrefix(err.Error(), "yaml: "), "\n", " "))
+}
+
+// Whitespace returns an error if the text is indented with a tab or has a no-break space in place of a space. Call it
+// only after a syntax error: a block of text may begin a line with a tab.
+func Whitespace(text string) error {
+	if line := matchingLine(tabIndent, text); line > 0 {
+		return fmt.Errorf("line %d is indented with a tab; YAML needs spaces", line)
+	}
+	return NoBreakSpace(text)
+}
+
+// NoBreakSpace returns an error if the text has a no-break space in place of a space, as text copied from a web page
+// often does. The decoder takes it for a letter, so call this after any error in the file.
+func NoBreakSpace(text string) error {
+	if line := matchingLine(noBreakSpace, text); line > 0 {
+		return fmt.Errorf("line %d has a no-break space; YAML needs ordinary spaces", line)
+	}
+	return nil
+}
+
+// matchingLine returns the number of the first line that matches, or 0.
+func matchingLine(pattern *regexp.Regexp, text string) int {
+	at := pattern.FindStringIndex(text)
+	if at == nil {
+		return 0
+	}
+	return 1 + strings.Count(text[:at[0]], "\n")
+}
+
+// WithoutTypes rewrites one message of a yaml.TypeError.
+func WithoutTypes(message string) string {
+	message = unknownField.ReplaceAllString(message, `unknown key "$1"`)
+	message = repeatedKey.ReplaceAllString(message, `key "$1" is given twice`)
+	return wrongType.ReplaceAllStringFunc(message, func(found string) string {
+		m := wrongType.FindStringSubmatch(found)
+		return fmt.Sprintf("want %s, not %s", describeType(m[3]), describeValue(m[1], m[2]))
+	})
+}
+
+func describeValue(tag, value string) string {
+	switch tag {
+	case "!!seq":
+		return "a list"
+	case "!!map":
+		return "keys and values"
+	}
+	return fmt.Sprintf("%q", value)
+}
+
+func describeType(name string) string {
+	switch {
+	case strings.HasPrefix(name, "["):
+		return "a list"
+	case name == "string":
+		return "text"
+	case name == "bool":
+		return "true or false"
+	case name == "time.Duration":
+		return "a duration such as 5s"
+	case strings.HasPrefix(name, "map["):
+		return "keys and values"
+	case strings.Contains(name, "."):
+		return "another kind of value" // a named type may be a mapping or a scalar
+	case strings.HasPrefix(name, "uint"):
+		return "a whole number from 0 up"
+	case strings.HasPrefix(name, "int"):
+		return "a whole number"
+	}
+	return "a number"
+}
