@@ -86,7 +86,7 @@ func (v *weights) Set(s string) error {
 		n, err := strconv.Atoi(number)
 		switch {
 		case err != nil || n < 0 || n > 1000:
-			return fmt.Errorf("%q: want WORD=NUMBER, with a whole number from 0 to 1000", part)
+			return fmt.Errorf("%q: want FAULT=NUMBER, with a whole number from 0 to 1000", part)
 		case !slices.Contains(known, word):
 			return flags.Suggest("fault that heals itself", word, known)
 		}

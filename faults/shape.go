@@ -102,7 +102,7 @@ func (f *chosen) Validate(s reckon.Setting) error {
 			return flags.Suggest("host", name, known)
 		}
 		if slices.Contains(groups, name) && slices.Contains(slices.Collect(maps.Values(s.Regions)), name) && !s.Recorded {
-			return fmt.Errorf("%s is a region here, and a word for other hosts; name the region otherwise", name)
+			return fmt.Errorf("%s is a region here, and also names other hosts; rename the region", name)
 		}
 		if least := map[string]int{follows: 2, allFollow: 2, few: 3}[name]; len(s.Nodes) < least && !s.Recorded {
 			return fmt.Errorf("%s: there is none of %d nodes; want at least %d", name, len(s.Nodes), least)
@@ -118,7 +118,7 @@ func (f *chosen) Validate(s reckon.Setting) error {
 	case len(f.between) == 1 && !several(s, f.between[0]):
 		return fmt.Errorf("--fault-between %s: want at least two, such as %s,%s", f.between[0], f.between[0], others)
 	case f.size.given && len(f.trace.rows) > 0:
-		return errors.New("--fault-trace says what the links do: leave the sizes out")
+		return errors.New("--fault-trace says what the links do: leave out --fault-latency, --fault-loss and the like")
 	case tooMany(s, &f.trace):
 		from, to := middle(s)
 		return fmt.Errorf("--fault-trace: it changes more than %d times in the %v of the fault: want fewer rows, or a shorter --fault-for", mostTraced, to-from)

@@ -136,7 +136,7 @@ func (s Setting) Suffers(f Fault) error {
 	c, ok := f.(Confined)
 	switch {
 	case ok && c.Only() == SimulatedOnly && !s.Simulated:
-		return errors.New("only simulated clusters can suffer it: reckon simulate takes the same words")
+		return errors.New("it only works in the simulator: reckon simulate takes the same arguments")
 	case ok && c.Only() == RealOnly && s.Simulated:
 		return errors.New("only real clusters can suffer it: leave simulate out")
 	}

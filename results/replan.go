@@ -82,7 +82,7 @@ func (d *Dir) PlanAgain() (*plan.Plan, PlanFile, error) {
 	f.Others = f.differing(derive(p))
 	changed := slices.DeleteFunc(slices.Clone(f.Others), func(part string) bool { return part == "bounds" && f.Format == 0 }) // which had other bounds
 	if len(changed) > 0 && f.Versions["reckon"] == provenance.Versions()["reckon"] {
-		return nil, f, fmt.Errorf("plan of %s: its %s do not follow from its words and flags: they were changed by hand", d, strings.Join(changed, " and "))
+		return nil, f, fmt.Errorf("plan of %s: its %s do not follow from its arguments and flags: they were changed by hand", d, strings.Replace(strings.Join(changed, " and "), "strikes", "faults", 1))
 	}
 	return p, f, nil
 }

@@ -40,7 +40,7 @@ type Summary struct {
 	Strikes        []Strike       `json:"strikes"`
 	Unavailability Unavailability `json:"unavailability"`
 	Outages        Outages        `json:"outages"`
-	Degradation    *Degradation   `json:"degradation"`     // null where no operation was offered
+	Degradation    *Degradation   `json:"degradation"`     // null where no operation was sent
 	Watch          *Watching      `json:"watch,omitempty"` // where watch streams were to have events
 	Stages         Stages         `json:"stages"`
 	Errors         []ErrorCount   `json:"errors"`               // of the load, the most frequent first

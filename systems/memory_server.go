@@ -165,7 +165,7 @@ func serveMemory(args []string) error {
 	context.AfterFunc(ctx, func() { listener.Close() })
 	server := rpc.NewServer()
 	if err := server.RegisterName("Register", newRegisters(l.rate, l.seed)); err != nil {
-		return fmt.Errorf("offer the registers: %w", err)
+		return fmt.Errorf("serve the registers: %w", err)
 	}
 	fmt.Fprintf(os.Stderr, "serving registers on %s, lying to %g %% of the operations\n", listener.Addr(), l.rate*100)
 	for {

@@ -103,7 +103,7 @@ func electionTimeout(dir *results.Dir, held *limits.Limits) (time.Duration, erro
 func newReport() *cobra.Command {
 	var look figures.Look
 	cmd := &cobra.Command{
-		Use: "report DIR", Short: "Summarise and draw a recorded run again, with the verdicts of its last check", GroupID: groupRead,
+		Use: "report DIR", Short: "Write the summary and the report of a recorded run again", GroupID: groupRead,
 		Args: oneDir, RunE: func(_ *cobra.Command, args []string) error {
 			if err := canvas.SetType(look.Type); err != nil {
 				return err

@@ -16,7 +16,7 @@ func newLab() *cobra.Command {
 		GroupID: groupVirtual,
 		Example: `  reckon lab --seed 7 etcd simple uniform leader --duration 6s --result-location runs/seven
   reckon lab replay runs/seven                           run it again, and compare every file
-  reckon lab replay runs/seven --break-at struck         stop at the fault, and show a prompt`,
+  reckon lab replay runs/seven --break-at fault          stop at the fault, and show a prompt`,
 	}
 	o.Bind(cmd.Flags())
 	cmd.AddCommand(newReplay())

@@ -14,7 +14,7 @@ import (
 func newRerun() *cobra.Command {
 	var l local
 	cmd := &cobra.Command{
-		Use: "rerun DIR", Short: "Run the plan of a recorded run again, with the same seed, in a new directory", GroupID: groupRead,
+		Use: "rerun DIR", Short: "Repeat a recorded run with the same seed, in a new directory", GroupID: groupRead,
 		Args: oneDir, RunE: func(cmd *cobra.Command, args []string) error {
 			if err := l.valid(); err != nil {
 				return err

@@ -65,9 +65,9 @@ load, injects faults on a schedule, records every operation, verifies the record
 	}
 	root.AddGroup(groups...)
 	takeWords(root, plan.New, repeatable(root))
-	run := &cobra.Command{Use: "run <system> <topology> <workload> <fault>", Short: "Build the network, start the store, inject the fault, check and draw (run may be left out)", GroupID: groupStart}
+	run := &cobra.Command{Use: "run <system> <topology> <workload> <fault>", Short: "Start a cluster, inject a fault and report (the default command)", GroupID: groupStart}
 	takeWords(run, plan.New, repeatable(run))
-	printed := &cobra.Command{Use: "plan <system> <topology> <workload> <fault>", Short: "Print the hosts, links and timeline of a run without running anything", GroupID: groupStart}
+	printed := &cobra.Command{Use: "plan <system> <topology> <workload> <fault>", Short: "Print a run's hosts, links and timeline without running it", GroupID: groupStart}
 	takeWords(printed, plan.New, printPlan)
 	hide(printed, "debug", "keep-data", "record-only", "result-location", "threshold")
 	many := runs.Commands(groupRead) // runs, then what shows them as pages

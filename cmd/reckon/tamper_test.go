@@ -255,7 +255,7 @@ func TestEditedRecords(t *testing.T) {
 		edit("plan.json", func(l []string) []string {
 			return []string{strings.Replace(strings.Join(l, ""), `"simple"`, `"wan"`, 1)}
 		})(t, dir)
-		if _, err := judge.Conclude(dir); err == nil || !strings.Contains(err.Error(), "do not follow from its words and flags") {
+		if _, err := judge.Conclude(dir); err == nil || !strings.Contains(err.Error(), "do not follow from its arguments and flags") {
 			t.Errorf("got %v", err)
 		}
 	})

@@ -32,7 +32,7 @@ func (r reading) idle(s *results.Summary) []defect {
 	case s.Ops.Offered == 0 && len(r.H.Passes) > 0:
 		return r.idleCrew()
 	case s.Ops.Offered == 0:
-		return []defect{{why: "no operation was offered"}}
+		return []defect{{why: "no operation was sent"}}
 	case strikesAtStart(s.Strikes):
 		return nil // there is no time before the fault, and nothing need ever work
 	}

@@ -44,9 +44,9 @@ func (g *Group) Kept() (seen string, err error) {
 	if g.limits.CPU > 0 {
 		used := now.cpu - g.begun.cpu
 		if used.Seconds() > g.limits.CPU*took*shareOver+sliceOver.Seconds() {
-			return "", fmt.Errorf("process %d used %v of processor time in %.1f s, more than %.4g%%", g.pid, used, took, 100*g.limits.CPU)
+			return "", fmt.Errorf("process %d used %v of CPU time in %.1f s, more than %.4g%%", g.pid, used, took, 100*g.limits.CPU)
 		}
-		parts = append(parts, fmt.Sprintf("%.3g%% of a processor", 100*used.Seconds()/took))
+		parts = append(parts, fmt.Sprintf("%.3g%% of a core", 100*used.Seconds()/took))
 	}
 	if g.limits.Memory > 0 {
 		if now.memory > g.limits.Memory {

@@ -47,15 +47,15 @@ func afterSalvage(ctx context.Context, h *history.History, anew []history.Event,
 	rest, lost, undated := salvaged(h, anew)
 	r := run(ctx, rest)
 	if before := run(ctx, until(h, anew)); before.Verdict == Invalid && r.Verdict != Invalid {
-		before.Detail = "before the cluster was made anew: " + before.Detail
+		before.Detail = "before the cluster was rebuilt: " + before.Detail
 		return before
 	}
 	if undated > 0 && r.Verdict == Valid {
-		return Result{Name: r.Name, Detail: fmt.Sprintf("%s of what is gone since the cluster was made anew: without a revision it is not known whether that had it", count(undated, "answer"))}
+		return Result{Name: r.Name, Detail: fmt.Sprintf("%s of what is gone since the cluster was rebuilt: without a revision it is not known whether that had it", count(undated, "answer"))}
 	}
 	if r.Kept != nil && r.Verdict == Valid && lost > 0 {
 		r.Kept.WithQuorum = lost
-		r.Detail += fmt.Sprintf("; %s lost with the disks, as the cluster was made anew from what did not have them", map[bool]string{true: "1 acknowledged write was", false: amount.Count(lost) + " acknowledged writes were"}[lost == 1])
+		r.Detail += fmt.Sprintf("; %s lost with the disks, as the cluster was rebuilt from what did not have them", map[bool]string{true: "1 acknowledged write was", false: amount.Count(lost) + " acknowledged writes were"}[lost == 1])
 	}
 	return r
 }

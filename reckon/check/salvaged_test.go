@@ -89,7 +89,7 @@ func TestAfterSalvage(t *testing.T) {
 		{"it had another", without("b"), durable, Invalid, "write"},
 		{"one of the new cluster is lost", without("d"), durable, Invalid, "write"},
 		{"no cluster was made anew", func(h *history.History) { h.Events = append(h.Events[:1:1], h.Events[2:]...) }, durable, Invalid, ""},
-		{"a stale read before", func(h *history.History) { h.Ops[3].Value, h.Ops[3].Version, h.Ops[3].Revision = "", 0, 0 }, linear, Invalid, "before the cluster was made anew"},
+		{"a stale read before", func(h *history.History) { h.Ops[3].Value, h.Ops[3].Version, h.Ops[3].Revision = "", 0, 0 }, linear, Invalid, "before the cluster was rebuilt"},
 		{"what it had was read, and is lost", func(h *history.History) { // nobody knows of the write but the reader
 			h.Ops[1].Outcome = history.Unknown
 			h.Ops[4].Key, h.Ops[4].Value, h.Ops[4].Revision = "2", "b", 3
@@ -107,7 +107,7 @@ func TestAfterSalvage(t *testing.T) {
 			}
 		}, durable, Unknown, "2 answers"},
 		{"a revision had another hash before", hashes(6*ms, 5, 5), replicas, Valid, ""},
-		{"replicas differed before", hashes(6*ms, 5, 6), replicas, Invalid, "before the cluster was made anew"},
+		{"replicas differed before", hashes(6*ms, 5, 6), replicas, Invalid, "before the cluster was rebuilt"},
 		{"a read of what was lost, later", func(h *history.History) { h.Ops[6].Key, h.Ops[6].Value, h.Ops[6].Revision = "3", "c", 4 }, linear, Invalid, ""},
 	} {
 		h := salvage()

@@ -37,7 +37,7 @@ func (w *Watchers) add(s *stream) {
 }
 
 func (w Watchers) String() string {
-	d := fmt.Sprintf("of %d that were open when the cluster was made anew, %d had to start anew", w.Open, w.Told)
+	d := fmt.Sprintf("of %d that were open when the cluster was rebuilt, %d had to start again", w.Open, w.Told)
 	if w.Unaware > 0 {
 		d += fmt.Sprintf(", and %d went on unaware from a revision that was lost and missed %s",
 			w.Unaware, count(w.Missed, "event"))

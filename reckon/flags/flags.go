@@ -267,7 +267,7 @@ func (v *choiceValue) Set(s string) error {
 // UnknownChoice returns the error for a word that is not one of a flag's choices. The flag's name
 // is in the error that wraps it.
 func UnknownChoice(word string, choices []string) error {
-	return fmt.Errorf("unknown word%s; known: %s", DidYouMean(word, choices), strings.Join(choices, ", "))
+	return fmt.Errorf("unknown value%s; known: %s", DidYouMean(word, choices), strings.Join(choices, ", "))
 }
 
 // SeedVar declares --seed.

@@ -39,7 +39,7 @@ func (x *Holds) Up(h *Host) (seen string, err error) {
 	defer x.mu.Unlock()
 	if x.held[h.Name()] > 1 {
 		x.held[h.Name()]--
-		return fmt.Sprintf("%s of %s is still held down by another strike", Interface, h.Name()), nil
+		return fmt.Sprintf("%s of %s is still held down by another fault", Interface, h.Name()), nil
 	}
 	if err := h.Plug(); err != nil {
 		return "", err

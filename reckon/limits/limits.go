@@ -21,7 +21,7 @@ const Prefix = "starved"
 func (l Limits) String() string {
 	var parts []string
 	if l.CPU > 0 {
-		parts = append(parts, fmt.Sprintf("%.4g%% of a processor", 100*l.CPU))
+		parts = append(parts, fmt.Sprintf("%.4g%% of a core", 100*l.CPU))
 	}
 	if l.Memory > 0 {
 		parts = append(parts, fmt.Sprintf("%v of memory", flags.Size(l.Memory)))

@@ -37,7 +37,7 @@ func (p *Parts) front() error {
 	t.TellAs(f.Told)
 	for _, fault := range p.Faults {
 		if p.Struck("n1") != "n1" && !slices.Contains(ofProcesses, fault.Name) {
-			return fmt.Errorf("fault %s: it cannot strike servers in place of members, as --fault-scope asks; %s can",
+			return fmt.Errorf("fault %s: it cannot target servers in place of members, as --fault-scope asks; %s can",
 				fault.Name, strings.Join(ofProcesses, ", "))
 		}
 	}

@@ -282,7 +282,7 @@ func (p *Plan) maintained() error {
 		return fmt.Errorf("--compact-every, --defrag-every: system %s can be neither compacted nor defragmented; etcd can", p.Words.System)
 	}
 	if p.Salvages() && p.Forgets() {
-		return errors.New("a cluster that is made anew, as by lose-quorum or restore-snapshot, gives out revisions again, and what was compacted before could not be told from them; leave compaction out")
+		return errors.New("a cluster that is rebuilt, as by lose-quorum or restore-snapshot, gives out revisions again, and what was compacted before could not be told from them; leave compaction out")
 	}
 	switch {
 	case p.Options.HashEvery > 0 && p.Can().Hasher == nil:
@@ -327,7 +327,7 @@ func (p *Plan) awaited() error {
 	case p.Options.ClientCmd != "":
 		return fmt.Errorf("--client-cmd: a client program is given the time at which each operation is due, and with %s there is none", flag)
 	case p.Simulated:
-		return fmt.Errorf("%s: simulated processors are never busy, so a simulated store has no peak throughput; uniform and poisson can be simulated", flag)
+		return fmt.Errorf("%s: simulated CPUs are never busy, so a simulated store has no peak throughput; uniform and poisson can be simulated", flag)
 	case p.Setting.InFlight < clients:
 		return fmt.Errorf("--in-flight %d: each of the %d client hosts needs a caller; at least %d", p.Setting.InFlight, clients, clients)
 	}

@@ -112,7 +112,7 @@ func (c *Comparison) noteFindings(a, b []Run) {
 				of, len(found), found[0].Dir, found[0].Findings.Brief()))
 		}
 		if say := doubts.String(); say != "" {
-			c.Notes = append(c.Notes, "doubtful in "+of+": "+say)
+			c.Notes = append(c.Notes, "warning for "+of+": "+say)
 		}
 	}
 	slices.Sort(c.Doubts)

@@ -38,7 +38,7 @@ func (c *Cell) oneLimit() (note string) {
 			}
 		}
 		if err != nil {
-			note = fmt.Sprintf("good operations of %s are not compared: they had another limit, and could not be judged again: %v", r.Dir, err)
+			note = fmt.Sprintf("operations within SLO of %s are not compared: they had another limit, and could not be judged again: %v", r.Dir, err)
 		}
 	}
 	return note

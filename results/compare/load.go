@@ -116,7 +116,7 @@ func runOf(dir string, from archive.Record, err error) (r Run, why string) {
 	case err != nil:
 		return r, err.Error()
 	case from.Outdated != nil:
-		return r, fmt.Sprintf("its numbers are by older definitions, and cannot be computed anew: %v", from.Outdated)
+		return r, fmt.Sprintf("its numbers are by older definitions, and cannot be recomputed: %v", from.Outdated)
 	case out.Interrupted:
 		return r, "it was interrupted"
 	case out.Verdict == results.StatusHarness:

@@ -32,7 +32,7 @@ func (v *view) hostNoise() *canvas.Figure {
 	}
 	f := &canvas.Figure{
 		Name: "noise", Title: "Host noise and punctuality",
-		Caption: "Above: the share of processor time that the hypervisor took (steal), and the share of time in which some task waited for a resource (PSI). " +
+		Caption: "Above: the share of CPU time that the hypervisor took (steal), and the share of time in which some task waited for a resource (PSI). " +
 			"Below: how long after its due time the generator dispatched, and how late the links delivered over the whole load.",
 		Faults: v.faults, Leaders: v.led, Panels: panels,
 	}

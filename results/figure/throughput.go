@@ -17,7 +17,7 @@ func (v *view) throughput() *canvas.Figure {
 	if v.s.Ops.Offered == 0 {
 		return nil
 	}
-	read := []canvas.Readout{offered.Readout("offered", "/s"), ok.Readout("acknowledged", "/s"), failed.Readout("failed", "/s"), unknown.Readout("unknown", "/s")}
+	read := []canvas.Readout{offered.Readout("sent", "/s"), ok.Readout("acknowledged", "/s"), failed.Readout("failed", "/s"), unknown.Readout("unknown", "/s")}
 	zero := v.rates.series(func(int) float64 { return 0 })
 	second := v.rates.series(func(i int) float64 { return ok.Values[i] + failed.Values[i] })
 	third := v.rates.series(func(i int) float64 { return second.Values[i] + unknown.Values[i] })
@@ -43,7 +43,7 @@ func (v *view) throughput() *canvas.Figure {
 		canvas.Part{Name: "offered", Plotter: canvas.Steps{Series: offered, Style: draw.LineStyle{Color: canvas.Black, Width: 0.8}}})
 	p.Y.Min, p.Y.Max = 0, 1.08*most
 	p.Y.Tick.Marker = canvas.LinearTicks{N: 4}
-	legend := []canvas.Entry{{Text: "offered", Mark: canvas.MarkLine, Color: canvas.Black}, {Text: "acknowledged", Mark: canvas.MarkBlock, Color: canvas.Sky}}
+	legend := []canvas.Entry{{Text: "sent", Mark: canvas.MarkLine, Color: canvas.Black}, {Text: "acknowledged", Mark: canvas.MarkBlock, Color: canvas.Sky}}
 	if v.s.Ops.Failed > 0 {
 		legend = append(legend, canvas.Entry{Text: "failed", Mark: canvas.MarkBlock, Color: canvas.Vermilion})
 	}
@@ -53,7 +53,7 @@ func (v *view) throughput() *canvas.Figure {
 	return &canvas.Figure{
 		Name: "throughput", Title: "Throughput over time",
 		Caption: fmt.Sprintf("Operations in windows of %s s: acknowledged ones at the time of the acknowledgement, and stacked on them those that failed or whose outcome is unknown, at the time they were due. "+
-			"The line: operations offered."+cut+v.shading(), canvas.Number(v.rates.width)),
+			"The line: operations sent."+cut+v.shading(), canvas.Number(v.rates.width)),
 		Faults: v.faults, Leaders: v.led,
 		Panels: []canvas.Panel{{Plot: p, Y: "operations/s", Height: 96, Legend: legend}},
 	}

@@ -38,7 +38,7 @@ func stream(dir *results.Dir, size int64) (r record, all []check.Result, err err
 		return r, nil, err
 	}
 	if p.Salvages() {
-		const why = "the cluster was made anew and gave out revisions again: only with the record in memory can that be judged"
+		const why = "the cluster was rebuilt and gave out revisions again: only with the record in memory can that be judged"
 		revisions, whole = check.Result{Name: revisions.Name, Detail: why}, false
 	}
 	few, _ := s.Sparse()

@@ -113,7 +113,7 @@ func (p *parser) mapping(n *yaml.Node, what string, known []string) (all []entry
 		k, v := n.Content[i], follow(n.Content[i+1])
 		switch {
 		case k.Kind != yaml.ScalarNode || k.Tag == "!!merge":
-			p.fail(k, "%s: a key must be a plain word", what)
+			p.fail(k, "%s: a key must be plain text", what)
 		case !slices.Contains(known, k.Value):
 			if p.err == nil {
 				p.fail(k, "%s: %v%s", what, flags.Suggest("key", k.Value, known), otherUnknownKeys(n.Content[i+2:], known))
@@ -159,7 +159,7 @@ func (p *parser) list(n *yaml.Node, what string) []*yaml.Node {
 func (p *parser) text(n *yaml.Node, what string) string {
 	n = follow(n)
 	if n.Kind != yaml.ScalarNode || n.Tag == "!!null" {
-		p.fail(n, "%s: want a word or a number", what)
+		p.fail(n, "%s: want a name or a number", what)
 		return ""
 	}
 	return n.Value

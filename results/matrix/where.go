@@ -45,7 +45,7 @@ func (p *parser) wheres(n *yaml.Node, what string) (all []where) {
 	for _, c := range p.list(n, what) {
 		w := p.where(c, what)
 		if len(w.terms) == 0 {
-			p.fail(c, "%s: an entry needs words or flags; without any it would match every cell", what)
+			p.fail(c, "%s: an entry needs arguments or flags; without any it would match every cell", what)
 		}
 		all = append(all, w)
 	}

@@ -93,7 +93,7 @@ func (t Threshold) Hold(o Outcome, election time.Duration) (check.Verdict, strin
 	case t.Elections && election <= 0:
 		return check.Unknown, "the election timeout is not known"
 	case o.Ops.Offered == 0 && t.Measure.needs == "":
-		return check.Unknown, "no operation was offered"
+		return check.Unknown, "no operation was sent"
 	case math.IsNaN(v) && few == 0 && t.Measure.OfWatches:
 		return check.Unknown, "no watch stream was to have an event"
 	case few > 0 && t.Measure.OfWatches:

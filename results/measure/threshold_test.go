@@ -82,7 +82,7 @@ func TestThresholds(t *testing.T) {
 		{"watch p99 < 1s", lost, check.Unknown, "more than 900 ms"},
 		{"watch max < 1s", lost, check.Invalid, "events never came"},
 		{"watch p99 < 1s", calm, check.Unknown, "no watch stream"},
-		{"ttr < 2s", Outcome{}, check.Unknown, "no operation was offered"},
+		{"ttr < 2s", Outcome{}, check.Unknown, "no operation was sent"},
 	} {
 		x, err := ParseThreshold(c.text)
 		if err != nil {

@@ -60,7 +60,7 @@ func TestPassesAlone(t *testing.T) {
 	d := render(t, pictureDir(t, "passes-alone"), h, info, resultstest.Checks)
 	page, err := os.ReadFile(d.Path(results.ReportFile))
 	must(t, err)
-	checkPage(t, d, string(page), []string{"No operation was offered", "Passes over time"})
+	checkPage(t, d, string(page), []string{"No operation was sent", "Passes over time"})
 	if s, _, _ := alone(resultstest.Worked()[5:]); s.Verdict != results.StatusHarness {
 		t.Errorf("no pass succeeded before the strike, and the run is %s", s.Verdict)
 	}

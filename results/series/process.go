@@ -141,7 +141,7 @@ func (t *tail) exit(err error, late bool) Exit {
 	case err != nil:
 		e.Status, e.Why = -1, err.Error()
 	default:
-		e.Why = "it ended without a word"
+		e.Why = "it ended without a message"
 	}
 	if n := len(e.Last); n > 0 && !late {
 		e.Why += ", after: " + strings.TrimPrefix(strings.TrimSpace(e.Last[n-1]), "reckon: ")

@@ -180,7 +180,7 @@ func costsOfRuns(runs []run) string {
 	sent := grid("members; bytes between them for an operation", rows, runs, members, func(fit []run) string {
 		return spread(fit, func(r run) (float64, bool) { return r.bytes / float64(r.ops), r.bytes > 0 })
 	})
-	cpu := grid("members; processor time of all for an operation, ms", rows, runs, members, func(fit []run) string {
+	cpu := grid("nodes; total CPU time per operation, ms", rows, runs, members, func(fit []run) string {
 		return spread(fit, func(r run) (float64, bool) { return 1000 * r.cpu / float64(r.ops), r.cpu > 0 })
 	})
 	return sent + "\n" + cpu

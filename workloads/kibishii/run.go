@@ -82,7 +82,7 @@ func (r *run) bind(fs *pflag.FlagSet) {
 // prepare checks the arguments and flags before anything is started.
 func (r *run) prepare(args []string) (e fleet.Etcd, err error) {
 	if len(args) != 1 {
-		return e, fmt.Errorf("kibishii run: want one word, %s or %s, and got %d", kibishii.CmdGenerate, kibishii.CmdVerify, len(args))
+		return e, fmt.Errorf("kibishii run: want one argument, %s or %s, and got %d", kibishii.CmdGenerate, kibishii.CmdVerify, len(args))
 	}
 	r.command.Cmd = kibishii.Command(args[0])
 	if err := r.validate(); err != nil {

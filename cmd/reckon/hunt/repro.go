@@ -82,7 +82,7 @@ func draw(path, name string) ([]byte, error) {
 	}
 	f := figure.Failure(h, s, info, violated)
 	if f == nil {
-		return nil, fmt.Errorf("draw %s: no load was offered", path)
+		return nil, fmt.Errorf("draw %s: no load was sent", path)
 	}
 	return f.SVG(canvas.Page), nil
 }

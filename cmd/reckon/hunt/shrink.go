@@ -31,7 +31,7 @@ func NewShrink(group string) *cobra.Command {
 	var budget time.Duration
 	cmd := &cobra.Command{
 		Use: "shrink DIR", Short: "Reduce an invalid run to the smallest plan that still fails", GroupID: group,
-		Long: `shrink runs the plan of an invalid run with fewer words, faults, flags, members and operations, as long as
+		Long: `shrink runs the plan of an invalid run with fewer workloads, faults, flags, members and operations, as long as
 the same check still fails. It leaves the command, a drawing, and a Go test that fails while the bug is there.
 Real runs do not repeat exactly, so a simpler plan counts as passing only after enough runs: a plan that
 fails as often as the original would have failed at least one of them with 95 % probability.

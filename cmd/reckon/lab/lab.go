@@ -36,7 +36,7 @@ func (o *Options) Bind(fs *pflag.FlagSet) {
 
 // BindBreak declares --break-at, which also goes with a recorded run.
 func (o *Options) BindBreak(fs *pflag.FlagSet) {
-	fs.StringVar(&o.BreakAt, "break-at", "", "replay the run, stop it at a time of the load (2.5s), at an event (such as leads:2) or where a check became invalid (invalid), and show a prompt")
+	fs.StringVar(&o.BreakAt, "break-at", "", "replay the run, stop it at a time of the load (2.5s), at an event (fault, leads:2) or where a check became invalid (invalid), and show a prompt")
 }
 
 func (o Options) check() error {

@@ -42,7 +42,7 @@ func New(group string) *cobra.Command {
 	var call matrixCall
 	cmd := &cobra.Command{
 		Use: "matrix FILE.yaml", Short: "Run every combination of the arguments and flags in a file, and index the results", GroupID: group,
-		Long: `A matrix file names words and flags, each with one value or several; every combination of them
+		Long: `A matrix file names arguments and flags, each with one value or several; every combination of them
 is a cell, which is run in a directory of its own, in an order that the file's seed shuffles:
 
   system: [etcd, etcd-no-pre-vote]
@@ -54,7 +54,7 @@ is a cell, which is run in a directory of its own, in an order that the file's s
   thresholds: ["ttr < 5s"]
 
 ` + manual.Page("matrix") + ` describes the rest.
-The exit status is that of the worst cell: invalid 1, harness 3, unknown or not finished 4, valid 0.`,
+The exit status is that of the worst cell: invalid 1, inconclusive 3, unknown or not finished 4, valid 0.`,
 		Example: `  reckon matrix --example >matrix.yaml           a file to start from
   reckon matrix matrix.yaml --dry-run            the cells and the time they take
   reckon matrix matrix.yaml                      results in runs/matrix-TIME
@@ -90,7 +90,7 @@ The exit status is that of the worst cell: invalid 1, harness 3, unknown or not 
 	fs.IntVar(&call.Jobs, "jobs", 1, "how many cells to run at a time; with --simulate, one for each core by default")
 	fs.BoolVar(&call.safe, "safe-cells", false, "put an apostrophe before text in matrix.csv that a spreadsheet would take for a formula")
 	fs.BoolVar(&call.FailFast, "fail-fast", false, "start no further cells once one is not valid")
-	fs.IntVar(&call.RetryHarness, "retry-harness", 0, "how often to repeat a cell whose run was inconclusive (harness), also with --resume; earlier attempts are kept and recorded")
+	fs.IntVar(&call.RetryHarness, "retry-harness", 0, "how often to repeat a cell whose run was inconclusive, also with --resume; earlier attempts are kept and recorded")
 	fs.DurationVar(&call.Within, "within", 0, "begin no cell that would probably end later than this; --resume goes on (default no limit)")
 	fs.StringVar(&call.submit.Scheduler, "submit", "", "run nothing; print what has a scheduler run the matrix in shards: slurm or kubernetes")
 	fs.IntVar(&call.submit.Shards, "shards", 4, "with --submit, the number of shards")

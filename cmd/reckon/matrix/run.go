@@ -71,7 +71,7 @@ func figures(dir *campaign.Dir) (names []string) {
 // directory is locked.
 func Run(dir *campaign.Dir, o campaign.Options, runner Runner) error {
 	if cores := runtime.NumCPU(); o.Jobs > 1 && o.Jobs*coresACell > cores && !dir.Index.Simulated {
-		fmt.Fprintf(os.Stderr, "warning: --jobs %d on %d processors: cells share cores, and what one does shows in the latencies of another (a cell keeps %d busy; at most --jobs %d here)\n",
+		fmt.Fprintf(os.Stderr, "warning: --jobs %d on %d cores: cells share cores, and what one does shows in the latencies of another (a cell keeps %d busy; at most --jobs %d here)\n",
 			o.Jobs, cores, coresACell, max(1, cores/coresACell))
 	}
 	ctx, stop := series.Interruptible()

@@ -37,7 +37,7 @@ type request struct {
 func NewMark(group string) *cobra.Command {
 	var end bool
 	cmd := &cobra.Command{
-		Use: "mark RUN WHAT | mark RUN --end", Short: "Mark in a run of reckon observe what you do to the cluster", GroupID: group,
+		Use: "mark RUN WHAT | mark RUN --end", Short: "Record your own action in a run of reckon observe", GroupID: group,
 		Long: `mark notes in the record of a run that reckon observe makes at the moment that you break something now, or with --end, that it is
 over. The report shades that time and shows its effect. The command returns once the mark is recorded, so a script marks first and acts then.`,
 		Example: `  reckon mark runs/latest "cut the link to dc2" && ssh router cut-dc2
@@ -50,7 +50,7 @@ over. The report shades that time and shows its effect. The command returns once
 			case !end:
 				r.Text = strings.Join(strings.Fields(args[1]), " ")
 				if r.Text == "" || len(r.Text) > longestMark {
-					return fmt.Errorf("want a few words on what you do, at most %d bytes", longestMark)
+					return fmt.Errorf("want a short description of what you do, at most %d bytes", longestMark)
 				}
 			}
 			return send(args[0], r)

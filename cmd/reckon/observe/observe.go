@@ -57,8 +57,8 @@ type call struct {
 func New(group string) *cobra.Command {
 	c := &call{own: pflag.NewFlagSet("", pflag.ContinueOnError)}
 	cmd := &cobra.Command{
-		Use: "observe [WORKLOAD] --endpoints URL,...", Short: "Load, record, checks and report for an etcd cluster that runs already", GroupID: group,
-		Long: `observe offers a small load to an etcd cluster that runs already, while you, or the commands that you give, break it, and reports
+		Use: "observe [WORKLOAD] --endpoints URL,...", Short: "Send load to a running etcd cluster, then check and report", GroupID: group,
+		Long: `observe sends a small load to an etcd cluster that runs already, while you, or the commands that you give, break it, and reports
 what clients felt and whether the data is right. It finds the cluster as etcdctl does, by the same flags and ETCDCTL_* variables.
 
 All that it reads and writes lies below --prefix, and is removed at the end. After a kill -9, leases remove it within two minutes after that

@@ -23,8 +23,8 @@ import (
 // New returns the command, in the group of commands.
 func New(group string) *cobra.Command {
 	parent := &cobra.Command{
-		Use: "program", Short: "Try the description of a store of your own", GroupID: group,
-		Long: "Try the description of a store of your own, or of one that comes with reckon, before a run does.",
+		Use: "program", Short: "Test the YAML file that describes your own store", GroupID: group,
+		Long: "Test the YAML file that describes your own store, or of one that comes with reckon, before a run does.",
 		Example: `  reckon program check mystore.yaml
   reckon program check zookeeper
   reckon program simple uniform leader --program mystore.yaml`,

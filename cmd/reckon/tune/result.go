@@ -208,6 +208,6 @@ func advice(all []Point, floor time.Duration, disks string) string {
 		"a longer --calm lowers the bound.\n", p.Calm, daily(most))
 	fmt.Fprintf(&b, "- Nothing below ten round trips (%v here) is advised, as in etcd's tuning guide: "+
 		"a few late packets would cost a leader.\n", floor)
-	fmt.Fprintf(&b, "- Simulated with idle processors and %s.\n", disks)
+	fmt.Fprintf(&b, "- Simulated with idle CPUs and %s.\n", disks)
 	return b.String()
 }

@@ -162,7 +162,7 @@ func simulateAll(ctx context.Context, p *plan.Plan, runs uint64, m sim.Machine) 
 func (o *Options) conclude(p *plan.Plan, simulated, measured []results.Summary, m sim.Machine) error {
 	simulated, one := series.Conclusive(simulated)
 	measured, other := series.Conclusive(measured)
-	fmt.Printf("%s\n  real       %s\n  simulated  %s; a flush takes %v and a message waits %v for a processor, as in the real runs before the fault\n\n",
+	fmt.Printf("%s\n  real       %s\n  simulated  %s; a flush takes %v and a message waits %v for a CPU, as in the real runs before the fault\n\n",
 		p.Words, other, one, m.Flush.Round(10*time.Microsecond), m.Wait.Round(10*time.Microsecond))
 	rows, together := twin.Compare(simulated, measured, float64(p.Setting.ElectionTimeout.Milliseconds())/10)
 	twin.Print(os.Stdout, rows)

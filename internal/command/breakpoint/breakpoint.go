@@ -24,12 +24,15 @@ type Point struct {
 // Invalid is the Event of the point where a check became invalid.
 const Invalid = "invalid"
 
+// faultPoint names the injection of a fault, which the record calls struck.
+const faultPoint = "fault"
+
 // events are the kinds of event at which a run can stop.
 var events = []history.EventKind{
 	history.Struck, history.Healed, history.Verified, history.Missed, history.Leads, history.Up, history.Down, history.Served, history.Settled,
 }
 
-// Parse reads invalid, a time such as 2.5s, or an event such as struck or leads:2.
+// Parse reads invalid, a time such as 2.5s, or an event such as fault or leads:2.
 func Parse(s string) (p Point, err error) {
 	if at, err := time.ParseDuration(s); err == nil {
 		return Point{At: at}, nil
@@ -39,15 +42,20 @@ func Parse(s string) (p Point, err error) {
 	}
 	name, number, numbered := strings.Cut(s, ":")
 	p = Point{Event: history.EventKind(name), Which: 1}
+	if name == faultPoint {
+		p.Event = history.Struck
+	}
 	if numbered {
 		if p.Which, err = strconv.Atoi(number); err != nil || p.Which < 1 {
 			return p, fmt.Errorf("--break-at %s: want the event's number, from 1 on, after the colon", s)
 		}
 	}
 	if !slices.Contains(events, p.Event) {
-		known := []string{Invalid, "a time such as 2.5s"}
+		known := []string{Invalid, "a time such as 2.5s", faultPoint}
 		for _, e := range events {
-			known = append(known, string(e))
+			if e != history.Struck {
+				known = append(known, string(e))
+			}
 		}
 		return p, fmt.Errorf("--break-at: %w", flags.Suggest("point", name, known))
 	}

@@ -27,6 +27,7 @@ func TestPoints(t *testing.T) {
 		err    string
 	}{
 		{point: "2.5s", want: 6500 * time.Millisecond},
+		{point: "fault", err: `has 0 events "struck"`},
 		{point: "leads", want: 5 * time.Second},
 		{point: "leads:2", want: 7 * time.Second},
 		{point: "leads:3", err: `has 2 events "leads", not 3`},

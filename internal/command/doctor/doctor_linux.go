@@ -139,7 +139,7 @@ var probes = []struct {
 	}, netem.Available},
 	{Finding{
 		What: reckon.DirectLinks, Detail: "the kernel carries packets between hosts whose link has no delay or loss",
-		Cost: "on a network without delay the switch takes processor time from the store", Mend: "modprobe sch_ingress cls_u32 act_mirred, or a kernel with them",
+		Cost: "on a network without delay the switch takes CPU time from the store", Mend: "modprobe sch_ingress cls_u32 act_mirred, or a kernel with them",
 	}, direct.Available},
 	{Finding{
 		What: reckon.ConnectionResets, Detail: "connections over a cut link can be reset at both ends",
@@ -154,7 +154,7 @@ var probes = []struct {
 		Cost: "no --fault-when 'uprobe ...'", Mend: "run as root (in a container, CAP_PERFMON), on a kernel with CONFIG_UPROBE_EVENTS",
 	}, uprobe.Possible},
 	{Finding{
-		What: reckon.ControlGroups, Detail: "a member's share of processor and memory can be limited",
+		What: reckon.ControlGroups, Detail: "a node's CPU and memory can be limited",
 		Cost: "no fault starve", Mend: "run as root; in a container, with --privileged and --cgroupns host, or as " + manual.Page("container") + " says",
 	}, cgroup.Available},
 	{Finding{
@@ -174,7 +174,7 @@ var probes = []struct {
 		Cost: "on a busy machine packets are late by milliseconds now and then; the run measures it", Mend: "run as root, or allow it (ulimit -r 1; in a container, CAP_SYS_NICE)",
 	}, tryPriority},
 	{Finding{
-		What: "pressure figures", Detail: "/proc/pressure: the report shows what waited for processor, disk and memory",
+		What: "pressure figures", Detail: "/proc/pressure: the report shows what waited for CPU, disk and memory",
 		Cost: "the report shows less of the machine's noise", Mend: "a kernel with CONFIG_PSI, booted with psi=1",
 	}, func() error { _, err := os.ReadFile("/proc/pressure/cpu"); return err }},
 }

@@ -60,11 +60,11 @@ func (l *loadAtPrompt) command(s *Shell) prompt.Command {
 		Run: func(ctx context.Context, args []string) error {
 			switch {
 			case len(args) == 0 && !l.offered:
-				return errors.New("no load is offered: want a rate, as in load 100")
+				return errors.New("no load is being sent: want a rate, as in load 100")
 			case len(args) == 0:
 				return l.show(ctx)
 			case args[0] == "stop" && !l.offered:
-				return errors.New("no load is offered")
+				return errors.New("no load is being sent")
 			case args[0] == "stop":
 				return l.end(context.WithoutCancel(ctx), s) // half of a record would speak against the store
 			case l.offered:

@@ -80,7 +80,7 @@ func (t task) certify(ctx context.Context, who string, hosts []string, seen func
 			return err
 		}
 		if others {
-			t.healed(who + " still shows an expired certificate, for another strike")
+			t.healed(who + " still shows an expired certificate, because of another fault")
 			return nil
 		}
 		t.observe(func(ctx context.Context) (string, error) { // the member may only be starting

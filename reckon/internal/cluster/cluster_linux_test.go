@@ -226,24 +226,24 @@ func TestHoldsSayWhatIs(t *testing.T) {
 	first, second := b.hold(t, 0, reckon.Dead), b.hold(t, 1, reckon.Dead)
 	for _, want := range []string{
 		fmt.Sprintf("verified n1 struck: process %d of n1 is gone (signal: killed)\n", pid),
-		fmt.Sprintf("verified n1 struck: process %d of n1 is gone (signal: killed), and was before: held so by strike 1", pid),
+		fmt.Sprintf("verified n1 struck: process %d of n1 is gone (signal: killed), and was before: held so by fault 1", pid),
 	} {
 		if !b.said(want) {
 			t.Errorf("nobody said %q: %q", want, b.events)
 		}
 	}
-	if _, err := b.As(clusterstate.ByHand, nil).Nodes()[0].Hold(t.Context(), reckon.Paused); err == nil || !strings.Contains(err.Error(), "pause n1: it is dead, held so by strike 1, strike 2") {
+	if _, err := b.As(clusterstate.ByHand, nil).Nodes()[0].Hold(t.Context(), reckon.Paused); err == nil || !strings.Contains(err.Error(), "pause n1: it is dead, held so by fault 1, fault 2") {
 		t.Errorf("a dead node is paused by hand: %v", err)
 	}
 	b.hold(t, 2, reckon.Paused)()
-	if want := "verified n1 struck: n1 is dead, held so by strike 1, strike 2, and is stopped as soon as it is started"; !b.said(want) {
+	if want := "verified n1 struck: n1 is dead, held so by fault 1, fault 2, and is stopped as soon as it is started"; !b.said(want) {
 		t.Errorf("nobody said %q: %q", want, b.events)
 	}
 	if got := b.find("n1").State(); got != reckon.Dead {
 		t.Errorf("its state is %s", got)
 	}
 	first()
-	if !b.said("healed: n1 is still held dead by strike 2") {
+	if !b.said("healed: n1 is still held dead by fault 2") {
 		t.Errorf("events %q", b.events)
 	}
 	second()

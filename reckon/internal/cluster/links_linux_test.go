@@ -229,7 +229,7 @@ func testLinkDown(t *testing.T, l *lab) {
 	if len(why) > 0 {
 		t.Errorf("found out: %q", why)
 	}
-	for i, want := range []string{"eth0 of n1 is down; no probe could even be sent on n1>n2 n1>n3; eth0 of n1 is still held down by another strike; 4 paths are still cut", "eth0 of n1 is down; eth0 of n1 is up again; probes pass", "probes pass n1>n2"} {
+	for i, want := range []string{"eth0 of n1 is down; no probe could even be sent on n1>n2 n1>n3; eth0 of n1 is still held down by another fault; 4 paths are still cut", "eth0 of n1 is down; eth0 of n1 is up again; probes pass", "probes pass n1>n2"} {
 		seen := strings.Join(strikes[i].Seen, "; ")
 		for w := range strings.SplitSeq(want, "; ") {
 			if !strings.Contains(seen, w) {

@@ -240,7 +240,7 @@ func TestStrikesOnLinksAreVerified(t *testing.T) {
 			a()
 			l.verifier.Wait()
 			b()
-		}, []string{"2 paths are still cut by another strike", "probes pass n1>n2 n2>n1"}},
+		}, []string{"2 paths are still cut by another fault", "probes pass n1>n2 n2>n1"}},
 		{"a cut over a slow link", func(l *lab) {
 			a, b := l.strike(0, slow), l.strike(1, cut)
 			l.verifier.Wait() // or the slow link is healed before anybody can see it

@@ -79,7 +79,7 @@ func (h *Holds) settle() {
 func Holders(strikes []int) string {
 	var names []string
 	for _, i := range strikes {
-		name := fmt.Sprintf("strike %d", i+1)
+		name := fmt.Sprintf("fault %d", i+1)
 		if i == ByHand {
 			name = "a command"
 		}

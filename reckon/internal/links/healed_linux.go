@@ -134,7 +134,7 @@ func healedText(through, taken []*Train, held int, whole string) string {
 		said = append(said, "probes were sent on "+pathList(taken)+", and may have been taken by a later cut")
 	}
 	if held > 0 {
-		said = append(said, fmt.Sprintf("%d paths are still cut by another strike", held))
+		said = append(said, fmt.Sprintf("%d paths are still cut by another fault", held))
 	}
 	return strings.Join(said, "; ")
 }

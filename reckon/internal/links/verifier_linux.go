@@ -193,4 +193,4 @@ func (v *Verifier) same(m moment, p link.Path) bool {
 }
 
 // errTooSoon is the reason why a path could not be verified.
-var errTooSoon = errors.New("it could not be verified: other strikes changed the same links again too soon")
+var errTooSoon = errors.New("it could not be verified: other faults changed the same links again too soon")

@@ -151,5 +151,5 @@ func machine() string {
 	var u unix.Utsname
 	unix.Uname(&u)
 	load, _ := os.ReadFile("/proc/loadavg")
-	return fmt.Sprintf("kernel %s, %d processors, load %s", unix.ByteSliceToString(u.Release[:]), runtime.NumCPU(), strings.TrimSpace(string(load)))
+	return fmt.Sprintf("kernel %s, %d cores, load %s", unix.ByteSliceToString(u.Release[:]), runtime.NumCPU(), strings.TrimSpace(string(load)))
 }

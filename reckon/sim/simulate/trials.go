@@ -57,7 +57,7 @@ with the command that repeats it; with --runs 1 so is all that was drawn.`,
 		RunE: func(cmd *cobra.Command, _ []string) error { return t.run(cmd) },
 	}
 	fs := cmd.Flags()
-	fs.Uint64Var(&t.runs, "runs", 100, "how many seeds, over all processors")
+	fs.Uint64Var(&t.runs, "runs", 100, "how many seeds, on all cores")
 	fs.Uint64Var(&t.Seed, "seed", 0, "the first of them")
 	fs.BoolVar(&t.stop, "break", false, "stop at the first seed that fails")
 	flags.CountVar(fs, &t.Nodes, "nodes", 9, "members (default: 3 or 5 are drawn)")

@@ -57,7 +57,7 @@ func (s *sheet) compare(x *archive.Index, a, b string) error {
 			}
 		}
 		if doubts := archive.Doubtful(of[:]); doubts != "" {
-			s.Note += " Doubtful: " + doubts + "."
+			s.Note += " Warning: " + doubts + "."
 		}
 		return nil
 	}

@@ -217,7 +217,7 @@ func (x *Index) Settle() {
 		x.Doubts.Add(c.Findings().Doubts)
 	}
 	if doubts := x.Doubts.String(); doubts != "" {
-		x.Reason += " Doubtful: " + doubts + "."
+		x.Reason += " Warning: " + doubts + "."
 	}
 }
 

@@ -16,7 +16,7 @@ func (n *Node) note(format string, args ...any) {
 // a tick at least, so a long time without one means that the process was paused, or got no processor.
 func (n *Node) setTime(t Time) {
 	if still := t.Mono - n.now.Mono; n.started && still > n.cfg.Tick+n.cfg.Request {
-		n.note("this member was paused for %v, or got no processor: it answered nobody meanwhile", still.Round(100*time.Millisecond))
+		n.note("this member was paused for %v, or got no CPU time: it answered nobody meanwhile", still.Round(100*time.Millisecond))
 	}
 	wall, off := n.clocks.Agreed(t.Wall, t.Mono, n.clock.Last())
 	n.now, n.wall = Time{wall, t.Mono}, t.Wall
@@ -54,6 +54,6 @@ func (n *Node) compareClocks(id uint64, at hlc.Stamp, asked time.Duration) {
 
 // diskLost has the member go on as another, since others have seen more of it than its disk holds.
 func (n *Node) diskLost() {
-	n.note("the disk holds less than other members have seen of this one: it joins them anew, and then serves")
+	n.note("the disk holds less than other members have seen of this one: it joins them again, and then serves")
 	n.rejoin(false)
 }

@@ -96,7 +96,7 @@ func TestMistakesAreNamed(t *testing.T) {
 		head + "     directory_fanout: 0\n":                        "directory_fanout 0: must be at least 1",
 		head + "     files: -3\n":                                  `line 4: files "-3": want a whole number`,
 		head + "     files: 3\n     files: 4\n":                    `line 5: key "files": is given twice`,
-		head + "     module: Complx\n":                             `line 4: module "Complx": unknown word, did you mean "Complex"?`,
+		head + "     module: Complx\n":                             `line 4: module "Complx": unknown value, did you mean "Complex"?`,
 		head + "     initial_time: yesterday\n":                    `line 4: initial_time "yesterday": want a time such as`,
 		head + "     generation_period: 2 days\n":                  `line 4: generation_period "2 days": want a duration`,
 		head + "     size: [1, 2]\n":                               "line 4: size: want one value",

@@ -60,7 +60,7 @@ func (c *activeWorker) aggregateAll(ctx context.Context) {
 		if deposed, err := f.run(ctx); deposed {
 			return
 		} else if err != nil && !errors.Is(err, errOverwritten) {
-			c.complain(ctx, "cannot aggregate: reading all anew", err)
+			c.complain(ctx, "cannot aggregate: reading everything again", err)
 		}
 	}
 }

@@ -240,7 +240,7 @@ func (c *activeWorker) listen(ctx context.Context, registered int64) {
 		}
 		for b := range c.store.changes(ctx, controlKey, from, clientv3.WithRange(aggregatorKey+"\x00")) {
 			if b.lost {
-				c.Log.Warn("the control key's history is compacted: reading it anew")
+				c.Log.Warn("the control key's history is compacted: reading it again")
 			}
 			for _, e := range b.events {
 				switch key := string(e.Kv.Key); {
