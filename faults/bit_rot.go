@@ -17,7 +17,9 @@ func init() {
 		role: follows, does: "flip a bit of the log of WHO, and start it again",
 		Trouble: disk.Trouble{Kind: disk.Rot},
 		flags: func(fs *pflag.FlagSet, t *disk.Trouble) {
-			fs.IntVar(&t.Byte, "rot-byte", 40, "which byte of the newest file of the log has a wrong bit, or the next that is not zero; 40 is in the first record of etcd's that has data")
+			fs.IntVar(&t.Byte, "rot-byte", 40,
+				"the offset of the damaged byte in the newest log file. Zero bytes are skipped. Offset 40 lies in etcd's "+
+					"first record with data")
 		},
 		check: func(t disk.Trouble) error {
 			if t.Byte < 0 || t.Byte >= most {

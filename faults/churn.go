@@ -24,7 +24,8 @@ func init() {
 		Source: "Jepsen's mixed nemeses",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			f := &churn{}
-			flags.SecondsVar(fs, &f.slot, "churn-slot", 5*time.Second, "how long a fault drawn by churn and the recovery time after it last together")
+			flags.SecondsVar(fs, &f.slot, "churn-slot", 5*time.Second,
+				"the time for one fault of churn and the recovery after it")
 			f.bind(fs)
 			return f
 		},

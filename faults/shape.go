@@ -55,8 +55,10 @@ type chosen struct {
 }
 
 func (f *chosen) bind(fs *pflag.FlagSet) {
-	const hosts = ", of hosts, regions, leader, follower, followers, minority, nodes, clients and others (whoever is not named)"
-	fs.Var((*hostList)(&f.between), "fault-between", "the links between these, both ways: a comma list"+hosts+"; of one name, such as nodes, the links among them")
+	fs.Var((*hostList)(&f.between), "fault-between",
+		"affect the links between these hosts, both ways. List hosts, regions or roles with commas. "+
+			"The roles are leader, follower, followers, minority, nodes, clients and others. "+
+			"A single name, such as nodes, means the links within that group")
 	fs.Var((*hostList)(&f.from), "fault-from", "affect only packets from these hosts, named as in --fault-between")
 	fs.Var((*hostList)(&f.to), "fault-to", "affect only packets to these hosts, named as in --fault-between")
 	fs.BoolVar(&f.both, "fault-both-ways", false, "also affect packets from --fault-to to --fault-from")

@@ -24,7 +24,8 @@ func init() {
 		Trouble: disk.Trouble{Kind: disk.Slow},
 		flags: func(fs *pflag.FlagSet, t *disk.Trouble) {
 			flags.SecondsVar(fs, &t.Delay, "disk-delay", 100*time.Millisecond, "how much longer each flush of a slow disk takes")
-			flags.SecondsVar(fs, &t.Spread, "disk-spread", 0, "the mean of an exponentially distributed time that each flush of a slow disk takes on top of --disk-delay")
+			flags.SecondsVar(fs, &t.Spread, "disk-spread", 0,
+				"the mean of a random, exponentially distributed delay on top of --disk-delay")
 			measured := &measuredValue{trouble: t, flags: fs}
 			fs.Var(measured, "disk-distribution", "in place of --disk-delay, "+flushtime.Usage)
 		},

@@ -26,7 +26,10 @@ func init() {
 		Source: "yours",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			t := &timeline{}
-			fs.Var(t, "faults", "the faults with their times and targets, in place of the fault argument: a YAML file with a list of {fault: NAME, at: TIME, for: TIME, target: ROLE, when: CONDITION, within: TIME, with: {FLAG: VALUE}}, or on one line 'NAME KEY=VALUE ...; NAME ...'")
+			fs.Var(t, "faults",
+				"a timeline that replaces the fault argument. Give a YAML file with a list of {fault: NAME, at: TIME, "+
+					"for: TIME, target: ROLE, when: CONDITION, within: TIME, with: {FLAG: VALUE}}. On one line, write 'NAME "+
+					"KEY=VALUE ...; NAME ...'")
 			return t
 		},
 	})

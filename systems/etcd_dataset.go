@@ -30,8 +30,9 @@ type dataSource struct {
 }
 
 func (d *dataSource) bind(fs *pflag.FlagSet) {
-	fs.Var(&d.snapshot, "from-snapshot", "start the cluster from a file of etcdctl snapshot save, or a member's db "+
-		"file; the file is not changed, and none of its keys or values appears in the result")
+	fs.Var(&d.snapshot, "from-snapshot",
+		"start the cluster from an etcdctl snapshot or a member's db file. The file is not changed, and its keys "+
+			"and values do not appear in the results")
 	flags.SizeVar(fs, &d.size, "database-size", 0, "start the cluster with a database of this size, such as 2GiB")
 }
 

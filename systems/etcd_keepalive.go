@@ -16,7 +16,9 @@ import (
 type liveness struct{ every, timeout time.Duration }
 
 func (l *liveness) bind(fs *pflag.FlagSet) {
-	flags.SecondsVar(fs, &l.every, "client-keepalive", keepaliveTime, "how long a client's connection is idle before it is pinged; 0: never, so that a client waits for TCP to give up, which takes a quarter of an hour")
+	flags.SecondsVar(fs, &l.every, "client-keepalive", keepaliveTime,
+		"idle time before a client pings its connection. With 0 it never does, and TCP takes about 15 minutes to "+
+			"give up")
 	flags.SecondsVar(fs, &l.timeout, "client-timeout", keepaliveTimeout, "how long a ping, or any sent byte, may remain unacknowledged before a client closes the connection")
 }
 

@@ -35,7 +35,8 @@ const (
 )
 
 func (t *encryption) bind(fs *pflag.FlagSet) {
-	flags.ChoiceVar(fs, &t.of, "tls", noTLS, []string{noTLS, allTLS, peersTLS, clientsTLS}, "which connections have TLS, with certificates of the run's own on both ends: those between members, those of clients, or all")
+	flags.ChoiceVar(fs, &t.of, "tls", noTLS, []string{noTLS, allTLS, peersTLS, clientsTLS},
+		"which connections use mutual TLS, with certificates generated for the run")
 }
 
 func (t encryption) peers() bool   { return t.of == allTLS || t.of == peersTLS }

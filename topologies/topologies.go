@@ -25,7 +25,8 @@ const (
 
 func (f *far) bind(fs *pflag.FlagSet) {
 	fs.IntVar(&f.nodes, numberNodes, 3, "number of nodes")
-	fs.IntVar(&f.clients, "number-clients", 1, "number of client hosts; in wan, per data centre")
+	fs.IntVar(&f.clients, "number-clients", 1,
+		"number of client hosts (in wan, per data centre)")
 	f.link = link.NewFlags(defaultLatency)
 	f.link.Bind(fs, linkPrefix)
 	f.link.BindNetem(fs, "netem")

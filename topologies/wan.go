@@ -38,11 +38,14 @@ func (w *wan) bind(fs *pflag.FlagSet) {
 	w.far.bind(fs)
 	w.number = placedNodes{Value: fs.Lookup(numberNodes).Value, places: &w.places}
 	fs.Lookup(numberNodes).Value = &w.number
-	fs.Var(&w.matrix, "wan-matrix", "latencies between regions, instead of --link-latency: FILE is CSV, with "+
-		"region names in the first row and column and milliseconds (its first cell says of what: rtt or one-way), "+
-		"or a list of pairs with lines such as 'a b 90ms'")
-	flags.ChoiceVar(fs, &w.unit, "wan-unit", "", []string{roundTrips, oneWay}, "what the times of --wan-matrix are, whatever its first cell is")
-	fs.StringSliceVar(&w.places, "wan-regions", nil, "the region of each node, which also says how many there are; nodes may share one: regions of the matrix, or names of your own, such as dc1,dc1,dc2, which are --link-latency apart (default: the matrix's regions in order)")
+	fs.Var(&w.matrix, "wan-matrix",
+		"a file of latencies between regions, which replaces --link-latency. It is a CSV matrix in milliseconds "+
+			"whose first cell is rtt or one-way. A list of pairs such as 'a b 90ms' works too")
+	flags.ChoiceVar(fs, &w.unit, "wan-unit", "", []string{roundTrips, oneWay},
+		"whether the times in --wan-matrix are round trips or one-way, overriding its first cell")
+	fs.StringSliceVar(&w.places, "wan-regions", nil,
+		"the region of each node, such as dc1,dc1,dc2. This also sets the number of nodes. Regions that the "+
+			"matrix lacks are --link-latency apart (default: the matrix's regions in order)")
 	fs.StringSliceVar(&w.served, "client-regions", nil, "the regions that have clients (default: all)")
 }
 

@@ -21,7 +21,8 @@ import (
 func init() {
 	reckon.Workloads.Register(reckon.Word[reckon.Workload]{
 		Name: "filetree",
-		Doc:  "a worker on every client host holds a file system whose every byte names its origin, changes it repeatedly and verifies each generation; the workers coordinate through the store",
+		Doc: "a worker on each client host generates a file system, changes it repeatedly, and verifies each " +
+			"generation. The workers coordinate through the store",
 		New: func(fs *pflag.FlagSet) reckon.Workload {
 			f := &fileTrees{}
 			fs.StringVar(&f.parameters, "filetree", "", "parameters of the trees, as reckon data has them, e.g. size=64MiB,files=1000,change_rate=0.1")

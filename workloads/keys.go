@@ -25,7 +25,8 @@ type keys struct {
 
 func (k *keys) vars(fs *pflag.FlagSet) {
 	flags.ChoiceVar(fs, &k.distribution, "key-distribution", "uniform", []string{"uniform", "zipfian", "latest", "hotspot"},
-		"how keys are drawn: all alike; by Zipf's law, key 0 most often; those written last most often; or most of them from a few. Followed by -h, it shows its parameters")
+		"which keys are popular: none (uniform), the lowest (zipfian), the last written (latest) or a few "+
+			"(hotspot). Add -h to see the parameters of a distribution")
 	k.zipfian, k.hotKeys, k.hotOps = 0.99, 0.2, 0.8
 	with := func(of ...string) condition { return condition{"key-distribution", &k.distribution, of} }
 	parameterVar(fs, &k.zipfian, with("zipfian", "latest"), "zipfian-constant", "exponent of zipfian and latest, above 0 and below 1 (default 0.99)")

@@ -19,7 +19,8 @@ import (
 func init() {
 	reckon.Workloads.Register(reckon.Word[reckon.Workload]{
 		Name: "lease",
-		Doc:  "leases with a key each, kept alive through one member after the other, and then revoked or left to expire; with --balance sticky they are sessions, which etcd's client keeps alive through the member that it uses",
+		Doc: "leases that are kept alive through each node in turn, then revoked or left to expire. With --balance " +
+			"sticky, etcd's own client keeps them alive as sessions",
 		New: func(fs *pflag.FlagSet) reckon.Workload {
 			l := &lease{}
 			fs.IntVar(&l.atOnce, "leases", 20, "leases that are kept alive at once, of all clients together")

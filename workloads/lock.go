@@ -19,7 +19,8 @@ func init() {
 		Doc:  "writes under etcd's mutex and election: half of them fenced by the lock's key, half of them not, which shows what fencing is for",
 		New: func(fs *pflag.FlagSet) reckon.Workload {
 			l := &lock{}
-			fs.Float64Var(&l.rate, "lock-rate", 10, "writes under a lock a second, of all clients together")
+			fs.Float64Var(&l.rate, "lock-rate", 10,
+				"writes under a lock per second, over all clients")
 			fs.IntVar(&l.locks, "locks", 20, "how many locks there are")
 			return l
 		},

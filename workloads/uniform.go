@@ -31,7 +31,9 @@ func init() {
 // uniformVars declares the flags of uniform, which mixed shares.
 func uniformVars(fs *pflag.FlagSet) *uniform {
 	u := &uniform{flags: fs, rate: 100, callers: 256}
-	flags.ChoiceVar(fs, &u.arrivalProcess, "arrival-process", "uniform", []string{"uniform", "poisson", closed}, "when operations are due: evenly spaced; with exponential gaps; or closed, for peak throughput: each caller sends its next operation when the last one is answered")
+	flags.ChoiceVar(fs, &u.arrivalProcess, "arrival-process", "uniform", []string{"uniform", "poisson", closed},
+		"how operations are spaced: evenly (uniform) or with exponential gaps (poisson). With closed, each caller "+
+			"waits for its last answer, which measures peak throughput")
 	parameterVar(fs, &u.rate, condition{"arrival-process", &u.arrivalProcess, []string{"uniform", "poisson"}}, "rate", "operations per second, over all clients")
 	parameterVar(fs, &u.callers, condition{"arrival-process", &u.arrivalProcess, []string{closed}}, "in-flight", "callers of a closed arrival process, of all clients together (default 256)")
 	u.keys.vars(fs)

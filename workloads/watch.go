@@ -20,7 +20,8 @@ func init() {
 		New: func(fs *pflag.FlagSet) reckon.Workload {
 			w := &watch{mixed: newMixed(fs, "w")}
 			fs.IntVar(&w.streams, "watchers", 10, "watch streams, of all clients together")
-			flags.SecondsVar(fs, &w.move, "watch-move", 5*time.Second, "how often every second stream moves to the next member")
+			flags.SecondsVar(fs, &w.move, "watch-move", 5*time.Second,
+				"how often half of the watch streams move to the next node")
 			patientVar(fs, &w.patient)
 			flags.IntervalVar(fs, &w.progress, "watch-progress", "how often each stream requests a progress notification; 0: only at the end")
 			return w

@@ -11,6 +11,9 @@ import (
 	"github.com/reckon-bench/reckon/results/measure"
 )
 
+// xShorthand names a flag that stands in for --x during completion.
+const xShorthand = "x-shorthand"
+
 // prepareCompletion adapts the commands to the line that the shell asks to complete. It does nothing for other calls.
 func prepareCompletion(root *cobra.Command, args []string) {
 	if len(args) < 2 || (args[0] != cobra.ShellCompRequestCmd && args[0] != cobra.ShellCompNoDescRequestCmd) {
@@ -24,8 +27,14 @@ func prepareCompletion(root *cobra.Command, args []string) {
 	if cmd.Flags().Lookup(helpAll) != nil {
 		hideInapplicable(cmd, line)
 	}
+	if x := cmd.Flags().Lookup("x"); x != nil && cmd.Flags().ShorthandLookup("x") == nil {
+		// cobra looks up a name of one letter among the shorthands only.
+		cmd.Flags().AddFlag(&pflag.Flag{Name: xShorthand, Shorthand: "x", Value: x.Value, Hidden: true})
+	}
 	targets := []string{"leader", "follower", "followers", "random", "majority", "all", "n1", "n2", "n3"}
-	values := map[string][]string{"fault-target": targets, "measure": measureNames(), "x": axisNames(), "colour": axisNames()}
+	values := map[string][]string{
+		"fault-target": targets, "measure": measureNames(), xShorthand: axisNames(), "colour": axisNames(),
+	}
 	for name, all := range values {
 		// This fails if the command lacks the flag or completes it itself.
 		_ = cmd.RegisterFlagCompletionFunc(name, completeFrom(all))

@@ -107,7 +107,9 @@ func (l *local) bind(fs *pflag.FlagSet) {
 			"--record-only")
 	fs.BoolVar(&l.record, "record-only", false,
 		"only record the run; reckon check can check and draw it later, on any machine and without root")
-	fs.BoolVarP(&l.debug, "debug", "d", false, "start the cluster and show a prompt, or run the commands of a script on standard input; load and faults are what you type there (help lists the commands)")
+	fs.BoolVarP(&l.debug, "debug", "d", false,
+		"start the cluster and open a prompt, where you send load and inject faults by hand. It also reads a "+
+			"script from standard input")
 }
 
 // valid returns an error for flags that cannot be read or do not go together. It is called before anything is started.

@@ -277,5 +277,6 @@ func SeedVar(fs *pflag.FlagSet, p *uint64) {
 
 // FailureTimeoutVar declares --failure-timeout, which the run and its system share.
 func FailureTimeoutVar(fs *pflag.FlagSet, p *time.Duration) {
-	SecondsVar(fs, p, "failure-timeout", time.Second, "the election timeout; etcd's heartbeat interval is a tenth of it")
+	SecondsVar(fs, p, "failure-timeout", time.Second,
+		"the election timeout (etcd's heartbeat interval is a tenth of it)")
 }

@@ -40,16 +40,23 @@ func NewFlags(latency time.Duration) *Flags {
 	fs := f.Set
 	flags.LatencyVar(fs, &f.latency, "latency", latency, "one-way delay of a link")
 	fs.Lookup("latency").Value = latencyValue{fs.Lookup("latency").Value, f}
-	fs.Var(&f.jitter, "jitter", "spread of the latency, such as 2ms or 10%: to both sides where it is uniform, else its standard deviation; reorders packets; a bare number is milliseconds")
-	fs.Var(&f.spread, "distribution", "distribution of the latency around its mean, also paretonormal; "+
-		"FILE has measured delays, one a line or as ping prints them, and with them a latency and a jitter")
+	fs.Var(&f.jitter, "jitter",
+		"variation of the delay, such as 2ms or 10%, which can reorder packets. It is the range to each side for "+
+			"a uniform distribution, and otherwise the standard deviation. A bare number is milliseconds")
+	fs.Var(&f.spread, "distribution",
+		"the distribution of the delay: uniform, normal, pareto, paretonormal or a file. The file has measured "+
+			"delays, one per line or as ping prints them, and sets latency and jitter too")
 	flags.PercentVar(fs, &f.loss, "loss", 0, "packet loss of a link, in each direction")
 	fs.Var(&f.burst, "burst", "burst loss (Gilbert-Elliott), as four percentages: a burst begins, a burst ends, loss in a burst (100), loss between bursts (0)")
-	flags.PercentVar(fs, &f.duplicate, "duplicate", 0, "packets delivered twice")
-	flags.PercentVar(fs, &f.corrupt, "corrupt", 0, "packets with a bit flipped")
-	flags.PercentVar(fs, &f.reorder, "reorder", 0, "packets that skip the latency and so overtake others")
-	fs.Var(&f.correlation, "correlation", "netem's correlation of jitter, loss, duplicate, corrupt and reorder, "+
-		"such as jitter:25,loss:50; as in netem, it makes what is rare rarer")
+	flags.PercentVar(fs, &f.duplicate, "duplicate", 0,
+		"share of packets that are delivered twice")
+	flags.PercentVar(fs, &f.corrupt, "corrupt", 0,
+		"share of packets with a flipped bit")
+	flags.PercentVar(fs, &f.reorder, "reorder", 0,
+		"share of packets that skip the delay and overtake others")
+	fs.Var(&f.correlation, "correlation",
+		"netem's correlation of jitter, loss, duplicate, corrupt or reorder, such as jitter:25,loss:50. As in "+
+			"netem, it makes rare events rarer")
 	fs.Var(&f.rate, "rate", "bandwidth of a link, such as 100mbit or 1gbit; a bare number is bits per second (default: no limit)")
 	fs.Var(&f.mtu, "mtu", "silently drop packets above this size, including the IP header, as a VPN with a wrong MTU does")
 	fs.VisitAll(func(part *pflag.Flag) { f.bound[part.Name] = part })
@@ -70,7 +77,7 @@ func (f *Flags) Bind(fs *pflag.FlagSet, prefix string) {
 func (f *Flags) BindNetem(fs *pflag.FlagSet, name string) {
 	f.netemFlag = name
 	fs.Var(f.netem, name, "delay, loss, rate and so on in netem's syntax, such as "+netemExample+
-		", or a whole tc qdisc line; it applies to each direction")
+		", or a whole tc qdisc line. It applies to each direction")
 }
 
 // inNetem reports whether the netem line sets the part.

@@ -52,20 +52,19 @@ func (o *Options) Bind(fs *pflag.FlagSet) {
 	flags.FailureTimeoutVar(fs, &o.FailureTimeout)
 	flags.SecondsVar(fs, &o.OpTimeout, "op-timeout", 5*time.Second, "how long a client waits for one operation")
 	flags.ChoiceVar(fs, &o.Links, "links", "auto", []string{"auto", "userspace", "direct", "netem"},
-		"how the network is emulated; auto picks what this machine supports; direct is userspace with a "+
-			"kernel shortcut for links without delay or loss")
+		"how the network is emulated. auto picks what this machine supports. direct is userspace with a kernel "+
+			"shortcut for links without delay or loss")
 	flags.ChoiceVar(fs, &o.Balance, "balance", "balanced", balances,
 		"which nodes a client uses: all in turn (balanced), the nearest (pinned), or one until its connection"+
 			" drops (sticky)")
 	fs.StringVar(&o.ClientCmd, "client-cmd", "",
-		"a program that replaces reckon's client on each client host; it exchanges JSON frames on standard "+
-			"input and output; {targets} and {id} are filled in")
+		"a program that replaces reckon's client on each client host. It exchanges JSON frames on standard input "+
+			"and output. {targets} and {id} are filled in")
 	flags.SecondsVar(fs, &o.ClientReady, "client-ready", 30*time.Second, "how long the program of --client-cmd may take to read its operations and to report that it is ready")
 	flags.BoolVar(fs, &o.Pcap, "pcap", false, "record every host's packets in pcap/HOST.pcapng, which Wireshark reads; lost ones carry a comment (with netem only those sent into a cut)")
 	flags.ChoiceVar(fs, &o.Disk, "disk", "auto", []string{"auto", string(disk.Dir), string(disk.FS), string(disk.Block)},
-		"where each node keeps its data: a directory (dir), its own ext4 file system that can lose power "+
-			"(fs), or an emulated block device that can also be slow or fail (block); auto picks the simplest "+
-			"that the faults need")
+		"where each node keeps its data. dir is a directory, and fs is an ext4 file system that can lose power. "+
+			"block is an emulated device that can also be slow or fail. auto picks the simplest that the faults need")
 	flags.BoolVar(fs, &o.RecordDisks, "record-disks", false,
 		"record every disk write and flush in scratch/disks/NAME.requests, for reckon crash-states")
 	fs.StringVar(&o.FaultTarget, "fault-target", "",
@@ -88,8 +87,8 @@ func (o *Options) Bind(fs *pflag.FlagSet) {
 	flags.IntervalVar(fs, &o.DefragEvery, "defrag-every",
 		"how often to defragment a node during the load, taking them in turn; 0: never")
 	flags.IntervalVar(fs, &o.HashEvery, "hash-every",
-		"how often to compare the nodes' state hashes during the load; each reads its whole database for "+
-			"this; 0: only at the end")
+		"how often to compare the nodes' state hashes during the load (0: only at the end). Each node reads its "+
+			"whole database for this")
 	flags.SizeVar(fs, &o.PcapLimit, "pcap-limit", 64<<20,
 		"the size at which a host's packet capture stops")
 }

@@ -22,8 +22,8 @@ type Limits struct{ texts []string }
 // Bind declares --threshold.
 func (l *Limits) Bind(fs *pflag.FlagSet) {
 	fs.StringArrayVar(&l.texts, "threshold", nil,
-		"exit with status 1 if a measure misses this limit, such as 'ttr < 2s', 'ttr < 2 elections' or 'good "+
-			"during > 0.6'; repeatable; also writes junit.xml (see reckon list measures)")
+		"a limit on a measure, such as 'ttr < 2s', 'ttr < 2 elections' or 'good during > 0.6'. A miss gives exit "+
+			"status 1. Repeatable, and writes junit.xml. See reckon list measures")
 }
 
 // Parse returns the thresholds. It is called before anything is started.
