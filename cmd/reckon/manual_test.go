@@ -75,6 +75,7 @@ func TestTheManualsMakeTargetsExist(t *testing.T) {
 func TestTheManualsCommandsTakeTheirFlags(t *testing.T) {
 	t.Parallel()
 	root := newRoot()
+	root.InitDefaultHelpCmd()
 	kinds := map[string]bool{}
 	for _, w := range words.All() {
 		kinds[w.Name] = true
