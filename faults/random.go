@@ -26,7 +26,8 @@ func init() {
 			f := &random{weights: map[string]int{}}
 			flags.CountVar(fs, &f.count, "random-count", 1000, "how many faults random draws (default: 12)")
 			f.bind(fs)
-			fs.Var((*weights)(f), "random-weights", "relative weights of the faults that random draws, such as leader=5,rolling=0; others have weight 1")
+			fs.Var((*weights)(f), "random-weights",
+				"relative `weights` of the faults that random draws, such as leader=5,rolling=0; others have weight 1")
 			return f
 		},
 	})
@@ -63,7 +64,7 @@ func (f *random) bind(fs *pflag.FlagSet) {
 // weights is the flag of that name.
 type weights random
 
-func (*weights) Type() string { return "fault=n,..." }
+func (*weights) Type() string { return "word=n,..." }
 
 func (v *weights) String() string {
 	var parts []string

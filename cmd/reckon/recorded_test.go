@@ -146,7 +146,7 @@ func TestRunsAreJudgedByTheirOwnPlan(t *testing.T) {
 	edit(t, filepath.Join(dir, "leader", results.PlanName), `"to_s": 5.333333333`, `"to_s": 5.2`)
 	reckon(0, "check", "leader")
 	s := summaryIn(t, filepath.Join(dir, "leader"))
-	if notes := strings.Join(s.Notes, "; "); !strings.Contains(notes, "would plan other strikes") {
+	if notes := strings.Join(s.Notes, "; "); !strings.Contains(notes, "would plan other faults") {
 		t.Errorf("notes: %q", notes)
 	}
 	if p := s.Strikes[0].Planned; p[1] != 5.2 {

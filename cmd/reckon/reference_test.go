@@ -172,7 +172,8 @@ func TestHelpUsesOrdinaryTerms(t *testing.T) {
 		c.Flags().VisitAll(func(f *pflag.Flag) {
 			if !seen[f] && !f.Hidden {
 				seen[f] = true
-				check(c.CommandPath()+" --"+f.Name, f.Usage, f.Value.Type())
+				placeholder, usage := pflag.UnquoteUsage(f)
+				check(c.CommandPath()+" --"+f.Name, placeholder, usage)
 			}
 		})
 		for _, sub := range c.Commands() {

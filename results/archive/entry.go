@@ -32,7 +32,7 @@ func runOf(r Record) *Run {
 	run.Worse, run.Found = whoseOutage(r.Summary), index.Shorten(briefFindings(r.Summary))
 	run.Longest, run.Doubts = r.Summary.Findings.Listed(), r.Summary.Findings.Doubts
 	if r.Outdated != nil {
-		run.Outdated = index.Shorten(fmt.Sprintf("numbers by definitions %d, which could not be computed anew: %v", r.Summary.Definitions, r.Outdated))
+		run.Outdated = index.Shorten(fmt.Sprintf("numbers by definitions %d, which could not be recomputed: %v", r.Summary.Definitions, r.Outdated))
 	}
 	for _, m := range measures {
 		v, _ := r.Value(m)

@@ -103,7 +103,8 @@ func otherwisePlanned(file results.PlanFile) (notes []string) {
 	if len(parts) == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("judged by the plan of %s, which recorded the run: this version would plan other %s, so the validity checks were left out", file.Versions["reckon"], strings.Join(parts, " and "))}
+	differing := strings.Replace(strings.Join(parts, " and "), "strikes", "faults", 1)
+	return []string{fmt.Sprintf("judged by the plan of %s, which recorded the run: this version would plan other %s, so the validity checks were left out", file.Versions["reckon"], differing)}
 }
 
 // A record is a recorded run in memory.

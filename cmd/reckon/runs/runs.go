@@ -39,7 +39,7 @@ func directory(args []string) (string, error) {
 // about says what each field of a query may be.
 var about = map[string]string{
 	"word":    "only runs with these arguments, e.g. \"etcd leader\"",
-	"verdict": "only runs of this verdict: valid, invalid, harness or unknown",
+	"verdict": "only runs of this verdict: valid, invalid, unknown, or harness for inconclusive",
 	"since":   "only runs since this day, e.g. 2026-12-31",
 	"until":   "only runs until this day",
 	"flag":    "only runs with these flags, e.g. rate or rate=1000",
@@ -51,10 +51,10 @@ func newRuns(group string) *cobra.Command {
 	var asJSON bool
 	var limit int
 	c := &cobra.Command{
-		Use: "runs [DIR]", Short: "List recorded runs: verdict, what was lost, outage, operations within SLO, latency, and what differs", GroupID: group,
+		Use: "runs [DIR]", Short: "List recorded runs with their verdicts and main numbers", GroupID: group,
 		Long: `runs lists the recorded runs below a directory (runs), including those of matrices.
 
-  verdict       the first word of the run's result; "failed" means that it missed a threshold
+  verdict       the run's result; "failed" means that it missed a threshold
   found         damaged files, what was lost, stale or late, and missed thresholds
   outage, for   the longest outage, and who had it
   within SLO    the share of operations that were acknowledged in time (during the fault, if there was one)
@@ -112,7 +112,7 @@ func print(dir string, x *archive.Index, all []*archive.Run, limit int) {
 		fmt.Printf("and %d more (--limit 0 lists all)\n", more)
 	}
 	if doubts := archive.Doubtful(shown); doubts != "" {
-		fmt.Printf("doubtful: %s\n", doubts)
+		fmt.Printf("warning: %s\n", doubts)
 	}
 	for _, r := range shown {
 		if r.Outdated != "" {

@@ -18,7 +18,7 @@ var nodeFaces = []Face{
 	{Name: "kill", Example: "n2 kill", Doc: "end the program as SIGKILL does: the disk's cache stays; undone, it is started again", parse: none(each(kill))},
 	{Name: "start", Example: "n2 start", Doc: "start the program", parse: none(each(start))},
 	{Name: "reboot", Example: "n2 reboot", Doc: "kill the program and start it at once", parse: none(each(reboot))},
-	{Name: "power-cut", Example: "leader power-cut any", Args: "lose|prefix|any|keep", Doc: "turn the host off; the word says what is left of what no sync has put on the medium", parse: one(powerCut)},
+	{Name: "power-cut", Example: "leader power-cut any", Args: "lose|prefix|any|keep", Doc: "turn the host off; the argument says what is left of what no sync has put on the medium", parse: one(powerCut)},
 	{Name: "freeze", Example: "n1,n3 freeze", Doc: "let the program stand still, as SIGSTOP does: messages, timers and completions wait", parse: none(each(freeze))},
 	{Name: "freeze-after", Example: "n1 freeze-after 3", Args: "EVENTS", Doc: "freeze it in the middle of what it does, after so many more events", parse: whole(1, freezeAfter)},
 	{Name: "swap-disks", Example: "n1 swap-disks n2", Args: "HOST", Doc: "start the two hosts on each other's disks", parse: one(swapDisks)},
