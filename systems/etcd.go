@@ -51,7 +51,8 @@ type etcd struct {
 	keepalive       liveness // of clients' connections
 	users           users
 	tls             encryption
-	watches         int // how many Changes has open at once
+	kubeadm         bool // it serves a Kubernetes control plane
+	watches         int  // how many Changes has open at once
 	told            func(history.Change, string) (history.Change, bool)
 
 	conns memberConns
@@ -151,7 +152,7 @@ func (e *etcd) own(m reckon.Member, peers []reckon.Member) assignments {
 		{"quota-backend-bytes", strconv.Itoa(quota)},
 		{"logger", "zap"},
 		{"log-outputs", "stderr"},
-	}, e.users.flags(), e.tls.flags(m))
+	}, e.users.flags(), e.tls.flags(m), e.kubeadmFlags(m.Name))
 }
 
 // initialCluster returns the members as the flag of that name has them.

@@ -7,6 +7,7 @@ import (
 	"iter"
 	"math/rand/v2"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -64,7 +65,7 @@ func newControlPlane(fs *pflag.FlagSet) *controlPlane {
 	fs.StringVar(&k.Liveness, "apiserver-liveness", "/livez",
 		"the path of the API servers' liveness probe; "+
 			"with /livez?exclude=etcd they are not restarted while etcd is away")
-	fs.Var(&k.Flags, "kube-flag", "a flag for a component, as in apiserver:max-requests-inflight=400; may be repeated")
+	fs.Var(&k.Flags, "kube-flag", "a flag for a component, as in apiserver:max-requests-inflight=100; may be repeated")
 	rateVar(fs, &k.rate)
 	fs.IntVar(&k.objects, "objects", 100, "objects that the clients read and update")
 	fs.IntVar(&k.Nodes, "kube-nodes", 30, "nodes of the Kubernetes cluster, for which kwok stands in")
@@ -86,8 +87,10 @@ func (k *controlPlane) Validate(s reckon.Setting) error {
 		return fmt.Errorf("--kube-nodes %d: must be from 1 to 1,000", k.Nodes)
 	case k.Pods < 1 || k.Pods > 100*k.Nodes:
 		return fmt.Errorf("--kube-pods %d: must be from 1 to %d, 100 for each node", k.Pods, 100*k.Nodes)
+	case s.Recorded:
+		return nil
 	}
-	return nil
+	return k.Flags.CheckStorage()
 }
 
 // Prepare finds or builds the components.
@@ -174,21 +177,34 @@ func (k *controlPlane) Watches(_ reckon.Setting, client int) []reckon.Watch {
 // Checks hold the API servers to what Kubernetes promises: an acknowledged object is there at the end, reads are
 // current, and a watch has every change once and in order.
 func (k *controlPlane) Checks(s reckon.Setting) []reckon.Check {
-	durable := pure("durable", check.DurableInOrder)
+	durable := pure("durable", ifDecoded(check.DurableInOrder))
 	durable.Packed, durable.ByKey = true, true
 	return []reckon.Check{
 		{Name: "replicas", Unobserved: true, Packed: true, Run: func(_ context.Context, h *reckon.History) check.Result { return check.Replicas(h, s.Nodes) }},
 		durable,
-		whole("watch", check.Watch),
+		whole("watch", ifDecoded(check.Watch)),
 		{Name: "linearizable", Packed: true, ByKey: true, Run: func(ctx context.Context, h *reckon.History) check.Result {
 			return check.Linearizable(ctx, h, check.Bounds{})
 		}},
 	}
 }
 
+// ifDecoded wraps a check that compares with the values in etcd. It is unknown if one of them could not be decoded,
+// since the cause may be a setting of the API servers.
+func ifDecoded(run func(*reckon.History) check.Result) func(*reckon.History) check.Result {
+	return func(h *reckon.History) check.Result {
+		i := slices.IndexFunc(h.Changes, kube.Undecoded)
+		if i < 0 {
+			return run(h)
+		}
+		return check.Result{Detail: fmt.Sprintf("reckon cannot decode the value of %s at revision %d in etcd",
+			h.Changes[i].Key, h.Changes[i].Revision)}
+	}
+}
+
 // Told returns a change of the store as clients of the API servers see it.
-func (*controlPlane) Told(c history.Change, stored string) (history.Change, bool) {
-	return kube.Told(c, stored)
+func (k *controlPlane) Told(c history.Change, stored string) (history.Change, bool) {
+	return kube.Told(k.Flags.EtcdPrefix(), c, stored)
 }
 
 // DialFront makes a client of the API servers beside the members.

@@ -21,6 +21,9 @@ func (p *Parts) Front() reckon.Fronted {
 	return nil
 }
 
+// kubeadmStore is a system that gets other default flags behind Kubernetes' API servers.
+type kubeadmStore interface{ UseKubeadmFlags() }
+
 // front has the store's account told as the clients of such a workload see it.
 func (p *Parts) front() error {
 	f := p.Front()
@@ -35,6 +38,11 @@ func (p *Parts) front() error {
 		return errors.New("workload " + p.Words.Workload + ": its servers keep their objects in etcd; system " + p.Words.System + " is none")
 	}
 	t.TellAs(f.Told)
+	for _, s := range []reckon.System{p.System, p.Next} {
+		if k, ok := s.(kubeadmStore); ok {
+			k.UseKubeadmFlags()
+		}
+	}
 	for _, fault := range p.Faults {
 		if p.Struck("n1") != "n1" && !slices.Contains(ofProcesses, fault.Name) {
 			return fmt.Errorf("fault %s: it cannot target servers in place of members, as --fault-scope asks; %s can",

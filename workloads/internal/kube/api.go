@@ -28,9 +28,6 @@ import (
 // port is that of API servers.
 const port = 6443
 
-// token is what every client shows. The servers are in a network of the run's own, which nobody else reaches.
-const token = "reckon"
-
 // A server is the API server beside a member.
 type server struct {
 	node  string
@@ -44,10 +41,10 @@ func address(m reckon.Member) string {
 	return "https://" + netip.AddrPortFrom(m.Addr, port).String()
 }
 
-// servers returns those beside the members.
-func servers(members []reckon.Member, dial reckon.Dial) (all []*server) {
+// servers returns the user's clients of the API servers beside the members.
+func servers(members []reckon.Member, user string, dial reckon.Dial) (all []*server) {
 	for _, m := range members {
-		all = append(all, &server{node: m.Name, url: address(m), token: token, http: httpClient(dial)})
+		all = append(all, &server{node: m.Name, url: address(m), token: user, http: httpClient(dial)})
 	}
 	return all
 }
@@ -69,6 +66,8 @@ type refusal struct {
 	Code    int
 	Reason  string `json:"reason"`
 	Message string `json:"message"`
+
+	retryAfter time.Duration // from the header of a 429 or 5xx; 0 without one
 }
 
 func (r *refusal) Error() string { return fmt.Sprintf("%d %s: %s", r.Code, r.Reason, r.Message) }
@@ -77,6 +76,7 @@ func (r *refusal) Error() string { return fmt.Sprintf("%d %s: %s", r.Code, r.Rea
 const (
 	notFound      = "NotFound"
 	alreadyExists = "AlreadyExists"
+	conflict      = "Conflict"
 	expired       = "Expired" // the revision was compacted away
 	gone          = "Gone"
 )
@@ -145,6 +145,13 @@ func (s *server) open(ctx context.Context, method, path string, query url.Values
 		r.Message = gist(string(said))
 	}
 	r.Code = resp.StatusCode
+	if r.Code == http.StatusTooManyRequests {
+		r.Reason = "TooManyRequests" // the server's limits answer in plain text
+	}
+	if r.Code >= 500 || r.Code == http.StatusTooManyRequests {
+		seconds, _ := strconv.Atoi(resp.Header.Get("Retry-After")) // 0 without the header
+		r.retryAfter = time.Duration(seconds) * time.Second
+	}
 	return nil, r
 }
 

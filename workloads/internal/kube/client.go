@@ -14,7 +14,7 @@ import (
 // Dial returns a client of the API servers beside the members. It sends each request to the next one, as a load
 // balancer does that knows nothing of their health.
 func Dial(members []reckon.Member, dial reckon.Dial) reckon.Client {
-	return &client{servers: servers(members, dial)}
+	return &client{servers: servers(members, loadUser, dial)}
 }
 
 type client struct {
@@ -73,7 +73,9 @@ func (s *server) find(ctx context.Context, name string) (configMap, error) {
 
 // refused decides what is known of an operation that was not acknowledged.
 func refused(op reckon.Op, err error) reckon.Op {
-	op.Value = map[bool]string{true: op.Value}[op.Kind == history.Write]
+	if op.Kind != history.Write {
+		op.Value = ""
+	}
 	op.Error = "through " + op.Via + ": " + cause(err)
 	if op.Kind == history.Read || never(err) {
 		op.Outcome = history.Failed

@@ -31,7 +31,7 @@ func parseFlag(s string) (f Flag, err error) {
 	component, rest, ok := strings.Cut(s, ":")
 	name, value, assigned := strings.Cut(strings.TrimLeft(rest, "-"), "=")
 	if !ok || !assigned || name == "" {
-		return f, fmt.Errorf("want a component and a flag, as in apiserver:max-requests-inflight=400")
+		return f, fmt.Errorf("want a component and a flag, as in apiserver:max-requests-inflight=100")
 	}
 	i := slices.IndexFunc(Components, func(c string) bool { return c == component || c == "kube-"+component })
 	if i < 0 {
@@ -49,8 +49,10 @@ type files string
 
 func (f files) path(name string) string { return filepath.Join(string(f), name) }
 
-// kubeconfig returns the file that sends a component to the API server beside the node.
-func (f files) kubeconfig(node string) string { return f.path(node + ".yaml") }
+// kubeconfig returns the file that gives a component its user, and sends it to the API server beside the member.
+func (f files) kubeconfig(component string, m reckon.Member) string {
+	return f.path(component + "-" + m.Name + ".yaml")
+}
 
 // store is how an API server reaches the store.
 type store struct {
@@ -85,33 +87,38 @@ func (f files) apiServer(m reckon.Member, s store, more []Flag) []string {
 }
 
 // client returns the flags of a component that is a client of the API server beside the member.
-func (f files) client(m reckon.Member) []Flag {
+func (f files) client(component string, m reckon.Member) []Flag {
 	return []Flag{
-		{"", "kubeconfig", f.kubeconfig(m.Name)}, {"", "bind-address", m.Addr.String()}, {"", "leader-elect", "true"},
+		{"", "kubeconfig", f.kubeconfig(component, m)},
+		{"", "bind-address", m.Addr.String()},
+		{"", "leader-elect", "true"},
 	}
 }
 
 func (f files) controller(m reckon.Member, more []Flag) []string {
-	return command(Controller, append(f.client(m),
+	return command(Controller, append(f.client(Controller, m),
 		Flag{"", "service-account-private-key-file", f.path("accounts.key")},
 		Flag{"", "controllers", "*,bootstrapsigner,tokencleaner"},
 		Flag{"", "use-service-account-credentials", "true"}), more)
 }
 
 func (f files) scheduler(m reckon.Member, more []Flag) []string {
-	return command(Scheduler, f.client(m), more)
+	return command(Scheduler, f.client(Scheduler, m), more)
 }
 
 // share is the label that divides the nodes among the kwok processes.
 const share = "reckon/share"
 
-// kwok returns the command of the process that stands in for the kubelets of one share of the nodes. Their leases are
-// those of kubelets: 40 seconds, renewed every ten.
+// kwokLeaseFlag has kwok renew the nodes' leases, unless it is 0.
+const kwokLeaseFlag = "node-lease-duration-seconds"
+
+// kwok returns the command of the process that reports the status of one share of the nodes, and of their pods. Each
+// node's lease is renewed by a heartbeat.
 func (f files) kwok(m reckon.Member, more []Flag) []string {
 	return command(Kwok, []Flag{
-		{"", "kubeconfig", f.kubeconfig(m.Name)}, {"", "config", f.path("stages.yaml")},
+		{"", "kubeconfig", f.kubeconfig(Kwok, m)}, {"", "config", f.path("stages.yaml")},
 		{"", "manage-all-nodes", "false"}, {"", "manage-nodes-with-label-selector", share + "=" + m.Name},
-		{"", "node-lease-duration-seconds", "40"},
+		{"", kwokLeaseFlag, "0"},
 	}, more)
 }
 

@@ -1,6 +1,7 @@
 package kube
 
 import (
+	"encoding/json"
 	"errors"
 	"strings"
 
@@ -12,8 +13,8 @@ import (
 // The objects of the load are ConfigMaps with one value, in a namespace that exists anyway.
 const (
 	configMaps = "/api/v1/namespaces/default/configmaps"
-	// stored is where the API server keeps them in the store.
-	stored = "/registry/configmaps/default/"
+	// stored is where the API server keeps them in etcd, below its prefix.
+	stored = "configmaps/default/"
 	// Prefix begins the name of each, and of nothing else there.
 	Prefix = "object-"
 	field  = "value"
@@ -34,16 +35,13 @@ func newConfigMap(name, value string) configMap {
 // object is one that is sent as it is.
 type object = map[string]any
 
-// registry begins the keys of all that API servers store.
-const registry = "/registry/"
-
 // Told returns a change in the store as clients of the API servers see it; ok is false for what is no object of the
-// load. How often a key was written is known to the store alone.
-func Told(c history.Change, object string) (told history.Change, ok bool) {
-	if !strings.HasPrefix(c.Key, registry) {
+// load. How often a key was written is known to the store alone. The API servers' keys begin with etcdPrefix.
+func Told(etcdPrefix string, c history.Change, object string) (told history.Change, ok bool) {
+	if !strings.HasPrefix(c.Key, etcdPrefix) {
 		return c, true
 	}
-	name, ok := strings.CutPrefix(c.Key, stored)
+	name, ok := strings.CutPrefix(c.Key, etcdPrefix+stored)
 	if !ok || !strings.HasPrefix(name, Prefix) {
 		return c, false
 	}
@@ -51,14 +49,17 @@ func Told(c history.Change, object string) (told history.Change, ok bool) {
 	if !c.Deleted {
 		value, err := valueOf(object)
 		if err != nil {
-			value = err.Error() // which nobody wrote, so that checks find it
+			value = errNoObject.Error()
 		}
 		c.Value = history.Abridge(value)
 	}
 	return c, true
 }
 
-// errNoObject is the error of bytes that the API server cannot have stored.
+// Undecoded reports whether Told could not decode the change's value.
+func Undecoded(c history.Change) bool { return c.Value == errNoObject.Error() }
+
+// errNoObject is the error for bytes that reckon cannot decode. Records have its text in place of the value.
 var errNoObject = errors.New("no ConfigMap as an API server stores it")
 
 // magic begins what API servers store in Protocol Buffers.
@@ -69,7 +70,7 @@ const magic = "k8s\x00"
 func valueOf(object string) (string, error) {
 	rest, ok := strings.CutPrefix(object, magic)
 	if !ok {
-		return "", errNoObject
+		return jsonValueOf(object)
 	}
 	raw, err := nth([]byte(rest), 2)
 	if err != nil {
@@ -84,6 +85,15 @@ func valueOf(object string) (string, error) {
 	}
 	value, err := nth(entry, 2)
 	return string(value), err
+}
+
+// jsonValueOf returns the value of an object that was stored as JSON.
+func jsonValueOf(object string) (string, error) {
+	var c configMap
+	if json.Unmarshal([]byte(object), &c) != nil || c.Kind != "ConfigMap" {
+		return "", errNoObject
+	}
+	return c.Data[field], nil
 }
 
 // nth returns the first field of that number, which must be one of bytes.

@@ -26,7 +26,7 @@ func TestObserverRecordsChangesOnce(t *testing.T) {
 			t.Errorf("nobody had renewed the lease for %v, want a minute: until it was seen taken, not asked for", e.Vacant())
 		}
 	}}
-	o := observe(servers([]reckon.Member{m, m}, dial), env)
+	o := observe(servers([]reckon.Member{m, m}, adminUser, dial), env)
 	defer o.stop()
 
 	now := time.Now()

@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -23,11 +24,14 @@ type Plane struct {
 	Config
 	env     reckon.Env
 	files   files
-	client  string // the host from which it is watched
-	servers []*server
+	client  string    // the host from which it is watched
+	servers []*server // as adminUser
 
 	apis, others []*component
 	felt         *observer
+
+	heartbeats       sync.WaitGroup
+	cancelHeartbeats context.CancelFunc // nil before they start
 }
 
 //go:embed stages.yaml
@@ -37,13 +41,13 @@ var stages []byte
 // is to be stopped too.
 func Launch(ctx context.Context, c Config, env reckon.Env) (*Plane, error) {
 	p := &Plane{Config: c, env: env, client: env.Setting.Clients[0]}
-	p.servers = servers(env.Members, env.Dial(p.client))
+	p.servers = servers(env.Members, adminUser, env.Dial(p.client))
 	dir, err := env.Scratch("kubernetes")
 	if err != nil {
 		return p, err
 	}
 	p.files = files(dir)
-	if err := p.files.write(env.Members); err != nil {
+	if err := p.files.write(env.Members, c.Nodes); err != nil {
 		return p, fmt.Errorf("write what a control plane needs: %w", err)
 	}
 	for _, m := range env.Members {
@@ -56,12 +60,14 @@ func Launch(ctx context.Context, c Config, env reckon.Env) (*Plane, error) {
 	if err := p.serving(ctx); err != nil {
 		return p, err
 	}
+	if err := createRoles(ctx, p.servers[0]); err != nil {
+		return p, err
+	}
 	for i, m := range env.Members {
-		clients := env.Setting.Clients
 		p.others = append(p.others,
 			p.component(Controller, m, m.Name, p.files.controller(m, p.Flags)),
 			p.component(Scheduler, m, m.Name, p.files.scheduler(m, p.Flags)),
-			p.component(Kwok, m, clients[i%len(clients)], p.files.kwok(m, p.Flags)))
+			p.component(Kwok, m, p.kubeletHost(i), p.files.kwok(m, p.Flags)))
 	}
 	for _, c := range p.others {
 		if err := c.Start(); err != nil {
@@ -78,6 +84,12 @@ func (p *Plane) component(name string, m reckon.Member, host string, args []stri
 		health: p.health(name, m), env: p.env,
 	}
 	return c.supervised()
+}
+
+// kubeletHost returns the host of the simulated nodes that use the API server beside the i-th member.
+func (p *Plane) kubeletHost(i int) string {
+	clients := p.env.Setting.Clients
+	return clients[i%len(clients)]
 }
 
 // store returns how the API server beside the member reaches etcd.
@@ -112,8 +124,8 @@ func (p *Plane) serving(ctx context.Context) error {
 	return nil
 }
 
-// write writes the files: the key that signs service accounts, who may do everything, and where the servers are.
-func (f files) write(members []reckon.Member) error {
+// write writes the files: the key that signs service accounts, the users, and where the servers are.
+func (f files) write(members []reckon.Member, nodes int) error {
 	key, err := rsa.GenerateKey(rand.Reader, 2048)
 	if err != nil {
 		return err
@@ -125,11 +137,14 @@ func (f files) write(members []reckon.Member) error {
 	all := map[string][]byte{
 		"accounts.key": pem.EncodeToMemory(&pem.Block{Type: "RSA PRIVATE KEY", Bytes: x509.MarshalPKCS1PrivateKey(key)}),
 		"accounts.pub": pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: public}),
-		"tokens.csv":   []byte(token + ",reckon,reckon,system:masters\n"),
+		"tokens.csv":   tokenFile(nodes),
 		"stages.yaml":  stages,
 	}
+	users := map[string]string{Controller: controllerUser, Scheduler: schedulerUser, Kwok: kwokUser}
 	for _, m := range members {
-		all[m.Name+".yaml"] = fmt.Appendf(nil, kubeconfig, address(m), token)
+		for component, user := range users {
+			all[filepath.Base(f.kubeconfig(component, m))] = fmt.Appendf(nil, kubeconfig, address(m), user)
+		}
 	}
 	for name, content := range all {
 		if err := os.WriteFile(f.path(name), content, 0o600); err != nil {
@@ -142,13 +157,14 @@ func (f files) write(members []reckon.Member) error {
 const kubeconfig = `apiVersion: v1
 kind: Config
 clusters: [{name: run, cluster: {server: "%s", insecure-skip-tls-verify: true}}]
-users: [{name: reckon, user: {token: %s}}]
+users: [{name: reckon, user: {token: "%s"}}]
 contexts: [{name: run, context: {cluster: run, user: reckon}}]
 current-context: run
 `
 
 // Stop ends all components.
 func (p *Plane) Stop() {
+	p.stopHeartbeats()
 	if p.felt != nil {
 		p.felt.stop()
 	}

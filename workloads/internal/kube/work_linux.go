@@ -9,6 +9,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/seed"
 )
 
 // The Deployments: one whose pods are there all the time, and one that is changed again and again.
@@ -49,10 +50,12 @@ func node(name string, m reckon.Member) object {
 func (p *Plane) populate(ctx context.Context) error {
 	s := p.servers[0]
 	for i := range p.Nodes {
-		if err := s.ask(ctx, http.MethodPost, nodesPath, node(fmt.Sprintf("node-%d", i), p.env.Members[i%len(p.env.Members)]), nil); err != nil {
+		m := p.env.Members[i%len(p.env.Members)]
+		if err := s.ask(ctx, http.MethodPost, nodesPath, node(nodeName(i), m), nil); err != nil {
 			return fmt.Errorf("create a node: %w", err)
 		}
 	}
+	p.startHeartbeats()
 	for name, pods := range map[string]int{web: p.Pods, rolling: 1} {
 		if err := s.ask(ctx, http.MethodPost, deployments, deployment(name, pods), nil); err != nil {
 			return fmt.Errorf("create a Deployment: %w", err)
@@ -62,6 +65,28 @@ func (p *Plane) populate(ctx context.Context) error {
 		return fmt.Errorf("the control plane is not ready: %s; the logs of its components may say why", missing)
 	}
 	return nil
+}
+
+// startHeartbeats renews the nodes' leases until stopHeartbeats, unless the user has asked kwok to renew them.
+func (p *Plane) startHeartbeats() {
+	if p.Flags.value(Kwok, kwokLeaseFlag, "0") != "0" {
+		return
+	}
+	ctx, cancel := context.WithCancel(context.Background())
+	p.cancelHeartbeats = cancel
+	for i := range p.Nodes {
+		name, member := nodeName(i), i%len(p.env.Members)
+		rng := seed.Stream(p.env.Setting.Seed, "heartbeat of "+name)
+		h := newHeartbeat(name, p.env.Members[member], p.env.Dial(p.kubeletHost(member)), rng)
+		p.heartbeats.Go(func() { h.run(ctx) })
+	}
+}
+
+func (p *Plane) stopHeartbeats() {
+	if p.cancelHeartbeats != nil {
+		p.cancelHeartbeats()
+		p.heartbeats.Wait()
+	}
 }
 
 // well waits until all nodes are ready and all pods run, and returns what is missing when ctx ends.
@@ -109,7 +134,7 @@ func (p *Plane) change(ctx context.Context, n int) {
 	patch := object{"spec": object{"template": object{"metadata": object{"annotations": object{changed: fmt.Sprint(n)}}}}}
 	for i := n; ctx.Err() == nil; i++ {
 		asked, cancel := context.WithTimeout(ctx, changePatience)
-		err := p.servers[i%len(p.servers)].ask(asked, http.MethodPatch, deployments+"/"+rolling, patch, nil)
+		err := p.servers[i%len(p.servers)].as(deployUser).ask(asked, http.MethodPatch, deployments+"/"+rolling, patch, nil)
 		cancel()
 		if err == nil {
 			return
@@ -140,6 +165,7 @@ func (p *Plane) Finish(ctx context.Context) error {
 		p.env.Event(history.NewFelt(history.GaveUp, "control plane", missing))
 	}
 	p.felt.stop()
+	p.stopHeartbeats()
 	for _, c := range p.others {
 		c.Stop()
 	}

@@ -1,5 +1,5 @@
-# The tables of scripts/kubernetes, from the summaries of runs, each with its plan and its times of evictions:
-# a row for each kind of run, with the least and the most of its runs.
+# The tables of the study: a row for each kind of run, with the range of its runs. The counts are the matrix's measures.
+# The rest has no measure, or none for an outage that outlasts the load, and comes from the runs' summaries.
 def seconds: if . < 9.95 then (. * 10 | round) / 10 else round end;
 def spread(unit): if min == max then "\(min)" else "\(min)–\(max)" end + unit;
 # A time that had not ended with the load is a lower bound.
@@ -9,31 +9,31 @@ def row: "| " + (map(tostring) | join(" | ")) + " |";
 # When it first happened, since the fault began, in the runs in which it did.
 def first_of(times): length as $runs | map(.fault_from_s as $from | [times - $from] | min // empty | seconds)
 	| if length == 0 then "never" else spread("") + if length < $runs then " (\(length) of \($runs))" else "" end end;
-def kind: .plan.flags as $f | def flag($name): [$f[$name]] | flatten[0];
+def measure($name): map(.cell.measures[$name]) | spread("");
+def kind: .cell.flags as $f | def flag($name): [$f[$name]] | flatten[0];
 	[
-		if flag("fault-target") == "majority" then "two members paused" else "`\(.words[3])`" end + ", \(.plan.strikes | .[-1].to_s - .[0].from_s | round) s",
-		(select(flag("fault-scope") == "host") | "whole host"),
+		if flag("fault-target") == "majority" then "two members paused" else "`\(.words[3])`" end,
+		(flag("fault-for") | sub("s$"; " s")),
 		(select(flag("apiserver-etcd") == "all") | "`all`"),
-		(select(flag("failure-timeout") != "1s") | "timeout \(flag("failure-timeout"))"),
-		(select(flag("apiserver-liveness") != "/livez") | "`exclude=etcd`")
+		(select(flag("apiserver-liveness") == "/livez?exclude=etcd") | "`exclude=etcd`")
 	] | join(", ");
 
-"| fault | runs | API down | worst API server | changes accepted | restarts | NotReady | evicted | new pod |",
+"| fault | runs | API down | worst API server | writes accepted | restarts | NotReady | evicted | new pod |",
 "| --- | --- | --- | --- | --- | --- | --- | --- | --- |",
 (group_by(kind)[] | [
 	(.[0] | kind), length,
 	(map(.outages.writes | gap) | times),
 	(map(.outages.members | map(.writes | gap) | max_by(.ms)) | times),
 	(map(.kubernetes.accepted_ratio * 100 | round) | spread(" %")),
-	(map(.kubernetes.restarts | length) | spread("")),
-	(map(.kubernetes.not_ready | map(.node) | unique | length) | spread("")),
-	(map(.kubernetes.evicted | length) | spread("")),
+	measure("kubernetes restarts"),
+	measure("notready nodes"),
+	measure("evictions"),
 	(map(.kubernetes | [{ms: .rollouts_ms.all.max}, {ms: .unfinished_rollout_ms, open: true}] | max_by(.ms)) | times)
 ] | row),
 "",
 "| seconds until | scheduler or controllers restart | an API server restarts | a node is NotReady | a pod is evicted |",
 "| --- | --- | --- | --- | --- |",
-(group_by(kind)[] | select(any(.kubernetes | .restarts + .not_ready != []) and (.[0] | kind | test("timeout") | not)) | [
+(group_by(kind)[] | select(any(.kubernetes | .restarts + .not_ready != [])) | [
 	(.[0] | kind),
 	first_of(.kubernetes.restarts[] | select(.component != "kube-apiserver").at_s),
 	first_of(.kubernetes.restarts[] | select(.component == "kube-apiserver").at_s),

@@ -1,0 +1,41 @@
+package systems
+
+import (
+	"slices"
+	"strings"
+
+	"golang.org/x/mod/semver"
+)
+
+// UseKubeadmFlags makes kubeadm's tuning of etcd the default. --etcd-flag overrides it.
+func (e *etcd) UseKubeadmFlags() { e.kubeadm = true }
+
+// kubeadmFlags returns the tuning from kubeadm's static pod (cmd/kubeadm/app/phases/etcd/local.go), under the names
+// that this version of etcd has for it.
+func (e *etcd) kubeadmFlags(member string) assignments {
+	if !e.kubeadm {
+		return nil
+	}
+	const corruptCheck, progressInterval = "initial-corrupt-check", "watch-progress-notify-interval"
+	check, progress := assignment{"feature-gates", "InitialCorruptCheck=true"}, assignment{progressInterval, "5s"}
+	all := assignments{{"snapshot-count", "10000"}}
+	switch v := "v" + minor(e.number()); {
+	case semver.Compare(v, "v3.5") < 0: // older than any etcd that kubeadm installs
+		return all
+	case v == "v3.5":
+		check, progress.name = assignment{experimental + corruptCheck, "true"}, experimental+progressInterval
+	}
+	// etcd 3.6 refuses a setting that it gets under both its old and its new name.
+	given := func(name string) bool {
+		return slices.ContainsFunc(e.flagsOf(member), func(f assignment) bool {
+			return strings.TrimPrefix(f.name, experimental) == name
+		})
+	}
+	if !given(corruptCheck) {
+		all = append(all, check)
+	}
+	if !given(progressInterval) {
+		all = append(all, progress)
+	}
+	return all
+}

@@ -1,0 +1,55 @@
+package kube
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func TestEtcdPrefix(t *testing.T) {
+	t.Parallel()
+	for flag, want := range map[string]string{
+		"scheduler:v=2": "/registry/", "apiserver:etcd-prefix=k8s/": "/k8s/", "apiserver:etcd_prefix=/a/b": "/a/b/",
+		"apiserver:etcd-prefix=": "/",
+	} {
+		var flags Flags
+		if err := flags.Set(flag); err != nil || flags.EtcdPrefix() != want {
+			t.Errorf("%s: got %q, %v; want %q", flag, flags.EtcdPrefix(), err, want)
+		}
+	}
+}
+
+func TestUnreadableStorageIsRefused(t *testing.T) {
+	t.Parallel()
+	encryption := func(entries string) string {
+		file := filepath.Join(t.TempDir(), "encryption.yaml")
+		if err := os.WriteFile(file, []byte("resources: ["+entries+"]"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		return "encryption-provider-config=" + file
+	}
+	const all = `{resources: ["*.*"], providers: [{aescbc: {}}, {identity: {}}]}`
+	for _, c := range []struct{ flag, want string }{
+		{"storage-media-type=application/json", ""},
+		{"storage-media-type=application/yaml", "cannot decode"},
+		{"etcd-servers-overrides=/events#http://n1:2379", ""},
+		{"etcd-servers-overrides=/events#http://n1:2379,/configmaps#http://n2:2379", "only other resources"},
+		{encryption(`{resources: [secrets], providers: [{aescbc: {}}]}`), ""},
+		{encryption(`{resources: [secrets, configmaps], providers: [{kms: {}}]}`), "encrypts ConfigMaps"},
+		{encryption(all), "encrypts ConfigMaps"},
+		{encryption(`{resources: [configmaps], providers: [{identity: {}}]}, ` + all), ""},
+		{encryption("{"), "is not an EncryptionConfiguration"},
+		{"encryption-provider-config=" + filepath.Join(t.TempDir(), "missing"), "missing"},
+	} {
+		var flags Flags
+		if err := flags.Set("apiserver:" + c.flag); err != nil {
+			t.Fatal(err)
+		}
+		err := flags.CheckStorage()
+		if (err == nil) != (c.want == "") || !strings.Contains(fmt.Sprint(err), c.want) {
+			t.Errorf("%s: got %v, want %q", c.flag, err, c.want)
+		}
+	}
+}
