@@ -98,7 +98,7 @@ func RunIsolated(cmd *exec.Cmd) error {
 	err = cmd.Start()
 	_ = theirs.Close() // the command has its own
 	if err != nil {
-		return fmt.Errorf("start %s in namespaces of its own: %w", cmd.Args[0], explain(err))
+		return explain(fmt.Errorf("start %s in namespaces of its own: %w", cmd.Args[0], err))
 	}
 	ended, settled := make(chan struct{}), make(chan struct{})
 	go func() {
@@ -143,10 +143,10 @@ func Settle() error {
 		return fmt.Errorf("settle: %w", err)
 	}
 	if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_PRIVATE, ""); err != nil {
-		return fmt.Errorf("settle: make mounts private: %w", explain(err))
+		return explain(fmt.Errorf("settle: make mounts private: %w", err))
 	}
 	if err := unix.Mount("proc", "/proc", "proc", unix.MS_NOSUID|unix.MS_NODEV|unix.MS_NOEXEC, ""); err != nil {
-		return fmt.Errorf("settle: mount /proc: %w", explainProc(err))
+		return explainProc(fmt.Errorf("settle: mount /proc: %w", err))
 	}
 	nl, err := netlink.NewHandle(unix.NETLINK_ROUTE)
 	if err != nil {

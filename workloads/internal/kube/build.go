@@ -36,7 +36,7 @@ func Build(ctx context.Context, version string, progress io.Writer) (exact, dir 
 	p := workshop.Product{
 		Name: "Kubernetes", Kind: "kubernetes", Module: module, Program: Kwok,
 		Instead: "give the directory of its binaries: --kubernetes DIR",
-		Begins:  " (it takes some ten minutes of two processors, 4 GB of memory and 5 GB of disk; interrupted, it goes on from there)",
+		Begins:  " (it takes about ten minutes on two cores, 4 GB of memory and 5 GB of disk; interrupted, it goes on from there)",
 		Build: func(ctx context.Context, m *workshop.Module, version, dir string) error {
 			if err := enough("building Kubernetes", buildMemory, heap.Free(), "--kubernetes DIR"); err != nil {
 				return err
