@@ -33,7 +33,8 @@ var administrations = []struct {
 	name, doc, source string
 	administered
 }{
-	{"replace-member", "a follower and its data are lost at a third of the load, and it is removed from the cluster; at two thirds a new member joins in its place", "etcd's guide to replacing a failed member", administered{
+	{"replace-member", "a follower is lost with its data, and is removed from the cluster. A new member later joins " +
+		"in its place", "etcd's guide to replacing a failed member", administered{
 		does: "kill WHO, and have the cluster forget it", did: "killed %s, which the cluster has forgotten", role: follows, ends: true, after: []admin.Step{admin.Replace}, least: 3,
 	}},
 	{"add-learner", "as `replace-member`, but the new member joins as a learner, and votes once it has caught up", "etcd's guide to learners", administered{
@@ -42,7 +43,8 @@ var administrations = []struct {
 	{"restore-empty", "a follower loses its data, and is started again under its old name and identity instead of being replaced. Raft assumes that this never happens: etcd refuses it, or may lose acknowledged writes", "a disk that was replaced, or a volume that was not attached", administered{
 		does: "kill WHO, and erase its data", did: "killed %s, and erased its data", role: follows, ends: true, after: []admin.Step{admin.Erase}, fatal: true, least: 3,
 	}},
-	{"quota", "the store's quota of disk space is used up during the middle third of the load, so that it rejects writes; then it is compacted and defragmented, and accepts them again", "etcd's guide to space quotas", administered{
+	{"quota", "the store's space quota is used up, so it rejects writes. It is then compacted and defragmented, " +
+		"and accepts writes again", "etcd's guide to space quotas", administered{
 		does: "use up the quota of disk space", did: "used up the quota of disk space, by an alarm of %s", role: leads, steps: []admin.Step{admin.Fill}, least: 1,
 	}},
 	{"compact", "the store is compacted up to its newest revision at a third of the load", "etcd's guide to maintenance", administered{

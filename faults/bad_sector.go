@@ -5,7 +5,8 @@ import "github.com/reckon-bench/reckon/reckon/disk"
 func init() {
 	registerTrouble(trouble{
 		word: "bad-sector",
-		doc:  "a sector of a follower's log cannot be read from a third of the load until two thirds; the node is restarted, so that it has to read it",
+		doc: "a sector of a follower's log becomes unreadable. The node is restarted, so that it has to read " +
+			"that sector",
 		from: "latent sector errors (Bairavasundaram et al., SIGMETRICS'07)",
 		role: follows, does: "make a sector of the log of WHO unreadable, and start it again",
 		Trouble: disk.Trouble{Kind: disk.BadSector},

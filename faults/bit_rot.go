@@ -12,7 +12,7 @@ func init() {
 	const most = 1 << 20
 	registerTrouble(trouble{
 		word: "bit-rot",
-		doc:  "a bit of a follower's log is flipped from a third of the load until two thirds; the node is restarted, so that it has to read it",
+		doc:  "a bit of a follower's log is flipped. The node is restarted, so that it has to read that bit",
 		from: "redundancy does not imply fault tolerance (Ganesan et al., FAST'17)",
 		role: follows, does: "flip a bit of the log of WHO, and start it again",
 		Trouble: disk.Trouble{Kind: disk.Rot},

@@ -19,8 +19,9 @@ import (
 // them.
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name:   churnWord,
-		Doc:    "injects a random fault every --churn-slot during the middle third of the load, among those that heal themselves and fit the number of nodes; each lasts half its slot, and the cluster can recover in the other half",
+		Name: churnWord,
+		Doc: "a random fault is injected every --churn-slot, and lasts for half of that time. Only faults that " +
+			"heal themselves and fit the number of nodes are drawn",
 		Source: "Jepsen's mixed nemeses",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			f := &churn{}

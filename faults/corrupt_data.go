@@ -21,8 +21,9 @@ import (
 // report the damage has verified nothing: this fault shows that a valid run means something.
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name:   "corrupt-data",
-		Doc:    "after the first third of the load, damages the verified tree of a random worker as --corrupt says; the next verify pass must report it",
+		Name: "corrupt-data",
+		Doc: "a random worker's verified tree is damaged as --corrupt says. The next verify pass must report " +
+			"the damage",
 		Source: "silent damage to data at rest, as Jepsen's and ZFS's fault injectors do it",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			c := &corruptData{}

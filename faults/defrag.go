@@ -17,8 +17,9 @@ import (
 // A member that is defragmented answers nobody until it is done, so operators never have two at it at once.
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name:   "defrag",
-		Doc:    "the database of one member after the other is defragmented during the middle third of the load (etcdctl defrag), each to its end and only once the others answer; with a target, only that member's, at a third",
+		Name: "defrag",
+		Doc: "the nodes are defragmented in turn (etcdctl defrag), each only once the others answer. With a " +
+			"target, only that node is defragmented",
 		Source: "etcd's guide to maintenance; etcd-io/etcd#22425",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			f := &defrag{}

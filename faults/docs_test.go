@@ -82,26 +82,26 @@ func rows(t *testing.T) map[string]string {
 		if w.Source == "" {
 			t.Errorf("%s has no source", w.Name)
 		}
-		var flags, sizes []string
-		link.NewFlags(0).Set.VisitAll(func(f *pflag.Flag) { sizes = append(sizes, "fault-"+f.Name) })
-		sizes = append(sizes, "fault-netem")
+		var flags, impairments []string
+		link.NewFlags(0).Set.VisitAll(func(f *pflag.Flag) { impairments = append(impairments, "fault-"+f.Name) })
+		impairments = append(impairments, "fault-netem")
 		w.Flags().VisitAll(func(f *pflag.Flag) {
-			if !slices.Contains(sizes, f.Name) {
+			if !slices.Contains(impairments, f.Name) {
 				flags = append(flags, "`--"+f.Name+"`")
-			} else if f.Name == sizes[0] {
-				flags = append(flags, "sizes")
+			} else if f.Name == impairments[0] {
+				flags = append(flags, "[impairments](#chosen-links)")
 			}
 		})
 		if len(flags) > 8 { // it draws other faults
 			flags = slices.DeleteFunc(flags, func(f string) bool { return !strings.HasPrefix(f, "`--"+w.Name+"-") })
-			flags = append(flags, "those of the faults that it draws")
+			flags = append(flags, "the flags of the faults that it draws")
 		}
 		nodes, target := asked(w)
-		takes := slices.DeleteFunc([]string{nodes, target, strings.Join(flags, " ")}, func(s string) bool { return s == "" })
+		takes := slices.DeleteFunc([]string{nodes, target, strings.Join(flags, ", ")}, func(s string) bool { return s == "" })
 		if c, ok := w.New(pflag.NewFlagSet(w.Name, pflag.ContinueOnError)).(reckon.Confined); ok {
 			w.Doc += fmt.Sprintf(" *(%s only)*", c.Only())
 		}
-		all[w.Name] = fmt.Sprintf("| `%s` | %s | %s |\n", w.Name, w.Doc, strings.Join(takes, "; "))
+		all[w.Name] = fmt.Sprintf("| `%s` | %s | %s |\n", w.Name, w.Doc, strings.Join(takes, ", "))
 	}
 	return all
 }
@@ -146,9 +146,9 @@ func asked(w reckon.Word[reckon.Fault]) (nodes, target string) {
 	}
 	switch {
 	case needs(max(least, 3), "majority"):
-		target = "targets"
+		target = "`--fault-target` (also several)"
 	case needs(max(least, 3), "n1"):
-		target = "target"
+		target = "`--fault-target`"
 	}
 	return nodes, target
 }

@@ -16,8 +16,9 @@ import (
 // restart, or by whatever else closes connections.
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name:   "expire-certificate",
-		Doc:    "the certificate of the leader, of all clients or of both has expired from a third of the load until two thirds, as `--expired` says. Open connections continue: the outage comes with a restart, `reset` or anything else that closes them",
+		Name: "expire-certificate",
+		Doc: "the certificate of the leader, of all clients or of both expires, as --expired says. Open " +
+			"connections keep working, so the outage begins only after a restart or a `reset`",
 		Source: "certificates of Kubernetes clusters that kubeadm made, which last a year; etcd reads them at each handshake (client/pkg/transport)",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			f := &expireCertificate{}

@@ -12,7 +12,8 @@ import (
 func init() {
 	registerTrouble(trouble{
 		word: "failing-disk",
-		doc:  "requests to a follower's disk fail (EIO) from a third of the load until two thirds: --disk-share of those that --disk-fails names",
+		doc: "requests to a follower's disk fail (EIO). --disk-fails chooses the kind of request, and " +
+			"--disk-share how many fail",
 		from: "fsync failures (Rebello et al., ATC'20)",
 		role: follows, does: "let requests to the disk of WHO fail",
 		Trouble: disk.Trouble{Kind: disk.Failing},

@@ -5,7 +5,7 @@ import "github.com/reckon-bench/reckon/reckon/disk"
 func init() {
 	registerTrouble(trouble{
 		word: "full-disk",
-		doc:  "a follower's disk is full (ENOSPC) from a third of the load until two thirds: reckon fills the free space with a file",
+		doc:  "a follower's disk is full (ENOSPC), because reckon fills the free space with a file",
 		from: "etcd's documentation (out of disk space); Jepsen and chaos-mesh have it too",
 		role: follows, does: "fill the disk of WHO",
 		Trouble: disk.Trouble{Kind: disk.Full},

@@ -16,7 +16,7 @@ import (
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
 		Name:   "kill-n",
-		Doc:    "--kill-n nodes, drawn at random, are killed (SIGKILL) as the load starts and stay dead until it ends",
+		Doc:    "--kill-n random nodes are killed (SIGKILL) when the load starts, and stay dead until it ends",
 		Source: "crash faults at and beyond the minority that a quorum tolerates",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			k := &killN{}

@@ -18,8 +18,10 @@ import (
 // survivor had not received is gone, and the administrator accepts that.
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name:   "lose-quorum",
-		Doc:    "every node but one follower is lost for good, with its disk, at a third of the load; halfway to two thirds the administrator makes a new cluster of the survivor (etcd's --force-new-cluster), and from two thirds on new members join it, one after the other. The target is the survivor. Acknowledged writes that it had never received are lost by that; the loss of any other is a violation",
+		Name: "lose-quorum",
+		Doc: "all nodes except one follower are lost with their disks. The survivor, which is the target, " +
+			"becomes a new cluster (--force-new-cluster), and new members join it in turn. Only writes that " +
+			"it never received may be lost",
 		Source: "etcd's guide to disaster recovery",
 		New:    func(*pflag.FlagSet) reckon.Fault { return loseQuorum{} },
 	})

@@ -14,8 +14,9 @@ import (
 // Some disks acknowledge a flush, and keep the data in their cache. Nobody notices before the power goes.
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name:   lostWord,
-		Doc:    "from a third of the load on, a follower's disk acknowledges flushes without writing anything; at two thirds its power is cut, and what it had acknowledged is lost. Raft assumes that this never happens, so the member may not come back, and writes may be lost",
+		Name: lostWord,
+		Doc: "a follower's disk acknowledges flushes without writing anything, and then loses power. Raft " +
+			"assumes that this never happens, so the node may not come back, and writes may be lost",
 		Source: "disks that lie about flushing (Rajimwale et al., DSN'11); etcd's issues on `tocommit is out of range`",
 		New:    func(*pflag.FlagSet) reckon.Fault { return lostFlush{} },
 	})

@@ -7,7 +7,7 @@ import "github.com/reckon-bench/reckon/reckon"
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
 		Name:   "pause",
-		Doc:    "the leader is stopped (SIGSTOP) at a third of the load, keeping its connections, and continues (SIGCONT) at two thirds",
+		Doc:    "the leader is frozen (SIGSTOP) with its connections open, and later resumed (SIGCONT)",
 		Source: "Jepsen's etcd test",
 		New:    newHold(hold{reckon.Paused, middle}),
 	})

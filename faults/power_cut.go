@@ -18,8 +18,9 @@ import (
 // a store that acknowledges what it has not flushed.
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name:   "power-cut",
-		Doc:    "the leader's host loses power at a third of the load, and with it whatever was not flushed to its disk; power returns after --power-off. With --power-cuts this repeats during the middle third",
+		Name: "power-cut",
+		Doc: "the leader's host loses power, and with it everything that was not flushed. Power returns after " +
+			"--power-off, and --power-cuts repeats the cut",
 		Source: "coordinated power loss; CrashMonkey (OSDI'18)",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			f := &powerCut{}

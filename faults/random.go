@@ -19,8 +19,9 @@ import (
 // Combinations that nobody thought of: many faults at random times, which overlap as they like.
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name:   randomWord,
-		Doc:    "injects --random-count faults at random times during the load, drawn among all that fit; they overlap, and each lasts for one to eight election timeouts",
+		Name: randomWord,
+		Doc: "--random-count random faults are injected at random times during the whole load. They overlap, " +
+			"and each lasts for one to eight election timeouts",
 		Source: "random fault schedules of deterministic simulators (FoundationDB, TigerBeetle)",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			f := &random{weights: map[string]int{}}

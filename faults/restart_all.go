@@ -17,8 +17,9 @@ import (
 // flushed to disk survives, so this fault cannot find a missing fsync.
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name:   "restart-all",
-		Doc:    "all nodes are killed (SIGKILL) at a third of the load and restarted after a second; the page cache survives, so this cannot find a missing fsync",
+		Name: "restart-all",
+		Doc: "all nodes are killed (SIGKILL) and restarted a second later. The page cache survives, so this " +
+			"cannot find a missing fsync",
 		Source: "Jepsen's etcd test (kill all)",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			r := &restartAll{}

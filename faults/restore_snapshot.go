@@ -16,8 +16,9 @@ import (
 
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name:   "restore-snapshot",
-		Doc:    "a snapshot is saved halfway to a third of the load; at a third all nodes are lost with their disks, and at two thirds they are restarted from the snapshot (etcdutl snapshot restore). Acknowledged writes that are newer than it are lost by that; the loss of any other is a violation",
+		Name: "restore-snapshot",
+		Doc: "a snapshot is saved, and later all nodes are lost with their disks. They restart from the " +
+			"snapshot (etcdutl snapshot restore). Only writes that are newer than the snapshot may be lost",
 		Source: "etcd's guide to disaster recovery",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			f := &restoreSnapshot{}

@@ -20,8 +20,9 @@ import (
 // a grace period does. The flags make it what etcd's operators are told to do.
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name:   "rolling",
-		Doc:    "one node after the other is killed (SIGKILL) and restarted: the middle third of the load has a slot for each node, which is dead for the first half of its slot; a node is killed only once the others answer",
+		Name: "rolling",
+		Doc: "the nodes are killed (SIGKILL) and restarted in turn. Each gets an equal share of the fault's " +
+			"time, and is dead for half of it. A node is killed only once the others answer",
 		Source: "rolling upgrades; `--signal term --order followers-first --move-leader` is how etcd's operators do them",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			r := &rolling{}

@@ -16,8 +16,11 @@ import (
 // Members read their certificates at each handshake, and the authorities that they trust only when they start.
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name:   "rotate-ca",
-		Doc:    "members and clients go from one certificate authority to another within the middle third of the load: members are restarted one after the other to trust both, all certificates are renewed, and members are restarted again to trust only the second; with `--rotation at-once`, certificates are renewed and the first authority is removed before any restart, which costs an outage",
+		Name: "rotate-ca",
+		Doc: "the cluster moves to a new certificate authority. The nodes restart in turn to trust both, all " +
+			"certificates are renewed, and the nodes restart again to trust only the new one. `--rotation " +
+			"at-once` renews the certificates and drops the old authority before any restart, which causes an " +
+			"outage",
 		Source: "etcd-io/etcd#11555; siderolabs/talos#8808",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			f := &rotateCA{}

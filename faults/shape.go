@@ -20,8 +20,9 @@ import (
 // Links of one's own choice, as with netem, pumba and chaos-mesh.
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name:   "shape",
-		Doc:    "the links between chosen hosts get more latency or loss, a lower rate and so on, as the flags say; with --fault-mtu large packets vanish, as in a VPN whose MTU is wrong",
+		Name: "shape",
+		Doc: "the links between chosen hosts get more latency, more loss or other impairments. With " +
+			"--fault-mtu, large packets vanish",
 		Source: "netem, pumba, chaos-mesh",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			f := &chosen{}

@@ -16,9 +16,8 @@ import (
 func init() {
 	registerTrouble(trouble{
 		word: "slow-disk",
-		doc: "each flush of the leader's disk takes --disk-delay longer from a third of the load until two thirds, " +
-			"plus a random time with the mean --disk-spread; " +
-			"or each fsync of its log takes a time from --disk-distribution",
+		doc: "each flush of the leader's disk takes --disk-delay longer, plus a random time with the mean " +
+			"--disk-spread. With --disk-distribution, each fsync of the log takes a measured time instead",
 		from: "etcd's documentation (slow disks); fail-slow hardware (Gunawi et al., FAST'18)",
 		role: leads, does: "make the disk of WHO slow",
 		Trouble: disk.Trouble{Kind: disk.Slow},

@@ -16,8 +16,9 @@ import (
 // low.
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name:   starveWord,
-		Doc:    "the leader's process gets no more than --starve-cpu of a core, --starve-memory and --starve-io from a third of the load until two thirds; for the last two it is first started again",
+		Name: starveWord,
+		Doc: "the leader is limited to --starve-cpu of a core, --starve-memory and --starve-io. The last two " +
+			"limits restart it first",
 		Source: "chaos-mesh (StressChaos); limits of containers",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			f := &starve{}

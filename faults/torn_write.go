@@ -15,8 +15,9 @@ import (
 // in any order, and a write of several sectors by half.
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name:   tornWord,
-		Doc:    "a power cut of one second at a third of the load, after which a random subset of the sectors that the leader's disk had not flushed yet is written, and the others are lost",
+		Name: tornWord,
+		Doc: "the leader's host loses power for a second, and only a random subset of its unflushed sectors is " +
+			"written",
 		Source: "torn writes and reordering (Pillai et al., OSDI'14; CrashMonkey, OSDI'18)",
 		New:    func(*pflag.FlagSet) reckon.Fault { return tornWrite{} },
 	})

@@ -8,8 +8,9 @@ import (
 
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name:   "unread-log",
-		Doc:    "the leader's log output is not read from a third of the load until two thirds, so the leader blocks once 64 KiB are waiting; etcd writes that much with `--etcd-flag log-level=debug`",
+		Name: "unread-log",
+		Doc: "nobody reads the leader's log output, so it blocks once 64 KiB are waiting. etcd writes that " +
+			"much with `--etcd-flag log-level=debug`",
 		Source: "etcd-io/etcd#22214; a log collector that hangs",
 		New: func(*pflag.FlagSet) reckon.Fault {
 			return &unreadLog{harm{Harm: reckon.Harm{Kind: reckon.LogUnread}, role: leads, does: "leave the log of WHO unread", window: middle}}

@@ -19,7 +19,7 @@ func init() {
 		name, doc, source string
 		down              bool
 	}{
-		{"upgrade", "one member after the other is terminated (SIGTERM) and restarted as another version, followers first, within the middle third of the load", "etcd's guides to upgrades", false},
+		{"upgrade", "the nodes are stopped (SIGTERM) in turn, followers first, and restarted as another version", "etcd's guides to upgrades", false},
 		{"downgrade", "as `upgrade`, to an older version, which the cluster is asked to allow first", "etcd's guides to downgrades", true},
 	} {
 		reckon.Faults.Register(reckon.Word[reckon.Fault]{
