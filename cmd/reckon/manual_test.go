@@ -84,13 +84,14 @@ func TestTheManualsCommandsTakeTheirFlags(t *testing.T) {
 		}
 	}
 	line := regexp.MustCompile("(?m)(?:`|^    (?:\\$ )?)reckon ([a-z][^`\n]*)")
+	quoted := regexp.MustCompile(`'[^']*'`) // may hold the flags of another program
 	shellBlock := regexp.MustCompile("(?s)```sh\n.*?```")
 	for path, text := range manual(t) {
 		text = shellBlock.ReplaceAllStringFunc(text, func(block string) string {
 			return strings.ReplaceAll(block, "\n", "\n    ")
 		})
 		for _, m := range line.FindAllStringSubmatch(strings.ReplaceAll(text, "\\\n", " "), -1) {
-			args := strings.Fields(m[1])
+			args := strings.Fields(quoted.ReplaceAllString(m[1], "TEXT"))
 			if comment := slices.Index(args, "#"); comment >= 0 {
 				args = args[:comment]
 			}
