@@ -17,7 +17,7 @@ import (
 // A Query says which runs are wanted, and in which order. The zero value wants all, the newest first.
 type Query struct {
 	Words   []string       // each must be one of the run's words; "etcd" stands for "etcd@v3.5" as well
-	Verdict results.Status // "" for any
+	Verdict results.Status // a verdict, or a value of Run.Status; "" for any
 	From    time.Time      // began then or later
 	Before  time.Time      // began earlier
 	Flags   []string       // "rate" or "rate=1000"; the values of a list may follow one by one
@@ -37,7 +37,7 @@ func Parse(field func(name string) string) (q Query, err error) {
 			q.Flags[i] += "=" + value
 		}
 	}
-	verdicts := []string{"valid", "invalid", "harness", "unknown"}
+	verdicts := []string{"valid", "invalid", "harness", "unknown", "failed", "inconclusive"}
 	if q.Verdict = results.Status(field("verdict")); q.Verdict != "" && !slices.Contains(verdicts, string(q.Verdict)) {
 		return q, flags.Suggest("verdict", string(q.Verdict), verdicts)
 	}
@@ -108,7 +108,10 @@ func (q Query) Select(all []*Run) (some []*Run) {
 }
 
 func (q Query) wants(r *Run) bool {
-	if q.Verdict != "" && r.Verdict != q.Verdict || r.Started.Before(q.From) || !q.Before.IsZero() && !r.Started.Before(q.Before) {
+	if q.Verdict != "" && r.Verdict != q.Verdict && r.Status() != string(q.Verdict) {
+		return false
+	}
+	if r.Started.Before(q.From) || (!q.Before.IsZero() && !r.Started.Before(q.Before)) {
 		return false
 	}
 	for _, w := range q.Words {

@@ -170,6 +170,9 @@ func TestEntryAgreesWithScorecard(t *testing.T) {
 		edit(&r.Summary)
 		run := runOf(r)
 		shown := run.Shown()
+		if q := (Query{Verdict: results.Status(run.Status())}); len(q.Select([]*Run{run})) != 1 {
+			t.Errorf("--verdict %s does not select the run", run.Status())
+		}
 		if got := strings.Join([]string{run.Status(), shown.Found, shown.Outage, shown.Part}, "|"); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}

@@ -66,7 +66,7 @@ func Load(paths []string) (Side, error) {
 	for _, p := range paths {
 		found, err := archive.Find(p)
 		if err != nil {
-			return Side{}, fmt.Errorf("compare: %w", err)
+			return Side{}, fmt.Errorf("read runs: %w", err)
 		}
 		dirs = append(dirs, found...)
 	}

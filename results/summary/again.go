@@ -81,7 +81,7 @@ func InfoOfPlan(p *plan.Plan, f results.PlanFile, notes []string) Info {
 		in.Notes = append(in.Notes, p.Words.System+" has no leader: a fault of the leader hits a member drawn by the seed, among those that are ready; if none is, it finds \"no leader\"")
 	}
 	if in.Warmup > 0 {
-		in.Notes = append(in.Notes, fmt.Sprintf("the first %v were warm-up, and count in no latency or throughput", in.Warmup))
+		in.Notes = append(in.Notes, fmt.Sprintf("a warm-up of %v counts in no latency or throughput", in.Warmup))
 	}
 	if t, ok := p.Topology.(interface{ Assumptions() []string }); ok {
 		in.Notes = append(in.Notes, t.Assumptions()...)

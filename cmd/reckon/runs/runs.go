@@ -39,7 +39,7 @@ func directory(args []string) (string, error) {
 // about says what each field of a query may be.
 var about = map[string]string{
 	"word":    "only runs with these arguments, e.g. \"etcd leader\"",
-	"verdict": "only runs of this verdict: valid, invalid, unknown, or harness for inconclusive",
+	"verdict": "only runs of this verdict: valid, invalid, failed, inconclusive or unknown",
 	"since":   "only runs since this day, e.g. 2026-12-31",
 	"until":   "only runs until this day",
 	"flag":    "only runs with these flags, e.g. rate or rate=1000",

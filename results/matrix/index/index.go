@@ -64,16 +64,25 @@ func (c *Cell) Passed() bool {
 	return c.Verdict() == results.StatusValid && (c.Outcome.Thresholds == "" || c.Outcome.Thresholds == ThresholdsKept)
 }
 
-// Word returns the cell's verdict, and that it missed a threshold where it did.
+// Word returns the cell's status, as the scorecard of a run would: "failed" if it only missed a threshold.
 func (c *Cell) Word() string {
 	switch v := c.Verdict().Word(); {
 	case c.Expected():
 		return results.StatusInvalid.String() + ", as expected"
+	case c.Missed() && c.Verdict() == results.StatusValid:
+		return "failed"
 	case c.Missed():
 		return v + ", threshold missed"
+	case c.undecidedThreshold():
+		return results.StatusUnknown.Word()
 	default:
 		return v
 	}
+}
+
+// undecidedThreshold reports whether the cell is valid, and a threshold could not be decided.
+func (c *Cell) undecidedThreshold() bool {
+	return c.Verdict() == results.StatusValid && c.Outcome.Thresholds == ThresholdsUnknown
 }
 
 // Expected reports whether damage was planted in the cell's run, and found.
@@ -178,7 +187,7 @@ func Statuses() []results.Status {
 // was not run is unknown. A shard without cells is valid.
 func (x *Index) Settle() {
 	x.Counts, x.Unfinished, x.Missed, x.Verdict = map[results.Status]int{}, 0, 0, results.StatusValid
-	expected := 0
+	expected, undecided := 0, 0
 	for _, c := range x.Cells {
 		if c.State != Finished {
 			x.Unfinished++
@@ -190,6 +199,9 @@ func (x *Index) Settle() {
 		}
 		if c.Expected() {
 			expected++
+		}
+		if c.undecidedThreshold() {
+			undecided++
 		}
 		x.Verdict = x.Verdict.Worst(c.Verdict())
 	}
@@ -211,6 +223,9 @@ func (x *Index) Settle() {
 	}
 	if x.Missed > 0 {
 		x.Reason += fmt.Sprintf(" Thresholds missed: %d.", x.Missed)
+	}
+	if undecided > 0 {
+		x.Reason += fmt.Sprintf(" Thresholds not measured: %d.", undecided)
 	}
 	x.Doubts = results.Doubts{}
 	for _, c := range x.Cells {

@@ -25,9 +25,9 @@ func Judge(c *Cell, s results.Summary) *Outcome {
 	for _, r := range s.Checks {
 		o.Checks = append(o.Checks, Check{r.Name, r.Verdict.String(), r.Explanation()})
 	}
-	if t, any := judgeThresholds(c.Limits(), s, c.ElectionTimeout()); any {
-		o.hold(t)
-		s.Thresholds = measure.Hold(c.Limits(), s, c.ElectionTimeout())
+	if held := measure.Hold(c.Limits(), s, c.ElectionTimeout()); len(held) > 0 {
+		o.hold(thresholdCheck(held))
+		s.Thresholds = held
 		o.Answer = scorecard.Answer(s)
 	}
 	if s.Interrupted && s.Verdict == results.StatusInvalid {

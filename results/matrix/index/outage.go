@@ -37,7 +37,7 @@ func (c *Cell) outageRank() float64 {
 }
 
 // LongestOutage returns that of the group's median run, and the range over its conclusive runs: "1.21 s (none to
-// 1.52 s)". Of two runs in the middle it takes the worse one, as there is no mean of an outage and none.
+// 1.52 s)". Of two runs in the middle it takes the mean, or the worse one if either has no outage that ended.
 func (g *Group) LongestOutage() string {
 	cells := slices.DeleteFunc(slices.Clone(g.Cells), func(c *Cell) bool { return !c.Conclusive() || c.LongestOutage() == "" })
 	if len(cells) == 0 {
@@ -45,6 +45,12 @@ func (g *Group) LongestOutage() string {
 	}
 	slices.SortStableFunc(cells, func(a, b *Cell) int { return cmp.Compare(a.outageRank(), b.outageRank()) })
 	least, median, most := cells[0].LongestOutage(), cells[len(cells)/2].LongestOutage(), cells[len(cells)-1].LongestOutage()
+	if n := len(cells); n%2 == 0 {
+		a, b := cells[n/2-1].Findings().Away(), cells[n/2].Findings().Away()
+		if a != nil && b != nil && !a.Lasted && !b.Lasted {
+			median = amount.Length((a.Length + b.Length) / 2)
+		}
+	}
 	if least == most {
 		return median
 	}

@@ -117,7 +117,7 @@ func Page(x *index.Index) ([]byte, error) {
 
 // pageMeanings say what each verdict means for a matrix.
 var pageMeanings = map[results.Status]string{
-	results.StatusValid:   "All checks passed, and all planted damage was detected. Thresholds are counted apart.",
+	results.StatusValid:   "No check found an unexpected violation.",
 	results.StatusInvalid: "In at least one cell a check failed, or planted damage was not detected. Those cells are listed below with their reasons.",
 	results.StatusHarness: "Inconclusive: in at least one run the harness itself misbehaved, so that run says nothing about the system. No conclusive run was invalid.",
 	results.StatusUnknown: "Not a pass: at least one cell was undecided or was not run.",
@@ -194,7 +194,7 @@ func figures(ps []*panel, dims []matrix.Dimension) (all []multiples) {
 		f := multiples{Title: m.title, Caption: m.caption}
 		for _, p := range ps {
 			if p := p.with(m.of); len(p.rows) > 0 {
-				f.Panels = append(f.Panels, drawn{p.Title, p.draw(s, m.of, dims)})
+				f.Panels = append(f.Panels, drawn{p.Title, p.draw(s, m.of, strings.ToLower(m.title)+" (ms)", dims)})
 			}
 		}
 		all = append(all, f)
@@ -217,6 +217,8 @@ func newLine(c *index.Cell, dims []matrix.Dimension) line {
 	l.Class, l.Word, l.Why, l.Link, l.Found = o.Verdict.String(), c.Word(), o.Cause(), link(c), c.Findings().Brief()
 	if c.Missed() && o.Verdict == results.StatusValid {
 		l.Class = "missed"
+	} else if o.Verdict == results.StatusValid && !c.Passed() {
+		l.Class = results.StatusUnknown.String()
 	}
 	if c.MustFail {
 		l.Word += " (must fail)"

@@ -70,7 +70,7 @@ func panels(x *index.Index, groups []*index.Group) (all []*panel) {
 // Sizes of a panel in points.
 const (
 	rowHeight  = 12
-	axisHeight = 17
+	axisHeight = 29
 	labelMost  = 22 // characters
 )
 
@@ -135,8 +135,9 @@ func (p *panel) with(of index.Measure) *panel {
 
 // draw returns the panel as SVG: a row for each configuration, a dot for each run that links to
 // its report, and a bar at the median.
-func (p *panel) draw(s scale, of index.Measure, dims []matrix.Dimension) template.HTML {
+func (p *panel) draw(s scale, of index.Measure, axisTitle string, dims []matrix.Dimension) template.HTML {
 	plot := canvas.NewPlot()
+	plot.X.Label.Text = axisTitle
 	canvas.LogAxis(&plot.X, s.lo, s.hi)
 	never := math.Inf(1)
 	if s.never {

@@ -58,6 +58,7 @@ func TestKeyNumbers(t *testing.T) {
 		want    string
 	}{
 		{[]float64{0}, "none"}, {[]float64{0, 0, 0}, "none"}, {[]float64{1200, 0, 0}, "none (none to 1.20 s)"},
+		{[]float64{1200, 1000}, "1.10 s (1.00 s to 1.20 s)"},
 		{[]float64{1200, 0}, "1.20 s (none to 1.20 s)"}, {[]float64{1500, 900, 1200}, "1.20 s (900 ms to 1.50 s)"},
 	} {
 		x := &index.Index{}
