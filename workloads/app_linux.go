@@ -5,13 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os/exec"
-	"path/filepath"
 	"time"
 
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/internal/apprecord"
+	"github.com/reckon-bench/reckon/internal/rootfs"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/workloads/internal/app"
@@ -32,6 +31,9 @@ type application struct {
 	interval, timeout      time.Duration
 	ready, recovery        time.Duration
 	restart                bool
+	image                  string
+	root                   rootfs.DirFlag
+	files                  rootfs.FS // set by Prepare and Use
 }
 
 var _ reckon.Launcher = (*application)(nil)
@@ -58,6 +60,8 @@ func newApplication(fs *pflag.FlagSet) *application {
 	flags.SecondsVar(fs, &a.ready, "app-ready-timeout", 30*time.Second, "how long the instances may take to start")
 	flags.SecondsVar(fs, &a.recovery, "app-recovery-timeout", 30*time.Second,
 		"the run fails if an instance does not serve within this time after the cluster has settled")
+	fs.StringVar(&a.image, "app-image", "", "an image of the local Docker engine that instances have as their file system")
+	fs.Var(&a.root, "app-root", "a directory that instances have as their file system; it is not changed")
 	return a
 }
 
@@ -71,6 +75,8 @@ func (a *application) Validate(s reckon.Setting) error {
 		return nil
 	case len(s.Endpoints) == 0:
 		return errors.New("an application needs a system with etcd's API, such as etcd")
+	case a.image != "" && a.root != "":
+		return errors.New("--app-root and --app-image: want one of them")
 	case a.ready < 2*time.Second || a.ready > maxAppReady:
 		return fmt.Errorf("--app-ready-timeout %v: must be from 2s to %v", a.ready, maxAppReady)
 	case a.recovery < 2*time.Second || a.recovery > maxAppRecovery:
@@ -101,6 +107,7 @@ func (a *application) services(s reckon.Setting) ([]app.Service, error) {
 	if err != nil {
 		return nil, fmt.Errorf("--app: %w", err)
 	}
+	service.Command.Root, service.Command.Env = a.files.Root, append(a.files.Environment(), service.Command.Env...)
 	if service.Serving, err = a.parseProbe(a.probe); err != nil {
 		return nil, fmt.Errorf("--app-probe: %w", err)
 	}
@@ -130,19 +137,6 @@ func (a *application) parseProbe(text string) (*app.Probe, error) {
 		return nil, fmt.Errorf("%w; a probe is a command, or a URL that begins with http://, https:// or tcp://", err)
 	}
 	return p, nil
-}
-
-// locate sets the path of the command's program. A machine without etcdctl gets the one that is built in.
-func (a *application) locate(c *reckon.Command) error {
-	path, err := exec.LookPath(c.Args[0])
-	if err != nil && c.Args[0] == "etcdctl" {
-		return nil
-	}
-	if failed := new(exec.Error); errors.As(err, &failed) {
-		return fmt.Errorf("cannot run %q: %w", c.Args[0], failed.Err)
-	}
-	c.Path, err = filepath.Abs(path)
-	return err
 }
 
 // Checks judge the application, and the store by the light load.

@@ -324,18 +324,28 @@ func (p *Parts) Prepare(ctx context.Context, progress io.Writer) error {
 		}
 		found.Next = next
 	}
-	if f, ok := p.Front().(reckon.Preparer); ok {
+	if f := p.workloadPreparer(); f != nil {
 		front, err := f.Prepare(ctx, progress)
 		if err != nil {
 			return fmt.Errorf("workload %s: %w", p.Words.Workload, err)
 		}
-		if found == nil {
-			found = &reckon.Prepared{Word: p.Words.System}
+		if front != nil {
+			found = cmp.Or(found, &reckon.Prepared{Word: p.Words.System})
+			found.Front = front
 		}
-		found.Front = front
 	}
 	p.Use(found)
 	return p.PrepareData(ctx)
+}
+
+// workloadPreparer returns the workload whose own processes need programs that are found or built first, or nil.
+func (p *Parts) workloadPreparer() reckon.Preparer {
+	for _, w := range p.Launchers() {
+		if preparer, ok := w.Value.(reckon.Preparer); ok {
+			return preparer
+		}
+	}
+	return nil
 }
 
 // PrepareData checks the data with which the members start, and records it in the plan. It is part of Prepare.
@@ -390,7 +400,7 @@ func (p *Parts) Use(found *reckon.Prepared) {
 	if system := reckon.AbilitiesOf(p.Next).Preparer; system != nil && found.Next != nil {
 		system.Use(*found.Next)
 	}
-	if front, ok := p.Front().(reckon.Preparer); ok && found.Front != nil {
+	if front := p.workloadPreparer(); front != nil && found.Front != nil {
 		front.Use(*found.Front)
 	}
 }

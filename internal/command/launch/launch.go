@@ -67,6 +67,9 @@ func Prepare(p *plan.Plan) error {
 	if err == nil && p.Prepared != nil && p.Prepared.Root != "" {
 		err = host.TryRoot(p.Prepared.Root)
 	}
+	if err == nil && p.Prepared != nil && p.Prepared.Front != nil && p.Prepared.Front.Root != "" {
+		err = host.TryRoot(p.Prepared.Front.Root)
+	}
 	return cmp.Or(err, probed(p))
 }
 

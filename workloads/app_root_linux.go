@@ -1,0 +1,58 @@
+package workloads
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os/exec"
+
+	"github.com/reckon-bench/reckon/internal/rootfs"
+	"github.com/reckon-bench/reckon/reckon"
+)
+
+var _ reckon.Preparer = (*application)(nil)
+
+// hasOwnRoot reports whether the instances have another file system than the machine's.
+func (a *application) hasOwnRoot() bool { return a.image != "" || a.root != "" }
+
+// Prepare opens the file system of --app-image or --app-root, and looks for the programs there.
+func (a *application) Prepare(ctx context.Context, progress io.Writer) (_ *reckon.Prepared, err error) {
+	switch {
+	case a.image != "":
+		if a.files, err = rootfs.OpenImage(ctx, a.image, progress); err != nil {
+			return nil, fmt.Errorf("--app-image %s: %w", a.image, err)
+		}
+	case a.root != "":
+		if a.files, err = rootfs.OpenDir(string(a.root)); err != nil {
+			return nil, fmt.Errorf("--app-root: %w", err)
+		}
+	default:
+		return nil, nil
+	}
+	if _, err := a.services(reckon.Setting{}); err != nil {
+		return nil, err
+	}
+	return &reckon.Prepared{Word: "app", Root: a.files.Root}, nil
+}
+
+// Use has the instances run in the prepared file system.
+func (a *application) Use(p reckon.Prepared) {
+	if a.files = (rootfs.FS{Root: p.Root}); a.image != "" {
+		a.files = rootfs.Unpacked(p.Root)
+	}
+}
+
+// locate sets the path of the command's program. A machine without etcdctl gets the one that is built in.
+func (a *application) locate(c *reckon.Command) (err error) {
+	if a.hasOwnRoot() && a.files.Root == "" {
+		return nil // Prepare has not opened it yet
+	}
+	if c.Path, _, err = a.files.Find(c.Args[0]); err != nil && c.Args[0] == "etcdctl" && !a.hasOwnRoot() {
+		return nil
+	}
+	if failed := new(exec.Error); errors.As(err, &failed) {
+		return fmt.Errorf("cannot run %q: %w", c.Args[0], failed.Err)
+	}
+	return err
+}
