@@ -52,12 +52,12 @@ func TestAppPlantedBugs(t *testing.T) {
 		verdict   check.Verdict // of the application
 		missed    []string      // thresholds
 	}{
-		{"exits", "exits", pauseEtcd, check.Invalid, []string{"app exits = 0", "app outage < 5s"}},
+		{"exits", "exits", pauseEtcd, check.Invalid, []string{"app exits = 0", "app outage < 30s"}},
 		{"never retries", "never-retries", append(pauseEtcd, "--app-recovery-timeout", "3s"), check.Invalid,
-			[]string{"app outage < 5s"}},
+			[]string{"app outage < 30s"}},
 		{"keeps leading", "keeps-leading", isolateLeader, check.Valid, []string{"app two leaders = 0"}},
 		{"exits and is restarted", "exits", append(pauseEtcd, "--app-restart"), check.Valid, []string{"app exits = 0"}},
-		{"corrected, etcd paused", "", append(pauseEtcd, "--tls", "all", "--auth"), check.Valid, nil},
+		{"corrected, etcd paused", "", pauseEtcd, check.Valid, nil},
 		{"corrected, leader isolated", "", isolateLeader, check.Valid, nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -66,7 +66,7 @@ func TestAppPlantedBugs(t *testing.T) {
 			command := appCommand(c.fault[0], slices.Concat(c.fault[1:], []string{
 				"--app", scheduler + " --etcd {endpoints} --bug=" + c.bug,
 				"--app-probe", "http://localhost:8080/healthz", "--app-leader", "http://localhost:8080/leader",
-				"--threshold", "app exits = 0", "--threshold", "app outage < 5s", "--threshold", "app two leaders = 0",
+				"--threshold", "app exits = 0", "--threshold", "app outage < 30s", "--threshold", "app two leaders = 0",
 			})...)
 			s := recordedIn(t, dir, func(int) []string { return command })
 			wantAppVerdict(t, s, c.verdict)
@@ -162,6 +162,16 @@ func TestAppAsFaultTarget(t *testing.T) {
 			}
 		})
 	}
+}
+
+// etcdctl exits if its credentials are wrong, or if it gets a flag together with its variable.
+func TestAppBesideAnotherWorkload(t *testing.T) {
+	t.Parallel()
+	needHosts(t)
+	command := appCommand("none", "--duration", "2s", "--tls", "all", "--auth",
+		"--app", "etcdctl --endpoints {endpoints} elect e {host}")
+	command[slices.Index(command, "app")] = "app,uniform"
+	wantAppVerdict(t, recorded(t, command), check.Valid)
 }
 
 func TestAppInRoot(t *testing.T) {

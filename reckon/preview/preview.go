@@ -191,6 +191,9 @@ func (m *model) Nodes() (all []reckon.Node) {
 	return all
 }
 
+// Instance returns the instance of a user's application on the host.
+func (m *model) Instance(host string) reckon.Node { return modelNode{m, host} }
+
 func (m *model) Leader(context.Context) (reckon.Node, error) {
 	if m.frozen == "" {
 		return nil, reckon.ErrNoLeader

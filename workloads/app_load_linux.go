@@ -1,0 +1,40 @@
+package workloads
+
+import (
+	"iter"
+	"math/rand/v2"
+
+	"github.com/reckon-bench/reckon/reckon"
+)
+
+// appLoadPrefix keeps the keys and values of the light load apart from those of other workloads.
+const appLoadPrefix = "reckon-app/"
+
+// Ops returns the light load.
+func (a *application) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon.Op] {
+	return withAppPrefix(a.uniform.Ops(s, client, rng))
+}
+
+// Preload writes every key of the light load.
+func (a *application) Preload(s reckon.Setting, client, attempt int) iter.Seq[reckon.Op] {
+	return withAppPrefix(a.uniform.Preload(s, client, attempt))
+}
+
+// Final reads every key of the light load.
+func (a *application) Final(s reckon.Setting) iter.Seq[reckon.Op] {
+	return withAppPrefix(a.uniform.Final(s))
+}
+
+func withAppPrefix(ops iter.Seq[reckon.Op]) iter.Seq[reckon.Op] {
+	return func(yield func(reckon.Op) bool) {
+		for op := range ops {
+			op.Key = appLoadPrefix + op.Key
+			if op.Value != "" {
+				op.Value = appLoadPrefix + op.Value
+			}
+			if !yield(op) {
+				return
+			}
+		}
+	}
+}
