@@ -121,7 +121,7 @@ type Leases struct {
 	// milliseconds; 0 where one ended before any fault.
 	First float64 `json:"first_ended_ms,omitempty"`
 	Last  float64 `json:"last_ended_ms,omitempty"`
-	// Outlived is for how many milliseconds after its lease's time to live a key was not yet seen to be gone, at the most.
+	// Outlived is for how many milliseconds after its lease's time to live a key was seen to exist, at the most.
 	Outlived float64 `json:"outlived_ms,omitempty"`
 	// Remain counts keys that were still there in the end, after their lease's time to live.
 	Remain int `json:"keys_remain,omitempty"`

@@ -91,7 +91,7 @@ func (l *leases) judge() Result {
 					t.remain = append(t.remain, overdue)
 				default: // the revocation was not answered, or may have found the lease gone
 					if t.either++; gone && !x.session && d.at != time.Duration(after) {
-						t.unsure = max(t.unsure, d.at-expires)
+						t.unsure = max(t.unsure, d.seen-expires)
 					}
 				}
 			case gone && d.at < x.renewed.Call+x.ttl:
@@ -100,7 +100,7 @@ func (l *leases) judge() Result {
 			case gone && (x.session || d.at == time.Duration(after)):
 				t.ended++
 			case gone:
-				t.outlived = append(t.outlived, d.at-expires)
+				t.outlived = append(t.outlived, d.seen-expires)
 				t.ended++
 			case remains:
 				t.remain = append(t.remain, overdue)

@@ -12,6 +12,9 @@ import (
 type deletion struct {
 	at       time.Duration // at the latest; after all else where nobody saw it
 	revision int64
+	// seen is when the key is last known to have existed: the call of the last operation that the store carried out
+	// before the deletion. For a client that was cut off, that is long before at.
+	seen time.Duration
 }
 
 // leased is what the record has of a lease.
@@ -73,7 +76,7 @@ func (l *leases) collect() {
 	for n := range l.in.Notices() {
 		for _, c := range n.Changes {
 			if d, known := l.gone[c.Key]; c.Deleted && (!known || n.At < d.at) {
-				l.gone[c.Key] = deletion{n.At, c.Revision}
+				l.gone[c.Key] = deletion{at: n.At, revision: c.Revision}
 			}
 		}
 	}
@@ -84,13 +87,14 @@ func (l *leases) collect() {
 		}
 		l.changed[c.Key] = append(all, c.Revision)
 		if _, known := l.gone[c.Key]; c.Deleted && !known { // a stream does not get what was compacted meanwhile
-			l.gone[c.Key] = deletion{time.Duration(after), c.Revision}
+			l.gone[c.Key] = deletion{at: time.Duration(after), revision: c.Revision}
 		}
 	}
 	l.answered()
 }
 
-// answered has deletions be no later than the first answer of their revision or a newer one.
+// answered has deletions be no later than the first answer of their revision or a newer one, and notes when their
+// keys were last seen.
 func (l *leases) answered() {
 	var revisions []int64
 	for _, d := range l.gone {
@@ -101,20 +105,28 @@ func (l *leases) answered() {
 	for i := range first {
 		first[i] = time.Duration(after)
 	}
+	seen := make([]time.Duration, len(revisions)) // the last call that was answered below this revision
 	for _, o := range l.in.Ops() {
 		if o.Outcome != history.OK {
 			continue
 		}
-		if n, _ := slices.BinarySearch(revisions, o.Store+1); n > 0 {
+		n, _ := slices.BinarySearch(revisions, o.Store+1)
+		if n > 0 {
 			first[n-1] = min(first[n-1], o.Return)
 		}
+		if n < len(seen) && hasCurrentRevision(o) {
+			seen[n] = max(seen[n], o.Call)
+		}
+	}
+	for i := 1; i < len(seen); i++ {
+		seen[i] = max(seen[i], seen[i-1])
 	}
 	for i := len(first) - 2; i >= 0; i-- {
 		first[i] = min(first[i], first[i+1])
 	}
 	for key, d := range l.gone {
 		n, _ := slices.BinarySearch(revisions, d.revision)
-		d.at = min(d.at, first[n])
+		d.at, d.seen = min(d.at, first[n]), seen[n]
 		l.gone[key] = d
 	}
 }

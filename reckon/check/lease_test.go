@@ -146,8 +146,8 @@ func TestLeasesSeenBadly(t *testing.T) {
 			if r.Verdict != want {
 				t.Errorf("%s, and the key went after %v: %v; want %v", name, went, r, want)
 			}
-			if want == Valid && strings.Contains(name, "stream") && !strings.Contains(r.Detail, "at most 499 ms") {
-				t.Errorf("%s: %v; it outlived its time to live by half a second", name, r)
+			if want == Valid && strings.Contains(name, "stream") && !strings.Contains(r.Detail, "at most 398 ms") {
+				t.Errorf("%s: %v; it was last seen 398 ms after its time to live", name, r)
 			}
 		}
 	}
@@ -261,7 +261,9 @@ func TestKeysThatRemain(t *testing.T) {
 
 	// So has one that went in the end, by that revocation or not.
 	h.Changes = append(h.Changes, history.Change{Revision: last + 1, Key: "late", Deleted: true})
-	h.Ops[len(h.Ops)-1].Store++
+	later := h.Ops[len(h.Ops)-1]
+	later.Lease, later.Store, later.Call, later.Return = 11, last+1, 80*time.Second, 80*time.Second
+	h.Ops = append(h.Ops, later)
 	if r := Lease(h, time.Second); r.Verdict != Valid || r.Leases.Remain != 0 || r.Leases.Outlived != 6000 {
 		t.Errorf("%v, %+v; want a key that went 6 s late", r, r.Leases)
 	}

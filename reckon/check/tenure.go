@@ -33,7 +33,7 @@ func tenuresOf(in Recording) tenures {
 	}
 	all[len(all)-1].to = time.Duration(after)
 	for _, o := range in.Ops() {
-		if o.Outcome != history.OK || o.Store == 0 || o.Serializable || o.Verb == history.KeepAlive {
+		if !hasCurrentRevision(o) {
 			continue
 		}
 		i, found := slices.BinarySearchFunc(all, o.Call, func(t tenure, at time.Duration) int { return cmp.Compare(t.from, at) })
@@ -45,6 +45,11 @@ func tenuresOf(in Recording) tenures {
 		}
 	}
 	return all
+}
+
+// hasCurrentRevision reports whether the operation's answer has a revision that was current after its call.
+func hasCurrentRevision(o *history.Op) bool {
+	return o.Outcome == history.OK && o.Store != 0 && !o.Serializable && o.Verb != history.KeepAlive
 }
 
 func (t *tenure) see(o *history.Op) {

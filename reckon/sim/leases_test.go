@@ -18,3 +18,17 @@ func TestStalledLeaderRevokesNoLease(t *testing.T) {
 		t.Error(r)
 	}
 }
+
+// The time for which the only client is cut off does not count as time for which its keys outlived their leases.
+func TestCutOffClientSeesNoLateExpiry(t *testing.T) {
+	s, err := carry(t, planOf(t, "etcd simple lease cut", plan.Flags{
+		"fault-from": {"clients"}, "fault-to": {"nodes"}, "fault-both-ways": {"true"}, "fault-at": {"8s"},
+		"fault-for": {"40s"}, "lease-ttl": {"4s"}, "duration": {"60s"}, "link-latency": {"1ms"},
+	}))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if r := check.Lease(&s.History, time.Second); r.Verdict != check.Valid || r.Leases.Outlived > 1000 {
+		t.Errorf("%v; want keys that outlive their leases by at most a second", r)
+	}
+}
