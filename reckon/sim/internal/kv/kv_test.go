@@ -238,3 +238,25 @@ func TestManyLeases(t *testing.T) {
 		t.Errorf("%d of %d leases ended", ended, leases)
 	}
 }
+
+// A range looks at no key that was deleted before its revision, and finds those that were deleted after it.
+func TestRangeSkipsDeletedKeys(t *testing.T) {
+	s := New(NewTape())
+	var last int64
+	for id := int64(1); id <= 100; id++ {
+		if err := s.Grant(id, 5); err != nil {
+			t.Fatal(err)
+		}
+		last = put(t, s, fmt.Sprint("lock/", id), "", id)
+		if err := s.Revoke(id); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got := s.tape.candidates("lock/", "", s.past); len(got) > 0 {
+		t.Errorf("a range of an empty store looks at %d keys", len(got))
+	}
+	got, err := s.Range(&history.Action{Key: "lock/", Prefix: true, At: last})
+	if err != nil || len(got.Keys) != 1 || got.Keys[0].Key != "lock/100" {
+		t.Errorf("at revision %d: %+v, %v; want lock/100", last, got, err)
+	}
+}

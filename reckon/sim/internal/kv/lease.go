@@ -40,7 +40,7 @@ func (s *Store) Revoke(id int64) error {
 	delete(s.leases, id)
 	s.granted -= mixed(id, ttl)
 	var attached []history.KV
-	for _, key := range s.tape.keys {
+	for _, key := range sortedSet(slices.Clone(s.tape.leased[id])) {
 		if kv := s.Get(key); kv.Version > 0 && kv.Lease == id {
 			attached = append(attached, kv)
 		}

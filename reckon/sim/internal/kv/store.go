@@ -108,9 +108,8 @@ func (s *Store) keys(a *history.Action, bound int) (all []history.KV) {
 		}
 		return all
 	}
-	from := max(a.Key, a.Start)
-	for i := sort.SearchStrings(s.tape.keys, from); i < len(s.tape.keys) && strings.HasPrefix(s.tape.keys[i], a.Key); i++ {
-		if kv := s.get(s.tape.keys[i], bound); kv.Version > 0 {
+	for _, key := range s.tape.candidates(a.Key, a.Start, bound) {
+		if kv := s.get(key, bound); kv.Version > 0 {
 			all = append(all, kv)
 		}
 	}

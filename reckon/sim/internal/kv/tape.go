@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"slices"
 	"sort"
+	"strings"
 
 	"github.com/cespare/xxhash/v2"
 )
@@ -25,11 +26,13 @@ type Tape struct {
 	encoded []byte
 	next    []byte             // the encoding of a change that may be the next
 	places  map[string][]int32 // of each key's changes
-	keys    []string           // in order
+	live    []string           // the keys that exist after the last change, in order
+	deleted []int              // the places of deletions
+	leased  map[int64][]string // by lease: the keys that were ever written with it
 }
 
 // NewTape makes an empty one.
-func NewTape() *Tape { return &Tape{places: map[string][]int32{}} }
+func NewTape() *Tape { return &Tape{places: map[string][]int32{}, leased: map[int64][]string{}} }
 
 // Kinds of records in an encoded past.
 const (
@@ -95,11 +98,49 @@ func (t *Tape) add(key string, revision int64, deleted bool) {
 	c.hash = (before.hash^sum)*0x9e3779b97f4a7c15 + sum>>7
 	c.end = len(t.encoded)
 	t.changes = append(t.changes, c)
-	if _, known := t.places[key]; !known {
-		i, _ := slices.BinarySearch(t.keys, key)
-		t.keys = slices.Insert(t.keys, i, key)
-	}
 	t.places[key] = append(t.places[key], int32(place))
+	t.index(key, place)
+}
+
+// index updates the lists of keys for the newest change, which is at the place.
+func (t *Tape) index(key string, place int) {
+	switch t.changes[place].version {
+	case 0:
+		t.deleted = append(t.deleted, place)
+		if i, found := slices.BinarySearch(t.live, key); found {
+			t.live = slices.Delete(t.live, i, i+1)
+		}
+	case 1:
+		i, _ := slices.BinarySearch(t.live, key)
+		t.live = slices.Insert(t.live, i, key)
+	}
+	if _, _, lease := t.read(place); lease != 0 {
+		t.leased[lease] = append(t.leased[lease], key)
+	}
+}
+
+// candidates lists in order the keys with the prefix, not below from, that may exist after the first n changes.
+// It leaves out keys that were deleted for good before then, so that a range does not slow down as a run goes on.
+func (t *Tape) candidates(prefix, from string, n int) []string {
+	from = max(from, prefix)
+	rest := t.live[sort.SearchStrings(t.live, from):]
+	live := rest[:sort.Search(len(rest), func(i int) bool { return !strings.HasPrefix(rest[i], prefix) })]
+	var deleted []string
+	for _, place := range t.deleted[sort.SearchInts(t.deleted, n):] {
+		if key, _, _ := t.read(place); string(key) >= from && strings.HasPrefix(string(key), prefix) {
+			deleted = append(deleted, string(key))
+		}
+	}
+	if len(deleted) == 0 {
+		return live
+	}
+	return sortedSet(append(deleted, live...))
+}
+
+// sortedSet sorts the keys in place and removes duplicates.
+func sortedSet(keys []string) []string {
+	slices.Sort(keys)
+	return slices.Compact(keys)
 }
 
 // appendChange appends the encoding of a change; same says whether it has the revision of the one before.
