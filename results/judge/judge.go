@@ -56,9 +56,12 @@ func Conclude(dir *results.Dir, hold ...Hold) (results.Summary, error) {
 	return *j.summary, nil
 }
 
-// Of summarises a history that is in memory, with verdicts that are known already.
+// Of summarises a history that is in memory, with verdicts that are known already. It applies the same validity
+// checks as Conclude.
 func Of(p *plan.Plan, file results.PlanFile, h *reckon.History, checks []check.Result) results.Summary {
-	return summary.Of(h, summary.InfoOfPlan(p, file, nil), checks)
+	in := summary.InfoOfPlan(p, file, nil)
+	in.Premises = premise.Violated(p, h)
+	return summary.Of(h, in, checks)
 }
 
 // Redraw summarises and draws a recorded run again, with verdicts that are known already.

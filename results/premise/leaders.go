@@ -2,6 +2,7 @@ package premise
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -30,7 +31,7 @@ func (r *reading) observed() {
 		for _, w := range a.workers {
 			from[0][w], from[1][w] = acted, acted
 		}
-		if a.beyond {
+		if a.beyond && !r.predatesResets(a) {
 			from[0][""] = acted
 			if a.down { // of connections that were reset nothing is left to heal
 				from[1][""] = in.At
@@ -40,6 +41,14 @@ func (r *reading) observed() {
 			r.seen(s.Index, s.Fault, a.verified, end, from[i])
 		}
 	}
+}
+
+// predatesResets reports whether the fault was recorded by an earlier simulator, which did not record resets and
+// interfaces that went down. Only that simulator described the links in these words.
+func (r *reading) predatesResets(a *strike) bool {
+	return r.p.Simulated && slices.ContainsFunc(a.verified, func(e history.Event) bool {
+		return strings.HasSuffix(e.Detail, "paths do as the links say")
+	})
 }
 
 func subjectOf(e history.Event) string {

@@ -31,7 +31,6 @@ type Cluster struct {
 	over     bool // nothing more is verified
 	calls    []*Call
 	damaged  []damage
-	look     func()          // see Watch; nil before
 	up       map[string]bool // by node: it is on record as answering
 }
 
@@ -219,7 +218,7 @@ func (v *view) verify(end history.End, overlay link.Matrix) {
 			return
 		}
 	}
-	v.s.Event(history.NewVerified(v.strike, end, "links", fmt.Sprintf("%d paths do as the links say", len(overlay))))
+	v.s.Event(history.NewVerified(v.strike, end, "links", fmt.Sprintf("%d paths have the planned impairments", len(overlay))))
 }
 
 func (v *view) Cut(ctx context.Context, paths []link.Path, mode reckon.CutMode) (func(context.Context) error, error) {
@@ -229,13 +228,25 @@ func (v *view) Cut(ctx context.Context, paths []link.Path, mode reckon.CutMode) 
 		}
 	}
 	heal, err := v.Degrade(ctx, link.CutPaths(paths...))
-	if err == nil && mode != reckon.Drop {
-		for _, p := range paths {
-			v.s.disconnect(p)
-			v.s.disconnect(p.Back())
-		}
+	if err != nil || mode == reckon.Drop {
+		return heal, err
 	}
-	return heal, err
+	for _, p := range paths {
+		v.s.disconnect(p)
+		v.s.disconnect(p.Back())
+	}
+	seen := fmt.Sprintf("both ends of %d paths were told that their connections are closed", len(paths))
+	v.s.Event(history.NewVerified(v.strike, history.EndStruck, "", seen))
+	if mode == reckon.Reset { // a reset leaves nothing to heal
+		return heal, nil
+	}
+	return v.s.ledger.Enter(v.strike, "an interface that is down", func(ctx context.Context) error {
+		if err := heal(ctx); err != nil {
+			return err
+		}
+		v.s.Event(history.NewVerified(v.strike, history.EndHealed, "", "the interface is up"))
+		return nil
+	}), nil
 }
 
 // oneHost refuses paths that have no host in common, which one interface could not take down.

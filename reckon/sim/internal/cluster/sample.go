@@ -55,14 +55,14 @@ func (s *Cluster) Watch(leaderless bool) (look func()) {
 		}
 	}
 	again()
-	s.look = look
+	s.RecordLeader = look
 	return look
 }
 
 // seenLeader returns the leader for a strike, and has it on record: the strike may end the term before the next sample.
 func (s *Cluster) seenLeader() *node.Node {
-	if s.look != nil {
-		s.look()
+	if s.RecordLeader != nil {
+		s.RecordLeader()
 	}
 	return s.Leader()
 }

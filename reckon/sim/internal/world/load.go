@@ -71,6 +71,9 @@ func (w *World) Settled(bound time.Duration) bool {
 		if !w.Ready(end) {
 			return false
 		}
+		if w.RecordLeader != nil {
+			w.RecordLeader()
+		}
 		leader, since := w.Leader(), w.Loop.Now()
 		lost := w.Until(since+2*w.ElectionTimeout, func() bool { return !w.Serves() || w.Leader() != leader })
 		if !lost {

@@ -60,6 +60,9 @@ const (
 
 // A World is a simulated cluster with its clients. It is not safe for concurrent use.
 type World struct {
+	// RecordLeader, unless nil, is called as Settled begins to time a leader, which the next sample would record too late.
+	RecordLeader func()
+
 	Config
 	Loop    *loop.Loop
 	Network *network.Network
