@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
@@ -30,5 +31,30 @@ func TestCutOffClientSeesNoLateExpiry(t *testing.T) {
 	}
 	if r := check.Lease(&s.History, time.Second); r.Verdict != check.Valid || r.Leases.Outlived > 1000 {
 		t.Errorf("%v; want keys that outlive their leases by at most a second", r)
+	}
+}
+
+// A keep-alive that was forwarded to a silent leader waits for it, as in etcd, although another has been elected.
+func TestForwardedKeepAliveIsNotRedirected(t *testing.T) {
+	s, err := carry(t, planOf(t, "etcd simple lease isolate", plan.Flags{
+		"leases": {"100"}, "fault-at": {"5s"}, "fault-for": {"12s"}, "duration": {"20s"}, "link-latency": {"1ms"},
+		"seed": {"1"},
+	}))
+	if err != nil {
+		t.Fatal(err)
+	}
+	start, _ := s.History.PhaseStart("load")
+	cut, forwarded := start+5*time.Second, 0
+	for _, o := range s.History.Ops {
+		if o.Verb != history.KeepAlive || o.Call < cut || o.Call > cut+500*time.Millisecond {
+			continue
+		}
+		forwarded++
+		if o.Outcome == history.OK && o.Return > o.Call+500*time.Millisecond {
+			t.Errorf("a keep-alive that was sent before the election was acknowledged after %v", o.Return-o.Call)
+		}
+	}
+	if forwarded == 0 {
+		t.Error("no keep-alive was sent before the election")
 	}
 }

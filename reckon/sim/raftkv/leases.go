@@ -14,17 +14,20 @@ import (
 )
 
 // A renewal is a client's request to keep a lease alive. Only the leader's lessor can, so other
-// members ask it, again and again until it answers (etcdserver/v3_server.go, LeaseRenew).
+// members forward it. They wait for that leader's answer even after another has been elected, and turn to the new one
+// only if the request fails (etcdserver/v3_server.go, LeaseRenew).
 type renewal struct {
 	asker
 	lease int64
 	due   time.Duration
+	via   uint64 // the leader to which it was forwarded; raft.None before that
 }
 
 // Messages by which members renew leases with the leader. In etcd each is an HTTP request of its own, so a late answer
 // to one renewal acknowledges no later one.
 type (
 	renewRequest struct{ renewal }
+	renewRefusal struct{ renewal } // of a member that does not lead
 	renewAnswer  struct {
 		renewal
 		ttl int64 // 0: there is no such lease
@@ -51,7 +54,7 @@ func (v *Server) renew() {
 			v.reply(r.asker, &client.Response{Error: errTimeout})
 			return true
 		}
-		if !v.stillLeads() {
+		if r.via != raft.None || !v.stillLeads() {
 			return false
 		}
 		ttl, done := v.prolong(r.lease)
@@ -60,12 +63,23 @@ func (v *Server) renew() {
 		}
 		return done
 	})
-	if v.leads || v.lead == raft.None {
-		return
+	for i := range v.renewals {
+		r := &v.renewals[i]
+		if r.via == raft.None && !v.leads {
+			r.via = v.lead
+		}
+		if r.via != raft.None {
+			v.tellMember(slices.Index(v.system.IDs, r.via), uint64(r.lease), &renewRequest{*r})
+		}
 	}
-	leader := slices.Index(v.system.IDs, v.lead)
-	for _, r := range v.renewals {
-		v.tellMember(leader, uint64(r.lease), &renewRequest{r})
+}
+
+// forwardAgain frees the renewals whose request failed, so that they go to the current leader.
+func (v *Server) forwardAgain(failed func(renewal) bool) {
+	for i, r := range v.renewals {
+		if failed(r) {
+			v.renewals[i].via = raft.None
+		}
 	}
 }
 
@@ -98,7 +112,8 @@ func (v *Server) renewed(r renewal, ttl int64) {
 
 func (v *Server) renewAsked(from int, r *renewRequest) {
 	if !v.stillLeads() {
-		return // the member asks again
+		v.tellMember(from, uint64(r.lease), &renewRefusal{r.renewal})
+		return
 	}
 	if ttl, done := v.prolong(r.lease); done {
 		v.tellMember(from, uint64(r.lease), &renewAnswer{r.renewal, ttl})

@@ -165,12 +165,15 @@ func (v *Server) Receive(from int, payload any) {
 		v.watch(from, p)
 	case *renewRequest:
 		v.renewAsked(from, p)
+	case *renewRefusal:
+		v.forwardAgain(func(r renewal) bool { return r == p.renewal })
 	case *renewAnswer:
 		v.renewAnswered(p)
 	case node.Closed:
 		v.streams = slices.DeleteFunc(v.streams, func(s *stream) bool { return s.host == from })
 		if from < len(v.system.IDs) && v.system.IDs[from] != Nobody {
 			v.raw.ReportUnreachable(v.system.IDs[from])
+			v.forwardAgain(func(r renewal) bool { return r.via == v.system.IDs[from] })
 		}
 	}
 	v.turn()
