@@ -192,3 +192,24 @@ func TestChosenLinks(t *testing.T) {
 	flags["fault-loss"], flags["fault-latency"] = []string{"20"}, []string{"100ms"}
 	strikes(t, planOf(t, "etcd simple uniform shape", flags))
 }
+
+// etcd dials a silent peer again, so an isolated node serves soon after the heal. TCP alone would wait for its next
+// retransmission, which after 20 s of silence is over 7 s away.
+func TestIsolatedNodeReturnsSoon(t *testing.T) {
+	s, err := carry(t, planOf(t, "etcd simple uniform isolate", plan.Flags{
+		"fault-at": {"2s"}, "fault-for": {"20s"}, "duration": {"40s"}, "rate": {"50"}, "seed": {"1"},
+	}))
+	if err != nil {
+		t.Fatal(err)
+	}
+	start, _ := s.History.PhaseStart("load")
+	healed, served := start+22*time.Second, map[string]bool{}
+	for _, o := range s.History.Ops {
+		if o.Outcome == history.OK && o.Return > healed && o.Return < healed+4*time.Second {
+			served[o.Member] = true
+		}
+	}
+	if len(served) != 3 {
+		t.Errorf("within 4 s of the heal, only %v served", served)
+	}
+}

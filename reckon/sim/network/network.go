@@ -28,8 +28,10 @@ type Packet struct {
 	Stream   bool
 	Entries  bool          // of a stream: etcd's members have one connection for entries, and one for the rest
 	Patience time.Duration // of a stream: for how long it may be sent again in vain before the connection is Broken; 0: very long
-	Hash     uint64        // of the content, for the digest
-	Payload  any           // is shared by sender and receiver: neither changes it
+	// ReadTimeout is after how long a silent stream is closed and dialled again, losing what waits in it; 0: never.
+	ReadTimeout time.Duration
+	Hash        uint64 // of the content, for the digest
+	Payload     any    // is shared by sender and receiver: neither changes it
 
 	number uint64 // on its path
 }

@@ -28,6 +28,7 @@ type stream struct {
 	timeout time.Duration // until the first is sent again
 	tries   int           // how often it was, without success
 	first   time.Duration // when it was for the first time
+	silent  time.Duration // since when nothing has arrived
 	due     time.Duration // when it will be next
 	read    time.Duration // when the receiver, which had stood still, reads from it again
 }
@@ -108,7 +109,7 @@ func (n *Network) stall(r *route, p Packet) {
 	}
 	s.waiting = slices.Insert(s.waiting, i, waiting{Packet: p})
 	if len(s.waiting) == 1 {
-		s.tries, s.timeout = 0, n.timeout(r)
+		s.tries, s.timeout, s.silent = 0, n.timeout(r), n.loop.Now()
 		n.retry(r, s, n.fires(s.timeout))
 	}
 }
@@ -116,6 +117,9 @@ func (n *Network) stall(r *route, p Packet) {
 // retry sends the first packet again after the time, and not at any instant that was planned before.
 func (n *Network) retry(r *route, s *stream, after time.Duration) {
 	due := n.loop.Now() + after
+	if limit := s.waiting[0].ReadTimeout; limit > 0 && n.loop.Now() < s.silent+limit {
+		due = min(due, s.silent+limit)
+	}
 	s.due = due
 	n.loop.At(due, loop.Label{Kind: loop.Message, Subject: loop.Nobody, Content: s.waiting[0].Hash}, func() {
 		if s.due == due && len(s.waiting) > 0 {
@@ -128,6 +132,10 @@ func (n *Network) retry(r *route, s *stream, after time.Duration) {
 // again sends the first packet again, and if it arrives all that waits for it.
 func (n *Network) again(r *route, s *stream) {
 	p := s.waiting[0].Packet
+	if p.ReadTimeout > 0 && n.loop.Now() >= s.silent+p.ReadTimeout {
+		n.redial(r, s)
+		return
+	}
 	if s.tries == 0 {
 		s.first = n.loop.Now()
 	}
@@ -143,7 +151,7 @@ func (n *Network) again(r *route, s *stream) {
 		n.retry(r, s, n.fires(s.timeout))
 		return
 	}
-	s.tries, s.timeout = 0, n.timeout(r)
+	s.tries, s.timeout, s.silent = 0, n.timeout(r), n.loop.Now()
 	wait := n.fires(s.timeout)
 	first := -1 // of those that are lost again
 	for i := range s.waiting {
@@ -165,6 +173,23 @@ func (n *Network) again(r *route, s *stream) {
 	}
 	s.waiting = s.waiting[first:]
 	n.retry(r, s, wait)
+}
+
+// redialEvery is how often a host that dials sends a SYN: TCP repeats the first after a second, and etcd gives up after
+// about two and dials again.
+const redialEvery = time.Second
+
+// redial tries to replace a connection that timed out. Only the newest packet is kept, as the first of the new one.
+func (n *Network) redial(r *route, s *stream) {
+	p := s.waiting[len(s.waiting)-1].Packet
+	if !n.streamLoses(r, p) {
+		s.waiting = nil
+		n.pass(r, p)
+		return
+	}
+	s.waiting = []waiting{{Packet: p}}
+	s.tries = 1 // what is sent meanwhile does not arrive
+	n.retry(r, s, redialEvery)
 }
 
 // Reset ends the connections between the two hosts: what waits in them is lost.

@@ -85,7 +85,9 @@ func (v *Server) forwardAgain(failed func(renewal) bool) {
 
 // tellMember sends a message that is not raft's.
 func (v *Server) tellMember(host int, hash uint64, payload any) {
-	v.env.Send(network.Packet{To: host, Size: client.Head, Hash: hash, Stream: v.system.Streams, Payload: payload})
+	v.env.Send(network.Packet{
+		To: host, Size: client.Head, Hash: hash, Stream: v.system.Streams, ReadTimeout: peerReadTimeout, Payload: payload,
+	})
 }
 
 // prolong renews the lease with the leader's lessor. done is false while an expired one is being

@@ -214,6 +214,9 @@ func (v *Server) step(from int, e *envelope) {
 	_ = v.raw.Step(m) // an error means that raft ignores the message
 }
 
+// peerReadTimeout is after how long etcd closes a silent connection to a peer (rafthttp.ConnReadTimeout).
+const peerReadTimeout = 5 * time.Second
+
 // send sends raft's messages to all hosts of their receivers, and first reports the promises that
 // they make to the checker.
 func (v *Server) send(messages []*raftpb.Message) {
@@ -232,7 +235,7 @@ func (v *Server) send(messages []*raftpb.Message) {
 			}
 			v.env.Send(network.Packet{
 				To: host, Size: length, Hash: sum, Stream: v.system.Streams, Entries: m.GetType() == raftpb.MsgApp,
-				Payload: v.envelope(m),
+				ReadTimeout: peerReadTimeout, Payload: v.envelope(m),
 			})
 		}
 		if m.GetType() == raftpb.MsgSnap {
