@@ -1,11 +1,9 @@
 package atlas
 
 import (
-	"bytes"
 	"errors"
 	"flag"
 	"io"
-	"maps"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -23,16 +21,12 @@ import (
 	"github.com/reckon-bench/reckon/results/study"
 )
 
-var (
-	update = flag.Bool("update", false, "write the tables and figures of docs/studies/atlas.md anew")
-	five   = flag.String("five", "", "with -update: the directory of a study of five members")
-)
+var update = flag.Bool("update", false, "rewrite the table of docs/studies/atlas.md")
 
 // The studies of docs/studies/atlas.md.
 var (
 	three = Study{Nodes: 3, Repeats: 20, Seed: 1, Duration: 30 * time.Second}
 	both  = Study{Nodes: 5, BothWays: true, Repeats: 10, Seed: 1, Duration: 60 * time.Second}
-	all   = Study{Nodes: 5, Repeats: 1, Seed: 1, Duration: 30 * time.Second}
 )
 
 // record makes the runs of a shard, and returns the lines of the record, sorted.
@@ -234,56 +228,18 @@ func TestDocumentation(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	parts, figures := map[string]string{"theory": prospects(), "cases": cases}, map[string][]byte{}
-	add := func(name, svg string, s Study, done map[Run]Outcome) {
-		if s.BothWays { // as over TCP; of the others the page has only the figure
-			head, _, _ := strings.Cut(tables(s, done, len(s.Runs())), "\n\nRuns with a second")
-			parts[name] = head + "\n"
-		}
-		if figures[svg], err = figure(s, done); err != nil {
-			t.Fatal(err)
-		}
+	part := regexp.MustCompile(`(?s)<!-- cases -->\n.*<!-- cases end -->`)
+	if !part.Match(page) {
+		t.Fatalf("%s has no place for the table", file)
 	}
-	add("three", "atlas.svg", three, outcomes(t, "three"))
-	add("both", "atlas-both-ways.svg", both, outcomes(t, "both"))
-	if *update && *five != "" {
-		r, err := read(*five, all)
-		if err != nil {
-			t.Fatal(err)
-		}
-		add("five", "atlas-five.svg", all, r.done)
-	}
-	if *update && *realRuns != "" {
-		if err := os.WriteFile(realFile, []byte(measured(t, *realRuns)), 0o666); err != nil {
-			t.Fatal(err)
-		}
-	}
-	parts["real"] = realTable(t)
-	now := page
-	for _, name := range slices.Sorted(maps.Keys(parts)) {
-		part := regexp.MustCompile(`(?s)<!-- ` + name + ` -->\n.*<!-- ` + name + ` end -->`)
-		if !part.Match(now) {
-			t.Fatalf("%s has no place for %q", file, name)
-		}
-		now = part.ReplaceAllLiteral(now, []byte("<!-- "+name+" -->\n"+parts[name]+"<!-- "+name+" end -->"))
-	}
-	const docs = "../../../docs/studies/"
+	now := part.ReplaceAllLiteral(page, []byte("<!-- cases -->\n"+cases+"<!-- cases end -->"))
 	if *update {
-		err := os.WriteFile(file, now, 0o666)
-		for name, svg := range figures {
-			err = errors.Join(err, os.WriteFile(docs+name, svg, 0o666))
-		}
-		if err != nil {
+		if err := os.WriteFile(file, now, 0o666); err != nil {
 			t.Fatal(err)
 		}
 		return
 	}
 	if d := cmp.Diff(string(page), string(now)); d != "" {
 		t.Errorf("%s is out of date; run this test with -update (-file +simulated)\n%s", file, d)
-	}
-	for name, svg := range figures {
-		if b, err := os.ReadFile(docs + name); err != nil || !bytes.Equal(b, svg) {
-			t.Errorf("docs/studies/%s is out of date; run this test with -update: %v", name, err)
-		}
 	}
 }

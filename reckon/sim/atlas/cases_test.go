@@ -2,38 +2,11 @@ package atlas
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/digraph"
 )
-
-// prospects counts the cells by what theory says, and those in which every connection works both ways or
-// not at all.
-func prospects() string {
-	var b strings.Builder
-	b.WriteString("| theory | three members | both ways or cut | five members | both ways or cut |\n| --- | ---: | ---: | ---: | ---: |\n")
-	counts := map[digraph.Prospect]*[4]int{}
-	for _, p := range digraph.Prospects() {
-		counts[p] = new([4]int)
-	}
-	for i, nodes := range []int{3, 5} {
-		for _, g := range digraph.All(nodes, 1) {
-			n := counts[g.Prospect()]
-			n[2*i]++
-			if g.Symmetric() {
-				n[2*i+1]++
-			}
-		}
-	}
-	for _, p := range slices.Backward(digraph.Prospects()) {
-		n := counts[p]
-		fmt.Fprintf(&b, "| %v | %d | %d | %s | %d |\n", p, n[0], n[1], amount.Count(n[2]), n[3])
-	}
-	return b.String()
-}
 
 // caseRuns is how often each known case is run.
 const caseRuns = 20

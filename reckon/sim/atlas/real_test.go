@@ -7,7 +7,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -50,9 +49,13 @@ func measured(t *testing.T, dir string) string {
 // realSample is how many cells were drawn.
 const realSample = 20
 
-// realTable returns in Markdown what the sample came to, by what theory says of its cells.
-func realTable(t *testing.T) string {
-	t.Helper()
+// Real clusters kept or changed their leader as theory says.
+func TestRealSample(t *testing.T) {
+	if *update && *realRuns != "" {
+		if err := os.WriteFile(realFile, []byte(measured(t, *realRuns)), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
 	text, err := os.ReadFile(realFile)
 	if err != nil {
 		t.Fatal(err)
@@ -61,23 +64,13 @@ func realTable(t *testing.T) string {
 	if !ok {
 		t.Fatalf("%s has other columns", realFile)
 	}
-	outages := map[digraph.Prospect][]float64{} // in seconds
-	unsure := 0
 	for line := range strings.Lines(lines) {
 		f := strings.Split(strings.TrimSpace(line), "\t")
 		g, err := digraph.Parse(5, f[0])
 		if err != nil || len(f) != 5 {
 			t.Fatalf("%s: %q: %v", realFile, line, err)
 		}
-		var ms float64
-		if _, err := fmt.Sscan(f[2], &ms); err != nil {
-			t.Fatalf("%s: %q: %v", realFile, line, err)
-		}
-		switch f[1] {
-		case results.StatusValid.String():
-		case results.StatusHarness.String():
-			unsure++
-		default:
+		if f[1] != results.StatusValid.String() && f[1] != results.StatusHarness.String() {
 			t.Errorf("%v: real etcd was %s", g, f[1])
 		}
 		// New leaders while cut, and whether there was none until the heal.
@@ -85,18 +78,7 @@ func realTable(t *testing.T) string {
 		if got := f[4] + " " + f[3]; got != want {
 			t.Errorf("%v: real etcd had %q, where theory says %v", g, got, g.Prospect())
 		}
-		outages[g.Prospect()] = append(outages[g.Prospect()], ms/1000)
 	}
-	var b strings.Builder
-	b.WriteString("| theory | cells | longest outage of each while cut |\n| --- | ---: | --- |\n")
-	for _, p := range slices.Backward(digraph.Prospects()) {
-		if all := outages[p]; len(all) > 0 {
-			slices.Sort(all)
-			fmt.Fprintf(&b, "| %v | %d | %.1f to %.1f s |\n", p, len(all), all[0], all[len(all)-1])
-		}
-	}
-	fmt.Fprintf(&b, "\n%d of these runs are inconclusive, because the machine was too busy.\n", unsure)
-	return b.String()
 }
 
 // The commands of a sample are for a shell.

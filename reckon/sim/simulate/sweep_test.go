@@ -23,7 +23,6 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	reexec.Register(judge.Role, judge.Main)
 	if reexec.Init() {
 		return
 	}
