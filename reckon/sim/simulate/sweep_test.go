@@ -1,6 +1,7 @@
 package simulate
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"os"
@@ -95,16 +96,19 @@ func faultVariants(fs *pflag.FlagSet) []string {
 }
 
 // simulatedPlan returns a plan of the fault on the first cluster that it fits, or the reason why it has none.
-func simulatedPlan(fault, variant string) (p *plan.Plan, err error) {
-	for _, form := range []string{
-		"etcd simple uniform %s", "etcd simple uniform %s number-nodes=5", "etcd wan uniform %s",
-		"etcd simple uniform %s fault-between=nodes", "etcd simple uniform %s fault-between=nodes fault-loss=5",
+func simulatedPlan(fault, variant string) (*plan.Plan, error) {
+	var first error
+	for _, c := range []struct{ topology, flags string }{
+		{"simple", ""}, {"simple", "number-nodes=5"}, {"wan", ""}, {"simple", "duration=60s"},
+		{"simple", "fault-between=nodes"}, {"simple", "fault-between=nodes fault-loss=5"},
 	} {
-		if p, err = planLine(fmt.Sprintf(form, fault) + " duration=18s rate=5 " + variant); err == nil {
+		p, err := planLine(fmt.Sprintf("etcd %s uniform %s duration=18s rate=5 %s %s", c.topology, fault, c.flags, variant))
+		if err == nil {
 			return p, nil
 		}
+		first = cmp.Or(first, err)
 	}
-	return nil, err
+	return nil, first
 }
 
 func TestBothWaysAgreeOnEveryFault(t *testing.T) {
