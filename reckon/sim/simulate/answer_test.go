@@ -109,7 +109,7 @@ func TestClientDownByChance(t *testing.T) {
 
 // Ten callers wait for the election, are served, and then all end up on the leader that is still cut off.
 func TestCallersStuckOnOneMember(t *testing.T) {
-	h, info, _ := simulated(t, "etcd simple uniform isolate", 1, "duration=18s")
+	h, info, _ := simulated(t, "etcd simple uniform isolate", 2, "duration=18s", "fault-at=3s", "fault-for=2s")
 	closed(h, 10)
 	info.InFlight = 10
 	s := summary.Of(h, info, nil)
