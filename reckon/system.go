@@ -306,6 +306,8 @@ type Prepared struct {
 	// Front has the programs of the workload's servers before the store. Word is the value of the flag that named
 	// them, exact, and Path their directory.
 	Front *Prepared `json:"front,omitempty"`
+	// Images has the root directory of each container image that a workload uses.
+	Images map[string]string `json:"images,omitempty"`
 	// Data is what the members start with; nil if they start empty.
 	Data *Dataset `json:"data,omitempty"`
 }

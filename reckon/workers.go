@@ -3,6 +3,7 @@ package reckon
 import (
 	"context"
 	"io"
+	"net/netip"
 	"os"
 	"time"
 
@@ -46,6 +47,7 @@ func TreeOf(w Workload, worker string, pass int32) (files, dirs, bytes int64, ok
 type Env struct {
 	Setting Setting
 	Members []Member
+	Addrs   map[string]netip.Addr // of every host
 	Clock   clock.Clock
 	// Certificates are those with which members want to be reached; "" without TLS.
 	Certificates certificate.Store

@@ -31,6 +31,7 @@ type application struct {
 	interval, timeout      time.Duration
 	ready, recovery        time.Duration
 	restart                bool
+	compose                composeFile
 	image                  string
 	root                   rootfs.DirFlag
 	files                  rootfs.FS // set by Prepare and Use
@@ -62,6 +63,7 @@ func newApplication(fs *pflag.FlagSet) *application {
 		"the run fails if an instance does not serve within this time after the cluster has settled")
 	fs.StringVar(&a.image, "app-image", "", "an image of the local Docker engine that instances have as their file system")
 	fs.Var(&a.root, "app-root", "a directory that instances have as their file system; it is not changed")
+	a.compose.bind(fs)
 	return a
 }
 
@@ -89,6 +91,13 @@ func (a *application) Validate(s reckon.Setting) error {
 	}
 	if longest := maxPendingProbes * cmp.Or(a.interval, app.NetworkInterval); a.timeout <= 0 || a.timeout > longest {
 		return fmt.Errorf("--app-probe-timeout %v: must be above 0 and at most %v", a.timeout, longest)
+	}
+	if a.compose.given() {
+		_, err := a.composed(s)
+		return err
+	}
+	if len(a.compose.etcd)+len(a.compose.probed) > 0 {
+		return errors.New("--compose-etcd and --compose-probed only apply with --compose")
 	}
 	_, err := a.services(s)
 	return err
@@ -148,6 +157,9 @@ func (a *application) Checks(s reckon.Setting) []reckon.Check {
 
 // Launch starts the instances.
 func (a *application) Launch(ctx context.Context, env reckon.Env) (reckon.Workers, error) {
+	if a.compose.given() {
+		return a.launchComposed(ctx, env)
+	}
 	services, err := a.services(env.Setting)
 	if err != nil {
 		return nil, err

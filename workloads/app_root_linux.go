@@ -19,6 +19,9 @@ func (a *application) hasOwnRoot() bool { return a.image != "" || a.root != "" }
 // Prepare opens the file system of --app-image or --app-root, and looks for the programs there.
 func (a *application) Prepare(ctx context.Context, progress io.Writer) (_ *reckon.Prepared, err error) {
 	switch {
+	case a.compose.given():
+		images, err := a.compose.unpackImages(ctx, progress)
+		return &reckon.Prepared{Word: "app", Images: images}, err
 	case a.image != "":
 		if a.files, err = rootfs.OpenImage(ctx, a.image, progress); err != nil {
 			return nil, fmt.Errorf("--app-image %s: %w", a.image, err)
@@ -38,6 +41,7 @@ func (a *application) Prepare(ctx context.Context, progress io.Writer) (_ *recko
 
 // Use has the instances run in the prepared file system.
 func (a *application) Use(p reckon.Prepared) {
+	a.compose.roots = p.Images
 	if a.files = (rootfs.FS{Root: p.Root}); a.image != "" {
 		a.files = rootfs.Unpacked(p.Root)
 	}
@@ -45,6 +49,10 @@ func (a *application) Use(p reckon.Prepared) {
 
 // locate sets the path of the command's program. A machine without etcdctl gets the one that is built in.
 func (a *application) locate(c *reckon.Command) (err error) {
+	if a.compose.given() { // it is looked up in the container
+		c.Path = c.Args[0]
+		return nil
+	}
 	if a.hasOwnRoot() && a.files.Root == "" {
 		return nil // Prepare has not opened it yet
 	}

@@ -55,6 +55,7 @@ func printPlan(cmd *cobra.Command, p *plan.Plan, _ local) error {
 		fmt.Fprintln(w)
 	}
 	w.Flush()
+	printServices(out, p)
 	fmt.Fprintf(out, "\nLinks, one way\n%s", indent(p.Links.Table()))
 	for _, n := range preview.Notes(p) {
 		fmt.Fprintln(out, "note:", history.Printable(n))
@@ -110,6 +111,27 @@ func printPlan(cmd *cobra.Command, p *plan.Plan, _ local) error {
 		fmt.Fprintf(out, "  %s\n", c.Name)
 	}
 	return nil
+}
+
+// printServices prints the services of a Compose file, if the plan has one.
+func printServices(out io.Writer, p *plan.Plan) {
+	var rows [][]string
+	for _, w := range p.Workloads {
+		if lister, ok := w.Value.(interface {
+			ServiceTable(reckon.Setting) [][]string
+		}); ok {
+			rows = append(rows, lister.ServiceTable(p.Setting)...)
+		}
+	}
+	if len(rows) == 0 {
+		return
+	}
+	fmt.Fprintf(out, "\nServices\n")
+	table := screen.Table(out)
+	for _, row := range rows {
+		fmt.Fprintf(table, "  %s\t%s\t%s\n", row[0], row[1], strings.Join(strings.Fields(row[2]), " "))
+	}
+	table.Flush()
 }
 
 // strikeRows returns the strikes, with repetitions of the same one in a single row.

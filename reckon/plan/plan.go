@@ -50,7 +50,7 @@ type Host struct {
 
 // New makes the plan. Its errors are one line each, for the person who wrote the words.
 func New(w Words, given Flags) (*Plan, error) {
-	assembled, err := parts.Assemble(w, given)
+	assembled, err := parts.AssembleSized(w, given)
 	if err != nil {
 		return nil, err
 	}

@@ -18,6 +18,11 @@ func Notes(p *plan.Plan) (all []string) {
 	if n, ok := p.Topology.(interface{ Notes() []string }); ok {
 		all = append(all, n.Notes()...)
 	}
+	for _, w := range p.Workloads {
+		if n, ok := w.Value.(interface{ Notes() []string }); ok {
+			all = append(all, n.Notes()...)
+		}
+	}
 	for _, f := range p.Faults {
 		if n, ok := f.Value.(interface{ Notes() []string }); ok {
 			all = append(all, n.Notes()...)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"net/netip"
 	"sync"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -40,6 +41,10 @@ func (r *run) env() reckon.Env {
 		Start: r.startWorker, Log: r.workerLog, Dial: r.dial,
 		Scratch: r.journal.Scratch, Pass: r.journal.Pass, Event: r.journal.Event,
 	}
+	e.Addrs = map[string]netip.Addr{}
+	for _, h := range r.plan.Hosts {
+		e.Addrs[h.Name] = h.Addr
+	}
 	if s, ok := r.plan.System.(interface {
 		Login() (user, password string)
 	}); ok {
@@ -66,7 +71,7 @@ func (r *run) startWorker(hostName, logName string, c reckon.Command, stdout io.
 	}
 	return h.Start(host.Command{
 		Path: c.Path, Args: c.Args, Env: c.Env, User: c.User, Root: c.Root, Shared: c.Shared,
-		Main: c.Daemons, Stdout: stdout, Stderr: stderr,
+		Container: c.Container, Main: c.Daemons, Stdout: stdout, Stderr: stderr,
 	})
 }
 

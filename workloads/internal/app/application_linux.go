@@ -85,6 +85,9 @@ func poll(ctx context.Context, step func() (done bool, err error)) error {
 func (a *Application) startUnblocked(probes context.Context) error {
 	for _, in := range a.instances {
 		blocks := func(other *instance) bool {
+			if slices.Contains(in.service.StartAfter, other.service.Name) {
+				return !other.launched
+			}
 			return slices.Contains(in.service.DependsOn, other.service.Name) && !other.serves(0)
 		}
 		if in.launched || a.awaitsFirst(in) || slices.ContainsFunc(a.instances, blocks) {

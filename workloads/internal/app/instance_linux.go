@@ -82,8 +82,19 @@ func (in *instance) launch(ctx context.Context, probing *sync.WaitGroup) error {
 	return nil
 }
 
+// ownCommand returns the instance's command, before its placeholders are replaced.
+func (in *instance) ownCommand() reckon.Command {
+	if in.service.Containers != nil {
+		return in.service.Containers[slices.Index(in.service.Hosts, in.host)]
+	}
+	return in.service.Command
+}
+
 // command returns the command as it runs on the instance's host. In a root, it can read the certificates too.
 func (in *instance) command(c reckon.Command) reckon.Command {
+	if c.Container != nil {
+		return c
+	}
 	if in.env.Certificates != "" {
 		c.Shared = append(slices.Clone(c.Shared), string(in.env.Certificates))
 	}
@@ -91,7 +102,7 @@ func (in *instance) command(c reckon.Command) reckon.Command {
 }
 
 func (in *instance) startProcess() (reckon.Process, error) {
-	c := in.command(in.service.Command)
+	c := in.command(in.ownCommand())
 	c.Daemons = true
 	p, err := in.env.Start(in.host, "", c, in.log)
 	if err != nil {
@@ -177,6 +188,9 @@ func (in *instance) startError(problem string) error {
 
 // An inputError says that the user's application cannot start. The runner recognizes it by its method.
 type inputError string
+
+// InputError marks an error as one that ends the run with status 2.
+func InputError(err error) error { return inputError(err.Error()) }
 
 func (e inputError) Error() string { return string(e) }
 func (inputError) BadInput()       {}

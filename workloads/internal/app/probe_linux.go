@@ -104,7 +104,7 @@ func (in *instance) askProcess(context.Context) error {
 }
 
 func (in *instance) askCommand(ctx context.Context, p *Probe) error {
-	c := in.service.Command
+	c := in.ownCommand()
 	c.Path, c.Args, c.Env = p.Command.Path, p.Command.Args, slices.Concat(c.Env, p.Command.Env)
 	output := &boundedLog{file: io.Discard, limit: tailBytes}
 	process, err := in.env.Start(in.host, "", in.command(c), output)

@@ -25,11 +25,16 @@ type Service struct {
 	Hosts []string
 	// Command may have placeholders in Args and Env. Env is never recorded.
 	Command reckon.Command
-	Serving *Probe // nil: an instance serves while its process runs
-	Leader  *Probe // nil: the service has no leader
-	Restart Restart
+	// Containers, if set, has the command for each of Hosts, instead of Command. These get no placeholders and no
+	// variables of etcdctl, and neither do their command probes.
+	Containers []reckon.Command
+	Serving    *Probe // nil: an instance serves while its process runs
+	Leader     *Probe // nil: the service has no leader
+	Restart    Restart
 	// DependsOn names the services that must be ready before this one starts.
 	DependsOn []string
+	// StartAfter names the services that must have been started before this one is.
+	StartAfter []string
 	// Job: it runs once before the load, and is ready when it has exited with status 0. It is not probed.
 	Job bool
 }

@@ -1,0 +1,75 @@
+package compose
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/compose-spec/compose-go/v2/cli"
+	"github.com/compose-spec/compose-go/v2/types"
+	"github.com/sirupsen/logrus"
+
+	"github.com/reckon-bench/reckon/reckon/flags"
+)
+
+const maxFileBytes = 1 << 20
+
+// parse reads the files as Compose does, with the variables of the environment and of .env.
+func parse(ctx context.Context, files []string) (file *types.Project, warnings []string, err error) {
+	for _, path := range files {
+		if _, err := flags.ReadFile(path, maxFileBytes); err != nil {
+			return nil, nil, fmt.Errorf("want a Compose file: %w", err)
+		}
+	}
+	warnings = collectWarnings(func() { file, err = loadProject(ctx, files) })
+	if err != nil {
+		return nil, nil, errors.New(strings.Join(strings.Fields(err.Error()), " "))
+	}
+	return file, warnings, nil
+}
+
+func loadProject(ctx context.Context, files []string) (_ *types.Project, err error) {
+	defer func() { // the parser asserts the types of some values before it has validated them
+		if cause := recover(); cause != nil {
+			err = fmt.Errorf("not a valid Compose file: %v", cause)
+		}
+	}()
+	options, err := cli.NewProjectOptions(files,
+		cli.WithOsEnv, cli.WithEnvFiles(), cli.WithDotEnv, cli.WithDefaultProfiles())
+	if err != nil {
+		return nil, err
+	}
+	return options.LoadProject(ctx)
+}
+
+// loggerMu guards logrus's standard logger, to which the parser writes its warnings.
+var loggerMu sync.Mutex
+
+// collectWarnings returns what f logs, instead of printing it.
+func collectWarnings(f func()) []string {
+	loggerMu.Lock()
+	defer loggerMu.Unlock()
+	var hook warningHook
+	logger := logrus.StandardLogger()
+	defer logger.SetOutput(logger.Out)
+	logger.SetOutput(io.Discard)
+	defer logger.ReplaceHooks(logger.ReplaceHooks(logrus.LevelHooks{logrus.WarnLevel: {&hook}}))
+	f()
+	slices.Sort(hook.warnings)
+	return slices.Compact(hook.warnings)
+}
+
+type warningHook struct{ warnings []string }
+
+func (*warningHook) Levels() []logrus.Level { return []logrus.Level{logrus.WarnLevel} }
+
+func (h *warningHook) Fire(entry *logrus.Entry) error {
+	if !strings.Contains(entry.Message, "`version` is obsolete") { // true of most files, and harmless
+		h.warnings = append(h.warnings, entry.Message)
+	}
+	return nil
+}

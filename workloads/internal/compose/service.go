@@ -1,0 +1,129 @@
+package compose
+
+import (
+	"cmp"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/compose-spec/compose-go/v2/types"
+
+	"github.com/reckon-bench/reckon/internal/rootfs"
+)
+
+// translate merges a service with the defaults of its image. It leaves Image and Volumes empty.
+func translate(file *types.Project, config types.ServiceConfig, image rootfs.ImageConfig) Service {
+	s := Service{
+		Name: config.Name, Aliases: aliases(config), Hostname: config.Hostname, Replicas: config.GetScale(),
+		Args: commandLine(config, image), Env: environment(config), User: cmp.Or(config.User, image.User),
+		WorkDir: path.Join("/", cmp.Or(config.WorkingDir, image.WorkingDir)), ExtraHosts: extraHosts(config),
+		Restart: restartPolicy(config), Job: isJob(file, config.Name),
+	}
+	if name, _, _ := strings.Cut(s.User, ":"); name == "root" || name == "0" {
+		s.User = ""
+	}
+	s.Healthcheck, s.HealthTimeout = healthcheck(config.HealthCheck, image.Healthcheck)
+	for _, name := range slices.Sorted(maps.Keys(config.DependsOn)) {
+		if config.DependsOn[name].Condition == types.ServiceConditionStarted {
+			s.StartAfter = append(s.StartAfter, name)
+		} else {
+			s.ReadyAfter = append(s.ReadyAfter, name)
+		}
+	}
+	return s
+}
+
+// commandLine follows Docker's rule: a service that sets an entrypoint also drops the image's command.
+func commandLine(s types.ServiceConfig, image rootfs.ImageConfig) []string {
+	if s.Entrypoint != nil {
+		return slices.Concat(slices.DeleteFunc(slices.Clone(s.Entrypoint), isEmpty), s.Command)
+	}
+	if s.Command != nil {
+		return slices.Concat(image.Entrypoint, s.Command)
+	}
+	return slices.Concat(image.Entrypoint, image.Cmd)
+}
+
+func isEmpty(s string) bool { return s == "" }
+
+func environment(s types.ServiceConfig) (env []string) {
+	for _, name := range slices.Sorted(maps.Keys(s.Environment)) {
+		if value := s.Environment[name]; value != nil {
+			env = append(env, name+"="+*value)
+		}
+	}
+	return env
+}
+
+func healthcheck(own *types.HealthCheckConfig, image *rootfs.Healthcheck) (command []string, timeout time.Duration) {
+	var test []string
+	if image != nil {
+		test, timeout = image.Test, image.Timeout
+	}
+	if own != nil {
+		if own.Disable {
+			return nil, 0
+		}
+		if len(own.Test) > 0 {
+			test = own.Test
+		}
+		if own.Timeout != nil {
+			timeout = time.Duration(*own.Timeout)
+		}
+	}
+	switch {
+	case len(test) > 1 && test[0] == "CMD":
+		return test[1:], timeout
+	case len(test) > 1 && test[0] == "CMD-SHELL":
+		return append([]string{"/bin/sh", "-c"}, test[1:]...), timeout
+	}
+	return nil, 0
+}
+
+func restartPolicy(s types.ServiceConfig) Restart {
+	policy, _, _ := strings.Cut(s.Restart, ":")
+	if s.Deploy != nil && s.Deploy.RestartPolicy != nil {
+		policy = cmp.Or(s.Deploy.RestartPolicy.Condition, "any")
+	}
+	switch policy {
+	case types.RestartPolicyAlways, types.RestartPolicyUnlessStopped, "any":
+		return Always
+	case types.RestartPolicyOnFailure:
+		return OnFailure
+	}
+	return Never
+}
+
+func isJob(file *types.Project, name string) bool {
+	for _, other := range file.Services {
+		if other.DependsOn[name].Condition == types.ServiceConditionCompletedSuccessfully {
+			return true
+		}
+	}
+	return false
+}
+
+// aliases returns the names besides its own under which all services reach the service.
+func aliases(s types.ServiceConfig) []string {
+	names := []string{s.ContainerName, s.Hostname}
+	for _, network := range s.Networks {
+		if network != nil {
+			names = append(names, network.Aliases...)
+		}
+	}
+	slices.Sort(names)
+	return slices.DeleteFunc(slices.Compact(names), func(name string) bool { return name == "" || name == s.Name })
+}
+
+func extraHosts(s types.ServiceConfig) map[string][]string {
+	hosts := map[string][]string{}
+	maps.Copy(hosts, s.ExtraHosts)
+	for _, link := range s.Links {
+		if service, alias, ok := strings.Cut(link, ":"); ok {
+			hosts[alias] = []string{service}
+		}
+	}
+	return hosts
+}
