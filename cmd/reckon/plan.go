@@ -89,6 +89,9 @@ func printPlan(cmd *cobra.Command, p *plan.Plan, _ local) error {
 	scenes := preview.Of(p)
 	drawn()
 	printPreview(out, p, scenes)
+	for _, warning := range preview.Warnings(p) {
+		fmt.Fprintln(out, "warning:", warning)
+	}
 	fmt.Fprintf(out, "\nBounds, beyond which the run is inconclusive\n")
 	w = screen.Table(out)
 	for _, b := range results.BoundsOf(p) {

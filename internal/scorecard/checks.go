@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/reckon-bench/reckon/internal/overlap"
 	"github.com/reckon-bench/reckon/internal/verdict"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
@@ -115,12 +117,39 @@ func warningRows(r run) (rows []Row) {
 			warn(fmt.Sprintf("%s still did not answer when %q was marked as over", strings.Join(k.StillDown, ", "), k.Fault))
 		}
 	}
+	for _, text := range overlap.Warnings(injections(r.Strikes), plannedTime(r.Warmup)) {
+		warn(text)
+	}
 	for _, i := range r.Findings.Stopped {
 		k := r.Strikes[i]
 		warn(fmt.Sprintf("fault %d (%s) was abandoned: %s", i+1, k.Fault, k.Missed))
 	}
 	return rows
 }
+
+// injections returns what was done by the faults that were injected at their planned times.
+func injections(strikes []results.Strike) (all []overlap.Injection) {
+	for _, k := range strikes {
+		if k.Struck == nil || k.Triggered != nil || k.Marked {
+			continue
+		}
+		in := overlap.Injection{Fault: k.Fault, From: plannedTime(k.Planned[0]), To: plannedTime(k.Planned[1])}
+		switch {
+		case k.Did != nil && k.Did.Did == results.Paused:
+			for _, host := range k.Did.Hosts {
+				in.Targets = append(in.Targets, []string{host})
+			}
+		case k.Did != nil && k.Did.Did != results.Partitioned:
+			in.Killed = k.Did.Hosts
+		case len(k.LinksOf) > 0:
+			in.Targets = [][]string{k.LinksOf}
+		}
+		all = append(all, in)
+	}
+	return all
+}
+
+func plannedTime(seconds float64) time.Duration { return time.Duration(seconds * float64(time.Second)) }
 
 func noteRows(r run) (rows []Row) {
 	for _, note := range r.Notes {

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/overlap"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -32,9 +33,23 @@ type Preview struct {
 // network in order of time. In the model a member leads for as long as it reaches a majority both ways,
 // and then the first one that does. It touches nothing real.
 func Of(p *plan.Plan) []Preview {
-	m := &model{plan: p, holds: map[string]map[reckon.State]int{}, healing: map[int]func(context.Context) error{}, details: map[int]string{}}
-	ends := plan.Ends(p.StrikesAnew())
 	var all []Preview
+	replay(p, func(m *model, from, to time.Duration) { all = m.add(all, from, to) })
+	return all
+}
+
+// Warnings returns a sentence for each fault that tests nothing, because its target is down throughout.
+func Warnings(p *plan.Plan) []string {
+	return overlap.Warnings(replay(p, func(*model, time.Duration, time.Duration) {}).injections, p.Options.Warmup)
+}
+
+// replay injects and heals the plan's faults in a new model, and calls visit for each state between two instants.
+func replay(p *plan.Plan, visit func(m *model, from, to time.Duration)) *model {
+	m := &model{
+		plan: p, holds: map[string]map[reckon.State]int{},
+		healing: map[int]func(context.Context) error{}, details: map[int]string{},
+	}
+	ends := plan.Ends(p.StrikesAnew())
 	for i := 0; i < len(ends); {
 		at := ends[i].At
 		m.errors = nil
@@ -46,9 +61,9 @@ func Of(p *plan.Plan) []Preview {
 		if i < len(ends) {
 			to = ends[i].At
 		}
-		all = m.add(all, at, to)
+		visit(m, at, to)
 	}
-	return all
+	return m
 }
 
 // add lists the present state, or counts it again if it has been listed before.
@@ -75,12 +90,16 @@ type model struct {
 	plan     *plan.Plan
 	holds    map[string]map[reckon.State]int
 	overlays []*link.Matrix
-	frozen   string // who led before the strikes of this instant
-	led      string // who led last
+	frozen   string                  // who led before the strikes of this instant
+	states   map[string]reckon.State // before the injections of this instant; nil until the first
+	led      string                  // who led last
 
 	healing map[int]func(context.Context) error // by strike
 	details map[int]string                      // by strike in effect
 	errors  []string
+
+	acting     overlap.Injection // what the current injection has done
+	injections []overlap.Injection
 }
 
 var (
@@ -99,12 +118,22 @@ func (m *model) apply(e plan.End) {
 		}
 		return
 	}
+	if m.states == nil {
+		m.states = map[string]reckon.State{}
+		for _, x := range m.plan.Members {
+			m.states[x.Name] = m.state(x.Name)
+		}
+	}
+	m.acting = overlap.Injection{Fault: e.Strike.Fault, From: e.Strike.From, To: e.Strike.To}
 	in, err := e.Strike.Inject(context.Background(), m)
 	if err != nil {
 		m.note(e.Strike, err)
 		return
 	}
 	m.healing[e.Strike.Index], m.details[e.Strike.Index] = in.Heal, in.Detail
+	if e.Strike.Once.None() { // otherwise its time is not known
+		m.injections = append(m.injections, m.acting)
+	}
 }
 
 func (m *model) note(s plan.Strike, err error) {
@@ -114,7 +143,7 @@ func (m *model) note(s plan.Strike, err error) {
 }
 
 // freeze takes the snapshot that all strikes planned for one instant share.
-func (m *model) freeze() { m.frozen = m.leader() }
+func (m *model) freeze() { m.frozen, m.states = m.leader(), nil }
 
 // leader returns who leads at present; "" where nobody can.
 func (m *model) leader() string {
@@ -205,6 +234,9 @@ func (m *model) Degrade(_ context.Context, overlay link.Matrix) (func(context.Co
 	if _, err := m.Links().Then(overlay); err != nil {
 		return nil, err
 	}
+	for path := range overlay {
+		m.acting.Targets = append(m.acting.Targets, []string{path.From, path.To})
+	}
 	o := &overlay
 	m.overlays = append(m.overlays, o)
 	return func(context.Context) error {
@@ -243,7 +275,7 @@ type modelNode struct {
 }
 
 func (n modelNode) Name() string                { return n.name }
-func (n modelNode) State() reckon.State         { return n.m.state(n.name) }
+func (n modelNode) State() reckon.State         { return n.m.states[n.name] }
 func (n modelNode) Ready(context.Context) error { return nil }
 
 // MoveLeader has the node lead from now on.
@@ -266,6 +298,11 @@ func (n modelNode) Harm(context.Context, reckon.Harm) (func(context.Context) err
 
 func (n modelNode) Hold(_ context.Context, s reckon.State) (func(context.Context) error, error) {
 	s = s.Held()
+	if acting := &n.m.acting; s == reckon.Dead {
+		acting.Killed = append(acting.Killed, n.m.plan.Struck(n.name))
+	} else {
+		acting.Targets = append(acting.Targets, []string{n.m.plan.Struck(n.name)})
+	}
 	if n.m.holds[n.name] == nil {
 		n.m.holds[n.name] = map[reckon.State]int{}
 	}

@@ -1,0 +1,109 @@
+// Package overlap finds faults that test nothing because another fault keeps their target down throughout.
+// The plan and the scorecard both use it, so they warn alike.
+package overlap
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"sort"
+	"time"
+)
+
+// An Injection is one injection of a fault, with its planned times.
+type Injection struct {
+	Fault    string
+	From, To time.Duration
+	Killed   []string // the nodes that it killed
+	// Targets has an entry for each other thing that it acted on: one node, or the ends of a path.
+	// The action has no effect while any host of the entry is dead.
+	Targets [][]string
+}
+
+// gap is the time without faults before, between and after the faults of a suggested command line.
+const gap = 5 * time.Second
+
+// A masking is all injections of one fault whose targets another fault had killed.
+type masking struct {
+	fault    string
+	killer   Injection
+	from, to time.Duration
+	count    int
+}
+
+// Warnings returns a sentence for each fault with injections whose targets were dead throughout.
+// Each gives the flags that run the two faults one after the other.
+func Warnings(all []Injection, warmup time.Duration) (warnings []string) {
+	kills, total := killsByNode(all), map[string]int{}
+	var found []masking
+	for _, in := range all {
+		total[in.Fault]++
+		killer, masked := kills.masking(in)
+		if !masked {
+			continue
+		}
+		i := slices.IndexFunc(found, func(m masking) bool { return m.fault == in.Fault })
+		if i < 0 {
+			i, found = len(found), append(found, masking{fault: in.Fault, killer: killer, from: in.From})
+		}
+		if found[i].count++; found[i].killer.From == killer.From {
+			found[i].to = in.To
+		}
+	}
+	for _, m := range found {
+		warnings = append(warnings, m.warning(total[m.fault], warmup))
+	}
+	return warnings
+}
+
+func (m masking) warning(total int, warmup time.Duration) string {
+	what := m.fault + " tests nothing"
+	if m.count < total {
+		what += fmt.Sprintf(" in %d of %d injections", m.count, total)
+	}
+	first := (m.killer.To - m.killer.From).Round(time.Millisecond)
+	second := (m.to - m.from).Round(time.Millisecond)
+	return fmt.Sprintf("%s: fault %s keeps its target down throughout. "+
+		"To separate them: --faults '%s at=%v for=%v; %s at=%v for=%v' --duration %v",
+		what, m.killer.Fault, m.killer.Fault, gap, first, m.fault, first+2*gap, second, warmup+first+second+3*gap)
+}
+
+// kills has the injections that killed each node. Each begins and ends no sooner than the one before it.
+type kills map[string][]Injection
+
+func killsByNode(all []Injection) kills {
+	by := kills{}
+	byStart := func(a, b Injection) int { return cmp.Compare(a.From, b.From) }
+	for _, in := range slices.SortedStableFunc(slices.Values(all), byStart) {
+		for _, node := range in.Killed {
+			if n := len(by[node]); n == 0 || by[node][n-1].To < in.To {
+				by[node] = append(by[node], in)
+			}
+		}
+	}
+	return by
+}
+
+// masking reports whether all targets of the injection were dead throughout, and returns one kill that caused it.
+func (k kills) masking(in Injection) (killer Injection, masked bool) {
+	if len(in.Killed) > 0 {
+		return killer, false
+	}
+	for _, hosts := range in.Targets {
+		if killer, masked = k.covering(hosts, in); !masked {
+			break
+		}
+	}
+	return killer, masked
+}
+
+// covering returns a kill of one of the hosts that lasts from the start of the injection to its end.
+func (k kills) covering(hosts []string, in Injection) (Injection, bool) {
+	for _, host := range hosts {
+		all := k[host]
+		if n := sort.Search(len(all), func(i int) bool { return all[i].From > in.From }); n > 0 && all[n-1].To >= in.To {
+			return all[n-1], true
+		}
+	}
+	return Injection{}, false
+}
