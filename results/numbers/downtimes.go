@@ -3,6 +3,7 @@ package numbers
 import (
 	"cmp"
 	"slices"
+	"sync"
 
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
@@ -82,6 +83,7 @@ func unnamed(s results.Summary, p part, wider []results.Downtime) (all []results
 		return nil
 	}
 	unlisted, unlistedFor := 0, 0.0
+	strikes := sync.OnceValue(func() *strikeIndex { return newStrikeIndex(s.Strikes) })
 	for i, at := range slices.Concat(p.Outages, p.Possible) {
 		d := results.Downtime{
 			Scope: p.scope, Kind: p.Kind, From: at[0], Length: 1e3 * (at[1] - at[0]), Lasted: at[1] >= s.LoadEnd,
@@ -98,7 +100,7 @@ func unnamed(s results.Summary, p part, wider []results.Downtime) (all []results
 		}
 		switch {
 		case !covered(s, p, d, wider):
-			explain(s, &d, failed, *p.Usual)
+			strikes().explain(s, &d, failed, *p.Usual)
 			all = append(all, d)
 		case !d.Possibly:
 			unlisted, unlistedFor = unlisted+1, unlistedFor+d.Length

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"sort"
 	"strings"
 	"time"
 
@@ -19,6 +20,7 @@ type force struct {
 	cut, impaired    map[[2]string]int // by path; a cut one is impaired too
 	exited           map[string]bool   // by member: its process ended under a fault, and has not answered since
 	leader           string
+	led              []history.Event // each time that a member began to lead
 
 	strikes map[int]*effect
 	away    timeline // when each member was kept from a majority
@@ -39,9 +41,16 @@ func (t timeline) note(member string, has bool, at time.Duration) {
 	}
 }
 
+// overlapping returns the member's spans that end after from and begin before to.
+func (t timeline) overlapping(member string, from, to time.Duration) []Span {
+	all := t[member]
+	all = all[sort.Search(len(all), func(i int) bool { return all[i].To > from }):]
+	return all[:sort.Search(len(all), func(i int) bool { return all[i].From >= to })]
+}
+
 // within returns for how long of the span the member lacked it.
 func (t timeline) within(member string, from, to time.Duration) (total time.Duration) {
-	for _, s := range t[member] {
+	for _, s := range t.overlapping(member, from, to) {
 		total += max(0, min(s.To, to)-max(s.From, from))
 	}
 	return total
@@ -75,6 +84,7 @@ func (r *Reading) forces() *force {
 		strikes: map[int]*effect{}, away: timeline{}, out: timeline{}, stopped: timeline{}, exited: map[string]bool{},
 	}
 	ended := map[string]time.Duration{}
+	open := map[int]*effect{} // the strikes that may still stop being redundant
 	note := func(at time.Duration) {
 		running := f.withExits()
 		for _, m := range f.members {
@@ -84,8 +94,10 @@ func (r *Reading) forces() *force {
 			f.out.note(m, able && f.reachable(m), at)
 		}
 		f.away.note(anybody, f.anyMajority(), at)
-		for _, k := range f.strikes {
-			if !k.healing && slices.ContainsFunc(k.unused, func(p [2]string) bool { return running.held[p[0]]+running.held[p[1]] == 0 }) {
+		for i, k := range open {
+			if k.healing {
+				delete(open, i)
+			} else if slices.ContainsFunc(k.unused, func(p [2]string) bool { return running.held[p[0]]+running.held[p[1]] == 0 }) {
 				k.redundant = false
 			}
 		}
@@ -102,7 +114,7 @@ func (r *Reading) forces() *force {
 		switch {
 		case e.Kind == history.Leads:
 			if e.Subject != "" { // that nobody leads is recorded before the kill that caused it
-				f.leader = e.Subject
+				f.leader, f.led = e.Subject, append(f.led, e)
 			}
 			continue
 		case e.Kind == history.Down:
@@ -128,6 +140,7 @@ func (r *Reading) forces() *force {
 		}
 		led, whole := f.majority(f.leader), f.anyMajority()
 		f.apply(e, f.strikes[i])
+		open[i] = f.strikes[i]
 		if led && whole && !f.majority(f.leader) {
 			f.strikes[i].tookLeader = true
 		}
@@ -253,25 +266,19 @@ func (f *force) couldServe() (able []string) {
 // freeFor returns how long before the end of the span the member was last kept from a majority; 0 where it never was in
 // the span.
 func (f *force) freeFor(member string, from, to time.Duration) (free time.Duration) {
-	for _, s := range f.away[member] {
-		if s.From < to && s.To > from {
-			free = max(0, to-s.To)
-		}
+	for _, s := range f.away.overlapping(member, from, to) {
+		free = max(0, to-s.To)
 	}
 	return free
 }
 
 // leaderAt returns who led at the instant; "" where nobody was seen to.
-func (r *Reading) leaderAt(at time.Duration) (leader string) {
-	for _, e := range r.H.Events {
-		if e.Kind == history.Leads && e.At > at {
-			break
-		}
-		if e.Kind == history.Leads && e.Subject != "" {
-			leader = e.Subject
-		}
+func (r *Reading) leaderAt(at time.Duration) string {
+	led := r.force.led
+	if n := sort.Search(len(led), func(i int) bool { return led[i].At > at }); n > 0 {
+		return led[n-1].Subject
 	}
-	return leader
+	return ""
 }
 
 // Faults returns the strikes that acted as package outage looks for a cause among them, and the place of

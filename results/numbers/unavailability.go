@@ -3,6 +3,7 @@ package numbers
 import (
 	"cmp"
 	"slices"
+	"sort"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -184,9 +185,10 @@ func (r *Reading) unavailability(parts outage.Parts) results.Unavailability {
 		slow("", all.Service)
 	}
 	faults, place := r.faults()
+	index := newFaultIndex(faults)
 	for _, o := range all.Outages {
 		out := results.Outage{At: r.span(o), Lasted: o.Open, Answered: stats.Round(float64(o.Acked)/float64(o.Due), 6)}
-		if c := outage.CauseOf(outage.Began(o.From, o.Unseen, faults), faults, all.Floor); c.Fault >= 0 {
+		if c := index.causeOf(o, all.Floor); c.Fault >= 0 {
 			out.Strike, out.Heal = new(place[c.Fault]), c.Heal
 		}
 		u.Outages = append(u.Outages, out)
@@ -202,7 +204,7 @@ func (r *Reading) unavailability(parts outage.Parts) results.Unavailability {
 		u.Outages[i].Through = nearlyAll(shares)
 	}
 	u.Answered = r.answered(all.Outages)
-	for i, f := range r.felt(parts, faults) {
+	for i, f := range r.felt(parts, index) {
 		if f.there {
 			at := place[i]
 			u.Recoveries[at], u.TTR[at], u.Censored[at] = r.recovery(f, r.strikes[at], r.force.strikes[at], all.Floor)
@@ -266,7 +268,8 @@ func longestOf(faults []outage.Fault, all outage.Part) []outage.Stretch {
 
 // felt returns, for each fault, the longest outage that belongs to it or that it prolonged, or the one that had not
 // ended when the load did; where there is none, the longest stretch that ended after it acted and before the next did.
-func (r *Reading) felt(parts outage.Parts, faults []outage.Fault) []felt {
+func (r *Reading) felt(parts outage.Parts, index *faultIndex) []felt {
+	faults, outages := index.faults, parts.All.Outages
 	all, own, longest := make([]felt, len(faults)), slices.Clone(parts.All.Outages), longestOf(faults, parts.All)
 	for _, s := range longest {
 		if s.Length() > 0 && !s.Outage {
@@ -274,7 +277,7 @@ func (r *Reading) felt(parts outage.Parts, faults []outage.Fault) []felt {
 		}
 	}
 	for _, s := range own {
-		if c := outage.CauseOf(outage.Began(s.From, s.Unseen, faults), faults, parts.All.Floor); c.Fault >= 0 {
+		if c := index.causeOf(s, parts.All.Floor); c.Fault >= 0 {
 			f, most := felt{s, s.To - c.Since, true, c.Heal, true}, all[c.Fault]
 			longer := f.took > most.took
 			if !s.Outage { // it counts as it is, after all outages
@@ -295,9 +298,10 @@ func (r *Reading) felt(parts outage.Parts, faults []outage.Fault) []felt {
 			}
 			all[i] = felt{Stretch: longest[i], took: longest[i].Length(), there: longest[i].Length() > 0}
 		}
-		for _, o := range parts.All.Outages {
+		if n := sort.Search(len(outages), func(j int) bool { return outages[j].To > faults[i].Acted }); n < len(outages) {
+			o := outages[n]
 			longer := !own || !all[i].Open && o.From != all[i].From && o.To-faults[i].Acted > all[i].took
-			if o.From < faults[i].Acted && faults[i].Acted < o.To && longer {
+			if o.From < faults[i].Acted && longer {
 				all[i] = felt{Stretch: o, took: o.To - faults[i].Acted, there: true}
 			}
 		}

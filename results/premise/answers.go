@@ -169,19 +169,15 @@ func (x *reach) leaderless() {
 
 // silent returns since when the new leader had not answered when it was seen to lead.
 func (x *reach) silent(leads history.Event) time.Duration {
-	since := leads.At
-	for _, e := range x.h.Events {
-		if e.Subject != leads.Subject || e.At > leads.At || e.Kind != history.Up && e.Kind != history.Down {
-			continue
-		}
+	for _, e := range slices.Backward(eventsUntil(x.index.presence[leads.Subject], leads.At)) {
 		switch {
 		case e.Kind == history.Down:
-			since = e.At
+			return e.At
 		case leads.At-e.At > x.notice(): // it has been asked again since then
-			since = leads.At
+			return leads.At
 		}
 	}
-	return since
+	return leads.At
 }
 
 // take judges one operation.

@@ -109,12 +109,10 @@ func (r *reading) leaders() {
 			}
 			up[e.Subject] = e.Kind == history.Up
 			started[e.Subject] = started[e.Subject] || e.Kind == history.Up && e.At <= begun
-			r.alive(e)
 		case history.Leads:
 			r.leads(e, last, of)
 			ready = ready || e.Subject != "" && e.At <= begun
 			last = e
-			r.alive(e)
 		}
 	}
 	for _, m := range r.p.Setting.Nodes {
@@ -128,6 +126,7 @@ func (r *reading) leaders() {
 	if !ready && !r.p.Setting.Leaderless {
 		r.doubt(Leaders, "no node was seen to lead before the load")
 	}
+	r.alive()
 	r.deposed()
 	r.steady()
 }
@@ -148,7 +147,7 @@ func (r *reading) deposed() {
 // leads compares a change of leader with the one before it.
 func (r *reading) leads(e, last history.Event, of map[uint64]string) {
 	term := e.Term()
-	if slices.ContainsFunc(r.of(history.Salvaged), func(x history.Event) bool { return last.At < x.At && x.At <= e.At }) {
+	if len(eventsFrom(eventsUntil(r.index.salvaged, e.At), last.At+1)) > 0 {
 		clear(of) // a cluster that is made anew may count its terms again
 	}
 	switch other := of[term]; {
@@ -159,7 +158,7 @@ func (r *reading) leads(e, last history.Event, of map[uint64]string) {
 		r.doubt(Leaders, "at %s it is recorded that %q leads term %d", r.since(e.At), e.Subject, term)
 	case other != "" && other != e.Subject:
 		r.doubt(Leaders, "term %d has two leaders, %s and %s", term, other, e.Subject)
-	case other == "" && !r.p.Setting.Leaderless:
+	case other == "" && !r.p.Setting.Leaderless && term < r.ledTerm(max(e.At, last.At)):
 		// One that led before may be seen to again: it is cut off, and the leader of a newer term has died.
 		for newer, leader := range of {
 			if newer > term {
@@ -175,20 +174,22 @@ func (r *reading) leads(e, last history.Event, of map[uint64]string) {
 const instant = 500 * time.Millisecond
 
 // alive: a node that is held dead does not answer and does not lead.
-func (r *reading) alive(e history.Event) {
-	if e.Kind == history.Down || e.Subject == "" {
-		return
-	}
+func (r *reading) alive() {
 	for n, a := range r.acted {
 		for _, held := range a.held {
-			if held.Subject != e.Subject || held.State != history.Dead || held.At >= e.At {
-				continue
-			}
 			i := slices.IndexFunc(a.released, func(x history.Event) bool {
 				return x.Subject == held.Subject && x.State == history.Dead && x.At >= held.At
 			})
-			if i >= 0 && e.At < a.ending(a.released[i], instant) {
-				r.doubt(Leaders, "%s is recorded as %q at %s, while fault %d held it dead", e.Subject, e.Kind, r.since(e.At), n+1)
+			if held.State != history.Dead || i < 0 {
+				continue
+			}
+			for _, events := range [][]history.Event{r.index.presence[held.Subject], r.index.leads} {
+				for _, e := range eventsFrom(eventsUntil(events, a.ending(a.released[i], instant)-1), held.At+1) {
+					if e.Kind != history.Down && e.Subject == held.Subject {
+						r.doubt(Leaders, "%s is recorded as %q at %s, while fault %d held it dead",
+							e.Subject, e.Kind, r.since(e.At), n+1)
+					}
+				}
 			}
 		}
 	}

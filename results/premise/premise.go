@@ -135,6 +135,8 @@ type reading struct {
 	loadEnd time.Duration
 	done    time.Duration
 	acted   map[int]*strike // by number
+	index   *eventIndex
+	returns []time.Duration // of the load's operations, sorted; nil until endedBy needs them
 	found   []Defect
 }
 
@@ -145,6 +147,7 @@ type strike struct {
 	held, released     []history.Event // of nodes
 	degraded, restored []history.Event // of links
 	verified           []history.Event
+	holds              []history.Event // held and released, with those of tries that failed
 
 	due time.Duration // of its heal, by the plan and the delays before it; 0 where that is not known
 
@@ -160,6 +163,7 @@ type strike struct {
 
 func newReading(p *plan.Plan, h *history.History) *reading {
 	r := &reading{p: p, h: h, at: map[string]time.Duration{}, acted: map[int]*strike{}}
+	r.index = newEventIndex(h.Events)
 	r.whole = true
 	for _, e := range h.Events {
 		switch e.Kind {
@@ -202,9 +206,9 @@ func (r *reading) take(n int, e history.Event) {
 	case history.Healed:
 		s.healed = append(s.healed, e)
 	case history.Held:
-		s.held = append(s.held, e)
+		s.held, s.holds = append(s.held, e), append(s.holds, e)
 	case history.Released:
-		s.released = append(s.released, e)
+		s.released, s.holds = append(s.released, e), append(s.holds, e)
 	case history.Degraded:
 		s.degraded = append(s.degraded, e)
 	case history.Restored:

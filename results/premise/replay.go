@@ -119,8 +119,8 @@ func (r *reading) choices(s plan.Strike) (all []choice) {
 	earliest := min(due, acted) - r.p.Options.FailureTimeout/2
 	leaders := []string{r.leader(acted)}
 	instants := []time.Duration{acted, due, earliest}
-	for _, e := range r.h.Events {
-		if n, of := e.Strike(); e.At > struck.At || e.At < earliest || of && n == s.Index {
+	for _, e := range eventsFrom(eventsUntil(r.index.changes, struck.At), earliest) {
+		if n, of := e.Strike(); of && n == s.Index {
 			continue
 		}
 		switch e.Kind {
@@ -142,13 +142,11 @@ func (r *reading) choices(s plan.Strike) (all []choice) {
 }
 
 // leader returns who led at that time.
-func (r *reading) leader(at time.Duration) (name string) {
-	for _, e := range r.h.Events {
-		if e.Kind == history.Leads && e.At <= at {
-			name = e.Subject
-		}
+func (r *reading) leader(at time.Duration) string {
+	if led := eventsUntil(r.index.leads, at); len(led) > 0 {
+		return led[len(led)-1].Subject
 	}
-	return name
+	return ""
 }
 
 // A model is a Cluster in which strikes act, and nothing happens.
@@ -265,23 +263,16 @@ func (n modelNode) Ready(context.Context) error {
 
 // State returns what other strikes held the node in at the instant that the strike saw.
 func (n modelNode) State() reckon.State {
-	holds := map[history.State]int{}
-	for _, e := range n.m.r.h.Events {
-		by, _ := e.Strike()
-		if e.At > n.m.sees.states || e.Subject != n.name || by == n.m.strike {
-			continue
-		}
-		switch e.Kind {
-		case history.Held:
-			holds[e.State]++
-		case history.Released:
-			holds[e.State]--
+	holds := n.m.r.index.holdsAt(n.name, n.m.sees.states)
+	for _, own := range n.m.r.acted[n.m.strike].holds {
+		if own.Subject == n.name && own.At <= n.m.sees.states {
+			holds.add(own, -1)
 		}
 	}
 	switch {
-	case holds[history.Dead] > 0:
+	case holds.dead > 0:
 		return reckon.Dead
-	case holds[history.Paused] > 0:
+	case holds.paused > 0:
 		return reckon.Paused
 	}
 	return reckon.Running

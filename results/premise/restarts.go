@@ -14,25 +14,24 @@ const startTime = "process_start_time_seconds"
 // say otherwise, as one may be recorded some time from when it was taken. A whole number of seconds says nothing: it is
 // the time of booting where a kernel does not tell when processes start.
 func (r *reading) restarts() {
-	samples := r.of(history.Metrics)
+	samples := map[string][]history.Event{}
+	for _, e := range byTime(r.of(history.Metrics)) {
+		if _, told := e.Data[startTime]; told {
+			samples[e.Subject] = append(samples[e.Subject], e)
+		}
+	}
 	for _, held := range r.of(history.Held) {
 		if held.State != history.Dead {
 			continue
 		}
-		var before, since []float64
-		for _, e := range samples {
-			switch started, told := e.Data[startTime]; {
-			case !told || e.Subject != held.Subject:
-			case e.At < held.At:
-				before = append(before, started)
-			default:
-				since = append(since, started)
-			}
-		}
+		before, since := eventsUntil(samples[held.Subject], held.At-1), eventsFrom(samples[held.Subject], held.At)
 		if len(before) < 2 || len(since) < 2 {
 			continue
 		}
-		around := slices.Concat(before[len(before)-2:], since[:2])
+		var around []float64
+		for _, e := range slices.Concat(before[len(before)-2:], since[:2]) {
+			around = append(around, e.Data[startTime])
+		}
 		if started := slices.Min(around); started == slices.Max(around) && started != math.Trunc(started) {
 			r.doubt(Observed, "%s was killed at %s, but its own metric %s is the same before and after",
 				held.Subject, r.since(held.At), startTime)

@@ -45,12 +45,7 @@ func (r *reading) untrue(c trigger.Condition, due, at time.Duration) string {
 		if r.h.Len() == 0 { // the record is too long to be held
 			return ""
 		}
-		ended := int64(0)
-		for _, o := range r.h.Each() {
-			if o.Stage == history.Load && o.Return <= at {
-				ended++
-			}
-		}
+		ended := r.endedBy(at)
 		if slices.Contains([]string{">", ">=", "=="}, c.Compare) && trigger.NewWatch(trigger.Condition{Kind: trigger.Ops, Compare: ">=", Than: c.Than}, nil).Counted(ended) == "" {
 			return "fewer operations had ended"
 		}
@@ -59,11 +54,24 @@ func (r *reading) untrue(c trigger.Condition, due, at time.Duration) string {
 }
 
 // ledTerm returns the newest term that was led by then.
-func (r *reading) ledTerm(at time.Duration) (term uint64) {
-	for _, e := range r.h.Events {
-		if e.Kind == history.Leads && e.At <= at {
-			term = max(term, e.Term())
-		}
+func (r *reading) ledTerm(at time.Duration) uint64 {
+	if n := len(eventsUntil(r.index.leads, at)); n > 0 {
+		return r.index.terms[n-1]
 	}
-	return term
+	return 0
+}
+
+// endedBy returns how many operations of the load had ended by then.
+func (r *reading) endedBy(at time.Duration) int64 {
+	if r.returns == nil {
+		r.returns = []time.Duration{}
+		for _, o := range r.h.Each() {
+			if o.Stage == history.Load {
+				r.returns = append(r.returns, o.Return)
+			}
+		}
+		slices.Sort(r.returns)
+	}
+	n, _ := slices.BinarySearch(r.returns, at+1)
+	return int64(n)
 }
