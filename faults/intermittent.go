@@ -73,6 +73,12 @@ func (f *intermittent) Requires() []reckon.Requirement { return required(f.mode)
 
 func (*intermittent) HealsItself() bool { return true }
 
+// Injections returns how many strikes Strikes would return.
+func (f *intermittent) Injections(s reckon.Setting) int {
+	from, to := middle(s)
+	return int((to-from-1)/max(f.mtbf, leastMTBF)/2) + 1 // Validate may not have run yet
+}
+
 func (f *intermittent) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.Strike) {
 	from, to := middle(s)
 	k := draw(s, f.role, rng)

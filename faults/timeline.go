@@ -199,6 +199,16 @@ func (*timeline) Trial() reckon.Trial {
 		"{fault: leader, at: 3s, for: 2s}, {fault: pause, at: 3s, for: 1s, target: follower, when: leader-change}]"}}}
 }
 
+// Injections returns how many strikes those entries have that can count theirs without making them.
+func (t *timeline) Injections(s reckon.Setting) (n int) {
+	for _, e := range t.entries {
+		if counter, ok := e.fault.(interface{ Injections(reckon.Setting) int }); ok {
+			n += counter.Injections(e.in(s))
+		}
+	}
+	return n
+}
+
 func (t *timeline) Strikes(s reckon.Setting, _ *rand.Rand) (all []reckon.Strike) {
 	for i, e := range t.entries {
 		strikes, _ := e.strikes(s, i) // Validate found no error

@@ -107,6 +107,9 @@ func Of(assembled Parts) (*Plan, error) {
 	if err := cmp.Or(p.reachable(), p.answerable(), p.targetable()); err != nil {
 		return nil, err
 	}
+	if err := p.checkInjections(p.countedInjections()); err != nil { // before they take any memory
+		return nil, err
+	}
 	if err := p.validate(); err != nil {
 		return nil, err
 	}

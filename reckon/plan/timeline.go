@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/seed"
 )
 
@@ -32,6 +33,28 @@ func (p *Plan) afterWarmup() reckon.Setting {
 	return s
 }
 
+// maxInjections is the most injections that a new run may plan.
+const maxInjections = 100_000
+
+// checkInjections refuses too many injections. A recorded plan may have any number.
+func (p *Plan) checkInjections(n int) error {
+	if n <= maxInjections || p.Recorded {
+		return nil
+	}
+	return fmt.Errorf("the faults need %s injections: want at most %s; shorten the run or inject less often",
+		amount.Count(n), amount.Count(maxInjections))
+}
+
+// countedInjections returns the injections of the faults that can count theirs without planning them.
+func (p *Plan) countedInjections() (n int) {
+	for _, f := range p.Faults {
+		if counter, ok := f.Value.(interface{ Injections(reckon.Setting) int }); ok {
+			n += counter.Injections(p.afterWarmup())
+		}
+	}
+	return n
+}
+
 func (p *Plan) strikes() (all []Strike, err error) {
 	for _, f := range p.Faults {
 		strikes := slices.Clone(f.Value.Strikes(p.afterWarmup(), seed.Stream(p.Options.Seed, "fault "+f.Name)))
@@ -48,7 +71,7 @@ func (p *Plan) strikes() (all []Strike, err error) {
 			all = append(all, Strike{s, cmp.Or(s.Word, f.Name), f.Name + " " + s.Line, len(all)})
 		}
 	}
-	return all, nil
+	return all, p.checkInjections(len(all))
 }
 
 // An End is one end of a strike: its injection or its healing.
