@@ -21,7 +21,13 @@ import (
 //
 // It must be called in a process tree of its own (host.Settle).
 func Debug(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(Progress), use func(context.Context, *Session)) error {
-	return debug(ctx, p, rec, watch, (*run).ready, use)
+	ready := func(r *run, ctx context.Context) error {
+		if err := r.ready(ctx); err != nil {
+			return err
+		}
+		return r.lead(ctx)
+	}
+	return debug(ctx, p, rec, watch, ready, use)
 }
 
 // Attempt is Debug for a system that may not work: use is called as soon as the members were started. Its context

@@ -169,6 +169,9 @@ func (v *verification) one(ctx context.Context, out io.Writer, p place, l disk.L
 	return r, v.print(out, p, r, view, begin)
 }
 
+// rootNote ends the last line. The root is often a mount point, so no generation sets its attributes.
+const rootNote = "the root directory's owner, mode and times were not verified"
+
 // print prints what was found.
 func (v *verification) print(out io.Writer, p place, r *damage.Report, view *tree.View, begin time.Time) error {
 	v.damaged = append(v.damaged, show.DamagedFiles(p.Name, r, view)...)
@@ -181,6 +184,7 @@ func (v *verification) print(out io.Writer, p place, r *damage.Report, view *tre
 		}{p.dir, r.OK(), r})
 	}
 	result := show.Damage(out, p.Name, r)
-	fmt.Fprintf(out, "%s: generation %d: %s: %d of %d names and %d of %d directories are right; %s\n", p.dir, r.Generation, result, r.Files, t.Files, r.Directories, t.Directories, show.Took(begin, r.Bytes))
+	fmt.Fprintf(out, "%s: generation %d: %s: %d of %d names and %d of %d directories are right; %s; %s\n",
+		p.dir, r.Generation, result, r.Files, t.Files, r.Directories, t.Directories, show.Took(begin, r.Bytes), rootNote)
 	return nil
 }

@@ -88,7 +88,7 @@ The exit status is that of the worst cell: invalid 1, inconclusive 3, unknown or
 	fs.BoolVar(&call.example, "example", false, "print a matrix file to start from, and run nothing")
 	fs.BoolVar(&call.simulate, "simulate", false, "run every cell in virtual time, as reckon simulate does: fast, and the same on a busy machine")
 	fs.IntVar(&call.Jobs, "jobs", 1, "how many cells to run at a time; with --simulate, one for each core by default")
-	fs.BoolVar(&call.safe, "safe-cells", false, "put an apostrophe before text in matrix.csv that a spreadsheet would take for a formula")
+	fs.BoolVar(&call.safe, "safe-cells", false, "put an apostrophe before text in CSV files that a spreadsheet would take for a formula")
 	fs.BoolVar(&call.FailFast, "fail-fast", false, "start no further cells once one is not valid")
 	fs.IntVar(&call.RetryHarness, "retry-harness", 0, "how often to repeat a cell whose run was inconclusive, also with --resume; earlier attempts are kept and recorded")
 	fs.DurationVar(&call.Within, "within", 0, "begin no cell that would probably end later than this; --resume goes on (default no limit)")

@@ -53,7 +53,11 @@ func figures(dir *campaign.Dir) (names []string) {
 	if len(listed) == 0 {
 		specs = plots.Defaults(side.Runs)
 	}
-	drawn, err := plots.DrawFigures(side.Runs, specs, dir.Path(results.PlotsDir))
+	draw := plots.DrawFigures
+	if dir.Index.SafeCells {
+		draw = plots.DrawSafeFigures
+	}
+	drawn, err := draw(side.Runs, specs, dir.Path(results.PlotsDir))
 	if err != nil && (len(listed) > 0 || !errors.Is(err, plots.ErrNothing)) {
 		fmt.Fprintln(os.Stderr, "note:", history.Printable(err.Error()))
 	}

@@ -91,9 +91,18 @@ func (d Drawn) Report(w io.Writer) {
 }
 
 // DrawFigures is Draw for figures of any kind. A figure that fails does not prevent the others.
-func DrawFigures(runs []compare.Run, specs []plotspec.Spec, out string) (d Drawn, err error) {
+func DrawFigures(runs []compare.Run, specs []plotspec.Spec, out string) (Drawn, error) {
+	return drawFigures(runs, specs, out, false)
+}
+
+// DrawSafeFigures is DrawFigures with an apostrophe before each CSV cell that a spreadsheet would take for a formula.
+func DrawSafeFigures(runs []compare.Run, specs []plotspec.Spec, out string) (Drawn, error) {
+	return drawFigures(runs, specs, out, true)
+}
+
+func drawFigures(runs []compare.Run, specs []plotspec.Spec, out string, safeCells bool) (d Drawn, err error) {
 	for _, s := range specs {
-		if failed := d.add(runs, s, out); err == nil {
+		if failed := d.add(runs, s, out, safeCells); err == nil {
 			err = failed
 		}
 	}
@@ -103,7 +112,7 @@ func DrawFigures(runs []compare.Run, specs []plotspec.Spec, out string) (d Drawn
 	return d, err
 }
 
-func (d *Drawn) add(runs []compare.Run, spec plotspec.Spec, out string) error {
+func (d *Drawn) add(runs []compare.Run, spec plotspec.Spec, out string, safeCells bool) error {
 	l, err := newLayout(runs, spec)
 	if err != nil {
 		return err
@@ -126,7 +135,7 @@ func (d *Drawn) add(runs []compare.Run, spec plotspec.Spec, out string) error {
 			d.Warnings = append(d.Warnings,
 				fmt.Sprintf("a 95%% interval needs %d runs; points with fewer show their range", intervalRuns))
 		}
-		path, err := s.write(out)
+		path, err := s.write(out, safeCells)
 		if err != nil {
 			return err
 		}

@@ -212,3 +212,27 @@ func TestDoubtfulPointsAreHollow(t *testing.T) {
 		}
 	}
 }
+
+func TestSafeCells(t *testing.T) {
+	root := t.TempDir()
+	var dirs []string
+	for i, system := range []string{"etcd", "=1+1"} {
+		dirs = append(dirs, comparetest.Side(t, root, strings.Repeat("a", i+1), 2, func(int) comparetest.Run {
+			return comparetest.Run{System: system, TTR: []float64{1000}, Gap: 100}
+		}))
+	}
+	side, err := compare.Load(dirs)
+	if err != nil {
+		t.Fatal(err)
+	}
+	ttr, _ := measure.Find("ttr")
+	drawn, err := DrawSafeFigures(side.Runs, EachMeasure(Axes{}.spec(), []measure.Measure{ttr}), t.TempDir())
+	paths := drawn.Paths
+	if err != nil || len(paths) != 1 {
+		t.Fatalf("%v, %v", paths, err)
+	}
+	table, err := os.ReadFile(strings.TrimSuffix(paths[0], "svg") + "csv")
+	if err != nil || !strings.Contains(string(table), "'=1+1") {
+		t.Errorf("the formula is not escaped: %s, %v", table, err)
+	}
+}

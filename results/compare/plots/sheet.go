@@ -11,6 +11,7 @@ import (
 	"gonum.org/v1/plot"
 
 	"github.com/reckon-bench/reckon/internal/plotspec"
+	"github.com/reckon-bench/reckon/reckon/text"
 	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/compare"
 )
@@ -133,7 +134,7 @@ func (s *sheet) addRows(suffix string, column *group, head []string, rows [][]st
 }
 
 // write writes the chart as SVG, PDF and PNG, and its tables as CSV. It returns the path of the SVG file.
-func (s *sheet) write(dir string) (string, error) {
+func (s *sheet) write(dir string, safeCells bool) (string, error) {
 	path := filepath.Join(dir, s.chart.Name)
 	for _, kind := range []string{"svg", "pdf", "png"} {
 		b, err := s.chart.Draw(kind)
@@ -142,6 +143,11 @@ func (s *sheet) write(dir string) (string, error) {
 		}
 	}
 	for suffix, table := range s.tables {
+		if safeCells {
+			for i, row := range table {
+				table[i] = text.Cells(row)
+			}
+		}
 		if err := compare.WriteTable(path+suffix+".csv", table[0], table[1:]); err != nil {
 			return "", fmt.Errorf("plot: %w", err)
 		}
