@@ -73,8 +73,12 @@ test-tutorial: build ## run the commands of docs/tutorial.md (about five minutes
 test-app: ## run an application with each of three planted bugs, and without them, ten times (10 minutes)
 	$(GO) test ./cmd/reckon -count 10 -run '^TestAppPlantedBugs$$' -timeout 30m
 
+.PHONY: release-verdicts
+release-verdicts: build ## record runs with each release, and expect the same verdicts from today's build (each release is built once)
+	GO='$(GO)' scripts/release-verdicts bin/reckon
+
 .PHONY: nightly
-nightly: test-snapshot test-tutorial test-app ## run what runs every night: every fault, older etcds, planted damage (some 50 minutes)
+nightly: test-snapshot test-tutorial test-app release-verdicts ## run what runs every night: every fault, older etcds, planted damage (some 50 minutes)
 	scripts/nightly
 
 LIES ?= -all
