@@ -3,12 +3,14 @@
 //
 //	go run . RECORD          compare the working tree's packages with the record
 //	go run . -write RECORD   record the packages of the working tree
+//	go run . -write RECORD PACKAGE...   record only these, and keep the rest of the record
 //
 // It is a module of its own, so that reckon does not depend on what it needs.
 package main
 
 import (
 	"archive/zip"
+	"bytes"
 	"errors"
 	"flag"
 	"fmt"
@@ -33,17 +35,20 @@ func main() {
 	write := flag.Bool("write", false, "record the packages instead")
 	root := flag.String("C", "../../../../..", "reckon's source")
 	flag.Parse()
-	if err := run(*root, flag.Arg(0), *write); err != nil {
+	if err := run(*root, flag.Arg(0), *write, flag.Args()[min(1, flag.NArg()):]); err != nil {
 		fmt.Fprintln(os.Stderr, "apidiff:", err)
 		os.Exit(1)
 	}
 }
 
-func run(root, record string, write bool) error {
+func run(root, record string, write bool, only []string) error {
 	fset := token.NewFileSet()
 	now, err := load(fset, root)
 	if err != nil {
 		return err
+	}
+	if write && len(only) > 0 {
+		return update(record, fset, now, only)
 	}
 	if write {
 		return save(record, fset, now)
@@ -124,6 +129,41 @@ func save(record string, fset *token.FileSet, all map[string]*types.Package) err
 		}
 	}
 	return errors.Join(z.Close(), f.Close())
+}
+
+// update replaces or adds the named packages in the record, and copies the others.
+func update(record string, fset *token.FileSet, all map[string]*types.Package, names []string) error {
+	old, err := zip.OpenReader(record)
+	if err != nil {
+		return err
+	}
+	defer old.Close()
+	var b bytes.Buffer
+	z := zip.NewWriter(&b)
+	for _, entry := range old.File {
+		if slices.Contains(names, entry.Name) {
+			continue
+		}
+		if err := z.Copy(entry); err != nil {
+			return err
+		}
+	}
+	for _, name := range names {
+		if all[module+name] == nil {
+			return fmt.Errorf("%s is not an importable package", name)
+		}
+		w, err := z.Create(name)
+		if err != nil {
+			return err
+		}
+		if err := gcexportdata.Write(w, fset, all[module+name]); err != nil {
+			return fmt.Errorf("record %s: %w", name, err)
+		}
+	}
+	if err := z.Close(); err != nil {
+		return err
+	}
+	return os.WriteFile(record, b.Bytes(), 0o666)
 }
 
 func open(record string) (all []*types.Package, err error) {
