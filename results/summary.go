@@ -29,6 +29,8 @@ type Summary struct {
 	Checks  []check.Result `json:"checks"`
 	Harness []string       `json:"harness"` // why the run is inconclusive, if it is
 	Notes   []string       `json:"notes"`   // what a reader should know, though it changes no verdict
+	// TooBusy is true if the run is inconclusive only because the load generator or the links did not keep time.
+	TooBusy bool `json:"too_busy,omitempty"`
 	// Thresholds are the limits of the command line, by their text: Valid where the run kept within it.
 	Thresholds []check.Result `json:"thresholds,omitempty"`
 

@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/reckon-bench/reckon/internal/unmet"
 )
 
 // TestShellAtATerminal sits at a pseudo-terminal: lines are edited and completed, a command has the
@@ -123,7 +125,7 @@ func openPseudoTerminal(t *testing.T) (terminal, own *os.File) {
 	t.Helper()
 	terminal, err := os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0)
 	if err != nil {
-		t.Skipf("no pseudo-terminals here: %v", err)
+		unmet.Skip(t, "no pseudo-terminals here: ", err)
 	}
 	t.Cleanup(func() { terminal.Close() })
 	fd := int(terminal.Fd())

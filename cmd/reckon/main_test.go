@@ -112,7 +112,7 @@ func patient(command []string, n int) []string {
 }
 
 // runs STATUS DIR COMMAND... is exits for a command that makes real runs and records them in DIR. It is
-// repeated where one was inconclusive (resultstest.Real). A later command for the same DIR is as patient as the
+// repeated where the machine was too busy (resultstest.Real). A later command for the same DIR is as patient as the
 // last one was, since it may go on with that one's work.
 func runsReal(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) < 3 {
@@ -123,8 +123,7 @@ func runsReal(ts *testscript.TestScript, neg bool, args []string) {
 	if before, err := strconv.Atoi(ts.Getenv("slowness:" + args[1])); err == nil {
 		slow = before
 	}
-	inconclusive := args[0] == strconv.Itoa(results.StatusHarness.Exit())
-	wantStatus(ts, args[0], resultstest.Real(ts.Logf, dir, inconclusive, func() int {
+	wantStatus(ts, args[0], resultstest.Real(ts.Logf, dir, func() int {
 		ts.Setenv("slowness:"+args[1], strconv.Itoa(slow))
 		got := status(ts, patient(command, slow))
 		slow = max(slow, slowMachine)

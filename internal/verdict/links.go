@@ -49,12 +49,12 @@ func (r reading) linkDefects(s *results.Summary) []defect {
 	case late == nil && !s.Interrupted && s.Links.Backend != "netem": // the kernel's own does not say
 		d = append(d, defect{why: "the links did not report how late they delivered"})
 	case late != nil && bound > 0 && late.P99 > numbers.Micros(bound):
-		d = append(d, defect{why: fmt.Sprintf("the links delivered late: %v at p99, the bound is %v", inMicros(late.P99), bound)})
+		d = append(d, defect{timing: true, why: fmt.Sprintf("the links delivered late: %v at p99, the bound is %v", inMicros(late.P99), bound)})
 	}
 	// A switch that stands still carries few packets meanwhile, so p99 over packets may not show
 	// it.
 	if late := s.Links.Late; late != nil && late.Max > numbers.Micros(r.Info.ElectionTimeout) && r.Info.ElectionTimeout > 0 {
-		d = append(d, defect{why: fmt.Sprintf("the links stood still: a packet was %v late, longer than an election timeout", inMicros(late.Max))})
+		d = append(d, defect{timing: true, why: fmt.Sprintf("the links stood still: a packet was %v late, longer than an election timeout", inMicros(late.Max))})
 	}
 	if n := r.unasked(s.Links); n > 0 {
 		d = append(d, defect{why: fmt.Sprintf("the links dropped %.0f packets because queues were full, which the plan does not ask for", n)})

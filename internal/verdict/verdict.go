@@ -22,12 +22,14 @@ type defect struct {
 	why string
 	// record: what was recorded cannot be trusted to be all that happened.
 	record bool
+	// timing: the machine was too busy to keep time.
+	timing bool
 }
 
 // reading is a history whose verdict is to be found.
 type reading struct{ *numbers.Reading }
 
-// Decide sets Verdict, Reason, Harness and Interrupted in a summary that has its numbers and checks.
+// Decide sets Verdict, Reason, Harness, TooBusy and Interrupted in a summary that has its numbers and checks.
 //
 // A defect of the harness makes the run inconclusive, with one exception: a violation remains one.
 // Say that the generator lagged, and that a read returned a value which a later read contradicts:
@@ -60,6 +62,7 @@ func Decide(s *results.Summary, record *numbers.Reading) {
 		s.Verdict, s.Reason = results.StatusInvalid, violations(*s)
 	case len(defects) > 0:
 		s.Verdict, s.Reason = results.StatusHarness, "Inconclusive: "+s.Harness[0]+"."
+		s.TooBusy = !slices.ContainsFunc(defects, func(d defect) bool { return !d.timing })
 		if len(defects) > 1 {
 			s.Reason = fmt.Sprintf("Inconclusive: %s, and %d more.", s.Harness[0], len(defects)-1)
 		}
@@ -145,7 +148,7 @@ func (r reading) defects(s *results.Summary) []defect {
 	d = append(d, r.loadDefects(s)...)
 	d = append(d, r.linkDefects(s)...)
 	for _, x := range r.Info.Premises {
-		d = append(d, defect{x.String(), x.Record})
+		d = append(d, defect{why: x.String(), record: x.Record})
 	}
 	return d
 }
@@ -171,7 +174,7 @@ func (r reading) reported() []defect {
 func (r reading) incomplete() []defect {
 	var d []defect
 	for _, why := range r.Info.Defects {
-		d = append(d, defect{why, true})
+		d = append(d, defect{why: why, record: true})
 	}
 	for _, e := range r.H.Events {
 		written, ok := e.Done()
@@ -186,7 +189,7 @@ func (r reading) incomplete() []defect {
 				f.have = n
 			}
 			if f.written >= 0 && f.written != f.have {
-				d = append(d, defect{fmt.Sprintf("%s is not what was recorded: it holds %d lines, %d were written", f.file, f.have, f.written), true})
+				d = append(d, defect{why: fmt.Sprintf("%s is not what was recorded: it holds %d lines, %d were written", f.file, f.have, f.written), record: true})
 			}
 		}
 	}
@@ -284,9 +287,9 @@ func (r reading) driverDefects(s *results.Summary) []defect {
 		n, reported := offered[c]
 		switch {
 		case reported && n != recorded[c]:
-			d = append(d, defect{fmt.Sprintf("operations vanished: %s sent %d, %d are on record", c, n, recorded[c]), true})
+			d = append(d, defect{why: fmt.Sprintf("operations vanished: %s sent %d, %d are on record", c, n, recorded[c]), record: true})
 		case !reported && !s.Interrupted:
-			d = append(d, defect{"the load driver of " + c + " did not report what it sent", true})
+			d = append(d, defect{why: "the load driver of " + c + " did not report what it sent", record: true})
 		}
 	}
 	return d
@@ -295,12 +298,12 @@ func (r reading) driverDefects(s *results.Summary) []defect {
 func (r reading) loadDefects(s *results.Summary) []defect {
 	bound := r.Info.LagBound
 	if s.Load.Lag != nil && s.Load.Lag.Max > numbers.Micros(r.Info.ElectionTimeout) && r.Info.ElectionTimeout > 0 {
-		return []defect{{why: fmt.Sprintf("the load generator stood still: an operation was dispatched %v late, longer than an election timeout", inMicros(s.Load.Lag.Max))}}
+		return []defect{{timing: true, why: fmt.Sprintf("the load generator stood still: an operation was dispatched %v late, longer than an election timeout", inMicros(s.Load.Lag.Max))}}
 	}
 	if s.Load.Lag == nil || bound <= 0 || s.Load.Lag.P99 <= numbers.Micros(bound) {
 		return nil
 	}
-	return []defect{{why: fmt.Sprintf("the load generator lagged: %v behind its schedule at p99, the bound is %v", inMicros(s.Load.Lag.P99), bound)}}
+	return []defect{{timing: true, why: fmt.Sprintf("the load generator lagged: %v behind its schedule at p99, the bound is %v", inMicros(s.Load.Lag.P99), bound)}}
 }
 
 // decimal prints a number of seconds without noise: 0.1, 5, 2000.

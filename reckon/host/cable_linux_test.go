@@ -12,6 +12,7 @@ import (
 
 	"github.com/vishvananda/netlink"
 
+	"github.com/reckon-bench/reckon/internal/unmet"
 	"github.com/reckon-bench/reckon/reckon/host"
 )
 
@@ -93,7 +94,7 @@ func TestUnplugAndPlugAgain(t *testing.T) {
 func TestReset(t *testing.T) {
 	n1 := newHost(t, "n1")
 	if err := host.CanReset(); err != nil {
-		t.Skip(err)
+		unmet.Skip(t, err)
 	}
 	me, other := netip.MustParseAddr("127.0.0.1"), netip.MustParseAddr("127.0.0.2")
 	var ends, kept []net.Conn

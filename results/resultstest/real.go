@@ -15,32 +15,47 @@ import (
 // repeats: the log of a test that passes is not shown.
 const Repeats = "RECKON_TEST_REPEATS"
 
-// Real has a test make a real run: carryOut does, records it in dir or below, and returns the exit
-// status of reckon. An inconclusive run says nothing about what is tested, so it is repeated, twice at
-// most, and logged. Where the test wants the run to be inconclusive, only one whose sole defect is that
-// this machine was too busy to keep time is repeated.
-func Real(logf func(format string, args ...any), dir string, inconclusive bool, carryOut func() int) (status int) {
+// Real has a test make a real run: carryOut does, records it in dir or below, and returns the exit status of reckon.
+// A run that is inconclusive only because the machine was too busy is repeated, twice at most. Its record is moved
+// to a temporary directory that outlives the test, and the log names it. No other run is repeated.
+func Real(logf func(format string, args ...any), dir string, carryOut func() int) (status int) {
 	for range 2 {
 		status = carryOut()
-		why := spoilt(dir, inconclusive)
-		if why == "" && status == results.StatusHarness.Exit() && !inconclusive {
-			why = "it ended as inconclusive"
-		}
+		why := retryReason(dir)
 		if why == "" {
 			return status
 		}
-		logf("an inconclusive run is repeated: %s", why)
-		note(dir, why)
-		if err := os.RemoveAll(dir); err != nil {
-			logf("%v", err)
+		kept, err := keepRecord(dir)
+		if err != nil {
+			logf("the run is not repeated, because its record cannot be kept: %v", err)
 			return status
 		}
+		why += "; its record is in " + kept
+		logf("an inconclusive run is repeated: %s", why)
+		note(dir, why)
 	}
 	return carryOut()
 }
 
-// spoilt returns why one of the runs below dir has to be repeated, "" if none has.
-func spoilt(dir string, inconclusive bool) (why string) {
+// keepRecord moves dir into a new temporary directory, and returns its new path.
+func keepRecord(dir string) (string, error) {
+	parent, err := os.MkdirTemp("", "reckon-too-busy-")
+	if err != nil {
+		return "", err
+	}
+	kept := filepath.Join(parent, filepath.Base(dir))
+	if os.Rename(dir, kept) == nil {
+		return kept, nil
+	}
+	if err := os.CopyFS(kept, os.DirFS(dir)); err != nil { // dir may be on another file system
+		return "", err
+	}
+	return kept, os.RemoveAll(dir)
+}
+
+// retryReason returns why the machine was too busy for a run below dir. It returns "" if it was not, or if another
+// run there is inconclusive for a different reason.
+func retryReason(dir string) (why string) {
 	_ = filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 		if err != nil || d.Name() != results.SummaryFile {
 			return nil
@@ -50,22 +65,14 @@ func spoilt(dir string, inconclusive bool) (why string) {
 		if err != nil || json.Unmarshal(text, &s) != nil || s.Verdict != results.StatusHarness {
 			return nil
 		}
-		if !inconclusive || tooBusy(s.Harness) {
-			why = strings.Join(s.Harness, "; ")
+		if !s.TooBusy {
+			why = ""
+			return fs.SkipAll
 		}
+		why = strings.Join(s.Harness, "; ")
 		return nil
 	})
 	return why
-}
-
-// tooBusy reports whether all these defects of a run are that the machine did not keep time.
-func tooBusy(defects []string) bool {
-	for _, why := range defects {
-		if !strings.Contains(why, "lagged") && !strings.Contains(why, "delivered late") && !strings.Contains(why, "stood still") {
-			return false
-		}
-	}
-	return len(defects) > 0
 }
 
 // note adds the repetition to the file that Repeats names.

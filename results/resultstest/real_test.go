@@ -8,33 +8,33 @@ import (
 	"testing"
 )
 
-// A run is repeated only if it was inconclusive without being meant to be, twice at most, and each time
-// that is said.
+// A run is repeated only if the machine was too busy, twice at most. Each repeat is logged and its record kept.
 func TestInconclusiveRunsAreRepeated(t *testing.T) {
 	const (
 		valid    = `{"verdict": "valid"}`
-		busy     = `{"verdict": "harness", "harness": ["the generator of c1 lagged by 90 ms"]}`
+		busy     = `{"verdict": "harness", "too_busy": true, "harness": ["the generator of c1 lagged by 90 ms"]}`
 		untested = `{"verdict": "harness", "harness": ["the strike was not verified"]}`
 		both     = `{"verdict": "harness", "harness": ["the generator of c1 lagged by 90 ms", "n1 ended by itself"]}`
 	)
 	for _, c := range []struct {
-		name         string
-		summaries    []string // of one run after the other, the last one for all that follow
-		inconclusive bool
-		runs         int
+		name      string
+		summaries []string // of one run after the other, the last one for all that follow
+		runs      int
 	}{
-		{"valid", []string{valid}, false, 1},
-		{"busy once", []string{busy, valid}, false, 2},
-		{"for another reason", []string{untested, valid}, false, 2},
-		{"always", []string{busy}, false, 3},
-		{"as wanted", []string{both}, true, 1},
-		{"only busy, and wanted for another reason", []string{busy, both}, true, 2},
+		{"valid", []string{valid}, 1},
+		{"busy once", []string{busy, valid}, 2},
+		{"for another reason", []string{untested, valid}, 1},
+		{"always", []string{busy}, 3},
+		{"busy and another reason", []string{both, valid}, 1},
+		{"busy, then another reason", []string{busy, both}, 2},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			dir, file := filepath.Join(t.TempDir(), "runs"), filepath.Join(t.TempDir(), "repeats")
 			t.Setenv(Repeats, file)
+			temp := t.TempDir()
+			t.Setenv("TMPDIR", temp)
 			runs, said := 0, 0
-			status := Real(func(string, ...any) { said++ }, dir, c.inconclusive, func() int {
+			status := Real(func(string, ...any) { said++ }, dir, func() int {
 				if _, err := os.Stat(dir); err == nil {
 					t.Error("the record of the run before is still there")
 				}
@@ -49,6 +49,9 @@ func TestInconclusiveRunsAreRepeated(t *testing.T) {
 				runs++
 				return 10 + runs
 			})
+			if kept, _ := filepath.Glob(temp + "/*/runs/seed-1/summary.json"); len(kept) != c.runs-1 {
+				t.Errorf("kept %q of %d runs", kept, c.runs)
+			}
 			noted, _ := os.ReadFile(file)
 			if got := fmt.Sprint(runs, said, strings.Count(string(noted), "\n"), status); got != fmt.Sprint(c.runs, c.runs-1, c.runs-1, 10+c.runs) {
 				t.Errorf("runs, times that it was logged and noted, and status: %s", got)

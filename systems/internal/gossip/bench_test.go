@@ -24,6 +24,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/reckon-bench/reckon/internal/loopback"
+	"github.com/reckon-bench/reckon/internal/unmet"
 	"github.com/reckon-bench/reckon/systems/internal/gossip/core"
 )
 
@@ -31,7 +32,7 @@ import (
 func resident(b *testing.B) float64 {
 	text, err := os.ReadFile("/proc/self/statm")
 	if err != nil {
-		b.Skip(err)
+		unmet.Skip(b, err)
 	}
 	pages, err := strconv.ParseInt(strings.Fields(string(text))[1], 10, 64)
 	if err != nil {

@@ -60,7 +60,7 @@ func TestFullDisk(t *testing.T) {
 func TestFullDevice(t *testing.T) {
 	f, err := os.OpenFile("/dev/full", os.O_WRONLY, 0)
 	if err != nil {
-		t.Skip("there is no /dev/full: ", err)
+		unmet.Skip(t, "there is no /dev/full: ", err)
 	}
 	defer f.Close()
 	if err := writeAt(int(f.Fd()), []byte("x"), 0); !errors.Is(err, unix.ENOSPC) {

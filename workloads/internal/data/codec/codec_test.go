@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"testing"
 
+	"github.com/reckon-bench/reckon/internal/unmet"
 	"github.com/reckon-bench/reckon/workloads/data/draw"
 	"github.com/reckon-bench/reckon/workloads/data/stream"
 )
@@ -69,7 +70,7 @@ func TestGzipAgreesWithTheProgram(t *testing.T) {
 	cmd.Stdin = bytes.NewReader(b)
 	out, err := cmd.Output()
 	if err != nil {
-		t.Skipf("no gzip here: %v", err)
+		unmet.Skip(t, "no gzip here: ", err)
 	}
 	ratio, err := Codec{"gzip", 6}.Ratio(b)
 	if err != nil {
