@@ -123,7 +123,7 @@ func runsReal(ts *testscript.TestScript, neg bool, args []string) {
 	if before, err := strconv.Atoi(ts.Getenv("slowness:" + args[1])); err == nil {
 		slow = before
 	}
-	wantStatus(ts, args[0], resultstest.Real(ts.Logf, dir, func() int {
+	wantStatus(ts, args[0], resultstest.Real(ts.Logf, dir, false, func() int {
 		ts.Setenv("slowness:"+args[1], strconv.Itoa(slow))
 		got := status(ts, patient(command, slow))
 		slow = max(slow, slowMachine)
