@@ -68,7 +68,7 @@ func readPairs(t *table.Table) (m regions, err error) {
 		m.what = oneWay
 	}
 	if unit == "" {
-		if unit, err = table.TitleUnit(titles, "latency", false); err != nil {
+		if unit, err = t.Unit(titles, "latency", false); err != nil {
 			return m, err
 		}
 	}

@@ -37,6 +37,8 @@ func TestListsOfPairs(t *testing.T) {
 		"from to one-way\na b 10\n":                                       "only the way back",
 		"from,to,rtt (s)\nNew York,Lima,0.2\nLima,Perth,-\nLima,Oslo,-\n": "100ms 100ms <nil>",
 		"Round trips in seconds\n\na,b,0.2\nb,c,\n":                       "100ms 100ms <nil>",
+		"# RTT in microseconds\na b 9000\n":                               "4.5ms 4.5ms <nil>",
+		"# RTT in microseconds\n,a,b\na,,9000\nb,8000,\n":                 "4.5ms 4ms <nil>",
 		"from,to,rtt\na,b,soon\nb,c,3\n":                                  `line 2: "soon"`,
 		"from;to;ms\na;b;20,5\n":                                          "10.25ms 10.25ms <nil>",
 		"From\tTo\tLatency (ms)\na\tb\t20\n":                              "--wan-unit",

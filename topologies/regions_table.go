@@ -51,7 +51,7 @@ func readRegions(t *table.Table) (m regions, err error) {
 	if m.what = whatOf(what); m.what == "" && titleSaysOneWay(t.Rows[:at]) {
 		m.what = oneWay
 	}
-	units, err := columnUnits(t.Rows[:at], head, rows)
+	units, err := columnUnits(t, at)
 	if err != nil {
 		return m, err
 	}
@@ -100,13 +100,14 @@ func readRegions(t *table.Table) (m regions, err error) {
 
 // columnUnits returns the unit of each column's bare numbers, or "" for none. A row of units below the
 // header overrides the first cell, which overrides the title.
-func columnUnits(titles []table.Row, head table.Row, rows []table.Row) (units []string, err error) {
+func columnUnits(t *table.Table, headAt int) (units []string, err error) {
+	titles, head, rows := t.Rows[:headAt], t.Rows[headAt], t.Rows[headAt+1:]
 	_, unit := table.Heading(head.Cell(0))
 	if unit == "" {
 		unit = unitAlone(head.Cell(0))
 	}
 	if unit == "" {
-		if unit, err = table.TitleUnit(titles, "latency", false); err != nil {
+		if unit, err = t.Unit(titles, "latency", false); err != nil {
 			return nil, err
 		}
 	}

@@ -21,6 +21,7 @@ var files = []struct{ name, content, want string }{
 	{"units", "\uFEFF4.1ms\r\n4200 us\r\n1.5s\r\n", "4.1ms-4.2ms:2,1.5s-1.5s:1"},
 	{"seconds", "fsync (s)\n4e-3\n0.25\n", "4ms-4ms:1,250ms-250ms:1"},
 	{"a unit in the title", "Times in microseconds\n4000\n", "4ms-4ms:1"},
+	{"a unit in a comment", "# fsync in microseconds\n400\n", "400µs-400µs:1"},
 	{"an empty cell", "when,fsync\n1,\n2,4.5\n", "4.5ms-4.5ms:1"},
 	{"a table", "when;fsync_ms\n1;2,5\n2;-\n3;2,5\n", "2.5ms-2.5ms:2"},
 	{

@@ -46,7 +46,7 @@ func readTimes(t *table.Table) (times []time.Duration, err error) {
 		return nil, errors.New("no times in it; want one a line, such as 4.2ms, or etcd's histogram " + metric)
 	}
 	rows := t.Rows[first:]
-	column, unit, err := timeColumn(t.Rows[:first], rows)
+	column, unit, err := timeColumn(t, first)
 	if err != nil {
 		return nil, err
 	}
@@ -92,8 +92,9 @@ func hasNumber(row table.Row) bool {
 	return false
 }
 
-// timeColumn returns which column has the times, and the unit that the rows above give to them.
-func timeColumn(above, rows []table.Row) (column int, unit string, err error) {
+// timeColumn returns which column has the times, and the unit that the lines above the first time give to them.
+func timeColumn(t *table.Table, first int) (column int, unit string, err error) {
+	above, rows := t.Rows[:first], t.Rows[first:]
 	var head table.Row
 	if len(above) > 0 {
 		head = above[len(above)-1]
@@ -116,7 +117,7 @@ func timeColumn(above, rows []table.Row) (column int, unit string, err error) {
 		column = named[0]
 	}
 	if _, unit = table.Heading(" " + head.Cell(column)); unit == "" {
-		unit, err = table.TitleUnit(above, "latency", false)
+		unit, err = t.Unit(above, "latency", false)
 	}
 	return column, unit, err
 }

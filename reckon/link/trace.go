@@ -19,7 +19,8 @@ const maxTrace = 1 << 20
 // ReadTrace reads measured delays, one a line, in milliseconds ("12.3") or with a unit ("12.3ms",
 // "900us"). The first line may say what they are: "one-way", which is what they are without it, or
 // "rtt" for round trips, of which one way is half; in a table it names the column that has them. Empty
-// lines and text after # are ignored. It also reads the output of ping. A path
+// lines are ignored, and so is text after #, except for a unit above the delays.
+// It also reads the output of ping. A path
 // with the mean as its Delay, and the jitter and distribution returned, has delays like those
 // measured: of the sorted delays it keeps the mean of each of 128 equal parts.
 //
@@ -96,7 +97,7 @@ func readDelays(r io.Reader) (delays []float64, what string, err error) {
 	if len(t.Rows) == 0 {
 		return nil, "", errors.New("no delay in it")
 	}
-	column, what, unit, rows, err := delayColumn(t.Rows)
+	column, what, unit, rows, err := delayColumn(t)
 	if err != nil {
 		return nil, "", err
 	}
@@ -125,7 +126,8 @@ func readDelays(r io.Reader) (delays []float64, what string, err error) {
 
 // delayColumn returns which column has the delays, what they are, the unit of those without one, and
 // the rows that have them: all, or those below a row that names what the column has.
-func delayColumn(rows []table.Row) (column int, what, unit string, below []table.Row, err error) {
+func delayColumn(t *table.Table) (column int, what, unit string, below []table.Row, err error) {
+	rows := t.Rows
 	head := -1 // the last row that names delays: those above it are titles
 	for at, row := range rows[:min(len(rows), mostTitles)] {
 		if len(delayColumns(row)) > 0 {
@@ -137,7 +139,8 @@ func delayColumn(rows []table.Row) (column int, what, unit string, below []table
 			return 0, "", "", nil, fmt.Errorf("line %d: %d columns, and none is called delay or rtt: "+
 				"want one delay a line, or a first row that names the columns", rows[0].Line, n)
 		}
-		return 0, "one-way", "", rows, nil
+		unit, err = t.Unit(nil, "latency", false)
+		return 0, "one-way", unit, rows, err
 	}
 	columns := delayColumns(rows[head])
 	if len(columns) > 1 {
@@ -145,7 +148,7 @@ func delayColumn(rows []table.Row) (column int, what, unit string, below []table
 	}
 	name, unit := table.Heading(rows[head].Cell(columns[0]))
 	if unit == "" {
-		unit, err = table.TitleUnit(rows[:head], "latency", rows[head].Len() > 1)
+		unit, err = t.Unit(rows[:head], "latency", rows[head].Len() > 1)
 	}
 	return columns[0], delayKind(name), unit, rows[head+1:], err
 }

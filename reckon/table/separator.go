@@ -1,6 +1,8 @@
 package table
 
 import (
+	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -17,7 +19,8 @@ func separator(content string) rune {
 		same[i] = map[int]int{}
 	}
 	lines, column, quoted := 0, true, false
-	var firstFields []string // before the first comma of each line; "" for a line without one
+	var firstFields []string // before the first comma of each line; "" for a number without one
+	headed, fractions := false, map[string]bool{}
 	for line := range strings.Lines(content) {
 		if strings.TrimSpace(line) == "" {
 			continue
@@ -50,13 +53,16 @@ func separator(content string) rune {
 				same[i][k]++
 			}
 		}
-		if text := strings.TrimSpace(line[:end]); n[comma] > 0 {
-			_, number := parse(text)
+		text := strings.TrimSpace(line[:end])
+		switch _, number := parse(text); {
+		case n[comma] > 0:
 			column = column && number
-			first, _, _ := strings.Cut(text, ",")
-			firstFields = append(firstFields, first)
-		} else if text != "" {
+			first, fraction, _ := strings.Cut(text, ",")
+			firstFields, fractions[fraction] = append(firstFields, first), true
+		case number:
 			firstFields = append(firstFields, "")
+		case text != "":
+			headed = true
 		}
 	}
 	best, most := rune(0), 0
@@ -67,7 +73,8 @@ func separator(content string) rune {
 			}
 		}
 	}
-	if best == ',' && column && !isCounter(firstFields) { // all commas are in numbers: 12,3
+	evenSteps := headed && len(fractions) == 1                           // 1,5 2,5 3,5: a second column would measure nothing
+	if best == ',' && column && (evenSteps || !isCounter(firstFields)) { // all commas are in numbers: 12,3
 		return 0
 	}
 	return best
@@ -76,7 +83,7 @@ func separator(content string) rune {
 // isCounter reports whether the fields number their lines: 1, 2, 3, perhaps with gaps. A few numbers
 // can ascend by chance, so a short counter must begin at 0 or 1.
 func isCounter(fields []string) bool {
-	const shortest, long = 3, 10
+	const long = 10
 	last, steps := -1, 0
 	for i, field := range fields {
 		n, err := strconv.Atoi(field)
@@ -88,5 +95,28 @@ func isCounter(fields []string) bool {
 		}
 		last = n
 	}
-	return len(fields) >= shortest && 2*steps >= len(fields)
+	return steps > 0 && 2*steps >= len(fields)
+}
+
+// checkCounter refuses numbered lines below a single heading, which would name the counter and not the values.
+func (t *Table) checkCounter() error {
+	first := slices.IndexFunc(t.Rows, Row.hasNumber)
+	if first < 1 || t.Rows[first-1].Len() > 1 {
+		return nil
+	}
+	var fields []string
+	wide := false
+	for _, row := range t.Rows[first:min(len(t.Rows), first+mostExamined)] {
+		if row.hasNumber() {
+			fields = append(fields, row.Cell(0))
+			wide = wide || Row{cells: row.cells[1:]}.hasNumber()
+		}
+	}
+	if !wide || !isCounter(fields) {
+		return nil
+	}
+	head := t.Rows[first-1]
+	return fmt.Errorf("line %d: one heading, but the first field below it counts the lines: "+
+		"want a heading for each column, such as %.40q, or one number a line with a decimal point",
+		head.Line, "n"+string(t.separator)+head.Cell(0))
 }

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -24,8 +25,9 @@ type Table struct {
 	Rows     []Row
 	Encoding text.Encoding
 
-	separator rune // of cells; 0 in a table of one column
-	plain     bool // numbers have decimal points, and nothing between thousands
+	comments  []Row // those above the first number, each as one cell
+	separator rune  // of cells; 0 in a table of one column
+	plain     bool  // numbers have decimal points, and nothing between thousands
 }
 
 // A Row is a row with its line in the file, from 1.
@@ -44,6 +46,13 @@ func (r Row) Cell(i int) string {
 
 // Len returns the number of cells up to the last that is not empty.
 func (r Row) Len() int { return len(r.cells) }
+
+func (r Row) hasNumber() bool {
+	return slices.ContainsFunc(r.cells, func(cell string) bool {
+		_, ok := parse(cell)
+		return ok
+	})
+}
 
 // Open reads the table that the value of a flag means: the file of that name or, as recorded plans
 // have it, a table on one line, with ; for the ends of its rows, commas and decimal points.
@@ -152,7 +161,25 @@ func (t *Table) read(content string) error {
 		t.Rows = append(t.Rows, Row{line, cells[:last]})
 	}
 	t.leaveOut(used)
-	return nil
+	t.keepComments(content)
+	return t.checkCounter()
+}
+
+// keepComments keeps the comments above the first number, which may state its unit.
+func (t *Table) keepComments(content string) {
+	first := slices.IndexFunc(t.Rows, Row.hasNumber)
+	if first < 0 { // the cells of a row may be separated by spaces
+		first = 0
+	}
+	n := 0
+	for line := range strings.Lines(content) {
+		if n++; first == len(t.Rows) || n >= t.Rows[first].Line {
+			return
+		}
+		if _, comment, ok := strings.Cut(line, "#"); ok {
+			t.comments = append(t.comments, Row{n, []string{strings.Trim(comment, "# \t\n")}})
+		}
+	}
 }
 
 // leaveOut leaves out the columns that are not used.

@@ -59,6 +59,14 @@ func TestNumbers(t *testing.T) {
 		{"12,5 # late, very\n13\n", "12.5\n13"},
 		{"1,10\n2,12\n3,11\n", "1|10\n2|12\n3|11"}, // a counter
 		{"# seq, delay\n0,10\n1,12\n3,11\n4,9\n", "0|10\n1|12\n3|11\n4|9"},
+		{"1,10\n2,12\n", "1|10\n2|12"},
+		{"n,delay\n1,10\n2,12\n", "n|delay\n1|10\n2|12"},
+		{"delay\n1,10\n2,12\n3,11\n", "error: line 1: one heading, but the first field below it counts the lines"},
+		{"May\nrtt\n0,10ms\n1,12ms\n-\n", "error: line 2: one heading"},
+		{"rtt\n1,10.5\n2,\n3,11.5\n", "error: line 1: one heading"},
+		{"rtt\n1;10\n2;12\n", "error: line 1: one heading"},
+		{"rtt\n1\n2\n3\n", "rtt\n1\n2\n3"},
+		{"rtt\n1,10\n1,12\n2,11\n", "rtt\n1.10\n1.12\n2.11"},
 		{"10,5\n11,2\n12,7\n", "10.5\n11.2\n12.7"},
 		{"1,5\n12,3\n40,1\n", "1.5\n12.3\n40.1"},
 		{"delay\n1,5\n2,5\n3,5\n", "delay\n1.5\n2.5\n3.5"},
@@ -139,6 +147,27 @@ func TestTitleUnit(t *testing.T) {
 		}
 		if strings.Join(got, ",") != want {
 			t.Errorf("%q gives %q, want %s", title, got, want)
+		}
+	}
+}
+
+func TestUnitInAComment(t *testing.T) {
+	for content, want := range map[string]string{
+		"# delays in seconds\n0.01\n":           "s",
+		"## µs\n900\n":                          "us",
+		"rtt\n# in seconds\n0.01\n":             "s",
+		"rtt # in seconds\n0.01\n":              "s",
+		"# RTT in microseconds\na b 900\n":      "us",
+		"# raw data in us\nRTT in seconds\n1\n": "s",
+		"# ping over 60 seconds\n10\n":          "",
+		"10\n# total in seconds\n12\n":          "",
+	} {
+		table, err := Read([]byte(content))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, err := table.Unit(table.Rows[:1], "latency", false); got != want || err != nil {
+			t.Errorf("%q gives %q, %v; want %q", content, got, err, want)
 		}
 	}
 }

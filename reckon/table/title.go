@@ -40,6 +40,14 @@ func TitleUnit(titles []Row, column string, timed bool) (string, error) {
 	return found, nil
 }
 
+// Unit is like TitleUnit, but if the titles give no unit, it reads the comments above the table's numbers.
+func (t *Table) Unit(titles []Row, column string, timed bool) (string, error) {
+	if unit, err := TitleUnit(titles, column, timed); unit != "" || err != nil {
+		return unit, err
+	}
+	return TitleUnit(t.comments, column, timed)
+}
+
 // statedUnits yields each unit of a title with the text since the last one, in lower case. It leaves
 // out the unit of an amount, as in "over 60 seconds".
 func statedUnits(title string) iter.Seq2[string, string] {
