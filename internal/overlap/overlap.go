@@ -23,6 +23,9 @@ type Injection struct {
 // gap is the time without faults before, between and after the faults of a suggested command line.
 const gap = 5 * time.Second
 
+// twinFault starts a copy of its target, which runs even while the target is dead.
+const twinFault = "twin-identity"
+
 // A masking is all injections of one fault whose targets another fault had killed.
 type masking struct {
 	fault    string
@@ -63,7 +66,7 @@ func (m masking) warning(total int, warmup time.Duration) string {
 	}
 	first := (m.killer.To - m.killer.From).Round(time.Millisecond)
 	second := (m.to - m.from).Round(time.Millisecond)
-	return fmt.Sprintf("%s: fault %s keeps its target down throughout. "+
+	return fmt.Sprintf("%s: fault %q keeps its target down throughout. "+
 		"To separate them: --faults '%s at=%v for=%v; %s at=%v for=%v' --duration %v",
 		what, m.killer.Fault, m.killer.Fault, gap, first, m.fault, first+2*gap, second, warmup+first+second+3*gap)
 }
@@ -86,7 +89,7 @@ func killsByNode(all []Injection) kills {
 
 // masking reports whether all targets of the injection were dead throughout, and returns one kill that caused it.
 func (k kills) masking(in Injection) (killer Injection, masked bool) {
-	if len(in.Killed) > 0 {
+	if len(in.Killed) > 0 || in.Fault == twinFault {
 		return killer, false
 	}
 	for _, hosts := range in.Targets {

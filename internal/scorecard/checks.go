@@ -144,6 +144,9 @@ func injections(strikes []results.Strike) (all []overlap.Injection) {
 		case len(k.LinksOf) > 0:
 			in.Targets = [][]string{k.LinksOf}
 		}
+		for _, node := range k.Troubled {
+			in.Targets = append(in.Targets, []string{node})
+		}
 		all = append(all, in)
 	}
 	return all

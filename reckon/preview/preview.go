@@ -291,8 +291,9 @@ func (m *model) Administer(context.Context, reckon.Node, admin.Step) (func(conte
 
 func nothing(context.Context) error { return nil }
 
-// Harm harms nothing that the model has.
+// Harm only notes its target: the model has no disks or clocks.
 func (n modelNode) Harm(context.Context, reckon.Harm) (func(context.Context) error, error) {
+	n.m.acting.Targets = append(n.m.acting.Targets, []string{n.name})
 	return nothing, nil
 }
 

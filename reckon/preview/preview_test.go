@@ -77,6 +77,11 @@ func previewed(t *testing.T, nodes, clients int, faults ...script) string {
 
 func scenes(t *testing.T, nodes, clients int, faults ...script) []Preview {
 	t.Helper()
+	return Of(planOf(t, nodes, clients, faults...))
+}
+
+func planOf(t *testing.T, nodes, clients int, faults ...script) *plan.Plan {
+	t.Helper()
 	run := plan.Parts{System: idle{}, Topology: star{nodes, clients}, Options: parts.Defaults()}
 	run.Options.Duration = 30 * time.Second
 	for i, f := range faults {
@@ -86,7 +91,20 @@ func scenes(t *testing.T, nodes, clients int, faults ...script) []Preview {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return Of(p)
+	return p
+}
+
+func TestWarnsOfAFaultOnADeadNode(t *testing.T) {
+	for node, want := range []int{1, 0} { // the first node leads
+		jump := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+			heal, err := c.Nodes()[node].(reckon.Harmable).Harm(ctx, reckon.Harm{Kind: reckon.ClockJump})
+			return reckon.Injection{Heal: heal}, err
+		}
+		got := Warnings(planOf(t, 3, 1, script{strikeAt(1, 9, killsLeader)}, script{strikeAt(1, 9, jump)}))
+		if len(got) != want || (want > 0 && !strings.HasPrefix(got[0], `f2 tests nothing: fault "f1" keeps`)) {
+			t.Errorf("n%d: got %q, want %d warnings", node+1, got, want)
+		}
+	}
 }
 
 // A host without power is dead, as one is whose process was ended in another way.
