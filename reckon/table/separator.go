@@ -73,7 +73,8 @@ func separator(content string) rune {
 			}
 		}
 	}
-	evenSteps := headed && len(fractions) == 1                           // 1,5 2,5 3,5: a second column would measure nothing
+	// In 1,5 2,5 3,5 a second column would measure nothing.
+	evenSteps := headed && len(fractions) == 1
 	if best == ',' && column && (evenSteps || !isCounter(firstFields)) { // all commas are in numbers: 12,3
 		return 0
 	}
