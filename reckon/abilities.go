@@ -1,8 +1,7 @@
 package reckon
 
-// SystemAbilities is everything that a System can do beyond running and answering clients: each field is the
-// system itself where it implements that interface, and nil where it does not. Somebody who adds a store finds
-// here what it may offer.
+// SystemAbilities lists the optional interfaces of a System. Each field is the system itself if it implements that
+// interface, and nil otherwise.
 type SystemAbilities struct {
 	// How its program is found, set up and described.
 	Preparer    Preparer
@@ -23,7 +22,7 @@ type SystemAbilities struct {
 	Endpointer     Endpointer
 	Tooler         Tooler
 
-	// What it promises, and what it knows of its own past and state.
+	// Its guarantees, change history and state.
 	Guarantor     Guarantor
 	Reviser       Reviser
 	Historian     Historian
@@ -38,7 +37,7 @@ type SystemAbilities struct {
 	LeadershipMover LeadershipMover
 }
 
-// AbilitiesOf returns what the system can do.
+// AbilitiesOf returns the optional interfaces that the system implements.
 func AbilitiesOf(s System) SystemAbilities {
 	return SystemAbilities{
 		Preparer: as[Preparer](s), Versioner: as[Versioner](s), Validator: as[Validator](s), Requirer: as[Requirer](s), Placer: as[Placer](s),
@@ -52,8 +51,7 @@ func AbilitiesOf(s System) SystemAbilities {
 	}
 }
 
-// WorkloadAbilities is everything that a Workload may have beyond operations and checks, as SystemAbilities is
-// for systems.
+// WorkloadAbilities lists the optional interfaces of a Workload, as SystemAbilities does for a System.
 type WorkloadAbilities struct {
 	Preparer  Preparer
 	Validator Validator
@@ -73,7 +71,7 @@ type WorkloadAbilities struct {
 	Lasting    Lasting
 }
 
-// AbilitiesOfWorkload returns what the workload has.
+// AbilitiesOfWorkload returns the optional interfaces that the workload implements.
 func AbilitiesOfWorkload(w Workload) WorkloadAbilities {
 	return WorkloadAbilities{
 		Preparer: as[Preparer](w), Validator: as[Validator](w), Needer: as[Needer](w),

@@ -2,24 +2,24 @@ package reckon
 
 import "github.com/reckon-bench/reckon/reckon/certificate"
 
-// Certified is a System whose hosts can show each other certificates.
+// Certified is a System that supports TLS.
 type Certified interface {
-	// Certified returns who does in this run.
+	// Certified returns which hosts present certificates in this run.
 	Certified() Certificates
-	// Shown returns the address at which the member shows its certificate.
+	// Shown returns the address at which the member presents its certificate.
 	Shown(m Member) string
-	// Trust gives the system the run's certificates. This process connects with those of the host;
-	// with Observer's it accepts whatever members show, as it watches what they do.
+	// Trust gives the system the run's certificates. This process connects with the host's certificate. If host is
+	// Observer, it accepts any certificate from members, because it only monitors them.
 	Trust(s certificate.Store, host string)
 }
 
-// Certificates says who shows certificates.
+// Certificates says which hosts present TLS certificates.
 type Certificates struct {
 	Members, Clients bool
 	RSA              bool // the hosts' keys must be RSA; otherwise they are ECDSA
 }
 
-// Observer is the name of the certificate with which the run itself, and people at its prompt, come.
+// Observer is the name of the certificate that the runner and the debug prompt use.
 const Observer = "observer"
 
 // Trust gives the system the run's certificates, where it has any.

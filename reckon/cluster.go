@@ -11,15 +11,15 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-// A Cluster is the running system as faults see it and act on it. It records every hold and overlay
-// with the time at which it took effect, and verifies them in one place, for every fault alike.
+// A Cluster is the running system as faults see it and act on it. It records when each hold and overlay took effect,
+// and verifies them in the same way for every fault.
 //
 // Optional interfaces: WorkerCluster, GroupHolder, LeaderMovingCluster.
 type Cluster interface {
 	Nodes() []Node
-	// Leader returns the node that leads now, of the highest term where several claim to lead. It
-	// waits, bounded, until there is one, or returns ErrNoLeader. Strikes that are planned for one
-	// instant all get the same answer, and the states that nodes had before any of them.
+	// Leader returns the current leader; if several nodes claim to lead, the one with the highest term. It waits a
+	// bounded time for one, and then returns ErrNoLeader. Injections that are planned for the same instant all see the
+	// same leader, and the node states from before any of them.
 	Leader(ctx context.Context) (Node, error)
 	// Degrade composes the overlay with the links until heal is called.
 	Degrade(ctx context.Context, overlay link.Matrix) (heal func(context.Context) error, err error)
@@ -29,9 +29,9 @@ type Cluster interface {
 }
 
 var (
-	// ErrNoLeader: no node leads. A strike that needs one is tried again.
+	// ErrNoLeader means that no node leads. An injection that needs a leader is retried.
 	ErrNoLeader = errors.New("no leader found")
-	// ErrNotReady: the node does not serve. A strike that needs it to is tried again.
+	// ErrNotReady means that the node does not serve. An injection that needs it is retried.
 	ErrNotReady = errors.New("not ready")
 )
 
@@ -47,35 +47,34 @@ type GroupHolder interface {
 // A LeaderMovingCluster is a Cluster whose leader can hand over to another node, as operators do
 // before they stop it.
 type LeaderMovingCluster interface {
-	// MoveLeader returns when the node leads. Heal has nothing to undo, and says so on the record.
+	// MoveLeader returns when the node is the leader. heal has nothing to undo, and records that.
 	MoveLeader(ctx context.Context, to Node) (heal func(context.Context) error, err error)
 }
 
-// A Node is a member's process. It is dead, or paused, while anyone holds it so; releasing the last
-// hold starts or resumes it, so overlapping holds heal in any order.
+// A Node is a member's process. It is dead or paused while any injection holds it in that state. Releasing the last
+// hold restarts or resumes it, so overlapping holds can heal in any order.
 type Node interface {
 	Name() string
-	// State returns what it is held in; of a node that is both, Dead.
+	// State returns the state in which the node is held. If it is both dead and paused, that is Dead.
 	State() State
 	// Ready waits, bounded, until it serves, or returns ErrNotReady.
 	Ready(ctx context.Context) error
-	// Hold returns when the node is in the state. A dead node that is to be paused is so as soon as
-	// it is started.
+	// Hold returns when the node is in the state. Pausing a dead node takes effect when it restarts.
 	Hold(ctx context.Context, s State) (release func(context.Context) error, err error)
 }
 
-// A Harmable is a Node that can be harmed beyond its process.
+// A Harmable is a Node that supports faults other than killing and pausing its process.
 type Harmable interface {
-	// Harm returns when the harm is done. heal undoes it. Meanwhile the node's process may end by itself.
+	// Harm returns when the fault is in effect, and heal undoes it. The node's process may exit meanwhile.
 	Harm(ctx context.Context, h Harm) (heal func(context.Context) error, err error)
 }
 
-// A Harm is done to a node's disk, its processor, its clock, its connections or its identity.
+// A Harm is a node fault. It affects the node's disk, CPU, clock, connections or identity.
 type Harm struct {
 	Kind HarmKind
 	By   time.Duration // how much a clock is moved; 0 for other kinds
-	Disk disk.Trouble  // of DiskTrouble
-	Only limits.Limits // of Starved: what it is left with
+	Disk disk.Trouble  // the disk fault, for DiskTrouble
+	Only limits.Limits // the resource limits, for Starved
 }
 
 func (h Harm) String() string {
@@ -90,10 +89,10 @@ func (h Harm) String() string {
 	return fmt.Sprintf("%s %v", h.Kind, h.By)
 }
 
-// HarmKind is a kind of harm.
+// HarmKind is a kind of node fault.
 type HarmKind string
 
-// The kinds of harm. Only real nodes can suffer Starved and LogUnread, and only simulated ones those after DiskTrouble.
+// The kinds of node faults. Starved and LogUnread need real nodes. Those after DiskTrouble need simulated ones.
 const (
 	Starved      HarmKind = limits.Prefix   // its process gets little of the machine
 	LogUnread    HarmKind = "unread log"    // nobody reads what it writes to its log
@@ -134,7 +133,7 @@ func (m CutMode) String() string {
 type State uint8
 
 const (
-	// Running: no strike holds it.
+	// Running: no injection holds it.
 	Running State = iota
 	// Dead: killed by SIGKILL. Released, it is started again on the same data.
 	Dead
@@ -148,7 +147,7 @@ const (
 	PowerOff
 )
 
-// Held returns the state in which a node is held that entered this one.
+// Held returns the state in which a node stays after entering s: Dead for Terminated and PowerOff, otherwise s.
 func (s State) Held() State {
 	if s == Terminated || s == PowerOff {
 		return Dead

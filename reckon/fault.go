@@ -12,41 +12,38 @@ import (
 	"github.com/reckon-bench/reckon/reckon/trigger"
 )
 
-// A Fault says when to strike and what to inject. It is pure: only the Inject of its strikes
-// touches anything.
+// A Fault plans what to inject and when. Only the Inject functions that it returns have side effects.
 //
 // Optional interfaces: Validator, Requirer, SelfHealing, Confined, Trialer.
 type Fault interface {
-	// Strikes returns the strikes of this run in order of From. The strikes of one call share what
-	// their closures bind.
+	// Strikes returns the injections of this run in order of From. The Inject functions of one call may share state.
 	Strikes(s Setting, rng *rand.Rand) []Strike
 }
 
-// A Strike takes effect at From and is healed at To, both since the start of the load. One that is
-// late delays the later ones of its fault, in the same Line, by as much.
+// A Strike is one planned injection. It takes effect at From and is healed at To, both counted from the start of the
+// load. If it is late, it delays the fault's later injections in the same Line by as much.
 type Strike struct {
 	From, To time.Duration
 	Name     string // what it does, for the plan: "kill the leader"
-	Word     string // the word that it belongs to, where a fault is made of others; "": the fault's own
-	Line     string // strikes of one fault in different lines do not wait for each other
-	// Joins names the line that the strike moves to if its fault waits for a condition, so that it is
-	// delayed together with that line; "": it stays in its own.
+	Word     string // the fault that it comes from, if a fault combines others; otherwise ""
+	Line     string // its queue: a fault's injections in different lines do not wait for each other
+	// Joins names the line that the injection moves to if its fault waits for a condition, so that it is delayed
+	// together with that line. With "" it stays in Line.
 	Joins string
-	// Patient: healing it is waiting until the store has done what was begun, such as a defragmentation,
-	// which may take minutes.
+	// Patient means that Heal waits for the store to finish some work, such as a defragmentation, which may take
+	// minutes.
 	Patient bool
-	// Once is waited for when the strike is due; what follows it in its line is delayed by as much.
+	// Once is a condition to wait for when the injection is due. The wait delays the rest of its line.
 	Once   trigger.Condition
-	Within time.Duration // how long at most
-	// Inject returns when the strike is in effect. It waits on conditions, never on the clock:
-	// repetition and delay belong to the list of strikes. Where it returns an error it has undone
-	// what it did, and it is tried again for a bounded time.
+	Within time.Duration // the longest wait for Once
+	// Inject returns when the fault is in effect. It may wait for conditions but never sleeps: repetitions and delays
+	// belong in the list of injections. If it fails, it must undo what it did. It is then retried for a bounded time.
 	Inject func(ctx context.Context, c Cluster) (Injection, error)
 }
 
-// Once makes the first strike of each line wait for the condition, for at most within, unless it waits for
-// one already. By default that is as long as the line can be delayed without outlasting the load, or half as
-// long as a strike lasts that ends with it.
+// Once makes the first injection of each line wait for the condition, unless it already has one. within limits the
+// wait. The default limit is the time from the end of the line to the end of the load. If the line ends with the load,
+// it is half the length of the first injection.
 func Once(c trigger.Condition, within *time.Duration, strikes []Strike, load time.Duration) ([]Strike, error) {
 	last, begun := map[string]time.Duration{}, map[string]bool{}
 	for i, s := range strikes {
@@ -79,9 +76,9 @@ func Once(c trigger.Condition, within *time.Duration, strikes []Strike, load tim
 	return strikes, nil
 }
 
-// Injection is a strike in effect. Heal undoes it, whatever else has been injected since.
+// Injection is a fault in effect. Heal undoes it, whatever else has been injected since.
 type Injection struct {
-	Detail string // what was struck: "killed n2"
+	Detail string // what was done: "killed n2"
 	Heal   func(ctx context.Context) error
 }
 
@@ -93,8 +90,8 @@ type Requirer interface {
 
 // A Requirement is something that a machine must be able to do for a run.
 type Requirement struct {
-	Name string // of the finding of reckon doctor that must be in order
-	By   string // what asks for it, as it begins an error message: "--cut reset"
+	Name string // the check of reckon doctor that must pass
+	By   string // what requires it, as the start of an error message: "--cut reset"
 }
 
 // The names of requirements. reckon doctor has a finding for each.
@@ -109,16 +106,15 @@ const (
 	BlockDisks       = "block devices" // disk.Block
 )
 
-// SelfHealing is a Fault that reports whether everything that it does to the store is healed before
-// the load ends, so that other faults may follow it in one run. churn draws among the faults for
-// which that is true.
+// SelfHealing is a Fault that reports whether all its effects are healed before the load ends, so that other faults may
+// follow it in one run. The fault churn picks among those that report true.
 type SelfHealing interface {
 	HealsItself() bool
 }
 
-// Confined is a Fault that can strike only one kind of cluster.
+// Confined is a Fault that works on only one kind of cluster.
 type Confined interface {
-	// Only returns which: RealOnly or SimulatedOnly.
+	// Only returns RealOnly or SimulatedOnly.
 	Only() ClusterKind
 }
 
@@ -131,7 +127,7 @@ const (
 	SimulatedOnly ClusterKind = "simulated"
 )
 
-// Suffers returns an error for a fault that the setting's kind of cluster cannot suffer.
+// Suffers returns an error if the fault does not work on the setting's kind of cluster.
 func (s Setting) Suffers(f Fault) error {
 	c, ok := f.(Confined)
 	switch {
@@ -143,7 +139,7 @@ func (s Setting) Suffers(f Fault) error {
 	return nil
 }
 
-// RealFaults returns the words of faults that real clusters can suffer.
+// RealFaults returns the registered faults that work on real clusters.
 func RealFaults() (all []Word[Fault]) {
 	for _, w := range Faults.Words() {
 		if c, ok := w.New(pflag.NewFlagSet(w.Name, pflag.ContinueOnError)).(Confined); !ok || c.Only() != SimulatedOnly {
@@ -153,9 +149,8 @@ func RealFaults() (all []Word[Fault]) {
 	return all
 }
 
-// Trialer is a Fault that cannot run with the words and flags that suit others (it needs five
-// nodes, say, or a workload with workers) and states with which it can. It is used by whatever runs
-// every fault: a matrix with `trials: true`, and the tests.
+// Trialer is a Fault that needs special arguments or flags, such as five nodes or a workload with workers. Trial
+// returns them. The tests and a matrix with `trials: true` use it to run every fault.
 type Trialer interface {
 	Trial() Trial
 }

@@ -23,7 +23,7 @@ var cutModes = []string{Drop.String(), Reset.String(), LinkDown.String()}
 func (v *cutModeValue) Type() string   { return strings.Join(cutModes, "|") }
 func (v *cutModeValue) String() string { return CutMode(*v).String() }
 
-// Choices returns the words that the value can be, for shell completion.
+// Choices returns the allowed values, for shell completion.
 func (v *cutModeValue) Choices() []string { return cutModes }
 
 func (v *cutModeValue) Set(s string) error {
@@ -35,8 +35,8 @@ func (v *cutModeValue) Set(s string) error {
 	return nil
 }
 
-// SeedVar is flags.SeedVar, for programs that have it from here.
+// SeedVar calls [flags.SeedVar]. It exists for compatibility.
 func SeedVar(fs *pflag.FlagSet, p *uint64) { flags.SeedVar(fs, p) }
 
-// FailureTimeoutVar is flags.FailureTimeoutVar, for programs that have it from here.
+// FailureTimeoutVar calls [flags.FailureTimeoutVar]. It exists for compatibility.
 func FailureTimeoutVar(fs *pflag.FlagSet, p *time.Duration) { flags.FailureTimeoutVar(fs, p) }

@@ -6,33 +6,33 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// Fronted is a Workload whose clients ask servers of its own, one beside each member, which keep in the store what
-// they are told: as the clients of Kubernetes ask API servers.
+// Fronted is a Workload whose clients reach the store through frontend servers, one beside each member. Kubernetes' API
+// servers are an example.
 type Fronted interface {
 	Launcher
 	// DialFront makes a client that uses the servers beside the members, and balances between them.
 	DialFront(ctx context.Context, members []Member, dial Dial) (Client, error)
-	// Told returns a change of the store, which keeps stored, as clients of the servers see it; ok is false for
-	// what the servers keep there besides.
+	// Told converts a change of the store into the change that the frontend's clients see. stored is the value as the
+	// store has it. ok is false for the servers' other data.
 	Told(c history.Change, stored string) (told history.Change, ok bool)
 }
 
-// A Shield is a Fronted workload whose servers may be killed and paused in place of the members beside them. Its
-// Workers are a Holder.
+// A Shield is a Fronted workload whose frontend servers can be killed and paused instead of the members beside them.
+// Its Workers implement Holder.
 type Shield interface {
-	// Instead returns the name of the server that suffers in place of the member; "" where the member does.
+	// Instead returns the name of the server to target instead of the member, or "" to target the member.
 	Instead(member string) string
 }
 
-// A Holder holds the servers of a Shield.
+// A Holder kills and pauses the servers of a Shield.
 type Holder interface {
-	// Hold returns when the server of that name is in the state. It and release say what was observed.
+	// Hold returns when the named server is in the state. Hold and release describe what they observed.
 	Hold(server string, s State) (seen string, release func() (seen string, err error), err error)
 }
 
-// A Teller is a Historian whose account can be told as others see it.
+// A Teller is a Historian whose changes can be converted, as a Fronted workload requires.
 type Teller interface {
 	Historian
-	// TellAs has Changes return each change as told returns it, and leave out those for which that is false.
+	// TellAs makes Changes pass each change through told, and drop those for which it returns false.
 	TellAs(told func(c history.Change, stored string) (history.Change, bool))
 }

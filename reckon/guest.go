@@ -6,74 +6,74 @@ import (
 	"time"
 )
 
-// A Guest is a System whose cluster runs already and belongs to others. It starts no process and
-// administers nothing: all that it reads and writes lies below a prefix, and ends with a lease.
+// A Guest is a System that connects to an existing cluster, for reckon observe. It starts no process and administers
+// nothing. All its keys lie below a prefix and are attached to a lease.
 type Guest interface {
 	System
-	// Enter says how the guest gets in. From now on every key, range, watch and lock is below the
-	// prefix. lost is called when keys went because a lease ended too early.
+	// Enter sets the credentials and the prefix of all later keys, ranges, watches and locks. lost is called if keys
+	// were deleted because a lease expired early.
 	Enter(a Access, lost func(error)) error
-	// Visit makes sure that nothing lies below the prefix and that the user may write there, and
-	// returns what such a write usually takes.
+	// Visit checks that the prefix is empty and that the user may write there. It returns the typical latency of such a
+	// write.
 	Visit(ctx context.Context, members []Member, dial Dial) (usual time.Duration, err error)
-	// Leave removes everything below the prefix. Its error is an ErrKeysGone where some of it had gone before.
+	// Leave deletes everything below the prefix. Its error wraps ErrKeysGone if some keys were already gone.
 	Leave(ctx context.Context) error
-	// Names returns what the cluster calls its members, by their numbers.
+	// Names returns the members' names by member ID.
 	Names(ctx context.Context, through Member, dial Dial) (map[uint64]string, error)
-	// Vitals asks the member how it is.
+	// Vitals returns the member's detailed status.
 	Vitals(ctx context.Context, m Member, dial Dial) (Vitals, error)
 }
 
-// ErrKeysGone is wrapped by errors that say that keys of the run ended before it did: then the record shows what
-// became of them, and nothing of the store.
+// ErrKeysGone is wrapped by errors that report keys that expired during the run. The history then shows that loss, and
+// says nothing about the store.
 var ErrKeysGone = errors.New("keys of the run ended before it did")
 
-// Access is how a guest gets in. It is recorded nowhere.
+// Access holds a Guest's key prefix and credentials. It is never recorded.
 type Access struct {
 	Prefix         string
 	User, Password string
-	Token          string // in place of both
+	Token          string // replaces User and Password
 }
 
-// Vitals are what a member says of itself and its store.
+// Vitals are the detailed status that a member reports.
 type Vitals struct {
 	Status
-	Leads   uint64 // the number of the member that leads, as far as it knows; 0 for none
-	ID      uint64 // by which its cluster knows it
+	Leads   uint64 // the ID of the leader that it knows; 0 for none
+	ID      uint64 // its member ID
 	Version string
-	Alarms  []string           // for people: those that name no member
-	Raised  []Alarm            // those that do, whichever member that is
+	Alarms  []string           // descriptions of the alarms that name no member
+	Raised  []Alarm            // the alarms that name a member, this one or another
 	Learner bool               // it has no vote yet, and serves no clients
 	Size    int64              // of its database, in bytes
-	Quota   int64              // beyond which it takes no writes; 0 where it does not say
+	Quota   int64              // the size above which it rejects writes; 0 if it reports none
 	Commits uint64             // how many proposals its cluster has committed since it began
-	Sample  map[string]float64 // what of a MetricsReader's metrics the same answer has
+	Sample  map[string]float64 // those metrics of a MetricsReader that the same response contains
 }
 
-// An Alarm is one that a member of the cluster has raised.
+// An Alarm is raised by a member of the cluster.
 type Alarm struct {
 	Member uint64
 	Kind   string // "NOSPACE"
 }
 
-// A Roster is a Guest whose cluster lists where its members are.
+// A Roster is a Guest whose cluster lists its members' addresses.
 type Roster interface {
-	// Addresses returns the URLs at which clients reach the members, according to themselves, by their numbers. Who
-	// asks through a proxy may get the proxy's own; then the error is an ErrProxy.
+	// Addresses returns the members' advertised client URLs by member ID. A proxy may return its own URLs instead. The
+	// error then wraps ErrProxy.
 	Addresses(ctx context.Context, through Member, dial Dial) (map[uint64][]string, error)
-	// Answering returns the numbers of the members that answer there, over so many connections: more than one
-	// behind what balances load.
+	// Answering opens that many connections to the address, and returns the IDs of the members that answer. Behind a
+	// load balancer there can be several.
 	Answering(ctx context.Context, at Member, dial Dial, connections int) (map[uint64]bool, error)
 }
 
 // ErrProxy is wrapped by errors that say that a proxy answered in the place of a cluster.
 var ErrProxy = errors.New("a proxy answers, and does not tell which members are behind it")
 
-// A QuotaDefault is a Guest whose members have that quota, in bytes, unless they were started with another.
+// A QuotaDefault is a Guest that knows its members' default storage quota, in bytes.
 type QuotaDefault interface{ DefaultQuota() int64 }
 
-// A Sweeper is a Guest that, as it leaves, removes what runs left that were killed.
+// A Sweeper is a Guest whose Leave also removes the leftovers of killed runs.
 type Sweeper interface {
-	// Swept returns what that was, for people.
+	// Swept describes what was removed.
 	Swept() []string
 }

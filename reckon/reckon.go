@@ -1,53 +1,96 @@
-// Package reckon holds the contracts of a harness that measures and verifies what a replicated
-// store does while its network, its disks and its processes fail. To write a system, a topology, a
-// workload or a fault, this package and little else is needed.
+// Package reckon defines the interfaces of a test harness for replicated stores. The harness measures and verifies a
+// store while its network, disks and processes fail.
 //
-// Begin with these types. All others are for special needs. Package runner has the steps of a run.
+// A run has four arguments, each of which names a value that is registered in this package:
 //
-//	System, Member, Command, Status   a store: what to run, and how a member is
-//	Client, Op                        one operation on it, and how it ended
-//	SystemAbilities                   everything else that a store may offer
-//	Topology, Layout                  hosts, and what the links between them do
-//	Workload, Check                   a load, and what must hold of the answers
-//	WorkloadAbilities                 everything else that a workload may have
-//	Fault, Strike, Injection          what is injected, when, and how it is undone
-//	Cluster, Node                     the running store, as faults see it
-//	Setting                           the planned run, as all of them see it
+//	reckon SYSTEM TOPOLOGY WORKLOAD FAULT
+//
+// To add one, implement its interface and register a [Word] in [Systems], [Topologies], [Workloads] or [Faults]. A Word
+// has the name on the command line, a line of help, and a constructor that declares flags. In this repository, put the
+// file in systems/, topologies/, workloads/ or faults/, and run "make reference". In another module, register the Word
+// in a test, and start runs with package reckontest.
+//
+// # Adding a fault
+//
+// A [Fault] plans a list of injections. Each is a [Strike]: a start time, an end time, and a function that acts on the
+// [Cluster] and returns how to undo that. The runner does the waiting, retrying and verifying. This fault pauses the
+// leader during the middle third of the load:
+//
+//	func init() {
+//		reckon.Faults.Register(reckon.Word[reckon.Fault]{
+//			Name:   "stall",
+//			Doc:    "pause the leader",
+//			Source: "a long garbage collection",
+//			New:    func(*pflag.FlagSet) reckon.Fault { return stall{} },
+//		})
+//	}
+//
+//	type stall struct{}
+//
+//	func (stall) Strikes(s reckon.Setting, _ *rand.Rand) []reckon.Strike {
+//		from, to := s.Window(s.Duration/3, 2*s.Duration/3) // applies --fault-at and --fault-for
+//		return []reckon.Strike{{From: from, To: to, Name: "pause the leader", Inject: pauseLeader}}
+//	}
+//
+//	func pauseLeader(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+//		leader, err := c.Leader(ctx)
+//		if err != nil {
+//			return reckon.Injection{}, err
+//		}
+//		resume, err := leader.Hold(ctx, reckon.Paused)
+//		return reckon.Injection{Detail: "paused " + leader.Name(), Heal: resume}, err
+//	}
+//
+// A fault should also implement [Validator], to reject settings that it does not support, such as a Setting.Target.
+// faults/README.md has complete examples.
+//
+// # Adding a workload
+//
+// Register a [Workload] in [Workloads] in the same way. It has two methods:
+//
+//   - Ops yields the operations of one client host. Each [Op] has a Kind, a Key, a Due time and, for a write, a Value.
+//   - Checks returns a [Check] for each guarantee to verify after the run. Package check has the implementations.
+//
+// [WorkloadAbilities] lists the optional interfaces, such as [Preloader] and [FinalReader]. workloads/set.go is a short
+// example.
+//
+// # Adding a system
+//
+// Register a [System] in [Systems] in the same way. It has three methods:
+//
+//   - Command returns the command line of one node. reckon starts, kills and restarts the process.
+//   - Status asks a node whether it is ready and whether it is the leader.
+//   - Dial returns a [Client], which executes operations and decides their outcomes.
+//
+// Status and Dial must connect through the [Dial] function that they are given, because each host is a network
+// namespace. [SystemAbilities] lists the optional interfaces. examples/raftkv is a complete system in a module of its
+// own. Many stores need only a YAML file and no Go code: see docs/systems.md.
 //
 // # Glossary
 //
-// A word names one system, topology, workload or fault; it is registered in the catalogue of its
-// kind and may declare flags. Four words make a run: reckon SYSTEM TOPOLOGY WORKLOAD FAULT.
+// A [System] is the store under test. A [Member] is one of its processes, and a [Node] is a member as faults see it. A
+// [Cluster] is the running system as faults see it. A [Setting] describes the planned run.
 //
-// A [System] is the store under test: how to start its processes, query their status, and connect
-// clients to them. A [Member] is one process of it, on a host of its own.
+// A host is a network namespace. It is either a node (n1, n2, ...), which runs a member, or a client (c1, c2, ...),
+// which sends load. A [Topology] returns a [Layout]: the hosts, and a [link.Matrix] with one [link.Shape] (delay, loss,
+// rate, cut) for each directed [link.Path]. An overlay is a matrix that is temporarily combined with that one. For
+// example, a partition is an overlay of cuts. A fabric carries the packets.
 //
-// A host is a network namespace: a node (n1, n2, ...) that runs a member, or a client (c1, c2, ...)
-// that offers load. A [Topology] says which hosts there are and what the links between them do: a
-// [link.Matrix] of one [link.Shape] (delay, loss, rate, cut) for each ordered [link.Path]. An
-// overlay is a matrix that is composed with that one for a while: a partition is an overlay of
-// cuts. A fabric carries the packets.
+// An [Op] is one client operation. Its outcome is ok, failed or unknown. A load driver is the process that sends
+// operations. It is usually open-loop: it sends each when it is due, even if earlier ones have not returned. A logical
+// process is a sequence of operations that do not overlap, and it is retired after an unknown outcome. A workload may
+// also have [Workers]: its own processes, whose work is divided into passes.
 //
-// A [Workload] is the operations that clients offer to the store, and the checks that judge the
-// answers. An [Op] is one operation of a client; its outcome is ok, failed or unknown. A load
-// driver is the process that offers them, usually open-loop: each when it is due, whether or not earlier
-// ones have returned. A logical process is a sequence of operations that do not overlap; one whose
-// operation ended unknown is retired. Workloads may also have [Workers], processes of their own,
-// whose work is divided into passes.
+// A [Strike] is one planned injection of a fault. A hold keeps a process dead or paused, and a cut drops the packets of
+// some paths. The nemesis runs the injections. An independent observer confirms that each took effect, and later that
+// it was healed.
 //
-// A [Fault] is a list of strikes. A [Strike] injects something at a planned time and heals it at
-// another; a hold keeps a process dead or paused, a cut keeps paths from carrying packets. The
-// nemesis carries the strikes out. Something other than the injector confirms that each strike took
-// effect, and later that it was healed.
+// The [History] is the record of a run: operations, events, passes and the store's own change history. A [Check]
+// decides from it whether one guarantee held: valid, invalid or unknown. If the harness itself misbehaved, the run is
+// inconclusive, which result files call "harness".
 //
-// A [Cluster] is the running system as faults see it; a [Node] is a member as they see it.
-//
-// The history is the record of a run: operations, events, the store's own account of its changes,
-// passes. A [Check] decides from the history whether one guarantee held: valid, invalid or unknown.
-// A run in which the harness itself misbehaved is inconclusive ("harness").
-//
-// This package knows no concrete word, reads no clock and starts nothing; it builds on any
-// operating system.
+// This package contains no implementations, reads no clock and starts nothing. It builds on any operating system.
+// Package runner has the steps of a run.
 package reckon
 
 import (
@@ -65,44 +108,44 @@ type (
 	History = history.History
 )
 
-// Setting describes the planned run to its words.
+// Setting describes the planned run to its system, workloads and faults.
 type Setting struct {
 	Seed            uint64
 	Duration        time.Duration // of the load
 	ElectionTimeout time.Duration
 	SlowestElection time.Duration // the longest election timeout of a member, if members can differ; otherwise 0
 	OpTimeout       time.Duration
-	Nodes           []string          // those that are members of the system
+	Nodes           []string          // the nodes that run a member of the system
 	Clients         []string          // hosts with a load driver
 	Nearest         map[string]string // the node nearest to each client
 	Regions         map[string]string // where each host is; nil where the topology has no regions
-	Endpoints       []string          // of the members for clients of etcd's v3 API, as URLs; none where the system does not speak it
-	Links           link.Matrix       // as they are while no fault is in effect
-	Revisions       Revisions         // what those of the system count
-	Historian       bool              // the system keeps an account of its own changes
+	Endpoints       []string          // the members' client URLs; empty unless the system has etcd's v3 API
+	Links           link.Matrix       // the links while no fault is in effect
+	Revisions       Revisions         // the scope of the system's revisions
+	Historian       bool              // the system keeps a history of its changes
 	Hasher          bool              // its members can hash their state
 	MovesLeader     bool              // its leader hands over to another member when it is asked to
 	Administered    bool              // members can be replaced while it runs, and its space can run out
-	LargestRequest  int               // in bytes, that the system takes; 0 where that is not known
-	Recorded        bool              // the plan is that of a run on record: nothing that ran is refused any more
-	Certified       Certificates      // who shows certificates
+	LargestRequest  int               // the system's request size limit in bytes; 0 if unknown
+	Recorded        bool              // the plan is rebuilt from a recorded run, so Validate must accept what ran
+	Certified       Certificates      // which hosts present TLS certificates
 	Eventual        bool              // the system does not promise linearizability: its members may differ for a while
-	Leaderless      bool              // it has no leader: a fault that strikes the leader strikes a member drawn by the seed
+	Leaderless      bool              // it has no leader, so faults that target one pick a member by the seed
 	Simulated       bool              // the cluster is simulated
 	Shared          bool              // others use the store as well: its revisions have gaps, and its hashes are not the run's
 	Disk            disk.Kind         // of the members, as --disk says; "": whichever the faults need
 	HasWorkers      bool              // a workload has workers of its own
-	HasApp          bool              // those are the instances of a user's application, which faults can target
+	HasApp          bool              // the workers are the instances of a user's application, which faults can target
 	Pinned          bool              // a load driver uses only the member nearest to it
 	Sticky          bool              // a client uses one member until that connection ends
-	InFlight        int               // callers of all clients together that wait for each answer; 0: operations are due at times of their own
-	FaultAt         *time.Duration    // when faults are to strike, since the start of the load; nil: at each fault's own time
+	InFlight        int               // closed-loop callers, summed over all clients; 0 for an open-loop load
+	FaultAt         *time.Duration    // when faults are injected, since the start of the load; nil: at each fault's own time
 	FaultFor        *time.Duration    // how long they last; nil: each fault's own length
-	Target          string            // the role or the name of the node to strike, see package faults; "": the fault's own target
+	Target          string            // the role or the name of the target node, see package faults; "": the fault's own target
 }
 
-// Window returns when a fault strikes whose own window is [from, to): FaultAt moves it, FaultFor
-// sets its length. A window that ends with the load still does so when it is only moved.
+// Window applies FaultAt and FaultFor to a fault's default window [from, to). FaultAt moves it, and FaultFor sets its
+// length. A window that ends with the load still does so if it is only moved.
 func (s Setting) Window(from, to time.Duration) (time.Duration, time.Duration) {
 	length, open := to-from, to == s.Duration
 	if s.FaultAt != nil {
@@ -118,7 +161,7 @@ func (s Setting) Window(from, to time.Duration) (time.Duration, time.Duration) {
 	return from, to
 }
 
-// Callers returns how many of the callers that wait for each answer are the client's.
+// Callers returns the client's share of the InFlight closed-loop callers.
 func (s Setting) Callers(client int) int {
 	n := max(1, len(s.Clients))
 	return (s.InFlight + n - 1 - client) / n
@@ -130,8 +173,7 @@ func (s Setting) LeastLease() time.Duration {
 	return (3*s.ElectionTimeout/2 + time.Second - 1).Truncate(time.Second)
 }
 
-// Used returns the members to which the client host connects. Workers of a workload's own use all
-// of them.
+// Used returns the members to which the client host connects. A workload's workers use all of them.
 func (s Setting) Used(client string) []string {
 	if s.Pinned && !s.HasWorkers {
 		return []string{s.Nearest[client]}
@@ -139,8 +181,8 @@ func (s Setting) Used(client string) []string {
 	return s.Nodes
 }
 
-// Validator is a System, Workload or Fault that does not fit every setting. Validate is called
-// before anything is built; its error is one line that gives what is wrong and what is allowed.
+// Validator is a System, Workload or Fault that does not support every setting. Validate is called before anything is
+// built. Its error is one line that says what is wrong and what is allowed.
 type Validator interface {
 	Validate(s Setting) error
 }

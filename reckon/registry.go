@@ -2,13 +2,13 @@ package reckon
 
 import "github.com/reckon-bench/reckon/reckon/registry"
 
-// A Word is one registration.
+// A Word registers a system, topology, workload or fault: its name on the command line, its help and its constructor.
 type Word[T any] = registry.Word[T]
 
-// A Catalogue holds the words of one kind.
+// A Catalogue is the registry of one kind of Word.
 type Catalogue[T any] = registry.Catalogue[T]
 
-// The catalogues of words. A new word is one file and one registration in its init.
+// The registries. Call Register in an init function to add a system, topology, workload or fault.
 var (
 	Systems    = Catalogue[System]{Kind: "system"}
 	Topologies = Catalogue[Topology]{Kind: "topology"}

@@ -17,9 +17,9 @@ type Dial func(ctx context.Context, network, address string) (net.Conn, error)
 // A System is a store that can be started, queried and used. reckon owns its processes: a System
 // only says what to run.
 //
-// What else it may implement is in SystemAbilities.
+// [SystemAbilities] lists the optional interfaces.
 type System interface {
-	// Command returns what to run as member m of peers (m among them). It is pure.
+	// Command returns the command that runs member m. peers includes m. It has no side effects.
 	Command(m Member, peers []Member) Command
 	// Status asks the member for its state; dial connects from the member's own host. An error
 	// means that it does not answer. It is called many times per second.
@@ -30,7 +30,7 @@ type System interface {
 
 // RequestLimiter is a System that refuses requests above a size.
 type RequestLimiter interface {
-	// LargestRequest returns the size in bytes, with everything that surrounds keys and values.
+	// LargestRequest returns the limit in bytes, including the encoding overhead around keys and values.
 	LargestRequest() int
 }
 
@@ -39,9 +39,9 @@ type Member struct {
 	Name  string     // of its host, "n1"
 	Addr  netip.Addr // of its host
 	Dir   string     // its data directory, on a disk; outlives restarts
-	Joins bool       // it has no data, and joins members that have
-	Peers string     // names of those whom it joins, with spaces between; "": all others
-	Alone bool       // it makes a new cluster of itself, with the data that it has
+	Joins bool       // it has no data, and joins an existing cluster
+	Peers string     // the members that it joins, separated by spaces; "" means all others
+	Alone bool       // it starts a new single-member cluster from its data
 }
 
 // Command is a program to execute. Path "" means reckon's own binary, run under the name Args[0].
@@ -49,37 +49,36 @@ type Command struct {
 	Path string
 	Args []string // Args[0] is the program's name
 	Env  []string // added to the runner's environment
-	// User is the machine's user as whom the program runs; "" is root, or whoever started reckon. All that
-	// root has belongs to that user, as far as the program sees.
+	// User is the user that the program runs as. "" is root, or whoever started reckon. To the program, root's files
+	// appear to belong to that user.
 	User string
-	// Root is the directory that the program has as its file system, and which has Path and User; "" is the
-	// machine's. The program then has no other variables than Env, and of the machine's files only its data
-	// directory and Shared.
+	// Root is the program's root directory, in which Path and User are looked up; "" is the machine's. With a Root, the
+	// program gets only the variables in Env, and of the machine's files only its data directory and Shared.
 	Root   string
 	Shared []string
 	// Container, if set, makes Root a container's file system. Only workers can have one.
 	Container *Container
-	// Daemons: a workload's process is killed and paused with all it started, even outside its process group.
+	// Daemons makes faults kill and pause all descendants of a workload's process, even outside its process group.
 	Daemons bool
 }
 
 // Status is a member's answer to a status request.
 type Status struct {
-	// Ready: it reports that it can serve: it leads, or knows a leader. Whether it does serve is
-	// measured by clients (see Serving).
+	// Ready is true if the member claims that it can serve: it is the leader, or knows one. Clients measure whether it
+	// really does (see Serving).
 	Ready  bool
 	Leader bool // it leads
-	// Term is the one that it is in. Where a store counts none, it is 0, and each change of who claims to
-	// lead begins a new one.
+	// Term is the member's election term. If the store has no terms, it is 0, and every change of leader counts as a
+	// new term.
 	Term uint64
-	// Revision is that of its store, where revisions are global; 0 where it does not say.
+	// Revision is the member's store revision if revisions are global; 0 if it reports none.
 	Revision int64
-	// Full is the reason why the member takes no more writes where a limit of its configuration is
-	// reached: that is the plan's doing, and no failure of the store.
+	// Full is the reason why the member rejects writes, if it has reached a configured limit. That is caused by the
+	// plan, and is not a failure of the store.
 	Full string
 }
 
-// StatusPatience returns how long a run waits for a member's Status.
+// StatusPatience returns the timeout of a Status call.
 func StatusPatience(electionTimeout time.Duration) time.Duration {
 	return max(electionTimeout/2, 200*time.Millisecond)
 }
@@ -90,21 +89,20 @@ type Server interface {
 	Serving() Serving
 }
 
-// Serving defines when a member serves: a client that uses no other member gets an answer to a read
-// of history.ServingKey and, once the cluster should have settled, an acknowledgement of a write of
-// it. What the member reports about itself does not count: one that receives from its leader, but
-// cannot send to it, knows a leader and answers no client.
+// Serving defines when a member counts as serving. A client that uses only that member must get an answer to a read of
+// history.ServingKey. Once the cluster should have settled, a write of that key must succeed too. The member's own
+// status does not count: a member that receives from its leader but cannot send to it knows a leader, yet answers no
+// client.
 type Serving struct {
 	// Read describes the read for people: "a linearizable get"; "" is "a read".
 	Read string
-	// ReadOnly: members acknowledge no writes, so a read is all that is asked of one that serves.
+	// ReadOnly means that members acknowledge no writes, so only the read is required.
 	ReadOnly bool
-	// Leaderless: no member leads, so nobody waits for one that does. Status.Leader then marks the
-	// members that may stand in for the leader where a fault strikes one; of several, the one with
-	// the highest term does.
+	// Leaderless means that there is no leader to wait for. Status.Leader then marks the members that a fault may
+	// target in place of the leader. Of several, the one with the highest term is chosen.
 	Leaderless bool
-	// Agree is how long members may differ although nothing is wrong; 0 where they never do. The
-	// cluster settles, and final reads begin, at the earliest this long after the load.
+	// Agree is how long healthy members may take to converge; 0 if they never differ. Settling and the final reads wait
+	// at least this long after the load.
 	Agree time.Duration
 }
 
@@ -118,8 +116,8 @@ func ServingOf(s System) Serving {
 
 // A Client runs operations. It is safe for concurrent use.
 type Client interface {
-	// Do runs the operation and returns it with Outcome, Error and the store's answer filled in.
-	// Only the client decides what definitely Failed. It returns when ctx ends at the latest.
+	// Do runs the operation and returns it with Outcome, Error and the store's answer filled in. Only the client may
+	// decide that an operation definitely Failed. Do returns at the latest when ctx ends.
 	Do(ctx context.Context, op Op) Op
 	Close() error
 }
@@ -134,7 +132,7 @@ type StickyDialer interface {
 // request.
 type DurableClient interface {
 	Client
-	Ended() bool // reports whether it can carry out nothing any more
+	Ended() bool // reports whether the client is permanently unusable
 }
 
 // Placer is a System that does not use every node: it picks its members.
@@ -142,24 +140,23 @@ type Placer interface {
 	Place(nodes []string) []string
 }
 
-// Historian is a System that keeps an account of its own changes.
+// Historian is a System that keeps a history of its changes.
 type Historian interface {
 	// Changes yields every change up to the present, in order of revision, as the member has it.
 	Changes(ctx context.Context, m Member, dial Dial) iter.Seq2[history.Change, error]
 }
 
-// A Forgetter is a Historian whose members may be configured to forget their past while a run
-// lasts, as etcd does when it compacts. Its account is then collected from the beginning on, from
-// whichever member still has it.
+// A Forgetter is a Historian whose members may discard old changes during a run, as etcd does when it compacts. Its
+// changes are then collected throughout the run, from any member that still has them.
 type Forgetter interface {
 	Historian
-	// Forgets reports whether the members are configured to.
+	// Forgets reports whether the members are configured to discard old changes.
 	Forgets() bool
 	// ChangesSince yields the changes after the revision, up to the present.
 	ChangesSince(ctx context.Context, m Member, after int64, dial Dial) iter.Seq2[history.Change, error]
 }
 
-// Forgets reports whether the system's members forget their past while a run lasts.
+// Forgets reports whether the system's members discard old changes during a run.
 func Forgets(s System) bool {
 	f, ok := s.(Forgetter)
 	return ok && f.Forgets()
@@ -169,34 +166,32 @@ func Forgets(s System) bool {
 type Revisions uint8
 
 const (
-	// NoRevisions: answers have none, or mean nothing by them.
+	// NoRevisions means that responses have no meaningful revision.
 	NoRevisions Revisions = iota
-	// LocalRevisions: each key, or each member, counts its own.
+	// LocalRevisions means that each key, or each member, has its own counter.
 	LocalRevisions
-	// GlobalRevisions: the store as a whole counts its changes. The empty store is at
-	// FirstRevision, every operation that changes something takes the next, and operations that
-	// follow each other in time have revisions in that order. All changes of one transaction share
-	// one; leases and other users of the store take revisions as well.
+	// GlobalRevisions means that the whole store has one counter. The empty store is at FirstRevision, and every
+	// operation that changes something takes the next revision. Revisions follow the real-time order of operations. All
+	// changes of a transaction share one. Leases and other users of the store take revisions as well.
 	GlobalRevisions
 )
 
-// FirstRevision is the empty store's, where revisions are global; the first change makes the next.
+// FirstRevision is the revision of an empty store with GlobalRevisions. The first change gets the next one.
 const FirstRevision = 1
 
 // Reviser is a System that declares what its revisions count. One that does not has NoRevisions.
 type Reviser interface{ Revisions() Revisions }
 
-// Guarantor is a System that does not give every guarantee that a check judges. One that is no
-// Guarantor gives all.
+// Guarantor is a System that gives only some of the guarantees that checks verify. Other systems give all of them.
 type Guarantor interface {
 	// Guarantees reports whether the system gives the guarantee that the check of that name judges.
-	// A check of any other is a control: it is reported, and does not decide a run's verdict. What
-	// counts as service depends on it as well: see Linearizable.
+	// If not, the check is still reported, but does not affect the verdict. The result also decides
+	// which operations show that the store is available: see Linearizable.
 	Guarantees(check string) bool
 }
 
-// Linearizable is the guarantee of the check of that name. A system that does not give it has members that
-// answer reads alone: then a read shows that a member runs, and not that the store serves.
+// Linearizable is the name of the linearizability check. Without this guarantee, members answer reads locally, so a
+// read shows only that a member runs, not that the store is available.
 const Linearizable = "linearizable"
 
 // Guarantees reports whether the system gives the guarantee that the check of that name judges.
@@ -205,10 +200,10 @@ func Guarantees(s System, check string) bool {
 	return !ok || g.Guarantees(check)
 }
 
-// A Maintained is a Forgetter that can be compacted and defragmented while it runs.
+// Maintained is a Forgetter that can be compacted and defragmented while it runs.
 type Maintained interface {
 	Forgetter
-	// Compact asks the member to compact the store: to forget what was before the revision.
+	// Compact asks the member to discard the store's history before the revision.
 	Compact(ctx context.Context, m Member, revision int64, dial Dial) error
 	// Defragment asks the member to rewrite its database. It may not answer meanwhile.
 	Defragment(ctx context.Context, m Member, dial Dial) error
@@ -234,10 +229,10 @@ const (
 	Watches      Power = "watches"      // Client is a Watcher
 )
 
-// Powered is a System whose clients can do more than read and write single keys.
+// Powered is a System whose clients support more than reads and writes of single keys.
 type Powered interface{ Powers() []Power }
 
-// Needer is a Workload that needs powers of the system. The plan refuses systems that lack one.
+// Needer is a Workload that requires a Power of the system. The plan rejects systems that lack one.
 type Needer interface{ Needs() []Power }
 
 // Hasher is a System whose members can hash their state.
@@ -255,7 +250,7 @@ type MetricsReader interface {
 
 // A Measurer is a System whose members' metrics can be read by name.
 type Measurer interface {
-	// Measures returns an error for a name that none of the members' metrics has.
+	// Measures returns an error if the members have no metric of that name.
 	Measures(name string) error
 	// Measure returns the member's metric, summed over its labels.
 	Measure(ctx context.Context, m Member, name string, dial Dial) (float64, error)
@@ -283,9 +278,8 @@ type Versioner interface {
 
 // Preparer is a System, or a Fronted workload, whose program may have to be found, or built, before a run.
 type Preparer interface {
-	// Prepare finds or builds the program before anything is started, and returns nil for one that
-	// is built into reckon. It writes a line to progress if that takes long. The error is for the
-	// user who gave the words.
+	// Prepare finds or builds the program before anything is started. It returns nil if the program is built into
+	// reckon. It writes a line to progress if it takes long. The error is shown to the user.
 	Prepare(ctx context.Context, progress io.Writer) (*Prepared, error)
 	// Use makes Command return the prepared program.
 	Use(Prepared)
@@ -293,7 +287,7 @@ type Preparer interface {
 
 // Prepared is the program of a system, as plan.json records it.
 type Prepared struct {
-	Word    string `json:"word"` // the system's word, exact: "etcd@v3.5.21" where v3.5 was asked for
+	Word    string `json:"word"` // the resolved system argument: "etcd@v3.5.21" for etcd@v3.5
 	Path    string `json:"path"` // absolute
 	SHA256  string `json:"sha256"`
 	Version string `json:"version"` // as the program itself reports it: "3.5.21"
@@ -303,8 +297,8 @@ type Prepared struct {
 	Dir     string            `json:"dir,omitempty"`  // of other programs that were built for it
 	Root    string            `json:"root,omitempty"` // the file system that has Path, unless that is the machine's
 	Next    *Prepared         `json:"next,omitempty"` // the program that a fault has members switch to
-	// Front has the programs of the workload's servers before the store. Word is the value of the flag that named
-	// them, exact, and Path their directory.
+	// Front has the programs of the workload's frontend servers. Its Word is the resolved value of the flag that named
+	// them, and its Path is their directory.
 	Front *Prepared `json:"front,omitempty"`
 	// Images has the root directory of each container image that a workload uses.
 	Images map[string]string `json:"images,omitempty"`

@@ -2,7 +2,7 @@ package reckon
 
 import "github.com/reckon-bench/reckon/reckon/link"
 
-// A Topology says which hosts there are and what the paths between them do. It is pure.
+// A Topology defines the hosts and the links between them. It has no side effects.
 type Topology interface {
 	Layout() (Layout, error)
 }
@@ -16,8 +16,8 @@ type Layout struct {
 	Regions map[string]string // where each host is; nil where the topology has no regions
 }
 
-// Contradicted is a topology whose flags can contradict each other. A run that begins is refused
-// then; one that was recorded keeps the meaning that it had.
+// Contradicted is a Topology whose flags can conflict. A new run with a conflict is rejected, but a recorded run keeps
+// the meaning that it had.
 type Contradicted interface {
 	Contradiction() error
 }

@@ -10,7 +10,7 @@ import (
 // A WatchStarter is a Workload with watch streams, which are open from the load until the cluster
 // has settled. It needs the power Watches.
 type WatchStarter interface {
-	// Watches returns the streams of the client-th of s.Clients. It is pure.
+	// Watches returns the streams of s.Clients[client]. It has no side effects.
 	Watches(s Setting, client int) []Watch
 }
 
@@ -19,25 +19,25 @@ type Watch struct {
 	Key    string
 	Prefix bool          // all keys that begin with Key
 	Open   time.Duration // when, since the start of the load
-	// From is where the stream begins: this much after the store's newest revision that the client
-	// saw, or before it where it is negative; 0 is from now on, without naming a revision.
+	// From is the start revision, as an offset from the newest revision that the client saw. It may be negative. With
+	// 0, the stream starts now and names no revision.
 	From int64
 	// Move is how often the stream changes to the next member; 0: only when it is lost.
 	Move time.Duration
-	// Progress is how often the client asks how far the stream is, from its opening on; 0: only at the
+	// Progress is the interval between progress requests, from when the stream opens. With 0, there is one only at the
 	// end.
 	Progress time.Duration
-	// Patient: the stream stays with a member that knows no leader, and gets nothing meanwhile. Others ask
-	// the store to end them then.
+	// Patient keeps the stream on a member that has no leader, where it receives nothing. Otherwise the store is asked
+	// to end the stream in that case.
 	Patient bool
-	// First is the place, among the members that the client uses, of the one that it begins with.
+	// First is the index, among the client's members, of the member on which the stream starts.
 	First int
 }
 
 // A Watcher is a Client that can watch keys.
 type Watcher interface {
-	// Watch keeps the stream going until ctx ends, opening it again where it was lost from the
-	// revision after the last that it got. Then it lets the stream catch up, for a bounded time,
-	// and returns. Notices go to record as they come, with Stream and At left to it.
+	// Watch keeps the stream open until ctx ends, and reopens a lost stream after the last revision received. It then
+	// lets the stream catch up for a bounded time, and returns. It passes each notice to record, which sets Stream and
+	// At.
 	Watch(ctx context.Context, w Watch, record func(history.Notice))
 }

@@ -27,8 +27,8 @@ type TreeSizer interface {
 	Tree(worker string, pass int32) (files, dirs, bytes int64)
 }
 
-// TreeOf returns what the workload says of the worker's tree after that pass; ok is false where it says
-// nothing. One written for an earlier release has a Tree without parameters: all its trees are alike.
+// TreeOf returns the size of the worker's tree after the pass. ok is false if the workload does not report it.
+// Workloads written for earlier releases have a Tree method without parameters, and all their trees are alike.
 func TreeOf(w Workload, worker string, pass int32) (files, dirs, bytes int64, ok bool) {
 	switch t := w.(type) {
 	case TreeSizer:
@@ -49,14 +49,13 @@ type Env struct {
 	Members []Member
 	Addrs   map[string]netip.Addr // of every host
 	Clock   clock.Clock
-	// Certificates are those with which members want to be reached; "" without TLS.
+	// Certificates are the TLS certificates for connecting to members; "" without TLS.
 	Certificates certificate.Store
 	// User and Password log in to the store; "" without authentication.
 	User, Password string
 
-	// Start starts a process on a host. Its output goes to its log, which a restart
-	// continues; where stdout is not nil, what it writes to its standard output goes there instead.
-	// Where log is "", all its output goes to stdout.
+	// Start starts a process on a host. Its output is appended to the named log. If stdout is not nil, standard output
+	// goes there instead. If log is "", all output goes to stdout.
 	Start func(host, log string, c Command, stdout io.Writer) (Process, error)
 	// Log opens a log of the run, which the runner closes.
 	Log func(name string) (io.Writer, error)
@@ -64,7 +63,7 @@ type Env struct {
 	Dial func(host string) Dial
 	// Scratch makes a directory for data, on the disk that holds the run.
 	Scratch func(name string) (string, error)
-	// Pass and Event record. An event whose At is 0 is of now.
+	// Pass and Event add to the history. An event whose At is 0 gets the current time.
 	Pass  func(history.Pass)
 	Event func(history.Event)
 }
@@ -84,8 +83,8 @@ type Process interface {
 
 // Workers are a workload's processes at work. An error of any method makes the run inconclusive.
 //
-// Optional powers: List() []Worker, for faults that strike workers; Struck(history.Event), which gets the Held and
-// Released events of members, for workers on their hosts.
+// Optional methods: List() []Worker lets faults target workers. Struck(history.Event) receives the Held and Released
+// events of members, for workers that run on the same hosts.
 type Workers interface {
 	// Run works while the load lasts. When that ends, ctx is done, and Run returns once the passes
 	// under way have ended too, within a bounded time.
@@ -101,15 +100,15 @@ type Worker interface {
 	Name() string
 	// Busy waits until it is in the middle of a pass.
 	Busy(ctx context.Context) error
-	// Kill ends its process (SIGKILL). restart starts it again, unless it runs. Both return what
-	// was observed.
+	// Kill ends its process with SIGKILL. restart starts it again, unless it is running. Both return a description of
+	// what they observed.
 	Kill(ctx context.Context) (seen string, restart func(ctx context.Context) (seen string, err error), err error)
-	// Back waits until it is at work again or the workers are stopped, for at most within from when
-	// the store can know that its last process is gone, and returns what was observed. That it is
-	// not back is no error, but that its process has ended is.
+	// Back waits until the worker is working again or the workers are stopped, and describes what it observed. within
+	// limits the wait, counted from when the store can know that the old process is gone. A timeout is not an error,
+	// but an exit of the process is.
 	Back(ctx context.Context, within time.Duration) (seen string, err error)
-	// AtRest calls do when the worker's tree is next whole and acknowledged, and not yet verified;
-	// nothing else reads or writes it meanwhile. The effect of do lasts until a pass overwrites it;
-	// do returns what it observed, "" if it only read.
+	// AtRest calls do the next time that the worker's tree is complete and acknowledged, but not yet verified. Nothing
+	// else uses the tree meanwhile. Changes last until a pass overwrites them. do describes what it observed, or
+	// returns "" if it only read.
 	AtRest(ctx context.Context, do func(tree string) (seen string, err error)) error
 }

@@ -9,16 +9,14 @@ import (
 	"github.com/reckon-bench/reckon/reckon/check"
 )
 
-// A Workload is the operations that clients offer to the store, and the checks that judge the
-// answers.
+// A Workload defines the operations that clients send to the store, and the checks of their results.
 //
-// What else it may implement is in WorkloadAbilities.
+// [WorkloadAbilities] lists the optional interfaces.
 type Workload interface {
-	// Ops returns the endless stream of operations that the client-th of s.Clients offers, in order
-	// of Due, which counts from the start of the load. It is pure: the same rng yields the same
-	// stream.
+	// Ops returns the endless stream of operations of s.Clients[client] in order of Due, which counts from the start of
+	// the load. It is deterministic: the same rng yields the same stream.
 	Ops(s Setting, client int, rng *rand.Rand) iter.Seq[Op]
-	// Checks returns the checks of the record, the quickest first.
+	// Checks returns the checks to run on the history, the quickest first.
 	Checks(s Setting) []Check
 }
 
@@ -26,27 +24,25 @@ type Workload interface {
 // or crashes, is Unknown and does not affect the others.
 type Check struct {
 	Name string
-	// Unobserved: the check does not need the answers of reads that the client program did not
-	// report ([history.Op].Unobserved). Any other check is Unknown where it would be Valid without
-	// those reads.
+	// Unobserved means that the check does not need the results of reads that the client program did not report
+	// ([history.Op].Unobserved). If there are such reads, other checks are Unknown instead of Valid.
 	Unobserved bool
-	// Whole says that the check judges all of the history, whichever workload promises it: it runs
-	// once, where several do.
+	// Whole means that the check covers the whole history. It runs once, even if several workloads return it.
 	Whole bool
-	// NotGuaranteed: the system does not give the guarantee ([Guarantor]).
+	// NotGuaranteed means that the system does not give the guarantee ([Guarantor]).
 	NotGuaranteed bool
-	// Packed: Run reads operations by [history.History.Each] and At alone, so that they need not be in Ops.
+	// Packed means that Run reads operations only through [history.History.Each] and At, so Ops may be nil.
 	Packed bool
-	// ByKey: Run judges each key by itself, so that a long history can be given to it in parts.
+	// ByKey means that Run checks each key independently, so a long history can be passed to it in parts.
 	ByKey bool
 	Run   func(ctx context.Context, h *History) check.Result
 }
 
-// ClosedLoop is a Workload whose operations can be those of callers that wait for each answer.
+// ClosedLoop is a Workload that supports closed-loop load: each caller waits for a response before it sends its next
+// operation.
 type ClosedLoop interface {
-	// InFlight returns how many callers there are, of all clients together, each of which sends its next
-	// operation when the last one is answered; 0 where operations are due at times of their own. The
-	// operations of callers have no Due.
+	// InFlight returns the number of callers, summed over all clients, or 0 for an open-loop load. Closed-loop
+	// operations have no Due.
 	InFlight() int
 }
 
@@ -58,9 +54,8 @@ type Lasting interface {
 
 // Preloader is a Workload with keys that must be in the store before the load.
 type Preloader interface {
-	// Preload returns the client's share of the writes. They are not paced and must succeed: keys
-	// whose write is not acknowledged are written again by the next attempt (from 0, below
-	// PreloadAttempts), whose values differ.
+	// Preload returns the client's share of the writes. They are not paced and must succeed. The next attempt writes
+	// unacknowledged keys again, with different values. attempt is in [0, PreloadAttempts).
 	Preload(s Setting, client, attempt int) iter.Seq[Op]
 }
 
