@@ -15,47 +15,47 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// An account is the store's own account of its past while it is being collected.
-type account struct {
+// changeCollector tracks the collection of the store's change history.
+type changeCollector struct {
 	mu      sync.Mutex // held while changes are recorded
 	changes int
 	newest  atomic.Int64       // the revision up to which it is recorded
-	skipped atomic.Int64       // up to which the store has none, as it was restored with a bump
-	stop    context.CancelFunc // stops collecting during the load; nil where members do not forget
+	skipped atomic.Int64       // the store has no changes up to this revision, after a restore with a bump
+	stop    context.CancelFunc // stops collecting during the load; nil if members do not compact
 	stopped sync.WaitGroup
 }
 
 const (
-	// accountEvery is how often members are asked for changes: etcd keeps them for a second at least.
-	accountEvery = 200 * time.Millisecond
-	// accountPatience bounds how long one request may take: the member may be dead, or paused.
-	accountPatience = 2 * time.Second
+	// changePollInterval is how often members are asked for changes: etcd keeps them for a second at least.
+	changePollInterval = 200 * time.Millisecond
+	// changePollTimeout limits one request, because the member may be dead or paused.
+	changePollTimeout = 2 * time.Second
 )
 
-// follow collects the account during the load, from each member by itself: a dead one delays no other.
-func (r *run) follow() {
+// followChanges collects changes during the load if members compact. It polls each member separately, so that a dead
+// one delays no other.
+func (r *run) followChanges() {
 	f := r.plan.Can().Forgetter
 	if f == nil || !r.plan.Forgets() {
 		return
 	}
-	ctx, stop := context.WithCancel(r.life)
-	r.account.stop = stop
+	ctx, stop := context.WithCancel(r.backgroundCtx)
+	r.collector.stop = stop
 	for _, m := range r.plan.Members {
-		r.account.stopped.Go(func() {
-			clock.Every(ctx, accountEvery, func() { _ = r.catchUpWith(ctx, f, m) }) // a gap is an error in the end
+		r.collector.stopped.Go(func() {
+			clock.Every(ctx, changePollInterval, func() { _ = r.catchUpWith(ctx, f, m) }) // a gap is an error in the end
 		})
 	}
 }
 
-// catchUpWith records the changes that are new and that the member has.
+// catchUpWith records the member's changes that are not recorded yet.
 func (r *run) catchUpWith(ctx context.Context, f reckon.Forgetter, m reckon.Member) error {
-	ctx, cancel := context.WithTimeout(ctx, accountPatience)
+	ctx, cancel := context.WithTimeout(ctx, changePollTimeout)
 	defer cancel()
-	return r.take(f.ChangesSince(ctx, m, r.account.newest.Load(), r.bed.Hosts[m.Name].Dial), true)
+	return r.recordChanges(f.ChangesSince(ctx, m, r.collector.newest.Load(), r.bed.Hosts[m.Name].Dial), true)
 }
 
-// catchUp records new changes from whichever members have them. The error is nil where one had
-// everything up to now.
+// catchUp records new changes from any member that has them. It succeeds if at least one member had them all.
 func (r *run) catchUp(ctx context.Context, f reckon.Forgetter) error {
 	errs := make([]error, len(r.plan.Members))
 	for i, m := range r.plan.Members {
@@ -67,22 +67,22 @@ func (r *run) catchUp(ctx context.Context, f reckon.Forgetter) error {
 	return errors.Join(errs...)
 }
 
-// take records the changes, those of one revision together or not at all. All members share one
-// account, which is recorded under the first one's name. Where several of them are asked, what
-// another has supplied meanwhile is left out.
-func (r *run) take(changes iter.Seq2[history.Change, error], several bool) error {
+// recordChanges records the changes, each revision completely or not at all. All members share one change history,
+// which is recorded under the first member's name. If several is true, it skips revisions that another member has
+// already supplied.
+func (r *run) recordChanges(changes iter.Seq2[history.Change, error], several bool) error {
 	var together []history.Change
 	done := func() {
-		r.account.mu.Lock()
-		defer r.account.mu.Unlock()
-		recorded := r.account.newest.Load()
+		r.collector.mu.Lock()
+		defer r.collector.mu.Unlock()
+		recorded := r.collector.newest.Load()
 		for _, c := range together {
 			if several && c.Revision <= recorded {
 				break
 			}
 			r.journal.Change(c)
-			r.account.changes++
-			r.account.newest.Store(max(r.account.newest.Load(), c.Revision))
+			r.collector.changes++
+			r.collector.newest.Store(max(r.collector.newest.Load(), c.Revision))
 		}
 		together = together[:0]
 	}
@@ -100,47 +100,46 @@ func (r *run) take(changes iter.Seq2[history.Change, error], several bool) error
 	return nil
 }
 
-// skip records those of the changes that are new, and has the account go on after the revision.
-func (r *run) skip(changes iter.Seq2[history.Change, error], to int64) error {
-	r.account.skipped.Store(to)
-	return r.take(changes, true)
+// skipToRevision records the new changes, and makes collection resume after revision to.
+func (r *run) skipToRevision(changes iter.Seq2[history.Change, error], to int64) error {
+	r.collector.skipped.Store(to)
+	return r.recordChanges(changes, true)
 }
 
-// collectAccount records everything in the account that is not recorded yet.
-func (r *run) collectAccount(ctx context.Context, h reckon.Historian) error {
+// collectChanges records all changes that are not recorded yet.
+func (r *run) collectChanges(ctx context.Context, h reckon.Historian) error {
 	first := r.plan.Members[0]
-	if r.account.stop == nil {
+	if r.collector.stop == nil {
 		changes := h.Changes(ctx, first, r.bed.Hosts[first.Name].Dial)
-		if after := r.account.skipped.Load(); after > 0 {
+		if after := r.collector.skipped.Load(); after > 0 {
 			changes = r.plan.Can().Forgetter.ChangesSince(ctx, first, after, r.bed.Hosts[first.Name].Dial)
 		}
-		if err := r.take(changes, false); err != nil {
+		if err := r.recordChanges(changes, false); err != nil {
 			return fmt.Errorf("collect the changes from %s: %w", first.Name, err)
 		}
 	} else {
-		r.endAccount()
+		r.stopFollowing()
 		if err := r.catchUp(ctx, r.plan.Can().Forgetter); err != nil {
-			return fmt.Errorf("collect the changes after revision %d, which the members may have compacted too early: %w", r.account.newest.Load(), err)
+			return fmt.Errorf("collect the changes after revision %d, which the members may have compacted too early: %w", r.collector.newest.Load(), err)
 		}
 	}
-	r.journal.Event(history.NewCollected(first.Name, r.account.changes, r.account.newest.Load()))
+	r.journal.Event(history.NewCollected(first.Name, r.collector.changes, r.collector.newest.Load()))
 	return nil
 }
 
-// endAccount ends collecting.
-func (r *run) endAccount() {
-	if r.account.stop != nil {
-		r.account.stop()
-		r.account.stopped.Wait()
+// stopFollowing stops the collection of changes during the load, and waits for it.
+func (r *run) stopFollowing() {
+	if r.collector.stop != nil {
+		r.collector.stop()
+		r.collector.stopped.Wait()
 	}
 }
 
-// collect asks the store for its own account of its past, and its members for the hashes of their
-// states.
+// collect records the store's change history and the members' state hashes.
 func (r *run) collect(ctx context.Context) error {
 	r.journal.Phase("collect")
 	if h := r.plan.Can().Historian; h != nil {
-		if err := r.collectAccount(ctx, h); err != nil {
+		if err := r.collectChanges(ctx, h); err != nil {
 			return err
 		}
 	}

@@ -2,8 +2,8 @@ package runner
 
 import "github.com/reckon-bench/reckon/reckon"
 
-// certify makes the run's certificates, where the system shows any.
-func (r *run) certify() error {
+// createCertificates creates the run's certificates if the system uses TLS.
+func (r *run) createCertificates() error {
 	if !r.plan.Setting.Certified.Members {
 		return nil
 	}

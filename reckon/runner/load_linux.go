@@ -10,16 +10,16 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
-// Load has every client offer the plan's load until EndLoad is called. The plan is the session's but for
-// the load. A session has one load; its record is that of a run that was cut short, since what people do
-// to the cluster is no part of a plan.
+// Load sends the plan's load from every client until EndLoad is called. p must equal the session's plan except for the
+// load. A session can have only one load. It is recorded as an interrupted run, because manual faults are not part of a
+// plan.
 func (s *Session) Load(ctx context.Context, p *plan.Plan) error {
 	r := s.run
 	if r.conductor.Loaded() {
 		return errors.New("a session has one load, and this one had it")
 	}
 	own := *p
-	own.Members = r.plan.Members // which know where their data are
+	own.Members = r.plan.Members // these have their data directories set
 	r.plan, r.conductor.Plan, r.fleet.Plan = &own, &own, &own
 	if err := r.fleet.Start(); err != nil {
 		return err
@@ -36,8 +36,8 @@ func (s *Session) Load(ctx context.Context, p *plan.Plan) error {
 	return err
 }
 
-// EndLoad ends the load, heals what people left in effect, and, once the cluster has settled, collects
-// what the checks need. It returns what it healed, "" for nothing.
+// EndLoad ends the load, heals the remaining manual faults, waits for the cluster to settle, and collects what the
+// checks need. It returns a description of what it healed, or "".
 func (s *Session) EndLoad(ctx context.Context) (healed string, err error) {
 	r := s.run
 	r.journal.Event(history.NewInterrupted("at the prompt, where faults are made by hand"))

@@ -14,9 +14,9 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
-// maintain compacts the store, defragments its members and compares hashes of their states, as often
-// as the plan says. It skips steps that faults prevent. stop ends it, and waits for the current step.
-func (r *run) maintain(loading context.Context) (stop func()) {
+// startMaintenance compacts the store, defragments its members and records their state hashes, at the plan's intervals.
+// It skips steps that faults prevent. stop ends it, and waits for the current step.
+func (r *run) startMaintenance(loading context.Context) (stop func()) {
 	ctx, cancel := context.WithCancel(loading)
 	var tasks sync.WaitGroup
 	every := func(interval time.Duration, do func(ctx context.Context)) {
@@ -37,29 +37,29 @@ func (r *run) maintain(loading context.Context) (stop func()) {
 		}
 	}
 	if system := r.plan.Can().Maintained; system != nil {
-		every(r.plan.Options.CompactEvery, bounded(r.compact(system)))
-		every(r.plan.Options.DefragEvery, r.defragment(loading, system))
+		every(r.plan.Options.CompactEvery, bounded(r.compactStep(system)))
+		every(r.plan.Options.DefragEvery, r.defragmentStep(loading, system))
 	}
 	every(r.plan.Options.HashEvery, bounded(func(ctx context.Context) { _ = r.hashAll(ctx) })) // faults may prevent it
 	return func() { cancel(); tasks.Wait() }
 }
 
-// compact returns a step that compacts up to the newest revision that was recorded at the step
-// before, so that streams and reads of the recent past still find their revisions.
-func (r *run) compact(system reckon.Maintained) func(context.Context) {
+// compactStep returns a step that compacts up to the newest revision known at the previous step. Watches and reads of
+// the recent past thus still find their revisions.
+func (r *run) compactStep(system reckon.Maintained) func(context.Context) {
 	var before int64
 	return func(ctx context.Context) {
 		until := before
-		if before = r.account.newest.Load(); until > reckon.FirstRevision {
+		if before = r.collector.newest.Load(); until > reckon.FirstRevision {
 			m := r.plan.Members[0]
 			r.journal.Event(history.NewCompacted(m.Name, until, system.Compact(ctx, m, until, r.bed.Hosts[m.Name].Dial)))
 		}
 	}
 }
 
-// defragment returns a step that defragments one member after the other. Each is waited for to its end, even
-// after the load: a member goes on with it if nobody waits, and the next one would begin as well.
-func (r *run) defragment(loading context.Context, system reckon.Maintained) func(context.Context) {
+// defragmentStep returns a step that defragments the next member in turn. The step waits for completion, even after the
+// load. Otherwise the member would continue in the background while the next one starts.
+func (r *run) defragmentStep(loading context.Context, system reckon.Maintained) func(context.Context) {
 	next := 0
 	return func(context.Context) {
 		m := r.plan.Members[next%len(r.plan.Members)]
@@ -72,8 +72,8 @@ func (r *run) defragment(loading context.Context, system reckon.Maintained) func
 	}
 }
 
-// hashAll has every member hash its state at one revision, the newest of the first one, and records the
-// answers. The error is that of a member that did not answer.
+// hashAll records every member's state hash at the first member's newest revision. It fails if a member does not
+// answer.
 func (r *run) hashAll(ctx context.Context) error {
 	h := r.plan.Can().Hasher
 	if h == nil {

@@ -1,30 +1,29 @@
-// Package runner carries out plans: it builds the hosts and links, runs the store and the load on
-// them, has faults injected, and records what happens ([Run]); or it starts the store for people
-// who use it at a prompt ([Debug]). Linux only.
+// Package runner executes plans. [Run] builds the hosts and links, runs the store and the load on them, injects faults,
+// and records what happens. [Debug] starts the store for use at an interactive prompt. Linux only.
 //
 // # What to read first
 //
-// Run, which lists the steps; conducted, which has the function of each; and Run.steps of
-// reckon/internal/conductor, which has their order for every kind of run.
+// Run lists the steps, and conducted maps each to its function. Run.steps in reckon/internal/conductor defines their
+// order for every kind of run.
 //
 // # Where things are
 //
 //	run_linux.go        what the steps up to the load do
-//	maintain_linux.go   compaction and defragmentation during the load; hashes, also the last
+//	maintain_linux.go   compaction and defragmentation during the load; state hashes
 //	settle_linux.go     when a cluster has settled
-//	account_linux.go    what members are asked at the end (collect)
+//	account_linux.go    collecting the store's change history and final hashes (collect)
 //	workers_linux.go    workloads with processes of their own
 //	session_linux.go    the prompt; load_linux.go has its load
 //
 // The parts that they use are in reckon/internal: testbed (hosts, links and disks), cluster (members, and what
-// faults do to them), nemesis (when faults strike), links (partitions and their verification), fleet and driver
+// faults do to them), nemesis (fault scheduling), links (partitions and their verification), fleet and driver
 // (the load), journal (the record).
 //
 // # Another step after the load
 //
-// A question to the settled cluster is a call in collect (account_linux.go). What a store answers it by is an
-// interface in reckon/system.go with a field in reckon/abilities.go, and the answer is an event of
-// reckon/history/facts.go. Only a new phase changes the conductor, and phaseNames in results/premise/phases.go.
+// To query the settled cluster, add a call in collect (account_linux.go). Declare the store's method as an interface in
+// reckon/system.go, with a field in reckon/abilities.go. Record the response as an event of reckon/history/facts.go.
+// Only a new phase changes the conductor, and phaseNames in results/premise/phases.go.
 //
 // # How to test only this
 //
@@ -71,8 +70,7 @@ type (
 	Latencies = load.Latencies
 )
 
-// Run carries out the plan and records what happens, in these steps; package conductor has their order, and
-// conducted what each does:
+// Run executes the plan and records what happens, in these steps:
 //
 //  1. build:   hosts, and the links between them
 //  2. probe:   the links are measured
@@ -82,14 +80,14 @@ type (
 //  6. load:    operations are sent, while the nemesis injects faults
 //  7. drain:   faults still in effect are healed, while the last operations end; the links' counters are recorded
 //  8. settle:  every member serves clients that use it alone, and the same leader has led for two election
-//     timeouts; where that does not come about, nothing follows
+//     timeouts. If that does not happen, the remaining steps are skipped
 //  9. final:   workers do the last of their work; every key is read through every member
-//  10. collect: the store's own account of its past, its replicas' hashes
+//  10. collect: the store's change history and its replicas' hashes
 //
-// It must be called in a process tree of its own (host.Settle). Cancelling ctx cuts the load short:
-// faults in effect are healed, and what can still be collected is collected. An error means that
-// the run is inconclusive. One that wraps ErrRecorded has been recorded as an event, and so has all
-// that happened before; any other error could not be recorded, and the caller must keep it.
+// It must be called in its own process tree (host.Settle). Cancelling ctx cuts the load short: active faults are
+// healed, and what can still be collected is collected. An error means that the run is inconclusive. If it wraps
+// ErrRecorded, it is in the history as an event, with everything before it. Any other error could not be recorded, so
+// the caller must report it.
 func Run(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(Progress)) (err error) {
 	r, ctx := newRun(ctx, p, rec, watch)
 	defer func() { err = r.finish(err) }()
@@ -101,8 +99,8 @@ func Run(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(Prog
 func (r *run) conducted() *conductor.Run {
 	return &conductor.Run{
 		Plan: r.plan, Journal: r.journal, Fate: r.fate, Fleet: r.fleet,
-		Before: []func(context.Context) error{r.build, r.probe, r.start, r.ready, r.launch, r.preload, r.lead},
-		During: r.strike, Healed: r.recordLinks, Settled: r.settled,
+		Before: []func(context.Context) error{r.build, r.probeLinks, r.start, r.awaitReady, r.launchWorkers, r.preload, r.moveLeader},
+		During: r.injectFaults, Healed: r.recordLinks, Settled: r.awaitSettled,
 		Finish: r.finishWorkers,
 		Reads:  func() finals.Config { return finals.Config{Dial: r.dial} },
 		Collect: func(ctx context.Context, settled bool) error {
@@ -117,36 +115,35 @@ func (r *run) conducted() *conductor.Run {
 // ErrRecorded is wrapped by errors that have been recorded as an event.
 var ErrRecorded = errors.New("recorded")
 
-type recorded struct{ error }
+type recordedError struct{ error }
 
-func (recorded) Is(target error) bool { return target == ErrRecorded }
+func (recordedError) Is(target error) bool { return target == ErrRecorded }
 
-// ErrSettings is wrapped, beside ErrRecorded, by the error of a run whose member cannot start with the settings that
-// the user gave.
+// ErrSettings is wrapped, together with ErrRecorded, if a member cannot start with the user's settings.
 var ErrSettings = errors.New("cannot start with the given settings")
 
-// withCause marks an error as recorded, and as the user's if a member refused the user's settings or the user's
-// application did not start.
-func (r *run) withCause(err error) error {
+// classifyError marks an error as recorded. It also marks it with ErrSettings if a member rejected the user's settings
+// or the user's application did not start.
+func (r *run) classifyError(err error) error {
 	var input interface {
 		error
 		BadInput()
 	}
 	if errors.As(err, &input) {
-		return settingsError{recorded{input}}
+		return settingsError{recordedError{input}}
 	}
 	var exited cluster.StartError
 	if s, ok := r.plan.System.(interface{ Customized() bool }); ok && s.Customized() && errors.As(err, &exited) {
-		return settingsError{recorded{fmt.Errorf("%s %w: %s", exited.Member, ErrSettings, exited.Reason)}}
+		return settingsError{recordedError{fmt.Errorf("%s %w: %s", exited.Member, ErrSettings, exited.Reason)}}
 	}
-	return recorded{err}
+	return recordedError{err}
 }
 
-type settingsError struct{ recorded }
+type settingsError struct{ recordedError }
 
 func (settingsError) Is(target error) bool { return target == ErrSettings || target == ErrRecorded }
 
-// run is a plan that is being carried out: the parts that its steps use.
+// run holds the state that the steps of a run share.
 type run struct {
 	conductor *conductor.Run
 	plan      *plan.Plan
@@ -157,18 +154,18 @@ type run struct {
 	verifier  *links.Verifier
 	fleet     *fleet.Fleet
 	workers   workers
-	account   account
+	collector changeCollector
 
-	// Each of these is made of those above it, and knows none below it.
+	// Each of these may depend on those above it, but on none below it.
 	monitor       *clusterstate.Monitor
 	cluster       *cluster.Cluster
 	administrator *administrator.Administrator
 	detector      *detect.Detector
 
-	life       context.Context // of background work
-	stop       context.CancelFunc
-	background sync.WaitGroup
-	unnamed    []string // what this machine lacks for the hosts to have names, a line each
+	backgroundCtx context.Context // of background work
+	stop          context.CancelFunc
+	background    sync.WaitGroup
+	hostNameNotes []string // why hosts could not be given names on this machine, one line each
 }
 
 // newRun begins a run, and shows its progress until it is finished.
@@ -190,14 +187,14 @@ func newRun(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(P
 		Plan: p, Epoch: mono.Epoch(), Hosts: r.bed.Hosts, Log: rec.Log,
 		Sink: conductor.Sink{Journal: r.journal, Monitor: r.monitor},
 	})
-	r.life, r.stop = context.WithCancel(context.WithoutCancel(ctx))
-	r.background.Go(func() { r.journal.Show(r.life, watch) })
+	r.backgroundCtx, r.stop = context.WithCancel(context.WithoutCancel(ctx))
+	r.background.Go(func() { r.journal.Show(r.backgroundCtx, watch) })
 	r.conductor = r.conducted()
 	return r, ctx
 }
 
-// build makes the hosts and the links between them. Hosts have names, as servers that look up who connects to them
-// would else wait for the machine's name servers, which cannot be reached.
+// build creates the hosts and the links between them. Hosts get names because servers that look up their clients would
+// otherwise wait for the machine's name servers, which are unreachable.
 func (r *run) build(ctx context.Context) error {
 	r.journal.Build()
 	if err := r.bed.Build(ctx); err != nil {
@@ -207,7 +204,7 @@ func (r *run) build(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if r.unnamed, err = r.bed.NameHosts(dir); err != nil {
+	if r.hostNameNotes, err = r.bed.NameHosts(dir); err != nil {
 		return err
 	}
 	if !r.plan.Options.Pcap {
@@ -220,12 +217,12 @@ func (r *run) build(ctx context.Context) error {
 	return r.bed.CapturePackets(rec)
 }
 
-// probe measures the links before anything else uses them.
-func (r *run) probe(ctx context.Context) error {
+// probeLinks measures the links before anything else uses them.
+func (r *run) probeLinks(ctx context.Context) error {
 	r.journal.Phase("probe")
 	r.prober = links.NewProber(r.journal.Clock, r.bed.Hosts)
 	r.verifier = links.NewVerifier(links.VerifierConfig{
-		Prober: r.prober, Net: r.bed.Net, Fabric: r.bed.Fabric, Event: r.journal.Event, Slack: r.plan.Bounds.Late, Life: r.life, Down: r.bed.Downs.Held,
+		Prober: r.prober, Net: r.bed.Net, Fabric: r.bed.Fabric, Event: r.journal.Event, Slack: r.plan.Bounds.Late, Life: r.backgroundCtx, Down: r.bed.Downs.Held,
 	})
 	rng := seed.Stream(r.plan.Options.Seed, "probe")
 	return r.prober.Survey(ctx, r.bed.HostNames(), r.plan.Links, r.plan.Bounds.Late, rng, r.journal.Event)
@@ -242,7 +239,7 @@ func (r *run) start(ctx context.Context) error {
 // startMembers starts the members, and samples their status from then on.
 func (r *run) startMembers(ctx context.Context) error {
 	r.journal.Phase("start")
-	if err := r.certify(); err != nil {
+	if err := r.createCertificates(); err != nil {
 		return err
 	}
 	for i := range r.plan.Members {
@@ -253,7 +250,7 @@ func (r *run) startMembers(ctx context.Context) error {
 		}
 		m.Dir = dir
 	}
-	r.assemble()
+	r.assembleCluster()
 	if err := r.prefill(ctx); err != nil {
 		return err
 	}
@@ -262,12 +259,12 @@ func (r *run) startMembers(ctx context.Context) error {
 			return err
 		}
 	}
-	r.background.Go(func() { r.cluster.Sample(r.life) })
+	r.background.Go(func() { r.cluster.Sample(r.backgroundCtx) })
 	return nil
 }
 
-// assemble makes the cluster, without processes, and those who act on it and watch it.
-func (r *run) assemble() {
+// assembleCluster creates the cluster, its administrator and its detector. It starts no process.
+func (r *run) assembleCluster() {
 	var used []string
 	for _, h := range r.plan.Hosts {
 		if h.Role != "idle" {
@@ -278,14 +275,14 @@ func (r *run) assemble() {
 	r.cluster = cluster.New(cluster.Config{
 		System: r.plan.System, Can: r.plan.Can(), Members: r.plan.Members, Monitor: r.monitor, Clock: r.journal.Clock,
 		ElectionTimeout: r.plan.Options.FailureTimeout, Bound: r.plan.Bounds.Settle,
-		Event: r.event, Fatal: r.fate.FatalAs, Log: logs.Open, Disks: r.bed.Disks, Harm: r.bed.Harm,
+		Event: r.recordEvent, Fatal: r.fate.FatalAs, Log: logs.Open, Disks: r.bed.Disks, Harm: r.bed.Harm,
 		Links: links.New(links.Config{
-			Clock: r.journal.Clock, Event: r.event, Net: r.bed.Net, Verifier: r.verifier, Packets: r.bed.Packets, Hosts: r.bed.Hosts, Used: used, Downs: &r.bed.Downs,
+			Clock: r.journal.Clock, Event: r.recordEvent, Net: r.bed.Net, Verifier: r.verifier, Packets: r.bed.Packets, Hosts: r.bed.Hosts, Used: used, Downs: &r.bed.Downs,
 		}),
-		Workers: r.workers.each, Instead: r.instead, Application: r.workers.holder, Redact: r.redactor(),
+		Workers: r.workers.list, Instead: r.frontendTarget, Application: r.workers.holder, Redact: r.redactor(),
 	})
 	r.administrator = administrator.New(administrator.Config{
-		Cluster: r.cluster, Next: r.plan.Next, Hosts: r.bed.Hosts, Newest: r.account.newest.Load, Skip: r.skip,
+		Cluster: r.cluster, Next: r.plan.Next, Hosts: r.bed.Hosts, Newest: r.collector.newest.Load, Skip: r.skipToRevision,
 		Certificates: r.fleet.Certificates, Clients: r.plan.Setting.Clients, Scratch: r.journal.Scratch,
 	})
 	r.detector = &detect.Detector{
@@ -294,11 +291,11 @@ func (r *run) assemble() {
 	}
 }
 
-// dial connects from the host.
+// dial returns the function that opens connections from the host.
 func (r *run) dial(host string) reckon.Dial { return r.bed.Hosts[host].Dial }
 
-// ready waits until the cluster and the drivers are.
-func (r *run) ready(ctx context.Context) error {
+// awaitReady waits until the cluster and the load drivers are ready, and initializes the system.
+func (r *run) awaitReady(ctx context.Context) error {
 	r.journal.Phase("ready")
 	ctx, cancel := context.WithTimeout(ctx, r.plan.Bounds.Ready)
 	defer cancel()
@@ -317,14 +314,14 @@ func (r *run) preload(ctx context.Context) error {
 	r.journal.Phase("preload")
 	keys, _ := r.plan.PreloadSize()
 	defer r.journal.ReportOps("preload", keys, "keys written")()
-	r.follow()
+	r.followChanges()
 	ctx, cancel := context.WithTimeout(ctx, r.plan.Bounds.Preload)
 	defer cancel()
 	return r.fleet.Preload(ctx)
 }
 
-// lead has the node lead that the plan names.
-func (r *run) lead(ctx context.Context) error {
+// moveLeader moves leadership to the node that the plan names, if any.
+func (r *run) moveLeader(ctx context.Context) error {
 	if r.plan.Leader() == "" {
 		return nil
 	}
@@ -333,19 +330,19 @@ func (r *run) lead(ctx context.Context) error {
 	return r.administrator.Lead(ctx, r.plan.Leader())
 }
 
-// strike has the nemesis strike while workers work and members are maintained.
-func (r *run) strike(ctx context.Context, start, end time.Duration) conductor.After {
+// injectFaults runs the nemesis during the load, together with the workers and periodic maintenance.
+func (r *run) injectFaults(ctx context.Context, start, end time.Duration) conductor.After {
 	working := make(chan error, 1)
 	go func() { working <- r.workers.run(ctx, r.fate.Abort) }()
-	endMaintenance := r.maintain(ctx)
-	n := r.nemesis(start)
+	endMaintenance := r.startMaintenance(ctx)
+	n := r.newNemesis(start)
 	n.Run(ctx, end, r.plan.Strikes)
 	endMaintenance()
 	return conductor.After{Heal: n.Release, Wait: func() error { return <-working }}
 }
 
-// nemesis returns the nemesis of a load that begins at start.
-func (r *run) nemesis(start time.Duration) *nemesis.Nemesis {
+// newNemesis returns the nemesis of a load that begins at start.
+func (r *run) newNemesis(start time.Duration) *nemesis.Nemesis {
 	c := r.journal.Clock
 	return nemesis.New(nemesis.Config{
 		Clock: c, Start: start, Event: r.journal.Event, ElectionTimeout: r.plan.Options.FailureTimeout, Bound: r.plan.Bounds.Settle,
@@ -361,11 +358,12 @@ func (r *run) recordLinks(ctx context.Context) {
 	}
 }
 
-// finish ends every process and returns errors of the record itself. The monitor ends first, so that the end of
-// members is no outage; all that records ends before the journal, and the hosts go last.
+// finish stops every process and returns the run's error. Errors of recording and teardown take precedence. The monitor
+// stops first, so that stopping the members is not an outage. Everything that records stops before the journal, and the
+// hosts are removed last.
 func (r *run) finish(err error) error {
 	defer r.fate.Abort(nil)
-	r.endAccount()
+	r.stopFollowing()
 	r.monitor.End()
 	r.workers.stop()
 	if r.cluster != nil {
@@ -386,7 +384,7 @@ func (r *run) finish(err error) error {
 		return errors.Join(failure, torn)
 	}
 	if err = cmp.Or(r.fate.Cause(), err); err != nil {
-		return r.withCause(err)
+		return r.classifyError(err)
 	}
 	return nil
 }

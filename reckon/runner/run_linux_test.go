@@ -85,7 +85,7 @@ func TestWhatTheEndCutsShortIsNotHealed(t *testing.T) {
 	}
 	defer h.Close()
 	r.workers.Workers = oneWorker{worker: away{stopped: make(chan struct{})}}
-	r.assemble()
+	r.assembleCluster()
 	if err := r.cluster.Start(reckon.Member{Name: "n1", Dir: t.TempDir()}, h); err != nil {
 		t.Fatal(err)
 	}
@@ -154,13 +154,13 @@ func neverSettles(t *testing.T, answers, want string) {
 		t.Fatal(err)
 	}
 	defer h.Close()
-	r.assemble()
+	r.assembleCluster()
 	if err := r.cluster.Start(reckon.Member{Name: "n1", Dir: t.TempDir()}, h); err != nil {
 		t.Fatal(err)
 	}
-	r.background.Go(func() { r.cluster.Sample(r.life) })
+	r.background.Go(func() { r.cluster.Sample(r.backgroundCtx) })
 	r.background.Go(func() {
-		clock.Every(r.life, 10*time.Millisecond, func() {
+		clock.Every(r.backgroundCtx, 10*time.Millisecond, func() {
 			for _, k := range []history.Kind{history.Read, history.Write} {
 				r.monitor.Answered(clusterstate.Answer{Node: answers, Kind: k, OK: true, Call: r.journal.Clock.Now(), Return: r.journal.Clock.Now()})
 			}

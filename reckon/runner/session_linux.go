@@ -16,39 +16,39 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
-// Debug builds the plan's hosts and links and starts the system as Run does, and calls use when it
-// is ready. There is no load, and no fault strikes. When use returns, or panics, everything ends.
+// Debug builds the plan's hosts and links, starts the system as Run does, and calls use when it is ready. It sends no
+// load and injects no fault. Everything is stopped when use returns or panics.
 //
 // It must be called in a process tree of its own (host.Settle).
 func Debug(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(Progress), use func(context.Context, *Session)) error {
 	ready := func(r *run, ctx context.Context) error {
-		if err := r.ready(ctx); err != nil {
+		if err := r.awaitReady(ctx); err != nil {
 			return err
 		}
-		return r.lead(ctx)
+		return r.moveLeader(ctx)
 	}
-	return debug(ctx, p, rec, watch, ready, use)
+	return runSession(ctx, p, rec, watch, ready, use)
 }
 
-// Attempt is Debug for a system that may not work: use is called as soon as the members were started. Its context
-// ends when one of them does.
+// Attempt is Debug for a system that may not work. It calls use as soon as the members are started. The context of use
+// ends when a member exits.
 func Attempt(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(Progress), use func(context.Context, *Session)) error {
-	return debug(ctx, p, rec, watch, func(*run, context.Context) error { return nil }, use)
+	return runSession(ctx, p, rec, watch, func(*run, context.Context) error { return nil }, use)
 }
 
-func debug(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(Progress), ready func(*run, context.Context) error, use func(context.Context, *Session)) (err error) {
+func runSession(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(Progress), ready func(*run, context.Context) error, use func(context.Context, *Session)) (err error) {
 	r, ctx := newRun(ctx, p, rec, watch)
 	defer func() { err = r.finish(err) }()
 	return r.conductor.Prepare(ctx, r.build, r.startMembers, func(ctx context.Context) error { return ready(r, ctx) },
 		func(ctx context.Context) error {
 			r.journal.Phase("debug")
-			use(ctx, &Session{Notes: r.unnamed, run: r})
+			use(ctx, &Session{Notes: r.hostNameNotes, run: r})
 			return nil
 		})
 }
 
-// A Session is a cluster on its hosts and links, for people at a prompt. What they do to it goes
-// through the same interface as faults. It is safe for concurrent use.
+// A Session is a running cluster that a user controls from a prompt, through the same interface that faults use. It is
+// safe for concurrent use.
 type Session struct {
 	Notes []string // what this machine lacks, a line each
 	run   *run
@@ -77,7 +77,7 @@ func (s *Session) Start(name string, c host.Command) (*host.Process, error) {
 	return h.Start(c)
 }
 
-// Typed records that a person ran the command on the host, from so long ago until now.
+// Typed records a command that the user ran on the host, and that has just ended.
 func (s *Session) Typed(host, line string, took time.Duration, status int) {
 	s.run.journal.Event(history.NewTyped(host, line, took, status))
 }

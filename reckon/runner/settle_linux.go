@@ -6,8 +6,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// event records what the cluster or its links report. After a heal, members may serve again.
-func (r *run) event(e history.Event) {
+// recordEvent records what the cluster or its links report. After a heal, members may serve again.
+func (r *run) recordEvent(e history.Event) {
 	if e.At == 0 {
 		e.At = r.journal.Clock.Now()
 	}
@@ -16,12 +16,12 @@ func (r *run) event(e history.Event) {
 		r.journal.Event(served)
 	}
 	if e.Kind == history.Held || e.Kind == history.Released {
-		r.workers.struck(e)
+		r.workers.notifyHold(e)
 	}
 }
 
-// settled waits until the cluster has settled.
-func (r *run) settled(ctx context.Context) (history.Event, error) {
+// awaitSettled waits until the cluster has settled.
+func (r *run) awaitSettled(ctx context.Context) (history.Event, error) {
 	since, leader, err := r.cluster.Settle(ctx)
 	r.cluster.Verified()
 	r.verifier.Wait()

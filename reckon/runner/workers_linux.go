@@ -12,7 +12,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/host"
 )
 
-// workers are those of the one workload that has any.
+// workers holds the workload's worker processes. At most one workload of a run has any.
 type workers struct {
 	name           string
 	reckon.Workers // nil before they are launched, and where no workload has any
@@ -21,21 +21,21 @@ type workers struct {
 	logs []io.Closer
 }
 
-// launch lets the workload start its workers. They are to be stopped even after an error.
-func (r *run) launch(ctx context.Context) (err error) {
+// launchWorkers starts the workload's workers. The caller must stop them even after an error.
+func (r *run) launchWorkers(ctx context.Context) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, r.plan.Bounds.Ready)
 	defer cancel()
 	for _, w := range r.plan.Launchers() {
 		r.workers.name = w.Name
-		if r.workers.Workers, err = w.Value.Launch(ctx, r.env()); err != nil {
+		if r.workers.Workers, err = w.Value.Launch(ctx, r.workerEnv()); err != nil {
 			return fmt.Errorf("start the workers of %s: %w", w.Name, err)
 		}
 	}
 	return nil
 }
 
-// env returns what the workers get from the run.
-func (r *run) env() reckon.Env {
+// workerEnv returns what the workers get from the run.
+func (r *run) workerEnv() reckon.Env {
 	e := reckon.Env{
 		Setting: r.plan.Setting, Members: r.plan.Members, Clock: r.journal.Clock, Certificates: r.fleet.Certificates,
 		Start: r.startWorker, Log: r.workerLog, Dial: r.dial,
@@ -87,22 +87,23 @@ func (r *run) workerLog(name string) (io.Writer, error) {
 	return log, nil
 }
 
-// holder returns the workers if faults can hold them, or nil.
+// holder returns the workers as a Holder, or nil if faults cannot kill or pause them.
 func (w *workers) holder() reckon.Holder {
 	h, _ := w.Workers.(reckon.Holder)
 	return h
 }
 
-// each returns every worker, for faults that affect them.
-func (w *workers) each() []reckon.Worker {
+// list returns every worker, for faults that affect them.
+func (w *workers) list() []reckon.Worker {
 	if l, ok := w.Workers.(interface{ List() []reckon.Worker }); ok {
 		return l.List()
 	}
 	return nil
 }
 
-// instead returns the server that suffers in place of the member, and who holds it; nil where the member suffers.
-func (r *run) instead(member string) (string, reckon.Holder) {
+// frontendTarget returns the frontend server that faults target instead of the member, and its Holder. The Holder is
+// nil if they target the member.
+func (r *run) frontendTarget(member string) (string, reckon.Holder) {
 	server := r.plan.Struck(member)
 	if by, ok := r.workers.Workers.(reckon.Holder); ok && server != member {
 		return server, by
@@ -110,15 +111,14 @@ func (r *run) instead(member string) (string, reckon.Holder) {
 	return "", nil
 }
 
-// struck passes on what befell a member, or its end, to workers on its host.
-func (w *workers) struck(e history.Event) {
+// notifyHold passes a member's Held or Released event on to the workers.
+func (w *workers) notifyHold(e history.Event) {
 	if beside, ok := w.Workers.(interface{ Struck(history.Event) }); ok {
 		beside.Struck(e)
 	}
 }
 
-// run lets the workers work until ctx is done. failed is called with their error as soon as it occurs: the run
-// need not go on.
+// run runs the workers until ctx is done. It calls failed as soon as they fail, so that the run can stop early.
 func (w *workers) run(ctx context.Context, failed func(error)) error {
 	if w.Workers == nil {
 		return nil
