@@ -8,45 +8,43 @@ import (
 
 // Bounds limit the errors of the harness itself; a run that exceeds one of them is inconclusive.
 type Bounds struct {
-	// Lag bounds how late, after its due time, the generator dispatches an operation, at the 99th
-	// percentile. This lag is part of every measured latency, so the bound follows the latencies
-	// that are to be measured: see LagRule.
+	// Lag bounds how late the generator dispatches an operation, at the 99th percentile. The lag is part of every
+	// measured latency, so the bound depends on the expected latencies: see LagRule.
 	Lag time.Duration
 	// Late bounds how long after its due time the fabric delivers a packet, at the 99th percentile.
 	Late time.Duration
-	// InFlight bounds how many operations of one client are under way at once. Each ends by its
-	// time-out, so only a client that does not return in time can reach the bound.
+	// InFlight bounds the concurrent operations of one client. Each ends by its timeout, so only a client that returns
+	// late can reach the bound.
 	InFlight int
 	// Settle bounds how long the cluster takes to settle after the load.
 	Settle time.Duration
 	// Ready bounds how long it takes to be ready after its start.
 	Ready time.Duration
-	// Preload bounds how long it takes to write every key before the load, and Final to read every
-	// key through every member at the end and to collect the store's own account of its past.
+	// Preload bounds the time to write every key before the load. Final bounds the time to read every key through every
+	// member at the end, and to collect the store's change history.
 	Preload, Final time.Duration
 }
 
-// LatenessShare is the share of an election timeout by which the generator and the links may be
-// late at the 99th percentile: a harness that is later could itself unseat a leader.
+// LatenessShare divides the election timeout to give the allowed lateness of the generator and the links, at the 99th
+// percentile. A harness that is later could itself cause an election.
 const LatenessShare = 10 // a tenth
 
 // LagRule states how the bound on the generator's lag comes about.
 const LagRule = "a tenth of an election timeout, but no more than 50ms or the quickest write takes over the links, whichever is longer"
 
-// leastLag is the lag that any machine may have: while other programs run, its timers are no more
-// exact than that.
-const leastLag = 50 * time.Millisecond
+// minLagBound is the lag allowed on any machine: timers are no more precise while other programs run.
+const minLagBound = 50 * time.Millisecond
 
 // lagBound follows LagRule.
 func (p *Plan) lagBound() time.Duration {
-	if p.Observed { // over links that nobody knows
+	if p.Observed { // the link delays are unknown
 		return p.Options.FailureTimeout / LatenessShare
 	}
-	return min(p.Options.FailureTimeout/LatenessShare, max(leastLag, p.quickestWrite()))
+	return min(p.Options.FailureTimeout/LatenessShare, max(minLagBound, p.quickestWrite()))
 }
 
-// quickestWrite returns what the quickest write takes over the links: from a client to a member and
-// back, and from there to the farthest of the majority nearest to it and back.
+// quickestWrite returns the lowest possible network latency of a write: a round trip from a client to a member, plus
+// one from that member to its nearest majority.
 func (p *Plan) quickestWrite() time.Duration {
 	quickest := time.Duration(1<<63 - 1)
 	for _, c := range p.Setting.Clients {
@@ -54,11 +52,11 @@ func (p *Plan) quickestWrite() time.Duration {
 			var trips []time.Duration
 			for _, other := range p.Setting.Nodes {
 				if other != m {
-					trips = append(trips, p.trip(m, other))
+					trips = append(trips, p.roundTrip(m, other))
 				}
 			}
 			slices.Sort(trips)
-			write := p.trip(c, m)
+			write := p.roundTrip(c, m)
 			if majority := len(p.Setting.Nodes)/2 + 1; majority > 1 {
 				write += trips[majority-2]
 			}
@@ -71,23 +69,21 @@ func (p *Plan) quickestWrite() time.Duration {
 	return quickest
 }
 
-// CollectBound bounds how long it takes to collect the store's own account, and how long workers
-// take to finish their work.
+// CollectBound bounds the time to collect the store's change history, and the time for workers to finish.
 const CollectBound = 2 * time.Minute
 
-// WorkBound bounds how long the store may take for an administrator's work, such as a defragmentation of
-// gigabytes: no client waits that long.
+// WorkBound bounds administrative work, such as defragmenting gigabytes, which takes longer than any client waits.
 const WorkBound = 15 * time.Minute
 
-// AtOnce is how many operations of one client are under way at once before and after the load.
+// AtOnce is the number of concurrent operations per client before and after the load.
 const AtOnce = 64
 
-// MaxInFlight is generous: it takes 100,000 operations a second that all hang until a time-out of
-// five seconds to reach it. Each costs some 10 KiB.
+// MaxInFlight is the value of Bounds.InFlight. Reaching it takes 100,000 operations a second that all hang for five
+// seconds. Each costs about 10 KiB.
 const MaxInFlight = 500_000
 
-// bounded checks that the strikes lie within the run, and sets the bounds.
-func (p *Plan) bounded() error {
+// checkWindowsAndSetBounds checks that the injections lie within the run, and sets the bounds.
+func (p *Plan) checkWindowsAndSetBounds() error {
 	for _, s := range p.Strikes {
 		if s.From < 0 || s.To < s.From || s.To > p.Options.Duration {
 			return fmt.Errorf("fault %s: would last from %v to %v, outside the run, which lasts %v; --fault-at moves it and --fault-for sets its length", s.Fault, s.From, s.To, p.Options.Duration)
@@ -106,31 +102,30 @@ func (p *Plan) setBounds() {
 		Settle:   30*time.Second + 20*slowest + p.datasetTime(),
 		Ready:    60*time.Second + 10*slowest + p.datasetTime(),
 	}
-	if p.Front() != nil { // whose servers start too, and take much more of the processors
+	if p.Front() != nil { // frontend servers start too, and need much more CPU
 		p.Bounds.Ready += 2 * time.Minute
 	}
-	keys, clients := p.keys(), max(len(p.Setting.Clients), 1)
-	p.Bounds.Preload = p.Bounds.Ready + p.inTurn((keys+clients-1)/clients)
-	p.Bounds.Preload += p.carried()
+	keys, clients := p.countFinalKeys(), max(len(p.Setting.Clients), 1)
+	p.Bounds.Preload = p.Bounds.Ready + p.batchedOpsTime((keys+clients-1)/clients)
+	p.Bounds.Preload += p.preloadTransferTime()
 	if p.Options.ClientCmd != "" {
 		p.Bounds.Preload += p.Options.ClientReady
 	}
-	p.Bounds.Final = p.Bounds.Settle + CollectBound + p.inTurn(keys)
+	p.Bounds.Final = p.Bounds.Settle + CollectBound + p.batchedOpsTime(keys)
 }
 
-// Patience returns how long an operation outside the load may take: as long as one of the load, but never
-// so short that a busy machine decides whether it is answered.
+// Patience returns the timeout of an operation outside the load: opTimeout, but at least a second, so that a busy
+// machine does not make it fail.
 func Patience(opTimeout time.Duration) time.Duration { return max(opTimeout, time.Second) }
 
-// inTurn bounds how long n operations of one client take before or after the load. It allows a
-// second, or a fifth of the time-out, for each AtOnce of them: many times what they take, even
-// where the quorum is far away.
-func (p *Plan) inTurn(n int) time.Duration {
+// batchedOpsTime bounds the time for n operations of one client before or after the load. Each batch of AtOnce gets a
+// second or a fifth of the timeout, whichever is longer. That is ample even if the quorum is far away.
+func (p *Plan) batchedOpsTime(n int) time.Duration {
 	return time.Duration((n+AtOnce-1)/AtOnce) * max(time.Second, p.Options.OpTimeout/5)
 }
 
-// carried bounds how long the links take to carry the first values.
-func (p *Plan) carried() time.Duration {
+// preloadTransferTime bounds the time to send the preloaded values over rate-limited links.
+func (p *Plan) preloadTransferTime() time.Duration {
 	if p.slowestRate() == 0 {
 		return 0
 	}
@@ -163,8 +158,8 @@ func (p *Plan) slowestRate() (slowest uint64) {
 	return slowest
 }
 
-// keys counts the keys of all workloads that read theirs at the end.
-func (p *Plan) keys() (n int) {
+// countFinalKeys counts the keys of all workloads that read theirs at the end.
+func (p *Plan) countFinalKeys() (n int) {
 	for range p.Finals(p.Setting) {
 		n++
 	}

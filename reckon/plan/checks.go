@@ -12,9 +12,9 @@ import (
 	"github.com/reckon-bench/reckon/reckon/trigger"
 )
 
-// Checks returns the checks of the plan's workloads, and those that members agree and recover. Where
-// several workloads run together, a check's name begins with its workload's, unless it judges all
-// of the history: then it is there once.
+// Checks returns the checks of the plan's workloads, and the checks that members agree and recover. With several
+// workloads, a check's name is prefixed with its workload's. A check of the whole history has no prefix and appears
+// once.
 func (p *Plan) Checks() (all []reckon.Check) {
 	for _, w := range p.Workloads {
 		for _, c := range w.Value.Checks(p.Setting) {
@@ -22,17 +22,17 @@ func (p *Plan) Checks() (all []reckon.Check) {
 			if c.Whole && slices.ContainsFunc(all, func(other reckon.Check) bool { return other.Name == c.Name }) {
 				continue
 			}
-			if c.Name == "revisions" || c.Name == "lease" { // which take a linearizable read as proof of what was there
+			if c.Name == "revisions" || c.Name == "lease" { // these take a linearizable read as proof of the store's state
 				c = p.withLocalReads(c)
 			}
 			if len(p.Workloads) > 1 && !c.Whole {
 				c.Name = w.Name + " " + c.Name
 			}
-			all = append(all, afterSalvage(onlyObserved(excused(c))))
+			all = append(all, excuseSalvageLoss(withObservedReads(excuseClockOffset(c))))
 		}
 	}
-	if p.hashed() && !slices.ContainsFunc(all, func(c reckon.Check) bool { return strings.HasSuffix(c.Name, "replicas") }) {
-		all = append(all, afterSalvage(reckon.Check{
+	if p.comparesHashes() && !slices.ContainsFunc(all, func(c reckon.Check) bool { return strings.HasSuffix(c.Name, "replicas") }) {
+		all = append(all, excuseSalvageLoss(reckon.Check{
 			Name: "replicas", Packed: true, NotGuaranteed: !reckon.Guarantees(p.System, "replicas"),
 			Run: func(_ context.Context, h *reckon.History) check.Result { return check.Replicas(h, p.Setting.Nodes) },
 		}))
@@ -47,21 +47,21 @@ func (p *Plan) Checks() (all []reckon.Check) {
 	}})
 }
 
-// hashed reports whether several members give hashes at the end that are to be equal, whatever the workloads are.
-// Those of a store that others use, and may compact meanwhile, need not be.
-func (p *Plan) hashed() bool {
+// comparesHashes reports whether the members' final state hashes must be equal, whatever the workloads are. In a shared
+// store they need not be, because others may write or compact meanwhile.
+func (p *Plan) comparesHashes() bool {
 	s := p.Setting
 	return s.Hasher && s.Revisions == reckon.GlobalRevisions && len(s.Nodes) > 1 && !s.Shared && p.Front() == nil
 }
 
-// withLocalReads runs the check on the history with its reads as LocalRead returns them.
+// withLocalReads makes the check run on the result of LocalReads.
 func (p *Plan) withLocalReads(c reckon.Check) reckon.Check {
 	run := c.Run
 	c.Run = func(ctx context.Context, h *reckon.History) check.Result { return run(ctx, p.LocalReads(h)) }
 	return c
 }
 
-// LocalReads returns the history with its reads as LocalRead returns them.
+// LocalReads returns the history with LocalRead applied to every operation.
 func (p *Plan) LocalReads(h *reckon.History) *reckon.History {
 	if !p.Setting.Eventual {
 		return h
@@ -74,11 +74,11 @@ func (p *Plan) LocalReads(h *reckon.History) *reckon.History {
 	return &local
 }
 
-// LocalRead returns the operation marked as Serializable if it is a read and the plan's store answers all of them
-// from a member's own state, as etcd does with --reads serializable. The record marks only reads for which the
-// workload itself asked for that. Transactions are always linearizable.
+// LocalRead marks a read as Serializable if the plan's store answers all reads from a member's local state, as etcd
+// does with --reads serializable. The history marks only reads for which the workload asked for that. Other operations
+// are returned unchanged: transactions are always linearizable.
 func (p *Plan) LocalRead(o *history.Op) *history.Op {
-	if !p.Setting.Eventual || o.Serializable || o.Kind != history.Read || o.Txn != nil && !o.Txn.IsRange() {
+	if !p.Setting.Eventual || o.Serializable || o.Kind != history.Read || (o.Txn != nil && !o.Txn.IsRange()) {
 		return o
 	}
 	local := *o
@@ -86,8 +86,8 @@ func (p *Plan) LocalRead(o *history.Op) *history.Op {
 	return &local
 }
 
-// excused excuses what one client's clock explains that is off.
-func excused(c reckon.Check) reckon.Check {
+// excuseClockOffset makes the check excuse violations that an offset of one client's clock explains.
+func excuseClockOffset(c reckon.Check) reckon.Check {
 	run := c.Run
 	c.Run = func(ctx context.Context, h *reckon.History) check.Result {
 		return check.Excused(h, run(ctx, h), func(h *reckon.History) check.Result { return run(ctx, h) })
@@ -95,9 +95,9 @@ func excused(c reckon.Check) reckon.Check {
 	return c
 }
 
-// afterSalvage excuses what a lost majority took with it.
-func afterSalvage(c reckon.Check) reckon.Check {
-	if strings.HasSuffix(c.Name, "watch") { // which judges what streams noticed of that
+// excuseSalvageLoss makes the check excuse data that was lost with a majority of the members.
+func excuseSalvageLoss(c reckon.Check) reckon.Check {
+	if strings.HasSuffix(c.Name, "watch") { // this check verifies what the streams saw of the loss
 		return c
 	}
 	run := c.Run
@@ -105,9 +105,9 @@ func afterSalvage(c reckon.Check) reckon.Check {
 	return c
 }
 
-// onlyObserved runs the check without reads whose answer is not known, and turns Valid into Unknown
+// withObservedReads runs the check without reads whose answer is not known, and turns Valid into Unknown
 // if there were any.
-func onlyObserved(c reckon.Check) reckon.Check {
+func withObservedReads(c reckon.Check) reckon.Check {
 	run := c.Run
 	c.Run = func(ctx context.Context, h *reckon.History) check.Result {
 		rest, unobserved := h.Observed()
@@ -138,7 +138,7 @@ func (p *Plan) Requires() (all []reckon.Requirement) {
 		all = append(all, reckon.Requirement{Name: need, By: "--disk " + p.Options.Disk})
 	}
 	if p.Options.RecordDisks {
-		all = append(all, recorded)
+		all = append(all, recordDisksRequirement)
 	}
 	asked := []any{p.System, p.Topology}
 	for _, f := range p.Faults {

@@ -7,17 +7,17 @@ import (
 	"github.com/reckon-bench/reckon/reckon/trigger"
 )
 
-// observable refuses strikes that wait for what cannot be observed of the store.
-func (p *Plan) observable() error {
+// checkTriggers rejects injections that wait for a condition that cannot be observed on this store.
+func (p *Plan) checkTriggers() error {
 	for _, s := range p.Strikes {
-		if err := p.observes(s.Once); err != nil {
+		if err := p.checkTrigger(s.Once); err != nil {
 			return fmt.Errorf("fault %s, once %s: %w", s.Fault, s.Once, err)
 		}
 	}
 	return nil
 }
 
-func (p *Plan) observes(c trigger.Condition) error {
+func (p *Plan) checkTrigger(c trigger.Condition) error {
 	switch c.Kind {
 	case trigger.LeaderChange, trigger.Term:
 		if p.Setting.Leaderless {

@@ -10,7 +10,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 )
 
-// Prepare is that of the parts. It also extends the bounds for the data with which the members start.
+// Prepare calls Parts.Prepare, and extends the bounds for the members' initial data.
 func (p *Plan) Prepare(ctx context.Context, progress io.Writer) error {
 	if err := p.Parts.Prepare(ctx, progress); err != nil {
 		return err
@@ -19,7 +19,7 @@ func (p *Plan) Prepare(ctx context.Context, progress io.Writer) error {
 	return nil
 }
 
-// Use is that of the parts. It also extends the bounds for the data with which the members start.
+// Use calls Parts.Use, and extends the bounds for the members' initial data.
 func (p *Plan) Use(found *reckon.Prepared) {
 	p.Parts.Use(found)
 	if p.Dataset() != nil {
@@ -79,7 +79,7 @@ func (p *Plan) PreloadSize() (keys int, bytes int64) {
 		n, size := 0, int64(0)
 		reader, hasFinals := w.Value.(reckon.FinalReader)
 		alone := p.Setting
-		alone.Clients = alone.Clients[:min(1, len(alone.Clients))] // whose share is all keys
+		alone.Clients = alone.Clients[:min(1, len(alone.Clients))] // a single client preloads all keys
 		for op := range w.Value.Preload(alone, 0, 0) {
 			n, size = n+1, size+int64(len(op.Value))
 			if n == sampleKeys && hasFinals && p.Front() == nil {
@@ -97,4 +97,4 @@ func (p *Plan) PreloadSize() (keys int, bytes int64) {
 }
 
 // FinalKeys returns how many keys are read through each member after the load.
-func (p *Plan) FinalKeys() int { return p.keys() }
+func (p *Plan) FinalKeys() int { return p.countFinalKeys() }

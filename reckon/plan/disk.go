@@ -8,8 +8,8 @@ import (
 // diskNeeds is what each kind of disk requires of the machine.
 var diskNeeds = map[disk.Kind]string{disk.FS: reckon.OwnDisks, disk.Block: reckon.BlockDisks}
 
-// recorded is what --record-disks requires.
-var recorded = reckon.Requirement{Name: reckon.BlockDisks, By: "--record-disks"}
+// recordDisksRequirement is the requirement of --record-disks.
+var recordDisksRequirement = reckon.Requirement{Name: reckon.BlockDisks, By: "--record-disks"}
 
 // Disk returns the kind of disk that members have: as --disk says, or the first that suffices for the
 // faults.

@@ -10,8 +10,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
-// Leader returns the node that is to lead as the load begins: the one that --leader names, or the first
-// in the region that it names; "" where it does not matter.
+// Leader returns the node that must lead when the load begins: the one that --leader names, or the first in the region
+// that it names. It returns "" if any node may lead.
 func (p *Plan) Leader() string {
 	i := slices.IndexFunc(p.Members, func(m reckon.Member) bool {
 		return m.Name == p.Options.Leader || p.Setting.Regions[m.Name] == p.Options.Leader
@@ -22,8 +22,8 @@ func (p *Plan) Leader() string {
 	return p.Members[i].Name
 }
 
-// directed refuses a leader that cannot be had, and clients that the system's cannot be.
-func (p *Plan) directed() error {
+// checkLeaderAndBalance rejects --leader and --balance sticky where they cannot work.
+func (p *Plan) checkLeaderAndBalance() error {
 	if p.Options.Sticky() && p.Can().StickyDialer == nil {
 		return fmt.Errorf("--balance sticky: clients of system %s do not keep to one member; etcd's can", p.Words.System)
 	}

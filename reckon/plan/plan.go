@@ -1,6 +1,5 @@
-// Package plan turns words and flags into the plan of a run: its hosts, links, members and strikes,
-// the bounds that the harness must keep to, and the checks. Making a plan touches nothing; the
-// package runs on any operating system.
+// Package plan turns arguments and flags into the plan of a run: its hosts, links, members, injections and checks, and
+// the limits that the harness must stay within. Planning has no side effects, and works on any operating system.
 package plan
 
 import (
@@ -20,17 +19,17 @@ import (
 )
 
 type (
-	// Words name a run.
+	// Words are the four arguments of a run.
 	Words = parts.Words
 	// Flags are the flags of a run by name.
 	Flags = parts.Flags
-	// Parts are the values behind words and flags.
+	// Parts are the system, topology, workloads and faults that the arguments name.
 	Parts = parts.Parts
 	// Options are the flags that every run understands.
 	Options = parts.Options
 )
 
-// A Plan is a run before it is run: everything that follows from words, flags and seed.
+// A Plan is everything about a run that follows from its arguments, flags and seed.
 type Plan struct {
 	Parts
 	Setting reckon.Setting
@@ -48,7 +47,7 @@ type Host struct {
 	Role string     `json:"role"` // "member", "client", or "idle" where the system does not use the node
 }
 
-// New makes the plan. Its errors are one line each, for the person who wrote the words.
+// New makes the plan. Its errors are one line each, for the user.
 func New(w Words, given Flags) (*Plan, error) {
 	assembled, err := parts.AssembleSized(w, given)
 	if err != nil {
@@ -67,8 +66,8 @@ func Simulated(w Words, given Flags) (*Plan, error) {
 	return Of(assembled)
 }
 
-// Again makes a recorded plan: its words, every flag with its value, which of those were given, and
-// whether its cluster was simulated.
+// Again rebuilds the plan of a recorded run. effective has every flag with its value, and given names those that the
+// user set.
 func Again(w Words, effective Flags, given []string, simulated bool) (*Plan, error) {
 	assembled, err := parts.AssembleAgain(w, effective, given)
 	if err != nil {
@@ -78,8 +77,8 @@ func Again(w Words, effective Flags, given []string, simulated bool) (*Plan, err
 	return Of(assembled)
 }
 
-// Observed makes the plan for a cluster that runs already, or makes a recorded one again: given are the
-// flags among the values that are no defaults.
+// Observed makes the plan for an existing cluster, or rebuilds a recorded one. given names the flags in values that the
+// user set.
 func Observed(w Words, values Flags, given []string, recorded bool) (*Plan, error) {
 	assembled, err := parts.AssembleObserved(w, values, given)
 	if err != nil {
@@ -102,9 +101,9 @@ func Of(assembled Parts) (*Plan, error) {
 	if err := layout.Links.Validate(); err != nil {
 		return nil, fmt.Errorf("topology %s: %w", p.Words.Topology, err)
 	}
-	p.place(layout)
-	p.patient()
-	if err := cmp.Or(p.reachable(), p.answerable(), p.targetable()); err != nil {
+	p.applyLayout(layout)
+	p.extendOpTimeout()
+	if err := cmp.Or(p.checkElectionTimeout(), p.checkOpTimeout(), p.checkClientCmd()); err != nil {
 		return nil, err
 	}
 	if err := p.checkInjections(p.countedInjections()); err != nil { // before they take any memory
@@ -113,24 +112,24 @@ func Of(assembled Parts) (*Plan, error) {
 	if err := p.validate(); err != nil {
 		return nil, err
 	}
-	if p.Strikes, err = p.strikes(); err != nil {
+	if p.Strikes, err = p.planInjections(); err != nil {
 		return nil, err
 	}
-	if err := p.observable(); err != nil {
+	if err := p.checkTriggers(); err != nil {
 		return nil, err
 	}
-	return p, p.bounded()
+	return p, p.checkWindowsAndSetBounds()
 }
 
-// place gives hosts their addresses and the system its members.
-func (p *Plan) place(l reckon.Layout) {
+// applyLayout assigns addresses to the hosts, chooses the members, and fills in the Setting.
+func (p *Plan) applyLayout(l reckon.Layout) {
 	members := l.Nodes
 	can := p.Can()
 	if placer := can.Placer; placer != nil {
 		members = placer.Place(l.Nodes)
 	}
 	for i, n := range l.Nodes {
-		h := Host{Name: n, Addr: address(1, i), Role: "idle"}
+		h := Host{Name: n, Addr: hostAddress(1, i), Role: "idle"}
 		if slices.Contains(members, n) {
 			h.Role = "member"
 			p.Members = append(p.Members, reckon.Member{Name: n, Addr: h.Addr})
@@ -138,13 +137,13 @@ func (p *Plan) place(l reckon.Layout) {
 		p.Hosts = append(p.Hosts, h)
 	}
 	for i, c := range l.Clients {
-		p.Hosts = append(p.Hosts, Host{Name: c, Addr: address(2, i), Role: "client"})
+		p.Hosts = append(p.Hosts, Host{Name: c, Addr: hostAddress(2, i), Role: "client"})
 	}
 	p.Links = l.Links
 	p.Setting = reckon.Setting{
 		Seed: p.Options.Seed, Duration: p.Options.Duration, OpTimeout: p.Options.OpTimeout,
 		ElectionTimeout: p.Options.FailureTimeout,
-		Nodes:           members, Clients: l.Clients, Nearest: nearest(l.Nearest, members), Links: l.Links,
+		Nodes:           members, Clients: l.Clients, Nearest: nearestMembers(l.Nearest, members), Links: l.Links,
 		FaultAt: p.Options.FaultAt, FaultFor: p.Options.FaultFor,
 		Pinned: p.Options.Pinned(), Sticky: p.Options.Sticky(), Regions: l.Regions, Simulated: p.Simulated, Recorded: p.Recorded, Target: p.Options.FaultTarget,
 	}
@@ -164,7 +163,7 @@ func (p *Plan) place(l reckon.Layout) {
 	if v := can.Reviser; v != nil {
 		p.Setting.Revisions = v.Revisions()
 	}
-	if p.Front() != nil { // whose servers write too, and tell a client the revision of an object alone
+	if p.Front() != nil { // frontend servers write too, and report only per-object revisions
 		p.Setting.Revisions = reckon.LocalRevisions
 	}
 	p.Setting.Historian = can.Historian != nil
@@ -189,8 +188,8 @@ func (p *Plan) place(l reckon.Layout) {
 	}
 }
 
-// patient gives operations the time that the workloads need, unless --op-timeout says how long they get.
-func (p *Plan) patient() {
+// extendOpTimeout raises the operation timeout to what the workloads need, unless --op-timeout was given.
+func (p *Plan) extendOpTimeout() {
 	if slices.Contains(p.Given, "op-timeout") {
 		return
 	}
@@ -203,8 +202,9 @@ func (p *Plan) patient() {
 	}
 }
 
-// nearest assigns clients whose nearest node is no member to the members in turn.
-func nearest(near map[string]string, members []string) map[string]string {
+// nearestMembers returns the nearest member of each client. Clients whose nearest node is not a member are assigned
+// round-robin.
+func nearestMembers(near map[string]string, members []string) map[string]string {
 	out := map[string]string{}
 	for i, c := range slices.SortedFunc(maps.Keys(near), link.CompareHosts) {
 		out[c] = near[c]
@@ -215,19 +215,19 @@ func nearest(near map[string]string, members []string) map[string]string {
 	return out
 }
 
-// address returns the i-th host's address of group g, from 10.g.0.1 on. It is only used inside
+// hostAddress returns the i-th host's address of group g, from 10.g.0.1 on. It is only used inside
 // namespaces of the run's own.
-func address(g byte, i int) netip.Addr {
+func hostAddress(g byte, i int) netip.Addr {
 	i++
 	return netip.AddrFrom4([4]byte{10, g, byte(i >> 8), byte(i)})
 }
 
-// reachable refuses links that are too slow for any leader to remain leader: answers to its
-// heartbeats would arrive later than its followers wait.
-func (p *Plan) reachable() error {
+// checkElectionTimeout rejects links that are too slow for a stable leader: a heartbeat's round trip would exceed the
+// election timeout.
+func (p *Plan) checkElectionTimeout() error {
 	for _, a := range p.Members {
 		for _, b := range p.Members {
-			if et, trip := p.Options.FailureTimeout, p.trip(a.Name, b.Name); trip >= et {
+			if et, trip := p.Options.FailureTimeout, p.roundTrip(a.Name, b.Name); trip >= et {
 				return fmt.Errorf("--failure-timeout %v: a round trip from %s to %s takes %v, so no leader could remain leader; must be above %v, and ten times that is usual", et, a.Name, b.Name, trip, trip)
 			}
 		}
@@ -235,17 +235,17 @@ func (p *Plan) reachable() error {
 	return nil
 }
 
-// trip returns the round-trip time between two hosts.
-func (p *Plan) trip(a, b string) time.Duration {
+// roundTrip returns the round-trip time between two hosts.
+func (p *Plan) roundTrip(a, b string) time.Duration {
 	there := link.Path{From: a, To: b}
 	return p.Links[there].Delay + p.Links[there.Back()].Delay
 }
 
-// answerable refuses time-outs that are too short for any answer to reach a client.
-func (p *Plan) answerable() error {
+// checkOpTimeout rejects an operation timeout that does not exceed a client's round-trip time.
+func (p *Plan) checkOpTimeout() error {
 	for _, c := range p.Setting.Clients {
 		for _, m := range p.Setting.Used(c) {
-			if trip := p.trip(c, m); trip >= p.Options.OpTimeout {
+			if trip := p.roundTrip(c, m); trip >= p.Options.OpTimeout {
 				return fmt.Errorf("--op-timeout %v: a round trip from %s to %s takes %v, so no answer could come", p.Options.OpTimeout, c, m, trip)
 			}
 		}
@@ -253,16 +253,16 @@ func (p *Plan) answerable() error {
 	return nil
 }
 
-// targetable refuses a client program for a system that has no API for it.
-func (p *Plan) targetable() error {
+// checkClientCmd rejects --client-cmd for a system that has no API for it.
+func (p *Plan) checkClientCmd() error {
 	if p.Options.ClientCmd != "" && len(p.Setting.Endpoints) == 0 {
 		return fmt.Errorf("--client-cmd: system %s has no API that a client program could use; etcd has", p.Words.System)
 	}
 	return nil
 }
 
-// Forgets reports whether members discard old revisions during the run, so that the store's own
-// account must be collected while the run lasts.
+// Forgets reports whether members discard old revisions during the run, so that the store's change history must be
+// collected throughout.
 func (p *Plan) Forgets() bool {
 	return reckon.Forgets(p.System) || p.Options.CompactEvery > 0 || slices.ContainsFunc(p.Faults, func(f parts.Named[reckon.Fault]) bool {
 		c, ok := f.Value.(admin.Compacter)
@@ -270,8 +270,8 @@ func (p *Plan) Forgets() bool {
 	})
 }
 
-// Salvages reports whether a fault has the cluster made anew, so that revisions are given out again: then nothing can
-// be judged by them without all of the record.
+// Salvages reports whether a fault rebuilds the cluster, so that revisions are reused. Checks of revisions then need
+// the whole history.
 func (p *Plan) Salvages() bool {
 	return slices.ContainsFunc(p.Faults, func(f parts.Named[reckon.Fault]) bool {
 		s, ok := f.Value.(admin.Salvager)
@@ -279,8 +279,8 @@ func (p *Plan) Salvages() bool {
 	})
 }
 
-// maintained refuses to compact, defragment or hash a store that does not support it.
-func (p *Plan) maintained() error {
+// checkMaintenance rejects compaction, defragmentation and hashing if the store does not support them or they conflict.
+func (p *Plan) checkMaintenance() error {
 	if p.Can().Maintained == nil && (p.Options.CompactEvery > 0 || p.Options.DefragEvery > 0) {
 		return fmt.Errorf("--compact-every, --defrag-every: system %s can be neither compacted nor defragmented; etcd can", p.Words.System)
 	}
@@ -296,8 +296,8 @@ func (p *Plan) maintained() error {
 	return nil
 }
 
-// powerful refuses workloads whose operations the system's clients do not support.
-func (p *Plan) powerful() error {
+// checkWorkloadNeeds rejects workloads whose operations the system's clients do not support.
+func (p *Plan) checkWorkloadNeeds() error {
 	var has []reckon.Power
 	if s := p.Can().Powered; s != nil {
 		has = s.Powers()
@@ -319,8 +319,8 @@ func (p *Plan) powerful() error {
 	return nil
 }
 
-// awaited refuses callers that wait for each answer where they could not, or where that would show nothing.
-func (p *Plan) awaited() error {
+// checkClosedLoop rejects a closed-loop load where it is impossible or meaningless.
+func (p *Plan) checkClosedLoop() error {
 	const flag = "--arrival-process closed"
 	switch clients := len(p.Setting.Clients); {
 	case p.Setting.InFlight == 0:
@@ -337,9 +337,9 @@ func (p *Plan) awaited() error {
 	return nil
 }
 
-// validate asks every word whether it fits the setting.
+// validate checks that the flags, system, workloads and faults work together.
 func (p *Plan) validate() error {
-	if err := cmp.Or(p.powerful(), p.maintained(), p.directed(), p.awaited(), p.checkUserData()); err != nil {
+	if err := cmp.Or(p.checkWorkloadNeeds(), p.checkMaintenance(), p.checkLeaderAndBalance(), p.checkClosedLoop(), p.checkUserData()); err != nil {
 		return err
 	}
 	if p.Options.RecordDisks && p.Disk() != disk.Block {
@@ -362,7 +362,7 @@ func (p *Plan) validate() error {
 	return validateAll(faults, p.afterWarmup())
 }
 
-// validateAll returns the error of the first word that does not fit the setting.
+// validateAll returns the error of the first Validator that rejects the setting.
 func validateAll(words []parts.Named[any], s reckon.Setting) error {
 	for _, x := range words {
 		if n, ok := x.Value.(reckon.Validator); ok {

@@ -14,15 +14,14 @@ import (
 // A Strike is a reckon.Strike with its place in the plan.
 type Strike struct {
 	reckon.Strike
-	Fault string // the word
-	Queue string // strikes of the run that wait for each other share it
-	Index int    // among all strikes of the run, from 0
+	Fault string // the fault's name
+	Queue string // injections in the same queue wait for each other
+	Index int    // among all injections of the run, from 0
 }
 
-// StrikesAnew asks all faults for their strikes again. The Inject functions of different calls
-// share no state.
+// StrikesAnew plans the injections of all faults again. The Inject functions of different calls share no state.
 func (p *Plan) StrikesAnew() []Strike {
-	all, _ := p.strikes() // the plan was made, so there is no error
+	all, _ := p.planInjections() // the plan was made, so there is no error
 	return all
 }
 
@@ -55,7 +54,7 @@ func (p *Plan) countedInjections() (n int) {
 	return n
 }
 
-func (p *Plan) strikes() (all []Strike, err error) {
+func (p *Plan) planInjections() (all []Strike, err error) {
 	for _, f := range p.Faults {
 		strikes := slices.Clone(f.Value.Strikes(p.afterWarmup(), seed.Stream(p.Options.Seed, "fault "+f.Name)))
 		for i := range strikes {
@@ -74,14 +73,14 @@ func (p *Plan) strikes() (all []Strike, err error) {
 	return all, p.checkInjections(len(all))
 }
 
-// An End is one end of a strike: its injection or its healing.
+// An End is the start or the healing of an injection.
 type End struct {
 	At     time.Duration // since the start of the load
 	Heal   bool
 	Strike Strike
 }
 
-// Ends returns both ends of all strikes in order of time; at one instant healing comes first.
+// Ends returns both ends of all injections in order of time. At the same instant, healing comes first.
 func Ends(strikes []Strike) []End {
 	var all []End
 	for _, s := range strikes {
@@ -91,12 +90,12 @@ func Ends(strikes []Strike) []End {
 		if c := cmp.Compare(a.At, b.At); c != 0 || a.Strike.Index == b.Strike.Index {
 			return c
 		}
-		return cmp.Compare(rank(a.Heal), rank(b.Heal))
+		return cmp.Compare(healFirstRank(a.Heal), healFirstRank(b.Heal))
 	})
 	return all
 }
 
-func rank(heal bool) int {
+func healFirstRank(heal bool) int {
 	if heal {
 		return 0
 	}
