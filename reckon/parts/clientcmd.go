@@ -8,11 +8,11 @@ import (
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
-// placeholder matches what is filled into --client-cmd.
+// placeholder matches a placeholder in --client-cmd.
 var placeholder = regexp.MustCompile(`\{[a-z]+\}`)
 
-// validClientCmd refuses unknown placeholders.
-func validClientCmd(cmd string) error {
+// validateClientCmd refuses unknown placeholders.
+func validateClientCmd(cmd string) error {
 	for _, p := range placeholder.FindAllString(cmd, -1) {
 		if p != "{targets}" && p != "{id}" {
 			return fmt.Errorf("--client-cmd: unknown placeholder %s%s; known: {targets}, {id}", p, flags.DidYouMean(p, []string{"{targets}", "{id}"}))

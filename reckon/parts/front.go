@@ -11,7 +11,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 )
 
-// Front returns the workload whose clients ask servers before the store; nil where they ask the store itself.
+// Front returns the workload whose clients use frontend servers, or nil if clients use the store directly.
 func (p *Parts) Front() reckon.Fronted {
 	for _, w := range p.Workloads {
 		if f := reckon.AbilitiesOfWorkload(w.Value).Fronted; f != nil {
@@ -24,8 +24,8 @@ func (p *Parts) Front() reckon.Fronted {
 // kubeadmStore is a system that gets other default flags behind Kubernetes' API servers.
 type kubeadmStore interface{ UseKubeadmFlags() }
 
-// front has the store's account told as the clients of such a workload see it.
-func (p *Parts) front() error {
+// setUpFrontend validates a Fronted workload, and makes the system report changes as the workload's clients see them.
+func (p *Parts) setUpFrontend() error {
 	f := p.Front()
 	if f == nil {
 		return nil
@@ -44,18 +44,19 @@ func (p *Parts) front() error {
 		}
 	}
 	for _, fault := range p.Faults {
-		if p.Struck("n1") != "n1" && !slices.Contains(ofProcesses, fault.Name) {
+		if p.Struck("n1") != "n1" && !slices.Contains(processFaults, fault.Name) {
 			return fmt.Errorf("fault %s: it cannot target servers in place of members, as --fault-scope asks; %s can",
-				fault.Name, strings.Join(ofProcesses, ", "))
+				fault.Name, strings.Join(processFaults, ", "))
 		}
 	}
 	return nil
 }
 
-// ofProcesses are the faults that do nothing but kill or pause processes.
-var ofProcesses = []string{"none", "leader", "pause", "kill-n", "rolling", "restart-all"}
+// processFaults are the faults that do nothing but kill or pause processes.
+var processFaults = []string{"none", "leader", "pause", "kill-n", "rolling", "restart-all"}
 
-// Struck returns the name of what suffers when a fault kills or pauses the member: the member, or a server beside it.
+// Struck returns the actual target of a fault that kills or pauses the member: the member itself, or the frontend
+// server beside it.
 func (p *Parts) Struck(member string) string {
 	for _, w := range p.Workloads {
 		if s := reckon.AbilitiesOfWorkload(w.Value).Shield; s != nil {

@@ -8,7 +8,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/seed"
 )
 
-// Streams returns the operations that the client-th of the setting's clients offers, a stream for each workload.
+// Streams returns the operations of s.Clients[client], one stream for each workload.
 func (p *Parts) Streams(s reckon.Setting, client int) (all []iter.Seq[reckon.Op]) {
 	for _, w := range p.Workloads {
 		rng := seed.Stream(p.Options.Seed, fmt.Sprintf("workload %s client %d", w.Name, client))
@@ -17,8 +17,8 @@ func (p *Parts) Streams(s reckon.Setting, client int) (all []iter.Seq[reckon.Op]
 	return all
 }
 
-// able returns one ability of the workloads, of those that have it.
-func able[T comparable](p *Parts, ability func(reckon.WorkloadAbilities) T) (all []Named[T]) {
+// workloadsWith returns the workloads that implement the optional interface that ability selects.
+func workloadsWith[T comparable](p *Parts, ability func(reckon.WorkloadAbilities) T) (all []Named[T]) {
 	for _, w := range p.Workloads {
 		if has := ability(reckon.AbilitiesOfWorkload(w.Value)); has != *new(T) {
 			all = append(all, Named[T]{w.Name, has})
@@ -29,18 +29,18 @@ func able[T comparable](p *Parts, ability func(reckon.WorkloadAbilities) T) (all
 
 // Preloaders returns the workloads with keys that must be in the store before the load.
 func (p *Parts) Preloaders() []Named[reckon.Preloader] {
-	return able(p, func(a reckon.WorkloadAbilities) reckon.Preloader { return a.Preloader })
+	return workloadsWith(p, func(a reckon.WorkloadAbilities) reckon.Preloader { return a.Preloader })
 }
 
 // Launchers returns the workloads that have workers of their own. A plan has one at most.
 func (p *Parts) Launchers() []Named[reckon.Launcher] {
-	return able(p, func(a reckon.WorkloadAbilities) reckon.Launcher { return a.Launcher })
+	return workloadsWith(p, func(a reckon.WorkloadAbilities) reckon.Launcher { return a.Launcher })
 }
 
 // Finals yields the reads that go through every member at the end.
 func (p *Parts) Finals(s reckon.Setting) iter.Seq[reckon.Op] {
 	return func(yield func(reckon.Op) bool) {
-		for _, w := range able(p, func(a reckon.WorkloadAbilities) reckon.FinalReader { return a.FinalReader }) {
+		for _, w := range workloadsWith(p, func(a reckon.WorkloadAbilities) reckon.FinalReader { return a.FinalReader }) {
 			for op := range w.Value.Final(s) {
 				if !yield(op) {
 					return
@@ -52,7 +52,7 @@ func (p *Parts) Finals(s reckon.Setting) iter.Seq[reckon.Op] {
 
 // Watches returns the client's watch streams, by the names that they have in the record.
 func (p *Parts) Watches(s reckon.Setting, client int) (all []Named[reckon.Watch]) {
-	for _, w := range able(p, func(a reckon.WorkloadAbilities) reckon.WatchStarter { return a.WatchStarter }) {
+	for _, w := range workloadsWith(p, func(a reckon.WorkloadAbilities) reckon.WatchStarter { return a.WatchStarter }) {
 		for _, watch := range w.Value.Watches(s, client) {
 			all = append(all, Named[reckon.Watch]{fmt.Sprintf("%s/%d", s.Clients[client], len(all)+1), watch})
 		}

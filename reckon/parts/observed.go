@@ -9,30 +9,29 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-// The words that stand for the topology and the fault of an observed run: nobody registers them, since
-// the links are those of the cluster, and the faults those that people mark.
+// The names of the topology and the fault of an observed run. They are not registered, because the links are the
+// cluster's own and the user marks the faults.
 const (
 	ObservedTopology = "observed"
 	ObservedFault    = "marked"
 )
 
-// AssembleObserved is Assemble for a cluster that runs already. given are the flags among the values that
-// are no defaults.
+// AssembleObserved is Assemble for an existing cluster. given names the flags in values that the user set.
 func AssembleObserved(w Words, values Flags, given []string) (Parts, error) {
 	values, given = Today(values, given)
 	w.Topology, w.Fault = ObservedTopology, ObservedFault
 	p := Parts{Words: w, Given: given, Observed: true}
 	a := &assembler{flags: values, given: given, effective: Flags{}}
 	a.declare("", p.Options.BindObserved)
-	p.System = pick(a, &reckon.Guests, w.System)
+	p.System = buildOne(a, &reckon.Guests, w.System)
 	a.declare(w.Topology, func(fs *pflag.FlagSet) {
-		o := &observed{}
+		o := &observedTopology{}
 		fs.IntVar(&o.members, "number-nodes", 3, "how many members are observed")
 		p.Topology = o
 	})
-	p.Workloads = pickAll(a, &reckon.Workloads, w.Workload)
+	p.Workloads = buildAll(a, &reckon.Workloads, w.Workload)
 	if len(a.errs) == 0 {
-		a.leftOver(p.Words)
+		a.rejectUnknownFlags(p.Words)
 	}
 	p.Flags = a.effective
 	if len(a.errs) > 0 {
@@ -41,7 +40,7 @@ func AssembleObserved(w Words, values Flags, given []string) (Parts, error) {
 	return p, nil
 }
 
-// BindObserved declares those of the options that an observed run has. The others keep their defaults.
+// BindObserved declares the options that apply to an observed run. The others keep their defaults.
 func (o *Options) BindObserved(fs *pflag.FlagSet) {
 	*o = Defaults()
 	all := pflag.NewFlagSet("", pflag.ContinueOnError)
@@ -51,11 +50,10 @@ func (o *Options) BindObserved(fs *pflag.FlagSet) {
 	}
 }
 
-// observed is the topology of a cluster that runs already: so many members and one client, and nothing
-// that reckon does to the links between them.
-type observed struct{ members int }
+// observedTopology is the topology of an existing cluster: its members and one client, with no emulated links.
+type observedTopology struct{ members int }
 
-func (o *observed) Layout() (reckon.Layout, error) {
+func (o *observedTopology) Layout() (reckon.Layout, error) {
 	if o.members < 1 {
 		return reckon.Layout{}, fmt.Errorf("--number-nodes %d: must be at least 1", o.members)
 	}

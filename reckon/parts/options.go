@@ -25,7 +25,7 @@ type Options struct {
 	Links          string
 	Balance        string // which members a client uses
 	Disk           string // "auto", or a disk.Kind
-	RecordDisks    bool   // all that members write to their disks
+	RecordDisks    bool   // record all of the members' disk writes
 	FaultTarget    string // "": each fault's own
 	ClientCmd      string // "": reckon's own client
 	ClientReady    time.Duration
@@ -39,7 +39,7 @@ type Options struct {
 	CompactEvery   time.Duration  // 0: never
 	DefragEvery    time.Duration  // 0: never
 	HashEvery      time.Duration  // 0: only at the end
-	SLO            *time.Duration // nil: by what is usual in the run; see GoodWithin
+	SLO            *time.Duration // nil: derived from the run's latencies; see GoodWithin
 }
 
 // Bind declares the options with their defaults.
@@ -54,7 +54,7 @@ func (o *Options) Bind(fs *pflag.FlagSet) {
 	flags.ChoiceVar(fs, &o.Links, "links", "auto", []string{"auto", "userspace", "direct", "netem"},
 		"how the network is emulated. auto picks what this machine supports. direct is userspace with a kernel "+
 			"shortcut for links without delay or loss")
-	flags.ChoiceVar(fs, &o.Balance, "balance", "balanced", balances,
+	flags.ChoiceVar(fs, &o.Balance, "balance", "balanced", balanceModes,
 		"which nodes a client uses: all in turn (balanced), the nearest (pinned), or one until its connection"+
 			" drops (sticky)")
 	fs.StringVar(&o.ClientCmd, "client-cmd", "",
@@ -99,8 +99,8 @@ func (o Options) Pinned() bool { return o.Balance == "pinned" }
 // Sticky reports whether a client keeps to one member for as long as its connection is open.
 func (o Options) Sticky() bool { return o.Balance == "sticky" }
 
-// GoodWithin returns within what time an operation must be acknowledged to count as good, as --slo
-// says; 0 where it is not given, and the run's own latencies decide.
+// GoodWithin returns the latency limit of --slo. It returns 0 without that flag, and the limit is then derived from the
+// run's latencies.
 func (o Options) GoodWithin() time.Duration {
 	if o.SLO == nil {
 		return 0
@@ -113,7 +113,7 @@ const maxOpTimeout = 10 * time.Minute
 
 // Validate refuses options that no run can have.
 func (o Options) Validate() error {
-	o.Duration -= o.Warmup // as the flag has it
+	o.Duration -= o.Warmup // the value of --duration
 	switch {
 	case o.Warmup < 0 || o.Warmup > time.Hour:
 		return fmt.Errorf("--warmup %v: must be from 0 to 1h", o.Warmup)
@@ -140,32 +140,31 @@ func (o Options) Validate() error {
 	case o.PcapLimit < reckon.LeastPcapLimit:
 		return fmt.Errorf("--pcap-limit %s: must be at least %s", flags.Size(o.PcapLimit), flags.Size(reckon.LeastPcapLimit))
 	}
-	return validClientCmd(o.ClientCmd)
+	return validateClientCmd(o.ClientCmd)
 }
 
 // Defaults returns the options without any flag given.
 func Defaults() (o Options) { o.Bind(pflag.NewFlagSet("run", pflag.ContinueOnError)); return o }
 
-// OptionFlags returns the flags that every run understands, with their defaults; hidden are those that
-// have a better name now.
+// OptionFlags returns the flags of every run, with their defaults. Former names of renamed flags are hidden.
 func OptionFlags() *pflag.FlagSet {
 	fs := pflag.NewFlagSet("run", pflag.ContinueOnError)
 	new(Options).Bind(fs)
-	flags.ChoiceVar(fs, new(string), "endpoints", "balanced", balances, "the former name of --balance")
+	flags.ChoiceVar(fs, new(string), "endpoints", "balanced", balanceModes, "the former name of --balance")
 	_ = fs.MarkHidden("endpoints") // the flag is there
 	return fs
 }
 
-// balances are the ways in which a client can use members.
-var balances = []string{"balanced", "pinned", "sticky"}
+// balanceModes are the ways in which a client can use members.
+var balanceModes = []string{"balanced", "pinned", "sticky"}
 
-// renamed are flags that had another name, by that.
-var renamed = map[string]string{"endpoints": "balance"}
+// renamedFlags maps the former name of a flag to its current name.
+var renamedFlags = map[string]string{"endpoints": "balance"}
 
-// Recorded returns the flags as files have them: those that had another name by that, too, for programs
-// that read it.
+// Recorded returns the flags as result files store them. A renamed flag also appears under its former name, for
+// programs that still read that.
 func Recorded(values Flags) Flags {
-	for old, name := range renamed {
+	for old, name := range renamedFlags {
 		if v, there := values[name]; there {
 			values = maps.Clone(values)
 			values[old] = v
@@ -174,9 +173,9 @@ func Recorded(values Flags) Flags {
 	return values
 }
 
-// Today returns the flags, and which of them were given, by the names that they have now.
+// Today converts former flag names to the current ones, in both the values and the list of given flags.
 func Today(values Flags, given []string) (Flags, []string) {
-	for old, name := range renamed {
+	for old, name := range renamedFlags {
 		if v, there := values[old]; there {
 			values = maps.Clone(values)
 			delete(values, old)

@@ -1,5 +1,5 @@
-// Package parts makes of a run's words and flags the values that they stand for, before anything is
-// known of the hosts: package plan makes the plan from them.
+// Package parts resolves a run's arguments and flags to its system, topology, workloads and faults. It knows nothing of
+// hosts: package plan builds the plan from these parts.
 package parts
 
 import (
@@ -19,8 +19,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
-// Words name a run. Workload and Fault may be comma lists: all of those workloads run, and all of
-// those faults strike, together.
+// Words are the four arguments of a run. Workload and Fault may be comma-separated lists, whose items all run together.
 type Words struct {
 	System   string `json:"system"`
 	Topology string `json:"topology"`
@@ -36,7 +35,7 @@ func (w Words) String() string { return strings.Join(w.List(), " ") }
 // Flags are the flags of a run by name, each with the values given to it in order.
 type Flags map[string][]string
 
-// Arguments returns the flags as they are given, in order, but for the seed, of which each run has its own.
+// Arguments returns the flags as sorted command-line arguments. It omits the seed, because each run has its own.
 func (f Flags) Arguments() (args []string) {
 	for name, values := range f {
 		for _, v := range values {
@@ -49,25 +48,25 @@ func (f Flags) Arguments() (args []string) {
 	return args
 }
 
-// Named is a value with the word that it belongs to.
+// Named is a value with the name of the argument that it belongs to.
 type Named[T any] struct {
 	Name  string
 	Value T
 }
 
-// Parts are the values behind the words and flags of a run: all that a load driver needs of a plan.
+// Parts are the values that a run's arguments and flags resolve to. A load driver needs nothing else of a plan.
 type Parts struct {
 	Words   Words
-	Flags   Flags    // every flag that the words understand, so that a later default changes nothing
-	Given   []string // those that were given, in order of name; the others have their defaults
+	Flags   Flags    // every declared flag, so that a later change of a default has no effect
+	Given   []string // the flags that the user set, sorted; the others have their defaults
 	Options Options
-	// Simulated: the plan is for a simulated cluster, which suffers other faults than a real one.
+	// Simulated means that the plan is for a simulated cluster, which supports different faults than a real one.
 	Simulated bool
-	// Observed: the cluster runs already and belongs to others, and System is a reckon.Guest.
+	// Observed means that reckon connects to an existing cluster. System is then a reckon.Guest.
 	Observed bool
-	// Recorded: they are those of a run on record.
+	// Recorded means that the parts are rebuilt from a recorded run.
 	Recorded bool
-	// ImportNotes say what became of the settings in a configuration file. A record does not have them.
+	// ImportNotes say how the settings of a configuration file were imported. They are not recorded.
 	ImportNotes []string
 
 	System    reckon.System
@@ -75,7 +74,7 @@ type Parts struct {
 	Workloads []Named[reckon.Workload]
 	Faults    []Named[reckon.Fault]
 
-	// Next is the same system in the version that a fault has its members switch to; nil without one.
+	// Next is the system in the version that a fault upgrades or downgrades to; nil without such a fault.
 	Next reckon.System
 
 	// Prepared is the program that the system runs, where it had to be found or built; nil before
@@ -83,11 +82,11 @@ type Parts struct {
 	Prepared *reckon.Prepared
 }
 
-// Can returns everything that the system can do.
+// Can returns the optional interfaces that the system implements.
 func (p *Parts) Can() reckon.SystemAbilities { return reckon.AbilitiesOf(p.System) }
 
-// Assemble finds the words and gives each the flags that it understands. A flag that none of them
-// understands is an error that lists the words that would.
+// Assemble looks up the arguments and sets the flags that each declares. If none declares a flag, the error lists the
+// systems, topologies, workloads and faults that do.
 func Assemble(w Words, given Flags) (Parts, error) {
 	p, err := assembleImported(w, given)
 	if t, ok := p.Topology.(reckon.Contradicted); ok && err == nil {
@@ -96,8 +95,8 @@ func Assemble(w Words, given Flags) (Parts, error) {
 	return p, err
 }
 
-// AssembleAgain is Assemble with the flags of recorded parts, of which only some were given. They may
-// contradict each other, because an earlier version may have taken them.
+// AssembleAgain is Assemble for a recorded run. given names the flags in effective that the user set. It allows
+// conflicting flags, because an earlier release may have accepted them.
 func AssembleAgain(w Words, effective Flags, given []string) (Parts, error) {
 	return assemble(w, effective, given)
 }
@@ -108,18 +107,18 @@ func assemble(w Words, flags Flags, given []string) (Parts, error) {
 	a := &assembler{flags: flags, given: given, effective: Flags{}}
 	a.declare("", p.Options.Bind)
 	p.Options.Duration += p.Options.Warmup
-	p.System = pick(a, &reckon.Systems, w.System)
-	p.Words.System = canonical(&reckon.Systems, w.System)
-	p.Topology = pick(a, &reckon.Topologies, w.Topology)
-	p.Workloads = pickAll(a, &reckon.Workloads, w.Workload)
-	p.Faults = pickAll(a, &reckon.Faults, w.Fault)
+	p.System = buildOne(a, &reckon.Systems, w.System)
+	p.Words.System = canonicalName(&reckon.Systems, w.System)
+	p.Topology = buildOne(a, &reckon.Topologies, w.Topology)
+	p.Workloads = buildAll(a, &reckon.Workloads, w.Workload)
+	p.Faults = buildAll(a, &reckon.Faults, w.Fault)
 	for _, f := range p.Faults {
 		u, ok := f.Value.(admin.Upgrader)
 		s, administered := p.System.(admin.System)
 		if !ok || !administered { // the fault itself refuses other systems
 			continue
 		}
-		if next := a.next(w.System, f.Name, u); next != nil {
+		if next := a.nextSystem(w.System, f.Name, u); next != nil {
 			p.Next = next
 		}
 		if u.Lowers() {
@@ -129,39 +128,39 @@ func assemble(w Words, flags Flags, given []string) (Parts, error) {
 		}
 	}
 	if len(a.errs) == 0 {
-		a.leftOver(p.Words)
+		a.rejectUnknownFlags(p.Words)
 	}
-	if err := p.front(); len(a.errs) == 0 && err != nil {
+	if err := p.setUpFrontend(); len(a.errs) == 0 && err != nil {
 		a.errs = append(a.errs, err)
 	}
 	p.Flags = a.effective
 	return p, cmp.Or(append(a.errs, nil)...)
 }
 
-// An assembler collects everything that is wrong with the words and flags.
+// assembler sets the flags of each argument, and collects the errors.
 type assembler struct {
 	flags     Flags    // the values, in the order in which they are set
-	given     []string // the flags among them that are not defaults which a plan recorded
-	effective Flags    // every flag that is understood; without values where it has none
+	given     []string // the flags that the user set, as opposed to recorded defaults
+	effective Flags    // every declared flag, with its values if it has any
 	errs      []error
 }
 
-// declare declares the flags of one word and gives them their values.
+// declare declares the flags of one argument and sets their values.
 func (a *assembler) declare(word string, declare func(*pflag.FlagSet)) {
 	fs := pflag.NewFlagSet(word, pflag.ContinueOnError)
 	declare(fs)
 	fs.VisitAll(func(f *pflag.Flag) {
 		for _, v := range a.flags[f.Name] {
 			if err := a.set(fs, f, v); err != nil {
-				a.errs = append(a.errs, fmt.Errorf("--%s %s: %w", f.Name, v, unwrapped(err)))
+				a.errs = append(a.errs, fmt.Errorf("--%s %s: %w", f.Name, v, flagError(err)))
 			}
 		}
 	})
 	fs.VisitAll(func(f *pflag.Flag) { a.effective[f.Name] = FlagValues(f) }) // one may follow from another
 }
 
-// set sets one value. A default is set without marking the flag as given: a word may behave
-// differently for given flags, and must not do so when a recorded plan is made again.
+// set sets one value. It does not mark a recorded default as changed: a workload or fault may treat changed flags
+// differently, and a rebuilt plan must behave like the original.
 func (a *assembler) set(fs *pflag.FlagSet, f *pflag.Flag, v string) error {
 	if slices.Contains(a.given, f.Name) {
 		return fs.Set(f.Name, v)
@@ -180,8 +179,8 @@ func FlagValues(f *pflag.Flag) []string {
 	return nil
 }
 
-// unwrapped returns a flag value's own error, without the line that pflag wraps it in.
-func unwrapped(err error) error {
+// flagError returns a flag value's own error, without the line that pflag wraps it in.
+func flagError(err error) error {
 	var invalid *pflag.InvalidValueError
 	if errors.As(err, &invalid) {
 		err = invalid.Unwrap()
@@ -192,7 +191,7 @@ func unwrapped(err error) error {
 	return err
 }
 
-func pick[T any](a *assembler, c *reckon.Catalogue[T], name string) (value T) {
+func buildOne[T any](a *assembler, c *reckon.Catalogue[T], name string) (value T) {
 	w, err := c.Lookup(name)
 	if err != nil {
 		a.errs = append(a.errs, err)
@@ -202,8 +201,8 @@ func pick[T any](a *assembler, c *reckon.Catalogue[T], name string) (value T) {
 	return value
 }
 
-// next returns the system in the version to which the fault switches it.
-func (a *assembler) next(word, fault string, u admin.Upgrader) reckon.System {
+// nextSystem returns the system in the version to which the fault switches it.
+func (a *assembler) nextSystem(word, fault string, u admin.Upgrader) reckon.System {
 	version, ok := u.To()
 	if !ok {
 		return nil
@@ -220,19 +219,19 @@ func (a *assembler) next(word, fault string, u admin.Upgrader) reckon.System {
 		a.errs = append(a.errs, fmt.Errorf("fault %s: the members run %s from the start; want another --to-version%s", fault, word, hint))
 		return nil
 	}
-	return pick(a, &reckon.Systems, name)
+	return buildOne(a, &reckon.Systems, name)
 }
 
-// canonical returns the word as it is recorded, with an argument after an @ that means the same
-// wherever it is read.
-func canonical[T any](c *reckon.Catalogue[T], name string) string {
+// canonicalName returns the name as it is recorded: what follows an @ is rewritten to mean the same wherever it is
+// read.
+func canonicalName[T any](c *reckon.Catalogue[T], name string) string {
 	if w, err := c.Lookup(name); err == nil && strings.Contains(name, "@") {
 		return w.Name
 	}
 	return name
 }
 
-func pickAll[T any](a *assembler, c *reckon.Catalogue[T], list string) (all []Named[T]) {
+func buildAll[T any](a *assembler, c *reckon.Catalogue[T], list string) (all []Named[T]) {
 	seen := map[string]bool{}
 	for name := range strings.SplitSeq(list, ",") {
 		if seen[name] {
@@ -240,35 +239,34 @@ func pickAll[T any](a *assembler, c *reckon.Catalogue[T], list string) (all []Na
 			continue
 		}
 		seen[name] = true
-		all = append(all, Named[T]{name, pick(a, c, name)})
+		all = append(all, Named[T]{name, buildOne(a, c, name)})
 	}
 	return all
 }
 
-// leftOver reports the given flags that no word of the run understands.
-func (a *assembler) leftOver(w Words) {
+// rejectUnknownFlags adds an error for each flag that no argument of the run declares.
+func (a *assembler) rejectUnknownFlags(w Words) {
 	for _, name := range slices.Sorted(maps.Keys(a.flags)) {
 		if _, understood := a.effective[name]; understood {
 			continue
 		}
 		err := fmt.Errorf("--%s: %s does not understand it", name, w)
-		if others := understanding(name); len(others) > 0 {
+		if others := flagOwners(name); len(others) > 0 {
 			err = fmt.Errorf("--%s only applies to %s", name, strings.Join(others, "; "))
 		}
 		a.errs = append(a.errs, err)
 	}
 }
 
-// understanding lists the registered words that understand the flag, by kind: "the faults churn,
-// kill-n".
-func understanding(flag string) (kinds []string) {
-	kinds = append(kinds, understandingOf(&reckon.Systems, flag)...)
-	kinds = append(kinds, understandingOf(&reckon.Topologies, flag)...)
-	kinds = append(kinds, understandingOf(&reckon.Workloads, flag)...)
-	return append(kinds, understandingOf(&reckon.Faults, flag)...)
+// flagOwners lists everything registered that declares the flag, by kind: "the faults churn, kill-n".
+func flagOwners(flag string) (kinds []string) {
+	kinds = append(kinds, flagOwnersIn(&reckon.Systems, flag)...)
+	kinds = append(kinds, flagOwnersIn(&reckon.Topologies, flag)...)
+	kinds = append(kinds, flagOwnersIn(&reckon.Workloads, flag)...)
+	return append(kinds, flagOwnersIn(&reckon.Faults, flag)...)
 }
 
-func understandingOf[T any](c *reckon.Catalogue[T], flag string) []string {
+func flagOwnersIn[T any](c *reckon.Catalogue[T], flag string) []string {
 	var words []string
 	for _, w := range c.Words() {
 		if w.Flags().Lookup(flag) != nil {
@@ -300,11 +298,10 @@ func (p *Parts) Effective() (all []FlagValue) {
 	return all
 }
 
-// Prepare finds or builds the program that the system runs, and records its exact name in the plan.
-// It is called before anything is started; its error is for the person who wrote the words.
-// progress gets a line for people where it takes its time.
+// Prepare finds or builds the system's program, and records its exact name in the plan. It is called before anything is
+// started, and its error is for the user. It writes a line to progress if it takes long.
 func (p *Parts) Prepare(ctx context.Context, progress io.Writer) error {
-	found, err := prepare(ctx, p.System, progress)
+	found, err := prepareSystem(ctx, p.System, progress)
 	if err != nil {
 		return fmt.Errorf("system %s: %w", p.Words.System, err)
 	}
@@ -312,11 +309,11 @@ func (p *Parts) Prepare(ctx context.Context, progress io.Writer) error {
 		p.Words.System = found.Word
 	}
 	if p.Next != nil {
-		next, err := prepare(ctx, p.Next, progress)
+		next, err := prepareSystem(ctx, p.Next, progress)
 		if err != nil {
 			return fmt.Errorf("fault %s: %w", p.Words.Fault, err)
 		}
-		if err := p.switches(); err != nil {
+		if err := p.checkVersionSwitch(); err != nil {
 			return err
 		}
 		if found == nil {
@@ -364,8 +361,8 @@ func (p *Parts) PrepareData(ctx context.Context) error {
 	return nil
 }
 
-// switches returns an error if members cannot go on as the version to which a fault switches them.
-func (p *Parts) switches() error {
+// checkVersionSwitch returns an error if members cannot restart as the version to which a fault switches them.
+func (p *Parts) checkVersionSwitch() error {
 	s, ok := p.System.(admin.System)
 	for _, f := range p.Faults {
 		u, is := f.Value.(admin.Upgrader)
@@ -381,14 +378,14 @@ func (p *Parts) switches() error {
 	return nil
 }
 
-func prepare(ctx context.Context, s reckon.System, progress io.Writer) (*reckon.Prepared, error) {
+func prepareSystem(ctx context.Context, s reckon.System, progress io.Writer) (*reckon.Prepared, error) {
 	if system := reckon.AbilitiesOf(s).Preparer; system != nil {
 		return system.Prepare(ctx, progress)
 	}
 	return nil, nil
 }
 
-// Use makes the plan run what was prepared for it, perhaps in another process; nil is nothing.
+// Use makes the plan run the prepared programs, which another process may have prepared. It does nothing for nil.
 func (p *Parts) Use(found *reckon.Prepared) {
 	if found == nil {
 		return
