@@ -14,7 +14,7 @@ type opDecoder struct {
 	seen   map[string]string // names that recur in every line are stored once
 	values strings.Builder   // the last values, which share their memory
 
-	// what lists grow in
+	// Scratch buffers for readList.
 	compares []Compare
 	actions  []Action
 	answers  []Answer
@@ -24,47 +24,47 @@ type opDecoder struct {
 // decode reads the line. Anything unusual (an escape, a new field) is left to encoding/json, and so
 // is an error.
 func (d *opDecoder) decode(line []byte, o *Op) error {
-	if d.fast(line, o) {
+	if d.fastOp(line, o) {
 		return nil
 	}
 	*o = Op{}
 	return o.UnmarshalJSON(line)
 }
 
-// fast reads the line into o and reports whether it understood all of it.
-func (d *opDecoder) fast(line []byte, o *Op) bool {
+// fastOp reads the line into o and reports whether it understood all of it.
+func (d *opDecoder) fastOp(line []byte, o *Op) bool {
 	r := reader{d: d, b: line}
 	var stage, kind, outcome bool // encoding/json reports which field is missing
 	r.object(func(name []byte) {
 		switch string(name) {
 		case "stage":
-			stage = oneOf(&r, &o.Stage, Load, Preload, Final, Probing)
+			stage = readEnum(&r, &o.Stage, Load, Preload, Final, Probing)
 		case "kind":
-			kind = oneOf(&r, &o.Kind, Read, Write)
+			kind = readEnum(&r, &o.Kind, Read, Write)
 		case "outcome":
-			outcome = oneOf(&r, &o.Outcome, OK, Failed, Unknown)
+			outcome = readEnum(&r, &o.Outcome, OK, Failed, Unknown)
 		case "verb":
-			oneOf(&r, &o.Verb, Data, Grant, KeepAlive, Revoke)
+			readEnum(&r, &o.Verb, Data, Grant, KeepAlive, Revoke)
 		case "client":
-			o.Client = r.word()
+			o.Client = r.internedText()
 		case "key":
-			o.Key = r.word()
+			o.Key = r.internedText()
 		case "member":
-			o.Member = r.word()
+			o.Member = r.internedText()
 		case "via":
-			o.Via = r.word()
+			o.Via = r.internedText()
 		case "error":
-			o.Error = r.word()
+			o.Error = r.internedText()
 		case "lock":
 			o.Lock = r.value()
 		case "value":
 			o.Value = r.value()
 		case "untold":
-			o.Unobserved = r.truth()
+			o.Unobserved = r.boolean()
 		case "delete":
-			o.Delete = r.truth()
+			o.Delete = r.boolean()
 		case "serializable":
-			o.Serializable = r.truth()
+			o.Serializable = r.boolean()
 		case "process":
 			o.Process = int(r.number())
 		case "due":
@@ -100,7 +100,7 @@ func (d *opDecoder) fast(line []byte, o *Op) bool {
 			r.bad = true
 		}
 	})
-	o.readVia()
+	o.inferVia()
 	return !r.bad && len(r.b) == 0 && stage && kind && outcome
 }
 
@@ -120,8 +120,8 @@ func plainString(b []byte) (s, rest []byte, ok bool) {
 	return nil, nil, false
 }
 
-// oneOf reads one of the words that are known.
-func oneOf[T fmt.Stringer](r *reader, to *T, known ...T) bool {
+// readEnum reads the name of one of the known values.
+func readEnum[T fmt.Stringer](r *reader, to *T, known ...T) bool {
 	word := r.text()
 	for _, k := range known {
 		if k.String() == string(word) {
@@ -142,9 +142,9 @@ func (d *opDecoder) intern(b []byte) string {
 	return s
 }
 
-// keep returns a string that shares its memory with those before and after it: short ones would each
-// take up to twice their length.
-func (d *opDecoder) keep(b []byte) string {
+// packString copies b into a buffer that several strings share. Allocated separately, a short string could take twice
+// its length.
+func (d *opDecoder) packString(b []byte) string {
 	const room = 1 << 10
 	if len(b) > room/8 {
 		return string(b)
@@ -158,10 +158,10 @@ func (d *opDecoder) keep(b []byte) string {
 	return d.values.String()[start:]
 }
 
-// wholeNumber reads a JSON integer (RFC 8259).
-func wholeNumber(value []byte) (int64, bool) {
+// parseInteger reads a JSON integer (RFC 8259).
+func parseInteger(value []byte) (int64, bool) {
 	digits := bytes.TrimPrefix(value, []byte{'-'})
-	if len(digits) > 1 && digits[0] == '0' || len(value) > 0 && value[0] == '+' {
+	if (len(digits) > 1 && digits[0] == '0') || (len(value) > 0 && value[0] == '+') {
 		return 0, false
 	}
 	if len(digits) == 0 || len(digits) > 18 {
@@ -181,9 +181,9 @@ func wholeNumber(value []byte) (int64, bool) {
 	return n, true
 }
 
-// readVia takes the member that an operation was sent through from what old records have: the
-// member that answered, or the text of the error, "through n2: context deadline exceeded".
-func (o *Op) readVia() {
+// inferVia sets Via in old records, which lack it. It uses the member that answered, or the text of the error: "through
+// n2: context deadline exceeded".
+func (o *Op) inferVia() {
 	if o.Via != "" {
 		return
 	}
@@ -193,19 +193,19 @@ func (o *Op) readVia() {
 	}
 }
 
-// UnmarshalJSON reads an event. In records that are older than typed facts, the facts are in the
-// text alone: this is the only place where the old rule applies.
+// UnmarshalJSON reads an event. Older records have some facts only in Detail, and this is the only place that parses
+// it.
 func (e *Event) UnmarshalJSON(b []byte) error {
 	type plain Event
 	if err := json.Unmarshal(b, (*plain)(e)); err != nil {
 		return err
 	}
-	e.readText()
+	e.parseLegacyDetail()
 	return nil
 }
 
-// readText takes from the text of an old record what now has fields of its own.
-func (e *Event) readText() {
+// parseLegacyDetail sets the fields that old records have only in Detail.
+func (e *Event) parseLegacyDetail() {
 	switch e.Kind {
 	case Verified:
 		for _, end := range []End{EndStruck, EndHealed} {

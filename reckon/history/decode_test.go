@@ -142,7 +142,7 @@ func FuzzDecoders(f *testing.F) {
 	f.Fuzz(func(t *testing.T, line []byte) {
 		d := opDecoder{seen: map[string]string{}}
 		var quick, slow Op
-		if !d.fast(line, &quick) {
+		if !d.fastOp(line, &quick) {
 			return
 		}
 		if err := slow.UnmarshalJSON(line); err != nil {

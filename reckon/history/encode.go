@@ -83,11 +83,11 @@ func (o Op) AppendJSON(b []byte) []byte {
 	b = append(b, `,"outcome":"`...)
 	b = append(b, o.Outcome.String()...)
 	b = append(b, '"')
-	b = withText(b, `,"error":`, o.Error)
-	b = withNumber(b, `,"revision":`, o.Revision)
-	b = withNumber(b, `,"version":`, o.Version)
-	b = withText(b, `,"member":`, o.Member)
-	b = withText(b, `,"via":`, o.Via)
+	b = appendOptionalText(b, `,"error":`, o.Error)
+	b = appendOptionalNumber(b, `,"revision":`, o.Revision)
+	b = appendOptionalNumber(b, `,"version":`, o.Version)
+	b = appendOptionalText(b, `,"member":`, o.Member)
+	b = appendOptionalText(b, `,"via":`, o.Via)
 	if o.Unobserved {
 		b = append(b, `,"untold":true`...)
 	}
@@ -107,30 +107,30 @@ func (o *Op) appendMore(b []byte) []byte {
 	if o.Serializable {
 		b = append(b, `,"serializable":true`...)
 	}
-	b = withNumber(b, `,"store":`, o.Store)
-	b = withNumber(b, `,"created":`, o.Created)
-	b = withNumber(b, `,"lease":`, o.Lease)
-	b = withNumber(b, `,"ttl":`, o.TTL)
-	b = withNumber(b, `,"paused":`, int64(o.Paused))
-	b = withNumber(b, `,"waited":`, int64(o.Waited))
-	b = withNumber(b, `,"queued":`, int64(o.Queued))
-	b = withNumber(b, `,"lapsed":`, int64(o.Lapsed))
-	b = withText(b, `,"lock":`, o.Lock)
+	b = appendOptionalNumber(b, `,"store":`, o.Store)
+	b = appendOptionalNumber(b, `,"created":`, o.Created)
+	b = appendOptionalNumber(b, `,"lease":`, o.Lease)
+	b = appendOptionalNumber(b, `,"ttl":`, o.TTL)
+	b = appendOptionalNumber(b, `,"paused":`, int64(o.Paused))
+	b = appendOptionalNumber(b, `,"waited":`, int64(o.Waited))
+	b = appendOptionalNumber(b, `,"queued":`, int64(o.Queued))
+	b = appendOptionalNumber(b, `,"lapsed":`, int64(o.Lapsed))
+	b = appendOptionalText(b, `,"lock":`, o.Lock)
 	if o.Txn != nil {
 		b = appendTxn(append(b, `,"txn":`...), o.Txn)
 	}
 	return b
 }
 
-// withText and withNumber append a field that has a value.
-func withText(b []byte, name, s string) []byte {
+// appendOptionalText appends a field unless it is empty.
+func appendOptionalText(b []byte, name, s string) []byte {
 	if s == "" {
 		return b
 	}
 	return appendString(append(b, name...), s)
 }
 
-func withNumber(b []byte, name string, n int64) []byte {
+func appendOptionalNumber(b []byte, name string, n int64) []byte {
 	if n == 0 {
 		return b
 	}
@@ -169,20 +169,20 @@ func (o *Op) UnmarshalJSON(b []byte) error {
 		Lapsed: j.Lapsed,
 	}
 	var ok [4]bool
-	o.Stage, ok[0] = word(j.Stage, Load, Preload, Final, Probing)
-	o.Kind, ok[1] = word(j.Kind, Read, Write)
-	o.Outcome, ok[2] = word(j.Outcome, Unknown, OK, Failed)
-	o.Verb, ok[3] = word(cmp.Or(j.Verb, Data.String()), Data, Grant, KeepAlive, Revoke)
+	o.Stage, ok[0] = parseEnum(j.Stage, Load, Preload, Final, Probing)
+	o.Kind, ok[1] = parseEnum(j.Kind, Read, Write)
+	o.Outcome, ok[2] = parseEnum(j.Outcome, Unknown, OK, Failed)
+	o.Verb, ok[3] = parseEnum(cmp.Or(j.Verb, Data.String()), Data, Grant, KeepAlive, Revoke)
 	for i, name := range []string{"stage " + j.Stage, "kind " + j.Kind, "outcome " + j.Outcome, "verb " + j.Verb} {
 		if !ok[i] {
 			return fmt.Errorf("operation: unknown %s", name)
 		}
 	}
-	o.readVia()
+	o.inferVia()
 	return nil
 }
 
-func word[T fmt.Stringer](s string, known ...T) (T, bool) {
+func parseEnum[T fmt.Stringer](s string, known ...T) (T, bool) {
 	for _, k := range known {
 		if k.String() == s {
 			return k, true

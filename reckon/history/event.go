@@ -9,7 +9,7 @@ type Event struct {
 	Kind    EventKind     `json:"kind"`
 	Subject string        `json:"subject,omitempty"` // a host, a fault or a phase, as the kind says
 	Detail  string        `json:"detail,omitempty"`  // for people
-	// Data are the event's numbers by name; those of strikes have "strike", the strike's number.
+	// Data holds the event's numbers by name. Events of an injection have its number under "strike".
 	Data map[string]float64 `json:"data,omitempty"`
 
 	End     End     `json:"end,omitempty"`     // of Verified, and of Missed where the end was observed
@@ -19,10 +19,10 @@ type Event struct {
 	Overlay []Layer `json:"overlay,omitempty"` // of Degraded and Restored, in order of path
 }
 
-// An End is one end of a strike: its beginning or its heal.
+// An End is the start or the healing of an injection.
 type End string
 
-// The ends of a strike.
+// The ends of an injection.
 const (
 	EndStruck End = "struck"
 	EndHealed End = "healed"
@@ -60,34 +60,33 @@ type Layer struct {
 // EventKind determines the meaning of an event's other fields.
 type EventKind string
 
-// The kinds of events. The comments name the fields as they stand in events.jsonl; facts.go has
-// them typed.
+// The kinds of events. The comments use the field names of events.jsonl; facts.go has typed accessors.
 const (
 	// Phase: the run entered phase Subject: "build", "probe", "start", "ready", "preload", "load",
 	// "drain", "settle", "final", "collect", "done". The load's schedule counts from the At of
 	// "load". Data of "build" holds "unix_s", the wall clock's time of the epoch in Unix seconds;
 	// that of "done" how many "ops", "changes", "passes" and "notices" were recorded.
 	Phase EventKind = "phase"
-	// Struck: strike Data["strike"] (from 0, over all faults) of fault Subject took effect; Detail
-	// says on what. Data["planned_from"] and ["planned_to"] are seconds since the load started,
-	// ["tries"] how often it was tried, ["took_s"] how many seconds before At it first did
-	// something (a signal was about to be sent, an overlay to be laid).
+	// Struck: injection Data["strike"] of fault Subject took effect, and Detail names its target. Injections are
+	// numbered from 0 across all faults. Data["planned_from"] and ["planned_to"] are seconds since the load started.
+	// ["tries"] is the number of attempts. ["took_s"] is how many seconds before At its first action began, such as
+	// sending a signal or applying an overlay.
 	Struck EventKind = "struck"
-	// Salvaged: after a majority was lost for good, the cluster is made anew from what member Subject
-	// has, up to revision Data["revision"]; all that was acknowledged before At and is newer was lost by
-	// that, and revisions are given out again from there on, or from Data["bump"] above it.
+	// Salvaged: after the permanent loss of a majority, the cluster is rebuilt from the data of member Subject, up to
+	// revision Data["revision"]. Newer writes that were acknowledged before At are lost. Revisions are reused from
+	// there on, or from Data["bump"] above it.
 	Salvaged EventKind = "salvaged"
-	// Triggered: the condition for which strike Data["strike"] of fault Subject waited was seen to
-	// hold at At; Detail says how.
+	// Triggered: the condition that injection Data["strike"] of fault Subject waited for was observed at At; Detail
+	// says how.
 	Triggered EventKind = "triggered"
-	// Healed: the same strike was healed at At.
+	// Healed: injection Data["strike"] was healed at At.
 	Healed EventKind = "healed"
-	// Verified: an end of strike Data["strike"] was observed by something other than the injector.
-	// End "struck": the process is gone, probes do not arrive. End "healed": the process answers
-	// again, probes pass. Detail is the observation.
+	// Verified: something other than the injector observed an end of injection Data["strike"]. With End "struck", the
+	// process is gone or probes do not arrive. With End "healed", the process answers again or probes pass. Detail is
+	// the observation.
 	Verified EventKind = "verified"
-	// Missed: strike Data["strike"] of fault Subject did not take effect, or was not observed to;
-	// Detail is the reason. The run is inconclusive.
+	// Missed: injection Data["strike"] of fault Subject did not take effect, or was not observed to; Detail is the
+	// reason. The run is inconclusive.
 	Missed EventKind = "missed"
 	// Held and Released: node Subject was put into State, or released from it.
 	Held     EventKind = "held"
@@ -96,14 +95,12 @@ const (
 	// text.
 	Degraded EventKind = "degraded"
 	Restored EventKind = "restored"
-	// Served: node Subject, on which strike Data["strike"] had acted, answered a client at At,
-	// which it had not done for longer than an election timeout; that was Data["after_s"] seconds
-	// after the strike was healed.
+	// Served: node Subject, a target of injection Data["strike"], answered a client at At after more than an election
+	// timeout without doing so. That was Data["after_s"] seconds after the injection was healed.
 	Served EventKind = "served"
-	// Settled: after the load the cluster was stable since At: all of Data["members"] members
-	// served, each a client that used it alone, and Subject had led for two election timeouts;
-	// Subject is "" for a system in which no member leads. Events without Data, from older records
-	// and the simulator, only say that the members knew of a leader.
+	// Settled: after the load, the cluster was stable from At on. Each of the Data["members"] members served a client
+	// that used only that member, and Subject had led for two election timeouts. Subject is "" for a leaderless system.
+	// Events without Data, from older records and the simulator, only say that the members knew of a leader.
 	Settled EventKind = "settled"
 	// Unsettled: that did not happen within Data["bound_s"] seconds, though every process ran and
 	// every fault was healed; Detail says what was missing.
@@ -130,9 +127,9 @@ const (
 	// Defragmented: member Subject rewrote its database, which took Data["took_s"] seconds; Detail
 	// is the error where that failed.
 	Defragmented EventKind = "defragmented"
-	// Collected: member Subject's own account of its past has been recorded completely:
-	// Data["changes"] changes, the newest at Data["revision"]. Data["from_before"] is 1 where the store
-	// had changes of others before, and the account has all of those to the run's keys.
+	// Collected: the change history of member Subject has been recorded completely. It has Data["changes"] changes, the
+	// newest at Data["revision"]. Data["from_before"] is 1 if others had changed the store before the run, and the
+	// history has all changes to the run's keys.
 	Collected EventKind = "collected"
 	// Links: the totals of fabric Subject at the end of the load. Data holds "packets", "lost",
 	// "cut", "overflow", and "late_p50_us", "late_p99_us", "late_max_us" (from due to delivered).
@@ -151,11 +148,10 @@ const (
 	// Worked: worker Subject reported, by itself and not through the store, Step of its part in
 	// Pass.
 	Worked EventKind = "worked"
-	// Felt: something that a Kubernetes control plane felt, by Step: component Subject ("kube-scheduler on
-	// n1") "started" or "finished", Detail says how; lease Subject was "taken" by its component on node
-	// Detail, and nobody had renewed it for Data["vacant_s"] seconds; node Subject is "not ready", or
-	// "ready"; pod Subject was "evicted"; change Subject of a Deployment was "rolled out" in
-	// Data["took_s"] seconds, or the load "gave up" on it.
+	// Felt: an event in a Kubernetes control plane. Step says which. Component Subject ("kube-scheduler on n1")
+	// "started" or "finished", and Detail says how. Lease Subject was "taken" by its component on node Detail, after
+	// Data["vacant_s"] seconds without renewal. Node Subject is "not ready" or "ready". Pod Subject was "evicted".
+	// Change Subject of a Deployment was "rolled out" in Data["took_s"] seconds, or the load "gave up" on it.
 	Felt EventKind = "kubernetes"
 	// Driver: the load driver of client Subject ended. Data holds "offered", and "lag_p50_us",
 	// "lag_p99_us", "lag_max_us" (from due to dispatched).

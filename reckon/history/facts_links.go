@@ -26,7 +26,7 @@ func (e Event) Traffic() Traffic {
 	}
 }
 
-// NewPath: the fabric counted this on the path ("n1>n2").
+// NewPath records that the fabric counted this on the path ("n1>n2").
 func NewPath(path string, t Traffic) Event {
 	e := Event{Kind: Path, Subject: path, Data: t.data()}
 	e.Data["duplicated"], e.Data["corrupted"] = float64(t.Duplicated), float64(t.Corrupted)
@@ -41,7 +41,7 @@ func putLate(d data, name string, l Late) {
 	d[name+"_p50_us"], d[name+"_p99_us"], d[name+"_max_us"] = l.P50, l.P99, l.Max
 }
 
-func (e Event) late(name string) *Late {
+func (e Event) lateStats(name string) *Late {
 	p99, ok := e.Data[name+"_p99_us"]
 	if !ok {
 		return nil
@@ -49,7 +49,7 @@ func (e Event) late(name string) *Late {
 	return &Late{e.Data[name+"_p50_us"], p99, e.Data[name+"_max_us"]}
 }
 
-// NewLinks: the fabric counted this over all paths. late is nil where it does not measure how late
+// NewLinks records that the fabric counted this over all paths. late is nil where it does not measure how late
 // it was; details is for people.
 func NewLinks(fabric, details string, t Traffic, late *Late) Event {
 	e := Event{Kind: Links, Subject: fabric, Detail: details, Data: t.data()}
@@ -60,16 +60,16 @@ func NewLinks(fabric, details string, t Traffic, late *Late) Event {
 }
 
 // Lateness returns how late the fabric of a Links event delivered; nil where that was not measured.
-func (e Event) Lateness() *Late { return e.late("late") }
+func (e Event) Lateness() *Late { return e.lateStats("late") }
 
-// NewDriver: the client's load driver ended, after it had offered so many operations with that lag.
+// NewDriver records that the client's load driver ended, with the number of operations that it sent and their lag.
 func NewDriver(client string, offered int, lag Late) Event {
 	e := Event{Kind: Driver, Subject: client, Data: data{"offered": float64(offered)}}
 	putLate(e.Data, "lag", lag)
 	return e
 }
 
-// Offered returns how many operations the driver of a Driver event offered.
+// Offered returns how many operations the driver of a Driver event sent.
 func (e Event) Offered() int { return int(e.Data["offered"]) }
 
 // A Measurement is what the probes of one path measured, and the range that was expected.
@@ -90,7 +90,7 @@ type Delay struct{ P50, P99 float64 }
 // Range is an interval, ends included.
 type Range struct{ From, To float64 }
 
-// NewProbe: the path was measured.
+// NewProbe records that the path was measured.
 func NewProbe(m Measurement) Event {
 	e := Event{Kind: Probe, Subject: m.Path, Detail: m.Shape, Data: data{"sent": float64(m.Sent), "lost": float64(m.Lost)}}
 	if m.Fewest != nil && m.Most != nil {
@@ -126,7 +126,7 @@ type Survey struct {
 	Took                   time.Duration
 }
 
-// NewProbed: the links were measured.
+// NewProbed records that the links were measured.
 func NewProbed(s Survey) Event {
 	return Event{Kind: Probed, Data: data{
 		"paths": float64(s.Paths), "probed": float64(s.Probed), "packets": float64(s.Packets), "took_s": s.Took.Seconds(),
@@ -146,7 +146,7 @@ type Capture struct {
 	Unwritten uint64 // past the file's limit
 }
 
-// NewCaptured: the capture of the host's packets ended; text is the same for people.
+// NewCaptured records that the capture of the host's packets ended; text is the same for people.
 func NewCaptured(host, text string, c Capture) Event {
 	return Event{Kind: Captured, Subject: host, Detail: text, Data: data{
 		"packets": float64(c.Packets), "bytes": float64(c.Bytes), "dropped": float64(c.Dropped), "unwritten": float64(c.Unwritten),

@@ -8,9 +8,9 @@ type Sighting struct {
 	Value    string
 }
 
-// Fill returns the transaction with what the client fills in where it sends it: for LastSeen, what it
-// last saw of the key, and for a range of the past the given revision. then are the actions as they
-// are sent: an append puts the whole list, which belongs to the revision that is compared.
+// Fill returns the transaction with its placeholders filled in. A comparison with LastSeen gets what the client last
+// saw of the key, and a range at LastSeen gets the revision past. then holds the actions to send: in it, an Append
+// becomes a Put of the whole list, based on the compared revision.
 func (t *Txn) Fill(seen func(key string) Sighting, past int64) (filled *Txn, then []Action) {
 	filled = t.Request()
 	filled.If = nil

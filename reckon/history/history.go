@@ -1,16 +1,14 @@
-// Package history is the record of a run: the operations that clients offered (Op), what happened
-// to the hosts and links (Event), the store's own account of its changes (Change), and the passes
-// of Kibishii's workers (Pass); and how each is written, one JSON object a line.
+// Package history defines the record of a run and its encoding, one JSON object per line. The record has the clients'
+// operations (Op), what happened to the hosts and links (Event), the store's own change history (Change), and the
+// passes of Kibishii's workers (Pass).
 //
-// An event's facts are typed: the constructors of facts.go make events, and its accessors read
-// them. Detail is text for people, and no code decides by it. decode.go alone reads the facts of
-// older records from their text.
+// Use the constructors and accessors in facts.go to make and read events. Detail is text for people, and no code may
+// depend on it. The one exception is decode.go, which parses it in older records.
 //
 // Instants are durations since the run's epoch, on one clock for all processes of a run (see
 // package clock).
 //
-// The package judges nothing: package check decides whether a history is correct, and package
-// results/numbers what it amounts to.
+// Package check decides whether a history is correct, and package results/numbers computes its statistics.
 package history
 
 import (
@@ -47,11 +45,11 @@ func (o Outcome) String() string {
 	return fmt.Sprintf("Outcome(%d)", uint8(o))
 }
 
-// MarshalText and UnmarshalText make outcomes words in JSON.
+// MarshalText and UnmarshalText encode an outcome as its name.
 func (o Outcome) MarshalText() ([]byte, error) { return []byte(o.String()), nil }
 
 func (o *Outcome) UnmarshalText(b []byte) error {
-	w, ok := word(string(b), Unknown, OK, Failed)
+	w, ok := parseEnum(string(b), Unknown, OK, Failed)
 	if !ok {
 		return fmt.Errorf("unknown outcome %q: known are unknown, ok, failed", b)
 	}
@@ -74,7 +72,7 @@ func (k Kind) String() string {
 	return "read"
 }
 
-// Stage is the part of the run that offered an operation.
+// Stage is the part of the run that sent an operation.
 type Stage uint8
 
 const (
@@ -84,13 +82,13 @@ const (
 	Preload
 	// Final reads every key through every member after settling.
 	Final
-	// Probing asks single members whether they serve, with ServingKey. It is not part of the load:
-	// its operations count in no figure and no check of the load.
+	// Probing tests whether single members serve, using ServingKey. Its operations are excluded from the load's figures
+	// and checks.
 	Probing
 )
 
-// ServingKey is the reserved key of Probing: no workload uses it, and its changes in the store's
-// own account do not belong to any client's operation.
+// ServingKey is the reserved key of Probing. No workload uses it, and its changes in the store's change history belong
+// to no client operation.
 const ServingKey = "reckon/serves"
 
 // ProbeProcess is the first logical process of Probing: a client's own processes are below it.
@@ -115,8 +113,7 @@ func (s Stage) String() string {
 // Latency is Return - Due, not Return - Call: the time for which a client waited before the
 // operation could even be sent is part of what its user experienced.
 type Op struct {
-	// The fields of one byte come first, so that a recording of a million operations takes a sixth
-	// less memory.
+	// The one-byte fields come first, which saves a sixth of the memory in padding.
 
 	Stage   Stage
 	Kind    Kind
@@ -132,32 +129,32 @@ type Op struct {
 	Unobserved bool
 
 	Client string // the client host, "c1"
-	// a logical process: its operations never overlap, and it ends with its first Unknown
+	// Process is the logical process. Its operations never overlap, and it ends with its first Unknown outcome.
 	Process int
-	// Key is what is read or written. Of a Grant it is the key of a session, whose client keeps the lease
-	// alive by itself for as long as it lives; "" where only KeepAlive renews the lease.
+	// Key is the key that is read or written. In a Grant it is the key of a session, whose client renews the lease
+	// automatically; it is "" if only KeepAlive renews the lease.
 	Key string
 	// Value is what a write wrote, or what a read returned ("" and Version 0 where the key did not
 	// exist). Where it is longer than AbridgeOver bytes the record holds Abridge(value).
 	Value string
-	// Txn is the operation where it does more than read or write one key; Key and Value are ""
-	// then. It is not changed once the operation has been made.
+	// Txn is set if the operation does more than read or write one key. Key and Value are then "". It must not be
+	// modified afterwards.
 	Txn *Txn
 	// Lease is the lease of a Verb, or the one to which a written key is attached; 0 is none.
 	Lease int64
 	// Lock is the key by which the client held a lock during the operation: "lock/3/694d".
 	Lock string
-	// Paused is for how long the client stood still between acquiring the lock and doing this, as
-	// if its process had been suspended: it does not renew its lease then.
+	// Paused is how long the client stalled between acquiring the lock and this operation, as if its process were
+	// suspended. It does not renew its lease meanwhile.
 	Paused time.Duration
-	// Waited is for how long the client waited, from when it found the lock taken, and stood still with it:
-	// that is by design, and says nothing of the store's service.
+	// Waited is how long the client waited for a lock that was taken, plus its pause with the lock. This time is by
+	// design, and says nothing about the store's availability.
 	Waited time.Duration
 	// Queued is how long after the call that wait began; 0 without one, and in records of earlier releases.
 	Queued time.Duration
-	// Lapsed is, of the Revoke of a session, how long before the call the client had given the session up: the store
-	// had said that it was gone, or had answered no renewal for its time to live. It is 0 where the session lasted,
-	// and 1 where only the revocation showed that it had not.
+	// Lapsed is set in the Revoke of a session. It is how long before the call the client gave the session up, because
+	// the store reported it gone or answered no renewal within its TTL. It is 0 if the session was alive, and 1 if only
+	// the revocation showed that it had expired.
 	Lapsed time.Duration
 	// TTL is a lease's time to live in seconds: for Grant the requested, then the granted one; for
 	// KeepAlive the remaining one.
@@ -231,8 +228,7 @@ func (o *Op) What() string {
 	return o.Kind.String() + " " + o.Key
 }
 
-// A Change is one step of the store's own account of its past: the key was
-// given the value at the revision, or was deleted.
+// A Change is one entry of the store's own change history: the key was set to the value, or deleted, at the revision.
 type Change struct {
 	Revision int64 `json:"revision"`
 	Version  int64 `json:"version"` // of the key: 1 for the first write since it was created
@@ -297,7 +293,7 @@ func (h *History) Registers() *History {
 	return &rest
 }
 
-// RegisterPlaces returns where the operations of Registers are in the history.
+// RegisterPlaces returns the indexes in the history of the operations that Registers keeps.
 func (h *History) RegisterPlaces() []int32 {
 	h = h.Packed()
 	other := make([]bool, h.Keys())

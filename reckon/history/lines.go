@@ -22,18 +22,19 @@ func ReadOps(r io.Reader) (ops []Op, cut bool, err error) {
 	return readLines(r, newOpDecoder)
 }
 
-// EachOp hands out operations one after the other and holds only a few blocks of lines, for callers
-// that do not want a million in memory. It stops at the first error, including do's own; cut is as in
-// ReadLines.
-func EachOp(r io.Reader, do func(*Op) error) (cut bool, err error) { return each(r, newOpDecoder, do) }
+// EachOp calls do for each operation in order, and keeps only a few blocks of lines in memory. It stops at the first
+// error, including one from do. cut is as in ReadLines.
+func EachOp(r io.Reader, do func(*Op) error) (cut bool, err error) {
+	return eachDecoded(r, newOpDecoder, do)
+}
 
 // EachLine is EachOp for any kind of record.
 func EachLine[T any](r io.Reader, do func(*T) error) (cut bool, err error) {
-	return each(r, newDecoder[T], do)
+	return eachDecoded(r, newDecoder[T], do)
 }
 
-func each[T any](r io.Reader, newDecoder func() func([]byte, *T) error, do func(*T) error) (cut bool, err error) {
-	return blocks(r, newDecoder, roomOf[T], func(block []T) error {
+func eachDecoded[T any](r io.Reader, newDecoder func() func([]byte, *T) error, do func(*T) error) (cut bool, err error) {
+	return decodeBlocks(r, newDecoder, emptySlice[T], func(block []T) error {
 		for i := range block {
 			if err := do(&block[i]); err != nil {
 				return err
@@ -48,20 +49,21 @@ func newOpDecoder() func([]byte, *Op) error {
 	return d.decode
 }
 
-// newDecoder returns encoding/json's, except for changes, of which there are as many as operations.
+// newDecoder returns a decoder that uses encoding/json. Changes get a faster one, because they are as numerous as
+// operations.
 func newDecoder[T any]() func([]byte, *T) error {
 	d := opDecoder{seen: map[string]string{}}
-	if fast, ok := any(d.change).(func([]byte, *T) error); ok {
+	if fast, ok := any(d.decodeChange).(func([]byte, *T) error); ok {
 		return fast
 	}
 	return func(line []byte, t *T) error { return json.Unmarshal(line, t) }
 }
 
-// chunk is how many bytes one decoder gets at a time: enough that the hand-over costs nothing.
-const chunk = 1 << 20
+// chunkBytes is how many bytes one decoder gets at a time: enough that the hand-over costs nothing.
+const chunkBytes = 1 << 20
 
-// readLines returns all that blocks hands out. Where the reader can go back, the objects are counted
-// first and decoded to where they stay, so that a long record is not held twice.
+// readLines decodes all lines. If the reader can seek, it counts the objects first and decodes them in place, so that a
+// long record is not in memory twice.
 func readLines[T any](r io.Reader, newDecoder func() func([]byte, *T) error) (all []T, cut bool, err error) {
 	n, err := countObjects(r)
 	if err != nil {
@@ -72,13 +74,13 @@ func readLines[T any](r io.Reader, newDecoder func() func([]byte, *T) error) (al
 	room := func(n int) []T {
 		if n > len(free) { // there are more than were counted
 			free = nil
-			return roomOf[T](n)
+			return emptySlice[T](n)
 		}
 		part := free[:0:n]
 		free = free[n:]
 		return part
 	}
-	cut, err = blocks(r, newDecoder, room, func(block []T) error {
+	cut, err = decodeBlocks(r, newDecoder, room, func(block []T) error {
 		if n := len(all); len(block) > 0 && n < cap(all) && &all[:n+1][n] == &block[0] {
 			all = all[:n+len(block)] // it is there already
 			return nil
@@ -92,8 +94,7 @@ func readLines[T any](r io.Reader, newDecoder func() func([]byte, *T) error) (al
 	return all, cut, nil
 }
 
-// countObjects returns how many lines that the reader has yet to read end with an object; 0 where it
-// cannot go back.
+// countObjects returns how many of the reader's remaining lines end with an object, or 0 if it cannot seek.
 func countObjects(r io.Reader) (n int, err error) {
 	s, ok := r.(io.Seeker)
 	if !ok {
@@ -103,7 +104,7 @@ func countObjects(r io.Reader) (n int, err error) {
 	if err != nil {
 		return 0, nil // a pipe
 	}
-	block := make([]byte, chunk)
+	block := make([]byte, chunkBytes)
 	open := false // the last block ended with an object, without the end of its line
 	for err == nil {
 		var m int
@@ -116,19 +117,19 @@ func countObjects(r io.Reader) (n int, err error) {
 		}
 		open = block[m-1] == '}'
 	}
-	_, err = s.Seek(from, io.SeekStart) // an error of reading comes again
+	_, err = s.Seek(from, io.SeekStart) // the caller will meet a read error again
 	return n, err
 }
 
-// roomOf returns room for so many.
-func roomOf[T any](n int) []T { return make([]T, 0, n) }
+// emptySlice returns an empty slice with capacity n.
+func emptySlice[T any](n int) []T { return make([]T, 0, n) }
 
-// blocks runs as many decoders as there are processors, each of which newDecoder makes, and hands
-// out what they read, in order. room returns an empty slice for what so many lines hold.
-func blocks[T any](r io.Reader, newDecoder func() func([]byte, *T) error, room func(lines int) []T, do func([]T) error) (cut bool, err error) {
+// decodeBlocks decodes blocks of lines in parallel, with one decoder per CPU, and passes the results to do in order.
+// room returns an empty slice for the objects of that many lines.
+func decodeBlocks[T any](r io.Reader, newDecoder func() func([]byte, *T) error, room func(lines int) []T, do func([]T) error) (cut bool, err error) {
 	var (
-		pending []*part[T] // being decoded
-		spare   []byte     // memory of a block that has been decoded
+		pending []*decodeJob[T] // being decoded
+		spare   []byte          // memory of a block that has been decoded
 		rest    []byte
 		line    = 1
 	)
@@ -142,7 +143,7 @@ func blocks[T any](r io.Reader, newDecoder func() func([]byte, *T) error, room f
 		return do(p.out)
 	}
 	for err == nil {
-		block := slices.Grow(spare[:0], len(rest)+chunk)[:len(rest)+chunk]
+		block := slices.Grow(spare[:0], len(rest)+chunkBytes)[:len(rest)+chunkBytes]
 		spare = nil
 		n := copy(block, rest)
 		var m int
@@ -154,7 +155,7 @@ func blocks[T any](r io.Reader, newDecoder func() func([]byte, *T) error, room f
 			continue
 		}
 		n = bytes.Count(block[:end], []byte{'\n'})
-		p := &part[T]{lines: block[:end], first: line, out: room(n), done: make(chan struct{})}
+		p := &decodeJob[T]{lines: block[:end], first: line, out: room(n), done: make(chan struct{})}
 		pending = append(pending, p)
 		line += n
 		go p.decode(newDecoder())
@@ -175,8 +176,8 @@ func blocks[T any](r io.Reader, newDecoder func() func([]byte, *T) error, room f
 	return len(rest) > 0, nil
 }
 
-// A part is a block of lines that one decoder reads.
-type part[T any] struct {
+// A decodeJob is a block of lines that one decoder reads.
+type decodeJob[T any] struct {
 	lines []byte
 	first int // number of its first line
 	out   []T // has room for them
@@ -184,7 +185,7 @@ type part[T any] struct {
 	done  chan struct{} // closed once it is decoded
 }
 
-func (p *part[T]) decode(decode func([]byte, *T) error) {
+func (p *decodeJob[T]) decode(decode func([]byte, *T) error) {
 	defer close(p.done)
 	for i, lines := 0, p.lines; len(lines) > 0; i++ {
 		line, rest, _ := bytes.Cut(lines, []byte{'\n'})

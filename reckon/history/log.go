@@ -7,27 +7,26 @@ import (
 	"time"
 )
 
-// A Log holds operations in a third of the memory that a slice of them takes, without pointers for the
-// garbage collector to follow. A History has them in it (History.Log) or in its Ops; Add, Each, At and Len
-// are for either.
+// A Log holds operations in a third of the memory of a slice, without pointers for the garbage collector to follow. A
+// History keeps its operations either in Log or in Ops. Its methods Add, Each, At and Len work with both.
 type Log struct {
-	rows  [][]Row // blocks
-	more  [][]Op  // blocks of those for which a row has no place
-	names names   // hosts and errors
-	keys  words
-	// Values have numbers as well, so that who wrote what was read is found without comparing strings.
-	values words
-	n, m   int // how many are in rows and in more
+	rows     [][]Row   // blocks
+	overflow [][]Op    // blocks of the operations that do not fit into a Row
+	names    nameTable // hosts and errors
+	keys     stringTable
+	// Values are interned too, so that a read can be matched to its write without comparing strings.
+	values stringTable
+	n, m   int // how many are in rows and in overflow
 
 	unobserved int
 }
 
-// A Row is an operation as a Log holds it. It says what nearly all who go through a history ask for; At has
-// the rest. Keys and values are numbers, which begin with 1; 0 is "".
+// A Row is the packed form of an operation in a Log. It has the most used fields; History.At returns the rest. Keys and
+// values are numbers from 1; 0 is "".
 type Row struct {
 	Due, Call, Return                          time.Duration
 	Key, Value                                 uint32
-	process, revision, store, created, version uint32 // of one in more: process is its place there
+	process, revision, store, created, version uint32 // with isOverflow, process is an index into Log.overflow
 	client, member, via, err                   uint16 // names
 	Stage                                      Stage
 	Kind                                       Kind
@@ -35,38 +34,38 @@ type Row struct {
 	flags                                      uint8
 }
 
-// What Row.flags say.
+// The bits of Row.flags.
 const (
 	isSerializable = 1 << iota
 	isUnobserved
 	isDelete
-	isMore
+	isOverflow
 	isWrote
 	isNoLease
 )
 
-// Latency is that of the operation.
+// Latency returns the operation's [Op.Latency].
 func (r *Row) Latency() time.Duration { return r.Return - r.Due }
 
-// Serializable, Unobserved and Delete are the operation's.
+// Serializable, Unobserved and Delete return the operation's fields of those names.
 func (r *Row) Serializable() bool { return r.flags&isSerializable != 0 }
 func (r *Row) Unobserved() bool   { return r.flags&isUnobserved != 0 }
 func (r *Row) Delete() bool       { return r.flags&isDelete != 0 }
 
-// Wrote and NoLease are the operation's.
+// Wrote and NoLease return the operation's [Op.Wrote] and [Op.NoLease].
 func (r *Row) Wrote() bool   { return r.flags&isWrote != 0 }
 func (r *Row) NoLease() bool { return r.flags&isNoLease != 0 }
 
-// Plain reports whether the operation reads or writes one key, and nothing else is to be said of it: no
-// transaction, lease or lock.
-func (r *Row) Plain() bool { return r.flags&isMore == 0 }
+// Plain reports whether the operation is a simple read or write of one key, without a transaction, lease or lock.
+func (r *Row) Plain() bool { return r.flags&isOverflow == 0 }
 
 const logBlock = 1 << 12 // operations
 
 // Add appends the operation.
 func (l *Log) Add(o *Op) { l.add(o, o.Wrote()) }
 
-// AddBrief appends the operation without what takes room, and what no number or figure depends on.
+// AddBrief appends the operation without its key, value, transaction and lease. They take memory, and no statistic or
+// figure needs them.
 func (l *Log) AddBrief(o *Op) {
 	brief := *o
 	brief.Key, brief.Value, brief.Txn = "", "", nil
@@ -79,7 +78,7 @@ func (l *Log) AddBrief(o *Op) {
 
 func (l *Log) add(o *Op, wrote bool) {
 	r := Row{
-		Due: o.Due, Call: o.Call, Return: o.Return, Key: l.keys.number(o.Key), Value: l.values.number(o.Value),
+		Due: o.Due, Call: o.Call, Return: o.Return, Key: l.keys.intern(o.Key), Value: l.values.intern(o.Value),
 		Stage: o.Stage, Kind: o.Kind, Outcome: o.Outcome,
 	}
 	if o.Serializable {
@@ -99,9 +98,9 @@ func (l *Log) add(o *Op, wrote bool) {
 		r.flags |= isNoLease
 	}
 	if !l.pack(o, &r) {
-		r.flags |= isMore
+		r.flags |= isOverflow
 		r.process = uint32(l.m)
-		l.more = appendBlock(l.more, *o)
+		l.overflow = appendBlock(l.overflow, *o)
 		l.m++
 	}
 	l.rows = appendBlock(l.rows, r)
@@ -121,13 +120,13 @@ func appendBlock[T any](blocks [][]T, x T) [][]T {
 	return blocks
 }
 
-// pack puts the rest of the operation into the row, and reports whether that has a place for all of it.
+// pack puts the operation's remaining fields into the row, and reports whether they all fit.
 func (l *Log) pack(o *Op, r *Row) bool {
 	if o.Txn != nil || o.Verb != Data || o.Lease != 0 || o.Lock != "" || o.Paused != 0 || o.Waited != 0 ||
 		o.Queued != 0 || o.Lapsed != 0 || o.TTL != 0 {
 		return false
 	}
-	client, member, via, err := l.names.number(o.Client), l.names.number(o.Member), l.names.number(o.Via), l.names.number(o.Error)
+	client, member, via, err := l.names.intern(o.Client), l.names.intern(o.Member), l.names.intern(o.Via), l.names.intern(o.Error)
 	if max(client, member, via, err) > math.MaxUint16 {
 		return false
 	}
@@ -138,33 +137,33 @@ func (l *Log) pack(o *Op, r *Row) bool {
 
 func (l *Log) row(i int) *Row { return &l.rows[i/logBlock][i%logBlock] }
 
-// rest returns the operation for which the row has no place.
-func (l *Log) rest(r *Row) *Op { return &l.more[r.process/logBlock][r.process%logBlock] }
+// overflowOp returns the full operation of a row that has isOverflow set.
+func (l *Log) overflowOp(r *Row) *Op { return &l.overflow[r.process/logBlock][r.process%logBlock] }
 
 // read sets o to the i-th operation.
 func (l *Log) read(i int, o *Op) {
 	r := l.row(i)
-	if r.flags&isMore != 0 {
-		*o = *l.rest(r)
+	if r.flags&isOverflow != 0 {
+		*o = *l.overflowOp(r)
 		return
 	}
 	*o = Op{
 		Stage: r.Stage, Kind: r.Kind, Outcome: r.Outcome,
 		Serializable: r.Serializable(), Unobserved: r.Unobserved(), Delete: r.Delete(),
-		Client: l.names.name(uint32(r.client)), Member: l.names.name(uint32(r.member)), Via: l.names.name(uint32(r.via)), Error: l.names.name(uint32(r.err)),
-		Process: int(r.process), Key: l.keys.word(r.Key), Value: l.values.word(r.Value),
+		Client: l.names.lookup(uint32(r.client)), Member: l.names.lookup(uint32(r.member)), Via: l.names.lookup(uint32(r.via)), Error: l.names.lookup(uint32(r.err)),
+		Process: int(r.process), Key: l.keys.lookup(r.Key), Value: l.values.lookup(r.Value),
 		Due: r.Due, Call: r.Call, Return: r.Return,
 		Revision: int64(r.revision), Store: int64(r.store), Created: int64(r.created), Version: int64(r.version),
 	}
 }
 
-// names are few strings that recur, by number; "" is 0.
-type names struct {
+// nameTable interns a small set of strings as numbers; "" is 0.
+type nameTable struct {
 	all []string
 	at  map[string]uint32
 }
 
-func (n *names) number(s string) uint32 {
+func (n *nameTable) intern(s string) uint32 {
 	if s == "" {
 		return 0
 	}
@@ -185,7 +184,7 @@ func (n *names) number(s string) uint32 {
 	return i
 }
 
-func (n *names) name(i uint32) string {
+func (n *nameTable) lookup(i uint32) string {
 	if i == 0 {
 		return ""
 	}
@@ -195,7 +194,7 @@ func (n *names) name(i uint32) string {
 // ReadLog is ReadOps into a Log.
 func ReadLog(r io.Reader) (l *Log, cut bool, err error) {
 	l = &Log{}
-	var spare [][]Op // which have been packed
+	var spare [][]Op // blocks that have been packed and can be reused
 	room := func(n int) []Op {
 		for len(spare) > 0 {
 			last := spare[len(spare)-1]
@@ -203,9 +202,9 @@ func ReadLog(r io.Reader) (l *Log, cut bool, err error) {
 				return last[:0]
 			}
 		}
-		return roomOf[Op](n + n/8)
+		return emptySlice[Op](n + n/8)
 	}
-	cut, err = blocks(r, newOpDecoder, room, func(block []Op) error {
+	cut, err = decodeBlocks(r, newOpDecoder, room, func(block []Op) error {
 		for i := range block {
 			l.Add(&block[i])
 		}
@@ -241,7 +240,7 @@ func (h *History) At(i int) (o Op) {
 	return o
 }
 
-// Rows yields the operations of a packed history as rows, with their places, several times faster than Each.
+// Rows yields the operations of a packed history as rows, with their indexes. It is several times faster than Each.
 func (h *History) Rows() iter.Seq2[int, *Row] {
 	return func(yield func(int, *Row) bool) {
 		i := 0
@@ -256,7 +255,7 @@ func (h *History) Rows() iter.Seq2[int, *Row] {
 	}
 }
 
-// In yields the operations of a stage, with their places, as Each does.
+// In is Each for the operations of one stage.
 func (h *History) In(stage Stage) iter.Seq2[int, *Op] {
 	return func(yield func(int, *Op) bool) {
 		if h.Log == nil {
@@ -285,8 +284,8 @@ func (h *History) Row(i int) *Row { return h.Log.row(i) }
 // Revisions returns the Revision, Version and Created of the i-th operation of a packed history.
 func (h *History) Revisions(i int) (revision, version, created int64) {
 	r := h.Log.row(i)
-	if r.flags&isMore != 0 {
-		o := h.Log.rest(r)
+	if r.flags&isOverflow != 0 {
+		o := h.Log.overflowOp(r)
 		return o.Revision, o.Version, o.Created
 	}
 	return int64(r.revision), int64(r.version), int64(r.created)
@@ -295,20 +294,20 @@ func (h *History) Revisions(i int) (revision, version, created int64) {
 // Hosts returns the Client and Via of the i-th operation of a packed history.
 func (h *History) Hosts(i int) (client, via string) {
 	r := h.Log.row(i)
-	if r.flags&isMore != 0 {
-		o := h.Log.rest(r)
+	if r.flags&isOverflow != 0 {
+		o := h.Log.overflowOp(r)
 		return o.Client, o.Via
 	}
-	return h.Log.names.name(uint32(r.client)), h.Log.names.name(uint32(r.via))
+	return h.Log.names.lookup(uint32(r.client)), h.Log.names.lookup(uint32(r.via))
 }
 
-// Keys and Values return how many numbers of keys and values there are in a packed history, 0 included.
+// Keys and Values return the number of distinct keys and values in a packed history, including "".
 func (h *History) Keys() int   { return len(h.Log.keys.at) + 1 }
 func (h *History) Values() int { return len(h.Log.values.at) + 1 }
 
 // Key and Value return the key or value with the number.
-func (h *History) Key(n uint32) string   { return h.Log.keys.word(n) }
-func (h *History) Value(n uint32) string { return h.Log.values.word(n) }
+func (h *History) Key(n uint32) string   { return h.Log.keys.lookup(n) }
+func (h *History) Value(n uint32) string { return h.Log.values.lookup(n) }
 
 // KeyNumber and ValueNumber return the number of a key or value, and whether a packed history has it.
 func (h *History) KeyNumber(key string) (n uint32, known bool)     { return h.Log.keys.find(key) }
@@ -327,8 +326,8 @@ func (h *History) Packed() *History {
 	return &packed
 }
 
-// Each yields the operations with their places. What it yields is overwritten by the next: who needs an
-// operation for longer copies it, or asks At again.
+// Each yields the operations with their indexes. The next iteration may overwrite the Op, so copy it or call At to keep
+// it.
 func (h *History) Each() iter.Seq2[int, *Op] {
 	return func(yield func(int, *Op) bool) {
 		if h.Log == nil {

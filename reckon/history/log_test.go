@@ -50,17 +50,17 @@ func TestLog(t *testing.T) {
 
 // Strings have one number each, whatever their length, and take as many blocks as they need.
 func TestWords(t *testing.T) {
-	w := &words{}
+	w := &stringTable{}
 	const n = 20_000
 	word := func(i int) string {
 		if i%1000 == 7 {
 			return strings.Repeat("long ", i*textBlock/n) + strconv.Itoa(i)
 		}
-		return strings.Repeat(string(rune('a'+i%26)), i%(long+2)) + strconv.Itoa(i)
+		return strings.Repeat(string(rune('a'+i%26)), i%(longLengthMarker+2)) + strconv.Itoa(i)
 	}
 	for range 2 {
 		for i := range n {
-			if got := w.number(word(i)); got != uint32(i+1) {
+			if got := w.intern(word(i)); got != uint32(i+1) {
 				t.Fatalf("word %d has the number %d", i, got)
 			}
 		}
@@ -69,11 +69,11 @@ func TestWords(t *testing.T) {
 		t.Fatalf("%d blocks", len(w.texts))
 	}
 	for i := range n {
-		if got, known := w.find(word(i)); w.word(uint32(i+1)) != word(i) || got != uint32(i+1) || !known {
-			t.Fatalf("word %d is %.40q, and found: %d, %t", i, w.word(uint32(i+1)), got, known)
+		if got, known := w.find(word(i)); w.lookup(uint32(i+1)) != word(i) || got != uint32(i+1) || !known {
+			t.Fatalf("word %d is %.40q, and found: %d, %t", i, w.lookup(uint32(i+1)), got, known)
 		}
 	}
-	if n, known := w.find("none"); known || w.number("") != 0 || w.word(0) != "" {
+	if n, known := w.find("none"); known || w.intern("") != 0 || w.lookup(0) != "" {
 		t.Errorf("a word that was not added is number %d", n)
 	}
 }

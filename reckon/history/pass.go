@@ -2,8 +2,7 @@ package history
 
 import "time"
 
-// A Pass is one operation of Kibishii's workers: each of them generated its tree of files anew, or
-// verified it.
+// A Pass is one operation of Kibishii's workers, in which each generated or verified its tree of files.
 type Pass struct {
 	ID      string `json:"id"`
 	Command string `json:"command"` // "generate" or "verify"
@@ -30,8 +29,7 @@ type Pass struct {
 
 	Nodes   []PassNode `json:"nodes"`   // every node that started, or reported the operation, each once
 	Retries int        `json:"retries"` // of requests to the store that the caller had to repeat
-	// longest time for which coordination stood still: work was left, and no key of the operation
-	// changed
+	// Stood is the longest stall of coordination: work was left, but no key of the operation changed.
 	Stood time.Duration `json:"stood"`
 }
 
@@ -46,7 +44,7 @@ type PassNode struct {
 	Node  string `json:"node"`
 	Host  string `json:"host,omitempty"`
 	State string `json:"state"` // "success", "failed", "lost" (its lease ran out) or "not completed"
-	// when its first status was observed, since the epoch
+	// Started is when its first status was observed, since the epoch.
 	Started   time.Duration `json:"started,omitempty"`
 	Completed time.Duration `json:"completed,omitempty"` // when its result was observed
 	Error     string        `json:"error,omitempty"`

@@ -14,7 +14,7 @@ import (
 // that a store, a file's name or a stranger put there, and must neither control a terminal nor
 // break a drawing.
 func Printable(s string) string {
-	if !strings.ContainsFunc(s, hidden) && utf8.ValidString(s) {
+	if !strings.ContainsFunc(s, isUnprintable) && utf8.ValidString(s) {
 		return s
 	}
 	var b strings.Builder
@@ -22,7 +22,7 @@ func Printable(s string) string {
 		switch _, size := utf8.DecodeRuneInString(s[i:]); {
 		case r == utf8.RuneError && size == 1:
 			b.WriteString(`\x` + strconv.FormatUint(uint64(s[i])|0x100, 16)[1:])
-		case hidden(r):
+		case isUnprintable(r):
 			quoted := strconv.QuoteRuneToASCII(r)
 			b.WriteString(quoted[1 : len(quoted)-1])
 		default:
@@ -32,7 +32,7 @@ func Printable(s string) string {
 	return b.String()
 }
 
-func hidden(r rune) bool { return !unicode.IsGraphic(r) && r != '\n' && r != '\t' }
+func isUnprintable(r rune) bool { return !unicode.IsGraphic(r) && r != '\n' && r != '\t' }
 
 // PrintableWriter returns a writer that passes on Printable text. Where a call of Write ends within a
 // character, that character is passed on with the next call.

@@ -5,13 +5,13 @@ import (
 	"time"
 )
 
-// A Process is one logical process of a client. It does one thing after the other.
+// A Process is one logical process of a client. Its operations do not overlap.
 type Process struct {
 	Client string
 	Number int
 }
 
-// Turns has, for each process, when its last operation returned: after an unknown outcome never.
+// Turns maps each process to when its last operation returned. After an unknown outcome, that is never.
 type Turns map[Process]*time.Duration
 
 // Take adds the next operation of the record, and reports whether its process was free when it was
@@ -33,12 +33,12 @@ func (t Turns) take(p Process, outcome Outcome, call, ret time.Duration) (free b
 	return free
 }
 
-// InTurn reports whether each process of a packed history did one thing after the other, and nothing after an
-// unknown outcome, in the order of the record.
+// InTurn reports whether, in the order of a packed history, no process has overlapping operations or continues after an
+// unknown outcome.
 func (h *History) InTurn() bool {
 	turns := Turns{}
 	for i, r := range h.Rows() {
-		p := Process{h.Log.names.name(uint32(r.client)), int(r.process)}
+		p := Process{h.Log.names.lookup(uint32(r.client)), int(r.process)}
 		if !r.Plain() {
 			o := h.At(i)
 			p = o.By()

@@ -76,8 +76,8 @@ const (
 	ValueOf    What = "value"
 )
 
-// LastSeen stands for a Number that the client fills in when it sends the operation: what it last
-// saw of the key. It is a compare-and-swap's: reading the key first would be another operation.
+// LastSeen is a placeholder for a Number. When the client sends the operation, it fills in what it last saw of the key.
+// A compare-and-swap thus needs no separate read.
 const LastSeen = -1
 
 // An Action is a part of a transaction.
@@ -124,7 +124,7 @@ type KV struct {
 	Lease    int64  `json:"lease,omitempty"`
 }
 
-// Untold is the version of a key whose answer does not say it.
+// Untold is the Version of a key if the response does not include it.
 const Untold = -1
 
 // Taken returns the actions that were carried out according to the answer.
@@ -141,8 +141,8 @@ func (o *Op) Wrote() bool {
 	return o.Kind == Write && o.Outcome == OK && o.Verb == Data && (o.Txn == nil || o.Txn.Changed())
 }
 
-// LockWait returns how long the client waited for others to release the lock, at least: Waited without its own pause,
-// which it never began if it did not get the lock.
+// LockWait returns a lower bound on how long the client waited for others to release the lock. That is Waited minus its
+// own pause, or all of Waited if it never got the lock.
 func (o *Op) LockWait() time.Duration {
 	if strings.Contains(o.Error, "was not acquired") {
 		return o.Waited
@@ -150,8 +150,8 @@ func (o *Op) LockWait() time.Duration {
 	return max(0, o.Waited-o.Paused)
 }
 
-// NoLease reports whether the store refused the operation because its lease was gone. That is an answer; but
-// not if it was the lease of a lock, for then the operation was never sent.
+// NoLease reports whether the store rejected the operation because its lease was gone, which counts as a response. It
+// is false for the lease of a lock, because the operation was then never sent.
 func (o *Op) NoLease() bool {
 	return o.Outcome != OK && o.Lock == "" && strings.HasSuffix(o.Error, "requested lease not found")
 }
@@ -159,7 +159,7 @@ func (o *Op) NoLease() bool {
 // Changed reports whether a transaction that was answered changed any key.
 func (t *Txn) Changed() bool {
 	for n, a := range t.Taken() {
-		if a.Do == Put || a.Do == Append || a.Do == Delete && n < len(t.Answers) && t.Answers[n].Count > 0 {
+		if a.Do == Put || a.Do == Append || (a.Do == Delete && n < len(t.Answers) && t.Answers[n].Count > 0) {
 			return true
 		}
 	}
@@ -224,14 +224,14 @@ func (t *Txn) String() string {
 	if len(t.If) > 0 {
 		b.WriteString(" then ")
 	}
-	b.WriteString(stepsText(t.Then))
+	b.WriteString(actionsText(t.Then))
 	if len(t.Else) > 0 {
-		b.WriteString(" else " + stepsText(t.Else))
+		b.WriteString(" else " + actionsText(t.Else))
 	}
 	return b.String()
 }
 
-func stepsText(steps []Action) string {
+func actionsText(steps []Action) string {
 	var all []string
 	for _, s := range steps {
 		all = append(all, s.String())
@@ -240,7 +240,9 @@ func stepsText(steps []Action) string {
 }
 
 func (c Compare) String() string {
-	c.Key += map[bool]string{true: "*"}[c.Prefix]
+	if c.Prefix {
+		c.Key += "*"
+	}
 	if c.What == ValueOf {
 		return fmt.Sprintf("%s of %s %s %s", c.What, c.Key, c.Is, c.Value)
 	}

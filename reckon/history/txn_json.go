@@ -12,8 +12,8 @@ func appendTxn(b []byte, t *Txn) []byte {
 	start := len(b)
 	b = append(b, '{')
 	b = appendList(b, "if", t.If, appendCompare)
-	b = appendList(b, "then", t.Then, appendStep)
-	b = appendList(b, "else", t.Else, appendStep)
+	b = appendList(b, "then", t.Then, appendAction)
+	b = appendList(b, "else", t.Else, appendAction)
 	if t.Held {
 		b = append(b, `"held":true,`...)
 	}
@@ -78,7 +78,7 @@ func appendCompare(b []byte, c *Compare) []byte {
 	return closeObject(b, start)
 }
 
-func appendStep(b []byte, s *Action) []byte {
+func appendAction(b []byte, s *Action) []byte {
 	start := len(b)
 	b = appendText(append(b, '{'), "do", string(s.Do))
 	b = appendText(b, "key", s.Key)
@@ -132,15 +132,15 @@ func (r *reader) txn() *Txn {
 	r.object(func(name []byte) {
 		switch string(name) {
 		case "if":
-			t.If = list(r, t.If, &r.d.compares, r.compare)
+			t.If = readList(r, t.If, &r.d.compares, r.compare)
 		case "then":
-			t.Then = list(r, t.Then, &r.d.actions, r.step)
+			t.Then = readList(r, t.Then, &r.d.actions, r.action)
 		case "else":
-			t.Else = list(r, t.Else, &r.d.actions, r.step)
+			t.Else = readList(r, t.Else, &r.d.actions, r.action)
 		case "answers":
-			t.Answers = list(r, t.Answers, &r.d.answers, r.answer)
+			t.Answers = readList(r, t.Answers, &r.d.answers, r.answer)
 		case "held":
-			t.Held = r.truth()
+			t.Held = r.boolean()
 		default:
 			r.bad = true
 		}
@@ -148,8 +148,8 @@ func (r *reader) txn() *Txn {
 	return t
 }
 
-// next consumes the byte if it is next.
-func (r *reader) next(c byte) bool {
+// consume consumes the byte if it is next.
+func (r *reader) consume(c byte) bool {
 	if r.bad || len(r.b) == 0 || r.b[0] != c {
 		return false
 	}
@@ -157,36 +157,36 @@ func (r *reader) next(c byte) bool {
 	return true
 }
 
-func (r *reader) must(c byte) {
-	if !r.next(c) {
+func (r *reader) expect(c byte) {
+	if !r.consume(c) {
 		r.bad = true
 	}
 }
 
 // object calls field for each name, which is to read the value.
 func (r *reader) object(field func(name []byte)) {
-	r.must('{')
-	if r.next('}') {
+	r.expect('{')
+	if r.consume('}') {
 		return
 	}
 	for !r.bad {
 		name := r.text()
-		r.must(':')
+		r.expect(':')
 		if r.bad {
 			return
 		}
 		field(name)
-		if !r.next(',') {
-			r.must('}')
+		if !r.consume(',') {
+			r.expect('}')
 			return
 		}
 	}
 }
 
-// list reads a list that has not been read yet; encoding/json would merge a repeated field. It grows
-// in room, so that what it returns has no more than it needs.
-func list[T any](r *reader, have []T, room *[]T, one func(*T)) []T {
-	r.must('[')
+// readList reads a JSON array. A repeated field sets bad, because encoding/json would merge it. The elements are
+// collected in room and then copied, so that the result has no spare capacity.
+func readList[T any](r *reader, have []T, room *[]T, one func(*T)) []T {
+	r.expect('[')
 	if have != nil {
 		r.bad = true
 	}
@@ -194,8 +194,8 @@ func list[T any](r *reader, have []T, room *[]T, one func(*T)) []T {
 	for !r.bad {
 		all = append(all, *new(T))
 		one(&all[len(all)-1])
-		if !r.next(',') {
-			r.must(']')
+		if !r.consume(',') {
+			r.expect(']')
 			break
 		}
 	}
@@ -212,10 +212,10 @@ func (r *reader) text() []byte {
 	return s
 }
 
-func (r *reader) word() string  { return r.d.intern(r.text()) }
-func (r *reader) value() string { return r.d.keep(r.text()) }
+func (r *reader) internedText() string { return r.d.intern(r.text()) }
+func (r *reader) value() string        { return r.d.packString(r.text()) }
 
-func (r *reader) truth() bool {
+func (r *reader) boolean() bool {
 	rest, is := bytes.CutPrefix(r.b, []byte("true"))
 	if !is {
 		var not bool
@@ -228,10 +228,10 @@ func (r *reader) truth() bool {
 
 func (r *reader) number() int64 {
 	end := 0
-	for end < len(r.b) && (r.b[end] == '-' || r.b[end] >= '0' && r.b[end] <= '9') {
+	for end < len(r.b) && (r.b[end] == '-' || (r.b[end] >= '0' && r.b[end] <= '9')) {
 		end++
 	}
-	n, ok := wholeNumber(r.b[:end])
+	n, ok := parseInteger(r.b[:end])
 	if !ok {
 		r.bad = true
 	}
@@ -243,13 +243,13 @@ func (r *reader) compare(c *Compare) {
 	r.object(func(name []byte) {
 		switch string(name) {
 		case "key":
-			c.Key = r.word()
+			c.Key = r.internedText()
 		case "prefix":
-			c.Prefix = r.truth()
+			c.Prefix = r.boolean()
 		case "what":
-			c.What = What(r.word())
+			c.What = What(r.internedText())
 		case "is":
-			c.Is = r.word()
+			c.Is = r.internedText()
 		case "number":
 			c.Number = r.number()
 		case "value":
@@ -260,17 +260,17 @@ func (r *reader) compare(c *Compare) {
 	})
 }
 
-func (r *reader) step(s *Action) {
+func (r *reader) action(s *Action) {
 	r.object(func(name []byte) {
 		switch string(name) {
 		case "do":
-			s.Do = Do(r.word())
+			s.Do = Do(r.internedText())
 		case "key":
-			s.Key = r.word()
+			s.Key = r.internedText()
 		case "prefix":
-			s.Prefix = r.truth()
+			s.Prefix = r.boolean()
 		case "start":
-			s.Start = r.word()
+			s.Start = r.internedText()
 		case "value":
 			s.Value = r.value()
 		case "lease":
@@ -289,7 +289,7 @@ func (r *reader) answer(a *Answer) {
 	r.object(func(name []byte) {
 		switch string(name) {
 		case "keys":
-			a.Keys = list(r, a.Keys, &r.d.keys, r.kv)
+			a.Keys = readList(r, a.Keys, &r.d.keys, r.kv)
 		case "count":
 			a.Count = r.number()
 		default:
@@ -302,7 +302,7 @@ func (r *reader) kv(kv *KV) {
 	r.object(func(name []byte) {
 		switch string(name) {
 		case "key":
-			kv.Key = r.word()
+			kv.Key = r.internedText()
 		case "value":
 			kv.Value = r.value()
 		case "created":
@@ -319,8 +319,8 @@ func (r *reader) kv(kv *KV) {
 	})
 }
 
-// change reads a line of the store's own account.
-func (d *opDecoder) change(line []byte, c *Change) error {
+// decodeChange decodes a line of the store's change history.
+func (d *opDecoder) decodeChange(line []byte, c *Change) error {
 	if d.fastChange(line, c) {
 		return nil
 	}
@@ -340,13 +340,13 @@ func (d *opDecoder) fastChange(line []byte, c *Change) bool {
 		case "created":
 			c.Created = r.number()
 		case "key":
-			c.Key = r.word()
+			c.Key = r.internedText()
 		case "value":
 			c.Value = r.value()
 		case "deleted":
-			c.Deleted = r.truth()
+			c.Deleted = r.boolean()
 		case "member":
-			c.Member = r.word()
+			c.Member = r.internedText()
 		default:
 			r.bad = true
 		}

@@ -5,9 +5,9 @@ import (
 	"strings"
 )
 
-// words are strings that recur, each by a number; "" is 0, and the next ones are 1, 2 and so on. They
-// take their own length and some 12 bytes each, without pointers for the garbage collector to follow.
-type words struct {
+// stringTable interns strings as numbers: "" is 0, and the others count from 1. Each takes its length plus about 12
+// bytes, and has no pointers for the garbage collector to follow.
+type stringTable struct {
 	texts []string // blocks of strings, each after its length
 	text  strings.Builder
 	at    []uint32 // by number, less 1: where the string is in texts
@@ -17,8 +17,8 @@ type words struct {
 
 const textBlock = 1 << 20 // bytes
 
-// number returns the string's number, which it gets where it has none.
-func (w *words) number(s string) uint32 {
+// intern returns the string's number, and assigns one if the string is new.
+func (w *stringTable) intern(s string) uint32 {
 	if s == "" {
 		return 0
 	}
@@ -27,14 +27,14 @@ func (w *words) number(s string) uint32 {
 	}
 	slot := w.slot(s)
 	if *slot == 0 {
-		w.at = append(w.at, w.keep(s))
+		w.at = append(w.at, w.storeString(s))
 		*slot = uint32(len(w.at))
 	}
 	return *slot
 }
 
 // find returns the string's number, and whether it has one.
-func (w *words) find(s string) (n uint32, known bool) {
+func (w *stringTable) find(s string) (n uint32, known bool) {
 	if s == "" || len(w.slots) == 0 {
 		return 0, s == ""
 	}
@@ -42,24 +42,24 @@ func (w *words) find(s string) (n uint32, known bool) {
 	return n, n != 0
 }
 
-// slot returns where the string's number is, or is to be.
-func (w *words) slot(s string) *uint32 {
+// slot returns the hash table slot that holds the string's number, or the free slot for it.
+func (w *stringTable) slot(s string) *uint32 {
 	mask := uint64(len(w.slots) - 1)
 	for i := maphash.String(w.seed, s) & mask; ; i = (i + 1) & mask {
-		if n := w.slots[i]; n == 0 || w.word(n) == s {
+		if n := w.slots[i]; n == 0 || w.lookup(n) == s {
 			return &w.slots[i]
 		}
 	}
 }
 
-func (w *words) grow() {
+func (w *stringTable) grow() {
 	if len(w.slots) == 0 {
 		w.seed = maphash.MakeSeed()
 	}
 	w.slots = make([]uint32, max(64, 2*len(w.slots)))
 	mask := uint64(len(w.slots) - 1)
 	for n := range w.at {
-		i := maphash.String(w.seed, w.word(uint32(n+1))) & mask
+		i := maphash.String(w.seed, w.lookup(uint32(n+1))) & mask
 		for w.slots[i] != 0 {
 			i = (i + 1) & mask
 		}
@@ -67,11 +67,11 @@ func (w *words) grow() {
 	}
 }
 
-// long is the first byte of a length that takes four more.
-const long = 255
+// longLengthMarker marks a length that is stored in the next four bytes.
+const longLengthMarker = 255
 
-// keep returns where it has put the string. A block is longer than textBlock where its last string is.
-func (w *words) keep(s string) uint32 {
+// storeString stores the string and returns its offset. A block exceeds textBlock only if its last string does.
+func (w *stringTable) storeString(s string) uint32 {
 	if len(w.texts) == 0 || w.text.Len()+5+len(s) > textBlock {
 		w.text.Reset()
 		if len(w.texts) > 0 { // the first grows with what it holds: most histories are short
@@ -82,24 +82,24 @@ func (w *words) keep(s string) uint32 {
 		}
 	}
 	last, at := len(w.texts)-1, w.text.Len()
-	if n := len(s); n < long {
+	if n := len(s); n < longLengthMarker {
 		w.text.WriteByte(byte(n))
 	} else {
-		w.text.Write([]byte{long, byte(n >> 24), byte(n >> 16), byte(n >> 8), byte(n)})
+		w.text.Write([]byte{longLengthMarker, byte(n >> 24), byte(n >> 16), byte(n >> 8), byte(n)})
 	}
 	w.text.WriteString(s)
 	w.texts[last] = w.text.String()
 	return uint32(last*textBlock + at)
 }
 
-// word returns the string with the number.
-func (w *words) word(n uint32) string {
+// lookup returns the string with the number.
+func (w *stringTable) lookup(n uint32) string {
 	if n == 0 {
 		return ""
 	}
 	at := w.at[n-1]
 	text := w.texts[at/textBlock][at%textBlock:]
-	if text[0] < long {
+	if text[0] < longLengthMarker {
 		return text[1 : 1+int(text[0])]
 	}
 	return text[5 : 5+(int(text[1])<<24|int(text[2])<<16|int(text[3])<<8|int(text[4]))]
