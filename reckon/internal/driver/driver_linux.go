@@ -32,19 +32,18 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
-// driverGC (GOGC) makes the collections of a load driver rare. Larger would cost more than it
-// gains: memory that is touched for the first time is slow.
+// driverGC is the GOGC of a load driver, which makes garbage collections rare. A larger value would cost more than it
+// gains, because touching memory for the first time is slow.
 const driverGC = 400
 
-// driverNice is the niceness of load drivers: a store that takes all the processors there are must not slow down the
-// load that is measured against it. Where that is not permitted, it shows in the generator's lag.
+// driverNice is the niceness of load drivers. A store that uses every CPU must not slow down the load that measures it.
+// If raising the priority is not permitted, the effect shows in the generator's lag.
 const driverNice = -15
 
 func init() { reexec.Register(Role, Main) }
 
-// Main is the load driver's main. It leaves half of the processors to the store: with as many threads
-// as there are processors, the runtime wakes one for most operations only to find nothing to do, which
-// takes a fifth more CPU.
+// Main is the entry point of the load driver. It leaves half of the cores to the store. With one thread per core, the
+// runtime wakes a thread for most operations only to find no work, which costs a fifth more CPU.
 func Main() {
 	debug.SetGCPercent(driverGC)
 	runtime.GOMAXPROCS(max(1, runtime.GOMAXPROCS(0)/2))
@@ -57,8 +56,8 @@ func Main() {
 	}
 }
 
-// away is 0 for the member that is nearest, and 1 for all others.
-func away(m reckon.Member, nearest string) int {
+// distanceRank returns 0 for the nearest member and 1 for all others.
+func distanceRank(m reckon.Member, nearest string) int {
 	if m.Name == nearest {
 		return 0
 	}
@@ -66,7 +65,7 @@ func away(m reckon.Member, nearest string) int {
 }
 
 func drive(in io.Reader, out *lineWriter) error {
-	commands, j, err := read(in)
+	commands, j, err := readJob(in)
 	if err != nil {
 		return err
 	}
@@ -76,33 +75,33 @@ func drive(in io.Reader, out *lineWriter) error {
 	}
 	p.Use(j.Prepared)
 	reckon.Trust(p.System, j.Certificates, j.name())
-	return obey(commands, j, p, new(net.Dialer).DialContext, out)
+	return serveCommands(commands, j, p, new(net.Dialer).DialContext, out)
 }
 
-// Here is a load driver in this process, for a run that has no hosts of its own. It takes the same
-// commands; dial connects it to members.
+// Here runs a load driver in this process, for a run that has no hosts of its own. It takes the same commands as Main
+// and connects to members with dial.
 func Here(in io.Reader, out io.Writer, p plan.Parts, dial reckon.Dial) {
 	w := newLineWriter(out)
-	commands, j, err := read(in)
+	commands, j, err := readJob(in)
 	if err == nil {
-		err = obey(commands, j, p, dial, w)
+		err = serveCommands(commands, j, p, dial, w)
 	}
 	if err != nil {
 		w.fail(err)
 	}
 }
 
-// read reads the job, which comes before all commands.
-func read(in io.Reader) (commands <-chan string, j Job, err error) {
-	commands = lines(in)
+// readJob reads the job from the first line and returns the remaining lines as commands.
+func readJob(in io.Reader) (commands <-chan string, j Job, err error) {
+	commands = readLines(in)
 	if err := json.Unmarshal([]byte(<-commands), &j); err != nil {
 		return nil, j, fmt.Errorf("read the job: %w", err)
 	}
 	return commands, j, nil
 }
 
-// obey carries out the commands for the job.
-func obey(commands <-chan string, j Job, p plan.Parts, to reckon.Dial, out *lineWriter) error {
+// serveCommands connects the job's client and executes commands until the input ends or a command fails.
+func serveCommands(commands <-chan string, j Job, p plan.Parts, to reckon.Dial, out *lineWriter) error {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	members := j.Members
@@ -114,7 +113,7 @@ func obey(commands <-chan string, j Job, p plan.Parts, to reckon.Dial, out *line
 	if s := p.Can().StickyDialer; s != nil && p.Options.Sticky() && p.Front() == nil {
 		nearest := j.Setting.Nearest[j.name()]
 		members = slices.Clone(members)
-		slices.SortStableFunc(members, func(a, b reckon.Member) int { return cmp.Compare(away(a, nearest), away(b, nearest)) })
+		slices.SortStableFunc(members, func(a, b reckon.Member) int { return cmp.Compare(distanceRank(a, nearest), distanceRank(b, nearest)) })
 		dial = s.DialSticky
 	}
 	client, err := dial(ctx, members, to)
@@ -138,7 +137,7 @@ func obey(commands <-chan string, j Job, p plan.Parts, to reckon.Dial, out *line
 	return nil // the runner is gone
 }
 
-// execute carries out a command. The load, and asking whether members serve, go on in the background.
+// execute runs one command. The load and the serving probes continue in the background.
 func (d *driver) execute(ctx context.Context, command string) (err error) {
 	switch word, arg, _ := strings.Cut(command, " "); word {
 	case "preload":
@@ -165,7 +164,7 @@ func (d *driver) execute(ctx context.Context, command string) (err error) {
 	case "settle":
 		d.prober.Settle()
 	case "rest":
-		d.rest()
+		d.stopObservers()
 		d.out.line("rested")
 	default:
 		return fmt.Errorf("unknown command %q", command)
@@ -173,12 +172,11 @@ func (d *driver) execute(ctx context.Context, command string) (err error) {
 	return nil
 }
 
-// newDriver returns a driver that offers the job's load through the client, which uses those
-// members.
+// newDriver returns a driver that sends the job's load through client, which is connected to members.
 func newDriver(p plan.Parts, j Job, members []reckon.Member, client reckon.Client, out *lineWriter) *driver {
 	d := &driver{
 		parts: p, job: j, members: members, client: client, clock: clock.NewMonotonic(j.Epoch), out: out,
-		stopLoad: func() {}, rest: func() {},
+		stopLoad: func() {}, stopObservers: func() {},
 	}
 	d.prober = serveprobe.New(d.proberConfig())
 	return d
@@ -193,29 +191,29 @@ type driver struct {
 	clock   *clock.Monotonic
 	out     *lineWriter
 
-	prober   *serveprobe.Prober // whether members serve
-	stopLoad func()
-	rest     func() // ends asking whether they do
+	prober        *serveprobe.Prober // probes whether members serve
+	stopLoad      func()
+	stopObservers func() // stops the prober and the watch streams
 
-	external *external.Program // the program that offers the load in place of the client; nil without --client-cmd
+	external *external.Program // the program that sends the load in place of the client; nil without --client-cmd
 
-	processes load.Processes // one pool for preload and load: the ids are the run's
+	processes load.Processes // one pool for preload and load: ids are unique within the run
 
 	mu       sync.Mutex
 	progress load.Progress // since the last progress line
 }
 
-// preload writes what must be there, again with other values where it was not acknowledged.
+// preload writes the keys that must exist before the load. It retries unacknowledged writes with new values.
 func (d *driver) preload(ctx context.Context) error {
 	for _, w := range d.parts.Preloaders() {
 		var missing map[string]bool // nil: all of them
 		for attempt := range reckon.PreloadAttempts {
-			next, err := d.attempt(ctx, w.Value.Preload(d.job.Setting, d.job.Client, attempt), missing)
+			next, err := d.preloadOnce(ctx, w.Value.Preload(d.job.Setting, d.job.Client, attempt), missing)
 			if missing = next; len(missing) == 0 {
 				break
 			}
 			if attempt < reckon.PreloadAttempts-1 {
-				_ = clock.WaitUntil(ctx, d.clock, d.clock.Now()+min(preloadPause<<attempt, longestPause)) // ctx ends the next attempt
+				_ = clock.WaitUntil(ctx, d.clock, d.clock.Now()+min(preloadPause<<attempt, maxPreloadPause)) // ctx ends the next attempt
 			} else {
 				return fmt.Errorf("preload from %s: %d keys were not acknowledged in %d attempts: %w", d.job.name(), len(missing), reckon.PreloadAttempts, err)
 			}
@@ -224,17 +222,17 @@ func (d *driver) preload(ctx context.Context) error {
 	return d.out.flush()
 }
 
-// A client may still be connecting, and refuse at once: attempts are ever further apart, some ten seconds in all.
+// A client that is still connecting may fail at once, so attempts back off exponentially, about ten seconds in all.
 const (
-	preloadPause = 50 * time.Millisecond
-	longestPause = 2 * time.Second
+	preloadPause    = 50 * time.Millisecond
+	maxPreloadPause = 2 * time.Second
 )
 
-// preloadBytes is how much of values one client writes at once before the load: many large ones would
-// fill slow links so that heartbeats come late, and unseat the leader.
+// preloadBytes limits the bytes of values that one client has in flight during the preload. Many large values would
+// saturate slow links, delay heartbeats and unseat the leader.
 const preloadBytes = 256 << 10
 
-func (d *driver) attempt(ctx context.Context, ops iter.Seq[reckon.Op], only map[string]bool) (missing map[string]bool, last error) {
+func (d *driver) preloadOnce(ctx context.Context, ops iter.Seq[reckon.Op], only map[string]bool) (missing map[string]bool, last error) {
 	var (
 		g  errgroup.Group
 		mu sync.Mutex
@@ -274,8 +272,8 @@ func (d *driver) attempt(ctx context.Context, ops iter.Seq[reckon.Op], only map[
 	return missing, last
 }
 
-// load offers the load from start on, and ends with the account of it. Where the client ended by itself, the load is
-// not what was planned, and its failures say nothing about the store.
+// load sends the load from start on and then writes its report. If the client ended by itself, the report has an error:
+// the load was not as planned, and its failures say nothing about the store.
 func (d *driver) load(ctx context.Context, start time.Duration) {
 	stopProgress := d.reportEvery(progressEvery)
 	done := d.offer(ctx, start)
@@ -286,7 +284,7 @@ func (d *driver) load(ctx context.Context, start time.Duration) {
 	done.write(d.out)
 }
 
-// offer offers the load by reckon's own client, or by the external program.
+// offer sends the load through reckon's own client or through the external program.
 func (d *driver) offer(ctx context.Context, start time.Duration) Report {
 	if d.external != nil {
 		return newReport(d.external.Offer(ctx, start))
@@ -312,7 +310,7 @@ func (d *driver) startExternal(ctx context.Context) (*external.Program, error) {
 		Prerequisites: d.prerequisites, Duration: d.job.Setting.Duration,
 		OpTimeout: d.job.Setting.OpTimeout, Members: d.job.Members,
 		Name: d.job.name(), Index: d.job.Client, Clients: len(d.job.Setting.Clients), Clock: d.clock,
-		Processes: &d.processes, Record: d.out.op, Progress: d.count,
+		Processes: &d.processes, Record: d.out.op, Progress: d.countProgress,
 	})
 }
 
@@ -326,9 +324,8 @@ func (d *driver) targets() (urls []string) {
 	return urls
 }
 
-// prerequisites yields reads of the keys that this client host has just written. They connect the
-// program to the store. The writes are reckon's own, because the checks need the revisions at which
-// they took effect.
+// prerequisites yields reads of the keys that this client host has just written. They make the external program connect
+// to the store. reckon does the writes itself, because the checks need their revisions.
 func (d *driver) prerequisites(yield func(reckon.Op) bool) {
 	for _, w := range d.parts.Preloaders() {
 		for op := range w.Value.Preload(d.job.Setting, d.job.Client, 0) {

@@ -124,7 +124,7 @@ func TestPreloadIsPaced(t *testing.T) {
 		client := &weighing{}
 		d := newDriver(plan.Parts{}, Job{Setting: reckon.Setting{Clients: []string{"c1"}, OpTimeout: time.Minute}}, nil, client, newLineWriter(io.Discard))
 		const keys = 100
-		missing, err := d.attempt(t.Context(), func(yield func(reckon.Op) bool) {
+		missing, err := d.preloadOnce(t.Context(), func(yield func(reckon.Op) bool) {
 			for i := 0; i < keys && yield(reckon.Op{Kind: history.Write, Key: strconv.Itoa(i), Value: strings.Repeat("x", c.size)}); i++ {
 			}
 		}, nil)
@@ -215,7 +215,7 @@ func TestLoadWithoutClient(t *testing.T) {
 	r, w := io.Pipe()
 	d := newDriver(plan.Parts{}, Job{Setting: reckon.Setting{Clients: []string{"c1"}}}, nil, dead{}, newLineWriter(w))
 	go d.load(t.Context(), 0)
-	for line := range lines(r) {
+	for line := range readLines(r) {
 		text, done := strings.CutPrefix(line, "done ")
 		if !done {
 			continue

@@ -9,8 +9,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 )
 
-// lines yields the reader's lines; it is closed at the end.
-func lines(r io.Reader) <-chan string {
+// readLines returns a channel of r's lines, which is closed when r ends.
+func readLines(r io.Reader) <-chan string {
 	c := make(chan string)
 	go func() {
 		defer close(c)
@@ -26,25 +26,24 @@ func lines(r io.Reader) <-chan string {
 	return c
 }
 
-// A lineWriter collects lines from many goroutines, and one of its own writes them, so that adding
-// a line never waits for the runner to read it: a runner that is slow for a moment must not delay
-// operations. It holds at most holdAtMost bytes; beyond, adding waits, and shows as lag.
+// A lineWriter collects lines from many goroutines and writes them in the background, so that a briefly slow runner
+// does not delay operations. It buffers up to maxBufferedBytes. Beyond that, adding a line blocks, which shows as lag.
 type lineWriter struct {
 	w io.Writer
 
 	mu      sync.Mutex
-	cond    sync.Cond // any of what follows has changed
+	cond    sync.Cond // signals a change of the fields below
 	buf     []byte
-	added   int64 // bytes, in all
-	written int64 // of those
-	wanted  int64 // how many of those are to be written without waiting for more
+	added   int64 // total bytes added
+	written int64 // total bytes written
+	wanted  int64 // run writes until written reaches this
 	err     error
 }
 
-// writeAt is how many bytes are written without a flush.
+// flushThreshold is the number of buffered bytes that triggers a write without a flush.
 const (
-	writeAt    = 64 << 10
-	holdAtMost = 64 << 20
+	flushThreshold   = 64 << 10
+	maxBufferedBytes = 64 << 20
 )
 
 func newLineWriter(w io.Writer) *lineWriter {
@@ -59,7 +58,7 @@ func (l *lineWriter) op(op reckon.Op) {
 	l.add(func(b []byte) []byte { return op.AppendJSON(b) }, false)
 }
 
-// line adds a line and has all there is written soon.
+// line adds a line and starts writing the buffer, without waiting for the write.
 func (l *lineWriter) line(s string) {
 	l.add(func(b []byte) []byte { return append(b, s...) }, true)
 }
@@ -73,13 +72,13 @@ func (l *lineWriter) fail(err error) {
 func (l *lineWriter) add(encode func([]byte) []byte, now bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for len(l.buf) >= holdAtMost && l.err == nil {
+	for len(l.buf) >= maxBufferedBytes && l.err == nil {
 		l.cond.Wait()
 	}
 	before := len(l.buf)
 	l.buf = append(encode(l.buf), '\n')
 	l.added += int64(len(l.buf) - before)
-	if now || len(l.buf) >= writeAt {
+	if now || len(l.buf) >= flushThreshold {
 		l.wanted = l.added
 		l.cond.Broadcast()
 	}

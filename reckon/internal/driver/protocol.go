@@ -1,5 +1,5 @@
-// Package driver is the load driver: a process in a client's namespace that offers the load, by
-// reckon's own client or by an external program.
+// Package driver is the load driver: a process in a client's namespace that sends the load, through reckon's own client
+// or through an external program.
 //
 // A driver gets commands as lines on its standard input, and answers on its standard output:
 //
@@ -12,9 +12,9 @@
 //	-> settle                 (asks members whether they serve, whatever went through them)
 //	-> rest                <- rested, and no further operations
 //
-// From the load until "rest" it also probes whether the members assigned to it serve, by operations
-// that do not count as load (package serveprobe). It reports the outcomes of those and of the
-// load's as "answer {answer}".
+// From the start of the load until "rest", the driver also probes whether its assigned members serve (package
+// serveprobe). Probes do not count as load. It reports the outcomes of probes and of load operations as "answer
+// {answer}".
 //
 // Any error is reported as "failed REASON". The process ends at the end of its input.
 package driver
@@ -33,7 +33,7 @@ import (
 // Role is the name under which reckon's binary is a load driver.
 const Role = "reckon-load"
 
-// NoticeMark is before each notice of a watch stream.
+// NoticeMark is the prefix of each line that holds a notice of a watch stream.
 const NoticeMark = "~"
 
 // A Job has everything that a driver needs from the run.
@@ -44,15 +44,15 @@ type Job struct {
 	Members []reckon.Member
 	Client  int           // index in Setting.Clients
 	Epoch   time.Duration // on CLOCK_MONOTONIC
-	// Certificates are those of the run, of which the client shows its host's; "" without TLS.
+	// Certificates are the run's TLS certificates; "" without TLS. The client presents its host's certificate.
 	Certificates certificate.Store
-	Prepared     *reckon.Prepared // the system's programs; nil where they come with reckon
+	Prepared     *reckon.Prepared // the system's programs; nil if they come with reckon
 }
 
 // name returns the client host's name.
 func (j Job) name() string { return j.Setting.Clients[j.Client] }
 
-// A Report is what a driver reports of its load; lag in microseconds.
+// A Report summarizes the load that a driver sent. Lag is in microseconds.
 type Report struct {
 	Offered                int
 	LagP50, LagP99, LagMax float64

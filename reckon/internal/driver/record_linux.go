@@ -14,18 +14,18 @@ import (
 // progressEvery is how often a driver reports its progress.
 const progressEvery = 250 * time.Millisecond
 
-// record takes in an operation of the load that has ended: it goes into the run's record, and counts
-// as progress and as an answer of the member that it went through.
+// record sends a finished load operation to the runner and counts it as progress. It also tells the prober, for which
+// the operation shows whether its member serves.
 func (d *driver) record(op reckon.Op) {
 	d.out.op(op)
-	if d.parts.Front() == nil { // a server before the store may answer, or not, for reasons of its own
+	if d.parts.Front() == nil { // a server in front of the store may succeed or fail for its own reasons
 		d.prober.Saw(op)
 	}
-	d.count(op.Outcome, op.Latency())
+	d.countProgress(op.Outcome, op.Latency())
 }
 
-// count adds one operation to the progress.
-func (d *driver) count(outcome history.Outcome, latency time.Duration) {
+// countProgress adds one operation to the progress.
+func (d *driver) countProgress(outcome history.Outcome, latency time.Duration) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	switch outcome {
@@ -46,12 +46,12 @@ func (d *driver) reportEvery(every time.Duration) (stop func()) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		clock.Every(ctx, every, d.report)
+		clock.Every(ctx, every, d.reportProgress)
 	}()
 	return func() { cancel(); <-done }
 }
 
-func (d *driver) report() {
+func (d *driver) reportProgress() {
 	d.mu.Lock()
 	p := d.progress
 	d.progress = load.Progress{}

@@ -9,8 +9,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/internal/serveprobe"
 )
 
-// proberConfig returns what the driver's prober needs. It asks from this client host, each member by
-// a client of that member alone.
+// proberConfig configures the prober to probe from this client host, with a separate client for each member.
 func (d *driver) proberConfig() serveprobe.Config {
 	c := serveprobe.Config{
 		Index: d.job.Client, Clients: len(d.job.Setting.Clients), Clock: d.clock, OpTimeout: d.job.Setting.OpTimeout,
@@ -19,7 +18,7 @@ func (d *driver) proberConfig() serveprobe.Config {
 		Dial: func(ctx context.Context, m reckon.Member) (reckon.Client, error) {
 			return d.parts.System.Dial(ctx, []reckon.Member{m}, d.dial)
 		},
-		Record: d.out.op, Answer: d.answer,
+		Record: d.out.op, Answer: d.reportAnswer,
 	}
 	if d.job.Client < len(d.job.Setting.Clients) {
 		c.Client = d.job.name()
@@ -27,7 +26,7 @@ func (d *driver) proberConfig() serveprobe.Config {
 	return c
 }
 
-// startProber has the prober ask until the driver is to rest.
+// startProber runs the prober until the "rest" command.
 func (d *driver) startProber(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	done := make(chan struct{})
@@ -35,11 +34,11 @@ func (d *driver) startProber(ctx context.Context) {
 		defer close(done)
 		d.prober.Run(ctx)
 	}()
-	d.rest = func() { cancel(); <-done }
+	d.stopObservers = func() { cancel(); <-done }
 }
 
-// answer reports the outcome of an operation through a member.
-func (d *driver) answer(a clusterstate.Answer) {
+// reportAnswer reports the outcome of an operation through a member.
+func (d *driver) reportAnswer(a clusterstate.Answer) {
 	b, _ := json.Marshal(a) // a struct of plain values always marshals
 	d.out.line("answer " + string(b))
 }

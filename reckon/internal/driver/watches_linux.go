@@ -11,8 +11,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// startWatches opens the workloads' watch streams, each at its time after start, until the driver is
-// to rest.
+// startWatches opens each of the workloads' watch streams at its offset from start. They run until the "rest" command.
 func (d *driver) startWatches(ctx context.Context, start time.Duration) {
 	client, ok := d.client.(reckon.Watcher)
 	if !ok {
@@ -27,20 +26,19 @@ func (d *driver) startWatches(ctx context.Context, start time.Duration) {
 			}
 			client.Watch(ctx, w.Value, func(n history.Notice) {
 				n.Stream, n.At = w.Name, d.clock.Now()
-				d.notice(n)
+				d.recordNotice(n)
 			})
 		})
 	}
-	prober := d.rest
-	d.rest = func() {
+	prober := d.stopObservers
+	d.stopObservers = func() {
 		prober()
 		cancel()
 		streams.Wait()
 	}
 }
 
-// notice records a notice.
-func (d *driver) notice(n history.Notice) {
+func (d *driver) recordNotice(n history.Notice) {
 	b, _ := json.Marshal(n) // strings and numbers always marshal
 	d.out.add(func(line []byte) []byte { return append(append(line, NoticeMark...), b...) }, false)
 }
