@@ -1,5 +1,5 @@
-// Package load offers the operations of one client when they are due, and gives each its logical
-// process, its times and its outcome. It is pure, except for the functions that it is given.
+// Package load sends the operations of one client when they are due, and gives each its logical process, its times and
+// its outcome. It has no side effects other than through the functions that it is given.
 package load
 
 import (
@@ -21,18 +21,18 @@ type Config struct {
 	Name   string // of the client host
 	Client reckon.Client
 	Clock  clock.Clock
-	// Wait returns at that instant of the clock, at once where it has passed, or when ctx ends.
+	// Wait blocks until the clock reaches until or ctx ends.
 	Wait      func(ctx context.Context, until time.Duration)
 	Record    func(reckon.Op) // safe for concurrent use
 	Timeout   time.Duration   // of one operation
-	InFlight  int             // at most so many operations are under way at once
-	Index     int             // of this client, from 0, of
-	Clients   int             // so many
+	InFlight  int             // maximum number of operations in flight
+	Index     int             // of this client, from 0
+	Clients   int             // number of clients
 	Processes *Processes      // shared with whatever else this client does in the run
 }
 
-// A Generator offers one client's operations when they are due, whether or not earlier ones have
-// ended: a store that stalls then shows as latency, and not as fewer samples.
+// A Generator sends one client's operations when they are due, whether or not earlier ones have finished. A store that
+// stalls then shows as latency, not as fewer samples.
 type Generator struct{ Config }
 
 // NewGenerator returns a generator.
@@ -42,20 +42,20 @@ func NewGenerator(c Config) *Generator { return &Generator{c} }
 // considered hung.
 const Grace = 2 * time.Second
 
-// TooMany is the error of a generator that reached its limit of operations under way at once.
+// TooMany is the error of a generator that reached its limit of operations in flight.
 type TooMany int
 
 func (n TooMany) Error() string {
 	return fmt.Sprintf("%d operations under way at once: the cap on one client", int(n))
 }
 
-// Offer runs the stream: an operation whose Due is d is dispatched at start+d, and those due at end
-// or later are not offered. It returns when every operation offered has been recorded with its
-// outcome. lag is how late operations were dispatched, in nanoseconds.
+// Offer sends ops as an open-loop load. An operation whose Due is d is sent at start+d, unless that is at or after end.
+// Offer returns when every operation sent has been recorded with its outcome. lag is how late operations were sent, in
+// nanoseconds.
 func (g *Generator) Offer(ctx context.Context, ops iter.Seq[reckon.Op], start, end time.Duration) (offered int, lag *hdrhistogram.Histogram, err error) {
 	lag = NewLag()
-	w := workers{do: func(t task) { g.do(ctx, t) }}
-	defer w.end()
+	w := workerPool{do: func(t task) { g.do(ctx, t) }}
+	defer w.close()
 	for op := range ops {
 		op.Due += start
 		if op.Due >= end {
@@ -79,20 +79,19 @@ func (g *Generator) Offer(ctx context.Context, ops iter.Seq[reckon.Op], start, e
 	return offered, lag, err
 }
 
-// failurePause is how long a caller waits after an operation that failed: a store that refuses at once would
-// otherwise get, and the record have, as many as the processors can make.
+// failurePause is how long a caller waits after a failed operation. Without it, a store that refuses at once would get
+// as many operations as the CPUs can generate, and all would be recorded.
 const failurePause = 100 * time.Millisecond
 
-// OfferClosed runs the stream by callers that each wait for an answer: from start on, each sends the next
-// operation when its last one is answered, until end. An operation is due when it is sent, so there is no lag
-// to speak of. It returns as Offer does.
+// OfferClosed sends ops as a closed-loop load from start until end. Each caller sends its next operation when its
+// previous one has returned. An operation is due when it is sent, so lag is negligible. The results are as for Offer.
 func (g *Generator) OfferClosed(ctx context.Context, ops iter.Seq[reckon.Op], callers int, start, end time.Duration) (offered int, lag *hdrhistogram.Histogram, err error) {
 	next, stop := iter.Pull(ops)
 	defer stop()
-	l := &loop{Generator: g, next: next, end: end, lag: NewLag()}
+	l := &closedLoop{Generator: g, next: next, end: end, lag: NewLag()}
 	g.Wait(ctx, start)
 	for range callers {
-		go l.call(ctx)
+		go l.runCaller(ctx)
 	}
 	g.Wait(ctx, end)
 	offered = l.close()
@@ -100,33 +99,33 @@ func (g *Generator) OfferClosed(ctx context.Context, ops iter.Seq[reckon.Op], ca
 	return offered, l.lag, nil
 }
 
-// A loop is the load of callers that wait for answers.
-type loop struct {
+// A closedLoop is the state that the callers of a closed-loop load share.
+type closedLoop struct {
 	*Generator
 	end time.Duration
 
-	mu      sync.Mutex // also makes the order of calls that of the stream
+	mu      sync.Mutex // also keeps calls in the order of the stream
 	next    func() (reckon.Op, bool)
 	over    bool
 	offered int
 	lag     *hdrhistogram.Histogram
 }
 
-// call offers one operation after the other.
-func (l *loop) call(ctx context.Context) {
+// runCaller sends one operation at a time until the load is over.
+func (l *closedLoop) runCaller(ctx context.Context) {
 	for {
-		t, ok := l.take(ctx)
+		t, ok := l.beginNext(ctx)
 		if !ok {
 			return
 		}
 		if l.do(ctx, t) != history.OK {
-			_ = clock.Rest(ctx, failurePause) // take looks at ctx
+			_ = clock.Rest(ctx, failurePause) // beginNext checks ctx
 		}
 	}
 }
 
-// take begins the next operation; false where the load is over.
-func (l *loop) take(ctx context.Context) (task, bool) {
+// beginNext begins the next operation. It returns false if the load is over.
+func (l *closedLoop) beginNext(ctx context.Context) (task, bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	now := l.Clock.Now()
@@ -144,23 +143,23 @@ func (l *loop) take(ctx context.Context) (task, bool) {
 	return task{op, slot}, true
 }
 
-// close ends the load, and returns how many operations were offered.
-func (l *loop) close() int {
+// close ends the load, and returns how many operations were sent.
+func (l *closedLoop) close() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.over = true
 	return l.offered
 }
 
-// longestLag is the longest lag that a histogram holds; longer ones count as that.
-const longestLag = time.Minute
+// maxLag is the largest lag that a histogram holds. Larger values are clamped to it.
+const maxLag = time.Minute
 
 // NewLag returns an empty histogram of lag: how late operations were dispatched, in nanoseconds.
-func NewLag() *hdrhistogram.Histogram { return hdrhistogram.New(1, int64(longestLag), 3) }
+func NewLag() *hdrhistogram.Histogram { return hdrhistogram.New(1, int64(maxLag), 3) }
 
-// AddLag adds the lag of an operation that has its Call.
+// AddLag records the lag of op, whose Call must be set.
 func AddLag(lag *hdrhistogram.Histogram, op reckon.Op) {
-	_ = lag.RecordValue(int64(min(max(op.Call-op.Due, 1), longestLag))) // always within its range
+	_ = lag.RecordValue(int64(min(max(op.Call-op.Due, 1), maxLag))) // always within its range
 }
 
 // do runs one operation, and returns its outcome.
@@ -172,7 +171,7 @@ func (g *Generator) do(ctx context.Context, t task) history.Outcome {
 	return done.Outcome
 }
 
-// drain waits until nothing is under way. An operation that does not return in time is recorded as
+// drain waits until nothing is in flight. An operation that does not return in time is recorded as
 // unknown (a read as failed, since it cannot have had an effect), and its own return is ignored if
 // it comes later.
 func (g *Generator) drain(ctx context.Context) {

@@ -12,32 +12,30 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// Processes hands out logical process ids. An operation that ends Unknown may
-// take effect at any later time, as if its process were still at it; so that process is
-// never used again, and the next arrival gets a fresh one:
+// Processes hands out logical process ids. An operation that ends Unknown may take effect at any later time, as if its
+// process were still running it. That process is therefore retired, and the next operation gets a new one:
 //
 //	c1/0  write k=a  [1 ......... unknown, and it may still land here ->
 //	c1/0  write k=b             [5, 6]   would claim that a came before b
 //	c1/1  write k=b             [5, 6]   claims nothing
 //
-// Call and Return are taken under the same lock as the process. Taken before
-// it, a Call could be earlier than the Return of the operation whose process it is given:
-// one process would seem to do two things at once.
+// Call and Return are read from the clock under the lock that assigns processes. Otherwise a Call could precede the
+// Return of the previous operation of its process, and the process would seem to do two things at once.
 type Processes struct {
 	mu    sync.Mutex
-	slots []pending
+	slots []processSlot
 	free  []int
 	busy  int
 	quiet chan struct{} // closed when busy falls to zero, while someone waits
 }
 
-type pending struct {
+type processSlot struct {
 	op   reckon.Op
 	busy bool
 }
 
-// Begin gives the operation a free process and its Call, and returns how many are busy then. index
-// is the client's among stride clients, whose process ids differ.
+// Begin assigns op a free process and sets its Call. It returns the slot to pass to End and the number of operations in
+// flight. index identifies the client among stride clients, which keeps their process ids distinct.
 func (ps *Processes) Begin(op *reckon.Op, c clock.Clock, index, stride int) (slot, busy int) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
@@ -46,16 +44,16 @@ func (ps *Processes) Begin(op *reckon.Op, c clock.Clock, index, stride int) (slo
 	if n := len(ps.free); n > 0 {
 		i, ps.free = ps.free[n-1], ps.free[:n-1]
 	} else {
-		ps.slots = append(ps.slots, pending{})
+		ps.slots = append(ps.slots, processSlot{})
 	}
 	op.Process = i*stride + index
-	ps.slots[i] = pending{*op, true}
+	ps.slots[i] = processSlot{*op, true}
 	ps.busy++
 	return i, ps.busy
 }
 
-// End gives the operation its Return, records it, once, and frees its process unless that is
-// retired.
+// End sets op's Return, records it and frees its process, unless the outcome is unknown. It does nothing if the
+// operation was abandoned, and so has been recorded already.
 func (ps *Processes) End(i int, op reckon.Op, c clock.Clock, record func(reckon.Op)) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
@@ -64,11 +62,11 @@ func (ps *Processes) End(i int, op reckon.Op, c clock.Clock, record func(reckon.
 	}
 	op.Return = c.Now()
 	record(op)
-	ps.slots[i] = pending{}
+	ps.slots[i] = processSlot{}
 	if op.Outcome != history.Unknown {
 		ps.free = append(ps.free, i)
 	}
-	ps.leave(1)
+	ps.decrementBusy(1)
 }
 
 // Count returns how many logical processes there have been.
@@ -78,17 +76,17 @@ func (ps *Processes) Count() int {
 	return len(ps.slots)
 }
 
-// idle is closed when no operation is under way.
+// idle returns a channel that is closed when no operation is in flight.
 func (ps *Processes) idle() <-chan struct{} {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
 	quiet := make(chan struct{})
 	ps.quiet = quiet
-	ps.leave(0)
+	ps.decrementBusy(0)
 	return quiet
 }
 
-func (ps *Processes) leave(n int) {
+func (ps *Processes) decrementBusy(n int) {
 	ps.busy -= n
 	if ps.busy == 0 && ps.quiet != nil {
 		close(ps.quiet)
@@ -96,7 +94,7 @@ func (ps *Processes) leave(n int) {
 	}
 }
 
-// abandon records everything under way as undecided.
+// abandon records every operation in flight as unknown, or as failed if it is a read.
 func (ps *Processes) abandon(now time.Duration, record func(reckon.Op)) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
@@ -109,13 +107,13 @@ func (ps *Processes) abandon(now time.Duration, record func(reckon.Op)) {
 			s.op.Outcome = history.Failed
 		}
 		record(s.op)
-		ps.slots[i] = pending{}
+		ps.slots[i] = processSlot{}
 	}
 	ps.busy = 0
 }
 
-// Sequence gives operations that have ended logical processes, from the first on: the operations of
-// one process do not overlap, and none follows one whose outcome is unknown.
+// Sequence assigns logical processes to finished operations, starting at slot first. The operations of one process do
+// not overlap, and none follows an operation whose outcome is unknown.
 func Sequence(ops []reckon.Op, first, index, stride int) {
 	byCall := make([]*reckon.Op, len(ops))
 	for i := range ops {

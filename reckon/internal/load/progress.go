@@ -22,16 +22,16 @@ type Latencies struct{ h *hdrhistogram.Histogram }
 
 // Latencies are kept to two significant digits, up to longestLatency.
 const (
-	latencyDigits  = 2
-	longestLatency = time.Hour
+	latencyDigits = 2
+	maxLatency    = time.Hour
 )
 
 // Add counts one latency.
 func (l *Latencies) Add(d time.Duration) {
 	if l.h == nil {
-		l.h = hdrhistogram.New(1, longestLatency.Microseconds(), latencyDigits)
+		l.h = hdrhistogram.New(1, maxLatency.Microseconds(), latencyDigits)
 	}
-	_ = l.h.RecordValue(min(max(d, time.Microsecond), longestLatency).Microseconds()) // within its range
+	_ = l.h.RecordValue(min(max(d, time.Microsecond), maxLatency).Microseconds()) // within its range
 }
 
 // Merge adds other's counts.
@@ -40,7 +40,7 @@ func (l *Latencies) Merge(other Latencies) {
 		return
 	}
 	if l.h == nil {
-		l.h = hdrhistogram.New(1, longestLatency.Microseconds(), latencyDigits)
+		l.h = hdrhistogram.New(1, maxLatency.Microseconds(), latencyDigits)
 	}
 	l.h.Merge(other.h)
 }
@@ -53,7 +53,7 @@ func (l Latencies) Count() int64 {
 	return l.h.TotalCount()
 }
 
-// Quantile returns the latency that a share q of all does not exceed; 0 where none was counted.
+// Quantile returns the q-quantile of the latencies, or 0 if there are none.
 func (l Latencies) Quantile(q float64) time.Duration {
 	if l.h == nil {
 		return 0
@@ -61,8 +61,8 @@ func (l Latencies) Quantile(q float64) time.Duration {
 	return time.Duration(l.h.ValueAtQuantile(100*q)) * time.Microsecond
 }
 
-// MarshalText and UnmarshalText use pairs of microseconds and count: "2047:3 2063:1"; empty is no latencies.
-// hdrhistogram's own form makes a compressor for each call, which took the runner 1 % of a processor, in bursts.
+// MarshalText encodes the latencies as pairs of microseconds and count, such as "2047:3 2063:1". Empty text means no
+// latencies. hdrhistogram's own encoding creates a compressor per call, which cost the runner 1 % of a core, in bursts.
 func (l Latencies) MarshalText() (b []byte, err error) {
 	if l.h == nil {
 		return nil, nil
@@ -82,7 +82,7 @@ func (l *Latencies) UnmarshalText(b []byte) error {
 		us, err1 := strconv.ParseUint(value, 10, 63)
 		n, err2 := strconv.ParseUint(count, 10, 48)
 		if l.h == nil {
-			l.h = hdrhistogram.New(1, longestLatency.Microseconds(), latencyDigits)
+			l.h = hdrhistogram.New(1, maxLatency.Microseconds(), latencyDigits)
 		}
 		if err := cmp.Or(err1, err2, l.h.RecordValues(int64(us), int64(n))); err != nil {
 			return fmt.Errorf("decode latencies: %w", err)

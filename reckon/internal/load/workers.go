@@ -6,12 +6,10 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 )
 
-// workers run operations, each on a goroutine that is idle, or on a new one where none is. A
-// goroutine that has run an operation has a stack of the size that a client needs; a new one would
-// grow its stack step by step for every operation, which took a tenth of a load driver's CPU. The
-// goroutine that became idle last is used first, because its stack is the likeliest to be in a
-// cache.
-type workers struct {
+// A workerPool runs each operation on an idle goroutine, or on a new one if none is idle. A reused goroutine already
+// has a stack as large as the client needs. Growing a new stack for every operation took a tenth of a load driver's
+// CPU. The most recently idle goroutine is used first, because its stack is the likeliest to be in a cache.
+type workerPool struct {
 	do func(task)
 
 	mu    sync.Mutex
@@ -26,7 +24,7 @@ type task struct {
 }
 
 // start begins the task and does not wait for it.
-func (w *workers) start(t task) {
+func (w *workerPool) start(t task) {
 	w.mu.Lock()
 	last := len(w.idle) - 1
 	if last < 0 {
@@ -40,19 +38,19 @@ func (w *workers) start(t task) {
 	next <- t
 }
 
-// work carries out the task, and then those that it is given until end.
-func (w *workers) work(t task) {
+// work runs t, and then further tasks until the pool is closed.
+func (w *workerPool) work(t task) {
 	next := make(chan task, 1) // so that start need not wait for the goroutine to be back
 	for ok := true; ok; t, ok = <-next {
 		w.do(t)
-		if !w.rest(next) {
+		if !w.markIdle(next) {
 			return
 		}
 	}
 }
 
-// rest enters a goroutine as idle, and reports whether there may be more to do.
-func (w *workers) rest(next chan task) bool {
+// markIdle adds a goroutine's channel to the idle list. It returns false if the pool is closed.
+func (w *workerPool) markIdle(next chan task) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if !w.ended {
@@ -61,8 +59,8 @@ func (w *workers) rest(next chan task) bool {
 	return !w.ended
 }
 
-// end ends every goroutine as soon as it is idle. Nothing may be started afterwards.
-func (w *workers) end() {
+// close stops every goroutine as soon as it is idle. No task may be started afterwards.
+func (w *workerPool) close() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.ended = true

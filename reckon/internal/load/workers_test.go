@@ -13,7 +13,7 @@ import (
 func TestWorkersAreUsedAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		goroutines := map[string]int{}
-		w := workers{do: func(t task) {
+		w := workerPool{do: func(t task) {
 			var stack [64]byte
 			id, _, _ := bytes.Cut(stack[:runtime.Stack(stack[:], false)], []byte(" ["))
 			goroutines[string(id)]++ // by one at a time, as synctest.Wait orders them
@@ -37,7 +37,7 @@ func TestWorkersAreUsedAgain(t *testing.T) {
 		if len(goroutines) != 3 {
 			t.Errorf("3 tasks at once ran on %d goroutines, want 3", len(goroutines))
 		}
-		w.end()
+		w.close()
 		time.Sleep(2 * time.Hour) // synctest fails if any goroutine remains
 	})
 }
