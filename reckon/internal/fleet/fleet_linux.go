@@ -48,15 +48,15 @@ type Config struct {
 	Sink  Sink
 	// Certificates are what drivers need to reach members; "" without TLS.
 	Certificates certificate.Store
-	// Here is a load driver in this process, until its input ends. Where it is nil, each client host has a
-	// process of its own.
+	// Here runs a load driver in this process until its input ends. If it is nil, each client host gets its own
+	// process.
 	Here func(in io.Reader, out io.Writer)
 }
 
 // A Fleet is the load drivers of a run, one for each client.
 type Fleet struct {
 	Config
-	drivers []*remote
+	drivers []*driverConn
 }
 
 // New returns a fleet without drivers.
@@ -76,14 +76,14 @@ func (f *Fleet) Start() error {
 
 // Ready waits until every driver is ready.
 func (f *Fleet) Ready(ctx context.Context) error {
-	return f.each(func(d *remote) error { return d.expect(ctx, "ready") })
+	return f.forEachDriver(func(d *driverConn) error { return d.expect(ctx, "ready") })
 }
 
 // Preload lets the drivers write what must be in the store before the load.
-func (f *Fleet) Preload(ctx context.Context) error { return f.have(ctx, "preload", "preloaded") }
+func (f *Fleet) Preload(ctx context.Context) error { return f.commandAll(ctx, "preload", "preloaded") }
 
-// Load has every driver begin at that instant of the run's clock. It returns the errors of drivers
-// that have ended.
+// Load tells every driver to begin the load at start, on the run's clock. It returns an error for each driver that has
+// exited.
 func (f *Fleet) Load(start time.Duration) (err error) {
 	for _, d := range f.drivers {
 		err = errors.Join(err, d.send(fmt.Sprintf("load %d", start)))
@@ -118,7 +118,7 @@ func (f *Fleet) OnDeath(ctx context.Context, died func()) {
 func (f *Fleet) Await(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, f.Plan.Options.OpTimeout+3*load.Grace)
 	defer cancel()
-	return f.each(func(d *remote) error {
+	return f.forEachDriver(func(d *driverConn) error {
 		if err := d.expect(ctx, "done"); err != nil {
 			return err
 		}
@@ -130,8 +130,8 @@ func (f *Fleet) Await(ctx context.Context) error {
 	})
 }
 
-// Settle has the drivers ask every member whether it serves, until Rest is called. died is called
-// when a driver ends, until ctx ends.
+// Settle tells the drivers to probe whether every member serves, until Rest is called. It calls died if a driver exits
+// before ctx ends.
 func (f *Fleet) Settle(ctx context.Context, died func(error)) error {
 	for _, d := range f.drivers {
 		if err := d.send("settle"); err != nil {
@@ -140,7 +140,7 @@ func (f *Fleet) Settle(ctx context.Context, died func(error)) error {
 		go func() {
 			select {
 			case <-d.ended:
-				died(d.died())
+				died(d.exitError())
 			case <-ctx.Done():
 			}
 		}()
@@ -148,12 +148,12 @@ func (f *Fleet) Settle(ctx context.Context, died func(error)) error {
 	return nil
 }
 
-// Rest has the drivers stop asking, and returns when all their requests have been recorded.
-func (f *Fleet) Rest(ctx context.Context) error { return f.have(ctx, "rest", "rested") }
+// Rest tells the drivers to stop probing, and returns when all their requests have been recorded.
+func (f *Fleet) Rest(ctx context.Context) error { return f.commandAll(ctx, "rest", "rested") }
 
-// have sends all drivers the command, and returns when each has answered that it is done.
-func (f *Fleet) have(ctx context.Context, do, done string) error {
-	return f.each(func(d *remote) error {
+// commandAll sends the command do to all drivers and waits until each has replied with done.
+func (f *Fleet) commandAll(ctx context.Context, do, done string) error {
+	return f.forEachDriver(func(d *driverConn) error {
 		if err := d.send(do); err != nil {
 			return err
 		}
@@ -168,9 +168,9 @@ func (f *Fleet) Close() {
 	}
 }
 
-// each calls do for all drivers concurrently, and returns the error of the first driver that has
+// forEachDriver calls do for all drivers concurrently, and returns the error of the first driver that has
 // one.
-func (f *Fleet) each(do func(*remote) error) error {
+func (f *Fleet) forEachDriver(do func(*driverConn) error) error {
 	errs := make([]error, len(f.drivers))
 	var g errgroup.Group
 	for i, d := range f.drivers {
@@ -185,33 +185,33 @@ func (f *Fleet) each(do func(*remote) error) error {
 	return nil
 }
 
-// A remote is the runner's end of a load driver.
-type remote struct {
-	sink     Sink
-	client   string
-	process  *host.Process
-	in       io.WriteCloser
-	said     chan string // control lines; closed at the end of the output
-	log      *lastwords.Log
-	closer   io.Closer
-	ended    chan struct{} // closed at the end of the output
-	here     bool          // the driver is in this process
-	reported atomic.Bool   // it has reported that its load is done, so its end is expected
-	done     *driver.Report
+// A driverConn is the runner's connection to a load driver.
+type driverConn struct {
+	sink         Sink
+	client       string
+	process      *host.Process
+	in           io.WriteCloser
+	controlLines chan string // control lines; closed at the end of the output
+	log          *lastwords.Log
+	closer       io.Closer
+	ended        chan struct{} // closed at the end of the output
+	inProcess    bool          // the driver is in this process
+	reported     atomic.Bool   // it has reported that its load is done, so its end is expected
+	done         *driver.Report
 }
 
-// newRemote returns the runner's end of a driver that has not been started.
-func newRemote(client string, sink Sink, log io.WriteCloser) *remote {
-	return &remote{client: client, sink: sink, said: make(chan string, 16), ended: make(chan struct{}), log: lastwords.New(log), closer: log}
+// newDriverConn returns the connection to a driver that has not been started.
+func newDriverConn(client string, sink Sink, log io.WriteCloser) *driverConn {
+	return &driverConn{client: client, sink: sink, controlLines: make(chan string, 16), ended: make(chan struct{}), log: lastwords.New(log), closer: log}
 }
 
 // start starts the driver of the i-th client and gives it its job.
-func (f *Fleet) start(i int, client string) (*remote, error) {
+func (f *Fleet) start(i int, client string) (*driverConn, error) {
 	log, err := f.Log(client)
 	if err != nil {
 		return nil, err
 	}
-	d := newRemote(client, f.Sink, log)
+	d := newDriverConn(client, f.Sink, log)
 	stdin, in, err := os.Pipe()
 	if err != nil {
 		return nil, fmt.Errorf("make a pipe: %w", err)
@@ -221,7 +221,7 @@ func (f *Fleet) start(i int, client string) (*remote, error) {
 		return nil, fmt.Errorf("make a pipe: %w", err)
 	}
 	d.in = in
-	if d.here = f.Here != nil; d.here {
+	if d.inProcess = f.Here != nil; d.inProcess {
 		go func() {
 			defer stdout.Close()
 			defer stdin.Close()
@@ -248,9 +248,9 @@ func (f *Fleet) start(i int, client string) (*remote, error) {
 
 // listen splits the driver's output: operations go to the record unchanged, many lines at a time;
 // control lines go to the method that waits for them.
-func (d *remote) listen(out io.ReadCloser) {
+func (d *driverConn) listen(out io.ReadCloser) {
 	defer close(d.ended)
-	defer close(d.said)
+	defer close(d.controlLines)
 	defer out.Close()
 	br := bufio.NewReaderSize(out, 1<<20)
 	var ops, notices []byte
@@ -278,12 +278,12 @@ func (d *remote) listen(out io.ReadCloser) {
 			return
 		}
 		if control {
-			d.hear(string(bytes.TrimSuffix(line, []byte{'\n'})))
+			d.handleControlLine(string(bytes.TrimSuffix(line, []byte{'\n'})))
 		}
 	}
 }
 
-func (d *remote) hear(line string) {
+func (d *driverConn) handleControlLine(line string) {
 	if rest, ok := strings.CutPrefix(line, "progress "); ok {
 		var p load.Progress
 		if json.Unmarshal([]byte(rest), &p) == nil { // a lost progress line only affects the display
@@ -301,22 +301,22 @@ func (d *remote) hear(line string) {
 	if strings.HasPrefix(line, "done ") {
 		d.reported.Store(true)
 	}
-	d.said <- line
+	d.controlLines <- line
 }
 
-func (d *remote) send(line string) error {
+func (d *driverConn) send(line string) error {
 	if _, err := io.WriteString(d.in, line+"\n"); err != nil {
 		return fmt.Errorf("send a command to the load driver on %s: %w", d.client, err)
 	}
 	return nil
 }
 
-// expect waits for the driver's next control line, which must begin with the word.
-func (d *remote) expect(ctx context.Context, word string) error {
+// expect waits for the driver's next control line, which must begin with word.
+func (d *driverConn) expect(ctx context.Context, word string) error {
 	select {
-	case line, ok := <-d.said:
+	case line, ok := <-d.controlLines:
 		if !ok {
-			return d.died()
+			return d.exitError()
 		}
 		if reason, failed := strings.CutPrefix(line, "failed "); failed {
 			return fmt.Errorf("load driver on %s: %s", d.client, reason)
@@ -334,8 +334,8 @@ func (d *remote) expect(ctx context.Context, word string) error {
 	}
 }
 
-func (d *remote) died() error {
-	if d.here {
+func (d *driverConn) exitError() error {
+	if d.inProcess {
 		return fmt.Errorf("load driver of %s ended by itself", d.client)
 	}
 	how := fmt.Sprint(d.process.State())
@@ -345,13 +345,13 @@ func (d *remote) died() error {
 	return fmt.Errorf("load driver on %s ended by itself (%s)%s", d.client, how, d.log.Quote())
 }
 
-// close ends the driver: by closing its input, and by a kill if that is not enough.
-func (d *remote) close() {
+// close closes the driver's input, kills its process if it has one, and waits for the end of its output.
+func (d *driverConn) close() {
 	_ = d.in.Close()
 	if d.process != nil {
 		_ = d.process.Kill()
 	}
-	if d.process != nil || d.here {
+	if d.process != nil || d.inProcess {
 		<-d.ended // its last output has been recorded
 	}
 	_ = d.closer.Close()

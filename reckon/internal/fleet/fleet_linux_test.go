@@ -44,7 +44,7 @@ func TestAClosedDriverIsSilent(t *testing.T) {
 		t.Fatal(err)
 	}
 	sink := &slowSink{}
-	d := newRemote("c1", sink, nopCloser{io.Discard})
+	d := newDriverConn("c1", sink, nopCloser{io.Discard})
 	d.in = nopCloser{io.Discard}
 	d.process, err = h.Start(host.Command{Path: "/bin/sh", Args: []string{"sh", "-c", "echo '{}'; echo said; exec sleep 1000"}, Stdout: stdout})
 	stdout.Close()

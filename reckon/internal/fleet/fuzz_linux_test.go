@@ -55,10 +55,10 @@ func FuzzLines(f *testing.F) {
 		}
 		sink := &memorySink{monitor: clusterstate.NewMonitor(reckon.Serving{}, time.Second)}
 		sink.monitor.Add("n1")
-		d := newRemote("c1", sink, nopCloser{io.Discard})
+		d := newDriverConn("c1", sink, nopCloser{io.Discard})
 		go d.listen(io.NopCloser(bytes.NewReader(text)))
 		var said []string
-		for line := range d.said {
+		for line := range d.controlLines {
 			said = append(said, line)
 		}
 		<-d.ended
