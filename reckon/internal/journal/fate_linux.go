@@ -8,8 +8,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// A Fate holds the reason why a run cannot go on as planned, if there is one. It is safe for
-// concurrent use.
+// A Fate holds the cause that aborted a run, if any. It is safe for concurrent use.
 type Fate struct {
 	Journal *Journal
 	Abort   context.CancelCauseFunc // cuts the load short
@@ -18,13 +17,13 @@ type Fate struct {
 	why error
 }
 
-// Fatal records, once, that the harness has failed in a way that invalidates everything that
-// follows, and cuts the load short.
+// Fatal records that reckon itself has failed in a way that invalidates the rest of the run, and aborts the load. Only
+// the first cause is recorded.
 func (f *Fate) Fatal(why error) {
 	f.FatalAs(history.NewHarness(why.Error()), why)
 }
 
-// FatalAs is Fatal with the event to record. What the store did is recorded each time.
+// FatalAs is like Fatal but records e. An event that reports a failure of the store is recorded on every call.
 func (f *Fate) FatalAs(e history.Event, why error) {
 	f.mu.Lock()
 	first := f.why == nil
@@ -40,11 +39,11 @@ func (f *Fate) FatalAs(e history.Event, why error) {
 	}
 }
 
-// Err returns the reason why the run cannot go on: a part of the run has ended, or the record
-// cannot be written. It returns nil where there is none.
+// Err returns the reason why the run cannot go on: a part of the run has ended, or the record cannot be written. It
+// returns nil if there is none.
 func (f *Fate) Err() error { return cmp.Or(f.Cause(), f.Journal.Err()) }
 
-// Cause returns what Fatal was called with first.
+// Cause returns the error of the first call to Fatal or FatalAs.
 func (f *Fate) Cause() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()

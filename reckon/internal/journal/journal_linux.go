@@ -36,53 +36,53 @@ func New(rec reckon.Recorder, c *clock.Monotonic, packets *capture.Set, failed f
 	return &Journal{Recorder: rec, Clock: c, packets: packets, failed: failed}
 }
 
-// Leaderless has progress show no leader, as the system has none.
-func (j *Journal) Leaderless() { j.progress.leaderless() }
+// Leaderless marks the system as having no leader, so that the progress shows none.
+func (j *Journal) Leaderless() { j.progress.setLeaderless() }
 
-// Event records the event, as of now unless it has a time.
+// Event records e. If e has no time, it gets the current time.
 func (j *Journal) Event(e history.Event) {
 	if e.At == 0 {
 		e.At = j.Clock.Now()
 	}
-	j.progress.see(e)
+	j.progress.applyEvent(e)
 	j.packets.Event(e, time.Now().Add(e.At-j.Clock.Now()))
-	j.keep(j.Recorder.Event(e))
+	j.noteError(j.Recorder.Event(e))
 }
 
 // Phase records that the run enters the phase.
 func (j *Journal) Phase(name string) {
-	j.progress.enter(name)
+	j.progress.setPhase(name)
 	j.Event(history.NewPhase(name))
 }
 
 // Ops records operations that a load driver has encoded.
 func (j *Journal) Ops(lines []byte) {
 	j.ops.Add(int64(bytes.Count(lines, []byte{'\n'})))
-	j.keep(j.Recorder.Ops(lines))
+	j.noteError(j.Recorder.Ops(lines))
 }
 
 // Notices records notices that a load driver has encoded.
 func (j *Journal) Notices(lines []byte) {
 	j.notices.Add(int64(bytes.Count(lines, []byte{'\n'})))
-	j.keep(j.Recorder.Notices(lines))
+	j.noteError(j.Recorder.Notices(lines))
 }
 
 // Op records one operation.
 func (j *Journal) Op(op reckon.Op) {
 	j.ops.Add(1)
-	j.keep(j.Recorder.Op(op))
+	j.noteError(j.Recorder.Op(op))
 }
 
-// Change records one change of the store's own account.
+// Change records one entry of the store's own change history.
 func (j *Journal) Change(c history.Change) {
 	j.changes.Add(1)
-	j.keep(j.Recorder.Change(c))
+	j.noteError(j.Recorder.Change(c))
 }
 
 // Pass records one pass of a workload's workers.
 func (j *Journal) Pass(p history.Pass) {
 	j.passes.Add(1)
-	j.keep(j.Recorder.Pass(p))
+	j.noteError(j.Recorder.Pass(p))
 }
 
 // Progress shows what a load driver reports.
@@ -90,14 +90,14 @@ func (j *Journal) Progress(p load.Progress) { j.progress.add(p) }
 
 // Done records how much was recorded, so that a reader notices if part of the record is missing.
 func (j *Journal) Done() {
-	j.progress.enter("done")
+	j.progress.setPhase("done")
 	j.Event(history.NewDone(history.Counts{
 		Ops: int(j.ops.Load()), Changes: int(j.changes.Load()), Passes: int(j.passes.Load()), Notices: int(j.notices.Load()),
 	}))
 }
 
-// keep remembers the first error of the recorder.
-func (j *Journal) keep(err error) {
+// noteError stores the recorder's first error and passes it to j.failed.
+func (j *Journal) noteError(err error) {
 	if err == nil {
 		return
 	}
@@ -120,16 +120,16 @@ func (j *Journal) Err() error {
 	return j.failure
 }
 
-// Show calls watch with the progress, again and again until ctx ends.
+// Show calls watch with the progress periodically until ctx ends.
 func (j *Journal) Show(ctx context.Context, watch func(Progress)) {
 	j.progress.show(ctx, j.Clock, watch)
 }
 
 // Build records that the run begins.
 func (j *Journal) Build() {
-	j.progress.enter("build")
-	// A pause between the readings of the two clocks makes the epoch seem earlier. Crash states would then date an
-	// acknowledgement before the flush that it waited for. So the latest of several readings counts.
+	j.progress.setPhase("build")
+	// A pause between reading the two clocks makes the epoch seem earlier. Crash states would then date an
+	// acknowledgement before the flush that it waited for. Use the latest of several readings.
 	var epoch time.Time
 	for range 10 {
 		if at := time.Now().Round(0).Add(-j.Clock.Now()); at.After(epoch) {
@@ -139,12 +139,12 @@ func (j *Journal) Build() {
 	j.Event(history.NewBuild(epoch))
 }
 
-// Loaded returns how many operations of the load have ended, as drivers report every few hundred milliseconds. Their
-// probes do not count, and a client program's operations do, which are recorded only after the load.
-func (j *Journal) Loaded() int64 { return j.progress.ended() }
+// Loaded returns the number of finished load operations, which drivers report every few hundred milliseconds. It
+// excludes probes. It includes a client program's operations, although they are recorded only after the load.
+func (j *Journal) Loaded() int64 { return j.progress.finishedOps() }
 
 // Load records that the load is from start to end.
 func (j *Journal) Load(start, end time.Duration) {
 	j.Event(history.NewPhase("load").When(start))
-	j.progress.load(start, end)
+	j.progress.startLoad(start, end)
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/internal/load"
 )
 
-// Progress is the state of a run at one moment, for people who watch.
+// Progress is the state of a run at one moment, for display.
 type Progress struct {
 	Phase     string
 	Elapsed   time.Duration  // in the load phase: since the load started; in others: since the phase started
@@ -36,40 +36,39 @@ const showEvery = 250 * time.Millisecond
 
 // progress gathers a Progress. The zero value is ready.
 type progress struct {
-	mu         sync.Mutex
-	now        Progress
-	since      time.Duration // when the phase was entered
-	start, end time.Duration // of the load
-	struck     map[int]string
-	latencies  load.Latencies
+	mu           sync.Mutex
+	now          Progress
+	since        time.Duration // when the phase was entered
+	start, end   time.Duration // of the load
+	activeFaults map[int]string
+	latencies    load.Latencies
 }
 
-// enter notes the phase. Its beginning is taken from the event that is recorded with it.
-func (p *progress) enter(phase string) {
+// setPhase sets the current phase. Its start time comes from the phase's event.
+func (p *progress) setPhase(phase string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.now.Phase = phase
 }
 
-// leaderless notes that the system has no leader.
-func (p *progress) leaderless() {
+func (p *progress) setLeaderless() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.now.Leaderless = true
 }
 
-func (p *progress) load(start, end time.Duration) {
+func (p *progress) startLoad(start, end time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.now.Phase, p.start, p.end = "load", start, end
 }
 
-// see updates the progress by an event.
-func (p *progress) see(e history.Event) {
+// applyEvent updates the progress from an event.
+func (p *progress) applyEvent(e history.Event) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.struck == nil {
-		p.struck = map[int]string{}
+	if p.activeFaults == nil {
+		p.activeFaults = map[int]string{}
 	}
 	i, _ := e.Strike()
 	switch e.Kind {
@@ -79,11 +78,11 @@ func (p *progress) see(e history.Event) {
 		p.note(e.At, "the condition for %s holds: %.200s", e.Subject, e.Detail)
 	case history.Struck:
 		if e.Marked() {
-			p.struck[i] = e.Subject
+			p.activeFaults[i] = e.Subject
 			p.note(e.At, "marked: %s", e.Subject)
 			return
 		}
-		p.struck[i] = e.Subject + ": " + e.Detail
+		p.activeFaults[i] = e.Subject + ": " + e.Detail
 		p.note(e.At, "injected %s: %s", e.Subject, e.Detail)
 	case history.Healed:
 		if e.Marked() {
@@ -92,16 +91,16 @@ func (p *progress) see(e history.Event) {
 				but = ", but " + strings.Join(down, ", ") + " still does not answer"
 			}
 			p.note(e.At, "marked as over: %s%s", e.Subject, but)
-			delete(p.struck, i)
+			delete(p.activeFaults, i)
 			return
 		}
-		p.note(e.At, "healed %s", p.struck[i])
-		delete(p.struck, i)
+		p.note(e.At, "healed %s", p.activeFaults[i])
+		delete(p.activeFaults, i)
 	case history.Missed:
 		p.note(e.At, "missed %s: %s", e.Subject, e.Detail)
 	case history.Leads:
 		if p.now.Leaderless {
-			return // the event names who stands in for a leader where a fault strikes one
+			return // the event names the node that faults on the leader target instead
 		}
 		p.now.Leader, p.now.Term = e.Subject, e.Term()
 		if e.Subject == "" {
@@ -118,7 +117,7 @@ func (p *progress) see(e history.Event) {
 	}
 }
 
-// note keeps a line, with the time since the load started where it has.
+// note adds a line to Notes. Once the load has started, the line begins with the time since then.
 func (p *progress) note(at time.Duration, format string, args ...any) {
 	when := "          " // before the load, its clock has not started
 	if p.start > 0 {
@@ -137,15 +136,15 @@ func (p *progress) add(d load.Progress) {
 	p.now.Unknown += d.Unknown
 }
 
-// ended returns how many operations drivers have reported as ended.
-func (p *progress) ended() int64 {
+// finishedOps returns the number of operations that drivers have reported as finished.
+func (p *progress) finishedOps() int64 {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return int64(p.now.OK + p.now.Failed + p.now.Unknown)
 }
 
-// take returns the present progress, and starts to count anew.
-func (p *progress) take(now time.Duration) Progress {
+// takeSnapshot returns the current progress and resets the latencies and notes.
+func (p *progress) takeSnapshot(now time.Duration) Progress {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	out := p.now
@@ -154,8 +153,8 @@ func (p *progress) take(now time.Duration) Progress {
 		out.Total = p.end - p.start
 	}
 	out.Latencies = p.latencies
-	for _, i := range slices.Sorted(maps.Keys(p.struck)) {
-		out.Struck = append(out.Struck, p.struck[i])
+	for _, i := range slices.Sorted(maps.Keys(p.activeFaults)) {
+		out.Struck = append(out.Struck, p.activeFaults[i])
 	}
 	p.latencies, p.now.Notes = load.Latencies{}, nil
 	return out
@@ -163,6 +162,6 @@ func (p *progress) take(now time.Duration) Progress {
 
 // show calls watch with the progress until ctx ends, and once more then.
 func (p *progress) show(ctx context.Context, run clock.Clock, watch func(Progress)) {
-	clock.Every(ctx, showEvery, func() { watch(p.take(run.Now())) })
-	watch(p.take(run.Now()))
+	clock.Every(ctx, showEvery, func() { watch(p.takeSnapshot(run.Now())) })
+	watch(p.takeSnapshot(run.Now()))
 }

@@ -32,7 +32,7 @@ func (j *Journal) Report(line func() string) (stop func()) {
 	return func() { cancel(); reporting.Wait() }
 }
 
-// ReportOps is Report for a step that records that many operations, such as "keys written".
+// ReportOps is Report for a step that records total operations. what names them, such as "keys written".
 func (j *Journal) ReportOps(step string, total int, what string) (stop func()) {
 	before := j.ops.Load()
 	return j.Report(func() string {

@@ -17,7 +17,7 @@ func TestALongStepShowsItsProgress(t *testing.T) {
 		j.ops.Add(153_253)
 		time.Sleep(reportEvery * 3 / 2)
 		stop()
-		notes := j.progress.take(0).Notes
+		notes := j.progress.takeSnapshot(0).Notes
 		if len(notes) != 1 || !strings.HasSuffix(notes[0], "preload: 153,253 of 1,000,000 keys written") {
 			t.Errorf("%q", notes)
 		}
