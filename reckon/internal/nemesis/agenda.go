@@ -10,31 +10,31 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
-// A strike that does not take effect is tried again after retryAfter of an election timeout, for as
-// long as retryFor of them, within which a cluster that can elect a leader has elected one.
+// A failed injection is retried after retryAfter election timeouts, for up to retryFor election timeouts. A cluster
+// that can elect a leader has done so by then.
 const (
 	retryAfter = 0.25
 	retryFor   = 20
 )
 
-// An agenda decides what each strike sees of the cluster, and until when it is tried. It is pure.
+// An agenda decides which snapshot of the cluster each injection sees, and how long it is retried. It has no side
+// effects.
 type agenda struct {
 	timeout time.Duration // election timeout
 	look    func() *clusterstate.Snapshot
 
 	mu    sync.Mutex
-	shown map[time.Duration]showing // by planned instant
+	shown map[time.Duration]sharedSnapshot // by planned instant
 }
 
-// A showing is the snapshot seen by the strikes that were due at one instant.
-type showing struct {
+// A sharedSnapshot is the snapshot seen by the injections that were due at one instant.
+type sharedSnapshot struct {
 	due time.Duration
 	*clusterstate.Snapshot
 }
 
-// snapshotFor returns the snapshot shared by all strikes planned for that instant, unless this one
-// is due half an election timeout apart from them: within that time a follower may come to doubt
-// its leader.
+// snapshotFor returns the snapshot shared by all injections planned for the same instant. It takes a new one if due
+// differs from theirs by half an election timeout or more, because a follower may lose its leader in that time.
 func (a *agenda) snapshotFor(planned, due time.Duration) *clusterstate.Snapshot {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -42,16 +42,15 @@ func (a *agenda) snapshotFor(planned, due time.Duration) *clusterstate.Snapshot 
 		return s.Snapshot
 	}
 	if a.shown == nil {
-		a.shown = map[time.Duration]showing{}
+		a.shown = map[time.Duration]sharedSnapshot{}
 	}
-	a.shown[planned] = showing{due, a.look()}
+	a.shown[planned] = sharedSnapshot{due, a.look()}
 	return a.shown[planned].Snapshot
 }
 
-// snapshotAfter returns what a strike sees when it is tried again after failing with err: the
-// present state, since whatever prevented it may have passed. The leader, and the state in which it
-// is held, remain those that the strikes of the same instant saw, unless there was none or it was
-// already dead.
+// snapshotAfter returns the snapshot for retrying an injection that failed with err. It shows the current state, since
+// the obstacle may have passed. It keeps the leader of the earlier snapshot and that node's state, unless there was no
+// leader or it was already dead.
 func (a *agenda) snapshotAfter(earlier *clusterstate.Snapshot, err error) *clusterstate.Snapshot {
 	now := a.look()
 	if led := earlier.Leader(); led != "" && earlier.State(led) != reckon.Dead && !errors.Is(err, reckon.ErrNoLeader) {
@@ -60,18 +59,18 @@ func (a *agenda) snapshotAfter(earlier *clusterstate.Snapshot, err error) *clust
 	return now
 }
 
-// lastTry returns until when a strike that is due is tried: at most until its planned heal, since a
-// later one would be a different fault.
-func (a *agenda) lastTry(s plan.Strike, due time.Duration) time.Duration {
+// retryDeadline returns when retries of an injection stop. That is no later than its planned heal, since a later
+// injection would be a different fault.
+func (a *agenda) retryDeadline(s plan.Strike, due time.Duration) time.Duration {
 	return due + min(retryFor*a.timeout, s.To-s.From)
 }
 
-// nextTry returns when a strike that has just failed is tried again.
+// nextTry returns when to retry an injection that has just failed.
 func (a *agenda) nextTry(now time.Duration) time.Duration {
 	return now + time.Duration(retryAfter*float64(a.timeout))
 }
 
-// Queues groups the strikes by those that wait for each other.
+// Queues groups injections by queue. The injections of one queue run in sequence.
 func Queues(strikes []plan.Strike) map[string][]plan.Strike {
 	all := map[string][]plan.Strike{}
 	for _, s := range strikes {

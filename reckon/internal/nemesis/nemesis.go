@@ -1,6 +1,6 @@
-// Package nemesis carries out the strikes of a plan: it injects each when it is due, retries those
-// that do not take effect, heals them, and records all of that. It is pure, except for the
-// functions that it is given: the same code strikes real and simulated clusters.
+// Package nemesis injects the faults of a plan. It injects each when it is due, retries those that do not take effect,
+// heals them, and records every step. It has no side effects other than through the functions that it is given, so the
+// same code serves real and simulated clusters.
 package nemesis
 
 import (
@@ -26,30 +26,28 @@ type Config struct {
 	Wait  func(ctx context.Context, until time.Duration) error
 	Start time.Duration // of the load, on the clock
 	Event func(history.Event)
-	// Until waits, at most until bound, for the condition, and returns what was seen of it; nil where no
-	// strike of the plan has one.
+	// Until waits for the condition, no later than bound, and returns what was observed. It may be nil if no injection
+	// of the plan has a condition.
 	Until func(ctx context.Context, c trigger.Condition, bound time.Duration) (why string, err error)
-	// ElectionTimeout is the store's. Strikes that fail are tried again at fractions of it.
+	// ElectionTimeout is the store's election timeout. The retry interval is a fraction of it.
 	ElectionTimeout time.Duration
 	Bound           time.Duration // of one heal
 	Look            func() *clusterstate.Snapshot
-	// Cluster returns the cluster for one strike, as that snapshot shows it; what is done to it is
-	// recorded under the strike's number.
+	// Cluster returns the cluster for one injection, as the snapshot shows it. Actions on it are recorded under the
+	// injection's number.
 	Cluster func(strike int, shown *clusterstate.Snapshot) reckon.Cluster
-	// Undo undoes everything that the strike still has in effect, and returns a description of it,
-	// "" for nothing.
+	// Undo undoes everything that the injection still has in effect, and returns a description of it, "" for nothing.
 	Undo func(ctx context.Context, strike int) string
 }
 
-// A Nemesis carries out the strikes of a run, the queues of those that wait for each other side by
-// side.
+// A Nemesis injects and heals the faults of a run. It runs their queues concurrently.
 type Nemesis struct {
 	Config
 	agenda agenda
 	queues sync.WaitGroup
 
 	mu     sync.Mutex
-	struck []inEffect // in order of injection
+	active []activeInjection // in order of injection
 }
 
 // New returns a nemesis.
@@ -57,45 +55,44 @@ func New(c Config) *Nemesis {
 	return &Nemesis{Config: c, agenda: agenda{timeout: c.ElectionTimeout, look: c.Look}}
 }
 
-// inEffect is a strike that has not been healed.
-type inEffect struct {
+// An activeInjection is an injection that has not been healed.
+type activeInjection struct {
 	plan.Strike
 	heal func(context.Context) error
 }
 
-// An Actor is a Cluster that knows when something was first done to it: just before a signal was
-// sent, or an overlay applied. The store may feel a strike from then on, although the strike counts
-// as in effect only once, say, a process is known to be gone, which takes time on a busy machine.
+// An Actor is a Cluster that knows the time of the first action on it: just before a signal was sent or an overlay
+// applied. The store may be affected from then on. The injection counts as in effect only later, for example once a
+// process is known to be gone, which takes time on a busy machine.
 type Actor interface {
 	Acted() (at time.Duration, ok bool)
 }
 
-// Run strikes and heals on time, until end or until ctx is done. It does not wait for what is under
-// way then, which may depend on other strikes being healed; Release does.
+// Run injects and heals faults on schedule, until end or until ctx is done. It does not wait for injections still in
+// progress, which may depend on other faults being healed. Release waits for them.
 func (n *Nemesis) Run(ctx context.Context, end time.Duration, strikes []plan.Strike) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	for _, list := range Queues(strikes) {
 		n.queues.Go(func() { n.RunQueue(ctx, end, list) })
 	}
-	_ = n.Wait(ctx, end) // that ctx is done shows in ctx
-	cancel(ErrOver)      // a strike that is still waiting for its target has missed
+	_ = n.Wait(ctx, end) // ctx keeps the error
+	cancel(ErrOver)      // an injection that is still waiting for its target has missed
 }
 
-// ErrOver is the cause that cancels strikes when the load ends as planned. A strike that is
-// cancelled for any other reason has not missed: the run was cut short.
+// ErrOver is the cause that cancels injections when the load ends as planned. An injection that is cancelled for any
+// other reason has not missed: the run was cut short.
 var ErrOver = errors.New("the load ended before it could be injected")
 
-// RunQueue carries out strikes that wait for each other, except for those due at end or later. A
-// strike that takes effect late delays the following ones by as much, so that they keep their
-// length and distance. Run does this for every queue. Callers that run the queues themselves, as
-// the simulator does, cancel ctx with ErrOver at the end.
+// RunQueue runs the injections of one queue, except those due at end or later. An injection that takes effect late
+// delays the following ones by as much, so that they keep their duration and spacing. Run calls it for every queue.
+// Callers that run the queues themselves, as the simulator does, cancel ctx with ErrOver at the end.
 func (n *Nemesis) RunQueue(ctx context.Context, end time.Duration, strikes []plan.Strike) {
 	var shift time.Duration
 	for _, e := range plan.Ends(strikes) {
 		due := n.Start + e.At + shift
-		if due >= end || context.Cause(ctx) == ErrOver { // as after a heal that took until then
+		if due >= end || context.Cause(ctx) == ErrOver { // for example, after a heal that outlasted the load
 			if !e.Heal {
-				n.missed(e.Strike, ErrOver.Error())
+				n.recordMissed(e.Strike, ErrOver.Error())
 			}
 			continue
 		}
@@ -103,14 +100,14 @@ func (n *Nemesis) RunQueue(ctx context.Context, end time.Duration, strikes []pla
 			return
 		}
 		if !e.Heal && !e.Strike.Once.None() {
-			at, ok := n.trigger(ctx, e.Strike, due)
+			at, ok := n.awaitTrigger(ctx, e.Strike, due)
 			if !ok {
 				return
 			}
 			shift, due = shift+at-due, at
 		}
 		if e.Heal {
-			_ = n.heal(ctx, e.Strike.Index) // has been recorded as missed
+			_ = n.heal(ctx, e.Strike.Index) // an error has been recorded as a miss
 			continue
 		}
 		if at, ok := n.inject(ctx, e.Strike, due); ok {
@@ -119,9 +116,9 @@ func (n *Nemesis) RunQueue(ctx context.Context, end time.Duration, strikes []pla
 	}
 }
 
-// trigger waits for the strike's condition, and returns when it held. The strike has missed where that
-// did not come about in time, and with it whatever follows in its queue.
-func (n *Nemesis) trigger(ctx context.Context, s plan.Strike, due time.Duration) (at time.Duration, ok bool) {
+// awaitTrigger waits for the injection's condition and returns when it held. If it does not hold in time, the injection
+// has missed, and so has the rest of its queue.
+func (n *Nemesis) awaitTrigger(ctx context.Context, s plan.Strike, due time.Duration) (at time.Duration, ok bool) {
 	why, err := n.Until(ctx, s.Once, due+s.Within)
 	switch cause := context.Cause(ctx); {
 	case err == nil:
@@ -129,23 +126,23 @@ func (n *Nemesis) trigger(ctx context.Context, s plan.Strike, due time.Duration)
 		n.Event(history.NewTriggered(s.Index, s.Fault, why).When(at))
 		return at, true
 	case cause == nil || cause == ErrOver:
-		n.missed(s, fmt.Sprintf("%s did not come about within %v: %v", s.Once, s.Within, err))
+		n.recordMissed(s, fmt.Sprintf("%s did not come about within %v: %v", s.Once, s.Within, err))
 	}
 	return 0, false
 }
 
-// felt is how long an attempt that fails must have acted, for the store to have noticed.
-const felt = 100 * time.Millisecond
+// minNoticeableAttempt is how long a failed attempt must have acted for the store to notice it.
+const minNoticeableAttempt = 100 * time.Millisecond
 
-// inject injects the strike, trying for a bounded time, and returns when it was in effect.
+// inject injects the fault, retrying for a bounded time, and returns when it took effect.
 func (n *Nemesis) inject(ctx context.Context, s plan.Strike, due time.Duration) (at time.Duration, ok bool) {
-	last := n.agenda.lastTry(s, due)
+	last := n.agenda.retryDeadline(s, due)
 	planned := s.From
 	if !s.Once.None() {
 		planned = due // it sees the cluster as it was when its condition held
 	}
 	shown := n.agenda.snapshotFor(planned, due)
-	var tried time.Duration // when the first attempt acted that the store may have felt
+	var tried time.Duration // start of the first attempt that the store may have noticed
 	missed := func(why string) {
 		e := history.NewMissed(s.Index, s.Fault, why)
 		if tried > 0 {
@@ -159,12 +156,12 @@ func (n *Nemesis) inject(ctx context.Context, s plan.Strike, due time.Duration) 
 		begun := n.Clock.Now()
 		in, err := s.Inject(ctx, c)
 		if err == nil {
-			return n.took(s, in, acted(c, begun), tries), true
+			return n.recordInjected(s, in, firstActionTime(c, begun), tries), true
 		}
-		if now := n.Clock.Now(); tried == 0 && now-acted(c, now) >= felt {
-			tried = acted(c, now)
+		if now := n.Clock.Now(); tried == 0 && now-firstActionTime(c, now) >= minNoticeableAttempt {
+			tried = firstActionTime(c, now)
 		}
-		if left := n.clear(ctx, s.Index); left != "" { // a mistake in the fault, which a retry does not fix
+		if left := n.undoLeftovers(ctx, s.Index); left != "" { // a mistake in the fault, which a retry does not fix
 			missed(fmt.Sprintf("%v, and it left %s", err, left))
 			return 0, false
 		}
@@ -185,9 +182,8 @@ func (n *Nemesis) inject(ctx context.Context, s plan.Strike, due time.Duration) 
 	}
 }
 
-// acted returns when the strike first acted on the cluster; otherwise if the cluster does not
-// record that.
-func acted(c reckon.Cluster, otherwise time.Duration) time.Duration {
+// firstActionTime returns when the injection first acted on c, or otherwise if c has no such time.
+func firstActionTime(c reckon.Cluster, otherwise time.Duration) time.Duration {
 	if a, ok := c.(Actor); ok {
 		if at, ok := a.Acted(); ok {
 			return at
@@ -203,11 +199,12 @@ func timesTried(n int) string {
 	return fmt.Sprintf(" (tried %d times)", n)
 }
 
-// took records that the strike, which began to act at begun, is now in effect.
-func (n *Nemesis) took(s plan.Strike, in reckon.Injection, begun time.Duration, tries int) time.Duration {
+// recordInjected records that the injection, which began to act at begun, is now in effect. It returns the current
+// time.
+func (n *Nemesis) recordInjected(s plan.Strike, in reckon.Injection, begun time.Duration, tries int) time.Duration {
 	at := n.Clock.Now()
 	n.mu.Lock()
-	n.struck = append(n.struck, inEffect{s, in.Heal})
+	n.active = append(n.active, activeInjection{s, in.Heal})
 	n.mu.Unlock()
 	n.Event(history.NewStruck(history.Injection{
 		Strike: s.Index, Fault: s.Fault, Target: in.Detail, PlannedFrom: s.From, PlannedTo: s.To, Took: at - begun, Tries: tries,
@@ -215,17 +212,17 @@ func (n *Nemesis) took(s plan.Strike, in reckon.Injection, begun time.Duration, 
 	return at
 }
 
-// heal heals the strike, if it is in effect. The recorded moment is when everything that could be
-// done at once has been done; that a process answers again is observed later.
+// heal heals the injection if it is in effect. It records the time at which all immediate steps were done. Whether a
+// process answers again is observed later.
 func (n *Nemesis) heal(ctx context.Context, index int) error {
 	n.mu.Lock()
-	i := slices.IndexFunc(n.struck, func(e inEffect) bool { return e.Index == index })
+	i := slices.IndexFunc(n.active, func(e activeInjection) bool { return e.Index == index })
 	if i < 0 {
 		n.mu.Unlock()
 		return nil
 	}
-	e := n.struck[i]
-	n.struck = slices.Delete(n.struck, i, i+1)
+	e := n.active[i]
+	n.active = slices.Delete(n.active, i, i+1)
 	n.mu.Unlock()
 	bound := n.Bound
 	if e.Patient {
@@ -234,26 +231,26 @@ func (n *Nemesis) heal(ctx context.Context, index int) error {
 	healing, cancel := context.WithTimeout(context.WithoutCancel(ctx), bound) // a heal is never interrupted half-way
 	defer cancel()
 	err := e.heal(healing)
-	if left := n.clear(ctx, index); left != "" {
+	if left := n.undoLeftovers(ctx, index); left != "" {
 		err = errors.Join(err, errors.New("it left "+left))
 	}
 	if err != nil {
-		n.missed(e.Strike, "heal: "+err.Error())
+		n.recordMissed(e.Strike, "heal: "+err.Error())
 		return fmt.Errorf("heal %s: %w", e.Fault, err)
 	}
 	n.Event(history.NewHealed(index, e.Fault))
 	return nil
 }
 
-// clear undoes what the strike has left, within its bound, and returns what that was.
-func (n *Nemesis) clear(ctx context.Context, index int) string {
+// undoLeftovers undoes what the injection has left in effect, within n.Bound, and returns a description of it.
+func (n *Nemesis) undoLeftovers(ctx context.Context, index int) string {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), n.Bound)
 	defer cancel()
 	return n.Undo(ctx, index)
 }
 
-// Release heals everything that is still in effect, the last first, and what was about to take
-// effect as well. It returns when no strike is at work any more.
+// Release heals all active faults in reverse order, and then those that were about to take effect. It returns when no
+// injection is in progress.
 func (n *Nemesis) Release(ctx context.Context) error {
 	err := n.healAll(ctx)
 	n.queues.Wait()
@@ -262,7 +259,7 @@ func (n *Nemesis) Release(ctx context.Context) error {
 
 func (n *Nemesis) healAll(ctx context.Context) error {
 	n.mu.Lock()
-	left := slices.Clone(n.struck)
+	left := slices.Clone(n.active)
 	n.mu.Unlock()
 	var errs []error
 	for _, e := range slices.Backward(left) {
@@ -271,6 +268,6 @@ func (n *Nemesis) healAll(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-func (n *Nemesis) missed(s plan.Strike, why string) {
+func (n *Nemesis) recordMissed(s plan.Strike, why string) {
 	n.Event(history.NewMissed(s.Index, s.Fault, why))
 }
