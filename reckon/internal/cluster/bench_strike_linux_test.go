@@ -113,7 +113,7 @@ func strikeOften(b *testing.B, inject func(context.Context, reckon.Cluster) (rec
 	}
 	c, end := benchCluster(b, mono, record)
 	defer end()
-	leads := func() { c.all()[0].see(reckon.Status{Ready: true, Leader: true, Term: 1}, nil) }
+	leads := func() { c.allNodes()[0].recordStatus(reckon.Status{Ready: true, Leader: true, Term: 1}, nil) }
 	leads()
 	var strikes []plan.Strike
 	for i := range benchCount { // each in a queue of its own, so that none waits for another

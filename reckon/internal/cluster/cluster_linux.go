@@ -1,5 +1,5 @@
-// Package cluster is the system under test on its hosts: its processes (node, process), what faults
-// may do to it (view), and, in a clusterstate.Monitor, what was observed of it.
+// Package cluster runs the system under test on its hosts. It manages the nodes' processes, gives each injection a View
+// through which it acts, and keeps observations in a clusterstate.Monitor.
 package cluster
 
 import (
@@ -41,34 +41,35 @@ type Config struct {
 	Redact func(line []byte) []byte
 	// Disks are those of members that have one of their own.
 	Disks map[string]*volume.Volume
-	// Harm harms a member's process until end is called; stop ends the process, which then starts again.
-	// within sets the control groups, by their cgroup.procs files, in which the process starts from then on;
-	// without files it starts outside them. With files, and unless goesOn is set, it also restarts the process
+	// Harm applies a node or disk fault to a member until end is called. stop kills the process, which is restarted
+	// afterwards. within sets the control groups, by their cgroup.procs files, in which the process starts from then
+	// on; without files it starts outside them. With files, and unless keepRunning is set, it also restarts the process
 	// at once. pid is the running process, which is already in its groups; 0 if it has ended.
 	Harm func(
 		member string, pid int, h reckon.Harm, log *lastwords.Log, stop func() error,
-		within func(files []string, goesOn bool) (pid int, err error),
+		within func(files []string, keepRunning bool) (pid int, err error),
 	) (end func() (seen string, err error), seen string, err error)
-	// Links are nil where nothing is done to them.
+	// Links is nil if no fault changes the links.
 	Links *links.Links
 	// Workers returns the workers of the run's workloads.
 	Workers func() []reckon.Worker
-	// Instead returns the server that is held in place of the member, and who holds it; nil where there is none.
+	// Instead returns the server that faults kill or pause in place of the member, and the Holder that controls it. by
+	// is nil if there is no such server.
 	Instead func(member string) (server string, by reckon.Holder)
-	// Application returns what holds the instances of a user's application, by their hosts.
+	// Application returns the Holder that controls the instances of a user's application, named by host.
 	Application func() reckon.Holder
 }
 
 // A Cluster is the system's processes, and what was observed of them.
 type Cluster struct {
 	Config
-	// Filled counts the strikes that had the store full, so that a member's alarm is no accident. Their end does not
-	// lower it: a member that lags raises the alarm when it catches up.
+	// Filled counts the injections that filled the store, after which a member's alarm is expected. Healing does not
+	// lower it, because a lagging member raises the alarm when it catches up.
 	Filled atomic.Int32
 
-	ledger    clusterstate.Ledger
-	stirred   atomic.Int64   // when something last happened or was waited for, by the clock
-	verifying sync.WaitGroup // heals that have not been observed yet
+	ledger       clusterstate.Ledger
+	lastActivity atomic.Int64   // when something last happened or was waited for, by the clock
+	verifying    sync.WaitGroup // heals that have not been observed yet
 
 	mu    sync.Mutex
 	nodes []*node
@@ -94,15 +95,15 @@ func (c *Cluster) Start(m reckon.Member, h *host.Host) error {
 	return nil
 }
 
-// all returns the nodes in the order in which they were started.
-func (c *Cluster) all() []*node {
+// allNodes returns the nodes in the order in which they were started.
+func (c *Cluster) allNodes() []*node {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return slices.Clone(c.nodes)
 }
 
 func (c *Cluster) find(name string) *node {
-	for _, n := range c.all() {
+	for _, n := range c.allNodes() {
 		if n.Name() == name {
 			return n
 		}
@@ -112,7 +113,7 @@ func (c *Cluster) find(name string) *node {
 
 func (c *Cluster) record(events []history.Event) {
 	for _, e := range events {
-		c.stir()
+		c.noteActivity()
 		c.Event(e)
 	}
 }
@@ -120,7 +121,7 @@ func (c *Cluster) record(events []history.Event) {
 // await is Await for this cluster.
 func (c *Cluster) await(ctx context.Context, condition func(clusterstate.View) error) error {
 	return Await(ctx, c.Monitor, c.ElectionTimeout, func(v clusterstate.View) error {
-		c.stir()
+		c.noteActivity()
 		return condition(v)
 	})
 }
@@ -148,8 +149,8 @@ func Await(ctx context.Context, m *clusterstate.Monitor, electionTimeout time.Du
 	}
 }
 
-// quoted adds the last lines of a node's log to the error that the node is not ready.
-func (c *Cluster) quoted(err error) error {
+// withLogTail appends the last lines of the node's log to a NotReady error. It returns other errors unchanged.
+func (c *Cluster) withLogTail(err error) error {
 	var not clusterstate.NotReady
 	if errors.As(err, &not) {
 		if n := c.find(not.Node); n != nil {
@@ -162,29 +163,30 @@ func (c *Cluster) quoted(err error) error {
 // Ready waits until every node serves and one leads. From then on, the store is responsible for a
 // process that ends by itself.
 func (c *Cluster) Ready(ctx context.Context) error {
-	if err := c.quoted(c.await(ctx, clusterstate.View.AllReady)); err != nil {
+	if err := c.withLogTail(c.await(ctx, clusterstate.View.AllReady)); err != nil {
 		return err
 	}
 	c.Monitor.Start()
 	return nil
 }
 
-// Settle waits until clients are served through every node, by operations from now on, and the same
-// node has led for two election timeouts. It returns since when that has been so, and the leader;
-// "" where the system has none.
+// Settle waits until every node has served a new client operation and the same node has led for two election timeouts.
+// It returns since when that has been so, and the leader, which is "" for a leaderless system.
 func (c *Cluster) Settle(ctx context.Context) (since time.Duration, leader string, err error) {
 	begun := c.Clock.Now()
-	err = c.quoted(c.await(ctx, func(v clusterstate.View) error { return v.Settled(c.Clock.Now(), begun) }))
+	err = c.withLogTail(c.await(ctx, func(v clusterstate.View) error { return v.Settled(c.Clock.Now(), begun) }))
 	if !reckon.ServingOf(c.System).Leaderless {
 		leader = c.Monitor.Leading().Node
 	}
 	return c.Monitor.Steady(), leader, err
 }
 
-// Answers takes in what a member answered when it was asked for its status, or why it did not.
-func (c *Cluster) Answers(member string, st reckon.Status, err error) { c.find(member).see(st, err) }
+// Answers records the result of a status request to a member.
+func (c *Cluster) Answers(member string, st reckon.Status, err error) {
+	c.find(member).recordStatus(st, err)
+}
 
-// Whose returns the member whose process has that number, "" where none has.
+// Whose returns the member whose process has the pid, or "" if there is none.
 func (c *Cluster) Whose(pid int) string {
 	for _, s := range c.Status() {
 		if s.PID == pid {
@@ -194,12 +196,12 @@ func (c *Cluster) Whose(pid int) string {
 	return ""
 }
 
-// ReadyNow waits until every node that no strike holds serves, by observations from now on, and one
-// leads.
+// ReadyNow waits until a node leads and a new status request shows every node ready, except those killed or paused by a
+// fault.
 func (c *Cluster) ReadyNow(ctx context.Context) error {
 	asked := c.Clock.Now() // earlier observations may be outdated
 	held := map[string]bool{}
-	for _, n := range c.all() {
+	for _, n := range c.allNodes() {
 		held[n.Name()] = n.State() != reckon.Running
 	}
 	return c.await(ctx, func(v clusterstate.View) error {
@@ -219,14 +221,13 @@ func (c *Cluster) Look() *clusterstate.Snapshot {
 
 func (c *Cluster) states() map[string]reckon.State {
 	states := map[string]reckon.State{}
-	for _, n := range c.all() {
+	for _, n := range c.allNodes() {
 		states[n.Name()] = n.State()
 	}
 	return states
 }
 
-// Undo undoes everything that the strike still has in effect, and returns a description of it, ""
-// for nothing.
+// Undo undoes everything that the injection still has in effect, and returns a description of it, "" for nothing.
 func (c *Cluster) Undo(ctx context.Context, strike int) string { return c.ledger.Undo(ctx, strike) }
 
 // Change changes how the member is started from now on.
@@ -237,7 +238,7 @@ func (c *Cluster) Change(member string, as func(*reckon.Member, *reckon.System))
 	as(&n.member, &n.system)
 }
 
-// Later does what is observed in the background, and is awaited by Verified.
+// Later runs a verification in the background. Verified waits for it.
 func (c *Cluster) Later(do func()) { c.verifying.Go(do) }
 
 // Verified waits until every heal has been observed, or has missed its bound.
@@ -247,7 +248,7 @@ func (c *Cluster) Verified() { c.verifying.Wait() }
 func (c *Cluster) Close() {
 	c.Monitor.End()
 	var closing sync.WaitGroup
-	for _, n := range c.all() {
+	for _, n := range c.allNodes() {
 		closing.Go(n.close)
 	}
 	closing.Wait()

@@ -80,7 +80,7 @@ func TestNothingIsLeftAtARestart(t *testing.T) {
 	b := newBed(t, "n1")
 	n1 := b.find("n1")
 	n1.system = scripts{}
-	if err := errors.Join(n1.stop(), n1.again()); err != nil {
+	if err := errors.Join(n1.stop(), n1.ensureStarted()); err != nil {
 		t.Fatal(err)
 	}
 	<-n1.process.Done()
@@ -88,7 +88,7 @@ func TestNothingIsLeftAtARestart(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := n1.again(); err != nil {
+	if err := n1.ensureStarted(); err != nil {
 		t.Fatal(err)
 	}
 	if line, _ := os.ReadFile(fmt.Sprintf("/proc/%s/cmdline", strings.TrimSpace(string(first)))); len(line) > 0 {
@@ -100,12 +100,12 @@ func TestNothingIsLeftAtARestart(t *testing.T) {
 func TestLateAnswerOfAKilledNode(t *testing.T) {
 	b := newBed(t, "n1", "n2")
 	n1 := b.find("n1")
-	n1.see(reckon.Status{Ready: true, Leader: true, Term: 1}, nil)
+	n1.recordStatus(reckon.Status{Ready: true, Leader: true, Term: 1}, nil)
 	if b.Monitor.Leading().Node != "n1" {
 		t.Fatalf("leader %v", b.Monitor.Leading())
 	}
 	b.hold(t, 0, reckon.Dead)
-	n1.see(reckon.Status{Ready: true, Leader: true, Term: 1}, nil)
+	n1.recordStatus(reckon.Status{Ready: true, Leader: true, Term: 1}, nil)
 	if b.Monitor.Leading().Node != "" || b.Monitor.Node("n1").Up {
 		t.Errorf("a dead node leads: %v, up %v", b.Monitor.Leading(), b.Monitor.Node("n1").Up)
 	}
@@ -117,7 +117,7 @@ func TestStoppedByAnother(t *testing.T) {
 	b := newBed(t, "n1")
 	n1 := b.find("n1")
 	harness := func() bool {
-		n1.see(reckon.Status{}, errors.New("deadline exceeded"))
+		n1.recordStatus(reckon.Status{}, errors.New("deadline exceeded"))
 		b.mu.Lock()
 		defer b.mu.Unlock()
 		return strings.Contains(strings.Join(b.events, "\n"), "harness")
@@ -209,7 +209,7 @@ func TestEndsByItselfAtLast(t *testing.T) {
 		t.Fatal(err)
 	}
 	<-n.process.Done()
-	n.end()
+	n.shutDown()
 	n.mu.Unlock()
 	b.Close()
 	b.mu.Lock()
@@ -247,7 +247,7 @@ func TestHoldsSayWhatIs(t *testing.T) {
 		t.Errorf("events %q", b.events)
 	}
 	second()
-	b.find("n1").see(reckon.Status{}, nil)
+	b.find("n1").recordStatus(reckon.Status{}, nil)
 	b.verifying.Wait()
 	pid = b.find("n1").process.PID()
 	if !b.said(fmt.Sprintf("verified n1 healed: process %d of n1 runs, and answers again after", pid)) {

@@ -13,13 +13,13 @@ import (
 
 var _ reckon.Harmable = nodeView{}
 
-// Harm harms the node, and records that as a hold, with what was observed.
+// Harm applies a node or disk fault, and records it as a hold together with what was observed.
 func (v nodeView) Harm(ctx context.Context, h reckon.Harm) (func(context.Context) error, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
 	v.view.Begin()
-	end, seen, err := v.node.suffer(h)
+	end, seen, err := v.node.applyFault(h)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", v.Name(), err)
 	}
@@ -29,38 +29,38 @@ func (v nodeView) Harm(ctx context.Context, h reckon.Harm) (func(context.Context
 	return v.view.Enter(v.Name()+" "+h.String(), func(context.Context) error { return v.release(state, end) }), nil
 }
 
-// suffer harms the node until end is called. Meanwhile its process may end by itself, and is started
-// again at the end.
-func (n *node) suffer(h reckon.Harm) (end func() (seen string, moves int, free bool, err error), seen string, err error) {
+// applyFault applies a node or disk fault until end is called. The process may exit meanwhile, in which case end
+// restarts it.
+func (n *node) applyFault(h reckon.Harm) (end func() (seen string, moves int, free bool, err error), seen string, err error) {
 	if n.State() == reckon.Dead {
 		return nil, "", errors.New("it is dead")
 	}
 	if _, has := n.damaged.LoadOrStore(h.Disk, true); has && h.Disk.AtRest() {
 		return nil, "", disk.ErrDamaged
 	}
-	n.harms.Add(1)
-	n.harmed.Store(true)
-	over, seen, err := n.cluster.Harm(n.Name(), n.process.PID(), h, n.log, n.stop, n.within)
-	if err = errors.Join(err, n.again()); err != nil {
-		n.harms.Add(-1)
+	n.activeFaults.Add(1)
+	n.hadFault.Store(true)
+	over, seen, err := n.cluster.Harm(n.Name(), n.process.PID(), h, n.log, n.stop, n.setCgroups)
+	if err = errors.Join(err, n.ensureStarted()); err != nil {
+		n.activeFaults.Add(-1)
 		n.damaged.Delete(h.Disk)
 		return nil, "", err
 	}
-	var ended sync.Once // however often it is tried
+	var ended sync.Once // end may be retried
 	return func() (string, int, bool, error) {
 		seen, err := over()
-		ended.Do(func() { n.harms.Add(-1); n.damaged.Delete(h.Disk) })
-		err = errors.Join(err, n.again())
+		ended.Do(func() { n.activeFaults.Add(-1); n.damaged.Delete(h.Disk) })
+		err = errors.Join(err, n.ensureStarted())
 		n.cluster.Monitor.Moved(n.Name())
 		return seen, n.cluster.Monitor.Node(n.Name()).Moves, n.State() == reckon.Running, err
 	}, seen, nil
 }
 
-// stop ends the process, which again starts again.
+// stop kills the process. ensureStarted restarts it.
 func (n *node) stop() error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.ended() {
+	if n.hasExited() {
 		return nil
 	}
 	n.killed = true
@@ -69,15 +69,15 @@ func (n *node) stop() error {
 	return err
 }
 
-// within has the process start in the control groups of these files: see Config.Harm.
-func (n *node) within(files []string, goesOn bool) (pid int, err error) {
+// setCgroups sets the control groups in which the process starts. See Config.Harm.
+func (n *node) setCgroups(files []string, keepRunning bool) (pid int, err error) {
 	n.mu.Lock()
 	n.groups = files
-	if !n.ended() {
+	if !n.hasExited() {
 		pid = n.process.PID()
 	}
 	n.mu.Unlock()
-	if goesOn || len(files) == 0 {
+	if keepRunning || len(files) == 0 {
 		return pid, nil
 	}
 	if err := n.stop(); err != nil {
@@ -85,24 +85,24 @@ func (n *node) within(files []string, goesOn bool) (pid int, err error) {
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	err = n.revive()
+	err = n.restartIfExited()
 	return n.process.PID(), err
 }
 
-// again starts the process where it has ended and no strike holds it dead. One that is held paused is
-// stopped again.
-func (n *node) again() error {
+// ensureStarted restarts the process if it has exited and no fault holds it dead. If a fault holds it paused, it pauses
+// the process again.
+func (n *node) ensureStarted() error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if err := n.revive(); err != nil || n.State() != reckon.Paused {
+	if err := n.restartIfExited(); err != nil || n.State() != reckon.Paused {
 		return err
 	}
 	return n.process.Pause()
 }
 
-// revive starts the process where it has ended and no strike holds it dead. The caller holds mu.
-func (n *node) revive() error {
-	if !n.ended() || n.State() == reckon.Dead {
+// restartIfExited restarts the process if it has exited and no fault holds it dead. The caller holds mu.
+func (n *node) restartIfExited() error {
+	if !n.hasExited() || n.State() == reckon.Dead {
 		return nil
 	}
 	return n.start()

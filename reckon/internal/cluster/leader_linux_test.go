@@ -16,7 +16,7 @@ func TestALeaderThatCameBack(t *testing.T) {
 	release := b.hold(t, 0, reckon.Dead)
 	told := b.Look()
 	release()
-	b.find("n1").see(reckon.Status{Ready: true, Leader: true, Term: 2}, nil)
+	b.find("n1").recordStatus(reckon.Status{Ready: true, Leader: true, Term: 2}, nil)
 	if n, err := b.As(1, told).Leader(t.Context()); err != nil || n.State() != reckon.Running {
 		t.Errorf("%v leads, and is told to be %s, %v", n.Name(), n.State(), err)
 	}
@@ -25,7 +25,7 @@ func TestALeaderThatCameBack(t *testing.T) {
 // Strikes that are due together are told who led before any of them struck, and how the nodes were.
 func TestTheSnapshotIsOfBefore(t *testing.T) {
 	b := newBed(t, "n1", "n2")
-	b.find("n1").see(reckon.Status{Ready: true, Leader: true, Term: 1}, nil)
+	b.find("n1").recordStatus(reckon.Status{Ready: true, Leader: true, Term: 1}, nil)
 	told := b.Look()
 	first, second := b.As(0, told), b.As(1, told)
 	n, err := first.Leader(t.Context())
@@ -47,11 +47,11 @@ func TestTheSnapshotIsOfBefore(t *testing.T) {
 		t.Errorf("a later strike is told that %s leads", n.Name())
 	}
 	later := b.Look() // nobody leads: who is found first, is for all that are told by it
-	b.find("n2").see(reckon.Status{Ready: true, Leader: true, Term: 2}, nil)
+	b.find("n2").recordStatus(reckon.Status{Ready: true, Leader: true, Term: 2}, nil)
 	if n, err := b.As(3, later).Leader(t.Context()); err != nil || n.Name() != "n2" {
 		t.Errorf("%v leads, %v", n, err)
 	}
-	b.find("n2").see(reckon.Status{Ready: true}, nil)
+	b.find("n2").recordStatus(reckon.Status{Ready: true}, nil)
 	if n, err := b.As(4, later).Leader(ctx); err != nil || n.Name() != "n2" {
 		t.Errorf("the next is told that %v leads, %v", n, err)
 	}

@@ -16,26 +16,26 @@ import (
 	"github.com/reckon-bench/reckon/reckon/volume"
 )
 
-// node is a member's process and the strikes that hold it.
+// node is a member's process and the injections that hold it.
 type node struct {
 	cluster *Cluster
 	member  reckon.Member
-	system  reckon.System // what it is started as
+	system  reckon.System // provides the command that starts it
 	host    *host.Host
 	log     *lastwords.Log
 	closer  io.Closer
-	disk    *volume.Volume // nil where it is a directory
+	disk    *volume.Volume // nil if it is a directory
 
-	mu      sync.Mutex // allows one hold or release at a time
-	process *host.Process
-	holds   clusterstate.Holds // State may be called at any time
-	killed  bool               // the run ended the process, or its end has been recorded
-	harms   atomic.Int32       // in effect, which may have the process end by itself
-	harmed  atomic.Bool        // there has been one
-	damaged sync.Map           // has each disk.Trouble that it suffers
-	back    string             // what was seen of the disk when the process was last started
-	groups  []string           // the files of control groups in which it is started
-	speak   func() error       // ends the silence of a host without power; nil where it is not silent
+	mu           sync.Mutex // allows one hold or release at a time
+	process      *host.Process
+	holds        clusterstate.Holds // State may be called at any time
+	killed       bool               // the run ended the process, or its end has been recorded
+	activeFaults atomic.Int32       // node and disk faults in effect, which may make the process exit
+	hadFault     atomic.Bool        // there has been such a fault
+	damaged      sync.Map           // the set of disk.Trouble in effect
+	diskReport   string             // what was seen of the disk when the process was last started
+	groups       []string           // the files of control groups in which it is started
+	unsilence    func() error       // lets a powered-off host send again; nil if it is not silenced
 }
 
 func newNode(c *Cluster, m reckon.Member, h *host.Host, log io.WriteCloser) *node {
@@ -47,7 +47,7 @@ func (n *node) Name() string { return n.member.Name }
 // State returns the state in which the node is held.
 func (n *node) State() reckon.State { return n.holds.State() }
 
-// hold holds the node in the state for the strike, and returns what was observed.
+// hold holds the node in the state for the injection, and returns what was observed.
 func (n *node) hold(strike int, s reckon.State) (seen string, err error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -57,15 +57,15 @@ func (n *node) hold(strike int, s reckon.State) (seen string, err error) {
 	switch {
 	case s == reckon.Paused && len(dead) > 0 && strike == clusterstate.ByHand:
 		return "", fmt.Errorf("pause %s: it is dead, held so by %s", n.Name(), clusterstate.Holders(dead))
-	case s == reckon.Paused && len(dead) > 0: // by a strike of the same instant, in whichever order
+	case s == reckon.Paused && len(dead) > 0: // by an injection of the same instant, in whichever order
 		seen = fmt.Sprintf("%s is dead, held so by %s, and is stopped as soon as it is started", n.Name(), clusterstate.Holders(dead))
 	case len(others) > 0 && end == reckon.PowerOff:
 		seen, err = n.disk.Cut(nil, nil)
 	case len(others) > 0:
-		seen, err = n.look(s)
+		seen, err = n.verifyState(s)
 		seen += fmt.Sprintf(", and was before: held so by %s", clusterstate.Holders(others))
 	default:
-		seen, err = n.enter(strike, end)
+		seen, err = n.enterState(strike, end)
 	}
 	if err != nil {
 		return "", err
@@ -75,18 +75,18 @@ func (n *node) hold(strike int, s reckon.State) (seen string, err error) {
 	return seen, nil
 }
 
-// enter puts the node into the state; if that fails, the node is left as it was.
-func (n *node) enter(strike int, s reckon.State) (seen string, err error) {
+// enterState puts the node into the state. If that fails, the node is left as it was.
+func (n *node) enterState(strike int, s reckon.State) (seen string, err error) {
 	if s == reckon.Paused {
 		if err = n.process.Pause(); err == nil {
-			seen, err = n.look(s)
+			seen, err = n.verifyState(s)
 		}
 		if err != nil {
 			return "", errors.Join(err, n.process.Resume())
 		}
 		return seen, nil
 	}
-	if n.ended() && strike != clusterstate.ByHand {
+	if n.hasExited() && strike != clusterstate.ByHand {
 		return "", fmt.Errorf("%w: kill %s: its process has ended by itself (%v)",
 			reckon.ErrNotReady, n.Name(), n.process.State())
 	}
@@ -100,39 +100,38 @@ func (n *node) enter(strike int, s reckon.State) (seen string, err error) {
 	}
 	if err := end(); err != nil {
 		n.killed = false
-		return "", errors.Join(fmt.Errorf("kill %s: %w", n.Name(), err), n.answer())
+		return "", errors.Join(fmt.Errorf("kill %s: %w", n.Name(), err), n.endSilence())
 	}
-	if s == reckon.PowerOff && n.speak == nil {
+	if s == reckon.PowerOff && n.unsilence == nil {
 		seen += ", and its host still closes connections"
 	}
 	n.cluster.record(n.cluster.Monitor.Killed(n.cluster.Clock.Now(), n.Name()))
-	gone, err := n.look(reckon.Dead)
+	gone, err := n.verifyState(reckon.Dead)
 	return gone + seen, err
 }
 
-// silence stops the process, and has its host send nothing more: else the kernel would go on to close and to refuse
-// connections, as it does after a kill, and tell everybody at once. Without nf_tables it does.
+// silence freezes the process and stops its host from sending. Otherwise the kernel would close and refuse connections,
+// as after a kill, and peers would notice at once. That still happens if nf_tables is unavailable.
 func (n *node) silence() error {
 	if err := n.process.Freeze(); err != nil {
 		return err
 	}
-	n.speak, _ = firewall.Silence(n.host)
+	n.unsilence, _ = firewall.Silence(n.host)
 	return nil
 }
 
-// answer ends the silence of the host, if it is silent.
-func (n *node) answer() error {
-	if n.speak == nil {
+// endSilence lets the host send again if it was silenced.
+func (n *node) endSilence() error {
+	if n.unsilence == nil {
 		return nil
 	}
-	speak := n.speak
-	n.speak = nil
+	speak := n.unsilence
+	n.unsilence = nil
 	return speak()
 }
 
-// release ends the strike's hold; if it was the last, the process is started or resumed. It returns
-// what was observed, how often the node had changed its state by then, and whether no strike holds
-// it any more.
+// release ends the injection's hold; if it was the last, the process is started or resumed. It returns what was
+// observed, how often the node had changed its state by then, and whether no injection holds it any more.
 func (n *node) release(strike int, s reckon.State) (seen string, moves int, free bool, err error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -143,7 +142,7 @@ func (n *node) release(strike int, s reckon.State) (seen string, moves int, free
 	case s == reckon.Paused && len(dead) > 0:
 		seen = fmt.Sprintf("%s is dead, held so by %s", n.Name(), clusterstate.Holders(dead))
 	default:
-		seen, free, err = n.leave(s)
+		seen, free, err = n.leaveState(s)
 	}
 	if err != nil {
 		return "", 0, false, err
@@ -153,17 +152,16 @@ func (n *node) release(strike int, s reckon.State) (seen string, moves int, free
 	return seen, n.cluster.Monitor.Node(n.Name()).Moves, free, nil
 }
 
-// leave starts or resumes the process, and returns what was observed, and whether no strike holds
-// it any more.
-func (n *node) leave(s reckon.State) (seen string, free bool, err error) {
+// leaveState starts or resumes the process. It returns what was observed and whether the node is free of holds.
+func (n *node) leaveState(s reckon.State) (seen string, free bool, err error) {
 	if s == reckon.Paused {
 		if err := n.process.Resume(); err != nil {
 			return "", false, fmt.Errorf("resume %s: %w", n.Name(), err)
 		}
-		seen, err = n.look(reckon.Running)
+		seen, err = n.verifyState(reckon.Running)
 		return seen, true, err
 	}
-	if n.ended() { // or it is already running: it was started, and then could not be paused
+	if n.hasExited() { // or it is already running: it was started, and then could not be paused
 		if err := n.start(); err != nil {
 			return "", false, err
 		}
@@ -172,20 +170,20 @@ func (n *node) leave(s reckon.State) (seen string, free bool, err error) {
 		err := n.process.Pause()
 		return fmt.Sprintf("process %d of %s is started, and stopped: held paused by %s", n.process.PID(), n.Name(), clusterstate.Holders(others)), false, err
 	}
-	seen, err = n.look(reckon.Running)
-	return seen + n.back, true, err
+	seen, err = n.verifyState(reckon.Running)
+	return seen + n.diskReport, true, err
 }
 
-// see records a sample of the node's status, unless the node is held dead: an answer that was under
-// way when it was killed is no sign of life.
-func (n *node) see(st reckon.Status, err error) {
+// recordStatus records a sample of the node's status, unless the node is held dead. A response that was in flight
+// during the kill is no sign of life.
+func (n *node) recordStatus(st reckon.Status, err error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if len(n.holds.By(reckon.Dead)) > 0 {
 		return
 	}
 	c := n.cluster
-	if err != nil && len(n.holds.By(reckon.Paused)) == 0 && n.stopped() {
+	if err != nil && len(n.holds.By(reckon.Paused)) == 0 && n.allThreadsStopped() {
 		err := fmt.Errorf("%s was stopped (SIGSTOP) by someone else", n.Name())
 		c.Fatal(history.NewHarness(err.Error()), err)
 	}
@@ -201,7 +199,7 @@ func (n *node) close() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.disk.Release()
-	n.end()
+	n.shutDown()
 	_ = n.disk.Close()   // the end of the process tree ends it in any case
 	_ = n.closer.Close() // write errors have shown in what was written
 }
@@ -212,13 +210,13 @@ type NodeStatus struct {
 	PID  int // in the run's own process tree
 	Up   bool
 	reckon.Status
-	Dead, Paused bool  // held so by a strike
+	Dead, Paused bool  // held so by an injection
 	Fell         error // how its process ended by itself; nil otherwise
 }
 
 // Status returns the status of every node.
 func (c *Cluster) Status() (all []NodeStatus) {
-	for _, n := range c.all() {
+	for _, n := range c.allNodes() {
 		all = append(all, n.describe())
 	}
 	return all

@@ -13,10 +13,10 @@ import (
 	"github.com/reckon-bench/reckon/reckon/host"
 )
 
-// start runs the process. The caller holds mu, or is the first.
+// start starts the process. The caller holds mu, unless the node is not shared yet.
 func (n *node) start() error {
 	c := n.cluster
-	if n.process != nil { // it has ended, and what it started may go on
+	if n.process != nil { // it has exited, but its children may still run
 		if err := n.process.Kill(); err != nil {
 			return fmt.Errorf("start %s again: %w", n.Name(), err)
 		}
@@ -25,8 +25,8 @@ func (n *node) start() error {
 	if err != nil {
 		return fmt.Errorf("start %s: %w", n.Name(), err)
 	}
-	n.back = back
-	if err := n.answer(); err != nil {
+	n.diskReport = back
+	if err := n.endSilence(); err != nil {
 		return fmt.Errorf("start %s: %w", n.Name(), err)
 	}
 	cmd := n.system.Command(n.member, c.Members)
@@ -66,17 +66,17 @@ func (n *node) watch(p *host.Process) {
 	n.killed = n.killed || !wanted
 	n.mu.Unlock()
 	if !wanted {
-		n.fall(p)
+		n.recordExit(p)
 	}
-	if !wanted && n.harms.Load() == 0 && n.excused() && !n.cluster.Monitor.Over() {
-		_ = n.again() // where it cannot be started, it does not recover, which the run finds out
+	if !wanted && n.activeFaults.Load() == 0 && n.faultExplainsExit() && !n.cluster.Monitor.Over() {
+		_ = n.ensureStarted() // if this fails, the run finds that the node does not recover
 	}
 }
 
-// excused reports whether a harm accounts for the end of the process: one that is in effect, or one of the
-// disk, which had failed a request before it was mended.
-func (n *node) excused() bool {
-	return n.harms.Load() > 0 || n.harmed.Load() && n.log.Lacks() != ""
+// faultExplainsExit reports whether a node or disk fault explains the exit of the process. The fault is either still in
+// effect, or is a disk fault that failed a request before it was healed.
+func (n *node) faultExplainsExit() bool {
+	return n.activeFaults.Load() > 0 || (n.hadFault.Load() && n.log.Lacks() != "")
 }
 
 // A StartError says that a member exited before the cluster was ready, and that the machine was not the cause.
@@ -85,10 +85,10 @@ type StartError struct {
 	Member, Reason string
 }
 
-// fall records that the process has ended by itself.
-func (n *node) fall(p *host.Process) {
+// recordExit records that the process has exited by itself.
+func (n *node) recordExit(p *host.Process) {
 	c := n.cluster
-	if n.excused() {
+	if n.faultExplainsExit() {
 		why := fmt.Errorf("%v, after: %s", p.State(), n.log.Complaint()) // reads the log, so before the clock
 		c.record(c.Monitor.Exited(c.Clock.Now(), n.Name(), why))
 		return
@@ -96,7 +96,7 @@ func (n *node) fall(p *host.Process) {
 	err := fmt.Errorf("%s ended by itself (%v)%s", n.Name(), p.State(), n.log.Quote())
 	e := history.NewHarness(err.Error())
 	switch {
-	case byOthers(p.State()) || n.log.Lacks() != "":
+	case endedExternally(p.State()) || n.log.Lacks() != "":
 	case c.Monitor.Started():
 		e = history.NewEnded(n.Name(), fmt.Sprintf("%v, after: %s", p.State(), n.log.Complaint()))
 	default:
@@ -106,15 +106,14 @@ func (n *node) fall(p *host.Process) {
 	c.record(c.Monitor.Fell(c.Clock.Now(), n.Name(), err))
 }
 
-// byOthers reports whether the process was ended by a signal that programs do not send to
-// themselves: by the kernel when memory is full, or by a person. A program may also handle such a
-// signal and exit cleanly.
-func byOthers(s *os.ProcessState) bool {
+// endedExternally reports whether the process was ended by a signal that programs do not send to themselves, such as
+// one from the OOM killer or a person. A clean exit counts too, because a program may handle such a signal.
+func endedExternally(s *os.ProcessState) bool {
 	w, ok := s.Sys().(syscall.WaitStatus)
-	return s.Success() || ok && w.Signaled() && slices.Contains([]syscall.Signal{syscall.SIGKILL, syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP}, w.Signal())
+	return s.Success() || (ok && w.Signaled() && slices.Contains([]syscall.Signal{syscall.SIGKILL, syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP}, w.Signal()))
 }
 
-func (n *node) ended() bool {
+func (n *node) hasExited() bool {
 	select {
 	case <-n.process.Done():
 		return true
@@ -123,22 +122,22 @@ func (n *node) ended() bool {
 	}
 }
 
-// end kills the process, unless it has just ended by itself and watch has not recorded that yet.
+// shutDown kills the process. If it has just exited by itself and watch has not recorded that yet, shutDown records it.
 // The caller holds mu.
-func (n *node) end() {
+func (n *node) shutDown() {
 	noted := n.killed
 	n.killed = true
 	_ = n.process.Kill() // the end of the process tree ends it in any case
-	if !noted && n.ended() && !byOthers(n.process.State()) {
-		n.fall(n.process)
+	if !noted && n.hasExited() && !endedExternally(n.process.State()) {
+		n.recordExit(n.process)
 	}
 }
 
-// look returns what is observed of the process, or an error where it is not in that state.
-func (n *node) look(s reckon.State) (seen string, err error) {
+// verifyState returns a description of the process, or an error if it is not in state s.
+func (n *node) verifyState(s reckon.State) (seen string, err error) {
 	pid := n.process.PID()
 	if s == reckon.Dead {
-		if !n.ended() {
+		if !n.hasExited() {
 			return "", fmt.Errorf("kill %s: process %d is still there", n.Name(), pid)
 		}
 		return fmt.Sprintf("process %d of %s is gone (%v)", pid, n.Name(), n.process.State()), nil
@@ -157,8 +156,8 @@ func (n *node) look(s reckon.State) (seen string, err error) {
 	return fmt.Sprintf("process %d of %s runs", pid, n.Name()), nil
 }
 
-// stopped reports whether all threads of the process are.
-func (n *node) stopped() bool {
+// allThreadsStopped reports whether the process has threads and every one is stopped.
+func (n *node) allThreadsStopped() bool {
 	threads, stopped, err := n.process.Threads()
 	return err == nil && threads > 0 && stopped == threads
 }

@@ -13,8 +13,8 @@ func (n *node) output() io.Writer {
 	return &redactingWriter{to: n.log, redact: n.cluster.Redact}
 }
 
-// A redactingWriter passes on whole lines, each redacted. A last line without its end is dropped, since the process
-// was killed while it wrote what may be a secret.
+// A redactingWriter redacts and forwards whole lines. It drops an unterminated last line, because the process may have
+// been killed while writing a secret.
 type redactingWriter struct {
 	to      io.Writer
 	redact  func(line []byte) []byte

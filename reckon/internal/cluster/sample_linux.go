@@ -10,36 +10,37 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// Each node is asked for its status samplesPerTimeout times in an election timeout, but at most once in leastSample,
-// and for its metrics once in metricsEvery. Answering takes processor time from the store, so in a cluster in which
-// nothing has happened for calmAfter election timeouts only one turn in calmTurns is taken.
+// Each node's status is sampled samplesPerTimeout times per election timeout, but at most once per minSampleInterval.
+// Its metrics are sampled once per metricsEvery. Answering costs the store CPU time, so after idleAfterTimeouts
+// election timeouts without activity, only one status sample in idleSampleDivisor is taken.
 const (
 	samplesPerTimeout = 20
-	leastSample       = 20 * time.Millisecond
+	minSampleInterval = 20 * time.Millisecond
 	metricsEvery      = time.Second
-	calmAfter         = 2
-	calmTurns         = 5
+	idleAfterTimeouts = 2
+	idleSampleDivisor = 5
 )
 
-// stir notes that something happens, or is about to.
-func (c *Cluster) stir() { c.stirred.Store(int64(c.Clock.Now())) }
+// noteActivity notes that something is happening or is about to, which keeps sampling at its full rate.
+func (c *Cluster) noteActivity() { c.lastActivity.Store(int64(c.Clock.Now())) }
 
-// calm reports whether no fault is in effect, and nothing has happened lately.
-func (c *Cluster) calm() bool {
+// isIdle reports whether no fault is in effect and there has been no recent activity.
+func (c *Cluster) isIdle() bool {
 	if c.ledger.Open() {
-		c.stir()
+		c.noteActivity()
 	}
-	return c.Clock.Now()-time.Duration(c.stirred.Load()) > calmAfter*c.ElectionTimeout
+	return c.Clock.Now()-time.Duration(c.lastActivity.Load()) > idleAfterTimeouts*c.ElectionTimeout
 }
 
-// Sample asks every node for its status, and for its metrics where it has any, until ctx ends.
+// Sample asks every node for its status, and for its metrics if it has any, until ctx ends.
 func (c *Cluster) Sample(ctx context.Context) {
 	var wg sync.WaitGroup
-	nodes := c.all()
+	nodes := c.allNodes()
 	for i, n := range nodes {
 		wg.Go(func() { n.sample(ctx) })
 		if m := c.Can.MetricsReader; m != nil {
-			// In turn: a member takes milliseconds to gather them, and all at once would hold up a quorum.
+			// Stagger the requests. Gathering metrics takes a member milliseconds, and all members doing so at once
+			// would stall a quorum.
 			wg.Go(func() {
 				if clock.Rest(ctx, metricsEvery*time.Duration(i)/time.Duration(len(nodes))) == nil {
 					n.sampleMetrics(ctx, m)
@@ -52,28 +53,28 @@ func (c *Cluster) Sample(ctx context.Context) {
 
 func (n *node) sample(ctx context.Context) {
 	c := n.cluster
-	every := max(c.ElectionTimeout/samplesPerTimeout, leastSample)
+	every := max(c.ElectionTimeout/samplesPerTimeout, minSampleInterval)
 	turn := 0
 	ask := func() {
-		if turn++; turn%calmTurns != 1 && c.calm() {
+		if turn++; turn%idleSampleDivisor != 1 && c.isIdle() {
 			return
 		}
 		sctx, cancel := context.WithTimeout(ctx, reckon.StatusPatience(c.ElectionTimeout))
 		st, err := c.System.Status(sctx, n.member, n.host.Dial)
 		cancel()
 		if ctx.Err() == nil {
-			n.see(st, err)
+			n.recordStatus(st, err)
 		}
 		if err != nil || !st.Ready {
-			c.stir()
+			c.noteActivity()
 		}
 	}
 	ask()
 	clock.Every(ctx, every, ask)
 }
 
-// sampleMetrics records the node's metrics. One that does not answer has none: that it is down is
-// recorded elsewhere.
+// sampleMetrics records the node's metrics periodically. It ignores failed requests, because the status samples record
+// that a node is down.
 func (n *node) sampleMetrics(ctx context.Context, m reckon.MetricsReader) {
 	clock.Every(ctx, metricsEvery, func() {
 		sctx, cancel := context.WithTimeout(ctx, metricsEvery)

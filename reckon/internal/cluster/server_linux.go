@@ -8,7 +8,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
 )
 
-// holdServer puts a workload's server into the state, and records that as of a node, under the server's name.
+// holdServer puts a workload's server into the state. It records the same events as for a node, under the server's
+// name.
 func (v *View) holdServer(by reckon.Holder, server string, s reckon.State) (func(context.Context) error, error) {
 	seen, release, err := by.Hold(server, s)
 	if err != nil {

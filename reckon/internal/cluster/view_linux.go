@@ -14,18 +14,18 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-// leaderBound is how long Leader waits for a leader, in election timeouts: four times as long as
-// even one or two split votes take.
+// leaderBound is how long Leader waits for a leader, in election timeouts. It is four times as long as an election with
+// one or two split votes.
 const leaderBound = 20
 
-// As returns the cluster for one strike, as the snapshot shows it; nil shows the present state.
-// Actions on it are recorded under the strike's number.
+// As returns the cluster for one injection, as the snapshot shows it; nil shows the present state. Actions on it are
+// recorded under the injection's number.
 func (c *Cluster) As(strike int, shown *clusterstate.Snapshot) *View {
-	c.stir()
+	c.noteActivity()
 	return &View{cluster: c, strike: strike, shown: shown}
 }
 
-// A View is a Cluster whose actions are recorded under one strike's number.
+// A View is a Cluster whose actions are recorded under one injection's number.
 type View struct {
 	cluster *Cluster
 	strike  int
@@ -45,13 +45,13 @@ var (
 	_ links.Strike               = (*View)(nil)
 )
 
-// Number returns the number of the view's strike.
+// Number returns the number of the view's injection.
 func (v *View) Number() int { return v.strike }
 
 // Begin notes that the view is about to act.
 func (v *View) Begin() { v.Began(v.cluster.Clock.Now()) }
 
-// Began notes that the view began to act then.
+// Began notes that the view began to act at the given time, unless it has acted before.
 func (v *View) Began(at time.Duration) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -60,24 +60,24 @@ func (v *View) Began(at time.Duration) {
 	}
 }
 
-// Acted returns when the view first acted; false where it did not.
+// Acted returns when the view first acted; false if it did not.
 func (v *View) Acted() (time.Duration, bool) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	return v.acted, v.acts
 }
 
-// Verified records that an end of the strike was observed on the subject; "" for the links.
+// Verified records that the injection or its heal was observed on subject, which is "" for the links.
 func (v *View) Verified(end history.End, subject, seen string) {
 	v.cluster.Event(history.NewVerified(v.strike, end, subject, seen))
 }
 
-// Enter records in the ledger what the strike did, and returns the function that undoes it.
+// Enter records in the ledger what the injection did, and returns the function that undoes it.
 func (v *View) Enter(what string, undo func(context.Context) error) func(context.Context) error {
 	return v.cluster.ledger.Enter(v.strike, what, undo)
 }
 
-// Workers returns the workers of all workloads, for faults that strike them.
+// Workers returns the workers of all workloads, as targets of faults.
 func (v *View) Workers() (seen []reckon.Worker) {
 	if v.cluster.Config.Workers == nil {
 		return nil
@@ -90,7 +90,7 @@ func (v *View) Workers() (seen []reckon.Worker) {
 
 func (v *View) Nodes() []reckon.Node {
 	var ns []reckon.Node
-	for _, n := range v.cluster.all() {
+	for _, n := range v.cluster.allNodes() {
 		ns = append(ns, nodeView{n, v})
 	}
 	return ns
@@ -170,7 +170,7 @@ func (*View) HoldAll(ctx context.Context, nodes []reckon.Node, s reckon.State) (
 	return clusterstate.HoldAll(ctx, nodes, s)
 }
 
-// nodeView is a node for one strike.
+// nodeView is a node for one injection.
 type nodeView struct {
 	node *node
 	view *View
@@ -180,7 +180,7 @@ var _ reckon.Node = nodeView{}
 
 func (v nodeView) Name() string { return v.node.Name() }
 
-// State returns the state in which the node was held at the time of the strike's snapshot.
+// State returns the state in which the node was held at the time of the injection's snapshot.
 func (v nodeView) State() reckon.State {
 	if shown := v.view.shown; shown != nil {
 		return shown.State(v.Name())
@@ -225,8 +225,8 @@ func (v nodeView) Hold(ctx context.Context, s reckon.State) (func(context.Contex
 	}), nil
 }
 
-// release ends what the strike did to the node. That the node answers again is observed in the
-// background, and awaited before the run ends.
+// release ends what the injection did to the node. That the node answers again is observed in the background, and
+// awaited before the run ends.
 func (v nodeView) release(s history.State, end func() (seen string, moves int, free bool, err error)) error {
 	c := v.view.cluster
 	seen, moves, free, err := end()
@@ -239,22 +239,21 @@ func (v nodeView) release(s history.State, end func() (seen string, moves int, f
 		return nil
 	}
 	released := c.Clock.Now()
-	c.verifying.Go(func() { v.seeBack(seen, released, moves) })
+	c.verifying.Go(func() { v.recordRecovery(seen, released, moves) })
 	return nil
 }
 
-// seeBack records that the node is healed once it answers again, or once it has not done so within
-// its bound. It records nothing where the run ended first.
-func (v nodeView) seeBack(runs string, released time.Duration, moves int) {
-	if answers := v.answers(released, moves); answers != "" {
+// recordRecovery records the node as healed once it answers again or the wait times out. It records nothing if the run
+// ends first.
+func (v nodeView) recordRecovery(runs string, released time.Duration, moves int) {
+	if answers := v.awaitAnswer(released, moves); answers != "" {
 		v.view.Verified(history.EndHealed, v.Name(), runs+answers)
 	}
 }
 
-// answers waits, bounded, for the node to answer again. It returns whether it did, or "" where the
-// run ended first. By then the process is known to run; whether the system answers is a result of
-// the run, not a failure of the heal.
-func (v nodeView) answers(released time.Duration, moves int) string {
+// awaitAnswer waits a bounded time for the node to answer again. It returns a description of the outcome, or "" if the
+// run ended first. The process is already known to run, so no answer is a result of the run, not a failed heal.
+func (v nodeView) awaitAnswer(released time.Duration, moves int) string {
 	c := v.view.cluster
 	ctx, cancel := context.WithTimeout(context.Background(), c.Bound)
 	defer cancel()
@@ -262,7 +261,7 @@ func (v nodeView) answers(released time.Duration, moves int) string {
 	err := c.await(ctx, func(s clusterstate.View) error {
 		n := s.Node(v.Name())
 		moved = n.Moves != moves
-		if moved || n.Up && n.Seen >= released {
+		if moved || (n.Up && n.Seen >= released) {
 			return nil
 		}
 		if over = s.Over(); over {

@@ -7,14 +7,14 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// A workerView is a worker as one strike sees it. Actions on it are recorded under the strike's number.
+// A workerView is a worker as one injection sees it. Actions on it are recorded under the injection's number.
 type workerView struct {
 	reckon.Worker
 	view *View
 }
 
-// Kill kills the worker. It is healed when its process runs. That it works again, for which its
-// store must serve, is observed in the background, as for a node, and awaited before the run ends.
+// Kill kills the worker. The fault is healed once its process runs again. As for a node, its recovery is observed in
+// the background and awaited before the run ends. Recovery requires its store to serve.
 func (w workerView) Kill(ctx context.Context) (string, func(context.Context) (string, error), error) {
 	w.view.Began(w.view.cluster.Clock.Now())
 	seen, restart, err := w.Worker.Kill(ctx)
@@ -25,7 +25,7 @@ func (w workerView) Kill(ctx context.Context) (string, func(context.Context) (st
 	var back string
 	undo := w.view.Enter("worker "+w.Name()+" dead", func(ctx context.Context) (err error) {
 		if back, err = restart(ctx); err == nil {
-			w.view.cluster.verifying.Go(func() { w.seeBack(back) })
+			w.view.cluster.verifying.Go(func() { w.recordRecovery(back) })
 		}
 		return err
 	})
@@ -35,9 +35,9 @@ func (w workerView) Kill(ctx context.Context) (string, func(context.Context) (st
 	}, nil
 }
 
-// seeBack records that the worker is healed once it works again, or once it has not done so within
-// its bound. It records nothing where the run ended first.
-func (w workerView) seeBack(runs string) {
+// recordRecovery records the worker as healed once it works again, or records a miss if it does not do so in time. It
+// records nothing if the run ends first.
+func (w workerView) recordRecovery(runs string) {
 	seen, err := w.Back(context.Background(), w.view.cluster.Bound)
 	if w.view.cluster.Monitor.Over() { // the run stopped the workers; this one did not end by itself
 		return
