@@ -11,8 +11,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-// observeHeal probes the overlay's paths until each has passed a probe, matches the plan, or is cut
-// by another strike, a bounded number of times.
+// observeHeal probes the overlay's paths until each has passed a probe, matches the plan, or is cut by another fault.
+// It tries at most verifyTries times.
 func (v *Verifier) observeHeal(s *Observation) (string, error) {
 	overlay := s.overlay
 	cut, degraded := expect.Verified(overlay)
@@ -39,7 +39,7 @@ func (v *Verifier) observeHeal(s *Observation) (string, error) {
 // probeHealed probes once, and returns the paths on which the heal is not certain yet.
 func (v *Verifier) probeHealed(paths []link.Path, s *Observation) (seen string, unseen []link.Path, err error) {
 	overlay := s.overlay
-	m := v.now() // read first: another strike may have cut a path since
+	m := v.snapshot() // read first: another injection may have cut a path since
 	before, err := v.Fabric.Counters(v.Life)
 	if err != nil {
 		return "", nil, err
@@ -51,13 +51,13 @@ func (v *Verifier) probeHealed(paths []link.Path, s *Observation) (seen string, 
 		return slices.DeleteFunc(ps, func(p link.Path) bool { return !slices.Contains(left, p) })
 	}
 	orders := v.orders(m, nil, mine(degraded), mine(cut))
-	all, err := v.Prober.Send(v.Life, append(orders, largeAgain(m, overlay, mine(degraded))...), trainGap)
+	all, err := v.Prober.Send(v.Life, append(orders, healedMTUOrders(m, overlay, mine(degraded))...), trainGap)
 	if err != nil {
 		return "", nil, err
 	}
 	defer v.Prober.Forget(all)
 	ts, large := all[:len(orders)], all[len(orders):]
-	if err := v.accepted(before, all); err != nil {
+	if err := v.awaitAccepted(before, all); err != nil {
 		return "", nil, err
 	}
 	after, err := v.Fabric.Counters(v.Life)
@@ -65,23 +65,23 @@ func (v *Verifier) probeHealed(paths []link.Path, s *Observation) (seen string, 
 		return "", nil, err
 	}
 	met := v.unchangedFor(m, all)
-	s.seen()
+	s.markProbed()
 	for _, t := range ts {
 		if n := after[t.Path].Cut - before[t.Path].Cut; n > 0 && met[t] && overlay[t.Path].Cut {
 			return "", nil, fmt.Errorf("%d packets were cut on %s, which is no longer cut", n, t.Path)
 		}
 	}
-	entered := func(t *Train) bool { // and were not cut, although the path may be cut now
+	entered := func(t *Train) bool { // the probes entered the link uncut, although it may be cut now
 		x, y := before[t.Path], after[t.Path]
 		return met[t] && y.Cut == x.Cut && y.Packets > x.Packets
 	}
-	err = v.Prober.Await(v.Life, all, func(t *Train) time.Duration { return v.patience(m, t) }, func(t *Train) bool {
-		return t.Whole() || (overlay[t.Path].Cut || t.Size > 0) && t.Reached()
+	err = v.Prober.Await(v.Life, all, func(t *Train) time.Duration { return v.trainTimeout(m, t) }, func(t *Train) bool {
+		return t.Whole() || ((overlay[t.Path].Cut || t.Size > 0) && t.Reached())
 	})
 	if err != nil {
 		return "", nil, err
 	}
-	whole, err := v.passAgain(m, large)
+	whole, err := v.checkLargePass(m, large)
 	if err != nil {
 		return "", nil, err
 	}
@@ -93,7 +93,7 @@ func (v *Verifier) probeHealed(paths []link.Path, s *Observation) (seen string, 
 			return "", nil, err
 		case !ok:
 			unseen = append(unseen, t.Path)
-		case len(delays) > 0 || v.same(m, t.Path):
+		case len(delays) > 0 || v.unchangedSince(m, t.Path):
 			through = append(through, t)
 		default:
 			taken = append(taken, t)
@@ -104,7 +104,7 @@ func (v *Verifier) probeHealed(paths []link.Path, s *Observation) (seen string, 
 
 // isHealed reports whether the train shows that its path is as planned again; false means that this
 // is not certain.
-func (v *Verifier) isHealed(m moment, t *Train, wasCut, entered bool, met map[*Train]bool) (bool, error) {
+func (v *Verifier) isHealed(m linkSnapshot, t *Train, wasCut, entered bool, met map[*Train]bool) (bool, error) {
 	sent, delays := v.Prober.Account(t)
 	if !wasCut {
 		_, err := v.matchesPlan(m, []*Train{t}, met)
@@ -114,9 +114,9 @@ func (v *Verifier) isHealed(m moment, t *Train, wasCut, entered bool, met map[*T
 		return err == nil, err
 	}
 	switch {
-	case len(delays) > 0, !v.same(m, t.Path) && entered: // the next cut dropped packets on their way
+	case len(delays) > 0, !v.unchangedSince(m, t.Path) && entered: // the next cut dropped packets on their way
 		return true, nil
-	case !v.same(m, t.Path):
+	case !v.unchangedSince(m, t.Path):
 		return false, nil
 	}
 	return false, fmt.Errorf("none of %d probes came through %s, which is no longer cut", sent, t.Path)

@@ -11,13 +11,12 @@ import (
 	"github.com/reckon-bench/reckon/reckon/stats"
 )
 
-// noneArrived returns an error if a packet of the trains arrived before the given instant. Hosts
+// checkNoneArrived returns an error if a packet of the trains arrived before the given instant. Hosts
 // whose interface is down may have sent none.
 //
-// The instant is that of the heal: the links may count other packets as cut, so the heal may come
-// while a probe is still a few microseconds away from the links. If it then arrives, the cut did
-// not let it through.
-func (v *Verifier) noneArrived(ts []*Train, down map[string]bool, until time.Duration) (string, error) {
+// The instant is the time of the heal. The links may count other packets as cut, so the heal may happen a few
+// microseconds before a probe reaches the links. Such a probe arrives without having passed the cut.
+func (v *Verifier) checkNoneArrived(ts []*Train, down map[string]bool, until time.Duration) (string, error) {
 	total := 0
 	var cut, refused, late []*Train
 	for _, t := range ts {
@@ -26,7 +25,7 @@ func (v *Verifier) noneArrived(ts []*Train, down map[string]bool, until time.Dur
 		if through > 0 {
 			return "", fmt.Errorf("%d of %d probes came through %s, which is cut", through, sent, t.Path)
 		}
-		n := v.onLinks(t)
+		n := v.packetsSent(t)
 		if n < uint64(sent) && !down[t.Path.From] {
 			return "", fmt.Errorf("%s would not send to %s, though its interface is up", t.Path.From, t.Path.To)
 		}
@@ -53,23 +52,22 @@ func (v *Verifier) noneArrived(ts []*Train, down map[string]bool, until time.Dur
 	return strings.Join(said, "; "), nil
 }
 
-// matchesPlan returns an error if the trains measured anything but what the links were to do at the
-// moment. A train that may have met other links counts only if everything it measured is as
-// planned, but at least one train must count. Of a train that a later cut may have hit on its way,
-// only the packets that arrived are judged.
-func (v *Verifier) matchesPlan(m moment, ts []*Train, met map[*Train]bool) (string, error) {
+// matchesPlan returns an error if the trains' measurements contradict the links in m. A train whose link may have
+// changed counts only if all its measurements are as planned, and at least one train must count. If a later cut may
+// have hit a train in flight, only the packets that arrived are judged.
+func (v *Verifier) matchesPlan(m linkSnapshot, ts []*Train, met map[*Train]bool) (string, error) {
 	var judged, taken []*Train
 	lost := 0
 	for _, t := range ts {
 		s := m.links[t.Path]
 		sent, delays := v.Prober.Account(t)
-		cut := v.Net.Links()[t.Path].Cut || len(delays) < sent && !v.same(m, t.Path) // which may have dropped packets on their way
-		switch why := contradicts(s, sent, delays, v.Slack); {
+		cut := v.Net.Links()[t.Path].Cut || (len(delays) < sent && !v.unchangedSince(m, t.Path)) // a later cut may have dropped packets in flight
+		switch why := shapeMismatch(s, sent, delays, v.Slack); {
 		case why != "" && met[t] && (!cut || s.Cut):
 			return "", fmt.Errorf("%s, which is to be %s, %s", t.Path, s, why)
 		case why == "" && (met[t] || len(delays) == sent):
 			judged = append(judged, t)
-		case met[t] && denies(s, sent, delays, v.Slack) == "":
+		case met[t] && mismatchAllowingLoss(s, sent, delays, v.Slack) == "":
 			taken, lost = append(taken, t), lost+sent-len(delays)
 		}
 	}
@@ -86,18 +84,17 @@ func (v *Verifier) matchesPlan(m moment, ts []*Train, met map[*Train]bool) (stri
 	return strings.Join(said, "; "), nil
 }
 
-// contradicts returns what is impossible in a measurement of a path of that shape that also carries
-// other traffic, "" where nothing is.
-func contradicts(s link.Shape, sent int, delays []time.Duration, slack time.Duration) string {
+// shapeMismatch describes how a measurement contradicts shape s, or returns "" if it does not. It allows for other
+// traffic on the path.
+func shapeMismatch(s link.Shape, sent int, delays []time.Duration, slack time.Duration) string {
 	if lost := sent - len(delays); s.Rate == 0 && lost > expect.Of(s, sent, slack).Most { // a rate has a queue, which other traffic may have filled
 		return fmt.Sprintf("lost %d of %d probes", lost, sent)
 	}
-	return denies(s, sent, delays, slack)
+	return mismatchAllowingLoss(s, sent, delays, slack)
 }
 
-// denies is contradicts for a path on which any number of the probes may have been lost in
-// addition.
-func denies(s link.Shape, sent int, delays []time.Duration, slack time.Duration) string {
+// mismatchAllowingLoss is like shapeMismatch but allows any number of additional lost probes.
+func mismatchAllowingLoss(s link.Shape, sent int, delays []time.Duration, slack time.Duration) string {
 	e, lost := expect.Of(s, sent, slack), sent-len(delays)
 	switch {
 	case lost < e.Fewest:
@@ -105,20 +102,20 @@ func denies(s link.Shape, sent int, delays []time.Duration, slack time.Duration)
 	case len(delays) < expect.Packets: // too few for a median
 		return ""
 	}
-	if p50 := stats.Quantile(delays, 0.5); p50 < e.Floor || s.Rate == 0 && p50 > e.Ceiling {
+	if p50 := stats.Quantile(delays, 0.5); p50 < e.Floor || (s.Rate == 0 && p50 > e.Ceiling) {
 		return fmt.Sprintf("delayed probes by %v", p50.Round(time.Microsecond))
 	}
 	return ""
 }
 
-// stillPass returns an error if no packet of a train arrived on a path that is not cut.
-func (v *Verifier) stillPass(m moment, ts []*Train) (string, error) {
+// checkControlsPass returns an error if no packet of a train arrived on a path that is not cut.
+func (v *Verifier) checkControlsPass(m linkSnapshot, ts []*Train) (string, error) {
 	var through []*Train
 	for _, t := range ts {
 		sent, delays := v.Prober.Account(t)
 		if len(delays) > 0 {
 			through = append(through, t)
-		} else if v.same(m, t.Path) {
+		} else if v.unchangedSince(m, t.Path) {
 			return "", fmt.Errorf("none of %d probes came through %s, which is not cut", sent, t.Path)
 		}
 	}

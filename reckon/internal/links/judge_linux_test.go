@@ -38,7 +38,7 @@ func TestProbesAfterTheHeal(t *testing.T) {
 		{arrived(9*ms, 11*ms), "", "1 of 5 probes came through n1>n2, which is cut"},
 	} {
 		v := NewVerifier(VerifierConfig{Prober: NewProber(stopped{}, nil)})
-		said, err := v.noneArrived([]*Train{c.b}, nil, 10*ms)
+		said, err := v.checkNoneArrived([]*Train{c.b}, nil, 10*ms)
 		if got := fmt.Sprint(err); said != c.said || c.want == "" && err != nil || c.want != "" && got != c.want {
 			t.Errorf("%s: said %q, %v", c.said+c.want, said, err)
 		}
@@ -73,7 +73,7 @@ func TestJudgeUnderALaterCut(t *testing.T) {
 			t.Fatal(err)
 		}
 		v := NewVerifier(VerifierConfig{Prober: NewProber(stopped{}, nil), Net: net, Slack: slack})
-		m, b := v.now(), newTrain(p, c.sent, c.delays...)
+		m, b := v.snapshot(), newTrain(p, c.sent, c.delays...)
 		if _, err := net.Degrade(t.Context(), link.Matrix{p: {Cut: true}}); err != nil {
 			t.Fatal(err)
 		}
@@ -92,5 +92,5 @@ func (still) Apply(context.Context, link.Matrix) error { return nil }
 // newTrain returns a train of probes that were all sent at 0, some of which arrived at the given
 // instants.
 func newTrain(path link.Path, sent int, came ...time.Duration) *Train {
-	return &Train{Path: path, sent: make([]time.Duration, sent), came: came, delays: came}
+	return &Train{Path: path, sent: make([]time.Duration, sent), arrivalTimes: came, delays: came}
 }

@@ -25,14 +25,14 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-// A Strike is the strike for which the links are changed.
+// A Strike is the fault injection for which the links are changed.
 type Strike interface {
 	Number() int
-	// Begin notes that the strike is about to act.
+	// Begin notes that the injection is about to act.
 	Begin()
-	// Verified records that an end of the strike was observed; subject is "" for the links.
+	// Verified records that the injection or its heal was observed. subject is "" for the links.
 	Verified(end history.End, subject, seen string)
-	// Enter records in the ledger what the strike did, and returns the function that undoes it.
+	// Enter records in the ledger what the injection did, and returns the function that undoes it.
 	Enter(what string, undo func(context.Context) error) func(context.Context) error
 }
 
@@ -42,7 +42,7 @@ type Config struct {
 	Event    func(history.Event)
 	Net      *link.Net
 	Verifier *Verifier    // nil: nothing is verified
-	Packets  *capture.Set // marks packets sent into cuts; nil where nothing is captured
+	Packets  *capture.Set // marks packets sent into cuts; nil if nothing is captured
 	Hosts    map[string]*host.Host
 	Used     []string    // the hosts that are members or clients
 	Downs    *host.Holds // of interfaces
@@ -54,44 +54,44 @@ type Links struct{ Config }
 // New returns the links.
 func New(c Config) *Links { return &Links{c} }
 
-// Cut cuts the paths for the strike in the given mode, and Matrix shows them as cut in every mode.
+// Cut cuts the paths for the injection in the given mode, and Matrix shows them as cut in every mode.
 func (l *Links) Cut(ctx context.Context, s Strike, paths []link.Path, mode reckon.CutMode) (func(context.Context) error, error) {
 	overlay := link.CutPaths(paths...)
 	switch mode {
 	case reckon.Drop:
-		return l.apply(ctx, s, overlay, extra{})
+		return l.apply(ctx, s, overlay, extraActions{})
 	case reckon.Reset:
-		return l.apply(ctx, s, overlay, extra{strike: func() (string, error) { return l.reset(overlay) }})
+		return l.apply(ctx, s, overlay, extraActions{inject: func() (string, error) { return l.reset(overlay) }})
 	case reckon.LinkDown:
-		name, err := l.only(overlay)
+		name, err := l.isolatedHost(overlay)
 		if err != nil {
 			return nil, err
 		}
-		return l.apply(ctx, s, l.around(name), extra{
-			strike: func() (string, error) { return l.Downs.Down(l.Hosts[name]) },
+		return l.apply(ctx, s, l.isolationOverlay(name), extraActions{
+			inject: func() (string, error) { return l.Downs.Down(l.Hosts[name]) },
 			heal:   func() (string, error) { return l.Downs.Up(l.Hosts[name]) },
 		})
 	}
 	return nil, fmt.Errorf("cut by %s: not known", mode)
 }
 
-// extra is done beyond dropping packets (reset connections, take the interface down); each returns
-// what it observed.
-type extra struct {
-	strike, heal func() (seen string, err error)
+// extraActions are what a cut does besides dropping packets, such as resetting connections or taking an interface down.
+// Each function returns what it observed.
+type extraActions struct {
+	inject, heal func() (seen string, err error)
 }
 
-// Degrade applies the overlay for the strike, and returns what removes it.
+// Degrade applies the overlay for the injection, and returns what removes it.
 func (l *Links) Degrade(ctx context.Context, s Strike, overlay link.Matrix) (func(context.Context) error, error) {
-	return l.apply(ctx, s, overlay, extra{})
+	return l.apply(ctx, s, overlay, extraActions{})
 }
 
 // Matrix returns what the links do at present.
 func (l *Links) Matrix() link.Matrix { return l.Net.Links() }
 
-// apply applies the overlay and the extra acts, records when it took effect, and returns what
-// undoes both. That it takes effect, and that its heal does, is verified in the background.
-func (l *Links) apply(ctx context.Context, s Strike, overlay link.Matrix, beyond extra) (func(context.Context) error, error) {
+// apply applies the overlay and the extra actions, records when they took effect, and returns a function that undoes
+// both. The injection and its heal are verified in the background.
+func (l *Links) apply(ctx context.Context, s Strike, overlay link.Matrix, beyond extraActions) (func(context.Context) error, error) {
 	l.Verifier.Ready(ctx, overlay)
 	s.Begin()
 	heal, err := l.Net.Degrade(ctx, overlay)
@@ -100,8 +100,8 @@ func (l *Links) apply(ctx context.Context, s Strike, overlay link.Matrix, beyond
 	}
 	l.Packets.Degraded(l.Net) // before connections are reset, whose last packets are lost too
 	seen := ""
-	if beyond.strike != nil {
-		if seen, err = beyond.strike(); err != nil {
+	if beyond.inject != nil {
+		if seen, err = beyond.inject(); err != nil {
 			undo := func() error { return heal(context.WithoutCancel(ctx)) }
 			return nil, errors.Join(err, l.Packets.Healed(l.Net, overlay, undo))
 		}
@@ -117,8 +117,8 @@ func (l *Links) apply(ctx context.Context, s Strike, overlay link.Matrix, beyond
 	}), nil
 }
 
-// heal removes the overlay and undoes the extra acts, once. It may be called again where it failed.
-func (l *Links) heal(ctx context.Context, s Strike, overlay link.Matrix, beyond *extra, remove func(context.Context) error) error {
+// heal undoes the extra actions, only once, and removes the overlay. It may be called again after a failure.
+func (l *Links) heal(ctx context.Context, s Strike, overlay link.Matrix, beyond *extraActions, remove func(context.Context) error) error {
 	seen := ""
 	err := l.Packets.Healed(l.Net, overlay, func() (err error) {
 		if beyond.heal != nil {
@@ -140,7 +140,7 @@ func (l *Links) heal(ctx context.Context, s Strike, overlay link.Matrix, beyond 
 	return nil
 }
 
-// resetTries is how often connections are looked for at the hosts: one may have been about to be
+// resetTries limits the attempts to reset a host's connections. One attempt may miss a connection that was about to be
 // accepted.
 const resetTries = 5
 
@@ -186,13 +186,13 @@ func (l *Links) reset(overlay link.Matrix) (seen string, err error) {
 	return fmt.Sprintf("%d ends of connections were reset at %d hosts, and none is left", total, len(peers)), nil
 }
 
-// only returns the host whose paths the overlay cuts: all that are in use from and to it, and no
-// others.
-func (l *Links) only(overlay link.Matrix) (string, error) {
+// isolatedHost returns the host that the overlay isolates. The overlay must cut every used path from and to that host,
+// and no other.
+func (l *Links) isolatedHost(overlay link.Matrix) (string, error) {
 	for _, name := range l.Used {
 		whole := func(other string) bool {
 			there := link.Path{From: name, To: other}
-			return other == name || overlay[there].Cut && overlay[there.Back()].Cut
+			return other == name || (overlay[there].Cut && overlay[there.Back()].Cut)
 		}
 		touches := func(p link.Path) bool { return p.From == name || p.To == name }
 		if !slices.ContainsFunc(l.Used, func(o string) bool { return !whole(o) }) && !slices.ContainsFunc(overlay.Paths(), func(p link.Path) bool { return !touches(p) }) {
@@ -202,8 +202,8 @@ func (l *Links) only(overlay link.Matrix) (string, error) {
 	return "", fmt.Errorf("cut by %s: a host's only interface carries all its paths: want those of one host, both ways, and no others", reckon.LinkDown)
 }
 
-// around returns a cut of everything from and to the host.
-func (l *Links) around(name string) link.Matrix {
+// isolationOverlay returns an overlay that cuts every path from and to the host.
+func (l *Links) isolationOverlay(name string) link.Matrix {
 	overlay := link.Matrix{}
 	for other := range l.Hosts {
 		if there := (link.Path{From: name, To: other}); other != name {

@@ -34,7 +34,7 @@ type Prober struct {
 	hosts map[string]*host.Host
 
 	mu      sync.Mutex
-	ends    map[string]*net.UDPConn // by host; made when first needed
+	sockets map[string]*net.UDPConn // by host; made when first needed
 	trains  map[uint32]*Train       // trains whose packets may still arrive
 	last    uint32
 	readers sync.WaitGroup
@@ -46,16 +46,16 @@ type Train struct {
 	Size int // bytes of each, IP header included; 0: expect.Bytes
 
 	// Guarded by prober.mu.
-	sent    []time.Duration // when each was sent
-	delays  []time.Duration // of those that arrived, in order of arrival
-	came    []time.Duration // when those arrived
-	arrived []bool
-	refused int // of sent, the number that the host refused to send: it has no route
+	sent         []time.Duration // when each was sent
+	delays       []time.Duration // of those that arrived, in order of arrival
+	arrivalTimes []time.Duration // when those arrived
+	arrived      []bool
+	refused      int // of sent, the number that the host refused to send: it has no route
 }
 
-// NewProber returns a prober of the hosts, which are those by name.
+// NewProber returns a prober of the hosts, which are keyed by name.
 func NewProber(c clock.Clock, hosts map[string]*host.Host) *Prober {
-	return &Prober{Clock: c, hosts: hosts, ends: map[string]*net.UDPConn{}, trains: map[uint32]*Train{}}
+	return &Prober{Clock: c, hosts: hosts, sockets: map[string]*net.UDPConn{}, trains: map[uint32]*Train{}}
 }
 
 // Hosts returns the names of the hosts, in order.
@@ -67,16 +67,16 @@ func (b *Train) Sent() int { return len(b.sent) }
 // Close closes the sockets; nothing is sent or received any more.
 func (p *Prober) Close() {
 	p.mu.Lock()
-	for _, c := range p.ends {
+	for _, c := range p.sockets {
 		_ = c.Close() // nothing was buffered that could be lost
 	}
 	p.mu.Unlock()
 	p.readers.Wait()
 }
 
-// end returns the host's socket. The caller holds mu.
-func (p *Prober) end(name string) (*net.UDPConn, error) {
-	if c := p.ends[name]; c != nil {
+// socketFor returns the host's socket, opening it on first use. The caller holds mu.
+func (p *Prober) socketFor(name string) (*net.UDPConn, error) {
+	if c := p.sockets[name]; c != nil {
 		return c, nil
 	}
 	h := p.hosts[name]
@@ -94,7 +94,7 @@ func (p *Prober) end(name string) (*net.UDPConn, error) {
 	if err := stampArrivals(c); err != nil {
 		return nil, errors.Join(fmt.Errorf("probe %s: %w", name, err), c.Close())
 	}
-	p.ends[name] = c
+	p.sockets[name] = c
 	p.readers.Go(func() { p.read(name, c) })
 	return c, nil
 }
@@ -121,14 +121,14 @@ func (p *Prober) read(name string, c *net.UDPConn) {
 			return
 		}
 		if err == nil {
-			p.see(name, buf[:n], p.Clock.Now()-age(oob[:m], time.Now()))
+			p.recordArrival(name, buf[:n], p.Clock.Now()-packetAge(oob[:m], time.Now()))
 		}
 	}
 }
 
-// age returns how long ago the kernel stamped the packet; 0 where it did not, or the clock was set
-// since.
-func age(oob []byte, now time.Time) time.Duration {
+// packetAge returns how long ago the kernel timestamped the packet. It returns 0 if there is no timestamp or the clock
+// has been set since.
+func packetAge(oob []byte, now time.Time) time.Duration {
 	messages, err := unix.ParseSocketControlMessage(oob)
 	if err != nil {
 		return 0
@@ -144,9 +144,8 @@ func age(oob []byte, now time.Time) time.Duration {
 	return 0
 }
 
-// see notes that a packet arrived. It ignores corrupted packets, and all but the first of several
-// copies.
-func (p *Prober) see(at string, b []byte, when time.Duration) {
+// recordArrival records that a packet arrived. It ignores corrupted packets and duplicates.
+func (p *Prober) recordArrival(at string, b []byte, when time.Duration) {
 	if len(b) < expect.Payload || crc32.ChecksumIEEE(b[:8]) != binary.BigEndian.Uint32(b[8:]) {
 		return
 	}
@@ -157,7 +156,7 @@ func (p *Prober) see(at string, b []byte, when time.Duration) {
 		return
 	}
 	x.arrived[i] = true
-	x.delays, x.came = append(x.delays, when-x.sent[i]), append(x.came, when)
+	x.delays, x.arrivalTimes = append(x.delays, when-x.sent[i]), append(x.arrivalTimes, when)
 }
 
 // An Order is how many probes to send on a path.
@@ -174,8 +173,8 @@ func (p *Prober) Send(ctx context.Context, orders []Order, gap time.Duration) (b
 	ids := make([]uint32, len(orders))
 	p.mu.Lock()
 	for i, o := range orders {
-		if _, err = p.end(o.Path.To); err == nil {
-			froms[i], err = p.end(o.Path.From)
+		if _, err = p.socketFor(o.Path.To); err == nil {
+			froms[i], err = p.socketFor(o.Path.From)
 		}
 		if err != nil {
 			p.mu.Unlock()
@@ -248,7 +247,8 @@ func (p *Prober) Forget(bs []*Train) {
 	}
 }
 
-// Await returns when done is true of every train, or the train's patience has run out, or ctx ends.
+// Await waits until ctx ends, or until every train is done or has timed out. patience gives a train's timeout, counted
+// from its last probe.
 func (p *Prober) Await(ctx context.Context, bs []*Train, patience func(*Train) time.Duration, done func(*Train) bool) error {
 	const look = 2 * time.Millisecond
 	for {
@@ -285,7 +285,7 @@ func (p *Prober) Account(b *Train) (sent int, delays []time.Duration) {
 func (p *Prober) Arrivals(b *Train, instant time.Duration) (before, after int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for _, at := range b.came {
+	for _, at := range b.arrivalTimes {
 		if at < instant {
 			before++
 		} else {

@@ -14,10 +14,10 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-// observeStrike probes cut paths, on which nothing may arrive and the fabric must count every
-// probe; degraded paths, which must match the plan; and paths next to cut ones, which must still
-// pass. The strike may be healed as soon as the links have accepted the first probes.
-func (v *Verifier) observeStrike(overlay link.Matrix, s *Observation) (seen string, err error) {
+// observeInjection probes three kinds of path. On cut paths, nothing may arrive and the fabric must count every probe.
+// Degraded paths must match the plan. Paths next to cut ones must still pass probes. The fault may be healed as soon as
+// the links have accepted the first probes.
+func (v *Verifier) observeInjection(overlay link.Matrix, s *Observation) (seen string, err error) {
 	cut, degraded := expect.Verified(overlay)
 	for range verifyTries {
 		if seen, err = v.probeOnce(overlay, cut, degraded, s); !errors.Is(err, errTooSoon) {
@@ -34,7 +34,7 @@ func (v *Verifier) probeOnce(overlay link.Matrix, cut, degraded []link.Path, s *
 	if err != nil {
 		return "", err
 	}
-	m := v.now()
+	m := v.snapshot()
 	if s.closed.Load() != 0 {
 		return "", errTooSoon
 	}
@@ -44,31 +44,31 @@ func (v *Verifier) probeOnce(overlay link.Matrix, cut, degraded []link.Path, s *
 	}
 	down := v.Down()
 	orders := v.orders(m, cut, degraded, neighbours)
-	all, err := v.Prober.Send(v.Life, append(orders, tooLarge(m, degraded)...), trainGap)
+	all, err := v.Prober.Send(v.Life, append(orders, oversizeOrders(m, degraded)...), trainGap)
 	if err != nil {
 		return "", err
 	}
 	defer v.Prober.Forget(all)
 	ts, large := all[:len(orders)], all[len(orders):]
-	maps.Copy(down, v.Down()) // in case another strike took one down just now
+	maps.Copy(down, v.Down()) // in case another injection took one down just now
 	cuts, degradedTrains, controls := ts[:len(cut)], ts[len(cut):len(cut)+len(degraded)], ts[len(cut)+len(degraded):]
-	if err := v.counted(before, connected(cuts, down)); err != nil {
+	if err := v.awaitCutCounted(before, connectedTrains(cuts, down)); err != nil {
 		return "", err
 	}
-	if err := v.accepted(before, slices.Concat(degradedTrains, large)); err != nil {
+	if err := v.awaitAccepted(before, slices.Concat(degradedTrains, large)); err != nil {
 		return "", err
 	}
 	met := v.unchangedFor(m, all)
 	if len(degradedTrains) == 0 || slices.ContainsFunc(degradedTrains, func(t *Train) bool { return met[t] }) { // otherwise the paths are probed again, and the links must not change until then
-		s.seen()
+		s.markProbed()
 	}
-	err = v.Prober.Await(v.Life, ts, func(t *Train) time.Duration { return v.patience(m, t) }, func(t *Train) bool {
-		return slices.Contains(degradedTrains, t) && (t.Whole() || !met[t]) || slices.Contains(controls, t) && t.Reached()
+	err = v.Prober.Await(v.Life, ts, func(t *Train) time.Duration { return v.trainTimeout(m, t) }, func(t *Train) bool {
+		return (slices.Contains(degradedTrains, t) && (t.Whole() || !met[t])) || (slices.Contains(controls, t) && t.Reached())
 	})
 	if err != nil {
 		return "", err
 	}
-	none, err := v.noneArrived(cuts, down, s.until())
+	none, err := v.checkNoneArrived(cuts, down, s.validUntil())
 	if err != nil {
 		return "", err
 	}
@@ -76,11 +76,11 @@ func (v *Verifier) probeOnce(overlay link.Matrix, cut, degraded []link.Path, s *
 	if err != nil {
 		return "", err
 	}
-	vanished, err := v.vanished(m, large, met)
+	vanished, err := v.checkOversizeDropped(m, large, met)
 	if err != nil {
 		return "", err
 	}
-	pass, err := v.stillPass(m, controls)
+	pass, err := v.checkControlsPass(m, controls)
 	said := slices.DeleteFunc([]string{none, worse, vanished, pass}, func(s string) bool { return s == "" })
 	return strings.Join(said, "; "), err
 }
@@ -88,32 +88,31 @@ func (v *Verifier) probeOnce(overlay link.Matrix, cut, degraded []link.Path, s *
 // cutProbes is how many probes are sent on a path that lets none through.
 const cutProbes = 5
 
-func (v *Verifier) orders(m moment, cut, degraded, neighbours []link.Path) (orders []Order) {
+func (v *Verifier) orders(m linkSnapshot, cut, degraded, neighbours []link.Path) (orders []Order) {
 	for _, p := range cut {
 		orders = append(orders, Order{Path: p, N: cutProbes})
 	}
 	for _, p := range degraded {
-		orders = append(orders, Order{Path: p, N: toJudge(m.links[p])})
+		orders = append(orders, Order{Path: p, N: probesToMeasure(m.links[p])})
 	}
 	for _, p := range neighbours {
-		orders = append(orders, Order{Path: p, N: toPass(m.links[p])})
+		orders = append(orders, Order{Path: p, N: probesToPass(m.links[p])})
 	}
 	return orders
 }
 
-// unchangedFor reports for each of the trains, whose packets the links have just accepted, whether
-// its path was unchanged since the moment. Later changes of the path do not affect these packets,
-// unless they cut it.
-func (v *Verifier) unchangedFor(m moment, ts []*Train) map[*Train]bool {
+// unchangedFor reports for each train whether its path is unchanged since m. It is called just after the links have
+// accepted the packets. Later changes do not affect these packets, unless they cut the path.
+func (v *Verifier) unchangedFor(m linkSnapshot, ts []*Train) map[*Train]bool {
 	met := map[*Train]bool{}
 	for _, t := range ts {
-		met[t] = v.same(m, t.Path)
+		met[t] = v.unchangedSince(m, t.Path)
 	}
 	return met
 }
 
-// patience returns how long to wait for a train after its last probe.
-func (v *Verifier) patience(m moment, t *Train) time.Duration {
+// trainTimeout returns how long to wait for a train after its last probe.
+func (v *Verifier) trainTimeout(m linkSnapshot, t *Train) time.Duration {
 	s := m.links[t.Path]
 	if s.Cut { // nothing should arrive; if packets do, they arrive as on the uncut path
 		return expect.Latest(s) + v.Slack + PatienceLossy
@@ -140,56 +139,56 @@ func (v *Verifier) neighbours(overlay link.Matrix, cut []link.Path, links link.M
 	return expect.Spread(ps, verifiedControls)
 }
 
-// toJudge returns how many probes it takes to measure a path of that shape, toPass how many to show
-// that it lets packets through.
-func toJudge(s link.Shape) int {
+// probesToMeasure returns how many probes it takes to measure a path of shape s.
+func probesToMeasure(s link.Shape) int {
 	if expect.Survives(s) == 1 {
 		return expect.Packets
 	}
 	return max(expect.Enough(1-expect.Survives(s)), expect.Packets)
 }
 
-func toPass(s link.Shape) int { return expect.Enough(expect.Survives(s)) }
+// probesToPass returns how many probes it takes to show that a path of shape s lets packets through.
+func probesToPass(s link.Shape) int { return expect.Enough(expect.Survives(s)) }
 
-// connected returns the trains whose path has both its ends up. A kernel fabric drops what is sent
-// to a host that is down before the queues that count, because the cable has no carrier.
-func connected(ts []*Train, down map[string]bool) []*Train {
+// connectedTrains returns the trains whose path has both ends up. A kernel fabric drops packets to a host that is down
+// before it counts them, because the link has no carrier.
+func connectedTrains(ts []*Train, down map[string]bool) []*Train {
 	return slices.DeleteFunc(slices.Clone(ts), func(t *Train) bool { return down[t.Path.From] || down[t.Path.To] })
 }
 
-// counted waits, for a bounded time, until the fabric has counted all packets of the trains as cut.
-func (v *Verifier) counted(before map[link.Path]link.Counters, ts []*Train) error {
-	t, now, err := v.watch(ts, func(t *Train, now link.Counters) bool {
-		return now.Cut >= before[t.Path].Cut+v.onLinks(t)
+// awaitCutCounted waits a bounded time until the fabric has counted all packets of the trains as cut.
+func (v *Verifier) awaitCutCounted(before map[link.Path]link.Counters, ts []*Train) error {
+	t, now, err := v.pollCounters(ts, func(t *Train, now link.Counters) bool {
+		return now.Cut >= before[t.Path].Cut+v.packetsSent(t)
 	})
 	if t == nil || err != nil {
 		return err
 	}
-	return fmt.Errorf("the links counted %d packets as cut on %s, where %d probes were sent", now.Cut-before[t.Path].Cut, t.Path, v.onLinks(t))
+	return fmt.Errorf("the links counted %d packets as cut on %s, where %d probes were sent", now.Cut-before[t.Path].Cut, t.Path, v.packetsSent(t))
 }
 
-// accepted waits, for a bounded time, until the fabric has accepted as many packets as the trains of each
-// path have. It reports no missing packets: whoever counts the arrivals notices them.
-func (v *Verifier) accepted(before map[link.Path]link.Counters, ts []*Train) error {
+// awaitAccepted waits a bounded time until the fabric has accepted as many packets on each path as its trains have.
+// Missing packets are not an error here, because they show when arrivals are counted.
+func (v *Verifier) awaitAccepted(before map[link.Path]link.Counters, ts []*Train) error {
 	sent := map[link.Path]uint64{}
 	for _, t := range ts {
-		sent[t.Path] += v.onLinks(t)
+		sent[t.Path] += v.packetsSent(t)
 	}
-	_, _, err := v.watch(ts, func(t *Train, now link.Counters) bool {
+	_, _, err := v.pollCounters(ts, func(t *Train, now link.Counters) bool {
 		return now.Packets >= before[t.Path].Packets+sent[t.Path]
 	})
 	return err
 }
 
-// onLinks returns how many of the train's packets left their host.
-func (v *Verifier) onLinks(t *Train) uint64 {
+// packetsSent returns how many of the train's packets left their host.
+func (v *Verifier) packetsSent(t *Train) uint64 {
 	sent, _ := v.Prober.Account(t)
 	return uint64(sent - v.Prober.Refusals(t))
 }
 
-// watch polls the fabric's counters until they satisfy ok for every train. After a bounded time it
+// pollCounters polls the fabric's counters until they satisfy ok for every train. After a bounded time it
 // returns the first train for which they do not.
-func (v *Verifier) watch(ts []*Train, ok func(*Train, link.Counters) bool) (*Train, link.Counters, error) {
+func (v *Verifier) pollCounters(ts []*Train, ok func(*Train, link.Counters) bool) (*Train, link.Counters, error) {
 	for end := time.Now().Add(v.Slack + time.Second); len(ts) > 0; {
 		now, err := v.Fabric.Counters(v.Life)
 		if err != nil {

@@ -13,15 +13,16 @@ import (
 	"github.com/reckon-bench/reckon/reckon/stats"
 )
 
-// How long to wait for probes, beyond what their shape and the slack explain. A probe that must
-// arrive is worth more patience than one that may be lost: it hardly ever takes all of it.
+// patienceSure and PatienceLossy are how long to wait for probes, beyond what the shape and the slack explain. The wait
+// for a probe that must arrive can be longer, because it is hardly ever used up.
 const (
 	patienceSure  = 3 * time.Second
 	PatienceLossy = 250 * time.Millisecond
 	probeGap      = time.Millisecond
 )
 
-// Patience returns how long after the last probe of a path all that can arrive have arrived.
+// Patience returns how long to wait after the last of n probes on a path of shape s, until all that can arrive have
+// arrived.
 func Patience(s link.Shape, n int, slack time.Duration) time.Duration {
 	p := expect.Latest(s) + time.Duration(n)*expect.OnTheWire(s, expect.Bytes) + slack
 	if expect.Survives(s) == 1 {
@@ -30,9 +31,9 @@ func Patience(s link.Shape, n int, slack time.Duration) time.Duration {
 	return p + PatienceLossy
 }
 
-// Survey probes the paths between the hosts before anything else uses them, all of them or a sample
-// drawn by rng, and records for each the measurement and the range that its shape allows. links are
-// the planned shapes; slack is by how much a busy machine may deliver late.
+// Survey probes the paths between the hosts before anything else uses them. It probes all paths, or a sample drawn with
+// rng, and records each measurement with the range that the path's shape allows. links are the planned shapes. slack is
+// how late a busy machine may deliver a packet.
 func (p *Prober) Survey(ctx context.Context, hosts []string, links link.Matrix, slack time.Duration, rng *rand.Rand, event func(history.Event)) error {
 	paths := expect.Paths(hosts, expect.MaxProbed, rng)
 	began := p.Clock.Now()

@@ -33,7 +33,7 @@ type Verifier struct {
 
 	watching sync.WaitGroup
 	mu       sync.Mutex
-	changes  map[link.Path]int // how often each path was changed by a strike or its heal
+	changes  map[link.Path]int // how often each path was changed by an injection or its heal
 	heals    []*Observation    // removals that have not been observed yet
 }
 
@@ -44,26 +44,26 @@ func NewVerifier(c VerifierConfig) *Verifier {
 
 const (
 	verifiedControls = 4                      // paths next to cut ones that are probed
-	verifyTries      = 5                      // while other strikes keep changing the same paths
+	verifyTries      = 5                      // while other injections keep changing the same paths
 	trainGap         = 500 * time.Microsecond // between the probes of a path
-	meetBound        = 2 * time.Second        // for probes to reach the links before those change again
+	maxProbeWait     = 2 * time.Second        // for probes to reach the links before those change again
 	counterInterval  = time.Millisecond       // between readings of the counters
 )
 
 // An Observation is an overlay, or its removal, that is being verified.
 type Observation struct {
 	overlay link.Matrix
-	met     chan struct{} // closed when the first probes have reached the links while those are as observed
+	probed  chan struct{} // closed when the first probes have reached the links while those are as observed
 	once    sync.Once
 	closed  atomic.Int64 // when the links may have changed, on the run's clock; 0: they have not
 }
 
 func newObservation(overlay link.Matrix) *Observation {
-	return &Observation{overlay: overlay, met: make(chan struct{})}
+	return &Observation{overlay: overlay, probed: make(chan struct{})}
 }
 
-// seen records that the probes have reached the links, which may change from now on.
-func (o *Observation) seen() { o.once.Do(func() { close(o.met) }) }
+// markProbed records that the probes have reached the links, which may change from now on.
+func (o *Observation) markProbed() { o.once.Do(func() { close(o.probed) }) }
 
 // Close returns when the links may change again: once the probes have reached them, a few
 // milliseconds after the last change. It is bounded, so that a mistake does not stop the run. A nil
@@ -72,26 +72,25 @@ func (o *Observation) Close(ctx context.Context, c clock.Clock) {
 	if o == nil {
 		return
 	}
-	t := time.NewTimer(meetBound)
+	t := time.NewTimer(maxProbeWait)
 	defer t.Stop()
 	select {
-	case <-o.met:
+	case <-o.probed:
 	case <-t.C:
 	case <-ctx.Done():
 	}
 	o.closed.CompareAndSwap(0, int64(c.Now()))
 }
 
-// until returns until when the links were as observed.
-func (o *Observation) until() time.Duration {
+// validUntil returns the time until which the links were as observed.
+func (o *Observation) validUntil() time.Duration {
 	if at := o.closed.Load(); at != 0 {
 		return time.Duration(at)
 	}
 	return math.MaxInt64
 }
 
-// Ready returns when the removal of earlier overlays has been observed on the links that the
-// overlay is to change.
+// Ready waits until earlier heals have been observed on the links that the overlay is about to change.
 func (v *Verifier) Ready(ctx context.Context, overlay link.Matrix) {
 	if v == nil {
 		return
@@ -116,29 +115,28 @@ func (v *Verifier) Wait() {
 	}
 }
 
-// Struck verifies, in the background, that the overlay is in effect, and records the result under
-// the strike's number.
+// Struck verifies, in the background, that the overlay is in effect, and records the result under the injection's
+// number.
 func (v *Verifier) Struck(strike int, overlay link.Matrix) *Observation {
 	if v == nil {
 		return nil
 	}
-	v.changed(overlay)
+	v.countChange(overlay)
 	o := newObservation(overlay)
 	v.watching.Go(func() {
-		defer o.seen()
-		seen, err := v.observeStrike(overlay, o)
-		v.log(strike, history.EndStruck, seen, err)
+		defer o.markProbed()
+		seen, err := v.observeInjection(overlay, o)
+		v.recordResult(strike, history.EndStruck, seen, err)
 	})
 	return o
 }
 
-// Healed verifies, in the background, that the overlay is gone, and records the result under the
-// strike's number.
+// Healed verifies, in the background, that the overlay is gone, and records the result under the injection's number.
 func (v *Verifier) Healed(strike int, overlay link.Matrix) {
 	if v == nil {
 		return
 	}
-	v.changed(overlay)
+	v.countChange(overlay)
 	o := newObservation(overlay)
 	v.mu.Lock()
 	v.heals = append(v.heals, o)
@@ -148,12 +146,12 @@ func (v *Verifier) Healed(strike int, overlay link.Matrix) {
 		v.mu.Lock()
 		v.heals = slices.DeleteFunc(v.heals, func(x *Observation) bool { return x == o })
 		v.mu.Unlock()
-		o.seen()
-		v.log(strike, history.EndHealed, seen, err)
+		o.markProbed()
+		v.recordResult(strike, history.EndHealed, seen, err)
 	})
 }
 
-func (v *Verifier) log(strike int, end history.End, seen string, err error) {
+func (v *Verifier) recordResult(strike int, end history.End, seen string, err error) {
 	switch {
 	case v.Life.Err() != nil: // the run has ended
 	case err != nil:
@@ -163,7 +161,7 @@ func (v *Verifier) log(strike int, end history.End, seen string, err error) {
 	}
 }
 
-func (v *Verifier) changed(overlay link.Matrix) {
+func (v *Verifier) countChange(overlay link.Matrix) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	for p := range overlay {
@@ -171,21 +169,21 @@ func (v *Verifier) changed(overlay link.Matrix) {
 	}
 }
 
-// A moment is the state of the links at one time.
-type moment struct {
+// A linkSnapshot is the state of the links at one time.
+type linkSnapshot struct {
 	links   link.Matrix
 	changes map[link.Path]int
 }
 
-func (v *Verifier) now() moment {
+func (v *Verifier) snapshot() linkSnapshot {
 	v.mu.Lock()
 	changes := maps.Clone(v.changes)
 	v.mu.Unlock()
-	return moment{v.Net.Links(), changes}
+	return linkSnapshot{v.Net.Links(), changes}
 }
 
-// same reports whether the path has not changed since the moment.
-func (v *Verifier) same(m moment, p link.Path) bool {
+// unchangedSince reports whether the path has not changed since m was taken.
+func (v *Verifier) unchangedSince(m linkSnapshot, p link.Path) bool {
 	v.mu.Lock()
 	n := v.changes[p]
 	v.mu.Unlock()
