@@ -13,12 +13,12 @@ import (
 // same way. Where one cannot be held, none is.
 func HoldAll(ctx context.Context, nodes []reckon.Node, s reckon.State) (release func(context.Context) error, err error) {
 	releases := make([]func(context.Context) error, len(nodes))
-	err = sideBySide(len(nodes), func(i int) (err error) {
+	err = runConcurrently(len(nodes), func(i int) (err error) {
 		releases[i], err = nodes[i].Hold(ctx, s)
 		return err
 	})
 	release = func(ctx context.Context) error {
-		return sideBySide(len(nodes), func(i int) error {
+		return runConcurrently(len(nodes), func(i int) error {
 			if releases[i] == nil { // it could not be held
 				return nil
 			}
@@ -31,8 +31,8 @@ func HoldAll(ctx context.Context, nodes []reckon.Node, s reckon.State) (release 
 	return release, nil
 }
 
-// sideBySide calls do concurrently with every number below n, and joins the errors.
-func sideBySide(n int, do func(i int) error) error {
+// runConcurrently calls do concurrently for every number below n, and joins the errors.
+func runConcurrently(n int, do func(i int) error) error {
 	errs := make([]error, n)
 	var g errgroup.Group
 	for i := range n {

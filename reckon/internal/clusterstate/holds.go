@@ -10,7 +10,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// Entered returns the event of a strike that puts the node into the state.
+// Entered returns the event of an injection that puts the node into the state.
 func Entered(strike int, node string, s reckon.State) history.Event {
 	switch s {
 	case reckon.Terminated:
@@ -21,42 +21,41 @@ func Entered(strike int, node string, s reckon.State) history.Event {
 	return history.NewHeld(strike, node, history.State(s.String()))
 }
 
-// ByHand is the strike number of what people do at a prompt.
+// ByHand is the injection number of commands that a user types at a prompt.
 const ByHand = -1
 
-// Holds are the strikes that hold one node dead or paused. The zero value is a node that no strike
-// holds. State may be called at any time; the other methods are for one goroutine at a time.
+// Holds are the injections that hold one node dead or paused. The zero value is a node that no injection holds. State
+// may be called at any time; the other methods are for one goroutine at a time.
 type Holds struct {
 	strikes map[reckon.State][]int
 	state   atomic.Uint32
 }
 
-// State returns the state in which the node is held: Dead where it is held both dead and paused.
+// State returns the state in which the node is held: Dead if it is held both dead and paused.
 func (h *Holds) State() reckon.State { return reckon.State(h.state.Load()) }
 
-// By returns the strikes that hold the node in the state, the first holder first.
+// By returns the injections that hold the node in the state, the first holder first.
 func (h *Holds) By(s reckon.State) []int { return slices.Clone(h.strikes[s]) }
 
-// Add records that the strike holds the node in the state.
+// Add records that the injection holds the node in the state.
 func (h *Holds) Add(s reckon.State, strike int) {
 	if h.strikes == nil {
 		h.strikes = map[reckon.State][]int{}
 	}
 	h.strikes[s] = append(h.strikes[s], strike)
-	h.settle()
+	h.updateState()
 }
 
-// Remove ends one hold of the strike's.
+// Remove ends one of the injection's holds.
 func (h *Holds) Remove(s reckon.State, strike int) {
-	h.strikes[s] = without(h.strikes[s], strike)
-	h.settle()
+	h.strikes[s] = withoutOne(h.strikes[s], strike)
+	h.updateState()
 }
 
-// Others lists the strikes that would still hold the node in the state if one hold of this strike
-// ended.
-func (h *Holds) Others(s reckon.State, strike int) []int { return without(h.strikes[s], strike) }
+// Others lists the injections that would still hold the node in the state if one hold of this injection ended.
+func (h *Holds) Others(s reckon.State, strike int) []int { return withoutOne(h.strikes[s], strike) }
 
-func without(strikes []int, strike int) []int {
+func withoutOne(strikes []int, strike int) []int {
 	i := slices.Index(strikes, strike)
 	if i < 0 {
 		return slices.Clone(strikes)
@@ -64,7 +63,7 @@ func without(strikes []int, strike int) []int {
 	return slices.Delete(slices.Clone(strikes), i, i+1)
 }
 
-func (h *Holds) settle() {
+func (h *Holds) updateState() {
 	s := reckon.Running
 	switch {
 	case len(h.strikes[reckon.Dead]) > 0:
@@ -75,7 +74,7 @@ func (h *Holds) settle() {
 	h.state.Store(uint32(s))
 }
 
-// Holders names strikes as the summary numbers them, from 1.
+// Holders names injections as the summary numbers them, from 1.
 func Holders(strikes []int) string {
 	var names []string
 	for _, i := range strikes {

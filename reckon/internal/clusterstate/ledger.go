@@ -8,21 +8,21 @@ import (
 	"sync"
 )
 
-// A Ledger lists what each strike has done and not undone. The zero value is empty and ready. It is
-// safe for concurrent use.
+// A Ledger lists what each injection has done and not undone. The zero value is empty and ready. It is safe for
+// concurrent use.
 type Ledger struct {
 	mu      sync.Mutex
-	entries map[int][]*entry // by strike
+	entries map[int][]*entry // by injection
 }
 
-// An entry is something that a strike did and has not undone.
+// An entry is something that an injection did and has not undone.
 type entry struct {
 	what string // "n2 dead"
 	undo func(context.Context) error
 }
 
-// Enter records what the strike did, and returns the function that undoes it and removes it from
-// the ledger. Once undone, undoing it again does nothing; where undoing fails, the entry stays.
+// Enter records what the injection did, and returns the function that undoes it and removes it from the ledger. Once
+// undone, undoing it again does nothing; if undoing fails, the entry stays.
 func (l *Ledger) Enter(strike int, what string, undo func(context.Context) error) func(context.Context) error {
 	e := &entry{what: what}
 	var mu sync.Mutex
@@ -55,7 +55,7 @@ func (l *Ledger) remove(strike int, e *entry) {
 	l.entries[strike] = slices.DeleteFunc(l.entries[strike], func(x *entry) bool { return x == e })
 }
 
-// Open reports whether any strike has something in effect.
+// Open reports whether any injection has something in effect.
 func (l *Ledger) Open() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -67,9 +67,9 @@ func (l *Ledger) Open() bool {
 	return false
 }
 
-// Undo undoes everything that the strike still has in effect, the latest first, and returns a
-// description of it, "" for nothing. A strike that failed, or was healed, must leave nothing
-// behind: a fault that never ends would make the rest of the run meaningless.
+// Undo undoes everything that the injection still has in effect, the latest first, and returns a description of it, ""
+// for nothing. An injection that failed, or was healed, must leave nothing behind: a fault that never ends would make
+// the rest of the run meaningless.
 func (l *Ledger) Undo(ctx context.Context, strike int) string {
 	l.mu.Lock()
 	left := slices.Clone(l.entries[strike])

@@ -1,6 +1,6 @@
-// Package clusterstate decides, from what was observed of a cluster, who leads and who serves
-// (Monitor), who is held dead or paused (Holds), what a strike has not undone (Ledger), and what
-// strikes of one instant are shown (Snapshot).
+// Package clusterstate derives the state of a cluster from observations. Monitor tracks which node leads and which
+// nodes serve. Holds tracks the faults that keep a node dead or paused. Ledger lists what each injection has not
+// undone. Snapshot is the state that injections of the same instant see.
 //
 // It is pure: it knows no clock and no operating system, and is the same for real clusters and
 // simulated ones.
@@ -19,7 +19,7 @@ import (
 // Never is the time of what has not happened.
 const Never = time.Duration(-1)
 
-// Leading names the leader and its term; Node is "" where there is none.
+// Leading names the leader and its term; Node is "" if there is none.
 type Leading struct {
 	Node string
 	Term uint64
@@ -32,15 +32,15 @@ type Observation struct {
 	Alive      bool          // its process runs
 	Status     reckon.Status // its last answer; of a dead node, the zero Status
 	Seen       time.Duration // when it was last asked
-	Why        error         // it gave no answer then
-	Fell       error         // its process ended by itself
+	Why        error         // why it gave no answer then
+	Fell       error         // how its process ended by itself; nil if it did not
 	Moves      int           // how often it was started, killed, paused or resumed
 	Absent     bool          // it was down before the run began, and has not answered yet: nobody waits for it
-	Unanswered int           // operations of clients that were sent through it
+	Unanswered int           // client operations sent through it that were not answered
 
-	claimed       uint64    // the term that it was given when it last claimed to lead; 0 once it says that it does not
-	reads, writes answers   // outcomes of clients' operations through it
-	healed        []healing // ends of strikes on it after which it has not served yet
+	claimed       uint64     // the term that it was given when it last claimed to lead; 0 once it says that it does not
+	reads, writes opOutcomes // outcomes of clients' operations through it
+	healed        []nodeHeal // ends of injections on it after which it has not served yet
 }
 
 // A Monitor keeps what was last observed of every node of a cluster. It is safe for concurrent use.
@@ -50,7 +50,7 @@ type Monitor struct {
 	timeout time.Duration // of an election
 	nodes   []*Observation
 	led     map[uint64]string // who led each term; "" is one who has stepped down
-	terms   uint64            // how many were begun, where the store counts none
+	terms   uint64            // how many were begun, if the store counts none
 	leading Leading
 	since   time.Duration // since when that has been so
 	started bool          // all nodes were ready once
@@ -58,7 +58,7 @@ type Monitor struct {
 	changed chan struct{} // closed and replaced whenever any of this changes
 }
 
-// NewMonitor returns a monitor of no nodes, which are to serve in that sense.
+// NewMonitor returns a monitor without nodes. s defines what it means for a node to serve.
 func NewMonitor(s reckon.Serving, electionTimeout time.Duration) *Monitor {
 	return &Monitor{serving: s, timeout: electionTimeout, led: map[uint64]string{}, changed: make(chan struct{})}
 }
@@ -67,7 +67,7 @@ func NewMonitor(s reckon.Serving, electionTimeout time.Duration) *Monitor {
 func (m *Monitor) Add(node string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.nodes = append(m.nodes, &Observation{Name: node, reads: newAnswers(), writes: newAnswers()})
+	m.nodes = append(m.nodes, &Observation{Name: node, reads: newOpOutcomes(), writes: newOpOutcomes()})
 }
 
 func (m *Monitor) find(node string) *Observation {
@@ -76,7 +76,7 @@ func (m *Monitor) find(node string) *Observation {
 			return n
 		}
 	}
-	return &Observation{} // of no node, so that nothing reads it
+	return &Observation{} // a throwaway value for an unknown node
 }
 
 // Ran records that the node's process was started. How an earlier process ended no longer matters.
@@ -125,13 +125,13 @@ func (m *Monitor) Killed(now time.Duration, node string) []history.Event {
 	return m.Stopped(now, node, errors.New("killed"))
 }
 
-// Stopped records that a fault had the node's process end, and returns the events that follow from it.
+// Stopped records that a fault ended the node's process, and returns the resulting events.
 func (m *Monitor) Stopped(now time.Duration, node string, why error) []history.Event {
 	m.mu.Lock()
 	n := m.find(node)
 	n.Alive = false
-	n.reads.ended(now)
-	n.writes.ended(now)
+	n.reads.processEnded(now)
+	n.writes.processEnded(now)
 	m.mu.Unlock()
 	return m.Saw(now, node, reckon.Status{}, why)
 }
@@ -161,12 +161,10 @@ func (m *Monitor) Moved(node string) {
 	m.find(node).Moves++
 }
 
-// Saw records a node's answer, or, where err is not nil, that it gave none, and returns the events
-// that follow from it.
+// Saw records a node's answer, or, if err is not nil, that it gave none, and returns the events that follow from it.
 //
-// A node that does not answer is down, but its last claim to lead stands until it says otherwise,
-// another leads a later term, or it is dead: on a busy machine an answer may be late, and that is
-// no election.
+// A node that does not answer is down. Its last claim to lead stands until it says otherwise, another node leads a
+// later term, or it is dead. On a busy machine an answer may be late, which does not imply an election.
 func (m *Monitor) Saw(now time.Duration, node string, st reckon.Status, err error) (events []history.Event) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -175,9 +173,9 @@ func (m *Monitor) Saw(now time.Duration, node string, st reckon.Status, err erro
 	}
 	n := m.find(node)
 	if st.Leader && st.Term == 0 {
-		st.Term = m.count(n)
+		st.Term = m.syntheticTerm(n)
 	}
-	st.Leader = st.Leader && m.believes(node, st.Term)
+	st.Leader = st.Leader && m.acceptClaim(node, st.Term)
 	up := err == nil
 	if up != n.Up {
 		e := history.NewUp(node)
@@ -205,37 +203,37 @@ func (m *Monitor) Saw(now time.Duration, node string, st reckon.Status, err erro
 		}
 		events = append(events, e.When(now))
 	}
-	m.change()
+	m.notifyChange()
 	return events
 }
 
-// count returns the term of a member's claim to lead in a store that counts no terms. A claim begins a new
-// term, unless the member has not said otherwise since its last one, and either kept running or came back
-// while another leads: that is an old leader which has not heard of the new one.
-func (m *Monitor) count(n *Observation) uint64 {
-	if n.claimed == 0 || !n.Status.Leader && m.leading.Node == "" {
+// syntheticTerm returns the term of a node's claim to lead, for a store that has no terms. A claim normally begins a
+// new term. It keeps the old term if the node has not withdrawn its last claim, and either kept running or came back
+// while another node leads. Such a node is an old leader that has not heard of the new one.
+func (m *Monitor) syntheticTerm(n *Observation) uint64 {
+	if n.claimed == 0 || (!n.Status.Leader && m.leading.Node == "") {
 		m.terms++
 		n.claimed = m.terms
 	}
 	return n.claimed
 }
 
-func (m *Monitor) change() {
+func (m *Monitor) notifyChange() {
 	close(m.changed)
 	m.changed = make(chan struct{})
 }
 
-// Anew has the monitor forget who led which term: the cluster is made anew, and counts its terms again.
+// Anew forgets which node led each term. Call it when the cluster is recreated and its terms start over.
 func (m *Monitor) Anew() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	clear(m.led)
 }
 
-// believes reports whether the node's claim to lead the term can be true. A term has at most one
-// leader (Ongaro & Ousterhout 2014, Election Safety), but a member that is asked in the middle of
-// its election may answer that it leads with the term before: it will be asked again.
-func (m *Monitor) believes(node string, term uint64) bool {
+// acceptClaim reports whether the node's claim to lead the term can be true, and remembers the first claim of each
+// term. A term has at most one leader (Ongaro & Ousterhout 2014, Election Safety). A node that is asked in the middle
+// of its election may claim to lead with the previous term, and will be asked again.
+func (m *Monitor) acceptClaim(node string, term uint64) bool {
 	if other, ok := m.led[term]; ok {
 		return other == node
 	}
@@ -298,13 +296,13 @@ func (m *Monitor) Started() bool {
 	return m.started
 }
 
-// End records that the run is over: members that stop answering from now on are no event, and a
-// heal that has not been observed yet stays unobserved.
+// End records that the run is over. Nodes that stop answering from now on cause no event, and a heal that has not been
+// observed yet stays unobserved.
 func (m *Monitor) End() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.over = true
-	m.change()
+	m.notifyChange()
 }
 
 // Over reports whether the run is over.
@@ -314,9 +312,8 @@ func (m *Monitor) Over() bool {
 	return m.over
 }
 
-// Ask calls the condition with the present state. It returns the condition's error, nil where it
-// holds; otherwise also how a process ended by itself, if one did, and a channel that is closed at
-// the next change.
+// Ask evaluates condition on the current state and returns its error as why. If why is not nil, changed is closed at
+// the next change, and fell says how a process ended by itself, if one did.
 func (m *Monitor) Ask(condition func(View) error) (changed <-chan struct{}, fell, why error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -351,8 +348,8 @@ func (v View) Leading() Leading { return v.m.leading }
 // Over reports whether the run is over.
 func (v View) Over() bool { return v.m.over }
 
-// NotReady is the error of a node that does not serve clients or, where Missing is "", does not
-// report itself ready. Why is the error with which it answered, if it did.
+// NotReady is the error of a node that does not serve clients or, if Missing is "", does not report itself ready. Why
+// is the error with which it answered, if it did.
 type NotReady struct {
 	Node, Missing string
 	Why           error
@@ -368,8 +365,8 @@ func (e NotReady) Error() string {
 	return e.Node + " is not ready"
 }
 
-// AllReady returns nil where every node that is not absent reports itself ready, and one leads. Its error is
-// a NotReady where a node does not.
+// AllReady returns nil if every node that is not absent reports itself ready, and one leads. Its error is a NotReady if
+// a node does not.
 func (v View) AllReady() error {
 	for _, n := range v.m.nodes {
 		if !n.Absent && (!n.Up || !n.Status.Ready) {
@@ -379,7 +376,7 @@ func (v View) AllReady() error {
 	return v.Led()
 }
 
-// Led returns nil where a node leads, or the system has no leader.
+// Led returns nil if a node leads, or the system has no leader.
 func (v View) Led() error {
 	if v.m.leading.Node == "" && !v.m.serving.Leaderless {
 		return errors.New("no node leads")

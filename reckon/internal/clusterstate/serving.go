@@ -17,10 +17,9 @@ type Answer struct {
 	Call, Return time.Duration
 }
 
-// answers summarises the outcomes of one kind of operation through a node. Times are Never where
-// there is none.
-type answers struct {
-	since  time.Duration // since when operations have been answered; Never where the latest was not
+// opOutcomes summarises the outcomes of one kind of operation through a node. A time is Never if there is none.
+type opOutcomes struct {
+	since  time.Duration // since when operations have been answered; Never if the latest was not
 	asked  time.Duration // call of the newest operation that was answered
 	last   time.Duration // return of the latest answer
 	back   time.Duration // return of the first answer after none for longer than an election timeout
@@ -29,14 +28,14 @@ type answers struct {
 	failed bool          // an operation was not answered while the process ran
 }
 
-func newAnswers() answers {
-	return answers{since: Never, asked: Never, last: Never, back: Never, call: Never, end: Never}
+func newOpOutcomes() opOutcomes {
+	return opOutcomes{since: Never, asked: Never, last: Never, back: Never, call: Never, end: Never}
 }
 
-// see takes in an operation. One that was not answered counts, unless an operation that was called
-// later was answered, or any was answered after this one was given up: an operation sent into a cut
+// record adds the outcome of an operation. An unanswered operation means that the node does not serve, unless an
+// operation called later was answered, or any was answered after this one was given up. An operation sent into a cut
 // may be given up long after the node answers others.
-func (a *answers) see(ok bool, call, end, timeout time.Duration) {
+func (a *opOutcomes) record(ok bool, call, end, timeout time.Duration) {
 	if ok {
 		if a.last != Never && end-a.last > timeout {
 			a.back = end
@@ -53,13 +52,13 @@ func (a *answers) see(ok bool, call, end, timeout time.Duration) {
 	}
 }
 
-// ended notes that the node's process ended: earlier answers say nothing about the next process.
-func (a *answers) ended(now time.Duration) {
+// processEnded notes that the node's process ended. Earlier answers say nothing about the next process.
+func (a *opOutcomes) processEnded(now time.Duration) {
 	a.since, a.call, a.end, a.failed = Never, now, now, false
 }
 
-// A healing is the end of what a strike did to a node.
-type healing struct {
+// A nodeHeal is the heal of a fault on one node.
+type nodeHeal struct {
 	strike int
 	at     time.Duration
 	held   bool // the node was dead or paused, and could not answer
@@ -68,9 +67,8 @@ type healing struct {
 // healSlack is how long before its event is recorded a heal may already have had an effect.
 const healSlack = 100 * time.Millisecond
 
-// Answered takes in the outcome of a client's operation that was sent through one node, and returns
-// the events that follow from it. A failed write alone does not show that the node does not serve
-// reads.
+// Answered records the outcome of a client operation sent through one node, and returns the resulting events. A failed
+// write alone does not show that the node does not serve reads.
 func (m *Monitor) Answered(a Answer) (events []history.Event) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -79,25 +77,25 @@ func (m *Monitor) Answered(a Answer) (events []history.Event) {
 	}
 	n := m.find(a.Node)
 	if a.Kind == history.Write {
-		n.writes.see(a.OK, a.Call, a.Return, m.timeout)
+		n.writes.record(a.OK, a.Call, a.Return, m.timeout)
 	}
 	if a.Kind == history.Read || a.OK {
-		n.reads.see(a.OK, a.Call, a.Return, m.timeout)
+		n.reads.record(a.OK, a.Call, a.Return, m.timeout)
 	}
 	if a.OK {
-		events = n.serveAgain(a.Return)
+		events = n.servedEvents(a.Return)
 	} else {
 		n.Unanswered++
 	}
-	m.change()
+	m.notifyChange()
 	return events
 }
 
-// serveAgain returns an event for each strike on the node that was healed before that instant, at
-// which the node answered a client. A node that was only affected by a change of links, and
-// answered another operation less than an election timeout before, had served all along.
-func (n *Observation) serveAgain(at time.Duration) (events []history.Event) {
-	n.healed = slices.DeleteFunc(n.healed, func(h healing) bool {
+// servedEvents is called when the node answered a client at the given time. It removes the heals up to then and returns
+// an event for each. A heal of links gets no event if the node answered another operation less than an election timeout
+// before, because the node served all along.
+func (n *Observation) servedEvents(at time.Duration) (events []history.Event) {
+	n.healed = slices.DeleteFunc(n.healed, func(h nodeHeal) bool {
 		if at < h.at {
 			return false
 		}
@@ -109,8 +107,7 @@ func (n *Observation) serveAgain(at time.Duration) (events []history.Event) {
 	return events
 }
 
-// Healed takes in an event that ends what a strike did to a node, and returns the events that
-// follow from it. It ignores other events.
+// Healed records an event that ends a fault on a node, and returns the resulting events. It ignores other events.
 func (m *Monitor) Healed(e history.Event) (events []history.Event) {
 	strike, ok := e.Strike()
 	if !ok {
@@ -120,29 +117,29 @@ func (m *Monitor) Healed(e history.Event) (events []history.Event) {
 	defer m.mu.Unlock()
 	switch e.Kind {
 	case history.Released:
-		events = m.find(e.Subject).heal(healing{strike, e.At, true})
+		events = m.find(e.Subject).recordHeal(nodeHeal{strike, e.At, true})
 	case history.Restored:
 		for _, n := range m.nodes {
 			if slices.ContainsFunc(e.Overlay, func(l history.Layer) bool { return l.From == n.Name || l.To == n.Name }) {
-				events = append(events, n.heal(healing{strike, e.At, false})...)
+				events = append(events, n.recordHeal(nodeHeal{strike, e.At, false})...)
 			}
 		}
 	}
 	return events
 }
 
-func (n *Observation) heal(h healing) []history.Event {
+func (n *Observation) recordHeal(h nodeHeal) []history.Event {
 	if back := n.reads.back; !h.held && back != Never && back >= h.at-healSlack {
 		return []history.Event{history.NewServed(h.strike, n.Name, max(0, back-h.at)).When(back)}
 	}
-	n.healed = slices.DeleteFunc(n.healed, func(x healing) bool { return x.strike == h.strike })
+	n.healed = slices.DeleteFunc(n.healed, func(x nodeHeal) bool { return x.strike == h.strike })
 	n.healed = append(n.healed, h)
 	return nil
 }
 
-// Steady returns since when every node has served and, where the system has a leader, the same node
-// has led for two election timeouts. That may be long ago. A node that was sent no write before
-// counts as having acknowledged writes since it answered reads.
+// Steady returns since when every node has served and, if the system has a leader, the same node has led for two
+// election timeouts. That may be long ago. A node that was sent no write before counts as having acknowledged writes
+// since it answered reads.
 func (m *Monitor) Steady() time.Duration {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -162,12 +159,12 @@ func (m *Monitor) Steady() time.Duration {
 	return at
 }
 
-// Settled returns nil where clients have been served through every node that is not absent, as seen by operations that
-// began at that instant or later, members have had the time since to agree, and the same node has
-// led for two election timeouts. Its error is a NotReady where a node does not serve.
+// Settled returns nil if the cluster has settled. Every node that is not absent must have served client operations that
+// began at or after asked. The nodes must have had time to agree since then, and the same node must have led for two
+// election timeouts. The error is a NotReady if a node does not serve.
 func (v View) Settled(now, asked time.Duration) error {
 	for _, n := range v.m.nodes {
-		if missing := v.missing(n, asked); missing != "" && !n.Absent {
+		if missing := v.missingOperation(n, asked); missing != "" && !n.Absent {
 			return NotReady{Node: n.Name, Missing: missing}
 		}
 	}
@@ -191,10 +188,9 @@ func (v View) Settled(now, asked time.Duration) error {
 	return nil
 }
 
-// missing returns which operation the node has not answered since clients began to ask; "" where it
-// serves.
-func (v View) missing(n *Observation, asked time.Duration) string {
-	served := func(a answers) bool { return a.since != Never && a.asked >= asked }
+// missingOperation describes the operation that the node has not answered since asked, or returns "" if it serves.
+func (v View) missingOperation(n *Observation, asked time.Duration) string {
+	served := func(a opOutcomes) bool { return a.since != Never && a.asked >= asked }
 	switch {
 	case !served(n.reads):
 		return cmp.Or(v.m.serving.Read, "a read") + " through it alone is not answered"

@@ -7,12 +7,11 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 )
 
-// A Snapshot is the state of the cluster that all strikes planned for one instant see: who led, and
-// in which state each node was held, before any of them took effect. A strike whose Snapshot is nil
-// sees the present state.
+// A Snapshot is the state of the cluster that all injections planned for one instant see: who led, and in which state
+// each node was held, before any of them took effect. An injection whose Snapshot is nil sees the present state.
 type Snapshot struct {
 	mu     sync.Mutex
-	leader string // "" until a strike has looked for one
+	leader string // "" until an injection has looked for one
 	states map[string]reckon.State
 }
 
@@ -28,7 +27,7 @@ func (s *Snapshot) State(node string) reckon.State {
 	return s.states[node]
 }
 
-// Leader returns the node that led, "" where none did or there is no snapshot.
+// Leader returns the node that led, "" if none did or there is no snapshot.
 func (s *Snapshot) Leader() string {
 	if s == nil {
 		return ""
@@ -38,9 +37,8 @@ func (s *Snapshot) Leader() string {
 	return s.leader
 }
 
-// Found keeps the leader for all strikes with this snapshot, and returns the one that was found
-// first. The snapshot then shows the states of that moment: a node that leads now may have been
-// dead when none led.
+// Found sets the leader of a snapshot that has none, and returns the snapshot's leader. Setting it also replaces the
+// states, because a node that leads now may have been dead when none led.
 func (s *Snapshot) Found(leader string, states map[string]reckon.State) string {
 	if s == nil {
 		return leader
