@@ -1,7 +1,7 @@
-// Package conductor carries runs out, one call a step: Run.Carry has the steps of all runs in their order. What
-// differs between a cluster that reckon starts (package runner) and one that runs already (package observe) is
-// given to it. Simulated runs go through the same phases in virtual time (World.Conduct of reckon/sim), and
-// package premise compares the phases of every record with the plan. Linux only.
+// Package conductor executes the steps of a run. Run.Carry has the steps of all runs in order. The caller supplies what
+// differs between a cluster that reckon starts (package runner) and an existing one (package observe). Simulated runs
+// go through the same phases in virtual time (World.Conduct of reckon/sim), and package premise compares the phases of
+// every record with the plan. Linux only.
 package conductor
 
 import (
@@ -29,43 +29,43 @@ type Run struct {
 	Fate    *journal.Fate
 	Fleet   *fleet.Fleet
 
-	// Before are the steps that have cluster, drivers and data ready, in their order.
+	// Before lists the steps that prepare the cluster, the drivers and the data, in order.
 	Before []func(context.Context) error
-	// During makes the faults of the load, or waits while others make theirs, until ctx ends or the time end comes.
+	// During injects the faults, or waits while others inject theirs, until ctx ends or the clock reaches end.
 	During func(ctx context.Context, start, end time.Duration) After
-	// Healed is called when no fault is in effect any more, also of a load that was cut short; nil for nothing.
+	// Healed, if not nil, is called once no fault is in effect, even if the load was cut short.
 	Healed func(context.Context)
-	// Unwelcome reports whether the cluster may not be asked for more; nil: it may.
+	// Unwelcome, if not nil, reports whether the run must stop sending requests to the cluster.
 	Unwelcome func() bool
 	// Settled waits until the cluster has settled, and returns the event that says so. An error means that it has
 	// not, or that Fate knows why the run cannot go on.
 	Settled func(context.Context) (history.Event, error)
-	// Finish has workers end their work before the final reads; nil without workers.
+	// Finish lets the workers finish before the final reads. It is nil if there are no workers.
 	Finish func(context.Context) error
 	// Reads says through which members the final reads go; Final sets its Plan and Journal.
 	Reads func() finals.Config
-	// Collect collects what the store knows of its past.
+	// Collect fetches the store's own history.
 	Collect func(ctx context.Context, settled bool) error
 
 	loaded bool // the load has begun
 }
 
-// After is what is left of the faults and of other work when the load ends. Both functions are required.
+// After finishes the faults and other work that remain when the load ends. Both functions are required.
 type After struct {
 	Heal func(context.Context) error // ends faults still in effect, while clients wait for their last answers
 	Wait func() error                // waits for all other work, after the context of During has ended
 }
 
-// Carry carries out the steps, and records how they ended where that was before their time. An error means that the
-// run is inconclusive.
-func (r *Run) Carry(ctx context.Context) error { return r.ended(ctx, r.steps(ctx)) }
+// Carry executes all steps of the run, and records the reason if they end early. An error means that the run is
+// inconclusive.
+func (r *Run) Carry(ctx context.Context) error { return r.recordOutcome(ctx, r.steps(ctx)) }
 
-// Prepare carries out these steps alone, as for a session without a load.
+// Prepare executes only the given steps, for example for a session without a load.
 func (r *Run) Prepare(ctx context.Context, steps ...func(context.Context) error) error {
-	return r.ended(ctx, each(ctx, steps))
+	return r.recordOutcome(ctx, runInOrder(ctx, steps))
 }
 
-func each(ctx context.Context, steps []func(context.Context) error) error {
+func runInOrder(ctx context.Context, steps []func(context.Context) error) error {
 	for _, step := range steps {
 		if err := step(ctx); err != nil {
 			return err
@@ -74,8 +74,8 @@ func each(ctx context.Context, steps []func(context.Context) error) error {
 	return nil
 }
 
-// ended records how the steps ended, and returns the error unless an interrupt explains it.
-func (r *Run) ended(ctx context.Context, err error) error {
+// recordOutcome records why the steps failed, if they did. It returns err unless an interrupt explains it.
+func (r *Run) recordOutcome(ctx context.Context, err error) error {
 	switch {
 	case err != nil && r.interrupted(ctx, err):
 		if r.Fate.Err() == nil {
@@ -93,7 +93,7 @@ func (r *Run) ended(ctx context.Context, err error) error {
 }
 
 func (r *Run) steps(ctx context.Context) error {
-	if err := each(ctx, r.Before); err != nil {
+	if err := runInOrder(ctx, r.Before); err != nil {
 		return err
 	}
 	loadErr := r.load(ctx)
@@ -124,8 +124,7 @@ func (r *Run) steps(ctx context.Context) error {
 	return r.Final(ctx, settled)
 }
 
-// load has the drivers send the load while faults are made, and returns when the last operation has ended and
-// nothing is in effect any more.
+// load runs the load and the faults. It returns when the last operation has finished and no fault is in effect.
 func (r *Run) load(ctx context.Context) error {
 	start, err := r.Begin()
 	if err != nil { // a driver that does not respond has died, and the others need not go on
@@ -150,7 +149,7 @@ func (r *Run) load(ctx context.Context) error {
 	return errors.Join(err, <-healed, after.Wait())
 }
 
-// Begin has the drivers begin the load, and returns when that is.
+// Begin tells the drivers to begin the load and returns its start time.
 func (r *Run) Begin() (start time.Duration, err error) {
 	r.loaded = true
 	start = r.Journal.Clock.Now() + StartIn
@@ -161,9 +160,9 @@ func (r *Run) Begin() (start time.Duration, err error) {
 // Loaded reports whether the load has begun.
 func (r *Run) Loaded() bool { return r.loaded }
 
-// Settle waits until the cluster has settled, and records since when it has; it returns false where
-// the cluster does not settle. Each strike's end has been verified, so every process runs and every
-// link is as planned: a cluster that does not settle is the store's failure.
+// Settle waits until the cluster has settled and records since when. It returns false if the cluster does not settle.
+// Every heal has been verified by now, so every process runs and every link is as planned. A cluster that does not
+// settle is therefore the store's failure.
 func (r *Run) Settle(ctx context.Context) (settled bool, err error) {
 	r.Journal.Phase("settle")
 	bounded, cancel := context.WithTimeout(ctx, r.Plan.Bounds.Settle)
@@ -212,9 +211,8 @@ func (r *Run) collect(ctx context.Context, settled bool) error {
 	return r.Collect(ctx, settled)
 }
 
-// interrupted reports whether the error is the consequence of a signal. Before the load, every
-// error after a signal is one: for example, workers that nobody waits for any longer count as
-// missing.
+// interrupted reports whether a signal caused err. Before the load, that holds for every error after a signal. For
+// example, workers count as missing once the run stops waiting for them.
 func (r *Run) interrupted(ctx context.Context, err error) bool {
 	if !r.loaded && r.Fate.Err() == nil && context.Cause(ctx) == context.Canceled {
 		return true
@@ -228,7 +226,7 @@ type Sink struct {
 	Monitor *clusterstate.Monitor
 }
 
-// Answered takes in the outcome of a client's operation that was sent through one member.
+// Answered passes the outcome of a client operation to the monitor and records the resulting events.
 func (s Sink) Answered(a clusterstate.Answer) {
 	for _, e := range s.Monitor.Answered(a) {
 		s.Event(e)
