@@ -20,7 +20,7 @@ type Progress struct {
 // Latencies counts latencies in microseconds. The zero value is empty and ready.
 type Latencies struct{ h *hdrhistogram.Histogram }
 
-// Latencies are kept to two significant digits, up to longestLatency.
+// Latencies are kept to two significant digits, up to maxLatency.
 const (
 	latencyDigits = 2
 	maxLatency    = time.Hour
