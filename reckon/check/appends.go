@@ -6,11 +6,11 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// Appends is Cycles for the transactions of a history that append to lists. It is Unknown where one read
-// what was appended only later: the record's clocks disagree.
+// Appends runs Cycles on the history's list-append transactions. It is Unknown if a transaction read a value before its
+// append was called, because the recorded clocks then disagree.
 func Appends(h *history.History) Result { return AppendsOf(inMemory{h}) }
 
-// AppendsOf is Appends for a recording that need not be in memory. It holds the transactions that append.
+// AppendsOf is Appends for a recording that need not be in memory. Only the append transactions are kept in memory.
 func AppendsOf(in Recording) Result {
 	var txns []AppendTxn
 	var places []int32
@@ -24,7 +24,7 @@ func AppendsOf(in Recording) Result {
 	}
 	r, who, premature := judgeAppends(txns)
 	if premature {
-		return clocksDisagree(r.Detail).named(r.Name)
+		return clocksDisagree(r.Detail).withName(r.Name)
 	}
 	for _, i := range who {
 		r.Evidence = append(r.Evidence, *opAt(in, places[i]))
@@ -32,9 +32,9 @@ func AppendsOf(in Recording) Result {
 	return r
 }
 
-// appendTxn returns the transaction with what it did, or would have done where that is not known.
+// appendTxn converts o to an AppendTxn. Unless o was acknowledged, it uses the actions of the Then branch.
 func appendTxn(o *history.Op) AppendTxn {
-	t := AppendTxn{Name: who(o), Outcome: o.Outcome, Call: o.Call, Return: o.Return}
+	t := AppendTxn{Name: processName(o), Outcome: o.Outcome, Call: o.Call, Return: o.Return}
 	actions := o.Txn.Then
 	if o.Outcome == history.OK {
 		actions = o.Txn.Taken()

@@ -12,10 +12,9 @@ type Balance struct {
 	None    bool // the account was there without an amount
 }
 
-// Bank judges reads of all accounts of a bank, between which money is transferred: each must have
-// the same total, and no account less than nothing, unless overdrafts are allowed. Without a total,
-// that of the first read counts. The place returned is that of the first read that is wrong, -1 where
-// there is none.
+// Bank checks reads of all accounts of a bank while money is transferred between them. Every read must have the same
+// total, and no balance may be negative unless overdrafts is set. If total is nil, the first read's total is used. Bank
+// also returns the index of the first wrong read, or -1.
 func Bank(reads iter.Seq[[]Balance], total *int64, overdrafts bool) (Result, int) {
 	wrong := func(format string, args ...any) Result {
 		return Result{Name: "bank", Verdict: Invalid, Detail: fmt.Sprintf(format, args...)}

@@ -7,19 +7,18 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// CaughtUp is how long, after the heal of a fault, members still gave answers from before it.
+// CaughtUp measures how long members kept returning stale values after a fault was healed.
 type CaughtUp struct {
 	Heal  time.Duration // when the fault was healed
-	After time.Duration // from then to the call of the last read that missed what had been acknowledged before the heal; 0: none did
-	Reads int           // how many were asked: what is between two of them is not seen
+	After time.Duration // from Heal to the call of the last read that missed a write acknowledged by Heal, or 0
+	Reads int           // number of reads; staleness between two reads is not seen
 	Cut   bool          // the next fault took effect while reads were still stale, so it may have taken longer
 }
 
-// CatchUps measures every heal after which anything was read. As with all of these measurements,
-// only what is certain counts: a read is late where the write that it answered was certainly before
-// another, acknowledged before the heal.
+// CatchUps returns a measurement for every heal that was followed by a read. Only certain staleness counts: a read is
+// stale if the write that it returned certainly preceded another write that was acknowledged before the heal.
 func CatchUps(h *history.History) (all []CaughtUp) {
-	p := newPast(h)
+	p := newValueIndex(h)
 	events := withoutSkipped(h.Events)
 	var struck []time.Duration
 	for _, e := range events {
@@ -37,14 +36,14 @@ func CatchUps(h *history.History) (all []CaughtUp) {
 				end = min(end, at)
 			}
 		}
-		if c := p.caughtUp(e.At, end); c.Reads > 0 {
+		if c := p.measureCatchUp(e.At, end); c.Reads > 0 {
 			all = append(all, c)
 		}
 	}
 	return all
 }
 
-func (p *past) caughtUp(heal, end time.Duration) CaughtUp {
+func (p *valueIndex) measureCatchUp(heal, end time.Duration) CaughtUp {
 	c := CaughtUp{Heal: heal}
 	var late []time.Duration
 	var calls []time.Duration
@@ -56,7 +55,7 @@ func (p *past) caughtUp(heal, end time.Duration) CaughtUp {
 			}
 			c.Reads++
 			calls = append(calls, o.Call)
-			if p.misses(o, heal) {
+			if p.missesWriteBy(o, heal) {
 				late = append(late, o.Call)
 			}
 		}
@@ -66,7 +65,7 @@ func (p *past) caughtUp(heal, end time.Duration) CaughtUp {
 	}
 	last := slices.Max(late)
 	c.After = last - heal
-	// Where hardly any read came after the last stale one, that it was the last says little.
+	// If few reads followed the last stale one, the members may not have caught up yet.
 	after := 0
 	for _, at := range calls {
 		if at > last {
@@ -77,13 +76,13 @@ func (p *past) caughtUp(heal, end time.Duration) CaughtUp {
 	return c
 }
 
-// settledReads is how many reads in a row that miss nothing are taken to mean that members agree.
+// settledReads is the number of consecutive fresh reads after which members count as caught up.
 const settledReads = 10
 
-// misses reports whether the read answered something certainly older than a write that had been
-// acknowledged by that time.
-func (p *past) misses(o *history.Op, by time.Duration) bool {
-	got := p.author(o)
+// missesWriteBy reports whether read o returned a value that is certainly older than a write acknowledged by the given
+// time.
+func (p *valueIndex) missesWriteBy(o *history.Op, by time.Duration) bool {
+	got := p.writeReadBy(o)
 	for _, i := range p.writes[o.Key] {
 		w := &p.h.Ops[i]
 		if w.Outcome != history.OK || w.Return > by {
@@ -96,23 +95,23 @@ func (p *past) misses(o *history.Op, by time.Duration) bool {
 	return false
 }
 
-// Unseen returns how many acknowledged writes were overwritten by writes whose members had not seen
-// them, and how many acknowledged writes there were. A store that counts the writes of a key tells
-// by the last version: writes that it leaves out were not part of what was built upon. Keys whose
-// version is not known, or that were deleted, or written with an unknown outcome, are left out.
+// Unseen returns the number of acknowledged writes that were overwritten by a member that had not seen them, and the
+// number of all acknowledged writes. It compares a key's final version with its number of writes, because the version
+// counts only the writes that later ones built on. It skips keys that have no known version, were deleted, or have a
+// write of unknown outcome.
 func Unseen(h *history.History) (unseen, writes int) {
-	p := newPast(h)
+	p := newValueIndex(h)
 	for _, key := range p.keys {
-		n, of := p.unseen(key)
+		n, of := p.unseenWrites(key)
 		unseen, writes = unseen+n, writes+of
 	}
 	return unseen, writes
 }
 
-// unseen is Unseen for one key.
-func (p *past) unseen(key string) (unseen, writes int) {
+// unseenWrites is Unseen for one key.
+func (p *valueIndex) unseenWrites(key string) (unseen, writes int) {
 	var version int64
-	for _, o := range p.finals(key) {
+	for _, o := range p.finalReads(key) {
 		version = max(version, o.Version)
 	}
 	for _, i := range p.writes[key] {
@@ -127,7 +126,8 @@ func (p *past) unseen(key string) (unseen, writes int) {
 	return max(0, writes-int(version)), writes
 }
 
-// withoutSkipped returns the events but for those of strikes that did nothing: they degraded no path, and held no member.
+// withoutSkipped returns the events without those of injections that had no effect: they degraded no path and held no
+// member.
 func withoutSkipped(events []history.Event) []history.Event {
 	empty, acted := map[int]bool{}, map[int]bool{}
 	for _, e := range events {

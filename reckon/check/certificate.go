@@ -12,29 +12,27 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// A Certificate is an order of the operations of a history, one after the other, that explains all
-// answers: that there is one is what a Valid verdict of Revisions claims. Verify checks it without
-// knowing how it was found.
+// A Certificate is a serial order of a history's operations that explains all responses. A Valid verdict of Revisions
+// claims that such an order exists. Verify checks it independently of how it was found.
 type Certificate []Placed
 
 // Placed is an operation in a Certificate.
 type Placed struct {
-	Op       int32 `json:"op"`               // its place in the history; Others
-	Action   int16 `json:"action,omitempty"` // -1, or the one that reads an older revision
-	Revision int64 `json:"revision"`         // that of the store once it was carried out
+	Op       int32 `json:"op"`               // index in the history, or Others
+	Action   int16 `json:"action,omitempty"` // -1, or the index of an action that reads an older revision
+	Revision int64 `json:"revision"`         // the store's revision after the operation
 }
 
-// Others, as the Op of a Placed, stands for the changes that the store's own account has at the
-// revision and that no operation of the history explains.
+// Others, as the Op of a Placed, stands for the changes in the store's change log at that revision that no operation of
+// the history explains.
 const Others = -1
 
-// Verify carries out the operations in the order of the certificate on a plain map. The error names
-// the first thing that is wrong with it:
+// Verify replays the operations on a plain map in the order of the certificate. It returns the first error:
 //
 //   - an operation is missing, there twice, or should not be there;
-//   - it stands before one that was over before it was called (reads that may be old are exempt);
+//   - it is ordered before one that returned before it was called (reads that may be stale are exempt);
 //   - a revision falls, or two writes share one;
-//   - an answer is not the map's.
+//   - a response differs from the map's.
 func (c Certificate) Verify(h *history.History) error {
 	m := model{keys: map[string]history.KV{}, changes: map[int64][]history.Change{}}
 	for _, x := range h.Changes {
@@ -47,7 +45,7 @@ func (c Certificate) Verify(h *history.History) error {
 			return fmt.Errorf("revision %d follows revision %d", p.Revision, m.revision)
 		}
 		if p.Op == Others {
-			m.others(p.Revision)
+			m.applyOtherChanges(p.Revision)
 			continue
 		}
 		if key := (Placed{Op: p.Op, Action: p.Action}); p.Op < 0 || int(p.Op) >= len(h.Ops) || seen[key] {
@@ -71,7 +69,7 @@ func (c Certificate) Verify(h *history.History) error {
 		}
 	}
 	for i := range h.Ops {
-		if o := &h.Ops[i]; o.Outcome == history.OK && o.Verb == history.Data && o.Stage != history.Probing && !seen[Placed{Op: int32(i), Action: entire}] {
+		if o := &h.Ops[i]; o.Outcome == history.OK && o.Verb == history.Data && o.Stage != history.Probing && !seen[Placed{Op: int32(i), Action: wholeOp}] {
 			return fmt.Errorf("%v is missing", o)
 		}
 	}
@@ -85,7 +83,7 @@ type model struct {
 	changes  map[int64][]history.Change
 }
 
-func (m *model) others(revision int64) {
+func (m *model) applyOtherChanges(revision int64) {
 	m.revision = revision
 	for _, c := range m.changes[revision] {
 		if c.Deleted {
@@ -97,7 +95,7 @@ func (m *model) others(revision int64) {
 	}
 }
 
-// step carries out an operation and compares its answer.
+// step applies an operation and checks its response.
 func (m *model) step(o *history.Op, p Placed) error {
 	t := o.Txn
 	if t == nil { // as a transaction
@@ -117,11 +115,11 @@ func (m *model) step(o *history.Op, p Placed) error {
 		}
 	}
 	if p.Action >= 0 {
-		_, got := m.act(t.Taken()[p.Action], p.Revision)
-		return equal(got, t.Answers[p.Action])
+		_, got := m.applyAction(t.Taken()[p.Action], p.Revision)
+		return checkAnswer(got, t.Answers[p.Action])
 	}
 	held := !slices.ContainsFunc(t.If, func(c history.Compare) bool {
-		return (o.Outcome == history.OK || !unfilled(c)) && !m.holds(c)
+		return (o.Outcome == history.OK || !lacksOperand(c)) && !m.holds(c)
 	})
 	if o.Outcome == history.OK && held != t.Held && len(t.If) > 0 {
 		return fmt.Errorf("its conditions hold: %v", held)
@@ -133,14 +131,14 @@ func (m *model) step(o *history.Op, p Placed) error {
 	wrote := false
 	for n, a := range actions {
 		if a.At != 0 && !t.IsRange() {
-			continue // it has a place of its own
+			continue // a read of an older revision is ordered separately
 		}
-		changed, got := m.act(a, p.Revision)
+		changed, got := m.applyAction(a, p.Revision)
 		wrote = wrote || changed
 		if o.Outcome != history.OK {
 			continue
 		}
-		if err := equal(got, t.Answers[n]); err != nil {
+		if err := checkAnswer(got, t.Answers[n]); err != nil {
 			return err
 		}
 	}
@@ -151,15 +149,15 @@ func (m *model) step(o *history.Op, p Placed) error {
 	return nil
 }
 
-func equal(got, want history.Answer) error {
+func checkAnswer(got, want history.Answer) error {
 	if got.Count != want.Count || len(got.Keys)+len(want.Keys) > 0 && !reflect.DeepEqual(got.Keys, want.Keys) {
 		return fmt.Errorf("the certificate's order has %v", got)
 	}
 	return nil
 }
 
-// act carries out one action at the revision, and reports whether it changed anything.
-func (m *model) act(a history.Action, revision int64) (changed bool, answer history.Answer) {
+// applyAction applies one action at the revision. It returns whether the action changed anything, and its response.
+func (m *model) applyAction(a history.Action, revision int64) (changed bool, answer history.Answer) {
 	if a.Do == history.Append {
 		a.Do, a.Value = history.Put, history.Appended(m.keys[a.Key].Value, a.Value)
 	}

@@ -38,7 +38,7 @@ func (v Verdict) String() string {
 	return fmt.Sprintf("Verdict(%d)", uint8(v))
 }
 
-// MarshalText and UnmarshalText make verdicts words in JSON.
+// MarshalText and UnmarshalText encode a verdict as its name in JSON.
 func (v Verdict) MarshalText() ([]byte, error) { return []byte(v.String()), nil }
 
 func (v *Verdict) UnmarshalText(b []byte) error {
@@ -147,7 +147,7 @@ type Missing struct {
 	Keys   []string `json:"keys"`         // of these writes, each once, in order
 }
 
-// Control is how the explanation of a check begins whose guarantee the system does not give.
+// Control is the prefix of a check's explanation if the system does not give the guarantee.
 const Control = "(not guaranteed by this system) "
 
 // Explanation returns Detail, preceded by a note if the system does not give this guarantee.
@@ -160,25 +160,25 @@ func (r Result) Explanation() string {
 
 func (r Result) String() string { return fmt.Sprintf("%s: %s: %s", r.Name, r.Verdict, r.Detail) }
 
-// Bounds limit what porcupine may spend on confirming. A zero field means the default. They never
-// change a result, which has a proof of its own (see judge): they limit how much of it porcupine
-// confirms as well.
+// Bounds limit the time and memory that porcupine may spend on confirming a result. A zero field means the default.
+// Bounds never change a result, which has its own proof (see record.judge). They only limit how much of it porcupine
+// confirms.
 type Bounds struct {
-	Key      time.Duration // on searching one key; 1 s
-	Total    time.Duration // on searching all of them, by the wall clock; 5 s
-	Memory   int64         // bytes that one search may remember; 64 MiB
-	Parallel int           // keys judged at a time; as many as there are processors
+	Key      time.Duration // time to search one key; 1 s
+	Total    time.Duration // wall-clock time to search all keys; 5 s
+	Memory   int64         // bytes that one search may use; 64 MiB
+	Parallel int           // keys judged at a time; GOMAXPROCS
 }
 
-// Linearizable reports whether the store behaved as one register a key, each
+// Linearizable reports whether the store behaved as one register per key, each
 // operation taking effect at one instant between its call and its return
 // (Herlihy & Wing, Linearizability, 1990). Keys start absent. All stages count but history.Probing,
 // and all reads but those that asked to be serializable.
 //
-// It is Unknown if a premise of the judgement does not hold (see premises), if no
-// read was answered, or if ctx ended first; a violation found before that stands.
+// It is Unknown if the history fails a validity check (see record.checkValidity), if no read was answered, or if ctx
+// ended first. A violation found before that is still reported.
 func Linearizable(ctx context.Context, h *history.History, b Bounds) Result {
-	r := linearizable(ctx, h, b).named("linearizable")
+	r := linearizable(ctx, h, b).withName("linearizable")
 	switch r.Verdict {
 	case Valid:
 		r.Reads = &Reads{Answered: answeredReads(h)} // a stale one would have been a violation
@@ -205,19 +205,19 @@ func Linearizable(ctx context.Context, h *history.History, b Bounds) Result {
 //
 // It is Unknown if there is nothing to check: no history, no acknowledged write, or no history that
 // is known to be complete.
-func Durable(h *history.History) Result { return durable(h).named("durable") }
+func Durable(h *history.History) Result { return durable(h).withName("durable") }
 
-// DurableInOrder is Durable for a store that counts its changes as a whole: its revisions must not
-// contradict time either.
+// DurableInOrder is Durable for a store with one global revision counter. It also checks that revisions agree with
+// real-time order.
 func DurableInOrder(h *history.History) Result {
 	r := durable(h)
-	if b := disorder(h); r.Verdict != Invalid && b != nil {
+	if b := checkRevisionOrder(h); r.Verdict != Invalid && b != nil {
 		r = *b
-		if doubt := premature(h); doubt != nil {
+		if doubt := checkCausality(h); doubt != nil {
 			r = *doubt
 		}
 	}
-	return r.named("durable")
+	return r.withName("durable")
 }
 
 // Replicas checks that the members hold the same data: that all of them report (events of kind
@@ -227,10 +227,10 @@ func DurableInOrder(h *history.History) Result {
 // Unknown unless there is a revision of which every member reported the hash. Hashes of hosts that
 // are not members do not count.
 func Replicas(h *history.History, members []string) Result {
-	return replicas(h, members).named("replicas")
+	return replicas(h, members).withName("replicas")
 }
 
-func (r Result) named(name string) Result {
+func (r Result) withName(name string) Result {
 	r.Name = name
 	return r
 }

@@ -10,27 +10,27 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// clocksDisagree is the result where the evidence of a violation is an effect before its cause. No store
-// answers what it has not been told yet, so this shows that the clocks by which the operations were
-// recorded disagree, and then nothing that follows from their times counts.
+// clocksDisagree returns the Unknown result for a violation whose evidence is an effect before its cause. A store
+// cannot return a value before receiving it, so the recording clocks must disagree, and no conclusion from their times
+// is reliable.
 func clocksDisagree(what string) *Result {
 	return &Result{Detail: "the clocks of the record disagree: " + what}
 }
 
-// premature returns the result for a read that had returned before what it read was to be written; nil
-// where there is none.
-func premature(h *history.History) *Result {
+// checkCausality returns an Unknown result if a read returned before the write of its value was called, and nil
+// otherwise.
+func checkCausality(h *history.History) *Result {
 	for read, w := range Early(h) {
-		return clocksDisagree(fmt.Sprintf("key %s: %s %s before %s was called to write it", w.Key, describe(read), human(w.Call-read.Return), who(w)))
+		return clocksDisagree(fmt.Sprintf("key %s: %s %s before %s was called to write it", w.Key, describeRead(read), formatDuration(w.Call-read.Return), processName(w)))
 	}
 	return nil
 }
 
-// Early yields the operations that had returned before what they read was to be written, each with the first
-// write of that.
+// Early yields each operation that returned a value before the write of that value was called, together with the first
+// such write.
 func Early(h *history.History) iter.Seq2[*history.Op, *history.Op] {
 	return func(yield func(read, write *history.Op) bool) {
-		if causal(h.Packed()) {
+		if isCausal(h.Packed()) {
 			return
 		}
 		type put struct{ key, value string }
@@ -69,9 +69,9 @@ func Early(h *history.History) iter.Seq2[*history.Op, *history.Op] {
 	}
 }
 
-// causal reports whether the packed history certainly has no read that returned before what it read was to be
-// written: it has only reads and writes of one key, and each value's last write was called in time.
-func causal(h *history.History) bool {
+// isCausal is the fast path of Early for a packed history. It reports true only if all operations are single-key reads
+// and writes, and no read returned before the last write of its value was called.
+func isCausal(h *history.History) bool {
 	called := make([]time.Duration, h.Values())
 	for n := range called {
 		if called[n] = math.MinInt64; len(h.Value(uint32(n))) > history.AbridgeOver { // which may be read abridged
@@ -94,20 +94,21 @@ func causal(h *history.History) bool {
 	return true
 }
 
-// dated returns the result of a check whose violations depend on times, if those can be relied on.
-func (p *past) dated(r Result) Result {
+// checkClocks returns r, the result of a check that depends on times. If r is Invalid and the recorded clocks disagree,
+// it returns Unknown instead.
+func (p *valueIndex) checkClocks(r Result) Result {
 	if r.Verdict == Invalid {
-		if doubt := premature(p.h); doubt != nil {
-			return doubt.named(r.Name)
+		if doubt := checkCausality(p.h); doubt != nil {
+			return doubt.withName(r.Name)
 		}
 	}
 	return r
 }
 
-// redated returns the result for a violation that was found by the times of operations. They count for
-// nothing where an answer had come before what it has was to be written, or where one clock that is off
-// explains them; then only a violation that needs no times is one.
-func (s *sweep) redated(found Result) Result {
+// recheckWithoutTimes reconsiders a violation that was found from the times of operations. The times are unreliable if
+// a read returned before its write was called, or if one skewed clock explains them. Then only a violation that does
+// not depend on times counts.
+func (s *sweep) recheckWithoutTimes(found Result) Result {
 	again := newSweep(s.in)
 	again.undated, again.repeated = true, s.repeated
 	r := again.judge()
@@ -117,14 +118,15 @@ func (s *sweep) redated(found Result) Result {
 	case again.early != nil:
 		return *again.early
 	}
-	if o, wrong := again.clocks.wrong(); wrong && r.Verdict != Invalid {
+	if o, wrong := again.clocks.smallestOffset(); wrong && r.Verdict != Invalid {
 		return *clocksDisagree(o.String() + "; as recorded, " + found.Detail)
 	}
 	return found
 }
 
-// date notes when what the operation wrote was called, and holds what it answered to that.
-func (s *sweep) date(o *history.Op, writes bool) {
+// checkEarlyRead records the call time of o on the keys that it wrote, and sets s.early if o returned a value before
+// its write was called. It does nothing unless s.undated is set.
+func (s *sweep) checkEarlyRead(o *history.Op, writes bool) {
 	if !s.undated {
 		return
 	}
@@ -142,6 +144,6 @@ func (s *sweep) date(o *history.Op, writes bool) {
 			continue
 		}
 		w := opAt(s.in, c.by)
-		s.early = clocksDisagree(fmt.Sprintf("%s was answered %s %s before %s was called", names(o), kv.Value, human(w.Call-o.Return), names(w)))
+		s.early = clocksDisagree(fmt.Sprintf("%s was answered %s %s before %s was called", opName(o), kv.Value, formatDuration(w.Call-o.Return), opName(w)))
 	}
 }

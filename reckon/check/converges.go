@@ -9,13 +9,13 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// Converges judges whether the members hold the same data once all faults are healed and the
-// cluster has settled: whether the final reads of every key, through every member, answer one
-// value. It is Unknown where a member was not asked for every key, or did not answer; different
-// answers are Invalid all the same. A key that changed between its final reads is left out, and counted.
+// Converges checks that the members hold the same data once all faults are healed and the cluster has settled: the
+// final reads of a key must return the same value through every member. It is Unknown if a member was not asked for
+// every key or did not answer, but different values are Invalid even then. A key that changed between its final reads
+// is skipped and counted.
 func Converges(h *history.History, members []string) Result {
 	r := Result{Name: "converges"}
-	p := newPast(h)
+	p := newValueIndex(h)
 	var apart, missing []string
 	asked := map[string]bool{}
 	stores := map[string][2]int64{} // by member: the lowest and the highest revision of its store in the final reads
@@ -41,7 +41,7 @@ func Converges(h *history.History, members []string) Result {
 	}
 	answered, changed := false, 0
 	for _, key := range slices.Sorted(maps.Keys(asked)) {
-		finals := p.finals(key)
+		finals := p.finalReads(key)
 		answered = answered || len(finals) > 0
 		differs := func(o *history.Op) bool { return o.Value != finals[0].Value }
 		unexplained := func(o *history.Op) bool { return differs(o) && !late(finals[0], o) && !late(o, finals[0]) }
@@ -59,11 +59,11 @@ func Converges(h *history.History, members []string) Result {
 	switch {
 	case len(apart) > 0:
 		r.Verdict, r.Evidence = Invalid, r.Evidence[:2]
-		r.Detail = fmt.Sprintf("members hold different values of %s: %s", count(len(apart), "key"), some(apart))
+		r.Detail = fmt.Sprintf("members hold different values of %s: %s", count(len(apart), "key"), joinFirstFew(apart))
 	case !answered || len(members) == 0:
-		r.Detail = unseen("no final read was answered").Detail
+		r.Detail = nothingToJudge("no final read was answered").Detail
 	case len(missing) > 0:
-		r.Detail = "all answers agree, but some final reads were never answered: " + some(missing)
+		r.Detail = "all answers agree, but some final reads were never answered: " + joinFirstFew(missing)
 	default:
 		r.Verdict = Valid
 		r.Detail = fmt.Sprintf("%s agree on %s", count(len(members), "member"), count(len(asked)-changed, "key"))

@@ -13,7 +13,7 @@ import (
 // An AppendTxn is a transaction that appends to lists and reads them: from what was read, the order of
 // all appends can be recovered (Kingsbury & Alvaro, Elle, VLDB 2020).
 type AppendTxn struct {
-	Name    string // for people
+	Name    string // shown in messages
 	Outcome history.Outcome
 	Parts   []AppendPart
 	// Call and Return are when it began and ended, on one clock. Where they are 0 for all
@@ -40,29 +40,28 @@ type AppendPart struct {
 //	G-single  one with exactly one read that missed a later append
 //	G2-item   one with several
 //
-// Reads of one list must also be beginnings of each other, without anything that nobody appended. Where
+// Reads of one list must also be prefixes of each other, and contain only values that were appended. If
 // the transactions have times, it judges strict serializability: a cycle may then also need that one
 // transaction ended before another began ("G-single-realtime").
 //
-// That there is no anomaly is enough: any order that keeps to all dependencies explains every read.
-// The verdict is Unknown where two transactions may have appended one value to a list: then a read does not
-// tell whose it is. One that failed has appended nothing.
-// involved are the places of the transactions that prove a violation.
+// The absence of anomalies is sufficient: any order that respects all dependencies explains every read. The verdict is
+// Unknown if two transactions may have appended the same value to a list, because a read cannot tell them apart. A
+// failed transaction has appended nothing. involved holds the indexes of the transactions that prove a violation.
 func Cycles(txns []AppendTxn) (r Result, involved []int) {
 	r, involved, _ = judgeAppends(txns)
 	return r, involved
 }
 
-// judgeAppends is Cycles. premature says that the violation is a read of what was appended only later.
+// judgeAppends implements Cycles. premature reports that the violation is a read of a value before it was appended.
 func judgeAppends(txns []AppendTxn) (r Result, involved []int, premature bool) {
 	g := appendOrder{txns: txns, author: map[element]author{}, longest: map[string][]string{}}
 	for _, t := range txns {
 		g.timed = g.timed || t.Call != 0 || t.Return != 0
 	}
-	if twice := g.index(); twice != "" {
+	if twice := g.indexAuthors(); twice != "" {
 		return Result{Name: "cycles", Detail: "validity check failed: " + twice}, nil, false
 	}
-	for _, ask := range []func() (string, []int){g.order, g.elements, g.look, g.cycle} {
+	for _, ask := range []func() (string, []int){g.recoverOrder, g.checkElements, g.checkReads, g.findCycle} {
 		if wrong, who := ask(); wrong != "" {
 			but := "not serializable: "
 			if g.byTime {
@@ -84,13 +83,14 @@ func judgeAppends(txns []AppendTxn) (r Result, involved []int, premature bool) {
 
 type element struct{ key, value string }
 
-// An author is who appended an element, and as which of those that it appended to the list.
+// An author identifies the transaction that appended an element, and the element's position among that transaction's
+// appends to the list.
 type author struct {
 	txn, nth int
 	last     bool
 }
 
-// A view is what a transaction saw of a list that others had written.
+// A view is the part of a list that a transaction read and other transactions had appended.
 type view struct {
 	txn  int
 	key  string
@@ -101,16 +101,17 @@ type appendOrder struct {
 	txns      []AppendTxn
 	timed     bool
 	author    map[element]author
-	longest   map[string][]string // of each list that was read: what was read of it at most
+	longest   map[string][]string // by key: the longest list that was read
 	seen      int
 	views     []view
 	graph     graph
-	byTime    bool // what was found depends on when the transactions were
-	premature bool // it is a read of what was appended only later
+	byTime    bool // the anomaly depends on real-time order
+	premature bool // the anomaly is a read of a value before it was appended
 }
 
-// index notes who appended each element. It returns what two may have appended.
-func (g *appendOrder) index() (twice string) {
+// indexAuthors records the author of each element. If two transactions may have appended the same element, it returns a
+// message that names them.
+func (g *appendOrder) indexAuthors() (twice string) {
 	for i, t := range g.txns {
 		last := map[string]element{}
 		for _, p := range t.Parts {
@@ -145,8 +146,9 @@ func (g *appendOrder) writer(key string, n int) int {
 	return g.author[element{key, g.longest[key][n]}].txn
 }
 
-// answered calls do for every list that an acknowledged transaction read.
-func (g *appendOrder) answered(do func(i int, p *AppendPart) string) (wrong string, who []int) {
+// eachRead calls do for every read of an acknowledged transaction. It stops at the first non-empty message, and returns
+// it with the transaction's index.
+func (g *appendOrder) eachRead(do func(i int, p *AppendPart) string) (wrong string, who []int) {
 	for i := range g.txns {
 		if g.txns[i].Outcome != history.OK {
 			continue
@@ -162,10 +164,11 @@ func (g *appendOrder) answered(do func(i int, p *AppendPart) string) (wrong stri
 	return "", nil
 }
 
-// order recovers the order of the appends to each key: the longest list that was read.
-func (g *appendOrder) order() (string, []int) {
+// recoverOrder takes the longest read of each key as the order of its appends, and checks that every other read is a
+// prefix of it.
+func (g *appendOrder) recoverOrder() (string, []int) {
 	by := map[string]int{}
-	_, _ = g.answered(func(i int, p *AppendPart) string {
+	_, _ = g.eachRead(func(i int, p *AppendPart) string {
 		g.seen++
 		if best, read := g.longest[p.Key]; !read || len(p.List) > len(best) {
 			g.longest[p.Key], by[p.Key] = p.List, i
@@ -173,7 +176,7 @@ func (g *appendOrder) order() (string, []int) {
 		return ""
 	})
 	other := 0
-	wrong, who := g.answered(func(i int, p *AppendPart) string {
+	wrong, who := g.eachRead(func(i int, p *AppendPart) string {
 		if slices.Equal(p.List, g.longest[p.Key][:len(p.List)]) {
 			return ""
 		}
@@ -187,8 +190,8 @@ func (g *appendOrder) order() (string, []int) {
 	return wrong, who
 }
 
-// elements judges the elements that were read by who appended them.
-func (g *appendOrder) elements() (string, []int) {
+// checkElements checks each element that was read against the transaction that appended it.
+func (g *appendOrder) checkElements() (string, []int) {
 	for _, key := range slices.Sorted(maps.Keys(g.longest)) {
 		read := map[string]bool{}
 		var last author
@@ -197,13 +200,13 @@ func (g *appendOrder) elements() (string, []int) {
 			name := g.txns[a.txn].Name
 			switch {
 			case !known:
-				return fmt.Sprintf("%s is in the list %s, and nobody appended it", v, key), g.reader(key, v)
+				return fmt.Sprintf("%s is in the list %s, and nobody appended it", v, key), g.findReader(key, v)
 			case read[v]:
-				return fmt.Sprintf("%s is in the list %s twice", v, key), append(g.reader(key, v), a.txn)
+				return fmt.Sprintf("%s is in the list %s twice", v, key), append(g.findReader(key, v), a.txn)
 			case g.txns[a.txn].Outcome == history.Failed:
-				return fmt.Sprintf("G1a: %s is in the list %s, and %s, which appended it, failed", v, key, name), append(g.reader(key, v), a.txn)
+				return fmt.Sprintf("G1a: %s is in the list %s, and %s, which appended it, failed", v, key, name), append(g.findReader(key, v), a.txn)
 			case n > 0 && last.txn == a.txn && last.nth > a.nth:
-				return fmt.Sprintf("%s is in the list %s after what %s appended later", v, key, name), append(g.reader(key, v), a.txn)
+				return fmt.Sprintf("%s is in the list %s after what %s appended later", v, key, name), append(g.findReader(key, v), a.txn)
 			}
 			read[v], last = true, a
 		}
@@ -211,9 +214,9 @@ func (g *appendOrder) elements() (string, []int) {
 	return "", nil
 }
 
-// reader returns a transaction that read the element.
-func (g *appendOrder) reader(key, value string) []int {
-	_, who := g.answered(func(_ int, p *AppendPart) string {
+// findReader returns a transaction that read the element.
+func (g *appendOrder) findReader(key, value string) []int {
+	_, who := g.eachRead(func(_ int, p *AppendPart) string {
 		if p.Key == key && slices.Contains(p.List, value) {
 			return "found"
 		}
@@ -222,13 +225,13 @@ func (g *appendOrder) reader(key, value string) []int {
 	return who
 }
 
-// look holds each transaction to what it did itself, and each list that it read to who appended last.
-func (g *appendOrder) look() (string, []int) {
+// checkReads looks for internal inconsistencies and intermediate reads (G1b).
+func (g *appendOrder) checkReads() (string, []int) {
 	for i := range g.txns {
 		if g.txns[i].Outcome != history.OK {
 			continue
 		}
-		if wrong := g.outside(i); wrong != "" {
+		if wrong := g.checkInternal(i); wrong != "" {
 			return "internal: " + wrong, []int{i}
 		}
 	}
@@ -242,10 +245,9 @@ func (g *appendOrder) look() (string, []int) {
 	return "", nil
 }
 
-// outside notes what the transaction saw of others in each list that it read. It returns how it
-// contradicts itself: a list that it reads has what it saw there before, and then all that it has
-// appended itself.
-func (g *appendOrder) outside(i int) (wrong string) {
+// checkInternal records the views of transaction i, and describes how it contradicts itself, if it does. Each list that
+// it reads must consist of what it saw there before, followed by all of its own appends.
+func (g *appendOrder) checkInternal(i int) (wrong string) {
 	name, own, saw := g.txns[i].Name, map[string][]string{}, map[string][]string{}
 	for _, p := range g.txns[i].Parts {
 		if !p.Read {

@@ -17,11 +17,11 @@ import (
 type dependency uint8
 
 const (
-	appended dependency = iota // its append is followed by the other's
-	observed                   // the other read its append
-	missed                     // it did not see the other's append
-	earlier                    // it had ended before the other began
-	onward                     // a step from a junction: it belongs to the one that led there
+	writeWrite   dependency = iota // its append is followed by the other's
+	writeRead                      // the other read its append
+	readWrite                      // it did not see the other's append
+	realTime                       // it had ended before the other began
+	fromJunction                   // an edge out of a junction; it continues the dependency that led there
 )
 
 func (d dependency) String() string { return [...]string{"ww", "wr", "rw", "rt", ""}[d] }
@@ -32,8 +32,8 @@ type edge struct {
 	key  string
 }
 
-// A graph has transactions, by their places, and after them junctions, which stand for the many
-// dependencies between two groups of transactions: the graph grows no faster than the history.
+// A graph is the dependency graph. Its nodes are the transactions, by index, followed by junctions. A junction stands
+// for all dependencies between two groups of transactions, which keeps the graph linear in the size of the history.
 type graph struct {
 	from         [][]edge
 	txns         int
@@ -43,19 +43,19 @@ type graph struct {
 func (g *graph) add(from, to int, kind dependency, key string) {
 	if from != to {
 		g.from[from] = append(g.from[from], edge{to, kind, key})
-		if kind != onward {
+		if kind != fromJunction {
 			g.dependencies++
 		}
 	}
 }
 
-func (g *graph) junction() int {
+func (g *graph) addJunction() int {
 	g.from = append(g.from, nil)
 	return len(g.from) - 1
 }
 
-// relate makes the graph of what the transactions saw of each other, and of when they were.
-func (g *appendOrder) relate() {
+// buildGraph builds the dependency graph from what the transactions read and from their real-time order.
+func (g *appendOrder) buildGraph() {
 	g.graph = graph{from: make([][]edge, len(g.txns)), txns: len(g.txns)}
 	happened := make([]bool, len(g.txns)) // acknowledged, or seen
 	for i := range g.txns {
@@ -66,39 +66,39 @@ func (g *appendOrder) relate() {
 			happened[g.writer(key, n)] = true
 		}
 	}
-	unseen := g.unseen(happened)
+	unseen := g.unreadAppenders(happened)
 	for _, key := range slices.Sorted(maps.Keys(g.longest)) {
 		last := len(g.longest[key]) - 1
 		for n := range last {
-			g.graph.add(g.writer(key, n), g.writer(key, n+1), appended, key)
+			g.graph.add(g.writer(key, n), g.writer(key, n+1), writeWrite, key)
 		}
 		if last >= 0 {
-			unseen[key].follow(&g.graph, g.writer(key, last), appended, key)
+			unseen[key].orderAfter(&g.graph, g.writer(key, last), writeWrite, key)
 		}
 	}
 	for _, v := range g.views {
 		n := len(v.list)
 		if n > 0 {
-			g.graph.add(g.writer(v.key, n-1), v.txn, observed, v.key)
+			g.graph.add(g.writer(v.key, n-1), v.txn, writeRead, v.key)
 		}
 		if n < len(g.longest[v.key]) {
-			g.graph.add(v.txn, g.writer(v.key, n), missed, v.key)
+			g.graph.add(v.txn, g.writer(v.key, n), readWrite, v.key)
 		} else {
-			unseen[v.key].follow(&g.graph, v.txn, missed, v.key)
+			unseen[v.key].orderAfter(&g.graph, v.txn, readWrite, v.key)
 		}
 	}
 	if g.timed {
-		g.inTime(happened)
+		g.addRealTimeEdges(happened)
 	}
 }
 
-// unseen returns, for each list that was read, those who appended what nobody read. Their appends come
-// after all that was read, in an order that nothing shows.
-func (g *appendOrder) unseen(happened []bool) map[string]*crowd {
+// unreadAppenders returns, for each list that was read, the transactions that appended elements that nobody read. Their
+// appends follow everything that was read, in an unknown order.
+func (g *appendOrder) unreadAppenders(happened []bool) map[string]*txnGroup {
 	read := map[element]bool{}
-	all := map[string]*crowd{}
+	all := map[string]*txnGroup{}
 	for key, list := range g.longest {
-		all[key] = &crowd{}
+		all[key] = &txnGroup{}
 		for _, v := range list {
 			read[element{key, v}] = true
 		}
@@ -120,32 +120,33 @@ func (g *appendOrder) unseen(happened []bool) map[string]*crowd {
 	return all
 }
 
-// A crowd is transactions that all come after others. Its two rows of junctions lead to all of them
-// but one, since many belong to those others as well: they read the list, and then appended to it.
+// A txnGroup is a set of transactions that all come after some others. Two chains of junctions make it possible to
+// reach all of them but one. That is needed because a member is often one of those others too: it read the list and
+// then appended to it.
 //
 //	up:    to the first, the first two, ...      down:  to all, all but the first, ...
-type crowd struct{ who, up, down []int }
+type txnGroup struct{ who, up, down []int }
 
-func (c *crowd) connect(g *graph) {
+func (c *txnGroup) connect(g *graph) {
 	for i, who := range c.who {
-		c.up = append(c.up, g.junction())
-		g.add(c.up[i], who, onward, "")
+		c.up = append(c.up, g.addJunction())
+		g.add(c.up[i], who, fromJunction, "")
 		if i > 0 {
-			g.add(c.up[i], c.up[i-1], onward, "")
+			g.add(c.up[i], c.up[i-1], fromJunction, "")
 		}
 	}
 	c.down = make([]int, len(c.who))
 	for i, who := range slices.Backward(c.who) {
-		c.down[i] = g.junction()
-		g.add(c.down[i], who, onward, "")
+		c.down[i] = g.addJunction()
+		g.add(c.down[i], who, fromJunction, "")
 		if i+1 < len(c.who) {
-			g.add(c.down[i], c.down[i+1], onward, "")
+			g.add(c.down[i], c.down[i+1], fromJunction, "")
 		}
 	}
 }
 
-// follow has all of the crowd come after the transaction, but for itself.
-func (c *crowd) follow(g *graph, txn int, kind dependency, key string) {
+// orderAfter adds edges from txn to every member of the group except txn itself.
+func (c *txnGroup) orderAfter(g *graph, txn int, kind dependency, key string) {
 	i, member := slices.BinarySearch(c.who, txn)
 	switch {
 	case len(c.who) == 0:
@@ -161,8 +162,8 @@ func (c *crowd) follow(g *graph, txn int, kind dependency, key string) {
 	}
 }
 
-// inTime has those that ended before others began come before them.
-func (g *appendOrder) inTime(happened []bool) {
+// addRealTimeEdges orders each acknowledged transaction before those that began after it ended.
+func (g *appendOrder) addRealTimeEdges(happened []bool) {
 	var begun, ended []int
 	for i, t := range g.txns {
 		if happened[i] {
@@ -174,53 +175,53 @@ func (g *appendOrder) inTime(happened []bool) {
 	}
 	slices.SortStableFunc(begun, func(a, b int) int { return cmp.Compare(g.txns[a].Call, g.txns[b].Call) })
 	slices.SortStableFunc(ended, func(a, b int) int { return cmp.Compare(g.txns[a].Return, g.txns[b].Return) })
-	last := -1 // the junction that all lead to which have ended
+	last := -1 // the junction that all ended transactions lead to
 	for _, i := range begun {
 		before := 0
 		for before < len(ended) && g.txns[ended[before]].Return < g.txns[i].Call {
 			before++
 		}
 		if before > 0 {
-			next := g.graph.junction()
+			next := g.graph.addJunction()
 			if last >= 0 {
-				g.graph.add(last, next, onward, "")
+				g.graph.add(last, next, fromJunction, "")
 			}
 			last = next
 		}
 		for _, t := range ended[:before] {
-			g.graph.add(t, last, earlier, "")
+			g.graph.add(t, last, realTime, "")
 		}
 		ended = ended[before:]
 		if last >= 0 {
-			g.graph.add(last, i, onward, "")
+			g.graph.add(last, i, fromJunction, "")
 		}
 	}
 }
 
-// A filter is the dependencies that a kind of anomaly may need.
-type filter struct {
+// An edgeFilter selects the dependencies that a kind of anomaly may use.
+type edgeFilter struct {
 	most dependency
 	time bool
 }
 
-func (f filter) has(k dependency) bool {
-	return k <= f.most || k == onward || k == earlier && f.time
+func (f edgeFilter) allows(k dependency) bool {
+	return k <= f.most || k == fromJunction || k == realTime && f.time
 }
 
-// mostTried bounds how many cycles are looked at for one that misses a single append.
-const mostTried = 1000
+// maxCyclesTried limits how many rw edges findSingleRWCycle tries.
+const maxCyclesTried = 1000
 
-// cycle looks for the anomalies from the worst to the mildest; those that need no times come first.
-func (g *appendOrder) cycle() (string, []int) {
-	g.relate()
-	rest := g.graph.entangled()
+// findCycle looks for anomalies from the most to the least severe, first without real-time edges and then with them.
+func (g *appendOrder) findCycle() (string, []int) {
+	g.buildGraph()
+	rest := g.graph.cycleCandidates()
 	if len(rest) == 0 {
 		return "", nil
 	}
 	for _, time := range []bool{false, true} {
 		suffix := ""
 		if g.byTime = time; time {
-			if wrong, who := g.early(); wrong != "" {
+			if wrong, who := g.findEarlyRead(); wrong != "" {
 				return wrong, who
 			}
 			suffix = "-realtime"
@@ -228,26 +229,26 @@ func (g *appendOrder) cycle() (string, []int) {
 		for _, a := range []struct {
 			name string
 			most dependency
-		}{{"G0", appended}, {"G1c", observed}} {
-			f := filter{a.most, time}
+		}{{"G0", writeWrite}, {"G1c", writeRead}} {
+			f := edgeFilter{a.most, time}
 			if parts := g.graph.components(rest, f); len(parts) > 0 {
-				return g.describe(a.name+suffix, g.graph.path(parts[0][0], parts[0][0], f))
+				return g.describe(a.name+suffix, g.graph.shortestPath(parts[0][0], parts[0][0], f))
 			}
 		}
-		parts := g.graph.components(rest, filter{missed, time})
-		if way := g.graph.single(parts, filter{observed, time}); way != nil {
+		parts := g.graph.components(rest, edgeFilter{readWrite, time})
+		if way := g.graph.findSingleRWCycle(parts, edgeFilter{writeRead, time}); way != nil {
 			return g.describe("G-single"+suffix, way)
 		}
 		if len(parts) > 0 {
-			return g.describe("G2-item"+suffix, g.graph.path(parts[0][0], parts[0][0], filter{missed, time}))
+			return g.describe("G2-item"+suffix, g.graph.shortestPath(parts[0][0], parts[0][0], edgeFilter{readWrite, time}))
 		}
 	}
 	return "", nil
 }
 
-// early returns a transaction that had ended before what it read was to be appended.
-func (g *appendOrder) early() (string, []int) {
-	latest := map[string][]int{} // of each list: who was called last of those who appended up to there
+// findEarlyRead looks for a transaction that ended before the append of a value that it read was called.
+func (g *appendOrder) findEarlyRead() (string, []int) {
+	latest := map[string][]int{} // by key and position: the appender up to there that was called last
 	for key, list := range g.longest {
 		for n := range list {
 			who := g.writer(key, n)
@@ -270,20 +271,19 @@ func (g *appendOrder) early() (string, []int) {
 	return "", nil
 }
 
-// single returns a cycle in one of the parts that needs exactly one missed append; nil where none was
-// found.
-func (g *graph) single(parts [][]int, others filter) []step {
+// findSingleRWCycle returns a cycle with exactly one rw edge in one of the components, or nil if it finds none.
+func (g *graph) findSingleRWCycle(parts [][]int, others edgeFilter) []step {
 	tried := 0
 	for _, part := range parts {
 		for _, from := range part {
 			for _, e := range g.from[from] {
-				if e.kind != missed {
+				if e.kind != readWrite {
 					continue
 				}
-				if tried++; tried > mostTried {
+				if tried++; tried > maxCyclesTried {
 					return nil
 				}
-				if back := g.path(e.to, from, others); back != nil {
+				if back := g.shortestPath(e.to, from, others); back != nil {
 					return append([]step{{from, e}}, back...)
 				}
 			}
@@ -292,9 +292,9 @@ func (g *graph) single(parts [][]int, others filter) []step {
 	return nil
 }
 
-// entangled returns the transactions and junctions that remain when those are taken away, again and
-// again, before which nothing comes: none where there is no cycle.
-func (g *graph) entangled() map[int]bool {
+// cycleCandidates repeatedly removes nodes without incoming edges and returns the rest. The result is empty if the
+// graph has no cycle.
+func (g *graph) cycleCandidates() map[int]bool {
 	before := make([]int, len(g.from))
 	for _, edges := range g.from {
 		for _, e := range edges {
@@ -323,13 +323,13 @@ func (g *graph) entangled() map[int]bool {
 	return rest
 }
 
-// components returns the sets of transactions that depend on each other in a circle, by dependencies
-// of the filter, the smallest first.
-func (g *graph) components(among map[int]bool, f filter) (all [][]int) {
+// components returns the transactions of each strongly connected component that has a cycle, smallest first. It uses
+// only the edges that f allows.
+func (g *graph) components(among map[int]bool, f edgeFilter) (all [][]int) {
 	d := simple.NewDirectedGraph()
 	for from := range among {
 		for _, e := range g.from[from] {
-			if among[e.to] && f.has(e.kind) {
+			if among[e.to] && f.allows(e.kind) {
 				d.SetEdge(simple.Edge{F: simple.Node(from), T: simple.Node(e.to)})
 			}
 		}
@@ -355,16 +355,15 @@ type step struct {
 	edge edge
 }
 
-// path returns the shortest way from one transaction or junction to another, of at least one step; nil
-// where there is none.
-func (g *graph) path(from, to int, f filter) []step {
+// shortestPath returns the shortest path of at least one edge between two nodes, or nil if there is none.
+func (g *graph) shortestPath(from, to int, f edgeFilter) []step {
 	came := map[int]step{}
 	queue := []int{from}
 	for len(queue) > 0 {
 		at := queue[0]
 		queue = queue[1:]
 		for _, e := range g.from[at] {
-			if _, seen := came[e.to]; seen || !f.has(e.kind) {
+			if _, seen := came[e.to]; seen || !f.allows(e.kind) {
 				continue
 			}
 			came[e.to] = step{at, e}
@@ -382,12 +381,12 @@ func (g *graph) path(from, to int, f filter) []step {
 	return nil
 }
 
-// describe returns the cycle for people, and its transactions.
+// describe returns a description of the cycle, and its transactions.
 func (g *appendOrder) describe(name string, way []step) (string, []int) {
 	var b strings.Builder
 	var who []int
 	for _, s := range way {
-		if s.edge.kind == onward {
+		if s.edge.kind == fromJunction {
 			continue
 		}
 		fmt.Fprintf(&b, "%s -%s-> ", g.txns[s.from].Name, strings.TrimSpace(s.edge.kind.String()+" "+s.edge.key))

@@ -13,13 +13,13 @@ import (
 
 func durable(h *history.History) Result {
 	r := newRecord(h)
-	if b := r.unique(); b != nil {
+	if b := r.checkUniqueValues(); b != nil {
 		return *b
 	}
 	if r.acked == 0 {
 		return Result{Detail: "no write was acknowledged, so there is nothing to check"}
 	}
-	accounts := r.accounts()
+	accounts := r.memberLogs()
 	if len(accounts) == 0 {
 		_, loaded := h.PhaseStart("load")
 		_, asked := h.PhaseStart("collect")
@@ -32,28 +32,28 @@ func durable(h *history.History) Result {
 		return Result{Detail: "the system keeps no record of its changes, so there is nothing to check"}
 	}
 	var d findings
-	known := r.known()
+	known := r.knownTimes()
 	for _, a := range accounts {
-		a.enter(&d)
-		a.writes(&d)
-		a.reads(&d)
-		a.finals(&d, known)
+		a.indexChanges(&d)
+		a.checkWrites(&d)
+		a.checkReads(&d)
+		a.checkFinalReads(&d, known)
 	}
 	if d.first != nil {
 		return d.result(len(r.keys))
 	}
 	if a := accounts[0]; a.doubt != "" {
-		return Result{Detail: fmt.Sprintf("%s up to revision %d shows nothing wrong, but %s", a.name(), a.end(), a.doubt)}
+		return Result{Detail: fmt.Sprintf("%s up to revision %d shows nothing wrong, but %s", a.name(), a.lastRevision(), a.doubt)}
 	}
 	return Result{Verdict: Valid, Detail: r.durableDetail(accounts), Kept: &Kept{Writes: r.acked}}
 }
 
-func (r *record) durableDetail(accounts []*account) string {
+func (r *record) durableDetail(accounts []*memberLog) string {
 	var names []string
 	for _, a := range accounts {
 		s := a.name()
 		if a.behind {
-			s += fmt.Sprintf(" up to revision %d", a.end())
+			s += fmt.Sprintf(" up to revision %d", a.lastRevision())
 		}
 		names = append(names, s)
 	}
@@ -64,7 +64,7 @@ func (r *record) durableDetail(accounts []*account) string {
 	}
 	members := make(map[string]bool)
 	var finals, silent int
-	for _, o := range r.finals() {
+	for _, o := range r.finalOps() {
 		switch {
 		case o.Kind != history.Read:
 		case o.Outcome != history.OK:
@@ -88,29 +88,29 @@ func (r *record) durableDetail(accounts []*account) string {
 	return d
 }
 
-// An account is one member's changes, in the order in which it reports them.
-type account struct {
+// A memberLog holds one member's changes, in the order in which the member reports them.
+type memberLog struct {
 	r       *record
 	member  string
 	changes []history.Change
-	doubt   string // why the store's past may go on after the account's end; "" where it does not
-	behind  bool   // in doubt, or another account reaches further
+	doubt   string // why the log may be incomplete; "" if it is complete
+	behind  bool   // the log may be incomplete, or another one reaches further
 
 	place   []int32 // by operation: 1 + where the write is among the changes, or 0
 	last    []int32 // by the number of a key: 1 + where its last change is, or 0
 	past    []int32 // by change: the same for the one before it of its key
-	entered int     // writes of ours
+	entered int     // changes matched to recorded writes
 	foreign int     // changes of keys that no operation touched
 }
 
-// accounts groups the changes by the member that reported them, the ones that reach furthest first.
-func (r *record) accounts() []*account {
-	by := make(map[string]*account)
-	var all []*account
-	of := func(member string) *account {
+// memberLogs groups the changes by the member that reported them. The logs that reach furthest come first.
+func (r *record) memberLogs() []*memberLog {
+	by := make(map[string]*memberLog)
+	var all []*memberLog
+	of := func(member string) *memberLog {
 		a := by[member]
 		if a == nil {
-			a = &account{r: r, member: member, place: make([]int32, len(r.places)), last: make([]int32, r.h.Keys())}
+			a = &memberLog{r: r, member: member, place: make([]int32, len(r.places)), last: make([]int32, r.h.Keys())}
 			by[member] = a
 			all = append(all, a)
 		}
@@ -122,7 +122,7 @@ func (r *record) accounts() []*account {
 			n = len(rest)
 		}
 		if a := of(rest[0].Member); a.changes == nil {
-			a.changes = rest[:n:n] // mostly all there are
+			a.changes = rest[:n:n] // usually all of the member's changes
 		} else {
 			a.changes = append(a.changes, rest[:n]...)
 		}
@@ -130,32 +130,31 @@ func (r *record) accounts() []*account {
 	}
 	for _, e := range r.h.Events {
 		if e.Kind == history.Collected {
-			of(e.Subject) // an empty one is an account, too
+			of(e.Subject) // an empty log counts too
 		}
 	}
-	slices.SortFunc(all, func(a, b *account) int {
-		if d := b.end() - a.end(); d != 0 {
+	slices.SortFunc(all, func(a, b *memberLog) int {
+		if d := b.lastRevision() - a.lastRevision(); d != 0 {
 			return int(min(max(d, -1), 1))
 		}
 		return strings.Compare(a.member, b.member)
 	})
 	for _, a := range all {
-		a.doubt = a.doubted()
-		a.behind = a.doubt != "" || a.end() < all[0].end()
+		a.doubt = a.incompleteReason()
+		a.behind = a.doubt != "" || a.lastRevision() < all[0].lastRevision()
 	}
 	return all
 }
 
-// doubted returns why the account may be incomplete; "" where it is not.
-func (a *account) doubted() string {
-	return uncollected(a.r.h.Events, a.member, len(a.changes), finalsOf(a.r.finals(), a.member))
+// incompleteReason returns why the log may be incomplete, or "" if it is complete.
+func (a *memberLog) incompleteReason() string {
+	return whyIncomplete(a.r.h.Events, a.member, len(a.changes), finalReadStatusOf(a.r.finalOps(), a.member))
 }
 
-// uncollected returns why a member's account of so many changes may be incomplete: there is no
-// record that all of it was collected, or the member answered no final read, and so may lack the
-// last writes. Recordings made before history.Collected existed are complete if the run reached its
-// last line without an error.
-func uncollected(events []history.Event, member string, changes int, f finals) string {
+// whyIncomplete returns why a member's log with the given number of changes may be incomplete, or "". Either no event
+// shows that all of it was collected, or the member answered no final read and so may lack the last writes. Recordings
+// made before history.Collected existed are complete if the run finished without an error.
+func whyIncomplete(events []history.Event, member string, changes int, f finalReadStatus) string {
 	var whole, marks, failed, done bool
 	for _, e := range events {
 		switch e.Kind {
@@ -177,24 +176,24 @@ func uncollected(events []history.Event, member string, changes int, f finals) s
 	return ""
 }
 
-// finals holds whether a member was asked for the final reads, and answered one.
-type finals struct{ asked, answered bool }
+// finalReadStatus holds whether a member was asked for the final reads, and answered one.
+type finalReadStatus struct{ asked, answered bool }
 
-func (f *finals) see(o *history.Op, member string) {
+func (f *finalReadStatus) observe(o *history.Op, member string) {
 	if o.Stage == history.Final && o.Client == member {
 		f.asked, f.answered = true, f.answered || o.Outcome == history.OK
 	}
 }
 
-func finalsOf(ops iter.Seq2[int, *history.Op], member string) (f finals) {
+func finalReadStatusOf(ops iter.Seq2[int, *history.Op], member string) (f finalReadStatus) {
 	for _, o := range ops {
-		f.see(o, member)
+		f.observe(o, member)
 	}
 	return f
 }
 
-// end returns the newest revision in the account.
-func (a *account) end() int64 {
+// lastRevision returns the highest revision in the log.
+func (a *memberLog) lastRevision() int64 {
 	var end int64
 	for i := range a.changes {
 		end = max(end, a.changes[i].Revision)
@@ -202,15 +201,15 @@ func (a *account) end() int64 {
 	return end
 }
 
-func (a *account) name() string {
+func (a *memberLog) name() string {
 	if a.member == "" {
 		return "the store's record"
 	}
 	return a.member + "'s record"
 }
 
-// enter takes the changes in and judges each by who wrote it and what came before it.
-func (a *account) enter(d *findings) {
+// indexChanges indexes the changes, and checks each against its writer and against the previous change of its key.
+func (a *memberLog) indexChanges(d *findings) {
 	a.past = make([]int32, len(a.changes))
 	for i := range a.changes {
 		c := &a.changes[i]
@@ -227,19 +226,19 @@ func (a *account) enter(d *findings) {
 		}
 		past := a.last[key]
 		a.last[key], a.past[i] = int32(i)+1, past
-		a.author(d, i, key)
+		a.checkAuthor(d, i, key)
 		if past != 0 {
-			a.follows(d, &a.changes[past-1], c)
+			a.checkSuccessor(d, &a.changes[past-1], c)
 		} else if c.Version > 1 {
 			d.add(c.Key, fmt.Sprintf("%s begins with version %d, %s at revision %d: what came before is missing", a.name(), c.Version, c.Value, c.Revision))
 		}
 	}
 }
 
-// author judges the change at place i, of the key with the number, by who wrote its value.
-func (a *account) author(d *findings, i int, key uint32) {
+// checkAuthor checks that change i matches a write of the same key that did not fail and has no earlier change.
+func (a *memberLog) checkAuthor(d *findings, i int, key uint32) {
 	c := &a.changes[i]
-	at, written := a.r.author(c)
+	at, written := a.r.writerOfChange(c)
 	if written && a.place[at] == 0 && a.r.row(at).Key == key && a.r.row(at).Outcome != history.Failed {
 		a.place[at] = int32(i) + 1
 		a.entered++
@@ -252,18 +251,18 @@ func (a *account) author(d *findings, i int, key uint32) {
 	w := a.r.at(at)
 	switch {
 	case w.Key != c.Key:
-		d.add(c.Key, fmt.Sprintf("%s has %s at revision %d, which %s wrote to key %s", a.name(), c.Value, c.Revision, who(&w), w.Key), w)
+		d.add(c.Key, fmt.Sprintf("%s has %s at revision %d, which %s wrote to key %s", a.name(), c.Value, c.Revision, processName(&w), w.Key), w)
 	case w.Outcome == history.Failed:
-		d.add(c.Key, fmt.Sprintf("%s has %s at revision %d, whose write by %s failed%s, so it must never take effect", a.name(), c.Value, c.Revision, who(&w), because(&w)), w)
+		d.add(c.Key, fmt.Sprintf("%s has %s at revision %d, whose write by %s failed%s, so it must never take effect", a.name(), c.Value, c.Revision, processName(&w), errorSuffix(&w)), w)
 	default:
 		first := &a.changes[a.place[at]-1]
-		d.add(c.Key, fmt.Sprintf("%s has %s at revision %d and again at revision %d, but %s wrote it once", a.name(), c.Value, first.Revision, c.Revision, who(&w)), w)
+		d.add(c.Key, fmt.Sprintf("%s has %s at revision %d and again at revision %d, but %s wrote it once", a.name(), c.Value, first.Revision, c.Revision, processName(&w)), w)
 	}
 }
 
-// follows judges a change by the one before it of the same key. A version of 0 is one that the
-// system does not count.
-func (a *account) follows(d *findings, past, c *history.Change) {
+// checkSuccessor checks the revision and version of c against the previous change of its key. Version 0 means that the
+// system does not count versions.
+func (a *memberLog) checkSuccessor(d *findings, past, c *history.Change) {
 	switch {
 	case c.Revision <= past.Revision:
 		d.add(c.Key, fmt.Sprintf("%s has %s at revision %d after %s at revision %d", a.name(), c.Value, c.Revision, past.Value, past.Revision))
@@ -272,14 +271,14 @@ func (a *account) follows(d *findings, past, c *history.Change) {
 	}
 }
 
-// writes looks for every acknowledged write.
-func (a *account) writes(d *findings) {
-	end := a.end()
+// checkWrites checks that every acknowledged write is in the log, at the acknowledged revision.
+func (a *memberLog) checkWrites(d *findings) {
+	end := a.lastRevision()
 	for i, row := range a.r.rows() {
 		if row.Kind != history.Write || row.Outcome != history.OK {
 			continue
 		}
-		c := a.change(int32(i))
+		c := a.changeOf(int32(i))
 		if c != nil {
 			if revision, _, _ := a.r.revisions(int32(i)); revision == 0 || revision == c.Revision {
 				continue
@@ -289,38 +288,38 @@ func (a *account) writes(d *findings) {
 		switch {
 		case c == nil && a.behind && (o.Revision == 0 || o.Revision > end):
 		case c == nil:
-			d.add(o.Key, fmt.Sprintf("%s was acknowledged%s but is not in %s", deed(&o), at(&o), a.name()), o)
-			d.miss(i, o.Key)
+			d.add(o.Key, fmt.Sprintf("%s was acknowledged%s but is not in %s", opPhrase(&o), revisionSuffix(&o), a.name()), o)
+			d.addMissing(i, o.Key)
 		default:
-			d.add(o.Key, fmt.Sprintf("%s was acknowledged%s but is at revision %d in %s", deed(&o), at(&o), c.Revision, a.name()), o)
+			d.add(o.Key, fmt.Sprintf("%s was acknowledged%s but is at revision %d in %s", opPhrase(&o), revisionSuffix(&o), c.Revision, a.name()), o)
 		}
 	}
 }
 
-// change returns where the write is in the account, or nil.
-func (a *account) change(write int32) *history.Change {
+// changeOf returns the log's change for the write, or nil.
+func (a *memberLog) changeOf(write int32) *history.Change {
 	if p := a.place[write]; p != 0 {
 		return &a.changes[p-1]
 	}
 	return nil
 }
 
-// reads holds what was answered against the account. A value that was read and is not there was
-// lost after it had been seen.
-func (a *account) reads(d *findings) {
-	end := a.end()
+// checkReads checks the answered reads against the log. A value that was read but is not in the log was lost after it
+// had been seen.
+func (a *memberLog) checkReads(d *findings) {
+	end := a.lastRevision()
 	for i, row := range a.r.rows() {
-		if row.Kind != history.Read || row.Outcome != history.OK || a.r.absent(int32(i)) {
+		if row.Kind != history.Read || row.Outcome != history.OK || a.r.foundAbsent(int32(i)) {
 			continue
 		}
 		var c *history.Change
-		w, written := a.r.wrote(row.Value)
+		w, written := a.r.writerOfValue(row.Value)
 		if written {
-			c = a.change(w)
+			c = a.changeOf(w)
 		}
 		if c != nil && a.r.row(w).Key == row.Key {
 			revision, version, created := a.r.revisions(int32(i))
-			if (revision == 0 || revision == c.Revision) && agree(version, c.Version) && agree(created, c.Created) {
+			if (revision == 0 || revision == c.Revision) && equalIfKnown(version, c.Version) && equalIfKnown(created, c.Created) {
 				continue
 			}
 		}
@@ -336,58 +335,56 @@ func (a *account) reads(d *findings) {
 		switch {
 		case c == nil && a.behind && (o.Revision == 0 || o.Revision > end):
 		case c == nil || c.Key != o.Key:
-			wrong(fmt.Sprintf("%s, which is not in %s", describe(o), a.name()))
+			wrong(fmt.Sprintf("%s, which is not in %s", describeRead(o), a.name()))
 		case o.Revision != 0 && o.Revision != c.Revision:
-			wrong(fmt.Sprintf("%s, which is at revision %d in %s", describe(o), c.Revision, a.name()))
+			wrong(fmt.Sprintf("%s, which is at revision %d in %s", describeRead(o), c.Revision, a.name()))
 		case o.Version != 0 && c.Version != 0 && o.Version != c.Version:
-			wrong(fmt.Sprintf("%s as version %d, which is version %d in %s", describe(o), o.Version, c.Version, a.name()))
+			wrong(fmt.Sprintf("%s as version %d, which is version %d in %s", describeRead(o), o.Version, c.Version, a.name()))
 		case o.Created != 0 && c.Created != 0 && o.Created != c.Created:
-			wrong(fmt.Sprintf("%s as created at revision %d, which was at %d in %s", describe(o), o.Created, c.Created, a.name()))
+			wrong(fmt.Sprintf("%s as created at revision %d, which was at %d in %s", describeRead(o), o.Created, c.Created, a.name()))
 		}
 	}
 }
 
-// agree reports whether two numbers are the same, as far as both are known.
-func agree(a, b int64) bool { return a == b || a == 0 || b == 0 }
+// equalIfKnown reports whether a and b are equal or either is unknown (0).
+func equalIfKnown(a, b int64) bool { return a == b || a == 0 || b == 0 }
 
-// finals holds the final reads against the last change of their key. A later
-// change than the one read is no contradiction if it was not known when the
-// read was called: a write of unknown outcome may take effect even after the final reads.
+// checkFinalReads checks each final read against the last change of its key. A later change is no contradiction if it
+// was not yet known when the read was called: a write of unknown outcome may take effect even after the final reads.
 //
 //	w(a) |--| ok
 //	w(u)    |----?                          (takes effect here: +)
 //	final r(a)             |--|               +       the record ends with u, and r(a) was right
-func (a *account) finals(d *findings, known []time.Duration) {
+func (a *memberLog) checkFinalReads(d *findings, known []time.Duration) {
 	if a.behind {
-		return // its last changes are not the last
+		return // the log may lack the latest changes
 	}
-	for _, o := range a.r.finals() {
+	for _, o := range a.r.finalOps() {
 		if o.Kind != history.Read || o.Outcome != history.OK {
 			continue
 		}
 		key, _ := a.r.h.KeyNumber(o.Key)
 		for n := a.last[key]; n != 0; n = a.past[n-1] {
 			c := &a.changes[n-1]
-			if !absent(o) && c.Value == o.Value {
+			if !foundAbsent(o) && c.Value == o.Value {
 				break
 			}
-			w, ok := a.r.author(c)
+			w, ok := a.r.writerOfChange(c)
 			if ok && known[w] < o.Call {
 				write := a.r.at(w)
 				d.add(o.Key, fmt.Sprintf("at the end %s although %s has %s after it, at revision %d, known %s before",
-					describe(o), a.name(), c.Value, c.Revision, human(o.Call-known[w])), write, *o)
+					describeRead(o), a.name(), c.Value, c.Revision, formatDuration(o.Call-known[w])), write, *o)
 				break
 			}
 		}
 	}
 }
 
-// known returns when, at the latest, each write was known to have taken effect: acknowledged, or
-// read.
-func (r *record) known() []time.Duration {
+// knownTimes returns, for each write, when it was first known to have taken effect: when it was acknowledged or read.
+func (r *record) knownTimes() []time.Duration {
 	known := make([]time.Duration, len(r.places))
 	for i := range known {
-		known[i] = time.Duration(after)
+		known[i] = time.Duration(afterAll)
 	}
 	for i, o := range r.rows() {
 		if o.Outcome != history.OK {
@@ -396,7 +393,7 @@ func (r *record) known() []time.Duration {
 		w := int32(i)
 		if o.Kind == history.Read {
 			var ok bool
-			if w, ok = r.wrote(o.Value); !ok || r.absent(int32(i)) {
+			if w, ok = r.writerOfValue(o.Value); !ok || r.foundAbsent(int32(i)) {
 				continue
 			}
 		}
@@ -405,7 +402,7 @@ func (r *record) known() []time.Duration {
 	return known
 }
 
-func at(o *history.Op) string {
+func revisionSuffix(o *history.Op) string {
 	if o.Revision == 0 {
 		return ""
 	}

@@ -12,17 +12,16 @@ import (
 // A pair is two operations of which the first returned before the second was called.
 type pair struct{ first, second int } // places in register.ops
 
-// A proof is why no order of two clusters, a and b, works: a pair that puts a before b and one
-// that puts b before a. What it consists of is these four and the writes of both
-// clusters, some of which are the same operation.
+// A proof shows that clusters a and b cannot be ordered: one pair puts a before b, and another puts b before a. It
+// consists of these four operations and the writes of both clusters. Some of them may be the same operation.
 type proof struct {
 	a, b   int32
 	ab, ba pair
 	set    []int // places in register.ops
 }
 
-// prove returns the smallest proof with one of each list in its place, or nil.
-func (g *register) prove(a, b int32, abFirst, abSecond, baFirst, baSecond []int) *proof {
+// bestProof returns the smallest proof that takes one operation from each of the four lists, or nil.
+func (g *register) bestProof(a, b int32, abFirst, abSecond, baFirst, baSecond []int) *proof {
 	var best *proof
 	for _, x := range abFirst {
 		for _, y := range abSecond {
@@ -31,7 +30,7 @@ func (g *register) prove(a, b int32, abFirst, abSecond, baFirst, baSecond []int)
 					if g.ops[x].ret >= g.ops[y].call || g.ops[u].ret >= g.ops[v].call {
 						continue
 					}
-					set := g.set(g.clusters[a].write, g.clusters[b].write, x, y, u, v)
+					set := g.distinctOps(g.clusters[a].write, g.clusters[b].write, x, y, u, v)
 					if best == nil || len(set) < len(best.set) {
 						best = &proof{a, b, pair{x, y}, pair{u, v}, set}
 					}
@@ -42,23 +41,22 @@ func (g *register) prove(a, b int32, abFirst, abSecond, baFirst, baSecond []int)
 	return best
 }
 
-// conflict proves that clusters a and b conflict, or is nil where they do not.
-// Their earliest and latest members always serve; the writes are tried instead,
-// since they are in the proof anyway.
-func (g *register) conflict(a, b int32) *proof {
-	earlyA, lateA := g.members(a, g.clusters[a].early), g.members(a, g.clusters[a].late)
-	earlyB, lateB := g.members(b, g.clusters[b].early), g.members(b, g.clusters[b].late)
-	return g.prove(a, b, earlyA, lateB, earlyB, lateA)
+// proveConflict returns a proof that clusters a and b conflict, or nil if they do not. Their earliest and latest
+// operations always suffice. The writes are tried too, because they are part of the proof anyway.
+func (g *register) proveConflict(a, b int32) *proof {
+	earlyA, lateA := g.proofCandidates(a, g.clusters[a].early), g.proofCandidates(a, g.clusters[a].late)
+	earlyB, lateB := g.proofCandidates(b, g.clusters[b].early), g.proofCandidates(b, g.clusters[b].late)
+	return g.bestProof(a, b, earlyA, lateB, earlyB, lateA)
 }
 
-// smallest returns the smallest proof that the clusters of p conflict.
+// smallestProof returns the smallest proof that the clusters of p conflict.
 //
 // Small means this. A set of operations proves something only if each read in it comes with its
 // write, or dropping a write would "prove" that its value came from nowhere. So what may be dropped
 // is a read, or a write together with the reads of it. Without a whole cluster the other stands
 // alone, and is in order. What remains is to use few reads: none, one or two of each cluster. If
 // two are needed, or one and the write, the earliest and latest do as well as any others, and
-// conflict has tried them. But one read may also stand for both, after some operation of the other
+// proveConflict has tried them. But one read may also stand for both, after some operation of the other
 // cluster and before another, and that need be neither the earliest nor the latest:
 //
 //	w(a) |--|
@@ -66,68 +64,67 @@ func (g *register) conflict(a, b int32) *proof {
 //	r(b)      |--|                        after w(a), so a before b; and it returned before r(a) was called, so b before a
 //	r(b)          |--|                    the latest of b, which proves no more
 //	r(a)            |--|
-func (g *register) smallest(p *proof) *proof {
+func (g *register) smallestProof(p *proof) *proof {
 	better := func(q *proof) {
 		if q != nil && len(q.set) < len(p.set) {
 			p = q
 		}
 	}
 	a, b := p.a, p.b
-	earlyA, lateA := g.members(a, g.clusters[a].early), g.members(a, g.clusters[a].late)
-	earlyB, lateB := g.members(b, g.clusters[b].early), g.members(b, g.clusters[b].late)
+	earlyA, lateA := g.proofCandidates(a, g.clusters[a].early), g.proofCandidates(a, g.clusters[a].late)
+	earlyB, lateB := g.proofCandidates(b, g.clusters[b].early), g.proofCandidates(b, g.clusters[b].late)
 	for i := range g.ops {
 		switch o := &g.ops[i]; {
 		case o.write:
 		case o.cluster == a:
-			better(g.prove(a, b, []int{i}, lateB, earlyB, []int{i}))
+			better(g.bestProof(a, b, []int{i}, lateB, earlyB, []int{i}))
 		case o.cluster == b:
-			better(g.prove(a, b, earlyA, []int{i}, []int{i}, lateA))
+			better(g.bestProof(a, b, earlyA, []int{i}, []int{i}, lateA))
 		}
 	}
 	return p
 }
 
-// better reports whether p is to be reported rather than q: the smaller, then the one whose stale
-// read came first.
-func (g *register) better(p, q *proof) bool {
+// betterProof reports whether p should be reported instead of q. The smaller proof wins, then the one with the earlier
+// stale read.
+func (g *register) betterProof(p, q *proof) bool {
 	if q == nil {
 		return true
 	}
-	ps, _ := g.stale(p.ab, p.ba)
-	qs, _ := g.stale(q.ab, q.ba)
+	ps, _ := g.stalePair(p.ab, p.ba)
+	qs, _ := g.stalePair(q.ab, q.ba)
 	return cmp.Or(cmp.Compare(len(p.set), len(q.set)), cmp.Compare(g.ops[ps.second].call, g.ops[qs.second].call)) < 0
 }
 
-// finding describes the proof.
-func (g *register) finding(p *proof) *finding {
+func (g *register) findingOf(p *proof) *finding {
 	evidence := make([]history.Op, len(p.set))
 	for i, at := range p.set {
 		evidence[i] = *g.op(at)
 	}
-	stale, order := g.stale(p.ab, p.ba)
-	return show(time.Duration(g.ops[stale.second].call), g.key, g.explain(stale, order), evidence...)
+	stale, order := g.stalePair(p.ab, p.ba)
+	return newFinding(time.Duration(g.ops[stale.second].call), g.key, g.explain(stale, order), evidence...)
 }
 
-// members returns the cluster's write and its other candidate, the write first.
-func (g *register) members(c int32, other int) []int {
+// proofCandidates returns the write of cluster c, followed by other if that is a different operation.
+func (g *register) proofCandidates(c int32, other int) []int {
 	if w := g.clusters[c].write; w != other {
 		return []int{w, other}
 	}
 	return []int{other}
 }
 
-// set returns the places without repetition, and without the absence that no operation wrote.
-func (g *register) set(places ...int) []int {
+// distinctOps returns the sorted indexes without duplicates and without the synthetic initial write.
+func (g *register) distinctOps(places ...int) []int {
 	slices.Sort(places)
 	places = slices.Compact(places)
 	return slices.DeleteFunc(places, func(at int) bool { return g.ops[at].op < 0 })
 }
 
-// stale returns which pair shows the stale read, as its second, and which pair shows that the value
-// read had been overwritten. One of the two ends in a read: if v and y were both writes, u would
-// return before v is called, so (x being no earlier than its write v) before y is called, though u
-// is no earlier than its write y. Of two reads the later is the stale one.
-func (g *register) stale(ab, ba pair) (stale, order pair) {
+// stalePair returns the pair that ends in the stale read, and the pair that shows that its value had been overwritten.
+// With ab = (x, y) and ba = (u, v), at least one of y and v is a read. If both were writes, u would return before v is
+// called, and so before y is called, because x is no earlier than its write v. But u is no earlier than its write y. If
+// both are reads, the later one is the stale one.
+func (g *register) stalePair(ab, ba pair) (stale, order pair) {
 	v, y := &g.ops[ba.second], &g.ops[ab.second]
 	if v.write || !y.write && y.call > v.call {
 		return ab, ba
@@ -138,19 +135,19 @@ func (g *register) stale(ab, ba pair) (stale, order pair) {
 // explain describes a conflict in one sentence.
 func (g *register) explain(stale, order pair) string {
 	read, seen := g.op(stale.second), g.op(stale.first)
-	s := describe(read)
-	ago := human(read.Call - seen.Return)
+	s := describeRead(read)
+	ago := formatDuration(read.Call - seen.Return)
 	if seen.Kind == history.Write {
 		s += fmt.Sprintf(" although %s had been acknowledged %s before", seen.Value, ago)
 	} else {
-		s += fmt.Sprintf(" although %s had read %s %s before", who(seen), seen.Value, ago)
+		s += fmt.Sprintf(" although %s had read %s %s before", processName(seen), seen.Value, ago)
 	}
 	// Two writes one after the other need no explanation, nor does a write after absence.
 	x, y := &g.ops[order.first], &g.ops[order.second]
 	if x.op < 0 || x.write && y.write {
 		return s
 	}
-	return s + fmt.Sprintf(", and %s began after %s had ended", deed(g.op(order.second)), deed(g.op(order.first)))
+	return s + fmt.Sprintf(", and %s began after %s had ended", opPhrase(g.op(order.second)), opPhrase(g.op(order.first)))
 }
 
 func (g *register) op(at int) *history.Op {
@@ -158,10 +155,10 @@ func (g *register) op(at int) *history.Op {
 	return &o
 }
 
-// describe returns what a read answered: "c1/4 read a17 (revision 40, from n2)".
-func describe(read *history.Op) string {
-	s := who(read)
-	if absent(read) {
+// describeRead returns what a read answered: "c1/4 read a17 (revision 40, from n2)".
+func describeRead(read *history.Op) string {
+	s := processName(read)
+	if foundAbsent(read) {
 		s += " found nothing"
 	} else {
 		s += " read " + read.Value
@@ -177,26 +174,26 @@ func describe(read *history.Op) string {
 	return s
 }
 
-// deed returns an operation as a noun: "c1/4's write of a17".
-func deed(o *history.Op) string {
-	if o.Kind == history.Read && absent(o) {
-		return who(o) + "'s read of nothing"
+// opPhrase returns an operation as a noun: "c1/4's write of a17".
+func opPhrase(o *history.Op) string {
+	if o.Kind == history.Read && foundAbsent(o) {
+		return processName(o) + "'s read of nothing"
 	}
-	return fmt.Sprintf("%s's %s of %s", who(o), o.Kind, o.Value)
+	return fmt.Sprintf("%s's %s of %s", processName(o), o.Kind, o.Value)
 }
 
-func who(o *history.Op) string { return fmt.Sprintf("%s/%d", o.Client, o.Process) }
+func processName(o *history.Op) string { return fmt.Sprintf("%s/%d", o.Client, o.Process) }
 
-// because returns the reason that the store gave, in brackets, if any.
-func because(o *history.Op) string {
+// errorSuffix returns the operation's error in parentheses, or "" if it has none.
+func errorSuffix(o *history.Op) string {
 	if o.Error == "" {
 		return ""
 	}
 	return " (" + o.Error + ")"
 }
 
-// human returns a span of time to three digits: "1.2 s".
-func human(d time.Duration) string {
+// formatDuration formats d with three significant digits: "1.2 s".
+func formatDuration(d time.Duration) string {
 	switch {
 	case d >= time.Second:
 		return fmt.Sprintf("%.3g s", d.Seconds())
@@ -206,8 +203,8 @@ func human(d time.Duration) string {
 	return fmt.Sprintf("%.3g us", d.Seconds()*1e6)
 }
 
-// byCall orders the operations by call, and by return where they were called at once.
-func byCall(ops []history.Op) []history.Op {
+// sortByCall sorts ops in place by call time, then by return time, and returns them.
+func sortByCall(ops []history.Op) []history.Op {
 	slices.SortStableFunc(ops, func(a, b history.Op) int {
 		return cmp.Or(cmp.Compare(a.Call, b.Call), cmp.Compare(a.Return, b.Return))
 	})

@@ -42,8 +42,8 @@ type difference struct {
 	told   history.KV // the key as it was answered; of version 0 where the answer does not have it
 }
 
-// asIs returns the key as it is now.
-func asIs(c *cell) *cell {
+// copyCell returns the key as it is now.
+func copyCell(c *cell) *cell {
 	if c == nil {
 		return nil
 	}
@@ -81,8 +81,8 @@ func (k *keyspace) get(key string) *cell {
 	return nil
 }
 
-// told returns what an answer like that says of the key.
-func (k *keyspace) told(c *cell, answer *history.KV) history.KV {
+// asReported returns what an answer like that says of the key.
+func (k *keyspace) asReported(c *cell, answer *history.KV) history.KV {
 	kv := c.KV
 	if answer.Version == history.Untold {
 		kv.Version = history.Untold
@@ -93,15 +93,15 @@ func (k *keyspace) told(c *cell, answer *history.KV) history.KV {
 	return kv
 }
 
-// detailed reports whether the answer says when a key was created. Records of other programs do not.
-func detailed(o *history.Op) bool {
+// hasCreateRevision reports whether the answer says when a key was created. Records of other programs do not.
+func hasCreateRevision(o *history.Op) bool {
 	return o.Created != 0 || o.Txn != nil && slices.ContainsFunc(o.Txn.Answers, func(a history.Answer) bool {
 		return len(a.Keys) > 0 && a.Keys[0].Created != 0
 	})
 }
 
-// lease notes the keys that a write, whose outcome may be unknown, attaches to a lease.
-func (k *keyspace) lease(o *history.Op) {
+// markLeased notes the keys that a write, whose outcome may be unknown, attaches to a lease.
+func (k *keyspace) markLeased(o *history.Op) {
 	mark := func(key string, lease int64) {
 		if lease == 0 {
 			return
@@ -120,8 +120,8 @@ func (k *keyspace) lease(o *history.Op) {
 	}
 }
 
-// learn takes over from an answer what was different. It returns false where the answer does not say.
-func (k *keyspace) learn(d *difference) bool {
+// adoptAnswer takes over from an answer what was different. It returns false where the answer does not say.
+func (k *keyspace) adoptAnswer(d *difference) bool {
 	c := k.cells[d.key]
 	if c == nil {
 		c = &cell{by: -1}
@@ -147,8 +147,8 @@ func (k *keyspace) learn(d *difference) bool {
 	return true
 }
 
-// covered returns the keys that an action is about, in order.
-func (k *keyspace) covered(a *history.Action) (all []*cell) {
+// matchingCells returns the keys that an action is about, in order.
+func (k *keyspace) matchingCells(a *history.Action) (all []*cell) {
 	if !a.Prefix {
 		if c := k.get(a.Key); c != nil {
 			all = append(all, c)
@@ -170,7 +170,7 @@ func (k *keyspace) holds(c *history.Compare) bool {
 	if c.Prefix {
 		one := *c
 		one.Prefix = false
-		cells := k.covered(&history.Action{Key: c.Key, Prefix: true})
+		cells := k.matchingCells(&history.Action{Key: c.Key, Prefix: true})
 		for _, cell := range cells {
 			if one.Key = cell.Key; !k.holds(&one) {
 				return false
@@ -210,14 +210,14 @@ func (k *keyspace) do(o *history.Op, i int32, revision int64, answered bool) (d 
 	case o.Txn != nil:
 		return k.transact(o.Txn, i, revision, answered)
 	case o.Kind == history.Read:
-		return k.read(o)
+		return k.compareRead(o)
 	case !o.Delete:
 		k.put(o.Key, history.Abridge(o.Value), o.Lease, revision, i)
 		return nil
 	}
 	c := k.get(o.Key)
 	if answered && (c != nil) != (o.Revision != 0) {
-		d = &difference{key: o.Key, is: asIs(k.cells[o.Key]), got: "nothing to delete", want: nameKey(c)}
+		d = &difference{key: o.Key, is: copyCell(k.cells[o.Key]), got: "nothing to delete", want: describeCell(c)}
 		if c == nil {
 			d.got = "a key to delete"
 		}
@@ -228,31 +228,31 @@ func (k *keyspace) do(o *history.Op, i int32, revision int64, answered bool) (d 
 	return d
 }
 
-// read compares the answer to a read of one key.
-func (k *keyspace) read(o *history.Op) *difference {
+// compareRead compares the answer to a read of one key.
+func (k *keyspace) compareRead(o *history.Op) *difference {
 	c := k.get(o.Key)
 	got := history.KV{Key: o.Key, Value: history.Abridge(o.Value), Created: o.Created, Modified: o.Revision, Version: o.Version}
 	if c == nil {
-		if absent(o) {
+		if foundAbsent(o) {
 			return nil
 		}
-		return &difference{key: o.Key, is: asIs(k.cells[o.Key]), got: nameKey(&cell{KV: got}), want: nameKey(nil), answer: got.Value, told: got}
+		return &difference{key: o.Key, is: copyCell(k.cells[o.Key]), got: describeCell(&cell{KV: got}), want: describeCell(nil), answer: got.Value, told: got}
 	}
-	want := k.told(c, &got)
+	want := k.asReported(c, &got)
 	want.Lease = 0 // which the answer to a plain read does not record
 	if got == want {
 		return nil
 	}
-	d := &difference{key: o.Key, is: asIs(c), got: nameKey(&cell{KV: got}), want: nameKey(c), answer: got.Value, told: got}
-	if absent(o) {
-		d.got = nameKey(nil)
+	d := &difference{key: o.Key, is: copyCell(c), got: describeCell(&cell{KV: got}), want: describeCell(c), answer: got.Value, told: got}
+	if foundAbsent(o) {
+		d.got = describeCell(nil)
 	}
 	return d
 }
 
-// unfilled reports whether the record lacks what the client compared with, as it never returned from the operation.
+// lacksOperand reports whether the record lacks what the client compared with, as it never returned from the operation.
 // If that took effect, the comparison held.
-func unfilled(c history.Compare) bool { return c.Number == history.LastSeen }
+func lacksOperand(c history.Compare) bool { return c.Number == history.LastSeen }
 
 func (k *keyspace) transact(t *history.Txn, i int32, revision int64, answered bool) (first *difference) {
 	note := func(d *difference) {
@@ -262,17 +262,17 @@ func (k *keyspace) transact(t *history.Txn, i int32, revision int64, answered bo
 	}
 	held := true
 	for n := range t.If {
-		if c := &t.If[n]; (answered || !unfilled(*c)) && !k.holds(c) {
+		if c := &t.If[n]; (answered || !lacksOperand(*c)) && !k.holds(c) {
 			held = false
 			if answered && t.Held {
-				note(&difference{key: c.Key, is: asIs(k.cells[c.Key]), got: "that " + c.String() + " holds", want: nameKey(k.get(c.Key))})
+				note(&difference{key: c.Key, is: copyCell(k.cells[c.Key]), got: "that " + c.String() + " holds", want: describeCell(k.get(c.Key))})
 			}
 		}
 	}
 	actions := t.Else
 	if answered && held && !t.Held {
 		c := &t.If[0]
-		note(&difference{key: c.Key, is: asIs(k.cells[c.Key]), got: "that its conditions do not hold", want: nameKey(k.get(c.Key))})
+		note(&difference{key: c.Key, is: copyCell(k.cells[c.Key]), got: "that its conditions do not hold", want: describeCell(k.get(c.Key))})
 	}
 	if answered {
 		held = t.Held
@@ -288,13 +288,13 @@ func (k *keyspace) transact(t *history.Txn, i int32, revision int64, answered bo
 		if answered {
 			answer = &t.Answers[n]
 		}
-		note(k.act(&actions[n], answer, i, revision))
+		note(k.applyAction(&actions[n], answer, i, revision))
 	}
 	return first
 }
 
-// act carries out one action of a transaction; its answer is nil where it is not known.
-func (k *keyspace) act(a *history.Action, answer *history.Answer, i int32, revision int64) *difference {
+// applyAction carries out one action of a transaction; its answer is nil where it is not known.
+func (k *keyspace) applyAction(a *history.Action, answer *history.Answer, i int32, revision int64) *difference {
 	if a.Do == history.Put {
 		k.put(a.Key, history.Abridge(a.Value), a.Lease, revision, i)
 		return nil
@@ -307,7 +307,7 @@ func (k *keyspace) act(a *history.Action, answer *history.Answer, i int32, revis
 		k.put(a.Key, history.Abridge(history.Appended(value, a.Value)), a.Lease, revision, i)
 		return nil
 	}
-	cells := k.covered(a)
+	cells := k.matchingCells(a)
 	var d *difference
 	if answer != nil {
 		d = compareAnswer(k, a, answer, cells)
@@ -331,27 +331,27 @@ func compareAnswer(k *keyspace, a *history.Action, answer *history.Answer, cells
 			switch {
 			case n >= len(want) || n < len(answer.Keys) && answer.Keys[n].Key < want[n].Key:
 				kv := answer.Keys[n]
-				return &difference{key: kv.Key, is: asIs(k.cells[kv.Key]), got: nameKey(&cell{KV: kv}), want: nameKey(nil), answer: kv.Value, told: kv}
+				return &difference{key: kv.Key, is: copyCell(k.cells[kv.Key]), got: describeCell(&cell{KV: kv}), want: describeCell(nil), answer: kv.Value, told: kv}
 			case n >= len(answer.Keys) || answer.Keys[n].Key > want[n].Key:
-				return &difference{key: want[n].Key, is: asIs(want[n]), got: nameKey(nil), want: nameKey(want[n])}
-			case answer.Keys[n] != k.told(want[n], &answer.Keys[n]):
+				return &difference{key: want[n].Key, is: copyCell(want[n]), got: describeCell(nil), want: describeCell(want[n])}
+			case answer.Keys[n] != k.asReported(want[n], &answer.Keys[n]):
 				kv := answer.Keys[n]
-				return &difference{key: kv.Key, is: asIs(want[n]), got: nameKey(&cell{KV: kv}), want: nameKey(want[n]), answer: kv.Value, told: kv}
+				return &difference{key: kv.Key, is: copyCell(want[n]), got: describeCell(&cell{KV: kv}), want: describeCell(want[n]), answer: kv.Value, told: kv}
 			}
 		}
 	}
 	if answer.Count != int64(len(cells)) {
 		d := &difference{key: a.Key, prefix: a.Prefix, got: fmt.Sprintf("that there are %d", answer.Count), want: count(len(cells), "key")}
 		if len(cells) > 0 {
-			d.is = asIs(cells[0])
+			d.is = copyCell(cells[0])
 		}
 		return d
 	}
 	return nil
 }
 
-// nameKey returns the key for people; nil is one that does not exist.
-func nameKey(c *cell) string {
+// describeCell returns the key for people; nil is one that does not exist.
+func describeCell(c *cell) string {
 	if c == nil {
 		return "nothing"
 	}

@@ -26,27 +26,27 @@ func Lease(h *history.History, election time.Duration) Result { return LeaseOf(i
 
 // LeaseOf is Lease for a recording that need not be in memory.
 func LeaseOf(in Recording, election time.Duration) Result {
-	l := leases{in: in, election: election, by: map[int64]*leased{}, gone: map[string]deletion{}, changed: map[string][]int64{}}
-	l.account, l.tenures, l.faults = readLedger(in), tenuresOf(in), faultsOf(withoutSkipped(in.Events()))
+	l := leaseChecker{in: in, election: election, by: map[int64]*leaseRecord{}, gone: map[string]deletion{}, changed: map[string][]int64{}}
+	l.account, l.tenures, l.faults = readLedger(in), tenuresOf(in), faultSpans(withoutSkipped(in.Events()))
 	l.collect()
-	l.count()
+	l.indexLifetimes()
 	r := l.judge()
 	if err := in.Err(); err != nil {
 		r = Result{Detail: err.Error()}
 	}
-	return r.named("lease")
+	return r.withName("lease")
 }
 
-type leases struct {
+type leaseChecker struct {
 	in       Recording
 	election time.Duration
-	by       map[int64]*leased
-	order    []*leased
+	by       map[int64]*leaseRecord
+	order    []*leaseRecord
 	gone     map[string]deletion // by key
 	account  ledger
 	changed  map[string][]int64 // by key with a lease: the revisions of its changes in the account
 	tenures  tenures
-	faults   []fault
+	faults   []faultSpan
 	granted  []time.Duration // when leases were, and when those ended that are known to have; both in order
 	ended    []time.Duration
 	last     time.Duration // when the last operation was called that the store answered
@@ -54,32 +54,32 @@ type leases struct {
 	unmade   int           // refusals for leases whose grant had not been acknowledged
 }
 
-func (l *leases) judge() Result {
+func (l *leaseChecker) judge() Result {
 	var t leaseTally
 	for _, x := range l.order {
-		puts := l.written(x)
+		puts := l.effectivePuts(x)
 		if x.renewed == nil || x.renewed.Outcome != history.OK && len(puts) == 0 { // nothing shows that it was granted
 			continue
 		}
 		t.granted++
-		if at, ended := l.early(x); ended {
-			t.early = append(t.early, l.since(x, at))
+		if at, ended := l.earlyEnd(x); ended {
+			t.early = append(t.early, l.timeSinceFault(x, at))
 			if !x.session && x.left == nil && x.wanted < at && x.wanted < x.renewed.Call+x.ttl/2 {
 				t.leaving++
 			}
 		}
-		t.denied += l.wronglyRefused(x, puts)
+		t.denied += l.countWrongRefusals(x, puts)
 		for _, put := range puts {
-			if r := l.denied(x, put); r != nil {
+			if r := l.checkDenials(x, put); r != nil {
 				return *r
 			}
 			d, gone := l.gone[put.Key]
-			expires := max(x.renewed.Return, x.acked, l.born(x, put)) + x.ttl
+			expires := max(x.renewed.Return, x.acked, l.latestGrantTime(x, put)) + x.ttl
 			overdue := l.last - expires
-			remains := !gone && !x.session && l.next(put) > l.account.last && overdue > 0
+			remains := !gone && !x.session && l.nextChange(put) > l.account.last && overdue > 0
 			switch {
 			case x.revoked != nil:
-				if r := l.revocation(x, put, d, gone); r != nil {
+				if r := l.checkRevocation(x, put, d, gone); r != nil {
 					return *r
 				}
 				switch {
@@ -90,14 +90,14 @@ func (l *leases) judge() Result {
 				case remains:
 					t.remain = append(t.remain, overdue)
 				default: // the revocation was not answered, or may have found the lease gone
-					if t.either++; gone && !x.session && d.at != time.Duration(after) {
+					if t.either++; gone && !x.session && d.at != time.Duration(afterAll) {
 						t.unsure = max(t.unsure, d.seen-expires)
 					}
 				}
 			case gone && d.at < x.renewed.Call+x.ttl:
 				return *violation(fmt.Sprintf("key %s went %s after lease %x had been renewed for %v: it was deleted at revision %d, and nobody revoked the lease",
-					put.Key, human(d.at-x.renewed.Call), x.id, x.ttl, d.revision), *put, *x.renewed)
-			case gone && (x.session || d.at == time.Duration(after)):
+					put.Key, formatDuration(d.at-x.renewed.Call), x.id, x.ttl, d.revision), *put, *x.renewed)
+			case gone && (x.session || d.at == time.Duration(afterAll)):
 				t.ended++
 			case gone:
 				t.outlived = append(t.outlived, d.seen-expires)
@@ -105,18 +105,18 @@ func (l *leases) judge() Result {
 			case remains:
 				t.remain = append(t.remain, overdue)
 			}
-			if o := l.outlived(x, put); !x.session && o != nil {
+			if o := l.overdueWitness(x, put); !x.session && o != nil {
 				return *violation(fmt.Sprintf("lease %x was renewed last for %v, and by revision %d its key %s was still there %s later, when %s was called",
-					x.id, x.ttl, o.Store, put.Key, human(o.Call-x.latest), names(o)), *put, *x.renewed, *o)
+					x.id, x.ttl, o.Store, put.Key, formatDuration(o.Call-x.latest), opName(o)), *put, *x.renewed, *o)
 			}
 		}
 	}
 	return t.result(l.unmade)
 }
 
-// written returns the writes with the lease that took effect: those that were not answered as well, at the revision
+// effectivePuts returns the writes with the lease that took effect: those that were not answered as well, at the revision
 // at which the account has them.
-func (l *leases) written(x *leased) (puts []*history.Op) {
+func (l *leaseChecker) effectivePuts(x *leaseRecord) (puts []*history.Op) {
 	for _, put := range x.keys {
 		if changes := l.changed[put.Key]; put.Outcome == history.OK {
 			puts = append(puts, put)
@@ -129,16 +129,16 @@ func (l *leases) written(x *leased) (puts []*history.Op) {
 	return puts
 }
 
-// revocation judges a lease that somebody revoked, or tried to.
-func (l *leases) revocation(x *leased, put *history.Op, d deletion, gone bool) *Result {
+// checkRevocation judges a lease that somebody revoked, or tried to.
+func (l *leaseChecker) checkRevocation(x *leaseRecord, put *history.Op, d deletion, gone bool) *Result {
 	r := x.revoked
 	switch {
 	case gone && d.at < r.Call && r.Outcome == history.OK && r.Lapsed == 0 && d.revision == r.Store:
-		return clocksDisagree(fmt.Sprintf("key %s went %s before its lease %x was revoked, at the revision of that", put.Key, human(r.Call-d.at), x.id))
+		return clocksDisagree(fmt.Sprintf("key %s went %s before its lease %x was revoked, at the revision of that", put.Key, formatDuration(r.Call-d.at), x.id))
 	case gone && d.at < r.Call && d.at < x.renewed.Call+x.ttl:
-		return violation(fmt.Sprintf("key %s went %s before its lease %x was revoked, and within its time to live", put.Key, human(r.Call-d.at), x.id), *put, *x.renewed, *r)
+		return violation(fmt.Sprintf("key %s went %s before its lease %x was revoked, and within its time to live", put.Key, formatDuration(r.Call-d.at), x.id), *put, *x.renewed, *r)
 	case r.Outcome != history.OK || put.Return > r.Call:
-	case l.outlasts(put, r.Store):
+	case l.unchangedUntil(put, r.Store):
 		return violation(fmt.Sprintf("lease %x was revoked at revision %d, but by the store's own account its key %s was still there", x.id, r.Store, put.Key), *put, *r)
 	case gone && r.Store != 0 && d.revision > r.Store:
 		return violation(fmt.Sprintf("lease %x was revoked at revision %d, but its key %s went at revision %d", x.id, r.Store, put.Key, d.revision), *put, *r)
@@ -146,9 +146,9 @@ func (l *leases) revocation(x *leased, put *history.Op, d deletion, gone bool) *
 	return nil
 }
 
-// outlasts reports whether the account has the key unchanged from when it was written up to the
+// unchangedUntil reports whether the account has the key unchanged from when it was written up to the
 // revision.
-func (l *leases) outlasts(put *history.Op, revision int64) bool {
+func (l *leaseChecker) unchangedUntil(put *history.Op, revision int64) bool {
 	if put.Revision == 0 || revision < put.Revision || !l.account.covers(put.Revision) || !l.account.covers(revision) {
 		return false
 	}
@@ -157,37 +157,37 @@ func (l *leases) outlasts(put *history.Op, revision int64) bool {
 
 // slack is how late a healthy store may be: it looks for expired leases twice a second, proposes a
 // revocation again after three, and new leaders take an election.
-func (l *leases) slack() time.Duration { return 5*time.Second + 3*l.election }
+func (l *leaseChecker) slack() time.Duration { return 5*time.Second + 3*l.election }
 
 // revokedPerSecond is how many leases a second etcd at least revokes of those that expire at once. A new leader
 // puts off what exceeds it (lease/lessor.go, Promote).
 const revokedPerSecond = 750
 
-// outlived returns an operation that was carried out before the key went, though it was called after
+// overdueWitness returns an operation that was carried out before the key went, though it was called after
 // the lease must have ended; nil where there is none.
-func (l *leases) outlived(x *leased, put *history.Op) *history.Op {
-	next := l.next(put)
+func (l *leaseChecker) overdueWitness(x *leaseRecord, put *history.Op) *history.Op {
+	next := l.nextChange(put)
 	if next == 0 {
 		return nil
 	}
-	born := l.born(x, put)
+	born := l.latestGrantTime(x, put)
 	for i := range l.tenures {
 		t := &l.tenures[i]
 		since := max(x.latest, t.from, born)
 		if t.to <= since {
 			continue
 		}
-		crowd := time.Duration(l.alive(since)) * time.Second / revokedPerSecond
-		if o := t.last(next); o != nil && o.Call > since+x.ttl+crowd+l.slack() {
+		crowd := time.Duration(l.maxAliveAt(since)) * time.Second / revokedPerSecond
+		if o := t.lastBelow(next); o != nil && o.Call > since+x.ttl+crowd+l.slack() {
 			return o
 		}
 	}
 	return nil
 }
 
-// born returns when, at the latest, a lease was granted of which neither grant nor renewal was acknowledged; else 0. Such
+// latestGrantTime returns when, at the latest, a lease was granted of which neither grant nor renewal was acknowledged; else 0. Such
 // a grant may wait in the network for any time, but it preceded the write of the key.
-func (l *leases) born(x *leased, put *history.Op) time.Duration {
+func (l *leaseChecker) latestGrantTime(x *leaseRecord, put *history.Op) time.Duration {
 	if x.made > 0 {
 		return 0
 	}
@@ -195,7 +195,7 @@ func (l *leases) born(x *leased, put *history.Op) time.Duration {
 	if put.Outcome != history.OK {
 		at = l.last
 		for _, t := range l.tenures {
-			if i := t.below(put.Revision); i < len(t.seen) {
+			if i := t.countBelow(put.Revision); i < len(t.seen) {
 				at = min(at, t.seen[i].Return)
 			}
 		}
@@ -203,9 +203,9 @@ func (l *leases) born(x *leased, put *history.Op) time.Duration {
 	return at
 }
 
-// next returns the revision of the change of the key that followed the write, or, where none did, one
+// nextChange returns the revision of the change of the key that followed the write, or, where none did, one
 // that the store did not reach; 0 where the record does not say.
-func (l *leases) next(put *history.Op) int64 {
+func (l *leaseChecker) nextChange(put *history.Op) int64 {
 	if put.Revision == 0 || !l.account.covers(put.Revision) {
 		return 0
 	}
@@ -217,9 +217,9 @@ func (l *leases) next(put *history.Op) int64 {
 	return l.account.last + 1
 }
 
-// alive returns how many leases there may have been at the time: those that had been granted, and are
+// maxAliveAt returns how many leases there may have been at the time: those that had been granted, and are
 // not known to have ended.
-func (l *leases) alive(at time.Duration) int {
+func (l *leaseChecker) maxAliveAt(at time.Duration) int {
 	granted, _ := slices.BinarySearch(l.granted, at)
 	ended, _ := slices.BinarySearch(l.ended, at)
 	return granted - ended

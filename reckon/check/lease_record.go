@@ -17,8 +17,8 @@ type deletion struct {
 	seen time.Duration
 }
 
-// leased is what the record has of a lease.
-type leased struct {
+// leaseRecord is what the record has of a lease.
+type leaseRecord struct {
 	id      int64
 	begun   time.Duration // when it was first asked for
 	keys    []*history.Op // writes that it was given
@@ -37,16 +37,16 @@ type leased struct {
 	missed  []time.Duration // when keep-alives were refused that were called after it had been granted
 }
 
-func (l *leases) collect() {
-	l.loadEnd = time.Duration(after)
+func (l *leaseChecker) collect() {
+	l.loadEnd = time.Duration(afterAll)
 	for _, e := range l.in.Events() {
 		if e.Kind == history.Phase && e.Subject == "drain" {
 			l.loadEnd = e.At
 		}
 	}
-	var f finals
+	var f finalReadStatus
 	for _, o := range l.in.Ops() {
-		f.see(o, l.account.member)
+		f.observe(o, l.account.member)
 		if o.Outcome == history.OK {
 			l.last = max(l.last, o.Call)
 		}
@@ -54,7 +54,7 @@ func (l *leases) collect() {
 			l.unmade++
 		}
 		if o.Lease != 0 && o.Outcome != history.Failed {
-			l.take(o)
+			l.addOp(o)
 		}
 		if x := l.by[o.Lease]; x != nil && o.Verb == history.KeepAlive {
 			x.wanted, x.waited = max(x.wanted, o.Call), max(x.waited, min(o.Return, o.Call+x.ttl))
@@ -72,7 +72,7 @@ func (l *leases) collect() {
 			x.left = o
 		}
 	}
-	l.account.judge(l.in.Events(), f)
+	l.account.setCompleteness(l.in.Events(), f)
 	for n := range l.in.Notices() {
 		for _, c := range n.Changes {
 			if d, known := l.gone[c.Key]; c.Deleted && (!known || n.At < d.at) {
@@ -80,22 +80,22 @@ func (l *leases) collect() {
 			}
 		}
 	}
-	for c := range l.account.of(l.in) {
+	for c := range l.account.changesIn(l.in) {
 		all, leased := l.changed[c.Key]
 		if !leased {
 			continue
 		}
 		l.changed[c.Key] = append(all, c.Revision)
 		if _, known := l.gone[c.Key]; c.Deleted && !known { // a stream does not get what was compacted meanwhile
-			l.gone[c.Key] = deletion{at: time.Duration(after), revision: c.Revision}
+			l.gone[c.Key] = deletion{at: time.Duration(afterAll), revision: c.Revision}
 		}
 	}
-	l.answered()
+	l.boundDeletionTimes()
 }
 
-// answered has deletions be no later than the first answer of their revision or a newer one, and notes when their
+// boundDeletionTimes has deletions be no later than the first answer of their revision or a newer one, and notes when their
 // keys were last seen.
-func (l *leases) answered() {
+func (l *leaseChecker) boundDeletionTimes() {
 	var revisions []int64
 	for _, d := range l.gone {
 		revisions = append(revisions, d.revision)
@@ -103,7 +103,7 @@ func (l *leases) answered() {
 	slices.Sort(revisions)
 	first := make([]time.Duration, len(revisions)) // an answer that has this revision, and not the next
 	for i := range first {
-		first[i] = time.Duration(after)
+		first[i] = time.Duration(afterAll)
 	}
 	seen := make([]time.Duration, len(revisions)) // the last call that was answered below this revision
 	for _, o := range l.in.Ops() {
@@ -131,11 +131,11 @@ func (l *leases) answered() {
 	}
 }
 
-// take takes in what was done with a lease.
-func (l *leases) take(o *history.Op) {
+// addOp takes in what was done with a lease.
+func (l *leaseChecker) addOp(o *history.Op) {
 	x := l.by[o.Lease]
 	if x == nil {
-		x = &leased{id: o.Lease, begun: o.Call}
+		x = &leaseRecord{id: o.Lease, begun: o.Call}
 		l.by[o.Lease] = x
 		l.order = append(l.order, x)
 	}
@@ -148,7 +148,7 @@ func (l *leases) take(o *history.Op) {
 		x.revoked = o
 	default:
 		x.session = x.session || o.Verb == history.Grant && o.Key != ""
-		x.ttl, x.latest = max(x.ttl, time.Duration(o.TTL)*time.Second), max(x.latest, l.reached(o))
+		x.ttl, x.latest = max(x.ttl, time.Duration(o.TTL)*time.Second), max(x.latest, l.latestArrival(o))
 		if o.Outcome == history.OK {
 			x.made, x.acked = cmp.Or(x.made, o.Return), max(x.acked, o.Return)
 		}
@@ -158,26 +158,26 @@ func (l *leases) take(o *history.Op) {
 	}
 }
 
-// reached returns when, at the latest, the operation reached the store. One that was not answered may
+// latestArrival returns when, at the latest, the operation reached the store. One that was not answered may
 // have waited in a link that a fault had cut, and was sent again once that was healed: TCP waits twice as
 // long each time.
-func (l *leases) reached(o *history.Op) time.Duration {
+func (l *leaseChecker) latestArrival(o *history.Op) time.Duration {
 	if o.Outcome == history.OK {
 		return o.Return
 	}
 	at := o.Return
 	for _, f := range l.faults {
-		if f.struck <= o.Return && f.healed >= o.Call {
+		if f.injected <= o.Return && f.healed >= o.Call {
 			at = max(at, f.healed+f.healed-o.Call)
 		}
 	}
 	return at
 }
 
-// A fault is from when to when a strike was in effect.
-type fault struct{ struck, healed time.Duration }
+// A faultSpan is from when to when a strike was in effect.
+type faultSpan struct{ injected, healed time.Duration }
 
-func faultsOf(events []history.Event) (all []fault) {
+func faultSpans(events []history.Event) (all []faultSpan) {
 	struck := map[int]time.Duration{}
 	for _, e := range events {
 		n, _ := e.Strike()
@@ -185,17 +185,17 @@ func faultsOf(events []history.Event) (all []fault) {
 		case history.Struck:
 			struck[n] = e.At - e.Injection().Took
 		case history.Healed:
-			all = append(all, fault{struck[n], e.At})
+			all = append(all, faultSpan{struck[n], e.At})
 		}
 	}
 	return all
 }
 
-// count notes when leases began and ended.
-func (l *leases) count() {
+// indexLifetimes notes when leases began and ended.
+func (l *leaseChecker) indexLifetimes() {
 	for _, x := range l.order {
 		l.granted = append(l.granted, x.begun)
-		ended := time.Duration(after)
+		ended := time.Duration(afterAll)
 		if x.revoked != nil && x.revoked.Outcome == history.OK {
 			ended = x.revoked.Return
 		}

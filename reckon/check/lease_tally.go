@@ -31,15 +31,15 @@ func (t leaseTally) result(unmade int) Result {
 		slices.Sort(outlived)
 		longest := max(0, outlived[len(outlived)-1])
 		kept.Outlived = ms(longest)
-		d += fmt.Sprintf(", which outlived their time to live by %s (median) and at most %s", human(max(0, outlived[len(outlived)/2])), human(longest))
+		d += fmt.Sprintf(", which outlived their time to live by %s (median) and at most %s", formatDuration(max(0, outlived[len(outlived)/2])), formatDuration(longest))
 	}
 	if len(remain) > 0 {
 		kept.Remain, kept.Overdue = len(remain), ms(slices.Max(remain))
 		kept.Outlived = max(kept.Outlived, kept.Overdue)
-		d += fmt.Sprintf("; %d had outlived it by up to %s at the last answer", len(remain), human(slices.Max(remain)))
+		d += fmt.Sprintf("; %d had outlived it by up to %s at the last answer", len(remain), formatDuration(slices.Max(remain)))
 	}
 	if t.ended+t.revoked+t.either == 0 {
-		r := unseen("no lease with a key ended")
+		r := nothingToJudge("no lease with a key ended")
 		if kept.Remain > 0 {
 			r.Leases = kept
 		}
@@ -49,13 +49,13 @@ func (t leaseTally) result(unmade int) Result {
 		d += fmt.Sprintf("; %d more may have been revoked or have expired", t.either)
 	}
 	if ms(t.unsure) > kept.Outlived {
-		kept.Outlived, d = ms(t.unsure), d+", up to "+human(t.unsure)+" after their time to live"
+		kept.Outlived, d = ms(t.unsure), d+", up to "+formatDuration(t.unsure)+" after their time to live"
 	}
 	if len(early) > 0 {
 		d += fmt.Sprintf("; %s ended although the client lived", count(len(early), "session"))
 		if first, last := slices.Min(early), slices.Max(early); first > 0 {
 			kept.First, kept.Last = ms(first), ms(last)
-			d += ", " + strings.Join(slices.Compact([]string{human(first), human(last)}), " to ") + " after the start of the preceding fault"
+			d += ", " + strings.Join(slices.Compact([]string{formatDuration(first), formatDuration(last)}), " to ") + " after the start of the preceding fault"
 		}
 	}
 	if t.denied > 0 {
@@ -67,10 +67,10 @@ func (t leaseTally) result(unmade int) Result {
 	return Result{Verdict: Valid, Detail: d, Leases: kept}
 }
 
-// early returns when, at the latest, a lease ended that its client had not left and that was not to expire. A session
+// earlyEnd returns when, at the latest, a lease ended that its client had not left and that was not to expire. A session
 // has also ended once its client takes it for ended, whatever the store does.
-func (l *leases) early(x *leased) (at time.Duration, ended bool) {
-	left := time.Duration(after)
+func (l *leaseChecker) earlyEnd(x *leaseRecord) (at time.Duration, ended bool) {
+	left := time.Duration(afterAll)
 	switch o := x.left; {
 	case o != nil && o.Lapsed > 0:
 		at, ended, left = o.Call-o.Lapsed, true, o.Call
@@ -94,11 +94,11 @@ func (l *leases) early(x *leased) (at time.Duration, ended bool) {
 	return at, ended
 }
 
-// wronglyRefused counts the keep-alives that were told that the lease was gone, though a majority had it afterwards.
+// countWrongRefusals counts the keep-alives that were told that the lease was gone, though a majority had it afterwards.
 // Of a lease without keys, only a later renewal shows that.
-func (l *leases) wronglyRefused(x *leased, puts []*history.Op) (n int) {
+func (l *leaseChecker) countWrongRefusals(x *leaseRecord, puts []*history.Op) (n int) {
 	for _, at := range x.missed {
-		lived := func(put *history.Op) bool { return l.lived(x, put, at) }
+		lived := func(put *history.Op) bool { return l.aliveAfter(x, put, at) }
 		if x.acked > at && slices.ContainsFunc(puts, lived) || len(puts) == 0 && x.renewed.Call > at {
 			n++
 		}
@@ -106,16 +106,16 @@ func (l *leases) wronglyRefused(x *leased, puts []*history.Op) (n int) {
 	return n
 }
 
-// since returns how long before the instant at which the lease had ended the last fault began; 0 where none had. One that
+// timeSinceFault returns how long before the instant at which the lease had ended the last fault began; 0 where none had. One that
 // began after its time to live had run out did not end it.
-func (l *leases) since(x *leased, at time.Duration) (least time.Duration) {
+func (l *leaseChecker) timeSinceFault(x *leaseRecord, at time.Duration) (least time.Duration) {
 	latest := at
 	if !x.session { // whose renewals are not on record
 		latest = min(at, x.renewed.Call+x.ttl)
 	}
 	for _, f := range l.faults {
-		if f.struck <= latest && (least == 0 || at-f.struck < least) {
-			least = at - f.struck
+		if f.injected <= latest && (least == 0 || at-f.injected < least) {
+			least = at - f.injected
 		}
 	}
 	return least

@@ -7,8 +7,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// A ledger is the store's own account of its changes: that of the member whose account reaches
-// furthest, as far as its revisions are in order.
+// A ledger describes the store's change log: the log of the member that reaches furthest, as far as its revisions are
+// in order.
 type ledger struct {
 	member      string
 	changes     int   // how many of them are in order
@@ -20,8 +20,7 @@ type ledger struct {
 	end      int64 // revision of the last of those
 }
 
-// readLedger finds out which member's account there is to rely on. Whether it is whole is for judge
-// to say, who knows the final reads.
+// readLedger selects the member whose change log is used. Call setCompleteness once the final reads are known.
 func readLedger(in Recording) (best ledger) {
 	by := map[string]*ledger{}
 	var l *ledger
@@ -45,9 +44,9 @@ func readLedger(in Recording) (best ledger) {
 	return best
 }
 
-// judge decides whether the ledger is whole.
-func (l *ledger) judge(events []history.Event, f finals) {
-	l.whole = l.changes > 0 && l.changes == l.recorded && uncollected(events, l.member, l.recorded, f) == ""
+// setCompleteness sets l.whole and l.begun.
+func (l *ledger) setCompleteness(events []history.Event, f finalReadStatus) {
+	l.whole = l.changes > 0 && l.changes == l.recorded && whyIncomplete(events, l.member, l.recorded, f) == ""
 	l.begun = l.first <= firstChange || slices.ContainsFunc(events, func(e history.Event) bool { return e.Kind == history.Collected && e.FromBefore() })
 }
 
@@ -59,8 +58,8 @@ func (l *ledger) covers(revision int64) bool {
 	return revision >= l.first && revision <= l.last || l.whole && revision > l.last
 }
 
-// of yields the changes of the ledger.
-func (l *ledger) of(in Recording) iter.Seq[*history.Change] {
+// changesIn yields the changes of the ledger.
+func (l *ledger) changesIn(in Recording) iter.Seq[*history.Change] {
 	return func(yield func(*history.Change) bool) {
 		n := 0
 		for c := range in.Changes() {
@@ -77,19 +76,19 @@ func (l *ledger) of(in Recording) iter.Seq[*history.Change] {
 	}
 }
 
-// An accounted is a history in memory with the store's own account of its changes.
-type accounted struct {
+// A ledgerHistory is an in-memory history together with the store's change log.
+type ledgerHistory struct {
 	ledger
 	h       *history.History
 	account []history.Change
 }
 
-func accountOf(h *history.History) accounted {
+func withLedger(h *history.History) ledgerHistory {
 	in := inMemory{h}
-	a := accounted{ledger: readLedger(in), h: h}
-	for c := range a.of(in) {
+	a := ledgerHistory{ledger: readLedger(in), h: h}
+	for c := range a.changesIn(in) {
 		a.account = append(a.account, *c)
 	}
-	a.judge(h.Events, finalsOf(h.In(history.Final), a.member))
+	a.setCompleteness(h.Events, finalReadStatusOf(h.In(history.Final), a.member))
 	return a
 }

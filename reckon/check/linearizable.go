@@ -25,21 +25,21 @@ func (b Bounds) orDefault() Bounds {
 func linearizable(ctx context.Context, h *history.History, b Bounds) Result {
 	h = h.Packed()
 	r := recordOf(h, slices.DeleteFunc(h.RegisterPlaces(), func(at int32) bool { return h.Row(int(at)).Serializable() }))
-	if broken := r.premises(); broken != nil {
+	if broken := r.checkValidity(); broken != nil {
 		return *broken
 	}
-	if doubt := premature(r.h); doubt != nil {
-		return r.timeless(*doubt)
+	if doubt := checkCausality(r.h); doubt != nil {
+		return r.judgeWithoutTimes(*doubt)
 	}
 	return r.summarise(ctx, judgeAll(ctx, r, b.orDefault()))
 }
 
-// timeless judges what needs no clock: whether every value came from somewhere. Where it did, the
+// judgeWithoutTimes judges what needs no clock: whether every value came from somewhere. Where it did, the
 // record is in doubt.
-func (r *record) timeless(doubt Result) Result {
+func (r *record) judgeWithoutTimes(doubt Result) Result {
 	var all []judgement
 	for _, key := range r.keys {
-		if _, f := r.observed(key); f != nil {
+		if _, f := r.observedUnknownWrites(key); f != nil {
 			all = append(all, judgement{done: true, verdict: Invalid, finding: f})
 		}
 	}
@@ -64,9 +64,9 @@ type finding struct {
 	at       time.Duration // when it showed
 }
 
-// better reports whether f is to be reported rather than g: the smaller proof, then the earlier
+// betterThan reports whether f is to be reported rather than g: the smaller proof, then the earlier
 // one.
-func (f *finding) better(g *finding) bool {
+func (f *finding) betterThan(g *finding) bool {
 	if g == nil {
 		return true
 	}
@@ -115,18 +115,18 @@ func judgeAll(ctx context.Context, r *record, b Bounds) []judgement {
 func (r *record) judge(key keyOps, b *budget) judgement {
 	reg, f := r.register(key)
 	if f != nil { // a value from nowhere: there is no register to search
-		return confirmed(judgement{done: true, verdict: Invalid, finding: f})
+		return confirmEvidence(judgement{done: true, verdict: Invalid, finding: f})
 	}
 	j := judgement{done: true}
 	j.verdict, j.finding = reg.decide()
 	searched := reg.search(b)
 	j.done = !b.ctxEnded()
-	j.verdict, j.why = compare(key.name, j.verdict, searched)
-	return confirmed(j)
+	j.verdict, j.why = reconcileVerdicts(key.name, j.verdict, searched)
+	return confirmEvidence(j)
 }
 
-// compare returns the verdict of two judges: what was decided, unless the search contradicts it.
-func compare(key string, decided, searched Verdict) (v Verdict, why string) {
+// reconcileVerdicts returns the verdict of two judges: what was decided, unless the search contradicts it.
+func reconcileVerdicts(key string, decided, searched Verdict) (v Verdict, why string) {
 	switch {
 	case decided == Unknown:
 		return Unknown, fmt.Sprintf("key %s: there is neither an order that works nor a proof that none does: a defect of this check", key)
@@ -136,9 +136,9 @@ func compare(key string, decided, searched Verdict) (v Verdict, why string) {
 	return decided, ""
 }
 
-// confirmed asks porcupine about the evidence alone.
-func confirmed(j judgement) judgement {
-	if j.verdict == Invalid && legal(j.finding.evidence) {
+// confirmEvidence asks porcupine about the evidence alone.
+func confirmEvidence(j judgement) judgement {
+	if j.verdict == Invalid && isLinearizable(j.finding.evidence) {
 		j.verdict, j.why = Unknown, j.finding.detail+": but its evidence is legal by itself: a defect of this check"
 	}
 	if j.verdict == Invalid {
@@ -159,7 +159,7 @@ func (r *record) summarise(ctx context.Context, all []judgement) Result {
 			undone++
 		case j.verdict == Invalid:
 			invalid++
-			if j.finding.better(best) {
+			if j.finding.betterThan(best) {
 				best = j.finding
 			}
 		case j.verdict == Unknown && why == "":
@@ -170,7 +170,7 @@ func (r *record) summarise(ctx context.Context, all []judgement) Result {
 	case best != nil:
 		detail := best.detail
 		if invalid > 1 {
-			detail += affected(invalid, len(all))
+			detail += affectedSuffix(invalid, len(all))
 		}
 		return Result{Verdict: Invalid, Detail: detail, Evidence: best.evidence}
 	case why != "":

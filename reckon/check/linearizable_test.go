@@ -35,13 +35,13 @@ func each(t *testing.T, f func(t *testing.T, seed uint64, h *history.History, le
 		if seed%2 == 1 {
 			mutate(h, rand.New(rand.NewPCG(seed, 2)))
 		}
-		right := legal(h.Ops)
+		right := isLinearizable(h.Ops)
 		if right {
 			ok++
 		} else if seed%2 == 0 {
 			t.Fatalf("seed %d: the generator made an illegal history:\n%s", seed, lines(h.Ops))
 		}
-		if premature(h) == nil { // else no order is asked for
+		if checkCausality(h) == nil { // else no order is asked for
 			f(t, seed, h, right)
 		} else if right {
 			t.Error("a read of what was written only later is legal")
@@ -87,7 +87,7 @@ func TestAgainstPorcupine(t *testing.T) {
 // minimal: the evidence is some of the history, illegal, and legal without any one read, or any one
 // write and its reads.
 func minimal(t *testing.T, h *history.History, f *finding) {
-	if legal(f.evidence) {
+	if isLinearizable(f.evidence) {
 		t.Errorf("%s: the evidence is legal:\n%s", f.detail, lines(f.evidence))
 	}
 	for i, o := range f.evidence {
@@ -100,7 +100,7 @@ func minimal(t *testing.T, h *history.History, f *finding) {
 				rest = append(rest, p)
 			}
 		}
-		if !legal(rest) {
+		if !isLinearizable(rest) {
 			t.Errorf("%s: the evidence without %s is still illegal:\n%s", f.detail, o, lines(f.evidence))
 		}
 	}
@@ -125,7 +125,7 @@ func TestReductions(t *testing.T) {
 			want = Valid
 		}
 		check := func(name string, ops []operation) {
-			ops = timely(ops)
+			ops = sortedRealOps(ops)
 			if v := whole(g, ops); v != want {
 				t.Errorf("%s: %s, want %s", name, v, want)
 			}
@@ -156,7 +156,7 @@ func values(g *register) []int32 {
 }
 
 func whole(g *register, ops []operation) Verdict {
-	p := stretch{ops: ops}
+	p := segment{ops: ops}
 	return p.search(g, values(g), plenty())
 }
 
@@ -277,7 +277,7 @@ func TestLawful(t *testing.T) {
 	} {
 		fit := true
 		g.replay(c.order, func(x, y int) { fit = false })
-		if got := g.lawful(c.order); got != c.lawful || fit != c.fit {
+		if got := g.isLegalOrder(c.order); got != c.lawful || fit != c.fit {
 			t.Errorf("order %v: lawful %v, fit %v; want %v, %v", c.order, got, fit, c.lawful, c.fit)
 		}
 	}
@@ -314,13 +314,13 @@ func TestCompare(t *testing.T) {
 		{Unknown, Invalid, Unknown},
 		{Unknown, Unknown, Unknown},
 	} {
-		got, why := compare("k", c.decided, c.searched)
+		got, why := reconcileVerdicts("k", c.decided, c.searched)
 		if got != c.want || (why == "") != (got != Unknown) {
 			t.Errorf("decided %s, searched %s: %s (%q), want %s", c.decided, c.searched, got, why, c.want)
 		}
 	}
 	// A finding whose evidence is legal by itself proves nothing.
-	j := confirmed(judgement{done: true, verdict: Invalid, finding: &finding{detail: "key k: nonsense"}})
+	j := confirmEvidence(judgement{done: true, verdict: Invalid, finding: &finding{detail: "key k: nonsense"}})
 	if j.verdict != Unknown || j.why == "" {
 		t.Errorf("an empty proof: %+v", j)
 	}

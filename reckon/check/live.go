@@ -45,7 +45,7 @@ func (l *Live) Take(o *history.Op) *Result {
 		return nil
 	}
 	l.now = max(l.now, o.Return)
-	if o.Return < o.Call || o.Verb == history.Data && o.Stage != history.Probing && l.s.answered(o, i) != nil {
+	if o.Return < o.Call || o.Verb == history.Data && o.Stage != history.Probing && l.s.collectDataOp(o, i) != nil {
 		l.over = true // the record breaks a premise, which is for Revisions to name
 		return nil
 	}
@@ -53,12 +53,12 @@ func (l *Live) Take(o *history.Op) *Result {
 	placesOf(o, i, func(p place) {
 		if p.revision >= l.passed.revision {
 			l.s.queue.push(p)
-		} else if r := l.late(&p); r != nil {
+		} else if r := l.checkLateAnswer(&p); r != nil {
 			found = r
 		}
 	})
-	l.note(o, i)
-	if found == nil && l.move() {
+	l.trackHighest(o, i)
+	if found == nil && l.advanceWindow() {
 		found = l.s.advance(l.passed.revision)
 	}
 	if found == nil || l.over {
@@ -69,22 +69,22 @@ func (l *Live) Take(o *history.Op) *Result {
 	return found
 }
 
-// late judges an answer that is below what has been carried out. Where it may be, nothing can be said
+// checkLateAnswer judges an answer that is below what has been carried out. Where it may be, nothing can be said
 // of it any more.
-func (l *Live) late(p *place) *Result {
+func (l *Live) checkLateAnswer(p *place) *Result {
 	o, first := p.o, l.passed.o
 	if p.revision != o.Store || p.action >= 0 || o.Serializable || o.Verb == history.KeepAlive {
 		return nil
 	}
 	if first.Return < o.Call {
-		return behind(p, &l.passed)
+		return staleRevision(p, &l.passed)
 	}
 	l.over = true // it was recorded later than the window allows
 	return nil
 }
 
-// note keeps the answer if its revision is the highest so far.
-func (l *Live) note(o *history.Op, i int32) {
+// trackHighest keeps the answer if its revision is the highest so far.
+func (l *Live) trackHighest(o *history.Op, i int32) {
 	n := len(l.highest)
 	if o.Outcome != history.OK || o.Store <= l.passed.revision || n > 0 && o.Store <= l.highest[n-1].revision {
 		return
@@ -99,8 +99,8 @@ func (l *Live) note(o *history.Op, i int32) {
 	l.highest, l.at = append(l.highest, p), append(l.at, at)
 }
 
-// move lets time pass, and reports whether more can be carried out.
-func (l *Live) move() (further bool) {
+// advanceWindow lets time pass, and reports whether more can be carried out.
+func (l *Live) advanceWindow() (further bool) {
 	for len(l.at) > 0 && l.at[0] < l.now-l.window {
 		l.passed, further = l.highest[0], true
 		l.highest, l.at = l.highest[1:], l.at[1:]

@@ -20,14 +20,14 @@ const LockTTL = 2
 // LockTTL. It counts the writes without a fence that came once the key had expired: that is what those risk, and no
 // fault of the store.
 func Lock(h *history.History) Result {
-	l := locks{accounted: accountOf(h), waiting: map[string][]string{}, entered: map[string]int64{}}
+	l := lockChecker{ledgerHistory: withLedger(h), waiting: map[string][]string{}, entered: map[string]int64{}}
 	l.all = l.begun && eventOf(h, history.Salvaged) == nil
-	return l.judge().named("lock")
+	return l.judge().withName("lock")
 }
 
-type locks struct {
+type lockChecker struct {
 	paused int // of the late writes, those whose client stood still on purpose
-	accounted
+	ledgerHistory
 	all     bool                // the account has every key that was in a lock
 	waiting map[string][]string // by lock: the keys in it, the oldest first
 	entered map[string]int64    // by key: the revision at which it came
@@ -35,9 +35,9 @@ type locks struct {
 	fenced, unfenced, late, refused int
 }
 
-func (l *locks) judge() Result {
+func (l *lockChecker) judge() Result {
 	if len(l.account) == 0 {
-		return unseen("the store's own account of its changes is not on record")
+		return nothingToJudge("the store's own account of its changes is not on record")
 	}
 	held := map[int64]*history.Op{} // by revision: writes under a lock
 	for i := range l.h.Ops {
@@ -47,7 +47,7 @@ func (l *locks) judge() Result {
 		case o.Revision != 0:
 			held[o.Revision] = o
 		case o.Txn != nil:
-			if r := l.lost(o); r != nil {
+			if r := l.checkLostLock(o); r != nil {
 				return *r
 			}
 			l.refused++
@@ -56,16 +56,16 @@ func (l *locks) judge() Result {
 	for _, c := range l.account {
 		if o := held[c.Revision]; o != nil {
 			delete(held, c.Revision)
-			if r := l.wrote(o); r != nil {
+			if r := l.checkWrite(o); r != nil {
 				return *r
 			}
 		}
 		if strings.HasPrefix(c.Key, history.LockPrefix) {
-			l.enter(&c)
+			l.applyChange(&c)
 		}
 	}
 	if l.fenced == 0 {
-		return unseen("no fenced write took effect")
+		return nothingToJudge("no fenced write took effect")
 	}
 	r := Result{Verdict: Valid, Detail: fmt.Sprintf("%s by holders of the locks alone. "+
 		"Of clients that had lost their lock, the fence refused %s; of those acknowledged without a fence, %d of %d took effect too late",
@@ -76,13 +76,13 @@ func (l *locks) judge() Result {
 	return r
 }
 
-// wrote judges a write under a lock by who is in the lock as it takes effect.
-func (l *locks) wrote(o *history.Op) *Result {
+// checkWrite judges a write under a lock by who is in the lock as it takes effect.
+func (l *lockChecker) checkWrite(o *history.Op) *Result {
 	holder := "nobody"
 	if keys := l.waiting[lockOf(o.Lock)]; len(keys) > 0 {
 		holder = keys[0]
 	}
-	took := fmt.Sprintf("%s took effect at revision %d", names(o), o.Revision)
+	took := fmt.Sprintf("%s took effect at revision %d", opName(o), o.Revision)
 	switch own, older := l.entered[o.Lock], l.entered[holder]; {
 	case o.Txn != nil && holder != o.Lock:
 		return violation(fmt.Sprintf("%s as that of the lock's holder, which was %s", took, holder), *o)
@@ -99,22 +99,22 @@ func (l *locks) wrote(o *history.Op) *Result {
 		if l.late++; o.Paused > 0 {
 			l.paused++
 		}
-		return l.lost(o)
+		return l.checkLostLock(o)
 	}
 	return nil
 }
 
-// lost judges an operation that had lost its lock when it was carried out. Its lease was granted after it was called.
-func (l *locks) lost(o *history.Op) *Result {
+// checkLostLock judges an operation that had lost its lock when it was carried out. Its lease was granted after it was called.
+func (l *lockChecker) checkLostLock(o *history.Op) *Result {
 	if !l.all || o.Return-o.Call >= LockTTL*time.Second {
 		return nil
 	}
 	return violation(fmt.Sprintf("%s had lost the lock's key %s %s after it was called, within its time to live of %d s",
-		names(o), o.Lock, human(o.Return-o.Call), LockTTL), *o)
+		opName(o), o.Lock, formatDuration(o.Return-o.Call), LockTTL), *o)
 }
 
-// enter follows who waits for a lock: its oldest key is the holder's.
-func (l *locks) enter(c *history.Change) {
+// applyChange follows who waits for a lock: its oldest key is the holder's.
+func (l *lockChecker) applyChange(c *history.Change) {
 	lock := lockOf(c.Key)
 	switch {
 	case c.Deleted:

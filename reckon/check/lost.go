@@ -18,8 +18,8 @@ type findings struct {
 	missing map[int]string // acknowledged writes that an account lacks, and their keys
 }
 
-// miss notes that the acknowledged write, an operation by its place, is missing.
-func (d *findings) miss(write int, key string) {
+// addMissing notes that the acknowledged write, an operation by its place, is missing.
+func (d *findings) addMissing(write int, key string) {
 	if d.missing == nil {
 		d.missing = make(map[int]string)
 	}
@@ -28,7 +28,7 @@ func (d *findings) miss(write int, key string) {
 
 func (d *findings) add(key, detail string, evidence ...history.Op) {
 	if d.first == nil {
-		d.first = show(0, key, detail, evidence...)
+		d.first = newFinding(0, key, detail, evidence...)
 		d.keys = make(map[string]bool)
 	}
 	d.keys[key] = true
@@ -37,19 +37,19 @@ func (d *findings) add(key, detail string, evidence ...history.Op) {
 func (d *findings) result(keys int) Result {
 	r := Result{Verdict: Invalid, Detail: d.first.detail, Evidence: d.first.evidence}
 	if n := len(d.missing); n > 0 {
-		r.Missing = &Missing{Writes: n, Keys: slices.Compact(slices.SortedFunc(maps.Values(d.missing), byNumber))}
+		r.Missing = &Missing{Writes: n, Keys: slices.Compact(slices.SortedFunc(maps.Values(d.missing), compareKeys))}
 	}
 	switch n := len(d.keys); {
 	case r.Missing != nil && len(r.Missing.Keys) < n:
 		r.Detail += fmt.Sprintf(" (%d of %d keys are affected, %d of them by lost writes)", n, keys, len(r.Missing.Keys))
 	case n > 1:
-		r.Detail += affected(n, keys)
+		r.Detail += affectedSuffix(n, keys)
 	}
 	return r
 }
 
-// byNumber orders keys as people do: 5 comes before 30, and numbers come before names.
-func byNumber(a, b string) int {
+// compareKeys orders keys as people do: 5 comes before 30, and numbers come before names.
+func compareKeys(a, b string) int {
 	x, errA := strconv.Atoi(a)
 	y, errB := strconv.Atoi(b)
 	switch {

@@ -13,27 +13,27 @@ import (
 // key that was written and is absent in the end needs a deletion that explains it.
 func LostUpdate(h *history.History) Result {
 	r := Result{Name: "lost-update"}
-	p := newPast(h)
-	if b := p.repeated(); b != nil {
+	p := newValueIndex(h)
+	if b := p.checkUniqueValues(); b != nil {
 		b.Name = r.Name
 		return *b
 	}
 	var lost []string
 	judged, followed, gone, kept := 0, 0, 0, &Kept{}
 	for _, key := range p.keys {
-		finals := p.finals(key)
+		finals := p.finalReads(key)
 		if len(finals) > 0 {
 			judged++
-			f := p.fate(key, finals)
+			f := p.countWriteFates(key, finals)
 			followed, gone = followed+f.followed, gone+f.gone
-			if unseen, of := p.unseen(key); of > 0 {
+			if unseen, of := p.unseenWrites(key); of > 0 {
 				kept.Writes, kept.Unseen = kept.Writes+of, kept.Unseen+unseen
 			} else { // without a count of the key's writes, those that were overwritten cannot be followed
 				kept.Writes, kept.Overwritten = kept.Writes+f.followed, kept.Overwritten+f.overwritten
 			}
 		}
 		for _, final := range finals {
-			if evidence := p.undone(final); evidence != nil {
+			if evidence := p.lostUpdateEvidence(final); evidence != nil {
 				lost = append(lost, key)
 				if r.Evidence == nil {
 					r.Evidence = evidence
@@ -45,10 +45,10 @@ func LostUpdate(h *history.History) Result {
 	switch {
 	case len(lost) > 0:
 		r.Verdict = Invalid
-		r.Missing = &Missing{Writes: max(gone, len(lost)), Of: max(followed, len(lost)), Keys: slices.SortedFunc(slices.Values(lost), byNumber)}
-		r.Detail = fmt.Sprintf("acknowledged writes of %s were undone by earlier ones, or are gone: %s", count(len(lost), "key"), some(lost))
+		r.Missing = &Missing{Writes: max(gone, len(lost)), Of: max(followed, len(lost)), Keys: slices.SortedFunc(slices.Values(lost), compareKeys)}
+		r.Detail = fmt.Sprintf("acknowledged writes of %s were undone by earlier ones, or are gone: %s", count(len(lost), "key"), joinFirstFew(lost))
 	case judged == 0:
-		r.Detail = unseen("no final read was answered").Detail
+		r.Detail = nothingToJudge("no final read was answered").Detail
 	default:
 		r.Verdict = Valid
 		r.Detail = fmt.Sprintf("the final values of %s are of writes that no acknowledged write followed", count(judged, "key"))
@@ -57,24 +57,24 @@ func LostUpdate(h *history.History) Result {
 				kept.Unseen, count(kept.Writes, "acknowledged write"))
 		}
 	}
-	return p.dated(r)
+	return p.checkClocks(r)
 }
 
-// A fate says what final reads tell of acknowledged writes: of those that are certainly newer than what some member
+// A writeFates says what final reads tell of acknowledged writes: of those that are certainly newer than what some member
 // answered, and so gone, and of those that no other certainly followed. The rest were overwritten.
-type fate struct{ followed, gone, overwritten int }
+type writeFates struct{ followed, gone, overwritten int }
 
-func (p *past) fate(key string, finals []*history.Op) (f fate) {
+func (p *valueIndex) countWriteFates(key string, finals []*history.Op) (f writeFates) {
 	for _, i := range p.writes[key] {
 		w := &p.h.Ops[i]
 		if w.Outcome != history.OK {
 			continue
 		}
 		switch {
-		case slices.ContainsFunc(finals, func(final *history.Op) bool { return p.older(final, p.author(final), w) }):
+		case slices.ContainsFunc(finals, func(final *history.Op) bool { return p.readIsOlder(final, p.writeReadBy(final), w) }):
 			f.gone++
 			f.followed++
-		case p.later(w) == nil:
+		case p.laterAckedWrite(w) == nil:
 			f.followed++
 		default:
 			f.overwritten++
@@ -83,15 +83,15 @@ func (p *past) fate(key string, finals []*history.Op) (f fate) {
 	return f
 }
 
-// undone returns the operations that show that the final read's answer is older than an
+// lostUpdateEvidence returns the operations that show that the final read's answer is older than an
 // acknowledged write, nil where it need not be.
-func (p *past) undone(final *history.Op) []history.Op {
+func (p *valueIndex) lostUpdateEvidence(final *history.Op) []history.Op {
 	if final.Value != "" {
-		w := p.author(final)
+		w := p.writeReadBy(final)
 		if w == nil {
 			return nil // out of thin air: another check's business
 		}
-		if later := p.later(w); later != nil {
+		if later := p.laterAckedWrite(w); later != nil {
 			return []history.Op{*w, *later, *final}
 		}
 		return nil
@@ -99,7 +99,7 @@ func (p *past) undone(final *history.Op) []history.Op {
 	var last *history.Op // the acknowledged write that was called last
 	for _, i := range p.writes[final.Key] {
 		w := &p.h.Ops[i]
-		if w.Value == "" && w.Outcome != history.Failed && p.later(w) == nil {
+		if w.Value == "" && w.Outcome != history.Failed && p.laterAckedWrite(w) == nil {
 			return nil // a deletion after which nothing was certainly written
 		}
 		if w.Value != "" && w.Outcome == history.OK {

@@ -153,7 +153,7 @@ func (s *simulated) carryOut(o *history.Op, i int32) {
 }
 
 func (s *simulated) answer(a *history.Action, next int64, i int32) (answer history.Answer) {
-	cells := s.covered(a)
+	cells := s.matchingCells(a)
 	switch a.Do {
 	case history.Put:
 		s.put(a.Key, a.Value, 0, next, i)

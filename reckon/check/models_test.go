@@ -109,7 +109,7 @@ func TestSetFullAgreesWithItsDefinition(t *testing.T) {
 // was kept.
 func define(ops []SetOp, elements int) (lost, stale, kept bool) {
 	for e := range int32(elements) {
-		known, present := after, int64(-1)
+		known, present := afterAll, int64(-1)
 		for _, o := range ops {
 			if has := slices.Contains(o.Elements, e); has && o.Outcome == history.OK {
 				known = min(known, o.Return)

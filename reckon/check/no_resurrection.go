@@ -17,15 +17,15 @@ import (
 // disk and got the value from another.
 func NoResurrection(h *history.History) Result {
 	r := Result{Name: "no-resurrection"}
-	p := newPast(h)
+	p := newValueIndex(h)
 	var back []string
 	judged := 0
 	for _, key := range p.keys {
-		d := p.deletion(key)
+		d := p.finalDeletion(key)
 		if d == nil {
 			continue
 		}
-		evidence, asked := p.reappears(key, d)
+		evidence, asked := p.resurrectionEvidence(key, d)
 		if asked {
 			judged++
 		}
@@ -39,19 +39,19 @@ func NoResurrection(h *history.History) Result {
 	switch {
 	case len(back) > 0:
 		r.Verdict = Invalid
-		r.Detail = fmt.Sprintf("%s came back: %s", count(len(back), "deleted key"), some(back))
+		r.Detail = fmt.Sprintf("%s came back: %s", count(len(back), "deleted key"), joinFirstFew(back))
 	case judged == 0:
-		r.Detail = unseen("no key was deleted for good and read thereafter").Detail
+		r.Detail = nothingToJudge("no key was deleted for good and read thereafter").Detail
 	default:
 		r.Verdict = Valid
 		r.Detail = fmt.Sprintf("%s stayed away", count(judged, "deleted key"))
 	}
-	return p.dated(r)
+	return p.checkClocks(r)
 }
 
-// deletion returns the acknowledged deletion after which the key was certainly not written, nil
+// finalDeletion returns the acknowledged deletion after which the key was certainly not written, nil
 // where there is none.
-func (p *past) deletion(key string) (last *history.Op) {
+func (p *valueIndex) finalDeletion(key string) (last *history.Op) {
 	for _, i := range p.writes[key] {
 		if o := &p.h.Ops[i]; o.Value == "" && o.Outcome == history.OK {
 			last = o
@@ -69,10 +69,10 @@ func (p *past) deletion(key string) (last *history.Op) {
 	return last
 }
 
-// reappears returns the operations that show it, and whether the key was read at all after the
+// resurrectionEvidence returns the operations that show it, and whether the key was read at all after the
 // deletion.
-func (p *past) reappears(key string, d *history.Op) (evidence []history.Op, asked bool) {
-	had := p.had(key)
+func (p *valueIndex) resurrectionEvidence(key string, d *history.Op) (evidence []history.Op, asked bool) {
+	had := p.firstHeldTimes(key)
 	gone := map[string]*history.Op{} // by member: the first read that found it absent
 	for _, i := range p.reads[key] {
 		o := &p.h.Ops[i]
@@ -99,14 +99,14 @@ func (p *past) reappears(key string, d *history.Op) (evidence []history.Op, aske
 }
 
 // lostDisk reports whether what is on the member's disk was damaged between the two times.
-func (p *past) lostDisk(member string, from, to time.Duration) bool {
+func (p *valueIndex) lostDisk(member string, from, to time.Duration) bool {
 	return slices.ContainsFunc(p.h.Events, func(e history.Event) bool {
 		return e.Kind == history.Held && e.Subject == member && e.At > from && e.At < to && (e.State == history.BadSector || e.State == history.BitRot)
 	})
 }
 
-// had returns since when each member certainly had a value of the key.
-func (p *past) had(key string) map[string]time.Duration {
+// firstHeldTimes returns since when each member certainly had a value of the key.
+func (p *valueIndex) firstHeldTimes(key string) map[string]time.Duration {
 	since := map[string]time.Duration{}
 	for _, i := range slices.Concat(p.writes[key], p.reads[key]) {
 		o := &p.h.Ops[i]

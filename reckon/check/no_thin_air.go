@@ -11,7 +11,7 @@ import (
 // record's clocks disagree.
 func NoThinAir(h *history.History) Result {
 	r := Result{Name: "no-thin-air"}
-	p := newPast(h)
+	p := newValueIndex(h)
 	elsewhere := map[string]int{}
 	for i := range h.Ops {
 		if o := &h.Ops[i]; o.Kind == history.Write && o.Value != "" {
@@ -26,7 +26,7 @@ func NoThinAir(h *history.History) Result {
 			if o.Value == "" {
 				continue
 			}
-			w := p.author(o)
+			w := p.writeReadBy(o)
 			what := ""
 			switch {
 			case w == nil:
@@ -53,11 +53,11 @@ func NoThinAir(h *history.History) Result {
 		r.Detail += fmt.Sprintf(" (%s of %d)", count(wrong, "read"), reads)
 		return r
 	}
-	if doubt := premature(h); doubt != nil {
-		return doubt.named(r.Name)
+	if doubt := checkCausality(h); doubt != nil {
+		return doubt.withName(r.Name)
 	}
 	if reads == 0 {
-		r.Detail = unseen("no read was answered").Detail
+		r.Detail = nothingToJudge("no read was answered").Detail
 	} else {
 		r.Verdict, r.Detail = Valid, fmt.Sprintf("all %s answered values that had been written", count(reads, "read"))
 	}

@@ -32,14 +32,14 @@ import (
 // works, or the place where it fails names two clusters in conflict; nothing is left to search.
 func (g *register) decide() (Verdict, *finding) {
 	order := g.order()
-	if !g.lawful(order) {
+	if !g.isLegalOrder(order) {
 		return Unknown, nil
 	}
 	var best *proof
 	fits := true
 	g.replay(order, func(x, y int) {
 		fits = false
-		if p := g.conflict(g.ops[x].cluster, g.ops[y].cluster); p != nil && g.better(p, best) {
+		if p := g.proveConflict(g.ops[x].cluster, g.ops[y].cluster); p != nil && g.betterProof(p, best) {
 			best = p
 		}
 	})
@@ -47,7 +47,7 @@ func (g *register) decide() (Verdict, *finding) {
 	case fits:
 		return Valid, nil
 	case best != nil:
-		return Invalid, g.finding(g.smallest(best))
+		return Invalid, g.findingOf(g.smallestProof(best))
 	}
 	return Unknown, nil
 }
@@ -67,7 +67,7 @@ func (g *register) order() []int {
 func (g *register) compare(x, y *operation) int {
 	switch {
 	case x.cluster != y.cluster:
-		return cmp.Or(cmp.Compare(g.middle(x.cluster), g.middle(y.cluster)), cmp.Compare(x.cluster, y.cluster))
+		return cmp.Or(cmp.Compare(g.zoneMidpoint(x.cluster), g.zoneMidpoint(y.cluster)), cmp.Compare(x.cluster, y.cluster))
 	case x.write != y.write && x.write:
 		return -1
 	case x.write != y.write:
@@ -81,14 +81,14 @@ func (g *register) zone(c int32) (first, last int64) {
 	return g.ops[g.clusters[c].early].ret, g.ops[g.clusters[c].late].call
 }
 
-// middle is twice the middle of the cluster's zone.
-func (g *register) middle(c int32) int64 {
+// zoneMidpoint is twice the middle of the cluster's zone.
+func (g *register) zoneMidpoint(c int32) int64 {
 	first, last := g.zone(c)
 	return first + last
 }
 
-// lawful reports whether a register goes through the order: each read finds what was written last.
-func (g *register) lawful(order []int) bool {
+// isLegalOrder reports whether a register goes through the order: each read finds what was written last.
+func (g *register) isLegalOrder(order []int) bool {
 	state := int32(-1)
 	for _, i := range order {
 		o := &g.ops[i]

@@ -25,32 +25,32 @@ import (
 // read, or, if the run was cut short or its harness failed, a pass that did not end. In a run that
 // came to its final reads it is Unknown unless the last verify, after settling, succeeded on every
 // tree that was acknowledged.
-func Passes(h *history.History) Result { return passes(h).named("kibishii") }
+func Passes(h *history.History) Result { return passes(h).withName("kibishii") }
 
 func passes(h *history.History) Result {
-	p := passReading{whole: map[string]tree{}, runs: map[string]int{}, lost: map[string]bool{}, named: map[string]bool{}}
+	p := passChecker{whole: map[string]tree{}, runs: map[string]int{}, lost: map[string]bool{}, named: map[string]bool{}}
 	for _, e := range h.Events {
-		p.note(e)
+		p.addEvent(e)
 	}
 	for i := range h.Passes {
-		p.read(&h.Passes[i])
+		p.checkPass(&h.Passes[i])
 	}
-	p.atLast(h)
+	p.checkLastVerify(h)
 	switch {
 	case len(p.broken) > 0:
-		return Result{Verdict: Invalid, Detail: reasons(p.broken)}
+		return Result{Verdict: Invalid, Detail: joinReasons(p.broken)}
 	case len(h.Passes) == 0:
 		return Result{Detail: "no pass was recorded"}
 	case len(p.open) > 0:
-		return Result{Detail: reasons(p.open)}
+		return Result{Detail: joinReasons(p.open)}
 	case p.verified == 0:
 		return Result{Detail: "no tree that had been acknowledged was verified"}
 	}
-	return Result{Verdict: Valid, Detail: p.account()}
+	return Result{Verdict: Valid, Detail: p.summary()}
 }
 
-// A passReading goes through the passes in order.
-type passReading struct {
+// A passChecker goes through the passes in order.
+type passChecker struct {
 	whole map[string]tree // by node: what it has acknowledged, and is not being overwritten
 	runs  map[string]int  // by node and pass: how often the worker says that it started
 	lost  map[string]bool // by node and pass: the worker says that its lease ran out
@@ -73,10 +73,10 @@ type tree struct {
 	files  int64
 }
 
-// of names a node's part in a pass.
-func of(node, pass string) string { return node + " " + pass }
+// nodeKey names a node's part in a pass.
+func nodeKey(node, pass string) string { return node + " " + pass }
 
-func (p *passReading) note(e history.Event) {
+func (p *passChecker) addEvent(e history.Event) {
 	switch e.Kind {
 	case history.Interrupted:
 		p.cut = "the run was cut short"
@@ -87,29 +87,29 @@ func (p *passReading) note(e history.Event) {
 	case history.Worked:
 		switch e.Step {
 		case history.Started:
-			p.runs[of(e.Subject, e.Pass)]++
+			p.runs[nodeKey(e.Subject, e.Pass)]++
 		case history.Lost:
-			p.lost[of(e.Subject, e.Pass)] = true
+			p.lost[nodeKey(e.Subject, e.Pass)] = true
 		}
 	}
 }
 
-func (p *passReading) breaks(format string, args ...any) {
+func (p *passChecker) violationf(format string, args ...any) {
 	p.broken = append(p.broken, fmt.Sprintf(format, args...))
 }
 
-func (p *passReading) read(x *history.Pass) {
+func (p *passChecker) checkPass(x *history.Pass) {
 	name := fmt.Sprintf("%s %d (%s)", x.Command, x.Number, x.ID)
 	if x.Outcome == history.Unknown {
 		if p.cut != "" {
 			p.open = append(p.open, name+" was not seen to end, and "+p.cut)
 		} else {
-			p.breaks("%s did not end: %s", name, x.Error)
+			p.violationf("%s did not end: %s", name, x.Error)
 		}
 	}
-	p.lists(name, x)
+	p.checkLists(name, x)
 	for i := range x.Nodes {
-		p.node(name, x, &x.Nodes[i])
+		p.checkNode(name, x, &x.Nodes[i])
 	}
 	if x.Command == "verify" && x.Stage == history.Final.String() {
 		p.last = x
@@ -124,10 +124,10 @@ func (p *passReading) read(x *history.Pass) {
 	}
 }
 
-// lists holds the operation's lists against each other and the workers' own account.
-func (p *passReading) lists(name string, x *history.Pass) {
+// checkLists holds the operation's lists against each other and the workers' own account.
+func (p *passChecker) checkLists(name string, x *history.Pass) {
 	if x.Outcome != history.Unknown && len(x.Starting) == 0 {
-		p.breaks("%s was lost: no worker started", name)
+		p.violationf("%s was lost: no worker started", name)
 	}
 	for _, l := range []struct {
 		what  string
@@ -135,46 +135,46 @@ func (p *passReading) lists(name string, x *history.Pass) {
 	}{{"starting", x.Starting}, {"completed", x.Completed}, {"successful", x.Successful}, {"failed", x.Failing}} {
 		for i, n := range l.nodes {
 			if slices.Contains(l.nodes[:i], n) {
-				p.breaks("%s counts %s twice as %s", name, n, l.what)
+				p.violationf("%s counts %s twice as %s", name, n, l.what)
 			}
 			if !slices.Contains(x.Starting, n) {
-				p.breaks("%s counts %s as %s, which was not there when it started", name, n, l.what)
+				p.violationf("%s counts %s as %s, which was not there when it started", name, n, l.what)
 			}
 		}
 	}
 	if c := x.Counts; c != nil {
 		if c.Starting != len(x.Starting) {
-			p.breaks("%s says that %d started, and lists %d", name, c.Starting, len(x.Starting))
+			p.violationf("%s says that %d started, and lists %d", name, c.Starting, len(x.Starting))
 		}
 		// Of one that failed a result may have come after it was counted for the last time.
 		if c.Completed > len(x.Completed) || x.Outcome == history.OK && c.Completed < len(x.Completed) {
-			p.breaks("%s says that %d completed, and %d have given a result", name, c.Completed, len(x.Completed))
+			p.violationf("%s says that %d completed, and %d have given a result", name, c.Completed, len(x.Completed))
 		}
 	}
 	for _, n := range x.Starting {
 		good := slices.Contains(x.Successful, n)
 		switch {
-		case p.runs[of(n, x.ID)] > 1:
-			p.breaks("%s was run %d times by %s", name, p.runs[of(n, x.ID)], n)
-		case good && p.runs[of(n, x.ID)] == 0:
-			p.breaks("%s counts %s as successful, which says that it never started", name, n)
+		case p.runs[nodeKey(n, x.ID)] > 1:
+			p.violationf("%s was run %d times by %s", name, p.runs[nodeKey(n, x.ID)], n)
+		case good && p.runs[nodeKey(n, x.ID)] == 0:
+			p.violationf("%s counts %s as successful, which says that it never started", name, n)
 		}
-		if good && p.lost[of(n, x.ID)] {
-			p.breaks("%s counts %s as successful, whose lease had run out", name, n)
+		if good && p.lost[nodeKey(n, x.ID)] {
+			p.violationf("%s counts %s as successful, whose lease had run out", name, n)
 		}
 		if good && slices.Contains(x.Failing, n) {
-			p.breaks("%s counts %s as successful and as failed", name, n)
+			p.violationf("%s counts %s as successful and as failed", name, n)
 		}
 		if x.Outcome == history.OK && !good {
-			p.breaks("%s is called a success, but %s was none", name, n)
+			p.violationf("%s is called a success, but %s was none", name, n)
 		}
 	}
 }
 
-// node follows what becomes of one node's tree.
-func (p *passReading) node(name string, x *history.Pass, n *history.PassNode) {
+// checkNode follows what becomes of one node's tree.
+func (p *passChecker) checkNode(name string, x *history.Pass, n *history.PassNode) {
 	if n.State == "success" && n.Error != "" {
-		p.breaks("%s counts %s as successful, which failed: %s", name, n.Node, n.Error)
+		p.violationf("%s counts %s as successful, which failed: %s", name, n.Node, n.Error)
 	}
 	if x.Command == "generate" {
 		delete(p.whole, n.Node) // it is being overwritten, whether or not that succeeds
@@ -188,13 +188,13 @@ func (p *passReading) node(name string, x *history.Pass, n *history.PassNode) {
 	whole = whole && made.number == x.Number
 	switch {
 	case damaged && whole:
-		if p.fresh(n) {
-			p.breaks("%s: the tree of %s was acknowledged, and is damaged: %s", name, n.Node, damage(n))
+		if p.hasNewDamage(n) {
+			p.violationf("%s: the tree of %s was acknowledged, and is damaged: %s", name, n.Node, describeDamage(n))
 		}
 	case damaged && n.State == "success":
-		p.breaks("%s counts %s as successful, whose tree is damaged: %s", name, n.Node, damage(n))
+		p.violationf("%s counts %s as successful, whose tree is damaged: %s", name, n.Node, describeDamage(n))
 	case whole && n.State == "success" && n.Files != made.files:
-		p.breaks("%s found %s in the tree of %s, in which %d were generated", name, count(int(n.Files), "file"), n.Node, made.files)
+		p.violationf("%s found %s in the tree of %s, in which %d were generated", name, count(int(n.Files), "file"), n.Node, made.files)
 	case whole && n.State == "failed":
 		p.open = append(p.open, fmt.Sprintf("%s could not tell whether the tree of %s is whole: %s", name, n.Node, n.Error))
 	case n.State == "success":
@@ -203,9 +203,9 @@ func (p *passReading) node(name string, x *history.Pass, n *history.PassNode) {
 	}
 }
 
-// atLast asks whether, in a run that came to its final reads, every tree that was acknowledged
+// checkLastVerify asks whether, in a run that came to its final reads, every tree that was acknowledged
 // verified once nothing was wrong any more.
-func (p *passReading) atLast(h *history.History) {
+func (p *passChecker) checkLastVerify(h *history.History) {
 	_, ended := h.PhaseStart("final") // the last verify comes before
 	switch {
 	case p.last == nil && !ended:
@@ -224,23 +224,23 @@ func (p *passReading) atLast(h *history.History) {
 	}
 }
 
-// fresh reports whether the node's tree is damaged in a way that was not named before.
-func (p *passReading) fresh(n *history.PassNode) bool {
+// hasNewDamage reports whether the node's tree is damaged in a way that was not named before.
+func (p *passChecker) hasNewDamage(n *history.PassNode) bool {
 	some := n.More > 0 || len(n.Damage) == 0
 	for _, d := range n.Damage {
-		if k := of(n.Node, d.Path); !p.named[k] {
+		if k := nodeKey(n.Node, d.Path); !p.named[k] {
 			p.named[k], some = true, true
 		}
 	}
 	return some
 }
 
-// damageShown is how many damaged paths a verdict names; the report has the rest.
-const damageShown = 20
+// maxDamageShown is how many damaged paths a verdict names; the report has the rest.
+const maxDamageShown = 20
 
-func damage(n *history.PassNode) string {
+func describeDamage(n *history.PassNode) string {
 	var what []string
-	for _, d := range n.Damage[:min(len(n.Damage), damageShown)] {
+	for _, d := range n.Damage[:min(len(n.Damage), maxDamageShown)] {
 		what = append(what, d.Path+" ("+d.What+")")
 	}
 	if more := max(n.Missing+n.Corrupted+n.Extra, int64(len(n.Damage))+n.More) - int64(len(what)); more > 0 {
@@ -249,27 +249,27 @@ func damage(n *history.PassNode) string {
 	return strings.Join(what, ", ")
 }
 
-// brokenShown is how many violations a verdict names.
-const brokenShown = 10
+// maxReasonsShown is how many violations a verdict names.
+const maxReasonsShown = 10
 
-func reasons(all []string) string {
-	if more := len(all) - brokenShown; more > 0 {
-		return strings.Join(all[:brokenShown], "; ") + fmt.Sprintf("; and %d more", more)
+func joinReasons(all []string) string {
+	if more := len(all) - maxReasonsShown; more > 0 {
+		return strings.Join(all[:maxReasonsShown], "; ") + fmt.Sprintf("; and %d more", more)
 	}
 	return strings.Join(all, "; ")
 }
 
-func manyPasses(n int) string {
+func countPasses(n int) string {
 	if n == 1 {
 		return "1 pass"
 	}
 	return fmt.Sprintf("%d passes", n)
 }
 
-func (p *passReading) account() string {
-	s := fmt.Sprintf("%s generated and %d verified, %d files of %.1f MB in all, nothing missing, corrupted or extra", manyPasses(p.generated), p.verified, p.files, float64(p.bytes)/1e6)
+func (p *passChecker) summary() string {
+	s := fmt.Sprintf("%s generated and %d verified, %d files of %.1f MB in all, nothing missing, corrupted or extra", countPasses(p.generated), p.verified, p.files, float64(p.bytes)/1e6)
 	if p.failed > 0 {
-		s += fmt.Sprintf("; %s failed and reported it", manyPasses(p.failed))
+		s += fmt.Sprintf("; %s failed and reported it", countPasses(p.failed))
 	}
 	return s
 }

@@ -17,7 +17,7 @@ type place struct {
 
 // Values of place.action.
 const (
-	entire = -1 // the whole operation
+	wholeOp = -1 // the whole operation
 	// timeOnly: the answer says that the store had reached the revision, and nothing more is judged.
 	timeOnly = -2
 )
@@ -33,10 +33,10 @@ func (p *place) before(q *place) bool {
 	return cmp.Or(cmp.Compare(p.o.Call, q.o.Call), cmp.Compare(p.op, q.op), cmp.Compare(p.action, q.action)) < 0
 }
 
-// places is a binary heap: the first one is at the top.
-type places []place
+// placeHeap is a binary heap: the first one is at the top.
+type placeHeap []place
 
-func (q *places) push(p place) {
+func (q *placeHeap) push(p place) {
 	h := append(*q, p)
 	i := len(h) - 1
 	for i > 0 {
@@ -51,7 +51,7 @@ func (q *places) push(p place) {
 	*q = h
 }
 
-func (q *places) pop() place {
+func (q *placeHeap) pop() place {
 	h := *q
 	first, last := h[0], h[len(h)-1]
 	h[len(h)-1] = place{} // so that its operation can be collected
@@ -80,7 +80,7 @@ func placesOf(o *history.Op, i int32, add func(place)) {
 	if o.Outcome != history.OK || o.Store == 0 {
 		return
 	}
-	p := place{revision: o.Store, o: o, op: i, action: entire, own: o.Kind == history.Write && o.Revision != 0}
+	p := place{revision: o.Store, o: o, op: i, action: wholeOp, own: o.Kind == history.Write && o.Revision != 0}
 	if o.Verb != history.Data || o.Stage == history.Probing { // not all of those are on record
 		p.action = timeOnly
 	}
@@ -89,7 +89,7 @@ func placesOf(o *history.Op, i int32, add func(place)) {
 		return
 	}
 	if o.Txn.IsRange() && o.Txn.Then[0].At != 0 {
-		add(place{revision: o.Txn.Then[0].At, o: o, op: i, action: entire})
+		add(place{revision: o.Txn.Then[0].At, o: o, op: i, action: wholeOp})
 		p.action = timeOnly
 		add(p)
 		return

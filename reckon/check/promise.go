@@ -15,8 +15,8 @@ import (
 // another where it was acknowledged before that was called; nothing else is known of their order,
 // and no check here relies on the store's own stamps.
 
-// past is a history of unique values, indexed by key and by value.
-type past struct {
+// valueIndex is a history of unique values, indexed by key and by value.
+type valueIndex struct {
 	h      *history.History
 	keys   []string          // in order of name
 	writes map[string][]int  // of each key, by Call
@@ -24,8 +24,8 @@ type past struct {
 	wrote  map[[2]string]int // key and value -> its write
 }
 
-func newPast(h *history.History) *past {
-	p := &past{h: h, writes: map[string][]int{}, reads: map[string][]int{}, wrote: map[[2]string]int{}}
+func newValueIndex(h *history.History) *valueIndex {
+	p := &valueIndex{h: h, writes: map[string][]int{}, reads: map[string][]int{}, wrote: map[[2]string]int{}}
 	for i := range h.Ops {
 		o := &h.Ops[i]
 		switch {
@@ -55,22 +55,22 @@ func newPast(h *history.History) *past {
 	return p
 }
 
-// repeated returns a result that names two writes of one value to one key, nil where there are
+// checkUniqueValues returns a result that names two writes of one value to one key, nil where there are
 // none.
-func (p *past) repeated() *Result {
+func (p *valueIndex) checkUniqueValues() *Result {
 	for _, key := range p.keys {
 		for _, i := range p.writes[key] {
 			o := &p.h.Ops[i]
 			if j := p.wrote[[2]string{key, o.Value}]; o.Value != "" && j != i {
-				return broken("one value was written twice", *o, p.h.Ops[j])
+				return validityFailure("one value was written twice", *o, p.h.Ops[j])
 			}
 		}
 	}
 	return nil
 }
 
-// author returns the write that a read answered, nil where there is none.
-func (p *past) author(o *history.Op) *history.Op {
+// writeReadBy returns the write that a read answered, nil where there is none.
+func (p *valueIndex) writeReadBy(o *history.Op) *history.Op {
 	if i, ok := p.wrote[[2]string{o.Key, o.Value}]; ok && o.Value != "" {
 		return &p.h.Ops[i]
 	}
@@ -80,9 +80,9 @@ func (p *past) author(o *history.Op) *history.Op {
 // precedes reports whether write a was certainly before write b.
 func precedes(a, b *history.Op) bool { return a.Outcome == history.OK && a.Return < b.Call }
 
-// finals returns the answered final reads of the key, the last of each member (a final read's
+// finalReads returns the answered final reads of the key, the last of each member (a final read's
 // client is on the member that it asks).
-func (p *past) finals(key string) (ops []*history.Op) {
+func (p *valueIndex) finalReads(key string) (ops []*history.Op) {
 	by := map[string]*history.Op{}
 	for _, i := range p.reads[key] {
 		if o := &p.h.Ops[i]; o.Stage == history.Final {
@@ -96,9 +96,9 @@ func (p *past) finals(key string) (ops []*history.Op) {
 	return ops
 }
 
-// later returns an acknowledged write of the key that was called after the operation returned, the
+// laterAckedWrite returns an acknowledged write of the key that was called after the operation returned, the
 // last of them; nil where there is none.
-func (p *past) later(o *history.Op) *history.Op {
+func (p *valueIndex) laterAckedWrite(o *history.Op) *history.Op {
 	for _, i := range slices.Backward(p.writes[o.Key]) {
 		if w := &p.h.Ops[i]; w.Outcome == history.OK && precedes(o, w) {
 			return w
@@ -107,11 +107,13 @@ func (p *past) later(o *history.Op) *history.Op {
 	return nil
 }
 
-// unseen says that a check had nothing to judge by.
-func unseen(what string) Result { return Result{Detail: what + ", so there is nothing to judge by"} }
+// nothingToJudge says that a check had nothing to judge by.
+func nothingToJudge(what string) Result {
+	return Result{Detail: what + ", so there is nothing to judge by"}
+}
 
-// some lists a few of many.
-func some(all []string) string {
+// joinFirstFew lists a few of many.
+func joinFirstFew(all []string) string {
 	const shown = 5
 	s := strings.Join(all[:min(len(all), shown)], ", ")
 	if more := len(all) - shown; more > 0 {

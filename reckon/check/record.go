@@ -77,18 +77,18 @@ func recordOf(h *history.History, places []int32) *record {
 func (r *record) at(i int32) history.Op    { return r.h.At(int(r.places[i])) }
 func (r *record) row(i int32) *history.Row { return r.h.Row(int(r.places[i])) }
 
-// wrote returns the write of the value with the number, and whether there is one.
-func (r *record) wrote(value uint32) (write int32, written bool) {
+// writerOfValue returns the write of the value with the number, and whether there is one.
+func (r *record) writerOfValue(value uint32) (write int32, written bool) {
 	return r.writer[value] - 1, r.writer[value] != 0
 }
 
-// author returns the write of what a change has, and whether there is one.
-func (r *record) author(c *history.Change) (write int32, written bool) {
+// writerOfChange returns the write of what a change has, and whether there is one.
+func (r *record) writerOfChange(c *history.Change) (write int32, written bool) {
 	value, known := r.h.ValueNumber(c.Value)
 	if !known {
 		return 0, false
 	}
-	return r.wrote(value)
+	return r.writerOfValue(value)
 }
 
 // revisions returns the Revision, Version and Created of the i-th operation.
@@ -96,8 +96,8 @@ func (r *record) revisions(i int32) (revision, version, created int64) {
 	return r.h.Revisions(int(r.places[i]))
 }
 
-// finals yields the operations of the stage history.Final, with their places in the history.
-func (r *record) finals() iter.Seq2[int, *history.Op] {
+// finalOps yields the operations of the stage history.Final, with their places in the history.
+func (r *record) finalOps() iter.Seq2[int, *history.Op] {
 	return func(yield func(int, *history.Op) bool) {
 		for at, o := range r.h.In(history.Final) {
 			if _, ours := slices.BinarySearch(r.places, int32(at)); ours && !yield(at, o) {
@@ -118,8 +118,8 @@ func (r *record) rows() iter.Seq2[int, *history.Row] {
 	}
 }
 
-// absent reports whether the i-th operation, a read, found that there is no such key.
-func (r *record) absent(i int32) bool {
+// foundAbsent reports whether the i-th operation, a read, found that there is no such key.
+func (r *record) foundAbsent(i int32) bool {
 	o := r.row(i)
 	if o.Value != 0 {
 		return false
@@ -139,7 +139,7 @@ func (r *record) tally(o *history.Row) {
 	}
 }
 
-// premises returns what every judgement here rests on, as an Unknown result that names
+// checkValidity returns what every judgement here rests on, as an Unknown result that names
 // the first one broken, or nil. A history that breaks one was recorded
 // wrongly, and says nothing about the store:
 //
@@ -148,16 +148,16 @@ func (r *record) tally(o *history.Row) {
 //     outcome: its client may still be at work on that;
 //   - no value is written twice in the history, so that a read names its write;
 //   - at least one read was answered: without one, nothing can be contradicted.
-func (r *record) premises() *Result {
+func (r *record) checkValidity() *Result {
 	for i, o := range r.rows() {
 		if o.Return < o.Call {
-			return broken("an operation returned before it was called", r.at(int32(i)))
+			return validityFailure("an operation returned before it was called", r.at(int32(i)))
 		}
 	}
-	if res := r.sequential(); res != nil {
+	if res := r.checkSequential(); res != nil {
 		return res
 	}
-	if res := r.unique(); res != nil {
+	if res := r.checkUniqueValues(); res != nil {
 		return res
 	}
 	if r.reads == 0 {
@@ -166,14 +166,14 @@ func (r *record) premises() *Result {
 	return nil
 }
 
-func (r *record) unique() *Result {
+func (r *record) checkUniqueValues() *Result {
 	if !r.repeat {
 		return nil
 	}
-	return broken("one value was written twice", r.at(r.twice[0]), r.at(r.twice[1]))
+	return validityFailure("one value was written twice", r.at(r.twice[0]), r.at(r.twice[1]))
 }
 
-func (r *record) sequential() *Result {
+func (r *record) checkSequential() *Result {
 	if r.h.InTurn() {
 		return nil
 	}
@@ -204,16 +204,16 @@ func (r *record) sequential() *Result {
 		}
 		x, y := r.at(a.op), r.at(b.op)
 		if y.Call < x.Return {
-			return broken("a process's operations overlap", x, y)
+			return validityFailure("a process's operations overlap", x, y)
 		}
 		if x.Outcome == history.Unknown {
-			return broken("a process went on after an operation of unknown outcome", x, y)
+			return validityFailure("a process went on after an operation of unknown outcome", x, y)
 		}
 	}
 	return nil
 }
 
-func broken(what string, ops ...history.Op) *Result {
+func validityFailure(what string, ops ...history.Op) *Result {
 	d := "validity check failed: " + what
 	for i, o := range ops {
 		d += [...]string{": ", " and "}[min(i, 1)] + o.String()
@@ -221,8 +221,8 @@ func broken(what string, ops ...history.Op) *Result {
 	return &Result{Detail: d}
 }
 
-// absent reports whether a read found that there is no such key.
-func absent(o *history.Op) bool { return o.Version == 0 && o.Value == "" }
+// foundAbsent reports whether a read found that there is no such key.
+func foundAbsent(o *history.Op) bool { return o.Version == 0 && o.Value == "" }
 
 func count(n int, noun string) string {
 	if n == 1 {
@@ -231,4 +231,4 @@ func count(n int, noun string) string {
 	return amount.Count(n) + " " + noun + "s"
 }
 
-func affected(n, keys int) string { return fmt.Sprintf(" (%d of %d keys are affected)", n, keys) }
+func affectedSuffix(n, keys int) string { return fmt.Sprintf(" (%d of %d keys are affected)", n, keys) }

@@ -43,22 +43,22 @@ func Recovers(h *history.History) Result {
 	case un != nil && missed != nil:
 		r.Detail = fmt.Sprintf("%s, but a fault was not injected or healed as planned: %s", un.Detail, missed.Detail)
 		return r
-	case un != nil && 3*standstill(h, un.At) > un.Bound():
+	case un != nil && 3*stallTime(h, un.At) > un.Bound():
 		r.Detail = fmt.Sprintf("the machine was so busy that the harness itself stood still for %s while it waited: %s",
-			human(standstill(h, un.At)), un.Detail)
+			formatDuration(stallTime(h, un.At)), un.Detail)
 		return r
 	case un != nil:
 		r.Verdict, r.Detail = Invalid, fmt.Sprintf("%v after the load, with every process running and every fault healed: %s", un.Bound(), un.Detail)
 		return r
 	}
 	settled := eventOf(h, history.Settled)
-	if missing := unserved(h, settled); missing != "" {
+	if missing := missingProbeEvidence(h, settled); missing != "" {
 		r.Detail = "the members are recorded to have settled, but " + missing
 		return r
 	}
-	if silent := unanswered(h); len(silent) > 0 {
-		r.Detail = "after the load every member served, but some final reads were never answered: " + strings.Join(silent[:min(len(silent), silentShown)], ", ")
-		if more := len(silent) - silentShown; more > 0 {
+	if silent := unansweredFinalReads(h); len(silent) > 0 {
+		r.Detail = "after the load every member served, but some final reads were never answered: " + strings.Join(silent[:min(len(silent), maxUnansweredShown)], ", ")
+		if more := len(silent) - maxUnansweredShown; more > 0 {
 			r.Detail += fmt.Sprintf(", and %d more", more)
 		}
 		return r
@@ -80,9 +80,9 @@ func Recovers(h *history.History) Result {
 	return r
 }
 
-// standstill returns for how long the harness did not run between the beginning of settling and the instant. It
+// stallTime returns for how long the harness did not run between the beginning of settling and the instant. It
 // samples the machine four times a second, so that is the sum of the long gaps between samples.
-func standstill(h *history.History, until time.Duration) (sum time.Duration) {
+func stallTime(h *history.History, until time.Duration) (sum time.Duration) {
 	const long = 2 * time.Second
 	last, settling := h.PhaseStart("settle")
 	if !settling || eventOf(h, history.Noise) == nil {
@@ -100,10 +100,10 @@ func standstill(h *history.History, until time.Duration) (sum time.Duration) {
 	return sum
 }
 
-// unserved returns what of the members' settling the operations of Probing do not show; "" where they
+// missingProbeEvidence returns what of the members' settling the operations of Probing do not show; "" where they
 // show all of it, or the record is from before there were any. That a write was acknowledged as well
 // is not asked for: a store may be read only.
-func unserved(h *history.History, settled *history.Event) string {
+func missingProbeEvidence(h *history.History, settled *history.Event) string {
 	if settled == nil || settled.Members() == 0 {
 		return ""
 	}
@@ -131,12 +131,12 @@ func unserved(h *history.History, settled *history.Event) string {
 	return ""
 }
 
-// silentShown is how much of what was never answered a verdict names.
-const silentShown = 10
+// maxUnansweredShown is how much of what was never answered a verdict names.
+const maxUnansweredShown = 10
 
-// unanswered lists the final reads that were never answered: all keys of a member ("n2"), or
+// unansweredFinalReads lists the final reads that were never answered: all keys of a member ("n2"), or
 // some ("key 7 by n2").
-func unanswered(h *history.History) []string {
+func unansweredFinalReads(h *history.History) []string {
 	type ask struct{ member, key string }
 	told, by := map[ask]bool{}, map[string]bool{}
 	var asks []ask

@@ -89,7 +89,7 @@ func (g *register) merge(ops []operation) []operation {
 // Porcupine tries writes as soon as they are called; this shows it that writes called during an
 // outage take effect after what was read before it.
 func (g *register) separate(ops []operation) []operation {
-	from, to := g.limits()
+	from, to := g.clusterBounds()
 	for i := range ops {
 		o := &ops[i]
 		if first, last := g.zone(o.cluster); first < last {
@@ -103,37 +103,37 @@ func (g *register) separate(ops []operation) []operation {
 	return ops
 }
 
-// limits is, by cluster, the latest of the latest calls of those that must come
+// clusterBounds is, by cluster, the latest of the latest calls of those that must come
 // before it, and the earliest of the earliest returns of those that must come
 // after it. It holds for clusters whose earliest return is not before their
 // own latest call; others are taken to come before and after themselves.
-func (g *register) limits() (from, to []int64) {
+func (g *register) clusterBounds() (from, to []int64) {
 	n := len(g.clusters)
 	first, last := make([]int64, n), make([]int64, n)
 	for c := range n {
 		first[c], last[c] = g.zone(int32(c))
 	}
-	from = latest(first, last)
+	from = latestPredecessorCalls(first, last)
 	// The same backwards in time, where the calls are returns.
 	for c := range n {
 		first[c], last[c] = -last[c], -first[c]
 	}
-	to = latest(first, last)
+	to = latestPredecessorCalls(first, last)
 	for c := range n {
 		to[c] = -to[c]
 	}
 	return from, to
 }
 
-// latest is, for each c, the largest last[d] of all d with first[d] < last[c]; before, where there
+// latestPredecessorCalls is, for each c, the largest last[d] of all d with first[d] < last[c]; before, where there
 // is none.
-func latest(first, last []int64) []int64 {
+func latestPredecessorCalls(first, last []int64) []int64 {
 	order := make([]int, len(first))
 	for i := range order {
 		order[i] = i
 	}
 	slices.SortFunc(order, func(a, b int) int { return cmp.Compare(first[a], first[b]) })
-	most := []int64{before} // of each prefix of order
+	most := []int64{beforeAll} // of each prefix of order
 	for i, d := range order {
 		most = append(most, max(most[i], last[d]))
 	}
@@ -145,8 +145,8 @@ func latest(first, last []int64) []int64 {
 	return found
 }
 
-// timely returns the operations in order of call, without the absence that no operation wrote.
-func timely(ops []operation) []operation {
+// sortedRealOps returns the operations in order of call, without the absence that no operation wrote.
+func sortedRealOps(ops []operation) []operation {
 	ops = slices.DeleteFunc(ops, func(o operation) bool { return o.op < 0 })
 	slices.SortFunc(ops, func(a, b operation) int {
 		return cmp.Or(cmp.Compare(a.call, b.call), cmp.Compare(a.op, b.op))
@@ -154,18 +154,18 @@ func timely(ops []operation) []operation {
 	return ops
 }
 
-// nobodys is a state that no read can have found.
-const nobodys = -1
+// noCluster is a state that no read can have found.
+const noCluster = -1
 
-// A stretch is the part of a register that starts and ends with nothing under way.
-type stretch struct {
+// A segment is the part of a register that starts and ends with nothing under way.
+type segment struct {
 	start int32 // the cluster whose value is there at the start, or nobodys
 	ops   []operation
 }
 
-// enough is how many operations a stretch should have at least: each costs
+// minSegmentOps is how many operations a stretch should have at least: each costs
 // porcupine a goroutine, but its memory grows with the square of their number.
-const enough = 48
+const minSegmentOps = 48
 
 // split cuts the operations, ordered by call, at instants at which none is under way,
 // and says which state is carried over each cut. Values are unique, so there is
@@ -189,28 +189,28 @@ const enough = 48
 //	r(a)              ||--|       r(a)        |
 //
 // Stretches have at least size operations, but for the last.
-func (g *register) split(ops []operation, size int) []stretch {
+func (g *register) split(ops []operation, size int) []segment {
 	last := make([]int, len(g.clusters)) // by cluster: the place of its last operation
 	for i, o := range ops {
 		last[o.cluster] = i
 	}
 	var (
-		stretches []stretch
+		stretches []segment
 		open      = make(map[int32]bool) // clusters with operations on both sides of place i
 		start     int32                  // absent
 		from      int
-		latest    = before
+		latest    = beforeAll
 	)
 	if len(ops) > 0 && ops[last[0]].cluster == 0 {
 		open[0] = true
 	}
 	for i, o := range ops {
 		if i >= from+size && o.call > latest {
-			c := int32(nobodys)
+			c := int32(noCluster)
 			for c = range open {
 				break
 			}
-			stretches = append(stretches, stretch{start, ended(ops[from:i], c, o.call)})
+			stretches = append(stretches, segment{start, withClosingRead(ops[from:i], c, o.call)})
 			start, from = c, i
 		}
 		latest = max(latest, o.ret)
@@ -218,12 +218,12 @@ func (g *register) split(ops []operation, size int) []stretch {
 			delete(open, o.cluster)
 		}
 	}
-	return append(stretches, stretch{start, ops[from:]})
+	return append(stretches, segment{start, ops[from:]})
 }
 
-// ended returns the operations with a read of the cluster's value at the instant added.
-func ended(ops []operation, c int32, at int64) []operation {
-	if c == nobodys {
+// withClosingRead returns the operations with a read of the cluster's value at the instant added.
+func withClosingRead(ops []operation, c int32, at int64) []operation {
+	if c == noCluster {
 		return ops
 	}
 	return append(slices.Clone(ops), operation{op: -1, cluster: c, call: at, ret: at})

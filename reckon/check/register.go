@@ -11,8 +11,8 @@ import (
 // Instants before and after every operation, far enough from the ends of int64 that two of them can
 // be added.
 const (
-	before int64 = math.MinInt64 / 2
-	after  int64 = math.MaxInt64 / 2
+	beforeAll int64 = math.MinInt64 / 2
+	afterAll  int64 = math.MaxInt64 / 2
 )
 
 // An operation has the part of a history.Op that matters for a register. Its interval is closed:
@@ -66,11 +66,11 @@ type register struct {
 // finding instead.
 func (r *record) register(key keyOps) (*register, *finding) {
 	reg := &register{r: r, key: key.name, ops: make([]operation, 0, len(key.ops)+1), clusters: make([]cluster, 0, len(key.ops)/2+1)}
-	seen, f := r.observed(key)
+	seen, f := r.observedUnknownWrites(key)
 	if f != nil {
 		return nil, f
 	}
-	reg.start(operation{op: -1, write: true, call: before, ret: before})
+	reg.addWrite(operation{op: -1, write: true, call: beforeAll, ret: beforeAll})
 	for _, i := range key.ops {
 		o := r.row(i)
 		if o.Kind != history.Write || o.Outcome == history.Failed || o.Outcome == history.Unknown && !seen[i] {
@@ -78,10 +78,10 @@ func (r *record) register(key keyOps) (*register, *finding) {
 		}
 		ret := int64(o.Return)
 		if o.Outcome == history.Unknown {
-			ret = after
+			ret = afterAll
 		}
 		r.cluster[i] = int32(len(reg.clusters))
-		reg.start(operation{op: i, cluster: r.cluster[i], write: true, call: int64(o.Call), ret: ret})
+		reg.addWrite(operation{op: i, cluster: r.cluster[i], write: true, call: int64(o.Call), ret: ret})
 	}
 	for _, i := range key.ops {
 		o := r.row(i)
@@ -89,22 +89,22 @@ func (r *record) register(key keyOps) (*register, *finding) {
 			continue
 		}
 		c := int32(0)
-		if !r.absent(i) {
-			w, _ := r.wrote(o.Value)
+		if !r.foundAbsent(i) {
+			w, _ := r.writerOfValue(o.Value)
 			c = r.cluster[w]
 		}
-		reg.join(operation{op: i, cluster: c, call: int64(o.Call), ret: int64(o.Return)})
+		reg.addRead(operation{op: i, cluster: c, call: int64(o.Call), ret: int64(o.Return)})
 	}
 	return reg, nil
 }
 
-func (g *register) start(w operation) {
+func (g *register) addWrite(w operation) {
 	at := len(g.ops)
 	g.ops = append(g.ops, w)
 	g.clusters = append(g.clusters, cluster{write: at, early: at, late: at})
 }
 
-func (g *register) join(read operation) {
+func (g *register) addRead(read operation) {
 	at := len(g.ops)
 	g.ops = append(g.ops, read)
 	c := &g.clusters[read.cluster]
@@ -116,19 +116,19 @@ func (g *register) join(read operation) {
 	}
 }
 
-// observed lists the writes of unknown outcome whose values were read. The finding is the first
+// observedUnknownWrites lists the writes of unknown outcome whose values were read. The finding is the first
 // read, the smallest proof first, whose value came from nowhere: from no write, from a
 // write that failed, or from another key.
-func (r *record) observed(key keyOps) (seen map[int32]bool, worst *finding) {
+func (r *record) observedUnknownWrites(key keyOps) (seen map[int32]bool, worst *finding) {
 	for _, i := range key.ops {
 		o := r.row(i)
-		if o.Kind != history.Read || o.Outcome != history.OK || r.absent(i) {
+		if o.Kind != history.Read || o.Outcome != history.OK || r.foundAbsent(i) {
 			continue
 		}
-		w, ok := r.wrote(o.Value)
+		w, ok := r.writerOfValue(o.Value)
 		if !ok || r.row(w).Key != o.Key || r.row(w).Outcome == history.Failed {
 			read := r.at(i)
-			if f := r.nowhere(&read, w, ok); f.better(worst) {
+			if f := r.thinAirFinding(&read, w, ok); f.betterThan(worst) {
 				worst = f
 			}
 			continue
@@ -143,18 +143,18 @@ func (r *record) observed(key keyOps) (seen map[int32]bool, worst *finding) {
 	return seen, worst
 }
 
-// nowhere returns what is wrong with where the read's value came from.
-func (r *record) nowhere(read *history.Op, writer int32, written bool) *finding {
+// thinAirFinding returns what is wrong with where the read's value came from.
+func (r *record) thinAirFinding(read *history.Op, writer int32, written bool) *finding {
 	if !written {
-		return show(read.Return, read.Key, describe(read)+", which nobody ever wrote", *read)
+		return newFinding(read.Return, read.Key, describeRead(read)+", which nobody ever wrote", *read)
 	}
 	w := r.at(writer)
 	if w.Key != read.Key {
-		return show(read.Return, read.Key, fmt.Sprintf("%s, which %s wrote to key %s", describe(read), who(&w), w.Key), *read)
+		return newFinding(read.Return, read.Key, fmt.Sprintf("%s, which %s wrote to key %s", describeRead(read), processName(&w), w.Key), *read)
 	}
-	return show(read.Return, read.Key, fmt.Sprintf("%s, whose write by %s failed%s, so it must never take effect", describe(read), who(&w), because(&w)), w, *read)
+	return newFinding(read.Return, read.Key, fmt.Sprintf("%s, whose write by %s failed%s, so it must never take effect", describeRead(read), processName(&w), errorSuffix(&w)), w, *read)
 }
 
-func show(at time.Duration, key, detail string, evidence ...history.Op) *finding {
-	return &finding{detail: "key " + key + ": " + detail, evidence: byCall(evidence), at: at}
+func newFinding(at time.Duration, key, detail string, evidence ...history.Op) *finding {
+	return &finding{detail: "key " + key + ": " + detail, evidence: sortByCall(evidence), at: at}
 }

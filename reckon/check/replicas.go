@@ -13,7 +13,7 @@ func replicas(h *history.History, members []string) Result {
 	if len(members) == 0 {
 		return Result{Detail: "there are no members to compare"}
 	}
-	told := hashes(h, members)
+	told := hashesByRevision(h, members)
 	for _, at := range told {
 		if at.differ() {
 			return Result{Verdict: Invalid, Detail: "hashes differ at " + at.String()}
@@ -24,16 +24,16 @@ func replicas(h *history.History, members []string) Result {
 	}
 	if n := len(told); n > 0 && len(told[n-1].members()) == len(members) { // earlier ones say nothing of the end
 		d := "all members agree at " + told[n-1].String()
-		if before := compared(told[:n-1]); before > 0 {
+		if before := countCompared(told[:n-1]); before > 0 {
 			d += fmt.Sprintf("; members also agreed at %s", count(before, "earlier revision"))
 		}
 		return Result{Verdict: Valid, Detail: d}
 	}
-	return Result{Detail: missing(told, members)}
+	return Result{Detail: whyNotComparable(told, members)}
 }
 
-// compared returns at how many revisions several members reported a hash.
-func compared(told []revisionHashes) (n int) {
+// countCompared returns at how many revisions several members reported a hash.
+func countCompared(told []revisionHashes) (n int) {
 	for _, at := range told {
 		if len(at.members()) > 1 {
 			n++
@@ -42,8 +42,8 @@ func compared(told []revisionHashes) (n int) {
 	return n
 }
 
-// missing returns why there is no revision at which the members could be compared.
-func missing(told []revisionHashes, members []string) string {
+// whyNotComparable returns why there is no revision at which the members could be compared.
+func whyNotComparable(told []revisionHashes, members []string) string {
 	answered := make(map[string]bool)
 	for _, at := range told {
 		for _, m := range at.members() {
@@ -75,8 +75,8 @@ type memberHash struct {
 	hash   uint32
 }
 
-// hashes gathers what the members reported, by revision.
-func hashes(h *history.History, members []string) []revisionHashes {
+// hashesByRevision gathers what the members reported, by revision.
+func hashesByRevision(h *history.History, members []string) []revisionHashes {
 	by := make(map[int64][]memberHash)
 	for _, e := range h.Events {
 		revision, hash, ok := e.Hash()
@@ -128,13 +128,13 @@ func (r revisionHashes) String() string {
 		if len(who[hash]) > 1 {
 			verb = "have"
 		}
-		parts = append(parts, fmt.Sprintf("%s %s %08x", list(who[hash]), verb, hash))
+		parts = append(parts, fmt.Sprintf("%s %s %08x", joinWithAnd(who[hash]), verb, hash))
 	}
 	return fmt.Sprintf("revision %d: %s", r.revision, strings.Join(parts, ", "))
 }
 
-// list is "n1, n2 and n3".
-func list(names []string) string {
+// joinWithAnd is "n1, n2 and n3".
+func joinWithAnd(names []string) string {
 	if len(names) == 1 {
 		return names[0]
 	}

@@ -54,7 +54,7 @@ func Certify(h *history.History) (Result, Certificate) {
 // KeptBy returns what a valid verdict of Revisions on the history says of its acknowledged writes, for one that an
 // earlier release recorded without it; nil where the store's own account is not complete.
 func KeptBy(h *history.History) *Kept {
-	if a := accountOf(h); !a.complete() {
+	if a := withLedger(h); !a.complete() {
 		return nil
 	}
 	k := &Kept{}
@@ -73,26 +73,26 @@ type sweep struct {
 	keys    *keyspace
 	ledger  ledger
 	account cursor // what of the ledger has not been carried out yet
-	unsure  unsures
+	unacked unackedWrites
 	touched map[string]bool // keys that operations write, where there is a ledger
-	finals  finals
+	finals  finalReadStatus
 
 	// lowest has, for each block of operations, the lowest revision in it or in a later one: all that
 	// is below has its place once the blocks before have been read.
 	lowest []int64
-	queue  places
+	queue  placeHeap
 
 	// undated leaves out what depends on times: what is left is in order of revision, whenever it was.
 	// early is then an answer that had come before what it has was to be written.
 	undated bool
 	early   *Result
-	clocks  *clocks // compared where undated
+	clocks  *clockBounds // compared where undated
 
 	// repeated are the revisions at which acknowledged writes left values that unsure ones were to write
 	// as well.
 	repeated map[valueAt]bool
 
-	local map[pairing]*history.Op // the serializable read that was called last among what was carried out
+	local map[clientMember]*history.Op // the serializable read that was called last among what was carried out
 
 	latest  place // what was called last among what was carried out
 	written place // the last write that was carried out
@@ -105,20 +105,20 @@ type sweep struct {
 	newest                  int64
 }
 
-// block is how many operations have one entry in sweep.lowest.
-const block = 1024
+// opsPerBlock is how many operations have one entry in sweep.lowest.
+const opsPerBlock = 1024
 
 func newSweep(in Recording) *sweep {
 	return &sweep{
-		in: in, keys: newKeyspace(), unsure: newUnsures(), touched: map[string]bool{}, clocks: newClocks(),
-		local: map[pairing]*history.Op{},
+		in: in, keys: newKeyspace(), unacked: newUnackedWrites(), touched: map[string]bool{}, clocks: newClockBounds(),
+		local: map[clientMember]*history.Op{},
 	}
 }
 
 func (s *sweep) result() (r Result) {
 	r = s.judge()
 	if r.Verdict == Invalid {
-		if repeated := s.repeats(); len(repeated) > 0 {
+		if repeated := s.repeatedValues(); len(repeated) > 0 {
 			again := newSweep(s.in)
 			again.certify, again.repeated = s.certify, repeated
 			*s = *again
@@ -126,7 +126,7 @@ func (s *sweep) result() (r Result) {
 		}
 	}
 	if s.dated {
-		r = s.redated(r)
+		r = s.recheckWithoutTimes(r)
 	}
 	if err := s.in.Err(); err != nil {
 		r = Result{Detail: err.Error()}
@@ -149,8 +149,8 @@ func (s *sweep) judge() Result {
 	for i := len(s.lowest) - 2; i >= 0; i-- {
 		s.lowest[i] = min(s.lowest[i], s.lowest[i+1])
 	}
-	s.ledger.judge(s.in.Events(), s.finals)
-	if b := s.resolve(); b != nil {
+	s.ledger.setCompleteness(s.in.Events(), s.finals)
+	if b := s.resolveUnacked(); b != nil {
 		return *b
 	}
 	if b := s.replay(); b != nil {
@@ -164,8 +164,8 @@ func (s *sweep) verdict() Result {
 	if s.past > 0 {
 		d += fmt.Sprintf("; %s of an older revision", count(s.past, "read"))
 	}
-	if s.unsure.unknown > 0 {
-		d += fmt.Sprintf("; %d of %d writes of unknown outcome took effect", s.unsure.found, s.unsure.unknown)
+	if s.unacked.unknown > 0 {
+		d += fmt.Sprintf("; %d of %d writes of unknown outcome took effect", s.unacked.found, s.unacked.unknown)
 	}
 	switch l := s.ledger; {
 	case l.whole:
@@ -186,15 +186,15 @@ func (s *sweep) verdict() Result {
 // collect takes in what has to be known of an operation before any is carried out, and returns the
 // premise of the judgement that it breaks, if it does.
 func (s *sweep) collect(o *history.Op, i int32) *Result {
-	if int(i)%block == 0 {
+	if int(i)%opsPerBlock == 0 {
 		s.lowest = append(s.lowest, math.MaxInt64)
 	}
-	s.finals.see(o, s.ledger.member)
+	s.finals.observe(o, s.ledger.member)
 	if o.Return < o.Call {
-		return broken("an operation returned before it was called", *o)
+		return validityFailure("an operation returned before it was called", *o)
 	}
 	if o.Verb == history.Data && o.Stage != history.Probing {
-		if b := s.answered(o, i); b != nil {
+		if b := s.collectDataOp(o, i); b != nil {
 			return b
 		}
 	}
@@ -203,17 +203,17 @@ func (s *sweep) collect(o *history.Op, i int32) *Result {
 	return nil
 }
 
-// answered takes in an operation on keys.
-func (s *sweep) answered(o *history.Op, i int32) *Result {
+// collectDataOp takes in an operation on keys.
+func (s *sweep) collectDataOp(o *history.Op, i int32) *Result {
 	if o.Kind == history.Write && s.ledger.changes > 0 {
-		s.touch(o)
+		s.markTouched(o)
 	}
 	if o.Outcome != history.OK {
 		if o.Kind == history.Write {
-			if twice := s.unsure.add(o, i); twice != nil {
-				return broken("one value was written twice", twice.Op, *o)
+			if twice := s.unacked.add(o, i); twice != nil {
+				return validityFailure("one value was written twice", twice.Op, *o)
 			}
-			s.keys.lease(o)
+			s.keys.markLeased(o)
 		}
 		return nil
 	}
@@ -221,20 +221,20 @@ func (s *sweep) answered(o *history.Op, i int32) *Result {
 	if o.Wrote() {
 		s.writes++
 	}
-	s.keys.brief = s.keys.brief && !detailed(o)
+	s.keys.brief = s.keys.brief && !hasCreateRevision(o)
 	switch t := o.Txn; {
 	case o.Unobserved || o.Store == 0:
-		return broken("an answer lacks the store's revision", *o)
+		return validityFailure("an answer lacks the store's revision", *o)
 	case t != nil && len(t.Answers) != len(t.Taken()):
-		return broken("a transaction does not have one answer for each of its actions", *o)
-	case o.Kind == history.Write && ((o.Revision != 0) != effective(o) || o.Revision != 0 && o.Revision != o.Store):
-		return broken("a write's revision is not the store's", *o)
+		return validityFailure("a transaction does not have one answer for each of its actions", *o)
+	case o.Kind == history.Write && ((o.Revision != 0) != changedStore(o) || o.Revision != 0 && o.Revision != o.Store):
+		return validityFailure("a write's revision is not the store's", *o)
 	}
 	return nil
 }
 
-// touch notes which keys the operation may write.
-func (s *sweep) touch(o *history.Op) {
+// markTouched notes which keys the operation may write.
+func (s *sweep) markTouched(o *history.Op) {
 	if o.Txn == nil {
 		s.touched[o.Key] = true
 		return
@@ -248,28 +248,28 @@ func (s *sweep) touch(o *history.Op) {
 	}
 }
 
-// effective reports whether an acknowledged write changed anything, by its own answer.
-func effective(o *history.Op) bool {
+// changedStore reports whether an acknowledged write changed anything, by its own answer.
+func changedStore(o *history.Op) bool {
 	if o.Txn == nil {
 		return !o.Delete || o.Revision != 0
 	}
 	return o.Txn.Changed()
 }
 
-// resolve finds out where writes took effect that were not acknowledged: whoever saw a value saw its
+// resolveUnacked finds out where writes took effect that were not acknowledged: whoever saw a value saw its
 // revision. Answers need not be asked where the store's own account has everything.
-func (s *sweep) resolve() *Result {
-	if len(s.unsure.author) == 0 {
+func (s *sweep) resolveUnacked() *Result {
+	if len(s.unacked.author) == 0 {
 		return nil
 	}
-	for c := range s.ledger.of(s.in) {
-		if b := s.saw(c.Value, c.Revision, nil); b != nil {
+	for c := range s.ledger.changesIn(s.in) {
+		if b := s.observeValue(c.Value, c.Revision, nil); b != nil {
 			return b
 		}
 	}
 	for n := range s.in.Notices() {
 		for _, c := range n.Changes {
-			if b := s.saw(c.Value, c.Revision, nil); b != nil {
+			if b := s.observeValue(c.Value, c.Revision, nil); b != nil {
 				return b
 			}
 		}
@@ -279,7 +279,7 @@ func (s *sweep) resolve() *Result {
 	}
 	for _, o := range s.in.Ops() {
 		for kv := range answersOf(o) {
-			if b := s.saw(kv.Value, kv.Modified, o); b != nil {
+			if b := s.observeValue(kv.Value, kv.Modified, o); b != nil {
 				return b
 			}
 		}
@@ -318,16 +318,16 @@ type valueAt struct {
 	revision int64
 }
 
-// repeats returns which values of unsure writes acknowledged ones wrote as well, and when. Only scripts
+// repeatedValues returns which values of unsure writes acknowledged ones wrote as well, and when. Only scripts
 // write a value again, so this is looked for where there seems to be a violation.
-func (s *sweep) repeats() map[valueAt]bool {
+func (s *sweep) repeatedValues() map[valueAt]bool {
 	found := map[valueAt]bool{}
 	for _, o := range s.in.Ops() {
 		if o.Kind != history.Write || o.Outcome != history.OK || o.Revision == 0 {
 			continue
 		}
 		for _, v := range putsOf(o) {
-			if s.unsure.author[v] != nil {
+			if s.unacked.author[v] != nil {
 				found[valueAt{v, o.Revision}] = true
 			}
 		}
@@ -335,10 +335,10 @@ func (s *sweep) repeats() map[valueAt]bool {
 	return found
 }
 
-// saw takes in that the value was written at the revision, as the answer to an operation shows, or
+// observeValue takes in that the value was written at the revision, as the answer to an operation shows, or
 // the store's own account where that is nil.
-func (s *sweep) saw(value string, revision int64, by *history.Op) *Result {
-	w := s.unsure.of(value)
+func (s *sweep) observeValue(value string, revision int64, by *history.Op) *Result {
+	w := s.unacked.writerOf(value)
 	if w == nil || revision == 0 || w.found == revision || s.repeated[valueAt{value, revision}] {
 		return nil
 	}
@@ -348,13 +348,13 @@ func (s *sweep) saw(value string, revision int64, by *history.Op) *Result {
 	}
 	switch {
 	case w.Outcome == history.Failed:
-		return violation(fmt.Sprintf("%s failed%s, so it must never take effect, but %s was written at revision %d", names(&w.Op), because(&w.Op), value, revision), evidence...)
+		return violation(fmt.Sprintf("%s failed%s, so it must never take effect, but %s was written at revision %d", opName(&w.Op), errorSuffix(&w.Op), value, revision), evidence...)
 	case w.found != 0:
-		return violation(fmt.Sprintf("%s took effect at revision %d and again at revision %d", names(&w.Op), w.found, revision), evidence...)
+		return violation(fmt.Sprintf("%s took effect at revision %d and again at revision %d", opName(&w.Op), w.found, revision), evidence...)
 	}
-	s.unsure.find(w, revision)
+	s.unacked.setRevision(w, revision)
 	s.judged++
-	s.queue.push(place{revision: revision, o: &w.Op, op: w.place, action: entire, own: true})
+	s.queue.push(place{revision: revision, o: &w.Op, op: w.place, action: wholeOp, own: true})
 	return nil
 }
 
@@ -366,9 +366,9 @@ func violation(detail string, ops ...history.Op) *Result {
 	})}
 }
 
-// names returns the operation for people, without its answer.
-func names(o *history.Op) string {
-	text := who(o) + "'s " + o.What()
+// opName returns the operation for people, without its answer.
+func opName(o *history.Op) string {
+	text := processName(o) + "'s " + o.What()
 	if o.Kind == history.Write && o.Txn == nil && !o.Delete && o.Verb == history.Data {
 		text += "=" + o.Value
 	}

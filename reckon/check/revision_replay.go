@@ -21,14 +21,14 @@ func (c *cursor) move() { c.head, _ = c.next() }
 // replay carries out the operations in order of revision, and holds the store's account against what
 // they write.
 func (s *sweep) replay() *Result {
-	next, stop := iter.Pull(s.ledger.of(s.in))
+	next, stop := iter.Pull(s.ledger.changesIn(s.in))
 	defer stop()
 	s.account.next = next
 	s.account.move()
 	push := s.queue.push
 	for i, o := range s.in.Ops() {
-		if int(i)%block == 0 {
-			if b := s.advance(s.lowest[i/block]); b != nil {
+		if int(i)%opsPerBlock == 0 {
+			if b := s.advance(s.lowest[i/opsPerBlock]); b != nil {
 				return b
 			}
 		}
@@ -37,14 +37,14 @@ func (s *sweep) replay() *Result {
 	if b := s.advance(math.MaxInt64); b != nil {
 		return b
 	}
-	return s.others(s.ledger.last+1, true)
+	return s.applyOtherChanges(s.ledger.last+1, true)
 }
 
 // advance carries out what is in the queue below the revision.
 func (s *sweep) advance(revision int64) *Result {
 	for len(s.queue) > 0 && s.queue[0].revision < revision {
 		p := s.queue.pop()
-		if b := s.untimely(&p); b != nil {
+		if b := s.checkRealTime(&p); b != nil {
 			return b
 		}
 		if p.action == timeOnly {
@@ -57,7 +57,7 @@ func (s *sweep) advance(revision int64) *Result {
 	return nil
 }
 
-// untimely judges the revision against time. What was answered before an operation was called has
+// checkRealTime judges the revision against time. What was answered before an operation was called has
 // happened before it:
 //
 //	w(a) |--| revision 300
@@ -66,41 +66,41 @@ func (s *sweep) advance(revision int64) *Result {
 // and a write takes a revision of its own, above all that had been answered. So whatever comes first
 // in the order was called before anything that follows returned. Exempt are serializable reads, and
 // keep-alives, which a member answers by itself.
-func (s *sweep) untimely(p *place) *Result {
+func (s *sweep) checkRealTime(p *place) *Result {
 	o, last := p.o, s.latest.o
 	if o.Outcome == history.OK && p.revision != o.Store || p.action >= 0 {
 		return nil // a read of the past
 	}
 	orders := !o.Serializable && o.Verb != history.KeepAlive
 	if s.undated {
-		s.clocks.take(o, p.revision, p.own, orders)
+		s.clocks.addOp(o, p.revision, p.own, orders)
 		return nil
 	}
 	if o.Outcome == history.OK && last != nil && o.Return < last.Call {
 		s.dated = true
-		return behind(&s.latest, p)
+		return staleRevision(&s.latest, p)
 	}
 	if (last == nil || o.Call > last.Call) && orders {
 		s.latest = *p
 	}
-	return s.backwards(p)
+	return s.checkMemberMonotonic(p)
 }
 
-// behind is the violation of an operation that was called after a higher revision had been answered.
-func behind(p, first *place) *Result {
+// staleRevision is the violation of an operation that was called after a higher revision had been answered.
+func staleRevision(p, first *place) *Result {
 	return violation(fmt.Sprintf("%s is of revision %d, and was called %s after revision %d had been answered to %s",
-		names(p.o), p.revision, human(p.o.Call-first.o.Return), first.revision, names(first.o)), *first.o, *p.o)
+		opName(p.o), p.revision, formatDuration(p.o.Call-first.o.Return), first.revision, opName(first.o)), *first.o, *p.o)
 }
 
 // step carries out an operation, or an action of it.
 func (s *sweep) step(p *place) *Result {
-	if b := s.others(p.revision, p.own); b != nil {
+	if b := s.applyOtherChanges(p.revision, p.own); b != nil {
 		return b
 	}
 	o := p.o
 	if p.own {
 		if first := s.written; first.o != nil && first.revision == p.revision {
-			return violation(fmt.Sprintf("%s and %s both took effect at revision %d", names(first.o), names(o), p.revision), *first.o, *o)
+			return violation(fmt.Sprintf("%s and %s both took effect at revision %d", opName(first.o), opName(o), p.revision), *first.o, *o)
 		}
 		s.written = *p
 	}
@@ -111,34 +111,34 @@ func (s *sweep) step(p *place) *Result {
 	if o.Outcome == history.OK && p.revision != o.Store {
 		s.past++
 	}
-	b := s.carryOut(o, p)
-	s.date(o, p.own)
+	b := s.applyAndCompare(o, p)
+	s.checkEarlyRead(o, p.own)
 	if b != nil || !p.own {
 		return b
 	}
-	return s.recorded(o, p)
+	return s.checkAgainstLedger(o, p)
 }
 
-// carryOut compares the operation's answer with what the keyspace answers. What writes of unknown
+// applyAndCompare compares the operation's answer with what the keyspace answers. What writes of unknown
 // outcome may explain is learned from answers to reads, so that later answers are held to it.
-func (s *sweep) carryOut(o *history.Op, p *place) *Result {
+func (s *sweep) applyAndCompare(o *history.Op, p *place) *Result {
 	compare := func() *difference {
-		if p.action != entire {
+		if p.action != wholeOp {
 			a := &o.Txn.Taken()[p.action]
-			return compareAnswer(s.keys, a, &o.Txn.Answers[p.action], s.keys.covered(a))
+			return compareAnswer(s.keys, a, &o.Txn.Answers[p.action], s.keys.matchingCells(a))
 		}
 		return s.keys.do(o, p.op, p.revision, o.Outcome == history.OK)
 	}
 	unsure := false
 	for d := compare(); d != nil; d = compare() {
-		if s.ledger.covers(p.revision) || !s.loose(d, o) {
+		if s.ledger.covers(p.revision) || !s.mayBeExplained(d, o) {
 			return s.contradiction(o, p, d)
 		}
 		unsure = true
-		if o.Kind == history.Write || d.prefix || p.revision != o.Store || !s.keys.learn(d) {
+		if o.Kind == history.Write || d.prefix || p.revision != o.Store || !s.keys.adoptAnswer(d) {
 			break
 		}
-		s.unsure.seen(d.key, d.told.Value)
+		s.unacked.markSeen(d.key, d.told.Value)
 	}
 	if unsure {
 		s.undecided++
@@ -146,17 +146,17 @@ func (s *sweep) carryOut(o *history.Op, p *place) *Result {
 	return nil
 }
 
-// loose reports whether a write of unknown outcome that nothing shows to have taken effect, a lease,
+// mayBeExplained reports whether a write of unknown outcome that nothing shows to have taken effect, a lease,
 // or the holder of a lock, may explain the difference in the operation's answer.
-func (s *sweep) loose(d *difference, o *history.Op) bool {
+func (s *sweep) mayBeExplained(d *difference, o *history.Op) bool {
 	c := d.is
 	if c != nil && d.told.Modified != 0 && (d.told.Modified < c.Modified || c.live && d.told.Modified == c.Modified && d.told.Value != c.Value) {
 		return false // whatever else happened, the key was changed at that revision
 	}
-	if c != nil && c.leased || strings.HasPrefix(d.key, history.LockPrefix) || s.unsure.may(d.key, d.prefix, o.Return) {
+	if c != nil && c.leased || strings.HasPrefix(d.key, history.LockPrefix) || s.unacked.mayHaveChanged(d.key, d.prefix, o.Return) {
 		return true
 	}
-	if !s.unsure.may(d.key, d.prefix, time.Duration(after)) {
+	if !s.unacked.mayHaveChanged(d.key, d.prefix, time.Duration(afterAll)) {
 		return false
 	}
 	s.dated = true // only a write that was called later could explain it
@@ -167,17 +167,17 @@ func (s *sweep) loose(d *difference, o *history.Op) bool {
 // that wrote what should have been answered, and the one that wrote what was.
 func (s *sweep) contradiction(o *history.Op, p *place, d *difference) *Result {
 	ops := []history.Op{*o}
-	detail := fmt.Sprintf("%s answered %s for key %s at revision %d, where the order of revisions has %s", names(o), d.got, d.key, p.revision, d.want)
+	detail := fmt.Sprintf("%s answered %s for key %s at revision %d, where the order of revisions has %s", opName(o), d.got, d.key, p.revision, d.want)
 	if d.is != nil && d.is.by >= 0 {
 		w := opAt(s.in, d.is.by)
 		ops = append(ops, *w)
-		detail += fmt.Sprintf(", by %s", names(w))
+		detail += fmt.Sprintf(", by %s", opName(w))
 	}
 	if d.answer != "" {
 		if w := writerOf(s.in, d.answer); w != nil {
 			ops = append(ops, *w)
 			if w.Outcome == history.Failed {
-				detail += fmt.Sprintf("; %s failed, so it must never take effect", names(w))
+				detail += fmt.Sprintf("; %s failed, so it must never take effect", opName(w))
 			}
 		} else {
 			detail += "; no client wrote that"
@@ -186,38 +186,38 @@ func (s *sweep) contradiction(o *history.Op, p *place, d *difference) *Result {
 	return violation(detail, ops...)
 }
 
-// recorded holds what the operation wrote against the store's account.
-func (s *sweep) recorded(o *history.Op, p *place) *Result {
+// checkAgainstLedger holds what the operation wrote against the store's account.
+func (s *sweep) checkAgainstLedger(o *history.Op, p *place) *Result {
 	if !s.ledger.covers(p.revision) {
 		return nil
 	}
 	n := 0
 	for ; s.account.head != nil && s.account.head.Revision == p.revision; n++ {
 		c := s.account.head
-		if k := s.keys.cells[c.Key]; k == nil || k.Modified != p.revision || !same(k, c) {
-			return violation(fmt.Sprintf("%s took effect at revision %d, but the store's own account has %v", names(o), p.revision, c), *o)
+		if k := s.keys.cells[c.Key]; k == nil || k.Modified != p.revision || !matchesChange(k, c) {
+			return violation(fmt.Sprintf("%s took effect at revision %d, but the store's own account has %v", opName(o), p.revision, c), *o)
 		}
 		s.account.move()
 	}
 	if n != len(s.keys.wrote) {
-		return violation(fmt.Sprintf("%s changed %s at revision %d, but the store's own account has %d there", names(o), count(len(s.keys.wrote), "key"), p.revision, n), *o)
+		return violation(fmt.Sprintf("%s changed %s at revision %d, but the store's own account has %d there", opName(o), count(len(s.keys.wrote), "key"), p.revision, n), *o)
 	}
 	return nil
 }
 
-// same reports whether the account has the key as it is. Accounts of earlier releases do not say
+// matchesChange reports whether the account has the key as it is. Accounts of earlier releases do not say
 // when a key was created.
-func same(k *cell, c *history.Change) bool {
+func matchesChange(k *cell, c *history.Change) bool {
 	if c.Deleted || !k.live {
 		return c.Deleted != k.live
 	}
 	return k.Value == c.Value && (k.Version == c.Version || c.Version == 0) && (k.Created == c.Created || c.Created == 0)
 }
 
-// others carries out what the account has before the revision, and at it where no operation claims
+// applyOtherChanges carries out what the account has before the revision, and at it where no operation claims
 // that, and judges who did it: leases end and take their keys along, deletions of unknown outcome
 // take effect, and other users of the store change keys of their own.
-func (s *sweep) others(revision int64, claimed bool) *Result {
+func (s *sweep) applyOtherChanges(revision int64, claimed bool) *Result {
 	for c := s.account.head; c != nil && (c.Revision < revision || c.Revision == revision && !claimed); c = s.account.head {
 		k := s.keys.get(c.Key)
 		switch {
@@ -225,15 +225,15 @@ func (s *sweep) others(revision int64, claimed bool) *Result {
 			// of a key from before the account begins
 		case c.Deleted:
 			if s.touched[c.Key] && k.Lease == 0 {
-				w := s.unsure.deletion(c)
+				w := s.unacked.matchingDeletion(c)
 				if w == nil {
-					return s.uninvited(c, k)
+					return s.unrequestedChange(c, k)
 				}
-				s.unsure.find(w, c.Revision)
+				s.unacked.setRevision(w, c.Revision)
 			}
 			s.keys.delete(k, c.Revision, -1)
 		case s.touched[c.Key]:
-			return s.uninvited(c, k)
+			return s.unrequestedChange(c, k)
 		default:
 			s.keys.put(c.Key, c.Value, 0, c.Revision, -1)
 			now := s.keys.cells[c.Key]
@@ -242,21 +242,21 @@ func (s *sweep) others(revision int64, claimed bool) *Result {
 				now.Created = c.Created
 			}
 		}
-		if n := len(s.order); s.certify && (n == 0 || s.order[n-1] != (Placed{Op: Others, Action: entire, Revision: c.Revision})) {
-			s.order = append(s.order, Placed{Op: Others, Action: entire, Revision: c.Revision})
+		if n := len(s.order); s.certify && (n == 0 || s.order[n-1] != (Placed{Op: Others, Action: wholeOp, Revision: c.Revision})) {
+			s.order = append(s.order, Placed{Op: Others, Action: wholeOp, Revision: c.Revision})
 		}
 		s.account.move()
 	}
 	return nil
 }
 
-// uninvited is a change that no client asked for.
-func (s *sweep) uninvited(c *history.Change, k *cell) *Result {
+// unrequestedChange is a change that no client asked for.
+func (s *sweep) unrequestedChange(c *history.Change, k *cell) *Result {
 	var ops []history.Op
 	detail := fmt.Sprintf("the store's own account has %v, which no client requested there", c)
 	if w := writerOf(s.in, c.Value); w != nil && !c.Deleted {
 		ops = append(ops, *w)
-		detail += fmt.Sprintf("; %s is at revision %d", names(w), w.Revision)
+		detail += fmt.Sprintf("; %s is at revision %d", opName(w), w.Revision)
 	} else if k != nil && k.by >= 0 {
 		ops = append(ops, *opAt(s.in, k.by))
 	}

@@ -65,7 +65,7 @@ func (s state) step(o *history.Op) (bool, any) {
 		})
 	}
 	was := maps.Clone(m.keys)
-	if err := m.step(o, Placed{Action: entire, Revision: revision}); err != nil && !strings.Contains(err.Error(), "shares") {
+	if err := m.step(o, Placed{Action: wholeOp, Revision: revision}); err != nil && !strings.Contains(err.Error(), "shares") {
 		return false, s
 	}
 	if maps.Equal(was, m.keys) {

@@ -10,7 +10,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// disorder returns acknowledged operations whose revisions contradict time, where the store counts
+// checkRevisionOrder returns acknowledged operations whose revisions contradict time, where the store counts
 // its changes as a whole; nil where there are none. A write takes the next revision when it takes
 // effect, which is between its call and its return:
 //
@@ -19,8 +19,8 @@ import (
 //
 // and no two writes share one. What a read answered had been written, too, when it returned. The
 // sweep goes through calls and returns in order: it takes O(n log n).
-func disorder(h *history.History) *Result {
-	if h = h.Packed(); inOrder(h) {
+func checkRevisionOrder(h *history.History) *Result {
+	if h = h.Packed(); revisionsInOrder(h) {
 		return nil
 	}
 	type answer struct {
@@ -42,7 +42,7 @@ func disorder(h *history.History) *Result {
 	for i := 1; i < len(calls); i++ {
 		if calls[i-1].revision == calls[i].revision {
 			a, b := h.At(int(calls[i-1].op)), h.At(int(calls[i].op))
-			return violated(fmt.Sprintf("%s and %s were both acknowledged at revision %d", deed(&a), deed(&b), a.Revision), a, b)
+			return invalidResult(fmt.Sprintf("%s and %s were both acknowledged at revision %d", opPhrase(&a), opPhrase(&b), a.Revision), a, b)
 		}
 	}
 	slices.SortStableFunc(calls, func(a, b answer) int { return cmp.Compare(a.at, b.at) })
@@ -57,15 +57,15 @@ func disorder(h *history.History) *Result {
 		}
 		if newest.revision >= w.revision {
 			first, then := h.At(int(newest.op)), h.At(int(w.op))
-			return violated(fmt.Sprintf("%s was acknowledged at revision %d, and called %s after revision %d had been answered",
-				deed(&then), w.revision, human(w.at-newest.at), newest.revision), first, then)
+			return invalidResult(fmt.Sprintf("%s was acknowledged at revision %d, and called %s after revision %d had been answered",
+				opPhrase(&then), w.revision, formatDuration(w.at-newest.at), newest.revision), first, then)
 		}
 	}
 	return nil
 }
 
-// inOrder reports whether the revisions of a packed history certainly do not contradict time.
-func inOrder(h *history.History) bool {
+// revisionsInOrder reports whether the revisions of a packed history certainly do not contradict time.
+func revisionsInOrder(h *history.History) bool {
 	var d Dates
 	for i, o := range h.Rows() {
 		revision, _, _ := h.Revisions(i)
@@ -114,6 +114,6 @@ func (d *Dates) InOrder() bool {
 	return !d.unclear
 }
 
-func violated(detail string, ops ...history.Op) *Result {
+func invalidResult(detail string, ops ...history.Op) *Result {
 	return &Result{Verdict: Invalid, Detail: detail, Evidence: ops}
 }

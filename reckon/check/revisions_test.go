@@ -36,7 +36,7 @@ func contradicts(h history.History) bool {
 }
 
 func TestRevisionsAgainstTime(t *testing.T) {
-	if r := disorder(new(ordered(50))); r != nil {
+	if r := checkRevisionOrder(new(ordered(50))); r != nil {
 		t.Errorf("an honest history: %s", r.Detail)
 	}
 	rng := rand.New(rand.NewPCG(1, 2))
@@ -58,7 +58,7 @@ func TestRevisionsAgainstTime(t *testing.T) {
 				o.Revision = 0
 			}
 		}
-		r := disorder(&h)
+		r := checkRevisionOrder(&h)
 		if got, want := r != nil, contradicts(h); got != want {
 			t.Fatalf("found %v, want %v: %v", got, want, h.Ops)
 		}

@@ -21,7 +21,7 @@ import (
 // A lost write is excused only if it was acknowledged before, at a revision that the survivor did not
 // have. Where its revision is not known, nor is whose loss it is. Any other history is judged as it is.
 func AfterSalvage(ctx context.Context, h *history.History, run func(context.Context, *history.History) Result) Result {
-	anew := salvages(h)
+	anew := salvageEvents(h)
 	if len(anew) == 0 {
 		return run(ctx, h)
 	}
@@ -33,8 +33,8 @@ func AfterSalvage(ctx context.Context, h *history.History, run func(context.Cont
 	return r
 }
 
-// salvages returns the events by which clusters were made anew.
-func salvages(h *history.History) (anew []history.Event) {
+// salvageEvents returns the events by which clusters were made anew.
+func salvageEvents(h *history.History) (anew []history.Event) {
 	for _, e := range h.Events {
 		if e.Kind == history.Salvaged {
 			anew = append(anew, e)
@@ -44,9 +44,9 @@ func salvages(h *history.History) (anew []history.Event) {
 }
 
 func afterSalvage(ctx context.Context, h *history.History, anew []history.Event, run func(context.Context, *history.History) Result) Result {
-	rest, lost, undated := salvaged(h, anew)
+	rest, lost, undated := withoutLostWrites(h, anew)
 	r := run(ctx, rest)
-	if before := run(ctx, until(h, anew)); before.Verdict == Invalid && r.Verdict != Invalid {
+	if before := run(ctx, beforeSalvage(h, anew)); before.Verdict == Invalid && r.Verdict != Invalid {
 		before.Detail = "before the cluster was rebuilt: " + before.Detail
 		return before
 	}
@@ -60,13 +60,13 @@ func afterSalvage(ctx context.Context, h *history.History, anew []history.Event,
 	return r
 }
 
-// salvaged returns the history without what was lost as the cluster was made anew, and without what was read of
+// withoutLostWrites returns the history without what was lost as the cluster was made anew, and without what was read of
 // that; how many acknowledged writes were lost; and how many answers are gone of which nobody can tell.
-func salvaged(h *history.History, anew []history.Event) (rest *history.History, lost, undated int) {
+func withoutLostWrites(h *history.History, anew []history.Event) (rest *history.History, lost, undated int) {
 	has := map[string]bool{} // what the store's account has
 	for i := range h.Changes {
 		c := &h.Changes[i]
-		has[entry(c.Key, c.Value, c.Deleted, c.Revision)] = true
+		has[changeID(c.Key, c.Value, c.Deleted, c.Revision)] = true
 	}
 	less := *h
 	less.Notices = nil
@@ -80,41 +80,41 @@ func salvaged(h *history.History, anew []history.Event) (rest *history.History, 
 			return o.Return <= e.At && max(o.Store, o.Revision) > e.Salvaged()
 		})
 		switch {
-		case len(has) > 0 && dateless(&o) && o.Return <= anew[len(anew)-1].At && !has[entry(o.Key, o.Value, false, 0)]:
+		case len(has) > 0 && lacksRevision(&o) && o.Return <= anew[len(anew)-1].At && !has[changeID(o.Key, o.Value, false, 0)]:
 			undated++
 			continue
-		case !gone, o.Unobserved, o.Kind == history.Write && wrote(&o, has):
+		case !gone, o.Unobserved, o.Kind == history.Write && writeSurvived(&o, has):
 		case o.Kind == history.Write:
 			if o.Revision > 0 && o.Stage != history.Probing {
 				lost++
 			}
 			continue
-		case o.Txn != nil, absent(&o), o.Revision > left(anew, &o) && !has[entry(o.Key, o.Value, false, 0)]:
+		case o.Txn != nil, foundAbsent(&o), o.Revision > salvagedRevision(anew, &o) && !has[changeID(o.Key, o.Value, false, 0)]:
 			continue
 		default:
-			o.Store = max(o.Revision, min(o.Store, left(anew, &o))) // as far as it had come without what was lost
+			o.Store = max(o.Revision, min(o.Store, salvagedRevision(anew, &o))) // as far as it had come without what was lost
 		}
 		less.Ops = append(less.Ops, o)
 	}
 	return &less, lost, undated
 }
 
-// dateless reports whether the operation wrote or read a value, and its answer names no revision, as those of
+// lacksRevision reports whether the operation wrote or read a value, and its answer names no revision, as those of
 // client programs may.
-func dateless(o *history.Op) bool {
-	return o.Outcome == history.OK && o.Stage != history.Probing && o.Verb == history.Data && o.Txn == nil && !o.Delete && !o.Unobserved && !absent(o) && o.Store == 0 && o.Revision == 0
+func lacksRevision(o *history.Op) bool {
+	return o.Outcome == history.OK && o.Stage != history.Probing && o.Verb == history.Data && o.Txn == nil && !o.Delete && !o.Unobserved && !foundAbsent(o) && o.Store == 0 && o.Revision == 0
 }
 
-// entry names a change by its key and value, which is unique, or a deletion, which has none, by its revision.
-func entry(key, value string, deleted bool, revision int64) string {
+// changeID names a change by its key and value, which is unique, or a deletion, which has none, by its revision.
+func changeID(key, value string, deleted bool, revision int64) string {
 	if deleted {
 		return fmt.Sprintf("%s deleted at %d", key, revision)
 	}
 	return key + "=" + value
 }
 
-// left returns up to which revision the answer's cluster was salvaged.
-func left(anew []history.Event, o *history.Op) int64 {
+// salvagedRevision returns up to which revision the answer's cluster was salvaged.
+func salvagedRevision(anew []history.Event, o *history.Op) int64 {
 	for _, e := range anew {
 		if o.Return <= e.At {
 			return e.Salvaged()
@@ -123,17 +123,17 @@ func left(anew []history.Event, o *history.Op) int64 {
 	return o.Store
 }
 
-// wrote reports whether the account has what the operation wrote.
-func wrote(o *history.Op, has map[string]bool) bool {
+// writeSurvived reports whether the account has what the operation wrote.
+func writeSurvived(o *history.Op, has map[string]bool) bool {
 	if o.Txn == nil {
-		return has[entry(o.Key, o.Value, o.Delete, o.Revision)]
+		return has[changeID(o.Key, o.Value, o.Delete, o.Revision)]
 	}
-	return slices.ContainsFunc(o.Txn.Taken(), func(a history.Action) bool { return a.Do == history.Put && has[entry(a.Key, a.Value, false, 0)] })
+	return slices.ContainsFunc(o.Txn.Taken(), func(a history.Action) bool { return a.Do == history.Put && has[changeID(a.Key, a.Value, false, 0)] })
 }
 
-// until returns the history up to the instant at which the cluster was first made anew. Of the store's account it
+// beforeSalvage returns the history up to the instant at which the cluster was first made anew. Of the store's account it
 // has what was kept.
-func until(h *history.History, anew []history.Event) *history.History {
+func beforeSalvage(h *history.History, anew []history.Event) *history.History {
 	at, kept := anew[0].At, anew[0].Salvaged()
 	for _, e := range anew {
 		kept = min(kept, e.Salvaged())

@@ -18,13 +18,13 @@ import (
 // exponential in what overlaps and quadratic in the length. So what it is given is made small
 // first, in ways that change no answer (reduce.go): narrow, thin, merge, separate, split.
 func (g *register) search(b *budget) Verdict {
-	ops := timely(g.separate(g.merge(g.thin(g.narrow()))))
+	ops := sortedRealOps(g.separate(g.merge(g.thin(g.narrow()))))
 	values := make([]int32, len(g.clusters))
 	for i := range values {
 		values[i] = int32(i)
 	}
 	worst := Valid
-	for _, s := range g.split(ops, enough) {
+	for _, s := range g.split(ops, minSegmentOps) {
 		v := s.search(g, values, b)
 		if v == Invalid {
 			return Invalid // the other keys do not matter
@@ -38,7 +38,7 @@ func (g *register) search(b *budget) Verdict {
 // intervals are closed. Among calls with no return between them the order says nothing about time,
 // but it is the order in which porcupine tries them, so they stand in the order that decide would
 // try.
-func (s *stretch) events(g *register) []porcupine.Event {
+func (s *segment) events(g *register) []porcupine.Event {
 	returns := make([]int, len(s.ops))
 	for i := range returns {
 		returns[i] = i
@@ -58,13 +58,13 @@ func (s *stretch) events(g *register) []porcupine.Event {
 	return events
 }
 
-func (s *stretch) search(g *register, values []int32, b *budget) Verdict {
+func (s *segment) search(g *register, values []int32, b *budget) Verdict {
 	if !b.begin(len(s.ops)) {
 		return Unknown
 	}
-	start := int32(nobodys)
+	start := int32(noCluster)
 	state := &start
-	if s.start != nobodys {
+	if s.start != noCluster {
 		state = &values[s.start]
 	}
 	model := porcupine.Model{
@@ -130,9 +130,9 @@ func (b *budget) inTime() bool { return !b.ctxEnded() && time.Now().Before(b.unt
 
 func (b *budget) ctxEnded() bool { return b.ctx.Err() != nil }
 
-// legal asks porcupine whether the operations alone, as recorded and without any reduction, are
+// isLinearizable asks porcupine whether the operations alone, as recorded and without any reduction, are
 // linearizable. It is for a handful of operations.
-func legal(ops []history.Op) bool {
+func isLinearizable(ops []history.Op) bool {
 	var in []porcupine.Operation
 	for i := range ops {
 		o := &ops[i]
@@ -141,7 +141,7 @@ func legal(ops []history.Op) bool {
 		case o.Outcome == history.Failed || o.Kind == history.Read && o.Outcome != history.OK:
 			continue
 		case o.Outcome == history.Unknown:
-			ret = after
+			ret = afterAll
 		}
 		in = append(in, porcupine.Operation{Input: o, Call: int64(o.Call), Return: ret})
 	}
@@ -153,7 +153,7 @@ func legal(ops []history.Op) bool {
 			switch {
 			case o.Kind == history.Write:
 				return true, o
-			case absent(o):
+			case foundAbsent(o):
 				return last == nil, last
 			}
 			return last != nil && last.Value == o.Value, last

@@ -23,19 +23,19 @@ import (
 // Invalid only with strict.
 func Sessions(h *history.History, strict bool) Result {
 	r := Result{Name: "sessions"}
-	p := newPast(h)
-	if b := p.repeated(); b != nil {
+	p := newValueIndex(h)
+	if b := p.checkUniqueValues(); b != nil {
 		b.Name = r.Name
 		return *b
 	}
 	var pinned, roaming sessionTally
-	for _, s := range sessions(h) {
+	for _, s := range splitSessions(h) {
 		t := &roaming
 		if isPinned(s) {
 			t = &pinned
 		}
 		t.sessions++
-		p.session(s, t)
+		p.checkSession(s, t)
 	}
 	r.Detail = fmt.Sprintf("pinned: %v; roaming: %v", &pinned, &roaming)
 	switch {
@@ -44,28 +44,28 @@ func Sessions(h *history.History, strict bool) Result {
 	case strict && roaming.total() > 0:
 		r.Verdict, r.Evidence = Invalid, roaming.evidence
 	case pinned.reads+roaming.reads == 0:
-		r.Detail = unseen("no session read anything").Detail
+		r.Detail = nothingToJudge("no session read anything").Detail
 	default:
 		r.Verdict = Valid
 	}
-	return p.dated(r)
+	return p.checkClocks(r)
 }
 
 // sessionTally counts violations.
 type sessionTally struct {
-	sessions, reads                        int
-	ownWrites, reads2, writes, followReads int
-	evidence                               []history.Op
+	sessions, reads                                int
+	ownWrites, monotonicReads, writes, followReads int
+	evidence                                       []history.Op
 }
 
-func (t *sessionTally) total() int { return t.ownWrites + t.reads2 + t.writes + t.followReads }
+func (t *sessionTally) total() int { return t.ownWrites + t.monotonicReads + t.writes + t.followReads }
 
 func (t *sessionTally) String() string {
 	if t.total() == 0 {
 		return fmt.Sprintf("%s with %s, no violation", count(t.sessions, "session"), count(t.reads, "read"))
 	}
 	return fmt.Sprintf("%s with %s violate read your writes %d, monotonic reads %d, monotonic writes %d, writes follow reads %d times",
-		count(t.sessions, "session"), count(t.reads, "read"), t.ownWrites, t.reads2, t.writes, t.followReads)
+		count(t.sessions, "session"), count(t.reads, "read"), t.ownWrites, t.monotonicReads, t.writes, t.followReads)
 }
 
 func (t *sessionTally) add(n *int, ops ...*history.Op) {
@@ -79,8 +79,8 @@ func (t *sessionTally) add(n *int, ops ...*history.Op) {
 	}
 }
 
-// sessions parts the operations of the load by process, in order of Call.
-func sessions(h *history.History) (all [][]*history.Op) {
+// splitSessions parts the operations of the load by process, in order of Call.
+func splitSessions(h *history.History) (all [][]*history.Op) {
 	type process struct {
 		client string
 		number int
@@ -121,8 +121,8 @@ func isPinned(s []*history.Op) bool {
 	return member != ""
 }
 
-// session judges one process.
-func (p *past) session(s []*history.Op, t *sessionTally) {
+// checkSession judges one process.
+func (p *valueIndex) checkSession(s []*history.Op, t *sessionTally) {
 	wrote := map[string]*history.Op{}     // the own acknowledged write of each key that is last
 	read := map[string]*history.Op{}      // the read of each key that answered the newest
 	earlier := map[string][]*history.Op{} // own and read writes of each key before its last own write
@@ -134,8 +134,8 @@ func (p *past) session(s []*history.Op, t *sessionTally) {
 			if w := wrote[o.Key]; w != nil {
 				earlier[o.Key] = append(earlier[o.Key], w)
 			}
-			if seen := read[o.Key]; seen != nil && p.author(seen) != nil {
-				earlier[o.Key] = append(earlier[o.Key], p.author(seen))
+			if seen := read[o.Key]; seen != nil && p.writeReadBy(seen) != nil {
+				earlier[o.Key] = append(earlier[o.Key], p.writeReadBy(seen))
 			}
 			wrote[o.Key] = o
 			continue
@@ -144,21 +144,21 @@ func (p *past) session(s []*history.Op, t *sessionTally) {
 			continue
 		}
 		t.reads++
-		got := p.author(o)
-		if w := wrote[o.Key]; w != nil && p.older(o, got, w) {
+		got := p.writeReadBy(o)
+		if w := wrote[o.Key]; w != nil && p.readIsOlder(o, got, w) {
 			t.add(&t.ownWrites, w, got, o)
 		}
-		if seen := read[o.Key]; seen != nil && p.author(seen) != nil && p.older(o, got, p.author(seen)) {
-			t.add(&t.reads2, p.author(seen), seen, got, o)
+		if seen := read[o.Key]; seen != nil && p.writeReadBy(seen) != nil && p.readIsOlder(o, got, p.writeReadBy(seen)) {
+			t.add(&t.monotonicReads, p.writeReadBy(seen), seen, got, o)
 			continue
 		}
 		read[o.Key] = o
 	}
-	p.sessionEnd(wrote, earlier, t)
+	p.checkFinalValues(wrote, earlier, t)
 }
 
-// older reports whether what the read answered, got, was certainly before the write.
-func (p *past) older(read, got, w *history.Op) bool {
+// readIsOlder reports whether what the read answered, got, was certainly before the write.
+func (p *valueIndex) readIsOlder(read, got, w *history.Op) bool {
 	if read.Value != "" {
 		return got != nil && got != w && precedes(got, w)
 	}
@@ -173,14 +173,14 @@ func (p *past) older(read, got, w *history.Op) bool {
 	return true
 }
 
-// sessionEnd holds the final values to the order of the process's writes.
-func (p *past) sessionEnd(wrote map[string]*history.Op, earlier map[string][]*history.Op, t *sessionTally) {
+// checkFinalValues holds the final values to the order of the process's writes.
+func (p *valueIndex) checkFinalValues(wrote map[string]*history.Op, earlier map[string][]*history.Op, t *sessionTally) {
 	for _, key := range p.keys {
 		last := wrote[key]
 		if last == nil {
 			continue
 		}
-		for _, final := range p.finals(key) {
+		for _, final := range p.finalReads(key) {
 			for _, w := range earlier[key] {
 				if final.Value == "" || final.Value != w.Value || !precedes(w, last) {
 					continue

@@ -17,10 +17,10 @@ import (
 // the last stale read (the element's stable latency, as in Jepsen's set-full).
 func Set(h *history.History, fresh bool) Result {
 	r := Result{Name: "set"}
-	p := newPast(h)
+	p := newValueIndex(h)
 	var t setTally
 	for _, key := range p.keys {
-		p.element(key, &t)
+		p.checkElement(key, &t)
 	}
 	if t.evidence != nil {
 		r.Evidence = t.evidence
@@ -28,18 +28,18 @@ func Set(h *history.History, fresh bool) Result {
 	switch {
 	case len(t.wrong) > 0:
 		r.Verdict = Invalid
-		r.Detail = fmt.Sprintf("%s: %s", count(len(t.wrong), "element")+" wrong", some(t.wrong))
+		r.Detail = fmt.Sprintf("%s: %s", count(len(t.wrong), "element")+" wrong", joinFirstFew(t.wrong))
 		if len(t.lost) > 0 {
-			r.Missing = &Missing{Writes: len(t.lost), Of: t.judged, Keys: slices.SortedFunc(slices.Values(t.lost), byNumber)}
+			r.Missing = &Missing{Writes: len(t.lost), Of: t.judged, Keys: slices.SortedFunc(slices.Values(t.lost), compareKeys)}
 		}
 		return r
 	case t.judged == 0:
-		r.Detail = unseen("no acknowledged element was read in the end").Detail
+		r.Detail = nothingToJudge("no acknowledged element was read in the end").Detail
 		return r
 	case fresh && t.stale > 0:
 		r.Verdict, r.Evidence = Invalid, t.staleEvidence
 		r.Detail = fmt.Sprintf("%s did not see an element that had been acknowledged", count(t.stale, "read"))
-		return p.dated(r)
+		return p.checkClocks(r)
 	}
 	r.Verdict, r.Kept = Valid, &Kept{Writes: t.judged}
 	r.Detail = fmt.Sprintf("%s acknowledged, none lost; %d of %s after the acknowledgement did not see it",
@@ -59,8 +59,8 @@ type setTally struct {
 	latency                 []time.Duration // of elements that were read stale: from acknowledged to the last such read
 }
 
-// element judges one key.
-func (p *past) element(key string, t *setTally) {
+// checkElement judges one key.
+func (p *valueIndex) checkElement(key string, t *setTally) {
 	wrong := func(what string, ops ...history.Op) {
 		t.wrong = append(t.wrong, key+" "+what)
 		if t.evidence == nil {
@@ -80,7 +80,7 @@ func (p *past) element(key string, t *setTally) {
 		return
 	}
 	add := &p.h.Ops[writes[acked]]
-	finals := p.finals(key)
+	finals := p.finalReads(key)
 	if len(finals) > 0 {
 		t.judged++
 	}

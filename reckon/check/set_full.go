@@ -24,11 +24,11 @@ type SetOp struct {
 // Wrong are also an element that nobody added, or only an addition that failed; and one that a read
 // has twice. The places returned are those of the operations that prove it.
 func SetFull(names []string, ops []SetOp, linearizable bool) (Result, []int) {
-	s := fullSet{names: names, ops: ops, elements: make([]member, len(names))}
+	s := fullSet{names: names, ops: ops, elements: make([]setElement, len(names))}
 	for i := range s.elements {
-		s.elements[i] = member{known: after, add: -1, last: -1}
+		s.elements[i] = setElement{known: afterAll, add: -1, last: -1}
 	}
-	if r, who := s.know(); r.Verdict == Invalid {
+	if r, who := s.indexElements(); r.Verdict == Invalid {
 		return r, who
 	}
 	if len(s.reads) == 0 {
@@ -37,8 +37,8 @@ func SetFull(names []string, ops []SetOp, linearizable bool) (Result, []int) {
 	return s.judge(linearizable)
 }
 
-// A member is an element of a fullSet.
-type member struct {
+// A setElement is an element of a fullSet.
+type setElement struct {
 	known     int64 // since when
 	add       int   // the operation that added it; -1: none
 	attempted bool  // by one that did not fail
@@ -52,11 +52,11 @@ type fullSet struct {
 	names    []string
 	ops      []SetOp
 	reads    []int // the answered ones, in order of their calls
-	elements []member
+	elements []setElement
 }
 
-// know finds out who added the elements, and since when they were known.
-func (s *fullSet) know() (Result, []int) {
+// indexElements finds out who added the elements, and since when they were known.
+func (s *fullSet) indexElements() (Result, []int) {
 	for i, o := range s.ops {
 		if o.Read {
 			if o.Outcome == history.OK {
@@ -79,11 +79,11 @@ func (s *fullSet) know() (Result, []int) {
 			m := &s.elements[e]
 			switch {
 			case m.add < 0:
-				return s.wrong("%s was read, and nobody added it", e), []int{i}
+				return s.invalidElement("%s was read, and nobody added it", e), []int{i}
 			case !m.attempted:
-				return s.wrong("%s was read, and was added only by an operation that reported a failure; one that may have taken effect, as after a time-out, must be recorded as of unknown outcome", e), []int{m.add, i}
+				return s.invalidElement("%s was read, and was added only by an operation that reported a failure; one that may have taken effect, as after a time-out, must be recorded as of unknown outcome", e), []int{m.add, i}
 			case m.last == n:
-				return s.wrong("%s is twice in one read", e), []int{i}
+				return s.invalidElement("%s is twice in one read", e), []int{i}
 			}
 			m.last, m.seen = n, true
 			m.known = min(m.known, s.ops[i].Return)
@@ -92,7 +92,7 @@ func (s *fullSet) know() (Result, []int) {
 	return Result{}, nil
 }
 
-func (s *fullSet) wrong(format string, e int32) Result {
+func (s *fullSet) invalidElement(format string, e int32) Result {
 	return Result{Name: "set", Verdict: Invalid, Detail: fmt.Sprintf(format, s.names[e])}
 }
 
@@ -117,7 +117,7 @@ func (s *fullSet) judge(linearizable bool) (Result, []int) {
 	final := len(s.reads) - 1
 	for e := range s.elements {
 		switch m := &s.elements[e]; {
-		case m.known == after:
+		case m.known == afterAll:
 		case m.last < final:
 			lost = append(lost, e)
 		case m.seen:
@@ -142,7 +142,7 @@ func (s *fullSet) result(kept int, lost, stale []int, linearizable bool) (Result
 		for _, e := range all {
 			names = append(names, s.names[e])
 		}
-		return some(names)
+		return joinFirstFew(names)
 	}
 	switch {
 	case len(lost) > 0:

@@ -41,15 +41,15 @@ func Measure(h *history.History) Staleness {
 	for _, d := range staleSteps {
 		s.Since = append(s.Since, FreshWithin{Below: d})
 	}
-	p := newPast(h)
-	from, to := struckSpan(h)
+	p := newValueIndex(h)
+	from, to := faultPeriod(h)
 	for _, key := range p.keys {
 		for _, i := range p.reads[key] {
 			o := &h.Ops[i]
 			if o.Stage != history.Load {
 				continue
 			}
-			behind, newest := p.behind(o)
+			behind, newest := p.versionsBehind(o)
 			if newest < 0 {
 				continue // nothing had been acknowledged yet
 			}
@@ -81,37 +81,37 @@ func (s *Staleness) count(behind int, since time.Duration, phase int) {
 	}
 }
 
-// behind returns by how many versions the read was stale, and when the newest write that was over
+// versionsBehind returns by how many versions the read was stale, and when the newest write that was over
 // before it was acknowledged; -1 where there was none.
-func (p *past) behind(o *history.Op) (versions int, newest time.Duration) {
+func (p *valueIndex) versionsBehind(o *history.Op) (versions int, newest time.Duration) {
 	newest = -1
-	got := p.author(o)
+	got := p.writeReadBy(o)
 	for _, i := range p.writes[o.Key] {
 		w := &p.h.Ops[i]
 		if w.Outcome != history.OK || w.Return >= o.Call {
 			continue
 		}
 		newest = max(newest, w.Return)
-		if p.newer(w, got, o) {
+		if p.writeIsNewer(w, got, o) {
 			versions++
 		}
 	}
 	return versions, newest
 }
 
-// newer reports whether the acknowledged write is certainly newer than what the read answered, which got wrote; nil
+// writeIsNewer reports whether the acknowledged write is certainly newer than what the read answered, which got wrote; nil
 // where nobody did.
-func (p *past) newer(w, got, read *history.Op) bool {
+func (p *valueIndex) writeIsNewer(w, got, read *history.Op) bool {
 	return got != nil && got != w && precedes(got, w) || read.Value == "" && w.Value != "" && p.absentBefore(read, w)
 }
 
 // absentBefore reports whether that the key is absent is certainly older than the write: no
 // deletion explains it.
-func (p *past) absentBefore(read, w *history.Op) bool { return p.older(read, nil, w) }
+func (p *valueIndex) absentBefore(read, w *history.Op) bool { return p.readIsOlder(read, nil, w) }
 
-// struckSpan is from when the first fault took effect until the last was healed; a run without any
+// faultPeriod is from when the first fault took effect until the last was healed; a run without any
 // has only a before.
-func struckSpan(h *history.History) (from, to time.Duration) {
+func faultPeriod(h *history.History) (from, to time.Duration) {
 	from, to = math.MaxInt64, 0
 	for _, e := range withoutSkipped(h.Events) {
 		switch e.Kind {
@@ -157,7 +157,7 @@ func Stale(h *history.History) Result {
 			break
 		}
 	}
-	r.Detail += caughtUp(CatchUps(h))
+	r.Detail += describeCatchUps(CatchUps(h))
 	for i, name := range []string{"before", "during", "after"} {
 		if ph := s.Phases[i]; ph.Reads > 0 && s.Phases[0].Reads < s.Reads {
 			r.Detail += fmt.Sprintf("; %s the faults %s", name, percent(ph.Fresh, ph.Reads))
@@ -166,8 +166,8 @@ func Stale(h *history.History) Result {
 	return r
 }
 
-// caughtUp describes how long after heals reads still returned older values.
-func caughtUp(heals []CaughtUp) (text string) {
+// describeCatchUps describes how long after heals reads still returned older values.
+func describeCatchUps(heals []CaughtUp) (text string) {
 	for _, cut := range []bool{false, true} {
 		n, longest := 0, time.Duration(0)
 		for _, c := range heals {

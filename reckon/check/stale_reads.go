@@ -33,32 +33,32 @@ func StaleReads(h *history.History) *Reads {
 // that it lacked had been acknowledged. Its time grows with the operations alone.
 func EachStale(h *history.History, stale func(read *history.Op, old time.Duration)) {
 	h = h.Unpacked()
-	p := newPast(h)
+	p := newValueIndex(h)
 	for _, key := range p.keys {
-		seen := p.acknowledged(key)
+		seen := p.ackedWrites(key)
 		for _, i := range p.reads[key] {
 			o := &h.Ops[i]
 			if o.Stage != history.Load {
 				continue
 			}
-			switch got := p.author(o); {
+			switch got := p.writeReadBy(o); {
 			case seen == nil || o.Value == "": // a deletion may explain it
-				if since, lacks := p.lacks(o); lacks {
+				if since, lacks := p.firstMissedWrite(o); lacks {
 					stale(o, o.Call-since)
 				}
-			case got != nil && got.Outcome == history.OK && seen.before(o.Call) > got.Return:
-				stale(o, o.Call-seen.after(got.Return))
+			case got != nil && got.Outcome == history.OK && seen.latestCallAckedBefore(o.Call) > got.Return:
+				stale(o, o.Call-seen.firstAckCalledAfter(got.Return))
 			}
 		}
 	}
 }
 
-// lacks reports whether the read is behind by a version or more, and when the first write that it certainly lacks was
+// firstMissedWrite reports whether the read is behind by a version or more, and when the first write that it certainly lacks was
 // acknowledged.
-func (p *past) lacks(o *history.Op) (since time.Duration, stale bool) {
-	got := p.author(o)
+func (p *valueIndex) firstMissedWrite(o *history.Op) (since time.Duration, stale bool) {
+	got := p.writeReadBy(o)
 	for _, i := range p.writes[o.Key] {
-		if w := &p.h.Ops[i]; w.Outcome == history.OK && w.Return < o.Call && p.newer(w, got, o) && (!stale || w.Return < since) {
+		if w := &p.h.Ops[i]; w.Outcome == history.OK && w.Return < o.Call && p.writeIsNewer(w, got, o) && (!stale || w.Return < since) {
 			since, stale = w.Return, true
 		}
 	}
@@ -71,8 +71,8 @@ type acks []struct {
 	call time.Duration // the latest of all up to this one
 }
 
-// acknowledged returns the acknowledged writes of the key, nil where one deletes it.
-func (p *past) acknowledged(key string) acks {
+// ackedWrites returns the acknowledged writes of the key, nil where one deletes it.
+func (p *valueIndex) ackedWrites(key string) acks {
 	all := acks{}
 	for _, i := range p.writes[key] {
 		o := &p.h.Ops[i]
@@ -90,8 +90,8 @@ func (p *past) acknowledged(key string) acks {
 	return all
 }
 
-// before returns the latest call of those that had returned before then; less than any where there are none.
-func (a acks) before(then time.Duration) time.Duration {
+// latestCallAckedBefore returns the latest call of those that had returned before then; less than any where there are none.
+func (a acks) latestCallAckedBefore(then time.Duration) time.Duration {
 	i := sort.Search(len(a), func(i int) bool { return a[i].ret >= then })
 	if i == 0 {
 		return -1
@@ -99,7 +99,7 @@ func (a acks) before(then time.Duration) time.Duration {
 	return a[i-1].call
 }
 
-// after returns when the first was acknowledged that was called after the instant; there must be one.
-func (a acks) after(then time.Duration) time.Duration {
+// firstAckCalledAfter returns when the first was acknowledged that was called after the instant; there must be one.
+func (a acks) firstAckCalledAfter(then time.Duration) time.Duration {
 	return a[sort.Search(len(a)-1, func(i int) bool { return a[i].call > then })].ret
 }

@@ -20,8 +20,8 @@ type tenure struct {
 // tenures are those of a run, in order. A store without a leader has a single one.
 type tenures []tenure
 
-// unseenLead is for how long a leader may lead before it is seen to.
-const unseenLead = time.Second
+// leaderDetectionLag is for how long a leader may lead before it is seen to.
+const leaderDetectionLag = time.Second
 
 func tenuresOf(in Recording) tenures {
 	all := tenures{{}}
@@ -31,7 +31,7 @@ func tenuresOf(in Recording) tenures {
 			all = append(all, tenure{from: e.At, vacant: e.Subject == ""})
 		}
 	}
-	all[len(all)-1].to = time.Duration(after)
+	all[len(all)-1].to = time.Duration(afterAll)
 	for _, o := range in.Ops() {
 		if !hasCurrentRevision(o) {
 			continue
@@ -40,8 +40,8 @@ func tenuresOf(in Recording) tenures {
 		if !found {
 			i--
 		}
-		if i >= 0 && !all[i].vacant && o.Return < all[i].to-unseenLead {
-			all[i].see(o)
+		if i >= 0 && !all[i].vacant && o.Return < all[i].to-leaderDetectionLag {
+			all[i].addOp(o)
 		}
 	}
 	return all
@@ -52,8 +52,8 @@ func hasCurrentRevision(o *history.Op) bool {
 	return o.Outcome == history.OK && o.Store != 0 && !o.Serializable && o.Verb != history.KeepAlive
 }
 
-func (t *tenure) see(o *history.Op) {
-	from := t.below(o.Store + 1)
+func (t *tenure) addOp(o *history.Op) {
+	from := t.countBelow(o.Store + 1)
 	if from > 0 && t.seen[from-1].Call >= o.Call {
 		return
 	}
@@ -67,15 +67,15 @@ func (t *tenure) see(o *history.Op) {
 	t.seen = slices.Replace(t.seen, from, to, o)
 }
 
-// below returns how many of the operations were answered below the revision.
-func (t *tenure) below(revision int64) int {
+// countBelow returns how many of the operations were answered below the revision.
+func (t *tenure) countBelow(revision int64) int {
 	n, _ := slices.BinarySearchFunc(t.seen, revision, func(o *history.Op, r int64) int { return cmp.Compare(o.Store, r) })
 	return n
 }
 
-// last returns the operation of a lower revision that was called last; nil where there is none.
-func (t *tenure) last(revision int64) *history.Op {
-	if n := t.below(revision); n > 0 {
+// lastBelow returns the operation of a lower revision that was called last; nil where there is none.
+func (t *tenure) lastBelow(revision int64) *history.Op {
+	if n := t.countBelow(revision); n > 0 {
 		return t.seen[n-1]
 	}
 	return nil

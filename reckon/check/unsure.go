@@ -8,29 +8,29 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// An unsure write was not acknowledged: it failed, or its outcome is unknown.
-type unsure struct {
+// An unackedWrite write was not acknowledged: it failed, or its outcome is unknown.
+type unackedWrite struct {
 	history.Op
 	place int32
 	found int64 // the revision at which it took effect; 0: none is known
 }
 
-// unsures holds the unsure writes of a history.
-type unsures struct {
-	author         map[string]*unsure   // by value
-	open           map[string][]*unsure // of unknown outcome, by the keys that they may change
-	prefixes       []*unsure            // those that may delete all keys with a prefix
+// unackedWrites holds the unsure writes of a history.
+type unackedWrites struct {
+	author         map[string]*unackedWrite   // by value
+	open           map[string][]*unackedWrite // of unknown outcome, by the keys that they may change
+	prefixes       []*unackedWrite            // those that may delete all keys with a prefix
 	unknown, found int
 }
 
-func newUnsures() unsures {
-	return unsures{author: map[string]*unsure{}, open: map[string][]*unsure{}}
+func newUnackedWrites() unackedWrites {
+	return unackedWrites{author: map[string]*unackedWrite{}, open: map[string][]*unackedWrite{}}
 }
 
 // add takes in a write that was not acknowledged. It returns an operation that wrote the same value,
 // if there is one.
-func (u *unsures) add(o *history.Op, place int32) (twice *unsure) {
-	w := &unsure{Op: *o, place: place}
+func (u *unackedWrites) add(o *history.Op, place int32) (twice *unackedWrite) {
+	w := &unackedWrite{Op: *o, place: place}
 	for _, v := range putsOf(o) {
 		if twice = u.author[v]; twice != nil {
 			return twice
@@ -57,19 +57,19 @@ func (u *unsures) add(o *history.Op, place int32) (twice *unsure) {
 	return nil
 }
 
-// of returns who wrote the value; nil where that was acknowledged, or nobody did.
-func (u *unsures) of(value string) *unsure {
+// writerOf returns who wrote the value; nil where that was acknowledged, or nobody did.
+func (u *unackedWrites) writerOf(value string) *unackedWrite {
 	if w := u.author[value[strings.LastIndexByte(value, ' ')+1:]]; w != nil { // of a list its last element
 		return w
 	}
 	return u.author[value]
 }
 
-// may reports whether a write of unknown outcome, of which it is not known where it took effect, may
+// mayHaveChanged reports whether a write of unknown outcome, of which it is not known where it took effect, may
 // have changed the key, or one that begins with it, before the instant.
-func (u *unsures) may(key string, prefix bool, before time.Duration) bool {
-	open := func(w *unsure) bool { return w.found == 0 && w.Call <= before }
-	if slices.ContainsFunc(u.open[key], open) || slices.ContainsFunc(u.prefixes, func(w *unsure) bool { return open(w) && mayWrite(&w.Op, key, prefix) }) {
+func (u *unackedWrites) mayHaveChanged(key string, prefix bool, before time.Duration) bool {
+	open := func(w *unackedWrite) bool { return w.found == 0 && w.Call <= before }
+	if slices.ContainsFunc(u.open[key], open) || slices.ContainsFunc(u.prefixes, func(w *unackedWrite) bool { return open(w) && mayWrite(&w.Op, key, prefix) }) {
 		return true
 	}
 	if prefix {
@@ -82,9 +82,9 @@ func (u *unsures) may(key string, prefix bool, before time.Duration) bool {
 	return false
 }
 
-// deletion returns a deletion of unknown outcome that explains the change; nil where there is none.
-func (u *unsures) deletion(c *history.Change) *unsure {
-	for _, all := range [][]*unsure{u.open[c.Key], u.prefixes} {
+// matchingDeletion returns a deletion of unknown outcome that explains the change; nil where there is none.
+func (u *unackedWrites) matchingDeletion(c *history.Change) *unackedWrite {
+	for _, all := range [][]*unackedWrite{u.open[c.Key], u.prefixes} {
 		for _, w := range all {
 			if (w.found == 0 || w.found == c.Revision) && len(putsOf(&w.Op)) == 0 && mayWrite(&w.Op, c.Key, false) {
 				return w
@@ -94,18 +94,18 @@ func (u *unsures) deletion(c *history.Change) *unsure {
 	return nil
 }
 
-// find notes where the write took effect.
-func (u *unsures) find(w *unsure, revision int64) {
+// setRevision notes where the write took effect.
+func (u *unackedWrites) setRevision(w *unackedWrite, revision int64) {
 	if w.found == 0 {
 		u.found++
 	}
 	w.found = revision
 }
 
-// seen notes that an answer showed the value of an unsure write: its effect on the key is known.
-func (u *unsures) seen(key, value string) {
-	if w := u.of(value); w != nil {
-		u.open[key] = slices.DeleteFunc(u.open[key], func(x *unsure) bool { return x == w })
+// markSeen notes that an answer showed the value of an unsure write: its effect on the key is known.
+func (u *unackedWrites) markSeen(key, value string) {
+	if w := u.writerOf(value); w != nil {
+		u.open[key] = slices.DeleteFunc(u.open[key], func(x *unackedWrite) bool { return x == w })
 	}
 }
 

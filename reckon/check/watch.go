@@ -23,24 +23,24 @@ import (
 // has it. It is Unknown where there is no account to judge by, or a stream did not catch up at the
 // end. It takes the whole history of a cluster that was made anew: see Watchers.
 func Watch(h *history.History) Result {
-	w := watching{accounted: accountOf(h), anew: salvages(h)}
+	w := watchChecker{ledgerHistory: withLedger(h), salvages: salvageEvents(h)}
 	r := w.judge()
 	r.Name = "watch"
 	return r
 }
 
-type watching struct {
-	accounted
-	events  int
-	streams int
-	behind  []string // streams that did not catch up
-	anew    []history.Event
-	noticed Watchers
+type watchChecker struct {
+	ledgerHistory
+	events   int
+	streams  int
+	behind   []string // streams that did not catch up
+	salvages []history.Event
+	noticed  Watchers
 }
 
-func (w *watching) judge() Result {
+func (w *watchChecker) judge() Result {
 	if len(w.account) == 0 {
-		return unseen("the store's own account of its changes is not on record")
+		return nothingToJudge("the store's own account of its changes is not on record")
 	}
 	by := map[string][]*history.Notice{}
 	var names []string
@@ -52,7 +52,7 @@ func (w *watching) judge() Result {
 		by[n.Stream] = append(by[n.Stream], n)
 	}
 	if len(names) == 0 {
-		return unseen("no stream was opened")
+		return nothingToJudge("no stream was opened")
 	}
 	slices.Sort(names)
 	answered := int64(0) // streams are closed after the load, so they are to have all of that
@@ -60,10 +60,10 @@ func (w *watching) judge() Result {
 		answered = max(answered, o.Store)
 	}
 	for _, name := range names {
-		s := stream{w: w, name: name, anew: w.anew}
+		s := stream{w: w, name: name, salvages: w.salvages}
 		for _, n := range by[name] {
-			if why := s.take(n); why != "" {
-				return Result{Verdict: Invalid, Detail: fmt.Sprintf("stream %s, %s: %s", name, human(n.At), why), Evidence: w.writers(s.values)}
+			if why := s.checkNotice(n); why != "" {
+				return Result{Verdict: Invalid, Detail: fmt.Sprintf("stream %s, %s: %s", name, formatDuration(n.At), why), Evidence: w.writers(s.values)}
 			}
 		}
 		w.streams++
@@ -76,12 +76,12 @@ func (w *watching) judge() Result {
 	d := fmt.Sprintf("%s got %s", count(w.streams, "stream"), count(w.events, "event"))
 	switch {
 	case w.events == 0:
-		return unseen(d)
+		return nothingToJudge(d)
 	case len(w.behind) > 0:
-		return Result{Detail: fmt.Sprintf("%s as the store's own account has them, but some streams did not report at the end that they had everything: %s", d, some(w.behind))}
+		return Result{Detail: fmt.Sprintf("%s as the store's own account has them, but some streams did not report at the end that they had everything: %s", d, joinFirstFew(w.behind))}
 	case !w.whole:
 		return Result{Detail: d + ", but the store's own account is not complete"}
-	case len(w.anew) > 0:
+	case len(w.salvages) > 0:
 		return Result{Verdict: Valid, Detail: d + ", each once and in order; " + w.noticed.String(), Watchers: &w.noticed}
 	}
 	return Result{Verdict: Valid, Detail: d + ", each once and in order, and missed none"}
@@ -89,7 +89,7 @@ func (w *watching) judge() Result {
 
 // A stream is judged notice by notice.
 type stream struct {
-	w    *watching
+	w    *watchChecker
 	name string
 
 	key       string
@@ -103,18 +103,18 @@ type stream struct {
 	confirmed bool
 	values    []string // of which a finding speaks; who wrote them is the evidence
 
-	anew    []history.Event // the salvages that are still to come
-	since   int64           // the store's revision at which a stream from now on began
-	owed    int64           // it must be told that all below this revision is compacted; 0: nothing is owed
-	crossed bool            // it had begun when a cluster was made anew
-	told    bool
-	unaware bool
-	missed  int   // events, as it was unaware
-	counted int64 // the revision below which those are counted
+	salvages []history.Event // the salvages that are still to come
+	since    int64           // the store's revision at which a stream from now on began
+	owed     int64           // it must be told that all below this revision is compacted; 0: nothing is owed
+	crossed  bool            // it had begun when a cluster was made anew
+	told     bool
+	unaware  bool
+	missed   int   // events, as it was unaware
+	counted  int64 // the revision below which those are counted
 }
 
-func (s *stream) take(n *history.Notice) (wrong string) {
-	if wrong = s.cross(n); wrong != "" {
+func (s *stream) checkNotice(n *history.Notice) (wrong string) {
+	if wrong = s.passSalvages(n); wrong != "" {
 		return wrong
 	}
 	switch n.Kind {
@@ -124,25 +124,25 @@ func (s *stream) take(n *history.Notice) (wrong string) {
 			return fmt.Sprintf("was opened again from revision %d, and had events up to %d: the client left some out", n.From, s.last)
 		}
 		if n.From != 0 {
-			s.start(n.From)
+			s.startAt(n.From)
 		}
 	case history.WatchCreated:
 		s.confirmed, s.caughtUp = true, n.Store+1 == s.asked // etcd tells no progress to one that lacks nothing
 		if s.asked == 0 {
 			s.since = n.Store
-			s.start(n.Store + 1)
+			s.startAt(n.Store + 1)
 		}
 	case history.WatchEvents:
-		return s.events(n)
+		return s.checkEvents(n)
 	case history.WatchProgress:
 		if missing := s.advance(min(n.Store, s.horizon()) + 1); missing != nil {
-			s.prove(missing.Value)
+			s.setEvidence(missing.Value)
 			return fmt.Sprintf("the store reported that it had everything up to revision %d, but %v never came", n.Store, missing)
 		}
 		s.bookmark, s.caughtUp = max(s.bookmark, n.Store), true
 	case history.WatchCanceled:
 		if n.Compacted > 0 {
-			s.start(n.Compacted)
+			s.startAt(n.Compacted)
 			return ""
 		}
 	case history.WatchClosed:
@@ -151,8 +151,8 @@ func (s *stream) take(n *history.Notice) (wrong string) {
 	return ""
 }
 
-// start has the stream begin at the revision, unless it is further already.
-func (s *stream) start(revision int64) {
+// startAt has the stream begin at the revision, unless it is further already.
+func (s *stream) startAt(revision int64) {
 	if revision <= s.asked {
 		return
 	}
@@ -176,11 +176,11 @@ func (s *stream) advance(revision int64) *history.Change {
 	return nil
 }
 
-func (s *stream) events(n *history.Notice) (wrong string) {
+func (s *stream) checkEvents(n *history.Notice) (wrong string) {
 	for i := range n.Changes {
 		c := &n.Changes[i]
 		s.w.events++
-		s.prove(c.Value)
+		s.setEvidence(c.Value)
 		switch {
 		case !s.confirmed:
 			return fmt.Sprintf("got %v before the store confirmed it", c)
@@ -202,13 +202,13 @@ func (s *stream) events(n *history.Notice) (wrong string) {
 			continue // beyond the account
 		}
 		if missing := s.advance(c.Revision); missing != nil {
-			s.prove(missing.Value, c.Value)
+			s.setEvidence(missing.Value, c.Value)
 			return fmt.Sprintf("got %v, but %v never came", c, missing)
 		}
 		for s.next < len(s.w.account) && !s.watches(s.w.account[s.next].Key) && s.w.account[s.next].Revision == c.Revision {
 			s.next++
 		}
-		if s.next == len(s.w.account) || !alike(&s.w.account[s.next], c) {
+		if s.next == len(s.w.account) || !sameChange(&s.w.account[s.next], c) {
 			return fmt.Sprintf("got %v, which is not in the store's own account there", c)
 		}
 		s.next++
@@ -216,23 +216,23 @@ func (s *stream) events(n *history.Notice) (wrong string) {
 	}
 	if len(n.Changes) > 0 && s.last <= s.horizon() {
 		if missing := s.advance(s.last + 1); missing != nil {
-			s.prove(missing.Value)
+			s.setEvidence(missing.Value)
 			return fmt.Sprintf("got a part of revision %d without %v", s.last, missing)
 		}
 	}
 	return ""
 }
 
-// alike compares an event with the account.
-func alike(a, b *history.Change) bool {
+// sameChange compares an event with the account.
+func sameChange(a, b *history.Change) bool {
 	return a.Revision == b.Revision && a.Key == b.Key && a.Value == b.Value && a.Deleted == b.Deleted && a.Version == b.Version &&
 		(a.Created == b.Created || a.Created == 0)
 }
 
-func (s *stream) prove(values ...string) { s.values = values }
+func (s *stream) setEvidence(values ...string) { s.values = values }
 
 // writers returns the operations that wrote the values.
-func (w *watching) writers(values []string) (ops []history.Op) {
+func (w *watchChecker) writers(values []string) (ops []history.Op) {
 	for _, v := range values {
 		if o := writerOf(inMemory{w.h}, v); o != nil {
 			ops = append(ops, *o)

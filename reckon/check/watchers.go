@@ -48,16 +48,16 @@ func (w Watchers) String() string {
 // horizon returns up to which revision the store's account is that of the cluster which the stream watches now.
 func (s *stream) horizon() int64 {
 	last := s.w.last
-	for _, e := range s.anew {
+	for _, e := range s.salvages {
 		last = min(last, e.Salvaged())
 	}
 	return last
 }
 
-// cross takes the stream past the salvages before the notice, and judges whether it was told of them.
-func (s *stream) cross(n *history.Notice) (wrong string) {
-	for ; len(s.anew) > 0 && s.anew[0].At < n.At; s.anew = s.anew[1:] {
-		s.salvaged(s.anew[0])
+// passSalvages takes the stream past the salvages before the notice, and judges whether it was told of them.
+func (s *stream) passSalvages(n *history.Notice) (wrong string) {
+	for ; len(s.salvages) > 0 && s.salvages[0].At < n.At; s.salvages = s.salvages[1:] {
+		s.applySalvage(s.salvages[0])
 	}
 	switch {
 	case s.owed == 0:
@@ -78,8 +78,8 @@ func (s *stream) position() int64 {
 	return max(s.asked, s.last+1)
 }
 
-// salvaged takes in that the cluster is made anew. A restore has an event for each member.
-func (s *stream) salvaged(e history.Event) {
+// applySalvage takes in that the cluster is made anew. A restore has an event for each member.
+func (s *stream) applySalvage(e history.Event) {
 	kept, from := e.Salvaged(), s.position()
 	if from == 0 {
 		return
