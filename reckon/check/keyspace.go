@@ -11,8 +11,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// A keyspace is a store with global revisions, as it should be: operations are carried out on it one
-// after the other, and their recorded answers compared with its own.
+// A keyspace is the reference model of a store with global revisions. Operations are applied to it one at a time, and
+// their recorded responses are compared with the model's.
 type keyspace struct {
 	cells map[string]*cell
 	order btree.Map[string, *cell] // those that exist, for prefixes
@@ -20,21 +20,21 @@ type keyspace struct {
 	brief bool                     // answers say neither when a key was created nor its lease
 }
 
-// A cell is a key, or what is left of a deleted one.
+// A cell is a key, or the tombstone of a deleted one.
 type cell struct {
 	history.KV
 	live   bool
-	leased bool          // it once had a lease, which may have taken it along
+	leased bool          // it once had a lease, whose end may have deleted it
 	by     int32         // the operation that changed it last; -1: none that is known
-	called time.Duration // when that was
+	called time.Duration // when that operation was called
 }
 
 func newKeyspace() *keyspace { return &keyspace{cells: map[string]*cell{}} }
 
-// A difference is where a recorded answer is not the keyspace's.
+// A difference is a mismatch between a recorded response and the model's.
 type difference struct {
 	key    string
-	prefix bool // it is in how many keys there are that begin with key
+	prefix bool // the mismatch is in the number of keys with this prefix
 	got    string
 	want   string
 	is     *cell      // the key as it should have been seen; nil where there never was one
@@ -42,7 +42,7 @@ type difference struct {
 	told   history.KV // the key as it was answered; of version 0 where the answer does not have it
 }
 
-// copyCell returns the key as it is now.
+// copyCell returns a copy of c, or nil if c is nil.
 func copyCell(c *cell) *cell {
 	if c == nil {
 		return nil
@@ -81,7 +81,7 @@ func (k *keyspace) get(key string) *cell {
 	return nil
 }
 
-// asReported returns what an answer like that says of the key.
+// asReported returns the key without the fields that the given response does not report.
 func (k *keyspace) asReported(c *cell, answer *history.KV) history.KV {
 	kv := c.KV
 	if answer.Version == history.Untold {
@@ -93,14 +93,14 @@ func (k *keyspace) asReported(c *cell, answer *history.KV) history.KV {
 	return kv
 }
 
-// hasCreateRevision reports whether the answer says when a key was created. Records of other programs do not.
+// hasCreateRevision reports whether the response includes a key's create revision. Other programs do not record it.
 func hasCreateRevision(o *history.Op) bool {
 	return o.Created != 0 || o.Txn != nil && slices.ContainsFunc(o.Txn.Answers, func(a history.Answer) bool {
 		return len(a.Keys) > 0 && a.Keys[0].Created != 0
 	})
 }
 
-// markLeased notes the keys that a write, whose outcome may be unknown, attaches to a lease.
+// markLeased marks the keys that a write attaches to a lease. The write's outcome may be unknown.
 func (k *keyspace) markLeased(o *history.Op) {
 	mark := func(key string, lease int64) {
 		if lease == 0 {
@@ -120,7 +120,7 @@ func (k *keyspace) markLeased(o *history.Op) {
 	}
 }
 
-// adoptAnswer takes over from an answer what was different. It returns false where the answer does not say.
+// adoptAnswer updates the model to match the response in d. It returns false if the response gives nothing to adopt.
 func (k *keyspace) adoptAnswer(d *difference) bool {
 	c := k.cells[d.key]
 	if c == nil {
@@ -147,7 +147,7 @@ func (k *keyspace) adoptAnswer(d *difference) bool {
 	return true
 }
 
-// matchingCells returns the keys that an action is about, in order.
+// matchingCells returns the existing keys that the action applies to, in order.
 func (k *keyspace) matchingCells(a *history.Action) (all []*cell) {
 	if !a.Prefix {
 		if c := k.get(a.Key); c != nil {
@@ -202,8 +202,8 @@ func (k *keyspace) holds(c *history.Compare) bool {
 	return sign > 0
 }
 
-// do carries out the operation at the revision. answered says that its answer is known; then the
-// first difference from it is returned.
+// do applies the operation at the revision. If answered is set, the response is known, and do returns the first
+// difference from it.
 func (k *keyspace) do(o *history.Op, i int32, revision int64, answered bool) (d *difference) {
 	k.wrote = k.wrote[:0]
 	switch {
@@ -228,7 +228,7 @@ func (k *keyspace) do(o *history.Op, i int32, revision int64, answered bool) (d 
 	return d
 }
 
-// compareRead compares the answer to a read of one key.
+// compareRead compares the response to a single-key read with the model.
 func (k *keyspace) compareRead(o *history.Op) *difference {
 	c := k.get(o.Key)
 	got := history.KV{Key: o.Key, Value: history.Abridge(o.Value), Created: o.Created, Modified: o.Revision, Version: o.Version}
@@ -250,8 +250,8 @@ func (k *keyspace) compareRead(o *history.Op) *difference {
 	return d
 }
 
-// lacksOperand reports whether the record lacks what the client compared with, as it never returned from the operation.
-// If that took effect, the comparison held.
+// lacksOperand reports whether the comparison's operand was not recorded, because the operation never returned. If the
+// operation took effect, the comparison held.
 func lacksOperand(c history.Compare) bool { return c.Number == history.LastSeen }
 
 func (k *keyspace) transact(t *history.Txn, i int32, revision int64, answered bool) (first *difference) {
@@ -282,7 +282,7 @@ func (k *keyspace) transact(t *history.Txn, i int32, revision int64, answered bo
 	}
 	for n := range actions {
 		if actions[n].At != 0 && !t.IsRange() {
-			continue // it has a place of its own
+			continue // a read of an older revision is ordered separately
 		}
 		var answer *history.Answer
 		if answered {
@@ -293,7 +293,7 @@ func (k *keyspace) transact(t *history.Txn, i int32, revision int64, answered bo
 	return first
 }
 
-// applyAction carries out one action of a transaction; its answer is nil where it is not known.
+// applyAction applies one action of a transaction. answer is nil if the response is unknown.
 func (k *keyspace) applyAction(a *history.Action, answer *history.Answer, i int32, revision int64) *difference {
 	if a.Do == history.Put {
 		k.put(a.Key, history.Abridge(a.Value), a.Lease, revision, i)
@@ -320,7 +320,7 @@ func (k *keyspace) applyAction(a *history.Action, answer *history.Answer, i int3
 	return d
 }
 
-// compareAnswer compares what a get or a delete answered with the keys that there are.
+// compareAnswer compares the response to a get or a delete with the matching cells.
 func compareAnswer(k *keyspace, a *history.Action, answer *history.Answer, cells []*cell) *difference {
 	if a.Do == history.Get {
 		want := cells
@@ -350,7 +350,7 @@ func compareAnswer(k *keyspace, a *history.Action, answer *history.Answer, cells
 	return nil
 }
 
-// describeCell returns the key for people; nil is one that does not exist.
+// describeCell formats a key for messages. A nil cell is a key that does not exist.
 func describeCell(c *cell) string {
 	if c == nil {
 		return "nothing"

@@ -8,20 +8,21 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// Lease judges leases by what etcd promises of them (etcd.io, "Lease API"; Gray & Cheriton, Leases,
-// SOSP 1989), and by the deletions that watch streams got, or the store's own account has:
+// Lease checks leases against etcd's guarantees (etcd.io, "Lease API"; Gray & Cheriton, Leases, SOSP 1989). It takes
+// deletions from watch streams and from the store's change log:
 //
 //   - one that is kept alive is not lost: no key goes before the time to live has passed since the
-//     call of the last keep-alive that was acknowledged, and no client is told that it is gone (see denied);
+//     call of the last keep-alive that was acknowledged, and no client is told that it is gone
+//     (see checkDenials);
 //   - one that expired goes with its keys within a bound, which counts from its last renewal, or from the
 //     last change of leader if that was later (see tenures);
 //   - one that was revoked is gone by the revision at which that was acknowledged, also by the store's
 //     own account of its changes.
 //
-// A key went at the latest when a stream had its deletion, or anybody an answer of that revision: a stream may
-// have been cut off. It measures how long leases outlive their time to live, and counts sessions that ended although
-// their client lived, or went on renewing them: that is no fault of a store that they could not reach. It is Unknown
-// where no lease ended.
+// A key counts as deleted once a stream got its deletion or, since a stream may be cut off, once any response had that
+// revision. Lease also measures how long leases outlive their time to live. It counts sessions that ended although
+// their client was alive or kept renewing them. That is no violation, because the client may have been unable to reach
+// the store. The result is Unknown if no lease ended.
 func Lease(h *history.History, election time.Duration) Result { return LeaseOf(inMemory{h}, election) }
 
 // LeaseOf is Lease for a recording that need not be in memory.
@@ -47,10 +48,10 @@ type leaseChecker struct {
 	changed  map[string][]int64 // by key with a lease: the revisions of its changes in the account
 	tenures  tenures
 	faults   []faultSpan
-	granted  []time.Duration // when leases were, and when those ended that are known to have; both in order
+	granted  []time.Duration // sorted times at which leases were granted; ended has their known ends
 	ended    []time.Duration
 	last     time.Duration // when the last operation was called that the store answered
-	loadEnd  time.Duration // after all else where the record has none
+	loadEnd  time.Duration // afterAll if none is recorded
 	unmade   int           // refusals for leases whose grant had not been acknowledged
 }
 
@@ -114,8 +115,8 @@ func (l *leaseChecker) judge() Result {
 	return t.result(l.unmade)
 }
 
-// effectivePuts returns the writes with the lease that took effect: those that were not answered as well, at the revision
-// at which the account has them.
+// effectivePuts returns the writes with the lease that took effect. An unanswered write gets its revision from the
+// change log.
 func (l *leaseChecker) effectivePuts(x *leaseRecord) (puts []*history.Op) {
 	for _, put := range x.keys {
 		if changes := l.changed[put.Key]; put.Outcome == history.OK {
@@ -129,7 +130,7 @@ func (l *leaseChecker) effectivePuts(x *leaseRecord) (puts []*history.Op) {
 	return puts
 }
 
-// checkRevocation judges a lease that somebody revoked, or tried to.
+// checkRevocation checks a key of a lease that a client revoked, or tried to revoke.
 func (l *leaseChecker) checkRevocation(x *leaseRecord, put *history.Op, d deletion, gone bool) *Result {
 	r := x.revoked
 	switch {
@@ -146,8 +147,7 @@ func (l *leaseChecker) checkRevocation(x *leaseRecord, put *history.Op, d deleti
 	return nil
 }
 
-// unchangedUntil reports whether the account has the key unchanged from when it was written up to the
-// revision.
+// unchangedUntil reports whether the change log shows the key unchanged from put up to the revision.
 func (l *leaseChecker) unchangedUntil(put *history.Op, revision int64) bool {
 	if put.Revision == 0 || revision < put.Revision || !l.account.covers(put.Revision) || !l.account.covers(revision) {
 		return false
@@ -155,16 +155,16 @@ func (l *leaseChecker) unchangedUntil(put *history.Op, revision int64) bool {
 	return !slices.ContainsFunc(l.changed[put.Key], func(at int64) bool { return at > put.Revision && at <= revision })
 }
 
-// slack is how late a healthy store may be: it looks for expired leases twice a second, proposes a
-// revocation again after three, and new leaders take an election.
+// slack returns how late a healthy store may expire a lease. It looks for expired leases twice a second, proposes a
+// revocation again after three seconds, and needs an election for a new leader.
 func (l *leaseChecker) slack() time.Duration { return 5*time.Second + 3*l.election }
 
-// revokedPerSecond is how many leases a second etcd at least revokes of those that expire at once. A new leader
-// puts off what exceeds it (lease/lessor.go, Promote).
+// revokedPerSecond is the minimum rate at which etcd revokes leases that expire together. A new leader postpones those
+// that exceed it (lease/lessor.go, Promote).
 const revokedPerSecond = 750
 
-// overdueWitness returns an operation that was carried out before the key went, though it was called after
-// the lease must have ended; nil where there is none.
+// overdueWitness returns an operation that was called after the lease must have expired, but ran before the key was
+// deleted. It returns nil if there is none.
 func (l *leaseChecker) overdueWitness(x *leaseRecord, put *history.Op) *history.Op {
 	next := l.nextChange(put)
 	if next == 0 {
@@ -185,8 +185,9 @@ func (l *leaseChecker) overdueWitness(x *leaseRecord, put *history.Op) *history.
 	return nil
 }
 
-// latestGrantTime returns when, at the latest, a lease was granted of which neither grant nor renewal was acknowledged; else 0. Such
-// a grant may wait in the network for any time, but it preceded the write of the key.
+// latestGrantTime returns the latest time at which the lease can have been granted, or 0 if a grant or renewal was
+// acknowledged. An unacknowledged grant may be delayed in the network for any time, but it preceded the write of the
+// key.
 func (l *leaseChecker) latestGrantTime(x *leaseRecord, put *history.Op) time.Duration {
 	if x.made > 0 {
 		return 0
@@ -203,8 +204,8 @@ func (l *leaseChecker) latestGrantTime(x *leaseRecord, put *history.Op) time.Dur
 	return at
 }
 
-// nextChange returns the revision of the change of the key that followed the write, or, where none did, one
-// that the store did not reach; 0 where the record does not say.
+// nextChange returns the revision of the key's next change after put. If there was none, it returns a revision past the
+// end of the change log. It returns 0 if the log does not cover put.
 func (l *leaseChecker) nextChange(put *history.Op) int64 {
 	if put.Revision == 0 || !l.account.covers(put.Revision) {
 		return 0
@@ -217,8 +218,8 @@ func (l *leaseChecker) nextChange(put *history.Op) int64 {
 	return l.account.last + 1
 }
 
-// maxAliveAt returns how many leases there may have been at the time: those that had been granted, and are
-// not known to have ended.
+// maxAliveAt returns how many leases may have existed at the time: those that were granted and are not known to have
+// ended.
 func (l *leaseChecker) maxAliveAt(at time.Duration) int {
 	granted, _ := slices.BinarySearch(l.granted, at)
 	ended, _ := slices.BinarySearch(l.ended, at)

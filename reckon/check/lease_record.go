@@ -8,20 +8,20 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// A deletion is that of a key.
+// A deletion records when and at which revision a key was deleted.
 type deletion struct {
-	at       time.Duration // at the latest; after all else where nobody saw it
+	at       time.Duration // upper bound; afterAll if nobody saw it
 	revision int64
 	// seen is when the key is last known to have existed: the call of the last operation that the store carried out
 	// before the deletion. For a client that was cut off, that is long before at.
 	seen time.Duration
 }
 
-// leaseRecord is what the record has of a lease.
+// A leaseRecord holds what the history shows about one lease.
 type leaseRecord struct {
 	id      int64
 	begun   time.Duration // when it was first asked for
-	keys    []*history.Op // writes that it was given
+	keys    []*history.Op // writes of keys attached to it
 	renewed *history.Op   // the grant or acknowledged keep-alive that makes it last longest
 	made    time.Duration // when a grant or a renewal was first acknowledged
 	acked   time.Duration // when a renewal was last acknowledged
@@ -31,7 +31,7 @@ type leaseRecord struct {
 	wanted  time.Duration // when somebody last tried to renew it
 	waited  time.Duration // until when a renewal was under way, for at most the time that it asked for
 	session bool          // its client keeps it alive by itself
-	left    *history.Op   // a revocation, whatever came of it: from then on nobody renews the lease
+	left    *history.Op   // a revocation with any outcome: from then on nobody renews the lease
 	refused time.Duration // when a keep-alive that was called after acked first found it gone; 0: none did
 	denials []denial
 	missed  []time.Duration // when keep-alives were refused that were called after it had been granted
@@ -93,8 +93,8 @@ func (l *leaseChecker) collect() {
 	l.boundDeletionTimes()
 }
 
-// boundDeletionTimes has deletions be no later than the first answer of their revision or a newer one, and notes when their
-// keys were last seen.
+// boundDeletionTimes caps each deletion's time at the first response with its revision or a newer one. It also records
+// when each key was last seen.
 func (l *leaseChecker) boundDeletionTimes() {
 	var revisions []int64
 	for _, d := range l.gone {
@@ -131,7 +131,7 @@ func (l *leaseChecker) boundDeletionTimes() {
 	}
 }
 
-// addOp takes in what was done with a lease.
+// addOp adds an operation to the record of its lease.
 func (l *leaseChecker) addOp(o *history.Op) {
 	x := l.by[o.Lease]
 	if x == nil {
@@ -158,9 +158,9 @@ func (l *leaseChecker) addOp(o *history.Op) {
 	}
 }
 
-// latestArrival returns when, at the latest, the operation reached the store. One that was not answered may
-// have waited in a link that a fault had cut, and was sent again once that was healed: TCP waits twice as
-// long each time.
+// latestArrival returns the latest time at which the operation can have reached the store. An unanswered request may
+// have waited on a link that a fault had cut, and been retransmitted after the heal. TCP doubles its delay with each
+// retransmission.
 func (l *leaseChecker) latestArrival(o *history.Op) time.Duration {
 	if o.Outcome == history.OK {
 		return o.Return
@@ -174,7 +174,7 @@ func (l *leaseChecker) latestArrival(o *history.Op) time.Duration {
 	return at
 }
 
-// A faultSpan is from when to when a strike was in effect.
+// A faultSpan is the period during which an injected fault was in effect.
 type faultSpan struct{ injected, healed time.Duration }
 
 func faultSpans(events []history.Event) (all []faultSpan) {
@@ -191,7 +191,7 @@ func faultSpans(events []history.Event) (all []faultSpan) {
 	return all
 }
 
-// indexLifetimes notes when leases began and ended.
+// indexLifetimes fills l.granted and l.ended.
 func (l *leaseChecker) indexLifetimes() {
 	for _, x := range l.order {
 		l.granted = append(l.granted, x.begun)

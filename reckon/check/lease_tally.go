@@ -9,7 +9,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// leaseTally is what is measured of leases that violate nothing.
+// leaseTally holds the measurements of leases that violate no guarantee.
 type leaseTally struct {
 	denied                 int             // keep-alives that were refused though their lease lived on
 	leaving                int             // of the early ones, see Leases
@@ -67,8 +67,8 @@ func (t leaseTally) result(unmade int) Result {
 	return Result{Verdict: Valid, Detail: d, Leases: kept}
 }
 
-// earlyEnd returns when, at the latest, a lease ended that its client had not left and that was not to expire. A session
-// has also ended once its client takes it for ended, whatever the store does.
+// earlyEnd reports whether a lease ended while its client still wanted it, and the latest time at which it did. A
+// session has also ended once its client considers it ended, whatever the store does.
 func (l *leaseChecker) earlyEnd(x *leaseRecord) (at time.Duration, ended bool) {
 	left := time.Duration(afterAll)
 	switch o := x.left; {
@@ -94,8 +94,8 @@ func (l *leaseChecker) earlyEnd(x *leaseRecord) (at time.Duration, ended bool) {
 	return at, ended
 }
 
-// countWrongRefusals counts the keep-alives that were told that the lease was gone, though a majority had it afterwards.
-// Of a lease without keys, only a later renewal shows that.
+// countWrongRefusals counts the keep-alives that got "lease not found" although a majority had the lease afterwards.
+// For a lease without keys, only a later renewal shows that.
 func (l *leaseChecker) countWrongRefusals(x *leaseRecord, puts []*history.Op) (n int) {
 	for _, at := range x.missed {
 		lived := func(put *history.Op) bool { return l.aliveAfter(x, put, at) }
@@ -106,8 +106,8 @@ func (l *leaseChecker) countWrongRefusals(x *leaseRecord, puts []*history.Op) (n
 	return n
 }
 
-// timeSinceFault returns how long before the instant at which the lease had ended the last fault began; 0 where none had. One that
-// began after its time to live had run out did not end it.
+// timeSinceFault returns the time from the start of the preceding fault to at, the end of the lease, or 0 if no fault
+// preceded it. A fault that began after the time to live had run out did not end the lease, and is ignored.
 func (l *leaseChecker) timeSinceFault(x *leaseRecord, at time.Duration) (least time.Duration) {
 	latest := at
 	if !x.session { // whose renewals are not on record

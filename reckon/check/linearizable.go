@@ -34,8 +34,7 @@ func linearizable(ctx context.Context, h *history.History, b Bounds) Result {
 	return r.summarise(ctx, judgeAll(ctx, r, b.orDefault()))
 }
 
-// judgeWithoutTimes judges what needs no clock: whether every value came from somewhere. Where it did, the
-// record is in doubt.
+// judgeWithoutTimes checks only what needs no clock: that every value read was written. If so, it returns doubt.
 func (r *record) judgeWithoutTimes(doubt Result) Result {
 	var all []judgement
 	for _, key := range r.keys {
@@ -57,15 +56,14 @@ type judgement struct {
 	why     string   // where Unknown
 }
 
-// A finding is a violation: its description for people, and the operations that prove it.
+// A finding is a violation: its description and the operations that prove it.
 type finding struct {
 	detail   string
 	evidence []history.Op  // in order of Call
 	at       time.Duration // when it showed
 }
 
-// betterThan reports whether f is to be reported rather than g: the smaller proof, then the earlier
-// one.
+// betterThan reports whether f should be reported instead of g. The smaller proof wins, then the earlier one.
 func (f *finding) betterThan(g *finding) bool {
 	if g == nil {
 		return true
@@ -100,7 +98,7 @@ func judgeAll(ctx context.Context, r *record, b Bounds) []judgement {
 	return all
 }
 
-// judge decides one key twice over.
+// judge checks one key in two independent ways.
 //
 // First by construction: build the one order that must work if any does, and
 // replay it (order.go). That it works is a certificate of Valid which needs no
@@ -125,7 +123,8 @@ func (r *record) judge(key keyOps, b *budget) judgement {
 	return confirmEvidence(j)
 }
 
-// reconcileVerdicts returns the verdict of two judges: what was decided, unless the search contradicts it.
+// reconcileVerdicts returns the decided verdict, or Unknown with a reason if there is none or the search contradicts
+// it.
 func reconcileVerdicts(key string, decided, searched Verdict) (v Verdict, why string) {
 	switch {
 	case decided == Unknown:
@@ -136,7 +135,8 @@ func reconcileVerdicts(key string, decided, searched Verdict) (v Verdict, why st
 	return decided, ""
 }
 
-// confirmEvidence asks porcupine about the evidence alone.
+// confirmEvidence runs porcupine on the evidence of an Invalid judgement alone. If the evidence is linearizable, the
+// verdict becomes Unknown.
 func confirmEvidence(j judgement) judgement {
 	if j.verdict == Invalid && isLinearizable(j.finding.evidence) {
 		j.verdict, j.why = Unknown, j.finding.detail+": but its evidence is legal by itself: a defect of this check"
@@ -147,7 +147,7 @@ func confirmEvidence(j judgement) judgement {
 	return j
 }
 
-// summarise makes one result of all keys' judgements.
+// summarise combines the judgements of all keys into one result.
 func (r *record) summarise(ctx context.Context, all []judgement) Result {
 	var invalid, undone int
 	var best *finding

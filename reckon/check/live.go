@@ -6,13 +6,12 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// A Live is Revisions for a run that is still being recorded. It knows neither the store's own
-// account nor what comes later, so it never calls a run valid, and leaves to Revisions whatever a
-// write of unknown outcome, a lease or a lock may explain.
+// A Live runs Revisions on a run that is still being recorded. It knows neither the store's change log nor later
+// operations, so it never reports a run as valid. Anything that a write of unknown outcome, a lease or a lock may
+// explain is left to Revisions.
 //
-// An operation is carried out once no other can come whose revision is lower: one that is recorded
-// from now on was called at most a window ago, and so has at least the revision that had been
-// answered then.
+// An operation is applied once none with a lower revision can still arrive. An operation recorded from now on was
+// called at most one window ago, so it has at least the revision that had been returned by then.
 type Live struct {
 	s      *sweep
 	window time.Duration
@@ -25,19 +24,19 @@ type Live struct {
 	over    bool  // nothing more is judged
 }
 
-// liveStep is how far apart the answers in Live.highest are at least.
+// liveStep is the minimum spacing of the responses in Live.highest.
 const liveStep = 20 * time.Millisecond
 
-// NewLive returns a Live for a run whose operations are recorded within the window after their call.
-// From soFar it reads again what a violation names.
+// NewLive returns a Live for a run whose operations are recorded within window of their call. It rereads soFar for the
+// evidence of a violation.
 func NewLive(soFar Recording, window time.Duration) *Live {
 	s := newSweep(soFar)
 	s.keys.brief = true
 	return &Live{s: s, window: window}
 }
 
-// Take takes in the next operation of the record, and returns the violation that it brings to light,
-// if it does. After the first one nothing more is judged.
+// Take adds the next recorded operation and returns the violation that it reveals, or nil. Checking stops after the
+// first violation.
 func (l *Live) Take(o *history.Op) *Result {
 	i := l.n
 	l.n++
@@ -46,7 +45,7 @@ func (l *Live) Take(o *history.Op) *Result {
 	}
 	l.now = max(l.now, o.Return)
 	if o.Return < o.Call || o.Verb == history.Data && o.Stage != history.Probing && l.s.collectDataOp(o, i) != nil {
-		l.over = true // the record breaks a premise, which is for Revisions to name
+		l.over = true // a validity check failed; Revisions will report it
 		return nil
 	}
 	var found *Result
@@ -69,8 +68,8 @@ func (l *Live) Take(o *history.Op) *Result {
 	return found
 }
 
-// checkLateAnswer judges an answer that is below what has been carried out. Where it may be, nothing can be said
-// of it any more.
+// checkLateAnswer checks a response whose revision is below those already applied. If that is legal, the response can
+// no longer be checked.
 func (l *Live) checkLateAnswer(p *place) *Result {
 	o, first := p.o, l.passed.o
 	if p.revision != o.Store || p.action >= 0 || o.Serializable || o.Verb == history.KeepAlive {
@@ -83,7 +82,7 @@ func (l *Live) checkLateAnswer(p *place) *Result {
 	return nil
 }
 
-// trackHighest keeps the answer if its revision is the highest so far.
+// trackHighest keeps the response if its revision is the highest so far.
 func (l *Live) trackHighest(o *history.Op, i int32) {
 	n := len(l.highest)
 	if o.Outcome != history.OK || o.Store <= l.passed.revision || n > 0 && o.Store <= l.highest[n-1].revision {
@@ -99,7 +98,7 @@ func (l *Live) trackHighest(o *history.Op, i int32) {
 	l.highest, l.at = append(l.highest, p), append(l.at, at)
 }
 
-// advanceWindow lets time pass, and reports whether more can be carried out.
+// advanceWindow moves l.passed up to the start of the window, and reports whether more operations can be applied.
 func (l *Live) advanceWindow() (further bool) {
 	for len(l.at) > 0 && l.at[0] < l.now-l.window {
 		l.passed, further = l.highest[0], true

@@ -9,16 +9,15 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// LockTTL is the time to live, in seconds, for which a client asks the lease of its key in a lock: the least that etcd
-// grants with the usual election timeout. With a longer one, it grants more.
+// LockTTL is the time to live, in seconds, that a client requests for the lease of its lock key. It is the minimum that
+// etcd grants with the usual election timeout. With a longer timeout, etcd grants more.
 const LockTTL = 2
 
-// Lock judges locks by the store's own account: at each revision a lock belongs to the client whose
-// key in it is the oldest that is there (etcd's recipe), and a write that is fenced by that key must
-// not take effect at any other time. Nor may one without a fence before its client's key is in the lock, or while an
-// older one is: that client was told that it holds a lock that another holds. And no client loses its key within
-// LockTTL. It counts the writes without a fence that came once the key had expired: that is what those risk, and no
-// fault of the store.
+// Lock checks locks against the store's change log. At each revision a lock belongs to the client with the oldest
+// existing key in it (etcd's recipe). A write fenced by that key must not take effect at any other time. An unfenced
+// write must not take effect before its client's key is in the lock, or while an older key is: its client was then told
+// that it holds another client's lock. No client may lose its key within LockTTL. Unfenced writes that took effect
+// after the key expired are only counted, because that is the risk of not fencing and no fault of the store.
 func Lock(h *history.History) Result {
 	l := lockChecker{ledgerHistory: withLedger(h), waiting: map[string][]string{}, entered: map[string]int64{}}
 	l.all = l.begun && eventOf(h, history.Salvaged) == nil
@@ -26,7 +25,7 @@ func Lock(h *history.History) Result {
 }
 
 type lockChecker struct {
-	paused int // of the late writes, those whose client stood still on purpose
+	paused int // late writes whose client was paused on purpose
 	ledgerHistory
 	all     bool                // the account has every key that was in a lock
 	waiting map[string][]string // by lock: the keys in it, the oldest first
@@ -76,7 +75,7 @@ func (l *lockChecker) judge() Result {
 	return r
 }
 
-// checkWrite judges a write under a lock by who is in the lock as it takes effect.
+// checkWrite checks a write under a lock against the lock's holder at the write's revision.
 func (l *lockChecker) checkWrite(o *history.Op) *Result {
 	holder := "nobody"
 	if keys := l.waiting[lockOf(o.Lock)]; len(keys) > 0 {
@@ -104,7 +103,8 @@ func (l *lockChecker) checkWrite(o *history.Op) *Result {
 	return nil
 }
 
-// checkLostLock judges an operation that had lost its lock when it was carried out. Its lease was granted after it was called.
+// checkLostLock checks that an operation that had lost its lock took at least LockTTL. Its lease was granted after its
+// call.
 func (l *lockChecker) checkLostLock(o *history.Op) *Result {
 	if !l.all || o.Return-o.Call >= LockTTL*time.Second {
 		return nil
@@ -113,7 +113,7 @@ func (l *lockChecker) checkLostLock(o *history.Op) *Result {
 		opName(o), o.Lock, formatDuration(o.Return-o.Call), LockTTL), *o)
 }
 
-// applyChange follows who waits for a lock: its oldest key is the holder's.
+// applyChange updates the queue of a lock's keys. The oldest key is the holder's.
 func (l *lockChecker) applyChange(c *history.Change) {
 	lock := lockOf(c.Key)
 	switch {

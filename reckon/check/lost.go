@@ -18,7 +18,7 @@ type findings struct {
 	missing map[int]string // acknowledged writes that an account lacks, and their keys
 }
 
-// addMissing notes that the acknowledged write, an operation by its place, is missing.
+// addMissing records that the acknowledged write with the given index is missing.
 func (d *findings) addMissing(write int, key string) {
 	if d.missing == nil {
 		d.missing = make(map[int]string)
@@ -48,7 +48,7 @@ func (d *findings) result(keys int) Result {
 	return r
 }
 
-// compareKeys orders keys as people do: 5 comes before 30, and numbers come before names.
+// compareKeys orders numeric keys by value, so 5 comes before 30, and puts them before all other keys.
 func compareKeys(a, b string) int {
 	x, errA := strconv.Atoi(a)
 	y, errB := strconv.Atoi(b)

@@ -7,10 +7,10 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// LostUpdate judges whether an acknowledged write was undone by one that was certainly before it:
-// the final value of a key must be of a write (acknowledged, or of unknown outcome) after which no
-// other acknowledged write was called. Concurrent writes are another matter: one of them wins. A
-// key that was written and is absent in the end needs a deletion that explains it.
+// LostUpdate checks that no acknowledged write was undone by a write that certainly preceded it. A key's final value
+// must come from a write, acknowledged or of unknown outcome, after which no other acknowledged write was called. Of
+// concurrent writes, any one may win. A key that was written and is absent at the end needs a deletion that explains
+// it.
 func LostUpdate(h *history.History) Result {
 	r := Result{Name: "lost-update"}
 	p := newValueIndex(h)
@@ -60,8 +60,9 @@ func LostUpdate(h *history.History) Result {
 	return p.checkClocks(r)
 }
 
-// A writeFates says what final reads tell of acknowledged writes: of those that are certainly newer than what some member
-// answered, and so gone, and of those that no other certainly followed. The rest were overwritten.
+// writeFates counts a key's acknowledged writes by what the final reads show. gone counts those that are certainly
+// newer than some member's final value. followed counts these, and those that no other write certainly followed. The
+// rest were overwritten.
 type writeFates struct{ followed, gone, overwritten int }
 
 func (p *valueIndex) countWriteFates(key string, finals []*history.Op) (f writeFates) {
@@ -83,13 +84,12 @@ func (p *valueIndex) countWriteFates(key string, finals []*history.Op) (f writeF
 	return f
 }
 
-// lostUpdateEvidence returns the operations that show that the final read's answer is older than an
-// acknowledged write, nil where it need not be.
+// lostUpdateEvidence returns the operations that prove the final read older than an acknowledged write, or nil.
 func (p *valueIndex) lostUpdateEvidence(final *history.Op) []history.Op {
 	if final.Value != "" {
 		w := p.writeReadBy(final)
 		if w == nil {
-			return nil // out of thin air: another check's business
+			return nil // NoThinAir reports this
 		}
 		if later := p.laterAckedWrite(w); later != nil {
 			return []history.Op{*w, *later, *final}

@@ -8,13 +8,11 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// NoResurrection checks that keys which were deleted and never written again stay absent. A
-// deletion (a write of the empty value) counts where it was acknowledged, and every write of a
-// value was over before it was called. The key must be absent in every final read; and where a
-// member that had a value of it has answered that it is absent, that member must not answer a value of
-// it thereafter. A value read from a member that has not applied the deletion yet is stale, not
-// resurrected. So is one from a member that has never had the key, or has lost what it knew with its
-// disk and got the value from another.
+// NoResurrection checks that keys that were deleted and never written again stay absent. A deletion is a write of the
+// empty value. It counts if it was acknowledged and every write of a value had finished before it was called. The key
+// must then be absent in every final read. Also, once a member that had a value reports the key absent, it must not
+// return a value again. A value from a member that has not yet applied the deletion is stale, not resurrected. The same
+// holds if the member never had the key, or lost its data with its disk and got the value from another member.
 func NoResurrection(h *history.History) Result {
 	r := Result{Name: "no-resurrection"}
 	p := newValueIndex(h)
@@ -69,8 +67,8 @@ func (p *valueIndex) finalDeletion(key string) (last *history.Op) {
 	return last
 }
 
-// resurrectionEvidence returns the operations that show it, and whether the key was read at all after the
-// deletion.
+// resurrectionEvidence returns the operations that show the key reappearing after deletion d, or nil. asked reports
+// whether the key was read after the deletion.
 func (p *valueIndex) resurrectionEvidence(key string, d *history.Op) (evidence []history.Op, asked bool) {
 	had := p.firstHeldTimes(key)
 	gone := map[string]*history.Op{} // by member: the first read that found it absent
@@ -105,7 +103,7 @@ func (p *valueIndex) lostDisk(member string, from, to time.Duration) bool {
 	})
 }
 
-// firstHeldTimes returns since when each member certainly had a value of the key.
+// firstHeldTimes returns, by member, the earliest time by which it certainly had a value of the key.
 func (p *valueIndex) firstHeldTimes(key string) map[string]time.Duration {
 	since := map[string]time.Duration{}
 	for _, i := range slices.Concat(p.writes[key], p.reads[key]) {

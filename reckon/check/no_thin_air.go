@@ -6,9 +6,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// NoThinAir judges whether every value that was read had been written: under that key, by a write
-// that did not definitely fail. It is Unknown where one was written only after it had been read: the
-// record's clocks disagree.
+// NoThinAir checks that every value read was written to that key by a write that did not definitely fail. It is Unknown
+// if a value was read before its write was called, because the recorded clocks then disagree.
 func NoThinAir(h *history.History) Result {
 	r := Result{Name: "no-thin-air"}
 	p := newValueIndex(h)

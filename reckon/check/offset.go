@@ -12,14 +12,13 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// An clockOffset is by how much the clock of one client may be ahead of all others, so that the record has no effect
-// before its cause.
+// A clockOffset is the range by which one client's clock may be ahead of all others, such that no recorded effect
+// precedes its cause.
 type clockOffset struct {
 	client      string
 	least, most time.Duration
 }
 
-// midpoint is the offset in the middle of what is possible.
 func (o clockOffset) midpoint() time.Duration { return o.least + (o.most-o.least)/2 }
 
 func (o clockOffset) String() string {
@@ -30,7 +29,8 @@ func (o clockOffset) String() string {
 	return fmt.Sprintf("nothing contradicts the order of revisions if the clock of %s was %s %s the others", o.client, formatDuration(by), side)
 }
 
-// clockBounds compares the clocks of clients by what must have been called before something else was answered:
+// clockBounds bounds the skew between clients' clocks, using operations that must have been called before others
+// returned:
 //
 //	w(a) by c1 |--| revision 300
 //	w(b) by c2         |--| revision 299      c2's clock is ahead, or the store is wrong
@@ -41,7 +41,7 @@ func (o clockOffset) String() string {
 type clockBounds struct {
 	of    map[string]int
 	names []string
-	ahead [][]time.Duration // [b][a]: at most so much is b's clock ahead of a's
+	ahead [][]time.Duration // [b][a]: the most that b's clock can be ahead of a's
 	// by client: the latest call of what is known to have come before
 	called []time.Duration
 	// reads of one revision may have come in any order: they count from the next revision on
@@ -69,7 +69,7 @@ func (c *clockBounds) clientIndex(name string) int {
 	return i
 }
 
-// addOp takes the next operation in the order of revisions. Of one that does not order others, only the answer counts.
+// addOp adds the next operation in revision order. Unless own or orders is set, only its return time is used.
 func (c *clockBounds) addOp(o *history.Op, revision int64, own, orders bool) {
 	if revision != c.revision {
 		for _, r := range c.reads {
@@ -93,12 +93,12 @@ func (c *clockBounds) addOp(o *history.Op, revision int64, own, orders bool) {
 	}
 }
 
-// addBound notes that what a called then came before the answer that b got.
+// addBound records that a call by client a preceded a response to client b.
 func (c *clockBounds) addBound(a, b int, called, answered time.Duration) {
 	c.ahead[b][a] = min(c.ahead[b][a], answered-called)
 }
 
-// offsets yields the offsets of one clock that explain all there is.
+// offsets yields each offset of a single clock that satisfies all bounds.
 func (c *clockBounds) offsets() iter.Seq[clockOffset] {
 	return func(yield func(clockOffset) bool) {
 		for one, name := range c.names {
@@ -123,7 +123,7 @@ func (c *clockBounds) offsets() iter.Seq[clockOffset] {
 	}
 }
 
-// withFiniteBounds returns the offset with both its ends, where the record has but one.
+// withFiniteBounds replaces an unbounded end of the range by a finite one.
 func (o clockOffset) withFiniteBounds() clockOffset {
 	const far = time.Minute
 	if o.least == math.MinInt64 {
@@ -135,7 +135,8 @@ func (o clockOffset) withFiniteBounds() clockOffset {
 	return o
 }
 
-// smallestOffset returns the smallest offset that explains all there is, if the clocks cannot be right as they are.
+// smallestOffset returns the smallest offset that satisfies all bounds. ok is false if there is none, or if the clocks
+// need no correction.
 func (c *clockBounds) smallestOffset() (found clockOffset, ok bool) {
 	for o := range c.offsets() {
 		if o.least <= 0 && o.most >= 0 {
@@ -148,7 +149,8 @@ func (c *clockBounds) smallestOffset() (found clockOffset, ok bool) {
 	return found, ok
 }
 
-// clockBoundsOf compares the clocks by the store's revisions, or, without them, by who read what others wrote.
+// clockBoundsOf derives the bounds from the store's revisions or, without revisions, from reads of other clients'
+// writes.
 func clockBoundsOf(h *history.History) (c *clockBounds, revisions bool) {
 	s := newSweep(inMemory{h})
 	s.undated = true
@@ -174,11 +176,11 @@ func clockBoundsOf(h *history.History) (c *clockBounds, revisions bool) {
 	return c, false
 }
 
-// offsetsTried is how many offsets within its bounds are tried of a clock that no revisions tell.
+// offsetsTried is the number of offsets tried within a clock's bounds if the history has no revisions.
 const offsetsTried = 5
 
-// Excused returns the result of a check, given its verdict on the history. A violation is no evidence against the store
-// if there is none once the clock of a single client is put right: then the result is Unknown. judge runs the check.
+// Excused returns r, a check's result on h, unless clock skew explains its violation. If correcting the clock of a
+// single client removes the violation, the result is Unknown. judge runs the check again.
 func Excused(h *history.History, r Result, judge func(*history.History) Result) Result {
 	if r.Verdict != Invalid {
 		return r
@@ -216,7 +218,7 @@ func Excused(h *history.History, r Result, judge func(*history.History) Result) 
 	return r
 }
 
-// correctHistory returns the history as it is if the client's clock was ahead by so much.
+// correctHistory returns a copy of h in which the client's times are moved back by the given duration.
 func (o clockOffset) correctHistory(h *history.History, by time.Duration) *history.History {
 	righted := *h
 	righted.Ops, righted.Notices = slices.Clone(h.Ops), slices.Clone(h.Notices)

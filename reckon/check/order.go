@@ -26,7 +26,7 @@ import (
 // Now order clusters by the middles of their zones, e + l, in each the write first
 // and then the reads by call. Suppose that this contradicts time: x, of A, stands
 // before y, of B, but y returned before x was called. Within a cluster that
-// cannot be (no read returns before its write is called: register saw to that; and reads
+// cannot be (no read returns before its write is called: record.register saw to that; and reads
 // stand by call). So A ≠ B, and e(B) <= y.ret < x.call <= l(A). With e(A) + l(A) <= e(B) + l(B)
 // it follows that e(A) <= l(B) - (l(A) - e(B)) < l(B): a conflict. So either this order
 // works, or the place where it fails names two clusters in conflict; nothing is left to search.
@@ -81,13 +81,13 @@ func (g *register) zone(c int32) (first, last int64) {
 	return g.ops[g.clusters[c].early].ret, g.ops[g.clusters[c].late].call
 }
 
-// zoneMidpoint is twice the middle of the cluster's zone.
+// zoneMidpoint returns twice the midpoint of the cluster's zone.
 func (g *register) zoneMidpoint(c int32) int64 {
 	first, last := g.zone(c)
 	return first + last
 }
 
-// isLegalOrder reports whether a register goes through the order: each read finds what was written last.
+// isLegalOrder reports whether each read in the order returns the value of the latest write before it.
 func (g *register) isLegalOrder(order []int) bool {
 	state := int32(-1)
 	for _, i := range order {

@@ -19,7 +19,7 @@ import (
 //   - no worker is counted twice;
 //   - a worker whose lease ran out in the middle of a pass is not counted as a success;
 //   - a tree that was acknowledged as generated verifies, with as many files, until it is generated
-//     anew.
+//     again.
 //
 // It is Unknown if there is nothing to check: no pass, none that verified, a tree that could not be
 // read, or, if the run was cut short or its harness failed, a pass that did not end. In a run that
@@ -49,7 +49,7 @@ func passes(h *history.History) Result {
 	return Result{Verdict: Valid, Detail: p.summary()}
 }
 
-// A passChecker goes through the passes in order.
+// A passChecker checks the passes in order.
 type passChecker struct {
 	whole map[string]tree // by node: what it has acknowledged, and is not being overwritten
 	runs  map[string]int  // by node and pass: how often the worker says that it started
@@ -73,7 +73,7 @@ type tree struct {
 	files  int64
 }
 
-// nodeKey names a node's part in a pass.
+// nodeKey returns the map key for a node and a pass ID or path.
 func nodeKey(node, pass string) string { return node + " " + pass }
 
 func (p *passChecker) addEvent(e history.Event) {
@@ -124,7 +124,7 @@ func (p *passChecker) checkPass(x *history.Pass) {
 	}
 }
 
-// checkLists holds the operation's lists against each other and the workers' own account.
+// checkLists checks the pass's node lists against each other and against the workers' own reports.
 func (p *passChecker) checkLists(name string, x *history.Pass) {
 	if x.Outcome != history.Unknown && len(x.Starting) == 0 {
 		p.violationf("%s was lost: no worker started", name)
@@ -146,7 +146,7 @@ func (p *passChecker) checkLists(name string, x *history.Pass) {
 		if c.Starting != len(x.Starting) {
 			p.violationf("%s says that %d started, and lists %d", name, c.Starting, len(x.Starting))
 		}
-		// Of one that failed a result may have come after it was counted for the last time.
+		// In a failed pass, a result may arrive after the last count.
 		if c.Completed > len(x.Completed) || x.Outcome == history.OK && c.Completed < len(x.Completed) {
 			p.violationf("%s says that %d completed, and %d have given a result", name, c.Completed, len(x.Completed))
 		}
@@ -171,7 +171,7 @@ func (p *passChecker) checkLists(name string, x *history.Pass) {
 	}
 }
 
-// checkNode follows what becomes of one node's tree.
+// checkNode checks one node's result in a pass, and tracks the state of its tree.
 func (p *passChecker) checkNode(name string, x *history.Pass, n *history.PassNode) {
 	if n.State == "success" && n.Error != "" {
 		p.violationf("%s counts %s as successful, which failed: %s", name, n.Node, n.Error)
@@ -203,8 +203,7 @@ func (p *passChecker) checkNode(name string, x *history.Pass, n *history.PassNod
 	}
 }
 
-// checkLastVerify asks whether, in a run that came to its final reads, every tree that was acknowledged
-// verified once nothing was wrong any more.
+// checkLastVerify checks that every acknowledged tree was verified after settling, if the run reached its final reads.
 func (p *passChecker) checkLastVerify(h *history.History) {
 	_, ended := h.PhaseStart("final") // the last verify comes before
 	switch {
@@ -224,7 +223,7 @@ func (p *passChecker) checkLastVerify(h *history.History) {
 	}
 }
 
-// hasNewDamage reports whether the node's tree is damaged in a way that was not named before.
+// hasNewDamage reports whether the node's tree has damage that was not reported before, and marks it as reported.
 func (p *passChecker) hasNewDamage(n *history.PassNode) bool {
 	some := n.More > 0 || len(n.Damage) == 0
 	for _, d := range n.Damage {

@@ -6,12 +6,12 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// A place is where an operation, or one action of it, stands in the order of revisions.
+// A place is the position of an operation, or of one of its actions, in revision order.
 type place struct {
 	revision int64
 	o        *history.Op
 	op       int32 // the operation's place in the record
-	action   int16 // entire, timeOnly, or the number of an action that reads an older revision
+	action   int16 // wholeOp, timeOnly, or the number of an action that reads an older revision
 	own      bool  // the revision is the operation's own: it changed something
 }
 
@@ -33,7 +33,7 @@ func (p *place) before(q *place) bool {
 	return cmp.Or(cmp.Compare(p.o.Call, q.o.Call), cmp.Compare(p.op, q.op), cmp.Compare(p.action, q.action)) < 0
 }
 
-// placeHeap is a binary heap: the first one is at the top.
+// A placeHeap is a binary min-heap ordered by place.before.
 type placeHeap []place
 
 func (q *placeHeap) push(p place) {

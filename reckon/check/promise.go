@@ -15,7 +15,7 @@ import (
 // another where it was acknowledged before that was called; nothing else is known of their order,
 // and no check here relies on the store's own stamps.
 
-// valueIndex is a history of unique values, indexed by key and by value.
+// A valueIndex indexes a history of unique values by key and by value.
 type valueIndex struct {
 	h      *history.History
 	keys   []string          // in order of name
@@ -69,7 +69,7 @@ func (p *valueIndex) checkUniqueValues() *Result {
 	return nil
 }
 
-// writeReadBy returns the write that a read answered, nil where there is none.
+// writeReadBy returns the write whose value o read, or nil.
 func (p *valueIndex) writeReadBy(o *history.Op) *history.Op {
 	if i, ok := p.wrote[[2]string{o.Key, o.Value}]; ok && o.Value != "" {
 		return &p.h.Ops[i]
@@ -96,8 +96,7 @@ func (p *valueIndex) finalReads(key string) (ops []*history.Op) {
 	return ops
 }
 
-// laterAckedWrite returns an acknowledged write of the key that was called after the operation returned, the
-// last of them; nil where there is none.
+// laterAckedWrite returns the last acknowledged write of the key that was called after o was acknowledged, or nil.
 func (p *valueIndex) laterAckedWrite(o *history.Op) *history.Op {
 	for _, i := range slices.Backward(p.writes[o.Key]) {
 		if w := &p.h.Ops[i]; w.Outcome == history.OK && precedes(o, w) {
@@ -107,12 +106,12 @@ func (p *valueIndex) laterAckedWrite(o *history.Op) *history.Op {
 	return nil
 }
 
-// nothingToJudge says that a check had nothing to judge by.
+// nothingToJudge returns the Unknown result of a check that had no data.
 func nothingToJudge(what string) Result {
 	return Result{Detail: what + ", so there is nothing to judge by"}
 }
 
-// joinFirstFew lists a few of many.
+// joinFirstFew joins the first five items and says how many more there are.
 func joinFirstFew(all []string) string {
 	const shown = 5
 	s := strings.Join(all[:min(len(all), shown)], ", ")
@@ -122,7 +121,7 @@ func joinFirstFew(all []string) string {
 	return s
 }
 
-// milliseconds prints a time as a reader wants it.
+// milliseconds formats d in milliseconds, or in seconds from 10 s on.
 func milliseconds(d time.Duration) string {
 	if d < 10*time.Millisecond {
 		return fmt.Sprintf("%.1f ms", float64(d)/float64(time.Millisecond))

@@ -11,8 +11,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// A record is a history of registers, indexed for judging. Operations are named by their place among those
-// of registers.
+// A record is a history of registers, indexed for checking. An operation is identified by its index in places.
 type record struct {
 	h      *history.History // with all of its operations, packed
 	places []int32          // those of registers in it
@@ -73,16 +72,16 @@ func recordOf(h *history.History, places []int32) *record {
 	return r
 }
 
-// at returns the i-th operation, and row what a row says of it.
+// at returns the i-th operation, and row returns its packed form.
 func (r *record) at(i int32) history.Op    { return r.h.At(int(r.places[i])) }
 func (r *record) row(i int32) *history.Row { return r.h.Row(int(r.places[i])) }
 
-// writerOfValue returns the write of the value with the number, and whether there is one.
+// writerOfValue returns the write of the value with the given number, and whether there is one.
 func (r *record) writerOfValue(value uint32) (write int32, written bool) {
 	return r.writer[value] - 1, r.writer[value] != 0
 }
 
-// writerOfChange returns the write of what a change has, and whether there is one.
+// writerOfChange returns the write of the change's value, and whether there is one.
 func (r *record) writerOfChange(c *history.Change) (write int32, written bool) {
 	value, known := r.h.ValueNumber(c.Value)
 	if !known {
@@ -139,9 +138,8 @@ func (r *record) tally(o *history.Row) {
 	}
 }
 
-// checkValidity returns what every judgement here rests on, as an Unknown result that names
-// the first one broken, or nil. A history that breaks one was recorded
-// wrongly, and says nothing about the store:
+// checkValidity returns an Unknown result that names the first violated assumption, or nil. A history that violates one
+// was recorded wrongly and says nothing about the store. The assumptions are:
 //
 //   - no operation returns before it was called;
 //   - a process does one thing at a time, and nothing after an operation of unknown

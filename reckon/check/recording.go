@@ -6,8 +6,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// A Recording is a history that is read in the order of its record, as often as a check needs, and
-// so need not be in memory.
+// A Recording is a history that a check reads sequentially, as often as it needs to, so it need not be in memory.
 type Recording interface {
 	// Ops yields the operations, each with its place in the record. They may be kept.
 	Ops() iter.Seq2[int32, *history.Op]
@@ -46,8 +45,8 @@ func pointers[T any](all []T) iter.Seq[*T] {
 	}
 }
 
-// opAt returns the operation at the place. Where the recording is not in memory it is read up to
-// there, so this is for the evidence of a violation alone.
+// opAt returns the operation with the given index. A recording that is not in memory is scanned up to there, so use
+// opAt only for the evidence of a violation.
 func opAt(in Recording, place int32) *history.Op {
 	if m, ok := in.(inMemory); ok {
 		return &m.h.Ops[place]

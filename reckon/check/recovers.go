@@ -80,8 +80,8 @@ func Recovers(h *history.History) Result {
 	return r
 }
 
-// stallTime returns for how long the harness did not run between the beginning of settling and the instant. It
-// samples the machine four times a second, so that is the sum of the long gaps between samples.
+// stallTime returns how long the harness was stalled between the start of settling and until. The harness samples the
+// machine four times a second, so this is the sum of the long gaps between samples.
 func stallTime(h *history.History, until time.Duration) (sum time.Duration) {
 	const long = 2 * time.Second
 	last, settling := h.PhaseStart("settle")
@@ -100,9 +100,9 @@ func stallTime(h *history.History, until time.Duration) (sum time.Duration) {
 	return sum
 }
 
-// missingProbeEvidence returns what of the members' settling the operations of Probing do not show; "" where they
-// show all of it, or the record is from before there were any. That a write was acknowledged as well
-// is not asked for: a store may be read only.
+// missingProbeEvidence describes what the probing operations fail to show about the members' settling. It returns "" if
+// they show everything, or if the record predates probing. It does not require a write through each member, because a
+// store may be read-only.
 func missingProbeEvidence(h *history.History, settled *history.Event) string {
 	if settled == nil || settled.Members() == 0 {
 		return ""
@@ -131,7 +131,7 @@ func missingProbeEvidence(h *history.History, settled *history.Event) string {
 	return ""
 }
 
-// maxUnansweredShown is how much of what was never answered a verdict names.
+// maxUnansweredShown is how many unanswered final reads a verdict names.
 const maxUnansweredShown = 10
 
 // unansweredFinalReads lists the final reads that were never answered: all keys of a member ("n2"), or

@@ -103,10 +103,9 @@ func (g *register) separate(ops []operation) []operation {
 	return ops
 }
 
-// clusterBounds is, by cluster, the latest of the latest calls of those that must come
-// before it, and the earliest of the earliest returns of those that must come
-// after it. It holds for clusters whose earliest return is not before their
-// own latest call; others are taken to come before and after themselves.
+// clusterBounds returns two times for each cluster. from is the latest call among the clusters that must precede it,
+// and to is the earliest return among those that must follow it. They are valid for clusters whose earliest return is
+// not before their own latest call. Other clusters are treated as preceding and following themselves.
 func (g *register) clusterBounds() (from, to []int64) {
 	n := len(g.clusters)
 	first, last := make([]int64, n), make([]int64, n)
@@ -125,8 +124,8 @@ func (g *register) clusterBounds() (from, to []int64) {
 	return from, to
 }
 
-// latestPredecessorCalls is, for each c, the largest last[d] of all d with first[d] < last[c]; before, where there
-// is none.
+// latestPredecessorCalls returns, for each c, the largest last[d] of all d with first[d] < last[c], or beforeAll if
+// there is none.
 func latestPredecessorCalls(first, last []int64) []int64 {
 	order := make([]int, len(first))
 	for i := range order {
@@ -145,7 +144,7 @@ func latestPredecessorCalls(first, last []int64) []int64 {
 	return found
 }
 
-// sortedRealOps returns the operations in order of call, without the absence that no operation wrote.
+// sortedRealOps returns the operations in call order, without the synthetic initial write.
 func sortedRealOps(ops []operation) []operation {
 	ops = slices.DeleteFunc(ops, func(o operation) bool { return o.op < 0 })
 	slices.SortFunc(ops, func(a, b operation) int {
@@ -157,14 +156,14 @@ func sortedRealOps(ops []operation) []operation {
 // noCluster is a state that no read can have found.
 const noCluster = -1
 
-// A segment is the part of a register that starts and ends with nothing under way.
+// A segment is a part of a register's history that starts and ends with no operation in flight.
 type segment struct {
-	start int32 // the cluster whose value is there at the start, or nobodys
+	start int32 // the cluster whose value is there at the start, or noCluster
 	ops   []operation
 }
 
-// minSegmentOps is how many operations a stretch should have at least: each costs
-// porcupine a goroutine, but its memory grows with the square of their number.
+// minSegmentOps is the minimum number of operations in a segment. Each segment costs porcupine a goroutine, but
+// porcupine's memory grows with the square of a segment's length.
 const minSegmentOps = 48
 
 // split cuts the operations, ordered by call, at instants at which none is under way,
@@ -174,21 +173,21 @@ const minSegmentOps = 48
 //   - One cluster has operations on both sides. Its value is the state at the cut.
 //     The write is on the left (no read returns before its write is
 //     called), so the state that a read on the right found can only have come from the left,
-//     and nothing between may have replaced it. The stretch on the left must end with the value, which
+//     and nothing between may have replaced it. The segment on the left must end with the value, which
 //     a read added at the cut makes sure of, and the one on the right starts with it.
 //   - Two clusters have operations on both sides. Each would have to be the
 //     state at the cut, so no order works. Whichever is carried, the read of the other on the right finds that out.
 //   - None has. Then no read on the right depends on the state at the cut, and it may be
-//     anything; the stretch on the right starts with nobodys.
+//     anything; the segment on the right starts with noCluster.
 //
 // An order of the whole puts all of the left before all of the right, so cut in two it is
-// an order of each stretch; and orders of the stretches, one after the other, are one of the whole.
+// an order of each segment; and orders of the segments, one after the other, are one of the whole.
 //
 //	w(a) |--|         |           w(a) |--|
 //	w(b)  |--|        |      ->   w(b)  |--|          then from a:  r(a) |--|
 //	r(a)              ||--|       r(a)        |
 //
-// Stretches have at least size operations, but for the last.
+// Every segment except the last has at least size operations.
 func (g *register) split(ops []operation, size int) []segment {
 	last := make([]int, len(g.clusters)) // by cluster: the place of its last operation
 	for i, o := range ops {
@@ -221,7 +220,7 @@ func (g *register) split(ops []operation, size int) []segment {
 	return append(stretches, segment{start, ops[from:]})
 }
 
-// withClosingRead returns the operations with a read of the cluster's value at the instant added.
+// withClosingRead returns ops followed by a read of cluster c's value at the given time. It adds nothing for noCluster.
 func withClosingRead(ops []operation, c int32, at int64) []operation {
 	if c == noCluster {
 		return ops

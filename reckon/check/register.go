@@ -40,12 +40,12 @@ type cluster struct {
 // A register is one key, reduced to what can matter. Soundness: the whole history of
 // the key is linearizable if and only if the reduced one is.
 //
-//   - A read that was not answered leaves: it changed nothing and says nothing.
+//   - A read that was not answered is dropped: it changed nothing and says nothing.
 //
-//   - A failed write leaves: the client promised that it has no effect. (If its
+//   - A failed write is dropped: the client promised that it has no effect. (If its
 //     value was read, that promise was broken, and the key never gets here.)
 //
-//   - A write of unknown outcome that no read observed leaves. Whatever order worked
+//   - A write of unknown outcome that no read observed is dropped. Whatever order worked
 //     with it works without it, since no read depends on it; and whatever order works
 //     without it works with it put last, since it never returned:
 //
@@ -54,7 +54,7 @@ type cluster struct {
 //     r(a)            |--|           or may never have happened
 //
 //   - A write of unknown outcome that was observed is known to return after
-//     everything: its interval ends at after.
+//     everything: its interval ends at afterAll.
 type register struct {
 	r        *record
 	key      string
@@ -62,8 +62,7 @@ type register struct {
 	clusters []cluster
 }
 
-// register reduces the key. Where a read answered a value that it cannot have, it returns the
-// finding instead.
+// register builds the reduced register of a key. If a read returned an impossible value, it returns a finding instead.
 func (r *record) register(key keyOps) (*register, *finding) {
 	reg := &register{r: r, key: key.name, ops: make([]operation, 0, len(key.ops)+1), clusters: make([]cluster, 0, len(key.ops)/2+1)}
 	seen, f := r.observedUnknownWrites(key)
@@ -116,9 +115,8 @@ func (g *register) addRead(read operation) {
 	}
 }
 
-// observedUnknownWrites lists the writes of unknown outcome whose values were read. The finding is the first
-// read, the smallest proof first, whose value came from nowhere: from no write, from a
-// write that failed, or from another key.
+// observedUnknownWrites returns the writes of unknown outcome whose values were read. It also returns a finding if a
+// read's value came from no write, a failed write or another key. The smallest proof wins, then the earliest.
 func (r *record) observedUnknownWrites(key keyOps) (seen map[int32]bool, worst *finding) {
 	for _, i := range key.ops {
 		o := r.row(i)
@@ -143,7 +141,7 @@ func (r *record) observedUnknownWrites(key keyOps) (seen map[int32]bool, worst *
 	return seen, worst
 }
 
-// thinAirFinding returns what is wrong with where the read's value came from.
+// thinAirFinding describes a read whose value came from no write, a failed write or another key.
 func (r *record) thinAirFinding(read *history.Op, writer int32, written bool) *finding {
 	if !written {
 		return newFinding(read.Return, read.Key, describeRead(read)+", which nobody ever wrote", *read)

@@ -133,7 +133,7 @@ func (r revisionHashes) String() string {
 	return fmt.Sprintf("revision %d: %s", r.revision, strings.Join(parts, ", "))
 }
 
-// joinWithAnd is "n1, n2 and n3".
+// joinWithAnd formats names as "n1, n2 and n3".
 func joinWithAnd(names []string) string {
 	if len(names) == 1 {
 		return names[0]

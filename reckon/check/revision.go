@@ -16,7 +16,7 @@ import (
 //
 //   - no operation's revision is below the highest that had been answered before it was called; reads
 //     that may be served from a member's own state (serializable ones) are only held to what that
-//     member had answered (see backwards);
+//     member had answered (see checkMemberMonotonic);
 //   - carried out in order of revision, every read, range, comparison and count answers what it did;
 //   - each write has its revision alone, which all changes of a transaction share;
 //   - a read of an old revision sees exactly that past;
@@ -29,18 +29,17 @@ import (
 // nobody saw could explain an answer.
 func Revisions(h *history.History) Result { return newSweep(inMemory{h}).result() }
 
-// RevisionsOf is Revisions for a recording that need not be in memory. What is held grows with the
-// keys, with the writes that were not acknowledged, and with how far answers are out of order. whole
-// says that the store's own account was complete: a Valid verdict then is one of Durable as well, as
-// it always is one of Linearizable.
+// RevisionsOf is Revisions for a recording that need not be in memory. Its memory grows with the number of keys, the
+// number of unacknowledged writes, and how far responses are out of order. whole reports that the store's change log
+// was complete. A Valid verdict then implies that Durable is Valid too. It always implies that Linearizable is.
 func RevisionsOf(in Recording) (r Result, whole bool) {
 	s := newSweep(in)
 	r = s.result()
 	return r, s.ledger.complete()
 }
 
-// Certify is Revisions, and returns the order that it found where the history is Valid: a
-// certificate, which Verify judges by other means.
+// Certify is Revisions, and also returns the order that it found if the history is Valid. Certificate.Verify checks
+// that order independently.
 func Certify(h *history.History) (Result, Certificate) {
 	s := newSweep(inMemory{h})
 	s.certify = true
@@ -51,8 +50,8 @@ func Certify(h *history.History) (Result, Certificate) {
 	return r, s.order
 }
 
-// KeptBy returns what a valid verdict of Revisions on the history says of its acknowledged writes, for one that an
-// earlier release recorded without it; nil where the store's own account is not complete.
+// KeptBy returns the Kept of a Valid verdict of Revisions on h, for results that an earlier release recorded without
+// it. It returns nil if the store's change log is incomplete.
 func KeptBy(h *history.History) *Kept {
 	if a := withLedger(h); !a.complete() {
 		return nil
@@ -66,8 +65,8 @@ func KeptBy(h *history.History) *Kept {
 	return k
 }
 
-// A sweep goes through a recording in order of revision. It reads it twice: first for what has to be
-// known beforehand, and then to carry the operations out.
+// A sweep checks a recording in revision order. It reads the recording twice: first to collect what must be known in
+// advance, and then to apply the operations.
 type sweep struct {
 	in      Recording
 	keys    *keyspace
@@ -77,19 +76,18 @@ type sweep struct {
 	touched map[string]bool // keys that operations write, where there is a ledger
 	finals  finalReadStatus
 
-	// lowest has, for each block of operations, the lowest revision in it or in a later one: all that
-	// is below has its place once the blocks before have been read.
+	// lowest holds, for each block of operations, the lowest revision in that block or a later one. Everything below
+	// it can be applied once the earlier blocks have been read.
 	lowest []int64
 	queue  placeHeap
 
-	// undated leaves out what depends on times: what is left is in order of revision, whenever it was.
-	// early is then an answer that had come before what it has was to be written.
+	// undated disables the checks that depend on times, so that only revision order counts. early is then set if a
+	// read returned before the write of its value was called.
 	undated bool
 	early   *Result
 	clocks  *clockBounds // compared where undated
 
-	// repeated are the revisions at which acknowledged writes left values that unsure ones were to write
-	// as well.
+	// repeated holds the values, with their revisions, that both an acknowledged and an unacknowledged write wrote.
 	repeated map[valueAt]bool
 
 	local map[clientMember]*history.Op // the serializable read that was called last among what was carried out
@@ -183,8 +181,7 @@ func (s *sweep) verdict() Result {
 	return r
 }
 
-// collect takes in what has to be known of an operation before any is carried out, and returns the
-// premise of the judgement that it breaks, if it does.
+// collect is the first pass over an operation. It returns an Unknown result if the operation fails a validity check.
 func (s *sweep) collect(o *history.Op, i int32) *Result {
 	if int(i)%opsPerBlock == 0 {
 		s.lowest = append(s.lowest, math.MaxInt64)
@@ -203,7 +200,7 @@ func (s *sweep) collect(o *history.Op, i int32) *Result {
 	return nil
 }
 
-// collectDataOp takes in an operation on keys.
+// collectDataOp is the part of collect for operations on keys.
 func (s *sweep) collectDataOp(o *history.Op, i int32) *Result {
 	if o.Kind == history.Write && s.ledger.changes > 0 {
 		s.markTouched(o)
@@ -256,8 +253,8 @@ func changedStore(o *history.Op) bool {
 	return o.Txn.Changed()
 }
 
-// resolveUnacked finds out where writes took effect that were not acknowledged: whoever saw a value saw its
-// revision. Answers need not be asked where the store's own account has everything.
+// resolveUnacked finds the revisions at which unacknowledged writes took effect: whoever saw a value also saw its
+// revision. Responses are skipped if the store's change log is complete.
 func (s *sweep) resolveUnacked() *Result {
 	if len(s.unacked.author) == 0 {
 		return nil
@@ -312,14 +309,14 @@ func answersOf(o *history.Op) iter.Seq[history.KV] {
 	}
 }
 
-// valueAt is a value and the revision at which it was.
+// A valueAt is a value and the revision at which it was written.
 type valueAt struct {
 	value    string
 	revision int64
 }
 
-// repeatedValues returns which values of unsure writes acknowledged ones wrote as well, and when. Only scripts
-// write a value again, so this is looked for where there seems to be a violation.
+// repeatedValues returns the values of unacknowledged writes that acknowledged writes also wrote, with their revisions.
+// Only scripts write a value twice, so it is called only after an apparent violation.
 func (s *sweep) repeatedValues() map[valueAt]bool {
 	found := map[valueAt]bool{}
 	for _, o := range s.in.Ops() {
@@ -335,8 +332,8 @@ func (s *sweep) repeatedValues() map[valueAt]bool {
 	return found
 }
 
-// observeValue takes in that the value was written at the revision, as the answer to an operation shows, or
-// the store's own account where that is nil.
+// observeValue records that the value was written at the revision. by is the operation whose response shows that, or
+// nil if the change log or a watch does.
 func (s *sweep) observeValue(value string, revision int64, by *history.Op) *Result {
 	w := s.unacked.writerOf(value)
 	if w == nil || revision == 0 || w.found == revision || s.repeated[valueAt{value, revision}] {
@@ -366,7 +363,7 @@ func violation(detail string, ops ...history.Op) *Result {
 	})}
 }
 
-// opName returns the operation for people, without its answer.
+// opName formats the operation for messages, without its response.
 func opName(o *history.Op) string {
 	text := processName(o) + "'s " + o.What()
 	if o.Kind == history.Write && o.Txn == nil && !o.Delete && o.Verb == history.Data {

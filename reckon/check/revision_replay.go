@@ -10,7 +10,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// A cursor is a place in the store's own account.
+// A cursor is a position in the store's change log.
 type cursor struct {
 	next func() (*history.Change, bool)
 	head *history.Change // nil at the end
@@ -18,8 +18,7 @@ type cursor struct {
 
 func (c *cursor) move() { c.head, _ = c.next() }
 
-// replay carries out the operations in order of revision, and holds the store's account against what
-// they write.
+// replay applies the operations in revision order, and checks their writes against the store's change log.
 func (s *sweep) replay() *Result {
 	next, stop := iter.Pull(s.ledger.changesIn(s.in))
 	defer stop()
@@ -40,7 +39,7 @@ func (s *sweep) replay() *Result {
 	return s.applyOtherChanges(s.ledger.last+1, true)
 }
 
-// advance carries out what is in the queue below the revision.
+// advance applies the queued operations below the revision.
 func (s *sweep) advance(revision int64) *Result {
 	for len(s.queue) > 0 && s.queue[0].revision < revision {
 		p := s.queue.pop()
@@ -57,8 +56,8 @@ func (s *sweep) advance(revision int64) *Result {
 	return nil
 }
 
-// checkRealTime judges the revision against time. What was answered before an operation was called has
-// happened before it:
+// checkRealTime checks an operation's revision against real-time order. Whatever returned before an operation was
+// called happened before it:
 //
 //	w(a) |--| revision 300
 //	r(b)         |--| revision 203      it was called when revision 300 had been answered already
@@ -86,13 +85,13 @@ func (s *sweep) checkRealTime(p *place) *Result {
 	return s.checkMemberMonotonic(p)
 }
 
-// staleRevision is the violation of an operation that was called after a higher revision had been answered.
+// staleRevision returns the violation for an operation that was called after a higher revision had been returned.
 func staleRevision(p, first *place) *Result {
 	return violation(fmt.Sprintf("%s is of revision %d, and was called %s after revision %d had been answered to %s",
 		opName(p.o), p.revision, formatDuration(p.o.Call-first.o.Return), first.revision, opName(first.o)), *first.o, *p.o)
 }
 
-// step carries out an operation, or an action of it.
+// step applies an operation, or one of its actions.
 func (s *sweep) step(p *place) *Result {
 	if b := s.applyOtherChanges(p.revision, p.own); b != nil {
 		return b
@@ -119,8 +118,8 @@ func (s *sweep) step(p *place) *Result {
 	return s.checkAgainstLedger(o, p)
 }
 
-// applyAndCompare compares the operation's answer with what the keyspace answers. What writes of unknown
-// outcome may explain is learned from answers to reads, so that later answers are held to it.
+// applyAndCompare applies the operation and compares its response with the model's. If a write of unknown outcome may
+// explain a read's difference, the model adopts the response, so that later responses must agree with it.
 func (s *sweep) applyAndCompare(o *history.Op, p *place) *Result {
 	compare := func() *difference {
 		if p.action != wholeOp {
@@ -146,8 +145,8 @@ func (s *sweep) applyAndCompare(o *history.Op, p *place) *Result {
 	return nil
 }
 
-// mayBeExplained reports whether a write of unknown outcome that nothing shows to have taken effect, a lease,
-// or the holder of a lock, may explain the difference in the operation's answer.
+// mayBeExplained reports whether the difference may be due to a lease, a lock's holder, or a write of unknown outcome
+// that was not seen to take effect.
 func (s *sweep) mayBeExplained(d *difference, o *history.Op) bool {
 	c := d.is
 	if c != nil && d.told.Modified != 0 && (d.told.Modified < c.Modified || c.live && d.told.Modified == c.Modified && d.told.Value != c.Value) {
@@ -163,8 +162,8 @@ func (s *sweep) mayBeExplained(d *difference, o *history.Op) bool {
 	return s.undated
 }
 
-// contradiction names the answer that the order excludes, with the operations that prove it: the one
-// that wrote what should have been answered, and the one that wrote what was.
+// contradiction returns the violation for a response that revision order rules out. Its evidence includes the writes of
+// the expected value and of the returned value.
 func (s *sweep) contradiction(o *history.Op, p *place, d *difference) *Result {
 	ops := []history.Op{*o}
 	detail := fmt.Sprintf("%s answered %s for key %s at revision %d, where the order of revisions has %s", opName(o), d.got, d.key, p.revision, d.want)
@@ -186,7 +185,7 @@ func (s *sweep) contradiction(o *history.Op, p *place, d *difference) *Result {
 	return violation(detail, ops...)
 }
 
-// checkAgainstLedger holds what the operation wrote against the store's account.
+// checkAgainstLedger checks the operation's writes against the store's change log.
 func (s *sweep) checkAgainstLedger(o *history.Op, p *place) *Result {
 	if !s.ledger.covers(p.revision) {
 		return nil
@@ -205,8 +204,8 @@ func (s *sweep) checkAgainstLedger(o *history.Op, p *place) *Result {
 	return nil
 }
 
-// matchesChange reports whether the account has the key as it is. Accounts of earlier releases do not say
-// when a key was created.
+// matchesChange reports whether the model's key matches the logged change. Logs of earlier releases lack the create
+// revision.
 func matchesChange(k *cell, c *history.Change) bool {
 	if c.Deleted || !k.live {
 		return c.Deleted != k.live
@@ -214,9 +213,9 @@ func matchesChange(k *cell, c *history.Change) bool {
 	return k.Value == c.Value && (k.Version == c.Version || c.Version == 0) && (k.Created == c.Created || c.Created == 0)
 }
 
-// applyOtherChanges carries out what the account has before the revision, and at it where no operation claims
-// that, and judges who did it: leases end and take their keys along, deletions of unknown outcome
-// take effect, and other users of the store change keys of their own.
+// applyOtherChanges applies the logged changes below the revision, and those at it unless an operation has claimed it.
+// Each needs a cause: a lease ended, a deletion of unknown outcome took effect, or another user of the store changed
+// its own keys.
 func (s *sweep) applyOtherChanges(revision int64, claimed bool) *Result {
 	for c := s.account.head; c != nil && (c.Revision < revision || c.Revision == revision && !claimed); c = s.account.head {
 		k := s.keys.get(c.Key)
@@ -250,7 +249,7 @@ func (s *sweep) applyOtherChanges(revision int64, claimed bool) *Result {
 	return nil
 }
 
-// unrequestedChange is a change that no client asked for.
+// unrequestedChange returns the violation for a change that no client requested.
 func (s *sweep) unrequestedChange(c *history.Change, k *cell) *Result {
 	var ops []history.Op
 	detail := fmt.Sprintf("the store's own account has %v, which no client requested there", c)

@@ -10,8 +10,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// checkRevisionOrder returns acknowledged operations whose revisions contradict time, where the store counts
-// its changes as a whole; nil where there are none. A write takes the next revision when it takes
+// checkRevisionOrder returns a violation if the revisions of acknowledged operations contradict real-time order, and
+// nil otherwise. It is for stores with one global revision counter. A write takes the next revision when it takes
 // effect, which is between its call and its return:
 //
 //	w(a) |--| ok, revision 300
@@ -74,8 +74,8 @@ func revisionsInOrder(h *history.History) bool {
 	return d.InOrder()
 }
 
-// Dates has, by revision, when its write was called, and when it had been answered. It takes operations in any
-// order, 16 bytes for each revision.
+// Dates records, for each revision, when its write was called and when it was first returned. It accepts operations in
+// any order and uses 16 bytes per revision.
 type Dates struct {
 	called, answered []time.Duration
 	taken            int64

@@ -9,17 +9,16 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// AfterSalvage judges a history in which a cluster was made anew from what one member or a snapshot had
-// (events of kind history.Salvaged). What is newer is lost by that, and revisions are given out again. So
-// the history is judged as if the lost writes had never been, and without the reads that saw them and the
-// watch streams, which Watch judges on the whole history; all that came before, with the lost writes, is
-// judged by itself.
+// AfterSalvage runs a check on a history in which the cluster was rebuilt from one member or a snapshot (events of kind
+// history.Salvaged). A rebuild loses newer writes and reuses their revisions. So the history is checked without the
+// lost writes, the reads that saw them, and the watch streams, which Watch checks on the whole history. The part before
+// the rebuild is checked separately, including the lost writes.
 //
-// The reads that the result counts are those of the whole history: one that answers what a lost write had replaced
-// is no violation, and as stale for whoever asked as any other.
+// The result counts the reads of the whole history. A read that returns a value that a lost write had replaced is no
+// violation, but it is still stale for its client.
 //
-// A lost write is excused only if it was acknowledged before, at a revision that the survivor did not
-// have. Where its revision is not known, nor is whose loss it is. Any other history is judged as it is.
+// A lost write is excused only if it was acknowledged before the rebuild, at a revision that the survivor did not have.
+// If its revision is unknown, so is the cause of its loss. A history without a rebuild is checked unchanged.
 func AfterSalvage(ctx context.Context, h *history.History, run func(context.Context, *history.History) Result) Result {
 	anew := salvageEvents(h)
 	if len(anew) == 0 {
@@ -33,7 +32,7 @@ func AfterSalvage(ctx context.Context, h *history.History, run func(context.Cont
 	return r
 }
 
-// salvageEvents returns the events by which clusters were made anew.
+// salvageEvents returns the events that record a rebuild of the cluster.
 func salvageEvents(h *history.History) (anew []history.Event) {
 	for _, e := range h.Events {
 		if e.Kind == history.Salvaged {
@@ -55,13 +54,17 @@ func afterSalvage(ctx context.Context, h *history.History, anew []history.Event,
 	}
 	if r.Kept != nil && r.Verdict == Valid && lost > 0 {
 		r.Kept.WithQuorum = lost
-		r.Detail += fmt.Sprintf("; %s lost with the disks, as the cluster was rebuilt from what did not have them", map[bool]string{true: "1 acknowledged write was", false: amount.Count(lost) + " acknowledged writes were"}[lost == 1])
+		writes := amount.Count(lost) + " acknowledged writes were"
+		if lost == 1 {
+			writes = "1 acknowledged write was"
+		}
+		r.Detail += fmt.Sprintf("; %s lost with the disks, as the cluster was rebuilt from what did not have them", writes)
 	}
 	return r
 }
 
-// withoutLostWrites returns the history without what was lost as the cluster was made anew, and without what was read of
-// that; how many acknowledged writes were lost; and how many answers are gone of which nobody can tell.
+// withoutLostWrites returns the history without the writes lost in a rebuild and the reads that saw them. lost counts
+// the acknowledged writes among them. undated counts the operations whose value is gone but whose revision is unknown.
 func withoutLostWrites(h *history.History, anew []history.Event) (rest *history.History, lost, undated int) {
 	has := map[string]bool{} // what the store's account has
 	for i := range h.Changes {
@@ -70,7 +73,7 @@ func withoutLostWrites(h *history.History, anew []history.Event) (rest *history.
 	}
 	less := *h
 	less.Notices = nil
-	less.Events = slices.DeleteFunc(slices.Clone(h.Events), func(e history.Event) bool { // of revisions that others have now
+	less.Events = slices.DeleteFunc(slices.Clone(h.Events), func(e history.Event) bool { // their revisions were reused
 		return e.Kind == history.Hash && e.At <= anew[len(anew)-1].At
 	})
 	less.Ops = make([]history.Op, 0, len(h.Ops))
@@ -99,13 +102,13 @@ func withoutLostWrites(h *history.History, anew []history.Event) (rest *history.
 	return &less, lost, undated
 }
 
-// lacksRevision reports whether the operation wrote or read a value, and its answer names no revision, as those of
-// client programs may.
+// lacksRevision reports whether the operation wrote or read a value but its response has no revision. Client programs
+// may omit it.
 func lacksRevision(o *history.Op) bool {
 	return o.Outcome == history.OK && o.Stage != history.Probing && o.Verb == history.Data && o.Txn == nil && !o.Delete && !o.Unobserved && !foundAbsent(o) && o.Store == 0 && o.Revision == 0
 }
 
-// changeID names a change by its key and value, which is unique, or a deletion, which has none, by its revision.
+// changeID identifies a change by its key and its unique value, or a deletion by its key and revision.
 func changeID(key, value string, deleted bool, revision int64) string {
 	if deleted {
 		return fmt.Sprintf("%s deleted at %d", key, revision)
@@ -113,7 +116,7 @@ func changeID(key, value string, deleted bool, revision int64) string {
 	return key + "=" + value
 }
 
-// salvagedRevision returns up to which revision the answer's cluster was salvaged.
+// salvagedRevision returns the last revision kept by the first rebuild after o returned, or o.Store if none followed.
 func salvagedRevision(anew []history.Event, o *history.Op) int64 {
 	for _, e := range anew {
 		if o.Return <= e.At {
@@ -123,7 +126,7 @@ func salvagedRevision(anew []history.Event, o *history.Op) int64 {
 	return o.Store
 }
 
-// writeSurvived reports whether the account has what the operation wrote.
+// writeSurvived reports whether the change log contains what the operation wrote.
 func writeSurvived(o *history.Op, has map[string]bool) bool {
 	if o.Txn == nil {
 		return has[changeID(o.Key, o.Value, o.Delete, o.Revision)]
@@ -131,8 +134,8 @@ func writeSurvived(o *history.Op, has map[string]bool) bool {
 	return slices.ContainsFunc(o.Txn.Taken(), func(a history.Action) bool { return a.Do == history.Put && has[changeID(a.Key, a.Value, false, 0)] })
 }
 
-// beforeSalvage returns the history up to the instant at which the cluster was first made anew. Of the store's account it
-// has what was kept.
+// beforeSalvage returns the history up to the first rebuild. Its change log has only the changes that every rebuild
+// kept.
 func beforeSalvage(h *history.History, anew []history.Event) *history.History {
 	at, kept := anew[0].At, anew[0].Salvaged()
 	for _, e := range anew {

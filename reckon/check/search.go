@@ -34,7 +34,7 @@ func (g *register) search(b *budget) Verdict {
 	return worst
 }
 
-// events returns the stretch as porcupine tries it: calls before returns of the same instant, since
+// events returns the segment as porcupine tries it: calls before returns of the same instant, since
 // intervals are closed. Among calls with no return between them the order says nothing about time,
 // but it is the order in which porcupine tries them, so they stand in the order that decide would
 // try.
@@ -70,8 +70,7 @@ func (s *segment) search(g *register, values []int32, b *budget) Verdict {
 	model := porcupine.Model{
 		Init: func() any { return state },
 		Hash: func(state any) uint64 { return uint64(*state.(*int32)) * 0x9e3779b97f4a7c15 },
-		// Once out of budget nothing is possible any more, which ends the search at once; its
-		// answer is then thrown away.
+		// Once the budget is spent, every step fails. That ends the search at once, and its result is discarded.
 		Step: func(state, input, _ any) (bool, any) {
 			o := input.(*operation)
 			switch {
@@ -93,7 +92,7 @@ func (s *segment) search(g *register, values []int32, b *budget) Verdict {
 	return Invalid
 }
 
-// A budget bounds the searches of one key: in memory each, in time together.
+// A budget limits the searches of one key: the memory of each search, and the time of all of them together.
 type budget struct {
 	ctx    context.Context
 	until  time.Time
@@ -106,10 +105,9 @@ func newBudget(ctx context.Context, until time.Time, memory int64) *budget {
 	return &budget{ctx: ctx, until: until, memory: memory}
 }
 
-// begin starts the budget of a search through n operations. It returns false if no time is left for
-// it. Each of its steps may make porcupine remember n bits and a state. And a search that ends at
-// all mostly takes a step an operation, rarely ten; one that has taken a hundred is in the
-// exponential part.
+// begin starts the budget for a search through n operations. It returns false if no time is left. Each step may make
+// porcupine store n bits and a state. A search that terminates usually takes one step per operation, rarely ten. One
+// that has taken a hundred has become exponential.
 func (b *budget) begin(n int) bool {
 	b.steps = min(b.memory/int64(n/8+128), int64(10_000+100*n))
 	b.out = !b.inTime()

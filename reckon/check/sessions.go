@@ -79,7 +79,7 @@ func (t *sessionTally) add(n *int, ops ...*history.Op) {
 	}
 }
 
-// splitSessions parts the operations of the load by process, in order of Call.
+// splitSessions groups the operations of the load by process, each group in call order.
 func splitSessions(h *history.History) (all [][]*history.Op) {
 	type process struct {
 		client string
@@ -157,7 +157,8 @@ func (p *valueIndex) checkSession(s []*history.Op, t *sessionTally) {
 	p.checkFinalValues(wrote, earlier, t)
 }
 
-// readIsOlder reports whether what the read answered, got, was certainly before the write.
+// readIsOlder reports whether the read's result is certainly older than write w. got is the write that it returned, or
+// nil.
 func (p *valueIndex) readIsOlder(read, got, w *history.Op) bool {
 	if read.Value != "" {
 		return got != nil && got != w && precedes(got, w)
@@ -173,7 +174,7 @@ func (p *valueIndex) readIsOlder(read, got, w *history.Op) bool {
 	return true
 }
 
-// checkFinalValues holds the final values to the order of the process's writes.
+// checkFinalValues checks the final values against the order of the process's writes.
 func (p *valueIndex) checkFinalValues(wrote map[string]*history.Op, earlier map[string][]*history.Op, t *sessionTally) {
 	for _, key := range p.keys {
 		last := wrote[key]

@@ -9,7 +9,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// A SetOp adds one element to a set, or reads all of them. Elements are places in a list of names.
+// A SetOp adds one element to a set, or reads all of them. Elements are indexes into a list of names.
 type SetOp struct {
 	Interval
 	Read     bool
@@ -21,8 +21,8 @@ type SetOp struct {
 // read that was called later than the last one with it, and after it was known, has it. A read that
 // misses a known element is stale, which is a violation only of a set that is to be linearizable.
 //
-// Wrong are also an element that nobody added, or only an addition that failed; and one that a read
-// has twice. The places returned are those of the operations that prove it.
+// It is also a violation to read an element that nobody added or whose additions all failed, or to read one twice in
+// the same read. SetFull also returns the indexes of the operations that prove a violation.
 func SetFull(names []string, ops []SetOp, linearizable bool) (Result, []int) {
 	s := fullSet{names: names, ops: ops, elements: make([]setElement, len(names))}
 	for i := range s.elements {
@@ -37,7 +37,7 @@ func SetFull(names []string, ops []SetOp, linearizable bool) (Result, []int) {
 	return s.judge(linearizable)
 }
 
-// A setElement is an element of a fullSet.
+// A setElement holds what is known about one element of a fullSet.
 type setElement struct {
 	known     int64 // since when
 	add       int   // the operation that added it; -1: none
@@ -55,7 +55,7 @@ type fullSet struct {
 	elements []setElement
 }
 
-// indexElements finds out who added the elements, and since when they were known.
+// indexElements records which operation added each element, and since when it was known. It reports invalid reads.
 func (s *fullSet) indexElements() (Result, []int) {
 	for i, o := range s.ops {
 		if o.Read {

@@ -81,8 +81,8 @@ func (s *Staleness) count(behind int, since time.Duration, phase int) {
 	}
 }
 
-// versionsBehind returns by how many versions the read was stale, and when the newest write that was over
-// before it was acknowledged; -1 where there was none.
+// versionsBehind returns by how many versions the read was stale. newest is the time of the last acknowledgement of a
+// write of the key before the read's call, or -1 if there was none.
 func (p *valueIndex) versionsBehind(o *history.Op) (versions int, newest time.Duration) {
 	newest = -1
 	got := p.writeReadBy(o)
@@ -99,18 +99,18 @@ func (p *valueIndex) versionsBehind(o *history.Op) (versions int, newest time.Du
 	return versions, newest
 }
 
-// writeIsNewer reports whether the acknowledged write is certainly newer than what the read answered, which got wrote; nil
-// where nobody did.
+// writeIsNewer reports whether acknowledged write w is certainly newer than the read's result. got is the write that
+// the read returned, or nil.
 func (p *valueIndex) writeIsNewer(w, got, read *history.Op) bool {
 	return got != nil && got != w && precedes(got, w) || read.Value == "" && w.Value != "" && p.absentBefore(read, w)
 }
 
-// absentBefore reports whether that the key is absent is certainly older than the write: no
-// deletion explains it.
+// absentBefore reports whether a read that found no key is certainly older than write w, because no deletion explains
+// it.
 func (p *valueIndex) absentBefore(read, w *history.Op) bool { return p.readIsOlder(read, nil, w) }
 
-// faultPeriod is from when the first fault took effect until the last was healed; a run without any
-// has only a before.
+// faultPeriod returns when the first fault took effect and when the last was healed. Without faults, both are later
+// than any operation.
 func faultPeriod(h *history.History) (from, to time.Duration) {
 	from, to = math.MaxInt64, 0
 	for _, e := range withoutSkipped(h.Events) {

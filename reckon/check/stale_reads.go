@@ -29,8 +29,9 @@ func StaleReads(h *history.History) *Reads {
 	return r
 }
 
-// EachStale hands out the reads of the load that Measure finds behind by a version or more, each with how long the write
-// that it lacked had been acknowledged. Its time grows with the operations alone.
+// EachStale calls stale for each read of the load that Measure finds at least one version behind. old is how long the
+// missed write had been acknowledged when the read was called. The running time grows only with the number of
+// operations.
 func EachStale(h *history.History, stale func(read *history.Op, old time.Duration)) {
 	h = h.Unpacked()
 	p := newValueIndex(h)
@@ -53,8 +54,8 @@ func EachStale(h *history.History, stale func(read *history.Op, old time.Duratio
 	}
 }
 
-// firstMissedWrite reports whether the read is behind by a version or more, and when the first write that it certainly lacks was
-// acknowledged.
+// firstMissedWrite reports whether the read is at least one version behind, and when the first write that it certainly
+// missed was acknowledged.
 func (p *valueIndex) firstMissedWrite(o *history.Op) (since time.Duration, stale bool) {
 	got := p.writeReadBy(o)
 	for _, i := range p.writes[o.Key] {
@@ -90,7 +91,7 @@ func (p *valueIndex) ackedWrites(key string) acks {
 	return all
 }
 
-// latestCallAckedBefore returns the latest call of those that had returned before then; less than any where there are none.
+// latestCallAckedBefore returns the latest call time of the writes that returned before then, or -1 if there are none.
 func (a acks) latestCallAckedBefore(then time.Duration) time.Duration {
 	i := sort.Search(len(a), func(i int) bool { return a[i].ret >= then })
 	if i == 0 {
@@ -99,7 +100,7 @@ func (a acks) latestCallAckedBefore(then time.Duration) time.Duration {
 	return a[i-1].call
 }
 
-// firstAckCalledAfter returns when the first was acknowledged that was called after the instant; there must be one.
+// firstAckCalledAfter returns the earliest return time of the writes that were called after then. There must be one.
 func (a acks) firstAckCalledAfter(then time.Duration) time.Duration {
 	return a[sort.Search(len(a)-1, func(i int) bool { return a[i].call > then })].ret
 }

@@ -8,9 +8,9 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// A tenure is the time from when a leader was first seen to lead to when another was, or the same one
-// in another term. Of the operations that lie within it, it keeps those that show for how long the store
-// was at a revision: each was called later than all that had the same answer or a lower one.
+// A tenure lasts from when a leader was first observed until another leader or another term was. It keeps the
+// operations that show how long the store stayed at a revision: each was called later than all others with the same or
+// a lower revision.
 type tenure struct {
 	from, to time.Duration
 	vacant   bool // nobody was seen to lead; somebody may have
@@ -20,7 +20,7 @@ type tenure struct {
 // tenures are those of a run, in order. A store without a leader has a single one.
 type tenures []tenure
 
-// leaderDetectionLag is for how long a leader may lead before it is seen to.
+// leaderDetectionLag is how long a member may be leader before that is observed.
 const leaderDetectionLag = time.Second
 
 func tenuresOf(in Recording) tenures {

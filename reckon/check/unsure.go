@@ -8,14 +8,14 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// An unackedWrite write was not acknowledged: it failed, or its outcome is unknown.
+// An unackedWrite is a write that failed or whose outcome is unknown.
 type unackedWrite struct {
 	history.Op
 	place int32
 	found int64 // the revision at which it took effect; 0: none is known
 }
 
-// unackedWrites holds the unsure writes of a history.
+// unackedWrites indexes the unacknowledged writes of a history.
 type unackedWrites struct {
 	author         map[string]*unackedWrite   // by value
 	open           map[string][]*unackedWrite // of unknown outcome, by the keys that they may change
@@ -27,8 +27,7 @@ func newUnackedWrites() unackedWrites {
 	return unackedWrites{author: map[string]*unackedWrite{}, open: map[string][]*unackedWrite{}}
 }
 
-// add takes in a write that was not acknowledged. It returns an operation that wrote the same value,
-// if there is one.
+// add adds an unacknowledged write. If an earlier one wrote the same value, add returns that one.
 func (u *unackedWrites) add(o *history.Op, place int32) (twice *unackedWrite) {
 	w := &unackedWrite{Op: *o, place: place}
 	for _, v := range putsOf(o) {
@@ -57,16 +56,16 @@ func (u *unackedWrites) add(o *history.Op, place int32) (twice *unackedWrite) {
 	return nil
 }
 
-// writerOf returns who wrote the value; nil where that was acknowledged, or nobody did.
+// writerOf returns the unacknowledged write of the value, or nil.
 func (u *unackedWrites) writerOf(value string) *unackedWrite {
-	if w := u.author[value[strings.LastIndexByte(value, ' ')+1:]]; w != nil { // of a list its last element
+	if w := u.author[value[strings.LastIndexByte(value, ' ')+1:]]; w != nil { // a list's last element
 		return w
 	}
 	return u.author[value]
 }
 
-// mayHaveChanged reports whether a write of unknown outcome, of which it is not known where it took effect, may
-// have changed the key, or one that begins with it, before the instant.
+// mayHaveChanged reports whether a write of unknown outcome and unknown revision may have changed the key before the
+// given time. If prefix is set, any key with that prefix counts.
 func (u *unackedWrites) mayHaveChanged(key string, prefix bool, before time.Duration) bool {
 	open := func(w *unackedWrite) bool { return w.found == 0 && w.Call <= before }
 	if slices.ContainsFunc(u.open[key], open) || slices.ContainsFunc(u.prefixes, func(w *unackedWrite) bool { return open(w) && mayWrite(&w.Op, key, prefix) }) {
@@ -94,7 +93,7 @@ func (u *unackedWrites) matchingDeletion(c *history.Change) *unackedWrite {
 	return nil
 }
 
-// setRevision notes where the write took effect.
+// setRevision records the revision at which the write took effect.
 func (u *unackedWrites) setRevision(w *unackedWrite, revision int64) {
 	if w.found == 0 {
 		u.found++
@@ -102,7 +101,7 @@ func (u *unackedWrites) setRevision(w *unackedWrite, revision int64) {
 	w.found = revision
 }
 
-// markSeen notes that an answer showed the value of an unsure write: its effect on the key is known.
+// markSeen records that a response showed the value of an unacknowledged write, so its effect on the key is known.
 func (u *unackedWrites) markSeen(key, value string) {
 	if w := u.writerOf(value); w != nil {
 		u.open[key] = slices.DeleteFunc(u.open[key], func(x *unackedWrite) bool { return x == w })

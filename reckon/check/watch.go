@@ -21,7 +21,7 @@ import (
 //
 // and that nothing comes below the revision that was asked for, and that each event is as the account
 // has it. It is Unknown where there is no account to judge by, or a stream did not catch up at the
-// end. It takes the whole history of a cluster that was made anew: see Watchers.
+// end. It takes the whole history of a cluster that was rebuilt: see Watchers.
 func Watch(h *history.History) Result {
 	w := watchChecker{ledgerHistory: withLedger(h), salvages: salvageEvents(h)}
 	r := w.judge()
@@ -55,7 +55,7 @@ func (w *watchChecker) judge() Result {
 		return nothingToJudge("no stream was opened")
 	}
 	slices.Sort(names)
-	answered := int64(0) // streams are closed after the load, so they are to have all of that
+	answered := int64(0) // streams are closed after the load, so they must reach its last revision
 	for _, o := range w.h.In(history.Load) {
 		answered = max(answered, o.Store)
 	}
@@ -87,7 +87,7 @@ func (w *watchChecker) judge() Result {
 	return Result{Verdict: Valid, Detail: d + ", each once and in order, and missed none"}
 }
 
-// A stream is judged notice by notice.
+// A stream is the state of one watch stream, which is checked one notice at a time.
 type stream struct {
 	w    *watchChecker
 	name string
@@ -101,12 +101,12 @@ type stream struct {
 	caughtUp  bool
 	closed    bool
 	confirmed bool
-	values    []string // of which a finding speaks; who wrote them is the evidence
+	values    []string // the values in a finding; their writes are the evidence
 
 	salvages []history.Event // the salvages that are still to come
 	since    int64           // the store's revision at which a stream from now on began
 	owed     int64           // it must be told that all below this revision is compacted; 0: nothing is owed
-	crossed  bool            // it had begun when a cluster was made anew
+	crossed  bool            // it had begun when a cluster was rebuilt
 	told     bool
 	unaware  bool
 	missed   int   // events, as it was unaware
@@ -127,7 +127,7 @@ func (s *stream) checkNotice(n *history.Notice) (wrong string) {
 			s.startAt(n.From)
 		}
 	case history.WatchCreated:
-		s.confirmed, s.caughtUp = true, n.Store+1 == s.asked // etcd tells no progress to one that lacks nothing
+		s.confirmed, s.caughtUp = true, n.Store+1 == s.asked // etcd reports no progress if nothing is missing
 		if s.asked == 0 {
 			s.since = n.Store
 			s.startAt(n.Store + 1)
@@ -151,7 +151,7 @@ func (s *stream) checkNotice(n *history.Notice) (wrong string) {
 	return ""
 }
 
-// startAt has the stream begin at the revision, unless it is further already.
+// startAt makes the stream begin at the revision, unless it is already further.
 func (s *stream) startAt(revision int64) {
 	if revision <= s.asked {
 		return
@@ -166,7 +166,8 @@ func (s *stream) watches(key string) bool {
 	return key == s.key || s.prefix && strings.HasPrefix(key, s.key)
 }
 
-// advance moves on to the revision, and returns a change of the stream's keys that it passes.
+// advance moves through the change log up to the revision. It stops at the first change of a watched key and returns
+// it.
 func (s *stream) advance(revision int64) *history.Change {
 	for ; s.next < len(s.w.account) && s.w.account[s.next].Revision < revision; s.next++ {
 		if c := &s.w.account[s.next]; s.watches(c.Key) {
@@ -223,7 +224,7 @@ func (s *stream) checkEvents(n *history.Notice) (wrong string) {
 	return ""
 }
 
-// sameChange compares an event with the account.
+// sameChange reports whether logged change a matches watch event b.
 func sameChange(a, b *history.Change) bool {
 	return a.Revision == b.Revision && a.Key == b.Key && a.Value == b.Value && a.Deleted == b.Deleted && a.Version == b.Version &&
 		(a.Created == b.Created || a.Created == 0)

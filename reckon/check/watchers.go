@@ -45,7 +45,7 @@ func (w Watchers) String() string {
 	return d
 }
 
-// horizon returns up to which revision the store's account is that of the cluster which the stream watches now.
+// horizon returns the last revision up to which the change log describes the cluster that the stream currently watches.
 func (s *stream) horizon() int64 {
 	last := s.w.last
 	for _, e := range s.salvages {
@@ -54,7 +54,8 @@ func (s *stream) horizon() int64 {
 	return last
 }
 
-// passSalvages takes the stream past the salvages before the notice, and judges whether it was told of them.
+// passSalvages applies the rebuilds that preceded the notice, and checks that the stream was told of them if it had to
+// be.
 func (s *stream) passSalvages(n *history.Notice) (wrong string) {
 	for ; len(s.salvages) > 0 && s.salvages[0].At < n.At; s.salvages = s.salvages[1:] {
 		s.applySalvage(s.salvages[0])
@@ -70,7 +71,7 @@ func (s *stream) passSalvages(n *history.Notice) (wrong string) {
 	return ""
 }
 
-// position returns the revision from which on the stream lacks events; 0 where it has not begun.
+// position returns the first revision that the stream has not yet received, or 0 if it has not started.
 func (s *stream) position() int64 {
 	if s.last == 0 {
 		return s.asked
@@ -78,7 +79,7 @@ func (s *stream) position() int64 {
 	return max(s.asked, s.last+1)
 }
 
-// applySalvage takes in that the cluster is made anew. A restore has an event for each member.
+// applySalvage updates the stream for a rebuild of the cluster. A restore has one event for each member.
 func (s *stream) applySalvage(e history.Event) {
 	kept, from := e.Salvaged(), s.position()
 	if from == 0 {
