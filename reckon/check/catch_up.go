@@ -88,7 +88,7 @@ func (p *valueIndex) missesWriteBy(o *history.Op, by time.Duration) bool {
 		if w.Outcome != history.OK || w.Return > by {
 			continue
 		}
-		if got != nil && got != w && precedes(got, w) || o.Value == "" && w.Value != "" && p.absentBefore(o, w) {
+		if (got != nil && got != w && precedes(got, w)) || (o.Value == "" && w.Value != "" && p.absentBefore(o, w)) {
 			return true
 		}
 	}
@@ -132,7 +132,7 @@ func withoutSkipped(events []history.Event) []history.Event {
 	empty, acted := map[int]bool{}, map[int]bool{}
 	for _, e := range events {
 		if i, struck := e.Strike(); struck {
-			empty[i] = empty[i] || e.Kind == history.Degraded && len(e.Overlay) == 0
+			empty[i] = empty[i] || (e.Kind == history.Degraded && len(e.Overlay) == 0)
 			acted[i] = acted[i] || e.Kind == history.Held || len(e.Overlay) > 0
 		}
 	}

@@ -57,7 +57,7 @@ func (c Certificate) Verify(h *history.History) error {
 		if o.Outcome == history.Failed {
 			return fmt.Errorf("%v failed", o)
 		}
-		ofPast := p.Action >= 0 || o.Txn != nil && o.Txn.IsRange() && o.Txn.Then[0].At != 0
+		ofPast := p.Action >= 0 || (o.Txn != nil && o.Txn.IsRange() && o.Txn.Then[0].At != 0)
 		if !o.Serializable && !ofPast {
 			if o.Outcome == history.OK && o.Return < latest {
 				return fmt.Errorf("%v stands after an operation that was called later than it returned", o)
@@ -150,7 +150,7 @@ func (m *model) step(o *history.Op, p Placed) error {
 }
 
 func checkAnswer(got, want history.Answer) error {
-	if got.Count != want.Count || len(got.Keys)+len(want.Keys) > 0 && !reflect.DeepEqual(got.Keys, want.Keys) {
+	if got.Count != want.Count || (len(got.Keys)+len(want.Keys) > 0 && !reflect.DeepEqual(got.Keys, want.Keys)) {
 		return fmt.Errorf("the certificate's order has %v", got)
 	}
 	return nil

@@ -205,7 +205,7 @@ type edgeFilter struct {
 }
 
 func (f edgeFilter) allows(k dependency) bool {
-	return k <= f.most || k == fromJunction || k == realTime && f.time
+	return k <= f.most || k == fromJunction || (k == realTime && f.time)
 }
 
 // maxCyclesTried limits how many rw edges findSingleRWCycle tries.

@@ -160,7 +160,7 @@ func whyIncomplete(events []history.Event, member string, changes int, f finalRe
 		switch e.Kind {
 		case history.Collected:
 			marks = true
-			whole = whole || e.Subject == member && e.Changes() == changes
+			whole = whole || (e.Subject == member && e.Changes() == changes)
 		case history.Harness, history.Interrupted, history.Ended:
 			failed = true
 		case history.Phase:

@@ -51,7 +51,7 @@ func (g *register) proveConflict(a, b int32) *proof {
 
 // smallestProof returns the smallest proof that the clusters of p conflict.
 //
-// Small means this. A set of operations proves something only if each read in it comes with its
+// A set of operations proves something only if each read in it comes with its
 // write, or dropping a write would "prove" that its value came from nowhere. So what may be dropped
 // is a read, or a write together with the reads of it. Without a whole cluster the other stands
 // alone, and is in order. What remains is to use few reads: none, one or two of each cluster. If
@@ -126,7 +126,7 @@ func (g *register) distinctOps(places ...int) []int {
 // both are reads, the later one is the stale one.
 func (g *register) stalePair(ab, ba pair) (stale, order pair) {
 	v, y := &g.ops[ba.second], &g.ops[ab.second]
-	if v.write || !y.write && y.call > v.call {
+	if v.write || (!y.write && y.call > v.call) {
 		return ab, ba
 	}
 	return ba, ab
@@ -144,7 +144,7 @@ func (g *register) explain(stale, order pair) string {
 	}
 	// Two writes one after the other need no explanation, nor does a write after absence.
 	x, y := &g.ops[order.first], &g.ops[order.second]
-	if x.op < 0 || x.write && y.write {
+	if x.op < 0 || (x.write && y.write) {
 		return s
 	}
 	return s + fmt.Sprintf(", and %s began after %s had ended", opPhrase(g.op(order.second)), opPhrase(g.op(order.first)))

@@ -95,9 +95,9 @@ func (k *keyspace) asReported(c *cell, answer *history.KV) history.KV {
 
 // hasCreateRevision reports whether the response includes a key's create revision. Other programs do not record it.
 func hasCreateRevision(o *history.Op) bool {
-	return o.Created != 0 || o.Txn != nil && slices.ContainsFunc(o.Txn.Answers, func(a history.Answer) bool {
+	return o.Created != 0 || (o.Txn != nil && slices.ContainsFunc(o.Txn.Answers, func(a history.Answer) bool {
 		return len(a.Keys) > 0 && a.Keys[0].Created != 0
-	})
+	}))
 }
 
 // markLeased marks the keys that a write attaches to a lease. The write's outcome may be unknown.
@@ -329,7 +329,7 @@ func compareAnswer(k *keyspace, a *history.Action, answer *history.Answer, cells
 		}
 		for n := range max(len(want), len(answer.Keys)) {
 			switch {
-			case n >= len(want) || n < len(answer.Keys) && answer.Keys[n].Key < want[n].Key:
+			case n >= len(want) || (n < len(answer.Keys) && answer.Keys[n].Key < want[n].Key):
 				kv := answer.Keys[n]
 				return &difference{key: kv.Key, is: copyCell(k.cells[kv.Key]), got: describeCell(&cell{KV: kv}), want: describeCell(nil), answer: kv.Value, told: kv}
 			case n >= len(answer.Keys) || answer.Keys[n].Key > want[n].Key:

@@ -17,7 +17,7 @@ import (
 //   - one that expired goes with its keys within a bound, which counts from its last renewal, or from the
 //     last change of leader if that was later (see tenures);
 //   - one that was revoked is gone by the revision at which that was acknowledged, also by the store's
-//     own account of its changes.
+//     change log.
 //
 // A key counts as deleted once a stream got its deletion or, since a stream may be cut off, once any response had that
 // revision. Lease also measures how long leases outlive their time to live. It counts sessions that ended although
@@ -45,7 +45,7 @@ type leaseChecker struct {
 	order    []*leaseRecord
 	gone     map[string]deletion // by key
 	account  ledger
-	changed  map[string][]int64 // by key with a lease: the revisions of its changes in the account
+	changed  map[string][]int64 // by key with a lease: the revisions of its changes in the change log
 	tenures  tenures
 	faults   []faultSpan
 	granted  []time.Duration // sorted times at which leases were granted; ended has their known ends
@@ -59,7 +59,7 @@ func (l *leaseChecker) judge() Result {
 	var t leaseTally
 	for _, x := range l.order {
 		puts := l.effectivePuts(x)
-		if x.renewed == nil || x.renewed.Outcome != history.OK && len(puts) == 0 { // nothing shows that it was granted
+		if x.renewed == nil || (x.renewed.Outcome != history.OK && len(puts) == 0) { // nothing shows that it was granted
 			continue
 		}
 		t.granted++

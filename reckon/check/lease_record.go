@@ -147,7 +147,7 @@ func (l *leaseChecker) addOp(o *history.Op) {
 	case history.Revoke:
 		x.revoked = o
 	default:
-		x.session = x.session || o.Verb == history.Grant && o.Key != ""
+		x.session = x.session || (o.Verb == history.Grant && o.Key != "")
 		x.ttl, x.latest = max(x.ttl, time.Duration(o.TTL)*time.Second), max(x.latest, l.latestArrival(o))
 		if o.Outcome == history.OK {
 			x.made, x.acked = cmp.Or(x.made, o.Return), max(x.acked, o.Return)

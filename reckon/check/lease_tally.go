@@ -87,7 +87,7 @@ func (l *leaseChecker) earlyEnd(x *leaseRecord) (at time.Duration, ended bool) {
 		at, ended = x.refused, true
 	}
 	for _, put := range x.keys {
-		if d, gone := l.gone[put.Key]; gone && (ended && d.at < at || !ended && d.at < left) {
+		if d, gone := l.gone[put.Key]; gone && ((ended && d.at < at) || (!ended && d.at < left)) {
 			at, ended = d.at, true
 		}
 	}
@@ -99,7 +99,7 @@ func (l *leaseChecker) earlyEnd(x *leaseRecord) (at time.Duration, ended bool) {
 func (l *leaseChecker) countWrongRefusals(x *leaseRecord, puts []*history.Op) (n int) {
 	for _, at := range x.missed {
 		lived := func(put *history.Op) bool { return l.aliveAfter(x, put, at) }
-		if x.acked > at && slices.ContainsFunc(puts, lived) || len(puts) == 0 && x.renewed.Call > at {
+		if (x.acked > at && slices.ContainsFunc(puts, lived)) || (len(puts) == 0 && x.renewed.Call > at) {
 			n++
 		}
 	}

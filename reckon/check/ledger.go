@@ -37,7 +37,7 @@ func readLedger(in Recording) (best ledger) {
 		l.recorded, l.end = l.recorded+1, c.Revision
 	}
 	for _, l := range by {
-		if l.end > best.end || l.end == best.end && l.member < best.member {
+		if l.end > best.end || (l.end == best.end && l.member < best.member) {
 			best = *l
 		}
 	}
@@ -55,7 +55,7 @@ func (l *ledger) complete() bool { return l.whole && l.begun }
 
 // covers reports whether the ledger has everything that happened at the revision.
 func (l *ledger) covers(revision int64) bool {
-	return revision >= l.first && revision <= l.last || l.whole && revision > l.last
+	return (revision >= l.first && revision <= l.last) || (l.whole && revision > l.last)
 }
 
 // changesIn yields the changes of the ledger.

@@ -273,7 +273,7 @@ func TestLawful(t *testing.T) {
 		{[]int{0, 1, 2, 3}, true, true},
 		{[]int{0, 2, 1, 3}, false, false}, // b, a, read b
 		{[]int{0, 1, 3, 2}, false, false}, // a, read b, b
-		{[]int{0, 2, 3, 1}, true, false},  // b, read b, a: lawful, but a was first
+		{[]int{0, 2, 3, 1}, true, false},  // b, read b, a: legal, but a was first
 	} {
 		fit := true
 		g.replay(c.order, func(x, y int) { fit = false })

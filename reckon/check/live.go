@@ -44,7 +44,7 @@ func (l *Live) Take(o *history.Op) *Result {
 		return nil
 	}
 	l.now = max(l.now, o.Return)
-	if o.Return < o.Call || o.Verb == history.Data && o.Stage != history.Probing && l.s.collectDataOp(o, i) != nil {
+	if o.Return < o.Call || (o.Verb == history.Data && o.Stage != history.Probing && l.s.collectDataOp(o, i) != nil) {
 		l.over = true // a validity check failed; Revisions will report it
 		return nil
 	}
@@ -85,7 +85,7 @@ func (l *Live) checkLateAnswer(p *place) *Result {
 // trackHighest keeps the response if its revision is the highest so far.
 func (l *Live) trackHighest(o *history.Op, i int32) {
 	n := len(l.highest)
-	if o.Outcome != history.OK || o.Store <= l.passed.revision || n > 0 && o.Store <= l.highest[n-1].revision {
+	if o.Outcome != history.OK || o.Store <= l.passed.revision || (n > 0 && o.Store <= l.highest[n-1].revision) {
 		return
 	}
 	p, at := place{revision: o.Store, o: o, op: i}, o.Return

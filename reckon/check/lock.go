@@ -27,7 +27,7 @@ func Lock(h *history.History) Result {
 type lockChecker struct {
 	paused int // late writes whose client was paused on purpose
 	ledgerHistory
-	all     bool                // the account has every key that was in a lock
+	all     bool                // the change log has every key that was in a lock
 	waiting map[string][]string // by lock: the keys in it, the oldest first
 	entered map[string]int64    // by key: the revision at which it came
 

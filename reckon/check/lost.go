@@ -15,7 +15,7 @@ import (
 type findings struct {
 	first   *finding
 	keys    map[string]bool
-	missing map[int]string // acknowledged writes that an account lacks, and their keys
+	missing map[int]string // acknowledged writes that a change log lacks, and their keys
 }
 
 // addMissing records that the acknowledged write with the given index is missing.

@@ -147,7 +147,7 @@ func (p *passChecker) checkLists(name string, x *history.Pass) {
 			p.violationf("%s says that %d started, and lists %d", name, c.Starting, len(x.Starting))
 		}
 		// In a failed pass, a result may arrive after the last count.
-		if c.Completed > len(x.Completed) || x.Outcome == history.OK && c.Completed < len(x.Completed) {
+		if c.Completed > len(x.Completed) || (x.Outcome == history.OK && c.Completed < len(x.Completed)) {
 			p.violationf("%s says that %d completed, and %d have given a result", name, c.Completed, len(x.Completed))
 		}
 	}

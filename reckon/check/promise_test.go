@@ -380,8 +380,12 @@ func TestConvergesWhileWritesTakeEffect(t *testing.T) {
 		"an acknowledged deletion": {history.OK, "a", "", 5, 10, Invalid},
 	} {
 		final := func(member, key, value string, at time.Duration, store int64) history.Op {
+			var revision int64
+			if value != "" {
+				revision = store
+			}
 			return history.Op{Stage: history.Final, Client: member, Key: key, Value: value, Call: at, Return: at + 1,
-				Outcome: history.OK, Store: store, Revision: map[bool]int64{true: store}[value != ""]}
+				Outcome: history.OK, Store: store, Revision: revision}
 		}
 		h := &history.History{Ops: []history.Op{
 			{Stage: history.Load, Client: "c1", Kind: history.Write, Key: "k", Value: c.new, Delete: c.new == "", Return: 1, Outcome: c.outcome},

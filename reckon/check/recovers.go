@@ -89,7 +89,7 @@ func stallTime(h *history.History, until time.Duration) (sum time.Duration) {
 		return 0
 	}
 	for _, e := range h.Events {
-		if e.At <= last || e.At > until || e.Kind != history.Noise && e.Kind != history.Unsettled {
+		if e.At <= last || e.At > until || (e.Kind != history.Noise && e.Kind != history.Unsettled) {
 			continue
 		}
 		if e.At-last > long {

@@ -72,7 +72,7 @@ func (r *record) register(key keyOps) (*register, *finding) {
 	reg.addWrite(operation{op: -1, write: true, call: beforeAll, ret: beforeAll})
 	for _, i := range key.ops {
 		o := r.row(i)
-		if o.Kind != history.Write || o.Outcome == history.Failed || o.Outcome == history.Unknown && !seen[i] {
+		if o.Kind != history.Write || o.Outcome == history.Failed || (o.Outcome == history.Unknown && !seen[i]) {
 			continue
 		}
 		ret := int64(o.Return)

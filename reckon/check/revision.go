@@ -20,10 +20,10 @@ import (
 //   - carried out in order of revision, every read, range, comparison and count answers what it did;
 //   - each write has its revision alone, which all changes of a transaction share;
 //   - a read of an old revision sees exactly that past;
-//   - the store's own account of its changes has every acknowledged write, where it was acknowledged,
+//   - the store's change log has every acknowledged write, where it was acknowledged,
 //     and nothing that no client asked for.
 //
-// Writes of unknown outcome took effect where the account, a watch or a read has them. It takes
+// Writes of unknown outcome took effect where the change log, a watch or a read has them. It takes
 // O(n log n) (Gibbons & Korach 1997: with the order of the writes known, judging is easy). It is
 // Unknown where answers lack the store's revision, and where only writes of unknown outcome that
 // nobody saw could explain an answer.
@@ -224,7 +224,7 @@ func (s *sweep) collectDataOp(o *history.Op, i int32) *Result {
 		return validityFailure("an answer lacks the store's revision", *o)
 	case t != nil && len(t.Answers) != len(t.Taken()):
 		return validityFailure("a transaction does not have one answer for each of its actions", *o)
-	case o.Kind == history.Write && ((o.Revision != 0) != changedStore(o) || o.Revision != 0 && o.Revision != o.Store):
+	case o.Kind == history.Write && ((o.Revision != 0) != changedStore(o) || (o.Revision != 0 && o.Revision != o.Store)):
 		return validityFailure("a write's revision is not the store's", *o)
 	}
 	return nil

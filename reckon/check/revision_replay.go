@@ -62,12 +62,11 @@ func (s *sweep) advance(revision int64) *Result {
 //	w(a) |--| revision 300
 //	r(b)         |--| revision 203      it was called when revision 300 had been answered already
 //
-// and a write takes a revision of its own, above all that had been answered. So whatever comes first
-// in the order was called before anything that follows returned. Exempt are serializable reads, and
-// keep-alives, which a member answers by itself.
+// A write takes its own revision, above all that had been returned. So each operation in the order was called before
+// any later one returned. Serializable reads and keep-alives are exempt, because a member answers them by itself.
 func (s *sweep) checkRealTime(p *place) *Result {
 	o, last := p.o, s.latest.o
-	if o.Outcome == history.OK && p.revision != o.Store || p.action >= 0 {
+	if (o.Outcome == history.OK && p.revision != o.Store) || p.action >= 0 {
 		return nil // a read of the past
 	}
 	orders := !o.Serializable && o.Verb != history.KeepAlive
@@ -149,10 +148,10 @@ func (s *sweep) applyAndCompare(o *history.Op, p *place) *Result {
 // that was not seen to take effect.
 func (s *sweep) mayBeExplained(d *difference, o *history.Op) bool {
 	c := d.is
-	if c != nil && d.told.Modified != 0 && (d.told.Modified < c.Modified || c.live && d.told.Modified == c.Modified && d.told.Value != c.Value) {
+	if c != nil && d.told.Modified != 0 && (d.told.Modified < c.Modified || (c.live && d.told.Modified == c.Modified && d.told.Value != c.Value)) {
 		return false // whatever else happened, the key was changed at that revision
 	}
-	if c != nil && c.leased || strings.HasPrefix(d.key, history.LockPrefix) || s.unacked.mayHaveChanged(d.key, d.prefix, o.Return) {
+	if (c != nil && c.leased) || strings.HasPrefix(d.key, history.LockPrefix) || s.unacked.mayHaveChanged(d.key, d.prefix, o.Return) {
 		return true
 	}
 	if !s.unacked.mayHaveChanged(d.key, d.prefix, time.Duration(afterAll)) {
@@ -217,11 +216,11 @@ func matchesChange(k *cell, c *history.Change) bool {
 // Each needs a cause: a lease ended, a deletion of unknown outcome took effect, or another user of the store changed
 // its own keys.
 func (s *sweep) applyOtherChanges(revision int64, claimed bool) *Result {
-	for c := s.account.head; c != nil && (c.Revision < revision || c.Revision == revision && !claimed); c = s.account.head {
+	for c := s.account.head; c != nil && (c.Revision < revision || (c.Revision == revision && !claimed)); c = s.account.head {
 		k := s.keys.get(c.Key)
 		switch {
 		case c.Deleted && k == nil:
-			// of a key from before the account begins
+			// of a key from before the change log begins
 		case c.Deleted:
 			if s.touched[c.Key] && k.Lease == 0 {
 				w := s.unacked.matchingDeletion(c)

@@ -17,8 +17,8 @@ import (
 //	w(a) |--| ok, revision 300
 //	w(b)         |--| ok, revision 203      it was called when revision 300 had been taken already
 //
-// and no two writes share one. What a read answered had been written, too, when it returned. The
-// sweep goes through calls and returns in order: it takes O(n log n).
+// No two writes share a revision, and the revision that a read returns was written by the time it returns. The check
+// goes through calls and returns in order, in O(n log n).
 func checkRevisionOrder(h *history.History) *Result {
 	if h = h.Packed(); revisionsInOrder(h) {
 		return nil

@@ -66,7 +66,7 @@ func afterSalvage(ctx context.Context, h *history.History, anew []history.Event,
 // withoutLostWrites returns the history without the writes lost in a rebuild and the reads that saw them. lost counts
 // the acknowledged writes among them. undated counts the operations whose value is gone but whose revision is unknown.
 func withoutLostWrites(h *history.History, anew []history.Event) (rest *history.History, lost, undated int) {
-	has := map[string]bool{} // what the store's account has
+	has := map[string]bool{} // what the store's change log has
 	for i := range h.Changes {
 		c := &h.Changes[i]
 		has[changeID(c.Key, c.Value, c.Deleted, c.Revision)] = true

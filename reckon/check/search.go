@@ -118,7 +118,7 @@ func (b *budget) begin(n int) bool {
 func (b *budget) spend() bool {
 	const look = 256 // steps between looks at the clock
 	b.steps--
-	if b.steps < 0 || b.steps%look == 0 && !b.inTime() {
+	if b.steps < 0 || (b.steps%look == 0 && !b.inTime()) {
 		b.out = true
 	}
 	return !b.out
@@ -136,7 +136,7 @@ func isLinearizable(ops []history.Op) bool {
 		o := &ops[i]
 		ret := int64(o.Return)
 		switch {
-		case o.Outcome == history.Failed || o.Kind == history.Read && o.Outcome != history.OK:
+		case o.Outcome == history.Failed || (o.Kind == history.Read && o.Outcome != history.OK):
 			continue
 		case o.Outcome == history.Unknown:
 			ret = afterAll

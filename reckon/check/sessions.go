@@ -113,7 +113,7 @@ func isPinned(s []*history.Op) bool {
 		if o.Outcome != history.OK {
 			continue
 		}
-		if o.Member == "" || member != "" && o.Member != member {
+		if o.Member == "" || (member != "" && o.Member != member) {
 			return false
 		}
 		member = o.Member

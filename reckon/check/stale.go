@@ -9,10 +9,9 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// Staleness is a measurement of how old reads were (Bailis et al., Probabilistically Bounded
-// Staleness, VLDB 2012). Only what is certain counts: a read is stale by as many versions as
-// acknowledged writes of its key were over before it was called and certainly after the write that
-// it answered.
+// Staleness measures how old reads were (Bailis et al., Probabilistically Bounded Staleness, VLDB 2012). Only certain
+// staleness counts. A read is one version behind for each acknowledged write of its key that finished before the read
+// was called and certainly followed the write that the read returned.
 type Staleness struct {
 	Reads, Fresh int
 	// Since is the share of fresh reads by the time since the newest acknowledged write of the key.
@@ -102,7 +101,7 @@ func (p *valueIndex) versionsBehind(o *history.Op) (versions int, newest time.Du
 // writeIsNewer reports whether acknowledged write w is certainly newer than the read's result. got is the write that
 // the read returned, or nil.
 func (p *valueIndex) writeIsNewer(w, got, read *history.Op) bool {
-	return got != nil && got != w && precedes(got, w) || read.Value == "" && w.Value != "" && p.absentBefore(read, w)
+	return (got != nil && got != w && precedes(got, w)) || (read.Value == "" && w.Value != "" && p.absentBefore(read, w))
 }
 
 // absentBefore reports whether a read that found no key is certainly older than write w, because no deletion explains

@@ -129,10 +129,10 @@ func putsOf(o *history.Op) (values []string) {
 // mayWrite reports whether the operation may change the key, or one that begins with it.
 func mayWrite(o *history.Op, key string, prefix bool) bool {
 	if o.Txn == nil {
-		return o.Key == key || prefix && strings.HasPrefix(o.Key, key)
+		return o.Key == key || (prefix && strings.HasPrefix(o.Key, key))
 	}
 	about := func(a history.Action) bool {
-		return a.Do != history.Get && (a.Key == key || a.Prefix && strings.HasPrefix(key, a.Key) || prefix && strings.HasPrefix(a.Key, key))
+		return a.Do != history.Get && (a.Key == key || (a.Prefix && strings.HasPrefix(key, a.Key)) || (prefix && strings.HasPrefix(a.Key, key)))
 	}
 	return slices.ContainsFunc(o.Txn.Then, about) || slices.ContainsFunc(o.Txn.Else, about)
 }

@@ -9,7 +9,7 @@ import (
 )
 
 // Watch judges watch streams by the guarantees that etcd states of its API (etcd.io, "KV API
-// guarantees", on watches), against the store's own account of its changes:
+// guarantees", on watches), against the store's change log:
 //
 //	ordered     revisions never fall in a stream
 //	unique      no event comes twice
@@ -19,8 +19,8 @@ import (
 //	bookmarked  once the store reports that a stream has everything up to a revision, nothing at or
 //	            below that follows
 //
-// and that nothing comes below the revision that was asked for, and that each event is as the account
-// has it. It is Unknown where there is no account to judge by, or a stream did not catch up at the
+// and that nothing comes below the revision that was asked for, and that each event is as the change log
+// has it. It is Unknown where there is no change log to judge by, or a stream did not catch up at the
 // end. It takes the whole history of a cluster that was rebuilt: see Watchers.
 func Watch(h *history.History) Result {
 	w := watchChecker{ledgerHistory: withLedger(h), salvages: salvageEvents(h)}
@@ -68,7 +68,7 @@ func (w *watchChecker) judge() Result {
 		}
 		w.streams++
 		w.noticed.add(&s)
-		reached := s.caughtUp || s.confirmed && s.asked > w.last // or it was to begin only later
+		reached := s.caughtUp || (s.confirmed && s.asked > w.last) // or it was to begin only later
 		if !reached || !s.closed || s.advance(answered+1) != nil {
 			w.behind = append(w.behind, name)
 		}
@@ -95,7 +95,7 @@ type stream struct {
 	key       string
 	prefix    bool
 	asked     int64 // the first revision that it is to have; 0: not known yet
-	next      int   // in the account: the first change that the stream has not got
+	next      int   // in the change log: the first change that the stream has not got
 	last      int64 // the newest revision of its events
 	bookmark  int64 // everything up to here has been sent
 	caughtUp  bool
@@ -163,7 +163,7 @@ func (s *stream) startAt(revision int64) {
 }
 
 func (s *stream) watches(key string) bool {
-	return key == s.key || s.prefix && strings.HasPrefix(key, s.key)
+	return key == s.key || (s.prefix && strings.HasPrefix(key, s.key))
 }
 
 // advance moves through the change log up to the revision. It stops at the first change of a watched key and returns
@@ -200,7 +200,7 @@ func (s *stream) checkEvents(n *history.Notice) (wrong string) {
 		}
 		if c.Revision > s.horizon() {
 			s.last = c.Revision
-			continue // beyond the account
+			continue // beyond the change log
 		}
 		if missing := s.advance(c.Revision); missing != nil {
 			s.setEvidence(missing.Value, c.Value)
