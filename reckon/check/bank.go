@@ -5,11 +5,11 @@ import (
 	"iter"
 )
 
-// A Balance is a change log as a read of all accounts returned it.
+// A Balance is an account as a read of all accounts returned it.
 type Balance struct {
 	Account string
 	Amount  int64
-	None    bool // the change log was there without an amount
+	None    bool // the account was there without an amount
 }
 
 // Bank checks reads of all accounts of a bank while money is transferred between them. Every read must have the same

@@ -16,7 +16,7 @@ import (
 //     (see checkDenials);
 //   - one that expired goes with its keys within a bound, which counts from its last renewal, or from the
 //     last change of leader if that was later (see tenures);
-//   - one that was revoked is gone by the revision at which that was acknowledged, also by the store's
+//   - one that was revoked is gone by the revision at which that was acknowledged, also in the store's
 //     change log.
 //
 // A key counts as deleted once a stream got its deletion or, since a stream may be cut off, once any response had that
