@@ -10,11 +10,11 @@ import (
 
 func init() {
 	const most = 1 << 20
-	registerTrouble(trouble{
+	registerDiskFault(diskFault{
 		word: "bit-rot",
 		doc:  "a bit of a follower's log is flipped. The node is restarted, so that it has to read that bit",
 		from: "redundancy does not imply fault tolerance (Ganesan et al., FAST'17)",
-		role: follows, does: "flip a bit of the log of WHO, and start it again",
+		role: roleFollower, does: "flip a bit of the log of WHO, and start it again",
 		Trouble: disk.Trouble{Kind: disk.Rot},
 		flags: func(fs *pflag.FlagSet, t *disk.Trouble) {
 			fs.IntVar(&t.Byte, "rot-byte", 40,

@@ -25,7 +25,7 @@ type chaosSpec struct {
 	Bandwidth, Rate struct{ Rate string }
 	TimeOffset      string `yaml:"timeOffset"`
 
-	// A Schedule names the kind of its experiment, and has that under a key of the same name.
+	// A Schedule has the kind of its experiment in Type, and the experiment under a key of that name.
 	Type string
 	Rest map[string]yaml.Node `yaml:",inline"`
 }
@@ -86,7 +86,7 @@ func (s *chaosSpec) fault(kind string) (string, error) {
 	if kind == "NetworkChaos" {
 		return s.networkFault()
 	}
-	target, ok := map[string]string{"all": everyone, "one": anyone}[s.Mode]
+	target, ok := map[string]string{"all": roleAll, "one": roleRandom}[s.Mode]
 	if !ok {
 		target = "n1,n2" // other modes take a number or a share of the pods
 	}
@@ -98,15 +98,15 @@ func (s *chaosSpec) fault(kind string) (string, error) {
 	case kind == "IOChaos" && s.Action == "fault":
 		return "failing-disk target=" + target, nil
 	case kind == "IOChaos" && s.Action == "latency":
-		return withTime("slow-disk target="+target+" disk-delay=", s.Delay.Value)
+		return appendDuration("slow-disk target="+target+" disk-delay=", s.Delay.Value)
 	case kind == "TimeChaos":
-		return withTime("clock-jump target="+target+" clock-by=", s.TimeOffset)
+		return appendDuration("clock-jump target="+target+" clock-by=", s.TimeOffset)
 	}
 	return "", errors.New("reckon list names all faults")
 }
 
-// withTime appends a time of the manifest to the line.
-func withTime(line, text string) (string, error) {
+// appendDuration parses a positive duration of the manifest and appends it to the line.
+func appendDuration(line, text string) (string, error) {
 	d, err := time.ParseDuration(text)
 	if err != nil || d <= 0 {
 		return "", fmt.Errorf("%.40q is not a time above 0", text)
@@ -119,7 +119,7 @@ func (s *chaosSpec) networkFault() (string, error) {
 	if s.Target != nil {
 		to = chaosHosts(s.Target.Mode)
 		if from != allNodes && to == from { // the same name would stand for the same nodes
-			to = leads
+			to = roleLeader
 		}
 	}
 	if s.Direction == "from" {
@@ -138,7 +138,7 @@ func (s *chaosSpec) networkFault() (string, error) {
 
 // chaosHosts returns the name of the hosts that a mode selects, as shape and cut take it.
 func chaosHosts(mode string) string {
-	return cmp.Or(map[string]string{"all": allNodes, "one": follows}[mode], few)
+	return cmp.Or(map[string]string{"all": allNodes, "one": roleFollower}[mode], roleMinority)
 }
 
 // shape returns what the experiment does to packets, by way of the netem line that Chaos Mesh would run.
@@ -166,7 +166,7 @@ func (s *chaosSpec) shape() (link.Shape, error) {
 	parts, fs := link.NewFlags(0), pflag.NewFlagSet("", pflag.ContinueOnError)
 	parts.BindNetem(fs, netemFlag)
 	if err := fs.Set(netemFlag, strings.Join(line, " ")); err != nil {
-		return link.Shape{}, bare(err)
+		return link.Shape{}, unwrapFlagError(err)
 	}
 	return parts.Shape()
 }

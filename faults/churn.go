@@ -15,8 +15,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-// Faults in a random order, as Jepsen mixes its nemeses. The seed draws them, and the plan lists
-// them.
+// churn injects faults in a random order, as Jepsen mixes its nemeses. They are drawn by the seed and listed in the
+// plan.
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
 		Name: churnWord,
@@ -36,22 +36,22 @@ func init() {
 const churnWord = "churn"
 
 type churn struct {
-	slot  time.Duration
-	words []entry
+	slot       time.Duration
+	candidates []namedFault
 }
 
-// entry is a word with its fault.
-type entry struct {
+// namedFault is a fault with its registered name.
+type namedFault struct {
 	word  string
 	fault reckon.Fault
 }
 
-// bind makes the faults that churn draws from: those that heal themselves. A flag that several of
-// them understand is one flag for all.
+// bind creates the faults that churn draws from, which are those that heal themselves, and declares their flags. A flag
+// that several of them have sets the value for all.
 func (f *churn) bind(fs *pflag.FlagSet) {
 	var sets []*pflag.FlagSet
 	for _, w := range reckon.Faults.Words() {
-		if w.Name == churnWord || w.Name == randomWord { // which would bind themselves without end
+		if w.Name == churnWord || w.Name == randomWord { // binding these would recurse forever
 			continue
 		}
 		own := pflag.NewFlagSet(w.Name, pflag.ContinueOnError)
@@ -59,13 +59,13 @@ func (f *churn) bind(fs *pflag.FlagSet) {
 		if h, ok := fault.(reckon.SelfHealing); !ok || !h.HealsItself() {
 			continue
 		}
-		f.words = append(f.words, entry{w.Name, fault})
+		f.candidates = append(f.candidates, namedFault{w.Name, fault})
 		sets = append(sets, own)
 	}
 	for _, own := range sets {
 		own.VisitAll(func(flag *pflag.Flag) {
 			if shared := fs.Lookup(flag.Name); shared != nil {
-				shared.Value = both{shared.Value, flag.Value}
+				shared.Value = teeValue{shared.Value, flag.Value}
 				return
 			}
 			fs.AddFlag(flag)
@@ -73,33 +73,33 @@ func (f *churn) bind(fs *pflag.FlagSet) {
 	}
 }
 
-// both is the value of a flag that sets two values.
-type both struct {
+// teeValue is a flag value that sets two underlying values.
+type teeValue struct {
 	pflag.Value
 	other pflag.Value
 }
 
-func (v both) Set(s string) error {
+func (v teeValue) Set(s string) error {
 	if err := v.other.Set(s); err != nil {
 		return err
 	}
 	return v.Value.Set(s)
 }
 
-// rootOnly is what only root can have a machine do. Faults that need it are drawn only where --disk gives
-// members disks of their own, which only root can either.
+// rootOnly lists the requirements that need root. Faults with one of them are drawn only if --disk gives nodes disks of
+// their own, which needs root too.
 var rootOnly = []string{reckon.OwnDisks, reckon.BlockDisks, reckon.ControlGroups}
 
-func (e entry) needsRoot() bool {
+func (e namedFault) needsRoot() bool {
 	r, ok := e.fault.(reckon.Requirer)
 	return ok && slices.ContainsFunc(r.Requires(), func(need reckon.Requirement) bool { return slices.Contains(rootOnly, need.Name) })
 }
 
-// fitting returns the faults that the setting of the slot allows.
-func (f *churn) fitting(s reckon.Setting) (all []entry) {
+// eligibleFaults returns the faults that are valid in the setting of a slot.
+func (f *churn) eligibleFaults(s reckon.Setting) (all []namedFault) {
 	s.Disk = cmp.Or(s.Disk, disk.Dir)
-	s.Recorded = true // the same are drawn when the run is on record
-	for _, e := range f.words {
+	s.Recorded = true // so that a recorded run draws the same faults
+	for _, e := range f.candidates {
 		if !s.Simulated && s.Disk == disk.Dir && e.needsRoot() {
 			continue
 		}
@@ -112,7 +112,7 @@ func (f *churn) fitting(s reckon.Setting) (all []entry) {
 
 // slots returns the setting of each slot, with the window of its fault.
 func (f *churn) slots(s reckon.Setting) (all []reckon.Setting) {
-	from, to := middle(s)
+	from, to := middleThird(s)
 	for at := from; at+f.slot <= to; at += f.slot {
 		half := f.slot / 2
 		in := s
@@ -122,30 +122,31 @@ func (f *churn) slots(s reckon.Setting) (all []reckon.Setting) {
 	return all
 }
 
-// leastSlot is the least length of a slot in election timeouts: a fault of two leads to a new
-// leader, and two later the cluster has settled.
-const leastSlot = 4
+// minSlotTimeouts is the minimum length of a slot, in election timeouts. A fault of two timeouts causes a new leader,
+// and the cluster settles in another two.
+const minSlotTimeouts = 4
 
 func (f *churn) Validate(s reckon.Setting) error {
-	from, to := middle(s)
-	switch least := leastSlot * s.ElectionTimeout; {
+	from, to := middleThird(s)
+	switch least := minSlotTimeouts * s.ElectionTimeout; {
 	case f.slot < least:
-		return fmt.Errorf("--churn-slot %v: want at least %v, %d election timeouts", f.slot, least, leastSlot)
+		return fmt.Errorf("--churn-slot %v: want at least %v, %d election timeouts", f.slot, least, minSlotTimeouts)
 	case f.slot > to-from:
 		return fmt.Errorf("--churn-slot %v: want at most %v, for which the fault lasts", f.slot, to-from)
 	}
-	return first([]error{noTarget.check(s), f.sized(s)})
+	return firstError([]error{noTarget.check(s), f.checkImpairments(s)})
 }
 
-// sized refuses a size that a fault among those which are drawn could not give any link of the run.
-func (f *churn) sized(s reckon.Setting) error {
-	for _, e := range f.words {
-		l, ok := e.fault.(*links)
-		if !ok || !l.uncut {
+// checkImpairments returns an error if an eligible link fault has impairments that cannot be added to any link of the
+// run.
+func (f *churn) checkImpairments(s reckon.Setting) error {
+	for _, e := range f.candidates {
+		l, ok := e.fault.(*configuredLinkFault)
+		if !ok || !l.degrades {
 			continue
 		}
-		if added, err := l.size.shape(link.Shape{}); err == nil { // otherwise it is not drawn
-			if err := fits(s, link.Cut(s.Nodes, s.Nodes).Paths(), added); err != nil {
+		if added, err := l.impairments.shape(link.Shape{}); err == nil { // otherwise it is not drawn
+			if err := checkAddable(s, link.Cut(s.Nodes, s.Nodes).Paths(), added); err != nil {
 				return err
 			}
 		}
@@ -153,10 +154,10 @@ func (f *churn) sized(s reckon.Setting) error {
 	return nil
 }
 
-// Requires returns what the faults require, each requirement once, although the seed may draw none
-// of those that ask for it.
+// Requires returns the requirements of all candidate faults, whether or not the seed draws them. It leaves out
+// duplicates and those in rootOnly.
 func (f *churn) Requires() (all []reckon.Requirement) {
-	for _, e := range f.words {
+	for _, e := range f.candidates {
 		r, ok := e.fault.(reckon.Requirer)
 		if !ok {
 			continue
@@ -170,14 +171,14 @@ func (f *churn) Requires() (all []reckon.Requirement) {
 	return all
 }
 
-// Trial returns one with two slots.
+// Trial returns test settings with two slots.
 func (*churn) Trial() reckon.Trial {
 	return reckon.Trial{Flags: map[string][]string{"duration": {"12s"}, "churn-slot": {"2s"}}}
 }
 
 func (f *churn) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.Strike) {
 	for _, in := range f.slots(s) {
-		fit := f.fitting(in)
+		fit := f.eligibleFaults(in)
 		if len(fit) == 0 {
 			return nil
 		}

@@ -11,9 +11,9 @@ func init() {
 		Name:   "clock-jump",
 		Doc:    "the leader's clock jumps by --clock-by at a third of the load, and back at two thirds",
 		Source: "Jepsen's clock nemesis (bump-time)",
-		New: newHarm(harm{
-			Harm: reckon.Harm{Kind: reckon.ClockJump, By: time.Hour}, role: leads,
-			does: "let the clock of WHO jump", window: middle,
+		New: newNodeFault(nodeFault{
+			Harm: reckon.Harm{Kind: reckon.ClockJump, By: time.Hour}, role: roleLeader,
+			does: "let the clock of WHO jump", window: middleThird,
 		}),
 	})
 }

@@ -11,9 +11,9 @@ func init() {
 		Name:   "clock-skew",
 		Doc:    "the leader's clock is wrong by --clock-by during the whole load",
 		Source: "Jepsen's clock nemesis",
-		New: newHarm(harm{
-			Harm: reckon.Harm{Kind: reckon.ClockSkew, By: time.Hour}, role: leads,
-			does: "set the clock of WHO off", window: throughout,
+		New: newNodeFault(nodeFault{
+			Harm: reckon.Harm{Kind: reckon.ClockSkew, By: time.Hour}, role: roleLeader,
+			does: "set the clock of WHO off", window: wholeLoad,
 		}),
 	})
 }

@@ -32,26 +32,26 @@ func init() {
 type constrained struct{ mode reckon.CutMode }
 
 func (f *constrained) Validate(s reckon.Setting) error {
-	from, to := middle(s)
-	err := first([]error{noTarget.check(s), wantNodes(s, 5, 0, "so that a node that sees one other sees no majority"), noLinkDown(f.mode)})
+	from, to := middleThird(s)
+	err := firstError([]error{noTarget.check(s), wantNodes(s, 5, 0, "so that a node that sees one other sees no majority"), noLinkDown(f.mode)})
 	if half := s.ElectionTimeout / 2; err == nil && to-from <= half {
 		return fmt.Errorf("a window of %v: want more than half an election timeout, %v, after which the second cut comes", to-from, half)
 	}
 	return err
 }
 
-func (f *constrained) Requires() []reckon.Requirement { return required(f.mode) }
+func (f *constrained) Requires() []reckon.Requirement { return cutRequirements(f.mode) }
 
 func (*constrained) HealsItself() bool { return true }
 
-func (*constrained) Trial() reckon.Trial { return fiveNodes() }
+func (*constrained) Trial() reckon.Trial { return fiveNodeTrial() }
 
 func (f *constrained) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
-	from, to := middle(s)
-	k := draw(s, leads, rng)
-	var hub string // empty until the first strike chooses it
+	from, to := middleThird(s)
+	k := drawTarget(s, roleLeader, rng)
+	var hub string // empty until the first injection chooses it
 	first := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-		leader, follower, err := k.on(c).pair(ctx)
+		leader, follower, err := k.on(c).targetAndFollower(ctx)
 		if err != nil {
 			return reckon.Injection{}, err
 		}
@@ -62,8 +62,8 @@ func (f *constrained) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike 
 		if hub == "" {
 			return reckon.Injection{}, errors.New("no follower has been cut from the leader before")
 		}
-		rest := k.on(c).others(hub)
-		return inject(ctx, fmt.Sprintf("cut %s from everyone but %s", list(inOrder(rest)), hub), cut(c, link.Cut(rest, rest).Paths(), f.mode))
+		rest := k.on(c).otherNames(hub)
+		return inject(ctx, fmt.Sprintf("cut %s from everyone but %s", joinNames(sortedHosts(rest)), hub), cut(c, link.Cut(rest, rest).Paths(), f.mode))
 	}
 	return []reckon.Strike{
 		{From: from, To: to, Name: "cut one follower and the leader from each other", Inject: first},

@@ -50,7 +50,7 @@ func (*corruptData) Trial() reckon.Trial {
 func (f *corruptData) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	at := s.Duration / 3
 	from, to := s.Window(at, at) // the damage lasts
-	drawn := oneWorker(rng)
+	drawn := drawWorker(rng)
 	d := damage{kind: damages[rng.IntN(len(damages))], file: rng.Uint64(), place: rng.Uint64(), bit: rng.UintN(8), before: map[string][]byte{}}
 	if f.kind != drawnKind {
 		d.kind = f.kind
@@ -61,31 +61,31 @@ func (f *corruptData) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike 
 			return reckon.Injection{}, err
 		}
 		if d.kind == "lose" {
-			if err := w.AtRest(ctx, d.remember); err != nil {
+			if err := w.AtRest(ctx, d.saveContents); err != nil {
 				return reckon.Injection{}, err
 			}
 		}
 		var did string
 		err = w.AtRest(ctx, func(tree string) (seen string, err error) {
-			did, seen, err = d.do(tree, w)
+			did, seen, err = d.apply(tree, w)
 			return seen, err
 		})
 		return reckon.Injection{Detail: did, Heal: nothingToHeal}, err
 	}}}
 }
 
-// damage describes how to damage a tree. Its numbers are taken modulo what the tree has.
+// damage describes how to damage a tree. file and place are random numbers, taken modulo the number of files and the
+// file's size.
 type damage struct {
 	kind        string
 	file, place uint64
 	bit         uint
 
-	before map[string][]byte // of a tree, what lose puts back
+	before map[string][]byte // earlier contents by path, which loseWrite restores
 }
 
-// do damages the tree and reads it again: did is the damage, and seen the observation that shows
-// it.
-func (d damage) do(tree string, w reckon.Worker) (did, seen string, err error) {
+// apply damages the tree and reads it back. did describes the damage, and seen the observation that confirms it.
+func (d damage) apply(tree string, w reckon.Worker) (did, seen string, err error) {
 	files, err := filesBelow(tree)
 	if err != nil {
 		return "", "", err
@@ -94,7 +94,7 @@ func (d damage) do(tree string, w reckon.Worker) (did, seen string, err error) {
 		return "", "", fmt.Errorf("the tree of %s holds no file to damage", w.Name())
 	}
 	path := files[d.file%uint64(len(files))]
-	switch name := ofWorker(path, w); d.kind {
+	switch name := describeWorkerPath(path, w); d.kind {
 	case "flip":
 		return d.flip(filepath.Join(tree, path), name)
 	case "truncate":
@@ -106,14 +106,14 @@ func (d damage) do(tree string, w reckon.Worker) (did, seen string, err error) {
 			return "", "", fmt.Errorf("the tree of %s holds one file, which cannot be swapped with another", w.Name())
 		}
 		other := files[(d.file+1+d.place%uint64(len(files)-1))%uint64(len(files))]
-		return d.swap(filepath.Join(tree, path), filepath.Join(tree, other), name, ofWorker(other, w))
+		return d.swap(filepath.Join(tree, path), filepath.Join(tree, other), name, describeWorkerPath(other, w))
 	case "misplace":
 		return d.misplace(tree, files, w)
 	case "lose":
-		return d.lose(tree, files, w)
+		return d.loseWrite(tree, files, w)
 	default:
 		stray := path + "-stray"
-		return d.add(filepath.Join(tree, stray), ofWorker(stray, w))
+		return d.add(filepath.Join(tree, stray), describeWorkerPath(stray, w))
 	}
 }
 
@@ -131,8 +131,8 @@ func filesBelow(tree string) (files []string, err error) {
 	return files, err
 }
 
-// somewhere returns an offset within the file.
-func (d damage) somewhere(path string) (int64, error) {
+// offsetIn returns the offset at which to damage the file.
+func (d damage) offsetIn(path string) (int64, error) {
 	info, err := os.Stat(path)
 	if err != nil {
 		return 0, err
@@ -144,7 +144,7 @@ func (d damage) somewhere(path string) (int64, error) {
 }
 
 func (d damage) flip(path, name string) (did, seen string, err error) {
-	at, err := d.somewhere(path)
+	at, err := d.offsetIn(path)
 	if err != nil {
 		return "", "", err
 	}
@@ -157,7 +157,7 @@ func (d damage) flip(path, name string) (did, seen string, err error) {
 	if _, err := f.ReadAt(was[:], at); err != nil {
 		return "", "", err
 	}
-	if err := silently(path, func() error { _, err := f.WriteAt([]byte{was[0] ^ 1<<d.bit}, at); return err }); err != nil {
+	if err := keepModTime(path, func() error { _, err := f.WriteAt([]byte{was[0] ^ 1<<d.bit}, at); return err }); err != nil {
 		return "", "", err
 	}
 	if _, err := f.ReadAt(is[:], at); err != nil {
@@ -170,7 +170,7 @@ func (d damage) flip(path, name string) (did, seen string, err error) {
 }
 
 func (d damage) truncate(path, name string) (did, seen string, err error) {
-	to, err := d.somewhere(path)
+	to, err := d.offsetIn(path)
 	if err != nil {
 		return "", "", err
 	}
@@ -178,7 +178,7 @@ func (d damage) truncate(path, name string) (did, seen string, err error) {
 	if err != nil {
 		return "", "", err
 	}
-	if err := silently(path, func() error { return os.Truncate(path, to) }); err != nil {
+	if err := keepModTime(path, func() error { return os.Truncate(path, to) }); err != nil {
 		return "", "", err
 	}
 	after, err := os.Stat(path)

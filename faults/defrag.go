@@ -14,7 +14,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/admin"
 )
 
-// A member that is defragmented answers nobody until it is done, so operators never have two at it at once.
+// A node serves no requests while it is defragmented, so operators defragment only one at a time.
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
 		Name: "defrag",
@@ -34,42 +34,42 @@ type defrag struct{ order string }
 func (*defrag) Only() reckon.ClusterKind { return reckon.RealOnly }
 
 func (f *defrag) Validate(s reckon.Setting) error {
-	errs := []error{s.Suffers(f), administrable(s)}
-	if isGroup(s.Target) && s.Target != everyone {
-		errs = append(errs, fmt.Errorf("target %s: want %s, %s, %s, %s or a node's name", s.Target, leads, follows, anyone, everyone))
+	errs := []error{s.Suffers(f), checkAdminSupport(s)}
+	if isGroup(s.Target) && s.Target != roleAll {
+		errs = append(errs, fmt.Errorf("target %s: want %s, %s, %s, %s or a node's name", s.Target, roleLeader, roleFollower, roleRandom, roleAll))
 	}
-	return first(append(errs, anyTarget.check(s)))
+	return firstError(append(errs, anyTarget.check(s)))
 }
 
 func (f *defrag) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.Strike) {
-	if cmp.Or(s.Target, everyone) != everyone {
-		from, to := atAThird(s)
-		k := draw(s, leads, rng)
-		return []reckon.Strike{{From: from, To: to, Patient: true, Name: k.name("defragment WHO"), Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-			n, err := k.on(c).one(ctx)
+	if cmp.Or(s.Target, roleAll) != roleAll {
+		from, to := instantWindow(s)
+		k := drawTarget(s, roleLeader, rng)
+		return []reckon.Strike{{From: from, To: to, Patient: true, Name: k.describe("defragment WHO"), Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+			n, err := k.on(c).targetNode(ctx)
 			if err != nil {
 				return reckon.Injection{}, err
 			}
 			return defragment(ctx, c, n.Name())
 		}}}
 	}
-	from, to := middle(s)
+	from, to := middleThird(s)
 	slot := (to - from) / time.Duration(len(s.Nodes))
-	turns := inTurn(s.Nodes, f.order)
+	turns := newRotation(s.Nodes, f.order)
 	for i := range s.Nodes {
 		at := from + time.Duration(i)*slot
-		all = append(all, reckon.Strike{From: at, To: at + min(slot/2, time.Second), Patient: true, Name: "defragment " + turns.who(i), Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-			return turns.take(ctx, c, i, defragment)
+		all = append(all, reckon.Strike{From: at, To: at + min(slot/2, time.Second), Patient: true, Name: "defragment " + turns.describeTurn(i), Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+			return turns.injectTurn(ctx, c, i, defragment)
 		}})
 	}
 	return all
 }
 
-// defragment has the node begin, once the others answer. Healing it is waiting for its end.
+// defragment starts to defragment the node once the others respond. The heal waits until it has finished.
 func defragment(ctx context.Context, c reckon.Cluster, name string) (reckon.Injection, error) {
-	if _, err := answering(ctx, c, name, "defragmenting"); err != nil {
+	if _, err := awaitOthers(ctx, c, name, "defragmenting"); err != nil {
 		return reckon.Injection{}, err
 	}
 	i := slices.IndexFunc(c.Nodes(), func(n reckon.Node) bool { return n.Name() == name })
-	return inject(ctx, "defragmented "+name, administer(c, c.Nodes()[i], admin.Defragment)...)
+	return inject(ctx, "defragmented "+name, adminActions(c, c.Nodes()[i], admin.Defragment)...)
 }

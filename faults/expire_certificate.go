@@ -47,12 +47,12 @@ func (f *expireCertificate) Validate(s reckon.Setting) error {
 	case f.of != ofMembers && !s.Certified.Clients:
 		errs = append(errs, errors.New("--expired "+f.of+": clients show no certificate in this run: want --tls all or clients"))
 	}
-	return first(errs)
+	return firstError(errs)
 }
 
 func (f *expireCertificate) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
-	from, to := middle(s)
-	k := draw(s, leads, rng)
+	from, to := middleThird(s)
+	k := drawTarget(s, roleLeader, rng)
 	does := "let the certificate of WHO expire"
 	switch f.of {
 	case ofClients:
@@ -60,24 +60,24 @@ func (f *expireCertificate) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.S
 	case ofBoth:
 		does += ", and those of all clients"
 	}
-	return []reckon.Strike{{From: from, To: to, Name: k.name(does), Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-		nodes, err := k.on(c).struck(ctx)
+	return []reckon.Strike{{From: from, To: to, Name: k.describe(does), Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+		nodes, err := k.on(c).targetNodes(ctx)
 		if err != nil {
 			return reckon.Injection{}, err
 		}
-		var acts []act
+		var acts []action
 		did := "expired the certificate of all clients"
 		if f.of != ofClients {
-			did = "expired the certificate of " + list(inOrder(names(nodes)))
+			did = "expired the certificate of " + joinNames(sortedHosts(nodeNames(nodes)))
 			for _, n := range nodes {
-				acts = append(acts, administer(c, n, admin.Expire)...)
+				acts = append(acts, adminActions(c, n, admin.Expire)...)
 			}
 		}
 		if f.of == ofBoth {
 			did += " and of all clients"
 		}
 		if f.of != ofMembers {
-			acts = append(acts, administer(c, nodes[0], admin.ExpireClients)...)
+			acts = append(acts, adminActions(c, nodes[0], admin.ExpireClients)...)
 		}
 		return inject(ctx, did, acts...)
 	}}}

@@ -10,12 +10,12 @@ import (
 )
 
 func init() {
-	registerTrouble(trouble{
+	registerDiskFault(diskFault{
 		word: "failing-disk",
 		doc: "requests to a follower's disk fail (EIO). --disk-fails chooses the kind of request, and " +
 			"--disk-share how many fail",
 		from: "fsync failures (Rebello et al., ATC'20)",
-		role: follows, does: "let requests to the disk of WHO fail",
+		role: roleFollower, does: "let requests to the disk of WHO fail",
 		Trouble: disk.Trouble{Kind: disk.Failing},
 		flags: func(fs *pflag.FlagSet, t *disk.Trouble) {
 			flags.ChoiceVar(fs, (*string)(&t.On), "disk-fails", string(disk.Flushes), disk.Requests, "which requests to a failing disk fail")

@@ -9,9 +9,9 @@ func init() {
 		Name:   "false-message",
 		Doc:    "at a third of the load, a follower receives a message that tells it to stand for election at once, which no node sent",
 		Source: "messages of a faulty or older peer",
-		New: newHarm(harm{
-			Harm: reckon.Harm{Kind: reckon.FalseMessage}, role: follows,
-			does: "send WHO an order to stand for election, which no node gave", window: atAThird,
+		New: newNodeFault(nodeFault{
+			Harm: reckon.Harm{Kind: reckon.FalseMessage}, role: roleFollower,
+			does: "send WHO an order to stand for election, which no node gave", window: instantWindow,
 		}),
 	})
 }

@@ -20,7 +20,7 @@ var signals = map[reckon.State]string{reckon.Dead: "kill", reckon.Terminated: "t
 func (v *signalValue) Type() string   { return "kill|term" }
 func (v *signalValue) String() string { return signals[reckon.State(*v)] }
 
-// Choices returns the words that the value can be, for shell completion.
+// Choices returns the valid values, for shell completion.
 func (v *signalValue) Choices() []string { return []string{"kill", "term"} }
 
 func (v *signalValue) Set(s string) error {

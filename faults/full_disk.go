@@ -3,11 +3,11 @@ package faults
 import "github.com/reckon-bench/reckon/reckon/disk"
 
 func init() {
-	registerTrouble(trouble{
+	registerDiskFault(diskFault{
 		word: "full-disk",
 		doc:  "a follower's disk is full (ENOSPC), because reckon fills the free space with a file",
 		from: "etcd's documentation (out of disk space); Jepsen and chaos-mesh have it too",
-		role: follows, does: "fill the disk of WHO",
+		role: roleFollower, does: "fill the disk of WHO",
 		Trouble: disk.Trouble{Kind: disk.Full},
 	})
 }

@@ -11,16 +11,17 @@ import (
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
-// harm is a fault that harms a node beyond its process. By itself, only simulated clusters can suffer it.
-type harm struct {
+// nodeFault is a fault that affects more of a node than its process, such as its clock. Only simulated clusters support
+// it, unless another fault wraps it.
+type nodeFault struct {
 	reckon.Harm
-	role   string // whom it strikes unless another target is named
+	role   string // the default target
 	does   string // "let the clock of WHO jump", for the plan
 	window func(reckon.Setting) (from, to time.Duration)
 }
 
-// newHarm returns the constructor for a registration; a clock has the flag by how much.
-func newHarm(h harm) func(*pflag.FlagSet) reckon.Fault {
+// newNodeFault returns the constructor to register. Clock faults get the flag --clock-by.
+func newNodeFault(h nodeFault) func(*pflag.FlagSet) reckon.Fault {
 	return func(fs *pflag.FlagSet) reckon.Fault {
 		f := h
 		if f.By != 0 {
@@ -30,32 +31,32 @@ func newHarm(h harm) func(*pflag.FlagSet) reckon.Fault {
 	}
 }
 
-func (*harm) Only() reckon.ClusterKind { return reckon.SimulatedOnly }
+func (*nodeFault) Only() reckon.ClusterKind { return reckon.SimulatedOnly }
 
-func (h *harm) Validate(s reckon.Setting) error {
+func (h *nodeFault) Validate(s reckon.Setting) error {
 	errs := []error{s.Suffers(h), anyTarget.check(s)}
-	if s.Target == follows || s.Target == "" && h.role == follows {
+	if s.Target == roleFollower || (s.Target == "" && h.role == roleFollower) {
 		errs = append(errs, wantNodes(s, 2, 0, "so that there is a follower"))
 	}
-	return first(errs)
+	return firstError(errs)
 }
 
-func (h *harm) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
+func (h *nodeFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	from, to := h.window(s)
-	k := draw(s, h.role, rng)
-	return []reckon.Strike{{From: from, To: to, Name: k.name(h.does), Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-		nodes, err := k.on(c).struck(ctx)
+	k := drawTarget(s, h.role, rng)
+	return []reckon.Strike{{From: from, To: to, Name: k.describe(h.does), Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+		nodes, err := k.on(c).targetNodes(ctx)
 		if err != nil {
 			return reckon.Injection{}, err
 		}
-		return inject(ctx, h.String()+": "+list(inOrder(names(nodes))), harmAll(nodes, h.Harm)...)
+		return inject(ctx, h.String()+": "+joinNames(sortedHosts(nodeNames(nodes))), nodeFaultActions(nodes, h.Harm)...)
 	}}}
 }
 
-// atAThird is the window of what happens in a moment and has nothing to heal.
-func atAThird(s reckon.Setting) (from, to time.Duration) {
+// instantWindow returns the window of an instantaneous fault: by default one second, at a third of the load.
+func instantWindow(s reckon.Setting) (from, to time.Duration) {
 	return s.Window(s.Duration/3, s.Duration/3+time.Second)
 }
 
-// throughout is the window of what lasts as long as the load.
-func throughout(s reckon.Setting) (from, to time.Duration) { return s.Window(0, s.Duration) }
+// wholeLoad returns the window of a fault that lasts as long as the load.
+func wholeLoad(s reckon.Setting) (from, to time.Duration) { return s.Window(0, s.Duration) }

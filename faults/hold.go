@@ -16,7 +16,7 @@ type hold struct {
 	window func(reckon.Setting) (from, to time.Duration)
 }
 
-// newHold returns the constructor for a registration. How a process is ended is a flag.
+// newHold returns the constructor to register. Faults that end a process get the flag --signal.
 func newHold(h hold) func(*pflag.FlagSet) reckon.Fault {
 	return func(fs *pflag.FlagSet) reckon.Fault {
 		f := h
@@ -27,8 +27,8 @@ func newHold(h hold) func(*pflag.FlagSet) reckon.Fault {
 	}
 }
 
-// verbs returns what puts a node into the state: "kill" for the plan, "killed" for the record.
-func verbs(s reckon.State) (does, did string) {
+// stateVerbs returns the verb for putting a node into the state: "kill" for the plan, "killed" for the record.
+func stateVerbs(s reckon.State) (does, did string) {
 	switch s {
 	case reckon.Paused:
 		return "pause", "paused"
@@ -42,7 +42,7 @@ func (*hold) Validate(s reckon.Setting) error {
 	if targetsApp(s) {
 		return nil
 	}
-	if err := anyTarget.check(s); err != nil || s.Target != follows {
+	if err := anyTarget.check(s); err != nil || s.Target != roleFollower {
 		return err
 	}
 	return wantNodes(s, 2, 0, "so that there is a follower")
@@ -57,13 +57,13 @@ func (h *hold) HealsItself() bool {
 
 func (h *hold) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	from, to := h.window(s)
-	k := draw(s, leads, rng)
-	does, did := verbs(h.state)
-	return []reckon.Strike{{From: from, To: to, Name: does + " " + who(k.role), Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-		nodes, err := k.on(c).struck(ctx)
+	k := drawTarget(s, roleLeader, rng)
+	does, did := stateVerbs(h.state)
+	return []reckon.Strike{{From: from, To: to, Name: does + " " + describeRole(k.role), Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+		nodes, err := k.on(c).targetNodes(ctx)
 		if err != nil {
 			return reckon.Injection{}, err
 		}
-		return inject(ctx, did+" "+list(inOrder(names(nodes))), holdAll(c, nodes, h.state)...)
+		return inject(ctx, did+" "+joinNames(sortedHosts(nodeNames(nodes))), holdAll(c, nodes, h.state)...)
 	}}}
 }

@@ -21,22 +21,23 @@ func init() {
 		Doc: "the leader and one follower are repeatedly cut from each other for --mtbf, and reconnected for " +
 			"as long",
 		Source: "the 2020 Cloudflare outage",
-		New:    newIntermittent(intermittent{role: leads, first: "cut WHO and one follower from each other", again: "cut the same two from each other again", bind: theLink}),
+		New:    newIntermittent(intermittent{role: roleLeader, first: "cut WHO and one follower from each other", again: "cut the same two from each other again", bind: linkToFollower}),
 	})
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
 		Name: "intermittent-full",
 		Doc: "one follower is repeatedly cut from all other nodes for --mtbf, and reconnected for as long. The " +
 			"others keep a majority",
 		Source: "NEAT: complete partition, flapping",
-		New:    newIntermittent(intermittent{role: follows, first: "cut WHO from every other node", again: "cut the same one from every other node again", bind: theNode}),
+		New:    newIntermittent(intermittent{role: roleFollower, first: "cut WHO from every other node", again: "cut the same one from every other node again", bind: linksToOtherNodes}),
 	})
 }
 
-// intermittent is a cut that comes and goes. Its first strike chooses the nodes for all.
+// intermittent is a cut that is repeatedly injected and healed. The first injection chooses the nodes for all later
+// ones.
 type intermittent struct {
 	role         string
-	first, again string // what the first strike does, and what the others do
-	bind         func(context.Context, *site) (string, link.Matrix, error)
+	first, again string // descriptions of the first injection and of later ones
+	bind         func(context.Context, *resolver) (string, link.Matrix, error)
 
 	mtbf time.Duration
 	mode reckon.CutMode
@@ -51,37 +52,37 @@ func newIntermittent(f intermittent) func(*pflag.FlagSet) reckon.Fault {
 	}
 }
 
-// leastMTBF bounds the number of strikes in a window.
-const leastMTBF = 10 * time.Millisecond
+// minMTBF limits the number of injections in a window.
+const minMTBF = 10 * time.Millisecond
 
 func (f *intermittent) Validate(s reckon.Setting) error {
 	least, why := 3, "so that the others are a majority"
-	if f.role == leads && (s.Target == "" || s.Target == leads) {
+	if f.role == roleLeader && (s.Target == "" || s.Target == roleLeader) {
 		least, why = 2, "so that there is a follower"
 	}
-	from, to := middle(s)
+	from, to := middleThird(s)
 	switch {
-	case f.mtbf < leastMTBF:
-		return fmt.Errorf("--mtbf %v: want at least %v", f.mtbf, leastMTBF)
+	case f.mtbf < minMTBF:
+		return fmt.Errorf("--mtbf %v: want at least %v", f.mtbf, minMTBF)
 	case f.mtbf > to-from:
 		return fmt.Errorf("--mtbf %v: want at most %v, for which the fault lasts", f.mtbf, to-from)
 	}
-	return first([]error{oneTarget.check(s), wantNodes(s, least, 0, why), noLinkDown(f.mode)})
+	return firstError([]error{oneTarget.check(s), wantNodes(s, least, 0, why), noLinkDown(f.mode)})
 }
 
-func (f *intermittent) Requires() []reckon.Requirement { return required(f.mode) }
+func (f *intermittent) Requires() []reckon.Requirement { return cutRequirements(f.mode) }
 
 func (*intermittent) HealsItself() bool { return true }
 
-// Injections returns how many strikes Strikes would return.
+// Injections returns the length of the list that Strikes would return.
 func (f *intermittent) Injections(s reckon.Setting) int {
-	from, to := middle(s)
-	return int((to-from-1)/max(f.mtbf, leastMTBF)/2) + 1 // Validate may not have run yet
+	from, to := middleThird(s)
+	return int((to-from-1)/max(f.mtbf, minMTBF)/2) + 1 // Validate may not have run yet
 }
 
 func (f *intermittent) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.Strike) {
-	from, to := middle(s)
-	k := draw(s, f.role, rng)
+	from, to := middleThird(s)
+	k := drawTarget(s, f.role, rng)
 	var bound link.Matrix
 	var detail string
 	strike := func(ctx context.Context, c reckon.Cluster) (in reckon.Injection, err error) {
@@ -92,7 +93,7 @@ func (f *intermittent) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.S
 		}
 		return inject(ctx, detail, cut(c, bound.Paths(), f.mode))
 	}
-	name := k.name(f.first)
+	name := k.describe(f.first)
 	for at := from; at < to; at += 2 * f.mtbf {
 		all = append(all, reckon.Strike{From: at, To: min(at+f.mtbf, to), Name: name, Inject: strike})
 		name = f.again
@@ -100,21 +101,21 @@ func (f *intermittent) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.S
 	return all
 }
 
-// theLink returns the link between the target and one follower.
-func theLink(ctx context.Context, g *site) (string, link.Matrix, error) {
-	a, b, err := g.pair(ctx)
+// linkToFollower returns the link between the target and one follower.
+func linkToFollower(ctx context.Context, g *resolver) (string, link.Matrix, error) {
+	a, b, err := g.targetAndFollower(ctx)
 	if err != nil {
 		return "", nil, err
 	}
 	return fmt.Sprintf("cut %s and %s from each other", a, b), link.Cut([]string{a}, []string{b}), nil
 }
 
-// theNode returns all links between the target and the other nodes.
-func theNode(ctx context.Context, g *site) (string, link.Matrix, error) {
-	n, err := g.one(ctx)
+// linksToOtherNodes returns all links between the target and the other nodes.
+func linksToOtherNodes(ctx context.Context, g *resolver) (string, link.Matrix, error) {
+	n, err := g.targetNode(ctx)
 	if err != nil {
 		return "", nil, err
 	}
-	others := g.others(n.Name())
-	return fmt.Sprintf("cut %s from %s", n.Name(), list(inOrder(others))), link.Cut([]string{n.Name()}, others), nil
+	others := g.otherNames(n.Name())
+	return fmt.Sprintf("cut %s from %s", n.Name(), joinNames(sortedHosts(others))), link.Cut([]string{n.Name()}, others), nil
 }

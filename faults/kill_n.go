@@ -41,17 +41,17 @@ func (k *killN) Validate(s reckon.Setting) error {
 
 func (k *killN) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	from, to := s.Window(0, s.Duration)
-	drawn := draw(s, anyone, rng)
-	does, did := verbs(k.signal)
+	drawn := drawTarget(s, roleRandom, rng)
+	does, did := stateVerbs(k.signal)
 	name := fmt.Sprintf("%s %d nodes", does, k.n)
 	if k.n == 1 {
 		name = does + " one node"
 	}
 	return []reckon.Strike{{From: from, To: to, Name: name, Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-		nodes, err := drawn.on(c).some(k.n)
+		nodes, err := drawn.on(c).pickLive(k.n)
 		if err != nil {
 			return reckon.Injection{}, err
 		}
-		return inject(ctx, did+" "+list(inOrder(names(nodes))), holdAll(c, nodes, k.signal)...)
+		return inject(ctx, did+" "+joinNames(sortedHosts(nodeNames(nodes))), holdAll(c, nodes, k.signal)...)
 	}}}
 }

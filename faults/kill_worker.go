@@ -24,15 +24,15 @@ func init() {
 
 type killWorker struct{}
 
-// workerGone is how long the worker has no process.
-const workerGone = time.Second
+// workerDowntime is how long the worker stays dead.
+const workerDowntime = time.Second
 
 func (killWorker) Only() reckon.ClusterKind { return reckon.RealOnly }
 
 func (f killWorker) Validate(s reckon.Setting) error { return wantWorkers(s, f) }
 
-// Trial returns one whose passes are long enough to be interrupted. The fault causes no election,
-// so the election timeout may be longer.
+// Trial returns test settings whose passes are long enough to be interrupted. The fault causes no election, so the
+// election timeout may be longer.
 func (killWorker) Trial() reckon.Trial {
 	return reckon.Trial{Workload: "uniform,kibishii", Flags: map[string][]string{
 		"number-clients": {"2"}, "failure-timeout": {"1s"}, "rate": {"50"},
@@ -41,8 +41,8 @@ func (killWorker) Trial() reckon.Trial {
 }
 
 func (killWorker) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
-	from, to := s.Window(s.Duration/3, s.Duration/3+workerGone)
-	drawn := oneWorker(rng)
+	from, to := s.Window(s.Duration/3, s.Duration/3+workerDowntime)
+	drawn := drawWorker(rng)
 	return []reckon.Strike{{From: from, To: to, Name: "kill a worker", Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
 		w, err := drawn(c)
 		if err != nil {

@@ -14,23 +14,23 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-// linkFault strikes once, in the middle third of the load: a row of the table below.
+// linkFault is a fault on links that is injected once, in the middle third of the load. Each is a row of linkFaults.
 type linkFault struct {
 	name   string
 	doc    string // what it does; all rows share one window, which is described once
 	source string // where it comes from
-	// plan describes the strike, for the plan; WHO stands for its target.
-	plan  string
-	role  string // its target by default; "" if it has none
-	takes takes
-	// least and most bound the number of nodes (0: no bound); why says the reason.
-	least, most int
-	why         string
-	recent      bool                                                // it was not there when churn was first recorded
-	uncut       bool                                                // it cuts nothing, so it has no --cut
-	alone       bool                                                // it cuts hosts off from all others, so an interface may go down
-	also        func(s reckon.Setting) error                        // what else it needs, or nil
-	apply       func(context.Context, *site) (string, []act, error) // injects it, and returns the detail, for people
+	// plan describes the injection in the plan; WHO stands for its target.
+	plan    string
+	role    string // its target by default; "" if it has none
+	accepts targetRule
+	// minNodes and maxNodes bound the number of nodes (0: no bound); why gives the reason.
+	minNodes, maxNodes int
+	why                string
+	recent             bool                                                       // added after churn was first recorded
+	degrades           bool                                                       // it cuts nothing, so it has no --cut
+	isolates           bool                                                       // it cuts hosts off from all others, so an interface may go down
+	validate           func(s reckon.Setting) error                               // further validation, or nil
+	apply              func(context.Context, *resolver) (string, []action, error) // returns the description and the actions
 }
 
 // linkFaults affect a set of links. Sources: NEAT is Alquraan et al., OSDI 2018;
@@ -41,92 +41,92 @@ var linkFaults = []linkFault{
 	{ // NEAT's and Nifty's partial partition. It has no effect with pre-vote, and an election at the heal without.
 		name: "partial-partition", doc: "the leader and one follower are cut from each other, both ways; all else stays connected",
 		source: "NEAT (OSDI'18), Nifty (OSDI'20)",
-		plan:   "cut WHO and one follower from each other", role: leads, takes: oneTarget,
-		least: 2, why: "so that there is a follower", apply: partialPartition,
+		plan:   "cut WHO and one follower from each other", role: roleLeader, accepts: oneTarget,
+		minNodes: 2, why: "so that there is a follower", apply: partialPartition,
 	},
 	{ // NEAT's complete partition of one node.
 		name: "isolate", doc: "the leader is cut from every node and client",
 		source: "NEAT: complete partition",
-		plan:   "cut WHO from every node and client", role: leads, takes: anyTarget,
-		least: 2, why: "so that there is another", alone: true, apply: isolate,
+		plan:   "cut WHO from every node and client", role: roleLeader, accepts: anyTarget,
+		minNodes: 2, why: "so that there is another", isolates: true, apply: isolate,
 	},
 	{
 		name: "isolate-follower", doc: "one follower is cut from every node and client",
 		source: "NEAT: complete partition",
-		plan:   "cut WHO from every node and client", role: follows,
-		least: 2, why: "so that there is a follower", alone: true, apply: isolate,
+		plan:   "cut WHO from every node and client", role: roleFollower,
+		minNodes: 2, why: "so that there is a follower", isolates: true, apply: isolate,
 	},
-	{ // A member that clients reach and that reaches no leader: what it answers is where stores differ.
+	{ // Clients reach a node that cannot reach the leader. Stores differ in how it responds.
 		name: "detach-follower", doc: "one follower is cut from the other nodes, but clients still reach it",
 		source: "NEAT: partial partition",
-		plan:   "cut WHO from the other nodes", role: follows,
-		least: 3, why: "so that the others have a leader", recent: true, apply: detach,
+		plan:   "cut WHO from the other nodes", role: roleFollower,
+		minNodes: 3, why: "so that the others have a leader", recent: true, apply: detach,
 	},
 	{ // NEAT's simplex partition.
 		name: "one-way", doc: "the leader's packets to the other nodes are lost; theirs arrive",
 		source: "NEAT: simplex partition",
-		plan:   "lose the packets of WHO to the other nodes", role: leads, takes: anyTarget,
-		least: 2, why: "so that there is another", apply: oneWay,
+		plan:   "lose the packets of WHO to the other nodes", role: roleLeader, accepts: anyTarget,
+		minNodes: 2, why: "so that there is another", apply: oneWay,
 	},
 	{
 		name: "one-way-in", doc: "the other nodes' packets to the leader are lost; its own arrive",
 		source: "NEAT: simplex partition",
-		plan:   "lose the packets of the other nodes to WHO", role: leads, takes: anyTarget,
-		least: 2, why: "so that there is another", apply: oneWayIn,
+		plan:   "lose the packets of the other nodes to WHO", role: roleLeader, accepts: anyTarget,
+		minNodes: 2, why: "so that there is another", apply: oneWayIn,
 	},
 	{ // Jepsen's partition-random-halves, always with a majority on one side.
 		name: "majority", doc: "a random majority of the nodes and the rest are cut from each other",
-		source: "NEAT: complete partition; Jepsen's random halves",
-		plan:   "cut a random majority and the rest from each other",
-		least:  3, why: "so that somebody is left over", apply: halves,
+		source:   "NEAT: complete partition; Jepsen's random halves",
+		plan:     "cut a random majority and the rest from each other",
+		minNodes: 3, why: "so that somebody is left over", apply: halves,
 	},
 	{ // Jepsen's majorities-ring.
 		name: "ring", doc: "the nodes form a ring in which each is connected to a majority, no two to the same one",
-		source: "Jepsen's majorities-ring",
-		plan:   "leave every node the neighbours in a random ring that make a majority with it",
-		least:  5, why: "so that majorities can differ", apply: ring,
+		source:   "Jepsen's majorities-ring",
+		plan:     "leave every node the neighbours in a random ring that make a majority with it",
+		minNodes: 5, why: "so that majorities can differ", apply: ring,
 	},
 	{ // Jepsen's bridge.
 		name: "bridge", doc: "the nodes are split into two halves that are connected only through one node, drawn at random",
 		source: "Jepsen's bridge; NEAT: partial partition",
-		plan:   "cut two random halves from each other that meet in WHO", role: anyone, takes: oneTarget,
-		least: 3, why: "so that there is somebody on either side", apply: bridge,
+		plan:   "cut two random halves from each other that meet in WHO", role: roleRandom, accepts: oneTarget,
+		minNodes: 3, why: "so that there is somebody on either side", apply: bridge,
 	},
 	{ // OmniPaxos, section 2, published for five nodes. With more, the hub is still the only one that sees a majority.
 		name: "quorum-loss", doc: "every link is cut except those of one follower, which is then the only node connected to a majority",
-		source: "OmniPaxos (EuroSys'23)",
-		plan:   "cut every link that does not touch one follower",
-		least:  5, why: "so that a node that sees only the quorum-connected one sees no majority", apply: quorumLoss,
+		source:   "OmniPaxos (EuroSys'23)",
+		plan:     "cut every link that does not touch one follower",
+		minNodes: 5, why: "so that a node that sees only the quorum-connected one sees no majority", apply: quorumLoss,
 	},
 	{ // OmniPaxos, section 2. With three nodes it is partial-partition, under the name of the publication.
 		name: "chained", doc: "the leader and one follower are cut from each other, and both stay connected to the third node",
 		source: "OmniPaxos (EuroSys'23)",
-		plan:   "cut the leader and one follower from each other, with the third between them", role: leads,
-		least: 3, most: 3, why: "as published; partial-partition cuts the same link among more", apply: partialPartition,
+		plan:   "cut the leader and one follower from each other, with the third between them", role: roleLeader,
+		minNodes: 3, maxNodes: 3, why: "as published; partial-partition cuts the same link among more", apply: partialPartition,
 	},
 	{ // Howard & Abraham's second topology: 1, 2 and 3 see each other, 4 leads and sees only 2, 5 is dead.
 		name: "no-quorum-leader", doc: "the leader is connected to one follower only, which is connected to two more; the fifth node is dead (SIGKILL)",
-		source: "Howard & Abraham 2020, second topology",
-		plan:   "leave the leader one of three followers that see each other, and kill the fifth",
-		least:  5, most: 5, why: "as published", apply: noQuorumLeader,
+		source:   "Howard & Abraham 2020, second topology",
+		plan:     "leave the leader one of three followers that see each other, and kill the fifth",
+		minNodes: 5, maxNodes: 5, why: "as published", apply: noQuorumLeader,
 	},
 	{ // Cloudflare: a switch that lost some of the packets between some of the nodes.
 		name: "flaky-link", doc: "30% of the packets between the leader and one follower are lost, both ways",
 		source: "the 2020 Cloudflare outage",
-		plan:   "lose 30% of the packets between WHO and one follower", role: leads, takes: oneTarget,
-		least: 2, why: "so that there is a follower", uncut: true, apply: flakyLink,
+		plan:   "lose 30% of the packets between WHO and one follower", role: roleLeader, accepts: oneTarget,
+		minNodes: 2, why: "so that there is a follower", degrades: true, apply: flakyLink,
 	},
 	{
 		name: "slow-link", doc: "the latency between the leader and the other nodes is ten times as high",
 		source: "chaos-mesh",
-		plan:   "make the links of WHO to the other nodes ten times as slow", role: leads, takes: anyTarget,
-		least: 2, why: "so that there is another", uncut: true, also: wantLatency, apply: slowLink,
+		plan:   "make the links of WHO to the other nodes ten times as slow", role: roleLeader, accepts: anyTarget,
+		minNodes: 2, why: "so that there is another", degrades: true, validate: wantLatency, apply: slowLink,
 	},
 	{
 		name: "lossy", doc: "10% of the packets between the leader and the other nodes are lost, both ways",
 		source: "chaos-mesh",
-		plan:   "lose 10% of the packets between WHO and the other nodes", role: leads, takes: anyTarget,
-		least: 2, why: "so that there is another", uncut: true, apply: lossy,
+		plan:   "lose 10% of the packets between WHO and the other nodes", role: roleLeader, accepts: anyTarget,
+		minNodes: 2, why: "so that there is another", degrades: true, apply: lossy,
 	},
 }
 
@@ -137,9 +137,9 @@ func init() {
 			Doc:    row.doc,
 			Source: row.source,
 			New: func(fs *pflag.FlagSet) reckon.Fault {
-				f := &links{linkFault: row}
-				if row.uncut {
-					f.size.bind(fs)
+				f := &configuredLinkFault{linkFault: row}
+				if row.degrades {
+					f.impairments.bind(fs)
 				} else {
 					reckon.CutModeVar(fs, &f.mode)
 				}
@@ -149,36 +149,35 @@ func init() {
 	}
 }
 
-// links is one of linkFaults with its flags.
-type links struct {
+// configuredLinkFault is one of linkFaults with its flags.
+type configuredLinkFault struct {
 	linkFault
-	mode reckon.CutMode
-	size size
+	mode        reckon.CutMode
+	impairments impairments
 }
 
-func (f *links) Validate(s reckon.Setting) error {
-	if f.alone && f.takes == anyTarget && targetsApp(s) {
+func (f *configuredLinkFault) Validate(s reckon.Setting) error {
+	if f.isolates && f.accepts == anyTarget && targetsApp(s) {
 		return nil
 	}
-	least := f.least
-	if f.takes == oneTarget && s.Target != "" && s.Target != leads {
+	least := f.minNodes
+	if f.accepts == oneTarget && s.Target != "" && s.Target != roleLeader {
 		least = max(least, 3) // the target may be a follower, and needs another
 	}
-	errs := []error{f.takes.check(s), wantNodes(s, least, f.most, f.why)}
-	if f.also != nil && !f.size.given {
-		errs = append(errs, f.also(s))
+	errs := []error{f.accepts.check(s), wantNodes(s, least, f.maxNodes, f.why)}
+	if f.validate != nil && !f.impairments.given {
+		errs = append(errs, f.validate(s))
 	}
-	if f.uncut {
-		errs = append(errs, f.size.validate(s, link.Cut(s.Nodes, s.Nodes).Paths()))
+	if f.degrades {
+		errs = append(errs, f.impairments.validate(s, link.Cut(s.Nodes, s.Nodes).Paths()))
 	}
-	if !f.alone {
+	if !f.isolates {
 		errs = append(errs, noLinkDown(f.mode))
 	}
-	return first(errs)
+	return firstError(errs)
 }
 
-// first returns the first error, if any.
-func first(errs []error) error {
+func firstError(errs []error) error {
 	for _, err := range errs {
 		if err != nil {
 			return err
@@ -187,8 +186,8 @@ func first(errs []error) error {
 	return nil
 }
 
-// noLinkDown refuses --cut link-down for a cut of only some of a host's paths: it would take all of
-// them.
+// noLinkDown rejects --cut link-down for a fault that cuts only some of a host's paths, because that mode would cut all
+// of them.
 func noLinkDown(w reckon.CutMode) error {
 	if w == reckon.LinkDown {
 		return errors.New("--cut link-down: takes down a host's only interface, so only isolate and isolate-follower can use it; want drop or reset")
@@ -196,32 +195,32 @@ func noLinkDown(w reckon.CutMode) error {
 	return nil
 }
 
-func (f *links) Notes() []string { return f.size.notes() }
+func (f *configuredLinkFault) Notes() []string { return f.impairments.notes() }
 
-func (f *links) Requires() []reckon.Requirement { return required(f.mode) }
+func (f *configuredLinkFault) Requires() []reckon.Requirement { return cutRequirements(f.mode) }
 
-// HealsItself: churn draws among the faults for which this is true, so for a new row it is not, or
-// recorded runs of churn would have other strikes.
-func (f *links) HealsItself() bool { return !f.recent }
+// HealsItself reports whether churn may draw the fault. It is false for newer rows, because they would change the
+// injections of recorded churn runs.
+func (f *configuredLinkFault) HealsItself() bool { return !f.recent }
 
-// Trial returns one with enough nodes for the fault. Most fit any number, and need none.
-func (f *links) Trial() reckon.Trial {
-	if f.least < 5 {
+// Trial returns test settings with enough nodes for the fault. The default is enough for most.
+func (f *configuredLinkFault) Trial() reckon.Trial {
+	if f.minNodes < 5 {
 		return reckon.Trial{}
 	}
-	return fiveNodes()
+	return fiveNodeTrial()
 }
 
-func (f *links) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
-	from, to := middle(s)
-	k := draw(s, f.role, rng)
-	name := k.name(f.plan)
-	if f.size.given {
-		shape, _ := f.size.shape(link.Shape{}) // has been validated
-		name = fmt.Sprintf("add to links of %s: %v", who(k.role), shape)
+func (f *configuredLinkFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
+	from, to := middleThird(s)
+	k := drawTarget(s, f.role, rng)
+	name := k.describe(f.plan)
+	if f.impairments.given {
+		shape, _ := f.impairments.shape(link.Shape{}) // has been validated
+		name = fmt.Sprintf("add to links of %s: %v", describeRole(k.role), shape)
 	}
 	return []reckon.Strike{{From: from, To: to, Name: name, Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-		detail, acts, err := f.apply(ctx, k.on(c).cutting(f.mode).sized(&f.size))
+		detail, acts, err := f.apply(ctx, k.on(c).withCutMode(f.mode).withImpairments(&f.impairments))
 		if err != nil {
 			return reckon.Injection{}, err
 		}
@@ -229,12 +228,12 @@ func (f *links) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	}}}
 }
 
-// cut returns what cuts all paths of the matrix.
-func (g *site) cut(m link.Matrix) []act { return []act{cut(g, m.Paths(), g.mode)} }
+// cut returns the actions that cut all paths of the matrix.
+func (g *resolver) cut(m link.Matrix) []action { return []action{cut(g, m.Paths(), g.mode)} }
 
-// pair returns the target, a single node, and one follower other than it.
-func (g *site) pair(ctx context.Context) (a, b string, err error) {
-	n, err := g.one(ctx)
+// targetAndFollower returns the target, a single node, and one follower other than it.
+func (g *resolver) targetAndFollower(ctx context.Context) (a, b string, err error) {
+	n, err := g.targetNode(ctx)
 	if err != nil {
 		return "", "", err
 	}
@@ -245,63 +244,63 @@ func (g *site) pair(ctx context.Context) (a, b string, err error) {
 	return n.Name(), f[0].Name(), nil
 }
 
-func partialPartition(ctx context.Context, g *site) (string, []act, error) {
-	a, b, err := g.pair(ctx)
+func partialPartition(ctx context.Context, g *resolver) (string, []action, error) {
+	a, b, err := g.targetAndFollower(ctx)
 	if err != nil {
 		return "", nil, err
 	}
 	return fmt.Sprintf("cut %s and %s from each other", a, b), g.cut(link.Cut([]string{a}, []string{b})), nil
 }
 
-func isolate(ctx context.Context, g *site) (string, []act, error) {
-	nodes, err := g.struck(ctx)
+func isolate(ctx context.Context, g *resolver) (string, []action, error) {
+	nodes, err := g.targetNodes(ctx)
 	if err != nil {
 		return "", nil, err
 	}
-	hosts := everybody(g.setting)
-	var acts []act
+	hosts := allHosts(g.setting)
+	var acts []action
 	for _, n := range nodes { // a cut each, because an interface belongs to one host
 		acts = append(acts, g.cut(link.Cut([]string{n.Name()}, hosts))...)
 	}
-	return fmt.Sprintf("cut %s from every node and client", list(inOrder(names(nodes)))), acts, nil
+	return fmt.Sprintf("cut %s from every node and client", joinNames(sortedHosts(nodeNames(nodes)))), acts, nil
 }
 
-func detach(ctx context.Context, g *site) (string, []act, error) {
-	n, err := g.one(ctx)
+func detach(ctx context.Context, g *resolver) (string, []action, error) {
+	n, err := g.targetNode(ctx)
 	if err != nil {
 		return "", nil, err
 	}
-	return fmt.Sprintf("cut %s from the other nodes; clients still reach it", n.Name()), g.cut(link.Cut([]string{n.Name()}, g.others(n.Name()))), nil
+	return fmt.Sprintf("cut %s from the other nodes; clients still reach it", n.Name()), g.cut(link.Cut([]string{n.Name()}, g.otherNames(n.Name()))), nil
 }
 
-// everybody returns every host of the run, also those that the system does not use: a host whose
-// interface is down reaches none of them.
-func everybody(s reckon.Setting) []string {
+// allHosts returns every host of the run. It includes those that the system does not use, because a host whose
+// interface is down cannot reach them either.
+func allHosts(s reckon.Setting) []string {
 	all := slices.Concat(s.Nodes, s.Clients)
 	for p := range s.Links {
 		all = append(all, p.From, p.To)
 	}
-	return slices.Compact(inOrder(all))
+	return slices.Compact(sortedHosts(all))
 }
 
-func oneWay(ctx context.Context, g *site) (string, []act, error) {
+func oneWay(ctx context.Context, g *resolver) (string, []action, error) {
 	return g.simplex(ctx, false, "lost the packets of %s to %s")
 }
 
-func oneWayIn(ctx context.Context, g *site) (string, []act, error) {
+func oneWayIn(ctx context.Context, g *resolver) (string, []action, error) {
 	return g.simplex(ctx, true, "lost the packets to %s from %s")
 }
 
 // simplex cuts the paths from the target to the other nodes or, if back, those in the other
 // direction.
-func (g *site) simplex(ctx context.Context, back bool, detail string) (string, []act, error) {
-	nodes, err := g.struck(ctx)
+func (g *resolver) simplex(ctx context.Context, back bool, detail string) (string, []action, error) {
+	nodes, err := g.targetNodes(ctx)
 	if err != nil {
 		return "", nil, err
 	}
 	m := link.Matrix{}
 	for _, n := range nodes {
-		for _, o := range g.others(n.Name()) {
+		for _, o := range g.otherNames(n.Name()) {
 			p := link.Path{From: n.Name(), To: o}
 			if back {
 				p = p.Back()
@@ -311,22 +310,22 @@ func (g *site) simplex(ctx context.Context, back bool, detail string) (string, [
 	}
 	others := "the other nodes"
 	if len(nodes) == 1 {
-		others = list(inOrder(g.others(nodes[0].Name())))
+		others = joinNames(sortedHosts(g.otherNames(nodes[0].Name())))
 	}
-	return fmt.Sprintf(detail, list(inOrder(names(nodes))), others), g.cut(m), nil
+	return fmt.Sprintf(detail, joinNames(sortedHosts(nodeNames(nodes))), others), g.cut(m), nil
 }
 
-func halves(_ context.Context, g *site) (string, []act, error) {
+func halves(_ context.Context, g *resolver) (string, []action, error) {
 	many := len(g.order)/2 + 1
 	a, b := g.order[:many], g.order[many:]
-	return fmt.Sprintf("cut %s from %s", list(inOrder(a)), list(inOrder(b))), g.cut(link.Cut(a, b)), nil
+	return fmt.Sprintf("cut %s from %s", joinNames(sortedHosts(a)), joinNames(sortedHosts(b))), g.cut(link.Cut(a, b)), nil
 }
 
 // ring leaves each node connected to those at most reach steps away in a ring of random order,
 // which with it are a majority. With five nodes reach is 1:
 //
 //	1 sees 5 1 2    2 sees 1 2 3    3 sees 2 3 4    4 sees 3 4 5    5 sees 4 5 1
-func ring(_ context.Context, g *site) (string, []act, error) {
+func ring(_ context.Context, g *resolver) (string, []action, error) {
 	n := len(g.order)
 	reach := (n/2 + 1) / 2 // 2*reach + 1 is the smallest odd number that is at least a majority
 	m := link.Matrix{}
@@ -346,28 +345,28 @@ func ring(_ context.Context, g *site) (string, []act, error) {
 	return fmt.Sprintf("left each node %s in the ring %s", neighbours, strings.Join(g.order, " ")), g.cut(m), nil
 }
 
-func bridge(ctx context.Context, g *site) (string, []act, error) {
-	n, err := g.one(ctx)
+func bridge(ctx context.Context, g *resolver) (string, []action, error) {
+	n, err := g.targetNode(ctx)
 	if err != nil {
 		return "", nil, err
 	}
 	rest := slices.DeleteFunc(slices.Clone(g.order), func(name string) bool { return name == n.Name() })
 	a, b := rest[:len(rest)/2], rest[len(rest)/2:]
-	return fmt.Sprintf("cut %s from %s; %s sees both sides", list(inOrder(a)), list(inOrder(b)), n.Name()), g.cut(link.Cut(a, b)), nil
+	return fmt.Sprintf("cut %s from %s; %s sees both sides", joinNames(sortedHosts(a)), joinNames(sortedHosts(b)), n.Name()), g.cut(link.Cut(a, b)), nil
 }
 
-func quorumLoss(ctx context.Context, g *site) (string, []act, error) {
+func quorumLoss(ctx context.Context, g *resolver) (string, []action, error) {
 	f, err := g.followers(ctx, 1)
 	if err != nil {
 		return "", nil, err
 	}
 	hub := f[0].Name()
-	rest := g.others(hub)
+	rest := g.otherNames(hub)
 	return fmt.Sprintf("cut every link that does not touch %s", hub), g.cut(link.Cut(rest, rest)), nil
 }
 
-func noQuorumLeader(ctx context.Context, g *site) (string, []act, error) {
-	four, err := g.leads(ctx)
+func noQuorumLeader(ctx context.Context, g *resolver) (string, []action, error) {
+	four, err := g.liveLeader(ctx)
 	if err != nil {
 		return "", nil, err
 	}
@@ -376,13 +375,13 @@ func noQuorumLeader(ctx context.Context, g *site) (string, []act, error) {
 		return "", nil, err
 	}
 	one, two, three := f[0].Name(), f[1].Name(), f[2].Name()
-	fifth := g.others(four.Name(), one, two, three)[0] // it may be dead already: then it is held dead once more
+	fifth := g.otherNames(four.Name(), one, two, three)[0] // it may be dead already: then it is held dead once more
 	var five []reckon.Node
 	for _, n := range g.Nodes() {
 		if n.Name() == fifth {
 			five = append(five, n)
 		}
 	}
-	detail := fmt.Sprintf("killed %s, and cut %s from %s; %s sees them all", fifth, four.Name(), list(inOrder([]string{one, three})), two)
+	detail := fmt.Sprintf("killed %s, and cut %s from %s; %s sees them all", fifth, four.Name(), joinNames(sortedHosts([]string{one, three})), two)
 	return detail, append(holdAll(g.Cluster, five, reckon.Dead), g.cut(link.Cut([]string{four.Name()}, []string{one, three}))...), nil
 }

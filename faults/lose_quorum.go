@@ -14,8 +14,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/admin"
 )
 
-// The disaster that etcd's documentation is about: no majority is left that could ever come back. What the
-// survivor had not received is gone, and the administrator accepts that.
+// A majority of the nodes is lost permanently, as in etcd's guide to disaster recovery. Writes that the survivor had
+// not received are lost, and the administrator accepts that.
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
 		Name: "lose-quorum",
@@ -36,38 +36,39 @@ func (loseQuorum) Salvages() bool { return true }
 func (loseQuorum) HealsItself() bool { return false } // what was lost stays lost
 
 func (f loseQuorum) Validate(s reckon.Setting) error {
-	errs := []error{s.Suffers(f), oneTarget.check(s), wantNodes(s, 3, 0, "so that a majority can be lost"), administrable(s)}
-	if _, to := middle(s); back(to, len(s.Nodes)-2) >= s.Duration {
-		errs = append(errs, fmt.Errorf("etcd accepts new members one by one, which takes longer than the load of %v: want --duration %v, or an earlier or shorter fault", s.Duration, enough(s)))
+	errs := []error{s.Suffers(f), oneTarget.check(s), wantNodes(s, 3, 0, "so that a majority can be lost"), checkAdminSupport(s)}
+	if _, to := middleThird(s); replacementTime(to, len(s.Nodes)-2) >= s.Duration {
+		errs = append(errs, fmt.Errorf("etcd accepts new members one by one, which takes longer than the load of %v: want --duration %v, or an earlier or shorter fault", s.Duration, minRecoveryLoad(s)))
 	}
-	return first(errs)
+	return firstError(errs)
 }
 
-// enough returns the shortest load, in whole seconds, within which all lost nodes are replaced. A longer load also has a
-// later fault, unless the user says when it is.
-func enough(s reckon.Setting) time.Duration {
+// minRecoveryLoad returns the shortest load, in whole seconds, within which all lost nodes are replaced. A longer load
+// also moves the fault later, unless the user has set its time.
+func minRecoveryLoad(s reckon.Setting) time.Duration {
 	for {
 		s.Duration = s.Duration.Truncate(time.Second) + time.Second
-		if _, to := middle(s); back(to, len(s.Nodes)-2) < s.Duration {
+		if _, to := middleThird(s); replacementTime(to, len(s.Nodes)-2) < s.Duration {
 			return s.Duration
 		}
 	}
 }
 
-// How long after one new member the next can join: etcd accepts it once the others have been connected for a
-// while. The first takes longer, as it makes two members of one, which agree on nothing until it runs; and it
-// asks the other for what the two would have to agree on, until it gives up.
+// The time between two new members joining. etcd accepts a member only after the others have been connected for
+// minConnectedTime. The first join takes longer: it turns a cluster of one into a cluster of two, which has no quorum
+// until the new member runs. The new member meanwhile sends a request that needs a quorum, and waits until that times
+// out.
 const (
-	joinsFirst = 7 * time.Second
-	joins      = connected + 2*time.Second
+	firstJoinDelay = 7 * time.Second
+	joinInterval   = minConnectedTime + 2*time.Second
 )
 
-// back returns when the i-th lost node is replaced.
-func back(to time.Duration, i int) time.Duration {
+// replacementTime returns when the i-th lost node is replaced, if the fault's window ends at to.
+func replacementTime(to time.Duration, i int) time.Duration {
 	if i == 0 {
 		return to
 	}
-	return to + joinsFirst + time.Duration(i)*joins
+	return to + firstJoinDelay + time.Duration(i)*joinInterval
 }
 
 // Trial is long enough for three nodes.
@@ -76,46 +77,46 @@ func (loseQuorum) Trial() reckon.Trial {
 }
 
 func (loseQuorum) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.Strike) {
-	from, to := middle(s)
-	left := &survivor{of: draw(s, follows, rng)}
+	from, to := middleThird(s)
+	left := &survivor{target: drawTarget(s, roleFollower, rng)}
 	for i := range len(s.Nodes) - 1 {
-		name := fmt.Sprintf("%s (%d of %d)", left.of.name("lose every node but WHO for good"), i+1, len(s.Nodes)-1)
-		all = append(all, reckon.Strike{From: from, To: back(to, i), Line: lost(i), Name: name, Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-			stays, err := left.on(ctx, c)
+		name := fmt.Sprintf("%s (%d of %d)", left.target.describe("lose every node but WHO for good"), i+1, len(s.Nodes)-1)
+		all = append(all, reckon.Strike{From: from, To: replacementTime(to, i), Line: lostNodeLine(i), Name: name, Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+			stays, err := left.resolve(ctx, c)
 			if err != nil {
 				return reckon.Injection{}, err
 			}
 			n := slices.DeleteFunc(c.Nodes(), func(n reckon.Node) bool { return n.Name() == stays.Name() })[i]
-			acts := append(holdAll(c, []reckon.Node{n}, reckon.Dead), administer(c, n, admin.Lose)...)
+			acts := append(holdAll(c, []reckon.Node{n}, reckon.Dead), adminActions(c, n, admin.Lose)...)
 			return inject(ctx, fmt.Sprintf("lost %s with its disk; %s is to survive", n.Name(), stays.Name()), acts...)
 		}})
 	}
 	halfway := from + (to-from)/2
-	return append(all, reckon.Strike{From: halfway, To: halfway + (to-halfway)/4, Line: "salvage", Joins: lost(0), Name: "make a new cluster of the survivor", Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-		n, err := left.on(ctx, c)
+	return append(all, reckon.Strike{From: halfway, To: halfway + (to-halfway)/4, Line: "salvage", Joins: lostNodeLine(0), Name: "make a new cluster of the survivor", Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+		n, err := left.resolve(ctx, c)
 		if err != nil {
 			return reckon.Injection{}, err
 		}
-		acts := append(administer(c, n, admin.Salvage), holdAll(c, []reckon.Node{n}, reckon.Dead)...)
+		acts := append(adminActions(c, n, admin.Salvage), holdAll(c, []reckon.Node{n}, reckon.Dead)...)
 		return inject(ctx, "ended "+n.Name()+", to make a new cluster of it", acts...)
 	}})
 }
 
-// lost names the line of the i-th node that is lost.
-func lost(i int) string { return fmt.Sprintf("lost %d", i) }
+// lostNodeLine returns the Strike.Line of the i-th lost node.
+func lostNodeLine(i int) string { return fmt.Sprintf("lost %d", i) }
 
-// A survivor is the node that is left: the same for all strikes, whichever asks first.
+// A survivor is the node that is not lost. The first injection that needs it chooses it for all.
 type survivor struct {
-	of   target
-	mu   sync.Mutex
-	name string
+	target target
+	mu     sync.Mutex
+	name   string
 }
 
-func (s *survivor) on(ctx context.Context, c reckon.Cluster) (reckon.Node, error) {
+func (s *survivor) resolve(ctx context.Context, c reckon.Cluster) (reckon.Node, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.name == "" {
-		n, err := s.of.on(c).one(ctx)
+		n, err := s.target.on(c).targetNode(ctx)
 		if err != nil {
 			return nil, err
 		}

@@ -11,7 +11,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/disk"
 )
 
-// Some disks acknowledge a flush, and keep the data in their cache. Nobody notices before the power goes.
+// Some disks acknowledge a flush but keep the data in their cache. This goes unnoticed until the power fails.
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
 		Name: lostWord,
@@ -26,28 +26,28 @@ const lostWord = "lost-flush"
 
 type lostFlush struct{}
 
-func (lostFlush) Requires() []reckon.Requirement { return diskNeed(lostWord, disk.Block) }
+func (lostFlush) Requires() []reckon.Requirement { return diskRequirements(lostWord, disk.Block) }
 
 // Trial expects an invalid run: etcd does not survive it.
 func (lostFlush) Trial() reckon.Trial { return reckon.Trial{Invalid: true} }
 
 func (lostFlush) Validate(s reckon.Setting) error {
-	return first([]error{oneTarget.check(s), wantDisk(s, disk.Block), wantNodes(s, 2, 0, "so that there is a follower")})
+	return firstError([]error{oneTarget.check(s), wantDisk(s, disk.Block), wantNodes(s, 2, 0, "so that there is a follower")})
 }
 
 func (lostFlush) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	from, to := s.Window(s.Duration/3, s.Duration)
-	k := draw(s, follows, rng)
+	k := drawTarget(s, roleFollower, rng)
 	var lies reckon.Node
 	cut := from + (to-from)/2
 	return []reckon.Strike{
-		{From: from, To: to, Name: k.name("let the disk of WHO lose flushes"), Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-			n, err := k.on(c).one(ctx)
+		{From: from, To: to, Name: k.describe("let the disk of WHO lose flushes"), Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+			n, err := k.on(c).targetNode(ctx)
 			if err != nil {
 				return reckon.Injection{}, err
 			}
 			lies = n
-			return inject(ctx, "the disk of "+n.Name()+" loses flushes", harmAll([]reckon.Node{n}, reckon.Harm{Kind: reckon.DiskTrouble, Disk: disk.Trouble{Kind: disk.Lying}})...)
+			return inject(ctx, "the disk of "+n.Name()+" loses flushes", nodeFaultActions([]reckon.Node{n}, reckon.Harm{Kind: reckon.DiskTrouble, Disk: disk.Trouble{Kind: disk.Lying}})...)
 		}},
 		{From: cut, To: cut + (to-from)/8, Name: "cut its power", Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
 			if lies == nil {

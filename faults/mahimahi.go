@@ -12,21 +12,20 @@ import (
 const (
 	// packetBits is the size of Mahimahi's packets.
 	packetBits = 1500 * 8
-	// longestMahimahi bounds a trace of its.
-	longestMahimahi = 24 * time.Hour
+	// maxMahimahiDuration is the maximum length of a Mahimahi trace.
+	maxMahimahiDuration = 24 * time.Hour
 )
 
-// isMahimahi reports whether the text begins as a trace of Mahimahi's does, with a whole number alone
-// on its line.
+// isMahimahi reports whether the text begins like a Mahimahi trace, with a line that has only a whole number.
 func isMahimahi(text string) bool {
 	first, _, _ := strings.Cut(strings.TrimSpace(text), "\n")
 	return strings.Trim(strings.TrimSpace(first), "0123456789") == "" && first != ""
 }
 
-// mahimahi turns a trace of Mahimahi's into rows with the rate of each second. Its lines are the
-// milliseconds at which a packet could be sent, and as for mm-link (its manual page) it begins again
-// at the last of them.
-func mahimahi(text string) (rows []string, err error) {
+// convertMahimahi turns a Mahimahi trace into CSV rows with the rate of each second. Each line of the trace is a
+// millisecond at which a packet could be sent. The trace repeats after its last line, as the manual page of mm-link
+// describes.
+func convertMahimahi(text string) (rows []string, err error) {
 	var packets []uint64 // by second
 	last := uint64(0)
 	n := 0
@@ -41,7 +40,7 @@ func mahimahi(text string) (rows []string, err error) {
 			return nil, fmt.Errorf("line %d: want milliseconds, as Mahimahi's traces have them, or a first row that names columns", n)
 		case ms < last:
 			return nil, fmt.Errorf("line %d: %d after %d: want the milliseconds in order", n, ms, last)
-		case ms > uint64(longestMahimahi.Milliseconds()):
+		case ms > uint64(maxMahimahiDuration.Milliseconds()):
 			return nil, fmt.Errorf("line %d: longer than a day", n)
 		}
 		for last = ms; uint64(len(packets)) <= ms/1000; {
@@ -52,7 +51,7 @@ func mahimahi(text string) (rows []string, err error) {
 	if last == 0 {
 		return nil, errors.New("the trace lasts no time: want its last line above 0")
 	}
-	// What remains after the last whole second is a part of its own, unless it is too short for that.
+	// The time after the last whole second gets its own row if it is at least half a second.
 	parts := max(1, int((last+500)/1000))
 	for _, more := range packets[parts:] {
 		packets[parts-1] += more
@@ -68,7 +67,7 @@ func mahimahi(text string) (rows []string, err error) {
 		}
 	}
 	if len(rows) > 1 { // else it never changes
-		rows = append(rows, fmt.Sprintf("%v,%s", time.Duration(last)*time.Millisecond, repeats))
+		rows = append(rows, fmt.Sprintf("%v,%s", time.Duration(last)*time.Millisecond, repeatMarker))
 	}
 	return append([]string{"time,rate"}, rows...), nil
 }

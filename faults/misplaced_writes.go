@@ -14,13 +14,13 @@ import (
 // Errors that a disk makes without reporting them: it writes a block to the place of another, or
 // loses a write that it acknowledged, so that the earlier content is still there.
 
-// block is how many bytes of a file such a write has.
-const block = 4 << 10
+// blockBytes is the size of a misplaced or lost write.
+const blockBytes = 4 << 10
 
-// least is how many bytes it takes to recognise where they come from.
-const least = 128
+// minMisplacedBytes is how many bytes are needed to recognise where they came from.
+const minMisplacedBytes = 128
 
-// misplace copies a block of one file into another, at a place that is no multiple of anything.
+// misplace copies a block of one file into another, at an unaligned offset.
 func (d damage) misplace(tree string, files []string, w reckon.Worker) (did, seen string, err error) {
 	for i := range files {
 		from := files[(d.file+uint64(i))%uint64(len(files))]
@@ -33,8 +33,8 @@ func (d damage) misplace(tree string, files []string, w reckon.Worker) (did, see
 		if err != nil {
 			return "", "", err
 		}
-		n := min(block, len(source)/2, len(target)/2)
-		if from == to || n < least {
+		n := min(blockBytes, len(source)/2, len(target)/2)
+		if from == to || n < minMisplacedBytes {
 			continue
 		}
 		at := int64(d.place%uint64(len(target)-n)) | 1
@@ -43,24 +43,24 @@ func (d damage) misplace(tree string, files []string, w reckon.Worker) (did, see
 		if len(bytes.Trim(part, "\x00")) == 0 || bytes.Equal(part, target[at:][:len(part)]) {
 			continue // a hole, or the same: no damage
 		}
-		what := fmt.Sprintf("%d bytes at %d of %s", len(part), at, ofWorker(to, w))
+		what := fmt.Sprintf("%d bytes at %d of %s", len(part), at, describeWorkerPath(to, w))
 		if err := overwrite(filepath.Join(tree, to), part, at); err != nil {
 			return "", "", fmt.Errorf("overwrite %s: %w", what, err)
 		}
 		return fmt.Sprintf("overwrote %s with those at %d of %s", what, off, from), what + " read as those at the other place", nil
 	}
-	return "", "", fmt.Errorf("the tree of %s has no two files of %d bytes or more that differ", w.Name(), 2*least)
+	return "", "", fmt.Errorf("the tree of %s has no two files of %d bytes or more that differ", w.Name(), 2*minMisplacedBytes)
 }
 
-// remembered is up to how many bytes of a tree are kept to put one of its blocks back.
-const remembered = 64 << 20
+// maxSavedBytes limits how much of a tree is saved for restoring one of its blocks.
+const maxSavedBytes = 64 << 20
 
-// remember keeps what the files hold now.
-func (d damage) remember(tree string) (seen string, err error) {
+// saveContents saves the current contents of the tree's files in d.before.
+func (d damage) saveContents(tree string) (seen string, err error) {
 	files, err := filesBelow(tree)
 	sum := 0
 	for _, path := range files {
-		if err != nil || sum > remembered {
+		if err != nil || sum > maxSavedBytes {
 			break
 		}
 		d.before[path], err = os.ReadFile(filepath.Join(tree, path))
@@ -69,8 +69,8 @@ func (d damage) remember(tree string) (seen string, err error) {
 	return "", err
 }
 
-// lose puts back a block of a file that was changed since remember.
-func (d damage) lose(tree string, files []string, w reckon.Worker) (did, seen string, err error) {
+// loseWrite restores a block of a file that has changed since saveContents.
+func (d damage) loseWrite(tree string, files []string, w reckon.Worker) (did, seen string, err error) {
 	for i := range files {
 		path := files[(d.file+uint64(i))%uint64(len(files))]
 		now, err := os.ReadFile(filepath.Join(tree, path))
@@ -79,12 +79,12 @@ func (d damage) lose(tree string, files []string, w reckon.Worker) (did, seen st
 		}
 		was := d.before[path]
 		was = was[:min(len(was), len(now))]
-		for at := 0; at < len(was); at += block {
-			old, is := was[at:min(at+block, len(was))], now[at:min(at+block, len(was))]
+		for at := 0; at < len(was); at += blockBytes {
+			old, is := was[at:min(at+blockBytes, len(was))], now[at:min(at+blockBytes, len(was))]
 			if bytes.Equal(old, is) {
 				continue
 			}
-			what := fmt.Sprintf("%d bytes at %d of %s", len(old), at, ofWorker(path, w))
+			what := fmt.Sprintf("%d bytes at %d of %s", len(old), at, describeWorkerPath(path, w))
 			if err := overwrite(filepath.Join(tree, path), old, int64(at)); err != nil {
 				return "", "", fmt.Errorf("overwrite %s: %w", what, err)
 			}
@@ -94,8 +94,9 @@ func (d damage) lose(tree string, files []string, w reckon.Worker) (did, seen st
 	return "", "", fmt.Errorf("no file of %s was overwritten since the pass before", w.Name())
 }
 
-// silently restores the file's modification time: a disk that damages a file does not change it.
-func silently(path string, do func() error) error {
+// keepModTime calls do and then restores the file's modification time, which a disk does not change when it damages a
+// file.
+func keepModTime(path string, do func() error) error {
 	info, err := os.Stat(path)
 	if err != nil {
 		return err
@@ -106,14 +107,14 @@ func silently(path string, do func() error) error {
 	return os.Chtimes(path, time.Time{}, info.ModTime())
 }
 
-// overwrite writes in place, and reads it again.
+// overwrite writes b into the file at the offset, and verifies it by reading it back.
 func overwrite(path string, b []byte, at int64) error {
 	f, err := os.OpenFile(path, os.O_RDWR, 0)
 	if err != nil {
 		return err
 	}
 	defer f.Close()
-	if err := silently(path, func() error { _, err := f.WriteAt(b, at); return err }); err != nil {
+	if err := keepModTime(path, func() error { _, err := f.WriteAt(b, at); return err }); err != nil {
 		return err
 	}
 	is := make([]byte, len(b))

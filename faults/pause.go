@@ -9,6 +9,6 @@ func init() {
 		Name:   "pause",
 		Doc:    "the leader is frozen (SIGSTOP) with its connections open, and later resumed (SIGCONT)",
 		Source: "Jepsen's etcd test",
-		New:    newHold(hold{reckon.Paused, middle}),
+		New:    newHold(hold{reckon.Paused, middleThird}),
 	})
 }

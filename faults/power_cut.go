@@ -37,7 +37,7 @@ type powerCut struct {
 }
 
 func (*powerCut) Requires() []reckon.Requirement {
-	return diskNeed("power-cut", disk.FS)
+	return diskRequirements("power-cut", disk.FS)
 }
 
 func (*powerCut) HealsItself() bool { return true }
@@ -50,13 +50,13 @@ func (f *powerCut) Validate(s reckon.Setting) error {
 	if f.off <= 0 {
 		return fmt.Errorf("--power-off %v: must be above 0", f.off)
 	}
-	return first([]error{anyTarget.check(s), wantDisk(s, disk.FS)})
+	return firstError([]error{anyTarget.check(s), wantDisk(s, disk.FS)})
 }
 
-// window is when the power may be off.
+// window returns the period in which the power cuts happen.
 func (f *powerCut) window(s reckon.Setting) (from, to time.Duration) {
 	if f.times > 0 {
-		return middle(s)
+		return middleThird(s)
 	}
 	return s.Window(s.Duration/3, s.Duration/3+f.off)
 }
@@ -64,21 +64,22 @@ func (f *powerCut) window(s reckon.Setting) (from, to time.Duration) {
 func (f *powerCut) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.Strike) {
 	from, to := f.window(s)
 	if f.times == 0 {
-		return []reckon.Strike{f.strike(draw(s, leads, rng), from, to, false)}
+		return []reckon.Strike{f.injection(drawTarget(s, roleLeader, rng), from, to, false)}
 	}
 	slot := (to - from) / time.Duration(f.times)
 	for i := range f.times {
 		at := from + time.Duration(i)*slot
-		all = append(all, f.strike(draw(s, leads, rng), at, at+f.off, i > 0))
+		all = append(all, f.injection(drawTarget(s, roleLeader, rng), at, at+f.off, i > 0))
 	}
 	return all
 }
 
-// strike cuts the power of the target; again: once the nodes are back from the last time.
-func (f *powerCut) strike(k target, from, to time.Duration, again bool) reckon.Strike {
-	return reckon.Strike{From: from, To: to, Name: k.name("cut the power of WHO"), Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+// injection returns one power cut of the target. If again is set, it first waits until the live nodes have recovered
+// from the previous cut.
+func (f *powerCut) injection(k target, from, to time.Duration, again bool) reckon.Strike {
+	return reckon.Strike{From: from, To: to, Name: k.describe("cut the power of WHO"), Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
 		at := k.on(c)
-		for _, n := range at.living() {
+		for _, n := range at.liveNodes() {
 			if !again {
 				break
 			}
@@ -86,15 +87,15 @@ func (f *powerCut) strike(k target, from, to time.Duration, again bool) reckon.S
 				return reckon.Injection{}, err
 			}
 		}
-		nodes, err := at.struck(ctx)
+		nodes, err := at.targetNodes(ctx)
 		if err != nil {
 			return reckon.Injection{}, err
 		}
-		return inject(ctx, "cut the power of "+list(inOrder(names(nodes))), holdAll(c, nodes, reckon.PowerOff)...)
+		return inject(ctx, "cut the power of "+joinNames(sortedHosts(nodeNames(nodes))), holdAll(c, nodes, reckon.PowerOff)...)
 	}}
 }
 
-// wantDisk returns an error where members have disks that cannot do what one of the kind can.
+// wantDisk returns an error if the nodes' disks lack the features of the given kind.
 func wantDisk(s reckon.Setting, kind disk.Kind) error {
 	if s.Simulated || s.Disk == "" || s.Disk.Covers(kind) {
 		return nil

@@ -16,7 +16,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-// Combinations that nobody thought of: many faults at random times, which overlap as they like.
+// random finds combinations that nobody thought of. It injects many faults at random times, and they may overlap.
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
 		Name: randomWord,
@@ -27,7 +27,7 @@ func init() {
 			f := &random{weights: map[string]int{}}
 			flags.CountVar(fs, &f.count, "random-count", 1000, "how many faults random draws (default: 12)")
 			f.bind(fs)
-			fs.Var((*weights)(f), "random-weights",
+			fs.Var((*weightsValue)(f), "random-weights",
 				"relative `weights` of the faults that random draws, such as leader=5,rolling=0; others have weight 1")
 			return f
 		},
@@ -42,19 +42,19 @@ const (
 type random struct {
 	count   int
 	weights map[string]int
-	churn   // what it draws among
+	churn   // the candidate faults
 }
 
-// bind makes the faults that are drawn among: those of churn, and what only simulated nodes can suffer.
+// bind creates the faults that random draws from: those of churn, and the node faults of simulated clusters.
 func (f *random) bind(fs *pflag.FlagSet) {
 	f.churn.bind(fs)
 	for _, w := range reckon.Faults.Words() {
-		if w.Name == randomWord || w.Name == churnWord { // which would bind themselves without end
+		if w.Name == randomWord || w.Name == churnWord { // binding these would recurse forever
 			continue
 		}
 		own := pflag.NewFlagSet(w.Name, pflag.ContinueOnError)
-		if h, ok := w.New(own).(*harm); ok {
-			f.words = append(f.words, entry{w.Name, h})
+		if h, ok := w.New(own).(*nodeFault); ok {
+			f.candidates = append(f.candidates, namedFault{w.Name, h})
 			if h.Kind == reckon.Twin { // no store survives it
 				f.weights[w.Name] = 0
 			}
@@ -62,14 +62,14 @@ func (f *random) bind(fs *pflag.FlagSet) {
 	}
 }
 
-// weights is the flag of that name.
-type weights random
+// weightsValue is the value of --random-weights.
+type weightsValue random
 
-func (*weights) Type() string { return "word=n,..." }
+func (*weightsValue) Type() string { return "word=n,..." }
 
-func (v *weights) String() string {
+func (v *weightsValue) String() string {
 	var parts []string
-	for _, e := range v.words {
+	for _, e := range v.candidates {
 		if n, given := v.weights[e.word]; given {
 			parts = append(parts, fmt.Sprintf("%s=%d", e.word, n))
 		}
@@ -78,9 +78,9 @@ func (v *weights) String() string {
 	return strings.Join(parts, ",")
 }
 
-func (v *weights) Set(s string) error {
+func (v *weightsValue) Set(s string) error {
 	var known []string
-	for _, e := range v.words {
+	for _, e := range v.candidates {
 		known = append(known, e.word)
 	}
 	for part := range strings.SplitSeq(s, ",") {
@@ -97,11 +97,11 @@ func (v *weights) Set(s string) error {
 	return nil
 }
 
-// Only says that the word is for simulated clusters: faults that overlap may leave nobody whom the next
-// could strike, and where that may happen on real hosts, a run says nothing.
+// Only restricts the fault to simulated clusters. Overlapping faults may leave no target for the next one, which would
+// make a real run inconclusive.
 func (*random) Only() reckon.ClusterKind { return reckon.SimulatedOnly }
 
-// HealsItself says that churn does not draw the word.
+// HealsItself returns false, so that churn does not draw this fault.
 func (*random) HealsItself() bool { return false }
 
 func (f *random) Validate(s reckon.Setting) error {
@@ -111,17 +111,17 @@ func (f *random) Validate(s reckon.Setting) error {
 	if from, to := f.window(s); to-from < s.ElectionTimeout && !s.Recorded {
 		return fmt.Errorf("--fault-at and --fault-for leave %v for faults: want at least %v, one election timeout; the first and the last election timeout of the load do not count", max(0, to-from), s.ElectionTimeout)
 	}
-	return first([]error{s.Suffers(f), noTarget.check(s), f.sized(s)})
+	return firstError([]error{s.Suffers(f), noTarget.check(s), f.checkImpairments(s)})
 }
 
-// window is when faults may strike: not at once, as a run is judged by what it did before the first, and not
-// until the end of the load.
+// window returns the period in which faults are injected. It excludes the first and the last election timeout of the
+// load. A run needs the time before the first fault as its baseline.
 func (*random) window(s reckon.Setting) (from, to time.Duration) {
 	from, to = s.Window(0, s.Duration)
 	return max(from, s.ElectionTimeout), min(to, s.Duration-s.ElectionTimeout)
 }
 
-// Trial returns one that is long enough.
+// Trial returns test settings with a load that is long enough.
 func (*random) Trial() reckon.Trial {
 	return reckon.Trial{Flags: map[string][]string{"duration": {"20s"}}}
 }
@@ -135,7 +135,7 @@ func (f *random) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.Strike)
 		count = randomCount
 	}
 	from, to := f.window(s)
-	if to-from < s.ElectionTimeout { // a run on record, for which the window did not matter
+	if to-from < s.ElectionTimeout { // a recorded run, for which the window did not matter
 		from, to = s.ElectionTimeout, s.Duration-s.ElectionTimeout
 	}
 	for i := range count {
@@ -144,13 +144,13 @@ func (f *random) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.Strike)
 		at := from + time.Duration(rng.Float64()*float64(to-from-length)).Truncate(time.Millisecond)
 		in := s
 		in.FaultAt, in.FaultFor = &at, &length
-		e, ok := f.draw(in, rng)
+		e, ok := f.drawFault(in, rng)
 		if !ok {
 			return nil
 		}
 		for _, strike := range e.fault.Strikes(in, rand.New(rand.NewPCG(rng.Uint64(), rng.Uint64()))) {
 			strike.Word, strike.Line = e.word, fmt.Sprintf("%d %s", i, strike.Line)
-			strike.Inject = orNothing(strike.Inject)
+			strike.Inject = skipOnError(strike.Inject)
 			all = append(all, strike)
 		}
 	}
@@ -158,10 +158,10 @@ func (f *random) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.Strike)
 	return all
 }
 
-// draw draws a fault that fits, by the weights.
-func (f *random) draw(s reckon.Setting, rng *rand.Rand) (entry, bool) {
-	var fit []entry
-	for _, e := range f.fitting(s) {
+// drawFault draws an eligible fault by weight. It returns false if there is none.
+func (f *random) drawFault(s reckon.Setting, rng *rand.Rand) (namedFault, bool) {
+	var fit []namedFault
+	for _, e := range f.eligibleFaults(s) {
 		n, given := f.weights[e.word]
 		if !given {
 			n = 1
@@ -171,19 +171,20 @@ func (f *random) draw(s reckon.Setting, rng *rand.Rand) (entry, bool) {
 		}
 	}
 	if len(fit) == 0 {
-		return entry{}, false
+		return namedFault{}, false
 	}
 	return fit[rng.IntN(len(fit))], true
 }
 
-// orNothing has the strike do nothing where the others leave it nobody to strike: no leader, say.
-func orNothing(inject func(context.Context, reckon.Cluster) (reckon.Injection, error)) func(context.Context, reckon.Cluster) (reckon.Injection, error) {
+// skipOnError wraps an injection so that it is skipped if it fails, for example because other faults have left no
+// leader.
+func skipOnError(inject func(context.Context, reckon.Cluster) (reckon.Injection, error)) func(context.Context, reckon.Cluster) (reckon.Injection, error) {
 	return func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
 		in, err := inject(ctx, c)
 		if err == nil || ctx.Err() != nil {
 			return in, err
 		}
-		heal, nothing := c.Degrade(ctx, link.Matrix{}) // which is seen to be in effect
+		heal, nothing := c.Degrade(ctx, link.Matrix{}) // an empty overlay passes verification
 		return reckon.Injection{Detail: "skipped: " + err.Error(), Heal: heal}, nothing
 	}
 }

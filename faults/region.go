@@ -69,22 +69,22 @@ func (f *region) Validate(s reckon.Setting) error {
 	if f.cuts && len(known) == 1 {
 		errs = append(errs, errors.New("every node is in one region, so there is nothing to cut it from"))
 	}
-	return first(errs)
+	return firstError(errs)
 }
 
-func (f *region) Requires() []reckon.Requirement { return required(f.mode) }
+func (f *region) Requires() []reckon.Requirement { return cutRequirements(f.mode) }
 
-// Trial returns one where each node has a region of its own.
+// Trial returns test settings in which each node has its own region.
 func (f *region) Trial() reckon.Trial { return reckon.Trial{Topology: "wan"} }
 
 func (f *region) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
-	from, to := middle(s)
-	k := draw(s, leads, rng)
+	from, to := middleThird(s)
+	k := drawTarget(s, roleLeader, rng)
 	where := "the leader's region"
 	if f.name != "" {
 		where = f.name
 	}
-	does, did := verbs(f.signal)
+	does, did := stateVerbs(f.signal)
 	does += " every node in " + where
 	if f.cuts {
 		does = "cut " + where + " from all others"
@@ -104,16 +104,16 @@ func (f *region) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 			if err != nil {
 				return reckon.Injection{}, err
 			}
-			out, err := g.hosts(ctx, others, []string{name})
+			out, err := g.hosts(ctx, allOthers, []string{name})
 			if err != nil {
 				return reckon.Injection{}, err
 			}
-			return inject(ctx, fmt.Sprintf("cut %s (%s) from all others", name, list(in)), cut(c, link.Cut(in, out).Paths(), f.mode))
+			return inject(ctx, fmt.Sprintf("cut %s (%s) from all others", name, joinNames(in)), cut(c, link.Cut(in, out).Paths(), f.mode))
 		}
-		there := slices.DeleteFunc(g.living(), func(n reckon.Node) bool { return s.Regions[n.Name()] != name })
+		there := slices.DeleteFunc(g.liveNodes(), func(n reckon.Node) bool { return s.Regions[n.Name()] != name })
 		if len(there) == 0 {
 			return reckon.Injection{}, fmt.Errorf("every node in %s is dead already", name)
 		}
-		return inject(ctx, fmt.Sprintf("%s all of %s (%s)", did, name, list(inOrder(names(there)))), holdAll(c, there, f.signal)...)
+		return inject(ctx, fmt.Sprintf("%s all of %s (%s)", did, name, joinNames(sortedHosts(nodeNames(there)))), holdAll(c, there, f.signal)...)
 	}}}
 }

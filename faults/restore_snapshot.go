@@ -35,11 +35,11 @@ type restoreSnapshot struct {
 	compacted bool
 }
 
-// mostBump keeps revisions below 2^53, up to which events record them exactly. etcd's guide suggests 10^9.
-const mostBump = 1_000_000_000_000
+// maxBump keeps revisions below 2^53, up to which events record them exactly. etcd's guide suggests 10^9.
+const maxBump = 1_000_000_000_000
 
-// leastToSave is the earliest instant at which nodes can be lost, for a snapshot to be saved before.
-const leastToSave = time.Second
+// minTimeToSnapshot is the earliest time at which nodes can be lost. A snapshot must be saved before then.
+const minTimeToSnapshot = time.Second
 
 func (*restoreSnapshot) Only() reckon.ClusterKind { return reckon.RealOnly }
 
@@ -48,38 +48,38 @@ func (*restoreSnapshot) Salvages() bool { return true }
 func (*restoreSnapshot) HealsItself() bool { return false } // what was lost stays lost
 
 func (f *restoreSnapshot) Validate(s reckon.Setting) error {
-	errs := []error{s.Suffers(f), noTarget.check(s), administrable(s)}
-	if from, _ := middle(s); from < leastToSave {
-		errs = append(errs, fmt.Errorf("--fault-at %v: a snapshot is saved halfway to then, so want at least %v", from, leastToSave))
+	errs := []error{s.Suffers(f), noTarget.check(s), checkAdminSupport(s)}
+	if from, _ := middleThird(s); from < minTimeToSnapshot {
+		errs = append(errs, fmt.Errorf("--fault-at %v: a snapshot is saved halfway to then, so want at least %v", from, minTimeToSnapshot))
 	}
 	switch {
-	case f.bump < 0 || f.bump > mostBump:
-		errs = append(errs, fmt.Errorf("--bump-revision %d: must be from 0 to %d", f.bump, int64(mostBump)))
+	case f.bump < 0 || f.bump > maxBump:
+		errs = append(errs, fmt.Errorf("--bump-revision %d: must be from 0 to %d", f.bump, int64(maxBump)))
 	case f.bump > 0 && !f.compacted:
 		errs = append(errs, fmt.Errorf("--bump-revision %d: etcdutl takes it only with --mark-compacted", f.bump))
 	case f.bump == 0 && f.compacted:
 		errs = append(errs, errors.New("--mark-compacted: etcdutl takes it only with a bump: want --bump-revision 1000000"))
 	}
-	return first(errs)
+	return firstError(errs)
 }
 
 func (f *restoreSnapshot) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
-	from, to := middle(s)
-	k := draw(s, anyone, rng)
+	from, to := middleThird(s)
+	k := drawTarget(s, roleRandom, rng)
 	return []reckon.Strike{
 		{From: from / 2, To: from/2 + min(time.Second, from/4), Name: "save a snapshot", Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-			n, err := k.on(c).one(ctx)
+			n, err := k.on(c).targetNode(ctx)
 			if err != nil {
 				return reckon.Injection{}, err
 			}
-			return inject(ctx, "saved a snapshot through "+n.Name(), administer(c, n, admin.Save)...)
+			return inject(ctx, "saved a snapshot through "+n.Name(), adminActions(c, n, admin.Save)...)
 		}},
 		{From: from, To: to, Patient: true, Name: "lose every node with its disk, and restore the snapshot", Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
 			acts := holdAll(c, c.Nodes(), reckon.Dead)
 			for _, n := range c.Nodes() {
-				acts = append(acts, administer(c, n, admin.RestoreBumped(f.bump))...)
+				acts = append(acts, adminActions(c, n, admin.RestoreBumped(f.bump))...)
 			}
-			return inject(ctx, "lost "+list(inOrder(names(c.Nodes())))+" with their disks", acts...)
+			return inject(ctx, "lost "+joinNames(sortedHosts(nodeNames(c.Nodes())))+" with their disks", acts...)
 		}},
 	}
 }

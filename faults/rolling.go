@@ -16,8 +16,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
-// A rolling restart, as for an upgrade. By default it is the brutal one: what a node agent without
-// a grace period does. The flags make it what etcd's operators are told to do.
+// A rolling restart, as for an upgrade. By default nodes are killed, as by a node agent without a grace period. The
+// flags select the procedure that is recommended to etcd's operators.
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
 		Name: "rolling",
@@ -38,42 +38,43 @@ type rolling struct {
 	signal reckon.State
 	order  string
 	move   bool         // the leader hands over first
-	steps  []admin.Step // taken on each node before it is ended, and taken back once it runs again
-	haste  bool         // nobody waits until the others answer
-	to     string       // the version that it runs from then on, where a step changes that; "" is reckon's own
+	steps  []admin.Step // performed on each node before it is ended; undone once it runs again
+	noWait bool         // do not wait until the other nodes respond
+	to     string       // the version that a step switches to; "" is reckon's own
 }
 
 func (r *rolling) Validate(s reckon.Setting) error {
 	if err := noTarget.check(s); err != nil || !r.move {
 		return err
 	}
-	if err := movable(s); err != nil {
+	if err := checkLeaderTransfer(s); err != nil {
 		return fmt.Errorf("--move-leader: %w", err)
 	}
 	return nil
 }
 
-// next names the version that nodes are switched to.
-func (r *rolling) next() string { return cmp.Or(r.to, "the version built into reckon") }
+// targetVersion returns the name of the version that nodes are switched to.
+func (r *rolling) targetVersion() string { return cmp.Or(r.to, "the version built into reckon") }
 
 func (*rolling) HealsItself() bool { return true }
 
 func (r *rolling) Strikes(s reckon.Setting, _ *rand.Rand) (all []reckon.Strike) {
-	from, to := middle(s)
+	from, to := middleThird(s)
 	slot := (to - from) / time.Duration(len(s.Nodes))
-	does, _ := verbs(r.signal)
-	turns := inTurn(s.Nodes, r.order)
+	does, _ := stateVerbs(r.signal)
+	turns := newRotation(s.Nodes, r.order)
 	for i := range s.Nodes {
 		at := from + time.Duration(i)*slot
-		all = append(all, reckon.Strike{From: at, To: at + slot/2, Name: does + " " + turns.who(i), Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-			return turns.take(ctx, c, i, r.roll)
+		all = append(all, reckon.Strike{From: at, To: at + slot/2, Name: does + " " + turns.describeTurn(i), Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+			return turns.injectTurn(ctx, c, i, r.stopNode)
 		}})
 	}
 	return all
 }
 
-// answering returns the nodes besides this one that no fault holds, once all of them answer.
-func answering(ctx context.Context, c reckon.Cluster, besides, before string) (others []reckon.Node, err error) {
+// awaitOthers waits until all running nodes except besides respond, and returns them. before names the pending
+// operation for the error message.
+func awaitOthers(ctx context.Context, c reckon.Cluster, besides, before string) (others []reckon.Node, err error) {
 	for _, n := range c.Nodes() {
 		if n.Name() == besides || n.State() != reckon.Running {
 			continue
@@ -86,28 +87,28 @@ func answering(ctx context.Context, c reckon.Cluster, besides, before string) (o
 	return others, nil
 }
 
-// sparing is answering for an administrator who does not go on while the others are no majority, because faults hold
-// some of them: such as a member that is still being replaced.
-func sparing(ctx context.Context, c reckon.Cluster, besides, before string) ([]reckon.Node, error) {
-	others, err := answering(ctx, c, besides, before)
+// awaitQuorum is like awaitOthers, but returns reckon.ErrNotReady if faults hold so many of the other nodes that the
+// rest are no majority. A member that is still being replaced counts as held.
+func awaitQuorum(ctx context.Context, c reckon.Cluster, besides, before string) ([]reckon.Node, error) {
+	others, err := awaitOthers(ctx, c, besides, before)
 	if all := len(c.Nodes()); err == nil && len(others) < all-1 && len(others) <= all/2 {
 		err = fmt.Errorf("%w: %s %s would leave %d of %d members", reckon.ErrNotReady, before, besides, len(others), all)
 	}
 	return others, err
 }
 
-// roll ends the node once the others answer.
-func (r *rolling) roll(ctx context.Context, c reckon.Cluster, name string) (reckon.Injection, error) {
-	does, did := verbs(r.signal)
+// stopNode ends the node's process. Unless noWait is set, it first waits until the other nodes respond.
+func (r *rolling) stopNode(ctx context.Context, c reckon.Cluster, name string) (reckon.Injection, error) {
+	does, did := stateVerbs(r.signal)
 	it := slices.DeleteFunc(slices.Clone(c.Nodes()), func(n reckon.Node) bool { return n.Name() != name })
 	if len(it) > 0 && it[0].State() == reckon.Dead {
 		return reckon.Injection{}, fmt.Errorf("%w: %s is dead already", reckon.ErrNotReady, name)
 	}
 	var others []reckon.Node
-	if !r.haste {
-		wait := answering
+	if !r.noWait {
+		wait := awaitOthers
 		if slices.Contains(r.steps, admin.Switch) {
-			wait = sparing
+			wait = awaitQuorum
 		}
 		var err error
 		if others, err = wait(ctx, c, name, strings.TrimSuffix(does, "e")+"ing"); err != nil {
@@ -116,7 +117,7 @@ func (r *rolling) roll(ctx context.Context, c reckon.Cluster, name string) (reck
 	}
 	detail, acts := did+" "+name, holdAll(c, it, r.signal)
 	if len(it) > 0 {
-		acts = append(administer(c, it[0], r.steps...), acts...)
+		acts = append(adminActions(c, it[0], r.steps...), acts...)
 	}
 	if r.move && len(others) > 0 {
 		leader, err := c.Leader(ctx)
@@ -125,12 +126,12 @@ func (r *rolling) roll(ctx context.Context, c reckon.Cluster, name string) (reck
 		}
 		if leader.Name() == name {
 			detail = fmt.Sprintf("%s %s, which had handed over to %s", did, name, others[0].Name())
-			acts = append([]act{moveLeader(c, others[0])}, acts...)
+			acts = append([]action{moveLeader(c, others[0])}, acts...)
 		}
 	}
 	switch {
 	case slices.Contains(r.steps, admin.Switch):
-		detail += ", to run " + r.next()
+		detail += ", to run " + r.targetVersion()
 	case len(r.steps) > 0:
 		detail += ", then " + string(r.steps[0])
 	}

@@ -45,7 +45,7 @@ func (f *rotateCA) Validate(s reckon.Setting) error {
 	if !s.Certified.Members || !s.Certified.Clients {
 		errs = append(errs, errors.New("members and clients show no certificates in this run: want --tls all"))
 	}
-	return first(errs)
+	return firstError(errs)
 }
 
 // Trial leaves time for six restarts.
@@ -54,31 +54,32 @@ func (*rotateCA) Trial() reckon.Trial {
 }
 
 func (f *rotateCA) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
-	from, to := middle(s)
+	from, to := middleThird(s)
 	n := time.Duration(len(s.Nodes))
 	if f.how == atOnce {
 		slot := (to - from) / (n + 1)
-		return append([]reckon.Strike{renewal(s, from, slot, rng)}, restarts(s, from+slot, n*slot, admin.TrustSecond, true)...)
+		return append([]reckon.Strike{renewCertificates(s, from, slot, rng)}, rollingRestart(s, from+slot, n*slot, admin.TrustSecond, true)...)
 	}
 	slot := (to - from) / (2*n + 1)
-	all := append(restarts(s, from, n*slot, admin.TrustBoth, false), renewal(s, from+n*slot, slot, rng))
-	return append(all, restarts(s, from+(n+1)*slot, n*slot, admin.TrustSecond, false)...)
+	all := append(rollingRestart(s, from, n*slot, admin.TrustBoth, false), renewCertificates(s, from+n*slot, slot, rng))
+	return append(all, rollingRestart(s, from+(n+1)*slot, n*slot, admin.TrustSecond, false)...)
 }
 
-// restarts has each member start again with what the step changes. In haste, nobody waits for the others.
-func restarts(s reckon.Setting, from, length time.Duration, step admin.Step, haste bool) []reckon.Strike {
+// rollingRestart returns injections that restart each node with the step applied. With noWait, a restart does not wait
+// for the other nodes.
+func rollingRestart(s reckon.Setting, from, length time.Duration, step admin.Step, noWait bool) []reckon.Strike {
 	s.FaultAt, s.FaultFor = &from, &length
-	r := rolling{signal: reckon.Terminated, order: byName, steps: []admin.Step{step}, haste: haste}
+	r := rolling{signal: reckon.Terminated, order: byName, steps: []admin.Step{step}, noWait: noWait}
 	return r.Strikes(s, nil)
 }
 
-func renewal(s reckon.Setting, at, slot time.Duration, rng *rand.Rand) reckon.Strike {
-	k := draw(s, anyone, rng)
+func renewCertificates(s reckon.Setting, at, slot time.Duration, rng *rand.Rand) reckon.Strike {
+	k := drawTarget(s, roleRandom, rng)
 	return reckon.Strike{From: at, To: at + slot/2, Name: "renew all certificates", Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-		n, err := k.on(c).one(ctx)
+		n, err := k.on(c).targetNode(ctx)
 		if err != nil {
 			return reckon.Injection{}, err
 		}
-		return inject(ctx, "renewed all certificates", administer(c, n, admin.Renew)...)
+		return inject(ctx, "renewed all certificates", adminActions(c, n, admin.Renew)...)
 	}}
 }

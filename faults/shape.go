@@ -17,7 +17,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-// Links of one's own choice, as with netem, pumba and chaos-mesh.
+// shape and cut affect links that the user chooses, like netem, pumba and chaos-mesh.
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
 		Name: "shape",
@@ -25,9 +25,9 @@ func init() {
 			"--fault-mtu, large packets vanish",
 		Source: "netem, pumba, chaos-mesh",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
-			f := &chosen{}
+			f := &customLinkFault{}
 			f.bind(fs)
-			f.size.bind(fs)
+			f.impairments.bind(fs)
 			fs.Var(&f.trace, "fault-trace", "impairments that vary over time: a CSV file with columns such as time, latency, loss and rate, or a Mahimahi trace")
 			return f
 		},
@@ -37,7 +37,7 @@ func init() {
 		Doc:    "the links between chosen hosts are cut, as the flags say",
 		Source: "chaos-mesh (partition)",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
-			f := &chosen{cuts: true}
+			f := &customLinkFault{cuts: true}
 			f.bind(fs)
 			reckon.CutModeVar(fs, &f.mode)
 			return f
@@ -45,17 +45,17 @@ func init() {
 	})
 }
 
-// chosen affects the links between hosts that the run names.
-type chosen struct {
+// customLinkFault cuts or impairs the links between the hosts that its flags name.
+type customLinkFault struct {
 	between, from, to []string
 	both              bool // from and to are two sides
 	cuts              bool
 	mode              reckon.CutMode
-	size              size
+	impairments       impairments
 	trace             linkTrace
 }
 
-func (f *chosen) bind(fs *pflag.FlagSet) {
+func (f *customLinkFault) bind(fs *pflag.FlagSet) {
 	fs.Var((*hostList)(&f.between), "fault-between",
 		"affect the links between these hosts, both ways. List hosts, regions or roles with commas. "+
 			"The roles are leader, follower, followers, minority, nodes, clients and others. "+
@@ -85,15 +85,15 @@ func (l *hostList) Set(s string) error {
 
 // Names that stand for several hosts.
 const (
-	few        = "minority" // as many random live nodes as can be missing
-	allNodes   = "nodes"
-	allClients = "clients"
-	others     = "others"
+	roleMinority = "minority" // the largest minority, of random live nodes
+	allNodes     = "nodes"
+	allClients   = "clients"
+	allOthers    = "others"
 )
 
-func (f *chosen) Validate(s reckon.Setting) error {
-	groups := []string{leads, follows, allFollow, few, allNodes, allClients, others}
-	known := slices.Concat(groups, inOrder(s.Nodes), inOrder(s.Clients))
+func (f *customLinkFault) Validate(s reckon.Setting) error {
+	groups := []string{roleLeader, roleFollower, roleFollowers, roleMinority, allNodes, allClients, allOthers}
+	known := slices.Concat(groups, sortedHosts(s.Nodes), sortedHosts(s.Clients))
 	for _, region := range s.Regions {
 		if !slices.Contains(known, region) {
 			known = append(known, region)
@@ -107,7 +107,7 @@ func (f *chosen) Validate(s reckon.Setting) error {
 		if slices.Contains(groups, name) && slices.Contains(slices.Collect(maps.Values(s.Regions)), name) && !s.Recorded {
 			return fmt.Errorf("%s is a region here, and also names other hosts; rename the region", name)
 		}
-		if least := map[string]int{follows: 2, allFollow: 2, few: 3}[name]; len(s.Nodes) < least && !s.Recorded {
+		if least := map[string]int{roleFollower: 2, roleFollowers: 2, roleMinority: 3}[name]; len(s.Nodes) < least && !s.Recorded {
 			return fmt.Errorf("%s: there is none of %d nodes; want at least %d", name, len(s.Nodes), least)
 		}
 	}
@@ -118,65 +118,65 @@ func (f *chosen) Validate(s reckon.Setting) error {
 		return errors.New("--fault-between is both ways: leave --fault-from and --fault-to out")
 	case f.both && ends == 0:
 		return errors.New("--fault-both-ways: --fault-between is so already; want --fault-from, --fault-to or both")
-	case len(f.between) == 1 && !several(s, f.between[0]):
-		return fmt.Errorf("--fault-between %s: want at least two, such as %s,%s", f.between[0], f.between[0], others)
-	case f.size.given && len(f.trace.rows) > 0:
+	case len(f.between) == 1 && !isMultiHost(s, f.between[0]):
+		return fmt.Errorf("--fault-between %s: want at least two, such as %s,%s", f.between[0], f.between[0], allOthers)
+	case f.impairments.given && len(f.trace.rows) > 0:
 		return errors.New("--fault-trace says what the links do: leave out --fault-latency, --fault-loss and the like")
-	case tooMany(s, &f.trace):
-		from, to := middle(s)
-		return fmt.Errorf("--fault-trace: it changes more than %d times in the %v of the fault: want fewer rows, or a shorter --fault-for", mostTraced, to-from)
-	case !f.cuts && !f.size.given && len(f.trace.rows) == 0:
+	case hasTooManySpans(s, &f.trace):
+		from, to := middleThird(s)
+		return fmt.Errorf("--fault-trace: it changes more than %d times in the %v of the fault: want fewer rows, or a shorter --fault-for", maxTraceSpans, to-from)
+	case !f.cuts && !f.impairments.given && len(f.trace.rows) == 0:
 		return errors.New("what is to change? want one of --fault-latency, --fault-loss, --fault-rate, " +
 			"--fault-jitter, --fault-duplicate, --fault-reorder, --fault-corrupt, --fault-burst, --fault-mtu, " +
 			"or a netem line in --fault-netem; --netem describes the links throughout the run")
 	}
 	errs := []error{noTarget.check(s), noLinkDown(f.mode)}
 	if !f.cuts {
-		paths := f.may(s)
-		errs = append(errs, f.size.validate(s, paths), fits(s, paths, f.trace.shapes()...))
+		paths := f.candidatePaths(s)
+		errs = append(errs, f.impairments.validate(s, paths), checkAddable(s, paths, f.trace.shapes()...))
 	}
-	return first(errs)
+	return firstError(errs)
 }
 
-// may returns the paths that the fault may affect, whoever leads.
-func (f *chosen) may(s reckon.Setting) []link.Path {
+// candidatePaths returns the paths that the fault may affect, whichever node leads.
+func (f *customLinkFault) candidatePaths(s reckon.Setting) []link.Path {
 	anyNode := func(names []string) []string {
 		names = slices.Clone(names)
 		for i, name := range names {
-			if slices.Contains([]string{leads, follows, allFollow, few}, name) {
+			if slices.Contains([]string{roleLeader, roleFollower, roleFollowers, roleMinority}, name) {
 				names[i] = allNodes
 			}
 		}
 		return names
 	}
-	named := &chosen{between: anyNode(f.between), from: anyNode(f.from), to: anyNode(f.to), both: f.both}
-	paths, _ := named.paths(context.Background(), &site{target: target{setting: s}}) // an error is that there is none
+	named := &customLinkFault{between: anyNode(f.between), from: anyNode(f.from), to: anyNode(f.to), both: f.both}
+	paths, _ := named.paths(context.Background(), &resolver{target: target{setting: s}}) // an error means that there are none
 	return paths
 }
 
-// several reports whether the name stands for hosts that have links among themselves.
-func several(s reckon.Setting, name string) bool {
+// isMultiHost reports whether the name is a region, "nodes" or "clients", and stands for more than one host.
+func isMultiHost(s reckon.Setting, name string) bool {
 	in := 0
 	for _, region := range s.Regions {
 		if region == name {
 			in++
 		}
 	}
-	return in > 1 || name == allNodes && len(s.Nodes) > 1 || name == allClients && len(s.Clients) > 1
+	return in > 1 || (name == allNodes && len(s.Nodes) > 1) || (name == allClients && len(s.Clients) > 1)
 }
 
-// tooMany reports whether the fault would have more parts than one may have.
-func tooMany(s reckon.Setting, t *linkTrace) bool {
-	from, to := middle(s)
-	return len(t.within(from, to)) > mostTraced
+// hasTooManySpans reports whether the trace has more than maxTraceSpans spans within the fault's window.
+func hasTooManySpans(s reckon.Setting, t *linkTrace) bool {
+	from, to := middleThird(s)
+	return len(t.spansWithin(from, to)) > maxTraceSpans
 }
 
-func (f *chosen) Notes() []string { return f.size.notes() }
+func (f *customLinkFault) Notes() []string { return f.impairments.notes() }
 
-func (f *chosen) Requires() []reckon.Requirement { return required(f.mode) }
+func (f *customLinkFault) Requires() []reckon.Requirement { return cutRequirements(f.mode) }
 
-// Trial returns one between two nodes.
-func (f *chosen) Trial() reckon.Trial {
+// Trial returns test settings that affect the link between the leader and a follower.
+func (f *customLinkFault) Trial() reckon.Trial {
 	t := reckon.Trial{Flags: map[string][]string{"fault-between": {"leader,follower"}}}
 	if !f.cuts {
 		t.Flags["fault-latency"] = []string{"50ms"}
@@ -184,19 +184,19 @@ func (f *chosen) Trial() reckon.Trial {
 	return t
 }
 
-func (f *chosen) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
-	from, to := middle(s)
-	k := draw(s, leads, rng)
-	shape, _ := f.size.shape(link.Shape{Cut: true}) // has been validated
-	spans := []span{{from, to, shape}}
+func (f *customLinkFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
+	from, to := middleThird(s)
+	k := drawTarget(s, roleLeader, rng)
+	shape, _ := f.impairments.shape(link.Shape{Cut: true}) // has been validated
+	spans := []traceSpan{{from, to, shape}}
 	if len(f.trace.rows) > 0 {
-		spans = f.trace.within(from, to)
+		spans = f.trace.spansWithin(from, to)
 	}
 	var all []reckon.Strike
 	for _, x := range spans {
-		does := "cut the links " + f.where(nil)
+		does := "cut the links " + f.describeLinks(nil)
 		if !f.cuts && !x.shape.Cut {
-			does = fmt.Sprintf("add to the links %s: %v", f.where(nil), x.shape)
+			does = fmt.Sprintf("add to the links %s: %v", f.describeLinks(nil), x.shape)
 		}
 		all = append(all, reckon.Strike{From: x.from, To: x.to, Name: does, Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
 			g := k.on(c)
@@ -205,28 +205,28 @@ func (f *chosen) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 				return reckon.Injection{}, err
 			}
 			if f.cuts || x.shape.Cut {
-				return inject(ctx, "cut the links "+f.where(g), cut(c, paths, f.mode))
+				return inject(ctx, "cut the links "+f.describeLinks(g), cut(c, paths, f.mode))
 			}
 			m := link.Matrix{}
 			for _, p := range paths {
 				m[p] = x.shape
 			}
-			return inject(ctx, fmt.Sprintf("added to the links %s: %v", f.where(g), x.shape), degrade(c, m))
+			return inject(ctx, fmt.Sprintf("added to the links %s: %v", f.describeLinks(g), x.shape), degrade(c, m))
 		}})
 	}
 	return all
 }
 
-// where returns which links are affected, for people: with the nodes that the roles stand for, once
-// there is a site.
-func (f *chosen) where(g *site) string {
-	words := map[string]string{leads: who(leads), follows: who(follows), allFollow: "the followers", few: "a random minority", allNodes: "the nodes", allClients: "the clients", others: "all others"}
+// describeLinks returns a readable description of the affected links. If g is not nil, roles are replaced by the nodes
+// that they stand for.
+func (f *customLinkFault) describeLinks(g *resolver) string {
+	words := map[string]string{roleLeader: describeRole(roleLeader), roleFollower: describeRole(roleFollower), roleFollowers: "the followers", roleMinority: "a random minority", allNodes: "the nodes", allClients: "the clients", allOthers: "all others"}
 	if g != nil {
 		ctx := context.Background() // they have been looked up, so nothing waits
-		for _, role := range []string{leads, follows, allFollow, few} {
+		for _, role := range []string{roleLeader, roleFollower, roleFollowers, roleMinority} {
 			if slices.Contains(slices.Concat(f.between, f.from, f.to), role) {
 				if h, err := g.hosts(ctx, role, nil); err == nil {
-					words[role] = list(inOrder(h))
+					words[role] = joinNames(sortedHosts(h))
 				}
 			}
 		}
@@ -239,7 +239,7 @@ func (f *chosen) where(g *site) string {
 		for _, n := range names {
 			all = append(all, cmp.Or(words[n], n))
 		}
-		return word + list(all)
+		return word + joinNames(all)
 	}
 	if len(f.between) == 1 {
 		return "among " + cmp.Or(words[f.between[0]], f.between[0])
@@ -252,7 +252,7 @@ func (f *chosen) where(g *site) string {
 }
 
 // paths returns the paths between the hosts that the names stand for now.
-func (f *chosen) paths(ctx context.Context, g *site) ([]link.Path, error) {
+func (f *customLinkFault) paths(ctx context.Context, g *resolver) ([]link.Path, error) {
 	named := slices.Concat(f.between, f.from, f.to)
 	var groups [][]string
 	for _, name := range named {
@@ -280,7 +280,7 @@ func (f *chosen) paths(ctx context.Context, g *site) ([]link.Path, error) {
 	} else {
 		senders, receivers := slices.Concat(groups[:len(f.from)]...), slices.Concat(groups[len(f.from):]...)
 		rest := func(of []string) []string {
-			return slices.DeleteFunc(everybody(g.setting), func(h string) bool { return slices.Contains(of, h) })
+			return slices.DeleteFunc(allHosts(g.setting), func(h string) bool { return slices.Contains(of, h) })
 		}
 		if len(f.from) == 0 {
 			senders = rest(receivers)
@@ -302,40 +302,40 @@ func (f *chosen) paths(ctx context.Context, g *site) ([]link.Path, error) {
 		}
 	}
 	if len(m) == 0 {
-		return nil, errors.New("there is no link between " + list(named))
+		return nil, errors.New("there is no link between " + joinNames(named))
 	}
 	return m.Paths(), nil
 }
 
 // hosts returns the hosts that the name stands for; named are all the names of the fault.
-func (g *site) hosts(ctx context.Context, name string, named []string) ([]string, error) {
+func (g *resolver) hosts(ctx context.Context, name string, named []string) ([]string, error) {
 	switch name {
-	case leads:
-		n, err := g.leads(ctx)
+	case roleLeader:
+		n, err := g.liveLeader(ctx)
 		if err != nil {
 			return nil, err
 		}
 		return []string{n.Name()}, nil
-	case follows:
+	case roleFollower:
 		n, err := g.followers(ctx, 1)
 		if err != nil {
 			return nil, err
 		}
-		return names(n[:1]), nil
-	case allFollow:
+		return nodeNames(n[:1]), nil
+	case roleFollowers:
 		n, err := g.followers(ctx, 1)
-		return names(n), err
-	case few:
-		found, err := g.some((len(g.setting.Nodes) - 1) / 2)
-		return names(found), err
+		return nodeNames(n), err
+	case roleMinority:
+		found, err := g.pickLive((len(g.setting.Nodes) - 1) / 2)
+		return nodeNames(found), err
 	case allNodes:
 		return slices.Clone(g.setting.Nodes), nil
 	case allClients:
 		return slices.Clone(g.setting.Clients), nil
-	case others:
-		all := everybody(g.setting)
+	case allOthers:
+		all := allHosts(g.setting)
 		for _, n := range named {
-			if n == others {
+			if n == allOthers {
 				continue
 			}
 			taken, err := g.hosts(ctx, n, nil)
@@ -347,7 +347,7 @@ func (g *site) hosts(ctx context.Context, name string, named []string) ([]string
 		return all, nil
 	}
 	var in []string
-	for _, h := range everybody(g.setting) {
+	for _, h := range allHosts(g.setting) {
 		if h == name || g.setting.Regions[h] == name {
 			in = append(in, h)
 		}

@@ -14,18 +14,18 @@ import (
 
 // Slow disks are the commonest complaint of etcd's operators.
 func init() {
-	registerTrouble(trouble{
+	registerDiskFault(diskFault{
 		word: "slow-disk",
 		doc: "each flush of the leader's disk takes --disk-delay longer, plus a random time with the mean " +
 			"--disk-spread. With --disk-distribution, each fsync of the log takes a measured time instead",
 		from: "etcd's documentation (slow disks); fail-slow hardware (Gunawi et al., FAST'18)",
-		role: leads, does: "make the disk of WHO slow",
+		role: roleLeader, does: "make the disk of WHO slow",
 		Trouble: disk.Trouble{Kind: disk.Slow},
 		flags: func(fs *pflag.FlagSet, t *disk.Trouble) {
 			flags.SecondsVar(fs, &t.Delay, "disk-delay", 100*time.Millisecond, "how much longer each flush of a slow disk takes")
 			flags.SecondsVar(fs, &t.Spread, "disk-spread", 0,
 				"the mean of a random, exponentially distributed delay on top of --disk-delay")
-			measured := &measuredValue{trouble: t, flags: fs}
+			measured := &distributionValue{trouble: t, flags: fs}
 			fs.Var(measured, "disk-distribution", "in place of --disk-delay, "+flushtime.Usage)
 		},
 		check: func(t disk.Trouble) error {
@@ -47,14 +47,14 @@ func init() {
 	})
 }
 
-// measuredValue is the value of --disk-distribution, which takes the place of the default of --disk-delay.
-type measuredValue struct {
+// distributionValue is the value of --disk-distribution. Setting it clears the default of --disk-delay.
+type distributionValue struct {
 	flushtime.Distribution
 	trouble *disk.Trouble
 	flags   *pflag.FlagSet
 }
 
-func (v *measuredValue) Set(s string) error {
+func (v *distributionValue) Set(s string) error {
 	if err := v.Distribution.Set(s); err != nil {
 		return err
 	}
@@ -66,7 +66,7 @@ func (v *measuredValue) Set(s string) error {
 }
 
 // Notes says what was read from a file of fsync times.
-func (f *trouble) Notes() []string {
+func (f *diskFault) Notes() []string {
 	times, err := flushtime.Parse(f.Times)
 	if err != nil { // there is none
 		return nil

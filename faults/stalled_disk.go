@@ -3,12 +3,12 @@ package faults
 import "github.com/reckon-bench/reckon/reckon/disk"
 
 func init() {
-	registerTrouble(trouble{
+	registerDiskFault(diskFault{
 		word: "stalled-disk",
 		doc: "the leader's disk stops responding. Its process blocks when it needs the disk, and cannot be " +
 			"killed then",
 		from: "hung storage, as after the loss of a path to a network disk; fail-slow hardware (Gunawi et al., FAST'18)",
-		role: leads, does: "let the disk of WHO stall",
+		role: roleLeader, does: "let the disk of WHO stall",
 		Trouble: disk.Trouble{Kind: disk.Stalled},
 	})
 }

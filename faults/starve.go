@@ -41,13 +41,13 @@ func (*starve) Only() reckon.ClusterKind { return reckon.RealOnly }
 func (f *starve) Requires() []reckon.Requirement {
 	all := []reckon.Requirement{{Name: reckon.ControlGroups, By: "fault " + starveWord}}
 	if f.IO > 0 {
-		all = append(all, diskNeed("starve with --starve-io", disk.FS)...)
+		all = append(all, diskRequirements("starve with --starve-io", disk.FS)...)
 	}
 	return all
 }
 
-// leastMemory is what a program needs to run at all.
-const leastMemory = 4 << 20
+// minMemoryBytes is the memory that a program needs to run at all.
+const minMemoryBytes = 4 << 20
 
 func (f *starve) Validate(s reckon.Setting) error {
 	errs := []error{s.Suffers(f), anyTarget.check(s)}
@@ -56,15 +56,15 @@ func (f *starve) Validate(s reckon.Setting) error {
 		errs = append(errs, errors.New("--starve-cpu 0: want a limit, on this, --starve-memory or --starve-io"))
 	case f.CPU > 0 && f.CPU < 0.01:
 		errs = append(errs, errors.New("--starve-cpu: want at least 1, the least that the kernel allows, or 0"))
-	case f.Memory > 0 && f.Memory < leastMemory:
-		errs = append(errs, errors.New("--starve-memory: want at least "+flags.Size(leastMemory)))
+	case f.Memory > 0 && f.Memory < minMemoryBytes:
+		errs = append(errs, errors.New("--starve-memory: want at least "+flags.Size(minMemoryBytes)))
 	case f.IO > 0:
 		errs = append(errs, wantDisk(s, disk.FS))
 	}
-	return first(errs)
+	return firstError(errs)
 }
 
 func (f *starve) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
-	h := harm{Harm: reckon.Harm{Kind: reckon.Starved, Only: f.Limits}, role: leads, does: "starve WHO", window: middle}
+	h := nodeFault{Harm: reckon.Harm{Kind: reckon.Starved, Only: f.Limits}, role: roleLeader, does: "starve WHO", window: middleThird}
 	return h.Strikes(s, rng)
 }

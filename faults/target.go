@@ -15,15 +15,15 @@ import (
 
 // Roles that a timeline may name as a target, in place of a node.
 const (
-	leads     = "leader"    // the leader at the time of the strike
-	follows   = "follower"  // a random live node that does not lead
-	allFollow = "followers" // all live nodes but the leader
-	anyone    = "random"    // a random live node
-	majority  = "majority"  // more than half of the nodes, random live ones
-	everyone  = "all"       // every live node
+	roleLeader    = "leader"    // the leader at the time of the injection
+	roleFollower  = "follower"  // a random live node that does not lead
+	roleFollowers = "followers" // all live nodes but the leader
+	roleRandom    = "random"    // a random live node
+	roleMajority  = "majority"  // more than half of the nodes, random live ones
+	roleAll       = "all"       // every live node
 )
 
-var roles = []string{leads, follows, allFollow, anyone, majority, everyone}
+var roles = []string{roleLeader, roleFollower, roleFollowers, roleRandom, roleMajority, roleAll}
 
 // targetNames splits a target at its commas. Only a list of nodes has more than one name.
 func targetNames(target string) []string {
@@ -36,39 +36,39 @@ func targetNames(target string) []string {
 
 // isGroup reports whether the target can stand for more than one node.
 func isGroup(target string) bool {
-	return target == allFollow || target == majority || target == everyone || strings.Contains(target, ",")
+	return target == roleFollowers || target == roleMajority || target == roleAll || strings.Contains(target, ",")
 }
 
-// who returns the role in words.
-func who(role string) string {
+// describeRole returns the role as a phrase, such as "a follower".
+func describeRole(role string) string {
 	switch role {
-	case leads:
+	case roleLeader:
 		return "the leader"
-	case follows:
+	case roleFollower:
 		return "a follower"
-	case allFollow:
+	case roleFollowers:
 		return "every follower"
-	case anyone:
+	case roleRandom:
 		return "a random node"
-	case majority:
+	case roleMajority:
 		return "each of a random majority"
-	case everyone:
+	case roleAll:
 		return "every node"
 	}
-	return list(inOrder(targetNames(role)))
+	return joinNames(sortedHosts(targetNames(role)))
 }
 
-// takes is the set of targets that a word accepts in place of its own.
-type takes int
+// targetRule says which targets a fault accepts in place of its default.
+type targetRule int
 
 const (
-	noTarget  takes = iota // none: it has no target that could be replaced
-	oneTarget              // any role of one node
+	noTarget  targetRule = iota // none: it has no target that could be replaced
+	oneTarget                   // any role of one node
 	anyTarget
 )
 
-// check returns an error for a target that is unknown or that the word does not accept.
-func (t takes) check(s reckon.Setting) error {
+// check returns an error for a target that is unknown or that the fault does not accept.
+func (t targetRule) check(s reckon.Setting) error {
 	if s.Target == "" {
 		return nil
 	}
@@ -84,7 +84,7 @@ func (t takes) check(s reckon.Setting) error {
 	case t == oneTarget && isGroup(s.Target):
 		one := slices.DeleteFunc(slices.Concat(roles, s.Nodes), isGroup)
 		return fmt.Errorf("target %s: this fault affects one node; want %s", s.Target, strings.Join(one, ", "))
-	case s.Target == allFollow:
+	case s.Target == roleFollowers:
 		return wantNodes(s, 2, 0, "so that there is a follower")
 	}
 	return nil
@@ -118,7 +118,7 @@ func checkTarget(target string, nodes []string) error {
 	return nil
 }
 
-// wantNodes returns an error for fewer nodes than least, or more than most unless that is 0.
+// wantNodes returns an error unless the number of nodes is from least to most. If most is 0, there is no upper bound.
 func wantNodes(s reckon.Setting, least, most int, why string) error {
 	n := len(s.Nodes)
 	want := fmt.Sprintf("at least %d", least)
@@ -138,56 +138,55 @@ func wantNodes(s reckon.Setting, least, most int, why string) error {
 	return fmt.Errorf("%s: want %s, %s", have, want, why)
 }
 
-// target selects the nodes that a strike affects. It is drawn when the strikes are listed, and
-// resolved to nodes when one takes effect.
+// target selects the nodes that an injection affects. It is drawn when the injections are planned, and resolved to
+// nodes when one takes effect.
 type target struct {
 	setting reckon.Setting
 	role    string   // a role, a node's name, or a comma list of nodes
 	order   []string // of preference among the nodes
 }
 
-// draw draws a target. Its role is the one given unless the setting names another.
-func draw(s reckon.Setting, role string, rng *rand.Rand) target {
+// drawTarget returns a target with a random order of preference. Its role is the one given, unless the setting names
+// another.
+func drawTarget(s reckon.Setting, role string, rng *rand.Rand) target {
 	order := slices.Clone(s.Nodes)
 	rng.Shuffle(len(order), func(i, j int) { order[i], order[j] = order[j], order[i] })
 	return target{s, cmp.Or(s.Target, role), order}
 }
 
-// name returns what a strike does, with the target in place of WHO. If that is a follower, any
-// other follower is another.
-func (k target) name(does string) string {
-	if k.role == follows {
+// describe returns the text with the target in place of WHO. If the target is a follower, "one follower" becomes
+// "another follower".
+func (k target) describe(does string) string {
+	if k.role == roleFollower {
 		does = strings.ReplaceAll(does, "one follower", "another follower")
 	}
-	return strings.ReplaceAll(does, "WHO", who(k.role))
+	return strings.ReplaceAll(does, "WHO", describeRole(k.role))
 }
 
-// on returns the site of a strike on the target.
-func (k target) on(c reckon.Cluster) *site { return &site{Cluster: c, target: k} }
+// on returns a resolver of the target in the cluster.
+func (k target) on(c reckon.Cluster) *resolver { return &resolver{Cluster: c, target: k} }
 
-// site is the cluster at the time of a strike, where the target is resolved to nodes.
-type site struct {
+// resolver resolves a target to nodes of the cluster, at the time of an injection.
+type resolver struct {
 	reckon.Cluster
 	target
-	mode   reckon.CutMode
-	size   *size
-	leader reckon.Node // nil until it is asked for
+	mode        reckon.CutMode
+	impairments *impairments
+	leader      reckon.Node // nil until it is asked for
 }
 
-// cutting sets the mode in which paths are cut.
-func (g *site) cutting(mode reckon.CutMode) *site {
+func (g *resolver) withCutMode(mode reckon.CutMode) *resolver {
 	g.mode = mode
 	return g
 }
 
-// sized sets what is done to links, where the run says so.
-func (g *site) sized(z *size) *site {
-	g.size = z
+func (g *resolver) withImpairments(z *impairments) *resolver {
+	g.impairments = z
 	return g
 }
 
-// leads returns the leader, which must be alive.
-func (g *site) leads(ctx context.Context) (reckon.Node, error) {
+// liveLeader returns the leader, or an error if it is dead. It asks the cluster only until it has found one.
+func (g *resolver) liveLeader(ctx context.Context) (reckon.Node, error) {
 	if g.leader == nil {
 		n, err := g.Leader(ctx)
 		if err != nil {
@@ -201,8 +200,8 @@ func (g *site) leads(ctx context.Context) (reckon.Node, error) {
 	return g.leader, nil
 }
 
-// preferred returns every node, in order of preference.
-func (g *site) preferred() []reckon.Node {
+// preferredNodes returns every node, in order of preference.
+func (g *resolver) preferredNodes() []reckon.Node {
 	nodes := g.Nodes()
 	slices.SortStableFunc(nodes, func(a, b reckon.Node) int {
 		return cmp.Compare(slices.Index(g.order, a.Name()), slices.Index(g.order, b.Name()))
@@ -210,43 +209,43 @@ func (g *site) preferred() []reckon.Node {
 	return nodes
 }
 
-// living returns every live node, in order of preference.
-func (g *site) living() []reckon.Node {
-	return slices.DeleteFunc(g.preferred(), func(n reckon.Node) bool { return n.State() == reckon.Dead })
+// liveNodes returns every live node, in order of preference.
+func (g *resolver) liveNodes() []reckon.Node {
+	return slices.DeleteFunc(g.preferredNodes(), func(n reckon.Node) bool { return n.State() == reckon.Dead })
 }
 
 // followers returns the live nodes other than the leader and those given. It is an error if they
 // are fewer than wanted.
-func (g *site) followers(ctx context.Context, wanted int, but ...reckon.Node) ([]reckon.Node, error) {
-	l, err := g.leads(ctx)
+func (g *resolver) followers(ctx context.Context, wanted int, but ...reckon.Node) ([]reckon.Node, error) {
+	l, err := g.liveLeader(ctx)
 	if err != nil {
 		return nil, err
 	}
-	taken := append(names(but), l.Name())
-	found := slices.DeleteFunc(g.living(), func(n reckon.Node) bool { return slices.Contains(taken, n.Name()) })
+	taken := append(nodeNames(but), l.Name())
+	found := slices.DeleteFunc(g.liveNodes(), func(n reckon.Node) bool { return slices.Contains(taken, n.Name()) })
 	if len(found) < wanted {
 		return nil, fmt.Errorf("%d live followers, want at least %d", len(found), wanted)
 	}
 	return found, nil
 }
 
-// struck returns the nodes that the target stands for.
-func (g *site) struck(ctx context.Context) ([]reckon.Node, error) {
+// targetNodes returns the nodes that the target stands for.
+func (g *resolver) targetNodes(ctx context.Context) ([]reckon.Node, error) {
 	switch g.role {
-	case leads:
-		n, err := g.leads(ctx)
+	case roleLeader:
+		n, err := g.liveLeader(ctx)
 		return []reckon.Node{n}, err
-	case follows:
+	case roleFollower:
 		f, err := g.followers(ctx, 1)
 		return f[:min(1, len(f))], err
-	case allFollow:
+	case roleFollowers:
 		return g.followers(ctx, 1)
-	case anyone:
-		return g.some(1)
-	case majority:
-		return g.some(len(g.Nodes())/2 + 1)
-	case everyone:
-		return g.some(max(1, len(g.living())))
+	case roleRandom:
+		return g.pickLive(1)
+	case roleMajority:
+		return g.pickLive(len(g.Nodes())/2 + 1)
+	case roleAll:
+		return g.pickLive(max(1, len(g.liveNodes())))
 	}
 	if c, ok := g.Cluster.(appCluster); ok && targetsApp(g.setting) {
 		return []reckon.Node{c.Instance(g.role)}, nil
@@ -263,7 +262,7 @@ func (g *site) struck(ctx context.Context) ([]reckon.Node, error) {
 }
 
 // liveNode returns the node with the name, which must be alive.
-func (g *site) liveNode(name string) (reckon.Node, error) {
+func (g *resolver) liveNode(name string) (reckon.Node, error) {
 	i := slices.IndexFunc(g.Nodes(), func(n reckon.Node) bool { return n.Name() == name })
 	if i < 0 {
 		return nil, fmt.Errorf("there is no node %s", name)
@@ -275,28 +274,28 @@ func (g *site) liveNode(name string) (reckon.Node, error) {
 	return n, nil
 }
 
-// one is struck for words whose target is a single node.
-func (g *site) one(ctx context.Context) (reckon.Node, error) {
-	nodes, err := g.struck(ctx)
+// targetNode is like targetNodes, for faults whose target must be a single node.
+func (g *resolver) targetNode(ctx context.Context) (reckon.Node, error) {
+	nodes, err := g.targetNodes(ctx)
 	if err != nil {
 		return nil, err
 	}
 	if len(nodes) != 1 {
-		return nil, errors.New("not one node: " + list(names(nodes)))
+		return nil, errors.New("not one node: " + joinNames(nodeNames(nodes)))
 	}
 	return nodes[0], nil
 }
 
-// some returns as many live nodes as wanted.
-func (g *site) some(wanted int) ([]reckon.Node, error) {
-	l := g.living()
+// pickLive returns the first wanted live nodes in order of preference, or an error if there are fewer.
+func (g *resolver) pickLive(wanted int) ([]reckon.Node, error) {
+	l := g.liveNodes()
 	if len(l) < wanted {
 		return nil, fmt.Errorf("%d live nodes, want at least %d", len(l), wanted)
 	}
 	return l[:wanted], nil
 }
 
-// others returns the names of all nodes but those given, dead ones too.
-func (g *site) others(but ...string) []string {
-	return slices.DeleteFunc(names(g.Nodes()), func(n string) bool { return slices.Contains(but, n) })
+// otherNames returns the names of all nodes but those given, dead ones too.
+func (g *resolver) otherNames(but ...string) []string {
+	return slices.DeleteFunc(nodeNames(g.Nodes()), func(n string) bool { return slices.Contains(but, n) })
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/trigger"
 )
 
-// timelineWord is the word for a file of faults.
+// timelineWord is the name of the fault that a timeline file describes.
 const timelineWord = "timeline"
 
 func init() {
@@ -36,25 +36,25 @@ func init() {
 }
 
 // timeline is the fault that a file describes, and the value of --faults.
-type timeline struct{ entries []timed }
+type timeline struct{ entries []timelineEntry }
 
-// timed is one entry of a timeline, as a plan records it.
-type timed struct {
+// timelineEntry is one entry of a timeline, as a plan records it.
+type timelineEntry struct {
 	Word   string            `json:"fault"`
 	At     string            `json:"at,omitempty"`
 	For    string            `json:"for,omitempty"`
 	Target string            `json:"target,omitempty"`
 	When   string            `json:"when,omitempty"`
 	Within string            `json:"within,omitempty"`
-	With   map[string]string `json:"with,omitempty"` // every flag of the word
+	With   map[string]string `json:"with,omitempty"` // every flag of the fault
 
 	at, length, within *time.Duration
 	when               trigger.Condition
 	fault              reckon.Fault
 }
 
-// in returns the setting for the entry.
-func (e timed) in(s reckon.Setting) reckon.Setting {
+// setting returns the setting for the entry.
+func (e timelineEntry) setting(s reckon.Setting) reckon.Setting {
 	if e.at != nil {
 		s.FaultAt = e.at
 	}
@@ -65,10 +65,10 @@ func (e timed) in(s reckon.Setting) reckon.Setting {
 	return s
 }
 
-// strikes returns the strikes of the entry. Its random stream is named by its place, so that
-// another entry at the end changes nothing before it.
-func (e timed) strikes(s reckon.Setting, place int) ([]reckon.Strike, error) {
-	all := e.fault.Strikes(e.in(s), seed.Stream(s.Seed, fmt.Sprintf("fault %s %d %s", timelineWord, place, e.Word)))
+// injections returns the injections of the entry. Its random stream depends on its index, so appending an entry does
+// not change earlier ones.
+func (e timelineEntry) injections(s reckon.Setting, place int) ([]reckon.Strike, error) {
+	all := e.fault.Strikes(e.setting(s), seed.Stream(s.Seed, fmt.Sprintf("fault %s %d %s", timelineWord, place, e.Word)))
 	if e.when.None() {
 		return all, nil
 	}
@@ -90,11 +90,11 @@ func (t *timeline) Validate(s reckon.Setting) error {
 	if s.Recorded {
 		return nil
 	}
-	return t.oneVersion()
+	return t.checkSingleVersion()
 }
 
-// oneVersion refuses entries that switch members to different versions: a run prepares one.
-func (t *timeline) oneVersion() error {
+// checkSingleVersion returns an error if entries switch nodes to different versions. A run prepares only one.
+func (t *timeline) checkSingleVersion() error {
 	to, _ := t.To()
 	for i, e := range t.entries {
 		u, is := e.fault.(admin.Upgrader)
@@ -124,7 +124,7 @@ func (t *timeline) Requires() (all []reckon.Requirement) {
 	return all
 }
 
-// Notes returns those of the entries, each named by its place in the file.
+// Notes returns the notes of the entries, each labelled with its position in the file.
 func (t *timeline) Notes() (all []string) {
 	for i, e := range t.entries {
 		if n, ok := e.fault.(interface{ Notes() []string }); ok {
@@ -154,7 +154,7 @@ func (t *timeline) To() (version string, ok bool) {
 	return "", false
 }
 
-// Lowers reports whether that is an older version.
+// Lowers reports whether the timeline switches nodes to an older version.
 func (t *timeline) Lowers() bool {
 	u := t.upgrader()
 	return u != nil && u.Lowers()
@@ -162,28 +162,28 @@ func (t *timeline) Lowers() bool {
 
 // Compacts reports whether an entry compacts the store.
 func (t *timeline) Compacts() bool {
-	return slices.ContainsFunc(t.entries, func(e timed) bool {
+	return slices.ContainsFunc(t.entries, func(e timelineEntry) bool {
 		c, ok := e.fault.(admin.Compacter)
 		return ok && c.Compacts()
 	})
 }
 
-// Salvages reports whether an entry has a cluster made anew.
+// Salvages reports whether an entry rebuilds the cluster from a survivor or a snapshot.
 func (t *timeline) Salvages() bool {
-	return slices.ContainsFunc(t.entries, func(e timed) bool {
+	return slices.ContainsFunc(t.entries, func(e timelineEntry) bool {
 		s, ok := e.fault.(admin.Salvager)
 		return ok && s.Salvages()
 	})
 }
 
 // validate returns an error if the entry cannot be injected in the setting.
-func (e timed) validate(s reckon.Setting, place int) error {
+func (e timelineEntry) validate(s reckon.Setting, place int) error {
 	if n, ok := e.fault.(reckon.Validator); ok {
-		if err := n.Validate(e.in(s)); err != nil {
+		if err := n.Validate(e.setting(s)); err != nil {
 			return err
 		}
 	}
-	strikes, err := e.strikes(s, place)
+	strikes, err := e.injections(s, place)
 	for _, k := range strikes {
 		if k.To > s.Duration || k.From >= s.Duration {
 			return fmt.Errorf("would last from %v to %v, outside the run, which lasts %v", k.From, k.To, s.Duration)
@@ -192,18 +192,18 @@ func (e timed) validate(s reckon.Setting, place int) error {
 	return err
 }
 
-// Trial returns one with a flaky link, during which the leader is killed, and a follower that is paused
-// once there is another leader.
+// Trial returns a test timeline. The leader is killed while a link is flaky, and a follower is paused once there is a
+// new leader.
 func (*timeline) Trial() reckon.Trial {
 	return reckon.Trial{Flags: map[string][]string{"faults": {"[{fault: flaky-link, at: 2s, for: 4s}, " +
 		"{fault: leader, at: 3s, for: 2s}, {fault: pause, at: 3s, for: 1s, target: follower, when: leader-change}]"}}}
 }
 
-// Injections returns how many strikes those entries have that can count theirs without making them.
+// Injections returns the number of injections of those entries that can count theirs without building them.
 func (t *timeline) Injections(s reckon.Setting) (n int) {
 	for _, e := range t.entries {
 		if counter, ok := e.fault.(interface{ Injections(reckon.Setting) int }); ok {
-			n += counter.Injections(e.in(s))
+			n += counter.Injections(e.setting(s))
 		}
 	}
 	return n
@@ -211,7 +211,7 @@ func (t *timeline) Injections(s reckon.Setting) (n int) {
 
 func (t *timeline) Strikes(s reckon.Setting, _ *rand.Rand) (all []reckon.Strike) {
 	for i, e := range t.entries {
-		strikes, _ := e.strikes(s, i) // Validate found no error
+		strikes, _ := e.injections(s, i) // Validate found no error
 		for _, strike := range strikes {
 			if strike.Word == "" {
 				strike.Word = e.Word

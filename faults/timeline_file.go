@@ -31,30 +31,30 @@ func (t *timeline) String() string {
 	}
 	b, err := json.Marshal(t.entries)
 	if err != nil {
-		panic(err) // of strings
+		panic(err) // entries hold only strings
 	}
 	return string(b)
 }
 
-// maxTimeline bounds a file, in bytes.
-const maxTimeline = 1 << 20
+// maxTimelineBytes is the maximum size of a timeline.
+const maxTimelineBytes = 1 << 20
 
 // Set accepts a file's name, or the content of one, which begins with a bracket.
 func (t *timeline) Set(s string) error {
 	text := []byte(s)
-	if line, ok := oneLine(s); ok {
+	if line, ok := oneLineToYAML(s); ok {
 		text = line
 	} else if !strings.HasPrefix(s, "[") && !strings.HasPrefix(s, "{") {
 		var err error
-		if text, err = flags.ReadFile(s, maxTimeline); err == nil {
-			text, err = decoded(text)
+		if text, err = flags.ReadFile(s, maxTimelineBytes); err == nil {
+			text, err = toUTF8(text)
 		}
 		if err != nil {
 			return fmt.Errorf("want a YAML file of faults: %v", err)
 		}
 	}
-	if len(text) > maxTimeline {
-		return fmt.Errorf("longer than %d bytes", maxTimeline)
+	if len(text) > maxTimelineBytes {
+		return fmt.Errorf("longer than %d bytes", maxTimelineBytes)
 	}
 	entries, err := readTimeline(text)
 	if err != nil {
@@ -70,9 +70,10 @@ var (
 	quotedValue = regexp.MustCompile(`^("[^"]*"|'[^']*')$`)
 )
 
-// oneLine turns entries on one line, "shape between=n1,n3 loss=30 at=5s; leader at=20s", into YAML. A flag
-// without a value is set: both-ways. It returns false for entries without any value, such as a file's name.
-func oneLine(s string) (list []byte, ok bool) {
+// oneLineToYAML turns entries on one line, such as "shape between=n1,n3 loss=30 at=5s; leader at=20s", into YAML. A
+// flag without a value, such as both-ways, is set to true. It returns false if an entry has no KEY=VALUE pair, as with
+// a file name.
+func oneLineToYAML(s string) (list []byte, ok bool) {
 	var entries []map[string]any
 	for text := range strings.SplitSeq(s, ";") {
 		fields := lineField.FindAllString(text, -1)
@@ -86,7 +87,7 @@ func oneLine(s string) (list []byte, ok bool) {
 				value = value[1 : len(value)-1]
 			}
 			switch {
-			case slices.Contains(keys, key):
+			case slices.Contains(entryKeys, key):
 				entry[key] = value
 			case valued:
 				with[key] = value
@@ -105,7 +106,7 @@ func oneLine(s string) (list []byte, ok bool) {
 
 // readTimeline reads a timeline strictly: anything unknown is an error that names its line. The
 // errors wrap nothing, because a flag shows the innermost.
-func readTimeline(text []byte) (entries []timed, err error) {
+func readTimeline(text []byte) (entries []timelineEntry, err error) {
 	var doc yaml.Node
 	d := yaml.NewDecoder(strings.NewReader(string(text)))
 	switch err := d.Decode(&doc); {
@@ -115,7 +116,7 @@ func readTimeline(text []byte) (entries []timed, err error) {
 		if cause := yamlerr.Whitespace(string(text)); cause != nil {
 			return nil, cause
 		}
-		return nil, fmt.Errorf("line %d: %s", brokenLine(string(text)), yamlPrefix.ReplaceAllString(err.Error(), ""))
+		return nil, fmt.Errorf("line %d: %s", firstInvalidLine(string(text)), yamlPrefix.ReplaceAllString(err.Error(), ""))
 	}
 	if err := refuseChaosMesh(&doc); err != nil {
 		return nil, err
@@ -128,7 +129,7 @@ func readTimeline(text []byte) (entries []timed, err error) {
 		list = &yaml.Node{Kind: yaml.SequenceNode, Line: list.Line, Content: []*yaml.Node{list}}
 	}
 	if list.Kind != yaml.SequenceNode || len(list.Content) == 0 {
-		return nil, at(list, errors.New("want a list of {fault: NAME, at: TIME, for: TIME, target: ROLE, with: {FLAG: VALUE}}"))
+		return nil, errorAt(list, errors.New("want a list of {fault: NAME, at: TIME, for: TIME, target: ROLE, with: {FLAG: VALUE}}"))
 	}
 	for _, n := range list.Content {
 		e, err := readEntry(n)
@@ -144,10 +145,9 @@ func readTimeline(text []byte) (entries []timed, err error) {
 // those of the file, and some count from 0.
 var yamlPrefix = regexp.MustCompile(`^yaml: (line \d+: )?`)
 
-// brokenLine returns the first line that cannot be read: the one after the longest readable prefix
-// of the text that is found with a bounded number of readings, so that a long file takes no longer
-// than some tens of readings of it.
-func brokenLine(text string) int {
+// firstInvalidLine returns the number of the first line that is not valid YAML: the one after the longest valid prefix
+// that it finds. It parses the text at most a few dozen times, however long that is.
+func firstInvalidLine(text string) int {
 	const near = 32
 	lines := &lineReader{lines: strings.SplitAfter(text, "\n")}
 	_ = yaml.NewDecoder(lines).Decode(new(yaml.Node)) // it reads little beyond the line that breaks it
@@ -183,21 +183,20 @@ func (r *lineReader) Read(b []byte) (int, error) {
 	return n, nil
 }
 
-// at adds the line of the file to the error.
-func at(n *yaml.Node, err error) error { return fmt.Errorf("line %d: %v", n.Line, err) }
+// errorAt prefixes the error with the node's line number.
+func errorAt(n *yaml.Node, err error) error { return fmt.Errorf("line %d: %v", n.Line, err) }
 
-// keys are the keys of an entry.
-var keys = []string{"fault", "at", "for", "target", "when", "within", "with"}
+var entryKeys = []string{"fault", "at", "for", "target", "when", "within", "with"}
 
-// readEntry reads one entry, its word first, because the rest depends on it.
-func readEntry(n *yaml.Node) (e timed, err error) {
-	fields, err := pairs(n, "key", keys)
+// readEntry reads one entry. It reads the fault's name first, because the rest depends on it.
+func readEntry(n *yaml.Node) (e timelineEntry, err error) {
+	fields, err := readMapping(n, "key", entryKeys)
 	if err != nil {
 		return e, err
 	}
 	word := fields["fault"]
 	if word == nil {
-		return e, at(n, errors.New("an entry without a fault; want {fault: NAME, ...}"))
+		return e, errorAt(n, errors.New("an entry without a fault; want {fault: NAME, ...}"))
 	}
 	if e.Word, err = scalar(word); err != nil {
 		return e, err
@@ -205,34 +204,34 @@ func readEntry(n *yaml.Node) (e timed, err error) {
 	w, err := reckon.Faults.Lookup(e.Word)
 	switch {
 	case err != nil:
-		return e, at(word, err)
+		return e, errorAt(word, err)
 	case w.Name == timelineWord:
-		return e, at(word, errors.New("a timeline cannot contain a timeline"))
+		return e, errorAt(word, errors.New("a timeline cannot contain a timeline"))
 	}
 	e.Word = w.Name
-	if e.at, e.At, err = instant(fields["at"], "at"); err != nil {
+	if e.at, e.At, err = readDuration(fields["at"], "at"); err != nil {
 		return e, err
 	}
-	if e.length, e.For, err = instant(fields["for"], "for"); err != nil {
+	if e.length, e.For, err = readDuration(fields["for"], "for"); err != nil {
 		return e, err
 	}
 	if e.length != nil && *e.length == 0 {
-		return e, at(fields["for"], errors.New("for 0s: want more than 0"))
+		return e, errorAt(fields["for"], errors.New("for 0s: want more than 0"))
 	}
-	if e.Target, err = role(fields["target"]); err != nil {
+	if e.Target, err = readTarget(fields["target"]); err != nil {
 		return e, err
 	}
-	if err = e.condition(fields["when"], fields["within"]); err != nil {
+	if err = e.readCondition(fields["when"], fields["within"]); err != nil {
 		return e, err
 	}
-	return e, e.with(w, fields["with"])
+	return e, e.readFlags(w, fields["with"])
 }
 
-// condition reads what the entry waits for, and for how long.
-func (e *timed) condition(when, within *yaml.Node) (err error) {
+// readCondition reads what the entry waits for, and for how long.
+func (e *timelineEntry) readCondition(when, within *yaml.Node) (err error) {
 	if when == nil {
 		if within != nil {
-			return at(within, errors.New("within: there is no when to wait for"))
+			return errorAt(within, errors.New("within: there is no when to wait for"))
 		}
 		return nil
 	}
@@ -241,15 +240,15 @@ func (e *timed) condition(when, within *yaml.Node) (err error) {
 		return err
 	}
 	if e.when, err = trigger.Parse(text); err != nil {
-		return at(when, fmt.Errorf("when %s: %v", text, err))
+		return errorAt(when, fmt.Errorf("when %s: %v", text, err))
 	}
 	e.When = e.when.String()
-	e.within, e.Within, err = instant(within, "within")
+	e.within, e.Within, err = readDuration(within, "within")
 	return err
 }
 
-// with sets the flags of the word.
-func (e *timed) with(w reckon.Word[reckon.Fault], n *yaml.Node) error {
+// readFlags creates the entry's fault, sets its flags from the mapping n, and records their values.
+func (e *timelineEntry) readFlags(w reckon.Word[reckon.Fault], n *yaml.Node) error {
 	fs := pflag.NewFlagSet(w.Name, pflag.ContinueOnError)
 	e.fault = w.New(fs)
 	var known []string
@@ -257,23 +256,23 @@ func (e *timed) with(w reckon.Word[reckon.Fault], n *yaml.Node) error {
 	if n != nil {
 		var keys []string
 		for _, name := range known {
-			keys = append(keys, short(name))
+			keys = append(keys, shortFlagName(name))
 		}
-		values, err := pairs(shortened(n), "flag of "+w.Name, keys)
+		values, err := readMapping(withShortKeys(n), "flag of "+w.Name, keys)
 		if err != nil {
 			return err
 		}
 		for _, name := range known {
-			given := values[short(name)]
+			given := values[shortFlagName(name)]
 			if given == nil {
 				continue
 			}
-			v, err := scalars(given)
+			v, err := scalarOrList(given)
 			if err != nil {
 				return err
 			}
 			if err := fs.Set(name, v); err != nil {
-				return at(given, fmt.Errorf("%s %s: %v", short(name), v, bare(err)))
+				return errorAt(given, fmt.Errorf("%s %s: %v", shortFlagName(name), v, unwrapFlagError(err)))
 			}
 		}
 	}
@@ -288,18 +287,18 @@ func (e *timed) with(w reckon.Word[reckon.Fault], n *yaml.Node) error {
 	return nil
 }
 
-// short returns a flag's name as a timeline may write it: loss is --fault-loss, and delay is
+// shortFlagName returns a flag's name as a timeline may write it: loss is --fault-loss, and delay is
 // --fault-latency.
-func short(name string) string {
-	name = strings.TrimPrefix(name, sizePrefix)
+func shortFlagName(name string) string {
+	name = strings.TrimPrefix(name, impairmentPrefix)
 	if name == "delay" {
 		return "latency"
 	}
 	return name
 }
 
-// shortened returns the mapping with short keys.
-func shortened(n *yaml.Node) *yaml.Node {
+// withShortKeys returns a copy of the mapping with shortFlagName applied to its keys.
+func withShortKeys(n *yaml.Node) *yaml.Node {
 	if n.Kind != yaml.MappingNode {
 		return n
 	}
@@ -307,13 +306,13 @@ func shortened(n *yaml.Node) *yaml.Node {
 	all.Content = slices.Clone(n.Content)
 	for i := 0; i < len(all.Content); i += 2 {
 		key := *all.Content[i]
-		key.Value, all.Content[i] = short(key.Value), &key
+		key.Value, all.Content[i] = shortFlagName(key.Value), &key
 	}
 	return &all
 }
 
-// scalars is scalar, and takes a list of plain values for a comma list.
-func scalars(n *yaml.Node) (string, error) {
+// scalarOrList is like scalar, but also accepts a list of plain values, which it joins with commas.
+func scalarOrList(n *yaml.Node) (string, error) {
 	if n.Kind != yaml.SequenceNode {
 		return scalar(n)
 	}
@@ -328,21 +327,21 @@ func scalars(n *yaml.Node) (string, error) {
 	return strings.Join(all, ","), nil
 }
 
-// pairs returns the values of a mapping by key. A key that is not known is an error.
-func pairs(n *yaml.Node, kind string, known []string) (map[string]*yaml.Node, error) {
+// readMapping returns the values of a mapping by key. A key that is not known is an error.
+func readMapping(n *yaml.Node, kind string, known []string) (map[string]*yaml.Node, error) {
 	if n.Kind != yaml.MappingNode {
-		return nil, at(n, fmt.Errorf("want {NAME: VALUE, ...}, a %s each", kind))
+		return nil, errorAt(n, fmt.Errorf("want {NAME: VALUE, ...}, a %s each", kind))
 	}
 	out := map[string]*yaml.Node{}
 	for i := 0; i+1 < len(n.Content); i += 2 {
 		key := n.Content[i]
 		switch {
 		case !slices.Contains(known, key.Value) && len(known) == 0:
-			return nil, at(key, fmt.Errorf("unknown %s %q; it has none", kind, key.Value))
+			return nil, errorAt(key, fmt.Errorf("unknown %s %q; it has none", kind, key.Value))
 		case !slices.Contains(known, key.Value):
-			return nil, at(key, flags.Suggest(kind, key.Value, known))
+			return nil, errorAt(key, flags.Suggest(kind, key.Value, known))
 		case out[key.Value] != nil:
-			return nil, at(key, fmt.Errorf("%s %q is there twice", kind, key.Value))
+			return nil, errorAt(key, fmt.Errorf("%s %q is there twice", kind, key.Value))
 		}
 		out[key.Value] = n.Content[i+1]
 	}
@@ -352,14 +351,14 @@ func pairs(n *yaml.Node, kind string, known []string) (map[string]*yaml.Node, er
 // scalar returns the plain value of the node.
 func scalar(n *yaml.Node) (string, error) {
 	if n.Kind != yaml.ScalarNode || n.Tag == "!!null" {
-		return "", at(n, errors.New("want a plain value"))
+		return "", errorAt(n, errors.New("want a plain value"))
 	}
 	return n.Value, nil
 }
 
-// instant returns a time, in the form that flags accept, and how it prints; nil and "" if there is
-// none.
-func instant(n *yaml.Node, key string) (*time.Duration, string, error) {
+// readDuration parses a duration in the form that flags accept, and also returns its canonical text. It returns nil and
+// "" if n is nil.
+func readDuration(n *yaml.Node, key string) (*time.Duration, string, error) {
 	if n == nil {
 		return nil, "", nil
 	}
@@ -371,13 +370,13 @@ func instant(n *yaml.Node, key string) (*time.Duration, string, error) {
 	fs := pflag.NewFlagSet(key, pflag.ContinueOnError)
 	flags.SecondsVar(fs, &d, key, 0, "")
 	if err := fs.Set(key, text); err != nil {
-		return nil, "", at(n, fmt.Errorf("%s %s: %v", key, text, bare(err)))
+		return nil, "", errorAt(n, fmt.Errorf("%s %s: %v", key, text, unwrapFlagError(err)))
 	}
 	return &d, d.String(), nil
 }
 
-// bare returns the error of a flag's value, without what pflag adds to it.
-func bare(err error) error {
+// unwrapFlagError returns the error of a flag's value, without what pflag adds to it.
+func unwrapFlagError(err error) error {
 	var invalid *pflag.InvalidValueError
 	if errors.As(err, &invalid) {
 		return invalid.Unwrap()
@@ -385,20 +384,19 @@ func bare(err error) error {
 	return err
 }
 
-// role returns the target. Whether the run has such a node is checked later, when its nodes are
-// known.
-func role(n *yaml.Node) (string, error) {
+// readTarget reads an entry's target. Whether the run has such a node is checked later, when its nodes are known.
+func readTarget(n *yaml.Node) (string, error) {
 	if n == nil {
 		return "", nil
 	}
-	target, err := scalars(n)
+	target, err := scalarOrList(n)
 	if err != nil {
 		return "", err
 	}
 	if slices.Contains(roles, target) || nodeList.MatchString(target) {
 		return target, nil
 	}
-	return "", at(n, flags.Suggest("target", target, append(slices.Clone(roles), "nodes such as n2 or n2,n3")))
+	return "", errorAt(n, flags.Suggest("target", target, append(slices.Clone(roles), "nodes such as n2 or n2,n3")))
 }
 
 var nodeList = regexp.MustCompile(`^n\d+(, ?n\d+)*$`)

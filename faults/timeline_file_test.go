@@ -23,7 +23,7 @@ func TestBrokenLine(t *testing.T) {
 		{long + "- {fault: ]}\n" + long, 8001},
 		{long + "\tat: 1s\n" + long, 8001},
 	} {
-		if got := brokenLine(c.text); got != c.want {
+		if got := firstInvalidLine(c.text); got != c.want {
 			t.Errorf("%d bytes beginning %.40q: line %d, want %d", len(c.text), c.text, got, c.want)
 		}
 		if _, err := readTimeline([]byte(c.text)); err == nil {

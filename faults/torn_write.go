@@ -11,8 +11,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/disk"
 )
 
-// A power cut does not always lose all that was not flushed: the disk may have written any part of it,
-// in any order, and a write of several sectors by half.
+// A power cut does not always lose all unflushed data. The disk may have written any part of it in any order, including
+// only some sectors of one write.
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
 		Name: tornWord,
@@ -27,23 +27,23 @@ const tornWord = "torn-write"
 
 type tornWrite struct{}
 
-func (tornWrite) Requires() []reckon.Requirement { return diskNeed(tornWord, disk.Block) }
+func (tornWrite) Requires() []reckon.Requirement { return diskRequirements(tornWord, disk.Block) }
 
 func (tornWrite) HealsItself() bool { return true }
 
 func (tornWrite) Validate(s reckon.Setting) error {
-	return first([]error{anyTarget.check(s), wantDisk(s, disk.Block)})
+	return firstError([]error{anyTarget.check(s), wantDisk(s, disk.Block)})
 }
 
 func (tornWrite) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	from, to := s.Window(s.Duration/3, s.Duration/3+time.Second)
-	k := draw(s, leads, rng)
-	return []reckon.Strike{{From: from, To: to, Name: k.name("cut the power of WHO, with torn writes"), Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-		nodes, err := k.on(c).struck(ctx)
+	k := drawTarget(s, roleLeader, rng)
+	return []reckon.Strike{{From: from, To: to, Name: k.describe("cut the power of WHO, with torn writes"), Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+		nodes, err := k.on(c).targetNodes(ctx)
 		if err != nil {
 			return reckon.Injection{}, err
 		}
-		acts := harmAll(nodes, reckon.Harm{Kind: reckon.DiskTrouble, Disk: disk.Trouble{Kind: disk.Tearing}})
-		return inject(ctx, "cut the power of "+list(inOrder(names(nodes)))+", with torn writes", append(acts, holdAll(c, nodes, reckon.PowerOff)...)...)
+		acts := nodeFaultActions(nodes, reckon.Harm{Kind: reckon.DiskTrouble, Disk: disk.Trouble{Kind: disk.Tearing}})
+		return inject(ctx, "cut the power of "+joinNames(sortedHosts(nodeNames(nodes)))+", with torn writes", append(acts, holdAll(c, nodes, reckon.PowerOff)...)...)
 	}}}
 }

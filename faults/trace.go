@@ -17,33 +17,33 @@ import (
 	"github.com/reckon-bench/reckon/reckon/text"
 )
 
-// A linkTrace is how links vary over time, and the value of --fault-trace: a table whose first row
-// names its columns (time, and parts of links such as latency, loss and rate), or a trace of Mahimahi's
-// (Netravali et al., USENIX ATC 2015). A rate of 0 is a time without service. The last row holds to the
-// end, or says when the trace begins again: "18s,repeat".
+// A linkTrace is the value of --fault-trace, and describes how links vary over time. It is read from a Mahimahi trace
+// (Netravali et al., USENIX ATC 2015) or from a table. The table's first row names its columns: time, and impairments
+// such as latency, loss and rate. A rate of 0 cuts the link. The last row applies until the end, or says when the trace
+// repeats: "18s,repeat".
 type linkTrace struct {
 	text   string // as CSV, rows separated by semicolons, so that a recorded plan does not need the file
-	rows   []traced
+	rows   []traceRow
 	period time.Duration        // after which it begins again; 0: never
 	bare   map[string][]float64 // by column, the numbers above 0 that have no unit
 }
 
-// traced is what links do from that time on.
-type traced struct {
+// traceRow is the shape that links have from a given time on.
+type traceRow struct {
 	at    time.Duration // since the fault began
 	shape link.Shape
 }
 
 const (
 	maxTrace = 64 << 20 // bytes of a file
-	// leastTraced is how long each part must last: its effect is verified by packets, which take time.
-	leastTraced = 500 * time.Millisecond
-	// mostTraced is how many parts of a trace one fault may have.
-	mostTraced = 500
-	// mostRows bounds a trace: a day in parts of half a second.
-	mostRows = 2 * 24 * 3600
-	// repeats stands beside the time at which a trace begins again.
-	repeats = "repeat"
+	// minTraceSpan is the minimum length of a span. Its effect is verified with packets, which takes time.
+	minTraceSpan = 500 * time.Millisecond
+	// maxTraceSpans is the maximum number of spans in one fault.
+	maxTraceSpans = 500
+	// maxTraceRows allows a trace of one day in steps of half a second.
+	maxTraceRows = 2 * 24 * 3600
+	// repeatMarker marks the row at whose time a trace repeats.
+	repeatMarker = "repeat"
 )
 
 func (t *linkTrace) Type() string   { return "FILE" }
@@ -81,7 +81,7 @@ func openTrace(s string) (*table.Table, error) {
 		}
 	}
 	if isMahimahi(content) {
-		rows, err := mahimahi(content)
+		rows, err := convertMahimahi(content)
 		if err != nil {
 			return nil, err
 		}
@@ -90,13 +90,12 @@ func openTrace(s string) (*table.Table, error) {
 	return table.Open(s, 0)
 }
 
-// decoded returns the text of a file in UTF-8.
-func decoded(b []byte) ([]byte, error) {
+// toUTF8 returns the text of a file in UTF-8.
+func toUTF8(b []byte) ([]byte, error) {
 	b, _, err := text.Decode(b)
 	return b, err
 }
 
-// readTrace reads a table.
 func readTrace(from *table.Table) (t linkTrace, err error) {
 	head := slices.IndexFunc(from.Rows, func(r table.Row) bool {
 		for i := range r.Len() {
@@ -109,7 +108,7 @@ func readTrace(from *table.Table) (t linkTrace, err error) {
 	if head < 0 || head+1 == len(from.Rows) || from.Rows[head].Len() < 2 {
 		return t, errors.New("want a first row such as time,latency,loss,rate, and at least one more")
 	}
-	columns, err := tracedColumns(from.Rows[head])
+	columns, err := readTraceColumns(from.Rows[head])
 	if err != nil {
 		return t, fmt.Errorf("line %d: %v", from.Rows[head].Line, err)
 	}
@@ -122,8 +121,8 @@ func readTrace(from *table.Table) (t linkTrace, err error) {
 	}
 	t.bare = map[string][]float64{}
 	rows := from.Rows[head+1:]
-	if len(rows) > mostRows {
-		return t, fmt.Errorf("more than %d rows", mostRows)
+	if len(rows) > maxTraceRows {
+		return t, fmt.Errorf("more than %d rows", maxTraceRows)
 	}
 	if err := from.Numbers(rows, func(i int) bool { return i < len(columns) && columns[i].name == "burst" }); err != nil {
 		return t, err
@@ -136,15 +135,15 @@ func readTrace(from *table.Table) (t linkTrace, err error) {
 	}
 	_ = w.Write(names) // to memory
 	for i, r := range rows {
-		row, cells, err := readTraced(columns, r)
+		row, cells, err := readTraceRow(columns, r)
 		switch last := len(t.rows) - 1; {
 		case err != nil:
 			return t, fmt.Errorf("line %d: %v", r.Line, err)
-		case last < 0 && row.at != 0 || last >= 0 && row.at-t.rows[last].at < leastTraced:
-			return t, fmt.Errorf("line %d: the first time must be 0, and each at least %v after the one before", r.Line, leastTraced)
-		case slices.Contains(cells, repeats) && (i != len(rows)-1 || last < 0):
+		case (last < 0 && row.at != 0) || (last >= 0 && row.at-t.rows[last].at < minTraceSpan):
+			return t, fmt.Errorf("line %d: the first time must be 0, and each at least %v after the one before", r.Line, minTraceSpan)
+		case slices.Contains(cells, repeatMarker) && (i != len(rows)-1 || last < 0):
 			return t, fmt.Errorf("line %d: only the last row can be that from which the trace repeats", r.Line)
-		case slices.Contains(cells, repeats):
+		case slices.Contains(cells, repeatMarker):
 			t.period = row.at
 		default:
 			t.rows = append(t.rows, row)
@@ -175,10 +174,10 @@ func (t linkTrace) checkBareNumbers() error {
 	return nil
 }
 
-// A tracedColumn is the flag of a shape's part that a column has, and the unit of its bare numbers.
-type tracedColumn struct{ name, unit string }
+// A traceColumn is a column of a trace: the flag that it sets, and the unit of numbers that have none.
+type traceColumn struct{ name, unit string }
 
-func tracedColumns(row table.Row) (all []tracedColumn, err error) {
+func readTraceColumns(row table.Row) (all []traceColumn, err error) {
 	known := []string{"time"}
 	link.NewFlags(0).Set.VisitAll(func(f *pflag.Flag) { known = append(known, f.Name) })
 	slices.Sort(known)
@@ -190,16 +189,16 @@ func tracedColumns(row table.Row) (all []tracedColumn, err error) {
 		if !slices.Contains(known, name) {
 			return nil, flags.Suggest("column", name, known)
 		}
-		if slices.ContainsFunc(all, func(c tracedColumn) bool { return c.name == name }) {
+		if slices.ContainsFunc(all, func(c traceColumn) bool { return c.name == name }) {
 			return nil, fmt.Errorf("two columns of %s", name)
 		}
-		all = append(all, tracedColumn{name, unit})
+		all = append(all, traceColumn{name, unit})
 	}
 	return all, nil
 }
 
-// readTraced reads a row, and returns its cells with their units as well.
-func readTraced(columns []tracedColumn, r table.Row) (row traced, cells []string, err error) {
+// readTraceRow reads a row, and returns its cells with their units as well.
+func readTraceRow(columns []traceColumn, r table.Row) (row traceRow, cells []string, err error) {
 	if r.Len() > len(columns) {
 		return row, nil, fmt.Errorf("%d cells for %d columns", r.Len(), len(columns))
 	}
@@ -219,17 +218,17 @@ func readTraced(columns []tracedColumn, r table.Row) (row traced, cells []string
 			fs := pflag.NewFlagSet(c.name, pflag.ContinueOnError)
 			flags.SecondsVar(fs, &row.at, c.name, 0, "")
 			err = fs.Set(c.name, value)
-		case value == repeats:
+		case value == repeatMarker:
 		case c.name == "rate" && strings.Trim(strings.ToLower(value), "0.kmgbit") == "":
 			row.shape.Cut, cells[i] = true, "0"
 		default:
 			err = parts.Set.Set(c.name, value)
 		}
 		if err != nil {
-			return row, nil, fmt.Errorf("%s %s: %v", c.name, value, bare(err))
+			return row, nil, fmt.Errorf("%s %s: %v", c.name, value, unwrapFlagError(err))
 		}
 	}
-	if row.shape.Cut || slices.Contains(cells, repeats) {
+	if row.shape.Cut || slices.Contains(cells, repeatMarker) {
 		return row, cells, nil
 	}
 	if row.shape, err = parts.Shape(); err == nil {
@@ -246,13 +245,12 @@ func (t *linkTrace) shapes() (all []link.Shape) {
 	return all
 }
 
-// within returns the parts of the trace within a fault that lasts from from to to, and one more than
-// mostTraced where there are too many.
-func (t *linkTrace) within(from, to time.Duration) (all []span) {
+// spansWithin returns the spans of the trace in the window [from, to). It stops after maxTraceSpans+1 spans.
+func (t *linkTrace) spansWithin(from, to time.Duration) (all []traceSpan) {
 	if len(t.rows) == 0 {
 		return nil
 	}
-	for start := from; start < to && len(all) <= mostTraced; start += t.period {
+	for start := from; start < to && len(all) <= maxTraceSpans; start += t.period {
 		for i, row := range t.rows {
 			end := to
 			if i+1 < len(t.rows) {
@@ -260,14 +258,14 @@ func (t *linkTrace) within(from, to time.Duration) (all []span) {
 			} else if t.period > 0 && len(t.rows) > 1 {
 				end = start + t.period
 			}
-			if to-end < leastTraced { // what is left is too short to be verified
+			if to-end < minTraceSpan { // what is left is too short to be verified
 				end = to
 			}
-			if start+row.at >= end || len(all) > mostTraced {
+			if start+row.at >= end || len(all) > maxTraceSpans {
 				break
 			}
 			if row.shape != (link.Shape{}) {
-				all = append(all, span{start + row.at, end, row.shape})
+				all = append(all, traceSpan{start + row.at, end, row.shape})
 			}
 			if end == to {
 				return all
@@ -277,8 +275,8 @@ func (t *linkTrace) within(from, to time.Duration) (all []span) {
 	return all
 }
 
-// span is what links do for some time.
-type span struct {
+// traceSpan is the shape that links have during an interval.
+type traceSpan struct {
 	from, to time.Duration
 	shape    link.Shape
 }

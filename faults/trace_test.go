@@ -21,7 +21,7 @@ func traceOf(t *testing.T, text string) (*linkTrace, error) {
 
 func spans(t *linkTrace, length time.Duration) string {
 	var all []string
-	for _, s := range t.within(0, length) {
+	for _, s := range t.spansWithin(0, length) {
 		all = append(all, fmt.Sprintf("%v %v", s.from, s.shape))
 	}
 	return strings.Join(all, "; ")
@@ -111,7 +111,7 @@ func FuzzLinkTrace(f *testing.F) {
 			t.Fatalf("%q is recorded as %q, and that as %q, %v", b, one.text, again.text, err)
 		}
 		last := time.Duration(0)
-		for _, s := range one.within(0, time.Minute) {
+		for _, s := range one.spansWithin(0, time.Minute) {
 			if s.from < last || s.to <= s.from || s.to > time.Minute {
 				t.Fatalf("%q has a part from %v to %v after %v", b, s.from, s.to, last)
 			}

@@ -11,19 +11,18 @@ import (
 	"github.com/reckon-bench/reckon/reckon/disk"
 )
 
-// trouble is a fault that has something wrong with a node's disk during the middle third of the load. The
-// node's process may end by itself meanwhile, and is started again when the disk is mended.
-type trouble struct {
+// diskFault is a fault of a node's disk during the middle third of the load. If the node's process exits meanwhile, it
+// is restarted when the disk is healed.
+type diskFault struct {
 	disk.Trouble
 	word, doc, from string
-	role            string // whom it strikes unless another target is named
+	role            string // the default target
 	does            string // "make the disk of WHO slow", for the plan
 	flags           func(*pflag.FlagSet, *disk.Trouble)
 	check           func(disk.Trouble) error
 }
 
-// registerTrouble registers the word.
-func registerTrouble(t trouble) {
+func registerDiskFault(t diskFault) {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{Name: t.word, Doc: t.doc, Source: t.from, New: func(fs *pflag.FlagSet) reckon.Fault {
 		f := t
 		if f.flags != nil {
@@ -33,19 +32,19 @@ func registerTrouble(t trouble) {
 	}})
 }
 
-// diskNeed returns what a fault requires that needs members with a disk of the kind.
-func diskNeed(word string, kind disk.Kind) []reckon.Requirement {
+// diskRequirements returns the requirements of a fault that needs disks of the given kind.
+func diskRequirements(word string, kind disk.Kind) []reckon.Requirement {
 	need := map[disk.Kind]string{disk.FS: reckon.OwnDisks, disk.Block: reckon.BlockDisks}
 	return []reckon.Requirement{{Name: need[kind], By: "fault " + word}}
 }
 
-func (f *trouble) Requires() []reckon.Requirement { return diskNeed(f.word, f.Needs()) }
+func (f *diskFault) Requires() []reckon.Requirement { return diskRequirements(f.word, f.Needs()) }
 
-func (*trouble) HealsItself() bool { return true }
+func (*diskFault) HealsItself() bool { return true }
 
-func (f *trouble) Validate(s reckon.Setting) error {
+func (f *diskFault) Validate(s reckon.Setting) error {
 	errs := []error{anyTarget.check(s), wantDisk(s, f.Needs())}
-	if s.Target == follows || s.Target == "" && f.role == follows {
+	if s.Target == roleFollower || (s.Target == "" && f.role == roleFollower) {
 		errs = append(errs, wantNodes(s, 2, 0, "so that there is a follower"))
 	}
 	// Only etcd's log is known to be allocated before it is written, which a real disk needs to recognise it.
@@ -55,16 +54,16 @@ func (f *trouble) Validate(s reckon.Setting) error {
 	if f.check != nil {
 		errs = append(errs, f.check(f.Trouble))
 	}
-	return first(errs)
+	return firstError(errs)
 }
 
-func (f *trouble) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
-	h := harm{Harm: reckon.Harm{Kind: reckon.DiskTrouble, Disk: f.Trouble}, role: f.role, does: f.does, window: middle}
+func (f *diskFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
+	h := nodeFault{Harm: reckon.Harm{Kind: reckon.DiskTrouble, Disk: f.Trouble}, role: f.role, does: f.does, window: middleThird}
 	return h.Strikes(s, rng)
 }
 
-// harmAll returns what harms every node.
-func harmAll(nodes []reckon.Node, h reckon.Harm) (acts []act) {
+// nodeFaultActions returns the actions that inject h into each node.
+func nodeFaultActions(nodes []reckon.Node, h reckon.Harm) (acts []action) {
 	for _, n := range nodes {
 		acts = append(acts, func(ctx context.Context) (undo, error) {
 			x, ok := n.(reckon.Harmable)

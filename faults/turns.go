@@ -20,32 +20,32 @@ func orderVar(fs *pflag.FlagSet, order *string) {
 	flags.ChoiceVar(fs, order, "order", byName, []string{byName, followersFirst}, "the order of the nodes: by name, or with the leader last")
 }
 
-// turns are those of a fault that strikes every node once, one after the other.
-type turns struct {
+// rotation tracks a fault that affects every node once, one after the other.
+type rotation struct {
 	order string
 	all   []string
-	left  []string // that have not had theirs
+	left  []string // nodes that have not had their turn
 }
 
-func inTurn(nodes []string, order string) *turns {
-	all := inOrder(nodes)
-	return &turns{order, all, all}
+func newRotation(nodes []string, order string) *rotation {
+	all := sortedHosts(nodes)
+	return &rotation{order, all, all}
 }
 
-// who returns whose turn the i-th is, for the plan.
-func (t *turns) who(i int) string {
+// describeTurn describes the node of the i-th turn, for the plan.
+func (t *rotation) describeTurn(i int) string {
 	if t.order == followersFirst {
 		return "a follower that has not had its turn, if there is one"
 	}
 	return t.all[i]
 }
 
-// take strikes the node whose turn the i-th is.
-func (t *turns) take(ctx context.Context, c reckon.Cluster, i int, strike func(ctx context.Context, c reckon.Cluster, name string) (reckon.Injection, error)) (reckon.Injection, error) {
+// injectTurn injects the fault into the node of the i-th turn.
+func (t *rotation) injectTurn(ctx context.Context, c reckon.Cluster, i int, strike func(ctx context.Context, c reckon.Cluster, name string) (reckon.Injection, error)) (reckon.Injection, error) {
 	next := t.all[i]
 	if t.order == followersFirst {
 		var err error
-		if next, err = follower(ctx, c, t.left); err != nil {
+		if next, err = nextFollower(ctx, c, t.left); err != nil {
 			return reckon.Injection{}, err
 		}
 	}
@@ -56,8 +56,8 @@ func (t *turns) take(ctx context.Context, c reckon.Cluster, i int, strike func(c
 	return in, err
 }
 
-// follower returns the first of the nodes that does not lead; the last of them may.
-func follower(ctx context.Context, c reckon.Cluster, left []string) (string, error) {
+// nextFollower returns the first node in left that does not lead. If only one is left, it returns that one.
+func nextFollower(ctx context.Context, c reckon.Cluster, left []string) (string, error) {
 	if len(left) == 1 {
 		return left[0], nil
 	}

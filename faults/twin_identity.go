@@ -10,9 +10,9 @@ func init() {
 		Doc: "a copy of a follower, with the same identity and data, runs beside it. Raft assumes that this " +
 			"never happens, so acknowledged writes may be lost",
 		Source: "a node that was restored from a backup while the original still ran",
-		New: newHarm(harm{
-			Harm: reckon.Harm{Kind: reckon.Twin}, role: follows,
-			does: "start a copy of WHO beside it", window: middle,
+		New: newNodeFault(nodeFault{
+			Harm: reckon.Harm{Kind: reckon.Twin}, role: roleFollower,
+			does: "start a copy of WHO beside it", window: middleThird,
 		}),
 	})
 }

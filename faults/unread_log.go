@@ -13,21 +13,21 @@ func init() {
 			"much with `--etcd-flag log-level=debug`",
 		Source: "etcd-io/etcd#22214; a log collector that hangs",
 		New: func(*pflag.FlagSet) reckon.Fault {
-			return &unreadLog{harm{Harm: reckon.Harm{Kind: reckon.LogUnread}, role: leads, does: "leave the log of WHO unread", window: middle}}
+			return &unreadLog{nodeFault{Harm: reckon.Harm{Kind: reckon.LogUnread}, role: roleLeader, does: "leave the log of WHO unread", window: middleThird}}
 		},
 	})
 }
 
-type unreadLog struct{ harm }
+type unreadLog struct{ nodeFault }
 
 func (*unreadLog) Only() reckon.ClusterKind { return reckon.RealOnly }
 
-// Validate is harm's, for the kind of cluster that can suffer this.
+// Validate overrides nodeFault.Validate, which accepts only simulated clusters.
 func (f *unreadLog) Validate(s reckon.Setting) error {
-	return first([]error{s.Suffers(f), anyTarget.check(s)})
+	return firstError([]error{s.Suffers(f), anyTarget.check(s)})
 }
 
-// Trial has etcd write enough.
+// Trial returns test settings in which etcd logs enough to block.
 func (*unreadLog) Trial() reckon.Trial {
 	return reckon.Trial{Flags: map[string][]string{"etcd-flag": {"log-level=debug"}}}
 }

@@ -53,11 +53,11 @@ func (f *upgrade) Validate(s reckon.Setting) error {
 	if !s.Administered {
 		errs = append(errs, errors.New("the system has no versions to switch between; etcd has"))
 	}
-	return first(append(errs, f.rolling.Validate(s)))
+	return firstError(append(errs, f.rolling.Validate(s)))
 }
 
-// Trial returns one from etcd to reckon's own binary, which is an etcd too, and for a downgrade one to the
-// minor version before it, with the time that etcd takes to get ready for that.
+// Trial returns the test settings. An upgrade goes to reckon's own binary, which contains etcd. A downgrade goes to the
+// previous minor version, and leaves etcd time to prepare for it.
 func (f *upgrade) Trial() reckon.Trial {
 	if f.down {
 		return reckon.Trial{Flags: map[string][]string{"to-version": {"v3.6.16"}, "duration": {"30s"}, "fault-at": {"16s"}, "fault-for": {"9s"}}}
@@ -65,25 +65,25 @@ func (f *upgrade) Trial() reckon.Trial {
 	return reckon.Trial{Flags: map[string][]string{"to-version": {"/proc/self/exe"}, "duration": {"12s"}}}
 }
 
-// lowering is how long before its first member a downgrade is allowed: etcd looks every few seconds
-// whether its data has to change for it.
-const lowering = 12 * time.Second
+// downgradeLeadTime is how long before the first restart a downgrade is enabled. etcd checks only every few seconds
+// whether it must convert its data.
+const downgradeLeadTime = 12 * time.Second
 
 func (f *upgrade) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	all := f.rolling.Strikes(s, rng)
 	for i := range all {
-		all[i].Name += ", and start it again as " + f.next()
+		all[i].Name += ", and start it again as " + f.targetVersion()
 	}
 	if !f.down {
 		return all
 	}
 	from := all[0].From
-	allow := reckon.Strike{From: max(0, from-lowering), To: from, Name: "allow a downgrade", Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+	allow := reckon.Strike{From: max(0, from-downgradeLeadTime), To: from, Name: "allow a downgrade", Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
 		leader, err := c.Leader(ctx)
 		if err != nil {
 			return reckon.Injection{}, err
 		}
-		return inject(ctx, "allowed a downgrade", administer(c, leader, admin.Lower)...)
+		return inject(ctx, "allowed a downgrade", adminActions(c, leader, admin.Lower)...)
 	}}
 	return append([]reckon.Strike{allow}, all...)
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 )
 
-// wantWorkers returns an error for a run without workers, which simulated ones are.
+// wantWorkers returns an error for a run without workers. Simulated runs have none.
 func wantWorkers(s reckon.Setting, f reckon.Fault) error {
 	if err := s.Suffers(f); err != nil {
 		return err
@@ -20,8 +20,8 @@ func wantWorkers(s reckon.Setting, f reckon.Fault) error {
 	return noTarget.check(s)
 }
 
-// oneWorker draws a worker. Which one that is depends on the workers at the time of the strike.
-func oneWorker(rng *rand.Rand) func(c reckon.Cluster) (reckon.Worker, error) {
+// drawWorker returns a function that picks a random worker among those that exist at the time of the injection.
+func drawWorker(rng *rand.Rand) func(c reckon.Cluster) (reckon.Worker, error) {
 	drawn := rng.Uint64()
 	return func(c reckon.Cluster) (reckon.Worker, error) {
 		var all []reckon.Worker
@@ -38,5 +38,7 @@ func oneWorker(rng *rand.Rand) func(c reckon.Cluster) (reckon.Worker, error) {
 // nothingToHeal is the heal of lasting damage.
 func nothingToHeal(context.Context) error { return nil }
 
-// ofWorker names a path and the worker to whose tree it belongs.
-func ofWorker(path string, w reckon.Worker) string { return fmt.Sprintf("%s of %s", path, w.Name()) }
+// describeWorkerPath returns "PATH of WORKER".
+func describeWorkerPath(path string, w reckon.Worker) string {
+	return fmt.Sprintf("%s of %s", path, w.Name())
+}
