@@ -106,8 +106,8 @@ type composedApp struct {
 	services  []app.Service // one for each of Project.Services
 }
 
-// composed translates the Compose file and the flags that add to it.
-func (a *application) composed(s reckon.Setting) (c composedApp, err error) {
+// planCompose builds the application from the Compose file and the flags that add to it.
+func (a *application) planCompose(s reckon.Setting) (c composedApp, err error) {
 	if a.command != "" || a.hasOwnRoot() {
 		return c, errors.New("--compose names the programs and their images; leave --app, --app-image and --app-root out")
 	}
@@ -192,7 +192,7 @@ func (a *application) addProbes(s *app.Service) error {
 	return nil
 }
 
-// Notes says what the run does without, of all that the Compose file asks for.
+// Notes lists the settings of the Compose file that the run ignores.
 func (a *application) Notes() []string {
 	if a.compose.loaded == nil {
 		return nil
@@ -205,7 +205,7 @@ func (a *application) ServiceTable(s reckon.Setting) (rows [][]string) {
 	if !a.compose.given() {
 		return nil
 	}
-	c, err := a.composed(s)
+	c, err := a.planCompose(s)
 	if err != nil {
 		return nil // Validate has reported it
 	}
@@ -234,7 +234,7 @@ func describeProbes(s app.Service) string {
 
 // launchComposed makes the containers, and starts the services in them.
 func (a *application) launchComposed(ctx context.Context, env reckon.Env) (reckon.Workers, error) {
-	c, err := a.composed(env.Setting)
+	c, err := a.planCompose(env.Setting)
 	if err != nil {
 		return nil, err
 	}

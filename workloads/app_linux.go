@@ -41,7 +41,7 @@ var _ reckon.Launcher = (*application)(nil)
 
 const (
 	appLoadRate = 50 // operations a second: enough to detect an outage of half a second
-	// The runner's own bounds on the steps in which these waits lie are no shorter.
+	// The runner's timeouts for the steps that contain these waits are at least as long.
 	maxAppReady, maxAppRecovery = time.Minute, 2 * time.Minute
 
 	minProbeInterval, maxProbeInterval = 10 * time.Millisecond, 10 * time.Second
@@ -49,7 +49,7 @@ const (
 )
 
 func newApplication(fs *pflag.FlagSet) *application {
-	a := &application{uniform: uniformVars(pflag.NewFlagSet("app", pflag.ContinueOnError))}
+	a := &application{uniform: bindUniform(pflag.NewFlagSet("app", pflag.ContinueOnError))}
 	a.rate = appLoadRate
 	fs.StringVar(&a.command, "app", "", "the command that starts an instance, such as './scheduler --etcd {endpoints}'")
 	fs.StringVar(&a.probe, "app-probe", "",
@@ -70,7 +70,7 @@ func newApplication(fs *pflag.FlagSet) *application {
 // IsApplication tells the plan that the workers are a user's application.
 func (*application) IsApplication() {}
 
-// Validate refuses what cannot be started.
+// Validate returns an error if the application cannot be started with these flags.
 func (a *application) Validate(s reckon.Setting) error {
 	switch {
 	case s.Recorded: // the program need not be on this machine
@@ -93,7 +93,7 @@ func (a *application) Validate(s reckon.Setting) error {
 		return fmt.Errorf("--app-probe-timeout %v: must be above 0 and at most %v", a.timeout, longest)
 	}
 	if a.compose.given() {
-		_, err := a.composed(s)
+		_, err := a.planCompose(s)
 		return err
 	}
 	if len(a.compose.etcd)+len(a.compose.probed) > 0 {
@@ -103,7 +103,7 @@ func (a *application) Validate(s reckon.Setting) error {
 	return err
 }
 
-// services translates the flags.
+// services returns the single service that --app and its related flags describe.
 func (a *application) services(s reckon.Setting) ([]app.Service, error) {
 	service := app.Service{Name: "app", Hosts: s.Clients}
 	if a.restart {
@@ -148,9 +148,9 @@ func (a *application) parseProbe(text string) (*app.Probe, error) {
 	return p, nil
 }
 
-// Checks judge the application, and the store by the light load.
+// Checks returns the check of the application, and the checks of the store under the light load.
 func (a *application) Checks(s reckon.Setting) []reckon.Check {
-	recovers := whole(apprecord.CheckName, apprecord.Check)
+	recovers := sharedCheck(apprecord.CheckName, apprecord.Check)
 	recovers.Unobserved, recovers.Packed = true, true
 	return append([]reckon.Check{recovers}, a.uniform.Checks(s)...)
 }

@@ -13,7 +13,7 @@ import (
 
 var _ reckon.Preparer = (*application)(nil)
 
-// hasOwnRoot reports whether the instances have another file system than the machine's.
+// hasOwnRoot reports whether the instances use a root file system other than the machine's.
 func (a *application) hasOwnRoot() bool { return a.image != "" || a.root != "" }
 
 // Prepare opens the file system of --app-image or --app-root, and looks for the programs there.
@@ -39,7 +39,7 @@ func (a *application) Prepare(ctx context.Context, progress io.Writer) (_ *recko
 	return &reckon.Prepared{Word: "app", Root: a.files.Root}, nil
 }
 
-// Use has the instances run in the prepared file system.
+// Use makes the instances run in the prepared file system.
 func (a *application) Use(p reckon.Prepared) {
 	a.compose.roots = p.Images
 	if a.files = (rootfs.FS{Root: p.Root}); a.image != "" {

@@ -30,12 +30,12 @@ func init() {
 	})
 }
 
-// controlPlane is a workload whose clients ask API servers.
+// controlPlane is a workload whose clients send their requests to Kubernetes API servers.
 type controlPlane struct {
 	kube.Config
 	edition kube.Edition
 	etcd    string // which members an API server uses
-	scope   string // what faults strike
+	scope   string // what faults affect
 	rate    float64
 	objects int
 	members int // of the run for which it was validated
@@ -73,7 +73,7 @@ func newControlPlane(fs *pflag.FlagSet) *controlPlane {
 	return k
 }
 
-// Validate refuses settings that cannot be offered.
+// Validate returns an error for a load that cannot be sent.
 func (k *controlPlane) Validate(s reckon.Setting) error {
 	k.members = len(s.Nodes)
 	switch _, err := url.ParseRequestURI(k.Liveness); {
@@ -101,7 +101,7 @@ func (k *controlPlane) Prepare(ctx context.Context, progress io.Writer) (*reckon
 	return k.edition.Prepare(ctx, k.Flags, progress)
 }
 
-// Instead returns the API server beside the member, where faults are to strike that.
+// Instead returns the API server on the member's host if faults affect it in place of the member, or else "".
 func (k *controlPlane) Instead(member string) string {
 	if k.scope != serverAlone {
 		return ""
@@ -109,31 +109,31 @@ func (k *controlPlane) Instead(member string) string {
 	return kube.Named(kube.APIServer, member)
 }
 
-// Use has Launch run the prepared components.
+// Use makes Launch run the prepared components.
 func (k *controlPlane) Use(p reckon.Prepared) { k.Programs = p.Path }
 
-// An arrival in so many creates an object; of the others, half update one and half read one.
-const creates = 10
+// One in createEvery arrivals creates an object. Half of the others update one, and half read one.
+const createEvery = 10
 
-func objectNamed(n int) string { return kube.Prefix + strconv.Itoa(n) }
+func objectKey(n int) string { return kube.Prefix + strconv.Itoa(n) }
 
 // objectValue returns a value that nobody else writes.
 func objectValue(n int) string { return uniqueValue(n, 20) }
 
-// preloaded is how many values are kept for those before the load.
-func (k *controlPlane) preloaded() int { return reckon.PreloadAttempts * k.objects }
+// preloadValues returns how many unique values are reserved for the preload.
+func (k *controlPlane) preloadValues() int { return reckon.PreloadAttempts * k.objects }
 
 // Ops creates, updates and reads objects, evenly spaced.
 func (k *controlPlane) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon.Op] {
 	return func(yield func(reckon.Op) bool) {
 		for n := client; ; n += len(s.Clients) {
-			op := reckon.Op{Stage: history.Load, Due: k.due(n), Key: objectNamed(rng.IntN(k.objects))}
+			op := reckon.Op{Stage: history.Load, Due: k.due(n), Key: objectKey(rng.IntN(k.objects))}
 			write := rng.IntN(2) == 0
-			if n%creates == creates-1 {
-				op.Key, write = objectNamed(k.objects+n/creates), true
+			if n%createEvery == createEvery-1 {
+				op.Key, write = objectKey(k.objects+n/createEvery), true
 			}
 			if write {
-				op.Kind, op.Value = history.Write, objectValue(k.preloaded()+n)
+				op.Kind, op.Value = history.Write, objectValue(k.preloadValues()+n)
 			}
 			if !yield(op) {
 				return
@@ -150,7 +150,7 @@ func (k *controlPlane) due(n int) time.Duration {
 func (k *controlPlane) Preload(s reckon.Setting, client, attempt int) iter.Seq[reckon.Op] {
 	return func(yield func(reckon.Op) bool) {
 		for n := client; n < k.objects; n += len(s.Clients) {
-			op := reckon.Op{Stage: history.Preload, Kind: history.Write, Key: objectNamed(n), Value: objectValue(attempt*k.objects + n)}
+			op := reckon.Op{Stage: history.Preload, Kind: history.Write, Key: objectKey(n), Value: objectValue(attempt*k.objects + n)}
 			if !yield(op) {
 				return
 			}
@@ -158,11 +158,11 @@ func (k *controlPlane) Preload(s reckon.Setting, client, attempt int) iter.Seq[r
 	}
 }
 
-// Final reads every object, with those that the load was to create.
+// Final reads every object, including those that the load tried to create.
 func (k *controlPlane) Final(s reckon.Setting) iter.Seq[reckon.Op] {
 	return func(yield func(reckon.Op) bool) {
-		for n := 0; n < k.objects || k.due((n-k.objects)*creates+creates-1) < s.Duration; n++ {
-			if !yield(reckon.Op{Stage: history.Final, Kind: history.Read, Key: objectNamed(n)}) {
+		for n := 0; n < k.objects || k.due((n-k.objects)*createEvery+createEvery-1) < s.Duration; n++ {
+			if !yield(reckon.Op{Stage: history.Final, Kind: history.Read, Key: objectKey(n)}) {
 				return
 			}
 		}
@@ -174,22 +174,22 @@ func (k *controlPlane) Watches(_ reckon.Setting, client int) []reckon.Watch {
 	return []reckon.Watch{{Key: kube.Prefix, Prefix: true, First: client}}
 }
 
-// Checks hold the API servers to what Kubernetes promises: an acknowledged object is there at the end, reads are
-// current, and a watch has every change once and in order.
+// Checks verify the guarantees of Kubernetes: an acknowledged object exists at the end, reads are current, and a watch
+// delivers every change once and in order.
 func (k *controlPlane) Checks(s reckon.Setting) []reckon.Check {
-	durable := pure("durable", ifDecoded(check.DurableInOrder))
+	durable := historyCheck("durable", ifDecoded(check.DurableInOrder))
 	durable.Packed, durable.ByKey = true, true
 	return []reckon.Check{
 		{Name: "replicas", Unobserved: true, Packed: true, Run: func(_ context.Context, h *reckon.History) check.Result { return check.Replicas(h, s.Nodes) }},
 		durable,
-		whole("watch", ifDecoded(check.Watch)),
+		sharedCheck("watch", ifDecoded(check.Watch)),
 		{Name: "linearizable", Packed: true, ByKey: true, Run: func(ctx context.Context, h *reckon.History) check.Result {
 			return check.Linearizable(ctx, h, check.Bounds{})
 		}},
 	}
 }
 
-// ifDecoded wraps a check that compares with the values in etcd. It is unknown if one of them could not be decoded,
+// ifDecoded wraps a check that compares with the values in etcd. The result is unknown if a value could not be decoded,
 // since the cause may be a setting of the API servers.
 func ifDecoded(run func(*reckon.History) check.Result) func(*reckon.History) check.Result {
 	return func(h *reckon.History) check.Result {
@@ -207,7 +207,7 @@ func (k *controlPlane) Told(c history.Change, stored string) (history.Change, bo
 	return kube.Told(k.Flags.EtcdPrefix(), c, stored)
 }
 
-// DialFront makes a client of the API servers beside the members.
+// DialFront returns a client of the API servers on the members' hosts.
 func (*controlPlane) DialFront(_ context.Context, members []reckon.Member, dial reckon.Dial) (reckon.Client, error) {
 	return kube.Dial(members, dial), nil
 }

@@ -15,15 +15,15 @@ import (
 	"github.com/reckon-bench/reckon/workloads/internal/kibishii"
 )
 
-// A fileTree is the content of one worker: pass 1 generates a tree, and each later one takes it to
-// its next generation. After the last generation comes a tree of the next seed.
+// A fileTree is the content of one worker. Pass 1 generates a tree, and each later pass advances it by one generation.
+// After the last generation, a new tree begins with the next seed.
 type fileTree struct {
 	Spec        tree.Spec
 	Generations int
 }
 
-// at returns what the worker's root should hold after the pass.
-func (f *fileTree) at(pass int32) (*tree.View, error) {
+// viewAfter returns what the worker's root should hold after the pass.
+func (f *fileTree) viewAfter(pass int32) (*tree.View, error) {
 	if pass < 1 {
 		return nil, fmt.Errorf("pass %d: must be at least 1", pass)
 	}
@@ -36,16 +36,16 @@ func (f *fileTree) at(pass int32) (*tree.View, error) {
 	return t.At(n % f.Generations)
 }
 
-// carryOut is the fleet's Content.
-func (f *fileTree) carryOut(ctx context.Context, cmd kibishii.Command, root string, s kibishii.Spec, _ kibishii.Options) (r kibishii.Result, err error) {
+// runCommand generates or verifies the tree for a pass. It implements fleet.Worker.Content.
+func (f *fileTree) runCommand(ctx context.Context, cmd kibishii.Command, root string, s kibishii.Spec, _ kibishii.Options) (r kibishii.Result, err error) {
 	r.Cmd = cmd
-	v, err := f.at(s.Pass)
+	v, err := f.viewAfter(s.Pass)
 	switch {
 	case err != nil:
 	case cmd == kibishii.CmdVerify:
-		err = verify(ctx, root, v, &r)
+		err = verifyTree(ctx, root, v, &r)
 	default:
-		if err = generate(ctx, root, v); err == nil {
+		if err = generateTree(ctx, root, v); err == nil {
 			t := v.Totals()
 			r.GeneratedFiles, r.GeneratedDirs, r.Bytes = t.Files, t.Directories, t.Bytes
 		}
@@ -57,18 +57,18 @@ func (f *fileTree) carryOut(ctx context.Context, cmd kibishii.Command, root stri
 	return r, err
 }
 
-// options leave owners alone: in a user namespace there may be no other than one's own.
-var options = disk.Options{NoOwners: true}
+// treeOptions leave file owners unchanged, because a user namespace may have only one user.
+var treeOptions = disk.Options{NoOwners: true}
 
-// generate brings the root to what the view holds, by as many generations as it is behind: a worker
-// that was away has missed some.
-func generate(ctx context.Context, root string, v *tree.View) error {
+// generateTree updates root to match the view. It may advance several generations, because a worker that was away has
+// missed some.
+func generateTree(ctx context.Context, root string, v *tree.View) error {
 	l, err := disk.ReadLabel(root)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	if err == nil && l.Spec.Seed != v.Tree().Spec.Seed {
-		if err := clear(root); err != nil {
+		if err := removeTree(root); err != nil {
 			return fmt.Errorf("remove the tree before: %w", err)
 		}
 	}
@@ -77,21 +77,21 @@ func generate(ctx context.Context, root string, v *tree.View) error {
 		if err != nil {
 			return err
 		}
-		if err := disk.Generate(ctx, root, first, options); err != nil {
+		if err := disk.Generate(ctx, root, first, treeOptions); err != nil {
 			return err
 		}
 		l.Generation = 0
 	}
 	for at := l.Generation; at < v.Generation(); at++ {
-		if _, err := disk.Advance(ctx, root, options); err != nil {
+		if _, err := disk.Advance(ctx, root, treeOptions); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// clear removes what is in the directory, the label last: until then an interrupted call can be repeated.
-func clear(root string) error {
+// removeTree empties the directory. It removes the label last, so that an interrupted call can be repeated.
+func removeTree(root string) error {
 	all, err := os.ReadDir(root)
 	if err != nil {
 		return err
@@ -106,8 +106,8 @@ func clear(root string) error {
 	return os.Remove(filepath.Join(root, disk.LabelName))
 }
 
-// verify compares the root with the view, and says for each damaged path what is wrong with it.
-func verify(ctx context.Context, root string, v *tree.View, r *kibishii.Result) error {
+// verifyTree compares root with the view, and records in r what is wrong with each damaged path.
+func verifyTree(ctx context.Context, root string, v *tree.View, r *kibishii.Result) error {
 	l, err := disk.ReadLabel(root)
 	if err != nil {
 		return err
@@ -124,7 +124,7 @@ func verify(ctx context.Context, root string, v *tree.View, r *kibishii.Result) 
 	for _, d := range report.Damage {
 		if i, ok := at[d.Path]; ok {
 			r.Damage[i].What += "; " + d.Detail()
-			r.Damage[i].Wrong = wrong(r.Damage[i].Wrong, d)
+			r.Damage[i].Wrong = appendWrongRange(r.Damage[i].Wrong, d)
 			continue
 		}
 		switch {
@@ -144,17 +144,18 @@ func verify(ctx context.Context, root string, v *tree.View, r *kibishii.Result) 
 		if e, ok := v.Resolve(d.Path); ok {
 			size = v.Size(e)
 		}
-		r.Damage = append(r.Damage, kibishii.Damage{Path: d.Path, What: d.Detail(), Size: size, Wrong: wrong(nil, d)})
+		r.Damage = append(r.Damage, kibishii.Damage{Path: d.Path, What: d.Detail(), Size: size, Wrong: appendWrongRange(nil, d)})
 	}
 	r.CorruptedFiles, r.MoreDamage = r.CorruptedFiles+report.More, r.MoreDamage+report.More
 	return nil
 }
 
-// mostWrong is how many places of one file a result has: results are values in the store.
-const mostWrong = 50
+// maxWrongRanges limits the damaged byte ranges that a result lists for one file, because results are stored as values
+// in the store.
+const maxWrongRanges = 50
 
-func wrong(all []kibishii.Wrong, d damage.Damage) []kibishii.Wrong {
-	if d.Source == "" || len(all) == mostWrong {
+func appendWrongRange(all []kibishii.Wrong, d damage.Damage) []kibishii.Wrong {
+	if d.Source == "" || len(all) == maxWrongRanges {
 		return all
 	}
 	return append(all, kibishii.Wrong{Off: d.Off, Len: d.Len, From: string(d.Source)})

@@ -24,7 +24,7 @@ func init() {
 		Doc: "a worker on each client host generates a file system, changes it repeatedly, and verifies each " +
 			"generation. The workers coordinate through the store",
 		New: func(fs *pflag.FlagSet) reckon.Workload {
-			f := &fileTrees{}
+			f := &fileTreeWorkload{}
 			fs.StringVar(&f.parameters, "filetree", "", "parameters of the trees, as reckon data has them, e.g. size=64MiB,files=1000,change_rate=0.1")
 			fs.IntVar(&f.generations, "filetree-generations", 50, "generations of a tree, after which a worker begins another one")
 			flags.SecondsVar(fs, &f.lease, "filetree-lease", 5*time.Second, "how long a silent worker still counts as present, in whole seconds")
@@ -33,33 +33,33 @@ func init() {
 	})
 }
 
-// fileTrees is the workload of workers with trees that go through generations.
-type fileTrees struct {
+// fileTreeWorkload is the workload of workers with trees that go through generations.
+type fileTreeWorkload struct {
 	parameters  string
 	generations int
 	lease       time.Duration
 
-	spec   tree.Spec // but for the seed
-	number uint64    // the run's seed
+	spec    tree.Spec // without the seed
+	runSeed uint64    // the run's seed
 }
 
 var (
-	_ reckon.Launcher  = (*fileTrees)(nil)
-	_ reckon.TreeSizer = (*fileTrees)(nil)
+	_ reckon.Launcher  = (*fileTreeWorkload)(nil)
+	_ reckon.TreeSizer = (*fileTreeWorkload)(nil)
 )
 
-// usualTree is small, so that a pass takes a moment: passes are what a fault can hit.
-const usualTree = "size=8MiB,files=100,directories=10"
+// defaultTree is small, so that passes are short: passes are what a fault can hit.
+const defaultTree = "size=8MiB,files=100,directories=10"
 
 // Validate returns an error for a store that workers cannot use, or a tree that cannot exist.
-func (f *fileTrees) Validate(s reckon.Setting) (err error) {
-	if err := f.contents().validate(s); err != nil {
+func (f *fileTreeWorkload) Validate(s reckon.Setting) (err error) {
+	if err := f.workerConfig().validate(s); err != nil {
 		return err
 	}
 	if f.generations < 1 || f.generations > tree.MaxGeneration {
 		return fmt.Errorf("--filetree-generations %d: must be between 1 and %d", f.generations, tree.MaxGeneration)
 	}
-	f.number = s.Seed
+	f.runSeed = s.Seed
 	if f.spec, err = parseTree(f.parameters); err != nil {
 		return fmt.Errorf("--filetree %s: %w", f.parameters, err)
 	}
@@ -70,10 +70,10 @@ func (f *fileTrees) Validate(s reckon.Setting) (err error) {
 	return err
 }
 
-// parseTree reads NAME=VALUE,NAME=VALUE.
+// parseTree parses NAME=VALUE,NAME=VALUE on top of defaultTree.
 func parseTree(text string) (tree.Spec, error) {
 	var all []config.Setting
-	for _, part := range strings.Split(usualTree+","+text, ",") {
+	for _, part := range strings.Split(defaultTree+","+text, ",") {
 		if part == "" {
 			continue
 		}
@@ -91,20 +91,20 @@ func parseTree(text string) (tree.Spec, error) {
 }
 
 // Ops yields nothing: the workers have clients of their own.
-func (f *fileTrees) Ops(reckon.Setting, int, *rand.Rand) iter.Seq[reckon.Op] {
+func (f *fileTreeWorkload) Ops(reckon.Setting, int, *rand.Rand) iter.Seq[reckon.Op] {
 	return func(func(reckon.Op) bool) {}
 }
 
-// of returns the worker's trees.
-func (f *fileTrees) of(worker string) *fileTree {
+// treeFor returns the worker's tree, with a seed derived from its name.
+func (f *fileTreeWorkload) treeFor(worker string) *fileTree {
 	t := &fileTree{Spec: f.spec, Generations: f.generations}
-	t.Spec.Seed = seed.Derive(f.number, "filetree "+worker)
+	t.Spec.Seed = seed.Derive(f.runSeed, "filetree "+worker)
 	return t
 }
 
 // Tree returns what the worker's tree holds after the pass.
-func (f *fileTrees) Tree(worker string, pass int32) (files, dirs, bytes int64) {
-	v, err := f.of(worker).at(pass)
+func (f *fileTreeWorkload) Tree(worker string, pass int32) (files, dirs, bytes int64) {
+	v, err := f.treeFor(worker).viewAfter(pass)
 	if err != nil {
 		return 0, 0, 0 // Validate has made all generations
 	}
@@ -113,7 +113,7 @@ func (f *fileTrees) Tree(worker string, pass int32) (files, dirs, bytes int64) {
 }
 
 // Checks verify that the passes kept the guarantees of the protocol.
-func (f *fileTrees) Checks(reckon.Setting) []reckon.Check {
+func (f *fileTreeWorkload) Checks(reckon.Setting) []reckon.Check {
 	return []reckon.Check{{Name: "filetree", Unobserved: true, Run: func(_ context.Context, h *reckon.History) check.Result {
 		r := check.Passes(h)
 		r.Name = "filetree"
@@ -122,10 +122,10 @@ func (f *fileTrees) Checks(reckon.Setting) []reckon.Check {
 }
 
 // Launch starts a worker on every client host and waits until all are registered.
-func (f *fileTrees) Launch(ctx context.Context, c reckon.Env) (reckon.Workers, error) {
-	return launch(ctx, f.contents(), c)
+func (f *fileTreeWorkload) Launch(ctx context.Context, c reckon.Env) (reckon.Workers, error) {
+	return launchWorkers(ctx, f.workerConfig(), c)
 }
 
-func (f *fileTrees) contents() contents {
-	return contents{word: "filetree", lease: f.lease, tree: f.of}
+func (f *fileTreeWorkload) workerConfig() workerConfig {
+	return workerConfig{word: "filetree", lease: f.lease, tree: f.treeFor}
 }

@@ -11,9 +11,9 @@ import (
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
-// keys determines how keys are drawn: --key-distribution and its parameters, which are those of
-// YCSB (Cooper et al., Benchmarking Cloud Serving Systems with YCSB, 2010).
-type keys struct {
+// keyChooser draws keys according to --key-distribution and its parameters, which are those of YCSB (Cooper et al.,
+// Benchmarking Cloud Serving Systems with YCSB, 2010).
+type keyChooser struct {
 	distribution string
 	zipfian      float64 // exponent
 	hotKeys      float64 // share of keys that are hot
@@ -23,18 +23,18 @@ type keys struct {
 	zipf *zipf
 }
 
-func (k *keys) vars(fs *pflag.FlagSet) {
+func (k *keyChooser) bind(fs *pflag.FlagSet) {
 	flags.ChoiceVar(fs, &k.distribution, "key-distribution", "uniform", []string{"uniform", "zipfian", "latest", "hotspot"},
 		"which keys are popular: none (uniform), the lowest (zipfian), the last written (latest) or a few "+
 			"(hotspot). Add -h to see the parameters of a distribution")
 	k.zipfian, k.hotKeys, k.hotOps = 0.99, 0.2, 0.8
-	with := func(of ...string) condition { return condition{"key-distribution", &k.distribution, of} }
+	with := func(of ...string) flagCondition { return flagCondition{"key-distribution", &k.distribution, of} }
 	parameterVar(fs, &k.zipfian, with("zipfian", "latest"), "zipfian-constant", "exponent of zipfian and latest, above 0 and below 1 (default 0.99)")
 	parameterVar(fs, &k.hotKeys, with("hotspot"), "hotspot-data-fraction", "share of keys that are hot (default 0.2)")
 	parameterVar(fs, &k.hotOps, with("hotspot"), "hotspot-operation-fraction", "share of operations that go to hot keys (default 0.8)")
 }
 
-func (k *keys) validate() error {
+func (k *keyChooser) validate() error {
 	switch {
 	case !(k.zipfian > 0 && k.zipfian < 1):
 		return fmt.Errorf("--zipfian-constant %v: must be above 0 and below 1", k.zipfian)
@@ -46,8 +46,8 @@ func (k *keys) validate() error {
 	return nil
 }
 
-// draw returns a key from 0 up to n; of latest, how many keys ago it was written.
-func (k *keys) draw(rng *rand.Rand, n int) int {
+// draw returns a key in [0, n). With latest, the result is instead how many keys ago the key was written.
+func (k *keyChooser) draw(rng *rand.Rand, n int) int {
 	switch k.distribution {
 	case "zipfian", "latest":
 		k.once.Do(func() { k.zipf = newZipf(n, k.zipfian) })
@@ -64,7 +64,7 @@ func (k *keys) draw(rng *rand.Rand, n int) int {
 
 // key returns the key of arrival number at, given what was drawn for it. With latest, writes go
 // through the keys in turn, and reads go to those written a short while ago.
-func (k *keys) key(drawn, at, n int, write bool) int {
+func (k *keyChooser) key(drawn, at, n int, write bool) int {
 	if k.distribution != "latest" {
 		return drawn
 	}

@@ -21,19 +21,19 @@ func FuzzWorkerLines(f *testing.F) {
 	f.Add([]byte("panic: runtime error\n\n{\"msg\":\"ended\",\"error\":5}\n{\"msg\":null}\n[]\n{\"msg\":\"begins\""))
 	f.Fuzz(func(t *testing.T, text []byte) {
 		events := 0
-		h := newMember(&workers{env: reckon.Env{Event: func(e history.Event) {
+		h := newWorkerHandle(&workerGroup{env: reckon.Env{Event: func(e history.Event) {
 			if events++; e.Kind != history.Worked || e.Subject != "c1" {
 				t.Fatalf("%+v", e)
 			}
 		}}}, "c1")
 		silent := make(chan struct{})
-		h.listen(io.NopCloser(bytes.NewReader(text)), silent)
+		h.readOutput(io.NopCloser(bytes.NewReader(text)), silent)
 		<-silent
-		if lines := 1 + strings.Count(string(text), "\n"); events > lines || !h.gone {
-			t.Fatalf("%d events of %d lines; it is gone: %v", events, lines, h.gone)
+		if lines := 1 + strings.Count(string(text), "\n"); events > lines || !h.exited {
+			t.Fatalf("%d events of %d lines; it is gone: %v", events, lines, h.exited)
 		}
-		if h.doing != "" && !bytes.Contains(text, []byte("begins")) && !bytes.Contains(text, []byte(`\u`)) {
-			t.Fatalf("it is said to do %q", h.doing)
+		if h.currentOp != "" && !bytes.Contains(text, []byte("begins")) && !bytes.Contains(text, []byte(`\u`)) {
+			t.Fatalf("it is said to do %q", h.currentOp)
 		}
 	})
 }

@@ -20,7 +20,7 @@ func init() {
 		Name: "kibishii",
 		Doc:  "a worker on every client host generates a tree of self-verifying files and verifies it, over and over; the workers coordinate through the store",
 		New: func(fs *pflag.FlagSet) reckon.Workload {
-			k := &kibishiis{}
+			k := &kibishiiWorkload{}
 			fs.IntVar(&k.spec.Levels, "kibishii-levels", 2, "levels of directories of each worker's tree")
 			fs.IntVar(&k.spec.Dirs, "kibishii-dirs", 4, "directories in each directory above the last level")
 			fs.IntVar(&k.spec.Files, "kibishii-files", 8, "files in each directory")
@@ -32,20 +32,20 @@ func init() {
 	})
 }
 
-// kibishiis is the workload of Kibishii's workers.
-type kibishiis struct {
+// kibishiiWorkload runs a Kibishii worker on every client host.
+type kibishiiWorkload struct {
 	spec  kibishii.Spec
 	lease time.Duration
 }
 
 var (
-	_ reckon.Launcher  = (*kibishiis)(nil)
-	_ reckon.TreeSizer = (*kibishiis)(nil)
+	_ reckon.Launcher  = (*kibishiiWorkload)(nil)
+	_ reckon.TreeSizer = (*kibishiiWorkload)(nil)
 )
 
 // Validate returns an error for a store that workers cannot use, or a tree that cannot exist.
-func (k *kibishiis) Validate(s reckon.Setting) error {
-	if err := k.contents().validate(s); err != nil {
+func (k *kibishiiWorkload) Validate(s reckon.Setting) error {
+	if err := k.workerConfig().validate(s); err != nil {
 		return err
 	}
 	if k.spec.Files < 1 {
@@ -58,26 +58,26 @@ func (k *kibishiis) Validate(s reckon.Setting) error {
 }
 
 // Ops yields nothing: the workers have clients of their own.
-func (k *kibishiis) Ops(reckon.Setting, int, *rand.Rand) iter.Seq[reckon.Op] {
+func (k *kibishiiWorkload) Ops(reckon.Setting, int, *rand.Rand) iter.Seq[reckon.Op] {
 	return func(func(reckon.Op) bool) {}
 }
 
 // Tree returns what a worker's whole tree holds, which is the same for all workers and passes.
-func (k *kibishiis) Tree(string, int32) (files, dirs, bytes int64) {
+func (k *kibishiiWorkload) Tree(string, int32) (files, dirs, bytes int64) {
 	size := k.spec.Size()
 	return size.Files, size.Dirs, size.Bytes
 }
 
 // Checks verify that the passes kept the guarantees of the protocol.
-func (k *kibishiis) Checks(reckon.Setting) []reckon.Check {
+func (k *kibishiiWorkload) Checks(reckon.Setting) []reckon.Check {
 	return []reckon.Check{{Name: "kibishii", Unobserved: true, Run: func(_ context.Context, h *reckon.History) check.Result { return check.Passes(h) }}}
 }
 
 // Launch starts a worker on every client host and waits until all are registered.
-func (k *kibishiis) Launch(ctx context.Context, c reckon.Env) (reckon.Workers, error) {
-	return launch(ctx, k.contents(), c)
+func (k *kibishiiWorkload) Launch(ctx context.Context, c reckon.Env) (reckon.Workers, error) {
+	return launchWorkers(ctx, k.workerConfig(), c)
 }
 
-func (k *kibishiis) contents() contents {
-	return contents{word: "kibishii", spec: k.spec, lease: k.lease}
+func (k *kibishiiWorkload) workerConfig() workerConfig {
+	return workerConfig{word: "kibishii", spec: k.spec, lease: k.lease}
 }

@@ -41,8 +41,9 @@ type workerJob struct {
 	Store     certificate.Store
 }
 
-// reach returns how the host's processes reach the store: with a certificate where its members ask for one.
-func reach(endpoints []string, s certificate.Store, host string) (e fleet.Etcd, err error) {
+// storeConfig returns how the host's processes connect to the store. It includes TLS settings if the endpoints use
+// https.
+func storeConfig(endpoints []string, s certificate.Store, host string) (e fleet.Etcd, err error) {
 	e.Endpoints = endpoints
 	if strings.HasPrefix(endpoints[0], "https:") {
 		e.TLS, err = s.Config(host)
@@ -58,7 +59,7 @@ func workerMain() {
 		fmt.Fprintln(os.Stderr, "read the job:", err)
 		os.Exit(1)
 	}
-	store, err := reach(job.Endpoints, job.Store, job.Node)
+	store, err := storeConfig(job.Endpoints, job.Store, job.Node)
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
@@ -69,7 +70,7 @@ func workerMain() {
 		Log:      slog.New(slog.NewJSONHandler(io.MultiWriter(os.Stdout, os.Stderr), nil)), // for the run, and for the log
 	}
 	if job.Tree != nil {
-		w.Identity, w.Content = false, job.Tree.carryOut
+		w.Identity, w.Content = false, job.Tree.runCommand
 	}
 	if err := w.Run(context.Background()); err != nil {
 		fmt.Fprintln(os.Stderr, err)
@@ -77,42 +78,42 @@ func workerMain() {
 	}
 }
 
-// member is one worker as the run sees it.
-type member struct {
-	group *workers
+// workerHandle is the run's handle on one worker process and its restarts.
+type workerHandle struct {
+	group *workerGroup
 	name  string
 
-	starting sync.Mutex // one start at a time
-	process  reckon.Process
-	silent   chan struct{} // closed once the output of the process has been read
-	tree     string
+	starting   sync.Mutex // one start at a time
+	process    reckon.Process
+	outputDone chan struct{} // closed once the output of the process has been read
+	tree       string
 
-	mu         sync.Mutex
-	changed    chan struct{} // closed and replaced whenever any of this changes
-	starts     int           // of the process
-	registered bool          // the process has
-	gone       bool          // it has ended, and its output has been read
-	killed     bool          // by a fault
-	doing      string        // its current operation, "" for none
-	doingWhat  string        // "generate 7"
-	visits     []*visit      // those who wait for the tree to be at rest
+	mu          sync.Mutex
+	changed     chan struct{} // closed and replaced whenever any of this changes
+	starts      int           // of the process
+	registered  bool          // the process has registered in the store
+	exited      bool          // it has ended, and its output has been read
+	killed      bool          // by a fault
+	currentOp   string        // its current operation, "" for none
+	currentPass string        // "generate 7"
+	visits      []*treeVisit  // pending accesses to the tree
 }
 
-// visit is an access to a tree at rest.
-type visit struct {
+// treeVisit is a request to access a worker's tree between two passes.
+type treeVisit struct {
 	do   func(tree string) (string, error)
 	done chan error
 }
 
-func newMember(d *workers, name string) *member {
-	return &member{group: d, name: name, changed: make(chan struct{})}
+func newWorkerHandle(d *workerGroup, name string) *workerHandle {
+	return &workerHandle{group: d, name: name, changed: make(chan struct{})}
 }
 
-// Name is the node's, and that of its host.
-func (h *member) Name() string { return h.name }
+// Name returns the name of the worker, which is also that of its host.
+func (h *workerHandle) Name() string { return h.name }
 
-// start starts the process on its tree, if there is one yet.
-func (h *member) start() error {
+// start starts the worker's process. It keeps the tree of an earlier process, if there is one.
+func (h *workerHandle) start() error {
 	dir, err := h.group.env.Scratch(h.group.word + "-" + h.name)
 	if err != nil {
 		return err
@@ -122,8 +123,8 @@ func (h *member) start() error {
 		return fmt.Errorf("make a tree's root: %w", err)
 	}
 	todo := workerJob{Endpoints: h.group.env.Setting.Endpoints, Node: h.name, Root: h.tree, Lease: h.group.lease, Store: h.group.env.Certificates}
-	if h.group.contents.tree != nil {
-		todo.Tree = h.group.contents.tree(h.name)
+	if h.group.workerConfig.tree != nil {
+		todo.Tree = h.group.workerConfig.tree(h.name)
 	}
 	job, err := json.Marshal(todo)
 	if err != nil {
@@ -139,17 +140,17 @@ func (h *member) start() error {
 		out.Close()
 		return err
 	}
-	h.process, h.silent = process, make(chan struct{})
-	h.change(func() {
+	h.process, h.outputDone = process, make(chan struct{})
+	h.update(func() {
 		h.starts++
-		h.registered, h.gone, h.killed = false, false, false
+		h.registered, h.exited, h.killed = false, false, false
 	})
-	go h.listen(out, h.silent)
+	go h.readOutput(out, h.outputDone)
 	return nil
 }
 
-// said is a line of a worker's output.
-type said struct {
+// workerLogLine is a line of a worker's output.
+type workerLogLine struct {
 	Message string `json:"msg"`
 	Op      string `json:"op"`
 	Cmd     string `json:"cmd"`
@@ -158,22 +159,23 @@ type said struct {
 	Lost    bool   `json:"lease_lost"`
 }
 
-// listen records the worker's own output, which does not depend on the store.
-func (h *member) listen(out io.ReadCloser, silent chan<- struct{}) {
-	defer close(silent)
-	defer h.change(func() { h.gone = true })
+// readOutput records the events in the worker's own output, which does not depend on the store. It closes outputDone
+// when the output ends.
+func (h *workerHandle) readOutput(out io.ReadCloser, outputDone chan<- struct{}) {
+	defer close(outputDone)
+	defer h.update(func() { h.exited = true })
 	defer out.Close()
 	sc := bufio.NewScanner(out)
 	for sc.Scan() {
-		var s said
+		var s workerLogLine
 		if json.Unmarshal(sc.Bytes(), &s) != nil {
 			continue
 		}
-		h.hear(s)
+		h.handleLogLine(s)
 	}
 }
 
-func (h *member) hear(s said) {
+func (h *workerHandle) handleLogLine(s workerLogLine) {
 	worked := func(step history.Step) { h.group.env.Event(history.NewWorked(h.name, step, s.Op)) }
 	switch {
 	case s.Message == "begins":
@@ -185,19 +187,19 @@ func (h *member) hear(s said) {
 	case s.Message == "ended":
 		worked(history.GaveUp)
 	}
-	h.change(func() {
+	h.update(func() {
 		switch s.Message {
 		case "registered":
 			h.registered = true
 		case "begins":
-			h.doing, h.doingWhat = s.Op, fmt.Sprintf("%s %d", s.Cmd, s.Pass)
+			h.currentOp, h.currentPass = s.Op, fmt.Sprintf("%s %d", s.Cmd, s.Pass)
 		case "ended":
-			h.doing, h.doingWhat = "", ""
+			h.currentOp, h.currentPass = "", ""
 		}
 	})
 }
 
-func (h *member) change(f func()) {
+func (h *workerHandle) update(f func()) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	f()
@@ -206,7 +208,7 @@ func (h *member) change(f func()) {
 }
 
 // await waits until the condition holds. It is evaluated after every change.
-func (h *member) await(ctx context.Context, what string, condition func() bool) error {
+func (h *workerHandle) await(ctx context.Context, what string, condition func() bool) error {
 	for {
 		h.mu.Lock()
 		ok, changed := condition(), h.changed
@@ -223,24 +225,24 @@ func (h *member) await(ctx context.Context, what string, condition func() bool) 
 }
 
 // Busy waits until the worker is in the middle of a pass.
-func (h *member) Busy(ctx context.Context) error {
-	return h.await(ctx, "begin a pass", func() bool { return h.doing != "" })
+func (h *workerHandle) Busy(ctx context.Context) error {
+	return h.await(ctx, "begin a pass", func() bool { return h.currentOp != "" })
 }
 
 // Kill kills the worker.
-func (h *member) Kill(context.Context) (string, func(context.Context) (string, error), error) {
+func (h *workerHandle) Kill(context.Context) (string, func(context.Context) (string, error), error) {
 	h.starting.Lock()
 	defer h.starting.Unlock()
 	pid := h.process.PID()
-	h.change(func() { h.killed = true })
+	h.update(func() { h.killed = true })
 	if err := h.process.Kill(); err != nil {
 		return "", nil, err
 	}
-	<-h.silent // the process is dead and has closed its end of the pipe
+	<-h.outputDone // the process is dead and has closed its end of the pipe
 	var in string
-	h.change(func() {
-		in = h.doingWhat
-		h.doing, h.doingWhat = "", ""
+	h.update(func() {
+		in = h.currentPass
+		h.currentOp, h.currentPass = "", ""
 	})
 	seen := fmt.Sprintf("process %d of worker %s is gone, in the middle of %s", pid, h.name, in)
 	if in == "" {
@@ -251,7 +253,7 @@ func (h *member) Kill(context.Context) (string, func(context.Context) (string, e
 
 // restart starts the process again, unless there is one: two processes of one worker would
 // conflict.
-func (h *member) restart(context.Context) (string, error) {
+func (h *workerHandle) restart(context.Context) (string, error) {
 	h.starting.Lock()
 	defer h.starting.Unlock()
 	select {
@@ -266,19 +268,19 @@ func (h *member) restart(context.Context) (string, error) {
 
 // Back waits until the process has registered, which it cannot do until its predecessor's lease
 // expires.
-func (h *member) Back(ctx context.Context, within time.Duration) (string, error) {
+func (h *workerHandle) Back(ctx context.Context, within time.Duration) (string, error) {
 	within += h.group.lease
 	ctx, cancel := context.WithTimeout(ctx, within)
 	defer cancel()
 	h.starting.Lock()
 	begun, process := time.Now(), h.process
 	var number int
-	h.change(func() { number = h.starts })
+	h.update(func() { number = h.starts })
 	h.starting.Unlock()
 	var again, gone bool
 	err := h.await(ctx, "register again", func() bool {
 		again = h.killed || h.starts != number
-		gone = h.gone
+		gone = h.exited
 		return h.registered || again || gone
 	})
 	switch {
@@ -294,8 +296,8 @@ func (h *member) Back(ctx context.Context, within time.Duration) (string, error)
 
 // AtRest waits until a generate of the worker's tree is acknowledged, and runs do before the tree
 // is used again.
-func (h *member) AtRest(ctx context.Context, do func(tree string) (string, error)) error {
-	v := &visit{do, make(chan error, 1)}
+func (h *workerHandle) AtRest(ctx context.Context, do func(tree string) (string, error)) error {
+	v := &treeVisit{do, make(chan error, 1)}
 	h.mu.Lock()
 	h.visits = append(h.visits, v)
 	h.mu.Unlock()
@@ -308,13 +310,13 @@ func (h *member) AtRest(ctx context.Context, do func(tree string) (string, error
 		if !slices.Contains(h.visits, v) { // it is under way
 			return <-v.done
 		}
-		h.visits = slices.DeleteFunc(h.visits, func(x *visit) bool { return x == v })
+		h.visits = slices.DeleteFunc(h.visits, func(x *treeVisit) bool { return x == v })
 		return errors.New("no pass was acknowledged within the time there is")
 	}
 }
 
-// rest runs the accesses that wait for the tree to be at rest.
-func (h *member) rest() {
+// runVisits runs the pending accesses to the tree. It is called between two passes.
+func (h *workerHandle) runVisits() {
 	h.mu.Lock()
 	visits := h.visits
 	h.visits = nil
@@ -325,15 +327,15 @@ func (h *member) rest() {
 	}
 }
 
-// end ends the worker for good.
-func (h *member) end() {
+// stop kills the worker's process and waits for the end of its output.
+func (h *workerHandle) stop() {
 	h.starting.Lock()
 	defer h.starting.Unlock()
 	if h.process != nil {
-		h.change(func() { h.killed = true })
+		h.update(func() { h.killed = true })
 		_ = h.process.Kill() // it ends with the run's process tree in any case
-		<-h.silent
+		<-h.outputDone
 	}
 }
 
-var _ reckon.Worker = (*member)(nil)
+var _ reckon.Worker = (*workerHandle)(nil)

@@ -17,7 +17,7 @@ func TestMain(m *testing.M) { hosttest.Main(m) }
 
 // newTestMember is a worker on a real host whose processes are shells that run the scripts, one
 // after the other.
-func newTestMember(t *testing.T, scripts ...string) (h *member, started func() int) {
+func newTestMember(t *testing.T, scripts ...string) (h *workerHandle, started func() int) {
 	t.Helper()
 	hosttest.Need(t)
 	on, err := host.New("c1")
@@ -26,7 +26,7 @@ func newTestMember(t *testing.T, scripts ...string) (h *member, started func() i
 	}
 	t.Cleanup(func() { on.Close() })
 	n := 0
-	h = newMember(&workers{contents: contents{lease: time.Second}, env: reckon.Env{
+	h = newWorkerHandle(&workerGroup{workerConfig: workerConfig{lease: time.Second}, env: reckon.Env{
 		Event:   func(history.Event) {},
 		Scratch: func(string) (string, error) { return t.TempDir(), nil },
 		Start: func(_, _ string, _ reckon.Command, stdout io.Writer) (reckon.Process, error) {
@@ -35,7 +35,7 @@ func newTestMember(t *testing.T, scripts ...string) (h *member, started func() i
 			return on.Start(host.Command{Path: "/bin/sh", Args: []string{"sh", "-c", script}, Stdout: stdout})
 		},
 	}}, "c1")
-	t.Cleanup(h.end)
+	t.Cleanup(h.stop)
 	if err := h.start(); err != nil {
 		t.Fatal(err)
 	}

@@ -14,16 +14,16 @@ import (
 	"github.com/reckon-bench/reckon/workloads/internal/kibishii/fleet"
 )
 
-// contents is what the workers of a word generate and verify.
-type contents struct {
+// workerConfig describes what the workers of a workload generate and verify.
+type workerConfig struct {
 	word  string
 	spec  kibishii.Spec
 	lease time.Duration
 	tree  func(node string) *fileTree // of that worker; nil for Kibishii's files
 }
 
-// validate returns an error for a store in which workers cannot meet, or a lease that no store has.
-func (c contents) validate(s reckon.Setting) error {
+// validate returns an error if workers cannot coordinate through the store, or if the lease is invalid.
+func (c workerConfig) validate(s reckon.Setting) error {
 	switch {
 	case len(s.Endpoints) == 0:
 		return errors.New("its workers meet in etcd: the system must be one that speaks etcd's v3 API")
@@ -35,24 +35,24 @@ func (c contents) validate(s reckon.Setting) error {
 	return nil
 }
 
-// workers are a run's workers in Kibishii's protocol: they generate and verify, one pass after the other.
-type workers struct {
-	contents
+// workerGroup drives a run's workers by Kibishii's protocol. They generate and verify, one pass after the other.
+type workerGroup struct {
+	workerConfig
 	timeout time.Duration // of one operation
 	env     reckon.Env
 	caller  *fleet.Caller
-	members []*member
+	members []*workerHandle
 
-	number int32 // of the last pass
-	whole  bool  // all trees of that pass are acknowledged
+	lastPass        int32 // of the last pass
+	allAcknowledged bool  // all trees of that pass are acknowledged
 }
 
-// passTime is how long a pass may take beyond what a faulty store may: twenty election timeouts.
+// passTime is how long a pass may take, in addition to the twenty election timeouts that a faulty store may need.
 const passTime = 30 * time.Second
 
-// launch starts a worker on every client host and waits until all are registered.
-func launch(ctx context.Context, what contents, c reckon.Env) (reckon.Workers, error) {
-	d, err := newWorkers(ctx, what, c)
+// launchWorkers starts a worker on every client host and waits until all are registered.
+func launchWorkers(ctx context.Context, what workerConfig, c reckon.Env) (reckon.Workers, error) {
+	d, err := newWorkerGroup(ctx, what, c)
 	if err != nil {
 		return nil, err
 	}
@@ -63,15 +63,14 @@ func launch(ctx context.Context, what contents, c reckon.Env) (reckon.Workers, e
 	return d, nil
 }
 
-func newWorkers(ctx context.Context, what contents, c reckon.Env) (*workers, error) {
-	d := &workers{contents: what, env: c}
-	// As long as faults may last, and more: a pass that waits for the end of an outage is late, not
-	// lost.
+func newWorkerGroup(ctx context.Context, what workerConfig, c reckon.Env) (*workerGroup, error) {
+	d := &workerGroup{workerConfig: what, env: c}
+	// The timeout is longer than any fault, so that a pass that waits for the end of an outage is late, not lost.
 	d.timeout = (c.Setting.Duration + passTime + 20*c.Setting.ElectionTimeout).Round(time.Second)
 	for _, client := range c.Setting.Clients {
-		d.members = append(d.members, newMember(d, client))
+		d.members = append(d.members, newWorkerHandle(d, client))
 	}
-	store, err := reach(c.Setting.Endpoints, c.Certificates, c.Setting.Clients[0])
+	store, err := storeConfig(c.Setting.Endpoints, c.Certificates, c.Setting.Clients[0])
 	if err != nil {
 		return d, err
 	}
@@ -81,7 +80,7 @@ func newWorkers(ctx context.Context, what contents, c reckon.Env) (*workers, err
 }
 
 // launch starts the workers and waits until they are registered in the store.
-func (d *workers) launch(ctx context.Context) error {
+func (d *workerGroup) launch(ctx context.Context) error {
 	for _, h := range d.members {
 		if err := h.start(); err != nil {
 			return err
@@ -91,7 +90,7 @@ func (d *workers) launch(ctx context.Context) error {
 }
 
 // awaitAll waits, for a bounded time, until all workers are registered.
-func (d *workers) awaitAll(ctx context.Context) error {
+func (d *workerGroup) awaitAll(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, passTime+d.lease)
 	defer cancel()
 	_, err := d.caller.Await(ctx, len(d.members))
@@ -99,7 +98,7 @@ func (d *workers) awaitAll(ctx context.Context) error {
 }
 
 // Run generates and verifies until ctx is done.
-func (d *workers) Run(ctx context.Context) error {
+func (d *workerGroup) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
 		if err := d.generate(ctx, history.Load); err != nil {
 			return err
@@ -107,44 +106,44 @@ func (d *workers) Run(ctx context.Context) error {
 		if ctx.Err() != nil {
 			break // what is left is verified after settling
 		}
-		if _, err := d.do(ctx, kibishii.CmdVerify, history.Load); err != nil {
+		if _, err := d.runPass(ctx, kibishii.CmdVerify, history.Load); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// Finish verifies every tree. If one is not acknowledged as complete, all are generated anew first.
-func (d *workers) Finish(ctx context.Context) error {
+// Finish verifies every tree. If one is not acknowledged as complete, all are generated again first.
+func (d *workerGroup) Finish(ctx context.Context) error {
 	if err := d.awaitAll(ctx); err != nil {
 		return err
 	}
-	if !d.whole {
+	if !d.allAcknowledged {
 		if err := d.generate(ctx, history.Final); err != nil {
 			return err
 		}
 	}
-	_, err := d.do(ctx, kibishii.CmdVerify, history.Final)
+	_, err := d.runPass(ctx, kibishii.CmdVerify, history.Final)
 	return err
 }
 
-// generate generates all trees anew, and runs the accesses that wait for trees at rest.
-func (d *workers) generate(ctx context.Context, stage history.Stage) error {
-	d.number, d.whole = d.number+1, false
-	op, err := d.do(ctx, kibishii.CmdGenerate, stage)
+// generate generates all trees again, and then runs the pending accesses to those that succeeded.
+func (d *workerGroup) generate(ctx context.Context, stage history.Stage) error {
+	d.lastPass, d.allAcknowledged = d.lastPass+1, false
+	op, err := d.runPass(ctx, kibishii.CmdGenerate, stage)
 	if err != nil {
 		return err
 	}
-	d.whole = op.Status == fleet.Success && len(op.Nodes) == len(d.members) // one that was away has its tree of an earlier pass
+	d.allAcknowledged = op.Status == fleet.Success && len(op.Nodes) == len(d.members) // an absent worker still has the tree of an earlier pass
 	for _, n := range op.Nodes {
-		if h := d.member(n.Name); h != nil && n.State == fleet.Succeeded {
-			h.rest()
+		if h := d.findWorker(n.Name); h != nil && n.State == fleet.Succeeded {
+			h.runVisits()
 		}
 	}
 	return nil
 }
 
-func (d *workers) member(name string) *member {
+func (d *workerGroup) findWorker(name string) *workerHandle {
 	for _, h := range d.members {
 		if h.name == name {
 			return h
@@ -153,28 +152,27 @@ func (d *workers) member(name string) *member {
 	return nil
 }
 
-// do carries out one pass and records it. It goes on when the load ends in its middle; its time-out
-// bounds it.
-func (d *workers) do(ctx context.Context, cmd kibishii.Command, stage history.Stage) (fleet.Operation, error) {
+// runPass runs one pass and records it. The pass continues if the load ends meanwhile; only its timeout stops it.
+func (d *workerGroup) runPass(ctx context.Context, cmd kibishii.Command, stage history.Stage) (fleet.Operation, error) {
 	// The workers' own deadline ends the operation; the caller waits a little longer to see that.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), d.timeout+passTime)
 	defer cancel()
 	spec := d.spec
-	spec.Pass = d.number
+	spec.Pass = d.lastPass
 	op, err := d.caller.Do(ctx, fleet.Command{Cmd: cmd, Spec: spec, Timeout: d.timeout})
 	if err != nil && op.OpID == "" {
-		return op, fmt.Errorf("%s %d: %w", cmd, d.number, err)
+		return op, fmt.Errorf("%s %d: %w", cmd, d.lastPass, err)
 	}
-	d.env.Pass(d.record(op, stage))
+	d.env.Pass(d.passRecord(op, stage))
 	return op, nil
 }
 
-// record returns the operation as the run records it.
-func (d *workers) record(op fleet.Operation, stage history.Stage) history.Pass {
+// passRecord converts the operation to the history's record of a pass.
+func (d *workerGroup) passRecord(op fleet.Operation, stage history.Stage) history.Pass {
 	p := history.Pass{
 		ID: op.OpID, Command: string(op.Cmd), Number: op.Spec.Pass, Stage: stage.String(),
-		Call: d.at(op.Put), Return: d.at(op.Ended), Error: op.Error, Retries: int(op.Retries), Stood: op.StoodStill,
-		Starting: op.Starting, Successful: names(op.Standing.NodesSuccessful), Failing: names(op.Standing.NodesFailed),
+		Call: d.runTime(op.Put), Return: d.runTime(op.Ended), Error: op.Error, Retries: int(op.Retries), Stood: op.StoodStill,
+		Starting: op.Starting, Successful: splitNames(op.Standing.NodesSuccessful), Failing: splitNames(op.Standing.NodesFailed),
 	}
 	switch op.Status {
 	case fleet.Success:
@@ -185,7 +183,7 @@ func (d *workers) record(op fleet.Operation, stage history.Stage) history.Pass {
 		p.Return = d.env.Clock.Now()
 	}
 	if p.Outcome != history.Unknown {
-		p.Counts = &history.PassCounts{Starting: number(op.Standing.NodesStarting), Completed: number(op.Standing.NodesCompleted)}
+		p.Counts = &history.PassCounts{Starting: parseCount(op.Standing.NodesStarting), Completed: parseCount(op.Standing.NodesCompleted)}
 	}
 	for _, n := range op.Nodes {
 		if op.Starting == nil { // the list was gone before it could be read
@@ -194,14 +192,14 @@ func (d *workers) record(op fleet.Operation, stage history.Stage) history.Pass {
 		if !n.Completed.IsZero() {
 			p.Completed = append(p.Completed, n.Name)
 		}
-		p.Nodes = append(p.Nodes, d.node(n))
+		p.Nodes = append(p.Nodes, d.nodeRecord(n))
 		p.Retries += int(n.Retries)
 	}
 	return p
 }
 
-// number returns a count in an operation's key, -1 if it is none.
-func number(s string) int {
+// parseCount parses a count in an operation's key. It returns -1 if s is not a number.
+func parseCount(s string) int {
 	n, err := strconv.Atoi(s)
 	if err != nil {
 		return -1
@@ -209,21 +207,21 @@ func number(s string) int {
 	return n
 }
 
-// names returns the names in a list of an operation's key.
-func names(list string) []string {
+// splitNames splits a comma list in an operation's key. It returns nil for an empty list.
+func splitNames(list string) []string {
 	if list == "" {
 		return nil
 	}
 	return strings.Split(list, ",")
 }
 
-func (d *workers) node(n fleet.NodeOutcome) history.PassNode {
+func (d *workerGroup) nodeRecord(n fleet.NodeOutcome) history.PassNode {
 	p := history.PassNode{Node: n.Name, Host: n.Name, State: string(n.State)}
 	if !n.Started.IsZero() {
-		p.Started = d.at(n.Started)
+		p.Started = d.runTime(n.Started)
 	}
 	if !n.Completed.IsZero() {
-		p.Completed = d.at(n.Completed)
+		p.Completed = d.runTime(n.Completed)
 	}
 	r := n.Result
 	if r == nil {
@@ -245,11 +243,11 @@ func (d *workers) node(n fleet.NodeOutcome) history.PassNode {
 	return p
 }
 
-// at converts a time of the wall clock to the run's clock.
-func (d *workers) at(t time.Time) time.Duration { return d.env.Clock.Now() - time.Since(t) }
+// runTime converts a time of the wall clock to the run's clock.
+func (d *workerGroup) runTime(t time.Time) time.Duration { return d.env.Clock.Now() - time.Since(t) }
 
 // List returns the workers, for faults.
-func (d *workers) List() (all []reckon.Worker) {
+func (d *workerGroup) List() (all []reckon.Worker) {
 	for _, h := range d.members {
 		all = append(all, h)
 	}
@@ -257,9 +255,9 @@ func (d *workers) List() (all []reckon.Worker) {
 }
 
 // Stop ends the workers.
-func (d *workers) Stop() {
+func (d *workerGroup) Stop() {
 	for _, h := range d.members {
-		h.end()
+		h.stop()
 	}
 	if d.caller != nil {
 		d.caller.Close()

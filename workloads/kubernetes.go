@@ -26,9 +26,9 @@ func init() {
 	})
 }
 
-// kubernetes has the shape of the API server's storage layer (k8s.io/apiserver, storage/etcd3): an
-// update compares the revision that the server saw last, and reads the object where another was
-// faster; lists come in pages of one revision, and a watch goes on from a list.
+// kubernetes imitates the API server's storage layer (k8s.io/apiserver, storage/etcd3). An update compares the revision
+// that the server saw last, and reads the object if another update came first. Lists are read in pages at one revision,
+// and a watch continues from a list.
 type kubernetes struct {
 	rate float64
 	pods int
@@ -37,23 +37,23 @@ type kubernetes struct {
 const (
 	podPrefix   = "/registry/pods/"
 	eventPrefix = "/registry/events/"
-	// page is how many objects a page of a list has.
-	page = 50
-	// eventLease is how long one lease is given to new events.
+	// pageSize is the number of objects in a page of a list.
+	pageSize = 50
+	// eventLease is how long new events are attached to the same lease.
 	eventLease = 2 * time.Second
 )
 
-// eventTTL is how long events last: what etcd grants at least, or longer.
+// eventTTL returns how long events last: four seconds, or etcd's minimum lease if that is longer.
 func eventTTL(s reckon.Setting) time.Duration { return max(4*time.Second, s.LeastLease()) }
 
-func pod(n int) string { return fmt.Sprintf("%sdefault/pod-%05d", podPrefix, n) }
+func podKey(n int) string { return fmt.Sprintf("%sdefault/pod-%05d", podPrefix, n) }
 
 // Needs returns the operations that the workload uses: all kinds.
 func (*kubernetes) Needs() []reckon.Power {
 	return []reckon.Power{reckon.Transactions, reckon.Leases, reckon.Watches}
 }
 
-// Validate refuses settings that cannot be offered.
+// Validate returns an error for a load that cannot be sent.
 func (k *kubernetes) Validate(reckon.Setting) error {
 	switch {
 	case !(k.rate > 0 && k.rate <= 1e6):
@@ -71,7 +71,7 @@ func (k *kubernetes) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[
 			due := time.Duration(float64(n) / k.rate * float64(time.Second))
 			period := int(due / eventLease)
 			lease := int64(1e9) + int64(period*len(s.Clients)+client)
-			op := k.one(rng, n, lease)
+			op := k.randomOp(rng, n, lease)
 			if period != leased {
 				leased = period
 				op = reckon.Op{Kind: history.Write, Verb: history.Grant, Lease: lease, TTL: int64(eventTTL(s) / time.Second)}
@@ -84,15 +84,15 @@ func (k *kubernetes) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[
 	}
 }
 
-// one returns arrival n.
-func (k *kubernetes) one(rng *rand.Rand, n int, lease int64) reckon.Op {
-	name := pod(rng.IntN(k.pods))
+// randomOp returns the operation of arrival n.
+func (k *kubernetes) randomOp(rng *rand.Rand, n int, lease int64) reckon.Op {
+	name := podKey(rng.IntN(k.pods))
 	chance := rng.IntN(20)
 	switch {
 	case chance < 4:
 		return reckon.Op{Key: name, Serializable: chance == 0}
 	case chance < 6: // a page of the list as of one revision
-		get := history.Action{Do: history.Get, Key: podPrefix, Prefix: true, Limit: page, Start: pod(rng.IntN(k.pods) / page * page)}
+		get := history.Action{Do: history.Get, Key: podPrefix, Prefix: true, Limit: pageSize, Start: podKey(rng.IntN(k.pods) / pageSize * pageSize)}
 		if chance == 5 {
 			get.At = history.LastSeen
 		}
@@ -110,7 +110,7 @@ func (k *kubernetes) one(rng *rand.Rand, n int, lease int64) reckon.Op {
 	}}
 }
 
-// Watches returns a watch of pods and one of events for each client, as an API server has them.
+// Watches returns a watch of pods and a watch of events for each client, like those of an API server.
 func (k *kubernetes) Watches(reckon.Setting, int) []reckon.Watch {
 	return []reckon.Watch{{Key: podPrefix, Prefix: true}, {Key: eventPrefix, Prefix: true, From: 1}}
 }
@@ -119,18 +119,18 @@ func (k *kubernetes) Watches(reckon.Setting, int) []reckon.Watch {
 func (k *kubernetes) Final(reckon.Setting) iter.Seq[reckon.Op] {
 	return func(yield func(reckon.Op) bool) {
 		for n := range k.pods {
-			if !yield(reckon.Op{Stage: history.Final, Kind: history.Read, Key: pod(n)}) {
+			if !yield(reckon.Op{Stage: history.Final, Kind: history.Read, Key: podKey(n)}) {
 				return
 			}
 		}
 	}
 }
 
-// Checks hold all of it to what etcd guarantees.
+// Checks verify etcd's guarantees for revisions, watches and leases.
 func (k *kubernetes) Checks(s reckon.Setting) []reckon.Check {
 	return []reckon.Check{
-		whole("revisions", check.Revisions), whole("watch", check.Watch),
-		whole("lease", func(h *reckon.History) check.Result {
+		sharedCheck("revisions", check.Revisions), sharedCheck("watch", check.Watch),
+		sharedCheck("lease", func(h *reckon.History) check.Result {
 			return check.Lease(h, max(s.ElectionTimeout, s.SlowestElection))
 		}),
 	}

@@ -30,9 +30,9 @@ func init() {
 	})
 }
 
-// lease keeps --leases alive at once. Each has a key, is renewed three times in its time to live for
-// a few of them, and is then revoked or, every other, left to expire; another takes its place. The
-// first ones are renewed once to six times, so that some of them end early.
+// lease keeps --leases leases alive at once. Each has a key and is renewed three times per TTL, for a few TTLs. Every
+// second lease is then revoked, and the others expire. A new lease takes the place of each. The first leases are
+// renewed one to six times, so that some of them end early.
 type lease struct {
 	atOnce int
 	ttl    time.Duration
@@ -43,22 +43,22 @@ const (
 	renewals = 6
 	// leaseStep is the pause between granting a lease and using it.
 	leaseStep = 200 * time.Millisecond
-	// guestLease is how long a lease lasts at most in a cluster that belongs to others.
-	guestLease = 2 * time.Minute
+	// maxSharedTTL is the longest TTL allowed in a cluster that is shared with other users.
+	maxSharedTTL = 2 * time.Minute
 )
 
 // Needs returns the operations that the workload uses: leases, and watches to observe them.
 func (*lease) Needs() []reckon.Power { return []reckon.Power{reckon.Leases, reckon.Watches} }
 
-// Validate refuses settings that cannot be offered.
+// Validate returns an error for a load that cannot be sent.
 func (l *lease) Validate(s reckon.Setting) error {
 	switch {
 	case l.atOnce < 1 || l.atOnce > 10_000:
 		return fmt.Errorf("--leases %d: must be from 1 to 10,000", l.atOnce)
 	case l.ttl < 2*time.Second || l.ttl > time.Hour || l.ttl%time.Second != 0:
 		return fmt.Errorf("--lease-ttl %v: must be whole seconds, from 2s to 1h", l.ttl)
-	case s.Shared && l.ttl > guestLease:
-		return fmt.Errorf("--lease-ttl %v: at most %v in a cluster of others, where nothing of a run that was killed stays for longer", l.ttl, guestLease)
+	case s.Shared && l.ttl > maxSharedTTL:
+		return fmt.Errorf("--lease-ttl %v: at most %v in a cluster of others, where nothing of a run that was killed stays for longer", l.ttl, maxSharedTTL)
 	case l.ttl < 2*max(s.ElectionTimeout, s.SlowestElection):
 		return fmt.Errorf("--lease-ttl %v: etcd grants no less than one and a half election timeouts; at least %v",
 			l.ttl, 2*max(s.ElectionTimeout, s.SlowestElection))
@@ -66,17 +66,17 @@ func (l *lease) Validate(s reckon.Setting) error {
 	return nil
 }
 
-// life is the time from one lease to its successor.
-func (l *lease) life() time.Duration { return (renewals + 4) * l.ttl / 3 }
+// period returns the time from the grant of a lease to that of its successor.
+func (l *lease) period() time.Duration { return (renewals + 4) * l.ttl / 3 }
 
-// Ops merges the leases of the client, of which each has its own time to begin.
+// Ops yields the operations of the client's leases in order of time. The leases begin at staggered times.
 func (l *lease) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon.Op] {
 	return func(yield func(reckon.Op) bool) {
 		for turn := 0; ; turn++ {
 			var ops []reckon.Op
 			for i := client; i < l.atOnce; i += len(s.Clients) {
-				begin := time.Duration(turn)*l.life() + time.Duration(i)*l.ttl/time.Duration(l.atOnce)
-				ops = append(ops, l.one(s, turn*l.atOnce+i, begin)...)
+				begin := time.Duration(turn)*l.period() + time.Duration(i)*l.ttl/time.Duration(l.atOnce)
+				ops = append(ops, l.leaseOps(s, turn*l.atOnce+i, begin)...)
 			}
 			if len(ops) == 0 {
 				return
@@ -91,8 +91,8 @@ func (l *lease) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[recko
 	}
 }
 
-// one returns what is done with the n-th lease, which begins then.
-func (l *lease) one(s reckon.Setting, n int, begin time.Duration) (ops []reckon.Op) {
+// leaseOps returns the operations of the n-th lease, which is granted at begin.
+func (l *lease) leaseOps(s reckon.Setting, n int, begin time.Duration) (ops []reckon.Op) {
 	id := int64(n + 1)
 	add := func(at time.Duration, op reckon.Op) {
 		op.Stage, op.Due, op.Kind, op.Lease = history.Load, begin+at, history.Write, id
@@ -126,18 +126,18 @@ func (l *lease) one(s reckon.Setting, n int, begin time.Duration) (ops []reckon.
 	return ops
 }
 
-// Watches returns one stream a client, by which the record knows when keys went.
+// Watches returns one stream per client, which records when keys were deleted.
 func (l *lease) Watches(reckon.Setting, int) []reckon.Watch {
 	return []reckon.Watch{{Key: "lease/", Prefix: true}}
 }
 
-// Checks hold leases to their time to live, and streams to their events.
+// Checks verify the leases' TTLs, the events of watch streams, and revisions.
 func (l *lease) Checks(s reckon.Setting) []reckon.Check {
 	return []reckon.Check{
-		whole("lease", func(h *reckon.History) check.Result {
+		sharedCheck("lease", func(h *reckon.History) check.Result {
 			return check.Lease(h, max(s.ElectionTimeout, s.SlowestElection))
 		}),
-		whole("watch", check.Watch),
-		whole("revisions", check.Revisions),
+		sharedCheck("watch", check.Watch),
+		sharedCheck("revisions", check.Revisions),
 	}
 }

@@ -85,7 +85,7 @@ func TestValuesFitRequests(t *testing.T) {
 					bytes += len(a.Value)
 				}
 			}
-			if c.want && bytes > s.LargestRequest-aroundValues {
+			if c.want && bytes > s.LargestRequest-requestOverheadBytes {
 				t.Fatalf("%s with values of %s bytes has a request with %d", c.workload, c.size, bytes)
 			}
 		}

@@ -27,31 +27,31 @@ func init() {
 	})
 }
 
-// lock writes a register of each lock while it holds that. Even locks are fenced, and every other pair
-// of locks is acquired by an election. Some holders stand still for longer than their lease lasts, as
-// a process does that is suspended or collects garbage (Kleppmann, How to do distributed locking,
-// 2016): without a fence they write although another holds the lock by then.
+// lock writes to a lock's register while holding the lock. Even-numbered locks are fenced, and every other pair of
+// locks is acquired by an election. Some holders pause for longer than their lease, like a process that is suspended or
+// collects garbage (Kleppmann, How to do distributed locking, 2016). Without fencing, they then write although another
+// client holds the lock.
 type lock struct {
 	rate  float64
 	locks int
 }
 
-// pausedEach is how many writes come to one whose client stands still.
-const pausedEach = 10
+// The client pauses in one of every pauseEvery writes.
+const pauseEvery = 10
 
-// pause is how long a client stands still: longer than its lock's lease, for which etcd is asked for two
-// seconds. etcd looks for expired leases twice a second.
+// pause returns how long a client pauses. That is longer than its lock's lease, which is requested for two seconds.
+// etcd looks for expired leases twice a second.
 func (*lock) pause(s reckon.Setting) time.Duration {
 	return max(2*time.Second, s.LeastLease()) + 1500*time.Millisecond
 }
 
-// Lasts leaves a second for what a client does beside standing still.
+// Lasts returns how long an operation may take: the pause, and a second for everything else.
 func (l *lock) Lasts(s reckon.Setting) time.Duration { return l.pause(s) + time.Second }
 
 // Needs returns the operations that the workload uses: transactions and leases.
 func (*lock) Needs() []reckon.Power { return []reckon.Power{reckon.Transactions, reckon.Leases} }
 
-// Validate refuses settings that cannot be offered.
+// Validate returns an error for a load that cannot be sent.
 func (l *lock) Validate(s reckon.Setting) error {
 	switch least := l.Lasts(s); {
 	case s.OpTimeout < least && !s.Recorded:
@@ -77,7 +77,7 @@ func (l *lock) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon
 				Stage: history.Load, Kind: history.Write, Due: time.Duration(float64(n) / l.rate * float64(time.Second)),
 				Lock: fmt.Sprintf("%s%d", name, i),
 			}
-			if n%pausedEach == pausedEach/2 {
+			if n%pauseEvery == pauseEvery/2 {
 				op.Paused = l.pause(s)
 			}
 			if i%2 == 0 {
@@ -92,7 +92,7 @@ func (l *lock) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon
 	}
 }
 
-// Checks hold the locks to one holder at a time, and the writes to their revisions.
+// Checks verify that each lock has one holder at a time, and that writes agree with their revisions.
 func (*lock) Checks(reckon.Setting) []reckon.Check {
-	return []reckon.Check{whole("lock", check.Lock), whole("revisions", check.Revisions)}
+	return []reckon.Check{sharedCheck("lock", check.Lock), sharedCheck("revisions", check.Revisions)}
 }

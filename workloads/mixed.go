@@ -22,17 +22,17 @@ func init() {
 	})
 }
 
-// mixed offers all kinds of operations on keys. Its arrivals, keys and values are those of uniform.
-// Keys stand in groups of ten, "m3/7", for ranges and transactions.
+// mixed sends all kinds of key-value operations. Its arrivals, keys and values are those of uniform. Keys form groups
+// of ten for ranges and transactions: "m3/7" is key 7 of group 3.
 type mixed struct {
 	*uniform
-	prefix string // of all keys and values: those of other workloads have another
-	heavy  int    // percent of the operations that compare every key first
+	prefix            string // of all keys and values: those of other workloads have another
+	compareAllPercent int    // percent of the operations that compare every key first
 }
 
 func newMixed(fs *pflag.FlagSet, prefix string) *mixed {
-	m := &mixed{uniform: uniformVars(fs), prefix: prefix}
-	fs.IntVar(&m.heavy, "compare-all", 0, "percent of the operations that compare the versions of all keys before they read or write one: with thousands of keys, each keeps a member busy for milliseconds")
+	m := &mixed{uniform: bindUniform(fs), prefix: prefix}
+	fs.IntVar(&m.compareAllPercent, "compare-all", 0, "percent of the operations that compare the versions of all keys before they read or write one: with thousands of keys, each keeps a member busy for milliseconds")
 	return m
 }
 
@@ -50,16 +50,16 @@ func (m *mixed) Validate(s reckon.Setting) error {
 	if s.Revisions != reckon.GlobalRevisions {
 		return fmt.Errorf("needs a store whose revisions count all its changes; etcd's do")
 	}
-	if err := cmp.Or(m.uniform.Validate(s), m.taken(s, 2)); err != nil { // a transaction puts two keys
+	if err := cmp.Or(m.uniform.Validate(s), m.checkRequestSize(s, 2)); err != nil { // a transaction puts two keys
 		return err
 	}
-	if m.heavy < 0 || m.heavy > 100 {
-		return fmt.Errorf("--compare-all %d: must be from 0 to 100", m.heavy)
+	if m.compareAllPercent < 0 || m.compareAllPercent > 100 {
+		return fmt.Errorf("--compare-all %d: must be from 0 to 100", m.compareAllPercent)
 	}
-	return m.fits(m.unique(s, 2), m.size-1)
+	return m.checkValueSize(m.uniqueValuesNeeded(s, 2), m.size-1)
 }
 
-// value returns the n-th unique value. Those of uniform have no such beginning.
+// value returns the n-th unique value. The prefix keeps it distinct from the values of uniform.
 func (m *mixed) value(n int) string { return m.prefix + uniqueValue(n, m.size-1) }
 
 func (m *mixed) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon.Op] {
@@ -77,10 +77,11 @@ func (m *mixed) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[recko
 	}
 }
 
-// read returns a get of one key or, of three in ten, of a group: of its first keys, or as it was.
+// read returns a get of one key or, three times in ten, of a group. A get of a group may have a limit or a past
+// revision.
 func (m *mixed) read(rng *rand.Rand, a arrival) reckon.Op {
-	if m.isHeavy(rng) {
-		return reckon.Op{Txn: m.comparingAll(history.Action{Do: history.Get, Key: m.name(a.key)})}
+	if m.drawCompareAll(rng) {
+		return reckon.Op{Txn: m.compareAllTxn(history.Action{Do: history.Get, Key: m.name(a.key)})}
 	}
 	chance := rng.IntN(10)
 	if chance < 7 {
@@ -100,10 +101,10 @@ func (m *mixed) read(rng *rand.Rand, a arrival) reckon.Op {
 func (m *mixed) write(rng *rand.Rand, a arrival) reckon.Op {
 	op := reckon.Op{Kind: history.Write}
 	key := m.name(a.key)
-	unique := m.preloaded(reckon.PreloadAttempts, 0) + 2*a.number // and the next
+	unique := m.preloadValueIndex(reckon.PreloadAttempts, 0) + 2*a.number // and the next
 	put := history.Action{Do: history.Put, Key: key, Value: m.value(unique)}
-	if m.isHeavy(rng) {
-		op.Txn = m.comparingAll(put)
+	if m.drawCompareAll(rng) {
+		op.Txn = m.compareAllTxn(put)
 		return op
 	}
 	switch chance := rng.IntN(10); {
@@ -111,7 +112,7 @@ func (m *mixed) write(rng *rand.Rand, a arrival) reckon.Op {
 		op.Key, op.Value = key, put.Value
 	case chance < 6:
 		op.Key, op.Delete = key, true
-	case chance < 8: // of what this client saw last, or else it reads what is there
+	case chance < 8: // compare-and-swap on the revision last seen; reads the key if that fails
 		op.Txn = &history.Txn{
 			If:   []history.Compare{{Key: key, What: history.ModifiedOf, Is: "=", Number: history.LastSeen}},
 			Then: []history.Action{put}, Else: []history.Action{{Do: history.Get, Key: key}},
@@ -127,10 +128,12 @@ func (m *mixed) write(rng *rand.Rand, a arrival) reckon.Op {
 	return op
 }
 
-func (m *mixed) isHeavy(rng *rand.Rand) bool { return m.heavy > 0 && rng.IntN(100) < m.heavy }
+func (m *mixed) drawCompareAll(rng *rand.Rand) bool {
+	return m.compareAllPercent > 0 && rng.IntN(100) < m.compareAllPercent
+}
 
-// comparingAll returns the action as a transaction with a condition on every key.
-func (m *mixed) comparingAll(a history.Action) *history.Txn {
+// compareAllTxn returns the action as a transaction with a condition on every key.
+func (m *mixed) compareAllTxn(a history.Action) *history.Txn {
 	return &history.Txn{If: []history.Compare{{Key: m.prefix, Prefix: true, What: history.VersionOf, Is: ">"}}, Then: []history.Action{a}}
 }
 
@@ -138,7 +141,7 @@ func (m *mixed) comparingAll(a history.Action) *history.Txn {
 func (m *mixed) Preload(s reckon.Setting, client, attempt int) iter.Seq[reckon.Op] {
 	return func(yield func(reckon.Op) bool) {
 		for key := client; key <= m.maxKey; key += len(s.Clients) {
-			value := m.value(m.preloaded(attempt, key))
+			value := m.value(m.preloadValueIndex(attempt, key))
 			if !yield(reckon.Op{Stage: history.Preload, Kind: history.Write, Key: m.name(key), Value: value}) {
 				return
 			}
@@ -157,10 +160,10 @@ func (m *mixed) Final(reckon.Setting) iter.Seq[reckon.Op] {
 	}
 }
 
-// Checks verify that replicas agree, and that the store's revisions explain every answer.
+// Checks verify that replicas agree, and that the store's revisions explain every response.
 func (m *mixed) Checks(s reckon.Setting) []reckon.Check {
-	all := []reckon.Check{whole("revisions", check.Revisions)}
-	if s.Shared { // whose members' hashes are of more than the run
+	all := []reckon.Check{sharedCheck("revisions", check.Revisions)}
+	if s.Shared { // the nodes' hashes also cover other users' data
 		return all
 	}
 	return append([]reckon.Check{

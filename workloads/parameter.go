@@ -10,22 +10,23 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// A condition is that another flag has one of some values.
-type condition struct {
+// A flagCondition holds if another flag has one of the given values.
+type flagCondition struct {
 	flag  string
 	value *string
 	is    []string
 }
 
-// A parameter is the value of a flag that applies only under a condition: otherwise it has none.
+// A parameter is the value of a flag that applies only under a condition. Otherwise it prints as empty, unless it was
+// set.
 type parameter struct {
 	to   *float64
-	when condition
+	when flagCondition
 	set  bool
 }
 
-// parameterVar declares such a flag. What it refers to has its default.
-func parameterVar(fs *pflag.FlagSet, to *float64, when condition, name, usage string) {
+// parameterVar declares a flag that applies only under the condition. Its default is the current value of *to.
+func parameterVar(fs *pflag.FlagSet, to *float64, when flagCondition, name, usage string) {
 	fs.Var(&parameter{to: to, when: when}, name, usage)
 }
 
@@ -49,8 +50,8 @@ func (p *parameter) Set(s string) (err error) {
 	return nil
 }
 
-// misplaced returns an error for a parameter that was given where it does not apply.
-func misplaced(fs *pflag.FlagSet) (err error) {
+// checkParametersApply returns an error for a parameter that was given where it does not apply.
+func checkParametersApply(fs *pflag.FlagSet) (err error) {
 	fs.Visit(func(f *pflag.Flag) {
 		if p, ok := f.Value.(*parameter); ok && !p.Applies() && err == nil {
 			err = fmt.Errorf("--%s only applies with --%s %s", f.Name, p.when.flag, strings.Join(p.when.is, " or "))

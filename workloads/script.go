@@ -33,7 +33,7 @@ func init() {
 	})
 }
 
-// script is a load that is written down. One client, the first, offers it:
+// script is a workload of operations that the user lists. Only the first client sends them:
 //
 //	put a 5 times              values are made up, and unique
 //	put a b                    unless they are given
@@ -50,40 +50,40 @@ type script struct {
 	patient bool
 }
 
-// scriptStep is the time from one step to the next, and from one such read to the next.
+// scriptStep is the time between two steps, and between two of the background reads.
 const scriptStep = 100 * time.Millisecond
 
-// longestScript bounds the steps, repetitions included.
-const longestScript = 10_000
+// maxScriptSteps limits the steps of a script, including repetitions.
+const maxScriptSteps = 10_000
 
-// A scene is what a script amounts to: operations and watch streams, each with its time.
-type scene struct {
-	ops     []reckon.Op
-	watches []reckon.Watch
-	through []string // of each stream, the member that it begins with; "" for the first
-	keys    []string // single keys that it names, in the order in which it does
-	end     time.Duration
+// A parsedScript holds a script's operations and watch streams, each with its time.
+type parsedScript struct {
+	ops        []reckon.Op
+	watches    []reckon.Watch
+	watchNodes []string // the node on which each stream starts; "" for the first node
+	keys       []string // the single keys that it names, in order of first use
+	end        time.Duration
 }
 
-// read makes the scene. Values are numbered.
-func (w *script) read() (s scene, err error) {
+// parse parses the text of --script.
+func (w *script) parse() (s parsedScript, err error) {
 	for line := range strings.FieldsFuncSeq(w.text, func(r rune) bool { return r == '\n' || r == ';' }) {
 		line, _, _ = strings.Cut(line, "#")
 		if line = strings.TrimSpace(line); line == "" {
 			continue
 		}
-		if err := s.step(line); err != nil {
-			return scene{}, fmt.Errorf("--script: %q: %w", line, err)
+		if err := s.addLine(line); err != nil {
+			return parsedScript{}, fmt.Errorf("--script: %q: %w", line, err)
 		}
 	}
 	if len(s.keys) == 0 {
-		return scene{}, errors.New("--script: it puts, gets or deletes no single key; for example: --script 'put a; delete a; get a'")
+		return parsedScript{}, errors.New("--script: it puts, gets or deletes no single key; for example: --script 'put a; delete a; get a'")
 	}
 	return s, nil
 }
 
-// step adds a line's operations.
-func (s *scene) step(line string) error {
+// addLine adds the steps of one line.
+func (s *parsedScript) addLine(line string) error {
 	if pause, ok := strings.CutPrefix(line, "wait "); ok {
 		d, err := time.ParseDuration(strings.TrimSpace(pause))
 		if err != nil || d <= 0 {
@@ -106,17 +106,17 @@ func (s *scene) step(line string) error {
 		}
 		line, times = rest[:space], n
 	}
-	if len(s.ops)+len(s.watches)+times > longestScript {
-		return fmt.Errorf("more than %d operations", longestScript)
+	if len(s.ops)+len(s.watches)+times > maxScriptSteps {
+		return fmt.Errorf("more than %d operations", maxScriptSteps)
 	}
 	for range times {
-		if words := spoken(line); len(words) > 0 && words[0] == "watch" {
-			if err := s.watch(words[1:], via); err != nil {
+		if words := normalizeAction(line); len(words) > 0 && words[0] == "watch" {
+			if err := s.addWatch(words[1:], via); err != nil {
 				return err
 			}
 			continue
 		}
-		op, err := s.operation(line)
+		op, err := s.parseOperation(line)
 		if err != nil {
 			return err
 		}
@@ -127,8 +127,8 @@ func (s *scene) step(line string) error {
 	return nil
 }
 
-// watch adds a stream: "KEY", "PREFIX*", "KEY from -3".
-func (s *scene) watch(words []string, via string) error {
+// addWatch adds a watch stream: "KEY", "PREFIX*", "KEY from -3".
+func (s *parsedScript) addWatch(words []string, via string) error {
 	w := reckon.Watch{Open: s.end}
 	switch {
 	case len(words) == 3 && words[1] == "from":
@@ -141,16 +141,16 @@ func (s *scene) watch(words []string, via string) error {
 		return errors.New("want watch KEY, or watch KEY from -3")
 	}
 	w.Key, w.Prefix = strings.CutSuffix(words[0], "*")
-	s.watches, s.through = append(s.watches, w), append(s.through, via)
+	s.watches, s.watchNodes = append(s.watches, w), append(s.watchNodes, via)
 	s.end += scriptStep
 	return nil
 }
 
-// operation returns the operation of a line: a single action, or several as a transaction.
-func (s *scene) operation(line string) (op reckon.Op, err error) {
+// parseOperation returns the operation of a line: a single action, or several as a transaction.
+func (s *parsedScript) parseOperation(line string) (op reckon.Op, err error) {
 	var actions []history.Action
 	for part := range strings.SplitSeq(line, ",") {
-		a, err := s.action(spoken(part))
+		a, err := s.parseAction(normalizeAction(part))
 		if err != nil {
 			return op, err
 		}
@@ -169,9 +169,9 @@ func (s *scene) operation(line string) (op reckon.Op, err error) {
 	return op, nil
 }
 
-// spoken returns the words of an action in the script's own terms. Bug reports have etcdctl's, such as
-// "etcdctl del foo --prefix" and "get foo --rev=3".
-func spoken(line string) (words []string) {
+// normalizeAction splits an action into fields in the script's syntax. It also accepts etcdctl's syntax, which bug
+// reports use: "etcdctl del foo --prefix", "get foo --rev=3".
+func normalizeAction(line string) (words []string) {
 	prefix, revision := false, ""
 	for i, w := range strings.Fields(line) {
 		switch rev, is := strings.CutPrefix(w, "--rev="); {
@@ -179,7 +179,7 @@ func spoken(line string) (words []string) {
 			revision = rev
 		case w == "--prefix":
 			prefix = true
-		case len(words) == 0 && (w == "$" || i < 2 && path.Base(w) == "etcdctl"):
+		case len(words) == 0 && (w == "$" || (i < 2 && path.Base(w) == "etcdctl")):
 		case len(words) == 0 && w == "del":
 			words = append(words, string(history.Delete))
 		default:
@@ -195,14 +195,14 @@ func spoken(line string) (words []string) {
 	return words
 }
 
-// action returns one action. The value of a put that has none is the number of the operation.
-func (s *scene) action(words []string) (a history.Action, err error) {
+// parseAction parses one action. A put without a value gets its key followed by the operation's number.
+func (s *parsedScript) parseAction(words []string) (a history.Action, err error) {
 	do := history.Do("")
 	if len(words) > 0 {
 		do = history.Do(words[0])
 	}
 	reads, valued := do == history.Get && len(words) == 4 && words[2] == "at", do == history.Put && len(words) == 3
-	if !slices.Contains([]history.Do{history.Get, history.Put, history.Delete}, do) || len(words) != 2 && !reads && !valued {
+	if !slices.Contains([]history.Do{history.Get, history.Put, history.Delete}, do) || (len(words) != 2 && !reads && !valued) {
 		return a, errors.New("want put KEY, put KEY VALUE, get KEY, get KEY at REVISION, delete KEY, watch KEY or wait TIME")
 	}
 	a.Do = do
@@ -228,7 +228,7 @@ func (s *scene) action(words []string) (a history.Action, err error) {
 
 // Needs returns the operations that the script uses.
 func (w *script) Needs() (all []reckon.Power) {
-	s, _ := w.read() // Validate returns the error
+	s, _ := w.parse() // Validate returns the error
 	if slices.ContainsFunc(s.ops, func(op reckon.Op) bool { return op.Txn != nil }) {
 		all = append(all, reckon.Transactions)
 	}
@@ -238,16 +238,16 @@ func (w *script) Needs() (all []reckon.Power) {
 	return all
 }
 
-// Validate refuses scripts that mean nothing, or that outlast the load.
+// Validate returns an error if the script is invalid, does not suit the cluster, or outlasts the load.
 func (w *script) Validate(s reckon.Setting) error {
-	scene, err := w.read()
+	scene, err := w.parse()
 	if err != nil {
 		return err
 	}
 	if s.Revisions != reckon.GlobalRevisions {
 		return errors.New("needs a store whose revisions count all its changes; etcd's do")
 	}
-	through := scene.through
+	through := scene.watchNodes
 	for _, op := range scene.ops {
 		through = append(through, op.Via)
 	}
@@ -264,7 +264,7 @@ func (w *script) Validate(s reckon.Setting) error {
 
 func (w *script) Ops(_ reckon.Setting, client int, _ *rand.Rand) iter.Seq[reckon.Op] {
 	return func(yield func(reckon.Op) bool) {
-		s, err := w.read()
+		s, err := w.parse()
 		if err != nil || client > 0 {
 			return
 		}
@@ -287,8 +287,8 @@ func (w *script) Watches(s reckon.Setting, client int) []reckon.Watch {
 	if client > 0 {
 		return nil
 	}
-	scene, _ := w.read() // Validate returns the error
-	for i, member := range scene.through {
+	scene, _ := w.parse() // Validate returns the error
+	for i, member := range scene.watchNodes {
 		scene.watches[i].First, scene.watches[i].Patient = max(0, slices.Index(s.Nodes, member)), w.patient
 	}
 	return scene.watches
@@ -297,7 +297,7 @@ func (w *script) Watches(s reckon.Setting, client int) []reckon.Watch {
 // Final reads the keys that the script names.
 func (w *script) Final(reckon.Setting) iter.Seq[reckon.Op] {
 	return func(yield func(reckon.Op) bool) {
-		s, _ := w.read() // Validate returns the error
+		s, _ := w.parse() // Validate returns the error
 		for _, key := range s.keys {
 			if !yield(reckon.Op{Stage: history.Final, Kind: history.Read, Key: key}) {
 				return
@@ -306,14 +306,14 @@ func (w *script) Final(reckon.Setting) iter.Seq[reckon.Op] {
 	}
 }
 
-// Checks hold the store to its revisions, its replicas to each other, and streams to their events.
+// Checks verify revisions, that replicas agree, and the events of watch streams if there are any.
 func (w *script) Checks(s reckon.Setting) []reckon.Check {
 	all := []reckon.Check{
 		{Name: "replicas", Unobserved: true, Whole: true, Run: func(_ context.Context, h *reckon.History) check.Result { return check.Replicas(h, s.Nodes) }},
-		whole("revisions", check.Revisions),
+		sharedCheck("revisions", check.Revisions),
 	}
 	if len(w.Watches(s, 0)) > 0 {
-		all = append(all, whole("watch", check.Watch))
+		all = append(all, sharedCheck("watch", check.Watch))
 	}
 	return all
 }

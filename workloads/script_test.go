@@ -108,7 +108,7 @@ func TestScriptsThatAreRefused(t *testing.T) {
 func FuzzScript(f *testing.F) {
 	f.Add("put a 5 times; delete a; wait 2s; via n1: get a* at 3, put b; watch a from -1")
 	f.Fuzz(func(t *testing.T, text string) {
-		s, err := (&script{text: text}).read()
+		s, err := (&script{text: text}).parse()
 		if err != nil {
 			return
 		}

@@ -36,29 +36,29 @@ type sessions struct{ rate float64 }
 const (
 	// sharedKeys is how many registers all clients share.
 	sharedKeys = 20
-	// turn is how many operations a turn has.
-	turn = 8
-	// lifetime is how many turns lie between the writing and the deletion of a key.
-	lifetime = 5
-	// turnsMost bounds the turns of a run, all clients together: each leaves a key that is read
-	// through every member in the end.
-	turnsMost = 100_000
+	// opsPerTurn is the number of operations in one turn of a client.
+	opsPerTurn = 8
+	// keyLifetimeTurns is the number of turns between writing a key and deleting it.
+	keyLifetimeTurns = 5
+	// maxTurns limits the turns of all clients together. Each turn leaves a key that is read through every node at the
+	// end.
+	maxTurns = 100_000
 )
 
-// Validate refuses settings that cannot be offered or could not be checked.
+// Validate returns an error for a load that cannot be sent or whose history could not be checked.
 func (w *sessions) Validate(s reckon.Setting) error {
 	if !(w.rate > 0 && w.rate <= 1e6) {
 		return fmt.Errorf("--rate %v: must be above 0 and at most 1,000,000", w.rate)
 	}
-	if n := w.turns(s) * len(s.Clients); n > turnsMost {
-		return fmt.Errorf("--rate %v for %v deletes some %d keys: at most %d", w.rate, s.Duration, n, turnsMost)
+	if n := w.turnsPerClient(s) * len(s.Clients); n > maxTurns {
+		return fmt.Errorf("--rate %v for %v deletes some %d keys: at most %d", w.rate, s.Duration, n, maxTurns)
 	}
 	return nil
 }
 
-// turns is how many a client begins while the load lasts.
-func (w *sessions) turns(s reckon.Setting) int {
-	return int(w.rate*s.Duration.Seconds()/float64(turn*max(len(s.Clients), 1))) + 1
+// turnsPerClient returns how many turns a client begins during the load.
+func (w *sessions) turnsPerClient(s reckon.Setting) int {
+	return int(w.rate*s.Duration.Seconds()/float64(opsPerTurn*max(len(s.Clients), 1))) + 1
 }
 
 func ownKey(client, n int) string { return fmt.Sprintf("d%d-%d", client, n) }
@@ -69,7 +69,7 @@ func (w *sessions) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[re
 		for seq := 0; ; seq++ {
 			n := seq*len(s.Clients) + client
 			op := reckon.Op{Stage: history.Load, Due: time.Duration(float64(n) / w.rate * float64(time.Second))}
-			switch at, now := seq%turn, seq/turn; at {
+			switch at, now := seq%opsPerTurn, seq/opsPerTurn; at {
 			case 0, 2:
 				shared = "r" + strconv.Itoa(rng.IntN(sharedKeys))
 				op.Kind, op.Key, op.Value = history.Write, shared, "v"+strconv.Itoa(n)
@@ -80,9 +80,9 @@ func (w *sessions) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[re
 			case 5:
 				op.Key = ownKey(client, now)
 			case 6:
-				op.Kind, op.Delete, op.Key = history.Write, true, ownKey(client, max(0, now-lifetime))
+				op.Kind, op.Delete, op.Key = history.Write, true, ownKey(client, max(0, now-keyLifetimeTurns))
 			case 7:
-				op.Key = ownKey(client, rng.IntN(max(0, now-lifetime)+1))
+				op.Key = ownKey(client, rng.IntN(max(0, now-keyLifetimeTurns)+1))
 			}
 			if !yield(op) {
 				return
@@ -103,7 +103,7 @@ func (w *sessions) Final(s reckon.Setting) iter.Seq[reckon.Op] {
 			}
 		}
 		for client := range s.Clients {
-			for n := range w.turns(s) {
+			for n := range w.turnsPerClient(s) {
 				if !read(ownKey(client, n)) {
 					return
 				}
@@ -112,15 +112,15 @@ func (w *sessions) Final(s reckon.Setting) iter.Seq[reckon.Op] {
 	}
 }
 
-// Checks hold the store to convergence, to the session guarantees of clients that stay with one
-// member, and to deletions that last.
+// Checks verify convergence, the session guarantees of clients that stay with one node, and that deleted keys stay
+// deleted.
 func (w *sessions) Checks(s reckon.Setting) []reckon.Check {
 	return []reckon.Check{
-		converges(s),
-		pure("lost-update", check.LostUpdate),
-		pure("sessions", func(h *reckon.History) check.Result { return check.Sessions(h, false) }),
-		pure("no-resurrection", check.NoResurrection),
-		pure("no-thin-air", check.NoThinAir),
-		pure("stale", check.Stale),
+		convergenceCheck(s),
+		historyCheck("lost-update", check.LostUpdate),
+		historyCheck("sessions", func(h *reckon.History) check.Result { return check.Sessions(h, false) }),
+		historyCheck("no-resurrection", check.NoResurrection),
+		historyCheck("no-thin-air", check.NoThinAir),
+		historyCheck("stale", check.Stale),
 	}
 }

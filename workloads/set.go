@@ -32,30 +32,30 @@ func rateVar(fs *pflag.FlagSet, rate *float64) {
 	fs.Float64Var(rate, "rate", 100, "operations per second, over all clients")
 }
 
-// set is a growing set. Arrival n of all clients, of which client n mod len(s.Clients) offers it,
-// adds element n where n is even, and reads a random earlier element where it is odd.
+// set is a workload on a growing set. Client n mod len(s.Clients) sends arrival n. An even arrival adds element n/2,
+// and an odd one reads a random earlier element.
 type set struct{ rate float64 }
 
-// elementsMost bounds the elements of a run: each is read through every member in the end.
-const elementsMost = 100_000
+// maxElements limits the elements of a run, because each is read through every node at the end.
+const maxElements = 100_000
 
-// Validate refuses settings that cannot be offered or could not be checked.
+// Validate returns an error for a load that cannot be sent or whose history could not be checked.
 func (w *set) Validate(s reckon.Setting) error {
 	if !(w.rate > 0 && w.rate <= 1e6) {
 		return fmt.Errorf("--rate %v: must be above 0 and at most 1,000,000", w.rate)
 	}
-	if n := w.elements(s); n < 1 || n > elementsMost {
-		return fmt.Errorf("--rate %v for %v adds %d elements: want 1 to %d", w.rate, s.Duration, n, elementsMost)
+	if n := w.elements(s); n < 1 || n > maxElements {
+		return fmt.Errorf("--rate %v for %v adds %d elements: want 1 to %d", w.rate, s.Duration, n, maxElements)
 	}
 	return nil
 }
 
-// due is when arrival n is.
+// due returns when arrival n is due.
 func (w *set) due(n int) time.Duration {
 	return time.Duration(float64(n) / w.rate * float64(time.Second))
 }
 
-// elements is how many are added while the load lasts.
+// elements returns how many elements are added during the load.
 func (w *set) elements(s reckon.Setting) int {
 	n := int(w.rate*s.Duration.Seconds()/2) + 1
 	for n > 0 && w.due(2*(n-1)) >= s.Duration {
@@ -64,16 +64,16 @@ func (w *set) elements(s reckon.Setting) int {
 	return n
 }
 
-func element(n int) string { return "e" + strconv.Itoa(n) }
+func elementKey(n int) string { return "e" + strconv.Itoa(n) }
 
 func (w *set) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon.Op] {
 	return func(yield func(reckon.Op) bool) {
 		for n := client; ; n += len(s.Clients) {
 			op := reckon.Op{Stage: history.Load, Due: w.due(n)}
 			if n%2 == 0 {
-				op.Kind, op.Key, op.Value = history.Write, element(n/2), "v"+strconv.Itoa(n/2)
+				op.Kind, op.Key, op.Value = history.Write, elementKey(n/2), "v"+strconv.Itoa(n/2)
 			} else {
-				op.Key = element(rng.IntN(n/2 + 1))
+				op.Key = elementKey(rng.IntN(n/2 + 1))
 			}
 			if !yield(op) {
 				return
@@ -86,35 +86,35 @@ func (w *set) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon.
 func (w *set) Final(s reckon.Setting) iter.Seq[reckon.Op] {
 	return func(yield func(reckon.Op) bool) {
 		for n := range w.elements(s) {
-			if !yield(reckon.Op{Stage: history.Final, Kind: history.Read, Key: element(n)}) {
+			if !yield(reckon.Op{Stage: history.Final, Kind: history.Read, Key: elementKey(n)}) {
 				return
 			}
 		}
 	}
 }
 
-// Checks hold the store to convergence, and to keeping every element that it acknowledged.
+// Checks verify that the store converges and keeps every element that it acknowledged.
 func (w *set) Checks(s reckon.Setting) []reckon.Check {
 	return []reckon.Check{
-		converges(s),
-		pure("set", func(h *reckon.History) check.Result { return check.Set(h, false) }),
-		pure("no-thin-air", check.NoThinAir),
-		pure("stale", check.Stale),
+		convergenceCheck(s),
+		historyCheck("set", func(h *reckon.History) check.Result { return check.Set(h, false) }),
+		historyCheck("no-thin-air", check.NoThinAir),
+		historyCheck("stale", check.Stale),
 	}
 }
 
-// pure makes a check of a function of the history.
-func pure(name string, run func(h *reckon.History) check.Result) reckon.Check {
+// historyCheck returns a check that runs a function of the history.
+func historyCheck(name string, run func(h *reckon.History) check.Result) reckon.Check {
 	return reckon.Check{Name: name, Run: func(_ context.Context, h *reckon.History) check.Result { return run(h) }}
 }
 
-// whole is pure for a check that is the same, and judges the same, in all workloads that have it.
-func whole(name string, run func(h *reckon.History) check.Result) reckon.Check {
-	c := pure(name, run)
+// sharedCheck is like historyCheck, for a check that gives the same result in all workloads that have it.
+func sharedCheck(name string, run func(h *reckon.History) check.Result) reckon.Check {
+	c := historyCheck(name, run)
 	c.Whole = true
 	return c
 }
 
-func converges(s reckon.Setting) reckon.Check {
-	return pure("converges", func(h *reckon.History) check.Result { return check.Converges(h, s.Nodes) })
+func convergenceCheck(s reckon.Setting) reckon.Check {
+	return historyCheck("converges", func(h *reckon.History) check.Result { return check.Converges(h, s.Nodes) })
 }

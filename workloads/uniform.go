@@ -24,61 +24,61 @@ func init() {
 	reckon.Workloads.Register(reckon.Word[reckon.Workload]{
 		Name: "uniform",
 		Doc:  "reads and writes of registers with uniformly random keys, at a fixed rate, however slowly the store answers",
-		New:  func(fs *pflag.FlagSet) reckon.Workload { return uniformVars(fs) },
+		New:  func(fs *pflag.FlagSet) reckon.Workload { return bindUniform(fs) },
 	})
 }
 
-// uniformVars declares the flags of uniform, which mixed shares.
-func uniformVars(fs *pflag.FlagSet) *uniform {
+// bindUniform returns the workload uniform and declares its flags, which mixed shares.
+func bindUniform(fs *pflag.FlagSet) *uniform {
 	u := &uniform{flags: fs, rate: 100, callers: 256}
-	flags.ChoiceVar(fs, &u.arrivalProcess, "arrival-process", "uniform", []string{"uniform", "poisson", closed},
+	flags.ChoiceVar(fs, &u.arrivalProcess, "arrival-process", "uniform", []string{"uniform", "poisson", closedLoop},
 		"how operations are spaced: evenly (uniform) or with exponential gaps (poisson). With closed, each caller "+
 			"waits for its last answer, which measures peak throughput")
-	parameterVar(fs, &u.rate, condition{"arrival-process", &u.arrivalProcess, []string{"uniform", "poisson"}}, "rate", "operations per second, over all clients")
-	parameterVar(fs, &u.callers, condition{"arrival-process", &u.arrivalProcess, []string{closed}}, "in-flight", "callers of a closed arrival process, of all clients together (default 256)")
-	u.keys.vars(fs)
+	parameterVar(fs, &u.rate, flagCondition{"arrival-process", &u.arrivalProcess, []string{"uniform", "poisson"}}, "rate", "operations per second, over all clients")
+	parameterVar(fs, &u.callers, flagCondition{"arrival-process", &u.arrivalProcess, []string{closedLoop}}, "in-flight", "callers of a closed arrival process, of all clients together (default 256)")
+	u.keys.bind(fs)
 	fs.Float64Var(&u.writes, "write-ratio", 0.5, "share of operations that write, 0 to 1")
 	fs.IntVar(&u.maxKey, "max-key", 99, "the highest key; keys are numbered from 0")
 	fs.IntVar(&u.size, "payload-size", 10, "size of each value, in bytes")
 	return u
 }
 
-// closed is the arrival process of callers that wait for each answer.
-const closed = "closed"
+// closedLoop is the arrival process in which each caller waits for its last response.
+const closedLoop = "closed"
 
 type uniform struct {
 	flags          *pflag.FlagSet
 	rate           float64
 	arrivalProcess string
-	callers        float64 // where that is closed
-	keys           keys
+	callers        float64 // of a closed-loop load
+	keys           keyChooser
 	writes         float64
 	maxKey, size   int
 }
 
-// mostRate is the highest rate that can be asked for, and more than any closed load reaches.
-const mostRate = 1e6
+// maxRate is the highest valid --rate, in operations per second. No closed-loop load reaches it.
+const maxRate = 1e6
 
-// mostCallers bounds a closed load: each caller takes some 10 KiB.
-const mostCallers = 100_000
+// maxCallers limits a closed-loop load, because each caller takes about 10 KiB.
+const maxCallers = 100_000
 
-// InFlight returns how many callers wait for answers; 0 where operations are due at times of their own.
+// InFlight returns the number of callers of a closed-loop load, or 0 for an open-loop one.
 func (u *uniform) InFlight() int {
-	if u.arrivalProcess != closed {
+	if u.arrivalProcess != closedLoop {
 		return 0
 	}
 	return int(u.callers)
 }
 
-// Validate returns an error for a load that cannot be offered or whose record could not be checked.
+// Validate returns an error for a load that cannot be sent or whose history could not be checked.
 func (u *uniform) Validate(s reckon.Setting) error {
-	if err := misplaced(u.flags); err != nil {
+	if err := checkParametersApply(u.flags); err != nil {
 		return err
 	}
 	switch {
-	case u.arrivalProcess == closed && !(u.callers >= 1 && u.callers <= mostCallers && u.callers == math.Trunc(u.callers)):
-		return fmt.Errorf("--in-flight %v: must be a whole number from 1 to %s", u.callers, amount.Count(mostCallers))
-	case !(u.rate > 0 && u.rate <= mostRate):
+	case u.arrivalProcess == closedLoop && !(u.callers >= 1 && u.callers <= maxCallers && u.callers == math.Trunc(u.callers)):
+		return fmt.Errorf("--in-flight %v: must be a whole number from 1 to %s", u.callers, amount.Count(maxCallers))
+	case !(u.rate > 0 && u.rate <= maxRate):
 		return fmt.Errorf("--rate %v: must be above 0 and at most 1,000,000", u.rate)
 	case !(u.writes >= 0 && u.writes <= 1):
 		return fmt.Errorf("--write-ratio %v: must be from 0 to 1", u.writes)
@@ -87,44 +87,44 @@ func (u *uniform) Validate(s reckon.Setting) error {
 	case u.size < 1 || u.size > 1<<20:
 		return fmt.Errorf("--payload-size %d: must be from 1 to 1,048,576", u.size)
 	}
-	if err := cmp.Or(u.keys.validate(), u.taken(s, 1)); err != nil {
+	if err := cmp.Or(u.keys.validate(), u.checkRequestSize(s, 1)); err != nil {
 		return err
 	}
-	return u.fits(u.unique(s, 1), u.size)
+	return u.checkValueSize(u.uniqueValuesNeeded(s, 1), u.size)
 }
 
-// aroundValues is more than a request has besides its values.
-const aroundValues = 1 << 10
+// requestOverheadBytes is an upper bound on the size of a request without its values.
+const requestOverheadBytes = 1 << 10
 
-// taken returns an error where the store would refuse every request with so many values.
-func (u *uniform) taken(s reckon.Setting, values int) error {
-	if most := (s.LargestRequest - aroundValues) / values; s.LargestRequest > 0 && u.size > most && !s.Recorded {
+// checkRequestSize returns an error if a request with that many values would exceed the store's size limit.
+func (u *uniform) checkRequestSize(s reckon.Setting, values int) error {
+	if most := (s.LargestRequest - requestOverheadBytes) / values; s.LargestRequest > 0 && u.size > most && !s.Recorded {
 		return fmt.Errorf("--payload-size %d: some requests have %d, and the store takes requests of %d bytes; at most %d", u.size, values, s.LargestRequest, max(0, most))
 	}
 	return nil
 }
 
-// unique is how many different values a run needs at most, where an arrival needs so many: they are
-// unique, so that a read identifies its write. Poisson arrivals vary: ten standard deviations are
-// enough.
-func (u *uniform) unique(s reckon.Setting, each float64) float64 {
+// uniqueValuesNeeded returns an upper bound on the values that a run writes, given that an arrival writes at most each.
+// Values are unique, so that a read identifies its write. The bound allows ten standard deviations for Poisson
+// arrivals.
+func (u *uniform) uniqueValuesNeeded(s reckon.Setting, each float64) float64 {
 	rate := u.rate
-	if u.arrivalProcess == closed {
-		rate = mostRate
+	if u.arrivalProcess == closedLoop {
+		rate = maxRate
 	}
 	n := rate * s.Duration.Seconds()
-	return each*(n+10*math.Sqrt(n)+float64(len(s.Clients))) + float64(u.preloaded(reckon.PreloadAttempts, 0))
+	return each*(n+10*math.Sqrt(n)+float64(len(s.Clients))) + float64(u.preloadValueIndex(reckon.PreloadAttempts, 0))
 }
 
-// fits returns an error where values of that size are too small to be so many different ones.
-func (u *uniform) fits(n float64, size int) error {
+// checkValueSize returns an error if size bytes are too few for n distinct values.
+func (u *uniform) checkValueSize(n float64, size int) error {
 	if width := int(math.Ceil(math.Log(n) / math.Log(36))); size < width {
 		return fmt.Errorf("--payload-size %d: too small for the %.0f unique values of this run; at least %d", u.size, n, width+u.size-size)
 	}
 	return nil
 }
 
-// An arrival is an operation without its kind.
+// An arrival is the time and key of an operation, and whether it writes.
 type arrival struct {
 	due    time.Duration // since the start of the load; 0 where its caller decides
 	key    int
@@ -132,9 +132,8 @@ type arrival struct {
 	number int // among those of all clients
 }
 
-// arrivals offers the client's share of the rate: every len(s.Clients)-th arrival if they are even,
-// or else a Poisson process of its own (the sum of such processes is one with the sum of their
-// rates).
+// arrivals yields the client's share of the rate. With even spacing, that is every len(s.Clients)-th arrival. With
+// Poisson arrivals each client has its own process, since their sum is a Poisson process with the sum of their rates.
 func (u *uniform) arrivals(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[arrival] {
 	clients := len(s.Clients)
 	return func(yield func(arrival) bool) {
@@ -144,7 +143,7 @@ func (u *uniform) arrivals(s reckon.Setting, client int, rng *rand.Rand) iter.Se
 			switch u.arrivalProcess {
 			case "poisson":
 				at += rng.ExpFloat64() * float64(clients) / u.rate
-			case closed:
+			case closedLoop:
 			default:
 				at = float64(n) / u.rate
 			}
@@ -165,7 +164,7 @@ func (u *uniform) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[rec
 		for a := range u.arrivals(s, client, rng) {
 			op := reckon.Op{Stage: history.Load, Due: a.due, Key: strconv.Itoa(a.key)}
 			if a.write {
-				op.Kind, op.Value = history.Write, u.value(u.preloaded(reckon.PreloadAttempts, 0)+a.number)
+				op.Kind, op.Value = history.Write, u.value(u.preloadValueIndex(reckon.PreloadAttempts, 0)+a.number)
 			}
 			if !yield(op) {
 				return
@@ -174,14 +173,14 @@ func (u *uniform) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[rec
 	}
 }
 
-// preloaded numbers the value that the attempt gives the key before the load.
-func (u *uniform) preloaded(attempt, key int) int { return attempt*(u.maxKey+1) + key }
+// preloadValueIndex returns the index of the value that a preload attempt writes to the key.
+func (u *uniform) preloadValueIndex(attempt, key int) int { return attempt*(u.maxKey+1) + key }
 
 // Preload writes every key once; clients share the keys.
 func (u *uniform) Preload(s reckon.Setting, client, attempt int) iter.Seq[reckon.Op] {
 	return func(yield func(reckon.Op) bool) {
 		for key := client; key <= u.maxKey; key += len(s.Clients) {
-			op := reckon.Op{Stage: history.Preload, Kind: history.Write, Key: strconv.Itoa(key), Value: u.value(u.preloaded(attempt, key))}
+			op := reckon.Op{Stage: history.Preload, Kind: history.Write, Key: strconv.Itoa(key), Value: u.value(u.preloadValueIndex(attempt, key))}
 			if !yield(op) {
 				return
 			}
@@ -211,28 +210,26 @@ func uniqueValue(n, size int) string {
 	return strings.Repeat("0", max(0, width-len(id))) + id + strings.Repeat(".", size-width)
 }
 
-// Checks verify what the store guarantees of registers: replicas agree, acknowledged writes are
-// durable, and operations are linearizable. A store whose members may differ for a while is held to
-// what is left of that.
+// Checks verify the store's guarantees for registers: replicas agree, acknowledged writes are durable, and operations
+// are linearizable. An eventually consistent store also gets the checks of weaker guarantees.
 //
-// Of a store that cannot hash its state, or keeps no account of its changes that all members share,
-// there is nothing to compare: final reads through every member then show alone whether writes were
-// lost.
+// Some stores cannot hash their state, or keep no change log that all nodes share. For those, only the final reads
+// through every node show whether writes were lost.
 func (u *uniform) Checks(s reckon.Setting) (all []reckon.Check) {
 	if s.Eventual {
 		all = append(all,
-			converges(s),
-			pure("lost-update", check.LostUpdate),
-			pure("sessions", func(h *reckon.History) check.Result { return check.Sessions(h, false) }),
-			pure("no-thin-air", check.NoThinAir),
-			pure("stale", check.Stale))
+			convergenceCheck(s),
+			historyCheck("lost-update", check.LostUpdate),
+			historyCheck("sessions", func(h *reckon.History) check.Result { return check.Sessions(h, false) }),
+			historyCheck("no-thin-air", check.NoThinAir),
+			historyCheck("stale", check.Stale))
 	}
 	shared := s.Revisions != reckon.LocalRevisions
 	if s.Hasher && shared {
 		all = append(all, reckon.Check{Name: "replicas", Unobserved: true, Packed: true, Run: func(_ context.Context, h *reckon.History) check.Result { return check.Replicas(h, s.Nodes) }})
 	}
 	if !s.Historian && !s.Eventual {
-		c := pure("lost-update", check.LostUpdate)
+		c := historyCheck("lost-update", check.LostUpdate)
 		c.ByKey = true
 		all = append(all, c)
 	}
@@ -241,7 +238,7 @@ func (u *uniform) Checks(s reckon.Setting) (all []reckon.Check) {
 		if s.Revisions == reckon.GlobalRevisions && !s.Eventual {
 			durable = check.DurableInOrder
 		}
-		c := pure("durable", durable)
+		c := historyCheck("durable", durable)
 		c.Packed, c.ByKey = true, true
 		all = append(all, c)
 	}

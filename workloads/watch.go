@@ -29,8 +29,8 @@ func init() {
 	})
 }
 
-// watch is mixed with watch streams. Stream i of all clients begins in turn now, in the past and in
-// the future, and watches all keys or, every fourth, the first group.
+// watch is mixed with watch streams. The streams start in turn from the current, a past and a future revision. Every
+// fourth watches the first group of keys, and the others watch all keys.
 type watch struct {
 	*mixed
 	streams int
@@ -40,17 +40,17 @@ type watch struct {
 	patient  bool
 }
 
-// mostWatchers bounds the streams of a run.
-const mostWatchers = 10_000
+// maxWatchers bounds the streams of a run.
+const maxWatchers = 10_000
 
 // Needs returns the operations that the workload uses: transactions and watches.
 func (*watch) Needs() []reckon.Power { return []reckon.Power{reckon.Transactions, reckon.Watches} }
 
-// Validate refuses settings that cannot be offered.
+// Validate returns an error for a load that cannot be sent.
 func (w *watch) Validate(s reckon.Setting) error {
 	switch {
-	case w.streams < 1 || w.streams > mostWatchers:
-		return fmt.Errorf("--watchers %d: must be from 1 to %d", w.streams, mostWatchers)
+	case w.streams < 1 || w.streams > maxWatchers:
+		return fmt.Errorf("--watchers %d: must be from 1 to %d", w.streams, maxWatchers)
 	case w.move < 100*time.Millisecond:
 		return fmt.Errorf("--watch-move %v: must be at least 100ms", w.move)
 	}
@@ -62,7 +62,7 @@ func patientVar(fs *pflag.FlagSet, p *bool) {
 	flags.BoolVar(fs, p, "watch-patient", false, "keep streams open on a node without a leader, like clients that do not use WithRequireLeader")
 }
 
-// checkPatient refuses patient streams of simulated clusters, whose clients always ask for a leader.
+// checkPatient rejects --watch-patient for simulated clusters, whose clients always require a leader.
 func checkPatient(patient bool, s reckon.Setting) error {
 	if patient && s.Simulated {
 		return errors.New("--watch-patient: only streams of real clusters can be so")
@@ -80,13 +80,13 @@ func (w *watch) Watches(s reckon.Setting, client int) (all []reckon.Watch) {
 		if i%2 == 1 {
 			x.Move = w.move
 		}
-		x.Open = time.Duration(i%3) * s.Duration / 10 // the past needs one
+		x.Open = time.Duration(i%3) * s.Duration / 10 // a past revision must exist first
 		all = append(all, x)
 	}
 	return all
 }
 
-// Checks are those of mixed, and what streams owe to those who watch.
+// Checks returns the checks of mixed, and the check of watch streams.
 func (w *watch) Checks(s reckon.Setting) []reckon.Check {
-	return append(w.mixed.Checks(s), whole("watch", check.Watch))
+	return append(w.mixed.Checks(s), sharedCheck("watch", check.Watch))
 }

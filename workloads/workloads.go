@@ -1,5 +1,5 @@
-// Package workloads holds the words for load: what clients ask of the store and what they expect of
-// it. There is one file per word.
+// Package workloads implements the workloads of a run: what clients ask of the store and what they expect of it. Each
+// workload has its own file.
 //
 // A workload is a stream of operations and the checks of their record. It never keeps time,
 // connects or records.
