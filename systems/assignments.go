@@ -32,8 +32,7 @@ func (l *assignments) Set(s string) error {
 	return nil
 }
 
-// Append, Replace and GetSlice make it a list for pflag (pflag.SliceValue): its values are taken
-// apart again as they were given.
+// Append, Replace and GetSlice implement pflag.SliceValue, so that the values can be read back one by one.
 func (l *assignments) Append(s string) error { return l.Set(s) }
 
 func (l *assignments) Replace(all []string) error {

@@ -23,7 +23,7 @@ func init() {
 	registerEtcd("etcd-no-pre-vote", false, "etcd without pre-vote (its default up to 3.4): a member that was cut off forces an election when it comes back")
 }
 
-// registerEtcd registers a word. With an argument it is another etcd than the built-in one.
+// registerEtcd registers a system. Its argument, if any, selects an etcd other than the built-in one.
 func registerEtcd(name string, preVote bool, doc string) {
 	reckon.Systems.Register(reckon.Word[reckon.System]{
 		Name: name, Doc: doc,
@@ -36,7 +36,7 @@ func registerEtcd(name string, preVote bool, doc string) {
 	})
 }
 
-// etcd is the System of both words.
+// etcd implements the systems etcd and etcd-no-pre-vote.
 type etcd struct {
 	word            string // without its argument
 	preVote         bool
@@ -53,7 +53,7 @@ type etcd struct {
 	tls             encryption
 	kubeadm         bool // it serves a Kubernetes control plane
 	watches         int  // how many Changes has open at once
-	told            func(history.Change, string) (history.Change, bool)
+	mapChange       func(history.Change, string) (history.Change, bool)
 
 	conns memberConns
 }
@@ -104,7 +104,7 @@ func (e *etcd) Command(m reckon.Member, peers []reckon.Member) reckon.Command {
 // commandFlags returns reckon's flags and the user's, which override them.
 func (e *etcd) commandFlags(m reckon.Member, peers []reckon.Member) (effective assignments) {
 	var all assignments
-	for _, f := range append(e.own(m, peers), e.flagsOf(m.Name)...) {
+	for _, f := range append(e.ownFlags(m, peers), e.flagsOf(m.Name)...) {
 		name, renamed := e.program.Renamed[f.name]
 		switch {
 		case !renamed:
@@ -122,8 +122,8 @@ func (e *etcd) commandFlags(m reckon.Member, peers []reckon.Member) (effective a
 	return effective
 }
 
-// own returns the flags that reckon itself gives to etcd.
-func (e *etcd) own(m reckon.Member, peers []reckon.Member) assignments {
+// ownFlags returns the flags that reckon itself gives to etcd.
+func (e *etcd) ownFlags(m reckon.Member, peers []reckon.Member) assignments {
 	state := "new"
 	if m.Joins {
 		state = "existing"
@@ -155,7 +155,7 @@ func (e *etcd) own(m reckon.Member, peers []reckon.Member) assignments {
 	}, e.users.flags(), e.tls.flags(m), e.kubeadmFlags(m.Name))
 }
 
-// initialCluster returns the members as the flag of that name has them.
+// initialCluster returns the value of --initial-cluster for the members.
 func (e *etcd) initialCluster(members []reckon.Member) string {
 	var all []string
 	for _, m := range members {
@@ -178,14 +178,14 @@ func milliseconds(d time.Duration) string { return strconv.FormatInt(d.Milliseco
 // plan differ from what runs.
 func (e *etcd) Validate(s reckon.Setting) error {
 	return cmp.Or(
-		e.keepalive.validate(), e.users.validate(s), e.tls.validate(s), e.needsEdition(), e.needsTimeout(),
-		e.checkMembers(s.Nodes), e.needsFlags(), e.checkCipherSuites(), e.checkDataSource(s),
-		needsEnviron(os.Environ()), e.tls.needsNear(s),
+		e.keepalive.validate(), e.users.validate(s), e.tls.validate(s), e.checkEdition(), e.checkElectionTimeout(),
+		e.checkMembers(s.Nodes), e.checkFlags(), e.checkCipherSuites(), e.checkDataSource(s),
+		checkEnviron(os.Environ()), e.tls.checkRoundTrips(s),
 	)
 }
 
-// needsNear returns an error for links over which no client would ever connect.
-func (t encryption) needsNear(s reckon.Setting) error {
+// checkRoundTrips returns an error if a link is so slow that no client could connect in time.
+func (t encryption) checkRoundTrips(s reckon.Setting) error {
 	longest := connectTimeout * 9 / 10 / t.trips()
 	for _, c := range s.Clients {
 		for _, n := range s.Used(c) {
@@ -198,7 +198,7 @@ func (t encryption) needsNear(s reckon.Setting) error {
 	return nil
 }
 
-func (e *etcd) needsTimeout() error {
+func (e *etcd) checkElectionTimeout() error {
 	switch d := e.electionTimeout; {
 	case d < electionGrain || d%electionGrain != 0:
 		return fmt.Errorf("--failure-timeout %v: must be a multiple of %v, as the heartbeat is a tenth of it and etcd counts milliseconds", d, electionGrain)
@@ -211,10 +211,9 @@ func (e *etcd) needsTimeout() error {
 	return nil
 }
 
-// needsEnviron returns an error for environment variables that etcd would read as flags: it exits
-// on one that contradicts its command line, and any other would be missing from the record of the
-// run.
-func needsEnviron(environ []string) error {
+// checkEnviron returns an error for environment variables that etcd would read as flags. etcd exits if one conflicts
+// with its command line, and any other would be missing from the record of the run.
+func checkEnviron(environ []string) error {
 	for _, v := range environ {
 		name, _, _ := strings.Cut(v, "=")
 		if strings.HasPrefix(name, "ETCD_") && name != "ETCD_UNSUPPORTED_ARCH" && name != "ETCD_VERIFY" {
@@ -224,8 +223,8 @@ func needsEnviron(environ []string) error {
 	return nil
 }
 
-// valid returns an error if etcd's own flags do not accept it.
-func (f assignment) valid(known *flag.FlagSet) error {
+// validate returns an error if etcd does not know the flag or rejects its value.
+func (f assignment) validate(known *flag.FlagSet) error {
 	if known.Lookup(f.name) == nil {
 		var names []string
 		known.VisitAll(func(k *flag.Flag) { names = append(names, k.Name) })

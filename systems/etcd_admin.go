@@ -16,7 +16,7 @@ import (
 
 var _ admin.System = (*etcd)(nil)
 
-// Members asks the member for the list, as of the cluster's last agreement.
+// Members returns the cluster's members and learners by ID, from a linearizable read through the given member.
 func (e *etcd) Members(ctx context.Context, through reckon.Member, dial reckon.Dial) (all map[uint64]string, learners map[uint64]bool, err error) {
 	c, err := e.conn(through, dial)
 	if err != nil {
@@ -24,7 +24,7 @@ func (e *etcd) Members(ctx context.Context, through reckon.Member, dial reckon.D
 	}
 	// etcd 3.4 answers from its own state. A leader that has not applied its first entry yet would then be asked for a
 	// change, which raft ignores and etcd waits for without end.
-	if minor(e.number()) == "3.4" {
+	if minor(e.versionNumber()) == "3.4" {
 		if _, err := pb.NewKVClient(c).Range(ctx, &pb.RangeRequest{Key: []byte(history.ServingKey)}); err != nil {
 			return nil, nil, fmt.Errorf("ask %s for the members: %w", through.Name, err)
 		}
@@ -48,8 +48,8 @@ func (e *etcd) Members(ctx context.Context, through reckon.Member, dial reckon.D
 	return all, learners, nil
 }
 
-// identity returns a client of the cluster, and the number by which that knows the member.
-func (e *etcd) identity(ctx context.Context, m, through reckon.Member, dial reckon.Dial) (pb.ClusterClient, uint64, error) {
+// lookUpMember returns a cluster client and the member ID of m.
+func (e *etcd) lookUpMember(ctx context.Context, m, through reckon.Member, dial reckon.Dial) (pb.ClusterClient, uint64, error) {
 	all, _, err := e.Members(ctx, through, dial)
 	if err != nil {
 		return nil, 0, err
@@ -63,9 +63,9 @@ func (e *etcd) identity(ctx context.Context, m, through reckon.Member, dial reck
 	return nil, 0, fmt.Errorf("%s knows no member %s", through.Name, m.Name)
 }
 
-// Remove has the cluster forget the member.
+// Remove removes the member from the cluster.
 func (e *etcd) Remove(ctx context.Context, m, through reckon.Member, dial reckon.Dial) error {
-	c, id, err := e.identity(ctx, m, through, dial)
+	c, id, err := e.lookUpMember(ctx, m, through, dial)
 	if err != nil {
 		return err
 	}
@@ -86,7 +86,7 @@ func (e *etcd) Add(ctx context.Context, m, through reckon.Member, learner bool, 
 // Promote makes the learner a member that votes. etcd refuses it until the learner has nine tenths of
 // the leader's log.
 func (e *etcd) Promote(ctx context.Context, m, through reckon.Member, dial reckon.Dial) error {
-	c, id, err := e.identity(ctx, m, through, dial)
+	c, id, err := e.lookUpMember(ctx, m, through, dial)
 	if err != nil {
 		return err
 	}
@@ -94,8 +94,8 @@ func (e *etcd) Promote(ctx context.Context, m, through reckon.Member, dial recko
 	return err
 }
 
-// Full raises etcd's alarm NOSPACE, as a member does whose database has reached its quota, or takes
-// back all of that kind.
+// Full raises etcd's NOSPACE alarm, as a member does when its database reaches the quota. If full is false, it clears
+// all NOSPACE alarms.
 func (e *etcd) Full(ctx context.Context, through reckon.Member, full bool, dial reckon.Dial) error {
 	c, err := e.conn(through, dial)
 	if err != nil {
@@ -121,7 +121,8 @@ func (e *etcd) Full(ctx context.Context, through reckon.Member, full bool, dial 
 	return nil
 }
 
-// Defragmented reads the member's metrics. Whether it is at it, etcd says since 3.5.
+// Defragmented returns how many defragmentations the member has finished, and whether one is in progress. etcd reports
+// the latter since 3.5.
 func (e *etcd) Defragmented(ctx context.Context, m reckon.Member, dial reckon.Dial) (times int, busy bool, err error) {
 	ended, err := e.Measure(ctx, m, "etcd_disk_backend_defrag_duration_seconds_count", dial)
 	if err != nil {
@@ -156,7 +157,7 @@ func (e *etcd) Lower(ctx context.Context, to string, through reckon.Member, dial
 	return err
 }
 
-// Lowered looks at the version of the member's storage, which etcd has since 3.6.
+// Lowered returns an error if the member's storage version is not yet that of to. etcd reports it since 3.6.
 func (e *etcd) Lowered(ctx context.Context, to string, m reckon.Member, dial reckon.Dial) error {
 	status, err := e.status(ctx, m, dial)
 	if err != nil {
@@ -168,16 +169,16 @@ func (e *etcd) Lowered(ctx context.Context, to string, m reckon.Member, dial rec
 	return nil
 }
 
-// CanBecome refuses what etcd refuses: it goes one minor version up or down at a time.
+// CanBecome returns an error unless etcd can switch to next. It moves by one minor version at a time.
 func (e *etcd) CanBecome(next reckon.System, lower bool) error {
 	to, ok := next.(*etcd)
 	if !ok {
 		return errors.New("the other version is no etcd")
 	}
-	if err := to.needsFlags(); to.builtIn() && err != nil { // any other etcd was asked when it was prepared
-		return fmt.Errorf("members are switched to etcd %s: %w", to.number(), err)
+	if err := to.checkFlags(); to.builtIn() && err != nil { // any other etcd was asked when it was prepared
+		return fmt.Errorf("members are switched to etcd %s: %w", to.versionNumber(), err)
 	}
-	from, then := e.number(), to.number()
+	from, then := e.versionNumber(), to.versionNumber()
 	var major, is, wants int
 	if _, err := fmt.Sscanf(from+" "+then, "%d.%d.%d %d.%d", &major, &is, new(int), new(int), &wants); err != nil {
 		return nil // a version of someone's own, such as main-abc123
@@ -193,8 +194,8 @@ func (e *etcd) CanBecome(next reckon.System, lower bool) error {
 	return nil
 }
 
-// number returns the version that runs, as "3.6.16".
-func (e *etcd) number() string {
+// versionNumber returns the version that runs, as "3.6.16".
+func (e *etcd) versionNumber() string {
 	if e.builtIn() {
 		return version.Version
 	}

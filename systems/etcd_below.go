@@ -16,9 +16,9 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 )
 
-// A guest stands between every connection to a cluster that belongs to others and what reckon asks of
-// it. Requests pass with the prefix before their keys, and answers without it, so nothing else knows of
-// it; a request that is not in passes is refused before it is sent.
+// A guest intercepts all requests to a cluster that reckon does not own. It adds the prefix to the keys of requests and
+// strips it from responses, so no other code sees it. A request that is not in allowedMethods is refused before it is
+// sent.
 type guest struct {
 	access reckon.Access
 	base   int64 // leases that the load numbers itself count from here
@@ -28,9 +28,9 @@ type guest struct {
 	permanent bool
 }
 
-// passes are the requests that a guest makes. None of them compacts, defragments, moves a leader or
-// changes a member, an alarm or a user.
-var passes = map[string]bool{
+// allowedMethods are the RPCs that a guest may call. None of them compacts, defragments, moves a leader or changes a
+// member, an alarm or a user.
+var allowedMethods = map[string]bool{
 	"/etcdserverpb.KV/Range":             true,
 	"/etcdserverpb.KV/Put":               true,
 	"/etcdserverpb.KV/DeleteRange":       true,
@@ -54,7 +54,7 @@ func (g *guest) enter(a reckon.Access, lost func(error)) error {
 	return nil
 }
 
-// options returns what makes a connection one of the guest's.
+// options returns the dial options that install the guest's interceptors.
 func (g *guest) options() []grpc.DialOption {
 	return []grpc.DialOption{grpc.WithChainUnaryInterceptor(g.unary), grpc.WithChainStreamInterceptor(g.stream)}
 }
@@ -64,17 +64,17 @@ func refuse(method string) error {
 }
 
 func (g *guest) unary(ctx context.Context, method string, req, reply any, cc *grpc.ClientConn, invoke grpc.UnaryInvoker, options ...grpc.CallOption) error {
-	if !passes[method] {
+	if !allowedMethods[method] {
 		return refuse(method)
 	}
-	asked, err := g.in(ctx, cc, req)
+	asked, err := g.rewriteRequest(ctx, cc, req)
 	if err != nil {
 		return err
 	}
 	err = g.tokens.with(ctx, cc, method, func(ctx context.Context) error { return invoke(ctx, method, asked, reply, cc, options...) })
 	if err == nil {
 		g.leases.saw(asked, reply)
-		g.out(reply)
+		g.rewriteResponse(reply)
 	} else if put, ok := asked.(*pb.PutRequest); ok {
 		g.leases.refused(put.Lease, err)
 	}
@@ -82,7 +82,7 @@ func (g *guest) unary(ctx context.Context, method string, req, reply any, cc *gr
 }
 
 func (g *guest) stream(ctx context.Context, desc *grpc.StreamDesc, cc *grpc.ClientConn, method string, open grpc.Streamer, options ...grpc.CallOption) (grpc.ClientStream, error) {
-	if !passes[method] {
+	if !allowedMethods[method] {
 		return nil, refuse(method)
 	}
 	token, err := g.tokens.get(ctx, cc)
@@ -105,7 +105,7 @@ type guestStream struct {
 }
 
 func (s guestStream) SendMsg(m any) error {
-	asked, err := s.guest.in(s.Context(), s.conn, m)
+	asked, err := s.guest.rewriteRequest(s.Context(), s.conn, m)
 	if err != nil {
 		return err
 	}
@@ -115,15 +115,16 @@ func (s guestStream) SendMsg(m any) error {
 func (s guestStream) RecvMsg(m any) error {
 	err := s.ClientStream.RecvMsg(m)
 	if err == nil {
-		s.guest.out(m)
+		s.guest.rewriteResponse(m)
 	} else if ended(err) {
 		_, _ = s.guest.tokens.renew(s.Context(), s.conn, s.token) // for the next stream
 	}
 	return err
 }
 
-// in returns the request as the cluster gets it. The original is left as it is: it may be sent again.
-func (g *guest) in(ctx context.Context, cc *grpc.ClientConn, req any) (any, error) {
+// rewriteRequest returns a copy of the request with prefixed keys and mapped lease IDs. The original is not changed,
+// because it may be sent again.
+func (g *guest) rewriteRequest(ctx context.Context, cc *grpc.ClientConn, req any) (any, error) {
 	m, ok := req.(proto.Message)
 	if !ok {
 		return nil, fmt.Errorf("a request of type %T", req)
@@ -131,16 +132,16 @@ func (g *guest) in(ctx context.Context, cc *grpc.ClientConn, req any) (any, erro
 	m = proto.Clone(m)
 	switch r := m.(type) {
 	case *pb.RangeRequest:
-		r.Key, r.RangeEnd = g.below(r.Key, r.RangeEnd)
+		r.Key, r.RangeEnd = g.prefixedRange(r.Key, r.RangeEnd)
 	case *pb.DeleteRangeRequest:
-		r.Key, r.RangeEnd = g.below(r.Key, r.RangeEnd)
+		r.Key, r.RangeEnd = g.prefixedRange(r.Key, r.RangeEnd)
 	case *pb.PutRequest:
 		return m, g.put(ctx, cc, r)
 	case *pb.TxnRequest:
 		return m, g.txn(ctx, cc, r)
 	case *pb.WatchRequest:
 		if c := r.GetCreateRequest(); c != nil {
-			c.Key, c.RangeEnd = g.below(c.Key, c.RangeEnd)
+			c.Key, c.RangeEnd = g.prefixedRange(c.Key, c.RangeEnd)
 		}
 	case *pb.LeaseGrantRequest:
 		r.ID = g.lease(r.ID)
@@ -152,17 +153,17 @@ func (g *guest) in(ctx context.Context, cc *grpc.ClientConn, req any) (any, erro
 	return m, nil
 }
 
-// zero is how the API writes the first key there can be, and as the end of a range that there is none.
-const zero = "\x00"
+// zeroKey is the smallest key in etcd's API. As the end of a range, it means that there is no upper bound.
+const zeroKey = "\x00"
 
-// below returns the range below the prefix.
-func (g *guest) below(key, end []byte) (k, e []byte) {
+// prefixedRange returns the key range moved under the prefix.
+func (g *guest) prefixedRange(key, end []byte) (k, e []byte) {
 	prefix := g.access.Prefix
 	switch string(end) {
 	case "":
 		return []byte(prefix + string(key)), nil
-	case zero:
-		if string(key) == zero {
+	case zeroKey:
+		if string(key) == zeroKey {
 			key = nil
 		}
 		return []byte(prefix + string(key)), []byte(clientv3.GetPrefixRangeEnd(prefix))
@@ -170,20 +171,20 @@ func (g *guest) below(key, end []byte) (k, e []byte) {
 	return []byte(prefix + string(key)), []byte(prefix + string(end))
 }
 
-// put has the key end with a lease, if it has none.
+// put prefixes the key. A key without a lease gets one of the guest's, unless keys are permanent.
 func (g *guest) put(ctx context.Context, cc *grpc.ClientConn, r *pb.PutRequest) (err error) {
 	if r.Lease == 0 && !g.permanent {
 		r.Lease, err = g.leases.with(ctx, cc, string(r.Key))
 	} else {
 		r.Lease = g.lease(r.Lease)
 	}
-	r.Key, _ = g.below(r.Key, nil)
+	r.Key, _ = g.prefixedRange(r.Key, nil)
 	return err
 }
 
 func (g *guest) txn(ctx context.Context, cc *grpc.ClientConn, t *pb.TxnRequest) error {
 	for _, c := range t.Compare {
-		c.Key, c.RangeEnd = g.below(c.Key, c.RangeEnd)
+		c.Key, c.RangeEnd = g.prefixedRange(c.Key, c.RangeEnd)
 	}
 	for _, ops := range [][]*pb.RequestOp{t.Success, t.Failure} {
 		for _, op := range ops {
@@ -191,10 +192,10 @@ func (g *guest) txn(ctx context.Context, cc *grpc.ClientConn, t *pb.TxnRequest) 
 			switch {
 			case op.GetRequestRange() != nil:
 				r := op.GetRequestRange()
-				r.Key, r.RangeEnd = g.below(r.Key, r.RangeEnd)
+				r.Key, r.RangeEnd = g.prefixedRange(r.Key, r.RangeEnd)
 			case op.GetRequestDeleteRange() != nil:
 				r := op.GetRequestDeleteRange()
-				r.Key, r.RangeEnd = g.below(r.Key, r.RangeEnd)
+				r.Key, r.RangeEnd = g.prefixedRange(r.Key, r.RangeEnd)
 			case op.GetRequestPut() != nil:
 				err = g.put(ctx, cc, op.GetRequestPut())
 			case op.GetRequestTxn() != nil:
@@ -208,8 +209,8 @@ func (g *guest) txn(ctx context.Context, cc *grpc.ClientConn, t *pb.TxnRequest) 
 	return nil
 }
 
-// out takes the prefix off the answer.
-func (g *guest) out(reply any) {
+// rewriteResponse strips the prefix from the response's keys and maps its lease IDs back.
+func (g *guest) rewriteResponse(reply any) {
 	switch r := reply.(type) {
 	case *pb.RangeResponse:
 		g.strip(r.Kvs...)
@@ -218,7 +219,7 @@ func (g *guest) out(reply any) {
 	case *pb.DeleteRangeResponse:
 		g.strip(r.PrevKvs...)
 	case *pb.TxnResponse:
-		g.answers(r)
+		g.stripTxn(r)
 	case *pb.WatchResponse:
 		for _, e := range r.Events {
 			g.strip(e.Kv, e.PrevKv)
@@ -230,7 +231,7 @@ func (g *guest) out(reply any) {
 	}
 }
 
-func (g *guest) answers(t *pb.TxnResponse) {
+func (g *guest) stripTxn(t *pb.TxnResponse) {
 	for _, r := range t.Responses {
 		switch {
 		case r.GetResponseRange() != nil:
@@ -240,7 +241,7 @@ func (g *guest) answers(t *pb.TxnResponse) {
 		case r.GetResponseDeleteRange() != nil:
 			g.strip(r.GetResponseDeleteRange().PrevKvs...)
 		case r.GetResponseTxn() != nil:
-			g.answers(r.GetResponseTxn())
+			g.stripTxn(r.GetResponseTxn())
 		}
 	}
 }

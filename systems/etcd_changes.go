@@ -21,8 +21,7 @@ const (
 	// every 100 ms, and reads the whole rest of its history each time: one watch over n revisions
 	// would take n/1000 times 100 ms, and n² reads.
 	watchesAhead = 32
-	// watchBudget bounds what the open watches may hold in memory together, unless one alone holds
-	// more: bytes.
+	// watchBudget is how many bytes the open watches may hold in memory together. A single watch may exceed it.
 	watchBudget = 64 << 20
 	// watchStall bounds how long etcd may take to send the next part of its history.
 	watchStall = 30 * time.Second
@@ -31,32 +30,32 @@ const (
 // Revisions are global: etcd counts the changes of all keys (mvcc).
 func (*etcd) Revisions() reckon.Revisions { return reckon.GlobalRevisions }
 
-// Changes watches all keys through the member, from the first revision to the newest that any write
-// was acknowledged with by now: the member may have to catch up first. History that was compacted
-// away is an error.
+// Changes yields the changes of all keys through the member, from the first revision to the newest acknowledged write.
+// The member may have to catch up first. Compacted history is an error.
 func (e *etcd) Changes(ctx context.Context, m reckon.Member, dial reckon.Dial) iter.Seq2[history.Change, error] {
-	return e.account(ctx, m, 0, dial, func(ctx context.Context, c *clientv3.Client) error {
+	return e.streamChanges(ctx, m, 0, dial, func(ctx context.Context, c *clientv3.Client) error {
 		_, err := c.Get(ctx, history.ServingKey, clientv3.WithCountOnly()) // linearizable
 		return err
 	})
 }
 
-// TellAs has Changes tell them as others see what etcd stores for them.
+// TellAs sets a function through which Changes passes each change and its stored value. The function may rewrite the
+// change, or return false to drop it.
 func (e *etcd) TellAs(told func(c history.Change, stored string) (history.Change, bool)) {
-	e.told = told
+	e.mapChange = told
 }
 
 // Forgets reports whether --etcd-flag has the members compact their history.
 func (e *etcd) Forgets() bool { return e.forgets() }
 
-// ChangesSince is Changes from the revision after the given one on, up to what the member has
-// applied: it may be cut off.
+// ChangesSince is like Changes, but starts after the given revision. It stops at what the member has applied, so it
+// also works on a partitioned member.
 func (e *etcd) ChangesSince(ctx context.Context, m reckon.Member, after int64, dial reckon.Dial) iter.Seq2[history.Change, error] {
-	return e.account(ctx, m, after, dial, func(context.Context, *clientv3.Client) error { return nil })
+	return e.streamChanges(ctx, m, after, dial, func(context.Context, *clientv3.Client) error { return nil })
 }
 
-// account yields what the member has once ready has returned.
-func (e *etcd) account(ctx context.Context, m reckon.Member, after int64, dial reckon.Dial, ready func(context.Context, *clientv3.Client) error) iter.Seq2[history.Change, error] {
+// streamChanges calls ready, and then yields the member's changes after the given revision.
+func (e *etcd) streamChanges(ctx context.Context, m reckon.Member, after int64, dial reckon.Dial, ready func(context.Context, *clientv3.Client) error) iter.Seq2[history.Change, error] {
 	return func(yield func(history.Change, error) bool) {
 		if err := e.changes(ctx, m, after, dial, ready, func(c history.Change) bool { return yield(c, nil) }); err != nil {
 			yield(history.Change{}, fmt.Errorf("read the changes of %s: %w", m.Name, err))
@@ -84,12 +83,12 @@ func (e *etcd) changes(ctx context.Context, m reckon.Member, after int64, dial r
 	if d := e.program.Data; d != nil {
 		next = max(next, d.Revision+1)
 	}
-	most := watchesFor(e.watches, status.DbSize, newest)
+	most := watchLimit(e.watches, status.DbSize, newest)
 	var open []watch
 	for {
 		for ; next <= newest && len(open) < most; next += watchSpan {
 			open = append(open, openWatch(ctx, client, next, min(next+watchSpan-1, newest)))
-			open[len(open)-1].told = e.ownChange
+			open[len(open)-1].mapChange = e.ownChange
 		}
 		if len(open) == 0 {
 			return nil
@@ -101,20 +100,20 @@ func (e *etcd) changes(ctx context.Context, m reckon.Member, after int64, dial r
 	}
 }
 
-// watchesFor returns how many watches may be open at once, of at most so many, on a store of that
-// size and revision.
-func watchesFor(most int, size, revision int64) int {
+// watchLimit returns how many watches fit into watchBudget for a store of that size and revision. The result is between
+// 1 and most.
+func watchLimit(most int, size, revision int64) int {
 	each := max(size, 1) * watchSpan / max(revision, watchSpan)
 	return int(max(1, min(int64(most), watchBudget/max(each, 1))))
 }
 
 // watch is a watch of all keys for revisions up to last.
 type watch struct {
-	last     int64
-	answers  clientv3.WatchChan
-	cancel   context.CancelFunc
-	revision int64 // the newest that it has sent
-	told     func(history.Change, string) (history.Change, bool)
+	last      int64
+	answers   clientv3.WatchChan
+	cancel    context.CancelFunc
+	revision  int64 // the newest that it has sent
+	mapChange func(history.Change, string) (history.Change, bool)
 }
 
 func openWatch(ctx context.Context, c *clientv3.Client, first, last int64) watch {
@@ -141,7 +140,7 @@ func (w *watch) drain(ctx context.Context, m reckon.Member, yield func(history.C
 			if !ok {
 				return false, fmt.Errorf("after revision %d: the watch was closed", w.revision)
 			}
-			if more, err := w.pass(answer.Events, m, yield); err != nil || !more {
+			if more, err := w.yieldEvents(answer.Events, m, yield); err != nil || !more {
 				return more, err
 			}
 			stall.Reset(watchStall)
@@ -150,9 +149,8 @@ func (w *watch) drain(ctx context.Context, m reckon.Member, yield func(history.C
 	return true, nil
 }
 
-// pass yields those of the events that are the watch's own: after its last revision the next watch
-// goes on.
-func (w *watch) pass(events []*clientv3.Event, m reckon.Member, yield func(history.Change) bool) (more bool, err error) {
+// yieldEvents yields the events up to the watch's last revision. Later ones belong to the next watch.
+func (w *watch) yieldEvents(events []*clientv3.Event, m reckon.Member, yield func(history.Change) bool) (more bool, err error) {
 	for _, e := range events {
 		kv := e.Kv
 		w.revision = kv.ModRevision
@@ -161,7 +159,7 @@ func (w *watch) pass(events []*clientv3.Event, m reckon.Member, yield func(histo
 		}
 		c := change((*mvccpb.Event)(e))
 		c.Member = m.Name
-		if c, ours := w.told(c, string(kv.Value)); ours && !yield(c) {
+		if c, ours := w.mapChange(c, string(kv.Value)); ours && !yield(c) {
 			return false, nil
 		}
 	}

@@ -41,15 +41,14 @@ const (
 	// connectTimeout limits one attempt to connect. A SYN that a cut dropped is sent again by a new
 	// attempt after this time, instead of after TCP's growing intervals.
 	connectTimeout = 2 * time.Second
-	// flowWindow is how much a member may send until it is told that the client has received it: the most to
-	// which gRPC's own estimate would lead. gRPC estimates by pings, one for nearly every answer of a quick
-	// store, and sends none where the window is fixed.
+	// flowWindow is the fixed flow-control window, in bytes. It is the maximum of gRPC's dynamic window. A fixed window
+	// avoids gRPC's estimation pings, which follow nearly every response of a fast store.
 	flowWindow = 16 << 20
 )
 
 // Dial returns etcd's own Go client. It uses the members in turn, repeats reads that a member could
 // not serve (which that client does by default), and never repeats a write that may have been sent
-// (see [once]). It does not wait for connections; operations do.
+// (see [preventWriteRetry]). It does not wait for connections; operations do.
 func (e *etcd) Dial(_ context.Context, members []reckon.Member, dial reckon.Dial) (reckon.Client, error) {
 	return e.client(members, dial)
 }
@@ -91,7 +90,7 @@ func newEtcdClient(members []reckon.Member, dial reckon.Dial, t encryption, opti
 		TLS:       secure,
 		Logger:    zap.NewNop(), // every error is recorded with its operation
 		DialOptions: append(append(dialOptions(dial, reconnectDelay),
-			grpc.WithStatsHandler(names), grpc.WithChainUnaryInterceptor(once, noteQueued)), options...),
+			grpc.WithStatsHandler(names), grpc.WithChainUnaryInterceptor(preventWriteRetry, noteQueued)), options...),
 	})
 }
 
@@ -114,11 +113,10 @@ func dialOptions(dial reckon.Dial, delay time.Duration) []grpc.DialOption {
 	}
 }
 
-// once keeps etcd's client from repeating a write. That client takes an answer Canceled or
-// DeadlineExceeded, while its own caller still waits, for the end of an attempt, and makes up to a
-// hundred, whatever the request does (unaryClientInterceptor). Here such an answer gets a code after
-// which it repeats reads alone. The interceptor runs within that client's: it sees each attempt.
-func once(ctx context.Context, method string, req, reply any, cc *grpc.ClientConn, invoke grpc.UnaryInvoker, options ...grpc.CallOption) error {
+// preventWriteRetry keeps etcd's client from retrying a write. That client retries any request up to 100 times on
+// Canceled or DeadlineExceeded while its caller still waits (unaryClientInterceptor). This interceptor runs inside that
+// one, once per attempt, and changes those codes to Unavailable, after which only reads are retried.
+func preventWriteRetry(ctx context.Context, method string, req, reply any, cc *grpc.ClientConn, invoke grpc.UnaryInvoker, options ...grpc.CallOption) error {
 	err := invoke(ctx, method, req, reply, cc, options...)
 	if code := status.Code(err); ctx.Err() == nil && (code == codes.Canceled || code == codes.DeadlineExceeded) {
 		return status.Error(codes.Unavailable, status.Convert(err).Message())
@@ -159,7 +157,7 @@ func (c *etcdClient) Close() error {
 // is in the table of definite ones; otherwise it is Unknown.
 func (c *etcdClient) Do(ctx context.Context, op reckon.Op) reckon.Op {
 	if op.Via != "" {
-		one, err := c.through(op.Via)
+		one, err := c.memberClient(op.Via)
 		if err != nil {
 			op.Outcome, op.Error = history.Failed, "never sent: "+err.Error()
 			return op
@@ -214,16 +212,16 @@ func (c *etcdClient) put(ctx context.Context, op *reckon.Op) error {
 	}
 	op.Revision = resp.Header.Revision // the revision of this write, not that of the store when it answered (storage/mvcc through etcdserver/txn/put.go)
 	op.Store = op.Revision
-	c.memory.saw(op.Key, op.Value, op.Revision, op.Store)
+	c.memory.record(op.Key, op.Value, op.Revision, op.Store)
 	return nil
 }
 
-// local reports whether a member is to answer the read from its own state.
-func (c *etcdClient) local(op *reckon.Op) bool { return c.serializable || op.Serializable }
+// isSerializable reports whether the member should serve the read from its own state.
+func (c *etcdClient) isSerializable(op *reckon.Op) bool { return c.serializable || op.Serializable }
 
 func (c *etcdClient) get(ctx context.Context, op *reckon.Op) error {
 	var options []clientv3.OpOption
-	if c.local(op) {
+	if c.isSerializable(op) {
 		options = append(options, clientv3.WithSerializable())
 	}
 	resp, err := c.kv.Get(ctx, op.Key, options...)
@@ -234,7 +232,7 @@ func (c *etcdClient) get(ctx context.Context, op *reckon.Op) error {
 	for _, kv := range resp.Kvs { // one or none
 		op.Value, op.Version, op.Revision, op.Created = string(kv.Value), kv.Version, kv.ModRevision, kv.CreateRevision
 	}
-	c.memory.saw(op.Key, op.Value, op.Revision, op.Store)
+	c.memory.record(op.Key, op.Value, op.Revision, op.Store)
 	return nil
 }
 

@@ -72,7 +72,7 @@ func (t *translation) translate() error {
 	}
 	t.chooseTLS()
 	for _, s := range t.config.Settings {
-		if err := t.take(assignment{s.Name, s.Value}); err != nil {
+		if err := t.translateSetting(assignment{s.Name, s.Value}); err != nil {
 			return fmt.Errorf("%s=%s: %w", s.Name, s.Value, err)
 		}
 	}
@@ -126,15 +126,15 @@ func (t *translation) hasTLS(prefix, urlsFlag string) (on, stated bool) {
 	return on, on
 }
 
-// siteSetting matches the settings that name something of the site beside those in settled: hosts, addresses, files
-// and the names in its certificates.
+// siteSetting matches site-specific settings other than those in managedFlags: hosts, addresses, files and names in
+// certificates.
 var siteSetting = regexp.MustCompile(`^(initial-cluster-token|cors|host-whitelist|auth-token|.*-urls|discovery-.*|` +
 	`.*-file|.*allowed-(cn|hostname)|.*distributed-tracing.*|.*log-rotation.*|log-format|log-output)$`)
 
-// take keeps a setting, turns it into a flag of reckon, or lists it as replaced or unknown.
-func (t *translation) take(s assignment) error {
+// translateSetting keeps a setting, turns it into a flag of reckon, or lists it as replaced or unknown.
+func (t *translation) translateSetting(s assignment) error {
 	name := strings.TrimPrefix(s.name, experimental)
-	_, isSettled := settled[name]
+	_, isSettled := managedFlags[name]
 	switch {
 	case name == "election-timeout":
 		ms, err := strconv.ParseUint(s.value, 10, 32)
@@ -185,7 +185,7 @@ var featureGates = map[string]string{
 }
 
 func (t *translation) keepValid(s assignment) error {
-	if err := s.valid(t.known); err != nil {
+	if err := s.validate(t.known); err != nil {
 		return err
 	}
 	t.keep(s)

@@ -144,9 +144,9 @@ func (*etcd) Redact(line []byte) []byte {
 	return loggedKey.ReplaceAll(line, []byte(`"key":"(hidden)"`))
 }
 
-// loadLeases is the number from which the load's leases count beside those of a snapshot. Every process of a run must
-// use the same.
-const loadLeases = 0x7ec0 * ownLeases
+// loadLeaseBase is added to the load's lease IDs to keep them apart from those of a snapshot. Every process of a run
+// must use the same value.
+const loadLeaseBase = 0x7ec0 * ownLeases
 
 // prefixOptions confine a client to the dataset's prefix, so that it can neither read nor change the user's keys.
 func (e *etcd) prefixOptions() []grpc.DialOption {
@@ -154,7 +154,7 @@ func (e *etcd) prefixOptions() []grpc.DialOption {
 	if prefix == "" {
 		return nil
 	}
-	return (&guest{access: reckon.Access{Prefix: prefix}, base: loadLeases, permanent: true}).options()
+	return (&guest{access: reckon.Access{Prefix: prefix}, base: loadLeaseBase, permanent: true}).options()
 }
 
 // ownChange returns a change as the record has it, and whether it is the run's own. Those of the dataset are not.
@@ -163,8 +163,8 @@ func (e *etcd) ownChange(c history.Change, stored string) (_ history.Change, own
 	if c.Key, own = strings.CutPrefix(c.Key, d.Prefix); !own || c.Revision <= d.Revision {
 		return history.Change{}, false
 	}
-	if e.told != nil {
-		return e.told(c, stored)
+	if e.mapChange != nil {
+		return e.mapChange(c, stored)
 	}
 	return c, true
 }

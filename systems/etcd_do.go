@@ -16,7 +16,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// Powers returns all powers: etcd has every one.
+// Powers returns the optional features that etcd supports: transactions, leases and watches.
 func (*etcd) Powers() []reckon.Power {
 	return []reckon.Power{reckon.Transactions, reckon.Leases, reckon.Watches}
 }
@@ -29,10 +29,10 @@ type sightings struct {
 	keys   sync.Map     // by key: its history.Sighting
 }
 
-// pastBy is how many revisions a read of the past goes back behind what the client saw.
-const pastBy = 50
+// pastReadLag is how many revisions a historical read lies behind the newest that the client saw.
+const pastReadLag = 50
 
-func (m *sightings) saw(key, value string, modified, store int64) {
+func (m *sightings) record(key, value string, modified, store int64) {
 	m.keys.Store(key, history.Sighting{Modified: modified, Value: value})
 	for {
 		if old := m.newest.Load(); old >= store || m.newest.CompareAndSwap(old, store) {
@@ -41,7 +41,7 @@ func (m *sightings) saw(key, value string, modified, store int64) {
 	}
 }
 
-func (m *sightings) of(key string) history.Sighting {
+func (m *sightings) lookUp(key string) history.Sighting {
 	if s, ok := m.keys.Load(key); ok {
 		return s.(history.Sighting)
 	}
@@ -50,11 +50,11 @@ func (m *sightings) of(key string) history.Sighting {
 
 // transact carries out a transaction, or a range.
 func (c *etcdClient) transact(ctx context.Context, op *reckon.Op) error {
-	t, then := op.Txn.Fill(c.memory.of, max(c.memory.newest.Load()-pastBy, c.memory.first))
+	t, then := op.Txn.Fill(c.memory.lookUp, max(c.memory.newest.Load()-pastReadLag, c.memory.first))
 	op.Txn = t
 	if t.IsRange() {
 		a := &t.Then[0]
-		resp, err := c.kv.Get(ctx, max(a.Key, a.Start), rangeOptions(a, c.local(op))...)
+		resp, err := c.kv.Get(ctx, max(a.Key, a.Start), rangeOptions(a, c.isSerializable(op))...)
 		if err != nil {
 			return err
 		}
@@ -88,7 +88,7 @@ func (c *etcdClient) transact(ctx context.Context, op *reckon.Op) error {
 func (c *etcdClient) answer(a *history.Action, r *pb.ResponseOp, store int64) (answer history.Answer, changed bool) {
 	switch a.Do {
 	case history.Put:
-		c.memory.saw(a.Key, a.Value, store, store)
+		c.memory.record(a.Key, a.Value, store, store)
 		return answer, true
 	case history.Delete:
 		n := r.GetResponseDeleteRange().Deleted
@@ -103,7 +103,7 @@ func (c *etcdClient) keys(kvs []*mvccpb.KeyValue, store int64) (all []history.KV
 		all = append(all, history.KV{
 			Key: string(kv.Key), Value: string(kv.Value), Created: kv.CreateRevision, Modified: kv.ModRevision, Version: kv.Version, Lease: kv.Lease,
 		})
-		c.memory.saw(string(kv.Key), string(kv.Value), kv.ModRevision, store)
+		c.memory.record(string(kv.Key), string(kv.Value), kv.ModRevision, store)
 	}
 	return all
 }
@@ -204,8 +204,8 @@ func keepAlive(ctx context.Context, api pb.LeaseClient, op *reckon.Op) error {
 	return nil
 }
 
-// through returns the client of that member alone.
-func (c *etcdClient) through(member string) (*etcdClient, error) {
+// memberClient returns a client that uses only that member.
+func (c *etcdClient) memberClient(member string) (*etcdClient, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if one, ok := c.single[member]; ok {

@@ -44,7 +44,7 @@ func parseEdition(argument string) (edition, error) {
 	if versionLike.MatchString(argument) {
 		return parseVersion("v" + strings.TrimPrefix(argument, "v"))
 	}
-	path, err := absolute(argument)
+	path, err := resolvePath(argument)
 	return edition{path: path}, err
 }
 
@@ -60,8 +60,8 @@ func parseVersion(v string) (edition, error) {
 	return edition{version: v}, nil
 }
 
-// absolute finds a name without a slash on the PATH first, as a shell would.
-func absolute(name string) (string, error) {
+// resolvePath returns the absolute path of a program. A name without a slash is first looked up on the PATH.
+func resolvePath(name string) (string, error) {
 	if !strings.ContainsRune(name, filepath.Separator) {
 		if found, err := exec.LookPath(name); err == nil {
 			name = found
@@ -81,13 +81,13 @@ func (p *binaryPath) Type() string   { return "path" }
 func (p *binaryPath) String() string { return string(*p) }
 
 func (p *binaryPath) Set(s string) error {
-	path, err := absolute(s)
+	path, err := resolvePath(s)
 	*p = binaryPath(path)
 	return err
 }
 
-// needsEdition returns an error for two etcds in one run.
-func (e *etcd) needsEdition() error {
+// checkEdition returns an error if both --etcd-binary and the system's argument select an etcd.
+func (e *etcd) checkEdition() error {
 	if e.binary != "" && e.edition != (edition{}) {
 		return fmt.Errorf("--etcd-binary %s: the system %s@%s says already which etcd to run", e.binary, e.word, e.edition)
 	}
@@ -105,8 +105,7 @@ func (e *etcd) path() string {
 	return found
 }
 
-// Prepare builds the version that the word asks for, or examines the binary that it names, and
-// checks that it accepts the command line that it will get.
+// Prepare builds the requested version or examines the given binary, and checks that it accepts its command line.
 func (e *etcd) Prepare(ctx context.Context, progress io.Writer) (*reckon.Prepared, error) {
 	if e.builtIn() {
 		return nil, nil
@@ -135,7 +134,7 @@ func (e *etcd) Prepare(ctx context.Context, progress io.Writer) (*reckon.Prepare
 	}
 	e.program = found
 	for _, member := range e.configurations() {
-		if err := e.acquaint(ctx, member); err != nil {
+		if err := e.probeFlags(ctx, member); err != nil {
 			return nil, err
 		}
 	}
@@ -212,13 +211,12 @@ func hashFile(path string) (string, error) {
 	return fmt.Sprintf("%x", h.Sum(nil)), nil
 }
 
-// undefined is the message with which Go's flag package reports an unknown flag.
-var undefined = regexp.MustCompile(`^flag provided but not defined: -+(\S+)`)
+// undefinedFlag is the message with which Go's flag package reports an unknown flag.
+var undefinedFlag = regexp.MustCompile(`^flag provided but not defined: -+(\S+)`)
 
-// acquaint has the program parse its command line, with --version at the end, so that it ends once
-// its flags are parsed. A flag that it does not know is given by the name that it knows, or
-// refused.
-func (e *etcd) acquaint(ctx context.Context, member string) error {
+// probeFlags has the program parse its command line, followed by --version so that it exits at once. An unknown flag is
+// tried again under its other name, or reported as an error.
+func (e *etcd) probeFlags(ctx context.Context, member string) error {
 	one := reckon.Member{Name: cmp.Or(member, "any"), Addr: netip.AddrFrom4([4]byte{127, 0, 0, 1}), Dir: "/"}
 	for {
 		args := e.Command(one, []reckon.Member{one}).Args[1:]
@@ -226,7 +224,7 @@ func (e *etcd) acquaint(ctx context.Context, member string) error {
 		if err == nil {
 			return nil
 		}
-		m := undefined.FindStringSubmatch(out)
+		m := undefinedFlag.FindStringSubmatch(out)
 		if m == nil {
 			first, _, _ := strings.Cut(strings.TrimSpace(out), "\n")
 			return fmt.Errorf("etcd %s refuses its flags: %s (%w)", e.program.Version, first, err)
@@ -237,24 +235,25 @@ func (e *etcd) acquaint(ctx context.Context, member string) error {
 	}
 }
 
-// before34 are the flags of reckon's own that etcd did not have before 3.4, and their replacements.
+// before34 maps those of reckon's flags that etcd lacked before 3.4 to their replacements, "" for none.
 var before34 = map[string]string{"logger": "", "log-outputs": "log-output", "pre-vote": ""}
 
 // experimental is the prefix that 3.6 dropped from the flags of mature features, and that 3.7 no
 // longer accepts.
 const experimental = "experimental-"
 
-// ErrNoFlag is wrapped by the errors of plans that ask of an etcd what its version does not have: a flag, or a way to
-// the version to which a fault switches it.
+// ErrNoFlag is wrapped by errors about something that the etcd version lacks: a flag, or an upgrade or downgrade path
+// that a fault needs.
 var ErrNoFlag = errors.New("has no flag")
 
-// noFlag is an error that is ErrNoFlag in other words.
+// noFlag is an error with its own message that matches ErrNoFlag.
 type noFlag string
 
 func (e noFlag) Error() string      { return string(e) }
 func (noFlag) Is(target error) bool { return target == ErrNoFlag }
 
-// rename returns the name under which the program may know the flag.
+// rename records another name to try for a flag that the program does not know. It returns an error if there is none
+// left.
 func (e *etcd) rename(member, flag string) error {
 	unknown := fmt.Errorf("etcd %s %w --%s", e.program.Version, ErrNoFlag, flag)
 	for given, now := range e.program.Renamed {

@@ -29,23 +29,23 @@ func init() {
 			flags.ChoiceVar(fs, &e.reads, "reads", linearizable, []string{linearizable, serializable}, "how clients read: linearizable, or serializable (from the member's own state, which may be stale)")
 			e.keepalive.bind(fs)
 			e.users.guest = &guest{}
-			return &visited{asked: e, etcd: e}
+			return &externalCluster{guestMethods: e, etcd: e}
 		},
 	})
 }
 
-// visited is a cluster in which reckon is a guest. It has the client and the questions of etcd, and
-// none of its powers over members.
-type visited struct {
-	asked
+// externalCluster is a running cluster that reckon does not own. It has etcd's client and read-only queries, but no
+// control over members.
+type externalCluster struct {
+	guestMethods
 	etcd *etcd
 	own  *clientv3.Client // for what the stay itself needs
 
-	tenancy tenancy
+	tenancy runRegistration
 }
 
-// asked is what a guest has of etcd's methods.
-type asked interface {
+// guestMethods is the subset of etcd's methods that an externalCluster exposes.
+type guestMethods interface {
 	reckon.System
 	reckon.StickyDialer
 	reckon.MetricsReader
@@ -56,25 +56,28 @@ type asked interface {
 	reckon.Server
 }
 
-// Command returns nothing to run: the members run.
-func (*visited) Command(reckon.Member, []reckon.Member) reckon.Command { return reckon.Command{} }
+// Command returns an empty command, because the members are already running.
+func (*externalCluster) Command(reckon.Member, []reckon.Member) reckon.Command {
+	return reckon.Command{}
+}
 
-func (v *visited) LargestRequest() int             { return mostRequest }
-func (v *visited) Validate(_ reckon.Setting) error { return v.etcd.keepalive.validate() }
+func (v *externalCluster) LargestRequest() int             { return mostRequest }
+func (v *externalCluster) Validate(_ reckon.Setting) error { return v.etcd.keepalive.validate() }
 
-// Enter takes in the prefix and the user.
-func (v *visited) Enter(a reckon.Access, lost func(error)) error {
+// Enter sets the key prefix and the user.
+func (v *externalCluster) Enter(a reckon.Access, lost func(error)) error {
 	return v.etcd.users.guest.enter(a, lost)
 }
 
-// So many writes show what one usually takes; of a slow cluster, those that fit into that time.
+// Visit measures the usual write latency with probeWrites writes, or with as many as fit into probeDuration.
 const (
-	tried    = 10
-	triedFor = time.Second
+	probeWrites   = 10
+	probeDuration = time.Second
 )
 
-// Visit makes sure that the user may do what the load does, and that nothing is there yet.
-func (v *visited) Visit(ctx context.Context, members []reckon.Member, dial reckon.Dial) (usual time.Duration, err error) {
+// Visit checks that the user may read and write under the prefix, and that the prefix is empty. It returns the median
+// write latency.
+func (v *externalCluster) Visit(ctx context.Context, members []reckon.Member, dial reckon.Dial) (usual time.Duration, err error) {
 	g := v.etcd.users.guest
 	if v.own, err = newEtcdClient(members, dial, v.etcd.tls, v.etcd.users.as(client)); err != nil {
 		return 0, fmt.Errorf("make an etcd client: %w", err)
@@ -92,30 +95,30 @@ func (v *visited) Visit(ctx context.Context, members []reckon.Member, dial recko
 	}()
 	there, err := v.own.Get(ctx, "", clientv3.WithPrefix(), clientv3.WithCountOnly())
 	if err != nil {
-		return 0, g.refused("read", err)
+		return 0, g.explainRefusal("read", err)
 	}
 	if there.Count > 0 {
 		return 0, fmt.Errorf("--prefix %s: %d keys are there already; want a prefix of this run's own", g.access.Prefix, there.Count)
 	}
-	_ = v.tenancy.move(ctx, v, members, dial) // where the user may not, nobody cleans up after the run but its leases
+	_ = v.tenancy.register(ctx, v, members, dial) // where the user may not, nobody cleans up after the run but its leases
 	var took []time.Duration
-	for begun := time.Now(); len(took) == 0 || len(took) < tried && time.Since(begun) < triedFor; {
+	for begun := time.Now(); len(took) == 0 || (len(took) < probeWrites && time.Since(begun) < probeDuration); {
 		asked := time.Now()
 		if _, err := v.own.Put(ctx, history.ServingKey, "visit"); err != nil {
-			return 0, g.refused("write", err)
+			return 0, g.explainRefusal("write", err)
 		}
 		took = append(took, time.Since(asked))
 	}
 	if _, err := v.own.Delete(ctx, history.ServingKey); err != nil {
-		return 0, g.refused("write", err)
+		return 0, g.explainRefusal("write", err)
 	}
 	slices.Sort(took)
 	return took[len(took)/2], nil
 }
 
-// refused words the error of a request that the stay begins with.
-func (g *guest) refused(what string, err error) error {
-	if plain := g.plain(err); plain != nil {
+// explainRefusal turns the error of one of Visit's requests into a message for the user.
+func (g *guest) explainRefusal(what string, err error) error {
+	if plain := g.explainAccessError(err); plain != nil {
 		return plain
 	}
 	if messageOf(err) == rpctypes.ErrorDesc(rpctypes.ErrGRPCPermissionDenied) {
@@ -129,8 +132,9 @@ func (g *guest) refused(what string, err error) error {
 	return fmt.Errorf("%s a key below %s: %w", what, g.access.Prefix, err)
 }
 
-// plain words an error that says who the server or the client is not; nil for any other.
-func (g *guest) plain(err error) error {
+// explainAccessError returns a clearer error if credentials are missing or wrong, or if the server is not etcd.
+// Otherwise it returns nil.
+func (g *guest) explainAccessError(err error) error {
 	text := messageOf(err)
 	switch {
 	case text == rpctypes.ErrorDesc(rpctypes.ErrGRPCUserEmpty):
@@ -152,10 +156,9 @@ func messageOf(err error) string {
 	return rpctypes.ErrorDesc(err) // of etcd's client
 }
 
-// Leave ends the leases one by one, and with them their keys: a lease with very many keys would keep
-// all clients waiting while it ends. Nothing else is removed: whoever wrote below the prefix meanwhile
-// finds it there.
-func (v *visited) Leave(ctx context.Context) error {
+// Leave revokes the run's leases, which deletes their keys. It revokes them one by one, because a single lease with
+// very many keys would block all clients. Keys that others wrote under the prefix stay.
+func (v *externalCluster) Leave(ctx context.Context) error {
 	if v.own == nil || v.etcd.users.guest.leases.stop == nil {
 		return nil // nothing was written
 	}
@@ -175,7 +178,7 @@ func (v *visited) Leave(ctx context.Context) error {
 			others++
 			continue
 		}
-		// The load had the lease granted, and never heard of it.
+		// The load was granted this lease, but never got the response.
 		if _, err := v.own.Revoke(ctx, clientv3.LeaseID(kv.Lease)); err != nil && !errors.Is(err, rpctypes.ErrLeaseNotFound) {
 			return cmp.Or(gone, err)
 		}
@@ -187,10 +190,10 @@ func (v *visited) Leave(ctx context.Context) error {
 }
 
 // Vitals asks for the member's status.
-func (v *visited) Vitals(ctx context.Context, m reckon.Member, dial reckon.Dial) (reckon.Vitals, error) {
+func (v *externalCluster) Vitals(ctx context.Context, m reckon.Member, dial reckon.Dial) (reckon.Vitals, error) {
 	st, err := v.etcd.status(ctx, m, dial)
 	if err != nil {
-		return reckon.Vitals{}, cmp.Or(v.etcd.users.guest.plain(err), err)
+		return reckon.Vitals{}, cmp.Or(v.etcd.users.guest.explainAccessError(err), err)
 	}
 	out := reckon.Vitals{
 		Status: statusOf(st), Leads: st.Leader, ID: st.Header.MemberId,

@@ -12,13 +12,14 @@ import (
 var _ interface {
 	reckon.Roster
 	reckon.QuotaDefault
-} = (*visited)(nil)
+} = (*externalCluster)(nil)
 
 // DefaultQuota is that of every version of etcd so far (DefaultQuotaBytes in server/storage).
-func (*visited) DefaultQuota() int64 { return 2 << 30 }
+func (*externalCluster) DefaultQuota() int64 { return 2 << 30 }
 
-// Addresses asks for the list of members. etcd's gRPC proxy answers with itself, which has no number.
-func (v *visited) Addresses(ctx context.Context, through reckon.Member, dial reckon.Dial) (map[uint64][]string, error) {
+// Addresses returns the client URLs by member ID. etcd's gRPC proxy lists itself with ID 0, which yields
+// reckon.ErrProxy.
+func (v *externalCluster) Addresses(ctx context.Context, through reckon.Member, dial reckon.Dial) (map[uint64][]string, error) {
 	c, err := v.etcd.conn(through, dial)
 	if err != nil {
 		return nil, err
@@ -37,15 +38,15 @@ func (v *visited) Addresses(ctx context.Context, through reckon.Member, dial rec
 	return all, nil
 }
 
-// Names returns the names of all members, by their numbers.
-func (v *visited) Names(ctx context.Context, through reckon.Member, dial reckon.Dial) (map[uint64]string, error) {
+// Names returns the names of all members by ID.
+func (v *externalCluster) Names(ctx context.Context, through reckon.Member, dial reckon.Dial) (map[uint64]string, error) {
 	all, _, err := v.etcd.Members(ctx, through, dial)
 	return all, err
 }
 
-// Answering returns the numbers of the members that answer at the address: over so many connections, one after the
-// other, as what balances load picks a member for each.
-func (v *visited) Answering(ctx context.Context, m reckon.Member, dial reckon.Dial, connections int) (map[uint64]bool, error) {
+// Answering returns the IDs of the members that respond at the address. It opens that many connections in turn, because
+// a load balancer picks a member for each.
+func (v *externalCluster) Answering(ctx context.Context, m reckon.Member, dial reckon.Dial, connections int) (map[uint64]bool, error) {
 	ids := map[uint64]bool{}
 	for range connections {
 		var own memberConns

@@ -19,55 +19,56 @@ import (
 )
 
 const (
-	// home is below which runs have their keys that people gave no prefix of their own.
-	home = "/reckon/"
-	// running is where each of them has a key that it renews, below home.
-	running = ".running/"
-	// renewal is how often.
-	renewal = 5 * time.Second
-	// patience is for how long such a key must stand still, while the cluster answers, before its run is over. Then
-	// it has also stood still for longer than a lease lasts.
-	patience = 3 * renewal
+	// defaultPrefix is the parent of the prefixes of runs for which the user gave none.
+	defaultPrefix = "/reckon/"
+	// heartbeatPrefix, under defaultPrefix, holds one heartbeat key for each such run.
+	heartbeatPrefix = ".running/"
+	// heartbeatInterval is how often a run rewrites its heartbeat key.
+	heartbeatInterval = 5 * time.Second
+	// heartbeatTimeout is how long a heartbeat key must stay unchanged, while the cluster responds, before its run
+	// counts as over. It is longer than a lease's TTL.
+	heartbeatTimeout = 3 * heartbeatInterval
 )
 
-// A tenancy is a run's key in the list of those that run, and what it has seen of others there. A run that was
-// killed leaves its keys to their leases, and each new leader renews those: whoever comes next removes them, once that
+// A runRegistration holds this run's heartbeat key and what it has seen of other runs' keys. A killed run leaves its
+// keys to expire with their leases, but every new leader renews those. So the next run removes them, once the killed
 // run is certainly over.
-type tenancy struct {
+type runRegistration struct {
 	home   *guest // whose keys are those of all runs
 	client *clientv3.Client
 	run    string // "" where people gave a prefix of their own
 	lease  clientv3.LeaseID
 	came   time.Time
-	others map[string]seen // by the name of their runs
+	others map[string]heartbeat // by the name of their runs
 	swept  []string
 
 	stop    context.CancelFunc
 	renewed sync.WaitGroup
 }
 
-// seen is what a run's key was when this one came.
-type seen struct {
+// heartbeat is the state of another run's heartbeat key when this run registered.
+type heartbeat struct {
 	revision int64
 	idle     time.Duration // since it was last renewed, where its run is on this machine; else 0
 }
 
-// tenant returns the name of the run with that prefix; "" where it is not among those that are listed.
-func tenant(prefix string) string {
-	run, ok := strings.CutPrefix(prefix, home)
+// runName returns the name of the run with that prefix, or "" unless the prefix is directly under defaultPrefix.
+func runName(prefix string) string {
+	run, ok := strings.CutPrefix(prefix, defaultPrefix)
 	if run = strings.TrimSuffix(run, "/"); !ok || run == "" || strings.Contains(run, "/") {
 		return ""
 	}
 	return run
 }
 
-// move lists the run, and looks who else is listed. An error means that this user may not: then nobody cleans up.
-func (t *tenancy) move(ctx context.Context, v *visited, members []reckon.Member, dial reckon.Dial) (err error) {
+// register writes this run's heartbeat key and reads those of other runs. An error means that the user lacks
+// permission, and then nothing is cleaned up.
+func (t *runRegistration) register(ctx context.Context, v *externalCluster, members []reckon.Member, dial reckon.Dial) (err error) {
 	access := v.etcd.users.guest.access
-	if t.run = tenant(access.Prefix); t.run == "" {
+	if t.run = runName(access.Prefix); t.run == "" {
 		return nil
 	}
-	access.Prefix = home
+	access.Prefix = defaultPrefix
 	t.home = &guest{}
 	if err := t.home.enter(access, func(error) {}); err != nil {
 		return err
@@ -75,13 +76,13 @@ func (t *tenancy) move(ctx context.Context, v *visited, members []reckon.Member,
 	if t.client, err = newEtcdClient(members, dial, v.etcd.tls, t.home.options()); err != nil {
 		return err
 	}
-	all, err := t.client.Get(ctx, running, clientv3.WithPrefix())
+	all, err := t.client.Get(ctx, heartbeatPrefix, clientv3.WithPrefix())
 	if err != nil {
 		return err
 	}
-	t.came, t.others = time.Now(), map[string]seen{}
+	t.came, t.others = time.Now(), map[string]heartbeat{}
 	for _, kv := range all.Kvs {
-		t.others[strings.TrimPrefix(string(kv.Key), running)] = seen{kv.ModRevision, idle(string(kv.Value))}
+		t.others[strings.TrimPrefix(string(kv.Key), heartbeatPrefix)] = heartbeat{kv.ModRevision, idle(string(kv.Value))}
 	}
 	granted, err := t.client.Grant(ctx, 2*stayTTL) // so that it outlives the run's other keys
 	if err != nil {
@@ -93,15 +94,15 @@ func (t *tenancy) move(ctx context.Context, v *visited, members []reckon.Member,
 	}
 	renewing, stop := context.WithCancel(context.Background())
 	t.stop = stop
-	t.renewed.Go(func() { clock.Every(renewing, renewal, func() { _ = t.renew(renewing) }) }) // the cluster may be away
+	t.renewed.Go(func() { clock.Every(renewing, heartbeatInterval, func() { _ = t.renew(renewing) }) }) // the cluster may be away
 	return nil
 }
 
 // renew says that the run goes on.
-func (t *tenancy) renew(ctx context.Context) error {
+func (t *runRegistration) renew(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, stayRequest)
 	defer cancel()
-	if _, err := t.client.Put(ctx, running+t.run, now(), clientv3.WithLease(t.lease)); err != nil {
+	if _, err := t.client.Put(ctx, heartbeatPrefix+t.run, now(), clientv3.WithLease(t.lease)); err != nil {
 		return err
 	}
 	return keepAlive(ctx, pb.NewLeaseClient(t.client.ActiveConnection()), &reckon.Op{Verb: history.KeepAlive, Lease: int64(t.lease)})
@@ -130,12 +131,12 @@ func idle(then string) time.Duration {
 }
 
 // over reports whether the run is: its key has stood still since this one came, for longer than a lease lasts.
-func (s seen) over(revision int64, since time.Duration) bool {
-	return revision == s.revision && since >= patience && s.idle+since > stayTTL*time.Second
+func (s heartbeat) over(revision int64, since time.Duration) bool {
+	return revision == s.revision && since >= heartbeatTimeout && s.idle+since > stayTTL*time.Second
 }
 
 // leave takes the run off the list, and removes what runs left that are over.
-func (t *tenancy) leave(ctx context.Context) {
+func (t *runRegistration) leave(ctx context.Context) {
 	if t.client == nil {
 		return
 	}
@@ -150,12 +151,12 @@ func (t *tenancy) leave(ctx context.Context) {
 	if t.stop == nil {
 		return // it was never listed
 	}
-	all, err := t.client.Get(ctx, running, clientv3.WithPrefix())
+	all, err := t.client.Get(ctx, heartbeatPrefix, clientv3.WithPrefix())
 	if err != nil {
 		return // the next run will
 	}
 	for _, kv := range all.Kvs {
-		run := strings.TrimPrefix(string(kv.Key), running)
+		run := strings.TrimPrefix(string(kv.Key), heartbeatPrefix)
 		if was, ok := t.others[run]; ok && was.over(kv.ModRevision, time.Since(t.came)) {
 			t.sweep(ctx, run, clientv3.LeaseID(kv.Lease))
 		}
@@ -163,7 +164,7 @@ func (t *tenancy) leave(ctx context.Context) {
 }
 
 // sweep ends the leases of the run's keys. A key without one is not the run's.
-func (t *tenancy) sweep(ctx context.Context, run string, listed clientv3.LeaseID) {
+func (t *runRegistration) sweep(ctx context.Context, run string, listed clientv3.LeaseID) {
 	left, err := t.client.Get(ctx, run+"/", clientv3.WithPrefix()) // asked for keys only, 3.7 leaves out their leases
 	if err != nil {
 		return
@@ -182,9 +183,9 @@ func (t *tenancy) sweep(ctx context.Context, run string, listed clientv3.LeaseID
 	}
 	_, _ = t.client.Revoke(ctx, listed) // it ends by itself
 	if gone > 0 {
-		t.swept = append(t.swept, fmt.Sprintf("removed %d keys below %s%s/, which a run had left that did not end by itself", gone, home, run))
+		t.swept = append(t.swept, fmt.Sprintf("removed %d keys below %s%s/, which a run had left that did not end by itself", gone, defaultPrefix, run))
 	}
 }
 
 // Swept returns what Leave removed of other runs, for people.
-func (v *visited) Swept() []string { return v.tenancy.swept }
+func (v *externalCluster) Swept() []string { return v.tenancy.swept }

@@ -54,7 +54,7 @@ func TestGuestStaysBelow(t *testing.T) {
 		{&pb.LeaseRevokeRequest{ID: 1 << 50}, &pb.LeaseRevokeRequest{ID: 1 << 50}},
 	} {
 		before := proto.Clone(c.asked)
-		got, err := g.in(t.Context(), nil, c.asked)
+		got, err := g.rewriteRequest(t.Context(), nil, c.asked)
 		if err != nil || !proto.Equal(got.(proto.Message), c.want) {
 			t.Errorf("%v is asked as %v, %v; want %v", c.asked, got, err, c.want)
 		}
@@ -73,13 +73,13 @@ func TestGuestIsAnsweredItsOwnKeys(t *testing.T) {
 	nested := &pb.TxnResponse{Responses: []*pb.ResponseOp{{Response: &pb.ResponseOp_ResponseTxn{ResponseTxn: &pb.TxnResponse{Responses: []*pb.ResponseOp{
 		{Response: &pb.ResponseOp_ResponseRange{ResponseRange: &pb.RangeResponse{Kvs: []*mvccpb.KeyValue{kv("/reckon/x/a", 77), kv("/reckon/x/b", g.base+2)}}}},
 	}}}}}}
-	g.out(nested)
+	g.rewriteResponse(nested)
 	got := nested.Responses[0].GetResponseTxn().Responses[0].GetResponseRange().Kvs
 	if !proto.Equal(got[0], kv("a", 0)) || !proto.Equal(got[1], kv("b", 2)) {
 		t.Errorf("got %v", got)
 	}
 	watched := &pb.WatchResponse{Events: []*mvccpb.Event{{Kv: kv("/reckon/x/c", 0), PrevKv: kv("/reckon/x/c", 77)}}}
-	g.out(watched)
+	g.rewriteResponse(watched)
 	if e := watched.Events[0]; !proto.Equal(e.Kv, kv("c", 0)) || !proto.Equal(e.PrevKv, kv("c", 0)) {
 		t.Errorf("got %v", e)
 	}
@@ -140,7 +140,7 @@ func FuzzGuestRange(f *testing.F) {
 	f.Add("\xff\xff", "\xff\xff\xff")
 	g := newGuest(f)
 	f.Fuzz(func(t *testing.T, key, end string) {
-		first, last := g.below([]byte(key), []byte(end))
+		first, last := g.prefixedRange([]byte(key), []byte(end))
 		if !strings.HasPrefix(string(first), "/reckon/x/") || len(last) > 0 && (string(last) < "/reckon/x/" || string(last) > "/reckon/x0") {
 			t.Errorf("%q to %q is asked as %q to %q", key, end, first, last)
 		}
@@ -155,7 +155,7 @@ func TestGuestSaysWhoMayNot(t *testing.T) {
 	for user, want := range map[string]string{"": "without --user, the client may not read below /reckon/x/", "visitor": "the user visitor may not read below /reckon/x/"} {
 		g := newGuest(t)
 		g.access.User = user
-		if err := g.refused("read", rpctypes.ErrGRPCPermissionDenied); !strings.HasPrefix(err.Error(), want) {
+		if err := g.explainRefusal("read", rpctypes.ErrGRPCPermissionDenied); !strings.HasPrefix(err.Error(), want) {
 			t.Errorf("%q: want %q", err, want)
 		}
 	}

@@ -19,7 +19,7 @@ func (e *etcd) kubeadmFlags(member string) assignments {
 	const corruptCheck, progressInterval = "initial-corrupt-check", "watch-progress-notify-interval"
 	check, progress := assignment{"feature-gates", "InitialCorruptCheck=true"}, assignment{progressInterval, "5s"}
 	all := assignments{{"snapshot-count", "10000"}}
-	switch v := "v" + minor(e.number()); {
+	switch v := "v" + minor(e.versionNumber()); {
 	case semver.Compare(v, "v3.5") < 0: // older than any etcd that kubeadm installs
 		return all
 	case v == "v3.5":

@@ -31,8 +31,8 @@ func (e *etcd) UpgradeWarnings(next reckon.System) []string {
 // Prepare, it asks a binary. It is "" if that does not answer, which Prepare reports.
 func (e *etcd) knownVersion() string {
 	switch {
-	case e.number() != "":
-		return e.number()
+	case e.versionNumber() != "":
+		return e.versionNumber()
 	case e.edition.version != "":
 		return e.edition.version[1:]
 	}

@@ -9,8 +9,8 @@ import (
 	"strings"
 )
 
-// settled are the flags of etcd that --etcd-flag may not set, with the reason.
-var settled = map[string]string{
+// managedFlags are the flags of etcd that --etcd-flag may not set, with the reason.
+var managedFlags = map[string]string{
 	"name":                        "reckon names the members",
 	"data-dir":                    "reckon gives each member its directory",
 	"wal-dir":                     "reckon gives each member its directory",
@@ -34,8 +34,8 @@ var settled = map[string]string{
 	"version":                     "etcd would print it and end",
 }
 
-// needsFlags returns an error for flags that etcd or reckon would refuse. It names all that reckon sets itself.
-func (e *etcd) needsFlags() error {
+// checkFlags returns an error for flags that etcd or reckon would refuse. It names all that reckon sets itself.
+func (e *etcd) checkFlags() error {
 	var refused []string
 	var first error
 	for _, f := range e.flags {
@@ -53,7 +53,7 @@ func (e *etcd) needsFlags() error {
 	known := BuiltInFlags()
 	for _, f := range e.flags {
 		_, plain := f.forMember()
-		if err := plain.valid(known); err != nil && e.builtIn() { // any other etcd checks its flags when it is prepared
+		if err := plain.validate(known); err != nil && e.builtIn() { // any other etcd checks its flags when it is prepared
 			return fmt.Errorf("--etcd-flag %s=%s: %w", f.name, f.value, err)
 		}
 	}
@@ -66,7 +66,7 @@ func (e *etcd) settable(f assignment) error {
 	if member != "" && (plain.name == "election-timeout" || plain.name == "pre-vote") {
 		return nil
 	}
-	if why, ok := settled[plain.name]; ok {
+	if why, ok := managedFlags[plain.name]; ok {
 		return errors.New(why)
 	}
 	return e.tls.allows(plain.name)

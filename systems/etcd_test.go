@@ -25,7 +25,7 @@ func TestEnvironmentThatEtcdWouldRead(t *testing.T) {
 		{"ETCD_NAME=x", true},
 		{"ETCD_SNAPSHOT_COUNT=5", true},
 	} {
-		if err := needsEnviron([]string{"HOME=/", row.variable}); (err != nil) != row.refused {
+		if err := checkEnviron([]string{"HOME=/", row.variable}); (err != nil) != row.refused {
 			t.Errorf("%s: %v", row.variable, err)
 		}
 	}
@@ -262,7 +262,7 @@ func TestWatchesFor(t *testing.T) {
 		{8 << 30, 8192, 1}, // values of 1 MiB: no watch can be less than what etcd sends at once
 		{512 << 20, 512, 1},
 	} {
-		if got := watchesFor(watchesAhead, c.size, c.revision); got != c.want {
+		if got := watchLimit(watchesAhead, c.size, c.revision); got != c.want {
 			t.Errorf("%d bytes at revision %d: %d watches, want %d", c.size, c.revision, got, c.want)
 		}
 	}

@@ -110,7 +110,7 @@ func (s *etcdWatch) name() string {
 // connect opens the stream and processes what it sends. It returns when the stream ends, always
 // with an error, or when the store has reported the progress that opened asked for.
 func (s *etcdWatch) connect(ctx context.Context, last bool, opened func(pb.Watch_WatchClient)) error {
-	one, err := s.client.through(s.name())
+	one, err := s.client.memberClient(s.name())
 	if err != nil {
 		return err
 	}

@@ -63,7 +63,7 @@ func (g *gossipStore) Command(m reckon.Member, peers []reckon.Member) reckon.Com
 
 // Validate refuses what a member would refuse when it starts.
 func (g *gossipStore) Validate(s reckon.Setting) error {
-	return cmp.Or(g.tuning.Valid(), encryption{}.needsNear(s))
+	return cmp.Or(g.tuning.Valid(), encryption{}.checkRoundTrips(s))
 }
 
 // roundsToAgree is how many rounds of anti-entropy members may take to agree: usually 3 s, the
