@@ -47,10 +47,10 @@ type etcd struct {
 	flags           assignments
 	configFile      string // --etcd-config, until ImportFlags has replaced it
 	data            dataSource
-	reads           string   // how clients read
-	keepalive       liveness // of clients' connections
+	reads           string          // how clients read
+	keepalive       keepaliveConfig // of clients' connections
 	users           users
-	tls             encryption
+	tls             tlsSettings
 	kubeadm         bool // it serves a Kubernetes control plane
 	watches         int  // how many Changes has open at once
 	mapChange       func(history.Change, string) (history.Change, bool)
@@ -185,8 +185,8 @@ func (e *etcd) Validate(s reckon.Setting) error {
 }
 
 // checkRoundTrips returns an error if a link is so slow that no client could connect in time.
-func (t encryption) checkRoundTrips(s reckon.Setting) error {
-	longest := connectTimeout * 9 / 10 / t.trips()
+func (t tlsSettings) checkRoundTrips(s reckon.Setting) error {
+	longest := connectTimeout * 9 / 10 / t.handshakeRoundTrips()
 	for _, c := range s.Clients {
 		for _, n := range s.Used(c) {
 			there := link.Path{From: c, To: n}

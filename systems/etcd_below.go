@@ -48,9 +48,9 @@ func (g *guest) enter(a reckon.Access, lost func(error)) error {
 	if len(a.Prefix) < 2 || !strings.HasSuffix(a.Prefix, "/") {
 		return fmt.Errorf("--prefix %q: must end with a slash, and have something before it, as in /reckon/", a.Prefix)
 	}
-	g.access, g.base = a, newBase()
-	g.tokens.access, g.tokens.asking = a, make(turn, 1)
-	g.leases.lost, g.leases.of, g.leases.granting = lost, map[string]int64{}, make(turn, 1)
+	g.access, g.base = a, randomLeaseBase()
+	g.tokens.access, g.tokens.asking = a, make(contextMutex, 1)
+	g.leases.lost, g.leases.of, g.leases.granting = lost, map[string]int64{}, make(contextMutex, 1)
 	return nil
 }
 
@@ -71,12 +71,12 @@ func (g *guest) unary(ctx context.Context, method string, req, reply any, cc *gr
 	if err != nil {
 		return err
 	}
-	err = g.tokens.with(ctx, cc, method, func(ctx context.Context) error { return invoke(ctx, method, asked, reply, cc, options...) })
+	err = g.tokens.callWithToken(ctx, cc, method, func(ctx context.Context) error { return invoke(ctx, method, asked, reply, cc, options...) })
 	if err == nil {
-		g.leases.saw(asked, reply)
+		g.leases.trackResponse(asked, reply)
 		g.rewriteResponse(reply)
 	} else if put, ok := asked.(*pb.PutRequest); ok {
-		g.leases.refused(put.Lease, err)
+		g.leases.checkPutError(put.Lease, err)
 	}
 	return err
 }
@@ -89,7 +89,7 @@ func (g *guest) stream(ctx context.Context, desc *grpc.StreamDesc, cc *grpc.Clie
 	if err != nil {
 		return nil, err
 	}
-	s, err := open(bearing(ctx, token), desc, cc, method, options...)
+	s, err := open(withToken(ctx, token), desc, cc, method, options...)
 	if err != nil {
 		return nil, err
 	}
@@ -116,7 +116,7 @@ func (s guestStream) RecvMsg(m any) error {
 	err := s.ClientStream.RecvMsg(m)
 	if err == nil {
 		s.guest.rewriteResponse(m)
-	} else if ended(err) {
+	} else if isTokenError(err) {
 		_, _ = s.guest.tokens.renew(s.Context(), s.conn, s.token) // for the next stream
 	}
 	return err
@@ -144,11 +144,11 @@ func (g *guest) rewriteRequest(ctx context.Context, cc *grpc.ClientConn, req any
 			c.Key, c.RangeEnd = g.prefixedRange(c.Key, c.RangeEnd)
 		}
 	case *pb.LeaseGrantRequest:
-		r.ID = g.lease(r.ID)
+		r.ID = g.clusterLeaseID(r.ID)
 	case *pb.LeaseRevokeRequest:
-		r.ID = g.lease(r.ID)
+		r.ID = g.clusterLeaseID(r.ID)
 	case *pb.LeaseKeepAliveRequest:
-		r.ID = g.lease(r.ID)
+		r.ID = g.clusterLeaseID(r.ID)
 	}
 	return m, nil
 }
@@ -174,9 +174,9 @@ func (g *guest) prefixedRange(key, end []byte) (k, e []byte) {
 // put prefixes the key. A key without a lease gets one of the guest's, unless keys are permanent.
 func (g *guest) put(ctx context.Context, cc *grpc.ClientConn, r *pb.PutRequest) (err error) {
 	if r.Lease == 0 && !g.permanent {
-		r.Lease, err = g.leases.with(ctx, cc, string(r.Key))
+		r.Lease, err = g.leases.leaseFor(ctx, cc, string(r.Key))
 	} else {
-		r.Lease = g.lease(r.Lease)
+		r.Lease = g.clusterLeaseID(r.Lease)
 	}
 	r.Key, _ = g.prefixedRange(r.Key, nil)
 	return err
@@ -225,9 +225,9 @@ func (g *guest) rewriteResponse(reply any) {
 			g.strip(e.Kv, e.PrevKv)
 		}
 	case *pb.LeaseGrantResponse:
-		r.ID = g.known(r.ID)
+		r.ID = g.loadLeaseID(r.ID)
 	case *pb.LeaseKeepAliveResponse:
-		r.ID = g.known(r.ID)
+		r.ID = g.loadLeaseID(r.ID)
 	}
 }
 
@@ -252,6 +252,6 @@ func (g *guest) strip(kvs ...*mvccpb.KeyValue) {
 			continue
 		}
 		kv.Key = []byte(strings.TrimPrefix(string(kv.Key), g.access.Prefix))
-		kv.Lease = g.known(kv.Lease)
+		kv.Lease = g.loadLeaseID(kv.Lease)
 	}
 }

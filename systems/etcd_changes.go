@@ -46,7 +46,7 @@ func (e *etcd) TellAs(told func(c history.Change, stored string) (history.Change
 }
 
 // Forgets reports whether --etcd-flag has the members compact their history.
-func (e *etcd) Forgets() bool { return e.forgets() }
+func (e *etcd) Forgets() bool { return e.autoCompacts() }
 
 // ChangesSince is like Changes, but starts after the given revision. It stops at what the member has applied, so it
 // also works on a partitioned member.
@@ -66,7 +66,7 @@ func (e *etcd) streamChanges(ctx context.Context, m reckon.Member, after int64, 
 func (e *etcd) changes(ctx context.Context, m reckon.Member, after int64, dial reckon.Dial, ready func(context.Context, *clientv3.Client) error, yield func(history.Change) bool) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	client, err := newEtcdClient([]reckon.Member{m}, dial, e.tls, e.users.as(root))
+	client, err := newEtcdClient([]reckon.Member{m}, dial, e.tls, e.users.dialOptions(root))
 	if err != nil {
 		return err
 	}
@@ -157,7 +157,7 @@ func (w *watch) yieldEvents(events []*clientv3.Event, m reckon.Member, yield fun
 		if w.revision > w.last {
 			return true, nil
 		}
-		c := change((*mvccpb.Event)(e))
+		c := changeFromEvent((*mvccpb.Event)(e))
 		c.Member = m.Name
 		if c, ours := w.mapChange(c, string(kv.Value)); ours && !yield(c) {
 			return false, nil

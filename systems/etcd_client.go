@@ -60,7 +60,7 @@ func (e *etcd) DialSticky(_ context.Context, members []reckon.Member, dial recko
 }
 
 func (e *etcd) client(members []reckon.Member, dial reckon.Dial, options ...grpc.DialOption) (reckon.Client, error) {
-	options = append(append(options, e.keepalive.option()), e.users.as(client)...)
+	options = append(append(options, e.keepalive.option()), e.users.dialOptions(client)...)
 	options = append(options, e.prefixOptions()...)
 	c, err := newEtcdClient(members, dial, e.tls, options)
 	if err != nil {
@@ -74,7 +74,7 @@ func (e *etcd) client(members []reckon.Member, dial reckon.Dial, options ...grpc
 }
 
 // newEtcdClient makes a client; the options override those of dialOptions.
-func newEtcdClient(members []reckon.Member, dial reckon.Dial, t encryption, options []grpc.DialOption) (*clientv3.Client, error) {
+func newEtcdClient(members []reckon.Member, dial reckon.Dial, t tlsSettings, options []grpc.DialOption) (*clientv3.Client, error) {
 	secure, err := t.config()
 	if err != nil {
 		return nil, err
@@ -130,7 +130,7 @@ type etcdClient struct {
 	serializable bool // reads are answered by the member from its own state
 	memory       *sightings
 	options      []grpc.DialOption // of all its connections
-	tls          encryption
+	tls          tlsSettings
 	sessions     sessions
 
 	members []reckon.Member
@@ -166,7 +166,7 @@ func (c *etcdClient) Do(ctx context.Context, op reckon.Op) reckon.Op {
 		return one.Do(ctx, op)
 	}
 	if op.Lock != "" {
-		return c.locked(ctx, op)
+		return c.doWithLock(ctx, op)
 	}
 	t := new(trace)
 	ctx = context.WithValue(ctx, traceKey{}, t)

@@ -50,7 +50,7 @@ type translation struct {
 
 	word  string
 	flags map[string][]string
-	tls   encryption
+	tls   tlsSettings
 
 	kept       assignments
 	became     []string // reckon's own flags
@@ -148,7 +148,7 @@ func (t *translation) translateSetting(s assignment) error {
 			return errors.New("want true or false")
 		}
 		t.takePreVote(on)
-	case isSettled || siteSetting.MatchString(name) || t.tls.allows(name) != nil:
+	case isSettled || siteSetting.MatchString(name) || t.tls.checkFlag(name) != nil:
 		t.replaced = append(t.replaced, s.name)
 	case strings.Contains(s.value, "$") && t.known.Lookup(name) != nil:
 		return errors.New("the file does not define this variable; write its value")

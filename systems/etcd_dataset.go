@@ -146,7 +146,7 @@ func (*etcd) Redact(line []byte) []byte {
 
 // loadLeaseBase is added to the load's lease IDs to keep them apart from those of a snapshot. Every process of a run
 // must use the same value.
-const loadLeaseBase = 0x7ec0 * ownLeases
+const loadLeaseBase = 0x7ec0 * leaseIDSpan
 
 // prefixOptions confine a client to the dataset's prefix, so that it can neither read nor change the user's keys.
 func (e *etcd) prefixOptions() []grpc.DialOption {

@@ -171,7 +171,7 @@ func (c *etcdClient) lease(ctx context.Context, op *reckon.Op) error {
 		op.Lapsed, session = c.sessions.end(clientv3.LeaseID(op.Lease))
 		resp, err := api.LeaseRevoke(ctx, &pb.LeaseRevokeRequest{ID: op.Lease})
 		if session && errors.Is(rpctypes.Error(err), rpctypes.ErrLeaseNotFound) {
-			return c.expired(ctx, op, err)
+			return c.finishExpiredRevoke(ctx, op, err)
 		}
 		if err != nil {
 			return err

@@ -61,7 +61,7 @@ func (*externalCluster) Command(reckon.Member, []reckon.Member) reckon.Command {
 	return reckon.Command{}
 }
 
-func (v *externalCluster) LargestRequest() int             { return mostRequest }
+func (v *externalCluster) LargestRequest() int             { return defaultMaxRequestBytes }
 func (v *externalCluster) Validate(_ reckon.Setting) error { return v.etcd.keepalive.validate() }
 
 // Enter sets the key prefix and the user.
@@ -79,18 +79,18 @@ const (
 // write latency.
 func (v *externalCluster) Visit(ctx context.Context, members []reckon.Member, dial reckon.Dial) (usual time.Duration, err error) {
 	g := v.etcd.users.guest
-	if v.own, err = newEtcdClient(members, dial, v.etcd.tls, v.etcd.users.as(client)); err != nil {
+	if v.own, err = newEtcdClient(members, dial, v.etcd.tls, v.etcd.users.dialOptions(client)); err != nil {
 		return 0, fmt.Errorf("make an etcd client: %w", err)
 	}
-	g.leases.keep(v.own)
+	g.leases.startRenewing(v.own)
 	defer func() {
 		if err == nil {
 			return
 		}
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), stayRequest)
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), leaseRequestTimeout)
 		defer cancel()
 		v.tenancy.leave(ctx)
-		_ = g.leases.end(ctx, v.own) // what it does not end does so by itself
+		_ = g.leases.revokeAll(ctx, v.own) // what it does not end does so by itself
 		v.own.Close()
 	}()
 	there, err := v.own.Get(ctx, "", clientv3.WithPrefix(), clientv3.WithCountOnly())
@@ -163,7 +163,7 @@ func (v *externalCluster) Leave(ctx context.Context) error {
 		return nil // nothing was written
 	}
 	defer v.own.Close()
-	gone := v.etcd.users.guest.leases.end(ctx, v.own)
+	gone := v.etcd.users.guest.leases.revokeAll(ctx, v.own)
 	defer v.tenancy.leave(ctx)
 	if gone != nil && !errors.Is(gone, reckon.ErrKeysGone) {
 		return gone
@@ -174,7 +174,7 @@ func (v *externalCluster) Leave(ctx context.Context) error {
 	}
 	others := 0
 	for _, kv := range left.Kvs {
-		if kv.Lease == 0 || kv.Lease >= ownLeases {
+		if kv.Lease == 0 || kv.Lease >= leaseIDSpan {
 			others++
 			continue
 		}

@@ -50,7 +50,7 @@ func (v *externalCluster) Answering(ctx context.Context, m reckon.Member, dial r
 	ids := map[uint64]bool{}
 	for range connections {
 		var own memberConns
-		c, err := own.to(m, dial, v.etcd.tls, v.etcd.users.as(root)...)
+		c, err := own.connTo(m, dial, v.etcd.tls, v.etcd.users.dialOptions(root)...)
 		if err != nil {
 			return ids, err
 		}

@@ -34,13 +34,13 @@ const (
 // keys to expire with their leases, but every new leader renews those. So the next run removes them, once the killed
 // run is certainly over.
 type runRegistration struct {
-	home   *guest // whose keys are those of all runs
-	client *clientv3.Client
-	run    string // "" where people gave a prefix of their own
-	lease  clientv3.LeaseID
-	came   time.Time
-	others map[string]heartbeat // by the name of their runs
-	swept  []string
+	home         *guest // whose keys are those of all runs
+	client       *clientv3.Client
+	run          string // "" where people gave a prefix of their own
+	lease        clientv3.LeaseID
+	registeredAt time.Time
+	others       map[string]heartbeat // by the name of their runs
+	swept        []string
 
 	stop    context.CancelFunc
 	renewed sync.WaitGroup
@@ -80,11 +80,11 @@ func (t *runRegistration) register(ctx context.Context, v *externalCluster, memb
 	if err != nil {
 		return err
 	}
-	t.came, t.others = time.Now(), map[string]heartbeat{}
+	t.registeredAt, t.others = time.Now(), map[string]heartbeat{}
 	for _, kv := range all.Kvs {
-		t.others[strings.TrimPrefix(string(kv.Key), heartbeatPrefix)] = heartbeat{kv.ModRevision, idle(string(kv.Value))}
+		t.others[strings.TrimPrefix(string(kv.Key), heartbeatPrefix)] = heartbeat{kv.ModRevision, timestampAge(string(kv.Value))}
 	}
-	granted, err := t.client.Grant(ctx, 2*stayTTL) // so that it outlives the run's other keys
+	granted, err := t.client.Grant(ctx, 2*guestLeaseTTL) // so that it outlives the run's other keys
 	if err != nil {
 		return err
 	}
@@ -98,18 +98,18 @@ func (t *runRegistration) register(ctx context.Context, v *externalCluster, memb
 	return nil
 }
 
-// renew says that the run goes on.
+// renew rewrites the run's heartbeat key and keeps its lease alive.
 func (t *runRegistration) renew(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, stayRequest)
+	ctx, cancel := context.WithTimeout(ctx, leaseRequestTimeout)
 	defer cancel()
-	if _, err := t.client.Put(ctx, heartbeatPrefix+t.run, now(), clientv3.WithLease(t.lease)); err != nil {
+	if _, err := t.client.Put(ctx, heartbeatPrefix+t.run, bootTimestamp(), clientv3.WithLease(t.lease)); err != nil {
 		return err
 	}
 	return keepAlive(ctx, pb.NewLeaseClient(t.client.ActiveConnection()), &reckon.Op{Verb: history.KeepAlive, Lease: int64(t.lease)})
 }
 
-// now returns the machine's name for the time since it was started, and that time in seconds.
-func now() string {
+// bootTimestamp returns the machine's boot ID and its monotonic clock in seconds, or "" if either is unavailable.
+func bootTimestamp() string {
 	boot, err := os.ReadFile(tokenKey)
 	var since unix.Timespec
 	if err != nil || unix.ClockGettime(unix.CLOCK_MONOTONIC, &since) != nil {
@@ -118,10 +118,10 @@ func now() string {
 	return strings.TrimSpace(string(boot)) + " " + strconv.FormatInt(since.Sec, 10)
 }
 
-// idle returns how long ago that was now, if it was on this machine; otherwise 0.
-func idle(then string) time.Duration {
+// timestampAge returns the age of a bootTimestamp from this machine's current boot, and 0 for any other.
+func timestampAge(then string) time.Duration {
 	boot, at, ok := strings.Cut(then, " ")
-	here, today, _ := strings.Cut(now(), " ")
+	here, today, _ := strings.Cut(bootTimestamp(), " ")
 	from, errFrom := strconv.ParseInt(at, 10, 64)
 	to, errTo := strconv.ParseInt(today, 10, 64)
 	if !ok || boot != here || errFrom != nil || errTo != nil || to < from {
@@ -130,12 +130,12 @@ func idle(then string) time.Duration {
 	return time.Duration(to-from) * time.Second
 }
 
-// over reports whether the run is: its key has stood still since this one came, for longer than a lease lasts.
-func (s heartbeat) over(revision int64, since time.Duration) bool {
-	return revision == s.revision && since >= heartbeatTimeout && s.idle+since > stayTTL*time.Second
+// runIsOver reports whether the other run's key is unchanged since this run registered, and older than a lease's TTL.
+func (s heartbeat) runIsOver(revision int64, since time.Duration) bool {
+	return revision == s.revision && since >= heartbeatTimeout && s.idle+since > guestLeaseTTL*time.Second
 }
 
-// leave takes the run off the list, and removes what runs left that are over.
+// leave removes this run's heartbeat key, and the keys of runs that are over.
 func (t *runRegistration) leave(ctx context.Context) {
 	if t.client == nil {
 		return
@@ -157,13 +157,13 @@ func (t *runRegistration) leave(ctx context.Context) {
 	}
 	for _, kv := range all.Kvs {
 		run := strings.TrimPrefix(string(kv.Key), heartbeatPrefix)
-		if was, ok := t.others[run]; ok && was.over(kv.ModRevision, time.Since(t.came)) {
+		if was, ok := t.others[run]; ok && was.runIsOver(kv.ModRevision, time.Since(t.registeredAt)) {
 			t.sweep(ctx, run, clientv3.LeaseID(kv.Lease))
 		}
 	}
 }
 
-// sweep ends the leases of the run's keys. A key without one is not the run's.
+// sweep revokes the leases of the run's keys. A key without a lease is not the run's.
 func (t *runRegistration) sweep(ctx context.Context, run string, listed clientv3.LeaseID) {
 	left, err := t.client.Get(ctx, run+"/", clientv3.WithPrefix()) // asked for keys only, 3.7 leaves out their leases
 	if err != nil {
@@ -187,5 +187,5 @@ func (t *runRegistration) sweep(ctx context.Context, run string, listed clientv3
 	}
 }
 
-// Swept returns what Leave removed of other runs, for people.
+// Swept returns a message for each other run whose keys Leave removed.
 func (v *externalCluster) Swept() []string { return v.tenancy.swept }

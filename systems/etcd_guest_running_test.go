@@ -21,14 +21,14 @@ func TestOver(t *testing.T) {
 		"the cluster was away, perhaps": {heartbeat{7, time.Hour}, 7, heartbeatTimeout - time.Second, false},
 		"killed a minute ago":           {heartbeat{7, time.Minute}, 7, heartbeatTimeout, false},
 	} {
-		if got := c.seen.over(c.revision, c.since); got != c.want {
+		if got := c.seen.runIsOver(c.revision, c.since); got != c.want {
 			t.Errorf("%s: %v, want %v", name, got, c.want)
 		}
 	}
-	if got := idle(now()); got > time.Second {
+	if got := timestampAge(bootTimestamp()); got > time.Second {
 		t.Errorf("just now is %v ago", got)
 	}
-	if got := idle("another-boot 5"); got != 0 {
+	if got := timestampAge("another-boot 5"); got != 0 {
 		t.Errorf("what another machine says is %v ago: nobody can compare it", got)
 	}
 }

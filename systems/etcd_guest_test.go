@@ -88,7 +88,7 @@ func TestGuestIsAnsweredItsOwnKeys(t *testing.T) {
 // A lease takes a thousand keys; a key stays with its own.
 func TestGuestSpreadsKeysOverLeases(t *testing.T) {
 	g := newGuest(t)
-	for n := range stayKeys {
+	for n := range maxKeysPerLease {
 		if id := g.leases.assign(string(rune(n))); id != 77 {
 			t.Fatalf("key %d has lease %d", n, id)
 		}
@@ -105,12 +105,12 @@ func TestGuestSpreadsKeysOverLeases(t *testing.T) {
 func TestGuestHearsOfItsLease(t *testing.T) {
 	g, lost := newGuest(t), 0
 	g.leases.lost = func(error) { lost++ }
-	g.leases.refused(77, rpctypes.ErrGRPCNoSpace)
-	g.leases.refused(5, rpctypes.ErrGRPCLeaseNotFound) // one of the load's own, which may end
+	g.leases.checkPutError(77, rpctypes.ErrGRPCNoSpace)
+	g.leases.checkPutError(5, rpctypes.ErrGRPCLeaseNotFound) // one of the load's own, which may end
 	if lost != 0 {
 		t.Errorf("it was told %d times, and its lease is there", lost)
 	}
-	if g.leases.refused(77, rpctypes.ErrGRPCLeaseNotFound); lost != 1 {
+	if g.leases.checkPutError(77, rpctypes.ErrGRPCLeaseNotFound); lost != 1 {
 		t.Errorf("it was told %d times, want once", lost)
 	}
 }

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// Ignored returns, for people, which part of its configuration etcd ignores according to this line
-// of its log; "" for any other line. last reports that no such lines follow: the member serves.
+// Ignored returns a warning if the log line says that etcd ignores part of its configuration, and "" otherwise. last
+// reports that the member now serves, so no such lines follow.
 func (*etcd) Ignored(line []byte) (what string, last bool) {
 	var l struct{ Level, Msg, Caller string }
 	if json.Unmarshal(line, &l) != nil {

@@ -22,9 +22,9 @@ func TestNoKeepaliveIsNone(t *testing.T) {
 	go func() { _ = server.Serve(l) }()
 	defer server.Stop()
 	for _, tc := range []struct {
-		liveness
+		keepaliveConfig
 		want int // ms of TCP_USER_TIMEOUT (tcp(7)); 0 is the kernel's own
-	}{{liveness{0, 3 * time.Second}, 0}, {liveness{10 * time.Second, 3 * time.Second}, 3000}} {
+	}{{keepaliveConfig{0, 3 * time.Second}, 0}, {keepaliveConfig{10 * time.Second, 3 * time.Second}, 3000}} {
 		conns := make(chan *net.TCPConn, 10)
 		c, err := grpc.NewClient("passthrough:"+l.Addr().String(), grpc.WithTransportCredentials(insecure.NewCredentials()), tc.option(),
 			grpc.WithContextDialer(func(ctx context.Context, address string) (net.Conn, error) {

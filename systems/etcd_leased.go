@@ -20,35 +20,33 @@ import (
 )
 
 const (
-	// stayTTL is how long keys outlive a reckon that was killed, in seconds.
-	stayTTL = 120
-	// stayKeys bounds how many keys end with one lease. etcd deletes them all at once, and answers
-	// nobody meanwhile.
-	stayKeys = 1000
-	// stayRenewal is how often leases are kept alive.
-	stayRenewal = stayTTL * time.Second / 4
-	// stayRequest bounds a request about leases.
-	stayRequest = 5 * time.Second
-	// ownLeases is the first number that no lease of a workload has: those count from 1.
-	ownLeases = 1 << 32
+	// guestLeaseTTL is how long keys outlive a reckon that was killed, in seconds.
+	guestLeaseTTL = 120
+	// maxKeysPerLease bounds the keys of one lease. etcd deletes them all at once, and serves no request meanwhile.
+	maxKeysPerLease = 1000
+	// leaseRenewInterval is how often leases are kept alive.
+	leaseRenewInterval = guestLeaseTTL * time.Second / 4
+	// leaseRequestTimeout bounds a request about leases.
+	leaseRequestTimeout = 5 * time.Second
+	// leaseIDSpan is above every lease ID of a workload. Those count from 1.
+	leaseIDSpan = 1 << 32
 )
 
-// newBase returns a number from which the load's own leases count in the cluster, where others may
-// have any.
-func newBase() int64 { return (1 + rand.Int64N(1<<30-1)) * ownLeases }
+// randomLeaseBase returns a random offset for the load's lease IDs, since other users of the cluster may hold any ID.
+func randomLeaseBase() int64 { return (1 + rand.Int64N(1<<30-1)) * leaseIDSpan }
 
-// lease returns the number that a lease of the load has in the cluster.
-func (g *guest) lease(id int64) int64 {
-	if id > 0 && id < ownLeases {
+// clusterLeaseID maps a lease ID of the load to its ID in the cluster.
+func (g *guest) clusterLeaseID(id int64) int64 {
+	if id > 0 && id < leaseIDSpan {
 		return g.base + id
 	}
 	return id
 }
 
-// known returns the number that the load gave the lease: 0 for one that the load does not know of.
-func (g *guest) known(id int64) int64 {
+// loadLeaseID is the inverse of clusterLeaseID. It returns 0 for the guest's own leases, which the load must not see.
+func (g *guest) loadLeaseID(id int64) int64 {
 	switch {
-	case id > g.base && id < g.base+ownLeases:
+	case id > g.base && id < g.base+leaseIDSpan:
 		return id - g.base
 	case g.leases.has(id):
 		return 0
@@ -56,10 +54,10 @@ func (g *guest) known(id int64) int64 {
 	return id
 }
 
-// leases are those with which the keys of a guest end, however the guest does.
+// leases holds the leases to which a guest attaches its keys, so that they expire even if reckon is killed.
 type leases struct {
 	lost     func(error)
-	granting turn
+	granting contextMutex
 	ids      sync.Map // the leases, for whoever asks while one is granted
 	loads    sync.Map // those that the load had granted, and did not revoke
 
@@ -72,10 +70,10 @@ type leases struct {
 	renewed sync.WaitGroup
 }
 
-// A turn is taken by one at a time. Whoever waits for it does so no longer than its context lasts.
-type turn chan struct{}
+// A contextMutex is a mutex whose lock gives up when the context ends.
+type contextMutex chan struct{}
 
-func (t turn) take(ctx context.Context) error {
+func (t contextMutex) lock(ctx context.Context) error {
 	select {
 	case t <- struct{}{}:
 		return nil
@@ -84,10 +82,10 @@ func (t turn) take(ctx context.Context) error {
 	}
 }
 
-func (t turn) end() { <-t }
+func (t contextMutex) unlock() { <-t }
 
-// saw takes in a request that was carried out, if it is about a lease.
-func (l *leases) saw(asked, reply any) {
+// trackResponse tracks the leases that are granted and revoked through the guest.
+func (l *leases) trackResponse(asked, reply any) {
 	switch r := reply.(type) {
 	case *pb.LeaseGrantResponse:
 		l.loads.Store(r.ID, true)
@@ -96,11 +94,11 @@ func (l *leases) saw(asked, reply any) {
 	}
 }
 
-// refused takes in that a write with the lease was. The next renewal would tell as well that there is no such lease, but
-// half a minute later.
-func (l *leases) refused(id int64, err error) {
+// checkPutError reports the keys as lost if a put failed because the guest's lease is gone. The next renewal would
+// notice too, but up to half a minute later.
+func (l *leases) checkPutError(id int64, err error) {
 	if l.has(id) && messageOf(err) == rpctypes.ErrorDesc(rpctypes.ErrGRPCLeaseNotFound) {
-		l.lost(errGone)
+		l.lost(errLeaseLost)
 	}
 }
 
@@ -109,21 +107,21 @@ func (l *leases) has(id int64) bool {
 	return ok
 }
 
-// with returns the lease of the key, and has one granted where all are full.
-func (l *leases) with(ctx context.Context, cc *grpc.ClientConn, key string) (int64, error) {
+// leaseFor returns the lease of the key. It requests a new lease if all are full.
+func (l *leases) leaseFor(ctx context.Context, cc *grpc.ClientConn, key string) (int64, error) {
 	if id := l.assign(key); id != 0 {
 		return id, nil
 	}
-	if err := l.granting.take(ctx); err != nil {
+	if err := l.granting.lock(ctx); err != nil {
 		return 0, err
 	}
-	defer l.granting.end()
+	defer l.granting.unlock()
 	if id := l.assign(key); id != 0 {
 		return id, nil
 	}
-	ctx, cancel := context.WithTimeout(context.WithValue(ctx, traceKey{}, nil), stayRequest) // it is not the operation that is sent
+	ctx, cancel := context.WithTimeout(context.WithValue(ctx, traceKey{}, nil), leaseRequestTimeout) // it is not the operation that is sent
 	defer cancel()
-	granted, err := pb.NewLeaseClient(cc).LeaseGrant(ctx, &pb.LeaseGrantRequest{TTL: stayTTL})
+	granted, err := pb.NewLeaseClient(cc).LeaseGrant(ctx, &pb.LeaseGrantRequest{TTL: guestLeaseTTL})
 	if err != nil {
 		return 0, err
 	}
@@ -134,14 +132,14 @@ func (l *leases) with(ctx context.Context, cc *grpc.ClientConn, key string) (int
 	return granted.ID, nil
 }
 
-// assign returns the lease of the key: the newest for a new one, 0 where that is full.
+// assign returns the lease of the key. A new key gets the newest lease, or 0 if that is full.
 func (l *leases) assign(key string) int64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if id, ok := l.of[key]; ok {
 		return id
 	}
-	if len(l.all) == 0 || l.newest == stayKeys {
+	if len(l.all) == 0 || l.newest == maxKeysPerLease {
 		return 0
 	}
 	l.of[key] = l.all[len(l.all)-1]
@@ -149,12 +147,12 @@ func (l *leases) assign(key string) int64 {
 	return l.of[key]
 }
 
-// keep keeps the leases alive until end is called.
-func (l *leases) keep(c *clientv3.Client) {
+// startRenewing keeps the leases alive until revokeAll is called.
+func (l *leases) startRenewing(c *clientv3.Client) {
 	var ctx context.Context
 	ctx, l.stop = context.WithCancel(context.Background())
 	l.renewed.Go(func() {
-		clock.Every(ctx, stayRenewal, func() {
+		clock.Every(ctx, leaseRenewInterval, func() {
 			for _, id := range l.list() {
 				l.renew(ctx, c, id)
 			}
@@ -168,22 +166,22 @@ func (l *leases) list() []int64 {
 	return slices.Clone(l.all)
 }
 
-var errGone = fmt.Errorf("%w: their lease did, as the cluster was away for longer than %d s, someone revoked it, or the cluster was set back to older data",
-	reckon.ErrKeysGone, stayTTL)
+var errLeaseLost = fmt.Errorf("%w: their lease did, as the cluster was away for longer than %d s, someone revoked it, or the cluster was set back to older data",
+	reckon.ErrKeysGone, guestLeaseTTL)
 
-// renew keeps one lease alive. A cluster that does not answer does not end leases either, so only its
-// word that there is no such lease counts.
+// renew keeps one lease alive. An unavailable cluster does not expire leases, so only ErrLeaseNotFound counts as a
+// loss.
 func (l *leases) renew(ctx context.Context, c *clientv3.Client, id int64) {
-	ctx, cancel := context.WithTimeout(ctx, stayRequest)
+	ctx, cancel := context.WithTimeout(ctx, leaseRequestTimeout)
 	defer cancel()
 	err := keepAlive(ctx, pb.NewLeaseClient(c.ActiveConnection()), &reckon.Op{Verb: history.KeepAlive, Lease: id})
 	if errors.Is(err, rpctypes.ErrLeaseNotFound) {
-		l.lost(errGone)
+		l.lost(errLeaseLost)
 	}
 }
 
-// end ends all leases, and with them their keys.
-func (l *leases) end(ctx context.Context, c *clientv3.Client) error {
+// revokeAll revokes all leases, which deletes their keys.
+func (l *leases) revokeAll(ctx context.Context, c *clientv3.Client) error {
 	l.stop()
 	l.renewed.Wait()
 	gone := error(nil)
@@ -195,9 +193,9 @@ func (l *leases) end(ctx context.Context, c *clientv3.Client) error {
 		}
 		switch {
 		case errors.Is(err, rpctypes.ErrLeaseNotFound):
-			gone = errGone
+			gone = errLeaseLost
 		case err != nil:
-			return fmt.Errorf("remove the run's keys, which end by themselves within %d s: %w", stayTTL, err)
+			return fmt.Errorf("remove the run's keys, which end by themselves within %d s: %w", guestLeaseTTL, err)
 		}
 	}
 	for id := range l.loads.Range {

@@ -17,13 +17,13 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// unlockWithin bounds releasing the lock; if that fails, its lease expires.
-const unlockWithin = time.Second
+// unlockTimeout bounds releasing the lock; if that fails, its lease expires.
+const unlockTimeout = time.Second
 
-// locked carries out the operation while it holds the lock of that name, by one of etcd's own
+// doWithLock carries out the operation while it holds the lock of that name, by one of etcd's own
 // recipes. A transaction is fenced: it compares that the holder's key is still there. The lock is released after
 // that, in the background: the operation has ended when its outcome is known.
-func (c *etcdClient) locked(ctx context.Context, op reckon.Op) reckon.Op {
+func (c *etcdClient) doWithLock(ctx context.Context, op reckon.Op) reckon.Op {
 	lock, called := op.Lock, time.Now()
 	unheld := func(err error) reckon.Op { // the operation itself was never sent
 		err = cmp.Or(ctx.Err(), err) // the session's context says only that it was cancelled
@@ -46,7 +46,7 @@ func (c *etcdClient) locked(ctx context.Context, op reckon.Op) reckon.Op {
 		cutShort()
 		go func() {
 			defer end()
-			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), unlockWithin)
+			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), unlockTimeout)
 			defer cancel()
 			release(ctx)
 			_ = session.Close() // its lease ends by itself as well
@@ -80,7 +80,7 @@ func (c *etcdClient) locked(ctx context.Context, op reckon.Op) reckon.Op {
 	return done
 }
 
-// queuedKey is the key under which a context has the place for the time at which its client found the lock taken.
+// queuedKey is the context key of the pointer that receives the time at which the client found the lock held.
 type queuedKey struct{}
 
 // noteQueued notes when a recipe finds the lock taken: both read the key before their own, and wait if there is one.
@@ -97,8 +97,8 @@ func noteQueued(ctx context.Context, method string, req, reply any, cc *grpc.Cli
 	return err
 }
 
-// acquire waits for the lock until ctx ends, and returns what recipe does. When that happens, the recipes
-// take their key back, for which release waits: the store may not serve. The session's lease does it as well.
+// acquire is lockOrCampaign, but returns as soon as ctx ends. etcd's recipes then delete their key, which can block
+// while the store is unavailable, so release waits for that instead. The key also expires with the session's lease.
 func acquire(ctx context.Context, s *concurrency.Session, lock string) (key string, created int64, release func(context.Context), err error) {
 	done := make(chan struct{})
 	var own struct {
@@ -109,7 +109,7 @@ func acquire(ctx context.Context, s *concurrency.Session, lock string) (key stri
 	}
 	go func() {
 		defer close(done)
-		own.key, own.created, own.release, own.err = recipe(ctx, s, lock)
+		own.key, own.created, own.release, own.err = lockOrCampaign(ctx, s, lock)
 	}()
 	select {
 	case <-done:
@@ -125,10 +125,9 @@ func acquire(ctx context.Context, s *concurrency.Session, lock string) (key stri
 	return own.key, own.created, own.release, own.err
 }
 
-// recipe waits for the lock: by the recipe of a mutex or, for names with history.ElectionPrefix,
-// by that of an election. It returns the key that stands for the client, and the revision at which
-// that was created. release is never nil.
-func recipe(ctx context.Context, s *concurrency.Session, lock string) (key string, created int64, release func(context.Context), err error) {
+// lockOrCampaign waits for the lock with etcd's mutex, or with its election for names with history.ElectionPrefix. It
+// returns the client's key and the revision at which that was created. release is never nil.
+func lockOrCampaign(ctx context.Context, s *concurrency.Session, lock string) (key string, created int64, release func(context.Context), err error) {
 	if strings.HasPrefix(lock, history.ElectionPrefix) {
 		e := concurrency.NewElection(s, lock)
 		err = e.Campaign(ctx, "holder")

@@ -23,9 +23,8 @@ type memberConn struct {
 	dial atomic.Pointer[reckon.Dial]
 }
 
-// statusDelay is the longest pause between two attempts to reach a member that
-// is down: short, as the moment at which it answers again goes on the record, and cheap, as it is
-// asked from its own host.
+// statusDelay is the longest pause between two attempts to reach a member that is down. It is short because the time of
+// the member's return is recorded. Attempts are cheap, as they come from the member's own host.
 const statusDelay = 50 * time.Millisecond
 
 // memberConns are the connections for queries to single members.
@@ -34,8 +33,8 @@ type memberConns struct {
 	byAddress map[string]*memberConn
 }
 
-// to returns the member's connection, made on first use. It connects with the latest dial.
-func (s *memberConns) to(m reckon.Member, dial reckon.Dial, t encryption, options ...grpc.DialOption) (*memberConn, error) {
+// connTo returns the member's connection, made on first use. It connects with the latest dial.
+func (s *memberConns) connTo(m reckon.Member, dial reckon.Dial, t tlsSettings, options ...grpc.DialOption) (*memberConn, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	address := clientAddress(m)
@@ -65,11 +64,11 @@ func (s *memberConns) to(m reckon.Member, dial reckon.Dial, t encryption, option
 }
 
 func (e *etcd) conn(m reckon.Member, dial reckon.Dial) (*memberConn, error) {
-	return e.conns.to(m, dial, e.tls, e.users.as(root)...)
+	return e.conns.connTo(m, dial, e.tls, e.users.dialOptions(root)...)
 }
 
-// Serving: a member that answers a linearizable read has reached a leader with a quorum.
-// What it answers from its own state may be old by the time that a follower takes to learn of it.
+// Serving describes the read that shows that a member serves. A linearizable read proves a leader with a quorum. A
+// serializable read may be stale until the follower catches up, for which an election timeout is allowed.
 func (e *etcd) Serving() reckon.Serving {
 	s := reckon.Serving{Read: "a " + e.reads + " get"}
 	if e.reads == serializable {
@@ -78,8 +77,7 @@ func (e *etcd) Serving() reckon.Serving {
 	return s
 }
 
-// Guarantees returns true for all of them, except an order in time where members answer reads from
-// their own state.
+// Guarantees returns true for every check, except for linearizable if reads are serializable.
 func (e *etcd) Guarantees(check string) bool { return check != linearizable || e.reads == linearizable }
 
 // Status queries only this member, which answers even without a leader or a quorum. A member that
@@ -133,10 +131,10 @@ func (e *etcd) Hash(ctx context.Context, m reckon.Member, revision int64, dial r
 		return 0, 0, fmt.Errorf("hash %s: %w", m.Name, err)
 	}
 	ask := revision
-	compacted := e.forgets() && revision != 0
+	compacted := e.autoCompacts() && revision != 0
 	if compacted {
-		// etcd keeps the hashes that it worked out while compacting, which are over less: at
-		// revision 0, the newest, it works one out anew.
+		// etcd caches the hashes that it computed while compacting, which cover less data. Revision 0, the newest,
+		// makes it compute a new one.
 		ask = 0
 		if err := compact(ctx, c, revision); err != nil {
 			return 0, 0, fmt.Errorf("compact %s up to revision %d: %w", m.Name, revision, err)
@@ -155,8 +153,8 @@ func (e *etcd) Hash(ctx context.Context, m reckon.Member, revision int64, dial r
 		if !behind && !errors.Is(rpctypes.Error(err), rpctypes.ErrFutureRev) {
 			return 0, 0, fmt.Errorf("hash %s at revision %d: %w", m.Name, revision, err)
 		}
-		if time.Since(asked) > hashPatience {
-			return 0, 0, fmt.Errorf("hash %s: it has not had revision %d for %v, and other members have it", m.Name, revision, hashPatience)
+		if time.Since(asked) > hashTimeout {
+			return 0, 0, fmt.Errorf("hash %s: it has not had revision %d for %v, and other members have it", m.Name, revision, hashTimeout)
 		}
 		select {
 		case <-ctx.Done():
@@ -208,7 +206,7 @@ func (e *etcd) Defragment(ctx context.Context, m reckon.Member, dial reckon.Dial
 	return err
 }
 
-// MoveLeadership asks the leader from to have the member to lead.
+// MoveLeadership asks the leader, from, to transfer leadership to the member to.
 func (e *etcd) MoveLeadership(ctx context.Context, from, to reckon.Member, dial reckon.Dial) error {
 	c, err := e.conn(from, dial)
 	if err != nil {
@@ -229,7 +227,7 @@ func (e *etcd) MoveLeadership(ctx context.Context, from, to reckon.Member, dial 
 
 const (
 	hashRetry = 10 * time.Millisecond
-	// hashPatience bounds how long a member may lack a revision that another has, once the cluster has
-	// settled: one whose data differs would never have it.
-	hashPatience = 15 * time.Second
+	// hashTimeout bounds how long a member may lack a revision that another has, once the cluster has settled. A member
+	// whose data has diverged might never reach it.
+	hashTimeout = 15 * time.Second
 )

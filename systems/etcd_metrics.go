@@ -18,9 +18,9 @@ import (
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
-// measured are the metrics of etcd that matter to a reader of a run, by etcd's own names and in its
+// recordedMetrics are the metrics of etcd that matter to a reader of a run, by etcd's own names and in its
 // units (seconds, bytes), and whether a histogram's buckets are recorded as well.
-var measured = map[string]struct{ buckets bool }{
+var recordedMetrics = map[string]struct{ buckets bool }{
 	"etcd_disk_wal_fsync_duration_seconds":      {buckets: true},
 	"etcd_disk_backend_commit_duration_seconds": {buckets: true},
 	"etcd_network_peer_round_trip_time_seconds": {},
@@ -50,21 +50,21 @@ var measured = map[string]struct{ buckets bool }{
 // there are h_sum and h_count, and where its buckets are measured h_le_X, the number of
 // observations of at most X.
 func (e *etcd) Metrics(ctx context.Context, m reckon.Member, dial reckon.Dial) (map[string]float64, error) {
-	families, err := e.scrape(ctx, m, dial, isMeasured)
+	families, err := e.scrape(ctx, m, dial, isRecordedMetric)
 	if err != nil {
 		return nil, fmt.Errorf("read the metrics of %s: %w", m.Name, err)
 	}
 	sample := map[string]float64{}
-	for name, want := range measured {
+	for name, want := range recordedMetrics {
 		for _, metric := range families[name].GetMetric() {
-			add(sample, name, metric, want.buckets)
+			addMetric(sample, name, metric, want.buckets)
 		}
 	}
 	return sample, nil
 }
 
-func isMeasured(family []byte) bool {
-	_, ok := measured[string(family)]
+func isRecordedMetric(family []byte) bool {
+	_, ok := recordedMetrics[string(family)]
 	return ok
 }
 
@@ -101,7 +101,7 @@ func scrape(ctx context.Context, url string, secure *tls.Config, dial reckon.Dia
 	return parser.TextToMetricFamilies(text)
 }
 
-func add(sample map[string]float64, name string, m *dto.Metric, buckets bool) {
+func addMetric(sample map[string]float64, name string, m *dto.Metric, buckets bool) {
 	switch {
 	case m.Counter != nil:
 		sample[name] += m.Counter.GetValue()
@@ -126,17 +126,17 @@ func add(sample map[string]float64, name string, m *dto.Metric, buckets bool) {
 //go:embed etcd_metrics.txt
 var metricNames string
 
-// Measures returns an error for a metric that etcd does not have.
+// Measures returns an error if etcd has no metric of that name.
 func (*etcd) Measures(name string) error {
 	known := strings.Fields(metricNames)
 	if slices.Contains(known, name) {
 		return nil
 	}
-	return flags.Suggest("metric", name, near(name, known))
+	return flags.Suggest("metric", name, similarMetrics(name, known))
 }
 
-// near returns the names that begin as this one does, as far as any do; some of the others if none do.
-func near(name string, known []string) (some []string) {
+// similarMetrics returns the known names that share the longest prefix with name, or a few examples if none does.
+func similarMetrics(name string, known []string) (some []string) {
 	for ; name != "" && len(some) == 0; name = name[:max(0, strings.LastIndexByte(name, '_'))] {
 		for _, k := range known {
 			if strings.HasPrefix(k, name) {
@@ -160,7 +160,7 @@ func (e *etcd) Measure(ctx context.Context, m reckon.Member, name string, dial r
 	sample := map[string]float64{}
 	for f, all := range families {
 		for _, metric := range all.GetMetric() {
-			add(sample, f, metric, false)
+			addMetric(sample, f, metric, false)
 		}
 	}
 	return sample[name], nil // one with labels is not there before it has counted something

@@ -16,7 +16,7 @@ func outcome(op reckon.Op, sent bool, err error) history.Outcome {
 	switch {
 	case err == nil:
 		return history.OK
-	case op.Kind == history.Read, !sent, definite(op.Verb, err):
+	case op.Kind == history.Read, !sent, isDefiniteFailure(op.Verb, err):
 		return history.Failed
 	}
 	return history.Unknown
@@ -29,11 +29,11 @@ type refusal struct {
 	why string
 }
 
-// unheard are refusals of every kind of write. With any other error, the outcome of a keep-alive is
-// Unknown: a member that does not lead passes it on to the leader, again and again until it gets an
-// answer (LeaseRenew in etcdserver/v3_server.go), and what it says in the end is about its last attempt.
-// An earlier one may have renewed the lease, also where the last found no leader, or no lease.
-var unheard = []refusal{
+// interceptorRefusals are definite for every kind of write. With any other error, the outcome of a keep-alive is
+// Unknown. A follower forwards it to the leader until it gets a response (LeaseRenew in etcdserver/v3_server.go), and
+// reports only the last attempt. An earlier attempt may have renewed the lease, even if the last found no leader or no
+// lease.
+var interceptorRefusals = []refusal{
 	{rpctypes.ErrGRPCNotCapable, "etcdserver/api/v3rpc/interceptor.go newUnaryInterceptor, newStreamInterceptor: refused before its handler"},
 	{rpctypes.ErrGRPCNotSupportedForLearner, "etcdserver/api/v3rpc/interceptor.go newUnaryInterceptor, newStreamInterceptor: refused before its handler"},
 	{rpctypes.ErrGRPCInvalidClientAPIVersion, "etcdserver/api/v3rpc/interceptor.go newUnaryInterceptor, newStreamInterceptor: refused before its handler"},
@@ -75,12 +75,12 @@ var plainRefusals = []struct{ message, why string }{
 	{"trying to send message larger than max", "gRPC's client does not send it"},
 }
 
-// definite reports whether the error guarantees that the write had no effect.
-func definite(verb history.Verb, err error) bool {
-	message := rpctypes.ErrorDesc(err) // of gRPC's errors as of those that etcd's client makes of them, which not all of these are
+// isDefiniteFailure reports whether the error guarantees that the write had no effect.
+func isDefiniteFailure(verb history.Verb, err error) bool {
+	message := rpctypes.ErrorDesc(err) // works for gRPC's errors and for those that etcd's client has converted
 	is := func(r refusal) bool { return message == rpctypes.ErrorDesc(r.err) }
 	switch {
-	case slices.ContainsFunc(unheard, is):
+	case slices.ContainsFunc(interceptorRefusals, is):
 		return true
 	case verb == history.KeepAlive:
 		return false

@@ -39,7 +39,7 @@ func (e *etcd) checkFlags() error {
 	var refused []string
 	var first error
 	for _, f := range e.flags {
-		if err := e.settable(f); err != nil {
+		if err := e.checkSettable(f); err != nil {
 			refused, first = append(refused, f.name), cmp.Or(first, err)
 		}
 	}
@@ -60,8 +60,8 @@ func (e *etcd) checkFlags() error {
 	return e.checkTimeouts()
 }
 
-// settable returns the reason why --etcd-flag may not set the flag, or nil.
-func (e *etcd) settable(f assignment) error {
+// checkSettable returns the reason why --etcd-flag may not set the flag, or nil.
+func (e *etcd) checkSettable(f assignment) error {
 	member, plain := f.forMember()
 	if member != "" && (plain.name == "election-timeout" || plain.name == "pre-vote") {
 		return nil
@@ -69,11 +69,11 @@ func (e *etcd) settable(f assignment) error {
 	if why, ok := managedFlags[plain.name]; ok {
 		return errors.New(why)
 	}
-	return e.tls.allows(plain.name)
+	return e.tls.checkFlag(plain.name)
 }
 
-// forgets reports whether a member compacts the history while the run lasts.
-func (e *etcd) forgets() bool {
+// autoCompacts reports whether any member compacts its history during the run.
+func (e *etcd) autoCompacts() bool {
 	return slices.ContainsFunc(e.configurations(), func(member string) bool {
 		return strings.Trim(e.flagOf(member, "auto-compaction-retention"), "0smh") != ""
 	})
@@ -83,19 +83,19 @@ func (e *etcd) forgets() bool {
 func (e *etcd) flag(name string) string { return e.flagOf("", name) }
 
 const (
-	// mostRequest is what etcd takes by itself (DefaultMaxRequestBytes in embed/config.go).
-	mostRequest = 3 << 19
-	// mostSent is what etcd's client sends (defaultMaxCallSendMsgSize in options.go).
-	mostSent = 2 << 20
+	// defaultMaxRequestBytes is etcd's default request limit (DefaultMaxRequestBytes in embed/config.go).
+	defaultMaxRequestBytes = 3 << 19
+	// maxSendBytes is the send limit of etcd's client (defaultMaxCallSendMsgSize in options.go).
+	maxSendBytes = 2 << 20
 )
 
-// LargestRequest returns the least of what members take and clients send.
+// LargestRequest returns the smallest request limit of the members and the client, in bytes.
 func (e *etcd) LargestRequest() int {
-	least := mostSent
+	least := maxSendBytes
 	for _, member := range e.configurations() {
 		n, err := strconv.Atoi(e.flagOf(member, "max-request-bytes"))
 		if err != nil {
-			n = mostRequest
+			n = defaultMaxRequestBytes
 		}
 		least = min(least, n)
 	}

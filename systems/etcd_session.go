@@ -55,10 +55,10 @@ func (s *sessions) end(id clientv3.LeaseID) (lapsed time.Duration, ok bool) {
 	return lapsed, true
 }
 
-// expired completes the revocation of a session that the store no longer has. That is an answer, as that to the
-// deletion of a key which is not there: counted as a failure, it would look like an outage of a store that serves.
-// etcd's refusal names no revision, so a read asks for one.
-func (c *etcdClient) expired(ctx context.Context, op *reckon.Op, refusal error) error {
+// finishExpiredRevoke completes the revocation of a session that has already expired. Like the deletion of a missing
+// key, it counts as a success: a failure would look like an outage. etcd's error has no revision, so a read fetches
+// one.
+func (c *etcdClient) finishExpiredRevoke(ctx context.Context, op *reckon.Op, refusal error) error {
 	op.Lapsed = max(op.Lapsed, time.Nanosecond)
 	resp, err := c.kv.Get(ctx, "lease/", clientv3.WithCountOnly())
 	if err != nil {

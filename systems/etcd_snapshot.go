@@ -42,21 +42,21 @@ func (e *etcd) Save(ctx context.Context, m reckon.Member, file string, dial reck
 			_, err = f.Write(part.Blob)
 		}
 	}
-	if err = errors.Join(ignoreEnd(err), f.Close()); err != nil {
+	if err = errors.Join(ignoreEOF(err), f.Close()); err != nil {
 		return 0, err
 	}
 	revision, err = revisionOf(file)
 	return max(revision, e.dataset().Revision), err
 }
 
-func ignoreEnd(err error) error {
+func ignoreEOF(err error) error {
 	if err == io.EOF {
 		return nil
 	}
 	return err
 }
 
-// viewChanges lends out the bucket "key" of a database of etcd, which has its changes in order of revision.
+// viewChanges calls view with a cursor on the bucket "key" of an etcd database, which holds changes in revision order.
 func viewChanges(file string, view func(*bbolt.Cursor) error) error {
 	db, err := bbolt.Open(file, 0o400, &bbolt.Options{ReadOnly: true})
 	if err != nil {
@@ -76,15 +76,15 @@ func viewChanges(file string, view func(*bbolt.Cursor) error) error {
 func revisionOf(file string) (revision int64, err error) {
 	err = viewChanges(file, func(c *bbolt.Cursor) error {
 		last, _ := c.Last()
-		revision, _ = placeOf(last)
+		revision, _ = parseRevisionKey(last)
 		return nil
 	})
 	return max(revision, reckon.FirstRevision), err
 }
 
-// placeOf reads a key of that bucket: the revision, "_", a number within the revision, and "t" for a deletion
+// parseRevisionKey parses a key of the bucket "key": the revision, "_", a sub-revision, and "t" for a deletion
 // (server/storage/mvcc/revision.go). The revision is 0 for anything else.
-func placeOf(key []byte) (revision int64, deleted bool) {
+func parseRevisionKey(key []byte) (revision int64, deleted bool) {
 	const size = 8 + 1 + 8
 	if len(key) < size {
 		return 0, false
@@ -101,8 +101,8 @@ func (e *etcd) Saved(file string) iter.Seq2[history.Change, error] {
 				if err := proto.Unmarshal(value, kv); err != nil {
 					return err
 				}
-				changed := change(&mvccpb.Event{Kv: kv})
-				changed.Revision, changed.Deleted = placeOf(key)
+				changed := changeFromEvent(&mvccpb.Event{Kv: kv})
+				changed.Revision, changed.Deleted = parseRevisionKey(key)
 				ours := len(kv.Key) > 0 // an earlier bump left an entry without a key
 				if ours {
 					changed, ours = e.ownChange(changed, string(kv.Value))
@@ -119,14 +119,14 @@ func (e *etcd) Saved(file string) iter.Seq2[history.Change, error] {
 	}
 }
 
-// Bumped adds the two flags of etcdutl, which takes neither without the other.
+// Bumped adds --bump-revision and --mark-compacted to the restore command. etcdutl accepts neither without the other.
 func (*etcd) Bumped(restore reckon.Command, by int64) reckon.Command {
 	restore.Args = append(restore.Args, "--bump-revision", strconv.FormatInt(by, 10), "--mark-compacted")
 	return restore
 }
 
-// Restored runs etcdutl snapshot restore. The members are those of a new cluster, so that none of the old one
-// that is still somewhere can join them.
+// Restored returns the command etcdutl snapshot restore. It uses a new cluster token, so that no surviving member of
+// the old cluster can join.
 func (e *etcd) Restored(file string, m reckon.Member, peers []reckon.Member) reckon.Command {
 	return e.restoreCommand(file, m, peers, "reckon-restored")
 }

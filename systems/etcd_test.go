@@ -171,7 +171,7 @@ func (c *cluster) measures() {
 		if err != nil {
 			c.t.Fatal(err)
 		}
-		for name := range measured {
+		for name := range recordedMetrics {
 			_, plain := sample[name]
 			_, histogram := sample[name+"_count"]
 			if !plain && !histogram && !later[name] {

@@ -19,8 +19,8 @@ import (
 
 var _ reckon.Certified = (*etcd)(nil)
 
-// encryption is etcd's TLS, where a run has it. Both ends show a certificate of the run.
-type encryption struct {
+// tlsSettings is the TLS setup of a run. Both ends of a connection present a certificate of the run.
+type tlsSettings struct {
 	of    string            // the connections that have it
 	store certificate.Store // "" before the run has any
 	host  string            // whose certificate this process shows
@@ -34,24 +34,24 @@ const (
 	clientsTLS = "clients"
 )
 
-func (t *encryption) bind(fs *pflag.FlagSet) {
+func (t *tlsSettings) bind(fs *pflag.FlagSet) {
 	flags.ChoiceVar(fs, &t.of, "tls", noTLS, []string{noTLS, allTLS, peersTLS, clientsTLS},
 		"which connections use mutual TLS, with certificates generated for the run")
 }
 
-func (t encryption) peers() bool   { return t.of == allTLS || t.of == peersTLS }
-func (t encryption) clients() bool { return t.of == allTLS || t.of == clientsTLS }
+func (t tlsSettings) peers() bool   { return t.of == allTLS || t.of == peersTLS }
+func (t tlsSettings) clients() bool { return t.of == allTLS || t.of == clientsTLS }
 
-// trips is how many round trips a new connection takes: one for TCP, one for the settings of HTTP/2, and
+// handshakeRoundTrips is how many round trips a new connection takes: one for TCP, one for the settings of HTTP/2, and
 // one for TLS 1.3.
-func (t encryption) trips() time.Duration {
+func (t tlsSettings) handshakeRoundTrips() time.Duration {
 	if t.clients() {
 		return 3
 	}
 	return 2
 }
 
-func (t encryption) validate(s reckon.Setting) error {
+func (t tlsSettings) validate(s reckon.Setting) error {
 	if t.of != noTLS && s.Simulated {
 		return fmt.Errorf("--tls %s: simulated clusters have no TLS", t.of)
 	}
@@ -59,7 +59,7 @@ func (t encryption) validate(s reckon.Setting) error {
 }
 
 // flags returns what member m needs for its side. Whoever connects must show a certificate, too.
-func (t encryption) flags(m reckon.Member) (all assignments) {
+func (t tlsSettings) flags(m reckon.Member) (all assignments) {
 	for _, side := range []struct {
 		on     bool
 		prefix string
@@ -76,10 +76,9 @@ func (t encryption) flags(m reckon.Member) (all assignments) {
 	return all
 }
 
-// allows returns an error for a flag of etcd that would be ignored, as what it is about has no TLS, and
-// for one that says which certificates there are. All others are the user's: cipher suites, versions,
-// and whether clients must show a certificate.
-func (t encryption) allows(flag string) error {
+// checkFlag returns an error for an etcd flag that names certificates, or that etcd would ignore because those
+// connections have no TLS. The user may set all others, such as cipher suites, versions and client authentication.
+func (t tlsSettings) checkFlag(flag string) error {
 	side, on := "all or clients", t.clients()
 	if strings.HasPrefix(flag, "peer-") {
 		side, on = "all or peers", t.peers()
@@ -102,12 +101,12 @@ func (t encryption) allows(flag string) error {
 	return nil
 }
 
-// Certified returns who shows a certificate: members do where any connection has TLS.
+// Certified returns who needs a certificate. Members do if any connection has TLS.
 func (e *etcd) Certified() reckon.Certificates {
 	return reckon.Certificates{Members: e.tls.peers() || e.tls.clients(), Clients: e.tls.clients(), RSA: e.needsRSA()}
 }
 
-// Shown returns an address of the member that has TLS.
+// Shown returns an address at which the member presents its certificate.
 func (e *etcd) Shown(m reckon.Member) string {
 	if e.tls.clients() {
 		return clientAddress(m)
@@ -119,7 +118,7 @@ func (e *etcd) Shown(m reckon.Member) string {
 func (e *etcd) Trust(s certificate.Store, host string) { e.tls.store, e.tls.host = s, host }
 
 // config returns the settings for connections to members, nil where those are in plaintext.
-func (t encryption) config() (*tls.Config, error) {
+func (t tlsSettings) config() (*tls.Config, error) {
 	if !t.clients() {
 		return nil, nil
 	}
@@ -135,7 +134,7 @@ func (t encryption) config() (*tls.Config, error) {
 }
 
 // credentials returns the same for a connection of plain gRPC.
-func (t encryption) credentials() (credentials.TransportCredentials, error) {
+func (t tlsSettings) credentials() (credentials.TransportCredentials, error) {
 	c, err := t.config()
 	if c == nil {
 		return insecure.NewCredentials(), err
@@ -157,7 +156,7 @@ func scheme(secure bool) string {
 }
 
 // environ returns what etcdctl, and programs that read its variables, need to connect.
-func (t encryption) environ() []string {
+func (t tlsSettings) environ() []string {
 	if !t.clients() || t.store == "" {
 		return nil
 	}

@@ -16,23 +16,23 @@ import (
 // authenticate is the request by which a user gets a token.
 const authenticate = "/etcdserverpb.Auth/Authenticate"
 
-// tokens has the token with which all requests of a guest come. Clients of their own would each ask for
-// one, which costs the cluster a consensus and the time that a password's hash takes.
+// tokens holds the one auth token that all requests of a guest share. Each new token costs the cluster a consensus
+// round and a password hash.
 type tokens struct {
 	access reckon.Access
-	asking turn
+	asking contextMutex
 
 	mu    sync.Mutex
 	token string    // "" where the cluster wants none
 	got   time.Time // when the cluster said so; zero before
 }
 
-// tokenRest is the least time between two requests for a token.
-const tokenRest = time.Second
+// minTokenInterval is the least time between two requests for a token.
+const minTokenInterval = time.Second
 
-// with makes the request, and once more where its token has ended: etcd refuses such a request before
-// it does anything.
-func (t *tokens) with(ctx context.Context, cc *grpc.ClientConn, method string, request func(context.Context) error) error {
+// callWithToken sends the request, and retries it once with a new token if the token was rejected. That is safe,
+// because etcd rejects such a request before it has any effect.
+func (t *tokens) callWithToken(ctx context.Context, cc *grpc.ClientConn, method string, request func(context.Context) error) error {
 	if method == authenticate {
 		return request(ctx)
 	}
@@ -40,26 +40,26 @@ func (t *tokens) with(ctx context.Context, cc *grpc.ClientConn, method string, r
 	if err != nil {
 		return err
 	}
-	err = request(bearing(ctx, token))
-	if !ended(err) {
+	err = request(withToken(ctx, token))
+	if !isTokenError(err) {
 		return err
 	}
 	if other, failed := t.renew(ctx, cc, token); failed == nil && other != token {
-		return request(bearing(ctx, other))
+		return request(withToken(ctx, other))
 	}
 	return err
 }
 
-// bearing returns the context of a request that has the token.
-func bearing(ctx context.Context, token string) context.Context {
+// withToken adds the token, if any, to the context's outgoing metadata.
+func withToken(ctx context.Context, token string) context.Context {
 	if token == "" {
 		return ctx
 	}
 	return metadata.AppendToOutgoingContext(ctx, rpctypes.TokenFieldNameGRPC, token)
 }
 
-// ended reports whether the error says that the token has, or that there has to be one.
-func ended(err error) bool {
+// isTokenError reports whether the error says that the token is invalid, outdated or missing.
+func isTokenError(err error) bool {
 	switch rpctypes.ErrorDesc(err) {
 	case rpctypes.ErrorDesc(rpctypes.ErrGRPCInvalidAuthToken), rpctypes.ErrorDesc(rpctypes.ErrGRPCAuthOldRevision), rpctypes.ErrorDesc(rpctypes.ErrGRPCUserEmpty):
 		return true
@@ -67,29 +67,28 @@ func ended(err error) bool {
 	return false
 }
 
-// get returns the token, and asks for the first.
+// get returns the token, and requests one on first use.
 func (t *tokens) get(ctx context.Context, cc *grpc.ClientConn) (string, error) {
 	if t.access.Token != "" || t.access.User == "" {
 		return t.access.Token, nil
 	}
-	if token, got := t.have(); !got.IsZero() {
+	if token, got := t.current(); !got.IsZero() {
 		return token, nil
 	}
 	return t.renew(ctx, cc, "")
 }
 
-// renew returns another token than the old one, which a member refused; the old one where the cluster has
-// just given that. Meanwhile other requests go on with the old one: a member that is cut off drops it before others
-// do, and cannot give a new one.
+// renew replaces the token old, which a member rejected, unless it is younger than minTokenInterval. Other requests
+// keep using the old token meanwhile: a partitioned member drops it before the others do, and cannot issue a new one.
 func (t *tokens) renew(ctx context.Context, cc *grpc.ClientConn, old string) (string, error) {
 	if t.access.Token != "" || t.access.User == "" {
 		return old, nil
 	}
-	if err := t.asking.take(ctx); err != nil {
+	if err := t.asking.lock(ctx); err != nil {
 		return "", err
 	}
-	defer t.asking.end()
-	if token, got := t.have(); !got.IsZero() && (token != old || time.Since(got) < tokenRest) {
+	defer t.asking.unlock()
+	if token, got := t.current(); !got.IsZero() && (token != old || time.Since(got) < minTokenInterval) {
 		return token, nil
 	}
 	ctx = context.WithValue(ctx, traceKey{}, nil) // it is not the operation that is sent
@@ -97,7 +96,7 @@ func (t *tokens) renew(ctx context.Context, cc *grpc.ClientConn, old string) (st
 	switch {
 	case err == nil:
 	case rpctypes.ErrorDesc(err) == rpctypes.ErrorDesc(rpctypes.ErrGRPCAuthNotEnabled):
-		answer = &pb.AuthenticateResponse{} // whoever comes is served, as etcdctl has it
+		answer = &pb.AuthenticateResponse{} // go on without a token, as etcdctl does
 	default:
 		return "", err
 	}
@@ -107,7 +106,7 @@ func (t *tokens) renew(ctx context.Context, cc *grpc.ClientConn, old string) (st
 	return t.token, nil
 }
 
-func (t *tokens) have() (token string, got time.Time) {
+func (t *tokens) current() (token string, got time.Time) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.token, t.got

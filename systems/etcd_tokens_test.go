@@ -37,7 +37,7 @@ func TestTokens(t *testing.T) {
 	healthy := answering(t, func(context.Context) (string, error) { given++; return fmt.Sprint("token ", given), nil })
 	asked := make(chan bool)
 	alone := answering(t, func(ctx context.Context) (string, error) { close(asked); <-ctx.Done(); return "", ctx.Err() })
-	k := &tokens{access: reckon.Access{User: "visitor", Password: "secret"}, asking: make(turn, 1)}
+	k := &tokens{access: reckon.Access{User: "visitor", Password: "secret"}, asking: make(contextMutex, 1)}
 	var seen []string
 	request := func(refused string) func(context.Context) error {
 		return func(ctx context.Context) error {
@@ -52,26 +52,26 @@ func TestTokens(t *testing.T) {
 	}
 	do := func(refused string) {
 		t.Helper()
-		if err := k.with(t.Context(), healthy, "", request(refused)); err != nil {
+		if err := k.callWithToken(t.Context(), healthy, "", request(refused)); err != nil {
 			t.Error(err)
 		}
 	}
 	do("")
-	k.got = k.got.Add(-tokenRest)
+	k.got = k.got.Add(-minTokenInterval)
 	ctx, cancel := context.WithCancel(t.Context())
 	cutOff := make(chan error)
-	go func() { cutOff <- k.with(ctx, alone, "", request("token 1")) }()
+	go func() { cutOff <- k.callWithToken(ctx, alone, "", request("token 1")) }()
 	<-asked
 	do("")
 	cancel()
-	if err := <-cutOff; !ended(err) {
+	if err := <-cutOff; !isTokenError(err) {
 		t.Errorf("through the member that is cut off: %v", err)
 	}
 	do("token 1")
 	if want := []string{"token 1", "token 1", "token 2"}; !slices.Equal(seen, want) {
 		t.Errorf("requests came with %q, want %q", seen, want)
 	}
-	if err := k.with(t.Context(), healthy, "", request("token 2")); !ended(err) || given != 2 {
+	if err := k.callWithToken(t.Context(), healthy, "", request("token 2")); !isTokenError(err) || given != 2 {
 		t.Errorf("the new token is refused as well: %v, after %d requests for one", err, given)
 	}
 }
@@ -80,9 +80,9 @@ func TestTokens(t *testing.T) {
 func TestNoTokens(t *testing.T) {
 	asked := 0
 	cc := answering(t, func(context.Context) (string, error) { asked++; return "", rpctypes.ErrGRPCAuthNotEnabled })
-	k := &tokens{access: reckon.Access{User: "visitor", Password: "secret"}, asking: make(turn, 1)}
+	k := &tokens{access: reckon.Access{User: "visitor", Password: "secret"}, asking: make(contextMutex, 1)}
 	for range 3 {
-		if err := k.with(t.Context(), cc, "", func(context.Context) error { return nil }); err != nil {
+		if err := k.callWithToken(t.Context(), cc, "", func(context.Context) error { return nil }); err != nil {
 			t.Error(err)
 		}
 	}

@@ -22,11 +22,11 @@ import (
 
 var _ reckon.Initializer = (*etcd)(nil)
 
-// users is etcd's authentication, where a run has it: clients come as a user whose only right is to read
-// and write every key, and reckon's own questions as root.
+// users configures etcd's authentication. Clients log in as a user that may only read and write keys, and reckon's own
+// queries run as root.
 //
-// They carry tokens of their own making (JWT, RFC 7519) instead of asking etcd for one with a password:
-// etcd hands out tokens by consensus, so that a member without a leader could not be asked for anything.
+// Both sign their own tokens (JWT, RFC 7519) instead of logging in with a password. etcd issues tokens by consensus, so
+// a member without a leader could not be queried otherwise.
 type users struct {
 	on    bool
 	guest *guest // the cluster is someone else's, and has users of its own; nil where it is reckon's
@@ -37,8 +37,8 @@ const (
 	client = "client" // a user, and the role that it has
 )
 
-// authRevision is how often etcd's users have changed once Initialize has made them. A token names the
-// revision that it is for, and etcd refuses reads with any other.
+// authRevision is etcd's auth revision after Initialize. A token names its revision, and etcd refuses reads with any
+// other.
 const authRevision = 7
 
 // tokenKey is the secret by which members tell that a token is genuine. It is a file that every process
@@ -49,7 +49,7 @@ func (u *users) bind(fs *pflag.FlagSet) {
 	flags.BoolVar(fs, &u.on, "auth", false, "enable authentication; clients log in as a user that may read and write every key")
 }
 
-// flags returns what members need to know.
+// flags returns the etcd flags with which members verify tokens.
 func (u users) flags() assignments {
 	if !u.on {
 		return nil
@@ -57,34 +57,35 @@ func (u users) flags() assignments {
 	return assignments{{"auth-token", "jwt,sign-method=HS256,priv-key=" + tokenKey}}
 }
 
-// as returns the options for connections of the user.
-func (u users) as(user string) []grpc.DialOption {
+// dialOptions returns the options for connections of the user.
+func (u users) dialOptions(user string) []grpc.DialOption {
 	switch {
 	case u.guest != nil:
 		return u.guest.options()
 	case !u.on:
 		return nil
 	}
-	return []grpc.DialOption{grpc.WithPerRPCCredentials(bearer(sync.OnceValues(func() (string, error) { return signed(user) })))}
+	return []grpc.DialOption{grpc.WithPerRPCCredentials(bearer(sync.OnceValues(func() (string, error) { return signToken(user) })))}
 }
 
-// environ has etcdctl, and client programs of the user's, come as root. etcd's Go client takes the token too.
+// environ returns the variable that logs etcdctl and the user's client programs in as root. etcd's Go client accepts
+// the token too.
 func (u users) environ() []string {
 	if !u.on {
 		return nil
 	}
-	token, err := signed(root)
+	token, err := signToken(root)
 	if err != nil {
 		return nil // members cannot read the key either, and say so
 	}
 	return []string{"ETCDCTL_AUTH_JWT_TOKEN=" + token}
 }
 
-// bearer proves with each request who somebody is: it returns the token, which is signed once.
+// bearer supplies the token for each request. The token is signed only once.
 type bearer func() (string, error)
 
-// signed returns a token for the user.
-func signed(user string) (string, error) {
+// signToken returns a token for the user.
+func signToken(user string) (string, error) {
 	key, err := os.ReadFile(tokenKey)
 	if err != nil {
 		return "", err
@@ -128,7 +129,7 @@ func (e *etcd) Login() (user, password string) {
 	return client, clientPassword
 }
 
-// Initialize makes the users, and has the cluster serve nobody else from then on.
+// Initialize creates the users and enables authentication, if --auth is set.
 func (e *etcd) Initialize(ctx context.Context, through reckon.Member, dial reckon.Dial) error {
 	if !e.users.on {
 		return nil

@@ -18,11 +18,11 @@ import (
 const (
 	// reopenAfter is the pause before a stream that was lost is opened again.
 	reopenAfter = 100 * time.Millisecond
-	// catchUp bounds how long a stream may take at the end to report that it has all events.
-	catchUp = 5 * time.Second
-	// askProgress is how often it is asked for that. etcd leaves a request unanswered while the
+	// catchUpTimeout bounds how long a stream may take at the end to report that it has all events.
+	catchUpTimeout = 5 * time.Second
+	// progressInterval is how often it is asked for that. etcd leaves a request unanswered while the
 	// stream is behind.
-	askProgress = 100 * time.Millisecond
+	progressInterval = 100 * time.Millisecond
 )
 
 // Watch uses the API directly: etcd's client would hide events that a stream received twice, or out
@@ -40,7 +40,7 @@ func (c *etcdClient) Watch(ctx context.Context, w reckon.Watch, record func(hist
 		case <-time.After(reopenAfter):
 		}
 	}
-	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), catchUp)
+	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), catchUpTimeout)
 	defer cancel()
 	for !s.done && last.Err() == nil { // on a stream of its own, so that it ends with an answer
 		s.finish(last)
@@ -49,15 +49,15 @@ func (c *etcdClient) Watch(ctx context.Context, w reckon.Watch, record func(hist
 	record(history.Notice{Kind: history.WatchClosed})
 }
 
-// etcdWatch is a stream over its connections.
+// etcdWatch is one logical watch that continues across reconnections.
 type etcdWatch struct {
 	client *etcdClient
 	plan   reckon.Watch
 	record func(history.Notice)
 	member int   // whose turn it is
-	next   int64 // the revision from which on events are missing; 0: none was named yet
+	next   int64 // the first revision not yet received; 0 if unknown
 	done   bool  // the store said that there is nothing more
-	early  int   // how often a member, asked for that, was not yet as far as where the stream begins
+	early  int   // how often, in finish, a member had not yet reached the watch's start revision
 }
 
 // run keeps the stream open through one member, until it is lost or to be moved.
@@ -69,7 +69,7 @@ func (s *etcdWatch) run(ctx context.Context) {
 	}
 	err := s.connect(ctx, false, func(stream pb.Watch_WatchClient) {
 		if s.plan.Progress > 0 {
-			go askHowFar(ctx, stream, s.plan.Progress)
+			go pollProgress(ctx, stream, s.plan.Progress)
 		}
 	})
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
@@ -80,18 +80,18 @@ func (s *etcdWatch) run(ctx context.Context) {
 
 // finish opens the stream once more, and asks whether it has everything.
 func (s *etcdWatch) finish(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, catchUp/2)
+	ctx, cancel := context.WithTimeout(ctx, catchUpTimeout/2)
 	defer cancel()
 	err := s.connect(ctx, true, func(stream pb.Watch_WatchClient) {
-		go askHowFar(ctx, stream, askProgress)
+		go pollProgress(ctx, stream, progressInterval)
 	})
 	if !s.done {
 		s.record(history.Notice{Kind: history.WatchLost, Member: s.name(), Error: err.Error()})
 	}
 }
 
-// askHowFar asks the stream for its progress, until it ends.
-func askHowFar(ctx context.Context, stream pb.Watch_WatchClient, every time.Duration) {
+// pollProgress asks the stream for its progress, until it ends.
+func pollProgress(ctx context.Context, stream pb.Watch_WatchClient, every time.Duration) {
 	for ctx.Err() == nil {
 		if stream.Send(&pb.WatchRequest{RequestUnion: &pb.WatchRequest_ProgressRequest{ProgressRequest: &pb.WatchProgressRequest{}}}) != nil {
 			return // the stream's end is received as well
@@ -140,7 +140,7 @@ func (s *etcdWatch) connect(ctx context.Context, last bool, opened func(pb.Watch
 			return err
 		}
 		for _, e := range resp.Events {
-			begun = append(begun, change(e))
+			begun = append(begun, changeFromEvent(e))
 		}
 		if resp.Fragment {
 			continue
@@ -196,8 +196,8 @@ func (s *etcdWatch) notice(resp *pb.WatchResponse, changes []history.Change) his
 	return n
 }
 
-// change returns the event as the record has changes.
-func change(e *mvccpb.Event) history.Change {
+// changeFromEvent converts an etcd event to a history.Change.
+func changeFromEvent(e *mvccpb.Event) history.Change {
 	kv := e.Kv
 	return history.Change{
 		Revision: kv.ModRevision, Version: kv.Version, Created: kv.CreateRevision,

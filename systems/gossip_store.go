@@ -36,11 +36,10 @@ func init() {
 	})
 }
 
-// gossipStore is the System of the word gossip.
+// gossipStore implements the system gossip.
 //
-// It has no leader. Where a fault strikes the leader, the member that the seed draws among those
-// that serve stands in for it: each claims to lead a term of its own, and the highest term counts
-// (see reckon.Serving).
+// It has no leader. For faults that target the leader, the seed picks a stand-in among the serving members: each claims
+// to lead a term of its own, and the highest term counts (see reckon.Serving).
 type gossipStore struct {
 	tuning gossip.Tuning
 	seed   uint64
@@ -63,14 +62,14 @@ func (g *gossipStore) Command(m reckon.Member, peers []reckon.Member) reckon.Com
 
 // Validate refuses what a member would refuse when it starts.
 func (g *gossipStore) Validate(s reckon.Setting) error {
-	return cmp.Or(g.tuning.Valid(), encryption{}.checkRoundTrips(s))
+	return cmp.Or(g.tuning.Valid(), tlsSettings{}.checkRoundTrips(s))
 }
 
 // roundsToAgree is how many rounds of anti-entropy members may take to agree: usually 3 s, the
 // bound on the 99th percentile after a heal.
 const roundsToAgree = 12
 
-// Serving: a member answers from its own state, and no other has to agree.
+// Serving reports that a member serves reads from its own state, without a quorum.
 func (g *gossipStore) Serving() reckon.Serving {
 	return reckon.Serving{Read: "a get of its own state", Leaderless: true, Agree: roundsToAgree * g.tuning.Interval}
 }
@@ -78,9 +77,8 @@ func (g *gossipStore) Serving() reckon.Serving {
 // Revisions returns each member's own count of what it applied.
 func (g *gossipStore) Revisions() reckon.Revisions { return reckon.LocalRevisions }
 
-// Guarantees returns true for two kinds: members become equal once they can reach each other, and
-// an acknowledged write is lost only to a later one. There is no order of all operations, and no
-// account of all changes.
+// Guarantees returns false for the checks that need a total order of operations or a full change log. The store
+// promises only that connected members converge, and that only a later write replaces an acknowledged one.
 func (g *gossipStore) Guarantees(check string) bool {
 	return !slices.Contains([]string{"linearizable", "durable", "replicas"}, check)
 }
@@ -104,7 +102,7 @@ func (g *gossipStore) Tools(members []reckon.Member) reckon.Tools {
 
 // Status asks the member alone. See gossipStore for what leading means.
 func (g *gossipStore) Status(ctx context.Context, m reckon.Member, dial reckon.Dial) (reckon.Status, error) {
-	c, err := g.conns.to(m, dial, encryption{})
+	c, err := g.conns.connTo(m, dial, tlsSettings{})
 	resp, err := askStatus(ctx, m, c, err)
 	if err != nil {
 		return reckon.Status{}, err
@@ -129,7 +127,7 @@ func (g *gossipStore) Metrics(ctx context.Context, m reckon.Member, dial reckon.
 	sample := map[string]float64{}
 	for name, family := range families {
 		for _, metric := range family.GetMetric() {
-			add(sample, name, metric, false)
+			addMetric(sample, name, metric, false)
 		}
 	}
 	return sample, nil
@@ -137,7 +135,7 @@ func (g *gossipStore) Metrics(ctx context.Context, m reckon.Member, dial reckon.
 
 // Dial makes etcd's own Go client, which takes the members in turn.
 func (g *gossipStore) Dial(_ context.Context, members []reckon.Member, dial reckon.Dial) (reckon.Client, error) {
-	c, err := newEtcdClient(members, dial, encryption{}, nil)
+	c, err := newEtcdClient(members, dial, tlsSettings{}, nil)
 	if err != nil {
 		return nil, fmt.Errorf("make a gossip client: %w", err)
 	}

@@ -40,9 +40,8 @@ func init() {
 	})
 }
 
-// memory is the System of both words. It is not replicated: its one member always leads, in term 1.
-// Its server keeps nothing on disk, so a restart loses every acknowledged write and violates
-// durability.
+// memory implements the systems memory and memory-liar. It is not replicated: its one member always leads, in term 1.
+// Its server keeps nothing on disk, so a restart loses every acknowledged write and violates durability.
 type memory struct {
 	lies *lies // nil: honest
 
@@ -77,12 +76,12 @@ func (s *memory) Command(m reckon.Member, _ []reckon.Member) reckon.Command {
 	return reckon.Command{Args: args}
 }
 
-// Serving: the one member answers by itself.
+// Serving reports that the single member serves reads by itself.
 func (s *memory) Serving() reckon.Serving { return reckon.Serving{Read: "a read"} }
 
 // Status reports a member that answers as ready and leading.
 func (s *memory) Status(ctx context.Context, m reckon.Member, dial reckon.Dial) (reckon.Status, error) {
-	if _, err := ask[bool](ctx, s.client(m, dial), "Ping", true); err != nil {
+	if _, err := callServer[bool](ctx, s.client(m, dial), "Ping", true); err != nil {
 		return reckon.Status{}, fmt.Errorf("ask %s for its status: %w", m.Name, err)
 	}
 	return reckon.Status{Ready: true, Leader: true, Term: 1}, nil
@@ -108,7 +107,7 @@ func (s *memory) Changes(ctx context.Context, m reckon.Member, dial reckon.Dial)
 		client := s.client(m, dial)
 		var newest int64 // according to the first page: later changes are not part of the answer
 		for from := int64(firstRevision + 1); ; {
-			page, err := ask[memoryPage](ctx, client, "Changes", from)
+			page, err := callServer[memoryPage](ctx, client, "Changes", from)
 			if err != nil {
 				yield(history.Change{}, fmt.Errorf("read the changes of %s: %w", m.Name, err))
 				return
@@ -133,7 +132,7 @@ func (*memory) Revisions() reckon.Revisions { return reckon.GlobalRevisions }
 
 // Hash returns a checksum of the changes up to the revision.
 func (s *memory) Hash(ctx context.Context, m reckon.Member, revision int64, dial reckon.Dial) (at int64, hash uint32, err error) {
-	h, err := ask[memoryHash](ctx, s.client(m, dial), "Hash", revision)
+	h, err := callServer[memoryHash](ctx, s.client(m, dial), "Hash", revision)
 	if err != nil {
 		return 0, 0, fmt.Errorf("hash %s at revision %d: %w", m.Name, revision, err)
 	}
@@ -157,12 +156,12 @@ type memoryClient struct {
 
 	mu     sync.Mutex
 	dial   reckon.Dial
-	conn   *connecting // the newest attempt, nil where there is none
+	conn   *connAttempt // the newest attempt, nil where there is none
 	closed bool
 }
 
-// connecting is one attempt to connect, which all operations of the time share.
-type connecting struct {
+// connAttempt is one attempt to connect, shared by all concurrent operations.
+type connAttempt struct {
 	done   chan struct{} // closed when client and err are set
 	client *rpc.Client
 	err    error
@@ -173,7 +172,7 @@ type connecting struct {
 }
 
 // call asks, and returns when there is an answer, or the connection has failed.
-func (c *connecting) call(method string, request, answer any) error {
+func (c *connAttempt) call(method string, request, answer any) error {
 	c.mu.Lock()
 	if c.open == 0 {
 		c.since = time.Now()
@@ -188,8 +187,8 @@ func (c *connecting) call(method string, request, answer any) error {
 	return err
 }
 
-// silent returns how long the server has left requests unanswered.
-func (c *connecting) silent() time.Duration {
+// unansweredFor returns how long the server has left requests unanswered.
+func (c *connAttempt) unansweredFor() time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.open == 0 {
@@ -213,7 +212,7 @@ func (c *memoryClient) Do(ctx context.Context, op reckon.Op) reckon.Op {
 	if op.Kind == history.Write {
 		method = "Write"
 	}
-	answer, err := ask[memoryAnswer](ctx, c, method, memoryRequest{op.Key, op.Value})
+	answer, err := callServer[memoryAnswer](ctx, c, method, memoryRequest{op.Key, op.Value})
 	op.Outcome = memoryOutcome(op.Kind, err)
 	if unsent := new(unsentError); !errors.As(err, &unsent) {
 		op.Via = c.member
@@ -248,8 +247,8 @@ type unsentError struct{ err error }
 func (e *unsentError) Error() string { return "never sent: " + e.err.Error() }
 func (e *unsentError) Unwrap() error { return e.err }
 
-// ask calls the server's method, and returns when ctx ends at the latest.
-func ask[A any](ctx context.Context, c *memoryClient, method string, request any) (answer A, err error) {
+// callServer calls the server's method, and returns when ctx ends at the latest.
+func callServer[A any](ctx context.Context, c *memoryClient, method string, request any) (answer A, err error) {
 	conn, err := c.connect(ctx)
 	if err != nil {
 		return answer, &unsentError{err}
@@ -259,7 +258,7 @@ func ask[A any](ctx context.Context, c *memoryClient, method string, request any
 	go func() { done <- conn.call(method, request, &late) }()
 	select {
 	case <-ctx.Done():
-		if conn.silent() >= keepaliveTimeout {
+		if conn.unansweredFor() >= keepaliveTimeout {
 			c.drop(conn) // as TCP may take much longer to try again after a cut has healed
 		}
 		return answer, ctx.Err()
@@ -276,14 +275,14 @@ func ask[A any](ctx context.Context, c *memoryClient, method string, request any
 }
 
 // connect waits for a connection.
-func (c *memoryClient) connect(ctx context.Context) (*connecting, error) {
+func (c *memoryClient) connect(ctx context.Context) (*connAttempt, error) {
 	c.mu.Lock()
 	if c.closed {
 		c.mu.Unlock()
 		return nil, errClosed
 	}
 	if c.conn == nil {
-		c.conn = &connecting{done: make(chan struct{})}
+		c.conn = &connAttempt{done: make(chan struct{})}
 		go c.attempt(c.conn, c.dial)
 	}
 	conn := c.conn
@@ -298,7 +297,7 @@ func (c *memoryClient) connect(ctx context.Context) (*connecting, error) {
 }
 
 // attempt connects once. It outlives the operation that began it, so it has a bound of its own.
-func (c *memoryClient) attempt(conn *connecting, dial reckon.Dial) {
+func (c *memoryClient) attempt(conn *connAttempt, dial reckon.Dial) {
 	ctx, cancel := context.WithTimeout(context.Background(), connectTimeout)
 	defer cancel()
 	wire, err := dial(ctx, "tcp", c.address)
@@ -317,8 +316,8 @@ func (c *memoryClient) attempt(conn *connecting, dial reckon.Dial) {
 	}
 }
 
-// drop lets the next operation connect anew.
-func (c *memoryClient) drop(conn *connecting) {
+// drop closes the connection, so that the next operation connects again.
+func (c *memoryClient) drop(conn *connAttempt) {
 	c.mu.Lock()
 	if c.conn == conn {
 		c.conn = nil
