@@ -30,12 +30,12 @@ func FuzzProgram(f *testing.F) {
 			}
 		}
 		p := &program{description: description{Status: statusFields{Ready: "a.ready", Leader: "role=primary", Term: "epoch"}}}
-		if s, err := p.read(text, reckon.Member{Name: "n1"}); err != nil && s != (reckon.Status{}) {
+		if s, err := p.parseStatus(text, reckon.Member{Name: "n1"}); err != nil && s != (reckon.Status{}) {
 			t.Fatalf("%q is %+v, %v", text, s, err)
 		}
 		if a, err := parseAnswer(text); err == nil {
 			for _, path := range fieldsOf(a)[:min(100, len(fieldsOf(a)))] {
-				if _, there := field(a, path); !there {
+				if _, there := lookUpField(a, path); !there {
 					t.Fatalf("%q has %q, which is not found", text, path)
 				}
 			}

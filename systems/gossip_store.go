@@ -83,7 +83,7 @@ func (g *gossipStore) Guarantees(check string) bool {
 	return !slices.Contains([]string{"linearizable", "durable", "replicas"}, check)
 }
 
-// Version is for the record.
+// Version returns the version to record with the run.
 func (g *gossipStore) Version() (string, error) { return "gossip, built in", nil }
 
 // Endpoints returns the members' URLs for clients: they speak etcd's v3 API, without leases and

@@ -8,7 +8,7 @@ import (
 
 // onlyFamilies returns the lines of metrics in Prometheus' text format that belong to wanted
 // families. A member of etcd writes more than a thousand lines, and parsing all of them every
-// second takes the runner as much processor time as everything else that it does.
+// second takes the runner as much CPU time as everything else that it does.
 func onlyFamilies(r io.Reader, wanted func(family []byte) bool) (*bytes.Buffer, error) {
 	var kept bytes.Buffer
 	lines := bufio.NewScanner(r)

@@ -39,7 +39,7 @@ func init() {
 	})
 }
 
-// program is the System of the word: a store that a file describes.
+// program implements the system program: a store that a YAML file describes.
 type program struct {
 	description     description
 	set             assignments // of the description's settings
@@ -49,7 +49,7 @@ type program struct {
 	found           reckon.Prepared
 	files           rootfs.FS // of the members, as it was found
 	seen            seenFields
-	fromZero        atomic.Bool // a leader had the term 0, which stands for none in a reckon.Status: all count one more
+	fromZero        atomic.Bool // a leader reported term 0, which means none in reckon.Status, so add 1 to all
 }
 
 // Validate refuses a run without a description, and settings that it does not have.
@@ -78,22 +78,22 @@ func (p *program) Prepare(ctx context.Context, progress io.Writer) (_ *reckon.Pr
 	if p.files, err = p.fileSystem(ctx, progress); err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(p.needs(), p.knowsUser()); err != nil {
+	if err := cmp.Or(p.checkNeeds(), p.checkUser()); err != nil {
 		return nil, err
 	}
 	p.found = reckon.Prepared{Word: "program", Root: p.files.Root}
-	if p.found.Dir, err = buildPrograms(ctx, p.sources(), progress); err != nil {
+	if p.found.Dir, err = buildPrograms(ctx, p.buildSources(), progress); err != nil {
 		return nil, err
 	}
-	if _, _, err := find(rootfs.FS{}, "client", p.fill().Replace(p.description.Client[0])); err != nil {
+	if _, _, err := findProgram(rootfs.FS{}, "client", p.replacer().Replace(p.description.Client[0])); err != nil {
 		return nil, err
 	}
-	in, name := p.files, p.fill().Replace(p.description.Command[0])
-	if slices.ContainsFunc(p.shared(p.fill()), func(path string) bool { return strings.HasPrefix(name+"/", path+"/") }) {
+	in, name := p.files, p.replacer().Replace(p.description.Command[0])
+	if slices.ContainsFunc(p.sharedPaths(p.replacer()), func(path string) bool { return strings.HasPrefix(name+"/", path+"/") }) {
 		in = rootfs.FS{}
 	}
 	var file string
-	if p.found.Path, file, err = find(in, "command", name); err != nil {
+	if p.found.Path, file, err = findProgram(in, "command", name); err != nil {
 		return nil, err
 	}
 	if p.found.SHA256, err = hashFile(file); err != nil {
@@ -102,7 +102,7 @@ func (p *program) Prepare(ctx context.Context, progress io.Writer) (_ *reckon.Pr
 	return &p.found, nil
 }
 
-// fileSystem returns the one in which members run. A flag goes before the description.
+// fileSystem returns the file system in which members run. Flags override the description.
 func (p *program) fileSystem(ctx context.Context, progress io.Writer) (rootfs.FS, error) {
 	if p.image != "" {
 		files, err := rootfs.OpenImage(ctx, p.image, progress)
@@ -121,8 +121,8 @@ func (p *program) fileSystem(ctx context.Context, progress io.Writer) (rootfs.FS
 	return rootfs.FS{}, nil
 }
 
-// shared returns the machine's files that members see in a root of their own.
-func (p *program) shared(fill *strings.Replacer) (all []string) {
+// sharedPaths returns the machine's files that are visible inside the members' own root.
+func (p *program) sharedPaths(fill *strings.Replacer) (all []string) {
 	for _, path := range append([]string{"{bin}"}, p.description.Share...) {
 		if path = fill.Replace(path); path != "" {
 			all = append(all, path)
@@ -131,11 +131,11 @@ func (p *program) shared(fill *strings.Replacer) (all []string) {
 	return all
 }
 
-// needs returns an error that names the packages of what is missing.
-func (p *program) needs() error {
+// checkNeeds returns an error if required files are missing. It names the packages to install.
+func (p *program) checkNeeds() error {
 	var missing, packages []string
 	for _, name := range slices.Sorted(maps.Keys(p.description.Needs)) {
-		file := p.fill().Replace(name)
+		file := p.replacer().Replace(name)
 		if err := p.files.Has(file); errors.Is(err, fs.ErrPermission) {
 			return fmt.Errorf("the store needs %s: %w; run as root, or as the owner of the files", file, err)
 		} else if err != nil {
@@ -153,26 +153,26 @@ func (p *program) needs() error {
 	return fmt.Errorf("the store needs %s: %s", what, install)
 }
 
-// knowsUser returns an error if members are to run as a user that their file system does not have.
-func (p *program) knowsUser() error {
+// checkUser returns an error if members are to run as a user that their file system does not have.
+func (p *program) checkUser() error {
 	if name := p.description.User; name != "" && !p.files.HasUser(name) {
 		return fmt.Errorf("--program: user: %s has no user %s: it comes with the store's package, or name another", p.files, name)
 	}
 	return nil
 }
 
-// sources returns where the programs are that are to be built, by their names.
-func (p *program) sources() map[string]string {
+// buildSources returns the source of each program to build, by name.
+func (p *program) buildSources() map[string]string {
 	all := map[string]string{}
 	for name, source := range p.description.Build {
-		all[name] = p.fill().Replace(source)
+		all[name] = p.replacer().Replace(source)
 	}
 	return all
 }
 
-// find returns the absolute path that the program which a key of the description names has in the file system, and
-// where this process finds its file.
-func find(in rootfs.FS, key, name string) (path, file string, err error) {
+// findProgram returns the program's absolute path inside the file system, and the path at which this process can open
+// it. key is the description's key, for errors.
+func findProgram(in rootfs.FS, key, name string) (path, file string, err error) {
 	path, file, err = in.Find(name)
 	if errors.Is(err, rootfs.ErrCannotRun) {
 		return "", "", fmt.Errorf("--program: %s: %w", key, err)
@@ -190,18 +190,18 @@ func (p *program) Use(found reckon.Prepared) {
 	}
 }
 
-// Command fills the member's command line in.
+// Command returns the member's command line, with its placeholders replaced.
 func (p *program) Command(m reckon.Member, peers []reckon.Member) reckon.Command {
 	var list []string
 	for _, peer := range peers {
-		list = append(list, p.of(peer).Replace(p.description.Peer))
+		list = append(list, p.memberReplacer(peer).Replace(p.description.Peer))
 	}
 	fill := func(text string) string {
-		return strings.ReplaceAll(p.of(m).Replace(text), "{peers}", strings.Join(list, ","))
+		return strings.ReplaceAll(p.memberReplacer(m).Replace(text), "{peers}", strings.Join(list, ","))
 	}
 	c := reckon.Command{Path: cmp.Or(p.found.Path, fill(p.description.Command[0])), User: p.description.User}
 	if p.files.Root != "" {
-		c.Root, c.Shared, c.Env = p.files.Root, p.shared(p.of(m)), p.files.Environment()
+		c.Root, c.Shared, c.Env = p.files.Root, p.sharedPaths(p.memberReplacer(m)), p.files.Environment()
 	}
 	for _, arg := range p.description.Command {
 		c.Args = append(c.Args, fill(arg))
@@ -212,9 +212,8 @@ func (p *program) Command(m reckon.Member, peers []reckon.Member) reckon.Command
 	return c
 }
 
-// fill replaces the placeholders that are the same for all members, and those given, each followed by its
-// value.
-func (p *program) fill(more ...string) *strings.Replacer {
+// replacer returns a replacer for the placeholders that all members share. more adds pairs of placeholder and value.
+func (p *program) replacer(more ...string) *strings.Replacer {
 	all := append(more, "{bin}", p.found.Dir)
 	for name, value := range p.description.Settings {
 		for _, s := range p.set {
@@ -227,14 +226,14 @@ func (p *program) fill(more ...string) *strings.Replacer {
 	return strings.NewReplacer(all...)
 }
 
-// of replaces the placeholders of a member's properties as well.
-func (p *program) of(m reckon.Member) *strings.Replacer {
-	return p.fill("{name}", m.Name, "{number}", strings.TrimLeft(m.Name, "n"), "{addr}", m.Addr.String(), "{dir}", m.Dir,
+// memberReplacer is like replacer, but also replaces the member's own placeholders.
+func (p *program) memberReplacer(m reckon.Member) *strings.Replacer {
+	return p.replacer("{name}", m.Name, "{number}", strings.TrimLeft(m.Name, "n"), "{addr}", m.Addr.String(), "{dir}", m.Dir,
 		"{election_ms}", strconv.FormatInt(p.electionTimeout.Milliseconds(), 10))
 }
 
-// Serving has no leader where the description names no leader's field. Members that need not answer with the
-// newest data may differ for a while.
+// Serving reports a leaderless store if the description has no status.leader. Members of a store that is not
+// linearizable may disagree for an election timeout.
 func (p *program) Serving() reckon.Serving {
 	s := reckon.Serving{Leaderless: p.description.Status.Leader == ""}
 	if !p.Guarantees(linearizable) {
@@ -243,8 +242,8 @@ func (p *program) Serving() reckon.Serving {
 	return s
 }
 
-// Guarantees returns true for what the description promises, and for what no store may do, such as answer with
-// a value that nobody wrote.
+// Guarantees returns true for the checks that the description promises. It is also true for those that every store must
+// pass, such as never returning a value that nobody wrote.
 func (p *program) Guarantees(check string) bool {
 	if p.description.Guarantees == nil || !slices.Contains(promises[linearizable], check) {
 		return true
@@ -252,7 +251,7 @@ func (p *program) Guarantees(check string) bool {
 	return slices.ContainsFunc(p.description.Guarantees, func(name string) bool { return slices.Contains(promises[name], check) })
 }
 
-// Version is for the record: the store's name, with the settings that were given, and its file system.
+// Version returns the store's name, the settings that were overridden, and its file system.
 func (p *program) Version() (string, error) {
 	if p.description.Name == "" { // as recorded by earlier releases
 		return "program " + strings.Join(p.description.Command, " "), nil

@@ -33,7 +33,7 @@ func buildPrograms(ctx context.Context, sources map[string]string, progress io.W
 	sum := sha256.New()
 	fmt.Fprintln(sum, runtime.GOOS, runtime.GOARCH)
 	for _, name := range names {
-		contents, err := identify(sources[name])
+		contents, err := sourceFingerprint(sources[name])
 		if err != nil {
 			return "", fmt.Errorf("--program: build.%s: %w", name, err)
 		}
@@ -77,8 +77,9 @@ func buildPrograms(ctx context.Context, sources map[string]string, progress io.W
 	return dir, nil
 }
 
-// identify returns what changes with the source: a version, or the hash of the files that its build reads.
-func identify(source string) (string, error) {
+// sourceFingerprint returns a string that changes with the source: its version, or a hash of the files that its build
+// reads.
+func sourceFingerprint(source string) (string, error) {
 	if filepath.IsAbs(source) {
 		source = filepath.Clean(source)
 		module := source
@@ -90,7 +91,7 @@ func identify(source string) (string, error) {
 				return "", fmt.Errorf("%s: want the directory of a program in a Go module, or MODULE/PACKAGE@VERSION", source)
 			}
 		}
-		files, err := filesOf(source, module)
+		files, err := buildInputs(source, module)
 		if err != nil {
 			return "", err
 		}
@@ -103,10 +104,10 @@ func identify(source string) (string, error) {
 	return source, nil
 }
 
-// filesOf returns the files that a build of the program reads: those of its packages in its own module, in local
-// directories that replace others, and in vendor. Packages of downloaded modules change only with go.mod. Go itself
-// would know, but need not be there for what is built already.
-func filesOf(program, module string) (files []string, err error) {
+// buildInputs returns the files that a build of the program reads: those of its packages in its own module, in local
+// replacements, and in vendor. Downloaded modules change only with go.mod. It does not ask the go command, which need
+// not be installed if the program is cached.
+func buildInputs(program, module string) (files []string, err error) {
 	definition := filepath.Join(module, "go.mod")
 	text, err := os.ReadFile(definition)
 	if err != nil {
@@ -116,7 +117,7 @@ func filesOf(program, module string) (files []string, err error) {
 	if err != nil {
 		return nil, err
 	}
-	// By how import paths begin.
+	// Local directories, by import path prefix.
 	local := map[string]string{"": filepath.Join(module, "vendor"), modfile.ModulePath(text): module}
 	for _, r := range parsed.Replace {
 		switch dir := r.New.Path; {
@@ -128,16 +129,16 @@ func filesOf(program, module string) (files []string, err error) {
 		}
 	}
 	for _, dir := range local {
-		files = append(files, matching(dir, "go.mod", "go.sum")...)
+		files = append(files, matchingFiles(dir, "go.mod", "go.sum")...)
 	}
 	all := build.Default
 	all.CgoEnabled, all.UseAllFiles = false, true // whatever the toolchain leaves out
 	packages := []string{program}
 	for i := 0; i < len(packages); i++ {
 		dir := packages[i]
-		p, _ := all.ImportDir(dir, 0) // what is wrong with it, its build says
+		p, _ := all.ImportDir(dir, 0) // the build reports any error
 		read := slices.Concat(p.GoFiles, p.SFiles, p.HFiles, p.SysoFiles, p.EmbedPatterns, []string{"default.pgo"})
-		files = append(files, matching(dir, read...)...)
+		files = append(files, matchingFiles(dir, read...)...)
 		for _, path := range p.Imports {
 			for begins, there := range local {
 				rest, is := strings.CutPrefix(path, begins)
@@ -150,9 +151,8 @@ func filesOf(program, module string) (files []string, err error) {
 	return files, nil
 }
 
-// matching returns the files in the directory that match the patterns, which are those of go:embed: a directory
-// stands for all that is in it.
-func matching(dir string, patterns ...string) (files []string) {
+// matchingFiles returns the files in dir that match the go:embed patterns. A directory matches all files in it.
+func matchingFiles(dir string, patterns ...string) (files []string) {
 	inside := os.DirFS(dir)
 	for _, pattern := range patterns {
 		names, _ := fs.Glob(inside, strings.TrimPrefix(pattern, "all:")) // the build refuses a malformed one
@@ -161,7 +161,7 @@ func matching(dir string, patterns ...string) (files []string) {
 				if err == nil && entry.Type().IsRegular() {
 					files = append(files, filepath.Join(dir, name))
 				}
-				return nil // what cannot be read, the build cannot read either
+				return nil // the build cannot read it either
 			})
 		}
 	}

@@ -55,18 +55,18 @@ type programAnswer struct {
 	Target  string          `json:"target"` // the member that was asked
 }
 
-// maxAnswer bounds an answer, in bytes.
-const maxAnswer = 16 << 20
+// maxAnswerBytes bounds an answer, in bytes.
+const maxAnswerBytes = 16 << 20
 
 // Dial starts the client program for the members, on the host from which dial connects: the final reads, which
 // the runner makes through each member, come from that member's host.
 func (p *program) Dial(ctx context.Context, members []reckon.Member, dial reckon.Dial) (reckon.Client, error) {
 	c := &programClient{members: members, waiting: map[uint64]chan programAnswer{}}
 	for _, m := range members {
-		c.targets = append(c.targets, p.of(m).Replace(p.description.Target))
+		c.targets = append(c.targets, p.memberReplacer(m).Replace(p.description.Target))
 	}
 	var args []string
-	fill := p.fill("{targets}", strings.Join(c.targets, ","))
+	fill := p.replacer("{targets}", strings.Join(c.targets, ","))
 	for _, arg := range p.description.Client {
 		args = append(args, fill.Replace(arg))
 	}
@@ -80,7 +80,7 @@ func (p *program) Dial(ctx context.Context, members []reckon.Member, dial reckon
 	if err != nil {
 		return nil, errors.Join(err, c.Close())
 	}
-	if err := startThere(ctx, c.cmd, c.targets[0], dial); err != nil {
+	if err := startOnHost(ctx, c.cmd, c.targets[0], dial); err != nil {
 		return nil, errors.Join(fmt.Errorf("start the client program: %w", err), c.Close())
 	}
 	c.in = in
@@ -92,7 +92,7 @@ func (p *program) Dial(ctx context.Context, members []reckon.Member, dial reckon
 func (c *programClient) listen(out io.Reader) {
 	err := errors.New("the client program ended")
 	lines := bufio.NewScanner(out)
-	lines.Buffer(nil, maxAnswer)
+	lines.Buffer(nil, maxAnswerBytes)
 	for lines.Scan() {
 		var a programAnswer
 		if e := json.Unmarshal(lines.Bytes(), &a); e != nil {
@@ -134,7 +134,7 @@ func (c *programClient) Do(ctx context.Context, op reckon.Op) reckon.Op {
 	if op.Kind == history.Read {
 		op.Outcome = history.Failed
 	}
-	id, answer, err := c.ask(op)
+	id, answer, err := c.sendRequest(op)
 	if err != nil {
 		op.Outcome, op.Error = history.Failed, err.Error() // it never left
 		return op
@@ -150,13 +150,13 @@ func (c *programClient) Do(ctx context.Context, op reckon.Op) reckon.Op {
 			op.Error = c.ended.Error()
 			return op
 		}
-		c.fill(&op, a)
+		c.applyAnswer(&op, a)
 	}
 	return op
 }
 
-// ask sends the request, and returns where its answer will come.
-func (c *programClient) ask(op reckon.Op) (id uint64, answer chan programAnswer, err error) {
+// sendRequest sends the request, and returns where its answer will come.
+func (c *programClient) sendRequest(op reckon.Op) (id uint64, answer chan programAnswer, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.ended != nil {
@@ -179,8 +179,8 @@ func (c *programClient) ask(op reckon.Op) (id uint64, answer chan programAnswer,
 	return c.last, answer, nil
 }
 
-// fill gives the operation what the program answered.
-func (c *programClient) fill(op *reckon.Op, a programAnswer) {
+// applyAnswer copies the program's answer into the operation.
+func (c *programClient) applyAnswer(op *reckon.Op, a programAnswer) {
 	op.Error = cmp.Or(a.Error, "the client program gave no reason") // a record without one is taken for broken
 	if i := slices.Index(c.targets, a.Target); i >= 0 {
 		op.Via = c.members[i].Name
@@ -198,10 +198,10 @@ func (c *programClient) fill(op *reckon.Op, a programAnswer) {
 }
 
 // Ended reports whether the program has ended: while it runs, it looks after its connections itself.
-func (c *programClient) Ended() bool { return c.why() != nil }
+func (c *programClient) Ended() bool { return c.exitError() != nil }
 
-// why returns why the program has ended; nil while it runs.
-func (c *programClient) why() error {
+// exitError returns why the program has ended, or nil while it runs.
+func (c *programClient) exitError() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.ended

@@ -29,7 +29,7 @@ func TestProgramClientGivesReasons(t *testing.T) {
 		{programAnswer{Outcome: history.OK}, ""},
 	} {
 		op := reckon.Op{Kind: history.Write}
-		new(programClient).fill(&op, c.answer)
+		new(programClient).applyAnswer(&op, c.answer)
 		if op.Outcome != c.answer.Outcome || op.Error != c.want {
 			t.Errorf("%+v: %s, with the error %q", c.answer, op.Outcome, op.Error)
 		}

@@ -33,7 +33,7 @@ type description struct {
 	Build map[string]string `yaml:"build" json:"build,omitempty"`
 	// Root is the directory that members have as their file system, in place of the machine's.
 	Root string `yaml:"root" json:"root,omitempty"`
-	// Share has the machine's files that members see in a root, beside {dir} and {bin}; see locate.
+	// Share has the machine's files that members see in a root, beside {dir} and {bin}; see resolvePaths.
 	Share []string `yaml:"share" json:"share,omitempty"`
 	// User is the user as whom members run.
 	User string `yaml:"user" json:"user,omitempty"`
@@ -53,8 +53,7 @@ type description struct {
 	Target string `yaml:"target" json:"target"`
 }
 
-// promises are what a store can guarantee, each with the checks that judge it. One that is linearizable keeps
-// all of them.
+// promises maps each guarantee to the checks that test it. linearizable implies all others.
 var promises = map[string][]string{
 	linearizable: {linearizable, "durable", "lost-update", "set", "converges", "sessions"},
 	"durable":    {"durable", "lost-update", "set", "converges"}, // no acknowledged write is lost
@@ -64,14 +63,14 @@ var promises = map[string][]string{
 // placeholder matches what is filled into a description.
 var placeholder = regexp.MustCompile(`\{[a-z_]+\}`)
 
-// placeholders of a description, by what they are properties of.
+// The placeholders that depend on the member, and those that depend on the description file.
 var (
-	ofMember = []string{"{name}", "{number}", "{addr}", "{dir}", "{election_ms}"}
-	ofFile   = []string{"{here}", "{bin}"}
+	memberPlaceholders = []string{"{name}", "{number}", "{addr}", "{dir}", "{election_ms}"}
+	filePlaceholders   = []string{"{here}", "{bin}"}
 )
 
-// maxDescription bounds a file, in bytes.
-const maxDescription = 1 << 20
+// maxDescriptionBytes bounds a file, in bytes.
+const maxDescriptionBytes = 1 << 20
 
 // Type returns what the value of the flag is called.
 func (*description) Type() string { return "file" }
@@ -97,7 +96,7 @@ func (d *description) Set(s string) error {
 		if err != nil {
 			return fmt.Errorf("%v", err)
 		}
-		b, err := flags.ReadFile(file, maxDescription)
+		b, err := flags.ReadFile(file, maxDescriptionBytes)
 		if err != nil {
 			return fmt.Errorf("want a YAML file that describes a store: %v", err)
 		}
@@ -113,17 +112,17 @@ func (d *description) Set(s string) error {
 		if errors.Is(err, io.EOF) {
 			return errors.New("empty: want command, client and target")
 		}
-		return unreadable(text, err)
+		return explainYAMLError(text, err)
 	}
-	err := read.valid()
+	err := read.validate()
 	if err == nil && here != "" {
-		err = read.dialable()
+		err = read.checkTarget()
 	}
 	if err != nil {
 		return fmt.Errorf("%v", err)
 	}
 	if here != "" {
-		read.locate(here)
+		read.resolvePaths(here)
 	}
 	*d = read
 	return nil
@@ -132,14 +131,14 @@ func (d *description) Set(s string) error {
 // descriptionFile returns the file of that name or, where there is none, the description of the store of that
 // name that comes with reckon.
 func descriptionFile(name string) (string, error) {
-	if info, err := os.Stat(name); err == nil && !info.IsDir() || strings.ContainsAny(name, "/.") {
+	if info, err := os.Stat(name); (err == nil && !info.IsDir()) || strings.ContainsAny(name, "/.") {
 		return name, nil
 	}
 	binary, err := os.Executable()
 	if err != nil {
 		return "", err
 	}
-	ready := readyStores(binary)
+	ready := bundledStores(binary)
 	if file := ready[name]; file != "" {
 		return file, nil
 	}
@@ -149,9 +148,9 @@ func descriptionFile(name string) (string, error) {
 	return "", fmt.Errorf("there is no such file, and %w", flags.Suggest("store", name, slices.Sorted(maps.Keys(ready))))
 }
 
-// readyStores returns the descriptions that come with reckon, by the stores' names: the examples are beside
-// the binary in an archive, above it in a clone and in an image, and in share where a package installed it.
-func readyStores(binary string) map[string]string {
+// bundledStores returns the description files that come with reckon, by store name. The examples are beside the binary
+// in an archive, above it in a clone or an image, and under share in an installed package.
+func bundledStores(binary string) map[string]string {
 	all := map[string]string{}
 	for _, examples := range []string{"examples", "../examples", "../share/reckon/examples"} {
 		files, _ := filepath.Glob(filepath.Join(filepath.Dir(binary), examples, "stores", "*", "*.yaml")) // the pattern is well formed
@@ -182,7 +181,7 @@ func (d *description) entries() (all []entry) {
 	for _, name := range slices.Sorted(maps.Keys(d.Settings)) {
 		own = append(own, "{"+name+"}")
 	}
-	member := slices.Concat(ofFile, ofMember, own)
+	member := slices.Concat(filePlaceholders, memberPlaceholders, own)
 	started := slices.Concat(member, []string{"{peers}"})
 	add("command", started, d.Command...)
 	for _, name := range slices.Sorted(maps.Keys(d.Environment)) {
@@ -196,8 +195,8 @@ func (d *description) entries() (all []entry) {
 	}
 	add("root", []string{"{here}"}, d.Root)
 	add("share", slices.Concat([]string{"{here}", "{name}", "{number}"}, own), d.Share...)
-	add("client", slices.Concat(ofFile, []string{"{targets}"}, own), d.Client...)
-	asked := slices.Concat(ofMember, own)
+	add("client", slices.Concat(filePlaceholders, []string{"{targets}"}, own), d.Client...)
+	asked := slices.Concat(memberPlaceholders, own)
 	add("peer", asked, d.Peer)
 	add("target", asked, d.Target)
 	s := d.Status
@@ -214,8 +213,8 @@ func (d *description) entries() (all []entry) {
 // programName matches the name of a program that is built.
 var programName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]*$`)
 
-// valid refuses a description that lacks something, or has placeholders that nothing fills in.
-func (d *description) valid() error {
+// validate refuses a description that lacks something, or has placeholders that nothing fills in.
+func (d *description) validate() error {
 	switch {
 	case len(d.Command) == 0 || d.Command[0] == "":
 		return errors.New("command is missing: the program of a member and its arguments, as a list")
@@ -224,7 +223,7 @@ func (d *description) valid() error {
 	case d.Target == "":
 		return errors.New("target is missing: where a member serves clients, {addr}:PORT")
 	}
-	if err := d.Status.valid(); err != nil {
+	if err := d.Status.validate(); err != nil {
 		return err
 	}
 	for name := range d.Settings {
@@ -232,7 +231,7 @@ func (d *description) valid() error {
 		switch {
 		case placeholder.FindString(p) != p:
 			return fmt.Errorf("settings: %q: want a name of lower-case letters and _", name)
-		case slices.Contains(slices.Concat(ofFile, ofMember, []string{"{peers}", "{targets}"}), p):
+		case slices.Contains(slices.Concat(filePlaceholders, memberPlaceholders, []string{"{peers}", "{targets}"}), p):
 			return fmt.Errorf("settings: %q has a meaning of its own: want another name", name)
 		}
 	}
@@ -256,27 +255,29 @@ func (d *description) valid() error {
 	return nil
 }
 
-// dialable refuses a target that is no address with a port. Recorded runs may have one, which failed.
-func (d *description) dialable() error {
+// checkTarget returns an error if the target is not an address with a port. It is separate from validate, because
+// recorded runs that failed may have such a target.
+func (d *description) checkTarget() error {
 	for name := range d.Settings {
 		if strings.Contains(d.Target, "{"+name+"}") {
 			return nil // --program-set may change it
 		}
 	}
-	target := (&program{description: *d}).of(reckon.Member{Name: "n1", Addr: netip.IPv4Unspecified()}).Replace(d.Target)
+	target := (&program{description: *d}).memberReplacer(reckon.Member{Name: "n1", Addr: netip.IPv4Unspecified()}).Replace(d.Target)
 	if _, port, err := net.SplitHostPort(target); err != nil || port == "" {
 		return fmt.Errorf("target: %q: want {addr}:PORT", d.Target)
 	}
 	return nil
 }
 
-// beside matches the path of a file that comes with a description.
-var beside = regexp.MustCompile(`\{here\}[^\s,:;"']*`)
+// herePath matches the path of a file that comes with a description.
+var herePath = regexp.MustCompile(`\{here\}[^\s,:;"']*`)
 
-// locate fills {here} in, the directory of the file. What a member's command names by it is shared.
-func (d *description) locate(here string) {
+// resolvePaths replaces {here} with the description's directory. Files under it that a member's command or environment
+// names are added to Share.
+func (d *description) resolvePaths(here string) {
 	for _, value := range slices.Concat(d.Command, slices.Sorted(maps.Values(d.Environment))) {
-		d.Share = append(d.Share, beside.FindAllString(value, -1)...)
+		d.Share = append(d.Share, herePath.FindAllString(value, -1)...)
 	}
 	absolute := func(path string) string {
 		if path == "" || filepath.IsAbs(path) || strings.HasPrefix(path, "{here}") {

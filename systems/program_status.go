@@ -42,8 +42,8 @@ type tcpQuestion struct {
 	Send    string `yaml:"send" json:"send"`
 }
 
-// valid refuses fields without an answer that has them, and several ways to ask.
-func (s statusFields) valid() error {
+// validate returns an error for status fields without a way to query them, and for more than one such way.
+func (s statusFields) validate() error {
 	ways := 0
 	for _, way := range []bool{s.URL != "", len(s.Command) > 0, s.TCP != tcpQuestion{}} {
 		if way {
@@ -63,25 +63,25 @@ func (s statusFields) valid() error {
 	return nil
 }
 
-// maxStatus bounds a member's answer to a status request, in bytes.
-const maxStatus = 1 << 20
+// maxStatusBytes bounds a member's answer to a status request, in bytes.
+const maxStatusBytes = 1 << 20
 
 // Status asks the member for its state. In a store without a leader every member that is ready claims to
 // lead a term of its own, so that faults on the leader find one.
 func (p *program) Status(ctx context.Context, m reckon.Member, dial reckon.Dial) (reckon.Status, error) {
-	b, err := p.ask(ctx, m, dial)
+	b, err := p.queryStatus(ctx, m, dial)
 	if err == nil {
 		var st reckon.Status
-		if st, err = p.read(b, m); err == nil {
+		if st, err = p.parseStatus(b, m); err == nil {
 			return st, nil
 		}
 	}
 	return reckon.Status{}, fmt.Errorf("ask %s for its status: %w", m.Name, err)
 }
 
-// ask returns the member's answer.
-func (p *program) ask(ctx context.Context, m reckon.Member, dial reckon.Dial) ([]byte, error) {
-	s, fill := p.description.Status, p.of(m)
+// queryStatus returns the member's raw status response.
+func (p *program) queryStatus(ctx context.Context, m reckon.Member, dial reckon.Dial) ([]byte, error) {
+	s, fill := p.description.Status, p.memberReplacer(m)
 	switch {
 	case s.URL != "":
 		return askHTTP(ctx, fill.Replace(s.URL), dial)
@@ -117,7 +117,7 @@ func askHTTP(ctx context.Context, url string, dial reckon.Dial) ([]byte, error) 
 	if a.StatusCode != http.StatusOK {
 		return nil, errors.New(a.Status)
 	}
-	return io.ReadAll(io.LimitReader(a.Body, maxStatus))
+	return io.ReadAll(io.LimitReader(a.Body, maxStatusBytes))
 }
 
 func askTCP(ctx context.Context, address, send string, dial reckon.Dial) ([]byte, error) {
@@ -130,7 +130,7 @@ func askTCP(ctx context.Context, address, send string, dial reckon.Dial) ([]byte
 	if _, err := io.WriteString(conn, send); err != nil {
 		return nil, err
 	}
-	b, err := io.ReadAll(io.LimitReader(conn, maxStatus))
+	b, err := io.ReadAll(io.LimitReader(conn, maxStatusBytes))
 	if err != nil && len(b) > 0 && ctx.Err() != nil {
 		return nil, errors.New("it answers and keeps the connection open: have status.tcp.send end it, as Redis' QUIT does")
 	}
@@ -145,19 +145,19 @@ func askCommand(ctx context.Context, args []string, address string, dial reckon.
 	cmd.WaitDelay = time.Second
 	var out, complaint bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &complaint
-	if err := startThere(ctx, cmd, address, dial); err != nil {
+	if err := startOnHost(ctx, cmd, address, dial); err != nil {
 		return nil, err
 	}
 	if err := cmd.Wait(); err != nil {
 		last := strings.TrimSpace(complaint.String())
 		return nil, fmt.Errorf("%s: %w: %.200s", args[0], err, last[strings.LastIndexByte(last, '\n')+1:])
 	}
-	return out.Bytes()[:min(out.Len(), maxStatus)], nil
+	return out.Bytes()[:min(out.Len(), maxStatusBytes)], nil
 }
 
-// read finds the member's state in its answer.
-func (p *program) read(b []byte, m reckon.Member) (out reckon.Status, err error) {
-	s, fill := p.description.Status, p.of(m)
+// parseStatus extracts the member's state from its status response.
+func (p *program) parseStatus(b []byte, m reckon.Member) (out reckon.Status, err error) {
+	s, fill := p.description.Status, p.memberReplacer(m)
 	out.Ready = true
 	var a any
 	if s.Ready != "" || s.Leader != "" {
@@ -166,7 +166,7 @@ func (p *program) read(b []byte, m reckon.Member) (out reckon.Status, err error)
 		}
 	}
 	if s.Ready != "" {
-		if out.Ready, err = p.seen.truth(a, fill.Replace(s.Ready)); err != nil {
+		if out.Ready, err = p.seen.evalCondition(a, fill.Replace(s.Ready)); err != nil {
 			return reckon.Status{}, fmt.Errorf("status.ready: %w", err)
 		}
 	}
@@ -174,14 +174,14 @@ func (p *program) read(b []byte, m reckon.Member) (out reckon.Status, err error)
 		number, _ := strconv.ParseUint(strings.TrimLeft(m.Name, "n"), 10, 64) // members are n1, n2, ...
 		return reckon.Status{Ready: out.Ready, Leader: out.Ready, Term: number}, nil
 	}
-	if out.Leader, err = p.seen.truth(a, fill.Replace(s.Leader)); err != nil {
+	if out.Leader, err = p.seen.evalCondition(a, fill.Replace(s.Leader)); err != nil {
 		return reckon.Status{}, fmt.Errorf("status.leader: %w", err)
 	}
 	if s.Term == "" {
 		return out, nil
 	}
 	path := fill.Replace(s.Term)
-	x, there := field(a, path)
+	x, there := lookUpField(a, path)
 	if !there && !out.Leader { // some members know only who leads
 		return out, nil
 	}
@@ -190,7 +190,7 @@ func (p *program) read(b []byte, m reckon.Member) (out reckon.Status, err error)
 	if err != nil {
 		number, err := strconv.ParseFloat(text, 64) // 7.0
 		if err != nil || !(number >= 0 && number < 1<<63) {
-			return reckon.Status{}, fmt.Errorf("status.term: %q is %s, want a number", path, shown(x, there))
+			return reckon.Status{}, fmt.Errorf("status.term: %q is %s, want a number", path, describeValue(x, there))
 		}
 		term = uint64(number)
 	}
@@ -234,9 +234,9 @@ func parseAnswer(b []byte) (any, error) {
 	return fields, nil
 }
 
-// field returns the value at the path: a.b.c, where an entry of a list goes by its number from 0 or by its
+// lookUpField returns the value at the path: a.b.c, where an entry of a list goes by its number from 0 or by its
 // name.
-func field(in any, path string) (value any, there bool) {
+func lookUpField(in any, path string) (value any, there bool) {
 	if path == "" {
 		return in, true
 	}
@@ -253,7 +253,7 @@ func field(in any, path string) (value any, there bool) {
 	}
 	for end := len(path); end >= 0; end = strings.LastIndexByte(path[:end], '.') { // a name may have dots itself
 		if x, is := fields[path[:end]]; is {
-			if x, there := field(x, strings.TrimPrefix(path[end:], ".")); there {
+			if x, there := lookUpField(x, strings.TrimPrefix(path[end:], ".")); there {
 				return x, true
 			}
 		}
@@ -300,14 +300,15 @@ func fieldsOf(in any) (paths []string) {
 	return paths
 }
 
-// seenFields are those that any member's answer has had. A store may leave a field out while it has no value:
-// then it is not what it is compared with. One that was never there is misspelt, or the store is not that far.
+// seenFields holds the fields that have appeared in any member's response. A store may omit a field while it has no
+// value, and a comparison with it is then false. A field that never appeared is misspelt, or the store is still
+// starting.
 type seenFields struct {
 	mu  sync.Mutex
 	all map[string]bool
 }
 
-func (f *seenFields) before(path string, there bool) bool {
+func (f *seenFields) everSeen(path string, there bool) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if there && !f.all[path] {
@@ -319,18 +320,18 @@ func (f *seenFields) before(path string, there bool) bool {
 	return f.all[path]
 }
 
-// mostShown is how many of the fields an error lists.
-const mostShown = 40
+// maxFieldsShown is how many of the fields an error lists.
+const maxFieldsShown = 40
 
-// truth returns the field, which is true or false, or, written as PATH=VALUE, whether it has that value.
-func (f *seenFields) truth(a any, text string) (bool, error) {
+// evalCondition returns the value of a boolean field or, for PATH=VALUE, whether the field has that value.
+func (f *seenFields) evalCondition(a any, text string) (bool, error) {
 	path, want, compares := strings.Cut(text, "=")
-	x, there := field(a, path)
-	if !f.before(path, there) {
+	x, there := lookUpField(a, path)
+	if !f.everSeen(path, there) {
 		all := fieldsOf(a)
 		more := ""
-		if len(all) > mostShown {
-			all, more = all[:mostShown], ", ..."
+		if len(all) > maxFieldsShown {
+			all, more = all[:maxFieldsShown], ", ..."
 		}
 		return false, fmt.Errorf("the answer has no %q; it has %s%s", path, strings.Join(all, ", "), more)
 	}
@@ -338,7 +339,7 @@ func (f *seenFields) truth(a any, text string) (bool, error) {
 		return false, nil
 	}
 	if compares {
-		return equal(x, want), nil
+		return fieldEquals(x, want), nil
 	}
 	if x == true || x == "true" {
 		return true, nil
@@ -346,11 +347,11 @@ func (f *seenFields) truth(a any, text string) (bool, error) {
 	if x == false || x == "false" {
 		return false, nil
 	}
-	return false, fmt.Errorf("%q is %s: want true or false, or %s=VALUE", path, shown(x, there), path)
+	return false, fmt.Errorf("%q is %s: want true or false, or %s=VALUE", path, describeValue(x, there), path)
 }
 
-// equal compares the field with a text; numbers compare by value.
-func equal(x any, want string) bool {
+// fieldEquals compares the field with a text; numbers compare by value.
+func fieldEquals(x any, want string) bool {
 	n, is := x.(json.Number)
 	if !is || n.String() == want {
 		return fmt.Sprint(x) == want
@@ -360,8 +361,8 @@ func equal(x any, want string) bool {
 	return err == nil && err2 == nil && a == b
 }
 
-// shown returns the value for an error.
-func shown(x any, there bool) string {
+// describeValue formats a field's value for an error message.
+func describeValue(x any, there bool) string {
 	if !there {
 		return "missing"
 	}

@@ -82,7 +82,7 @@ func TestProgramReadsStates(t *testing.T) {
 		{statusFields{}, "", "{true true 2}"},
 	} {
 		p := &program{description: description{Status: c.fields}}
-		s, err := p.read([]byte(c.answer), reckon.Member{Name: "n2"})
+		s, err := p.parseStatus([]byte(c.answer), reckon.Member{Name: "n2"})
 		got := fmt.Sprint(struct {
 			r, l bool
 			t    uint64
@@ -97,8 +97,8 @@ func TestProgramReadsStates(t *testing.T) {
 	// A field that a store leaves out while it has no value is missed only until it was there.
 	p := &program{description: description{Status: statusFields{Leader: "meta.leader={name}"}}}
 	for answer, want := range map[string]bool{`{"meta": {}}`: false, `{"meta": {"leader": "n2"}}`: true} {
-		p.seen.before("meta.leader", true)
-		if s, err := p.read([]byte(answer), reckon.Member{Name: "n2"}); err != nil || s.Leader != want {
+		p.seen.everSeen("meta.leader", true)
+		if s, err := p.parseStatus([]byte(answer), reckon.Member{Name: "n2"}); err != nil || s.Leader != want {
 			t.Errorf("%s: %+v, %v", answer, s, err)
 		}
 	}
@@ -110,7 +110,7 @@ func TestProgramTermsBeginAtOne(t *testing.T) {
 		p := &program{description: description{Status: statusFields{Leader: "leader", Term: "epoch"}}}
 		var got []uint64
 		for _, epoch := range c.epochs {
-			s, err := p.read(fmt.Appendf(nil, `{"leader": true, "epoch": %d}`, epoch), reckon.Member{Name: "n1"})
+			s, err := p.parseStatus(fmt.Appendf(nil, `{"leader": true, "epoch": %d}`, epoch), reckon.Member{Name: "n1"})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -169,10 +169,10 @@ func TestProgramAsks(t *testing.T) {
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), patience)
 		p := &program{description: description{Status: s, Target: address}}
-		got, err := p.ask(ctx, reckon.Member{Name: "n1"}, direct)
+		got, err := p.queryStatus(ctx, reckon.Member{Name: "n1"}, direct)
 		cancel()
 		a, _ := parseAnswer(got)
-		value, _ := field(a, "asked")
+		value, _ := lookUpField(a, "asked")
 		if err != nil {
 			value = err.Error()
 		}
@@ -306,7 +306,7 @@ func TestReadyStores(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if all := readyStores(filepath.Join(root, binary)); len(all) != 1 || all["kv"] != filepath.Join(root, file) {
+		if all := bundledStores(filepath.Join(root, binary)); len(all) != 1 || all["kv"] != filepath.Join(root, file) {
 			t.Errorf("%s: %v", binary, all)
 		}
 	}

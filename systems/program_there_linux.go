@@ -14,9 +14,9 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 )
 
-// startThere starts the command on the host from which dial connects to the address. That may be another host
-// than this process's, whose network namespace a socket of it leads to.
-func startThere(ctx context.Context, cmd *exec.Cmd, address string, dial reckon.Dial) error {
+// startOnHost starts the command on the host from which dial connects to the address. If that is not this process's
+// host, it enters that host's network namespace, which it finds through a socket.
+func startOnHost(ctx context.Context, cmd *exec.Cmd, address string, dial reckon.Dial) error {
 	if onHost(ctx, dial, address) {
 		return cmd.Start()
 	}

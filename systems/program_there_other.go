@@ -9,5 +9,5 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 )
 
-// startThere starts the command on this host: only Linux has others.
-func startThere(_ context.Context, cmd *exec.Cmd, _ string, _ reckon.Dial) error { return cmd.Start() }
+// startOnHost starts the command on this host, since only Linux has others.
+func startOnHost(_ context.Context, cmd *exec.Cmd, _ string, _ reckon.Dial) error { return cmd.Start() }

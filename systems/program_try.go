@@ -28,8 +28,8 @@ type Trial struct {
 	Answer  time.Duration                      // how long a client may take to answer; 0: trialAnswer
 }
 
-// How long a trial waits. A store may take its time to start, and then says nothing that can be told from a mistake,
-// but one that listens already and gives the same wrong answer for so long will not give another.
+// How long a trial waits. A store may start slowly, and its responses then look like those of a wrong description. But
+// once it listens and has given the same wrong response for trialSame, it is not expected to change.
 const (
 	trialPause  = 20 * time.Millisecond
 	trialSame   = 7 * time.Second
@@ -49,14 +49,14 @@ func Try(ctx context.Context, s reckon.System, t Trial) error {
 		return errors.New("peer is missing: one entry of {peers}, such as {name}={addr}:PORT")
 	}
 	t.Patient, t.Answer = cmp.Or(t.Patient, trialSame), cmp.Or(t.Answer, trialAnswer)
-	// Clients are there first, as in a run: some make what the members then speak of.
+	// Start the client first, as a run does: some clients create what the members' status refers to.
 	client, err := p.Dial(ctx, t.Members, t.Dial(t.Client))
 	if err != nil {
 		return fmt.Errorf("client: %w", err)
 	}
 	defer client.Close()
 	if err := p.tryStates(ctx, t); err != nil {
-		if why := client.(*programClient).why(); why != nil {
+		if why := client.(*programClient).exitError(); why != nil {
 			return fmt.Errorf("client: %w, and %w", why, err)
 		}
 		return err
@@ -69,7 +69,7 @@ func (p *program) tryStates(ctx context.Context, t Trial) error {
 	begun := time.Now()
 	since, last := begun, ""
 	for {
-		said, err := p.states(ctx, t)
+		said, err := p.describeStates(ctx, t)
 		if err == nil {
 			t.Say("status: " + said)
 			return nil
@@ -104,7 +104,7 @@ func (p *program) askAll(ctx context.Context, t Trial) (answers [][]byte, errs [
 		asking.Go(func() {
 			asked, cancel := context.WithTimeout(ctx, patience)
 			defer cancel()
-			answers[i], errs[i] = p.ask(asked, m, t.Dial(m.Name))
+			answers[i], errs[i] = p.queryStatus(asked, m, t.Dial(m.Name))
 			if errs[i] != nil && asked.Err() != nil {
 				errs[i] = fmt.Errorf("a run with this --failure-timeout waits for %v: %w", patience, errs[i])
 			}
@@ -114,16 +114,16 @@ func (p *program) askAll(ctx context.Context, t Trial) (answers [][]byte, errs [
 	return answers, errs
 }
 
-// states returns what all members say of themselves, and an error while that is not enough to serve.
-func (p *program) states(ctx context.Context, t Trial) (said string, err error) {
+// describeStates returns a summary of the members' states, or an error while the cluster cannot serve yet.
+func (p *program) describeStates(ctx context.Context, t Trial) (said string, err error) {
 	var ready, leads, not []string
 	answers, errs := p.askAll(ctx, t)
 	for i, m := range t.Members {
 		b, err := answers[i], errs[i]
 		if err != nil {
-			return "", fmt.Errorf("%s: %s does not answer: %w; it accepts connections at %s", p.asks(), m.Name, err, places(t.Listens(m.Name)))
+			return "", fmt.Errorf("%s: %s does not answer: %w; it accepts connections at %s", p.statusKey(), m.Name, err, formatAddresses(t.Listens(m.Name)))
 		}
-		st, err := p.read(b, m)
+		st, err := p.parseStatus(b, m)
 		if err != nil {
 			return "", fmt.Errorf("%w (answer of %s: %s)", err, m.Name, excerpt(b))
 		}
@@ -155,8 +155,8 @@ func (p *program) states(ctx context.Context, t Trial) (said string, err error) 
 // excerpt returns the beginning of a member's answer, in quotes that leave those of JSON as they are.
 func excerpt(b []byte) string { return fmt.Sprintf("%#.300q", bytes.TrimSpace(b)) }
 
-// asks returns the key that says how members are asked.
-func (p *program) asks() string {
+// statusKey returns the key of the description that says how members are queried.
+func (p *program) statusKey() string {
 	switch s := p.description.Status; {
 	case s.URL != "":
 		return "status.url"
@@ -168,7 +168,7 @@ func (p *program) asks() string {
 	return "target"
 }
 
-func places(all []netip.AddrPort) string {
+func formatAddresses(all []netip.AddrPort) string {
 	if len(all) == 0 {
 		return "no port"
 	}
@@ -179,22 +179,22 @@ func places(all []netip.AddrPort) string {
 	return strings.Join(s, ", ")
 }
 
-// everyone is what errors call the members of a client that has all of them.
-const everyone = "all members"
+// allMembers is what errors call the members of a client that has all of them.
+const allMembers = "all members"
 
-// tryClients writes a key through a client of all members, and reads it through clients of each, on the member's own
-// host: so do the final reads of a run.
+// tryClients writes a key through a client of all members. It then reads the key through each member from that member's
+// host, as a run's final reads do.
 func (p *program) tryClients(ctx context.Context, t Trial, client reckon.Client) error {
 	for _, m := range t.Members {
-		target := p.of(m).Replace(p.description.Target)
+		target := p.memberReplacer(m).Replace(p.description.Target)
 		conn, err := t.Dial(t.Client)(ctx, "tcp", target)
 		if err != nil {
-			return fmt.Errorf("target: nothing accepts connections at %s (%w); %s does at %s", target, err, m.Name, places(t.Listens(m.Name)))
+			return fmt.Errorf("target: nothing accepts connections at %s (%w); %s does at %s", target, err, m.Name, formatAddresses(t.Listens(m.Name)))
 		}
 		_ = conn.Close()
 	}
 	const key, value = history.ServingKey, "n1 1" // as a run asks whether members serve
-	if err := t.tryClient(ctx, client, everyone, reckon.Op{Kind: history.Write, Key: key, Value: value}, ""); err != nil {
+	if err := t.tryClient(ctx, client, allMembers, reckon.Op{Kind: history.Write, Key: key, Value: value}, ""); err != nil {
 		return err
 	}
 	t.Say("client: wrote a key")
@@ -210,7 +210,7 @@ func (p *program) tryClients(ctx context.Context, t Trial, client reckon.Client)
 		}
 	}
 	t.Say("client: read it through each member")
-	if err := t.tryClient(ctx, client, everyone, reckon.Op{Kind: history.Read, Key: key + "-absent"}, ""); err != nil {
+	if err := t.tryClient(ctx, client, allMembers, reckon.Op{Kind: history.Read, Key: key + "-absent"}, ""); err != nil {
 		return fmt.Errorf("%w: a key that does not exist is read as {\"outcome\":\"ok\"} without a value", err)
 	}
 	t.Say("client: read a key that does not exist")
@@ -244,7 +244,7 @@ func (t Trial) tryClient(ctx context.Context, c reckon.Client, through string, o
 			return nil
 		case ended || time.Since(begun) > t.Patient:
 			err := fmt.Errorf("client: a %s of %q through %s: %s: %s", op.Kind, op.Key, through, done.Outcome, done.Error)
-			if through == everyone || ended {
+			if through == allMembers || ended {
 				return err
 			}
 			return fmt.Errorf("%w; a run's final reads go through one member each: if only the leader answers, have the client ask that member who leads", err)

@@ -25,8 +25,8 @@ var (
 	unquoted = regexp.MustCompile(`[\[{,]\s*(?:\w+:\s+)?([^\s,\[\]{}]*\{[a-z_]+\}[^\s,\]}]*)|[:-]\s+(\{[a-z_]+\}[^\s,\]]*)`)
 )
 
-// unreadable returns the error of the YAML reader in the terms of a description.
-func unreadable(text string, err error) error {
+// explainYAMLError rewrites an error of the YAML decoder in the terms of a description.
+func explainYAMLError(text string, err error) error {
 	if cause := yamlerr.NoBreakSpace(text); cause != nil {
 		return cause
 	}

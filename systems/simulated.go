@@ -14,7 +14,7 @@ import (
 	"github.com/reckon-bench/reckon/systems/internal/gossip/wal"
 )
 
-// This file is the optional power of these systems to be simulated (store.Simulable).
+// This file implements store.Simulable for the systems of this package.
 
 // Simulate returns etcd as the simulator has it: its raft, log and snapshots.
 func (e *etcd) Simulate(s reckon.Setting, c *invariant.Checker) (node.System, error) {
@@ -49,7 +49,7 @@ func (e *etcd) Simulate(s reckon.Setting, c *invariant.Checker) (node.System, er
 	return raftkv.System(o), o.Validate()
 }
 
-// Simulate returns gossip's members: their state machine as it is, on a log of the simulator's.
+// Simulate returns gossip's members. They run the real state machine on a simulated log.
 func (g *gossipStore) Simulate(s reckon.Setting, _ *invariant.Checker) (node.System, error) {
 	if d := wal.Durability(g.tuning.Durability); d != wal.Sync {
 		return nil, fmt.Errorf("--durability %s: cannot be simulated; %s can", d, wal.Sync)
