@@ -127,7 +127,7 @@ func TestClockBehind(t *testing.T) {
 			asked = n.now.Mono - c.asked
 		}
 		n.compareClocks(w.hosts[1].node.ID(), hlc.Of(uint64(int64(n.now.Wall)+c.off)), asked)
-		if notes := strings.Join(n.take().Notes, ""); !strings.Contains(notes, c.noted) || c.noted == "" && notes != "" {
+		if notes := strings.Join(n.takeEffects().Notes, ""); !strings.Contains(notes, c.noted) || c.noted == "" && notes != "" {
 			t.Errorf("asked %v ago, off by %d ms: noted %q, want %q", c.asked, c.off, notes, c.noted)
 		}
 	}

@@ -42,7 +42,7 @@ type Config struct {
 	Defect Defect
 }
 
-func (c *Config) fill() {
+func (c *Config) setDefaults() {
 	def := func(d *time.Duration, v time.Duration) {
 		if *d == 0 {
 			*d = v

@@ -127,7 +127,7 @@ type Node struct {
 	members map[uint64]*Member
 	roster  *roster // derived from members; nil: they have changed
 
-	alone alone
+	clockCheck clockCheck
 	claims
 	writer
 	pusher
@@ -135,7 +135,7 @@ type Node struct {
 	responses map[responseKey]*response // those that others began
 	expected  float64                   // usual size of a difference
 	forceFull bool                      // an exchange found a wrong difference: the next compares all ids
-	seen      starts.Seen               // how far each member's disk is known to reach: see see
+	seen      starts.Seen               // how far each member's disk is known to reach; see recordDiskPosition
 	Counters  Counters
 	nextRound time.Duration
 
@@ -160,7 +160,7 @@ type Counters struct {
 
 // New returns a member with an empty state. Load gives it what is on disk; then Start starts it.
 func New(cfg Config, rng *rand.Rand) (*Node, error) {
-	cfg.fill()
+	cfg.setDefaults()
 	n := &Node{
 		cfg: cfg, rng: rng,
 		cluster:   siphash.Hash(0x676f73736970, 1, []byte(cfg.Cluster)),
@@ -191,7 +191,7 @@ func (n *Node) Start(t Time) Effects {
 	n.clock.Restore(n.ceiling)
 	n.column = n.ceiling
 	if n.id == 0 {
-		n.begin()
+		n.createIdentity()
 	}
 	if n.joining.active {
 		n.retire(n.members[n.joining.old]) // the crash may have come between the two records of rejoin
@@ -201,30 +201,30 @@ func (n *Node) Start(t Time) Effects {
 		n.start.N = n.starts[len(n.starts)-1].N + 1
 	}
 	n.starts = append(n.starts, n.start)
-	n.booted, n.alone.started = n.clock.Last()+1, t
+	n.booted, n.clockCheck.started = n.clock.Last()+1, t
 	if n.joining.since == 0 {
 		n.joining.since = n.booted // the disk does not say, so nothing on it counts as written since
 	}
 	n.writeBoot()
-	if len(n.forgotten()) > 0 {
+	if len(n.forgottenIDs()) > 0 {
 		n.barrier = n.clock.Next(0) // this machine's clock may be wrong: nothing is stamped by it before others were asked
 	}
 	n.forgottenSafe = n.forgottenDigest()
-	n.catching, n.catchBy = n.joined && len(n.others()) > 0, t.Mono+catchUp*n.cfg.Request
-	n.announce()
-	n.timer(t.Mono)
-	return n.take()
+	n.catching, n.catchBy = n.joined && len(n.others()) > 0, t.Mono+catchUpTimeouts*n.cfg.Request
+	n.updateOwnEntry()
+	n.scheduleTimer(t.Mono)
+	return n.takeEffects()
 }
 
-// catchUp is for how many times as long as a request may take a member that was started tries to
-// reconcile before it serves all the same. While it gets what it missed, it goes on.
-const catchUp = 2
+// catchUpTimeouts is how many request timeouts a started member tries to reconcile before it serves anyway. The
+// deadline is extended while it receives entries that it missed.
+const catchUpTimeouts = 2
 
 // writeBoot writes a record of this start. Until it is durable, the start is not announced.
 func (n *Node) writeBoot() { n.write(records.Boot(n.start), func() { n.started = true }) }
 
-// begin gives the member its first identity.
-func (n *Node) begin() {
+// createIdentity gives the member its first identity.
+func (n *Node) createIdentity() {
 	for i, m := range n.cfg.Initial {
 		m.ID, m.Index, m.Rev = member.InitialID(n.cfg.Cluster, m.Name), uint8(i+1), 1
 		n.members[m.ID] = &m
@@ -250,8 +250,8 @@ func (n *Node) begin() {
 	n.writeIdentity()
 }
 
-// announce has the member's own addresses, which may have changed, in its table, and the name under which it joins.
-func (n *Node) announce() {
+// updateOwnEntry updates the member's addresses in its table, and its name while it has not joined.
+func (n *Node) updateOwnEntry() {
 	me, ok := n.members[n.id]
 	if !ok {
 		me = &Member{ID: n.id, Name: n.cfg.Self.Name, Index: n.index}
@@ -270,19 +270,19 @@ func (n *Node) announce() {
 	}
 }
 
-// take returns the effects gathered so far.
-func (n *Node) take() Effects {
+// takeEffects returns the effects gathered so far.
+func (n *Node) takeEffects() Effects {
 	out := n.out
 	n.out = Effects{}
 	return out
 }
 
-// Timer returns a tick.
+// Timer handles an expired timer.
 func (n *Node) Timer(t Time, _ int) Effects {
 	n.setTime(t)
-	n.timer(t.Mono)
+	n.scheduleTimer(t.Mono)
 	n.catching = n.catching && t.Mono < n.catchBy
-	n.judgeClock()
+	n.verifyClock()
 	n.expireSessions()
 	n.retryPushes()
 	if me := n.members[n.id]; t.Mono >= n.nextRound {
@@ -307,12 +307,11 @@ func (n *Node) Timer(t Time, _ int) Effects {
 		n.invite()
 		n.round()
 	}
-	return n.take()
+	return n.takeEffects()
 }
 
-// timer asks for the next call: four times a tick, so that deadlines are kept to within a fourth of
-// it.
-func (n *Node) timer(time.Duration) {
+// scheduleTimer asks for the next call of Timer. There are four per tick, so deadlines are kept to a quarter of a tick.
+func (n *Node) scheduleTimer(time.Duration) {
 	n.out.Timers = append(n.out.Timers, Timer{ID: 1, After: n.cfg.Tick / 4})
 }
 
@@ -321,7 +320,7 @@ func (n *Node) round() {
 	me := n.members[n.id]
 	switch {
 	case n.left:
-		n.farewell()
+		n.announceLeave()
 		return
 	case !n.started || me.Forgotten || n.cfg.Defect == NoTimer:
 		return
@@ -330,7 +329,7 @@ func (n *Node) round() {
 		n.tryJoin()
 		return
 	}
-	for _, m := range n.choose(n.cfg.Contacts) {
+	for _, m := range n.chooseContacts(n.cfg.Contacts) {
 		n.contact(m.ID, m.Addr)
 	}
 }
@@ -350,18 +349,17 @@ func (n *Node) Ready() error {
 		return ErrLeaving
 	case me != nil && me.Forgotten:
 		return ErrForgotten
-	case n.alone.waits:
+	case n.clockCheck.waits:
 		return ErrCatching
 	}
 	return n.Readable()
 }
 
-// Readable is nil while the member answers reads: a forgotten one, and one that leaves, does not
-// take writes only.
+// Readable returns nil while the member serves reads. A forgotten or leaving member still does; it refuses only writes.
 func (n *Node) Readable() error {
 	switch {
 	case !n.joined && n.joining.taken != "":
-		return fmt.Errorf("%w: %s", ErrNotReady, n.namedTwice())
+		return fmt.Errorf("%w: %s", ErrNotReady, n.nameConflict())
 	case !n.joined:
 		return ErrNotReady
 	case n.catching:
@@ -377,7 +375,7 @@ func (n *Node) Data() *state.Map { return n.data }
 // from those of others.
 func (n *Node) Seq() (seq int64, index uint8) { return n.applied, n.index }
 
-// ID returns the member's id, ClusterID that of its cluster.
+// ID returns the member's id.
 func (n *Node) ID() uint64 { return n.id }
 
 // ClusterID returns the id of the member's cluster.

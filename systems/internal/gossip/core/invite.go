@@ -9,8 +9,8 @@ type invitation struct {
 	until  time.Duration
 }
 
-// inviteFor is for how many times as long as a request may take a process is asked to join.
-const inviteFor = 3
+// inviteTimeouts is for how many request timeouts an invitation is repeated.
+const inviteTimeouts = 3
 
 // Invite has the process at the peer address join this cluster, as Join there does. It must be
 // alone in a cluster of this one's name: nobody is taken out of another. The ticket is answered
@@ -19,11 +19,11 @@ func (n *Node) Invite(t Time, ticket uint64, addr string) Effects {
 	n.setTime(t)
 	if err := n.Ready(); err != nil {
 		n.out.Answers = append(n.out.Answers, Answer{Ticket: ticket, Err: err})
-		return n.take()
+		return n.takeEffects()
 	}
-	n.invited = append(n.invited, invitation{ticket, addr, t.Mono + inviteFor*n.cfg.Request})
+	n.invited = append(n.invited, invitation{ticket, addr, t.Mono + inviteTimeouts*n.cfg.Request})
 	n.invite()
-	return n.take()
+	return n.takeEffects()
 }
 
 // invite repeats the request to processes that have not joined yet.
@@ -32,7 +32,7 @@ func (n *Node) invite() {
 	for _, i := range n.invited {
 		a := Answer{Ticket: i.ticket, Seq: n.applied}
 		switch {
-		case n.at(i.addr) != nil:
+		case n.memberAt(i.addr) != nil:
 		case n.now.Mono >= i.until:
 			a.Err = ErrNobody
 		default:
@@ -45,8 +45,8 @@ func (n *Node) invite() {
 	n.invited = open
 }
 
-// at returns the other member with the peer address, nil where there is none.
-func (n *Node) at(addr string) *Member {
+// memberAt returns the other member with the peer address, nil where there is none.
+func (n *Node) memberAt(addr string) *Member {
 	for _, m := range n.others() {
 		if m.Addr == addr {
 			return m

@@ -25,20 +25,20 @@ func (n *Node) tryJoin() {
 	for _, m := range n.others() {
 		addrs = append(addrs, m.Addr)
 	}
-	if len(addrs) == 0 || len(n.joining.via) > 0 && n.rng.IntN(2) == 0 {
+	if len(addrs) == 0 || (len(n.joining.via) > 0 && n.rng.IntN(2) == 0) {
 		addrs = slices.Clone(n.joining.via)
 	}
 	switch {
 	case len(addrs) == 0 && !n.joining.foreign:
-		n.seed() // all others were forgotten
+		n.bootstrapCluster() // all others were forgotten
 	case len(addrs) > 0:
 		n.contact(0, addrs[n.rng.IntN(len(addrs))])
 	}
 }
 
-// rejoin begins anew as another member, with what is on the disk: the member was forgotten, or its
-// disk is older than what others have seen of it, so that its earlier claims no longer hold. It
-// does not serve until it has reconciled.
+// rejoin starts over under a new identity, keeping the data on disk. It is needed if the member was forgotten, or if
+// its disk is older than what others have seen, which voids its earlier claims. The member does not serve until it has
+// reconciled.
 func (n *Node) rejoin(foreign bool) {
 	if !foreign && !n.joining.active {
 		n.Counters.Rollbacks++
@@ -83,7 +83,7 @@ func (n *Node) Join(t Time, ticket uint64, addr string) Effects {
 	for _, m := range n.others() {
 		if m.Addr == addr && n.joined && !n.members[n.id].Forgotten {
 			n.out.Answers = append(n.out.Answers, Answer{Ticket: ticket, Seq: n.applied})
-			return n.take() // it is in that cluster
+			return n.takeEffects() // it is in that cluster
 		}
 	}
 	foreign := !n.members[n.id].Forgotten
@@ -95,28 +95,27 @@ func (n *Node) Join(t Time, ticket uint64, addr string) Effects {
 		n.roster = nil
 	}
 	n.joinVia(addr, foreign)
-	n.after(func() { n.out.Answers = append(n.out.Answers, Answer{Ticket: ticket, Seq: n.applied}) },
+	n.afterDurable(func() { n.out.Answers = append(n.out.Answers, Answer{Ticket: ticket, Seq: n.applied}) },
 		func(err error) { n.out.Answers = append(n.out.Answers, Answer{Ticket: ticket, Err: err}) })
-	return n.take()
+	return n.takeEffects()
 }
 
 func (n *Node) joinVia(addr string, foreign bool) {
 	n.rejoin(foreign)
 	n.joining.via = []string{addr}
 	n.left = false
-	if n.alone.over { // the cluster may go by another time
-		n.alone = alone{started: n.alone.started}
+	if n.clockCheck.over { // the cluster may go by another time
+		n.clockCheck = clockCheck{started: n.clockCheck.started}
 	}
 }
 
-// shares reports whether the list has a member that this one was with, or was.
-func (n *Node) shares(list []Member) bool {
+// hasFormerIdentity reports whether the list contains this member's previous identity.
+func (n *Node) hasFormerIdentity(list []Member) bool {
 	return n.joining.old != 0 && slices.ContainsFunc(list, func(m Member) bool { return m.ID == n.joining.old })
 }
 
-// join completes the joining: the member holds all that the other did, and so may say what the
-// other could.
-func (n *Node) join(s *session) {
+// completeJoin finishes joining. The member now holds all that its peer did, so it takes over the peer's claims.
+func (n *Node) completeJoin(s *session) {
 	me := n.members[n.id]
 	n.index = me.Index
 	me.Rev++ // of two members that were asked to let it join, each may have given it another
@@ -128,28 +127,28 @@ func (n *Node) join(s *session) {
 	n.write(records.Horizon(s.horizon), nil)
 	n.writeIdentity()
 	n.data.Collect(n.horizon)
-	n.merged(s.peer, s.theirs)
+	n.recordExchange(s.peer, s.theirs)
 	for _, old := range n.joining.restamp {
 		if n.latest(old.Key) != old {
 			continue
 		}
 		e := *old
 		e.Time, e.Origin = n.stamp(), n.id
-		n.wroteAlone(&e)
-		n.store(&e, true, func(*state.Entry) { n.spread(&e) }, nil)
+		n.trackUnverifiedWrite(&e)
+		n.store(&e, true, func(*state.Entry) { n.queuePush(&e) }, nil)
 	}
 	n.joining.restamp = nil
-	if len(n.forgotten()) > 0 {
+	if len(n.forgottenIDs()) > 0 {
 		n.barrier = n.clock.Next(n.now.Wall)
 	}
 }
 
-// namedTwice returns the reason for which a member is refused whose name another live member has.
-func (n *Node) namedTwice() string {
+// nameConflict returns the message for a member that is refused because a live member has its name.
+func (n *Node) nameConflict() string {
 	return fmt.Sprintf("the member at %s is called %s, too", n.joining.taken, n.cfg.Self.Name)
 }
 
-// onRefused takes in the reason why a request was refused.
+// onRefused handles the refusal of a request.
 func (n *Node) onRefused(from *Member, sender uint64, r *codec.Reader) error {
 	why := r.Byte()
 	list := member.ReadAll(r)
@@ -160,7 +159,7 @@ func (n *Node) onRefused(from *Member, sender uint64, r *codec.Reader) error {
 	case refusedForgotten:
 		for _, m := range list {
 			if m.ID == n.id && m.Forgotten && !n.left && !n.members[n.id].Forgotten {
-				n.meet(list)
+				n.mergeMembers(list)
 				n.writeMembers(nil, nil)
 				if n.joining.active { // a late greeting of an earlier attempt took its place
 					n.rejoin(n.joining.foreign)
@@ -183,16 +182,16 @@ func (n *Node) onRefused(from *Member, sender uint64, r *codec.Reader) error {
 			namesake := !m.Forgotten && m.Name == self.Name && m.Addr != self.Addr
 			if n.joining.active && namesake && m.Addr != n.joining.taken {
 				n.joining.taken = m.Addr
-				n.note("%s, so this one is not let in: stop one of them, or give it another name", n.namedTwice())
+				n.note("%s, so this one is not let in: stop one of them, or give it another name", n.nameConflict())
 			}
 		}
 	case refusedJoining:
-		if n.meet(list) {
+		if n.mergeMembers(list) {
 			n.writeMembers(nil, nil)
 		}
 		if n.joining.active {
 			n.joining.busy[sender] = true
-			n.seed()
+			n.bootstrapCluster()
 		}
 	}
 	for id, s := range n.sessions {
@@ -203,11 +202,11 @@ func (n *Node) onRefused(from *Member, sender uint64, r *codec.Reader) error {
 	return nil
 }
 
-// seed has one member begin the cluster anew where all of them lost something at once, and so are
-// joining: the one with the least id. All others reconcile with it before they serve.
-func (n *Node) seed() {
-	for _, id := range n.live() {
-		if id != n.id && !n.joining.busy[id] || id < n.id {
+// bootstrapCluster restarts the cluster if all members lost data at once and are joining. The member with the lowest id
+// starts to serve, and all others reconcile with it first.
+func (n *Node) bootstrapCluster() {
+	for _, id := range n.liveIDs() {
+		if (id != n.id && !n.joining.busy[id]) || id < n.id {
 			return
 		}
 	}
@@ -217,7 +216,7 @@ func (n *Node) seed() {
 	n.roster = nil
 	n.writeMembers(nil, nil)
 	n.writeIdentity()
-	if len(n.forgotten()) > 0 {
+	if len(n.forgottenIDs()) > 0 {
 		n.barrier = n.clock.Next(n.now.Wall)
 	}
 }
@@ -228,30 +227,30 @@ func (n *Node) Leave(t Time, ticket uint64) Effects {
 	n.setTime(t)
 	if err := n.Ready(); err != nil {
 		n.out.Answers = append(n.out.Answers, Answer{Ticket: ticket, Err: err})
-		return n.take()
+		return n.takeEffects()
 	}
 	n.leaving = ticket
 	if len(n.others()) == 0 {
-		n.goodbye()
+		n.markLeft()
 	}
-	return n.take()
+	return n.takeEffects()
 }
 
-// goodbyes is how many rounds a member that leaves waits for another to confirm that it knows.
-const goodbyes = 12
+// maxLeaveRounds is how many rounds a leaving member waits for another to confirm its departure.
+const maxLeaveRounds = 12
 
-func (n *Node) goodbye() {
+func (n *Node) markLeft() {
 	n.left, n.byes = true, 0
 	n.members[n.id].Forgotten = true
 	n.roster = nil
-	n.writeMembers(n.farewell, nil)
+	n.writeMembers(n.announceLeave, nil)
 }
 
-// farewell announces the departure to the others, until one confirms it.
-func (n *Node) farewell() {
+// announceLeave announces the departure to the others, until one confirms it.
+func (n *Node) announceLeave() {
 	others := n.others()
 	for _, m := range others {
-		n.send(m.Addr, member.AppendAll(n.header(msgBye), n.list().all))
+		n.send(m.Addr, member.AppendAll(n.header(msgBye), n.currentRoster().all))
 	}
 	n.byes++
 	switch {
@@ -259,19 +258,19 @@ func (n *Node) farewell() {
 	case len(others) == 0:
 		n.out.Answers = append(n.out.Answers, Answer{Ticket: n.leaving, Seq: n.applied})
 		n.leaving = 0
-	case n.byes > goodbyes:
+	case n.byes > maxLeaveRounds:
 		n.out.Answers = append(n.out.Answers, Answer{Ticket: n.leaving, Err: ErrUnknown})
 		n.leaving = 0
 	}
 }
 
-// onBye takes in that the sender leaves.
+// onBye handles the sender's departure.
 func (n *Node) onBye(r *codec.Reader) error {
 	list := member.ReadAll(r)
 	if err := r.End(); err != nil {
 		return err
 	}
-	if n.meet(list) {
+	if n.mergeMembers(list) {
 		n.writeMembers(n.advanceHorizon, nil)
 	}
 	return nil

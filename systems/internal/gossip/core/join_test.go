@@ -158,8 +158,8 @@ func TestTwoOfOneName(t *testing.T) {
 			old.gone = true
 		}
 		w.run(10 * time.Second)
-		if err := h.node.Ready(); err != nil || len(other.node.live()) != members {
-			t.Errorf("%s: renamed, or in place of the dead: %v, %d members", name, err, len(other.node.live()))
+		if err := h.node.Ready(); err != nil || len(other.node.liveIDs()) != members {
+			t.Errorf("%s: renamed, or in place of the dead: %v, %d members", name, err, len(other.node.liveIDs()))
 		}
 	}
 }

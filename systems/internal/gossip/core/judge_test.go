@@ -59,8 +59,8 @@ func (w *world) settle(bound time.Duration) error {
 			if h.gone {
 				continue
 			}
-			err = fmt.Errorf("%w\n%s %x: barrier %v forgotten %x/%x live %x column %v grave %v", err, h.name, h.node.id, h.node.barrier, h.node.forgottenSafe, h.node.forgottenDigest(), h.node.live(), h.node.column, h.node.grave)
-			for _, m := range h.node.live() {
+			err = fmt.Errorf("%w\n%s %x: barrier %v forgotten %x/%x live %x column %v grave %v", err, h.name, h.node.id, h.node.barrier, h.node.forgottenSafe, h.node.forgottenDigest(), h.node.liveIDs(), h.node.column, h.node.newestTombstone)
+			for _, m := range h.node.liveIDs() {
 				err = fmt.Errorf("%w\n    %x %v", err, m, h.node.rows[m])
 			}
 		}
@@ -74,8 +74,8 @@ func (w *world) judge() error {
 		if h.gone {
 			continue
 		}
-		known := h.node.list().digest
-		if h.node.roster = nil; h.node.list().digest != known {
+		known := h.node.currentRoster().digest
+		if h.node.roster = nil; h.node.currentRoster().digest != known {
 			return fmt.Errorf("%s: the table of members was changed, and its roster was not", h.name)
 		}
 	}

@@ -66,7 +66,7 @@ func TestJoin(t *testing.T) {
 	if w.value(w.hosts[0], "k2") != "c" || !o.acked || w.value(h, "k0") != "a" || w.value(h, "k1") != "" {
 		t.Error(w.show(h))
 	}
-	if n := len(w.hosts[0].node.live()); n != 3 {
+	if n := len(w.hosts[0].node.liveIDs()); n != 3 {
 		t.Errorf("%d members are live", n)
 	}
 	seen := map[uint8]bool{}
@@ -101,10 +101,10 @@ func TestInvite(t *testing.T) {
 		w.run(6 * time.Second)
 		return o
 	}
-	if o := invite(w.hosts[0], "n3"); !o.acked || len(w.hosts[1].node.live()) != 3 || w.value(w.hosts[1], "k0") != "mine" {
-		t.Errorf("%v; %d members", o.err, len(w.hosts[1].node.live()))
+	if o := invite(w.hosts[0], "n3"); !o.acked || len(w.hosts[1].node.liveIDs()) != 3 || w.value(w.hosts[1], "k0") != "mine" {
+		t.Errorf("%v; %d members", o.err, len(w.hosts[1].node.liveIDs()))
 	}
-	if o := invite(alone[1], "n1"); !errors.Is(o.err, ErrNobody) || len(w.hosts[0].node.live()) != 3 {
+	if o := invite(alone[1], "n1"); !errors.Is(o.err, ErrNobody) || len(w.hosts[0].node.liveIDs()) != 3 {
 		t.Errorf("a member of a cluster was taken out of it: %v", o.err)
 	}
 	if o := invite(w.hosts[0], "nowhere"); !errors.Is(o.err, ErrNobody) {
@@ -252,8 +252,8 @@ func TestLeave(t *testing.T) {
 	w.run(time.Second)
 	w.write(w.hosts[0], "k5", "")
 	w.settled(t)
-	if w.value(w.hosts[2], "k0") != "last words" || len(w.hosts[2].node.live()) != 2 {
-		t.Errorf("%s, live %x", w.show(w.hosts[2]), w.hosts[2].node.live())
+	if w.value(w.hosts[2], "k0") != "last words" || len(w.hosts[2].node.liveIDs()) != 2 {
+		t.Errorf("%s, live %x", w.show(w.hosts[2]), w.hosts[2].node.liveIDs())
 	}
 }
 

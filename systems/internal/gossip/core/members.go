@@ -29,7 +29,7 @@ type joining struct {
 	taken   string          // the address of a live member that has this one's name, so that it is refused
 }
 
-// roster is what is derived from the table of members. It is not changed, but made anew.
+// roster is derived from the table of members. It is never modified, only rebuilt.
 type roster struct {
 	all             []*Member // by id, so that random choices among them do not depend on map order
 	others          []*Member // the live ones but this one
@@ -37,8 +37,8 @@ type roster struct {
 	digest          uint64    // of what members tell each other of the table
 }
 
-// list returns the present roster. Whoever changes the table sets n.roster to nil.
-func (n *Node) list() *roster {
+// currentRoster returns the present roster. Whoever changes the table sets n.roster to nil.
+func (n *Node) currentRoster() *roster {
 	if n.roster != nil {
 		return n.roster
 	}
@@ -57,13 +57,13 @@ func (n *Node) list() *roster {
 	return r
 }
 
-// live lists the ids of all members that were not forgotten, this one among them.
-func (n *Node) live() []uint64 { return n.list().live }
+// liveIDs lists the ids of all members that were not forgotten, this one among them.
+func (n *Node) liveIDs() []uint64 { return n.currentRoster().live }
 
-func (n *Node) forgotten() []uint64 { return n.list().forgotten }
+func (n *Node) forgottenIDs() []uint64 { return n.currentRoster().forgotten }
 
 // others lists the live members but this one.
-func (n *Node) others() []*Member { return n.list().others }
+func (n *Node) others() []*Member { return n.currentRoster().others }
 
 // shuffled returns the members in random order.
 func (n *Node) shuffled(members []*Member) []*Member {
@@ -72,9 +72,9 @@ func (n *Node) shuffled(members []*Member) []*Member {
 	return all
 }
 
-// choose draws up to k members, dead or alive: only by asking a dead member can this one learn that
+// chooseContacts draws up to k members, dead or alive: only by asking a dead member can this one learn that
 // it is back. A suspected member is drawn half as often.
-func (n *Node) choose(k int) (chosen []*Member) {
+func (n *Node) chooseContacts(k int) (chosen []*Member) {
 	all := n.shuffled(n.others())
 	var passed []*Member
 	for _, m := range all {
@@ -90,15 +90,15 @@ func (n *Node) choose(k int) (chosen []*Member) {
 	return append(chosen, passed[:min(len(passed), k-len(chosen))]...)
 }
 
-// heardOf notes that the member answered.
-func (n *Node) heardOf(id uint64) {
+// markAlive notes that the member answered.
+func (n *Node) markAlive(id uint64) {
 	if m := n.members[id]; m != nil {
 		m.HeardAt, m.Failed, m.SuspectAt = n.now.Mono, 0, 0
 	}
 }
 
-// unheard notes that the member did not answer.
-func (n *Node) unheard(id uint64) {
+// markSuspect notes that the member did not answer.
+func (n *Node) markSuspect(id uint64) {
 	m := n.members[id]
 	if m == nil {
 		return
@@ -120,7 +120,7 @@ type View struct {
 
 // Members lists the members by name, forgotten ones last.
 func (n *Node) Members(t Time) (all []View) {
-	for _, m := range n.list().all {
+	for _, m := range n.currentRoster().all {
 		v := View{Member: *m, Self: m.ID == n.id, Heard: m.HeardAt, ClockOff: m.Ahead}
 		if m.Failed > 0 {
 			v.Suspected = max(t.Mono-m.SuspectAt, 1)
@@ -128,15 +128,20 @@ func (n *Node) Members(t Time) (all []View) {
 		all = append(all, v)
 	}
 	slices.SortStableFunc(all, func(a, b View) int {
-		order := map[bool]int{false: 0, true: 1}
-		return cmp.Or(cmp.Compare(order[a.Forgotten], order[b.Forgotten]), cmp.Compare(a.Name, b.Name))
+		switch {
+		case a.Forgotten == b.Forgotten:
+			return cmp.Compare(a.Name, b.Name)
+		case a.Forgotten:
+			return 1
+		}
+		return -1
 	})
 	return all
 }
 
-// meet takes in another member's list of members; changed reports whether it had news, which must
-// be written.
-func (n *Node) meet(list []Member) (changed bool) {
+// mergeMembers merges another member's table of members into this one's. If it reports a change, the caller must write
+// the table to disk.
+func (n *Node) mergeMembers(list []Member) (changed bool) {
 	for _, m := range list {
 		old, known := n.members[m.ID]
 		if !known {
@@ -182,15 +187,15 @@ func (n *Node) markForgotten(m *Member) {
 	}
 }
 
-// Forget removes the member of that name for ever, dead or alive. A dead member stops the
-// collection of tombstones until it is forgotten. What only it had is lost. It reports whether
-// there was such a member, and answers the ticket once that is on disk.
+// Forget permanently removes the member with the id, dead or alive. A dead member blocks the collection of tombstones
+// until it is forgotten. Entries that only it had are lost. The ticket is answered once the removal is on disk, or with
+// ErrNoMember.
 func (n *Node) Forget(t Time, ticket uint64, id uint64) Effects {
 	n.setTime(t)
 	m := n.members[id]
 	if m == nil || id == n.id {
 		n.out.Answers = append(n.out.Answers, Answer{Ticket: ticket, Err: ErrNoMember})
-		return n.take()
+		return n.takeEffects()
 	}
 	if !m.Forgotten {
 		n.markForgotten(m)
@@ -199,7 +204,7 @@ func (n *Node) Forget(t Time, ticket uint64, id uint64) Effects {
 		n.out.Answers = append(n.out.Answers, Answer{Ticket: ticket, Seq: n.applied})
 		n.advanceHorizon()
 	}, func(err error) { n.out.Answers = append(n.out.Answers, Answer{Ticket: ticket, Err: err}) })
-	return n.take()
+	return n.takeEffects()
 }
 
 // MaxIndex is the largest index of a member.

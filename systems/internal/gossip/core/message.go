@@ -40,14 +40,13 @@ func (n *Node) header(kind byte) []byte {
 
 // refuse answers an address with the reason why it is refused, and the list of members.
 func (n *Node) refuse(addr string, why byte) {
-	n.send(addr, member.AppendAll(append(n.header(msgRefused), why), n.list().all))
+	n.send(addr, member.AppendAll(append(n.header(msgRefused), why), n.currentRoster().all))
 }
 
 // ErrForeign means that a message came from a member of another cluster.
 var ErrForeign = errors.New("message of another cluster")
 
-// Message returns one that arrived. The error says what was wrong with it, for the log; it changed
-// nothing then.
+// Message handles a received message. The error is for the log, and means that the message changed nothing.
 func (n *Node) Message(t Time, b []byte) (Effects, error) {
 	n.setTime(t)
 	err := n.message(b)
@@ -57,7 +56,7 @@ func (n *Node) Message(t Time, b []byte) (Effects, error) {
 	case err != nil:
 		n.Counters.Malformed++
 	}
-	return n.take(), err
+	return n.takeEffects(), err
 }
 
 func (n *Node) message(b []byte) error {
@@ -69,7 +68,7 @@ func (n *Node) message(b []byte) error {
 	if cluster != n.cluster {
 		return ErrForeign
 	}
-	if sender == n.id || n.left && kind != msgRefused {
+	if sender == n.id || (n.left && kind != msgRefused) {
 		return nil
 	}
 	from := n.members[sender]
@@ -82,11 +81,11 @@ func (n *Node) message(b []byte) error {
 	if me := n.members[n.id]; me != nil && me.Forgotten && kind != msgRefused {
 		return nil // it takes no part until it joins again
 	}
-	n.heardOf(sender)
+	n.markAlive(sender)
 	if from == nil {
 		from = &Member{ID: sender, Addr: addr}
 		if kind == msgBack {
-			n.known(r, sender)
+			n.learnSender(r, sender)
 			if from = n.members[sender]; from == nil {
 				return codec.ErrMalformed // it does not know itself
 			}
@@ -95,12 +94,12 @@ func (n *Node) message(b []byte) error {
 	return n.dispatch(kind, from, sender, addr, r)
 }
 
-// known has the table include a sender that is not known yet: its greeting says who it is.
-func (n *Node) known(r *codec.Reader, sender uint64) {
+// learnSender adds an unknown sender to the table, from its greeting.
+func (n *Node) learnSender(r *codec.Reader, sender uint64) {
 	ahead := *r
 	ahead.Uint64()
 	g := readGreeting(&ahead)
-	if ahead.Err() == nil && n.meet(g.members) {
+	if ahead.Err() == nil && n.mergeMembers(g.members) {
 		n.writeMembers(nil, nil)
 	}
 }

@@ -7,13 +7,13 @@ import (
 	"github.com/reckon-bench/reckon/systems/internal/gossip/hlc"
 )
 
-// note has something logged that whoever runs the member should know. It is rare.
+// note logs a rare event that the operator should know about.
 func (n *Node) note(format string, args ...any) {
 	n.out.Notes = append(n.out.Notes, fmt.Sprintf(format, args...))
 }
 
-// setTime begins a step of the member at that time, by the clocks of most members. There are four steps
-// a tick at least, so a long time without one means that the process was paused, or got no processor.
+// setTime begins a step at time t, corrected to the clocks of most members. There are at least four steps per tick, so
+// a long gap means that the process was paused or got no CPU time.
 func (n *Node) setTime(t Time) {
 	if still := t.Mono - n.now.Mono; n.started && still > n.cfg.Tick+n.cfg.Request {
 		n.note("this member was paused for %v, or got no CPU time: it answered nobody meanwhile", still.Round(100*time.Millisecond))
@@ -26,10 +26,10 @@ func (n *Node) setTime(t Time) {
 	n.off = off != 0
 }
 
-// compareClocks takes in another member's clock, as its greeting has it, which answers what this member
-// asked at that time. Of two members whose clocks are too far apart, the one that is behind refuses what
-// the other stamps, until the clocks agree. A greeting that answers nothing (asked is negative) may have
-// been under way for long, or have waited while this member was paused: it cannot tell that a clock is behind.
+// compareClocks compares the clock in another member's greeting with this one's. asked is when this member sent the
+// request that the greeting answers. If two clocks are too far apart, the member that is behind refuses the other's
+// stamps until they agree. An unsolicited greeting (asked is negative) may have been delayed, so it cannot show that a
+// clock is behind.
 func (n *Node) compareClocks(id uint64, at hlc.Stamp, asked time.Duration) {
 	_ = n.clock.Observe(at, n.now.Wall) // where it is too far ahead its entries are refused, one by one
 	m := n.members[id]
@@ -52,8 +52,8 @@ func (n *Node) compareClocks(id uint64, at hlc.Stamp, asked time.Duration) {
 	m.Ahead = off
 }
 
-// diskLost has the member go on as another, since others have seen more of it than its disk holds.
-func (n *Node) diskLost() {
+// rejoinAfterDiskLoss rejoins under a new identity, because others have seen more of this member than its disk holds.
+func (n *Node) rejoinAfterDiskLoss() {
 	n.note("the disk holds less than other members have seen of this one: it joins them again, and then serves")
 	n.rejoin(false)
 }

@@ -17,7 +17,7 @@ type pusher struct {
 	fresh    []*state.Entry          // own entries to push, without confirmation
 	relays   []relay                 // entries of others to pass on
 	waiting  map[uint64]*waitingPush // pushes that writes wait for
-	bunch    []*confirming           // writes to push with the next
+	bunch    []*unconfirmedWrite     // writes to push with the next
 }
 
 // relay holds the new entries of one push, and the members that were sent them on their way here.
@@ -26,15 +26,15 @@ type relay struct {
 	got     member.Group
 }
 
-// confirming is a write that waits for copies.
-type confirming struct {
+// unconfirmedWrite is a write that waits for copies.
+type unconfirmedWrite struct {
 	request *request
 	need    int
 }
 
 // waitingPush is a push that is repeated to members that have not confirmed it.
 type waitingPush struct {
-	writes   []*confirming
+	writes   []*unconfirmedWrite
 	entries  []*state.Entry
 	acked    map[uint64]bool
 	began    time.Duration
@@ -45,28 +45,28 @@ type waitingPush struct {
 const (
 	// pushBytes bounds the entries of one message.
 	pushBytes = 1 << 20
-	// freshMost bounds the entries that wait to be pushed; what is more is left to anti-entropy.
-	freshMost = 16384
-	// waitingMost bounds the pushes that await confirmation.
-	waitingMost = 4096
+	// maxFreshEntries bounds the entries that wait to be pushed; what is more is left to anti-entropy.
+	maxFreshEntries = 16384
+	// maxWaitingPushes bounds the pushes that await confirmation.
+	maxWaitingPushes = 4096
 )
 
 func (p *pusher) init() { p.waiting = map[uint64]*waitingPush{} }
 
-// spread has an own entry pushed at the next occasion.
-func (n *Node) spread(e *state.Entry) {
-	if len(n.fresh) < freshMost {
+// queuePush queues one of the member's own entries for the next push.
+func (n *Node) queuePush(e *state.Entry) {
+	if len(n.fresh) < maxFreshEntries {
 		n.fresh = append(n.fresh, e)
 	}
 }
 
-// confirm has the request's entries pushed until so many members have confirmed them.
-func (n *Node) confirm(r *request, need int) {
-	if len(n.waiting) >= waitingMost {
+// awaitCopies pushes the request's entries until need members have confirmed them.
+func (n *Node) awaitCopies(r *request, need int) {
+	if len(n.waiting) >= maxWaitingPushes {
 		n.answer(r, ErrUnknown)
 		return
 	}
-	n.bunch = append(n.bunch, &confirming{r, need})
+	n.bunch = append(n.bunch, &unconfirmedWrite{r, need})
 }
 
 // flushPushes sends what became durable.
@@ -81,20 +81,20 @@ func (n *Node) flushPushes() {
 		n.waiting[n.lastPush] = w
 		n.sendWaiting(n.lastPush, w)
 	}
-	if n.guesses() {
+	if n.hasUnverifiedWrites() {
 		return
 	}
 	if len(n.fresh) > 0 {
-		n.pushTo(0, n.draw(member.Group{}), member.Group{}, n.fresh)
+		n.pushTo(0, n.pickPushTargets(member.Group{}), member.Group{}, n.fresh)
 	}
 	for _, r := range n.relays {
-		n.pushTo(0, n.draw(r.got), r.got, r.entries)
+		n.pushTo(0, n.pickPushTargets(r.got), r.got, r.entries)
 	}
 	n.fresh, n.relays = nil, nil
 }
 
-// draw picks as many members as a push goes to, at random among those that have not got it.
-func (n *Node) draw(got member.Group) (fit []*Member) {
+// pickPushTargets picks up to Fanout random members that have not been sent the push.
+func (n *Node) pickPushTargets(got member.Group) (fit []*Member) {
 	for _, m := range n.others() {
 		if !got.Has(m) {
 			fit = append(fit, m)
@@ -133,7 +133,7 @@ func (n *Node) pushTo(id uint64, to []*Member, got member.Group, entries []*stat
 
 func (n *Node) sendWaiting(id uint64, w *waitingPush) {
 	w.last = n.now.Mono
-	if n.guesses() {
+	if n.hasUnverifiedWrites() {
 		return
 	}
 	var to []*Member
@@ -145,8 +145,7 @@ func (n *Node) sendWaiting(id uint64, w *waitingPush) {
 	n.pushTo(id, to, member.Group{}, w.entries)
 }
 
-// giveUpPushes drops what is to be pushed: anti-entropy spreads it. Whether enough others have what writes
-// wait for is unknown.
+// giveUpPushes drops all pending pushes and leaves them to anti-entropy. Writes that wait for copies get ErrUnknown.
 func (n *Node) giveUpPushes() {
 	for _, id := range n.sortedWaiting() {
 		n.bunch = append(n.bunch, n.waiting[id].writes...)
@@ -189,16 +188,16 @@ func (n *Node) onPush(from *Member, r *codec.Reader) error {
 	if err := r.End(); err != nil {
 		return err
 	}
-	if n.joining.active || n.alone.waits {
+	if n.joining.active || n.clockCheck.waits {
 		return nil // it reconciles before it takes part
 	}
 	whole := true
 	var fresh []*state.Entry
 	for _, e := range entries {
 		switch n.accept(e, 0) {
-		case taken:
+		case entryAccepted:
 			fresh = append(fresh, e)
-		case dropped:
+		case entryDropped:
 			whole = false
 		}
 	}
@@ -210,9 +209,9 @@ func (n *Node) onPush(from *Member, r *codec.Reader) error {
 	if n.cfg.Defect == VolatileAcks {
 		confirm()
 	}
-	n.after(func() {
+	n.afterDurable(func() {
 		fresh = slices.DeleteFunc(fresh, func(e *state.Entry) bool { return n.data.Get(e.Key) != e })
-		if len(fresh) > 0 && n.cfg.Defect != NoTimer && len(n.relays) < freshMost {
+		if len(fresh) > 0 && n.cfg.Defect != NoTimer && len(n.relays) < maxFreshEntries {
 			n.relays = append(n.relays, relay{fresh, got})
 		}
 		if n.cfg.Defect != VolatileAcks {

@@ -27,7 +27,7 @@ func (n *Node) writeIdentity() {
 func (n *Node) writeMembers(apply func(), failed func(error)) {
 	n.membersDirty = true
 	digest := n.forgottenDigest()
-	q := queued{apply: []func(){func() {
+	q := queuedRecord{apply: []func(){func() {
 		n.forgottenSafe = digest
 		n.membersDirty = digest != n.forgottenDigest()
 	}}}
@@ -37,7 +37,7 @@ func (n *Node) writeMembers(apply func(), failed func(error)) {
 	if failed != nil {
 		q.failed = append(q.failed, failed)
 	}
-	n.enqueue(member.AppendAll([]byte{records.KindMembers}, n.list().all), q)
+	n.enqueue(member.AppendAll([]byte{records.KindMembers}, n.currentRoster().all), q)
 }
 
 // Load takes in one record from the disk, before Start.
@@ -111,7 +111,7 @@ func (n *Node) loadEntry(e *state.Entry) {
 	n.seq = max(n.seq, e.Mod)
 	n.applied = n.seq
 	if e.Deleted {
-		n.grave = max(n.grave, e.Time)
+		n.newestTombstone = max(n.newestTombstone, e.Time)
 	}
 	n.data.Merge(e)
 }
@@ -134,7 +134,7 @@ func (n *Node) Snapshot() func(yield func(record []byte) bool) {
 	for _, s := range n.starts[max(0, len(n.starts)-startsKept):] {
 		head = append(head, records.Boot(s))
 	}
-	head = append(head, n.recordIdentity(), member.AppendAll([]byte{records.KindMembers}, n.list().all))
+	head = append(head, n.recordIdentity(), member.AppendAll([]byte{records.KindMembers}, n.currentRoster().all))
 	head = append(head, records.Ceiling(n.ceiling), records.Horizon(n.horizon))
 	n.seen.All(func(id uint64, at starts.Start) { head = append(head, records.Seen(id, at)) })
 	data := n.data.Snapshot()

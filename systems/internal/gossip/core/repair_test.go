@@ -82,10 +82,10 @@ func TestDeletionBelowTheHorizon(t *testing.T) {
 	e := *h.node.data.Get("k0")
 	e.Time, e.Value, e.Deleted, e.Version = e.Time+1, "", true, 0
 	h.node.horizon = e.Time + 1
-	if h.node.accept(&e, h.node.horizon) != taken {
+	if h.node.accept(&e, h.node.horizon) != entryAccepted {
 		t.Fatal("it was refused")
 	}
-	w.do(h, h.node.take())
+	w.do(h, h.node.takeEffects())
 	w.run(20 * time.Millisecond)
 	if h.node.data.Len() != 0 {
 		t.Error(w.show(h))

@@ -46,23 +46,23 @@ func (n *Node) onHello(from *Member, addr string, r *codec.Reader) error {
 		return nil
 	}
 	if join {
-		if n.namesake(g.members, from.ID) {
+		if n.isNameTaken(g.members, from.ID) {
 			n.refuse(addr, refusedName)
 			return nil
 		}
-		n.seat(g.members, from.ID)
+		n.assignIndex(g.members, from.ID)
 	}
-	if n.meet(g.members) || join {
+	if n.mergeMembers(g.members) || join {
 		n.writeMembers(nil, nil)
-		n.after(func() { n.greet(from, id, join, g, expected) }, nil)
+		n.afterDurable(func() { n.greet(from, id, join, g, expected) }, nil)
 		return nil
 	}
 	n.greet(from, id, join, g, expected)
 	return nil
 }
 
-// seat gives a member that joins its index.
-func (n *Node) seat(list []Member, id uint64) {
+// assignIndex gives a joining member its index.
+func (n *Node) assignIndex(list []Member, id uint64) {
 	for i := range list {
 		if m := &list[i]; m.ID == id {
 			if old := n.members[id]; old != nil {
@@ -76,18 +76,18 @@ func (n *Node) seat(list []Member, id uint64) {
 	}
 }
 
-// namesake reports whether a member at another address, which is alive, has the name of the one with the id, which
-// asks to join. Two processes of one name would else displace each other for ever.
-func (n *Node) namesake(list []Member, id uint64) bool {
+// isNameTaken reports whether a live member at another address has the name of the joining member id. Two processes
+// with one name would otherwise displace each other forever.
+func (n *Node) isNameTaken(list []Member, id uint64) bool {
 	i := slices.IndexFunc(list, func(m Member) bool { return m.ID == id })
 	if i < 0 {
 		return false
 	}
 	// With many members, one hears of each only now and then.
-	lately := n.now.Mono - n.cfg.Request - time.Duration(len(n.live()))*n.cfg.Tick
-	return slices.ContainsFunc(n.live(), func(other uint64) bool {
+	lately := n.now.Mono - n.cfg.Request - time.Duration(len(n.liveIDs()))*n.cfg.Tick
+	return slices.ContainsFunc(n.liveIDs(), func(other uint64) bool {
 		m := n.members[other]
-		alive := other == n.id || m.Failed == 0 && m.HeardAt > max(lately, 0)
+		alive := other == n.id || (m.Failed == 0 && m.HeardAt > max(lately, 0))
 		return alive && other != id && m.Name == list[i].Name && m.Addr != list[i].Addr
 	})
 }
@@ -111,16 +111,16 @@ func (n *Node) greet(from *Member, id uint64, join bool, g greeting, expected ui
 		return
 	}
 	if n.lostDisk(g.seen[n.id]) {
-		n.diskLost()
+		n.rejoinAfterDiskLoss()
 		return
 	}
-	n.heardOf(from.ID)
-	n.seeAll(g)
+	n.markAlive(from.ID)
+	n.recordDiskPositions(g)
 	n.compareClocks(from.ID, g.clock, -1)
 	equal := n.data.Root() == g.root && !join
 	b := codec.AppendUint64(n.header(msgBack), id)
-	b = n.appendGreeting(b, from.ID, join || g.digest != n.list().digest, join || n.horizon > g.horizon)
-	b = n.mine().Append(b, n.live())
+	b = n.appendGreeting(b, from.ID, join || g.digest != n.currentRoster().digest, join || n.horizon > g.horizon)
+	b = n.ownView().Append(b, n.liveIDs())
 	b = codec.AppendBool(b, equal)
 	n.makeRoom()
 	resp := &response{last: n.now.Mono, moved: map[uint64]string{}, equal: equal, join: join, floor: n.horizon}
@@ -132,52 +132,51 @@ func (n *Node) greet(from *Member, id uint64, join bool, g greeting, expected ui
 			return
 		}
 	}
-	if !n.guesses() {
+	if !n.hasUnverifiedWrites() {
 		n.responses[responseKey{from.ID, id}] = resp
 	} else if join && g.sure { // who joins answers no greeting: this is how its time is heard
-		n.hear(from.ID, g, n.now.Mono)
+		n.recordPeerClock(from.ID, g, n.now.Mono)
 	}
 	n.send(m.Addr, append(codec.AppendUint(b, uint64(len(answer))), answer...))
 }
 
 // makeRoom drops the exchange that has waited longest where there are too many.
 func (n *Node) makeRoom() {
-	if len(n.responses) < responseMost {
+	if len(n.responses) < maxResponses {
 		return
 	}
 	var oldest responseKey
 	for key, r := range n.responses {
-		if o := n.responses[oldest]; o == nil || r.last < o.last || r.last == o.last && key.id < oldest.id {
+		if o := n.responses[oldest]; o == nil || r.last < o.last || (r.last == o.last && key.id < oldest.id) {
 			oldest = key
 		}
 	}
 	delete(n.responses, oldest)
 }
 
-// see notes how far a member's disk reached.
+// recordDiskPosition records how far a member's disk reached.
 //
-// What the horizon implies about a member rests on its disk as it was when it sent its row. So a
-// horizon is adopted only from a greeting that brings what is known of all disks, and whoever knows
-// a horizon knows, of every member, at least as much as the horizon rests on: so a member whose disk
-// is older than that finds out from anybody, before it takes the horizon over.
-func (n *Node) see(id uint64, at starts.Start) {
+// The horizon depends on each member's disk as it was when that member sent its row. So a horizon is adopted only from
+// a greeting that carries the known positions of all disks. Any member that knows a horizon can then tell another that
+// its disk has been rolled back, before that one adopts the horizon.
+func (n *Node) recordDiskPosition(id uint64, at starts.Start) {
 	if id != n.id {
 		n.seen.See(id, at)
 	}
 }
 
-func (n *Node) seeAll(g greeting) {
+func (n *Node) recordDiskPositions(g greeting) {
 	for id, all := range g.seen {
 		for _, at := range all {
-			n.see(id, at)
+			n.recordDiskPosition(id, at)
 		}
 	}
 }
 
-// knownOf returns what is known of a member's disk, of which this one may be one.
-func (n *Node) knownOf(id uint64) []starts.Start {
+// diskPositions returns the known positions of a member's disk. The member may be this one.
+func (n *Node) diskPositions(id uint64) []starts.Start {
 	if id == n.id {
-		return []starts.Start{n.here()}
+		return []starts.Start{n.ownDiskPosition()}
 	}
 	return n.seen.Of(id)
 }
@@ -247,7 +246,7 @@ func (n *Node) onSwap(from *Member, r *codec.Reader) error {
 	}
 	resp.last, resp.round = n.now.Mono, round
 	for _, e := range entries {
-		if n.accept(e, resp.floor) == dropped {
+		if n.accept(e, resp.floor) == entryDropped {
 			resp.broken = true
 		}
 	}
@@ -261,14 +260,14 @@ func (n *Node) onSwap(from *Member, r *codec.Reader) error {
 		}
 		n.send(from.Addr, b)
 		if last {
-			n.merged(from.ID, theirs)
+			n.recordExchange(from.ID, theirs)
 		}
 	}
 	if n.cfg.Defect == VolatileAcks {
 		finish()
 		return nil
 	}
-	n.after(finish, nil)
+	n.afterDurable(finish, nil)
 	return nil
 }
 
@@ -303,7 +302,7 @@ func (n *Node) onDone(from *Member, r *codec.Reader) error {
 	key := responseKey{from.ID, id}
 	if resp := n.responses[key]; resp != nil && resp.equal {
 		delete(n.responses, key)
-		n.merged(from.ID, theirs)
+		n.recordExchange(from.ID, theirs)
 	}
 	return nil
 }

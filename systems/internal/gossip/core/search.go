@@ -15,23 +15,23 @@ const (
 	byFilter        // Bloom filters first
 )
 
-// compareMore begins the search anew where the method gave up: by filters, then by all ids.
-func (n *Node) compareMore(s *session) {
+// widenSearch restarts the search after the method gave up: with filters, then with all ids.
+func (n *Node) widenSearch(s *session) {
 	if s.way == byMethod {
 		ids := n.data.IDs()
 		if f, ok := recon.NewFiltered(n.index0, ids); ok {
 			s.way, s.finder = byFilter, f
-			s.root, s.mine, s.moved = n.data.Root(), n.mine(), map[uint64]string{}
+			s.root, s.mine, s.moved = n.data.Root(), n.ownView(), map[uint64]string{}
 			return
 		}
 	}
 	n.compareAll(s)
 }
 
-// compareAll begins the search anew by the method full.
+// compareAll restarts the search with the method full.
 func (n *Node) compareAll(s *session) {
 	s.way = byAll
-	s.root, s.mine, s.moved = n.data.Root(), n.mine(), map[uint64]string{}
+	s.root, s.mine, s.moved = n.data.Root(), n.ownView(), map[uint64]string{}
 	s.finder = recon.NewFull(n.data.IDs())
 }
 
@@ -41,16 +41,16 @@ func (n *Node) search(s *session, answer []byte) error {
 	err := s.finder.Answered(answer)
 	if errors.Is(err, recon.ErrTooLarge) && s.way != byAll {
 		n.Counters.TooLarge++
-		n.compareMore(s)
+		n.widenSearch(s)
 	} else if err != nil {
 		delete(n.sessions, s.id)
 		n.Counters.Broken++
 		return err
 	}
-	return n.ask(s)
+	return n.sendNextQuery(s)
 }
 
-func (n *Node) ask(s *session) error {
+func (n *Node) sendNextQuery(s *session) error {
 	if q := s.finder.Query(); q != nil {
 		s.asked++
 		b := codec.AppendUint64(n.header(msgQuery), s.id)
@@ -66,7 +66,7 @@ func (n *Node) ask(s *session) error {
 	remote, local := s.finder.Difference()
 	n.expected = 0.7*n.expected + 0.3*float64(len(remote)+len(local))
 	s.missing = slices.Clone(remote)
-	n.offer(s, local)
+	n.selectEntriesToSend(s, local)
 	n.swap(s)
 	return nil
 }

@@ -53,17 +53,17 @@ type session struct {
 }
 
 const (
-	sessionsMost  = 16      // at once
-	responseMost  = 16      // at once
+	maxSessions   = 16      // at once
+	maxResponses  = 16      // at once
 	swapBytes     = 1 << 19 // of entries in one message
 	swapIDs       = 4096    // that are asked for in one
-	movedMost     = 100_000
+	maxMovedKeys  = 100_000
 	responseGrace = 5 // requests' time after which an exchange that another began is dropped
 )
 
 // contact begins an exchange with a member.
 func (n *Node) contact(peer uint64, addr string) {
-	if len(n.sessions) >= sessionsMost && n.cfg.Defect != NoTimeout {
+	if len(n.sessions) >= maxSessions && n.cfg.Defect != NoTimeout {
 		return
 	}
 	for _, s := range n.sessions {
@@ -75,7 +75,7 @@ func (n *Node) contact(peer uint64, addr string) {
 		}
 	}
 	s := &session{id: n.rng.Uint64(), peer: peer, addr: addr, last: n.now.Mono, join: n.joining.active, floor: n.horizon}
-	s.root, s.mine = n.data.Root(), n.mine()
+	s.root, s.mine = n.data.Root(), n.ownView()
 	s.bye = n.leaving != 0 && len(n.ownPending) == 0
 	n.sessions[s.id] = s
 	n.Counters.Sessions++
@@ -87,43 +87,41 @@ func (n *Node) contact(peer uint64, addr string) {
 	n.send(addr, b)
 }
 
-// appendGreeting returns what both sides say first: how far the sender knows the receiver's disk to
-// reach, and its own, its clock, horizon and root, who it is, and a digest of its table of members.
-// So greetings are short, however many members there are. members has the whole table follow, disks
-// how far it knows every member's disk to reach, without which the receiver does not adopt the
-// horizon. Who greets first knows neither what the other has nor what it lacks, so each member
-// learns from those whom it greets.
+// appendGreeting appends what both sides send first: the known positions of the sender's and the receiver's disks, and
+// the sender's clock, horizon, root, identity and digest of members. Its size does not grow with the cluster, unless
+// members adds the whole table or disks adds the positions of all disks. The receiver adopts the horizon only with the
+// latter. The initiator cannot know what the responder lacks, so each member learns from those that it greets.
 func (n *Node) appendGreeting(b []byte, to uint64, members, disks bool) []byte {
 	ids, all := []uint64{n.id}, []*Member{n.members[n.id]}
 	if to != 0 {
 		ids = append(ids, to)
 	}
 	if disks {
-		ids = n.live()
+		ids = n.liveIDs()
 	}
 	if members {
-		all = n.list().all
+		all = n.currentRoster().all
 	}
-	b = starts.AppendAll(codec.AppendBool(b, disks), ids, n.knownOf)
+	b = starts.AppendAll(codec.AppendBool(b, disks), ids, n.diskPositions)
 	clock := max(n.clock.Last(), hlc.Of(n.now.Wall))
 	wall := n.now.Wall
 	switch {
-	case n.alone.over:
+	case n.clockCheck.over:
 	case clock > hlc.Of(n.wall+uint64(n.cfg.MaxOffset.Milliseconds())):
 		wall = 0 // it is known to be wrong
 	default:
 		wall = min(n.wall, clock.Milliseconds()) // this machine's own: others are not to hear theirs again
 	}
 	b = codec.AppendUint(codec.AppendUint64(b, uint64(clock)), clock.Milliseconds()-wall)
-	b = codec.AppendBool(b, n.alone.over)
+	b = codec.AppendBool(b, n.clockCheck.over)
 	b = codec.AppendUint64(b, uint64(n.horizon))
-	b = codec.AppendUint64(b, n.list().digest)
+	b = codec.AppendUint64(b, n.currentRoster().digest)
 	b = member.AppendAll(b, all)
 	return n.data.Root().Append(b)
 }
 
-// here returns how far this member's own disk reaches.
-func (n *Node) here() starts.Start {
+// ownDiskPosition returns how far this member's own disk reaches.
+func (n *Node) ownDiskPosition() starts.Start {
 	return starts.Start{ID: n.start.ID, N: n.start.N, Seq: n.durableSeq()}
 }
 
@@ -159,7 +157,7 @@ func (n *Node) onBack(from *Member, r *codec.Reader) error {
 	if err := r.End(); err != nil {
 		return err
 	}
-	if s == nil || s.finder != nil || s.peer != 0 && s.peer != from.ID {
+	if s == nil || s.finder != nil || (s.peer != 0 && s.peer != from.ID) {
 		return nil
 	}
 	for _, other := range n.sessions {
@@ -169,18 +167,18 @@ func (n *Node) onBack(from *Member, r *codec.Reader) error {
 		}
 	}
 	if !s.join && n.lostDisk(g.seen[n.id]) {
-		n.diskLost()
+		n.rejoinAfterDiskLoss()
 		return nil
 	}
-	n.hear(from.ID, g, s.last)
-	if n.guesses() {
+	n.recordPeerClock(from.ID, g, s.last)
+	if n.hasUnverifiedWrites() {
 		delete(n.sessions, s.id)
 		return nil // the next exchange has its writes with the right stamps
 	}
 	asked := s.last
 	s.peer, s.last, s.theirs, s.peerRoot, s.horizon = from.ID, n.now.Mono, theirs, g.root, g.horizon
 	n.compareClocks(from.ID, g.clock, asked)
-	if n.meet(g.members) {
+	if n.mergeMembers(g.members) {
 		n.writeMembers(nil, nil)
 	}
 	if me := n.members[n.id]; me.Forgotten {
@@ -190,32 +188,32 @@ func (n *Node) onBack(from *Member, r *codec.Reader) error {
 		}
 		return nil
 	}
-	n.seeAll(g)
+	n.recordDiskPositions(g)
 	if s.join {
 		n.joining.taken = ""
-		n.joining.foreign = n.joining.foreign && !n.shares(g.members)
+		n.joining.foreign = n.joining.foreign && !n.hasFormerIdentity(g.members)
 	} else if g.disks {
-		n.adopt(g.horizon)
+		n.adoptHorizon(g.horizon)
 	}
 	if equal {
 		n.Counters.Equal++
-		n.send(s.addr, s.mine.Append(codec.AppendUint64(n.header(msgDone), s.id), n.live()))
-		n.finish(s)
+		n.send(s.addr, s.mine.Append(codec.AppendUint64(n.header(msgDone), s.id), n.liveIDs()))
+		n.finishSession(s)
 		return nil
 	}
-	s.root, s.mine, s.moved = n.data.Root(), n.mine(), map[uint64]string{}
+	s.root, s.mine, s.moved = n.data.Root(), n.ownView(), map[uint64]string{}
 	s.finder = n.index0.Find(int(n.expected))
 	s.finder.Query() // it went with the hello: the first question depends on nothing but the expectation
 	if n.forceFull {
 		n.forceFull = false
 		n.compareAll(s)
-		return n.ask(s)
+		return n.sendNextQuery(s)
 	}
 	return n.search(s, answer)
 }
 
-// offer decides what the other is to be given.
-func (n *Node) offer(s *session, ids []uint64) {
+// selectEntriesToSend decides which of the entries with these ids the peer gets.
+func (n *Node) selectEntriesToSend(s *session, ids []uint64) {
 	s.sum = s.root
 	for _, id := range ids {
 		e := n.data.ByID(id)
@@ -231,7 +229,7 @@ func (n *Node) offer(s *session, ids []uint64) {
 		case n.done[s.peer][id]:
 		case e == nil: // it was collected meanwhile: the other has collected it, too
 		case s.join && e.Time <= s.horizon:
-			n.settle(e)
+			n.dropOrRestamp(e)
 		default:
 			s.extra = append(s.extra, e)
 		}
@@ -239,11 +237,10 @@ func (n *Node) offer(s *session, ids []uint64) {
 	slices.SortFunc(s.extra, func(a, b *state.Entry) int { return cmp.Compare(a.Key, b.Key) })
 }
 
-// settle decides about an entry that the cluster which is joined does not have, though all its
-// members hold all that is as old: it was deleted there. What the process itself wrote since it
-// started is another matter: its clock was behind. That stays, also on the disk, until it is written
-// again.
-func (n *Node) settle(e *state.Entry) {
+// dropOrRestamp handles an entry that the cluster being joined lacks, although its horizon covers the entry. Normally
+// it was deleted there, and is dropped. But if this process wrote it since its start, its clock was behind. Such an
+// entry, like one from a foreign history, stays on disk until it is restamped.
+func (n *Node) dropOrRestamp(e *state.Entry) {
 	own := (e.Origin == n.joining.old || e.Origin == n.id) && e.Time >= n.joining.since
 	if (own || n.joining.foreign) && !e.Deleted {
 		n.joining.restamp = append(n.joining.restamp, e)
@@ -270,7 +267,7 @@ func (n *Node) swap(s *session) {
 	last := len(s.extra) == 0 && s.round > 0
 	b = codec.AppendBool(b, last)
 	if last {
-		b = s.mine.Append(b, n.live())
+		b = s.mine.Append(b, n.liveIDs())
 	}
 	n.send(s.addr, b)
 }
@@ -299,7 +296,7 @@ func (n *Node) onSwapped(from *Member, r *codec.Reader) error {
 		sum := n.data.SumOf(e)
 		s.inexact = s.inexact || !asked[sum.Lo]
 		s.sum.Add(sum)
-		if n.accept(e, s.floor) == dropped {
+		if n.accept(e, s.floor) == entryDropped {
 			s.broken = true
 		}
 	}
@@ -315,18 +312,18 @@ func (n *Node) onSwapped(from *Member, r *codec.Reader) error {
 		return nil
 	}
 	if n.cfg.Defect == VolatileAcks {
-		n.finish(s)
+		n.finishSession(s)
 		return nil
 	}
 	s.disk = true
-	n.after(func() { n.finish(s) }, nil)
+	n.afterDurable(func() { n.finishSession(s) }, nil)
 	return nil
 }
 
-// finish ends an exchange in which all was sent and received, and is durable. It compares the roots
-// again: this member's, without what it gave and with what it got, is to be the other's. That
-// cannot be told where an entry was replaced meanwhile; then what was sent instead is newer.
-func (n *Node) finish(s *session) {
+// finishSession ends an exchange once everything is sent, received and durable. It checks that this member's root,
+// minus what it gave and plus what it got, equals the peer's. The check is skipped if an entry was replaced meanwhile,
+// since a newer one was sent instead.
+func (n *Node) finishSession(s *session) {
 	if n.sessions[s.id] != s {
 		return
 	}
@@ -343,19 +340,19 @@ func (n *Node) finish(s *session) {
 	n.Counters.Whole++
 	n.catching = false
 	if s.join {
-		n.join(s)
+		n.completeJoin(s)
 		return
 	}
-	n.merged(s.peer, s.theirs)
+	n.recordExchange(s.peer, s.theirs)
 	if s.bye && n.leaving != 0 && !n.left {
-		n.goodbye()
+		n.markLeft()
 	}
 }
 
-// remember has exchanges under way know the key of an entry that is about to be replaced.
-func (n *Node) remember(e *state.Entry) {
+// noteReplaced tells running exchanges the key of an entry that is about to be replaced.
+func (n *Node) noteReplaced(e *state.Entry) {
 	for _, s := range n.sessions {
-		if s.moved != nil && len(s.moved) < movedMost {
+		if s.moved != nil && len(s.moved) < maxMovedKeys {
 			s.moved[e.ID()] = e.Key
 		} else if s.moved != nil {
 			s.broken = true
@@ -365,7 +362,7 @@ func (n *Node) remember(e *state.Entry) {
 		if r.view == nil {
 			continue
 		}
-		if len(r.moved) < movedMost {
+		if len(r.moved) < maxMovedKeys {
 			r.moved[e.ID()] = e.Key
 		} else {
 			r.broken = true
@@ -382,7 +379,7 @@ func (n *Node) expireSessions() {
 		if s := n.sessions[id]; !s.disk && n.now.Mono-s.last > n.cfg.Request {
 			delete(n.sessions, id)
 			n.Counters.TimedOut++
-			n.unheard(s.peer)
+			n.markSuspect(s.peer)
 			n.countAsDone(s)
 		}
 	}

@@ -12,27 +12,26 @@ import (
 
 // claims are what the collection of tombstones rests on: see package stability.
 type claims struct {
-	row     stability.Row
-	column  hlc.Stamp                 // this member's own, durable
-	ceiling hlc.Stamp                 // the largest column on disk
-	grave   hlc.Stamp                 // the newest tombstone
-	barrier hlc.Stamp                 // this member's
-	rows    map[uint64]stability.View // as the others reported them
-	horizon hlc.Stamp
+	row             stability.Row
+	column          hlc.Stamp                 // this member's own, durable
+	ceiling         hlc.Stamp                 // the largest column on disk
+	newestTombstone hlc.Stamp                 // the newest tombstone
+	barrier         hlc.Stamp                 // this member's
+	rows            map[uint64]stability.View // as the others reported them
+	horizon         hlc.Stamp
 }
 
 func (s *claims) init() { s.row, s.rows, s.barrier = stability.Row{}, map[uint64]stability.View{}, 0 }
 
-// mine returns this member's view of itself, to be sent to others. Where it has no tombstone, its
-// own column is all that anybody needs: a horizon that covers a tombstone rests on rows that were
-// sent after the member had it.
-func (n *Node) mine() stability.View {
+// ownView returns this member's view of itself, to be sent to others. Without tombstones it has only its own column: a
+// horizon that covers a tombstone rests on rows that were sent after the member had it.
+func (n *Node) ownView() stability.View {
 	r := stability.Row{}
 	if n.data.Tombstones() > 0 {
 		maps.Copy(r, n.row)
 	}
 	r[n.id] = n.ownColumn()
-	return stability.View{Row: r, Barrier: n.barrier, Forgotten: n.forgottenSafe, At: n.here()}
+	return stability.View{Row: r, Barrier: n.barrier, Forgotten: n.forgottenSafe, At: n.ownDiskPosition()}
 }
 
 // ownColumn returns this member's column: durable, and below every own write that is not in the map
@@ -42,18 +41,18 @@ func (n *Node) ownColumn() hlc.Stamp {
 	if len(n.ownPending) > 0 {
 		c = min(c, n.ownPending[0]-1)
 	}
-	if n.alone.first > 0 {
-		c = min(c, n.alone.first-1) // they may be stamped again
+	if n.clockCheck.first > 0 {
+		c = min(c, n.clockCheck.first-1) // they may be stamped again
 	}
 	return c
 }
 
-func (n *Node) forgottenDigest() uint64 { return member.Digest(n.forgotten()) }
+func (n *Node) forgottenDigest() uint64 { return member.Digest(n.forgottenIDs()) }
 
 // advanceColumn moves the member's own column on while a tombstone or a barrier waits for that: it
 // takes a write to disk.
 func (n *Node) advanceColumn() {
-	wanted := n.column < n.barrier || n.data.Tombstones() > 0 && n.column < n.grave
+	wanted := n.column < n.barrier || (n.data.Tombstones() > 0 && n.column < n.newestTombstone)
 	if !n.joined || n.catching || !wanted {
 		return
 	}
@@ -65,8 +64,8 @@ func (n *Node) advanceColumn() {
 	})
 }
 
-// merged notes a complete exchange with a member, whose view was v.
-func (n *Node) merged(peer uint64, v stability.View) {
+// recordExchange records a complete exchange with a member whose view was v.
+func (n *Node) recordExchange(peer uint64, v stability.View) {
 	if m := n.members[peer]; m == nil || m.Forgotten || !n.joined {
 		return
 	}
@@ -75,35 +74,35 @@ func (n *Node) merged(peer uint64, v stability.View) {
 			n.row.Raise(o, stamp)
 		}
 	}
-	n.reported(peer, v)
+	n.recordPeerView(peer, v)
 }
 
-// reported notes what a member reported about itself.
-func (n *Node) reported(peer uint64, v stability.View) {
+// recordPeerView records what a member reported about itself.
+func (n *Node) recordPeerView(peer uint64, v stability.View) {
 	if m := n.members[peer]; m == nil || m.Forgotten {
 		return
 	}
-	n.see(peer, v.At)
+	n.recordDiskPosition(peer, v.At)
 	n.rows[peer] = v.After(n.rows[peer])
 	n.advanceHorizon()
 }
 
-// advanceHorizon computes the horizon anew, and collects.
+// advanceHorizon recomputes the horizon and collects the tombstones that it covers.
 func (n *Node) advanceHorizon() {
 	if n.data.Tombstones() == 0 || !n.joined {
 		return
 	}
 	if n.cfg.Defect == FixedGrace {
-		n.adopt(hlc.Of(max(n.now.Wall, graceMS) - graceMS))
+		n.adoptHorizon(hlc.Of(max(n.now.Wall, graceMS) - graceMS))
 		return
 	}
 	views := maps.Clone(n.rows)
-	views[n.id] = n.mine()
-	n.adopt(stability.Horizon(n.id, n.live(), views))
+	views[n.id] = n.ownView()
+	n.adoptHorizon(stability.Horizon(n.id, n.liveIDs(), views))
 }
 
-// adopt raises the horizon and drops the tombstones that it covers.
-func (n *Node) adopt(h hlc.Stamp) {
+// adoptHorizon raises the horizon and drops the tombstones that it covers.
+func (n *Node) adoptHorizon(h hlc.Stamp) {
 	if h <= n.horizon || n.cfg.Defect == NeverCollect {
 		return
 	}

@@ -12,14 +12,14 @@ import (
 // is durable, in order.
 type writer struct {
 	lastID     uint64
-	queue      []queued
+	queue      []queuedRecord
 	bytes      int
 	pending    map[string]*state.Entry // the newest entry of each key that is under way
 	ownPending []hlc.Stamp             // the stamps of own writes that are under way, in order
 }
 
-// queued is a record under way.
-type queued struct {
+// queuedRecord is a record under way.
+type queuedRecord struct {
 	id     uint64
 	bytes  int
 	own    bool              // an entry that this member stamped
@@ -31,14 +31,14 @@ func (w *writer) init() { w.pending = map[string]*state.Entry{} }
 
 // write queues a record; apply is called when it is durable, and may be nil.
 func (n *Node) write(record []byte, apply func()) {
-	q := queued{}
+	q := queuedRecord{}
 	if apply != nil {
 		q.apply = append(q.apply, apply)
 	}
 	n.enqueue(record, q)
 }
 
-func (n *Node) enqueue(record []byte, q queued) {
+func (n *Node) enqueue(record []byte, q queuedRecord) {
 	n.lastID++
 	q.id, q.bytes = n.lastID, len(record)
 	n.bytes += len(record)
@@ -46,9 +46,9 @@ func (n *Node) enqueue(record []byte, q queued) {
 	n.out.Writes = append(n.out.Writes, Write{ID: q.id, Record: record})
 }
 
-// after calls do when everything that is under way now is durable, and failed, if it is not nil,
+// afterDurable calls do when everything that is under way now is durable, and failed, if it is not nil,
 // when it will not be.
-func (n *Node) after(do func(), failed func(error)) {
+func (n *Node) afterDurable(do func(), failed func(error)) {
 	if len(n.queue) == 0 {
 		do()
 		return
@@ -79,7 +79,7 @@ func (n *Node) store(e *state.Entry, own bool, apply func(prev *state.Entry), fa
 	if own {
 		n.ownPending = append(n.ownPending, e.Time)
 	}
-	q := queued{own: own}
+	q := queuedRecord{own: own}
 	q.apply = append(q.apply, func() {
 		prev := n.apply(e)
 		if apply != nil {
@@ -102,7 +102,7 @@ func (n *Node) apply(e *state.Entry) (prev *state.Entry) {
 		if n.cfg.Defect == ArrivalOrder && !e.Wins(old) {
 			n.data.Drop(old)
 		}
-		n.remember(old)
+		n.noteReplaced(old)
 	}
 	prev, won := n.data.Merge(e)
 	n.applied = e.Mod
@@ -110,7 +110,7 @@ func (n *Node) apply(e *state.Entry) (prev *state.Entry) {
 		return prev
 	}
 	if e.Deleted {
-		n.grave = max(n.grave, e.Time)
+		n.newestTombstone = max(n.newestTombstone, e.Time)
 	}
 	n.out.Changes = append(n.out.Changes, Change{Entry: e, Prev: prev})
 	return prev
@@ -131,7 +131,7 @@ func (n *Node) Written(t Time, id uint64) Effects {
 		}
 	}
 	n.flushPushes()
-	return n.take()
+	return n.takeEffects()
 }
 
 // Failed reports that no record under way was written, and none of them will be: the disk is full.
@@ -147,16 +147,16 @@ func (n *Node) Failed(t Time, err error) Effects {
 			do(fmt.Errorf("%w: %w", ErrDisk, err))
 		}
 	}
-	return n.take()
+	return n.takeEffects()
 }
 
 // verdict is the result of taking in an entry from another member.
 type verdict uint8
 
 const (
-	held    verdict = iota // it is here, or on its way to the disk, or something newer is
-	taken                  // it is new, and on its way to the disk
-	dropped                // it is not here, and has to be sent again
+	entryHeld     verdict = iota // it is here, or on its way to the disk, or something newer is
+	entryAccepted                // it is new, and on its way to the disk
+	entryDropped                 // it is not here, and has to be sent again
 )
 
 // accept takes an entry from another member, which had it when this one's horizon was at the floor,
@@ -172,35 +172,35 @@ func (n *Node) accept(e *state.Entry, floor hlc.Stamp) verdict {
 	old := n.latest(e.Key)
 	if n.cfg.Defect == ArrivalOrder {
 		if old != nil && old.Compare(e) == 0 {
-			return held
+			return entryHeld
 		}
 	} else if !e.Wins(old) {
-		return held
+		return entryHeld
 	}
 	if e.Time <= n.horizon && n.joined && n.cfg.Defect != FixedGrace {
-		if floor != n.horizon || old == nil && e.Deleted {
+		if floor != n.horizon || (old == nil && e.Deleted) {
 			n.Counters.Refused++
-			return held // as it was, and was deleted since
+			return entryHeld // as it was, and was deleted since
 		}
 		n.Counters.Repaired++
 	}
 	if err := n.clock.Observe(e.Time, n.now.Wall); err != nil {
 		n.Counters.Ahead++
-		return dropped
+		return entryDropped
 	}
-	if n.bytes > n.cfg.MaxPending || n.full() {
+	if n.bytes > n.cfg.MaxPending || n.isFull() {
 		n.Counters.Dropped++
-		return dropped
+		return entryDropped
 	}
 	n.store(e, false, func(*state.Entry) {
 		if e.Deleted && e.Time <= n.horizon {
 			n.data.Drop(e)
 		}
 	}, nil)
-	return taken
+	return entryAccepted
 }
 
-func (n *Node) full() bool { return n.cfg.MaxBytes > 0 && n.data.Bytes() > n.cfg.MaxBytes }
+func (n *Node) isFull() bool { return n.cfg.MaxBytes > 0 && n.data.Bytes() > n.cfg.MaxBytes }
 
 // Op is one key's write: a value, or a deletion.
 type Op struct {
@@ -218,7 +218,7 @@ func (n *Node) Write(t Time, ticket uint64, level Ack, ops []Op) Effects {
 	} else {
 		n.propose(ticket, level, ops)
 	}
-	return n.take()
+	return n.takeEffects()
 }
 
 func (n *Node) propose(ticket uint64, level Ack, ops []Op) {
@@ -237,13 +237,13 @@ func (n *Node) propose(ticket uint64, level Ack, ops []Op) {
 		default:
 			e.Version = 1
 		}
-		n.wroteAlone(e)
+		n.trackUnverifiedWrite(e)
 		r.open++
-		n.store(e, true, func(prev *state.Entry) { n.stored(r, e, prev) }, func(err error) { n.answer(r, err) })
+		n.store(e, true, func(prev *state.Entry) { n.onOwnEntryDurable(r, e, prev) }, func(err error) { n.answer(r, err) })
 	}
 	switch {
 	case r.open == 0:
-		n.after(func() { n.answer(r, nil) }, func(err error) { n.answer(r, err) })
+		n.afterDurable(func() { n.answer(r, nil) }, func(err error) { n.answer(r, err) })
 	case n.cfg.Defect == AckFirst && level == AckLocal:
 		n.answer(r, nil)
 	}
@@ -275,7 +275,7 @@ func (n *Node) admit(ops []Op) error {
 		// acknowledgement.
 		n.Counters.Ahead++
 	}
-	if n.full() {
+	if n.isFull() {
 		for _, op := range ops {
 			if !op.Deleted {
 				return ErrFull
@@ -296,8 +296,8 @@ type request struct {
 	ids    []*state.Entry
 }
 
-// stored notes that one of the request's entries is durable here.
-func (n *Node) stored(r *request, e, prev *state.Entry) {
+// onOwnEntryDurable notes that one of the request's entries is durable here.
+func (n *Node) onOwnEntryDurable(r *request, e, prev *state.Entry) {
 	r.open--
 	r.seq = max(r.seq, e.Mod)
 	r.ids = append(r.ids, e)
@@ -305,14 +305,14 @@ func (n *Node) stored(r *request, e, prev *state.Entry) {
 		r.prev = append(r.prev, *prev)
 	}
 	last := r.open == 0
-	switch need := n.copies(r.level); {
+	switch need := n.copiesNeeded(r.level); {
 	case need == 0:
-		n.spread(e)
+		n.queuePush(e)
 		if last {
 			n.answer(r, nil)
 		}
 	case last:
-		n.confirm(r, need)
+		n.awaitCopies(r, need)
 	}
 }
 
@@ -325,9 +325,9 @@ func (n *Node) answer(r *request, err error) {
 	n.out.Answers = append(n.out.Answers, Answer{Ticket: r.ticket, Err: err, Seq: max(r.seq, 0), Prev: r.prev})
 }
 
-// copies returns how many other members must confirm a write at the level.
-func (n *Node) copies(level Ack) int {
-	total := len(n.live())
+// copiesNeeded returns how many other members must confirm a write at the level.
+func (n *Node) copiesNeeded(level Ack) int {
+	total := len(n.liveIDs())
 	switch level {
 	case AckOne:
 		return min(1, total-1)
