@@ -17,11 +17,11 @@ import (
 
 func init() {
 	systems.BuiltInEtcd = etcdmain.Main
-	systems.BuiltInTools = map[string]func(){"etcdctl": ctlv3.MustStart, "etcdutl": utl}
+	systems.BuiltInTools = map[string]func(){"etcdctl": ctlv3.MustStart, "etcdutl": etcdutlMain}
 }
 
-// utl is etcdutl with the commands that runs need.
-func utl() {
+// etcdutlMain is etcdutl with the commands that runs need.
+func etcdutlMain() {
 	root := &cobra.Command{Use: "etcdutl", Short: "works on the files of etcd's members", SilenceUsage: true}
 	root.PersistentFlags().StringVarP(&etcdutl.OutputFormat, "write-out", "w", "simple", "set the output format (fields, json, protobuf, simple, table)")
 	root.AddCommand(etcdutl.NewSnapshotCommand(), etcdutl.NewDefragCommand(), etcdutl.NewHashKVCommand())
