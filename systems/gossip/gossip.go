@@ -31,9 +31,9 @@ import (
 	"github.com/reckon-bench/reckon/systems/internal/gossip"
 )
 
-// failed is the exit status of a member that could not start, or ended by itself, and of a script
+// exitFailed is the exit status of a member that could not start, or ended by itself, and of a script
 // of which a command failed.
-const failed exit.Status = 1
+const exitFailed exit.Status = 1
 
 // New returns the command, in the group of commands.
 func New(group string) *cobra.Command {
@@ -58,7 +58,7 @@ func newServe() *cobra.Command {
 		}
 		if err := gossip.Serve(o, os.Stderr); err != nil {
 			fmt.Fprintln(os.Stderr, "reckon gossip serve:", err)
-			return failed
+			return exitFailed
 		}
 		return nil
 	}
@@ -79,7 +79,7 @@ func newCLI() *cobra.Command {
 		defer c.close()
 		p := c.prompt()
 		wrong, err := p.Serve(cmd.Context(), func(ctx context.Context, line string) error {
-			ctx, cancel := context.WithTimeout(ctx, patience)
+			ctx, cancel := context.WithTimeout(ctx, commandTimeout)
 			defer cancel()
 			return p.Do(ctx, line)
 		})
@@ -87,7 +87,7 @@ func newCLI() *cobra.Command {
 			return exit.Harness(err)
 		}
 		if wrong {
-			return failed
+			return exitFailed
 		}
 		return nil
 	}

@@ -19,8 +19,8 @@ import (
 	"github.com/reckon-bench/reckon/systems/internal/gossip"
 )
 
-// patience is how long a command of the prompt may take.
-const patience = 5 * time.Second
+// commandTimeout is how long a command of the prompt may take.
+const commandTimeout = 5 * time.Second
 
 // A client carries out the commands of the prompt on a cluster.
 type client struct {
@@ -35,7 +35,7 @@ func newClient(endpoints []string, out io.Writer) (*client, error) {
 			return nil, fmt.Errorf("--endpoints %q: want HOST:PORT, comma-separated", e)
 		}
 	}
-	kv, err := clientv3.New(clientv3.Config{Endpoints: endpoints, Logger: zap.NewNop(), DialTimeout: patience})
+	kv, err := clientv3.New(clientv3.Config{Endpoints: endpoints, Logger: zap.NewNop(), DialTimeout: commandTimeout})
 	if err != nil {
 		return nil, fmt.Errorf("connect: %w", err)
 	}

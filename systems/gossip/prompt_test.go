@@ -40,7 +40,7 @@ func at(t *testing.T, o gossip.Options, lines ...string) string {
 	}
 	defer c.close()
 	for _, line := range lines {
-		ctx, cancel := context.WithTimeout(t.Context(), 4*patience)
+		ctx, cancel := context.WithTimeout(t.Context(), 4*commandTimeout)
 		if err := c.prompt().Do(ctx, line); err != nil {
 			fmt.Fprintln(&out, "error:", err)
 		}
