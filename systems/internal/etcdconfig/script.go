@@ -72,7 +72,7 @@ func (p *parser) readWords(words []string) error {
 		}
 		if !assigned {
 			value = "true"
-			if i+1 < len(words) && p.takes(name, words[i+1]) {
+			if i+1 < len(words) && p.isFlagValue(name, words[i+1]) {
 				i++
 				value = words[i]
 			}
@@ -82,8 +82,8 @@ func (p *parser) readWords(words []string) error {
 	return nil
 }
 
-// takes reports whether the word after a flag is its value.
-func (p *parser) takes(name, next string) bool {
+// isFlagValue reports whether the word after a flag is its value.
+func (p *parser) isFlagValue(name, next string) bool {
 	if _, isBool := p.flagValue(name).(bool); isBool || p.lookup(name) == nil {
 		return next == "true" || next == "false"
 	}
