@@ -64,15 +64,15 @@ type Info struct {
 // Revision returns the revision of a sequence number at the member with the index.
 func Revision(seq int64, index uint8) int64 { return seq<<8 | int64(index)<<1 }
 
-// ofMember reports whether the revision, or the revision before it, is one of the member's, and of
-// which sequence number the first change from it on is.
-func ofMember(revision int64, index uint8) (seq int64, ok bool) {
+// parseRevision returns the sequence number of the first change at or after the revision. ok reports whether the
+// revision, or the one before it, belongs to the member with the index.
+func parseRevision(revision int64, index uint8) (seq int64, ok bool) {
 	return revision>>8 + revision&1, uint8(revision)>>1 == index
 }
 
 const (
-	// requestMost is etcd's limit on a request, in bytes.
-	requestMost = 1.5 * 1024 * 1024
+	// maxRequestBytes is etcd's limit on a request, in bytes.
+	maxRequestBytes = 1.5 * 1024 * 1024
 	// overhead is how much larger than its keys and values a message may be.
 	overhead = 512 * 1024
 	// version is the version of etcd's API that the server follows.
@@ -82,7 +82,7 @@ const (
 // Server returns a gRPC server of the store.
 func Server(s Store) *grpc.Server {
 	g := grpc.NewServer(
-		grpc.MaxRecvMsgSize(requestMost+overhead),
+		grpc.MaxRecvMsgSize(maxRequestBytes+overhead),
 		grpc.MaxSendMsgSize(1<<31-1),
 		grpc.MaxConcurrentStreams(1<<20),
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: keepaliveMin}),
@@ -101,8 +101,8 @@ func header(i Info) *pb.ResponseHeader {
 	return &pb.ResponseHeader{ClusterId: i.Cluster, MemberId: i.ID, Revision: Revision(max(i.Seq, 1), i.Index)}
 }
 
-// refusal is the error that a client gets.
-func refusal(err error) error {
+// toGRPCError converts a store error to the one that a client gets.
+func toGRPCError(err error) error {
 	switch {
 	case err == nil:
 		return nil
@@ -131,8 +131,8 @@ func keyValue(e *state.Entry, index uint8) *mvccpb.KeyValue {
 	return kv
 }
 
-// within reports whether the key is the one, or in the range, that etcd's key and range_end mean.
-func within(key, from, end string) bool {
+// inRange reports whether the key matches etcd's key and range_end.
+func inRange(key, from, end string) bool {
 	switch end {
 	case "":
 		return key == from

@@ -70,13 +70,13 @@ func TestRevisions(t *testing.T) {
 			if r <= Revision(seq-1, core.MaxIndex)-1<<8 {
 				t.Errorf("revision %d of %d at %d does not rise", r, seq, index)
 			}
-			if s, ours := ofMember(r, index); s != seq || !ours {
+			if s, ours := parseRevision(r, index); s != seq || !ours {
 				t.Errorf("%d at %d: read as %d, %v", seq, index, s, ours)
 			}
-			if s, ours := ofMember(r+1, index); s != seq+1 || !ours {
+			if s, ours := parseRevision(r+1, index); s != seq+1 || !ours {
 				t.Errorf("after %d at %d: read as %d, %v", seq, index, s, ours)
 			}
-			if _, ours := ofMember(r, index%core.MaxIndex+1); ours {
+			if _, ours := parseRevision(r, index%core.MaxIndex+1); ours {
 				t.Errorf("%d of member %d was taken for another's", r, index)
 			}
 		}

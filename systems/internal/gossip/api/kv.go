@@ -30,15 +30,15 @@ func (k *kv) Range(_ context.Context, q *pb.RangeRequest) (*pb.RangeResponse, er
 	}
 	v, err := k.s.View()
 	if err != nil {
-		return nil, refusal(err)
+		return nil, toGRPCError(err)
 	}
-	if err := present(q.Revision, v); err != nil {
+	if err := checkRevision(q.Revision, v); err != nil {
 		return nil, err
 	}
 	info := k.s.Info()
 	info.Seq = v.Seq
 	a := &pb.RangeResponse{Header: header(info)}
-	entries := live(v.State, string(q.Key), string(q.RangeEnd))
+	entries := liveEntries(v.State, string(q.Key), string(q.RangeEnd))
 	a.Count = int64(len(entries))
 	if q.CountOnly {
 		return a, nil
@@ -48,23 +48,23 @@ func (k *kv) Range(_ context.Context, q *pb.RangeRequest) (*pb.RangeResponse, er
 		if q.KeysOnly {
 			kv.Value = nil
 		}
-		if wanted(q, kv) {
+		if matchesRevisionFilters(q, kv) {
 			a.Kvs = append(a.Kvs, kv)
 		}
 	}
-	arrange(q, a.Kvs)
+	sortKeyValues(q, a.Kvs)
 	if q.Limit > 0 && int64(len(a.Kvs)) > q.Limit {
 		a.Kvs, a.More = a.Kvs[:q.Limit], true
 	}
 	return a, nil
 }
 
-// present refuses any revision but the newest: older states are not kept.
-func present(revision int64, v View) error {
+// checkRevision refuses any revision but the newest, because older states are not kept.
+func checkRevision(revision int64, v View) error {
 	if revision <= 0 {
 		return nil
 	}
-	seq, ours := ofMember(revision, v.Index)
+	seq, ours := parseRevision(revision, v.Index)
 	switch {
 	case !ours || seq < v.Seq:
 		return rpctypes.ErrGRPCCompacted
@@ -74,8 +74,8 @@ func present(revision int64, v View) error {
 	return nil
 }
 
-// live lists the entries of a range that are there.
-func live(s *state.Snapshot, from, end string) (entries []*state.Entry) {
+// liveEntries lists the entries of a range, without tombstones.
+func liveEntries(s *state.Snapshot, from, end string) (entries []*state.Entry) {
 	if end == "" {
 		if e := s.Get(from); e != nil && !e.Deleted {
 			entries = append(entries, e)
@@ -83,7 +83,7 @@ func live(s *state.Snapshot, from, end string) (entries []*state.Entry) {
 		return entries
 	}
 	s.Ascend(from, func(e *state.Entry) bool {
-		if !within(e.Key, from, end) {
+		if !inRange(e.Key, from, end) {
 			return false
 		}
 		if !e.Deleted {
@@ -94,14 +94,14 @@ func live(s *state.Snapshot, from, end string) (entries []*state.Entry) {
 	return entries
 }
 
-// wanted applies the filters on revisions.
-func wanted(q *pb.RangeRequest, kv *mvccpb.KeyValue) bool {
+// matchesRevisionFilters applies the filters on revisions.
+func matchesRevisionFilters(q *pb.RangeRequest, kv *mvccpb.KeyValue) bool {
 	return kv.ModRevision >= q.MinModRevision && (q.MaxModRevision == 0 || kv.ModRevision <= q.MaxModRevision) &&
 		kv.CreateRevision >= q.MinCreateRevision && (q.MaxCreateRevision == 0 || kv.CreateRevision <= q.MaxCreateRevision)
 }
 
-// arrange sorts as asked; keys are in ascending order already.
-func arrange(q *pb.RangeRequest, kvs []*mvccpb.KeyValue) {
+// sortKeyValues sorts as asked; keys are in ascending order already.
+func sortKeyValues(q *pb.RangeRequest, kvs []*mvccpb.KeyValue) {
 	order := q.SortOrder
 	if order == pb.RangeRequest_NONE && q.SortTarget != pb.RangeRequest_KEY {
 		order = pb.RangeRequest_ASCEND // as etcd has it
@@ -135,7 +135,7 @@ func (k *kv) Put(ctx context.Context, q *pb.PutRequest) (*pb.PutResponse, error)
 	switch {
 	case len(q.Key) == 0:
 		return nil, rpctypes.ErrGRPCEmptyKey
-	case len(q.Key)+len(q.Value) > requestMost:
+	case len(q.Key)+len(q.Value) > maxRequestBytes:
 		return nil, rpctypes.ErrGRPCRequestTooLarge
 	case q.Lease != 0:
 		return nil, rpctypes.ErrGRPCLeaseNotFound
@@ -144,7 +144,7 @@ func (k *kv) Put(ctx context.Context, q *pb.PutRequest) (*pb.PutResponse, error)
 	}
 	answer, err := k.s.Write(ctx, []core.Op{{Key: string(q.Key), Value: string(q.Value)}})
 	if err != nil {
-		return nil, refusal(err)
+		return nil, toGRPCError(err)
 	}
 	a := &pb.PutResponse{Header: k.header(answer)}
 	if q.PrevKv && len(answer.Prev) > 0 {
@@ -170,19 +170,19 @@ func (k *kv) DeleteRange(ctx context.Context, q *pb.DeleteRangeRequest) (*pb.Del
 	}
 	v, err := k.s.View()
 	if err != nil {
-		return nil, refusal(err)
+		return nil, toGRPCError(err)
 	}
 	var ops []core.Op
 	if len(q.RangeEnd) == 0 {
 		ops = append(ops, core.Op{Key: string(q.Key), Deleted: true})
 	} else {
-		for _, e := range live(v.State, string(q.Key), string(q.RangeEnd)) {
+		for _, e := range liveEntries(v.State, string(q.Key), string(q.RangeEnd)) {
 			ops = append(ops, core.Op{Key: e.Key, Deleted: true})
 		}
 	}
 	answer, err := k.s.Write(ctx, ops)
 	if err != nil {
-		return nil, refusal(err)
+		return nil, toGRPCError(err)
 	}
 	a := &pb.DeleteRangeResponse{Header: k.header(answer), Deleted: int64(len(answer.Prev))}
 	if q.PrevKv {

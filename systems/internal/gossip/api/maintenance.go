@@ -57,7 +57,7 @@ func (m *maintenance) Hash(context.Context, *pb.HashRequest) (*pb.HashResponse, 
 func (m *maintenance) digest() (uint32, Info, error) {
 	v, err := m.s.View()
 	if err != nil {
-		return 0, Info{}, refusal(err)
+		return 0, Info{}, toGRPCError(err)
 	}
 	i := m.s.Info()
 	i.Seq = v.Seq
@@ -93,7 +93,7 @@ func (c *clusterServer) MemberList(context.Context, *pb.MemberListRequest) (*pb.
 // MemberRemove forgets a member for ever.
 func (c *clusterServer) MemberRemove(ctx context.Context, q *pb.MemberRemoveRequest) (*pb.MemberRemoveResponse, error) {
 	if err := c.s.Forget(ctx, q.ID); err != nil {
-		return nil, refusal(err)
+		return nil, toGRPCError(err)
 	}
 	return &pb.MemberRemoveResponse{Header: header(c.s.Info()), Members: c.members()}, nil
 }
@@ -112,7 +112,7 @@ func (c *clusterServer) MemberAdd(ctx context.Context, q *pb.MemberAddRequest) (
 		return nil, rpctypes.ErrGRPCMemberBadURLs
 	}
 	if err := c.s.Invite(ctx, u.Host); err != nil {
-		return nil, refusal(err)
+		return nil, toGRPCError(err)
 	}
 	a := &pb.MemberAddResponse{Header: header(c.s.Info()), Members: c.members()}
 	for _, m := range a.Members {

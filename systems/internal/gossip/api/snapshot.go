@@ -27,7 +27,7 @@ const snapshotPart = 1 << 20
 func (m *maintenance) Snapshot(_ *pb.SnapshotRequest, stream pb.Maintenance_SnapshotServer) error {
 	v, err := m.s.View()
 	if err != nil {
-		return refusal(err)
+		return toGRPCError(err)
 	}
 	dir, err := os.MkdirTemp("", "gossip-snapshot-")
 	if err != nil {
@@ -36,15 +36,15 @@ func (m *maintenance) Snapshot(_ *pb.SnapshotRequest, stream pb.Maintenance_Snap
 	defer os.RemoveAll(dir)
 	db := backend.NewDefaultBackend(zap.NewNop(), filepath.Join(dir, "db"))
 	defer db.Close()
-	fill(db, v.State)
-	if err := send(db, stream); err != nil {
+	writeKeys(db, v.State)
+	if err := sendSnapshot(db, stream); err != nil {
 		return status.Errorf(codes.Internal, "gossip: send a snapshot: %v", err)
 	}
 	return nil
 }
 
-// fill writes the keys that are there to a new database of etcd's.
-func fill(db backend.Backend, s *state.Snapshot) {
+// writeKeys writes the live keys to a new etcd database.
+func writeKeys(db backend.Backend, s *state.Snapshot) {
 	store := mvcc.New(zap.NewNop(), db, &lease.FakeLessor{}, mvcc.StoreConfig{})
 	defer store.Close()
 	s.Ascend("", func(e *state.Entry) bool {
@@ -56,11 +56,11 @@ func fill(db backend.Backend, s *state.Snapshot) {
 	store.Commit()
 }
 
-func send(db backend.Backend, stream pb.Maintenance_SnapshotServer) error {
+func sendSnapshot(db backend.Backend, stream pb.Maintenance_SnapshotServer) error {
 	snapshot := db.Snapshot()
 	defer snapshot.Close()
 	sum := sha256.New()
-	out := bufio.NewWriterSize(&parts{stream, snapshot.Size()}, snapshotPart)
+	out := bufio.NewWriterSize(&snapshotWriter{stream, snapshot.Size()}, snapshotPart)
 	if _, err := snapshot.WriteTo(io.MultiWriter(out, sum)); err != nil {
 		return err
 	}
@@ -70,13 +70,13 @@ func send(db backend.Backend, stream pb.Maintenance_SnapshotServer) error {
 	return stream.Send(&pb.SnapshotResponse{Blob: sum.Sum(nil), Version: version})
 }
 
-// parts sends what is written to it.
-type parts struct {
+// snapshotWriter sends each write as one message of the snapshot stream.
+type snapshotWriter struct {
 	stream pb.Maintenance_SnapshotServer
 	left   int64
 }
 
-func (p *parts) Write(b []byte) (int, error) {
+func (p *snapshotWriter) Write(b []byte) (int, error) {
 	p.left -= int64(len(b))
 	blob := bytes.Clone(b) // gRPC may hold it for longer than the call
 	return len(b), p.stream.Send(&pb.SnapshotResponse{RemainingBytes: uint64(max(p.left, 0)), Blob: blob, Version: version})

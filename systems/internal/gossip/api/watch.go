@@ -23,8 +23,8 @@ const (
 	progressEvery = 10 * time.Second
 	// watchBatch bounds the events of one answer.
 	watchBatch = 1000
-	// watchesMost bounds the watches of one stream.
-	watchesMost = 10_000
+	// maxWatchesPerStream bounds the watches of one stream.
+	maxWatchesPerStream = 10_000
 )
 
 // watchServer serves watches.
@@ -111,7 +111,7 @@ func (t *watchStream) create(q *pb.WatchCreateRequest) error {
 		t.next = id + 1
 	}
 	_, taken := t.watches[id]
-	full := len(t.watches) >= watchesMost
+	full := len(t.watches) >= maxWatchesPerStream
 	ctx, cancel := context.WithCancel(t.ctx)
 	w := &watch{stop: cancel}
 	if !taken && !full {
@@ -131,7 +131,7 @@ func (t *watchStream) create(q *pb.WatchCreateRequest) error {
 	}
 	w.at = info.Seq
 	if q.StartRevision > 0 {
-		first, ours := ofMember(q.StartRevision, info.Index)
+		first, ours := parseRevision(q.StartRevision, info.Index)
 		if w.at = first - 1; !ours {
 			w.at = -1 // from another member, whose changes cannot be reconstructed here
 		}
@@ -157,8 +157,8 @@ func (t *watchStream) cancel(id int64) error {
 	return t.send(&pb.WatchResponse{Header: header(t.s.Info()), WatchId: id, Canceled: true})
 }
 
-// pass sends the watch's events up to a sequence number, if there are any.
-func (t *watchStream) pass(w *watch, to int64, a *pb.WatchResponse) error {
+// sendEvents sends the watch's events up to a sequence number, if there are any.
+func (t *watchStream) sendEvents(w *watch, to int64, a *pb.WatchResponse) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	w.at = to
@@ -176,14 +176,14 @@ func (t *watchStream) follow(ctx context.Context, id int64, q *pb.WatchCreateReq
 		changes, more, known := t.s.Hub().Since(w.at, watchBatch)
 		info := t.s.Info()
 		if !known || info.Index != index {
-			t.lost(id, info)
+			t.cancelAsCompacted(id, info)
 			return
 		}
 		if len(changes) > 0 {
 			to := changes[len(changes)-1].Entry.Mod
 			info.Seq = max(info.Seq, to)
 			events := eventsOf(q, changes, index)
-			if t.pass(w, to, &pb.WatchResponse{Header: header(info), WatchId: id, Events: events}) != nil {
+			if t.sendEvents(w, to, &pb.WatchResponse{Header: header(info), WatchId: id, Events: events}) != nil {
 				return
 			}
 			continue
@@ -204,9 +204,9 @@ func (t *watchStream) follow(ctx context.Context, id int64, q *pb.WatchCreateReq
 	}
 }
 
-// lost ends a watch whose changes are no longer kept, or that another member began: the client has
-// to list again.
-func (t *watchStream) lost(id int64, info Info) {
+// cancelAsCompacted ends a watch whose changes are no longer kept, or whose revision is another member's. The client
+// has to list again.
+func (t *watchStream) cancelAsCompacted(id int64, info Info) {
 	t.mu.Lock()
 	delete(t.watches, id)
 	t.mu.Unlock()
@@ -216,7 +216,7 @@ func (t *watchStream) lost(id int64, info Info) {
 // eventsOf returns the events of changes that the watch wants.
 func eventsOf(q *pb.WatchCreateRequest, changes []core.Change, index uint8) (events []*mvccpb.Event) {
 	for _, c := range changes {
-		if !within(c.Entry.Key, string(q.Key), string(q.RangeEnd)) {
+		if !inRange(c.Entry.Key, string(q.Key), string(q.RangeEnd)) {
 			continue
 		}
 		there := c.Prev != nil && !c.Prev.Deleted
