@@ -131,7 +131,7 @@ func (o *Options) validRest() error {
 			return fmt.Errorf("%s %d: must not be negative", what, v)
 		}
 	}
-	_, err := o.initial()
+	_, err := o.initialMembers()
 	return err
 }
 
@@ -143,8 +143,8 @@ func validAddress(address string) error {
 	return nil
 }
 
-// own reports whether the member itself serves peers at the address.
-func (o *Options) own(address string) bool {
+// isOwnPeerAddress reports whether the member itself serves peers at the address.
+func (o *Options) isOwnPeerAddress(address string) bool {
 	if address == o.AdvertisePeer {
 		return true
 	}
@@ -153,9 +153,9 @@ func (o *Options) own(address string) bool {
 	switch {
 	case e1 != nil || e2 != nil || a.Port != b.Port:
 		return false
-	case !anywhere(b.IP):
+	case !isWildcard(b.IP):
 		return a.IP.Equal(b.IP)
-	case anywhere(a.IP) || a.IP.IsLoopback():
+	case isWildcard(a.IP) || a.IP.IsLoopback():
 		return true
 	}
 	local, _ := net.InterfaceAddrs() // without them it is as any other address that nobody answers at
@@ -165,23 +165,23 @@ func (o *Options) own(address string) bool {
 	})
 }
 
-// anywhere reports whether who listens at the IP address does so at all of the machine's.
-func anywhere(ip net.IP) bool { return len(ip) == 0 || ip.IsUnspecified() }
+// isWildcard reports whether listening on the IP address means listening on all of the machine's.
+func isWildcard(ip net.IP) bool { return len(ip) == 0 || ip.IsUnspecified() }
 
-// warn logs which advertised addresses are of no use to other machines.
-func (o *Options) warn() {
+// warnUnreachable logs which advertised addresses are of no use to other machines.
+func (o *Options) warnUnreachable() {
 	for _, a := range []struct{ flag, address string }{
 		{"--advertise-peer", o.AdvertisePeer}, {"--advertise-client", o.AdvertiseClient},
 	} {
 		host, _, _ := net.SplitHostPort(a.address) // Fill has checked it
-		if ip := net.ParseIP(host); host == "" || ip != nil && ip.IsUnspecified() {
+		if ip := net.ParseIP(host); host == "" || (ip != nil && ip.IsUnspecified()) {
 			o.Logf("other machines cannot reach this member at %s: give %s HOST:PORT", a.address, a.flag)
 		}
 	}
 }
 
-// initial returns the first list of members.
-func (o *Options) initial() (list []core.Member, err error) {
+// initialMembers returns the first list of members.
+func (o *Options) initialMembers() (list []core.Member, err error) {
 	found := len(o.Initial) == 0
 	names, addrs := map[string]bool{}, map[string]bool{}
 	for _, s := range o.Initial {
@@ -210,9 +210,9 @@ func (o *Options) initial() (list []core.Member, err error) {
 	return list, nil
 }
 
-// config returns the core's.
+// config returns the configuration of the core.
 func (o *Options) config() (core.Config, error) {
-	list, err := o.initial()
+	list, err := o.initialMembers()
 	return core.Config{
 		Cluster: o.Cluster,
 		Self:    core.Member{Name: o.Name, Addr: o.AdvertisePeer, Client: (&url.URL{Scheme: "http", Host: o.AdvertiseClient}).String()},

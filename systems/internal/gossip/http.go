@@ -89,34 +89,34 @@ func (s *Server) Show() Status {
 //	GET  /health                 200 while the member serves
 func (s *Server) handler() http.Handler {
 	mux := http.NewServeMux()
-	mux.HandleFunc("GET /gossip/show", func(w http.ResponseWriter, _ *http.Request) { answer(w, s.Show()) })
+	mux.HandleFunc("GET /gossip/show", func(w http.ResponseWriter, _ *http.Request) { writeJSON(w, s.Show()) })
 	mux.HandleFunc("GET /gossip/entry", s.entry)
 	mux.HandleFunc("POST /gossip/join", func(w http.ResponseWriter, r *http.Request) {
 		err := validAddress(r.FormValue("peer"))
-		if err == nil && s.o.own(r.FormValue("peer")) {
+		if err == nil && s.o.isOwnPeerAddress(r.FormValue("peer")) {
 			err = fmt.Errorf("%q: that is this member's own address", r.FormValue("peer"))
 		}
 		if err != nil {
 			http.Error(w, "join: "+err.Error(), http.StatusBadRequest)
 			return
 		}
-		done(w, s.Join(r.Context(), r.FormValue("peer")))
+		writeResult(w, s.Join(r.Context(), r.FormValue("peer")))
 	})
-	mux.HandleFunc("POST /gossip/leave", func(w http.ResponseWriter, r *http.Request) { done(w, s.Leave(r.Context())) })
+	mux.HandleFunc("POST /gossip/leave", func(w http.ResponseWriter, r *http.Request) { writeResult(w, s.Leave(r.Context())) })
 	mux.HandleFunc("POST /gossip/forget", s.forget)
 	mux.HandleFunc("GET /metrics", s.metrics)
-	mux.HandleFunc("GET /health", func(w http.ResponseWriter, _ *http.Request) { done(w, s.Info().NotReady) })
+	mux.HandleFunc("GET /health", func(w http.ResponseWriter, _ *http.Request) { writeResult(w, s.Info().NotReady) })
 	return mux
 }
 
-func answer(w http.ResponseWriter, v any) {
+func writeJSON(w http.ResponseWriter, v any) {
 	w.Header().Set("Content-Type", "application/json")
 	e := json.NewEncoder(w)
 	e.SetIndent("", "  ")
 	_ = e.Encode(v) // the client may have gone
 }
 
-func done(w http.ResponseWriter, err error) {
+func writeResult(w http.ResponseWriter, err error) {
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusServiceUnavailable)
 		return
@@ -128,7 +128,7 @@ func (s *Server) forget(w http.ResponseWriter, r *http.Request) {
 	name := r.FormValue("name")
 	for _, m := range s.Members() {
 		if m.Name == name && !m.Self && !m.Forgotten {
-			done(w, s.Forget(r.Context(), m.ID))
+			writeResult(w, s.Forget(r.Context(), m.ID))
 			return
 		}
 	}
@@ -144,11 +144,11 @@ func (s *Server) entry(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "no such entry", http.StatusNotFound)
 		return
 	}
-	answer(w, map[string]any{"key": e.Key, "value": e.Value, "deleted": e.Deleted, "stamp": e.Time.String(), "origin": fmt.Sprintf("%016x", e.Origin), "version": e.Version, "sequence": e.Mod})
+	writeJSON(w, map[string]any{"key": e.Key, "value": e.Value, "deleted": e.Deleted, "stamp": e.Time.String(), "origin": fmt.Sprintf("%016x", e.Origin), "version": e.Version, "sequence": e.Mod})
 }
 
-// process has the usual metrics of a process: processor time, memory, files.
-var process = func() *prometheus.Registry {
+// processMetrics has the usual metrics of a process: CPU time, memory, files.
+var processMetrics = func() *prometheus.Registry {
 	r := prometheus.NewRegistry()
 	r.MustRegister(collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	return r
@@ -185,7 +185,7 @@ func (s *Server) metrics(w http.ResponseWriter, _ *http.Request) {
 	line("gauge", "entry_bytes", st.Bytes)
 	line("gauge", "suspected_members", suspected)
 	line("gauge", "uptime_seconds", time.Since(s.began).Seconds())
-	processes, err := process.Gather()
+	processes, err := processMetrics.Gather()
 	for _, f := range processes {
 		_, _ = expfmt.MetricFamilyToText(&b, f) // writing to memory does not fail
 	}

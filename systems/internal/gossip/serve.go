@@ -114,7 +114,7 @@ func Flags(fs *pflag.FlagSet) func() (Options, error) {
 	}
 }
 
-// gcPercent trades processor time for memory: the state is large and long-lived.
+// gcPercent trades CPU time for memory: the state is large and long-lived.
 const gcPercent = 50
 
 // Serve runs a member until it is stopped (SIGINT, SIGTERM) or fails. It logs to w.

@@ -79,7 +79,7 @@ func Start(o Options) (*Server, error) {
 	s.mu.Unlock()
 	go s.runLog()
 	go s.serve()
-	o.warn()
+	o.warnUnreachable()
 	o.Logf("%s serves clients on %s and peers on %s, with %d records from %s, loaded in %v", o.Name, s.listener.Addr(), s.peers.Addr(), s.loading, o.Dir, time.Since(s.began).Round(time.Millisecond))
 	return s, nil
 }
@@ -218,8 +218,8 @@ func (s *Server) Close() error {
 	return s.Wait()
 }
 
-// ask passes a request to the core and waits for its answer.
-func (s *Server) ask(ctx context.Context, do func(t core.Time, ticket uint64) core.Effects) (core.Answer, error) {
+// callCore passes a request to the core and waits for its answer.
+func (s *Server) callCore(ctx context.Context, do func(t core.Time, ticket uint64) core.Effects) (core.Answer, error) {
 	c := make(chan core.Answer, 1)
 	s.mu.Lock()
 	if s.ended {
@@ -248,30 +248,30 @@ func (s *Server) ask(ctx context.Context, do func(t core.Time, ticket uint64) co
 
 // Write implements [api.Store].
 func (s *Server) Write(ctx context.Context, ops []core.Op) (core.Answer, error) {
-	return s.ask(ctx, func(t core.Time, ticket uint64) core.Effects { return s.core.Write(t, ticket, "", ops) })
+	return s.callCore(ctx, func(t core.Time, ticket uint64) core.Effects { return s.core.Write(t, ticket, "", ops) })
 }
 
 // Forget implements [api.Store].
 func (s *Server) Forget(ctx context.Context, id uint64) error {
-	_, err := s.ask(ctx, func(t core.Time, ticket uint64) core.Effects { return s.core.Forget(t, ticket, id) })
+	_, err := s.callCore(ctx, func(t core.Time, ticket uint64) core.Effects { return s.core.Forget(t, ticket, id) })
 	return err
 }
 
 // Invite implements [api.Store].
 func (s *Server) Invite(ctx context.Context, addr string) error {
-	_, err := s.ask(ctx, func(t core.Time, ticket uint64) core.Effects { return s.core.Invite(t, ticket, addr) })
+	_, err := s.callCore(ctx, func(t core.Time, ticket uint64) core.Effects { return s.core.Invite(t, ticket, addr) })
 	return err
 }
 
 // Join has the member join the cluster of another.
 func (s *Server) Join(ctx context.Context, addr string) error {
-	_, err := s.ask(ctx, func(t core.Time, ticket uint64) core.Effects { return s.core.Join(t, ticket, addr) })
+	_, err := s.callCore(ctx, func(t core.Time, ticket uint64) core.Effects { return s.core.Join(t, ticket, addr) })
 	return err
 }
 
 // Leave has the member leave its cluster, once another member holds everything that it holds.
 func (s *Server) Leave(ctx context.Context) error {
-	_, err := s.ask(ctx, s.core.Leave)
+	_, err := s.callCore(ctx, s.core.Leave)
 	return err
 }
 

@@ -224,7 +224,7 @@ func TestOwnAddress(t *testing.T) {
 		{":5001", "192.0.2.1:7001", "192.0.2.1:5001", false},
 	} {
 		o := Options{ListenPeer: c.listen, AdvertisePeer: c.advertise}
-		if got := o.own(c.address); got != c.own {
+		if got := o.isOwnPeerAddress(c.address); got != c.own {
 			t.Errorf("%+v: %v", c, got)
 		}
 	}
