@@ -5,21 +5,20 @@ import (
 	"time"
 )
 
-// Clocks is what a machine knows of others' wall clocks. Stamps decide which of two writes is the
-// newer, so a machine whose own clock is far from the others' goes by theirs: its writes would
-// otherwise be refused by all others, or lose to older ones.
+// Clocks holds a machine's estimates of other machines' wall clocks. Stamps decide which write is newer, so a machine
+// whose clock is far from the others' uses theirs. Otherwise its writes would be refused, or lose to older ones.
 //
-// A clock is kept as what it shows less this machine's monotonic clock, in milliseconds. So a jump
-// of this machine's wall clock is seen at once, with nobody to ask.
+// Each clock is stored as its offset from this machine's monotonic clock, in milliseconds. A jump of the local wall
+// clock is therefore seen at once, without asking anyone.
 type Clocks struct {
 	Most  time.Duration // how far clocks may be apart
 	shows map[uint64]reading
 	order []int64
 }
 
-// Heard takes in what the other machine's clock showed at some time between asked and now, by this
-// one's monotonic clock. An answer that took longer than clocks may be apart says too little, and one
-// that took longer than an earlier one says nothing new unless the two contradict each other.
+// Heard records a reading of another machine's clock, taken between asked and now on the local monotonic clock. It is
+// unusable if the round trip took longer than Most. It replaces an earlier reading only if it is at least as precise,
+// or contradicts it.
 func (c *Clocks) Heard(id, shows uint64, asked, now time.Duration) (usable bool) {
 	if now-asked > c.Most {
 		return false
@@ -35,8 +34,7 @@ func (c *Clocks) Heard(id, shows uint64, asked, now time.Duration) (usable bool)
 	return true
 }
 
-// reading is what a clock shows less this machine's monotonic clock, and how wrong that may be, in
-// milliseconds.
+// reading is a clock's offset from the local monotonic clock, and its maximum error, in milliseconds.
 type reading struct{ shows, error int64 }
 
 func (c *Clocks) sort() {
@@ -47,11 +45,11 @@ func (c *Clocks) sort() {
 	slices.Sort(c.order)
 }
 
-// Known returns of how many other machines the clock is known.
+// Known returns how many other machines' clocks are known.
 func (c *Clocks) Known() int { return len(c.order) }
 
-// Settle replaces all that is known by one clock, which showed so much when this machine's monotonic
-// clock showed 0, until others are heard anew.
+// Settle replaces all readings by one clock, which read shows at local monotonic time 0. It applies until the next
+// reading.
 func (c *Clocks) Settle(shows uint64) { c.shows, c.order = nil, []int64{int64(shows)} }
 
 // Forget leaves the machine's clock out from now on. The last that is known counts until there is
@@ -78,9 +76,9 @@ func (c *Clocks) median(own int64, wrong bool) int64 {
 	return min(own, c.order[k/2])
 }
 
-// Agreed returns the time to stamp by, in milliseconds: that of the own wall clock or, where it is
-// further from the median of all clocks than they may be apart, the median, and by how much the own
-// one is ahead of it. A clock that is behind last, which was stamped already, is known to be wrong.
+// Agreed returns the time for new stamps, in milliseconds. That is the local wall clock, unless it is more than Most
+// from the median of all clocks. Then Agreed returns the median, and how far the local clock is ahead of it. A local
+// clock more than Most behind last, the newest stamp, is known to be wrong and is left out of the median.
 func (c *Clocks) Agreed(wall uint64, mono time.Duration, last Stamp) (uint64, time.Duration) {
 	own, most := int64(wall)-mono.Milliseconds(), c.Most.Milliseconds()
 	median := c.median(own, last > Of(wall+uint64(most)))
