@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// line sends to one address.
-type line struct {
+// sender queues and sends the messages for one address.
+type sender struct {
 	t    *Transport
 	to   string
 	wake chan struct{}
@@ -20,7 +20,7 @@ type line struct {
 }
 
 // push queues a message; it reports false where there is no room.
-func (l *line) push(b []byte) bool {
+func (l *sender) push(b []byte) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.bytes+len(b) > queueBytes {
@@ -35,7 +35,7 @@ func (l *line) push(b []byte) bool {
 	return true
 }
 
-func (l *line) pop() [][]byte {
+func (l *sender) pop() [][]byte {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	queue := l.queue
@@ -45,9 +45,9 @@ func (l *line) pop() [][]byte {
 
 // run connects when there is something to send, and sends. What waits while there is no connection
 // is dropped: it would be stale.
-func (l *line) run() {
+func (l *sender) run() {
 	defer l.t.wait.Done()
-	var conn *wire
+	var conn *watchedConn
 	var failed time.Time // when the last attempt to connect failed
 	defer func() {
 		if conn != nil {
@@ -77,7 +77,7 @@ func (l *line) run() {
 			conn.Close()
 			conn = nil
 		}
-		if conn == nil && time.Since(failed) >= redial {
+		if conn == nil && time.Since(failed) >= redialDelay {
 			if conn = l.connect(); conn == nil {
 				failed = time.Now()
 			}
@@ -93,7 +93,7 @@ func (l *line) run() {
 }
 
 // connect makes one attempt, nil where it fails.
-func (l *line) connect() *wire {
+func (l *sender) connect() *watchedConn {
 	ctx, cancel := context.WithTimeout(l.t.ctx, dialTimeout)
 	defer cancel()
 	conn, err := (&net.Dialer{Control: control, KeepAlive: 2 * time.Second}).DialContext(ctx, "tcp", l.to)
@@ -105,20 +105,20 @@ func (l *line) connect() *wire {
 		conn.Close()
 		return nil
 	}
-	w := &wire{Conn: conn}
+	w := &watchedConn{Conn: conn}
 	go l.watch(w)
 	return w
 }
 
-// wire is a connection of which it is known whether the other end has closed it.
-type wire struct {
+// watchedConn is a connection that knows whether the other end has closed it.
+type watchedConn struct {
 	net.Conn
 	gone atomic.Bool
 }
 
 // watch reads from a connection on which nothing ever comes, and closes it when the other end does:
 // else the first message after a restart of the other would be lost.
-func (l *line) watch(conn *wire) {
+func (l *sender) watch(conn *watchedConn) {
 	stop := context.AfterFunc(l.t.ctx, func() { conn.Close() })
 	defer stop()
 	var b [1]byte
@@ -128,7 +128,7 @@ func (l *line) watch(conn *wire) {
 }
 
 // write sends the messages in as few writes as their sizes suggest.
-func (l *line) write(conn net.Conn, batch [][]byte) bool {
+func (l *sender) write(conn net.Conn, batch [][]byte) bool {
 	var b []byte
 	for i, m := range batch {
 		b = AppendFrame(b, m)

@@ -23,9 +23,9 @@ import (
 const (
 	// dialTimeout is how long an attempt to connect may take.
 	dialTimeout = time.Second
-	// redial is the longest pause between two attempts. It is short, so that a member that has just
+	// redialDelay is the longest pause between two attempts. It is short, so that a member that has just
 	// started receives messages at once.
-	redial = 100 * time.Millisecond
+	redialDelay = 100 * time.Millisecond
 	// UserTimeout is how long sent data may stay unacknowledged.
 	UserTimeout = 2 * time.Second
 	// writeTimeout is how long one write may wait for a receiver that does not read.
@@ -36,10 +36,10 @@ const (
 	idleTimeout = 5 * time.Minute
 	// queueBytes bounds what waits to be sent to one member.
 	queueBytes = 16 << 20
-	// frameMost is the largest frame.
-	frameMost = 16 << 20
-	// incomingMost bounds the connections that other members opened.
-	incomingMost = 1024
+	// maxFrameBytes is the largest frame.
+	maxFrameBytes = 16 << 20
+	// maxIncomingConns bounds the connections that other members opened.
+	maxIncomingConns = 1024
 )
 
 // hello begins every connection, and says which protocol follows.
@@ -69,7 +69,7 @@ type Transport struct {
 	wait     sync.WaitGroup
 
 	mu     sync.Mutex
-	lines  map[string]*line
+	lines  map[string]*sender
 	open   map[net.Conn]bool
 	logged map[string]bool // hosts about which an error has been logged
 }
@@ -83,7 +83,7 @@ func Listen(o Options) (*Transport, error) {
 	if o.Logf == nil {
 		o.Logf = func(string, ...any) {}
 	}
-	t := &Transport{o: o, listener: l, lines: map[string]*line{}, open: map[net.Conn]bool{}, logged: map[string]bool{}}
+	t := &Transport{o: o, listener: l, lines: map[string]*sender{}, open: map[net.Conn]bool{}, logged: map[string]bool{}}
 	t.ctx, t.stop = context.WithCancel(context.Background())
 	t.wait.Add(1)
 	go t.accept()
@@ -107,9 +107,9 @@ func (t *Transport) Close() {
 
 // Send queues a message to an address; it never waits. The bytes must not be changed any more.
 func (t *Transport) Send(to string, b []byte) {
-	if len(b) > frameMost {
+	if len(b) > maxFrameBytes {
 		t.Dropped.Add(1)
-		t.o.Logf("drop a message of %d bytes to %s: at most %d", len(b), to, frameMost)
+		t.o.Logf("drop a message of %d bytes to %s: at most %d", len(b), to, maxFrameBytes)
 		return
 	}
 	t.mu.Lock()
@@ -119,7 +119,7 @@ func (t *Transport) Send(to string, b []byte) {
 	}
 	l := t.lines[to]
 	if l == nil {
-		l = &line{t: t, to: to, wake: make(chan struct{}, 1)}
+		l = &sender{t: t, to: to, wake: make(chan struct{}, 1)}
 		t.lines[to] = l
 		t.wait.Add(1)
 		go l.run()
@@ -153,7 +153,7 @@ func (t *Transport) accept() {
 		go func() {
 			defer t.wait.Done()
 			defer t.forget(c)
-			t.once(c, t.receive(c))
+			t.logProtocolError(c, t.receive(c))
 		}()
 	}
 }
@@ -161,7 +161,7 @@ func (t *Transport) accept() {
 func (t *Transport) register(c net.Conn) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.ctx.Err() != nil || len(t.open) >= incomingMost {
+	if t.ctx.Err() != nil || len(t.open) >= maxIncomingConns {
 		return false
 	}
 	t.open[c] = true
@@ -179,8 +179,8 @@ func (t *Transport) forget(c net.Conn) {
 // errProtocol is the error of bytes that are no frame.
 var errProtocol = errors.New("not a peer")
 
-// once logs an error of a connection, once for each host.
-func (t *Transport) once(c net.Conn, err error) {
+// logProtocolError counts a connection's protocol error, and logs it once per host.
+func (t *Transport) logProtocolError(c net.Conn, err error) {
 	if !errors.Is(err, errProtocol) {
 		return
 	}
@@ -232,8 +232,8 @@ func ReadFrame(r io.Reader) ([]byte, error) {
 		return nil, err
 	}
 	n := int(binary.LittleEndian.Uint32(head[:]))
-	if n == 0 || n > frameMost {
-		return nil, fmt.Errorf("%w: a frame of %d bytes, at most %d", errProtocol, n, frameMost)
+	if n == 0 || n > maxFrameBytes {
+		return nil, fmt.Errorf("%w: a frame of %d bytes, at most %d", errProtocol, n, maxFrameBytes)
 	}
 	b := make([]byte, 0, min(n, 64<<10))
 	for len(b) < n {

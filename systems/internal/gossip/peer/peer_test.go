@@ -92,7 +92,7 @@ func TestGarbage(t *testing.T) {
 	var before runtime.MemStats
 	runtime.ReadMemStats(&before)
 	huge := binary.LittleEndian.AppendUint32([]byte(hello), 1<<31)
-	large := binary.LittleEndian.AppendUint32([]byte(hello), frameMost)
+	large := binary.LittleEndian.AppendUint32([]byte(hello), maxFrameBytes)
 	for _, sent := range [][]byte{[]byte("GET / HTTP/1.1\r\n\r\n"), huge, AppendFrame([]byte(hello), nil), AppendFrame([]byte(hello), []byte("poison"))} {
 		c, err := net.Dial("tcp", b.Addr().String())
 		if err != nil {
