@@ -25,7 +25,7 @@ type Filtered struct {
 // NewFiltered looks for the difference to the set of the index, whose ids are given in order. ok is
 // false where the index does not use symbols.
 func NewFiltered(index Index, ids []uint64) (f *Filtered, ok bool) {
-	s, ok := index.(*sketched)
+	s, ok := index.(*sketchIndex)
 	if !ok {
 		return nil, false
 	}
@@ -40,7 +40,7 @@ func (f *Filtered) Query() []byte {
 	if f.rest != nil {
 		return f.rest.Query()
 	}
-	ids := between(f.local, f.from, math.MaxUint64)
+	ids := idsBetween(f.local, f.from, math.MaxUint64)
 	to := uint64(math.MaxUint64)
 	if len(ids) > pageIDs {
 		ids = ids[:pageIDs]
@@ -67,7 +67,7 @@ func (f *Filtered) Answered(answer []byte) error {
 		f.onlyRemote = append(f.onlyRemote, id)
 		f.sketch.Add(id)
 	}
-	for _, id := range between(f.local, f.from, to) {
+	for _, id := range idsBetween(f.local, f.from, to) {
 		if !theirs.has(id) {
 			f.onlyLocal = append(f.onlyLocal, id)
 			f.sketch.Remove(id)
@@ -75,7 +75,7 @@ func (f *Filtered) Answered(answer []byte) error {
 	}
 	if f.from = to + 1; to == math.MaxUint64 {
 		hidden := (len(f.onlyRemote) + len(f.onlyLocal)) / 40
-		f.rest = &symbolFinder{decoder: riblt.NewDecoder(f.code, f.sketch.Len()), local: f.sketch.Clone(), ask: firstAsk(hidden), last: true}
+		f.rest = &symbolFinder{decoder: riblt.NewDecoder(f.code, f.sketch.Len()), local: f.sketch.Clone(), ask: initialSymbolCount(hidden), last: true}
 	}
 	return nil
 }
@@ -99,7 +99,7 @@ func (v Filters) Answer(query []byte) ([]byte, error) {
 	if r.Err() != nil || to < from || len(theirs) == 0 {
 		return nil, ErrMalformed
 	}
-	ids := between(v, from, to)
+	ids := idsBetween(v, from, to)
 	if len(ids) > pageIDs {
 		ids = ids[:pageIDs]
 		to = ids[pageIDs-1]
@@ -123,7 +123,7 @@ const bloomPlaces = 6
 func newBloom(ids []uint64) bloom {
 	b := make(bloom, len(ids)+1)
 	for _, id := range ids {
-		for _, at := range b.places(id) {
+		for _, at := range b.bitPositions(id) {
 			b[at/8] |= 1 << (at % 8)
 		}
 	}
@@ -131,7 +131,7 @@ func newBloom(ids []uint64) bloom {
 }
 
 func (b bloom) has(id uint64) bool {
-	for _, at := range b.places(id) {
+	for _, at := range b.bitPositions(id) {
 		if b[at/8]&(1<<(at%8)) == 0 {
 			return false
 		}
@@ -139,9 +139,9 @@ func (b bloom) has(id uint64) bool {
 	return true
 }
 
-// places derives the bits from two halves (Kirsch, Mitzenmacher: Less Hashing, Same Performance,
+// bitPositions derives the bits from two halves (Kirsch, Mitzenmacher: Less Hashing, Same Performance,
 // 2006). Ids are random, but those of a range share their first bits, so they are mixed.
-func (b bloom) places(id uint64) (at [bloomPlaces]uint64) {
+func (b bloom) bitPositions(id uint64) (at [bloomPlaces]uint64) {
 	id *= 0x9e3779b97f4a7c15
 	id ^= id >> 29
 	id *= 0xbf58476d1ce4e5b9

@@ -6,21 +6,21 @@ import (
 	"github.com/reckon-bench/reckon/systems/internal/gossip/codec"
 )
 
-// full is the Index of the method that sends all ids, a page at a time in order.
-type full struct {
+// fullIndex is the Index of the method that sends all ids, a page at a time in order.
+type fullIndex struct {
 	ids map[uint64]struct{}
 }
 
 // pageIDs is how many ids one answer holds at most: 256 KiB.
 const pageIDs = 32 << 10
 
-func (f *full) Add(id uint64)    { f.ids[id] = struct{}{} }
-func (f *full) Remove(id uint64) { delete(f.ids, id) }
-func (f *full) View() View       { return Sorted(sortedIDs(f.ids)) }
+func (f *fullIndex) Add(id uint64)    { f.ids[id] = struct{}{} }
+func (f *fullIndex) Remove(id uint64) { delete(f.ids, id) }
+func (f *fullIndex) View() View       { return Sorted(sortedIDs(f.ids)) }
 
-func (f *full) Opening(int) []byte { return NewFull(nil).Query() }
+func (f *fullIndex) Opening(int) []byte { return NewFull(nil).Query() }
 
-func (f *full) Find(int) Finder { return NewFull(sortedIDs(f.ids)) }
+func (f *fullIndex) Find(int) Finder { return NewFull(sortedIDs(f.ids)) }
 
 // Sorted is a View for the method full of ids in order.
 type Sorted []uint64
@@ -65,7 +65,7 @@ func (f *Full) Query() []byte {
 func (f *Full) Answered(answer []byte) error {
 	r := codec.NewReader(answer)
 	last, page := r.Bool(), r.IDs()
-	if r.End() != nil || !last && len(page) == 0 {
+	if r.End() != nil || (!last && len(page) == 0) {
 		return ErrMalformed
 	}
 	for _, id := range page {
@@ -75,7 +75,7 @@ func (f *Full) Answered(answer []byte) error {
 		f.remote = append(f.remote, id)
 	}
 	n := len(f.remote)
-	f.done = last || n > 0 && f.remote[n-1] == 1<<64-1
+	f.done = last || (n > 0 && f.remote[n-1] == 1<<64-1)
 	return nil
 }
 

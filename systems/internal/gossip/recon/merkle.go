@@ -19,8 +19,8 @@ const (
 	levels  = 4 // below the root
 	bitsPer = 4 // each node has 16 children
 	buckets = 1 << (levels * bitsPer)
-	// askedNodes bounds how many nodes one query asks for.
-	askedNodes = 1024
+	// maxNodesPerQuery bounds how many nodes one query asks for.
+	maxNodesPerQuery = 1024
 )
 
 func newMerkle() *merkle {
@@ -87,7 +87,7 @@ type node struct{ level, index uint64 }
 func (t *tree) Answer(query []byte) ([]byte, error) {
 	r := codec.NewReader(query)
 	n := r.Count(2)
-	if n > askedNodes {
+	if n > maxNodesPerQuery {
 		return nil, ErrMalformed
 	}
 	var b []byte
@@ -117,7 +117,7 @@ func (f *treeFinder) Query() []byte {
 	if len(f.todo) == 0 {
 		return nil
 	}
-	n := min(len(f.todo), askedNodes)
+	n := min(len(f.todo), maxNodesPerQuery)
 	f.under, f.todo = f.todo[:n:n], f.todo[n:]
 	b := codec.AppendUint(nil, uint64(n))
 	for _, at := range f.under {

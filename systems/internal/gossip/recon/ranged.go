@@ -6,28 +6,28 @@ import (
 	"github.com/reckon-bench/reckon/systems/internal/gossip/codec"
 )
 
-// ranged is the Index of range-based reconciliation. It sorts the set anew for each exchange.
-type ranged struct {
+// rangeIndex is the Index of range-based reconciliation. It sorts the set again for each exchange.
+type rangeIndex struct {
 	ids map[uint64]struct{}
 }
 
 const (
 	branch = 16 // into how many parts a range is split
-	// listed is how many ids a range has at most whose ids are sent instead of fingerprints.
-	listed = 16
-	// asked bounds how many ranges one query asks for.
-	asked = 512
+	// maxListedIDs is the size up to which a range is sent as ids instead of fingerprints.
+	maxListedIDs = 16
+	// maxRangesPerQuery bounds how many ranges one query asks for.
+	maxRangesPerQuery = 512
 )
 
-func (r *ranged) Add(id uint64)    { r.ids[id] = struct{}{} }
-func (r *ranged) Remove(id uint64) { delete(r.ids, id) }
-func (r *ranged) View() View       { return rangeView(sortedIDs(r.ids)) }
+func (r *rangeIndex) Add(id uint64)    { r.ids[id] = struct{}{} }
+func (r *rangeIndex) Remove(id uint64) { delete(r.ids, id) }
+func (r *rangeIndex) View() View       { return rangeView(sortedIDs(r.ids)) }
 
-func (r *ranged) Opening(int) []byte {
+func (r *rangeIndex) Opening(int) []byte {
 	return (&rangeFinder{todo: []span{{0, 1<<64 - 1}}}).Query()
 }
 
-func (r *ranged) Find(int) Finder {
+func (r *rangeIndex) Find(int) Finder {
 	f := &rangeFinder{local: sortedIDs(r.ids)}
 	f.todo = []span{{0, 1<<64 - 1}}
 	return f
@@ -63,7 +63,7 @@ type rangeView []uint64
 func (v rangeView) Answer(query []byte) ([]byte, error) {
 	r := codec.NewReader(query)
 	n := r.Count(16)
-	if n > asked {
+	if n > maxRangesPerQuery {
 		return nil, ErrMalformed
 	}
 	var b []byte
@@ -72,14 +72,14 @@ func (v rangeView) Answer(query []byte) ([]byte, error) {
 		if r.Err() != nil || s.low > s.high {
 			return nil, ErrMalformed
 		}
-		ids := between(v, s.low, s.high)
-		b = codec.AppendBool(b, len(ids) <= listed)
-		if len(ids) <= listed {
+		ids := idsBetween(v, s.low, s.high)
+		b = codec.AppendBool(b, len(ids) <= maxListedIDs)
+		if len(ids) <= maxListedIDs {
 			b = codec.AppendIDs(b, ids)
 			continue
 		}
 		for _, part := range s.split() {
-			in := between(ids, part.low, part.high)
+			in := idsBetween(ids, part.low, part.high)
 			b = codec.AppendUint64(b, fingerprint(in))
 			b = codec.AppendUint(b, uint64(len(in)))
 		}
@@ -98,7 +98,7 @@ func (f *rangeFinder) Query() []byte {
 	if len(f.todo) == 0 {
 		return nil
 	}
-	n := min(len(f.todo), asked)
+	n := min(len(f.todo), maxRangesPerQuery)
 	f.under, f.todo = f.todo[:n:n], f.todo[n:]
 	b := codec.AppendUint(nil, uint64(n))
 	for _, s := range f.under {
@@ -110,7 +110,7 @@ func (f *rangeFinder) Query() []byte {
 func (f *rangeFinder) Answered(answer []byte) error {
 	r := codec.NewReader(answer)
 	for _, s := range f.under {
-		mine := between(f.local, s.low, s.high)
+		mine := idsBetween(f.local, s.low, s.high)
 		if r.Bool() {
 			remote, local := compare(r.IDs(), mine)
 			f.remote, f.alone = append(f.remote, remote...), append(f.alone, local...)
@@ -120,7 +120,7 @@ func (f *rangeFinder) Answered(answer []byte) error {
 			return ErrMalformed // one id cannot be more than listed
 		}
 		for _, part := range s.split() {
-			in := between(mine, part.low, part.high)
+			in := idsBetween(mine, part.low, part.high)
 			sum, n := r.Uint64(), r.Uint()
 			if n != uint64(len(in)) || sum != fingerprint(in) {
 				f.todo = append(f.todo, part)

@@ -65,11 +65,11 @@ func New(method string, salt uint64, symbols int) (Index, error) {
 	case "riblt":
 		return newSketched(salt, symbols), nil
 	case "range":
-		return &ranged{ids: map[uint64]struct{}{}}, nil
+		return &rangeIndex{ids: map[uint64]struct{}{}}, nil
 	case "merkle":
 		return newMerkle(), nil
 	case "full":
-		return &full{ids: map[uint64]struct{}{}}, nil
+		return &fullIndex{ids: map[uint64]struct{}{}}, nil
 	}
 	return nil, fmt.Errorf("unknown reconciliation %q: known are %s", method, strings.Join(Methods, ", "))
 }
@@ -99,8 +99,8 @@ func compare(remote, local []uint64) (onlyRemote, onlyLocal []uint64) {
 	return append(onlyRemote, remote...), append(onlyLocal, local...)
 }
 
-// between returns the part of sorted ids that lies in [low, high].
-func between(ids []uint64, low, high uint64) []uint64 {
+// idsBetween returns the part of sorted ids that lies in [low, high].
+func idsBetween(ids []uint64, low, high uint64) []uint64 {
 	from, _ := slices.BinarySearch(ids, low)
 	ids = ids[from:]
 	to, found := slices.BinarySearch(ids, high)

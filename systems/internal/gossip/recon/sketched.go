@@ -5,9 +5,9 @@ import (
 	"github.com/reckon-bench/reckon/systems/internal/gossip/riblt"
 )
 
-// sketched is the Index of riblt. The first answer has as many symbols as the expected difference
+// sketchIndex is the Index of riblt. The first answer has as many symbols as the expected difference
 // takes on average, at least firstSymbols; later ones what the symbols so far say of its size.
-type sketched struct {
+type sketchIndex struct {
 	code   riblt.Code
 	sketch *riblt.Sketch
 	count  int64
@@ -19,39 +19,41 @@ const (
 	answerSymbols = 8192
 )
 
-func newSketched(salt uint64, symbols int) *sketched {
+func newSketched(salt uint64, symbols int) *sketchIndex {
 	code := riblt.NewCode(salt)
-	return &sketched{code: code, sketch: riblt.NewSketch(code, symbols)}
+	return &sketchIndex{code: code, sketch: riblt.NewSketch(code, symbols)}
 }
 
-func (s *sketched) Add(id uint64) {
+func (s *sketchIndex) Add(id uint64) {
 	s.sketch.Add(id)
 	s.count++
 }
 
-func (s *sketched) Remove(id uint64) {
+func (s *sketchIndex) Remove(id uint64) {
 	s.sketch.Remove(id)
 	s.count--
 }
 
 // View keeps the sketch as it is: later symbols of an exchange must be those of the same set.
-func (s *sketched) View() View {
+func (s *sketchIndex) View() View {
 	return &symbolView{sketch: s.sketch.Clone(), count: s.count}
 }
 
-func (s *sketched) Opening(expected int) []byte {
-	ask := min(firstAsk(expected), answerSymbols, s.sketch.Len())
+func (s *sketchIndex) Opening(expected int) []byte {
+	ask := min(initialSymbolCount(expected), answerSymbols, s.sketch.Len())
 	return codec.AppendUint(codec.AppendUint(nil, 0), uint64(ask))
 }
 
-// firstAsk returns how many symbols are asked for first.
-func firstAsk(expected int) int { return max(firstSymbols, int(perID*float64(expected))) }
+// initialSymbolCount returns how many symbols are asked for first.
+func initialSymbolCount(expected int) int {
+	return max(firstSymbols, int(symbolsPerID*float64(expected)))
+}
 
-func (s *sketched) Find(expected int) Finder {
+func (s *sketchIndex) Find(expected int) Finder {
 	return &symbolFinder{
 		decoder: riblt.NewDecoder(s.code, s.sketch.Len()),
 		local:   s.sketch.Clone(),
-		ask:     firstAsk(expected),
+		ask:     initialSymbolCount(expected),
 	}
 }
 
@@ -84,8 +86,8 @@ type symbolFinder struct {
 	spread, scale float64 // sums over the symbols: squared deviations of their counts, and those that one id causes
 }
 
-// perID is how many symbols an id of a difference takes on average, where it is not small.
-const perID = 1.4
+// symbolsPerID is how many symbols an id of a difference takes on average, where it is not small.
+const symbolsPerID = 1.4
 
 func (f *symbolFinder) Query() []byte {
 	if f.decoder.Done() {
@@ -109,36 +111,35 @@ func (f *symbolFinder) Answered(answer []byte) error {
 		if f.decoder.Len() == f.local.Len() || f.decoder.Failed() {
 			return ErrTooLarge
 		}
-		f.weigh(s)
+		f.updateEstimate(s)
 		f.decoder.Add(s, f.local.At(f.decoder.Len()))
 	}
 	if !f.decoder.Done() && f.decoder.Len() >= f.local.Len() {
 		return ErrTooLarge
 	}
-	if f.far(count) {
+	if f.shouldUseFilters(count) {
 		return ErrTooLarge
 	}
-	f.plan()
+	f.planNextQuery()
 	return nil
 }
 
-// farLeast is how many ids a set has at least where filters may be cheaper than symbols.
-const farLeast = 8192
+// minIDsForFilters is the smallest set for which filters may be cheaper than symbols.
+const minIDsForFilters = 8192
 
-// far reports whether the difference seems to be more than a sixth of the larger set, or more than
+// shouldUseFilters reports whether the difference seems to be more than a sixth of the larger set, or more than
 // the sketch can hold: Filtered finds it with fewer bytes.
-func (f *symbolFinder) far(remote uint64) bool {
+func (f *symbolFinder) shouldUseFilters(remote uint64) bool {
 	if f.last || f.decoder.Done() || f.scale == 0 || f.decoder.Len() < firstSymbols {
 		return false
 	}
 	size, ids := f.spread/f.scale, float64(max(int64(remote), f.local.At(0).Count))
-	return ids >= farLeast && size > min(ids/6, float64(f.local.Len())/perID)
+	return ids >= minIDsForFilters && size > min(ids/6, float64(f.local.Len())/symbolsPerID)
 }
 
-// weigh takes the symbol into the estimate of the difference: each of its d ids is part of symbol i
-// with probability p, so the difference of the counts has the variance d p (1-p) around p times its
-// mean.
-func (f *symbolFinder) weigh(s riblt.Symbol) {
+// updateEstimate adds the symbol to the estimate of the difference's size d. Each of its ids is part of symbol i with
+// probability p, so the difference of the counts has variance d p (1-p) around p times the net count.
+func (f *symbolFinder) updateEstimate(s riblt.Symbol) {
 	i := f.decoder.Len()
 	off := float64(s.Count - f.local.At(i).Count)
 	if i == 0 {
@@ -151,13 +152,13 @@ func (f *symbolFinder) weigh(s riblt.Symbol) {
 	f.scale += p * (1 - p)
 }
 
-// plan decides how many symbols to ask for next. The estimate is rough while there are few symbols,
+// planNextQuery decides how many symbols to ask for next. The estimate is rough while there are few symbols,
 // so a large difference is approached in two steps; near its end the steps are small.
-func (f *symbolFinder) plan() {
+func (f *symbolFinder) planNextQuery() {
 	have := f.decoder.Len()
 	want := have + max(firstSymbols/2, have/12)
 	if f.scale > 0 {
-		target := int(perID * f.spread / f.scale)
+		target := int(symbolsPerID * f.spread / f.scale)
 		if have < target*3/5 {
 			target = target * 4 / 5
 		}
