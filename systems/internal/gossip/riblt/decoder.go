@@ -37,7 +37,7 @@ func (d *Decoder) peel() {
 		i := d.ripe[len(d.ripe)-1]
 		d.ripe = d.ripe[:len(d.ripe)-1]
 		c := d.cells[i]
-		if c.Count != 1 && c.Count != -1 || d.code.Check(c.ID) != c.Check {
+		if (c.Count != 1 && c.Count != -1) || d.code.Check(c.ID) != c.Check {
 			continue
 		}
 		if c.Count == 1 {

@@ -5,7 +5,7 @@
 // An id is part of symbol i with probability 1/(1 + i/2), and of symbol 0 always. So the difference
 // has been decoded once symbol 0 is empty, after some 1.35 to 2 symbols for each id in it.
 //
-// A [Sketch] is the prefix of a set's symbols, kept as the set changes. Encoding a set anew for
+// A [Sketch] is the prefix of a set's symbols, kept as the set changes. Encoding a set again for
 // each exchange is the trap of the method: it costs O(n log m), a change of a sketch only O(log m).
 package riblt
 
@@ -65,12 +65,12 @@ func (c Code) start(id uint64) walk { return walk{state: mix(id ^ c.salt)} }
 // gamma is splitmix64's increment.
 const gamma = 0x9e3779b97f4a7c15
 
-// far is an index that no stream reaches: a walk that would pass it ends there.
-const far = 1 << 48
+// maxIndex is an index that no stream reaches: a walk that would pass it ends there.
+const maxIndex = 1 << 48
 
 // next moves to the next symbol that the id is part of. The gap from index i is ceil((i + 3/2)
 // ((1-u)^(-1/2) - 1)) for u uniform in [0, 1), which makes the probability of index i 1/(1 + i/2).
-// Each conversion to float64 forbids the compiler to fuse operations, so that all processors round
+// Each conversion to float64 forbids the compiler to fuse operations, so that all CPUs round
 // alike: peers of different architectures must agree on every index.
 func (w *walk) next() {
 	w.state += gamma
@@ -78,8 +78,8 @@ func (w *walk) next() {
 	root := float64(math.Sqrt(v))
 	stretch := float64(float64(94906265.62425156)/root) - 1 // sqrt(2^53) / sqrt(v) - 1
 	gap := math.Ceil(float64(float64(float64(w.index)+1.5) * stretch))
-	if !(gap < far) {
-		gap = far
+	if !(gap < maxIndex) {
+		gap = maxIndex
 	}
-	w.index = min(w.index+max(uint64(gap), 1), far)
+	w.index = min(w.index+max(uint64(gap), 1), maxIndex)
 }

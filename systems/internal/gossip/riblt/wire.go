@@ -15,13 +15,13 @@ func Append(b []byte, symbols []Symbol, first int, n int64) []byte {
 	for k, s := range symbols {
 		b = binary.LittleEndian.AppendUint64(b, s.ID)
 		b = binary.LittleEndian.AppendUint32(b, s.Check)
-		b = binary.AppendVarint(b, s.Count-expected(first+k, n))
+		b = binary.AppendVarint(b, s.Count-expectedCount(first+k, n))
 	}
 	return b
 }
 
-// expected returns the mean count of symbol i of a set of n ids, rounded down.
-func expected(i int, n int64) int64 {
+// expectedCount returns the mean count of symbol i of a set of n ids, rounded down.
+func expectedCount(i int, n int64) int64 {
 	if n > math.MaxInt64/2 {
 		n = 0
 	}
@@ -40,7 +40,7 @@ func Parse(b []byte, first int, n int64) ([]Symbol, error) {
 		if used <= 0 {
 			return nil, ErrMalformed
 		}
-		s.Count = delta + expected(first+len(symbols), n)
+		s.Count = delta + expectedCount(first+len(symbols), n)
 		symbols = append(symbols, s)
 		b = b[12+used:]
 	}
