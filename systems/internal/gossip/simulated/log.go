@@ -21,9 +21,9 @@ type log struct {
 }
 
 const (
-	dir   = "gossip"
-	name  = dir + "/log"
-	fresh = dir + "/log.new"
+	dir      = "gossip"
+	name     = dir + "/log"
+	tempName = dir + "/log.new"
 )
 
 // open loads what is on the disk, and cuts off what a crash left incomplete. What a killed program
@@ -107,8 +107,8 @@ func (l *log) compact() {
 		b = wal.AppendFrame(b, record)
 		return true
 	})
-	_ = d.Truncate(fresh, 0) // a crash may have left one; mostly there is none
-	if err := d.Write(fresh, 0, b, nil); err != nil {
+	_ = d.Truncate(tempName, 0) // a crash may have left one; mostly there is none
+	if err := d.Write(tempName, 0, b, nil); err != nil {
 		return // the disk is full: the log goes on growing
 	}
 	l.busy = true
@@ -121,8 +121,8 @@ func (l *log) compact() {
 			then()
 		})
 	}
-	d.Sync(fresh, step(func() {
-		d.Rename(fresh, name, step(func() {
+	d.Sync(tempName, step(func() {
+		d.Rename(tempName, name, step(func() {
 			d.SyncDir(dir, step(func() {
 				l.size, l.base = len(b), len(b)
 				l.next()

@@ -49,11 +49,11 @@ type Member struct {
 	core    *core.Node
 	log     log
 	ticket  uint64
-	waiting map[uint64]asker // by ticket
+	waiting map[uint64]waitingClient // by ticket
 }
 
-// asker is a client that waits for the answer to a write.
-type asker struct {
+// waitingClient is a client that waits for the answer to a write.
+type waitingClient struct {
 	host int
 	id   uint64 // the client's own number of the request
 }
@@ -69,7 +69,7 @@ func (o *Options) Start(env *node.Env) (node.Program, error) {
 	if err != nil {
 		return nil, err
 	}
-	m := &Member{o: o, env: env, core: n, waiting: map[uint64]asker{}}
+	m := &Member{o: o, env: env, core: n, waiting: map[uint64]waitingClient{}}
 	m.log = log{member: m}
 	if err := m.log.open(n.Load); err != nil {
 		return nil, err
@@ -91,7 +91,7 @@ func (m *Member) dispatch(e core.Effects) {
 	for _, s := range e.Sends {
 		if to := slices.Index(m.o.Nodes, s.To); to >= 0 {
 			m.env.Send(network.Packet{
-				To: to, Size: frame + len(s.Bytes), Hash: xxhash.Sum64(s.Bytes), Stream: true, Patience: peer.UserTimeout, Payload: message{s.Bytes},
+				To: to, Size: frameOverhead + len(s.Bytes), Hash: xxhash.Sum64(s.Bytes), Stream: true, Patience: peer.UserTimeout, Payload: message{s.Bytes},
 			})
 		}
 	}
@@ -106,8 +106,8 @@ func (m *Member) dispatch(e core.Effects) {
 	}
 }
 
-// frame is what TCP, IP and the length add to a message.
-const frame = 56
+// frameOverhead is what TCP, IP and the length add to a message.
+const frameOverhead = 56
 
 // Receive handles what members and clients send.
 func (m *Member) Receive(from int, payload any) {
@@ -130,11 +130,11 @@ func (m *Member) Receive(from int, payload any) {
 
 func (m *Member) write(from int, r *client.Request) {
 	m.ticket++
-	m.waiting[m.ticket] = asker{from, r.ID}
+	m.waiting[m.ticket] = waitingClient{from, r.ID}
 	m.dispatch(m.core.Write(m.now(), m.ticket, "", []core.Op{{Key: r.Op.Key, Value: r.Op.Value, Deleted: r.Op.Delete}}))
 }
 
-func (m *Member) answer(to asker, a core.Answer) {
+func (m *Member) answer(to waitingClient, a core.Answer) {
 	r := &client.Response{ID: to.id}
 	if a.Err != nil {
 		r.Error, r.Definite = "gossip: "+a.Err.Error(), !errors.Is(a.Err, core.ErrUnknown)
@@ -161,7 +161,7 @@ func (m *Member) reply(to int, r *client.Response) {
 }
 
 // Status returns what the member reports about itself. A member that serves claims to lead, so that
-// faults that strike the leader find somebody.
+// faults that target the leader find one.
 func (m *Member) Status() node.Status {
 	serves := m.core.Ready() == nil
 	seq, index := m.core.Seq()
