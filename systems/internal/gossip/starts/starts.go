@@ -25,11 +25,11 @@ func Append(to []byte, s Start) []byte {
 // Read reads what Append wrote.
 func Read(r *codec.Reader) Start { return Start{r.Uint64(), r.Uint(), int64(r.Uint())} }
 
-// seenMost is how many starts of a member are remembered.
-const seenMost = 6
+// maxStartsKept is how many starts of a member are remembered.
+const maxStartsKept = 6
 
-// Seen is what is known of other members' starts, by their ids. What was seen of earlier starts is
-// kept: a member whose disk is an older copy starts anew as well, and finds out by them.
+// Seen holds the known starts of other members, by their ids. Earlier starts are kept, because they reveal a member
+// that has restarted from an older copy of its disk.
 type Seen struct {
 	of      map[uint64][]Start
 	unsaved map[uint64]bool // members of whom there is news that is not on disk
@@ -49,7 +49,7 @@ func (s *Seen) See(id uint64, at Start) {
 	case i < 0:
 		all = append(all, at)
 		slices.SortFunc(all, func(a, b Start) int { return cmp.Or(cmp.Compare(a.N, b.N), cmp.Compare(a.ID, b.ID)) })
-		all = all[max(0, len(all)-seenMost):]
+		all = all[max(0, len(all)-maxStartsKept):]
 	case at.Seq > all[i].Seq:
 		all[i].Seq = at.Seq
 	default:
@@ -112,13 +112,13 @@ func ReadAll(r *codec.Reader) map[uint64][]Start {
 	return seen
 }
 
-// Lost reports whether others have seen more of a member than its disk holds: that has these starts of
-// its own, and reached seq in the last.
+// Lost reports whether others have seen more of a member than its disk holds. own lists the starts on that disk, and
+// seq is the sequence number that the last one reached.
 func Lost(own []Start, seq int64, seen []Start) bool {
-	return slices.ContainsFunc(seen, func(at Start) bool { return at.ID != 0 && !reached(own, seq, at) })
+	return slices.ContainsFunc(seen, func(at Start) bool { return at.ID != 0 && !diskCovers(own, seq, at) })
 }
 
-func reached(own []Start, seq int64, seen Start) bool {
+func diskCovers(own []Start, seq int64, seen Start) bool {
 	for i, at := range own {
 		if at.ID != seen.ID {
 			continue

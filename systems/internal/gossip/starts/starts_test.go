@@ -31,7 +31,7 @@ func TestLost(t *testing.T) {
 
 func TestSeenKeepsTheFurthestOfTheLastStarts(t *testing.T) {
 	s := New()
-	for n := uint64(1); n <= seenMost+2; n++ {
+	for n := uint64(1); n <= maxStartsKept+2; n++ {
 		s.See(1, Start{n, n, 10})
 	}
 	s.See(1, Start{5, 5, 7})
@@ -43,7 +43,7 @@ func TestSeenKeepsTheFurthestOfTheLastStarts(t *testing.T) {
 		t.Errorf("saved %v, want %v", saved, want)
 	}
 	s.Save(func(uint64, Start) { t.Error("saved twice") })
-	if got := s.Of(1); len(got) != seenMost || got[0].ID != 3 || got[2] != (Start{5, 5, 12}) {
+	if got := s.Of(1); len(got) != maxStartsKept || got[0].ID != 3 || got[2] != (Start{5, 5, 12}) {
 		t.Errorf("got %v", got)
 	}
 	b := AppendAll(nil, []uint64{1, 2, 3}, s.Of)
