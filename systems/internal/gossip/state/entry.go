@@ -81,7 +81,7 @@ func Read(r *codec.Reader) *Entry {
 	version := r.Uint()
 	e.Version, e.Deleted = int64(version>>1), version&1 == 1
 	e.Key, e.Value = r.String(), r.String()
-	if e.Key == "" || e.Deleted && e.Value != "" {
+	if e.Key == "" || (e.Deleted && e.Value != "") {
 		r.Fail()
 	}
 	return e

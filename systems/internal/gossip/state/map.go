@@ -15,14 +15,14 @@ import (
 // Map is a replica's state, ordered by key. One goroutine may change it; a Snapshot may be read by
 // others meanwhile.
 type Map struct {
-	k0, k1 uint64 // the key of the sums
-	tree   *btree.BTreeG[*Entry]
-	byID   map[uint64]*Entry
-	graves map[string]*Entry // the tombstones
-	index  recon.Index
-	root   Root
-	buffer []byte
-	bytes  int
+	k0, k1     uint64 // the key of the sums
+	tree       *btree.BTreeG[*Entry]
+	byID       map[uint64]*Entry
+	tombstones map[string]*Entry // the tombstones
+	index      recon.Index
+	root       Root
+	buffer     []byte
+	bytes      int
 }
 
 // Root is a digest of a whole state: the sum of all entries' Sums modulo 2^128, and their number.
@@ -45,10 +45,10 @@ func New(salt uint64, index recon.Index) *Map {
 	less := func(a, b *Entry) bool { return a.Key < b.Key }
 	return &Map{
 		k0: salt, k1: ^salt,
-		tree:   btree.NewBTreeGOptions(less, btree.Options{NoLocks: true}),
-		byID:   map[uint64]*Entry{},
-		graves: map[string]*Entry{},
-		index:  index,
+		tree:       btree.NewBTreeGOptions(less, btree.Options{NoLocks: true}),
+		byID:       map[uint64]*Entry{},
+		tombstones: map[string]*Entry{},
+		index:      index,
 	}
 }
 
@@ -65,7 +65,7 @@ func (m *Map) ByID(id uint64) *Entry { return m.byID[id] }
 func (m *Map) Len() int { return m.tree.Len() }
 
 // Tombstones returns how many of them are deletions.
-func (m *Map) Tombstones() int { return len(m.graves) }
+func (m *Map) Tombstones() int { return len(m.tombstones) }
 
 // Bytes returns roughly the memory that all entries take.
 func (m *Map) Bytes() int { return m.bytes }
@@ -86,7 +86,7 @@ func (m *Map) Merge(e *Entry) (replaced *Entry, won bool) {
 	m.tree.Set(e)
 	m.byID[e.sum.Lo] = e
 	if e.Deleted {
-		m.graves[e.Key] = e
+		m.tombstones[e.Key] = e
 	}
 	m.index.Add(e.sum.Lo)
 	m.root.Add(e.sum)
@@ -107,7 +107,7 @@ func (m *Map) forget(e *Entry) {
 		delete(m.byID, e.sum.Lo)
 	}
 	if e.Deleted {
-		delete(m.graves, e.Key)
+		delete(m.tombstones, e.Key)
 	}
 	m.index.Remove(e.sum.Lo)
 	m.root.Subtract(e.sum)
@@ -123,7 +123,7 @@ func (m *Map) SumOf(e *Entry) Sum {
 
 // Collect removes the tombstones stamped at or before the horizon and returns them.
 func (m *Map) Collect(horizon hlc.Stamp) (gone []*Entry) {
-	for _, e := range m.graves {
+	for _, e := range m.tombstones {
 		if e.Time <= horizon {
 			gone = append(gone, e)
 		}
