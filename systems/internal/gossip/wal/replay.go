@@ -19,8 +19,8 @@ const magic = "RKGOSSP\x01"
 // frameHead is a frame's length and checksum.
 const frameHead = 8
 
-// frameMost is the longest record. A length beyond it is damage.
-const frameMost = 64 << 20
+// maxFrameBytes is the longest record. A length beyond it is damage.
+const maxFrameBytes = 64 << 20
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
@@ -48,7 +48,7 @@ func Frames(r io.Reader, do func(record []byte) error) (right int64, err error) 
 			return right, ErrDamaged
 		}
 		n := binary.LittleEndian.Uint32(head[:])
-		if n == 0 || n > frameMost {
+		if n == 0 || n > maxFrameBytes {
 			return right, ErrDamaged
 		}
 		if uint32(cap(buffer)) < n {
@@ -99,11 +99,11 @@ func (l *Log) replay(load func([]byte) error) error {
 			return fmt.Errorf("open log: %w", err)
 		}
 	}
-	if err := sweep(l.o.Dir, from); err != nil {
+	if err := removeObsolete(l.o.Dir, from); err != nil {
 		l.o.Logf("remove old segments: %v", err)
 	}
 	if len(logs) == 0 {
-		if err := l.begin(max(from, 1)); err != nil {
+		if err := l.startSegment(max(from, 1)); err != nil {
 			return fmt.Errorf("begin log: %w", err)
 		}
 		return nil
@@ -112,8 +112,8 @@ func (l *Log) replay(load func([]byte) error) error {
 	return nil
 }
 
-// owned reads a file's header.
-func (l *Log) owned(f *os.File, r io.Reader) error {
+// checkHeader reads a file's header, and returns an error unless its format and cluster match.
+func (l *Log) checkHeader(f *os.File, r io.Reader) error {
 	head := make([]byte, len(magic)+8)
 	if _, err := io.ReadFull(r, head); err != nil {
 		return io.ErrUnexpectedEOF
@@ -143,9 +143,9 @@ func (l *Log) loadSegment(number uint64, last bool, load func([]byte) error) err
 	}()
 	r := bufio.NewReaderSize(f, 1<<20)
 	headSize := int64(len(magic) + 8)
-	err = l.owned(f, r)
+	err = l.checkHeader(f, r)
 	if last && errors.Is(err, io.ErrUnexpectedEOF) { // the crash came as it was begun
-		return l.begin(number)
+		return l.startSegment(number)
 	}
 	if err != nil {
 		return err
@@ -213,7 +213,7 @@ func writeSnapshot(o Options, number uint64, state func(yield func([]byte) bool)
 		return err == nil
 	})
 	if err == nil {
-		_, err = w.Write(AppendFrame(nil, []byte{end}))
+		_, err = w.Write(AppendFrame(nil, []byte{snapshotEnd}))
 	}
 	if err = errors.Join(err, w.Flush()); err == nil {
 		err = f.Sync()
@@ -227,8 +227,8 @@ func writeSnapshot(o Options, number uint64, state func(yield func([]byte) bool)
 	return directory.Sync(o.Dir)
 }
 
-// end is the last record of a snapshot: one byte that begins no other.
-const end = 0
+// snapshotEnd is the last record of a snapshot: one byte that begins no other.
+const snapshotEnd = 0
 
 func (l *Log) loadSnapshot(number uint64, load func([]byte) error) error {
 	f, err := os.Open(filepath.Join(l.o.Dir, snapName(number)))
@@ -237,18 +237,18 @@ func (l *Log) loadSnapshot(number uint64, load func([]byte) error) error {
 	}
 	defer f.Close()
 	r := bufio.NewReaderSize(f, 1<<20)
-	if err := l.owned(f, r); err != nil {
+	if err := l.checkHeader(f, r); err != nil {
 		return err
 	}
 	whole := false
 	right, err := Frames(r, func(record []byte) error {
-		if len(record) == 1 && record[0] == end {
+		if len(record) == 1 && record[0] == snapshotEnd {
 			whole = true
 			return nil
 		}
 		return load(record)
 	})
-	if errors.Is(err, ErrDamaged) || err == nil && !whole {
+	if errors.Is(err, ErrDamaged) || (err == nil && !whole) {
 		return fmt.Errorf("%s is damaged at byte %d", f.Name(), int64(len(magic)+8)+right)
 	}
 	return err

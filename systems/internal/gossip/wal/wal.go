@@ -33,14 +33,14 @@ const (
 // Durabilities are the levels.
 var Durabilities = []string{string(Sync), string(Interval), string(None)}
 
-// interval is the time between two syncs with the durability Interval.
-const interval = 100 * time.Millisecond
+// syncInterval is the time between two syncs with the durability Interval.
+const syncInterval = 100 * time.Millisecond
 
-// After a batch of at least busy records the next is gathered for a while: with many writers, the syncs
-// would otherwise take most of the time, each for a few records (PostgreSQL has commit_delay for this).
+// After a batch of at least busyBatchSize records, the log waits commitDelay to gather the next. With many writers,
+// syncs of a few records each would otherwise take most of the time. PostgreSQL has commit_delay for this.
 const (
-	busy   = 4
-	gather = 2 * time.Millisecond
+	busyBatchSize = 4
+	commitDelay   = 2 * time.Millisecond
 )
 
 // Options configure a log.
@@ -94,7 +94,7 @@ func Open(o Options, load func(record []byte) error) (*Log, error) {
 	}
 	l := &Log{o: o, wake: make(chan struct{}, 1), snapping: make(chan struct{})}
 	close(l.snapping)
-	if err := l.take(); err != nil {
+	if err := l.lockDir(); err != nil {
 		return nil, err
 	}
 	if err := l.replay(load); err != nil {
@@ -104,8 +104,8 @@ func Open(o Options, load func(record []byte) error) (*Log, error) {
 	return l, nil
 }
 
-// take locks the directory for this process.
-func (l *Log) take() error {
+// lockDir locks the directory for this process.
+func (l *Log) lockDir() error {
 	f, err := os.OpenFile(filepath.Join(l.o.Dir, "lock"), os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
 		return fmt.Errorf("open log: %w", err)
@@ -145,7 +145,7 @@ type Events struct {
 
 // Run writes what is submitted until Close, and then returns nil; any other return is an ErrFatal.
 func (l *Log) Run(ev Events) error {
-	ticker := time.NewTicker(interval)
+	ticker := time.NewTicker(syncInterval)
 	defer ticker.Stop()
 	for {
 		l.mu.Lock()
@@ -157,8 +157,8 @@ func (l *Log) Run(ev Events) error {
 			if err := l.commit(batch, ev); err != nil {
 				return err
 			}
-			if l.o.Durability == Sync && len(batch) >= busy {
-				time.Sleep(gather)
+			if l.o.Durability == Sync && len(batch) >= busyBatchSize {
+				time.Sleep(commitDelay)
 			}
 			continue
 		}
@@ -168,7 +168,7 @@ func (l *Log) Run(ev Events) error {
 		select {
 		case <-l.wake:
 		case <-ticker.C:
-			if err := l.syncLate(); err != nil {
+			if err := l.syncIfDirty(); err != nil {
 				return err
 			}
 		}
@@ -200,14 +200,14 @@ func (l *Log) commit(batch []record, ev Events) error {
 		l.buffer = nil
 	}
 	ev.Written(batch[len(batch)-1].id)
-	if l.since >= l.o.Compact && l.idle() {
+	if l.since >= l.o.Compact && l.snapshotIdle() {
 		return l.snapshot(ev)
 	}
 	return nil
 }
 
-// syncLate carries out the syncs of the durability Interval.
-func (l *Log) syncLate() error {
+// syncIfDirty carries out the syncs of the durability Interval.
+func (l *Log) syncIfDirty() error {
 	if !l.dirty {
 		return nil
 	}
@@ -218,7 +218,7 @@ func (l *Log) syncLate() error {
 	return nil
 }
 
-func (l *Log) idle() bool {
+func (l *Log) snapshotIdle() bool {
 	select {
 	case <-l.snapping:
 		return true
@@ -253,7 +253,7 @@ func (l *Log) snapshot(ev Events) error {
 	if err := syncData(old); err != nil { // first: only of the last segment may a loss of power tear off the end
 		return fmt.Errorf("%w: sync: %w", ErrFatal, err)
 	}
-	if err := l.begin(number); err != nil {
+	if err := l.startSegment(number); err != nil {
 		l.o.Logf("begin a segment: %v; the log goes on growing", err)
 		l.since = 0
 		return nil
@@ -268,15 +268,15 @@ func (l *Log) snapshot(ev Events) error {
 			l.o.Logf("write a snapshot: %v; the log goes on growing", err)
 			return
 		}
-		if err := sweep(l.o.Dir, number); err != nil {
+		if err := removeObsolete(l.o.Dir, number); err != nil {
 			l.o.Logf("remove old segments: %v", err)
 		}
 	}(l.snapping)
 	return nil
 }
 
-// begin makes a new segment the open one.
-func (l *Log) begin(number uint64) error {
+// startSegment makes a new segment the open one.
+func (l *Log) startSegment(number uint64) error {
 	f, err := os.OpenFile(filepath.Join(l.o.Dir, logName(number)), os.O_CREATE|os.O_RDWR|os.O_TRUNC, 0o600)
 	if err != nil {
 		return err
@@ -292,8 +292,8 @@ func (l *Log) begin(number uint64) error {
 	return nil
 }
 
-// sweep removes files that a snapshot has made obsolete.
-func sweep(dir string, number uint64) error {
+// removeObsolete removes files that a snapshot has made obsolete.
+func removeObsolete(dir string, number uint64) error {
 	logs, snaps, err := list(dir)
 	if err != nil {
 		return err
