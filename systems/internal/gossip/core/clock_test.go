@@ -101,7 +101,11 @@ func TestPausedMember(t *testing.T) {
 	w.run(5 * time.Second)
 	for i, h := range w.hosts {
 		notes := strings.Join(h.notes, "\n")
-		if strings.Contains(notes, "clock") || strings.Count(notes, "paused for 1m40") != map[bool]int{true: 1}[i == 1] {
+		wantPauses := 0
+		if i == 1 {
+			wantPauses = 1
+		}
+		if strings.Contains(notes, "clock") || strings.Count(notes, "paused for 1m40") != wantPauses {
 			t.Errorf("%s noted %q", h.name, h.notes)
 		}
 	}
