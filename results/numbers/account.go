@@ -22,27 +22,27 @@ func (r *Reading) Allowed() (*results.LateWrites, *results.StaleReads) {
 			serializable = append(serializable, i)
 		}
 	}
-	if len(unknown)+len(serializable) == 0 || len(r.H.Changes) == 0 || r.salvaged() {
+	if len(unknown)+len(serializable) == 0 || len(r.H.Changes) == 0 || r.wasRebuilt() {
 		return nil, nil
 	}
-	a := r.account()
+	a := r.indexChanges()
 	return r.lateWrites(a, unknown), r.staleReads(a, serializable)
 }
 
-// salvaged reports whether the cluster was rebuilt during the run, and so reused revisions.
-func (r *Reading) salvaged() bool {
+// wasRebuilt reports whether the cluster was rebuilt during the run, and so reused revisions.
+func (r *Reading) wasRebuilt() bool {
 	return slices.ContainsFunc(r.H.Events, func(e history.Event) bool { return e.Kind == history.Salvaged })
 }
 
-// An account has the changes of each key in the order of revisions.
-type account map[string][]change
+// changesByKey holds the changes of each key, in revision order.
+type changesByKey map[string][]change
 
 type change struct {
 	*history.Change
 	by *history.Row // the operation, if it was acknowledged
 }
 
-func (r *Reading) account() account {
+func (r *Reading) indexChanges() changesByKey {
 	acknowledged := map[int64]*history.Row{}
 	for i, o := range r.H.Rows() {
 		if o.Outcome == history.OK && o.Wrote() {
@@ -50,7 +50,7 @@ func (r *Reading) account() account {
 			acknowledged[revision] = o
 		}
 	}
-	a := account{}
+	a := changesByKey{}
 	for i := range r.H.Changes {
 		c := &r.H.Changes[i]
 		a[c.Key] = append(a[c.Key], change{c, acknowledged[c.Revision]})
@@ -58,9 +58,10 @@ func (r *Reading) account() account {
 	return a
 }
 
-// lateWrites counts those of the writes that took effect after an acknowledged one which was called when they had ended.
-// Only a value tells who made a change, so mere deletions are missing. A write under a condition, such as a fence, is not blind.
-func (r *Reading) lateWrites(a account, unknown []int) *results.LateWrites {
+// lateWrites counts the writes with an unknown outcome that took effect late: after an acknowledged write that was
+// called when their client had already given up. Only a value identifies the writer, so deletions are not counted.
+// Conditional writes, such as fenced ones, are not blind and are not counted either.
+func (r *Reading) lateWrites(a changesByKey, unknown []int) *results.LateWrites {
 	puts := map[[2]string]time.Duration{} // by key and value: when the client gave up
 	for _, i := range unknown {
 		switch o := r.H.At(i); {
@@ -98,14 +99,14 @@ func (r *Reading) lateWrites(a account, unknown []int) *results.LateWrites {
 	return &results.LateWrites{N: len(late), Remain: remain}
 }
 
-// staleReads counts those of the reads whose member lacked a change of the key that had been acknowledged before the call.
-func (r *Reading) staleReads(a account, reads []int) *results.StaleReads {
+// staleReads counts the reads whose member lacked a change to the key that was acknowledged before the call.
+func (r *Reading) staleReads(a changesByKey, reads []int) *results.StaleReads {
 	stale := results.StaleReads{Of: len(reads)}
 	for _, i := range reads {
 		o, oldest := r.H.At(i), time.Duration(0)
 		changes := a[o.Key]
 		for _, c := range changes[sort.Search(len(changes), func(i int) bool { return changes[i].Revision > o.Store }):] {
-			if o.Store == 0 || c.by != nil && c.by.Call > o.Call { // all later ones took effect after the call
+			if o.Store == 0 || (c.by != nil && c.by.Call > o.Call) { // all later ones took effect after the call
 				break
 			} else if c.by != nil {
 				oldest = max(oldest, o.Call-c.by.Return)

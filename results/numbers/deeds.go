@@ -9,18 +9,18 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// deeds returns what each strike did to hosts, by its number, as far as that is one thing that the record has as
-// facts: members that it killed or paused, or a partition.
-func (r *Reading) deeds() map[int]*results.Deed {
+// faultActions returns what each fault did to hosts, by fault number. It has only faults that the record shows as one
+// kind of action: killing or pausing members, or a partition.
+func (r *Reading) faultActions() map[int]*results.Deed {
 	held, cut, other := map[int]*results.Deed{}, map[int]map[link.Path]bool{}, map[int]bool{}
-	disk := map[int]bool{} // which is a part of a power cut, where it tears writes
+	disk := map[int]bool{} // a disk fault is part of a power cut that tears writes
 	seen := map[int]int{}  // how many things it was observed to do
 	for _, e := range r.H.Events {
 		i, struck := e.Strike()
 		switch {
 		case !struck:
 		case e.Kind == history.Held:
-			did := deedOf(e)
+			did := actionOf(e)
 			if d := held[i]; did == "" {
 				disk[i] = true
 			} else if d != nil && d.Did != did {
@@ -52,7 +52,7 @@ func (r *Reading) deeds() map[int]*results.Deed {
 			held[i] = d
 		}
 	}
-	maps.DeleteFunc(held, func(i int, d *results.Deed) bool { return other[i] || disk[i] && d.Did != results.PoweredOff })
+	maps.DeleteFunc(held, func(i int, d *results.Deed) bool { return other[i] || (disk[i] && d.Did != results.PoweredOff) })
 	for i, d := range held {
 		d.More = (d.Did == results.Killed || d.Did == results.Terminated) && seen[i] > len(d.Hosts)
 		slices.SortFunc(d.Hosts, link.CompareHosts)
@@ -61,13 +61,14 @@ func (r *Reading) deeds() map[int]*results.Deed {
 	return held
 }
 
-// names reports whether the deed singles the host out: as a target, or as one from which the targets were partitioned.
-func names(d *results.Deed, host string) bool {
-	return slices.Contains(d.Hosts, host) || d.Rest == "" && slices.Contains(d.From, host)
+// singlesOut reports whether the action names the host: as a target, or as a host that the targets were partitioned
+// from.
+func singlesOut(d *results.Deed, host string) bool {
+	return slices.Contains(d.Hosts, host) || (d.Rest == "" && slices.Contains(d.From, host))
 }
 
-// linksOf returns, by strike, the hosts at one end of every path that it impaired.
-func (r *Reading) linksOf() map[int][]string {
+// impairedHosts returns, by fault number, the hosts that are an endpoint of every path that the fault impaired.
+func (r *Reading) impairedHosts() map[int][]string {
 	hosts := map[int][]string{}
 	for _, e := range r.H.Events {
 		if i, struck := e.Strike(); struck && e.Kind == history.Degraded {
@@ -82,9 +83,9 @@ func (r *Reading) linksOf() map[int][]string {
 	return hosts
 }
 
-// Impairs reports whether the strike impaired a path from the member to another.
+// Impairs reports whether the fault with that number impaired a path from the member to another member.
 func (r *Reading) Impairs(strike int, member string) bool {
-	out := func(l history.Layer) bool { return l.From == member && slices.Contains(r.force.members, l.To) }
+	out := func(l history.Layer) bool { return l.From == member && slices.Contains(r.state.members, l.To) }
 	return slices.ContainsFunc(r.H.Events, func(e history.Event) bool {
 		i, struck := e.Strike()
 		return struck && i == strike && e.Kind == history.Degraded && slices.ContainsFunc(e.Overlay, out)
@@ -102,8 +103,8 @@ func (r *Reading) wholeRegion(hosts []string) string {
 	return region
 }
 
-// deedOf returns what was done to the member of a Held event; "" for what was done to its disk.
-func deedOf(e history.Event) results.Did {
+// actionOf returns what a Held event did to its member, or "" for a disk fault.
+func actionOf(e history.Event) results.Did {
 	switch {
 	case e.State == history.Paused:
 		return results.Paused
@@ -117,8 +118,8 @@ func deedOf(e history.Event) results.Did {
 	return results.Killed
 }
 
-// partition returns the two sides between which the paths are all that there are, in both directions; nil where there
-// are no such sides. The first side has fewer hosts.
+// partition returns the two sides of a partition, the smaller one first. It returns nil unless the paths are exactly
+// those between two sets of hosts, in both directions.
 func (r *Reading) partition(paths map[link.Path]bool) *results.Deed {
 	far := map[string][]string{}
 	for p := range paths {

@@ -2,7 +2,7 @@ package numbers
 
 import "github.com/reckon-bench/reckon/results"
 
-// defragmentations returns those that --defrag-every made, in order.
+// defragmentations returns the defragmentations that --defrag-every ran, in order.
 func (r *Reading) defragmentations() (all []results.Defragmentation) {
 	for _, e := range r.H.Events {
 		if d, ok := e.Defragmentation(); ok {
@@ -14,9 +14,10 @@ func (r *Reading) defragmentations() (all []results.Defragmentation) {
 	return all
 }
 
-// defragmenting returns the member whose defragmentations took most of the time between these, in seconds since the
-// start of the load, and at least half of it; "" where there is none. only names the one to consider; "": any.
-func defragmenting(all []results.Defragmentation, only string, from, to float64) (member string) {
+// defragmentingMember returns the member that was defragmented longest between from and to, in seconds since the start
+// of the load. It returns "" if all defragmentations together cover less than half of that time. If only is not empty,
+// other members are ignored.
+func defragmentingMember(all []results.Defragmentation, only string, from, to float64) (member string) {
 	took, together := map[string]float64{}, 0.0
 	for _, d := range all {
 		if part := min(to, d.At+d.Took/1e3) - max(from, d.At); part > 0 && (only == "" || d.Member == only) {

@@ -13,18 +13,18 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// goodMedians is how many times the usual median an operation may take and be good.
-const goodMedians = 10
+// sloMedianFactor is the default SLO, as a multiple of the baseline median latency.
+const sloMedianFactor = 10
 
-// goodWindow is the length of the windows in which the share of good operations is looked at.
-const goodWindow = time.Second
+// sloWindow is the length of the windows in which the share of operations within SLO is measured.
+const sloWindow = time.Second
 
 // gotAnswer reports whether the operation was acknowledged, or refused because its lease was gone.
 func gotAnswer(o *history.Row) bool { return o.Outcome == history.OK || o.NoLease() }
 
-// isGood reports whether operation i, whose row is o, was answered in time. That a lease is gone is an answer, and the
-// time that clients keep a lock from each other is not the store's.
-func (r *Reading) isGood(i int, o *history.Row, limit time.Duration) bool {
+// withinSLO reports whether operation i, whose row is o, was answered within the limit. A refusal because a lease is
+// gone counts as an answer. Time spent waiting for another client's lock does not count.
+func (r *Reading) withinSLO(i int, o *history.Row, limit time.Duration) bool {
 	took := o.Latency()
 	if took > limit && !o.Plain() {
 		took -= r.H.At(i).Waited
@@ -32,40 +32,40 @@ func (r *Reading) isGood(i int, o *history.Row, limit time.Duration) bool {
 	return gotAnswer(o) && took <= limit
 }
 
-// rated yields the operations of the load that count for shares within the limit.
-func (r *Reading) rated(limit time.Duration) iter.Seq2[int, *history.Row] {
+// sloOps yields the operations of the load that count towards the share within SLO.
+func (r *Reading) sloOps(limit time.Duration) iter.Seq2[int, *history.Row] {
 	return func(yield func(int, *history.Row) bool) {
 		for i, o := range r.H.Rows() {
-			if r.measured(o) && !r.givenUp(o, limit) && !yield(i, o) {
+			if r.isMeasured(o) && !r.cancelledAtEnd(o, limit) && !yield(i, o) {
 				return
 			}
 		}
 	}
 }
 
-// givenUp reports whether the operation was cancelled within the limit, because the load ended early.
-func (r *Reading) givenUp(o *history.Row, limit time.Duration) bool {
-	early := r.LoadEnd < r.load0+r.Info.Duration-givenUpWithin
-	return early && !gotAnswer(o) && (o.Return-r.LoadEnd).Abs() < givenUpWithin && o.Latency() < limit
+// cancelledAtEnd reports whether the operation was cancelled within the limit, because the load ended early.
+func (r *Reading) cancelledAtEnd(o *history.Row, limit time.Duration) bool {
+	early := r.LoadEnd < r.load0+r.Info.Duration-cancelMargin
+	return early && !gotAnswer(o) && (o.Return-r.LoadEnd).Abs() < cancelMargin && o.Latency() < limit
 }
 
-// givenUpWithin is how near to an early end of the load its operations are cancelled.
-const givenUpWithin = 100 * time.Millisecond
+// cancelMargin is how close to an early end of the load an operation must return to count as cancelled.
+const cancelMargin = 100 * time.Millisecond
 
-// goodLimit returns within what time an operation is good, and where that comes from: --slo, or what is usual. Nothing
-// is good for which a client would not have waited.
-func (r *Reading) goodLimit() (limit time.Duration, basis string) {
-	limit, basis = r.usualLimit()
+// sloLimit returns the latency limit of the SLO, and what it is based on. The limit is capped at the operation timeout,
+// because no client waits longer.
+func (r *Reading) sloLimit() (limit time.Duration, basis string) {
+	limit, basis = r.baselineLimit()
 	if most := r.Info.OpTimeout; most > 0 && limit > most {
 		return most, "operation timeout"
 	}
 	return limit, basis
 }
 
-// usualLimit returns --slo, or ten times the median before the fault, and at least an election timeout. The median is
-// that of the preload where nothing precedes the fault, or an outage does: a store that is in trouble before any fault
-// sets no yardstick.
-func (r *Reading) usualLimit() (limit time.Duration, basis string) {
+// baselineLimit returns --slo if it is set. Otherwise it returns ten times the median latency before the fault, and at
+// least an election timeout. It uses the median of the preload if no operation precedes the fault, or if an outage
+// does: a store that is already unhealthy is no baseline.
+func (r *Reading) baselineLimit() (limit time.Duration, basis string) {
 	if r.Info.SLO > 0 {
 		return r.Info.SLO, "flag"
 	}
@@ -80,8 +80,8 @@ func (r *Reading) usualLimit() (limit time.Duration, basis string) {
 	}
 	from := "before"
 	var usual []time.Duration
-	if len(r.troubled()) == 0 {
-		usual = samples(func(o *history.Row) bool { return r.measured(o) && r.phaseOf(o.Due, o.Return) == Before })
+	if len(r.outagesBeforeFault()) == 0 {
+		usual = samples(func(o *history.Row) bool { return r.isMeasured(o) && r.phaseOf(o.Due, o.Return) == Before })
 	}
 	if len(usual) == 0 {
 		from = "preload"
@@ -91,19 +91,19 @@ func (r *Reading) usualLimit() (limit time.Duration, basis string) {
 		return limit, basis
 	}
 	usual = stats.Ordered(usual)
-	if most := goodMedians * stats.Quantile(usual, 0.5); most > limit {
+	if most := sloMedianFactor * stats.Quantile(usual, 0.5); most > limit {
 		return most, from
 	}
 	return limit, basis
 }
 
-// BadSince counts the operations that were due so many seconds into the load, or later, and those of them that missed the
-// SLO of so many milliseconds.
+// BadSince counts the operations that were due at or after at, in seconds since the start of the load, and those among
+// them that missed an SLO of ms milliseconds.
 func (r *Reading) BadSince(at, ms float64) (bad, all int) {
 	limit := duration(ms / 1e3)
-	for i, o := range r.rated(limit) {
+	for i, o := range r.sloOps(limit) {
 		if o.Due >= r.at(at) {
-			if all++; !r.isGood(i, o, limit) {
+			if all++; !r.withinSLO(i, o, limit) {
 				bad++
 			}
 		}
@@ -111,8 +111,9 @@ func (r *Reading) BadSince(at, ms float64) (bad, all int) {
 	return bad, all
 }
 
-// troubled returns the outages that began before any fault, and not about when the first one acted.
-func (r *Reading) troubled() (all []outage.Stretch) {
+// outagesBeforeFault returns the outages that began more than half a floor before the first fault, or all outages if
+// there was no fault.
+func (r *Reading) outagesBeforeFault() (all []outage.Stretch) {
 	service := r.service().All
 	for _, o := range service.Outages {
 		if r.FaultFrom < 0 || o.From < r.FaultFrom-service.Floor/2 {
@@ -122,18 +123,17 @@ func (r *Reading) troubled() (all []outage.Stretch) {
 	return all
 }
 
-// degradation says how much of the service was good, and from when to when less than before the
-// fault.
+// degradation returns the share of operations within SLO, and when that share was lower than before the fault.
 func (r *Reading) degradation(limit time.Duration, basis string) *results.Degradation {
 	d := &results.Degradation{Limit: Millis(limit), Basis: basis}
 	var by [3]results.Share
 	offered := false
 	unanswered := map[string]int{}
-	for i, o := range r.rated(limit) {
+	for i, o := range r.sloOps(limit) {
 		offered = true
 		phase := r.phaseOf(o.Due, o.Return)
 		by[phase].Offered++
-		if r.isGood(i, o, limit) {
+		if r.withinSLO(i, o, limit) {
 			if by[phase].Good++; phase == During && o.NoLease() {
 				d.RefusedDuring++
 			}
@@ -155,34 +155,35 @@ func (r *Reading) degradation(limit time.Duration, basis string) *results.Degrad
 	}
 	d.Good = r.byPhase(by)
 	if r.FaultFrom >= 0 && r.FaultFrom < r.LoadEnd {
-		r.degraded(d, limit)
+		r.addDegradedPeriod(d, limit)
 	}
 	return d
 }
 
-// degraded compares windows of one second from the fault on with those before it. Windows are
-// counted from the fault in both directions; those before it are whole, where any is.
-func (r *Reading) degraded(d *results.Degradation, limit time.Duration) {
+// addDegradedPeriod compares the one-second windows since the fault with those before it, and sets when and by how much
+// they were worse. Windows are counted from the fault in both directions. A partial window before the fault counts only
+// if there is no whole one.
+func (r *Reading) addDegradedPeriod(d *results.Degradation, limit time.Duration) {
 	before, after := map[int]*results.Share{}, map[int]*results.Share{}
-	for i, o := range r.rated(limit) {
-		of, k := after, int(max(0, o.Due-r.FaultFrom)/goodWindow)
+	for i, o := range r.sloOps(limit) {
+		of, k := after, int(max(0, o.Due-r.FaultFrom)/sloWindow)
 		if r.phaseOf(o.Due, o.Return) == Before {
-			of, k = before, int((r.FaultFrom-o.Due-1)/goodWindow)
+			of, k = before, int((r.FaultFrom-o.Due-1)/sloWindow)
 		}
 		if of[k] == nil {
 			of[k] = &results.Share{}
 		}
 		of[k].Offered++
-		if r.isGood(i, o, limit) {
+		if r.withinSLO(i, o, limit) {
 			of[k].Good++
 		}
 	}
-	lowest := r.lowest(before)
+	lowest := r.baselineShare(before)
 	var degraded, lost float64 // seconds
 	for _, k := range slices.Sorted(maps.Keys(after)) {
 		ratio := float64(after[k].Good) / float64(after[k].Offered)
-		from := r.FaultFrom + time.Duration(k)*goodWindow
-		to := min(from+goodWindow, r.LoadEnd)
+		from := r.FaultFrom + time.Duration(k)*sloWindow
+		to := min(from+sloWindow, r.LoadEnd)
 		if ratio >= lowest || to <= from {
 			continue
 		}
@@ -196,15 +197,14 @@ func (r *Reading) degraded(d *results.Degradation, limit time.Duration) {
 	d.Lowest, d.Degraded, d.Lost = new(stats.Round(lowest, 6)), new(stats.Round(1e3*degraded, 3)), new(stats.Round(lost, 6))
 }
 
-// lowest returns the first percentile of the shares of good operations in the windows before the
-// fault, each by its number from the fault backwards; 1 where there is none. Windows in which there was an outage
-// set no yardstick.
-func (r *Reading) lowest(windows map[int]*results.Share) float64 {
-	whole, trouble := int((r.FaultFrom-r.measuredFrom())/goodWindow), r.troubled()
+// baselineShare returns the first percentile of the shares within SLO in the windows before the fault, or 1 if there
+// are none. The windows are numbered backwards from the fault. Those that overlap an outage are ignored.
+func (r *Reading) baselineShare(windows map[int]*results.Share) float64 {
+	whole, trouble := int((r.FaultFrom-r.measuredFrom())/sloWindow), r.outagesBeforeFault()
 	var shares []float64
 	for k, s := range windows {
-		to := r.FaultFrom - time.Duration(k)*goodWindow
-		down := slices.ContainsFunc(trouble, func(o outage.Stretch) bool { return o.From < to && to-goodWindow < o.To })
+		to := r.FaultFrom - time.Duration(k)*sloWindow
+		down := slices.ContainsFunc(trouble, func(o outage.Stretch) bool { return o.From < to && to-sloWindow < o.To })
 		if !down && (k < whole || whole == 0) {
 			shares = append(shares, float64(s.Good)/float64(s.Offered))
 		}

@@ -9,22 +9,25 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// Downtimes returns the outages that a report names, the longest first, and what were possibly outages after them; those
-// through members follow. It needs a
-// summary's numbers and not the record, so it also tells of runs whose record is gone.
+// Downtimes returns the outages that a report lists. Outages of the load come first, then those of members. In each
+// group, certain outages precede possible ones, and longer ones precede shorter ones. It needs only the summary, so it
+// also works for runs whose record is gone.
 func Downtimes(s results.Summary) []results.Downtime {
 	var load, members []results.Downtime
 	for _, p := range loadParts(s) {
-		load = append(load, unnamed(s, p, load)...)
+		load = append(load, ownOutages(s, p, load)...)
 	}
 	for i := range s.Outages.Members {
 		m := &s.Outages.Members[i]
-		members = append(members, unnamed(s, part{results.OfMember, "", results.PartGap{Part: m, Gap: &m.Gap}}, load)...)
-		members = append(members, oneKind(s, m)...)
+		members = append(members, ownOutages(s, part{results.OfMember, "", results.PartGap{Part: m, Gap: &m.Gap}}, load)...)
+		members = append(members, singleKindOutages(s, m)...)
 	}
 	longest := func(a, b results.Downtime) int {
 		if a.Possibly != b.Possibly {
-			return map[bool]int{true: 1, false: -1}[a.Possibly]
+			if a.Possibly {
+				return 1
+			}
+			return -1
 		}
 		return cmp.Compare(b.Length, a.Length)
 	}
@@ -35,13 +38,13 @@ func Downtimes(s results.Summary) []results.Downtime {
 
 // DowntimesOf returns the outages of one part of the load, whether or not they lie in those of a wider one.
 func DowntimesOf(s results.Summary, scope results.Scope, p results.PartGap) []results.Downtime {
-	return unnamed(s, part{scope, "", p}, nil)
+	return ownOutages(s, part{scope, "", p}, nil)
 }
 
-// A part of the load.
+// part is a subset of the load: all operations, or those of one region, client or member.
 type part struct {
 	scope  results.Scope
-	region string // that the client belongs to, where regions are parts
+	region string // the client's region, if regions are parts
 	results.PartGap
 }
 
@@ -77,8 +80,8 @@ func loadParts(s results.Summary) []part {
 	return parts
 }
 
-// unnamed returns the outages of the part that lie in none of a wider part.
-func unnamed(s results.Summary, p part, wider []results.Downtime) (all []results.Downtime) {
+// ownOutages returns the outages of the part that no outage of a wider part covers.
+func ownOutages(s results.Summary, p part, wider []results.Downtime) (all []results.Downtime) {
 	if p.Gap == nil || p.Usual == nil {
 		return nil
 	}
@@ -94,12 +97,12 @@ func unnamed(s results.Summary, p part, wider []results.Downtime) (all []results
 		}
 		failed := d.From
 		if p.scope == results.OfMember {
-			failed = absent(s, p.Part, i, &d)
+			failed = addAbsence(s, p.Part, i, &d)
 		} else {
-			paused(s, p, &d)
+			addLoadPauses(s, p, &d)
 		}
 		switch {
-		case !covered(s, p, d, wider):
+		case !coveredByWider(s, p, d, wider):
 			strikes().explain(s, &d, failed, *p.Usual)
 			all = append(all, d)
 		case !d.Possibly:
@@ -114,8 +117,8 @@ func unnamed(s results.Summary, p part, wider []results.Downtime) (all []results
 	return all
 }
 
-// covered reports whether the outage of the part is the same event as one of a wider part.
-func covered(s results.Summary, p part, d results.Downtime, wider []results.Downtime) bool {
+// coveredByWider reports whether the outage of the part is the same event as one of a wider part.
+func coveredByWider(s results.Summary, p part, d results.Downtime, wider []results.Downtime) bool {
 	t := s.Unavailability.Total()
 	if p.scope == results.OfMember && t.Usual != nil && !t.Outage() && len(s.Unavailability.Slow) == 0 &&
 		d.Length-results.Overlap(d.Span(), t.At) < *p.Usual {
@@ -129,35 +132,35 @@ func covered(s results.Summary, p part, d results.Downtime, wider []results.Down
 			if both > 0 {
 				both += d.Idle
 			}
-			return (d.Possibly || !w.Possibly) && contains(w, of) && d.Length-both < *p.Usual
+			return (d.Possibly || !w.Possibly) && includesPart(w, of) && d.Length-both < *p.Usual
 		})
 	}
-	return within(p.Kind) || p.Kind == "" && within("reads") && within("writes")
+	return within(p.Kind) || (p.Kind == "" && within("reads") && within("writes"))
 }
 
-// explain adds what the outage belongs to, and what else was wrong. failed is when a member had first failed in it, and
-// floor how long it is at least.
+// explain sets the cause of the outage, and what else was wrong at the time. failed is when a member first failed in
+// it, and floor is the minimum outage length.
 func explain(s results.Summary, d *results.Downtime, failed, floor float64) {
-	known, began := s, onset(s, *d)
+	known, began := s, outageOnset(s, *d)
 	if d.Scope == results.OfMember && slices.ContainsFunc(s.Outages.Members, func(m results.Part) bool { return m.Absences != nil }) {
-		known.Strikes, began = until(s.Strikes, d.Of, failed, d.To()), failed
+		known.Strikes, began = faultsUntil(s.Strikes, d.Of, failed, d.To()), failed
 	}
-	if attribute(known, d, began, floor); d.Typed == nil && (d.Strike == nil || d.Late > 0) {
+	if attributeCause(known, d, began, floor); d.Typed == nil && (d.Strike == nil || d.Late > 0) {
 		only := map[results.Scope]string{results.OfMember: d.Of}[d.Scope]
-		d.Defragmenting = defragmenting(s.Defragmentations, only, d.From, d.To())
+		d.Defragmenting = defragmentingMember(s.Defragmentations, only, d.From, d.To())
 	}
 	for i, k := range s.Strikes {
-		if k.Tried != nil && d.From-1 <= *k.Tried && *k.Tried <= d.From+underWay {
+		if k.Tried != nil && d.From-1 <= *k.Tried && *k.Tried <= d.From+inFlightMargin {
 			d.Tried = &i
 		}
 	}
-	meanwhile(s, d)
-	d.Amid = amid(s, *d)
+	addConcurrentFaults(s, d)
+	d.Amid = hasAmbiguousCause(s, *d)
 	d.After, d.Already = afterFaults(s, *d), alreadyDown(s, *d)
 }
 
-// contains reports whether the operations that the outage is of have those of the part among them.
-func contains(w results.Downtime, p part) bool {
+// includesPart reports whether the operations that outage w affected include those of the part.
+func includesPart(w results.Downtime, p part) bool {
 	if w.Kind != "" && w.Kind != p.Kind {
 		return false
 	}
@@ -165,7 +168,7 @@ func contains(w results.Downtime, p part) bool {
 	case results.OfAll:
 		return true
 	case results.OfRegion:
-		return p.region == w.Of || p.scope == results.OfRegion && p.Part.Name == w.Of
+		return p.region == w.Of || (p.scope == results.OfRegion && p.Part.Name == w.Of)
 	}
 	return p.scope == w.Scope && p.Part.Name == w.Of
 }

@@ -83,7 +83,7 @@ func TestNamedCause(t *testing.T) {
 		{From: 19.8, Scope: results.OfMember, Of: "n1", Strike: new(2)},
 	} {
 		got := results.Downtime{From: want.From, Scope: want.Scope, Of: want.Of}
-		attribute(s, &got, got.From, 2000)
+		attributeCause(s, &got, got.From, 2000)
 		if got.Late = math.Round(got.Late); !reflect.DeepEqual(got, want) {
 			t.Errorf("fault %d, %+v; want %d, %+v", *got.Strike, got, *want.Strike, want)
 		}
@@ -101,21 +101,21 @@ func TestFaultOfAMember(t *testing.T) {
 	s.Strikes[2].TookLeader = true
 	for member, want := range map[string]int{"n1": 0, "n2": 1, "n3": 2, "n4": 2} {
 		d := results.Downtime{Scope: results.OfMember, Of: member, From: 2.8}
-		if attribute(s, &d, d.From, 500); *d.Strike != want {
+		if attributeCause(s, &d, d.From, 500); *d.Strike != want {
 			t.Errorf("%s: fault %d, want %d", member, *d.Strike, want)
 		}
 	}
 
 	s.Leaders.List, s.Strikes[0].Did.From = []results.Leadership{{Node: "n1"}}, []string{"n4"}
 	d := results.Downtime{Scope: results.OfMember, Of: "n4", From: 2.8}
-	if attribute(s, &d, d.From, 500); *d.Strike != 0 {
+	if attributeCause(s, &d, d.From, 500); *d.Strike != 0 {
 		t.Errorf("n4: fault %d, want the one that cut it from the leader", *d.Strike)
 	}
 
 	s.Strikes = []results.Strike{did(4.86, results.Partitioned, "n2"), did(5.31, results.Partitioned, "n1", "n2")}
 	s.Strikes[0].TookLeader = true
 	d = results.Downtime{Scope: results.OfMember, Of: "n1", From: 4.87}
-	if attribute(s, &d, 5.38, 500); *d.Strike != 0 {
+	if attributeCause(s, &d, 5.38, 500); *d.Strike != 0 {
 		t.Errorf("n1: fault %d, want the one that took the leader as the outage began, and not the later cut", *d.Strike)
 	}
 }
@@ -198,7 +198,7 @@ func TestAmidFaults(t *testing.T) {
 		c.own.Acted, c.own.Struck = new(7.0), new(7.0)
 		s := results.Summary{Strikes: []results.Strike{c.own, {Acted: &c.other, Struck: &c.other}}}
 		d := results.Downtime{Scope: results.OfAll, From: 7.01, Length: 16_000, Strike: new(0)}
-		if meanwhile(s, &d); amid(s, d) != c.amid {
+		if addConcurrentFaults(s, &d); hasAmbiguousCause(s, d) != c.amid {
 			t.Errorf("%s: amid is not %v", name, c.amid)
 		}
 	}

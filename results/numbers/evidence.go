@@ -11,8 +11,8 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// Probed returns which members answered the prober in the outage until its end, from half a second before that or sooner;
-// nil where none did. The prober only reads, so that says nothing of writes.
+// Probed returns the members that answered the prober during at least the last half second of the outage, or nil if
+// none did. The prober only reads, so the result says nothing about writes.
 func (r *Reading) Probed(d results.Downtime) *results.Answering {
 	if r.Info.LocalReads || r.Info.Fronted { // the prober's reads show no service of the load's kind
 		return nil
@@ -49,8 +49,9 @@ func (r *Reading) Probed(d results.Downtime) *results.Answering {
 	}
 }
 
-// Unwritten returns the time around the outage in which writes were due and none was acknowledged, if that began half a second
-// sooner or ended a second later; else nil. A leader answers keep-alives until it notices that it has no majority, or no disk.
+// Unwritten returns the span around the outage in which writes were due and none was acknowledged. It returns nil
+// unless that span began half a second before the outage or ended a second after it. The two can differ because a
+// leader answers keep-alives until it notices that it has lost its majority or its disk.
 func (r *Reading) Unwritten(d results.Downtime) *[2]float64 {
 	middle := d.From + d.Length/2e3
 	last, at := 0.0, [2]float64{forever, r.Since(r.LoadEnd)}
@@ -67,7 +68,7 @@ func (r *Reading) Unwritten(d results.Downtime) *[2]float64 {
 			at[1] = min(at[1], r.Since(o.Return))
 		}
 	}
-	sooner, later := map[string]bool{}, map[string]bool{} // the members that were asked in vain then
+	sooner, later := map[string]bool{}, map[string]bool{} // members that left writes unanswered before, and after, the outage
 	for _, i := range due {
 		client, via := r.H.Hosts(i)
 		then := r.Since(r.H.Row(i).Due)
@@ -84,7 +85,7 @@ func (r *Reading) Unwritten(d results.Downtime) *[2]float64 {
 		}
 	}
 	began, ended := at[0] <= d.From-0.5, at[1] >= d.To()+1 && at[1]-at[0] >= d.Length/1e3+1
-	if began && len(sooner) > 1 || ended && len(later) > 1 { // else one member may explain it
+	if (began && len(sooner) > 1) || (ended && len(later) > 1) { // else one member may explain it
 		return &at
 	}
 	return nil
@@ -101,7 +102,8 @@ func (r *Reading) Answered(d results.Downtime, kind string) (n int) {
 	return n
 }
 
-// Unsent returns d.Unsent. A write that hangs shows nothing of the time in which it does.
+// Unsent returns the value for d.Unsent: the longest time in a member's write outage in which no write was sent to it,
+// in milliseconds. A write that hangs is no evidence for the time in which it hangs.
 func (r *Reading) Unsent(s results.Summary, d results.Downtime) (ms float64) {
 	m := slices.IndexFunc(s.Outages.Members, func(m results.Part) bool { return m.Name == d.Of })
 	if d.Scope != results.OfMember || d.Kind != "writes" || s.Outages.LocalReads || m < 0 {
@@ -125,21 +127,23 @@ func (r *Reading) Unsent(s results.Summary, d results.Downtime) (ms float64) {
 	return ms
 }
 
-// Failing returns those of d.Already that the record shows to be down as the outage began: they
-// were asked often, could not serve, or did not lead and left three operations of the last three seconds unanswered until then.
+// Failing returns the members in d.Already that the record shows to be down when the outage began. That is the case if
+// a member was asked often, or was unable to serve, or was not the leader and left three operations of the last three
+// seconds unanswered.
 func (r *Reading) Failing(s results.Summary, d results.Downtime) (members []string) {
 	for _, m := range s.Outages.Members {
 		unable := func(at [2]float64) bool { return at[0] < d.From && d.From < at[1] }
-		if slices.Contains(d.Already, m.Name) && (often(s, m) || slices.ContainsFunc(m.Unable, unable) ||
-			s.Leaders.At(d.From) != m.Name && r.sent(m.Name, d.From-3, d.From) >= 3) {
+		if slices.Contains(d.Already, m.Name) && (askedOften(s, m) || slices.ContainsFunc(m.Unable, unable) ||
+			(s.Leaders.At(d.From) != m.Name && r.countUnanswered(m.Name, d.From-3, d.From) >= 3)) {
 			members = append(members, m.Name)
 		}
 	}
 	return members
 }
 
-// sent counts the operations that were due in that time, went to the member, and had no answer by its end.
-func (r *Reading) sent(member string, from, to float64) (n int) {
+// countUnanswered counts the operations sent to the member that were due in [from, to) and were not acknowledged by the
+// end of that span.
+func (r *Reading) countUnanswered(member string, from, to float64) (n int) {
 	for i, o := range r.H.Rows() {
 		if at := r.Since(o.Due); from <= at && at < to && (o.Outcome != history.OK || r.Since(o.Return) > to) {
 			if _, via := r.H.Hosts(i); via == member {

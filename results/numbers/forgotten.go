@@ -11,7 +11,8 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// PlaceStale adds which member answered the oldest of the stale reads, and those that were answered before any fault.
+// PlaceStale sets which member answered the oldest stale read. It also sets the number and the greatest age of the
+// stale reads before any fault.
 func (r *Reading) PlaceStale(stale *results.StaleReads) {
 	var oldest, before time.Duration
 	check.EachStale(r.H, func(o *history.Op, old time.Duration) {
@@ -25,7 +26,8 @@ func (r *Reading) PlaceStale(stale *results.StaleReads) {
 	stale.OldestBefore = float64(before.Microseconds()) / 1e3
 }
 
-// LostRevocations counts the acknowledged revocations of leases that are newer than what a cluster was made anew from.
+// LostRevocations counts the acknowledged lease revocations that were lost because the cluster was rebuilt from an
+// older state.
 func (r *Reading) LostRevocations() (n int) {
 	anew := slices.DeleteFunc(slices.Clone(r.H.Events), func(e history.Event) bool { return e.Kind != history.Salvaged })
 	if len(anew) == 0 {
@@ -40,7 +42,8 @@ func (r *Reading) LostRevocations() (n int) {
 	return n
 }
 
-// Forgotten returns the members that found nothing, during the load, for keys that they had held.
+// Forgotten returns the members that, during the load, reported a key as missing after they had returned a value for
+// it.
 func (r *Reading) Forgotten() (all []results.Forgotten) {
 	held := map[[2]string]time.Duration{} // by member and key: when it first answered with a value
 	deletable := map[string]bool{}

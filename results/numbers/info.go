@@ -18,36 +18,36 @@ type Info struct {
 	Warmup          time.Duration // the part of Duration that is not measured
 	ElectionTimeout time.Duration
 	Nodes           []string    // members of the system
-	Clients         []string    // hosts with a load driver: each owes a Driver event
-	Backend         string      // of the links; "" where none are emulated, so that none owes an account
-	Links           link.Matrix // as planned; a path that it does not name is a perfect wire
+	Clients         []string    // hosts with a load driver; each must record a Driver event
+	Backend         string      // of the links; "" if they are not emulated, and so report nothing
+	Links           link.Matrix // as planned; a path that is not listed has no impairments
 
 	// LagBound and LateBound bound the p99 of the generator's lag and of the links' lateness; 0: none.
 	LagBound, LateBound time.Duration
-	Session             bool // people offered the load, and injected faults, at a prompt
-	Elsewhere           bool // the cluster is one of others, who make the faults
+	Session             bool // the user sent the load and injected faults at a prompt
+	Elsewhere           bool // the cluster is external, and its operators inject the faults
 	Leaderless          bool // the system has no leader: events of kind Leads name who stands in for one
 	LocalReads          bool // members answer reads from their own state, so an answer is no evidence of service
-	Fronted             bool // the load asks servers before the store, one beside each member
-	InFlight            int  // callers that wait for each answer; 0: operations are due at times of their own
+	Fronted             bool // the load goes to servers in front of the store, one beside each member
+	InFlight            int  // number of callers in a closed loop; 0 for an open loop
 
-	SLO       time.Duration     // within which an operation is good, where the plan says so; else 0
+	SLO       time.Duration     // the latency limit, if the plan sets one; else 0
 	OpTimeout time.Duration     // how long clients wait for an answer; 0: not known
 	Used      []string          // the members that any client uses
 	Regions   map[string]string // by host, where the topology has regions
 
-	Planned []Planned // every strike, in the order of their numbers
+	Planned []Planned // every fault injection, in the order of their numbers
 	Command string    // the command line that runs the same plan again
 	Facts   []Fact    // flags, versions, machine: for the reader of the report
-	Notes   []string  // what reading the record noted
-	Defects []string  // why the record is not whole, as far as it was said outside it
-	// Premises are those that the record, held against the plan, violates.
+	Notes   []string  // notes from reading the record
+	Defects []string  // why the record is incomplete, from sources outside it
+	// Premises are the validity checks that failed when the record was compared with the plan.
 	Premises []premise.Defect
-	// Lines are how many lines those files of the record have, by name, of which the history does not hold all.
+	// Lines has the line count, by file name, of each file of the record that the history holds only in part.
 	Lines map[string]int
 }
 
-// Planned is a strike as the plan has it; times are since the start of the load.
+// Planned is a fault injection as planned. Its times are since the start of the load.
 type Planned struct {
 	Fault, Name string
 	From, To    time.Duration

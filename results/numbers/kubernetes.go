@@ -12,7 +12,8 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// kubernetes returns what a control plane felt since the load began; nil where there was none, or no load.
+// kubernetes returns what happened to the control plane since the load began, or nil if the run had no control plane or
+// no load.
 func (r *Reading) kubernetes() *results.Kubernetes {
 	k := &results.Kubernetes{
 		Restarts: []results.Restart{}, Leases: []results.Tenure{}, NotReady: []results.Unready{}, Evicted: []string{},
@@ -30,7 +31,7 @@ func (r *Reading) kubernetes() *results.Kubernetes {
 		case e.Step == history.Taken:
 			t := results.Tenure{
 				Component: e.Subject, Node: e.Detail, At: r.Since(e.At),
-				Vacant: Millis(e.Vacant()), Overlap: Millis(r.overlap(last[e.Subject], e)),
+				Vacant: Millis(e.Vacant()), Overlap: Millis(r.leaseOverlap(last[e.Subject], e)),
 			}
 			if last[e.Subject] = e; !before {
 				k.Leases = append(k.Leases, t)
@@ -46,14 +47,14 @@ func (r *Reading) kubernetes() *results.Kubernetes {
 		case e.Step == history.Evicted:
 			k.Evicted = append(k.Evicted, e.Subject)
 		default:
-			r.feels(k, e)
+			r.addComponentEvent(k, e)
 		}
 	}
 	if !there || !r.Loaded {
 		return nil
 	}
-	k.Accepted = r.accepted(func(due time.Duration) bool { return r.phaseOf(due, due) == During })
-	k.Scarce = r.scarce()
+	k.Accepted = r.acceptedShare(func(due time.Duration) bool { return r.phaseOf(due, due) == During })
+	k.Scarce = r.scarceWrites()
 	k.Rollouts = results.PassTimes{
 		All:    passTime(slices.Concat(took[:]...)),
 		Before: passTime(took[Before]), During: passTime(took[During]), After: passTime(took[After]),
@@ -61,8 +62,8 @@ func (r *Reading) kubernetes() *results.Kubernetes {
 	return k
 }
 
-// accepted returns the share that was acknowledged of the writes that were due then; nil where none was due.
-func (r *Reading) accepted(then func(due time.Duration) bool) *float64 {
+// acceptedShare returns the acknowledged share of the writes whose due time satisfies then, or nil if there are none.
+func (r *Reading) acceptedShare(then func(due time.Duration) bool) *float64 {
 	due, acked := 0, 0
 	for _, o := range r.H.Rows() {
 		if o.Stage == history.Load && o.Kind == history.Write && then(o.Due) {
@@ -77,19 +78,20 @@ func (r *Reading) accepted(then func(due time.Duration) bool) *float64 {
 	return new(stats.Round(float64(acked)/float64(due), 6))
 }
 
-// hardlyAny is one in how many writes may be acknowledged in an outage, at its edges, of which one says "none".
-const hardlyAny = 10
+// negligibleAckRatio sets when an outage counts as total: fewer than one in this many writes were acknowledged. A few
+// may be acknowledged at its edges.
+const negligibleAckRatio = 10
 
-// scarce returns when some writes were acknowledged, but too few.
-func (r *Reading) scarce() *results.Scarce {
+// scarceWrites returns when some writes were acknowledged, but too few.
+func (r *Reading) scarceWrites() *results.Scarce {
 	some := slices.DeleteFunc(slices.Clone(r.service().All.Writes.Outages), func(o outage.Stretch) bool {
-		return hardlyAny*o.Acked < o.Due
+		return negligibleAckRatio*o.Acked < o.Due
 	})
 	if len(some) == 0 {
 		return nil
 	}
 	from, to := some[0].From, some[len(some)-1].To
-	share := r.accepted(func(due time.Duration) bool { return from <= due && due < to }) // an outage begins with one
+	share := r.acceptedShare(func(due time.Duration) bool { return from <= due && due < to }) // an outage begins with one
 	return &results.Scarce{At: [2]float64{r.Since(from), r.Since(to)}, Accepted: *share}
 }
 
@@ -100,8 +102,8 @@ func byTime(events []history.Event) []history.Event {
 	return all
 }
 
-// feels takes in that a component or a node went, or came back.
-func (r *Reading) feels(k *results.Kubernetes, e history.Event) {
+// addComponentEvent records that a component stopped or started, or that a node's readiness changed.
+func (r *Reading) addComponentEvent(k *results.Kubernetes, e history.Event) {
 	at := r.Since(e.At)
 	component, node, _ := strings.Cut(e.Subject, " on ")
 	switch e.Step {
@@ -127,9 +129,9 @@ func (r *Reading) feels(k *results.Kubernetes, e history.Event) {
 	}
 }
 
-// overlap returns for how long, after a lease was taken, the process was still there that had taken it before. One that
-// was started on that node since is another, and holds nothing.
-func (r *Reading) overlap(before, taken history.Event) time.Duration {
+// leaseOverlap returns how long the previous holder's process kept running after the lease was taken. A process that
+// was started on that node later does not count, because it holds no lease.
+func (r *Reading) leaseOverlap(before, taken history.Event) time.Duration {
 	if before.Detail == "" {
 		return 0
 	}

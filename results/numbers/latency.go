@@ -9,7 +9,8 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// quantiles overwrites the samples; unit converts them.
+// quantiles returns the quantiles of the samples, converted by unit, or nil if there are none. It overwrites the
+// samples.
 func quantiles(samples []time.Duration, unit func(time.Duration) float64) *results.Quantiles {
 	if len(samples) == 0 {
 		return nil
@@ -38,8 +39,8 @@ const (
 // PhaseNames are what the phases are called.
 var PhaseNames = [...]string{Before: "before", During: "during", After: "after"}
 
-// phaseOf returns the phase of what began and ended so: During if any of it overlaps the time from
-// the first strike to the last heal.
+// phaseOf returns the phase of a span. It is During if the span overlaps the time from the first fault to the last
+// heal.
 func (r *Reading) phaseOf(from, to time.Duration) phase {
 	switch {
 	case r.FaultFrom < 0 || to < r.FaultFrom:
@@ -50,11 +51,10 @@ func (r *Reading) phaseOf(from, to time.Duration) phase {
 	return After
 }
 
-// Latencies are the samples of each phase, and those of reads and of writes, in the order of the
-// record.
+// Latencies returns the latency samples by phase, and by kind (reads, writes), in the order of the record.
 func (r *Reading) Latencies() (by [3][]time.Duration, kinds [2][]time.Duration) {
 	for _, o := range r.H.Rows() {
-		if r.measured(o) && o.Outcome == history.OK {
+		if r.isMeasured(o) && o.Outcome == history.OK {
 			p := r.phaseOf(o.Due, o.Return)
 			by[p] = append(by[p], o.Latency())
 			kinds[o.Kind] = append(kinds[o.Kind], o.Latency())
@@ -76,9 +76,9 @@ func (r *Reading) latency() results.Latency {
 	}
 }
 
-// answeredIn returns the phase in which an answer came: by when operations were due, those that waited
-// through an outage would count as served in it. Answers that come while the load drains count in
-// the load's last phase, so that the phases add up to all that was acknowledged.
+// answeredIn returns the phase in which an answer arrived. Throughput is counted by answers, not by due times, because
+// operations that waited through an outage would otherwise count as served in it. Answers that arrive while the load
+// drains count in its last phase, so that the phases add up to the total.
 func (r *Reading) answeredIn(at time.Duration) phase {
 	switch {
 	case r.FaultFrom < 0 || r.FaultFrom >= r.LoadEnd || at < r.FaultFrom:
@@ -93,14 +93,14 @@ func (r *Reading) throughput(slo time.Duration) results.Throughput {
 	var offered, ok, good int
 	var by [3]int
 	for i, o := range r.H.Rows() {
-		if !r.measured(o) {
+		if !r.isMeasured(o) {
 			continue
 		}
 		offered++
 		if o.Outcome == history.OK {
 			ok++
 			by[r.answeredIn(o.Return)]++
-			if o.Return <= r.LoadEnd && r.isGood(i, o, slo) {
+			if o.Return <= r.LoadEnd && r.withinSLO(i, o, slo) {
 				good++
 			}
 		}

@@ -16,14 +16,14 @@ func (r *Reading) leaders() results.Leaders {
 	return l
 }
 
-// leaderships returns who led from when on. In a store without leaders that is any member that was ready.
+// leaderships returns each leader and when it began to lead. In a leaderless store, any ready member stands in.
 func (r *Reading) leaderships() (all []results.Leadership) {
 	if r.Info.Leaderless && !r.Info.LocalReads { // it may have a leader that reckon cannot see
 		return nil
 	}
-	newest, anew := uint64(0), false // of the terms that had a leader; the cluster has had none yet
+	newest, anew := uint64(0), false // the newest term with a leader; the rebuilt cluster has had no leader yet
 	for _, e := range r.H.Events {
-		if e.Kind == history.Salvaged { // terms begin anew
+		if e.Kind == history.Salvaged { // terms start over
 			newest, anew = 0, true
 		}
 		if e.Kind != history.Leads {
@@ -44,8 +44,8 @@ func (r *Reading) leaderships() (all []results.Leadership) {
 	return all
 }
 
-// unled returns the times in which nobody led, or only a member that a fault had stopped, as a pause does.
-func (r *Reading) unled() [][2]float64 {
+// leaderlessSpans returns the times in which nobody led, or only a member that a fault had stopped, as a pause does.
+func (r *Reading) leaderlessSpans() [][2]float64 {
 	all, end := r.leaderships(), r.Since(r.LoadEnd)
 	spans := noLeader(all, end)
 	if r.Info.Leaderless {
@@ -53,7 +53,7 @@ func (r *Reading) unled() [][2]float64 {
 	}
 	for i, l := range all {
 		to := ledUntil(all, i, end)
-		for _, at := range r.seconds(r.force.stopped[l.Node]) {
+		for _, at := range r.seconds(r.state.stopped[l.Node]) {
 			if at = [2]float64{max(at[0], l.At), min(at[1], to)}; at[0] < at[1] {
 				spans = append(spans, at)
 			}

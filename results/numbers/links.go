@@ -10,20 +10,20 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// links takes the worst lateness where several fabrics gave an account.
+// links returns the statistics of the links. If several fabrics reported, it takes the worst lateness.
 func (r *Reading) links() results.Links {
 	l := results.Links{Backend: r.Info.Backend, Paths: []results.LinkPath{}}
 	at := map[string]*results.LinkPath{}
 	path := func(name string) *results.LinkPath {
 		if at[name] == nil {
-			at[name] = r.planned(name)
+			at[name] = r.plannedPath(name)
 		}
 		return at[name]
 	}
 	for _, e := range r.H.Events {
 		switch e.Kind {
 		case history.Links:
-			total(&l, e)
+			addLinkTotals(&l, e)
 		case history.Path:
 			p, t := path(e.Subject), e.Traffic()
 			p.Packets += float64(t.Packets)
@@ -34,7 +34,7 @@ func (r *Reading) links() results.Links {
 			p.Corrupted += float64(t.Corrupted)
 			p.Reordered += float64(t.Reordered)
 		case history.Probe:
-			measure(path(e.Subject), e.Measurement())
+			addMeasurement(path(e.Subject), e.Measurement())
 		case history.Probed:
 			s := e.Survey()
 			l.Probed = &results.Probed{Paths: s.Paths, Probed: s.Probed, Packets: s.Packets, Took: stats.Round(s.Took.Seconds(), 6)}
@@ -51,8 +51,8 @@ func (r *Reading) links() results.Links {
 	return l
 }
 
-// planned returns the path as the plan has it; what it does not name is a perfect wire.
-func (r *Reading) planned(name string) *results.LinkPath {
+// plannedPath returns the path as planned. A path that the plan does not list has no impairments.
+func (r *Reading) plannedPath(name string) *results.LinkPath {
 	p := &results.LinkPath{Path: name}
 	var of link.Path
 	if len(r.Info.Links) == 0 || of.UnmarshalText([]byte(name)) != nil || of.To == "*" {
@@ -65,8 +65,8 @@ func (r *Reading) planned(name string) *results.LinkPath {
 	return p
 }
 
-// measure takes what probes of the path measured.
-func measure(p *results.LinkPath, m history.Measurement) {
+// addMeasurement copies the results of probing the path into p.
+func addMeasurement(p *results.LinkPath, m history.Measurement) {
 	p.Shape = cmp.Or(m.Shape, p.Shape) // as it was when it was measured
 	p.ProbesSent, p.ProbesLost = m.Sent, m.Lost
 	if m.Sent > 0 {
@@ -83,8 +83,8 @@ func measure(p *results.LinkPath, m history.Measurement) {
 	}
 }
 
-// total takes in what a fabric counted over all paths.
-func total(l *results.Links, e history.Event) {
+// addLinkTotals adds the counters that a fabric reported for all its paths.
+func addLinkTotals(l *results.Links, e history.Event) {
 	l.Backend, l.Details = e.Subject, e.Detail // what it was, whatever was asked for ("auto")
 	t, late := e.Traffic(), e.Lateness()
 	l.Packets += float64(t.Packets)
@@ -102,7 +102,7 @@ func total(l *results.Links, e history.Event) {
 	l.Late.Max = max(l.Late.Max, stats.Round(late.Max, 3))
 }
 
-func (r *Reading) captured() (rows []results.Captured) {
+func (r *Reading) captureCounts() (rows []results.Captured) {
 	for _, e := range r.H.Events {
 		if e.Kind == history.Captured {
 			c := e.Capture()

@@ -8,10 +8,11 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// meanwhile finds the other faults in force during the outage, except those that ended as it began; those that linger; and
-// those that took the leader or the majority in a pause of the load before it. It also finds the time without either.
-func meanwhile(s results.Summary, d *results.Downtime) {
-	from, pause := d.From+underWay, 0.0
+// addConcurrentFaults sets d.Others to the other faults that were active during the outage, except those that ended as
+// it began. It includes faults whose effect lingers, and faults that took the leader or the majority in a pause of the
+// load just before. It also sets the time without a leader or a majority, and the members that still served reads.
+func addConcurrentFaults(s results.Summary, d *results.Downtime) {
+	from, pause := d.From+inFlightMargin, 0.0
 	if d.Scope != results.OfMember && d.Strike != nil && !d.Heal {
 		from = min(from, max(d.From, *s.Strikes[*d.Strike].Acted))
 	}
@@ -22,8 +23,8 @@ func meanwhile(s results.Summary, d *results.Downtime) {
 		if d.Strike == nil || *d.Strike == i || k.Struck == nil || k.Nothing || *k.Acted >= d.To() {
 			continue
 		}
-		if k.Healed == nil || *k.Healed > from || lingers(s, k, *d) ||
-			pause > 0 && *k.Healed > d.From-pause && (k.TookLeader || k.TookMajority) {
+		if k.Healed == nil || *k.Healed > from || effectLingers(s, k, *d) ||
+			(pause > 0 && *k.Healed > d.From-pause && (k.TookLeader || k.TookMajority)) {
 			d.Others = append(d.Others, i)
 		}
 	}
@@ -39,13 +40,15 @@ func meanwhile(s results.Summary, d *results.Downtime) {
 	}
 }
 
-// lingers reports whether the strike ended within two seconds before the outage of the load, and a member that it hit was
-// not back yet. Of those that hit only its links, the last counts.
-func lingers(s results.Summary, k results.Strike, d results.Downtime) bool {
-	away := func(at [2]float64) bool { return *k.Acted-1 <= at[0] && at[0] < *k.Healed && at[1] > d.From+underWay }
+// effectLingers reports whether the fault ended within two seconds before an outage of the load, and a member that it
+// hit was not back yet. Of several faults that hit only the member's links, only the last counts.
+func effectLingers(s results.Summary, k results.Strike, d results.Downtime) bool {
+	away := func(at [2]float64) bool {
+		return *k.Acted-1 <= at[0] && at[0] < *k.Healed && at[1] > d.From+inFlightMargin
+	}
 	hit := func(k results.Strike, member string) bool {
 		if k.Did != nil {
-			return names(k.Did, member)
+			return singlesOut(k.Did, member)
 		}
 		return !k.Clock && (slices.Contains(k.Troubled, member) || slices.Contains(k.LinksOf, member))
 	}
@@ -59,12 +62,12 @@ func lingers(s results.Summary, k results.Strike, d results.Downtime) bool {
 		})
 }
 
-// amid reports whether no fault stands out among those that were in force as the outage began.
-func amid(s results.Summary, d results.Downtime) bool {
+// hasAmbiguousCause reports whether several faults were active when the outage began, and none stands out as its cause.
+func hasAmbiguousCause(s results.Summary, d results.Downtime) bool {
 	if d.Strike == nil || d.Heal || d.Typed != nil || d.Defragmenting != "" {
 		return false
 	}
-	k, began := s.Strikes[*d.Strike], onset(s, d)
+	k, began := s.Strikes[*d.Strike], outageOnset(s, d)
 	near := func(at float64) bool { return math.Abs(at-began) <= results.JustThen }
 	rival := func(i int) bool { return near(*s.Strikes[i].Acted) && !s.Strikes[i].Clock && !s.Strikes[i].Redundant }
 	earlier := func(i int) bool { return rival(i) && *s.Strikes[i].Acted < *k.Acted-0.01 }
@@ -74,7 +77,7 @@ func amid(s results.Summary, d results.Downtime) bool {
 		return false
 	case d.Late > 0 || *k.Acted > began+results.JustThen:
 		return true
-	case 2*stopped > len(s.Outages.Members) && stopped > 1 && *k.Acted <= began+underWay: // which is enough
+	case 2*stopped > len(s.Outages.Members) && stopped > 1 && *k.Acted <= began+inFlightMargin: // stopping a majority explains it
 		return false
 	case s.Outages.LocalReads: // where no leader matters
 		return true
@@ -86,17 +89,17 @@ func amid(s results.Summary, d results.Downtime) bool {
 	}) && d.Scope != results.OfMember && !k.TookLeader && !k.TookMajority {
 		return true // service had hardly been back
 	}
-	grave := k.TookLeader || k.HarmedLeader || k.TookMajority && k.Felled == nil || k.Felled != nil && near(*k.Felled)
+	grave := k.TookLeader || k.HarmedLeader || (k.TookMajority && k.Felled == nil) || (k.Felled != nil && near(*k.Felled))
 	return !grave || slices.ContainsFunc(d.Others, rival)
 }
 
-// Unfelt returns when there was no leader or no majority during the load, outside the outages of all clients, for half a
-// second or more.
+// Unfelt returns the spans of the load, half a second or longer, in which there was no leader or no majority but
+// clients as a whole had no outage.
 func Unfelt(s results.Summary) (spans [][2]float64) {
 	if s.Outages.LocalReads {
 		return nil
 	}
-	for _, at := range united(s.LoadEnd, noLeader(s.Leaders.List, s.LoadEnd), s.Outages.NoMajority) {
+	for _, at := range unionSpans(s.LoadEnd, noLeader(s.Leaders.List, s.LoadEnd), s.Outages.NoMajority) {
 		for _, o := range s.Unavailability.Outages {
 			if o.At[0] < at[1] && at[0] < o.At[1] {
 				spans, at[0] = append(spans, [2]float64{at[0], o.At[0]}), o.At[1]
@@ -104,11 +107,11 @@ func Unfelt(s results.Summary) (spans [][2]float64) {
 		}
 		spans = append(spans, at)
 	}
-	return lasting(spans)
+	return longSpans(spans)
 }
 
-// paused notes how much of an outage of the load rests on few operations, and how many were answered in it.
-func paused(s results.Summary, p part, d *results.Downtime) {
+// addLoadPauses sets how long the load paused during and before an outage, and the share of operations answered in it.
+func addLoadPauses(s results.Summary, p part, d *results.Downtime) {
 	if i := slices.IndexFunc(p.Pauses, func(x results.Pause) bool { return x.From == d.From }); i >= 0 {
 		none := results.Overlap(d.Span(), s.Outages.NoMajority...)
 		if s.Outages.LocalReads {
@@ -120,17 +123,17 @@ func paused(s results.Summary, p part, d *results.Downtime) {
 		}
 	}
 	for i, share := range p.Answered {
-		if p.Outages[i][0] == d.From && share >= someAnswered {
+		if p.Outages[i][0] == d.From && share >= minAnsweredShare {
 			d.Answered = share
 		}
 	}
 }
 
-// someAnswered is from which share on it is worth a word that operations were answered in an outage.
-const someAnswered = 0.1
+// minAnsweredShare is the smallest share of operations answered during an outage that is worth reporting.
+const minAnsweredShare = 0.1
 
-// alreadyDown returns the members that had failed before the fault of an outage of clients acted, and had not come back
-// when the outage began. If no fault stands out, it is all that had failed by then.
+// alreadyDown returns the members that failed before the fault behind an outage of clients, and were still down when
+// the outage began. If no fault stands out, it returns all members that were down by then.
 func alreadyDown(s results.Summary, d results.Downtime) (members []string) {
 	if d.Scope == results.OfMember || d.Strike == nil {
 		return nil
@@ -139,10 +142,10 @@ func alreadyDown(s results.Summary, d results.Downtime) (members []string) {
 	if !d.Heal && !d.Amid {
 		since = min(since, *s.Strikes[*d.Strike].Acted)
 	}
-	then := func(at [2]float64) bool { return at[0] < since-results.JustThen && at[1] > d.From+underWay }
+	then := func(at [2]float64) bool { return at[0] < since-results.JustThen && at[1] > d.From+inFlightMargin }
 	for _, m := range s.Outages.Members {
 		i := slices.IndexFunc(m.Outages, then) // outages come first among the absences
-		reads := d.Kind != "reads" || m.Reads != nil && slices.ContainsFunc(m.Reads.Outages, then) ||
+		reads := d.Kind != "reads" || (m.Reads != nil && slices.ContainsFunc(m.Reads.Outages, then)) ||
 			slices.ContainsFunc(m.Unable, then)
 		if reads && i >= 0 && i < len(m.Absences) && m.Absences[i].Failed < since &&
 			(!unaskedAt(m.Absences[i], d.From) || slices.ContainsFunc(m.Unable, then)) {
@@ -152,17 +155,20 @@ func alreadyDown(s results.Summary, d results.Downtime) (members []string) {
 	return members
 }
 
-// often reports whether the member was asked ten times a second, so that its silence shows that it is down at any one
-// instant. One that is asked less often may have been able to serve for seconds since it failed.
-func often(s results.Summary, m results.Part) bool { return float64(m.Ops.Offered) >= 10*s.LoadEnd }
+// askedOften reports whether the member was asked at least ten times a second. Only then does its silence show that it
+// is down at a given instant. A member that is asked less often may have recovered seconds ago.
+func askedOften(s results.Summary, m results.Part) bool {
+	return float64(m.Ops.Offered) >= 10*s.LoadEnd
+}
 
 // unaskedAt reports whether the instant lies in the time in which nobody asked the member.
 func unaskedAt(a results.Absence, at float64) bool {
-	return a.UnaskedFrom <= at && at < a.UnaskedFrom+a.Unasked/1e3-underWay
+	return a.UnaskedFrom <= at && at < a.UnaskedFrom+a.Unasked/1e3-inFlightMargin
 }
 
-// afterFaults returns results.Downtime.After. For a member it counts from the end of any fault that may have kept it from
-// serving: one that cuts it from the leader alone, or harms its disk, leaves it a majority.
+// afterFaults returns the value for results.Downtime.After. For a member, it counts from the end of any fault that may
+// have kept the member from serving. That includes faults that leave it a majority, such as a disk fault or a cut from
+// the leader only.
 func afterFaults(s results.Summary, d results.Downtime) float64 {
 	if d.Strike == nil {
 		return d.After

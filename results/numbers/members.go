@@ -11,14 +11,14 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// absences returns the outages of a member beside what faults did to it. Where nobody asked it around an outage, that
-// also has the adjoining times in which it was unable to serve.
+// absences returns the outages of a member together with what faults did to it. If nobody asked the member around an
+// outage, the outage is extended by the adjoining times in which the member was unable to serve.
 func (r *Reading) absences(member outage.Part, unable, unread [][2]float64) (all []results.Absence) {
-	long, failing := lasting(unable), slices.Clone(unable)
+	long, failing := longSpans(unable), slices.Clone(unable)
 	for _, o := range slices.Concat(member.Reads.Outages, member.Reads.Possible) {
 		failing = append(failing, r.span(o))
 	}
-	// In the other times it was only not asked.
+	// In the other gaps the member was just not asked.
 	unread = slices.DeleteFunc(unread, func(at [2]float64) bool { return results.Overlap(at, failing...) == 0 })
 	for _, o := range slices.Concat(member.Outages, member.Possible) {
 		at, widest := r.span(o), [2]float64{r.Since(o.From - o.Sooner), r.Since(o.To + o.Later)}
@@ -34,7 +34,7 @@ func (r *Reading) absences(member outage.Part, unable, unread [][2]float64) (all
 		}
 		all = append(all, results.Absence{
 			From: at[0], To: at[1], Widest: widest, Failed: r.Since(o.Failed), Unasked: Millis(o.Unasked),
-			Kept: Millis(r.force.away.within(member.Name, from, to)), After: Millis(r.force.freeFor(member.Name, from, to)),
+			Kept: Millis(r.state.away.totalWithin(member.Name, from, to)), After: Millis(r.state.timeSinceRejoin(member.Name, from, to)),
 			Unable: results.Overlap(at, unable...), NoReads: noReads,
 		})
 		if o.Unasked > 0 {
@@ -44,9 +44,9 @@ func (r *Reading) absences(member outage.Part, unable, unread [][2]float64) (all
 	return all
 }
 
-// unread returns, by member that was asked for reads, the times of half a second or more in which it answered none;
-// nil unless members answer reads alone.
-func (r *Reading) unread(members []outage.Part) map[string][][2]float64 {
+// readGaps returns, for each member that was sent reads, the spans of half a second or more in which it answered none.
+// It returns nil unless members answer reads locally.
+func (r *Reading) readGaps(members []outage.Part) map[string][][2]float64 {
 	if !r.Info.LocalReads {
 		return nil
 	}
@@ -75,9 +75,9 @@ func (r *Reading) unread(members []outage.Part) map[string][][2]float64 {
 	return unread
 }
 
-// absent adds what is known of the member's i-th outage, and returns when it had first failed in it.
-func absent(s results.Summary, m *results.Part, i int, d *results.Downtime) (failed float64) {
-	if i >= len(m.Absences) { // older summaries tell only of the longest
+// addAbsence copies the details of the member's i-th outage into d, and returns the time of its first failure.
+func addAbsence(s results.Summary, m *results.Part, i int, d *results.Downtime) (failed float64) {
+	if i >= len(m.Absences) { // older summaries describe only the longest outage
 		d.Kept = d.From == m.At[0] && m.Kept > m.Length/2
 		return d.From
 	}
@@ -86,7 +86,7 @@ func absent(s results.Summary, m *results.Part, i int, d *results.Downtime) (fai
 	if d.Kept = a.Kept > d.Length/2; d.Kept {
 		d.After = a.After
 	}
-	d.KeptFor, d.Unasked, d.Unable = a.Kept, unasked(a, m.Unable), a.Unable
+	d.KeptFor, d.Unasked, d.Unable = a.Kept, unaskedMillis(a, m.Unable), a.Unable
 	d.Unseen = stats.Round(1e3*(a.Widest[1]-a.Widest[0])-d.Length, 3)
 	if s.Outages.LocalReads && m.Reads != nil && a.NoReads < min(d.Length-500, max(results.AsGood*d.Length, d.Length-1000)) {
 		d.Kind = "writes"
@@ -94,22 +94,23 @@ func absent(s results.Summary, m *results.Part, i int, d *results.Downtime) (fai
 	return a.Failed
 }
 
-// oneKind returns the outages of the member's reads alone, or its writes, where these have a second in all outside its
-// other outages and those of all clients. Where members answer reads alone, absent tells the two apart.
-func oneKind(s results.Summary, m *results.Part) (all []results.Downtime) {
+// singleKindOutages returns the member's outages that affected only reads or only writes. A kind is reported if it was
+// down for at least a second in total outside the member's other outages and those of all clients. If members answer
+// reads locally, addAbsence separates the kinds instead.
+func singleKindOutages(s results.Summary, m *results.Part) (all []results.Downtime) {
 	for i, g := range []*results.Gap{m.Reads, m.Writes} {
-		if g == nil || g.Usual == nil || s.Outages.LocalReads || !often(s, *m) {
+		if g == nil || g.Usual == nil || s.Outages.LocalReads || !askedOften(s, *m) {
 			continue
 		}
-		known := united(s.LoadEnd, m.Outages, m.Possible, m.Unable, s.Unavailability.Total().Outages)
+		known := unionSpans(s.LoadEnd, m.Outages, m.Possible, m.Unable, s.Unavailability.Total().Outages)
 		if wider := []*results.Gap{s.Outages.Reads, s.Outages.Writes}[i]; wider != nil {
-			known = united(s.LoadEnd, known, wider.Outages)
+			known = unionSpans(s.LoadEnd, known, wider.Outages)
 		}
 		var some []results.Downtime
 		outside := 0.0
-		unlisted := results.Overlap([2]float64{0, s.LoadEnd}, united(s.LoadEnd, g.Outages, surelyDown(s, *m))...)
+		unlisted := results.Overlap([2]float64{0, s.LoadEnd}, unionSpans(s.LoadEnd, g.Outages, surelyDown(s, *m))...)
 		for _, at := range g.Outages {
-			at = widened(at, m.Outages) // in which it answered nothing, whichever kind it was asked
+			at = widenSpan(at, m.Outages) // in these it answered neither kind
 			d := results.Downtime{
 				Scope: results.OfMember, Of: m.Name, Kind: []string{"reads", "writes"}[i],
 				From: at[0], Length: 1e3 * (at[1] - at[0]), Lasted: at[1] >= s.LoadEnd,
@@ -134,11 +135,11 @@ func oneKind(s results.Summary, m *results.Part) (all []results.Downtime) {
 
 // surelyDown returns the member's outages, with the times of half a second or more in which it was unable to serve.
 func surelyDown(s results.Summary, m results.Part) [][2]float64 {
-	return united(s.LoadEnd, m.Outages, lasting(united(s.LoadEnd, m.Unable)))
+	return unionSpans(s.LoadEnd, m.Outages, longSpans(unionSpans(s.LoadEnd, m.Unable)))
 }
 
-// unasked returns a.Unasked without the times in which the member was unable to serve anyway; 0 below a second.
-func unasked(a results.Absence, unable [][2]float64) float64 {
+// unaskedMillis returns a.Unasked without the times in which the member was unable to serve anyway; 0 below a second.
+func unaskedMillis(a results.Absence, unable [][2]float64) float64 {
 	at := [2]float64{a.UnaskedFrom, a.UnaskedFrom + a.Unasked/1e3}
 	if ms := stats.Round(a.Unasked-results.Overlap(at, unable...), 3); ms >= 1000 {
 		return ms
@@ -161,17 +162,17 @@ func MembersDown(s results.Summary) (all []results.MemberDown) {
 func memberDown(s results.Summary, m results.Part) results.MemberDown {
 	total := func(spans [][2]float64) float64 { return results.Overlap([2]float64{0, s.LoadEnd}, spans...) }
 	ends := func(spans [][2]float64) bool { return len(spans) > 0 && spans[len(spans)-1][1] >= s.LoadEnd }
-	unable := lasting(united(s.LoadEnd, m.Unable))
+	unable := longSpans(unionSpans(s.LoadEnd, m.Unable))
 	sure := surelyDown(s, m)
-	most := united(s.LoadEnd, sure, m.Possible)
+	most := unionSpans(s.LoadEnd, sure, m.Possible)
 	d := results.MemberDown{Member: m.Name, Length: total(sure), Lasted: ends(sure), PossiblyLasted: ends(most) && !ends(sure)}
 	outside := d.Length // its outages; it answers no reads there either
 	for i, a := range m.Absences {
 		if most = append(most, a.Widest); i < len(m.Outages) { // which come first
-			d.Reads, d.Unasked, outside = d.Reads+a.NoReads, d.Unasked+unasked(a, m.Unable), outside-1e3*(a.To-a.From)
+			d.Reads, d.Unasked, outside = d.Reads+a.NoReads, d.Unasked+unaskedMillis(a, m.Unable), outside-1e3*(a.To-a.From)
 		}
 	}
-	most = united(s.LoadEnd, most)
+	most = unionSpans(s.LoadEnd, most)
 	d.Possibly = stats.Round(total(most)-d.Length, 3)
 	if s.Outages.LocalReads && m.Reads != nil {
 		d.Reads = stats.Round(d.Reads+outside, 3)
@@ -180,11 +181,14 @@ func memberDown(s results.Summary, m results.Part) results.MemberDown {
 		d.Reads = 0
 	}
 	long := slices.DeleteFunc(slices.Clone(m.Outages), func(at [2]float64) bool { return at[1]-at[0] < 1 })
-	if brief := d.Length - total(united(s.LoadEnd, long, unable)); brief >= 1000 {
+	if brief := d.Length - total(unionSpans(s.LoadEnd, long, unable)); brief >= 1000 {
 		d.Brief = stats.Round(brief, 3)
 	}
 	if reads, writes := m.Reads.DownAtEnd(s.LoadEnd), m.Writes.DownAtEnd(s.LoadEnd); !d.Lasted && reads != writes {
-		d.Lacked = map[bool]string{true: "reads", false: "writes"}[reads]
+		d.Lacked = "writes"
+		if reads {
+			d.Lacked = "reads"
+		}
 	}
 	if Unprobed(s) && !ends(unable) {
 		d.Lasted, d.Lacked, d.PossiblyLasted = false, "", ends(most)
@@ -192,8 +196,8 @@ func memberDown(s results.Summary, m results.Part) results.MemberDown {
 	return d
 }
 
-// Unprobed reports whether only operations under locks asked the members, of which each names the member of its last
-// request. A simulated run has no prober.
+// Unprobed reports whether members received only operations under locks. Such an operation names only the member of its
+// last request, and a simulated run has no prober to make up for that.
 func Unprobed(s results.Summary) bool {
 	return s.Outages.LockWait >= 500 && s.Links.Backend == results.Simulated
 }

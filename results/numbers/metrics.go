@@ -10,9 +10,9 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// members returns what each member counted. Histograms, whose buckets a sample holds as
-// NAME_le_BOUND, become the quantiles NAME_p50 and NAME_p99 of all since the member's last start.
-func (r *Reading) members() map[string]map[string]results.Metric {
+// memberMetrics returns the metrics of each member. A sample holds histogram buckets as NAME_le_BOUND. They become the
+// quantiles NAME_p50 and NAME_p99, over the time since the member last started.
+func (r *Reading) memberMetrics() map[string]map[string]results.Metric {
 	out := map[string]map[string]results.Metric{}
 	for _, e := range r.H.Events {
 		if e.Kind != history.Metrics {
@@ -58,7 +58,7 @@ func foldHistograms(sample map[string]float64) map[string]float64 {
 	return out
 }
 
-func (r *Reading) load() results.Load {
+func (r *Reading) generatorLag() results.Load {
 	l := results.Load{Bound: Micros(r.Info.LagBound), Late: Micros(r.Info.LateBound)}
 	var lags, with, without []time.Duration
 	for _, o := range r.H.Rows() {
@@ -66,7 +66,7 @@ func (r *Reading) load() results.Load {
 			continue
 		}
 		lags = append(lags, o.Call-o.Due)
-		if r.measured(o) && o.Outcome == history.OK && r.phaseOf(o.Due, o.Return) == Before {
+		if r.isMeasured(o) && o.Outcome == history.OK && r.phaseOf(o.Due, o.Return) == Before {
 			with, without = append(with, o.Latency()), append(without, o.Return-o.Call)
 		}
 	}
@@ -79,8 +79,8 @@ func (r *Reading) load() results.Load {
 	return l
 }
 
-// host returns what the machine did between start and end of the load.
-func (r *Reading) host() map[string]results.Level {
+// hostMetrics returns the mean and maximum of each of the machine's metrics during the load.
+func (r *Reading) hostMetrics() map[string]results.Level {
 	sums, counts, out := map[string]float64{}, map[string]int{}, map[string]results.Level{}
 	for _, e := range r.H.Events {
 		if e.Kind != history.Noise || e.At < r.load0 || e.At > r.LoadEnd {

@@ -109,7 +109,7 @@ func newStrikeIndex(strikes []results.Strike) *strikeIndex {
 	return x
 }
 
-// explainMargin is how many seconds around an outage explain looks for faults at most, besides the outage's floor.
+// explainMargin is how far from an outage explain looks for faults, in seconds, in addition to the outage's floor.
 const explainMargin = 3
 
 // explain calls the function explain with only the strikes near the outage.

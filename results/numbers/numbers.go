@@ -15,20 +15,20 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// Numbers returns a summary that lacks only what is concluded from numbers and checks: the verdict,
-// the notes and the answer.
+// Numbers returns a summary with all numbers set. It lacks what is concluded from numbers and checks: the verdict, the
+// notes and the text of Summary.Answer.
 func (r *Reading) Numbers() results.Summary {
-	limit, basis := r.goodLimit()
+	limit, basis := r.sloLimit()
 	service := r.service()
 	info := r.Info
 	s := results.Summary{
 		Definitions: results.DefinitionsVersion,
 		Seed:        info.Seed, Words: nonNil(info.Words), Duration: info.Duration.Seconds(),
 		Ops: r.ops(), Latency: r.latency(), Throughput: r.throughput(limit),
-		Strikes: nonNil(r.strikes), Unavailability: r.unavailability(service), Leaders: r.leaders(), Outages: r.outages(r.gather(limit), service),
+		Strikes: nonNil(r.strikes), Unavailability: r.unavailability(service), Leaders: r.leaders(), Outages: r.outages(r.countLoad(limit), service),
 		Degradation: r.degradation(limit, basis), Stages: r.stages(), Errors: r.errors(), Kibishii: r.kibishii(), Kubernetes: r.kubernetes(),
-		Links: r.links(), Captured: r.captured(), Typed: r.typed(), Watch: r.watching(), Load: r.load(), Host: r.host(), Members: r.members(),
-		Phases: r.phases(), LoadEnd: r.Since(r.LoadEnd), Settle: r.settle(), Defragmentations: r.defragmentations(),
+		Links: r.links(), Captured: r.captureCounts(), Typed: r.typedCommands(), Watch: r.watchDelays(), Load: r.generatorLag(), Host: r.hostMetrics(), Members: r.memberMetrics(),
+		Phases: r.phases(), LoadEnd: r.Since(r.LoadEnd), Settle: r.settleTime(), Defragmentations: r.defragmentations(),
 	}
 	if r.FaultFrom >= 0 {
 		s.FaultFrom, s.FaultTo = new(r.Since(r.FaultFrom)), new(r.Since(r.faultTo))
@@ -37,7 +37,7 @@ func (r *Reading) Numbers() results.Summary {
 	s.Warmup, s.Resources = info.Warmup.Seconds(), r.resources(s.Members)
 	s.InFault, s.AtHeal = r.stretches(service, s.Leaders)
 	if s.Degradation != nil {
-		s.Degradation.Late = r.late(service.All.Service)
+		s.Degradation.Late = r.slowMedian(service.All.Service)
 	}
 	return s
 }
@@ -50,8 +50,8 @@ func nonNil[T any](s []T) []T {
 	return s
 }
 
-// typed returns the commands that people ran on hosts, in the order in which they began.
-func (r *Reading) typed() (all []results.Typed) {
+// typedCommands returns the commands that people ran on hosts, in the order in which they began.
+func (r *Reading) typedCommands() (all []results.Typed) {
 	for _, e := range r.H.Events {
 		if e.Kind != history.Typed {
 			continue
@@ -82,7 +82,7 @@ func (r *Reading) ops() results.Ops {
 	return o
 }
 
-// readStrikes combines what happened with what was planned; strike numbers are places in the plan.
+// readStrikes combines the recorded injections with the planned ones. A fault's number is its index in the plan.
 func (r *Reading) readStrikes() []results.Strike {
 	strikes := make([]results.Strike, len(r.Info.Planned))
 	for i, p := range r.Info.Planned {
@@ -111,10 +111,10 @@ func (r *Reading) readStrikes() []results.Strike {
 	return strikes
 }
 
-// verification is which ends of a strike were observed.
+// verification records whether a fault's injection and its heal were observed.
 type verification struct{ struck, healed bool }
 
-// Observed reports whether the strike with that number was observed in effect, and its heal.
+// Observed reports whether the fault with that number was observed in effect, and whether its heal was observed.
 func (r *Reading) Observed(strike int) (struck, healed bool) {
 	if v := r.seen[strike]; v != nil {
 		return v.struck, v.healed
@@ -163,9 +163,9 @@ func (r *Reading) phases() []results.PhaseAt {
 	return out
 }
 
-// settle returns how long the store took to settle after the last heal. That may lie long before
-// the load's end.
-func (r *Reading) settle() *float64 {
+// settleTime returns how many seconds the store took to settle after the last heal, or nil if it did not settle. The
+// heal may be long before the end of the load.
+func (r *Reading) settleTime() *float64 {
 	from := r.LoadEnd
 	if r.faultTo >= 0 {
 		from = r.faultTo

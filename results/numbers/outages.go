@@ -14,14 +14,13 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// A share of the load is the operations that belong to one part: of one client, through one member,
-// in one region.
-type share struct {
+// partCounts counts the operations of one client, member or region.
+type partCounts struct {
 	ops  results.Ops
 	good [3]results.Share // by phase
 }
 
-func (s *share) add(r *Reading, o *history.Row, rated, good bool) {
+func (s *partCounts) add(r *Reading, o *history.Row, rated, good bool) {
 	s.ops.Offered++
 	switch o.Outcome {
 	case history.OK:
@@ -40,21 +39,21 @@ func (s *share) add(r *Reading, o *history.Row, rated, good bool) {
 	}
 }
 
-// shares has what one pass over the load gathers of every part.
-type shares struct {
+// loadCounts holds the counts of all parts of the load.
+type loadCounts struct {
 	offered                   bool
-	clients, members, regions map[string]*share
+	clients, members, regions map[string]*partCounts
 	keepAlives, reads         bool          // there were some
 	lockWait                  time.Duration // the longest
 }
 
-// gather goes through the load once; limit is that within which an operation is good.
-func (r *Reading) gather(limit time.Duration) *shares {
-	s := &shares{
-		clients: map[string]*share{}, members: map[string]*share{}, regions: map[string]*share{},
+// countLoad counts the operations of every part in one pass. limit is the latency limit of the SLO.
+func (r *Reading) countLoad(limit time.Duration) *loadCounts {
+	s := &loadCounts{
+		clients: map[string]*partCounts{}, members: map[string]*partCounts{}, regions: map[string]*partCounts{},
 	}
 	for _, c := range r.Info.ClientsIn(r.H) {
-		s.clients[c] = &share{}
+		s.clients[c] = &partCounts{}
 	}
 	for i, o := range r.H.Rows() {
 		if o.Stage != history.Load {
@@ -66,55 +65,55 @@ func (r *Reading) gather(limit time.Duration) *shares {
 			s.keepAlives = s.keepAlives || op.Verb == history.KeepAlive
 		}
 		client, via := r.H.Hosts(i)
-		rated, good := r.measured(o) && !r.givenUp(o, limit), r.isGood(i, o, limit)
-		at(s.clients, client).add(r, o, rated, good)
+		rated, good := r.isMeasured(o) && !r.cancelledAtEnd(o, limit), r.withinSLO(i, o, limit)
+		countsFor(s.clients, client).add(r, o, rated, good)
 		if via != "" {
-			at(s.members, via).add(r, o, rated, good)
+			countsFor(s.members, via).add(r, o, rated, good)
 		}
 		if region := r.Info.Regions[client]; region != "" {
-			at(s.regions, region).add(r, o, rated, good)
+			countsFor(s.regions, region).add(r, o, rated, good)
 		}
 	}
 	return s
 }
 
 // outages returns the service of every part.
-func (r *Reading) outages(s *shares, service outage.Parts) results.Outages {
+func (r *Reading) outages(s *loadCounts, service outage.Parts) results.Outages {
 	out := results.Outages{Clients: []results.Part{}, Members: []results.Part{}, Regions: []results.Part{}, LocalReads: r.Info.LocalReads}
 	if !r.Loaded || !s.offered {
 		return out
 	}
 	if len(s.members) > 0 {
 		for _, m := range r.Info.Used {
-			at(s.members, m)
+			countsFor(s.members, m)
 		}
 	}
 	out.Reads, out.Writes = r.gap(service.All.Reads), r.gap(service.All.Writes)
 	out.Clients, out.Members, out.Regions = r.parts(s.clients, service.Clients), r.parts(s.members, service.Members), r.parts(s.regions, service.Regions)
-	leaderless, unread := r.unled(), r.unread(service.Members)
-	silent := r.down()
+	leaderless, unread := r.leaderlessSpans(), r.readGaps(service.Members)
+	silent := r.statusSilences()
 	for i := range out.Members {
 		m := &out.Members[i]
-		m.Kept = Millis(r.force.away.within(m.Name, r.at(m.At[0]), r.at(m.At[1])))
+		m.Kept = Millis(r.state.away.totalWithin(m.Name, r.at(m.At[0]), r.at(m.At[1])))
 		var down []Span
 		for _, s := range silent[m.Name] {
-			if r.Info.Leaderless && r.Info.LocalReads || r.killedIn(m.Name, s.Span) {
+			if (r.Info.Leaderless && r.Info.LocalReads) || r.killedIn(m.Name, s.Span) {
 				down = append(down, s.Span)
 			}
 		}
-		m.Unable = united(r.Since(r.end), r.seconds(r.force.out[m.Name]), leaderless, r.seconds(down))
+		m.Unable = unionSpans(r.Since(r.end), r.seconds(r.state.out[m.Name]), leaderless, r.seconds(down))
 		if at := slices.IndexFunc(service.Members, func(p outage.Part) bool { return p.Name == m.Name }); at >= 0 {
 			m.Absences = r.absences(service.Members[at], m.Unable, unread[m.Name])
 		}
 	}
-	out.NoMajority = r.seconds(r.force.away[anybody])
+	out.NoMajority = r.seconds(r.state.away[wholeCluster])
 	out.Exits = r.exits()
 	out.LockWait, out.KeepAlives = Millis(s.lockWait), s.keepAlives && !s.reads
 	return out
 }
 
-// killedIn reports whether a fault killed the member as that time without a status began, or in it. Such a member is
-// unable to serve until it has started.
+// killedIn reports whether a fault killed the member at the start of the span, or during it. The span is one in which
+// the member did not answer status requests. A killed member is unable to serve until it has started again.
 func (r *Reading) killedIn(member string, s Span) bool {
 	return !r.Info.Fronted && slices.ContainsFunc(r.H.Events, func(e history.Event) bool {
 		killed := e.Kind == history.Held && e.State == history.Dead && e.Subject == member
@@ -122,7 +121,7 @@ func (r *Reading) killedIn(member string, s Span) bool {
 	})
 }
 
-// exits returns the ends of processes under faults.
+// exits returns the processes that exited under faults.
 func (r *Reading) exits() (all []results.Exit) {
 	starting := map[string]bool{} // by member: it has not answered since its process ended
 	for _, e := range r.H.Events {
@@ -134,7 +133,7 @@ func (r *Reading) exits() (all []results.Exit) {
 		case e.Exited():
 			at := r.Since(e.At)
 			all = append(all, results.Exit{
-				Member: e.Subject, At: at, Why: e.Detail, AtStart: starting[e.Subject], Strike: r.troubling(e.Subject, at),
+				Member: e.Subject, At: at, Why: e.Detail, AtStart: starting[e.Subject], Strike: r.faultBehindExit(e.Subject, at),
 			})
 			r.blameDisk(&all[len(all)-1])
 			starting[e.Subject] = true
@@ -159,9 +158,10 @@ func (r *Reading) blameDisk(e *results.Exit) {
 	}
 }
 
-// troubling returns the one strike that had just restarted the member at the instant, or else had just begun to harm its
-// disk or process, or else harmed them then; nil if there is none, or several.
-func (r *Reading) troubling(member string, at float64) *int {
+// faultBehindExit returns the index of the node fault that best explains the member's exit at the given time. It
+// prefers a fault that had just restarted the member, then one that had just begun, then any active one. It returns nil
+// if none of these groups has exactly one fault.
+func (r *Reading) faultBehindExit(member string, at float64) *int {
 	var all, just []int
 	for i, k := range r.strikes {
 		if !k.InForce(at) || k.Clock || !slices.Contains(k.Troubled, member) {
@@ -188,14 +188,14 @@ func (r *Reading) seconds(spans []Span) (all [][2]float64) {
 	return all
 }
 
-func at(of map[string]*share, name string) *share {
+func countsFor(of map[string]*partCounts, name string) *partCounts {
 	if of[name] == nil {
-		of[name] = &share{}
+		of[name] = &partCounts{}
 	}
 	return of[name]
 }
 
-func (r *Reading) parts(of map[string]*share, service []outage.Part) []results.Part {
+func (r *Reading) parts(of map[string]*partCounts, service []outage.Part) []results.Part {
 	parts := []results.Part{}
 	for _, name := range slices.SortedFunc(maps.Keys(of), link.CompareHosts) {
 		p := results.Part{Name: name, Region: r.Info.Regions[name], Ops: of[name].ops, Good: r.byPhase(of[name].good)}
@@ -227,7 +227,7 @@ func (r *Reading) byPhase(by [3]results.Share) (out results.ByPhase[*results.Sha
 	return out
 }
 
-// stages counts what every stage offered.
+// stages counts the operations of each stage by outcome.
 func (r *Reading) stages() (s results.Stages) {
 	for _, o := range r.H.Rows() {
 		to := &s.Load
@@ -258,11 +258,11 @@ func (r *Reading) stages() (s results.Stages) {
 	return s
 }
 
-// errorsUpTo is how many errors a summary tells apart; ops.jsonl has all.
-const errorsUpTo = 50
+// maxErrorKinds is how many distinct errors a summary lists. ops.jsonl has all of them.
+const maxErrorKinds = 50
 
-// errors counts the errors of the load by their text and outcome, without the member that the
-// operation was sent through, which would make one error three.
+// errors counts the errors of the load by text and outcome. It strips the member's name from the text, so that the same
+// error from three members is one entry.
 func (r *Reading) errors() []results.ErrorCount {
 	type kind struct{ text, outcome string }
 	counts := map[kind]*results.ErrorCount{}
@@ -283,15 +283,15 @@ func (r *Reading) errors() []results.ErrorCount {
 		all = append(all, *c)
 	}
 	slices.SortFunc(all, results.ErrorCount.Compare)
-	if len(all) > errorsUpTo {
+	if len(all) > maxErrorKinds {
 		rest := results.ErrorCount{Text: "other errors, each rarer than those above", Via: map[string]int{}}
-		for _, c := range all[errorsUpTo:] {
+		for _, c := range all[maxErrorKinds:] {
 			rest.N += c.N
 			for m, n := range c.Via {
 				rest.Via[m] += n
 			}
 		}
-		all = append(all[:errorsUpTo:errorsUpTo], rest)
+		all = append(all[:maxErrorKinds:maxErrorKinds], rest)
 	}
 	return all
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// damagedUpTo is how many damaged paths a summary names.
-const damagedUpTo = 100
+// maxDamagedPaths is how many damaged paths a summary lists.
+const maxDamagedPaths = 100
 
 func (r *Reading) kibishii() *results.Kibishii {
 	if len(r.H.Passes) == 0 {
@@ -21,17 +21,17 @@ func (r *Reading) kibishii() *results.Kibishii {
 		p := &r.H.Passes[i]
 		k.Retries += p.Retries
 		if p.Command == "verify" {
-			count(&k.Verify, p.Outcome)
-			r.damage(k, p)
+			countOutcome(&k.Verify, p.Outcome)
+			r.addDamage(k, p)
 		} else {
-			count(&k.Generate, p.Outcome)
+			countOutcome(&k.Generate, p.Outcome)
 		}
 	}
 	r.passTimes(k)
 	return k
 }
 
-func count(c *results.PassCount, o history.Outcome) {
+func countOutcome(c *results.PassCount, o history.Outcome) {
 	switch o {
 	case history.OK:
 		c.OK++
@@ -42,7 +42,7 @@ func count(c *results.PassCount, o history.Outcome) {
 	}
 }
 
-func (r *Reading) damage(k *results.Kibishii, p *history.Pass) {
+func (r *Reading) addDamage(k *results.Kibishii, p *history.Pass) {
 	for _, n := range p.Nodes {
 		if n.State == "success" {
 			k.Files, k.Bytes = k.Files+n.Files, k.Bytes+n.Bytes
@@ -53,7 +53,7 @@ func (r *Reading) damage(k *results.Kibishii, p *history.Pass) {
 		for _, d := range n.Damage {
 			switch {
 			case slices.ContainsFunc(k.Damaged, func(x results.DamagedPath) bool { return x.Node == n.Node && x.Path == d.Path }):
-			case len(k.Damaged) < damagedUpTo:
+			case len(k.Damaged) < maxDamagedPaths:
 				k.Damaged = append(k.Damaged, results.DamagedPath{Node: n.Node, Path: d.Path, What: d.What, At: r.Since(p.Return)})
 			default:
 				k.DamagedMore++

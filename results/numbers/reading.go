@@ -10,8 +10,8 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// A Reading is a history with what all of the summary asks of it: when the load
-// began and ended, and between which instants faults were in effect.
+// Reading is a history together with the facts that all parts of the summary need: when the load began and ended, and
+// when faults were in effect.
 type Reading struct {
 	H    *history.History
 	Info Info
@@ -19,16 +19,16 @@ type Reading struct {
 	load0   time.Duration // start of the load, since the epoch; 0 where there was none
 	LoadEnd time.Duration
 	Loaded  bool
-	end     time.Duration // the last instant that the record speaks of
+	end     time.Duration // the last instant in the record
 
 	strikes            []results.Strike
 	seen               map[int]*verification // by strike
-	force              *force
-	served             *outage.Parts // what service judged
-	FaultFrom, faultTo time.Duration // since the epoch; -1 where nothing struck
+	state              *faultState
+	served             *outage.Parts // the cached result of service
+	FaultFrom, faultTo time.Duration // since the epoch; -1 if no fault was injected
 }
 
-// NewReading reads the history: the instants that all of its numbers refer to.
+// NewReading returns the Reading of a history. It finds the instants that all numbers refer to.
 func NewReading(h *history.History, info Info) *Reading {
 	h = h.Packed()
 	r := &Reading{H: h, Info: info, FaultFrom: -1, faultTo: -1}
@@ -44,36 +44,36 @@ func NewReading(h *history.History, info Info) *Reading {
 	}
 	r.LoadEnd = r.load0 + info.Duration
 	if at, ok := h.PhaseStart("drain"); ok {
-		// the runner may say so late, with a heal in progress: nothing was offered any more
+		// The runner may record the drain late if a heal is in progress, but no load was sent in that time.
 		r.LoadEnd = min(r.LoadEnd, at)
 	} else if r.end < r.LoadEnd {
 		r.LoadEnd = max(r.end, r.load0) // cut short in the middle of the load
 	}
 	r.strikes = r.readStrikes()
-	r.force = r.forces()
-	for i, did := range r.deeds() {
+	r.state = r.replayFaults()
+	for i, did := range r.faultActions() {
 		if i < len(r.strikes) {
 			r.strikes[i].Did = did
-			if r.Info.Fronted && !slices.Contains(r.force.members, did.Hosts[0]) && did.Did != results.Partitioned {
-				// It struck servers, not the members that it chose.
+			if r.Info.Fronted && !slices.Contains(r.state.members, did.Hosts[0]) && did.Did != results.Partitioned {
+				// It hit the front servers, not the members that it chose.
 				r.strikes[i].Detail = string(did.Did) + " " + strings.Join(did.Hosts, ", ")
 			}
 		}
 	}
-	for i, hosts := range r.linksOf() {
+	for i, hosts := range r.impairedHosts() {
 		if i < len(r.strikes) && len(hosts) > 0 {
 			r.strikes[i].LinksOf = hosts
 		}
 	}
-	for i, did := range r.force.strikes {
+	for i, did := range r.state.strikes {
 		if i >= len(r.strikes) {
-			continue // it did something, and was never said to be in effect
+			continue // it acted, but was never recorded as injected
 		}
-		r.strikes[i].Troubled, r.strikes[i].HarmedLeader = did.troubled, did.harmedLeader
-		r.strikes[i].TookLeader, r.strikes[i].Nothing = did.tookLeader, did.empty && !did.something
+		r.strikes[i].Troubled, r.strikes[i].HarmedLeader = did.faultedMembers, did.harmedLeader
+		r.strikes[i].TookLeader, r.strikes[i].Nothing = did.tookLeader, did.empty && !did.acted
 		r.strikes[i].Redundant, r.strikes[i].Clock, r.strikes[i].Clients = did.redundant, did.clock, did.clients
-		if did.felled > 0 {
-			r.strikes[i].Felled = new(r.Since(did.felled))
+		if did.exitedAt > 0 {
+			r.strikes[i].Felled = new(r.Since(did.exitedAt))
 		}
 		r.strikes[i].Restarted, r.strikes[i].TookMajority = did.restarted, did.tookMajority
 	}
@@ -96,15 +96,15 @@ func NewReading(h *history.History, info Info) *Reading {
 // measuredFrom returns when the warm-up ended; without one, when the load began.
 func (r *Reading) measuredFrom() time.Duration { return r.load0 + r.Info.Warmup }
 
-// measured reports whether the operation is of the load, and was not due in its warm-up.
-func (r *Reading) measured(o *history.Row) bool {
+// isMeasured reports whether the operation is of the load, and was not due in its warm-up.
+func (r *Reading) isMeasured(o *history.Row) bool {
 	return o.Stage == history.Load && (r.Info.Warmup == 0 || o.Due >= r.measuredFrom())
 }
 
-// Since is the instant in seconds since the start of the load, to the microsecond.
+// Since converts an instant to seconds since the start of the load, to the microsecond.
 func (r *Reading) Since(at time.Duration) float64 { return Seconds(at - r.load0) }
 
-// at returns the inverse of since.
+// at is the inverse of Since.
 func (r *Reading) at(s float64) time.Duration {
 	return r.load0 + time.Duration(s*1e6+0.5)*time.Microsecond
 }

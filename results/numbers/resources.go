@@ -34,7 +34,7 @@ func (r *Reading) resources(members map[string]map[string]results.Metric) *resul
 		}
 	}
 	var cpu time.Duration // whole numbers, whose sum does not depend on the order of the map
-	for _, counted := range r.increases() {
+	for _, counted := range r.counterIncreases() {
 		if seconds, ok := counted[metricCPU]; ok {
 			cpu += duration(seconds)
 			u.CPUTime = new(Millis(cpu))
@@ -49,9 +49,9 @@ func (r *Reading) resources(members map[string]map[string]results.Metric) *resul
 	return &u
 }
 
-// increases returns by how much each counter of each node rose during the load. The time between two samples counts by
-// the share of it that lies in the load. A node that was restarted counts from zero again.
-func (r *Reading) increases() map[string]map[string]float64 {
+// counterIncreases returns how much each counter of each node rose during the load. An interval between two samples
+// counts in proportion to its overlap with the load. A node that was restarted counts from zero again.
+func (r *Reading) counterIncreases() map[string]map[string]float64 {
 	all, last := map[string]map[string]float64{}, map[string]history.Event{}
 	for _, e := range r.H.Events {
 		if e.Kind != history.Metrics {

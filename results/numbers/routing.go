@@ -8,16 +8,17 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// Misdirected sets Through and Chance of the outages that may come of where clients sent their operations: few callers all end up
-// on a member that hangs, and reads and writes that alternate may fall into step with the turns of two members.
+// Misdirected sets Through and Chance on the outages that the routing of operations may explain. A few callers may all
+// end up on a member that hangs. Alternating reads and writes may also fall into step with a rotation between two
+// members.
 func (r *Reading) Misdirected(s results.Summary, all []results.Downtime) {
 	unavailable := map[string][][2]float64{}
 	for _, m := range s.Outages.Members {
-		unavailable[m.Name] = united(s.LoadEnd, m.Unable, m.Outages)
+		unavailable[m.Name] = unionSpans(s.LoadEnd, m.Unable, m.Outages)
 	}
-	for i, shares := range r.sentTo(all) {
+	for i, shares := range r.sharesByMember(all) {
 		d := all[i]
-		if m := chance(s, d, all); shares[m] > 0.4 {
+		if m := explainingMember(s, d, all); shares[m] > 0.4 {
 			all[i].Chance = m
 		}
 		away := func(m results.Part) float64 { return results.Overlap(d.Span(), unavailable[m.Name]...) }
@@ -27,7 +28,7 @@ func (r *Reading) Misdirected(s results.Summary, all []results.Downtime) {
 				to, sum = append(to, m.Name), sum+shares[m.Name]
 			}
 		}
-		if one := nearlyAll(shares); one != "" && results.Overlap(d.Span(), unavailable[one]...) > 0 {
+		if one := dominantMember(shares); one != "" && results.Overlap(d.Span(), unavailable[one]...) > 0 {
 			to, sum = []string{one}, shares[one]
 		}
 		up := func(m results.Part) bool { return !slices.Contains(to, m.Name) && 2*away(m) < d.Length }
@@ -36,7 +37,7 @@ func (r *Reading) Misdirected(s results.Summary, all []results.Downtime) {
 			k := s.Strikes[*d.Strike]
 			own = k.TookLeader || k.HarmedLeader || k.TookMajority
 		}
-		if !own && sum >= nearly && slices.ContainsFunc(s.Outages.Members, up) {
+		if !own && sum >= nearlyAllShare && slices.ContainsFunc(s.Outages.Members, up) {
 			if all[i].Through = to[0]; len(to) > 1 {
 				all[i].ThroughToo = to[1:]
 			}
@@ -44,21 +45,21 @@ func (r *Reading) Misdirected(s results.Summary, all []results.Downtime) {
 	}
 }
 
-// nearly is the share from which on operations are nearly all.
-const nearly = 0.8
+// nearlyAllShare is the smallest share of operations that counts as nearly all.
+const nearlyAllShare = 0.8
 
-// nearlyAll returns the member whose share is four fifths or more, or "".
-func nearlyAll(shares map[string]float64) string {
+// dominantMember returns the member whose share is four fifths or more, or "".
+func dominantMember(shares map[string]float64) string {
 	for member, share := range shares {
-		if share >= nearly {
+		if share >= nearlyAllShare {
 			return member
 		}
 	}
 	return ""
 }
 
-// sentTo returns for each outage of the load the shares of its operations by the member to which they were last sent.
-func (r *Reading) sentTo(all []results.Downtime) []map[string]float64 {
+// sharesByMember returns, for each outage of the load, the share of its operations that were last sent to each member.
+func (r *Reading) sharesByMember(all []results.Downtime) []map[string]float64 {
 	type whose struct{ of, kind string }
 	places := map[whose][]int{} // in order of time
 	for i, d := range all {
@@ -76,7 +77,7 @@ func (r *Reading) sentTo(all []results.Downtime) []map[string]float64 {
 			during = append(during, all[i].Span())
 		}
 	}
-	during = united(forever, during)
+	during = unionSpans(forever, during)
 	sent, due := make([]map[string]float64, len(all)), make([]float64, len(all))
 	count := func(w whose, at float64, via string) {
 		ends := func(i int, at float64) int { return cmp.Compare(all[i].To()-1e-7, at) } // the end is not in it
@@ -110,9 +111,9 @@ func (r *Reading) sentTo(all []results.Downtime) []map[string]float64 {
 	return sent
 }
 
-// chance returns the member whose outage may explain that of a client or region, if much was sent to it.
-func chance(s results.Summary, d results.Downtime, all []results.Downtime) (member string) {
-	uneven := func(i int) bool { return !evenly(s, s.Strikes[i]) }
+// explainingMember returns the member whose outage may explain that of a client or region, if much was sent to it.
+func explainingMember(s results.Summary, d results.Downtime, all []results.Downtime) (member string) {
+	uneven := func(i int) bool { return !treatsClientsAlike(s, s.Strikes[i]) }
 	if d.Scope == results.OfAll || d.Scope == results.OfMember || d.Strike == nil ||
 		uneven(*d.Strike) || slices.ContainsFunc(d.Others, uneven) {
 		return ""
@@ -129,7 +130,7 @@ func chance(s results.Summary, d results.Downtime, all []results.Downtime) (memb
 		}
 		member, down = m.Of, append(down, m.Span())
 	}
-	if down = united(forever, down); len(down) == 0 {
+	if down = unionSpans(forever, down); len(down) == 0 {
 		return ""
 	}
 	served := d.Answered+d.Late > 0 || down[0][0] < d.From-results.JustThen // so it does not depend on that member
@@ -147,13 +148,13 @@ func downFor(all []results.Downtime, of string) float64 {
 			spans = append(spans, d.Span())
 		}
 	}
-	return results.Overlap([2]float64{0, forever}, united(forever, spans)...)
+	return results.Overlap([2]float64{0, forever}, unionSpans(forever, spans)...)
 }
 
-// evenly reports whether the strike is known to have treated all clients alike.
-func evenly(s results.Summary, k results.Strike) bool {
+// treatsClientsAlike reports whether the strike is known to have treated all clients alike.
+func treatsClientsAlike(s results.Summary, k results.Strike) bool {
 	if k.Did == nil {
 		return !k.Clients && !k.Marked
 	}
-	return !slices.ContainsFunc(s.Outages.Clients, func(p results.Part) bool { return names(k.Did, p.Name) })
+	return !slices.ContainsFunc(s.Outages.Clients, func(p results.Part) bool { return singlesOut(k.Did, p.Name) })
 }

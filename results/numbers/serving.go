@@ -8,20 +8,20 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// A Span is a time, since the epoch.
+// Span is a time interval. Its ends are since the run's epoch.
 type Span struct{ From, To time.Duration }
 
 // A Silence is a time in which a member did not answer.
 type Silence struct {
 	Span
-	Few int // how often it was asked, where that is too seldom for an outage; else 0
+	Few int // the number of requests, if they were too few to show an outage; else 0
 }
 
-// Unanswered returns, by member, the times longer than an election timeout in which it did not answer those who
-// asked it. Where the record names nobody who did, it is when it did not answer when it was asked for its status.
+// Unanswered returns, by member, the spans longer than an election timeout in which it answered no client. If no
+// operation in the record names a member, it returns the spans in which members did not answer status requests.
 func (r *Reading) Unanswered() map[string][]Span {
 	spans := map[string][]Span{}
-	for member, all := range r.unanswered(0) {
+	for member, all := range r.memberSilences(0) {
 		for _, s := range all {
 			spans[member] = append(spans[member], s.Span)
 		}
@@ -29,11 +29,11 @@ func (r *Reading) Unanswered() map[string][]Span {
 	return spans
 }
 
-// unanswered is Unanswered, but for times that are no outage, and in which the member was asked less often than least.
-func (r *Reading) unanswered(least int) map[string][]Silence {
+// memberSilences is like Unanswered. It omits spans that are not outages and have fewer than least operations.
+func (r *Reading) memberSilences(least int) map[string][]Silence {
 	members := r.service().Members
 	if len(members) == 0 {
-		return r.down()
+		return r.statusSilences()
 	}
 	all := map[string][]Silence{}
 	for _, m := range members {
@@ -50,22 +50,23 @@ func (r *Reading) unanswered(least int) map[string][]Silence {
 	return all
 }
 
-// Silences returns, by member, when it answered no client for longer than an election timeout during
-// the load although no fault was active, or had been for an election timeout, and it was not defragmented.
+// Silences returns, by member, the unexplained spans of the load in which it answered no client for longer than an
+// election timeout. A span is explained by a fault that was active or had ended less than an election timeout before,
+// or by a defragmentation.
 func (r *Reading) Silences() map[string][]Silence {
-	all, upkeep := r.unanswered(3), r.defragmentations()
+	all, upkeep := r.memberSilences(3), r.defragmentations()
 	for member, spans := range all {
 		all[member] = slices.DeleteFunc(spans, func(s Silence) bool {
 			struck := r.FaultFrom >= 0 && s.From < r.faultTo+r.Info.ElectionTimeout && s.To > r.FaultFrom
-			struck = struck || defragmenting(upkeep, member, r.Since(s.From), r.Since(s.To)) != ""
+			struck = struck || defragmentingMember(upkeep, member, r.Since(s.From), r.Since(s.To)) != ""
 			return struck || s.From < r.load0 || s.From >= r.LoadEnd || s.To >= r.end || s.To-s.From <= r.Info.ElectionTimeout
 		})
 	}
 	return all
 }
 
-// down returns, by node, when it did not answer when it was asked for its status.
-func (r *Reading) down() map[string][]Silence {
+// statusSilences returns, by node, the spans in which it did not answer status requests.
+func (r *Reading) statusSilences() map[string][]Silence {
 	spans, since := map[string][]Silence{}, map[string]time.Duration{}
 	for _, e := range r.H.Events {
 		from, down := since[e.Subject]
@@ -85,13 +86,14 @@ func (r *Reading) down() map[string][]Silence {
 
 // kindOf returns whether operation i, whose row is o, counts among the "reads" or the "writes".
 func (r *Reading) kindOf(i int, o *history.Row) string {
-	if o.Kind == history.Read || !o.Plain() && r.H.At(i).Verb == history.KeepAlive {
+	if o.Kind == history.Read || (!o.Plain() && r.H.At(i).Verb == history.KeepAlive) {
 		return "reads"
 	}
 	return "writes"
 }
 
-// An Ending has the answers to the load next to its end, in seconds. Reads of a member's own state do not count.
+// Ending holds the times of the answers around the end of the load, in seconds. Reads from a member's local state do
+// not count.
 type Ending struct {
 	Last, Next float64 // before the end, and after it; 0 for none
 	Due        int     // operations that became due from Last on
@@ -100,7 +102,7 @@ type Ending struct {
 	Through map[[2]string]float64
 }
 
-// AroundEnd returns the ending.
+// AroundEnd returns the last answer before the end of the load, and the first answers after it.
 func (r *Reading) AroundEnd() Ending {
 	counts := func(o *history.Row) bool { return o.Stage == history.Load && !o.Serializable() }
 	end, before := Ending{Through: map[[2]string]float64{}}, r.load0
@@ -113,7 +115,7 @@ func (r *Reading) AroundEnd() Ending {
 		default:
 			end.Next = min(cmp.Or(end.Next, at), at)
 		}
-		if o.Return < r.LoadEnd || !counts(o) && !probe {
+		if o.Return < r.LoadEnd || (!counts(o) && !probe) {
 			continue
 		}
 		_, via := r.H.Hosts(i)

@@ -7,8 +7,8 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// united returns the times between 0 and the end that lie in any of the spans, in order.
-func united(end float64, spans ...[][2]float64) (all [][2]float64) {
+// unionSpans returns the times between 0 and the end that lie in any of the spans, in order.
+func unionSpans(end float64, spans ...[][2]float64) (all [][2]float64) {
 	earlier := func(a, b [2]float64) int { return cmp.Compare(a[0], b[0]) }
 	for _, at := range slices.SortedFunc(slices.Values(slices.Concat(spans...)), earlier) {
 		switch last, from, to := len(all)-1, max(0, at[0]), min(end, at[1]); {
@@ -22,8 +22,8 @@ func united(end float64, spans ...[][2]float64) (all [][2]float64) {
 	return all
 }
 
-// widened returns the span with those of the others that overlap it.
-func widened(at [2]float64, others [][2]float64) [2]float64 {
+// widenSpan extends the span to include the other spans that overlap it.
+func widenSpan(at [2]float64, others [][2]float64) [2]float64 {
 	wide := at
 	for _, o := range others {
 		if o[0] < at[1] && at[0] < o[1] {
@@ -33,8 +33,8 @@ func widened(at [2]float64, others [][2]float64) [2]float64 {
 	return wide
 }
 
-// lasting returns the spans of half a second or more; nil for none.
-func lasting(spans [][2]float64) (long [][2]float64) {
+// longSpans returns the spans of half a second or more; nil for none.
+func longSpans(spans [][2]float64) (long [][2]float64) {
 	for _, at := range spans {
 		if at[1]-at[0] >= results.JustThen {
 			long = append(long, at)

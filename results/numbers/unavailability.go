@@ -12,24 +12,24 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// service judges the load of all clients and members, once.
+// service returns the service of all clients and members. It caches the result.
 func (r *Reading) service() outage.Parts {
 	if r.served == nil {
-		r.served = new(r.judged(false))
+		r.served = new(r.judgeService(false))
 	}
 	return *r.served
 }
 
-// WithLockWaits returns the outages that all clients have if the waits for each other's locks count, the longest first.
+// WithLockWaits returns the outages of all clients together if waits for locks count as downtime, the longest first.
 func (r *Reading) WithLockWaits(s results.Summary) []results.Downtime {
-	all := DowntimesOf(s, results.OfAll, results.PartGap{Gap: r.gap(r.judged(true).All.Service)})
+	all := DowntimesOf(s, results.OfAll, results.PartGap{Gap: r.gap(r.judgeService(true).All.Service)})
 	all = slices.DeleteFunc(all, func(d results.Downtime) bool { return d.Possibly })
 	slices.SortStableFunc(all, func(a, b results.Downtime) int { return cmp.Compare(b.Length, a.Length) })
 	return all
 }
 
-// judged returns the service of all parts, with or without the time for which operations waited for a lock.
-func (r *Reading) judged(waits bool) outage.Parts {
+// judgeService returns the service of all parts. If waits is true, time spent waiting for a lock counts as latency.
+func (r *Reading) judgeService(waits bool) outage.Parts {
 	w := outage.Window{Begin: r.load0, Fault: r.LoadEnd, End: r.LoadEnd}
 	if r.FaultFrom >= 0 {
 		w.Fault = r.FaultFrom
@@ -45,7 +45,7 @@ func (r *Reading) judged(waits bool) outage.Parts {
 			load.Add(o)
 		}
 	}
-	for member, spans := range r.down() {
+	for member, spans := range r.statusSilences() {
 		if r.Info.Fronted { // the server beside a dead member may use the others
 			break
 		}
@@ -56,12 +56,12 @@ func (r *Reading) judged(waits bool) outage.Parts {
 	return load.Parts(w)
 }
 
-// TooRare reports whether operations were too rare to tell whether service was down, though the longest gap, of so
-// many milliseconds, is no outage.
+// TooRare reports whether operations were too rare to tell whether service was down. gap is the longest gap, in
+// milliseconds, of a run that had no outage.
 func (r *Reading) TooRare(gap float64) bool { return r.service().All.TooRare(duration(gap / 1e3)) }
 
-// LockTime returns the median milliseconds that the four or more requests of an operation under a lock took before any
-// fault; 0 without such operations. A gap of that length is no sign of trouble.
+// LockTime returns the median latency of operations under a lock before any fault, in milliseconds, or 0 if there were
+// none. Such an operation takes four or more requests, so a gap of that length is normal.
 func (r *Reading) LockTime() float64 {
 	var took []time.Duration
 	for i, o := range r.H.Rows() {
@@ -77,8 +77,8 @@ func (r *Reading) LockTime() float64 {
 	return Millis(stats.Quantile(stats.Ordered(took), 0.5))
 }
 
-// Rare returns "writes" or "reads" if these had no outage, and were too rare to tell: one of theirs would have had to
-// last more than twice as long as one of all operations. Else it returns "".
+// Rare returns "writes" or "reads" if that kind had no outage but was too rare to tell: its minimum outage length is
+// more than twice that of all operations. Otherwise it returns "".
 func (r *Reading) Rare() string {
 	all := r.service().All
 	for i, k := range []outage.Service{all.Writes, all.Reads} {
@@ -119,9 +119,9 @@ func (r *Reading) gap(s outage.Service) *results.Gap {
 	return g
 }
 
-// late returns the median latency of the operations that became due between the last outage and the heal,
-// in milliseconds, where nearly all of them took longer than an outage is at least: slow, but not down.
-func (r *Reading) late(all outage.Service) *float64 {
+// slowMedian returns the median latency, in milliseconds, of the operations due between the last outage and the heal.
+// It returns nil unless nearly all of them took at least the minimum outage length: the store was slow, but not down.
+func (r *Reading) slowMedian(all outage.Service) *float64 {
 	from := r.FaultFrom
 	if n := len(all.Outages); n > 0 {
 		from = max(from, all.Outages[n-1].To)
@@ -134,39 +134,39 @@ func (r *Reading) late(all outage.Service) *float64 {
 		}
 		latency := o.Latency()
 		if !o.Plain() {
-			latency -= r.H.At(i).Waited // for others, not for the store
+			latency -= r.H.At(i).Waited // it waited for other clients, not for the store
 		}
 		if took = append(took, latency); latency >= all.Floor {
 			continue
 		}
-		if quick++; quick > r.H.Len()/rarely {
+		if quick++; quick > r.H.Len()/quickOpRatio {
 			return nil
 		}
 	}
-	if len(took) < fewLate || quick > len(took)/rarely {
+	if len(took) < minSlowOps || quick > len(took)/quickOpRatio {
 		return nil
 	}
 	took = stats.Ordered(took)
 	return new(Millis(stats.Quantile(took, 0.5)))
 }
 
-// rarely is one in how many operations may be quick where nearly all are late.
-const rarely = 20
+// quickOpRatio limits the quick operations of a slow store to one in this many.
+const quickOpRatio = 20
 
-// fewLate is how many operations show at least that every one is slow.
-const fewLate = 20
+// minSlowOps is how many operations it takes to show that all are slow.
+const minSlowOps = 20
 
-// A felt is what a strike did to the service.
-type felt struct {
+// faultImpact is what a fault did to the service.
+type faultImpact struct {
 	outage.Stretch
 	took             time.Duration // to recover; at least that long if the stretch is an outage without an end
-	there, heal, own bool          // own: it belongs to the strike
+	there, heal, own bool          // own: the fault caused the stretch
 }
 
 func (r *Reading) unavailability(parts outage.Parts) results.Unavailability {
 	n, all := len(r.strikes), parts.All
 	u := results.Unavailability{Outages: []results.Outage{}, TTR: make([]*float64, n), Censored: make([]bool, n), Recoveries: make([]results.Recovery, n)}
-	if !r.Loaded || all.Asked == 0 { // silence is only silence where someone asked
+	if !r.Loaded || all.Asked == 0 { // without requests, silence shows nothing
 		return u
 	}
 	total := r.gap(all.Service)
@@ -200,14 +200,14 @@ func (r *Reading) unavailability(parts outage.Parts) results.Unavailability {
 			whole[i].Kind = "writes"
 		}
 	}
-	for i, shares := range r.sentTo(whole) {
-		u.Outages[i].Through = nearlyAll(shares)
+	for i, shares := range r.sharesByMember(whole) {
+		u.Outages[i].Through = dominantMember(shares)
 	}
-	u.Answered = r.answered(all.Outages)
-	for i, f := range r.felt(parts, index) {
+	u.Answered = r.answeredShare(all.Outages)
+	for i, f := range r.faultImpacts(parts, index) {
 		if f.there {
 			at := place[i]
-			u.Recoveries[at], u.TTR[at], u.Censored[at] = r.recovery(f, r.strikes[at], r.force.strikes[at], all.Floor)
+			u.Recoveries[at], u.TTR[at], u.Censored[at] = r.recovery(f, r.strikes[at], r.state.strikes[at], all.Floor)
 		}
 	}
 	return u
@@ -229,9 +229,10 @@ func (r *Reading) faults() (faults []outage.Fault, place []int) {
 	return faults, place
 }
 
-// answered returns the share of the operations due from the first outage to the last that was ever
-// acknowledged; nil where hardly any was in the outages themselves, which then lasted as long as they did.
-func (r *Reading) answered(outages []outage.Stretch) *float64 {
+// answeredShare returns the share of operations that were eventually acknowledged, of those due from the first outage
+// to the last. It returns nil if less than a third were acknowledged during the outages themselves, because their
+// length then describes them well.
+func (r *Reading) answeredShare(outages []outage.Stretch) *float64 {
 	due, ok := 0, 0
 	for _, o := range outages {
 		due, ok = due+o.Due, ok+o.Acked
@@ -252,8 +253,8 @@ func (r *Reading) answered(outages []outage.Stretch) *float64 {
 	return new(stats.Round(float64(ok)/float64(max(1, due)), 6))
 }
 
-// longestOf returns, for each fault, the longest stretch that ended after it acted and before the next did.
-func longestOf(faults []outage.Fault, all outage.Part) []outage.Stretch {
+// longestStretches returns, for each fault, the longest stretch that ended after it acted and before the next did.
+func longestStretches(faults []outage.Fault, all outage.Part) []outage.Stretch {
 	next, longest := 0, make([]outage.Stretch, len(faults))
 	for s := range all.Stretches() {
 		for next < len(faults) && faults[next].Acted < s.To {
@@ -266,11 +267,12 @@ func longestOf(faults []outage.Fault, all outage.Part) []outage.Stretch {
 	return longest
 }
 
-// felt returns, for each fault, the longest outage that belongs to it or that it prolonged, or the one that had not
-// ended when the load did; where there is none, the longest stretch that ended after it acted and before the next did.
-func (r *Reading) felt(parts outage.Parts, index *faultIndex) []felt {
+// faultImpacts returns, for each fault, the longest outage that it caused or prolonged. An outage that outlasted the
+// load takes precedence. For a fault without an outage, it returns the longest stretch that ended after the fault acted
+// and before the next one did.
+func (r *Reading) faultImpacts(parts outage.Parts, index *faultIndex) []faultImpact {
 	faults, outages := index.faults, parts.All.Outages
-	all, own, longest := make([]felt, len(faults)), slices.Clone(parts.All.Outages), longestOf(faults, parts.All)
+	all, own, longest := make([]faultImpact, len(faults)), slices.Clone(parts.All.Outages), longestStretches(faults, parts.All)
 	for _, s := range longest {
 		if s.Length() > 0 && !s.Outage {
 			own = append(own, s)
@@ -278,7 +280,7 @@ func (r *Reading) felt(parts outage.Parts, index *faultIndex) []felt {
 	}
 	for _, s := range own {
 		if c := index.causeOf(s, parts.All.Floor); c.Fault >= 0 {
-			f, most := felt{s, s.To - c.Since, true, c.Heal, true}, all[c.Fault]
+			f, most := faultImpact{s, s.To - c.Since, true, c.Heal, true}, all[c.Fault]
 			longer := f.took > most.took
 			if !s.Outage { // it counts as it is, after all outages
 				longer = outage.Longer(s, most.Stretch)
@@ -296,21 +298,21 @@ func (r *Reading) felt(parts outage.Parts, index *faultIndex) []felt {
 			if longest[i].Length() == 0 && i+1 < len(faults) {
 				longest[i] = longest[i+1] // they acted at almost the same time
 			}
-			all[i] = felt{Stretch: longest[i], took: longest[i].Length(), there: longest[i].Length() > 0}
+			all[i] = faultImpact{Stretch: longest[i], took: longest[i].Length(), there: longest[i].Length() > 0}
 		}
 		if n := sort.Search(len(outages), func(j int) bool { return outages[j].To > faults[i].Acted }); n < len(outages) {
 			o := outages[n]
-			longer := !own || !all[i].Open && o.From != all[i].From && o.To-faults[i].Acted > all[i].took
+			longer := !own || (!all[i].Open && o.From != all[i].From && o.To-faults[i].Acted > all[i].took)
 			if o.From < faults[i].Acted && longer {
-				all[i] = felt{Stretch: o, took: o.To - faults[i].Acted, there: true}
+				all[i] = faultImpact{Stretch: o, took: o.To - faults[i].Acted, there: true}
 			}
 		}
 	}
 	return all
 }
 
-// recovery says how service came back from a strike.
-func (r *Reading) recovery(f felt, k results.Strike, did *effect, floor time.Duration) (back results.Recovery, ttr *float64, censored bool) {
+// recovery returns how service came back after a fault, and the time to recover. censored is true if it never did.
+func (r *Reading) recovery(f faultImpact, k results.Strike, did *faultEffect, floor time.Duration) (back results.Recovery, ttr *float64, censored bool) {
 	healed := outage.Never
 	if k.Healed != nil {
 		healed = r.at(*k.Healed)
@@ -325,39 +327,39 @@ func (r *Reading) recovery(f felt, k results.Strike, did *effect, floor time.Dur
 	}
 	switch {
 	case f.Open && f.Outage, f.Open && f.Length() >= floor/3 && f.From-cause <= floor:
-		// no ordinary wait is as long; but a short one long after the strike says nothing of it
+		// No ordinary wait is this long. A short wait long after the fault says nothing about the fault.
 		back.Kind = results.NotRecovered
 		return back, nil, true
 	case !f.Outage:
 		back.Kind, back.Took = results.RecoveredNoOutage, new(Millis(f.Length()))
 	case f.heal:
 		back.Kind, back.AfterHeal = results.RecoveredFromHeal, back.Took // which may have begun long after the heal
-	case f.To > healed && !r.byItself(k, f.To, did):
+	case f.To > healed && !r.recoveredWithoutHeal(k, f.To, did):
 		back.Kind, back.AfterHeal = results.RecoveredAfterHeal, new(Millis(f.To-healed))
 	}
 	return back, back.Took, false
 }
 
-// seenLeading is how long after a member leads that may be observed.
-const seenLeading = 250 * time.Millisecond
+// leaderDetectionLag is how long it may take to observe a new leader.
+const leaderDetectionLag = 250 * time.Millisecond
 
-// byItself reports whether service came back at the instant by members that the strike had left a
-// majority, so that it needed no heal. Where it acted on something else than members and links, a disk say,
-// it is by another leader.
-func (r *Reading) byItself(k results.Strike, at time.Duration, did *effect) bool {
-	leader := r.leaderAt(at + seenLeading)
+// recoveredWithoutHeal reports whether the service that came back at the given time came from members that kept a
+// majority under the fault. For a fault that acted on neither members nor links, it reports whether the leader changed.
+func (r *Reading) recoveredWithoutHeal(k results.Strike, at time.Duration, did *faultEffect) bool {
+	leader := r.leaderAt(at + leaderDetectionLag)
 	switch {
-	case did == nil || !did.something:
+	case did == nil || !did.acted:
 		return leader != r.leaderAt(r.at(*k.Acted))
 	case r.Info.Leaderless || leader == "":
-		return len(did.could) > 0
+		return len(did.couldServe) > 0
 	}
-	return slices.Contains(did.could, leader)
+	return slices.Contains(did.couldServe, leader)
 }
 
-// stretches returns the service from the first strike to the last heal, at most to the end of the load, and
-// from then until the load ends; leaders also count that come while the cluster settles. The first is nil
-// where nothing struck, the second where nothing was healed before the load ended.
+// stretches returns the service in two periods. inFault runs from the first fault to the last heal, or to the end of
+// the load if that is earlier. atHeal runs from the last heal to the end of the load, and also counts leader changes
+// while the cluster settles. Both are nil if no fault was injected. atHeal is nil if the last heal did not precede the
+// end of the load.
 func (r *Reading) stretches(parts outage.Parts, l results.Leaders) (inFault, atHeal *results.Stretch) {
 	if !r.Loaded || r.FaultFrom < 0 {
 		return nil, nil
@@ -377,7 +379,7 @@ func (r *Reading) stretches(parts outage.Parts, l results.Leaders) (inFault, atH
 	stretch := func(s outage.Stretch, from, to time.Duration, changes int) *results.Stretch {
 		return &results.Stretch{
 			LongestGap: Millis(s.Length()), Lasted: s.Open && s.Length() > r.Info.ElectionTimeout, Changes: changes,
-			Unasked: s.Length() == 0 && !r.asked(from, to),
+			Unasked: s.Length() == 0 && !r.anyOpDue(from, to),
 		}
 	}
 	inFault = stretch(during, r.FaultFrom, to, changesBetween(l, r.Since(r.FaultFrom), r.Since(r.faultTo)))
@@ -387,8 +389,8 @@ func (r *Reading) stretches(parts outage.Parts, l results.Leaders) (inFault, atH
 	return inFault, atHeal
 }
 
-// asked reports whether an operation of the load became due in that time.
-func (r *Reading) asked(from, to time.Duration) bool {
+// anyOpDue reports whether an operation of the load became due in that time.
+func (r *Reading) anyOpDue(from, to time.Duration) bool {
 	for _, o := range r.H.Rows() {
 		if o.Stage == history.Load && o.Due >= from && o.Due < to {
 			return true

@@ -17,11 +17,11 @@ type Delay struct {
 	Late           time.Duration // from then until the stream had the event, or ended
 }
 
-// Delays returns how late each event was whose write, or revocation of a lease, was acknowledged after the stream was first
-// opened, in the order in which the streams received them, and last those that never came. Where a cluster was
-// made anew and gave out revisions again, they name no writes, and there is nothing to tell.
+// Delays returns the delay of each watch event whose write or lease revocation was acknowledged after the stream was
+// first opened. Events are in the order received, followed by those that never arrived. It returns nil if the cluster
+// was rebuilt, because reused revisions do not identify writes.
 func (r *Reading) Delays() (all []Delay) {
-	if len(r.H.Notices) == 0 || r.salvaged() {
+	if len(r.H.Notices) == 0 || r.wasRebuilt() {
 		return nil
 	}
 	acked := map[int64]time.Duration{}                                   // by revision
@@ -49,13 +49,13 @@ func (r *Reading) Delays() (all []Delay) {
 	for _, n := range r.H.Notices {
 		revoke(n.Changes)
 	}
-	streams := map[string]*watched{}
+	streams := map[string]*streamProgress{}
 	var names []string
 	for i := range r.H.Notices {
 		n := &r.H.Notices[i]
 		s := streams[n.Stream]
 		if s == nil {
-			s = &watched{opened: n.At}
+			s = &streamProgress{opened: n.At}
 			streams[n.Stream] = s
 			names = append(names, n.Stream)
 		}
@@ -64,7 +64,7 @@ func (r *Reading) Delays() (all []Delay) {
 				all = append(all, Delay{n.Stream, n.Member, at, max(0, n.At-at)})
 			}
 		}
-		s.take(n)
+		s.advance(n)
 	}
 	account := slices.DeleteFunc(slices.Clone(r.H.Changes), func(c history.Change) bool { return acked[c.Revision] == 0 })
 	slices.SortFunc(account, byRevision)
@@ -73,7 +73,7 @@ func (r *Reading) Delays() (all []Delay) {
 		s := streams[name]
 		from, _ := slices.BinarySearchFunc(account, s.next, func(c history.Change, next int64) int { return cmp.Compare(c.Revision, next) })
 		for _, c := range account[from:] {
-			if at := acked[c.Revision]; at >= s.opened && (c.Key == s.key || s.prefix && strings.HasPrefix(c.Key, s.key)) {
+			if at := acked[c.Revision]; at >= s.opened && (c.Key == s.key || (s.prefix && strings.HasPrefix(c.Key, s.key))) {
 				all = append(all, Delay{Stream: name, Acked: at, Late: max(0, s.end-at)})
 			}
 		}
@@ -85,15 +85,15 @@ func byRevision(a, b history.Change) int {
 	return cmp.Or(cmp.Compare(a.Revision, b.Revision), strings.Compare(a.Key, b.Key))
 }
 
-// watched is how far a stream is.
-type watched struct {
+// streamProgress tracks how far a watch stream has got.
+type streamProgress struct {
 	key         string
 	prefix      bool
 	opened, end time.Duration
 	next        int64 // the first revision that it lacks; 0 where none was named yet
 }
 
-func (s *watched) take(n *history.Notice) {
+func (s *streamProgress) advance(n *history.Notice) {
 	s.end = n.At
 	switch n.Kind {
 	case history.WatchOpened:
@@ -128,8 +128,8 @@ func (r *Reading) waitedOn(d Delay) string {
 	return member
 }
 
-// watching returns how late watchers were; nil where no stream was to have an event.
-func (r *Reading) watching() *results.Watching {
+// watchDelays returns the statistics of watch delays, or nil if no stream expected an event.
+func (r *Reading) watchDelays() *results.Watching {
 	all := r.Delays()
 	if len(all) == 0 {
 		return nil
@@ -150,7 +150,7 @@ func (r *Reading) watching() *results.Watching {
 		if d.Late > worst.Late {
 			worst = d
 		}
-		if d.Member == "" { // no quantile may be the better for an event that never came
+		if d.Member == "" { // a missing event must not improve any quantile
 			w.Missing++
 			d.Late = max(d.Late, latest)
 		}
