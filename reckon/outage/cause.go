@@ -5,50 +5,57 @@ import (
 	"time"
 )
 
-// Never is when something happens that does not.
+// Never is the time of an event that does not happen.
 const Never = time.Duration(1<<63 - 1)
 
-// A Fault is what a cause is looked for among.
+// Fault is an injected fault, as a candidate for the cause of an outage.
 type Fault struct {
 	Acted, Healed time.Duration // since the run's epoch; Healed may be Never
-	// Leader: it took the leader from a majority: killed or paused it, or cut it off.
+	// Leader is true if the fault killed or paused the leader, or cut it off from a majority.
 	Leader bool
-	// Majority: a majority ran and was connected before it, and none after.
+	// Majority is true if a majority was running and connected before the fault, and none was after it.
 	Majority bool
-	// Harmed: it harmed the leader's disk or process without stopping it.
+	// Harmed is true if the fault hit the leader's disk or process without stopping it.
 	Harmed bool
-	// Felled is when a member exited under it, and left no majority or no leader; 0 for never.
+	// Felled is when a member exited under the fault, leaving no majority or no leader. It is 0 if none did.
 	Felled time.Duration
-	// Redundant: other faults did all that it did, so it is the cause of nothing.
+	// Redundant is true if other faults did everything that this one did. Such a fault is never a cause.
 	Redundant bool
-	// Mild: it stops nobody, as a wrong clock does, so it is the cause only where no other fault is in force or near.
+	// Mild is true if the fault stops no member, like a wrong clock. Such a fault is the cause only if no other fault
+	// is active or near.
 	Mild bool
 }
 
-// A Cause is what an outage belongs to.
+// Cause is the fault or heal that an outage is attributed to.
 type Cause struct {
-	Fault int  // its place among the faults; -1 where there is none
-	Heal  bool // not the fault itself but its heal
-	// Since is when the cause acted, and from when on the time to recover counts: the beginning of the
-	// outage where that came more than a floor later.
+	Fault int  // index into the faults; -1 if there is no cause
+	Heal  bool // the cause is the fault's heal, not the fault itself
+	// Since is when the time to recover starts. That is when the cause acted, or the start of the outage if it began
+	// more than a floor later.
 	Since time.Duration
 }
 
-// CauseOf returns what an outage belongs to that began at the instant: of the faults that acted within half
-// a floor of it, the last one that took the leader from a majority, or else under which a member exited then, or else
-// that harmed the leader; else the last that acted before it
-// (one in force first), or the first after; else the last that is still in force half a floor later; else the last that was healed.
-// The faults are in the order in which they acted.
+// CauseOf returns the cause of an outage that began at begin. The faults must be in the order in which they acted.
+// floor is the minimum outage length, and "near" means within half a floor of begin. The cause is the first of these
+// that exists:
 //
-// Why half a floor on both sides: an operation that is under way as a leader is killed, or as a heal causes an
-// election, began before that, and the load cannot tell two faults apart that act at almost the same time.
+//  1. the last near fault that separated the leader from a majority
+//  2. the last fault under which a member exited near begin
+//  3. a near fault that hit the leader's disk or process
+//  4. the last near fault that acted before begin, preferring one that is still active
+//  5. the first near fault that acted after begin
+//  6. the last earlier fault that is still active half a floor after begin
+//  7. the last heal
 //
-// A fault that acts during an outage may prolong it, and does not own it.
+// The margin extends both ways, because an operation that is in flight when a leader is killed, or when a heal causes
+// an election, began earlier. The load also cannot tell apart two faults that act at almost the same time.
+//
+// A fault that acts later in an outage may prolong it, but is not its cause.
 func CauseOf(begin time.Duration, faults []Fault, floor time.Duration) Cause {
 	leader, felled, harmed, last, next, force, healed := -1, -1, -1, -1, -1, -1, -1
 	others := slices.ContainsFunc(faults, func(f Fault) bool { return !f.Mild && f.Acted-floor/2 <= begin && begin-floor/2 <= f.Healed })
 	for i, f := range faults {
-		if f.Redundant || f.Mild && others {
+		if f.Redundant || (f.Mild && others) {
 			continue
 		}
 		switch near := (f.Acted - begin).Abs() <= floor/2; {
@@ -90,8 +97,9 @@ func CauseOf(begin time.Duration, faults []Fault, floor time.Duration) Cause {
 	return c
 }
 
-// Began returns where to look for the cause of an outage of the load: at its beginning or, where the load had paused, at a
-// fault that took the leader or the majority in that pause and was still in force. No service was seen in between.
+// Began returns the time at which to look for the cause of an outage of the load. That is normally from, the start of
+// the outage. The load may have paused just before, so that no service was observed. If a fault took the leader or the
+// majority in that pause and was still active, Began returns when that fault acted.
 func Began(from, pause time.Duration, faults []Fault) time.Duration {
 	for _, f := range faults {
 		if (f.Leader || f.Majority) && from-pause < f.Acted && f.Acted < from && from < f.Healed {

@@ -9,80 +9,80 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// few is how many operations became due at least in what was possibly an outage.
-const few = 3
+// minPossibleOps is how many operations must become due in a stretch for it to be a possible outage.
+const minPossibleOps = 3
 
-// enough is how many failures in a row show that a member is down, however seldom it is asked.
-const enough = 5
+// minFailures is how many failures in a row show that a member is down, however seldom it is asked.
+const minFailures = 5
 
-// service judges the operations of a part of the load. Closed: callers wait for each answer before they ask again, so
-// one operation that waits is evidence.
-func (i instants) service(w Window, closed bool) (Service, iter.Seq[Stretch]) {
-	m := i.marks().of(w)
+// service judges the operations of a part of the load. In a closed loop, callers wait for each answer before they send
+// again, so a single waiting operation is enough evidence.
+func (i opTimes) service(w Window, closed bool) (Service, iter.Seq[Stretch]) {
+	m := i.marks().inWindow(w)
 	s := Service{Asked: m.countDue()}
 	if s.Asked == 0 {
 		return s, m.stretches(w.End)
 	}
 	s.Floor, s.Ten = m.floor(w)
-	least := rare
+	least := minOutageOps
 	if closed {
 		least = 1
 	}
 	judged := func(yield func(Stretch) bool) {
 		for x := range m.stretches(w.End) {
 			if x.Length() >= s.Floor {
-				x.Outage = x.Due >= least && (i.silent(x) || 2*i.lost(x) >= x.Due)
-				x.Possibly = x.Due < least && x.Due >= few && x.Acked == 0
+				x.Outage = x.Due >= least && (i.hasSilence(x) || 2*i.countLost(x) >= x.Due)
+				x.Possibly = x.Due < least && x.Due >= minPossibleOps && x.Acked == 0
 				if x.Slow = x.Due >= least && !x.Outage; x.Slow {
-					x.Lost = i.lost(x)
+					x.Lost = i.countLost(x)
 				}
 			}
 			if (x.Outage || x.Possibly) && !closed {
-				x.Idle, x.Unseen = i.pauses(x, max(unasked, s.Ten/2))
+				x.Idle, x.Unseen = i.pauses(x, max(minIdle, s.Ten/2))
 			}
 			if !yield(x) {
 				return
 			}
 		}
 	}
-	s.gather(judged)
+	s.addStretches(judged)
 	return s, judged
 }
 
-// pauses returns for how long no operation became due in the stretch, and just before it; pauses shorter than least do not
+// pauses returns how long no operation became due in the stretch, and just before it. Pauses shorter than least do not
 // count.
-func (i instants) pauses(s Stretch, least time.Duration) (in, before time.Duration) {
+func (i opTimes) pauses(s Stretch, least time.Duration) (in, before time.Duration) {
 	long := func(from, to time.Duration) time.Duration {
 		if to-from < least {
 			return 0
 		}
 		return to - from
 	}
-	if earlier := i.due.before(due(s.From)); len(earlier) > 0 {
-		before = long(instant(earlier[len(earlier)-1]), s.From)
+	if earlier := i.due.before(dueMark(s.From)); len(earlier) > 0 {
+		before = long(markTime(earlier[len(earlier)-1]), s.From)
 	}
 	last := s.From
 	for _, m := range i.due.between(s.From, s.To) {
-		in, last = in+long(last, instant(m)), instant(m)
+		in, last = in+long(last, markTime(m)), markTime(m)
 	}
 	return in + long(last, s.To), before
 }
 
-// silent reports whether nothing was acknowledged for half a second of the stretch.
-func (i instants) silent(s Stretch) bool {
+// hasSilence reports whether the stretch has half a second in which nothing was acknowledged.
+func (i opTimes) hasSilence(s Stretch) bool {
 	last := s.From
 	for _, m := range i.acknowledged.between(s.From, s.To) {
-		if instant(m)-last >= settled {
+		if markTime(m)-last >= minOutage {
 			return true
 		}
-		last = instant(m)
+		last = markTime(m)
 	}
-	return s.To-last >= settled
+	return s.To-last >= minOutage
 }
 
-// lost returns how many operations became due in the stretch that were never acknowledged.
-func (i instants) lost(s Stretch) (n int) {
-	for _, f := range i.failed(s.From, s.To) {
+// countLost counts the operations that became due in the stretch and were never acknowledged.
+func (i opTimes) countLost(s Stretch) (n int) {
+	for _, f := range i.failuresBetween(s.From, s.To) {
 		if f.lost {
 			n++
 		}
@@ -90,8 +90,8 @@ func (i instants) lost(s Stretch) (n int) {
 	return n
 }
 
-// gather sorts out what the stretches were.
-func (s *Service) gather(all iter.Seq[Stretch]) {
+// addStretches sorts the stretches into outages, possible outages and slow stretches, and finds the longest.
+func (s *Service) addStretches(all iter.Seq[Stretch]) {
 	for x := range all {
 		if x.Outage {
 			s.Outages = append(s.Outages, x)
@@ -106,8 +106,8 @@ func (s *Service) gather(all iter.Seq[Stretch]) {
 	}
 }
 
-// Longer reports whether the first stretch is to be named rather than the second: an outage before all others, then
-// the longer one.
+// Longer reports whether stretch a ranks above stretch b. An outage ranks above any other stretch. Otherwise the longer
+// one does.
 func Longer(a, b Stretch) bool {
 	if a.Outage != b.Outage {
 		return a.Outage
@@ -115,50 +115,51 @@ func Longer(a, b Stretch) bool {
 	return a.Length() > b.Length()
 }
 
-// member returns the service through a member, and that of its reads and writes.
-func (l *Load) member(name string, k *kinds, w Window) Part {
+// judgeMember returns the service through a member, and that of its reads and writes.
+func (l *Load) judgeMember(name string, k *opsByKind, w Window) Part {
 	reads, writes := k.of[history.Read], k.of[history.Write]
 	p := Part{Name: name}
-	p.Reads, _ = questions{reads, writes.acknowledged, k.down, l.unnamed}.service(w)
-	p.Writes, p.all = questions{writes, reads.acknowledged, k.down, l.unnamed}.service(w)
+	p.Reads, _ = memberRequests{reads, writes.acknowledged, k.down, l.unnamed}.service(w)
+	p.Writes, p.all = memberRequests{writes, reads.acknowledged, k.down, l.unnamed}.service(w)
 	if p.Service = p.Writes; !l.LocalReads || p.Writes.Asked == 0 { // a prober may write once the load has ended
-		p.Service, p.all = questions{reads.with(writes), nil, k.down, l.unnamed}.service(w)
+		p.Service, p.all = memberRequests{reads.mergedWith(writes), nil, k.down, l.unnamed}.service(w)
 	}
 	return p
 }
 
-// questions are what a member was asked: it is down from its last answer to its next if it fails to answer in between.
-type questions struct {
-	instants
+// memberRequests holds the requests that a member was sent. If it fails to answer one, it is down from its previous
+// answer to its next.
+type memberRequests struct {
+	opTimes
 	others marks              // its answers to other operations
 	down   [][2]time.Duration // when it did not answer when asked for its status
 	// unnamed has the operations that failed and name no member, as when a client program did not answer in time.
-	unnamed instants
+	unnamed opTimes
 }
 
-func (q questions) service(w Window) (Service, iter.Seq[Stretch]) {
+func (q memberRequests) service(w Window) (Service, iter.Seq[Stretch]) {
 	asked := q.due.between(w.Begin, w.End)
 	s := Service{Asked: len(asked), OfMember: true}
 	if s.Asked == 0 {
 		return s, func(func(Stretch) bool) {}
 	}
-	first := q.acknowledged.between(w.Begin, w.End).answer(w.End)
+	first := q.acknowledged.between(w.Begin, w.End).firstAck(w.End)
 	calm := min(w.Fault, w.Begin+(w.End-w.Begin)/3)
-	s.Floor = ordinary(q.silences(first, calm))
-	if s.Ten = rare * (w.End - w.Begin) / time.Duration(s.Asked); first < calm {
-		if n := len(q.due.between(first, calm)); n >= fewCalm {
-			s.Ten = rare * (calm - first) / time.Duration(n)
+	s.Floor = baselineFloor(q.silences(first, calm))
+	if s.Ten = minOutageOps * (w.End - w.Begin) / time.Duration(s.Asked); first < calm {
+		if n := len(q.due.between(first, calm)); n >= minBaselineOps {
+			s.Ten = minOutageOps * (calm - first) / time.Duration(n)
 		}
 	}
 	from := w.Begin
-	if at := min(w.Fault, first); at < w.End && at-instant(asked[0]) <= connecting {
+	if at := min(w.Fault, first); at < w.End && at-markTime(asked[0]) <= connectGrace {
 		from = at
 	}
 	judged := func(yield func(Stretch) bool) {
 		for x := range q.silences(from, w.End) {
 			if x.Length() >= s.Floor {
-				failed := len(q.failed(x.From, x.To))
-				x.Outage = failed >= enough || failed >= few && x.Length() >= s.Ten || len(q.unreachable(x)) > 0
+				failed := len(q.failuresBetween(x.From, x.To))
+				x.Outage = failed >= minFailures || (failed >= minPossibleOps && x.Length() >= s.Ten) || len(q.statusFailures(x)) > 0
 				x.Possibly = failed > 0 && !x.Outage
 			}
 			if !yield(x) {
@@ -166,30 +167,30 @@ func (q questions) service(w Window) (Service, iter.Seq[Stretch]) {
 			}
 		}
 	}
-	if s.gather(judged); s.Longest == (Stretch{}) { // it was asked only while clients connected
+	if s.addStretches(judged); s.Longest == (Stretch{}) { // it was asked only while clients were connecting
 		return Service{}, judged
 	}
 	return s, judged
 }
 
-// silences yields the times between two answers: all of it where the member failed to answer, else from when an
-// operation became due, if any did.
-func (q questions) silences(from, to time.Duration) iter.Seq[Stretch] {
+// silences yields the gaps between the member's answers. If the member failed to answer in a gap, the gap is narrowed
+// by narrowSilence. Otherwise it begins when an operation became due, and is skipped if none did.
+func (q memberRequests) silences(from, to time.Duration) iter.Seq[Stretch] {
 	return func(yield func(Stretch) bool) {
 		asked, answers := q.due.between(from, to), q.acknowledged.between(from, to)
 		for last := from; last < to; {
 			s := Stretch{From: last, To: to, Open: len(answers) == 0}
 			if !s.Open {
-				s.To, answers = instant(answers[0]), answers[1:]
+				s.To, answers = markTime(answers[0]), answers[1:]
 			}
-			last, s.Due = s.To, len(asked.before(returned(s.To)))
+			last, s.Due = s.To, len(asked.before(ackMark(s.To)))
 			due := asked[:s.Due]
 			asked = asked[s.Due:]
-			switch failed, down := q.failed(s.From, s.To), q.unreachable(s); {
+			switch failed, down := q.failuresBetween(s.From, s.To), q.statusFailures(s); {
 			case len(failed) > 0 || len(down) > 0:
-				s = q.narrowed(s, failed, down)
+				s = q.narrowSilence(s, failed, down)
 			case len(due) > 0:
-				s.From = instant(due[0])
+				s.From = markTime(due[0])
 			default:
 				continue
 			}
@@ -200,11 +201,11 @@ func (q questions) silences(from, to time.Duration) iter.Seq[Stretch] {
 	}
 }
 
-// unreachable returns the times in the stretch at which the member did not answer when asked for its status. One that
-// begins as the answer is on its way, and outlasts that, belongs to the next stretch.
-func (q questions) unreachable(s Stretch) (all [][2]time.Duration) {
+// statusFailures returns the spans that overlap the stretch in which the member did not answer status requests. A span
+// that begins while the stretch's closing answer is in transit, and outlasts it, belongs to the next stretch.
+func (q memberRequests) statusFailures(s Stretch) (all [][2]time.Duration) {
 	for _, d := range q.down {
-		next := !s.Open && d[0] > s.To-onItsWay && d[1] > s.To
+		next := !s.Open && d[0] > s.To-maxResponseTransit && d[1] > s.To
 		if d[0] < s.To && s.From < d[1] && !next {
 			all = append(all, d)
 		}
@@ -212,61 +213,62 @@ func (q questions) unreachable(s Stretch) (all [][2]time.Duration) {
 	return all
 }
 
-// narrowed returns the part of the silence in which the member answered nothing else either: from its last answer
-// before the first failure, to its next one after the last. Where nobody asks it for a second before or after, its
-// status is its answer; an operation that failed and names no member may have asked it.
-func (q questions) narrowed(s Stretch, failed []failure, down [][2]time.Duration) Stretch {
+// narrowSilence returns the part of the silence in which the member answered nothing else either. That runs from its
+// last answer before the first failure to its next answer after the last failure. If nobody asks the member for a
+// second before or after, an answer to a status request counts instead. A failed operation that names no member may
+// have been sent to this one.
+func (q memberRequests) narrowSilence(s Stretch, failed []failure, down [][2]time.Duration) Stretch {
 	whole, first, last := s, s.To, s.From
 	s.Failed = s.To
 	for _, f := range failed {
-		first, last, s.Failed = min(first, f.due), max(last, f.end), min(s.Failed, f.end, f.due+settled)
+		first, last, s.Failed = min(first, f.due), max(last, f.end), min(s.Failed, f.end, f.due+minOutage)
 	}
 	up := last
 	for _, d := range down {
 		first, up, s.Failed = min(first, d[0]), max(up, d[1]), min(s.Failed, d[0])
 	}
-	if before := q.others.before(returned(first)); len(before) > 0 {
-		s.From = max(s.From, instant(before[len(before)-1]))
+	if before := q.others.before(ackMark(first)); len(before) > 0 {
+		s.From = max(s.From, markTime(before[len(before)-1]))
 	}
-	if first-s.From > unasked {
-		maybe := q.unnamed.failed(s.From, first)
+	if first-s.From > minIdle {
+		maybe := q.unnamed.failuresBetween(s.From, first)
 		if i := slices.IndexFunc(maybe, func(f failure) bool { return !f.unsent }); i >= 0 {
 			first = maybe[i].due
 		}
-		if first-s.From > unasked {
+		if first-s.From > minIdle {
 			s.From = first
 		}
 	}
 	if after := q.others.between(up, s.To); len(after) > 0 {
-		s.To, s.Open = instant(after[0]), false
+		s.To, s.Open = markTime(after[0]), false
 	}
-	if up > last && up < s.To && len(q.due.between(up, min(up+unasked, s.To))) == 0 {
+	if up > last && up < s.To && len(q.due.between(up, min(up+minIdle, s.To))) == 0 {
 		s.To, s.Open = up, false
 	}
-	if cut := s.From - whole.From; cut >= unasked {
+	if cut := s.From - whole.From; cut >= minIdle {
 		s.Sooner = cut
 	}
-	if cut := whole.To - s.To; cut >= unasked {
+	if cut := whole.To - s.To; cut >= minIdle {
 		s.Later = cut
 	}
 	s.Unasked, s.UnaskedFrom = q.longestUnasked(s, failed, down)
 	return s
 }
 
-// longestUnasked returns the longest time after the member had failed in which nothing showed that it was down: no
-// operation was due or waiting, and it answered for its status. It returns 0 below a second; else also when that began.
-func (q questions) longestUnasked(s Stretch, failed []failure, down [][2]time.Duration) (longest, from time.Duration) {
+// longestUnasked returns the length and start of the longest span after the member's failure without evidence that it
+// was down: no operation was due or waiting, and it answered status requests. Spans shorter than a second are ignored.
+func (q memberRequests) longestUnasked(s Stretch, failed []failure, down [][2]time.Duration) (longest, from time.Duration) {
 	seen := slices.Clone(down)
-	for _, f := range slices.Concat(failed, q.unnamed.failed(s.From, s.To)) { // which may have asked it
+	for _, f := range slices.Concat(failed, q.unnamed.failuresBetween(s.From, s.To)) { // these may have been sent to it
 		seen = append(seen, [2]time.Duration{f.due, f.end})
 	}
 	for _, m := range q.due.between(s.Failed, s.To) {
-		seen = append(seen, [2]time.Duration{instant(m), instant(m)})
+		seen = append(seen, [2]time.Duration{markTime(m), markTime(m)})
 	}
 	slices.SortFunc(seen, func(a, b [2]time.Duration) int { return cmp.Compare(a[0], b[0]) })
 	until := s.Failed
 	for _, at := range append(seen, [2]time.Duration{s.To, s.To}) {
-		if wait := min(at[0], s.To) - until; wait >= unasked && wait > longest {
+		if wait := min(at[0], s.To) - until; wait >= minIdle && wait > longest {
 			longest, from = wait, until
 		}
 		until = max(until, at[1])
@@ -274,8 +276,9 @@ func (q questions) longestUnasked(s Stretch, failed []failure, down [][2]time.Du
 	return longest, from
 }
 
-// onItsWay is how long an answer may take to reach its client.
-const onItsWay = 100 * time.Millisecond
+// maxResponseTransit is how long an answer may take to reach its client.
+const maxResponseTransit = 100 * time.Millisecond
 
-// unasked is how long nobody asks a member until its status is all that is known of it.
-const unasked = time.Second
+// minIdle is the shortest time without operations that counts as a pause. After that long, only status requests show
+// whether a member is up.
+const minIdle = time.Second

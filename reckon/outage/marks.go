@@ -10,31 +10,31 @@ import (
 	"github.com/reckon-bench/reckon/reckon/stats"
 )
 
-// settled is how long the count may stay below its last height until the stretch is over: less service is
-// no time to get anything done. It is also the shortest floor.
-const settled = 500 * time.Millisecond
+// minOutage is the shortest floor. It is also how long the count must stay below its last peak for a stretch to end,
+// because a shorter period of service is too short to get anything done.
+const minOutage = 500 * time.Millisecond
 
-// connecting is how long clients may take to get a first answer, before any fault.
-const connecting = time.Second
+// connectGrace is how long clients may take to get their first answer, before any fault.
+const connectGrace = time.Second
 
-// fewCalm is how many operations show at least what is ordinary.
-const fewCalm = 20
+// minBaselineOps is how many operations it takes to establish a baseline.
+const minBaselineOps = 20
 
-// rare is how many operations become due at least in an outage.
-const rare = 10
+// minOutageOps is how many operations must become due in a stretch for it to be an outage.
+const minOutageOps = 10
 
-// marks are the instants at which operations became due or were acknowledged, each doubled, and one more
-// where an operation became due. So in order, acknowledgements come first of those at one instant: the
-// next operation of a caller that waits for one is due just then.
+// marks encodes the instants at which operations became due or were acknowledged. A mark is twice the instant, plus one
+// if an operation became due. At the same instant, acknowledgements therefore sort first. That matters in a closed
+// loop, where the next operation is due exactly when the previous one is acknowledged.
 type marks []int64
 
-func due(at time.Duration) int64       { return int64(at)<<1 | 1 }
-func returned(at time.Duration) int64  { return int64(at) << 1 }
-func instant(mark int64) time.Duration { return time.Duration(mark >> 1) }
-func isDue(mark int64) bool            { return mark&1 == 1 }
+func dueMark(at time.Duration) int64    { return int64(at)<<1 | 1 }
+func ackMark(at time.Duration) int64    { return int64(at) << 1 }
+func markTime(mark int64) time.Duration { return time.Duration(mark >> 1) }
+func isDue(mark int64) bool             { return mark&1 == 1 }
 
-// instants has, as marks, when operations were acknowledged and became due, and which of them failed.
-type instants struct {
+// opTimes holds when operations became due and were acknowledged, as marks, and which of them failed.
+type opTimes struct {
 	acknowledged, due marks
 	failures          []failure
 }
@@ -42,39 +42,39 @@ type instants struct {
 // A failure is an operation that was never acknowledged, or only after half a second.
 type failure struct {
 	due, end time.Duration
-	lost     bool // it never was
+	lost     bool // it was never acknowledged
 	unsent   bool // it is a write that surely had no effect, and names no member
 }
 
-// add adds an operation; if patient, it is no failure to be acknowledged late.
-func (i *instants) add(o *history.Op, patient bool) {
-	at := o.Due + o.Waited // for others: only then is it the store's turn
-	i.due = append(i.due, due(at))
-	lost := !answered(o)
+// add adds an operation. If patient is true, a late acknowledgement is not a failure.
+func (i *opTimes) add(o *history.Op, patient bool) {
+	at := o.Due + o.Waited // waiting for other clients is not the store's time
+	i.due = append(i.due, dueMark(at))
+	lost := !gotAnswer(o)
 	if !lost {
-		i.acknowledged = append(i.acknowledged, returned(o.Return)) // they are recorded in order
+		i.acknowledged = append(i.acknowledged, ackMark(o.Return)) // they are recorded in order
 	}
-	if lost || o.Return-at >= settled && !patient {
+	if lost || (o.Return-at >= minOutage && !patient) {
 		i.failures = append(i.failures, failure{due: at, end: o.Return, lost: lost})
 	}
 }
 
-// ordered puts all in order.
-func (i *instants) ordered() instants {
-	return instants{stats.Ordered(i.acknowledged), stats.Ordered(i.due), byDue(i.failures)}
+// sorted returns the times and failures in order.
+func (i *opTimes) sorted() opTimes {
+	return opTimes{stats.Ordered(i.acknowledged), stats.Ordered(i.due), sortByDue(i.failures)}
 }
 
-func byDue(all []failure) []failure {
+func sortByDue(all []failure) []failure {
 	slices.SortFunc(all, func(a, b failure) int { return cmp.Or(cmp.Compare(a.due, b.due), cmp.Compare(a.end, b.end)) })
 	return all
 }
 
-func (i instants) with(j instants) instants {
-	return instants{merged(i.acknowledged, j.acknowledged), merged(i.due, j.due), byDue(slices.Concat(i.failures, j.failures))}
+func (i opTimes) mergedWith(j opTimes) opTimes {
+	return opTimes{mergeMarks(i.acknowledged, j.acknowledged), mergeMarks(i.due, j.due), sortByDue(slices.Concat(i.failures, j.failures))}
 }
 
-// failed returns the failures that became due from one instant until before the other.
-func (i instants) failed(from, to time.Duration) []failure {
+// failuresBetween returns the failures that became due in [from, to).
+func (i opTimes) failuresBetween(from, to time.Duration) []failure {
 	at := func(t time.Duration) int {
 		n, _ := slices.BinarySearchFunc(i.failures, t, func(f failure, t time.Duration) int { return cmp.Compare(f.due, t) })
 		return n
@@ -82,11 +82,11 @@ func (i instants) failed(from, to time.Duration) []failure {
 	return i.failures[at(from):max(at(from), at(to))]
 }
 
-// marks returns those of all operations in order.
-func (i instants) marks() marks { return merged(i.due, i.acknowledged) }
+// marks returns the marks of all operations, in order.
+func (i opTimes) marks() marks { return mergeMarks(i.due, i.acknowledged) }
 
-// merged returns the marks of both, which are in order.
-func merged(a, b marks) marks {
+// mergeMarks merges two sorted lists of marks.
+func mergeMarks(a, b marks) marks {
 	if len(a) == 0 || len(b) == 0 {
 		return append(a[:len(a):len(a)], b...)
 	}
@@ -100,16 +100,16 @@ func merged(a, b marks) marks {
 	return append(append(all, a...), b...)
 }
 
-// before returns the marks, which are in order, before the one.
+// before returns the marks that precede mark. m must be sorted.
 func (m marks) before(mark int64) marks {
 	i, _ := slices.BinarySearch(m, mark)
 	return m[:i]
 }
 
-// between returns the marks, which are in order, from one instant until before the other.
+// between returns the marks in [from, to). m must be sorted.
 func (m marks) between(from, to time.Duration) marks {
-	m = m.before(returned(to))
-	return m[len(m.before(returned(from))):]
+	m = m.before(ackMark(to))
+	return m[len(m.before(ackMark(from))):]
 }
 
 // countDue returns how many operations became due.
@@ -120,10 +120,10 @@ func (m marks) countDue() (n int) {
 	return n
 }
 
-// stretches yields all stretches, in order of time. One that nothing ends lasts until the end.
+// stretches yields all stretches, in order of time. A stretch that no acknowledgement ends lasts until end.
 //
-// What follows the last new height is looked at again once the stretch is over. That is less than half a
-// second of marks, n of them, and each at most about √n times.
+// The marks after the count's last peak are scanned again once the stretch is over. They span less than half a second.
+// If there are n of them, each is scanned at most about √n times.
 func (m marks) stretches(end time.Duration) iter.Seq[Stretch] {
 	return func(yield func(Stretch) bool) {
 		for i := 0; i < len(m); i++ {
@@ -139,15 +139,15 @@ func (m marks) stretches(end time.Duration) iter.Seq[Stretch] {
 				}
 				if count > height {
 					height, last = count, i
-				} else if count <= 0 || instant(m[i])-instant(m[last+1]) >= settled {
+				} else if count <= 0 || markTime(m[i])-markTime(m[last+1]) >= minOutage {
 					break
 				}
 			}
 			marks := last - first + 1
-			s := Stretch{From: instant(m[first]), To: end, Acked: (marks - height) / 3, Open: last+1 == len(m)}
+			s := Stretch{From: markTime(m[first]), To: end, Acked: (marks - height) / 3, Open: last+1 == len(m)}
 			s.Due = marks - s.Acked
-			if !s.Open { // what follows a new height is an acknowledgement
-				s.To = instant(m[last+1])
+			if !s.Open { // the mark after a peak is an acknowledgement
+				s.To = markTime(m[last+1])
 			}
 			if !yield(s) {
 				return
@@ -157,50 +157,50 @@ func (m marks) stretches(end time.Duration) iter.Seq[Stretch] {
 	}
 }
 
-// answer returns when the first operation was answered; the end where none was.
-func (m marks) answer(end time.Duration) time.Duration {
+// firstAck returns when the first operation was acknowledged, or end if none was.
+func (m marks) firstAck(end time.Duration) time.Duration {
 	if i := slices.IndexFunc(m, func(x int64) bool { return !isDue(x) }); i >= 0 {
-		return instant(m[i])
+		return markTime(m[i])
 	}
 	return end
 }
 
-// of returns the marks of the load, without those of clients that open their first connections. Where no answer
-// came and no fault acted, these are no first connections, and all count.
-func (m marks) of(w Window) marks {
-	m = m.before(due(w.End))
-	m = m[len(m.before(due(w.Begin))):]
-	if from := min(w.Fault, m.answer(w.End)); from < w.End && len(m) > 0 && from-instant(m[0]) <= connecting {
-		m = m[len(m.before(returned(from))):]
+// inWindow returns the marks in the window, without those from the time in which clients open their first connections.
+// If no answer came and no fault acted, the wait was not for connections, and all marks count.
+func (m marks) inWindow(w Window) marks {
+	m = m.before(dueMark(w.End))
+	m = m[len(m.before(dueMark(w.Begin))):]
+	if from := min(w.Fault, m.firstAck(w.End)); from < w.End && len(m) > 0 && from-markTime(m[0]) <= connectGrace {
+		m = m[len(m.before(ackMark(from))):]
 	}
 	return m
 }
 
-// floor returns how long a stretch must be to be no latency, and the time in which ten operations become due. What
-// is ordinary is seen between the first answer and the first fault, at most in the first third of the load.
+// floor returns the minimum outage length, and the time in which ten operations become due. The baseline runs from the
+// first answer to the first fault, and lies within the first third of the load.
 func (m marks) floor(w Window) (floor, ten time.Duration) {
-	first := m.answer(w.End)
+	first := m.firstAck(w.End)
 	until := min(w.Fault, w.Begin+(w.End-w.Begin)/3)
-	calm := m.before(due(until) + 1)
-	calm = calm[len(calm.before(due(first)+1)):]
+	calm := m.before(dueMark(until) + 1)
+	calm = calm[len(calm.before(dueMark(first)+1)):]
 	n := calm.countDue()
-	if n < fewCalm {
-		ten = rare * (w.End - w.Begin) / time.Duration(max(1, m.countDue()))
-		return max(settled, ten), ten
+	if n < minBaselineOps {
+		ten = minOutageOps * (w.End - w.Begin) / time.Duration(max(1, m.countDue()))
+		return max(minOutage, ten), ten
 	}
-	ten = rare * (until - first) / time.Duration(n)
-	return max(ordinary(calm.stretches(until)), ten), ten
+	ten = minOutageOps * (until - first) / time.Duration(n)
+	return max(baselineFloor(calm.stretches(until)), ten), ten
 }
 
-// mostTrouble is how long a stretch before the first fault may be and still tell what is ordinary: a store that is
-// already in trouble sets no yardstick.
-const mostTrouble = 2 * time.Second
+// maxBaselineFloor caps the floor that stretches before the first fault can set. A store that is already unhealthy is
+// no baseline.
+const maxBaselineFloor = 2 * time.Second
 
-// ordinary returns how long waits may be at most that are usual where the stretches are.
-func ordinary(calm iter.Seq[Stretch]) time.Duration {
+// baselineFloor returns three times the longest of the stretches, but at least minOutage and at most maxBaselineFloor.
+func baselineFloor(calm iter.Seq[Stretch]) time.Duration {
 	longest := time.Duration(0)
 	for s := range calm {
 		longest = max(longest, s.Length())
 	}
-	return max(settled, min(3*longest, mostTrouble))
+	return max(minOutage, min(3*longest, maxBaselineFloor))
 }

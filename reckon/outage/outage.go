@@ -1,10 +1,10 @@
 // Package outage defines when a store was down: during a stretch of time in which fewer than half of the
-// operations that became due were acknowledged. It is the only definition, for words, numbers, limits and
-// figures.
+// operations that became due were acknowledged. Text, numbers, limits and figures all use this
+// definition.
 //
 // In the order of time, count +1 for an operation that becomes due and -2 for an acknowledgement. A
 // stretch begins as an operation becomes due, and ends with the first acknowledgement after the count's
-// last new height. It is over once the count is back at zero, or has reached no new height within half a
+// last peak. It is over once the count is back at zero, or has reached no new peak within half a
 // second of that acknowledgement.
 //
 // Say that an operation is due every 10 ms and takes 5 ms, and that from 1 s on none is answered until
@@ -30,7 +30,7 @@
 //	parts := load.Parts(outage.Window{Begin: begin, Fault: acted, End: end})
 //	fmt.Println(parts.All.Longest.Length(), parts.All.Outages)
 //
-// It keeps at most 24 bytes of each operation and part, and the time is that of sorting them.
+// A Load keeps at most 24 bytes per operation and part. Its running time is dominated by sorting them.
 package outage
 
 import (
@@ -46,27 +46,28 @@ import (
 // A Stretch is a time in which fewer than half of the operations that became due were acknowledged.
 type Stretch struct {
 	From, To time.Duration // since the run's epoch
-	// Failed is when a member had first failed to answer, an operation or for its status.
+	// Failed is when a member first failed to answer an operation or a status request.
 	Failed time.Duration
-	// Idle is for how long of an outage of the load, or a possible one, no operation became due. Only pauses count that last
-	// a second, and as long as five operations take to become due.
+	// Idle is the time in an outage of the load, or a possible one, in which no operation became due. A pause counts
+	// only if it lasts at least a second, and at least as long as five operations take to become due.
 	Idle time.Duration
-	// Unasked is the longest time in it in which a member had its status back, and no operation was due or waiting; 0
-	// below a second. It began at UnaskedFrom.
+	// Unasked is the longest span of the stretch in which a member answered status requests, and no operation was due
+	// or waiting. It is 0 if that is less than a second. The span began at UnaskedFrom.
 	Unasked, UnaskedFrom time.Duration
-	// Unseen is such a pause just before an outage of the load, which may have begun that much sooner.
+	// Unseen is the length of a pause of the load just before an outage. The outage may have begun that much earlier.
 	Unseen time.Duration
-	// Sooner and Later are the times of a second or more before and after a member's outage in which only its status, or
-	// an answer of the other kind, showed that it ran.
+	// Sooner and Later are how long, before and after a member's outage, only its status or an answer of the other
+	// kind showed that it was running. Each is 0 below a second.
 	Sooner, Later time.Duration
-	// Due and Acked count operations that became due, and acknowledgements, until the last new height.
+	// Due and Acked count operations that became due, and acknowledgements, until the count's last peak.
 	Due, Acked int
-	// Open: the load ended before service came back, so how long it would have lasted is not known.
+	// Open is true if the load ended before service came back, so the stretch's real length is unknown.
 	Open bool
-	// Outage: it is one. Possibly: it would be one, had more operations become due in it; none was answered.
+	// Outage is true if the stretch is an outage. Possibly is true if no operation was answered in it, but too few
+	// became due to be sure.
 	Outage, Possibly bool
-	// Slow: it lasts long enough for an outage and has enough operations, but most were answered in the end, and some all
-	// the time. Lost of them never were.
+	// Slow is true if the stretch has the length and the operations for an outage, but answers kept arriving and most
+	// operations were eventually answered. Lost counts those that never were.
 	Slow bool
 	Lost int
 }
@@ -74,15 +75,15 @@ type Stretch struct {
 // Length returns how long the stretch lasted.
 func (s Stretch) Length() time.Duration { return s.To - s.From }
 
-// Service is what some operations say of the store's service.
+// Service describes the store's availability, as seen by a set of operations.
 type Service struct {
 	// Asked is how many operations became due before the load ended; without any, nothing is known.
 	Asked int
-	// OfMember: it is the service through a member, whose stretches are times between two answers.
+	// OfMember is true for the service through one member. Its stretches are gaps between two answers.
 	OfMember bool
-	// Floor is how long a stretch is at least to be called an outage: half a second, three times the
-	// longest stretch before the first fault (of which at most two seconds count), or the time in which ten
-	// operations become due, whichever is longest. Shorter waits are latency.
+	// Floor is the minimum length of an outage. Shorter waits are latency. It is the longest of three times: half a
+	// second; three times the longest stretch before the first fault, capped at two seconds; and the time in which
+	// ten operations become due.
 	Floor time.Duration
 	// Ten is the time in which ten operations become due.
 	Ten time.Duration
@@ -90,7 +91,7 @@ type Service struct {
 	// take it as it is, so that a hand-over of 60 ms can be compared with one of 130 ms.
 	Longest  Stretch
 	Outages  []Stretch // in order of time
-	Possible []Stretch // that were possibly outages, likewise
+	Possible []Stretch // possible outages, in order of time
 	// Slow are the stretches that were slow, in the order of time.
 	Slow []Stretch
 }
@@ -103,80 +104,85 @@ func (s Service) Down() (total time.Duration) {
 	return total
 }
 
-// TooRare reports whether operations were too rare to tell whether there was an outage, though the longest
-// stretch was none: most outages could have passed between two of them, or the stretch was as long as an outage
-// of a load with more operations.
+// TooRare reports whether operations were too rare to tell whether there was an outage. longest is the length of the
+// longest stretch, which was not one. They were too rare if most outages would fit between two operations, or if a
+// stretch that long would be an outage at a higher rate.
 func (s Service) TooRare(longest time.Duration) bool {
-	return s.Asked == 0 || s.Ten >= rare*settled || longest >= settled && s.Ten >= s.Floor
+	return s.Asked == 0 || s.Ten >= minOutageOps*minOutage || (longest >= minOutage && s.Ten >= s.Floor)
 }
 
-// A Window is the time of the load, and when the first fault began to act; End where none did.
+// Window holds when the load began and ended, and when the first fault began to act. Without a fault, Fault equals End.
 type Window struct{ Begin, Fault, End time.Duration }
 
 // Config is what a Load needs to know of the run.
 type Config struct {
 	Regions map[string]string // by client, where the topology has any
-	// LocalReads: members answer every read from their own state. Then reads are judged by themselves,
-	// and are no evidence that a part was served, unless nobody wrote to it during the load.
+	// LocalReads is true if members answer every read from their own state. Reads are then judged separately. They
+	// are no evidence that a part was served, unless the part had no writes during the load.
 	LocalReads bool
-	// Closed: callers wait for each answer before they ask again, so hardly any operation becomes due in an outage.
+	// Closed is true for a closed loop: callers wait for each answer before they send again. Hardly any operation
+	// then becomes due in an outage.
 	Closed bool
-	// Fronted: the load asks servers before the store, of whose service a prober of the store knows nothing.
+	// Fronted is true if the load goes to servers in front of the store. Probes of the store then say nothing about
+	// the service.
 	Fronted bool
 }
 
-// A Load gathers what the operations of a run say of service.
+// Load collects the operations of a run, to find its outages.
 type Load struct {
 	Config
-	clients, members map[string]*kinds
-	unnamed          instants // only the failures, of operations that name no member
+	clients, members map[string]*opsByKind
+	unnamed          opTimes // only the failures, of operations that name no member
 }
 
-// kinds has the instants of reads and of writes and, of a member, when it did not answer when asked for its status.
-type kinds struct {
-	of   [2]instants
+// opsByKind holds the times of reads and of writes. For a member, it also holds when the member did not answer status
+// requests.
+type opsByKind struct {
+	of   [2]opTimes
 	down [][2]time.Duration
 }
 
 // NewLoad returns an empty load.
 func NewLoad(c Config) *Load {
-	return &Load{Config: c, clients: map[string]*kinds{}, members: map[string]*kinds{}}
+	return &Load{Config: c, clients: map[string]*opsByKind{}, members: map[string]*opsByKind{}}
 }
 
 // Add adds an operation. Operations of the load count for their client and member, those of a prober only for the
 // member, and all others are ignored. So are reads that a member may answer from its own state, because service
-// needs a majority. Operations may come in any order; those in the order in which they returned take less time.
+// needs a majority. Operations may come in any order, but adding them in the order of their returns is faster.
 func (l *Load) Add(o *history.Op) {
-	if o.Stage != history.Load && (o.Stage != history.Probing || l.Fronted) || o.Serializable || outOfTime(o) {
+	if (o.Stage != history.Load && (o.Stage != history.Probing || l.Fronted)) || o.Serializable || timedOutOnLock(o) {
 		return
 	}
 	kind := o.Kind
-	if o.Verb == history.KeepAlive { // which a leader answers without its log, so it does not show that writes are served
+	if o.Verb == history.KeepAlive { // a leader answers it without its log, so it is no evidence for writes
 		kind = history.Read
 	}
 	if o.Stage == history.Load {
-		of(l.clients, o.Client).of[kind].add(waitLast(o), false)
+		opsFor(l.clients, o.Client).of[kind].add(withLockWaitLast(o), false)
 	}
 	if o.Via != "" {
 		// An operation under a lock takes several requests, and only the last need have gone to this member.
-		of(l.members, o.Via).of[kind].add(o, o.Lock != "")
-	} else if !answered(o) {
+		opsFor(l.members, o.Via).of[kind].add(o, o.Lock != "")
+	} else if !gotAnswer(o) {
 		unsent := o.Kind == history.Write && o.Outcome == history.Failed
 		l.unnamed.failures = append(l.unnamed.failures, failure{o.Due + o.Waited, o.Return, true, unsent})
 	}
 }
 
-// answered reports whether the store served the operation: that a lease is gone takes a leader to say, too.
-func answered(o *history.Op) bool { return o.Outcome == history.OK || o.NoLease() }
+// gotAnswer reports whether the store served the operation. A refusal because a lease is gone counts, since it also
+// takes a leader.
+func gotAnswer(o *history.Op) bool { return o.Outcome == history.OK || o.NoLease() }
 
-// outOfTime reports whether the operation failed after it had spent four fifths of its time waiting for another's lock.
-// That says nothing of the store.
-func outOfTime(o *history.Op) bool { return !answered(o) && 5*o.Waited > 4*(o.Return-o.Due) }
+// timedOutOnLock reports whether the operation failed after it spent four fifths of its time waiting for another
+// client's lock. Such a failure says nothing about the store.
+func timedOutOnLock(o *history.Op) bool { return !gotAnswer(o) && 5*o.Waited > 4*(o.Return-o.Due) }
 
-// waitLast returns the operation without its wait for a lock, if it had stalled before that, and for longer
-// than after: it belongs to the time of that trouble, not to the end of the queue.
-func waitLast(o *history.Op) *history.Op {
-	if before := o.Call + o.Queued - o.Due; o.Queued == 0 || before < settled || 2*before <= o.Return-o.Due-o.Waited {
+// withLockWaitLast returns the operation as if it had returned without waiting for a lock, if it stalled before that
+// wait, and for longer than after it. The stall then counts when it happened, not when the operation left the queue.
+// Other operations are returned unchanged.
+func withLockWaitLast(o *history.Op) *history.Op {
+	if before := o.Call + o.Queued - o.Due; o.Queued == 0 || before < minOutage || 2*before <= o.Return-o.Due-o.Waited {
 		return o
 	}
 	sooner := *o
@@ -184,8 +190,8 @@ func waitLast(o *history.Op) *history.Op {
 	return &sooner
 }
 
-// Down adds that from then on, until the other instant, the member did not answer when it was asked for its status. It
-// may follow its operations only.
+// Down records that the member did not answer status requests between from and to. Call it after adding the member's
+// operations.
 func (l *Load) Down(member string, from, to time.Duration) {
 	if k := l.members[member]; k != nil {
 		k.down = append(k.down, [2]time.Duration{from, to})
@@ -211,63 +217,63 @@ type Parts struct {
 	Clients, Regions, Members []Part // in order of name
 }
 
-// Parts judges what was added so far.
+// Parts returns the service of every part, judged by the operations added so far.
 func (l *Load) Parts(w Window) Parts {
-	byDue(l.unnamed.failures)
-	clients, regions, all := ordered(l.clients), map[string]*kinds{}, &kinds{}
+	sortByDue(l.unnamed.failures)
+	clients, regions, all := sortParts(l.clients), map[string]*opsByKind{}, &opsByKind{}
 	for _, name := range slices.SortedFunc(maps.Keys(clients), link.CompareHosts) {
 		if region := l.Regions[name]; region != "" {
-			of(regions, region).merge(clients[name])
+			opsFor(regions, region).merge(clients[name])
 		}
 		all.merge(clients[name])
 	}
-	part := func(name string, k *kinds) Part { return l.part(name, k, w) }
+	part := func(name string, k *opsByKind) Part { return l.judgePart(name, k, w) }
 	return Parts{
-		All: part("", all), Clients: parts(clients, part), Regions: parts(regions, part),
-		Members: parts(ordered(l.members), func(name string, k *kinds) Part { return l.member(name, k, w) }),
+		All: part("", all), Clients: judgeParts(clients, part), Regions: judgeParts(regions, part),
+		Members: judgeParts(sortParts(l.members), func(name string, k *opsByKind) Part { return l.judgeMember(name, k, w) }),
 	}
 }
 
-// ordered returns the instants of each part in the order of time.
-func ordered(parts map[string]*kinds) map[string]*kinds {
-	all := map[string]*kinds{}
+// sortParts returns the times of each part in order.
+func sortParts(parts map[string]*opsByKind) map[string]*opsByKind {
+	all := map[string]*opsByKind{}
 	for name, k := range parts {
-		all[name] = &kinds{[2]instants{k.of[history.Read].ordered(), k.of[history.Write].ordered()}, k.down}
+		all[name] = &opsByKind{[2]opTimes{k.of[history.Read].sorted(), k.of[history.Write].sorted()}, k.down}
 	}
 	return all
 }
 
-func of(all map[string]*kinds, name string) *kinds {
+func opsFor(all map[string]*opsByKind, name string) *opsByKind {
 	k := all[name]
 	if k == nil {
-		k = &kinds{}
+		k = &opsByKind{}
 		all[name] = k
 	}
 	return k
 }
 
-func (k *kinds) merge(with *kinds) {
+func (k *opsByKind) merge(with *opsByKind) {
 	for i := range k.of {
-		k.of[i] = k.of[i].with(with.of[i])
+		k.of[i] = k.of[i].mergedWith(with.of[i])
 	}
 }
 
-func parts(all map[string]*kinds, judge func(string, *kinds) Part) (parts []Part) {
+func judgeParts(all map[string]*opsByKind, judge func(string, *opsByKind) Part) (parts []Part) {
 	for _, name := range slices.SortedFunc(maps.Keys(all), link.CompareHosts) {
 		parts = append(parts, judge(name, all[name]))
 	}
 	return parts
 }
 
-// part returns the service of a part as a whole, and of its reads and writes.
-func (l *Load) part(name string, k *kinds, w Window) Part {
-	judge := func(i instants) (Service, iter.Seq[Stretch]) { return i.service(w, l.Closed) }
+// judgePart returns the service of a part as a whole, and of its reads and writes.
+func (l *Load) judgePart(name string, k *opsByKind, w Window) Part {
+	judge := func(i opTimes) (Service, iter.Seq[Stretch]) { return i.service(w, l.Closed) }
 	p := Part{Name: name}
 	p.Reads, _ = judge(k.of[history.Read])
 	p.Writes, _ = judge(k.of[history.Write])
 	served := k.of[history.Write]
 	if !l.LocalReads || p.Writes.Asked == 0 {
-		served = served.with(k.of[history.Read])
+		served = served.mergedWith(k.of[history.Read])
 	}
 	p.Service, p.all = judge(served)
 	return p

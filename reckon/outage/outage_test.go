@@ -109,22 +109,22 @@ func TestStretchesAreThoseOfTheWords(t *testing.T) {
 	for seed := range uint64(5000) {
 		ops, end := randomLoad(rand.New(rand.NewPCG(seed, 36)))
 		want := byTheWords(inOrder(ops, end), end)
-		var all instants
+		var all opTimes
 		for _, i := range rand.New(rand.NewPCG(seed, 1)).Perm(len(ops)) {
 			all.add(&ops[i], false)
 		}
-		got := slices.Collect(all.ordered().marks().before(due(end)).stretches(end))
+		got := slices.Collect(all.sorted().marks().before(dueMark(end)).stretches(end))
 		if !reflect.DeepEqual(got, want) {
 			t.Fatalf("seed %d:\n got %v\nwant %v", seed, got, want)
 		}
 		for _, s := range got {
-			if s.Length() > settled {
+			if s.Length() > minOutage {
 				long++
 			}
 		}
 	}
 	if long < 1000 {
-		t.Errorf("only %d stretches were longer than %v", long, settled)
+		t.Errorf("only %d stretches were longer than %v", long, minOutage)
 	}
 }
 
