@@ -28,8 +28,8 @@ func Read(dir *results.Dir) (*history.History, Info, error) {
 	return h, in, nil
 }
 
-// Again summarises a recorded run again, with the verdicts that the checks came to then. It is for
-// summaries whose numbers mean something else than they do now; it writes nothing.
+// Again recomputes the summary of a recorded run, keeping the recorded results of the checks. It is for summaries that
+// were written under older definitions of the numbers. It writes nothing.
 func Again(dir *results.Dir) (results.Summary, error) {
 	then, err := dir.ReadSummary()
 	if err != nil {
@@ -41,7 +41,7 @@ func Again(dir *results.Dir) (results.Summary, error) {
 	}
 	now := Of(h, info, then.Checks)
 	if then.Verdict == results.StatusHarness && now.Verdict != results.StatusHarness {
-		// The reason was a premise, and these are not checked here.
+		// The reason was a failed validity check, and those are not run here.
 		now.Verdict, now.Reason, now.Harness = then.Verdict, then.Reason, then.Harness
 		now.Findings.Doubts = slices.Insert(now.Findings.Doubts, 0, results.DoubtHarness)
 		now.Answer = Sentences(now)
@@ -49,8 +49,8 @@ func Again(dir *results.Dir) (results.Summary, error) {
 	return now, nil
 }
 
-// usedBy returns the members that any client uses.
-func usedBy(s reckon.Setting) (used []string) {
+// usedMembers returns the members that any client uses.
+func usedMembers(s reckon.Setting) (used []string) {
 	for _, c := range s.Clients {
 		used = append(used, s.Used(c)...)
 	}
@@ -58,8 +58,8 @@ func usedBy(s reckon.Setting) (used []string) {
 	return slices.Compact(used)
 }
 
-// InfoOf returns what the summary and the report need to know of the plan of a run, of which reading
-// the record noted something.
+// InfoOf returns what the summary and the report need to know about a run's plan. notes are those from reading the
+// record.
 func InfoOf(dir *results.Dir, p *plan.Plan, f results.PlanFile, notes []string) Info {
 	in := InfoOfPlan(p, f, notes)
 	if end := dir.RunnerEnd(); end != "" {
@@ -68,13 +68,13 @@ func InfoOf(dir *results.Dir, p *plan.Plan, f results.PlanFile, notes []string) 
 	return in
 }
 
-// InfoOfPlan is InfoOf for a record that lies in no directory.
+// InfoOfPlan is like InfoOf, for a record that has no directory.
 func InfoOfPlan(p *plan.Plan, f results.PlanFile, notes []string) Info {
 	in := Info{
 		Words: p.Words.List(), Seed: p.Options.Seed, Duration: p.Options.Duration, ElectionTimeout: p.Options.FailureTimeout,
 		Nodes: p.Setting.Nodes, Clients: p.Setting.Clients, Backend: f.Backend, Links: p.Links,
 		LagBound: p.Bounds.Lag, LateBound: p.Bounds.Late, Command: f.Command, Notes: notes,
-		SLO: p.Options.GoodWithin(), OpTimeout: p.Options.OpTimeout, Used: usedBy(p.Setting), LocalReads: p.Setting.Eventual, Fronted: p.Front() != nil,
+		SLO: p.Options.GoodWithin(), OpTimeout: p.Options.OpTimeout, Used: usedMembers(p.Setting), LocalReads: p.Setting.Eventual, Fronted: p.Front() != nil,
 		InFlight: p.Setting.InFlight, Regions: p.Setting.Regions, Session: f.Session, Warmup: p.Options.Warmup,
 	}
 	if in.Leaderless = p.Setting.Leaderless; in.Leaderless && len(p.Strikes) > 0 {
@@ -87,10 +87,10 @@ func InfoOfPlan(p *plan.Plan, f results.PlanFile, notes []string) Info {
 		in.Notes = append(in.Notes, t.Assumptions()...)
 	}
 	if p.Setting.InFlight > 0 {
-		in.Notes = append(in.Notes, omission(p.Setting.InFlight))
+		in.Notes = append(in.Notes, omissionNote(p.Setting.InFlight))
 	}
 	if f.Observed != nil {
-		in.Elsewhere, in.Backend = true, "" // whose links owe no account
+		in.Elsewhere, in.Backend = true, "" // an external cluster's links report nothing
 		for _, m := range f.Observed.Members {
 			in.Facts = append(in.Facts, Fact{Group: "Members", Name: m.Name, Value: strings.TrimSpace(m.Member + " " + m.Endpoint)})
 		}

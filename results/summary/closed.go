@@ -7,9 +7,8 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// closedLoop adds what only a load has whose callers wait for each answer: their number, and the
-// throughput that they reached.
-func closedLoop(s *results.Summary, info Info) {
+// addClosedLoop adds the numbers that only a closed-loop load has: the number of callers and their peak throughput.
+func addClosedLoop(s *results.Summary, info Info) {
 	s.Load.InFlight = info.InFlight
 	switch {
 	case s.Load.InFlight == 0 || s.Ops.OK == 0:
@@ -20,8 +19,8 @@ func closedLoop(s *results.Summary, info Info) {
 	}
 }
 
-// omission warns of what a load of so many callers that wait does not show.
-func omission(callers int) string {
+// omissionNote returns the note on coordinated omission for a closed loop with that many callers.
+func omissionNote(callers int) string {
 	return fmt.Sprintf("each of %s callers sent its next operation when the last one was answered, so next to nothing was sent while the store did not answer, "+
 		"and latencies hide that (coordinated omission): this load is for peak throughput; for outages, use --arrival-process uniform", amount.Count(callers))
 }

@@ -1,5 +1,5 @@
-// Package summary works out what a recorded history amounts to: its numbers, and its verdict given
-// those of the checks.
+// Package summary computes the summary of a recorded history: its numbers and, given the results of the checks, its
+// verdict.
 //
 //	s := summary.Of(h, info, checks)
 //
@@ -10,6 +10,6 @@
 // Package numbers computes the numbers, findings*.go selects the findings from them, internal/verdict decides the
 // verdict, and internal/scorecard presents the result.
 //
-// Times lie on the axis of the record's clock, in durations since the run's epoch; in a Summary
-// they are seconds since the start of the load.
+// Times are durations since the run's epoch, by the record's clock. In a Summary they are seconds since the start of
+// the load.
 package summary

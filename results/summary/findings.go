@@ -9,8 +9,8 @@ import (
 	"github.com/reckon-bench/reckon/results/numbers"
 )
 
-// find returns the findings of a run. The steps are in the order of their dependencies.
-func find(s *results.Summary, r reading) results.Findings {
+// collectFindings returns the findings of a run. The steps are in the order of their dependencies.
+func collectFindings(s *results.Summary, r reading) results.Findings {
 	f := results.Findings{
 		Outages: nonNil(numbers.Downtimes(*s)), Gap: longestGap(s, r), Exits: s.Outages.Exits,
 		Members:   numbers.MembersDown(*s),
@@ -47,10 +47,10 @@ func find(s *results.Summary, r reading) results.Findings {
 		f.Rare = r.Rare()
 	}
 	if f.Served = stillServed(s, r, f); f.Served != "" {
-		f.Outages = withoutMixed(f.Outages)
+		f.Outages = dropMixedOutages(f.Outages)
 	}
-	f.Doubts = doubts(s, r, f)
-	f.Degraded = degraded(s, r, f)
+	f.Doubts = warnings(s, r, f)
+	f.Degraded = degradedService(s, r, f)
 	f.End = loadEnd(s, r, f)
 	return f
 }
@@ -68,15 +68,15 @@ func addCheckCounts(f *results.Findings, s *results.Summary) {
 	}
 }
 
-// longOutlived is for how many milliseconds keys must outlive their leases to be reported.
-const longOutlived = 3000
+// minOutlivedMillis is how long keys must outlive their leases to be reported.
+const minOutlivedMillis = 3000
 
 func endedLeases(c *check.Leases) *results.EndedLeases {
 	l := &results.EndedLeases{N: c.Ended, Of: c.Kept, First: c.First, Last: c.Last, Denied: c.Denied, Leaving: c.Leaving}
-	if c.Outlived >= longOutlived {
+	if c.Outlived >= minOutlivedMillis {
 		l.Outlived = c.Outlived
 	}
-	if c.Overdue >= longOutlived {
+	if c.Overdue >= minOutlivedMillis {
 		l.Remain, l.Overdue = c.Remain, c.Overdue
 	}
 	return l

@@ -29,13 +29,13 @@ func addOutageDetails(f *results.Findings, s *results.Summary, r reading) {
 
 // addLockWaits adds the longest wait for a lock, and the outages that there would be if such waits were downtime.
 func addLockWaits(f *results.Findings, s *results.Summary, r reading) {
-	if s.Outages.LockWait < goneFor {
+	if s.Outages.LockWait < minOutageMillis {
 		return
 	}
 	f.LockWait = s.Outages.LockWait
 	all, without := r.WithLockWaits(*s), s.Unavailability.Total()
-	longer := len(all) > 0 && all[0].Length >= without.Length+goneFor && totalLength(all) >= without.Down
-	if longer || totalLength(all) >= without.Down+2*goneFor {
+	longer := len(all) > 0 && all[0].Length >= without.Length+minOutageMillis && totalLength(all) >= without.Down
+	if longer || totalLength(all) >= without.Down+2*minOutageMillis {
 		f.WithWaits = all
 		r.Misdirected(*s, all)
 	}
@@ -100,11 +100,11 @@ func traceLostWrites(s *results.Summary, r reading, l *results.LostWrites) {
 // slowMedian returns Findings.Slow.
 func slowMedian(s *results.Summary, f results.Findings) float64 {
 	switch d, l := s.Degradation, s.Latency; {
-	case notBack(s):
+	case endedInGap(s):
 	case d != nil && d.Late != nil:
 		return *d.Late
 	case f.Away() != nil || len(Acted(*s)) > 1 || l.Before == nil || l.During == nil:
-	case l.During.P50 >= max(3*l.Before.P50, goneFor/2):
+	case l.During.P50 >= max(3*l.Before.P50, minOutageMillis/2):
 		return l.During.P50
 	}
 	return 0
@@ -121,7 +121,7 @@ func loadEnd(s *results.Summary, r reading, f results.Findings) *results.LoadEnd
 	around := r.AroundEnd()
 	silent, across := 1e3*(s.LoadEnd-around.Last), 1e3*(around.Next-around.Last)
 	if (silent >= *floor || across >= 2**floor) && around.Due >= 3 {
-		if end.Answered = around.Next; !all && !notBack(s) {
+		if end.Answered = around.Next; !all && !endedInGap(s) {
 			end.Silent = stats.Round(silent, 3)
 		}
 	}
@@ -143,7 +143,7 @@ func loadEnd(s *results.Summary, r reading, f results.Findings) *results.LoadEnd
 	lasted := slices.ContainsFunc(f.Outages, func(d results.Downtime) bool { return d.Lasted }) ||
 		slices.ContainsFunc(f.Members, func(m results.MemberDown) bool { return m.Lasted || m.Lacked != "" })
 	empty := end.Silent+end.Answered+end.Settled == 0 && end.Back == nil
-	if empty || !lasted && end.Silent == 0 && (f.Degraded == nil || !f.Degraded.Lasted) {
+	if empty || (!lasted && end.Silent == 0 && (f.Degraded == nil || !f.Degraded.Lasted)) {
 		return nil
 	}
 	return end

@@ -9,15 +9,15 @@ import (
 	"github.com/reckon-bench/reckon/results/numbers"
 )
 
-// manyLost is from which share of operations without an acknowledgement on a gap is more than slow.
-const manyLost = 0.1
+// minLostShare is the share of unacknowledged operations at which a gap is more than just slow.
+const minLostShare = 0.1
 
-// goneFor is how long a wait is at least that may be an outage, in milliseconds.
-const goneFor = 500
+// minOutageMillis is the shortest wait that can be an outage.
+const minOutageMillis = 500
 
-// longestGap returns the longest wait of all clients together, where they had no outage. A long one may have been an
-// outage all the same: it does not stand out where there had been such waits before the fault, or where few
-// operations were due. After a single fault, only waits since then count.
+// longestGap returns the longest wait of all clients together, or nil if they had an outage. It also sets why a long
+// wait may still have been an outage: similar waits occurred before the fault, for example, or few operations were due.
+// If the run had a single fault, only waits after it count.
 func longestGap(s *results.Summary, r reading) *results.LongestGap {
 	total := s.Unavailability.Total()
 	if s.Ops.Offered == 0 || total.Outage() {
@@ -30,15 +30,15 @@ func longestGap(s *results.Summary, r reading) *results.LongestGap {
 		}
 	}
 	switch beyond := g.Length - r.LockTime(); {
-	case s.Ops.OK == 0: // too few for an outage, as whether anybody asked would be known only from ten
+	case s.Ops.OK == 0: // nothing was acknowledged, but an outage takes ten operations
 		g.Unclear = results.UnclearNone
-	case notBack(s):
+	case endedInGap(s):
 		g.Unclear = results.UnclearEnd
-	case slices.ContainsFunc(s.Unavailability.Slow, func(x results.SlowGap) bool { return x.Lost >= manyLost && x.Length() >= 2*goneFor }):
+	case slices.ContainsFunc(s.Unavailability.Slow, func(x results.SlowGap) bool { return x.Lost >= minLostShare && x.Length() >= 2*minOutageMillis }):
 		g.Unclear = results.UnclearLost
 	case r.TooRare(beyond):
 		g.Unclear = results.UnclearRare
-	case beyond >= goneFor && total.Usual != nil && g.Length < *total.Usual: // else it was slow, and not down
+	case beyond >= minOutageMillis && total.Usual != nil && g.Length < *total.Usual: // else it was slow, and not down
 		g.Unclear = results.UnclearUsual
 	}
 	none := results.Overlap(total.At, numbers.Unfelt(*s)...)
@@ -53,15 +53,15 @@ func longestGap(s *results.Summary, r reading) *results.LongestGap {
 	return g
 }
 
-// notBack reports whether the load ended in a gap that is no ordinary wait, and may have become an outage.
-func notBack(s *results.Summary) bool {
+// endedInGap reports whether the load ended in an unusually long gap, which might have become an outage.
+func endedInGap(s *results.Summary) bool {
 	never := func(r results.Recovery) bool { return r.Kind == results.NotRecovered }
 	g := s.Unavailability.Total()
-	return g.Lasted && g.Usual != nil && 3*g.Length >= *g.Usual || slices.ContainsFunc(s.Unavailability.Recoveries, never)
+	return (g.Lasted && g.Usual != nil && 3*g.Length >= *g.Usual) || slices.ContainsFunc(s.Unavailability.Recoveries, never)
 }
 
-// shortGaps returns the slow gaps of a second or more, the longest first; but none of which half is named otherwise, as an
-// outage of reads or of writes, or as a time without a leader.
+// shortGaps returns the slow gaps of a second or more, the longest first. It omits a gap if half of it is already
+// reported as an outage of reads or writes, or as a time without a leader.
 func shortGaps(s *results.Summary, f results.Findings) (all []results.SlowGap) {
 	named := slices.Clone(f.Unfelt)
 	for _, d := range f.Outages {
@@ -71,7 +71,7 @@ func shortGaps(s *results.Summary, f results.Findings) (all []results.SlowGap) {
 	}
 	for _, g := range s.Unavailability.Slow {
 		half := func(at [2]float64) bool { return 2*results.Overlap(g.At, at) >= g.Length() }
-		if g.Length() >= 2*goneFor && !slices.ContainsFunc(named, half) {
+		if g.Length() >= 2*minOutageMillis && !slices.ContainsFunc(named, half) {
 			all = append(all, g)
 		}
 	}

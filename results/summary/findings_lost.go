@@ -27,8 +27,8 @@ func addLostWrites(f *results.Findings, s *results.Summary, r reading) {
 	f.Lost = l
 }
 
-// lostWrites says what became of the acknowledged writes, by the check that followed the most of them; nil where none
-// did.
+// lostWrites returns what became of the acknowledged writes, according to the check that tracked the most of them. It
+// returns nil if no check tracked any.
 func lostWrites(s *results.Summary) (l *results.LostWrites) {
 	all := s.Stages.Writes()
 	for _, c := range s.Checks {

@@ -7,11 +7,11 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// fewBefore is how many operations show at least what is usual before a fault.
-const fewBefore = 20
+// minBaselineOps is how many operations must precede the fault to establish a baseline.
+const minBaselineOps = 20
 
-// doubts returns why the rest may be wrong, or not the store's doing.
-func doubts(s *results.Summary, r reading, f results.Findings) []results.Doubt {
+// warnings returns the reasons why the other findings may be wrong, or not caused by the store.
+func warnings(s *results.Summary, r reading, f results.Findings) []results.Doubt {
 	all := []results.Doubt{}
 	add := func(d results.Doubt, so bool) {
 		if so {
@@ -21,16 +21,16 @@ func doubts(s *results.Summary, r reading, f results.Findings) []results.Doubt {
 	record := verdict.LacksDriverReport(r.Reading) || (len(f.Violated) > 0 && s.Verdict != results.StatusInvalid)
 	add(results.DoubtHarness, s.Verdict == results.StatusHarness)
 	add(results.DoubtRecord, s.Verdict != results.StatusHarness && record)
-	cutShort := s.Ops.Offered > 0 && s.LoadEnd < s.Duration-goneFor/1e3
+	cutShort := s.Ops.Offered > 0 && s.LoadEnd < s.Duration-minOutageMillis/1e3
 	add(results.DoubtShort, cutShort && !slices.Contains(all, results.DoubtRecord))
-	add(results.DoubtBusy, len(busyWith(s)) > 0)
-	add(results.DoubtGenerator, lagging(s))
+	add(results.DoubtBusy, len(overloadSigns(s)) > 0)
+	add(results.DoubtGenerator, generatorLagged(s))
 	add(results.DoubtRare, f.Gap != nil && f.Gap.Unclear == results.UnclearRare)
 	if s.FaultFrom != nil && s.Ops.Offered > 0 {
 		add(results.DoubtTrouble, slices.ContainsFunc(f.Outages, func(d results.Downtime) bool {
 			return d.Scope != results.OfMember && d.Strike == nil && d.From < *s.FaultFrom
 		}))
-		add(results.DoubtNoBefore, s.Latency.Before == nil || s.Latency.Before.N < fewBefore)
+		add(results.DoubtNoBefore, s.Latency.Before == nil || s.Latency.Before.N < minBaselineOps)
 	}
 	return all
 }

@@ -14,9 +14,9 @@ import (
 	"github.com/reckon-bench/reckon/results/numbers"
 )
 
-// silences returns notes on members that did not answer while no fault was active. It may be the
-// system, or the machine: the reader must know. The faults are all that acted, or all known ones.
-func (r reading) silences(known string, locks bool) (notes []string) {
+// silenceNotes returns notes on members that did not answer while no fault was active. The cause may be the system or
+// the machine, so the reader must be told. known is the result of faultQualifier.
+func (r reading) silenceNotes(known string, locks bool) (notes []string) {
 	all := r.Silences()
 	for _, node := range slices.SortedFunc(maps.Keys(all), link.CompareHosts) {
 		if locks { // an operation takes several requests, and the few that end on a member show nothing of it
@@ -40,26 +40,26 @@ func (r reading) silences(known string, locks bool) (notes []string) {
 	return notes
 }
 
-// How busy a machine may be on average, in percent, before it is worth a note: beyond, what runs
-// waits for its turn, and latencies are partly the machine's.
+// The mean load of the machine, in percent, at which the summary gets a note. At these levels processes wait for a
+// CPU, so the machine causes part of the latency.
 const (
-	busyFrom     = 90 // of all processors' time
-	stolenFrom   = 10 // taken by the hypervisor
-	pressureFrom = 40 // of the time something waited for a processor
+	minBusyPercent     = 90 // of all CPU time
+	minStealPercent    = 10 // taken by the hypervisor
+	minPressurePercent = 40 // of the time some task waited for a CPU
 )
 
-// lagShare is the share of the median latency that the generator's lag may reach at p99 without a note.
-const lagShare = 0.25
+// maxLagShare is the share of the median latency that the generator's lag may reach at p99 without a note.
+const maxLagShare = 0.25
 
-// busyWith returns what shows that the machine was too busy to measure well on.
-func busyWith(s *results.Summary) (why []string) {
+// overloadSigns returns the evidence that the machine was too busy for a good measurement.
+func overloadSigns(s *results.Summary) (why []string) {
 	for _, k := range []struct {
 		name, what string
 		from       float64
 	}{
-		{"busy_pct", "its CPUs were busy %.0f %% of the time", busyFrom},
-		{"steal_pct", "the hypervisor took %.0f %% of the time", stolenFrom},
-		{"psi_cpu_pct", "some task waited for a CPU %.0f %% of the time", pressureFrom},
+		{"busy_pct", "its CPUs were busy %.0f %% of the time", minBusyPercent},
+		{"steal_pct", "the hypervisor took %.0f %% of the time", minStealPercent},
+		{"psi_cpu_pct", "some task waited for a CPU %.0f %% of the time", minPressurePercent},
 	} {
 		if l, ok := s.Host[k.name]; ok && l.Mean >= k.from {
 			why = append(why, fmt.Sprintf(k.what, l.Mean))
@@ -68,27 +68,27 @@ func busyWith(s *results.Summary) (why []string) {
 	return why
 }
 
-// lagging reports whether the generator's lag is a large part of the latencies.
-func lagging(s *results.Summary) bool {
+// generatorLagged reports whether the generator's lag is a large part of the latencies.
+func generatorLagged(s *results.Summary) bool {
 	lag, usual := s.Load.Lag, s.Latency.Before
-	return lag != nil && usual != nil && lag.P99/1e3 > lagShare*usual.P50
+	return lag != nil && usual != nil && lag.P99/1e3 > maxLagShare*usual.P50
 }
 
-// busy are notes on a machine and a generator that were too busy to measure well.
-func busy(s *results.Summary) (notes []string) {
-	if why := busyWith(s); len(why) > 0 {
+// overloadNotes returns notes on a machine or a load generator that was too busy for a good measurement.
+func overloadNotes(s *results.Summary) (notes []string) {
+	if why := overloadSigns(s); len(why) > 0 {
 		notes = append(notes, "latencies are partly the machine's: "+strings.Join(why, ", "))
 	}
-	if lagging(s) {
+	if generatorLagged(s) {
 		notes = append(notes, fmt.Sprintf("the generator lagged by %s at p99, which is part of every latency; the median before any fault is %s",
 			amount.Length(s.Load.Lag.P99/1e3), amount.Length(s.Latency.Before.P50)))
 	}
 	return notes
 }
 
-// known stands before "fault" where people may have made some that are not on record: in a cluster of their own, or
-// by commands on hosts.
-func known(s *results.Summary) string {
+// faultQualifier returns "known ", to put before "fault", if the user may have caused faults that are not on record.
+// That is possible in an external cluster, or with commands on hosts. Otherwise it returns "".
+func faultQualifier(s *results.Summary) string {
 	if slices.Contains(s.Words, parts.ObservedTopology) || len(s.Typed) > 0 {
 		return "known "
 	}

@@ -7,7 +7,8 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// StillHeld returns the strike that kept all members stopped which the i-th had stopped, when that ended.
+// StillHeld returns the index of another fault that kept all members stopped by fault i down after that fault was
+// healed. held is false if there is none.
 func StillHeld(s results.Summary, i int) (by int, held bool) {
 	k := s.Strikes[i]
 	if k.Stops() == nil || k.Healed == nil {
@@ -27,8 +28,8 @@ func StillHeld(s results.Summary, i int) (by int, held bool) {
 	return 0, false
 }
 
-// ServedAgain returns when members were seen to serve after the heal of the i-th strike, without those that the load
-// shows to have served before it. A stray answer, after which the member is down again at once, does not count.
+// ServedAgain returns when members were seen to serve after the heal of fault i. It omits members that the load shows
+// to have served before the heal. A stray answer, after which the member is down again at once, does not count.
 func ServedAgain(s results.Summary, i int) (all []results.ServedAgain) {
 	k := s.Strikes[i]
 	if _, held := StillHeld(s, i); held {
@@ -43,7 +44,7 @@ func ServedAgain(s results.Summary, i int) (all []results.ServedAgain) {
 		p := s.Outages.Members[at]
 		down := slices.Contains(k.Stops(), m.Member) ||
 			slices.ContainsFunc(slices.Concat(p.Outages, p.Possible), func(o [2]float64) bool { return o[0] < m.At && *k.Healed <= o[1] })
-		struck := slices.ContainsFunc(Acted(s), func(j int) bool { // again, so that the answer was no stray one
+		struck := slices.ContainsFunc(Acted(s), func(j int) bool { // hit again, so the answer was not a stray one
 			return *k.Healed < *s.Strikes[j].Acted && math.Abs(*s.Strikes[j].Acted-m.At) < results.JustThen
 		})
 		m.After = min(m.After, max(0, m.At-*k.Healed)) // a heal of several steps counts from its last

@@ -8,12 +8,12 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// Session returns the history of a session at a prompt with what people did there as faults, and an info
-// that has them as planned, so that they are measured and drawn like all others; and so for what people
-// marked in a run that observed their own cluster. Other runs are returned as they are.
+// Session turns the user's actions into planned faults, so that they are measured and drawn like any others. For a
+// session at a prompt, it returns a history and an Info with those actions as faults. For a run that observed an
+// external cluster, it adds the marked faults to the Info. Other runs are returned unchanged.
 func Session(h *history.History, in Info) (*history.History, Info) {
 	if in.Elsewhere {
-		return h, marked(h, in)
+		return h, withMarkedFaults(h, in)
 	}
 	load, loaded := h.PhaseStart("load")
 	end, ended := h.PhaseStart("drain")
@@ -34,14 +34,14 @@ func Session(h *history.History, in Info) (*history.History, Info) {
 		switch e.Kind {
 		case history.Held, history.Degraded:
 			acts, n = append(acts, e), len(acts)
-			command, _ := act(e)
+			command, _ := describeAction(e)
 			in.Planned = append(in.Planned, Planned{Fault: command, Name: command, From: e.At - load, To: in.Duration})
 		case history.Released, history.Restored:
-			n = lastOf(acts, func(a history.Event) bool {
+			n = lastIndexFunc(acts, func(a history.Event) bool {
 				return a.Subject == e.Subject && a.State == e.State && slices.Equal(a.Overlay, e.Overlay)
 			})
 		case history.Verified, history.Missed:
-			n = lastOf(acts, func(a history.Event) bool { return a.Subject == e.Subject })
+			n = lastIndexFunc(acts, func(a history.Event) bool { return a.Subject == e.Subject })
 		}
 		if n < 0 {
 			continue
@@ -51,7 +51,7 @@ func Session(h *history.History, in Info) (*history.History, Info) {
 		shown.Events = append(shown.Events, e)
 		switch e.Kind {
 		case history.Held, history.Degraded:
-			fault, target := act(e)
+			fault, target := describeAction(e)
 			shown.Events = append(shown.Events, history.NewStruck(history.Injection{Strike: n, Fault: fault, Target: target}).When(e.At))
 		case history.Released, history.Restored:
 			in.Planned[n].To = min(e.At-load, in.Duration)
@@ -61,8 +61,8 @@ func Session(h *history.History, in Info) (*history.History, Info) {
 	return &shown, in
 }
 
-// marked returns an info that has as planned what people say that they did to a cluster of their own.
-func marked(h *history.History, in Info) Info {
+// withMarkedFaults returns in with the faults that the user marked in an external cluster as its planned faults.
+func withMarkedFaults(h *history.History, in Info) Info {
 	load, _ := h.PhaseStart("load")
 	in.Planned = nil
 	for _, e := range h.Events {
@@ -78,7 +78,7 @@ func marked(h *history.History, in Info) Info {
 	return in
 }
 
-func lastOf(acts []history.Event, is func(history.Event) bool) int {
+func lastIndexFunc(acts []history.Event, is func(history.Event) bool) int {
 	for i, a := range slices.Backward(acts) {
 		if is(a) {
 			return i
@@ -87,8 +87,8 @@ func lastOf(acts []history.Event, is func(history.Event) bool) int {
 	return -1
 }
 
-// act returns the command that was typed, and what it did, as faults say it: "killed n2".
-func act(e history.Event) (command, did string) {
+// describeAction returns the command that was typed, and what it did in the wording of faults: "killed n2".
+func describeAction(e history.Event) (command, did string) {
 	switch e.State {
 	case history.Dead:
 		return "kill", "killed " + e.Subject

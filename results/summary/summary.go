@@ -19,11 +19,11 @@ type (
 func Of(h *history.History, info Info, checks []check.Result) results.Summary {
 	r := reading{numbers.NewReading(h, info)}
 	s := r.Numbers()
-	closedLoop(&s, info)
+	addClosedLoop(&s, info)
 	s.Checks = append([]check.Result{}, checks...) // [] in JSON, not null
 	s.Notes = append([]string{}, info.Notes...)
-	s.Notes = append(s.Notes, r.silences(known(&s), s.Outages.LockWait > 0)...)
-	s.Notes = append(s.Notes, busy(&s)...)
+	s.Notes = append(s.Notes, r.silenceNotes(faultQualifier(&s), s.Outages.LockWait > 0)...)
+	s.Notes = append(s.Notes, overloadNotes(&s)...)
 	if l := lostWrites(&s); l != nil {
 		s.Writes = &results.Writes{Followed: l.Of, Lost: l.N}
 	}
@@ -33,7 +33,7 @@ func Of(h *history.History, info Info, checks []check.Result) results.Summary {
 		}
 	}
 	verdict.Decide(&s, r.Reading)
-	s.Findings = find(&s, r)
+	s.Findings = collectFindings(&s, r)
 	s.Answer = Sentences(s)
 	return s
 }

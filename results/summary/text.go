@@ -26,7 +26,7 @@ func When(_ results.Summary, d results.Downtime) string { return scorecard.When(
 // Faults names the faults that overlap an outage or precede it: "faults 3, 5". It returns "" if the run has only one.
 func Faults(s results.Summary, d results.Downtime) string { return scorecard.FaultsOf(s, d) }
 
-// None returns what stands in place of the longest outage if clients had none, and the longest gap in milliseconds.
+// None returns the text to show instead of the longest outage if clients had none, and the longest gap in milliseconds.
 func None(s results.Summary) (say string, gap float64) {
 	return s.Findings.NoOutage(), scorecard.LongestGap(s)
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/reckon-bench/reckon/results/measure"
 )
 
-// Promise returns the check's name without that of the workload, which it has in a run with several.
-// A limit that stands among the checks keeps its whole text.
+// Promise returns the check's name without the workload prefix that it has in a run with several workloads. A threshold
+// among the checks keeps its whole text.
 func Promise(r check.Result) string {
 	if measure.IsThreshold(r.Name) {
 		return r.Name
@@ -18,7 +18,7 @@ func Promise(r check.Result) string {
 	return verdict.CheckName(r)
 }
 
-// Violated returns what the check found, if the run violates it; the name is as Promise returns it.
+// Violated returns the result of the named check, if the run violated it. The name is as Promise returns it.
 func Violated(s results.Summary, name string) (check.Result, bool) {
 	for _, r := range s.Checks {
 		if r.Verdict == check.Invalid && Promise(r) == name {
@@ -28,7 +28,7 @@ func Violated(s results.Summary, name string) (check.Result, bool) {
 	return check.Result{}, false
 }
 
-// IsCheck reports whether the check is the named one, whatever workload stands before its name.
+// IsCheck reports whether the check has the name, ignoring any workload prefix.
 func IsCheck(c check.Result, name string) bool {
 	return c.Name == name || strings.HasSuffix(c.Name, " "+name)
 }
