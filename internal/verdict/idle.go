@@ -7,9 +7,9 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// idleCrew finds runs of nothing but workers that prove nothing, because no pass succeeded before
-// anything was broken.
-func (r reading) idleCrew() []defect {
+// idleWorkerDefects returns a defect if a run with only workers proves nothing, because no pass succeeded before the
+// first fault.
+func (r reading) idleWorkerDefects() []defect {
 	until, what := r.LoadEnd, "no pass succeeded"
 	if r.FaultFrom >= 0 {
 		until, what = r.FaultFrom, "no pass succeeded before the first fault"
@@ -20,20 +20,20 @@ func (r reading) idleCrew() []defect {
 	return []defect{{why: what}}
 }
 
-// idle finds runs that prove nothing because nothing worked before anything was broken.
-func (r reading) idle(s *results.Summary) []defect {
+// idleDefects returns a defect if the run proves nothing, because nothing worked before the first fault.
+func (r reading) idleDefects(s *results.Summary) []defect {
 	switch {
-	case s.Interrupted || r.fell():
+	case s.Interrupted || r.processExited():
 		return nil
 	case !r.Loaded:
 		return []defect{{why: "the load never started"}}
-	case s.Ops.Offered == 0 && len(r.H.Passes) > 0 && strikesAtStart(s.Strikes):
+	case s.Ops.Offered == 0 && len(r.H.Passes) > 0 && hasFaultAtStart(s.Strikes):
 		return nil
 	case s.Ops.Offered == 0 && len(r.H.Passes) > 0:
-		return r.idleCrew()
+		return r.idleWorkerDefects()
 	case s.Ops.Offered == 0:
 		return []defect{{why: "no operation was sent"}}
-	case strikesAtStart(s.Strikes):
+	case hasFaultAtStart(s.Strikes):
 		return nil // there is no time before the fault, and nothing need ever work
 	}
 	until := r.LoadEnd
@@ -51,7 +51,7 @@ func (r reading) idle(s *results.Summary) []defect {
 	return []defect{{why: "no operation was acknowledged"}}
 }
 
-// strikesAtStart reports whether something was injected as the load began.
-func strikesAtStart(strikes []results.Strike) bool {
+// hasFaultAtStart reports whether something was injected as the load began.
+func hasFaultAtStart(strikes []results.Strike) bool {
 	return slices.ContainsFunc(strikes, func(s results.Strike) bool { return s.Struck != nil && !s.Nothing && s.Planned[0] <= 0 })
 }

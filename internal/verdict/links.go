@@ -10,8 +10,8 @@ import (
 	"github.com/reckon-bench/reckon/results/numbers"
 )
 
-// wrongUpTo is how many paths the reasons name one by one.
-const wrongUpTo = 3
+// maxListedPaths is how many mismatched paths are listed individually.
+const maxListedPaths = 3
 
 // probeDefects compares what was measured before the load with the plan.
 func (r reading) probeDefects(s *results.Summary) []defect {
@@ -25,11 +25,11 @@ func (r reading) probeDefects(s *results.Summary) []defect {
 		if why == "" {
 			continue
 		}
-		if wrong++; wrong <= wrongUpTo {
+		if wrong++; wrong <= maxListedPaths {
 			d = append(d, defect{why: fmt.Sprintf("path %s, planned %s, %s", p.Path, p.Shape, why)})
 		}
 	}
-	switch more := wrong - wrongUpTo; {
+	switch more := wrong - maxListedPaths; {
 	case more == 1:
 		d = append(d, defect{why: "one more path does not match the plan"})
 	case more > 1:
@@ -46,25 +46,24 @@ func (r reading) linkDefects(s *results.Summary) []defect {
 	d := r.probeDefects(s)
 	bound := r.Info.LateBound
 	switch late := s.Links.Late; {
-	case late == nil && !s.Interrupted && s.Links.Backend != "netem": // the kernel's own does not say
+	case late == nil && !s.Interrupted && s.Links.Backend != "netem": // netem does not report lateness
 		d = append(d, defect{why: "the links did not report how late they delivered"})
 	case late != nil && bound > 0 && late.P99 > numbers.Micros(bound):
-		d = append(d, defect{timing: true, why: fmt.Sprintf("the links delivered late: %v at p99, the bound is %v", inMicros(late.P99), bound)})
+		d = append(d, defect{timing: true, why: fmt.Sprintf("the links delivered late: %v at p99, the bound is %v", microsToDuration(late.P99), bound)})
 	}
-	// A switch that stands still carries few packets meanwhile, so p99 over packets may not show
-	// it.
+	// A stalled switch carries few packets, so the p99 over packets may not show the stall.
 	if late := s.Links.Late; late != nil && late.Max > numbers.Micros(r.Info.ElectionTimeout) && r.Info.ElectionTimeout > 0 {
-		d = append(d, defect{timing: true, why: fmt.Sprintf("the links stood still: a packet was %v late, longer than an election timeout", inMicros(late.Max))})
+		d = append(d, defect{timing: true, why: fmt.Sprintf("the links stood still: a packet was %v late, longer than an election timeout", microsToDuration(late.Max))})
 	}
-	if n := r.unasked(s.Links); n > 0 {
+	if n := r.unplannedDrops(s.Links); n > 0 {
 		d = append(d, defect{why: fmt.Sprintf("the links dropped %.0f packets because queues were full, which the plan does not ask for", n)})
 	}
 	return d
 }
 
-// unasked returns how many packets were dropped for want of room where neither the plan nor a fault
-// limits the rate: a queue before a limit may be full.
-func (r reading) unasked(l results.Links) float64 {
+// unplannedDrops returns how many packets were dropped from full queues on paths without a rate limit. If the plan or a
+// fault limits the rate, a full queue is expected.
+func (r reading) unplannedDrops(l results.Links) float64 {
 	limited := map[string]bool{}
 	for path, shape := range r.Info.Links {
 		limited[path.String()] = shape.Rate > 0
@@ -84,4 +83,6 @@ func (r reading) unasked(l results.Links) float64 {
 	return n
 }
 
-func inMicros(us float64) time.Duration { return time.Duration(us * 1e3).Round(time.Microsecond) }
+func microsToDuration(us float64) time.Duration {
+	return time.Duration(us * 1e3).Round(time.Microsecond)
+}

@@ -27,7 +27,7 @@ func TestFullQueues(t *testing.T) {
 	} {
 		h := &history.History{Events: []history.Event{{Kind: history.Degraded, Overlay: c.fault.Layers()}}}
 		r := reading{&numbers.Reading{H: h, Info: numbers.Info{Links: c.planned}}}
-		if n := r.unasked(results.Links{Overflow: 8, Paths: paths}); n != c.want {
+		if n := r.unplannedDrops(results.Links{Overflow: 8, Paths: paths}); n != c.want {
 			t.Errorf("%s: %v packets were dropped that nobody asked to drop; want %v", c.name, n, c.want)
 		}
 	}

@@ -20,9 +20,9 @@ import (
 // A defect is a reason why a run is inconclusive.
 type defect struct {
 	why string
-	// record: what was recorded cannot be trusted to be all that happened.
+	// record is true if the record may be incomplete.
 	record bool
-	// timing: the machine was too busy to keep time.
+	// timing is true if the machine was too busy to keep time.
 	timing bool
 }
 
@@ -31,20 +31,20 @@ type reading struct{ *numbers.Reading }
 
 // Decide sets Verdict, Reason, Harness, TooBusy and Interrupted in a summary that has its numbers and checks.
 //
-// A defect of the harness makes the run inconclusive, with one exception: a violation remains one.
-// Say that the generator lagged, and that a read returned a value which a later read contradicts:
-// the lag spoils every number of the run, but no lag makes a correct store answer so, and a nightly
-// run that reported only "harness" would hide the one thing it exists to find. So invalid wins,
-// with the defects beside it, unless the defect is in the record itself. If operations vanished,
-// the "value that no client wrote" may be one whose write vanished; then harness wins, and the
-// checks' evidence is kept. If they are missing because the run was cut short, the verdict is
-// unknown.
+// A defect makes the run inconclusive, unless a check found a violation. Suppose that the generator lagged, and that
+// two reads contradict each other. The lag spoils the numbers, but it cannot make a correct store answer that way.
+// Reporting only "inconclusive" would hide what the run exists to find. So the run is invalid, and its defects are
+// listed too.
+//
+// That does not hold for a defect in the record itself. If operations are missing, a "value that no client wrote" may
+// come from a missing write. The run is then inconclusive, and the checks' evidence is kept. If operations are missing
+// because the run was cut short, the verdict is unknown.
 func Decide(s *results.Summary, record *numbers.Reading) {
 	r := reading{record}
 	s.Interrupted = r.interrupted()
 	defects := r.defects(s)
 	s.Harness = []string{}
-	doubtful := r.torn()
+	doubtful := r.isTruncated()
 	for _, d := range defects {
 		s.Harness = append(s.Harness, d.why)
 		doubtful = doubtful || d.record
@@ -52,8 +52,8 @@ func Decide(s *results.Summary, record *numbers.Reading) {
 	invalid, unknown := CheckNames(s.Checks, check.Invalid), CheckNames(s.Checks, check.Unknown)
 	passed := "Consistent and correct: all checks passed"
 	if slices.ContainsFunc(s.Checks, func(c check.Result) bool {
-		return c.NotGuaranteed && c.Verdict != check.Valid || c.Kept != nil && c.Kept.WithQuorum+c.Kept.Unseen > 0 ||
-			c.Reads != nil && c.Reads.Stale > 0
+		return (c.NotGuaranteed && c.Verdict != check.Valid) || (c.Kept != nil && c.Kept.WithQuorum+c.Kept.Unseen > 0) ||
+			(c.Reads != nil && c.Reads.Stale > 0)
 	}) {
 		passed = "Nothing that the store guarantees was violated"
 	}
@@ -66,10 +66,10 @@ func Decide(s *results.Summary, record *numbers.Reading) {
 		if len(defects) > 1 {
 			s.Reason = fmt.Sprintf("Inconclusive: %s, and %d more.", s.Harness[0], len(defects)-1)
 		}
-	case len(invalid) > 0: // and doubtful
-		s.Verdict, s.Reason = results.StatusUnknown, "The run was cut short"+r.cutBy()+", and its record with it: what "+strings.Join(invalid, ", ")+" found may come of operations that are missing from it."
-	case s.Interrupted && (!r.Info.Session || r.torn()):
-		s.Verdict, s.Reason = results.StatusUnknown, "The run was cut short"+r.cutBy()+"; no violation was found up to then."
+	case len(invalid) > 0: // and the record is incomplete
+		s.Verdict, s.Reason = results.StatusUnknown, "The run was cut short"+r.interruptionCause()+", and its record with it: what "+strings.Join(invalid, ", ")+" found may come of operations that are missing from it."
+	case s.Interrupted && (!r.Info.Session || r.isTruncated()):
+		s.Verdict, s.Reason = results.StatusUnknown, "The run was cut short"+r.interruptionCause()+"; no violation was found up to then."
 	case len(s.Checks) == 0:
 		s.Verdict, s.Reason = results.StatusUnknown, "Nothing was checked."
 	case len(unknown) > 0:
@@ -83,12 +83,13 @@ func Decide(s *results.Summary, record *numbers.Reading) {
 	case len(s.Strikes) == 0:
 		s.Verdict, s.Reason = results.StatusValid, passed+"; no fault was planned."
 	default:
-		s.Verdict, s.Reason = results.StatusValid, passed+injected(s.Strikes)
+		s.Verdict, s.Reason = results.StatusValid, passed+injectionClause(s.Strikes)
 	}
 }
 
-// injected says of a valid run, after "all checks passed", which of the planned faults acted.
-func injected(strikes []results.Strike) string {
+// injectionClause returns the end of a valid run's reason, after "all checks passed". It says which planned faults were
+// injected.
+func injectionClause(strikes []results.Strike) string {
 	idle, stopped := 0, 0
 	for _, k := range strikes {
 		if k.Nothing {
@@ -115,8 +116,8 @@ func injected(strikes []results.Strike) string {
 		idle, len(strikes), verb)
 }
 
-// cutBy says by what the run was cut short, as far as it said so itself.
-func (r reading) cutBy() string {
+// interruptionCause returns the recorded cause of the interruption in parentheses, or "" if there is none.
+func (r reading) interruptionCause() string {
 	for _, e := range r.H.Events {
 		if e.Kind == history.Interrupted && e.Detail != "" {
 			return " (" + e.Detail + ")"
@@ -125,7 +126,8 @@ func (r reading) cutBy() string {
 	return ""
 }
 
-// CheckNames returns the names of the checks with the verdict, of guarantees that the system gives.
+// CheckNames returns the names of the checks with verdict v. It omits checks of guarantees that the system does not
+// give.
 func CheckNames(checks []check.Result, v check.Verdict) []string {
 	var names []string
 	for _, c := range checks {
@@ -136,13 +138,13 @@ func CheckNames(checks []check.Result, v check.Verdict) []string {
 	return names
 }
 
-// defects lists everything that makes a run inconclusive. What an interruption explains is no
-// defect: such a run is unknown at best.
+// defects lists everything that makes a run inconclusive. Anything that an interruption explains is not a defect,
+// because the verdict of such a run is unknown at best.
 func (r reading) defects(s *results.Summary) []defect {
-	d := r.reported()
-	d = append(d, r.incomplete()...)
-	d = append(d, r.timeless()...)
-	d = append(d, r.idle(s)...)
+	d := r.reportedDefects()
+	d = append(d, r.recordDefects()...)
+	d = append(d, r.clockDefects()...)
+	d = append(d, r.idleDefects(s)...)
 	d = append(d, r.strikeDefects(s)...)
 	d = append(d, r.driverDefects(s)...)
 	d = append(d, r.loadDefects(s)...)
@@ -153,8 +155,8 @@ func (r reading) defects(s *results.Summary) []defect {
 	return d
 }
 
-// reported returns what the run says against itself.
-func (r reading) reported() []defect {
+// reportedDefects returns the defects that the run itself recorded.
+func (r reading) reportedDefects() []defect {
 	var d []defect
 	for _, e := range r.H.Events {
 		if e.Kind != history.Harness {
@@ -169,9 +171,9 @@ func (r reading) reported() []defect {
 	return d
 }
 
-// incomplete returns what was said outside the record, and what the record's own last line says is
-// missing from it.
-func (r reading) incomplete() []defect {
+// recordDefects returns the defects that were reported outside the record, and one for each file whose line count
+// differs from the count in the record's last line.
+func (r reading) recordDefects() []defect {
 	var d []defect
 	for _, why := range r.Info.Defects {
 		d = append(d, defect{why: why, record: true})
@@ -196,28 +198,28 @@ func (r reading) incomplete() []defect {
 	return d
 }
 
-// torn reports whether the record ends in the middle of something: the run did not get to its last
-// line, or a load driver not to its account. An operation is recorded when it has ended, so those
-// that were under way are in no line, though what they wrote may have been read.
-func (r reading) torn() bool {
+// isTruncated reports whether the record ends early: the run did not write its last line, or a load driver did not
+// report. An operation is recorded only when it ends. Those in flight are therefore missing, although their writes may
+// have been read.
+func (r reading) isTruncated() bool {
 	if _, done := r.H.PhaseStart("done"); !done {
 		return true
 	}
-	return r.unheard()
+	return r.lacksDriverReport()
 }
 
-// unheard reports whether a load driver gave no account of what it offered.
-func (r reading) unheard() bool {
-	offered := r.offered()
+// lacksDriverReport reports whether a load driver did not report what it sent.
+func (r reading) lacksDriverReport() bool {
+	offered := r.sentByDriver()
 	return r.Loaded && slices.ContainsFunc(r.Info.ClientsIn(r.H), func(c string) bool {
 		_, reported := offered[c]
 		return !reported
 	})
 }
 
-// timeless finds operations that end before they begin: clocks that disagree make every order of
-// operations doubtful.
-func (r reading) timeless() []defect {
+// clockDefects returns a defect if an operation returned before it was called. If clocks disagree, no order of
+// operations can be trusted.
+func (r reading) clockDefects() []defect {
 	for i, row := range r.H.Rows() {
 		if row.Return < row.Call {
 			o := r.H.At(i)
@@ -227,8 +229,8 @@ func (r reading) timeless() []defect {
 	return nil
 }
 
-// fell reports whether a process of the store's ended by itself, which cuts a run short.
-func (r reading) fell() bool {
+// processExited reports whether one of the store's processes exited by itself, which cuts a run short.
+func (r reading) processExited() bool {
 	return slices.ContainsFunc(r.H.Events, func(e history.Event) bool { return e.Kind == history.Ended })
 }
 
@@ -241,7 +243,7 @@ func (r reading) strikeDefects(s *results.Summary) []defect {
 		case k.Stopped:
 		case k.Missed != "":
 			d = append(d, defect{why: name + " failed: " + k.Missed})
-		case k.Marked, s.Interrupted || r.fell(): // nobody but people saw it; and this explains all that follows
+		case k.Marked, s.Interrupted || r.processExited(): // only the user sees a marked fault; an early end explains the cases below
 		case k.Struck == nil:
 			d = append(d, defect{why: name + " was never injected, and the record does not say why"})
 		case !struck:
@@ -251,15 +253,15 @@ func (r reading) strikeDefects(s *results.Summary) []defect {
 		case !healed:
 			d = append(d, defect{why: name + " was not verified: its heal was not observed"})
 		case *k.Healed-*k.Struck < (k.Planned[1]-k.Planned[0])/2:
-			// It may be late, looking for a leader; but less than half of it is another fault.
-			d = append(d, defect{why: fmt.Sprintf("%s lasted %s s of the %s s planned", name, decimal(*k.Healed-*k.Struck), decimal(k.Planned[1]-k.Planned[0]))})
+			// A fault may start late while it looks for a leader. Below half its length, it is not the planned fault.
+			d = append(d, defect{why: fmt.Sprintf("%s lasted %s s of the %s s planned", name, formatSeconds(*k.Healed-*k.Struck), formatSeconds(k.Planned[1]-k.Planned[0]))})
 		}
 	}
 	return d
 }
 
-// offered returns how many operations each driver says that it offered.
-func (r reading) offered() map[string]int {
+// sentByDriver returns how many operations each load driver reported that it sent.
+func (r reading) sentByDriver() map[string]int {
 	offered := map[string]int{}
 	for _, e := range r.H.Events {
 		if e.Kind == history.Driver {
@@ -269,12 +271,12 @@ func (r reading) offered() map[string]int {
 	return offered
 }
 
-// driverDefects compares what each driver says it offered with what is on record.
+// driverDefects compares the number of operations that each load driver reported with the number on record.
 func (r reading) driverDefects(s *results.Summary) []defect {
 	if !r.Loaded {
 		return nil
 	}
-	offered := r.offered()
+	offered := r.sentByDriver()
 	recorded := map[string]int{}
 	for i, o := range r.H.Rows() {
 		if o.Stage == history.Load {
@@ -298,16 +300,16 @@ func (r reading) driverDefects(s *results.Summary) []defect {
 func (r reading) loadDefects(s *results.Summary) []defect {
 	bound := r.Info.LagBound
 	if s.Load.Lag != nil && s.Load.Lag.Max > numbers.Micros(r.Info.ElectionTimeout) && r.Info.ElectionTimeout > 0 {
-		return []defect{{timing: true, why: fmt.Sprintf("the load generator stood still: an operation was dispatched %v late, longer than an election timeout", inMicros(s.Load.Lag.Max))}}
+		return []defect{{timing: true, why: fmt.Sprintf("the load generator stood still: an operation was dispatched %v late, longer than an election timeout", microsToDuration(s.Load.Lag.Max))}}
 	}
 	if s.Load.Lag == nil || bound <= 0 || s.Load.Lag.P99 <= numbers.Micros(bound) {
 		return nil
 	}
-	return []defect{{timing: true, why: fmt.Sprintf("the load generator lagged: %v behind its schedule at p99, the bound is %v", inMicros(s.Load.Lag.P99), bound)}}
+	return []defect{{timing: true, why: fmt.Sprintf("the load generator lagged: %v behind its schedule at p99, the bound is %v", microsToDuration(s.Load.Lag.P99), bound)}}
 }
 
-// decimal prints a number of seconds without noise: 0.1, 5, 2000.
-func decimal(s float64) string { return strconv.FormatFloat(s, 'f', -1, 32) }
+// formatSeconds prints a number of seconds without noise: 0.1, 5, 2000.
+func formatSeconds(s float64) string { return strconv.FormatFloat(s, 'f', -1, 32) }
 
 // interrupted reports whether the run was cut short: it says so itself, or its record ends before
 // the run did.
@@ -316,9 +318,9 @@ func (r reading) interrupted() bool {
 		return slices.ContainsFunc(r.H.Events, func(e history.Event) bool { return e.Kind == k })
 	}
 	_, done := r.H.PhaseStart("done")
-	return has(history.Interrupted) || !done && !has(history.Harness)
+	return has(history.Interrupted) || (!done && !has(history.Harness))
 }
 
 // LacksDriverReport reports whether a load driver ended without reporting what it sent. Its last operations may then
 // be missing from the record.
-func LacksDriverReport(record *numbers.Reading) bool { return reading{record}.unheard() }
+func LacksDriverReport(record *numbers.Reading) bool { return reading{record}.lacksDriverReport() }

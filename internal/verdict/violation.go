@@ -86,8 +86,8 @@ func enumerate(first []string, total int) string {
 	return strings.Join(first[:last], ", ") + " and " + first[last]
 }
 
-// withoutQuotedOutput returns the check's explanation without the output of a process that it may quote: that
-// stands in lines of its own, after a clause that introduces it.
+// withoutQuotedOutput returns a check's explanation without any process output that it quotes. Quoted output is on
+// separate lines, after a clause that introduces it. That clause is removed too.
 func withoutQuotedOutput(detail string) string {
 	first, _, quotes := strings.Cut(detail, "\n")
 	if i := strings.LastIndex(first, "; "); quotes && i > 0 {
