@@ -19,7 +19,7 @@ func TestBeyondTheAccount(t *testing.T) {
 		r := asked(nil, history.Op{Store: c.store, Revision: c.revision})
 		r.h.Notices = []history.Notice{{Kind: history.WatchEvents, Store: c.store, Changes: []history.Change{{Revision: c.revision}}}}
 		r.p.Setting.Shared = c.shared
-		if r.beyond(10); len(r.found) > 0 != c.want {
+		if r.checkMaxRevision(10); len(r.found) > 0 != c.want {
 			t.Errorf("%+v: %v", c, r.found)
 		}
 	}

@@ -10,13 +10,13 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-// A span is a time during which something could not be.
+// A span is a time interval.
 type span struct{ from, to time.Duration }
 
-// spans are in order of their beginning; within has, for each, when the last of those up to it ends.
+// spans is a list of spans, sorted by start. maxEnd[i] is the latest end among all[:i+1].
 type spans struct {
 	all    []span
-	within []time.Duration
+	maxEnd []time.Duration
 }
 
 func (s *spans) add(from, to time.Duration) { s.all = append(s.all, span{from, to}) }
@@ -26,7 +26,7 @@ func (s *spans) sort() {
 	last := time.Duration(math.MinInt64)
 	for _, x := range s.all {
 		last = max(last, x.to)
-		s.within = append(s.within, last)
+		s.maxEnd = append(s.maxEnd, last)
 	}
 }
 
@@ -41,12 +41,12 @@ func (s *spans) contains(o *history.Op) bool {
 		}
 		return 1
 	})
-	return n > 0 && o.Return <= s.within[n-1]
+	return n > 0 && o.Return <= s.maxEnd[n-1]
 }
 
-// A reach is what the record and the plan say of who could answer whom, and how soon.
-type reach struct {
-	*reading
+// A reachability says which member could answer which client, and how soon, according to the record and the plan.
+type reachability struct {
+	*validator
 	held   map[history.State]map[string]*spans // by state and member
 	cut    map[link.Path]*spans
 	vacant spans // nobody can have led
@@ -54,34 +54,34 @@ type reach struct {
 	delays delays
 }
 
-// answers: no operation was acknowledged through a member that was dead, paused or cut off from its
-// client all the while, nor sooner than the links between the two allow, and those to a majority where
-// the member needs its consent. Where a leader died, and the store answers with its leader's consent
-// only, nothing that was called thereafter was acknowledged before another can have led.
-func (r *reading) answers() {
-	x := r.reach()
+// checkResponses checks that every acknowledgement was possible. The member must not have been dead, paused or cut off
+// from the client for the whole operation. The response must not be faster than the links allow, including those to a
+// majority if the member needs one. If responses need a leader and the leader died, no later operation may be
+// acknowledged before another member can have led.
+func (r *validator) checkResponses() {
+	x := r.newReachability()
 	for _, o := range r.h.Each() {
-		x.take(o)
+		x.checkResponse(o)
 	}
 }
 
-func (r *reading) reach() *reach {
-	x := &reach{reading: r, held: map[history.State]map[string]*spans{history.Dead: {}, history.Paused: {}}, cut: map[link.Path]*spans{}}
+func (r *validator) newReachability() *reachability {
+	x := &reachability{validator: r, held: map[history.State]map[string]*spans{history.Dead: {}, history.Paused: {}}, cut: map[link.Path]*spans{}}
 	var effects []effect
-	for _, a := range r.acted {
+	for _, a := range r.faults {
 		for _, e := range a.held {
 			if by := x.held[e.State]; by != nil {
-				span := r.lasting(a, e, a.released, func(end history.Event) bool { return end.Subject == e.Subject && end.State == e.State })
-				widen(by, e.Subject, r.silence(span))
+				span := r.effectSpan(a, e, a.released, func(end history.Event) bool { return end.Subject == e.Subject && end.State == e.State })
+				addSpan(by, e.Subject, r.silentSpan(span))
 				effects = append(effects, effect{span: span, held: e.Subject})
 			}
 		}
 		for _, e := range a.degraded {
-			span := r.lasting(a, e, a.restored, func(end history.Event) bool { return overlayText(end.Overlay) == overlayText(e.Overlay) })
+			span := r.effectSpan(a, e, a.restored, func(end history.Event) bool { return overlayText(end.Overlay) == overlayText(e.Overlay) })
 			for _, l := range e.Overlay {
 				p := link.Path{From: l.From, To: l.To}
 				if l.Cut {
-					widen(x.cut, p, r.silence(span))
+					addSpan(x.cut, p, r.silentSpan(span))
 				}
 				if s := a.overlay[p]; s.Cut == l.Cut && (l.Cut || s.String() == l.Shape) {
 					effects = append(effects, effect{span: span, path: p, shape: s})
@@ -97,60 +97,60 @@ func (r *reading) reach() *reach {
 	for _, s := range x.cut {
 		s.sort()
 	}
-	x.reads = r.reports() && !r.p.Setting.Leaderless
-	x.delays = r.delays(effects)
-	x.leaderless()
+	x.reads = r.reportsRevisions() && !r.p.Setting.Leaderless
+	x.delays = r.newDelays(effects)
+	x.findLeaderlessSpans()
 	return x
 }
 
-// silence returns when no answer can have come, of the time that an effect lasted. A simulated one can come at the very
-// instant of the heal.
-func (r *reading) silence(s span) span {
+// silentSpan returns the part of an effect's span in which no response can have arrived. In a simulation, a response
+// can arrive at the very instant of the heal.
+func (r *validator) silentSpan(s span) span {
 	if r.p.Simulated {
 		s.to--
 	}
 	return s
 }
 
-func widen[K comparable](by map[K]*spans, key K, s span) {
+func addSpan[K comparable](by map[K]*spans, key K, s span) {
 	if by[key] == nil {
 		by[key] = &spans{}
 	}
 	by[key].add(s.from, s.to)
 }
 
-// notice is how long a busy machine may take to record what has happened: an election timeout, but no less
-// than two looks at a member may take.
-func (r *reading) notice() time.Duration {
+// detectionDelay returns how long a busy machine may take to record an event. That is an election timeout, but no less
+// than two polls of a member may take.
+func (r *validator) detectionDelay() time.Duration {
 	return max(r.p.Options.FailureTimeout, 400*time.Millisecond)
 }
 
-// ending returns until when an effect of the strike certainly lasted whose end is recorded then, at most so late: no
-// heal begins before it is due.
-func (a *strike) ending(end history.Event, late time.Duration) time.Duration {
+// certainEnd returns the time until which an effect of the fault certainly lasted. The end event may have been recorded
+// up to late after the fact, but no heal begins before it is due.
+func (a *faultRecord) certainEnd(end history.Event, late time.Duration) time.Duration {
 	if a.due <= end.At {
 		return max(end.At-late, a.due)
 	}
 	return end.At - late
 }
 
-// lasting returns from when to when the effect certainly lasted. What ended it is recorded afterwards.
-func (r *reading) lasting(a *strike, begun history.Event, ends []history.Event, same func(history.Event) bool) span {
+// effectSpan returns the span during which the effect certainly lasted. Its end is recorded only after it happened.
+func (r *validator) effectSpan(a *faultRecord, begun history.Event, ends []history.Event, same func(history.Event) bool) span {
 	to := r.done
 	for _, e := range ends {
 		if e.At >= begun.At && same(e) {
-			to = min(to, a.ending(e, r.notice()))
+			to = min(to, a.certainEnd(e, r.detectionDelay()))
 		}
 	}
 	return span{begun.At, to}
 }
 
-// leaderless finds the times after a leader's death at which no other member can have led: until one
-// was seen to lead, less the time between two looks. One that takes longer than half of that is recorded
-// as a member that does not answer.
-func (x *reach) leaderless() {
-	look := x.notice() * 11 / 10
-	led := slices.DeleteFunc(x.of(history.Leads), func(e history.Event) bool { return e.Subject == "" })
+// findLeaderlessSpans finds the spans after a leader's death in which no other member can have led. Each ends one
+// polling interval before a new leader was seen. A poll that takes more than half of that interval is recorded as a
+// member that does not answer.
+func (x *reachability) findLeaderlessSpans() {
+	look := x.detectionDelay() * 11 / 10
+	led := slices.DeleteFunc(x.eventsOf(history.Leads), func(e history.Event) bool { return e.Subject == "" })
 	for member, dead := range x.held[history.Dead] {
 		for _, s := range dead.all {
 			n, _ := slices.BinarySearchFunc(led, s.from, func(e history.Event, at time.Duration) int { return cmp.Compare(e.At, at) })
@@ -159,7 +159,7 @@ func (x *reach) leaderless() {
 			}
 			until := x.done
 			if n < len(led) {
-				until = x.silent(led[n])
+				until = x.silentSince(led[n])
 			}
 			x.vacant.add(s.from, until-look)
 		}
@@ -167,62 +167,61 @@ func (x *reach) leaderless() {
 	x.vacant.sort()
 }
 
-// silent returns since when the new leader had not answered when it was seen to lead.
-func (x *reach) silent(leads history.Event) time.Duration {
+// silentSince returns since when a new leader had not been answering when it was seen to lead.
+func (x *reachability) silentSince(leads history.Event) time.Duration {
 	for _, e := range slices.Backward(eventsUntil(x.index.presence[leads.Subject], leads.At)) {
 		switch {
 		case e.Kind == history.Down:
 			return e.At
-		case leads.At-e.At > x.notice(): // it has been asked again since then
+		case leads.At-e.At > x.detectionDelay(): // it has been asked again since then
 			return leads.At
 		}
 	}
 	return leads.At
 }
 
-// take judges one operation.
-func (x *reach) take(o *history.Op) {
+func (x *reachability) checkResponse(o *history.Op) {
 	member := cmp.Or(o.Member, o.Via)
 	if o.Outcome != history.OK || member == "" {
 		return
 	}
 	there, back := link.Path{From: o.Client, To: member}, link.Path{From: member, To: o.Client}
 	for _, state := range []history.State{history.Dead, history.Paused} {
-		if !x.fronted(o) && x.held[state][member].contains(o) {
-			x.broken(Answers, "%s was acknowledged by %s, which was %s all the while", o, member, state)
+		if !x.answeredByFront(o) && x.held[state][member].contains(o) {
+			x.recordDefect(Answers, "%s was acknowledged by %s, which was %s all the while", o, member, state)
 			return
 		}
 	}
-	now := x.delays.during(o)
+	now := x.delays.periodOf(o)
 	soonest, round := now.delay(there)+now.delay(back), time.Duration(0)
-	consent := x.reads && !x.fronted(o) && !x.alone(o) && o.Verb != history.KeepAlive
+	consent := x.reads && !x.answeredByFront(o) && !x.mayReadStale(o) && o.Verb != history.KeepAlive
 	if consent {
-		round = now.round(member)
+		round = now.quorumRoundTrip(member)
 	}
 	switch {
 	case x.cut[there].contains(o), x.cut[back].contains(o):
-		x.broken(Answers, "%s was acknowledged by %s, from which %s was cut off all the while", o, member, o.Client)
+		x.recordDefect(Answers, "%s was acknowledged by %s, from which %s was cut off all the while", o, member, o.Client)
 	case o.Return-o.Call < soonest-clockError:
-		x.broken(Answers, "%s was acknowledged after %v; the links between %s and %s take %v", o, o.Return-o.Call, o.Client, member, soonest)
+		x.recordDefect(Answers, "%s was acknowledged after %v; the links between %s and %s take %v", o, o.Return-o.Call, o.Client, member, soonest)
 	case round >= never:
-		x.doubt(Answers, "%s was acknowledged by %s, which reached no majority all the while", o, member)
+		x.harnessDefect(Answers, "%s was acknowledged by %s, which reached no majority all the while", o, member)
 	case o.Return-o.Call < soonest+round-clockError:
-		x.doubt(Answers, "%s was acknowledged after %v; the links from %s through %s to a majority and back take %v",
+		x.harnessDefect(Answers, "%s was acknowledged after %v; the links from %s through %s to a majority and back take %v",
 			o, o.Return-o.Call, o.Client, member, soonest+round)
 	case consent && x.vacant.contains(o):
-		x.doubt(Answers, "%s was acknowledged after the leader had died, and before another led", o)
+		x.harnessDefect(Answers, "%s was acknowledged after the leader had died, and before another led", o)
 	}
 }
 
-// fronted reports whether a server beside the member answered, and not the member itself.
-func (x *reach) fronted(o *history.Op) bool {
+// answeredByFront reports whether a server in front of the member answered the operation, and not the member itself.
+func (x *reachability) answeredByFront(o *history.Op) bool {
 	return x.p.Front() != nil && o.Stage != history.Probing
 }
 
-// alone reports whether a member may answer the operation without its leader: a read that may be stale,
+// mayReadStale reports whether a member may answer the operation without its leader: a read that may be stale,
 // because the client or the store allows it.
-func (x *reach) alone(o *history.Op) bool {
-	return o.Serializable || o.Kind == history.Read && x.p.Setting.Eventual
+func (x *reachability) mayReadStale(o *history.Op) bool {
+	return o.Serializable || (o.Kind == history.Read && x.p.Setting.Eventual)
 }
 
 // clockError is by how much the links may seem to be quicker than they are.

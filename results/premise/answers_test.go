@@ -12,12 +12,12 @@ import (
 
 // asked returns the reading of a minute with these events and operations, whose members are to elect a new
 // leader within 100 ms.
-func asked(events []history.Event, ops ...history.Op) *reading {
+func asked(events []history.Event, ops ...history.Op) *validator {
 	p := &plan.Plan{}
 	p.Options.FailureTimeout = 100 * time.Millisecond
 	p.Setting.Revisions = reckon.GlobalRevisions
 	events = append(events, history.NewPhase("done").When(time.Minute))
-	return newReading(p, &history.History{Events: events, Ops: ops})
+	return newValidator(p, &history.History{Events: events, Ops: ops})
 }
 
 // A look at a member may take 200 ms, however short the election timeout, and a busy machine records the end
@@ -42,7 +42,7 @@ func TestSeenLate(t *testing.T) {
 		{"n3", 3100, 3500, true},
 	} {
 		r := asked(events, history.Op{Member: x.member, Outcome: history.OK, Call: at(x.call), Return: at(x.answer)})
-		if r.answers(); len(r.found) > 0 != x.want {
+		if r.checkResponses(); len(r.found) > 0 != x.want {
 			t.Errorf("answered by %s from %d to %d ms: %v", x.member, x.call, x.answer, r.found)
 		}
 	}
@@ -58,7 +58,7 @@ func TestAnsweredWithoutALeader(t *testing.T) {
 	}{{history.Read, false, true}, {history.Read, true, false}, {history.Write, true, true}} {
 		r := asked(events, history.Op{Kind: x.kind, Member: "n2", Outcome: history.OK, Call: 1100 * time.Millisecond, Return: 1200 * time.Millisecond})
 		r.p.Setting.Eventual = x.stale
-		if r.answers(); len(r.found) > 0 != x.want {
+		if r.checkResponses(); len(r.found) > 0 != x.want {
 			t.Errorf("%v, reads may be stale: %t: %v", x.kind, x.stale, r.found)
 		}
 	}
@@ -71,11 +71,11 @@ func TestWrittenAgain(t *testing.T) {
 	}
 	read := history.Op{Key: "a", Value: "x", Outcome: history.OK, Call: 20, Return: 30}
 	r := asked(nil, put(10), read, put(40))
-	if r.clocks(); len(r.found) > 0 {
+	if r.checkClocks(); len(r.found) > 0 {
 		t.Errorf("read between two writes: %v", r.found)
 	}
 	r = asked(nil, read, put(40), put(50))
-	if r.clocks(); len(r.found) == 0 {
+	if r.checkClocks(); len(r.found) == 0 {
 		t.Error("read before any write: no premise is violated")
 	}
 }
@@ -89,8 +89,8 @@ func TestAnsweredAtTheEndOfDeath(t *testing.T) {
 	for ms, want := range map[time.Duration]bool{2950: true, 3000: true, 3100: false} {
 		at := ms * time.Millisecond
 		r := asked(events, history.Op{Member: "n1", Outcome: history.OK, Call: at - 50*time.Millisecond, Return: at})
-		r.acted[0].due = 3 * time.Second
-		if r.answers(); len(r.found) > 0 != want {
+		r.faults[0].due = 3 * time.Second
+		if r.checkResponses(); len(r.found) > 0 != want {
 			t.Errorf("answered at %v: %v", at, r.found)
 		}
 	}
@@ -126,13 +126,13 @@ func TestAnsweredWithoutAMajority(t *testing.T) {
 				Client: "c1", Member: "n1", Outcome: history.OK, Serializable: alone,
 				Call: 2 * time.Second, Return: 2*time.Second + took,
 			})
-			r.p.Setting.Nodes, r.p.Links, r.acted[0].overlay = []string{"n1", "n2", "n3"}, link.Matrix{}, x.overlay
+			r.p.Setting.Nodes, r.p.Links, r.faults[0].overlay = []string{"n1", "n2", "n3"}, link.Matrix{}, x.overlay
 			for _, from := range []string{"c1", "n1", "n2", "n3"} {
 				for _, to := range []string{"c1", "n1", "n2", "n3"} {
 					r.p.Links[path(from, to)] = link.Shape{Delay: 10 * ms}
 				}
 			}
-			r.answers()
+			r.checkResponses()
 			return len(r.found) > 0
 		}
 		if x.least == 0 && (!doubted(time.Second, false) || doubted(20*ms, true)) {

@@ -7,20 +7,20 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// clocks: nothing was read before it was to be written. Where it was, the clocks by which operations
-// were recorded disagree, and no order of operations can be relied on.
-func (r *reading) clocks() {
+// checkClocks checks that no value was read before its write was called. Otherwise the clocks that timed the operations
+// disagree, and their order is unreliable.
+func (r *validator) checkClocks() {
 	for read, write := range check.Early(r.h) {
-		r.broken(Clocks, "they disagree: %s had returned %v before %s was called, which wrote that", read, write.Call-read.Return, write)
+		r.recordDefect(Clocks, "they disagree: %s had returned %v before %s was called, which wrote that", read, write.Call-read.Return, write)
 	}
-	if len(r.h.Notices) > 0 && len(r.of(history.Salvaged)) == 0 { // which gives out revisions again
-		r.foretold()
+	if len(r.h.Notices) > 0 && len(r.eventsOf(history.Salvaged)) == 0 { // a salvaged cluster reuses revisions
+		r.checkEarlyNotices()
 	}
 }
 
-// foretold: no stream heard of a revision before the write that has it was called. The store may have made that up,
-// which is for the checks to find.
-func (r *reading) foretold() {
+// checkEarlyNotices checks that no watch stream received a revision before the write with that revision was called. The
+// store may have invented the revision, which the consistency checks must find.
+func (r *validator) checkEarlyNotices() {
 	called := map[int64]time.Duration{}
 	for _, o := range r.h.Each() {
 		if o.Kind == history.Write && o.Revision != 0 {
@@ -33,9 +33,9 @@ func (r *reading) foretold() {
 		if r.p.Front() != nil { // an informer that lists again goes on with the next revision, which need not exist yet
 			compacted--
 		}
-		for _, revision := range []int64{n.Store, compacted, newest(n.Changes)} {
+		for _, revision := range []int64{n.Store, compacted, newestRevision(n.Changes)} {
 			if at, written := called[revision]; written && n.At < at {
-				r.doubt(Clocks, "%v came %v before the write of revision %d was called", n, at-n.At, revision)
+				r.harnessDefect(Clocks, "%v came %v before the write of revision %d was called", n, at-n.At, revision)
 				break
 			}
 		}

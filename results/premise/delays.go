@@ -13,7 +13,7 @@ import (
 // never is the delay of what does not arrive. Sums of a few do not overflow.
 const never = time.Duration(1 << 56)
 
-// An effect is a member that was held, or a shape that was laid over a path, for at least so long.
+// An effect is a held member or an impaired path, with the span for which it certainly lasted.
 type effect struct {
 	span
 	held  string
@@ -21,7 +21,8 @@ type effect struct {
 	shape link.Shape
 }
 
-// delays say how soon hosts can hear from each other: between two edges as in that period, and at any time as always.
+// delays gives the minimum delays between hosts. periods[i] applies between edges[i] and edges[i+1], and always applies
+// at any time.
 type delays struct {
 	edges   []time.Duration
 	periods []*period
@@ -44,12 +45,12 @@ type network struct {
 	majority int // 0 where it is not known
 }
 
-func (r *reading) delays(effects []effect) (d delays) {
+func (r *validator) newDelays(effects []effect) (d delays) {
 	n := &network{links: r.p.Links, hastened: map[link.Path]bool{}, members: r.p.Setting.Nodes}
 	n.majority = len(n.members)/2 + 1
-	for _, a := range r.acted {
+	for _, a := range r.faults {
 		for p, s := range a.overlay {
-			n.hastened[p] = n.hastened[p] || s.Reorder > 0 || s.Jitter > 0 && expect.Earliest(s) <= 0
+			n.hastened[p] = n.hastened[p] || s.Reorder > 0 || (s.Jitter > 0 && expect.Earliest(s) <= 0)
 		}
 		if a.regrouped {
 			n.majority = 0
@@ -65,7 +66,7 @@ func (r *reading) delays(effects []effect) (d delays) {
 	}
 	for _, e := range effects {
 		for i, _ := slices.BinarySearch(d.edges, e.from); d.edges[i] < e.to; i++ {
-			d.periods[i].take(e)
+			d.periods[i].addEffect(e)
 		}
 	}
 	return d
@@ -75,7 +76,7 @@ func (n *network) period() *period {
 	return &period{n, map[link.Path]time.Duration{}, map[string]bool{}, map[string]time.Duration{}}
 }
 
-func (p *period) take(e effect) {
+func (p *period) addEffect(e effect) {
 	sum, err := p.links[e.path].Then(e.shape)
 	switch {
 	case e.held != "":
@@ -87,8 +88,8 @@ func (p *period) take(e effect) {
 	}
 }
 
-// during returns the period that has the operation from its call to its return.
-func (d *delays) during(o *history.Op) *period {
+// periodOf returns the period that contains the whole operation, or d.always if there is none.
+func (d *delays) periodOf(o *history.Op) *period {
 	next, _ := slices.BinarySearch(d.edges, o.Call+1)
 	if next == 0 || next == len(d.edges) || o.Return > d.edges[next] {
 		return d.always
@@ -104,9 +105,9 @@ func (p *period) delay(on link.Path) time.Duration {
 	return max(p.slowed[on], expect.Earliest(p.links[on]))
 }
 
-// round returns how soon the member can have asked a majority and heard its answers, by way of any other members.
-// Whoever leads, that is what a write and a linearizable read wait for.
-func (p *period) round(member string) time.Duration {
+// quorumRoundTrip returns the shortest time in which the member can reach a majority and get its replies, by way of any
+// other members. A write and a linearizable read wait at least that long, whichever member leads.
+func (p *period) quorumRoundTrip(member string) time.Duration {
 	took, known := p.rounds[member]
 	if known || p.majority == 0 || !slices.Contains(p.members, member) {
 		return took
@@ -120,7 +121,8 @@ func (p *period) round(member string) time.Duration {
 	return p.rounds[member]
 }
 
-// distances returns the least delay between the member and each of all, through those that run (Dijkstra).
+// distances returns the minimum delay between the member and every member, through running members only. It uses
+// Dijkstra's algorithm.
 func (p *period) distances(member string, path func(near, far string) link.Path) []time.Duration {
 	all := slices.Repeat([]time.Duration{never}, len(p.members))
 	var open []int

@@ -30,8 +30,8 @@ func compareTasks(a, b task) int {
 	return cmp.Or(cmp.Compare(a.due, b.due), cmp.Compare(a.kind, b.kind), cmp.Compare(a.key, b.key), cmp.Compare(a.value, b.value), cmp.Compare(a.more, b.more))
 }
 
-// given returns the task of a recorded operation: of a read only what was asked.
-func given(o *history.Op, due time.Duration) task {
+// taskOf returns the task of an operation. For a read, it includes the request but not the result.
+func taskOf(o *history.Op, due time.Duration) task {
 	t := task{due: due, kind: o.Kind, key: o.Key, delete: o.Delete}
 	if o.Kind == history.Write {
 		t.value = history.Abridge(o.Value)
@@ -66,28 +66,27 @@ func given(o *history.Op, due time.Duration) task {
 // An offer is an operation of the load.
 type offer struct {
 	at time.Duration // when it was due; of a caller that waits for each answer, when it was sent
-	op int           // its place in the history
+	op int           // its index in the history
 }
 
-// given returns what the operation was to do.
-func (r *reading) given(x offer) task {
+// sentTask returns the task of an operation that was sent.
+func (r *validator) sentTask(x offer) task {
 	o := r.h.At(x.op)
-	if r.p.Setting.InFlight > 0 { // of which the plan has only the order
-		return given(&o, r.load0)
+	if r.p.Setting.InFlight > 0 { // the plan fixes only the order of a closed-loop load
+		return taskOf(&o, r.loadStart)
 	}
-	return given(&o, o.Due)
+	return taskOf(&o, o.Due)
 }
 
-// clients: every operation of the load is one that the plan has for its client, at its due time,
-// and every one that the plan has is on record. Of callers that wait for each answer, the plan has
-// only the order of the operations.
-func (r *reading) clients() {
+// checkClients checks that each client's recorded load operations are exactly its planned ones, with their due times.
+// For closed-loop clients, which wait for each response, the plan fixes only the order.
+func (r *validator) checkClients() {
 	by, waiting := map[string][]offer{}, r.p.Setting.InFlight > 0
 	for i, o := range r.h.Each() {
 		switch {
-		case o.Stage == history.Final && r.member(o.Client), o.Stage != history.Final && r.client(o.Client):
+		case o.Stage == history.Final && r.isMember(o.Client), o.Stage != history.Final && r.isClient(o.Client):
 		default:
-			r.broken(Clients, "%s has an operation of the %s, and the plan gives it none", o.Client, o.Stage)
+			r.recordDefect(Clients, "%s has an operation of the %s, and the plan gives it none", o.Client, o.Stage)
 		}
 		if o.Stage == history.Load {
 			at := o.Due
@@ -103,23 +102,23 @@ func (r *reading) clients() {
 			if a.at != b.at || waiting {
 				return cmp.Compare(a.at, b.at)
 			}
-			return compareTasks(r.given(a), r.given(b))
+			return compareTasks(r.sentTask(a), r.sentTask(b))
 		})
 		if waiting {
-			r.stream(c, got, take(r.planned(i), len(got)))
+			r.checkClientOps(c, got, firstTasks(r.plannedTasks(i), len(got)))
 			continue
 		}
-		planned := sameDue(r.planned(i))
+		planned := sortSameDue(r.plannedTasks(i))
 		if r.p.Options.ClientCmd != "" {
-			planned = r.apart(planned)
+			planned = r.distinctDueTimes(planned)
 		}
-		r.stream(c, got, planned)
+		r.checkClientOps(c, got, planned)
 	}
-	r.offered(by)
+	r.checkDriverReports(by)
 }
 
-// take yields the first n tasks.
-func take(tasks iter.Seq[task], n int) iter.Seq[task] {
+// firstTasks yields the first n tasks.
+func firstTasks(tasks iter.Seq[task], n int) iter.Seq[task] {
 	return func(yield func(task) bool) {
 		if n == 0 {
 			return
@@ -132,28 +131,28 @@ func take(tasks iter.Seq[task], n int) iter.Seq[task] {
 	}
 }
 
-// stream compares what a client did with its planned stream, both in order.
-func (r *reading) stream(client string, got []offer, planned iter.Seq[task]) {
+// checkClientOps compares a client's recorded operations with its planned tasks. Both must be sorted.
+func (r *validator) checkClientOps(client string, got []offer, planned iter.Seq[task]) {
 	n := 0
 	for want := range planned {
 		if n >= len(got) {
-			r.broken(Clients, "%s did not send %s, due at %s; its record ends after %d operations", client, want, r.since(want.due), n)
+			r.recordDefect(Clients, "%s did not send %s, due at %s; its record ends after %d operations", client, want, r.loadTime(want.due), n)
 			return
 		}
-		if did := r.given(got[n]); did != want {
-			r.broken(Clients, "%s sent %s, due at %s, where its plan has %s, due at %s", client, did, r.since(did.due), want, r.since(want.due))
+		if did := r.sentTask(got[n]); did != want {
+			r.recordDefect(Clients, "%s sent %s, due at %s, where its plan has %s, due at %s", client, did, r.loadTime(did.due), want, r.loadTime(want.due))
 			return
 		}
 		n++
 	}
 	if n < len(got) {
-		did := r.given(got[n])
-		r.broken(Clients, "%s sent %s, due at %s, after the end of its plan", client, did, r.since(did.due))
+		did := r.sentTask(got[n])
+		r.recordDefect(Clients, "%s sent %s, due at %s, after the end of its plan", client, did, r.loadTime(did.due))
 	}
 }
 
-// planned yields the client's tasks in order: the streams of all workloads, merged.
-func (r *reading) planned(client int) iter.Seq[task] {
+// plannedTasks yields the client's tasks in order: the streams of all workloads, merged.
+func (r *validator) plannedTasks(client int) iter.Seq[task] {
 	return func(yield func(task) bool) {
 		var next []func() (reckon.Op, bool)
 		for _, w := range r.p.Workloads {
@@ -165,7 +164,7 @@ func (r *reading) planned(client int) iter.Seq[task] {
 		var heads []task
 		var of []func() (reckon.Op, bool)
 		for _, pull := range next {
-			if t, ok := r.pull(pull); ok {
+			if t, ok := r.nextTask(pull); ok {
 				heads, of = append(heads, t), append(of, pull)
 			}
 		}
@@ -179,7 +178,7 @@ func (r *reading) planned(client int) iter.Seq[task] {
 			if !yield(heads[i]) {
 				return
 			}
-			t, ok := r.pull(of[i])
+			t, ok := r.nextTask(of[i])
 			if heads[i] = t; !ok {
 				heads, of = slices.Delete(heads, i, i+1), slices.Delete(of, i, i+1)
 			}
@@ -187,8 +186,8 @@ func (r *reading) planned(client int) iter.Seq[task] {
 	}
 }
 
-// sameDue sorts the tasks that are due at one instant, as what was recorded is sorted.
-func sameDue(tasks iter.Seq[task]) iter.Seq[task] {
+// sortSameDue sorts tasks that have the same due time, in the order used for recorded operations.
+func sortSameDue(tasks iter.Seq[task]) iter.Seq[task] {
 	return func(yield func(task) bool) {
 		var now []task
 		flush := func() bool {
@@ -211,23 +210,23 @@ func sameDue(tasks iter.Seq[task]) iter.Seq[task] {
 	}
 }
 
-// pull returns the next task of a stream, false where it is not due before the load ends.
-func (r *reading) pull(next func() (reckon.Op, bool)) (task, bool) {
+// nextTask returns the next task of a stream, or false if none is due before the load ends.
+func (r *validator) nextTask(next func() (reckon.Op, bool)) (task, bool) {
 	op, ok := next()
 	if !ok || op.Due >= r.p.Options.Duration {
 		return task{}, false
 	}
-	return given(&op, r.load0+op.Due), true
+	return taskOf(&op, r.loadStart+op.Due), true
 }
 
-// apart makes due times those that a client program gets, whose operations are told apart by them:
-// whole microseconds of the load, and no two alike.
-func (r *reading) apart(tasks iter.Seq[task]) iter.Seq[task] {
+// distinctDueTimes rounds due times to distinct whole microseconds since the start of the load. A client program gets
+// such times, because they identify its operations.
+func (r *validator) distinctDueTimes(tasks iter.Seq[task]) iter.Seq[task] {
 	return func(yield func(task) bool) {
 		last := -time.Microsecond
 		for t := range tasks {
-			due := max((t.due - r.load0).Round(time.Microsecond), last+time.Microsecond)
-			last, t.due = due, r.load0+due
+			due := max((t.due - r.loadStart).Round(time.Microsecond), last+time.Microsecond)
+			last, t.due = due, r.loadStart+due
 			if !yield(t) {
 				return
 			}
@@ -235,43 +234,43 @@ func (r *reading) apart(tasks iter.Seq[task]) iter.Seq[task] {
 	}
 }
 
-// offered compares what each driver says with what is on record: how many it offered, and how late
-// it dispatched the latest of them, to the precision of the driver's histogram.
-func (r *reading) offered(by map[string][]offer) {
-	r.once(Clients, "the report of the load driver", subjects(r.of(history.Driver)), r.p.Setting.Clients)
+// checkDriverReports compares each load driver's report with the record: the number of operations sent, and the largest
+// dispatch lag, to the precision of the driver's histogram.
+func (r *validator) checkDriverReports(by map[string][]offer) {
+	r.checkExactlyOnce(Clients, "the report of the load driver", subjects(r.eventsOf(history.Driver)), r.p.Setting.Clients)
 	lag := map[string]time.Duration{}
 	for _, o := range r.h.Each() {
 		if o.Stage == history.Load {
 			lag[o.Client] = max(lag[o.Client], o.Call-o.Due)
 		}
 	}
-	for _, e := range r.of(history.Driver) {
+	for _, e := range r.eventsOf(history.Driver) {
 		if e.Offered() != len(by[e.Subject]) {
-			r.broken(Clients, "%s sent %d operations, %d are on record", e.Subject, e.Offered(), len(by[e.Subject]))
+			r.recordDefect(Clients, "%s sent %d operations, %d are on record", e.Subject, e.Offered(), len(by[e.Subject]))
 		}
-		r.ascending(Clients, e, "lag_p50_us", "lag_p99_us", "lag_max_us")
+		r.checkAscending(Clients, e, "lag_p50_us", "lag_p99_us", "lag_max_us")
 		is, says := float64(lag[e.Subject].Nanoseconds())/1e3, e.Data["lag_max_us"]
 		if len(by[e.Subject]) > 0 && is < 60e6 && (says < is*0.99-1 || says > is*1.01+1) {
-			r.doubt(Clients, "%s says that it was at most %.0f µs late, and by its operations it was %.0f µs", e.Subject, says, is)
+			r.harnessDefect(Clients, "%s says that it was at most %.0f µs late, and by its operations it was %.0f µs", e.Subject, says, is)
 		}
 	}
 }
 
-// ascending: the named numbers of the event, quantiles of one thing, do not fall.
-func (r *reading) ascending(n Name, e history.Event, names ...string) {
+// checkAscending checks that the named quantiles of the event are present and do not decrease.
+func (r *validator) checkAscending(n Name, e history.Event, names ...string) {
 	last := 0.
 	for _, name := range names {
 		v, ok := e.Data[name]
 		if !ok || v < last {
-			r.doubt(n, "event %q of %q has %s %v, which cannot be below %v", e.Kind, e.Subject, name, v, last)
+			r.harnessDefect(n, "event %q of %q has %s %v, which cannot be below %v", e.Kind, e.Subject, name, v, last)
 		}
 		last = v
 	}
 }
 
-// preload: each client wrote its share of the keys; a key again, with the next attempt's value, only
-// after its last write was not acknowledged; and in the end all of them were.
-func (r *reading) preload() {
+// checkPreload checks that each client wrote its share of the keys and that every key was acknowledged in the end. A
+// key may be written again, with the next attempt's value, only after an unacknowledged write.
+func (r *validator) checkPreload() {
 	type attempt struct{ client, key, value string }
 	outcome := map[attempt]history.Outcome{}
 	for _, o := range r.h.Each() {
@@ -280,7 +279,7 @@ func (r *reading) preload() {
 		}
 		a := attempt{o.Client, o.Key, history.Abridge(o.Value)}
 		if _, twice := outcome[a]; twice || o.Kind != history.Write {
-			r.broken(Preload, "%s: %s, which the plan does not have, or not twice", o.Client, given(o, 0))
+			r.recordDefect(Preload, "%s: %s, which the plan does not have, or not twice", o.Client, taskOf(o, 0))
 		}
 		outcome[a] = o.Outcome
 	}
@@ -297,7 +296,7 @@ func (r *reading) preload() {
 					if tried {
 						planned++
 					} else {
-						r.broken(Preload, "%s did not write key %s before the load", c, op.Key)
+						r.recordDefect(Preload, "%s did not write key %s before the load", c, op.Key)
 					}
 					open[op.Key] = tried && was != history.OK
 				}
@@ -305,30 +304,30 @@ func (r *reading) preload() {
 			}
 			for key := range open {
 				if open[key] {
-					r.broken(Preload, "the first value of key %s was not acknowledged", key)
+					r.recordDefect(Preload, "the first value of key %s was not acknowledged", key)
 				}
 			}
 		}
 	}
 	if planned != len(outcome) {
-		r.broken(Preload, "%d writes before the load are on record, %d of them planned", len(outcome), planned)
+		r.recordDefect(Preload, "%d writes before the load are on record, %d of them planned", len(outcome), planned)
 	}
 }
 
-// finalTries bounds how often a final read is asked again.
+// finalTries is the maximum number of attempts at a final read.
 const finalTries = 3
 
-// final: once the cluster has settled, every key is read through every member, from its own host,
-// until it is answered or has been asked three times.
-func (r *reading) final() {
+// checkFinalReads checks that, once the cluster had settled, every key was read through every member from that member's
+// host. A read is retried until it succeeds or has been tried finalTries times.
+func (r *validator) checkFinalReads() {
 	type ask struct{ member, key string }
 	asked := map[ask][]history.Op{}
 	for _, o := range r.h.Each() {
 		if o.Stage != history.Final {
 			continue
 		}
-		if o.Kind != history.Read || o.Member != "" && o.Member != o.Client {
-			r.broken(Final, "%s is a %s through %q; final reads ask the member on their own host", o.Client, o.Kind, o.Member)
+		if o.Kind != history.Read || (o.Member != "" && o.Member != o.Client) {
+			r.recordDefect(Final, "%s is a %s through %q; final reads ask the member on their own host", o.Client, o.Kind, o.Member)
 		}
 		asked[ask{o.Client, o.Key}] = append(asked[ask{o.Client, o.Key}], *o)
 	}
@@ -348,16 +347,16 @@ func (r *reading) final() {
 		answered := slices.IndexFunc(tries, func(o history.Op) bool { return o.Outcome == history.OK })
 		switch n := len(tries); {
 		case n == 0:
-			r.broken(Final, "key %s was not read through %s at the end", a.key, a.member)
+			r.recordDefect(Final, "key %s was not read through %s at the end", a.key, a.member)
 		case answered >= 0 && answered < n-1, n > finalTries:
-			r.broken(Final, "key %s was read %d times through %s at the end", a.key, n, a.member)
+			r.recordDefect(Final, "key %s was read %d times through %s at the end", a.key, n, a.member)
 		case answered < 0 && n < finalTries:
-			r.broken(Final, "key %s was not answered by %s at the end, and asked %d times only", a.key, a.member, n)
+			r.recordDefect(Final, "key %s was not answered by %s at the end, and asked %d times only", a.key, a.member, n)
 		}
 	}
 	for a := range asked {
 		if !planned[a] {
-			r.broken(Final, "key %s was read through %s at the end, which the plan does not have", a.key, a.member)
+			r.recordDefect(Final, "key %s was read through %s at the end, which the plan does not have", a.key, a.member)
 		}
 	}
 }

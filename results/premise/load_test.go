@@ -24,7 +24,7 @@ func TestCallersSendWhatIsPlanned(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	read := func(change func(ops []history.Op) []history.Op) *reading {
+	read := func(change func(ops []history.Op) []history.Op) *validator {
 		var ops []history.Op
 		for op := range p.Workloads[0].Value.Ops(p.Setting, 0, seed.Stream(p.Options.Seed, "workload uniform client 0")) {
 			op.Client, op.Due = "c1", time.Second+time.Duration(len(ops)/2)*time.Millisecond
@@ -38,8 +38,8 @@ func TestCallersSendWhatIsPlanned(t *testing.T) {
 			history.NewPhase("load").When(time.Second), history.NewPhase("done").When(time.Hour),
 			history.NewDriver("c1", 100, history.Late{P50: 1, P99: 2, Max: 2}),
 		}
-		r := newReading(p, &history.History{Events: events, Ops: ops})
-		r.clients()
+		r := newValidator(p, &history.History{Events: events, Ops: ops})
+		r.checkClients()
 		return r
 	}
 	for name, c := range map[string]struct {

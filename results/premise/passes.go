@@ -8,21 +8,20 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// Bounds on passes. apart is by how much instants that were taken by the wall clock may miss those of
-// the run's clock; extra is how long a pass may take beyond the load and its election timeouts.
+// Bounds on passes. wallClockSlack is how far wall-clock times may differ from the run's clock. extraPassTime is how
+// long a pass may take beyond the load and its election timeouts.
 const (
-	apart = 20 * time.Millisecond
-	extra = time.Minute
+	wallClockSlack = 20 * time.Millisecond
+	extraPassTime  = time.Minute
 )
 
-// passes: passes have names of their own and follow each other; what is verified is what was
-// generated last; every worker of a pass is one of the plan's, and what it says of itself agrees with
-// the lists; a tree that was generated, or verified, is as large as planned; and the worker reported
-// that it began and finished.
-func (r *reading) passes() {
+// checkPasses checks that passes have unique ids and do not overlap, and that each verify follows the last generate.
+// Every worker must be in the plan, agree with the pass's lists, and report its start and end. Every generated or
+// verified tree must have the planned size.
+func (r *validator) checkPasses() {
 	if len(r.p.Launchers()) == 0 {
-		if len(r.h.Passes)+len(r.of(history.Worked)) > 0 {
-			r.broken(Passes, "%d passes are on record, of a run without workers", len(r.h.Passes))
+		if len(r.h.Passes)+len(r.eventsOf(history.Worked)) > 0 {
+			r.recordDefect(Passes, "%d passes are on record, of a run without workers", len(r.h.Passes))
 		}
 		return
 	}
@@ -31,42 +30,43 @@ func (r *reading) passes() {
 	for i := range r.h.Passes {
 		x := &r.h.Passes[i]
 		if byID[x.ID] != nil || x.ID == "" {
-			r.broken(Passes, "two passes have the id %q", x.ID)
+			r.recordDefect(Passes, "two passes have the id %q", x.ID)
 		}
 		byID[x.ID] = x
-		number = r.numbered(x, number)
-		r.timed(x, before)
-		r.listed(x)
+		number = r.checkPassNumber(x, number)
+		r.checkPassTimes(x, before)
+		r.checkPassLists(x)
 		before = x
 	}
-	r.worked(byID)
+	r.checkWorkerReports(byID)
 }
 
-// numbered: each generate has the next number, each verify the last one's.
-func (r *reading) numbered(x *history.Pass, number int32) int32 {
+// checkPassNumber checks that a generate has the next number and a verify has the number of the last generate. It
+// returns the pass's number.
+func (r *validator) checkPassNumber(x *history.Pass, number int32) int32 {
 	if x.Command == "generate" {
 		number++
 	}
-	if x.Command != "generate" && x.Command != "verify" || x.Number != number || number == 0 {
-		r.broken(Passes, "pass %s is %s %d; pass %d was generated last", x.ID, x.Command, x.Number, number)
+	if (x.Command != "generate" && x.Command != "verify") || x.Number != number || number == 0 {
+		r.recordDefect(Passes, "pass %s is %s %d; pass %d was generated last", x.ID, x.Command, x.Number, number)
 	}
 	return x.Number
 }
 
-// timed: a pass returns after it was called, and before the next one is; those of the load are
-// called in it, the others after the cluster has settled.
-func (r *reading) timed(x, before *history.Pass) {
+// checkPassTimes checks that a pass returns after it was called and before the next one is called. Load passes are
+// called during the load, and the others after the cluster has settled.
+func (r *validator) checkPassTimes(x, before *history.Pass) {
 	took := x.Return - x.Call
-	longest := r.p.Options.Duration + extra + retriesFor*r.p.Options.FailureTimeout + r.late()
-	if took < 0 || took > longest || x.Stood < 0 || x.Stood > took+apart || x.Retries < 0 {
-		r.broken(Passes, "pass %s took %v, stood still for %v, with %d retries; it may take %v", x.ID, took, x.Stood, x.Retries, longest)
+	longest := r.p.Options.Duration + extraPassTime + retryTimeouts*r.p.Options.FailureTimeout + r.maxLateness()
+	if took < 0 || took > longest || x.Stood < 0 || x.Stood > took+wallClockSlack || x.Retries < 0 {
+		r.recordDefect(Passes, "pass %s took %v, stood still for %v, with %d retries; it may take %v", x.ID, took, x.Stood, x.Retries, longest)
 	}
-	if before != nil && x.Call < before.Return-apart {
-		r.broken(Passes, "pass %s was called at %s, before pass %s returned at %s", x.ID, r.since(x.Call), before.ID, r.since(before.Return))
+	if before != nil && x.Call < before.Return-wallClockSlack {
+		r.recordDefect(Passes, "pass %s was called at %s, before pass %s returned at %s", x.ID, r.loadTime(x.Call), before.ID, r.loadTime(before.Return))
 	}
 	// Workers go on until the load's last operation has ended, which can take as long as its timeout. A pass that was
 	// decided on during the load asks the store who is there before it is sent.
-	from, to := r.load0, max(r.loadEnd+time.Second, r.at["settle"])
+	from, to := r.loadStart, max(r.loadEnd+time.Second, r.at["settle"])
 	switch x.Stage {
 	case history.Load.String():
 	case history.Final.String():
@@ -75,67 +75,67 @@ func (r *reading) timed(x, before *history.Pass) {
 			to = at
 		}
 	default:
-		r.broken(Passes, "pass %s is of stage %q; passes are of the load and final", x.ID, x.Stage)
+		r.recordDefect(Passes, "pass %s is of stage %q; passes are of the load and final", x.ID, x.Stage)
 	}
-	if x.Call < from-time.Second || x.Call > to+apart || x.Return > r.done {
-		r.broken(Passes, "pass %s is of the %s, from %s to %s, and was called at %s", x.ID, x.Stage, r.since(from), r.since(to), r.since(x.Call))
+	if x.Call < from-time.Second || x.Call > to+wallClockSlack || x.Return > r.done {
+		r.recordDefect(Passes, "pass %s is of the %s, from %s to %s, and was called at %s", x.ID, x.Stage, r.loadTime(from), r.loadTime(to), r.loadTime(x.Call))
 	}
 	if why := x.Error != "" || len(x.Failing) > 0 || len(x.Successful) < len(x.Starting); (x.Outcome == history.OK) == why {
-		r.broken(Passes, "pass %s is %s, with the error %q, and %d of its %d workers succeeded", x.ID, x.Outcome, x.Error, len(x.Successful), len(x.Starting))
+		r.recordDefect(Passes, "pass %s is %s, with the error %q, and %d of its %d workers succeeded", x.ID, x.Outcome, x.Error, len(x.Successful), len(x.Starting))
 	}
 }
 
-// listed compares the lists of a pass with what its workers' parts say, and those with the plan.
-func (r *reading) listed(x *history.Pass) {
+// checkPassLists compares the lists of a pass with what its workers' parts say, and those with the plan.
+func (r *validator) checkPassLists(x *history.Pass) {
 	by := map[string]*history.PassNode{}
 	for i := range x.Nodes {
 		n := &x.Nodes[i]
-		if by[n.Node] != nil || !r.client(n.Node) || n.Host != n.Node && n.Host != "" {
-			r.broken(Passes, "pass %s has a part of %q on %q; workers are on the plan's client hosts, one on each", x.ID, n.Node, n.Host)
+		if by[n.Node] != nil || !r.isClient(n.Node) || (n.Host != n.Node && n.Host != "") {
+			r.recordDefect(Passes, "pass %s has a part of %q on %q; workers are on the plan's client hosts, one on each", x.ID, n.Node, n.Host)
 		}
 		by[n.Node] = n
-		r.part(x, n)
+		r.checkWorkerPart(x, n)
 	}
 	if c := x.Counts; c != nil && (c.Starting < 0 || c.Completed < 0) {
-		r.broken(Passes, "pass %s says that %d started and %d completed", x.ID, c.Starting, c.Completed)
+		r.recordDefect(Passes, "pass %s says that %d started and %d completed", x.ID, c.Starting, c.Completed)
 	}
 	for _, name := range slices.Concat(x.Starting, x.Completed, x.Successful, x.Failing) {
 		if by[name] == nil {
-			r.broken(Passes, "pass %s lists %s, and has no part of it", x.ID, name)
+			r.recordDefect(Passes, "pass %s lists %s, and has no part of it", x.ID, name)
 		}
 	}
 	for name, n := range by {
 		ok, done := slices.Contains(x.Successful, name), slices.Contains(x.Completed, name)
 		switch {
 		case x.Outcome == history.OK && (n.State != "success" || slices.Contains(x.Failing, name)):
-			r.broken(Passes, "pass %s is ok, and its worker %s is %q", x.ID, name, n.State)
+			r.recordDefect(Passes, "pass %s is ok, and its worker %s is %q", x.ID, name, n.State)
 		case x.Outcome == history.OK && !slices.Contains(x.Starting, name):
-			r.broken(Passes, "pass %s has a part of %s, which it does not list as started", x.ID, name)
+			r.recordDefect(Passes, "pass %s has a part of %s, which it does not list as started", x.ID, name)
 		case (n.State == "success") != ok && x.Outcome != history.Unknown && done:
-			r.broken(Passes, "pass %s has worker %s as %q, and lists it as successful: %v", x.ID, name, n.State, ok)
+			r.recordDefect(Passes, "pass %s has worker %s as %q, and lists it as successful: %v", x.ID, name, n.State, ok)
 		case done != (n.Completed != 0):
-			r.broken(Passes, "pass %s lists %s as completed: %v; its part was completed at %s", x.ID, name, done, r.since(n.Completed))
+			r.recordDefect(Passes, "pass %s lists %s as completed: %v; its part was completed at %s", x.ID, name, done, r.loadTime(n.Completed))
 		}
 	}
 }
 
-// part compares one worker's part with the pass and the planned tree.
-func (r *reading) part(x *history.Pass, n *history.PassNode) {
+// checkWorkerPart compares one worker's part with the pass and the planned tree.
+func (r *validator) checkWorkerPart(x *history.Pass, n *history.PassNode) {
 	switch n.State {
 	case "success", "failed", "lost", "not completed":
 	default:
-		r.broken(Passes, "pass %s has worker %s as %q", x.ID, n.Node, n.State)
+		r.recordDefect(Passes, "pass %s has worker %s as %q", x.ID, n.Node, n.State)
 	}
-	early := n.Started != 0 && n.Started < x.Call-apart || n.Completed != 0 && n.Completed < max(n.Started, x.Call)-apart
-	late := max(n.Started, n.Completed) > x.Return+apart && x.Outcome == history.OK
-	if early || late || n.State == "success" && n.Completed == 0 {
-		r.broken(Passes, "worker %s began pass %s at %s and completed it at %s; it lasted from %s to %s", n.Node, x.ID, r.since(n.Started), r.since(n.Completed), r.since(x.Call), r.since(x.Return))
+	early := (n.Started != 0 && n.Started < x.Call-wallClockSlack) || (n.Completed != 0 && n.Completed < max(n.Started, x.Call)-wallClockSlack)
+	late := max(n.Started, n.Completed) > x.Return+wallClockSlack && x.Outcome == history.OK
+	if early || late || (n.State == "success" && n.Completed == 0) {
+		r.recordDefect(Passes, "worker %s began pass %s at %s and completed it at %s; it lasted from %s to %s", n.Node, x.ID, r.loadTime(n.Started), r.loadTime(n.Completed), r.loadTime(x.Call), r.loadTime(x.Return))
 	}
 	if n.Files < 0 || n.Dirs < 0 || n.Bytes < 0 || n.Missing < 0 || n.Corrupted < 0 || n.Extra < 0 || n.More < 0 {
-		r.broken(Passes, "worker %s counted less than nothing in pass %s", n.Node, x.ID)
+		r.recordDefect(Passes, "worker %s counted less than nothing in pass %s", n.Node, x.ID)
 	}
 	if named := int64(len(n.Damage)) + n.More; named != n.Missing+n.Corrupted+n.Extra {
-		r.broken(Passes, "worker %s counted %d damages in pass %s, and names %d", n.Node, n.Missing+n.Corrupted+n.Extra, x.ID, named)
+		r.recordDefect(Passes, "worker %s counted %d damages in pass %s, and names %d", n.Node, n.Missing+n.Corrupted+n.Extra, x.ID, named)
 	}
 	for _, w := range r.p.Workloads {
 		files, dirs, bytes, ok := reckon.TreeOf(w.Value, n.Node, x.Number)
@@ -144,18 +144,18 @@ func (r *reading) part(x *history.Pass, n *history.PassNode) {
 		}
 		if n.State != "success" {
 			if n.Files > files || n.Dirs > dirs || n.Bytes > bytes {
-				r.broken(Passes, "worker %s has %d files in pass %s; a planned tree has %d", n.Node, n.Files, x.ID, files)
+				r.recordDefect(Passes, "worker %s has %d files in pass %s; a planned tree has %d", n.Node, n.Files, x.ID, files)
 			}
 			continue
 		}
 		if n.Files != files || n.Dirs != dirs || n.Bytes != bytes {
-			r.broken(Passes, "worker %s has %d files, %d directories and %d bytes in pass %s; a planned tree has %d, %d and %d", n.Node, n.Files, n.Dirs, n.Bytes, x.ID, files, dirs, bytes)
+			r.recordDefect(Passes, "worker %s has %d files, %d directories and %d bytes in pass %s; a planned tree has %d, %d and %d", n.Node, n.Files, n.Dirs, n.Bytes, x.ID, files, dirs, bytes)
 		}
 	}
 }
 
-// worked compares the passes with what workers reported by themselves.
-func (r *reading) worked(byID map[string]*history.Pass) {
+// checkWorkerReports compares the passes with what workers reported by themselves.
+func (r *validator) checkWorkerReports(byID map[string]*history.Pass) {
 	type part struct{ node, pass string }
 	began, finished := map[part]int{}, map[part]int{}
 	killed := map[part]bool{}  // by a strike, before it reported the end of a part that may be stored as done
@@ -171,28 +171,28 @@ func (r *reading) worked(byID map[string]*history.Pass) {
 		doing[e.Subject] = k
 		switch {
 		case x == nil:
-			r.broken(Passes, "worker %s reports a part in pass %q, which is not on record", e.Subject, e.Pass)
+			r.recordDefect(Passes, "worker %s reports a part in pass %q, which is not on record", e.Subject, e.Pass)
 			continue
-		case e.At < x.Call-apart:
-			r.broken(Passes, "worker %s reports at %s that it %s pass %s, which was called at %s", e.Subject, r.since(e.At), e.Step, e.Pass, r.since(x.Call))
+		case e.At < x.Call-wallClockSlack:
+			r.recordDefect(Passes, "worker %s reports at %s that it %s pass %s, which was called at %s", e.Subject, r.loadTime(e.At), e.Step, e.Pass, r.loadTime(x.Call))
 		}
 		switch e.Step {
 		case history.Started:
 			began[k]++
 		case history.Finished, history.Lost, history.GaveUp:
 			if finished[k]++; began[k] == 0 {
-				r.broken(Passes, "worker %s reports that it %s pass %s, which it had not begun", e.Subject, e.Step, e.Pass)
+				r.recordDefect(Passes, "worker %s reports that it %s pass %s, which it had not begun", e.Subject, e.Step, e.Pass)
 			}
 		default:
-			r.broken(Passes, "worker %s reports %q of pass %s", e.Subject, e.Step, e.Pass)
+			r.recordDefect(Passes, "worker %s reports %q of pass %s", e.Subject, e.Step, e.Pass)
 		}
 	}
 	for id, x := range byID {
 		for _, n := range x.Nodes {
 			k := part{n.Node, id}
-			ended := finished[k] == 1 || finished[k] == 0 && killed[k]
+			ended := finished[k] == 1 || (finished[k] == 0 && killed[k])
 			if n.State == "success" && (began[k] != 1 || !ended) {
-				r.broken(Passes, "worker %s succeeded in pass %s, and reported %d times that it began and %d times that it ended", n.Node, id, began[k], finished[k])
+				r.recordDefect(Passes, "worker %s succeeded in pass %s, and reported %d times that it began and %d times that it ended", n.Node, id, began[k], finished[k])
 			}
 		}
 	}

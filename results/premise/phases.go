@@ -13,8 +13,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
-// phaseNames are the phases of a run of the plan, in order. Those that follow "settle" are left out
-// where the cluster did not settle: whether that is the store's fault is for the checks.
+// phaseNames returns the phases of a run of the plan, in order. If the cluster did not settle, those between "settle"
+// and "done" are left out. The consistency checks decide whether the store is to blame.
 func phaseNames(p *plan.Plan, settled bool) []string {
 	names := []string{"build", "probe", "start", "ready", "preload", "load", "drain", "settle"}
 	if settled {
@@ -26,42 +26,42 @@ func phaseNames(p *plan.Plan, settled bool) []string {
 	return append(names, "done")
 }
 
-// phases: every phase was entered once, in order; the load lasted as planned.
-func (r *reading) phases() {
+// checkPhases checks that every phase was entered once, in order, and that the load lasted as planned.
+func (r *validator) checkPhases() {
 	var got []string
-	for _, e := range byTime(r.of(history.Phase)) {
+	for _, e := range byTime(r.eventsOf(history.Phase)) {
 		got = append(got, e.Subject)
 	}
 	if want := phaseNames(r.p, r.settled); !slices.Equal(got, want) {
-		r.broken(Phases, "the run went through %s; its plan has %s", strings.Join(got, ", "), strings.Join(want, ", "))
+		r.recordDefect(Phases, "the run went through %s; its plan has %s", strings.Join(got, ", "), strings.Join(want, ", "))
 	}
-	if over := r.at["drain"] - r.loadEnd; over < 0 || over > r.late() {
-		r.broken(Phases, "the load ended at %s, planned are %v", r.since(r.at["drain"]), r.p.Options.Duration)
+	if over := r.at["drain"] - r.loadEnd; over < 0 || over > r.maxLateness() {
+		r.recordDefect(Phases, "the load ended at %s, planned are %v", r.loadTime(r.at["drain"]), r.p.Options.Duration)
 	}
 	if over := r.done - max(r.at["collect"], r.at["settle"]); over > r.p.Bounds.Final+r.p.Bounds.Settle {
-		r.doubt(Phases, "the run ended %v after its last phase began; it has %v", over, r.p.Bounds.Final+r.p.Bounds.Settle)
+		r.harnessDefect(Phases, "the run ended %v after its last phase began; it has %v", over, r.p.Bounds.Final+r.p.Bounds.Settle)
 	}
-	for _, e := range r.of(history.Phase) {
+	for _, e := range r.eventsOf(history.Phase) {
 		if epoch, ok := e.Epoch(); ok && (epoch.Year() < 2000 || epoch.Year() > 2200) {
-			r.doubt(Phases, "the run began in the year %d", epoch.Year())
+			r.harnessDefect(Phases, "the run began in the year %d", epoch.Year())
 		}
 		if _, ok := e.Epoch(); ok != (e.Subject == "build") {
-			r.doubt(Phases, "the wall clock's time of the epoch belongs to phase build alone; %s has it: %v", e.Subject, ok)
+			r.harnessDefect(Phases, "the wall clock's time of the epoch belongs to phase build alone; %s has it: %v", e.Subject, ok)
 		}
 	}
-	if n, un := len(r.of(history.Settled)), len(r.of(history.Unsettled)); n+un != 1 {
-		r.doubt(Phases, "the record says %d times that the cluster settled, and %d times that it did not", n, un)
+	if n, un := len(r.eventsOf(history.Settled)), len(r.eventsOf(history.Unsettled)); n+un != 1 {
+		r.harnessDefect(Phases, "the record says %d times that the cluster settled, and %d times that it did not", n, un)
 	}
 	for _, e := range r.h.Events {
-		if e.At < 0 || e.At > r.done && e.Kind != history.Captured {
-			r.doubt(Phases, "event %q of %q is of %v, outside the run", e.Kind, e.Subject, e.At)
+		if e.At < 0 || (e.At > r.done && e.Kind != history.Captured) {
+			r.harnessDefect(Phases, "event %q of %q is of %v, outside the run", e.Kind, e.Subject, e.At)
 		}
 	}
 }
 
-// counts are the numbers of events that count something, or are its revision, hash or term: whole
-// numbers, not negative, and small enough for a float64 to hold them exactly.
-var counts = map[history.EventKind][]string{
+// countFields lists the event fields that hold a count, revision, hash or term. They must be non-negative integers that
+// a float64 holds exactly.
+var countFields = map[history.EventKind][]string{
 	history.Phase:     {"ops", "changes", "passes", "notices"},
 	history.Struck:    {"strike", "tries"},
 	history.Healed:    {"strike"},
@@ -86,15 +86,15 @@ var counts = map[history.EventKind][]string{
 	history.Captured:  {"packets", "bytes", "dropped", "unwritten"},
 }
 
-// optional are the counts that an event may lack: of other phases, where no node leads, of a path
-// that has no bounds, and of a fabric that does not count them.
-func optional(e history.Event, name string) bool {
+// isOptionalCount reports whether the event may lack the count. Examples are the term when no node leads, the bounds of
+// a path that has none, and counters that a fabric does not keep.
+func isOptionalCount(e history.Event, name string) bool {
 	switch e.Kind {
 	case history.Phase:
 		return e.Subject != "done" || name == "notices" // which records of earlier releases lack
 	case history.Leads:
 		return e.Subject == ""
-	case history.Settled: // of before members were asked
+	case history.Settled: // the record may predate serving probes
 		return true
 	case history.Probe:
 		return name == "fewest" || name == "most"
@@ -108,74 +108,74 @@ func optional(e history.Event, name string) bool {
 	return false
 }
 
-// numbers: counts are whole numbers, and no number is infinite, or none at all.
-func (r *reading) numbers() {
+// checkNumbers checks that counts are whole numbers and that no number is infinite or NaN.
+func (r *validator) checkNumbers() {
 	const most = 1 << 53
 	for _, e := range r.h.Events {
-		for _, name := range counts[e.Kind] {
+		for _, name := range countFields[e.Kind] {
 			v, there := e.Data[name]
 			switch {
-			case !there && optional(e, name) && (name != "notices" || e.Subject != "done" || len(r.h.Notices) == 0):
+			case !there && isOptionalCount(e, name) && (name != "notices" || e.Subject != "done" || len(r.h.Notices) == 0):
 			case !there:
-				r.doubt(Numbers, "event %q of %q has no %s", e.Kind, e.Subject, name)
+				r.harnessDefect(Numbers, "event %q of %q has no %s", e.Kind, e.Subject, name)
 			case v < 0 || v > most || v != math.Trunc(v):
-				r.doubt(Numbers, "event %q of %q has %s %v, which counts nothing", e.Kind, e.Subject, name, v)
+				r.harnessDefect(Numbers, "event %q of %q has %s %v, which counts nothing", e.Kind, e.Subject, name, v)
 			}
 		}
 		for name, v := range e.Data {
 			if math.IsNaN(v) || math.IsInf(v, 0) {
-				r.doubt(Numbers, "event %q of %q has %s %v", e.Kind, e.Subject, name, v)
+				r.harnessDefect(Numbers, "event %q of %q has %s %v", e.Kind, e.Subject, name, v)
 			}
 		}
-		r.shares(e)
+		r.checkPercentages(e)
 	}
 }
 
-// shares: what a sample gives in percent of the machine lies from 0 to 100, but for rounding.
-func (r *reading) shares(e history.Event) {
+// checkPercentages checks that the percentages in a noise sample are between 0 and 100, allowing for rounding.
+func (r *validator) checkPercentages(e history.Event) {
 	if e.Kind != history.Noise {
 		return
 	}
 	for name, v := range e.Sample() {
 		if strings.HasSuffix(name, "_pct") && (v < -1 || v > 101) {
-			r.doubt(Numbers, "the machine's noise has %s %v", name, v)
+			r.harnessDefect(Numbers, "the machine's noise has %s %v", name, v)
 		}
 	}
 }
 
-// places: events are of known kinds, and name hosts, faults, paths and passes of the plan.
-func (r *reading) places() {
+// checkPlaces checks that events are of known kinds and name hosts, faults, paths and passes of the plan.
+func (r *validator) checkPlaces() {
 	strikes := len(r.p.Strikes)
 	for _, e := range r.h.Events {
-		if what := stray(e); what != "" {
-			r.doubt(Places, "event %q of %q has %s, which events of its kind do not", e.Kind, e.Subject, what)
+		if what := strayField(e); what != "" {
+			r.harnessDefect(Places, "event %q of %q has %s, which events of its kind do not", e.Kind, e.Subject, what)
 		}
 		switch e.Kind {
 		case history.Up, history.Down, history.Leads, history.Metrics:
-			r.during(Places, e, "start", "done")
+			r.checkInPhase(Places, e, "start", "done")
 		case history.Driver:
-			r.during(Places, e, "load", "settle")
+			r.checkInPhase(Places, e, "load", "settle")
 		case history.Collected:
-			r.during(Places, e, "collect", "done")
+			r.checkInPhase(Places, e, "collect", "done")
 		case history.Hash:
 			from := "collect"
 			if r.p.Options.HashEvery > 0 {
 				from = "load"
 			}
-			r.during(Places, e, from, "done")
+			r.checkInPhase(Places, e, from, "done")
 		}
-		if !r.placed(e) {
-			r.doubt(Places, "event %q names %q, which the plan does not have", e.Kind, e.Subject)
+		if !r.hasValidSubject(e) {
+			r.harnessDefect(Places, "event %q names %q, which the plan does not have", e.Kind, e.Subject)
 		}
 		_, given := e.Data["strike"]
 		if n, ok := e.Strike(); given && (!ok || n >= strikes) {
-			r.doubt(Places, "event %q of %q belongs to fault %v of %d", e.Kind, e.Subject, e.Data["strike"], strikes)
+			r.harnessDefect(Places, "event %q of %q belongs to fault %v of %d", e.Kind, e.Subject, e.Data["strike"], strikes)
 		}
 	}
 }
 
-// stray returns a field of the event that means nothing in events of its kind.
-func stray(e history.Event) string {
+// strayField returns a field of the event that means nothing in events of its kind.
+func strayField(e history.Event) string {
 	held, overlay := e.Kind == history.Held || e.Kind == history.Released, e.Kind == history.Degraded || e.Kind == history.Restored
 	stepped := e.Kind == history.Worked || e.Kind == history.Felt || e.Kind == apprecord.Kind
 	switch {
@@ -191,39 +191,39 @@ func stray(e history.Event) string {
 	return ""
 }
 
-// harmed reports whether the state is a harm that real nodes can suffer.
-func harmed(s history.State) bool {
+// isNodeFault reports whether the state is a disk fault or another node fault that real nodes support.
+func isNodeFault(s history.State) bool {
 	return disk.Known(string(s)) || strings.HasPrefix(string(s), limits.Prefix) || s == history.State(reckon.LogUnread)
 }
 
 // holdable reports whether faults can hold what has that name: a member, a server in its place, or the host of an
 // application.
-func (r *reading) holdable(name string) bool {
-	if r.p.Setting.HasApp && r.client(name) {
+func (r *validator) holdable(name string) bool {
+	if r.p.Setting.HasApp && r.isClient(name) {
 		return true
 	}
-	return r.member(name) || slices.ContainsFunc(r.p.Setting.Nodes, func(n string) bool { return r.p.Struck(n) == name })
+	return r.isMember(name) || slices.ContainsFunc(r.p.Setting.Nodes, func(n string) bool { return r.p.Struck(n) == name })
 }
 
-// placed reports whether the event is of a known kind and names what events of its kind do.
-func (r *reading) placed(e history.Event) bool {
+// hasValidSubject reports whether the event is of a known kind and has a subject that is valid for that kind.
+func (r *validator) hasValidSubject(e history.Event) bool {
 	switch e.Kind {
 	case history.Held, history.Released:
 		return r.holdable(e.Subject) &&
-			(e.State == history.Dead || e.State == history.Paused || harmed(e.State) || r.p.Simulated && e.State != "")
+			(e.State == history.Dead || e.State == history.Paused || isNodeFault(e.State) || (r.p.Simulated && e.State != ""))
 	case history.Settled:
-		return r.member(e.Subject) || e.Subject == "" && r.p.Setting.Leaderless
+		return r.isMember(e.Subject) || (e.Subject == "" && r.p.Setting.Leaderless)
 	case history.Up, history.Down, history.Metrics, history.Hash, history.Collected, history.Served, history.Defragmented, history.Salvaged:
-		return r.member(e.Subject)
+		return r.isMember(e.Subject)
 	case history.Leads:
-		return e.Subject == "" || r.member(e.Subject)
+		return e.Subject == "" || r.isMember(e.Subject)
 	case history.Verified:
 		return (e.End == history.EndStruck || e.End == history.EndHealed) &&
-			(e.Subject == "" || e.Subject == "links" || r.holdable(e.Subject) || r.client(e.Subject))
+			(e.Subject == "" || e.Subject == "links" || r.holdable(e.Subject) || r.isClient(e.Subject))
 	case history.Worked:
-		return r.client(e.Subject)
+		return r.isClient(e.Subject)
 	case history.Driver:
-		return r.client(e.Subject)
+		return r.isClient(e.Subject)
 	case history.Captured:
 		return slices.ContainsFunc(r.p.Hosts, func(h plan.Host) bool { return h.Name == e.Subject })
 	case apprecord.Kind:
@@ -233,7 +233,7 @@ func (r *reading) placed(e history.Event) bool {
 	case history.Phase, history.Struck, history.Triggered, history.Healed, history.Path, history.Probe: // compared one by one
 		return e.Subject != ""
 	case history.Compacted:
-		return r.member(e.Subject) && r.p.Options.CompactEvery > 0
+		return r.isMember(e.Subject) && r.p.Options.CompactEvery > 0
 	case history.Noise, history.Probed, history.Degraded, history.Restored, history.Unsettled:
 		return e.Subject == ""
 	}

@@ -1,6 +1,6 @@
-// Package premise compares the record of a run with its plan: whatever the plan determines must be
-// in the record as planned, within stated bounds, and whatever the record says twice it must say
-// alike. What an event claims of itself is never compared with itself.
+// Package premise has the validity checks, called premises, which compare the record of a run with its plan. Whatever
+// the plan determines must be in the record as planned, within stated bounds. A fact that is recorded twice must be
+// the same in both places. An event never counts as evidence for itself.
 //
 //	for _, d := range premise.Violated(p, h) { ... } // the run is inconclusive
 //
@@ -20,18 +20,18 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
-// A Defect is a premise that the record violates.
+// A Defect is a failed validity check.
 type Defect struct {
 	Premise Name
 	Why     string // one line, for people
-	// Record: operations may be missing from the record, or not be what clients did, so that what
-	// the checks found in it may come of that.
+	// Record is set if operations may be missing from the record or differ from what clients did. That may be the
+	// cause of anything that the consistency checks found.
 	Record bool
 }
 
 func (d Defect) String() string { return fmt.Sprintf("%s: %s", d.Premise, d.Why) }
 
-// Name names a premise.
+// Name identifies a validity check.
 type Name string
 
 // The premises, in the order in which they are reported.
@@ -66,53 +66,60 @@ var Names = []Name{
 	Strikes, Effects, Observed, Leaders, Serving, Probes, Traffic, Account, Hashes, Watches, Upkeep, Passes,
 }
 
-// named is how many violations of one premise are reported one by one.
-const named = 3
+// maxListedDefects is how many violations of one check are listed individually.
+const maxListedDefects = 3
 
-// Violated returns the premises that the record violates, in their order. It asks nothing of a
-// record that ends early or says itself that the harness failed: such a run is not valid anyway.
+// Violated returns the failed validity checks, in the order of Names. It returns nil for a record that ends early or
+// reports a harness failure, because such a run is invalid anyway.
 func Violated(p *plan.Plan, h *history.History) []Defect {
-	r := newReading(p, h)
+	r := newValidator(p, h)
 	if p.Observed || r.stopped { // members, links and faults are not the run's, or not as the plan has them
-		return r.ask(
-			(*reading).numbers, (*reading).clients, (*reading).preload, (*reading).final, (*reading).times, (*reading).processes, (*reading).clocks,
-			(*reading).lapses, (*reading).account, (*reading).watches,
+		return r.runChecks(
+			(*validator).checkNumbers, (*validator).checkClients, (*validator).checkPreload,
+			(*validator).checkFinalReads, (*validator).checkTimes, (*validator).checkProcesses,
+			(*validator).checkClocks,
+			(*validator).checkLapses, (*validator).checkChangeLog, (*validator).checkWatches,
 		)
 	}
-	return r.ask(slices.Concat([]func(*reading){
-		(*reading).phases, (*reading).numbers, (*reading).places,
-		(*reading).clients, (*reading).preload, (*reading).final, (*reading).times, (*reading).processes, (*reading).clocks,
-		(*reading).lapses, (*reading).strikes, (*reading).effects, (*reading).observed, (*reading).restarts,
-		(*reading).answers, // by what strikes and effects have worked out
-		(*reading).leaders, (*reading).serving,
-	}, r.links(), []func(*reading){
-		(*reading).account, (*reading).hashes, (*reading).watches, (*reading).upkeep, (*reading).passes,
+	return r.runChecks(slices.Concat([]func(*validator){
+		(*validator).checkPhases, (*validator).checkNumbers, (*validator).checkPlaces,
+		(*validator).checkClients, (*validator).checkPreload, (*validator).checkFinalReads, (*validator).checkTimes,
+		(*validator).checkProcesses, (*validator).checkClocks,
+		(*validator).checkLapses, (*validator).checkInjections, (*validator).checkEffects,
+		(*validator).checkObservations, (*validator).checkRestarts,
+		(*validator).checkResponses, // uses what checkInjections and checkEffects have computed
+		(*validator).checkLeaders, (*validator).checkServing,
+	}, r.linkChecks(), []func(*validator){
+		(*validator).checkChangeLog, (*validator).checkHashes, (*validator).checkWatches, (*validator).checkMaintenance,
+		(*validator).checkPasses,
 	})...)
 }
 
-// ViolatedByEvents returns the premises that the events violate by themselves, for a record that is
-// too long to be held: nothing is asked about operations, changes, messages and passes.
+// ViolatedByEvents is like Violated for a record that is too large to hold in memory. It checks only the events, and
+// not operations, changes, watch messages or passes.
 func ViolatedByEvents(p *plan.Plan, events []history.Event) []Defect {
-	r := newReading(p, &history.History{Events: events})
+	r := newValidator(p, &history.History{Events: events})
 	if p.Observed || r.stopped {
-		return r.ask((*reading).numbers)
+		return r.runChecks((*validator).checkNumbers)
 	}
-	return r.ask(slices.Concat([]func(*reading){
-		(*reading).phases, (*reading).numbers, (*reading).places,
-		(*reading).strikes, (*reading).effects, (*reading).observed, (*reading).restarts, (*reading).leaders,
-	}, r.links(), []func(*reading){(*reading).hashes, (*reading).upkeep})...)
+	return r.runChecks(slices.Concat([]func(*validator){
+		(*validator).checkPhases, (*validator).checkNumbers, (*validator).checkPlaces,
+		(*validator).checkInjections, (*validator).checkEffects, (*validator).checkObservations,
+		(*validator).checkRestarts, (*validator).checkLeaders,
+	}, r.linkChecks(), []func(*validator){(*validator).checkHashes, (*validator).checkMaintenance})...)
 }
 
-// links returns the premises about links. Simulated ones are as planned by construction, and are not probed.
-func (r *reading) links() []func(*reading) {
+// linkChecks returns the checks of the links. Simulated links need none: they match the plan by construction and are
+// not probed.
+func (r *validator) linkChecks() []func(*validator) {
 	if r.p.Simulated {
 		return nil
 	}
-	return []func(*reading){(*reading).probes, (*reading).traffic}
+	return []func(*validator){(*validator).checkProbes, (*validator).checkTraffic}
 }
 
-func (r *reading) ask(premises ...func(*reading)) []Defect {
-	if !r.whole {
+func (r *validator) runChecks(premises ...func(*validator)) []Defect {
+	if !r.complete {
 		return nil
 	}
 	for _, ask := range premises {
@@ -121,27 +128,27 @@ func (r *reading) ask(premises ...func(*reading)) []Defect {
 	return r.defects()
 }
 
-// A reading is a record beside its plan.
-type reading struct {
+// A validator compares a record with its plan and collects the defects.
+type validator struct {
 	p *plan.Plan
 	h *history.History
 
-	whole   bool // the run came to its end, and says nothing against itself
-	stopped bool // a fault went no further, as a member did not serve: such a run may be valid
-	settled bool
-	waived  []string                 // members that had been down since before the run when the cluster settled
-	at      map[string]time.Duration // of each phase
-	load0   time.Duration            // start of the load
-	loadEnd time.Duration
-	done    time.Duration
-	acted   map[int]*strike // by number
-	index   *eventIndex
-	returns []time.Duration // of the load's operations, sorted; nil until endedBy needs them
-	found   []Defect
+	complete  bool // the run reached its end and reports no harness failure
+	stopped   bool // a fault stopped early because a member did not serve; such a run may be valid
+	settled   bool
+	waived    []string                 // members that had been down since before the run when the cluster settled
+	at        map[string]time.Duration // of each phase
+	loadStart time.Duration            // start of the load
+	loadEnd   time.Duration
+	done      time.Duration
+	faults    map[int]*faultRecord // by number
+	index     *eventIndex
+	returns   []time.Duration // of the load's operations, sorted; nil until endedBy needs them
+	found     []Defect
 }
 
-// A strike is what the record says of one strike.
-type strike struct {
+// A faultRecord holds the recorded events of one fault.
+type faultRecord struct {
 	struck, healed     []history.Event
 	triggered          []history.Event
 	held, released     []history.Event // of nodes
@@ -149,10 +156,9 @@ type strike struct {
 	verified           []history.Event
 	holds              []history.Event // held and released, with those of tries that failed
 
-	due time.Duration // of its heal, by the plan and the delays before it; 0 where that is not known
+	due time.Duration // when the heal was due, given the plan and earlier delays; 0 if unknown
 
-	// What the replay of the plan adds: what was laid over the links, whether something was done
-	// beyond dropping packets, and the workers that were struck.
+	// Set by replay: the link impairments, whether the fault did more than drop packets, and the affected workers.
 	overlay link.Matrix
 	beyond  bool
 	down    bool // beyond is an interface that was taken down
@@ -161,42 +167,42 @@ type strike struct {
 	regrouped bool
 }
 
-func newReading(p *plan.Plan, h *history.History) *reading {
-	r := &reading{p: p, h: h, at: map[string]time.Duration{}, acted: map[int]*strike{}}
+func newValidator(p *plan.Plan, h *history.History) *validator {
+	r := &validator{p: p, h: h, at: map[string]time.Duration{}, faults: map[int]*faultRecord{}}
 	r.index = newEventIndex(h.Events)
-	r.whole = true
+	r.complete = true
 	for _, e := range h.Events {
 		switch e.Kind {
 		case history.Interrupted, history.Harness, history.Ended:
-			r.whole = false
+			r.complete = false
 		case history.Violated:
-			r.whole = r.whole && !p.Simulated // no other run has invariants
+			r.complete = r.complete && !p.Simulated // no other run has invariants
 		case history.Missed:
 			n, of := e.Strike()
 			r.stopped = r.stopped || e.Stopped()
-			r.whole = r.whole && (e.Stopped() || !of || n >= len(p.Strikes)) // no verdict counts one of no fault
+			r.complete = r.complete && (e.Stopped() || !of || n >= len(p.Strikes)) // no verdict counts a miss without a fault
 		case history.Settled:
 			r.settled, r.waived = true, e.Waived()
 		case history.Phase:
 			r.at[e.Subject] = e.At
 		}
 		if n, ok := e.Strike(); ok {
-			r.take(n, e)
+			r.addFaultEvent(n, e)
 		}
 	}
 	if _, ended := r.at["done"]; !ended {
-		r.whole = false
+		r.complete = false
 	}
-	r.load0, r.done = r.at["load"], r.at["done"]
-	r.loadEnd = r.load0 + p.Options.Duration
+	r.loadStart, r.done = r.at["load"], r.at["done"]
+	r.loadEnd = r.loadStart + p.Options.Duration
 	return r
 }
 
-func (r *reading) take(n int, e history.Event) {
-	s := r.acted[n]
+func (r *validator) addFaultEvent(n int, e history.Event) {
+	s := r.faults[n]
 	if s == nil {
-		s = &strike{}
-		r.acted[n] = s
+		s = &faultRecord{}
+		r.faults[n] = s
 	}
 	switch e.Kind {
 	case history.Triggered:
@@ -218,54 +224,54 @@ func (r *reading) take(n int, e history.Event) {
 	}
 }
 
-// doubt notes a violation that lies in what the harness did.
-func (r *reading) doubt(n Name, format string, args ...any) {
+// harnessDefect records a violation in what the harness did.
+func (r *validator) harnessDefect(n Name, format string, args ...any) {
 	r.found = append(r.found, Defect{n, fmt.Sprintf(format, args...), false})
 }
 
-// broken notes a violation that makes the recorded operations themselves doubtful.
-func (r *reading) broken(n Name, format string, args ...any) {
+// recordDefect records a violation that makes the recorded operations unreliable.
+func (r *validator) recordDefect(n Name, format string, args ...any) {
 	r.found = append(r.found, Defect{n, fmt.Sprintf(format, args...), true})
 }
 
 // defects returns the first few violations of each premise, and how many more there are.
-func (r *reading) defects() []Defect {
+func (r *validator) defects() []Defect {
 	slices.SortStableFunc(r.found, func(a, b Defect) int {
 		return cmp.Compare(slices.Index(Names, a.Premise), slices.Index(Names, b.Premise))
 	})
 	count := map[Name]int{}
 	var all []Defect
 	for _, d := range r.found {
-		if count[d.Premise]++; count[d.Premise] <= named {
+		if count[d.Premise]++; count[d.Premise] <= maxListedDefects {
 			all = append(all, d)
 		}
 	}
 	for i := range all {
 		last := i == len(all)-1 || all[i+1].Premise != all[i].Premise
-		if more := count[all[i].Premise] - named; last && more > 0 {
+		if more := count[all[i].Premise] - maxListedDefects; last && more > 0 {
 			all[i].Why += fmt.Sprintf(", and %d more of the kind", more)
 		}
 	}
 	return all
 }
 
-// late is how much later than planned a busy machine may do what takes no time: five seconds, or
-// two election timeouts.
-func (r *reading) late() time.Duration {
+// maxLateness returns how late a busy machine may perform an instantaneous step: five seconds or two election timeouts,
+// whichever is longer.
+func (r *validator) maxLateness() time.Duration {
 	return max(5*time.Second, 2*r.p.Options.FailureTimeout)
 }
 
-// since is the instant in seconds since the start of the load, for people.
-func (r *reading) since(at time.Duration) string {
-	return fmt.Sprintf("%.3f s", (at - r.load0).Seconds())
+// loadTime formats a time as seconds since the start of the load.
+func (r *validator) loadTime(at time.Duration) string {
+	return fmt.Sprintf("%.3f s", (at - r.loadStart).Seconds())
 }
 
-func (r *reading) member(name string) bool { return slices.Contains(r.p.Setting.Nodes, name) }
+func (r *validator) isMember(name string) bool { return slices.Contains(r.p.Setting.Nodes, name) }
 
-func (r *reading) client(name string) bool { return slices.Contains(r.p.Setting.Clients, name) }
+func (r *validator) isClient(name string) bool { return slices.Contains(r.p.Setting.Clients, name) }
 
-// of returns the events of the kind, in order of time.
-func (r *reading) of(k history.EventKind) (all []history.Event) {
+// eventsOf returns the events of the kind, in order of time.
+func (r *validator) eventsOf(k history.EventKind) (all []history.Event) {
 	for _, e := range r.h.Events {
 		if e.Kind == k {
 			all = append(all, e)
@@ -274,20 +280,20 @@ func (r *reading) of(k history.EventKind) (all []history.Event) {
 	return all
 }
 
-// once compares how often each of the wanted names occurs: exactly once, and no other does.
-func (r *reading) once(n Name, what string, got, want []string) {
+// checkExactlyOnce checks that got has each name in want exactly once, and no other name.
+func (r *validator) checkExactlyOnce(n Name, what string, got, want []string) {
 	got, want = slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(want))
 	for _, w := range want {
 		switch k := countOf(got, w); {
 		case k == 0:
-			r.doubt(n, "%s of %s is missing", what, w)
+			r.harnessDefect(n, "%s of %s is missing", what, w)
 		case k > 1:
-			r.doubt(n, "%s of %s is recorded %d times", what, w, k)
+			r.harnessDefect(n, "%s of %s is recorded %d times", what, w, k)
 		}
 	}
 	for _, g := range slices.Compact(got) {
 		if !slices.Contains(want, g) {
-			r.doubt(n, "%s of %q is recorded, which the plan does not have", what, g)
+			r.harnessDefect(n, "%s of %q is recorded, which the plan does not have", what, g)
 		}
 	}
 }

@@ -40,7 +40,11 @@ func overlayText(layers []history.Layer) string {
 	})
 	say := []string{"links:"}
 	for _, l := range layers {
-		say = append(say, strings.TrimSpace(l.From+">"+l.To+" "+map[bool]string{true: "cut "}[l.Cut]+l.Shape))
+		var cut string
+		if l.Cut {
+			cut = "cut "
+		}
+		say = append(say, strings.TrimSpace(l.From+">"+l.To+" "+cut+l.Shape))
 	}
 	if len(layers) == 0 {
 		say = append(say, "unchanged")
@@ -48,76 +52,76 @@ func overlayText(layers []history.Layer) string {
 	return strings.Join(say, " ")
 }
 
-// A choice is what a strike may have seen: who led, the instant whose states it saw, and whether members that it
-// waited for did not serve.
-type choice struct {
+// A clusterView is what an injection may have seen: the leader, the time at which it saw the node states, and whether
+// the members that it waited for were unready.
+type clusterView struct {
 	leader  string
 	states  time.Duration
 	unready bool
 }
 
-// replay lets the plan's strikes act on a model of the cluster, in the order in which they did, and
-// compares what they do there with the record. What a strike saw is not recorded, and may be some
-// moments old; so it is given, in turn, everything that it may have seen.
-func (r *reading) replay() {
+// replay injects the plan's faults into a model of the cluster, in the recorded order, and compares their effects with
+// the record. What an injection saw is not recorded and may be slightly stale, so replay tries every view that it may
+// have had.
+func (r *validator) replay() {
 	order := slices.DeleteFunc(slices.Clone(r.p.Strikes), func(s plan.Strike) bool {
-		a := r.acted[s.Index]
+		a := r.faults[s.Index]
 		return a == nil || len(a.struck) != 1 || len(a.healed) != 1
 	})
 	slices.SortStableFunc(order, func(a, b plan.Strike) int {
-		return cmp.Compare(r.acted[a.Index].struck[0].At, r.acted[b.Index].struck[0].At)
+		return cmp.Compare(r.faults[a.Index].struck[0].At, r.faults[b.Index].struck[0].At)
 	})
-	var chosen []choice
+	var chosen []clusterView
 	m := newModel(r)
 	for k, s := range order {
-		did, want := "", fmt.Sprint(effectsOf(r.acted[s.Index].held, r.acted[s.Index].degraded))
-		choices := r.choices(s)
+		did, want := "", fmt.Sprint(effectsOf(r.faults[s.Index].held, r.faults[s.Index].degraded))
+		choices := r.candidateViews(s)
 		if want == fmt.Sprint([]string{overlayText(nil)}) { // as a random fault does that cannot go on
-			choices = append(choices, choice{choices[0].leader, choices[0].states, true})
+			choices = append(choices, clusterView{choices[0].leader, choices[0].states, true})
 		}
 		ok := false
-		for i, c := range slices.Concat(choices, choices) { // first one that was observed too, and else any
-			if i > 0 { // what strikes share was changed by the wrong choice
+		for i, c := range slices.Concat(choices, choices) { // prefer a view whose effects were observed
+			if i > 0 { // the wrong view changed state that faults share
 				m = newModel(r)
 				for j, earlier := range order[:k] {
 					m.inject(earlier, chosen[j])
 				}
 			}
 			got := m.inject(s, c)
-			if did = cmp.Or(did, got); got == want && (i >= len(choices) || r.acted[s.Index].observed(m.workers)) {
+			if did = cmp.Or(did, got); got == want && (i >= len(choices) || r.faults[s.Index].observedAll(m.workers)) {
 				chosen, ok = append(chosen, c), true
 				break
 			}
 		}
 		if !ok {
-			r.doubt(Effects, "fault %d (%s) did %s; by who led and lived then it does %s", s.Index+1, s.Fault, want, did)
+			r.harnessDefect(Effects, "fault %d (%s) did %s; by who led and lived then it does %s", s.Index+1, s.Fault, want, did)
 			chosen = append(chosen, choices[0])
 		}
-		a := r.acted[s.Index]
+		a := r.faults[s.Index]
 		a.overlay, a.beyond, a.down, a.workers, a.regrouped = m.overlay, m.beyond, m.down, m.workers, m.regrouped
 	}
 }
 
-// observed reports whether something was observed of each of the subjects.
-func (a *strike) observed(subjects []string) bool {
+// observedAll reports whether something was observed of each of the subjects.
+func (a *faultRecord) observedAll(subjects []string) bool {
 	return !slices.ContainsFunc(subjects, func(s string) bool {
 		return !slices.ContainsFunc(a.verified, func(e history.Event) bool { return e.Subject == s })
 	})
 }
 
-// most is how many things that a strike may have seen are tried.
-const most = 256
+// maxViews is the maximum number of views that are tried for one injection.
+const maxViews = 256
 
-// choices lists what the strike may have seen, the likeliest first.
-func (r *reading) choices(s plan.Strike) (all []choice) {
-	struck := r.acted[s.Index].struck[0]
+// candidateViews lists the views that the injection may have had, the likeliest first.
+func (r *validator) candidateViews(s plan.Strike) (all []clusterView) {
+	struck := r.faults[s.Index].struck[0]
 	acted := struck.At - struck.Injection().Took
-	due := r.load0 + s.From
-	if once := r.acted[s.Index].triggered; len(once) > 0 {
+	due := r.loadStart + s.From
+	if once := r.faults[s.Index].triggered; len(once) > 0 {
 		due = once[0].At
 	}
 	earliest := min(due, acted) - r.p.Options.FailureTimeout/2
-	leaders := []string{r.leader(acted)}
+	leaders := []string{r.leaderAt(acted)}
 	instants := []time.Duration{acted, due, earliest}
 	for _, e := range eventsFrom(eventsUntil(r.index.changes, struck.At), earliest) {
 		if n, of := e.Strike(); of && n == s.Index {
@@ -130,10 +134,10 @@ func (r *reading) choices(s plan.Strike) (all []choice) {
 			instants = append(instants, e.At)
 		}
 	}
-	leaders = append(leaders, r.leader(earliest))
+	leaders = append(leaders, r.leaderAt(earliest))
 	for _, t := range instants {
 		for _, l := range leaders {
-			if c := (choice{leader: l, states: t}); !slices.Contains(all, c) && len(all) < most {
+			if c := (clusterView{leader: l, states: t}); !slices.Contains(all, c) && len(all) < maxViews {
 				all = append(all, c)
 			}
 		}
@@ -141,28 +145,28 @@ func (r *reading) choices(s plan.Strike) (all []choice) {
 	return all
 }
 
-// leader returns who led at that time.
-func (r *reading) leader(at time.Duration) string {
+// leaderAt returns who led at that time.
+func (r *validator) leaderAt(at time.Duration) string {
 	if led := eventsUntil(r.index.leads, at); len(led) > 0 {
 		return led[len(led)-1].Subject
 	}
 	return ""
 }
 
-// A model is a Cluster in which strikes act, and nothing happens.
+// A model is a Cluster that only records what faults do to it.
 type model struct {
-	r       *reading
+	r       *validator
 	strikes []plan.Strike
 	strike  int
-	sees    choice
+	sees    clusterView
 
 	did     []string
 	overlay link.Matrix // all that was laid over the links
 	beyond  bool        // something was done beyond dropping packets
 	down    bool        // an interface was taken down, which is observed again when it is up
-	workers []string    // that were struck, and nodes to which a leader handed over: no event but what was observed is of those
+	workers []string    // affected workers and targets of leader transfers; only Verified events name them
 
-	regrouped bool // by this strike or an earlier one
+	regrouped bool // this fault or an earlier one changed the membership
 }
 
 var (
@@ -172,10 +176,10 @@ var (
 	_ reckon.Harmable            = modelNode{}
 )
 
-func newModel(r *reading) *model { return &model{r: r, strikes: r.p.StrikesAnew()} }
+func newModel(r *validator) *model { return &model{r: r, strikes: r.p.StrikesAnew()} }
 
-// inject lets the strike act, and returns what it does.
-func (m *model) inject(s plan.Strike, c choice) string {
+// inject injects the fault into the model and returns a description of its effects.
+func (m *model) inject(s plan.Strike, c clusterView) string {
 	m.strike, m.sees, m.did, m.beyond, m.down, m.workers = s.Index, c, nil, false, false, nil
 	m.overlay = link.Matrix{}
 	if _, err := m.strikes[s.Index].Inject(context.Background(), m); err != nil {
@@ -196,7 +200,7 @@ func (m *model) Nodes() (all []reckon.Node) {
 func (m *model) Instance(host string) reckon.Node { return modelNode{m, host} }
 
 func (m *model) Leader(context.Context) (reckon.Node, error) {
-	if !m.r.member(m.sees.leader) {
+	if !m.r.isMember(m.sees.leader) {
 		return nil, reckon.ErrNoLeader
 	}
 	return modelNode{m, m.sees.leader}, nil
@@ -205,7 +209,7 @@ func (m *model) Leader(context.Context) (reckon.Node, error) {
 func (m *model) Degrade(_ context.Context, overlay link.Matrix) (func(context.Context) error, error) {
 	m.did = append(m.did, overlayText(overlay.Layers()))
 	maps.Copy(m.overlay, overlay)
-	return healed, nil
+	return noopHeal, nil
 }
 
 func (m *model) Cut(ctx context.Context, paths []link.Path, mode reckon.CutMode) (func(context.Context) error, error) {
@@ -213,13 +217,13 @@ func (m *model) Cut(ctx context.Context, paths []link.Path, mode reckon.CutMode)
 	m.beyond = m.beyond || mode != reckon.Drop
 	m.down = m.down || mode == reckon.LinkDown
 	if mode == reckon.LinkDown {
-		overlay = m.around(paths)
+		overlay = m.linkDownOverlay(paths)
 	}
 	return m.Degrade(ctx, overlay)
 }
 
-// around returns all paths of the host whose interface goes down: it is an end of every path.
-func (m *model) around(paths []link.Path) link.Matrix {
+// linkDownOverlay cuts all paths of the host whose interface goes down. That host is an end of every given path.
+func (m *model) linkDownOverlay(paths []link.Path) link.Matrix {
 	overlay := link.Matrix{}
 	for _, h := range m.r.p.Hosts {
 		touches := func(p link.Path) bool { return p.From == h.Name || p.To == h.Name }
@@ -245,7 +249,7 @@ func (m *model) Workers() (all []reckon.Worker) {
 	return all
 }
 
-func healed(context.Context) error { return nil }
+func noopHeal(context.Context) error { return nil }
 
 type modelNode struct {
 	m    *model
@@ -261,10 +265,10 @@ func (n modelNode) Ready(context.Context) error {
 	return nil
 }
 
-// State returns what other strikes held the node in at the instant that the strike saw.
+// State returns the state in which other faults held the node, at the time of the current view.
 func (n modelNode) State() reckon.State {
 	holds := n.m.r.index.holdsAt(n.name, n.m.sees.states)
-	for _, own := range n.m.r.acted[n.m.strike].holds {
+	for _, own := range n.m.r.faults[n.m.strike].holds {
 		if own.Subject == n.name && own.At <= n.m.sees.states {
 			holds.add(own, -1)
 		}
@@ -284,7 +288,7 @@ func (n modelNode) Hold(_ context.Context, s reckon.State) (func(context.Context
 	if s.Held() != s {
 		n.m.did = append(n.m.did, name+" "+s.Held().String())
 	}
-	return healed, nil
+	return noopHeal, nil
 }
 
 func (n modelNode) Harm(_ context.Context, h reckon.Harm) (func(context.Context) error, error) {
@@ -292,21 +296,21 @@ func (n modelNode) Harm(_ context.Context, h reckon.Harm) (func(context.Context)
 		return nil, reckon.ErrNotReady
 	}
 	n.m.did = append(n.m.did, n.name+" "+h.String())
-	return healed, nil
+	return noopHeal, nil
 }
 
-// MoveLeader takes note of who is to lead.
+// MoveLeader records the target of the transfer.
 func (m *model) MoveLeader(_ context.Context, to reckon.Node) (func(context.Context) error, error) {
 	m.workers = append(m.workers, to.Name())
-	return healed, nil
+	return noopHeal, nil
 }
 
-// Administer takes note of whom it is about: the record has what was observed of it, and no event else.
+// Administer records the affected node, which only Verified events name.
 func (m *model) Administer(_ context.Context, n reckon.Node, s admin.Step) (func(context.Context) error, error) {
 	m.workers = append(m.workers, n.Name())
 	regroups := []admin.Step{admin.Replace, admin.ReplaceByLearner, admin.Salvage, admin.Restore}
 	m.regrouped = m.regrouped || slices.Contains(regroups, s)
-	return healed, nil
+	return noopHeal, nil
 }
 
 type modelWorker struct {

@@ -10,17 +10,17 @@ import (
 // startTime is the metric in which a process says when it started, in seconds.
 const startTime = "process_start_time_seconds"
 
-// restarts: a member that was killed is another process afterwards, by its own metrics. Two samples on each side must
-// say otherwise, as one may be recorded some time from when it was taken. A whole number of seconds says nothing: it is
-// the time of booting where a kernel does not tell when processes start.
-func (r *reading) restarts() {
+// checkRestarts checks that a killed member's own metrics show a new process afterwards. It reports a defect only if
+// two samples on each side have the same start time, because a sample may be recorded some time from when it was taken.
+// It ignores a whole number of seconds, which is the boot time on kernels that do not report process start times.
+func (r *validator) checkRestarts() {
 	samples := map[string][]history.Event{}
-	for _, e := range byTime(r.of(history.Metrics)) {
+	for _, e := range byTime(r.eventsOf(history.Metrics)) {
 		if _, told := e.Data[startTime]; told {
 			samples[e.Subject] = append(samples[e.Subject], e)
 		}
 	}
-	for _, held := range r.of(history.Held) {
+	for _, held := range r.eventsOf(history.Held) {
 		if held.State != history.Dead {
 			continue
 		}
@@ -33,8 +33,8 @@ func (r *reading) restarts() {
 			around = append(around, e.Data[startTime])
 		}
 		if started := slices.Min(around); started == slices.Max(around) && started != math.Trunc(started) {
-			r.doubt(Observed, "%s was killed at %s, but its own metric %s is the same before and after",
-				held.Subject, r.since(held.At), startTime)
+			r.harnessDefect(Observed, "%s was killed at %s, but its own metric %s is the same before and after",
+				held.Subject, r.loadTime(held.At), startTime)
 		}
 	}
 }

@@ -9,36 +9,36 @@ import (
 	"github.com/reckon-bench/reckon/reckon/trigger"
 )
 
-// triggered returns when the strike that was due then could be injected: at once, or once the
-// condition was seen to hold that it waited for. That came about in time, and the record agrees.
-func (r *reading) triggered(s plan.Strike, due time.Duration) time.Duration {
-	events, wants := r.acted[s.Index].triggered, 1
+// checkTrigger returns the earliest time at which the fault could be injected: its due time, or the time when its
+// trigger fired. It checks that the trigger fired in time and that the record agrees with the condition.
+func (r *validator) checkTrigger(s plan.Strike, due time.Duration) time.Duration {
+	events, wants := r.faults[s.Index].triggered, 1
 	if s.Once.None() {
 		wants = 0
 	}
 	if len(events) != wants {
-		r.doubt(Strikes, "fault %d (%s) is recorded as triggered %d times; the plan has %d", s.Index+1, s.Fault, len(events), wants)
+		r.harnessDefect(Strikes, "fault %d (%s) is recorded as triggered %d times; the plan has %d", s.Index+1, s.Fault, len(events), wants)
 		return due
 	}
 	if wants == 0 {
 		return due
 	}
 	at := events[0].At
-	if events[0].Subject != s.Fault || at < due || at > due+s.Within+r.late() {
-		r.doubt(Strikes, "fault %d is recorded as %s triggered at %s; the plan has %s, from %s on for %v", s.Index+1, events[0].Subject, r.since(at), s.Fault, r.since(due), s.Within)
+	if events[0].Subject != s.Fault || at < due || at > due+s.Within+r.maxLateness() {
+		r.harnessDefect(Strikes, "fault %d is recorded as %s triggered at %s; the plan has %s, from %s on for %v", s.Index+1, events[0].Subject, r.loadTime(at), s.Fault, r.loadTime(due), s.Within)
 	}
-	if why := r.untrue(s.Once, due, at); why != "" {
-		r.doubt(Strikes, "fault %d (%s) was triggered by %q at %s, and %s", s.Index+1, s.Fault, s.Once, r.since(at), why)
+	if why := r.triggerMismatch(s.Once, due, at); why != "" {
+		r.harnessDefect(Strikes, "fault %d (%s) was triggered by %q at %s, and %s", s.Index+1, s.Fault, s.Once, r.loadTime(at), why)
 	}
 	return max(at, due)
 }
 
-// untrue returns what the record has against the condition's holding at that time; "" where it agrees,
-// or does not say.
-func (r *reading) untrue(c trigger.Condition, due, at time.Duration) string {
+// triggerMismatch returns why the record contradicts that the condition held at the given time. It returns "" if the
+// record agrees or does not say.
+func (r *validator) triggerMismatch(c trigger.Condition, due, at time.Duration) string {
 	switch c.Kind {
 	case trigger.LeaderChange:
-		if r.ledTerm(at) <= r.ledTerm(due) {
+		if r.newestTerm(at) <= r.newestTerm(due) {
 			return "nobody began to lead a newer term by then"
 		}
 	case trigger.Ops:
@@ -53,8 +53,8 @@ func (r *reading) untrue(c trigger.Condition, due, at time.Duration) string {
 	return ""
 }
 
-// ledTerm returns the newest term that was led by then.
-func (r *reading) ledTerm(at time.Duration) uint64 {
+// newestTerm returns the newest term that had a leader by the given time.
+func (r *validator) newestTerm(at time.Duration) uint64 {
 	if n := len(eventsUntil(r.index.leads, at)); n > 0 {
 		return r.index.terms[n-1]
 	}
@@ -62,7 +62,7 @@ func (r *reading) ledTerm(at time.Duration) uint64 {
 }
 
 // endedBy returns how many operations of the load had ended by then.
-func (r *reading) endedBy(at time.Duration) int64 {
+func (r *validator) endedBy(at time.Duration) int64 {
 	if r.returns == nil {
 		r.returns = []time.Duration{}
 		for _, o := range r.h.Each() {

@@ -8,9 +8,9 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// watches: each planned stream was opened at its time on its keys, and no other; it goes through
-// members that its client uses, one after the other, and was closed in the end.
-func (r *reading) watches() {
+// checkWatches checks that exactly the planned watch streams were opened, on time and on the planned keys. Each must
+// use its client's members, one at a time, and be closed at the end.
+func (r *validator) checkWatches() {
 	by := map[string][]*history.Notice{}
 	for i := range r.h.Notices {
 		n := &r.h.Notices[i]
@@ -21,25 +21,25 @@ func (r *reading) watches() {
 		for _, w := range r.p.Watches(r.p.Setting, i) {
 			if notices := by[w.Name]; len(notices) > 0 {
 				planned++
-				r.watched(client, w.Value, notices)
+				r.checkWatchStream(client, w.Value, notices)
 			} else {
-				r.broken(Watches, "stream %s was never opened", w.Name)
+				r.recordDefect(Watches, "stream %s was never opened", w.Name)
 			}
 		}
 	}
 	if planned != len(by) {
-		r.broken(Watches, "%d streams are on record, %d of them planned", len(by), planned)
+		r.recordDefect(Watches, "%d streams are on record, %d of them planned", len(by), planned)
 	}
 }
 
-// watched compares one stream with its plan.
-func (r *reading) watched(client string, x reckon.Watch, notices []*history.Notice) {
+// checkWatchStream compares one stream with its plan.
+func (r *validator) checkWatchStream(client string, x reckon.Watch, notices []*history.Notice) {
 	if notices[0].Kind != history.WatchOpened {
-		r.broken(Watches, "%v is the first of its stream", notices[0])
+		r.recordDefect(Watches, "%v is the first of its stream", notices[0])
 		return
 	}
 	var last, opened *history.Notice
-	next := int64(0) // the revision from which on the stream lacks events; 0 where none was named yet
+	next := int64(0) // the next revision that the stream needs; 0 if not yet known
 	for _, n := range notices {
 		why := ""
 		if n.Kind == history.WatchOpened {
@@ -48,16 +48,16 @@ func (r *reading) watched(client string, x reckon.Watch, notices []*history.Noti
 		switch {
 		case last != nil && last.Kind == history.WatchClosed:
 			why = "follows the end of its stream"
-		case last != nil && n.At < last.At, n.At < r.load0+x.Open, n.At > r.done:
-			why = "is out of time, at " + r.since(n.At)
+		case last != nil && n.At < last.At, n.At < r.loadStart+x.Open, n.At > r.done:
+			why = "is out of time, at " + r.loadTime(n.At)
 		case n.Kind == history.WatchClosed:
-			if n.Member != "" || n.Store != 0 || n.Error != "" || n.Compacted != 0 || len(n.Changes) > 0 || asks(n) {
+			if n.Member != "" || n.Store != 0 || n.Error != "" || n.Compacted != 0 || len(n.Changes) > 0 || hasRequestFields(n) {
 				why = "says more than that the client closed it"
 			}
-		case !r.used(&history.Op{Client: client}, n.Member):
+		case !r.mayUseMember(&history.Op{Client: client}, n.Member):
 			why = fmt.Sprintf("goes through %q, which is no member that %s uses", n.Member, client)
 		case n.Kind == history.WatchOpened:
-			why = reopened(x, n, last, next)
+			why = openingError(x, n, last, next)
 		case n.Member != opened.Member:
 			why = fmt.Sprintf("comes from %s; the stream was opened through %s", n.Member, opened.Member)
 		case last.Kind == history.WatchOpened && (n.Kind == history.WatchEvents || n.Kind == history.WatchProgress):
@@ -65,20 +65,20 @@ func (r *reading) watched(client string, x reckon.Watch, notices []*history.Noti
 		case n.Compacted > 0 && !r.p.Forgets() && !r.p.Salvages() && !r.p.Setting.Shared && r.p.Front() == nil:
 			why = "is spared what was compacted, and nobody compacts the store"
 		default:
-			why = plausible(n)
+			why = noticeFieldError(n)
 		}
 		if why != "" {
-			r.broken(Watches, "%v %s", n, why)
+			r.recordDefect(Watches, "%v %s", n, why)
 		}
-		last, next = n, after(n, next)
+		last, next = n, nextRevision(n, next)
 	}
 	if r.settled && last.Kind != history.WatchClosed {
-		r.broken(Watches, "stream %s was not closed", last.Stream)
+		r.recordDefect(Watches, "stream %s was not closed", last.Stream)
 	}
 }
 
-// after returns from which revision on a stream lacks events, once it has got the notice.
-func after(n *history.Notice, next int64) int64 {
+// nextRevision returns the next revision that a stream needs after it has received the notice.
+func nextRevision(n *history.Notice, next int64) int64 {
 	switch {
 	case n.Kind == history.WatchOpened && next == 0:
 		return n.From
@@ -87,17 +87,17 @@ func after(n *history.Notice, next int64) int64 {
 	case n.Kind == history.WatchCanceled:
 		return max(next, n.Compacted)
 	case n.Kind == history.WatchEvents:
-		return max(next, newest(n.Changes)+1)
+		return max(next, newestRevision(n.Changes)+1)
 	}
 	return next
 }
 
-// asks reports whether the notice has what belongs to the opening of a stream.
-func asks(n *history.Notice) bool { return n.Key != "" || n.Prefix || n.From != 0 }
+// hasRequestFields reports whether the notice has fields that belong to the opening of a stream.
+func hasRequestFields(n *history.Notice) bool { return n.Key != "" || n.Prefix || n.From != 0 }
 
-// reopened returns what is wrong with how the stream was opened, after the last notice, when it lacked
-// the events from revision next on.
-func reopened(x reckon.Watch, n, last *history.Notice, next int64) string {
+// openingError returns what is wrong with a notice that opens a stream, or "". last is the previous notice, and next is
+// the next revision that the stream needs.
+func openingError(x reckon.Watch, n, last *history.Notice, next int64) string {
 	switch {
 	case n.Key != x.Key || n.Prefix != x.Prefix:
 		return "is not on the planned keys"
@@ -111,24 +111,24 @@ func reopened(x reckon.Watch, n, last *history.Notice, next int64) string {
 	return ""
 }
 
-// plausible returns what is wrong with the fields of a message.
-func plausible(n *history.Notice) string {
+// noticeFieldError returns what is wrong with the fields of a message.
+func noticeFieldError(n *history.Notice) string {
 	lost := n.Kind == history.WatchLost
-	forgotten := n.Kind == history.WatchCanceled && n.Compacted > 0 // of which etcd may say nothing else
+	forgotten := n.Kind == history.WatchCanceled && n.Compacted > 0 // etcd may send no other field with it
 	switch {
-	case asks(n):
+	case hasRequestFields(n):
 		return "has what belongs to the opening of a stream"
-	case lost == (n.Store != 0) && !forgotten || n.Store < 0:
+	case (lost == (n.Store != 0) && !forgotten) || n.Store < 0:
 		return "lacks the store's revision, or should have none"
 	case (n.Error != "") != (lost || n.Kind == history.WatchCanceled) && !forgotten:
 		return "lacks a reason, or should have none"
-	case n.Compacted != 0 && n.Kind != history.WatchCanceled || n.Compacted < 0:
+	case (n.Compacted != 0 && n.Kind != history.WatchCanceled) || n.Compacted < 0:
 		return "speaks of compaction"
 	case (len(n.Changes) > 0) != (n.Kind == history.WatchEvents):
 		return "lacks events, or should have none"
 	case slices.ContainsFunc(n.Changes, func(c history.Change) bool { return c.Member != "" }):
 		return "has an event with a member of its own"
-	case len(n.Changes) > 0 && n.Store < newest(n.Changes):
+	case len(n.Changes) > 0 && n.Store < newestRevision(n.Changes):
 		return "has events from after the store's revision"
 	}
 	switch n.Kind {
@@ -138,7 +138,7 @@ func plausible(n *history.Notice) string {
 	return fmt.Sprintf("is of unknown kind %q", n.Kind)
 }
 
-func newest(changes []history.Change) (revision int64) {
+func newestRevision(changes []history.Change) (revision int64) {
 	for _, c := range changes {
 		revision = max(revision, c.Revision)
 	}

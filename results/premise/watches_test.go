@@ -19,7 +19,7 @@ func TestRefusalOfCompactedRevisions(t *testing.T) {
 		{history.Notice{Kind: history.WatchCanceled}, false},
 		{history.Notice{Kind: history.WatchProgress}, false},
 	} {
-		if why := plausible(&x.n); (why == "") != x.ok {
+		if why := noticeFieldError(&x.n); (why == "") != x.ok {
 			t.Errorf("%+v: %q", x.n, why)
 		}
 	}
@@ -37,8 +37,8 @@ func TestListedAgain(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		r := newReading(p, h)
-		if r.clocks(); len(r.found) != want {
+		r := newValidator(p, h)
+		if r.checkClocks(); len(r.found) != want {
 			t.Errorf("%s: %v", workload, r.found)
 		}
 	}
