@@ -26,14 +26,15 @@ import (
 // own so that its time and its memory can be bounded.
 const Role = "reckon-check"
 
-// CheckTime bounds how long the checks of one run may take, all together, but for long records (patience).
+// CheckTime is the time limit for all checks of one run together. It is extended in proportion to the size of the
+// record.
 const CheckTime = 5 * time.Minute
 
-// Garbage suits heap.Pace in a process that judges a run.
+// Garbage is the argument for heap.Pace in a process that judges a run.
 const Garbage = 64 << 20
 
-// A message is what the checking process says: each verdict as it comes, then the summary, and, once it has
-// been told the thresholds, that it has written and drawn it.
+// A message is one output of the checking process. The process sends each verdict as it is reached, and then the
+// summary. After it has received the thresholds, it reports that it has written the summary and the report.
 type message struct {
 	Check      *check.Result    `json:"check,omitempty"`
 	Summary    *results.Summary `json:"summary,omitempty"`
@@ -41,16 +42,16 @@ type message struct {
 	NotWritten string           `json:"not_written,omitempty"` // why
 }
 
-// An account is what the checking process said of a run.
-type account struct {
+// A checkerOutput is what the checking process reported about a run.
+type checkerOutput struct {
 	checks  map[string]check.Result // by name
-	summary *results.Summary        // with its thresholds; nil where it did not get there
-	last    message                 // what it said at its end, where summary is not nil
-	why     string                  // it ended, where it did early
+	summary *results.Summary        // with its thresholds; nil if the process ended before that
+	last    message                 // the final message, if summary is not nil
+	why     string                  // why the process ended, if it ended early
 }
 
-// judgeApart has the run judged, summarised and drawn in a process of its own.
-func judgeApart(dir *results.Dir, hold []Hold) account {
+// runChecker checks, summarises and draws the run in a child process.
+func runChecker(dir *results.Dir, hold []Hold) checkerOutput {
 	cmd := child.Command(Role, dir.Path())
 	var complaint strings.Builder
 	cmd.Stderr = &complaint
@@ -58,15 +59,15 @@ func judgeApart(dir *results.Dir, hold []Hold) account {
 	cmd.Stdout = out
 	answer, err := cmd.StdinPipe()
 	if err != nil {
-		return account{why: err.Error()}
+		return checkerOutput{why: err.Error()}
 	}
-	j := account{checks: map[string]check.Result{}}
+	j := checkerOutput{checks: map[string]check.Result{}}
 	checked, heard := make(chan struct{}), make(chan struct{})
 	go func() {
 		defer close(heard)
-		j.hear(json.NewDecoder(from), func(s *results.Summary) {
+		j.readMessages(json.NewDecoder(from), func(s *results.Summary) {
 			close(checked)
-			holdTo(s, hold)
+			applyThresholds(s, hold)
 			_ = json.NewEncoder(answer).Encode(s.Thresholds) // it may have ended by now
 		})
 		_, _ = io.Copy(io.Discard, from)
@@ -75,7 +76,7 @@ func judgeApart(dir *results.Dir, hold []Hold) account {
 		select {
 		case <-ended:
 		case <-checked:
-		case <-time.After(patience(dir) + 10*time.Second):
+		case <-time.After(checkTimeout(dir) + 10*time.Second):
 			_ = cmd.Process.Kill() // it may have ended by now
 		}
 	})
@@ -86,8 +87,8 @@ func judgeApart(dir *results.Dir, hold []Hold) account {
 	return j
 }
 
-// hear takes in what the checking process says, up to its end or what it left unfinished as it was killed.
-func (j *account) hear(said *json.Decoder, summarised func(*results.Summary)) {
+// readMessages reads the messages of the checking process until its output ends or is cut off.
+func (j *checkerOutput) readMessages(said *json.Decoder, summarised func(*results.Summary)) {
 	for {
 		var m message
 		if said.Decode(&m) != nil {
@@ -105,8 +106,8 @@ func (j *account) hear(said *json.Decoder, summarised func(*results.Summary)) {
 	}
 }
 
-// verdicts returns those of the plan's checks. One that did not come to its verdict is Unknown, and says why.
-func (j *account) verdicts(p *plan.Plan) (all []check.Result) {
+// verdicts returns the results of the plan's checks. A check that reached no verdict is Unknown, with the reason.
+func (j *checkerOutput) verdicts(p *plan.Plan) (all []check.Result) {
 	for _, c := range p.Checks() {
 		r, ok := j.checks[c.Name]
 		if !ok {
@@ -121,7 +122,7 @@ func (j *account) verdicts(p *plan.Plan) (all []check.Result) {
 // being recorded there.
 func Main() {
 	err := error(nil)
-	if len(os.Args) > 2 && os.Args[2] == following {
+	if len(os.Args) > 2 && os.Args[2] == followArg {
 		err = follow(context.Background(), os.Args[1], os.Stdout)
 	} else {
 		err = judge(os.Args[1], os.Stdin, os.Stdout)
@@ -140,12 +141,12 @@ func judge(path string, in io.Reader, out io.Writer) error {
 	}
 	heap.Pace(Garbage)
 	go boundMemory()
-	r, err := read(dir)
+	r, err := readRecord(dir)
 	if err != nil {
 		return err
 	}
 	say := json.NewEncoder(out)
-	ctx, cancel := context.WithTimeout(context.Background(), patience(dir))
+	ctx, cancel := context.WithTimeout(context.Background(), checkTimeout(dir))
 	defer cancel()
 	var checks []check.Result
 	for _, c := range runChecks(ctx, r.plan.Checks(), r.history) {
@@ -169,7 +170,7 @@ func judge(path string, in io.Reader, out io.Writer) error {
 	return say.Encode(end)
 }
 
-// runChecks runs the checks, and yields each verdict as it comes, with its place.
+// runChecks runs the checks and yields each result with its index, as soon as it is known.
 func runChecks(ctx context.Context, checks []reckon.Check, h *reckon.History) iter.Seq2[int, check.Result] {
 	return func(yield func(int, check.Result) bool) {
 		var whole *reckon.History // for the checks that need it
@@ -181,7 +182,7 @@ func runChecks(ctx context.Context, checks []reckon.Check, h *reckon.History) it
 				}
 				of = whole
 			}
-			r := guarded(ctx, c, of)
+			r := runRecovering(ctx, c, of)
 			if r.NotGuaranteed = c.NotGuaranteed; !yield(i, r) {
 				return
 			}
@@ -189,8 +190,8 @@ func runChecks(ctx context.Context, checks []reckon.Check, h *reckon.History) it
 	}
 }
 
-// guarded runs the check; a crash of it is Unknown and does not take the others along.
-func guarded(ctx context.Context, c reckon.Check, h *reckon.History) (r check.Result) {
+// runRecovering runs the check. A panic gives an Unknown result, so that the other checks still run.
+func runRecovering(ctx context.Context, c reckon.Check, h *reckon.History) (r check.Result) {
 	defer func() {
 		if x := recover(); x != nil {
 			r = check.Result{Detail: fmt.Sprintf("the check crashed: %v", x)}
@@ -200,13 +201,13 @@ func guarded(ctx context.Context, c reckon.Check, h *reckon.History) (r check.Re
 	return c.Run(ctx, h)
 }
 
-// outOfMemory begins what the process says that held more than it may.
+// outOfMemory is the prefix of the error that the checking process prints when it exceeds its memory limit.
 const outOfMemory = "out of memory"
 
 // boundMemory ends the process when it holds more than it may. The soft limit makes the
 // collector work before that happens.
 func boundMemory() {
-	most := room()
+	most := memoryLimit()
 	debug.SetMemoryLimit(int64(most / 4 * 3))
 	sample := []metrics.Sample{{Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"}}
 	for range time.Tick(50 * time.Millisecond) {

@@ -17,14 +17,14 @@ import (
 	"github.com/reckon-bench/reckon/results/recording"
 )
 
-// following is the second argument of the checking process that judges a run while it is recorded.
-const following = "follow"
+// followArg is the second argument of the checking process that judges a run while it is recorded.
+const followArg = "follow"
 
-// Follow judges a run by the store's revisions while it is recorded, until ctx ends, and calls found
-// with the first violation. It does so in a process of low priority. That it fails costs nothing but
-// the early word: the whole record is judged in the end, and decides.
+// Follow checks a run against the store's revisions while it is recorded, until ctx ends, and calls found with the
+// first violation. It uses a low-priority child process. If that fails, only the early warning is lost, because the
+// verdict comes from checking the whole record at the end.
 func Follow(ctx context.Context, dir *results.Dir, found func(check.Result)) {
-	cmd := child.Command(Role, dir.Path(), following)
+	cmd := child.Command(Role, dir.Path(), followArg)
 	out, in := io.Pipe()
 	cmd.Stdout = in
 	read := make(chan struct{})
@@ -52,8 +52,8 @@ func Followed(p *plan.Plan) bool {
 	return p.Setting.Revisions == reckon.GlobalRevisions && !p.Setting.Eventual && p.Options.ClientCmd == "" && !p.Salvages()
 }
 
-// recordedWithin is how long after its end an operation may be recorded.
-const recordedWithin = 2 * time.Second
+// maxRecordingDelay is how long after its end an operation may be recorded.
+const maxRecordingDelay = 2 * time.Second
 
 // errFound ends following.
 var errFound = errors.New("a violation was found")
@@ -62,7 +62,7 @@ var errFound = errors.New("a violation was found")
 // finds, and ends.
 func follow(ctx context.Context, path string, w io.Writer) error {
 	runtime.GOMAXPROCS(1)
-	child.Nice(19) // it takes what the run leaves
+	child.Nice(19) // use only the CPU time that the run leaves
 	dir, err := results.Open(path)
 	if err != nil {
 		return err
@@ -75,7 +75,7 @@ func follow(ctx context.Context, path string, w io.Writer) error {
 	if err != nil {
 		return err
 	}
-	live := check.NewLive(soFar, p.Options.OpTimeout+recordedWithin)
+	live := check.NewLive(soFar, p.Options.OpTimeout+maxRecordingDelay)
 	err = recording.Follow(ctx, dir, func(o *history.Op) error {
 		r := live.Take(o)
 		if r == nil {

@@ -8,12 +8,12 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// startLines bounds how much of a member's log is read for what it says at its start.
-const startLines = 1000
+// maxStartLines is how many lines of a member's log are searched for startup messages.
+const maxStartLines = 1000
 
-// ignored returns notes on what members said at their start that they ignore of their configuration:
-// the run is then not quite what its flags say. A log that is not there says nothing.
-func ignored(dir *results.Dir, p *plan.Plan) (notes []string) {
+// ignoredConfigNotes returns a note for each setting that a member ignored, according to its startup log. The run then
+// differs from what its flags say. Missing logs are skipped.
+func ignoredConfigNotes(dir *results.Dir, p *plan.Plan) (notes []string) {
 	s, ok := p.System.(interface {
 		Ignored(line []byte) (what string, last bool)
 	})
@@ -26,7 +26,7 @@ func ignored(dir *results.Dir, p *plan.Plan) (notes []string) {
 			continue
 		}
 		lines := bufio.NewScanner(f)
-		for n := 0; n < startLines && lines.Scan(); n++ {
+		for n := 0; n < maxStartLines && lines.Scan(); n++ {
 			what, last := s.Ignored(lines.Bytes())
 			if last {
 				break

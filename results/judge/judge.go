@@ -3,11 +3,12 @@
 //
 //	summary, err := judge.Conclude(dir)
 //
-// All of that is done in a process of its own, under the name Role, which reads the record once, and whose
-// time and memory are bounded: a program that judges runs registers it (reexec.Register(judge.Role,
-// judge.Main)) and must know the words of the plan. Where that process ends early, the run is summarised and
-// drawn without it, with the verdicts that it came to. Where memory does not hold the record, Stream judges it. The
-// package needs only the run's directory. Package check has the checks, and package summary the numbers.
+// The work is done in a child process, which reads the record once and has limited time and memory. A program that
+// judges runs must call reexec.Register(judge.Role, judge.Main), and must register the plan's system, topology,
+// workloads and faults. If the child ends early, the calling process summarises and draws the run, with the verdicts
+// that the child reached. If the record does not fit in memory, Stream judges it.
+//
+// The package needs only the run's directory. Package check has the checks, and package summary the numbers.
 package judge
 
 import (
@@ -29,22 +30,22 @@ import (
 // cannot be written.
 var ErrNotWritten = errors.New("the summary and the report were not written")
 
-// A Hold returns by how much a run kept within its thresholds.
+// A Hold checks a run's summary against its thresholds and returns a result for each.
 type Hold func(results.Summary) []check.Result
 
 // Conclude checks, summarises and draws a recorded run, and returns the summary that it wrote. An
 // error that does not wrap ErrNotWritten means that there is none: the plan or the record cannot be
 // read. A check that fails, or cannot decide, is no error.
 func Conclude(dir *results.Dir, hold ...Hold) (results.Summary, error) {
-	if !fits(dir) {
+	if !fitsInMemory(dir) {
 		return Stream(dir, hold...)
 	}
-	j := judgeApart(dir, hold)
+	j := runChecker(dir, hold)
 	if strings.HasPrefix(j.why, outOfMemory) {
 		return Stream(dir, hold...)
 	}
 	if !j.last.Drawn {
-		r, err := read(dir)
+		r, err := readRecord(dir)
 		if err != nil {
 			return results.Summary{}, err
 		}
@@ -66,20 +67,20 @@ func Of(p *plan.Plan, file results.PlanFile, h *reckon.History, checks []check.R
 
 // Redraw summarises and draws a recorded run again, with verdicts that are known already.
 func Redraw(dir *results.Dir, checks []check.Result, hold ...Hold) error {
-	read := read
-	if !fits(dir) {
+	read := readRecord
+	if !fitsInMemory(dir) {
 		read = skim
 	}
 	r, err := read(dir)
 	if err != nil {
 		return err
 	}
-	_, err = r.conclude(r.withKept(checks), hold)
+	_, err = r.conclude(r.withKeptWrites(checks), hold)
 	return err
 }
 
-// withKept adds what became of acknowledged writes to verdicts that an earlier release recorded without it.
-func (r *record) withKept(checks []check.Result) []check.Result {
+// withKeptWrites adds the counts of kept writes to results that an earlier release recorded without them.
+func (r *record) withKeptWrites(checks []check.Result) []check.Result {
 	checks = slices.Clone(checks)
 	for i := range checks {
 		if c := &checks[i]; r.lines == nil && c.Name == "revisions" && c.Verdict == check.Valid && c.Kept == nil {
@@ -92,16 +93,16 @@ func (r *record) withKept(checks []check.Result) []check.Result {
 // conclude summarises and draws the record, given the verdicts.
 func (r *record) conclude(checks []check.Result, hold []Hold) (results.Summary, error) {
 	s, info := r.summarise(checks)
-	holdTo(&s, hold)
+	applyThresholds(&s, hold)
 	if err := r.draw(s, info); err != nil {
 		return s, fmt.Errorf("%w: %w", ErrNotWritten, err)
 	}
 	return s, nil
 }
 
-// otherwisePlanned returns a note where this version of reckon would plan the run differently, bounds
-// apart: what it would have done cannot be compared with what the record has.
-func otherwisePlanned(file results.PlanFile) (notes []string) {
+// planMismatchNotes returns a note if this version of reckon would plan the run differently, apart from bounds. The
+// validity checks cannot compare such a plan with the record.
+func planMismatchNotes(file results.PlanFile) (notes []string) {
 	parts := slices.DeleteFunc(slices.Clone(file.Others), func(part string) bool { return part == "bounds" })
 	if len(parts) == 0 {
 		return nil
@@ -117,10 +118,10 @@ type record struct {
 	file    results.PlanFile
 	history *reckon.History
 	notes   []string
-	lines   map[string]int // by file: how many there are; nil where the history has them all
+	lines   map[string]int // line counts by file; nil if the history holds the whole record
 }
 
-func read(dir *results.Dir) (r record, err error) {
+func readRecord(dir *results.Dir) (r record, err error) {
 	r.dir = dir
 	if r.plan, r.file, err = dir.Plan(); err == nil {
 		r.history, r.notes, err = dir.Packed()
@@ -136,10 +137,10 @@ func (r *record) withInvariants(checks []check.Result) []check.Result {
 	return append(checks, check.Invariants(r.history))
 }
 
-// summarise returns the summary of the record, given the verdicts, and what else is to be drawn of it.
+// summarise returns the summary of the record, given the verdicts, and the other information that the report needs.
 func (r *record) summarise(checks []check.Result) (results.Summary, summary.Info) {
-	replanned := otherwisePlanned(r.file)
-	in := summary.InfoOf(r.dir, r.plan, r.file, slices.Concat(r.notes, ignored(r.dir, r.plan), replanned))
+	replanned := planMismatchNotes(r.file)
+	in := summary.InfoOf(r.dir, r.plan, r.file, slices.Concat(r.notes, ignoredConfigNotes(r.dir, r.plan), replanned))
 	in.Lines = r.lines
 	switch {
 	case replanned != nil:
@@ -160,8 +161,8 @@ func (r *record) draw(s results.Summary, in summary.Info) error {
 	return report.Render(r.dir, r.history, s, in)
 }
 
-// holdTo judges the thresholds, and updates the headline, which names a missed one.
-func holdTo(s *results.Summary, hold []Hold) {
+// applyThresholds judges the thresholds, and updates the headline, which names a missed one.
+func applyThresholds(s *results.Summary, hold []Hold) {
 	for _, h := range hold {
 		s.Thresholds = h(*s)
 	}

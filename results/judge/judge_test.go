@@ -75,7 +75,7 @@ func TestIgnoredConfigurationIsNoted(t *testing.T) {
 
 // A check that crashes, or whose process ends without a word, is Unknown and names the reason.
 func TestChecksThatDoNotFinish(t *testing.T) {
-	crash := guarded(t.Context(), reckon.Check{Name: "x", Run: nil}, nil)
+	crash := runRecovering(t.Context(), reckon.Check{Name: "x", Run: nil}, nil)
 	if crash.Name != "x" || crash.Verdict != check.Unknown || crash.Detail == "" {
 		t.Errorf("a crash gave %v", crash)
 	}
@@ -88,7 +88,7 @@ func TestChecksThatDoNotFinish(t *testing.T) {
 	if err := dir.WritePlan(broken); err != nil {
 		t.Fatal(err)
 	}
-	j := judgeApart(dir, nil)
+	j := runChecker(dir, nil)
 	for _, r := range j.verdicts(p) {
 		if r.Verdict != check.Unknown || r.Detail == "" {
 			t.Errorf("without a checking process: %v", r)
@@ -120,7 +120,7 @@ func TestTooLarge(t *testing.T) {
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(recording.Size(dir) - 1))
 	late := check.Result{Name: "p99 < 1 ms", Verdict: check.Invalid}
 	got, err := Conclude(dir, func(results.Summary) []check.Result { return []check.Result{late} })
-	if err != nil || !slices.Contains(got.Notes, skimmed) || len(got.Thresholds) != 1 {
+	if err != nil || !slices.Contains(got.Notes, skimmedNote) || len(got.Thresholds) != 1 {
 		t.Fatalf("%v; notes %q, thresholds %v", err, got.Notes, got.Thresholds)
 	}
 	failed := want
@@ -136,7 +136,7 @@ func TestTooLarge(t *testing.T) {
 		t.Fatal(err)
 	}
 	redrawn, err := dir.ReadSummary()
-	if err != nil || !slices.Contains(redrawn.Notes, skimmed) {
+	if err != nil || !slices.Contains(redrawn.Notes, skimmedNote) {
 		t.Errorf("%v; notes %q", err, redrawn.Notes)
 	}
 	same(t, want, redrawn)
@@ -151,7 +151,7 @@ func same(t *testing.T, want, got results.Summary) (decided bool) {
 	t.Helper()
 	decided = !slices.ContainsFunc(got.Checks, func(r check.Result) bool { return r.Verdict == check.Unknown })
 	for _, s := range []*results.Summary{&want, &got} {
-		s.Notes = slices.DeleteFunc(slices.Clone(s.Notes), func(note string) bool { return note == skimmed })
+		s.Notes = slices.DeleteFunc(slices.Clone(s.Notes), func(note string) bool { return note == skimmedNote })
 		s.Findings.Events = nil // which are not read
 		s.Watch, s.Thresholds, s.Checks = nil, nil, slices.Clone(s.Checks)
 		for i, r := range s.Checks {

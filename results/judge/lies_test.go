@@ -128,7 +128,7 @@ func (s subject) verdict(t *testing.T, h *history.History) (v results.Status, wh
 		if c.Packed {
 			of = packed
 		}
-		checks = append(checks, guarded(t.Context(), c, of))
+		checks = append(checks, runRecovering(t.Context(), c, of))
 	}
 	sum := summary.Of(packed, in, checks)
 	return sum.Verdict, sum.Reason, nil

@@ -15,13 +15,13 @@ import (
 	"github.com/reckon-bench/reckon/results/recording"
 )
 
-// partSize is how many bytes of a record are judged at a time, where keys can be judged apart. They take about
+// partSize is how many bytes of a record are checked at a time, if keys can be checked separately. A part takes about
 // as much memory.
 const partSize = 512 << 20
 
-// whole has what checks of single keys rely on and only the whole record shows: that each process did one thing
-// after the other, that no value was written twice, and that revisions do not contradict time.
-type whole struct {
+// globalFacts tracks what per-key checks assume and only the whole record shows. No process has overlapping operations,
+// no value was written twice, and revisions agree with real time.
+type globalFacts struct {
 	turns   history.Turns
 	overlap bool
 	seed    maphash.Seed
@@ -29,9 +29,11 @@ type whole struct {
 	dates   check.Dates
 }
 
-func newWhole() *whole { return &whole{turns: history.Turns{}, seed: maphash.MakeSeed()} }
+func newGlobalFacts() *globalFacts {
+	return &globalFacts{turns: history.Turns{}, seed: maphash.MakeSeed()}
+}
 
-func (w *whole) take(o *history.Op) {
+func (w *globalFacts) add(o *history.Op) {
 	w.overlap = w.overlap || !w.turns.Take(o) || o.Return < o.Call
 	w.dates.Take(o.Kind, o.Outcome, o.Revision, o.Call, o.Return)
 	if o.Kind == history.Write && o.Txn == nil && o.Verb == history.Data && !o.Delete && o.Stage != history.Probing {
@@ -39,8 +41,8 @@ func (w *whole) take(o *history.Op) {
 	}
 }
 
-// doubt returns why verdicts on single keys are not to be relied on; "" where they are.
-func (w *whole) doubt() string {
+// unsplittableReason returns why per-key verdicts would be unreliable, or "" if they are reliable.
+func (w *globalFacts) unsplittableReason() string {
 	w.values = stats.Ordered(w.values)
 	n := len(w.values)
 	switch w.values = slices.Compact(w.values); {
@@ -54,8 +56,8 @@ func (w *whole) doubt() string {
 	return ""
 }
 
-// decide runs those of the checks of single keys that are undecided.
-func (w *whole) decide(
+// decideByKey runs the per-key checks that are still undecided, and updates verdicts.
+func (w *globalFacts) decideByKey(
 	ctx context.Context, rec *recording.Recording, checks []reckon.Check, verdicts []check.Result, parts int,
 ) error {
 	var open []reckon.Check
@@ -68,21 +70,21 @@ func (w *whole) decide(
 	if len(open) == 0 {
 		return nil
 	}
-	if doubt := w.doubt(); doubt != "" {
+	if doubt := w.unsplittableReason(); doubt != "" {
 		for _, i := range places {
 			verdicts[i].Detail = "keys cannot be judged apart: " + doubt
 		}
 		return nil
 	}
-	found, err := byKey(ctx, rec, open, parts)
+	found, err := checkByKey(ctx, rec, open, parts)
 	for i, r := range found {
 		verdicts[places[i]] = r
 	}
 	return err
 }
 
-// byKey runs the checks on one part of the keys after the other, of about so many bytes each.
-func byKey(ctx context.Context, rec *recording.Recording, checks []reckon.Check, parts int) (all []check.Result, err error) {
+// checkByKey splits the keys into the given number of parts and runs the checks on one part at a time.
+func checkByKey(ctx context.Context, rec *recording.Recording, checks []reckon.Check, parts int) (all []check.Result, err error) {
 	found := make([][]check.Result, len(checks))
 	for i := range parts {
 		h, err := rec.Part(i, parts)
@@ -97,29 +99,30 @@ func byKey(ctx context.Context, rec *recording.Recording, checks []reckon.Check,
 		}
 	}
 	for _, parts := range found {
-		all = append(all, together(parts))
+		all = append(all, mergeResults(parts))
 	}
 	return all, nil
 }
 
-// together returns the verdict of a check on all keys, given those on parts of them. A violation counts only
-// where every part was decided: what leaves one undecided, clocks that disagree say, may be behind it.
-func together(parts []check.Result) check.Result {
+// mergeResults combines a check's results for parts of the keys. A violation counts only if every part was decided,
+// because whatever left a part undecided, such as clock skew, may also have caused the violation.
+func mergeResults(parts []check.Result) check.Result {
 	var all check.Result
 	for i, r := range parts {
-		if i == 0 || all.Verdict != check.Unknown && (r.Verdict == check.Unknown || all.Verdict == check.Valid && r.Verdict == check.Invalid) {
+		if i == 0 || (all.Verdict != check.Unknown && (r.Verdict == check.Unknown || (all.Verdict == check.Valid && r.Verdict == check.Invalid))) {
 			all = r
 		}
 	}
 	if len(parts) > 1 {
-		all.Kept, all.Reads, all.Missing = sums(parts)
+		all.Kept, all.Reads, all.Missing = sumCounts(parts)
 		all.Detail = fmt.Sprintf("keys judged in %d parts, of which one: %s", len(parts), all.Detail)
 	}
 	return all
 }
 
-// sums returns what the check counted in all parts; nil where it did not count in one of them.
-func sums(parts []check.Result) (*check.Kept, *check.Reads, *check.Missing) {
+// sumCounts adds up the counts of all parts. Kept and Reads are nil if any part lacks them, and Missing is nil if no
+// write is missing.
+func sumCounts(parts []check.Result) (*check.Kept, *check.Reads, *check.Missing) {
 	kept, reads, missing := &check.Kept{}, &check.Reads{}, &check.Missing{}
 	of := 0 // writes that could be followed
 	for _, r := range parts {

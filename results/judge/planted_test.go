@@ -286,7 +286,7 @@ func TestRevisionsAgainstTime(t *testing.T) {
 		}
 		for _, c := range s.p.Checks() {
 			if c.Name == "durable" {
-				if r := guarded(t.Context(), c, h); r.Verdict != check.Invalid {
+				if r := runRecovering(t.Context(), c, h); r.Verdict != check.Invalid {
 					t.Errorf("%s: %s: %s", s.name, r.Verdict, r.Detail)
 				}
 			}

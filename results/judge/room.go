@@ -9,19 +9,19 @@ import (
 	"github.com/reckon-bench/reckon/results/recording"
 )
 
-// fits reports whether memory will hold the record: what is held of a line, and what is found out about it, takes
-// about its length.
-func fits(dir *results.Dir) bool { return uint64(recording.Size(dir)) <= room() }
+// fitsInMemory reports whether the record can be checked in memory. A line and what is derived from it take about as
+// much memory as the line is long.
+func fitsInMemory(dir *results.Dir) bool { return uint64(recording.Size(dir)) <= memoryLimit() }
 
-// room returns how many bytes a process may hold that judges a run: 4 GiB, or half of the memory that is free where
-// that is more, and never more than there are.
-func room() uint64 {
-	free := min(heap.Free(), uint64(debug.SetMemoryLimit(-1))) // which changes nothing
+// memoryLimit returns how many bytes the checking process may use: the larger of 4 GiB and half of the free memory, but
+// never more than is free.
+func memoryLimit() uint64 {
+	free := min(heap.Free(), uint64(debug.SetMemoryLimit(-1))) // -1 only reads the limit
 	return min(free, max(4<<30, free/2))
 }
 
-// patience returns how long the checks of the record may take: a long one takes some 30 s for each GB on a machine
-// with nothing else to do.
-func patience(dir *results.Dir) time.Duration {
+// checkTimeout returns how long the checks of the record may take. A long record takes about 30 s per GB on an idle
+// machine.
+func checkTimeout(dir *results.Dir) time.Duration {
 	return CheckTime + 100*time.Duration(recording.Size(dir))
 }

@@ -52,7 +52,7 @@ func TestClockThatIsOff(t *testing.T) {
 			}
 		}
 		for _, c := range s.p.Checks() {
-			switch r := guarded(t.Context(), c, h); r.Verdict {
+			switch r := runRecovering(t.Context(), c, h); r.Verdict {
 			case check.Invalid:
 				t.Errorf("%d ms off: %s: %s", ms, r.Name, r.Detail)
 			case check.Unknown:
@@ -67,7 +67,7 @@ func TestClockThatIsOff(t *testing.T) {
 	if !stale(h) {
 		t.Fatal("no read could be stale")
 	}
-	if !slices.ContainsFunc(s.p.Checks(), func(c reckon.Check) bool { return guarded(t.Context(), c, h).Verdict == check.Invalid }) {
+	if !slices.ContainsFunc(s.p.Checks(), func(c reckon.Check) bool { return runRecovering(t.Context(), c, h).Verdict == check.Invalid }) {
 		t.Error("a stale read is excused")
 	}
 }

@@ -482,7 +482,7 @@ func TestStories(t *testing.T) {
 			for _, c := range s.p.Checks() {
 				name, undecided := strings.CutSuffix(story.want, " is unknown")
 				if c.Name[strings.LastIndexByte(c.Name, ' ')+1:] == name {
-					v := guarded(t.Context(), c, h).Verdict
+					v := runRecovering(t.Context(), c, h).Verdict
 					found = found || v == check.Invalid && !undecided || v == check.Unknown && undecided
 				}
 			}

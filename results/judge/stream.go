@@ -13,10 +13,10 @@ import (
 	"github.com/reckon-bench/reckon/results/recording"
 )
 
-// Stream is Conclude for a record that memory does not hold. It reads the record several times, and holds of an
-// operation only what numbers and figures ask for. The operations are judged by the store's revisions, which decides
-// the checks that follow from that as well. Where it does not, checks of single keys are run on some keys after the
-// other. A check that needs all of the record at once is Unknown.
+// Stream is like Conclude for a record that does not fit in memory. It reads the record several times and keeps only
+// those fields of an operation that the summary and the figures need. It checks the operations against the store's
+// revisions, which also decides the checks that follow from that one. Per-key checks that remain undecided run on one
+// part of the keys at a time. A check that needs the whole record at once is Unknown.
 func Stream(dir *results.Dir, hold ...Hold) (results.Summary, error) {
 	r, checks, err := stream(dir, partSize)
 	if err != nil {
@@ -25,8 +25,7 @@ func Stream(dir *results.Dir, hold ...Hold) (results.Summary, error) {
 	return r.conclude(r.withInvariants(checks), hold)
 }
 
-// stream returns the record as skim does, and the verdicts of the plan's checks, which judge keys in parts of that
-// size.
+// stream returns the record as skim does, and the results of the plan's checks. Per-key checks use parts of size bytes.
 func stream(dir *results.Dir, size int64) (r record, all []check.Result, err error) {
 	s, err := newSkimmer(dir)
 	if err != nil {
@@ -57,11 +56,11 @@ func stream(dir *results.Dir, size int64) (r record, all []check.Result, err err
 		case "replicas", "recovers", "converges", "kibishii":
 			r = c.Run(context.Background(), &few)
 		case "linearizable":
-			if r = follows(revisions, !p.Setting.Eventual); r.Verdict == check.Valid {
+			if r = impliedByRevisions(revisions, !p.Setting.Eventual); r.Verdict == check.Valid {
 				r.Reads = &check.Reads{Answered: s.reads}
 			}
 		case "durable":
-			if r = follows(revisions, whole); r.Verdict == check.Valid {
+			if r = impliedByRevisions(revisions, whole); r.Verdict == check.Valid {
 				r.Kept = revisions.Kept
 			}
 		}
@@ -69,9 +68,9 @@ func stream(dir *results.Dir, size int64) (r record, all []check.Result, err err
 		all = append(all, r)
 	}
 	if !p.Salvages() {
-		ctx, cancel := context.WithTimeout(context.Background(), patience(dir))
+		ctx, cancel := context.WithTimeout(context.Background(), checkTimeout(dir))
 		defer cancel()
-		if err := s.whole.decide(ctx, s.Recording, checks, all, int(recording.Size(dir)/size)+1); err != nil {
+		if err := s.whole.decideByKey(ctx, s.Recording, checks, all, int(recording.Size(dir)/size)+1); err != nil {
 			return r, nil, err
 		}
 	}
@@ -81,7 +80,7 @@ func stream(dir *results.Dir, size int64) (r record, all []check.Result, err err
 	return r, all, s.Err()
 }
 
-// skim reads the record with no more of its operations than numbers and figures ask for.
+// skim reads the record and keeps only those fields of operations that the summary and the figures need.
 func skim(dir *results.Dir) (record, error) {
 	s, err := newSkimmer(dir)
 	if err != nil {
@@ -90,26 +89,26 @@ func skim(dir *results.Dir) (record, error) {
 	return s.finish()
 }
 
-// skimmed is the note of a run that was judged or drawn without having all of its record in memory.
-const skimmed = "the record was read without holding all of it in memory: " +
+// skimmedNote is the note of a run that was judged or drawn without having all of its record in memory.
+const skimmedNote = "the record was read without holding all of it in memory: " +
 	"left out are validity checks of single operations, delays of watch streams, and leases in figures"
 
-// A skimmer is a recording that keeps what is asked of all operations, as it is read for the first time, and all
-// of the few operations that replicas and recovers judge.
+// A skimmer wraps a recording. On the first pass it keeps a brief form of every operation, and full copies of the few
+// that the replicas and recovers checks need.
 type skimmer struct {
 	*recording.Recording
 	record
-	whole *whole
+	whole *globalFacts
 	few   []history.Op
 	log   history.Log
-	reads int   // of the load, that were answered
-	next  int32 // the first place that has not been read yet
-	read  bool  // there is none
+	reads int   // successful reads of the load
+	next  int32 // index of the first unread operation
+	read  bool  // all operations have been read
 }
 
 func newSkimmer(dir *results.Dir) (*skimmer, error) {
 	heap.Pace(Garbage)
-	s := &skimmer{record: record{dir: dir}, whole: newWhole()}
+	s := &skimmer{record: record{dir: dir}, whole: newGlobalFacts()}
 	var err error
 	if s.plan, s.file, err = dir.Plan(); err == nil {
 		s.Recording, err = recording.Open(dir)
@@ -123,7 +122,7 @@ func (s *skimmer) Ops() iter.Seq2[int32, *history.Op] {
 		for i, o := range s.Recording.Ops() {
 			if i >= s.next {
 				s.next = i + 1
-				s.take(o)
+				s.addOp(o)
 			}
 			if !yield(i, s.plan.LocalRead(o)) {
 				return
@@ -133,8 +132,8 @@ func (s *skimmer) Ops() iter.Seq2[int32, *history.Op] {
 	}
 }
 
-func (s *skimmer) take(o *history.Op) {
-	s.whole.take(o)
+func (s *skimmer) addOp(o *history.Op) {
+	s.whole.add(o)
 	if o.Stage == history.Final || o.Stage == history.Probing {
 		s.few = append(s.few, *o)
 	}
@@ -152,13 +151,13 @@ func (s *skimmer) finish() (record, error) {
 	}
 	h, notes := s.Sparse()
 	h.Log = &s.log
-	s.history, s.lines, s.notes = &h, s.Lines(), append(slices.Clone(notes), skimmed)
+	s.history, s.lines, s.notes = &h, s.Lines(), append(slices.Clone(notes), skimmedNote)
 	return s.record, s.Err()
 }
 
-// follows returns the verdict of a check that is valid where revisions is, if the store's account was
-// whole enough.
-func follows(revisions check.Result, enough bool) check.Result {
+// impliedByRevisions returns the result of a check that is valid whenever the revisions check is. enough says whether
+// the store's change log and guarantees allow that conclusion.
+func impliedByRevisions(revisions check.Result, enough bool) check.Result {
 	if revisions.Verdict == check.Valid && enough {
 		return check.Result{Verdict: check.Valid, Detail: "follows from revisions"}
 	}
