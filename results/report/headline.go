@@ -11,19 +11,22 @@ import (
 	"github.com/reckon-bench/reckon/results/summary"
 )
 
-// subtitle says of what the numbers are: "etcd 3.7.3, built in · 3 nodes · 20 ms apart · 100
+// subtitle describes the setup of the run: "etcd 3.7.3, built in · 3 nodes · 20 ms apart · 100
 // operations/s for 30 s · seed 1 · 19 December 2026".
 func subtitle(s results.Summary, info summary.Info) string {
-	say := []string{fact(info, "Versions", "system")}
+	say := []string{factValue(info, "Versions", "system")}
 	if n := len(info.Nodes); n > 0 {
-		plural := map[bool]string{false: "s"}[n == 1]
+		plural := "s"
+		if n == 1 {
+			plural = ""
+		}
 		if info.Elsewhere { // the cluster may have others
 			say = append(say, fmt.Sprintf("%d member%s observed", n, plural))
 		} else {
 			say = append(say, fmt.Sprintf("%d node%s", n, plural))
 		}
 	}
-	say = append(say, apart(info))
+	say = append(say, nodeDelayText(info))
 	loaded := slices.ContainsFunc(s.Phases, func(p results.PhaseAt) bool { return p.Name == "load" })
 	if n := s.Load.InFlight; !loaded {
 		say = append(say, "no load")
@@ -35,13 +38,13 @@ func subtitle(s results.Summary, info summary.Info) string {
 		say = append(say, amount.Number(s.LoadEnd)+" s of load")
 	}
 	say = append(say, fmt.Sprintf("seed %d", s.Seed))
-	if at, err := time.Parse(time.RFC3339, fact(info, "Machine", "started")); err == nil && at.Year() > 1 {
+	if at, err := time.Parse(time.RFC3339, factValue(info, "Machine", "started")); err == nil && at.Year() > 1 {
 		say = append(say, at.Format("2 January 2006"))
 	}
 	return strings.Join(slices.DeleteFunc(say, func(t string) bool { return t == "" }), " · ")
 }
 
-func fact(info summary.Info, group, name string) string {
+func factValue(info summary.Info, group, name string) string {
 	for _, f := range info.Facts {
 		if f.Group == group && f.Name == name {
 			return f.Value
@@ -50,8 +53,8 @@ func fact(info summary.Info, group, name string) string {
 	return ""
 }
 
-// apart says how far the members are from each other, one way; "" where no link between them delays.
-func apart(info summary.Info) string {
+// nodeDelayText describes the one-way delay between members. It returns "" if no link between them has a delay.
+func nodeDelayText(info summary.Info) string {
 	least, most := time.Duration(-1), time.Duration(0)
 	for path, shape := range info.Links {
 		if slices.Contains(info.Nodes, path.From) && slices.Contains(info.Nodes, path.To) {

@@ -15,11 +15,11 @@ import (
 
 // The page shows planned against measured: every path where there are few hosts, else the worst.
 
-// linkHosts is how many hosts a table still shows path by path.
-const linkHosts = 12
+// maxMatrixHosts is the largest number of hosts for which the page shows every path.
+const maxMatrixHosts = 12
 
-// linkWorst is how many paths are listed where there are more.
-const linkWorst = 15
+// maxListedPaths is how many of the worst paths are listed when there are more hosts.
+const maxListedPaths = 15
 
 // A linkTable has a row for each host that packets come from and a column for each that they go to.
 type linkTable struct {
@@ -56,7 +56,7 @@ func linkSummary(l results.Links) string {
 	}
 	s := fmt.Sprintf("Before the load, %d of %d paths were measured with %s probes in %s s.", l.Probed.Probed, l.Probed.Paths, amount.Number(float64(l.Probed.Packets)), amount.Number(l.Probed.Took))
 	if n > 0 {
-		s += fmt.Sprintf(" Measured median delay minus the configured value: %s to %s ms.", signed(low), signed(high))
+		s += fmt.Sprintf(" Measured median delay minus the configured value: %s to %s ms.", signedMillis(low), signedMillis(high))
 	}
 	switch wrong {
 	case 0:
@@ -67,8 +67,8 @@ func linkSummary(l results.Links) string {
 	return s + fmt.Sprintf(" %d paths are out of bounds.", wrong)
 }
 
-// mischief returns one sentence about what else the links did to packets, "" where that is nothing.
-func mischief(l results.Links) string {
+// otherImpairments returns one sentence about duplicated, corrupted and reordered packets, or "" if there were none.
+func otherImpairments(l results.Links) string {
 	var parts []string
 	for _, kind := range []struct {
 		verb string
@@ -92,8 +92,8 @@ func mischief(l results.Links) string {
 	return "As configured, " + strings.Join(parts, ", ") + "."
 }
 
-// signed prints milliseconds with their sign.
-func signed(ms float64) string {
+// signedMillis formats milliseconds with their sign.
+func signedMillis(ms float64) string {
 	if math.Abs(ms) < 0.0005 {
 		return "0"
 	}
@@ -110,7 +110,7 @@ func linkMatrix(l results.Links) *linkTable {
 			seen[from], seen[to], at[p.Path] = true, true, p
 		}
 	}
-	if len(seen) == 0 || len(seen) > linkHosts {
+	if len(seen) == 0 || len(seen) > maxMatrixHosts {
 		return nil
 	}
 	t := &linkTable{Hosts: slices.SortedFunc(maps.Keys(seen), link.CompareHosts)}
@@ -132,10 +132,10 @@ func linkMatrix(l results.Links) *linkTable {
 func linkCellOf(p results.LinkPath) linkCell {
 	c := linkCell{Planned: "-", Measured: "none arrived", Class: linkClass(p), Title: p.Path + ": " + p.Shape}
 	if p.Planned != nil {
-		c.Planned = delay(*p.Planned)
+		c.Planned = formatDelay(*p.Planned)
 	}
 	if p.Measured != nil {
-		c.Measured = delay(p.Measured.P50)
+		c.Measured = formatDelay(p.Measured.P50)
 	}
 	if p.ProbesLost > 0 && p.Measured != nil {
 		c.Loss = fmt.Sprintf("%.3g%% lost", 100**p.MeasuredLoss)
@@ -168,8 +168,8 @@ func linkClass(p results.LinkPath) string {
 	return "far"
 }
 
-// delay formats a one-way delay for a column in milliseconds: links differ by hundredths.
-func delay(ms float64) string { return amount.Fixed(ms, 2) }
+// formatDelay formats a one-way delay for a column in milliseconds: links differ by hundredths.
+func formatDelay(ms float64) string { return amount.Fixed(ms, 2) }
 
 // A pathRow is a path in a list.
 type pathRow struct {
@@ -179,23 +179,24 @@ type pathRow struct {
 	Packets, Lost, Cut, Overflow float64
 }
 
-// worstPaths returns those most worth a look: wrong ones first, then by how far they are off.
+// worstPaths returns the paths that deviate most from the plan: those out of bounds, then those that overflowed, then
+// the others by their deviation in delay.
 func worstPaths(l results.Links) []pathRow {
 	paths := slices.DeleteFunc(slices.Clone(l.Paths), func(p results.LinkPath) bool { return p.ProbesSent == 0 && p.Overflow == 0 })
 	slices.SortStableFunc(paths, func(a, b results.LinkPath) int {
-		return cmp.Or(cmp.Compare(rankOf(a), rankOf(b)), cmp.Compare(math.Abs(b.Off()), math.Abs(a.Off())))
+		return cmp.Or(cmp.Compare(pathRank(a), pathRank(b)), cmp.Compare(math.Abs(b.Off()), math.Abs(a.Off())))
 	})
 	var rows []pathRow
-	for _, p := range paths[:min(len(paths), linkWorst)] {
+	for _, p := range paths[:min(len(paths), maxListedPaths)] {
 		c := linkCellOf(p)
 		row := pathRow{
 			Path: p.Path, Shape: p.Shape, Measured: c.Measured, Class: c.Class, Off: "-", P99: "-", Loss: "-",
 			Packets: p.Packets, Lost: p.Lost, Cut: p.Cut, Overflow: p.Overflow,
 		}
 		if p.Measured != nil {
-			row.P99 = delay(p.Measured.P99)
+			row.P99 = formatDelay(p.Measured.P99)
 			if p.Planned != nil {
-				row.Off = signed(p.Off())
+				row.Off = signedMillis(p.Off())
 			}
 		}
 		if p.MeasuredLoss != nil {
@@ -209,7 +210,7 @@ func worstPaths(l results.Links) []pathRow {
 	return rows
 }
 
-func rankOf(p results.LinkPath) int {
+func pathRank(p results.LinkPath) int {
 	switch {
 	case p.Wrong() != "":
 		return 0

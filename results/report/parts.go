@@ -62,8 +62,9 @@ func goodCell(s *results.Share) string {
 	return amount.ShareCell(s.Ratio)
 }
 
-// besideLoad says what the checks count that these numbers leave out.
-func besideLoad(s results.Summary) string {
+// otherStagesNote returns a sentence about the preload and final reads, which the checks count and the load's numbers
+// do not.
+func otherStagesNote(s results.Summary) string {
 	p, f := s.Stages.Preload, s.Stages.Final
 	if p.Offered+f.Offered == 0 {
 		return ""

@@ -14,8 +14,8 @@ import (
 	"github.com/reckon-bench/reckon/results/summary"
 )
 
-// Render draws the plots and writes the report. It reads nothing of the
-// directory but that logs are there, and the same input gives the same bytes.
+// Render draws the plots and writes the report. From the directory it reads only which files exist, and the same input
+// gives the same bytes.
 func Render(d *results.Dir, h *history.History, s results.Summary, info summary.Info) error {
 	if err := d.MakeDir(results.PlotsDir); err != nil {
 		return fmt.Errorf("render report: %w", err)
@@ -29,25 +29,25 @@ func Render(d *results.Dir, h *history.History, s results.Summary, info summary.
 		return fmt.Errorf("render report: %w", err)
 	}
 	load0, _ := h.PhaseStart("load")
-	page, err := report(d, load0, s, info, drawn)
+	page, err := renderPage(d, load0, s, info, drawn)
 	if err != nil {
 		return fmt.Errorf("render report: %w", err)
 	}
 	return d.WriteFile(results.ReportFile, page)
 }
 
-// A drawing is a figure in all the forms in which it is kept.
+// A drawing is a figure rendered in every format.
 type drawing struct {
 	*canvas.Figure
 	inlined string
-	files   [len(kinds)][]byte
+	files   [len(figureFormats)][]byte
 	err     error
 }
 
-// kinds are the forms in which figures are kept beside the page.
-var kinds = [...]string{"svg", "pdf", "png"}
+// figureFormats are the formats in which figures are written beside the page.
+var figureFormats = [...]string{"svg", "pdf", "png"}
 
-// drawAll draws the figures on all processors: figures share only what they read.
+// drawAll draws the figures on all CPUs. Figures share only read-only data.
 func drawAll(figs []*canvas.Figure) []*drawing {
 	out := make([]*drawing, len(figs))
 	var wg sync.WaitGroup
@@ -83,7 +83,7 @@ func (d *drawing) draw() {
 
 func (d *drawing) write(dir *results.Dir) error {
 	err := d.err
-	for i, kind := range kinds {
+	for i, kind := range figureFormats {
 		err = errors.Join(err, dir.WriteFile(path.Join(results.PlotsDir, d.Name+"."+kind), d.files[i]))
 	}
 	return err

@@ -48,35 +48,35 @@ var reportTemplate = template.Must(template.New("report").Funcs(page.Functions).
 	"metrics": metricTables,
 }).Parse(reportSource))
 
-// report returns the page: one file that refers to nothing outside the run's
-// directory, and loses only the links to plots where it is carried away from it.
-func report(d *results.Dir, load0 time.Duration, s results.Summary, info summary.Info, drawn []*drawing) ([]byte, error) {
-	p := sheet{S: s, Info: info, Title: "reckon " + strings.Join(s.Words, " "), Subtitle: subtitle(s, info), Meaning: meanings[results.Status(s.Verdict.String())]}
+// renderPage returns the HTML page. It refers to nothing outside the run's directory, and only its links to plots break
+// if it is copied elsewhere.
+func renderPage(d *results.Dir, load0 time.Duration, s results.Summary, info summary.Info, drawn []*drawing) ([]byte, error) {
+	p := pageData{S: s, Info: info, Title: "reckon " + strings.Join(s.Words, " "), Subtitle: subtitle(s, info), Meaning: verdictMeanings[results.Status(s.Verdict.String())]}
 	p.Card = scorecard.Of(s)
 	p.Status, p.Class = string(p.Card.Status), string(p.Card.Status.Outcome())
-	p.figures(drawn)
+	p.placeFigures(drawn)
 	if k := s.Kibishii; k != nil {
 		p.PassRows, p.PassTimes = []passRow{{"generate", k.Generate}, {"verify", k.Verify}}, passTimeRows(k, s.FaultFrom != nil)
 	}
-	p.Strikes = strikeRows(s)
+	p.Strikes = faultRows(s)
 	p.Observed = slices.ContainsFunc(s.Strikes, func(k results.Strike) bool { return len(k.Seen) > 0 })
 	p.Checks = checkRows(s, load0, drawn)
 	p.Latency, p.Watchers = latencyRows(s), watcherRows(s)
-	p.Leaders = s.Leaders.List[:min(len(s.Leaders.List), leadersUpTo)]
+	p.Leaders = s.Leaders.List[:min(len(s.Leaders.List), maxListedLeaders)]
 	p.MoreLeaders = len(s.Leaders.List) - len(p.Leaders)
 	p.Host = hostRows(s)
 	p.Members, p.Metrics, p.MoreMetrics = metricRows(s)
 	if s.Links.Backend != "" {
-		p.Mischief = mischief(s.Links)
+		p.Mischief = otherImpairments(s.Links)
 		p.Links, p.LinkMatrix, p.LinkWorst = linkSummary(s.Links), linkMatrix(s.Links), worstPaths(s.Links)
 	}
-	p.Beside, p.Parts, p.Tail = besideLoad(s), partRows(s), summary.Tail(s)
+	p.Beside, p.Parts, p.Tail = otherStagesNote(s), partRows(s), summary.Tail(s)
 	if s.Degradation != nil {
 		p.GoodWithin = amount.Length(s.Degradation.Limit)
 	}
 	p.Run = runFacts(s, info)
-	p.Facts = groups(info.Facts)
-	p.Files = files(d)
+	p.Facts = groupFacts(info.Facts)
+	p.Files = existingFiles(d)
 	var b bytes.Buffer
 	if err := reportTemplate.Execute(&b, p); err != nil {
 		return nil, err
@@ -84,8 +84,8 @@ func report(d *results.Dir, load0 time.Duration, s results.Summary, info summary
 	return b.Bytes(), nil
 }
 
-// meanings say what a verdict allows to conclude.
-var meanings = map[results.Status]string{
+// verdictMeanings explains what a reader may conclude from each verdict.
+var verdictMeanings = map[results.Status]string{
 	results.StatusValid: "The verdict is about consistency and correctness, not about how long service was down. " +
 		"One run is one sample; repeat it before drawing conclusions about timing.",
 	results.StatusInvalid: "The system violated a guarantee. The checks below say which, and show the operations that prove it. " +
@@ -95,8 +95,8 @@ var meanings = map[results.Status]string{
 	results.StatusUnknown: "Not a pass: no violation was found, but not everything that should be checked was.",
 }
 
-// A sheet is what the template shows.
-type sheet struct {
+// pageData is the input of the template.
+type pageData struct {
 	Title, Meaning string
 	Status, Class  string
 	Subtitle       string
@@ -112,12 +112,12 @@ type sheet struct {
 	WrongBytes     *picture
 	PassRows       []passRow
 	PassTimes      []passTimeRow
-	Strikes        []strikeRow
-	Observed       bool // something was observed of a strike
+	Strikes        []faultRow
+	Observed       bool // the effect of some fault was observed
 	Checks         []checkRow
 	Latency        []latencyRow
 	Watchers       []latencyRow // how late watch streams were
-	Tail           string       // how much of the p99 may be the harness'
+	Tail           string       // how much of the p99 the harness may have caused
 	Beside         string       // what the checks judge beside the load
 	GoodWithin     string
 	Parts          []partRow
@@ -135,8 +135,8 @@ type sheet struct {
 	Files          []string
 }
 
-// leadersUpTo is how many changes the page lists; summary.json has all.
-const leadersUpTo = 24
+// maxListedLeaders is how many leader changes the page lists; summary.json has all of them.
+const maxListedLeaders = 24
 
 // A picture is a figure on the page.
 type picture struct {
@@ -147,7 +147,7 @@ type picture struct {
 
 func newPicture(d *drawing) *picture {
 	// The drawing is ours, and every text in it was escaped when it was drawn.
-	return &picture{d.Name, d.Title, d.Caption, path.Join(results.PlotsDir, d.Name), kinds[:], template.HTML(d.inlined)}
+	return &picture{d.Name, d.Title, d.Caption, path.Join(results.PlotsDir, d.Name), figureFormats[:], template.HTML(d.inlined)}
 }
 
 // inOverview reports whether the overview has the figure as a panel. The page then only links to its files.
@@ -155,8 +155,8 @@ func inOverview(f *canvas.Figure) bool {
 	return slices.Contains([]string{"latency", "lanes", "passes"}, f.Name)
 }
 
-// figures puts each figure where it belongs; evidence goes to its check.
-func (p *sheet) figures(drawn []*drawing) {
+// placeFigures puts each figure where it belongs; evidence goes to its check.
+func (p *pageData) placeFigures(drawn []*drawing) {
 	for _, d := range drawn {
 		switch {
 		case d.Check > 0:
@@ -178,15 +178,15 @@ func (p *sheet) figures(drawn []*drawing) {
 	}
 }
 
-type strikeRow struct {
+type faultRow struct {
 	results.Strike
 	StruckAt, HealedAt, TTR string
 }
 
-func strikeRows(s results.Summary) []strikeRow {
-	var rows []strikeRow
+func faultRows(s results.Summary) []faultRow {
+	var rows []faultRow
 	for i, k := range s.Strikes {
-		r := strikeRow{Strike: k, StruckAt: orNever(k.Struck), HealedAt: orNever(k.Healed), TTR: "-"}
+		r := faultRow{Strike: k, StruckAt: orNever(k.Struck), HealedAt: orNever(k.Healed), TTR: "-"}
 		r.Detail, r.Served = cmp.Or(k.Detail, k.Name), summary.ServedAgain(s, i)
 		r.TTR = cmp.Or(summary.RecoveryWords(s, i), r.TTR)
 		rows = append(rows, r)
@@ -241,8 +241,8 @@ func evidenceRows(ops []history.Op, load0 time.Duration) []evidenceRow {
 	return rows
 }
 
-// files returns the run's files that are there to look at.
-func files(d *results.Dir) []string {
+// existingFiles returns those of the run's standard files and directories that exist.
+func existingFiles(d *results.Dir) []string {
 	var there []string
 	for _, name := range []string{results.SummaryFile, results.PlanName, results.OpsFile, results.EventsFile, results.ChangesFile, results.PassesFile, results.LogsDir, results.PlotsDir} {
 		if _, err := os.Stat(d.Path(name)); err == nil {

@@ -40,7 +40,7 @@ func latencyRows(s results.Summary) []latencyRow {
 	return rows
 }
 
-// watcherRows are how late watch streams received events, by phase.
+// watcherRows returns the delays of watch events, by phase.
 func watcherRows(s results.Summary) []latencyRow {
 	if s.Watch == nil {
 		return nil
@@ -58,7 +58,7 @@ type hostRow struct {
 	results.Level
 }
 
-// hostNames say what the keys of Noise events are.
+// hostNames maps the keys of Noise events to their labels.
 var hostNames = map[string]string{
 	"steal_pct": "taken by the hypervisor (steal)", "busy_pct": "CPU busy",
 	"psi_cpu_pct": "CPU pressure (PSI some)", "psi_io_pct": "I/O pressure (PSI some)", "psi_memory_pct": "memory pressure (PSI some)",
@@ -102,8 +102,7 @@ func metricTables(members []string, rows []metricRow) (tables []metricTable) {
 	return tables
 }
 
-// metricRows returns the members' metrics: quantiles, which most readers want, apart from all
-// others.
+// metricRows returns the members' metrics. Quantiles, which most readers want, are separate from the others.
 func metricRows(s results.Summary) (members []string, quantiles, others []metricRow) {
 	members = slices.SortedFunc(maps.Keys(s.Members), link.CompareHosts)
 	names := map[string]bool{}
@@ -137,7 +136,8 @@ func showMetric(of map[string]results.Metric, name string) string {
 	return showMetricValue(name, m.Last)
 }
 
-// showMetricValue formats a quantile of seconds as a length, and all else, whose unit only its name has, as a number.
+// showMetricValue formats a quantile in seconds as a duration. Other metrics are plain numbers, because only their
+// names give the unit.
 func showMetricValue(name string, x float64) string {
 	if strings.HasSuffix(name, "_seconds_p50") || strings.HasSuffix(name, "_seconds_p99") {
 		return amount.Length(x * 1e3)
@@ -150,8 +150,8 @@ type factGroup struct {
 	Facts []summary.Fact
 }
 
-// groups gathers facts of one group, groups in the order of their first fact.
-func groups(facts []summary.Fact) []factGroup {
+// groupFacts groups the facts, in the order of each group's first fact.
+func groupFacts(facts []summary.Fact) []factGroup {
 	var all []factGroup
 	for _, f := range facts {
 		i := slices.IndexFunc(all, func(g factGroup) bool { return g.Group == f.Group })
