@@ -133,7 +133,7 @@ func Main() {
 	}
 }
 
-// judge says what it finds, as messages, and is told the thresholds.
+// judge checks the run at path, writes messages to out, and reads the thresholds' results from in.
 func judge(path string, in io.Reader, out io.Writer) error {
 	dir, err := results.Open(path)
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
-// asked returns the reading of a minute with these events and operations, whose members are to elect a new
+// asked returns a validator for a minute with these events and operations, whose members are to elect a new
 // leader within 100 ms.
 func asked(events []history.Event, ops ...history.Op) *validator {
 	p := &plan.Plan{}
