@@ -114,7 +114,7 @@ func readTrace(from *table.Table) (t linkTrace, err error) {
 	}
 	for i, c := range columns {
 		if c.unit == "" {
-			if columns[i].unit, err = table.TitleUnit(from.Rows[:head], c.name, true); err != nil {
+			if columns[i].unit, err = from.Unit(from.Rows[:head], c.name, true); err != nil {
 				return t, err
 			}
 		}
