@@ -10,10 +10,10 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
-// alsoSystem makes the command, which is a system's word as well, a run where three more words follow it.
-func alsoSystem(cmd *cobra.Command) *cobra.Command {
+// alsoAsSystem lets a command whose name is also a system start a run when three more arguments follow it.
+func alsoAsSystem(cmd *cobra.Command) *cobra.Command {
 	alone, usual := cmd.RunE, new(cobra.Command).HelpFunc()
-	takeWords(cmd, plan.New, runWords)
+	acceptRunArgs(cmd, plan.New, runPlan)
 	run, complete, help := cmd.RunE, cmd.ValidArgsFunction, cmd.HelpFunc()
 	system := func(args []string) []string { return append([]string{cmd.Name()}, args...) }
 	cmd.RunE = func(c *cobra.Command, args []string) error {
@@ -33,14 +33,14 @@ func alsoSystem(cmd *cobra.Command) *cobra.Command {
 		case len(words) > 1:
 			help(c, system(args))
 		default:
-			overviewOf(cmd)
+			printSubcommands(cmd)
 		}
 	})
 	return cmd
 }
 
-// overviewOf prints what the command's subcommands are, without the flags of runs.
-func overviewOf(cmd *cobra.Command) {
+// printSubcommands prints the command's help and subcommands, without the flags of runs.
+func printSubcommands(cmd *cobra.Command) {
 	out := cmd.OutOrStdout()
 	fmt.Fprintf(out, "%s\n\nExamples:\n%s\n\nCommands:\n", cmd.Long, cmd.Example)
 	for _, c := range cmd.Commands() {

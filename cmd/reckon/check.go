@@ -39,7 +39,7 @@ func newCheck() *cobra.Command {
 					return fmt.Errorf("--%s only applies with --history FILE", name)
 				}
 			}
-			return oneDir(cmd, args)
+			return requireOneDir(cmd, args)
 		},
 		RunE: func(_ *cobra.Command, args []string) error {
 			if f.file != "" {
@@ -88,7 +88,7 @@ func newCheck() *cobra.Command {
 	return c
 }
 
-// electionTimeout returns that of the run's system, where there are thresholds that may need it.
+// electionTimeout returns the election timeout of the run's system, or 0 if there are no thresholds that could need it.
 func electionTimeout(dir *results.Dir, held *limits.Limits) (time.Duration, error) {
 	if all, err := held.Parse(); err != nil || len(all) == 0 {
 		return 0, err
@@ -104,7 +104,7 @@ func newReport() *cobra.Command {
 	var look figures.Look
 	cmd := &cobra.Command{
 		Use: "report DIR", Short: "Write the summary and the report of a recorded run again", GroupID: groupRead,
-		Args: oneDir, RunE: func(_ *cobra.Command, args []string) error {
+		Args: requireOneDir, RunE: func(_ *cobra.Command, args []string) error {
 			if err := canvas.SetType(look.Type); err != nil {
 				return err
 			}
@@ -129,7 +129,7 @@ func newReport() *cobra.Command {
 	return cmd
 }
 
-func oneDir(cmd *cobra.Command, args []string) error {
+func requireOneDir(cmd *cobra.Command, args []string) error {
 	if len(args) != 1 {
 		return fmt.Errorf("%s wants the directory of one run, for example runs/latest", cmd.Name())
 	}

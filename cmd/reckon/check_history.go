@@ -58,9 +58,9 @@ func (f *historyCheck) formats() string {
 
 const robustnessFormat = "etcd-robustness"
 
-// revisions judges the operations of etcd's robustness tests: those of a file, or of all clients of a
+// checkRobustness judges the operations of etcd's robustness tests: those of a file, or of all clients of a
 // report's directory.
-func (f *historyCheck) revisions(w io.Writer) error {
+func (f *historyCheck) checkRobustness(w io.Writer) error {
 	paths, err := filepath.Glob(filepath.Join(f.file, "client-*", "operations.json"))
 	if err != nil || len(paths) == 0 {
 		paths = []string{f.file}
@@ -96,13 +96,13 @@ func (f *historyCheck) validate(args []string, recorded bool) error {
 	return f.promise.Valid()
 }
 
-// mostEvidence is how many operations of the evidence are printed.
-const mostEvidence = 40
+// maxEvidence is how many operations of the evidence are printed.
+const maxEvidence = 40
 
 // run judges the file and prints the result; the error has the exit status.
 func (f *historyCheck) run(w io.Writer) error {
 	if f.format == robustnessFormat {
-		return f.revisions(w)
+		return f.checkRobustness(w)
 	}
 	path, err := historyFile(f.file)
 	if err != nil {
@@ -126,11 +126,11 @@ func (f *historyCheck) run(w io.Writer) error {
 	}
 	if n := len(v.Evidence); n > 0 {
 		which := "These operations prove it"
-		if n > mostEvidence {
-			which = fmt.Sprintf("These are the last %d of the %d operations that prove it", mostEvidence, n)
+		if n > maxEvidence {
+			which = fmt.Sprintf("These are the last %d of the %d operations that prove it", maxEvidence, n)
 		}
 		fmt.Fprintf(w, "\n%s:\n", which)
-		for _, o := range v.Evidence[max(0, n-mostEvidence):] {
+		for _, o := range v.Evidence[max(0, n-maxEvidence):] {
 			fmt.Fprintln(w, " ", o)
 		}
 	}

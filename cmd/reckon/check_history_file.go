@@ -51,7 +51,8 @@ func readHistory(path string, read func(io.Reader) error) error {
 // maxUnpacked bounds an unpacked history, in bytes: a small file can unpack to more than any memory holds.
 const maxUnpacked = 4 << 30
 
-// readCompressed is read for gzip. Damage is the error whatever read makes of it, so a part never gets a verdict.
+// readCompressed passes the unpacked gzip stream to read. Corruption takes precedence over read's result, so that a
+// partial history never gets a verdict.
 func readCompressed(in io.Reader, read func(io.Reader) error) error {
 	const damaged = "it is compressed with gzip, and damaged or cut short: %w"
 	unpacked, err := gzip.NewReader(in)

@@ -15,7 +15,7 @@ import (
 // What was recorded is judged although somebody interrupts that; the second time is meant.
 func TestInterruptWhileJudging(t *testing.T) {
 	ended := make(chan struct{})
-	judging, release := untilJudged(func() { close(ended) })
+	judging, release := catchInterrupts(func() { close(ended) })
 	defer release()
 	heard := make(chan os.Signal, 1)
 	signal.Notify(heard, os.Interrupt)

@@ -17,12 +17,10 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// debugWords starts the plan's cluster for a person or a script, in a new directory that gets the
-// logs.
-//
-// Exit status: 0, or 1 if a command of a script failed; 2 and 3 as for any run.
-func debugWords(p *plan.Plan, l local) error {
-	t, err := foreground()
+// runDebug starts the plan's cluster for a person or a script, with its logs in a new directory. The exit status is
+// 0, or 1 if a script's command failed, or 2 or 3 as for any run.
+func runDebug(p *plan.Plan, l localFlags) error {
+	t, err := foregroundTerminal()
 	if err != nil {
 		return err
 	}
@@ -62,9 +60,9 @@ func debugWords(p *plan.Plan, l local) error {
 	return nil
 }
 
-// foreground returns the terminal at standard input, or nil if there is none. It is an error to be
+// foregroundTerminal returns the terminal at standard input, or nil if there is none. It is an error to be
 // in the terminal's background, where nobody can type commands.
-func foreground() (*shell.Terminal, error) {
+func foregroundTerminal() (*shell.Terminal, error) {
 	fd := int(os.Stdin.Fd())
 	if !term.IsTerminal(fd) {
 		return nil, nil

@@ -27,7 +27,7 @@ func newExport() *cobra.Command {
 		Use: "export DIR --format FORMAT", Short: "Write a run's operations for other programs: JSON, CSV, Parquet, a Jepsen history", GroupID: groupRecords,
 		Long:    "Write the operations of a recorded run for other programs, to standard output or a file. Formats:\n" + export.Describe(),
 		Example: "  reckon export runs/latest --format parquet -o ops.parquet",
-		Args:    oneDir, RunE: func(_ *cobra.Command, args []string) error {
+		Args:    requireOneDir, RunE: func(_ *cobra.Command, args []string) error {
 			if format == "" {
 				return fmt.Errorf("export wants --format, one of:\n%s", export.Describe())
 			}
@@ -111,7 +111,7 @@ func epochOf(dir *results.Dir, events []history.Event) (time.Time, error) {
 // file.
 func exportTo(path, format string, run export.Run) error {
 	if path == "" {
-		return unlessUnfit(export.Write(screen.Data(os.Stdout), format, run))
+		return exportError(export.Write(screen.Data(os.Stdout), format, run))
 	}
 	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
 	if err != nil {
@@ -121,12 +121,12 @@ func exportTo(path, format string, run export.Run) error {
 	if err != nil {
 		err = errors.Join(err, os.Remove(path))
 	}
-	return unlessUnfit(err)
+	return exportError(err)
 }
 
-// unlessUnfit marks the error as one of the harness, unless the format cannot express the record:
-// another format can.
-func unlessUnfit(err error) error {
+// exportError marks err as a harness error, unless it says that the format cannot express the record. Another format
+// may work in that case.
+func exportError(err error) error {
 	if errors.As(err, new(export.Unfit)) {
 		return err
 	}

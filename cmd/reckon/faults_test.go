@@ -468,7 +468,7 @@ func otherFaultRuns(t *testing.T) (all []faultRun) {
 			return slices.Contains(strings.FieldsFunc(b.words, func(r rune) bool { return strings.ContainsRune(" ,\"", r) }), w.Name)
 		})
 		tried = tried || slices.Contains(workerFaults, w.Name)
-		if !tried && w.Name != fileWord() { // which has a word of its own, --faults
+		if !tried && w.Name != fileFaultName() { // which has a word of its own, --faults
 			all = append(all, faultRunOf(w))
 		}
 	}

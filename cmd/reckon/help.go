@@ -75,7 +75,7 @@ func printUsage(out io.Writer, cmd *cobra.Command) {
 // describe returns the full description of an argument, with its source.
 func describe(w words.Word) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s %s:\n", w.Kind, names(w))
+	fmt.Fprintf(&b, "%s %s:\n", w.Kind, nameAndAliases(w))
 	texts := []string{w.Doc}
 	if len(w.Forms) > 0 {
 		texts = append(texts, "To run a different one: "+strings.Join(w.Forms, " or "))
@@ -203,18 +203,18 @@ func ownFlags(cmd *cobra.Command) *pflag.FlagSet {
 	return own
 }
 
-// refused marks flags that every command with words has, and this one refuses.
-const refused = "refused"
+// refusedAnnotation marks the flags of runs that a command does not accept.
+const refusedAnnotation = "refused"
 
-// refuse has the command refuse the flags, and leave them out of its help.
-func refuse(cmd *cobra.Command, names ...string) {
-	hide(cmd, names...)
+// refuseFlags makes the command reject the flags and omit them from its help.
+func refuseFlags(cmd *cobra.Command, names ...string) {
+	hideFlags(cmd, names...)
 	for _, name := range names {
-		_ = cmd.Flags().SetAnnotation(name, refused, []string{}) // the flag is there
+		_ = cmd.Flags().SetAnnotation(name, refusedAnnotation, []string{}) // the flag is there
 	}
 }
 
-func hide(cmd *cobra.Command, names ...string) {
+func hideFlags(cmd *cobra.Command, names ...string) {
 	for _, name := range names {
 		_ = cmd.Flags().MarkHidden(name) // the flag is there
 	}
@@ -223,20 +223,20 @@ func hide(cmd *cobra.Command, names ...string) {
 // refusedFlag returns an error if a flag was given that the command refuses.
 func refusedFlag(cmd *cobra.Command) (err error) {
 	cmd.Flags().Visit(func(f *pflag.Flag) {
-		if f.Annotations[refused] != nil && err == nil {
-			err = onlyReal(f.Name, cmd.CommandPath())
+		if f.Annotations[refusedAnnotation] != nil && err == nil {
+			err = realRunsOnlyError(f.Name, cmd.CommandPath())
 		}
 	})
 	return err
 }
 
-// onlyReal is the error for a flag that only applies to real runs, given for something else.
-func onlyReal(flag, other string) error {
+// realRunsOnlyError returns the error for a flag that only applies to real runs but was given for something else.
+func realRunsOnlyError(flag, other string) error {
 	return fmt.Errorf("--%s: is for a run on this machine's own kernel, not for %s", flag, other)
 }
 
-// bindOwn declares flags of the command that are no part of a run's plan.
-func bindOwn(cmd *cobra.Command, bind func(*pflag.FlagSet)) {
+// bindOwnFlags declares flags of the command that are no part of a run's plan.
+func bindOwnFlags(cmd *cobra.Command, bind func(*pflag.FlagSet)) {
 	own := pflag.NewFlagSet("", pflag.ContinueOnError)
 	bind(own)
 	own.VisitAll(func(f *pflag.Flag) {
@@ -245,9 +245,9 @@ func bindOwn(cmd *cobra.Command, bind func(*pflag.FlagSet)) {
 	})
 }
 
-// ofStudy adapts the help of a command that makes many runs, and goes on with those in its directory.
-func ofStudy(cmd *cobra.Command, location string) {
-	refuse(cmd, "debug", "keep-data", "record-only", "threshold")
+// adaptForStudy adapts the flags of a command that makes many runs and resumes from those in its directory.
+func adaptForStudy(cmd *cobra.Command, location string) {
+	refuseFlags(cmd, "debug", "keep-data", "record-only", "threshold")
 	cmd.Flags().Lookup("result-location").Usage = "the directory of the runs; those that it has are not repeated (default " + location + ")"
 }
 
@@ -264,7 +264,7 @@ var groups = []*cobra.Group{
 	{ID: groupAbout, Title: "About reckon:"},
 }
 
-const shownAtFirst = 3
+const overviewGroupCount = 3
 
 // overview returns the help of the bare command: the commands that people need first, or all. Its
 // flags are those of all arguments, and too many to show at once.
@@ -273,7 +273,7 @@ func overview(root *cobra.Command, all bool) string {
 	fmt.Fprintf(&b, "%s\n\nUsage:\n  %s\n  reckon COMMAND\n\nExamples:\n%s\n", root.Long, root.UseLine(), root.Example)
 	shown := groups
 	if !all {
-		shown = groups[:shownAtFirst]
+		shown = groups[:overviewGroupCount]
 	}
 	for _, g := range shown {
 		fmt.Fprintf(&b, "\n%s\n", g.Title)

@@ -14,10 +14,10 @@ func newHunt() *cobra.Command {
 		Short: "Run one plan with many seeds, and keep the runs that are not valid", GroupID: groupBugs,
 		Example: `  reckon hunt etcd simple mixed churn --duration 20s --seeds 1..200 --until invalid`,
 	}
-	bindOwn(cmd, h.Bind)
-	takeWords(cmd, plan.New, func(_ *cobra.Command, p *plan.Plan, l local) error {
+	bindOwnFlags(cmd, h.Bind)
+	acceptRunArgs(cmd, plan.New, func(_ *cobra.Command, p *plan.Plan, l localFlags) error {
 		return h.Run(p, l.location)
 	})
-	ofStudy(cmd, "runs/TIME-hunt")
+	adaptForStudy(cmd, "runs/TIME-hunt")
 	return cmd
 }

@@ -20,11 +20,11 @@ func newLab() *cobra.Command {
 	}
 	o.Bind(cmd.Flags())
 	cmd.AddCommand(newReplay())
-	takeWords(cmd, plan.New, func(_ *cobra.Command, p *plan.Plan, l local) error {
+	acceptRunArgs(cmd, plan.New, func(_ *cobra.Command, p *plan.Plan, l localFlags) error {
 		o.Location, o.KeepData, o.Verbose = l.location, l.keepData, l.verbose
 		return lab.Run(p, o)
 	})
-	refuse(cmd, "debug", "record-only", "threshold")
+	refuseFlags(cmd, "debug", "record-only", "threshold")
 	return cmd
 }
 
@@ -32,7 +32,7 @@ func newReplay() *cobra.Command {
 	var o lab.Options
 	cmd := &cobra.Command{
 		Use: "replay DIR", Short: "Run a recorded run of the lab again: compare every file, or stop at a point and inspect it",
-		Args: oneDir, RunE: func(_ *cobra.Command, args []string) error {
+		Args: requireOneDir, RunE: func(_ *cobra.Command, args []string) error {
 			dir, err := results.Open(args[0])
 			if err != nil {
 				return err

@@ -31,7 +31,7 @@ func newList() *cobra.Command {
 				return err
 			}
 			if full {
-				list(cmd.OutOrStdout(), selected)
+				listFull(cmd.OutOrStdout(), selected)
 			} else {
 				listSummaries(cmd.OutOrStdout(), selected)
 			}
@@ -77,7 +77,7 @@ func selectArguments(args []string) ([]words.Word, error) {
 func listSummaries(out io.Writer, all []words.Word) {
 	width := 0
 	for _, w := range all {
-		width = max(width, len(names(w)))
+		width = max(width, len(nameAndAliases(w)))
 	}
 	slices.SortStableFunc(all, func(a, b words.Word) int {
 		return slices.Index(words.Groups, a.Group()) - slices.Index(words.Groups, b.Group())
@@ -95,7 +95,7 @@ func listSummaries(out io.Writer, all []words.Word) {
 			fmt.Fprintln(out, heading)
 			last = heading
 		}
-		fmt.Fprintf(out, "  %-*s  %s\n", width, names(w), w.Summary())
+		fmt.Fprintf(out, "  %-*s  %s\n", width, nameAndAliases(w), w.Summary())
 	}
 	fmt.Fprint(out, "\nreckon help NAME explains one of these and its flags. --fault-target moves most\n"+
 		"faults to another node. Workloads and faults may be comma lists.\n"+
@@ -119,16 +119,16 @@ func listMeasures(w io.Writer) {
 		}
 		unit, _ := m.Axis(0)
 		title := fmt.Sprintf("%-*s  %-5s", nameWidth, m.Called(), cmp.Or(unit, "count"))
-		paragraphs(w, title, len(title), m.Doc)
+		printParagraphs(w, title, len(title), m.Doc)
 	}
 	fmt.Fprint(w, "\nUse them as in --threshold 'p99 < 200ms' or reckon plot DIR --measure goodput.\n")
 }
 
-// list prints the arguments with their full descriptions and flags, and the flags that every run takes.
-func list(w io.Writer, all []words.Word) {
+// listFull prints the arguments with their full descriptions and flags, and the flags that every run takes.
+func listFull(w io.Writer, all []words.Word) {
 	widest := map[string]int{} // by kind
 	for _, x := range all {
-		widest[x.Kind] = max(widest[x.Kind], len(names(x)))
+		widest[x.Kind] = max(widest[x.Kind], len(nameAndAliases(x)))
 	}
 	kind := ""
 	for _, x := range all {
@@ -143,19 +143,21 @@ func list(w io.Writer, all []words.Word) {
 		if len(x.Forms) > 0 {
 			texts = append(texts, "to run a different one: "+strings.Join(x.Forms, " or "))
 		}
-		paragraphs(w, names(x), widest[kind], append(texts, words.FlagNames(x.Flags))...)
+		printParagraphs(w, nameAndAliases(x), widest[kind], append(texts, words.FlagNames(x.Flags))...)
 	}
 	every := parts.OptionFlags()
-	new(local).bind(every)
+	new(localFlags).bind(every)
 	fmt.Fprint(w, "\nEVERY RUN\n")
-	paragraphs(w, "", 0, words.FlagNames(every))
+	printParagraphs(w, "", 0, words.FlagNames(every))
 	fmt.Fprint(w, "\nWorkloads and faults may be comma lists: the workloads run together, and the\nfaults are injected together. reckon list measures lists what a run measures.\n")
 }
 
-func names(x words.Word) string { return strings.Join(append([]string{x.Name}, x.Aliases...), ", ") }
+func nameAndAliases(x words.Word) string {
+	return strings.Join(append([]string{x.Name}, x.Aliases...), ", ")
+}
 
-// paragraphs prints texts beside a title, within the 80 columns of a terminal.
-func paragraphs(w io.Writer, title string, width int, texts ...string) {
+// printParagraphs prints texts beside a title, within the 80 columns of a terminal.
+func printParagraphs(w io.Writer, title string, width int, texts ...string) {
 	for _, text := range texts {
 		for _, line := range canvas.Wrap(text, 80-width-4, len(text)) {
 			fmt.Fprintf(w, "  %-*s  %s\n", width, title, line)

@@ -13,7 +13,7 @@ import (
 // The list fits a terminal, and has every word with all that is said of it.
 func TestListFitsATerminal(t *testing.T) {
 	var out strings.Builder
-	list(&out, words.All())
+	listFull(&out, words.All())
 	for line := range strings.Lines(out.String()) {
 		if utf8.RuneCountInString(strings.TrimRight(line, "\n")) > 80 {
 			t.Errorf("more than 80 columns: %s", line)
@@ -21,7 +21,7 @@ func TestListFitsATerminal(t *testing.T) {
 	}
 	all := strings.Join(strings.Fields(out.String()), " ")
 	for _, x := range words.All() {
-		entry := names(x) + " " + x.Doc
+		entry := nameAndAliases(x) + " " + x.Doc
 		if len(x.Forms) > 0 {
 			entry += " to run a different one: " + strings.Join(x.Forms, " or ")
 		}

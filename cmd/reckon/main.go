@@ -3,9 +3,9 @@
 //
 //	reckon etcd wan uniform leader
 //
-// It turns words into a plan, runs it in a process tree of its own, and checks and draws the
-// record. It is the only package that knows all the words. It never touches the machine's own
-// network, other processes, or files outside the run's directory.
+// It turns its arguments into a plan, runs it in a separate process tree, and checks and draws the record. It is the
+// only package that knows all systems, topologies, workloads and faults. It never touches the machine's own network,
+// other processes, or files outside the run's directory.
 package main
 
 import (
@@ -36,9 +36,9 @@ func init() {
 	reexec.Register(guest.Role, guest.Main)
 }
 
-// role carries out what this process is under another name, a part of a run or a tool such as etcdctl, and reports
-// whether it has one. People may call a tool by its path.
-func role() bool {
+// runRole runs the role that the process's name selects, and reports whether there is one. A role is a part of a run or a
+// tool such as etcdctl. A tool may be called by its path.
+func runRole() bool {
 	if reexec.Init() {
 		return true
 	}
@@ -49,7 +49,7 @@ func role() bool {
 }
 
 func main() {
-	if role() {
+	if runRole() {
 		return
 	}
 	if host.First() {

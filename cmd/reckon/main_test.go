@@ -29,7 +29,7 @@ import (
 var update = flag.Bool("update", false, "rewrite the golden files of the scripts")
 
 func TestMain(m *testing.M) {
-	if role() { // this process is a part of a run that a test started
+	if runRole() { // this process is a part of a run that a test started
 		return
 	}
 	testscript.Main(m, map[string]func(){

@@ -30,7 +30,7 @@ func TestNumbersOfEveryFault(t *testing.T) {
 		if testing.Short() && i%3 != 0 {
 			continue
 		}
-		if w.Name == "kill-worker" || w.Name == "corrupt-data" || w.Name == fileWord() {
+		if w.Name == "kill-worker" || w.Name == "corrupt-data" || w.Name == fileFaultName() {
 			continue // the first two need workers, which cannot be simulated; the last is faults of a file
 		}
 		t.Run(w.Name, func(t *testing.T) {

@@ -39,7 +39,7 @@ func autoLinks(found []doctor.Finding, perfect bool) string {
 }
 
 // printPlan prints what a run would do, without doing anything.
-func printPlan(cmd *cobra.Command, p *plan.Plan, _ local) error {
+func printPlan(cmd *cobra.Command, p *plan.Plan, _ localFlags) error {
 	if err := p.PrepareData(cmd.Context()); err != nil {
 		return err
 	}
@@ -77,7 +77,7 @@ func printPlan(cmd *cobra.Command, p *plan.Plan, _ local) error {
 	if warmup := p.Options.Warmup; warmup > 0 {
 		fmt.Fprintf(w, "  %v\t\twarm-up ends; the measurement starts\n", warmup)
 	}
-	for _, s := range strikeRows(p.Strikes) {
+	for _, s := range faultRows(p.Strikes) {
 		fmt.Fprintf(w, "  %v\t%v\t%s: %s\n", round(s.From), round(s.To), s.Fault, s.Name)
 	}
 	fmt.Fprintf(w, "  %v\t\tload ends; every fault is healed, and the cluster settles within %v\n", p.Options.Duration, p.Bounds.Settle)
@@ -137,8 +137,8 @@ func printServices(out io.Writer, p *plan.Plan) {
 	table.Flush()
 }
 
-// strikeRows returns the strikes, with repetitions of the same one in a single row.
-func strikeRows(all []plan.Strike) (rows []plan.Strike) {
+// faultRows returns the faults, with three or more consecutive repetitions merged into one row.
+func faultRows(all []plan.Strike) (rows []plan.Strike) {
 	for len(all) > 0 {
 		n := 1
 		for n < len(all) && all[n].Fault == all[0].Fault && all[n].Name == all[0].Name {

@@ -28,29 +28,30 @@ import (
 	"github.com/reckon-bench/reckon/results/simplify"
 )
 
-// mostRepeats bounds how often a plan is run: the summaries are held in memory.
-const mostRepeats = 1000
+// maxRepeats bounds how often a plan is run: the summaries are held in memory.
+const maxRepeats = 1000
 
-// repeatable gives the command the flag --repeats, and returns what carries out its plan: once, or so often.
-func repeatable(cmd *cobra.Command) func(*cobra.Command, *plan.Plan, local) error {
+// addRepeatFlags adds --repeats and --retry-harness to the command, and returns the function that runs its plan
+// accordingly.
+func addRepeatFlags(cmd *cobra.Command) func(*cobra.Command, *plan.Plan, localFlags) error {
 	var times, retry int
-	bindOwn(cmd, func(fs *pflag.FlagSet) {
+	bindOwnFlags(cmd, func(fs *pflag.FlagSet) {
 		fs.IntVar(&times, "repeats", 1,
 			"run this many times with consecutive seeds, and print medians; the same --result-location continues "+
 				"an interrupted series")
 		fs.IntVar(&retry, "retry-harness", 0,
 			"how often to repeat an inconclusive run (default: 0, or 2 with --repeats)")
 	})
-	return func(cmd *cobra.Command, p *plan.Plan, l local) error {
+	return func(cmd *cobra.Command, p *plan.Plan, l localFlags) error {
 		switch {
 		case retry < 0:
 			return fmt.Errorf("--retry-harness %d: must not be negative", retry)
 		case retry > 0 && (l.record || l.debug):
 			return errors.New("--retry-harness: goes without --record-only and --debug, whose runs have no verdict")
 		case !cmd.Flags().Changed("repeats"):
-			return retried(l.location, retry, func() error { return runWords(cmd, p, l) })
-		case times < 1 || times > mostRepeats:
-			return fmt.Errorf("--repeats %d: must be from 1 to %d", times, mostRepeats)
+			return retryInconclusive(l.location, retry, func() error { return runPlan(cmd, p, l) })
+		case times < 1 || times > maxRepeats:
+			return fmt.Errorf("--repeats %d: must be from 1 to %d", times, maxRepeats)
 		case l.record || l.debug:
 			return errors.New("--repeats: goes without --record-only and --debug, which measure nothing")
 		}
@@ -65,13 +66,13 @@ func repeatable(cmd *cobra.Command) func(*cobra.Command, *plan.Plan, local) erro
 		if !cmd.Flags().Changed("retry-harness") {
 			retry = series.Usual
 		}
-		return repeat(p, l.location, times, retry, more)
+		return runRepeats(p, l.location, times, retry, more)
 	}
 }
 
-// retried carries out a run, and again while it is inconclusive, at most so often. What a location that was given has is
-// set aside before.
-func retried(location string, times int, run func() error) error {
+// retryInconclusive calls run, and retries up to times times while the run is inconclusive. If a location was given, its contents
+// are moved aside before each retry.
+func retryInconclusive(location string, times int, run func() error) error {
 	for ; ; times-- {
 		err := run()
 		status, unsaid := exit.Code(err)
@@ -92,8 +93,8 @@ func retried(location string, times int, run func() error) error {
 	}
 }
 
-// repeat runs the plan so often, and prints what the runs have in common.
-func repeat(p *plan.Plan, location string, times, retry int, more []string) error {
+// runRepeats runs the plan the given number of times and prints statistics of the runs.
+func runRepeats(p *plan.Plan, location string, times, retry int, more []string) error {
 	if err := launch.Claimable(location); err != nil {
 		return err
 	}

@@ -12,11 +12,11 @@ import (
 )
 
 func newRerun() *cobra.Command {
-	var l local
+	var l localFlags
 	cmd := &cobra.Command{
 		Use: "rerun DIR", Short: "Repeat a recorded run with the same seed, in a new directory", GroupID: groupRead,
-		Args: oneDir, RunE: func(cmd *cobra.Command, args []string) error {
-			if err := l.valid(); err != nil {
+		Args: requireOneDir, RunE: func(cmd *cobra.Command, args []string) error {
+			if err := l.validate(); err != nil {
 				return err
 			}
 			dir, err := results.Open(args[0])
@@ -42,7 +42,7 @@ func newRerun() *cobra.Command {
 				fmt.Fprintf(os.Stderr, "note: %s was made in a virtual machine, and this runs its plan on this machine's own kernel; "+
 					"to repeat it exactly: reckon lab replay %s\n", dir, results.Quote(dir.Path()))
 			}
-			return runWords(cmd, plan, l)
+			return runPlan(cmd, plan, l)
 		},
 	}
 	l.bind(cmd.Flags())
@@ -50,10 +50,10 @@ func newRerun() *cobra.Command {
 }
 
 // simulateAgain simulates the plan of a simulated run.
-func simulateAgain(cmd *cobra.Command, p *plan.Plan, l local) error {
-	for _, name := range notSimulated {
+func simulateAgain(cmd *cobra.Command, p *plan.Plan, l localFlags) error {
+	for _, name := range realOnlyFlags {
 		if cmd.Flags().Changed(name) {
-			return onlyReal(name, "a simulated one")
+			return realRunsOnlyError(name, "a simulated one")
 		}
 	}
 	o := simulate.Options{Runs: 1, Location: l.location, Record: l.record, Debug: l.debug, Limits: &l.limits}

@@ -64,32 +64,32 @@ load, injects faults on a schedule, records every operation, verifies the record
 		CompletionOptions: cobra.CompletionOptions{HiddenDefaultCmd: false},
 	}
 	root.AddGroup(groups...)
-	takeWords(root, plan.New, repeatable(root))
+	acceptRunArgs(root, plan.New, addRepeatFlags(root))
 	run := &cobra.Command{Use: "run <system> <topology> <workload> <fault>", Short: "Start a cluster, inject a fault and report (the default command)", GroupID: groupStart}
-	takeWords(run, plan.New, repeatable(run))
+	acceptRunArgs(run, plan.New, addRepeatFlags(run))
 	printed := &cobra.Command{Use: "plan <system> <topology> <workload> <fault>", Short: "Print a run's hosts, links and timeline without running it", GroupID: groupStart}
-	takeWords(printed, plan.New, printPlan)
-	hide(printed, "debug", "keep-data", "record-only", "result-location", "threshold")
+	acceptRunArgs(printed, plan.New, printPlan)
+	hideFlags(printed, "debug", "keep-data", "record-only", "result-location", "threshold")
 	many := runs.Commands(groupRead) // runs, then what shows them as pages
 	for _, c := range many[1:] {
 		c.GroupID = groupRecords
 	}
 	// In the order of use, in which help lists them.
-	root.AddCommand(run, observe.New(groupStart), observe.NewMark(groupStart), printed, newDoctor(), alsoSystem(program.New(groupStart)), newList(), many[0], newReport(), compare.New(groupRead), newRerun(), matrix.New(groupMany), compare.NewPlot(groupMany), newSimulate())
+	root.AddCommand(run, observe.New(groupStart), observe.NewMark(groupStart), printed, newDoctor(), alsoAsSystem(program.New(groupStart)), newList(), many[0], newReport(), compare.New(groupRead), newRerun(), matrix.New(groupMany), compare.NewPlot(groupMany), newSimulate())
 	root.AddCommand(newHunt(), hunt.NewSearch(groupBugs), hunt.NewShrink(groupBugs))
 	root.AddCommand(zoo.New(groupBugs)...)
 	root.AddCommand(crashstates.New(groupBugs), newLab(), newTwin(), newTune(), atlas.New(groupVirtual))
 	root.AddCommand(newCheck(), newExport())
 	root.AddCommand(many[1:]...)
-	root.AddCommand(matrix.NewMerge(groupRecords), data.New(groupData), kibishii.New(groupData), alsoSystem(gossip.New(groupData)), newVersion(), newMan())
+	root.AddCommand(matrix.NewMerge(groupRecords), data.New(groupData), kibishii.New(groupData), alsoAsSystem(gossip.New(groupData)), newVersion(), newMan())
 	root.SetHelpCommand(newHelp())
 	root.SetHelpCommandGroupID(groupAbout)
 	root.SetCompletionCommandGroupID(groupAbout)
 	return root
 }
 
-// local holds the flags of the call, as opposed to those of the run.
-type local struct {
+// localFlags holds the flags that affect only this invocation and are not part of the run's plan.
+type localFlags struct {
 	verbose  bool
 	location string
 	keepData bool
@@ -98,7 +98,7 @@ type local struct {
 	limits   limits.Limits
 }
 
-func (l *local) bind(fs *pflag.FlagSet) {
+func (l *localFlags) bind(fs *pflag.FlagSet) {
 	l.limits.Bind(fs)
 	screen.BindVerbose(fs, &l.verbose)
 	fs.StringVar(&l.location, "result-location", "", "the run's directory, which must not exist (default runs/TIME-ARGUMENTS)")
@@ -112,8 +112,8 @@ func (l *local) bind(fs *pflag.FlagSet) {
 			"script from standard input")
 }
 
-// valid returns an error for flags that cannot be read or do not go together. It is called before anything is started.
-func (l *local) valid() error {
+// validate returns an error for flags that cannot be read or do not go together. It is called before anything is started.
+func (l *localFlags) validate() error {
 	held, err := l.limits.Parse()
 	if err == nil && len(held) > 0 && (l.record || l.debug) {
 		err = errors.New("--threshold: goes without --record-only and --debug, which measure nothing; reckon check DIR takes it too")
@@ -121,23 +121,23 @@ func (l *local) valid() error {
 	return err
 }
 
-// runFlags returns every flag that any word understands. All commands that take them share them, because a process
-// carries out one command, and to declare them takes longer than anything else before that.
+// runFlags returns the flags of all systems, topologies, workloads and faults. Commands share one set, because a
+// process runs only one command and declaring the flags is the slowest part of startup.
 var runFlags = sync.OnceValue(func() *pflag.FlagSet {
 	fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 	words.AddFlags(fs)
 	return fs
 })
 
-// takeWords gives the command the four words, of which it makes a plan, and every flag that any word
-// understands.
-func takeWords(cmd *cobra.Command, planned func(plan.Words, plan.Flags) (*plan.Plan, error), do func(*cobra.Command, *plan.Plan, local) error) {
-	var l local
+// acceptRunArgs makes the command accept the four arguments and all flags of a run. The command builds a plan with planned
+// and passes it to do.
+func acceptRunArgs(cmd *cobra.Command, planned func(plan.Words, plan.Flags) (*plan.Plan, error), do func(*cobra.Command, *plan.Plan, localFlags) error) {
+	var l localFlags
 	l.bind(cmd.Flags())
 	cmd.Flags().AddFlagSet(runFlags())
 	words.AddAliases(cmd.Flags())
 	cmd.Flags().BoolFunc(helpAll, "as --help, with every flag", func(string) error { return cmd.Flags().Set("help", "true") })
-	hide(cmd, helpAll)
+	hideFlags(cmd, helpAll)
 	cmd.Args = cobra.ArbitraryArgs // checked below, where the error can give an example
 	cmd.ValidArgsFunction = words.Complete
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -147,15 +147,15 @@ func takeWords(cmd *cobra.Command, planned func(plan.Words, plan.Flags) (*plan.P
 		if err := refusedFlag(cmd); err != nil {
 			return err
 		}
-		four, err := parseWords(cmd, args)
+		four, err := parseRunArgs(cmd, args)
 		if err != nil {
 			return err
 		}
-		if err := l.valid(); err != nil {
+		if err := l.validate(); err != nil {
 			return err
 		}
 		done := screen.Announce(cmd.ErrOrStderr(), screen.Patience, "planning "+four.String()+": many hosts or faults take a while")
-		p, err := planned(four, given(cmd.Flags()))
+		p, err := planned(four, givenRunFlags(cmd.Flags()))
 		done()
 		if err != nil {
 			return err
@@ -174,9 +174,9 @@ func takeWords(cmd *cobra.Command, planned func(plan.Words, plan.Flags) (*plan.P
 	})
 }
 
-// given returns the flags of the run that were given on the command line.
-func given(fs *pflag.FlagSet) plan.Flags {
-	var own local
+// givenRunFlags returns the flags of the run that were given on the command line.
+func givenRunFlags(fs *pflag.FlagSet) plan.Flags {
+	var own localFlags
 	ours := pflag.NewFlagSet("", pflag.ContinueOnError)
 	own.bind(ours)
 	out := plan.Flags{}
@@ -195,15 +195,15 @@ func given(fs *pflag.FlagSet) plan.Flags {
 // faultsFlag names a file of faults, which takes the place of the fault argument.
 const faultsFlag = "faults"
 
-// fileWord returns the fault word that understands --faults.
-func fileWord() string {
+// fileFaultName returns the name of the fault that accepts --faults.
+func fileFaultName() string {
 	faults := reckon.Faults.Words()
 	return faults[slices.IndexFunc(faults, func(w reckon.Word[reckon.Fault]) bool { return w.Flags().Lookup(faultsFlag) != nil })].Name
 }
 
-func parseWords(cmd *cobra.Command, args []string) (plan.Words, error) {
+func parseRunArgs(cmd *cobra.Command, args []string) (plan.Words, error) {
 	isSystem := func(w words.Word) bool { return w.Kind == "system" && w.In(args[1:2]) }
-	if cmd.Parent() == nil && (len(args) == 1 || len(args) == 5 && slices.ContainsFunc(words.All(), isSystem)) {
+	if cmd.Parent() == nil && (len(args) == 1 || (len(args) == 5 && slices.ContainsFunc(words.All(), isSystem))) {
 		var known []string
 		for _, c := range cmd.Commands() {
 			known = append(known, c.Name())
@@ -213,7 +213,7 @@ func parseWords(cmd *cobra.Command, args []string) (plan.Words, error) {
 		}
 	}
 	if cmd.Flags().Changed(faultsFlag) {
-		word := fileWord()
+		word := fileFaultName()
 		switch len(args) {
 		case 3:
 			args = append(args, word)
@@ -233,14 +233,14 @@ func parseWords(cmd *cobra.Command, args []string) (plan.Words, error) {
 	return plan.Words{System: args[0], Topology: args[1], Workload: args[2], Fault: args[3]}, nil
 }
 
-// flagSynonyms leads from names that people try to flags that are spelt quite differently.
+// flagSynonyms maps names that people try to flags that are spelt quite differently.
 var flagSynonyms = map[string]string{
 	"fault-delay": "fault-latency", "link-netem": "netem", "target": "fault-target",
 	"latency": "link-latency", "delay": "link-latency", "loss": "link-loss", "jitter": "link-jitter",
 }
 
-// flagError words the error of a wrong flag, also for all commands below the root. For an unknown one it adds the
-// nearest known flag.
+// flagError rewrites a flag error, for the root and all its subcommands. For an unknown flag it suggests the nearest
+// known one.
 func flagError(cmd *cobra.Command, err error) error {
 	name, ok := strings.CutPrefix(err.Error(), "unknown flag: --")
 	if !ok {

@@ -28,8 +28,8 @@ import (
 	"github.com/reckon-bench/reckon/results/judge"
 )
 
-// runWords runs the plan in a new directory, checks and draws the record, and prints the result.
-func runWords(_ *cobra.Command, p *plan.Plan, l local) error {
+// runPlan runs the plan in a new directory, checks and draws the record, and prints the result.
+func runPlan(_ *cobra.Command, p *plan.Plan, l localFlags) error {
 	if err := launch.Free(l.location, "a run never overwrites another"); err != nil {
 		return err
 	}
@@ -40,7 +40,7 @@ func runWords(_ *cobra.Command, p *plan.Plan, l local) error {
 		return err
 	}
 	if l.debug {
-		return debugWords(p, l)
+		return runDebug(p, l)
 	}
 	dir, err := launch.Create(p, l.location)
 	if err != nil {
@@ -56,7 +56,7 @@ func runWords(_ *cobra.Command, p *plan.Plan, l local) error {
 	}
 	fmt.Fprintf(os.Stderr, "seed %d  %s  %s\n", p.Options.Seed, p.Words, dir)
 	printNotes(preview.Notes(p))
-	judging, release := untilJudged(func() { os.Exit(results.StatusUnknown.Exit()) })
+	judging, release := catchInterrupts(func() { os.Exit(results.StatusUnknown.Exit()) })
 	defer release()
 	runErr := launch.Run(dir, !l.record)
 	if !l.keepData {
@@ -75,13 +75,13 @@ func runWords(_ *cobra.Command, p *plan.Plan, l local) error {
 		}
 	}
 	if l.record {
-		return l.leave(dir, runErr)
+		return l.finishRecordOnly(dir, runErr)
 	}
 	summary, err := judge.Conclude(dir, l.limits.Hold(p.Options.FailureTimeout))
 	if err != nil {
 		return exit.Harness(fmt.Errorf("%w\nThe record is kept: once this is fixed, run reckon check %s", errors.Join(runErr, err), results.Quote(dir.Path())))
 	}
-	if (!evidence(summary) || interruptedBeforeLoad(dir)) && !l.keepData {
+	if (!dataIsEvidence(summary) || interruptedBeforeLoad(dir)) && !l.keepData {
 		if err := dir.RemoveScratch(); err != nil {
 			return exit.Harness(err)
 		}
@@ -91,8 +91,12 @@ func runWords(_ *cobra.Command, p *plan.Plan, l local) error {
 	}
 	screen.Summary(os.Stdout, dir, summary, l.verbose)
 	launch.PrintPackets(os.Stdout, dir)
-	if size := sizeOf(dir.Path("scratch")); size > 0 {
-		fmt.Printf("data:   %s (%s; kept%s)\n", dir.Path("scratch"), amount.Size(float64(size)), map[bool]string{true: ", as asked", false: ", as the store may be wrong"}[l.keepData])
+	if size := diskUsage(dir.Path("scratch")); size > 0 {
+		reason := ", as the store may be wrong"
+		if l.keepData {
+			reason = ", as asked"
+		}
+		fmt.Printf("data:   %s (%s; kept%s)\n", dir.Path("scratch"), amount.Size(float64(size)), reason)
 	}
 	return cmp.Or(exit.Of(summary.Verdict), limits.Report(dir, summary), exit.Harness(dir.GiveBack()))
 }
@@ -103,9 +107,9 @@ func printNotes(notes []string) {
 	}
 }
 
-// evidence reports whether the data of nodes may help to find a fault of the store: a check failed, or was not
+// dataIsEvidence reports whether the data of nodes may help to find a fault of the store: a check failed, or was not
 // decided. An inconclusive run without a failed check is no evidence.
-func evidence(s results.Summary) bool {
+func dataIsEvidence(s results.Summary) bool {
 	switch s.Verdict {
 	case results.StatusValid:
 		return false
@@ -122,9 +126,9 @@ func interruptedBeforeLoad(dir *results.Dir) bool {
 	return !loaded && slices.ContainsFunc(events, func(e history.Event) bool { return e.Kind == history.Interrupted })
 }
 
-// leave ends a run whose record is checked later. Its error is that of a run that did not go to its end; a member that
-// ended by itself is left to the check.
-func (l local) leave(dir *results.Dir, runErr error) error {
+// finishRecordOnly finishes a run whose record is checked later. It returns an error if the run ended early. A member that exited
+// by itself is left to the check.
+func (l localFlags) finishRecordOnly(dir *results.Dir, runErr error) error {
 	if !l.keepData {
 		if err := dir.RemoveScratch(); err != nil {
 			return exit.Harness(err)
@@ -134,11 +138,11 @@ func (l local) leave(dir *results.Dir, runErr error) error {
 		return exit.Harness(err)
 	}
 	fmt.Printf("recorded in %s; reckon check %s checks and draws it\n", dir, results.Quote(dir.Path()))
-	return cmp.Or(exit.Harness(runErr), cutShort(dir))
+	return cmp.Or(exit.Harness(runErr), earlyEndError(dir))
 }
 
-// cutShort returns an error, with the exit status, if the record shows that the run was interrupted or failed.
-func cutShort(dir *results.Dir) error {
+// earlyEndError returns an error, with the exit status, if the record shows that the run was interrupted or failed.
+func earlyEndError(dir *results.Dir) error {
 	events, err := dir.Events()
 	if err != nil {
 		return exit.Harness(err)
@@ -154,10 +158,10 @@ func cutShort(dir *results.Dir) error {
 	return nil
 }
 
-// untilJudged catches interrupts until release is called, so that none ends this process before the
-// record is checked and drawn. Those that arrive before judging is called are the run's, which gets
-// them itself. Of those that arrive later, the second calls end.
-func untilJudged(end func()) (judging, release func()) {
+// catchInterrupts catches interrupts until release is called, so that the record is still checked and drawn. Interrupts
+// before judging is called are ignored, because the run receives them itself. After that, the second interrupt calls
+// end.
+func catchInterrupts(end func()) (judging, release func()) {
 	signals, released := make(chan os.Signal, 8), make(chan struct{})
 	signal.Notify(signals, child.Interrupts()...)
 	judging = func() {
@@ -182,9 +186,9 @@ func untilJudged(end func()) (judging, release func()) {
 	return judging, func() { signal.Stop(signals); close(released) }
 }
 
-// sizeOf returns the bytes that the files below a directory take on the disk: images of disks are mostly holes.
+// diskUsage returns the bytes that the files below a directory take on the disk: images of disks are mostly holes.
 // Files that cannot be read count as nothing.
-func sizeOf(dir string) (bytes int64) {
+func diskUsage(dir string) (bytes int64) {
 	_ = filepath.WalkDir(dir, func(_ string, e fs.DirEntry, err error) error {
 		if err == nil && e.Type().IsRegular() {
 			if info, err := e.Info(); err == nil {

@@ -25,7 +25,7 @@ func TestWhatIsEvidence(t *testing.T) {
 		{results.Summary{Verdict: results.StatusHarness}, false},
 		{results.Summary{Verdict: results.StatusHarness, Checks: broken}, true},
 	} {
-		if got := evidence(c.s); got != c.want {
+		if got := dataIsEvidence(c.s); got != c.want {
 			t.Errorf("%s, %v: %v", c.s.Verdict, c.s.Checks, got)
 		}
 	}
@@ -50,7 +50,7 @@ func TestRecordOnlySaysHowTheRunEnded(t *testing.T) {
 		if err := errors.Join(dir.Event(c.event), dir.Close()); err != nil {
 			t.Fatal(err)
 		}
-		if status, _ := exit.Code(local{record: true}.leave(dir, c.runErr)); status != c.status {
+		if status, _ := exit.Code(localFlags{record: true}.finishRecordOnly(dir, c.runErr)); status != c.status {
 			t.Errorf("%v, %v: exit status %d, want %d", c.runErr, c.event, status, c.status)
 		}
 	}
@@ -104,7 +104,7 @@ func TestSizeOfHoles(t *testing.T) {
 	if err := image.Sync(); err != nil {
 		t.Fatal(err)
 	}
-	if size := sizeOf(dir); size < 1<<20 || size > 2<<20 {
+	if size := diskUsage(dir); size < 1<<20 || size > 2<<20 {
 		t.Errorf("1 MiB in 8 GiB of holes is %d bytes", size)
 	}
 }

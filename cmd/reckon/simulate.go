@@ -7,8 +7,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/simulate"
 )
 
-// notSimulated are the flags of real runs that simulated ones do not have.
-var notSimulated = []string{"keep-data"}
+// realOnlyFlags are the flags of real runs that simulated ones do not have.
+var realOnlyFlags = []string{"keep-data"}
 
 func newSimulate() *cobra.Command {
 	var o simulate.Options
@@ -23,12 +23,12 @@ func newSimulate() *cobra.Command {
 	}
 	o.Bind(cmd.Flags())
 	cmd.AddCommand(simulate.Trials(), simulate.Scenarios())
-	takeWords(cmd, plan.Simulated, func(cmd *cobra.Command, p *plan.Plan, l local) error {
+	acceptRunArgs(cmd, plan.Simulated, func(cmd *cobra.Command, p *plan.Plan, l localFlags) error {
 		o.Location, o.Debug, o.Record, o.Limits = l.location, l.debug, l.record, &l.limits
 		o.Verbose = l.verbose
 		return simulate.Run(cmd, p, o)
 	})
-	refuse(cmd, notSimulated...)
+	refuseFlags(cmd, realOnlyFlags...)
 	cmd.Flags().Lookup("debug").Usage = "show a prompt before anything happens, or run the commands of a script on standard input (help lists the commands)"
 	cmd.PreRunE = func(cmd *cobra.Command, _ []string) error { return o.Seed(cmd.Flags()) }
 	return cmd

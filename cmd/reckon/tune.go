@@ -16,10 +16,10 @@ func newTune() *cobra.Command {
   reckon tune etcd wan uniform leader --wan-matrix mine.csv --disk-distribution metrics.txt
   reckon tune etcd simple uniform leader --link-latency 500us --dry-run`,
 	}
-	bindOwn(cmd, o.Bind)
-	takeWords(cmd, plan.Simulated, func(cmd *cobra.Command, p *plan.Plan, l local) error {
+	bindOwnFlags(cmd, o.Bind)
+	acceptRunArgs(cmd, plan.Simulated, func(cmd *cobra.Command, p *plan.Plan, l localFlags) error {
 		return o.Run(cmd.OutOrStdout(), cmd.ErrOrStderr(), p, l.location)
 	})
-	ofStudy(cmd, "runs/TIME-tune")
+	adaptForStudy(cmd, "runs/TIME-tune")
 	return cmd
 }

@@ -13,11 +13,11 @@ func newTwin() *cobra.Command {
 		Use:   "twin <system> <topology> <workload> <fault>",
 		Short: "Run one plan both simulated and on real processes, and compare the results", GroupID: groupVirtual,
 	}
-	bindOwn(cmd, o.Bind)
-	takeWords(cmd, plan.New, func(_ *cobra.Command, p *plan.Plan, l local) error {
+	bindOwnFlags(cmd, o.Bind)
+	acceptRunArgs(cmd, plan.New, func(_ *cobra.Command, p *plan.Plan, l localFlags) error {
 		o.Location = l.location
 		return o.Run(p)
 	})
-	ofStudy(cmd, "runs/TIME-twin")
+	adaptForStudy(cmd, "runs/TIME-twin")
 	return cmd
 }
