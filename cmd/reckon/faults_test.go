@@ -324,7 +324,11 @@ func TestFaults(t *testing.T) {
 func strike(t *testing.T, b faultRun) {
 	s := struckRun(t, b)
 	t.Logf("leader changes %d, nothing acknowledged from %.2f to %.2f s at the longest, settled after %s", s.Leaders.Changes, s.Unavailability.Gap[0], s.Unavailability.Gap[1], moment(s.Settle))
-	if want := map[bool]results.Status{false: results.StatusValid, true: results.StatusInvalid}[b.invalid]; s.Verdict != want {
+	want := results.StatusValid
+	if b.invalid {
+		want = results.StatusInvalid
+	}
+	if s.Verdict != want {
 		t.Fatalf("%s, want %s: %s %v %v", s.Verdict, want, s.Reason, s.Harness, s.Checks)
 	}
 	if len(s.Strikes) < b.strikes || b.strikes == 0 && len(s.Strikes) > 0 {

@@ -106,7 +106,10 @@ func TestText(t *testing.T) {
 			r := runOf(small)
 			r.All = all
 			got := write(t, format, r)
-			path := filepath.Join("testdata", format+map[bool]string{true: "-all"}[all])
+			path := filepath.Join("testdata", format)
+			if all {
+				path += "-all"
+			}
 			if *update {
 				if err := os.WriteFile(path, got, 0o666); err != nil {
 					t.Fatal(err)
@@ -209,7 +212,11 @@ func TestHistoryIsWellFormed(t *testing.T) {
 		if invoke := field(":type") == ":invoke"; invoke && open[process] != "" || !invoke && open[process] != key {
 			t.Errorf("line %d, process %s has %q open: %s", i, process, open[process], l)
 		}
-		open[process] = map[bool]string{true: key}[field(":type") == ":invoke"]
+		if field(":type") == ":invoke" {
+			open[process] = key
+		} else {
+			open[process] = ""
+		}
 	}
 }
 

@@ -29,7 +29,11 @@ thresholds: ["ttr < 9s", {where: {kill-n: 2}, limits: [ttr < 2 elections, good d
 		for _, l := range c.Limits() {
 			limits = append(limits, l.Text)
 		}
-		if got, want := strings.Join(limits, "; "), map[bool]string{true: "good during > 0.6; ttr < 2 elections", false: "ttr < 9s"}[kill == "2"]; got != want {
+		want := "ttr < 9s"
+		if kill == "2" {
+			want = "good during > 0.6; ttr < 2 elections"
+		}
+		if got := strings.Join(limits, "; "); got != want {
 			t.Errorf("limits of %s: %q, want %q", c.Name, got, want)
 		}
 		seeds[nodes+fmt.Sprint(c.Repeat)] = append(seeds[nodes+fmt.Sprint(c.Repeat)], c.Seed)

@@ -149,7 +149,10 @@ func readUpgrade(path string) (u upgrade, plan results.PlanFile, err error) {
 func scoreboard(all []upgrade) string {
 	slices.SortStableFunc(all, func(a, b upgrade) int {
 		if a.down() != b.down() {
-			return map[bool]int{true: 1, false: -1}[a.down()]
+			if a.down() {
+				return 1
+			}
+			return -1
 		}
 		return semver.Compare("v"+a.from, "v"+b.from)
 	})

@@ -289,7 +289,11 @@ func (c *comparing) announce(runs *pairs) error {
 	need := compare.Repeats(tests)
 	takes := func(repeats int) time.Duration { return (time.Duration(2*repeats) * one).Round(time.Minute) }
 	fmt.Printf("%d runs each of %s and %s, about %v\n", c.repeats, runs.Sides[0], runs.Sides[1], takes(c.repeats))
-	fmt.Printf("at least %d each are needed to show any difference in %s, about %v", need, map[bool]string{true: "1 measure", false: fmt.Sprintf("%d measures", tests)}[tests == 1], takes(need))
+	measureCount := fmt.Sprintf("%d measures", tests)
+	if tests == 1 {
+		measureCount = "1 measure"
+	}
+	fmt.Printf("at least %d each are needed to show any difference in %s, about %v", need, measureCount, takes(need))
 	if len(c.measures) == 0 {
 		fmt.Printf("; with --measure ttr %d, about %v", compare.Repeats(1), takes(compare.Repeats(1)))
 	}

@@ -109,7 +109,10 @@ func targets(rows []*row) string {
 			if wanted == 0 {
 				continue
 			}
-			mark := map[bool]string{false: "**"}[met]
+			mark := ""
+			if !met {
+				mark = "**"
+			}
 			at, got, want = append(at, r.name), append(got, fmt.Sprintf("%s%.2f%s", mark, x, mark)), append(want, fmt.Sprint(wanted))
 		}
 		if len(at) > 0 {

@@ -106,13 +106,13 @@ func (t *tuner) real(progress io.Writer, all []Point) (map[Setup]Point, error) {
 
 // realPlan returns the plan of a real run.
 func (t *tuner) realPlan(s Setup, death bool, seed uint64) series.Plan {
-	lasts := calmFor
+	kind, lasts := "calm", calmFor
 	if death {
-		lasts = s.lasts()
+		kind, lasts = "death", s.lasts()
 	}
 	w, f := t.run(s, death, seed, lasts)
 	return series.Plan{
-		Name: fmt.Sprintf("real-%v-%v-%t-%s-%d", s.Election, s.Heartbeat, s.PreVote, map[bool]string{true: "death", false: "calm"}[death], seed),
+		Name: fmt.Sprintf("real-%v-%v-%t-%s-%d", s.Election, s.Heartbeat, s.PreVote, kind, seed),
 		Args: simplify.Case{Words: w, Flags: f}.Arguments(),
 	}
 }

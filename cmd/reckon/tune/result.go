@@ -167,8 +167,12 @@ func table(all []Point, real map[Setup]Point, floor time.Duration) string {
 			mid, low, high := r.Median()
 			notes = append(notes, fmt.Sprintf("real: %s (%s to %s), %d replaced in %v", seconds(mid), seconds(low), seconds(high), r.Changes, r.Calm))
 		}
+		preVote := "no"
+		if p.PreVote {
+			preVote = "yes"
+		}
 		fmt.Fprintf(&b, "| %v | %v | %s | %s (%s to %s) | %s | %s |\n",
-			p.Election, p.Heartbeat, map[bool]string{true: "yes", false: "no"}[p.PreVote],
+			p.Election, p.Heartbeat, preVote,
 			seconds(mid), seconds(low), seconds(high), replaced, strings.Join(notes, "; "))
 	}
 	return b.String()

@@ -110,7 +110,10 @@ func (s *sheet) sets(a, b string) error {
 			d := difference{Cell: cell.Name, Name: r.Measure, A: amount.In(m.Unit, float64(r.A.Median)), B: amount.In(m.Unit, float64(r.B.Median)), Difference: amount.Difference(m.Unit, float64(r.Difference))}
 			if r.Differs {
 				d.Worse = r.Regression
-				d.Word = map[bool]string{true: "worse", false: "better"}[d.Worse]
+				d.Word = "better"
+				if d.Worse {
+					d.Word = "worse"
+				}
 			}
 			s.Compared = append(s.Compared, d)
 		}

@@ -188,7 +188,11 @@ func (s *sheet) list(x *archive.Index, q archive.Query, part int) {
 	s.Doubtful = archive.Doubtful(all)
 	if s.Static {
 		for _, m := range measure.All() {
-			s.Names = append(s.Names, m.Name+"|"+m.Unit+map[bool]string{true: "|higher"}[m.Higher])
+			name := m.Name + "|" + m.Unit
+			if m.Higher {
+				name += "|higher"
+			}
+			s.Names = append(s.Names, name)
 		}
 	}
 	for i, r := range all {

@@ -153,7 +153,10 @@ func (s *sheet) change(one *archive.Series, c archive.Change) change {
 	} else if c.Before > 0 && !math.IsInf(c.Before, 0) && !math.IsInf(c.After, 0) {
 		text += fmt.Sprintf(" (%+.0f %%)", 100*(c.After/c.Before-1))
 	}
-	word := map[bool]string{true: "worse", false: "better"}[c.Worse]
+	word := "better"
+	if c.Worse {
+		word = "worse"
+	}
 	switch medians := c.After - c.Before; {
 	case !c.Worse && !c.Better:
 		text += ", but the spread of the results changed"

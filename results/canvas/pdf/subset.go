@@ -83,7 +83,11 @@ func outlinesOf(tables map[string][]byte) ([][]byte, error) {
 		return 2 * int(binary.BigEndian.Uint16(loca[2*i:]))
 	}
 	n := int(binary.BigEndian.Uint16(tables["maxp"][4:]))
-	if size := map[bool]int{true: 4, false: 2}[long]; len(loca) < size*(n+1) {
+	size := 2
+	if long {
+		size = 4
+	}
+	if len(loca) < size*(n+1) {
 		return nil, errFormat
 	}
 	outlines := make([][]byte, n)

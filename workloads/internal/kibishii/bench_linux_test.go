@@ -49,7 +49,10 @@ type table struct {
 }
 
 func (t *table) add(ok bool, what, target, reached string, args ...any) {
-	met := map[bool]string{true: "yes", false: "NO"}[ok]
+	met := "NO"
+	if ok {
+		met = "yes"
+	}
 	if target == "" {
 		met = ""
 	}

@@ -126,7 +126,11 @@ func (t *Tally) printPairs(out io.Writer) {
 	slices.SortStableFunc(some, func(a, b string) int { return cmp.Compare(t.Of(Pair, a).Runs, t.Of(Pair, b).Runs) })
 	fmt.Fprintf(out, "  %d of %d pairs of these faults were in effect at once", len(some), len(all))
 	for i, name := range some[:min(rarest, len(some))] {
-		fmt.Fprintf(out, "%s%s (%d)", map[bool]string{true: "; in the fewest seeds: ", false: ", "}[i == 0], name, t.Of(Pair, name).Runs)
+		separator := ", "
+		if i == 0 {
+			separator = "; in the fewest seeds: "
+		}
+		fmt.Fprintf(out, "%s%s (%d)", separator, name, t.Of(Pair, name).Runs)
 	}
 	fmt.Fprintln(out)
 }

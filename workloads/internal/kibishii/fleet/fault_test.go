@@ -44,7 +44,11 @@ func wantLost(t *testing.T, op Operation, lost string) {
 		t.Errorf("exit status %d, %s", op.ExitStatus(), encode(op))
 	}
 	for _, n := range op.Nodes {
-		if want := map[bool]State{true: Lost, false: Succeeded}[n.Name == lost]; n.State != want {
+		want := Succeeded
+		if n.Name == lost {
+			want = Lost
+		}
+		if n.State != want {
 			t.Errorf("%s is %s, want %s", n.Name, n.State, want)
 		}
 	}
