@@ -27,7 +27,7 @@ func FuzzRegions(f *testing.F) {
 		}
 		for from := range m.names {
 			for to := range m.names {
-				if d, err := m.delay(from, to, oneWay); err == nil && (d < 0 || d > farthest) {
+				if d, err := m.delay(from, to, oneWay); err == nil && (d < 0 || d > maxDelay) {
 					t.Fatalf("%q: %v from %s to %s", text, d, m.names[from], m.names[to])
 				}
 			}

@@ -14,36 +14,36 @@ import (
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
-// placedNodes is the value of --number-nodes where --wan-regions may list the nodes: it is the length
-// of that list unless it is set.
-type placedNodes struct {
+// nodeCountValue is the value of --number-nodes in the wan topology. It defaults to the length of --wan-regions.
+type nodeCountValue struct {
 	pflag.Value
 	places *[]string
 	set    bool
 }
 
-func (v *placedNodes) Set(s string) error {
+func (v *nodeCountValue) Set(s string) error {
 	v.set = true
 	return v.Value.Set(s)
 }
 
-func (v *placedNodes) String() string {
+func (v *nodeCountValue) String() string {
 	if v.places == nil || v.set || len(*v.places) == 0 {
 		return v.Value.String()
 	}
 	return strconv.Itoa(len(*v.places))
 }
 
-// count returns the number of nodes, which is otherwise where there is no list.
-func (v *placedNodes) count(otherwise int) int {
+// count returns the number of nodes, or fallback if the value is not a number.
+func (v *nodeCountValue) count(fallback int) int {
 	if n, err := strconv.Atoi(v.String()); err == nil {
 		return n
 	}
-	return otherwise
+	return fallback
 }
 
-// Contradiction refuses a list of regions that is not one for each node. The
-// list of a recorded plan may be longer: it did not always say how many nodes there are.
+// Contradiction returns an error if --wan-regions lists more regions than --number-nodes, or a single region without
+// --number-nodes. Layout accepts a longer list, because recorded plans may have one: the list did not always set the
+// number of nodes.
 func (w *wan) Contradiction() error {
 	list := strings.Join(w.places, ",")
 	switch n := w.number.count(w.nodes); {
@@ -51,18 +51,18 @@ func (w *wan) Contradiction() error {
 		return fmt.Errorf("--wan-regions %s: %d regions for the %d nodes of --number-nodes, which can be left out", list, len(w.places), n)
 	case !w.number.set && len(w.places) == 1:
 		w.nodes = n
-		if _, _, err := w.placed(); err != nil {
-			return nil // of a region that is not known: Layout says so
+		if _, _, err := w.nodeRegions(); err != nil {
+			return nil // Layout reports the unknown region
 		}
 		return fmt.Errorf("--wan-regions %s: one region is one node; name one for each, as in %s,%s,%s (nodes may share one), or give --number-nodes 1", list, list, list, list)
 	}
 	return nil
 }
 
-// placed returns the region of each node by its place in the matrix, which it returns too; or no
-// places if there are no regions.
-func (w *wan) placed() (m regions, places []int, err error) {
-	if m = w.ownRegions(); m.names == nil && w.matrix.names == nil && len(w.places) > 0 {
+// nodeRegions returns the matrix of regions and the index in it of each node's region. places is nil if there are no
+// regions.
+func (w *wan) nodeRegions() (m regions, places []int, err error) {
+	if m = w.customRegions(); m.names == nil && w.matrix.names == nil && len(w.places) > 0 {
 		if err := w.matrix.Set(publicCloud); err != nil {
 			return m, nil, err
 		}
@@ -87,7 +87,7 @@ func (w *wan) placed() (m regions, places []int, err error) {
 	for _, name := range where[:w.nodes] {
 		i, err := m.index(name)
 		switch {
-		case err != nil && w.matrix.word == publicCloud && flags.Nearest(fold(name), m.names) == "":
+		case err != nil && w.matrix.word == publicCloud && flags.Nearest(foldName(name), m.names) == "":
 			return m, nil, fmt.Errorf("--wan-regions: %w; or name all regions yourself, as in dc1,dc1,dc2", err)
 		case err != nil:
 			return m, nil, fmt.Errorf("--wan-regions: %w", err)
@@ -99,7 +99,7 @@ func (w *wan) placed() (m regions, places []int, err error) {
 	return m, places, nil
 }
 
-// hostName matches the names of hosts, which faults look up among the same words as regions.
+// hostName matches the names of hosts. A region cannot have such a name, because faults accept both as targets.
 var hostName = regexp.MustCompile(`^[nc][0-9]+$`)
 
 // publicRegions returns the names of the regions of the matrix that comes with reckon.
@@ -111,20 +111,19 @@ var publicRegions = sync.OnceValue(func() []string {
 	return cloud.names
 })
 
-// ownRegions returns the regions of --wan-regions, without times between them, if all are names of
-// the user's own: there is no matrix, and the public cloud has none of them, nor one that any could
-// be a misspelling of.
-func (w *wan) ownRegions() (own regions) {
+// customRegions returns the regions of --wan-regions, without latencies, if all names are user-defined. That requires
+// that no matrix was given, and that no name is a public cloud region or a likely misspelling of one.
+func (w *wan) customRegions() (own regions) {
 	if w.matrix.names != nil || len(w.places) == 0 {
 		return regions{}
 	}
 	cloud := publicRegions()
 	for _, name := range w.places {
-		folded := fold(name)
-		if folded == "" || slices.ContainsFunc(cloud, func(n string) bool { return fold(n) == folded }) || flags.Nearest(folded, cloud) != "" {
+		folded := foldName(name)
+		if folded == "" || slices.ContainsFunc(cloud, func(n string) bool { return foldName(n) == folded }) || flags.Nearest(folded, cloud) != "" {
 			return regions{}
 		}
-		if !slices.ContainsFunc(own.names, func(n string) bool { return fold(n) == folded }) {
+		if !slices.ContainsFunc(own.names, func(n string) bool { return foldName(n) == folded }) {
 			own.names = append(own.names, regionName(name))
 		}
 	}

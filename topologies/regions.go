@@ -27,7 +27,7 @@ type regions struct {
 	what string
 	// millis is from the row's region to the column's; NaN where the matrix has nothing.
 	millis [][]float64
-	// wrong has the cells that are no time: they matter only to those who use them.
+	// wrong holds the cells that are not valid times. Such a cell is an error only if it is used.
 	wrong map[[2]int]string
 	// hasUnit is set if the table states the unit of a time.
 	hasUnit bool
@@ -35,13 +35,13 @@ type regions struct {
 
 // The times that a matrix may hold.
 const (
-	roundTrips = "rtt"
-	oneWay     = "one-way"
-	unsaid     = "unsaid" // the first cell is something else
+	roundTrips  = "rtt"
+	oneWay      = "one-way"
+	unspecified = "unsaid" // the first cell is something else
 )
 
-// delay returns the delay one way between two regions; unit says what the numbers are, "" that the
-// matrix does. Within a region it is 0 unless the matrix says otherwise.
+// delay returns the one-way delay between two regions. unit is rtt or one-way; if it is empty, the matrix decides.
+// Within a region the delay is 0 unless the matrix has a value.
 func (m regions) delay(from, to int, unit string) (time.Duration, error) {
 	share := 1.
 	switch cmp.Or(unit, m.what, roundTrips) {
@@ -83,9 +83,8 @@ func (m regions) text() string {
 	return b.String()
 }
 
-// matrixValue is the value of a flag: the word public-cloud, a file, or a matrix itself with ; for
-// the ends of lines. It never prints a file's name, so that a recorded plan can be made again
-// without the file.
+// matrixValue is the value of --wan-matrix: public-cloud, a file name, or an inline matrix with ";" between rows. It
+// never prints a file name, so that a recorded plan can be rebuilt without the file.
 type matrixValue struct {
 	regions
 	word     string
@@ -133,7 +132,7 @@ func (v *matrixValue) Notes() []string {
 		return nil
 	}
 	least, most := math.Inf(1), 0.
-	measured := map[int]bool{} // those between which there are times both ways: others may be totals, or notes
+	measured := map[int]bool{} // regions with times in both directions; other rows may be totals or notes
 	for from, row := range v.millis {
 		for to, ms := range row {
 			if from != to && !math.IsNaN(ms) && !math.IsNaN(v.millis[to][from]) {
@@ -143,7 +142,7 @@ func (v *matrixValue) Notes() []string {
 	}
 	note := fmt.Sprintf("wan-matrix: %d regions", cmp.Or(len(measured), len(v.names)))
 	if most > 0 {
-		what := map[string]string{oneWay: "delays", unsaid: "times"}
+		what := map[string]string{oneWay: "delays", unspecified: "times"}
 		note += fmt.Sprintf(", %s of %v to %v ms", cmp.Or(what[v.what], "round trips"), stats.Round(least, 1), stats.Round(most, 1))
 	}
 	if v.encoding == text.Windows1252 {

@@ -29,7 +29,7 @@ func pairCells(rows []table.Row) (all [][]string) {
 // startsWithDigit tells a time, whatever its unit and decimal sign, from a name.
 func startsWithDigit(cell string) bool { return strings.IndexAny(cell, "0123456789") == 0 }
 
-// isMatrixRow reports whether the second cell is a time or has none, where a pair has a name.
+// isMatrixRow reports whether the second cell is a time or a missing value. In a list of pairs it is a name.
 func isMatrixRow(cells []string) bool {
 	_, err := millis(strings.Replace(cells[1], ",", ".", 1))
 	return err == nil || table.Missing(cells[1])
@@ -62,7 +62,7 @@ func readPairs(t *table.Table) (m regions, err error) {
 	if head := pairCells(rows)[0]; !isPair(head) && !table.Missing(head[2]) {
 		var what string
 		what, unit = table.Heading(" " + head[2])
-		m.what, rows = whatOf(what), rows[1:]
+		m.what, rows = latencyKind(what), rows[1:]
 	}
 	if m.what == "" && titleSaysOneWay(titles) {
 		m.what = oneWay
@@ -87,7 +87,7 @@ func readPairs(t *table.Table) (m regions, err error) {
 		var pair [2]int
 		for i, name := range cells[:2] {
 			known := false
-			if pair[i], known = place[fold(name)]; !known {
+			if pair[i], known = place[foldName(name)]; !known {
 				pair[i] = m.add(regionName(name), place)
 			}
 		}

@@ -22,8 +22,8 @@ const (
 	maxRegions = 1000
 )
 
-// farthest bounds a delay: light takes less to the moon and back.
-const farthest = time.Minute
+// maxDelay bounds a delay. Light takes less to the moon and back.
+const maxDelay = time.Minute
 
 // wantedMatrix is the form of a table, for errors.
 const wantedMatrix = "want the regions in the first row and in the first column, and milliseconds where they meet"
@@ -48,7 +48,7 @@ func readRegions(t *table.Table) (m regions, err error) {
 		return m, err
 	}
 	what, _ := table.Heading(head.Cell(0))
-	if m.what = whatOf(what); m.what == "" && titleSaysOneWay(t.Rows[:at]) {
+	if m.what = latencyKind(what); m.what == "" && titleSaysOneWay(t.Rows[:at]) {
 		m.what = oneWay
 	}
 	units, err := columnUnits(t, at)
@@ -62,7 +62,7 @@ func readRegions(t *table.Table) (m regions, err error) {
 		if columns[i] = -1; name == "" {
 			continue
 		}
-		if _, twice := place[fold(name)]; twice {
+		if _, twice := place[foldName(name)]; twice {
 			return m, fmt.Errorf("region %s has two columns", name)
 		}
 		columns[i] = m.add(name, place)
@@ -74,7 +74,7 @@ func readRegions(t *table.Table) (m regions, err error) {
 		if places[i] = -1; name == "" {
 			continue // units, below the names
 		}
-		k, known := place[fold(name)]
+		k, known := place[foldName(name)]
 		if !known {
 			k = m.add(name, place)
 		}
@@ -135,7 +135,7 @@ func titleSaysOneWay(titles []table.Row) bool {
 			text.WriteString(row.Cell(i) + ",")
 		}
 	}
-	return whatOf(text.String()) == oneWay
+	return latencyKind(text.String()) == oneWay
 }
 
 // checkBareNumbers refuses a table without a unit whose times are absurd as milliseconds.
@@ -161,7 +161,7 @@ func (m regions) checkBareNumbers() error {
 
 func (m *regions) add(name string, place map[string]int) int {
 	m.names = append(m.names, name)
-	place[fold(name)] = len(m.names) - 1
+	place[foldName(name)] = len(m.names) - 1
 	return len(m.names) - 1
 }
 
@@ -208,8 +208,8 @@ func millis(cell string) (float64, error) {
 		d, err = time.ParseDuration(strings.ReplaceAll(cell, " ", ""))
 		ms = float64(d) / float64(time.Millisecond)
 	}
-	if err != nil || !(ms >= 0 && ms <= float64(farthest.Milliseconds())) { // NaN is not
-		return 0, fmt.Errorf("want milliseconds, 0 to %d, or - for none", farthest.Milliseconds())
+	if err != nil || !(ms >= 0 && ms <= float64(maxDelay.Milliseconds())) { // NaN is not
+		return 0, fmt.Errorf("want milliseconds, 0 to %d, or - for none", maxDelay.Milliseconds())
 	}
 	return ms, nil
 }
@@ -219,11 +219,11 @@ func millis(cell string) (float64, error) {
 func headRow(rows []table.Row) (int, error) {
 	last := map[string]int{} // the last row that begins with the name
 	for i, row := range rows {
-		last[fold(row.Cell(0))] = i
+		last[foldName(row.Cell(0))] = i
 	}
 	for i, row := range rows {
 		for c := 1; c < row.Len(); c++ {
-			if name := fold(row.Cell(c)); name != "" && last[name] > i {
+			if name := foldName(row.Cell(c)); name != "" && last[name] > i {
 				return i, nil
 			}
 		}
@@ -231,8 +231,8 @@ func headRow(rows []table.Row) (int, error) {
 	return 0, fmt.Errorf("no row names regions that have a row of their own: %s", wantedMatrix)
 }
 
-// whatOf returns what the first cell says of the numbers.
-func whatOf(cell string) string {
+// latencyKind returns what the first cell says of the numbers.
+func latencyKind(cell string) string {
 	words := strings.NewReplacer("-", "", " ", "").Replace(strings.ToLower(cell))
 	trips, ways := strings.Contains(words, "rtt") || strings.Contains(words, "roundtrip"), strings.Contains(words, "oneway")
 	switch {
@@ -243,7 +243,7 @@ func whatOf(cell string) string {
 	case ways && !trips:
 		return oneWay
 	}
-	return unsaid
+	return unspecified
 }
 
 // regionName returns the name without what separates names in flags, and cells in a recorded plan.
@@ -251,13 +251,13 @@ func regionName(cell string) string {
 	return strings.Join(strings.FieldsFunc(cell, func(r rune) bool { return strings.ContainsRune(" ,;\"#", r) }), " ")
 }
 
-// fold returns what all spellings of a region's name have in common.
-func fold(name string) string { return strings.ToLower(norm.NFC.String(regionName(name))) }
+// foldName returns what all spellings of a region's name have in common.
+func foldName(name string) string { return strings.ToLower(norm.NFC.String(regionName(name))) }
 
 // index returns the place of the region. The error for an unknown one names the nearest and the
 // known.
 func (m regions) index(name string) (int, error) {
-	if i := slices.IndexFunc(m.names, func(n string) bool { return fold(n) == fold(name) }); i >= 0 {
+	if i := slices.IndexFunc(m.names, func(n string) bool { return foldName(n) == foldName(name) }); i >= 0 {
 		return i, nil
 	}
 	return 0, flags.Suggest("region", name, m.names)

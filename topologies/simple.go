@@ -20,7 +20,7 @@ func init() {
 	})
 }
 
-type simple struct{ far }
+type simple struct{ commonFlags }
 
 // Layout gives every path the same shape, and assigns the clients to the nodes in turn.
 func (s *simple) Layout() (reckon.Layout, error) {
@@ -32,7 +32,7 @@ func (s *simple) Layout() (reckon.Layout, error) {
 		return reckon.Layout{}, err
 	}
 	l := reckon.Layout{
-		Nodes: names("n", s.nodes), Clients: names("c", s.clients),
+		Nodes: numberedNames("n", s.nodes), Clients: numberedNames("c", s.clients),
 		Links: link.Matrix{}, Nearest: map[string]string{},
 	}
 	hosts := append(append([]string{}, l.Nodes...), l.Clients...)

@@ -1,5 +1,5 @@
-// Package topologies holds the words for networks: which hosts there are and what the paths between
-// them do. There is one file per word. All of it is pure: a fabric builds the network.
+// Package topologies defines the network layouts: which hosts exist and how the paths between them are impaired. It has
+// no side effects; a fabric builds the network.
 package topologies
 
 import (
@@ -11,8 +11,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-// far are the flags that every topology shares: how many hosts, and what lies between them.
-type far struct {
+// commonFlags holds the flags that all topologies share: the number of hosts and the link impairments.
+type commonFlags struct {
 	nodes, clients int
 	link           *link.Flags
 }
@@ -23,7 +23,7 @@ const (
 	defaultLatency = 20 * time.Millisecond
 )
 
-func (f *far) bind(fs *pflag.FlagSet) {
+func (f *commonFlags) bind(fs *pflag.FlagSet) {
 	fs.IntVar(&f.nodes, numberNodes, 3, "number of nodes")
 	fs.IntVar(&f.clients, "number-clients", 1,
 		"number of client hosts (in wan, per data centre)")
@@ -35,7 +35,7 @@ func (f *far) bind(fs *pflag.FlagSet) {
 // maxHosts bounds the number of hosts on one machine.
 const maxHosts = 1000
 
-func (f *far) validate(clients int) error {
+func (f *commonFlags) validate(clients int) error {
 	switch {
 	case f.nodes < 1:
 		return fmt.Errorf("--number-nodes %d: must be at least 1", f.nodes)
@@ -44,34 +44,34 @@ func (f *far) validate(clients int) error {
 	case f.nodes+clients > maxHosts:
 		return fmt.Errorf("%d nodes and %d clients: at most %d hosts", f.nodes, clients, maxHosts)
 	}
-	return asFlag(f.link.Validate())
+	return asFlagError(f.link.Validate())
 }
 
 // Notes returns what was read from a file of delays or a netem line.
-func (f *far) Notes() []string { return f.link.Notes() }
+func (f *commonFlags) Notes() []string { return f.link.Notes() }
 
 // shape returns the shape between two hosts that are far from each other.
-func (f *far) shape() (link.Shape, error) {
+func (f *commonFlags) shape() (link.Shape, error) {
 	s, err := f.link.Shape()
-	return s, asFlag(err)
+	return s, asFlagError(err)
 }
 
 // shapeAt is shape with another latency.
-func (f *far) shapeAt(latency time.Duration) (link.Shape, error) {
+func (f *commonFlags) shapeAt(latency time.Duration) (link.Shape, error) {
 	s, err := f.link.ShapeAt(latency)
-	return s, asFlag(err)
+	return s, asFlagError(err)
 }
 
-// asFlag makes an error about a part of a shape one about its flag.
-func asFlag(err error) error {
+// asFlagError prefixes an error about an impairment so that it names the flag, as in "--link-loss".
+func asFlagError(err error) error {
 	if err == nil {
 		return nil
 	}
 	return fmt.Errorf("--%s%w", linkPrefix, err)
 }
 
-// names returns prefix1 ... prefixN.
-func names(prefix string, n int) []string {
+// numberedNames returns prefix1 ... prefixN.
+func numberedNames(prefix string, n int) []string {
 	out := make([]string, n)
 	for i := range out {
 		out[i] = fmt.Sprintf("%s%d", prefix, i+1)

@@ -26,17 +26,17 @@ func init() {
 }
 
 type wan struct {
-	far
-	number placedNodes // --number-nodes
-	matrix matrixValue
-	unit   string   // what the matrix's numbers are, where its first cell does not say
-	places []string // the region of each node
-	served []string // the regions that have clients; none: all
+	commonFlags
+	number        nodeCountValue // --number-nodes
+	matrix        matrixValue
+	unit          string   // what the matrix's numbers are, where its first cell does not say
+	places        []string // the region of each node
+	clientRegions []string // the regions that have clients; none: all
 }
 
 func (w *wan) bind(fs *pflag.FlagSet) {
-	w.far.bind(fs)
-	w.number = placedNodes{Value: fs.Lookup(numberNodes).Value, places: &w.places}
+	w.commonFlags.bind(fs)
+	w.number = nodeCountValue{Value: fs.Lookup(numberNodes).Value, places: &w.places}
 	fs.Lookup(numberNodes).Value = &w.number
 	fs.Var(&w.matrix, "wan-matrix",
 		"a file of latencies between regions, which replaces --link-latency. It is a CSV matrix in milliseconds "+
@@ -46,17 +46,17 @@ func (w *wan) bind(fs *pflag.FlagSet) {
 	fs.StringSliceVar(&w.places, "wan-regions", nil,
 		"the region of each node, such as dc1,dc1,dc2. This also sets the number of nodes. Regions that the "+
 			"matrix lacks are --link-latency apart (default: the matrix's regions in order)")
-	fs.StringSliceVar(&w.served, "client-regions", nil, "the regions that have clients (default: all)")
+	fs.StringSliceVar(&w.clientRegions, "client-regions", nil, "the regions that have clients (default: all)")
 }
 
-// Notes returns what was read from files, and how far regions are apart that no matrix has.
+// Notes returns what was read from files, and the latency assumed between user-defined regions.
 func (w *wan) Notes() []string {
-	return slices.Concat(w.far.Notes(), w.matrix.Notes(), w.Assumptions())
+	return slices.Concat(w.commonFlags.Notes(), w.matrix.Notes(), w.Assumptions())
 }
 
-// Assumptions returns the distance between regions that no matrix has. The result of a run repeats it.
+// Assumptions returns a note on the latency assumed between user-defined regions. A run's summary repeats it.
 func (w *wan) Assumptions() []string {
-	own := w.ownRegions()
+	own := w.customRegions()
 	shape, err := w.shape()
 	if len(own.names) < 2 || err != nil {
 		return nil
@@ -71,16 +71,16 @@ func (w *wan) Layout() (reckon.Layout, error) {
 	if err := w.validate(w.nodes * w.clients); err != nil {
 		return reckon.Layout{}, err
 	}
-	between, err := w.between()
+	between, err := w.centreShapes()
 	if err != nil {
 		return reckon.Layout{}, err
 	}
-	beside, err := w.beside()
+	beside, err := w.clientCentres()
 	if err != nil {
 		return reckon.Layout{}, err
 	}
 	l := reckon.Layout{
-		Nodes: names("n", w.nodes), Clients: names("c", len(beside)*w.clients),
+		Nodes: numberedNames("n", w.nodes), Clients: numberedNames("c", len(beside)*w.clients),
 		Links: link.Matrix{}, Nearest: map[string]string{}, Regions: map[string]string{},
 	}
 	centre := map[string]int{}
@@ -104,20 +104,20 @@ func (w *wan) Layout() (reckon.Layout, error) {
 	return l, nil
 }
 
-// beside returns the data centres that have clients, by number.
-func (w *wan) beside() (centres []int, err error) {
+// clientCentres returns the indexes of the data centres that have clients.
+func (w *wan) clientCentres() (centres []int, err error) {
 	var known []string
 	for i := range w.nodes {
 		region := w.region(i)
 		if !slices.Contains(known, region) {
 			known = append(known, region)
 		}
-		if len(w.served) == 0 || slices.ContainsFunc(w.served, func(name string) bool { return fold(name) == fold(region) }) {
+		if len(w.clientRegions) == 0 || slices.ContainsFunc(w.clientRegions, func(name string) bool { return foldName(name) == foldName(region) }) {
 			centres = append(centres, i)
 		}
 	}
-	for _, name := range w.served {
-		if !slices.ContainsFunc(known, func(region string) bool { return fold(name) == fold(region) }) {
+	for _, name := range w.clientRegions {
+		if !slices.ContainsFunc(known, func(region string) bool { return foldName(name) == foldName(region) }) {
 			return nil, fmt.Errorf("--client-regions: %w", flags.Suggest("region", name, known))
 		}
 	}
@@ -126,15 +126,15 @@ func (w *wan) beside() (centres []int, err error) {
 
 // region names the i-th data centre: by its region, or by its number where regions have no names.
 func (w *wan) region(i int) string {
-	if m, places, err := w.placed(); err == nil && places != nil {
+	if m, places, err := w.nodeRegions(); err == nil && places != nil {
 		return m.names[places[i]]
 	}
 	return fmt.Sprintf("data centre %d", i+1)
 }
 
-// between returns the shapes between the data centres, and inside each.
-func (w *wan) between() ([][]link.Shape, error) {
-	m, places, err := w.placed()
+// centreShapes returns the shapes between the data centres, and inside each.
+func (w *wan) centreShapes() ([][]link.Shape, error) {
+	m, places, err := w.nodeRegions()
 	if err != nil {
 		return nil, err
 	}
@@ -143,7 +143,7 @@ func (w *wan) between() ([][]link.Shape, error) {
 	for x := range between {
 		between[x] = make([]link.Shape, w.nodes)
 		for y := range between[x] {
-			same := x == y || places != nil && places[x] == places[y] // also two data centres of one region
+			same := x == y || (places != nil && places[x] == places[y]) // also two data centres of one region
 			switch {
 			case m.millis == nil && same:
 			case m.millis == nil:
