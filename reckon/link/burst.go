@@ -34,7 +34,7 @@ func (b Burst) Validate() error {
 		name  string
 		value float64
 	}{{"burst p", b.P}, {"burst r", b.R}, {"burst loss in the bad state", b.Bad}, {"burst loss in the good state", b.Good}} {
-		if err := validProbability(p.name, p.value); err != nil {
+		if err := validateProbability(p.name, p.value); err != nil {
 			return err
 		}
 	}

@@ -34,7 +34,7 @@ func (s *Shape) chances() [4]chance {
 	}
 }
 
-// share returns the share of packets to which it happens in the long run.
+// share returns the long-run share of packets that are affected.
 func (c chance) share() float64 { return correlated.Share(*c.probability, *c.correlation) }
 
 // Uncorrelated returns the shape without correlation that loses, duplicates, corrupts and reorders as many packets in
@@ -56,16 +56,16 @@ func combineChances(sum *Shape, a, b Shape) {
 		inBoth := *x.probability != 0 && *y.probability != 0
 		besideBurst := c.probability == &sum.Loss && sum.Burst != (Burst{})
 		if inBoth || besideBurst {
-			*c.probability = either(x.share(), y.share())
+			*c.probability = eitherProbability(x.share(), y.share())
 		} else {
-			*c.probability, *c.correlation = either(*x.probability, *y.probability), max(*x.correlation, *y.correlation)
+			*c.probability, *c.correlation = eitherProbability(*x.probability, *y.probability), max(*x.correlation, *y.correlation)
 		}
 	}
 }
 
 // validateCorrelation returns an error for a correlation that is out of range or has nothing to apply to.
 func (s Shape) validateCorrelation() error {
-	if err := validProbability("correlation of jitter", s.Correlation.Jitter); err != nil {
+	if err := validateProbability("correlation of jitter", s.Correlation.Jitter); err != nil {
 		return err
 	}
 	if s.Correlation.Jitter != 0 && s.Jitter == 0 {

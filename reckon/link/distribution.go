@@ -31,8 +31,8 @@ var namedTables = map[Distribution]func() Table{
 	Normal: normalTable, Pareto: paretoTable, ParetoNormal: paretoNormalTable, netemPareto: netemParetoTable,
 }
 
-// trace is the prefix of the distributions that ReadTrace makes; a table follows it.
-const trace = "trace:"
+// tracePrefix is the prefix of the distributions that ReadTrace makes; a table follows it.
+const tracePrefix = "trace:"
 
 // Scale is the unit of a Table, as in netem (NETEM_DIST_SCALE): a deviate of 1 is stored as 8192,
 // and none exceeds ±4.
@@ -85,8 +85,8 @@ func (d Distribution) String() string {
 	switch {
 	case d == Uniform:
 		return "uniform"
-	case strings.HasPrefix(string(d), trace):
-		return strings.TrimSuffix(trace, ":")
+	case strings.HasPrefix(string(d), tracePrefix):
+		return strings.TrimSuffix(tracePrefix, ":")
 	}
 	return string(d)
 }
@@ -168,11 +168,11 @@ func traceDistribution(t Table) Distribution {
 	for _, v := range t {
 		b = binary.LittleEndian.AppendUint16(b, uint16(v))
 	}
-	return Distribution(trace + base64.RawStdEncoding.EncodeToString(b))
+	return Distribution(tracePrefix + base64.RawStdEncoding.EncodeToString(b))
 }
 
 func (d Distribution) decode() (Table, error) {
-	text, ok := strings.CutPrefix(string(d), trace)
+	text, ok := strings.CutPrefix(string(d), tracePrefix)
 	if !ok {
 		return nil, fmt.Errorf("distribution %q: must be normal, pareto, paretonormal or a trace; none is uniform",
 			string(d))

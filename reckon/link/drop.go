@@ -25,15 +25,15 @@ type Drop struct {
 // A Fingerprint distinguishes an IP packet from all others of the same moment.
 type Fingerprint uint64
 
-// hashed is how many bytes of a packet the fingerprint covers: the headers, and the part of the
+// fingerprintBytes is how many bytes of a packet the fingerprint covers: the headers, and the part of the
 // payload that is likely to differ.
-const hashed = 128
+const fingerprintBytes = 128
 
 // FingerprintOf returns the fingerprint of a packet, which must begin with its IP header. It covers
 // the packet's length.
 func FingerprintOf(ip []byte) Fingerprint {
 	h := fnv.New64a()
 	h.Write(binary.BigEndian.AppendUint32(nil, uint32(len(ip)))) // a hash's Write never fails
-	h.Write(ip[:min(len(ip), hashed)])
+	h.Write(ip[:min(len(ip), fingerprintBytes)])
 	return Fingerprint(h.Sum64())
 }

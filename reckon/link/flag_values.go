@@ -80,14 +80,15 @@ func (v *mtuValue) Set(s string) error {
 	if err != nil {
 		return errors.New("want a number of bytes, such as 1400")
 	}
-	if err := validMTU(n); err != nil {
+	if err := validateMTU(n); err != nil {
 		return err
 	}
 	*v = mtuValue(n)
 	return nil
 }
 
-// latencyValue is a latency whose error leads from netem's "80ms 10ms 25%" to the flag that takes it.
+// latencyValue is the value of the latency flag. For netem syntax such as "80ms 10ms 25%", its error points to the
+// netem flag.
 type latencyValue struct {
 	pflag.Value
 	owner *Flags
@@ -103,15 +104,15 @@ func (v latencyValue) Set(s string) error {
 	return err
 }
 
-// jitterValue is a spread of the latency: a time, of which a bare number is milliseconds, or with %
-// a share of each path's latency. The zero value is no jitter.
+// jitterValue is the value of the jitter flag: a duration, or a percentage of each path's latency. A bare number is
+// milliseconds. The zero value is no jitter.
 type jitterValue struct {
 	time  time.Duration
 	share float64
 }
 
-// of returns the jitter of a path with the latency.
-func (v *jitterValue) of(latency time.Duration) time.Duration {
+// forLatency returns the jitter of a path with the latency.
+func (v *jitterValue) forLatency(latency time.Duration) time.Duration {
 	return v.time + time.Duration(math.Round(v.share*float64(latency)))
 }
 
@@ -182,46 +183,46 @@ func (v *burstValue) Set(s string) error {
 	return nil
 }
 
-// spreadValue is the distribution of the latency: a word, or a file of measured delays, which also
-// has a latency and a jitter of its own.
-type spreadValue struct{ traced }
+// distributionValue is the distribution of the latency: a name, or a file of measured delays. A file also sets the
+// latency and the jitter.
+type distributionValue struct{ delayTrace }
 
-func (v *spreadValue) Type() string { return "uniform|normal|pareto|FILE" }
+func (v *distributionValue) Type() string { return "uniform|normal|pareto|FILE" }
 
 // String never returns a file's name, so that a recorded plan can be made again without the file:
 // "trace:TABLE@20ms±3ms; 100 delays were read ...".
-func (v *spreadValue) String() string {
+func (v *distributionValue) String() string {
 	if v.jitter == 0 {
 		return v.Distribution.String()
 	}
 	return strings.Join(append([]string{fmt.Sprintf("%s@%v±%v", string(v.Distribution), v.mean, v.jitter)}, v.notes...), "; ")
 }
 
-func (v *spreadValue) Set(s string) error {
+func (v *distributionValue) Set(s string) error {
 	switch d := Distribution(s); {
 	case s == Uniform.String():
-		*v = spreadValue{}
+		*v = distributionValue{}
 		return nil
 	case namedTables[d] != nil:
-		*v = spreadValue{traced{Distribution: d}}
+		*v = distributionValue{delayTrace{Distribution: d}}
 		return nil
 	case strings.HasPrefix(s, "trace:"):
-		return v.recorded(s)
+		return v.setRecorded(s)
 	}
 	text, err := flags.ReadFile(s, maxTraceFile)
 	if err != nil {
 		hint := flags.DidYouMean(s, []string{"uniform", "normal", "pareto", "paretonormal"})
 		return fmt.Errorf("want uniform, normal, pareto, paretonormal or a file of delays, one a line: %w%s", err, hint)
 	}
-	v.traced, err = readTrace(bytes.NewReader(text))
+	v.delayTrace, err = readTrace(bytes.NewReader(text))
 	return err
 }
 
 // maxTraceFile bounds a file of delays, in bytes: maxTrace lines of some 16 characters.
 const maxTraceFile = maxTrace * 16
 
-// recorded takes what String prints for a file.
-func (v *spreadValue) recorded(s string) error {
+// setRecorded parses what String prints for a file.
+func (v *distributionValue) setRecorded(s string) error {
 	s, read, noted := strings.Cut(s, "; ")
 	table, rest, _ := strings.Cut(s, "@")
 	mean, jitter, ok := strings.Cut(rest, "±")
@@ -231,7 +232,7 @@ func (v *spreadValue) recorded(s string) error {
 	if err := errors.Join(err, jerr, d.Validate()); !ok || err != nil || m < 0 || j <= 0 {
 		return errors.New("not a trace that a plan recorded")
 	}
-	*v = spreadValue{traced{Distribution: d, mean: m, jitter: j}}
+	*v = distributionValue{delayTrace{Distribution: d, mean: m, jitter: j}}
 	if noted {
 		v.notes = strings.Split(read, "; ")
 	}

@@ -21,7 +21,7 @@ type Flags struct {
 
 	latency time.Duration
 	jitter  jitterValue
-	spread  spreadValue
+	spread  distributionValue
 	rate    rateValue
 	burst   burstValue
 	mtu     mtuValue
@@ -83,11 +83,11 @@ func (f *Flags) BindNetem(fs *pflag.FlagSet, name string) {
 // inNetem reports whether the netem line sets the part.
 func (f *Flags) inNetem(part string) bool { return slices.Contains(f.netem.parts, part) }
 
-// given reports whether the part was set on the command line, even if to its default.
-func (f *Flags) given(part string) bool { return f.bound[part].Changed || f.inNetem(part) }
+// isSet reports whether the part was set on the command line, even if to its default.
+func (f *Flags) isSet(part string) bool { return f.bound[part].Changed || f.inNetem(part) }
 
 // LatencyGiven reports whether the latency was set.
-func (f *Flags) LatencyGiven() bool { return f.given("latency") }
+func (f *Flags) LatencyGiven() bool { return f.isSet("latency") }
 
 // Notes says, for people, what was read from a file of delays or a netem line, and what correlations do.
 func (f *Flags) Notes() (all []string) {
@@ -106,8 +106,8 @@ func (f *Flags) Notes() (all []string) {
 	return all
 }
 
-// Validate returns an error for parts that make no sense together, or none at any latency. It
-// begins with the name of the part that is wrong.
+// Validate returns an error for impairments that conflict, or that are invalid at any latency. The error begins with
+// the name of the impairment.
 func (f *Flags) Validate() error {
 	for _, part := range f.netem.parts {
 		if f.bound[part].Changed {
@@ -156,8 +156,8 @@ func (f *Flags) ShapeAt(latency time.Duration) (Shape, error) {
 
 // assemble returns the shape that the flags and the netem line describe, without checking it.
 func (f *Flags) assemble(latency time.Duration) Shape {
-	jitter := f.jitter.of(latency)
-	if !f.given("jitter") && f.spread.jitter != 0 {
+	jitter := f.jitter.forLatency(latency)
+	if !f.isSet("jitter") && f.spread.jitter != 0 {
 		jitter = f.spread.jitter
 	}
 	line := f.netem.shape // what it sets is zero in the flags, or Validate refuses them

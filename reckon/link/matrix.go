@@ -136,8 +136,8 @@ func (m Matrix) Layers() []history.Layer {
 	return layers
 }
 
-// tableHosts is how many hosts a table still shows well one by one.
-const tableHosts = 12
+// maxTableHosts is how many hosts a table still shows well one by one.
+const maxTableHosts = 12
 
 // Table returns the matrix as text, with a row for each source host and a column for each
 // destination. In a matrix that is too wide for that, equivalent hosts (those of a data centre,
@@ -176,7 +176,7 @@ func (m Matrix) groups() (groups [][]string) {
 	hosts := slices.SortedFunc(maps.Keys(seen), CompareHosts)
 next:
 	for _, h := range hosts {
-		if len(hosts) > tableHosts {
+		if len(hosts) > maxTableHosts {
 			for i, g := range groups {
 				if m.equivalent(h, g[0], hosts) {
 					groups[i] = append(g, h)
@@ -207,7 +207,7 @@ func hostRange(hosts []string) string {
 	var parts []string
 	for i := 0; i < len(hosts); {
 		j := i
-		for j+1 < len(hosts) && follows(hosts[j], hosts[j+1]) {
+		for j+1 < len(hosts) && isNextHost(hosts[j], hosts[j+1]) {
 			j++
 		}
 		switch {
@@ -221,8 +221,8 @@ func hostRange(hosts []string) string {
 	return strings.Join(parts, ",")
 }
 
-// follows reports whether b is a's name with the next number.
-func follows(a, b string) bool {
+// isNextHost reports whether b is a's name with the next number.
+func isNextHost(a, b string) bool {
 	pa, na := splitNumber(a)
 	pb, nb := splitNumber(b)
 	x, errA := strconv.Atoi(na)

@@ -42,7 +42,7 @@ func (n *Net) Degrade(ctx context.Context, m Matrix) (heal func(context.Context)
 	defer n.mu.Unlock()
 	o := &overlay{maps.Clone(m)}
 	n.overlays = append(n.overlays, o)
-	if _, err := n.shapes(o.m); err != nil {
+	if _, err := n.currentShapes(o.m); err != nil {
 		n.remove(o)
 		return nil, err
 	}
@@ -66,13 +66,13 @@ func (n *Net) Degrade(ctx context.Context, m Matrix) (heal func(context.Context)
 	}, nil
 }
 
-// restoreTime bounds the attempt to undo a failed change.
-const restoreTime = 2 * time.Second
+// restoreTimeout bounds the attempt to undo a failed change.
+const restoreTimeout = 2 * time.Second
 
 // restore is refresh after a failed refresh: the fabric may have made a change that it did not
 // confirm in time.
 func (n *Net) restore(ctx context.Context, changed Matrix) error {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), restoreTime)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), restoreTimeout)
 	defer cancel()
 	if err := n.refresh(ctx, changed); err != nil {
 		return fmt.Errorf("restore the links: %w", err)
@@ -84,7 +84,7 @@ func (n *Net) restore(ctx context.Context, changed Matrix) error {
 func (n *Net) Links() Matrix {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	m, err := n.sum()
+	m, err := n.compose()
 	if err != nil { // impossible: Degrade refused it
 		panic(err)
 	}
@@ -93,15 +93,15 @@ func (n *Net) Links() Matrix {
 
 // refresh gives the fabric the present shape of every path in changed.
 func (n *Net) refresh(ctx context.Context, changed Matrix) error {
-	diff, err := n.shapes(changed)
+	diff, err := n.currentShapes(changed)
 	if err != nil {
 		return err
 	}
 	return n.fabric.Apply(ctx, diff)
 }
 
-// shapes returns what the paths of the matrix do now: the zero shape if no shape is left.
-func (n *Net) shapes(of Matrix) (Matrix, error) {
+// currentShapes returns the current shape of each path in the matrix, or the zero shape if nothing impairs it.
+func (n *Net) currentShapes(of Matrix) (Matrix, error) {
 	m := make(Matrix, len(of))
 	for _, p := range of.Paths() { // in order, so that an error always names the same path
 		s := n.baseline[p]
@@ -120,7 +120,7 @@ func (n *Net) shapes(of Matrix) (Matrix, error) {
 	return m, nil
 }
 
-func (n *Net) sum() (Matrix, error) {
+func (n *Net) compose() (Matrix, error) {
 	m := maps.Clone(n.baseline)
 	for _, o := range n.overlays {
 		var err error

@@ -97,7 +97,7 @@ func (p *netemParser) skip(word string) bool {
 	return true
 }
 
-// atNumber reports whether the next word is an option's further value.
+// atNumber reports whether the next word is a number, and so another value of the current option.
 func (p *netemParser) atNumber() bool {
 	return len(p.rest) > 0 && strings.ContainsAny(p.rest[0][:1], "0123456789.-")
 }

@@ -72,18 +72,18 @@ func (s Shape) Then(t Shape) (Shape, error) {
 		sum.Burst = t.Burst
 	}
 	combineChances(&sum, s, t)
-	if s.Rate == 0 || t.Rate != 0 && t.Rate < s.Rate {
+	if s.Rate == 0 || (t.Rate != 0 && t.Rate < s.Rate) {
 		sum.Rate = t.Rate
 	}
-	if s.MTU == 0 || t.MTU != 0 && t.MTU < s.MTU {
+	if s.MTU == 0 || (t.MTU != 0 && t.MTU < s.MTU) {
 		sum.MTU = t.MTU
 	}
 	return sum, nil
 }
 
-// either returns the probability that at least one of two independent events happens. It is exact
+// eitherProbability returns the probability that at least one of two independent events happens. It is exact
 // if one of the probabilities is 0.
-func either(a, b float64) float64 { return a + b*(1-a) }
+func eitherProbability(a, b float64) float64 { return a + b*(1-a) }
 
 // Validate returns what is wrong with the shape, if anything.
 func (s Shape) Validate() error {
@@ -100,12 +100,12 @@ func (s Shape) Validate() error {
 		return errors.New("reorder: needs a delay, which the packets that overtake others skip")
 	}
 	if s.MTU != 0 {
-		if err := validMTU(s.MTU); err != nil {
+		if err := validateMTU(s.MTU); err != nil {
 			return fmt.Errorf("mtu %d: %w", s.MTU, err)
 		}
 	}
 	for _, c := range s.chances() {
-		if err := validProbability(c.name, *c.probability); err != nil {
+		if err := validateProbability(c.name, *c.probability); err != nil {
 			return err
 		}
 	}
@@ -114,18 +114,18 @@ func (s Shape) Validate() error {
 
 // Packets of leastMTU bytes pass every path of IPv4 (RFC 791), and hosts send none above their own MTU.
 const (
-	leastMTU = 68
-	hostMTU  = fullPacket / 8
+	minMTU  = 68
+	hostMTU = fullPacket / 8
 )
 
-func validMTU(n int) error {
-	if n >= leastMTU && n < hostMTU {
+func validateMTU(n int) error {
+	if n >= minMTU && n < hostMTU {
 		return nil
 	}
-	return fmt.Errorf("must be from %d to %d bytes; hosts send up to %d", leastMTU, hostMTU-1, hostMTU)
+	return fmt.Errorf("must be from %d to %d bytes; hosts send up to %d", minMTU, hostMTU-1, hostMTU)
 }
 
-func validProbability(name string, p float64) error {
+func validateProbability(name string, p float64) error {
 	if p >= 0 && p <= 1 { // NaN is not
 		return nil
 	}
@@ -147,11 +147,11 @@ func (s Shape) String() string {
 		if s.Distribution != Uniform {
 			d += " " + s.Distribution.String()
 		}
-		parts = append(parts, d+correlatedBy(s.Correlation.Jitter))
+		parts = append(parts, d+correlationSuffix(s.Correlation.Jitter))
 	}
 	for _, c := range s.chances() {
 		if *c.probability != 0 {
-			parts = append(parts, c.name+" "+percent(*c.probability)+correlatedBy(*c.correlation))
+			parts = append(parts, c.name+" "+percent(*c.probability)+correlationSuffix(*c.correlation))
 		}
 		if c.probability == &s.Loss && s.Burst != (Burst{}) {
 			parts = append(parts, s.Burst.String())
@@ -169,7 +169,7 @@ func (s Shape) String() string {
 	return strings.Join(parts, ", ")
 }
 
-func correlatedBy(correlation float64) string {
+func correlationSuffix(correlation float64) string {
 	if correlation == 0 {
 		return ""
 	}

@@ -16,13 +16,11 @@ import (
 // maxTrace bounds the number of delays in a trace.
 const maxTrace = 1 << 20
 
-// ReadTrace reads measured delays, one a line, in milliseconds ("12.3") or with a unit ("12.3ms",
-// "900us"). The first line may say what they are: "one-way", which is what they are without it, or
-// "rtt" for round trips, of which one way is half; in a table it names the column that has them. Empty
-// lines are ignored, and so is text after #, except for a unit above the delays.
-// It also reads the output of ping. A path
-// with the mean as its Delay, and the jitter and distribution returned, has delays like those
-// measured: of the sorted delays it keeps the mean of each of 128 equal parts.
+// ReadTrace reads measured delays: the output of ping, or one delay per line, in milliseconds ("12.3") or with a unit
+// ("12.3ms", "900us"). The first line may say what they are: "one-way", the default, or "rtt" for round trips, which
+// are halved. In a table, that heading selects the column. Empty lines are ignored, and so is text after #, except for
+// a unit above the delays. A path with the returned distribution, mean and jitter has delays like those measured: the
+// sorted delays are divided into 128 equal parts, and the mean of each is kept.
 //
 // The jitter is the standard deviation of those means, or more if a tail is so long that a deviate
 // (at most 4) could not reach it.
@@ -31,23 +29,23 @@ func ReadTrace(r io.Reader) (d Distribution, mean, jitter time.Duration, err err
 	return t.Distribution, t.mean, t.jitter, err
 }
 
-// A traced distribution is that of measured delays.
-type traced struct {
+// delayTrace is a distribution of measured delays, with their mean and jitter.
+type delayTrace struct {
 	Distribution
 	mean, jitter time.Duration
 	notes        []string // what was read, for people
 }
 
-func readTrace(r io.Reader) (t traced, err error) {
+func readTrace(r io.Reader) (t delayTrace, err error) {
 	delays, what, err := readDelays(r)
 	if err != nil {
 		return t, fmt.Errorf("read a trace of delays: %w", err)
 	}
-	ascending := len(delays) >= fewTimes && slices.IsSorted(delays)
+	ascending := len(delays) >= minSuspiciousSorted && slices.IsSorted(delays)
 	slices.Sort(delays)
 	parts := make([]float64, traceSize)
 	for i := range parts {
-		parts[i] = meanBetween(delays, i)
+		parts[i] = partMean(delays, i)
 	}
 	m, sd := moments(parts)
 	unit := max(sd, (parts[traceSize-1]-m)*Scale/math.MaxInt16, (m-parts[0])*Scale/math.MaxInt16)
@@ -57,7 +55,7 @@ func readTrace(r io.Reader) (t traced, err error) {
 	at := func(q float64) time.Duration {
 		return time.Duration(delays[int(q*float64(len(delays)-1))]).Round(time.Microsecond)
 	}
-	t = traced{traceDistribution(encode(parts, m, unit)), time.Duration(math.Round(m)), time.Duration(math.Round(unit)), nil}
+	t = delayTrace{traceDistribution(encode(parts, m, unit)), time.Duration(math.Round(m)), time.Duration(math.Round(unit)), nil}
 	t.notes = append(t.notes, fmt.Sprintf("%d delays were read as %s: one way from %v to %v, with a median of %v", len(delays), what, at(0), at(1), at(0.5)))
 	if ascending {
 		t.notes = append(t.notes, "the delays stand in ascending order: are they the times at which something was measured?")
@@ -65,13 +63,13 @@ func readTrace(r io.Reader) (t traced, err error) {
 	return t, nil
 }
 
-// fewTimes is how many delays may stand in ascending order by chance.
-const fewTimes = 10
+// minSuspiciousSorted is the number of delays from which ascending order is unlikely to be chance.
+const minSuspiciousSorted = 10
 
-// meanBetween returns the mean of the i-th of traceSize equal parts of the sorted delays. Each
+// partMean returns the mean of the i-th of traceSize equal parts of the sorted delays. Each
 // delay counts as a stretch of equal length, so that parts can share one if there are fewer delays
 // than parts.
-func meanBetween(sorted []float64, i int) float64 {
+func partMean(sorted []float64, i int) float64 {
 	n := float64(len(sorted))
 	from, to := float64(i)*n/traceSize, float64(i+1)*n/traceSize
 	sum := 0.
@@ -81,7 +79,7 @@ func meanBetween(sorted []float64, i int) float64 {
 	return sum / (to - from)
 }
 
-// readDelays returns the delays one way in nanoseconds, and what stands in the file: "one-way" or "rtt".
+// readDelays returns the one-way delays in nanoseconds, and what the file holds: "one-way" or "rtt".
 func readDelays(r io.Reader) (delays []float64, what string, err error) {
 	b, err := io.ReadAll(r)
 	if err != nil {
@@ -129,7 +127,7 @@ func readDelays(r io.Reader) (delays []float64, what string, err error) {
 func delayColumn(t *table.Table) (column int, what, unit string, below []table.Row, err error) {
 	rows := t.Rows
 	head := -1 // the last row that names delays: those above it are titles
-	for at, row := range rows[:min(len(rows), mostTitles)] {
+	for at, row := range rows[:min(len(rows), maxTitleRows)] {
 		if len(delayColumns(row)) > 0 {
 			head = at
 		}
@@ -174,8 +172,8 @@ func delayKind(name string) string {
 	return ""
 }
 
-// mostTitles bounds how many rows may precede the one that names the columns.
-const mostTitles = 20
+// maxTitleRows bounds how many rows may precede the one that names the columns.
+const maxTitleRows = 20
 
 // parseDelay reads "12.3ms", or "12.3" in the unit, which is milliseconds where it is "".
 func parseDelay(text, unit string) (float64, error) {

@@ -11,15 +11,15 @@ import (
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
-// The parts of a shape in words are those that the flags of a topology set, in the same units. The
-// latency is called delay there, as shapes print it so; both are understood.
+// In its text form, a shape has the same parts and units as the flags of a topology. The latency is called delay there,
+// as Shape.String prints it; both names are accepted.
 const (
 	flagLatency = "latency"
 	wordLatency = "delay"
 	wordCut     = "cut"
 )
 
-// ShapeParts returns the names of the parts of a shape in words.
+// ShapeParts returns the sorted names of the impairments that ParseShape accepts.
 func ShapeParts() (names []string) {
 	NewFlags(0).Set.VisitAll(func(f *pflag.Flag) {
 		names = append(names, strings.ReplaceAll(f.Name, flagLatency, wordLatency))
@@ -28,8 +28,8 @@ func ShapeParts() (names []string) {
 	return names
 }
 
-// ParseShape makes a shape of words such as delay=50ms and loss=5, or of cut alone. What they do not
-// name is left alone.
+// ParseShape parses arguments such as delay=50ms and loss=5, or the single argument cut. Impairments that are not named
+// are zero.
 func ParseShape(words []string) (Shape, error) {
 	if len(words) == 1 && words[0] == wordCut {
 		return Shape{Cut: true}, nil
@@ -50,17 +50,17 @@ func ParseShape(words []string) (Shape, error) {
 		part.Changed = true
 	}
 	if err := parts.Validate(); err != nil {
-		return Shape{}, inWords(err)
+		return Shape{}, renameLatency(err)
 	}
 	shape, err := parts.Shape()
 	if err != nil {
-		return Shape{}, inWords(err)
+		return Shape{}, renameLatency(err)
 	}
 	return shape, nil
 }
 
-// inWords words an error about a part as it is named in words.
-func inWords(err error) error {
+// renameLatency replaces "latency" with "delay" in an error, to match the names that ParseShape documents.
+func renameLatency(err error) error {
 	return errors.New(strings.ReplaceAll(err.Error(), flagLatency, wordLatency))
 }
 
@@ -71,8 +71,8 @@ func (s Shape) Words() string {
 	}
 	f := NewFlags(0)
 	f.latency, f.jitter.time, f.spread.Distribution = s.Delay, s.Jitter, s.Distribution
-	if s.Distribution.String() == strings.TrimSuffix(trace, ":") { // such a table has its own latency and jitter
-		f.spread.traced = traced{Distribution: s.Distribution, mean: s.Delay, jitter: s.Jitter}
+	if s.Distribution.String() == strings.TrimSuffix(tracePrefix, ":") { // such a table has its own latency and jitter
+		f.spread.delayTrace = delayTrace{Distribution: s.Distribution, mean: s.Delay, jitter: s.Jitter}
 	}
 	f.loss, f.duplicate, f.corrupt, f.reorder = s.Loss, s.Duplicate, s.Corrupt, s.Reorder
 	f.correlation = correlationValue(s.Correlation)
