@@ -38,13 +38,13 @@ type Fabric struct {
 
 var _ link.Fabric = (*Fabric)(nil)
 
-// anywhere stands for an unknown destination; see Counters.
-const anywhere = "*"
+// unknownDestination stands for an unknown destination; see Counters.
+const unknownDestination = "*"
 
 // Bounds on steps that are immediate unless something is badly wrong.
 const (
-	startTime = 20 * time.Second
-	closeTime = 10 * time.Second
+	startTimeout = 20 * time.Second
+	closeTimeout = 10 * time.Second
 )
 
 // Start starts a switch in the hub and returns when it is ready. The switch writes its errors to
@@ -84,7 +84,7 @@ func start(hub *host.Host, seed uint64, log io.Writer) (*Fabric, error) {
 	ready := make(chan reply, 1)
 	f.pending[0] = ready
 	go f.listen()
-	ctx, cancel := context.WithTimeout(context.Background(), startTime)
+	ctx, cancel := context.WithTimeout(context.Background(), startTimeout)
 	defer cancel()
 	first, err := f.await(ctx, ready)
 	if err != nil {
@@ -136,7 +136,7 @@ func (f *Fabric) listen() {
 func (f *Fabric) exitError() error {
 	select {
 	case <-f.process.Done():
-	case <-time.After(closeTime):
+	case <-time.After(closeTimeout):
 		f.process.Kill()
 	}
 	err := f.process.Err()
@@ -160,8 +160,8 @@ func (f *Fabric) Err() error {
 	return f.err
 }
 
-// ask sends the request and waits for its reply.
-func (f *Fabric) ask(ctx context.Context, q request) (reply, error) {
+// roundTrip sends the request and waits for its reply.
+func (f *Fabric) roundTrip(ctx context.Context, q request) (reply, error) {
 	answer := make(chan reply, 1)
 	f.mu.Lock()
 	f.last++
@@ -203,7 +203,7 @@ func (f *Fabric) Attach(ctx context.Context, ports []host.Port) error {
 	if len(ports) == 0 {
 		return nil
 	}
-	if _, err := f.ask(ctx, request{Attach: ports}); err != nil {
+	if _, err := f.roundTrip(ctx, request{Attach: ports}); err != nil {
 		return fmt.Errorf("attach hosts: %w", err)
 	}
 	return nil
@@ -214,7 +214,7 @@ func (f *Fabric) Apply(ctx context.Context, m link.Matrix) error {
 	if len(m) == 0 {
 		return nil
 	}
-	if _, err := f.ask(ctx, request{Apply: m}); err != nil {
+	if _, err := f.roundTrip(ctx, request{Apply: m}); err != nil {
 		return fmt.Errorf("apply shapes: %w", err)
 	}
 	return nil
@@ -224,7 +224,7 @@ func (f *Fabric) Apply(ctx context.Context, m link.Matrix) error {
 // the kernel dropped before the switch could read their destination are counted as Overflow of a
 // path from their host to "*".
 func (f *Fabric) Counters(ctx context.Context) (map[link.Path]link.Counters, error) {
-	a, err := f.ask(ctx, request{Counters: true})
+	a, err := f.roundTrip(ctx, request{Counters: true})
 	if err != nil {
 		return nil, fmt.Errorf("read counters: %w", err)
 	}
@@ -234,7 +234,7 @@ func (f *Fabric) Counters(ctx context.Context) (map[link.Path]link.Counters, err
 // Lateness returns how long after their due time packets were delivered. On a path without delay a
 // packet is due when the kernel received it from its host.
 func (f *Fabric) Lateness(ctx context.Context) (link.Lateness, error) {
-	a, err := f.ask(ctx, request{Lateness: true})
+	a, err := f.roundTrip(ctx, request{Lateness: true})
 	if err != nil {
 		return link.Lateness{}, fmt.Errorf("read lateness: %w", err)
 	}
@@ -245,7 +245,7 @@ func (f *Fabric) Lateness(ctx context.Context) (link.Lateness, error) {
 // since the last call, and how many more were omitted for lack of room; see link.Drop. Packets sent into a cut, or
 // dropped by the kernel or by the receiving host, are not included.
 func (f *Fabric) Drops(ctx context.Context) (drops []link.Drop, omitted uint64, err error) {
-	a, err := f.ask(ctx, request{Drops: true})
+	a, err := f.roundTrip(ctx, request{Drops: true})
 	if err != nil {
 		return nil, 0, fmt.Errorf("read drops: %w", err)
 	}
@@ -277,7 +277,7 @@ func (f *Fabric) Close() error {
 	f.control.(*net.UnixConn).CloseWrite() // the switch may have closed it already
 	select {
 	case <-f.done:
-	case <-time.After(closeTime):
+	case <-time.After(closeTimeout):
 		f.process.Kill() // and listen notices
 		<-f.done
 	}

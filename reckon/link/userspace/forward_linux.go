@@ -10,8 +10,8 @@ func (s *vswitch) receive(p *port) int {
 	}
 	now := s.clock.now()
 	if n > 0 {
-		if now-s.arrived < s.patience { // the next one will come as soon
-			s.rest = now + s.patience
+		if now-s.arrived < s.readDelay { // the next one will come as soon
+			s.batchUntil = now + s.readDelay
 		}
 		s.arrived = now
 	}
@@ -52,27 +52,27 @@ func (s *vswitch) dispatch(p *path, to *port, t superframe, f []byte, arrival in
 		p.counters.Cut += uint64(t.segments)
 	case p.perPacket():
 		s.dispatchSegments(p, to, t, f, arrival)
-	case !p.waits():
+	case !p.queuesPackets():
 		s.send(p, to, f, uint64(t.segments), arrival)
 	default:
 		s.forward(p, to, t, f, 0, t.segments, arrival)
 	}
 }
 
-// dispatchSegments draws which wire packets are lost; those above the path's MTU are, without a draw. Survivors stay together, unless the shape
-// treats each packet independently.
+// dispatchSegments draws which wire packets are lost. Packets above the path's MTU are lost without a draw. Survivors
+// stay together, unless the shape treats each packet independently.
 func (s *vswitch) dispatchSegments(p *path, to *port, t superframe, f []byte, arrival int64) {
 	run, independent := 0, p.independent() // run is where the survivors not yet passed on begin
 	for i := range t.segments {
-		large := p.refuses(t.packet(f, i))
+		large := p.exceedsMTU(t.packet(f, i))
 		switch {
-		case large || p.lost():
+		case large || p.drawLoss():
 			p.counters.Lost++
 			p.large += uint64(btoi(large))
 			s.forward(p, to, t, f, run, i, arrival)
 		case independent:
 			s.forward(p, to, t, f, i, i+1, arrival)
-			if p.duplicated() {
+			if p.drawDuplicate() {
 				p.counters.Duplicated++
 				s.forward(p, to, t, f, i, i+1, arrival)
 			}
@@ -85,7 +85,7 @@ func (s *vswitch) dispatchSegments(p *path, to *port, t superframe, f []byte, ar
 }
 
 // forward passes on the segments [from, end) of f, if there are any, at once or through the queue.
-// Each call draws anew whether the packet is corrupted and how long it is delayed.
+// Each call draws again whether the packet is corrupted and how long it is delayed.
 func (s *vswitch) forward(p *path, to *port, t superframe, f []byte, from, end int, arrival int64) {
 	if from >= end {
 		return
@@ -97,12 +97,12 @@ func (s *vswitch) forward(p *path, to *port, t superframe, f []byte, from, end i
 	} else {
 		t.extract(x.frame, f, from, end)
 	}
-	if bit, ok := p.corrupted(bitsBeyondIP(x.frame)); ok {
+	if bit, ok := p.drawCorruption(bitsBeyondIP(x.frame)); ok {
 		p.counters.Corrupted++
 		completeChecksum(x.frame)
 		flip(x.frame, bit)
 	}
-	if p.waits() {
+	if p.queuesPackets() {
 		s.enqueue(x, arrival)
 		return
 	}
@@ -112,13 +112,13 @@ func (s *vswitch) forward(p *path, to *port, t superframe, f []byte, from, end i
 
 // enqueue queues the packet until it is due, or drops it if the queue is full.
 func (s *vswitch) enqueue(x *packet, arrival int64) {
-	p, size := x.path, classes[x.class]
+	p, size := x.path, sizeClasses[x.class]
 	if !p.hasRoom(x.wire, size) || s.held+size > maxHeldAll {
 		p.counters.Overflow += x.wire
 		s.pool.put(x)
 		return
 	}
-	due, overtakes := p.due(arrival, len(x.frame)-ipAt)
+	due, overtakes := p.dueTime(arrival, len(x.frame)-ipAt)
 	if overtakes {
 		p.counters.Reordered++
 		s.send(p, s.ports[p.to], x.frame, x.wire, due)
@@ -134,8 +134,8 @@ func (s *vswitch) enqueue(x *packet, arrival int64) {
 // release subtracts a packet that has left the queue from the counts, and returns it to the pool.
 func (s *vswitch) release(x *packet) {
 	x.path.queued -= int(x.wire)
-	x.path.held -= classes[x.class]
-	s.held -= classes[x.class]
+	x.path.held -= sizeClasses[x.class]
+	s.held -= sizeClasses[x.class]
 	s.pool.put(x)
 }
 

@@ -45,18 +45,18 @@ func (p *path) reshape(s link.Shape) {
 	p.shape, p.table, p.limit = s, s.Distribution.Table(), s.QueueLimit()
 }
 
-// lost draws whether a wire packet is lost. Chances that the shape does not have are not drawn.
-func (p *path) lost() bool {
+// drawLoss draws whether a wire packet is lost. Chances that the shape does not have are not drawn.
+func (p *path) drawLoss() bool {
 	single := p.draws.chance(&p.draws.loss, "loss", p.shape.Loss, p.shape.Correlation.Loss)
-	return p.lostInBurst() || single // both are drawn, so that neither shifts the other
+	return p.drawBurstLoss() || single // both are drawn, so that neither shifts the other
 }
 
-// refuses reports whether a wire packet is larger than the path lets through.
-func (p *path) refuses(bytes int) bool { return p.shape.MTU > 0 && bytes > p.shape.MTU }
+// exceedsMTU reports whether a wire packet is larger than the path lets through.
+func (p *path) exceedsMTU(bytes int) bool { return p.shape.MTU > 0 && bytes > p.shape.MTU }
 
-// lostInBurst draws twice for each packet: whether it is lost in the current state, and whether it
+// drawBurstLoss draws twice for each packet: whether it is lost in the current state, and whether it
 // changes the state.
-func (p *path) lostInBurst() bool {
+func (p *path) drawBurstLoss() bool {
 	b := p.shape.Burst
 	if b == (link.Burst{}) {
 		return false
@@ -73,22 +73,22 @@ func (p *path) lostInBurst() bool {
 	return lost
 }
 
-func (p *path) duplicated() bool {
+func (p *path) drawDuplicate() bool {
 	return p.draws.chance(&p.draws.duplicate, "duplicate", p.shape.Duplicate, p.shape.Correlation.Duplicate)
 }
 
-// corrupted draws whether a packet has a bit flipped, and which of its n bits after the IP header.
-func (p *path) corrupted(n int) (bit int, ok bool) {
+// drawCorruption draws whether a packet has a bit flipped, and which of its n bits after the IP header.
+func (p *path) drawCorruption(n int) (bit int, ok bool) {
 	if n == 0 || !p.draws.chance(&p.draws.corrupt, "corrupt", p.shape.Corrupt, p.shape.Correlation.Corrupt) {
 		return 0, false
 	}
 	return p.draws.corrupt.rng.IntN(n), true
 }
 
-// due returns when a packet of the given size that arrived at the given time leaves; the caller
+// dueTime returns when a packet of the given size that arrived at the given time leaves; the caller
 // must queue it. Without jitter packets leave in the order in which they were read, even if the
 // kernel's timestamps are out of order. A packet that overtakes others is due at once.
-func (p *path) due(arrival int64, bytes int) (due int64, overtakes bool) {
+func (p *path) dueTime(arrival int64, bytes int) (due int64, overtakes bool) {
 	if p.draws.chance(&p.draws.reorder, "reorder", p.shape.Reorder, p.shape.Correlation.Reorder) {
 		return arrival, true
 	}
@@ -105,12 +105,12 @@ func (p *path) due(arrival int64, bytes int) (due int64, overtakes bool) {
 			return t, false
 		}
 	}
-	p.last = max(p.last, t) + p.transmission(bytes)
+	p.last = max(p.last, t) + p.transmissionTime(bytes)
 	return p.last, false
 }
 
-// transmission returns how long sending the bytes takes at the path's rate, in nanoseconds.
-func (p *path) transmission(bytes int) int64 {
+// transmissionTime returns how long sending the bytes takes at the path's rate, in nanoseconds.
+func (p *path) transmissionTime(bytes int) int64 {
 	if p.shape.Rate == 0 {
 		return 0
 	}
@@ -122,22 +122,24 @@ func (p *path) hasRoom(wire uint64, size int) bool {
 	return p.queued+int(wire) <= p.limit && p.held+size <= maxHeld
 }
 
-// waits reports whether the path's packets are queued at all.
-func (p *path) waits() bool { return p.shape.Delay > 0 || p.shape.Jitter > 0 || p.shape.Rate > 0 }
+// queuesPackets reports whether the path's packets are queued at all.
+func (p *path) queuesPackets() bool {
+	return p.shape.Delay > 0 || p.shape.Jitter > 0 || p.shape.Rate > 0
+}
 
-// maxPatience bounds how long a packet may remain unread, and with it how many the kernel has to keep.
-const maxPatience = int64(time.Millisecond)
+// readDelayLimit bounds how long a packet may remain unread, and with it how many the kernel has to keep.
+const readDelayLimit = int64(time.Millisecond)
 
-// patience returns how long a packet may remain unread without leaving late: the kernel notes when it
+// maxReadDelay returns how long a packet may remain unread without leaving late: the kernel notes when it
 // arrives, and its delay counts from then.
-func (p *path) patience() int64 {
+func (p *path) maxReadDelay() int64 {
 	switch s := &p.shape; {
 	case s.Cut:
-		return maxPatience
+		return readDelayLimit
 	case s.Jitter > 0 || s.Reorder > 0: // it may be due at once
 		return 0
 	default:
-		return min(int64(s.Delay)/4, maxPatience)
+		return min(int64(s.Delay)/4, readDelayLimit)
 	}
 }
 

@@ -20,7 +20,7 @@ func TestBurst(t *testing.T) {
 	p := testPath(link.Shape{Burst: b})
 	lost, bursts, before := 0, 0, false
 	for range n {
-		l := p.lost()
+		l := p.drawLoss()
 		if l {
 			lost++
 		}
@@ -43,12 +43,12 @@ func TestChancesAreIndependent(t *testing.T) {
 	plain := testPath(link.Shape{Loss: 0.1})
 	busy := testPath(link.Shape{Loss: 0.1, Burst: link.Burst{P: 0.01, R: 0.5, Bad: 1e-9}, Duplicate: 0.5, Corrupt: 0.5, Delay: 10, Jitter: 5, Reorder: 0.5})
 	for i := range 10_000 {
-		if plain.lost() != busy.lost() {
+		if plain.drawLoss() != busy.drawLoss() {
 			t.Fatalf("packet %d: its loss depends on other chances", i)
 		}
-		busy.duplicated()
-		busy.corrupted(100)
-		busy.due(int64(i), 100)
+		busy.drawDuplicate()
+		busy.drawCorruption(100)
+		busy.dueTime(int64(i), 100)
 	}
 }
 
@@ -58,16 +58,16 @@ func TestChances(t *testing.T) {
 		p := testPath(link.Shape{Duplicate: chance, Corrupt: chance, Reorder: chance, Delay: 100})
 		var twice, corrupt, overtook int
 		for range n {
-			if p.duplicated() {
+			if p.drawDuplicate() {
 				twice++
 			}
-			if bit, ok := p.corrupted(8); ok {
+			if bit, ok := p.drawCorruption(8); ok {
 				corrupt++
 				if bit < 0 || bit > 7 {
 					t.Fatalf("bit %d of 8", bit)
 				}
 			}
-			due, overtakes := p.due(1000, 100)
+			due, overtakes := p.dueTime(1000, 100)
 			if overtakes {
 				overtook++
 			}
@@ -79,7 +79,7 @@ func TestChances(t *testing.T) {
 			t.Errorf("at %v of %d: duplicated %d, corrupted %d, overtook %d", chance, n, twice, corrupt, overtook)
 		}
 	}
-	if _, ok := testPath(link.Shape{Corrupt: 1}).corrupted(0); ok {
+	if _, ok := testPath(link.Shape{Corrupt: 1}).drawCorruption(0); ok {
 		t.Error("a bit of nothing was flipped")
 	}
 }
@@ -98,17 +98,17 @@ func TestDueWithRate(t *testing.T) {
 		{500, 1, 601},
 		{400, 1, 602}, // never before those that came earlier
 	} {
-		if got, _ := p.due(tt.arrival, tt.bytes); got != tt.want {
+		if got, _ := p.dueTime(tt.arrival, tt.bytes); got != tt.want {
 			t.Errorf("%d bytes at %d: due at %d, want %d", tt.bytes, tt.arrival, got, tt.want)
 		}
 	}
 	p.reshape(link.Shape{Delay: 100, Rate: 16e9, Loss: 0.1})
-	if got, _ := p.due(400, 2); got != 603 {
+	if got, _ := p.dueTime(400, 2); got != 603 {
 		t.Errorf("a faster wire: due at %d, want 603", got)
 	}
 	p.reshape(link.Shape{Rate: 8e9, Cut: true})
 	p.reshape(link.Shape{Rate: 8e9})
-	if got, _ := p.due(400, 2); got != 402 {
+	if got, _ := p.dueTime(400, 2); got != 402 {
 		t.Errorf("what the cut dropped still takes its turn: due at %d, want 402", got)
 	}
 }
@@ -118,7 +118,7 @@ func TestJitterWithRateKeepsOrder(t *testing.T) {
 	p := testPath(link.Shape{Delay: 10 * time.Millisecond, Jitter: 5 * time.Millisecond, Rate: 1e9})
 	last := int64(0)
 	for i := range int64(1000) {
-		due, _ := p.due(i, 100)
+		due, _ := p.dueTime(i, 100)
 		if due < last+800 {
 			t.Fatalf("due at %d, after %d", due, last)
 		}
@@ -131,7 +131,7 @@ func TestDelayIsNeverNegative(t *testing.T) {
 	p := testPath(link.Shape{Delay: 1000, Jitter: 5000, Distribution: link.Normal})
 	early := 0
 	for range 1000 {
-		switch due, _ := p.due(7, 100); {
+		switch due, _ := p.dueTime(7, 100); {
 		case due < 7:
 			t.Fatalf("due at %d", due)
 		case due == 7:
@@ -166,11 +166,11 @@ func TestPatience(t *testing.T) {
 		{link.Shape{Cut: true}, ms},
 	} {
 		p := testPath(c.shape)
-		if got := p.patience(); got != int64(c.want) {
+		if got := p.maxReadDelay(); got != int64(c.want) {
 			t.Errorf("%v: %v, want %v", c.shape, time.Duration(got), c.want)
 		}
 		for range 1000 {
-			if due, overtakes := p.due(1e9, 100); !c.shape.Cut && (overtakes && p.patience() > 0 || due < 1e9+p.patience()) {
+			if due, overtakes := p.dueTime(1e9, 100); !c.shape.Cut && (overtakes && p.maxReadDelay() > 0 || due < 1e9+p.maxReadDelay()) {
 				t.Fatalf("%v: a packet is due %v after it arrived", c.shape, time.Duration(due-1e9))
 			}
 		}

@@ -1,19 +1,19 @@
 package userspace
 
-// classes are the sizes of packet buffers: a wire packet, and super-frames of some sizes.
-var classes = [...]int{2 << 10, 4 << 10, 8 << 10, 16 << 10, 32 << 10, 48 << 10, maxFrame}
+// sizeClasses are the sizes of packet buffers: a wire packet, and super-frames of some sizes.
+var sizeClasses = [...]int{2 << 10, 4 << 10, 8 << 10, 16 << 10, 32 << 10, 48 << 10, maxFrame}
 
 // maxFrame bounds the frames that a veth delivers, offload header included, with room to spare.
 const maxFrame = 72 << 10
 
 // A pool keeps unused packets, so that handling a packet allocates nothing. It grows to the largest
 // size that the queue has had.
-type pool struct{ free [len(classes)][]*packet }
+type pool struct{ free [len(sizeClasses)][]*packet }
 
 // get returns a packet with room for n bytes, at most maxFrame.
 func (p *pool) get(n int) *packet {
 	c := 0
-	for classes[c] < n {
+	for sizeClasses[c] < n {
 		c++
 	}
 	if free := p.free[c]; len(free) > 0 {
@@ -22,7 +22,7 @@ func (p *pool) get(n int) *packet {
 		x.frame = x.frame[:n]
 		return x
 	}
-	return &packet{frame: make([]byte, n, classes[c]), class: c}
+	return &packet{frame: make([]byte, n, sizeClasses[c]), class: c}
 }
 
 func (p *pool) put(x *packet) {

@@ -46,7 +46,7 @@ func (s *vswitch) attach(ports []host.Port) error {
 		return nil
 	}()
 	if err == nil {
-		s.patience = s.leastPatience()
+		s.readDelay = s.minReadDelay()
 		return nil
 	}
 	for _, p := range added {
@@ -97,22 +97,22 @@ func (s *vswitch) apply(m link.Matrix) error {
 	cuts := false
 	for name, shape := range m {
 		p := s.path(s.byName[name.From], s.byName[name.To])
-		before := p.waits()
+		before := p.queuesPackets()
 		p.reshape(shape)
-		s.delaying += btoi(p.waits()) - btoi(before)
+		s.delaying += btoi(p.queuesPackets()) - btoi(before)
 		cuts = cuts || shape.Cut
 	}
 	if cuts {
 		s.dropCut()
 	}
 	s.setRealtime(s.delaying > 0)
-	s.patience = s.leastPatience()
+	s.readDelay = s.minReadDelay()
 	return nil
 }
 
-// leastPatience returns how long any packet may remain unread.
-func (s *vswitch) leastPatience() int64 {
-	least := maxPatience
+// minReadDelay returns how long any packet may remain unread.
+func (s *vswitch) minReadDelay() int64 {
+	least := readDelayLimit
 	for _, from := range s.ports {
 		for _, to := range s.ports {
 			switch {
@@ -120,7 +120,7 @@ func (s *vswitch) leastPatience() int64 {
 			case to.index >= len(from.paths) || from.paths[to.index] == nil:
 				return 0 // which does not delay
 			default:
-				least = min(least, from.paths[to.index].patience())
+				least = min(least, from.paths[to.index].maxReadDelay())
 			}
 		}
 	}

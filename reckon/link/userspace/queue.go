@@ -22,7 +22,7 @@ type entry struct {
 }
 
 func (a *entry) before(b *entry) bool {
-	return a.due < b.due || a.due == b.due && a.seq < b.seq
+	return a.due < b.due || (a.due == b.due && a.seq < b.seq)
 }
 
 func (q *queue) len() int { return len(q.heap) }

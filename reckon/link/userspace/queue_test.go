@@ -128,16 +128,16 @@ func TestDueWithoutJitter(t *testing.T) {
 		{103, 115}, // the kernel's timestamps are out of order; the packets are not
 		{200, 210},
 	} {
-		if got, _ := p.due(tt.arrival, 1500); got != tt.want {
+		if got, _ := p.dueTime(tt.arrival, 1500); got != tt.want {
 			t.Errorf("arrived at %d, due at %d, want %d", tt.arrival, got, tt.want)
 		}
 	}
 	p.reshape(link.Shape{Delay: 10})
-	if got, _ := p.due(190, 1500); got != 210 {
+	if got, _ := p.dueTime(190, 1500); got != 210 {
 		t.Errorf("the same shape again: due at %d, want 210", got)
 	}
 	p.reshape(link.Shape{Delay: 1}) // what is under way holds nobody back
-	if got, _ := p.due(190, 1500); got != 191 {
+	if got, _ := p.dueTime(190, 1500); got != 191 {
 		t.Errorf("another shape: due at %d, want 191", got)
 	}
 	if p.draws.jitter.rng != nil || p.draws.reorder.rng != nil {
@@ -152,7 +152,7 @@ func TestDueWithJitter(t *testing.T) {
 	var sum, low, high float64
 	low = math.Inf(1)
 	for range n {
-		due, _ := p.due(0, 1500)
+		due, _ := p.dueTime(0, 1500)
 		x := float64(due)
 		sum, low, high = sum+x, min(low, x), max(high, x)
 	}
@@ -175,11 +175,11 @@ func TestLossDraws(t *testing.T) {
 		other := pathOf(p.name.Back(), link.Shape{Loss: loss})
 		lost, same := 0, true
 		for range n {
-			a := p.lost()
-			if a != q.lost() {
+			a := p.drawLoss()
+			if a != q.drawLoss() {
 				t.Fatal("the same seed and path draw differently")
 			}
-			same = same && a == other.lost()
+			same = same && a == other.drawLoss()
 			if a {
 				lost++
 			}
@@ -197,7 +197,7 @@ func TestPool(t *testing.T) {
 	var p pool
 	for _, n := range []int{1, 2048, 2049, 65560, maxFrame} {
 		x := p.get(n)
-		if len(x.frame) != n || cap(x.frame) != classes[x.class] {
+		if len(x.frame) != n || cap(x.frame) != sizeClasses[x.class] {
 			t.Errorf("%d bytes: %d of %d in class %d", n, len(x.frame), cap(x.frame), x.class)
 		}
 		p.put(x)

@@ -19,7 +19,7 @@ const bufferSize = 32 << 20
 
 func openSocket(p host.Port) (*socket, error) {
 	// Protocol 0 receives nothing yet. Binding a socket that already receives would wait for every
-	// processor.
+	// CPU.
 	fd, err := unix.Socket(unix.AF_PACKET, unix.SOCK_RAW|unix.SOCK_CLOEXEC|unix.SOCK_NONBLOCK, 0)
 	if err != nil {
 		return nil, fmt.Errorf("open a packet socket: %w", err)

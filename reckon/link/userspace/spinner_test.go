@@ -64,14 +64,14 @@ func TestOneProcessorDoesNotSpin(t *testing.T) {
 // While others want the processors nothing is spun, and soon after it is again.
 func TestWantedProcessorsAreLeftAlone(t *testing.T) {
 	p := spinner{credit: maxCredit}
-	for now := lookEvery; now < 200*lookEvery; now += lookEvery {
-		if !p.shouldLook(now) {
+	for now := sampleInterval; now < 200*sampleInterval; now += sampleInterval {
+		if !p.shouldSample(now) {
 			t.Fatalf("does not look at %d us", now/us)
 		}
-		crowded := now < 100*lookEvery && now/lookEvery%7 == 1 // seen now and then
-		p.look(now, crowded)
+		crowded := now < 100*sampleInterval && now/sampleInterval%7 == 1 // seen now and then
+		p.recordSample(now, crowded)
 		spins := p.lead() > 0 || p.staysAwake(now, now)
-		if want := now >= 100*lookEvery+crowdedFor; spins != want && (want || now < 100*lookEvery) {
+		if want := now >= 100*sampleInterval+contentionBackoff; spins != want && (want || now < 100*sampleInterval) {
 			t.Fatalf("at %d us: spins %v", now/us, spins)
 		}
 	}
@@ -79,7 +79,7 @@ func TestWantedProcessorsAreLeftAlone(t *testing.T) {
 
 func TestReady(t *testing.T) {
 	for line, want := range map[string]int{"0.52 0.58 0.59 3/602 12345\n": 3, "12.00 1.00 0.10 17/1602 5\n": 17, "": 0} {
-		if got := ready([]byte(line)); got != want {
+		if got := runnableThreads([]byte(line)); got != want {
 			t.Errorf("%q: %d, want %d", line, got, want)
 		}
 	}

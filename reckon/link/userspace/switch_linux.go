@@ -30,23 +30,23 @@ type vswitch struct {
 	late     *hdrhistogram.Histogram
 	drops    drops
 	spinner  spinner
-	load     *load
+	load     *loadReader
 	arrived  int64 // when the last packet arrived
 	sent     int64 // when the last packet left
 
 	warmup *warmup
 
-	patience int64 // how long any packet may remain unread
-	rest     int64 // until when arrivals do not wake the switch
+	readDelay  int64 // how long any packet may remain unread
+	batchUntil int64 // until when arrivals do not wake the switch
 
-	reader *reader
-	epoll  int
-	calm   int // an epoll without the ports
-	timer  int
-	armed  int64 // when the timer fires; 0 if it was never set
-	wake   int   // eventfd
-	calls  chan func()
-	ended  bool
+	reader       *reader
+	epoll        int
+	epollNoPorts int // an epoll without the ports
+	timer        int
+	armed        int64 // when the timer fires; 0 if it was never set
+	wake         int   // eventfd
+	calls        chan func()
+	ended        bool
 }
 
 // Values of epoll's data for descriptors that do not belong to a port.
@@ -71,7 +71,7 @@ func newSwitch(seed uint64) (*vswitch, error) {
 	if s.epoll, err = unix.EpollCreate1(unix.EPOLL_CLOEXEC); err != nil {
 		return nil, fmt.Errorf("make an epoll: %w", err)
 	}
-	if s.calm, err = unix.EpollCreate1(unix.EPOLL_CLOEXEC); err != nil {
+	if s.epollNoPorts, err = unix.EpollCreate1(unix.EPOLL_CLOEXEC); err != nil {
 		return nil, fmt.Errorf("make an epoll: %w", err)
 	}
 	if s.timer, err = unix.TimerfdCreate(unix.CLOCK_MONOTONIC, unix.TFD_NONBLOCK|unix.TFD_CLOEXEC); err != nil {
@@ -84,7 +84,7 @@ func newSwitch(seed uint64) (*vswitch, error) {
 		return nil, err
 	}
 	// Edge-triggered, so nobody needs to read them.
-	for _, epoll := range []int{s.epoll, s.calm} {
+	for _, epoll := range []int{s.epoll, s.epollNoPorts} {
 		if err := watch(epoll, s.timer, timerEvent, unix.EPOLLIN|unix.EPOLLET); err != nil {
 			return nil, err
 		}
@@ -170,7 +170,7 @@ func (s *vswitch) counters() map[link.Path]link.Counters {
 			}
 		}
 		if from.drops += from.socket.drops(); from.drops > 0 {
-			m[link.Path{From: from.Name, To: anywhere}] = link.Counters{Packets: from.drops, Overflow: from.drops}
+			m[link.Path{From: from.Name, To: unknownDestination}] = link.Counters{Packets: from.drops, Overflow: from.drops}
 		}
 	}
 	return m

@@ -8,29 +8,28 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// wait returns when there may be something to do: a packet arrived, one is due, or a call was made. Where
-// packets come often and every path delays them, arrivals do not end it for a while, so that one wake-up
-// serves many.
+// wait returns when there may be work: a packet arrived, a packet is due, or a call was made. If packets are frequent
+// and every path delays them, it ignores arrivals for a while, so that one wake-up serves many.
 func (s *vswitch) wait(events []unix.EpollEvent) int {
 	now := s.clock.now()
 	s.spinner.earn(now)
-	if s.spinner.shouldLook(now) {
-		s.spinner.look(now, s.load.crowded())
+	if s.spinner.shouldSample(now) {
+		s.spinner.recordSample(now, s.load.cpusContended())
 	}
 	alarm, cold := s.wakeTime(now)
 	epoll := s.epoll
-	if now < s.rest {
-		epoll = s.calm
+	if now < s.batchUntil {
+		epoll = s.epollNoPorts
 	}
-	if alarm <= now || s.patience == 0 && s.spinner.staysAwake(now, s.arrived) {
+	if alarm <= now || (s.readDelay == 0 && s.spinner.staysAwake(now, s.arrived)) {
 		n := epollWait(epoll, events, 0)
 		if n == 0 {
 			s.spinner.spend(s.clock.now() - now)
 		}
 		return n
 	}
-	if epoll == s.calm && s.rest < alarm {
-		alarm, cold = s.rest, false
+	if epoll == s.epollNoPorts && s.batchUntil < alarm {
+		alarm, cold = s.batchUntil, false
 	}
 	if alarm < never {
 		s.arm(alarm)
@@ -52,8 +51,8 @@ func (s *vswitch) wakeTime(now int64) (at int64, cold bool) {
 		return never, false
 	}
 	at = s.queue.next() - s.spinner.lead()
-	if s.spinner.wanted() { // one wake-up for all that are due within 1/40 of the shortest delay
-		at += s.patience / 10
+	if s.spinner.contended() { // one wake-up for all that are due within 1/40 of the shortest delay
+		at += s.readDelay / 10
 	}
 	if cold = now-s.sent > coldAfter && s.spinner.canSpend(); cold {
 		at -= warmupTime
@@ -73,7 +72,7 @@ func (s *vswitch) onTimer(alarm int64, warm bool) {
 }
 
 // epollWait does not tell the Go runtime that it blocks. Returning through the runtime would cost
-// tens of microseconds whenever a packet is due. The other goroutines have a processor left, and
+// tens of microseconds whenever a packet is due. The other goroutines have a CPU left, and
 // the runtime's signals still interrupt the call.
 func epollWait(epoll int, events []unix.EpollEvent, timeout int) int {
 	n, _, errno := unix.RawSyscall6(unix.SYS_EPOLL_PWAIT, uintptr(epoll), uintptr(unsafe.Pointer(&events[0])), uintptr(len(events)), uintptr(timeout), 0, 0)
