@@ -104,25 +104,25 @@ func ingress(p *port) netlink.Qdisc {
 // Each filter has a priority of its own, by which it can be found again: one for each destination.
 // Those that let packets on to the switch come first.
 const (
-	detours   = 1
-	shortcuts = 1 << 14
+	detourPriority   = 1
+	shortcutPriority = 1 << 14
 )
 
 // shortcut returns the filter that hands packets of the path to the destination's cable.
 func shortcut(from, to *port) *netlink.U32 {
-	f := byDestination(from, to, shortcuts+to.index)
+	f := destinationFilter(from, to, shortcutPriority+to.index)
 	f.Actions = []netlink.Action{netlink.NewMirredAction(to.device)}
 	return f
 }
 
 // detour returns the filter that lets packets of the path pass on to the switch.
 func detour(from, to *port) *netlink.U32 {
-	f := byDestination(from, to, detours+to.index)
+	f := destinationFilter(from, to, detourPriority+to.index)
 	f.ClassId = netlink.MakeHandle(1, 1) // any: without one the next filter would be asked
 	return f
 }
 
-func byDestination(from, to *port, priority int) *netlink.U32 {
+func destinationFilter(from, to *port, priority int) *netlink.U32 {
 	a := to.Addr.As4()
 	return &netlink.U32{
 		FilterAttrs: netlink.FilterAttrs{
@@ -142,14 +142,14 @@ func (f *Fabric) Apply(ctx context.Context, m link.Matrix) error {
 	if err := f.Fabric.Apply(ctx, m); err != nil {
 		return err
 	}
-	if err := f.inHub(func(nl *netlink.Handle) error { return f.lead(nl, m) }); err != nil {
+	if err := f.inHub(func(nl *netlink.Handle) error { return f.routePaths(nl, m) }); err != nil {
 		return fmt.Errorf("apply shapes: %w", err)
 	}
 	return nil
 }
 
-// lead leads paths that have a shape through the switch, and others around it.
-func (f *Fabric) lead(nl *netlink.Handle, m link.Matrix) error {
+// routePaths routes paths that have a shape through the switch, and the others around it.
+func (f *Fabric) routePaths(nl *netlink.Handle, m link.Matrix) error {
 	for name, shape := range m {
 		shaped := shape != link.Shape{}
 		if f.shaped[name] == shaped {
@@ -184,14 +184,14 @@ func (f *Fabric) Counters(ctx context.Context) (map[link.Path]link.Counters, err
 	if m == nil {
 		m = map[link.Path]link.Counters{}
 	}
-	if err := f.inHub(func(nl *netlink.Handle) error { return f.count(nl, m) }); err != nil {
+	if err := f.inHub(func(nl *netlink.Handle) error { return f.addKernelCounters(nl, m) }); err != nil {
 		return nil, fmt.Errorf("read counters: %w", err)
 	}
 	return m, nil
 }
 
-// count adds the packets that the kernel carried.
-func (f *Fabric) count(nl *netlink.Handle, m map[link.Path]link.Counters) error {
+// addKernelCounters adds the packets that the kernel carried.
+func (f *Fabric) addKernelCounters(nl *netlink.Handle, m map[link.Path]link.Counters) error {
 	for _, from := range f.ports {
 		end := &netlink.GenericLink{LinkAttrs: netlink.LinkAttrs{Index: from.device}}
 		filters, err := nl.FilterList(end, netlink.HANDLE_MIN_INGRESS)
@@ -207,7 +207,7 @@ func (f *Fabric) count(nl *netlink.Handle, m map[link.Path]link.Counters) error 
 			if s.Packets == 0 {
 				continue
 			}
-			name := link.Path{From: from.Name, To: f.ports[int(u.Priority)-shortcuts].Name}
+			name := link.Path{From: from.Name, To: f.ports[int(u.Priority)-shortcutPriority].Name}
 			c := m[name]
 			c.Packets += uint64(s.Packets)
 			c.Bytes += s.Bytes
