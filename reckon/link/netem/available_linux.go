@@ -22,7 +22,7 @@ var ErrUnavailable = errors.New("no netem here")
 // tries everything in a temporary namespace, which takes some milliseconds, and needs a process
 // that may make hosts (host.ErrNotPermitted otherwise).
 func Available() error {
-	_, err := examine()
+	_, err := probeKernel()
 	return err
 }
 
@@ -32,7 +32,7 @@ type kernel struct {
 	seeded bool   // its netem takes a seed
 }
 
-func examine() (kernel, error) {
+func probeKernel() (kernel, error) {
 	k := kernel{name: kernelName()}
 	h, err := host.New("netem")
 	if err != nil {
@@ -44,15 +44,15 @@ func examine() (kernel, error) {
 		return k, err
 	}
 	defer t.close()
-	if k.seeded, err = try(h, t); err != nil {
+	if k.seeded, err = probeQueues(h, t); err != nil {
 		return k, fmt.Errorf("%w: %s %w; modprobe sch_netem sch_htb cls_u32, or run a kernel that has them; --links userspace works without", ErrUnavailable, k.name, err)
 	}
 	return k, nil
 }
 
-// try sends a packet along a path on the loopback device, and reports whether the path's queue
+// probeQueues sends a packet along a path on the loopback device, and reports whether the path's queue
 // accepted the seed.
-func try(h *host.Host, t *tc) (seeded bool, err error) {
+func probeQueues(h *host.Host, t *tc) (seeded bool, err error) {
 	const lo = 1
 	self := &port{Port: host.Port{Name: "n1", Addr: loopback}, device: lo}
 	if err := t.queue(create, place{lo, root, netlink.HANDLE_ROOT}, "htb", htbOptions()); err != nil {
@@ -70,22 +70,22 @@ func try(h *host.Host, t *tc) (seeded bool, err error) {
 	if err := t.queue(create, p.delayPlace(), "netem", q.options()); err != nil {
 		return false, fmt.Errorf("puts no netem queue into another (%w)", err)
 	}
-	if err := inside(h, func(nl *netlink.Handle) error { return nl.FilterAdd(bySource(self, lo, root, p.class().handle)) }); err != nil {
+	if err := withNetlink(h, func(nl *netlink.Handle) error { return nl.FilterAdd(sourceFilter(self, lo, root, p.class().handle)) }); err != nil {
 		return false, fmt.Errorf("has no cls_u32 (%w)", err)
 	}
 	s, err := t.readQueue(p.delayPlace())
 	if err != nil {
 		return false, fmt.Errorf("does not describe its queues (%w)", err)
 	}
-	return s.seed == q.seed, send(h)
+	return s.seed == q.seed, sendProbe(h)
 }
 
 var loopback = netip.AddrFrom4([4]byte{127, 0, 0, 1})
 
-// send sends a packet through the queues. Kernels before 6.13, and stable ones from before December
+// sendProbe sends a packet through the queues. Kernels before 6.13, and stable ones from before December
 // 2024, miscounted the packets of a queue inside a netem queue ("netem: account for backlog updates
 // from child qdisc"), and left them there.
-func send(h *host.Host) error {
+func sendProbe(h *host.Host) error {
 	return h.Do(func() error {
 		c, err := net.ListenUDP("udp4", &net.UDPAddr{IP: loopback.AsSlice()})
 		if err != nil {

@@ -52,7 +52,7 @@ func Start(hub *host.Host, seed uint64) (*Fabric, error) {
 }
 
 func start(hub *host.Host, seed uint64) (*Fabric, error) {
-	k, err := examine()
+	k, err := probeKernel()
 	if err != nil {
 		return nil, err
 	}
@@ -193,7 +193,7 @@ func (f *Fabric) setSegmentation(m link.Matrix, allow bool) error {
 	about := map[*port]int{} // by how much the number of paths that decide about each packet changes
 	for name, s := range m {
 		p := f.paths[name]
-		about[p.from] += count(perPacket(s)) - count(perPacket(p.shape))
+		about[p.from] += btoi(perPacket(s)) - btoi(perPacket(p.shape))
 	}
 	for p, more := range about {
 		wire := p.perPacketPaths+more > 0
@@ -207,7 +207,7 @@ func (f *Fabric) setSegmentation(m link.Matrix, allow bool) error {
 	return nil
 }
 
-func count(b bool) int {
+func btoi(b bool) int {
 	if b {
 		return 1
 	}

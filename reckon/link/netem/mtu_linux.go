@@ -15,17 +15,17 @@ const (
 	largeQueue = 0xC010
 )
 
-// byPath is the priority of the filter that selects a path's class: behind those of large packets, which have
-// one for each source, so that all of a path can be removed at once.
-const byPath = 0x4000
+// pathFilterPriority is the priority of the filter that selects a path's class. The filters for large packets come
+// first. They have one priority per source, so that all those of a path can be removed at once.
+const pathFilterPriority = 0x4000
 
 func (p *path) largePlace() place {
 	return place{device: p.to.device, handle: root | uint32(largeClass+p.from.index+1), parent: root}
 }
 
-// setMTU has packets above the shape's MTU dropped.
+// setMTU makes the path drop packets above the shape's MTU.
 func (f *Fabric) setMTU(p *path, s link.Shape) error {
-	if s.MTU == p.shape.MTU && !p.uncertain || s.MTU == 0 && !p.large {
+	if (s.MTU == p.shape.MTU && !p.uncertain) || (s.MTU == 0 && !p.large) {
 		return nil
 	}
 	if !p.large {
@@ -34,18 +34,18 @@ func (f *Fabric) setMTU(p *path, s link.Shape) error {
 		}
 		p.large = true
 		queue := place{device: p.to.device, handle: uint32(largeQueue+p.from.index) << 16, parent: p.largePlace().handle}
-		if err := f.tc.queue(create, queue, "pfifo", words(0)); err != nil {
+		if err := f.tc.queue(create, queue, "pfifo", encodeUint32s(0)); err != nil {
 			return fmt.Errorf("add a queue for large packets: %w", err)
 		}
 	}
-	return inside(f.hub, func(nl *netlink.Handle) error {
-		old := bySource(p.from, p.to.device, root, 0)
+	return withNetlink(f.hub, func(nl *netlink.Handle) error {
+		old := sourceFilter(p.from, p.to.device, root, 0)
 		old.Priority = uint16(p.from.index + 1)
 		if err := ignoreGone(nl.FilterDel(old)); err != nil {
 			return fmt.Errorf("remove the filters of large packets: %w", err)
 		}
-		for _, r := range above(s.MTU) {
-			filter := bySource(p.from, p.to.device, root, p.largePlace().handle)
+		for _, r := range lengthsAbove(s.MTU) {
+			filter := sourceFilter(p.from, p.to.device, root, p.largePlace().handle)
 			filter.Priority = old.Priority
 			filter.Sel.Keys = append(filter.Sel.Keys, netlink.TcU32Key{Mask: uint32(r.mask), Val: uint32(r.value), Off: 0}) // the length is in the second half of the header's first word
 			if err := nl.FilterAdd(filter); err != nil {
@@ -56,24 +56,24 @@ func (f *Fabric) setMTU(p *path, s link.Shape) error {
 	})
 }
 
-// A masked is the 16-bit numbers that are value once they are masked.
-type masked struct{ value, mask uint16 }
+// maskedValue matches the 16-bit numbers n for which n&mask == value.
+type maskedValue struct{ value, mask uint16 }
 
-// above returns all lengths above the MTU, as a filter can compare them; none where it is 0.
-func above(mtu int) (all []masked) {
+// lengthsAbove returns masks that together match all packet lengths above the MTU, or nil if the MTU is 0.
+func lengthsAbove(mtu int) (all []maskedValue) {
 	if mtu == 0 {
 		return nil
 	}
 	for from := mtu + 1; from < 1<<16; {
 		size := from & -from // the largest block that begins here
-		all = append(all, masked{uint16(from), uint16(1<<16 - size)})
+		all = append(all, maskedValue{uint16(from), uint16(1<<16 - size)})
 		from += size
 	}
 	return all
 }
 
-// tooLarge returns how many packets of the path were above its MTU.
-func (f *Fabric) tooLarge(p *path) (uint64, error) {
+// oversizeDrops returns how many packets of the path were above its MTU.
+func (f *Fabric) oversizeDrops(p *path) (uint64, error) {
 	if !p.large {
 		return 0, nil
 	}

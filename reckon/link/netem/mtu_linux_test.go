@@ -7,7 +7,7 @@ func TestLengthsAboveTheMTU(t *testing.T) {
 	for _, mtu := range []int{0, 68, 1279, 1280, 1400, 1499} {
 		for length := range 1 << 16 {
 			n := 0
-			for _, m := range above(mtu) {
+			for _, m := range lengthsAbove(mtu) {
 				if uint16(length)&m.mask == m.value {
 					n++
 				}

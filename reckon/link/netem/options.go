@@ -83,31 +83,31 @@ func (q queue) options() []byte {
 	if s.Reorder > 0 {
 		gap = 1 // every packet may overtake
 	}
-	b := words(0, q.limit, loss, gap, probability(s.Duplicate), 0) // latency and jitter follow in nanoseconds
-	b = attribute(b, attrLatency64, long(uint64(s.Delay)))
-	b = attribute(b, attrJitter64, long(uint64(s.Jitter)))
+	b := encodeUint32s(0, q.limit, loss, gap, probability(s.Duplicate), 0) // latency and jitter follow in nanoseconds
+	b = attribute(b, attrLatency64, encodeUint64(uint64(s.Delay)))
+	b = attribute(b, attrJitter64, encodeUint64(uint64(s.Jitter)))
 	if q.table != nil {
-		b = attribute(b, attrDelayDist, table(q.table))
+		b = attribute(b, attrDelayDist, encodeTable(q.table))
 	}
 	if s.Burst != (link.Burst{}) { // without the attribute the queue goes back to independent loss
 		b = attribute(b, attrLoss, attribute(nil, lossGilbertElliott, gemodel(s)))
 	}
 	c := s.Correlation
 	if q.correlated {
-		b = attribute(b, attrCorr, words(probability(c.Jitter), probability(c.Loss), probability(c.Duplicate)))
+		b = attribute(b, attrCorr, encodeUint32s(probability(c.Jitter), probability(c.Loss), probability(c.Duplicate)))
 	}
-	b = attribute(b, attrReorder, words(probability(s.Reorder), probability(c.Reorder)))
-	b = attribute(b, attrCorrupt, words(probability(s.Corrupt), probability(c.Corrupt)))
+	b = attribute(b, attrReorder, encodeUint32s(probability(s.Reorder), probability(c.Reorder)))
+	b = attribute(b, attrCorrupt, encodeUint32s(probability(s.Corrupt), probability(c.Corrupt)))
 	rate := s.Rate / 8
 	if s.Rate > 0 {
 		rate = max(rate, 1)
 	}
 	overhead := int32(-etherHeader)
-	b = attribute(b, attrRate, words(uint32(min(rate, math.MaxUint32)), uint32(overhead), 0, 0))
+	b = attribute(b, attrRate, encodeUint32s(uint32(min(rate, math.MaxUint32)), uint32(overhead), 0, 0))
 	if rate > math.MaxUint32 {
-		b = attribute(b, attrRate64, long(rate))
+		b = attribute(b, attrRate64, encodeUint64(rate))
 	}
-	return attribute(b, attrSeed, long(q.seed))
+	return attribute(b, attrSeed, encodeUint64(q.seed))
 }
 
 // gemodel returns struct tc_netem_gemodel. Its last two fields are the probabilities that a packet
@@ -116,7 +116,7 @@ func (q queue) options() []byte {
 func gemodel(s link.Shape) []byte {
 	either := func(a, b float64) float64 { return a + b*(1-a) }
 	bad, good := either(s.Burst.Bad, s.Loss), either(s.Burst.Good, s.Loss)
-	return words(probability(s.Burst.P), probability(s.Burst.R), probability(1-bad), probability(good))
+	return encodeUint32s(probability(s.Burst.P), probability(s.Burst.R), probability(1-bad), probability(good))
 }
 
 // probability returns p as the 32-bit number that netem compares a random number with.
@@ -124,9 +124,9 @@ func probability(p float64) uint32 {
 	return uint32(math.Round(p * math.MaxUint32))
 }
 
-// table returns a distribution's table as the kernel has it: 16-bit numbers in units of 1/8192 of
+// encodeTable returns a distribution's table as the kernel has it: 16-bit numbers in units of 1/8192 of
 // the jitter.
-func table(t link.Table) []byte {
+func encodeTable(t link.Table) []byte {
 	b := make([]byte, 0, 2*len(t))
 	for _, v := range t {
 		b = binary.NativeEndian.AppendUint16(b, uint16(v))
@@ -134,9 +134,9 @@ func table(t link.Table) []byte {
 	return b
 }
 
-// evenTable is the uniform distribution, for a queue that has had another: a queue's table cannot
+// uniformTable is the uniform distribution, for a queue that has had another: a queue's table cannot
 // be removed.
-func evenTable() link.Table {
+func uniformTable() link.Table {
 	t := make(link.Table, 4096)
 	for i := range t {
 		t[i] = int16(math.Round((2*(float64(i)+0.5)/float64(len(t)) - 1) * link.Scale))
@@ -156,18 +156,18 @@ const (
 // tc_htb_glob.
 func htbOptions() []byte {
 	const version, rateToQuantum = 3, 10
-	return attribute(nil, 2 /* TCA_HTB_INIT */, words(version, rateToQuantum, 0, 0, 0))
+	return attribute(nil, 2 /* TCA_HTB_INIT */, encodeUint32s(version, rateToQuantum, 0, 0, 0))
 }
 
 // classOptions returns the options of a path's class: struct tc_htb_opt, and the rates that do not
 // fit into it.
 func classOptions() []byte {
 	const ethernet = 1 << 8 // linklayer, in the second byte: no table of rates is needed
-	spec := words(ethernet, 0, math.MaxUint32)
-	opt := append(append(append([]byte{}, spec...), spec...), words(burst, burst, quantum, 0, 0)...)
+	spec := encodeUint32s(ethernet, 0, math.MaxUint32)
+	opt := append(append(append([]byte{}, spec...), spec...), encodeUint32s(burst, burst, quantum, 0, 0)...)
 	b := attribute(nil, 1 /* TCA_HTB_PARMS */, opt)
-	b = attribute(b, 6 /* TCA_HTB_RATE64 */, long(unlimited))
-	return attribute(b, 7 /* TCA_HTB_CEIL64 */, long(unlimited))
+	b = attribute(b, 6 /* TCA_HTB_RATE64 */, encodeUint64(unlimited))
+	return attribute(b, 7 /* TCA_HTB_CEIL64 */, encodeUint64(unlimited))
 }
 
 // attribute appends a netlink attribute (netlink(7), struct nlattr).
@@ -181,11 +181,11 @@ func attribute(b []byte, kind uint16, data []byte) []byte {
 	return b
 }
 
-func words(ws ...uint32) (b []byte) {
+func encodeUint32s(ws ...uint32) (b []byte) {
 	for _, w := range ws {
 		b = binary.NativeEndian.AppendUint32(b, w)
 	}
 	return b
 }
 
-func long(v uint64) []byte { return binary.NativeEndian.AppendUint64(nil, v) }
+func encodeUint64(v uint64) []byte { return binary.NativeEndian.AppendUint64(nil, v) }

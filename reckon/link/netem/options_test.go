@@ -157,7 +157,7 @@ func TestPerPacket(t *testing.T) {
 
 // The uniform distribution's table is even over [-1, 1].
 func TestEvenTable(t *testing.T) {
-	table, sum := evenTable(), 0
+	table, sum := uniformTable(), 0
 	for _, v := range table {
 		sum += int(v)
 	}

@@ -16,9 +16,9 @@ type path struct {
 	name      link.Path
 	from, to  *port
 	shape     link.Shape
-	uncertain bool    // a change failed half way, so the queues may not match the shape
-	copies    *copies // nil until the path duplicates for the first time
-	large     bool    // it has a class for packets above an MTU
+	uncertain bool        // a change failed half way, so the queues may not match the shape
+	copies    *duplicator // nil until the path duplicates for the first time
+	large     bool        // it has a class for packets above an MTU
 
 	changes    map[string]int // number of changes by queue: each draws from a stream of its own
 	tabled     bool           // the delay queue has a table, which cannot be removed
@@ -43,8 +43,8 @@ const (
 	otherDelay = 0x4000 ^ 0x8000
 )
 
-// ceiling is the limit, in packets, of queues that hold nothing or that another queue limits.
-const ceiling = 1 << 30
+// maxQueueLimit is the limit, in packets, of queues that hold nothing or that another queue limits.
+const maxQueueLimit = 1 << 30
 
 func (p *path) class() place {
 	return place{device: p.to.device, handle: root | uint32(p.from.index+1), parent: root}
@@ -73,20 +73,20 @@ func (f *Fabric) addPath(from, to *port) error {
 	if err := f.tc.queue(create, p.delayPlace(), "netem", p.delayQueue(f.seed, link.Shape{}).options()); err != nil {
 		return fmt.Errorf("add the delay queue of %s: %w", p.name, err)
 	}
-	filter := bySource(from, to.device, root, p.class().handle)
-	if err := inside(f.hub, func(nl *netlink.Handle) error { return nl.FilterAdd(filter) }); err != nil {
+	filter := sourceFilter(from, to.device, root, p.class().handle)
+	if err := withNetlink(f.hub, func(nl *netlink.Handle) error { return nl.FilterAdd(filter) }); err != nil {
 		return fmt.Errorf("add the filter of %s: %w", p.name, err)
 	}
 	f.paths[p.name] = p
 	return nil
 }
 
-// bySource returns a filter for packets of a host, by the source address at byte 12 of the IPv4
+// sourceFilter returns a filter for packets of a host, by the source address at byte 12 of the IPv4
 // header.
-func bySource(from *port, device int, parent, class uint32) *netlink.U32 {
+func sourceFilter(from *port, device int, parent, class uint32) *netlink.U32 {
 	a := from.Addr.As4()
 	return &netlink.U32{
-		FilterAttrs: netlink.FilterAttrs{LinkIndex: device, Parent: parent, Priority: byPath, Protocol: 0x0800},
+		FilterAttrs: netlink.FilterAttrs{LinkIndex: device, Parent: parent, Priority: pathFilterPriority, Protocol: 0x0800},
 		ClassId:     class,
 		Sel: &netlink.TcU32Sel{
 			Flags: netlink.TC_U32_TERMINAL,
@@ -95,22 +95,22 @@ func bySource(from *port, device int, parent, class uint32) *netlink.U32 {
 	}
 }
 
-// draw returns the seed for the next change of the path's queue, so that no stream is used twice.
+// nextSeed returns the seed for the next change of the path's queue, so that no stream is used twice.
 // Names of queues are part of the stream's name: another name gives other draws for the same seed.
-func (p *path) draw(s uint64, queue string) uint64 {
+func (p *path) nextSeed(s uint64, queue string) uint64 {
 	p.changes[queue]++
 	return seed.Derive(s, fmt.Sprintf("netem %s %s %d", p.name, queue, p.changes[queue]))
 }
 
 func (p *path) lossQueue(seed uint64, s link.Shape) queue {
-	return queue{shape: lossPart(s), limit: ceiling, seed: p.draw(seed, "fate"), correlated: p.correlated}
+	return queue{shape: lossPart(s), limit: maxQueueLimit, seed: p.nextSeed(seed, "fate"), correlated: p.correlated}
 }
 
 func (p *path) delayQueue(seed uint64, s link.Shape) queue {
-	q := queue{shape: delayPart(s), limit: uint32(s.QueueLimit()), seed: p.draw(seed, "pace"), correlated: p.correlated}
+	q := queue{shape: delayPart(s), limit: uint32(s.QueueLimit()), seed: p.nextSeed(seed, "pace"), correlated: p.correlated}
 	if s.Jitter > 0 {
 		if q.table = s.Distribution.Table(); q.table == nil && p.tabled {
-			q.table = evenTable()
+			q.table = uniformTable()
 		}
 		p.tabled = p.tabled || q.table != nil
 	}
@@ -149,7 +149,7 @@ func (f *Fabric) change(p *path, s link.Shape) error {
 			return err
 		}
 	}
-	p.from.perPacketPaths += count(perPacket(s)) - count(perPacket(p.shape))
+	p.from.perPacketPaths += btoi(perPacket(s)) - btoi(perPacket(p.shape))
 	p.shape = s
 	return nil
 }
@@ -199,15 +199,15 @@ func (f *Fabric) purge(p *path, s link.Shape) error {
 		return fmt.Errorf("read the class: %w", err)
 	}
 	p.overflow += uint64(old.drops)
-	packets, bytes := gone(before, after)
+	packets, bytes := purgedBetween(before, after)
 	p.purged += packets
 	p.purgedLen += bytes
 	return nil
 }
 
-// gone returns how much of what was queued before had not left by after. A super-frame is queued as
+// purgedBetween returns how much of what was queued before had not left by after. A super-frame is queued as
 // one packet, so the bytes are considered too.
-func gone(before, after statistics) (packets, bytes uint64) {
+func purgedBetween(before, after statistics) (packets, bytes uint64) {
 	const frame = host.MTU + etherHeader
 	left, leftLen := after.packets-before.packets, after.bytes-before.bytes
 	if uint64(before.backlog) > leftLen {
@@ -250,11 +250,11 @@ func (p *path) counters(f *Fabric, c statistics, queues map[place]statistics) (l
 	p.countDrops(c.drops, p.shape, p.shape)
 	packets, bytes := c.packets+uint64(c.queued)+p.purged, c.bytes+uint64(c.backlog)+p.purgedLen
 	bytes -= min(bytes, etherHeader*packets)
-	more, moreLen, err := p.copies.made(f, queues)
+	more, moreLen, err := p.copies.addedTraffic(f, queues)
 	if err != nil {
 		return link.Counters{}, err
 	}
-	large, err := f.tooLarge(p)
+	large, err := f.oversizeDrops(p)
 	if err != nil {
 		return link.Counters{}, err
 	}

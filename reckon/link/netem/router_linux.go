@@ -35,7 +35,7 @@ func blackhole() *netlink.Route {
 }
 
 func addBlackhole(hub *host.Host) error {
-	return inside(hub, func(nl *netlink.Handle) error {
+	return withNetlink(hub, func(nl *netlink.Handle) error {
 		if err := nl.RouteReplace(blackhole()); err != nil {
 			return fmt.Errorf("add the blackhole route: %w", err)
 		}
@@ -44,18 +44,18 @@ func addBlackhole(hub *host.Host) error {
 }
 
 func removeBlackhole(hub *host.Host) error {
-	return ignoreGone(inside(hub, func(nl *netlink.Handle) error { return nl.RouteDel(blackhole()) }))
+	return ignoreGone(withNetlink(hub, func(nl *netlink.Handle) error { return nl.RouteDel(blackhole()) }))
 }
 
-// inside runs f in the host's namespace; it fails if the host is closed. Using a closed netlink
+// withNetlink runs f in the host's namespace; it fails if the host is closed. Using a closed netlink
 // handle instead would act on the caller's namespace.
-func inside(h *host.Host, f func(*netlink.Handle) error) error {
+func withNetlink(h *host.Host, f func(*netlink.Handle) error) error {
 	return h.Do(func() error { return f(h.Netlink()) })
 }
 
 // deviceOf returns the index of the router's end of a cable.
 func deviceOf(hub *host.Host, name string) (index int, err error) {
-	err = inside(hub, func(nl *netlink.Handle) error {
+	err = withNetlink(hub, func(nl *netlink.Handle) error {
 		l, err := nl.LinkByName(name)
 		if err != nil {
 			return fmt.Errorf("find device %s: %w", name, err)
@@ -69,7 +69,7 @@ func deviceOf(hub *host.Host, name string) (index int, err error) {
 // connect makes the host reachable: every end of the router acts as the hosts' gateway, and
 // addresses need no ARP.
 func connect(hub *host.Host, p *port) error {
-	return inside(hub, func(nl *netlink.Handle) error { return configurePort(nl, p) })
+	return withNetlink(hub, func(nl *netlink.Handle) error { return configurePort(nl, p) })
 }
 
 func configurePort(nl *netlink.Handle, p *port) error {
@@ -99,7 +99,7 @@ func routeTo(p *port) *netlink.Route {
 
 // removeRoute removes the route to the host, which may be gone with its host.
 func removeRoute(hub *host.Host, p *port) error {
-	return ignoreGone(inside(hub, func(nl *netlink.Handle) error { return nl.RouteDel(routeTo(p)) }))
+	return ignoreGone(withNetlink(hub, func(nl *netlink.Handle) error { return nl.RouteDel(routeTo(p)) }))
 }
 
 // ignoreGone drops errors about things that no longer exist, or about a closed host.
@@ -114,9 +114,9 @@ func ignoreGone(err error) error {
 
 // segmentation is whether a host may send super-frames.
 type segmentation struct {
-	host *host.Host
-	most uint32 // the original limit on segments of a super-frame
-	wire bool   // whether the host sends wire packets only
+	host        *host.Host
+	maxSegments uint32 // the original limit on segments of a super-frame
+	wire        bool   // whether the host sends wire packets only
 }
 
 func segmentationOf(p host.Port) (segmentation, error) {
@@ -125,12 +125,12 @@ func segmentationOf(p host.Port) (segmentation, error) {
 		return segmentation{}, errors.New("the port has no host: join it in this process")
 	}
 	s := segmentation{host: h}
-	err := inside(h, func(nl *netlink.Handle) error {
+	err := withNetlink(h, func(nl *netlink.Handle) error {
 		l, err := nl.LinkByName(host.Interface)
 		if err != nil {
 			return fmt.Errorf("find %s: %w", host.Interface, err)
 		}
-		s.most = l.Attrs().GSOMaxSegs
+		s.maxSegments = l.Attrs().GSOMaxSegs
 		return nil
 	})
 	return s, err
@@ -142,11 +142,11 @@ func (s *segmentation) set(wire bool) error {
 	if s.wire == wire {
 		return nil
 	}
-	n := int(s.most)
+	n := int(s.maxSegments)
 	if wire {
 		n = 1
 	}
-	err := inside(s.host, func(nl *netlink.Handle) error {
+	err := withNetlink(s.host, func(nl *netlink.Handle) error {
 		l, err := nl.LinkByName(host.Interface)
 		if err != nil {
 			return fmt.Errorf("find %s: %w", host.Interface, err)

@@ -21,9 +21,9 @@ type tc struct {
 	handle *nl.SocketHandle
 }
 
-// answerTime bounds the wait for the kernel's answer, which is immediate unless something is badly
+// replyTimeout bounds the wait for the kernel's answer, which is immediate unless something is badly
 // wrong.
-const answerTime = 10 * time.Second
+const replyTimeout = 10 * time.Second
 
 func openTC(h *host.Host) (*tc, error) {
 	var s *nl.NetlinkSocket
@@ -34,7 +34,7 @@ func openTC(h *host.Host) (*tc, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open netlink: %w", err)
 	}
-	timeout := unix.NsecToTimeval(int64(answerTime))
+	timeout := unix.NsecToTimeval(int64(replyTimeout))
 	err = errors.Join(s.SetSendTimeout(&timeout), s.SetReceiveTimeout(&timeout), s.SetExtAck(true))
 	if err != nil {
 		s.Close()
@@ -114,7 +114,7 @@ func (t *tc) readOne(command int, answer uint16, p place) (statistics, error) {
 	case len(messages) != 1:
 		return statistics{}, fmt.Errorf("%d answers, want 1", len(messages))
 	}
-	return parse(messages[0])
+	return parseStatistics(messages[0])
 }
 
 // dumpTries bounds how often a listing is repeated because a change interrupted it.
@@ -141,7 +141,7 @@ func (t *tc) list(command int, answer uint16, p place) (all []statistics, err er
 			return nil, err
 		}
 		for _, m := range messages {
-			s, err := parse(m)
+			s, err := parseStatistics(m)
 			if err != nil {
 				return nil, err
 			}
@@ -164,8 +164,8 @@ type statistics struct {
 
 var errShort = errors.New("the kernel's answer is too short")
 
-// parse reads the kernel's description of a queue or class: struct tcmsg and attributes.
-func parse(m []byte) (s statistics, err error) {
+// parseStatistics reads the kernel's description of a queue or class: struct tcmsg and attributes.
+func parseStatistics(m []byte) (s statistics, err error) {
 	if len(m) < nl.SizeofTcMsg {
 		return s, errShort
 	}

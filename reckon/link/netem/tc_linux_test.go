@@ -19,9 +19,9 @@ func answer(attributes ...[]byte) []byte {
 func TestParse(t *testing.T) {
 	kind := attribute(nil, nl.TCA_KIND, []byte("netem\x00"))
 	options := attribute(nil, nl.TCA_OPTIONS, queue{seed: 1 << 40}.options())
-	basic := attribute(nil, nl.TCA_STATS_BASIC, append(long(5000), words(10, 0)...))
-	waiting := attribute(nil, nl.TCA_STATS_QUEUE, words(2, 3000, 4, 0, 0))
-	many := attribute(nil, nl.TCA_STATS_PKT64, long(1<<32+10))
+	basic := attribute(nil, nl.TCA_STATS_BASIC, append(encodeUint64(5000), encodeUint32s(10, 0)...))
+	waiting := attribute(nil, nl.TCA_STATS_QUEUE, encodeUint32s(2, 3000, 4, 0, 0))
+	many := attribute(nil, nl.TCA_STATS_PKT64, encodeUint64(1<<32+10))
 	at := place{device: 3, handle: 0x4010 << 16, parent: 0x10<<16 | 1}
 	for _, tt := range []struct {
 		name string
@@ -37,10 +37,10 @@ func TestParse(t *testing.T) {
 		{"no head", []byte{1, 2}, statistics{}, errShort},
 		{"an attribute that is longer than the message", append(answer(), 200, 0, 1, 0), statistics{place: at}, errShort},
 		{"an attribute shorter than itself", append(answer(), 1, 0, 1, 0), statistics{place: at}, errShort},
-		{"a statistic cut off", answer(attribute(nil, nl.TCA_STATS2, attribute(nil, nl.TCA_STATS_QUEUE, words(1)))), statistics{place: at}, errShort},
+		{"a statistic cut off", answer(attribute(nil, nl.TCA_STATS2, attribute(nil, nl.TCA_STATS_QUEUE, encodeUint32s(1)))), statistics{place: at}, errShort},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			if got, err := parse(tt.m); got != tt.want || !errors.Is(err, tt.err) {
+			if got, err := parseStatistics(tt.m); got != tt.want || !errors.Is(err, tt.err) {
 				t.Errorf("got %+v, %v, want %+v, %v", got, err, tt.want, tt.err)
 			}
 		})
@@ -83,7 +83,7 @@ func TestGone(t *testing.T) {
 		{"and several when it leaves", statistics{queued: 1, backlog: 10 * 1514}, statistics{packets: 10, bytes: 10 * 1514}, 0, 0},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			if packets, bytes := gone(tt.before, tt.after); packets != tt.packets || bytes != tt.bytes {
+			if packets, bytes := purgedBetween(tt.before, tt.after); packets != tt.packets || bytes != tt.bytes {
 				t.Errorf("%d packets, %d bytes, want %d, %d", packets, bytes, tt.packets, tt.bytes)
 			}
 		})
