@@ -32,11 +32,11 @@ func Probes(s link.Shape, paths int) int {
 	return min(max(Budget/paths, Packets), LossyPackets)
 }
 
-// TooLarge is how many packets above its MTU are sent on a path, which must let none through.
+// TooLarge is the number of probes sent above a path's MTU. The path must drop all of them.
 const TooLarge = 5
 
-// Payload is the bytes of a probe: its train's number, its own in that train, and a checksum of
-// both.
+// Payload is the size of a probe's payload in bytes: the number of its train, its number in that train, and a checksum
+// of both.
 const Payload = 12
 
 // Bytes is the length of a probe, IP header included.
@@ -46,10 +46,10 @@ const Bytes = 20 + 8 + Payload
 // real-time clock, which may be slewed between the two readings.
 const clockError = 200 * time.Microsecond
 
-// impossible is the probability below which a result counts as impossible. With a million
+// negligibleProbability is the probability below which a result counts as impossible. With a million
 // judgements a night, one night in thirty would have a false alarm; a wrong fabric is off by far
 // more.
-const impossible = 1e-9
+const negligibleProbability = 1e-9
 
 // Expectation is the range of measurements that a correct path can give.
 type Expectation struct {
@@ -68,7 +68,7 @@ func Of(s link.Shape, n int, slack time.Duration) Expectation {
 		e.Fewest = n
 		return e
 	}
-	low, high := medianOf(s)
+	low, high := medianBounds(s)
 	if s.Rate > 0 {
 		high = Latest(s) // packets leave in order, so a late one holds up the others
 	}
@@ -78,8 +78,8 @@ func Of(s link.Shape, n int, slack time.Duration) Expectation {
 		e.Floor = max(low+wire-clockError, 0)
 	}
 	if IndependentLoss(s) {
-		e.Fewest, _ = binomial(n, s.Loss)
-		_, e.Most = binomial(n, s.Loss+s.Corrupt*(1-s.Loss)) // a flipped bit fails a checksum, if one is verified
+		e.Fewest, _ = binomialBounds(n, s.Loss)
+		_, e.Most = binomialBounds(n, s.Loss+s.Corrupt*(1-s.Loss)) // a flipped bit fails a checksum, if one is verified
 	}
 	return e
 }
@@ -89,9 +89,9 @@ func IndependentLoss(s link.Shape) bool {
 	return s.Burst == (link.Burst{}) && s.Correlation.Loss == 0 && s.Correlation.Corrupt == 0
 }
 
-// medianOf bounds the median of ten delays or more: the probability that five of ten deviates all
+// medianBounds bounds the median of ten delays or more: the probability that five of ten deviates all
 // fall among the rarest hundredth on one side is 3e-8.
-func medianOf(s link.Shape) (low, high time.Duration) {
+func medianBounds(s link.Shape) (low, high time.Duration) {
 	if s.Jitter == 0 {
 		return s.Delay, s.Delay
 	}
@@ -109,7 +109,7 @@ func medianOf(s link.Shape) (low, high time.Duration) {
 	return at(lowest), at(highest)
 }
 
-// Latest returns how late a probe can arrive by its shape, unless the rate delays it.
+// Latest returns the longest delay that the shape can give a probe, ignoring the rate limit.
 func Latest(s link.Shape) time.Duration {
 	const deviate = 4 // the largest of a link.Table
 	if s.Jitter == 0 {
@@ -118,7 +118,7 @@ func Latest(s link.Shape) time.Duration {
 	return s.Delay + deviate*s.Jitter
 }
 
-// Earliest returns how soon a packet can arrive by its shape.
+// Earliest returns the shortest delay that the shape can give a packet.
 func Earliest(s link.Shape) time.Duration {
 	const deviate = 4 // the largest of a link.Table
 	switch {
@@ -138,9 +138,9 @@ func OnTheWire(s link.Shape, bytes int) time.Duration {
 	return time.Duration(math.Min(float64(bytes)*8/float64(s.Rate)*1e9, float64(time.Hour)))
 }
 
-// binomial bounds how often something of probability p happens in n trials: fewest is the smallest
+// binomialBounds bounds how often something of probability p happens in n trials: fewest is the smallest
 // k for which P(X <= k) is not impossible, most the largest for which P(X >= k) is not.
-func binomial(n int, p float64) (fewest, most int) {
+func binomialBounds(n int, p float64) (fewest, most int) {
 	switch {
 	case p <= 0:
 		return 0, 0
@@ -148,13 +148,13 @@ func binomial(n int, p float64) (fewest, most int) {
 		return n, n
 	}
 	b := distuv.Binomial{N: float64(n), P: p}
-	fewest = sort.Search(n, func(k int) bool { return b.CDF(float64(k)) >= impossible })
-	most = sort.Search(n, func(k int) bool { return b.Survival(float64(k)) < impossible })
+	fewest = sort.Search(n, func(k int) bool { return b.CDF(float64(k)) >= negligibleProbability })
+	most = sort.Search(n, func(k int) bool { return b.Survival(float64(k)) < negligibleProbability })
 	return fewest, most
 }
 
-// Enough returns how many packets are needed so that it is impossible that none of them experiences
-// something of probability p.
+// Enough returns how many packets must be sent so that an event of probability p almost certainly affects at least one.
+// The result is from 3 to LossyPackets.
 func Enough(p float64) int {
 	const least = 3
 	switch {
@@ -163,7 +163,7 @@ func Enough(p float64) int {
 	case p <= 0:
 		return LossyPackets
 	}
-	return int(min(max(math.Ceil(math.Log(impossible)/math.Log1p(-p)), least), LossyPackets))
+	return int(min(max(math.Ceil(math.Log(negligibleProbability)/math.Log1p(-p)), least), LossyPackets))
 }
 
 // Survives returns the probability that a packet arrives, in the long run.

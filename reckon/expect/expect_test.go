@@ -75,13 +75,13 @@ func TestBinomial(t *testing.T) {
 		{1000, 0.01, 0, 34},
 		{100_000, 0.3, 29133, 30871},
 	} {
-		if a, b := binomial(c.n, c.p); a != c.fewest || b != c.most {
+		if a, b := binomialBounds(c.n, c.p); a != c.fewest || b != c.most {
 			t.Errorf("%d trials of %v: %d to %d, want %d to %d", c.n, c.p, a, b, c.fewest, c.most)
 		}
 	}
 	for _, p := range []float64{0.05, 0.3, 0.9, 0.999} {
 		n := Enough(p)
-		if none := math.Pow(1-p, float64(n)); none > impossible && n < LossyPackets {
+		if none := math.Pow(1-p, float64(n)); none > negligibleProbability && n < LossyPackets {
 			t.Errorf("%d trials of %v: none happens with %v", n, p, none)
 		}
 	}

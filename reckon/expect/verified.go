@@ -4,12 +4,12 @@ import "github.com/reckon-bench/reckon/reckon/link"
 
 // How many paths of an overlay are probed to verify it: it may have thousands, and probes must not flood the run.
 const (
-	verifiedCut      = 24
-	verifiedDegraded = 4
+	maxVerifiedCut      = 24
+	maxVerifiedDegraded = 4
 )
 
-// Verified returns the paths that the overlay cuts, and those that it degrades, as many of each as are
-// probed to verify it.
+// Verified returns the paths to probe in order to verify the overlay: a sample of those that it cuts, and a sample of
+// those that it degrades.
 func Verified(overlay link.Matrix) (cut, degraded []link.Path) {
 	for _, p := range overlay.Paths() {
 		if overlay[p].Cut {
@@ -18,7 +18,7 @@ func Verified(overlay link.Matrix) (cut, degraded []link.Path) {
 			degraded = append(degraded, p)
 		}
 	}
-	return Spread(cut, verifiedCut), Spread(degraded, verifiedDegraded)
+	return Spread(cut, maxVerifiedCut), Spread(degraded, maxVerifiedDegraded)
 }
 
 // Spread picks n of all, evenly distributed.
