@@ -112,7 +112,7 @@ func (s Shape) Validate() error {
 	return errors.Join(s.Distribution.Validate(), s.Burst.Validate(), s.validateCorrelation())
 }
 
-// Packets of leastMTU bytes pass every path of IPv4 (RFC 791), and hosts send none above their own MTU.
+// Packets of minMTU bytes pass every path of IPv4 (RFC 791), and hosts send none above their own MTU.
 const (
 	minMTU  = 68
 	hostMTU = fullPacket / 8
