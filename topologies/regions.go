@@ -23,7 +23,7 @@ var publicCloudCSV string
 // regions holds the times between named regions.
 type regions struct {
 	names []string
-	// what the numbers are: rtt, one-way, or unsaid.
+	// what says what the numbers are: roundTrips, oneWay or unspecified.
 	what string
 	// millis is from the row's region to the column's; NaN where the matrix has nothing.
 	millis [][]float64
