@@ -24,8 +24,8 @@ const (
 	Partitioned Did = "partitioned"
 )
 
-// Undone returns what the end of the strike did to the hosts: "restarted". It is "healed" where nothing is known of what
-// the strike did, or its end is more than a restart.
+// Undone returns the verb for the end of the injection, such as "restarted". It returns "healed" for a partition, for
+// an unknown action, and if the end is more than a restart.
 func (d *Deed) Undone() string {
 	switch {
 	case d == nil || d.Did == Partitioned || d.More:

@@ -48,8 +48,7 @@ const flushEvery = 200 * time.Millisecond
 // stays readable.
 type Dir struct {
 	path string
-	// madeIn is the directory that was there before Create made the rest: its owner gets what was
-	// made.
+	// madeIn is the existing directory in which Create made the rest. GiveBack gives the new files to its owner.
 	madeIn string
 	made   string // the topmost directory that Create made
 
@@ -100,7 +99,7 @@ func Open(path string) (*Dir, error) {
 	}
 	d := newDir(path)
 	d.made, d.madeIn = path, path
-	if _, err := d.ReadPlan(); errors.As(err, new(newerFormat)) {
+	if _, err := d.ReadPlan(); errors.As(err, new(newerFormatError)) {
 		return nil, err
 	}
 	return d, nil
@@ -117,8 +116,7 @@ func newDir(path string) *Dir {
 	return d
 }
 
-// FirstMissing returns the topmost directory on the way to path that is not there, and its parent,
-// which is.
+// FirstMissing returns the topmost missing directory on the way to path, and its parent, which exists.
 func FirstMissing(path string) (missing, parent string) {
 	for missing = path; ; missing = parent {
 		parent = filepath.Dir(missing)
@@ -152,12 +150,12 @@ func (d *Dir) Op(op history.Op) error {
 }
 
 // Ops records operations that are encoded already, in whole lines.
-func (d *Dir) Ops(lines []byte) error { return d.lines(d.ops, lines) }
+func (d *Dir) Ops(lines []byte) error { return d.recordLines(d.ops, lines) }
 
 // Notices records notices of watch streams that are encoded already, in whole lines.
-func (d *Dir) Notices(lines []byte) error { return d.lines(d.watches, lines) }
+func (d *Dir) Notices(lines []byte) error { return d.recordLines(d.watches, lines) }
 
-func (d *Dir) lines(s *stream, lines []byte) error {
+func (d *Dir) recordLines(s *stream, lines []byte) error {
 	if len(lines) == 0 {
 		return nil
 	}
@@ -168,7 +166,7 @@ func (d *Dir) lines(s *stream, lines []byte) error {
 // Event records what happened in the run.
 func (d *Dir) Event(e history.Event) error { return d.record(d.events, appendJSON(e)) }
 
-// Change records one step of the store's own account of its past.
+// Change records one entry of the store's own change history.
 func (d *Dir) Change(c history.Change) error { return d.record(d.changes, appendJSON(c)) }
 
 // Pass records an operation of Kibishii's workers.
@@ -197,7 +195,7 @@ func (d *Dir) streams() []*stream { return []*stream{d.ops, d.events, d.changes,
 
 // Log opens logs/NAME.log for appending: a process that is started again adds to its log.
 func (d *Dir) Log(name string) (io.WriteCloser, error) {
-	if err := plainName(name); err != nil {
+	if err := checkFileName(name); err != nil {
 		return nil, fmt.Errorf("open log: %w", err)
 	}
 	if err := d.MakeDir(LogsDir); err != nil {
@@ -212,7 +210,7 @@ func (d *Dir) Log(name string) (io.WriteCloser, error) {
 
 // Scratch makes scratch/NAME for a process's data, on the disk that holds the run.
 func (d *Dir) Scratch(name string) (string, error) {
-	if err := plainName(name); err != nil {
+	if err := checkFileName(name); err != nil {
 		return "", fmt.Errorf("make scratch directory: %w", err)
 	}
 	dir := d.Path(ScratchDir, name)
@@ -230,8 +228,8 @@ func (d *Dir) RemoveScratch() error {
 	return nil
 }
 
-// plainName refuses names that would leave the directory they belong in.
-func plainName(name string) error {
+// checkFileName refuses names that would leave the directory they belong in.
+func checkFileName(name string) error {
 	if name == "" || name == "." || name == ".." || strings.ContainsAny(name, `/\`) {
 		return fmt.Errorf("name %q is not a plain file name", name)
 	}
@@ -267,8 +265,7 @@ func (d *Dir) WritePlan(f PlanFile) error {
 	return d.writeJSON(PlanName, f)
 }
 
-// ReadPlan reads plan.json. What it says may not make a plan here any more: Plan makes one, and
-// checks.
+// ReadPlan reads plan.json without validating it. Use Plan to build and check the plan.
 func (d *Dir) ReadPlan() (f PlanFile, err error) {
 	err = d.readJSON(PlanName, &f)
 	f.Flags, f.Given = parts.Today(f.Flags, f.Given)

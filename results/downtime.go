@@ -117,5 +117,5 @@ func Overlap(in [2]float64, spans ...[2]float64) (ms float64) {
 	return stats.Round(ms, 3)
 }
 
-// JustThen is by how many seconds a fault or an exit may miss the beginning of an outage, and still come with it.
+// JustThen is how many seconds a fault or an exit may be from the start of an outage and still coincide with it.
 const JustThen = 0.5

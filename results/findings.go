@@ -91,7 +91,7 @@ func (f Findings) Away() *Downtime {
 // may have been one.
 func (f Findings) NoOutage() string {
 	possible := slices.ContainsFunc(f.Outages, func(d Downtime) bool { return d.Scope != OfMember && d.Possibly })
-	if possible || f.Gap != nil && f.Gap.Unclear != "" {
+	if possible || (f.Gap != nil && f.Gap.Unclear != "") {
 		return "not clear"
 	}
 	return NoOutageText
@@ -114,8 +114,8 @@ func (f Findings) Listed() string {
 	return ""
 }
 
-// Brief says in a few words what is wrong besides outages, the gravest first: "225 writes lost, 113 reads stale"; ""
-// for nothing.
+// Brief lists the findings other than outages, the most severe first: "225 writes lost, 113 reads stale". It returns
+// "" if there are none.
 func (f Findings) Brief() string {
 	var say []string
 	add := func(n int, what, became string) {
@@ -148,7 +148,7 @@ func (f Findings) Brief() string {
 	return strings.Join(say, ", ")
 }
 
-// LateFrom is from how many milliseconds on a watch event is worth a word.
+// LateFrom is the delay, in milliseconds, from which a watch event is reported as late.
 const LateFrom = 500
 
 // plural returns the noun in the form that follows the number n.

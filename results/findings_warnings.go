@@ -22,8 +22,8 @@ const (
 	DoubtRepeats   Doubt = "few-repeats"          // of several runs: too few to tell a difference from chance
 )
 
-// doubtWords are sentences without an end, the gravest first.
-var doubtWords = []struct {
+// warningTexts holds the text of each warning, without final punctuation, the most severe first.
+var warningTexts = []struct {
 	Doubt
 	words string
 }{
@@ -38,9 +38,9 @@ var doubtWords = []struct {
 	{DoubtRepeats, "too few repeats to tell a difference from chance"},
 }
 
-// Words returns the doubt for people: "the machine was busy".
+// Words returns the warning's text: "the machine was busy".
 func (d Doubt) Words() string {
-	for _, w := range doubtWords {
+	for _, w := range warningTexts {
 		if w.Doubt == d {
 			return w.words
 		}
@@ -48,21 +48,21 @@ func (d Doubt) Words() string {
 	return string(d)
 }
 
-// Doubts counts of how many runs each doubt is.
+// Doubts counts the runs that have each warning.
 type Doubts map[Doubt]int
 
-// Add counts the doubts of one more run.
+// Add counts the warnings of one more run.
 func (runs Doubts) Add(of []Doubt) {
 	for _, d := range of {
 		runs[d]++
 	}
 }
 
-// String returns them with the gravest first: "the machine was busy (6 runs)"; "" for none. That a run is inconclusive
-// is left out: verdicts say so.
+// String lists the warnings, the most severe first: "the machine was busy (6 runs)". It returns "" if there are none.
+// It omits DoubtHarness, which the verdicts already show.
 func (runs Doubts) String() string {
 	var say []string
-	for _, d := range doubtWords {
+	for _, d := range warningTexts {
 		if n := runs[d.Doubt]; n > 0 && d.Doubt != DoubtHarness {
 			say = append(say, fmt.Sprintf("%s (%d %s)", d.words, n, plural("run", n)))
 		}

@@ -23,14 +23,14 @@ func PointLatest(dir string) error {
 	if info, err := os.Lstat(link); err == nil && info.Mode()&os.ModeSymlink == 0 {
 		return fmt.Errorf("point to latest run: %s is not a link", link)
 	}
-	if err := point(link, filepath.Base(dir)); err != nil {
+	if err := replaceSymlink(link, filepath.Base(dir)); err != nil {
 		return fmt.Errorf("point to latest run: %w", err)
 	}
 	return nil
 }
 
-// point makes the link point to the target. A link cannot be overwritten, but renamed over: it is never missing.
-func point(link, target string) error {
+// replaceSymlink points link at target. It renames a new link over the old one, so the link is never missing.
+func replaceSymlink(link, target string) error {
 	fresh := fmt.Sprintf("%s.%d", link, os.Getpid())
 	if err := os.Symlink(target, fresh); err != nil {
 		return err
@@ -54,7 +54,7 @@ func KeepLatest(dir string) (back func() error) {
 		if before == "" {
 			return os.Remove(link)
 		}
-		return point(link, before)
+		return replaceSymlink(link, before)
 	}
 }
 

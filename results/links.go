@@ -76,14 +76,13 @@ func (p LinkPath) Ends() (from, to string) {
 	return from, to
 }
 
-// Wrong returns what of the path's measurement is impossible if the path does what the plan says,
-// "" for nothing.
+// Wrong describes how the path's measurement contradicts the plan. It returns "" if it does not.
 func (p LinkPath) Wrong() string {
 	switch {
 	case p.ProbesSent == 0:
 		return ""
 	case p.LostBounds != nil && (p.ProbesLost < p.LostBounds[0] || p.ProbesLost > p.LostBounds[1]):
-		return fmt.Sprintf("lost %d of %d probes, expected %s", p.ProbesLost, p.ProbesSent, fromTo(p.LostBounds[0], p.LostBounds[1]))
+		return fmt.Sprintf("lost %d of %d probes, expected %s", p.ProbesLost, p.ProbesSent, formatRange(p.LostBounds[0], p.LostBounds[1]))
 	case p.Measured == nil || p.Bounds == nil:
 		return ""
 	case p.Measured.P50 < p.Bounds[0]:
@@ -94,7 +93,7 @@ func (p LinkPath) Wrong() string {
 	return ""
 }
 
-func fromTo(least, most int) string {
+func formatRange(least, most int) string {
 	if least == most {
 		return fmt.Sprint(least)
 	}

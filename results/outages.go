@@ -47,21 +47,22 @@ type Pause struct {
 // Measured reports whether any operation was due. Else the numbers are 0, and null in JSON.
 func (g *Gap) Measured() bool { return g != nil && (g.Usual != nil || g.Length > 0) }
 
-// Outage reports whether the longest gap is an outage. Summaries of the first definitions do not list them.
+// Outage reports whether the longest gap is an outage. It also handles summaries of the first definitions, which do
+// not list outages.
 func (g *Gap) Outage() bool {
-	return g != nil && g.Usual != nil && (len(g.Outages) > 0 || g.Outages == nil && g.Length >= *g.Usual)
+	return g != nil && g.Usual != nil && (len(g.Outages) > 0 || (g.Outages == nil && g.Length >= *g.Usual))
 }
 
-// DownAtEnd reports whether the last outage, which need not be the longest, had not ended when the load did, so many
-// seconds after it began.
+// DownAtEnd reports whether the last outage, which need not be the longest, lasted to the end of the load. load is the
+// duration of the load in seconds.
 func (g *Gap) DownAtEnd(load float64) bool {
 	return g != nil && len(g.Outages) > 0 && g.Outages[len(g.Outages)-1][1] >= load
 }
 
-// Unended reports whether the longest outage, or a later one, had not ended when the load did, so many seconds after it
-// began. How long service was down is then not known.
+// Unended reports whether the longest outage, or a later one, lasted to the end of the load, so that the downtime is
+// unknown. load is the duration of the load in seconds.
 func (g *Gap) Unended(load float64) bool {
-	return g != nil && g.Lasted && g.Outage() || g.DownAtEnd(load)
+	return (g != nil && g.Lasted && g.Outage()) || g.DownAtEnd(load)
 }
 
 // A Part describes the service for one client, through one member, or in one region.
@@ -226,8 +227,8 @@ func (o Outages) WorstOff() (worst PartGap) {
 	return PartGap{}
 }
 
-// WorseThan returns the part of WorstOff where its outage was longer than that of all clients together. Gap is
-// nil where there is none.
+// WorseThan returns the result of WorstOff if its outage was longer than total, that of all clients together.
+// Otherwise Gap is nil.
 func (o Outages) WorseThan(total Gap) PartGap {
 	worst := o.WorstOff()
 	if worst.Gap != nil && total.Outage() && total.Length >= AsGood*worst.Length {

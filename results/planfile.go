@@ -14,12 +14,11 @@ import (
 // PlanName is the file of a run's directory that holds its plan. A directory without one is no run.
 const PlanName = "plan.json"
 
-// LabName is the file by which a run of reckon lab can be replayed: what it depends on, its seed
-// first.
+// LabName is the file that holds what is needed to replay a run of reckon lab, above all its seed.
 const LabName = "lab.json"
 
-// A PlanFile is plan.json: enough to run the plan again and to read the record. The plan is made
-// anew of Words and Flags; Derived is what followed from them, for people and for comparison.
+// A PlanFile is plan.json: enough to run the plan again and to read the record. The plan is rebuilt from Words (the
+// arguments) and Flags. Derived records what followed from them, for people and for comparison.
 type PlanFile struct {
 	Format   Format            `json:"format"`
 	Command  string            `json:"command"`
@@ -46,10 +45,10 @@ type PlanFile struct {
 // Simulated is the Backend of a run that was simulated in virtual time.
 const Simulated = "simulated"
 
-// Elsewhere is the Backend of a run that observed a cluster of others, with links of its own.
+// Elsewhere is the Backend of a run that observed an external cluster, whose links reckon does not control.
 const Elsewhere = "elsewhere"
 
-// Observed is a cluster of others, and where in it the run's keys were.
+// Observed describes an external cluster, and the prefix of the run's keys in it.
 type Observed struct {
 	Prefix  string           `json:"prefix"`
 	Members []ObservedMember `json:"members"`
@@ -72,7 +71,7 @@ type Derived struct {
 	Bounds  map[string]string `json:"bounds"`
 }
 
-// A PlannedStrike is one strike as plan.json has it; times are since the start of the load.
+// A PlannedStrike is one fault injection in plan.json. Times are in seconds since the start of the load.
 type PlannedStrike struct {
 	Fault string  `json:"fault"`
 	Name  string  `json:"name"`
@@ -127,7 +126,7 @@ type Bound struct{ Name, Value string }
 const (
 	lagName      = "generator's lag"
 	lateName     = "links' lateness"
-	underWayName = "operations under way"
+	inFlightName = "operations under way"
 	readyName    = "being ready"
 	settleName   = "settling"
 )
@@ -137,15 +136,15 @@ func BoundsOf(p *plan.Plan) []Bound {
 	return []Bound{
 		{lagName, fmt.Sprintf("%v at p99 (%s)", p.Bounds.Lag, plan.LagRule)},
 		{lateName, fmt.Sprintf("%v at p99", p.Bounds.Late)},
-		{underWayName, fmt.Sprintf("%d a client", p.Bounds.InFlight)},
+		{inFlightName, fmt.Sprintf("%d a client", p.Bounds.InFlight)},
 		{readyName, p.Bounds.Ready.String()},
 		{settleName, p.Bounds.Settle.String()},
 	}
 }
 
-// unnamed returns the strikes without what they are called, which is for people. Only the condition that a
-// strike waits for stays, which begins its name: see [reckon.Once].
-func unnamed(strikes []PlannedStrike) []PlannedStrike {
+// withoutNames returns a copy of the injections without their display names, for comparison. It keeps only the trigger
+// condition at the start of a name: see [reckon.Once].
+func withoutNames(strikes []PlannedStrike) []PlannedStrike {
 	all := slices.Clone(strikes)
 	for i := range all {
 		once, _, _ := strings.Cut(all[i].Name, ": ")
@@ -173,8 +172,7 @@ func CommandLine(p *plan.Plan) string {
 	return strings.Join(append(parts, flags...), " ")
 }
 
-// Repeatable returns an error for a run that reckon cannot make again by its plan, with what to type
-// instead.
+// Repeatable returns an error if the run cannot be repeated from its plan. The error names the command to use instead.
 func (f PlanFile) Repeatable() error {
 	switch {
 	case f.Observed != nil:
@@ -189,7 +187,8 @@ func (f PlanFile) Repeatable() error {
 // Quote quotes a word for a POSIX shell if necessary.
 func Quote(s string) string {
 	plain := func(r rune) bool {
-		return r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("-_./:=,@%+", r)
+		return (r >= 'a' && r <= 'z') || (r >= 'A' && r <= 'Z') || (r >= '0' && r <= '9') ||
+			strings.ContainsRune("-_./:=,@%+", r)
 	}
 	if s != "" && strings.IndexFunc(s, func(r rune) bool { return !plain(r) }) < 0 {
 		return s

@@ -23,8 +23,8 @@ func (d *Dir) History() (*history.History, []string, error) {
 	})
 }
 
-// Packed is History with the operations in a Log, in a third of the memory: who reads them so can judge
-// longer runs.
+// Packed is like History, but stores the operations in a Log. That takes a third of the memory, so longer runs can be
+// checked.
 func (d *Dir) Packed() (*history.History, []string, error) {
 	return d.history(func(h *history.History, must bool, notes *[]string) (err error) {
 		h.Log, err = readStream(d, OpsFile, history.ReadLog, must, notes)
@@ -52,8 +52,8 @@ func (d *Dir) history(ops func(h *history.History, must bool, notes *[]string) e
 	return h, notes, nil // changes in the order in which the store gave them: it is part of what is judged
 }
 
-// Sparse reads what there is little of, however long the run: its events and the passes of its workers. The notes
-// are as History has them.
+// Sparse reads only the events and the workers' passes, which stay small in a long run. It returns notes as History
+// does.
 func (d *Dir) Sparse() (*history.History, []string, error) {
 	var (
 		h     history.History
@@ -70,7 +70,7 @@ func (d *Dir) Sparse() (*history.History, []string, error) {
 	return &h, notes, nil
 }
 
-// readStream reads a file; it is a note that there is none, if there must be one.
+// readStream reads one file of the record. A missing file counts as empty, and adds a note if must is set.
 func readStream[T any](d *Dir, name string, read func(io.Reader) (T, bool, error), must bool, notes *[]string) (all T, err error) {
 	f, err := OpenRegular(d.Path(name))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -93,8 +93,8 @@ func readStream[T any](d *Dir, name string, read func(io.Reader) (T, bool, error
 	return all, nil
 }
 
-// EachOp hands out the recorded operations one after the other, without holding them all. The note
-// says what is missing at the end of the record, if anything is.
+// EachOp calls do for each recorded operation, without loading them all into memory. The note says whether the end of
+// the record was cut off.
 func (d *Dir) EachOp(do func(*history.Op) error) (note string, err error) {
 	f, err := OpenRegular(d.Path(OpsFile))
 	if err != nil {
@@ -147,15 +147,15 @@ func ReadRegular(path string) ([]byte, error) {
 	return io.ReadAll(f)
 }
 
-// endFile holds how a runner ended that could not record it itself.
+// endFile holds the error of a runner that could not record its own end.
 const endFile = "runner.json"
 
 type runnerEnd struct {
 	Error string `json:"error"`
 }
 
-// NoteRunnerEnd records how a runner ended that could not record it itself, in a file apart from
-// the events.
+// NoteRunnerEnd records the error of a runner that could not record its own end. It uses a file separate from the
+// events.
 func (d *Dir) NoteRunnerEnd(why error) error {
 	b, err := json.Marshal(runnerEnd{why.Error()})
 	if err != nil {
@@ -164,7 +164,8 @@ func (d *Dir) NoteRunnerEnd(why error) error {
 	return os.WriteFile(d.Path(endFile), append(b, '\n'), 0o666)
 }
 
-// RunnerEnd returns how the runner ended, "" where it ended in order or said why in the record.
+// RunnerEnd returns the error saved by NoteRunnerEnd. It returns "" if the runner ended normally or recorded the
+// reason itself.
 func (d *Dir) RunnerEnd() string {
 	b, err := ReadRegular(d.Path(endFile))
 	if errors.Is(err, fs.ErrNotExist) {

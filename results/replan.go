@@ -21,10 +21,10 @@ type Format int
 // CurrentFormat is the format in which runs are recorded. Directories without one are older.
 const CurrentFormat Format = 1
 
-// newerFormat is the error of a directory whose format is newer than this reckon.
-type newerFormat int
+// newerFormatError is the error of a directory whose format is newer than this reckon.
+type newerFormatError int
 
-func (n newerFormat) Error() string {
+func (n newerFormatError) Error() string {
 	return fmt.Sprintf("its format is %d, and this reckon (%s) reads formats up to %d: use a newer reckon", int(n), provenance.Versions()["reckon"], CurrentFormat)
 }
 
@@ -35,16 +35,15 @@ func (f *Format) UnmarshalJSON(b []byte) error {
 		return fmt.Errorf("format: %w", err)
 	}
 	if Format(n) > CurrentFormat {
-		return newerFormat(n)
+		return newerFormatError(n)
 	}
 	*f = Format(n)
 	return nil
 }
 
-// Plan returns the plan by which the record is judged: that of the words and flags, with the hosts,
-// strikes and bounds of plan.json. Another version of reckon may have derived others than this one
-// would. Where this very version wrote them, and they do not follow, the file was changed: that is an
-// error.
+// Plan returns the plan against which the record is checked. It is built from the arguments and flags, but takes
+// hosts, injections and bounds from plan.json, because another version of reckon may have derived them differently. If
+// this version wrote them and they differ, the file was edited, and Plan returns an error.
 func (d *Dir) Plan() (*plan.Plan, PlanFile, error) {
 	p, f, err := d.PlanAgain()
 	if err != nil {
@@ -53,12 +52,12 @@ func (d *Dir) Plan() (*plan.Plan, PlanFile, error) {
 	for _, part := range f.Others {
 		switch part {
 		case "hosts":
-			f.placeHosts(p)
+			f.restoreHosts(p)
 		case "strikes":
-			f.placeStrikes(p)
+			f.restoreInjections(p)
 		}
 	}
-	if err := f.holdTo(&p.Bounds); err != nil {
+	if err := f.restoreBounds(&p.Bounds); err != nil {
 		return nil, f, fmt.Errorf("plan of %s: %w", d, err)
 	}
 	return p, f, nil
@@ -71,7 +70,7 @@ func (d *Dir) PlanAgain() (*plan.Plan, PlanFile, error) {
 	if err != nil {
 		return nil, f, err
 	}
-	p, err := f.again()
+	p, err := f.rebuildPlan()
 	if err != nil {
 		return nil, f, fmt.Errorf("make the plan of %s again: %w", d, err)
 	}
@@ -79,7 +78,7 @@ func (d *Dir) PlanAgain() (*plan.Plan, PlanFile, error) {
 	if f.Backend == "" {
 		return nil, f, fmt.Errorf("plan of %s: it names no link backend", d)
 	}
-	f.Others = f.differing(derive(p))
+	f.Others = f.differingParts(derive(p))
 	changed := slices.DeleteFunc(slices.Clone(f.Others), func(part string) bool { return part == "bounds" && f.Format == 0 }) // which had other bounds
 	if len(changed) > 0 && f.Versions["reckon"] == provenance.Versions()["reckon"] {
 		return nil, f, fmt.Errorf("plan of %s: its %s do not follow from its arguments and flags: they were changed by hand", d, strings.Replace(strings.Join(changed, " and "), "strikes", "faults", 1))
@@ -87,22 +86,22 @@ func (d *Dir) PlanAgain() (*plan.Plan, PlanFile, error) {
 	return p, f, nil
 }
 
-// again makes the plan of the words and flags.
-func (f PlanFile) again() (*plan.Plan, error) {
+// rebuildPlan builds the plan from the recorded arguments and flags.
+func (f PlanFile) rebuildPlan() (*plan.Plan, error) {
 	if f.Backend == Elsewhere {
 		return plan.Observed(f.Words, f.Flags, f.Given, true)
 	}
 	return plan.Again(f.Words, f.Flags, f.Given, f.Backend == Simulated)
 }
 
-// differing returns the parts that are not as they would be derived now.
-func (f PlanFile) differing(now Derived) (parts []string) {
+// differingParts returns the names of the recorded parts that differ from now.
+func (f PlanFile) differingParts(now Derived) (parts []string) {
 	for _, part := range []struct {
 		name      string
 		then, now any
 	}{
 		{"hosts", f.Hosts, now.Hosts}, {"links", f.Links, now.Links},
-		{"strikes", unnamed(f.Strikes), unnamed(now.Strikes)}, {"bounds", f.Bounds, now.Bounds},
+		{"strikes", withoutNames(f.Strikes), withoutNames(now.Strikes)}, {"bounds", f.Bounds, now.Bounds},
 	} {
 		if !reflect.DeepEqual(part.then, part.now) {
 			parts = append(parts, part.name)
@@ -111,7 +110,7 @@ func (f PlanFile) differing(now Derived) (parts []string) {
 	return parts
 }
 
-func (f PlanFile) placeHosts(p *plan.Plan) {
+func (f PlanFile) restoreHosts(p *plan.Plan) {
 	p.Hosts, p.Members, p.Setting.Nodes, p.Setting.Clients = f.Hosts, nil, nil, nil
 	for _, h := range f.Hosts {
 		switch h.Role {
@@ -124,8 +123,8 @@ func (f PlanFile) placeHosts(p *plan.Plan) {
 	}
 }
 
-// placeStrikes gives the plan the recorded strikes. They cannot be injected.
-func (f PlanFile) placeStrikes(p *plan.Plan) {
+// restoreInjections replaces the plan's injections with the recorded ones, which cannot be executed.
+func (f PlanFile) restoreInjections(p *plan.Plan) {
 	p.Strikes = nil
 	for i, s := range f.Strikes {
 		seconds := func(s float64) time.Duration { return time.Duration(math.Round(s * 1e9)) }
@@ -133,8 +132,8 @@ func (f PlanFile) placeStrikes(p *plan.Plan) {
 	}
 }
 
-// holdTo sets the bounds to those of the file. One that it lacks stays.
-func (f PlanFile) holdTo(b *plan.Bounds) error {
+// restoreBounds copies the recorded bounds into b. A bound that the file lacks is left unchanged.
+func (f PlanFile) restoreBounds(b *plan.Bounds) error {
 	for name, to := range map[string]*time.Duration{lagName: &b.Lag, lateName: &b.Late, readyName: &b.Ready, settleName: &b.Settle} {
 		if f.Bounds[name] == "" {
 			continue
@@ -146,11 +145,11 @@ func (f PlanFile) holdTo(b *plan.Bounds) error {
 		}
 		*to = d
 	}
-	if text := f.Bounds[underWayName]; text != "" {
+	if text := f.Bounds[inFlightName]; text != "" {
 		value, _, _ := strings.Cut(text, " ")
 		n, err := strconv.Atoi(value)
 		if err != nil {
-			return fmt.Errorf("its bound on %s is %q: want a number first", underWayName, text)
+			return fmt.Errorf("its bound on %s is %q: want a number first", inFlightName, text)
 		}
 		b.InFlight = n
 	}

@@ -116,9 +116,9 @@ func (u Unavailability) Total() Gap {
 	return g
 }
 
-// Slowest returns the strike, from 0, from which service took the longest to come back, and how
-// long that was in milliseconds: +Inf for the first from which it did not come back at all. It is
-// -1 where no recovery was measured.
+// Slowest returns the index of the injection with the longest time to recover, and that time in milliseconds. If
+// service did not recover from some injection, it returns the first such index and +Inf. The index is -1 if no
+// recovery was measured.
 func (u Unavailability) Slowest() (strike int, ms float64) {
 	strike = -1
 	for i, ttr := range u.TTR {

@@ -45,7 +45,7 @@ func (s Status) Worst(t Status) Status {
 	return s
 }
 
-// Exit returns the exit status that says so: 0 valid, 1 invalid, 3 harness, 4 unknown.
+// Exit returns the verdict's exit status: 0 valid, 1 invalid, 3 inconclusive, 4 unknown.
 func (s Status) Exit() int {
 	switch s {
 	case StatusValid:

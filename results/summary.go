@@ -155,7 +155,7 @@ type Typed struct {
 	Status  int     `json:"exit_status"`
 }
 
-// InForce reports whether it had acted and was not yet healed, so many seconds into the load.
+// InForce reports whether the fault was injected and not yet healed at the given second of the load.
 func (k Strike) InForce(at float64) bool {
 	return k.Acted != nil && *k.Acted <= at && (k.Healed == nil || at <= *k.Healed)
 }
@@ -165,7 +165,7 @@ func (k Strike) CutOff(host string) bool {
 	return k.Did != nil && k.Did.Rest == "all others" && slices.Contains(k.Did.Hosts, host)
 }
 
-// Stops returns the members that the strike killed, terminated, paused or powered off.
+// Stops returns the members that the injection killed, terminated, paused or powered off.
 func (k Strike) Stops() []string {
 	if k.Did == nil || k.Did.Did == Partitioned {
 		return nil
@@ -173,7 +173,7 @@ func (k Strike) Stops() []string {
 	return k.Did.Hosts
 }
 
-// Hit returns the members that the strike stopped or, if none, harmed otherwise.
+// Hit returns the members that the injection stopped or, if it stopped none, those that it affected otherwise.
 func (k Strike) Hit() []string {
 	if stopped := k.Stops(); stopped != nil {
 		return stopped
@@ -223,7 +223,7 @@ type Leaders struct {
 	List    []Leadership `json:"list"` // the first may have begun before the load
 }
 
-// At returns who was last seen to lead at so many seconds into the load; "" where nobody was.
+// At returns the last leader observed up to second s of the load, or "" if there was none.
 func (l Leaders) At(s float64) (leader string) {
 	for _, x := range l.List {
 		if x.At <= s && x.Node != "" {
@@ -233,7 +233,7 @@ func (l Leaders) At(s float64) (leader string) {
 	return leader
 }
 
-// Leading is At, but "" also where nobody was seen to lead any more.
+// Leading is like At, but also returns "" if the last observation found no leader.
 func (l Leaders) Leading(s float64) (leader string) {
 	for _, x := range l.List {
 		if x.At <= s {

@@ -2,8 +2,8 @@ package results
 
 import "encoding/json"
 
-// What was not measured is 0 in Go, and null in JSON: a script that took it for a number would find that service had no
-// outage where nobody asked for any. The structs below repeat the keys of those fields, and hide them by that.
+// A value that was not measured is 0 in Go and null in JSON. Otherwise a script would read 0 as "no outage" when no
+// operation was sent. The structs below repeat the JSON keys of those fields to shadow them.
 
 // MarshalJSON writes null for the longest gap where no operation was due.
 func (s Stretch) MarshalJSON() ([]byte, error) {
