@@ -39,10 +39,10 @@ func (v *view) appPanel() *canvas.Panel {
 func appLane(in results.AppInstance, exits []results.AppExit) spanLane {
 	l := spanLane{name: in.Name, color: canvas.Silver}
 	for _, t := range in.Failing {
-		l.spans = append(l.spans, labelled{from: t[0], to: t[1]})
+		l.spans = append(l.spans, labelledSpan{from: t[0], to: t[1]})
 	}
 	for _, t := range in.Leading {
-		l.over = append(l.over, labelled{from: t[0], to: t[1]})
+		l.over = append(l.over, labelledSpan{from: t[0], to: t[1]})
 	}
 	for _, e := range exits {
 		if e.Instance == in.Name {

@@ -15,9 +15,8 @@ import (
 	"github.com/reckon-bench/reckon/results/numbers"
 )
 
-// cdf draws the share of operations that were at most so slow, by phase. Its y axis counts nines -
-// 90 %, 99 %, 99.9 % are as far from each other - because a fault's cost is in the tail, which a
-// linear axis hides.
+// cdf draws the cumulative distribution of latency for each phase. The y axis spaces 90 %, 99 % and 99.9 % evenly,
+// because a fault's cost is in the tail, which a linear axis hides.
 func (v *view) cdf() *canvas.Figure {
 	var (
 		data   []plot.Plotter
@@ -55,13 +54,13 @@ func (v *view) cdf() *canvas.Figure {
 	return &canvas.Figure{
 		Name: "cdf", Title: "Latency distribution",
 		Caption: "The share of acknowledged operations with at most this latency, by phase. The vertical axis counts nines " +
-			"to show the tail; each curve ends with its slowest operation." + v.unacknowledged(),
+			"to show the tail; each curve ends with its slowest operation." + v.unacknowledgedNote(),
 		Panels: []canvas.Panel{{Plot: p, Y: "percentile", Height: 132, Legend: legend}},
 	}
 }
 
-// unacknowledged says what the curves leave out.
-func (v *view) unacknowledged() string {
+// unacknowledgedNote describes the operations that the curves leave out.
+func (v *view) unacknowledgedNote() string {
 	if n := v.s.Ops.Failed + v.s.Ops.Unknown; n > 0 {
 		return fmt.Sprintf(" %d operations were not acknowledged and are not included.", n)
 	}

@@ -36,7 +36,7 @@ func (v *view) reachability() *canvas.Figure {
 	return f
 }
 
-// reachabilityFigure draws so many diagrams side by side.
+// reachabilityFigure draws the diagrams in rows; across is the number in each row.
 func reachabilityFigure(v *view, all []reachability, more, across int) *canvas.Figure {
 	f := &canvas.Figure{
 		Name: "hearing", Title: "Who could reach whom", Wide: true, Across: across,
@@ -49,7 +49,7 @@ func reachabilityFigure(v *view, all []reachability, more, across int) *canvas.F
 		p := canvas.NewPlot()
 		p.HideAxes()
 		p.X.Min, p.X.Max, p.Y.Min, p.Y.Max = 0, float64(across), 0, 1
-		p.Add(circles{v, all[i:min(i+across, len(all))], across})
+		p.Add(reachabilityDiagrams{v, all[i:min(i+across, len(all))], across})
 		row := canvas.Panel{Plot: p, Height: 112}
 		if i == 0 {
 			row.Legend = reachabilityLegend(all, v.Info.Nodes)
@@ -67,13 +67,13 @@ func reachabilityLegend(all []reachability, nodes []string) (legend []canvas.Ent
 			for _, b := range nodes[i+1:] {
 				_, there := h.links[link.Path{From: a, To: b}]
 				_, back := h.links[link.Path{From: b, To: a}]
-				connected = connected || !there && !back && !slices.Contains(h.dead, a) && !slices.Contains(h.dead, b)
+				connected = connected || (!there && !back && !slices.Contains(h.dead, a) && !slices.Contains(h.dead, b))
 			}
 		}
 		for p, l := range h.links {
 			back := h.links[link.Path{From: p.To, To: p.From}]
-			cut, oneWay = cut || l.Cut && back.Cut, oneWay || l.Cut && !back.Cut
-			degraded = degraded || !l.Cut && !back.Cut
+			cut, oneWay = cut || (l.Cut && back.Cut), oneWay || (l.Cut && !back.Cut)
+			degraded = degraded || (!l.Cut && !back.Cut)
 		}
 	}
 	if connected {
@@ -91,14 +91,14 @@ func reachabilityLegend(all []reachability, nodes []string) (legend []canvas.Ent
 	return legend
 }
 
-// circles draws reachabilities beside each other.
-type circles struct {
+// reachabilityDiagrams draws reachability diagrams side by side.
+type reachabilityDiagrams struct {
 	v      *view
 	all    []reachability
 	across int
 }
 
-func (k circles) Plot(c draw.Canvas, _ *plot.Plot) {
+func (k reachabilityDiagrams) Plot(c draw.Canvas, _ *plot.Plot) {
 	width := (c.Max.X - c.Min.X) / vg.Length(k.across)
 	for i, h := range k.all {
 		cell := c
@@ -108,7 +108,7 @@ func (k circles) Plot(c draw.Canvas, _ *plot.Plot) {
 	}
 }
 
-func (k circles) draw(c draw.Canvas, h reachability) {
+func (k reachabilityDiagrams) draw(c draw.Canvas, h reachability) {
 	when := fmt.Sprintf("%s s to %s s", canvas.Number(stats.Round(k.v.Since(h.from), 2)), canvas.Number(stats.Round(k.v.Since(h.to), 2)))
 	if h.times > 1 {
 		when += fmt.Sprintf(", %d times", h.times)
@@ -119,25 +119,25 @@ func (k circles) draw(c draw.Canvas, h reachability) {
 		y -= 8.5
 		c.FillText(canvas.Text(canvas.SmallSize, canvas.Dark), vg.Point{X: c.Min.X, Y: y}, line)
 	}
-	hosts, more := h.hosts(k.v.Info.Nodes, k.v.Info.Clients)
-	at := onCircle(c, hosts, y-5)
+	hosts, more := h.visibleHosts(k.v.Info.Nodes, k.v.Info.Clients)
+	at := placeOnCircle(c, hosts, y-5)
 	for i, a := range hosts {
 		for _, b := range hosts[i+1:] {
-			h.edge(c, a, b, at)
+			h.drawLink(c, a, b, at)
 		}
 	}
-	h.worst(c, hosts, at)
+	h.labelDegradedLink(c, hosts, at)
 	for _, host := range hosts {
-		h.host(c, host, at[host], slices.Contains(k.v.Info.Nodes, host))
+		h.drawHost(c, host, at[host], slices.Contains(k.v.Info.Nodes, host))
 	}
 	if more > 0 {
 		c.FillText(canvas.Text(canvas.SmallSize, canvas.Dark), vg.Point{X: c.Min.X, Y: c.Min.Y + 4}, fmt.Sprintf("and %d more hosts", more))
 	}
 }
 
-// hosts returns those to draw: nodes, and clients whose links were struck. Where there are too many, those stay that
-// are dead or paused, the leader, and those with the most links that were struck.
-func (h reachability) hosts(nodes, clients []string) (hosts []string, more int) {
+// visibleHosts returns the hosts to draw: nodes, and clients with faulty links. If there are too many, it keeps the
+// dead or paused ones, the leader, and those with the most faulty links.
+func (h reachability) visibleHosts(nodes, clients []string) (hosts []string, more int) {
 	struck := map[string]int{}
 	for p := range h.links {
 		struck[p.From]++
@@ -163,8 +163,8 @@ func (h reachability) hosts(nodes, clients []string) (hosts []string, more int) 
 	return slices.DeleteFunc(hosts, func(host string) bool { return slices.Contains(left, host) }), more
 }
 
-// onCircle places the hosts, the first at the top.
-func onCircle(c draw.Canvas, hosts []string, top vg.Length) map[string]vg.Point {
+// placeOnCircle places the hosts, the first at the top.
+func placeOnCircle(c draw.Canvas, hosts []string, top vg.Length) map[string]vg.Point {
 	r := min((top-c.Min.Y)/2-9, (c.Max.X-c.Min.X)/2-12)
 	mid := vg.Point{X: (c.Min.X + c.Max.X) / 2, Y: (c.Min.Y + top) / 2}
 	at := map[string]vg.Point{}
@@ -177,9 +177,9 @@ func onCircle(c draw.Canvas, hosts []string, top vg.Length) map[string]vg.Point 
 
 const hostRadius = 8
 
-// edge draws what lies between two hosts.
-func (h reachability) edge(c draw.Canvas, a, b string, at map[string]vg.Point) {
-	if slices.Contains(h.dead, a) || slices.Contains(h.dead, b) || isClient(a) && isClient(b) {
+// drawLink draws the link between two hosts.
+func (h reachability) drawLink(c draw.Canvas, a, b string, at map[string]vg.Point) {
+	if slices.Contains(h.dead, a) || slices.Contains(h.dead, b) || (isClient(a) && isClient(b)) {
 		return
 	}
 	there, back := h.links[link.Path{From: a, To: b}], h.links[link.Path{From: b, To: a}]
@@ -189,9 +189,9 @@ func (h reachability) edge(c draw.Canvas, a, b string, at map[string]vg.Point) {
 		c.StrokeLine2(draw.LineStyle{Color: canvas.Vermilion, Width: 1, Dashes: canvas.Dashes}, p.X, p.Y, q.X, q.Y)
 		canvas.Cross(c, canvas.Between(p, q, 0.5), 3)
 	case there.Cut:
-		oneWay(c, q, p)
+		drawOneWayArrow(c, q, p)
 	case back.Cut:
-		oneWay(c, p, q)
+		drawOneWayArrow(c, p, q)
 	case there.Shape != "" || back.Shape != "":
 		c.StrokeLine2(draw.LineStyle{Color: canvas.Blue, Width: 1.2, Dashes: canvas.Dots}, p.X, p.Y, q.X, q.Y)
 	default:
@@ -199,8 +199,9 @@ func (h reachability) edge(c draw.Canvas, a, b string, at map[string]vg.Point) {
 	}
 }
 
-// worst says beside the first worse link what is the matter with it: they are mostly alike.
-func (h reachability) worst(c draw.Canvas, hosts []string, at map[string]vg.Point) {
+// labelDegradedLink labels the first degraded link with its impairments. One label is enough, as the links are mostly
+// alike.
+func (h reachability) labelDegradedLink(c draw.Canvas, hosts []string, at map[string]vg.Point) {
 	said := map[string]bool{}
 	for i, a := range hosts {
 		for _, b := range hosts[i+1:] {
@@ -223,8 +224,8 @@ func (h reachability) worst(c draw.Canvas, hosts []string, at map[string]vg.Poin
 
 func isClient(host string) bool { return strings.HasPrefix(host, "c") }
 
-// oneWay is an arrow: packets pass to q, and none come back.
-func oneWay(c draw.Canvas, p, q vg.Point) {
+// drawOneWayArrow draws an arrow: packets pass from p to q, and none come back.
+func drawOneWayArrow(c draw.Canvas, p, q vg.Point) {
 	c.StrokeLine2(draw.LineStyle{Color: canvas.Vermilion, Width: 1}, p.X, p.Y, q.X, q.Y)
 	d := math.Hypot(float64(q.X-p.X), float64(q.Y-p.Y))
 	tip := canvas.Between(p, q, 1-(hostRadius+1)/d)
@@ -233,8 +234,8 @@ func oneWay(c draw.Canvas, p, q vg.Point) {
 		{X: tip.X - 6*dx + 3*dy, Y: tip.Y - 6*dy - 3*dx}, {X: tip.X - 6*dx - 3*dy, Y: tip.Y - 6*dy + 3*dx}})
 }
 
-// host draws one: nodes are round, clients square.
-func (h reachability) host(c draw.Canvas, name string, at vg.Point, node bool) {
+// drawHost draws a node as a circle, or a client as a square.
+func (h reachability) drawHost(c draw.Canvas, name string, at vg.Point, node bool) {
 	dead, paused := slices.Contains(h.dead, name), slices.Contains(h.paused, name)
 	var fill color.Color = canvas.White
 	if dead || paused {

@@ -32,7 +32,7 @@ func (v *view) evidence(number int, c check.Result) *canvas.Figure {
 	return f
 }
 
-// evidenceWith names so many instants on the axis at most.
+// evidenceWith draws the evidence with at most instants labels on the time axis.
 func (v *view) evidenceWith(number int, c check.Result, instants int) *canvas.Figure {
 	ops := slices.Clone(c.Evidence)
 	left := max(0, len(ops)-EvidenceUpTo)
@@ -126,7 +126,7 @@ func (n intervals) place(at time.Duration) float64 {
 	return float64(i)
 }
 
-// ticks names so many instants as there is room for.
+// ticks labels as many instants as there is room for.
 func (n intervals) ticks(room int) plot.ConstantTicks {
 	every := (len(n.instants) + room - 1) / room
 	var ticks plot.ConstantTicks
@@ -175,7 +175,7 @@ func labelOp(c draw.Canvas, o history.Op, x0, x1, y vg.Length) {
 	c.FillText(sty, at, text)
 }
 
-// What is the operation in few words: "write 7 = ab", "read 7: ab (rev 12)".
+// What returns a short description of the operation: "write 7 = ab", "read 7: ab (rev 12)".
 func What(o history.Op) string {
 	if o.Txn != nil || o.Verb != history.Data || o.Delete {
 		s := canvas.OneLine(o.What(), 60)

@@ -20,8 +20,8 @@ import (
 // failureOps is how many operations a drawing of a failure has; the check's own figure has more.
 const failureOps = 16
 
-// Failure draws a run that violates a check on one axis of time: which faults acted, who led, what befell
-// the nodes, and the operations that prove the violation. It is nil where no load was offered.
+// Failure draws a run that violates a check, on one time axis: the faults, the leader, the nodes' states, and the
+// operations that prove the violation. It returns nil if no load was sent.
 func Failure(h *history.History, s results.Summary, info summary.Info, c check.Result) *canvas.Figure {
 	r := numbers.NewReading(h, info)
 	if !r.Loaded {

@@ -15,7 +15,7 @@ import (
 	"github.com/reckon-bench/reckon/results/summary"
 )
 
-// All draws everything that the history has something to show for, in the order of the report.
+// All draws every figure for which the history has data, in the order of the report.
 func All(h *history.History, s results.Summary, info summary.Info) []*canvas.Figure {
 	r := numbers.NewReading(h, info)
 	if !r.Loaded {
@@ -59,8 +59,7 @@ func newView(r *numbers.Reading, s results.Summary) *view {
 	return v
 }
 
-// labelFaults shades what was struck, and names each fault over all of its strikes: a link that
-// flaps is one label, not twenty.
+// labelFaults shades the injections and labels each fault once, so a flapping link has one label, not twenty.
 func (v *view) labelFaults() {
 	over := map[string]*canvas.Label{}
 	count := map[string]int{}
@@ -98,7 +97,7 @@ func (v *view) labelFaults() {
 	}
 }
 
-// labelOutages says how long each outage was, and the longest of the part that was worst off.
+// labelOutages labels each outage with its duration, and also the longest outage of the worst affected part.
 func (v *view) labelOutages() {
 	for _, o := range v.s.Unavailability.Outages {
 		v.down = append(v.down, canvas.Span{From: o.At[0], To: o.At[1]})
@@ -119,8 +118,8 @@ func (v *view) labelLeaders() {
 	}
 }
 
-// shading explains the bands of a timePlot, where it has any.
-func (v *view) shading() (say string) {
+// shadingCaption returns the caption text for the shaded bands of a timePlot, if it has any.
+func (v *view) shadingCaption() (say string) {
 	if len(v.windows) > 0 {
 		say = " Grey: a fault is active."
 	}

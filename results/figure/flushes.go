@@ -17,13 +17,14 @@ import (
 // walFlushes is etcd's histogram of how long its log takes to flush, in seconds.
 const walFlushes = "etcd_disk_wal_fsync_duration_seconds"
 
-// startTime is when the member's process started: another one counts anew. Older records do not have it.
-const startTime = "process_start_time_seconds"
+// startTimeMetric is the metric of when the member's process started. A new process resets the counters. Older records
+// lack it.
+const startTimeMetric = "process_start_time_seconds"
 
 // memberColors are those of members, in order of their names.
 var memberColors = []color.Color{canvas.Blue, canvas.Vermilion, canvas.Green, canvas.Orange, canvas.Purple, canvas.Sky, canvas.Black}
 
-// memberLines are the lines of the first members that have all colours, of the next, and so on.
+// memberLines are the line styles. The next style is used each time memberColors runs out.
 var memberLines = []canvas.Mark{canvas.MarkLine, canvas.MarkDashes, canvas.MarkDots}
 
 // flushes draws how long each member's log took to flush, by what the members measured themselves.
@@ -55,21 +56,20 @@ func (v *view) flushes() *canvas.Figure {
 	}
 }
 
-// flushTimes returns by member how many milliseconds a flush took on average between two samples of its
-// metrics, as a level from the earlier to the later. While there are none, the time goes on. Where a
-// member was dead, its line is interrupted by a NaN.
+// flushTimes returns each member's mean flush time, in milliseconds, as one step between each two metric samples. An
+// interval without flushes extends the step. A NaN breaks the line where the member was dead.
 func (v *view) flushTimes() map[string]plotter.XYs {
 	took := map[string]plotter.XYs{}
 	last := map[string]history.Event{}
 	for _, e := range v.H.Events {
-		if e.Kind == history.Held && e.State == history.Dead || e.Kind == history.Ended {
+		if (e.Kind == history.Held && e.State == history.Dead) || e.Kind == history.Ended {
 			delete(last, e.Subject)
 		}
 		if e.Kind != history.Metrics {
 			continue
 		}
 		before, ok := last[e.Subject]
-		ok = ok && before.Sample()[startTime] == e.Sample()[startTime]
+		ok = ok && before.Sample()[startTimeMetric] == e.Sample()[startTimeMetric]
 		n := e.Sample()[walFlushes+"_count"] - before.Sample()[walFlushes+"_count"]
 		s := e.Sample()[walFlushes+"_sum"] - before.Sample()[walFlushes+"_sum"]
 		if n != 0 || !ok {

@@ -26,7 +26,7 @@ func TestFlushTimes(t *testing.T) {
 	}
 	again := func(member string, at, count, seconds float64) history.Event {
 		e := sample(member, at, count, seconds)
-		e.Data[startTime] = 4
+		e.Data[startTimeMetric] = 4
 		return e
 	}
 	h := &history.History{Events: []history.Event{

@@ -29,7 +29,7 @@ func (v *view) kubernetes() *canvas.Figure {
 	return &canvas.Figure{
 		Name: "kubernetes", Title: "The Kubernetes control plane",
 		Caption: "When each API server, controller manager (ctrl) and scheduler (sched) ran, " +
-			"and which held the lease, until it last renewed it. The last lane: some node was not ready." + v.shading(),
+			"and which held the lease, until it last renewed it. The last lane: some node was not ready." + v.shadingCaption(),
 		Faults: v.faults, Leaders: v.led,
 		Panels: []canvas.Panel{{Plot: p, Height: 30 + 11*vg.Length(len(lanes)), Legend: []canvas.Entry{
 			{Text: "runs", Mark: canvas.MarkBlock, Color: canvas.Silver},
@@ -64,7 +64,7 @@ func (v *view) componentLanes() (lanes []spanLane) {
 		l, now := lane(e.Subject), v.Since(e.At)
 		switch e.Step {
 		case history.Started:
-			l.spans = append(l.spans, labelled{from: now, to: v.end})
+			l.spans = append(l.spans, labelledSpan{from: now, to: v.end})
 		case history.Finished:
 			if last := len(l.spans) - 1; last >= 0 {
 				l.spans[last].to = min(v.end, now)
@@ -81,24 +81,24 @@ func (v *view) componentLanes() (lanes []spanLane) {
 		}
 		component, _, _ := strings.Cut(e.Subject, " on ")
 		if e.Step == history.Finished && holder[component] == e.Subject {
-			lane(e.Subject).lose(v.Since(e.At))
+			lane(e.Subject).endLease(v.Since(e.At))
 		}
 		if e.Step != history.Taken {
 			continue
 		}
 		if had := holder[e.Subject]; had != "" {
-			lane(had).lose(v.Since(e.At - e.Vacant()))
+			lane(had).endLease(v.Since(e.At - e.Vacant()))
 		}
 		holder[e.Subject] = e.Subject + " on " + e.Detail
 		l := lane(holder[e.Subject])
-		l.over = append(l.over, labelled{from: v.Since(e.At), to: v.end})
+		l.over = append(l.over, labelledSpan{from: v.Since(e.At), to: v.end})
 	}
 	slices.SortFunc(lanes, func(a, b spanLane) int { return strings.Compare(a.name, b.name) })
 	return lanes
 }
 
-// lose ends the time in which the lane's component held the lease, unless that has ended before.
-func (l *spanLane) lose(at float64) {
+// endLease ends the span in which the lane's component held the lease, unless it has already ended.
+func (l *spanLane) endLease(at float64) {
 	last := &l.over[len(l.over)-1]
 	last.to = min(last.to, at)
 }
@@ -115,7 +115,7 @@ func unreadyLane(all []results.Unready, end float64) spanLane {
 			l.spans[last].to = max(l.spans[last].to, to)
 			continue
 		}
-		l.spans = append(l.spans, labelled{from: u.At, to: to, text: "not ready"})
+		l.spans = append(l.spans, labelledSpan{from: u.At, to: to, text: "not ready"})
 	}
 	return l
 }

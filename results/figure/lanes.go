@@ -28,7 +28,7 @@ func (v *view) lanes() *canvas.Figure {
 		Name: "lanes", Title: "Nodes and leadership",
 		Caption: "Who led which term, as the nodes reported, while clients were answered through them, and which faults acted on them. Not answering: for longer than an election timeout, that node left most requests unanswered. A strip below a lane: a link of that node was cut or degraded.",
 		Faults:  v.faults, Leaders: v.led,
-		Panels: []canvas.Panel{{Plot: v.lanePlot(nodes, canvas.Part{Plotter: laneChart{nodes, bars}, Read: readLanes(nodes, bars)}), Height: 30 + 15*vg.Length(len(nodes)), Legend: laneLegend(bars)}},
+		Panels: []canvas.Panel{{Plot: v.lanePlot(nodes, canvas.Part{Plotter: laneChart{nodes, bars}, Read: laneReadouts(nodes, bars)}), Height: 30 + 15*vg.Length(len(nodes)), Legend: laneLegend(bars)}},
 	}
 }
 
@@ -41,7 +41,7 @@ func (v *view) lanePlot(nodes []string, chart plot.Plotter) *plot.Plot {
 	return p
 }
 
-// condition is what a node is in for a while.
+// condition is a node's state during a span of time.
 type condition int
 
 const (
@@ -85,17 +85,17 @@ func laneLegend(bars []bar) []canvas.Entry {
 	return append(legend, canvas.Entry{Text: "answers", Mark: canvas.MarkLine, Color: canvas.Grey})
 }
 
-// open is what has begun and not ended, in order of beginning.
-type open struct {
+// openBars holds the bars that have begun and not yet ended, in the order in which they began.
+type openBars struct {
 	v    *view
 	list []bar
 	done []bar
 }
 
-func (o *open) begin(b bar) { o.list = append(o.list, b) }
+func (o *openBars) begin(b bar) { o.list = append(o.list, b) }
 
-// end ends the first that fits.
-func (o *open) end(at float64, fits func(bar) bool) {
+// end closes the first open bar that matches.
+func (o *openBars) end(at float64, fits func(bar) bool) {
 	if i := slices.IndexFunc(o.list, fits); i >= 0 {
 		b := o.list[i]
 		o.list = slices.Delete(o.list, i, i+1)
@@ -105,9 +105,9 @@ func (o *open) end(at float64, fits func(bar) bool) {
 }
 
 func (v *view) laneBars() []bar {
-	o := &open{v: v}
+	o := &openBars{v: v}
 	for _, e := range v.H.Events {
-		o.see(e, v.Since(e.At))
+		o.applyEvent(e, v.Since(e.At))
 	}
 	for len(o.list) > 0 {
 		o.end(v.end, func(bar) bool { return true })
@@ -118,12 +118,12 @@ func (v *view) laneBars() []bar {
 			o.done = append(o.done, bar{node: node, condition: silent, from: v.Since(s.From), to: v.Since(s.To)})
 		}
 	}
-	return slices.DeleteFunc(answering(o.done), func(b bar) bool { return b.to <= 0 || b.from >= v.end })
+	return slices.DeleteFunc(trimLeadership(o.done), func(b bar) bool { return b.to <= 0 || b.from >= v.end })
 }
 
-// answering cuts the time in which a node did not answer, or was dead or paused, from its leadership:
-// nobody knows whether it led then.
-func answering(bars []bar) []bar {
+// trimLeadership removes from the leadership bars the time in which the node was silent, dead or paused. It is unknown
+// whether the node led then.
+func trimLeadership(bars []bar) []bar {
 	mute := func(c condition) bool { return c == silent || c == dead || c == paused }
 	out := slices.DeleteFunc(slices.Clone(bars), func(b bar) bool { return b.condition == leading })
 	for _, b := range bars {
@@ -152,7 +152,7 @@ func answering(bars []bar) []bar {
 	return out
 }
 
-func (o *open) see(e history.Event, at float64) {
+func (o *openBars) applyEvent(e history.Event, at float64) {
 	is := func(node string, c condition) func(bar) bool {
 		return func(b bar) bool { return (node == "" || b.node == node) && b.condition == c }
 	}
@@ -173,12 +173,12 @@ func (o *open) see(e history.Event, at float64) {
 			o.end(at, is(e.Subject, held))
 		}
 	case history.Degraded:
-		nodes := overlaid(e.Overlay)
+		nodes := linkConditions(e.Overlay)
 		for _, node := range slices.SortedFunc(maps.Keys(nodes), link.CompareHosts) {
 			o.begin(bar{node: node, condition: nodes[node], from: at, overlay: e.Overlay})
 		}
 	case history.Restored:
-		for range overlaid(e.Overlay) {
+		for range linkConditions(e.Overlay) {
 			o.end(at, func(b bar) bool { return b.condition >= cut && slices.Equal(b.overlay, e.Overlay) })
 		}
 	}
@@ -186,8 +186,8 @@ func (o *open) see(e history.Event, at float64) {
 
 func (c condition) String() string { return conditions[c].name }
 
-// overlaid returns the nodes whose links an overlay touches, and how.
-func overlaid(layers []history.Layer) map[string]condition {
+// linkConditions returns the nodes whose links an overlay touches, and how.
+func linkConditions(layers []history.Layer) map[string]condition {
 	nodes := map[string]condition{}
 	for _, l := range layers {
 		for _, n := range []string{l.From, l.To} {
@@ -243,8 +243,8 @@ func (l laneChart) Plot(c draw.Canvas, p *plot.Plot) {
 	}
 }
 
-// readLanes returns for readers of a page what befell each node.
-func readLanes(nodes []string, bars []bar) (read []canvas.Readout) {
+// laneReadouts returns the readouts of each node's states for the HTML page.
+func laneReadouts(nodes []string, bars []bar) (read []canvas.Readout) {
 	for _, n := range nodes {
 		r := canvas.Readout{Name: n}
 		for _, b := range bars {
@@ -261,8 +261,7 @@ func readLanes(nodes []string, bars []bar) (read []canvas.Readout) {
 	return read
 }
 
-// coveredUntil returns how far the bar of a silent node is covered by the one that says why it is
-// silent.
+// coveredUntil returns until when a silent node's bar is covered by a dead or paused bar.
 func (l laneChart) coveredUntil(b bar) float64 {
 	until := b.from
 	for _, over := range l.bars {

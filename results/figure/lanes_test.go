@@ -22,7 +22,7 @@ func TestNoLeaderThatDoesNotAnswer(t *testing.T) {
 		{node: "n2", condition: silent, from: 4, to: 6}, {node: "n2", condition: dead, from: 5, to: 7},
 		{node: "n1", condition: silent, from: 0, to: 20}, {node: "n2", condition: paused, from: 9, to: 30},
 	}
-	got := answering(append([]bar{lead(2, 10)}, mute...))
+	got := trimLeadership(append([]bar{lead(2, 10)}, mute...))
 	want := append(append([]bar{}, mute...), lead(2, 4), lead(7, 9))
 	if d := cmp.Diff(want, got, cmp.AllowUnexported(bar{})); d != "" {
 		t.Errorf("(-want +got):\n%s", d)

@@ -15,11 +15,11 @@ import (
 	"github.com/reckon-bench/reckon/results/numbers"
 )
 
-// cloudUpTo is how many operations are drawn one by one; more are drawn as a density.
-const cloudUpTo = 20_000
+// maxScatterPoints is the most operations that are drawn as points. More are drawn as a density.
+const maxScatterPoints = 20_000
 
-// latency draws the latency of every acknowledged operation where it was due, and above them the
-// others.
+// latency draws the latency of every acknowledged operation at the time it was due. Failed and unknown operations are
+// drawn above them.
 func (v *view) latency() *canvas.Figure {
 	var (
 		acked           = make(plotter.XYs, 0, v.s.Ops.OK)
@@ -40,7 +40,7 @@ func (v *view) latency() *canvas.Figure {
 			ms := max(numbers.Millis(o.Latency()), 0.001) // a log axis has no 0
 			acked = append(acked, plotter.XY{X: due, Y: ms})
 			lo, hi = min(lo, ms), max(hi, ms)
-			if b, ok := v.quantiles.ofOp(o); ok {
+			if b, ok := v.quantiles.indexOfOp(o); ok {
 				windows[b] = append(windows[b], o.Latency())
 			}
 		}
@@ -53,7 +53,7 @@ func (v *view) latency() *canvas.Figure {
 	}
 	p50, p99 := v.quantileLines(windows)
 	legend := latencyLegend(len(acked), len(failed), len(unknown))
-	p := v.timePlot(canvas.Part{Name: legend[0].Text, Plotter: cloudOrDensity(acked)}, named(p50, "median"), named(p99, "p99"),
+	p := v.timePlot(canvas.Part{Name: legend[0].Text, Plotter: cloudOrDensity(acked)}, namedSeries(p50, "median"), namedSeries(p99, "p99"),
 		canvas.Part{Name: "failed", Plotter: canvas.Rug{At: failed, Row: 0.965, Color: canvas.Vermilion, Mark: canvas.MarkTick}},
 		canvas.Part{Name: "unknown", Plotter: canvas.Rug{At: unknown, Row: 0.905, Color: canvas.Purple, Mark: canvas.MarkWedge}})
 	canvas.LogAxis(&p.Y, lo, hi)
@@ -63,7 +63,7 @@ func (v *view) latency() *canvas.Figure {
 	return &canvas.Figure{
 		Name: "latency", Title: "Latency over time",
 		Caption: fmt.Sprintf("Each acknowledged operation at the time it was due; latency is from due to acknowledged. Median and 99th percentile are over windows of %s s. "+
-			"Operations that failed or whose outcome is unknown have no latency; they are marked at the top."+v.shading(), canvas.Number(v.quantiles.width)),
+			"Operations that failed or whose outcome is unknown have no latency; they are marked at the top."+v.shadingCaption(), canvas.Number(v.quantiles.width)),
 		Faults: v.faults, Leaders: v.led,
 		Panels: []canvas.Panel{{Plot: p, Y: "latency (ms)", Height: 128, Legend: legend}},
 	}
@@ -71,7 +71,7 @@ func (v *view) latency() *canvas.Figure {
 
 func latencyLegend(acked, failed, unknown int) []canvas.Entry {
 	legend := []canvas.Entry{{Text: "acknowledged", Mark: canvas.MarkPoints, Color: canvas.Sky}, {Text: "median", Mark: canvas.MarkLine, Color: canvas.Blue}, {Text: "p99", Mark: canvas.MarkLine, Color: canvas.Black}}
-	if acked > cloudUpTo {
+	if acked > maxScatterPoints {
 		legend[0] = canvas.Entry{Text: "acknowledged (darker: more)", Mark: canvas.MarkBlock, Color: canvas.DensityRamp[4]}
 	}
 	if failed > 0 {
@@ -83,13 +83,13 @@ func latencyLegend(acked, failed, unknown int) []canvas.Entry {
 	return legend
 }
 
-// named returns a line of milliseconds that readers of a page can hide and read.
-func named(s canvas.Steps, name string) canvas.Part {
+// namedSeries returns a named series in milliseconds that the HTML page can toggle and show values of.
+func namedSeries(s canvas.Steps, name string) canvas.Part {
 	return canvas.Part{Name: name, Plotter: s, Read: []canvas.Readout{s.Readout(name, "ms")}}
 }
 
 func cloudOrDensity(pts plotter.XYs) plot.Plotter {
-	if len(pts) > cloudUpTo {
+	if len(pts) > maxScatterPoints {
 		return &canvas.Density{Pts: pts}
 	}
 	return canvas.Cloud{Pts: pts, Color: canvas.Sky}

@@ -14,14 +14,13 @@ import (
 	"github.com/reckon-bench/reckon/results/canvas"
 )
 
-// hostNoise draws what the machine did beside the run, and below it how late the generator and the
-// links were for it.
+// hostNoise draws the machine's background activity and, below it, the lag of the generator and the links.
 func (v *view) hostNoise() *canvas.Figure {
 	var panels []canvas.Panel
-	if machine, ok := v.machine(); ok {
+	if machine, ok := v.machinePanel(); ok {
 		panels = append(panels, machine)
 	}
-	if lag, ok := v.lag(); ok {
+	if lag, ok := v.lagPanel(); ok {
 		panels = append(panels, lag)
 	}
 	if len(panels) == 0 {
@@ -46,8 +45,8 @@ func (v *view) hostNoise() *canvas.Figure {
 	return f
 }
 
-// levels are the Noise keys that are drawn, by what they are called.
-var levels = []struct {
+// noiseSeries lists the Noise keys that are drawn, with their labels.
+var noiseSeries = []struct {
 	key string
 	canvas.Entry
 }{
@@ -58,12 +57,12 @@ var levels = []struct {
 	{"psi_memory_pct", canvas.Entry{Text: "memory", Mark: canvas.MarkDots, Color: canvas.Green}},
 }
 
-func (v *view) machine() (canvas.Panel, bool) {
+func (v *view) machinePanel() (canvas.Panel, bool) {
 	by := map[string]plotter.XYs{}
 	most := 0.0
 	for _, e := range v.H.Events {
 		if t := v.Since(e.At); e.Kind == history.Noise && t >= 0 && t <= v.end {
-			for _, l := range levels {
+			for _, l := range noiseSeries {
 				if x, ok := e.Sample()[l.key]; ok {
 					by[l.key] = append(by[l.key], plotter.XY{X: t, Y: x})
 					most = max(most, x)
@@ -73,7 +72,7 @@ func (v *view) machine() (canvas.Panel, bool) {
 	}
 	var data []plot.Plotter
 	var legend []canvas.Entry
-	for _, l := range levels {
+	for _, l := range noiseSeries {
 		if len(by[l.key]) > 0 {
 			sty := canvas.LineStyle(l.Entry)
 			sty.Width = 0.8
@@ -87,12 +86,12 @@ func (v *view) machine() (canvas.Panel, bool) {
 	return canvas.Panel{Plot: p, Y: "% of time", Height: 60, Legend: legend}, len(data) > 0
 }
 
-// lag draws the generator's lag in each window, and the links' lateness as levels, against their
+// lagPanel draws the generator's lag in each window, and the links' lateness as levels, against their
 // bounds.
-func (v *view) lag() (canvas.Panel, bool) {
+func (v *view) lagPanel() (canvas.Panel, bool) {
 	windows := make([][]time.Duration, v.quantiles.n)
 	for _, o := range v.H.Rows() {
-		if b, on := v.quantiles.of(o.Due); on && o.Stage == history.Load {
+		if b, on := v.quantiles.indexAt(o.Due); on && o.Stage == history.Load {
 			windows[b] = append(windows[b], o.Call-o.Due)
 		}
 	}
@@ -106,7 +105,7 @@ func (v *view) lag() (canvas.Panel, bool) {
 		}
 	}
 	p50.Style = draw.LineStyle{Color: canvas.Sky, Width: 1.2}
-	data := []plot.Plotter{named(p50, "lag, median"), named(p99, "lag, p99")}
+	data := []plot.Plotter{namedSeries(p50, "lag, median"), namedSeries(p99, "lag, p99")}
 	legend := []canvas.Entry{{Text: "lag, median", Mark: canvas.MarkLine, Color: canvas.Sky}, {Text: "lag, p99", Mark: canvas.MarkLine, Color: canvas.Black}}
 	if late := v.s.Links.Late; late != nil && late.P99 > 0 {
 		level := canvas.Horizontal{At: max(late.P99/1e3, 0.001), Text: "", Style: draw.LineStyle{Color: canvas.Purple, Width: 1, Dashes: canvas.Dashes}}

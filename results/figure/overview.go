@@ -64,7 +64,7 @@ func mergeSpans(spans []canvas.Span) (merged []canvas.Span) {
 }
 
 func (v *view) overviewCaption() string {
-	caption := "The whole run on one time axis." + v.shading()
+	caption := "The whole run on one time axis." + v.shadingCaption()
 	if len(v.changes) > 0 {
 		caption += " A dotted line marks a new leader."
 	}
@@ -101,7 +101,7 @@ func (v *view) nodePanel() *canvas.Panel {
 		return nil
 	}
 	bars := v.laneBars()
-	chart := canvas.Part{Plotter: laneChart{nodes, bars}, Read: readLanes(nodes, bars)}
+	chart := canvas.Part{Plotter: laneChart{nodes, bars}, Read: laneReadouts(nodes, bars)}
 	p := v.lanePanel("nodes", nodes, chart, laneLegend(bars))
 	p.Height += vg.Length(len(nodes)) // a bar fills only a part of its lane, and has text in it
 	return p
@@ -113,7 +113,7 @@ func (v *view) workerPanel() *canvas.Panel {
 		return nil
 	}
 	parts := v.passParts()
-	chart := canvas.Part{Plotter: passChart{workers, parts}, Read: readPasses(workers, parts)}
+	chart := canvas.Part{Plotter: passChart{workers, parts}, Read: passReadouts(workers, parts)}
 	p := v.lanePanel("workers", workers, chart, passLegend(parts))
 	p.Height += 3 * vg.Length(len(workers)) // a lane has two halves
 	return p

@@ -13,7 +13,7 @@ import (
 	"github.com/reckon-bench/reckon/results/canvas"
 )
 
-// passNodes returns the workers, in the order in which people count.
+// passNodes returns the workers' names in natural order.
 func passNodes(passes []history.Pass) (nodes []string) {
 	for _, p := range passes {
 		for _, n := range p.Nodes {
@@ -49,19 +49,19 @@ const finalPassCaption = " A pass that fails after the load is drawn at the righ
 // red marks a failed pass. It differs from the colour of outages, and has enough contrast on light and dark pages.
 var red = color.RGBA{0xE0, 0x20, 0x28, 255}
 
-// A fate is how a worker's part in a pass ended.
-type fate int
+// A passOutcome is the outcome of one worker's part in a pass.
+type passOutcome int
 
 const (
-	right fate = iota
+	right passOutcome = iota
 	wrong
 	lost
 	unfinished
 )
 
-// fates differ in shape as well as in colour: what went wrong is taller, and crossed, filled or
-// hollow.
-var fates = [...]struct {
+// outcomeStyles holds the style of each outcome. They differ in shape as well as colour: a failure is taller, and
+// crossed, filled or hollow.
+var outcomeStyles = [...]struct {
 	name  string
 	color color.RGBA
 	mark  canvas.Mark
@@ -77,7 +77,7 @@ var fates = [...]struct {
 type passPart struct {
 	node     string
 	verify   bool
-	fate     fate
+	fate     passOutcome
 	from, to float64
 }
 
@@ -94,14 +94,14 @@ func (p passPart) color() color.RGBA {
 	if p.fate == right && !p.verify {
 		return canvas.Sky
 	}
-	return fates[p.fate].color
+	return outcomeStyles[p.fate].color
 }
 
-// readPasses returns what each worker did, for readers who point at a time.
-func readPasses(workers []string, parts []passPart) []canvas.Readout {
+// passReadouts returns the readouts of each worker's passes for the HTML page.
+func passReadouts(workers []string, parts []passPart) []canvas.Readout {
 	spans := map[string][]canvas.Said{}
 	for _, p := range parts {
-		text := p.command() + ", " + fates[p.fate].name
+		text := p.command() + ", " + outcomeStyles[p.fate].name
 		spans[p.node] = append(spans[p.node], canvas.Said{From: p.from, To: p.to, Text: text})
 	}
 	read := make([]canvas.Readout, len(workers))
@@ -115,7 +115,7 @@ func (v *view) passParts() (parts []passPart) {
 	for i := range v.H.Passes {
 		p := &v.H.Passes[i]
 		for _, n := range p.Nodes {
-			part := passPart{n.Node, p.Command == "verify", fateOf(n.State), v.Since(p.Call), v.Since(p.Return)}
+			part := passPart{n.Node, p.Command == "verify", passOutcomeOf(n.State), v.Since(p.Call), v.Since(p.Return)}
 			if n.Completed > 0 {
 				part.to = v.Since(n.Completed)
 			}
@@ -127,7 +127,7 @@ func (v *view) passParts() (parts []passPart) {
 	return parts
 }
 
-func fateOf(state string) fate {
+func passOutcomeOf(state string) passOutcome {
 	switch state {
 	case "success":
 		return right
@@ -143,15 +143,15 @@ func passLegend(parts []passPart) (legend []canvas.Entry) {
 	for _, p := range []passPart{{verify: false}, {verify: true}} {
 		legend = append(legend, canvas.Entry{Text: p.command(), Mark: canvas.MarkBlock, Color: p.color()})
 	}
-	for f, x := range fates {
-		if fate(f) != right && slices.ContainsFunc(parts, func(p passPart) bool { return p.fate == fate(f) }) {
+	for f, x := range outcomeStyles {
+		if passOutcome(f) != right && slices.ContainsFunc(parts, func(p passPart) bool { return p.fate == passOutcome(f) }) {
 			legend = append(legend, canvas.Entry{Text: x.name, Mark: x.mark, Color: x.color})
 		}
 	}
 	return legend
 }
 
-// passChart draws the parts; those that went wrong lie on top, and are never too thin to be seen.
+// passChart draws the parts. Failed ones lie on top and have a minimum width, so they stay visible.
 type passChart struct {
 	nodes []string
 	parts []passPart
@@ -161,10 +161,10 @@ func (k passChart) Plot(c draw.Canvas, p *plot.Plot) {
 	x, y := p.Transforms(&c)
 	lane := y(1) - y(0)
 	at := drawLanes(c, k.nodes, y, 0.5)
-	for f := range fates {
+	for f := range outcomeStyles {
 		for _, part := range k.parts {
 			at, ok := at[part.node]
-			if part.fate != fate(f) || !ok {
+			if part.fate != passOutcome(f) || !ok {
 				continue
 			}
 			height := 0.32 * lane
@@ -180,18 +180,18 @@ func (k passChart) Plot(c draw.Canvas, p *plot.Plot) {
 	}
 }
 
-// leastPart is the least width of what went wrong, and leastRight that of a success.
+// minFailureWidth and minSuccessWidth are the minimum widths of a failed and a successful part.
 const (
-	leastPart  = vg.Length(4)
-	leastRight = vg.Length(0.5)
+	minFailureWidth = vg.Length(4)
+	minSuccessWidth = vg.Length(0.5)
 )
 
 func (p passPart) draw(c draw.Canvas, x0, y0, x1, y1 vg.Length) {
-	least := leastPart
+	least := minFailureWidth
 	if p.fate == right {
-		least = leastRight
+		least = minSuccessWidth
 		x1 -= min(0.4, (x1-x0)/4) // so that passes that follow each other are told apart
 	}
 	x1 = max(x1, x0+least)
-	fates[p.fate].mark.Box(c, p.color(), x0, y0, x1, y1)
+	outcomeStyles[p.fate].mark.Box(c, p.color(), x0, y0, x1, y1)
 }

@@ -10,8 +10,7 @@ import (
 	"github.com/reckon-bench/reckon/results/numbers"
 )
 
-// A reachability is which hosts could reach which while faults were active, by the record of what
-// was done.
+// A reachability is a network state: which hosts could reach which, according to the recorded fault events.
 type reachability struct {
 	from, to     time.Duration // its first time, since the epoch
 	times        int
@@ -21,13 +20,12 @@ type reachability struct {
 	details      []string                    // of the strikes in effect
 }
 
-// together is within which time changes belong to one strike.
-const together = 20 * time.Millisecond
+// sameInjectionWindow is the time within which changes count as one injection.
+const sameInjectionWindow = 20 * time.Millisecond
 
-// reachabilities goes through what was held, cut and healed, and returns each state of affairs that
-// lasted, once.
+// reachabilities replays the fault events and returns each distinct network state that lasted.
 func reachabilities(r *numbers.Reading) (all []reachability) {
-	t := tracker{holds: map[hold]int{}, struck: map[int]string{}}
+	t := faultTracker{holds: map[hold]int{}, struck: map[int]string{}}
 	var changes []history.Event
 	for _, e := range r.H.Events {
 		switch e.Kind {
@@ -39,9 +37,9 @@ func reachabilities(r *numbers.Reading) (all []reachability) {
 		leader := t.leader
 		from := changes[i].At
 		acted := false
-		for last := from; i < len(changes) && changes[i].At-last < together; i++ {
+		for last := from; i < len(changes) && changes[i].At-last < sameInjectionWindow; i++ {
 			last = changes[i].At
-			acted = t.note(changes[i]) || acted
+			acted = t.applyEvent(changes[i]) || acted
 		}
 		if !acted {
 			continue
@@ -50,27 +48,27 @@ func reachabilities(r *numbers.Reading) (all []reachability) {
 		if next := slices.IndexFunc(changes[i:], func(e history.Event) bool { return e.Kind != history.Leads }); next >= 0 {
 			to = min(to, changes[i+next].At)
 		}
-		all = t.add(all, reachability{from: from, to: to, times: 1, leader: leader})
+		all = t.addState(all, reachability{from: from, to: to, times: 1, leader: leader})
 	}
 	return all
 }
 
-// A hold is a node and what it is held in.
+// A hold is a node and the state that a fault holds it in.
 type hold struct {
 	node  string
 	state history.State
 }
 
-// A tracker knows what is in effect.
-type tracker struct {
+// A faultTracker tracks the faults that are in effect.
+type faultTracker struct {
 	leader   string
 	holds    map[hold]int
 	overlays [][]history.Layer // in the order in which they were laid
 	struck   map[int]string    // by strike
 }
 
-// note takes the event in, and says whether it is an act and not only what came of one.
-func (t *tracker) note(e history.Event) bool {
+// applyEvent applies the event, and reports whether it is an action rather than the consequence of one.
+func (t *faultTracker) applyEvent(e history.Event) bool {
 	held := hold{e.Subject, e.State}
 	switch e.Kind {
 	case history.Leads:
@@ -96,9 +94,9 @@ func (t *tracker) note(e history.Event) bool {
 	return true
 }
 
-// add lists the present state of affairs: anew, once more where it has been before, not at all
-// where nothing is in effect.
-func (t *tracker) add(all []reachability, now reachability) []reachability {
+// addState appends the current state to all, or counts a repeat if it is already there. It does nothing if no fault is
+// in effect.
+func (t *faultTracker) addState(all []reachability, now reachability) []reachability {
 	now.links = map[link.Path]history.Layer{}
 	for held, n := range t.holds {
 		switch {

@@ -71,11 +71,11 @@ func TestStruckHostsAreDrawn(t *testing.T) {
 		{"n12 to n15 are cut off", reachability{links: cutOff(nodes[11:], first(11))}, append(first(8), nodes[11:]...), 3},
 		{"c2 is cut off", reachability{links: cutOff(clients[1:], nodes)}, append(first(11), "c2"), 4},
 	} {
-		if got, more := c.h.hosts(nodes, clients); !slices.Equal(got, c.want) || more != c.more {
+		if got, more := c.h.visibleHosts(nodes, clients); !slices.Equal(got, c.want) || more != c.more {
 			t.Errorf("%s: %v and %d more, want %v and %d", c.name, got, more, c.want, c.more)
 		}
 	}
-	got, more := reachability{dead: []string{"n2"}}.hosts(nodes[:3], clients)
+	got, more := reachability{dead: []string{"n2"}}.visibleHosts(nodes[:3], clients)
 	if !slices.Equal(got, nodes[:3]) || more != 0 {
 		t.Errorf("of three nodes: %v and %d more", got, more)
 	}

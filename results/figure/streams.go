@@ -16,8 +16,8 @@ import (
 	"github.com/reckon-bench/reckon/results/canvas"
 )
 
-// mostStreams is how many watch streams, and how many leases, the figure shows.
-const mostStreams = 15
+// maxStreamLanes is how many watch streams, and how many leases, the figure shows.
+const maxStreamLanes = 15
 
 // streams draws a lane for each watch stream and each lease.
 func (v *view) streams() *canvas.Figure {
@@ -53,12 +53,12 @@ func (v *view) streams() *canvas.Figure {
 type spanLane struct {
 	name  string
 	color color.RGBA
-	spans []labelled
-	over  []labelled // drawn over those, in blue
+	spans []labelledSpan
+	over  []labelledSpan // drawn over those, in blue
 	marks []float64
 }
 
-type labelled struct {
+type labelledSpan struct {
 	from, to float64
 	text     string
 }
@@ -77,7 +77,7 @@ func (v *view) watchLanes() (lanes []spanLane, left int) {
 		last := len(l.spans) - 1
 		switch n.Kind {
 		case history.WatchCreated:
-			l.spans = append(l.spans, labelled{from: v.Since(n.At), to: v.end, text: n.Member})
+			l.spans = append(l.spans, labelledSpan{from: v.Since(n.At), to: v.end, text: n.Member})
 		case history.WatchLost, history.WatchCanceled, history.WatchClosed:
 			if last >= 0 && l.spans[last].to == v.end {
 				l.spans[last].to = min(v.end, v.Since(n.At))
@@ -87,7 +87,7 @@ func (v *view) watchLanes() (lanes []spanLane, left int) {
 	slices.SortFunc(lanes, func(a, b spanLane) int { // c1/2 before c1/10
 		return cmp.Or(cmp.Compare(len(a.name), len(b.name)), strings.Compare(a.name, b.name))
 	})
-	shown := min(len(lanes), mostStreams)
+	shown := min(len(lanes), maxStreamLanes)
 	return lanes[:shown], len(lanes) - shown
 }
 
@@ -119,7 +119,7 @@ func (v *view) leaseLanes() (lanes []spanLane, left int) {
 		end, known := gone[o.Key]
 		switch {
 		case o.Verb == history.Grant && o.Outcome == history.OK:
-			l.spans = append(l.spans, labelled{from: v.Since(o.Return), to: v.end})
+			l.spans = append(l.spans, labelledSpan{from: v.Since(o.Return), to: v.end})
 		case o.Verb == history.KeepAlive && o.Outcome != history.OK:
 			l.marks = append(l.marks, v.Since(o.Call))
 		case o.Verb == history.Data && known && len(l.spans) > 0:
@@ -128,7 +128,7 @@ func (v *view) leaseLanes() (lanes []spanLane, left int) {
 			l.spans[0].to = min(l.spans[0].to, v.Since(o.Return))
 		}
 	}
-	shown := min(len(lanes), mostStreams)
+	shown := min(len(lanes), maxStreamLanes)
 	return lanes[:shown], len(lanes) - shown
 }
 

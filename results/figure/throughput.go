@@ -13,7 +13,7 @@ import (
 // throughput draws how operations ended over time, stacked, and the rate at which they were
 // offered.
 func (v *view) throughput() *canvas.Figure {
-	ok, failed, unknown, offered := v.outcomes()
+	ok, failed, unknown, offered := v.outcomeRates()
 	if v.s.Ops.Offered == 0 {
 		return nil
 	}
@@ -26,7 +26,7 @@ func (v *view) throughput() *canvas.Figure {
 		most, asked = max(most, third.Values[i]), max(asked, offered.Values[i])
 	}
 	cut := ""
-	if limit := burst * asked; most > limit { // what was caught up at once must not flatten all else
+	if limit := rateAxisFactor * asked; most > limit { // what was caught up at once must not flatten all else
 		cut = fmt.Sprintf(" Bursts of what had waited, up to %s a second, are cut off.", canvas.Number(most))
 		for _, s := range []canvas.Series{ok, second, third} {
 			for i := range s.Values {
@@ -53,24 +53,24 @@ func (v *view) throughput() *canvas.Figure {
 	return &canvas.Figure{
 		Name: "throughput", Title: "Throughput over time",
 		Caption: fmt.Sprintf("Operations in windows of %s s: acknowledged ones at the time of the acknowledgement, and stacked on them those that failed or whose outcome is unknown, at the time they were due. "+
-			"The line: operations sent."+cut+v.shading(), canvas.Number(v.rates.width)),
+			"The line: operations sent."+cut+v.shadingCaption(), canvas.Number(v.rates.width)),
 		Faults: v.faults, Leaders: v.led,
 		Panels: []canvas.Panel{{Plot: p, Y: "operations/s", Height: 96, Legend: legend}},
 	}
 }
 
-// burst is how many times the highest rate offered the axis shows.
-const burst = 1.5
+// rateAxisFactor limits the y axis, as a multiple of the highest rate sent.
+const rateAxisFactor = 1.5
 
-// outcomes are operations a second in each window. An acknowledgement belongs to when it came, so
-// that silence shows and so does what was caught up after it. Failures belong to when they were
-// due: some end by a time-out seconds after what caused them.
-func (v *view) outcomes() (ok, failed, unknown, offered canvas.Series) {
+// outcomeRates returns the operations per second in each window. An acknowledgement counts when it arrived, so that
+// both an outage and the catch-up after it are visible. A failure counts when it was due, because a timeout can come
+// seconds after its cause.
+func (v *view) outcomeRates() (ok, failed, unknown, offered canvas.Series) {
 	w := v.rates
 	zero := func(int) float64 { return 0 }
 	ok, failed, unknown, offered = w.series(zero), w.series(zero), w.series(zero), w.series(zero)
 	add := func(s canvas.Series, at time.Duration) {
-		if i, on := w.of(at); on {
+		if i, on := w.indexAt(at); on {
 			s.Values[i] += 1 / w.length(i)
 		}
 	}

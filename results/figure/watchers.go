@@ -26,7 +26,7 @@ func (v *view) watchers() *canvas.Figure {
 		ms := max(numbers.Millis(d.Late), 0.01) // a log axis has no 0
 		events = append(events, plotter.XY{X: v.Since(d.Acked), Y: ms})
 		lo, hi = min(lo, ms), max(hi, ms)
-		if b, ok := v.quantiles.of(d.Acked); ok {
+		if b, ok := v.quantiles.indexAt(d.Acked); ok {
 			windows[b] = append(windows[b], d.Late)
 		}
 	}
@@ -36,14 +36,14 @@ func (v *view) watchers() *canvas.Figure {
 	p50, p99 := v.quantileLines(windows)
 	legend := latencyLegend(len(events), 0, 0)
 	legend[0].Text = "event"
-	if len(events) > cloudUpTo {
+	if len(events) > maxScatterPoints {
 		legend[0].Text = "events (darker: more)"
 	}
-	p := v.timePlot(canvas.Part{Name: legend[0].Text, Plotter: cloudOrDensity(events)}, named(p50, "median"), named(p99, "p99"))
+	p := v.timePlot(canvas.Part{Name: legend[0].Text, Plotter: cloudOrDensity(events)}, namedSeries(p50, "median"), namedSeries(p99, "p99"))
 	canvas.LogAxis(&p.Y, lo, hi)
 	return &canvas.Figure{
 		Name: "watchers", Title: "How late watchers were",
-		Caption: "Each event of each watch stream at the time its write was acknowledged, and how long after that the stream had it. One that came first is at the bottom; one that never came is as late as its stream's end." + v.shading(),
+		Caption: "Each event of each watch stream at the time its write was acknowledged, and how long after that the stream had it. One that came first is at the bottom; one that never came is as late as its stream's end." + v.shadingCaption(),
 		Faults:  v.faults, Leaders: v.led, Panels: []canvas.Panel{{Plot: p, Y: "late (ms)", Height: 100, Legend: legend}},
 	}
 }

@@ -9,9 +9,8 @@ import (
 	"github.com/reckon-bench/reckon/results/numbers"
 )
 
-// windows cut the load into pieces of equal length. One of them begins with the first fault, so that
-// what the fault does shows in no window before it; for that, the first window of all may be up to
-// half as long again, or as short.
+// windows divides the load into intervals of equal length. One starts at the first fault, so that no earlier window
+// shows the fault's effect. To allow that, the very first window may be up to 50 % longer or shorter.
 type windows struct {
 	r     *numbers.Reading
 	from  float64 // where the first would begin if it were as long as the others
@@ -20,8 +19,7 @@ type windows struct {
 	n     int
 }
 
-// windowsOf makes about so many windows, but each long enough for so many operations to be due in
-// it.
+// windowsOf returns about number windows, each long enough for the given number of operations to be due in it.
 func (v *view) windowsOf(number, operations int) windows {
 	width := v.end / float64(number)
 	if n := v.s.Ops.Offered; n > 0 {
@@ -38,18 +36,18 @@ func (v *view) windowsOf(number, operations int) windows {
 	return windows{v.Reading, from, width, v.end, max(1, int((v.end-from)/width+0.5))}
 }
 
-// of returns the window into which the instant falls, and whether there is one.
-func (w windows) of(at time.Duration) (int, bool) {
+// indexAt returns the window into which the instant falls, and whether there is one.
+func (w windows) indexAt(at time.Duration) (int, bool) {
 	t := w.r.Since(at)
 	i := max(0, int(math.Floor((t-w.from)/w.width+1e-9)))
 	return i, t >= 0 && i < w.n
 }
 
-// ofOp returns the window to which the operation belongs.
-func (w windows) ofOp(o *history.Row) (int, bool) { return w.of(w.instant(o)) }
+// indexOfOp returns the window to which the operation belongs.
+func (w windows) indexOfOp(o *history.Row) (int, bool) { return w.indexAt(w.instant(o)) }
 
-// instant returns when the operation was due; of one that was under way as the first fault began,
-// when that was.
+// instant returns when the operation was due. For an operation in flight when the first fault began, it returns the
+// start of that fault.
 func (w windows) instant(o *history.Row) time.Duration {
 	if f := w.r.FaultFrom; f >= 0 && o.Due < f && o.Return >= f {
 		return f

@@ -13,7 +13,7 @@ import (
 	"github.com/reckon-bench/reckon/results/canvas"
 )
 
-// A DamagedFile is one of whose bytes some are wrong.
+// A DamagedFile is a file that contains wrong bytes.
 type DamagedFile struct {
 	Name  string
 	Size  int64 // that it should have
@@ -35,10 +35,10 @@ var sources = [...]struct {
 	{history.NoSource, canvas.Dark, canvas.MarkBlock},
 }
 
-// mostDamaged is how many files are drawn.
-const mostDamaged = 20
+// maxDamagedFiles is how many files are drawn.
+const maxDamagedFiles = 20
 
-// wrongBytes draws what verifying found in the workers' files, each as it was found first.
+// wrongBytes draws the damage that verification found in the workers' files, as first seen in each file.
 func (v *view) wrongBytes() *canvas.Figure {
 	var files []DamagedFile
 	for i := range v.H.Passes {
@@ -59,7 +59,7 @@ func WrongBytes(files []DamagedFile) *canvas.Figure {
 	if len(files) == 0 {
 		return nil
 	}
-	left := max(0, len(files)-mostDamaged)
+	left := max(0, len(files)-maxDamagedFiles)
 	files = files[:len(files)-left]
 	p := canvas.NewPlot()
 	p.Add(damageMap(files))
@@ -111,8 +111,8 @@ func (m damageMap) Plot(c draw.Canvas, p *plot.Plot) {
 					continue
 				}
 				from, to := x(100*float64(w.Off)/float64(f.Size)), x(100*float64(min(w.Off+w.Len, f.Size))/float64(f.Size))
-				from = min(from, x(100)-leastPart)
-				s.mark.Box(c, s.color, from, low, max(to, from+leastPart), high)
+				from = min(from, x(100)-minFailureWidth)
+				s.mark.Box(c, s.color, from, low, max(to, from+minFailureWidth), high)
 			}
 		}
 	}
