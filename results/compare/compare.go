@@ -41,31 +41,31 @@ import (
 func Compare(a, b Side, force bool, primary ...measure.Measure) (*Comparison, error) {
 	c, err := match(a, b, force)
 	if err == nil {
-		c.measure(primary)
-		if c.enough() != "" {
+		c.computeResults(primary)
+		if c.repeatsNeededText() != "" {
 			c.Doubts = append(c.Doubts, results.DoubtRepeats)
 		}
 	}
 	return c, err
 }
 
-// match finds what the two sides have in common and where they differ, before any number is compared.
+// match finds what the two sides have in common and where they differ, before any measure is compared.
 func match(a, b Side, force bool) (*Comparison, error) {
-	if err := apart(a, b); err != nil {
+	if err := checkDisjoint(a, b); err != nil {
 		return nil, err
 	}
 	for name, s := range map[string]Side{"A": a, "B": b} {
 		if len(s.Runs) == 0 {
-			lost := name == "B" && len(a.Runs) > 0 && account(a).sound() && account(b).leftInvalid() > 0
+			lost := name == "B" && len(a.Runs) > 0 && account(a).noneInvalid() && account(b).excludedInvalid() > 0
 			return nil, ErrNoResult{name, s.Left, lost}
 		}
 	}
 	p := pair(a.Runs, b.Runs)
-	if err := p.refuse(); err != nil && !force {
+	if err := p.checkComparable(); err != nil && !force {
 		return nil, err
 	}
 	c := &Comparison{A: account(a), B: account(b), Differ: slices.Concat(p.compared, p.mixed), Level: stats.Level}
-	c.label()
+	c.labelSides()
 	var lone []string
 	c.Cells, lone = p.cellsOf(a.Runs, b.Runs)
 	c.Axes = p.cells
@@ -96,7 +96,7 @@ func (c *Comparison) noteSimulated(a, b []Run) {
 	}
 }
 
-// noteFindings notes what was lost, stale or late in some runs, and why the measurements of some may not be the store's.
+// noteFindings adds notes on lost, stale or late data in the runs, and on warnings about their measurements.
 func (c *Comparison) noteFindings(a, b []Run) {
 	for side, runs := range [][]Run{a, b} {
 		of, doubts := fmt.Sprintf("%c, of %d runs", 'A'+side, len(runs)), results.Doubts{}
@@ -135,8 +135,8 @@ func (e ErrNoResult) Error() string {
 	return s
 }
 
-// apart refuses a run that is on both sides.
-func apart(a, b Side) error {
+// checkDisjoint returns an error if a run is on both sides.
+func checkDisjoint(a, b Side) error {
 	for _, r := range b.Runs {
 		if slices.ContainsFunc(a.Runs, func(q Run) bool { return q.Dir == r.Dir }) {
 			return fmt.Errorf("compare: %s is on both sides", r.Dir)
@@ -160,8 +160,8 @@ func account(s Side) Account {
 	return a
 }
 
-// label names the sides by the value in which they differ, A and B where that is not a single one.
-func (c *Comparison) label() {
+// labelSides names each side after the value in which they differ, or A and B if there is no single such value.
+func (c *Comparison) labelSides() {
 	c.A.Label, c.B.Label = "A", "B"
 	if len(c.Differ) == 0 || len(c.Differ[0].A) != 1 || len(c.Differ[0].B) != 1 {
 		return
@@ -183,7 +183,7 @@ func (c *Comparison) noteVersions(a, b []Run) {
 	note := func(of string, a, b []Run) {
 		x, y := versions(a), versions(b)
 		switch {
-		case x == "" || y == "" || x == y && !strings.Contains(x, ", "):
+		case x == "" || y == "" || (x == y && !strings.Contains(x, ", ")):
 		case x == y:
 			c.Notes = append(c.Notes, fmt.Sprintf("the version of %s varies on both sides: %s", of, x))
 		default:
@@ -238,20 +238,20 @@ func (c *Comparison) noteWhere(a, b []Run) {
 	}
 }
 
-// measure fills in the cells, on all processors. Each measure has a random stream of its own, so
-// that the order of the work does not matter.
-func (c *Comparison) measure(primary []measure.Measure) {
+// computeResults fills in the cells, using all CPUs. Each measure has its own random stream, so the order of the work
+// does not matter.
+func (c *Comparison) computeResults(primary []measure.Measure) {
 	var all []*Result
 	for _, cell := range c.Cells {
-		if note := cell.oneLimit(); note != "" {
+		if note := cell.applyCommonLimit(); note != "" {
 			c.Notes = append(c.Notes, note)
 		}
 		for _, m := range measures {
 			if !m.Compared && !isNamed(m, primary) {
 				continue
 			}
-			r := &Result{Measure: m.Name, Unit: m.Unit, Better: better(m), Family: familyOf(m, primary), of: m, P: Number(math.NaN()), Corrected: Number(math.NaN()), Detectable: Number(math.NaN())}
-			r.gather(cell)
+			r := &Result{Measure: m.Name, Unit: m.Unit, Better: betterDirection(m), Family: familyOf(m, primary), of: m, P: Number(math.NaN()), Corrected: Number(math.NaN()), Detectable: Number(math.NaN())}
+			r.collectValues(cell)
 			r.BySeed = cell.bySeed(m.Name)
 			if r.A.N+r.B.N+r.A.Few+r.B.Few == 0 {
 				continue // no run has it: without a fault there is no "during"
@@ -262,23 +262,23 @@ func (c *Comparison) measure(primary []measure.Measure) {
 	}
 	tested := slices.DeleteFunc(slices.Clone(all), func(r *Result) bool { return r.A.N == 0 || r.B.N == 0 })
 	c.Tests = len(tested)
-	each(tested, (*Result).test)
+	forEachParallel(tested, (*Result).test)
 	c.Families = map[Family]int{}
 	for _, r := range tested {
 		c.Families[r.Family]++
 	}
 	for family := range c.Families {
-		c.correct(slices.DeleteFunc(slices.Clone(tested), func(r *Result) bool { return r.Family != family }))
+		c.correctPValues(slices.DeleteFunc(slices.Clone(tested), func(r *Result) bool { return r.Family != family }))
 	}
-	each(tested, func(r *Result) { r.couldShow(c.level(r)) })
+	forEachParallel(tested, func(r *Result) { r.setDetectable(c.level(r)) })
 	c.countNone()
 	for _, r := range all {
 		r.Sentence = c.sentence(r)
 	}
 }
 
-// correct corrects the P values of a family, and marks what differs.
-func (c *Comparison) correct(family []*Result) {
+// correctPValues corrects the P values of a family, and marks what differs.
+func (c *Comparison) correctPValues(family []*Result) {
 	var p []float64
 	for _, r := range family {
 		p = append(p, float64(r.P))
@@ -291,11 +291,11 @@ func (c *Comparison) correct(family []*Result) {
 			change = float64(r.Difference)
 		}
 		r.Regression = r.Differs && r.of.Worse(change)
-		c.Regression = c.Regression || r.Regression && r.Family != Secondary
+		c.Regression = c.Regression || (r.Regression && r.Family != Secondary)
 	}
 }
 
-func better(m measure.Measure) string {
+func betterDirection(m measure.Measure) string {
 	if m.Higher {
 		return "higher"
 	}
@@ -317,8 +317,8 @@ func familyOf(m measure.Measure, primary []measure.Measure) Family {
 	return Primary
 }
 
-// each runs do for every result, on all processors.
-func each(all []*Result, do func(*Result)) {
+// forEachParallel calls do for every result, using all CPUs.
+func forEachParallel(all []*Result, do func(*Result)) {
 	var g errgroup.Group
 	g.SetLimit(runtime.GOMAXPROCS(0))
 	for _, r := range all {
@@ -331,8 +331,8 @@ func each(all []*Result, do func(*Result)) {
 // significant, by Holm's method.
 func (c *Comparison) level(r *Result) float64 { return stats.Level / float64(c.Families[r.Family]) }
 
-// gather takes the values of the measure from the cell's runs.
-func (r *Result) gather(c *Cell) {
+// collectValues takes the values of the measure from the cell's runs.
+func (r *Result) collectValues(c *Cell) {
 	for side, s := range []*Sample{&r.A, &r.B} {
 		for _, run := range c.Runs[side] {
 			v, ok := run.Values[r.Measure]
@@ -365,7 +365,7 @@ func (r *Result) test() {
 	case ok:
 		r.Interval = []Number{Number(i.Low), Number(i.High)}
 		if !r.Interval[0].Finite() || !r.Interval[1].Finite() {
-			r.Infinite = []string{infinite(i.Low), infinite(i.High)}
+			r.Infinite = []string{formatInfinite(i.Low), formatInfinite(i.High)}
 		}
 	case min(len(a), len(b)) < stats.MinRepeats:
 		r.NoInterval = fmt.Sprintf("too few repeats for an interval: %d and %d, at least %d each are needed", len(a), len(b), stats.MinRepeats)
@@ -374,16 +374,16 @@ func (r *Result) test() {
 	}
 }
 
-// infinite returns "inf" or "-inf" for an infinite number, and "" for any other.
-func infinite(x float64) string {
+// formatInfinite returns "inf" or "-inf" for an infinite number, and "" for any other.
+func formatInfinite(x float64) string {
 	if math.IsInf(x, 0) {
 		return Decimal(x)
 	}
 	return ""
 }
 
-// couldShow sets the smallest difference that these runs could have shown at the level.
-func (r *Result) couldShow(level float64) {
+// setDetectable sets the smallest difference that these runs could have detected at the significance level.
+func (r *Result) setDetectable(level float64) {
 	if d, ok := stats.Detectable(r.Values[0], r.Values[1], level, seed.Stream(1, "detectable "+r.Measure)); ok {
 		r.Detectable = Number(d)
 	}

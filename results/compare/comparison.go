@@ -13,8 +13,8 @@ import (
 // measures are all measures, in the order in which they are compared.
 var measures = measure.All()
 
-// formerly are those that earlier releases wrote under another name: files have them under both.
-var formerly = slices.DeleteFunc(measure.Compared(), func(m measure.Measure) bool { return m.Former == "" })
+// renamedMeasures lists the measures that earlier releases wrote under another name. Files have them under both names.
+var renamedMeasures = slices.DeleteFunc(measure.Compared(), func(m measure.Measure) bool { return m.Former == "" })
 
 // A Comparison is the result of comparing two sides. Its JSON is comparison.json.
 type Comparison struct {
@@ -55,7 +55,7 @@ type Cell struct {
 	Runs [2][]Run `json:"-"` // of A and B
 }
 
-// A Family is measures whose P values are corrected together.
+// A Family is a set of measures whose P values are corrected together.
 type Family string
 
 const (
@@ -132,15 +132,14 @@ func (c *Cell) Result(measure string) *Result {
 func (c *Cell) MarshalJSON() ([]byte, error) {
 	type cell Cell
 	out := cell(*c)
-	out.Results = c.written()
+	out.Results = c.resultsWithAliases()
 	return json.Marshal(out)
 }
 
-// written returns the results, and at the end those of renamed measures again, under their former
-// names.
-func (c *Cell) written() []*Result {
+// resultsWithAliases returns the results, followed by copies of the renamed measures under their former names.
+func (c *Cell) resultsWithAliases() []*Result {
 	all := slices.Clone(c.Results)
-	for _, m := range formerly {
+	for _, m := range renamedMeasures {
 		if r := c.Result(m.Name); r != nil {
 			again := *r
 			again.Measure = m.Former

@@ -10,8 +10,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/amount"
 )
 
-// A Change is how much worse a measure may become at most without being noticed: a duration, for measures of time, or a
-// share of A's median, for all.
+// A Change is the largest regression that may go undetected. It is either a duration, for measures of time, or a
+// fraction of A's median, for any measure.
 type Change struct {
 	ms    float64
 	share float64
@@ -33,31 +33,31 @@ func ParseChange(text string) (c Change, err error) {
 	return c, nil
 }
 
-// of returns the change in the unit of the result's measure; ok is false where it says nothing of that.
-func (c Change) of(r *Result) (change float64, ok bool) {
+// inUnitOf returns the change in the unit of the result's measure. ok is false if the change does not apply to it.
+func (c Change) inUnitOf(r *Result) (change float64, ok bool) {
 	if c.share > 0 {
 		return c.share * math.Abs(float64(r.A.Median)), r.A.Median.Finite()
 	}
 	return c.ms, r.Unit == "ms"
 }
 
-// Missable returns why a change for the worse of that size, of a primary measure without a significant difference, may have
-// been missed; "" where none would have been.
+// Missable explains why a regression of the given size may have been missed in a primary measure without a significant
+// difference. It returns "" if no such regression would have been missed.
 func (c *Comparison) Missable(change Change) string {
 	asked := 0
 	for _, cell := range c.Cells {
 		for _, r := range cell.Results {
-			least, ok := change.of(r)
+			least, ok := change.inUnitOf(r)
 			if r.Family != Primary || r.A.N == 0 || r.B.N == 0 || !ok {
 				continue
 			}
 			asked++
-			if r.Differs || r.finds(least, c) {
+			if r.Differs || r.detectsShift(least, c) {
 				continue
 			}
 			name := strings.TrimSpace(cell.Name + " " + r.Measure)
 			if !r.Detectable.Finite() {
-				return fmt.Sprintf("%s: %s", name, r.limits(c))
+				return fmt.Sprintf("%s: %s", name, r.detectableText(c))
 			}
 			return fmt.Sprintf("%s: only a difference of %s would have been found in four of five such comparisons, and %s is asked for",
 				name, amount.In(r.Unit, float64(r.Detectable)), amount.In(r.Unit, least))
@@ -69,11 +69,11 @@ func (c *Comparison) Missable(change Change) string {
 	return ""
 }
 
-// finds reports whether a shift by so much would have been found in four of five such comparisons. Where no value varies,
-// any shift would, if the runs are enough for that.
-func (r *Result) finds(shift float64, c *Comparison) bool {
-	if constant(r.Values[0]) && constant(r.Values[1]) {
-		return r.A.Never+r.B.Never == 0 && showable(r.A.N, r.B.N, c.Families[r.Family])
+// detectsShift reports whether the comparison has 80 % power to detect the shift. If no value varies, any shift is
+// detected, given enough runs.
+func (r *Result) detectsShift(shift float64, c *Comparison) bool {
+	if allEqual(r.Values[0]) && allEqual(r.Values[1]) {
+		return r.A.Never+r.B.Never == 0 && canBeSignificant(r.A.N, r.B.N, c.Families[r.Family])
 	}
 	return r.Detectable.Finite() && float64(r.Detectable) <= shift
 }

@@ -65,14 +65,14 @@ func (c *Comparison) runRows() (head []string, rows [][]string) {
 	for _, m := range measure.Compared() {
 		head = append(head, m.Column())
 	}
-	for _, m := range formerly {
+	for _, m := range renamedMeasures {
 		m.Name = m.Former
 		head = append(head, m.Column())
 	}
 	for _, m := range others {
 		head = append(head, m.Column())
 	}
-	columns := slices.Concat(measure.Compared(), formerly, others)
+	columns := slices.Concat(measure.Compared(), renamedMeasures, others)
 	for _, cell := range c.Cells {
 		for side, label := range []string{c.A.Label, c.B.Label} {
 			for _, r := range cell.Runs[side] {
@@ -97,7 +97,7 @@ func (c *Comparison) resultRows() (head []string, rows [][]string) {
 	head = append(append([]string{}, c.Axes...), "measure", "unit", "a_n", "a_never", "a_median", "b_n", "b_never", "b_median",
 		"difference", "interval_from", "interval_to", "p", "p_holm", "could_show", "differs")
 	for _, cell := range c.Cells {
-		for _, r := range cell.written() {
+		for _, r := range cell.resultsWithAliases() {
 			low, high := "", ""
 			if len(r.Interval) == 2 {
 				low, high = Decimal(float64(r.Interval[0])), Decimal(float64(r.Interval[1]))

@@ -6,18 +6,18 @@ import (
 	"strings"
 )
 
-// pathed matches a path within a value, as in etcd@/home/me/etcd/bin/etcd.
-var pathed = regexp.MustCompile(`(^|[@= ])(\.{0,2}/[^ ]+)`)
+// pathPattern matches a path within a value, as in etcd@/home/me/etcd/bin/etcd.
+var pathPattern = regexp.MustCompile(`(^|[@= ])(\.{0,2}/[^ ]+)`)
 
-// Legends returns the values of an axis for people: of paths only as many of the last elements as tell the
-// values apart.
+// Legends returns display labels for the values of an axis. It shortens paths to the fewest trailing elements that
+// tell the values apart.
 func Legends(values []string) []string {
 	for keep := 1; ; keep++ {
 		short, seen, cut := make([]string, len(values)), map[string]string{}, false
 		apart := true
 		for i, v := range values {
-			short[i] = pathed.ReplaceAllStringFunc(v, func(found string) string {
-				m := pathed.FindStringSubmatch(found)
+			short[i] = pathPattern.ReplaceAllStringFunc(v, func(found string) string {
+				m := pathPattern.FindStringSubmatch(found)
 				parts := strings.Split(strings.Trim(path.Clean(m[2]), "/"), "/")
 				if len(parts) <= keep {
 					return found

@@ -8,10 +8,10 @@ import (
 	"github.com/reckon-bench/reckon/results/archive"
 )
 
-// oneLimit has all runs of the cell judged by the same limit on good operations: the strictest that any of them had. It
-// follows from what was usual in a run, so that a slow side would be judged more leniently. What cannot be judged again
-// is not compared, and the note says so.
-func (c *Cell) oneLimit() (note string) {
+// applyCommonLimit applies the strictest SLO latency limit of the cell's runs to all of them. A run's limit follows
+// from its own usual latency, so a slow side would otherwise be judged more leniently. Values that cannot be recomputed
+// are not compared, and the note says so.
+func (c *Cell) applyCommonLimit() (note string) {
 	least, same := math.Inf(1), true
 	all := append(append([]Run{}, c.Runs[0]...), c.Runs[1]...)
 	for _, r := range all {

@@ -87,11 +87,12 @@ func Load(paths []string) (Side, error) {
 		}
 		s.Runs = append(s.Runs, r.run)
 	}
-	return s, s.copies()
+	return s, s.checkNoCopies()
 }
 
-// copies refuses copies of one run: they are no repeats, and would make chance look like certainty.
-func (s Side) copies() error {
+// checkNoCopies returns an error if the side has copies of one run. Copies are not repeats, and would overstate
+// significance.
+func (s Side) checkNoCopies() error {
 	type identity struct {
 		began time.Time
 		seed  uint64
@@ -108,7 +109,7 @@ func (s Side) copies() error {
 	return nil
 }
 
-// runOf returns what is compared of a run that was read; why is the reason where it is inconclusive.
+// runOf converts a record to a Run. If the run is inconclusive, why gives the reason.
 func runOf(dir string, from archive.Record, err error) (r Run, why string) {
 	plan, out := from.Plan, from.Summary
 	r.Verdict = out.Verdict
@@ -165,7 +166,7 @@ func axesOf(p archive.Plan) map[string]string {
 	return axes
 }
 
-// VersionAxis is the axis of the version that a system gives of itself, whatever its word says.
+// VersionAxis is the axis of the version that a system reports, regardless of the system argument.
 const VersionAxis = "version of the system"
 
 func whereOf(p archive.Plan, o archive.Summary) map[string]string {

@@ -16,7 +16,7 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// An Axis is a word, flag or version in which runs differ, with its values on each side.
+// An Axis is an argument, flag or version in which runs differ, with its values on each side.
 type Axis struct {
 	Name string   `json:"name"`
 	A    []string `json:"a"`
@@ -27,8 +27,7 @@ func (x Axis) String() string {
 	return fmt.Sprintf("%s (%s; %s)", x.Name, strings.Join(x.A, ", "), strings.Join(x.B, ", "))
 }
 
-// A pairing is how the runs of both sides are compared: those with the same values on the axes of
-// cells, one side with the other.
+// A pairing says how runs are matched across sides: runs with the same values on the cell axes are compared.
 type pairing struct {
 	compared []Axis // each side has one value, and they differ
 	mixed    []Axis // the sides have different values, and one has several: its runs have different plans
@@ -55,13 +54,13 @@ func pair(a, b []Run) pairing {
 			}
 		}
 	}
-	p.withoutConsequences()
+	p.dropVersionAxis()
 	return p
 }
 
-// withoutConsequences drops the axis that usually follows from a difference of the system: its
-// version. noteVersions notes it where it does not follow.
-func (p *pairing) withoutConsequences() {
+// dropVersionAxis drops the version axis when the systems or etcd binaries differ, since the version usually follows
+// from them. noteVersions reports the cases in which it does not.
+func (p *pairing) dropVersionAxis() {
 	all := slices.Concat(p.compared, p.mixed)
 	other := slices.ContainsFunc(all, func(x Axis) bool { return x.Name == "system" || x.Name == "--etcd-binary" }) || slices.Contains(p.cells, "system")
 	if !other {
@@ -72,8 +71,8 @@ func (p *pairing) withoutConsequences() {
 	p.cells = slices.DeleteFunc(p.cells, func(name string) bool { return name == VersionAxis })
 }
 
-// axisNames returns the words, then the flags by name. It leaves out flags that not all runs have
-// and that were not given, because they follow from the words.
+// axisNames returns the axes of the arguments, then the flags by name. It omits flags that only some runs have and
+// that were not given, because they follow from the arguments.
 func axisNames(a, b []Run) []string {
 	count, asked := map[string]int{}, map[string]bool{}
 	for _, r := range slices.Concat(a, b) {
@@ -108,8 +107,8 @@ func valuesOf(runs []Run, axis string) []string {
 	return slices.SortedFunc(maps.Keys(seen), Natural)
 }
 
-// refuse returns why the sides should not be compared; nil where they differ in one thing at most.
-func (p pairing) refuse() error {
+// checkComparable returns an error if the sides differ in more than one thing.
+func (p pairing) checkComparable() error {
 	var parts []string
 	for _, x := range p.mixed {
 		parts = append(parts, fmt.Sprintf("%s is %s in A and %s in B", x.Name, strings.Join(x.A, ", "), strings.Join(x.B, ", ")))

@@ -14,7 +14,7 @@ import (
 // Table prints the comparison in a line for each measure, with one footnote.
 func (c *Comparison) Table(out io.Writer) {
 	out = history.PrintableWriter(out) // runs come from anywhere
-	c.head(out)
+	c.printHeader(out)
 	fmt.Fprintln(out)
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', tabwriter.AlignRight)
 	longest := 0 // names stand at the left, numbers at the right
@@ -39,11 +39,11 @@ func (c *Comparison) Table(out io.Writer) {
 		}
 	}
 	w.Flush()
-	fmt.Fprintf(out, "\nMedians; p by a rank test, corrected for %s; ~: no difference shown.%s\n%s", c.Counts(), c.enough(), c.findable())
+	fmt.Fprintf(out, "\nMedians; p by a rank test, corrected for %s; ~: no difference shown.%s\n%s", c.Counts(), c.repeatsNeededText(), c.findableLine())
 }
 
-// findable returns a line with what Findable says.
-func (c *Comparison) findable() string {
+// findableLine returns a line with what Findable says.
+func (c *Comparison) findableLine() string {
 	found := c.Findable()
 	if found == "" {
 		return ""
@@ -74,7 +74,7 @@ func (r *Result) name() string {
 	return r.Measure
 }
 
-// line returns the cells of the result's line, behind its name.
+// line returns the columns of the result's line that follow its name.
 func (r *Result) line() string {
 	difference, interval, word := "-", "-", "~"
 	if r.Difference.Finite() {
@@ -90,5 +90,5 @@ func (r *Result) line() string {
 		word = "better"
 	}
 	return fmt.Sprintf("\t%s\t%s\t%s\t%s\t%s\t%s\t",
-		r.medianText(0), r.medianText(1), difference, interval, probability(r.Corrected), word)
+		r.medianText(0), r.medianText(1), difference, interval, formatPValue(r.Corrected), word)
 }

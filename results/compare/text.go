@@ -22,11 +22,15 @@ func (c *Comparison) sentence(r *Result) string {
 	case r.A.N+r.B.N == 0:
 		return fmt.Sprintf("%s: not compared: it needs at least %d operations in a run; of fewer it would be the slowest.", r.Measure, r.least)
 	case r.A.N == 0 || r.B.N == 0:
-		return fmt.Sprintf("%s: not compared: %s has no value.", r.Measure, map[bool]string{true: a, false: b}[r.A.N == 0])
+		empty := b
+		if r.A.N == 0 {
+			empty = a
+		}
+		return fmt.Sprintf("%s: not compared: %s has no value.", r.Measure, empty)
 	case r.Differs:
 		return fmt.Sprintf("%s: differs: %s (%s).", r.Measure, r.claim(a, b), r.evidence())
 	}
-	return fmt.Sprintf("%s: no difference shown (%s). %s", r.Measure, r.evidence(), r.limits(c))
+	return fmt.Sprintf("%s: no difference shown (%s). %s", r.Measure, r.evidence(), r.detectableText(c))
 }
 
 // claim returns how B differs from A: by the medians, and by the ranks, which the test compares,
@@ -67,7 +71,7 @@ func (r *Result) evidence() string {
 	if len(r.Interval) == 2 {
 		parts[0] = fmt.Sprintf("difference %s, 95 %% interval %s to %s", amount.Difference(r.Unit, float64(r.Difference)), amount.Difference(r.Unit, float64(r.Interval[0])), amount.Difference(r.Unit, float64(r.Interval[1])))
 	}
-	parts = append(parts, "corrected p "+probability(r.Corrected))
+	parts = append(parts, "corrected p "+formatPValue(r.Corrected))
 	if r.Differs && len(r.Interval) == 2 && r.Interval[0] <= 0 && r.Interval[1] >= 0 {
 		parts = append(parts, "the interval, which is of the medians alone, contains 0")
 	}
@@ -77,37 +81,37 @@ func (r *Result) evidence() string {
 	return strings.Join(parts, "; ")
 }
 
-// limits returns in words how small a difference could have been found.
-func (r *Result) limits(c *Comparison) string {
+// detectableText describes the smallest difference that could have been detected.
+func (r *Result) detectableText(c *Comparison) string {
 	const open = ", so the smallest detectable difference is not known."
 	switch {
 	case r.Detectable.Finite():
 		return fmt.Sprintf("A difference of %s would have been found in four of five such comparisons.", amount.In(r.Unit, float64(r.Detectable)))
 	case len(r.Values[0]) < 2 || len(r.Values[1]) < 2:
 		return "One side has a single value" + open
-	case constant(r.Values[0]) && constant(r.Values[1]):
+	case allEqual(r.Values[0]) && allEqual(r.Values[1]):
 		return "The values do not vary" + open
 	case !r.Difference.Finite():
 		return "At least half of the values are unbounded" + open
-	case r.A.Never+r.B.Never > 0 && showable(r.A.N, r.B.N, c.Families[r.Family]): // no shift changes an unbounded value
+	case r.A.Never+r.B.Never > 0 && canBeSignificant(r.A.N, r.B.N, c.Families[r.Family]): // no shift changes an unbounded value
 		return "Many values are unbounded" + open
 	}
 	return fmt.Sprintf("%d and %d runs cannot show any difference, however large, in %d tests.", r.A.N, r.B.N, c.Families[r.Family])
 }
 
-// Repeats returns how many runs each side needs for any difference to be shown in so many tests, and
-// that only where the sides do not overlap; 0 where a thousand are not enough.
+// Repeats returns the fewest runs per side with which a difference can be significant, given the number of tests and
+// sides that do not overlap. It returns 0 if a thousand are not enough.
 func Repeats(tests int) int {
-	n := 1 + sort.Search(1000, func(i int) bool { return showable(i+1, i+1, tests) })
+	n := 1 + sort.Search(1000, func(i int) bool { return canBeSignificant(i+1, i+1, tests) })
 	if n > 1000 {
 		return 0
 	}
 	return n
 }
 
-// showable reports whether so many values on each side show a difference in so many tests where the
-// sides do not overlap, which is the greatest that there can be.
-func showable(a, b, tests int) bool {
+// canBeSignificant reports whether samples of sizes a and b can differ significantly, given the number of tests. It
+// assumes the best case, in which the sides do not overlap.
+func canBeSignificant(a, b, tests int) bool {
 	var x, y []float64
 	for i := range a {
 		x = append(x, float64(i))
@@ -118,9 +122,9 @@ func showable(a, b, tests int) bool {
 	return a > 0 && b > 0 && stats.MannWhitney(x, y).P <= stats.Level/float64(max(1, tests))
 }
 
-// Blind returns why a comparison without a regression does not show that there is none: on some cell
-// the runs are too few for any difference, however large, in the primary measures that were named, or
-// in all of them where none were. It returns "" where that is not so.
+// Blind explains why finding no regression proves nothing: some cell has too few runs to show any difference, however
+// large. It considers the named primary measures, or all of them if none are named. It returns "" if there are enough
+// runs.
 func (c *Comparison) Blind(named ...measure.Measure) string {
 	tests := c.Families[Primary]
 	for _, cell := range c.Cells {
@@ -129,15 +133,15 @@ func (c *Comparison) Blind(named ...measure.Measure) string {
 			if r.Family != Primary {
 				continue
 			}
-			if showable(r.A.N, r.B.N, tests) {
+			if canBeSignificant(r.A.N, r.B.N, tests) {
 				sees = true
 			} else if len(named) > 0 {
-				return c.tooFew(r.Measure, [2]int{r.A.N, r.B.N})
+				return c.tooFewRunsText(r.Measure, [2]int{r.A.N, r.B.N})
 			}
 			most = [2]int{max(most[0], r.A.N), max(most[1], r.B.N)}
 		}
 		if !sees && len(named) == 0 {
-			return c.tooFew("any measure", most)
+			return c.tooFewRunsText("any measure", most)
 		}
 	}
 	for _, m := range named {
@@ -148,7 +152,7 @@ func (c *Comparison) Blind(named ...measure.Measure) string {
 	return ""
 }
 
-func (c *Comparison) tooFew(what string, n [2]int) string {
+func (c *Comparison) tooFewRunsText(what string, n [2]int) string {
 	s := fmt.Sprintf("%d and %d runs cannot show a difference in %s, however large: use at least %d on each side", n[0], n[1], what, Repeats(c.Families[Primary]))
 	if alone := Repeats(len(c.Cells)); c.Families[Secondary] == 0 && alone < Repeats(c.Families[Primary]) {
 		s += fmt.Sprintf(", or %d with a single --measure", alone)
@@ -156,12 +160,12 @@ func (c *Comparison) tooFew(what string, n [2]int) string {
 	return s
 }
 
-func constant(x []float64) bool {
+func allEqual(x []float64) bool {
 	return len(slices.Compact(slices.Sorted(slices.Values(x)))) <= 1
 }
 
-// probability formats a P value.
-func probability(p Number) string {
+// formatPValue formats a P value.
+func formatPValue(p Number) string {
 	switch {
 	case math.IsNaN(float64(p)):
 		return "-"
@@ -177,16 +181,19 @@ func probability(p Number) string {
 // measure.
 func (c *Comparison) Text(out io.Writer) {
 	out = history.PrintableWriter(out) // runs come from anywhere
-	c.head(out)
+	c.printHeader(out)
 	for _, cell := range c.Cells {
 		c.cellText(out, cell)
 	}
-	fmt.Fprintf(out, "\np: two-sided Mann-Whitney rank test, corrected by Holm's method for %s. Interval: BCa bootstrap of the difference of medians, B minus A.%s\n", c.Counts(), c.enough())
+	fmt.Fprintf(out, "\np: two-sided Mann-Whitney rank test, corrected by Holm's method for %s. Interval: BCa bootstrap of the difference of medians, B minus A.%s\n", c.Counts(), c.repeatsNeededText())
 }
 
 // Counts returns how many tests P is corrected for, by family: "13 tests, and for 3 of control measures".
 func (c *Comparison) Counts() string {
-	s := map[bool]string{true: "1 test", false: fmt.Sprintf("%d tests", c.Families[Primary])}[c.Families[Primary] == 1]
+	s := fmt.Sprintf("%d tests", c.Families[Primary])
+	if c.Families[Primary] == 1 {
+		s = "1 test"
+	}
 	for _, f := range []Family{Control, Secondary} {
 		if n := c.Families[f]; n > 0 {
 			s += fmt.Sprintf(", and for %d of %s measures", n, f)
@@ -195,8 +202,8 @@ func (c *Comparison) Counts() string {
 	return s
 }
 
-// enough returns how many repeats are needed, where there are fewer.
-func (c *Comparison) enough() string {
+// repeatsNeededText says how many repeats are needed, if there are too few.
+func (c *Comparison) repeatsNeededText() string {
 	least, need := math.MaxInt, Repeats(c.Families[Primary])
 	for _, cell := range c.Cells {
 		for _, r := range cell.Results {
@@ -214,9 +221,9 @@ func (c *Comparison) enough() string {
 	return fmt.Sprintf(" To show any difference, use at least %d runs on each side.", need)
 }
 
-// head prints which runs are compared.
-func (c *Comparison) head(out io.Writer) {
-	fmt.Fprintf(out, "A  %s: %s\nB  %s: %s\n", c.A.Label, c.A.runs(), c.B.Label, c.B.runs())
+// printHeader prints which runs are compared.
+func (c *Comparison) printHeader(out io.Writer) {
+	fmt.Fprintf(out, "A  %s: %s\nB  %s: %s\n", c.A.Label, c.A.runCountText(), c.B.Label, c.B.runCountText())
 	if len(c.Differ) == 0 {
 		fmt.Fprintln(out, "A and B have the same plan")
 	}
@@ -258,7 +265,7 @@ func (c *Comparison) cellText(out io.Writer, cell *Cell) {
 		}
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t\n",
 			r.Measure, r.medianText(0), r.medianText(1), difference, low, high,
-			probability(r.P), probability(r.Corrected), amount.In(r.Unit, float64(r.Detectable)))
+			formatPValue(r.P), formatPValue(r.Corrected), amount.In(r.Unit, float64(r.Detectable)))
 	}
 	w.Flush()
 	fmt.Fprintln(out)
@@ -290,8 +297,8 @@ func (r *Result) remarks() string {
 	return s
 }
 
-// runs returns how many runs the side has: "5 runs (1 invalid); 2 left out".
-func (a Account) runs() string {
+// runCountText returns how many runs the side has: "5 runs (1 invalid); 2 left out".
+func (a Account) runCountText() string {
 	s := fmt.Sprintf("%d runs", a.Runs)
 	var parts []string
 	if n := len(a.Invalid); n > 0 {

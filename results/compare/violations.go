@@ -34,18 +34,18 @@ func (c *Comparison) violations() (all []string) {
 				in, invalid[1], b, invalid[0], a))
 		}
 	}
-	if n := c.B.leftInvalid(); n > 0 && c.A.sound() {
+	if n := c.B.excludedInvalid(); n > 0 && c.A.noneInvalid() {
 		all = append(all, fmt.Sprintf("%d of the runs of B that were left out are invalid, and none of A", n))
 	}
 	return all
 }
 
-// sound reports whether none of the side's runs is invalid, also of those that were left out.
-func (a Account) sound() bool { return len(a.Invalid)+a.leftInvalid() == 0 }
+// noneInvalid reports whether none of the side's runs is invalid, including those that were left out.
+func (a Account) noneInvalid() bool { return len(a.Invalid)+a.excludedInvalid() == 0 }
 
-// leftInvalid returns how many of the runs that were left out are invalid: their measurements do not count, but
-// a violation stays one.
-func (a Account) leftInvalid() (n int) {
+// excludedInvalid returns how many of the excluded runs are invalid. Their measurements do not count, but their
+// violations do.
+func (a Account) excludedInvalid() (n int) {
 	for _, l := range a.Left {
 		if l.Verdict == results.StatusInvalid {
 			n++
