@@ -1,5 +1,5 @@
-// Package administrator takes an administrator's steps on the members of a real cluster, and observes that
-// each had its effect.
+// Package administrator performs administrative steps on the members of a real cluster, and verifies that each step
+// took effect.
 package administrator
 
 import (
@@ -24,12 +24,12 @@ import (
 
 // Config has what an administrator needs from the run.
 type Config struct {
-	*cluster.Cluster // whose members it administers; the cluster knows nothing of it
+	*cluster.Cluster // the administered cluster, which is unaware of the administrator
 
-	Next   reckon.System // what members are switched to; nil where none is
+	Next   reckon.System // the version that members are switched to; nil if there is none
 	Hosts  map[string]*host.Host
-	Newest func() int64 // the revision up to which the store's account is recorded
-	// Skip records the changes that the store's account lacks, and has it go on after the revision.
+	Newest func() int64 // the revision up to which the store's change history is recorded
+	// Skip records the changes that the recorded change history lacks, and resumes recording after revision to.
 	Skip func(changes iter.Seq2[history.Change, error], to int64) error
 	// Scratch returns a directory of the run for the administrator's own files.
 	Scratch func(name string) (string, error)
@@ -45,13 +45,13 @@ type Administrator struct {
 	mu      sync.Mutex
 	saved   snapshot
 	lowered bool           // a downgrade was allowed: from then on new members get the older version
-	expired map[string]int // by host: strikes that want its certificate to have expired
+	expired map[string]int // by host: the number of active faults that expire its certificate
 }
 
 // New returns an administrator.
 func New(c Config) *Administrator { return &Administrator{Config: c, expired: map[string]int{}} }
 
-// As returns the cluster for one strike, as the snapshot shows it, with an administrator at hand.
+// As returns the view of the cluster for one injection, based on the snapshot. The view implements admin.Cluster.
 func (o *Administrator) As(strike int, shown *clusterstate.Snapshot) reckon.Cluster {
 	return view{o.Cluster.As(strike, shown), o}
 }
@@ -71,10 +71,10 @@ func (v view) Administer(ctx context.Context, n reckon.Node, s admin.Step) (func
 // Running returns the members that answer, the leader first.
 func (o *Administrator) Running() []string { return o.Monitor.Answering() }
 
-// again is the pause before a request is repeated that the store was not ready for.
-const again = 50 * time.Millisecond
+// retryInterval is the pause before retrying a request that the store was not ready for.
+const retryInterval = 50 * time.Millisecond
 
-// eventually repeats what fails until it succeeds, or ctx ends.
+// eventually retries do until it succeeds. If ctx ends first, it returns the last error.
 func eventually(ctx context.Context, do func() error) error {
 	for {
 		err := do()
@@ -84,12 +84,12 @@ func eventually(ctx context.Context, do func() error) error {
 		select {
 		case <-ctx.Done():
 			return err
-		case <-time.After(again):
+		case <-time.After(retryInterval):
 		}
 	}
 }
 
-// Do takes the step on the member for the strike.
+// Do performs the step on the member for the injection s, and returns a function that undoes it.
 func (o *Administrator) Do(ctx context.Context, s links.Strike, member string, step admin.Step) (func(context.Context) error, error) {
 	t := task{o, s, o.member(member)}
 	s.Begin()
@@ -98,7 +98,7 @@ func (o *Administrator) Do(ctx context.Context, s links.Strike, member string, s
 	var err error
 	switch step {
 	case admin.Refuse:
-		seen, undo, err = t.refuse(ctx)
+		seen, undo, err = t.refuseConnections(ctx)
 	case admin.Disconnect:
 		seen, undo, err = t.disconnect()
 	case admin.Expire:
@@ -112,7 +112,7 @@ func (o *Administrator) Do(ctx context.Context, s links.Strike, member string, s
 	case admin.Renew:
 		seen, undo, err = t.renew(ctx)
 	case admin.Switch:
-		seen, undo, err = t.change()
+		seen, undo, err = t.switchVersion()
 	case admin.Erase:
 		seen, undo, err = t.erase()
 	case admin.Promote:
@@ -126,7 +126,7 @@ func (o *Administrator) Do(ctx context.Context, s links.Strike, member string, s
 		case admin.Fill:
 			seen, undo, err = t.fill(ctx, system)
 		case admin.Lose:
-			seen, undo, err = t.lose(system)
+			seen, undo, err = t.loseData(system)
 		case admin.Salvage:
 			seen, undo, err = t.salvage(ctx, system)
 		case admin.Save:
@@ -136,7 +136,7 @@ func (o *Administrator) Do(ctx context.Context, s links.Strike, member string, s
 		case admin.Defragment:
 			seen, undo, err = t.defragment(ctx, system)
 		case admin.Lower:
-			seen, undo, err = t.lower(ctx, system)
+			seen, undo, err = t.allowDowngrade(ctx, system)
 		case admin.Replace, admin.ReplaceByLearner:
 			seen, undo, err = t.replace(ctx, system, step == admin.ReplaceByLearner)
 		default:
@@ -163,7 +163,7 @@ func (o *Administrator) member(name string) reckon.Member {
 	return o.Members[slices.IndexFunc(o.Members, func(m reckon.Member) bool { return m.Name == name })]
 }
 
-// Lead has the member lead, and returns once it is observed to.
+// Lead transfers leadership to the member, and returns once the member is observed to lead.
 func (o *Administrator) Lead(ctx context.Context, member string) error {
 	system := o.Can.LeadershipMover
 	if system == nil {

@@ -9,14 +9,15 @@ import (
 	"github.com/reckon-bench/reckon/reckon/admin"
 )
 
-// countTime bounds one question for the member's count: one that is at it may not answer.
-const countTime = time.Second
+// countTimeout bounds one request for the defragmentation count. A member may not answer while it defragments.
+const countTimeout = time.Second
 
-// defragment has the member begin to rewrite its database. Undone, it has done so, by its own count.
+// defragment starts a defragmentation of the member. The undo function waits for it to end, and checks that the
+// member's defragmentation count has risen.
 func (t task) defragment(ctx context.Context, system admin.System) (string, func(context.Context) error, error) {
 	dial := t.Hosts[t.m.Name].Dial
 	count := func(ctx context.Context) (int, bool, error) {
-		ctx, cancel := context.WithTimeout(ctx, countTime)
+		ctx, cancel := context.WithTimeout(ctx, countTimeout)
 		defer cancel()
 		return system.Defragmented(ctx, t.m, dial)
 	}
@@ -25,7 +26,7 @@ func (t task) defragment(ctx context.Context, system admin.System) (string, func
 		return "", nil, fmt.Errorf("defragment %s: %w", t.m.Name, err)
 	}
 	begun := time.Now()
-	asking, giveUp := context.WithCancel(context.WithoutCancel(ctx)) // etcd goes on with it, whoever gives up
+	asking, giveUp := context.WithCancel(context.WithoutCancel(ctx)) // etcd continues even if the client cancels
 	ended := make(chan struct{})
 	var failed error
 	go func() {
@@ -59,7 +60,7 @@ func (t task) defragment(ctx context.Context, system admin.System) (string, func
 		if err != nil || now <= before {
 			return fmt.Errorf("defragment %s: it counts %d defragmentations after %d (%v)", t.m.Name, now, before, err)
 		}
-		t.healed("it has rewritten its database, by its own count")
+		t.recordHeal("it has rewritten its database, by its own count")
 		return nil
 	}, nil
 }

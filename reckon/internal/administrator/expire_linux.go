@@ -15,14 +15,14 @@ import (
 	"github.com/reckon-bench/reckon/reckon/host"
 )
 
-// handshakeTime bounds one attempt to connect with TLS.
-const handshakeTime = 2 * time.Second
+// handshakeTimeout bounds one attempt to connect with TLS.
+const handshakeTimeout = 2 * time.Second
 
-// expire has the member show an expired certificate, which a handshake from another host confirms.
+// expire gives the member an expired certificate, and confirms that with a handshake from another host.
 func (t task) expire(ctx context.Context) (string, func(context.Context) error, error) {
-	return t.certify(ctx, t.m.Name, []string{t.m.Name}, func(ctx context.Context, expired bool) error {
-		from := t.Hosts[t.other()]
-		shown, err := t.shown(ctx, from)
+	return t.expireCertificates(ctx, t.m.Name, []string{t.m.Name}, func(ctx context.Context, expired bool) error {
+		from := t.Hosts[t.otherMember()]
+		shown, err := t.serverCertificate(ctx, from)
 		if err == nil && time.Now().After(shown.NotAfter) != expired {
 			err = fmt.Errorf("%s shows %s a certificate that is valid until %s", t.m.Name, from.Name(), shown.NotAfter.Format(time.DateOnly))
 		}
@@ -30,17 +30,17 @@ func (t task) expire(ctx context.Context) (string, func(context.Context) error, 
 	})
 }
 
-// expireClients does the same for every client, whom members must then refuse.
+// expireClients gives every client an expired certificate, which members must then refuse.
 func (t task) expireClients(ctx context.Context) (string, func(context.Context) error, error) {
-	return t.certify(ctx, "every client", t.Clients, func(ctx context.Context, expired bool) error {
+	return t.expireCertificates(ctx, "every client", t.Clients, func(ctx context.Context, expired bool) error {
 		t := t
-		if t.silent() {
-			if m, _, err := t.through(); err == nil {
+		if t.isUnresponsive() {
+			if m, _, err := t.answeringPeer(); err == nil {
 				t.m = m
 			}
 		}
 		for _, c := range t.Clients {
-			err := t.accepts(ctx, t.Hosts[c])
+			err := t.checkClientAccepted(ctx, t.Hosts[c])
 			refused := err != nil && strings.Contains(err.Error(), "expired certificate") // an alert of RFC 8446, for which Go has no type
 			switch {
 			case expired && !refused:
@@ -53,11 +53,11 @@ func (t task) expireClients(ctx context.Context) (string, func(context.Context) 
 	})
 }
 
-// certify replaces the certificates of the hosts by expired ones, and at the heal by the valid ones.
-// seen returns an error while that has no effect. A member that another strike has just killed shows
-// nothing.
-func (t task) certify(ctx context.Context, who string, hosts []string, seen func(ctx context.Context, expired bool) error) (string, func(context.Context) error, error) {
-	if _, err := t.exchange(hosts, 1); err != nil {
+// expireCertificates replaces the hosts' certificates with expired ones, and restores the valid ones at the heal. seen returns an
+// error until a replacement has taken effect. Expiry is not verified if the member does not answer, as another fault
+// may have just killed it.
+func (t task) expireCertificates(ctx context.Context, who string, hosts []string, seen func(ctx context.Context, expired bool) error) (string, func(context.Context) error, error) {
+	if _, err := t.adjustExpiry(hosts, 1); err != nil {
 		return "", nil, err
 	}
 	bounded, cancel := context.WithTimeout(ctx, t.Bound)
@@ -65,25 +65,25 @@ func (t task) certify(ctx context.Context, who string, hosts []string, seen func
 	when := ""
 	err := eventually(bounded, func() error {
 		err := seen(bounded, true)
-		if err != nil && t.silent() {
+		if err != nil && t.isUnresponsive() {
 			when, err = ", once "+t.m.Name+" answers again", nil
 		}
 		return err
 	})
 	if err != nil {
-		_, left := t.exchange(hosts, -1)
+		_, left := t.adjustExpiry(hosts, -1)
 		return "", nil, errors.Join(err, left)
 	}
 	return who + " shows an expired certificate" + when, func(context.Context) error {
-		others, err := t.exchange(hosts, -1)
+		others, err := t.adjustExpiry(hosts, -1)
 		if err != nil {
 			return err
 		}
 		if others {
-			t.healed(who + " still shows an expired certificate, because of another fault")
+			t.recordHeal(who + " still shows an expired certificate, because of another fault")
 			return nil
 		}
-		t.observe(func(ctx context.Context) (string, error) { // the member may only be starting
+		t.verifyHealAsync(func(ctx context.Context) (string, error) { // the member may only be starting
 			if err := eventually(ctx, func() error { return seen(ctx, false) }); err != nil {
 				return "", fmt.Errorf("heal: %w", err)
 			}
@@ -93,9 +93,9 @@ func (t task) certify(ctx context.Context, who string, hosts []string, seen func
 	}, nil
 }
 
-// exchange has one strike more, or less, want the hosts' certificates to have expired, and reports whether any
-// still does.
-func (o *Administrator) exchange(hosts []string, strikes int) (expired bool, err error) {
+// adjustExpiry adds strikes (1 or -1) to the number of faults that expire each host's certificate, and updates the
+// certificates. It reports whether any of them is still expired.
+func (o *Administrator) adjustExpiry(hosts []string, strikes int) (expired bool, err error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for _, h := range hosts {
@@ -110,26 +110,26 @@ func (o *Administrator) exchange(hosts []string, strikes int) (expired bool, err
 	return expired, err
 }
 
-// silent reports whether the member does not answer.
-func (t task) silent() bool { return !slices.Contains(t.Running(), t.m.Name) }
+// isUnresponsive reports whether the member does not answer.
+func (t task) isUnresponsive() bool { return !slices.Contains(t.Running(), t.m.Name) }
 
-// address returns where the member shows its certificate.
-func (t task) address() string { return t.Can.Certified.Shown(t.m) }
+// tlsAddress returns where the member shows its certificate.
+func (t task) tlsAddress() string { return t.Can.Certified.Shown(t.m) }
 
-// shown returns the certificate that the member shows to the host.
-func (t task) shown(ctx context.Context, from *host.Host) (*x509.Certificate, error) {
+// serverCertificate returns the certificate that the member shows to the host.
+func (t task) serverCertificate(ctx context.Context, from *host.Host) (*x509.Certificate, error) {
 	c, err := t.Certificates.Config(reckon.Observer)
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, handshakeTime)
+	ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)
 	defer cancel()
-	conn, err := from.Dial(ctx, "tcp", t.address())
+	conn, err := from.Dial(ctx, "tcp", t.tlsAddress())
 	if err != nil {
 		return nil, err
 	}
 	defer conn.Close()
-	c.InsecureSkipVerify = true // to look at whatever it is
+	c.InsecureSkipVerify = true // to inspect even an invalid certificate
 	secure := tls.Client(conn, c)
 	if err := secure.HandshakeContext(ctx); err != nil {
 		return nil, err
@@ -137,21 +137,21 @@ func (t task) shown(ctx context.Context, from *host.Host) (*x509.Certificate, er
 	return secure.ConnectionState().PeerCertificates[0], nil
 }
 
-// accepts returns an error if the member does not answer the client, by its certificate.
-func (t task) accepts(ctx context.Context, from *host.Host) error {
+// checkClientAccepted returns an error if the member does not answer a request with the host's client certificate.
+func (t task) checkClientAccepted(ctx context.Context, from *host.Host) error {
 	c, err := t.Certificates.Config(from.Name())
 	if err != nil {
 		return err
 	}
-	return t.answers(ctx, from, c)
+	return t.probeHTTPS(ctx, from, c)
 }
 
-// answers returns an error if the member does not answer whoever comes so from the host.
-func (t task) answers(ctx context.Context, from *host.Host, c *tls.Config) error {
+// probeHTTPS returns an error if the member does not answer an HTTPS request from the host with TLS config c.
+func (t task) probeHTTPS(ctx context.Context, from *host.Host, c *tls.Config) error {
 	c.InsecureSkipVerify = true // the member's own may have expired as well
-	ctx, cancel := context.WithTimeout(ctx, handshakeTime)
+	ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)
 	defer cancel()
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "https://"+t.address()+"/version", nil)
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "https://"+t.tlsAddress()+"/version", nil)
 	if err != nil {
 		return err
 	}

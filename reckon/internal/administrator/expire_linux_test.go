@@ -78,7 +78,7 @@ func TestExpiredTwice(t *testing.T) {
 	o := operate(t, "n2")
 	var heal []func(context.Context) error
 	for range 2 {
-		_, undo, err := task{Administrator: o, strike: unseen{}, m: o.Members[0]}.expire(t.Context())
+		_, undo, err := task{Administrator: o, injection: unseen{}, m: o.Members[0]}.expire(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -13,13 +13,13 @@ import (
 	"github.com/reckon-bench/reckon/reckon/admin"
 )
 
-// replace has the cluster forget the member. Undone, it joins again as a new one without data.
+// replace removes the member from the cluster. The undo function adds it again as a new member without data.
 func (t task) replace(ctx context.Context, system admin.System, learner bool) (string, func(context.Context) error, error) {
-	err := t.ask(ctx, func(via reckon.Member, dial reckon.Dial) error { return system.Remove(ctx, t.m, via, dial) })
+	err := t.askLeader(ctx, func(via reckon.Member, dial reckon.Dial) error { return system.Remove(ctx, t.m, via, dial) })
 	if err != nil {
 		return "", nil, fmt.Errorf("remove %s: %w", t.m.Name, err)
 	}
-	left, err := t.list(ctx, system)
+	left, err := t.memberList(ctx, system)
 	if err != nil {
 		return "", nil, err
 	}
@@ -27,10 +27,10 @@ func (t task) replace(ctx context.Context, system admin.System, learner bool) (s
 		return "", nil, fmt.Errorf("remove %s: the members are still %s", t.m.Name, left)
 	}
 	return "the cluster has forgotten it; its members are " + left, func(ctx context.Context) error {
-		if err := empty(t.m.Dir); err != nil {
+		if err := clearDir(t.m.Dir); err != nil {
 			return err
 		}
-		err := t.ask(ctx, func(via reckon.Member, dial reckon.Dial) error { return system.Add(ctx, t.m, via, learner, dial) })
+		err := t.askLeader(ctx, func(via reckon.Member, dial reckon.Dial) error { return system.Add(ctx, t.m, via, learner, dial) })
 		if err != nil {
 			return fmt.Errorf("add %s: %w", t.m.Name, err)
 		}
@@ -42,19 +42,19 @@ func (t task) replace(ctx context.Context, system admin.System, learner bool) (s
 				*s = t.Next
 			}
 		})
-		t.healed("it joins as a new member, without data")
+		t.recordHeal("it joins as a new member, without data")
 		return nil
 	}, nil
 }
 
-// promote makes the learner a member that votes, and returns once it does: until then the cluster
-// tolerates one failure less.
+// promote makes the learner a voting member, and returns once it is one. Until then the cluster tolerates one failure
+// less.
 func (t task) promote(ctx context.Context) error {
 	system, ok := t.System.(admin.System)
 	if !ok {
 		return errors.New("this store has no learners")
 	}
-	err := t.ask(ctx, func(via reckon.Member, dial reckon.Dial) error {
+	err := t.askLeader(ctx, func(via reckon.Member, dial reckon.Dial) error {
 		all, learners, err := system.Members(ctx, via, dial)
 		if err != nil {
 			return err
@@ -69,17 +69,17 @@ func (t task) promote(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("promote %s: %w", t.m.Name, err)
 	}
-	all, err := t.list(ctx, system)
+	all, err := t.memberList(ctx, system)
 	if err != nil || !slices.Contains(strings.Split(all, ", "), t.m.Name) {
 		return fmt.Errorf("%s was promoted, and the members are %s (%v)", t.m.Name, all, err)
 	}
-	t.healed("it votes; the members are " + all)
+	t.recordHeal("it votes; the members are " + all)
 	return nil
 }
 
 // erase erases the member's data. It is started again as though it had always been a member.
 func (t task) erase() (string, func(context.Context) error, error) {
-	if err := empty(t.m.Dir); err != nil {
+	if err := clearDir(t.m.Dir); err != nil {
 		return "", nil, err
 	}
 	left, err := os.ReadDir(t.m.Dir)
@@ -88,13 +88,13 @@ func (t task) erase() (string, func(context.Context) error, error) {
 	}
 	t.Change(t.m.Name, func(m *reckon.Member, _ *reckon.System) { m.Joins = true })
 	return "its directory is empty", func(context.Context) error {
-		t.healed("it is started without its data, under its old identity")
+		t.recordHeal("it is started without its data, under its old identity")
 		return nil
 	}, nil
 }
 
-// empty removes what is in the directory, which may be a mount point.
-func empty(dir string) error {
+// clearDir removes what is in the directory, which may be a mount point.
+func clearDir(dir string) error {
 	all, err := os.ReadDir(dir)
 	if err != nil {
 		return err

@@ -14,9 +14,9 @@ import (
 	"github.com/reckon-bench/reckon/reckon/firewall"
 )
 
-// refuse has new connections from other hosts refused. That they are, and later that they are not, is
-// tried from the other members' hosts.
-func (t task) refuse(ctx context.Context) (string, func(context.Context) error, error) {
+// refuseConnections makes the member's host refuse new connections from other hosts. Both the fault and the heal are verified by
+// dialing from the other members' hosts.
+func (t task) refuseConnections(ctx context.Context) (string, func(context.Context) error, error) {
 	system := t.Can.Endpointer
 	if system == nil {
 		return "", nil, errors.New("it is not known where this store's members listen")
@@ -29,7 +29,7 @@ func (t task) refuse(ctx context.Context) (string, func(context.Context) error, 
 	if err != nil {
 		return "", nil, err
 	}
-	from, err := t.connect(ctx, u.Host, syscall.ECONNREFUSED)
+	from, err := t.dialFromPeers(ctx, u.Host, syscall.ECONNREFUSED)
 	if err != nil {
 		return "", nil, errors.Join(fmt.Errorf("refuse new connections to %s: none was refused (%v)", t.m.Name, err), accept())
 	}
@@ -37,18 +37,18 @@ func (t task) refuse(ctx context.Context) (string, func(context.Context) error, 
 		if err := accept(); err != nil {
 			return err
 		}
-		from, err := t.connect(ctx, u.Host, nil)
+		from, err := t.dialFromPeers(ctx, u.Host, nil)
 		if err != nil {
 			return fmt.Errorf("accept connections to %s again: %w", t.m.Name, err)
 		}
-		t.healed("a new connection from " + from + " is accepted")
+		t.recordHeal("a new connection from " + from + " is accepted")
 		return nil
 	}, nil
 }
 
-// connect dials the address from all other members at once, as a partition may cut some of them off. It returns the first
-// whose attempt ends with the wanted error, or succeeds if that is nil.
-func (t task) connect(ctx context.Context, address string, want error) (from string, err error) {
+// dialFromPeers dials the address from all other members at once, as a partition may cut some of them off. It returns the
+// first member whose attempt ends with want, which is nil for success.
+func (t task) dialFromPeers(ctx context.Context, address string, want error) (from string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
 	type attempt struct {
@@ -77,8 +77,8 @@ func (t task) connect(ctx context.Context, address string, want error) (from str
 	return "", err
 }
 
-// other returns another member than the task's.
-func (t task) other() string {
+// otherMember returns the name of another member, or that of the task's member if there is no other.
+func (t task) otherMember() string {
 	for _, m := range t.Members {
 		if m.Name != t.m.Name {
 			return m.Name

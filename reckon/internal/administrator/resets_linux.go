@@ -21,7 +21,7 @@ func (t task) disconnect() (string, func(context.Context) error, error) {
 			peers = append(peers, other.Port().Addr)
 		}
 	}
-	before, err := resets(h)
+	before, err := countResets(h)
 	if err != nil {
 		return "", nil, err
 	}
@@ -29,17 +29,17 @@ func (t task) disconnect() (string, func(context.Context) error, error) {
 	if err != nil {
 		return "", nil, err
 	}
-	after, err := resets(h)
+	after, err := countResets(h)
 	// The kernel sends no reset for a connection that is still being opened, or nearly closed.
 	if err != nil || n == 0 || after <= before {
 		return "", nil, fmt.Errorf("reset the connections of %s: %d were closed, and the kernel counts %d more resets (%v)", t.m.Name, n, after-before, err)
 	}
-	return fmt.Sprintf("%d connections were reset, by the kernel's count", min(n, after-before)), t.forGood, nil
+	return fmt.Sprintf("%d connections were reset, by the kernel's count", min(n, after-before)), t.noUndo, nil
 }
 
-// resets returns how many connections of the host have been reset since it was made (EstabResets of
+// countResets returns how many connections of the host have been reset since it was made (EstabResets of
 // RFC 4022).
-func resets(h *host.Host) (n int, err error) {
+func countResets(h *host.Host) (n int, err error) {
 	err = h.Do(func() error {
 		f, err := os.Open("/proc/thread-self/net/snmp")
 		if err != nil {

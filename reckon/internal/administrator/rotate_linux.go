@@ -11,8 +11,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/certificate"
 )
 
-// trust has the member trust these authorities alone from its next start on. Undone, which is after that
-// start, it must accept whoever shows a certificate of theirs, and refuse all others.
+// trust makes the member trust only these authorities from its next start on. The undo function runs after that start.
+// It verifies that the member accepts their certificates and refuses all others.
 func (t task) trust(these ...certificate.Authority) (string, func(context.Context) error, error) {
 	if err := t.Certificates.Trust(these...); err != nil {
 		return "", nil, err
@@ -22,10 +22,10 @@ func (t task) trust(these ...certificate.Authority) (string, func(context.Contex
 		what = fmt.Sprintf("certificates of the %s authority only", these[0])
 	}
 	return "it accepts " + what + " from its next start on", func(context.Context) error {
-		t.observe(func(ctx context.Context) (string, error) {
+		t.verifyHealAsync(func(ctx context.Context) (string, error) {
 			return "it accepts " + what, eventually(ctx, func() error {
 				for _, a := range []certificate.Authority{certificate.First, certificate.Second} {
-					if err := t.trusts(ctx, a, slices.Contains(these, a)); err != nil {
+					if err := t.checkTrust(ctx, a, slices.Contains(these, a)); err != nil {
 						return err
 					}
 				}
@@ -36,15 +36,14 @@ func (t task) trust(these ...certificate.Authority) (string, func(context.Contex
 	}, nil
 }
 
-// trusts returns an error unless the member accepts a certificate of the authority, or refuses it, as it
-// should.
-func (t task) trusts(ctx context.Context, a certificate.Authority, should bool) error {
+// checkTrust checks that the member accepts a certificate of the authority if should is true, and refuses it otherwise.
+func (t task) checkTrust(ctx context.Context, a certificate.Authority, should bool) error {
 	own, err := t.Certificates.Of(reckon.Observer, a)
 	if err != nil {
 		return err
 	}
 	show := func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &own, nil }
-	err = t.answers(ctx, t.Hosts[t.other()], &tls.Config{GetClientCertificate: show})
+	err = t.probeHTTPS(ctx, t.Hosts[t.otherMember()], &tls.Config{GetClientCertificate: show})
 	unknown := err != nil && strings.Contains(err.Error(), "unknown certificate authority") // an alert of RFC 8446, for which Go has no type
 	switch {
 	case should && err != nil:
@@ -55,8 +54,8 @@ func (t task) trusts(ctx context.Context, a certificate.Authority, should bool) 
 	return nil
 }
 
-// renew has every host show a certificate of the second authority, which a handshake with each member
-// confirms.
+// renew gives every host a certificate of the second authority, and confirms that with a handshake with each running
+// member.
 func (t task) renew(ctx context.Context) (string, func(context.Context) error, error) {
 	hosts := append([]string{reckon.Observer}, t.Clients...)
 	for _, m := range t.Members {
@@ -70,10 +69,10 @@ func (t task) renew(ctx context.Context) (string, func(context.Context) error, e
 	for _, name := range t.Running() {
 		t := t
 		t.m = t.member(name)
-		shown, err := t.shown(ctx, t.Hosts[t.other()])
+		shown, err := t.serverCertificate(ctx, t.Hosts[t.otherMember()])
 		if err != nil || shown.Issuer.CommonName != certificate.Second.Name() {
 			return "", nil, fmt.Errorf("renew certificates: %s shows none of the second authority (%v)", name, err)
 		}
 	}
-	return "all members show certificates of the second authority", t.forGood, nil
+	return "all members show certificates of the second authority", t.noUndo, nil
 }

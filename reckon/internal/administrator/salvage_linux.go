@@ -12,16 +12,16 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// lose erases the member's data. Undone, it joins those that are left, as a new member.
-func (t task) lose(system admin.System) (string, func(context.Context) error, error) {
-	if err := empty(t.m.Dir); err != nil {
+// loseData erases the member's data. The undo function adds it to the remaining cluster as a new member.
+func (t task) loseData(system admin.System) (string, func(context.Context) error, error) {
+	if err := clearDir(t.m.Dir); err != nil {
 		return "", nil, err
 	}
 	return "its directory is empty", func(ctx context.Context) error {
 		var peers []string
 		// etcd accepts a member only once the others have been connected for a while.
-		err := t.ask(ctx, func(via reckon.Member, dial reckon.Dial) error {
-			all, _, err := system.Members(ctx, via, dial) // before, as two members of which one has never run agree on nothing
+		err := t.askLeader(ctx, func(via reckon.Member, dial reckon.Dial) error {
+			all, _, err := system.Members(ctx, via, dial) // before Add: two members lack a quorum until both run
 			if err != nil {
 				return err
 			}
@@ -32,13 +32,13 @@ func (t task) lose(system admin.System) (string, func(context.Context) error, er
 			return fmt.Errorf("add %s: %w", t.m.Name, err)
 		}
 		t.Change(t.m.Name, func(m *reckon.Member, _ *reckon.System) { m.Joins, m.Peers = true, strings.Join(peers, " ") })
-		t.healed("it joins " + strings.Join(peers, " and ") + " as a new member, without data")
+		t.recordHeal("it joins " + strings.Join(peers, " and ") + " as a new member, without data")
 		return nil
 	}, nil
 }
 
-// salvage has the member make a new cluster of itself at its next start. It must have lost the others: while
-// there is a leader, a write may still be acknowledged that it does not have.
+// salvage makes the member form a new single-member cluster at its next start. It first waits until the member has no
+// leader, as a leader could still acknowledge a write that the member lacks.
 func (t task) salvage(ctx context.Context, system admin.System) (string, func(context.Context) error, error) {
 	dial := t.Hosts[t.m.Name].Dial
 	var has int64
@@ -75,7 +75,7 @@ func (t task) salvage(ctx context.Context, system admin.System) (string, func(co
 		if names := slices.Collect(maps.Values(all)); len(names) != 1 || names[0] != t.m.Name {
 			return fmt.Errorf("make a new cluster of %s: its members are %v", t.m.Name, names)
 		}
-		t.healed("it leads, and is the only member")
+		t.recordHeal("it leads, and is the only member")
 		return nil
 	}, nil
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/host"
 )
 
-// A snapshot of the store, as an administrator keeps it.
+// A snapshot is a saved backup of the store.
 type snapshot struct {
 	file     string
 	revision int64
@@ -28,7 +28,7 @@ func (t task) save(ctx context.Context, system admin.System) (string, func(conte
 	if err != nil {
 		return "", nil, err
 	}
-	s := snapshot{file: filepath.Join(dir, fmt.Sprintf("%d.db", t.strike.Number()))}
+	s := snapshot{file: filepath.Join(dir, fmt.Sprintf("%d.db", t.injection.Number()))}
 	if s.revision, err = system.Save(ctx, t.m, s.file, t.Hosts[t.m.Name].Dial); err != nil {
 		return "", nil, fmt.Errorf("save a snapshot: %w", err)
 	}
@@ -39,10 +39,10 @@ func (t task) save(ctx context.Context, system admin.System) (string, func(conte
 	t.mu.Lock()
 	t.saved = s
 	t.mu.Unlock()
-	return fmt.Sprintf("the snapshot has %s, up to revision %d", amount.Size(float64(info.Size())), s.revision), t.forGood, nil
+	return fmt.Sprintf("the snapshot has %s, up to revision %d", amount.Size(float64(info.Size())), s.revision), t.noUndo, nil
 }
 
-// restore erases the member's data. Undone, it has those of the last snapshot, and a revision that is so much higher.
+// restore erases the member's data. The undo function restores the last snapshot, with the revision raised by bump.
 func (t task) restore(system admin.System, bump int64) (string, func(context.Context) error, error) {
 	t.mu.Lock()
 	s := t.saved
@@ -61,7 +61,7 @@ func (t task) restore(system admin.System, bump int64) (string, func(context.Con
 		}
 		c = bumper.Bumped(c, bump)
 	}
-	if err := empty(t.m.Dir); err != nil {
+	if err := clearDir(t.m.Dir); err != nil {
 		return "", nil, err
 	}
 	return "its directory is empty", func(ctx context.Context) error {
@@ -72,15 +72,15 @@ func (t task) restore(system admin.System, bump int64) (string, func(context.Con
 			return fmt.Errorf("restore %s: %w", t.m.Name, err)
 		}
 		if bump == 0 {
-			t.healed(fmt.Sprintf("it has what the snapshot had, up to revision %d", s.revision))
+			t.recordHeal(fmt.Sprintf("it has what the snapshot had, up to revision %d", s.revision))
 			return nil
 		}
-		t.observe(func(ctx context.Context) (string, error) { return t.bumped(ctx, s.revision+bump) })
+		t.verifyHealAsync(func(ctx context.Context) (string, error) { return t.verifyBump(ctx, s.revision+bump) })
 		return nil
 	}, nil
 }
 
-// Execute runs the program on the member's host, to its end.
+// Execute runs the command on the member's host and waits for it to exit.
 func (o *Administrator) Execute(ctx context.Context, member string, c reckon.Command) error {
 	var said bytes.Buffer
 	p, err := o.Hosts[member].Start(host.Command{Path: c.Path, Args: c.Args, Env: c.Env, Stdout: &said, Stderr: &said})
@@ -99,9 +99,9 @@ func (o *Administrator) Execute(ctx context.Context, member string, c reckon.Com
 	return nil
 }
 
-// bumped asks the member, once it runs again, whether it has reached the revision. Whether it tells watchers of that
-// is for the check of watches to judge.
-func (t task) bumped(ctx context.Context, to int64) (string, error) {
+// verifyBump checks, once the member runs again, that it has reached revision to. Whether it notifies watchers is left to
+// the watch check.
+func (t task) verifyBump(ctx context.Context, to int64) (string, error) {
 	var st reckon.Status
 	err := eventually(ctx, func() (err error) {
 		st, err = t.System.Status(ctx, t.m, t.Hosts[t.m.Name].Dial)

@@ -9,8 +9,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/admin"
 )
 
-// compact has the store forget what was before its newest revision, once the account of that is
-// recorded. That it did is asked of it: it no longer has the revision before.
+// compact compacts the store to its newest revision, once the change history is recorded up to there. It verifies that
+// the store no longer has the previous revision.
 func (t task) compact(ctx context.Context, system admin.System) (string, func(context.Context) error, error) {
 	dial := t.Hosts[t.m.Name].Dial
 	st, err := t.System.Status(ctx, t.m, dial)
@@ -35,10 +35,10 @@ func (t task) compact(ctx context.Context, system admin.System) (string, func(co
 		}
 		break
 	}
-	return fmt.Sprintf("it no longer has what was before revision %d", st.Revision), t.forGood, nil
+	return fmt.Sprintf("it no longer has what was before revision %d", st.Revision), t.noUndo, nil
 }
 
-// fill has the store full. Undone, it is compacted and defragmented, and takes writes again.
+// fill makes the store report that it is full. The undo function compacts and defragments it, and enables writes again.
 func (t task) fill(ctx context.Context, system admin.System) (string, func(context.Context) error, error) {
 	dial := t.Hosts[t.m.Name].Dial
 	t.Filled.Add(1)
@@ -65,7 +65,7 @@ func (t task) fill(ctx context.Context, system admin.System) (string, func(conte
 		if err := system.Full(ctx, t.m, false, dial); err != nil {
 			return fmt.Errorf("have the store take writes again: %w", err)
 		}
-		t.observe(func(ctx context.Context) (string, error) {
+		t.verifyHealAsync(func(ctx context.Context) (string, error) {
 			return "all members answer that there is room again", eventually(ctx, func() error {
 				for _, name := range t.Running() {
 					if st, err := t.System.Status(ctx, t.member(name), t.Hosts[name].Dial); err != nil || st.Full != "" {

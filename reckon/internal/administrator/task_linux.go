@@ -13,37 +13,37 @@ import (
 	"github.com/reckon-bench/reckon/reckon/internal/links"
 )
 
-// task is what is done to one member for one strike.
+// A task is the work on one member for one injection.
 type task struct {
 	*Administrator
-	strike links.Strike
-	m      reckon.Member
+	injection links.Strike
+	m         reckon.Member
 }
 
-func (t task) healed(seen string) { t.strike.Verified(history.EndHealed, t.m.Name, seen) }
+func (t task) recordHeal(seen string) { t.injection.Verified(history.EndHealed, t.m.Name, seen) }
 
-// forGood undoes a step of which nothing is left.
-func (t task) forGood(context.Context) error {
-	t.healed("there is nothing to undo")
+// noUndo is the undo function of a step that leaves nothing to undo. It only records the heal.
+func (t task) noUndo(context.Context) error {
+	t.recordHeal("there is nothing to undo")
 	return nil
 }
 
-// observe looks in the background for what shows that the step's effect has ended.
-func (t task) observe(look func(context.Context) (seen string, err error)) {
+// verifyHealAsync runs look in the background, and records either the heal or the failure to verify it.
+func (t task) verifyHealAsync(look func(context.Context) (seen string, err error)) {
 	t.Later(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), t.Bound)
 		defer cancel()
 		seen, err := look(ctx)
 		if err != nil {
-			t.Event(history.NewMissed(t.strike.Number(), t.m.Name, err.Error()))
+			t.Event(history.NewMissed(t.injection.Number(), t.m.Name, err.Error()))
 			return
 		}
-		t.healed(seen)
+		t.recordHeal(seen)
 	})
 }
 
-// through returns another member that answers, and its host's dial.
-func (t task) through() (reckon.Member, reckon.Dial, error) {
+// answeringPeer returns another member that answers, and the dial function of its host.
+func (t task) answeringPeer() (reckon.Member, reckon.Dial, error) {
 	for _, name := range t.Running() {
 		if name != t.m.Name {
 			return t.member(name), t.Hosts[name].Dial, nil
@@ -52,11 +52,11 @@ func (t task) through() (reckon.Member, reckon.Dial, error) {
 	return reckon.Member{}, nil, fmt.Errorf("no other member than %s answers: %w", t.m.Name, reckon.ErrNotReady)
 }
 
-// ask asks the leader, over and over until it has done it. A follower would pass the request on to a leader that may
-// be dead, and etcd waits for a change of members for as long as its client does.
-func (t task) ask(ctx context.Context, to func(via reckon.Member, dial reckon.Dial) error) error {
+// askLeader retries a request to the leader until it succeeds. It avoids followers: they forward to a leader that may be
+// dead, and etcd waits for a membership change for as long as its client does.
+func (t task) askLeader(ctx context.Context, to func(via reckon.Member, dial reckon.Dial) error) error {
 	return eventually(ctx, func() error {
-		via, dial, err := t.through()
+		via, dial, err := t.answeringPeer()
 		if err != nil {
 			return err
 		}
@@ -67,9 +67,9 @@ func (t task) ask(ctx context.Context, to func(via reckon.Member, dial reckon.Di
 	})
 }
 
-// list returns the members as the others have them: "n1, n2, n3 (a learner)".
-func (t task) list(ctx context.Context, system admin.System) (string, error) {
-	m, dial, err := t.through()
+// memberList returns the membership as another member reports it: "n1, n2, n3 (a learner)".
+func (t task) memberList(ctx context.Context, system admin.System) (string, error) {
+	m, dial, err := t.answeringPeer()
 	if err != nil {
 		return "", err
 	}

@@ -10,20 +10,20 @@ import (
 	"github.com/reckon-bench/reckon/reckon/admin"
 )
 
-// change has the member run the other version from its next start on. Undone, which is after that
-// start, it is asked whether it does.
-func (t task) change() (string, func(context.Context) error, error) {
+// switchVersion makes the member run the other version from its next start on. The undo function runs after that start, and
+// verifies the version.
+func (t task) switchVersion() (string, func(context.Context) error, error) {
 	system, ok := t.System.(admin.System)
 	if !ok {
 		return "", nil, errors.New("this store does not say which version it is")
 	}
-	want, err := t.next()
+	want, err := t.nextVersion()
 	if err != nil {
 		return "", nil, err
 	}
 	t.Change(t.m.Name, func(_ *reckon.Member, s *reckon.System) { *s = t.Next })
 	return "it runs version " + want + " from its next start on", func(context.Context) error {
-		t.observe(func(ctx context.Context) (string, error) {
+		t.verifyHealAsync(func(ctx context.Context) (string, error) {
 			var version string
 			err := eventually(ctx, func() (err error) {
 				version, err = system.Running(ctx, t.m, t.Hosts[t.m.Name].Dial)
@@ -38,8 +38,8 @@ func (t task) change() (string, func(context.Context) error, error) {
 	}, nil
 }
 
-// next returns the version that members are to switch to: "3.6.16".
-func (t task) next() (string, error) {
+// nextVersion returns the version that members are to switch to: "3.6.16".
+func (t task) nextVersion() (string, error) {
 	v := reckon.AbilitiesOf(t.Next).Versioner
 	if v == nil {
 		return "", errors.New("there is no other version to run")
@@ -53,9 +53,10 @@ func (t task) next() (string, error) {
 	return version, nil
 }
 
-// lower allows members to run the older version. Undone, their data must be fit for it.
-func (t task) lower(ctx context.Context, system admin.System) (string, func(context.Context) error, error) {
-	to, err := t.next()
+// allowDowngrade allows members to run the older version. The undo function checks that the data of all members is compatible
+// with it.
+func (t task) allowDowngrade(ctx context.Context, system admin.System) (string, func(context.Context) error, error) {
+	to, err := t.nextVersion()
 	if err != nil {
 		return "", nil, err
 	}
@@ -71,7 +72,7 @@ func (t task) lower(ctx context.Context, system admin.System) (string, func(cont
 				return fmt.Errorf("not fit for %s yet: %w", to, err)
 			}
 		}
-		t.healed("the data of all members is fit for " + to)
+		t.recordHeal("the data of all members is fit for " + to)
 		return nil
 	}, nil
 }
