@@ -11,9 +11,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/certificate"
 )
 
-// Certify makes certificates for all hosts, and for whoever observes them, in a file system in memory
-// that is mounted on the directory. Only the run's own processes see it, and it ends with them: no
-// private key ever reaches a disk.
+// Certify creates certificates for all hosts and the observer, in a tmpfs mounted on dir. Only the run's own processes
+// see the mount, and it ends with them, so no private key reaches a disk.
 func (t *Testbed) Certify(dir string) (certificate.Store, error) {
 	if err := unix.Mount("reckon-certificates", dir, "tmpfs", unix.MS_NOSUID|unix.MS_NODEV|unix.MS_NOEXEC, "mode=0700,size=16m"); err != nil {
 		return "", fmt.Errorf("make a place for certificates: %w", err)

@@ -16,8 +16,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/volume"
 )
 
-// Disk makes the disk that the plan gives the member, with directories from scratch, and returns the one for
-// the member's data.
+// Disk creates the disk that the plan gives the member, in directories from scratch. It returns the member's data
+// directory.
 func (t *Testbed) Disk(member string, scratch func(name string) (dir string, err error)) (dir string, err error) {
 	at, err := scratch(member)
 	kind := t.Plan.Disk()
@@ -51,7 +51,7 @@ func (t *Testbed) Disk(member string, scratch func(name string) (dir string, err
 	return v.Dir(), nil
 }
 
-// Harm harms a member: see cluster.Config.
+// Harm injects a node fault into a member: see cluster.Config.
 func (t *Testbed) Harm(
 	member string, pid int, h reckon.Harm, log *lastwords.Log, stop func() error,
 	within func(files []string, goesOn bool) (int, error),
@@ -67,8 +67,8 @@ func (t *Testbed) Harm(
 	return nil, "", errors.New("only simulated nodes can suffer it")
 }
 
-// starve limits what the process gets of the machine. It is started again in its control group where that
-// limits more than processor time, as a container is whose limits are lowered.
+// starve applies resource limits to the process. With a memory or I/O limit, the process is restarted in its control
+// group, like a container whose limits are lowered.
 func (t *Testbed) starve(
 	member string, pid int, l limits.Limits, within func(files []string, goesOn bool) (int, error),
 ) (end func() (string, error), seen string, err error) {

@@ -14,22 +14,22 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link/userspace"
 )
 
-// A backend is a fabric that hosts can be attached to. One that measures how late it delivers has
-// link.Fabric's optional method Lateness; one that runs as a process of its own has Done and Err.
+// A backend is a fabric that hosts can be attached to. If it measures delivery lateness, it has link.Fabric's optional
+// method Lateness. If it runs as a separate process, it has Done and Err.
 type backend interface {
 	link.Fabric
 	Attach(ctx context.Context, ports []host.Port) error
 }
 
-// A Fabric is a backend with what the record says about it.
+// A Fabric is a link backend, with its name and details for the run's record.
 type Fabric struct {
 	backend
 	Name, Details string // "userspace", and in which mode it runs
 }
 
-// automatic returns what "auto" stands for: the kernel's netem where there is one, and else the
-// switch, with shortcuts around it if the plan's links are all perfect wires.
-func automatic(perfect bool, log io.Writer) string {
+// autoBackend returns the backend for --links auto: the kernel's netem if available, else the userspace switch. If no
+// link has impairments, it prefers the direct backend, which bypasses the switch.
+func autoBackend(perfect bool, log io.Writer) string {
 	err := netem.Available()
 	if err == nil {
 		return "netem"
@@ -44,10 +44,10 @@ func automatic(perfect bool, log io.Writer) string {
 	return "userspace"
 }
 
-// startLinks starts what --links names.
+// startLinks starts the backend that --links names.
 func startLinks(word string, perfect bool, hub *host.Host, seed uint64, log io.Writer) (Fabric, error) {
 	if word == "auto" {
-		word = automatic(perfect, log)
+		word = autoBackend(perfect, log)
 	}
 	if word == "netem" {
 		f, err := netem.Start(hub, seed)
@@ -83,23 +83,22 @@ func (f Fabric) lateness(ctx context.Context) (link.Lateness, bool, error) {
 	return late, true, err
 }
 
-// drops returns the fabric as a reporter of the packets that it drops, nil where it does not report
-// them.
-func (f Fabric) drops() capture.DropReporter {
+// dropReporter returns the fabric's reporter of dropped packets, or nil if it has none.
+func (f Fabric) dropReporter() capture.DropReporter {
 	r, _ := f.backend.(capture.DropReporter)
 	return r
 }
 
-// ended is closed when the fabric's process ends; it stays open where the fabric has none.
-func (f Fabric) ended() <-chan struct{} {
+// processDone returns a channel that is closed when the fabric's process exits, or nil if it has no process.
+func (f Fabric) processDone() <-chan struct{} {
 	if p, ok := f.backend.(interface{ Done() <-chan struct{} }); ok {
 		return p.Done()
 	}
 	return nil
 }
 
-// why returns how the fabric's process ended.
-func (f Fabric) why() error {
+// exitError returns how the fabric's process ended.
+func (f Fabric) exitError() error {
 	if p, ok := f.backend.(interface{ Err() error }); ok {
 		return p.Err()
 	}

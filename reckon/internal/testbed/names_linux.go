@@ -11,9 +11,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// NameHosts makes the names of the hosts resolve, and no others, by mounting files in dir over two
-// of the machine's. Nothing outside the run's mount namespace is affected. A file that the machine
-// does not have cannot be mounted over; notes has a line for each.
+// NameHosts makes only the hosts' names resolve, by mounting files in dir over /etc/hosts and /etc/resolv.conf. Nothing
+// outside the run's mount namespace is affected. A missing file cannot be mounted over; notes has a line for each.
 func (t *Testbed) NameHosts(dir string) (notes []string, err error) {
 	var hosts strings.Builder
 	hosts.WriteString("127.0.0.1 localhost")

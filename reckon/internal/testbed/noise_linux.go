@@ -12,18 +12,17 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// noiseEvery is how often the machine's noise is sampled.
-const noiseEvery = 250 * time.Millisecond
+// noiseInterval is how often the machine's noise is sampled.
+const noiseInterval = 250 * time.Millisecond
 
-// SampleNoise records the activity of the machine: time that the hypervisor took away (steal,
-// proc(5)), time in which all processors together were busy, and the share of time in which some
-// task waited for processor, disk or memory (pressure stall information, the kernel's
-// Documentation/accounting/psi.rst).
+// SampleNoise records the machine's activity until ctx ends: CPU time stolen by the hypervisor (see proc(5)), busy time
+// over all CPUs, and the share of time in which some task waited for CPU, disk or memory. The last is pressure stall
+// information; see the kernel's Documentation/accounting/psi.rst.
 func SampleNoise(ctx context.Context, event func(history.Event)) {
 	last := readNoise()
-	clock.Every(ctx, noiseEvery, func() {
+	clock.Every(ctx, noiseInterval, func() {
 		now := readNoise()
-		if data := now.since(last); len(data) > 0 {
+		if data := now.percentagesSince(last); len(data) > 0 {
 			event(history.NewNoise(data))
 		}
 		last = now
@@ -44,7 +43,7 @@ func readNoise() noise {
 	}
 	for _, resource := range []string{"cpu", "io", "memory"} {
 		if b, err := os.ReadFile("/proc/pressure/" + resource); err == nil {
-			if us, ok := someTotal(string(b)); ok {
+			if us, ok := parseStallTotal(string(b)); ok {
 				n.pressure[resource] = us
 			}
 		}
@@ -75,8 +74,8 @@ func (n *noise) readStat(s string) {
 	}
 }
 
-// someTotal finds "total=" of the line "some ..." of a pressure file.
-func someTotal(s string) (us float64, ok bool) {
+// parseStallTotal returns the "total=" value of a pressure file's "some" line, in microseconds.
+func parseStallTotal(s string) (us float64, ok bool) {
 	sc := bufio.NewScanner(strings.NewReader(s))
 	for sc.Scan() {
 		if _, v, found := strings.Cut(sc.Text(), "total="); found && strings.HasPrefix(sc.Text(), "some ") {
@@ -87,7 +86,7 @@ func someTotal(s string) (us float64, ok bool) {
 	return 0, false
 }
 
-func (n noise) since(last noise) map[string]float64 {
+func (n noise) percentagesSince(last noise) map[string]float64 {
 	data := map[string]float64{}
 	if total := n.total - last.total; total > 0 {
 		data["steal_pct"] = 100 * (n.steal - last.steal) / total

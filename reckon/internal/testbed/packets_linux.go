@@ -57,7 +57,7 @@ func (t *Testbed) startCapture(sources []capture.Source, limit int64) (*capture.
 	for _, h := range t.Plan.Hosts {
 		c.Names[h.Addr] = h.Name
 	}
-	drops := t.Fabric.drops()
+	drops := t.Fabric.dropReporter()
 	if c.Drops = drops != nil; !c.Drops {
 		c.Comment += " These links (" + t.Fabric.Name + ") do not report which packets they drop: only those sent into a cut are marked."
 	}
@@ -74,7 +74,7 @@ func (t *Testbed) startCapture(sources []capture.Source, limit int64) (*capture.
 
 // endCapture ends the capture, and returns how many packets it holds of each host.
 func (t *Testbed) endCapture(k *capture.Capture) ([]capture.Account, error) {
-	if drops := t.Fabric.drops(); drops != nil {
+	if drops := t.Fabric.dropReporter(); drops != nil {
 		t.Packets.PassDrops(drops) // the last one
 	}
 	t.Packets.Remove(k)

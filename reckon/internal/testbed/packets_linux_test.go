@@ -34,7 +34,7 @@ func TestTheLastDropsAreAskedFor(t *testing.T) {
 	b.Fabric, b.captured = Fabric{backend: fabric}, k
 	b.Packets.Add(k, links)
 	b.Stop()
-	b.Packets.ReportDrops(b.life, b.Fabric.drops())
+	b.Packets.ReportDrops(b.life, b.Fabric.dropReporter())
 	if err := b.EndCapture(); err != nil || fabric.live != 2 {
 		t.Errorf("asked %d times, %v", fabric.live, err)
 	}

@@ -60,7 +60,7 @@ func New(ctx context.Context, c Config) *Testbed {
 
 // Build makes the hosts and the links between them.
 func (t *Testbed) Build(ctx context.Context) (err error) {
-	cgroup.Sweep() // what runs that were killed have left
+	cgroup.Sweep() // remove the control groups of killed runs
 	if t.hub, err = host.New("hub"); err != nil {
 		return fmt.Errorf("make the hub: %w", err)
 	}
@@ -98,8 +98,8 @@ func (t *Testbed) Build(ctx context.Context) (err error) {
 // watchLinks reports links that end by themselves.
 func (t *Testbed) watchLinks() {
 	select {
-	case <-t.Fabric.ended():
-		t.Fatal(fmt.Errorf("the links ended by themselves: %w", t.Fabric.why()))
+	case <-t.Fabric.processDone():
+		t.Fatal(fmt.Errorf("the links ended by themselves: %w", t.Fabric.exitError()))
 	case <-t.life.Done():
 	}
 }
@@ -130,7 +130,7 @@ func (t *Testbed) Close() error {
 	return errors.Join(errs...)
 }
 
-// RecordLinks records the fabric's counters: of each path that carried anything, and in all.
+// RecordLinks records the fabric's counters for each path that carried traffic, and their totals.
 func (t *Testbed) RecordLinks(ctx context.Context) error {
 	counters, err := t.Fabric.Counters(ctx)
 	if err != nil {
