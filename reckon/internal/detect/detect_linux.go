@@ -18,19 +18,19 @@ import (
 	"github.com/reckon-bench/reckon/reckon/uprobe"
 )
 
-// Members are asked at most once in least, and for at most a share of the time, so that asking does
-// not become a load of its own. One that does not answer within patience is asked again.
+// Polling must not become a load of its own. Polls of one member start at least minPollInterval apart, and at least
+// pollBackoffFactor times the last poll's duration apart. A poll is abandoned after pollTimeout and repeated.
 const (
-	least    = time.Millisecond
-	share    = 5 // a fifth
-	patience = 100 * time.Millisecond
+	minPollInterval   = time.Millisecond
+	pollBackoffFactor = 5 // polling takes at most a fifth of the time
+	pollTimeout       = 100 * time.Millisecond
 )
 
-// A Cluster is what a detector asks of the running store, and tells it.
+// A Cluster is the detector's interface to the running store.
 type Cluster interface {
-	// Answers is given every status that a member was asked for, and is the run's own observation of it.
+	// Answers receives the statuses that the detector polls, which count as the run's own observations.
 	Answers(member string, st reckon.Status, err error)
-	// Whose returns the member whose process it is, "" for nobody's.
+	// Whose returns the member that owns the process, or "" if none does.
 	Whose(pid int) string
 }
 
@@ -43,12 +43,13 @@ type Detector struct {
 	Ops     func() int64                    // how many operations of the load have ended
 	Logs    *Logs
 	Cluster Cluster
-	// Monitor knows who leads by all that has been answered, and in which term. What one member says of
-	// itself is not enough: in the middle of an election it may name its new leader with its old term.
+	// Monitor derives the leader and its term from all responses. One member's status is not enough: during an election
+	// it may name its new leader with its old term.
 	Monitor *clusterstate.Monitor
 }
 
-// Until waits for the condition, at most until bound, and returns what was seen of it.
+// Until waits until the condition holds or the run's clock reaches bound. It returns a description of what was
+// observed.
 func (d *Detector) Until(ctx context.Context, c trigger.Condition, bound time.Duration) (why string, err error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, bound-d.Clock.Now(), errors.New("it was never seen to hold"))
 	defer cancel()
@@ -80,11 +81,11 @@ func (d *Detector) watch(ctx context.Context, tasks *sync.WaitGroup, c trigger.C
 	switch c.Kind {
 	case trigger.Ops:
 		w := trigger.NewWatch(c, nil)
-		tasks.Go(func() { clock.Every(ctx, least, func() { found(w.Counted(d.Ops())) }) })
+		tasks.Go(func() { clock.Every(ctx, minPollInterval, func() { found(w.Counted(d.Ops())) }) })
 	case trigger.Log:
-		d.Logs.read(ctx, &reader{trigger.NewWatch(c, nil), found})
+		d.Logs.subscribe(ctx, &lineWatcher{trigger.NewWatch(c, nil), found})
 	case trigger.Uprobe:
-		return d.probe(ctx, tasks, c.Name, found)
+		return d.watchUprobe(ctx, tasks, c.Name, found)
 	case trigger.Metric:
 		system := reckon.AbilitiesOf(d.System).Measurer
 		if system == nil {
@@ -117,11 +118,11 @@ func (d *Detector) poll(ctx context.Context, tasks *sync.WaitGroup, ask func(con
 		tasks.Go(func() {
 			for ctx.Err() == nil {
 				begun := d.Clock.Now()
-				bounded, cancel := context.WithTimeout(ctx, patience)
+				bounded, cancel := context.WithTimeout(ctx, pollTimeout)
 				ask(bounded, m)
 				cancel()
 				took := d.Clock.Now() - begun
-				_ = clock.WaitUntil(ctx, d.Clock, begun+max(least, share*took)) // ctx is looked at above
+				_ = clock.WaitUntil(ctx, d.Clock, begun+max(minPollInterval, pollBackoffFactor*took)) // ctx is looked at above
 			}
 		})
 	}
@@ -133,8 +134,8 @@ func (d *Detector) leader() trigger.Member {
 	return trigger.Member{Name: l.Node, Leads: l.Node != "", Term: l.Term}
 }
 
-// probe waits for a member's program to enter the function.
-func (d *Detector) probe(ctx context.Context, tasks *sync.WaitGroup, function string, found func(string)) error {
+// watchUprobe waits for a member's program to enter the function.
+func (d *Detector) watchUprobe(ctx context.Context, tasks *sync.WaitGroup, function string, found func(string)) error {
 	path, err := uprobe.Own(d.System.Command(d.Members[0], d.Members).Path)
 	if err != nil {
 		return err
@@ -162,29 +163,29 @@ func (d *Detector) probe(ctx context.Context, tasks *sync.WaitGroup, function st
 	return nil
 }
 
-// Logs are those of the members, whose lines conditions may wait for.
+// Logs wraps the members' logs, so that conditions can wait for a line.
 type Logs struct {
 	Create func(member string) (io.WriteCloser, error) // opens the file
 
 	mu      sync.Mutex
-	readers []*reader
+	readers []*lineWatcher
 }
 
-// A reader waits for a line of a member's log.
-type reader struct {
+// A lineWatcher waits for a line of a member's log.
+type lineWatcher struct {
 	*trigger.Watch
 	found func(why string)
 }
 
-// read shows the reader every line until ctx ends.
-func (l *Logs) read(ctx context.Context, r *reader) {
+// subscribe passes every log line to the reader until ctx ends.
+func (l *Logs) subscribe(ctx context.Context, r *lineWatcher) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.readers = append(l.readers, r)
 	context.AfterFunc(ctx, func() {
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		l.readers = slices.DeleteFunc(l.readers, func(other *reader) bool { return other == r })
+		l.readers = slices.DeleteFunc(l.readers, func(other *lineWatcher) bool { return other == r })
 	})
 }
 
@@ -194,24 +195,24 @@ func (l *Logs) Open(member string) (io.WriteCloser, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &log{WriteCloser: w, of: l, member: member}, nil
+	return &logWriter{WriteCloser: w, of: l, member: member}, nil
 }
 
-type log struct {
+type logWriter struct {
 	io.WriteCloser
 	of     *Logs
 	member string
 	part   []byte // of a line that has not ended
 }
 
-// longest is how much of a line is compared.
-const longest = 64 << 10
+// maxLineBytes is how many bytes of a line are compared.
+const maxLineBytes = 64 << 10
 
 // Write is called by one goroutine at a time, as a process writes into one pipe.
-func (l *log) Write(b []byte) (int, error) {
+func (l *logWriter) Write(b []byte) (int, error) {
 	l.of.mu.Lock()
 	for line := range bytes.Lines(b) {
-		l.part = append(l.part, line[:min(len(line), longest-len(l.part))]...)
+		l.part = append(l.part, line[:min(len(line), maxLineBytes-len(l.part))]...)
 		if line[len(line)-1] != '\n' {
 			break
 		}
