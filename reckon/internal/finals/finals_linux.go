@@ -1,4 +1,4 @@
-// Package finals reads every key through every member, each by itself, once the cluster has settled.
+// Package finals reads every key through each member separately, once the cluster has settled.
 package finals
 
 import (
@@ -15,15 +15,15 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
-// attempts bounds how often a final read is tried.
-const attempts = 3
+// maxAttempts bounds how often a final read is tried.
+const maxAttempts = 3
 
 // Config has what the reads need from the run.
 type Config struct {
 	Plan    *plan.Plan
 	Journal *journal.Journal
-	Without []string                        // members that are not asked, as they have been down all the time
-	Dial    func(member string) reckon.Dial // from where the member is asked
+	Without []string                        // members to skip, as they were down throughout
+	Dial    func(member string) reckon.Dial // returns the dial function for reads from the member
 }
 
 // Read reads every key through every member.
@@ -33,13 +33,13 @@ func Read(ctx context.Context, c Config) error {
 	var g errgroup.Group
 	for _, m := range c.Plan.Members {
 		if !slices.Contains(c.Without, m.Name) {
-			g.Go(func() error { return c.at(ctx, m) })
+			g.Go(func() error { return c.readMember(ctx, m) })
 		}
 	}
 	return g.Wait()
 }
 
-func (c Config) at(ctx context.Context, m reckon.Member) error {
+func (c Config) readMember(ctx context.Context, m reckon.Member) error {
 	client, err := c.Plan.DialLoad()(ctx, []reckon.Member{m}, c.Dial(m.Name))
 	if err != nil {
 		return fmt.Errorf("dial %s for the final reads: %w", m.Name, err)
@@ -50,14 +50,15 @@ func (c Config) at(ctx context.Context, m reckon.Member) error {
 	var ps load.Processes
 	for op := range c.Plan.Finals(c.Plan.Setting) {
 		op.Client = m.Name
-		g.Go(func() error { return c.read(ctx, client, &ps, op) })
+		g.Go(func() error { return c.readWithRetries(ctx, client, &ps, op) })
 	}
 	return g.Wait()
 }
 
-// read reads until it is answered. A read that is never answered is recorded as it is.
-func (c Config) read(ctx context.Context, client reckon.Client, ps *load.Processes, op reckon.Op) error {
-	for range attempts {
+// readWithRetries tries the read until it succeeds, at most maxAttempts times. Every attempt is recorded, and a failed read is not
+// an error.
+func (c Config) readWithRetries(ctx context.Context, client reckon.Client, ps *load.Processes, op reckon.Op) error {
+	for range maxAttempts {
 		octx, cancel := context.WithTimeout(ctx, plan.Patience(c.Plan.Options.OpTimeout))
 		op.Due = c.Journal.Clock.Now()
 		slot, _ := ps.Begin(&op, c.Journal.Clock, 0, 1)
