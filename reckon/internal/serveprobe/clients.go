@@ -8,12 +8,11 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// clients has the clients of one member. It keeps one for the next request while it is answered: on
-// a connection that a cut has sent into TCP's back-off, a member that already serves would seem to
-// answer late. A durable client is kept in any case, and serves several requests at once: it may be
-// a process, and processes that are started faster than they can answer would load the machine until
-// no member answers any more.
-type clients struct {
+// clientPool holds the clients of one member. A client is reused only if its last request succeeded: on a connection that
+// a partition has sent into TCP back-off, a recovered member would seem to answer late. A durable client is kept in any
+// case, and serves concurrent requests. It may be a process, and starting processes faster than they can answer would
+// overload the machine until no member answers.
+type clientPool struct {
 	dial func(ctx context.Context) (reckon.Client, error)
 
 	mu   sync.Mutex
@@ -26,13 +25,13 @@ type client struct {
 }
 
 // take returns the client that was kept, or a new one.
-func (c *clients) take(ctx context.Context) *client {
+func (c *clientPool) take(ctx context.Context) *client {
 	if k := c.reuse(); k != nil {
 		return k
 	}
 	made, err := c.dial(ctx)
 	if err != nil {
-		made = unreachable{err}
+		made = unreachableClient{err}
 	}
 	k := &client{made, 1}
 	if _, durable := made.(reckon.DurableClient); durable {
@@ -46,7 +45,7 @@ func (c *clients) take(ctx context.Context) *client {
 }
 
 // reuse returns the client that was kept, or nil.
-func (c *clients) reuse() *client {
+func (c *clientPool) reuse() *client {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	k := c.kept
@@ -69,7 +68,7 @@ func (c *clients) reuse() *client {
 }
 
 // release takes the client back after a request, and closes it unless it is kept.
-func (c *clients) release(k *client, answered bool) {
+func (c *clientPool) release(k *client, answered bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	k.users--
@@ -82,18 +81,18 @@ func (c *clients) release(k *client, answered bool) {
 }
 
 // close closes the client that was kept. No request may be under way.
-func (c *clients) close() {
+func (c *clientPool) close() {
 	if c.kept != nil {
 		c.kept.Close()
 	}
 }
 
-// unreachable is the client of a member for which none could be made.
-type unreachable struct{ err error }
+// unreachableClient stands in for a client that could not be dialed. All its operations fail.
+type unreachableClient struct{ err error }
 
-func (u unreachable) Do(_ context.Context, op reckon.Op) reckon.Op {
+func (u unreachableClient) Do(_ context.Context, op reckon.Op) reckon.Op {
 	op.Outcome, op.Error = history.Failed, "never sent: "+u.err.Error()
 	return op
 }
 
-func (unreachable) Close() error { return nil }
+func (unreachableClient) Close() error { return nil }

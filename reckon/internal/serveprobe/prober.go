@@ -1,7 +1,6 @@
-// Package serveprobe asks members of a store, from a client host, whether they serve: a Prober
-// reads through one member alone where no operation of the load went through it for an election
-// timeout, and reads and writes through each member once the cluster is to settle. It decides
-// nothing: it reports the outcomes, and clusterstate.Monitor decides.
+// Package serveprobe probes, from a client host, whether the members of a store serve requests. A Prober reads through
+// a member if no load operation went through it for an election timeout. Once the cluster is to settle, it reads and
+// writes through every member. It only reports the outcomes; clusterstate.Monitor decides what they mean.
 package serveprobe
 
 import (
@@ -18,15 +17,14 @@ import (
 )
 
 const (
-	// every is how often, at most, a member is asked.
-	every = 500 * time.Millisecond
-	// leastWait is the shortest time allowed for an answer, which includes making a connection.
-	leastWait = time.Second
-	// atOnce bounds how many requests to one member are under way at once.
-	atOnce = 8
-	// refresh is how often, at most, equal outcomes of one member's operations of the load are
-	// reported.
-	refresh = 250 * time.Millisecond
+	// probeInterval is the time between probes of a member.
+	probeInterval = 500 * time.Millisecond
+	// minTimeout is the shortest time allowed for an answer, which includes making a connection.
+	minTimeout = time.Second
+	// maxInFlight bounds how many requests to one member are under way at once.
+	maxInFlight = 8
+	// reportInterval is the minimum time between reports of equal outcomes of a member's load operations.
+	reportInterval = 250 * time.Millisecond
 )
 
 // Config has what a prober needs from the run.
@@ -43,8 +41,8 @@ type Config struct {
 	Answer                     func(clusterstate.Answer) // safe for concurrent use
 }
 
-// Responsible returns the members that the client with that index asks. One client host asks each
-// member: the first to which it is the nearest, or, where there is none, one of all in turn.
+// Responsible returns the members that the client host with that index probes. Each member is probed by one client
+// host: the first whose nearest member it is, or else one assigned round-robin.
 func Responsible(s reckon.Setting, members []reckon.Member, client int) (mine []reckon.Member) {
 	for i, m := range members {
 		by := i % max(len(s.Clients), 1)
@@ -67,18 +65,18 @@ type Prober struct {
 	processes load.Processes
 	settling  chan struct{} // closed by Settle
 
-	mu       sync.Mutex
-	through  map[string]time.Duration // by member: when an operation of the load last ended
-	reported map[way]report
+	mu         sync.Mutex
+	lastLoadOp map[string]time.Duration // by member: when an operation of the load last ended
+	reported   map[reportKey]report
 }
 
-// way is one kind of operation through one member.
-type way struct {
+// reportKey is one kind of operation through one member.
+type reportKey struct {
 	member string
 	kind   history.Kind
 }
 
-// report is the last outcome that was reported of one kind of operation.
+// report is the last outcome reported for one member and kind of operation.
 type report struct {
 	ok   bool
 	at   time.Duration // when it ended
@@ -87,22 +85,22 @@ type report struct {
 
 // New returns a prober that does not ask yet.
 func New(c Config) *Prober {
-	return &Prober{Config: c, settling: make(chan struct{}), through: map[string]time.Duration{}, reported: map[way]report{}}
+	return &Prober{Config: c, settling: make(chan struct{}), lastLoadOp: map[string]time.Duration{}, reported: map[reportKey]report{}}
 }
 
-// Saw takes in an operation of the load that has ended. It reports the outcome where it is new: the
-// first success, the first failure, and then one from time to time. A read from the member's own state says nothing.
+// Saw takes a finished load operation. It reports the outcome if it has changed, and otherwise at intervals.
+// Serializable reads are ignored, as a member answers them from its own state.
 func (p *Prober) Saw(op reckon.Op) {
-	if op.Via != "" && !op.Serializable && p.news(op) {
-		p.pass(op)
+	if op.Via != "" && !op.Serializable && p.shouldReport(op) {
+		p.reportOutcome(op)
 	}
 }
 
-func (p *Prober) news(op reckon.Op) bool {
+func (p *Prober) shouldReport(op reckon.Op) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.through[op.Via] = max(p.through[op.Via], op.Return)
-	w, ok := way{op.Via, op.Kind}, op.Outcome == history.OK
+	p.lastLoadOp[op.Via] = max(p.lastLoadOp[op.Via], op.Return)
+	w, ok := reportKey{op.Via, op.Kind}, op.Outcome == history.OK
 	last, any := p.reported[w]
 	if !ok && op.Call < last.call {
 		return false // an operation that was called later has been answered
@@ -110,7 +108,7 @@ func (p *Prober) news(op reckon.Op) bool {
 	if ok {
 		last.call = max(last.call, op.Call)
 	}
-	news := !any || ok != last.ok || op.Return-last.at >= refresh
+	news := !any || ok != last.ok || op.Return-last.at >= reportInterval
 	if news {
 		last.ok, last.at = ok, op.Return
 	}
@@ -120,16 +118,15 @@ func (p *Prober) news(op reckon.Op) bool {
 	return news
 }
 
-func (p *Prober) pass(op reckon.Op) {
+func (p *Prober) reportOutcome(op reckon.Op) {
 	p.Answer(clusterstate.Answer{Node: op.Via, Kind: op.Kind, OK: op.Outcome == history.OK, Call: op.Call, Return: op.Return})
 }
 
-// Settle has every member asked from now on, even if operations of the load went through it: for a
-// read and, if the system acknowledges writes, for a write. It may be called once.
+// Settle starts probing every member, even those that load operations go through. Each probe is a read and, if the
+// system acknowledges writes, a write. Settle may be called only once.
 func (p *Prober) Settle() { close(p.settling) }
 
-// Run asks until ctx ends, and returns when nothing is under way. Requests that it cuts short are
-// not recorded.
+// Run probes until ctx ends, and returns once no request is in flight. Canceled requests are not recorded.
 func (p *Prober) Run(ctx context.Context) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
@@ -138,14 +135,14 @@ func (p *Prober) Run(ctx context.Context) {
 	}
 }
 
-// watch asks one member whenever it is to be asked.
+// watch probes one member until ctx ends: while it is idle, and always after Settle.
 func (p *Prober) watch(ctx context.Context, m reckon.Member) {
-	all := &clients{dial: func(ctx context.Context) (reckon.Client, error) { return p.Dial(ctx, m) }}
+	all := &clientPool{dial: func(ctx context.Context) (reckon.Client, error) { return p.Dial(ctx, m) }}
 	defer all.close()
 	var wg sync.WaitGroup
 	defer wg.Wait()
-	room := make(chan struct{}, atOnce)
-	ticks := time.NewTicker(every)
+	room := make(chan struct{}, maxInFlight)
+	ticks := time.NewTicker(probeInterval)
 	defer ticks.Stop()
 	settling := p.settling
 	for {
@@ -154,45 +151,44 @@ func (p *Prober) watch(ctx context.Context, m reckon.Member) {
 			return
 		case <-settling:
 			settling = nil // asked at once, and from then on at every tick
-			ticks.Reset(every)
+			ticks.Reset(probeInterval)
 		case <-ticks.C:
-			if settling != nil && !p.silent(m.Name) {
+			if settling != nil && !p.isIdle(m.Name) {
 				continue
 			}
 		}
 		select {
 		case room <- struct{}{}:
 			write := settling == nil && !p.Serving.ReadOnly
-			wg.Go(func() { p.ask(ctx, m, write, all); <-room })
-		default: // as many as that are under way
+			wg.Go(func() { p.probeMember(ctx, m, write, all); <-room })
+		default: // maxInFlight probes are already running
 		}
 	}
 }
 
-// silent reports whether no operation of the load went through the member for an election timeout.
-func (p *Prober) silent(member string) bool {
+// isIdle reports whether no operation of the load went through the member for an election timeout.
+func (p *Prober) isIdle(member string) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	last, any := p.through[member]
+	last, any := p.lastLoadOp[member]
 	return !any || p.Clock.Now()-last >= p.ElectionTimeout
 }
 
-// ask asks the member for a read and, where that is answered and a write is to be asked for as
-// well, for that.
-func (p *Prober) ask(ctx context.Context, m reckon.Member, write bool, all *clients) {
+// probeMember sends the member a read. If that succeeds and write is set, it sends a write too.
+func (p *Prober) probeMember(ctx context.Context, m reckon.Member, write bool, all *clientPool) {
 	client := all.take(ctx)
 	op := reckon.Op{Kind: history.Read}
-	answered := p.do(ctx, client, m, op)
+	answered := p.sendOp(ctx, client, m, op)
 	if answered && write {
 		op.Kind, op.Value = history.Write, fmt.Sprintf("%s %d", m.Name, p.Clock.Now())
-		answered = p.do(ctx, client, m, op)
+		answered = p.sendOp(ctx, client, m, op)
 	}
 	all.release(client, answered)
 }
 
-// do carries out the operation, and returns whether it was answered.
-func (p *Prober) do(ctx context.Context, client reckon.Client, m reckon.Member, op reckon.Op) bool {
-	octx, cancel := context.WithTimeout(ctx, p.wait())
+// sendOp performs and records the operation, and reports whether it succeeded.
+func (p *Prober) sendOp(ctx context.Context, client reckon.Client, m reckon.Member, op reckon.Op) bool {
+	octx, cancel := context.WithTimeout(ctx, p.probeTimeout())
 	defer cancel()
 	op.Stage, op.Client, op.Key, op.Due = history.Probing, p.Client, history.ServingKey, p.Clock.Now()
 	slot, _ := p.processes.Begin(&op, p.Clock, p.Index, p.Clients)
@@ -204,13 +200,13 @@ func (p *Prober) do(ctx context.Context, client reckon.Client, m reckon.Member, 
 	done.Via = m.Name // there is no other member to choose
 	p.processes.End(slot, done, p.Clock, func(op reckon.Op) {
 		p.Record(op)
-		p.pass(op)
+		p.reportOutcome(op)
 	})
 	return done.Outcome == history.OK
 }
 
-// wait returns how long to wait for an answer. A shorter time-out of the load limits what clients accept;
+// probeTimeout returns how long to wait for an answer. A shorter time-out of the load limits what clients accept;
 // it does not show that a member is down.
-func (p *Prober) wait() time.Duration {
-	return max(leastWait, min(p.OpTimeout, 2*p.ElectionTimeout))
+func (p *Prober) probeTimeout() time.Duration {
+	return max(minTimeout, min(p.OpTimeout, 2*p.ElectionTimeout))
 }

@@ -167,7 +167,7 @@ func TestAMemberThatBelievesAndDoesNotServe(t *testing.T) {
 			if why := b.settled(asked); why != nil {
 				t.Errorf("%s, healed: %v", c.name, why)
 			}
-			if at := b.monitor.Steady(); at < healed || at > healed+every+10*time.Millisecond {
+			if at := b.monitor.Steady(); at < healed || at > healed+probeInterval+10*time.Millisecond {
 				t.Errorf("%s: it settled at %v, and was healed at %v", c.name, at, healed)
 			}
 			b.stop()
@@ -272,7 +272,7 @@ func TestAMemberThatCannotBeDialled(t *testing.T) {
 				t.Errorf("answered %+v", a)
 			}
 		}})
-	p.ask(t.Context(), reckon.Member{Name: "n1"}, true, &clients{dial: func(context.Context) (reckon.Client, error) { return nil, errors.New("no such host") }})
+	p.probeMember(t.Context(), reckon.Member{Name: "n1"}, true, &clientPool{dial: func(context.Context) (reckon.Client, error) { return nil, errors.New("no such host") }})
 }
 
 // A client that is answered serves for the next request, and one that is not is replaced, so that
@@ -336,7 +336,7 @@ func TestWaitIsNoShorterThanASecond(t *testing.T) {
 		{5 * time.Second, time.Second, 2 * time.Second},
 		{1500 * time.Millisecond, time.Second, 1500 * time.Millisecond},
 	} {
-		if got := New(Config{OpTimeout: c.op, ElectionTimeout: c.election}).wait(); got != c.want {
+		if got := New(Config{OpTimeout: c.op, ElectionTimeout: c.election}).probeTimeout(); got != c.want {
 			t.Errorf("op-timeout %v, election timeout %v: waits %v, want %v", c.op, c.election, got, c.want)
 		}
 	}
