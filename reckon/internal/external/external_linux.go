@@ -1,5 +1,5 @@
-// Package external runs a client program of the user's, which offers the load of a client host in
-// place of reckon's client (see stdio.go for the protocol).
+// Package external runs a user's client program, which sends the load of a client host in place of reckon's client. See
+// stdio.go for the protocol.
 package external
 
 import (
@@ -38,8 +38,8 @@ type Config struct {
 	Members       []reckon.Member
 
 	Name      string // of the client host
-	Index     int    // of this client, from 0, of
-	Clients   int    // so many
+	Index     int    // of this client, from 0
+	Clients   int    // the number of clients
 	Clock     *clock.Monotonic
 	Processes *load.Processes // shared with whatever else this client does in the run
 
@@ -48,7 +48,7 @@ type Config struct {
 	Progress func(history.Outcome, time.Duration)
 }
 
-// A Program is a client program and the load that it offers.
+// A Program is a client program and the load that it sends.
 type Program struct {
 	Config
 	cmd      *exec.Cmd
@@ -117,7 +117,7 @@ func (p *Program) handOver(ctx context.Context) error {
 	given := make(chan struct{})
 	go func() {
 		defer close(given)
-		p.give()
+		p.sendSchedule()
 	}()
 	ready, waiting := false, given
 	for {
@@ -130,24 +130,24 @@ func (p *Program) handOver(ctx context.Context) error {
 		case m, ok := <-p.output:
 			switch {
 			case !ok:
-				return p.ended("before it was ready")
+				return p.earlyExitError("before it was ready")
 			case m.Kind == "ready" && !ready:
 				ready = true
 			case m.Kind != "result": // results of prerequisites are ignored
-				return p.failed(fmt.Errorf("it says %q before it is ready", m.Kind))
+				return p.wrapError(fmt.Errorf("it says %q before it is ready", m.Kind))
 			}
 		case <-ctx.Done():
 			if ready {
-				return p.failed(fmt.Errorf("it said that it is ready, and has not read its operations within %v", p.Ready))
+				return p.wrapError(fmt.Errorf("it said that it is ready, and has not read its operations within %v", p.Ready))
 			}
-			return p.failed(fmt.Errorf("it did not say that it is ready within %v", p.Ready))
+			return p.wrapError(fmt.Errorf("it did not say that it is ready within %v", p.Ready))
 		}
 	}
 }
 
-// give writes all messages that precede the start. It does not report a failed write: the program
+// sendSchedule writes all messages that precede the start. It does not report a failed write: the program
 // has then ended or closed its input, and its output shows why.
-func (p *Program) give() {
+func (p *Program) sendSchedule() {
 	w := bufio.NewWriterSize(p.in, 1<<16)
 	for op := range p.Prerequisites {
 		_ = writeFrame(w, preloadMessage(op, true))
@@ -159,19 +159,19 @@ func (p *Program) give() {
 	_ = w.Flush()
 }
 
-// failed returns the error with the program's last lines.
-func (p *Program) failed(err error) error {
+// wrapError wraps err with the last lines of the program's standard error.
+func (p *Program) wrapError(err error) error {
 	return fmt.Errorf("client program: %w%s", err, p.log.Quote())
 }
 
-// ended returns the error of a program that ended too early, with its exit status.
-func (p *Program) ended(when string) error {
+// earlyExitError returns the error of a program that ended too early, with its exit status.
+func (p *Program) earlyExitError(when string) error {
 	if !errors.Is(p.end, io.EOF) {
-		return p.failed(p.end)
+		return p.wrapError(p.end)
 	}
 	_ = syscall.Kill(-p.cmd.Process.Pid, syscall.SIGKILL) // its output is closed, so it is of no more use
 	_ = p.cmd.Wait()                                      // ProcessState has the result
-	return p.failed(fmt.Errorf("it ended %s (%v)", when, p.cmd.ProcessState))
+	return p.wrapError(fmt.Errorf("it ended %s (%v)", when, p.cmd.ProcessState))
 }
 
 // Close ends the program with all its children.
@@ -183,49 +183,49 @@ func (p *Program) Close() {
 	}
 }
 
-// Offer has the program offer its load from start on, and records the operations with their
-// outcomes. It returns what load.Generator.Offer does.
+// Offer makes the program send its load from start on, and records the operations with their outcomes. Its results are
+// those of load.Generator.Offer.
 func (p *Program) Offer(ctx context.Context, start time.Duration) (offered int, lag *hdrhistogram.Histogram, err error) {
 	defer p.Close()
 	clock.Waiter(p.Clock)(ctx, start)
 	before := wallAtZero(p.Clock)
 	go func() { _ = writeFrame(p.in, message{Kind: "start"}) }() // a failure shows in the program's output
 	results, err := p.collect(ctx, start)
-	if moved := time.Duration(wallAtZero(p.Clock) - before); err == nil && moved.Abs() > tolerance {
+	if moved := time.Duration(wallAtZero(p.Clock) - before); err == nil && moved.Abs() > clockTolerance {
 		err = fmt.Errorf("the wall clock, by which the client program counts, moved by %v during the load", moved)
 	}
 	if err == nil {
 		if ctx.Err() == nil {
 			err = match(p.schedule, results)
 		} else {
-			results, err = identify(p.schedule, results)
+			results, err = matchPartial(p.schedule, results)
 		}
 		if err != nil {
-			err = p.failed(err)
+			err = p.wrapError(err)
 		}
 	}
-	ops := p.recordable(start)
+	ops := p.dueOps(start)
 	if err == nil {
-		err = p.fill(ops, results, before)
+		err = p.applyResults(ops, results, before)
 	}
 	return len(ops), p.record(ops), err
 }
 
-// fill sets the operations' outcomes and times from their results, of which some may be missing.
-func (p *Program) fill(ops []reckon.Op, results []result, base int64) error {
-	if slices.ContainsFunc(results[min(len(ops), len(results)):], result.there) {
-		return p.failed(fmt.Errorf("it finished before its last operation was due"))
+// applyResults sets the operations' outcomes and times from their results, of which some may be missing.
+func (p *Program) applyResults(ops []reckon.Op, results []result, base int64) error {
+	if slices.ContainsFunc(results[min(len(ops), len(results)):], result.isPresent) {
+		return p.wrapError(fmt.Errorf("it finished before its last operation was due"))
 	}
 	for i := range ops {
-		if !results[i].there() {
+		if !results[i].isPresent() {
 			continue
 		}
-		if ahead := results[i].ahead(); ahead > tolerance {
-			return p.failed(fmt.Errorf("its clock is ahead: it gave the result of %s %v before it had it by its own time", ops[i], ahead.Round(time.Millisecond)))
+		if ahead := results[i].clockLead(); ahead > clockTolerance {
+			return p.wrapError(fmt.Errorf("its clock is ahead: it gave the result of %s %v before it had it by its own time", ops[i], ahead.Round(time.Millisecond)))
 		}
-		results[i].fill(&ops[i], base, p.Members)
-		if ops[i].Call < ops[i].Due-tolerance {
-			return p.failed(fmt.Errorf("by its clock it submitted %s before it was due", ops[i]))
+		results[i].applyTo(&ops[i], base, p.Members)
+		if ops[i].Call < ops[i].Due-clockTolerance {
+			return p.wrapError(fmt.Errorf("by its clock it submitted %s before it was due", ops[i]))
 		}
 	}
 	return nil
@@ -241,16 +241,16 @@ func (p *Program) collect(ctx context.Context, start time.Duration) (results []r
 		case m, ok := <-p.output:
 			switch {
 			case !ok:
-				return results, p.ended("before it had finished")
+				return results, p.earlyExitError("before it had finished")
 			case m.Kind == "finished":
 				return results, nil
 			case m.Kind != "result":
-				return results, p.failed(fmt.Errorf("it says %q where results belong", m.Kind))
+				return results, p.wrapError(fmt.Errorf("it says %q where results belong", m.Kind))
 			}
 			results = append(results, m)
-			p.show(m)
+			p.reportProgress(m)
 		case <-limit.C:
-			return results, p.failed(fmt.Errorf("it did not finish within %v of the end of the load", patience))
+			return results, p.wrapError(fmt.Errorf("it did not finish within %v of the end of the load", patience))
 		case <-ctx.Done():
 			for len(p.output) > 0 { // what had arrived
 				if m, ok := <-p.output; ok && m.Kind == "result" {
@@ -262,20 +262,20 @@ func (p *Program) collect(ctx context.Context, start time.Duration) (results []r
 	}
 }
 
-// show reports the result as progress. Operations are recorded once all results have arrived.
-func (p *Program) show(r result) {
+// reportProgress reports the result as progress. Operations are recorded once all results have arrived.
+func (p *Program) reportProgress(r result) {
 	op := reckon.Op{}
 	if r.OpKind == history.Write.String() {
 		op.Kind = history.Write
 	}
-	r.fill(&op, 0, nil)
+	r.applyTo(&op, 0, nil)
 	seconds := func(s float64) time.Duration { return time.Duration(s * float64(time.Second)) }
 	p.Progress(op.Outcome, seconds(*r.Returned-*r.Other.Expected))
 }
 
-// recordable returns the operations that were due, each with the outcome that it has if nothing
+// dueOps returns the operations that were due, each with the outcome that it has if nothing
 // more is known: failed for a read, unknown for a write.
-func (p *Program) recordable(start time.Duration) (ops []reckon.Op) {
+func (p *Program) dueOps(start time.Duration) (ops []reckon.Op) {
 	now := p.Clock.Now()
 	for _, op := range p.schedule {
 		op.Due += start

@@ -73,7 +73,7 @@ func TestClockAhead(t *testing.T) {
 		r := must(readFrame(strings.NewReader(frame(resultFrame("write", unix, unix, unix)))))
 		r.arrived = now
 		ops := []reckon.Op{{Kind: history.Write, Key: "a", Value: "1"}}
-		err := p.fill(ops, []result{r}, 0)
+		err := p.applyResults(ops, []result{r}, 0)
 		if c.want == "" && err != nil || c.want != "" && (err == nil || !strings.Contains(err.Error(), c.want)) {
 			t.Errorf("ahead by %v: %v, want %q", c.ahead, err, c.want)
 		}

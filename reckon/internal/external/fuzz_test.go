@@ -43,7 +43,7 @@ func FuzzFrames(f *testing.F) {
 		}
 		for i, r := range results {
 			op := schedule[i]
-			r.fill(&op, 0, members)
+			r.applyTo(&op, 0, members)
 			if op.Return < op.Call {
 				t.Fatalf("%+v returned before it was called", op)
 			}

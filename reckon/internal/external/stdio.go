@@ -17,9 +17,9 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// The two exchange frames over the program's standard input (->) and output (<-): a length (4 bytes,
-// little endian) and a JSON object. Operations with "prereq" are to be done at once, and their
-// results are ignored.
+// Reckon and the program exchange frames over the program's standard input (->) and output (<-). A frame is a length (4
+// bytes, little endian) and a JSON object. Operations with "prereq" are to be done at once, and their results are
+// ignored.
 //
 //	-> {"kind":"preload","prereq":true,"operation":{"payload":{"kind":"read","key":"7"},"time":0}}
 //	-> {"kind":"preload","prereq":false,"operation":{"payload":{"kind":"write","key":"7","value":"00a"},"time":0.01}}
@@ -77,20 +77,19 @@ type result struct {
 	arrived time.Time // when it was read
 }
 
-// there reports whether the result is one, and not the place of one that is missing.
-func (r result) there() bool { return r.Returned != nil }
+// isPresent reports whether r is a real result, not the zero value that marks a missing one.
+func (r result) isPresent() bool { return r.Returned != nil }
 
-// ahead returns by how much the program's clock is ahead, at least.
-func (r result) ahead() time.Duration {
+// clockLead returns a lower bound on how far the program's clock is ahead.
+func (r result) clockLead() time.Duration {
 	return time.Duration((*r.Returned - float64(r.arrived.UnixNano())/1e9) * float64(time.Second))
 }
 
 // success is the result of an operation that succeeded.
 const success = "Success"
 
-// maxFrame is the largest frame that is read, in bytes. Text that is no frame begins with a larger
-// length.
-const maxFrame = 1 << 20
+// maxFrameBytes is the largest frame that is read, in bytes. Plain text decodes to a larger length.
+const maxFrameBytes = 1 << 20
 
 func writeFrame(w io.Writer, m message) error {
 	b, err := json.Marshal(m)
@@ -111,7 +110,7 @@ func readFrame(r io.Reader) (m result, err error) {
 		return m, err
 	}
 	n := binary.LittleEndian.Uint32(head[:])
-	if n > maxFrame {
+	if n > maxFrameBytes {
 		rest := make([]byte, 60)
 		k, _ := io.ReadFull(r, rest) // as much as there is
 		return m, fmt.Errorf("what it prints is no frame: %q", append(head[:], rest[:k]...))
@@ -123,11 +122,11 @@ func readFrame(r io.Reader) (m result, err error) {
 	if err := json.Unmarshal(body, &m); err != nil {
 		return m, fmt.Errorf("a frame of it cannot be read: %w: %.100q", err, body)
 	}
-	return m, m.whole(body)
+	return m, m.validate(body)
 }
 
-// whole returns an error if a result lacks a field that it needs, or contradicts itself.
-func (m result) whole(body []byte) error {
+// validate returns an error if a result lacks a field that it needs, or contradicts itself.
+func (m result) validate(body []byte) error {
 	if m.Kind != "result" {
 		return nil
 	}
@@ -142,8 +141,8 @@ func (m result) whole(body []byte) error {
 	return nil
 }
 
-// schedule returns the whole load, each operation due at a different microsecond: that is how their
-// results are matched.
+// schedule returns the whole load. Each operation is due at a different microsecond, because results are matched to
+// operations by due time.
 func schedule(ops iter.Seq[reckon.Op], duration time.Duration) (all []reckon.Op) {
 	last := -time.Microsecond
 	for op := range ops {
@@ -157,9 +156,9 @@ func schedule(ops iter.Seq[reckon.Op], duration time.Duration) (all []reckon.Op)
 	return all
 }
 
-// tolerance is by how much the start of the load may differ between two results: some programs
+// clockTolerance is by how much the start of the load may differ between two results: some programs
 // count in milliseconds.
-const tolerance = 2 * time.Millisecond
+const clockTolerance = 2 * time.Millisecond
 
 // match sorts the results into the order of the schedule. It returns an error unless each operation
 // has exactly one that fits.
@@ -174,26 +173,26 @@ func match(schedule []reckon.Op, results []result) error {
 		if i > 0 && *r.Other.Expected == *results[i-1].Other.Expected {
 			return fmt.Errorf("two of its results have the same expected_start, %f: their operations cannot be identified", *r.Other.Expected)
 		}
-		if r.OpKind != op.Kind.String() || r.Other.Key != nil && *r.Other.Key != op.Key {
+		if r.OpKind != op.Kind.String() || (r.Other.Key != nil && *r.Other.Key != op.Key) {
 			return fmt.Errorf("its result number %d by expected_start is a %s, and the schedule has %s there", i+1, r.OpKind, op)
 		}
-		if *r.Submitted < *r.Other.Expected-tolerance.Seconds() {
+		if *r.Submitted < *r.Other.Expected-clockTolerance.Seconds() {
 			return fmt.Errorf("it submitted %s before it was due", op)
 		}
 		base := *r.Other.Expected - op.Due.Seconds()
 		least, most = min(least, base), max(most, base)
 	}
-	if most-least > tolerance.Seconds() {
+	if most-least > clockTolerance.Seconds() {
 		return fmt.Errorf("its expected_start does not follow the schedule: it is off by up to %.0f ms", 1e3*(most-least))
 	}
 	return nil
 }
 
-// identify returns the results in the order of the schedule, for a load that was cut short: where an operation has
-// none, there is a zero result. Most have one, the first among them. An operation is known by its time, so that of a
-// result must be four times as near to it as its neighbours are. It returns an error where that leaves out more than a
-// hundredth, or a result contradicts its operation.
-func identify(schedule []reckon.Op, results []result) ([]result, error) {
+// matchPartial returns the results of an interrupted load in the order of the schedule, with a zero result for each
+// operation that has none. It assumes that most operations have one, including the first. A result is matched by its
+// due time, and must be four times as near to its operation as to the neighbouring ones. It returns an error if more
+// than 1% of the results are ambiguous, or if a result contradicts its operation.
+func matchPartial(schedule []reckon.Op, results []result) ([]result, error) {
 	found := make([]result, len(schedule))
 	if len(results) == 0 || len(schedule) == 0 {
 		return found, nil
@@ -214,11 +213,11 @@ func identify(schedule []reckon.Op, results []result) ([]result, error) {
 		}
 		off := away(i, r)
 		switch op := schedule[i]; {
-		case off > tolerance.Seconds():
+		case off > clockTolerance.Seconds():
 			return nil, fmt.Errorf("its expected_start does not follow the schedule: it is off by %.0f ms", 1e3*off)
-		case found[i].there() || 4*off > min(away(i-1, r), away(i+1, r)):
+		case found[i].isPresent() || 4*off > min(away(i-1, r), away(i+1, r)):
 			unclear++
-		case r.OpKind != op.Kind.String() || r.Other.Key != nil && *r.Other.Key != op.Key:
+		case r.OpKind != op.Kind.String() || (r.Other.Key != nil && *r.Other.Key != op.Key):
 			return nil, fmt.Errorf("its result for %v into the load is a %s, and the schedule has %s there", op.Due, r.OpKind, op)
 		default:
 			found[i] = *r
@@ -230,18 +229,18 @@ func identify(schedule []reckon.Op, results []result) ([]result, error) {
 	return found, nil
 }
 
-// grain is the rounding error of a Unix time as a 64-bit float. The interval of an operation is
+// floatTimeError is the rounding error of a Unix time as a 64-bit float. The interval of an operation is
 // widened by it, so that two operations that overlapped are never recorded as one after the other.
-const grain = 500 * time.Nanosecond
+const floatTimeError = 500 * time.Nanosecond
 
-// fill gives the operation the outcome and times of the result. base is the wall clock's reading at
+// applyTo gives the operation the outcome and times of the result. base is the wall clock's reading at
 // zero of the run's clock, in nanoseconds.
-func (r result) fill(op *reckon.Op, base int64, members []reckon.Member) {
+func (r result) applyTo(op *reckon.Op, base int64, members []reckon.Member) {
 	instant := func(unix float64) time.Duration {
 		whole, part := math.Modf(unix)
 		return time.Duration(int64(whole)*int64(time.Second) + int64(part*float64(time.Second)) - base)
 	}
-	op.Call, op.Return = instant(*r.Submitted)-grain, instant(*r.Returned)+grain
+	op.Call, op.Return = instant(*r.Submitted)-floatTimeError, instant(*r.Returned)+floatTimeError
 	op.Member, op.Error = memberAt(r.Other.Target, members), ""
 	op.Via = op.Member
 	op.Outcome = history.Unknown

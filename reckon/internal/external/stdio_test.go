@@ -134,13 +134,13 @@ func TestIdentify(t *testing.T) {
 		if c.spoil != nil {
 			c.spoil(&results[len(results)-2])
 		}
-		found, err := identify(schedule, results)
+		found, err := matchPartial(schedule, results)
 		if c.want == "" && err != nil || c.want != "" && (err == nil || !strings.Contains(err.Error(), c.want)) {
 			t.Errorf("%s: %v, want %q", c.name, err, c.want)
 		}
 		n := 0
 		for i, r := range found {
-			if r.there() {
+			if r.isPresent() {
 				n++
 				if *r.Submitted != float64(i) {
 					t.Errorf("%s: operation %d has the result of %v", c.name, i, *r.Submitted)
@@ -167,8 +167,8 @@ func TestExternalOutcomes(t *testing.T) {
 		{"a read of nothing", "Success", `"value":null`, reckon.Op{}, reckon.Op{Outcome: history.OK}},
 	} {
 		m := must(readFrame(strings.NewReader(frame(`{"kind":"result","t_submitted":1700000000.25,"t_result":1700000000.5,"result":"` + c.result + `","op_kind":"` + c.op.Kind.String() + `","other":{"expected_start":1700000000,` + c.other + `}}`))))
-		m.fill(&c.op, 1_700_000_000_000_000_000, members)
-		c.want.Call, c.want.Return = 250*time.Millisecond-grain, 500*time.Millisecond+grain
+		m.applyTo(&c.op, 1_700_000_000_000_000_000, members)
+		c.want.Call, c.want.Return = 250*time.Millisecond-floatTimeError, 500*time.Millisecond+floatTimeError
 		if c.op != c.want {
 			t.Errorf("%s: got %+v\nwant %+v", c.name, c.op, c.want)
 		}
