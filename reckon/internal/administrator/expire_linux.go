@@ -53,9 +53,9 @@ func (t task) expireClients(ctx context.Context) (string, func(context.Context) 
 	})
 }
 
-// expireCertificates replaces the hosts' certificates with expired ones, and restores the valid ones at the heal. seen returns an
-// error until a replacement has taken effect. Expiry is not verified if the member does not answer, as another fault
-// may have just killed it.
+// expireCertificates replaces the hosts' certificates with expired ones, and restores the valid ones at the heal. seen
+// returns an error until a replacement has taken effect. Expiry is not verified if the member does not answer, as
+// another fault may have just killed it.
 func (t task) expireCertificates(ctx context.Context, who string, hosts []string, seen func(ctx context.Context, expired bool) error) (string, func(context.Context) error, error) {
 	if _, err := t.adjustExpiry(hosts, 1); err != nil {
 		return "", nil, err

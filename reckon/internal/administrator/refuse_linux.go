@@ -14,8 +14,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/firewall"
 )
 
-// refuseConnections makes the member's host refuse new connections from other hosts. Both the fault and the heal are verified by
-// dialing from the other members' hosts.
+// refuseConnections makes the member's host refuse new connections from other hosts. Both the fault and the heal are
+// verified by dialing from the other members' hosts.
 func (t task) refuseConnections(ctx context.Context) (string, func(context.Context) error, error) {
 	system := t.Can.Endpointer
 	if system == nil {
@@ -46,8 +46,8 @@ func (t task) refuseConnections(ctx context.Context) (string, func(context.Conte
 	}, nil
 }
 
-// dialFromPeers dials the address from all other members at once, as a partition may cut some of them off. It returns the
-// first member whose attempt ends with want, which is nil for success.
+// dialFromPeers dials the address from all other members at once, as a partition may cut some of them off. It returns
+// the first member whose attempt ends with want, which is nil for success.
 func (t task) dialFromPeers(ctx context.Context, address string, want error) (from string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()

@@ -99,8 +99,8 @@ func (o *Administrator) Execute(ctx context.Context, member string, c reckon.Com
 	return nil
 }
 
-// verifyBump checks, once the member runs again, that it has reached revision to. Whether it notifies watchers is left to
-// the watch check.
+// verifyBump checks, once the member runs again, that it has reached revision to. Whether it notifies watchers is left
+// to the watch check.
 func (t task) verifyBump(ctx context.Context, to int64) (string, error) {
 	var st reckon.Status
 	err := eventually(ctx, func() (err error) {

@@ -52,8 +52,8 @@ func (t task) answeringPeer() (reckon.Member, reckon.Dial, error) {
 	return reckon.Member{}, nil, fmt.Errorf("no other member than %s answers: %w", t.m.Name, reckon.ErrNotReady)
 }
 
-// askLeader retries a request to the leader until it succeeds. It avoids followers: they forward to a leader that may be
-// dead, and etcd waits for a membership change for as long as its client does.
+// askLeader retries a request to the leader until it succeeds. It avoids followers: they forward to a leader that may
+// be dead, and etcd waits for a membership change for as long as its client does.
 func (t task) askLeader(ctx context.Context, to func(via reckon.Member, dial reckon.Dial) error) error {
 	return eventually(ctx, func() error {
 		via, dial, err := t.answeringPeer()

@@ -10,8 +10,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/admin"
 )
 
-// switchVersion makes the member run the other version from its next start on. The undo function runs after that start, and
-// verifies the version.
+// switchVersion makes the member run the other version from its next start on. The undo function runs after that start,
+// and verifies the version.
 func (t task) switchVersion() (string, func(context.Context) error, error) {
 	system, ok := t.System.(admin.System)
 	if !ok {
@@ -53,8 +53,8 @@ func (t task) nextVersion() (string, error) {
 	return version, nil
 }
 
-// allowDowngrade allows members to run the older version. The undo function checks that the data of all members is compatible
-// with it.
+// allowDowngrade allows members to run the older version. The undo function checks that the data of all members is
+// compatible with it.
 func (t task) allowDowngrade(ctx context.Context, system admin.System) (string, func(context.Context) error, error) {
 	to, err := t.nextVersion()
 	if err != nil {

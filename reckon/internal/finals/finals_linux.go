@@ -55,8 +55,8 @@ func (c Config) readMember(ctx context.Context, m reckon.Member) error {
 	return g.Wait()
 }
 
-// readWithRetries tries the read until it succeeds, at most maxAttempts times. Every attempt is recorded, and a failed read is not
-// an error.
+// readWithRetries tries the read until it succeeds, at most maxAttempts times. Every attempt is recorded, and a failed
+// read is not an error.
 func (c Config) readWithRetries(ctx context.Context, client reckon.Client, ps *load.Processes, op reckon.Op) error {
 	for range maxAttempts {
 		octx, cancel := context.WithTimeout(ctx, plan.Patience(c.Plan.Options.OpTimeout))

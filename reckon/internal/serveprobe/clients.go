@@ -8,10 +8,10 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// clientPool holds the clients of one member. A client is reused only if its last request succeeded: on a connection that
-// a partition has sent into TCP back-off, a recovered member would seem to answer late. A durable client is kept in any
-// case, and serves concurrent requests. It may be a process, and starting processes faster than they can answer would
-// overload the machine until no member answers.
+// clientPool holds the clients of one member. A client is reused only if its last request succeeded: on a connection
+// that a partition has sent into TCP back-off, a recovered member would seem to answer late. A durable client is kept
+// in any case, and serves concurrent requests. It may be a process, and starting processes faster than they can answer
+// would overload the machine until no member answers.
 type clientPool struct {
 	dial func(ctx context.Context) (reckon.Client, error)
 
