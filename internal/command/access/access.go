@@ -1,5 +1,4 @@
-// Package access holds the flags by which etcdctl finds a cluster, for commands that go to one that runs
-// already.
+// Package access holds etcdctl's connection flags, for commands that connect to an existing cluster.
 package access
 
 import (
@@ -19,13 +18,13 @@ import (
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
-// Flags are those of etcdctl.
+// Flags are etcdctl's connection flags.
 type Flags struct {
 	endpoints      []string
 	tls            transport.TLSInfo
 	user, password string
 
-	// Those that BindAll declares.
+	// Only BindAll declares these.
 	token         string
 	plain         bool
 	dial, command time.Duration
@@ -37,8 +36,8 @@ type Cluster struct {
 	Endpoints      []string      // "host:port" or URLs
 	TLS            *tls.Config   // nil for none
 	User, Password string        // "" for none
-	Token          string        // in place of both
-	Patience       time.Duration // with one request
+	Token          string        // replaces User and Password
+	Patience       time.Duration // timeout of one request
 }
 
 // Bind declares the flags.
@@ -52,7 +51,7 @@ func (a *Flags) Bind(fs *pflag.FlagSet) {
 	fs.StringVar(&a.password, "password", "", "the user's password (or ETCDCTL_PASSWORD in the environment, where others do not see it)")
 }
 
-// BindAll declares the flags, and those that only people who type for etcdctl expect.
+// BindAll declares the flags of Bind, and the additional ones that users of etcdctl expect.
 func (a *Flags) BindAll(fs *pflag.FlagSet) {
 	a.Bind(fs)
 	fs.StringVar(&a.token, "auth-jwt-token", "", "a token (JWT) in place of a user and a password")
@@ -62,7 +61,7 @@ func (a *Flags) BindAll(fs *pflag.FlagSet) {
 	a.discovery.bind(fs)
 }
 
-// FromEnviron sets the flags that were not given and that etcdctl's variables have: ETCDCTL_CACERT is
+// FromEnviron sets the flags that were not given from etcdctl's environment variables. For example, ETCDCTL_CACERT sets
 // --cacert.
 func FromEnviron(fs *pflag.FlagSet) (err error) {
 	own := pflag.NewFlagSet("", pflag.ContinueOnError)
@@ -97,7 +96,7 @@ func (a *Flags) Cluster() (Cluster, error) {
 	}
 	if c.User != "" && c.Password == "" {
 		if c.Password = os.Getenv("ETCDCTL_PASSWORD"); c.Password == "" {
-			c.Password = ask()
+			c.Password = promptPassword()
 		}
 		if c.Password == "" {
 			return c, fmt.Errorf("--user %s: want a password, by --user name:password, --password or ETCDCTL_PASSWORD", c.User)
@@ -111,14 +110,14 @@ func (a *Flags) Cluster() (Cluster, error) {
 	}
 	for _, point := range a.endpoints {
 		if point == "" || strings.ContainsAny(point, " \t") {
-			return c, fmt.Errorf("--endpoints %q: want host:port or URLs, comma-separated", anonymous(point))
+			return c, fmt.Errorf("--endpoints %q: want host:port or URLs, comma-separated", redactCredentials(point))
 		}
 	}
-	return c, a.secure(&c)
+	return c, a.configureTLS(&c)
 }
 
-// ask asks a person for the password, as etcdctl does; "" where nobody is at a terminal.
-func ask() string {
+// promptPassword prompts for the password, as etcdctl does. It returns "" if standard input is not a terminal.
+func promptPassword() string {
 	in := int(os.Stdin.Fd())
 	if !term.IsTerminal(in) {
 		return ""
@@ -132,9 +131,9 @@ func ask() string {
 	return string(typed)
 }
 
-// secure adds TLS if a flag or an endpoint asks for it.
-func (a *Flags) secure(c *Cluster) (err error) {
-	wanted := a.command != 0 && !a.plain || a.tls.TrustedCAFile != "" || a.tls.CertFile != "" || a.tls.InsecureSkipVerify
+// configureTLS adds TLS if a flag or an endpoint asks for it.
+func (a *Flags) configureTLS(c *Cluster) (err error) {
+	wanted := (a.command != 0 && !a.plain) || a.tls.TrustedCAFile != "" || a.tls.CertFile != "" || a.tls.InsecureSkipVerify
 	for _, point := range a.endpoints {
 		wanted = wanted || strings.HasPrefix(point, "https://")
 	}
@@ -156,32 +155,34 @@ func (a *Flags) secure(c *Cluster) (err error) {
 	return nil
 }
 
-// An Endpoint is one of the cluster's, taken apart.
+// An Endpoint is a parsed endpoint of the cluster.
 type Endpoint struct {
 	URL     string
 	Address string      // host:port
 	TLS     *tls.Config // nil in plaintext
 }
 
-// anonymous returns the endpoint without a user and a password.
-func anonymous(endpoint string) string {
+// redactCredentials returns the endpoint without a user and a password.
+func redactCredentials(endpoint string) string {
 	if at := strings.LastIndexByte(endpoint, '@'); at >= 0 {
 		return "…" + endpoint[at:]
 	}
 	return endpoint
 }
 
-// Each takes the endpoints apart as etcd's client does: one without a scheme has TLS where the flags give
-// any.
+// Each parses the endpoints as etcd's client does. An endpoint without a scheme uses TLS if the flags configure TLS.
 func (c Cluster) Each() (all []Endpoint, err error) {
 	for _, given := range c.Endpoints {
-		wrong := fmt.Errorf("--endpoints %s: want host:port, http://host:port or https://host:port", anonymous(given))
+		wrong := fmt.Errorf("--endpoints %s: want host:port, http://host:port or https://host:port", redactCredentials(given))
 		text := given
 		if !strings.Contains(given, "://") {
-			text = map[bool]string{true: "https://", false: "http://"}[c.TLS != nil] + given
+			text = "http://" + given
+			if c.TLS != nil {
+				text = "https://" + given
+			}
 		}
 		u, err := url.Parse(text)
-		if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" || strings.Trim(u.Path, "/") != "" || u.User != nil {
+		if err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Hostname() == "" || strings.Trim(u.Path, "/") != "" || u.User != nil {
 			return nil, wrong
 		}
 		if host, port, err := net.SplitHostPort(u.Host); err != nil || host == "" || port == "" {

@@ -22,7 +22,7 @@ func (d *discovery) bind(fs *pflag.FlagSet) {
 	fs.BoolVar(&d.insecure, "insecure-discovery", true, "take records of endpoints without TLS too; without them, certificates must be for the domain")
 }
 
-// endpoints returns those of the domain, sorted; none where none is asked for.
+// endpoints returns the sorted endpoints in the domain's SRV records, or nil if no domain is set.
 func (d *discovery) endpoints() (all []string, err error) {
 	if d.domain == "" {
 		return nil, nil
