@@ -1,5 +1,4 @@
-// Package breakpoint reads where a run is to stop, and finds that place in a record: --break-at of lab
-// and simulate.
+// Package breakpoint parses the --break-at flag of lab and simulate, and finds that point in a run's history.
 package breakpoint
 
 import (
@@ -18,7 +17,7 @@ import (
 type Point struct {
 	At    time.Duration // since the beginning of the load
 	Event history.EventKind
-	Which int // of these events, from 1 on
+	Which int // which occurrence of Event, counted from 1
 }
 
 // Invalid is the Event of the point where a check became invalid.
@@ -72,7 +71,7 @@ func (p Point) Find(h *history.History, checks []check.Result) (time.Duration, e
 		}
 		return h.Events[i].At + p.At, nil
 	case Invalid:
-		return violation(checks)
+		return violationTime(checks)
 	}
 	left := p.Which
 	for _, e := range h.Events {
@@ -85,9 +84,9 @@ func (p Point) Find(h *history.History, checks []check.Result) (time.Duration, e
 	return 0, fmt.Errorf("the run has %d events %q, not %d", p.Which-left, p.Event, p.Which)
 }
 
-// violation returns when the first invalid check could be seen to be so: when the last operation of its
-// evidence had returned.
-func violation(checks []check.Result) (time.Duration, error) {
+// violationTime returns when the violation of the first invalid check became visible, which is when the last operation of
+// its evidence returned.
+func violationTime(checks []check.Result) (time.Duration, error) {
 	for _, c := range checks {
 		if c.Verdict != check.Invalid || c.NotGuaranteed || len(c.Evidence) == 0 {
 			continue
