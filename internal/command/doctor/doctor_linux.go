@@ -31,7 +31,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/volume"
 )
 
-// A Finding is one thing that a machine can or cannot do for reckon.
+// A Finding says whether the machine has one capability that reckon uses.
 type Finding struct {
 	What   string
 	OK     bool
@@ -41,14 +41,14 @@ type Finding struct {
 	Mend   string // how to get it
 }
 
-// Examine tries everything that a run may need, in a private process tree like that of a run. With names it
-// tries only the findings of those names, and what every run needs: some take a second. The error is
-// [exit.ErrInterrupted]: then nothing is known of the machine.
+// Examine probes every capability that a run may need, in a private process tree like that of a run. Some probes take a
+// second, so names can limit it to those findings and the ones that every run needs. The only error is
+// [exit.ErrInterrupted], which comes without findings.
 func Examine(only ...string) ([]Finding, error) {
 	var out, complaint bytes.Buffer
 	cmd := reexec.Command(append([]string{Role}, only...)...)
 	cmd.Stdout, cmd.Stderr = &out, &complaint
-	signals := make(chan os.Signal, 1) // one that comes as the probe ends is not passed on to anybody
+	signals := make(chan os.Signal, 1) // catches a signal that arrives too late to be forwarded to the probe
 	signal.Notify(signals, child.Interrupts()...)
 	defer signal.Stop(signals)
 	err := host.RunIsolated(cmd)
@@ -67,7 +67,7 @@ func Examine(only ...string) ([]Finding, error) {
 	if err != nil {
 		var ended *exec.ExitError
 		if errors.As(err, &ended) {
-			if ended.ExitCode() == interrupted {
+			if ended.ExitCode() == interruptedStatus {
 				return nil, exit.ErrInterrupted
 			}
 			err = errors.New(strings.TrimSpace(complaint.String()))
@@ -82,11 +82,11 @@ func Examine(only ...string) ([]Finding, error) {
 	return append([]Finding{first}, rest...), nil
 }
 
-// Role is the name under which the binary tries what its private process tree allows.
+// Role is the process name under which the binary runs the probes.
 const Role = "reckon-probe"
 
-// interrupted is the exit status of a probe that got a signal to end.
-const interrupted = 4
+// interruptedStatus is the exit status of a probe that was interrupted by a signal.
+const interruptedStatus = 4
 
 // Main is the process that [Examine] starts.
 func Main() {
@@ -94,7 +94,7 @@ func Main() {
 	signal.Notify(interrupts, child.Interrupts()...)
 	go func() {
 		<-interrupts
-		os.Exit(interrupted) // mounts and images end with the process tree
+		os.Exit(interruptedStatus) // mounts and images end with the process tree
 	}()
 	if err := host.Settle(); err != nil {
 		fmt.Fprintln(os.Stderr, err)
@@ -116,7 +116,7 @@ func Main() {
 	}
 }
 
-// probes are what is tried, each with what its finding says where it works.
+// probes lists the capabilities to test. Each Detail is the text for success; an error replaces it.
 var probes = []struct {
 	Finding
 	try func() error
