@@ -16,7 +16,7 @@ const (
 	EXUsage       = 64 // EX_USAGE of sysexits.h, for commands in which 2 means something else
 )
 
-// Status is an error that ends the command with this exit status, after everything has been said.
+// Status is an error that ends the command with this exit status and prints no further message.
 type Status int
 
 func (s Status) Error() string { return fmt.Sprintf("exit status %d", int(s)) }
@@ -32,41 +32,41 @@ func Of(s results.Status) error {
 	return nil
 }
 
-// coded is an error with an exit status of its own.
-type coded struct {
+// statusError is an error with an exit status of its own.
+type statusError struct {
 	error
 	status int
 }
 
-func (e coded) Unwrap() error { return e.error }
+func (e statusError) Unwrap() error { return e.error }
 
 // Harness marks the error as one of the harness, not of the user: exit status 3. Nil stays nil.
-func Harness(err error) error { return with(HarnessStatus, err) }
+func Harness(err error) error { return withStatus(HarnessStatus, err) }
 
 // Usage marks the error as wrong usage of a command whose exit status 2 means something else: 64.
 // Nil stays nil.
-func Usage(err error) error { return with(EXUsage, err) }
+func Usage(err error) error { return withStatus(EXUsage, err) }
 
-// ErrInterrupted ends the command with the status of what is unknown, 4.
-var ErrInterrupted = with(4, errors.New("interrupted"))
+// ErrInterrupted ends the command with exit status 4, that of an unknown verdict.
+var ErrInterrupted = withStatus(4, errors.New("interrupted"))
 
-func with(status int, err error) error {
+func withStatus(status int, err error) error {
 	if err == nil {
 		return nil
 	}
-	return coded{err, status}
+	return statusError{err, status}
 }
 
 // Code returns the exit status for the error that a command returned, and whether the error still
 // has to be printed. An error without a status of its own is wrong usage.
-func Code(err error) (status int, unsaid bool) {
-	var said Status
-	var own coded
+func Code(err error) (status int, needsPrinting bool) {
+	var silent Status
+	var own statusError
 	switch {
 	case err == nil:
 		return 0, false
-	case errors.As(err, &said):
-		return int(said), false
+	case errors.As(err, &silent):
+		return int(silent), false
 	case errors.As(err, &own):
 		return own.status, true
 	}
