@@ -10,7 +10,7 @@ import (
 	"github.com/reckon-bench/reckon/results/canvas"
 )
 
-// A Look is how figures are set, and what their series are called.
+// A Look holds the font of figures and the labels of their series.
 type Look struct {
 	canvas.Type
 	labels []string
@@ -22,12 +22,12 @@ func (l *Look) Bind(fs *pflag.FlagSet) {
 	fs.Float64Var(&l.Size, "font-size", canvas.UsualType.Size, "of figures, in points at their final width, from 8 to 14")
 }
 
-// BindLabels declares the flag that names series; of says what may be named.
+// BindLabels declares --label, which names a series. of is the help text, and says what can be labelled.
 func (l *Look) BindLabels(fs *pflag.FlagSet, of string) {
 	fs.StringArrayVar(&l.labels, "label", nil, of+"; repeatable")
 }
 
-// Labels returns the names that were given, by what they stand for, which allowed may refuse.
+// Labels returns the --label values, keyed by series. It fails if allowed returns an error for a series.
 func (l *Look) Labels(allowed func(of string) error) (map[string]string, error) {
 	all := map[string]string{}
 	for _, text := range l.labels {
