@@ -54,8 +54,8 @@ func freeSpace(path string) (dir string, bytes int64, err error) {
 	return dir, int64(fs.Bavail) * fs.Bsize, nil
 }
 
-// RemoveUserData removes the data of nodes if it is the user's own. Call it as soon as the nodes have ended, whatever
-// came of the run.
+// RemoveUserData removes the nodes' data if the user supplied it. Call it as soon as the nodes have exited, whatever
+// the result of the run.
 func RemoveUserData(p *plan.Plan, dir *results.Dir) error {
 	if !p.HasUserData() {
 		return nil

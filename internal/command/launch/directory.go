@@ -12,8 +12,8 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// Free returns an error if --result-location names something that exists; why says why that is
-// refused. No location at all is fine.
+// Free returns an error if --result-location names a path that exists. why is the reason that the error gives. An empty
+// location is accepted.
 func Free(location, why string) error {
 	if _, err := os.Lstat(location); location != "" && err == nil {
 		return fmt.Errorf("--result-location %s: it exists; %s", location, why)
@@ -26,12 +26,12 @@ func Place(location, name string) string {
 	return cmp.Or(location, filepath.Join("runs", time.Now().Format("20060102-150405")+"-"+name))
 }
 
-// InPath returns the words in a form that suits the name of a directory.
+// InPath returns the arguments in a form that suits a directory name.
 func InPath(words string) string {
 	return strings.NewReplacer(" ", "-", ",", "+", "/", "_").Replace(words)
 }
 
-// ShortSystem returns the word with only the last element of a path that is its argument.
+// ShortSystem shortens the path in a system argument NAME@PATH to its last element.
 func ShortSystem(word string) string {
 	if name, argument, ok := strings.Cut(word, "@"); ok {
 		return name + "@" + filepath.Base(argument)

@@ -19,7 +19,7 @@ func TestEnded(t *testing.T) {
 		if kind == results.NotRecovered {
 			s.Unavailability.TTR[0], s.Unavailability.Censored[0] = nil, true
 		}
-		if got := ended(s); got != want {
+		if got := describeResult(s); got != want {
 			t.Errorf("%s: %q, want %q", kind, got, want)
 		}
 	}

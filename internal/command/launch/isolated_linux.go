@@ -36,9 +36,8 @@ func Refused(err error) bool {
 	return errors.Is(err, host.ErrNotPermitted) || errors.Is(err, ErrLacking)
 }
 
-// Run carries out the plan in dir in a private process tree, and shows its progress. With follow, the
-// run is judged while it is recorded, and the first violation is shown. The error is nil where the
-// run itself recorded why it failed.
+// Run executes the plan in dir in a private process tree, and shows its progress. With follow, the run is checked while
+// it is recorded, and the first violation is shown. The error is nil if the run failed but recorded why.
 func Run(dir *results.Dir, follow bool) error {
 	cmd := reexec.Command(Role, dir.Path())
 	out, in := io.Pipe()
@@ -56,7 +55,7 @@ func Run(dir *results.Dir, follow bool) error {
 	}()
 	go func() {
 		defer close(shown)
-		show(out, early)
+		showProgress(out, early)
 	}()
 	err := host.RunIsolated(cmd)
 	stop()
@@ -72,7 +71,7 @@ func Run(dir *results.Dir, follow bool) error {
 		return nil
 	case BadSettings:
 		return SettingsError(strings.TrimSpace(complaint.String()))
-	case broke:
+	case unrecorded:
 		return errors.New(strings.TrimSpace(complaint.String()))
 	case NotPermitted:
 		return fmt.Errorf("%w: %s", ErrLacking, strings.TrimSpace(complaint.String()))
@@ -84,9 +83,9 @@ func Run(dir *results.Dir, follow bool) error {
 	return err
 }
 
-// show shows the runner's progress, a JSON object per line, until the runner ends, and what is found
-// out early.
-func show(r io.Reader, early <-chan string) {
+// showProgress displays the runner's progress, which r has as one JSON object per line, until the runner exits. It adds the
+// violations from early as notes.
+func showProgress(r io.Reader, early <-chan string) {
 	s := screen.New(os.Stderr)
 	defer s.Close()
 	sc := bufio.NewScanner(r)

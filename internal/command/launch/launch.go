@@ -2,8 +2,8 @@
 // requires, gets the system's program ready, makes the run's directory, and carries the plan out in
 // a private process tree.
 //
-// The processes of a run are this program's binary under other names. The package registers those
-// of every run, so whatever imports it calls reexec.Init first of all.
+// The processes of a run are this program's binary under other names. The package registers the names that every run
+// uses, so a program that imports it must call reexec.Init first.
 package launch
 
 import (
@@ -27,8 +27,8 @@ import (
 	"github.com/reckon-bench/reckon/results/judge"
 )
 
-// PreparedVariable names the variable that holds, as JSON, the program that was prepared outside a
-// machine which has no means to find or build one.
+// PreparedVariable names the environment variable that describes an already prepared program, as JSON. It is for
+// machines that cannot find or build the program themselves.
 const PreparedVariable = "RECKON_PREPARED"
 
 func init() {
@@ -37,8 +37,8 @@ func init() {
 	reexec.Register(doctor.Role, doctor.Main)
 }
 
-// Ready prepares the system, unless this machine cannot run the plan. Runs in the lab need nothing of the machine:
-// the lab's kernel has all.
+// Ready checks that this machine can run the plan, and prepares the system. Runs in the lab skip the check, because the
+// lab's kernel has every feature.
 func Ready(p *plan.Plan, lab bool) error {
 	if !lab {
 		if err := Allowed(p); err != nil {
@@ -70,11 +70,11 @@ func Prepare(p *plan.Plan) error {
 	if err == nil && p.Prepared != nil && p.Prepared.Front != nil && p.Prepared.Front.Root != "" {
 		err = host.TryRoot(p.Prepared.Front.Root)
 	}
-	return cmp.Or(err, probed(p))
+	return cmp.Or(err, checkUprobeTargets(p))
 }
 
-// probed returns an error if a fault waits for a function that the store's program does not have.
-func probed(p *plan.Plan) error {
+// checkUprobeTargets returns an error if a fault waits for a function that the store's program does not have.
+func checkUprobeTargets(p *plan.Plan) error {
 	for _, s := range p.Strikes {
 		if s.Once.Kind != trigger.Uprobe {
 			continue

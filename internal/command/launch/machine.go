@@ -11,12 +11,12 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
-// AsRootVariable names the variable that holds a program which runs its arguments as root, for an ordinary
-// user whose run needs that. scripts/run sets it.
+// AsRootVariable names the environment variable that holds a program which runs its arguments as root. It is used when
+// the run of an ordinary user needs root. scripts/run sets it.
 const AsRootVariable = "RECKON_AS_ROOT"
 
-// Allowed returns an error if this machine lacks something that the plan requires. Where it lacks that for an
-// ordinary user, and [AsRootVariable] is set, this process becomes the same command as root.
+// Allowed returns an error if this machine lacks something that the plan requires. If the user is not root and
+// [AsRootVariable] is set, it re-executes the command as root instead.
 func Allowed(p *plan.Plan) error {
 	wanted := p.Requires()
 	if len(wanted) == 0 {
@@ -30,14 +30,14 @@ func Allowed(p *plan.Plan) error {
 	if err != nil {
 		return err
 	}
-	if err = lacking(wanted, found); err != nil && os.Geteuid() != 0 {
-		asRoot(err)
+	if err = checkRequirements(wanted, found); err != nil && os.Geteuid() != 0 {
+		reexecAsRoot(err)
 	}
 	return err
 }
 
-// asRoot prints the reason and replaces this process by the same command, run as root. It returns only on failure.
-func asRoot(why error) {
+// reexecAsRoot prints the reason and replaces this process by the same command, run as root. It returns only on failure.
+func reexecAsRoot(why error) {
 	program := os.Getenv(AsRootVariable)
 	binary, err := os.Executable()
 	if program == "" || err != nil {
@@ -49,8 +49,8 @@ func asRoot(why error) {
 	}
 }
 
-// lacking returns an error if something that is required, or that every run needs, was not found.
-func lacking(wanted []reckon.Requirement, found []doctor.Finding) error {
+// checkRequirements returns an error if something that is required, or that every run needs, was not found.
+func checkRequirements(wanted []reckon.Requirement, found []doctor.Finding) error {
 	for _, f := range found {
 		if f.OK {
 			continue
@@ -67,7 +67,7 @@ func lacking(wanted []reckon.Requirement, found []doctor.Finding) error {
 	return nil
 }
 
-// Possible returns an error, an [ErrLacking], if this machine lacks something that every run needs.
+// Possible returns an error that wraps [ErrLacking] if this machine lacks something that every run needs.
 func Possible() error {
 	found, err := doctor.Examine("hosts")
 	if err != nil {

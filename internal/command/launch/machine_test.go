@@ -52,17 +52,17 @@ func TestPlansAreRefusedByName(t *testing.T) {
 	} {
 		p := planned(c.fault, c.flags)
 		got := ""
-		if err := lacking(p.Requires(), without); err != nil {
+		if err := checkRequirements(p.Requires(), without); err != nil {
 			got = err.Error()
 		}
 		if got != c.want {
 			t.Errorf("%s %v: got %q, want %q", c.fault, c.flags, got, c.want)
 		}
-		if err := lacking(p.Requires(), []doctor.Finding{{What: reckon.ConnectionResets, OK: true}, {What: reckon.KernelLinks, OK: true}, {What: reckon.DirectLinks, OK: true}}); err != nil {
+		if err := checkRequirements(p.Requires(), []doctor.Finding{{What: reckon.ConnectionResets, OK: true}, {What: reckon.KernelLinks, OK: true}, {What: reckon.DirectLinks, OK: true}}); err != nil {
 			t.Errorf("%s %v: refused by a machine that can do all: %v", c.fault, c.flags, err)
 		}
 	}
-	if err := lacking(nil, []doctor.Finding{{What: "hosts", Needed: true, Detail: "no veth"}}); err == nil || err.Error() != "hosts: no veth" {
+	if err := checkRequirements(nil, []doctor.Finding{{What: "hosts", Needed: true, Detail: "no veth"}}); err == nil || err.Error() != "hosts: no veth" {
 		t.Errorf("without what every run needs: %v", err)
 	}
 }
@@ -70,7 +70,7 @@ func TestPlansAreRefusedByName(t *testing.T) {
 // What only root may do is tried again as root: the same command, by the program that the environment names.
 func TestRefusedCommandIsStartedAgainAsRoot(t *testing.T) {
 	if os.Getenv(AsRootVariable) != "" { // this is the process that the test starts
-		asRoot(errors.New("only root may do that"))
+		reexecAsRoot(errors.New("only root may do that"))
 		os.Exit(1)
 	}
 	echo, err := exec.LookPath("echo")

@@ -16,7 +16,7 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// Role is the name under which the binary carries out a plan: reckon-run DIR.
+// Role is the process name under which the binary executes a plan: reckon-run DIR.
 const Role = "reckon-run"
 
 // Exit statuses of the runner. Each differs from that of a Go program that panics (2).
@@ -24,11 +24,11 @@ const (
 	Failed       = 3  // the run failed, and the record says why
 	NotPermitted = 77 // this machine does not permit what the run needs; standard error says what
 	BadSettings  = 79 // a member cannot start with the user's settings; standard error says why
-	broke        = 78 // the run failed, and so did recording why: standard error says it
+	unrecorded   = 78 // the run failed, and so did recording why: standard error says it
 )
 
-// runnerGC (GOGC) makes the runner's garbage collections rare: it holds little, and makes garbage
-// of what it asks the members and passes on.
+// runnerGC is the runner's GOGC. It makes collections rare: the live heap is small, but polling the nodes and
+// forwarding the results produces garbage.
 const runnerGC = 400
 
 // Main is the first process of the private tree.
@@ -38,7 +38,7 @@ func Main() {
 	// PID 1 of a namespace gets only the signals that it handles, and none of those may end it.
 	interrupts := make(chan os.Signal, 2)
 	signal.Notify(interrupts, child.Interrupts()...)
-	err := carryOut(os.Args[1], interrupts)
+	err := runPlan(os.Args[1], interrupts)
 	if err == nil {
 		return
 	}
@@ -51,7 +51,7 @@ func Main() {
 	case errors.Is(err, runner.ErrRecorded):
 		os.Exit(Failed)
 	}
-	os.Exit(broke)
+	os.Exit(unrecorded)
 }
 
 // Forbidden reports whether err says that this machine does not permit, or does not have, what the
@@ -60,7 +60,7 @@ func Forbidden(err error) bool {
 	return errors.Is(err, host.ErrNotPermitted) || errors.Is(err, netem.ErrUnavailable)
 }
 
-func carryOut(path string, interrupts <-chan os.Signal) error {
+func runPlan(path string, interrupts <-chan os.Signal) error {
 	if err := host.Settle(); err != nil {
 		return err
 	}

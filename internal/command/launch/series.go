@@ -22,19 +22,19 @@ import (
 // PerRun is roughly what a run takes beyond its load: starting, settling, checking, drawing.
 const PerRun = 7 * time.Second
 
-// commandName is the file that has the command whose runs are in a directory.
-const commandName = "command.txt"
+// commandFile is the file that records which command made the runs in a directory.
+const commandFile = "command.txt"
 
-// Claimable returns an error if the directory has something else than the runs of an earlier call.
+// Claimable returns an error if the directory is neither empty nor that of an earlier call.
 func Claimable(location string) error {
-	_, err := os.Lstat(filepath.Join(location, commandName))
+	_, err := os.Lstat(filepath.Join(location, commandFile))
 	if names, _ := os.ReadDir(location); err != nil && len(names) > 0 && location != "" {
 		return fmt.Errorf("--result-location %s: is neither empty nor the directory of an earlier call", location)
 	}
 	return nil
 }
 
-// Claim makes the directory for the runs of a command, or sees to it that those which are there are of the same.
+// Claim creates the directory for the runs of a command. If it already has runs, they must be from the same command.
 func Claim(location string, command []string) error {
 	if err := Claimable(location); err != nil {
 		return err
@@ -43,7 +43,7 @@ func Claim(location string, command []string) error {
 		return exit.Harness(err)
 	}
 	text := "reckon " + strings.Join(command, " ") + "\n"
-	path := filepath.Join(location, commandName)
+	path := filepath.Join(location, commandFile)
 	switch there, err := os.ReadFile(path); {
 	case errors.Is(err, os.ErrNotExist):
 		return exit.Harness(os.WriteFile(path, []byte(text), 0o666))
@@ -55,8 +55,8 @@ func Claim(location string, command []string) error {
 	return nil
 }
 
-// Seeds returns the plans of runs with consecutive seeds, each in a directory named after its own. The shard
-// makes its part of them.
+// Seeds returns the plans of runs with consecutive seeds, each in a directory named after its seed. Plans that belong
+// to another shard are marked Elsewhere.
 func Seeds(args []string, from uint64, runs int, shard matrix.Shard) []series.Plan {
 	all := make([]series.Plan, runs)
 	for i := range all {
@@ -69,14 +69,14 @@ func Seeds(args []string, from uint64, runs int, shard matrix.Shard) []series.Pl
 	return all
 }
 
-// Series has a command make runs of the series, and says where one was inconclusive. An interrupt ends ctx and the
-// runs under way in order; the error has the exit status with which the command is to end.
+// Series calls runs, which makes the runs of the series, and reports each inconclusive run that is retried. An
+// interrupt cancels ctx and stops the current runs cleanly. The error carries the command's exit status.
 func Series(s *series.Series, runs func(ctx context.Context) error) error {
 	if err := results.MkdirAll(s.Location); err != nil {
 		return exit.Harness(err)
 	}
 	if s.Again == nil {
-		s.Again = again
+		s.Again = reportRetry
 	}
 	ctx, stop := series.Interruptible()
 	defer stop()
@@ -95,7 +95,8 @@ func Series(s *series.Series, runs func(ctx context.Context) error) error {
 }
 
 // List makes the runs of the plans that are missing, and returns the summaries of all runs. For each run it prints
-// the result and an estimate of the remaining time. called returns the name to print for a plan; nil: its own.
+// the result and an estimate of the remaining time. called returns the name to print for a plan. If called is nil,
+// the plan's own name is printed.
 func List(s *series.Series, plans []series.Plan, called func(i int) string) (all []results.Summary, err error) {
 	missing, made, began := s.Missing(plans), 0, time.Now()
 	fmt.Fprintf(os.Stderr, "%d of %d runs to make in %s\n", missing, len(plans), s.Location)
@@ -114,16 +115,16 @@ func List(s *series.Series, plans []series.Plan, called func(i int) string) (all
 				name = called(i)
 			}
 			left := time.Since(began) / time.Duration(made) * time.Duration(missing-made)
-			fmt.Fprintf(os.Stderr, "%*d/%d  %s  %s  (about %v left)\n", len(fmt.Sprint(len(plans))), i+1, len(plans), name, ended(r.Summary), left.Round(time.Second))
+			fmt.Fprintf(os.Stderr, "%*d/%d  %s  %s  (about %v left)\n", len(fmt.Sprint(len(plans))), i+1, len(plans), name, describeResult(r.Summary), left.Round(time.Second))
 			return nil
 		})
 	})
 	return all, err
 }
 
-// ended returns a run's result in a few words: "valid, recovered in 1.20 s". From a fault that caused no outage of all
-// operations together, nothing recovered.
-func ended(s results.Summary) string {
+// describeResult returns a run's result in a few words: "valid, recovered in 1.20 s". It reports no recovery for a fault that
+// caused no overall outage.
+func describeResult(s results.Summary) string {
 	if s.Verdict == results.StatusHarness {
 		return "inconclusive, and left out: " + history.Printable(strings.Join(s.Harness, "; "))
 	}
@@ -140,8 +141,8 @@ func ended(s results.Summary) string {
 	return line
 }
 
-// again says why the run is made again.
-func again(r series.Run, err error, aside string) error {
+// reportRetry prints why the run is retried.
+func reportRetry(r series.Run, err error, aside string) error {
 	why := strings.Join(r.Summary.Harness, "; ")
 	if err != nil {
 		why = err.Error()

@@ -25,7 +25,7 @@ func TestClaim(t *testing.T) {
 	if err := Claim(dir, []string{"etcd", "wan"}); err == nil || !strings.Contains(err.Error(), "has runs of another plan: reckon etcd simple") {
 		t.Error(err)
 	}
-	if err := os.Remove(filepath.Join(dir, commandName)); err != nil {
+	if err := os.Remove(filepath.Join(dir, commandFile)); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.WriteFile(filepath.Join(dir, "notes"), nil, 0o666); err != nil {
