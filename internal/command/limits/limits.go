@@ -1,4 +1,4 @@
-// Package limits holds a single run to the thresholds of its command line.
+// Package limits checks a single run against the thresholds on its command line.
 package limits
 
 import (
@@ -41,16 +41,16 @@ func (l *Limits) Parse() (all []measure.Threshold, err error) {
 // Given reports whether there is any threshold. Nil Limits have none.
 func (l *Limits) Given() bool { return l != nil && len(l.texts) > 0 }
 
-// Recall takes the thresholds of an earlier verdict on the run, where the command line has none.
+// Recall loads the thresholds from the run's existing summary if the command line has none.
 func (l *Limits) Recall(dir *results.Dir) {
-	if s, err := dir.ReadSummary(); err == nil && len(l.texts) == 0 { // without one there were none
+	if s, err := dir.ReadSummary(); err == nil && len(l.texts) == 0 { // no summary means no thresholds
 		for _, t := range s.Thresholds {
 			l.texts = append(l.texts, t.Name)
 		}
 	}
 }
 
-// Hold returns what holds a run to the thresholds, where its system has the election timeout given.
+// Hold returns a function that checks a run against the thresholds. election is the system's election timeout.
 func (l *Limits) Hold(election time.Duration) judge.Hold {
 	return func(s results.Summary) []check.Result {
 		if !l.Given() {
@@ -64,9 +64,8 @@ func (l *Limits) Hold(election time.Duration) judge.Hold {
 	}
 }
 
-// Report writes junit.xml for a run with thresholds. Its error has the exit
-// status of a missed one, or of one of which that is not known; nil where all were kept, and where
-// there are none.
+// Report writes junit.xml for a run with thresholds. If a threshold was missed or its result is unknown, the error
+// carries the matching exit status. It is nil if all thresholds were met or there are none.
 func Report(dir *results.Dir, s results.Summary) error {
 	if len(s.Thresholds) == 0 {
 		return nil
