@@ -47,7 +47,7 @@ func Main() {
 type pinger struct {
 	name     string
 	addr     *net.UDPAddr // a ping socket (IPPROTO_ICMP of socket type SOCK_DGRAM) needs no privilege
-	count    int          // 0: without end
+	count    int          // 0 means no limit
 	interval time.Duration
 	wait     time.Duration
 	size     int
@@ -59,7 +59,7 @@ type pinger struct {
 	sum      time.Duration
 }
 
-func parsePing(args []string, complaints io.Writer) (*pinger, error) {
+func parsePing(args []string, stderr io.Writer) (*pinger, error) {
 	p := &pinger{received: map[int]bool{}, min: math.MaxInt64}
 	fs := pflag.NewFlagSet("ping", pflag.ContinueOnError)
 	fs.IntVarP(&p.count, "count", "c", 0, "how many requests are sent; 0 is no end")
@@ -68,13 +68,13 @@ func parsePing(args []string, complaints io.Writer) (*pinger, error) {
 	fs.IntVarP(&p.size, "size", "s", 56, "bytes of data in a request")
 	fs.BoolP("numeric", "n", false, "print addresses, not names (always so)")
 	fs.Usage = func() {
-		fmt.Fprintf(complaints, "usage: ping [flags] HOST (this is the ping built into reckon, as the machine has none)\n%s", fs.FlagUsages())
+		fmt.Fprintf(stderr, "usage: ping [flags] HOST (this is the ping built into reckon, as the machine has none)\n%s", fs.FlagUsages())
 	}
 	if err := fs.Parse(args); err != nil {
 		return nil, err
 	}
-	const most = 65507
-	if fs.NArg() != 1 || p.count < 0 || !(*interval >= 0.001) || !(*wait >= 0) || p.size < 0 || p.size > most {
+	const maxSize = 65507
+	if fs.NArg() != 1 || p.count < 0 || !(*interval >= 0.001) || !(*wait >= 0) || p.size < 0 || p.size > maxSize {
 		fs.Usage()
 		return nil, pflag.ErrHelp
 	}
@@ -116,7 +116,7 @@ func (p *pinger) run(out io.Writer) (err error) {
 				last = time.After(p.wait)
 			}
 		case r := <-replies:
-			p.note(out, r, r.at.Sub(sentAt[r.seq]))
+			p.recordReply(out, r, r.at.Sub(sentAt[r.seq]))
 			over = p.count > 0 && len(p.received) == p.count
 		case <-last:
 			over = true
@@ -165,7 +165,7 @@ func (p *pinger) listen(replies chan<- reply) {
 	}
 }
 
-func (p *pinger) note(out io.Writer, r reply, took time.Duration) {
+func (p *pinger) recordReply(out io.Writer, r reply, took time.Duration) {
 	again := ""
 	if p.received[r.seq] {
 		again = " (again)"
