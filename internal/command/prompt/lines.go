@@ -14,22 +14,22 @@ import (
 	"golang.org/x/term"
 )
 
-// Watched reports whether there is a person at a terminal.
+// Watched reports whether standard input and standard output are both terminals.
 func Watched() bool {
 	return term.IsTerminal(int(os.Stdin.Fd())) && term.IsTerminal(int(os.Stdout.Fd()))
 }
 
-// open returns the lines of standard input. There is a prompt only at a terminal.
-func (p *Prompt) open() (lines, error) {
+// openInput returns the lines of standard input. There is a prompt only at a terminal.
+func (p *Prompt) openInput() (lineReader, error) {
 	if !Watched() {
 		return scriptLines{bufio.NewReader(os.Stdin)}, nil
 	}
 	return newPromptLines(p.Name+"> ", p.Completions)
 }
 
-// next waits for the next line or the end of ctx, which is the end of the input too. It then leaves the reader behind,
-// because nothing can wake it.
-func next(ctx context.Context, in lines) (string, error) {
+// nextLine waits for the next line. If ctx ends first, it returns io.EOF and abandons the reading goroutine, because a read
+// cannot be interrupted.
+func nextLine(ctx context.Context, in lineReader) (string, error) {
 	var line string
 	var err error
 	done := make(chan struct{})
@@ -45,8 +45,8 @@ func next(ctx context.Context, in lines) (string, error) {
 	}
 }
 
-// lines is the source of a prompt's commands.
-type lines interface {
+// lineReader is the source of a prompt's commands.
+type lineReader interface {
 	// read returns the next line, or io.EOF.
 	read() (string, error)
 	close() error
@@ -58,7 +58,7 @@ type scriptLines struct{ in *bufio.Reader }
 func (l scriptLines) read() (string, error) {
 	line, err := l.in.ReadString('\n')
 	if err == io.EOF && line != "" {
-		err = nil // the last line may lack its end
+		err = nil // the last line may lack a newline
 	}
 	return strings.TrimRight(line, "\r\n"), err
 }
@@ -69,7 +69,7 @@ func (scriptLines) close() error { return nil }
 type promptLines struct {
 	*liner.State
 	prompt            string
-	editing, ordinary liner.ModeApplier // of the terminal: while a line is edited, and while a command runs
+	editing, ordinary liner.ModeApplier // terminal modes: while a line is edited, and while a command runs
 	history           string            // file; "" keeps none
 }
 

@@ -1,5 +1,5 @@
-// Package prompt reads typed commands and carries them out: at a terminal with editing, completion and a history, else
-// as a script. All prompts of reckon are made of it.
+// Package prompt reads and executes typed commands. At a terminal it offers editing, completion and a history.
+// Otherwise it reads a script. All interactive commands of reckon use it.
 package prompt
 
 import (
@@ -18,48 +18,50 @@ import (
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
-// A Command is carried out for lines that begin with its name.
+// A Command handles the lines that begin with its name.
 type Command struct {
 	Name, Args, Doc string
-	Least, Most     int // arguments
+	Least, Most     int // minimum and maximum number of arguments
 	Run             func(ctx context.Context, args []string) error
 }
 
 // Rest is the Most of a command whose only argument is the rest of the line, as it was typed.
 const Rest = -1
 
-// A Prompt has commands, and may have hosts: a line that begins with one runs there.
+// A Prompt is a set of commands and, optionally, of hosts. A line that begins with a host name runs on that host.
 type Prompt struct {
 	Name     string    // shown before each line
 	Commands []Command // in the order of help
-	Note     string    // below them in help
+	Note     string    // printed below the commands in help
 	Out      io.Writer // for help
 
 	Hosts   []string
 	HostDoc string
-	// AtHost carries out lines that begin with no command. Those that it does not know are errors.
+	// AtHost handles lines that do not begin with a command. If it does not know the line either, Do fails.
 	AtHost func(ctx context.Context, first, rest string) (known bool, err error)
 
-	// Complete returns what may follow the words before, of which there is at least one. last is what has been typed of it.
+	// Complete returns the candidates for the word after before, which is never empty. last is the part of that word
+	// that has been typed so far.
 	Complete func(before []string, last string) []string
 
-	in lines // nil until the first line is read
+	in lineReader // nil until the first line is read
 }
 
 // ErrExit ends Serve when a command returns it.
 var ErrExit = errors.New("exit")
 
-// Serve has do carry out every line of standard input, usually by Do, until that or ctx ends, or one returns ErrExit.
-// After a command that failed it goes on, as any shell does, and reports that if the input is a script.
+// Serve passes each line of standard input to do, which usually calls Do. It stops when the input or ctx ends, or when
+// do returns ErrExit. Like a shell, it continues after a command fails. failed reports whether a script had a failed or
+// interrupted command.
 func (p *Prompt) Serve(ctx context.Context, do func(ctx context.Context, line string) error) (failed bool, err error) {
 	if p.in == nil {
-		if p.in, err = p.open(); err != nil {
+		if p.in, err = p.openInput(); err != nil {
 			return false, err
 		}
 	}
 	script := !term.IsTerminal(int(os.Stdin.Fd()))
 	for {
-		line, err := next(ctx, p.in)
+		line, err := nextLine(ctx, p.in)
 		switch {
 		case err == io.EOF:
 			return failed, nil
@@ -96,11 +98,11 @@ func (p *Prompt) Do(ctx context.Context, line string) error {
 		return nil
 	}
 	first, rest := cut(line)
-	for _, c := range p.all() {
+	for _, c := range p.allCommands() {
 		if c.Name != first {
 			continue
 		}
-		args, err := c.arguments(rest)
+		args, err := c.parseArgs(rest)
 		if err != nil {
 			return err
 		}
@@ -111,7 +113,7 @@ func (p *Prompt) Do(ctx context.Context, line string) error {
 			return err
 		}
 	}
-	err := flags.Suggest("command", first, p.words())
+	err := flags.Suggest("command", first, p.firstWords())
 	if len(p.Hosts) > 0 {
 		err = fmt.Errorf("%w; after a host comes what to run there", err)
 	}
@@ -126,12 +128,12 @@ func cut(line string) (first, rest string) {
 	return line, ""
 }
 
-// arguments returns those in the rest of a line, if their number is right.
-func (c Command) arguments(rest string) (args []string, err error) {
+// parseArgs parses the rest of a line and checks the number of arguments.
+func (c Command) parseArgs(rest string) (args []string, err error) {
 	if c.Most == Rest && rest != "" {
 		return []string{rest}, nil
 	}
-	if args, err = split(rest); err != nil {
+	if args, err = splitWords(rest); err != nil {
 		return nil, err
 	}
 	if n := len(args); n < c.Least || n > max(c.Most, 0) {
@@ -140,8 +142,8 @@ func (c Command) arguments(rest string) (args []string, err error) {
 	return args, nil
 }
 
-// split returns the words of a line. One in double quotes, as Go writes them, may have any bytes.
-func split(line string) (words []string, err error) {
+// splitWords returns the words of a line. A word in double quotes uses Go syntax and may contain any bytes.
+func splitWords(line string) (words []string, err error) {
 	for line != "" {
 		word, rest := cut(line)
 		if line[0] == '"' {
@@ -157,14 +159,14 @@ func split(line string) (words []string, err error) {
 	return words, nil
 }
 
-// all returns the commands in the order of help.
-func (p *Prompt) all() []Command {
+// allCommands returns the commands in the order of help.
+func (p *Prompt) allCommands() []Command {
 	return append(slices.Clone(p.Commands), Command{Name: "help", Doc: "this list", Run: p.help})
 }
 
-// words returns what a line may begin with.
-func (p *Prompt) words() (all []string) {
-	for _, c := range p.all() {
+// firstWords returns what a line may begin with.
+func (p *Prompt) firstWords() (all []string) {
+	for _, c := range p.allCommands() {
 		all = append(all, c.Name)
 	}
 	return append(all, p.Hosts...)
@@ -172,7 +174,7 @@ func (p *Prompt) words() (all []string) {
 
 func (p *Prompt) help(context.Context, []string) error {
 	w := screen.Table(p.Out)
-	for _, c := range p.all() {
+	for _, c := range p.allCommands() {
 		fmt.Fprintf(w, "%s\t%s\n", strings.TrimSpace(c.Name+" "+c.Args), c.Doc)
 	}
 	if len(p.Hosts) > 0 {
@@ -192,7 +194,7 @@ func (p *Prompt) Completions(line string) (all []string) {
 		words = append(words, "")
 	}
 	before, last := words[:len(words)-1], words[len(words)-1]
-	candidates := p.words()
+	candidates := p.firstWords()
 	if len(before) > 0 {
 		candidates = nil
 		if p.Complete != nil {
