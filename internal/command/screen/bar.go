@@ -10,11 +10,11 @@ import (
 	"golang.org/x/term"
 )
 
-// An Amount is how many files and bytes there are, or are done.
+// An Amount is a number of files and bytes.
 type Amount struct{ Files, Bytes int64 }
 
-// Bar shows on out, if that is a terminal, how what comes along until hide is called. progress is
-// asked ten times a second; all is zero until it is known.
+// Bar shows a progress bar labelled what until hide is called. It does nothing unless out is a terminal. It calls
+// progress ten times a second; all is zero until the total is known.
 func Bar(out *os.File, what string, progress func() (done, all Amount)) (hide func()) {
 	if !term.IsTerminal(int(out.Fd())) {
 		return func() {}
@@ -54,7 +54,7 @@ func draw(out io.Writer, what string, progress func() (done, all Amount), stop <
 	}
 }
 
-// newBar returns a bar of bytes with their rate and the time left; of files where there are no bytes.
+// newBar returns a bar that shows bytes, their rate and the time left. If there are no bytes, it counts files.
 func newBar(out io.Writer, all Amount) *progressbar.ProgressBar {
 	options := []progressbar.Option{
 		progressbar.OptionSetWriter(out), progressbar.OptionSetWidth(20), progressbar.OptionClearOnFinish(),

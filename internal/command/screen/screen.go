@@ -1,4 +1,4 @@
-// Package screen shows people how a run goes and what came of it.
+// Package screen prints a run's progress and its result.
 package screen
 
 import (
@@ -21,7 +21,7 @@ import (
 type Screen struct {
 	out      io.Writer
 	width    func() int               // of the terminal
-	bar      *progressbar.ProgressBar // nil where out is no terminal
+	bar      *progressbar.ProgressBar // nil if out is not a terminal
 	phase    string
 	lastLine time.Time
 
@@ -31,8 +31,8 @@ type Screen struct {
 	rate      string
 }
 
-// plainEvery is the time between two lines of progress where the output is no terminal.
-const plainEvery = 5 * time.Second
+// plainInterval is the time between two progress lines if the output is not a terminal.
+const plainInterval = 5 * time.Second
 
 // New returns a screen on out.
 func New(out *os.File) *Screen {
@@ -47,12 +47,11 @@ func Width(out *os.File) int {
 	return 80
 }
 
-// barWidth is what the line has beside its text: spaces, percents, the bar, and a column for the
-// cursor.
+// barWidth is the width of the line without its text: spaces, the percentage, the bar and a column for the cursor.
 const barWidth = 20 + 12
 
-// fit shortens the text to the width.
-func fit(text string, width int) string {
+// truncate shortens the text to the width.
+func truncate(text string, width int) string {
 	if r := []rune(text); len(r) > max(width, 1) {
 		return string(r[:max(width, 1)-1]) + "…"
 	}
@@ -79,9 +78,9 @@ func (s *Screen) Update(p runner.Progress) {
 	s.latencies.Merge(p.Latencies)
 	if s.bar != nil {
 		if p.Elapsed-s.from.Elapsed >= time.Second || p.Phase != s.from.Phase {
-			s.measure(p)
+			s.updateRate(p)
 		}
-		s.bar.Describe(fit(s.describe(p), s.width()-barWidth))
+		s.bar.Describe(truncate(s.progressLine(p), s.width()-barWidth))
 		if p.Total > 0 {
 			_ = s.bar.Set(int(min(999, 1000*p.Elapsed/p.Total))) // a bar that cannot be drawn is no loss
 		} else {
@@ -89,15 +88,15 @@ func (s *Screen) Update(p runner.Progress) {
 		}
 		return
 	}
-	if p.Phase != s.phase || p.Phase == "load" && time.Since(s.lastLine) >= plainEvery {
+	if p.Phase != s.phase || (p.Phase == "load" && time.Since(s.lastLine) >= plainInterval) {
 		s.phase, s.lastLine = p.Phase, time.Now()
-		s.measure(p)
-		s.print(s.describe(p))
+		s.updateRate(p)
+		s.print(s.progressLine(p))
 	}
 }
 
-// measure updates the rate and the p99 latency from what happened since it was last called.
-func (s *Screen) measure(p runner.Progress) {
+// updateRate updates the rate and the p99 latency from what happened since it was last called.
+func (s *Screen) updateRate(p runner.Progress) {
 	s.rate = "- ops/s"
 	if took := p.Elapsed - s.from.Elapsed; p.Phase == s.from.Phase && took > 0 {
 		s.rate = fmt.Sprintf("%.0f ops/s", float64(p.OK-s.from.OK)/took.Seconds())
@@ -123,9 +122,9 @@ func (s *Screen) Close() {
 	}
 }
 
-// describe returns the line: phase, elapsed time, operations per second, p99, leader, active
+// progressLine returns the line: phase, elapsed time, operations per second, p99, leader, active
 // faults.
-func (s *Screen) describe(p runner.Progress) string {
+func (s *Screen) progressLine(p runner.Progress) string {
 	parts := []string{fmt.Sprintf("%-7s %5.1fs", p.Phase, p.Elapsed.Seconds())}
 	if p.Total > 0 {
 		parts[0] += fmt.Sprintf("/%.0fs", p.Total.Seconds())

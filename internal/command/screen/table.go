@@ -8,7 +8,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// OneLine returns text for a cell of a Table, which a line's end or a tab in it would break.
+// OneLine returns s without newlines and tabs, which would break a cell of a Table.
 func OneLine(s string) string {
 	if !strings.ContainsAny(s, "\n\t\r\v\f") {
 		return s
