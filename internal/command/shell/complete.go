@@ -10,32 +10,32 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-// complete returns what may follow the words before.
+// complete returns the candidates for the word that follows before.
 func (s *Shell) complete(before []string, last string) []string {
 	if s.host(before[0]) != nil {
 		if len(before) == 1 && !strings.Contains(last, "/") {
-			return programs(last)
+			return completePrograms(last)
 		}
-		return slices.Concat(s.names(""), files(last))
+		return slices.Concat(s.hostNames(""), completeFiles(last))
 	}
 	switch before[0] {
 	case "kill", "pause", "start", "resume":
 		return s.nodesFor(before[0])
 	case "heal":
 		if len(before) < 3 {
-			return s.names("")
+			return s.hostNames("")
 		}
 	case "cut":
 		switch len(before) {
 		case 1:
-			return s.names("")
+			return s.hostNames("")
 		case 2:
-			return append(s.names(""), "--link-down")
+			return append(s.hostNames(""), "--link-down")
 		}
 		return []string{"--one-way", "--reset"}
 	case "shape":
 		if len(before) < 3 {
-			return s.names("")
+			return s.hostNames("")
 		}
 		var parts []string
 		for _, p := range link.ShapeParts() {
@@ -44,9 +44,9 @@ func (s *Shell) complete(before []string, last string) []string {
 		return append(parts, "--one-way")
 	case "pcap":
 		if len(before) == 1 {
-			return s.names("")
+			return s.hostNames("")
 		}
-		return append(files(last), "stop")
+		return append(completeFiles(last), "stop")
 	}
 	return nil
 }
@@ -57,7 +57,7 @@ func (s *Shell) nodesFor(command string) (names []string) {
 	if command == "pause" || command == "resume" {
 		state = reckon.Paused
 	}
-	for _, n := range s.names("member") {
+	for _, n := range s.hostNames("member") {
 		if (s.holds[hold{n, state}] != nil) == held {
 			names = append(names, n)
 		}
@@ -65,8 +65,8 @@ func (s *Shell) nodesFor(command string) (names []string) {
 	return names
 }
 
-// files returns the paths that begin with the prefix; those of directories end with a slash.
-func files(prefix string) (paths []string) {
+// completeFiles returns the paths that begin with the prefix; those of directories end with a slash.
+func completeFiles(prefix string) (paths []string) {
 	dir, name := filepath.Split(prefix)
 	entries, _ := os.ReadDir(filepath.Clean("./" + dir)) // an unreadable directory has no completions
 	if filepath.IsAbs(prefix) {
@@ -85,8 +85,8 @@ func files(prefix string) (paths []string) {
 	return paths
 }
 
-// programs returns the programs on the PATH that begin with the prefix.
-func programs(prefix string) (names []string) {
+// completePrograms returns the programs on the PATH that begin with the prefix.
+func completePrograms(prefix string) (names []string) {
 	for _, dir := range filepath.SplitList(os.Getenv("PATH")) {
 		entries, _ := os.ReadDir(dir) // as a shell would
 		for _, e := range entries {

@@ -20,7 +20,7 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// Role is the name under which the binary starts a plan's cluster for a person: reckon-shell DIR.
+// Role is the process name under which the binary starts a plan's cluster for interactive use: reckon-shell DIR.
 const Role = "reckon-shell"
 
 // commandFailed is the exit status if a command of a script failed. The others are those of launch.
@@ -87,15 +87,15 @@ type console struct {
 	dir      *results.Dir
 	plan     *plan.Plan
 	in       *os.File
-	terminal *Terminal // nil where standard input is none
+	terminal *Terminal // nil if standard input is not a terminal
 	watched  bool      // standard output is a terminal
 	err      error
 
 	mu        sync.Mutex
-	interrupt func()         // of the command that runs; nil where none does
+	interrupt func()         // interrupts the running command; nil if there is none
 	screen    *screen.Screen // until the cluster is ready
 	news      []string       // not printed yet
-	ready     bool           // the cluster is
+	ready     bool           // the cluster is ready
 	load      *loadAtPrompt
 }
 
@@ -109,7 +109,7 @@ func (c *console) watch(p runner.Progress) {
 	case c.terminal == nil:
 	case c.ready || p.Phase == "debug" || p.Phase == "done":
 		c.news = append(c.news, p.Notes...)
-		c.news = c.news[max(0, len(c.news)-mostNews):]
+		c.news = c.news[max(0, len(c.news)-maxPendingNotes):]
 	default:
 		if c.screen == nil {
 			c.screen = screen.New(os.Stderr)
@@ -118,8 +118,8 @@ func (c *console) watch(p runner.Progress) {
 	}
 }
 
-// mostNews is as many lines as fit on a screen.
-const mostNews = 20
+// maxPendingNotes limits the notes kept for the next prompt to about one screen.
+const maxPendingNotes = 20
 
 // printNews prints, between two commands, what has happened since it was last called.
 func (c *console) printNews() {
@@ -174,19 +174,19 @@ func (c *console) serve(ctx context.Context, session *runner.Session) (failed bo
 	}
 	c.printNews()
 	failed, err = p.Serve(ctx, func(ctx context.Context, line string) error { return c.do(ctx, p, line) })
-	if c.load.offered {
+	if c.load.running {
 		err = errors.Join(err, c.load.end(context.WithoutCancel(ctx), s))
 	}
 	return failed, errors.Join(err, s.close(), p.Close())
 }
 
-// do carries out one line, which can be interrupted without the rest. A person who did that needs no error.
+// do executes one line. Ctrl-C interrupts only that line, and at a terminal this is not reported as an error.
 func (c *console) do(ctx context.Context, p *prompt.Prompt, line string) error {
 	defer c.printNews()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	c.handle(cancel)
-	defer c.handle(nil)
+	c.setInterrupt(cancel)
+	defer c.setInterrupt(nil)
 	err := p.Do(ctx, line)
 	if c.terminal != nil && errors.Is(err, errInterrupted) {
 		return nil
@@ -194,8 +194,8 @@ func (c *console) do(ctx context.Context, p *prompt.Prompt, line string) error {
 	return err
 }
 
-// handle sets what Ctrl-C does at a terminal; nil ends the session.
-func (c *console) handle(interrupt func()) {
+// setInterrupt sets what Ctrl-C does at a terminal; nil ends the session.
+func (c *console) setInterrupt(interrupt func()) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.interrupt = interrupt

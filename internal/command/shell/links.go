@@ -12,7 +12,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-// overlay lies between two hosts.
+// An overlay is a cut or an impairment that the shell applied between two hosts.
 type overlay struct {
 	hosts [2]string
 	links link.Matrix
@@ -30,9 +30,9 @@ func (s *Shell) links(context.Context, []string) error {
 const cutArgs = "HOST HOST [--one-way] [--reset] | HOST --link-down"
 
 func (s *Shell) cut(ctx context.Context, args []string) error {
-	args, oneWay := take(args, "--one-way")
-	args, reset := take(args, "--reset")
-	args, down := take(args, "--link-down")
+	args, oneWay := takeFlag(args, "--one-way")
+	args, reset := takeFlag(args, "--reset")
+	args, down := takeFlag(args, "--link-down")
 	way := reckon.Drop
 	if reset {
 		way = reckon.Reset
@@ -43,34 +43,34 @@ func (s *Shell) cut(ctx context.Context, args []string) error {
 	case down || len(args) != 2:
 		return errors.New("want cut " + cutArgs)
 	}
-	return s.lay(args[0], args[1], link.Shape{Cut: true}, oneWay, func(m link.Matrix) (func(context.Context) error, error) {
+	return s.addOverlays(args[0], args[1], link.Shape{Cut: true}, oneWay, func(m link.Matrix) (func(context.Context) error, error) {
 		return s.Cluster().Cut(ctx, m.Paths(), way)
 	})
 }
 
 // unplug takes the host's interface down, which cuts all its links.
 func (s *Shell) unplug(ctx context.Context, name string) error {
-	if err := s.missing(name); err != nil {
+	if err := s.checkHost(name); err != nil {
 		return err
 	}
-	if slices.ContainsFunc(s.overlays, func(o overlay) bool { return o.hosts == unplugged(name) }) {
+	if slices.ContainsFunc(s.overlays, func(o overlay) bool { return o.hosts == linkDownKey(name) }) {
 		return fmt.Errorf("the interface of %s is down already", name)
 	}
-	m := link.Cut([]string{name}, slices.DeleteFunc(s.names(""), func(n string) bool { return n == name }))
+	m := link.Cut([]string{name}, slices.DeleteFunc(s.hostNames(""), func(n string) bool { return n == name }))
 	heal, err := s.Cluster().Cut(ctx, m.Paths(), reckon.LinkDown)
 	if err != nil {
 		return err
 	}
-	s.overlays = append(s.overlays, overlay{unplugged(name), m, heal})
+	s.overlays = append(s.overlays, overlay{linkDownKey(name), m, heal})
 	fmt.Fprintln(s.out, m)
 	return nil
 }
 
-// unplugged returns the pair under which the overlay of an interface that is down is stored.
-func unplugged(name string) [2]string { return [2]string{name, ""} }
+// linkDownKey returns the pair under which the overlay of an interface that is down is stored.
+func linkDownKey(name string) [2]string { return [2]string{name, ""} }
 
 func (s *Shell) shape(ctx context.Context, args []string) error {
-	args, oneWay := take(args, "--one-way")
+	args, oneWay := takeFlag(args, "--one-way")
 	if len(args) < 3 {
 		return errors.New("want shape HOST HOST PART=VALUE... [--one-way]")
 	}
@@ -78,20 +78,20 @@ func (s *Shell) shape(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	return s.lay(args[0], args[1], shape, oneWay, func(m link.Matrix) (func(context.Context) error, error) {
+	return s.addOverlays(args[0], args[1], shape, oneWay, func(m link.Matrix) (func(context.Context) error, error) {
 		return s.Cluster().Degrade(ctx, m)
 	})
 }
 
-// take removes the flag from the arguments, and reports whether it was there.
-func take(args []string, flag string) (rest []string, found bool) {
+// takeFlag removes the flag from the arguments, and reports whether it was there.
+func takeFlag(args []string, flag string) (rest []string, found bool) {
 	rest = slices.DeleteFunc(slices.Clone(args), func(a string) bool { return a == flag })
 	return rest, len(rest) < len(args)
 }
 
-// lay adds an overlay with the shape for each pair of hosts of the two lists, so that each can be
+// addOverlays adds an overlay with the shape for each pair of hosts of the two lists, so that each can be
 // healed separately.
-func (s *Shell) lay(from, to string, shape link.Shape, oneWay bool, by func(link.Matrix) (func(context.Context) error, error)) error {
+func (s *Shell) addOverlays(from, to string, shape link.Shape, oneWay bool, by func(link.Matrix) (func(context.Context) error, error)) error {
 	pairs, err := s.pairs(from, to)
 	if err != nil {
 		return err
@@ -115,10 +115,10 @@ func (s *Shell) lay(from, to string, shape link.Shape, oneWay bool, by func(link
 func (s *Shell) pairs(from, to string) (pairs [][2]string, err error) {
 	for a := range strings.SplitSeq(from, ",") {
 		for b := range strings.SplitSeq(to, ",") {
-			if h := cmp.Or(s.missing(a), s.missing(b)); h != nil {
+			if h := cmp.Or(s.checkHost(a), s.checkHost(b)); h != nil {
 				return nil, h
 			}
-			if p := [2]string{a, b}; a != b && !slices.ContainsFunc(pairs, func(q [2]string) bool { return same(p, q) }) {
+			if p := [2]string{a, b}; a != b && !slices.ContainsFunc(pairs, func(q [2]string) bool { return samePair(p, q) }) {
 				pairs = append(pairs, p)
 			}
 		}
@@ -129,32 +129,32 @@ func (s *Shell) pairs(from, to string) (pairs [][2]string, err error) {
 	return pairs, nil
 }
 
-// missing returns an error if there is no such host.
-func (s *Shell) missing(name string) error {
+// checkHost returns an error if there is no such host.
+func (s *Shell) checkHost(name string) error {
 	if s.host(name) != nil {
 		return nil
 	}
-	return fmt.Errorf("no host %q; hosts are %s", name, strings.Join(s.names(""), ", "))
+	return fmt.Errorf("no host %q; hosts are %s", name, strings.Join(s.hostNames(""), ", "))
 }
 
-// same reports whether the pairs are the same in either order.
-func same(p, q [2]string) bool { return p == q || p == [2]string{q[1], q[0]} }
+// samePair reports whether the pairs are the same in either order.
+func samePair(p, q [2]string) bool { return p == q || p == [2]string{q[1], q[0]} }
 
 func (s *Shell) heal(ctx context.Context, args []string) error {
 	chosen := func([2]string) bool { return true }
 	switch len(args) {
 	case 1:
-		if err := s.missing(args[0]); err != nil {
+		if err := s.checkHost(args[0]); err != nil {
 			return err
 		}
-		chosen = func(p [2]string) bool { return p == unplugged(args[0]) }
+		chosen = func(p [2]string) bool { return p == linkDownKey(args[0]) }
 	case 2:
 		pairs, err := s.pairs(args[0], args[1])
 		if err != nil {
 			return err
 		}
 		chosen = func(p [2]string) bool {
-			return slices.ContainsFunc(pairs, func(q [2]string) bool { return same(p, q) })
+			return slices.ContainsFunc(pairs, func(q [2]string) bool { return samePair(p, q) })
 		}
 	}
 	var left []overlay

@@ -18,58 +18,58 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// longest is how long a load at the prompt may last.
-const longest = "1h"
+// maxLoadDuration is the maximum duration of a load started at the prompt.
+const maxLoadDuration = "1h"
 
-// A loadAtPrompt is the load that people have offered while they act on the cluster.
+// A loadAtPrompt is the load that the user starts at the prompt. It runs while the user acts on the cluster.
 type loadAtPrompt struct {
 	console *console
 	session *runner.Session
 	record  *sessionRecord
-	offered bool // now
-	had     bool // one was
+	running bool // a load is running
+	started bool // a load was started in this session
 
 	mu   sync.Mutex
-	seen []sighting // of the last seconds
+	seen []progressSample // of the last seconds
 }
 
-// A sighting is how far the load was at an instant.
-type sighting struct {
+// A progressSample holds the load's operation counts at one instant.
+type progressSample struct {
 	at                  time.Time
 	ok, failed, unknown int
 }
 
-// recent is over how long the rate is taken that people see.
-const recent = 2 * time.Second
+// rateWindow is the period over which the displayed rate is measured.
+const rateWindow = 2 * time.Second
 
 func (l *loadAtPrompt) watch(p runner.Progress) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	now := time.Now()
-	l.seen = append(l.seen, sighting{now, p.OK, p.Failed, p.Unknown})
-	for len(l.seen) > 2 && now.Sub(l.seen[1].at) > recent {
+	l.seen = append(l.seen, progressSample{now, p.OK, p.Failed, p.Unknown})
+	for len(l.seen) > 2 && now.Sub(l.seen[1].at) > rateWindow {
 		l.seen = l.seen[1:]
 	}
 }
 
-// command is the word load, at the prompt of the shell.
+// command returns the shell's load command.
 func (l *loadAtPrompt) command(s *Shell) prompt.Command {
 	return prompt.Command{
 		Name: "load", Args: "[RATE | stop]", Most: 1,
 		Doc: "send so many operations a second, and record them; without a rate, show how they fare; stop ends the load and collects what reckon check needs",
 		Run: func(ctx context.Context, args []string) error {
 			switch {
-			case len(args) == 0 && !l.offered:
+			case len(args) == 0 && !l.running:
 				return errors.New("no load is being sent: want a rate, as in load 100")
 			case len(args) == 0:
 				return l.show(ctx)
-			case args[0] == "stop" && !l.offered:
+			case args[0] == "stop" && !l.running:
 				return errors.New("no load is being sent")
 			case args[0] == "stop":
-				return l.end(context.WithoutCancel(ctx), s) // half of a record would speak against the store
-			case l.offered:
+				return l.end(context.WithoutCancel(ctx), s) // an incomplete history would count against the store
+			case l.running:
 				return errors.New("a load is running already: load stop ends it")
-			case l.had:
+			case l.started:
 				return errors.New("a session has one load, and this one had it; begin another session for the next")
 			}
 			if rate, err := strconv.ParseFloat(args[0], 64); err != nil || !(rate > 0) {
@@ -80,7 +80,7 @@ func (l *loadAtPrompt) command(s *Shell) prompt.Command {
 	}
 }
 
-// begin makes the session's plan again with the rate, and has its load offered and recorded.
+// begin rebuilds the session's plan with the rate, and starts sending and recording its load.
 func (l *loadAtPrompt) begin(ctx context.Context, rate string) error {
 	dir := l.console.dir
 	f, err := dir.ReadPlan()
@@ -91,7 +91,7 @@ func (l *loadAtPrompt) begin(ctx context.Context, rate string) error {
 		return fmt.Errorf("the workload %s has no rate", f.Words.Workload)
 	}
 	flags, given := maps.Clone(f.Flags), slices.Clone(f.Given)
-	for name, value := range map[string]string{"rate": rate, "duration": longest} {
+	for name, value := range map[string]string{"rate": rate, "duration": maxLoadDuration} {
 		flags[name] = []string{value}
 		if !slices.Contains(given, name) {
 			given = append(given, name)
@@ -108,7 +108,7 @@ func (l *loadAtPrompt) begin(ctx context.Context, rate string) error {
 	if err := errors.Join(dir.WritePlan(fresh), l.record.begin()); err != nil {
 		return err
 	}
-	l.offered, l.had = true, true
+	l.running, l.started = true, true
 	if err := l.session.Load(ctx, p); err != nil {
 		return err
 	}
@@ -116,10 +116,10 @@ func (l *loadAtPrompt) begin(ctx context.Context, rate string) error {
 	return nil
 }
 
-// show prints the load's rate and errors: for a person each second, until it is interrupted.
+// show prints the load's rate and errors. At a terminal it updates them each second until it is interrupted.
 func (l *loadAtPrompt) show(ctx context.Context) error {
 	for {
-		line := l.line()
+		line := l.statusLine()
 		if l.console.terminal == nil || !l.console.watched {
 			fmt.Println(line)
 			return nil
@@ -134,8 +134,8 @@ func (l *loadAtPrompt) show(ctx context.Context) error {
 	}
 }
 
-// line says how the load fares: "99.5 op/s, 3,000 ok, 2 failed, 5 unknown; not answered by n2: 7".
-func (l *loadAtPrompt) line() string {
+// statusLine describes the load: "99.5 op/s, 3,000 ok, 2 failed, 5 unknown; not answered by n2: 7".
+func (l *loadAtPrompt) statusLine() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if len(l.seen) < 2 {
@@ -157,7 +157,7 @@ func (l *loadAtPrompt) line() string {
 
 // end ends the load and completes the record. What the shell held and cut is healed.
 func (l *loadAtPrompt) end(ctx context.Context, s *Shell) error {
-	l.offered = false
+	l.running = false
 	fmt.Fprintln(os.Stderr, "ending the load, and collecting what the checks need")
 	healed, err := l.session.EndLoad(ctx)
 	if healed != "" {

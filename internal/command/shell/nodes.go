@@ -83,11 +83,11 @@ func (s *Shell) node(ctx context.Context, name string) (reckon.Node, error) {
 			return n, nil
 		}
 	}
-	return nil, fmt.Errorf("no node %q; nodes are %s", name, strings.Join(s.names("member"), ", "))
+	return nil, fmt.Errorf("no node %q; nodes are %s", name, strings.Join(s.hostNames("member"), ", "))
 }
 
-// holding returns the command that holds a node in the state.
-func (s *Shell) holding(state reckon.State) func(context.Context, []string) error {
+// holdCommand returns the command that holds a node in the state.
+func (s *Shell) holdCommand(state reckon.State) func(context.Context, []string) error {
 	return func(ctx context.Context, args []string) error {
 		n, err := s.node(ctx, args[0])
 		if err != nil {
@@ -107,9 +107,9 @@ func (s *Shell) holding(state reckon.State) func(context.Context, []string) erro
 	}
 }
 
-// releasing returns the command that undoes holding. It also starts a node whose process ended by
+// releaseCommand returns the command that undoes holdCommand. It also starts a node whose process ended by
 // itself.
-func (s *Shell) releasing(state reckon.State) func(context.Context, []string) error {
+func (s *Shell) releaseCommand(state reckon.State) func(context.Context, []string) error {
 	return func(ctx context.Context, args []string) error {
 		n, err := s.node(ctx, args[0])
 		if err != nil {
@@ -117,7 +117,7 @@ func (s *Shell) releasing(state reckon.State) func(context.Context, []string) er
 		}
 		h := hold{n.Name(), state}
 		release := s.holds[h]
-		if release == nil && state == reckon.Dead && s.fell(n.Name()) {
+		if release == nil && state == reckon.Dead && s.hasCrashed(n.Name()) {
 			release, err = n.Hold(ctx, state)
 		}
 		if err != nil {
@@ -135,6 +135,6 @@ func (s *Shell) releasing(state reckon.State) func(context.Context, []string) er
 	}
 }
 
-func (s *Shell) fell(name string) bool {
+func (s *Shell) hasCrashed(name string) bool {
 	return slices.ContainsFunc(s.Status(), func(n runner.NodeStatus) bool { return n.Name == name && n.Fell != nil })
 }

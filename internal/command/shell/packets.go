@@ -18,7 +18,7 @@ type recording struct {
 
 func (s *Shell) pcap(_ context.Context, args []string) error {
 	name, path := args[0], args[1]
-	if err := s.missing(name); err != nil {
+	if err := s.checkHost(name); err != nil {
 		return err
 	}
 	if path == "stop" {

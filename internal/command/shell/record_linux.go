@@ -10,8 +10,8 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// A sessionRecord holds events back until a load starts: there is nothing to judge in a session without one. All
-// else that is recorded, but for logs and packets, comes of the load.
+// A sessionRecord buffers events until a load starts, because a session without a load has nothing to check. Apart from
+// logs and packets, all other recorded data comes from the load.
 type sessionRecord struct {
 	*results.Dir
 	mu     sync.Mutex
@@ -19,7 +19,7 @@ type sessionRecord struct {
 	events []history.Event
 }
 
-// begin has everything recorded from now on, and what happened before.
+// begin writes the buffered events and turns buffering off.
 func (r *sessionRecord) begin() error {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -19,16 +19,15 @@ import (
 	"github.com/reckon-bench/reckon/reckon/runner"
 )
 
-// live is the session of a running cluster.
-type live struct {
+// A liveSession is the Session of a running cluster.
+type liveSession struct {
 	*runner.Session
 	console *console
 	env     []string
 }
 
-// session returns the session, with the tools that this machine may lack: they come last on the
-// PATH, behind those that it has.
-func (c *console) session(s *runner.Session) (*live, error) {
+// session wraps s and provides the built-in tools. They come last on the PATH, so the machine's own take precedence.
+func (c *console) session(s *runner.Session) (*liveSession, error) {
 	tools := s.Tools()
 	dir, err := c.dir.Scratch("tools")
 	if err != nil {
@@ -47,16 +46,17 @@ func (c *console) session(s *runner.Session) (*live, error) {
 	if err := os.Setenv("PATH", path); err != nil { // completion uses it too
 		return nil, err
 	}
-	return &live{s, c, tools.Env}, nil
+	return &liveSession{s, c, tools.Env}, nil
 }
 
 var errInterrupted = errors.New("interrupted")
 
-// interruptTime is how long an interrupted command may take to end before it is killed.
-const interruptTime = 2 * time.Second
+// interruptGrace is how long an interrupted command may take to end before it is killed.
+const interruptGrace = 2 * time.Second
 
-// Run runs the line on the host as sh -c would, and interrupts it when ctx ends. A command of a script has no input, because the input is the script.
-func (b *live) Run(ctx context.Context, name, line string) error {
+// Run runs the line on the host as sh -c would, and interrupts it when ctx ends. A command of a script has no input,
+// because the input is the script.
+func (b *liveSession) Run(ctx context.Context, name, line string) error {
 	c := host.Command{
 		Path: "/bin/sh", Args: []string{"sh", "-c", line}, Env: append(slices.Clone(b.env), "RECKON_HOST="+name),
 		Stdout: os.Stdout, Stderr: os.Stderr,
@@ -106,7 +106,7 @@ func awaitCommand(ctx context.Context, p *host.Process) error {
 		_ = unix.Kill(-p.PID(), unix.SIGINT) // it may have ended by now
 		select {
 		case <-p.Done():
-		case <-time.After(interruptTime):
+		case <-time.After(interruptGrace):
 			_ = p.Kill()
 		}
 	}
@@ -125,7 +125,7 @@ func awaitCommand(ctx context.Context, p *host.Process) error {
 }
 
 // Capture implements Session. It overwrites the file.
-func (b *live) Capture(name, path string) (stop func() (string, error), err error) {
+func (b *liveSession) Capture(name, path string) (stop func() (string, error), err error) {
 	f, err := os.Create(path)
 	if err != nil {
 		return nil, err

@@ -41,7 +41,7 @@ func (t *Terminal) take() error { return t.give(t.owner) }
 func (t *Terminal) lend(group int) error {
 	modes := t.modes
 	modes.Cc[unix.VSUSP] = 0 // _POSIX_VDISABLE
-	if err := t.apply(modes); err != nil {
+	if err := t.setModes(modes); err != nil {
 		return err
 	}
 	if err := t.give(group); err != nil {
@@ -56,10 +56,10 @@ func (t *Terminal) Recover() error {
 	if err := t.take(); err != nil {
 		return err
 	}
-	return t.apply(t.modes)
+	return t.setModes(t.modes)
 }
 
-func (t *Terminal) apply(modes unix.Termios) error {
+func (t *Terminal) setModes(modes unix.Termios) error {
 	if err := unix.IoctlSetTermios(t.fd, unix.TCSETSW, &modes); err != nil {
 		return fmt.Errorf("set the terminal's modes: %w", err)
 	}
