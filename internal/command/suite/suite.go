@@ -1,4 +1,4 @@
-// Package suite makes the commands that have commands of their own, such as reckon data.
+// Package suite builds commands that have subcommands, such as reckon data.
 package suite
 
 import (
@@ -7,10 +7,10 @@ import (
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
-// New gives the parent its commands, and returns it. Alone it prints its help; another word than
-// theirs is refused with the nearest.
+// New adds the subcommands to parent and returns it. Without arguments, parent prints its help. For an unknown
+// subcommand it returns an error that suggests the closest one.
 func New(parent *cobra.Command, commands ...*cobra.Command) *cobra.Command {
-	parent.Args = cobra.ArbitraryArgs // judged here, where a command can be suggested
+	parent.Args = cobra.ArbitraryArgs // checked in RunE, where a command can be suggested
 	parent.RunE = func(cmd *cobra.Command, args []string) error {
 		if len(args) == 0 {
 			return cmd.Help()
