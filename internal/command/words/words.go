@@ -1,4 +1,4 @@
-// Package words collects the words and flags that a run can be described with.
+// Package words lists the registered systems, topologies, workloads and faults, and their flags.
 package words
 
 import (
@@ -13,7 +13,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/parts"
 )
 
-// A Word is a registered word of any kind.
+// A Word is a registered system, topology, workload or fault.
 type Word struct {
 	Kind, Name string
 	Aliases    []string
@@ -79,7 +79,7 @@ func CompleteChoices(cmd *cobra.Command) {
 	})
 }
 
-// Complete completes the four words of a run, for cobra.
+// Complete completes the four arguments of a run, for cobra.
 func Complete(cmd *cobra.Command, args []string, toComplete string) ([]string, cobra.ShellCompDirective) {
 	kinds := []string{"system", "topology", "workload", "fault"}
 	if len(args) >= len(kinds) {
