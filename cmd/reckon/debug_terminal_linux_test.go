@@ -64,7 +64,7 @@ func TestLoadStopIsNotCutShort(t *testing.T) {
 	p := startPrompt(t, t.TempDir())
 	p.await("reckon> ")
 	p.write("load 100\r")
-	p.await("offering 100 operations/s")
+	p.await("sending 100 operations/s")
 	p.await("reckon> ")
 	p.write("load stop\r")
 	p.await("ending the load")

@@ -112,7 +112,7 @@ func (l *loadAtPrompt) begin(ctx context.Context, rate string) error {
 	if err := l.session.Load(ctx, p); err != nil {
 		return err
 	}
-	fmt.Printf("offering %s operations/s; load shows how they fare\n", rate)
+	fmt.Printf("sending %s operations/s; load shows how they fare\n", rate)
 	return nil
 }
 

@@ -83,8 +83,11 @@ func (t task) erase() (string, func(context.Context) error, error) {
 		return "", nil, err
 	}
 	left, err := os.ReadDir(t.m.Dir)
-	if err != nil || len(left) > 0 {
-		return "", nil, fmt.Errorf("erase the data of %s: %d files are left (%w)", t.m.Name, len(left), err)
+	if err != nil {
+		return "", nil, fmt.Errorf("erase the data of %s: %w", t.m.Name, err)
+	}
+	if len(left) > 0 {
+		return "", nil, fmt.Errorf("erase the data of %s: %d files are left", t.m.Name, len(left))
 	}
 	t.Change(t.m.Name, func(m *reckon.Member, _ *reckon.System) { m.Joins = true })
 	return "its directory is empty", func(context.Context) error {
