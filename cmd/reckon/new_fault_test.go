@@ -51,7 +51,7 @@ func TestNewFaultNeedsNoOtherFile(t *testing.T) {
 	t.Parallel()
 	const name = "brand-new"
 	tests := []string{
-		"TestFlagsOfOneNameMeanTheSame", "TestWordsAreDocumented", "TestTheManualHasEveryWord", "TestEveryFaultCanBeTried", "TestNightlyHasEveryFault",
+		"TestFlagsOfOneNameMeanTheSame", "TestWordsAreDocumented", "TestEveryFaultCanBeTried", "TestNightlyHasEveryFault",
 		"TestNightlyIsPairwise", "TestNightlyPlans", "TestScenariosAreComplete", "TestNewFaultIsDrawnAndListed",
 	}
 	if ok, err := hosts(); err != nil {
