@@ -52,17 +52,17 @@ func (p *spinner) recordSample(now int64, wanted bool) {
 	}
 }
 
-// contended reports whether the CPUs were contended recently.
-func (p *spinner) contended() bool {
+// cpuIsContended reports whether the CPUs were contended recently.
+func (p *spinner) cpuIsContended() bool {
 	return p.lastContended > 0 && p.lastSampled-p.lastContended < contentionBackoff
 }
 
 // canSpend reports whether there is credit left, and nobody else who would use the CPU.
-func (p *spinner) canSpend() bool { return p.credit > 0 && !p.oneCPU && !p.contended() }
+func (p *spinner) canSpend() bool { return p.credit > 0 && !p.oneCPU && !p.cpuIsContended() }
 
 // lead returns how long before a packet is due the switch should wake.
 func (p *spinner) lead() int64 {
-	if p.contended() {
+	if p.cpuIsContended() {
 		return 0
 	}
 	if !p.canSpend() {

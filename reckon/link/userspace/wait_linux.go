@@ -51,7 +51,7 @@ func (s *vswitch) wakeTime(now int64) (at int64, cold bool) {
 		return never, false
 	}
 	at = s.queue.next() - s.spinner.lead()
-	if s.spinner.contended() { // one wake-up for all that are due within 1/40 of the shortest delay
+	if s.spinner.cpuIsContended() { // one wake-up for all that are due within 1/40 of the shortest delay
 		at += s.readDelay / 10
 	}
 	if cold = now-s.sent > coldAfter && s.spinner.canSpend(); cold {

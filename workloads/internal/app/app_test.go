@@ -47,7 +47,7 @@ func FuzzParseProbe(f *testing.F) {
 
 func TestValueIsArgumentOrVariable(t *testing.T) {
 	env := reckon.Env{Setting: reckon.Setting{Endpoints: []string{"http://a", "http://b"}}, User: "u", Password: "p"}
-	c := parametersOf(env, "c2").apply(reckon.Command{
+	c := parametersOf(env, "c2").expandPlaceholders(reckon.Command{
 		Args: []string{"etcdctl", "--endpoints={endpoints}"}, Env: []string{"ID={host}"},
 	})
 	if want := []string{"etcdctl", "--endpoints=http://a,http://b"}; !slices.Equal(c.Args, want) {

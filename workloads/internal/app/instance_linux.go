@@ -98,7 +98,7 @@ func (in *instance) command(c reckon.Command) reckon.Command {
 	if in.env.Certificates != "" {
 		c.Shared = append(slices.Clone(c.Shared), string(in.env.Certificates))
 	}
-	return in.parameters.apply(c)
+	return in.parameters.expandPlaceholders(c)
 }
 
 func (in *instance) startProcess() (reckon.Process, error) {

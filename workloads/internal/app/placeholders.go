@@ -45,9 +45,9 @@ func (ps parameters) expand(text string) string {
 	return strings.NewReplacer(pairs...).Replace(text)
 }
 
-// apply returns the command with its placeholders replaced. A value that no argument has is added to the environment:
+// expandPlaceholders returns the command with its placeholders replaced. A value that no argument has is added to the environment:
 // etcdctl refuses a flag together with its variable.
-func (ps parameters) apply(c reckon.Command) reckon.Command {
+func (ps parameters) expandPlaceholders(c reckon.Command) reckon.Command {
 	var args, env []string
 	for _, p := range ps {
 		inArgs := slices.ContainsFunc(c.Args, func(arg string) bool { return strings.Contains(arg, p.placeholder) })

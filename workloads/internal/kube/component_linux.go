@@ -69,8 +69,8 @@ func pause(n int) time.Duration {
 	return min(firstBackOff<<min(n-1, 10), mostBackOff)
 }
 
-// supervised gives the component its supervisor, and returns it.
-func (c *component) supervised() *component {
+// withSupervisor gives the component its supervisor, and returns it.
+func (c *component) withSupervisor() *component {
 	c.Supervisor = supervisor.New(supervisor.Config{
 		Name: c.String(), Start: c.startProcess, Watch: c.probe, Exited: c.recordExit,
 		Backoff: func(e supervisor.Exit) (time.Duration, bool) { return pause(e.Earlier), true },

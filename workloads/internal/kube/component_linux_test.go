@@ -62,7 +62,7 @@ func live(t *testing.T, health string) *life {
 			l.said = append(l.said, fmt.Sprint(time.Since(l.begun), " ", e.Step))
 		},
 	}}
-	if err := l.supervised().Start(); err != nil {
+	if err := l.withSupervisor().Start(); err != nil {
 		t.Fatal(err)
 	}
 	return l

@@ -83,7 +83,7 @@ func (p *Plane) component(name string, m reckon.Member, host string, args []stri
 		name: name, member: m, host: host, path: filepath.Join(p.Programs, name), args: args,
 		health: p.health(name, m), env: p.env,
 	}
-	return c.supervised()
+	return c.withSupervisor()
 }
 
 // kubeletHost returns the host of the simulated nodes that use the API server beside the i-th member.

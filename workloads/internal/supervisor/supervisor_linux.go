@@ -82,13 +82,13 @@ func (s *Supervisor) run() error {
 		if time.Since(begun) > resetAfter {
 			s.exits = 0
 		}
-		s.exited(p)
+		s.handleExit(p)
 	})
 	return nil
 }
 
-// exited reports the exit, unless a fault caused it, and schedules the restart. The caller holds the lock.
-func (s *Supervisor) exited(p reckon.Process) {
+// handleExit reports the exit, unless a fault caused it, and schedules the restart. The caller holds the lock.
+func (s *Supervisor) handleExit(p reckon.Process) {
 	if s.process != p || s.stopped {
 		return
 	}
