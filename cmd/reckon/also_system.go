@@ -12,26 +12,26 @@ import (
 
 // alsoAsSystem lets a command whose name is also a system start a run when three more arguments follow it.
 func alsoAsSystem(cmd *cobra.Command) *cobra.Command {
-	alone, usual := cmd.RunE, new(cobra.Command).HelpFunc()
+	runCommand, defaultHelp := cmd.RunE, new(cobra.Command).HelpFunc()
 	acceptRunArgs(cmd, plan.New, runPlan)
 	run, complete, help := cmd.RunE, cmd.ValidArgsFunction, cmd.HelpFunc()
-	system := func(args []string) []string { return append([]string{cmd.Name()}, args...) }
+	withSystem := func(args []string) []string { return append([]string{cmd.Name()}, args...) }
 	cmd.RunE = func(c *cobra.Command, args []string) error {
 		if len(args) < 2 && c.Flags().NFlag() == 0 {
-			return alone(c, args)
+			return runCommand(c, args)
 		}
-		return run(c, system(args))
+		return run(c, withSystem(args))
 	}
-	cmd.ValidArgsFunction = func(c *cobra.Command, args []string, to string) ([]string, cobra.ShellCompDirective) {
-		return complete(c, system(args), to)
+	cmd.ValidArgsFunction = func(c *cobra.Command, args []string, prefix string) ([]string, cobra.ShellCompDirective) {
+		return complete(c, withSystem(args), prefix)
 	}
 	cmd.SetHelpFunc(func(c *cobra.Command, args []string) {
-		words := slices.DeleteFunc(slices.Clone(args), func(a string) bool { return strings.HasPrefix(a, "-") })
+		positionals := slices.DeleteFunc(slices.Clone(args), func(a string) bool { return strings.HasPrefix(a, "-") })
 		switch {
 		case c != cmd:
-			usual(c, args)
-		case len(words) > 1:
-			help(c, system(args))
+			defaultHelp(c, args)
+		case len(positionals) > 1:
+			help(c, withSystem(args))
 		default:
 			printSubcommands(cmd)
 		}

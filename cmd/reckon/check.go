@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/figures"
@@ -22,19 +23,21 @@ import (
 	"github.com/reckon-bench/reckon/results/judge"
 )
 
+// historyOnlyFlags are the flags of reckon check that need --history.
+var historyOnlyFlags = []string{"format", "model", "limit", "initial", "total", "negative-balances", "linearizable"}
+
 func newCheck() *cobra.Command {
-	var f historyCheck
-	var certificate, stream, verbose bool
-	var held limits.Limits
+	var external historyCheck
+	var recorded recordCheck
 	c := &cobra.Command{
 		Use: "check DIR", Short: "Check a recorded run again; its verdict is the exit status", GroupID: groupRecords,
 		Long: "Check a recorded run again; its verdict is the exit status.\n\n" +
-			"With --history FILE it judges what another program recorded. Formats:\n" + f.formats(),
+			"With --history FILE it judges what another program recorded. Formats:\n" + external.formats(),
 		Args: func(cmd *cobra.Command, args []string) error {
-			if f.file != "" {
-				return f.validate(args, certificate || stream)
+			if external.file != "" {
+				return external.validate(args, recorded.certificate || recorded.stream)
 			}
-			for _, name := range []string{"format", "model", "limit", "initial", "total", "negative-balances", "linearizable"} {
+			for _, name := range historyOnlyFlags {
 				if cmd.Flags().Changed(name) {
 					return fmt.Errorf("--%s only applies with --history FILE", name)
 				}
@@ -42,55 +45,72 @@ func newCheck() *cobra.Command {
 			return requireOneDir(cmd, args)
 		},
 		RunE: func(_ *cobra.Command, args []string) error {
-			if f.file != "" {
-				return f.run(history.PrintableWriter(os.Stdout))
+			if external.file != "" {
+				return external.run(history.PrintableWriter(os.Stdout))
 			}
-			dir, err := results.Open(args[0])
-			if err != nil {
-				return err
-			}
-			heap.Pace(judge.Garbage)
-			held.Recall(dir)
-			election, err := electionTimeout(dir, &held)
-			if err != nil {
-				return err
-			}
-			switch {
-			case certificate && stream:
-				return errors.New("--certificate needs the record in memory: leave --stream out")
-			case certificate:
-				return checkCertificate(dir, history.PrintableWriter(os.Stdout))
-			}
-			conclude := judge.Conclude
-			if stream {
-				conclude = judge.Stream
-			}
-			summary, err := conclude(dir, held.Hold(election))
-			if errors.Is(err, judge.ErrNotWritten) { // a directory that is read-only, for example
-				screen.Result(os.Stdout, summary, verbose)
-				fmt.Fprintln(os.Stderr, "reckon:", history.Printable(err.Error()))
-				return exit.Of(scorecard.StatusOf(summary.Verdict, summary.Thresholds).Outcome())
-			}
-			if err != nil {
-				return exit.Harness(err)
-			}
-			screen.Summary(os.Stdout, dir, summary, verbose)
-			return cmp.Or(exit.Of(summary.Verdict), limits.Report(dir, summary))
+			return recorded.run(args[0])
 		},
 	}
-	f.bind(c.Flags())
-	held.Bind(c.Flags())
-	screen.BindVerbose(c.Flags(), &verbose)
-	c.Flags().BoolVar(&certificate, "certificate", false, "find the order of operations that explains all answers, and verify it by a second, simpler program")
-	c.Flags().BoolVar(&stream, "stream", false,
-		"read the record several times instead of holding it in memory, as is always done with records that do not fit; "+
-			"a note lists what is left out")
+	external.bind(c.Flags())
+	recorded.bind(c.Flags())
 	return c
 }
 
+// A recordCheck is reckon check DIR: it judges a run that reckon recorded.
+type recordCheck struct {
+	certificate, stream, verbose bool
+	thresholds                   limits.Limits
+}
+
+// bind declares the flags of the check.
+func (c *recordCheck) bind(fs *pflag.FlagSet) {
+	c.thresholds.Bind(fs)
+	screen.BindVerbose(fs, &c.verbose)
+	fs.BoolVar(&c.certificate, "certificate", false,
+		"find the order of operations that explains all answers, and verify it by a second, simpler program")
+	fs.BoolVar(&c.stream, "stream", false,
+		"read the record several times instead of holding it in memory, as is always done with records that "+
+			"do not fit; a note lists what is left out")
+}
+
+// run judges the run at path and prints the result; the error has the exit status.
+func (c *recordCheck) run(path string) error {
+	dir, err := results.Open(path)
+	if err != nil {
+		return err
+	}
+	heap.Pace(judge.Garbage)
+	c.thresholds.Recall(dir)
+	election, err := electionTimeout(dir, &c.thresholds)
+	if err != nil {
+		return err
+	}
+	switch {
+	case c.certificate && c.stream:
+		return errors.New("--certificate needs the record in memory: leave --stream out")
+	case c.certificate:
+		return checkCertificate(dir, history.PrintableWriter(os.Stdout))
+	}
+	conclude := judge.Conclude
+	if c.stream {
+		conclude = judge.Stream
+	}
+	summary, err := conclude(dir, c.thresholds.Hold(election))
+	if errors.Is(err, judge.ErrNotWritten) { // a directory that is read-only, for example
+		screen.Result(os.Stdout, summary, c.verbose)
+		fmt.Fprintln(os.Stderr, "reckon:", history.Printable(err.Error()))
+		return exit.Of(scorecard.StatusOf(summary.Verdict, summary.Thresholds).Outcome())
+	}
+	if err != nil {
+		return exit.Harness(err)
+	}
+	screen.Summary(os.Stdout, dir, summary, c.verbose)
+	return cmp.Or(exit.Of(summary.Verdict), limits.Report(dir, summary))
+}
+
 // electionTimeout returns the election timeout of the run's system, or 0 if there are no thresholds that could need it.
-func electionTimeout(dir *results.Dir, held *limits.Limits) (time.Duration, error) {
-	if all, err := held.Parse(); err != nil || len(all) == 0 {
+func electionTimeout(dir *results.Dir, thresholds *limits.Limits) (time.Duration, error) {
+	if all, err := thresholds.Parse(); err != nil || len(all) == 0 {
 		return 0, err
 	}
 	p, _, err := dir.Plan()

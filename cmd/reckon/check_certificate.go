@@ -3,11 +3,9 @@ package main
 import (
 	"fmt"
 	"io"
-	"os"
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/reckon/check"
-	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -17,9 +15,7 @@ func checkCertificate(dir *results.Dir, w io.Writer) error {
 	if err != nil {
 		return exit.Harness(err)
 	}
-	for _, n := range notes {
-		fmt.Fprintln(os.Stderr, "note:", history.Printable(n))
-	}
+	printNotes(notes)
 	p, _, err := dir.Plan()
 	if err != nil {
 		return exit.Harness(err)
@@ -33,6 +29,7 @@ func checkCertificate(dir *results.Dir, w io.Writer) error {
 	if err := c.Verify(h); err != nil {
 		return exit.Harness(fmt.Errorf("the certificate does not hold: %w", err))
 	}
-	fmt.Fprintf(w, "certificate: an order of %d operations explains all answers, as a second program found as well\n", len(c))
+	fmt.Fprintf(w, "certificate: an order of %d operations explains all answers, as a second program found as well\n",
+		len(c))
 	return nil
 }

@@ -32,11 +32,15 @@ func (f *historyCheck) bind(fs *pflag.FlagSet) {
 		"also if compressed with gzip; or the directory of a Jepsen test, or of a report of etcd-robustness")
 	flags.ChoiceVar(fs, &f.format, "format", "jepsen-edn", append(names, robustnessFormat), "how it is written")
 	models, _ := foreign.Models()
-	flags.ChoiceVar(fs, &f.promise.Model, "model", "cas-register", models, "what the store is to behave like, each key by itself")
-	fs.StringVar(&f.promise.Initial, "initial", "", "the value of a register, a key or a counter before the history begins (default none, or 0)")
-	fs.StringVar(&f.promise.Total, "total", "", "what all accounts of a bank have together (default what the first read says)")
+	flags.ChoiceVar(fs, &f.promise.Model, "model", "cas-register", models,
+		"what the store is to behave like, each key by itself")
+	fs.StringVar(&f.promise.Initial, "initial", "",
+		"the value of a register, a key or a counter before the history begins (default none, or 0)")
+	fs.StringVar(&f.promise.Total, "total", "",
+		"what all accounts of a bank have together (default what the first read says)")
 	fs.BoolVar(&f.promise.Overdrafts, "negative-balances", false, "an account of a bank may have less than nothing")
-	fs.BoolVar(&f.promise.Linearizable, "linearizable", false, "a read of a set or a bank must not miss an element, or a transfer, from before it")
+	fs.BoolVar(&f.promise.Linearizable, "linearizable", false,
+		"a read of a set or a bank must not miss an element, or a transfer, from before it")
 	flags.SecondsVar(fs, &f.limit, "limit", time.Minute, "how long the search for an order may take")
 }
 
@@ -47,7 +51,8 @@ func (f *historyCheck) formats() string {
 	for i, name := range names {
 		fmt.Fprintf(&b, "  %-16s %s\n", name, docs[i])
 	}
-	fmt.Fprintf(&b, "  %-16s %s\n", robustnessFormat, "operations.json of etcd's robustness tests, judged by the store's revisions whatever --model is")
+	fmt.Fprintf(&b, "  %-16s %s\n", robustnessFormat,
+		"operations.json of etcd's robustness tests, judged by the store's revisions whatever --model is")
 	fmt.Fprint(&b, "\nModels:\n")
 	names, docs = foreign.Models()
 	for i, name := range names {

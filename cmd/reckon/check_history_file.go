@@ -29,6 +29,9 @@ func historyFile(path string) (string, error) {
 		path, robustnessFormat, results.Quote(path))
 }
 
+// gzipMagic is the start of every gzip file (RFC 1952).
+const gzipMagic = "\x1f\x8b"
+
 // readHistory passes the content of the file to read, unpacked if it is compressed with gzip.
 func readHistory(path string, read func(io.Reader) error) error {
 	file, err := results.OpenRegular(path)
@@ -37,7 +40,7 @@ func readHistory(path string, read func(io.Reader) error) error {
 	}
 	defer file.Close()
 	in := bufio.NewReader(file)
-	if magic, _ := in.Peek(2); string(magic) == "\x1f\x8b" {
+	if magic, _ := in.Peek(2); string(magic) == gzipMagic {
 		err = readCompressed(in, read)
 	} else {
 		err = read(in)

@@ -57,6 +57,7 @@ func hideInapplicable(cmd *cobra.Command, line []string) {
 	})
 }
 
+// completeFrom returns a function that completes an argument from the values.
 func completeFrom(values []string) cobra.CompletionFunc {
 	return func(_ *cobra.Command, _ []string, prefix string) ([]string, cobra.ShellCompDirective) {
 		differs := func(v string) bool { return !strings.HasPrefix(v, prefix) }
@@ -64,6 +65,7 @@ func completeFrom(values []string) cobra.CompletionFunc {
 	}
 }
 
+// measureNames returns the measures as completions, each with its description after a tab.
 func measureNames() (names []string) {
 	for _, m := range measure.All() {
 		names = append(names, m.Called()+"\t"+m.Doc)

@@ -72,7 +72,8 @@ func foregroundTerminal() (*shell.Terminal, error) {
 		return nil, err
 	}
 	if !t.InForeground() {
-		return nil, errors.New("--debug reads commands: run it in the foreground, or give it a script as standard input")
+		return nil, errors.New("--debug reads commands: " +
+			"run it in the foreground, or give it a script as standard input")
 	}
 	return t, nil
 }
@@ -83,12 +84,12 @@ func runShellIsolated(dir *results.Dir) (status int, err error) {
 	cmd := reexec.Command(shell.Role, dir.Path())
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, os.Stdout, os.Stderr
 	err = host.RunIsolated(cmd)
-	var exit *exec.ExitError
-	if errors.As(err, &exit) && exit.Exited() {
-		if exit.ExitCode() == launch.NotPermitted { // it has said why
+	var exitErr *exec.ExitError
+	if errors.As(err, &exitErr) && exitErr.Exited() {
+		if exitErr.ExitCode() == launch.NotPermitted { // it has said why
 			return 0, launch.ErrLacking
 		}
-		return exit.ExitCode(), nil
+		return exitErr.ExitCode(), nil
 	}
 	return 0, err
 }

@@ -13,7 +13,8 @@ import (
 
 func newDoctor() *cobra.Command {
 	return &cobra.Command{
-		Use: "doctor", Short: "Check what this machine supports, and how to fix what is missing", GroupID: groupStart, Args: cobra.NoArgs,
+		Use: "doctor", Short: "Check what this machine supports, and how to fix what is missing", GroupID: groupStart,
+		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			found, err := doctor.Examine()
 			if err != nil {

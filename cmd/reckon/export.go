@@ -24,8 +24,11 @@ func newExport() *cobra.Command {
 		all, safe   bool
 	)
 	cmd := &cobra.Command{
-		Use: "export DIR --format FORMAT", Short: "Write a run's operations for other programs: JSON, CSV, Parquet, a Jepsen history", GroupID: groupRecords,
-		Long:    "Write the operations of a recorded run for other programs, to standard output or a file. Formats:\n" + export.Describe(),
+		Use:     "export DIR --format FORMAT",
+		Short:   "Write a run's operations for other programs: JSON, CSV, Parquet, a Jepsen history",
+		GroupID: groupRecords,
+		Long: "Write the operations of a recorded run for other programs, to standard output or a file. " +
+			"Formats:\n" + export.Describe(),
 		Example: "  reckon export runs/latest --format parquet -o ops.parquet",
 		Args:    requireOneDir, RunE: func(_ *cobra.Command, args []string) error {
 			if format == "" {
@@ -51,13 +54,17 @@ func newExport() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&format, "format", "", strings.Join(export.Formats(), ", "))
 	cmd.Flags().StringVarP(&out, "output", "o", "", "the file, which must not exist (default standard output)")
-	cmd.Flags().BoolVar(&all, "all", false, "every operation, not only those of the load: the preload, and the final reads from each member, too")
-	cmd.Flags().BoolVar(&safe, "safe-cells", false, "of csv: put an apostrophe before text that a spreadsheet would take for a formula")
-	_ = cmd.RegisterFlagCompletionFunc("format", cobra.FixedCompletions(export.Formats(), cobra.ShellCompDirectiveNoFileComp)) // the flag is there
+	cmd.Flags().BoolVar(&all, "all", false,
+		"every operation, not only those of the load: the preload, and the final reads from each member, too")
+	cmd.Flags().BoolVar(&safe, "safe-cells", false,
+		"of csv: put an apostrophe before text that a spreadsheet would take for a formula")
+	// This fails only for an undeclared flag.
+	_ = cmd.RegisterFlagCompletionFunc("format",
+		cobra.FixedCompletions(export.Formats(), cobra.ShellCompDirectiveNoFileComp))
 	return cmd
 }
 
-// recordedRun returns the run in the directory, with its time by the wall clock.
+// recordedRun prepares the run in the directory for export. With all, that includes operations outside the load.
 func recordedRun(dir *results.Dir, all bool) (export.Run, error) {
 	events, err := dir.Events()
 	if err != nil {
@@ -88,8 +95,8 @@ func recordedRun(dir *results.Dir, all bool) (export.Run, error) {
 	return run, err
 }
 
-// epochOf returns the wall clock's time of the record's epoch. Records that do not hold it were
-// made by an older reckon: their plans say to a fraction of a second when they started.
+// epochOf returns the wall-clock time of the record's epoch. For older records, which lack it, it returns the plan's
+// start time, which is a fraction of a second off.
 func epochOf(dir *results.Dir, events []history.Event) (time.Time, error) {
 	for _, e := range events {
 		if epoch, ok := e.Epoch(); ok {
@@ -103,7 +110,9 @@ func epochOf(dir *results.Dir, events []history.Event) (time.Time, error) {
 	if plan.Started.IsZero() {
 		return time.Time{}, errors.New("the record does not say when it was made")
 	}
-	fmt.Fprintln(os.Stderr, "reckon: the record does not hold the wall clock's time of its epoch: times are shifted by some tenths of a second")
+	fmt.Fprintln(os.Stderr,
+		"reckon: the record does not hold the wall clock's time of its epoch: "+
+			"times are shifted by some tenths of a second")
 	return plan.Started, nil
 }
 

@@ -53,7 +53,8 @@ func help(cmd *cobra.Command, args []string) {
 		fmt.Fprintf(out, "\n--%s lists %d more, for every run.\n", helpAll, len(shown)-before)
 	}
 	if len(named) == 0 {
-		fmt.Fprintf(out, "\nAfter arguments, -h also shows their flags: %s etcd simple uniform leader -h\n", cmd.CommandPath())
+		fmt.Fprintf(out, "\nAfter arguments, -h also shows their flags: %s etcd simple uniform leader -h\n",
+			cmd.CommandPath())
 	}
 }
 
@@ -154,8 +155,8 @@ type shownFlags map[string]bool
 
 // usages returns the help for those flags of the set that have not been shown yet, and marks them as shown.
 func (shown shownFlags) usages(fs *pflag.FlagSet) string {
-	fresh := pflag.NewFlagSet("", pflag.ContinueOnError)
-	fresh.SortFlags = false
+	unshown := pflag.NewFlagSet("", pflag.ContinueOnError)
+	unshown.SortFlags = false
 	fs.VisitAll(func(f *pflag.Flag) {
 		if shown[f.Name] || f.Hidden {
 			return
@@ -168,9 +169,9 @@ func (shown shownFlags) usages(fs *pflag.FlagSet) string {
 			short.Usage += " [" + f.Value.Type() + "]"
 			short.Value = choiceValue{f.Value}
 		}
-		fresh.AddFlag(&short)
+		unshown.AddFlag(&short)
 	})
-	return fresh.FlagUsagesWrapped(helpWidth)
+	return unshown.FlagUsagesWrapped(helpWidth)
 }
 
 // choiceValue shortens the type that help prints for a flag with choices.
@@ -191,12 +192,13 @@ func flagUsage(f *pflag.Flag) string {
 	return f.Usage
 }
 
-// ownFlags returns the flags of the command that are no part of a run's plan.
+// ownFlags returns the flags of the command that are not part of a run's plan.
 func ownFlags(cmd *cobra.Command) *pflag.FlagSet {
 	ofRuns, own := pflag.NewFlagSet("", pflag.ContinueOnError), pflag.NewFlagSet("", pflag.ContinueOnError)
 	words.AddFlags(ofRuns)
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
-		if ofRuns.Lookup(f.Name) == nil && f.Name != "help" && f.Name != "version" && f.Name != helpAll {
+		builtIn := f.Name == "help" || f.Name == "version" || f.Name == helpAll
+		if ofRuns.Lookup(f.Name) == nil && !builtIn {
 			own.AddFlag(f)
 		}
 	})
@@ -210,13 +212,13 @@ const refusedAnnotation = "refused"
 func refuseFlags(cmd *cobra.Command, names ...string) {
 	hideFlags(cmd, names...)
 	for _, name := range names {
-		_ = cmd.Flags().SetAnnotation(name, refusedAnnotation, []string{}) // the flag is there
+		_ = cmd.Flags().SetAnnotation(name, refusedAnnotation, []string{}) // fails only for an undeclared flag
 	}
 }
 
 func hideFlags(cmd *cobra.Command, names ...string) {
 	for _, name := range names {
-		_ = cmd.Flags().MarkHidden(name) // the flag is there
+		_ = cmd.Flags().MarkHidden(name) // fails only for an undeclared flag
 	}
 }
 
@@ -235,20 +237,21 @@ func realRunsOnlyError(flag, other string) error {
 	return fmt.Errorf("--%s: is for a run on this machine's own kernel, not for %s", flag, other)
 }
 
-// bindOwnFlags declares flags of the command that are no part of a run's plan.
+// bindOwnFlags declares flags of the command that are not part of a run's plan.
 func bindOwnFlags(cmd *cobra.Command, bind func(*pflag.FlagSet)) {
 	own := pflag.NewFlagSet("", pflag.ContinueOnError)
 	bind(own)
 	own.VisitAll(func(f *pflag.Flag) {
 		cmd.Flags().AddFlag(f)
-		_ = cmd.Flags().SetAnnotation(f.Name, simulate.NotOfTheRun, []string{}) // the flag is there
+		_ = cmd.Flags().SetAnnotation(f.Name, simulate.NotOfTheRun, []string{}) // fails only for an undeclared flag
 	})
 }
 
 // adaptForStudy adapts the flags of a command that makes many runs and resumes from those in its directory.
 func adaptForStudy(cmd *cobra.Command, location string) {
 	refuseFlags(cmd, "debug", "keep-data", "record-only", "threshold")
-	cmd.Flags().Lookup("result-location").Usage = "the directory of the runs; those that it has are not repeated (default " + location + ")"
+	cmd.Flags().Lookup("result-location").Usage = "the directory of the runs; " +
+		"those that it has are not repeated (default " + location + ")"
 }
 
 // groups are the kinds of commands, in the order of use. The first three are all that the bare command
@@ -264,6 +267,7 @@ var groups = []*cobra.Group{
 	{ID: groupAbout, Title: "About reckon:"},
 }
 
+// overviewGroupCount is how many groups the bare command shows.
 const overviewGroupCount = 3
 
 // overview returns the help of the bare command: the commands that people need first, or all. Its
@@ -284,7 +288,8 @@ func overview(root *cobra.Command, all bool) string {
 		}
 	}
 	if !all {
-		b.WriteString("\nreckon help all lists the other commands: to find bugs, in virtual time, for records and data.\n")
+		b.WriteString("\nreckon help all lists the other commands: " +
+			"to find bugs, in virtual time, for records and data.\n")
 	}
 	return b.String() + "\n" + exitStatuses
 }
@@ -352,11 +357,11 @@ func explainArguments(root *cobra.Command, args []string) error {
 		}
 	}
 	if slices.ContainsFunc(named, isFault) {
-		placing := pflag.NewFlagSet("", pflag.ContinueOnError)
+		placement := pflag.NewFlagSet("", pflag.ContinueOnError)
 		for _, name := range []string{"fault-at", "fault-for", "fault-target"} {
-			placing.AddFlag(runFlags().Lookup(name))
+			placement.AddFlag(runFlags().Lookup(name))
 		}
-		fmt.Fprintf(out, "When and where (not every fault takes a target):\n%s", shown.usages(placing))
+		fmt.Fprintf(out, "When and where (not every fault takes a target):\n%s", shown.usages(placement))
 	}
 	return nil
 }

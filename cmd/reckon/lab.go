@@ -11,8 +11,9 @@ import (
 func newLab() *cobra.Command {
 	var o lab.Options
 	cmd := &cobra.Command{
-		Use:     "lab <system> <topology> <workload> <fault>",
-		Short:   "Run in a virtual machine whose clock counts instructions: the same seed gives the same run, byte for byte",
+		Use: "lab <system> <topology> <workload> <fault>",
+		Short: "Run in a virtual machine whose clock counts instructions: " +
+			"the same seed gives the same run, byte for byte",
 		GroupID: groupVirtual,
 		Example: `  reckon lab --seed 7 etcd simple uniform leader --duration 6s --result-location runs/seven
   reckon lab replay runs/seven                           run it again, and compare every file
@@ -31,8 +32,9 @@ func newLab() *cobra.Command {
 func newReplay() *cobra.Command {
 	var o lab.Options
 	cmd := &cobra.Command{
-		Use: "replay DIR", Short: "Run a recorded run of the lab again: compare every file, or stop at a point and inspect it",
-		Args: requireOneDir, RunE: func(_ *cobra.Command, args []string) error {
+		Use:   "replay DIR",
+		Short: "Run a recorded run of the lab again: compare every file, or stop at a point and inspect it",
+		Args:  requireOneDir, RunE: func(_ *cobra.Command, args []string) error {
 			dir, err := results.Open(args[0])
 			if err != nil {
 				return err
@@ -41,6 +43,7 @@ func newReplay() *cobra.Command {
 		},
 	}
 	o.BindBreak(cmd.Flags())
-	cmd.Flags().StringVar(&o.Location, "result-location", "", "the new run's directory, which must not exist (default runs/TIME-ARGUMENTS)")
+	cmd.Flags().StringVar(&o.Location, "result-location", "",
+		"the new run's directory, which must not exist (default runs/TIME-ARGUMENTS)")
 	return cmd
 }

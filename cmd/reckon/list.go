@@ -20,7 +20,8 @@ import (
 func newList() *cobra.Command {
 	var full bool
 	cmd := &cobra.Command{
-		Use: "list [KIND | GROUP | NAME]", Short: "List the systems, topologies, workloads and faults", GroupID: groupStart,
+		Use: "list [KIND | GROUP | NAME]", Short: "List the systems, topologies, workloads and faults",
+		GroupID: groupStart,
 		Example: `  reckon list faults       all faults, by group
   reckon list disk         one group: crash, network, disk, overload, admin or other
   reckon list --all        full descriptions, and the names of all flags`,
@@ -64,13 +65,22 @@ func selectArguments(args []string) ([]words.Word, error) {
 	}
 	topic := args[0]
 	selected := slices.DeleteFunc(words.All(), func(w words.Word) bool {
-		inGroup := isFault(w) && (w.Group().Name == topic || strings.HasPrefix(strings.ToLower(w.Group().Title)+" ", topic+" "))
-		return !inGroup && w.Kind != topic && w.Kind != kinds[topic] && !w.In(args)
+		ofKind := w.Kind == topic || w.Kind == kinds[topic]
+		return !isInGroup(w, topic) && !ofKind && !w.In(args)
 	})
 	if len(selected) == 0 {
 		return nil, flags.Suggest("list", topic, append(listTopics(), "measures"))
 	}
 	return selected, nil
+}
+
+// isInGroup reports whether w is a fault whose group has that name, or a title that begins with it.
+func isInGroup(w words.Word, name string) bool {
+	if !isFault(w) {
+		return false
+	}
+	g := w.Group()
+	return g.Name == name || strings.HasPrefix(strings.ToLower(g.Title)+" ", name+" ")
 }
 
 // listSummaries prints one line for each argument, and faults by group.
@@ -145,11 +155,14 @@ func listFull(w io.Writer, all []words.Word) {
 		}
 		printParagraphs(w, nameAndAliases(x), widest[kind], append(texts, words.FlagNames(x.Flags))...)
 	}
-	every := parts.OptionFlags()
-	new(localFlags).bind(every)
+	general := parts.OptionFlags()
+	new(localFlags).bind(general)
 	fmt.Fprint(w, "\nEVERY RUN\n")
-	printParagraphs(w, "", 0, words.FlagNames(every))
-	fmt.Fprint(w, "\nWorkloads and faults may be comma lists: the workloads run together, and the\nfaults are injected together. reckon list measures lists what a run measures.\n")
+	printParagraphs(w, "", 0, words.FlagNames(general))
+	fmt.Fprint(w,
+		"\nWorkloads and faults may be comma lists: "+
+			"the workloads run together, and the\nfaults are injected together. "+
+			"reckon list measures lists what a run measures.\n")
 }
 
 func nameAndAliases(x words.Word) string {
@@ -158,8 +171,9 @@ func nameAndAliases(x words.Word) string {
 
 // printParagraphs prints texts beside a title, within the 80 columns of a terminal.
 func printParagraphs(w io.Writer, title string, width int, texts ...string) {
+	const columns, padding = 80, 4
 	for _, text := range texts {
-		for _, line := range canvas.Wrap(text, 80-width-4, len(text)) {
+		for _, line := range canvas.Wrap(text, columns-width-padding, len(text)) {
 			fmt.Fprintf(w, "  %-*s  %s\n", width, title, line)
 			title = ""
 		}

@@ -36,15 +36,15 @@ func init() {
 	reexec.Register(guest.Role, guest.Main)
 }
 
-// runRole runs the role that the process's name selects, and reports whether there is one. A role is a part of a run or a
-// tool such as etcdctl. A tool may be called by its path.
+// runRole runs the role that the process's name selects, and reports whether there is one. A role is a part of a run
+// or a tool such as etcdctl. A tool may be called by its path.
 func runRole() bool {
 	if reexec.Init() {
 		return true
 	}
-	called := os.Args[0]
-	defer func() { os.Args[0] = called }()
-	os.Args[0] = filepath.Base(called)
+	name := os.Args[0]
+	defer func() { os.Args[0] = name }()
+	os.Args[0] = filepath.Base(name)
 	return reexec.Init()
 }
 
@@ -63,10 +63,10 @@ func main() {
 	os.Exit(Main(os.Args[1:]))
 }
 
-// Main runs the command and returns its exit status: 0 valid, 1 invalid, 2 usage, 3 harness, 4
-// unknown.
+// Main runs the command and returns its exit status: 0 valid, 1 invalid, 2 usage, 3 inconclusive, 4 unknown.
 func Main(args []string) int {
-	cobra.EnablePrefixMatching = false // etcdctl, which is built in, sets it for all; "generat" is a mistake, not a command
+	// The built-in etcdctl enables this globally, but "generat" is a mistake, not a command.
+	cobra.EnablePrefixMatching = false
 	cobra.EnableCommandSorting = false // help lists them in the order of use
 	root := newRoot()
 	prepareCompletion(root, args)
@@ -74,8 +74,8 @@ func Main(args []string) int {
 	root.SetOut(screen.Data(os.Stdout))
 	root.SetErr(screen.Data(os.Stderr))
 	err := root.Execute()
-	status, unsaid := exit.Code(err)
-	if unsaid {
+	status, unreported := exit.Code(err)
+	if unreported {
 		fmt.Fprintln(os.Stderr, "reckon:", history.Printable(err.Error()))
 	}
 	return status

@@ -12,7 +12,8 @@ import (
 // newMan returns the command that make install uses: it writes a manual page for every command.
 func newMan() *cobra.Command {
 	return &cobra.Command{
-		Use: "man DIR", Short: "Write the manual pages, one for each command, to a directory", Hidden: true, Args: cobra.ExactArgs(1),
+		Use: "man DIR", Short: "Write the manual pages, one for each command, to a directory", Hidden: true,
+		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := os.MkdirAll(args[0], 0o755); err != nil {
 				return err
@@ -21,7 +22,10 @@ func newMan() *cobra.Command {
 			root.Use = "reckon SYSTEM TOPOLOGY WORKLOAD FAULT" // the page would take words in angle brackets for markup
 			root.Long += "\n\n" + exitStatuses
 			root.DisableAutoGenTag = true // with SOURCE_DATE_EPOCH, the same version writes the same pages
-			return doc.GenManTree(root, &doc.GenManHeader{Title: "RECKON", Section: "1", Source: "reckon " + provenance.Release, Manual: "reckon"}, args[0])
+			header := &doc.GenManHeader{
+				Title: "RECKON", Section: "1", Source: "reckon " + provenance.Release, Manual: "reckon",
+			}
+			return doc.GenManTree(root, header, args[0])
 		},
 	}
 }

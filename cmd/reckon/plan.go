@@ -19,10 +19,12 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// autoLinks returns what --links auto selects on the examined machine, and why. perfect: no link of
+// autoLinks returns what --links auto selects on the examined machine, and why. perfect is true if no link of
 // the plan has delay or loss.
 func autoLinks(found []doctor.Finding, perfect bool) string {
-	perfect = perfect && slices.ContainsFunc(found, func(f doctor.Finding) bool { return f.What == reckon.DirectLinks && f.OK })
+	perfect = perfect && slices.ContainsFunc(found, func(f doctor.Finding) bool {
+		return f.What == reckon.DirectLinks && f.OK
+	})
 	for _, f := range found {
 		switch {
 		case f.Needed && !f.OK:
@@ -45,16 +47,8 @@ func printPlan(cmd *cobra.Command, p *plan.Plan, _ localFlags) error {
 	}
 	p.Use(p.Prepared)                                 // for the bounds
 	out := history.PrintableWriter(cmd.OutOrStdout()) // files of regions and faults come from anywhere
-	fmt.Fprintf(out, "seed %d  %s\n\nHosts\n", p.Options.Seed, p.Words)
-	w := screen.Table(out)
-	for _, h := range p.Hosts {
-		fmt.Fprintf(w, "  %s\t%s\t%s", h.Name, h.Addr, h.Role)
-		if region := p.Setting.Regions[h.Name]; region != "" {
-			fmt.Fprintf(w, "\t%s", region)
-		}
-		fmt.Fprintln(w)
-	}
-	w.Flush()
+	fmt.Fprintf(out, "seed %d  %s\n", p.Options.Seed, p.Words)
+	printHosts(out, p)
 	printServices(out, p)
 	fmt.Fprintf(out, "\nLinks, one way\n%s", indent(p.Links.Table()))
 	for _, n := range preview.Notes(p) {
@@ -67,8 +61,44 @@ func printPlan(cmd *cobra.Command, p *plan.Plan, _ localFlags) error {
 		}
 		fmt.Fprintln(cmd.ErrOrStderr(), "--links auto takes", autoLinks(found, p.Links.Perfect()))
 	}
+	printTimeline(out, p)
+
+	task := fmt.Sprintf("trying %d faults on a model of %d hosts", len(p.Strikes), len(p.Hosts))
+	done := screen.Announce(cmd.ErrOrStderr(), screen.Patience, task)
+	scenes := preview.Of(p)
+	done()
+	printPreview(out, p, scenes)
+	for _, warning := range preview.Warnings(p) {
+		fmt.Fprintln(out, "warning:", warning)
+	}
+
+	printBounds(out, p)
+	printFlags(out, p)
+	fmt.Fprintf(out, "\nChecks\n")
+	for _, c := range p.Checks() {
+		fmt.Fprintf(out, "  %s\n", c.Name)
+	}
+	return nil
+}
+
+// printHosts prints each host with its address, role and region.
+func printHosts(out io.Writer, p *plan.Plan) {
+	fmt.Fprintf(out, "\nHosts\n")
+	w := screen.Table(out)
+	for _, h := range p.Hosts {
+		fmt.Fprintf(w, "  %s\t%s\t%s", h.Name, h.Addr, h.Role)
+		if region := p.Setting.Regions[h.Name]; region != "" {
+			fmt.Fprintf(w, "\t%s", region)
+		}
+		fmt.Fprintln(w)
+	}
+	w.Flush()
+}
+
+// printTimeline prints the phases and the faults in order of time.
+func printTimeline(out io.Writer, p *plan.Plan) {
 	fmt.Fprintf(out, "\nTimeline, from the start of the load\n")
-	w = screen.Table(out)
+	w := screen.Table(out)
 	if keys, bytes := p.PreloadSize(); keys > 0 {
 		fmt.Fprintf(w, "  before\t\tpreload: %s keys are written, %s of values\n",
 			amount.Count(keys), amount.Size(float64(bytes)))
@@ -80,27 +110,29 @@ func printPlan(cmd *cobra.Command, p *plan.Plan, _ localFlags) error {
 	for _, s := range faultRows(p.Strikes) {
 		fmt.Fprintf(w, "  %v\t%v\t%s: %s\n", round(s.From), round(s.To), s.Fault, s.Name)
 	}
-	fmt.Fprintf(w, "  %v\t\tload ends; every fault is healed, and the cluster settles within %v\n", p.Options.Duration, p.Bounds.Settle)
+	fmt.Fprintf(w, "  %v\t\tload ends; every fault is healed, and the cluster settles within %v\n",
+		p.Options.Duration, p.Bounds.Settle)
 	if keys := p.FinalKeys(); keys > 0 {
 		fmt.Fprintf(w, "  after\t\tfinal reads: %s keys are read through each node\n", amount.Count(keys))
 	}
 	w.Flush()
-	drawn := screen.Announce(cmd.ErrOrStderr(), screen.Patience, fmt.Sprintf("trying %d faults on a model of %d hosts", len(p.Strikes), len(p.Hosts)))
-	scenes := preview.Of(p)
-	drawn()
-	printPreview(out, p, scenes)
-	for _, warning := range preview.Warnings(p) {
-		fmt.Fprintln(out, "warning:", warning)
-	}
+}
+
+// printBounds prints the limits on the harness's own errors.
+func printBounds(out io.Writer, p *plan.Plan) {
 	fmt.Fprintf(out, "\nBounds, beyond which the run is inconclusive\n")
-	w = screen.Table(out)
+	w := screen.Table(out)
 	for _, b := range results.BoundsOf(p) {
 		value, _, _ := strings.Cut(b.Value, " (") // plan.json also has the rule that gives it
 		fmt.Fprintf(w, "  %s\t%s\n", b.Name, value)
 	}
 	w.Flush()
+}
+
+// printFlags prints every flag that has a value, and marks those that the user set.
+func printFlags(out io.Writer, p *plan.Plan) {
 	fmt.Fprintf(out, "\nFlags (* given)\n")
-	w = screen.Table(out)
+	w := screen.Table(out)
 	for _, f := range p.Effective() {
 		mark := " "
 		if f.Given {
@@ -109,11 +141,6 @@ func printPlan(cmd *cobra.Command, p *plan.Plan, _ localFlags) error {
 		fmt.Fprintf(w, " %s--%s\t%s\n", mark, f.Name, f.Value)
 	}
 	w.Flush()
-	fmt.Fprintf(out, "\nChecks\n")
-	for _, c := range p.Checks() {
-		fmt.Fprintf(out, "  %s\n", c.Name)
-	}
-	return nil
 }
 
 // printServices prints the services of a Compose file, if the plan has one.
@@ -146,7 +173,8 @@ func faultRows(all []plan.Strike) (rows []plan.Strike) {
 		}
 		row := all[0]
 		if n > 2 {
-			row.Name = fmt.Sprintf("%s, for %v; and %d more times, the last at %v", row.Name, round(row.To-row.From), n-1, round(all[n-1].From))
+			row.Name = fmt.Sprintf("%s, for %v; and %d more times, the last at %v",
+				row.Name, round(row.To-row.From), n-1, round(all[n-1].From))
 			row.To = all[n-1].To
 			rows, all = append(rows, row), all[n:]
 			continue
@@ -161,7 +189,10 @@ func printPreview(out io.Writer, p *plan.Plan, scenes []preview.Preview) {
 	if len(scenes) == 0 {
 		return
 	}
-	fmt.Fprintf(out, "\nConnectivity during the faults if %s leads, and after it the first node that reaches a majority (✓ connected, ✗ cut, † dead, + degraded by)\n", p.Members[0].Name)
+	fmt.Fprintf(out,
+		"\nConnectivity during the faults if %s leads, "+
+			"and after it the first node that reaches a majority (✓ connected, ✗ cut, † dead, + degraded by)\n",
+		p.Members[0].Name)
 	for i, s := range scenes {
 		if i > 0 {
 			fmt.Fprintln(out)

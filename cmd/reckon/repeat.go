@@ -34,67 +34,67 @@ const maxRepeats = 1000
 // addRepeatFlags adds --repeats and --retry-harness to the command, and returns the function that runs its plan
 // accordingly.
 func addRepeatFlags(cmd *cobra.Command) func(*cobra.Command, *plan.Plan, localFlags) error {
-	var times, retry int
+	var repeats, retries int
 	bindOwnFlags(cmd, func(fs *pflag.FlagSet) {
-		fs.IntVar(&times, "repeats", 1,
+		fs.IntVar(&repeats, "repeats", 1,
 			"run this many times with consecutive seeds, and print medians; the same --result-location continues "+
 				"an interrupted series")
-		fs.IntVar(&retry, "retry-harness", 0,
+		fs.IntVar(&retries, "retry-harness", 0,
 			"how often to repeat an inconclusive run (default: 0, or 2 with --repeats)")
 	})
 	return func(cmd *cobra.Command, p *plan.Plan, l localFlags) error {
 		switch {
-		case retry < 0:
-			return fmt.Errorf("--retry-harness %d: must not be negative", retry)
-		case retry > 0 && (l.record || l.debug):
+		case retries < 0:
+			return fmt.Errorf("--retry-harness %d: must not be negative", retries)
+		case retries > 0 && (l.record || l.debug):
 			return errors.New("--retry-harness: goes without --record-only and --debug, whose runs have no verdict")
 		case !cmd.Flags().Changed("repeats"):
-			return retryInconclusive(l.location, retry, func() error { return runPlan(cmd, p, l) })
-		case times < 1 || times > maxRepeats:
-			return fmt.Errorf("--repeats %d: must be from 1 to %d", times, maxRepeats)
+			return retryInconclusive(l.location, retries, func() error { return runPlan(cmd, p, l) })
+		case repeats < 1 || repeats > maxRepeats:
+			return fmt.Errorf("--repeats %d: must be from 1 to %d", repeats, maxRepeats)
 		case l.record || l.debug:
 			return errors.New("--repeats: goes without --record-only and --debug, which measure nothing")
 		}
-		var more []string // that are no part of the plan
+		var extraArgs []string // flags that are not part of the plan
 		for _, name := range []string{"keep-data", "threshold"} {
 			if f := cmd.Flags().Lookup(name); f.Changed {
 				for _, v := range parts.FlagValues(f) {
-					more = append(more, "--"+name+"="+v)
+					extraArgs = append(extraArgs, "--"+name+"="+v)
 				}
 			}
 		}
 		if !cmd.Flags().Changed("retry-harness") {
-			retry = series.Usual
+			retries = series.Usual
 		}
-		return runRepeats(p, l.location, times, retry, more)
+		return runRepeats(p, l.location, repeats, retries, extraArgs)
 	}
 }
 
-// retryInconclusive calls run, and retries up to times times while the run is inconclusive. If a location was given, its contents
-// are moved aside before each retry.
-func retryInconclusive(location string, times int, run func() error) error {
-	for ; ; times-- {
+// retryInconclusive calls run, and retries it while it is inconclusive, at most retries times. If a location was
+// given, its contents are moved aside before each retry.
+func retryInconclusive(location string, retries int, run func() error) error {
+	for ; ; retries-- {
 		err := run()
-		status, unsaid := exit.Code(err)
-		if status != exit.HarnessStatus || times == 0 {
+		status, unreported := exit.Code(err)
+		if status != exit.HarnessStatus || retries == 0 {
 			return err
 		}
-		if unsaid {
+		if unreported {
 			fmt.Fprintln(os.Stderr, "reckon:", history.Printable(err.Error()))
 		}
 		fmt.Fprintln(os.Stderr, "\ninconclusive: running it again")
 		if location == "" {
 			continue // each run has a directory of its own
 		}
-		beside := series.Series{Location: filepath.Dir(filepath.Clean(location))}
-		if _, err := beside.SetAside(filepath.Base(location)); err != nil {
+		parent := series.Series{Location: filepath.Dir(filepath.Clean(location))}
+		if _, err := parent.SetAside(filepath.Base(location)); err != nil {
 			return exit.Harness(err)
 		}
 	}
 }
 
 // runRepeats runs the plan the given number of times and prints statistics of the runs.
-func runRepeats(p *plan.Plan, location string, times, retry int, more []string) error {
+func runRepeats(p *plan.Plan, location string, repeats, retries int, extraArgs []string) error {
 	if err := launch.Claimable(location); err != nil {
 		return err
 	}
@@ -107,12 +107,12 @@ func runRepeats(p *plan.Plan, location string, times, retry int, more []string) 
 	printNotes(p.ImportNotes)
 	short := p.Words
 	short.System = launch.ShortSystem(short.System)
-	s := &series.Series{Location: launch.Place(location, "repeats-"+launch.InPath(short.String())), Repeats: retry}
-	args := append(simplify.Given(p.Words, p.Flags, p.Given).Arguments(), more...)
+	s := &series.Series{Location: launch.Place(location, "repeats-"+launch.InPath(short.String())), Repeats: retries}
+	args := append(simplify.Given(p.Words, p.Flags, p.Given).Arguments(), extraArgs...)
 	if err := launch.Claim(s.Location, args); err != nil {
 		return err
 	}
-	all, err := launch.List(s, launch.Seeds(args, p.Options.Seed, times, matrix.Shard{}), nil)
+	all, err := launch.List(s, launch.Seeds(args, p.Options.Seed, repeats, matrix.Shard{}), nil)
 	if err != nil {
 		return err
 	}
@@ -124,8 +124,21 @@ func runRepeats(p *plan.Plan, location string, times, retry int, more []string) 
 // printRepeats prints the verdicts, and the medians of the time to recover and of the longest outage. Its
 // error has the exit status of the worst run, where a missed threshold counts as invalid.
 func printRepeats(out io.Writer, p *plan.Plan, all []results.Summary) error {
-	with, verdicts := series.Conclusive(all)
-	fmt.Fprintf(out, "\n%s, seeds %d to %d: %s\n\n", p.Words, p.Options.Seed, p.Options.Seed+uint64(len(all))-1, verdicts)
+	conclusive, verdicts := series.Conclusive(all)
+	fmt.Fprintf(out, "\n%s, seeds %d to %d: %s\n\n",
+		p.Words, p.Options.Seed, p.Options.Seed+uint64(len(all))-1, verdicts)
+	if err := printMedians(out, conclusive); err != nil {
+		return err
+	}
+	worst, missed := worstOutcome(all)
+	if missed > 0 {
+		fmt.Fprintf(out, "\nThresholds missed: %d.\n", missed)
+	}
+	return exit.Of(worst)
+}
+
+// printMedians prints the medians of the time to recover and of the longest outage, with their confidence intervals.
+func printMedians(out io.Writer, conclusive []results.Summary) error {
 	w := screen.Table(out)
 	fmt.Fprintln(w, "\tmedian\t95 % interval")
 	for _, name := range []string{measure.TimeToRecover, measure.Unavailability} {
@@ -134,8 +147,9 @@ func printRepeats(out io.Writer, p *plan.Plan, all []results.Summary) error {
 			return exit.Harness(err)
 		}
 		var values []float64
-		for _, s := range with {
-			if v, _ := m.Of(measure.From(s)); !math.IsNaN(v) && len(s.Harness) == 0 { // a violation counts in any case, its times do not
+		for _, s := range conclusive {
+			// A run with a violation is conclusive despite harness defects, but its times are not reliable.
+			if v, _ := m.Of(measure.From(s)); !math.IsNaN(v) && len(s.Harness) == 0 {
 				values = append(values, v)
 			}
 		}
@@ -149,10 +163,17 @@ func printRepeats(out io.Writer, p *plan.Plan, all []results.Summary) error {
 		}
 	}
 	w.Flush()
-	if stats.MedianRank(len(with)) == 0 {
-		fmt.Fprintln(out, "\nAn interval takes at least 6 runs: the same command with a higher --repeats and this --result-location adds some.")
+	if stats.MedianRank(len(conclusive)) == 0 {
+		fmt.Fprintln(out,
+			"\nAn interval takes at least 6 runs: "+
+				"the same command with a higher --repeats and this --result-location adds some.")
 	}
-	worst, missed := results.StatusValid, 0
+	return nil
+}
+
+// worstOutcome returns the worst status of the runs, thresholds included, and the number of missed thresholds.
+func worstOutcome(all []results.Summary) (worst results.Status, missed int) {
+	worst = results.StatusValid
 	for _, s := range all {
 		worst = worst.Worst(s.Verdict)
 		for _, t := range s.Thresholds {
@@ -165,8 +186,5 @@ func printRepeats(out io.Writer, p *plan.Plan, all []results.Summary) error {
 			}
 		}
 	}
-	if missed > 0 {
-		fmt.Fprintf(out, "\nThresholds missed: %d.\n", missed)
-	}
-	return exit.Of(worst)
+	return worst, missed
 }

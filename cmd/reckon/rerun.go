@@ -32,15 +32,17 @@ func newRerun() *cobra.Command {
 			}
 			for _, part := range file.Others {
 				if part != "bounds" { // which only say when a run is inconclusive
-					fmt.Fprintf(os.Stderr, "note: this version of reckon plans other %s than %s did\n", part, file.Versions["reckon"])
+					fmt.Fprintf(os.Stderr, "note: this version of reckon plans other %s than %s did\n",
+						part, file.Versions["reckon"])
 				}
 			}
 			if file.Backend == results.Simulated {
 				return simulateAgain(cmd, plan, l)
 			}
 			if _, err := os.Stat(dir.Path(results.LabName)); err == nil {
-				fmt.Fprintf(os.Stderr, "note: %s was made in a virtual machine, and this runs its plan on this machine's own kernel; "+
-					"to repeat it exactly: reckon lab replay %s\n", dir, results.Quote(dir.Path()))
+				fmt.Fprintf(os.Stderr,
+					"note: %s was made in a virtual machine, and this runs its plan on this machine's own kernel; "+
+						"to repeat it exactly: reckon lab replay %s\n", dir, results.Quote(dir.Path()))
 			}
 			return runPlan(cmd, plan, l)
 		},

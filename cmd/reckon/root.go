@@ -65,23 +65,33 @@ load, injects faults on a schedule, records every operation, verifies the record
 	}
 	root.AddGroup(groups...)
 	acceptRunArgs(root, plan.New, addRepeatFlags(root))
-	run := &cobra.Command{Use: "run <system> <topology> <workload> <fault>", Short: "Start a cluster, inject a fault and report (the default command)", GroupID: groupStart}
+	run := &cobra.Command{
+		Use:   "run <system> <topology> <workload> <fault>",
+		Short: "Start a cluster, inject a fault and report (the default command)", GroupID: groupStart,
+	}
 	acceptRunArgs(run, plan.New, addRepeatFlags(run))
-	printed := &cobra.Command{Use: "plan <system> <topology> <workload> <fault>", Short: "Print a run's hosts, links and timeline without running it", GroupID: groupStart}
-	acceptRunArgs(printed, plan.New, printPlan)
-	hideFlags(printed, "debug", "keep-data", "record-only", "result-location", "threshold")
-	many := runs.Commands(groupRead) // runs, then what shows them as pages
-	for _, c := range many[1:] {
+	planCmd := &cobra.Command{
+		Use:   "plan <system> <topology> <workload> <fault>",
+		Short: "Print a run's hosts, links and timeline without running it", GroupID: groupStart,
+	}
+	acceptRunArgs(planCmd, plan.New, printPlan)
+	hideFlags(planCmd, "debug", "keep-data", "record-only", "result-location", "threshold")
+	runsCmds := runs.Commands(groupRead) // runs, then what shows them as pages
+	for _, c := range runsCmds[1:] {
 		c.GroupID = groupRecords
 	}
 	// In the order of use, in which help lists them.
-	root.AddCommand(run, observe.New(groupStart), observe.NewMark(groupStart), printed, newDoctor(), alsoAsSystem(program.New(groupStart)), newList(), many[0], newReport(), compare.New(groupRead), newRerun(), matrix.New(groupMany), compare.NewPlot(groupMany), newSimulate())
+	root.AddCommand(run, observe.New(groupStart), observe.NewMark(groupStart), planCmd, newDoctor())
+	root.AddCommand(alsoAsSystem(program.New(groupStart)), newList())
+	root.AddCommand(runsCmds[0], newReport(), compare.New(groupRead), newRerun())
+	root.AddCommand(matrix.New(groupMany), compare.NewPlot(groupMany), newSimulate())
 	root.AddCommand(newHunt(), hunt.NewSearch(groupBugs), hunt.NewShrink(groupBugs))
 	root.AddCommand(zoo.New(groupBugs)...)
 	root.AddCommand(crashstates.New(groupBugs), newLab(), newTwin(), newTune(), atlas.New(groupVirtual))
 	root.AddCommand(newCheck(), newExport())
-	root.AddCommand(many[1:]...)
-	root.AddCommand(matrix.NewMerge(groupRecords), data.New(groupData), kibishii.New(groupData), alsoAsSystem(gossip.New(groupData)), newVersion(), newMan())
+	root.AddCommand(runsCmds[1:]...)
+	root.AddCommand(matrix.NewMerge(groupRecords), data.New(groupData), kibishii.New(groupData))
+	root.AddCommand(alsoAsSystem(gossip.New(groupData)), newVersion(), newMan())
 	root.SetHelpCommand(newHelp())
 	root.SetHelpCommandGroupID(groupAbout)
 	root.SetCompletionCommandGroupID(groupAbout)
@@ -101,7 +111,8 @@ type localFlags struct {
 func (l *localFlags) bind(fs *pflag.FlagSet) {
 	l.limits.Bind(fs)
 	screen.BindVerbose(fs, &l.verbose)
-	fs.StringVar(&l.location, "result-location", "", "the run's directory, which must not exist (default runs/TIME-ARGUMENTS)")
+	fs.StringVar(&l.location, "result-location", "",
+		"the run's directory, which must not exist (default runs/TIME-ARGUMENTS)")
 	fs.BoolVar(&l.keepData, "keep-data", false,
 		"keep the data of nodes and workers; an invalid or unknown run keeps it anyway, except with "+
 			"--record-only")
@@ -112,11 +123,12 @@ func (l *localFlags) bind(fs *pflag.FlagSet) {
 			"script from standard input")
 }
 
-// validate returns an error for flags that cannot be read or do not go together. It is called before anything is started.
+// validate returns an error for flags that are malformed or conflict. It is called before anything is started.
 func (l *localFlags) validate() error {
-	held, err := l.limits.Parse()
-	if err == nil && len(held) > 0 && (l.record || l.debug) {
-		err = errors.New("--threshold: goes without --record-only and --debug, which measure nothing; reckon check DIR takes it too")
+	thresholds, err := l.limits.Parse()
+	if err == nil && len(thresholds) > 0 && (l.record || l.debug) {
+		err = errors.New("--threshold: goes without --record-only and --debug, which measure nothing; " +
+			"reckon check DIR takes it too")
 	}
 	return err
 }
@@ -129,14 +141,19 @@ var runFlags = sync.OnceValue(func() *pflag.FlagSet {
 	return fs
 })
 
-// acceptRunArgs makes the command accept the four arguments and all flags of a run. The command builds a plan with planned
-// and passes it to do.
-func acceptRunArgs(cmd *cobra.Command, planned func(plan.Words, plan.Flags) (*plan.Plan, error), do func(*cobra.Command, *plan.Plan, localFlags) error) {
+// acceptRunArgs makes the command accept the four arguments and all flags of a run. The command builds a plan with
+// newPlan and passes it to do.
+func acceptRunArgs(
+	cmd *cobra.Command, newPlan func(plan.Words, plan.Flags) (*plan.Plan, error),
+	do func(*cobra.Command, *plan.Plan, localFlags) error,
+) {
 	var l localFlags
 	l.bind(cmd.Flags())
 	cmd.Flags().AddFlagSet(runFlags())
 	words.AddAliases(cmd.Flags())
-	cmd.Flags().BoolFunc(helpAll, "as --help, with every flag", func(string) error { return cmd.Flags().Set("help", "true") })
+	cmd.Flags().BoolFunc(helpAll, "as --help, with every flag", func(string) error {
+		return cmd.Flags().Set("help", "true")
+	})
 	hideFlags(cmd, helpAll)
 	cmd.Args = cobra.ArbitraryArgs // checked below, where the error can give an example
 	cmd.ValidArgsFunction = words.Complete
@@ -147,15 +164,16 @@ func acceptRunArgs(cmd *cobra.Command, planned func(plan.Words, plan.Flags) (*pl
 		if err := refusedFlag(cmd); err != nil {
 			return err
 		}
-		four, err := parseRunArgs(cmd, args)
+		runArgs, err := parseRunArgs(cmd, args)
 		if err != nil {
 			return err
 		}
 		if err := l.validate(); err != nil {
 			return err
 		}
-		done := screen.Announce(cmd.ErrOrStderr(), screen.Patience, "planning "+four.String()+": many hosts or faults take a while")
-		p, err := planned(four, givenRunFlags(cmd.Flags()))
+		done := screen.Announce(cmd.ErrOrStderr(), screen.Patience,
+			"planning "+runArgs.String()+": many hosts or faults take a while")
+		p, err := newPlan(runArgs, givenRunFlags(cmd.Flags()))
 		done()
 		if err != nil {
 			return err
@@ -164,10 +182,10 @@ func acceptRunArgs(cmd *cobra.Command, planned func(plan.Words, plan.Flags) (*pl
 	}
 	cmd.SetFlagErrorFunc(flagError)
 	words.CompleteChoices(cmd)
-	usual := new(cobra.Command).HelpFunc()
+	defaultHelp := new(cobra.Command).HelpFunc()
 	cmd.SetHelpFunc(func(c *cobra.Command, args []string) {
-		if c != cmd { // cobra hands a help function down to commands that take no words
-			usual(c, args)
+		if c != cmd { // subcommands inherit the help function, but take no arguments of a run
+			defaultHelp(c, args)
 			return
 		}
 		help(c, args)
@@ -176,20 +194,17 @@ func acceptRunArgs(cmd *cobra.Command, planned func(plan.Words, plan.Flags) (*pl
 
 // givenRunFlags returns the flags of the run that were given on the command line.
 func givenRunFlags(fs *pflag.FlagSet) plan.Flags {
-	var own localFlags
-	ours := pflag.NewFlagSet("", pflag.ContinueOnError)
-	own.bind(ours)
-	out := plan.Flags{}
+	local := pflag.NewFlagSet("", pflag.ContinueOnError)
+	new(localFlags).bind(local)
+	given := plan.Flags{}
 	fs.Visit(func(f *pflag.Flag) {
-		if words.IsAlias(f) {
-			return
+		isHelp := f.Name == "help" || f.Name == helpAll
+		isLocal := local.Lookup(f.Name) != nil || f.Annotations[simulate.NotOfTheRun] != nil
+		if !words.IsAlias(f) && !isHelp && !isLocal {
+			given[f.Name] = parts.FlagValues(f)
 		}
-		if ours.Lookup(f.Name) != nil || f.Name == "help" || f.Name == helpAll || f.Annotations[simulate.NotOfTheRun] != nil {
-			return
-		}
-		out[f.Name] = parts.FlagValues(f)
 	})
-	return out
+	return given
 }
 
 // faultsFlag names a file of faults, which takes the place of the fault argument.
@@ -198,37 +213,43 @@ const faultsFlag = "faults"
 // fileFaultName returns the name of the fault that accepts --faults.
 func fileFaultName() string {
 	faults := reckon.Faults.Words()
-	return faults[slices.IndexFunc(faults, func(w reckon.Word[reckon.Fault]) bool { return w.Flags().Lookup(faultsFlag) != nil })].Name
+	i := slices.IndexFunc(faults, func(w reckon.Word[reckon.Fault]) bool { return w.Flags().Lookup(faultsFlag) != nil })
+	return faults[i].Name
 }
 
+// parseRunArgs returns the four arguments of a run. With --faults, the fourth may be left out.
 func parseRunArgs(cmd *cobra.Command, args []string) (plan.Words, error) {
 	isSystem := func(w words.Word) bool { return w.Kind == "system" && w.In(args[1:2]) }
-	if cmd.Parent() == nil && (len(args) == 1 || (len(args) == 5 && slices.ContainsFunc(words.All(), isSystem))) {
+	looksLikeCommand := len(args) == 1 || (len(args) == 5 && slices.ContainsFunc(words.All(), isSystem))
+	if cmd.Parent() == nil && looksLikeCommand {
 		var known []string
 		for _, c := range cmd.Commands() {
 			known = append(known, c.Name())
 		}
 		if hint := flags.DidYouMean(args[0], known); hint != "" {
-			return plan.Words{}, fmt.Errorf("unknown command %q%s (a run takes four arguments: <system> <topology> <workload> <fault>)", args[0], hint)
+			return plan.Words{}, fmt.Errorf("unknown command %q%s (a run takes four arguments: "+
+				"<system> <topology> <workload> <fault>)", args[0], hint)
 		}
 	}
 	if cmd.Flags().Changed(faultsFlag) {
-		word := fileFaultName()
+		fault := fileFaultName()
 		switch len(args) {
 		case 3:
-			args = append(args, word)
+			args = append(args, fault)
 		case 4:
-			if !slices.Contains(strings.Split(args[3], ","), word) {
-				return plan.Words{}, fmt.Errorf("--%s takes the place of the fault argument: leave %q out, or write %q to have both", faultsFlag, args[3], args[3]+","+word)
+			if !slices.Contains(strings.Split(args[3], ","), fault) {
+				return plan.Words{}, fmt.Errorf("--%s takes the place of the fault argument: "+
+					"leave %q out, or write %q to have both", faultsFlag, args[3], args[3]+","+fault)
 			}
 		}
 	}
 	if len(args) != 4 {
 		path := cmd.CommandPath()
-		if len(args) > 0 && args[0] == cmd.Name() { // the command is itself a system's word
+		if len(args) > 0 && args[0] == cmd.Name() { // the command is also the name of a system
 			path = cmd.Root().Name()
 		}
-		return plan.Words{}, fmt.Errorf("want four arguments, <system> <topology> <workload> <fault>, and got %d; for example: %s etcd simple uniform leader (reckon list names them all)", len(args), path)
+		return plan.Words{}, fmt.Errorf("want four arguments, <system> <topology> <workload> <fault>, and got %d; "+
+			"for example: %s etcd simple uniform leader (reckon list names them all)", len(args), path)
 	}
 	return plan.Words{System: args[0], Topology: args[1], Workload: args[2], Fault: args[3]}, nil
 }
@@ -247,12 +268,14 @@ func flagError(cmd *cobra.Command, err error) error {
 		return errors.New(flags.Plain(err.Error()))
 	}
 	if cmd.Flags().Lookup("etcd-flag") != nil && systems.BuiltInFlags().Lookup(name) != nil {
-		return fmt.Errorf("unknown flag %q: it is a flag of etcd; use --etcd-flag %s=VALUE, or --etcd-config FILE", "--"+name, name)
+		return fmt.Errorf("unknown flag %q: it is a flag of etcd; use --etcd-flag %s=VALUE, or --etcd-config FILE",
+			"--"+name, name)
 	}
 	var known []string
 	cmd.Flags().VisitAll(func(f *pflag.Flag) { known = append(known, "--"+f.Name) })
 	if meant, ok := flagSynonyms[name]; ok && cmd.Flags().Lookup(meant) != nil {
-		return fmt.Errorf("unknown flag %q, did you mean %q? (reckon list --all names every flag)", "--"+name, "--"+meant)
+		return fmt.Errorf("unknown flag %q, did you mean %q? (reckon list --all names every flag)",
+			"--"+name, "--"+meant)
 	}
 	name = "--" + name
 	return fmt.Errorf("unknown flag %q%s (reckon list --all names every flag)", name, flags.DidYouMean(name, known))

@@ -50,24 +50,24 @@ func runPlan(_ *cobra.Command, p *plan.Plan, l localFlags) error {
 	if err := dir.WritePlan(file); err != nil {
 		return exit.Harness(err)
 	}
-	latestBack := results.KeepLatest(dir.Path())
+	restoreLatest := results.KeepLatest(dir.Path())
 	if l.location == "" {
 		_ = results.PointLatest(dir.Path()) // only a convenience: the path is printed below
 	}
 	fmt.Fprintf(os.Stderr, "seed %d  %s  %s\n", p.Options.Seed, p.Words, dir)
 	printNotes(preview.Notes(p))
-	judging, release := catchInterrupts(func() { os.Exit(results.StatusUnknown.Exit()) })
+	startJudging, release := catchInterrupts(func() { os.Exit(results.StatusUnknown.Exit()) })
 	defer release()
 	runErr := launch.Run(dir, !l.record)
 	if !l.keepData {
 		runErr = errors.Join(runErr, launch.RemoveUserData(p, dir))
 	}
-	judging()
+	startJudging()
 	if errors.As(runErr, new(launch.SettingsError)) { // the run made the directory, and has measured nothing
-		return errors.Join(runErr, os.RemoveAll(dir.Path()), latestBack())
+		return errors.Join(runErr, os.RemoveAll(dir.Path()), restoreLatest())
 	}
 	if launch.Refused(runErr) {
-		return errors.Join(runErr, removeEmpty(dir), latestBack())
+		return errors.Join(runErr, removeEmpty(dir), restoreLatest())
 	}
 	if runErr != nil {
 		if err := dir.NoteRunnerEnd(runErr); err != nil {
@@ -77,9 +77,16 @@ func runPlan(_ *cobra.Command, p *plan.Plan, l localFlags) error {
 	if l.record {
 		return l.finishRecordOnly(dir, runErr)
 	}
+	return l.finishChecked(p, dir, runErr)
+}
+
+// finishChecked checks and draws the record, removes the data that is not needed, and prints the result. The error has
+// the exit status.
+func (l localFlags) finishChecked(p *plan.Plan, dir *results.Dir, runErr error) error {
 	summary, err := judge.Conclude(dir, l.limits.Hold(p.Options.FailureTimeout))
 	if err != nil {
-		return exit.Harness(fmt.Errorf("%w\nThe record is kept: once this is fixed, run reckon check %s", errors.Join(runErr, err), results.Quote(dir.Path())))
+		return exit.Harness(fmt.Errorf("%w\nThe record is kept: once this is fixed, run reckon check %s",
+			errors.Join(runErr, err), results.Quote(dir.Path())))
 	}
 	if (!dataIsEvidence(summary) || interruptedBeforeLoad(dir)) && !l.keepData {
 		if err := dir.RemoveScratch(); err != nil {
@@ -114,7 +121,9 @@ func dataIsEvidence(s results.Summary) bool {
 	case results.StatusValid:
 		return false
 	case results.StatusHarness:
-		return slices.ContainsFunc(s.Checks, func(c check.Result) bool { return c.Verdict == check.Invalid && !c.NotGuaranteed })
+		return slices.ContainsFunc(s.Checks, func(c check.Result) bool {
+			return c.Verdict == check.Invalid && !c.NotGuaranteed
+		})
 	}
 	return true
 }
@@ -126,8 +135,8 @@ func interruptedBeforeLoad(dir *results.Dir) bool {
 	return !loaded && slices.ContainsFunc(events, func(e history.Event) bool { return e.Kind == history.Interrupted })
 }
 
-// finishRecordOnly finishes a run whose record is checked later. It returns an error if the run ended early. A member that exited
-// by itself is left to the check.
+// finishRecordOnly finishes a run whose record is checked later. It returns an error if the run ended early. A
+// member that exited by itself is left to the check.
 func (l localFlags) finishRecordOnly(dir *results.Dir, runErr error) error {
 	if !l.keepData {
 		if err := dir.RemoveScratch(); err != nil {
@@ -159,12 +168,12 @@ func earlyEndError(dir *results.Dir) error {
 }
 
 // catchInterrupts catches interrupts until release is called, so that the record is still checked and drawn. Interrupts
-// before judging is called are ignored, because the run receives them itself. After that, the second interrupt calls
-// end.
-func catchInterrupts(end func()) (judging, release func()) {
+// before startJudging is called are ignored, because the run receives them itself. After that, the second interrupt
+// calls quit.
+func catchInterrupts(quit func()) (startJudging, release func()) {
 	signals, released := make(chan os.Signal, 8), make(chan struct{})
 	signal.Notify(signals, child.Interrupts()...)
-	judging = func() {
+	startJudging = func() {
 		for len(signals) > 0 {
 			<-signals
 		}
@@ -176,14 +185,15 @@ func catchInterrupts(end func()) (judging, release func()) {
 				case <-signals:
 				}
 				if i > 0 {
-					end()
+					quit()
 					return
 				}
-				fmt.Fprintln(os.Stderr, "the record is being checked and drawn; interrupt once more to leave that to reckon check")
+				fmt.Fprintln(os.Stderr,
+					"the record is being checked and drawn; interrupt once more to leave that to reckon check")
 			}
 		}()
 	}
-	return judging, func() { signal.Stop(signals); close(released) }
+	return startJudging, func() { signal.Stop(signals); close(released) }
 }
 
 // diskUsage returns the bytes that the files below a directory take on the disk: images of disks are mostly holes.
@@ -192,7 +202,8 @@ func diskUsage(dir string) (bytes int64) {
 	_ = filepath.WalkDir(dir, func(_ string, e fs.DirEntry, err error) error {
 		if err == nil && e.Type().IsRegular() {
 			if info, err := e.Info(); err == nil {
-				bytes += 512 * info.Sys().(*syscall.Stat_t).Blocks // which are of 512 bytes, whatever the file system's are
+				// Blocks counts units of 512 bytes, whatever the file system's block size is.
+				bytes += 512 * info.Sys().(*syscall.Stat_t).Blocks
 			}
 		}
 		return nil

@@ -29,7 +29,8 @@ func newSimulate() *cobra.Command {
 		return simulate.Run(cmd, p, o)
 	})
 	refuseFlags(cmd, realOnlyFlags...)
-	cmd.Flags().Lookup("debug").Usage = "show a prompt before anything happens, or run the commands of a script on standard input (help lists the commands)"
+	cmd.Flags().Lookup("debug").Usage = "show a prompt before anything happens, " +
+		"or run the commands of a script on standard input (help lists the commands)"
 	cmd.PreRunE = func(cmd *cobra.Command, _ []string) error { return o.Seed(cmd.Flags()) }
 	return cmd
 }
