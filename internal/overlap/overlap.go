@@ -41,7 +41,7 @@ func Warnings(all []Injection, warmup time.Duration) (warnings []string) {
 	var found []masking
 	for _, in := range all {
 		total[in.Fault]++
-		killer, masked := kills.masking(in)
+		killer, masked := kills.maskingKill(in)
 		if !masked {
 			continue
 		}
@@ -49,7 +49,8 @@ func Warnings(all []Injection, warmup time.Duration) (warnings []string) {
 		if i < 0 {
 			i, found = len(found), append(found, masking{fault: in.Fault, killer: killer, from: in.From})
 		}
-		if found[i].count++; found[i].killer.From == killer.From {
+		found[i].count++
+		if found[i].killer.From == killer.From {
 			found[i].to = in.To
 		}
 	}
@@ -59,6 +60,7 @@ func Warnings(all []Injection, warmup time.Duration) (warnings []string) {
 	return warnings
 }
 
+// warning returns the sentence about the masking. total is the number of the fault's injections.
 func (m masking) warning(total int, warmup time.Duration) string {
 	what := m.fault + " tests nothing"
 	if m.count < total {
@@ -87,21 +89,21 @@ func killsByNode(all []Injection) kills {
 	return by
 }
 
-// masking reports whether all targets of the injection were dead throughout, and returns one kill that caused it.
-func (k kills) masking(in Injection) (killer Injection, masked bool) {
+// maskingKill reports whether all targets of the injection were dead throughout, and returns one kill that caused it.
+func (k kills) maskingKill(in Injection) (killer Injection, masked bool) {
 	if len(in.Killed) > 0 || in.Fault == twinFault {
 		return killer, false
 	}
 	for _, hosts := range in.Targets {
-		if killer, masked = k.covering(hosts, in); !masked {
+		if killer, masked = k.coveringKill(hosts, in); !masked {
 			break
 		}
 	}
 	return killer, masked
 }
 
-// covering returns a kill of one of the hosts that lasts from the start of the injection to its end.
-func (k kills) covering(hosts []string, in Injection) (Injection, bool) {
+// coveringKill returns a kill of one of the hosts that lasts from the start of the injection to its end.
+func (k kills) coveringKill(hosts []string, in Injection) (Injection, bool) {
 	for _, host := range hosts {
 		all := k[host]
 		if n := sort.Search(len(all), func(i int) bool { return all[i].From > in.From }); n > 0 && all[n-1].To >= in.To {
