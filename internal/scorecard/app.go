@@ -28,19 +28,28 @@ func appRows(r run) (rows []Row) {
 		rows = append(rows, appLeaderRows(service, s.Leadership)...)
 	}
 	exits := r.App.Exits
-	rows = append(rows, Row{Label: "app exits", Value: amount.Count(len(exits)), Level: levelIf(len(exits) > 0, Warning)})
+	rows = append(rows, Row{
+		Label: "app exits", Value: amount.Count(len(exits)), Level: levelIf(len(exits) > 0, Warning),
+	})
 	return append(rows, listRows(r, "app exit", exits, func(e results.AppExit) Row {
-		return Row{Label: "app exit", Value: "at " + instant(e.At), Detail: joinDetails(e.Instance, e.Status, e.LastLine)}
+		return Row{
+			Label: "app exit", Value: "at " + instant(e.At), Detail: joinDetails(e.Instance, e.Status, e.LastLine),
+		}
 	})...)
 }
 
+// appGapRow shows the longest outage of a service or an instance, or its longest gap if it had no outage.
 func appGapRow(label, whose string, g results.AppGap) Row {
 	if !g.Outage {
 		return Row{Label: label, Value: "none", Detail: joinDetails(whose, "longest gap "+amount.Length(g.Length))}
 	}
-	return Row{Label: label, Value: markedLength(g.Length, g.Unfinished, false), Detail: joinDetails(whose, "from "+instant(g.At))}
+	return Row{
+		Label: label, Value: markedLength(g.Length, g.Unfinished, false),
+		Detail: joinDetails(whose, "from "+instant(g.At)),
+	}
 }
 
+// appLeaderRows shows for how long a service had no leader, and for how long it had two.
 func appLeaderRows(service string, l *results.AppLeadership) []Row {
 	if l == nil {
 		return nil

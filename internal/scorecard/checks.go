@@ -102,6 +102,7 @@ func inconclusiveRows(r run) (rows []Row) {
 	return rows
 }
 
+// warningRows shows why the numbers may be wrong, and the faults that may have tested nothing.
 func warningRows(r run) (rows []Row) {
 	warn := func(text string) { rows = append(rows, Row{Label: "warning", Detail: text, Level: Warning}) }
 	for _, d := range r.Findings.Doubts {
@@ -114,7 +115,8 @@ func warningRows(r run) (rows []Row) {
 	}
 	for _, k := range r.Strikes {
 		if len(k.StillDown) > 0 {
-			warn(fmt.Sprintf("%s still did not answer when %q was marked as over", strings.Join(k.StillDown, ", "), k.Fault))
+			warn(fmt.Sprintf("%s still did not answer when %q was marked as over",
+				strings.Join(k.StillDown, ", "), k.Fault))
 		}
 	}
 	for _, text := range overlap.Warnings(injections(r.Strikes), plannedTime(r.Warmup)) {
@@ -152,6 +154,7 @@ func injections(strikes []results.Strike) (all []overlap.Injection) {
 	return all
 }
 
+// plannedTime converts a time of the summary, in seconds, to a duration.
 func plannedTime(seconds float64) time.Duration { return time.Duration(seconds * float64(time.Second)) }
 
 func noteRows(r run) (rows []Row) {

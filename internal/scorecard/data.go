@@ -11,6 +11,7 @@ import (
 // The rows of this file show what became of the data: writes, reads, leases, locks and watches. They are warnings at
 // most, because the checks decide what is a failure.
 
+// lostWriteRows shows how many acknowledged writes were lost, and how many no check could follow.
 func lostWriteRows(r run) []Row {
 	l, acknowledged := r.Findings.Lost, r.Stages.Writes()
 	switch {
@@ -59,6 +60,7 @@ func staleReadRows(r run) (rows []Row) {
 	return rows
 }
 
+// staleness describes the age of the oldest stale read, or returns "" if there was none.
 func staleness(s *results.StaleReads) string {
 	if s.N == 0 {
 		return ""
@@ -66,6 +68,7 @@ func staleness(s *results.StaleReads) string {
 	return "up to " + amount.Length(s.Oldest) + " old"
 }
 
+// forgottenKeyRows shows the nodes that stopped finding keys which they had held, the worst first.
 func forgottenKeyRows(r run) []Row {
 	mostFirst := func(a, b results.Forgotten) int { return cmp.Compare(b.Keys, a.Keys) }
 	nodes := slices.SortedStableFunc(slices.Values(r.Findings.Forgotten), mostFirst)
@@ -87,17 +90,21 @@ func leaseRows(r run) []Row {
 		rows = append(rows, Row{"unexpired keys", amount.Count(l.Remain), "past their TTL at the end", Warning})
 	}
 	if l.Denied > 0 {
-		rows = append(rows, Row{"false expiries", amount.Count(l.Denied), "keep-alives refused for a live lease", Warning})
+		rows = append(rows,
+			Row{"false expiries", amount.Count(l.Denied), "keep-alives refused for a live lease", Warning})
 	}
 	return rows
 }
 
 func lockRows(r run) (rows []Row) {
 	if wait := r.Findings.LockWait; wait > 0 {
-		rows = append(rows, Row{Label: "lock wait", Value: amount.Length(wait), Detail: "at most; not counted as outage"})
+		rows = append(rows, Row{
+			Label: "lock wait", Value: amount.Length(wait), Detail: "at most; not counted as outage",
+		})
 	}
 	if u := r.Findings.Unfenced; u != nil {
-		rows = append(rows, Row{"unfenced writes", countOf(u.Late, u.Writes), "applied after the lock was lost", Warning})
+		rows = append(rows,
+			Row{"unfenced writes", countOf(u.Late, u.Writes), "applied after the lock was lost", Warning})
 	}
 	return rows
 }

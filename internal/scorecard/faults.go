@@ -34,11 +34,11 @@ func faultRows(r run) (rows []Row) {
 	}
 	worst := slices.SortedStableFunc(slices.Values(injected), func(a, b int) int {
 		return cmp.Compare(severity(r.Strikes[b]), severity(r.Strikes[a]))
-	})[:r.listed(len(injected))]
+	})[:r.shownCount(len(injected))]
 	slices.Sort(worst)
 	for _, i := range worst {
 		k := r.Strikes[i]
-		rows = append(rows, Row{Label: numbered(r, "fault", i), Value: faultSpan(k), Detail: faultDetail(r, k)})
+		rows = append(rows, Row{Label: numberedLabel(r, "fault", i), Value: faultSpan(k), Detail: faultDetail(r, k)})
 	}
 	return append(rows, moreRow("faults", len(worst), len(injected))...)
 }
@@ -56,7 +56,7 @@ func severity(k results.Strike) int {
 
 func verboseFaultRow(r run, i int) Row {
 	k := r.Strikes[i]
-	row := Row{Label: numbered(r, "fault", i)}
+	row := Row{Label: numberedLabel(r, "fault", i)}
 	switch {
 	case k.Struck == nil:
 		row.Value, row.Detail = "not injected", joinDetails(k.Fault, k.Missed)
@@ -72,14 +72,16 @@ func verboseFaultRow(r run, i int) Row {
 	return row
 }
 
-// numbered adds the fault's number to a label if the run has several faults. Messages use the same numbers.
-func numbered(r run, label string, i int) string {
+// numberedLabel adds the fault's number to a label if the run has several faults. Messages use the same
+// numbers.
+func numberedLabel(r run, label string, i int) string {
 	if len(r.Strikes) == 1 {
 		return label
 	}
 	return fmt.Sprintf("%s %d", label, i+1)
 }
 
+// faultSpan formats the time from the fault's first action to its heal. The fault must have been injected.
 func faultSpan(k results.Strike) string {
 	from := *cmp.Or(k.Acted, k.Struck)
 	if k.Healed == nil {
@@ -138,7 +140,7 @@ func recoveryRow(r run, i int) []Row {
 		return nil
 	}
 	recovery := all[i]
-	row := Row{Label: numbered(r, "recovery", i), Value: amount.Length(*recovery.Took)}
+	row := Row{Label: numberedLabel(r, "recovery", i), Value: amount.Length(*recovery.Took)}
 	switch recovery.Kind {
 	case results.RecoveredNoOutage:
 		row.Detail = "longest gap of all operations together"

@@ -18,6 +18,7 @@ func Answer(s results.Summary) string {
 	return string(StatusOf(s.Verdict, s.Thresholds)) + "  " + headline(run{Summary: &s})
 }
 
+// headline returns the longest outage, the lost writes and the damaged files, and then why the run did not pass.
 func headline(r run) string {
 	slots := slices.DeleteFunc([]string{outageSlot(r), lostWritesSlot(r), damagedFilesSlot(r)},
 		func(s string) bool { return s == "" })
@@ -28,6 +29,7 @@ func headline(r run) string {
 	return line
 }
 
+// outageSlot returns the headline's first part: "Longest outage 1.21 s (leader n2 killed)".
 func outageSlot(r run) string {
 	var slot string
 	switch d := r.Findings.Away(); {

@@ -28,7 +28,9 @@ func kubernetesRows(r run) []Row {
 		countRow(r, "evictions", k.Evicted),
 	}
 	if k.Accepted != nil {
-		rows = append(rows, Row{Label: "API writes", Value: amount.Share(*k.Accepted), Detail: "accepted during the faults"})
+		rows = append(rows, Row{
+			Label: "API writes", Value: amount.Share(*k.Accepted), Detail: "accepted during the faults",
+		})
 	}
 	rows = slices.Concat(rows, componentLeaseRows(k.Leases), rolloutRows(k))
 	if k.Unwell != "" {
@@ -39,7 +41,10 @@ func kubernetesRows(r run) []Row {
 
 // countRow counts things that should not have happened, and names the first.
 func countRow(r run, label string, names []string) Row {
-	return Row{label, amount.Count(len(names)), joinFirst(names, r.listed(len(names))), levelIf(len(names) > 0, Warning)}
+	return Row{
+		Label: label, Value: amount.Count(len(names)), Detail: joinFirst(names, r.shownCount(len(names))),
+		Level: levelIf(len(names) > 0, Warning),
+	}
 }
 
 // componentLeaseRows shows the longest time in which a component had no leader, and in which it may have had two.

@@ -119,7 +119,7 @@ func nodesDownRows(r run) []Row {
 	if len(nodes) == 0 {
 		return nil
 	}
-	return []Row{{Label: "nodes down", Value: joinFirst(nodes, r.listed(len(nodes)))}}
+	return []Row{{Label: "nodes down", Value: joinFirst(nodes, r.shownCount(len(nodes)))}}
 }
 
 // leaderlessRows shows the total time without a leader or a majority that no outage covers, as under a sparse load.
@@ -132,7 +132,9 @@ func leaderlessRows(r run) []Row {
 	for _, at := range spans {
 		seconds += at[1] - at[0]
 	}
-	return []Row{{Label: "no leader", Value: amount.Length(1e3 * seconds), Detail: "or no majority, outside the outages"}}
+	return []Row{{
+		Label: "no leader", Value: amount.Length(1e3 * seconds), Detail: "or no majority, outside the outages",
+	}}
 }
 
 // maxQuoted is how many characters of a process's last words a row quotes.

@@ -20,6 +20,7 @@ type TableRow struct {
 	Note  string
 }
 
+// phaseTable returns the latencies, the shares within SLO and the workers' times, by phase.
 func phaseTable(r run) Table {
 	t := Table{Columns: []string{"before", "during", "after"}}
 	if r.FaultFrom == nil {
@@ -39,7 +40,9 @@ func phaseTable(r run) Table {
 		{"max", func(q results.Quantiles) float64 { return q.Max }, true},
 	} {
 		if r.verbose || !q.onlyVerbose {
-			addRow(&t, "latency "+q.name, "", latency, func(x results.Quantiles) string { return amount.Length(q.of(x)) })
+			addRow(&t, "latency "+q.name, "", latency, func(x results.Quantiles) string {
+				return amount.Length(q.of(x))
+			})
 		}
 	}
 	if r.Degradation != nil {

@@ -111,6 +111,7 @@ func build(r run) Card {
 	return c
 }
 
+// legend explains the marks that occur in the rows' values.
 func legend(rows []Row) string {
 	var entries []string
 	for _, m := range []struct{ mark, meaning string }{
@@ -127,8 +128,8 @@ func legend(rows []Row) string {
 // maxListed is how many entries of a list are shown unless the card is verbose.
 const maxListed = 3
 
-// listed returns how many of n entries are shown.
-func (r run) listed(n int) int {
+// shownCount returns how many of n entries are shown.
+func (r run) shownCount(n int) int {
 	if r.verbose {
 		return n
 	}
@@ -137,7 +138,7 @@ func (r run) listed(n int) int {
 
 // listRows returns a row for each of the first entries, which must be the worst, and one that counts the rest.
 func listRows[T any](r run, label string, entries []T, row func(T) Row) (rows []Row) {
-	for _, e := range entries[:r.listed(len(entries))] {
+	for _, e := range entries[:r.shownCount(len(entries))] {
 		rows = append(rows, row(e))
 	}
 	return append(rows, moreRow(label, len(rows), len(entries))...)

@@ -12,7 +12,7 @@ func workerRows(r run) []Row {
 		return nil
 	}
 	rows := []Row{{Label: "damaged files", Value: damagedFiles(k), Level: levelIf(len(k.Damaged) > 0, Failure)}}
-	shown := k.Damaged[:r.listed(len(k.Damaged))]
+	shown := k.Damaged[:r.shownCount(len(k.Damaged))]
 	for _, d := range shown {
 		rows = append(rows, Row{"damaged", "on " + d.Node, d.Path + ": " + d.What, Failure})
 	}
