@@ -53,5 +53,7 @@ func (r reading) idleDefects(s *results.Summary) []defect {
 
 // hasFaultAtStart reports whether something was injected as the load began.
 func hasFaultAtStart(strikes []results.Strike) bool {
-	return slices.ContainsFunc(strikes, func(s results.Strike) bool { return s.Struck != nil && !s.Nothing && s.Planned[0] <= 0 })
+	return slices.ContainsFunc(strikes, func(s results.Strike) bool {
+		return s.Struck != nil && !s.Nothing && s.Planned[0] <= 0
+	})
 }

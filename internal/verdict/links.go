@@ -25,7 +25,8 @@ func (r reading) probeDefects(s *results.Summary) []defect {
 		if why == "" {
 			continue
 		}
-		if wrong++; wrong <= maxListedPaths {
+		wrong++
+		if wrong <= maxListedPaths {
 			d = append(d, defect{why: fmt.Sprintf("path %s, planned %s, %s", p.Path, p.Shape, why)})
 		}
 	}
@@ -49,14 +50,26 @@ func (r reading) linkDefects(s *results.Summary) []defect {
 	case late == nil && !s.Interrupted && s.Links.Backend != "netem": // netem does not report lateness
 		d = append(d, defect{why: "the links did not report how late they delivered"})
 	case late != nil && bound > 0 && late.P99 > numbers.Micros(bound):
-		d = append(d, defect{timing: true, why: fmt.Sprintf("the links delivered late: %v at p99, the bound is %v", microsToDuration(late.P99), bound)})
+		d = append(d, defect{
+			timing: true,
+			why: fmt.Sprintf("the links delivered late: %v at p99, the bound is %v",
+				microsToDuration(late.P99), bound),
+		})
 	}
 	// A stalled switch carries few packets, so the p99 over packets may not show the stall.
-	if late := s.Links.Late; late != nil && late.Max > numbers.Micros(r.Info.ElectionTimeout) && r.Info.ElectionTimeout > 0 {
-		d = append(d, defect{timing: true, why: fmt.Sprintf("the links stood still: a packet was %v late, longer than an election timeout", microsToDuration(late.Max))})
+	timeout := r.Info.ElectionTimeout
+	if late := s.Links.Late; late != nil && timeout > 0 && late.Max > numbers.Micros(timeout) {
+		d = append(d, defect{
+			timing: true,
+			why: fmt.Sprintf("the links stood still: a packet was %v late, longer than an election timeout",
+				microsToDuration(late.Max)),
+		})
 	}
 	if n := r.unplannedDrops(s.Links); n > 0 {
-		d = append(d, defect{why: fmt.Sprintf("the links dropped %.0f packets because queues were full, which the plan does not ask for", n)})
+		d = append(d, defect{
+			why: fmt.Sprintf("the links dropped %.0f packets because queues were full, which the plan does not ask for",
+				n),
+		})
 	}
 	return d
 }

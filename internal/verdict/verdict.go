@@ -44,21 +44,15 @@ func Decide(s *results.Summary, record *numbers.Reading) {
 	s.Interrupted = r.interrupted()
 	defects := r.defects(s)
 	s.Harness = []string{}
-	doubtful := r.isTruncated()
+	incomplete := r.isTruncated()
 	for _, d := range defects {
 		s.Harness = append(s.Harness, d.why)
-		doubtful = doubtful || d.record
+		incomplete = incomplete || d.record
 	}
 	invalid, unknown := CheckNames(s.Checks, check.Invalid), CheckNames(s.Checks, check.Unknown)
-	passed := "Consistent and correct: all checks passed"
-	if slices.ContainsFunc(s.Checks, func(c check.Result) bool {
-		return (c.NotGuaranteed && c.Verdict != check.Valid) || (c.Kept != nil && c.Kept.WithQuorum+c.Kept.Unseen > 0) ||
-			(c.Reads != nil && c.Reads.Stale > 0)
-	}) {
-		passed = "Nothing that the store guarantees was violated"
-	}
+
 	switch {
-	case len(invalid) > 0 && !doubtful:
+	case len(invalid) > 0 && !incomplete:
 		s.Verdict, s.Reason = results.StatusInvalid, violations(*s)
 	case len(defects) > 0:
 		s.Verdict, s.Reason = results.StatusHarness, "Inconclusive: "+s.Harness[0]+"."
@@ -67,53 +61,77 @@ func Decide(s *results.Summary, record *numbers.Reading) {
 			s.Reason = fmt.Sprintf("Inconclusive: %s, and %d more.", s.Harness[0], len(defects)-1)
 		}
 	case len(invalid) > 0: // and the record is incomplete
-		s.Verdict, s.Reason = results.StatusUnknown, "The run was cut short"+r.interruptionCause()+", and its record with it: what "+strings.Join(invalid, ", ")+" found may come of operations that are missing from it."
+		s.Verdict = results.StatusUnknown
+		s.Reason = fmt.Sprintf("The run was cut short%s, and its record with it: "+
+			"what %s found may come of operations that are missing from it.",
+			r.interruptionCause(), strings.Join(invalid, ", "))
 	case s.Interrupted && (!r.Info.Session || r.isTruncated()):
-		s.Verdict, s.Reason = results.StatusUnknown, "The run was cut short"+r.interruptionCause()+"; no violation was found up to then."
+		s.Verdict = results.StatusUnknown
+		s.Reason = "The run was cut short" + r.interruptionCause() + "; no violation was found up to then."
 	case len(s.Checks) == 0:
 		s.Verdict, s.Reason = results.StatusUnknown, "Nothing was checked."
 	case len(unknown) > 0:
 		s.Verdict, s.Reason = results.StatusUnknown, "Not decided: "+strings.Join(unknown, ", ")+"."
-	case r.Info.Session:
-		s.Verdict, s.Reason = results.StatusValid, passed+". Load and faults were those of a session at the prompt."
-	case r.Info.Elsewhere && len(s.Strikes) == 0:
-		s.Verdict, s.Reason = results.StatusValid, passed+"; nobody marked a fault."
-	case r.Info.Elsewhere:
-		s.Verdict, s.Reason = results.StatusValid, passed+". Faults were made by others."
-	case len(s.Strikes) == 0:
-		s.Verdict, s.Reason = results.StatusValid, passed+"; no fault was planned."
 	default:
-		s.Verdict, s.Reason = results.StatusValid, passed+injectionClause(s.Strikes)
+		s.Verdict, s.Reason = results.StatusValid, r.validReason(s)
 	}
+}
+
+// validReason returns the reason of a valid run.
+func (r reading) validReason(s *results.Summary) string {
+	passed := "Consistent and correct: all checks passed"
+	if slices.ContainsFunc(s.Checks, hasAllowedAnomaly) {
+		passed = "Nothing that the store guarantees was violated"
+	}
+	switch {
+	case r.Info.Session:
+		return passed + ". Load and faults were those of a session at the prompt."
+	case r.Info.Elsewhere && len(s.Strikes) == 0:
+		return passed + "; nobody marked a fault."
+	case r.Info.Elsewhere:
+		return passed + ". Faults were made by others."
+	case len(s.Strikes) == 0:
+		return passed + "; no fault was planned."
+	}
+	return passed + injectionClause(s.Strikes)
+}
+
+// hasAllowedAnomaly reports whether the check found an anomaly that the store's guarantees allow.
+func hasAllowedAnomaly(c check.Result) bool {
+	notValid := c.NotGuaranteed && c.Verdict != check.Valid
+	lostWrites := c.Kept != nil && c.Kept.WithQuorum+c.Kept.Unseen > 0
+	staleReads := c.Reads != nil && c.Reads.Stale > 0
+	return notValid || lostWrites || staleReads
 }
 
 // injectionClause returns the end of a valid run's reason, after "all checks passed". It says which planned faults were
 // injected.
 func injectionClause(strikes []results.Strike) string {
-	idle, stopped := 0, 0
+	skipped, stopped := 0, 0
 	for _, k := range strikes {
 		if k.Nothing {
-			idle++
+			skipped++
 		}
 		if k.Stopped {
 			stopped++
 		}
 	}
 	if stopped > 0 {
-		return fmt.Sprintf("; %d of %d planned faults stopped, as a member did not serve, and none failed otherwise.", stopped, len(strikes))
+		return fmt.Sprintf("; %d of %d planned faults stopped, as a member did not serve, and none failed otherwise.",
+			stopped, len(strikes))
 	}
 	verb := "were"
-	if idle == 1 {
+	if skipped == 1 {
 		verb = "was"
 	}
-	switch idle {
+	switch skipped {
 	case 0:
 		return ", and every planned fault was injected, observed and healed."
 	case len(strikes):
 		return "; all planned faults were skipped."
 	}
 	return fmt.Sprintf("; %d of %d planned faults %s skipped, and all others were injected, observed and healed.",
-		idle, len(strikes), verb)
+		skipped, len(strikes), verb)
 }
 
 // interruptionCause returns the recorded cause of the interruption in parentheses, or "" if there is none.
@@ -186,12 +204,20 @@ func (r reading) recordDefects() []defect {
 		for _, f := range []struct {
 			file          string
 			written, have int
-		}{{results.OpsFile, written.Ops, r.H.Len()}, {results.ChangesFile, written.Changes, len(r.H.Changes)}, {results.PassesFile, written.Passes, len(r.H.Passes)}, {results.WatchesFile, written.Notices, len(r.H.Notices)}} {
+		}{
+			{results.OpsFile, written.Ops, r.H.Len()},
+			{results.ChangesFile, written.Changes, len(r.H.Changes)},
+			{results.PassesFile, written.Passes, len(r.H.Passes)},
+			{results.WatchesFile, written.Notices, len(r.H.Notices)},
+		} {
 			if n, counted := r.Info.Lines[f.file]; counted {
 				f.have = n
 			}
 			if f.written >= 0 && f.written != f.have {
-				d = append(d, defect{why: fmt.Sprintf("%s is not what was recorded: it holds %d lines, %d were written", f.file, f.have, f.written), record: true})
+				d = append(d, defect{
+					why: fmt.Sprintf("%s is not what was recorded: it holds %d lines, %d were written",
+						f.file, f.have, f.written), record: true,
+				})
 			}
 		}
 	}
@@ -223,7 +249,10 @@ func (r reading) clockDefects() []defect {
 	for i, row := range r.H.Rows() {
 		if row.Return < row.Call {
 			o := r.H.At(i)
-			return []defect{{why: "an operation returned before it was called (" + o.String() + "): the clocks disagree", record: true}}
+			return []defect{{
+				why:    "an operation returned before it was called (" + o.String() + "): the clocks disagree",
+				record: true,
+			}}
 		}
 	}
 	return nil
@@ -234,6 +263,7 @@ func (r reading) processExited() bool {
 	return slices.ContainsFunc(r.H.Events, func(e history.Event) bool { return e.Kind == history.Ended })
 }
 
+// strikeDefects returns a defect for each fault that was not injected, verified and healed as planned.
 func (r reading) strikeDefects(s *results.Summary) []defect {
 	var d []defect
 	for i, k := range s.Strikes {
@@ -243,7 +273,8 @@ func (r reading) strikeDefects(s *results.Summary) []defect {
 		case k.Stopped:
 		case k.Missed != "":
 			d = append(d, defect{why: name + " failed: " + k.Missed})
-		case k.Marked, s.Interrupted || r.processExited(): // only the user sees a marked fault; an early end explains the cases below
+		case k.Marked: // only the user can observe a marked fault
+		case s.Interrupted || r.processExited(): // an early end explains the cases below
 		case k.Struck == nil:
 			d = append(d, defect{why: name + " was never injected, and the record does not say why"})
 		case !struck:
@@ -254,7 +285,10 @@ func (r reading) strikeDefects(s *results.Summary) []defect {
 			d = append(d, defect{why: name + " was not verified: its heal was not observed"})
 		case *k.Healed-*k.Struck < (k.Planned[1]-k.Planned[0])/2:
 			// A fault may start late while it looks for a leader. Below half its length, it is not the planned fault.
-			d = append(d, defect{why: fmt.Sprintf("%s lasted %s s of the %s s planned", name, formatSeconds(*k.Healed-*k.Struck), formatSeconds(k.Planned[1]-k.Planned[0]))})
+			d = append(d, defect{
+				why: fmt.Sprintf("%s lasted %s s of the %s s planned",
+					name, formatSeconds(*k.Healed-*k.Struck), formatSeconds(k.Planned[1]-k.Planned[0])),
+			})
 		}
 	}
 	return d
@@ -289,7 +323,9 @@ func (r reading) driverDefects(s *results.Summary) []defect {
 		n, reported := offered[c]
 		switch {
 		case reported && n != recorded[c]:
-			d = append(d, defect{why: fmt.Sprintf("operations vanished: %s sent %d, %d are on record", c, n, recorded[c]), record: true})
+			d = append(d, defect{
+				why: fmt.Sprintf("operations vanished: %s sent %d, %d are on record", c, n, recorded[c]), record: true,
+			})
 		case !reported && !s.Interrupted:
 			d = append(d, defect{why: "the load driver of " + c + " did not report what it sent", record: true})
 		}
@@ -297,15 +333,25 @@ func (r reading) driverDefects(s *results.Summary) []defect {
 	return d
 }
 
+// loadDefects returns a defect if the load generator stalled, or lagged beyond its bound.
 func (r reading) loadDefects(s *results.Summary) []defect {
 	bound := r.Info.LagBound
 	if s.Load.Lag != nil && s.Load.Lag.Max > numbers.Micros(r.Info.ElectionTimeout) && r.Info.ElectionTimeout > 0 {
-		return []defect{{timing: true, why: fmt.Sprintf("the load generator stood still: an operation was dispatched %v late, longer than an election timeout", microsToDuration(s.Load.Lag.Max))}}
+		return []defect{{
+			timing: true,
+			why: fmt.Sprintf("the load generator stood still: "+
+				"an operation was dispatched %v late, longer than an election timeout",
+				microsToDuration(s.Load.Lag.Max)),
+		}}
 	}
 	if s.Load.Lag == nil || bound <= 0 || s.Load.Lag.P99 <= numbers.Micros(bound) {
 		return nil
 	}
-	return []defect{{timing: true, why: fmt.Sprintf("the load generator lagged: %v behind its schedule at p99, the bound is %v", microsToDuration(s.Load.Lag.P99), bound)}}
+	return []defect{{
+		timing: true,
+		why: fmt.Sprintf("the load generator lagged: %v behind its schedule at p99, the bound is %v",
+			microsToDuration(s.Load.Lag.P99), bound),
+	}}
 }
 
 // formatSeconds prints a number of seconds without noise: 0.1, 5, 2000.

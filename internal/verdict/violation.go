@@ -14,7 +14,8 @@ func CheckName(c check.Result) string { return c.Name[strings.LastIndexByte(c.Na
 
 // guarantees names what a check judges, by the check's name.
 var guarantees = map[string]string{
-	"durable": "Durability", "linearizable": "Linearizability", "replicas": "Agreement of replicas", "recovers": "Recovery",
+	"durable": "Durability", "linearizable": "Linearizability", "replicas": "Agreement of replicas",
+	"recovers": "Recovery",
 }
 
 // violations returns a sentence for each guarantee that the run violated.
