@@ -40,13 +40,16 @@ type SystemAbilities struct {
 // AbilitiesOf returns the optional interfaces that the system implements.
 func AbilitiesOf(s System) SystemAbilities {
 	return SystemAbilities{
-		Preparer: as[Preparer](s), Versioner: as[Versioner](s), Validator: as[Validator](s), Requirer: as[Requirer](s), Placer: as[Placer](s),
-		Initializer: as[Initializer](s), Certified: as[Certified](s), Guest: as[Guest](s),
-		Prefiller: as[Prefiller](s),
-		Server:    as[Server](s), StickyDialer: as[StickyDialer](s), RequestLimiter: as[RequestLimiter](s), Powered: as[Powered](s),
-		Endpointer: as[Endpointer](s), Tooler: as[Tooler](s),
-		Guarantor: as[Guarantor](s), Reviser: as[Reviser](s), Historian: as[Historian](s), Forgetter: as[Forgetter](s), Teller: as[Teller](s), Hasher: as[Hasher](s),
-		MetricsReader: as[MetricsReader](s), Measurer: as[Measurer](s),
+		Preparer: as[Preparer](s), Versioner: as[Versioner](s), Validator: as[Validator](s), Requirer: as[Requirer](s),
+		Placer: as[Placer](s), Initializer: as[Initializer](s), Prefiller: as[Prefiller](s),
+		Certified: as[Certified](s), Guest: as[Guest](s),
+
+		Server: as[Server](s), StickyDialer: as[StickyDialer](s), RequestLimiter: as[RequestLimiter](s),
+		Powered: as[Powered](s), Endpointer: as[Endpointer](s), Tooler: as[Tooler](s),
+
+		Guarantor: as[Guarantor](s), Reviser: as[Reviser](s), Historian: as[Historian](s), Forgetter: as[Forgetter](s),
+		Teller: as[Teller](s), Hasher: as[Hasher](s), MetricsReader: as[MetricsReader](s), Measurer: as[Measurer](s),
+
 		Maintained: as[Maintained](s), LeadershipMover: as[LeadershipMover](s),
 	}
 }
@@ -75,7 +78,8 @@ type WorkloadAbilities struct {
 func AbilitiesOfWorkload(w Workload) WorkloadAbilities {
 	return WorkloadAbilities{
 		Preparer: as[Preparer](w), Validator: as[Validator](w), Needer: as[Needer](w),
-		Preloader: as[Preloader](w), FinalReader: as[FinalReader](w), WatchStarter: as[WatchStarter](w), Launcher: as[Launcher](w), TreeSizer: as[TreeSizer](w),
+		Preloader: as[Preloader](w), FinalReader: as[FinalReader](w), WatchStarter: as[WatchStarter](w),
+		Launcher: as[Launcher](w), TreeSizer: as[TreeSizer](w),
 		Fronted: as[Fronted](w), Shield: as[Shield](w),
 		ClosedLoop: as[ClosedLoop](w), Lasting: as[Lasting](w),
 	}

@@ -22,7 +22,7 @@ type Certificates struct {
 // Observer is the name of the certificate that the runner and the debug prompt use.
 const Observer = "observer"
 
-// Trust gives the system the run's certificates, where it has any.
+// Trust gives the system the run's certificates, if it is Certified and the run uses TLS.
 func Trust(s System, store certificate.Store, host string) {
 	if c, ok := s.(Certified); ok && store != "" {
 		c.Trust(store, host)

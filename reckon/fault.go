@@ -45,31 +45,33 @@ type Strike struct {
 // wait. The default limit is the time from the end of the line to the end of the load. If the line ends with the load,
 // it is half the length of the first injection.
 func Once(c trigger.Condition, within *time.Duration, strikes []Strike, load time.Duration) ([]Strike, error) {
-	last, begun := map[string]time.Duration{}, map[string]bool{}
+	lineEnd, seenLine := map[string]time.Duration{}, map[string]bool{}
 	for i, s := range strikes {
 		if s.Joins != "" {
 			s.Line, strikes[i].Line = s.Joins, s.Joins
 		}
-		last[s.Line] = max(last[s.Line], s.To)
+		lineEnd[s.Line] = max(lineEnd[s.Line], s.To)
 	}
 	for i := range strikes {
 		s := &strikes[i]
-		if begun[s.Line] {
+		if seenLine[s.Line] {
 			continue
 		}
-		begun[s.Line] = true
+		seenLine[s.Line] = true
 		if !s.Once.None() {
 			continue
 		}
-		room := load - last[s.Line]
+		room := load - lineEnd[s.Line]
 		if room <= 0 {
 			room = (s.To - s.From) / 2
 		}
-		if s.Within = room; within != nil {
+		s.Within = room
+		if within != nil {
 			s.Within = *within
 		}
 		if s.Within <= 0 || s.Within > room {
-			return nil, fmt.Errorf("it cannot wait up to %v for %q: the load has room for %v", s.Within, c, room.Round(time.Millisecond))
+			return nil, fmt.Errorf("it cannot wait up to %v for %q: the load has room for %v",
+				s.Within, c, room.Round(time.Millisecond))
 		}
 		s.Once, s.Name = c, fmt.Sprintf("once %s: %s", c, s.Name)
 	}

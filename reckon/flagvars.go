@@ -13,7 +13,9 @@ import (
 // CutModeVar declares --cut.
 func CutModeVar(fs *pflag.FlagSet, m *CutMode) {
 	*m = Drop
-	fs.Var((*cutModeValue)(m), "cut", "how paths are cut: packets vanish (drop), connections are reset as well (reset), or the host's interface goes down (link-down)")
+	fs.Var((*cutModeValue)(m), "cut",
+		"how paths are cut: packets vanish (drop), connections are reset as well (reset), "+
+			"or the host's interface goes down (link-down)")
 }
 
 type cutModeValue CutMode

@@ -262,7 +262,7 @@ type Initializer interface {
 	Initialize(ctx context.Context, through Member, dial Dial) error
 }
 
-// Initialize gives the system's cluster what it needs before it is used.
+// Initialize calls the system's Initialize method, if it is an Initializer.
 func Initialize(ctx context.Context, s System, through Member, dial Dial) error {
 	if i, ok := s.(Initializer); ok {
 		return i.Initialize(ctx, through, dial)
@@ -311,7 +311,7 @@ type Tooler interface {
 	Tools(members []Member) Tools
 }
 
-// ToolsOf returns the system's tools, and none where it has none.
+// ToolsOf returns the system's tools, or the zero Tools if it is not a Tooler.
 func ToolsOf(s System, members []Member) Tools {
 	if t, ok := s.(Tooler); ok {
 		return t.Tools(members)
