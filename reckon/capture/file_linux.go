@@ -29,7 +29,7 @@ func (p *hostFile) behind() bool { return p.ring.ready() && p.ring.earliest() < 
 
 // write writes the packet with the comments that belong on it.
 func (p *hostFile) write(k Packet, o *updates) {
-	p.apply(k.At, o.changes)
+	p.applyChanges(k.At, o.changes)
 	if p.err != nil || p.ended != 0 && k.At >= p.ended {
 		return
 	}
@@ -44,8 +44,8 @@ func (p *hostFile) write(k Packet, o *updates) {
 	p.err = p.file.Packet(k)
 }
 
-// apply applies the changes up to the given instant.
-func (p *hostFile) apply(at int64, changes []change) {
+// applyChanges applies the changes up to the given instant.
+func (p *hostFile) applyChanges(at int64, changes []change) {
 	for ; p.seen < len(changes) && changes[p.seen].At <= at; p.seen++ {
 		c := changes[p.seen]
 		if c.Note != "" {

@@ -93,7 +93,7 @@ func (r *recorder) record() ([]Account, error) {
 	}
 	accounts := make([]Account, len(r.files))
 	for i, p := range r.files {
-		p.apply(p.ended, r.updates.changes)
+		p.applyChanges(p.ended, r.updates.changes)
 		accounts[i] = p.close()
 	}
 	return accounts, nil
