@@ -42,20 +42,21 @@ type Config struct {
 type Administrator struct {
 	Config
 
-	mu      sync.Mutex
-	saved   snapshot
-	lowered bool           // a downgrade was allowed: from then on new members get the older version
-	expired map[string]int // by host: the number of active faults that expire its certificate
+	mu         sync.Mutex
+	saved      snapshot
+	downgraded bool           // a downgrade was allowed: from then on new members get the older version
+	expired    map[string]int // by host: the number of active faults that expire its certificate
 }
 
 // New returns an administrator.
 func New(c Config) *Administrator { return &Administrator{Config: c, expired: map[string]int{}} }
 
 // As returns the view of the cluster for one injection, based on the snapshot. The view implements admin.Cluster.
-func (o *Administrator) As(strike int, shown *clusterstate.Snapshot) reckon.Cluster {
-	return view{o.Cluster.As(strike, shown), o}
+func (a *Administrator) As(strike int, shown *clusterstate.Snapshot) reckon.Cluster {
+	return view{a.Cluster.As(strike, shown), a}
 }
 
+// A view adds administrative steps to a cluster.View.
 type view struct {
 	*cluster.View
 	administrator *Administrator
@@ -63,13 +64,13 @@ type view struct {
 
 var _ admin.Cluster = view{}
 
-// Administer has the administrator take the step on the node.
+// Administer performs the step on the node, and returns a function that undoes it.
 func (v view) Administer(ctx context.Context, n reckon.Node, s admin.Step) (func(context.Context) error, error) {
 	return v.administrator.Do(ctx, v.View, n.Name(), s)
 }
 
 // Running returns the members that answer, the leader first.
-func (o *Administrator) Running() []string { return o.Monitor.Answering() }
+func (a *Administrator) Running() []string { return a.Monitor.Answering() }
 
 // retryInterval is the pause before retrying a request that the store was not ready for.
 const retryInterval = 50 * time.Millisecond
@@ -90,92 +91,97 @@ func eventually(ctx context.Context, do func() error) error {
 }
 
 // Do performs the step on the member for the injection s, and returns a function that undoes it.
-func (o *Administrator) Do(ctx context.Context, s links.Strike, member string, step admin.Step) (func(context.Context) error, error) {
-	t := task{o, s, o.member(member)}
+func (a *Administrator) Do(ctx context.Context, s links.Strike, member string, step admin.Step) (undoFunc, error) {
+	t := task{a, s, a.member(member)}
 	s.Begin()
-	var undo func(context.Context) error
-	var seen string
-	var err error
-	switch step {
-	case admin.Refuse:
-		seen, undo, err = t.refuseConnections(ctx)
-	case admin.Disconnect:
-		seen, undo, err = t.disconnect()
-	case admin.Expire:
-		seen, undo, err = t.expire(ctx)
-	case admin.ExpireClients:
-		seen, undo, err = t.expireClients(ctx)
-	case admin.TrustBoth:
-		seen, undo, err = t.trust(certificate.First, certificate.Second)
-	case admin.TrustSecond:
-		seen, undo, err = t.trust(certificate.Second)
-	case admin.Renew:
-		seen, undo, err = t.renew(ctx)
-	case admin.Switch:
-		seen, undo, err = t.switchVersion()
-	case admin.Erase:
-		seen, undo, err = t.erase()
-	case admin.Promote:
-		seen, undo = "it is to be promoted once it has caught up", t.promote
-	default:
-		system, ok := o.System.(admin.System)
-		if !ok {
-			return nil, errors.New("this store has no members that could be administered")
-		}
-		switch bump, restores := step.Restores(); step {
-		case admin.Fill:
-			seen, undo, err = t.fill(ctx, system)
-		case admin.Lose:
-			seen, undo, err = t.loseData(system)
-		case admin.Salvage:
-			seen, undo, err = t.salvage(ctx, system)
-		case admin.Save:
-			seen, undo, err = t.save(ctx, system)
-		case admin.Compact:
-			seen, undo, err = t.compact(ctx, system)
-		case admin.Defragment:
-			seen, undo, err = t.defragment(ctx, system)
-		case admin.Lower:
-			seen, undo, err = t.allowDowngrade(ctx, system)
-		case admin.Replace, admin.ReplaceByLearner:
-			seen, undo, err = t.replace(ctx, system, step == admin.ReplaceByLearner)
-		default:
-			if !restores {
-				return nil, fmt.Errorf("no administrator knows the step %q", step)
-			}
-			seen, undo, err = t.restore(system, bump)
-		}
-	}
-	if errors.Is(err, syscall.ECONNREFUSED) { // as when another fault has made the member exit
-		err = fmt.Errorf("%w: %s refuses connections", reckon.ErrNotReady, member)
-	} else if asks := step == admin.Fill || step == admin.Compact || step == admin.Defragment; err != nil && asks &&
-		!slices.Contains(t.Running(), member) {
-		err = fmt.Errorf("%w: %s does not run", reckon.ErrNotReady, member)
-	}
-	if err != nil {
+	seen, undo, err := t.perform(ctx, step)
+	_, administered := a.System.(admin.System)
+	needsMember := administered && slices.Contains([]admin.Step{admin.Fill, admin.Compact, admin.Defragment}, step)
+	switch {
+	case errors.Is(err, syscall.ECONNREFUSED): // as when another fault has made the member exit
+		return nil, fmt.Errorf("%w: %s refuses connections", reckon.ErrNotReady, member)
+	case err != nil && needsMember && t.isUnresponsive():
+		return nil, fmt.Errorf("%w: %s does not run", reckon.ErrNotReady, member)
+	case err != nil:
 		return nil, err
 	}
 	s.Verified(history.EndStruck, member, seen)
 	return s.Enter(member+" "+string(step), undo), nil
 }
 
-func (o *Administrator) member(name string) reckon.Member {
-	return o.Members[slices.IndexFunc(o.Members, func(m reckon.Member) bool { return m.Name == name })]
+// perform performs the step. It returns what was observed, and the function that undoes the step.
+func (t task) perform(ctx context.Context, step admin.Step) (seen string, undo undoFunc, err error) {
+	switch step {
+	case admin.Refuse:
+		return t.refuseConnections(ctx)
+	case admin.Disconnect:
+		return t.disconnect()
+	case admin.Expire:
+		return t.expire(ctx)
+	case admin.ExpireClients:
+		return t.expireClients(ctx)
+	case admin.TrustBoth:
+		return t.trust(certificate.First, certificate.Second)
+	case admin.TrustSecond:
+		return t.trust(certificate.Second)
+	case admin.Renew:
+		return t.renew(ctx)
+	case admin.Switch:
+		return t.switchVersion()
+	case admin.Erase:
+		return t.erase()
+	case admin.Promote:
+		return "it is to be promoted once it has caught up", t.promote, nil
+	}
+
+	// The remaining steps use the store's administrative API.
+	system, ok := t.System.(admin.System)
+	if !ok {
+		return "", nil, errors.New("this store has no members that could be administered")
+	}
+	switch step {
+	case admin.Fill:
+		return t.fill(ctx, system)
+	case admin.Lose:
+		return t.loseData(system)
+	case admin.Salvage:
+		return t.salvage(ctx, system)
+	case admin.Save:
+		return t.save(ctx, system)
+	case admin.Compact:
+		return t.compact(ctx, system)
+	case admin.Defragment:
+		return t.defragment(ctx, system)
+	case admin.Lower:
+		return t.allowDowngrade(ctx, system)
+	case admin.Replace, admin.ReplaceByLearner:
+		return t.replace(ctx, system, step == admin.ReplaceByLearner)
+	}
+	if bump, ok := step.Restores(); ok {
+		return t.restore(system, bump)
+	}
+	return "", nil, fmt.Errorf("no administrator knows the step %q", step)
+}
+
+// member returns the member with that name, which must exist.
+func (a *Administrator) member(name string) reckon.Member {
+	return a.Members[slices.IndexFunc(a.Members, func(m reckon.Member) bool { return m.Name == name })]
 }
 
 // Lead transfers leadership to the member, and returns once the member is observed to lead.
-func (o *Administrator) Lead(ctx context.Context, member string) error {
-	system := o.Can.LeadershipMover
+func (a *Administrator) Lead(ctx context.Context, member string) error {
+	system := a.Can.LeadershipMover
 	if system == nil {
 		return errors.New("this store's leader does not hand over")
 	}
 	err := eventually(ctx, func() error {
-		running := o.Running()
+		running := a.Running()
 		if len(running) > 0 && running[0] == member {
 			return nil
 		}
 		if len(running) > 0 {
-			if err := system.MoveLeadership(ctx, o.member(running[0]), o.member(member), o.Hosts[running[0]].Dial); err != nil {
+			from, to := a.member(running[0]), a.member(member)
+			if err := system.MoveLeadership(ctx, from, to, a.Hosts[from.Name].Dial); err != nil {
 				return err
 			}
 		}

@@ -14,7 +14,7 @@ const countTimeout = time.Second
 
 // defragment starts a defragmentation of the member. The undo function waits for it to end, and checks that the
 // member's defragmentation count has risen.
-func (t task) defragment(ctx context.Context, system admin.System) (string, func(context.Context) error, error) {
+func (t task) defragment(ctx context.Context, system admin.System) (string, undoFunc, error) {
 	dial := t.Hosts[t.m.Name].Dial
 	count := func(ctx context.Context) (int, bool, error) {
 		ctx, cancel := context.WithTimeout(ctx, countTimeout)
@@ -25,40 +25,43 @@ func (t task) defragment(ctx context.Context, system admin.System) (string, func
 	if err != nil {
 		return "", nil, fmt.Errorf("defragment %s: %w", t.m.Name, err)
 	}
-	begun := time.Now()
-	asking, giveUp := context.WithCancel(context.WithoutCancel(ctx)) // etcd continues even if the client cancels
+	start := time.Now()
+	// The request outlives ctx, because etcd continues even if the client cancels.
+	requestCtx, cancelRequest := context.WithCancel(context.WithoutCancel(ctx))
 	ended := make(chan struct{})
-	var failed error
+	var requestErr error
 	go func() {
 		defer close(ended)
-		failed = system.Defragment(asking, t.m, dial)
+		requestErr = system.Defragment(requestCtx, t.m, dial)
 	}()
 	err = eventually(ctx, func() error {
-		now, busy, err := count(ctx)
-		if err == nil && !busy && now == before {
+		current, busy, err := count(ctx)
+		if err == nil && !busy && current == before {
 			err = errors.New("it has not begun")
 		}
 		return err
 	})
 	if err != nil {
-		giveUp()
+		cancelRequest()
 		<-ended
-		return "", nil, fmt.Errorf("defragment %s: %w", t.m.Name, errors.Join(failed, err))
+		return "", nil, fmt.Errorf("defragment %s: %w", t.m.Name, errors.Join(requestErr, err))
 	}
 	return "it rewrites its database, by its own count", func(ctx context.Context) error {
-		defer giveUp()
+		defer cancelRequest()
 		select {
 		case <-ended:
 		case <-ctx.Done():
-			return fmt.Errorf("defragment %s: it has not ended after %v", t.m.Name, time.Since(begun).Round(time.Second))
+			return fmt.Errorf("defragment %s: it has not ended after %v",
+				t.m.Name, time.Since(start).Round(time.Second))
 		}
-		if failed != nil {
-			return fmt.Errorf("defragment %s: %w", t.m.Name, failed)
+		if requestErr != nil {
+			return fmt.Errorf("defragment %s: %w", t.m.Name, requestErr)
 		}
-		var now int
-		err := eventually(ctx, func() (err error) { now, _, err = count(ctx); return err })
-		if err != nil || now <= before {
-			return fmt.Errorf("defragment %s: it counts %d defragmentations after %d (%v)", t.m.Name, now, before, err)
+		var current int
+		err := eventually(ctx, func() (err error) { current, _, err = count(ctx); return err })
+		if err != nil || current <= before {
+			return fmt.Errorf("defragment %s: it counts %d defragmentations after %d (%v)",
+				t.m.Name, current, before, err)
 		}
 		t.recordHeal("it has rewritten its database, by its own count")
 		return nil

@@ -19,19 +19,20 @@ import (
 const handshakeTimeout = 2 * time.Second
 
 // expire gives the member an expired certificate, and confirms that with a handshake from another host.
-func (t task) expire(ctx context.Context) (string, func(context.Context) error, error) {
+func (t task) expire(ctx context.Context) (string, undoFunc, error) {
 	return t.expireCertificates(ctx, t.m.Name, []string{t.m.Name}, func(ctx context.Context, expired bool) error {
 		from := t.Hosts[t.otherMember()]
-		shown, err := t.serverCertificate(ctx, from)
-		if err == nil && time.Now().After(shown.NotAfter) != expired {
-			err = fmt.Errorf("%s shows %s a certificate that is valid until %s", t.m.Name, from.Name(), shown.NotAfter.Format(time.DateOnly))
+		cert, err := t.serverCertificate(ctx, from)
+		if err == nil && time.Now().After(cert.NotAfter) != expired {
+			err = fmt.Errorf("%s shows %s a certificate that is valid until %s",
+				t.m.Name, from.Name(), cert.NotAfter.Format(time.DateOnly))
 		}
 		return err
 	})
 }
 
 // expireClients gives every client an expired certificate, which members must then refuse.
-func (t task) expireClients(ctx context.Context) (string, func(context.Context) error, error) {
+func (t task) expireClients(ctx context.Context) (string, undoFunc, error) {
 	return t.expireCertificates(ctx, "every client", t.Clients, func(ctx context.Context, expired bool) error {
 		t := t
 		if t.isUnresponsive() {
@@ -41,7 +42,8 @@ func (t task) expireClients(ctx context.Context) (string, func(context.Context) 
 		}
 		for _, c := range t.Clients {
 			err := t.checkClientAccepted(ctx, t.Hosts[c])
-			refused := err != nil && strings.Contains(err.Error(), "expired certificate") // an alert of RFC 8446, for which Go has no type
+			// An alert of RFC 8446, for which Go has no type.
+			refused := err != nil && strings.Contains(err.Error(), "expired certificate")
 			switch {
 			case expired && !refused:
 				return fmt.Errorf("%s does not refuse the expired certificate of %s (%v)", t.m.Name, c, err)
@@ -53,38 +55,40 @@ func (t task) expireClients(ctx context.Context) (string, func(context.Context) 
 	})
 }
 
-// expireCertificates replaces the hosts' certificates with expired ones, and restores the valid ones at the heal. seen
-// returns an error until a replacement has taken effect. Expiry is not verified if the member does not answer, as
+// expireCertificates replaces the hosts' certificates with expired ones, and restores the valid ones at the heal.
+// verify returns an error until a replacement has taken effect. Expiry is not verified if the member does not answer, as
 // another fault may have just killed it.
-func (t task) expireCertificates(ctx context.Context, who string, hosts []string, seen func(ctx context.Context, expired bool) error) (string, func(context.Context) error, error) {
+func (t task) expireCertificates(
+	ctx context.Context, who string, hosts []string, verify func(ctx context.Context, expired bool) error,
+) (string, undoFunc, error) {
 	if _, err := t.adjustExpiry(hosts, 1); err != nil {
 		return "", nil, err
 	}
-	bounded, cancel := context.WithTimeout(ctx, t.Bound)
+	verifyCtx, cancel := context.WithTimeout(ctx, t.Bound)
 	defer cancel()
-	when := ""
-	err := eventually(bounded, func() error {
-		err := seen(bounded, true)
+	caveat := ""
+	err := eventually(verifyCtx, func() error {
+		err := verify(verifyCtx, true)
 		if err != nil && t.isUnresponsive() {
-			when, err = ", once "+t.m.Name+" answers again", nil
+			caveat, err = ", once "+t.m.Name+" answers again", nil
 		}
 		return err
 	})
 	if err != nil {
-		_, left := t.adjustExpiry(hosts, -1)
-		return "", nil, errors.Join(err, left)
+		_, restoreErr := t.adjustExpiry(hosts, -1)
+		return "", nil, errors.Join(err, restoreErr)
 	}
-	return who + " shows an expired certificate" + when, func(context.Context) error {
-		others, err := t.adjustExpiry(hosts, -1)
+	return who + " shows an expired certificate" + caveat, func(context.Context) error {
+		stillExpired, err := t.adjustExpiry(hosts, -1)
 		if err != nil {
 			return err
 		}
-		if others {
+		if stillExpired {
 			t.recordHeal(who + " still shows an expired certificate, because of another fault")
 			return nil
 		}
 		t.verifyHealAsync(func(ctx context.Context) (string, error) { // the member may only be starting
-			if err := eventually(ctx, func() error { return seen(ctx, false) }); err != nil {
+			if err := eventually(ctx, func() error { return verify(ctx, false) }); err != nil {
 				return "", fmt.Errorf("heal: %w", err)
 			}
 			return who + " shows a valid certificate again", nil
@@ -93,15 +97,15 @@ func (t task) expireCertificates(ctx context.Context, who string, hosts []string
 	}, nil
 }
 
-// adjustExpiry adds strikes (1 or -1) to the number of faults that expire each host's certificate, and updates the
+// adjustExpiry adds delta (1 or -1) to the number of faults that expire each host's certificate, and updates the
 // certificates. It reports whether any of them is still expired.
-func (o *Administrator) adjustExpiry(hosts []string, strikes int) (expired bool, err error) {
+func (o *Administrator) adjustExpiry(hosts []string, delta int) (expired bool, err error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for _, h := range hosts {
-		n := max(0, o.expired[h]+strikes)
-		if failed := o.Certificates.Expire(h, n > 0); failed != nil {
-			err = errors.Join(err, failed)
+		n := max(0, o.expired[h]+delta)
+		if expireErr := o.Certificates.Expire(h, n > 0); expireErr != nil {
+			err = errors.Join(err, expireErr)
 			continue
 		}
 		o.expired[h] = n
@@ -113,7 +117,7 @@ func (o *Administrator) adjustExpiry(hosts []string, strikes int) (expired bool,
 // isUnresponsive reports whether the member does not answer.
 func (t task) isUnresponsive() bool { return !slices.Contains(t.Running(), t.m.Name) }
 
-// tlsAddress returns where the member shows its certificate.
+// tlsAddress returns the address at which the member serves TLS.
 func (t task) tlsAddress() string { return t.Can.Certified.Shown(t.m) }
 
 // serverCertificate returns the certificate that the member shows to the host.
@@ -155,7 +159,9 @@ func (t task) probeHTTPS(ctx context.Context, from *host.Host, c *tls.Config) er
 	if err != nil {
 		return err
 	}
-	client := http.Client{Transport: &http.Transport{DialContext: from.Dial, TLSClientConfig: c, DisableKeepAlives: true}}
+	client := http.Client{Transport: &http.Transport{
+		DialContext: from.Dial, TLSClientConfig: c, DisableKeepAlives: true,
+	}}
 	resp, err := client.Do(req)
 	if err != nil {
 		return err

@@ -14,31 +14,36 @@ import (
 )
 
 // replace removes the member from the cluster. The undo function adds it again as a new member without data.
-func (t task) replace(ctx context.Context, system admin.System, learner bool) (string, func(context.Context) error, error) {
-	err := t.askLeader(ctx, func(via reckon.Member, dial reckon.Dial) error { return system.Remove(ctx, t.m, via, dial) })
+func (t task) replace(ctx context.Context, system admin.System, learner bool) (string, undoFunc, error) {
+	err := t.askLeader(ctx, func(via reckon.Member, dial reckon.Dial) error {
+		return system.Remove(ctx, t.m, via, dial)
+	})
 	if err != nil {
 		return "", nil, fmt.Errorf("remove %s: %w", t.m.Name, err)
 	}
-	left, err := t.memberList(ctx, system)
+	remaining, err := t.memberList(ctx, system)
 	if err != nil {
 		return "", nil, err
 	}
-	if slices.Contains(strings.Split(left, ", "), t.m.Name) {
-		return "", nil, fmt.Errorf("remove %s: the members are still %s", t.m.Name, left)
+	if slices.Contains(strings.Split(remaining, ", "), t.m.Name) {
+		return "", nil, fmt.Errorf("remove %s: the members are still %s", t.m.Name, remaining)
 	}
-	return "the cluster has forgotten it; its members are " + left, func(ctx context.Context) error {
+	return "the cluster has forgotten it; its members are " + remaining, func(ctx context.Context) error {
 		if err := clearDir(t.m.Dir); err != nil {
 			return err
 		}
-		err := t.askLeader(ctx, func(via reckon.Member, dial reckon.Dial) error { return system.Add(ctx, t.m, via, learner, dial) })
+		err := t.askLeader(ctx, func(via reckon.Member, dial reckon.Dial) error {
+			return system.Add(ctx, t.m, via, learner, dial)
+		})
 		if err != nil {
 			return fmt.Errorf("add %s: %w", t.m.Name, err)
 		}
 		t.mu.Lock()
-		lowered := t.lowered
+		lowered := t.downgraded
 		t.mu.Unlock()
 		t.Change(t.m.Name, func(m *reckon.Member, s *reckon.System) {
-			if m.Joins = true; lowered {
+			m.Joins = true
+			if lowered {
 				*s = t.Next
 			}
 		})
@@ -78,7 +83,7 @@ func (t task) promote(ctx context.Context) error {
 }
 
 // erase erases the member's data. It is started again as though it had always been a member.
-func (t task) erase() (string, func(context.Context) error, error) {
+func (t task) erase() (string, undoFunc, error) {
 	if err := clearDir(t.m.Dir); err != nil {
 		return "", nil, err
 	}

@@ -16,7 +16,7 @@ import (
 
 // refuseConnections makes the member's host refuse new connections from other hosts. Both the fault and the heal are
 // verified by dialing from the other members' hosts.
-func (t task) refuseConnections(ctx context.Context) (string, func(context.Context) error, error) {
+func (t task) refuseConnections(ctx context.Context) (string, undoFunc, error) {
 	system := t.Can.Endpointer
 	if system == nil {
 		return "", nil, errors.New("it is not known where this store's members listen")
@@ -31,7 +31,8 @@ func (t task) refuseConnections(ctx context.Context) (string, func(context.Conte
 	}
 	from, err := t.dialFromPeers(ctx, u.Host, syscall.ECONNREFUSED)
 	if err != nil {
-		return "", nil, errors.Join(fmt.Errorf("refuse new connections to %s: none was refused (%v)", t.m.Name, err), accept())
+		return "", nil, errors.Join(fmt.Errorf("refuse new connections to %s: none was refused (%v)", t.m.Name, err),
+			accept())
 	}
 	return "a new connection from " + from + " is refused", func(ctx context.Context) error {
 		if err := accept(); err != nil {

@@ -2,7 +2,6 @@ package administrator
 
 import (
 	"bufio"
-	"context"
 	"fmt"
 	"net/netip"
 	"os"
@@ -13,7 +12,7 @@ import (
 )
 
 // disconnect resets the member's connections with all other hosts.
-func (t task) disconnect() (string, func(context.Context) error, error) {
+func (t task) disconnect() (string, undoFunc, error) {
 	h := t.Hosts[t.m.Name]
 	var peers []netip.Addr
 	for name, other := range t.Hosts {
@@ -32,7 +31,8 @@ func (t task) disconnect() (string, func(context.Context) error, error) {
 	after, err := countResets(h)
 	// The kernel sends no reset for a connection that is still being opened, or nearly closed.
 	if err != nil || n == 0 || after <= before {
-		return "", nil, fmt.Errorf("reset the connections of %s: %d were closed, and the kernel counts %d more resets (%v)", t.m.Name, n, after-before, err)
+		return "", nil, fmt.Errorf("reset the connections of %s: "+
+			"%d were closed, and the kernel counts %d more resets (%v)", t.m.Name, n, after-before, err)
 	}
 	return fmt.Sprintf("%d connections were reset, by the kernel's count", min(n, after-before)), t.noUndo, nil
 }

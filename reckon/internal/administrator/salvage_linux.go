@@ -13,7 +13,7 @@ import (
 )
 
 // loseData erases the member's data. The undo function adds it to the remaining cluster as a new member.
-func (t task) loseData(system admin.System) (string, func(context.Context) error, error) {
+func (t task) loseData(system admin.System) (string, undoFunc, error) {
 	if err := clearDir(t.m.Dir); err != nil {
 		return "", nil, err
 	}
@@ -31,7 +31,9 @@ func (t task) loseData(system admin.System) (string, func(context.Context) error
 		if err != nil {
 			return fmt.Errorf("add %s: %w", t.m.Name, err)
 		}
-		t.Change(t.m.Name, func(m *reckon.Member, _ *reckon.System) { m.Joins, m.Peers = true, strings.Join(peers, " ") })
+		t.Change(t.m.Name, func(m *reckon.Member, _ *reckon.System) {
+			m.Joins, m.Peers = true, strings.Join(peers, " ")
+		})
 		t.recordHeal("it joins " + strings.Join(peers, " and ") + " as a new member, without data")
 		return nil
 	}, nil
@@ -39,23 +41,24 @@ func (t task) loseData(system admin.System) (string, func(context.Context) error
 
 // salvage makes the member form a new single-member cluster at its next start. It first waits until the member has no
 // leader, as a leader could still acknowledge a write that the member lacks.
-func (t task) salvage(ctx context.Context, system admin.System) (string, func(context.Context) error, error) {
+func (t task) salvage(ctx context.Context, system admin.System) (string, undoFunc, error) {
 	dial := t.Hosts[t.m.Name].Dial
-	var has int64
+	var revision int64
 	err := eventually(ctx, func() error {
 		st, err := t.System.Status(ctx, t.m, dial)
 		if err == nil && st.Ready {
 			err = fmt.Errorf("%s still has a leader", t.m.Name)
 		}
-		has = st.Revision
+		revision = st.Revision
 		return err
 	})
 	if err != nil {
 		return "", nil, err
 	}
-	t.Event(history.NewSalvaged(t.m.Name, has))
+	t.Event(history.NewSalvaged(t.m.Name, revision))
 	t.Change(t.m.Name, func(m *reckon.Member, _ *reckon.System) { m.Alone = true })
-	return fmt.Sprintf("it has no leader, and what was written up to revision %d", has), func(ctx context.Context) error {
+	seen := fmt.Sprintf("it has no leader, and what was written up to revision %d", revision)
+	return seen, func(ctx context.Context) error {
 		var all map[uint64]string
 		err := eventually(ctx, func() error {
 			st, err := t.System.Status(ctx, t.m, dial)

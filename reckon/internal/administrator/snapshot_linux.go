@@ -23,7 +23,7 @@ type snapshot struct {
 }
 
 // save takes a snapshot through the member.
-func (t task) save(ctx context.Context, system admin.System) (string, func(context.Context) error, error) {
+func (t task) save(ctx context.Context, system admin.System) (string, undoFunc, error) {
 	dir, err := t.Scratch("snapshots")
 	if err != nil {
 		return "", nil, err
@@ -39,11 +39,12 @@ func (t task) save(ctx context.Context, system admin.System) (string, func(conte
 	t.mu.Lock()
 	t.saved = s
 	t.mu.Unlock()
-	return fmt.Sprintf("the snapshot has %s, up to revision %d", amount.Size(float64(info.Size())), s.revision), t.noUndo, nil
+	seen := fmt.Sprintf("the snapshot has %s, up to revision %d", amount.Size(float64(info.Size())), s.revision)
+	return seen, t.noUndo, nil
 }
 
 // restore erases the member's data. The undo function restores the last snapshot, with the revision raised by bump.
-func (t task) restore(system admin.System, bump int64) (string, func(context.Context) error, error) {
+func (t task) restore(system admin.System, bump int64) (string, undoFunc, error) {
 	t.mu.Lock()
 	s := t.saved
 	t.mu.Unlock()
@@ -81,9 +82,11 @@ func (t task) restore(system admin.System, bump int64) (string, func(context.Con
 }
 
 // Execute runs the command on the member's host and waits for it to exit.
-func (o *Administrator) Execute(ctx context.Context, member string, c reckon.Command) error {
-	var said bytes.Buffer
-	p, err := o.Hosts[member].Start(host.Command{Path: c.Path, Args: c.Args, Env: c.Env, Stdout: &said, Stderr: &said})
+func (a *Administrator) Execute(ctx context.Context, member string, c reckon.Command) error {
+	var output bytes.Buffer
+	p, err := a.Hosts[member].Start(host.Command{
+		Path: c.Path, Args: c.Args, Env: c.Env, Stdout: &output, Stderr: &output,
+	})
 	if err != nil {
 		return err
 	}
@@ -93,7 +96,7 @@ func (o *Administrator) Execute(ctx context.Context, member string, c reckon.Com
 		return errors.Join(ctx.Err(), p.Kill())
 	}
 	if err := p.Err(); err != nil {
-		lines := strings.Split(strings.TrimSpace(said.String()), "\n")
+		lines := strings.Split(strings.TrimSpace(output.String()), "\n")
 		return fmt.Errorf("%w: %s", err, lines[len(lines)-1])
 	}
 	return nil

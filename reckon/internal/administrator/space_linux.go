@@ -11,15 +11,16 @@ import (
 
 // compact compacts the store to its newest revision, once the change history is recorded up to there. It verifies that
 // the store no longer has the previous revision.
-func (t task) compact(ctx context.Context, system admin.System) (string, func(context.Context) error, error) {
+func (t task) compact(ctx context.Context, system admin.System) (string, undoFunc, error) {
 	dial := t.Hosts[t.m.Name].Dial
 	st, err := t.System.Status(ctx, t.m, dial)
 	if err != nil {
 		return "", nil, err
 	}
 	err = eventually(ctx, func() error {
-		if have := t.Newest(); have < st.Revision {
-			return fmt.Errorf("compact the store: its account is recorded up to revision %d of %d", have, st.Revision)
+		if recorded := t.Newest(); recorded < st.Revision {
+			return fmt.Errorf("compact the store: its account is recorded up to revision %d of %d",
+				recorded, st.Revision)
 		}
 		return nil
 	})
@@ -39,7 +40,7 @@ func (t task) compact(ctx context.Context, system admin.System) (string, func(co
 }
 
 // fill makes the store report that it is full. The undo function compacts and defragments it, and enables writes again.
-func (t task) fill(ctx context.Context, system admin.System) (string, func(context.Context) error, error) {
+func (t task) fill(ctx context.Context, system admin.System) (string, undoFunc, error) {
 	dial := t.Hosts[t.m.Name].Dial
 	t.Filled.Add(1)
 	if err := system.Full(ctx, t.m, true, dial); err != nil {
@@ -49,7 +50,8 @@ func (t task) fill(ctx context.Context, system admin.System) (string, func(conte
 	st, err := t.System.Status(ctx, t.m, dial)
 	if err != nil || st.Full == "" {
 		t.Filled.Add(-1)
-		return "", nil, errors.Join(fmt.Errorf("fill the store: %s has room", t.m.Name), err, system.Full(ctx, t.m, false, dial))
+		return "", nil, errors.Join(fmt.Errorf("fill the store: %s has room", t.m.Name), err,
+			system.Full(ctx, t.m, false, dial))
 	}
 	return "it answers that its space is used up", func(ctx context.Context) error {
 		if revision := t.Newest(); revision > reckon.FirstRevision {

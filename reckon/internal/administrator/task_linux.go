@@ -20,6 +20,10 @@ type task struct {
 	m         reckon.Member
 }
 
+// An undoFunc undoes a step.
+type undoFunc = func(context.Context) error
+
+// recordHeal records that the heal was verified. seen describes the evidence.
 func (t task) recordHeal(seen string) { t.injection.Verified(history.EndHealed, t.m.Name, seen) }
 
 // noUndo is the undo function of a step that leaves nothing to undo. It only records the heal.
@@ -28,12 +32,12 @@ func (t task) noUndo(context.Context) error {
 	return nil
 }
 
-// verifyHealAsync runs look in the background, and records either the heal or the failure to verify it.
-func (t task) verifyHealAsync(look func(context.Context) (seen string, err error)) {
+// verifyHealAsync runs verify in the background, and records either the heal or the failure to verify it.
+func (t task) verifyHealAsync(verify func(context.Context) (seen string, err error)) {
 	t.Later(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), t.Bound)
 		defer cancel()
-		seen, err := look(ctx)
+		seen, err := verify(ctx)
 		if err != nil {
 			t.Event(history.NewMissed(t.injection.Number(), t.m.Name, err.Error()))
 			return
@@ -54,7 +58,7 @@ func (t task) answeringPeer() (reckon.Member, reckon.Dial, error) {
 
 // askLeader retries a request to the leader until it succeeds. It avoids followers: they forward to a leader that may
 // be dead, and etcd waits for a membership change for as long as its client does.
-func (t task) askLeader(ctx context.Context, to func(via reckon.Member, dial reckon.Dial) error) error {
+func (t task) askLeader(ctx context.Context, request func(via reckon.Member, dial reckon.Dial) error) error {
 	return eventually(ctx, func() error {
 		via, dial, err := t.answeringPeer()
 		if err != nil {
@@ -63,7 +67,7 @@ func (t task) askLeader(ctx context.Context, to func(via reckon.Member, dial rec
 		if st, err := t.System.Status(ctx, via, dial); err != nil || !st.Leader {
 			return cmp.Or(err, fmt.Errorf("%s does not lead", via.Name))
 		}
-		return to(via, dial)
+		return request(via, dial)
 	})
 }
 

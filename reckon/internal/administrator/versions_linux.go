@@ -12,7 +12,7 @@ import (
 
 // switchVersion makes the member run the other version from its next start on. The undo function runs after that start,
 // and verifies the version.
-func (t task) switchVersion() (string, func(context.Context) error, error) {
+func (t task) switchVersion() (string, undoFunc, error) {
 	system, ok := t.System.(admin.System)
 	if !ok {
 		return "", nil, errors.New("this store does not say which version it is")
@@ -44,18 +44,18 @@ func (t task) nextVersion() (string, error) {
 	if v == nil {
 		return "", errors.New("there is no other version to run")
 	}
-	whole, err := v.Version() // "etcd 3.6.16, /its/path"
+	description, err := v.Version() // "etcd 3.6.16, /its/path"
 	if err != nil {
 		return "", err
 	}
-	_, version, _ := strings.Cut(whole, " ")
+	_, version, _ := strings.Cut(description, " ")
 	version, _, _ = strings.Cut(version, ",")
 	return version, nil
 }
 
 // allowDowngrade allows members to run the older version. The undo function checks that the data of all members is
 // compatible with it.
-func (t task) allowDowngrade(ctx context.Context, system admin.System) (string, func(context.Context) error, error) {
+func (t task) allowDowngrade(ctx context.Context, system admin.System) (string, undoFunc, error) {
 	to, err := t.nextVersion()
 	if err != nil {
 		return "", nil, err
@@ -64,7 +64,7 @@ func (t task) allowDowngrade(ctx context.Context, system admin.System) (string, 
 		return "", nil, fmt.Errorf("allow a downgrade to %s: %w", to, err)
 	}
 	t.mu.Lock()
-	t.lowered = true
+	t.downgraded = true
 	t.mu.Unlock()
 	return "the cluster allows a downgrade to " + to, func(ctx context.Context) error {
 		for _, m := range t.Members {
