@@ -102,6 +102,7 @@ func (c *Cluster) allNodes() []*node {
 	return slices.Clone(c.nodes)
 }
 
+// find returns the node with that name, or nil.
 func (c *Cluster) find(name string) *node {
 	for _, n := range c.allNodes() {
 		if n.Name() == name {
@@ -111,6 +112,7 @@ func (c *Cluster) find(name string) *node {
 	return nil
 }
 
+// record records the events, each of which counts as activity.
 func (c *Cluster) record(events []history.Event) {
 	for _, e := range events {
 		c.noteActivity()
@@ -118,7 +120,7 @@ func (c *Cluster) record(events []history.Event) {
 	}
 }
 
-// await is Await for this cluster.
+// await calls Await with the cluster's monitor, and keeps sampling at its full rate meanwhile.
 func (c *Cluster) await(ctx context.Context, condition func(clusterstate.View) error) error {
 	return Await(ctx, c.Monitor, c.ElectionTimeout, func(v clusterstate.View) error {
 		c.noteActivity()
@@ -128,14 +130,17 @@ func (c *Cluster) await(ctx context.Context, condition func(clusterstate.View) e
 
 // Await waits until the condition holds, evaluating it whenever the monitor sees a change. When ctx ends
 // first, it returns the condition's error; when a node's process ended by itself, how it ended.
-func Await(ctx context.Context, m *clusterstate.Monitor, electionTimeout time.Duration, condition func(clusterstate.View) error) error {
+func Await(
+	ctx context.Context, m *clusterstate.Monitor, electionTimeout time.Duration,
+	condition func(clusterstate.View) error,
+) error {
 	for {
-		changed, fell, why := m.Ask(condition)
+		changed, exitErr, unmet := m.Ask(condition)
 		switch {
-		case why == nil:
+		case unmet == nil:
 			return nil
-		case fell != nil:
-			return fell
+		case exitErr != nil:
+			return exitErr
 		}
 		select {
 		case <-changed:
@@ -144,16 +149,16 @@ func Await(ctx context.Context, m *clusterstate.Monitor, electionTimeout time.Du
 			if errors.Is(ctx.Err(), context.Canceled) {
 				return ctx.Err()
 			}
-			return why
+			return unmet
 		}
 	}
 }
 
 // withLogTail appends the last lines of the node's log to a NotReady error. It returns other errors unchanged.
 func (c *Cluster) withLogTail(err error) error {
-	var not clusterstate.NotReady
-	if errors.As(err, &not) {
-		if n := c.find(not.Node); n != nil {
+	var notReady clusterstate.NotReady
+	if errors.As(err, &notReady) {
+		if n := c.find(notReady.Node); n != nil {
 			return fmt.Errorf("%w%s", err, n.log.Quote())
 		}
 	}
@@ -199,14 +204,14 @@ func (c *Cluster) Whose(pid int) string {
 // ReadyNow waits until a node leads and a new status request shows every node ready, except those killed or paused by a
 // fault.
 func (c *Cluster) ReadyNow(ctx context.Context) error {
-	asked := c.Clock.Now() // earlier observations may be outdated
+	start := c.Clock.Now() // earlier observations may be outdated
 	held := map[string]bool{}
 	for _, n := range c.allNodes() {
 		held[n.Name()] = n.State() != reckon.Running
 	}
 	return c.await(ctx, func(v clusterstate.View) error {
 		for _, n := range v.Nodes() {
-			if !held[n.Name] && (!n.Up || !n.Status.Ready || n.Seen < asked) {
+			if !held[n.Name] && !isReadySince(n, start) {
 				return clusterstate.NotReady{Node: n.Name}
 			}
 		}
@@ -214,11 +219,17 @@ func (c *Cluster) ReadyNow(ctx context.Context) error {
 	})
 }
 
+// isReadySince reports whether the node reported itself ready in a sample taken at or after t.
+func isReadySince(n clusterstate.Observation, t time.Duration) bool {
+	return n.Up && n.Status.Ready && n.Seen >= t
+}
+
 // Look returns a snapshot of the present state.
 func (c *Cluster) Look() *clusterstate.Snapshot {
 	return clusterstate.NewSnapshot(c.Monitor.Leading().Node, c.states())
 }
 
+// states returns the state in which each node is held, by name.
 func (c *Cluster) states() map[string]reckon.State {
 	states := map[string]reckon.State{}
 	for _, n := range c.allNodes() {
@@ -231,11 +242,11 @@ func (c *Cluster) states() map[string]reckon.State {
 func (c *Cluster) Undo(ctx context.Context, strike int) string { return c.ledger.Undo(ctx, strike) }
 
 // Change changes how the member is started from now on.
-func (c *Cluster) Change(member string, as func(*reckon.Member, *reckon.System)) {
+func (c *Cluster) Change(member string, edit func(*reckon.Member, *reckon.System)) {
 	n := c.find(member)
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	as(&n.member, &n.system)
+	edit(&n.member, &n.system)
 }
 
 // Later runs a verification in the background. Verified waits for it.

@@ -29,18 +29,22 @@ func (v nodeView) Harm(ctx context.Context, h reckon.Harm) (func(context.Context
 	return v.view.Enter(v.Name()+" "+h.String(), func(context.Context) error { return v.release(state, end) }), nil
 }
 
+// A releaseFunc ends a fault on a node. It returns what was observed, how often the node had changed its state by then,
+// and whether no injection holds it any more.
+type releaseFunc func() (seen string, moves int, free bool, err error)
+
 // applyFault applies a node or disk fault until end is called. The process may exit meanwhile, in which case end
 // restarts it.
-func (n *node) applyFault(h reckon.Harm) (end func() (seen string, moves int, free bool, err error), seen string, err error) {
+func (n *node) applyFault(h reckon.Harm) (end releaseFunc, seen string, err error) {
 	if n.State() == reckon.Dead {
 		return nil, "", errors.New("it is dead")
 	}
-	if _, has := n.damaged.LoadOrStore(h.Disk, true); has && h.Disk.AtRest() {
+	if _, active := n.damaged.LoadOrStore(h.Disk, true); active && h.Disk.AtRest() {
 		return nil, "", disk.ErrDamaged
 	}
 	n.activeFaults.Add(1)
 	n.hadFault.Store(true)
-	over, seen, err := n.cluster.Harm(n.Name(), n.process.PID(), h, n.log, n.stop, n.setCgroups)
+	heal, seen, err := n.cluster.Harm(n.Name(), n.process.PID(), h, n.log, n.stop, n.setCgroups)
 	if err = errors.Join(err, n.ensureStarted()); err != nil {
 		n.activeFaults.Add(-1)
 		n.damaged.Delete(h.Disk)
@@ -48,7 +52,7 @@ func (n *node) applyFault(h reckon.Harm) (end func() (seen string, moves int, fr
 	}
 	var ended sync.Once // end may be retried
 	return func() (string, int, bool, error) {
-		seen, err := over()
+		seen, err := heal()
 		ended.Do(func() { n.activeFaults.Add(-1); n.damaged.Delete(h.Disk) })
 		err = errors.Join(err, n.ensureStarted())
 		n.cluster.Monitor.Moved(n.Name())

@@ -39,7 +39,9 @@ type node struct {
 }
 
 func newNode(c *Cluster, m reckon.Member, h *host.Host, log io.WriteCloser) *node {
-	return &node{cluster: c, member: m, system: c.System, host: h, log: lastwords.New(log), closer: log, disk: c.Disks[m.Name]}
+	return &node{
+		cluster: c, member: m, system: c.System, host: h, log: lastwords.New(log), closer: log, disk: c.Disks[m.Name],
+	}
 }
 
 func (n *node) Name() string { return n.member.Name }
@@ -51,21 +53,22 @@ func (n *node) State() reckon.State { return n.holds.State() }
 func (n *node) hold(strike int, s reckon.State) (seen string, err error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	end := s
+	requested := s
 	s = s.Held()
 	others, dead := n.holds.By(s), n.holds.By(reckon.Dead)
 	switch {
 	case s == reckon.Paused && len(dead) > 0 && strike == clusterstate.ByHand:
 		return "", fmt.Errorf("pause %s: it is dead, held so by %s", n.Name(), clusterstate.Holders(dead))
 	case s == reckon.Paused && len(dead) > 0: // by an injection of the same instant, in whichever order
-		seen = fmt.Sprintf("%s is dead, held so by %s, and is stopped as soon as it is started", n.Name(), clusterstate.Holders(dead))
-	case len(others) > 0 && end == reckon.PowerOff:
+		seen = fmt.Sprintf("%s is dead, held so by %s, and is stopped as soon as it is started",
+			n.Name(), clusterstate.Holders(dead))
+	case len(others) > 0 && requested == reckon.PowerOff:
 		seen, err = n.disk.Cut(nil, nil)
 	case len(others) > 0:
 		seen, err = n.verifyState(s)
 		seen += fmt.Sprintf(", and was before: held so by %s", clusterstate.Holders(others))
 	default:
-		seen, err = n.enterState(strike, end)
+		seen, err = n.enterState(strike, requested)
 	}
 	if err != nil {
 		return "", err
@@ -91,14 +94,17 @@ func (n *node) enterState(strike int, s reckon.State) (seen string, err error) {
 			reckon.ErrNotReady, n.Name(), n.process.State())
 	}
 	n.killed = true
-	end := n.process.Kill
+	kill := n.process.Kill
 	switch s {
 	case reckon.Terminated:
-		end = func() error { return n.process.Terminate(reckon.Grace) }
+		kill = func() error { return n.process.Terminate(reckon.Grace) }
 	case reckon.PowerOff:
-		end = func() error { seen, err = n.disk.Cut(n.silence, n.process.Kill); return err }
+		kill = func() (err error) {
+			seen, err = n.disk.Cut(n.silence, n.process.Kill)
+			return err
+		}
 	}
-	if err := end(); err != nil {
+	if err := kill(); err != nil {
 		n.killed = false
 		return "", errors.Join(fmt.Errorf("kill %s: %w", n.Name(), err), n.endSilence())
 	}
@@ -125,9 +131,9 @@ func (n *node) endSilence() error {
 	if n.unsilence == nil {
 		return nil
 	}
-	speak := n.unsilence
+	unsilence := n.unsilence
 	n.unsilence = nil
-	return speak()
+	return unsilence()
 }
 
 // release ends the injection's hold; if it was the last, the process is started or resumed. It returns what was
@@ -168,7 +174,8 @@ func (n *node) leaveState(s reckon.State) (seen string, free bool, err error) {
 	}
 	if others := n.holds.By(reckon.Paused); len(others) > 0 {
 		err := n.process.Pause()
-		return fmt.Sprintf("process %d of %s is started, and stopped: held paused by %s", n.process.PID(), n.Name(), clusterstate.Holders(others)), false, err
+		return fmt.Sprintf("process %d of %s is started, and stopped: held paused by %s",
+			n.process.PID(), n.Name(), clusterstate.Holders(others)), false, err
 	}
 	seen, err = n.verifyState(reckon.Running)
 	return seen + n.diskReport, true, err
@@ -201,7 +208,7 @@ func (n *node) close() {
 	n.disk.Release()
 	n.shutDown()
 	_ = n.disk.Close()   // the end of the process tree ends it in any case
-	_ = n.closer.Close() // write errors have shown in what was written
+	_ = n.closer.Close() // any write error has already been returned by Write
 }
 
 // A NodeStatus is the last observed status of a node.
@@ -222,6 +229,7 @@ func (c *Cluster) Status() (all []NodeStatus) {
 	return all
 }
 
+// describe returns the node's last observed status.
 func (n *node) describe() NodeStatus {
 	n.mu.Lock()
 	defer n.mu.Unlock()

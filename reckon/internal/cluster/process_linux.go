@@ -21,11 +21,11 @@ func (n *node) start() error {
 			return fmt.Errorf("start %s again: %w", n.Name(), err)
 		}
 	}
-	back, err := n.disk.On()
+	diskReport, err := n.disk.On()
 	if err != nil {
 		return fmt.Errorf("start %s: %w", n.Name(), err)
 	}
-	n.diskReport = back
+	n.diskReport = diskReport
 	if err := n.endSilence(); err != nil {
 		return fmt.Errorf("start %s: %w", n.Name(), err)
 	}
@@ -62,13 +62,14 @@ func (n *node) start() error {
 func (n *node) watch(p *host.Process) {
 	<-p.Done()
 	n.mu.Lock()
-	wanted := n.killed || n.process != p
-	n.killed = n.killed || !wanted
-	n.mu.Unlock()
-	if !wanted {
-		n.recordExit(p)
+	if n.killed || n.process != p {
+		n.mu.Unlock()
+		return
 	}
-	if !wanted && n.activeFaults.Load() == 0 && n.faultExplainsExit() && !n.cluster.Monitor.Over() {
+	n.killed = true
+	n.mu.Unlock()
+	n.recordExit(p)
+	if n.activeFaults.Load() == 0 && n.faultExplainsExit() && !n.cluster.Monitor.Over() {
 		_ = n.ensureStarted() // if this fails, the run finds that the node does not recover
 	}
 }
@@ -96,7 +97,7 @@ func (n *node) recordExit(p *host.Process) {
 	err := fmt.Errorf("%s ended by itself (%v)%s", n.Name(), p.State(), n.log.Quote())
 	e := history.NewHarness(err.Error())
 	switch {
-	case endedExternally(p.State()) || n.log.Lacks() != "":
+	case endedExternally(p.State()) || n.log.Lacks() != "": // the machine is at fault, not the store
 	case c.Monitor.Started():
 		e = history.NewEnded(n.Name(), fmt.Sprintf("%v, after: %s", p.State(), n.log.Complaint()))
 	default:
@@ -110,7 +111,8 @@ func (n *node) recordExit(p *host.Process) {
 // one from the OOM killer or a person. A clean exit counts too, because a program may handle such a signal.
 func endedExternally(s *os.ProcessState) bool {
 	w, ok := s.Sys().(syscall.WaitStatus)
-	return s.Success() || (ok && w.Signaled() && slices.Contains([]syscall.Signal{syscall.SIGKILL, syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP}, w.Signal()))
+	external := []syscall.Signal{syscall.SIGKILL, syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP}
+	return s.Success() || (ok && w.Signaled() && slices.Contains(external, w.Signal()))
 }
 
 func (n *node) hasExited() bool {
@@ -125,10 +127,10 @@ func (n *node) hasExited() bool {
 // shutDown kills the process. If it has just exited by itself and watch has not recorded that yet, shutDown records it.
 // The caller holds mu.
 func (n *node) shutDown() {
-	noted := n.killed
+	recorded := n.killed
 	n.killed = true
 	_ = n.process.Kill() // the end of the process tree ends it in any case
-	if !noted && n.hasExited() && !endedExternally(n.process.State()) {
+	if !recorded && n.hasExited() && !endedExternally(n.process.State()) {
 		n.recordExit(n.process)
 	}
 }
@@ -147,9 +149,11 @@ func (n *node) verifyState(s reckon.State) (seen string, err error) {
 	case err != nil:
 		return "", fmt.Errorf("look at process %d of %s: %w", pid, n.Name(), err)
 	case s == reckon.Paused && stopped < threads:
-		return "", fmt.Errorf("pause %s: %d of %d threads of process %d are not stopped", n.Name(), threads-stopped, threads, pid)
+		return "", fmt.Errorf("pause %s: %d of %d threads of process %d are not stopped",
+			n.Name(), threads-stopped, threads, pid)
 	case s == reckon.Running && stopped > 0:
-		return "", fmt.Errorf("resume %s: %d of %d threads of process %d are still stopped", n.Name(), stopped, threads, pid)
+		return "", fmt.Errorf("resume %s: %d of %d threads of process %d are still stopped",
+			n.Name(), stopped, threads, pid)
 	case s == reckon.Paused:
 		return fmt.Sprintf("process %d of %s is stopped, all of its %d threads", pid, n.Name(), threads), nil
 	}

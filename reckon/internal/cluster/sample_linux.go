@@ -51,12 +51,14 @@ func (c *Cluster) Sample(ctx context.Context) {
 	wg.Wait()
 }
 
+// sample records the node's status periodically until ctx ends.
 func (n *node) sample(ctx context.Context) {
 	c := n.cluster
-	every := max(c.ElectionTimeout/samplesPerTimeout, minSampleInterval)
+	interval := max(c.ElectionTimeout/samplesPerTimeout, minSampleInterval)
 	turn := 0
-	ask := func() {
-		if turn++; turn%idleSampleDivisor != 1 && c.isIdle() {
+	poll := func() {
+		turn++
+		if turn%idleSampleDivisor != 1 && c.isIdle() {
 			return
 		}
 		sctx, cancel := context.WithTimeout(ctx, reckon.StatusPatience(c.ElectionTimeout))
@@ -69,8 +71,8 @@ func (n *node) sample(ctx context.Context) {
 			c.noteActivity()
 		}
 	}
-	ask()
-	clock.Every(ctx, every, ask)
+	poll()
+	clock.Every(ctx, interval, poll)
 }
 
 // sampleMetrics records the node's metrics periodically. It ignores failed requests, because the status samples record

@@ -10,8 +10,8 @@ import (
 
 // holdServer puts a workload's server into the state. It records the same events as for a node, under the server's
 // name.
-func (v *View) holdServer(by reckon.Holder, server string, s reckon.State) (func(context.Context) error, error) {
-	seen, release, err := by.Hold(server, s)
+func (v *View) holdServer(holder reckon.Holder, server string, s reckon.State) (func(context.Context) error, error) {
+	seen, release, err := holder.Hold(server, s)
 	if err != nil {
 		return nil, err
 	}

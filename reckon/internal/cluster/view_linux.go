@@ -22,18 +22,18 @@ const leaderBound = 20
 // recorded under the injection's number.
 func (c *Cluster) As(strike int, shown *clusterstate.Snapshot) *View {
 	c.noteActivity()
-	return &View{cluster: c, strike: strike, shown: shown}
+	return &View{cluster: c, strike: strike, snapshot: shown}
 }
 
 // A View is a Cluster whose actions are recorded under one injection's number.
 type View struct {
-	cluster *Cluster
-	strike  int
-	shown   *clusterstate.Snapshot
+	cluster  *Cluster
+	strike   int
+	snapshot *clusterstate.Snapshot
 
-	mu    sync.Mutex
-	acts  bool
-	acted time.Duration // just before its first action
+	mu          sync.Mutex
+	hasActed    bool
+	firstAction time.Duration // just before its first action
 }
 
 var (
@@ -55,8 +55,8 @@ func (v *View) Begin() { v.Began(v.cluster.Clock.Now()) }
 func (v *View) Began(at time.Duration) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	if !v.acts {
-		v.acted, v.acts = at, true
+	if !v.hasActed {
+		v.firstAction, v.hasActed = at, true
 	}
 }
 
@@ -64,7 +64,7 @@ func (v *View) Began(at time.Duration) {
 func (v *View) Acted() (time.Duration, bool) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	return v.acted, v.acts
+	return v.firstAction, v.hasActed
 }
 
 // Verified records that the injection or its heal was observed on subject, which is "" for the links.
@@ -78,14 +78,14 @@ func (v *View) Enter(what string, undo func(context.Context) error) func(context
 }
 
 // Workers returns the workers of all workloads, as targets of faults.
-func (v *View) Workers() (seen []reckon.Worker) {
+func (v *View) Workers() (workers []reckon.Worker) {
 	if v.cluster.Config.Workers == nil {
 		return nil
 	}
 	for _, w := range v.cluster.Config.Workers() {
-		seen = append(seen, workerView{w, v})
+		workers = append(workers, workerView{w, v})
 	}
-	return seen
+	return workers
 }
 
 func (v *View) Nodes() []reckon.Node {
@@ -99,7 +99,7 @@ func (v *View) Nodes() []reckon.Node {
 // Leader returns the node that led at the time of the view's snapshot, or the first to lead since
 // then.
 func (v *View) Leader(ctx context.Context) (reckon.Node, error) {
-	name := v.shown.Leader()
+	name := v.snapshot.Leader()
 	if name == "" {
 		c := v.cluster
 		ctx, cancel := context.WithTimeout(ctx, leaderBound*c.ElectionTimeout)
@@ -113,7 +113,7 @@ func (v *View) Leader(ctx context.Context) (reckon.Node, error) {
 		if err != nil {
 			return nil, err
 		}
-		name = v.shown.Found(name, c.states())
+		name = v.snapshot.Found(name, c.states())
 	}
 	return nodeView{v.cluster.find(name), v}, nil
 }
@@ -182,20 +182,20 @@ func (v nodeView) Name() string { return v.node.Name() }
 
 // State returns the state in which the node was held at the time of the injection's snapshot.
 func (v nodeView) State() reckon.State {
-	if shown := v.view.shown; shown != nil {
+	if shown := v.view.snapshot; shown != nil {
 		return shown.State(v.Name())
 	}
 	return v.node.State()
 }
 
-// Ready waits, bounded, until the node serves.
+// Ready waits until the node serves, for at most the cluster's Bound.
 func (v nodeView) Ready(ctx context.Context) error {
 	c := v.view.cluster
 	ctx, cancel := context.WithTimeout(ctx, c.Bound)
 	defer cancel()
-	asked := c.Clock.Now()
+	start := c.Clock.Now()
 	return c.await(ctx, func(s clusterstate.View) error {
-		if n := s.Node(v.Name()); !n.Up || !n.Status.Ready || n.Seen < asked {
+		if !isReadySince(s.Node(v.Name()), start) {
 			return fmt.Errorf("%w: %s does not serve within %v", reckon.ErrNotReady, v.Name(), c.Bound)
 		}
 		return nil
@@ -209,8 +209,8 @@ func (v nodeView) Hold(ctx context.Context, s reckon.State) (func(context.Contex
 	}
 	v.view.Begin()
 	if instead := v.view.cluster.Instead; instead != nil {
-		if server, by := instead(v.Name()); by != nil {
-			return v.view.holdServer(by, server, s)
+		if server, holder := instead(v.Name()); holder != nil {
+			return v.view.holdServer(holder, server, s)
 		}
 	}
 	seen, err := v.node.hold(v.view.strike, s)
@@ -221,13 +221,14 @@ func (v nodeView) Hold(ctx context.Context, s reckon.State) (func(context.Contex
 	s = s.Held()
 	v.view.Verified(history.EndStruck, v.Name(), seen)
 	return v.view.Enter(v.Name()+" "+s.String(), func(context.Context) error {
-		return v.release(history.State(s.String()), func() (string, int, bool, error) { return v.node.release(v.view.strike, s) })
+		end := func() (string, int, bool, error) { return v.node.release(v.view.strike, s) }
+		return v.release(history.State(s.String()), end)
 	}), nil
 }
 
 // release ends what the injection did to the node. That the node answers again is observed in the background, and
 // awaited before the run ends.
-func (v nodeView) release(s history.State, end func() (seen string, moves int, free bool, err error)) error {
+func (v nodeView) release(s history.State, end releaseFunc) error {
 	c := v.view.cluster
 	seen, moves, free, err := end()
 	if err != nil {
@@ -245,9 +246,9 @@ func (v nodeView) release(s history.State, end func() (seen string, moves int, f
 
 // recordRecovery records the node as healed once it answers again or the wait times out. It records nothing if the run
 // ends first.
-func (v nodeView) recordRecovery(runs string, released time.Duration, moves int) {
-	if answers := v.awaitAnswer(released, moves); answers != "" {
-		v.view.Verified(history.EndHealed, v.Name(), runs+answers)
+func (v nodeView) recordRecovery(seen string, released time.Duration, moves int) {
+	if outcome := v.awaitAnswer(released, moves); outcome != "" {
+		v.view.Verified(history.EndHealed, v.Name(), seen+outcome)
 	}
 }
 

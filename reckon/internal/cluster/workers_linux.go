@@ -22,22 +22,22 @@ func (w workerView) Kill(ctx context.Context) (string, func(context.Context) (st
 		return "", nil, err
 	}
 	w.view.Verified(history.EndStruck, w.Name(), seen)
-	var back string
+	var restartSeen string
 	undo := w.view.Enter("worker "+w.Name()+" dead", func(ctx context.Context) (err error) {
-		if back, err = restart(ctx); err == nil {
-			w.view.cluster.verifying.Go(func() { w.recordRecovery(back) })
+		if restartSeen, err = restart(ctx); err == nil {
+			w.view.cluster.verifying.Go(func() { w.recordRecovery(restartSeen) })
 		}
 		return err
 	})
 	return seen, func(ctx context.Context) (string, error) {
 		err := undo(ctx)
-		return back, err
+		return restartSeen, err
 	}, nil
 }
 
 // recordRecovery records the worker as healed once it works again, or records a miss if it does not do so in time. It
 // records nothing if the run ends first.
-func (w workerView) recordRecovery(runs string) {
+func (w workerView) recordRecovery(restartSeen string) {
 	seen, err := w.Back(context.Background(), w.view.cluster.Bound)
 	if w.view.cluster.Monitor.Over() { // the run stopped the workers; this one did not end by itself
 		return
@@ -46,7 +46,7 @@ func (w workerView) recordRecovery(runs string) {
 		w.view.cluster.Event(history.NewMissed(w.view.strike, w.Name(), "heal: "+err.Error()))
 		return
 	}
-	w.view.Verified(history.EndHealed, w.Name(), runs+", "+seen)
+	w.view.Verified(history.EndHealed, w.Name(), restartSeen+", "+seen)
 }
 
 // AtRest calls do with the worker's tree. Nothing needs to be undone afterwards: the next pass
@@ -61,7 +61,8 @@ func (w workerView) AtRest(ctx context.Context, do func(tree string) (string, er
 		w.view.Began(at)
 		if err == nil {
 			w.view.Verified(history.EndStruck, w.Name(), seen)
-			w.view.Verified(history.EndHealed, w.Name(), "nothing to heal, what was done to the tree stays until a pass overwrites it")
+			w.view.Verified(history.EndHealed, w.Name(),
+				"nothing to heal, what was done to the tree stays until a pass overwrites it")
 		}
 		return seen, err
 	})
