@@ -11,7 +11,9 @@ import (
 
 // HoldAll holds the nodes concurrently, so that none delays the others, and releases them in the
 // same way. Where one cannot be held, none is.
-func HoldAll(ctx context.Context, nodes []reckon.Node, s reckon.State) (release func(context.Context) error, err error) {
+func HoldAll(
+	ctx context.Context, nodes []reckon.Node, s reckon.State,
+) (release func(context.Context) error, err error) {
 	releases := make([]func(context.Context) error, len(nodes))
 	err = runConcurrently(len(nodes), func(i int) (err error) {
 		releases[i], err = nodes[i].Hold(ctx, s)

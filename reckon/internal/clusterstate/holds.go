@@ -55,6 +55,7 @@ func (h *Holds) Remove(s reckon.State, strike int) {
 // Others lists the injections that would still hold the node in the state if one hold of this injection ended.
 func (h *Holds) Others(s reckon.State, strike int) []int { return withoutOne(h.strikes[s], strike) }
 
+// withoutOne returns a copy of strikes without the first occurrence of strike.
 func withoutOne(strikes []int, strike int) []int {
 	i := slices.Index(strikes, strike)
 	if i < 0 {

@@ -45,22 +45,22 @@ type Observation struct {
 
 // A Monitor keeps what was last observed of every node of a cluster. It is safe for concurrent use.
 type Monitor struct {
-	mu      sync.Mutex
-	serving reckon.Serving
-	timeout time.Duration // of an election
-	nodes   []*Observation
-	led     map[uint64]string // who led each term; "" is one who has stepped down
-	terms   uint64            // how many were begun, if the store counts none
-	leading Leading
-	since   time.Duration // since when that has been so
-	started bool          // all nodes were ready once
-	over    bool
-	changed chan struct{} // closed and replaced whenever any of this changes
+	mu           sync.Mutex
+	serving      reckon.Serving
+	timeout      time.Duration // of an election
+	nodes        []*Observation
+	termLeaders  map[uint64]string // the leader of each term; "" if it has stepped down
+	terms        uint64            // the last synthetic term, for a store that has no terms
+	leading      Leading
+	leadingSince time.Duration // when leading last changed
+	started      bool          // all nodes were ready once
+	over         bool
+	changed      chan struct{} // closed and replaced whenever any of this changes
 }
 
 // NewMonitor returns a monitor without nodes. s defines what it means for a node to serve.
 func NewMonitor(s reckon.Serving, electionTimeout time.Duration) *Monitor {
-	return &Monitor{serving: s, timeout: electionTimeout, led: map[uint64]string{}, changed: make(chan struct{})}
+	return &Monitor{serving: s, timeout: electionTimeout, termLeaders: map[uint64]string{}, changed: make(chan struct{})}
 }
 
 // Add adds a node that has not been observed yet.
@@ -70,6 +70,7 @@ func (m *Monitor) Add(node string) {
 	m.nodes = append(m.nodes, &Observation{Name: node, reads: newOpOutcomes(), writes: newOpOutcomes()})
 }
 
+// find returns the node's observation. The caller holds mu.
 func (m *Monitor) find(node string) *Observation {
 	for _, n := range m.nodes {
 		if n.Name == node {
@@ -187,7 +188,8 @@ func (m *Monitor) Saw(now time.Duration, node string, st reckon.Status, err erro
 	n.Up, n.Seen, n.Why = up, now, err
 	n.Absent = n.Absent && !up
 	if up && n.Status.Leader && !st.Leader {
-		m.led[n.Status.Term] = "" // a node that stepped down does not lead that term again: elected again, it may first answer with it
+		// A node that stepped down never leads that term again, though it may report it just after a new election.
+		m.termLeaders[n.Status.Term] = ""
 	}
 	if up && !st.Leader {
 		n.claimed = 0
@@ -195,16 +197,22 @@ func (m *Monitor) Saw(now time.Duration, node string, st reckon.Status, err erro
 	if up || !n.Alive {
 		n.Status = st
 	}
-	if l := m.leader(); l != m.leading {
-		m.leading, m.since = l, now
-		e := history.NewLeaderless()
-		if l.Node != "" {
-			e = history.NewLeads(l.Node, l.Term)
-		}
-		events = append(events, e.When(now))
-	}
+	events = append(events, m.updateLeader(now)...)
 	m.notifyChange()
 	return events
+}
+
+// updateLeader recomputes the leader, and returns an event if it has changed. The caller holds mu.
+func (m *Monitor) updateLeader(now time.Duration) []history.Event {
+	l := m.leader()
+	if l == m.leading {
+		return nil
+	}
+	m.leading, m.leadingSince = l, now
+	if l.Node == "" {
+		return []history.Event{history.NewLeaderless().When(now)}
+	}
+	return []history.Event{history.NewLeads(l.Node, l.Term).When(now)}
 }
 
 // syntheticTerm returns the term of a node's claim to lead, for a store that has no terms. A claim normally begins a
@@ -218,6 +226,7 @@ func (m *Monitor) syntheticTerm(n *Observation) uint64 {
 	return n.claimed
 }
 
+// notifyChange wakes everything that waits for a change. The caller holds mu.
 func (m *Monitor) notifyChange() {
 	close(m.changed)
 	m.changed = make(chan struct{})
@@ -227,17 +236,17 @@ func (m *Monitor) notifyChange() {
 func (m *Monitor) Anew() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	clear(m.led)
+	clear(m.termLeaders)
 }
 
 // acceptClaim reports whether the node's claim to lead the term can be true, and remembers the first claim of each
 // term. A term has at most one leader (Ongaro & Ousterhout 2014, Election Safety). A node that is asked in the middle
 // of its election may claim to lead with the previous term, and will be asked again.
 func (m *Monitor) acceptClaim(node string, term uint64) bool {
-	if other, ok := m.led[term]; ok {
+	if other, ok := m.termLeaders[term]; ok {
 		return other == node
 	}
-	m.led[term] = node
+	m.termLeaders[term] = node
 	return true
 }
 

@@ -19,17 +19,19 @@ type Answer struct {
 
 // opOutcomes summarises the outcomes of one kind of operation through a node. A time is Never if there is none.
 type opOutcomes struct {
-	since  time.Duration // since when operations have been answered; Never if the latest was not
-	asked  time.Duration // call of the newest operation that was answered
-	last   time.Duration // return of the latest answer
-	back   time.Duration // return of the first answer after none for longer than an election timeout
-	call   time.Duration // call of the newest operation that was not answered
-	end    time.Duration // when that operation was given up
-	failed bool          // an operation was not answered while the process ran
+	since        time.Duration // since when operations have been answered; Never if the latest was not
+	answeredCall time.Duration // call of the newest operation that was answered
+	lastAnswer   time.Duration // return of the latest answer
+	resumed      time.Duration // return of the first answer after none for longer than an election timeout
+	failedCall   time.Duration // call of the newest operation that was not answered
+	failedEnd    time.Duration // when that operation was given up
+	failed       bool          // an operation was not answered while the process ran
 }
 
 func newOpOutcomes() opOutcomes {
-	return opOutcomes{since: Never, asked: Never, last: Never, back: Never, call: Never, end: Never}
+	return opOutcomes{
+		since: Never, answeredCall: Never, lastAnswer: Never, resumed: Never, failedCall: Never, failedEnd: Never,
+	}
 }
 
 // record adds the outcome of an operation. An unanswered operation means that the node does not serve, unless an
@@ -37,14 +39,14 @@ func newOpOutcomes() opOutcomes {
 // may be given up long after the node answers others.
 func (a *opOutcomes) record(ok bool, call, end, timeout time.Duration) {
 	if ok {
-		if a.last != Never && end-a.last > timeout {
-			a.back = end
+		if a.lastAnswer != Never && end-a.lastAnswer > timeout {
+			a.resumed = end
 		}
-		a.last, a.asked = max(a.last, end), max(a.asked, call)
-	} else if call > a.call {
-		a.call, a.end, a.failed = call, end, true
+		a.lastAnswer, a.answeredCall = max(a.lastAnswer, end), max(a.answeredCall, call)
+	} else if call > a.failedCall {
+		a.failedCall, a.failedEnd, a.failed = call, end, true
 	}
-	switch serves := a.asked > a.call || a.last > a.end; {
+	switch serves := a.answeredCall > a.failedCall || a.lastAnswer > a.failedEnd; {
 	case !serves:
 		a.since = Never
 	case ok && a.since == Never:
@@ -54,7 +56,7 @@ func (a *opOutcomes) record(ok bool, call, end, timeout time.Duration) {
 
 // processEnded notes that the node's process ended. Earlier answers say nothing about the next process.
 func (a *opOutcomes) processEnded(now time.Duration) {
-	a.since, a.call, a.end, a.failed = Never, now, now, false
+	a.since, a.failedCall, a.failedEnd, a.failed = Never, now, now, false
 }
 
 // A nodeHeal is the heal of a fault on one node.
@@ -99,7 +101,7 @@ func (n *Observation) servedEvents(at time.Duration) (events []history.Event) {
 		if at < h.at {
 			return false
 		}
-		if h.held || n.reads.back == at {
+		if h.held || n.reads.resumed == at {
 			events = append(events, history.NewServed(h.strike, n.Name, at-h.at).When(at))
 		}
 		return true
@@ -117,19 +119,21 @@ func (m *Monitor) Healed(e history.Event) (events []history.Event) {
 	defer m.mu.Unlock()
 	switch e.Kind {
 	case history.Released:
-		events = m.find(e.Subject).recordHeal(nodeHeal{strike, e.At, true})
+		events = m.find(e.Subject).recordHeal(nodeHeal{strike: strike, at: e.At, held: true})
 	case history.Restored:
 		for _, n := range m.nodes {
 			if slices.ContainsFunc(e.Overlay, func(l history.Layer) bool { return l.From == n.Name || l.To == n.Name }) {
-				events = append(events, n.recordHeal(nodeHeal{strike, e.At, false})...)
+				events = append(events, n.recordHeal(nodeHeal{strike: strike, at: e.At})...)
 			}
 		}
 	}
 	return events
 }
 
+// recordHeal returns the Served event of a heal of links if the node already serves again. Otherwise it keeps the heal
+// until the node answers a client.
 func (n *Observation) recordHeal(h nodeHeal) []history.Event {
-	if back := n.reads.back; !h.held && back != Never && back >= h.at-healSlack {
+	if back := n.reads.resumed; !h.held && back != Never && back >= h.at-healSlack {
 		return []history.Event{history.NewServed(h.strike, n.Name, max(0, back-h.at)).When(back)}
 	}
 	n.healed = slices.DeleteFunc(n.healed, func(x nodeHeal) bool { return x.strike == h.strike })
@@ -145,7 +149,7 @@ func (m *Monitor) Steady() time.Duration {
 	defer m.mu.Unlock()
 	var at time.Duration
 	if !m.serving.Leaderless {
-		at = m.since + 2*m.timeout
+		at = m.leadingSince + 2*m.timeout
 	}
 	for _, n := range m.nodes {
 		if n.Absent {
@@ -168,8 +172,8 @@ func (v View) Settled(now, asked time.Duration) error {
 			return NotReady{Node: n.Name, Missing: missing}
 		}
 	}
-	if had := now - asked; had < v.m.serving.Agree {
-		return fmt.Errorf("members have had %v of %v to agree", had.Round(time.Millisecond), v.m.serving.Agree)
+	if elapsed := now - asked; elapsed < v.m.serving.Agree {
+		return fmt.Errorf("members have had %v of %v to agree", elapsed.Round(time.Millisecond), v.m.serving.Agree)
 	}
 	if v.m.serving.Leaderless {
 		return nil
@@ -182,15 +186,15 @@ func (v View) Settled(now, asked time.Duration) error {
 			return fmt.Errorf("%s has not been asked who leads since", n.Name)
 		}
 	}
-	if stood := now - v.m.since; stood < 2*v.m.timeout {
-		return fmt.Errorf("%s has led for only %v", v.m.leading.Node, stood.Round(time.Millisecond))
+	if tenure := now - v.m.leadingSince; tenure < 2*v.m.timeout {
+		return fmt.Errorf("%s has led for only %v", v.m.leading.Node, tenure.Round(time.Millisecond))
 	}
 	return nil
 }
 
 // missingOperation describes the operation that the node has not answered since asked, or returns "" if it serves.
 func (v View) missingOperation(n *Observation, asked time.Duration) string {
-	served := func(a opOutcomes) bool { return a.since != Never && a.asked >= asked }
+	served := func(a opOutcomes) bool { return a.since != Never && a.answeredCall >= asked }
 	switch {
 	case !served(n.reads):
 		return cmp.Or(v.m.serving.Read, "a read") + " through it alone is not answered"
