@@ -42,7 +42,7 @@ type Run struct {
 	Settled func(context.Context) (history.Event, error)
 	// Finish lets the workers finish before the final reads. It is nil if there are no workers.
 	Finish func(context.Context) error
-	// Reads says through which members the final reads go; Final sets its Plan and Journal.
+	// Reads returns the configuration of the final reads; Final sets its Plan and Journal.
 	Reads func() finals.Config
 	// Collect fetches the store's own history.
 	Collect func(ctx context.Context, settled bool) error
@@ -92,19 +92,19 @@ func (r *Run) recordOutcome(ctx context.Context, err error) error {
 	return err
 }
 
+// steps executes the steps of a run in order: preparation, load, settling, final reads and collection.
 func (r *Run) steps(ctx context.Context) error {
 	if err := runInOrder(ctx, r.Before); err != nil {
 		return err
 	}
 	loadErr := r.load(ctx)
 
-	// The following steps are carried out even when the load was cut short, unless nothing is left
-	// to ask.
+	// The following steps run even if the load was interrupted, unless the run has failed.
 	ctx = context.WithoutCancel(ctx)
-	owed, cancel := context.WithTimeout(ctx, r.Plan.Bounds.Settle+plan.CollectBound)
+	settleCtx, cancel := context.WithTimeout(ctx, r.Plan.Bounds.Settle+plan.CollectBound)
 	defer cancel()
 	if r.Healed != nil {
-		r.Healed(owed)
+		r.Healed(settleCtx)
 	}
 	if loadErr != nil || r.Fate.Err() != nil {
 		return loadErr
@@ -112,12 +112,12 @@ func (r *Run) steps(ctx context.Context) error {
 	if r.Unwelcome != nil && r.Unwelcome() {
 		return r.collect(ctx, false)
 	}
-	settled, err := r.Settle(owed)
+	settled, err := r.Settle(settleCtx)
 	if err != nil {
 		return err
 	}
 	if settled && r.Finish != nil {
-		if err := r.Finish(owed); err != nil {
+		if err := r.Finish(settleCtx); err != nil {
 			return err
 		}
 	}
@@ -130,15 +130,15 @@ func (r *Run) load(ctx context.Context) error {
 	if err != nil { // a driver that does not respond has died, and the others need not go on
 		r.Fate.Abort(err)
 	}
-	loading, cancel := context.WithCancel(ctx)
+	loadCtx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	r.Fleet.OnDeath(loading, cancel)
+	r.Fleet.OnDeath(loadCtx, cancel)
 
-	after := r.During(loading, start, start+r.Plan.Options.Duration)
+	after := r.During(loadCtx, start, start+r.Plan.Options.Duration)
 	if ctx.Err() != nil && r.Fate.Err() == nil {
 		r.Journal.Event(history.NewInterrupted(journal.CutShort(ctx)))
 	}
-	if loading.Err() != nil {
+	if loadCtx.Err() != nil {
 		r.Fleet.Stop()
 	}
 	r.Journal.Phase("drain")
@@ -165,16 +165,16 @@ func (r *Run) Loaded() bool { return r.loaded }
 // settle is therefore the store's failure.
 func (r *Run) Settle(ctx context.Context) (settled bool, err error) {
 	r.Journal.Phase("settle")
-	bounded, cancel := context.WithTimeout(ctx, r.Plan.Bounds.Settle)
+	settleCtx, cancel := context.WithTimeout(ctx, r.Plan.Bounds.Settle)
 	defer cancel()
 	died := func(err error) {
 		r.Fate.Fatal(err)
 		cancel()
 	}
-	if err := r.Fleet.Settle(bounded, died); err != nil {
+	if err := r.Fleet.Settle(settleCtx, died); err != nil {
 		return false, err
 	}
-	serving, err := r.Settled(bounded)
+	serving, err := r.Settled(settleCtx)
 	switch {
 	case err == nil:
 		if err := r.Fleet.Rest(ctx); err != nil {
@@ -182,15 +182,14 @@ func (r *Run) Settle(ctx context.Context) (settled bool, err error) {
 		}
 		r.Journal.Event(serving)
 		return true, nil
-	case r.Fate.Err() != nil || bounded.Err() == nil:
+	case r.Fate.Err() != nil || settleCtx.Err() == nil:
 		return false, fmt.Errorf("settle: %w", err)
 	}
 	r.Journal.Event(history.NewUnsettled(r.Plan.Bounds.Settle, err.Error()))
 	return false, nil
 }
 
-// Final reads every key through every member of a cluster that has settled, and collects what the store itself
-// knows.
+// Final reads every key through every member of a cluster that has settled, and collects the store's own history.
 func (r *Run) Final(ctx context.Context, settled bool) error {
 	ctx, cancel := context.WithTimeout(ctx, r.Plan.Bounds.Final)
 	defer cancel()
