@@ -112,7 +112,7 @@ func (d *Detector) watch(ctx context.Context, tasks *sync.WaitGroup, c trigger.C
 	return nil
 }
 
-// poll asks every member again and again until ctx ends.
+// poll calls ask repeatedly for every member, in the background, until ctx ends.
 func (d *Detector) poll(ctx context.Context, tasks *sync.WaitGroup, ask func(context.Context, reckon.Member)) {
 	for _, m := range d.Members {
 		tasks.Go(func() {
@@ -122,7 +122,8 @@ func (d *Detector) poll(ctx context.Context, tasks *sync.WaitGroup, ask func(con
 				ask(bounded, m)
 				cancel()
 				took := d.Clock.Now() - begun
-				_ = clock.WaitUntil(ctx, d.Clock, begun+max(minPollInterval, pollBackoffFactor*took)) // ctx is looked at above
+				// The loop's condition checks ctx.
+				_ = clock.WaitUntil(ctx, d.Clock, begun+max(minPollInterval, pollBackoffFactor*took))
 			}
 		})
 	}
@@ -167,8 +168,8 @@ func (d *Detector) watchUprobe(ctx context.Context, tasks *sync.WaitGroup, funct
 type Logs struct {
 	Create func(member string) (io.WriteCloser, error) // opens the file
 
-	mu      sync.Mutex
-	readers []*lineWatcher
+	mu       sync.Mutex
+	watchers []*lineWatcher
 }
 
 // A lineWatcher waits for a line of a member's log.
@@ -177,15 +178,15 @@ type lineWatcher struct {
 	found func(why string)
 }
 
-// subscribe passes every log line to the reader until ctx ends.
+// subscribe passes every log line to the watcher until ctx ends.
 func (l *Logs) subscribe(ctx context.Context, r *lineWatcher) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.readers = append(l.readers, r)
+	l.watchers = append(l.watchers, r)
 	context.AfterFunc(ctx, func() {
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		l.readers = slices.DeleteFunc(l.readers, func(other *lineWatcher) bool { return other == r })
+		l.watchers = slices.DeleteFunc(l.watchers, func(other *lineWatcher) bool { return other == r })
 	})
 }
 
@@ -195,14 +196,15 @@ func (l *Logs) Open(member string) (io.WriteCloser, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &logWriter{WriteCloser: w, of: l, member: member}, nil
+	return &logWriter{WriteCloser: w, logs: l, member: member}, nil
 }
 
+// A logWriter writes a member's log, and passes each complete line to the watchers.
 type logWriter struct {
 	io.WriteCloser
-	of     *Logs
-	member string
-	part   []byte // of a line that has not ended
+	logs    *Logs
+	member  string
+	partial []byte // of a line that has not ended
 }
 
 // maxLineBytes is how many bytes of a line are compared.
@@ -210,17 +212,17 @@ const maxLineBytes = 64 << 10
 
 // Write is called by one goroutine at a time, as a process writes into one pipe.
 func (l *logWriter) Write(b []byte) (int, error) {
-	l.of.mu.Lock()
+	l.logs.mu.Lock()
 	for line := range bytes.Lines(b) {
-		l.part = append(l.part, line[:min(len(line), maxLineBytes-len(l.part))]...)
+		l.partial = append(l.partial, line[:min(len(line), maxLineBytes-len(l.partial))]...)
 		if line[len(line)-1] != '\n' {
 			break
 		}
-		for _, r := range l.of.readers {
-			r.found(r.Wrote(l.member, bytes.TrimSpace(l.part)))
+		for _, r := range l.logs.watchers {
+			r.found(r.Wrote(l.member, bytes.TrimSpace(l.partial)))
 		}
-		l.part = l.part[:0]
+		l.partial = l.partial[:0]
 	}
-	l.of.mu.Unlock()
+	l.logs.mu.Unlock()
 	return l.WriteCloser.Write(b)
 }

@@ -93,7 +93,7 @@ func TestUntil(t *testing.T) {
 func write(d *Logs) {
 	for reading := false; !reading; time.Sleep(time.Millisecond) {
 		d.mu.Lock()
-		reading = len(d.readers) > 0
+		reading = len(d.watchers) > 0
 		d.mu.Unlock()
 	}
 	w, _ := d.Open("n1")
