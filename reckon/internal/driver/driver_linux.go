@@ -64,6 +64,7 @@ func distanceRank(m reckon.Member, nearest string) int {
 	return 1
 }
 
+// drive reads the job, assembles its parts, and executes the runner's commands.
 func drive(in io.Reader, out *lineWriter) error {
 	commands, j, err := readJob(in)
 	if err != nil {
@@ -101,28 +102,16 @@ func readJob(in io.Reader) (commands <-chan string, j Job, err error) {
 }
 
 // serveCommands connects the job's client and executes commands until the input ends or a command fails.
-func serveCommands(commands <-chan string, j Job, p plan.Parts, to reckon.Dial, out *lineWriter) error {
+func serveCommands(commands <-chan string, j Job, p plan.Parts, dial reckon.Dial, out *lineWriter) error {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
-	members := j.Members
-	if p.Options.Pinned() {
-		nearest := j.Setting.Nearest[j.name()]
-		members = slices.DeleteFunc(slices.Clone(members), func(m reckon.Member) bool { return m.Name != nearest })
-	}
-	dial := p.DialLoad()
-	if s := p.Can().StickyDialer; s != nil && p.Options.Sticky() && p.Front() == nil {
-		nearest := j.Setting.Nearest[j.name()]
-		members = slices.Clone(members)
-		slices.SortStableFunc(members, func(a, b reckon.Member) int { return cmp.Compare(distanceRank(a, nearest), distanceRank(b, nearest)) })
-		dial = s.DialSticky
-	}
-	client, err := dial(ctx, members, to)
+	client, members, err := connect(ctx, j, p, dial)
 	if err != nil {
 		return fmt.Errorf("dial %s: %w", p.Words.System, err)
 	}
 	defer client.Close()
 	d := newDriver(p, j, members, client, out)
-	d.dial = to
+	d.dial = dial
 	defer func() {
 		if d.external != nil {
 			d.external.Close()
@@ -137,9 +126,27 @@ func serveCommands(commands <-chan string, j Job, p plan.Parts, to reckon.Dial, 
 	return nil // the runner is gone
 }
 
+// connect returns the job's client, and the members that it uses as --balance says.
+func connect(ctx context.Context, j Job, p plan.Parts, dial reckon.Dial) (reckon.Client, []reckon.Member, error) {
+	members, newClient := slices.Clone(j.Members), p.DialLoad()
+	if p.Options.Pinned() {
+		nearest := j.Setting.Nearest[j.name()]
+		members = slices.DeleteFunc(members, func(m reckon.Member) bool { return m.Name != nearest })
+	}
+	if s := p.Can().StickyDialer; s != nil && p.Options.Sticky() && p.Front() == nil {
+		nearest := j.Setting.Nearest[j.name()]
+		slices.SortStableFunc(members, func(a, b reckon.Member) int {
+			return cmp.Compare(distanceRank(a, nearest), distanceRank(b, nearest))
+		})
+		newClient = s.DialSticky
+	}
+	client, err := newClient(ctx, members, dial)
+	return client, members, err
+}
+
 // execute runs one command. The load and the serving probes continue in the background.
 func (d *driver) execute(ctx context.Context, command string) (err error) {
-	switch word, arg, _ := strings.Cut(command, " "); word {
+	switch name, arg, _ := strings.Cut(command, " "); name {
 	case "preload":
 		if err := d.preload(ctx); err != nil {
 			return err
@@ -182,6 +189,7 @@ func newDriver(p plan.Parts, j Job, members []reckon.Member, client reckon.Clien
 	return d
 }
 
+// A driver is the state of one client host's load driver.
 type driver struct {
 	parts   plan.Parts
 	job     Job
@@ -208,15 +216,17 @@ func (d *driver) preload(ctx context.Context) error {
 	for _, w := range d.parts.Preloaders() {
 		var missing map[string]bool // nil: all of them
 		for attempt := range reckon.PreloadAttempts {
-			next, err := d.preloadOnce(ctx, w.Value.Preload(d.job.Setting, d.job.Client, attempt), missing)
-			if missing = next; len(missing) == 0 {
+			var err error
+			missing, err = d.preloadOnce(ctx, w.Value.Preload(d.job.Setting, d.job.Client, attempt), missing)
+			if len(missing) == 0 {
 				break
 			}
-			if attempt < reckon.PreloadAttempts-1 {
-				_ = clock.WaitUntil(ctx, d.clock, d.clock.Now()+min(preloadPause<<attempt, maxPreloadPause)) // ctx ends the next attempt
-			} else {
-				return fmt.Errorf("preload from %s: %d keys were not acknowledged in %d attempts: %w", d.job.name(), len(missing), reckon.PreloadAttempts, err)
+			if attempt == reckon.PreloadAttempts-1 {
+				return fmt.Errorf("preload from %s: %d keys were not acknowledged in %d attempts: %w",
+					d.job.name(), len(missing), reckon.PreloadAttempts, err)
 			}
+			pause := min(preloadPause<<attempt, maxPreloadPause)
+			_ = clock.WaitUntil(ctx, d.clock, d.clock.Now()+pause) // if ctx has ended, the next attempt fails
 		}
 	}
 	return d.out.flush()
@@ -232,56 +242,61 @@ const (
 // saturate slow links, delay heartbeats and unseat the leader.
 const preloadBytes = 256 << 10
 
-func (d *driver) preloadOnce(ctx context.Context, ops iter.Seq[reckon.Op], only map[string]bool) (missing map[string]bool, last error) {
+// preloadOnce writes the operations whose keys are in only, or all if only is nil. It returns the keys that were not
+// acknowledged, and the last error.
+func (d *driver) preloadOnce(
+	ctx context.Context, ops iter.Seq[reckon.Op], only map[string]bool,
+) (missing map[string]bool, lastErr error) {
 	var (
 		g  errgroup.Group
 		mu sync.Mutex
 	)
 	missing = map[string]bool{}
 	g.SetLimit(plan.AtOnce)
-	underWay := semaphore.NewWeighted(preloadBytes)
+	inFlight := semaphore.NewWeighted(preloadBytes)
 	for op := range ops {
 		if only != nil && !only[op.Key] {
 			continue
 		}
 		size := int64(min(len(op.Value), preloadBytes))
-		if err := underWay.Acquire(ctx, size); err != nil { // nothing more is written
+		if err := inFlight.Acquire(ctx, size); err != nil { // nothing more is written
 			mu.Lock()
-			missing[op.Key], last = true, err
+			missing[op.Key], lastErr = true, err
 			mu.Unlock()
 			continue
 		}
 		g.Go(func() error {
-			defer underWay.Release(size)
-			octx, cancel := context.WithTimeout(ctx, plan.Patience(d.job.Setting.OpTimeout))
+			defer inFlight.Release(size)
+			opCtx, cancel := context.WithTimeout(ctx, plan.Patience(d.job.Setting.OpTimeout))
 			defer cancel()
 			op.Client = d.job.name()
 			op.Due = d.clock.Now()
 			slot, _ := d.processes.Begin(&op, d.clock, d.job.Client, len(d.job.Setting.Clients))
-			done := d.client.Do(octx, op)
+			done := d.client.Do(opCtx, op)
 			d.processes.End(slot, done, d.clock, d.out.op)
 			if done.Outcome != history.OK {
 				mu.Lock()
 				defer mu.Unlock()
-				missing[op.Key], last = true, fmt.Errorf("%s", done.Error)
+				missing[op.Key], lastErr = true, fmt.Errorf("%s", done.Error)
 			}
 			return nil
 		})
 	}
-	_ = g.Wait() // no part of it returns an error
-	return missing, last
+	_ = g.Wait() // the goroutines return no errors
+	return missing, lastErr
 }
 
 // load sends the load from start on and then writes its report. If the client ended by itself, the report has an error:
 // the load was not as planned, and its failures say nothing about the store.
 func (d *driver) load(ctx context.Context, start time.Duration) {
 	stopProgress := d.reportEvery(progressEvery)
-	done := d.offer(ctx, start)
+	report := d.offer(ctx, start)
 	stopProgress()
 	if c, durable := d.client.(reckon.DurableClient); durable && d.external == nil && c.Ended() {
-		done.Error = cmp.Or(c.Do(ctx, reckon.Op{Kind: history.Read}).Error, "the client ended") // which says why
+		// A request to a client that has ended fails with the reason.
+		report.Error = cmp.Or(c.Do(ctx, reckon.Op{Kind: history.Read}).Error, "the client ended")
 	}
-	done.write(d.out)
+	report.write(d.out)
 }
 
 // offer sends the load through reckon's own client or through the external program.
@@ -291,8 +306,8 @@ func (d *driver) offer(ctx context.Context, start time.Duration) Report {
 	}
 	g := load.NewGenerator(load.Config{
 		Name: d.job.name(), Client: d.client, Clock: d.clock, Wait: clock.Waiter(d.clock), Record: d.record,
-		Timeout: d.job.Setting.OpTimeout, InFlight: plan.MaxInFlight, Index: d.job.Client, Clients: len(d.job.Setting.Clients),
-		Processes: &d.processes,
+		Timeout: d.job.Setting.OpTimeout, InFlight: plan.MaxInFlight,
+		Index: d.job.Client, Clients: len(d.job.Setting.Clients), Processes: &d.processes,
 	})
 	ops, end := load.Merge(d.parts.Streams(d.job.Setting, d.job.Client)), start+d.job.Setting.Duration
 	if n := d.job.Setting.Callers(d.job.Client); n > 0 {
@@ -305,7 +320,8 @@ func (d *driver) offer(ctx context.Context, start time.Duration) Report {
 func (d *driver) startExternal(ctx context.Context) (*external.Program, error) {
 	o := d.parts.Options
 	return external.Start(ctx, external.Config{
-		Command: parts.FillClientCmd(o.ClientCmd, d.targets(), d.job.Client), Env: reckon.ToolsOf(d.parts.System, d.members).Env, Ready: o.ClientReady, Log: os.Stderr,
+		Command: parts.FillClientCmd(o.ClientCmd, d.targets(), d.job.Client),
+		Env:     reckon.ToolsOf(d.parts.System, d.members).Env, Ready: o.ClientReady, Log: os.Stderr,
 		Ops:           load.Merge(d.parts.Streams(d.job.Setting, d.job.Client)),
 		Prerequisites: d.prerequisites, Duration: d.job.Setting.Duration,
 		OpTimeout: d.job.Setting.OpTimeout, Members: d.job.Members,

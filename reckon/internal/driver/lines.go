@@ -69,7 +69,8 @@ func (l *lineWriter) fail(err error) {
 	_ = l.flush() // an error means that nobody reads any more
 }
 
-func (l *lineWriter) add(encode func([]byte) []byte, now bool) {
+// add appends the line that encode produces. If flush is true, it starts a write without waiting for it.
+func (l *lineWriter) add(encode func([]byte) []byte, flush bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for len(l.buf) >= maxBufferedBytes && l.err == nil {
@@ -78,7 +79,7 @@ func (l *lineWriter) add(encode func([]byte) []byte, now bool) {
 	before := len(l.buf)
 	l.buf = append(encode(l.buf), '\n')
 	l.added += int64(len(l.buf) - before)
-	if now || len(l.buf) >= flushThreshold {
+	if flush || len(l.buf) >= flushThreshold {
 		l.wanted = l.added
 		l.cond.Broadcast()
 	}
@@ -97,7 +98,7 @@ func (l *lineWriter) flush() error {
 	return l.err
 }
 
-// run writes for as long as the process lives.
+// run writes the buffer whenever a write is due, until one fails.
 func (l *lineWriter) run() {
 	var spare []byte
 	l.mu.Lock()

@@ -41,16 +41,17 @@ func (d *driver) countProgress(outcome history.Outcome, latency time.Duration) {
 
 // reportEvery reports the progress until stop is called, which returns when the last report has
 // been written.
-func (d *driver) reportEvery(every time.Duration) (stop func()) {
+func (d *driver) reportEvery(interval time.Duration) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		clock.Every(ctx, every, d.reportProgress)
+		clock.Every(ctx, interval, d.reportProgress)
 	}()
 	return func() { cancel(); <-done }
 }
 
+// reportProgress sends the progress since the last report to the runner, and resets it.
 func (d *driver) reportProgress() {
 	d.mu.Lock()
 	p := d.progress

@@ -30,14 +30,15 @@ func (d *driver) startWatches(ctx context.Context, start time.Duration) {
 			})
 		})
 	}
-	prober := d.stopObservers
+	stopProber := d.stopObservers
 	d.stopObservers = func() {
-		prober()
+		stopProber()
 		cancel()
 		streams.Wait()
 	}
 }
 
+// recordNotice sends a notice of a watch stream to the runner.
 func (d *driver) recordNotice(n history.Notice) {
 	b, _ := json.Marshal(n) // strings and numbers always marshal
 	d.out.add(func(line []byte) []byte { return append(append(line, NoticeMark...), b...) }, false)
