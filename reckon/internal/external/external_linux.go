@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"iter"
+	"math"
 	"os"
 	"os/exec"
 	"slices"
@@ -76,7 +77,9 @@ func Start(ctx context.Context, c Config) (*Program, error) {
 
 // start starts the program, and reads what it prints.
 func start(c Config) (*Program, error) {
-	p := &Program{Config: c, log: lastwords.New(c.Log), output: make(chan result, 1024), schedule: schedule(c.Ops, c.Duration)}
+	p := &Program{
+		Config: c, log: lastwords.New(c.Log), output: make(chan result, 1024), schedule: schedule(c.Ops, c.Duration),
+	}
 	p.cmd = exec.Command("/bin/sh", "-c", c.Command)
 	p.cmd.Stderr = p.log
 	p.cmd.Env = append(os.Environ(), c.Env...)
@@ -114,19 +117,16 @@ func (p *Program) listen(out io.Reader) {
 
 // handOver gives the program its operations and waits until it has them and is ready.
 func (p *Program) handOver(ctx context.Context) error {
-	given := make(chan struct{})
+	sent := make(chan struct{})
 	go func() {
-		defer close(given)
+		defer close(sent)
 		p.sendSchedule()
 	}()
-	ready, waiting := false, given
-	for {
-		if ready && waiting == nil {
-			return nil
-		}
+	ready, sending := false, sent
+	for !ready || sending != nil {
 		select {
-		case <-waiting:
-			waiting = nil
+		case <-sending:
+			sending = nil
 		case m, ok := <-p.output:
 			switch {
 			case !ok:
@@ -138,11 +138,13 @@ func (p *Program) handOver(ctx context.Context) error {
 			}
 		case <-ctx.Done():
 			if ready {
-				return p.wrapError(fmt.Errorf("it said that it is ready, and has not read its operations within %v", p.Ready))
+				return p.wrapError(fmt.Errorf("it said that it is ready, and has not read its operations within %v",
+					p.Ready))
 			}
 			return p.wrapError(fmt.Errorf("it did not say that it is ready within %v", p.Ready))
 		}
 	}
+	return nil
 }
 
 // sendSchedule writes all messages that precede the start. It does not report a failed write: the program
@@ -185,30 +187,38 @@ func (p *Program) Close() {
 
 // Offer makes the program send its load from start on, and records the operations with their outcomes. Its results are
 // those of load.Generator.Offer.
-func (p *Program) Offer(ctx context.Context, start time.Duration) (offered int, lag *hdrhistogram.Histogram, err error) {
+func (p *Program) Offer(
+	ctx context.Context, start time.Duration,
+) (offered int, lag *hdrhistogram.Histogram, err error) {
 	defer p.Close()
 	clock.Waiter(p.Clock)(ctx, start)
-	before := wallAtZero(p.Clock)
+	base := wallAtZero(p.Clock)
 	go func() { _ = writeFrame(p.in, message{Kind: "start"}) }() // a failure shows in the program's output
 	results, err := p.collect(ctx, start)
-	if moved := time.Duration(wallAtZero(p.Clock) - before); err == nil && moved.Abs() > clockTolerance {
-		err = fmt.Errorf("the wall clock, by which the client program counts, moved by %v during the load", moved)
+	if drift := time.Duration(wallAtZero(p.Clock) - base); err == nil && drift.Abs() > clockTolerance {
+		err = fmt.Errorf("the wall clock, by which the client program counts, moved by %v during the load", drift)
 	}
 	if err == nil {
-		if ctx.Err() == nil {
-			err = match(p.schedule, results)
-		} else {
-			results, err = matchPartial(p.schedule, results)
-		}
-		if err != nil {
-			err = p.wrapError(err)
-		}
+		results, err = p.matchResults(results, ctx.Err() != nil)
 	}
 	ops := p.dueOps(start)
 	if err == nil {
-		err = p.applyResults(ops, results, before)
+		err = p.applyResults(ops, results, base)
 	}
 	return len(ops), p.record(ops), err
+}
+
+// matchResults returns the results in the order of the schedule. Some may be missing only if the load was interrupted.
+func (p *Program) matchResults(results []result, interrupted bool) (matched []result, err error) {
+	if interrupted {
+		matched, err = matchPartial(p.schedule, results)
+	} else {
+		matched, err = results, match(p.schedule, results)
+	}
+	if err != nil {
+		return nil, p.wrapError(err)
+	}
+	return matched, nil
 }
 
 // applyResults sets the operations' outcomes and times from their results, of which some may be missing.
@@ -221,7 +231,8 @@ func (p *Program) applyResults(ops []reckon.Op, results []result, base int64) er
 			continue
 		}
 		if ahead := results[i].clockLead(); ahead > clockTolerance {
-			return p.wrapError(fmt.Errorf("its clock is ahead: it gave the result of %s %v before it had it by its own time", ops[i], ahead.Round(time.Millisecond)))
+			return p.wrapError(fmt.Errorf("its clock is ahead: "+
+				"it gave the result of %s %v before it had it by its own time", ops[i], ahead.Round(time.Millisecond)))
 		}
 		results[i].applyTo(&ops[i], base, p.Members)
 		if ops[i].Call < ops[i].Due-clockTolerance {
@@ -233,8 +244,8 @@ func (p *Program) applyResults(ops []reckon.Op, results []result, base int64) er
 
 // collect returns the program's results once it has finished, or when ctx ends.
 func (p *Program) collect(ctx context.Context, start time.Duration) (results []result, err error) {
-	patience := p.OpTimeout + 2*load.Grace
-	limit := time.NewTimer(start - p.Clock.Now() + p.Duration + patience)
+	grace := p.OpTimeout + 2*load.Grace
+	limit := time.NewTimer(start - p.Clock.Now() + p.Duration + grace)
 	defer limit.Stop()
 	for {
 		select {
@@ -250,7 +261,7 @@ func (p *Program) collect(ctx context.Context, start time.Duration) (results []r
 			results = append(results, m)
 			p.reportProgress(m)
 		case <-limit.C:
-			return results, p.wrapError(fmt.Errorf("it did not finish within %v of the end of the load", patience))
+			return results, p.wrapError(fmt.Errorf("it did not finish within %v of the end of the load", grace))
 		case <-ctx.Done():
 			for len(p.output) > 0 { // what had arrived
 				if m, ok := <-p.output; ok && m.Kind == "result" {
@@ -307,7 +318,7 @@ func (p *Program) record(ops []reckon.Op) *hdrhistogram.Histogram {
 // zero. It takes the fastest of several readings.
 func wallAtZero(c clock.Clock) int64 {
 	var base int64
-	best := time.Duration(1<<63 - 1)
+	best := time.Duration(math.MaxInt64)
 	for range 20 {
 		before := c.Now()
 		wall := time.Now().UnixNano()

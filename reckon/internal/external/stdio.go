@@ -80,6 +80,11 @@ type result struct {
 // isPresent reports whether r is a real result, not the zero value that marks a missing one.
 func (r result) isPresent() bool { return r.Returned != nil }
 
+// contradicts reports whether the result is of another kind than op, or names another key.
+func (r result) contradicts(op reckon.Op) bool {
+	return r.OpKind != op.Kind.String() || (r.Other.Key != nil && *r.Other.Key != op.Key)
+}
+
 // clockLead returns a lower bound on how far the program's clock is ahead.
 func (r result) clockLead() time.Duration {
 	return time.Duration((*r.Returned - float64(r.arrived.UnixNano())/1e9) * float64(time.Second))
@@ -126,16 +131,16 @@ func readFrame(r io.Reader) (m result, err error) {
 }
 
 // validate returns an error if a result lacks a field that it needs, or contradicts itself.
-func (m result) validate(body []byte) error {
-	if m.Kind != "result" {
+func (r result) validate(body []byte) error {
+	if r.Kind != "result" {
 		return nil
 	}
 	switch {
-	case m.Submitted == nil || m.Returned == nil || m.Other.Expected == nil:
+	case r.Submitted == nil || r.Returned == nil || r.Other.Expected == nil:
 		return fmt.Errorf("a result of it lacks t_submitted, t_result or other.expected_start: %.200q", body)
-	case m.OpKind != history.Read.String() && m.OpKind != history.Write.String():
-		return fmt.Errorf("a result of it has op_kind %q, not read or write", m.OpKind)
-	case *m.Returned < *m.Submitted:
+	case r.OpKind != history.Read.String() && r.OpKind != history.Write.String():
+		return fmt.Errorf("a result of it has op_kind %q, not read or write", r.OpKind)
+	case *r.Returned < *r.Submitted:
 		return fmt.Errorf("a result of it came before it was submitted: %.200q", body)
 	}
 	return nil
@@ -167,23 +172,26 @@ func match(schedule []reckon.Op, results []result) error {
 		return fmt.Errorf("it gave %d results for %d operations", len(results), len(schedule))
 	}
 	slices.SortStableFunc(results, func(a, b result) int { return cmp.Compare(*a.Other.Expected, *b.Other.Expected) })
-	least, most := math.Inf(1), math.Inf(-1)
+	minBase, maxBase := math.Inf(1), math.Inf(-1)
 	for i, r := range results {
 		op := schedule[i]
 		if i > 0 && *r.Other.Expected == *results[i-1].Other.Expected {
-			return fmt.Errorf("two of its results have the same expected_start, %f: their operations cannot be identified", *r.Other.Expected)
+			return fmt.Errorf("two of its results have the same expected_start, %f: "+
+				"their operations cannot be identified", *r.Other.Expected)
 		}
-		if r.OpKind != op.Kind.String() || (r.Other.Key != nil && *r.Other.Key != op.Key) {
-			return fmt.Errorf("its result number %d by expected_start is a %s, and the schedule has %s there", i+1, r.OpKind, op)
+		if r.contradicts(op) {
+			return fmt.Errorf("its result number %d by expected_start is a %s, and the schedule has %s there",
+				i+1, r.OpKind, op)
 		}
 		if *r.Submitted < *r.Other.Expected-clockTolerance.Seconds() {
 			return fmt.Errorf("it submitted %s before it was due", op)
 		}
 		base := *r.Other.Expected - op.Due.Seconds()
-		least, most = min(least, base), max(most, base)
+		minBase, maxBase = min(minBase, base), max(maxBase, base)
 	}
-	if most-least > clockTolerance.Seconds() {
-		return fmt.Errorf("its expected_start does not follow the schedule: it is off by up to %.0f ms", 1e3*(most-least))
+	if maxBase-minBase > clockTolerance.Seconds() {
+		return fmt.Errorf("its expected_start does not follow the schedule: it is off by up to %.0f ms",
+			1e3*(maxBase-minBase))
 	}
 	return nil
 }
@@ -193,40 +201,42 @@ func match(schedule []reckon.Op, results []result) error {
 // due time, and must be four times as near to its operation as to the neighbouring ones. It returns an error if more
 // than 1% of the results are ambiguous, or if a result contradicts its operation.
 func matchPartial(schedule []reckon.Op, results []result) ([]result, error) {
-	found := make([]result, len(schedule))
+	matched := make([]result, len(schedule))
 	if len(results) == 0 || len(schedule) == 0 {
-		return found, nil
+		return matched, nil
 	}
 	slices.SortStableFunc(results, func(a, b result) int { return cmp.Compare(*a.Other.Expected, *b.Other.Expected) })
 	base := *results[0].Other.Expected - schedule[0].Due.Seconds()
-	away := func(i int, r *result) float64 {
+	distance := func(i int, r *result) float64 {
 		if i < 0 || i >= len(schedule) {
 			return math.Inf(1)
 		}
 		return math.Abs(*r.Other.Expected - base - schedule[i].Due.Seconds())
 	}
-	unclear, i := 0, 0
+	ambiguous, i := 0, 0
 	for k := range results {
 		r := &results[k]
-		for away(i+1, r) <= away(i, r) {
+		for distance(i+1, r) <= distance(i, r) {
 			i++
 		}
-		off := away(i, r)
+		off := distance(i, r)
 		switch op := schedule[i]; {
 		case off > clockTolerance.Seconds():
 			return nil, fmt.Errorf("its expected_start does not follow the schedule: it is off by %.0f ms", 1e3*off)
-		case found[i].isPresent() || 4*off > min(away(i-1, r), away(i+1, r)):
-			unclear++
-		case r.OpKind != op.Kind.String() || (r.Other.Key != nil && *r.Other.Key != op.Key):
-			return nil, fmt.Errorf("its result for %v into the load is a %s, and the schedule has %s there", op.Due, r.OpKind, op)
+		case matched[i].isPresent() || 4*off > min(distance(i-1, r), distance(i+1, r)):
+			ambiguous++
+		case r.contradicts(op):
+			return nil, fmt.Errorf("its result for %v into the load is a %s, and the schedule has %s there",
+				op.Due, r.OpKind, op)
 		default:
-			found[i] = *r
+			matched[i] = *r
 		}
 	}
-	if unclear > len(results)/100 {
-		return nil, fmt.Errorf("the load was cut short, and %d of its %d results cannot be told apart by their expected_start", unclear, len(results))
+	if ambiguous > len(results)/100 {
+		return nil, fmt.Errorf("the load was cut short, "+
+			"and %d of its %d results cannot be told apart by their expected_start", ambiguous, len(results))
 	}
-	return found, nil
+	return matched, nil
 }
 
 // floatTimeError is the rounding error of a Unix time as a 64-bit float. The interval of an operation is
@@ -237,8 +247,8 @@ const floatTimeError = 500 * time.Nanosecond
 // zero of the run's clock, in nanoseconds.
 func (r result) applyTo(op *reckon.Op, base int64, members []reckon.Member) {
 	instant := func(unix float64) time.Duration {
-		whole, part := math.Modf(unix)
-		return time.Duration(int64(whole)*int64(time.Second) + int64(part*float64(time.Second)) - base)
+		seconds, fraction := math.Modf(unix)
+		return time.Duration(int64(seconds)*int64(time.Second) + int64(fraction*float64(time.Second)) - base)
 	}
 	op.Call, op.Return = instant(*r.Submitted)-floatTimeError, instant(*r.Returned)+floatTimeError
 	op.Member, op.Error = memberAt(r.Other.Target, members), ""
