@@ -39,6 +39,7 @@ func Read(ctx context.Context, c Config) error {
 	return g.Wait()
 }
 
+// readMember reads every key through a client that uses only m.
 func (c Config) readMember(ctx context.Context, m reckon.Member) error {
 	client, err := c.Plan.DialLoad()(ctx, []reckon.Member{m}, c.Dial(m.Name))
 	if err != nil {
