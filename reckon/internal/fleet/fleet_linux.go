@@ -122,7 +122,9 @@ func (f *Fleet) Await(ctx context.Context) error {
 		if err := d.expect(ctx, "done"); err != nil {
 			return err
 		}
-		f.Sink.Event(history.NewDriver(d.client, d.done.Offered, history.Late{P50: d.done.LagP50, P99: d.done.LagP99, Max: d.done.LagMax}))
+		f.Sink.Event(history.NewDriver(d.client, d.done.Offered, history.Late{
+			P50: d.done.LagP50, P99: d.done.LagP99, Max: d.done.LagMax,
+		}))
 		if d.done.Error != "" {
 			return fmt.Errorf("load driver on %s: %s", d.client, d.done.Error)
 		}
@@ -151,13 +153,13 @@ func (f *Fleet) Settle(ctx context.Context, died func(error)) error {
 // Rest tells the drivers to stop probing, and returns when all their requests have been recorded.
 func (f *Fleet) Rest(ctx context.Context) error { return f.commandAll(ctx, "rest", "rested") }
 
-// commandAll sends the command do to all drivers and waits until each has replied with done.
-func (f *Fleet) commandAll(ctx context.Context, do, done string) error {
+// commandAll sends the command to all drivers and waits until each has sent the reply.
+func (f *Fleet) commandAll(ctx context.Context, command, reply string) error {
 	return f.forEachDriver(func(d *driverConn) error {
-		if err := d.send(do); err != nil {
+		if err := d.send(command); err != nil {
 			return err
 		}
-		return d.expect(ctx, done)
+		return d.expect(ctx, reply)
 	})
 }
 
@@ -202,7 +204,10 @@ type driverConn struct {
 
 // newDriverConn returns the connection to a driver that has not been started.
 func newDriverConn(client string, sink Sink, log io.WriteCloser) *driverConn {
-	return &driverConn{client: client, sink: sink, controlLines: make(chan string, 16), ended: make(chan struct{}), log: lastwords.New(log), closer: log}
+	return &driverConn{
+		client: client, sink: sink, log: lastwords.New(log), closer: log,
+		controlLines: make(chan string, 16), ended: make(chan struct{}),
+	}
 }
 
 // start starts the driver of the i-th client and gives it its job.
@@ -246,13 +251,16 @@ func (f *Fleet) start(i int, client string) (*driverConn, error) {
 	return d, d.send(string(b))
 }
 
+// maxBatchBytes is the size at which a batch of a driver's output is passed on, even if more is waiting.
+const maxBatchBytes = 1 << 20
+
 // listen splits the driver's output: operations go to the record unchanged, many lines at a time;
 // control lines go to the method that waits for them.
 func (d *driverConn) listen(out io.ReadCloser) {
 	defer close(d.ended)
 	defer close(d.controlLines)
 	defer out.Close()
-	br := bufio.NewReaderSize(out, 1<<20)
+	br := bufio.NewReaderSize(out, maxBatchBytes)
 	var ops, notices []byte
 	for {
 		line, err := br.ReadBytes('\n')
@@ -265,7 +273,8 @@ func (d *driverConn) listen(out io.ReadCloser) {
 		default:
 			ops = append(ops, line...)
 		}
-		if err != nil || control || br.Buffered() == 0 || len(ops)+len(notices) > 1<<20 {
+		batchReady := br.Buffered() == 0 || len(ops)+len(notices) > maxBatchBytes
+		if err != nil || control || batchReady {
 			if len(ops) > 0 {
 				d.sink.Ops(ops)
 			}
@@ -283,6 +292,7 @@ func (d *driverConn) listen(out io.ReadCloser) {
 	}
 }
 
+// handleControlLine passes progress and answers to the sink, and queues any other line for expect.
 func (d *driverConn) handleControlLine(line string) {
 	if rest, ok := strings.CutPrefix(line, "progress "); ok {
 		var p load.Progress
@@ -311,8 +321,8 @@ func (d *driverConn) send(line string) error {
 	return nil
 }
 
-// expect waits for the driver's next control line, which must begin with word.
-func (d *driverConn) expect(ctx context.Context, word string) error {
+// expect waits for the driver's next control line, which must begin with reply.
+func (d *driverConn) expect(ctx context.Context, reply string) error {
 	select {
 	case line, ok := <-d.controlLines:
 		if !ok {
@@ -321,8 +331,8 @@ func (d *driverConn) expect(ctx context.Context, word string) error {
 		if reason, failed := strings.CutPrefix(line, "failed "); failed {
 			return fmt.Errorf("load driver on %s: %s", d.client, reason)
 		}
-		if line != word && !strings.HasPrefix(line, word+" ") {
-			return fmt.Errorf("load driver on %s: said %q, want %q", d.client, line, word)
+		if line != reply && !strings.HasPrefix(line, reply+" ") {
+			return fmt.Errorf("load driver on %s: said %q, want %q", d.client, line, reply)
 		}
 		if rest, ok := strings.CutPrefix(line, "done "); ok {
 			d.done = &driver.Report{}
@@ -330,10 +340,11 @@ func (d *driverConn) expect(ctx context.Context, word string) error {
 		}
 		return nil
 	case <-ctx.Done():
-		return fmt.Errorf("wait for %q from the load driver on %s: %w", word, d.client, ctx.Err())
+		return fmt.Errorf("wait for %q from the load driver on %s: %w", reply, d.client, ctx.Err())
 	}
 }
 
+// exitError returns the error of a driver that ended unexpectedly.
 func (d *driverConn) exitError() error {
 	if d.inProcess {
 		return fmt.Errorf("load driver of %s ended by itself", d.client)
