@@ -92,7 +92,8 @@ func (j *Journal) Progress(p load.Progress) { j.progress.add(p) }
 func (j *Journal) Done() {
 	j.progress.setPhase("done")
 	j.Event(history.NewDone(history.Counts{
-		Ops: int(j.ops.Load()), Changes: int(j.changes.Load()), Passes: int(j.passes.Load()), Notices: int(j.notices.Load()),
+		Ops: int(j.ops.Load()), Changes: int(j.changes.Load()), Passes: int(j.passes.Load()),
+		Notices: int(j.notices.Load()),
 	}))
 }
 

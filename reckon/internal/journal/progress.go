@@ -86,11 +86,11 @@ func (p *progress) applyEvent(e history.Event) {
 		p.note(e.At, "injected %s: %s", e.Subject, e.Detail)
 	case history.Healed:
 		if e.Marked() {
-			but := ""
+			caveat := ""
 			if down := e.StillDown(); len(down) > 0 {
-				but = ", but " + strings.Join(down, ", ") + " still does not answer"
+				caveat = ", but " + strings.Join(down, ", ") + " still does not answer"
 			}
-			p.note(e.At, "marked as over: %s%s", e.Subject, but)
+			p.note(e.At, "marked as over: %s%s", e.Subject, caveat)
 			delete(p.activeFaults, i)
 			return
 		}
@@ -161,7 +161,7 @@ func (p *progress) takeSnapshot(now time.Duration) Progress {
 }
 
 // show calls watch with the progress until ctx ends, and once more then.
-func (p *progress) show(ctx context.Context, run clock.Clock, watch func(Progress)) {
-	clock.Every(ctx, showEvery, func() { watch(p.takeSnapshot(run.Now())) })
-	watch(p.takeSnapshot(run.Now()))
+func (p *progress) show(ctx context.Context, c clock.Clock, watch func(Progress)) {
+	clock.Every(ctx, showEvery, func() { watch(p.takeSnapshot(c.Now())) })
+	watch(p.takeSnapshot(c.Now()))
 }
