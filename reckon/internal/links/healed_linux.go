@@ -16,24 +16,25 @@ import (
 func (v *Verifier) observeHeal(s *Observation) (string, error) {
 	overlay := s.overlay
 	cut, degraded := expect.Verified(overlay)
-	left := slices.Concat(cut, degraded)
-	var said []string
+	remaining := slices.Concat(cut, degraded)
+	var findings []string
 	for range verifyTries {
-		seen, unseen, err := v.probeHealed(left, s)
+		seen, unseen, err := v.probeHealed(remaining, s)
 		if err != nil {
 			return "", err
 		}
 		if seen != "" {
-			said = append(said, seen)
+			findings = append(findings, seen)
 		}
-		if left = unseen; len(left) == 0 {
-			return strings.Join(said, "; "), nil
+		if remaining = unseen; len(remaining) == 0 {
+			return strings.Join(findings, "; "), nil
 		}
 	}
-	if len(said) == 0 {
+	if len(findings) == 0 {
 		return "", errTooSoon
 	}
-	return fmt.Sprintf("%s; %d paths changed again before they could be probed", strings.Join(said, "; "), len(left)), nil
+	return fmt.Sprintf("%s; %d paths changed again before they could be probed",
+		strings.Join(findings, "; "), len(remaining)), nil
 }
 
 // probeHealed probes once, and returns the paths on which the heal is not certain yet.
@@ -44,19 +45,19 @@ func (v *Verifier) probeHealed(paths []link.Path, s *Observation) (seen string, 
 	if err != nil {
 		return "", nil, err
 	}
-	left := slices.DeleteFunc(slices.Clone(paths), func(p link.Path) bool { return m.links[p].Cut })
-	held := len(paths) - len(left)
+	uncut := slices.DeleteFunc(slices.Clone(paths), func(p link.Path) bool { return m.links[p].Cut })
+	stillCut := len(paths) - len(uncut)
 	cut, degraded := expect.Verified(overlay)
-	mine := func(ps []link.Path) []link.Path {
-		return slices.DeleteFunc(ps, func(p link.Path) bool { return !slices.Contains(left, p) })
+	onlyUncut := func(ps []link.Path) []link.Path {
+		return slices.DeleteFunc(ps, func(p link.Path) bool { return !slices.Contains(uncut, p) })
 	}
-	orders := v.orders(m, nil, mine(degraded), mine(cut))
-	all, err := v.Prober.Send(v.Life, append(orders, healedMTUOrders(m, overlay, mine(degraded))...), trainGap)
+	orders := v.orders(m, nil, onlyUncut(degraded), onlyUncut(cut))
+	all, err := v.Prober.Send(v.Life, append(orders, healedMTUOrders(m, overlay, onlyUncut(degraded))...), trainGap)
 	if err != nil {
 		return "", nil, err
 	}
 	defer v.Prober.Forget(all)
-	ts, large := all[:len(orders)], all[len(orders):]
+	trains, large := all[:len(orders)], all[len(orders):]
 	if err := v.awaitAccepted(before, all); err != nil {
 		return "", nil, err
 	}
@@ -64,50 +65,53 @@ func (v *Verifier) probeHealed(paths []link.Path, s *Observation) (seen string, 
 	if err != nil {
 		return "", nil, err
 	}
-	met := v.unchangedFor(m, all)
+	unchanged := v.unchangedFor(m, all)
 	s.markProbed()
-	for _, t := range ts {
-		if n := after[t.Path].Cut - before[t.Path].Cut; n > 0 && met[t] && overlay[t.Path].Cut {
+	for _, t := range trains {
+		if n := after[t.Path].Cut - before[t.Path].Cut; n > 0 && unchanged[t] && overlay[t.Path].Cut {
 			return "", nil, fmt.Errorf("%d packets were cut on %s, which is no longer cut", n, t.Path)
 		}
 	}
 	entered := func(t *Train) bool { // the probes entered the link uncut, although it may be cut now
 		x, y := before[t.Path], after[t.Path]
-		return met[t] && y.Cut == x.Cut && y.Packets > x.Packets
+		return unchanged[t] && y.Cut == x.Cut && y.Packets > x.Packets
 	}
-	err = v.Prober.Await(v.Life, all, func(t *Train) time.Duration { return v.trainTimeout(m, t) }, func(t *Train) bool {
-		return t.Whole() || ((overlay[t.Path].Cut || t.Size > 0) && t.Reached())
-	})
+	timeout := func(t *Train) time.Duration { return v.trainTimeout(m, t) }
+	done := func(t *Train) bool {
+		oneSuffices := overlay[t.Path].Cut || t.Size > 0
+		return t.Whole() || (oneSuffices && t.Reached())
+	}
+	err = v.Prober.Await(v.Life, all, timeout, done)
 	if err != nil {
 		return "", nil, err
 	}
-	whole, err := v.checkLargePass(m, large)
+	largeSeen, err := v.checkLargePass(m, large)
 	if err != nil {
 		return "", nil, err
 	}
-	var through, taken []*Train
-	for _, t := range ts {
+	var passed, maybeCut []*Train
+	for _, t := range trains {
 		_, delays := v.Prober.Account(t)
-		switch ok, err := v.isHealed(m, t, overlay[t.Path].Cut, entered(t), met); {
+		switch ok, err := v.isHealed(m, t, overlay[t.Path].Cut, entered(t), unchanged); {
 		case err != nil:
 			return "", nil, err
 		case !ok:
 			unseen = append(unseen, t.Path)
 		case len(delays) > 0 || v.unchangedSince(m, t.Path):
-			through = append(through, t)
+			passed = append(passed, t)
 		default:
-			taken = append(taken, t)
+			maybeCut = append(maybeCut, t)
 		}
 	}
-	return healedText(through, taken, held, whole), unseen, nil
+	return healedText(passed, maybeCut, stillCut, largeSeen), unseen, nil
 }
 
 // isHealed reports whether the train shows that its path is as planned again; false means that this
 // is not certain.
-func (v *Verifier) isHealed(m linkSnapshot, t *Train, wasCut, entered bool, met map[*Train]bool) (bool, error) {
+func (v *Verifier) isHealed(m linkSnapshot, t *Train, wasCut, entered bool, unchanged map[*Train]bool) (bool, error) {
 	sent, delays := v.Prober.Account(t)
 	if !wasCut {
-		_, err := v.matchesPlan(m, []*Train{t}, met)
+		_, err := v.matchesPlan(m, []*Train{t}, unchanged)
 		if errors.Is(err, errTooSoon) {
 			return false, nil
 		}
@@ -122,19 +126,21 @@ func (v *Verifier) isHealed(m linkSnapshot, t *Train, wasCut, entered bool, met 
 	return false, fmt.Errorf("none of %d probes came through %s, which is no longer cut", sent, t.Path)
 }
 
-func healedText(through, taken []*Train, held int, whole string) string {
-	var said []string
-	if whole != "" {
-		said = append(said, whole)
+// healedText describes the observations of probeHealed.
+func healedText(passed, maybeCut []*Train, stillCut int, largeSeen string) string {
+	var findings []string
+	if largeSeen != "" {
+		findings = append(findings, largeSeen)
 	}
-	if len(through) > 0 {
-		said = append(said, "probes pass "+pathList(through))
+	if len(passed) > 0 {
+		findings = append(findings, "probes pass "+pathList(passed))
 	}
-	if len(taken) > 0 {
-		said = append(said, "probes were sent on "+pathList(taken)+", and may have been taken by a later cut")
+	if len(maybeCut) > 0 {
+		findings = append(findings,
+			"probes were sent on "+pathList(maybeCut)+", and may have been taken by a later cut")
 	}
-	if held > 0 {
-		said = append(said, fmt.Sprintf("%d paths are still cut by another fault", held))
+	if stillCut > 0 {
+		findings = append(findings, fmt.Sprintf("%d paths are still cut by another fault", stillCut))
 	}
-	return strings.Join(said, "; ")
+	return strings.Join(findings, "; ")
 }

@@ -16,10 +16,10 @@ import (
 //
 // The instant is the time of the heal. The links may count other packets as cut, so the heal may happen a few
 // microseconds before a probe reaches the links. Such a probe arrives without having passed the cut.
-func (v *Verifier) checkNoneArrived(ts []*Train, down map[string]bool, until time.Duration) (string, error) {
+func (v *Verifier) checkNoneArrived(trains []*Train, down map[string]bool, until time.Duration) (string, error) {
 	total := 0
 	var cut, refused, late []*Train
-	for _, t := range ts {
+	for _, t := range trains {
 		sent, _ := v.Prober.Account(t)
 		through, after := v.Prober.Arrivals(t, until)
 		if through > 0 {
@@ -39,55 +39,59 @@ func (v *Verifier) checkNoneArrived(ts []*Train, down map[string]bool, until tim
 			refused = append(refused, t)
 		}
 	}
-	var said []string
+	var findings []string
 	if len(late) > 0 {
-		said = append(said, fmt.Sprintf("the links counted %d packets or more as cut on %s, whose probes met the heal", cutProbes, pathList(late)))
+		findings = append(findings, fmt.Sprintf("the links counted %d packets or more as cut on %s, "+
+			"whose probes met the heal", cutProbes, pathList(late)))
 	}
 	if len(cut) > 0 {
-		said = append(said, fmt.Sprintf("%d probes on %s were cut and none arrived", total, pathList(cut)))
+		findings = append(findings, fmt.Sprintf("%d probes on %s were cut and none arrived", total, pathList(cut)))
 	}
 	if len(refused) > 0 {
-		said = append(said, "no probe could even be sent on "+pathList(refused))
+		findings = append(findings, "no probe could even be sent on "+pathList(refused))
 	}
-	return strings.Join(said, "; "), nil
+	return strings.Join(findings, "; "), nil
 }
 
 // matchesPlan returns an error if the trains' measurements contradict the links in m. A train whose link may have
 // changed counts only if all its measurements are as planned, and at least one train must count. If a later cut may
 // have hit a train in flight, only the packets that arrived are judged.
-func (v *Verifier) matchesPlan(m linkSnapshot, ts []*Train, met map[*Train]bool) (string, error) {
-	var judged, taken []*Train
+func (v *Verifier) matchesPlan(m linkSnapshot, trains []*Train, unchanged map[*Train]bool) (string, error) {
+	var matching, maybeCut []*Train
 	lost := 0
-	for _, t := range ts {
+	for _, t := range trains {
 		s := m.links[t.Path]
 		sent, delays := v.Prober.Account(t)
-		cut := v.Net.Links()[t.Path].Cut || (len(delays) < sent && !v.unchangedSince(m, t.Path)) // a later cut may have dropped packets in flight
-		switch why := shapeMismatch(s, sent, delays, v.Slack); {
-		case why != "" && met[t] && (!cut || s.Cut):
-			return "", fmt.Errorf("%s, which is to be %s, %s", t.Path, s, why)
-		case why == "" && (met[t] || len(delays) == sent):
-			judged = append(judged, t)
-		case met[t] && mismatchAllowingLoss(s, sent, delays, v.Slack) == "":
-			taken, lost = append(taken, t), lost+sent-len(delays)
+		// A later cut may have dropped packets in flight.
+		cut := v.Net.Links()[t.Path].Cut || (len(delays) < sent && !v.unchangedSince(m, t.Path))
+		switch mismatch := shapeMismatch(s, sent, delays, v.Slack); {
+		case mismatch != "" && unchanged[t] && (!cut || s.Cut):
+			return "", fmt.Errorf("%s, which is to be %s, %s", t.Path, s, mismatch)
+		case mismatch == "" && (unchanged[t] || len(delays) == sent):
+			matching = append(matching, t)
+		case unchanged[t] && mismatchAllowingLoss(s, sent, delays, v.Slack) == "":
+			maybeCut, lost = append(maybeCut, t), lost+sent-len(delays)
 		}
 	}
-	var said []string
-	if len(judged) > 0 {
-		said = append(said, fmt.Sprintf("probes on %s met %s", pathList(judged), m.links[judged[0].Path]))
+	var findings []string
+	if len(matching) > 0 {
+		findings = append(findings, fmt.Sprintf("probes on %s met %s", pathList(matching), m.links[matching[0].Path]))
 	}
-	if len(taken) > 0 {
-		said = append(said, fmt.Sprintf("probes were sent on %s while it was %s, and %d of them may have been taken by a later cut", pathList(taken), m.links[taken[0].Path], lost))
+	if len(maybeCut) > 0 {
+		findings = append(findings, fmt.Sprintf("probes were sent on %s while it was %s, "+
+			"and %d of them may have been taken by a later cut", pathList(maybeCut), m.links[maybeCut[0].Path], lost))
 	}
-	if len(said) == 0 && len(ts) > 0 {
+	if len(findings) == 0 && len(trains) > 0 {
 		return "", errTooSoon
 	}
-	return strings.Join(said, "; "), nil
+	return strings.Join(findings, "; "), nil
 }
 
 // shapeMismatch describes how a measurement contradicts shape s, or returns "" if it does not. It allows for other
 // traffic on the path.
 func shapeMismatch(s link.Shape, sent int, delays []time.Duration, slack time.Duration) string {
-	if lost := sent - len(delays); s.Rate == 0 && lost > expect.Of(s, sent, slack).Most { // a rate has a queue, which other traffic may have filled
+	// A rate has a queue, which other traffic may have filled.
+	if lost := sent - len(delays); s.Rate == 0 && lost > expect.Of(s, sent, slack).Most {
 		return fmt.Sprintf("lost %d of %d probes", lost, sent)
 	}
 	return mismatchAllowingLoss(s, sent, delays, slack)
@@ -109,9 +113,9 @@ func mismatchAllowingLoss(s link.Shape, sent int, delays []time.Duration, slack 
 }
 
 // checkControlsPass returns an error if no packet of a train arrived on a path that is not cut.
-func (v *Verifier) checkControlsPass(m linkSnapshot, ts []*Train) (string, error) {
+func (v *Verifier) checkControlsPass(m linkSnapshot, trains []*Train) (string, error) {
 	var through []*Train
-	for _, t := range ts {
+	for _, t := range trains {
 		sent, delays := v.Prober.Account(t)
 		if len(delays) > 0 {
 			through = append(through, t)
@@ -126,14 +130,14 @@ func (v *Verifier) checkControlsPass(m linkSnapshot, ts []*Train) (string, error
 }
 
 // pathList names the paths, or the first few and the number of the others.
-func pathList(ts []*Train) string {
+func pathList(trains []*Train) string {
 	const few = 4
 	var names []string
-	for _, t := range ts[:min(few, len(ts))] {
+	for _, t := range trains[:min(few, len(trains))] {
 		names = append(names, t.Path.String())
 	}
 	list := strings.Join(names, " ")
-	if more := len(ts) - few; more > 0 {
+	if more := len(trains) - few; more > 0 {
 		list += fmt.Sprintf(" and %d more", more)
 	}
 	return list

@@ -19,29 +19,31 @@ func oversizeOrders(m linkSnapshot, paths []link.Path) (orders []Order) {
 
 // checkOversizeDropped returns an error if a packet above its path's MTU arrived. Other probes check that small packets
 // arrive.
-func (v *Verifier) checkOversizeDropped(m linkSnapshot, large []*Train, met map[*Train]bool) (string, error) {
-	var gone []*Train
+func (v *Verifier) checkOversizeDropped(m linkSnapshot, large []*Train, unchanged map[*Train]bool) (string, error) {
+	var dropped []*Train
 	for _, t := range large {
-		if !met[t] {
+		if !unchanged[t] {
 			continue
 		}
 		if sent, delays := v.Prober.Account(t); len(delays) > 0 {
-			return "", fmt.Errorf("%d of %d packets of %d bytes came through %s, whose MTU is %d", len(delays), sent, t.Size, t.Path, m.links[t.Path].MTU)
+			return "", fmt.Errorf("%d of %d packets of %d bytes came through %s, whose MTU is %d",
+				len(delays), sent, t.Size, t.Path, m.links[t.Path].MTU)
 		}
-		gone = append(gone, t)
+		dropped = append(dropped, t)
 	}
-	if len(gone) == 0 {
+	if len(dropped) == 0 {
 		return "", nil
 	}
-	return fmt.Sprintf("packets of %d bytes vanished on %s", gone[0].Size, pathList(gone)), nil
+	return fmt.Sprintf("packets of %d bytes vanished on %s", dropped[0].Size, pathList(dropped)), nil
 }
 
 // healedMTUOrders returns orders for packets that were too large for the removed overlay and must now pass.
 func healedMTUOrders(m linkSnapshot, overlay link.Matrix, paths []link.Path) (orders []Order) {
 	for _, p := range paths {
-		size, now := overlay[p].MTU+1, m.links[p]
-		if size > 1 && !now.Cut && (now.MTU == 0 || size <= now.MTU) {
-			orders = append(orders, Order{Path: p, N: probesToPass(now), Size: size})
+		size, shape := overlay[p].MTU+1, m.links[p]
+		fits := shape.MTU == 0 || size <= shape.MTU
+		if overlay[p].MTU > 0 && !shape.Cut && fits {
+			orders = append(orders, Order{Path: p, N: probesToPass(shape), Size: size})
 		}
 	}
 	return orders
@@ -53,7 +55,8 @@ func (v *Verifier) checkLargePass(m linkSnapshot, large []*Train) (string, error
 	for _, t := range large {
 		sent, delays := v.Prober.Account(t)
 		if len(delays) == 0 && v.unchangedSince(m, t.Path) {
-			return "", fmt.Errorf("none of %d packets of %d bytes came through %s, which lets them pass again", sent, t.Size, t.Path)
+			return "", fmt.Errorf("none of %d packets of %d bytes came through %s, which lets them pass again",
+				sent, t.Size, t.Path)
 		}
 		if len(delays) > 0 {
 			through = append(through, t)

@@ -55,19 +55,21 @@ type Links struct{ Config }
 func New(c Config) *Links { return &Links{c} }
 
 // Cut cuts the paths for the injection in the given mode, and Matrix shows them as cut in every mode.
-func (l *Links) Cut(ctx context.Context, s Strike, paths []link.Path, mode reckon.CutMode) (func(context.Context) error, error) {
+func (l *Links) Cut(
+	ctx context.Context, s Strike, paths []link.Path, mode reckon.CutMode,
+) (func(context.Context) error, error) {
 	overlay := link.CutPaths(paths...)
 	switch mode {
 	case reckon.Drop:
-		return l.apply(ctx, s, overlay, extraActions{})
+		return l.applyOverlay(ctx, s, overlay, extraActions{})
 	case reckon.Reset:
-		return l.apply(ctx, s, overlay, extraActions{inject: func() (string, error) { return l.reset(overlay) }})
+		return l.applyOverlay(ctx, s, overlay, extraActions{inject: func() (string, error) { return l.reset(overlay) }})
 	case reckon.LinkDown:
 		name, err := l.isolatedHost(overlay)
 		if err != nil {
 			return nil, err
 		}
-		return l.apply(ctx, s, l.isolationOverlay(name), extraActions{
+		return l.applyOverlay(ctx, s, l.isolationOverlay(name), extraActions{
 			inject: func() (string, error) { return l.Downs.Down(l.Hosts[name]) },
 			heal:   func() (string, error) { return l.Downs.Up(l.Hosts[name]) },
 		})
@@ -83,15 +85,17 @@ type extraActions struct {
 
 // Degrade applies the overlay for the injection, and returns what removes it.
 func (l *Links) Degrade(ctx context.Context, s Strike, overlay link.Matrix) (func(context.Context) error, error) {
-	return l.apply(ctx, s, overlay, extraActions{})
+	return l.applyOverlay(ctx, s, overlay, extraActions{})
 }
 
 // Matrix returns what the links do at present.
 func (l *Links) Matrix() link.Matrix { return l.Net.Links() }
 
-// apply applies the overlay and the extra actions, records when they took effect, and returns a function that undoes
-// both. The injection and its heal are verified in the background.
-func (l *Links) apply(ctx context.Context, s Strike, overlay link.Matrix, beyond extraActions) (func(context.Context) error, error) {
+// applyOverlay applies the overlay and the extra actions, records when they took effect, and returns a function that
+// undoes both. The injection and its heal are verified in the background.
+func (l *Links) applyOverlay(
+	ctx context.Context, s Strike, overlay link.Matrix, extra extraActions,
+) (func(context.Context) error, error) {
 	l.Verifier.Ready(ctx, overlay)
 	s.Begin()
 	heal, err := l.Net.Degrade(ctx, overlay)
@@ -100,8 +104,8 @@ func (l *Links) apply(ctx context.Context, s Strike, overlay link.Matrix, beyond
 	}
 	l.Packets.Degraded(l.Net) // before connections are reset, whose last packets are lost too
 	seen := ""
-	if beyond.inject != nil {
-		if seen, err = beyond.inject(); err != nil {
+	if extra.inject != nil {
+		if seen, err = extra.inject(); err != nil {
 			undo := func() error { return heal(context.WithoutCancel(ctx)) }
 			return nil, errors.Join(err, l.Packets.Healed(l.Net, overlay, undo))
 		}
@@ -113,19 +117,21 @@ func (l *Links) apply(ctx context.Context, s Strike, overlay link.Matrix, beyond
 	observation := l.Verifier.Struck(s.Number(), overlay)
 	return s.Enter(strings.ReplaceAll(overlay.String(), "\n", "; "), func(ctx context.Context) error {
 		observation.Close(ctx, l.Clock)
-		return l.heal(ctx, s, overlay, &beyond, heal)
+		return l.heal(ctx, s, overlay, &extra, heal)
 	}), nil
 }
 
 // heal undoes the extra actions, only once, and removes the overlay. It may be called again after a failure.
-func (l *Links) heal(ctx context.Context, s Strike, overlay link.Matrix, beyond *extraActions, remove func(context.Context) error) error {
+func (l *Links) heal(
+	ctx context.Context, s Strike, overlay link.Matrix, extra *extraActions, remove func(context.Context) error,
+) error {
 	seen := ""
 	err := l.Packets.Healed(l.Net, overlay, func() (err error) {
-		if beyond.heal != nil {
-			if seen, err = beyond.heal(); err != nil {
+		if extra.heal != nil {
+			if seen, err = extra.heal(); err != nil {
 				return err
 			}
-			beyond.heal = nil
+			extra.heal = nil
 		}
 		return remove(ctx)
 	})
@@ -166,7 +172,8 @@ func (l *Links) reset(overlay link.Matrix) (seen string, err error) {
 			var left int
 			for range resetTries {
 				n, err := l.Hosts[name].Reset(peers[name]...)
-				if ends[i] += n; err != nil {
+				ends[i] += n
+				if err != nil {
 					return err
 				}
 				if left, err = l.Hosts[name].Connections(peers[name]...); err != nil || left == 0 {
@@ -190,16 +197,18 @@ func (l *Links) reset(overlay link.Matrix) (seen string, err error) {
 // and no other.
 func (l *Links) isolatedHost(overlay link.Matrix) (string, error) {
 	for _, name := range l.Used {
-		whole := func(other string) bool {
+		connected := func(other string) bool {
 			there := link.Path{From: name, To: other}
-			return other == name || (overlay[there].Cut && overlay[there.Back()].Cut)
+			bothCut := overlay[there].Cut && overlay[there.Back()].Cut
+			return other != name && !bothCut
 		}
-		touches := func(p link.Path) bool { return p.From == name || p.To == name }
-		if !slices.ContainsFunc(l.Used, func(o string) bool { return !whole(o) }) && !slices.ContainsFunc(overlay.Paths(), func(p link.Path) bool { return !touches(p) }) {
+		unrelated := func(p link.Path) bool { return p.From != name && p.To != name }
+		if !slices.ContainsFunc(l.Used, connected) && !slices.ContainsFunc(overlay.Paths(), unrelated) {
 			return name, nil
 		}
 	}
-	return "", fmt.Errorf("cut by %s: a host's only interface carries all its paths: want those of one host, both ways, and no others", reckon.LinkDown)
+	return "", fmt.Errorf("cut by %s: a host's only interface carries all its paths: "+
+		"want those of one host, both ways, and no others", reckon.LinkDown)
 }
 
 // isolationOverlay returns an overlay that cuts every path from and to the host.

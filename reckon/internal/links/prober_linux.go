@@ -62,7 +62,7 @@ func NewProber(c clock.Clock, hosts map[string]*host.Host) *Prober {
 func (p *Prober) Hosts() []string { return slices.SortedFunc(maps.Keys(p.hosts), link.CompareHosts) }
 
 // Sent returns how many probes of the train were sent. It is for the functions that Await calls.
-func (b *Train) Sent() int { return len(b.sent) }
+func (t *Train) Sent() int { return len(t.sent) }
 
 // Close closes the sockets; nothing is sent or received any more.
 func (p *Prober) Close() {
@@ -145,18 +145,21 @@ func packetAge(oob []byte, now time.Time) time.Duration {
 }
 
 // recordArrival records that a packet arrived. It ignores corrupted packets and duplicates.
-func (p *Prober) recordArrival(at string, b []byte, when time.Duration) {
-	if len(b) < expect.Payload || crc32.ChecksumIEEE(b[:8]) != binary.BigEndian.Uint32(b[8:]) {
+func (p *Prober) recordArrival(hostName string, packet []byte, when time.Duration) {
+	if len(packet) < expect.Payload || crc32.ChecksumIEEE(packet[:8]) != binary.BigEndian.Uint32(packet[8:]) {
 		return
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	x, i := p.trains[binary.BigEndian.Uint32(b)], int(binary.BigEndian.Uint32(b[4:]))
-	if x == nil || x.Path.To != at || i >= len(x.sent) || x.arrived[i] {
+	t, i := p.trains[binary.BigEndian.Uint32(packet)], int(binary.BigEndian.Uint32(packet[4:]))
+	if t == nil || t.Path.To != hostName {
 		return
 	}
-	x.arrived[i] = true
-	x.delays, x.arrivalTimes = append(x.delays, when-x.sent[i]), append(x.arrivalTimes, when)
+	if i >= len(t.sent) || t.arrived[i] {
+		return
+	}
+	t.arrived[i] = true
+	t.delays, t.arrivalTimes = append(t.delays, when-t.sent[i]), append(t.arrivalTimes, when)
 }
 
 // An Order is how many probes to send on a path.
@@ -168,24 +171,24 @@ type Order struct {
 
 // Send sends the probes in rounds, one on each path, and returns when all have been sent. The
 // caller must pass the trains to Forget.
-func (p *Prober) Send(ctx context.Context, orders []Order, gap time.Duration) (bs []*Train, err error) {
-	froms := make([]*net.UDPConn, len(orders))
+func (p *Prober) Send(ctx context.Context, orders []Order, gap time.Duration) (trains []*Train, err error) {
+	sockets := make([]*net.UDPConn, len(orders))
 	ids := make([]uint32, len(orders))
 	p.mu.Lock()
 	for i, o := range orders {
 		if _, err = p.socketFor(o.Path.To); err == nil {
-			froms[i], err = p.socketFor(o.Path.From)
+			sockets[i], err = p.socketFor(o.Path.From)
 		}
 		if err != nil {
 			p.mu.Unlock()
-			p.Forget(bs)
+			p.Forget(trains)
 			return nil, err
 		}
-		b := &Train{Path: o.Path, Size: o.Size}
+		t := &Train{Path: o.Path, Size: o.Size}
 		p.last++
 		ids[i] = p.last
-		p.trains[p.last] = b
-		bs = append(bs, b)
+		p.trains[p.last] = t
+		trains = append(trains, t)
 	}
 	p.mu.Unlock()
 	for round := 0; ; round++ {
@@ -195,97 +198,101 @@ func (p *Prober) Send(ctx context.Context, orders []Order, gap time.Duration) (b
 				continue
 			}
 			more = true
-			if err := p.sendOne(froms[i], ids[i], round, bs[i]); err != nil {
-				p.Forget(bs)
+			if err := p.sendOne(sockets[i], ids[i], round, trains[i]); err != nil {
+				p.Forget(trains)
 				return nil, fmt.Errorf("probe %s: %w", o.Path, err)
 			}
 		}
 		if !more {
-			return bs, nil
+			return trains, nil
 		}
 		if err := clock.Rest(ctx, gap); err != nil {
-			p.Forget(bs)
+			p.Forget(trains)
 			return nil, err
 		}
 	}
 }
 
-func (p *Prober) sendOne(from *net.UDPConn, id uint32, number int, b *Train) error {
-	to := netip.AddrPortFrom(p.hosts[b.Path.To].Port().Addr, probePort)
-	x := binary.BigEndian.AppendUint32(make([]byte, 0, expect.Payload), id)
-	x = binary.BigEndian.AppendUint32(x, uint32(number))
-	x = binary.BigEndian.AppendUint32(x, crc32.ChecksumIEEE(x))
-	x = append(x, make([]byte, max(0, b.Size-expect.Bytes))...)
+// sendOne sends one probe, which holds the train's id, its number in the train, and a checksum of both. A send that
+// fails for lack of a route counts as a refusal, not as an error.
+func (p *Prober) sendOne(from *net.UDPConn, id uint32, number int, t *Train) error {
+	to := netip.AddrPortFrom(p.hosts[t.Path.To].Port().Addr, probePort)
+	packet := binary.BigEndian.AppendUint32(make([]byte, 0, expect.Payload), id)
+	packet = binary.BigEndian.AppendUint32(packet, uint32(number))
+	packet = binary.BigEndian.AppendUint32(packet, crc32.ChecksumIEEE(packet))
+	packet = append(packet, make([]byte, max(0, t.Size-expect.Bytes))...)
 	p.mu.Lock()
-	b.sent, b.arrived = append(b.sent, p.Clock.Now()), append(b.arrived, false)
+	t.sent, t.arrived = append(t.sent, p.Clock.Now()), append(t.arrived, false)
 	p.mu.Unlock()
-	_, err := from.WriteToUDPAddrPort(x, to)
+	_, err := from.WriteToUDPAddrPort(packet, to)
 	if errors.Is(err, unix.ENETUNREACH) || errors.Is(err, unix.EHOSTUNREACH) || errors.Is(err, unix.ENETDOWN) {
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		b.refused++
+		t.refused++
 		return nil
 	}
 	return err
 }
 
 // Refusals returns how many of the train's probes the host refused to send.
-func (p *Prober) Refusals(b *Train) int {
+func (p *Prober) Refusals(t *Train) int {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return b.refused
+	return t.refused
 }
 
 // Forget stops waiting for packets that have not arrived.
-func (p *Prober) Forget(bs []*Train) {
+func (p *Prober) Forget(trains []*Train) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for id, b := range p.trains {
-		if slices.Contains(bs, b) {
+	for id, t := range p.trains {
+		if slices.Contains(trains, t) {
 			delete(p.trains, id)
 		}
 	}
 }
 
-// Await waits until ctx ends, or until every train is done or has timed out. patience gives a train's timeout, counted
+// Await waits until ctx ends, or until every train is done or has timed out. timeout gives a train's timeout, counted
 // from its last probe.
-func (p *Prober) Await(ctx context.Context, bs []*Train, patience func(*Train) time.Duration, done func(*Train) bool) error {
-	const look = 2 * time.Millisecond
+func (p *Prober) Await(
+	ctx context.Context, trains []*Train, timeout func(*Train) time.Duration, done func(*Train) bool,
+) error {
+	const pollInterval = 2 * time.Millisecond
 	for {
 		now := p.Clock.Now()
 		p.mu.Lock()
-		waiting := slices.ContainsFunc(bs, func(b *Train) bool {
-			return !done(b) && len(b.sent) > 0 && now < b.sent[len(b.sent)-1]+patience(b)
+		waiting := slices.ContainsFunc(trains, func(t *Train) bool {
+			return !done(t) && len(t.sent) > 0 && now < t.sent[len(t.sent)-1]+timeout(t)
 		})
 		p.mu.Unlock()
 		if !waiting {
 			return nil
 		}
-		if err := clock.Rest(ctx, look); err != nil {
+		if err := clock.Rest(ctx, pollInterval); err != nil {
 			return err
 		}
 	}
 }
 
 // Whole reports whether all probes arrived. It is for the functions that Await calls.
-func (b *Train) Whole() bool { return len(b.delays) == len(b.sent) }
+func (t *Train) Whole() bool { return len(t.delays) == len(t.sent) }
 
 // Reached reports whether any probe arrived. It is for the functions that Await calls.
-func (b *Train) Reached() bool { return len(b.delays) > 0 }
+func (t *Train) Reached() bool { return len(t.delays) > 0 }
 
 // Account returns how many probes of the train were sent, and the delays of those that arrived,
 // sorted.
-func (p *Prober) Account(b *Train) (sent int, delays []time.Duration) {
+func (p *Prober) Account(t *Train) (sent int, delays []time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return len(b.sent), slices.Sorted(slices.Values(b.delays))
+	return len(t.sent), slices.Sorted(slices.Values(t.delays))
 }
 
 // Arrivals returns how many of the train's probes arrived before the instant, and how many later.
-func (p *Prober) Arrivals(b *Train, instant time.Duration) (before, after int) {
+func (p *Prober) Arrivals(t *Train, instant time.Duration) (before, after int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for _, at := range b.arrivalTimes {
+	for _, at := range t.arrivalTimes {
 		if at < instant {
 			before++
 		} else {

@@ -49,45 +49,54 @@ func (v *Verifier) probeOnce(overlay link.Matrix, cut, degraded []link.Path, s *
 		return "", err
 	}
 	defer v.Prober.Forget(all)
-	ts, large := all[:len(orders)], all[len(orders):]
+	trains, large := all[:len(orders)], all[len(orders):]
 	maps.Copy(down, v.Down()) // in case another injection took one down just now
-	cuts, degradedTrains, controls := ts[:len(cut)], ts[len(cut):len(cut)+len(degraded)], ts[len(cut)+len(degraded):]
+	cuts, uncut := trains[:len(cut)], trains[len(cut):]
+	degradedTrains, controls := uncut[:len(degraded)], uncut[len(degraded):]
 	if err := v.awaitCutCounted(before, connectedTrains(cuts, down)); err != nil {
 		return "", err
 	}
 	if err := v.awaitAccepted(before, slices.Concat(degradedTrains, large)); err != nil {
 		return "", err
 	}
-	met := v.unchangedFor(m, all)
-	if len(degradedTrains) == 0 || slices.ContainsFunc(degradedTrains, func(t *Train) bool { return met[t] }) { // otherwise the paths are probed again, and the links must not change until then
+	unchanged := v.unchangedFor(m, all)
+	// If every degraded path has changed, they are probed again, and the links must not change until then.
+	isUnchanged := func(t *Train) bool { return unchanged[t] }
+	if len(degradedTrains) == 0 || slices.ContainsFunc(degradedTrains, isUnchanged) {
 		s.markProbed()
 	}
-	err = v.Prober.Await(v.Life, ts, func(t *Train) time.Duration { return v.trainTimeout(m, t) }, func(t *Train) bool {
-		return (slices.Contains(degradedTrains, t) && (t.Whole() || !met[t])) || (slices.Contains(controls, t) && t.Reached())
-	})
+	timeout := func(t *Train) time.Duration { return v.trainTimeout(m, t) }
+	done := func(t *Train) bool {
+		if slices.Contains(degradedTrains, t) {
+			return t.Whole() || !unchanged[t]
+		}
+		return slices.Contains(controls, t) && t.Reached()
+	}
+	err = v.Prober.Await(v.Life, trains, timeout, done)
 	if err != nil {
 		return "", err
 	}
-	none, err := v.checkNoneArrived(cuts, down, s.validUntil())
+	cutSeen, err := v.checkNoneArrived(cuts, down, s.validUntil())
 	if err != nil {
 		return "", err
 	}
-	worse, err := v.matchesPlan(m, degradedTrains, met)
+	degradedSeen, err := v.matchesPlan(m, degradedTrains, unchanged)
 	if err != nil {
 		return "", err
 	}
-	vanished, err := v.checkOversizeDropped(m, large, met)
+	largeSeen, err := v.checkOversizeDropped(m, large, unchanged)
 	if err != nil {
 		return "", err
 	}
-	pass, err := v.checkControlsPass(m, controls)
-	said := slices.DeleteFunc([]string{none, worse, vanished, pass}, func(s string) bool { return s == "" })
-	return strings.Join(said, "; "), err
+	controlsSeen, err := v.checkControlsPass(m, controls)
+	findings := []string{cutSeen, degradedSeen, largeSeen, controlsSeen}
+	return strings.Join(slices.DeleteFunc(findings, func(s string) bool { return s == "" }), "; "), err
 }
 
 // cutProbes is how many probes are sent on a path that lets none through.
 const cutProbes = 5
 
+// orders returns the probes to send on cut, degraded and neighbouring paths, in that order.
 func (v *Verifier) orders(m linkSnapshot, cut, degraded, neighbours []link.Path) (orders []Order) {
 	for _, p := range cut {
 		orders = append(orders, Order{Path: p, N: cutProbes})
@@ -103,12 +112,12 @@ func (v *Verifier) orders(m linkSnapshot, cut, degraded, neighbours []link.Path)
 
 // unchangedFor reports for each train whether its path is unchanged since m. It is called just after the links have
 // accepted the packets. Later changes do not affect these packets, unless they cut the path.
-func (v *Verifier) unchangedFor(m linkSnapshot, ts []*Train) map[*Train]bool {
-	met := map[*Train]bool{}
-	for _, t := range ts {
-		met[t] = v.unchangedSince(m, t.Path)
+func (v *Verifier) unchangedFor(m linkSnapshot, trains []*Train) map[*Train]bool {
+	unchanged := map[*Train]bool{}
+	for _, t := range trains {
+		unchanged[t] = v.unchangedSince(m, t.Path)
 	}
-	return met
+	return unchanged
 }
 
 // trainTimeout returns how long to wait for a train after its last probe.
@@ -127,11 +136,12 @@ func (v *Verifier) neighbours(overlay link.Matrix, cut []link.Path, links link.M
 		touched[p.From], touched[p.To] = true, true
 	}
 	hosts := v.Prober.Hosts()
-	for _, a := range hosts {
-		for _, t := range hosts {
-			p := link.Path{From: a, To: t}
+	for _, from := range hosts {
+		for _, to := range hosts {
+			p := link.Path{From: from, To: to}
 			passes := !links[p].Cut && expect.IndependentLoss(links[p])
-			if _, struck := overlay[p]; !struck && a != t && (touched[a] || touched[t]) && passes {
+			adjacent := from != to && (touched[from] || touched[to])
+			if _, inOverlay := overlay[p]; !inOverlay && adjacent && passes {
 				ps = append(ps, p)
 			}
 		}
@@ -152,29 +162,30 @@ func probesToPass(s link.Shape) int { return expect.Enough(expect.Survives(s)) }
 
 // connectedTrains returns the trains whose path has both ends up. A kernel fabric drops packets to a host that is down
 // before it counts them, because the link has no carrier.
-func connectedTrains(ts []*Train, down map[string]bool) []*Train {
-	return slices.DeleteFunc(slices.Clone(ts), func(t *Train) bool { return down[t.Path.From] || down[t.Path.To] })
+func connectedTrains(trains []*Train, down map[string]bool) []*Train {
+	return slices.DeleteFunc(slices.Clone(trains), func(t *Train) bool { return down[t.Path.From] || down[t.Path.To] })
 }
 
 // awaitCutCounted waits a bounded time until the fabric has counted all packets of the trains as cut.
-func (v *Verifier) awaitCutCounted(before map[link.Path]link.Counters, ts []*Train) error {
-	t, now, err := v.pollCounters(ts, func(t *Train, now link.Counters) bool {
+func (v *Verifier) awaitCutCounted(before map[link.Path]link.Counters, trains []*Train) error {
+	t, now, err := v.pollCounters(trains, func(t *Train, now link.Counters) bool {
 		return now.Cut >= before[t.Path].Cut+v.packetsSent(t)
 	})
 	if t == nil || err != nil {
 		return err
 	}
-	return fmt.Errorf("the links counted %d packets as cut on %s, where %d probes were sent", now.Cut-before[t.Path].Cut, t.Path, v.packetsSent(t))
+	return fmt.Errorf("the links counted %d packets as cut on %s, where %d probes were sent",
+		now.Cut-before[t.Path].Cut, t.Path, v.packetsSent(t))
 }
 
 // awaitAccepted waits a bounded time until the fabric has accepted as many packets on each path as its trains have.
 // Missing packets are not an error here, because they show when arrivals are counted.
-func (v *Verifier) awaitAccepted(before map[link.Path]link.Counters, ts []*Train) error {
+func (v *Verifier) awaitAccepted(before map[link.Path]link.Counters, trains []*Train) error {
 	sent := map[link.Path]uint64{}
-	for _, t := range ts {
+	for _, t := range trains {
 		sent[t.Path] += v.packetsSent(t)
 	}
-	_, _, err := v.pollCounters(ts, func(t *Train, now link.Counters) bool {
+	_, _, err := v.pollCounters(trains, func(t *Train, now link.Counters) bool {
 		return now.Packets >= before[t.Path].Packets+sent[t.Path]
 	})
 	return err
@@ -188,18 +199,18 @@ func (v *Verifier) packetsSent(t *Train) uint64 {
 
 // pollCounters polls the fabric's counters until they satisfy ok for every train. After a bounded time it
 // returns the first train for which they do not.
-func (v *Verifier) pollCounters(ts []*Train, ok func(*Train, link.Counters) bool) (*Train, link.Counters, error) {
-	for end := time.Now().Add(v.Slack + time.Second); len(ts) > 0; {
+func (v *Verifier) pollCounters(trains []*Train, ok func(*Train, link.Counters) bool) (*Train, link.Counters, error) {
+	for end := time.Now().Add(v.Slack + time.Second); len(trains) > 0; {
 		now, err := v.Fabric.Counters(v.Life)
 		if err != nil {
 			return nil, link.Counters{}, err
 		}
-		i := slices.IndexFunc(ts, func(t *Train) bool { return !ok(t, now[t.Path]) })
+		i := slices.IndexFunc(trains, func(t *Train) bool { return !ok(t, now[t.Path]) })
 		if i < 0 {
 			break
 		}
 		if time.Now().After(end) {
-			return ts[i], now[ts[i].Path], nil
+			return trains[i], now[trains[i].Path], nil
 		}
 		if err := clock.Rest(v.Life, counterInterval); err != nil {
 			return nil, link.Counters{}, err

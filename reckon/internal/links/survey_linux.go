@@ -34,7 +34,10 @@ func Patience(s link.Shape, n int, slack time.Duration) time.Duration {
 // Survey probes the paths between the hosts before anything else uses them. It probes all paths, or a sample drawn with
 // rng, and records each measurement with the range that the path's shape allows. links are the planned shapes. slack is
 // how late a busy machine may deliver a packet.
-func (p *Prober) Survey(ctx context.Context, hosts []string, links link.Matrix, slack time.Duration, rng *rand.Rand, event func(history.Event)) error {
+func (p *Prober) Survey(
+	ctx context.Context, hosts []string, links link.Matrix, slack time.Duration, rng *rand.Rand,
+	event func(history.Event),
+) error {
 	paths := expect.Paths(hosts, expect.MaxProbed, rng)
 	began := p.Clock.Now()
 	sent, err := p.survey(ctx, paths, links, slack, event)
@@ -49,7 +52,9 @@ func (p *Prober) Survey(ctx context.Context, hosts []string, links link.Matrix, 
 
 // survey probes the paths, whose planned shapes are in plan, and records for each the measurement
 // and its allowed range.
-func (p *Prober) survey(ctx context.Context, paths []link.Path, plan link.Matrix, slack time.Duration, event func(history.Event)) (packets int, err error) {
+func (p *Prober) survey(
+	ctx context.Context, paths []link.Path, plan link.Matrix, slack time.Duration, event func(history.Event),
+) (packets int, err error) {
 	var orders []Order
 	for _, path := range paths {
 		n := expect.Probes(plan[path], len(paths))
@@ -62,23 +67,26 @@ func (p *Prober) survey(ctx context.Context, paths []link.Path, plan link.Matrix
 			orders = append(orders, Order{Path: path, N: expect.TooLarge, Size: mtu + 1})
 		}
 	}
-	ts, err := p.Send(ctx, orders, probeGap)
+	trains, err := p.Send(ctx, orders, probeGap)
 	if err != nil {
 		return 0, err
 	}
-	defer p.Forget(ts)
-	err = p.Await(ctx, ts, func(t *Train) time.Duration { return Patience(plan[t.Path], len(t.sent), slack) }, func(t *Train) bool {
+	defer p.Forget(trains)
+	timeout := func(t *Train) time.Duration { return Patience(plan[t.Path], len(t.sent), slack) }
+	done := func(t *Train) bool {
 		return t.Size > 0 || t.Whole() // the large ones were sent before the last of the others
-	})
+	}
+	err = p.Await(ctx, trains, timeout, done)
 	if err != nil {
 		return 0, err
 	}
-	for _, t := range ts[small:] {
+	for _, t := range trains[small:] {
 		if _, delays := p.Account(t); len(delays) > 0 {
-			return 0, fmt.Errorf("%d packets of %d bytes came through %s, whose MTU is %d", len(delays), t.Size, t.Path, plan[t.Path].MTU)
+			return 0, fmt.Errorf("%d packets of %d bytes came through %s, whose MTU is %d",
+				len(delays), t.Size, t.Path, plan[t.Path].MTU)
 		}
 	}
-	for _, t := range ts[:small] {
+	for _, t := range trains[:small] {
 		if n := p.Refusals(t); n > 0 {
 			return 0, fmt.Errorf("%s refused to send %d probes to %s", t.Path.From, n, t.Path.To)
 		}

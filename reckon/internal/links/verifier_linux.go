@@ -151,6 +151,7 @@ func (v *Verifier) Healed(strike int, overlay link.Matrix) {
 	})
 }
 
+// recordResult records whether the injection or its heal was verified, unless the run has ended.
 func (v *Verifier) recordResult(strike int, end history.End, seen string, err error) {
 	switch {
 	case v.Life.Err() != nil: // the run has ended
@@ -161,6 +162,7 @@ func (v *Verifier) recordResult(strike int, end history.End, seen string, err er
 	}
 }
 
+// countChange notes that the overlay's paths have changed, for unchangedSince.
 func (v *Verifier) countChange(overlay link.Matrix) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
