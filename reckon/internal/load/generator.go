@@ -52,7 +52,9 @@ func (n TooMany) Error() string {
 // Offer sends ops as an open-loop load. An operation whose Due is d is sent at start+d, unless that is at or after end.
 // Offer returns when every operation sent has been recorded with its outcome. lag is how late operations were sent, in
 // nanoseconds.
-func (g *Generator) Offer(ctx context.Context, ops iter.Seq[reckon.Op], start, end time.Duration) (offered int, lag *hdrhistogram.Histogram, err error) {
+func (g *Generator) Offer(
+	ctx context.Context, ops iter.Seq[reckon.Op], start, end time.Duration,
+) (offered int, lag *hdrhistogram.Histogram, err error) {
 	lag = NewLag()
 	w := workerPool{do: func(t task) { g.do(ctx, t) }}
 	defer w.close()
@@ -85,7 +87,9 @@ const failurePause = 100 * time.Millisecond
 
 // OfferClosed sends ops as a closed-loop load from start until end. Each caller sends its next operation when its
 // previous one has returned. An operation is due when it is sent, so lag is negligible. The results are as for Offer.
-func (g *Generator) OfferClosed(ctx context.Context, ops iter.Seq[reckon.Op], callers int, start, end time.Duration) (offered int, lag *hdrhistogram.Histogram, err error) {
+func (g *Generator) OfferClosed(
+	ctx context.Context, ops iter.Seq[reckon.Op], callers int, start, end time.Duration,
+) (offered int, lag *hdrhistogram.Histogram, err error) {
 	next, stop := iter.Pull(ops)
 	defer stop()
 	l := &closedLoop{Generator: g, next: next, end: end, lag: NewLag()}

@@ -86,6 +86,7 @@ func (ps *Processes) idle() <-chan struct{} {
 	return quiet
 }
 
+// decrementBusy notes that n operations have ended, and wakes the waiter if none is left. The caller holds mu.
 func (ps *Processes) decrementBusy(n int) {
 	ps.busy -= n
 	if ps.busy == 0 && ps.quiet != nil {
