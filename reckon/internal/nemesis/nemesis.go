@@ -136,38 +136,38 @@ const minNoticeableAttempt = 100 * time.Millisecond
 
 // inject injects the fault, retrying for a bounded time, and returns when it took effect.
 func (n *Nemesis) inject(ctx context.Context, s plan.Strike, due time.Duration) (at time.Duration, ok bool) {
-	last := n.agenda.retryDeadline(s, due)
+	deadline := n.agenda.retryDeadline(s, due)
 	planned := s.From
 	if !s.Once.None() {
 		planned = due // it sees the cluster as it was when its condition held
 	}
-	shown := n.agenda.snapshotFor(planned, due)
-	var tried time.Duration // start of the first attempt that the store may have noticed
+	snapshot := n.agenda.snapshotFor(planned, due)
+	var noticedAt time.Duration // start of the first attempt that the store may have noticed
 	missed := func(why string) {
 		e := history.NewMissed(s.Index, s.Fault, why)
-		if tried > 0 {
+		if noticedAt > 0 {
 			now := n.Clock.Now()
-			e = e.Attempted(now - tried).When(now)
+			e = e.Attempted(now - noticedAt).When(now)
 		}
 		n.Event(e)
 	}
 	for tries := 1; ; tries++ {
-		c := n.Cluster(s.Index, shown)
+		c := n.Cluster(s.Index, snapshot)
 		begun := n.Clock.Now()
-		in, err := s.Inject(ctx, c)
+		injection, err := s.Inject(ctx, c)
 		if err == nil {
-			return n.recordInjected(s, in, firstActionTime(c, begun), tries), true
+			return n.recordInjected(s, injection, firstActionTime(c, begun), tries), true
 		}
-		if now := n.Clock.Now(); tried == 0 && now-firstActionTime(c, now) >= minNoticeableAttempt {
-			tried = firstActionTime(c, now)
+		if now := n.Clock.Now(); noticedAt == 0 && now-firstActionTime(c, now) >= minNoticeableAttempt {
+			noticedAt = firstActionTime(c, now)
 		}
 		if left := n.undoLeftovers(ctx, s.Index); left != "" { // a mistake in the fault, which a retry does not fix
 			missed(fmt.Sprintf("%v, and it left %s", err, left))
 			return 0, false
 		}
-		shown = n.agenda.snapshotAfter(shown, err)
+		snapshot = n.agenda.snapshotAfter(snapshot, err)
 		next := n.agenda.nextTry(n.Clock.Now())
-		if next < last && n.Wait(ctx, next) == nil {
+		if next < deadline && n.Wait(ctx, next) == nil {
 			continue
 		}
 		switch cause := context.Cause(ctx); {
@@ -182,16 +182,17 @@ func (n *Nemesis) inject(ctx context.Context, s plan.Strike, due time.Duration) 
 	}
 }
 
-// firstActionTime returns when the injection first acted on c, or otherwise if c has no such time.
-func firstActionTime(c reckon.Cluster, otherwise time.Duration) time.Duration {
+// firstActionTime returns when the injection first acted on c, or fallback if c has no such time.
+func firstActionTime(c reckon.Cluster, fallback time.Duration) time.Duration {
 	if a, ok := c.(Actor); ok {
 		if at, ok := a.Acted(); ok {
 			return at
 		}
 	}
-	return otherwise
+	return fallback
 }
 
+// timesTried returns the suffix of an error message after n attempts.
 func timesTried(n int) string {
 	if n == 1 {
 		return ""
@@ -207,7 +208,8 @@ func (n *Nemesis) recordInjected(s plan.Strike, in reckon.Injection, begun time.
 	n.active = append(n.active, activeInjection{s, in.Heal})
 	n.mu.Unlock()
 	n.Event(history.NewStruck(history.Injection{
-		Strike: s.Index, Fault: s.Fault, Target: in.Detail, PlannedFrom: s.From, PlannedTo: s.To, Took: at - begun, Tries: tries,
+		Strike: s.Index, Fault: s.Fault, Target: in.Detail, PlannedFrom: s.From, PlannedTo: s.To, Took: at - begun,
+		Tries: tries,
 	}).When(at))
 	return at
 }
@@ -228,9 +230,9 @@ func (n *Nemesis) heal(ctx context.Context, index int) error {
 	if e.Patient {
 		bound = plan.WorkBound
 	}
-	healing, cancel := context.WithTimeout(context.WithoutCancel(ctx), bound) // a heal is never interrupted half-way
+	healCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), bound) // a heal is never interrupted half-way
 	defer cancel()
-	err := e.heal(healing)
+	err := e.heal(healCtx)
 	if left := n.undoLeftovers(ctx, index); left != "" {
 		err = errors.Join(err, errors.New("it left "+left))
 	}
@@ -257,6 +259,7 @@ func (n *Nemesis) Release(ctx context.Context) error {
 	return errors.Join(err, n.healAll(ctx))
 }
 
+// healAll heals the active injections, the latest first.
 func (n *Nemesis) healAll(ctx context.Context) error {
 	n.mu.Lock()
 	left := slices.Clone(n.active)
