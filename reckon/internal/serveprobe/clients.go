@@ -21,7 +21,7 @@ type clientPool struct {
 
 type client struct {
 	reckon.Client
-	users int // requests that use it, guarded by clients.mu
+	users int // requests that use it, guarded by clientPool.mu
 }
 
 // take returns the client that was kept, or a new one.
@@ -29,12 +29,12 @@ func (c *clientPool) take(ctx context.Context) *client {
 	if k := c.reuse(); k != nil {
 		return k
 	}
-	made, err := c.dial(ctx)
+	dialed, err := c.dial(ctx)
 	if err != nil {
-		made = unreachableClient{err}
+		dialed = unreachableClient{err}
 	}
-	k := &client{made, 1}
-	if _, durable := made.(reckon.DurableClient); durable {
+	k := &client{dialed, 1}
+	if _, durable := dialed.(reckon.DurableClient); durable {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		if c.kept == nil {

@@ -43,23 +43,23 @@ type Config struct {
 
 // Responsible returns the members that the client host with that index probes. Each member is probed by one client
 // host: the first whose nearest member it is, or else one assigned round-robin.
-func Responsible(s reckon.Setting, members []reckon.Member, client int) (mine []reckon.Member) {
+func Responsible(s reckon.Setting, members []reckon.Member, client int) (assigned []reckon.Member) {
 	for i, m := range members {
-		by := i % max(len(s.Clients), 1)
+		owner := i % max(len(s.Clients), 1)
 		for k, c := range s.Clients {
 			if s.Nearest[c] == m.Name {
-				by = k
+				owner = k
 				break
 			}
 		}
-		if by == client {
-			mine = append(mine, m)
+		if owner == client {
+			assigned = append(assigned, m)
 		}
 	}
-	return mine
+	return assigned
 }
 
-// A Prober asks the members. It is safe for concurrent use.
+// A Prober probes the members. It is safe for concurrent use.
 type Prober struct {
 	Config
 	processes load.Processes
@@ -83,9 +83,12 @@ type report struct {
 	call time.Duration // call of the newest operation that was answered, reported or not
 }
 
-// New returns a prober that does not ask yet.
+// New returns a prober. It sends nothing until Run is called.
 func New(c Config) *Prober {
-	return &Prober{Config: c, settling: make(chan struct{}), lastLoadOp: map[string]time.Duration{}, reported: map[reportKey]report{}}
+	return &Prober{
+		Config: c, settling: make(chan struct{}),
+		lastLoadOp: map[string]time.Duration{}, reported: map[reportKey]report{},
+	}
 }
 
 // Saw takes a finished load operation. It reports the outcome if it has changed, and otherwise at intervals.
@@ -96,30 +99,31 @@ func (p *Prober) Saw(op reckon.Op) {
 	}
 }
 
+// shouldReport notes the load operation, and reports whether its outcome is to be passed on.
 func (p *Prober) shouldReport(op reckon.Op) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.lastLoadOp[op.Via] = max(p.lastLoadOp[op.Via], op.Return)
-	w, ok := reportKey{op.Via, op.Kind}, op.Outcome == history.OK
-	last, any := p.reported[w]
+	key, ok := reportKey{op.Via, op.Kind}, op.Outcome == history.OK
+	last, known := p.reported[key]
 	if !ok && op.Call < last.call {
 		return false // an operation that was called later has been answered
 	}
 	if ok {
 		last.call = max(last.call, op.Call)
 	}
-	news := !any || ok != last.ok || op.Return-last.at >= reportInterval
-	if news {
+	due := !known || ok != last.ok || op.Return-last.at >= reportInterval
+	if due {
 		last.ok, last.at = ok, op.Return
 	}
-	if any || news {
-		p.reported[w] = last
-	}
-	return news
+	p.reported[key] = last
+	return due
 }
 
 func (p *Prober) reportOutcome(op reckon.Op) {
-	p.Answer(clusterstate.Answer{Node: op.Via, Kind: op.Kind, OK: op.Outcome == history.OK, Call: op.Call, Return: op.Return})
+	p.Answer(clusterstate.Answer{
+		Node: op.Via, Kind: op.Kind, OK: op.Outcome == history.OK, Call: op.Call, Return: op.Return,
+	})
 }
 
 // Settle starts probing every member, even those that load operations go through. Each probe is a read and, if the
@@ -137,11 +141,11 @@ func (p *Prober) Run(ctx context.Context) {
 
 // watch probes one member until ctx ends: while it is idle, and always after Settle.
 func (p *Prober) watch(ctx context.Context, m reckon.Member) {
-	all := &clientPool{dial: func(ctx context.Context) (reckon.Client, error) { return p.Dial(ctx, m) }}
-	defer all.close()
+	pool := &clientPool{dial: func(ctx context.Context) (reckon.Client, error) { return p.Dial(ctx, m) }}
+	defer pool.close()
 	var wg sync.WaitGroup
 	defer wg.Wait()
-	room := make(chan struct{}, maxInFlight)
+	slots := make(chan struct{}, maxInFlight)
 	ticks := time.NewTicker(probeInterval)
 	defer ticks.Stop()
 	settling := p.settling
@@ -158,9 +162,12 @@ func (p *Prober) watch(ctx context.Context, m reckon.Member) {
 			}
 		}
 		select {
-		case room <- struct{}{}:
+		case slots <- struct{}{}:
 			write := settling == nil && !p.Serving.ReadOnly
-			wg.Go(func() { p.probeMember(ctx, m, write, all); <-room })
+			wg.Go(func() {
+				p.probeMember(ctx, m, write, pool)
+				<-slots
+			})
 		default: // maxInFlight probes are already running
 		}
 	}
@@ -170,20 +177,20 @@ func (p *Prober) watch(ctx context.Context, m reckon.Member) {
 func (p *Prober) isIdle(member string) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	last, any := p.lastLoadOp[member]
-	return !any || p.Clock.Now()-last >= p.ElectionTimeout
+	last, ok := p.lastLoadOp[member]
+	return !ok || p.Clock.Now()-last >= p.ElectionTimeout
 }
 
 // probeMember sends the member a read. If that succeeds and write is set, it sends a write too.
-func (p *Prober) probeMember(ctx context.Context, m reckon.Member, write bool, all *clientPool) {
-	client := all.take(ctx)
+func (p *Prober) probeMember(ctx context.Context, m reckon.Member, write bool, pool *clientPool) {
+	client := pool.take(ctx)
 	op := reckon.Op{Kind: history.Read}
 	answered := p.sendOp(ctx, client, m, op)
 	if answered && write {
 		op.Kind, op.Value = history.Write, fmt.Sprintf("%s %d", m.Name, p.Clock.Now())
 		answered = p.sendOp(ctx, client, m, op)
 	}
-	all.release(client, answered)
+	pool.release(client, answered)
 }
 
 // sendOp performs and records the operation, and reports whether it succeeded.
