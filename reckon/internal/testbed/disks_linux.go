@@ -19,19 +19,19 @@ import (
 // Disk creates the disk that the plan gives the member, in directories from scratch. It returns the member's data
 // directory.
 func (t *Testbed) Disk(member string, scratch func(name string) (dir string, err error)) (dir string, err error) {
-	at, err := scratch(member)
+	mountPoint, err := scratch(member)
 	kind := t.Plan.Disk()
 	if err != nil || kind == disk.Dir {
-		return at, err
+		return mountPoint, err
 	}
-	beside, err := scratch(volume.Images)
+	imageDir, err := scratch(volume.Images)
 	if err != nil {
 		return "", err
 	}
-	c := volume.Config{Image: filepath.Join(beside, member+".img"), At: at, Failed: t.Fatal}
+	c := volume.Config{Image: filepath.Join(imageDir, member+".img"), At: mountPoint, Failed: t.Fatal}
 	if kind == disk.Block {
 		if t.Plan.Options.RecordDisks {
-			c.Record = volume.Recording(beside, member)
+			c.Record = volume.Recording(imageDir, member)
 		}
 		c.Seed = seed.Stream(t.Plan.Options.Seed, "disk "+member).Uint64()
 		if c.Device, err = scratch("device-" + member); err != nil {
@@ -54,7 +54,7 @@ func (t *Testbed) Disk(member string, scratch func(name string) (dir string, err
 // Harm injects a node fault into a member: see cluster.Config.
 func (t *Testbed) Harm(
 	member string, pid int, h reckon.Harm, log *lastwords.Log, stop func() error,
-	within func(files []string, goesOn bool) (int, error),
+	setCgroups func(files []string, keepRunning bool) (int, error),
 ) (end func() (string, error), seen string, err error) {
 	switch h.Kind {
 	case reckon.DiskTrouble:
@@ -62,7 +62,7 @@ func (t *Testbed) Harm(
 	case reckon.LogUnread:
 		return log.Neglect(pid)
 	case reckon.Starved:
-		return t.starve(member, pid, h.Only, within)
+		return t.starve(member, pid, h.Only, setCgroups)
 	}
 	return nil, "", errors.New("only simulated nodes can suffer it")
 }
@@ -70,7 +70,7 @@ func (t *Testbed) Harm(
 // starve applies resource limits to the process. With a memory or I/O limit, the process is restarted in its control
 // group, like a container whose limits are lowered.
 func (t *Testbed) starve(
-	member string, pid int, l limits.Limits, within func(files []string, goesOn bool) (int, error),
+	member string, pid int, l limits.Limits, setCgroups func(files []string, keepRunning bool) (int, error),
 ) (end func() (string, error), seen string, err error) {
 	var device unix.Stat_t
 	if l.IO > 0 {
@@ -79,30 +79,31 @@ func (t *Testbed) starve(
 		}
 	}
 	var group *cgroup.Group
-	again := ""
+	prefix := ""
 	if l.Memory == 0 && l.IO == 0 {
 		if group, err = cgroup.Limit(pid, l, device.Dev); err == nil {
-			_, err = within(group.Files(), true)
+			_, err = setCgroups(group.Files(), true)
 		}
 	} else if group, err = cgroup.New(l, device.Dev); err == nil {
-		again = "started again, "
-		if pid, err = within(group.Files(), false); err == nil {
+		prefix = "started again, "
+		if pid, err = setCgroups(group.Files(), false); err == nil {
 			err = group.Has(pid)
 		}
 		if err != nil {
-			_, left := within(nil, true)
-			err = errors.Join(err, left, group.Remove())
+			_, leaveErr := setCgroups(nil, true)
+			err = errors.Join(err, leaveErr, group.Remove())
 		}
 	}
 	if err != nil {
 		return nil, "", err
 	}
 	return func() (string, error) {
-		kept, err := group.Kept()
-		last, left := within(nil, true)
-		if last != 0 && group.Lacks(last) {
-			err = errors.Join(err, fmt.Errorf("process %d of %s ran outside the control group with the limits", last, member))
+		report, err := group.Kept()
+		lastPID, leaveErr := setCgroups(nil, true)
+		if lastPID != 0 && group.Lacks(lastPID) {
+			err = errors.Join(err,
+				fmt.Errorf("process %d of %s ran outside the control group with the limits", lastPID, member))
 		}
-		return kept + ", and its control group is gone", errors.Join(err, left, group.Remove())
-	}, fmt.Sprintf("%sthe kernel lists process %d in a control group with these limits", again, pid), nil
+		return report + ", and its control group is gone", errors.Join(err, leaveErr, group.Remove())
+	}, fmt.Sprintf("%sthe kernel lists process %d in a control group with these limits", prefix, pid), nil
 }

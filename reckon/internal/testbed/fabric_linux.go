@@ -45,29 +45,29 @@ func autoBackend(perfect bool, log io.Writer) string {
 }
 
 // startLinks starts the backend that --links names.
-func startLinks(word string, perfect bool, hub *host.Host, seed uint64, log io.Writer) (Fabric, error) {
-	if word == "auto" {
-		word = autoBackend(perfect, log)
+func startLinks(name string, perfect bool, hub *host.Host, seed uint64, log io.Writer) (Fabric, error) {
+	if name == "auto" {
+		name = autoBackend(perfect, log)
 	}
-	if word == "netem" {
+	if name == "netem" {
 		f, err := netem.Start(hub, seed)
 		if err != nil {
 			return Fabric{}, err
 		}
-		return Fabric{f, word, f.Describe().String()}, nil
+		return Fabric{f, name, f.Describe().String()}, nil
 	}
-	if word == direct.Name {
+	if name == direct.Name {
 		f, err := direct.Start(hub, seed, log)
 		if err != nil {
 			return Fabric{}, err
 		}
-		return Fabric{f, word, fmt.Sprint(f.Describe())}, nil
+		return Fabric{f, name, fmt.Sprint(f.Describe())}, nil
 	}
 	f, err := userspace.Start(hub, seed, log)
 	if err != nil {
 		return Fabric{}, err
 	}
-	return Fabric{f, word, fmt.Sprint(f.Describe())}, nil
+	return Fabric{f, name, fmt.Sprint(f.Describe())}, nil
 }
 
 // lateness returns how late the fabric delivers, and whether it measures that; the kernel's fabric

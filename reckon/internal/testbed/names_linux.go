@@ -36,7 +36,8 @@ func (t *Testbed) NameHosts(dir string) (notes []string, err error) {
 		err := unix.Mount(own, f.path, "", unix.MS_BIND, "")
 		switch {
 		case errors.Is(err, fs.ErrNotExist):
-			notes = append(notes, fmt.Sprintf("this machine has no %s, so names do not resolve as they should; addresses work", f.path))
+			notes = append(notes, fmt.Sprintf("this machine has no %s, so names do not resolve as they should; "+
+				"addresses work", f.path))
 		case err != nil:
 			return nil, fmt.Errorf("name the hosts: mount over %s: %w", f.path, err)
 		}

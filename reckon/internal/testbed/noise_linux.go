@@ -51,13 +51,19 @@ func readNoise() noise {
 	return n
 }
 
-// readStat reads the first line of /proc/stat: cpu user nice system idle iowait irq softirq steal
-// ...
+// Positions of fields in the first line of /proc/stat: "cpu user nice system idle iowait irq softirq steal ...".
+const (
+	idleField   = 4
+	iowaitField = 5
+	stealField  = 8
+)
+
+// readStat adds up the CPU times in the first line of s, the content of /proc/stat.
 func (n *noise) readStat(s string) {
 	line, _, _ := strings.Cut(s, "\n")
 	fields := strings.Fields(line)
 	for i, f := range fields {
-		if i == 0 || i > 8 { // guest time is in user time already
+		if i == 0 || i > stealField { // guest time is in user time already
 			continue
 		}
 		x, err := strconv.ParseFloat(f, 64)
@@ -66,9 +72,9 @@ func (n *noise) readStat(s string) {
 		}
 		n.total += x
 		switch i {
-		case 4, 5:
+		case idleField, iowaitField:
 			n.idle += x
-		case 8:
+		case stealField:
 			n.steal = x
 		}
 	}
@@ -86,6 +92,7 @@ func parseStallTotal(s string) (us float64, ok bool) {
 	return 0, false
 }
 
+// percentagesSince returns the stolen, busy and stalled shares of the time since last, in percent.
 func (n noise) percentagesSince(last noise) map[string]float64 {
 	data := map[string]float64{}
 	if total := n.total - last.total; total > 0 {

@@ -51,15 +51,18 @@ func (t *Testbed) Capture(hostName string, f *os.File, limit int64) (stop func()
 func (t *Testbed) startCapture(sources []capture.Source, limit int64) (*capture.Capture, error) {
 	epoch := time.Now().Add(-t.Clock.Now())
 	c := capture.Config{Limit: limit, Head: capture.Head{
-		Comment: fmt.Sprintf("reckon %s, seed %d. The run's record counts from %s.", t.Plan.Words, t.Plan.Options.Seed, epoch.UTC().Format(time.RFC3339Nano)),
-		System:  "Linux", Application: "reckon", Interface: "eth0", Names: map[netip.Addr]string{},
+		Comment: fmt.Sprintf("reckon %s, seed %d. The run's record counts from %s.",
+			t.Plan.Words, t.Plan.Options.Seed, epoch.UTC().Format(time.RFC3339Nano)),
+		System: "Linux", Application: "reckon", Interface: "eth0", Names: map[netip.Addr]string{},
 	}}
 	for _, h := range t.Plan.Hosts {
 		c.Names[h.Addr] = h.Name
 	}
 	drops := t.Fabric.dropReporter()
-	if c.Drops = drops != nil; !c.Drops {
-		c.Comment += " These links (" + t.Fabric.Name + ") do not report which packets they drop: only those sent into a cut are marked."
+	c.Drops = drops != nil
+	if !c.Drops {
+		c.Comment += " These links (" + t.Fabric.Name + ") do not report which packets they drop: " +
+			"only those sent into a cut are marked."
 	}
 	k, err := capture.Start(t.hub, c, sources)
 	if err != nil {

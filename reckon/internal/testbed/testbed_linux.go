@@ -68,7 +68,8 @@ func (t *Testbed) Build(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	if t.Fabric, err = startLinks(t.Plan.Options.Links, t.Plan.Links.Perfect(), t.hub, t.Plan.Options.Seed, log); err != nil {
+	t.Fabric, err = startLinks(t.Plan.Options.Links, t.Plan.Links.Perfect(), t.hub, t.Plan.Options.Seed, log)
+	if err != nil {
 		return fmt.Errorf("start the links: %w", err)
 	}
 	var seats []host.Seat
