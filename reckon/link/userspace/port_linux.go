@@ -82,8 +82,8 @@ func (s *vswitch) attachPort(hp host.Port) (*port, error) {
 	return p, nil
 }
 
-// apply reshapes the paths, or none at all.
-func (s *vswitch) apply(m link.Matrix) error {
+// reshapePaths gives the paths their new shapes. If it fails, no path has changed.
+func (s *vswitch) reshapePaths(m link.Matrix) error {
 	if err := m.Validate(); err != nil {
 		return err
 	}

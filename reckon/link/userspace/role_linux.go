@@ -88,7 +88,7 @@ func (s *vswitch) answer(q request, a *reply) {
 	case q.Attach != nil:
 		err = s.attach(q.Attach)
 	case q.Apply != nil:
-		err = s.apply(q.Apply)
+		err = s.reshapePaths(q.Apply)
 	case q.Counters:
 		a.Counters = s.counters()
 	case q.Lateness:
