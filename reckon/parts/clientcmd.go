@@ -15,7 +15,8 @@ var placeholder = regexp.MustCompile(`\{[a-z]+\}`)
 func validateClientCmd(cmd string) error {
 	for _, p := range placeholder.FindAllString(cmd, -1) {
 		if p != "{targets}" && p != "{id}" {
-			return fmt.Errorf("--client-cmd: unknown placeholder %s%s; known: {targets}, {id}", p, flags.DidYouMean(p, []string{"{targets}", "{id}"}))
+			return fmt.Errorf("--client-cmd: unknown placeholder %s%s; known: {targets}, {id}",
+				p, flags.DidYouMean(p, []string{"{targets}", "{id}"}))
 		}
 	}
 	return nil

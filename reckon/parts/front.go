@@ -31,11 +31,13 @@ func (p *Parts) setUpFrontend() error {
 		return nil
 	}
 	if len(p.Workloads) > 1 {
-		return errors.New("workload " + p.Words.Workload + ": clients ask servers before the store, or the store itself; use only one of them")
+		return errors.New("workload " + p.Words.Workload + ": clients ask servers before the store, " +
+			"or the store itself; use only one of them")
 	}
 	t := reckon.AbilitiesOf(p.System).Teller
 	if t == nil {
-		return errors.New("workload " + p.Words.Workload + ": its servers keep their objects in etcd; system " + p.Words.System + " is none")
+		return fmt.Errorf("workload %s: its servers keep their objects in etcd; system %s is none",
+			p.Words.Workload, p.Words.System)
 	}
 	t.TellAs(f.Told)
 	for _, s := range []reckon.System{p.System, p.Next} {

@@ -20,8 +20,9 @@ func (p *Parts) Streams(s reckon.Setting, client int) (all []iter.Seq[reckon.Op]
 // workloadsWith returns the workloads that implement the optional interface that ability selects.
 func workloadsWith[T comparable](p *Parts, ability func(reckon.WorkloadAbilities) T) (all []Named[T]) {
 	for _, w := range p.Workloads {
-		if has := ability(reckon.AbilitiesOfWorkload(w.Value)); has != *new(T) {
-			all = append(all, Named[T]{w.Name, has})
+		var none T
+		if impl := ability(reckon.AbilitiesOfWorkload(w.Value)); impl != none {
+			all = append(all, Named[T]{w.Name, impl})
 		}
 	}
 	return all
@@ -40,7 +41,8 @@ func (p *Parts) Launchers() []Named[reckon.Launcher] {
 // Finals yields the reads that go through every member at the end.
 func (p *Parts) Finals(s reckon.Setting) iter.Seq[reckon.Op] {
 	return func(yield func(reckon.Op) bool) {
-		for _, w := range workloadsWith(p, func(a reckon.WorkloadAbilities) reckon.FinalReader { return a.FinalReader }) {
+		readers := workloadsWith(p, func(a reckon.WorkloadAbilities) reckon.FinalReader { return a.FinalReader })
+		for _, w := range readers {
 			for op := range w.Value.Final(s) {
 				if !yield(op) {
 					return
@@ -52,7 +54,8 @@ func (p *Parts) Finals(s reckon.Setting) iter.Seq[reckon.Op] {
 
 // Watches returns the client's watch streams, by the names that they have in the record.
 func (p *Parts) Watches(s reckon.Setting, client int) (all []Named[reckon.Watch]) {
-	for _, w := range workloadsWith(p, func(a reckon.WorkloadAbilities) reckon.WatchStarter { return a.WatchStarter }) {
+	starters := workloadsWith(p, func(a reckon.WorkloadAbilities) reckon.WatchStarter { return a.WatchStarter })
+	for _, w := range starters {
 		for _, watch := range w.Value.Watches(s, client) {
 			all = append(all, Named[reckon.Watch]{fmt.Sprintf("%s/%d", s.Clients[client], len(all)+1), watch})
 		}

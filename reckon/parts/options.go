@@ -60,9 +60,13 @@ func (o *Options) Bind(fs *pflag.FlagSet) {
 	fs.StringVar(&o.ClientCmd, "client-cmd", "",
 		"a program that replaces reckon's client on each client host. It exchanges JSON frames on standard input "+
 			"and output. {targets} and {id} are filled in")
-	flags.SecondsVar(fs, &o.ClientReady, "client-ready", 30*time.Second, "how long the program of --client-cmd may take to read its operations and to report that it is ready")
-	flags.BoolVar(fs, &o.Pcap, "pcap", false, "record every host's packets in pcap/HOST.pcapng, which Wireshark reads; lost ones carry a comment (with netem only those sent into a cut)")
-	flags.ChoiceVar(fs, &o.Disk, "disk", "auto", []string{"auto", string(disk.Dir), string(disk.FS), string(disk.Block)},
+	flags.SecondsVar(fs, &o.ClientReady, "client-ready", 30*time.Second,
+		"how long the program of --client-cmd may take to read its operations and to report that it is ready")
+	flags.BoolVar(fs, &o.Pcap, "pcap", false,
+		"record every host's packets in pcap/HOST.pcapng, which Wireshark reads; "+
+			"lost ones carry a comment (with netem only those sent into a cut)")
+	flags.ChoiceVar(fs, &o.Disk, "disk", "auto",
+		[]string{"auto", string(disk.Dir), string(disk.FS), string(disk.Block)},
 		"where each node keeps its data. dir is a directory, and fs is an ext4 file system that can lose power. "+
 			"block is an emulated device that can also be slow or fail. auto picks the simplest that the faults need")
 	flags.BoolVar(fs, &o.RecordDisks, "record-disks", false,
@@ -72,9 +76,13 @@ func (o *Options) Bind(fs *pflag.FlagSet) {
 			"n2,n3 (default: each fault's own target)")
 	fs.StringVar(&o.Leader, "leader", "",
 		"the node or region that leads when the load begins (default: whoever was elected)")
-	flags.MaybeSecondsVar(fs, &o.FaultAt, "fault-at", "when the faults are injected, from the start of the load (default: each fault's own time)")
+	flags.MaybeSecondsVar(fs, &o.FaultAt, "fault-at",
+		"when the faults are injected, from the start of the load (default: each fault's own time)")
 	flags.MaybeSecondsVar(fs, &o.FaultFor, "fault-for", "how long the faults last (default: each fault's own length)")
-	fs.Var(&o.FaultWhen, "fault-when", "a condition that the faults wait for once they are due: leader-change, 'term > N', 'revision > N', 'ops > N', 'metric NAME > X', 'log ~ \"REGEXP\"' or 'uprobe SYMBOL'")
+	fs.Var(&o.FaultWhen, "fault-when",
+		"a condition that the faults wait for once they are due: "+
+			"leader-change, 'term > N', 'revision > N', 'ops > N', 'metric NAME > X', "+
+			"'log ~ \"REGEXP\"' or 'uprobe SYMBOL'")
 	flags.MaybeSecondsVar(fs, &o.FaultWithin, "fault-within",
 		"how long to wait for --fault-when before the run is inconclusive (default: as long as the load "+
 			"allows)")
@@ -111,7 +119,7 @@ func (o Options) GoodWithin() time.Duration {
 // maxOpTimeout bounds how long a run waits for its last operations.
 const maxOpTimeout = 10 * time.Minute
 
-// Validate refuses options that no run can have.
+// Validate rejects options that are out of range or contradict each other.
 func (o Options) Validate() error {
 	o.Duration -= o.Warmup // the value of --duration
 	switch {
@@ -130,7 +138,8 @@ func (o Options) Validate() error {
 	case o.FaultAt != nil && *o.FaultAt >= o.Duration:
 		return fmt.Errorf("--fault-at %v: outside the run, which lasts %v", *o.FaultAt, o.Duration)
 	case o.FaultFor != nil && (*o.FaultFor == 0 || *o.FaultFor > o.Duration):
-		return fmt.Errorf("--fault-for %v: must be above 0 and at most %v, which the run lasts", *o.FaultFor, o.Duration)
+		return fmt.Errorf("--fault-for %v: must be above 0 and at most %v, which the run lasts",
+			*o.FaultFor, o.Duration)
 	case o.FaultWithin != nil && o.FaultWhen.None():
 		return errors.New("--fault-within: there is no --fault-when to wait for")
 	case o.SLO != nil && (*o.SLO < time.Millisecond || *o.SLO > o.OpTimeout):
@@ -138,20 +147,25 @@ func (o Options) Validate() error {
 	case o.ClientReady < 100*time.Millisecond || o.ClientReady > time.Hour:
 		return fmt.Errorf("--client-ready %v: must be from 100ms to 1h", o.ClientReady)
 	case o.PcapLimit < reckon.LeastPcapLimit:
-		return fmt.Errorf("--pcap-limit %s: must be at least %s", flags.Size(o.PcapLimit), flags.Size(reckon.LeastPcapLimit))
+		return fmt.Errorf("--pcap-limit %s: must be at least %s",
+			flags.Size(o.PcapLimit), flags.Size(reckon.LeastPcapLimit))
 	}
 	return validateClientCmd(o.ClientCmd)
 }
 
 // Defaults returns the options without any flag given.
-func Defaults() (o Options) { o.Bind(pflag.NewFlagSet("run", pflag.ContinueOnError)); return o }
+func Defaults() Options {
+	var o Options
+	o.Bind(pflag.NewFlagSet("run", pflag.ContinueOnError))
+	return o
+}
 
 // OptionFlags returns the flags of every run, with their defaults. Former names of renamed flags are hidden.
 func OptionFlags() *pflag.FlagSet {
 	fs := pflag.NewFlagSet("run", pflag.ContinueOnError)
 	new(Options).Bind(fs)
 	flags.ChoiceVar(fs, new(string), "endpoints", "balanced", balanceModes, "the former name of --balance")
-	_ = fs.MarkHidden("endpoints") // the flag is there
+	_ = fs.MarkHidden("endpoints") // fails only for an undeclared flag
 	return fs
 }
 
@@ -165,7 +179,7 @@ var renamedFlags = map[string]string{"endpoints": "balance"}
 // programs that still read that.
 func Recorded(values Flags) Flags {
 	for old, name := range renamedFlags {
-		if v, there := values[name]; there {
+		if v, ok := values[name]; ok {
 			values = maps.Clone(values)
 			values[old] = v
 		}
@@ -176,7 +190,7 @@ func Recorded(values Flags) Flags {
 // Today converts former flag names to the current ones, in both the values and the list of given flags.
 func Today(values Flags, given []string) (Flags, []string) {
 	for old, name := range renamedFlags {
-		if v, there := values[old]; there {
+		if v, ok := values[old]; ok {
 			values = maps.Clone(values)
 			delete(values, old)
 			if !slices.Equal(values[name], v) { // records have both

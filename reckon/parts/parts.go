@@ -4,10 +4,8 @@ package parts
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"slices"
 	"strings"
@@ -27,7 +25,7 @@ type Words struct {
 	Fault    string `json:"fault"`
 }
 
-// List returns the words in order.
+// List returns the arguments in command-line order.
 func (w Words) List() []string { return []string{w.System, w.Topology, w.Workload, w.Fault} }
 
 func (w Words) String() string { return strings.Join(w.List(), " ") }
@@ -101,6 +99,8 @@ func AssembleAgain(w Words, effective Flags, given []string) (Parts, error) {
 	return assemble(w, effective, given)
 }
 
+// assemble builds the parts from the flags' values, and returns the first error. given names the flags that the user
+// set.
 func assemble(w Words, flags Flags, given []string) (Parts, error) {
 	flags, given = Today(flags, given)
 	p := Parts{Words: w, Given: given}
@@ -112,21 +112,7 @@ func assemble(w Words, flags Flags, given []string) (Parts, error) {
 	p.Topology = buildOne(a, &reckon.Topologies, w.Topology)
 	p.Workloads = buildAll(a, &reckon.Workloads, w.Workload)
 	p.Faults = buildAll(a, &reckon.Faults, w.Fault)
-	for _, f := range p.Faults {
-		u, ok := f.Value.(admin.Upgrader)
-		s, administered := p.System.(admin.System)
-		if !ok || !administered { // the fault itself refuses other systems
-			continue
-		}
-		if next := a.nextSystem(w.System, f.Name, u); next != nil {
-			p.Next = next
-		}
-		if u.Lowers() {
-			if err := s.CanLower(); err != nil {
-				a.errs = append(a.errs, fmt.Errorf("fault %s: %w", f.Name, err))
-			}
-		}
-	}
+	p.Next = a.upgradeTarget(w.System, p.System, p.Faults)
 	if len(a.errs) == 0 {
 		a.rejectUnknownFlags(p.Words)
 	}
@@ -134,7 +120,7 @@ func assemble(w Words, flags Flags, given []string) (Parts, error) {
 		a.errs = append(a.errs, err)
 	}
 	p.Flags = a.effective
-	return p, cmp.Or(append(a.errs, nil)...)
+	return p, cmp.Or(a.errs...)
 }
 
 // assembler sets the flags of each argument, and collects the errors.
@@ -146,8 +132,8 @@ type assembler struct {
 }
 
 // declare declares the flags of one argument and sets their values.
-func (a *assembler) declare(word string, declare func(*pflag.FlagSet)) {
-	fs := pflag.NewFlagSet(word, pflag.ContinueOnError)
+func (a *assembler) declare(name string, declare func(*pflag.FlagSet)) {
+	fs := pflag.NewFlagSet(name, pflag.ContinueOnError)
 	declare(fs)
 	fs.VisitAll(func(f *pflag.Flag) {
 		for _, v := range a.flags[f.Name] {
@@ -156,7 +142,8 @@ func (a *assembler) declare(word string, declare func(*pflag.FlagSet)) {
 			}
 		}
 	})
-	fs.VisitAll(func(f *pflag.Flag) { a.effective[f.Name] = FlagValues(f) }) // one may follow from another
+	// A second pass, because setting one flag may change another.
+	fs.VisitAll(func(f *pflag.Flag) { a.effective[f.Name] = FlagValues(f) })
 }
 
 // set sets one value. It does not mark a recorded default as changed: a workload or fault may treat changed flags
@@ -168,7 +155,7 @@ func (a *assembler) set(fs *pflag.FlagSet, f *pflag.Flag, v string) error {
 	return f.Value.Set(v)
 }
 
-// FlagValues returns the values that the flag has, in order: none where it is empty.
+// FlagValues returns the flag's values in order, or nil if it is empty.
 func FlagValues(f *pflag.Flag) []string {
 	if s, ok := f.Value.(pflag.SliceValue); ok {
 		return s.GetSlice()
@@ -191,6 +178,7 @@ func flagError(err error) error {
 	return err
 }
 
+// buildOne looks up the name in the catalogue, and returns a new value with its flags set. It adds errors to a.
 func buildOne[T any](a *assembler, c *reckon.Catalogue[T], name string) (value T) {
 	w, err := c.Lookup(name)
 	if err != nil {
@@ -201,22 +189,47 @@ func buildOne[T any](a *assembler, c *reckon.Catalogue[T], name string) (value T
 	return value
 }
 
+// upgradeTarget returns the system in the version to which the faults upgrade or downgrade it, or nil if none does.
+func (a *assembler) upgradeTarget(name string, system reckon.System, faults []Named[reckon.Fault]) reckon.System {
+	s, ok := system.(admin.System)
+	if !ok { // the fault itself refuses other systems
+		return nil
+	}
+	var target reckon.System
+	for _, f := range faults {
+		u, ok := f.Value.(admin.Upgrader)
+		if !ok {
+			continue
+		}
+		if next := a.nextSystem(name, f.Name, u); next != nil {
+			target = next
+		}
+		if u.Lowers() {
+			if err := s.CanLower(); err != nil {
+				a.errs = append(a.errs, fmt.Errorf("fault %s: %w", f.Name, err))
+			}
+		}
+	}
+	return target
+}
+
 // nextSystem returns the system in the version to which the fault switches it.
-func (a *assembler) nextSystem(word, fault string, u admin.Upgrader) reckon.System {
+func (a *assembler) nextSystem(system, fault string, u admin.Upgrader) reckon.System {
 	version, ok := u.To()
 	if !ok {
 		return nil
 	}
-	name, _, _ := strings.Cut(word, "@")
+	name, _, _ := strings.Cut(system, "@")
 	if version != "" {
 		name += "@" + version
 	}
-	if name == word {
+	if name == system {
 		hint := ""
 		if version == "" && !u.Lowers() {
 			hint = ", or a system such as " + name + "@v3.6"
 		}
-		a.errs = append(a.errs, fmt.Errorf("fault %s: the members run %s from the start; want another --to-version%s", fault, word, hint))
+		a.errs = append(a.errs, fmt.Errorf("fault %s: the members run %s from the start; want another --to-version%s",
+			fault, system, hint))
 		return nil
 	}
 	return buildOne(a, &reckon.Systems, name)
@@ -231,6 +244,7 @@ func canonicalName[T any](c *reckon.Catalogue[T], name string) string {
 	return name
 }
 
+// buildAll calls buildOne for each name in the comma-separated list.
 func buildAll[T any](a *assembler, c *reckon.Catalogue[T], list string) (all []Named[T]) {
 	seen := map[string]bool{}
 	for name := range strings.SplitSeq(list, ",") {
@@ -266,20 +280,21 @@ func flagOwners(flag string) (kinds []string) {
 	return append(kinds, flagOwnersIn(&reckon.Faults, flag)...)
 }
 
+// flagOwnersIn is flagOwners for one catalogue. It returns at most one element.
 func flagOwnersIn[T any](c *reckon.Catalogue[T], flag string) []string {
-	var words []string
+	var names []string
 	for _, w := range c.Words() {
 		if w.Flags().Lookup(flag) != nil {
-			words = append(words, w.Name)
+			names = append(names, w.Name)
 		}
 	}
-	switch len(words) {
+	switch len(names) {
 	case 0:
 		return nil
 	case 1:
-		return []string{fmt.Sprintf("the %s %s", c.Kind, words[0])}
+		return []string{fmt.Sprintf("the %s %s", c.Kind, names[0])}
 	}
-	return []string{fmt.Sprintf("the %s %s", c.Plural(), strings.Join(words, ", "))}
+	return []string{fmt.Sprintf("the %s %s", c.Plural(), strings.Join(names, ", "))}
 }
 
 // FlagValue is a flag with a value that a plan gives it.
@@ -296,110 +311,6 @@ func (p *Parts) Effective() (all []FlagValue) {
 		}
 	}
 	return all
-}
-
-// Prepare finds or builds the system's program, and records its exact name in the plan. It is called before anything is
-// started, and its error is for the user. It writes a line to progress if it takes long.
-func (p *Parts) Prepare(ctx context.Context, progress io.Writer) error {
-	found, err := prepareSystem(ctx, p.System, progress)
-	if err != nil {
-		return fmt.Errorf("system %s: %w", p.Words.System, err)
-	}
-	if found != nil {
-		p.Words.System = found.Word
-	}
-	if p.Next != nil {
-		next, err := prepareSystem(ctx, p.Next, progress)
-		if err != nil {
-			return fmt.Errorf("fault %s: %w", p.Words.Fault, err)
-		}
-		if err := p.checkVersionSwitch(); err != nil {
-			return err
-		}
-		if found == nil {
-			found = &reckon.Prepared{Word: p.Words.System}
-		}
-		found.Next = next
-	}
-	if f := p.workloadPreparer(); f != nil {
-		front, err := f.Prepare(ctx, progress)
-		if err != nil {
-			return fmt.Errorf("workload %s: %w", p.Words.Workload, err)
-		}
-		if front != nil {
-			found = cmp.Or(found, &reckon.Prepared{Word: p.Words.System})
-			found.Front = front
-		}
-	}
-	p.Use(found)
-	return p.PrepareData(ctx)
-}
-
-// workloadPreparer returns the workload whose own processes need programs that are found or built first, or nil.
-func (p *Parts) workloadPreparer() reckon.Preparer {
-	for _, w := range p.Launchers() {
-		if preparer, ok := w.Value.(reckon.Preparer); ok {
-			return preparer
-		}
-	}
-	return nil
-}
-
-// PrepareData checks the data with which the members start, and records it in the plan. It is part of Prepare.
-func (p *Parts) PrepareData(ctx context.Context) error {
-	system := p.Can().Prefiller
-	if system == nil {
-		return nil
-	}
-	data, err := system.Dataset(ctx)
-	if err != nil || data == nil {
-		return err
-	}
-	found := cmp.Or(p.Prepared, &reckon.Prepared{Word: p.Words.System})
-	found.Data = data
-	p.Use(found)
-	return nil
-}
-
-// checkVersionSwitch returns an error if members cannot restart as the version to which a fault switches them.
-func (p *Parts) checkVersionSwitch() error {
-	s, ok := p.System.(admin.System)
-	for _, f := range p.Faults {
-		u, is := f.Value.(admin.Upgrader)
-		if !is || !ok {
-			continue
-		}
-		if _, is := u.To(); is {
-			if err := s.CanBecome(p.Next, u.Lowers()); err != nil {
-				return fmt.Errorf("fault %s: %w", f.Name, err)
-			}
-		}
-	}
-	return nil
-}
-
-func prepareSystem(ctx context.Context, s reckon.System, progress io.Writer) (*reckon.Prepared, error) {
-	if system := reckon.AbilitiesOf(s).Preparer; system != nil {
-		return system.Prepare(ctx, progress)
-	}
-	return nil, nil
-}
-
-// Use makes the plan run the prepared programs, which another process may have prepared. It does nothing for nil.
-func (p *Parts) Use(found *reckon.Prepared) {
-	if found == nil {
-		return
-	}
-	p.Prepared = found
-	if system := p.Can().Preparer; system != nil {
-		system.Use(*found)
-	}
-	if system := reckon.AbilitiesOf(p.Next).Preparer; system != nil && found.Next != nil {
-		system.Use(*found.Next)
-	}
-	if front := p.workloadPreparer(); front != nil && found.Front != nil {
-		front.Use(*found.Front)
-	}
 }
 
 // SystemVersion returns the version of the store that the plan runs, "" if the system does not
