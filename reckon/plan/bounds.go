@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"time"
 )
@@ -29,13 +30,14 @@ type Bounds struct {
 // percentile. A harness that is later could itself cause an election.
 const LatenessShare = 10 // a tenth
 
-// LagRule states how the bound on the generator's lag comes about.
-const LagRule = "a tenth of an election timeout, but no more than 50ms or the quickest write takes over the links, whichever is longer"
+// LagRule describes, for users, how Bounds.Lag is computed.
+const LagRule = "a tenth of an election timeout, but no more than 50ms or the quickest write takes over the links, " +
+	"whichever is longer"
 
 // minLagBound is the lag allowed on any machine: timers are no more precise while other programs run.
 const minLagBound = 50 * time.Millisecond
 
-// lagBound follows LagRule.
+// lagBound computes Bounds.Lag as LagRule describes.
 func (p *Plan) lagBound() time.Duration {
 	if p.Observed { // the link delays are unknown
 		return p.Options.FailureTimeout / LatenessShare
@@ -46,7 +48,8 @@ func (p *Plan) lagBound() time.Duration {
 // quickestWrite returns the lowest possible network latency of a write: a round trip from a client to a member, plus
 // one from that member to its nearest majority.
 func (p *Plan) quickestWrite() time.Duration {
-	quickest := time.Duration(1<<63 - 1)
+	const none = time.Duration(math.MaxInt64)
+	quickest := none
 	for _, c := range p.Setting.Clients {
 		for _, m := range p.Setting.Used(c) {
 			var trips []time.Duration
@@ -63,7 +66,7 @@ func (p *Plan) quickestWrite() time.Duration {
 			quickest = min(quickest, write)
 		}
 	}
-	if quickest == 1<<63-1 {
+	if quickest == none {
 		return 0
 	}
 	return quickest
@@ -86,18 +89,20 @@ const MaxInFlight = 500_000
 func (p *Plan) checkWindowsAndSetBounds() error {
 	for _, s := range p.Strikes {
 		if s.From < 0 || s.To < s.From || s.To > p.Options.Duration {
-			return fmt.Errorf("fault %s: would last from %v to %v, outside the run, which lasts %v; --fault-at moves it and --fault-for sets its length", s.Fault, s.From, s.To, p.Options.Duration)
+			return fmt.Errorf("fault %s: would last from %v to %v, outside the run, which lasts %v; "+
+				"--fault-at moves it and --fault-for sets its length", s.Fault, s.From, s.To, p.Options.Duration)
 		}
 	}
 	p.setBounds()
 	return nil
 }
 
+// setBounds derives the bounds from the timeouts, the links and the amount of data.
 func (p *Plan) setBounds() {
-	et := p.Options.FailureTimeout
-	slowest := max(et, p.Setting.SlowestElection)
+	electionTimeout := p.Options.FailureTimeout
+	slowest := max(electionTimeout, p.Setting.SlowestElection)
 	p.Bounds = Bounds{
-		Lag: p.lagBound(), Late: et / LatenessShare,
+		Lag: p.lagBound(), Late: electionTimeout / LatenessShare,
 		InFlight: MaxInFlight,
 		Settle:   30*time.Second + 20*slowest + p.datasetTime(),
 		Ready:    60*time.Second + 10*slowest + p.datasetTime(),
@@ -105,7 +110,7 @@ func (p *Plan) setBounds() {
 	if p.Front() != nil { // frontend servers start too, and need much more CPU
 		p.Bounds.Ready += 2 * time.Minute
 	}
-	keys, clients := p.countFinalKeys(), max(len(p.Setting.Clients), 1)
+	keys, clients := p.FinalKeys(), max(len(p.Setting.Clients), 1)
 	p.Bounds.Preload = p.Bounds.Ready + p.batchedOpsTime((keys+clients-1)/clients)
 	p.Bounds.Preload += p.preloadTransferTime()
 	if p.Options.ClientCmd != "" {
@@ -145,7 +150,8 @@ func (p *Plan) transferTime(bytes int64) time.Duration {
 	if p.slowestRate() == 0 {
 		return 0
 	}
-	return time.Duration(4 * 8 * float64(bytes) / float64(p.slowestRate()) * float64(time.Second))
+	const margin, bitsPerByte = 4, 8
+	return time.Duration(margin * bitsPerByte * float64(bytes) / float64(p.slowestRate()) * float64(time.Second))
 }
 
 // slowestRate returns the lowest rate of any link in bits per second; 0 if none has one.
@@ -158,8 +164,8 @@ func (p *Plan) slowestRate() (slowest uint64) {
 	return slowest
 }
 
-// countFinalKeys counts the keys of all workloads that read theirs at the end.
-func (p *Plan) countFinalKeys() (n int) {
+// FinalKeys returns how many keys are read through each member after the load.
+func (p *Plan) FinalKeys() (n int) {
 	for range p.Finals(p.Setting) {
 		n++
 	}

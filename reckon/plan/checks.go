@@ -22,7 +22,8 @@ func (p *Plan) Checks() (all []reckon.Check) {
 			if c.Whole && slices.ContainsFunc(all, func(other reckon.Check) bool { return other.Name == c.Name }) {
 				continue
 			}
-			if c.Name == "revisions" || c.Name == "lease" { // these take a linearizable read as proof of the store's state
+			// These take a linearizable read as proof of the store's state.
+			if c.Name == "revisions" || c.Name == "lease" {
 				c = p.withLocalReads(c)
 			}
 			if len(p.Workloads) > 1 && !c.Whole {
@@ -31,27 +32,36 @@ func (p *Plan) Checks() (all []reckon.Check) {
 			all = append(all, excuseSalvageLoss(withObservedReads(excuseClockOffset(c))))
 		}
 	}
-	if p.comparesHashes() && !slices.ContainsFunc(all, func(c reckon.Check) bool { return strings.HasSuffix(c.Name, "replicas") }) {
+	isReplicas := func(c reckon.Check) bool { return strings.HasSuffix(c.Name, "replicas") }
+	if p.comparesHashes() && !slices.ContainsFunc(all, isReplicas) {
 		all = append(all, excuseSalvageLoss(reckon.Check{
 			Name: "replicas", Packed: true, NotGuaranteed: !reckon.Guarantees(p.System, "replicas"),
 			Run: func(_ context.Context, h *reckon.History) check.Result { return check.Replicas(h, p.Setting.Nodes) },
 		}))
 	}
-	return append(all, reckon.Check{Name: "recovers", Packed: true, Run: func(_ context.Context, h *reckon.History) check.Result {
-		r := check.Recovers(h)
-		if p.Observed && r.Verdict == check.Invalid {
-			_, missing, _ := strings.Cut(r.Detail, ": ")
-			r.Verdict, r.Detail = check.Unknown, "the cluster did not recover after the load; reckon cannot tell whether your fault has ended: "+missing
-		}
-		return r
-	}})
+	return append(all, reckon.Check{Name: "recovers", Packed: true, Run: p.checkRecovers})
+}
+
+// checkRecovers runs check.Recovers. For an observed cluster a failure is Unknown, because the user's fault may still
+// be in effect.
+func (p *Plan) checkRecovers(_ context.Context, h *reckon.History) check.Result {
+	r := check.Recovers(h)
+	if p.Observed && r.Verdict == check.Invalid {
+		_, missing, _ := strings.Cut(r.Detail, ": ")
+		r.Verdict = check.Unknown
+		r.Detail = "the cluster did not recover after the load; reckon cannot tell whether your fault has ended: " +
+			missing
+	}
+	return r
 }
 
 // comparesHashes reports whether the members' final state hashes must be equal, whatever the workloads are. In a shared
 // store they need not be, because others may write or compact meanwhile.
 func (p *Plan) comparesHashes() bool {
 	s := p.Setting
-	return s.Hasher && s.Revisions == reckon.GlobalRevisions && len(s.Nodes) > 1 && !s.Shared && p.Front() == nil
+	hasHashes := s.Hasher && s.Revisions == reckon.GlobalRevisions
+	soleWriter := !s.Shared && p.Front() == nil
+	return hasHashes && soleWriter && len(s.Nodes) > 1
 }
 
 // withLocalReads makes the check run on the result of LocalReads.
@@ -78,7 +88,8 @@ func (p *Plan) LocalReads(h *reckon.History) *reckon.History {
 // does with --reads serializable. The history marks only reads for which the workload asked for that. Other operations
 // are returned unchanged: transactions are always linearizable.
 func (p *Plan) LocalRead(o *history.Op) *history.Op {
-	if !p.Setting.Eventual || o.Serializable || o.Kind != history.Read || (o.Txn != nil && !o.Txn.IsRange()) {
+	plainRead := o.Kind == history.Read && (o.Txn == nil || o.Txn.IsRange())
+	if !p.Setting.Eventual || o.Serializable || !plainRead {
 		return o
 	}
 	local := *o
@@ -114,7 +125,8 @@ func withObservedReads(c reckon.Check) reckon.Check {
 		r := run(ctx, rest)
 		if unobserved > 0 && !c.Unobserved && r.Verdict != check.Invalid {
 			r.Verdict = check.Unknown
-			r.Detail = fmt.Sprintf("not decided: the client program did not report what %d reads answered; the rest: %s", unobserved, r.Detail)
+			r.Detail = fmt.Sprintf("not decided: the client program did not report what %d reads answered; "+
+				"the rest: %s", unobserved, r.Detail)
 		}
 		return r
 	}
@@ -140,12 +152,12 @@ func (p *Plan) Requires() (all []reckon.Requirement) {
 	if p.Options.RecordDisks {
 		all = append(all, recordDisksRequirement)
 	}
-	asked := []any{p.System, p.Topology}
+	components := []any{p.System, p.Topology}
 	for _, f := range p.Faults {
-		asked = append(asked, f.Value)
+		components = append(components, f.Value)
 	}
-	for _, x := range asked {
-		if r, ok := x.(reckon.Requirer); ok {
+	for _, component := range components {
+		if r, ok := component.(reckon.Requirer); ok {
 			all = append(all, r.Requires()...)
 		}
 	}

@@ -17,6 +17,12 @@ func (p *Plan) checkTriggers() error {
 	return nil
 }
 
+// triggerSources names what is observed for each kind of condition that only real members support.
+var triggerSources = map[trigger.Kind]string{
+	trigger.Metric: "metrics", trigger.Log: "log", trigger.Uprobe: "functions to probe",
+}
+
+// checkTrigger returns an error if the condition cannot be observed on this store.
 func (p *Plan) checkTrigger(c trigger.Condition) error {
 	switch c.Kind {
 	case trigger.LeaderChange, trigger.Term:
@@ -29,7 +35,8 @@ func (p *Plan) checkTrigger(c trigger.Condition) error {
 		}
 	case trigger.Metric, trigger.Log, trigger.Uprobe:
 		if p.Simulated {
-			return fmt.Errorf("simulated members have no %s; leader-change, term, revision and ops are observed there", map[trigger.Kind]string{trigger.Metric: "metrics", trigger.Log: "log", trigger.Uprobe: "functions to probe"}[c.Kind])
+			return fmt.Errorf("simulated members have no %s; leader-change, term, revision and ops are observed there",
+				triggerSources[c.Kind])
 		}
 		if c.Kind != trigger.Metric {
 			return nil

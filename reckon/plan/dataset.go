@@ -73,14 +73,15 @@ func (p *Plan) datasetTime() time.Duration {
 
 // PreloadSize returns how many keys are written before the load, and about how many bytes their values have.
 func (p *Plan) PreloadSize() (keys int, bytes int64) {
-	// Making every value of a long preload takes a while, so the rest is taken from the keys that are read at the end.
+	// Generating every value of a large preload is slow. Beyond sampleKeys, the number of keys is taken from the final
+	// reads, and the size is extrapolated.
 	const sampleKeys = 1000
 	for _, w := range p.Preloaders() {
 		n, size := 0, int64(0)
 		reader, hasFinals := w.Value.(reckon.FinalReader)
-		alone := p.Setting
-		alone.Clients = alone.Clients[:min(1, len(alone.Clients))] // a single client preloads all keys
-		for op := range w.Value.Preload(alone, 0, 0) {
+		oneClient := p.Setting
+		oneClient.Clients = oneClient.Clients[:min(1, len(oneClient.Clients))] // a single client preloads all keys
+		for op := range w.Value.Preload(oneClient, 0, 0) {
 			n, size = n+1, size+int64(len(op.Value))
 			if n == sampleKeys && hasFinals && p.Front() == nil {
 				n = 0
@@ -95,6 +96,3 @@ func (p *Plan) PreloadSize() (keys int, bytes int64) {
 	}
 	return keys, bytes
 }
-
-// FinalKeys returns how many keys are read through each member after the load.
-func (p *Plan) FinalKeys() int { return p.countFinalKeys() }

@@ -11,19 +11,18 @@ var diskNeeds = map[disk.Kind]string{disk.FS: reckon.OwnDisks, disk.Block: recko
 // recordDisksRequirement is the requirement of --record-disks.
 var recordDisksRequirement = reckon.Requirement{Name: reckon.BlockDisks, By: "--record-disks"}
 
-// Disk returns the kind of disk that members have: as --disk says, or the first that suffices for the
-// faults.
+// Disk returns the kind of disk that members have: the one that --disk names, or the simplest that the faults need.
 func (p *Plan) Disk() disk.Kind {
 	if p.Setting.Disk != "" {
 		return p.Setting.Disk
 	}
-	least := disk.Dir
+	simplest := disk.Dir
 	for _, r := range p.Requires() {
 		for kind, need := range diskNeeds {
-			if r.Name == need && kind.Covers(least) {
-				least = kind
+			if r.Name == need && kind.Covers(simplest) {
+				simplest = kind
 			}
 		}
 	}
-	return least
+	return simplest
 }

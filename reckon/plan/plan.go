@@ -40,7 +40,7 @@ type Plan struct {
 	Bounds  Bounds
 }
 
-// Host is one namespace of the run.
+// A Host is one network namespace of the run.
 type Host struct {
 	Name string     `json:"name"`
 	Addr netip.Addr `json:"addr"`
@@ -124,12 +124,11 @@ func Of(assembled Parts) (*Plan, error) {
 // applyLayout assigns addresses to the hosts, chooses the members, and fills in the Setting.
 func (p *Plan) applyLayout(l reckon.Layout) {
 	members := l.Nodes
-	can := p.Can()
-	if placer := can.Placer; placer != nil {
+	if placer := p.Can().Placer; placer != nil {
 		members = placer.Place(l.Nodes)
 	}
 	for i, n := range l.Nodes {
-		h := Host{Name: n, Addr: hostAddress(1, i), Role: "idle"}
+		h := Host{Name: n, Addr: hostAddress(nodeSubnet, i), Role: "idle"}
 		if slices.Contains(members, n) {
 			h.Role = "member"
 			p.Members = append(p.Members, reckon.Member{Name: n, Addr: h.Addr})
@@ -137,7 +136,7 @@ func (p *Plan) applyLayout(l reckon.Layout) {
 		p.Hosts = append(p.Hosts, h)
 	}
 	for i, c := range l.Clients {
-		p.Hosts = append(p.Hosts, Host{Name: c, Addr: hostAddress(2, i), Role: "client"})
+		p.Hosts = append(p.Hosts, Host{Name: c, Addr: hostAddress(clientSubnet, i), Role: "client"})
 	}
 	p.Links = l.Links
 	p.Setting = reckon.Setting{
@@ -145,11 +144,18 @@ func (p *Plan) applyLayout(l reckon.Layout) {
 		ElectionTimeout: p.Options.FailureTimeout,
 		Nodes:           members, Clients: l.Clients, Nearest: nearestMembers(l.Nearest, members), Links: l.Links,
 		FaultAt: p.Options.FaultAt, FaultFor: p.Options.FaultFor,
-		Pinned: p.Options.Pinned(), Sticky: p.Options.Sticky(), Regions: l.Regions, Simulated: p.Simulated, Recorded: p.Recorded, Target: p.Options.FaultTarget,
+		Pinned: p.Options.Pinned(), Sticky: p.Options.Sticky(), Regions: l.Regions, Simulated: p.Simulated,
+		Recorded: p.Recorded, Target: p.Options.FaultTarget,
 	}
 	if p.Options.Disk != "auto" {
 		p.Setting.Disk = disk.Kind(p.Options.Disk)
 	}
+	p.applyWorkloadAbilities()
+	p.applySystemAbilities()
+}
+
+// applyWorkloadAbilities fills in the fields of the Setting that depend on the workloads.
+func (p *Plan) applyWorkloadAbilities() {
 	for _, w := range p.Workloads {
 		has := reckon.AbilitiesOfWorkload(w.Value)
 		p.Setting.HasWorkers = p.Setting.HasWorkers || has.Launcher != nil
@@ -160,14 +166,19 @@ func (p *Plan) applyLayout(l reckon.Layout) {
 			p.Setting.InFlight = max(p.Setting.InFlight, c.InFlight())
 		}
 	}
+}
+
+// applySystemAbilities fills in the fields of the Setting that depend on the system.
+func (p *Plan) applySystemAbilities() {
+	can := p.Can()
 	if v := can.Reviser; v != nil {
 		p.Setting.Revisions = v.Revisions()
 	}
 	if p.Front() != nil { // frontend servers write too, and report only per-object revisions
 		p.Setting.Revisions = reckon.LocalRevisions
 	}
-	p.Setting.Historian = can.Historian != nil
-	p.Setting.Historian = p.Setting.Historian || p.Observed // by a watch that begins before the load
+	// An observed cluster's changes come from a watch that begins before the load.
+	p.Setting.Historian = can.Historian != nil || p.Observed
 	p.Setting.Shared = p.Observed
 	p.Setting.Hasher = can.Hasher != nil
 	p.Setting.MovesLeader = can.LeadershipMover != nil
@@ -204,22 +215,28 @@ func (p *Plan) extendOpTimeout() {
 
 // nearestMembers returns the nearest member of each client. Clients whose nearest node is not a member are assigned
 // round-robin.
-func nearestMembers(near map[string]string, members []string) map[string]string {
+func nearestMembers(nearestNodes map[string]string, members []string) map[string]string {
 	out := map[string]string{}
-	for i, c := range slices.SortedFunc(maps.Keys(near), link.CompareHosts) {
-		out[c] = near[c]
-		if !slices.Contains(members, near[c]) {
+	for i, c := range slices.SortedFunc(maps.Keys(nearestNodes), link.CompareHosts) {
+		out[c] = nearestNodes[c]
+		if !slices.Contains(members, nearestNodes[c]) {
 			out[c] = members[i%len(members)]
 		}
 	}
 	return out
 }
 
-// hostAddress returns the i-th host's address of group g, from 10.g.0.1 on. It is only used inside
-// namespaces of the run's own.
-func hostAddress(g byte, i int) netip.Addr {
+// The second byte of a host's address.
+const (
+	nodeSubnet   = 1
+	clientSubnet = 2
+)
+
+// hostAddress returns the address of the subnet's i-th host, counting from 10.subnet.0.1. It is used only inside the
+// run's own namespaces.
+func hostAddress(subnet byte, i int) netip.Addr {
 	i++
-	return netip.AddrFrom4([4]byte{10, g, byte(i >> 8), byte(i)})
+	return netip.AddrFrom4([4]byte{10, subnet, byte(i >> 8), byte(i)})
 }
 
 // checkElectionTimeout rejects links that are too slow for a stable leader: a heartbeat's round trip would exceed the
@@ -227,8 +244,10 @@ func hostAddress(g byte, i int) netip.Addr {
 func (p *Plan) checkElectionTimeout() error {
 	for _, a := range p.Members {
 		for _, b := range p.Members {
-			if et, trip := p.Options.FailureTimeout, p.roundTrip(a.Name, b.Name); trip >= et {
-				return fmt.Errorf("--failure-timeout %v: a round trip from %s to %s takes %v, so no leader could remain leader; must be above %v, and ten times that is usual", et, a.Name, b.Name, trip, trip)
+			if timeout, trip := p.Options.FailureTimeout, p.roundTrip(a.Name, b.Name); trip >= timeout {
+				return fmt.Errorf("--failure-timeout %v: "+
+					"a round trip from %s to %s takes %v, so no leader could remain leader; "+
+					"must be above %v, and ten times that is usual", timeout, a.Name, b.Name, trip, trip)
 			}
 		}
 	}
@@ -246,7 +265,8 @@ func (p *Plan) checkOpTimeout() error {
 	for _, c := range p.Setting.Clients {
 		for _, m := range p.Setting.Used(c) {
 			if trip := p.roundTrip(c, m); trip >= p.Options.OpTimeout {
-				return fmt.Errorf("--op-timeout %v: a round trip from %s to %s takes %v, so no answer could come", p.Options.OpTimeout, c, m, trip)
+				return fmt.Errorf("--op-timeout %v: a round trip from %s to %s takes %v, so no answer could come",
+					p.Options.OpTimeout, c, m, trip)
 			}
 		}
 	}
@@ -256,7 +276,8 @@ func (p *Plan) checkOpTimeout() error {
 // checkClientCmd rejects --client-cmd for a system that has no API for it.
 func (p *Plan) checkClientCmd() error {
 	if p.Options.ClientCmd != "" && len(p.Setting.Endpoints) == 0 {
-		return fmt.Errorf("--client-cmd: system %s has no API that a client program could use; etcd has", p.Words.System)
+		return fmt.Errorf("--client-cmd: system %s has no API that a client program could use; etcd has",
+			p.Words.System)
 	}
 	return nil
 }
@@ -264,10 +285,11 @@ func (p *Plan) checkClientCmd() error {
 // Forgets reports whether members discard old revisions during the run, so that the store's change history must be
 // collected throughout.
 func (p *Plan) Forgets() bool {
-	return reckon.Forgets(p.System) || p.Options.CompactEvery > 0 || slices.ContainsFunc(p.Faults, func(f parts.Named[reckon.Fault]) bool {
+	compacts := func(f parts.Named[reckon.Fault]) bool {
 		c, ok := f.Value.(admin.Compacter)
 		return ok && c.Compacts()
-	})
+	}
+	return reckon.Forgets(p.System) || p.Options.CompactEvery > 0 || slices.ContainsFunc(p.Faults, compacts)
 }
 
 // Salvages reports whether a fault rebuilds the cluster, so that revisions are reused. Checks of revisions then need
@@ -282,38 +304,44 @@ func (p *Plan) Salvages() bool {
 // checkMaintenance rejects compaction, defragmentation and hashing if the store does not support them or they conflict.
 func (p *Plan) checkMaintenance() error {
 	if p.Can().Maintained == nil && (p.Options.CompactEvery > 0 || p.Options.DefragEvery > 0) {
-		return fmt.Errorf("--compact-every, --defrag-every: system %s can be neither compacted nor defragmented; etcd can", p.Words.System)
+		return fmt.Errorf("--compact-every, --defrag-every: system %s can be neither compacted nor defragmented; "+
+			"etcd can", p.Words.System)
 	}
 	if p.Salvages() && p.Forgets() {
-		return errors.New("a cluster that is rebuilt, as by lose-quorum or restore-snapshot, gives out revisions again, and what was compacted before could not be told from them; leave compaction out")
+		return errors.New("a cluster that is rebuilt, as by lose-quorum or restore-snapshot, " +
+			"gives out revisions again, and what was compacted before could not be told from them; " +
+			"leave compaction out")
 	}
 	switch {
 	case p.Options.HashEvery > 0 && p.Can().Hasher == nil:
 		return fmt.Errorf("--hash-every: members of system %s do not hash their state; etcd's do", p.Words.System)
 	case p.Options.HashEvery > 0 && p.Forgets():
-		return fmt.Errorf("--hash-every: hashes of members that compact at different times cannot be compared; leave compaction out")
+		return errors.New("--hash-every: hashes of members that compact at different times cannot be compared; " +
+			"leave compaction out")
 	}
 	return nil
 }
 
 // checkWorkloadNeeds rejects workloads whose operations the system's clients do not support.
 func (p *Plan) checkWorkloadNeeds() error {
-	var has []reckon.Power
+	var supported []reckon.Power
 	if s := p.Can().Powered; s != nil {
-		has = s.Powers()
+		supported = s.Powers()
 	}
 	for _, w := range p.Workloads {
-		n := reckon.AbilitiesOfWorkload(w.Value).Needer
-		if n == nil {
+		needer := reckon.AbilitiesOfWorkload(w.Value).Needer
+		if needer == nil {
 			continue
 		}
-		for _, power := range n.Needs() {
-			if !slices.Contains(has, power) {
-				return fmt.Errorf("workload %s: needs %s, which system %s does not have; etcd has", w.Name, power, p.Words.System)
+		for _, power := range needer.Needs() {
+			if !slices.Contains(supported, power) {
+				return fmt.Errorf("workload %s: needs %s, which system %s does not have; etcd has",
+					w.Name, power, p.Words.System)
 			}
 		}
 		if p.Options.ClientCmd != "" {
-			return fmt.Errorf("--client-cmd: a client program is given reads and writes of single keys, and workload %s has more", w.Name)
+			return fmt.Errorf("--client-cmd: a client program is given reads and writes of single keys, "+
+				"and workload %s has more", w.Name)
 		}
 	}
 	return nil
@@ -326,27 +354,36 @@ func (p *Plan) checkClosedLoop() error {
 	case p.Setting.InFlight == 0:
 		return nil
 	case len(p.Workloads) > 1:
-		return fmt.Errorf("%s: callers take their operations from one workload, and this run has %d: %s", flag, len(p.Workloads), p.Words.Workload)
+		return fmt.Errorf("%s: callers take their operations from one workload, and this run has %d: %s",
+			flag, len(p.Workloads), p.Words.Workload)
 	case p.Options.ClientCmd != "":
-		return fmt.Errorf("--client-cmd: a client program is given the time at which each operation is due, and with %s there is none", flag)
+		return fmt.Errorf("--client-cmd: a client program is given the time at which each operation is due, "+
+			"and with %s there is none", flag)
 	case p.Simulated:
-		return fmt.Errorf("%s: simulated CPUs are never busy, so a simulated store has no peak throughput; uniform and poisson can be simulated", flag)
+		return fmt.Errorf("%s: simulated CPUs are never busy, so a simulated store has no peak throughput; "+
+			"uniform and poisson can be simulated", flag)
 	case p.Setting.InFlight < clients:
-		return fmt.Errorf("--in-flight %d: each of the %d client hosts needs a caller; at least %d", p.Setting.InFlight, clients, clients)
+		return fmt.Errorf("--in-flight %d: each of the %d client hosts needs a caller; at least %d",
+			p.Setting.InFlight, clients, clients)
 	}
 	return nil
 }
 
 // validate checks that the flags, system, workloads and faults work together.
 func (p *Plan) validate() error {
-	if err := cmp.Or(p.checkWorkloadNeeds(), p.checkMaintenance(), p.checkLeaderAndBalance(), p.checkClosedLoop(), p.checkUserData()); err != nil {
+	err := cmp.Or(
+		p.checkWorkloadNeeds(), p.checkMaintenance(), p.checkLeaderAndBalance(), p.checkClosedLoop(), p.checkUserData(),
+	)
+	if err != nil {
 		return err
 	}
 	if p.Options.RecordDisks && p.Disk() != disk.Block {
 		return fmt.Errorf("--record-disks: --disk %s cannot be recorded; block can", p.Options.Disk)
 	}
 	if l := p.Launchers(); len(l) > 1 {
-		return fmt.Errorf("workloads %s and %s: both start workers on the client hosts, and these would share the same keys; use only one of them", l[0].Name, l[1].Name)
+		return fmt.Errorf("workloads %s and %s: "+
+			"both start workers on the client hosts, and these would share the same keys; use only one of them",
+			l[0].Name, l[1].Name)
 	}
 	all := []parts.Named[any]{{Name: "system " + p.Words.System, Value: p.System}}
 	for _, w := range p.Workloads {
@@ -363,11 +400,11 @@ func (p *Plan) validate() error {
 }
 
 // validateAll returns the error of the first Validator that rejects the setting.
-func validateAll(words []parts.Named[any], s reckon.Setting) error {
-	for _, x := range words {
-		if n, ok := x.Value.(reckon.Validator); ok {
-			if err := n.Validate(s); err != nil {
-				return fmt.Errorf("%s: %w", x.Name, err)
+func validateAll(components []parts.Named[any], s reckon.Setting) error {
+	for _, c := range components {
+		if validator, ok := c.Value.(reckon.Validator); ok {
+			if err := validator.Validate(s); err != nil {
+				return fmt.Errorf("%s: %w", c.Name, err)
 			}
 		}
 	}

@@ -44,7 +44,7 @@ func (p *Plan) checkInjections(n int) error {
 		amount.Count(n), amount.Count(maxInjections))
 }
 
-// countedInjections returns the injections of the faults that can count theirs without planning them.
+// countedInjections returns the number of injections of those faults that can count them without planning them.
 func (p *Plan) countedInjections() (n int) {
 	for _, f := range p.Faults {
 		if counter, ok := f.Value.(interface{ Injections(reckon.Setting) int }); ok {
@@ -54,6 +54,7 @@ func (p *Plan) countedInjections() (n int) {
 	return n
 }
 
+// planInjections returns the injections of all faults, shifted past the warm-up and made to wait for --fault-when.
 func (p *Plan) planInjections() (all []Strike, err error) {
 	for _, f := range p.Faults {
 		strikes := slices.Clone(f.Value.Strikes(p.afterWarmup(), seed.Stream(p.Options.Seed, "fault "+f.Name)))
@@ -62,12 +63,15 @@ func (p *Plan) planInjections() (all []Strike, err error) {
 			strikes[i].To += p.Options.Warmup
 		}
 		if !p.Options.FaultWhen.None() {
-			if strikes, err = reckon.Once(p.Options.FaultWhen, p.Options.FaultWithin, strikes, p.Options.Duration); err != nil {
+			strikes, err = reckon.Once(p.Options.FaultWhen, p.Options.FaultWithin, strikes, p.Options.Duration)
+			if err != nil {
 				return nil, fmt.Errorf("fault %s: %w", f.Name, err)
 			}
 		}
 		for _, s := range strikes {
-			all = append(all, Strike{s, cmp.Or(s.Word, f.Name), f.Name + " " + s.Line, len(all)})
+			all = append(all, Strike{
+				Strike: s, Fault: cmp.Or(s.Word, f.Name), Queue: f.Name + " " + s.Line, Index: len(all),
+			})
 		}
 	}
 	return all, p.checkInjections(len(all))
@@ -84,7 +88,7 @@ type End struct {
 func Ends(strikes []Strike) []End {
 	var all []End
 	for _, s := range strikes {
-		all = append(all, End{s.From, false, s}, End{s.To, true, s})
+		all = append(all, End{At: s.From, Strike: s}, End{At: s.To, Heal: true, Strike: s})
 	}
 	slices.SortStableFunc(all, func(a, b End) int {
 		if c := cmp.Compare(a.At, b.At); c != 0 || a.Strike.Index == b.Strike.Index {
@@ -95,6 +99,7 @@ func Ends(strikes []Strike) []End {
 	return all
 }
 
+// healFirstRank is a sort key that puts heals before injections.
 func healFirstRank(heal bool) int {
 	if heal {
 		return 0
