@@ -55,7 +55,7 @@ func replay(p *plan.Plan, visit func(m *model, from, to time.Duration)) *model {
 		m.errors = nil
 		m.freeze()
 		for ; i < len(ends) && ends[i].At == at; i++ {
-			m.apply(ends[i])
+			m.applyEnd(ends[i])
 		}
 		to := p.Options.Duration
 		if i < len(ends) {
@@ -109,7 +109,8 @@ var (
 	_ reckon.Harmable            = modelNode{}
 )
 
-func (m *model) apply(e plan.End) {
+// applyEnd injects or heals a fault on the model.
+func (m *model) applyEnd(e plan.End) {
 	if e.Heal {
 		if heal := m.healing[e.Strike.Index]; heal != nil {
 			m.note(e.Strike, heal(context.Background()))
