@@ -43,7 +43,8 @@ func (r *run) followChanges() {
 	r.collector.stop = stop
 	for _, m := range r.plan.Members {
 		r.collector.stopped.Go(func() {
-			clock.Every(ctx, changePollInterval, func() { _ = r.catchUpWith(ctx, f, m) }) // a gap is an error in the end
+			// Errors are ignored here: collectChanges reports any gap that remains.
+			clock.Every(ctx, changePollInterval, func() { _ = r.catchUpWith(ctx, f, m) })
 		})
 	}
 }
@@ -68,35 +69,35 @@ func (r *run) catchUp(ctx context.Context, f reckon.Forgetter) error {
 }
 
 // recordChanges records the changes, each revision completely or not at all. All members share one change history,
-// which is recorded under the first member's name. If several is true, it skips revisions that another member has
-// already supplied.
-func (r *run) recordChanges(changes iter.Seq2[history.Change, error], several bool) error {
-	var together []history.Change
-	done := func() {
+// which is recorded under the first member's name. If skipRecorded is true, it skips revisions that another member
+// has already supplied.
+func (r *run) recordChanges(changes iter.Seq2[history.Change, error], skipRecorded bool) error {
+	var pending []history.Change // of one revision
+	flush := func() {
 		r.collector.mu.Lock()
 		defer r.collector.mu.Unlock()
 		recorded := r.collector.newest.Load()
-		for _, c := range together {
-			if several && c.Revision <= recorded {
+		for _, c := range pending {
+			if skipRecorded && c.Revision <= recorded {
 				break
 			}
 			r.journal.Change(c)
 			r.collector.changes++
 			r.collector.newest.Store(max(r.collector.newest.Load(), c.Revision))
 		}
-		together = together[:0]
+		pending = pending[:0]
 	}
 	for c, err := range changes {
 		if err != nil {
 			return err
 		}
 		c.Member = r.plan.Members[0].Name
-		if len(together) > 0 && together[0].Revision != c.Revision {
-			done()
+		if len(pending) > 0 && pending[0].Revision != c.Revision {
+			flush()
 		}
-		together = append(together, c)
+		pending = append(pending, c)
 	}
-	done()
+	flush()
 	return nil
 }
 
@@ -120,7 +121,8 @@ func (r *run) collectChanges(ctx context.Context, h reckon.Historian) error {
 	} else {
 		r.stopFollowing()
 		if err := r.catchUp(ctx, r.plan.Can().Forgetter); err != nil {
-			return fmt.Errorf("collect the changes after revision %d, which the members may have compacted too early: %w", r.collector.newest.Load(), err)
+			return fmt.Errorf("collect the changes after revision %d, "+
+				"which the members may have compacted too early: %w", r.collector.newest.Load(), err)
 		}
 	}
 	r.journal.Event(history.NewCollected(first.Name, r.collector.changes, r.collector.newest.Load()))

@@ -18,15 +18,15 @@ func (s *Session) Load(ctx context.Context, p *plan.Plan) error {
 	if r.conductor.Loaded() {
 		return errors.New("a session has one load, and this one had it")
 	}
-	own := *p
-	own.Members = r.plan.Members // these have their data directories set
-	r.plan, r.conductor.Plan, r.fleet.Plan = &own, &own, &own
+	planCopy := *p
+	planCopy.Members = r.plan.Members // these have their data directories set
+	r.plan, r.conductor.Plan, r.fleet.Plan = &planCopy, &planCopy, &planCopy
 	if err := r.fleet.Start(); err != nil {
 		return err
 	}
-	ready, cancel := context.WithTimeout(ctx, p.Bounds.Ready)
+	readyCtx, cancel := context.WithTimeout(ctx, p.Bounds.Ready)
 	defer cancel()
-	if err := r.fleet.Ready(ready); err != nil {
+	if err := r.fleet.Ready(readyCtx); err != nil {
 		return err
 	}
 	if err := r.preload(ctx); err != nil {
@@ -46,11 +46,11 @@ func (s *Session) EndLoad(ctx context.Context) (healed string, err error) {
 	if err := r.fleet.Await(ctx); err != nil {
 		return "", err
 	}
-	owed, cancel := context.WithTimeout(ctx, r.plan.Bounds.Settle+plan.CollectBound)
+	settleCtx, cancel := context.WithTimeout(ctx, r.plan.Bounds.Settle+plan.CollectBound)
 	defer cancel()
-	healed = r.cluster.Undo(owed, clusterstate.ByHand)
-	r.recordLinks(owed)
-	if settled, err := r.conductor.Settle(owed); err != nil || !settled {
+	healed = r.cluster.Undo(settleCtx, clusterstate.ByHand)
+	r.recordLinks(settleCtx)
+	if settled, err := r.conductor.Settle(settleCtx); err != nil || !settled {
 		return healed, errors.Join(err, fmt.Errorf("the cluster did not settle within %v", r.plan.Bounds.Settle))
 	}
 	return healed, r.conductor.Final(ctx, true)

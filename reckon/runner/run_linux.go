@@ -3,7 +3,7 @@
 //
 // # What to read first
 //
-// Run lists the steps, and conducted maps each to its function. Run.steps in reckon/internal/conductor defines their
+// Run lists the steps, and newConductor maps each to its function. Run.steps in reckon/internal/conductor defines their
 // order for every kind of run.
 //
 // # Where things are
@@ -64,7 +64,7 @@ import (
 )
 
 type (
-	// Progress is the state of a run at one moment, for people who watch.
+	// Progress is the state of a run at one moment, for display.
 	Progress = journal.Progress
 	// Latencies counts latencies; those of several drivers can be merged.
 	Latencies = load.Latencies
@@ -95,11 +95,13 @@ func Run(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(Prog
 	return r.conductor.Carry(ctx)
 }
 
-// conducted returns the steps of a cluster that reckon starts.
-func (r *run) conducted() *conductor.Run {
+// newConductor returns the steps of a cluster that reckon starts.
+func (r *run) newConductor() *conductor.Run {
 	return &conductor.Run{
 		Plan: r.plan, Journal: r.journal, Fate: r.fate, Fleet: r.fleet,
-		Before: []func(context.Context) error{r.build, r.probeLinks, r.start, r.awaitReady, r.launchWorkers, r.preload, r.moveLeader},
+		Before: []func(context.Context) error{
+			r.build, r.probeLinks, r.start, r.awaitReady, r.launchWorkers, r.preload, r.moveLeader,
+		},
 		During: r.injectFaults, Healed: r.recordLinks, Settled: r.awaitSettled,
 		Finish: r.finishWorkers,
 		Reads:  func() finals.Config { return finals.Config{Dial: r.dial} },
@@ -174,7 +176,7 @@ func newRun(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(P
 	r := &run{plan: p, fate: &journal.Fate{}}
 	ctx, r.fate.Abort = context.WithCancelCause(ctx)
 	var packets capture.Set
-	r.journal = journal.New(rec, mono, &packets, func(err error) { r.fate.Abort(err) }) // if nothing can be recorded, the run need not go on
+	r.journal = journal.New(rec, mono, &packets, r.fate.Abort) // a run that cannot be recorded is aborted
 	if p.Setting.Leaderless {
 		r.journal.Leaderless()
 	}
@@ -189,7 +191,7 @@ func newRun(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(P
 	})
 	r.backgroundCtx, r.stop = context.WithCancel(context.WithoutCancel(ctx))
 	r.background.Go(func() { r.journal.Show(r.backgroundCtx, watch) })
-	r.conductor = r.conducted()
+	r.conductor = r.newConductor()
 	return r, ctx
 }
 
@@ -222,7 +224,8 @@ func (r *run) probeLinks(ctx context.Context) error {
 	r.journal.Phase("probe")
 	r.prober = links.NewProber(r.journal.Clock, r.bed.Hosts)
 	r.verifier = links.NewVerifier(links.VerifierConfig{
-		Prober: r.prober, Net: r.bed.Net, Fabric: r.bed.Fabric, Event: r.journal.Event, Slack: r.plan.Bounds.Late, Life: r.backgroundCtx, Down: r.bed.Downs.Held,
+		Prober: r.prober, Net: r.bed.Net, Fabric: r.bed.Fabric, Event: r.journal.Event, Slack: r.plan.Bounds.Late,
+		Life: r.backgroundCtx, Down: r.bed.Downs.Held,
 	})
 	rng := seed.Stream(r.plan.Options.Seed, "probe")
 	return r.prober.Survey(ctx, r.bed.HostNames(), r.plan.Links, r.plan.Bounds.Late, rng, r.journal.Event)
@@ -277,12 +280,14 @@ func (r *run) assembleCluster() {
 		ElectionTimeout: r.plan.Options.FailureTimeout, Bound: r.plan.Bounds.Settle,
 		Event: r.recordEvent, Fatal: r.fate.FatalAs, Log: logs.Open, Disks: r.bed.Disks, Harm: r.bed.Harm,
 		Links: links.New(links.Config{
-			Clock: r.journal.Clock, Event: r.recordEvent, Net: r.bed.Net, Verifier: r.verifier, Packets: r.bed.Packets, Hosts: r.bed.Hosts, Used: used, Downs: &r.bed.Downs,
+			Clock: r.journal.Clock, Event: r.recordEvent, Net: r.bed.Net, Verifier: r.verifier, Packets: r.bed.Packets,
+			Hosts: r.bed.Hosts, Used: used, Downs: &r.bed.Downs,
 		}),
 		Workers: r.workers.list, Instead: r.frontendTarget, Application: r.workers.holder, Redact: r.redactor(),
 	})
 	r.administrator = administrator.New(administrator.Config{
-		Cluster: r.cluster, Next: r.plan.Next, Hosts: r.bed.Hosts, Newest: r.collector.newest.Load, Skip: r.skipToRevision,
+		Cluster: r.cluster, Next: r.plan.Next, Hosts: r.bed.Hosts,
+		Newest: r.collector.newest.Load, Skip: r.skipToRevision,
 		Certificates: r.fleet.Certificates, Clients: r.plan.Setting.Clients, Scratch: r.journal.Scratch,
 	})
 	r.detector = &detect.Detector{
@@ -309,7 +314,7 @@ func (r *run) awaitReady(ctx context.Context) error {
 	return r.fleet.Ready(ctx)
 }
 
-// preload lets the drivers write what must be in the store.
+// preload makes the drivers write the keys that must exist before the load.
 func (r *run) preload(ctx context.Context) error {
 	r.journal.Phase("preload")
 	keys, _ := r.plan.PreloadSize()
@@ -332,20 +337,21 @@ func (r *run) moveLeader(ctx context.Context) error {
 
 // injectFaults runs the nemesis during the load, together with the workers and periodic maintenance.
 func (r *run) injectFaults(ctx context.Context, start, end time.Duration) conductor.After {
-	working := make(chan error, 1)
-	go func() { working <- r.workers.run(ctx, r.fate.Abort) }()
+	workersDone := make(chan error, 1)
+	go func() { workersDone <- r.workers.run(ctx, r.fate.Abort) }()
 	endMaintenance := r.startMaintenance(ctx)
 	n := r.newNemesis(start)
 	n.Run(ctx, end, r.plan.Strikes)
 	endMaintenance()
-	return conductor.After{Heal: n.Release, Wait: func() error { return <-working }}
+	return conductor.After{Heal: n.Release, Wait: func() error { return <-workersDone }}
 }
 
 // newNemesis returns the nemesis of a load that begins at start.
 func (r *run) newNemesis(start time.Duration) *nemesis.Nemesis {
 	c := r.journal.Clock
 	return nemesis.New(nemesis.Config{
-		Clock: c, Start: start, Event: r.journal.Event, ElectionTimeout: r.plan.Options.FailureTimeout, Bound: r.plan.Bounds.Settle,
+		Clock: c, Start: start, Event: r.journal.Event, ElectionTimeout: r.plan.Options.FailureTimeout,
+		Bound: r.plan.Bounds.Settle,
 		Wait:  func(ctx context.Context, until time.Duration) error { return clock.WaitUntil(ctx, c, until) },
 		Until: r.detector.Until, Look: r.cluster.Look, Cluster: r.administrator.As, Undo: r.cluster.Undo,
 	})
@@ -353,7 +359,8 @@ func (r *run) newNemesis(start time.Duration) *nemesis.Nemesis {
 
 // recordLinks records the links' counters at the end of the load.
 func (r *run) recordLinks(ctx context.Context) {
-	if err := r.bed.RecordLinks(ctx); err != nil && r.fate.Err() == nil { // otherwise it is a consequence of the interruption
+	// In an aborted run, the error is only a consequence.
+	if err := r.bed.RecordLinks(ctx); err != nil && r.fate.Err() == nil {
 		r.journal.Event(history.NewHarness(err.Error()))
 	}
 }
@@ -379,9 +386,9 @@ func (r *run) finish(err error) error {
 	r.background.Wait()
 	r.fleet.Close()
 	r.journal.Done()
-	torn := errors.Join(r.bed.EndCapture(), r.bed.Close())
-	if failure := r.journal.Err(); torn != nil || failure != nil {
-		return errors.Join(failure, torn)
+	teardownErr := errors.Join(r.bed.EndCapture(), r.bed.Close())
+	if recordErr := r.journal.Err(); teardownErr != nil || recordErr != nil {
+		return errors.Join(recordErr, teardownErr)
 	}
 	if err = cmp.Or(r.fate.Cause(), err); err != nil {
 		return r.classifyError(err)

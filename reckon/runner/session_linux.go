@@ -20,7 +20,9 @@ import (
 // load and injects no fault. Everything is stopped when use returns or panics.
 //
 // It must be called in a process tree of its own (host.Settle).
-func Debug(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(Progress), use func(context.Context, *Session)) error {
+func Debug(
+	ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(Progress), use func(context.Context, *Session),
+) error {
 	ready := func(r *run, ctx context.Context) error {
 		if err := r.awaitReady(ctx); err != nil {
 			return err
@@ -32,11 +34,17 @@ func Debug(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(Pr
 
 // Attempt is Debug for a system that may not work. It calls use as soon as the members are started. The context of use
 // ends when a member exits.
-func Attempt(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(Progress), use func(context.Context, *Session)) error {
+func Attempt(
+	ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(Progress), use func(context.Context, *Session),
+) error {
 	return runSession(ctx, p, rec, watch, func(*run, context.Context) error { return nil }, use)
 }
 
-func runSession(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(Progress), ready func(*run, context.Context) error, use func(context.Context, *Session)) (err error) {
+// runSession builds the hosts, starts the members, calls ready and then use, and tears everything down.
+func runSession(
+	ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(Progress),
+	ready func(*run, context.Context) error, use func(context.Context, *Session),
+) (err error) {
 	r, ctx := newRun(ctx, p, rec, watch)
 	defer func() { err = r.finish(err) }()
 	return r.conductor.Prepare(ctx, r.build, r.startMembers, func(ctx context.Context) error { return ready(r, ctx) },
@@ -50,14 +58,14 @@ func runSession(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch fu
 // A Session is a running cluster that a user controls from a prompt, through the same interface that faults use. It is
 // safe for concurrent use.
 type Session struct {
-	Notes []string // what this machine lacks, a line each
+	Notes []string // features that this machine lacks, one line each
 	run   *run
 }
 
-// Cluster returns the system and its links, to act on them by hand.
+// Cluster returns the cluster through which the user injects faults manually.
 func (s *Session) Cluster() reckon.Cluster { return s.run.administrator.As(clusterstate.ByHand, nil) }
 
-// Tools returns the system's tools, and none where it has none.
+// Tools returns the system's command-line tools, if it has any.
 func (s *Session) Tools() reckon.Tools {
 	return reckon.ToolsOf(s.run.plan.System, s.run.plan.Members)
 }
@@ -65,7 +73,7 @@ func (s *Session) Tools() reckon.Tools {
 // Members returns the system's members, with their directories.
 func (s *Session) Members() []reckon.Member { return s.run.plan.Members }
 
-// Host returns the host of that name, nil where there is none.
+// Host returns the host with that name, or nil if there is none.
 func (s *Session) Host(name string) *host.Host { return s.run.bed.Hosts[name] }
 
 // Start runs a command on the host.
@@ -88,8 +96,7 @@ type NodeStatus = cluster.NodeStatus
 // Status returns the status of every node.
 func (s *Session) Status() []NodeStatus { return s.run.cluster.Status() }
 
-// Ready waits until every node that is not held serves, and one leads. It waits as long as a start
-// may take.
+// Ready waits until every node that is not held serves, and one leads. It gives up after Bounds.Ready.
 func (s *Session) Ready(ctx context.Context) error {
 	bound := s.run.plan.Bounds.Ready
 	ctx, cancel := context.WithTimeout(ctx, bound)
@@ -106,7 +113,8 @@ func (s *Session) Ready(ctx context.Context) error {
 // Capture captures the host's packets into the file, up to limit bytes, until stop is called.
 func (s *Session) Capture(name string, f *os.File, limit int64) (stop func() (capture.Account, error), err error) {
 	if s.run.plan.HasUserData() {
-		refusal := errors.New("a capture would record the snapshot's data; use --database-size in place of --from-snapshot")
+		refusal := errors.New("a capture would record the snapshot's data; " +
+			"use --database-size in place of --from-snapshot")
 		return nil, errors.Join(refusal, f.Close())
 	}
 	return s.run.bed.Capture(name, f, limit)

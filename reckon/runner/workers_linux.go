@@ -34,7 +34,7 @@ func (r *run) launchWorkers(ctx context.Context) (err error) {
 	return nil
 }
 
-// workerEnv returns what the workers get from the run.
+// workerEnv returns the environment in which the workers are launched.
 func (r *run) workerEnv() reckon.Env {
 	e := reckon.Env{
 		Setting: r.plan.Setting, Members: r.plan.Members, Clock: r.journal.Clock, Certificates: r.fleet.Certificates,
@@ -53,7 +53,7 @@ func (r *run) workerEnv() reckon.Env {
 	return e
 }
 
-// startWorker is Env.Start.
+// startWorker starts a worker process on the host. It implements reckon.Env.Start.
 func (r *run) startWorker(hostName, logName string, c reckon.Command, stdout io.Writer) (reckon.Process, error) {
 	h := r.bed.Hosts[hostName]
 	if h == nil {
@@ -65,7 +65,8 @@ func (r *run) startWorker(hostName, logName string, c reckon.Command, stdout io.
 		if err != nil {
 			return nil, err
 		}
-		if stderr = log; stdout == nil {
+		stderr = log
+		if stdout == nil {
 			stdout = log
 		}
 	}
@@ -105,16 +106,16 @@ func (w *workers) list() []reckon.Worker {
 // nil if they target the member.
 func (r *run) frontendTarget(member string) (string, reckon.Holder) {
 	server := r.plan.Struck(member)
-	if by, ok := r.workers.Workers.(reckon.Holder); ok && server != member {
-		return server, by
+	if holder, ok := r.workers.Workers.(reckon.Holder); ok && server != member {
+		return server, holder
 	}
 	return "", nil
 }
 
 // notifyHold passes a member's Held or Released event on to the workers.
 func (w *workers) notifyHold(e history.Event) {
-	if beside, ok := w.Workers.(interface{ Struck(history.Event) }); ok {
-		beside.Struck(e)
+	if listener, ok := w.Workers.(interface{ Struck(history.Event) }); ok {
+		listener.Struck(e)
 	}
 }
 
@@ -149,6 +150,6 @@ func (w *workers) stop() {
 		w.Stop()
 	}
 	for _, l := range w.logs {
-		_ = l.Close() // write errors have shown in what was written
+		_ = l.Close() // any write error has already been returned by Write
 	}
 }
