@@ -41,7 +41,7 @@ func interval(a, b []float64, resamples int, rng *rand.Rand) (Interval, bool) {
 	if min(len(a), len(b)) < MinRepeats {
 		return Interval{}, false
 	}
-	x, y := sorted(a), sorted(b)
+	x, y := sortedCopy(a), sortedCopy(b)
 	observed := medianSorted(y) - medianSorted(x)
 	da, db := newMedians(x, rng), newMedians(y, rng)
 	if math.IsNaN(observed) {

@@ -19,7 +19,7 @@ import (
 const Level = 0.05
 
 // Median returns the middle of the values, or the mean of the two in the middle; NaN for none.
-func Median(values []float64) float64 { return medianSorted(sorted(values)) }
+func Median(values []float64) float64 { return medianSorted(sortedCopy(values)) }
 
 func medianSorted(x []float64) float64 { return QuantileSorted(x, 0.5) }
 
@@ -48,8 +48,8 @@ func middle(a, b float64) float64 {
 	return a/2 + b/2
 }
 
-// sorted returns a sorted copy.
-func sorted(values []float64) []float64 {
+// sortedCopy returns the values in order, and leaves its argument unchanged.
+func sortedCopy(values []float64) []float64 {
 	x := slices.Clone(values)
 	slices.Sort(x)
 	return x

@@ -26,7 +26,7 @@ const exactUpTo = 100
 // Beyond, it is the normal approximation with corrections for ties and for continuity. If one of
 // the samples is empty, or all values are the same, P is 1.
 func MannWhitney(a, b []float64) Test {
-	x, y := sorted(a), sorted(b)
+	x, y := sortedCopy(a), sortedCopy(b)
 	u, ties := rankSorted(x, y)
 	n, m := len(x), len(y)
 	switch {
@@ -183,7 +183,7 @@ func tied(a, b []float64, u float64) float64 {
 // doubledRanks returns twice the ranks of all values, equal ones sharing their mean rank: whole
 // numbers.
 func doubledRanks(a, b []float64) []int {
-	all := sorted(append(append([]float64{}, a...), b...))
+	all := sortedCopy(append(append([]float64{}, a...), b...))
 	ranks := make([]int, len(all))
 	for i := 0; i < len(all); {
 		j := i

@@ -90,7 +90,7 @@ func TestMannWhitneyWaysAgree(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	for range 50 {
 		a, b := draw(4+rng.IntN(30), rng.NormFloat64), draw(4+rng.IntN(30), func() float64 { return rng.NormFloat64() + 0.7 })
-		u, ties := rankSorted(sorted(a), sorted(b))
+		u, ties := rankSorted(sortedCopy(a), sortedCopy(b))
 		byRecurrence := untied(len(a), len(b)).twoSided(u)
 		near(t, "P by permutations", tied(a, b, u), byRecurrence, 1e-9)
 		if len(a)+len(b) > 30 && byRecurrence > 0.001 {
@@ -128,7 +128,7 @@ func TestHolm(t *testing.T) {
 func TestIntervalAgreesWithPlainResampling(t *testing.T) {
 	a := []float64{1210, 1340, 1105, 1490, 1260, 1950, 1180, 1305, 1222, 1418, 1275}
 	b := []float64{1460, 1385, 1720, 1555, 1610, 1290, 2410, 1502, 1480, 1667, 1533, 1601}
-	near(t, "acceleration", acceleration(sorted(a), sorted(b)), -0.001446891148460245, 1e-12)
+	near(t, "acceleration", acceleration(sortedCopy(a), sortedCopy(b)), -0.001446891148460245, 1e-12)
 	i, ok := DifferenceOfMedians(a, b, rand.New(rand.NewPCG(1, 1)))
 	if !ok {
 		t.Fatal("no interval")
@@ -145,7 +145,7 @@ func TestIntervalAgreesWithPlainResampling(t *testing.T) {
 func TestMediansAreDrawnAsTheyFall(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 4))
 	for _, n := range []int{6, 7, 20, 31} {
-		x := sorted(draw(n, rng.ExpFloat64))
+		x := sortedCopy(draw(n, rng.ExpFloat64))
 		quick := newMedians(x, rng)
 		const draws = 20_000
 		var q, p []float64
@@ -155,7 +155,7 @@ func TestMediansAreDrawnAsTheyFall(t *testing.T) {
 		}
 		// The largest distance of two empirical distributions (Kolmogorov and Smirnov) exceeds this
 		// once in a thousand times.
-		far, limit := distance(sorted(q), sorted(p)), 1.95*math.Sqrt(2./draws)
+		far, limit := distance(sortedCopy(q), sortedCopy(p)), 1.95*math.Sqrt(2./draws)
 		if far > limit {
 			t.Errorf("n = %d: distributions are %.4f apart, more than %.4f", n, far, limit)
 		}
