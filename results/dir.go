@@ -58,7 +58,7 @@ type Dir struct {
 	open     context.Context // until Close
 	close    context.CancelFunc
 	closing  sync.Once
-	closed   error
+	closeErr error
 }
 
 // Create makes the directory of a new run, with its parents. It refuses one that exists:
@@ -130,8 +130,8 @@ func FirstMissing(path string) (missing, parent string) {
 // directory that it was made in.
 func MkdirAll(path string) error {
 	made, madeIn := FirstMissing(path)
-	_, missing := os.Stat(path)
-	if err := os.MkdirAll(path, 0o777); err != nil || missing == nil {
+	_, statErr := os.Stat(path)
+	if err := os.MkdirAll(path, 0o777); err != nil || statErr == nil {
 		return err
 	}
 	return owner.Give(made, madeIn)
@@ -155,11 +155,12 @@ func (d *Dir) Ops(lines []byte) error { return d.recordLines(d.ops, lines) }
 // Notices records notices of watch streams that are encoded already, in whole lines.
 func (d *Dir) Notices(lines []byte) error { return d.recordLines(d.watches, lines) }
 
+// recordLines appends whole lines to the stream.
 func (d *Dir) recordLines(s *stream, lines []byte) error {
 	if len(lines) == 0 {
 		return nil
 	}
-	lines = bytes.TrimSuffix(lines, []byte{'\n'}) // append ends the last one
+	lines = bytes.TrimSuffix(lines, []byte{'\n'}) // stream.append adds the last newline
 	return d.record(s, func(b []byte) ([]byte, error) { return append(b, lines...), nil })
 }
 
@@ -172,11 +173,13 @@ func (d *Dir) Change(c history.Change) error { return d.record(d.changes, append
 // Pass records an operation of Kibishii's workers.
 func (d *Dir) Pass(p history.Pass) error { return d.record(d.passes, appendJSON(p)) }
 
+// record appends a line to the stream. The first call starts the periodic flush.
 func (d *Dir) record(s *stream, line func([]byte) ([]byte, error)) error {
 	d.flushing.Do(func() { go clock.Every(d.open, flushEvery, d.flush) })
 	return s.append(line)
 }
 
+// appendJSON returns an encoder of v for stream.append.
 func appendJSON(v any) func([]byte) ([]byte, error) {
 	return func(b []byte) ([]byte, error) {
 		j, err := json.Marshal(v)
@@ -236,7 +239,7 @@ func checkFileName(name string) error {
 	return nil
 }
 
-// Sync puts all that was recorded so far on the disk.
+// Sync writes everything recorded so far to stable storage.
 func (d *Dir) Sync() error {
 	var errs []error
 	for _, s := range d.streams() {
@@ -254,9 +257,9 @@ func (d *Dir) Close() error {
 		for _, s := range d.streams() {
 			errs = append(errs, s.close())
 		}
-		d.closed = errors.Join(errs...)
+		d.closeErr = errors.Join(errs...)
 	})
-	return d.closed
+	return d.closeErr
 }
 
 // WritePlan writes plan.json, which makes the directory a run. It is the first thing to be written.

@@ -117,10 +117,10 @@ func (f Findings) Listed() string {
 // Brief lists the findings other than outages, the most severe first: "225 writes lost, 113 reads stale". It returns
 // "" if there are none.
 func (f Findings) Brief() string {
-	var say []string
-	add := func(n int, what, became string) {
+	var items []string
+	add := func(n int, noun, outcome string) {
 		if n > 0 {
-			say = append(say, amount.Count(n)+" "+plural(what, n)+" "+became)
+			items = append(items, amount.Count(n)+" "+plural(noun, n)+" "+outcome)
 		}
 	}
 	if f.Lost != nil {
@@ -139,13 +139,13 @@ func (f Findings) Brief() string {
 	if f.Events != nil {
 		add(f.Events.Missing, "event", "missing")
 		if f.Events.Latest >= LateFrom {
-			say = append(say, "events "+amount.Length(f.Events.Latest)+" late")
+			items = append(items, "events "+amount.Length(f.Events.Latest)+" late")
 		}
 	}
 	if f.Degraded != nil && f.Degraded.Lasted {
-		say = append(say, "degraded to the end")
+		items = append(items, "degraded to the end")
 	}
-	return strings.Join(say, ", ")
+	return strings.Join(items, ", ")
 }
 
 // LateFrom is the delay, in milliseconds, from which a watch event is reported as late.

@@ -61,13 +61,13 @@ func (runs Doubts) Add(of []Doubt) {
 // String lists the warnings, the most severe first: "the machine was busy (6 runs)". It returns "" if there are none.
 // It omits DoubtHarness, which the verdicts already show.
 func (runs Doubts) String() string {
-	var say []string
+	var items []string
 	for _, d := range warningTexts {
 		if n := runs[d.Doubt]; n > 0 && d.Doubt != DoubtHarness {
-			say = append(say, fmt.Sprintf("%s (%d %s)", d.words, n, plural("run", n)))
+			items = append(items, fmt.Sprintf("%s (%d %s)", d.words, n, plural("run", n)))
 		}
 	}
-	return strings.Join(say, ", ")
+	return strings.Join(items, ", ")
 }
 
 // Measured reports whether the run's latencies and lengths are those of the store, as far as is known.

@@ -42,9 +42,9 @@ func replaceSymlink(link, target string) error {
 	return nil
 }
 
-// KeepLatest notes where the link "latest" next to the run's directory points. If it points to that directory when back
-// is called, it gets its old target back, or is removed if it did not exist.
-func KeepLatest(dir string) (back func() error) {
+// KeepLatest notes where the link "latest" next to the run's directory points. If it points to that directory when
+// restore is called, it gets its old target back, or is removed if it did not exist.
+func KeepLatest(dir string) (restore func() error) {
 	link := filepath.Join(filepath.Dir(dir), latestName)
 	before, _ := os.Readlink(link) // "" if there is none
 	return func() error {

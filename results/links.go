@@ -82,7 +82,8 @@ func (p LinkPath) Wrong() string {
 	case p.ProbesSent == 0:
 		return ""
 	case p.LostBounds != nil && (p.ProbesLost < p.LostBounds[0] || p.ProbesLost > p.LostBounds[1]):
-		return fmt.Sprintf("lost %d of %d probes, expected %s", p.ProbesLost, p.ProbesSent, formatRange(p.LostBounds[0], p.LostBounds[1]))
+		return fmt.Sprintf("lost %d of %d probes, expected %s",
+			p.ProbesLost, p.ProbesSent, formatRange(p.LostBounds[0], p.LostBounds[1]))
 	case p.Measured == nil || p.Bounds == nil:
 		return ""
 	case p.Measured.P50 < p.Bounds[0]:

@@ -50,7 +50,13 @@ func (g *Gap) Measured() bool { return g != nil && (g.Usual != nil || g.Length >
 // Outage reports whether the longest gap is an outage. It also handles summaries of the first definitions, which do
 // not list outages.
 func (g *Gap) Outage() bool {
-	return g != nil && g.Usual != nil && (len(g.Outages) > 0 || (g.Outages == nil && g.Length >= *g.Usual))
+	if g == nil || g.Usual == nil {
+		return false
+	}
+	if g.Outages == nil {
+		return g.Length >= *g.Usual
+	}
+	return len(g.Outages) > 0
 }
 
 // DownAtEnd reports whether the last outage, which need not be the longest, lasted to the end of the load. load is the
@@ -145,7 +151,7 @@ type Outages struct {
 	LocalReads bool `json:"local_reads"`
 }
 
-// Worst returns the part with the longest gap, the first of equals; nil where none was measured.
+// Worst returns the first part with the longest gap, or nil if none was measured.
 func Worst(parts []Part) *Part {
 	var worst *Part
 	for i := range parts {
@@ -167,7 +173,7 @@ type PartGap struct {
 	*Gap
 }
 
-// Name returns the part in words: "writes of c2", "london (c3)", "reads".
+// Name describes the part: "writes of c2", "london (c3)", "reads".
 func (p PartGap) Name() string {
 	switch {
 	case p.Part == nil:
@@ -203,7 +209,8 @@ func (o Outages) Parts() []PartGap {
 	}
 	for _, parts := range groups {
 		for i := range parts {
-			all = append(all, PartGap{&parts[i], "writes", parts[i].Writes}, PartGap{&parts[i], "reads", parts[i].Reads})
+			all = append(all, PartGap{&parts[i], "writes", parts[i].Writes},
+				PartGap{&parts[i], "reads", parts[i].Reads})
 		}
 	}
 	return all
@@ -345,7 +352,7 @@ type ErrorCount struct {
 	Served bool `json:"served,omitempty"`
 }
 
-// Compare orders errors by how often they came, the most frequent first.
+// Compare orders errors by count, the most frequent first.
 func (e ErrorCount) Compare(f ErrorCount) int {
 	return cmp.Or(cmp.Compare(f.N, e.N), cmp.Compare(e.Text, f.Text), cmp.Compare(e.Outcome, f.Outcome))
 }

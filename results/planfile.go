@@ -92,9 +92,9 @@ func NewSimulatedFile(p *plan.Plan, dir string) PlanFile {
 // NewPlanFile returns the file of a plan that is about to run in dir, on this machine.
 func NewPlanFile(p *plan.Plan, dir string) PlanFile {
 	f := PlanFile{
-		Format: CurrentFormat, Command: CommandLine(p), Started: time.Now(), Words: p.Words, Flags: p.Flags, Given: p.Given,
-		Seed: p.Options.Seed, Versions: provenance.Versions(), Machine: provenance.Machine(dir), Backend: p.Options.Links,
-		Prepared: p.Prepared, Derived: derive(p),
+		Format: CurrentFormat, Command: CommandLine(p), Started: time.Now(), Words: p.Words,
+		Flags: p.Flags, Given: p.Given, Seed: p.Options.Seed, Backend: p.Options.Links, Prepared: p.Prepared,
+		Versions: provenance.Versions(), Machine: provenance.Machine(dir), Derived: derive(p),
 	}
 	switch system, err := p.SystemVersion(); {
 	case err != nil:
@@ -105,6 +105,7 @@ func NewPlanFile(p *plan.Plan, dir string) PlanFile {
 	return f
 }
 
+// derive returns what follows from the plan's arguments and flags, in the form of plan.json.
 func derive(p *plan.Plan) Derived {
 	d := Derived{Hosts: p.Hosts, Links: map[string]string{}, Bounds: map[string]string{}}
 	for path, shape := range p.Links {
@@ -176,7 +177,8 @@ func CommandLine(p *plan.Plan) string {
 func (f PlanFile) Repeatable() error {
 	switch {
 	case f.Observed != nil:
-		return fmt.Errorf("the run observed a cluster of others, which reckon does not build; this observes it again: %s", f.Command)
+		return fmt.Errorf("the run observed a cluster of others, which reckon does not build; "+
+			"this observes it again: %s", f.Command)
 	case f.Session:
 		return fmt.Errorf("the run was a session at the prompt, which has no plan to run again; "+
 			"this begins another: %s", f.Command)
@@ -186,11 +188,9 @@ func (f PlanFile) Repeatable() error {
 
 // Quote quotes a word for a POSIX shell if necessary.
 func Quote(s string) string {
-	plain := func(r rune) bool {
-		return (r >= 'a' && r <= 'z') || (r >= 'A' && r <= 'Z') || (r >= '0' && r <= '9') ||
-			strings.ContainsRune("-_./:=,@%+", r)
-	}
-	if s != "" && strings.IndexFunc(s, func(r rune) bool { return !plain(r) }) < 0 {
+	const plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./:=,@%+"
+	isSpecial := func(r rune) bool { return !strings.ContainsRune(plain, r) }
+	if s != "" && !strings.ContainsFunc(s, isSpecial) {
 		return s
 	}
 	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"

@@ -17,8 +17,8 @@ import (
 // was cut off while it was written is left out: both are notes. A line that cannot be read anywhere
 // else is an error, for then something other than a crash broke the record.
 func (d *Dir) History() (*history.History, []string, error) {
-	return d.history(func(h *history.History, must bool, notes *[]string) (err error) {
-		h.Ops, err = readStream(d, OpsFile, history.ReadOps, must, notes)
+	return d.history(func(h *history.History, required bool, notes *[]string) (err error) {
+		h.Ops, err = readStream(d, OpsFile, history.ReadOps, required, notes)
 		return err
 	})
 }
@@ -26,20 +26,24 @@ func (d *Dir) History() (*history.History, []string, error) {
 // Packed is like History, but stores the operations in a Log. That takes a third of the memory, so longer runs can be
 // checked.
 func (d *Dir) Packed() (*history.History, []string, error) {
-	return d.history(func(h *history.History, must bool, notes *[]string) (err error) {
-		h.Log, err = readStream(d, OpsFile, history.ReadLog, must, notes)
+	return d.history(func(h *history.History, required bool, notes *[]string) (err error) {
+		h.Log, err = readStream(d, OpsFile, history.ReadLog, required, notes)
 		return err
 	})
 }
 
-func (d *Dir) history(ops func(h *history.History, must bool, notes *[]string) error) (*history.History, []string, error) {
+// An opsReader reads the operations into h. See readStream for required and notes.
+type opsReader func(h *history.History, required bool, notes *[]string) error
+
+// history reads the whole record, using readOps for the operations.
+func (d *Dir) history(readOps opsReader) (*history.History, []string, error) {
 	h, sparse, err := d.Sparse()
 	if err != nil {
 		return nil, nil, err
 	}
 	// A system without a history of its own records no changes, and a workload of workers alone no operations.
 	var notes []string
-	if err = ops(h, len(h.Passes) == 0, &notes); err != nil {
+	if err = readOps(h, len(h.Passes) == 0, &notes); err != nil {
 		return nil, nil, err
 	}
 	notes = append(notes, sparse...)
@@ -70,11 +74,13 @@ func (d *Dir) Sparse() (*history.History, []string, error) {
 	return &h, notes, nil
 }
 
-// readStream reads one file of the record. A missing file counts as empty, and adds a note if must is set.
-func readStream[T any](d *Dir, name string, read func(io.Reader) (T, bool, error), must bool, notes *[]string) (all T, err error) {
+// readStream reads one file of the record. A missing file counts as empty, and adds a note if it is required.
+func readStream[T any](
+	d *Dir, name string, read func(io.Reader) (T, bool, error), required bool, notes *[]string,
+) (all T, err error) {
 	f, err := OpenRegular(d.Path(name))
 	if errors.Is(err, fs.ErrNotExist) {
-		if must {
+		if required {
 			*notes = append(*notes, name+" is missing: nothing was recorded in it")
 		}
 		return all, nil
@@ -117,6 +123,7 @@ func (d *Dir) Events() ([]history.Event, error) {
 	return d.readEvents(&notes)
 }
 
+// readEvents reads the events and sorts them by time. It appends to notes as readStream does.
 func (d *Dir) readEvents(notes *[]string) ([]history.Event, error) {
 	all, err := readStream(d, EventsFile, history.ReadLines[history.Event], true, notes)
 	// Several goroutines record events, each with a time it took before.

@@ -25,7 +25,8 @@ const CurrentFormat Format = 1
 type newerFormatError int
 
 func (n newerFormatError) Error() string {
-	return fmt.Sprintf("its format is %d, and this reckon (%s) reads formats up to %d: use a newer reckon", int(n), provenance.Versions()["reckon"], CurrentFormat)
+	return fmt.Sprintf("its format is %d, and this reckon (%s) reads formats up to %d: use a newer reckon",
+		int(n), provenance.Versions()["reckon"], CurrentFormat)
 }
 
 // UnmarshalJSON refuses a format that is newer than this reckon.
@@ -79,9 +80,12 @@ func (d *Dir) PlanAgain() (*plan.Plan, PlanFile, error) {
 		return nil, f, fmt.Errorf("plan of %s: it names no link backend", d)
 	}
 	f.Others = f.differingParts(derive(p))
-	changed := slices.DeleteFunc(slices.Clone(f.Others), func(part string) bool { return part == "bounds" && f.Format == 0 }) // which had other bounds
+	changed := slices.DeleteFunc(slices.Clone(f.Others), func(part string) bool {
+		return part == "bounds" && f.Format == 0 // format 0 had other bounds
+	})
 	if len(changed) > 0 && f.Versions["reckon"] == provenance.Versions()["reckon"] {
-		return nil, f, fmt.Errorf("plan of %s: its %s do not follow from its arguments and flags: they were changed by hand", d, strings.Replace(strings.Join(changed, " and "), "strikes", "faults", 1))
+		return nil, f, fmt.Errorf("plan of %s: its %s do not follow from its arguments and flags: "+
+			"they were changed by hand", d, strings.Replace(strings.Join(changed, " and "), "strikes", "faults", 1))
 	}
 	return p, f, nil
 }
@@ -110,6 +114,7 @@ func (f PlanFile) differingParts(now Derived) (parts []string) {
 	return parts
 }
 
+// restoreHosts replaces the plan's hosts, members and clients with the recorded ones.
 func (f PlanFile) restoreHosts(p *plan.Plan) {
 	p.Hosts, p.Members, p.Setting.Nodes, p.Setting.Clients = f.Hosts, nil, nil, nil
 	for _, h := range f.Hosts {
@@ -126,15 +131,21 @@ func (f PlanFile) restoreHosts(p *plan.Plan) {
 // restoreInjections replaces the plan's injections with the recorded ones, which cannot be executed.
 func (f PlanFile) restoreInjections(p *plan.Plan) {
 	p.Strikes = nil
+	seconds := func(s float64) time.Duration { return time.Duration(math.Round(s * 1e9)) }
 	for i, s := range f.Strikes {
-		seconds := func(s float64) time.Duration { return time.Duration(math.Round(s * 1e9)) }
-		p.Strikes = append(p.Strikes, plan.Strike{Strike: reckon.Strike{From: seconds(s.From), To: seconds(s.To), Name: s.Name, Patient: s.Patient}, Fault: s.Fault, Queue: s.Fault, Index: i})
+		p.Strikes = append(p.Strikes, plan.Strike{
+			Strike: reckon.Strike{From: seconds(s.From), To: seconds(s.To), Name: s.Name, Patient: s.Patient},
+			Fault:  s.Fault, Queue: s.Fault, Index: i,
+		})
 	}
 }
 
 // restoreBounds copies the recorded bounds into b. A bound that the file lacks is left unchanged.
 func (f PlanFile) restoreBounds(b *plan.Bounds) error {
-	for name, to := range map[string]*time.Duration{lagName: &b.Lag, lateName: &b.Late, readyName: &b.Ready, settleName: &b.Settle} {
+	durations := map[string]*time.Duration{
+		lagName: &b.Lag, lateName: &b.Late, readyName: &b.Ready, settleName: &b.Settle,
+	}
+	for name, to := range durations {
 		if f.Bounds[name] == "" {
 			continue
 		}

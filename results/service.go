@@ -106,7 +106,10 @@ type Outage struct {
 
 // Total returns the gap of all clients together.
 func (u Unavailability) Total() Gap {
-	g := Gap{Length: u.LongestGap, At: u.Gap, Lasted: u.Lasted, Usual: u.Usual, Down: u.Down, Possible: u.Possible, Pauses: u.Pauses}
+	g := Gap{
+		Length: u.LongestGap, At: u.Gap, Lasted: u.Lasted, Usual: u.Usual, Down: u.Down, Possible: u.Possible,
+		Pauses: u.Pauses,
+	}
 	if u.Outages != nil {
 		g.Outages = make([][2]float64, 0, len(u.Outages))
 	}

@@ -14,12 +14,12 @@ const streamBuffer = 64 << 10
 // A stream appends lines to one file of the record. The file is made with its first line.
 type stream struct {
 	path string
-	open func(path string) (sink, error) // openRecord, but in tests
+	open func(path string) (sink, error) // openRecord, except in tests
 
 	mu   sync.Mutex
 	file sink
 	buf  []byte // whole lines that are not written yet
-	err  error  // the first there was; all later appends fail with it
+	err  error  // the first error; all later appends fail with it
 	done bool
 }
 
@@ -32,8 +32,8 @@ type sink interface {
 
 func newStream(path string) *stream { return &stream{path: path, open: openRecord} }
 
-// openRecord opens the file for appending. It refuses one that ends in half a
-// line: what came after would be glued to it, and both were lost.
+// openRecord opens the file for appending. It refuses one that ends in a partial line, because the next line would be
+// joined to it and both would be lost.
 func openRecord(path string) (sink, error) {
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR|os.O_APPEND, 0o666)
 	if err != nil {
@@ -66,11 +66,11 @@ func (s *stream) append(encode func([]byte) ([]byte, error)) error {
 	if s.done {
 		return s.fail(os.ErrClosed)
 	}
-	whole := len(s.buf)
+	length := len(s.buf)
 	b, err := encode(s.buf)
 	if err != nil {
 		// The caller's value is at fault, not the file: later lines may still be fine.
-		s.buf = s.buf[:whole]
+		s.buf = s.buf[:length]
 		return fmt.Errorf("record to %s: %w", s.path, err)
 	}
 	s.buf = append(b, '\n')
