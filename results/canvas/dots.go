@@ -34,7 +34,7 @@ func (d DotPlot) Plot(c draw.Canvas, p *plot.Plot) {
 	const r = vg.Length(2)
 	for _, dot := range d {
 		at := vg.Point{X: x(dot.X), Y: y(dot.Y)}
-		linked(c, dot.Link, dot.Text, func() {
+		drawLink(c, dot.Link, dot.Text, func() {
 			switch dot.Shape {
 			case Diamond:
 				c.FillPolygon(Vermilion, []vg.Point{{X: at.X - r - 1, Y: at.Y}, {X: at.X, Y: at.Y + r + 1}, {X: at.X + r + 1, Y: at.Y}, {X: at.X, Y: at.Y - r - 1}})

@@ -123,14 +123,14 @@ func within(c draw.Canvas, kind byte, of string, drawn func()) {
 	drawn()
 }
 
-// linked has what is drawn be a link on a page, and the text be its name.
-func linked(c draw.Canvas, to, text string, drawn func()) {
+// drawLink calls drawShape. On a page, what that draws becomes a link to the address to, named by text.
+func drawLink(c draw.Canvas, to, text string, drawShape func()) {
 	if l := liveIn(c); l != nil {
 		l.begin(link, to)
 		l.begin(title, text)
 		defer l.mark(endLink)
 	}
-	drawn()
+	drawShape()
 }
 
 // A Timeline draws data over the time of a run. On a page, all of them are zoomed together.
