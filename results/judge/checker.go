@@ -53,24 +53,24 @@ type checkerOutput struct {
 // runChecker checks, summarises and draws the run in a child process.
 func runChecker(dir *results.Dir, hold []Hold) checkerOutput {
 	cmd := child.Command(Role, dir.Path())
-	var complaint strings.Builder
-	cmd.Stderr = &complaint
-	from, out := io.Pipe()
-	cmd.Stdout = out
-	answer, err := cmd.StdinPipe()
+	var stderr strings.Builder
+	cmd.Stderr = &stderr
+	messages, stdout := io.Pipe()
+	cmd.Stdout = stdout
+	stdin, err := cmd.StdinPipe()
 	if err != nil {
 		return checkerOutput{why: err.Error()}
 	}
-	j := checkerOutput{checks: map[string]check.Result{}}
-	checked, heard := make(chan struct{}), make(chan struct{})
+	output := checkerOutput{checks: map[string]check.Result{}}
+	checked, readDone := make(chan struct{}), make(chan struct{})
 	go func() {
-		defer close(heard)
-		j.readMessages(json.NewDecoder(from), func(s *results.Summary) {
+		defer close(readDone)
+		output.readMessages(json.NewDecoder(messages), func(s *results.Summary) {
 			close(checked)
 			applyThresholds(s, hold)
-			_ = json.NewEncoder(answer).Encode(s.Thresholds) // it may have ended by now
+			_ = json.NewEncoder(stdin).Encode(s.Thresholds) // it may have ended by now
 		})
-		_, _ = io.Copy(io.Discard, from)
+		_, _ = io.Copy(io.Discard, messages)
 	}()
 	err = child.Run(cmd, func(ended <-chan struct{}) {
 		select {
@@ -80,38 +80,38 @@ func runChecker(dir *results.Dir, hold []Hold) checkerOutput {
 			_ = cmd.Process.Kill() // it may have ended by now
 		}
 	})
-	out.Close()
-	<-heard
-	last, _, _ := strings.Cut(strings.TrimSpace(complaint.String()), "\n")
-	j.why = cmp.Or(last, fmt.Sprint(err))
-	return j
+	stdout.Close()
+	<-readDone
+	firstLine, _, _ := strings.Cut(strings.TrimSpace(stderr.String()), "\n")
+	output.why = cmp.Or(firstLine, fmt.Sprint(err))
+	return output
 }
 
 // readMessages reads the messages of the checking process until its output ends or is cut off.
-func (j *checkerOutput) readMessages(said *json.Decoder, summarised func(*results.Summary)) {
+func (o *checkerOutput) readMessages(dec *json.Decoder, onSummary func(*results.Summary)) {
 	for {
 		var m message
-		if said.Decode(&m) != nil {
+		if dec.Decode(&m) != nil {
 			return
 		}
 		switch {
 		case m.Check != nil:
-			j.checks[m.Check.Name] = *m.Check
+			o.checks[m.Check.Name] = *m.Check
 		case m.Summary != nil:
-			j.summary = m.Summary
-			summarised(j.summary)
+			o.summary = m.Summary
+			onSummary(o.summary)
 		default:
-			j.last = m
+			o.last = m
 		}
 	}
 }
 
 // verdicts returns the results of the plan's checks. A check that reached no verdict is Unknown, with the reason.
-func (j *checkerOutput) verdicts(p *plan.Plan) (all []check.Result) {
+func (o *checkerOutput) verdicts(p *plan.Plan) (all []check.Result) {
 	for _, c := range p.Checks() {
-		r, ok := j.checks[c.Name]
+		r, ok := o.checks[c.Name]
 		if !ok {
-			r = check.Result{Name: c.Name, NotGuaranteed: c.NotGuaranteed, Detail: "not decided: " + j.why}
+			r = check.Result{Name: c.Name, NotGuaranteed: c.NotGuaranteed, Detail: "not decided: " + o.why}
 		}
 		all = append(all, r)
 	}
@@ -121,7 +121,7 @@ func (j *checkerOutput) verdicts(p *plan.Plan) (all []check.Result) {
 // Main is the checking process: it judges the directory that is its argument, or follows a run that is
 // being recorded there.
 func Main() {
-	err := error(nil)
+	var err error
 	if len(os.Args) > 2 && os.Args[2] == followArg {
 		err = follow(context.Background(), os.Args[1], os.Stdout)
 	} else {
@@ -145,18 +145,18 @@ func judge(path string, in io.Reader, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	say := json.NewEncoder(out)
+	enc := json.NewEncoder(out)
 	ctx, cancel := context.WithTimeout(context.Background(), checkTimeout(dir))
 	defer cancel()
 	var checks []check.Result
 	for _, c := range runChecks(ctx, r.plan.Checks(), r.history) {
-		if err := say.Encode(message{Check: &c}); err != nil {
+		if err := enc.Encode(message{Check: &c}); err != nil {
 			return err
 		}
 		checks = append(checks, c)
 	}
 	s, info := r.summarise(r.withInvariants(checks))
-	if err := say.Encode(message{Summary: &s}); err != nil {
+	if err := enc.Encode(message{Summary: &s}); err != nil {
 		return err
 	}
 	if err := json.NewDecoder(in).Decode(&s.Thresholds); err != nil {
@@ -167,23 +167,24 @@ func judge(path string, in io.Reader, out io.Writer) error {
 	if err := r.draw(s, info); err != nil {
 		end.NotWritten = err.Error()
 	}
-	return say.Encode(end)
+	return enc.Encode(end)
 }
 
 // runChecks runs the checks and yields each result with its index, as soon as it is known.
 func runChecks(ctx context.Context, checks []reckon.Check, h *reckon.History) iter.Seq2[int, check.Result] {
 	return func(yield func(int, check.Result) bool) {
-		var whole *reckon.History // for the checks that need it
+		var unpacked *reckon.History // for the checks that need it
 		for i, c := range checks {
-			of := h
+			input := h
 			if !c.Packed {
-				if whole == nil {
-					whole = h.Unpacked()
+				if unpacked == nil {
+					unpacked = h.Unpacked()
 				}
-				of = whole
+				input = unpacked
 			}
-			r := runRecovering(ctx, c, of)
-			if r.NotGuaranteed = c.NotGuaranteed; !yield(i, r) {
+			r := runRecovering(ctx, c, input)
+			r.NotGuaranteed = c.NotGuaranteed
+			if !yield(i, r) {
 				return
 			}
 		}
@@ -204,16 +205,16 @@ func runRecovering(ctx context.Context, c reckon.Check, h *reckon.History) (r ch
 // outOfMemory is the prefix of the error that the checking process prints when it exceeds its memory limit.
 const outOfMemory = "out of memory"
 
-// boundMemory ends the process when it holds more than it may. The soft limit makes the
-// collector work before that happens.
+// boundMemory ends the process when it exceeds its memory limit. A soft limit of three quarters of that makes the
+// garbage collector work first.
 func boundMemory() {
-	most := memoryLimit()
-	debug.SetMemoryLimit(int64(most / 4 * 3))
+	limit := memoryLimit()
+	debug.SetMemoryLimit(int64(limit / 4 * 3))
 	sample := []metrics.Sample{{Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"}}
 	for range time.Tick(50 * time.Millisecond) {
 		metrics.Read(sample)
-		if held := sample[0].Value.Uint64() - sample[1].Value.Uint64(); held > most {
-			fmt.Fprintf(os.Stderr, "%s: checking may hold %d MiB\n", outOfMemory, most>>20)
+		if used := sample[0].Value.Uint64() - sample[1].Value.Uint64(); used > limit {
+			fmt.Fprintf(os.Stderr, "%s: checking may hold %d MiB\n", outOfMemory, limit>>20)
 			os.Exit(1)
 		}
 	}

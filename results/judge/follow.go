@@ -25,16 +25,16 @@ const followArg = "follow"
 // verdict comes from checking the whole record at the end.
 func Follow(ctx context.Context, dir *results.Dir, found func(check.Result)) {
 	cmd := child.Command(Role, dir.Path(), followArg)
-	out, in := io.Pipe()
-	cmd.Stdout = in
-	read := make(chan struct{})
+	pr, pw := io.Pipe()
+	cmd.Stdout = pw
+	readDone := make(chan struct{})
 	go func() {
-		defer close(read)
+		defer close(readDone)
 		var r check.Result
-		if json.NewDecoder(out).Decode(&r) == nil {
+		if json.NewDecoder(pr).Decode(&r) == nil {
 			found(r)
 		}
-		_, _ = io.Copy(io.Discard, out)
+		_, _ = io.Copy(io.Discard, pr)
 	}()
 	_ = child.Run(cmd, func(ended <-chan struct{}) {
 		select {
@@ -43,13 +43,14 @@ func Follow(ctx context.Context, dir *results.Dir, found func(check.Result)) {
 			_ = cmd.Process.Kill() // it may have ended by now
 		}
 	})
-	in.Close()
-	<-read
+	pw.Close()
+	<-readDone
 }
 
 // Followed reports whether a run of the plan can be judged while it is recorded.
 func Followed(p *plan.Plan) bool {
-	return p.Setting.Revisions == reckon.GlobalRevisions && !p.Setting.Eventual && p.Options.ClientCmd == "" && !p.Salvages()
+	ordered := p.Setting.Revisions == reckon.GlobalRevisions && !p.Setting.Eventual
+	return ordered && p.Options.ClientCmd == "" && !p.Salvages()
 }
 
 // maxRecordingDelay is how long after its end an operation may be recorded.

@@ -40,21 +40,21 @@ func Conclude(dir *results.Dir, hold ...Hold) (results.Summary, error) {
 	if !fitsInMemory(dir) {
 		return Stream(dir, hold...)
 	}
-	j := runChecker(dir, hold)
-	if strings.HasPrefix(j.why, outOfMemory) {
+	output := runChecker(dir, hold)
+	if strings.HasPrefix(output.why, outOfMemory) {
 		return Stream(dir, hold...)
 	}
-	if !j.last.Drawn {
+	if !output.last.Drawn {
 		r, err := readRecord(dir)
 		if err != nil {
 			return results.Summary{}, err
 		}
-		return r.conclude(r.withInvariants(j.verdicts(r.plan)), hold)
+		return r.conclude(r.withInvariants(output.verdicts(r.plan)), hold)
 	}
-	if j.last.NotWritten != "" {
-		return *j.summary, fmt.Errorf("%w: %s", ErrNotWritten, j.last.NotWritten)
+	if output.last.NotWritten != "" {
+		return *output.summary, fmt.Errorf("%w: %s", ErrNotWritten, output.last.NotWritten)
 	}
-	return *j.summary, nil
+	return *output.summary, nil
 }
 
 // Of summarises a history that is in memory, with verdicts that are known already. It applies the same validity
@@ -83,7 +83,9 @@ func Redraw(dir *results.Dir, checks []check.Result, hold ...Hold) error {
 func (r *record) withKeptWrites(checks []check.Result) []check.Result {
 	checks = slices.Clone(checks)
 	for i := range checks {
-		if c := &checks[i]; r.lines == nil && c.Name == "revisions" && c.Verdict == check.Valid && c.Kept == nil {
+		c := &checks[i]
+		lacksCounts := c.Name == "revisions" && c.Verdict == check.Valid && c.Kept == nil
+		if lacksCounts && r.lines == nil {
 			c.Kept = check.KeptBy(r.history)
 		}
 	}
@@ -108,7 +110,8 @@ func planMismatchNotes(file results.PlanFile) (notes []string) {
 		return nil
 	}
 	differing := strings.Replace(strings.Join(parts, " and "), "strikes", "faults", 1)
-	return []string{fmt.Sprintf("judged by the plan of %s, which recorded the run: this version would plan other %s, so the validity checks were left out", file.Versions["reckon"], differing)}
+	return []string{fmt.Sprintf("judged by the plan of %s, which recorded the run: "+
+		"this version would plan other %s, so the validity checks were left out", file.Versions["reckon"], differing)}
 }
 
 // A record is a recorded run in memory.
@@ -121,6 +124,7 @@ type record struct {
 	lines   map[string]int // line counts by file; nil if the history holds the whole record
 }
 
+// readRecord reads the plan and the whole record into memory.
 func readRecord(dir *results.Dir) (r record, err error) {
 	r.dir = dir
 	if r.plan, r.file, err = dir.Plan(); err == nil {

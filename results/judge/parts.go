@@ -33,58 +33,63 @@ func newGlobalFacts() *globalFacts {
 	return &globalFacts{turns: history.Turns{}, seed: maphash.MakeSeed()}
 }
 
-func (w *globalFacts) add(o *history.Op) {
-	w.overlap = w.overlap || !w.turns.Take(o) || o.Return < o.Call
-	w.dates.Take(o.Kind, o.Outcome, o.Revision, o.Call, o.Return)
-	if o.Kind == history.Write && o.Txn == nil && o.Verb == history.Data && !o.Delete && o.Stage != history.Probing {
-		w.values = append(w.values, int64(maphash.String(w.seed, o.Value)>>1))
+// add updates the facts with the next operation of the record.
+func (g *globalFacts) add(o *history.Op) {
+	g.overlap = g.overlap || !g.turns.Take(o) || o.Return < o.Call
+	g.dates.Take(o.Kind, o.Outcome, o.Revision, o.Call, o.Return)
+	plainWrite := o.Kind == history.Write && o.Txn == nil && o.Verb == history.Data
+	if plainWrite && !o.Delete && o.Stage != history.Probing {
+		g.values = append(g.values, int64(maphash.String(g.seed, o.Value)>>1))
 	}
 }
 
 // unsplittableReason returns why per-key verdicts would be unreliable, or "" if they are reliable.
-func (w *globalFacts) unsplittableReason() string {
-	w.values = stats.Ordered(w.values)
-	n := len(w.values)
-	switch w.values = slices.Compact(w.values); {
-	case w.overlap:
+func (g *globalFacts) unsplittableReason() string {
+	g.values = stats.Ordered(g.values)
+	n := len(g.values)
+	g.values = slices.Compact(g.values)
+	switch {
+	case g.overlap:
 		return "operations of one process overlap in the order of the record"
-	case len(w.values) < n:
+	case len(g.values) < n:
 		return "a value was written twice"
-	case !w.dates.InOrder():
+	case !g.dates.InOrder():
 		return "revisions contradict time, or are too sparse to tell"
 	}
 	return ""
 }
 
 // decideByKey runs the per-key checks that are still undecided, and updates verdicts.
-func (w *globalFacts) decideByKey(
+func (g *globalFacts) decideByKey(
 	ctx context.Context, rec *recording.Recording, checks []reckon.Check, verdicts []check.Result, parts int,
 ) error {
-	var open []reckon.Check
-	var places []int
+	var undecided []reckon.Check
+	var indexes []int
 	for i, c := range checks {
 		if c.ByKey && verdicts[i].Verdict == check.Unknown {
-			open, places = append(open, c), append(places, i)
+			undecided, indexes = append(undecided, c), append(indexes, i)
 		}
 	}
-	if len(open) == 0 {
+	if len(undecided) == 0 {
 		return nil
 	}
-	if doubt := w.unsplittableReason(); doubt != "" {
-		for _, i := range places {
-			verdicts[i].Detail = "keys cannot be judged apart: " + doubt
+	if reason := g.unsplittableReason(); reason != "" {
+		for _, i := range indexes {
+			verdicts[i].Detail = "keys cannot be judged apart: " + reason
 		}
 		return nil
 	}
-	found, err := checkByKey(ctx, rec, open, parts)
+	found, err := checkByKey(ctx, rec, undecided, parts)
 	for i, r := range found {
-		verdicts[places[i]] = r
+		verdicts[indexes[i]] = r
 	}
 	return err
 }
 
 // checkByKey splits the keys into the given number of parts and runs the checks on one part at a time.
-func checkByKey(ctx context.Context, rec *recording.Recording, checks []reckon.Check, parts int) (all []check.Result, err error) {
+func checkByKey(
+	ctx context.Context, rec *recording.Recording, checks []reckon.Check, parts int,
+) (all []check.Result, err error) {
 	found := make([][]check.Result, len(checks))
 	for i := range parts {
 		h, err := rec.Part(i, parts)
@@ -109,7 +114,7 @@ func checkByKey(ctx context.Context, rec *recording.Recording, checks []reckon.C
 func mergeResults(parts []check.Result) check.Result {
 	var all check.Result
 	for i, r := range parts {
-		if i == 0 || (all.Verdict != check.Unknown && (r.Verdict == check.Unknown || (all.Verdict == check.Valid && r.Verdict == check.Invalid))) {
+		if i == 0 || mergeRank(r.Verdict) > mergeRank(all.Verdict) {
 			all = r
 		}
 	}
@@ -120,15 +125,23 @@ func mergeResults(parts []check.Result) check.Result {
 	return all
 }
 
+// mergeRank orders verdicts for mergeResults: Unknown overrides Invalid, which overrides Valid.
+func mergeRank(v check.Verdict) int {
+	return slices.Index([]check.Verdict{check.Valid, check.Invalid, check.Unknown}, v)
+}
+
 // sumCounts adds up the counts of all parts. Kept and Reads are nil if any part lacks them, and Missing is nil if no
 // write is missing.
 func sumCounts(parts []check.Result) (*check.Kept, *check.Reads, *check.Missing) {
 	kept, reads, missing := &check.Kept{}, &check.Reads{}, &check.Missing{}
-	of := 0 // writes that could be followed
+	keptWrites := 0 // writes that could be followed
 	for _, r := range parts {
+		if r.Kept != nil {
+			keptWrites += r.Kept.Writes
+		}
 		if r.Kept == nil {
 			kept = nil
-		} else if of += r.Kept.Writes; kept != nil {
+		} else if kept != nil {
 			kept.Writes += r.Kept.Writes
 			kept.Overwritten += r.Kept.Overwritten
 			kept.Unseen += r.Kept.Unseen
@@ -149,7 +162,7 @@ func sumCounts(parts []check.Result) (*check.Kept, *check.Reads, *check.Missing)
 		return kept, reads, nil
 	}
 	if missing.Of > 0 {
-		missing.Of += of
+		missing.Of += keptWrites
 	}
 	slices.SortFunc(missing.Keys, func(a, b string) int {
 		return cmp.Or(cmp.Compare(len(a), len(b)), strings.Compare(a, b))

@@ -23,5 +23,6 @@ func memoryLimit() uint64 {
 // checkTimeout returns how long the checks of the record may take. A long record takes about 30 s per GB on an idle
 // machine.
 func checkTimeout(dir *results.Dir) time.Duration {
-	return CheckTime + 100*time.Duration(recording.Size(dir))
+	const perByte = 100 * time.Nanosecond
+	return CheckTime + perByte*time.Duration(recording.Size(dir))
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/heap"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -32,45 +33,29 @@ func stream(dir *results.Dir, size int64) (r record, all []check.Result, err err
 		return r, nil, err
 	}
 	p := s.plan
-	revisions, whole := check.RevisionsOf(s)
+	revisions, complete := check.RevisionsOf(s)
 	if r, err = s.finish(); err != nil {
 		return r, nil, err
 	}
 	if p.Salvages() {
-		const why = "the cluster was rebuilt and gave out revisions again: only with the record in memory can that be judged"
-		revisions, whole = check.Result{Name: revisions.Name, Detail: why}, false
+		const why = "the cluster was rebuilt and gave out revisions again: " +
+			"only with the record in memory can that be judged"
+		revisions, complete = check.Result{Name: revisions.Name, Detail: why}, false
 	}
-	few, _ := s.Sparse()
-	few.Ops = s.few
-	listed := false
+	sparse, _ := s.Sparse()
+	sparse.Ops = s.fullOps
+
 	checks := p.Checks()
 	for _, c := range checks {
-		r := check.Result{Detail: "needs all of the record at once, in memory"}
-		switch c.Name[strings.LastIndexByte(c.Name, ' ')+1:] { // after the workload's, if there are several
-		case "revisions":
-			r, listed = revisions, true
-		case "cycles":
-			r = check.AppendsOf(s.Recording)
-		case "lease":
-			r = check.LeaseOf(s, p.Setting.ElectionTimeout)
-		case "replicas", "recovers", "converges", "kibishii":
-			r = c.Run(context.Background(), &few)
-		case "linearizable":
-			if r = impliedByRevisions(revisions, !p.Setting.Eventual); r.Verdict == check.Valid {
-				r.Reads = &check.Reads{Answered: s.reads}
-			}
-		case "durable":
-			if r = impliedByRevisions(revisions, whole); r.Verdict == check.Valid {
-				r.Kept = revisions.Kept
-			}
-		}
-		r.Name, r.NotGuaranteed = c.Name, c.NotGuaranteed
-		all = append(all, r)
+		result := s.streamedResult(c, revisions, complete, &sparse)
+		result.Name, result.NotGuaranteed = c.Name, c.NotGuaranteed
+		all = append(all, result)
 	}
+	listed := slices.ContainsFunc(checks, func(c reckon.Check) bool { return baseName(c) == "revisions" })
 	if !p.Salvages() {
 		ctx, cancel := context.WithTimeout(context.Background(), checkTimeout(dir))
 		defer cancel()
-		if err := s.whole.decideByKey(ctx, s.Recording, checks, all, int(recording.Size(dir)/size)+1); err != nil {
+		if err := s.facts.decideByKey(ctx, s.Recording, checks, all, int(recording.Size(dir)/size)+1); err != nil {
 			return r, nil, err
 		}
 	}
@@ -78,6 +63,40 @@ func stream(dir *results.Dir, size int64) (r record, all []check.Result, err err
 		all = append(all, revisions)
 	}
 	return r, all, s.Err()
+}
+
+// baseName returns the check's name without the workload prefix that it has in a run with several workloads.
+func baseName(c reckon.Check) string { return c.Name[strings.LastIndexByte(c.Name, ' ')+1:] }
+
+// streamedResult decides a check without the record in memory, or returns Unknown. revisions is the result of that
+// check, and complete says whether it saw the store's whole change history. sparse has the events and the operations
+// that the skimmer kept in full.
+func (s *skimmer) streamedResult(
+	c reckon.Check, revisions check.Result, complete bool, sparse *history.History,
+) check.Result {
+	switch baseName(c) {
+	case "revisions":
+		return revisions
+	case "cycles":
+		return check.AppendsOf(s.Recording)
+	case "lease":
+		return check.LeaseOf(s, s.plan.Setting.ElectionTimeout)
+	case "replicas", "recovers", "converges", "kibishii":
+		return c.Run(context.Background(), sparse)
+	case "linearizable":
+		r := impliedByRevisions(revisions, !s.plan.Setting.Eventual)
+		if r.Verdict == check.Valid {
+			r.Reads = &check.Reads{Answered: s.reads}
+		}
+		return r
+	case "durable":
+		r := impliedByRevisions(revisions, complete)
+		if r.Verdict == check.Valid {
+			r.Kept = revisions.Kept
+		}
+		return r
+	}
+	return check.Result{Detail: "needs all of the record at once, in memory"}
 }
 
 // skim reads the record and keeps only those fields of operations that the summary and the figures need.
@@ -98,17 +117,17 @@ const skimmedNote = "the record was read without holding all of it in memory: " 
 type skimmer struct {
 	*recording.Recording
 	record
-	whole *globalFacts
-	few   []history.Op
-	log   history.Log
-	reads int   // successful reads of the load
-	next  int32 // index of the first unread operation
-	read  bool  // all operations have been read
+	facts   *globalFacts
+	fullOps []history.Op
+	log     history.Log
+	reads   int   // successful reads of the load
+	next    int32 // index of the first unread operation
+	allRead bool  // all operations have been read
 }
 
 func newSkimmer(dir *results.Dir) (*skimmer, error) {
 	heap.Pace(Garbage)
-	s := &skimmer{record: record{dir: dir}, whole: newGlobalFacts()}
+	s := &skimmer{record: record{dir: dir}, facts: newGlobalFacts()}
 	var err error
 	if s.plan, s.file, err = dir.Plan(); err == nil {
 		s.Recording, err = recording.Open(dir)
@@ -128,16 +147,18 @@ func (s *skimmer) Ops() iter.Seq2[int32, *history.Op] {
 				return
 			}
 		}
-		s.read = true
+		s.allRead = true
 	}
 }
 
+// addOp keeps what is needed of an operation that is read for the first time.
 func (s *skimmer) addOp(o *history.Op) {
-	s.whole.add(o)
+	s.facts.add(o)
 	if o.Stage == history.Final || o.Stage == history.Probing {
-		s.few = append(s.few, *o)
+		s.fullOps = append(s.fullOps, *o)
 	}
-	if o.Stage == history.Load && o.Kind == history.Read && o.Outcome == history.OK && !o.Unobserved {
+	answeredRead := o.Kind == history.Read && o.Outcome == history.OK && !o.Unobserved
+	if answeredRead && o.Stage == history.Load {
 		s.reads++
 	}
 	s.log.AddBrief(o)
@@ -145,7 +166,7 @@ func (s *skimmer) addOp(o *history.Op) {
 
 // finish reads what is left, and returns the record.
 func (s *skimmer) finish() (record, error) {
-	if !s.read {
+	if !s.allRead {
 		for range s.Ops() {
 		}
 	}
