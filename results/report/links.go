@@ -49,14 +49,17 @@ func linkSummary(l results.Links) string {
 		if p.Measured == nil || p.Planned == nil {
 			continue
 		}
-		if n++; n == 1 {
+		n++
+		if n == 1 {
 			low, high = p.Off(), p.Off()
 		}
 		low, high = min(low, p.Off()), max(high, p.Off())
 	}
-	s := fmt.Sprintf("Before the load, %d of %d paths were measured with %s probes in %s s.", l.Probed.Probed, l.Probed.Paths, amount.Number(float64(l.Probed.Packets)), amount.Number(l.Probed.Took))
+	s := fmt.Sprintf("Before the load, %d of %d paths were measured with %s probes in %s s.",
+		l.Probed.Probed, l.Probed.Paths, amount.Number(float64(l.Probed.Packets)), amount.Number(l.Probed.Took))
 	if n > 0 {
-		s += fmt.Sprintf(" Measured median delay minus the configured value: %s to %s ms.", signedMillis(low), signedMillis(high))
+		s += fmt.Sprintf(" Measured median delay minus the configured value: %s to %s ms.",
+			signedMillis(low), signedMillis(high))
 	}
 	switch wrong {
 	case 0:
@@ -100,24 +103,23 @@ func signedMillis(ms float64) string {
 	return strings.Replace(fmt.Sprintf("%+.3f", ms), "-", "−", 1)
 }
 
-// linkMatrix returns every path by its hosts; nil where there are too many hosts, or nothing was
-// measured.
+// linkMatrix returns the table of all paths, or nil if there are too many hosts or nothing was measured.
 func linkMatrix(l results.Links) *linkTable {
-	seen, at := map[string]bool{}, map[string]results.LinkPath{}
+	hosts, byPath := map[string]bool{}, map[string]results.LinkPath{}
 	for _, p := range l.Paths {
 		if p.ProbesSent > 0 {
 			from, to := p.Ends()
-			seen[from], seen[to], at[p.Path] = true, true, p
+			hosts[from], hosts[to], byPath[p.Path] = true, true, p
 		}
 	}
-	if len(seen) == 0 || len(seen) > maxMatrixHosts {
+	if len(hosts) == 0 || len(hosts) > maxMatrixHosts {
 		return nil
 	}
-	t := &linkTable{Hosts: slices.SortedFunc(maps.Keys(seen), link.CompareHosts)}
+	t := &linkTable{Hosts: slices.SortedFunc(maps.Keys(hosts), link.CompareHosts)}
 	for _, from := range t.Hosts {
 		row := linkRow{From: from}
 		for _, to := range t.Hosts {
-			p, ok := at[from+">"+to]
+			p, ok := byPath[from+">"+to]
 			if !ok {
 				row.Cells = append(row.Cells, linkCell{Class: "none"})
 				continue
@@ -146,8 +148,8 @@ func linkCellOf(p results.LinkPath) linkCell {
 	return c
 }
 
-// linkClass returns how far the path is off: by less than a quarter of a millisecond or 1 % of the
-// plan, by less than ten times that, or by more. A path out of bounds is wrong.
+// linkClass returns the CSS class for how far the path's delay is from the plan. "near" is within 0.25 ms or 1 %, "off"
+// within ten times that, and "far" beyond. A path out of bounds is "wrong".
 func linkClass(p results.LinkPath) string {
 	if p.Wrong() != "" {
 		return "wrong"
@@ -182,7 +184,9 @@ type pathRow struct {
 // worstPaths returns the paths that deviate most from the plan: those out of bounds, then those that overflowed, then
 // the others by their deviation in delay.
 func worstPaths(l results.Links) []pathRow {
-	paths := slices.DeleteFunc(slices.Clone(l.Paths), func(p results.LinkPath) bool { return p.ProbesSent == 0 && p.Overflow == 0 })
+	paths := slices.DeleteFunc(slices.Clone(l.Paths), func(p results.LinkPath) bool {
+		return p.ProbesSent == 0 && p.Overflow == 0
+	})
 	slices.SortStableFunc(paths, func(a, b results.LinkPath) int {
 		return cmp.Or(cmp.Compare(pathRank(a), pathRank(b)), cmp.Compare(math.Abs(b.Off()), math.Abs(a.Off())))
 	})
@@ -210,6 +214,7 @@ func worstPaths(l results.Links) []pathRow {
 	return rows
 }
 
+// pathRank is the first sort key of worstPaths.
 func pathRank(p results.LinkPath) int {
 	switch {
 	case p.Wrong() != "":

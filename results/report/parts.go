@@ -69,6 +69,7 @@ func otherStagesNote(s results.Summary) string {
 	if p.Offered+f.Offered == 0 {
 		return ""
 	}
-	return fmt.Sprintf("These numbers are of the load; the checks also count the %s writes acknowledged in the preload, and %s final reads.",
+	return fmt.Sprintf("These numbers are of the load; "+
+		"the checks also count the %s writes acknowledged in the preload, and %s final reads.",
 		amount.Count(p.Writes), amount.Count(f.Offered))
 }

@@ -17,11 +17,13 @@ type passTimeRow struct {
 	Standstill *float64
 }
 
-func passTimeRows(k *results.Kibishii, struck bool) []passTimeRow {
+func passTimeRows(k *results.Kibishii, hasFault bool) []passTimeRow {
 	rows := []passTimeRow{{"all", k.Time.All, k.Standstill.All}}
-	if struck {
-		rows = append(rows, passTimeRow{"before", k.Time.Before, k.Standstill.Before},
-			passTimeRow{"during", k.Time.During, k.Standstill.During}, passTimeRow{"after", k.Time.After, k.Standstill.After})
+	if hasFault {
+		rows = append(rows,
+			passTimeRow{"before", k.Time.Before, k.Standstill.Before},
+			passTimeRow{"during", k.Time.During, k.Standstill.During},
+			passTimeRow{"after", k.Time.After, k.Standstill.After})
 	}
 	return rows
 }

@@ -28,8 +28,8 @@ func Render(d *results.Dir, h *history.History, s results.Summary, info summary.
 	if err := errors.Join(errs...); err != nil {
 		return fmt.Errorf("render report: %w", err)
 	}
-	load0, _ := h.PhaseStart("load")
-	page, err := renderPage(d, load0, s, info, drawn)
+	loadStart, _ := h.PhaseStart("load")
+	page, err := renderPage(d, loadStart, s, info, drawn)
 	if err != nil {
 		return fmt.Errorf("render report: %w", err)
 	}
@@ -64,23 +64,25 @@ func drawAll(figs []*canvas.Figure) []*drawing {
 	return out
 }
 
+// draw renders the figure for the page, and in each of figureFormats.
 func (d *drawing) draw() {
-	in := canvas.Column
+	width := canvas.Column
 	if d.Wide {
-		in = canvas.Page
+		width = canvas.Page
 	}
-	var pdf, png error
+	var pdfErr, pngErr error
 	if !inOverview(d.Figure) {
 		onPage := *d.Figure
 		onPage.Faults, onPage.Leaders = nil, nil // the overview has lanes for them
 		d.inlined = onPage.Inline()
 	}
-	d.files[0] = d.Figure.SVG(in)
-	d.files[1], pdf = d.Figure.PDF(in)
-	d.files[2], png = d.Figure.PNG(in)
-	d.err = errors.Join(pdf, png)
+	d.files[0] = d.Figure.SVG(width)
+	d.files[1], pdfErr = d.Figure.PDF(width)
+	d.files[2], pngErr = d.Figure.PNG(width)
+	d.err = errors.Join(pdfErr, pngErr)
 }
 
+// write writes the figure's files to the run's directory. Its error includes that of draw.
 func (d *drawing) write(dir *results.Dir) error {
 	err := d.err
 	for i, kind := range figureFormats {

@@ -50,17 +50,23 @@ var reportTemplate = template.Must(template.New("report").Funcs(page.Functions).
 
 // renderPage returns the HTML page. It refers to nothing outside the run's directory, and only its links to plots break
 // if it is copied elsewhere.
-func renderPage(d *results.Dir, load0 time.Duration, s results.Summary, info summary.Info, drawn []*drawing) ([]byte, error) {
-	p := pageData{S: s, Info: info, Title: "reckon " + strings.Join(s.Words, " "), Subtitle: subtitle(s, info), Meaning: verdictMeanings[results.Status(s.Verdict.String())]}
+func renderPage(
+	d *results.Dir, loadStart time.Duration, s results.Summary, info summary.Info, drawn []*drawing,
+) ([]byte, error) {
+	p := pageData{
+		S: s, Info: info, Title: "reckon " + strings.Join(s.Words, " "), Subtitle: subtitle(s, info),
+		Meaning: verdictMeanings[results.Status(s.Verdict.String())],
+	}
 	p.Card = scorecard.Of(s)
 	p.Status, p.Class = string(p.Card.Status), string(p.Card.Status.Outcome())
 	p.placeFigures(drawn)
 	if k := s.Kibishii; k != nil {
-		p.PassRows, p.PassTimes = []passRow{{"generate", k.Generate}, {"verify", k.Verify}}, passTimeRows(k, s.FaultFrom != nil)
+		p.PassRows = []passRow{{"generate", k.Generate}, {"verify", k.Verify}}
+		p.PassTimes = passTimeRows(k, s.FaultFrom != nil)
 	}
 	p.Strikes = faultRows(s)
 	p.Observed = slices.ContainsFunc(s.Strikes, func(k results.Strike) bool { return len(k.Seen) > 0 })
-	p.Checks = checkRows(s, load0, drawn)
+	p.Checks = checkRows(s, loadStart, drawn)
 	p.Latency, p.Watchers = latencyRows(s), watcherRows(s)
 	p.Leaders = s.Leaders.List[:min(len(s.Leaders.List), maxListedLeaders)]
 	p.MoreLeaders = len(s.Leaders.List) - len(p.Leaders)
@@ -88,9 +94,11 @@ func renderPage(d *results.Dir, load0 time.Duration, s results.Summary, info sum
 var verdictMeanings = map[results.Status]string{
 	results.StatusValid: "The verdict is about consistency and correctness, not about how long service was down. " +
 		"One run is one sample; repeat it before drawing conclusions about timing.",
-	results.StatusInvalid: "The system violated a guarantee. The checks below say which, and show the operations that prove it. " +
+	results.StatusInvalid: "The system violated a guarantee. " +
+		"The checks below say which, and show the operations that prove it. " +
 		"The verdict is about consistency and correctness, not about how long service was down.",
-	results.StatusHarness: "The harness, its machine or a limit set for this run got in the way, so the run says nothing about the system. " +
+	results.StatusHarness: "The harness, its machine or a limit set for this run got in the way, " +
+		"so the run says nothing about the system. " +
 		"What follows may help to find out why.",
 	results.StatusUnknown: "Not a pass: no violation was found, but not everything that should be checked was.",
 }
@@ -147,7 +155,10 @@ type picture struct {
 
 func newPicture(d *drawing) *picture {
 	// The drawing is ours, and every text in it was escaped when it was drawn.
-	return &picture{d.Name, d.Title, d.Caption, path.Join(results.PlotsDir, d.Name), figureFormats[:], template.HTML(d.inlined)}
+	return &picture{
+		Name: d.Name, Title: d.Title, Caption: d.Caption, File: path.Join(results.PlotsDir, d.Name),
+		Kinds: figureFormats[:], SVG: template.HTML(d.inlined),
+	}
 }
 
 // inOverview reports whether the overview has the figure as a panel. The page then only links to its files.
@@ -213,13 +224,14 @@ type checkRow struct {
 
 type evidenceRow struct{ Process, What, Call, Return, Outcome, Member string }
 
-func checkRows(s results.Summary, load0 time.Duration, drawn []*drawing) []checkRow {
+// checkRows returns a row for each check. A check that has a figure also gets its evidence.
+func checkRows(s results.Summary, loadStart time.Duration, drawn []*drawing) []checkRow {
 	var rows []checkRow
 	for i, c := range s.Checks {
 		r := checkRow{Result: c}
 		if k := slices.IndexFunc(drawn, func(d *drawing) bool { return d.Check == i+1 }); k >= 0 {
 			r.Figure = newPicture(drawn[k])
-			r.Evidence = evidenceRows(c.Evidence, load0)
+			r.Evidence = evidenceRows(c.Evidence, loadStart)
 			r.More = len(c.Evidence) - len(r.Evidence)
 		}
 		rows = append(rows, r)
@@ -227,12 +239,17 @@ func checkRows(s results.Summary, load0 time.Duration, drawn []*drawing) []check
 	return rows
 }
 
-func evidenceRows(ops []history.Op, load0 time.Duration) []evidenceRow {
+// evidenceRows returns the first operations of a check's evidence, in order of call, with times since loadStart.
+func evidenceRows(ops []history.Op, loadStart time.Duration) []evidenceRow {
 	var rows []evidenceRow
 	ops = slices.Clone(ops[:min(len(ops), figure.EvidenceUpTo)])
 	slices.SortStableFunc(ops, func(a, b history.Op) int { return cmp.Compare(a.Call, b.Call) })
 	for _, o := range ops {
-		r := evidenceRow{figure.ProcessName(o), figure.What(o), fmt.Sprintf("%.6f", numbers.Seconds(o.Call-load0)), fmt.Sprintf("%.6f", numbers.Seconds(o.Return-load0)), o.Outcome.String(), o.Member}
+		r := evidenceRow{
+			Process: figure.ProcessName(o), What: figure.What(o), Outcome: o.Outcome.String(), Member: o.Member,
+			Call:   fmt.Sprintf("%.6f", numbers.Seconds(o.Call-loadStart)),
+			Return: fmt.Sprintf("%.6f", numbers.Seconds(o.Return-loadStart)),
+		}
 		if o.Error != "" {
 			r.Outcome += ": " + o.Error
 		}
@@ -243,11 +260,14 @@ func evidenceRows(ops []history.Op, load0 time.Duration) []evidenceRow {
 
 // existingFiles returns those of the run's standard files and directories that exist.
 func existingFiles(d *results.Dir) []string {
-	var there []string
-	for _, name := range []string{results.SummaryFile, results.PlanName, results.OpsFile, results.EventsFile, results.ChangesFile, results.PassesFile, results.LogsDir, results.PlotsDir} {
+	var existing []string
+	for _, name := range []string{
+		results.SummaryFile, results.PlanName, results.OpsFile, results.EventsFile, results.ChangesFile,
+		results.PassesFile, results.LogsDir, results.PlotsDir,
+	} {
 		if _, err := os.Stat(d.Path(name)); err == nil {
-			there = append(there, name)
+			existing = append(existing, name)
 		}
 	}
-	return there
+	return existing
 }

@@ -48,7 +48,10 @@ func watcherRows(s results.Summary) []latencyRow {
 	late := s.Watch.Late
 	rows := []latencyRow{{Name: "all", Q: late.All}}
 	if s.FaultFrom != nil {
-		rows = append(rows, latencyRow{Name: "before", Q: late.Before}, latencyRow{Name: "during", Q: late.During}, latencyRow{Name: "after", Q: late.After})
+		rows = append(rows,
+			latencyRow{Name: "before", Q: late.Before},
+			latencyRow{Name: "during", Q: late.During},
+			latencyRow{Name: "after", Q: late.After})
 	}
 	return rows
 }
@@ -61,7 +64,8 @@ type hostRow struct {
 // hostNames maps the keys of Noise events to their labels.
 var hostNames = map[string]string{
 	"steal_pct": "taken by the hypervisor (steal)", "busy_pct": "CPU busy",
-	"psi_cpu_pct": "CPU pressure (PSI some)", "psi_io_pct": "I/O pressure (PSI some)", "psi_memory_pct": "memory pressure (PSI some)",
+	"psi_cpu_pct": "CPU pressure (PSI some)", "psi_io_pct": "I/O pressure (PSI some)",
+	"psi_memory_pct": "memory pressure (PSI some)",
 }
 
 func hostRows(s results.Summary) []hostRow {
@@ -106,8 +110,8 @@ func metricTables(members []string, rows []metricRow) (tables []metricTable) {
 func metricRows(s results.Summary) (members []string, quantiles, others []metricRow) {
 	members = slices.SortedFunc(maps.Keys(s.Members), link.CompareHosts)
 	names := map[string]bool{}
-	for _, of := range s.Members {
-		for name := range of {
+	for _, metrics := range s.Members {
+		for name := range metrics {
 			names[name] = true
 		}
 	}
@@ -125,8 +129,9 @@ func metricRows(s results.Summary) (members []string, quantiles, others []metric
 	return members, quantiles, others
 }
 
-func showMetric(of map[string]results.Metric, name string) string {
-	m, ok := of[name]
+// showMetric formats the metric's last value, and its maximum in parentheses if that is higher.
+func showMetric(metrics map[string]results.Metric, name string) string {
+	m, ok := metrics[name]
 	if !ok {
 		return "-"
 	}
