@@ -53,7 +53,7 @@ func (s Scene) ManyFaults() (*history.History, summary.Info) {
 			history.NewVerified(i, history.EndHealed, "links", "seen").When(heal+2e6))
 		info.Planned = append(info.Planned, summary.Planned{Fault: "f", Name: "strike", From: time.Duration(i+1) * time.Second, To: time.Duration(i+1)*time.Second + 500*time.Millisecond})
 	}
-	sorted(h.Events)
+	sortByTime(h.Events)
 	return h, info
 }
 
@@ -99,7 +99,8 @@ func without(es []history.Event, kinds ...history.EventKind) []history.Event {
 	return slices.DeleteFunc(es, func(e history.Event) bool { return slices.Contains(kinds, e.Kind) })
 }
 
-func sorted(es []history.Event) []history.Event {
+// sortByTime sorts the events in place, and returns them.
+func sortByTime(es []history.Event) []history.Event {
 	slices.SortStableFunc(es, func(a, b history.Event) int { return int(a.At - b.At) })
 	return es
 }
@@ -152,7 +153,7 @@ func (s Scene) Down() (*history.History, summary.Info) {
 			history.Event{At: struck, Kind: history.Down, Subject: n},
 			history.NewVerified(0, history.EndStruck, n, "process 12 of "+n+" is gone").When(struck))
 	}
-	h.Events = sorted(append(h.Events,
+	h.Events = sortByTime(append(h.Events,
 		history.Event{At: struck, Kind: history.Leads},
 		history.Event{At: struck + 1, Kind: history.Struck, Subject: "kill-n", Detail: "killed n2, n3", Data: strike},
 		history.NewReleased(0, "n2", history.Dead).When(end+5e6),
@@ -178,7 +179,7 @@ func (s Scene) Regions() (*history.History, summary.Info) {
 	info.Links, info.Words[1] = plan, "wan"
 	h.Events = without(h.Events, history.Probe, history.Probed, history.Path)
 	h.Events = append(h.Events, probed(rand.New(rand.NewPCG(s.Seed, 2)), plan)...)
-	h.Events = sorted(h.Events)
+	h.Events = sortByTime(h.Events)
 	for _, e := range h.Events {
 		switch {
 		case e.Kind == history.Probe && e.Subject == "c2>n3":
@@ -199,7 +200,7 @@ func (s Scene) Crowd() (*history.History, summary.Info) {
 	}
 	info.Links = star(hosts...)
 	h.Events = without(h.Events, history.Probe, history.Probed, history.Path)
-	h.Events = sorted(append(h.Events, probed(rand.New(rand.NewPCG(s.Seed, 2)), info.Links)...))
+	h.Events = sortByTime(append(h.Events, probed(rand.New(rand.NewPCG(s.Seed, 2)), info.Links)...))
 	for _, e := range h.Events {
 		if e.Kind == history.Probed {
 			e.Data["probed"] = 300
@@ -225,7 +226,7 @@ func (s Scene) Flaps() (*history.History, summary.Info) {
 	}
 	info.Planned = append(info.Planned, summary.Planned{Fault: "pause", Name: "stop the leader", From: 14 * time.Second, To: 23 * time.Second})
 	h.Events = append(h.Events, struckAndHealed(5, "pause", "stopped n1", 14*time.Second, 23*time.Second)...)
-	h.Events = sorted(append(h.Events,
+	h.Events = sortByTime(append(h.Events,
 		history.NewHeld(5, "n1", history.Paused).When(LoadAt+14*time.Second),
 		history.NewReleased(5, "n1", history.Paused).When(LoadAt+23*time.Second),
 		history.NewDegraded(5, slow.Layers(), slow.String()).When(LoadAt+5*time.Second),
