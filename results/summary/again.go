@@ -31,22 +31,22 @@ func Read(dir *results.Dir) (*history.History, Info, error) {
 // Again recomputes the summary of a recorded run, keeping the recorded results of the checks. It is for summaries that
 // were written under older definitions of the numbers. It writes nothing.
 func Again(dir *results.Dir) (results.Summary, error) {
-	then, err := dir.ReadSummary()
+	recorded, err := dir.ReadSummary()
 	if err != nil {
-		return then, err
+		return recorded, err
 	}
 	h, info, err := Read(dir)
 	if err != nil {
-		return then, fmt.Errorf("summarise %s again: %w", dir, err)
+		return recorded, fmt.Errorf("summarise %s again: %w", dir, err)
 	}
-	now := Of(h, info, then.Checks)
-	if then.Verdict == results.StatusHarness && now.Verdict != results.StatusHarness {
+	updated := Of(h, info, recorded.Checks)
+	if recorded.Verdict == results.StatusHarness && updated.Verdict != results.StatusHarness {
 		// The reason was a failed validity check, and those are not run here.
-		now.Verdict, now.Reason, now.Harness = then.Verdict, then.Reason, then.Harness
-		now.Findings.Doubts = slices.Insert(now.Findings.Doubts, 0, results.DoubtHarness)
-		now.Answer = Sentences(now)
+		updated.Verdict, updated.Reason, updated.Harness = recorded.Verdict, recorded.Reason, recorded.Harness
+		updated.Findings.Doubts = slices.Insert(updated.Findings.Doubts, 0, results.DoubtHarness)
+		updated.Answer = Sentences(updated)
 	}
-	return now, nil
+	return updated, nil
 }
 
 // usedMembers returns the members that any client uses.
@@ -71,51 +71,72 @@ func InfoOf(dir *results.Dir, p *plan.Plan, f results.PlanFile, notes []string) 
 // InfoOfPlan is like InfoOf, for a record that has no directory.
 func InfoOfPlan(p *plan.Plan, f results.PlanFile, notes []string) Info {
 	in := Info{
-		Words: p.Words.List(), Seed: p.Options.Seed, Duration: p.Options.Duration, ElectionTimeout: p.Options.FailureTimeout,
-		Nodes: p.Setting.Nodes, Clients: p.Setting.Clients, Backend: f.Backend, Links: p.Links,
+		Words: p.Words.List(), Seed: p.Options.Seed, Duration: p.Options.Duration,
+		ElectionTimeout: p.Options.FailureTimeout,
+		Nodes:           p.Setting.Nodes, Clients: p.Setting.Clients, Backend: f.Backend, Links: p.Links,
 		LagBound: p.Bounds.Lag, LateBound: p.Bounds.Late, Command: f.Command, Notes: notes,
-		SLO: p.Options.GoodWithin(), OpTimeout: p.Options.OpTimeout, Used: usedMembers(p.Setting), LocalReads: p.Setting.Eventual, Fronted: p.Front() != nil,
+		SLO: p.Options.GoodWithin(), OpTimeout: p.Options.OpTimeout, Used: usedMembers(p.Setting),
+		LocalReads: p.Setting.Eventual, Fronted: p.Front() != nil,
 		InFlight: p.Setting.InFlight, Regions: p.Setting.Regions, Session: f.Session, Warmup: p.Options.Warmup,
 	}
-	if in.Leaderless = p.Setting.Leaderless; in.Leaderless && len(p.Strikes) > 0 {
-		in.Notes = append(in.Notes, p.Words.System+" has no leader: a fault of the leader hits a member drawn by the seed, among those that are ready; if none is, it finds \"no leader\"")
-	}
-	if in.Warmup > 0 {
-		in.Notes = append(in.Notes, fmt.Sprintf("a warm-up of %v counts in no latency or throughput", in.Warmup))
-	}
-	if t, ok := p.Topology.(interface{ Assumptions() []string }); ok {
-		in.Notes = append(in.Notes, t.Assumptions()...)
-	}
-	if p.Setting.InFlight > 0 {
-		in.Notes = append(in.Notes, omissionNote(p.Setting.InFlight))
-	}
+	in.Leaderless = p.Setting.Leaderless
+	in.Notes = append(in.Notes, planNotes(p, f)...)
+	in.Facts = planFacts(p, f)
 	if f.Observed != nil {
 		in.Elsewhere, in.Backend = true, "" // an external cluster's links report nothing
-		for _, m := range f.Observed.Members {
-			in.Facts = append(in.Facts, Fact{Group: "Members", Name: m.Name, Value: strings.TrimSpace(m.Member + " " + m.Endpoint)})
-		}
-		in.Notes = append(in.Notes, "not checked, as others use the store as well: whether its replicas agree")
 	}
 	for _, s := range p.Strikes {
 		in.Planned = append(in.Planned, Planned{Fault: s.Fault, Name: s.Name, From: s.From, To: s.To})
 	}
-	in.Facts = append(in.Facts, Fact{Group: "Machine", Name: "started", Value: f.Started.Format(time.RFC3339)})
-	for _, fl := range p.Effective() {
-		in.Facts = append(in.Facts, Fact{Group: "Flags", Name: "--" + fl.Name, Value: fl.Value})
-	}
-	in.Facts = append(in.Facts, facts("Versions", f.Versions)...)
-	in.Facts = append(in.Facts, facts("Machine", f.Machine)...)
-	if f.Backend == results.Simulated {
-		in.Notes = append(in.Notes,
-			"simulated: tests the protocol only; database, gRPC, congestion control and CPU time are not modelled")
-		return in
-	}
-	if f.Machine["file_system"] == "tmpfs" {
-		in.Notes = append(in.Notes, "the data directories were on tmpfs, where fsync costs nothing: latencies are not those of a disk")
-	}
 	return in
 }
 
+// planNotes returns what a reader should know about the setup of the run.
+func planNotes(p *plan.Plan, f results.PlanFile) (notes []string) {
+	if p.Setting.Leaderless && len(p.Strikes) > 0 {
+		notes = append(notes, p.Words.System+" has no leader: a fault of the leader hits a member drawn by the seed, "+
+			"among those that are ready; if none is, it finds \"no leader\"")
+	}
+	if p.Options.Warmup > 0 {
+		notes = append(notes, fmt.Sprintf("a warm-up of %v counts in no latency or throughput", p.Options.Warmup))
+	}
+	if t, ok := p.Topology.(interface{ Assumptions() []string }); ok {
+		notes = append(notes, t.Assumptions()...)
+	}
+	if p.Setting.InFlight > 0 {
+		notes = append(notes, omissionNote(p.Setting.InFlight))
+	}
+	if f.Observed != nil {
+		notes = append(notes, "not checked, as others use the store as well: whether its replicas agree")
+	}
+	switch {
+	case f.Backend == results.Simulated:
+		notes = append(notes,
+			"simulated: tests the protocol only; database, gRPC, congestion control and CPU time are not modelled")
+	case f.Machine["file_system"] == "tmpfs":
+		notes = append(notes,
+			"the data directories were on tmpfs, where fsync costs nothing: latencies are not those of a disk")
+	}
+	return notes
+}
+
+// planFacts returns the observed members, the flags, the versions and the machine, for the report.
+func planFacts(p *plan.Plan, f results.PlanFile) (all []Fact) {
+	if f.Observed != nil {
+		for _, m := range f.Observed.Members {
+			all = append(all, Fact{
+				Group: "Members", Name: m.Name, Value: strings.TrimSpace(m.Member + " " + m.Endpoint),
+			})
+		}
+	}
+	all = append(all, Fact{Group: "Machine", Name: "started", Value: f.Started.Format(time.RFC3339)})
+	for _, flag := range p.Effective() {
+		all = append(all, Fact{Group: "Flags", Name: "--" + flag.Name, Value: flag.Value})
+	}
+	return slices.Concat(all, facts("Versions", f.Versions), facts("Machine", f.Machine))
+}
+
+// facts returns the map's entries as facts of the group, in order of key.
 func facts(group string, m map[string]string) (all []Fact) {
 	for _, k := range slices.Sorted(maps.Keys(m)) {
 		all = append(all, Fact{Group: group, Name: strings.ReplaceAll(k, "_", " "), Value: m[k]})

@@ -21,6 +21,8 @@ func addClosedLoop(s *results.Summary, info Info) {
 
 // omissionNote returns the note on coordinated omission for a closed loop with that many callers.
 func omissionNote(callers int) string {
-	return fmt.Sprintf("each of %s callers sent its next operation when the last one was answered, so next to nothing was sent while the store did not answer, "+
-		"and latencies hide that (coordinated omission): this load is for peak throughput; for outages, use --arrival-process uniform", amount.Count(callers))
+	return fmt.Sprintf("each of %s callers sent its next operation when the last one was answered, "+
+		"so next to nothing was sent while the store did not answer, "+
+		"and latencies hide that (coordinated omission): this load is for peak throughput; "+
+		"for outages, use --arrival-process uniform", amount.Count(callers))
 }

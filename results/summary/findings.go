@@ -46,7 +46,8 @@ func collectFindings(s *results.Summary, r reading) results.Findings {
 	if s.Ops.Offered > 0 && (f.Gap == nil || f.Gap.Unclear != results.UnclearRare) { // else all were too rare
 		f.Rare = r.Rare()
 	}
-	if f.Served = stillServed(s, r, f); f.Served != "" {
+	f.Served = stillServed(s, r, f)
+	if f.Served != "" {
 		f.Outages = dropMixedOutages(f.Outages)
 	}
 	f.Doubts = warnings(s, r, f)
@@ -71,8 +72,11 @@ func addCheckCounts(f *results.Findings, s *results.Summary) {
 // minOutlivedMillis is how long keys must outlive their leases to be reported.
 const minOutlivedMillis = 3000
 
+// endedLeases converts the lease check's counts to a finding, without delays below minOutlivedMillis.
 func endedLeases(c *check.Leases) *results.EndedLeases {
-	l := &results.EndedLeases{N: c.Ended, Of: c.Kept, First: c.First, Last: c.Last, Denied: c.Denied, Leaving: c.Leaving}
+	l := &results.EndedLeases{
+		N: c.Ended, Of: c.Kept, First: c.First, Last: c.Last, Denied: c.Denied, Leaving: c.Leaving,
+	}
 	if c.Outlived >= minOutlivedMillis {
 		l.Outlived = c.Outlived
 	}
@@ -95,6 +99,7 @@ func addStaleReads(f *results.Findings, s *results.Summary, r reading) {
 	}
 }
 
+// nonNil returns an empty slice in place of nil, so that JSON has [] and not null.
 func nonNil[T any](s []T) []T {
 	if s == nil {
 		return []T{}

@@ -15,6 +15,9 @@ const minLostShare = 0.1
 // minOutageMillis is the shortest wait that can be an outage.
 const minOutageMillis = 500
 
+// minEvidenceOps is how many operations it takes to show that the store did, or did not, serve in some interval.
+const minEvidenceOps = 3
+
 // longestGap returns the longest wait of all clients together, or nil if they had an outage. It also sets why a long
 // wait may still have been an outage: similar waits occurred before the fault, for example, or few operations were due.
 // If the run had a single fault, only waits after it count.
@@ -29,49 +32,70 @@ func longestGap(s *results.Summary, r reading) *results.LongestGap {
 			g.Length, g.Strike = stats.Round(1e3*(gap[1]-gap[0]), 3), &acted[0]
 		}
 	}
-	switch beyond := g.Length - r.LockTime(); {
-	case s.Ops.OK == 0: // nothing was acknowledged, but an outage takes ten operations
-		g.Unclear = results.UnclearNone
-	case endedInGap(s):
-		g.Unclear = results.UnclearEnd
-	case slices.ContainsFunc(s.Unavailability.Slow, func(x results.SlowGap) bool { return x.Lost >= minLostShare && x.Length() >= 2*minOutageMillis }):
-		g.Unclear = results.UnclearLost
-	case r.TooRare(beyond):
-		g.Unclear = results.UnclearRare
-	case beyond >= minOutageMillis && total.Usual != nil && g.Length < *total.Usual: // else it was slow, and not down
-		g.Unclear = results.UnclearUsual
-	}
-	none := results.Overlap(total.At, numbers.Unfelt(*s)...)
-	if (g.Unclear == "" || g.Unclear == results.UnclearUsual) && 2*none >= total.Length && none > 0 {
-		g.Length, g.Unclear, g.Strike = total.Length, results.UnclearLeader, nil
-		for _, i := range Acted(*s) {
-			if k := s.Strikes[i]; (k.TookLeader || k.TookMajority) && total.At[0]-1 <= *k.Acted && *k.Acted < total.At[1] {
-				g.Strike = cmp.Or(g.Strike, &i)
-			}
-		}
+	g.Unclear = unclearReason(s, r, g.Length)
+	leaderless := results.Overlap(total.At, numbers.Unfelt(*s)...)
+	mostlyLeaderless := leaderless > 0 && 2*leaderless >= total.Length
+	if mostlyLeaderless && (g.Unclear == "" || g.Unclear == results.UnclearUsual) {
+		g.Length, g.Unclear, g.Strike = total.Length, results.UnclearLeader, faultThatTookLeader(s, total.At)
 	}
 	return g
 }
 
+// unclearReason returns why a gap of that many milliseconds may have been an outage, or "" if it was none.
+func unclearReason(s *results.Summary, r reading, length float64) results.Unclear {
+	usual := s.Unavailability.Usual
+	withoutLocks := length - r.LockTime()
+	isLossy := func(g results.SlowGap) bool { return g.Lost >= minLostShare && g.Length() >= 2*minOutageMillis }
+	switch {
+	case s.Ops.OK == 0: // nothing was acknowledged, but an outage takes ten operations
+		return results.UnclearNone
+	case endedInGap(s):
+		return results.UnclearEnd
+	case slices.ContainsFunc(s.Unavailability.Slow, isLossy):
+		return results.UnclearLost
+	case r.TooRare(withoutLocks):
+		return results.UnclearRare
+	case withoutLocks >= minOutageMillis && usual != nil && length < *usual: // else it was slow, and not down
+		return results.UnclearUsual
+	}
+	return ""
+}
+
+// faultThatTookLeader returns the index of the first fault that took the leader or the majority in the gap, or up to a
+// second before it. It returns nil if there is none.
+func faultThatTookLeader(s *results.Summary, gap [2]float64) *int {
+	for _, i := range Acted(*s) {
+		k := s.Strikes[i]
+		if !k.TookLeader && !k.TookMajority {
+			continue
+		}
+		if gap[0]-1 <= *k.Acted && *k.Acted < gap[1] {
+			return &i
+		}
+	}
+	return nil
+}
+
 // endedInGap reports whether the load ended in an unusually long gap, which might have become an outage.
 func endedInGap(s *results.Summary) bool {
-	never := func(r results.Recovery) bool { return r.Kind == results.NotRecovered }
+	notRecovered := func(r results.Recovery) bool { return r.Kind == results.NotRecovered }
 	g := s.Unavailability.Total()
-	return (g.Lasted && g.Usual != nil && 3*g.Length >= *g.Usual) || slices.ContainsFunc(s.Unavailability.Recoveries, never)
+	longAtEnd := g.Lasted && g.Usual != nil && 3*g.Length >= *g.Usual // a third of the shortest outage
+	return longAtEnd || slices.ContainsFunc(s.Unavailability.Recoveries, notRecovered)
 }
 
 // shortGaps returns the slow gaps of a second or more, the longest first. It omits a gap if half of it is already
 // reported as an outage of reads or writes, or as a time without a leader.
 func shortGaps(s *results.Summary, f results.Findings) (all []results.SlowGap) {
-	named := slices.Clone(f.Unfelt)
+	reported := slices.Clone(f.Unfelt)
 	for _, d := range f.Outages {
 		if d.Scope == results.OfAll && !s.Outages.LocalReads {
-			named = append(named, d.Span())
+			reported = append(reported, d.Span())
 		}
 	}
 	for _, g := range s.Unavailability.Slow {
-		half := func(at [2]float64) bool { return 2*results.Overlap(g.At, at) >= g.Length() }
-		if g.Length() >= 2*minOutageMillis && !slices.ContainsFunc(named, half) {
+		coversHalf := func(at [2]float64) bool { return 2*results.Overlap(g.At, at) >= g.Length() }
+		if g.Length() >= 2*minOutageMillis && !slices.ContainsFunc(reported, coversHalf) {
 			all = append(all, g)
 		}
 	}

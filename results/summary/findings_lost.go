@@ -30,35 +30,36 @@ func addLostWrites(f *results.Findings, s *results.Summary, r reading) {
 // lostWrites returns what became of the acknowledged writes, according to the check that tracked the most of them. It
 // returns nil if no check tracked any.
 func lostWrites(s *results.Summary) (l *results.LostWrites) {
-	all := s.Stages.Writes()
+	acknowledged := s.Stages.Writes()
 	for _, c := range s.Checks {
-		switch k := c.Kept; {
+		switch kept := c.Kept; {
 		case c.Missing != nil:
-			l = &results.LostWrites{N: c.Missing.Writes, Of: cmp.Or(c.Missing.Of, all)}
-			if l.Partly = l.Of < all; c.NotGuaranteed {
+			l = &results.LostWrites{N: c.Missing.Writes, Of: cmp.Or(c.Missing.Of, acknowledged)}
+			l.Partly = l.Of < acknowledged
+			if c.NotGuaranteed {
 				l.Allowed = results.NotPromised
 			} else {
 				l.Keys = c.Missing.Keys
 			}
 			return l
 		case c.Verdict != check.Valid:
-		case k != nil && (l == nil || k.Writes+k.WithQuorum > l.Of):
-			l = &results.LostWrites{N: k.WithQuorum, Of: k.Writes + k.WithQuorum, Unseen: k.Unseen}
-			if l.Partly = l.Of < all; k.WithQuorum > 0 {
+		case kept != nil && (l == nil || kept.Writes+kept.WithQuorum > l.Of):
+			l = &results.LostWrites{N: kept.WithQuorum, Of: kept.Writes + kept.WithQuorum, Unseen: kept.Unseen}
+			l.Partly = l.Of < acknowledged
+			if kept.WithQuorum > 0 {
 				l.Allowed = results.QuorumLost
 			}
-		case k == nil && IsCheck(c, "durable"): // as earlier releases recorded it
-			l = &results.LostWrites{Of: all}
+		case kept == nil && IsCheck(c, "durable"): // as earlier releases recorded it
+			l = &results.LostWrites{Of: acknowledged}
 		}
 	}
 	return l
 }
 
 // clusterVanished reports whether an observed cluster was down when the load of an inconclusive run ended, and
-// answered no final read.
-// What its watch had delivered before does not show that it kept anything.
+// answered no final read. What its watch had delivered before does not show that it kept anything.
 func clusterVanished(s *results.Summary, f results.Findings) bool {
-	away := f.Away()
-	return slices.Contains(s.Words, parts.ObservedTopology) && s.Verdict == results.StatusHarness &&
-		s.Stages.Final.OK == 0 && away != nil && away.Lasted
+	outage := f.Away()
+	downAtEnd := outage != nil && outage.Lasted && s.Stages.Final.OK == 0
+	return downAtEnd && s.Verdict == results.StatusHarness && slices.Contains(s.Words, parts.ObservedTopology)
 }

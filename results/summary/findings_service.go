@@ -10,52 +10,89 @@ import (
 // minSLOMisses is how many operations must miss the SLO after the faults to rule out chance.
 const minSLOMisses = 5
 
+// Service counts as degraded for at least minDegradedMillis, and at these shares within SLO or lower ones.
+const (
+	minDegradedMillis = 1000
+	maxRatioDuring    = 0.99
+	maxRatioAfter     = 0.95
+)
+
 // degradedService returns the share of operations within SLO, if service was degraded for a second or more. It covers
 // the time under the faults, and the time after both the faults and the last outage of all operations.
 func degradedService(s *results.Summary, r reading, f results.Findings) *results.DegradedService {
 	d := s.Degradation
-	if d == nil || d.Degraded == nil || *d.Degraded < 1000 {
+	if d == nil || d.Degraded == nil || *d.Degraded < minDegradedMillis {
 		return nil
 	}
-	left := &results.DegradedService{Limit: d.Limit}
-	if during := d.Good.During; during != nil && during.Ratio <= 0.99 {
-		left.During = &during.Ratio
-		left.FailedDuring = notableShare(d.UnansweredDuring, during.Offered)
-		left.Refused = notableShare(d.RefusedDuring, during.Offered)
-		for _, m := range s.Outages.Members {
-			if own := m.Good.During; own != nil && 2*(own.Offered-own.Good) > during.Offered-during.Good {
-				left.Missed = m.Name
-			}
-		}
-	}
-	if after := d.Good.After; after != nil && after.Ratio <= 0.95 && after.Offered-after.Good >= minSLOMisses && s.FaultTo != nil {
-		over := *s.FaultTo
-		for _, o := range f.Outages {
-			if o.Scope == results.OfAll && o.Kind == "" {
-				over = max(over, o.To())
-			}
-		}
-		bad, all := r.BadSince(over, d.Limit)
-		later, _ := r.BadSince(over+1, d.Limit)
-		anyway := f.LockWait > 0 && later < minSLOMisses && 2*bad < all // a few waits for locks time out without any fault
-		if (*d.To >= over+1 && !anyway) || (bad >= minSLOMisses && 5*bad >= all && over > s.LoadEnd-1) {
-			bad, _ = r.BadSince(min(*d.To, s.LoadEnd-minOutageMillis/1e3), d.Limit)
-			left.After, left.Until, left.Lasted = &after.Ratio, *d.To, *d.To > s.LoadEnd-1 && bad > 0
-			if slices.Contains(f.Doubts, results.DoubtShort) { // the last operations had no time to miss the SLO
-				left.Lasted = *d.To > s.LoadEnd-1-d.Limit/1e3
-			}
-			if left.Failed = notableShare(d.Unanswered, after.Offered); left.Failed > 0 {
-				left.Through = d.Through
-			}
-		}
-	}
-	if left.During == nil && left.After == nil {
+	service := &results.DegradedService{Limit: d.Limit}
+	addDegradedDuring(service, s)
+	addDegradedAfter(service, s, r, f)
+	if service.During == nil && service.After == nil {
 		return nil
 	}
 	if before := d.Good.Before; before != nil && !slices.Contains(f.Doubts, results.DoubtTrouble) { // see Shown
-		left.Before = &before.Ratio
+		service.Before = &before.Ratio
 	}
-	return left
+	return service
+}
+
+// addDegradedDuring fills in the fields for the time under the faults, if service was degraded then.
+func addDegradedDuring(service *results.DegradedService, s *results.Summary) {
+	d, during := s.Degradation, s.Degradation.Good.During
+	if during == nil || during.Ratio > maxRatioDuring {
+		return
+	}
+	service.During = &during.Ratio
+	service.FailedDuring = notableShare(d.UnansweredDuring, during.Offered)
+	service.Refused = notableShare(d.RefusedDuring, during.Offered)
+	for _, m := range s.Outages.Members {
+		if own := m.Good.During; own != nil && 2*sloMisses(own) > sloMisses(during) {
+			service.Missed = m.Name
+		}
+	}
+}
+
+// sloMisses returns how many operations were not within SLO.
+func sloMisses(s *results.Share) int { return s.Offered - s.Good }
+
+// addDegradedAfter fills in the fields for the time after the faults, if service stayed degraded.
+func addDegradedAfter(service *results.DegradedService, s *results.Summary, r reading, f results.Findings) {
+	d, after := s.Degradation, s.Degradation.Good.After
+	if after == nil || s.FaultTo == nil {
+		return
+	}
+	if after.Ratio > maxRatioAfter || sloMisses(after) < minSLOMisses || !stayedDegraded(s, r, f) {
+		return
+	}
+	service.After, service.Until = &after.Ratio, *d.To
+	missesAtEnd, _ := r.BadSince(min(*d.To, s.LoadEnd-minOutageMillis/1e3), d.Limit)
+	service.Lasted = *d.To > s.LoadEnd-1 && missesAtEnd > 0
+	if slices.Contains(f.Doubts, results.DoubtShort) { // the last operations had no time to miss the SLO
+		service.Lasted = *d.To > s.LoadEnd-1-d.Limit/1e3
+	}
+	service.Failed = notableShare(d.Unanswered, after.Offered)
+	if service.Failed > 0 {
+		service.Through = d.Through
+	}
+}
+
+// stayedDegraded reports whether service was still degraded a second after the faults and the last outage of all
+// operations had ended. If the load ended within that second, a fifth of the operations must have missed the SLO.
+func stayedDegraded(s *results.Summary, r reading, f results.Findings) bool {
+	d, recovered := s.Degradation, *s.FaultTo
+	for _, o := range f.Outages {
+		if o.Scope == results.OfAll && o.Kind == "" {
+			recovered = max(recovered, o.To())
+		}
+	}
+	misses, total := r.BadSince(recovered, d.Limit)
+	laterMisses, _ := r.BadSince(recovered+1, d.Limit)
+	// A few waits for locks time out without any fault.
+	onlyLockWaits := f.LockWait > 0 && laterMisses < minSLOMisses && 2*misses < total
+	if *d.To >= recovered+1 && !onlyLockWaits {
+		return true
+	}
+	return recovered > s.LoadEnd-1 && misses >= minSLOMisses && 5*misses >= total
 }
 
 // notableShare returns n/of, or 0 if that is below 1%.
@@ -76,25 +113,35 @@ func dropMixedOutages(all []results.Downtime) []results.Downtime {
 		}
 	}
 	return slices.DeleteFunc(all, func(d results.Downtime) bool {
-		return d.Scope != results.OfMember && d.Kind == "" && results.Overlap(d.Span(), spans...) >= results.AsGood*d.Length
+		combined := d.Scope != results.OfMember && d.Kind == ""
+		return combined && results.Overlap(d.Span(), spans...) >= results.AsGood*d.Length
 	})
 }
 
-// stillServed returns the value for Findings.Served. A kind without a gap counts as served only if it was requested
-// during the outage. A closed loop never qualifies, because its waiting callers send nothing more.
+// stillServed returns "reads" or "writes" if these were answered throughout the longest outage of all clients, and ""
+// otherwise. A kind without a gap counts as served only if it was requested during the outage. A closed loop never
+// qualifies, because its waiting callers send nothing more.
 func stillServed(s *results.Summary, r reading, f results.Findings) string {
 	i := slices.IndexFunc(f.Outages, func(d results.Downtime) bool { return d.Scope == results.OfAll })
 	if i < 0 || s.Load.InFlight > 0 {
 		return ""
 	}
-	for k, gap := range []*results.Gap{s.Outages.Reads, s.Outages.Writes} {
-		kind, d := []string{"reads", "writes"}[k], f.Outages[i]
-		named := slices.ContainsFunc(f.Outages, func(d results.Downtime) bool {
+	outage := f.Outages[i]
+	wasServed := func(kind string, gap *results.Gap) bool {
+		shortGap := gap != nil && gap.Length < min(minOutageMillis, outage.Length/2)
+		hadOutage := slices.ContainsFunc(f.Outages, func(d results.Downtime) bool {
 			return d.Scope != results.OfMember && d.Kind == kind
 		})
-		if gap != nil && gap.Length < min(minOutageMillis, d.Length/2) && kind != f.Rare && !named && r.Answered(d, kind) >= 3 {
-			return kind
+		if !shortGap || hadOutage || kind == f.Rare {
+			return false
 		}
+		return r.Answered(outage, kind) >= minEvidenceOps
+	}
+	switch {
+	case wasServed("reads", s.Outages.Reads):
+		return "reads"
+	case wasServed("writes", s.Outages.Writes):
+		return "writes"
 	}
 	return ""
 }

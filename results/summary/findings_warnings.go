@@ -13,14 +13,14 @@ const minBaselineOps = 20
 // warnings returns the reasons why the other findings may be wrong, or not caused by the store.
 func warnings(s *results.Summary, r reading, f results.Findings) []results.Doubt {
 	all := []results.Doubt{}
-	add := func(d results.Doubt, so bool) {
-		if so {
+	add := func(d results.Doubt, applies bool) {
+		if applies {
 			all = append(all, d)
 		}
 	}
-	record := verdict.LacksDriverReport(r.Reading) || (len(f.Violated) > 0 && s.Verdict != results.StatusInvalid)
+	incomplete := verdict.LacksDriverReport(r.Reading) || (len(f.Violated) > 0 && s.Verdict != results.StatusInvalid)
 	add(results.DoubtHarness, s.Verdict == results.StatusHarness)
-	add(results.DoubtRecord, s.Verdict != results.StatusHarness && record)
+	add(results.DoubtRecord, s.Verdict != results.StatusHarness && incomplete)
 	cutShort := s.Ops.Offered > 0 && s.LoadEnd < s.Duration-minOutageMillis/1e3
 	add(results.DoubtShort, cutShort && !slices.Contains(all, results.DoubtRecord))
 	add(results.DoubtBusy, len(overloadSigns(s)) > 0)

@@ -15,27 +15,29 @@ import (
 )
 
 // silenceNotes returns notes on members that did not answer while no fault was active. The cause may be the system or
-// the machine, so the reader must be told. known is the result of faultQualifier.
-func (r reading) silenceNotes(known string, locks bool) (notes []string) {
+// the machine, so the reader must be told. qualifier is the result of faultQualifier.
+func (r reading) silenceNotes(qualifier string, hasLocks bool) (notes []string) {
 	all := r.Silences()
 	for _, node := range slices.SortedFunc(maps.Keys(all), link.CompareHosts) {
-		if locks { // an operation takes several requests, and the few that end on a member show nothing of it
+		if hasLocks { // an operation takes several requests, and the few that end on a member show nothing of it
 			all[node] = slices.DeleteFunc(all[node], func(s numbers.Silence) bool { return s.Few > 0 })
 		}
 		if len(all[node]) == 0 {
 			continue
 		}
-		longest := slices.MaxFunc(all[node], func(a, b numbers.Silence) int { return cmp.Compare(a.To-a.From, b.To-b.From) })
-		often := ""
+		longest := slices.MaxFunc(all[node], func(a, b numbers.Silence) int {
+			return cmp.Compare(a.To-a.From, b.To-b.From)
+		})
+		count := ""
 		if n := len(all[node]); n > 1 {
-			often = fmt.Sprintf("%d times, at the longest ", n)
+			count = fmt.Sprintf("%d times, at the longest ", n)
 		}
-		say := fmt.Sprintf("%s did not answer %sfor %s from %.2f s on, with no %sfault active",
-			node, often, amount.Length(numbers.Millis(longest.To-longest.From)), r.Since(longest.From), known)
+		note := fmt.Sprintf("%s did not answer %sfor %s from %.2f s on, with no %sfault active",
+			node, count, amount.Length(numbers.Millis(longest.To-longest.From)), r.Since(longest.From), qualifier)
 		if longest.Few > 0 {
-			say += fmt.Sprintf("; %d operations were sent to it, too few to be sure of an outage", longest.Few)
+			note += fmt.Sprintf("; %d operations were sent to it, too few to be sure of an outage", longest.Few)
 		}
-		notes = append(notes, say)
+		notes = append(notes, note)
 	}
 	return notes
 }
@@ -80,7 +82,8 @@ func overloadNotes(s *results.Summary) (notes []string) {
 		notes = append(notes, "latencies are partly the machine's: "+strings.Join(why, ", "))
 	}
 	if generatorLagged(s) {
-		notes = append(notes, fmt.Sprintf("the generator lagged by %s at p99, which is part of every latency; the median before any fault is %s",
+		notes = append(notes, fmt.Sprintf("the generator lagged by %s at p99, which is part of every latency; "+
+			"the median before any fault is %s",
 			amount.Length(s.Load.Lag.P99/1e3), amount.Length(s.Latency.Before.P50)))
 	}
 	return notes

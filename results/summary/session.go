@@ -21,44 +21,45 @@ func Session(h *history.History, in Info) (*history.History, Info) {
 		return h, in
 	}
 	in.Duration, in.Planned = end-load, nil
-	shown := *h
-	shown.Events = nil
-	var acts []history.Event // by number: what each fault did first
+	rewritten := *h
+	rewritten.Events = nil
+	var actions []history.Event // by number: what each fault did first
 	for _, e := range h.Events {
-		number, hand := e.Data["strike"]
-		if !hand || number >= 0 {
-			shown.Events = append(shown.Events, e)
+		number, ok := e.Data["strike"]
+		if !ok || number >= 0 { // manual actions have a negative number
+			rewritten.Events = append(rewritten.Events, e)
 			continue
 		}
-		n := len(acts) - 1
+		n := len(actions) - 1
 		switch e.Kind {
 		case history.Held, history.Degraded:
-			acts, n = append(acts, e), len(acts)
+			actions, n = append(actions, e), len(actions)
 			command, _ := describeAction(e)
 			in.Planned = append(in.Planned, Planned{Fault: command, Name: command, From: e.At - load, To: in.Duration})
 		case history.Released, history.Restored:
-			n = lastIndexFunc(acts, func(a history.Event) bool {
+			n = lastIndexFunc(actions, func(a history.Event) bool {
 				return a.Subject == e.Subject && a.State == e.State && slices.Equal(a.Overlay, e.Overlay)
 			})
 		case history.Verified, history.Missed:
-			n = lastIndexFunc(acts, func(a history.Event) bool { return a.Subject == e.Subject })
+			n = lastIndexFunc(actions, func(a history.Event) bool { return a.Subject == e.Subject })
 		}
 		if n < 0 {
 			continue
 		}
 		e.Data = maps.Clone(e.Data)
 		e.Data["strike"] = float64(n)
-		shown.Events = append(shown.Events, e)
+		rewritten.Events = append(rewritten.Events, e)
 		switch e.Kind {
 		case history.Held, history.Degraded:
 			fault, target := describeAction(e)
-			shown.Events = append(shown.Events, history.NewStruck(history.Injection{Strike: n, Fault: fault, Target: target}).When(e.At))
+			rewritten.Events = append(rewritten.Events,
+				history.NewStruck(history.Injection{Strike: n, Fault: fault, Target: target}).When(e.At))
 		case history.Released, history.Restored:
 			in.Planned[n].To = min(e.At-load, in.Duration)
-			shown.Events = append(shown.Events, history.NewHealed(n, in.Planned[n].Fault).When(e.At))
+			rewritten.Events = append(rewritten.Events, history.NewHealed(n, in.Planned[n].Fault).When(e.At))
 		}
 	}
-	return &shown, in
+	return &rewritten, in
 }
 
 // withMarkedFaults returns in with the faults that the user marked in an external cluster as its planned faults.
@@ -70,7 +71,9 @@ func withMarkedFaults(h *history.History, in Info) Info {
 		switch {
 		case !ok || !e.Marked():
 		case e.Kind == history.Struck && number == len(in.Planned):
-			in.Planned = append(in.Planned, Planned{Fault: e.Subject, Name: "marked", From: e.At - load, To: in.Duration})
+			in.Planned = append(in.Planned, Planned{
+				Fault: e.Subject, Name: "marked", From: e.At - load, To: in.Duration,
+			})
 		case e.Kind == history.Healed && number < len(in.Planned):
 			in.Planned[number].To = e.At - load
 		}
@@ -78,9 +81,10 @@ func withMarkedFaults(h *history.History, in Info) Info {
 	return in
 }
 
-func lastIndexFunc(acts []history.Event, is func(history.Event) bool) int {
-	for i, a := range slices.Backward(acts) {
-		if is(a) {
+// lastIndexFunc returns the index of the last event that matches, or -1.
+func lastIndexFunc(events []history.Event, match func(history.Event) bool) int {
+	for i, e := range slices.Backward(events) {
+		if match(e) {
 			return i
 		}
 	}

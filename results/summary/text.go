@@ -27,7 +27,7 @@ func When(_ results.Summary, d results.Downtime) string { return scorecard.When(
 func Faults(s results.Summary, d results.Downtime) string { return scorecard.FaultsOf(s, d) }
 
 // None returns the text to show instead of the longest outage if clients had none, and the longest gap in milliseconds.
-func None(s results.Summary) (say string, gap float64) {
+func None(s results.Summary) (text string, gap float64) {
 	return s.Findings.NoOutage(), scorecard.LongestGap(s)
 }
 
