@@ -210,45 +210,59 @@ func newDriverConn(client string, sink Sink, log io.WriteCloser) *driverConn {
 	}
 }
 
-// start starts the driver of the i-th client and gives it its job.
+// start starts the driver of the i-th client and gives it its job. If that fails, nothing is left open or running.
 func (f *Fleet) start(i int, client string) (*driverConn, error) {
-	log, err := f.Log(client)
-	if err != nil {
-		return nil, err
-	}
-	d := newDriverConn(client, f.Sink, log)
-	stdin, in, err := os.Pipe()
-	if err != nil {
-		return nil, fmt.Errorf("make a pipe: %w", err)
-	}
-	out, stdout, err := os.Pipe()
-	if err != nil {
-		return nil, fmt.Errorf("make a pipe: %w", err)
-	}
-	d.in = in
-	if d.inProcess = f.Here != nil; d.inProcess {
-		go func() {
-			defer stdout.Close()
-			defer stdin.Close()
-			f.Here(stdin, stdout)
-		}()
-	} else {
-		d.process, err = f.Hosts[client].Start(host.Command{Args: []string{driver.Role}, Stdin: stdin, Stdout: stdout, Stderr: d.log, Own: true})
-		stdin.Close()
-		stdout.Close()
-		if err != nil {
-			return nil, fmt.Errorf("start the load driver on %s: %w", client, err)
-		}
-	}
-	go d.listen(out)
-	b, err := json.Marshal(driver.Job{
+	job, err := json.Marshal(driver.Job{
 		Words: f.Plan.Words, Flags: f.Plan.Flags, Setting: f.Plan.Setting, Members: f.Plan.Members,
 		Client: i, Epoch: f.Epoch, Certificates: f.Certificates, Prepared: f.Plan.Prepared,
 	})
 	if err != nil {
 		return nil, err
 	}
-	return d, d.send(string(b))
+	log, err := f.Log(client)
+	if err != nil {
+		return nil, err
+	}
+	d := newDriverConn(client, f.Sink, log)
+	if err := f.launch(d); err != nil {
+		return nil, errors.Join(err, log.Close())
+	}
+	if err := d.send(string(job)); err != nil {
+		d.close()
+		return nil, err
+	}
+	return d, nil
+}
+
+// launch runs the driver, in this process or on its host, and connects d to its input and output.
+func (f *Fleet) launch(d *driverConn) error {
+	stdin, in, err := os.Pipe()
+	if err != nil {
+		return fmt.Errorf("make a pipe: %w", err)
+	}
+	out, stdout, err := os.Pipe()
+	if err != nil {
+		return errors.Join(fmt.Errorf("make a pipe: %w", err), stdin.Close(), in.Close())
+	}
+	d.in, d.inProcess = in, f.Here != nil
+	if d.inProcess {
+		go func() {
+			defer stdout.Close()
+			defer stdin.Close()
+			f.Here(stdin, stdout)
+		}()
+	} else {
+		d.process, err = f.Hosts[d.client].Start(host.Command{
+			Args: []string{driver.Role}, Stdin: stdin, Stdout: stdout, Stderr: d.log, Own: true,
+		})
+		stdin.Close()
+		stdout.Close()
+		if err != nil {
+			return errors.Join(fmt.Errorf("start the load driver on %s: %w", d.client, err), in.Close(), out.Close())
+		}
+	}
+	go d.listen(out)
+	return nil
 }
 
 // maxBatchBytes is the size at which a batch of a driver's output is passed on, even if more is waiting.

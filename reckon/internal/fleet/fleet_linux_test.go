@@ -4,12 +4,14 @@ import (
 	"bytes"
 	"io"
 	"os"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/host"
 	"github.com/reckon-bench/reckon/reckon/host/hosttest"
+	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
 func TestMain(m *testing.M) { hosttest.Main(m) }
@@ -30,6 +32,35 @@ func (s *slowSink) Ops(lines []byte) {
 type nopCloser struct{ io.Writer }
 
 func (nopCloser) Close() error { return nil }
+
+// trackedLog is a log that remembers whether it was closed.
+type trackedLog struct {
+	io.Writer
+	closed bool
+}
+
+func (l *trackedLog) Close() error {
+	l.closed = true
+	return nil
+}
+
+func TestFailedStartClosesTheLog(t *testing.T) {
+	p := &plan.Plan{}
+	p.Setting.Clients = []string{"c1"}
+	p.Flags = plan.Flags{"padding": {strings.Repeat("x", 4<<20)}} // the job does not fit in a pipe's buffer
+	log := &trackedLog{Writer: io.Discard}
+	f := New(Config{
+		Plan: p,
+		Log:  func(string) (io.WriteCloser, error) { return log, nil },
+		Here: func(io.Reader, io.Writer) {}, // exits without reading its job
+	})
+	if err := f.Start(); err == nil {
+		t.Fatal("Start succeeded, though the driver did not read its job")
+	}
+	if !log.closed {
+		t.Error("the driver's log is still open")
+	}
+}
 
 // A driver that is closed has nothing more to record: the counts that follow are the last line.
 func TestAClosedDriverIsSilent(t *testing.T) {
