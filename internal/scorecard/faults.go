@@ -114,13 +114,12 @@ func faultDetail(r run, k results.Strike) string {
 	return name
 }
 
-// targets lists the hosts that a fault hit, and marks the one that was the leader then.
+// targets lists the hosts that a fault hit. A single target is marked if it was the leader then.
 func targets(r run, k results.Strike, hosts []string) string {
-	names := slices.Clone(hosts)
-	if i := slices.Index(names, r.Leaders.Leading(*cmp.Or(k.Acted, k.Struck))); i >= 0 {
-		names = slices.Insert(slices.Delete(names, i, i+1), 0, "leader "+hosts[i])
+	if len(hosts) == 1 && hosts[0] == r.Leaders.Leading(*cmp.Or(k.Acted, k.Struck)) {
+		return "leader " + hosts[0]
 	}
-	return joinFirst(names, maxListed)
+	return joinFirst(hosts, maxListed)
 }
 
 func recoveryRows(r run) (rows []Row) {
