@@ -3,7 +3,6 @@
 package ping
 
 import (
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -116,6 +115,7 @@ func (p *pinger) run(out io.Writer) (err error) {
 				last = time.After(p.wait)
 			}
 		case r := <-replies:
+			r.seq = unwrapSeq(r.seq, p.sent)
 			p.recordReply(out, r, r.at.Sub(sentAt[r.seq]))
 			over = p.count > 0 && len(p.received) == p.count
 		case <-last:
@@ -133,9 +133,20 @@ type reply struct {
 	at         time.Time
 }
 
+// seqMask selects the 16 bits of a request's number that fit in an ICMP header.
+const seqMask = 0xffff
+
+// unwrapSeq returns the number of the latest request, up to sent, that had seq in its header.
+func unwrapSeq(seq, sent int) int { return sent - (sent-seq)&seqMask }
+
+// echoRequest returns the request with that number and size bytes of data.
+func echoRequest(seq, size int) ([]byte, error) {
+	m := icmp.Message{Type: ipv4.ICMPTypeEcho, Body: &icmp.Echo{Seq: seq & seqMask, Data: make([]byte, size)}}
+	return m.Marshal(nil)
+}
+
 func (p *pinger) send(seq int) error {
-	m := icmp.Message{Type: ipv4.ICMPTypeEcho, Body: &icmp.Echo{Seq: seq & 0xffff, Data: binary.BigEndian.AppendUint64(make([]byte, 0, p.size+8), uint64(seq))[:max(p.size, 8)]}}
-	b, err := m.Marshal(nil)
+	b, err := echoRequest(seq, p.size)
 	if err != nil {
 		return err
 	}
@@ -159,8 +170,8 @@ func (p *pinger) listen(replies chan<- reply) {
 		if err != nil {
 			continue
 		}
-		if e, ok := m.Body.(*icmp.Echo); ok && m.Type == ipv4.ICMPTypeEchoReply && len(e.Data) >= 8 {
-			replies <- reply{int(binary.BigEndian.Uint64(e.Data)), n, from.(*net.UDPAddr).IP, now}
+		if e, ok := m.Body.(*icmp.Echo); ok && m.Type == ipv4.ICMPTypeEchoReply {
+			replies <- reply{e.Seq, n, from.(*net.UDPAddr).IP, now}
 		}
 	}
 }
