@@ -33,7 +33,10 @@ func (b Burst) Validate() error {
 	for _, p := range []struct {
 		name  string
 		value float64
-	}{{"burst p", b.P}, {"burst r", b.R}, {"burst loss in the bad state", b.Bad}, {"burst loss in the good state", b.Good}} {
+	}{
+		{"burst p", b.P}, {"burst r", b.R},
+		{"burst loss in the bad state", b.Bad}, {"burst loss in the good state", b.Good},
+	} {
 		if err := validateProbability(p.name, p.value); err != nil {
 			return err
 		}

@@ -26,6 +26,7 @@ type chance struct {
 	probability, correlation *float64
 }
 
+// chances returns the shape's random impairments, as pointers into it.
 func (s *Shape) chances() [4]chance {
 	c := &s.Correlation
 	return [...]chance{
@@ -58,7 +59,8 @@ func combineChances(sum *Shape, a, b Shape) {
 		if inBoth || besideBurst {
 			*c.probability = eitherProbability(x.share(), y.share())
 		} else {
-			*c.probability, *c.correlation = eitherProbability(*x.probability, *y.probability), max(*x.correlation, *y.correlation)
+			*c.probability = eitherProbability(*x.probability, *y.probability)
+			*c.correlation = max(*x.correlation, *y.correlation)
 		}
 	}
 }

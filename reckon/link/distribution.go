@@ -17,7 +17,8 @@ type Distribution string
 const (
 	Uniform Distribution = ""       // even over [Delay-Jitter, Delay+Jitter]
 	Normal  Distribution = "normal" // Jitter is the standard deviation
-	Pareto  Distribution = "pareto" // a long tail of late packets, with exponent 3 as netem's; Jitter is the standard deviation
+	// Pareto has a long tail of late packets, with exponent 3 as in netem. Jitter is the standard deviation.
+	Pareto Distribution = "pareto"
 
 	// ParetoNormal is tc's distribution of that name: a quarter of a normal deviate, and three quarters of one of tc's
 	// Pareto distribution. Jitter is its unit, as in tc.
@@ -116,8 +117,8 @@ var paretoNormalTable = sync.OnceValue(func() Table {
 var paretoTable = sync.OnceValue(func() Table {
 	// Deviates are at most 4, which this value becomes. All values beyond it, 2 % of the packets,
 	// are clipped to it.
-	const most = 3.71
-	return standardTable(func(p float64) float64 { return min(math.Pow(1-p, -1./3), most) })
+	const clip = 3.71
+	return standardTable(func(p float64) float64 { return min(math.Pow(1-p, -1./3), clip) })
 })
 
 // standardTable samples a quantile function evenly, and shifts and scales the sample to mean 0 and
@@ -171,6 +172,7 @@ func traceDistribution(t Table) Distribution {
 	return Distribution(tracePrefix + base64.RawStdEncoding.EncodeToString(b))
 }
 
+// decode returns the table of a distribution that traceDistribution made.
 func (d Distribution) decode() (Table, error) {
 	text, ok := strings.CutPrefix(string(d), tracePrefix)
 	if !ok {

@@ -40,7 +40,8 @@ func (v *rateValue) String() string {
 }
 
 func (v *rateValue) Set(s string) error {
-	if bits, unit, ok := tcQuantity(s, tcRates); ok && strings.HasSuffix(unit, "bps") && bits >= 8 && bits <= maxRate {
+	bits, unit, ok := tcQuantity(s, tcRates)
+	if inRange := bits >= 8 && bits <= maxRate; ok && inRange && strings.HasSuffix(unit, "bps") {
 		asBits, asBytes := rateValue(bits/8), rateValue(bits)
 		return fmt.Errorf("%s may mean bits or, as in tc, bytes; want %s or %s", unit, &asBits, &asBytes)
 	}
@@ -52,7 +53,7 @@ func (v *rateValue) Set(s string) error {
 		}
 	}
 	x, err := strconv.ParseFloat(strings.TrimSpace(number), 64)
-	bits := math.Round(x * size)
+	bits = math.Round(x * size)
 	switch {
 	case err != nil || math.IsNaN(x) || x < 0 || bits > maxRate:
 		return errors.New("want a rate such as 100mbit or 1gbit; a bare number is bits a second")
@@ -163,7 +164,8 @@ func (v *burstValue) String() string {
 func inPercent(p float64) string { return strconv.FormatFloat(p*100, 'g', 12, 64) }
 
 func (v *burstValue) Set(s string) error {
-	const want = "want percentages P,R or P,R,BAD or P,R,BAD,GOOD: of packets that begin a burst, that end one, that are lost in it and between"
+	const want = "want percentages P,R or P,R,BAD or P,R,BAD,GOOD: " +
+		"of packets that begin a burst, that end one, that are lost in it and between"
 	p := []float64{0, 0, 1, 0}
 	cells := strings.Split(s, ",")
 	if len(cells) < 2 || len(cells) > len(p) {
@@ -195,7 +197,8 @@ func (v *distributionValue) String() string {
 	if v.jitter == 0 {
 		return v.Distribution.String()
 	}
-	return strings.Join(append([]string{fmt.Sprintf("%s@%v±%v", string(v.Distribution), v.mean, v.jitter)}, v.notes...), "; ")
+	trace := fmt.Sprintf("%s@%v±%v", string(v.Distribution), v.mean, v.jitter)
+	return strings.Join(append([]string{trace}, v.notes...), "; ")
 }
 
 func (v *distributionValue) Set(s string) error {
@@ -223,7 +226,7 @@ const maxTraceFile = maxTrace * 16
 
 // setRecorded parses what String prints for a file.
 func (v *distributionValue) setRecorded(s string) error {
-	s, read, noted := strings.Cut(s, "; ")
+	s, notes, hasNotes := strings.Cut(s, "; ")
 	table, rest, _ := strings.Cut(s, "@")
 	mean, jitter, ok := strings.Cut(rest, "±")
 	m, err := time.ParseDuration(mean)
@@ -233,8 +236,8 @@ func (v *distributionValue) setRecorded(s string) error {
 		return errors.New("not a trace that a plan recorded")
 	}
 	*v = distributionValue{delayTrace{Distribution: d, mean: m, jitter: j}}
-	if noted {
-		v.notes = strings.Split(read, "; ")
+	if hasNotes {
+		v.notes = strings.Split(notes, "; ")
 	}
 	return nil
 }

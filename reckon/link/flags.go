@@ -47,7 +47,9 @@ func NewFlags(latency time.Duration) *Flags {
 		"the distribution of the delay: uniform, normal, pareto, paretonormal or a file. The file has measured "+
 			"delays, one per line or as ping prints them, and sets latency and jitter too")
 	flags.PercentVar(fs, &f.loss, "loss", 0, "packet loss of a link, in each direction")
-	fs.Var(&f.burst, "burst", "burst loss (Gilbert-Elliott), as four percentages: a burst begins, a burst ends, loss in a burst (100), loss between bursts (0)")
+	fs.Var(&f.burst, "burst",
+		"burst loss (Gilbert-Elliott), as four percentages: "+
+			"a burst begins, a burst ends, loss in a burst (100), loss between bursts (0)")
 	flags.PercentVar(fs, &f.duplicate, "duplicate", 0,
 		"share of packets that are delivered twice")
 	flags.PercentVar(fs, &f.corrupt, "corrupt", 0,
@@ -57,8 +59,10 @@ func NewFlags(latency time.Duration) *Flags {
 	fs.Var(&f.correlation, "correlation",
 		"netem's correlation of jitter, loss, duplicate, corrupt or reorder, such as jitter:25,loss:50. As in "+
 			"netem, it makes rare events rarer")
-	fs.Var(&f.rate, "rate", "bandwidth of a link, such as 100mbit or 1gbit; a bare number is bits per second (default: no limit)")
-	fs.Var(&f.mtu, "mtu", "silently drop packets above this size, including the IP header, as a VPN with a wrong MTU does")
+	fs.Var(&f.rate, "rate",
+		"bandwidth of a link, such as 100mbit or 1gbit; a bare number is bits per second (default: no limit)")
+	fs.Var(&f.mtu, "mtu",
+		"silently drop packets above this size, including the IP header, as a VPN with a wrong MTU does")
 	fs.VisitAll(func(part *pflag.Flag) { f.bound[part.Name] = part })
 	return f
 }

@@ -5,7 +5,7 @@ import "time"
 // Parameters of QueueLimit.
 const (
 	fullPacket = 1500 * 8              // bits of a full wire packet
-	topRate    = 10e9                  // bits a second assumed without a rate: about what one machine's network stacks move
+	topRate    = 10e9                  // bits a second without a rate: about what one machine moves
 	buffering  = 50 * time.Millisecond // of traffic that a bottleneck queues before it drops
 	minLimit   = 64                    // packets: several times a connection's initial window
 	maxLimit   = 1 << 18               // packets: 375 MiB of full ones

@@ -97,6 +97,7 @@ func CompareHosts(a, b string) int {
 	return cmp.Or(strings.Compare(pa, pb), cmp.Compare(len(na), len(nb)), strings.Compare(na, nb))
 }
 
+// splitNumber splits a name before its trailing digits.
 func splitNumber(s string) (prefix, number string) {
 	i := len(s)
 	for i > 0 && s[i-1] >= '0' && s[i-1] <= '9' {
@@ -108,17 +109,17 @@ func splitNumber(s string) (prefix, number string) {
 // String returns a line for each shape: "10ms: n1>n2 n2>n1".
 func (m Matrix) String() string {
 	var order []Shape
-	by := map[Shape][]string{}
+	pathsOf := map[Shape][]string{}
 	for _, p := range m.Paths() {
 		s := m[p]
-		if _, ok := by[s]; !ok {
+		if _, ok := pathsOf[s]; !ok {
 			order = append(order, s)
 		}
-		by[s] = append(by[s], p.String())
+		pathsOf[s] = append(pathsOf[s], p.String())
 	}
 	lines := make([]string, len(order))
 	for i, s := range order {
-		lines[i] = s.String() + ": " + strings.Join(by[s], " ")
+		lines[i] = s.String() + ": " + strings.Join(pathsOf[s], " ")
 	}
 	return strings.Join(lines, "\n")
 }
@@ -195,7 +196,10 @@ func (m Matrix) equivalent(a, b string, hosts []string) bool {
 		return false
 	}
 	for _, c := range hosts {
-		if c != a && c != b && (m[Path{a, c}] != m[Path{b, c}] || m[Path{c, a}] != m[Path{c, b}]) {
+		if c == a || c == b {
+			continue
+		}
+		if m[Path{a, c}] != m[Path{b, c}] || m[Path{c, a}] != m[Path{c, b}] {
 			return false
 		}
 	}

@@ -101,9 +101,9 @@ func (n *Net) refresh(ctx context.Context, changed Matrix) error {
 }
 
 // currentShapes returns the current shape of each path in the matrix, or the zero shape if nothing impairs it.
-func (n *Net) currentShapes(of Matrix) (Matrix, error) {
-	m := make(Matrix, len(of))
-	for _, p := range of.Paths() { // in order, so that an error always names the same path
+func (n *Net) currentShapes(paths Matrix) (Matrix, error) {
+	m := make(Matrix, len(paths))
+	for _, p := range paths.Paths() { // in order, so that an error always names the same path
 		s := n.baseline[p]
 		for _, o := range n.overlays {
 			over, ok := o.m[p]
@@ -120,6 +120,7 @@ func (n *Net) currentShapes(of Matrix) (Matrix, error) {
 	return m, nil
 }
 
+// compose returns the baseline with every overlay applied. The caller holds mu.
 func (n *Net) compose() (Matrix, error) {
 	m := maps.Clone(n.baseline)
 	for _, o := range n.overlays {

@@ -104,6 +104,7 @@ func (p *netemParser) atNumber() bool {
 
 var netemKeywords = []string{"delay", "distribution", "loss", "duplicate", "corrupt", "reorder", "rate"}
 
+// option reads the values of the named option.
 func (p *netemParser) option(name string) error {
 	s := &p.shape
 	switch name {
@@ -146,6 +147,7 @@ func (p *netemParser) ignore(name, why string) error {
 	return nil
 }
 
+// delay reads "TIME [JITTER [CORRELATION]]".
 func (p *netemParser) delay() (err error) {
 	s := &p.shape
 	p.parts = append(p.parts, "latency")
@@ -174,6 +176,7 @@ func (p *netemParser) distribution() error {
 	return nil
 }
 
+// loss reads "[random] PERCENT [CORRELATION]" or "gemodel ...".
 func (p *netemParser) loss() error {
 	switch {
 	case p.skip("state"):

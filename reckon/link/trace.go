@@ -36,8 +36,9 @@ type delayTrace struct {
 	notes        []string // what was read, for people
 }
 
+// readTrace is ReadTrace with notes on what was read.
 func readTrace(r io.Reader) (t delayTrace, err error) {
-	delays, what, err := readDelays(r)
+	delays, kind, err := readDelays(r)
 	if err != nil {
 		return t, fmt.Errorf("read a trace of delays: %w", err)
 	}
@@ -52,13 +53,18 @@ func readTrace(r io.Reader) (t delayTrace, err error) {
 	if unit < 1 {
 		return t, errors.New("read a trace of delays: they are all the same: that is a delay without jitter")
 	}
-	at := func(q float64) time.Duration {
+	quantile := func(q float64) time.Duration {
 		return time.Duration(delays[int(q*float64(len(delays)-1))]).Round(time.Microsecond)
 	}
-	t = delayTrace{traceDistribution(encode(parts, m, unit)), time.Duration(math.Round(m)), time.Duration(math.Round(unit)), nil}
-	t.notes = append(t.notes, fmt.Sprintf("%d delays were read as %s: one way from %v to %v, with a median of %v", len(delays), what, at(0), at(1), at(0.5)))
+	t = delayTrace{
+		Distribution: traceDistribution(encode(parts, m, unit)),
+		mean:         time.Duration(math.Round(m)), jitter: time.Duration(math.Round(unit)),
+	}
+	t.notes = append(t.notes, fmt.Sprintf("%d delays were read as %s: one way from %v to %v, with a median of %v",
+		len(delays), kind, quantile(0), quantile(1), quantile(0.5)))
 	if ascending {
-		t.notes = append(t.notes, "the delays stand in ascending order: are they the times at which something was measured?")
+		t.notes = append(t.notes,
+			"the delays stand in ascending order: are they the times at which something was measured?")
 	}
 	return t, nil
 }
@@ -80,7 +86,7 @@ func partMean(sorted []float64, i int) float64 {
 }
 
 // readDelays returns the one-way delays in nanoseconds, and what the file holds: "one-way" or "rtt".
-func readDelays(r io.Reader) (delays []float64, what string, err error) {
+func readDelays(r io.Reader) (delays []float64, kind string, err error) {
 	b, err := io.ReadAll(r)
 	if err != nil {
 		return nil, "", err
@@ -95,14 +101,14 @@ func readDelays(r io.Reader) (delays []float64, what string, err error) {
 	if len(t.Rows) == 0 {
 		return nil, "", errors.New("no delay in it")
 	}
-	column, what, unit, rows, err := delayColumn(t)
+	column, kind, unit, rows, err := delayColumn(t)
 	if err != nil {
 		return nil, "", err
 	}
 	if err := t.Numbers(rows, func(i int) bool { return i != column }); err != nil {
 		return nil, "", err
 	}
-	share := map[string]float64{"one-way": 1, "rtt": 0.5}[what]
+	share := map[string]float64{"one-way": 1, "rtt": 0.5}[kind]
 	for _, row := range rows {
 		if table.Missing(row.Cell(column)) { // lost
 			continue
@@ -119,12 +125,12 @@ func readDelays(r io.Reader) (delays []float64, what string, err error) {
 	if len(delays) == 0 {
 		return nil, "", errors.New("no delay in it")
 	}
-	return delays, what, nil
+	return delays, kind, nil
 }
 
 // delayColumn returns which column has the delays, what they are, the unit of those without one, and
 // the rows that have them: all, or those below a row that names what the column has.
-func delayColumn(t *table.Table) (column int, what, unit string, below []table.Row, err error) {
+func delayColumn(t *table.Table) (column int, kind, unit string, below []table.Row, err error) {
 	rows := t.Rows
 	head := -1 // the last row that names delays: those above it are titles
 	for at, row := range rows[:min(len(rows), maxTitleRows)] {
