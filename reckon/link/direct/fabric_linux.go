@@ -95,6 +95,7 @@ func (f *Fabric) join(nl *netlink.Handle, hp host.Port) error {
 	return nil
 }
 
+// ingress returns the clsact queue that holds the port's filters.
 func ingress(p *port) netlink.Qdisc {
 	return &netlink.Clsact{QdiscAttrs: netlink.QdiscAttrs{
 		LinkIndex: p.device, Handle: netlink.MakeHandle(0xffff, 0), Parent: netlink.HANDLE_CLSACT,
@@ -122,11 +123,13 @@ func detour(from, to *port) *netlink.U32 {
 	return f
 }
 
+// destinationFilter returns a filter at from's ingress that matches to's address, at byte 16 of the IPv4 header.
 func destinationFilter(from, to *port, priority int) *netlink.U32 {
 	a := to.Addr.As4()
 	return &netlink.U32{
 		FilterAttrs: netlink.FilterAttrs{
-			LinkIndex: from.device, Parent: netlink.HANDLE_MIN_INGRESS, Priority: uint16(priority), Protocol: unix.ETH_P_IP,
+			LinkIndex: from.device, Parent: netlink.HANDLE_MIN_INGRESS, Priority: uint16(priority),
+			Protocol: unix.ETH_P_IP,
 		},
 		Sel: &netlink.TcU32Sel{
 			Flags: netlink.TC_U32_TERMINAL,
@@ -232,8 +235,9 @@ func (f *Fabric) Close() error {
 	var errs []error
 	for _, p := range f.ports {
 		err := f.inHub(func(nl *netlink.Handle) error { return nl.QdiscDel(ingress(p)) })
-		gone := func(with error) bool { return errors.Is(err, with) }
-		if err != nil && !slices.ContainsFunc([]error{unix.ENODEV, unix.EINVAL, unix.ENOENT, host.ErrClosed}, gone) { // with its host
+		isErr := func(target error) bool { return errors.Is(err, target) }
+		goneWithHost := slices.ContainsFunc([]error{unix.ENODEV, unix.EINVAL, unix.ENOENT, host.ErrClosed}, isErr)
+		if err != nil && !goneWithHost {
 			errs = append(errs, fmt.Errorf("disconnect %s: %w", p.Name, err))
 		}
 	}
