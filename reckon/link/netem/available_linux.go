@@ -32,6 +32,7 @@ type kernel struct {
 	seeded bool   // its netem takes a seed
 }
 
+// probeKernel tries the fabric's queues in a temporary namespace, and describes the kernel.
 func probeKernel() (kernel, error) {
 	k := kernel{name: kernelName()}
 	h, err := host.New("netem")
@@ -45,7 +46,8 @@ func probeKernel() (kernel, error) {
 	}
 	defer t.close()
 	if k.seeded, err = probeQueues(h, t); err != nil {
-		return k, fmt.Errorf("%w: %s %w; modprobe sch_netem sch_htb cls_u32, or run a kernel that has them; --links userspace works without", ErrUnavailable, k.name, err)
+		return k, fmt.Errorf("%w: %s %w; modprobe sch_netem sch_htb cls_u32, or run a kernel that has them; "+
+			"--links userspace works without", ErrUnavailable, k.name, err)
 	}
 	return k, nil
 }
@@ -70,7 +72,8 @@ func probeQueues(h *host.Host, t *tc) (seeded bool, err error) {
 	if err := t.queue(create, p.delayPlace(), "netem", q.options()); err != nil {
 		return false, fmt.Errorf("puts no netem queue into another (%w)", err)
 	}
-	if err := withNetlink(h, func(nl *netlink.Handle) error { return nl.FilterAdd(sourceFilter(self, lo, root, p.class().handle)) }); err != nil {
+	filter := sourceFilter(self, lo, root, p.class().handle)
+	if err := withNetlink(h, func(nl *netlink.Handle) error { return nl.FilterAdd(filter) }); err != nil {
 		return false, fmt.Errorf("has no cls_u32 (%w)", err)
 	}
 	s, err := t.readQueue(p.delayPlace())

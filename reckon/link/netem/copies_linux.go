@@ -27,7 +27,9 @@ func (f *Fabric) duplicate(p *path, s link.Shape) error {
 	if duplicatePart(s) == duplicatePart(p.shape) && (!p.uncertain || p.copies == nil) {
 		return nil
 	}
-	q := queue{shape: duplicatePart(s), limit: maxQueueLimit, seed: p.nextSeed(f.seed, "copies"), correlated: p.correlated}
+	q := queue{
+		shape: duplicatePart(s), limit: maxQueueLimit, seed: p.nextSeed(f.seed, "copies"), correlated: p.correlated,
+	}
 	if p.copies != nil {
 		if err := f.tc.queue(change, p.copies.queue(), "netem", q.options()); err != nil {
 			return fmt.Errorf("change the queue that duplicates: %w", err)
@@ -45,6 +47,7 @@ func (f *Fabric) duplicate(p *path, s link.Shape) error {
 // copiesQueueLength is the device's own queue, in packets; nothing waits there.
 const copiesQueueLength = 1000
 
+// newDuplicator creates the path's intermediate device with the queue q, and routes the path through it.
 func (f *Fabric) newDuplicator(p *path, q queue) (*duplicator, error) {
 	attrs := netlink.NewLinkAttrs()
 	attrs.Name = fmt.Sprintf("copy-%d-%d", p.from.index, p.to.index)

@@ -152,13 +152,13 @@ func (f *Fabric) attachPort(p *port) error {
 func (f *Fabric) Apply(ctx context.Context, m link.Matrix) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if err := f.apply(ctx, m); err != nil {
+	if err := f.applyShapes(ctx, m); err != nil {
 		return fmt.Errorf("apply shapes: %w", err)
 	}
 	return nil
 }
 
-func (f *Fabric) apply(ctx context.Context, m link.Matrix) error {
+func (f *Fabric) applyShapes(ctx context.Context, m link.Matrix) error {
 	if f.tc == nil {
 		return errClosed
 	}
@@ -190,17 +190,17 @@ func (f *Fabric) apply(ctx context.Context, m link.Matrix) error {
 // setSegmentation allows sources to send super-frames, or forbids it, as the shapes that their
 // paths are about to have require.
 func (f *Fabric) setSegmentation(m link.Matrix, allow bool) error {
-	about := map[*port]int{} // by how much the number of paths that decide about each packet changes
+	deltas := map[*port]int{} // by how much the number of paths that decide about each packet changes
 	for name, s := range m {
 		p := f.paths[name]
-		about[p.from] += btoi(perPacket(s)) - btoi(perPacket(p.shape))
+		deltas[p.from] += btoi(perPacket(s)) - btoi(perPacket(p.shape))
 	}
-	for p, more := range about {
-		wire := p.perPacketPaths+more > 0
-		if wire == allow { // forbidding comes before the shapes change, allowing after
+	for p, delta := range deltas {
+		wireOnly := p.perPacketPaths+delta > 0
+		if wireOnly == allow { // forbidding comes before the shapes change, allowing after
 			continue
 		}
-		if err := p.segment.set(wire); err != nil {
+		if err := p.segment.set(wireOnly); err != nil {
 			return fmt.Errorf("set segmentation of %s: %w", p.Name, err)
 		}
 	}
@@ -304,7 +304,8 @@ func (f *Fabric) Close() error {
 	}
 	var errs []error
 	for _, p := range f.ports {
-		errs = append(errs, removeRoute(f.hub, p), f.tc.remove(place{device: p.device, parent: netlink.HANDLE_ROOT, handle: root}), p.segment.restore())
+		htb := place{device: p.device, parent: netlink.HANDLE_ROOT, handle: root}
+		errs = append(errs, removeRoute(f.hub, p), f.tc.remove(htb), p.segment.restore())
 	}
 	for _, p := range f.paths {
 		errs = append(errs, p.copies.remove(f))

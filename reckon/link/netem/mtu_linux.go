@@ -33,7 +33,9 @@ func (f *Fabric) setMTU(p *path, s link.Shape) error {
 			return fmt.Errorf("add a class for large packets: %w", err)
 		}
 		p.large = true
-		queue := place{device: p.to.device, handle: uint32(largeQueue+p.from.index) << 16, parent: p.largePlace().handle}
+		queue := place{
+			device: p.to.device, handle: uint32(largeQueue+p.from.index) << 16, parent: p.largePlace().handle,
+		}
 		if err := f.tc.queue(create, queue, "pfifo", encodeUint32s(0)); err != nil {
 			return fmt.Errorf("add a queue for large packets: %w", err)
 		}
@@ -47,7 +49,10 @@ func (f *Fabric) setMTU(p *path, s link.Shape) error {
 		for _, r := range lengthsAbove(s.MTU) {
 			filter := sourceFilter(p.from, p.to.device, root, p.largePlace().handle)
 			filter.Priority = old.Priority
-			filter.Sel.Keys = append(filter.Sel.Keys, netlink.TcU32Key{Mask: uint32(r.mask), Val: uint32(r.value), Off: 0}) // the length is in the second half of the header's first word
+			// The length is in the second half of the header's first word.
+			filter.Sel.Keys = append(filter.Sel.Keys, netlink.TcU32Key{
+				Mask: uint32(r.mask), Val: uint32(r.value), Off: 0,
+			})
 			if err := nl.FilterAdd(filter); err != nil {
 				return fmt.Errorf("add a filter for large packets: %w", err)
 			}

@@ -1,6 +1,7 @@
 package netem
 
 import (
+	"encoding/binary"
 	"fmt"
 
 	"github.com/vishvananda/netlink"
@@ -21,7 +22,7 @@ type path struct {
 	large     bool        // it has a class for packets above an MTU
 
 	changes    map[string]int // number of changes by queue: each draws from a stream of its own
-	tabled     bool           // the delay queue has a table, which cannot be removed
+	hasTable   bool           // the delay queue has a table, which cannot be removed
 	correlated bool           // a shape had a correlation, which the queues keep until another is sent
 	delayMajor uint32
 
@@ -90,7 +91,7 @@ func sourceFilter(from *port, device int, parent, class uint32) *netlink.U32 {
 		ClassId:     class,
 		Sel: &netlink.TcU32Sel{
 			Flags: netlink.TC_U32_TERMINAL,
-			Keys:  []netlink.TcU32Key{{Mask: 0xffffffff, Val: uint32(a[0])<<24 | uint32(a[1])<<16 | uint32(a[2])<<8 | uint32(a[3]), Off: 12}},
+			Keys:  []netlink.TcU32Key{{Mask: 0xffffffff, Val: binary.BigEndian.Uint32(a[:]), Off: 12}},
 		},
 	}
 }
@@ -107,12 +108,15 @@ func (p *path) lossQueue(seed uint64, s link.Shape) queue {
 }
 
 func (p *path) delayQueue(seed uint64, s link.Shape) queue {
-	q := queue{shape: delayPart(s), limit: uint32(s.QueueLimit()), seed: p.nextSeed(seed, "pace"), correlated: p.correlated}
+	q := queue{
+		shape: delayPart(s), limit: uint32(s.QueueLimit()), seed: p.nextSeed(seed, "pace"), correlated: p.correlated,
+	}
 	if s.Jitter > 0 {
-		if q.table = s.Distribution.Table(); q.table == nil && p.tabled {
+		q.table = s.Distribution.Table()
+		if q.table == nil && p.hasTable {
 			q.table = uniformTable()
 		}
-		p.tabled = p.tabled || q.table != nil
+		p.hasTable = p.hasTable || q.table != nil
 	}
 	return q
 }
@@ -129,6 +133,7 @@ func (f *Fabric) reshape(p *path, s link.Shape) error {
 	return err
 }
 
+// change brings the path's queues to the shape, one after the other.
 func (f *Fabric) change(p *path, s link.Shape) error {
 	p.correlated = p.correlated || s.Correlation != (link.Correlation{})
 	if err := p.readDrops(f, p.shape, p.shape); err != nil {
@@ -189,7 +194,7 @@ func (f *Fabric) purge(p *path, s link.Shape) error {
 		return fmt.Errorf("read the delay queue: %w", err)
 	}
 	p.delayMajor ^= otherDelay
-	p.tabled = false
+	p.hasTable = false
 	if err := f.tc.queue(replace, p.delayPlace(), "netem", p.delayQueue(f.seed, s).options()); err != nil {
 		p.delayMajor ^= otherDelay
 		return fmt.Errorf("replace the delay queue: %w", err)
@@ -231,6 +236,7 @@ func (p *path) readDrops(f *Fabric, old, now link.Shape) error {
 	return nil
 }
 
+// countDrops attributes the drops since the last reading to a cause. drops is the class's counter.
 func (p *path) countDrops(drops uint32, old, now link.Shape) {
 	n := uint64(drops - p.read) // also right where the kernel's 32 bits have overflowed
 	p.read = drops
@@ -250,7 +256,7 @@ func (p *path) counters(f *Fabric, c statistics, queues map[place]statistics) (l
 	p.countDrops(c.drops, p.shape, p.shape)
 	packets, bytes := c.packets+uint64(c.queued)+p.purged, c.bytes+uint64(c.backlog)+p.purgedLen
 	bytes -= min(bytes, etherHeader*packets)
-	more, moreLen, err := p.copies.addedTraffic(f, queues)
+	copies, copyBytes, err := p.copies.addedTraffic(f, queues)
 	if err != nil {
 		return link.Counters{}, err
 	}
@@ -258,11 +264,12 @@ func (p *path) counters(f *Fabric, c statistics, queues map[place]statistics) (l
 	if err != nil {
 		return link.Counters{}, err
 	}
+	delayQueue := queues[place{device: p.to.device, handle: p.delayPlace().handle}]
 	n := link.Counters{
 		Lost: p.lost + large, Cut: p.cut + p.purged,
-		Overflow: p.unexpected + p.overflow + uint64(queues[place{device: p.to.device, handle: p.delayPlace().handle}].drops),
+		Overflow: p.unexpected + p.overflow + uint64(delayQueue.drops),
 	}
-	n.Packets = packets - min(packets, more) + n.Lost + p.cut + n.Overflow
-	n.Bytes = bytes - min(bytes, moreLen)
+	n.Packets = packets - min(packets, copies) + n.Lost + p.cut + n.Overflow
+	n.Bytes = bytes - min(bytes, copyBytes)
 	return n, nil
 }

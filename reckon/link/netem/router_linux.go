@@ -83,7 +83,8 @@ func configurePort(nl *netlink.Handle, p *port) error {
 		}
 	}
 	if err := nl.NeighAdd(&netlink.Neigh{
-		LinkIndex: p.device, Family: unix.AF_INET, State: netlink.NUD_PERMANENT, IP: p.Addr.AsSlice(), HardwareAddr: p.MAC,
+		LinkIndex: p.device, Family: unix.AF_INET, State: netlink.NUD_PERMANENT, IP: p.Addr.AsSlice(),
+		HardwareAddr: p.MAC,
 	}); err != nil {
 		return fmt.Errorf("add the neighbour entry: %w", err)
 	}
@@ -94,7 +95,8 @@ func configurePort(nl *netlink.Handle, p *port) error {
 }
 
 func routeTo(p *port) *netlink.Route {
-	return &netlink.Route{LinkIndex: p.device, Scope: unix.RT_SCOPE_LINK, Dst: &net.IPNet{IP: p.Addr.AsSlice(), Mask: net.CIDRMask(32, 32)}}
+	dst := &net.IPNet{IP: p.Addr.AsSlice(), Mask: net.CIDRMask(32, 32)}
+	return &netlink.Route{LinkIndex: p.device, Scope: unix.RT_SCOPE_LINK, Dst: dst}
 }
 
 // removeRoute removes the route to the host, which may be gone with its host.

@@ -53,7 +53,7 @@ type place struct {
 
 const (
 	create  = unix.NLM_F_CREATE | unix.NLM_F_EXCL
-	replace = unix.NLM_F_CREATE | unix.NLM_F_REPLACE // by a queue with another handle: what the old one holds is dropped
+	replace = unix.NLM_F_CREATE | unix.NLM_F_REPLACE // by a queue with another handle, dropping the old one's packets
 	change  = 0                                      // in place: what the queue holds stays
 )
 
