@@ -41,6 +41,7 @@ const (
 	maxWait      = int64(time.Minute)
 )
 
+// measure updates the offset of the wall clock, from the quickest of three readings.
 func (c *clock) measure(now int64) {
 	best := int64(1 << 62)
 	for range 3 {

@@ -32,7 +32,9 @@ func (d *drops) record(p *path, f []byte, segments int, before link.Counters, la
 	lost, overflow := p.counters.Lost-before.Lost, p.counters.Overflow-before.Overflow
 	large = p.large - large
 	if lost+overflow > 0 {
-		d.add(f, link.Drop{Path: p.name, Lost: int(lost - large), Large: int(large), Overflow: int(overflow), Of: segments})
+		d.add(f, link.Drop{
+			Path: p.name, Lost: int(lost - large), Large: int(large), Overflow: int(overflow), Of: segments,
+		})
 	}
 }
 

@@ -38,7 +38,7 @@ type Fabric struct {
 
 var _ link.Fabric = (*Fabric)(nil)
 
-// unknownDestination stands for an unknown destination; see Counters.
+// unknownDestination is the destination of packets that the kernel dropped unread; see Counters.
 const unknownDestination = "*"
 
 // Bounds on steps that are immediate unless something is badly wrong.
@@ -181,6 +181,7 @@ func (f *Fabric) roundTrip(ctx context.Context, q request) (reply, error) {
 	return a, err
 }
 
+// await waits for the reply, unless the switch or ctx ends first.
 func (f *Fabric) await(ctx context.Context, answer <-chan reply) (reply, error) {
 	select {
 	case a := <-answer:

@@ -152,11 +152,13 @@ func (s *vswitch) deliver(now int64) {
 	}
 }
 
+// send writes a frame of wire packets to the port, and records how late it left. A failed write counts as Overflow.
 func (s *vswitch) send(p *path, to *port, f []byte, wire uint64, due int64) {
 	if !to.socket.send(f) {
 		p.counters.Overflow += wire
 		return
 	}
 	s.sent = s.clock.now()
-	s.late.RecordValue(max(s.sent-due, 0)) // values above the histogram's 10 s are not recorded; such a run is invalid anyway
+	// Values above the histogram's 10 s are not recorded; such a run is invalid anyway.
+	s.late.RecordValue(max(s.sent-due, 0))
 }

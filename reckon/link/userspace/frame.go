@@ -102,7 +102,8 @@ func (t superframe) extract(dst, f []byte, from, to int) {
 	ip := dst[ipAt:]
 	transport := int(ip[0]&0xf) * 4
 	binary.BigEndian.PutUint16(ip[2:], uint16(len(ip)))
-	binary.BigEndian.PutUint16(ip[4:], binary.BigEndian.Uint16(ip[4:])+uint16(from)) // each packet has an identification of its own
+	// Each packet has an identification of its own.
+	binary.BigEndian.PutUint16(ip[4:], binary.BigEndian.Uint16(ip[4:])+uint16(from))
 	binary.BigEndian.PutUint16(ip[10:], 0)
 	binary.BigEndian.PutUint16(ip[10:], ^fold(sum(0, ip[:transport])))
 	if ip[9] == protoTCP {

@@ -10,9 +10,9 @@ import (
 
 // loadReader reads the number of runnable threads from /proc/loadavg.
 type loadReader struct {
-	fd         int // negative where there is no such file
-	processors int
-	buf        [128]byte
+	fd   int // negative where there is no such file
+	cpus int
+	buf  [128]byte
 }
 
 func openLoad() *loadReader {
@@ -20,14 +20,14 @@ func openLoad() *loadReader {
 	if err != nil {
 		fd = -1
 	}
-	return &loadReader{fd: fd, processors: runtime.NumCPU()}
+	return &loadReader{fd: fd, cpus: runtime.NumCPU()}
 }
 
 // cpusContended reports whether there are more runnable threads, the caller included, than CPUs. It returns false if
 // the file cannot be read.
 func (l *loadReader) cpusContended() bool {
 	n, err := unix.Pread(l.fd, l.buf[:], 0)
-	return err == nil && runnableThreads(l.buf[:n]) > l.processors
+	return err == nil && runnableThreads(l.buf[:n]) > l.cpus
 }
 
 // runnableThreads returns the number of threads that are ready to run, from a line such as

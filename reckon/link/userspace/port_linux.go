@@ -34,52 +34,50 @@ func (s *vswitch) path(from, to *port) *path {
 
 // attach adds a port for each host, or none at all.
 func (s *vswitch) attach(ports []host.Port) error {
-	added := make([]*port, 0, len(ports))
-	err := func() error {
-		for _, hp := range ports {
-			p, err := s.attachPort(hp)
-			if err != nil {
-				return fmt.Errorf("attach %s: %w", hp.Name, err)
-			}
-			added = append(added, p)
+	first := len(s.ports)
+	for _, hp := range ports {
+		if err := s.attachPort(hp); err != nil {
+			s.detachFrom(first)
+			return fmt.Errorf("attach %s: %w", hp.Name, err)
 		}
-		return nil
-	}()
-	if err == nil {
-		s.readDelay = s.minReadDelay()
-		return nil
 	}
-	for _, p := range added {
+	s.readDelay = s.minReadDelay()
+	return nil
+}
+
+// detachFrom closes and removes the ports from that index on.
+func (s *vswitch) detachFrom(first int) {
+	for _, p := range s.ports[first:] {
 		p.socket.close()
 		delete(s.byAddr, p.Addr.As4())
 		delete(s.byName, p.Name)
 	}
-	s.ports = s.ports[:len(s.ports)-len(added)]
-	return err
+	s.ports = s.ports[:first]
 }
 
-func (s *vswitch) attachPort(hp host.Port) (*port, error) {
+// attachPort opens a socket for the host, and appends its port to s.ports.
+func (s *vswitch) attachPort(hp host.Port) error {
 	switch {
 	case !hp.Addr.Is4() || len(hp.MAC) != 6:
-		return nil, fmt.Errorf("address %s, MAC %q: must be IPv4 and 6 bytes", hp.Addr, hp.MAC)
+		return fmt.Errorf("address %s, MAC %q: must be IPv4 and 6 bytes", hp.Addr, hp.MAC)
 	case s.byName[hp.Name] != nil:
-		return nil, fmt.Errorf("a host of that name is attached")
+		return fmt.Errorf("a host of that name is attached")
 	case s.byAddr[hp.Addr.As4()] != nil:
-		return nil, fmt.Errorf("address %s is %s's", hp.Addr, s.byAddr[hp.Addr.As4()].Name)
+		return fmt.Errorf("address %s is %s's", hp.Addr, s.byAddr[hp.Addr.As4()].Name)
 	}
 	p := &port{Port: hp, mac: [6]byte(hp.MAC), index: len(s.ports)}
 	var err error
 	if p.socket, err = openSocket(hp); err != nil {
-		return nil, err
+		return err
 	}
 	if err := watch(s.epoll, p.socket.fd, p.index, unix.EPOLLIN); err != nil {
 		p.socket.close()
-		return nil, err
+		return err
 	}
 	s.ports = append(s.ports, p)
 	s.byName[hp.Name] = p
 	s.byAddr[hp.Addr.As4()] = p
-	return p, nil
+	return nil
 }
 
 // reshapePaths gives the paths their new shapes. If it fails, no path has changed.
@@ -129,13 +127,13 @@ func (s *vswitch) minReadDelay() int64 {
 
 // dropCut drops the queued packets of paths that are cut.
 func (s *vswitch) dropCut() {
-	asked := s.clock.now() < s.drops.until
+	recording := s.clock.now() < s.drops.until
 	s.queue.remove(func(x *packet) bool {
 		if !x.path.shape.Cut {
 			return false
 		}
 		x.path.counters.Cut += x.wire
-		if asked {
+		if recording {
 			s.drops.add(x.frame, link.Drop{Path: x.path.name, Cut: int(x.wire), Of: int(x.wire)})
 		}
 		s.release(x)

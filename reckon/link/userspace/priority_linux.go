@@ -16,7 +16,9 @@ func (s *vswitch) setRealtime(realtime bool) {
 }
 
 func setFIFO(on bool) error {
-	attr := unix.SchedAttr{Size: unix.SizeofSchedAttr, Policy: unix.SCHED_NORMAL, Nice: niceness(), Flags: unix.SCHED_FLAG_RESET_ON_FORK}
+	attr := unix.SchedAttr{
+		Size: unix.SizeofSchedAttr, Policy: unix.SCHED_NORMAL, Nice: niceness(), Flags: unix.SCHED_FLAG_RESET_ON_FORK,
+	}
 	if on {
 		attr.Policy, attr.Priority, attr.Nice = unix.SCHED_FIFO, 1, 0
 	}

@@ -82,6 +82,7 @@ func (s *vswitch) handleRequests(in *json.Decoder, out *json.Encoder) error {
 	}
 }
 
+// answer executes the request and fills in the reply. It runs on the switch's thread.
 func (s *vswitch) answer(q request, a *reply) {
 	var err error
 	switch {

@@ -32,6 +32,7 @@ func openSocket(p host.Port) (*socket, error) {
 	return s, nil
 }
 
+// prepare sets the socket's options, and binds it to the named interface.
 func (s *socket) prepare(name string) error {
 	for _, o := range []struct {
 		name          string
@@ -60,7 +61,8 @@ func (s *socket) prepare(name string) error {
 func (s *socket) stopReceiving() error {
 	var drop [1]unix.SockFilter // one instruction: return 0 bytes of every packet
 	drop[0] = unix.SockFilter{Code: unix.BPF_RET | unix.BPF_K}
-	if err := unix.SetsockoptSockFprog(s.fd, unix.SOL_SOCKET, unix.SO_ATTACH_FILTER, &unix.SockFprog{Len: 1, Filter: &drop[0]}); err != nil {
+	program := &unix.SockFprog{Len: 1, Filter: &drop[0]}
+	if err := unix.SetsockoptSockFprog(s.fd, unix.SOL_SOCKET, unix.SO_ATTACH_FILTER, program); err != nil {
 		return fmt.Errorf("attach a filter: %w", err)
 	}
 	for b := make([]byte, 1); ; {
@@ -83,9 +85,9 @@ func (s *socket) interfaceIndex(name string) (int, error) {
 }
 
 // enlarge requests the largest buffer that is allowed; what does not fit is counted as Overflow.
-func (s *socket) enlarge(force, ask int) {
-	if unix.SetsockoptInt(s.fd, unix.SOL_SOCKET, force, bufferSize) != nil {
-		unix.SetsockoptInt(s.fd, unix.SOL_SOCKET, ask, bufferSize)
+func (s *socket) enlarge(forceOption, plainOption int) {
+	if unix.SetsockoptInt(s.fd, unix.SOL_SOCKET, forceOption, bufferSize) != nil {
+		unix.SetsockoptInt(s.fd, unix.SOL_SOCKET, plainOption, bufferSize)
 	}
 }
 
@@ -105,7 +107,8 @@ func (s *socket) close() { unix.Close(s.fd) }
 
 // send delivers the frame without waiting, and reports whether it could.
 func (s *socket) send(frame []byte) bool {
-	_, _, errno := unix.RawSyscall(unix.SYS_WRITE, uintptr(s.fd), uintptr(unsafe.Pointer(&frame[0])), uintptr(len(frame)))
+	_, _, errno := unix.RawSyscall(unix.SYS_WRITE, uintptr(s.fd), uintptr(unsafe.Pointer(&frame[0])),
+		uintptr(len(frame)))
 	return errno == 0
 }
 
@@ -145,7 +148,8 @@ func (r *reader) read(s *socket) (int, error) {
 	for i := range r.headers {
 		r.headers[i].SetControllen(len(r.controls[i]))
 	}
-	n, _, errno := unix.RawSyscall6(unix.SYS_RECVMMSG, uintptr(s.fd), uintptr(unsafe.Pointer(&r.headers[0])), batch, unix.MSG_DONTWAIT|unix.MSG_TRUNC, 0, 0)
+	n, _, errno := unix.RawSyscall6(unix.SYS_RECVMMSG, uintptr(s.fd), uintptr(unsafe.Pointer(&r.headers[0])), batch,
+		unix.MSG_DONTWAIT|unix.MSG_TRUNC, 0, 0)
 	switch {
 	case errno == 0:
 		return int(n), nil

@@ -46,8 +46,9 @@ func (p *spinner) observe(late int64) {
 func (p *spinner) shouldSample(now int64) bool { return now-p.lastSampled >= sampleInterval }
 
 // recordSample records whether the CPUs are contended.
-func (p *spinner) recordSample(now int64, wanted bool) {
-	if p.lastSampled = now; wanted {
+func (p *spinner) recordSample(now int64, contended bool) {
+	p.lastSampled = now
+	if contended {
 		p.lastContended = now
 	}
 }

@@ -95,6 +95,7 @@ func newSwitch(seed uint64) (*vswitch, error) {
 	return s, nil
 }
 
+// watch adds fd to the epoll instance. data identifies it in events.
 func watch(epoll, fd, data int, events uint32) error {
 	e := unix.EpollEvent{Events: events, Fd: int32(data)}
 	if err := unix.EpollCtl(epoll, unix.EPOLL_CTL_ADD, fd, &e); err != nil {
@@ -111,6 +112,7 @@ func (s *vswitch) call(f func()) {
 	<-done
 }
 
+// one is the value that is written to an eventfd to signal it.
 var one = binary.NativeEndian.AppendUint64(nil, 1)
 
 // run is the switch's thread. It returns once a call has set ended.
@@ -169,8 +171,11 @@ func (s *vswitch) counters() map[link.Path]link.Counters {
 				m[p.name] = p.counters
 			}
 		}
-		if from.drops += from.socket.drops(); from.drops > 0 {
-			m[link.Path{From: from.Name, To: unknownDestination}] = link.Counters{Packets: from.drops, Overflow: from.drops}
+		from.drops += from.socket.drops()
+		if from.drops > 0 {
+			m[link.Path{From: from.Name, To: unknownDestination}] = link.Counters{
+				Packets: from.drops, Overflow: from.drops,
+			}
 		}
 	}
 	return m

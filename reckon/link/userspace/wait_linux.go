@@ -54,7 +54,8 @@ func (s *vswitch) wakeTime(now int64) (at int64, cold bool) {
 	if s.spinner.cpuIsContended() { // one wake-up for all that are due within 1/40 of the shortest delay
 		at += s.readDelay / 10
 	}
-	if cold = now-s.sent > coldAfter && s.spinner.canSpend(); cold {
+	cold = now-s.sent > coldAfter && s.spinner.canSpend()
+	if cold {
 		at -= warmupTime
 	}
 	return max(at, 1), cold
@@ -75,7 +76,8 @@ func (s *vswitch) onTimer(alarm int64, warm bool) {
 // tens of microseconds whenever a packet is due. The other goroutines have a CPU left, and
 // the runtime's signals still interrupt the call.
 func epollWait(epoll int, events []unix.EpollEvent, timeout int) int {
-	n, _, errno := unix.RawSyscall6(unix.SYS_EPOLL_PWAIT, uintptr(epoll), uintptr(unsafe.Pointer(&events[0])), uintptr(len(events)), uintptr(timeout), 0, 0)
+	n, _, errno := unix.RawSyscall6(unix.SYS_EPOLL_PWAIT, uintptr(epoll), uintptr(unsafe.Pointer(&events[0])),
+		uintptr(len(events)), uintptr(timeout), 0, 0)
 	switch errno {
 	case 0:
 		return int(n)
@@ -85,6 +87,7 @@ func epollWait(epoll int, events []unix.EpollEvent, timeout int) int {
 	panic(fmt.Sprintf("epoll: %v", errno)) // a bug of ours
 }
 
+// arm sets the timer to fire at that time of the switch's clock.
 func (s *vswitch) arm(at int64) {
 	if s.armed == at {
 		return
