@@ -19,14 +19,18 @@ import (
 // because a fault's cost is in the tail, which a linear axis hides.
 func (v *view) cdf() *canvas.Figure {
 	var (
-		data   []plot.Plotter
-		legend []canvas.Entry
-		lo, hi = math.Inf(1), 0.0
-		most   = 0
+		data       []plot.Plotter
+		legend     []canvas.Entry
+		lo, hi     = math.Inf(1), 0.0
+		maxSamples = 0
 	)
-	styles := [...]canvas.Entry{numbers.Before: {Mark: canvas.MarkLine, Color: canvas.Blue}, numbers.During: {Mark: canvas.MarkDashes, Color: canvas.Vermilion}, numbers.After: {Mark: canvas.MarkDots, Color: canvas.Green}}
-	by, _ := v.Latencies()
-	for i, samples := range by {
+	styles := [...]canvas.Entry{
+		numbers.Before: {Mark: canvas.MarkLine, Color: canvas.Blue},
+		numbers.During: {Mark: canvas.MarkDashes, Color: canvas.Vermilion},
+		numbers.After:  {Mark: canvas.MarkDots, Color: canvas.Green},
+	}
+	byPhase, _ := v.Latencies()
+	for i, samples := range byPhase {
 		if len(samples) == 0 {
 			continue
 		}
@@ -39,7 +43,7 @@ func (v *view) cdf() *canvas.Figure {
 		legend = append(legend, e)
 		data = append(data, canvas.Part{Name: e.Text, Plotter: quantileCurve{samples, canvas.LineStyle(e)}})
 		lo, hi = min(lo, max(numbers.Millis(samples[0]), 0.001)), max(hi, numbers.Millis(samples[len(samples)-1]))
-		most = max(most, len(samples))
+		maxSamples = max(maxSamples, len(samples))
 	}
 	if len(data) == 0 {
 		return nil
@@ -49,11 +53,12 @@ func (v *view) cdf() *canvas.Figure {
 	p.Add(data...)
 	canvas.LogAxis(&p.X, lo, max(hi, lo))
 	p.X.Label.Text = "latency (ms)"
-	p.Y.Min, p.Y.Max = 0, max(1, math.Log10(2*float64(most))+0.05)
+	p.Y.Min, p.Y.Max = 0, max(1, math.Log10(2*float64(maxSamples))+0.05)
 	p.Y.Tick.Marker = canvas.Nines{}
 	return &canvas.Figure{
 		Name: "cdf", Title: "Latency distribution",
-		Caption: "The share of acknowledged operations with at most this latency, by phase. The vertical axis counts nines " +
+		Caption: "The share of acknowledged operations with at most this latency, by phase. " +
+			"The vertical axis counts nines " +
 			"to show the tail; each curve ends with its slowest operation." + v.unacknowledgedNote(),
 		Panels: []canvas.Panel{{Plot: p, Y: "percentile", Height: 132, Legend: legend}},
 	}
@@ -95,4 +100,5 @@ func (q quantileCurve) Plot(c draw.Canvas, p *plot.Plot) {
 	c.Stroke(path)
 }
 
+// ms returns d in milliseconds, but at least a microsecond, because a log axis has no 0.
 func ms(d time.Duration) float64 { return max(numbers.Millis(d), 0.001) }

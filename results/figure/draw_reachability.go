@@ -18,9 +18,9 @@ import (
 )
 
 const (
-	reachUpTo   = 9 // are drawn
-	reachAcross = 3
-	hostsUpTo   = 12 // stand on a circle and can still be told apart
+	maxDiagrams     = 9 // further network states are only counted
+	diagramsPerRow  = 3
+	maxDiagramHosts = 12 // more cannot be told apart on a circle
 )
 
 // reachability draws which hosts could reach which, once for each network state.
@@ -29,9 +29,9 @@ func (v *view) reachability() *canvas.Figure {
 	if len(all) == 0 {
 		return nil
 	}
-	more := max(0, len(all)-reachUpTo)
+	more := max(0, len(all)-maxDiagrams)
 	all = all[:len(all)-more]
-	f := reachabilityFigure(v, all, more, min(reachAcross, len(all)))
+	f := reachabilityFigure(v, all, more, min(diagramsPerRow, len(all)))
 	f.Narrow = reachabilityFigure(v, all, more, 1)
 	return f
 }
@@ -40,7 +40,8 @@ func (v *view) reachability() *canvas.Figure {
 func reachabilityFigure(v *view, all []reachability, more, across int) *canvas.Figure {
 	f := &canvas.Figure{
 		Name: "hearing", Title: "Who could reach whom", Wide: true, Across: across,
-		Caption: "From the record of what was injected: one diagram per network state. A thick outline marks the leader before the fault. Clients are shown where their links were affected.",
+		Caption: "From the record of what was injected: one diagram per network state. " +
+			"A thick outline marks the leader before the fault. Clients are shown where their links were affected.",
 	}
 	if more > 0 {
 		f.Caption += fmt.Sprintf(" %d more are in events.jsonl.", more)
@@ -67,7 +68,8 @@ func reachabilityLegend(all []reachability, nodes []string) (legend []canvas.Ent
 			for _, b := range nodes[i+1:] {
 				_, there := h.links[link.Path{From: a, To: b}]
 				_, back := h.links[link.Path{From: b, To: a}]
-				connected = connected || (!there && !back && !slices.Contains(h.dead, a) && !slices.Contains(h.dead, b))
+				bothAlive := !slices.Contains(h.dead, a) && !slices.Contains(h.dead, b)
+				connected = connected || (bothAlive && !there && !back)
 			}
 		}
 		for p, l := range h.links {
@@ -86,7 +88,9 @@ func reachabilityLegend(all []reachability, nodes []string) (legend []canvas.Ent
 		legend = append(legend, canvas.Entry{Text: "degraded", Mark: canvas.MarkDots, Color: canvas.Blue})
 	}
 	if oneWay {
-		legend = append(legend, canvas.Entry{Text: "cut one way: packets pass along the arrow", Mark: canvas.MarkWedge, Color: canvas.Vermilion})
+		legend = append(legend, canvas.Entry{
+			Text: "cut one way: packets pass along the arrow", Mark: canvas.MarkWedge, Color: canvas.Vermilion,
+		})
 	}
 	return legend
 }
@@ -108,8 +112,10 @@ func (k reachabilityDiagrams) Plot(c draw.Canvas, _ *plot.Plot) {
 	}
 }
 
+// draw draws one diagram: its time, its faults, and the hosts on a circle with their links.
 func (k reachabilityDiagrams) draw(c draw.Canvas, h reachability) {
-	when := fmt.Sprintf("%s s to %s s", canvas.Number(stats.Round(k.v.Since(h.from), 2)), canvas.Number(stats.Round(k.v.Since(h.to), 2)))
+	from, to := stats.Round(k.v.Since(h.from), 2), stats.Round(k.v.Since(h.to), 2)
+	when := fmt.Sprintf("%s s to %s s", canvas.Number(from), canvas.Number(to))
 	if h.times > 1 {
 		when += fmt.Sprintf(", %d times", h.times)
 	}
@@ -131,36 +137,37 @@ func (k reachabilityDiagrams) draw(c draw.Canvas, h reachability) {
 		h.drawHost(c, host, at[host], slices.Contains(k.v.Info.Nodes, host))
 	}
 	if more > 0 {
-		c.FillText(canvas.Text(canvas.SmallSize, canvas.Dark), vg.Point{X: c.Min.X, Y: c.Min.Y + 4}, fmt.Sprintf("and %d more hosts", more))
+		c.FillText(canvas.Text(canvas.SmallSize, canvas.Dark), vg.Point{X: c.Min.X, Y: c.Min.Y + 4},
+			fmt.Sprintf("and %d more hosts", more))
 	}
 }
 
 // visibleHosts returns the hosts to draw: nodes, and clients with faulty links. If there are too many, it keeps the
 // dead or paused ones, the leader, and those with the most faulty links.
 func (h reachability) visibleHosts(nodes, clients []string) (hosts []string, more int) {
-	struck := map[string]int{}
+	score := map[string]int{}
 	for p := range h.links {
-		struck[p.From]++
-		struck[p.To]++
+		score[p.From]++
+		score[p.To]++
 	}
 	hosts = slices.Clone(nodes)
 	for _, c := range clients {
-		if struck[c] > 0 {
+		if score[c] > 0 {
 			hosts = append(hosts, c)
 		}
 	}
-	if more = len(hosts) - hostsUpTo; more <= 0 {
+	if more = len(hosts) - maxDiagramHosts; more <= 0 {
 		return hosts, 0
 	}
-	above := len(h.links) + 1 // a host is on at most all of them
-	struck[h.leader] += above
+	bonus := len(h.links) + 1 // a host is on at most all of them
+	score[h.leader] += bonus
 	for _, host := range slices.Concat(h.dead, h.paused) {
-		struck[host] += 2 * above
+		score[host] += 2 * bonus
 	}
 	ranked := slices.Clone(hosts)
-	slices.SortStableFunc(ranked, func(a, b string) int { return cmp.Compare(struck[b], struck[a]) })
-	left := ranked[hostsUpTo:]
-	return slices.DeleteFunc(hosts, func(host string) bool { return slices.Contains(left, host) }), more
+	slices.SortStableFunc(ranked, func(a, b string) int { return cmp.Compare(score[b], score[a]) })
+	hidden := ranked[maxDiagramHosts:]
+	return slices.DeleteFunc(hosts, func(host string) bool { return slices.Contains(hidden, host) }), more
 }
 
 // placeOnCircle places the hosts, the first at the top.
@@ -199,18 +206,18 @@ func (h reachability) drawLink(c draw.Canvas, a, b string, at map[string]vg.Poin
 	}
 }
 
-// labelDegradedLink labels the first degraded link with its impairments. One label is enough, as the links are mostly
+// labelDegradedLink labels the first link that has each kind of impairment. That is enough, as the links are mostly
 // alike.
 func (h reachability) labelDegradedLink(c draw.Canvas, hosts []string, at map[string]vg.Point) {
-	said := map[string]bool{}
+	labelled := map[string]bool{}
 	for i, a := range hosts {
 		for _, b := range hosts[i+1:] {
 			for _, p := range []link.Path{{From: a, To: b}, {From: b, To: a}} {
 				text := h.links[p].Shape
-				if text == "" || said[text] {
+				if text == "" || labelled[text] {
 					continue
 				}
-				said[text] = true
+				labelled[text] = true
 				sty := canvas.Text(canvas.SmallSize, canvas.Blue)
 				mid := canvas.Between(at[a], at[b], 0.5)
 				w := sty.Width(text)
@@ -268,7 +275,8 @@ func (h reachability) drawHost(c draw.Canvas, name string, at vg.Point, node boo
 	c.FillText(sty, at, name)
 	if paused && !dead {
 		for _, dx := range []vg.Length{-2, 2} {
-			c.StrokeLine2(draw.LineStyle{Color: canvas.Vermilion, Width: 1.6}, at.X+dx, at.Y-hostRadius-5, at.X+dx, at.Y-hostRadius+1)
+			c.StrokeLine2(draw.LineStyle{Color: canvas.Vermilion, Width: 1.6}, at.X+dx, at.Y-hostRadius-5, at.X+dx,
+				at.Y-hostRadius+1)
 		}
 	}
 }

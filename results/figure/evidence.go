@@ -35,8 +35,8 @@ func (v *view) evidence(number int, c check.Result) *canvas.Figure {
 // evidenceWith draws the evidence with at most instants labels on the time axis.
 func (v *view) evidenceWith(number int, c check.Result, instants int) *canvas.Figure {
 	ops := slices.Clone(c.Evidence)
-	left := max(0, len(ops)-EvidenceUpTo)
-	ops = ops[:len(ops)-left]
+	omitted := max(0, len(ops)-EvidenceUpTo)
+	ops = ops[:len(ops)-omitted]
 	slices.SortStableFunc(ops, func(a, b history.Op) int { return cmp.Compare(a.Call, b.Call) })
 	ops = byProcess(ops)
 	chart := v.newIntervals(ops)
@@ -53,18 +53,20 @@ func (v *view) evidenceWith(number int, c check.Result, instants int) *canvas.Fi
 	p.Y.Tick.Marker = processTicks(ops)
 	f := &canvas.Figure{
 		Name: fmt.Sprintf("evidence-%d", number+1), Title: "Evidence: " + c.Name, Wide: true, Check: number + 1,
-		Caption: "The operations that prove the violation, each from its call to its return. A dashed end stands for an operation that may have taken effect at any later time.",
-		Panels:  []canvas.Panel{{Plot: p, Height: 34 + 13*vg.Length(len(ops)), Legend: evidenceLegend()}},
+		Caption: "The operations that prove the violation, each from its call to its return. " +
+			"A dashed end stands for an operation that may have taken effect at any later time.",
+		Panels: []canvas.Panel{{Plot: p, Height: 34 + 13*vg.Length(len(ops)), Legend: evidenceLegend()}},
 	}
-	if left > 0 {
-		f.Caption += fmt.Sprintf(" %d more are in summary.json.", left)
+	if omitted > 0 {
+		f.Caption += fmt.Sprintf(" %d more are in summary.json.", omitted)
 	}
 	return f
 }
 
 func evidenceLegend() []canvas.Entry {
 	return []canvas.Entry{
-		{Text: "write", Mark: canvas.MarkBlock, Color: canvas.Blue}, {Text: "read", Mark: canvas.MarkBlock, Color: canvas.Orange},
+		{Text: "write", Mark: canvas.MarkBlock, Color: canvas.Blue},
+		{Text: "read", Mark: canvas.MarkBlock, Color: canvas.Orange},
 		{Text: "outcome unknown", Mark: canvas.MarkDashes, Color: canvas.Black},
 	}
 }
@@ -87,7 +89,9 @@ func byProcess(ops []history.Op) []history.Op {
 			first[ProcessName(o)] = i
 		}
 	}
-	slices.SortStableFunc(ops, func(a, b history.Op) int { return cmp.Compare(first[ProcessName(a)], first[ProcessName(b)]) })
+	slices.SortStableFunc(ops, func(a, b history.Op) int {
+		return cmp.Compare(first[ProcessName(a)], first[ProcessName(b)])
+	})
 	return ops
 }
 
@@ -121,6 +125,7 @@ func (v *view) newIntervals(ops []history.Op) intervals {
 	return intervals{v, ops, slices.Compact(at)}
 }
 
+// place returns the position of the instant on the axis.
 func (n intervals) place(at time.Duration) float64 {
 	i, _ := slices.BinarySearch(n.instants, at)
 	return float64(i)

@@ -33,13 +33,16 @@ func Failure(h *history.History, s results.Summary, info summary.Info, c check.R
 		return nil
 	}
 	f.Name, f.Title = "failure", "Violation of "+c.Name
-	ops := slices.SortedStableFunc(slices.Values(c.Evidence), func(a, b history.Op) int { return cmp.Compare(a.Call, b.Call) })
+	ops := slices.SortedStableFunc(slices.Values(c.Evidence), func(a, b history.Op) int {
+		return cmp.Compare(a.Call, b.Call)
+	})
 	if len(ops) == 0 {
 		return f
 	}
 	if left := len(ops) - failureOps; left > 0 {
 		ops = ops[:failureOps]
-		f.Caption += fmt.Sprintf(" The first %d operations of the proof; %d more are in the run's report.", failureOps, left)
+		f.Caption += fmt.Sprintf(" The first %d operations of the proof; %d more are in the run's report.",
+			failureOps, left)
 	}
 	f.Panels[0].Plot.X.Label.Text = ""
 	p := v.timePlot(proof{v, ops})

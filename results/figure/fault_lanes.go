@@ -102,7 +102,8 @@ func outageIntervals(s results.Summary) (bars []interval) {
 			continue
 		}
 		length := amount.Length(d.Length)
-		bars = append(bars, interval{d.From, d.To(), []string{strings.TrimSpace(length + " " + summary.Name(s, d)), length}})
+		bars = append(bars,
+			interval{d.From, d.To(), []string{strings.TrimSpace(length + " " + summary.Name(s, d)), length}})
 	}
 	return bars
 }

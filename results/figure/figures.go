@@ -22,7 +22,10 @@ func All(h *history.History, s results.Summary, info summary.Info) []*canvas.Fig
 		return nil
 	}
 	v := newView(r, s)
-	all := []*canvas.Figure{v.overview(), v.latency(), v.throughput(), v.lanes(), v.streams(), v.watchers(), v.kubernetes(), v.passes(), v.wrongBytes(), v.reachability(), v.cdf(), v.flushes(), v.hostNoise()}
+	all := []*canvas.Figure{
+		v.overview(), v.latency(), v.throughput(), v.lanes(), v.streams(), v.watchers(), v.kubernetes(), v.passes(),
+		v.wrongBytes(), v.reachability(), v.cdf(), v.flushes(), v.hostNoise(),
+	}
 	for i, c := range s.Checks {
 		all = append(all, v.evidence(i, c))
 	}
@@ -32,13 +35,13 @@ func All(h *history.History, s results.Summary, info summary.Info) []*canvas.Fig
 // A view is a reading on the time axis that most figures share: seconds since the load started.
 type view struct {
 	*numbers.Reading
-	s       results.Summary
-	end     float64       // of the axis
-	windows []canvas.Span // in which a fault was in effect
-	down    []canvas.Span // outages
-	faults  []canvas.Label
-	led     []canvas.Label
-	changes []float64
+	s            results.Summary
+	end          float64       // of the axis
+	windows      []canvas.Span // in which a fault was in effect
+	down         []canvas.Span // outages
+	faults       []canvas.Label
+	leaderLabels []canvas.Label
+	changes      []float64
 
 	quantiles, rates windows
 }
@@ -61,7 +64,7 @@ func newView(r *numbers.Reading, s results.Summary) *view {
 
 // labelFaults shades the injections and labels each fault once, so a flapping link has one label, not twenty.
 func (v *view) labelFaults() {
-	over := map[string]*canvas.Label{}
+	labels := map[string]*canvas.Label{}
 	count := map[string]int{}
 	var order []string
 	for _, k := range v.s.Strikes {
@@ -73,26 +76,29 @@ func (v *view) labelFaults() {
 			to = *k.Healed
 		}
 		v.windows = append(v.windows, canvas.Span{From: *k.Acted, To: to})
-		l := over[k.Fault]
+		l := labels[k.Fault]
 		if l == nil {
 			l = &canvas.Label{From: *k.Acted, Text: k.Fault}
 			if k.Detail != "" {
 				l.Text += ": " + canvas.OneLine(k.Detail, 48)
 			}
-			over[k.Fault] = l
+			labels[k.Fault] = l
 			order = append(order, k.Fault)
 		}
 		l.To = max(l.To, to)
-		if count[k.Fault]++; count[k.Fault] > 1 {
+		count[k.Fault]++
+		if count[k.Fault] > 1 {
 			l.Text = fmt.Sprintf("%s, %d times", k.Fault, count[k.Fault])
 		}
 	}
 	for _, name := range order {
-		v.faults = append(v.faults, *over[name])
+		v.faults = append(v.faults, *labels[name])
 	}
 	for _, t := range v.s.Typed {
 		if t.At+t.Took >= 0 && t.At <= v.end {
-			v.faults = append(v.faults, canvas.Label{From: max(0, t.At), To: min(t.At+t.Took, v.end), Text: t.Host + ": " + canvas.OneLine(t.Command, 48)})
+			v.faults = append(v.faults, canvas.Label{
+				From: max(0, t.At), To: min(t.At+t.Took, v.end), Text: t.Host + ": " + canvas.OneLine(t.Command, 48),
+			})
 		}
 	}
 }
@@ -101,32 +107,37 @@ func (v *view) labelFaults() {
 func (v *view) labelOutages() {
 	for _, o := range v.s.Unavailability.Outages {
 		v.down = append(v.down, canvas.Span{From: o.At[0], To: o.At[1]})
-		v.faults = append(v.faults, canvas.Label{From: o.At[0], To: o.At[1], Text: "down " + amount.Length(1e3*(o.At[1]-o.At[0]))})
+		v.faults = append(v.faults, canvas.Label{
+			From: o.At[0], To: o.At[1], Text: "down " + amount.Length(1e3*(o.At[1]-o.At[0])),
+		})
 	}
 	if d := v.s.Findings.Away(); d != nil && summary.Name(v.s, *d) != "" {
-		v.faults = append(v.faults, canvas.Label{From: d.From, To: d.To(), Text: summary.Name(v.s, *d) + " down " + amount.Length(d.Length)})
+		v.faults = append(v.faults, canvas.Label{
+			From: d.From, To: d.To(), Text: summary.Name(v.s, *d) + " down " + amount.Length(d.Length),
+		})
 	}
 }
 
+// labelLeaders marks each change of leader during the load.
 func (v *view) labelLeaders() {
 	for _, l := range v.s.Leaders.List {
 		if l.Node == "" || l.At <= 0 || l.At > v.end {
 			continue
 		}
 		v.changes = append(v.changes, l.At)
-		v.led = append(v.led, canvas.Label{From: l.At, To: l.At, Text: l.Node + " leads"})
+		v.leaderLabels = append(v.leaderLabels, canvas.Label{From: l.At, To: l.At, Text: l.Node + " leads"})
 	}
 }
 
 // shadingCaption returns the caption text for the shaded bands of a timePlot, if it has any.
-func (v *view) shadingCaption() (say string) {
+func (v *view) shadingCaption() (caption string) {
 	if len(v.windows) > 0 {
-		say = " Grey: a fault is active."
+		caption = " Grey: a fault is active."
 	}
 	if len(v.down) > 0 {
-		say += " Orange: an outage, in which fewer than half of the operations were acknowledged."
+		caption += " Orange: an outage, in which fewer than half of the operations were acknowledged."
 	}
-	return say
+	return caption
 }
 
 // timePlot returns a plot over the time of the load with its faults and leader changes behind the
@@ -134,7 +145,10 @@ func (v *view) shadingCaption() (say string) {
 func (v *view) timePlot(data ...plot.Plotter) *plot.Plot {
 	p := canvas.NewPlot()
 	// A fault's shade lies over the outage, which may outlast it.
-	behind := []plot.Plotter{canvas.Bands{Spans: v.down, Color: canvas.Pale(canvas.Vermilion)}, canvas.Bands{Spans: v.windows}}
+	behind := []plot.Plotter{
+		canvas.Bands{Spans: v.down, Color: canvas.Pale(canvas.Vermilion)},
+		canvas.Bands{Spans: v.windows},
+	}
 	p.Add(canvas.Timeline(slices.Concat(behind, data, []plot.Plotter{canvas.Verticals{At: v.changes}})))
 	p.X.Min, p.X.Max = 0, v.end
 	p.X.Tick.Marker = canvas.LinearTicks{N: 6}

@@ -22,7 +22,9 @@ const walFlushes = "etcd_disk_wal_fsync_duration_seconds"
 const startTimeMetric = "process_start_time_seconds"
 
 // memberColors are those of members, in order of their names.
-var memberColors = []color.Color{canvas.Blue, canvas.Vermilion, canvas.Green, canvas.Orange, canvas.Purple, canvas.Sky, canvas.Black}
+var memberColors = []color.Color{
+	canvas.Blue, canvas.Vermilion, canvas.Green, canvas.Orange, canvas.Purple, canvas.Sky, canvas.Black,
+}
 
 // memberLines are the line styles. The next style is used each time memberColors runs out.
 var memberLines = []canvas.Mark{canvas.MarkLine, canvas.MarkDashes, canvas.MarkDots}
@@ -42,7 +44,10 @@ func (v *view) flushes() *canvas.Figure {
 		round, turn := i/len(memberColors), i%len(memberColors)
 		e := canvas.Entry{Text: member, Mark: memberLines[round%len(memberLines)], Color: memberColors[turn]}
 		legend = append(legend, e)
-		data = append(data, canvas.Part{Name: member, Plotter: canvas.Polyline{Pts: took[member], Style: canvas.LineStyle(e)}, Read: []canvas.Readout{canvas.Samples(took[member], member, "ms")}})
+		data = append(data, canvas.Part{
+			Name: member, Plotter: canvas.Polyline{Pts: took[member], Style: canvas.LineStyle(e)},
+			Read: []canvas.Readout{canvas.Samples(took[member], member, "ms")},
+		})
 	}
 	if len(data) == 0 {
 		return nil
@@ -51,8 +56,10 @@ func (v *view) flushes() *canvas.Figure {
 	canvas.LogAxis(&p.Y, lo, hi)
 	return &canvas.Figure{
 		Name: "flushes", Title: "Disk flushes, by member",
-		Caption: "How long each member's log took to flush, on average over each second, or until the next one returned, by the member's own measurement.",
-		Faults:  v.faults, Leaders: v.led, Panels: []canvas.Panel{{Plot: p, Y: "flush (ms)", Height: 84, Legend: legend}},
+		Caption: "How long each member's log took to flush, on average over each second, " +
+			"or until the next one returned, by the member's own measurement.",
+		Faults: v.faults, Leaders: v.leaderLabels,
+		Panels: []canvas.Panel{{Plot: p, Y: "flush (ms)", Height: 84, Legend: legend}},
 	}
 }
 
@@ -70,18 +77,20 @@ func (v *view) flushTimes() map[string]plotter.XYs {
 		}
 		before, ok := last[e.Subject]
 		ok = ok && before.Sample()[startTimeMetric] == e.Sample()[startTimeMetric]
-		n := e.Sample()[walFlushes+"_count"] - before.Sample()[walFlushes+"_count"]
-		s := e.Sample()[walFlushes+"_sum"] - before.Sample()[walFlushes+"_sum"]
-		if n != 0 || !ok {
+		count := e.Sample()[walFlushes+"_count"] - before.Sample()[walFlushes+"_count"]
+		sum := e.Sample()[walFlushes+"_sum"] - before.Sample()[walFlushes+"_sum"]
+		if count != 0 || !ok {
 			last[e.Subject] = e
 		}
 		from, to := max(0, v.Since(before.At)), min(v.end, v.Since(e.At))
-		if ok && n > 0 && s > 0 && from < to { // a member that was started again counts anew
+		flushed := ok && count > 0 && sum > 0 // a restart resets the member's counters
+		if flushed && from < to {
 			pts := took[e.Subject]
 			if len(pts) > 0 && pts[len(pts)-1].X < from {
 				pts = append(pts, plotter.XY{X: pts[len(pts)-1].X, Y: math.NaN()})
 			}
-			took[e.Subject] = append(pts, plotter.XY{X: from, Y: 1e3 * s / n}, plotter.XY{X: to, Y: 1e3 * s / n})
+			mean := 1e3 * sum / count
+			took[e.Subject] = append(pts, plotter.XY{X: from, Y: mean}, plotter.XY{X: to, Y: mean})
 		}
 	}
 	return took

@@ -30,7 +30,7 @@ func (v *view) kubernetes() *canvas.Figure {
 		Name: "kubernetes", Title: "The Kubernetes control plane",
 		Caption: "When each API server, controller manager (ctrl) and scheduler (sched) ran, " +
 			"and which held the lease, until it last renewed it. The last lane: some node was not ready." + v.shadingCaption(),
-		Faults: v.faults, Leaders: v.led,
+		Faults: v.faults, Leaders: v.leaderLabels,
 		Panels: []canvas.Panel{{Plot: p, Height: 30 + 11*vg.Length(len(lanes)), Legend: []canvas.Entry{
 			{Text: "runs", Mark: canvas.MarkBlock, Color: canvas.Silver},
 			{Text: "has the lease", Mark: canvas.MarkBlock, Color: canvas.Blue},
@@ -47,12 +47,12 @@ var shortNames = strings.NewReplacer(
 
 // componentLanes returns the components in the order of their names: API servers, controller managers, schedulers.
 func (v *view) componentLanes() (lanes []spanLane) {
-	at := map[string]int{}
+	indexes := map[string]int{}
 	lane := func(subject string) *spanLane {
-		i, ok := at[subject]
+		i, ok := indexes[subject]
 		if !ok {
 			i = len(lanes)
-			at[subject] = i
+			indexes[subject] = i
 			lanes = append(lanes, spanLane{name: shortNames.Replace(subject), color: canvas.Silver})
 		}
 		return &lanes[i]
@@ -86,8 +86,8 @@ func (v *view) componentLanes() (lanes []spanLane) {
 		if e.Step != history.Taken {
 			continue
 		}
-		if had := holder[e.Subject]; had != "" {
-			lane(had).endLease(v.Since(e.At - e.Vacant()))
+		if previous := holder[e.Subject]; previous != "" {
+			lane(previous).endLease(v.Since(e.At - e.Vacant()))
 		}
 		holder[e.Subject] = e.Subject + " on " + e.Detail
 		l := lane(holder[e.Subject])

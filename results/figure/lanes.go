@@ -24,11 +24,17 @@ func (v *view) lanes() *canvas.Figure {
 		return nil
 	}
 	bars := v.laneBars()
+	chart := canvas.Part{Plotter: laneChart{nodes, bars}, Read: laneReadouts(nodes, bars)}
 	return &canvas.Figure{
 		Name: "lanes", Title: "Nodes and leadership",
-		Caption: "Who led which term, as the nodes reported, while clients were answered through them, and which faults acted on them. Not answering: for longer than an election timeout, that node left most requests unanswered. A strip below a lane: a link of that node was cut or degraded.",
-		Faults:  v.faults, Leaders: v.led,
-		Panels: []canvas.Panel{{Plot: v.lanePlot(nodes, canvas.Part{Plotter: laneChart{nodes, bars}, Read: laneReadouts(nodes, bars)}), Height: 30 + 15*vg.Length(len(nodes)), Legend: laneLegend(bars)}},
+		Caption: "Who led which term, as the nodes reported, while clients were answered through them, " +
+			"and which faults acted on them. Not answering: " +
+			"for longer than an election timeout, that node left most requests unanswered. A strip below a lane: " +
+			"a link of that node was cut or degraded.",
+		Faults: v.faults, Leaders: v.leaderLabels,
+		Panels: []canvas.Panel{{
+			Plot: v.lanePlot(nodes, chart), Height: 30 + 15*vg.Length(len(nodes)), Legend: laneLegend(bars),
+		}},
 	}
 }
 
@@ -79,7 +85,9 @@ func laneLegend(bars []bar) []canvas.Entry {
 	var legend []canvas.Entry
 	for c := range conditions {
 		if slices.ContainsFunc(bars, func(b bar) bool { return b.condition == condition(c) }) {
-			legend = append(legend, canvas.Entry{Text: conditions[c].name, Mark: canvas.MarkBlock, Color: conditions[c].color})
+			legend = append(legend, canvas.Entry{
+				Text: conditions[c].name, Mark: canvas.MarkBlock, Color: conditions[c].color,
+			})
 		}
 	}
 	return append(legend, canvas.Entry{Text: "answers", Mark: canvas.MarkLine, Color: canvas.Grey})
@@ -104,6 +112,7 @@ func (o *openBars) end(at float64, fits func(bar) bool) {
 	}
 }
 
+// laneBars returns the conditions of all nodes that overlap the time axis.
 func (v *view) laneBars() []bar {
 	o := &openBars{v: v}
 	for _, e := range v.H.Events {
@@ -124,7 +133,7 @@ func (v *view) laneBars() []bar {
 // trimLeadership removes from the leadership bars the time in which the node was silent, dead or paused. It is unknown
 // whether the node led then.
 func trimLeadership(bars []bar) []bar {
-	mute := func(c condition) bool { return c == silent || c == dead || c == paused }
+	unresponsive := func(c condition) bool { return c == silent || c == dead || c == paused }
 	out := slices.DeleteFunc(slices.Clone(bars), func(b bar) bool { return b.condition == leading })
 	for _, b := range bars {
 		if b.condition != leading {
@@ -132,35 +141,36 @@ func trimLeadership(bars []bar) []bar {
 		}
 		pieces := []bar{b}
 		for _, m := range bars {
-			if m.node != b.node || !mute(m.condition) {
+			if m.node != b.node || !unresponsive(m.condition) {
 				continue
 			}
-			var left []bar
+			var remaining []bar
 			for _, p := range pieces {
 				before, after := p, p
 				before.to, after.from = min(p.to, m.from), max(p.from, m.to)
 				for _, q := range []bar{before, after} {
 					if q.from < q.to {
-						left = append(left, q)
+						remaining = append(remaining, q)
 					}
 				}
 			}
-			pieces = left
+			pieces = remaining
 		}
 		out = append(out, pieces...)
 	}
 	return out
 }
 
+// applyEvent begins and ends the bars that the event concerns.
 func (o *openBars) applyEvent(e history.Event, at float64) {
-	is := func(node string, c condition) func(bar) bool {
+	matches := func(node string, c condition) func(bar) bool {
 		return func(b bar) bool { return (node == "" || b.node == node) && b.condition == c }
 	}
-	// The faults' own marks show other harms.
+	// Other node faults appear in the lane of faults.
 	held, stopped := map[history.State]condition{history.Dead: dead, history.Paused: paused}[e.State]
 	switch e.Kind {
 	case history.Leads:
-		o.end(at, is("", leading))
+		o.end(at, matches("", leading))
 		if e.Subject != "" {
 			o.begin(bar{node: e.Subject, condition: leading, from: at, term: e.Term()})
 		}
@@ -170,7 +180,7 @@ func (o *openBars) applyEvent(e history.Event, at float64) {
 		}
 	case history.Released:
 		if stopped {
-			o.end(at, is(e.Subject, held))
+			o.end(at, matches(e.Subject, held))
 		}
 	case history.Degraded:
 		nodes := linkConditions(e.Overlay)
@@ -264,15 +274,17 @@ func laneReadouts(nodes []string, bars []bar) (read []canvas.Readout) {
 // coveredUntil returns until when a silent node's bar is covered by a dead or paused bar.
 func (l laneChart) coveredUntil(b bar) float64 {
 	until := b.from
-	for _, over := range l.bars {
-		if b.condition == silent && over.node == b.node && (over.condition == dead || over.condition == paused) && over.from <= b.to && over.to > until {
-			until = over.to
+	for _, other := range l.bars {
+		stopped := other.node == b.node && (other.condition == dead || other.condition == paused)
+		extends := other.from <= b.to && other.to > until
+		if b.condition == silent && stopped && extends {
+			until = other.to
 		}
 	}
 	return until
 }
 
-// label writes what there is room for.
+// label writes the most detailed text that fits between x0 and x1.
 func (b bar) label(c draw.Canvas, x0, x1, y vg.Length) {
 	texts := []string{b.condition.String()}
 	sty := canvas.Text(canvas.SmallSize, canvas.White)

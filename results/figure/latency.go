@@ -53,26 +53,38 @@ func (v *view) latency() *canvas.Figure {
 	}
 	p50, p99 := v.quantileLines(windows)
 	legend := latencyLegend(len(acked), len(failed), len(unknown))
-	p := v.timePlot(canvas.Part{Name: legend[0].Text, Plotter: cloudOrDensity(acked)}, namedSeries(p50, "median"), namedSeries(p99, "p99"),
-		canvas.Part{Name: "failed", Plotter: canvas.Rug{At: failed, Row: 0.965, Color: canvas.Vermilion, Mark: canvas.MarkTick}},
-		canvas.Part{Name: "unknown", Plotter: canvas.Rug{At: unknown, Row: 0.905, Color: canvas.Purple, Mark: canvas.MarkWedge}})
+	failedRug := canvas.Rug{At: failed, Row: 0.965, Color: canvas.Vermilion, Mark: canvas.MarkTick}
+	unknownRug := canvas.Rug{At: unknown, Row: 0.905, Color: canvas.Purple, Mark: canvas.MarkWedge}
+	p := v.timePlot(
+		canvas.Part{Name: legend[0].Text, Plotter: cloudOrDensity(acked)},
+		namedSeries(p50, "median"), namedSeries(p99, "p99"),
+		canvas.Part{Name: "failed", Plotter: failedRug}, canvas.Part{Name: "unknown", Plotter: unknownRug},
+	)
 	canvas.LogAxis(&p.Y, lo, hi)
 	if len(failed)+len(unknown) > 0 {
 		p.Y.Max = p.Y.Min * math.Pow(p.Y.Max/p.Y.Min, 1/0.86) // room for them above the slowest
 	}
 	return &canvas.Figure{
 		Name: "latency", Title: "Latency over time",
-		Caption: fmt.Sprintf("Each acknowledged operation at the time it was due; latency is from due to acknowledged. Median and 99th percentile are over windows of %s s. "+
-			"Operations that failed or whose outcome is unknown have no latency; they are marked at the top."+v.shadingCaption(), canvas.Number(v.quantiles.width)),
-		Faults: v.faults, Leaders: v.led,
+		Caption: fmt.Sprintf("Each acknowledged operation at the time it was due; "+
+			"latency is from due to acknowledged. Median and 99th percentile are over windows of %s s. "+
+			"Operations that failed or whose outcome is unknown have no latency; they are marked at the top."+
+			v.shadingCaption(), canvas.Number(v.quantiles.width)),
+		Faults: v.faults, Leaders: v.leaderLabels,
 		Panels: []canvas.Panel{{Plot: p, Y: "latency (ms)", Height: 128, Legend: legend}},
 	}
 }
 
 func latencyLegend(acked, failed, unknown int) []canvas.Entry {
-	legend := []canvas.Entry{{Text: "acknowledged", Mark: canvas.MarkPoints, Color: canvas.Sky}, {Text: "median", Mark: canvas.MarkLine, Color: canvas.Blue}, {Text: "p99", Mark: canvas.MarkLine, Color: canvas.Black}}
+	legend := []canvas.Entry{
+		{Text: "acknowledged", Mark: canvas.MarkPoints, Color: canvas.Sky},
+		{Text: "median", Mark: canvas.MarkLine, Color: canvas.Blue},
+		{Text: "p99", Mark: canvas.MarkLine, Color: canvas.Black},
+	}
 	if acked > maxScatterPoints {
-		legend[0] = canvas.Entry{Text: "acknowledged (darker: more)", Mark: canvas.MarkBlock, Color: canvas.DensityRamp[4]}
+		legend[0] = canvas.Entry{
+			Text: "acknowledged (darker: more)", Mark: canvas.MarkBlock, Color: canvas.DensityRamp[4],
+		}
 	}
 	if failed > 0 {
 		legend = append(legend, canvas.Entry{Text: "failed", Mark: canvas.MarkTick, Color: canvas.Vermilion})
@@ -100,7 +112,7 @@ func (v *view) quantileLines(windows [][]time.Duration) (p50, p99 canvas.Steps) 
 	for i, w := range windows {
 		windows[i] = stats.Ordered(w)
 	}
-	of := func(q float64) canvas.Series {
+	series := func(q float64) canvas.Series {
 		return v.quantiles.series(func(i int) float64 {
 			if len(windows[i]) == 0 {
 				return math.NaN()
@@ -108,5 +120,7 @@ func (v *view) quantileLines(windows [][]time.Duration) (p50, p99 canvas.Steps) 
 			return max(numbers.Millis(stats.Quantile(windows[i], q)), 0.001)
 		})
 	}
-	return canvas.Steps{Series: of(0.5), Style: draw.LineStyle{Color: canvas.Blue, Width: 1.2}}, canvas.Steps{Series: of(0.99), Style: draw.LineStyle{Color: canvas.Black, Width: 0.8}}
+	p50 = canvas.Steps{Series: series(0.5), Style: draw.LineStyle{Color: canvas.Blue, Width: 1.2}}
+	p99 = canvas.Steps{Series: series(0.99), Style: draw.LineStyle{Color: canvas.Black, Width: 0.8}}
+	return p50, p99
 }

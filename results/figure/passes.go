@@ -37,10 +37,14 @@ func (v *view) passes() *canvas.Figure {
 	return &canvas.Figure{
 		Name: "passes", Title: "Passes over time",
 		Caption: "Each worker's part in each pass: generating its tree above the line, verifying it below. " +
-			"A part lasts from the command to the worker's result, or, where there was none, to the end of the pass. Shaded: a fault is active." +
+			"A part lasts from the command to the worker's result, or, where there was none, to the end of the pass. " +
+			"Shaded: a fault is active." +
 			finalPassCaption,
-		Faults: v.faults, Leaders: v.led,
-		Panels: []canvas.Panel{{Plot: v.lanePlot(nodes, passChart{nodes, parts}), Height: 30 + 24*vg.Length(len(nodes)), Legend: passLegend(parts)}},
+		Faults: v.faults, Leaders: v.leaderLabels,
+		Panels: []canvas.Panel{{
+			Plot: v.lanePlot(nodes, passChart{nodes, parts}), Height: 30 + 24*vg.Length(len(nodes)),
+			Legend: passLegend(parts),
+		}},
 	}
 }
 
@@ -53,10 +57,10 @@ var red = color.RGBA{0xE0, 0x20, 0x28, 255}
 type passOutcome int
 
 const (
-	right passOutcome = iota
-	wrong
-	lost
-	unfinished
+	passSucceeded passOutcome = iota
+	passFailed
+	passLeaseLost
+	passUnfinished
 )
 
 // outcomeStyles holds the style of each outcome. They differ in shape as well as colour: a failure is taller, and
@@ -67,17 +71,17 @@ var outcomeStyles = [...]struct {
 	mark  canvas.Mark
 }{
 
-	right:      {"success", canvas.Green, canvas.MarkBlock},
-	wrong:      {"failed", red, canvas.MarkCrossed},
-	lost:       {"lost its lease", canvas.Dark, canvas.MarkBlock},
-	unfinished: {"not completed", canvas.Orange, canvas.MarkHollow},
+	passSucceeded:  {"success", canvas.Green, canvas.MarkBlock},
+	passFailed:     {"failed", red, canvas.MarkCrossed},
+	passLeaseLost:  {"lost its lease", canvas.Dark, canvas.MarkBlock},
+	passUnfinished: {"not completed", canvas.Orange, canvas.MarkHollow},
 }
 
 // A passPart is one worker's part in one pass, in seconds.
 type passPart struct {
 	node     string
 	verify   bool
-	fate     passOutcome
+	outcome  passOutcome
 	from, to float64
 }
 
@@ -91,17 +95,17 @@ func (p passPart) command() string {
 
 // color tells the commands apart where they succeeded.
 func (p passPart) color() color.RGBA {
-	if p.fate == right && !p.verify {
+	if p.outcome == passSucceeded && !p.verify {
 		return canvas.Sky
 	}
-	return outcomeStyles[p.fate].color
+	return outcomeStyles[p.outcome].color
 }
 
 // passReadouts returns the readouts of each worker's passes for the HTML page.
 func passReadouts(workers []string, parts []passPart) []canvas.Readout {
 	spans := map[string][]canvas.Said{}
 	for _, p := range parts {
-		text := p.command() + ", " + outcomeStyles[p.fate].name
+		text := p.command() + ", " + outcomeStyles[p.outcome].name
 		spans[p.node] = append(spans[p.node], canvas.Said{From: p.from, To: p.to, Text: text})
 	}
 	read := make([]canvas.Readout, len(workers))
@@ -111,6 +115,7 @@ func passReadouts(workers []string, parts []passPart) []canvas.Readout {
 	return read
 }
 
+// passParts returns each worker's part in the passes of the load, and in later passes if it did not succeed.
 func (v *view) passParts() (parts []passPart) {
 	for i := range v.H.Passes {
 		p := &v.H.Passes[i]
@@ -119,7 +124,7 @@ func (v *view) passParts() (parts []passPart) {
 			if n.Completed > 0 {
 				part.to = v.Since(n.Completed)
 			}
-			if part.to > 0 && (part.from < v.end || part.fate != right) {
+			if part.to > 0 && (part.from < v.end || part.outcome != passSucceeded) {
 				parts = append(parts, part)
 			}
 		}
@@ -130,22 +135,23 @@ func (v *view) passParts() (parts []passPart) {
 func passOutcomeOf(state string) passOutcome {
 	switch state {
 	case "success":
-		return right
+		return passSucceeded
 	case "failed":
-		return wrong
+		return passFailed
 	case "lost":
-		return lost
+		return passLeaseLost
 	}
-	return unfinished
+	return passUnfinished
 }
 
 func passLegend(parts []passPart) (legend []canvas.Entry) {
 	for _, p := range []passPart{{verify: false}, {verify: true}} {
 		legend = append(legend, canvas.Entry{Text: p.command(), Mark: canvas.MarkBlock, Color: p.color()})
 	}
-	for f, x := range outcomeStyles {
-		if passOutcome(f) != right && slices.ContainsFunc(parts, func(p passPart) bool { return p.fate == passOutcome(f) }) {
-			legend = append(legend, canvas.Entry{Text: x.name, Mark: x.mark, Color: x.color})
+	for outcome, style := range outcomeStyles {
+		occurs := slices.ContainsFunc(parts, func(p passPart) bool { return p.outcome == passOutcome(outcome) })
+		if occurs && passOutcome(outcome) != passSucceeded {
+			legend = append(legend, canvas.Entry{Text: style.name, Mark: style.mark, Color: style.color})
 		}
 	}
 	return legend
@@ -164,11 +170,11 @@ func (k passChart) Plot(c draw.Canvas, p *plot.Plot) {
 	for f := range outcomeStyles {
 		for _, part := range k.parts {
 			at, ok := at[part.node]
-			if part.fate != passOutcome(f) || !ok {
+			if part.outcome != passOutcome(f) || !ok {
 				continue
 			}
 			height := 0.32 * lane
-			if part.fate != right {
+			if part.outcome != passSucceeded {
 				height = 0.48 * lane
 			}
 			if part.verify {
@@ -187,11 +193,11 @@ const (
 )
 
 func (p passPart) draw(c draw.Canvas, x0, y0, x1, y1 vg.Length) {
-	least := minFailureWidth
-	if p.fate == right {
-		least = minSuccessWidth
+	minWidth := minFailureWidth
+	if p.outcome == passSucceeded {
+		minWidth = minSuccessWidth
 		x1 -= min(0.4, (x1-x0)/4) // so that passes that follow each other are told apart
 	}
-	x1 = max(x1, x0+least)
-	outcomeStyles[p.fate].mark.Box(c, p.color(), x0, y0, x1, y1)
+	x1 = max(x1, x0+minWidth)
+	outcomeStyles[p.outcome].mark.Box(c, p.color(), x0, y0, x1, y1)
 }

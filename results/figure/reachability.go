@@ -17,7 +17,7 @@ type reachability struct {
 	leader       string // who led just before, "" for none
 	dead, paused []string
 	links        map[link.Path]history.Layer // what lay over a path
-	details      []string                    // of the strikes in effect
+	details      []string                    // of the injections in effect
 }
 
 // sameInjectionWindow is the time within which changes count as one injection.
@@ -25,7 +25,7 @@ const sameInjectionWindow = 20 * time.Millisecond
 
 // reachabilities replays the fault events and returns each distinct network state that lasted.
 func reachabilities(r *numbers.Reading) (all []reachability) {
-	t := faultTracker{holds: map[hold]int{}, struck: map[int]string{}}
+	t := faultTracker{holds: map[hold]int{}, targets: map[int]string{}}
 	var changes []history.Event
 	for _, e := range r.H.Events {
 		switch e.Kind {
@@ -64,7 +64,7 @@ type faultTracker struct {
 	leader   string
 	holds    map[hold]int
 	overlays [][]history.Layer // in the order in which they were laid
-	struck   map[int]string    // by strike
+	targets  map[int]string    // by strike
 }
 
 // applyEvent applies the event, and reports whether it is an action rather than the consequence of one.
@@ -86,10 +86,10 @@ func (t *faultTracker) applyEvent(e history.Event) bool {
 		}
 	case history.Struck:
 		in := e.Injection()
-		t.struck[in.Strike] = in.Target
+		t.targets[in.Strike] = in.Target
 	case history.Healed:
 		strike, _ := e.Strike()
-		delete(t.struck, strike)
+		delete(t.targets, strike)
 	}
 	return true
 }
@@ -116,8 +116,8 @@ func (t *faultTracker) addState(all []reachability, now reachability) []reachabi
 			}
 		}
 	}
-	for _, i := range slices.Sorted(maps.Keys(t.struck)) {
-		now.details = append(now.details, t.struck[i])
+	for _, i := range slices.Sorted(maps.Keys(t.targets)) {
+		now.details = append(now.details, t.targets[i])
 	}
 	if len(now.dead)+len(now.paused)+len(now.links) == 0 {
 		return all
@@ -130,6 +130,8 @@ func (t *faultTracker) addState(all []reachability, now reachability) []reachabi
 	return all
 }
 
+// same reports whether both states have the same faults in effect, whatever their times and leaders are.
 func (h reachability) same(o reachability) bool {
-	return slices.Equal(h.dead, o.dead) && slices.Equal(h.paused, o.paused) && maps.Equal(h.links, o.links) && slices.Equal(h.details, o.details)
+	return slices.Equal(h.dead, o.dead) && slices.Equal(h.paused, o.paused) &&
+		maps.Equal(h.links, o.links) && slices.Equal(h.details, o.details)
 }

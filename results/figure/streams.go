@@ -21,15 +21,18 @@ const maxStreamLanes = 15
 
 // streams draws a lane for each watch stream and each lease.
 func (v *view) streams() *canvas.Figure {
-	lanes, left := v.watchLanes()
-	leases, more := v.leaseLanes()
+	lanes, hiddenStreams := v.watchLanes()
+	leases, hiddenLeases := v.leaseLanes()
 	lanes = append(lanes, leases...)
 	if len(lanes) == 0 {
 		return nil
 	}
-	caption := "When each watch stream was open, and through which member; and from when to when each lease, named by its ID, was known to live: from its grant to its revocation, or to the deletion of its key. A mark is a renewal that was not acknowledged."
-	if left+more > 0 {
-		caption += fmt.Sprintf(" %d more are not shown.", left+more)
+	caption := "When each watch stream was open, and through which member; " +
+		"and from when to when each lease, named by its ID, was known to live: " +
+		"from its grant to its revocation, or to the deletion of its key. " +
+		"A mark is a renewal that was not acknowledged."
+	if hiddenStreams+hiddenLeases > 0 {
+		caption += fmt.Sprintf(" %d more are not shown.", hiddenStreams+hiddenLeases)
 	}
 	names := make([]string, len(lanes))
 	for i, l := range lanes {
@@ -40,7 +43,7 @@ func (v *view) streams() *canvas.Figure {
 	p.Y.Tick.Length = 0
 	p.Y.Tick.Marker = canvas.LaneTicks(names)
 	return &canvas.Figure{
-		Name: "streams", Title: "Watch streams and leases", Caption: caption, Faults: v.faults, Leaders: v.led,
+		Name: "streams", Title: "Watch streams and leases", Caption: caption, Faults: v.faults, Leaders: v.leaderLabels,
 		Panels: []canvas.Panel{{Plot: p, Height: 30 + 11*vg.Length(len(lanes)), Legend: []canvas.Entry{
 			{Text: "watch stream", Mark: canvas.MarkBlock, Color: canvas.Blue},
 			{Text: "lease", Mark: canvas.MarkBlock, Color: canvas.Orange},
@@ -63,14 +66,15 @@ type labelledSpan struct {
 	text     string
 }
 
-func (v *view) watchLanes() (lanes []spanLane, left int) {
-	at := map[string]int{}
+// watchLanes returns the lanes of the first watch streams, and how many more there are.
+func (v *view) watchLanes() (lanes []spanLane, hidden int) {
+	indexes := map[string]int{}
 	for i := range v.H.Notices {
 		n := &v.H.Notices[i]
-		k, ok := at[n.Stream]
+		k, ok := indexes[n.Stream]
 		if !ok {
 			k = len(lanes)
-			at[n.Stream] = k
+			indexes[n.Stream] = k
 			lanes = append(lanes, spanLane{name: n.Stream, color: canvas.Blue})
 		}
 		l := &lanes[k]
@@ -91,12 +95,13 @@ func (v *view) watchLanes() (lanes []spanLane, left int) {
 	return lanes[:shown], len(lanes) - shown
 }
 
-func (v *view) leaseLanes() (lanes []spanLane, left int) {
-	gone := map[string]time.Duration{} // by key, as the first stream saw it
+// leaseLanes returns the lanes of the first leases, and how many more there are.
+func (v *view) leaseLanes() (lanes []spanLane, hidden int) {
+	deleted := map[string]time.Duration{} // by key, as the first stream saw it
 	for _, n := range v.H.Notices {
 		for _, c := range n.Changes {
-			if at, known := gone[c.Key]; c.Deleted && (!known || n.At < at) {
-				gone[c.Key] = n.At
+			if at, known := deleted[c.Key]; c.Deleted && (!known || n.At < at) {
+				deleted[c.Key] = n.At
 			}
 		}
 	}
@@ -116,7 +121,7 @@ func (v *view) leaseLanes() (lanes []spanLane, left int) {
 			lanes = append(lanes, spanLane{name: fmt.Sprintf("%x", o.Lease), color: canvas.Orange})
 		}
 		l := &lanes[k]
-		end, known := gone[o.Key]
+		end, known := deleted[o.Key]
 		switch {
 		case o.Verb == history.Grant && o.Outcome == history.OK:
 			l.spans = append(l.spans, labelledSpan{from: v.Since(o.Return), to: v.end})

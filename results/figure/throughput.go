@@ -17,33 +17,40 @@ func (v *view) throughput() *canvas.Figure {
 	if v.s.Ops.Offered == 0 {
 		return nil
 	}
-	read := []canvas.Readout{offered.Readout("sent", "/s"), ok.Readout("acknowledged", "/s"), failed.Readout("failed", "/s"), unknown.Readout("unknown", "/s")}
-	zero := v.rates.series(func(int) float64 { return 0 })
-	second := v.rates.series(func(i int) float64 { return ok.Values[i] + failed.Values[i] })
-	third := v.rates.series(func(i int) float64 { return second.Values[i] + unknown.Values[i] })
-	most, asked := 0.0, 0.0
-	for i := range third.Values {
-		most, asked = max(most, third.Values[i]), max(asked, offered.Values[i])
+	read := []canvas.Readout{
+		offered.Readout("sent", "/s"), ok.Readout("acknowledged", "/s"),
+		failed.Readout("failed", "/s"), unknown.Readout("unknown", "/s"),
 	}
-	cut := ""
-	if limit := rateAxisFactor * asked; most > limit { // what was caught up at once must not flatten all else
-		cut = fmt.Sprintf(" Bursts of what had waited, up to %s a second, are cut off.", canvas.Number(most))
-		for _, s := range []canvas.Series{ok, second, third} {
+	zero := v.rates.series(func(int) float64 { return 0 })
+	failedTop := v.rates.series(func(i int) float64 { return ok.Values[i] + failed.Values[i] })
+	unknownTop := v.rates.series(func(i int) float64 { return failedTop.Values[i] + unknown.Values[i] })
+	highest, highestSent := 0.0, 0.0
+	for i := range unknownTop.Values {
+		highest, highestSent = max(highest, unknownTop.Values[i]), max(highestSent, offered.Values[i])
+	}
+	clipNote := ""
+	if limit := rateAxisFactor * highestSent; highest > limit { // a burst after an outage must not flatten the rest
+		clipNote = fmt.Sprintf(" Bursts of what had waited, up to %s a second, are cut off.", canvas.Number(highest))
+		for _, s := range []canvas.Series{ok, failedTop, unknownTop} {
 			for i := range s.Values {
 				s.Values[i] = min(s.Values[i], limit)
 			}
 		}
-		most = limit
+		highest = limit
 	}
-	most = max(most, asked)
+	highest = max(highest, highestSent)
+	sentStyle := draw.LineStyle{Color: canvas.Black, Width: 0.8}
 	p := v.timePlot(
 		canvas.Part{Name: "acknowledged", Plotter: canvas.Area{Low: zero, High: ok, Color: canvas.Sky}, Read: read},
-		canvas.Part{Name: "failed", Plotter: canvas.Area{Low: ok, High: second, Color: canvas.Vermilion}},
-		canvas.Part{Name: "unknown", Plotter: canvas.Area{Low: second, High: third, Color: canvas.Purple}},
-		canvas.Part{Name: "offered", Plotter: canvas.Steps{Series: offered, Style: draw.LineStyle{Color: canvas.Black, Width: 0.8}}})
-	p.Y.Min, p.Y.Max = 0, 1.08*most
+		canvas.Part{Name: "failed", Plotter: canvas.Area{Low: ok, High: failedTop, Color: canvas.Vermilion}},
+		canvas.Part{Name: "unknown", Plotter: canvas.Area{Low: failedTop, High: unknownTop, Color: canvas.Purple}},
+		canvas.Part{Name: "offered", Plotter: canvas.Steps{Series: offered, Style: sentStyle}})
+	p.Y.Min, p.Y.Max = 0, 1.08*highest
 	p.Y.Tick.Marker = canvas.LinearTicks{N: 4}
-	legend := []canvas.Entry{{Text: "sent", Mark: canvas.MarkLine, Color: canvas.Black}, {Text: "acknowledged", Mark: canvas.MarkBlock, Color: canvas.Sky}}
+	legend := []canvas.Entry{
+		{Text: "sent", Mark: canvas.MarkLine, Color: canvas.Black},
+		{Text: "acknowledged", Mark: canvas.MarkBlock, Color: canvas.Sky},
+	}
 	if v.s.Ops.Failed > 0 {
 		legend = append(legend, canvas.Entry{Text: "failed", Mark: canvas.MarkBlock, Color: canvas.Vermilion})
 	}
@@ -52,9 +59,11 @@ func (v *view) throughput() *canvas.Figure {
 	}
 	return &canvas.Figure{
 		Name: "throughput", Title: "Throughput over time",
-		Caption: fmt.Sprintf("Operations in windows of %s s: acknowledged ones at the time of the acknowledgement, and stacked on them those that failed or whose outcome is unknown, at the time they were due. "+
-			"The line: operations sent."+cut+v.shadingCaption(), canvas.Number(v.rates.width)),
-		Faults: v.faults, Leaders: v.led,
+		Caption: fmt.Sprintf("Operations in windows of %s s: "+
+			"acknowledged ones at the time of the acknowledgement, "+
+			"and stacked on them those that failed or whose outcome is unknown, at the time they were due. "+
+			"The line: operations sent."+clipNote+v.shadingCaption(), canvas.Number(v.rates.width)),
+		Faults: v.faults, Leaders: v.leaderLabels,
 		Panels: []canvas.Panel{{Plot: p, Y: "operations/s", Height: 96, Legend: legend}},
 	}
 }

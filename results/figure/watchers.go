@@ -39,11 +39,15 @@ func (v *view) watchers() *canvas.Figure {
 	if len(events) > maxScatterPoints {
 		legend[0].Text = "events (darker: more)"
 	}
-	p := v.timePlot(canvas.Part{Name: legend[0].Text, Plotter: cloudOrDensity(events)}, namedSeries(p50, "median"), namedSeries(p99, "p99"))
+	p := v.timePlot(canvas.Part{Name: legend[0].Text, Plotter: cloudOrDensity(events)}, namedSeries(p50, "median"),
+		namedSeries(p99, "p99"))
 	canvas.LogAxis(&p.Y, lo, hi)
 	return &canvas.Figure{
 		Name: "watchers", Title: "How late watchers were",
-		Caption: "Each event of each watch stream at the time its write was acknowledged, and how long after that the stream had it. One that came first is at the bottom; one that never came is as late as its stream's end." + v.shadingCaption(),
-		Faults:  v.faults, Leaders: v.led, Panels: []canvas.Panel{{Plot: p, Y: "late (ms)", Height: 100, Legend: legend}},
+		Caption: "Each event of each watch stream at the time its write was acknowledged, " +
+			"and how long after that the stream had it. One that came first is at the bottom; " +
+			"one that never came is as late as its stream's end." + v.shadingCaption(),
+		Faults: v.faults, Leaders: v.leaderLabels,
+		Panels: []canvas.Panel{{Plot: p, Y: "late (ms)", Height: 100, Legend: legend}},
 	}
 }

@@ -59,8 +59,8 @@ func WrongBytes(files []DamagedFile) *canvas.Figure {
 	if len(files) == 0 {
 		return nil
 	}
-	left := max(0, len(files)-maxDamagedFiles)
-	files = files[:len(files)-left]
+	omitted := max(0, len(files)-maxDamagedFiles)
+	files = files[:len(files)-omitted]
 	p := canvas.NewPlot()
 	p.Add(damageMap(files))
 	p.X.Min, p.X.Max = 0, 100
@@ -71,11 +71,12 @@ func WrongBytes(files []DamagedFile) *canvas.Figure {
 	p.Y.Tick.Marker = plot.ConstantTicks{}
 	f := &canvas.Figure{
 		Name: "wrong-bytes", Title: "Wrong bytes by origin", Wide: true,
-		Caption: "Each damaged file from its first byte to its last, and where the bytes come from that stand in the wrong place. Few bytes are drawn wider than they are.",
-		Panels:  []canvas.Panel{{Plot: p, Height: 34 + 22*vg.Length(len(files)), Legend: damageLegend(files)}},
+		Caption: "Each damaged file from its first byte to its last, " +
+			"and where the bytes come from that stand in the wrong place. Few bytes are drawn wider than they are.",
+		Panels: []canvas.Panel{{Plot: p, Height: 34 + 22*vg.Length(len(files)), Legend: damageLegend(files)}},
 	}
-	if left > 0 {
-		f.Caption += fmt.Sprintf(" %d more files are damaged.", left)
+	if omitted > 0 {
+		f.Caption += fmt.Sprintf(" %d more files are damaged.", omitted)
 	}
 	return f
 }
@@ -110,7 +111,8 @@ func (m damageMap) Plot(c draw.Canvas, p *plot.Plot) {
 				if w.From != s.source || f.Size == 0 {
 					continue
 				}
-				from, to := x(100*float64(w.Off)/float64(f.Size)), x(100*float64(min(w.Off+w.Len, f.Size))/float64(f.Size))
+				from := x(100 * float64(w.Off) / float64(f.Size))
+				to := x(100 * float64(min(w.Off+w.Len, f.Size)) / float64(f.Size))
 				from = min(from, x(100)-minFailureWidth)
 				s.mark.Box(c, s.color, from, low, max(to, from+minFailureWidth), high)
 			}
