@@ -29,8 +29,8 @@ type Caller struct {
 	// Watch, unless nil, is called whenever the state of an operation changes. It must not block.
 	Watch func(Operation)
 
-	mu   sync.Mutex
-	last int64 // the last number that it gave to an operation
+	mu       sync.Mutex
+	lastOpID int64 // the last number that it gave to an operation
 }
 
 // Call connects to etcd. It waits for etcd only if a user must be authenticated; the methods wait.
@@ -51,11 +51,11 @@ func (c *Caller) Nodes(ctx context.Context) (names []string, err error) {
 	if err != nil {
 		return nil, err
 	}
-	return namesOf(resp.Kvs), nil
+	return nodeNames(resp.Kvs), nil
 }
 
-func namesOf(kvs []*mvccpb.KeyValue) (names []string) {
-	for _, m := range members(kvs) {
+func nodeNames(kvs []*mvccpb.KeyValue) (names []string) {
+	for _, m := range nodeRecords(kvs) {
 		names = append(names, m.Name)
 	}
 	slices.Sort(names)
@@ -80,17 +80,17 @@ func (c *Caller) Await(ctx context.Context, n int) (names []string, err error) {
 		if err != nil {
 			return names, err
 		}
-		if names = namesOf(resp.Kvs); len(names) >= n {
+		if names = nodeNames(resp.Kvs); len(names) >= n {
 			return names, nil
 		}
-		if !c.untilChanged(ctx, resp.Header.Revision+1) {
+		if !c.awaitNodeChange(ctx, resp.Header.Revision+1) {
 			return names, &TooFewError{n, names}
 		}
 	}
 }
 
-// untilChanged waits until a node registers or leaves; it returns false if ctx ends first.
-func (c *Caller) untilChanged(ctx context.Context, revision int64) bool {
+// awaitNodeChange waits until a node registers or leaves; it returns false if ctx ends first.
+func (c *Caller) awaitNodeChange(ctx context.Context, revision int64) bool {
 	watching, cancel := context.WithCancel(ctx)
 	defer cancel()
 	_, ok := <-c.store.changes(watching, nodesPrefix, revision, clientv3.WithPrefix())
@@ -103,8 +103,8 @@ const (
 	// grace is the time after its deadline within which an operation must end: one lease, so that
 	// the aggregator may die meanwhile. After that, the caller ends the operation.
 	grace = defaultLease + expirySlack
-	// endTime is how long the caller tries to end it.
-	endTime = 10 * time.Second
+	// forceEndTimeout is how long the caller tries to end it.
+	forceEndTimeout = 10 * time.Second
 )
 
 // Do sends the command and follows the operation to its end. An error means that the command is not
@@ -116,15 +116,15 @@ func (c *Caller) Do(ctx context.Context, command Command) (Operation, error) {
 		return Operation{Status: Unknown, Cmd: command.Cmd, Spec: command.Spec, Error: err.Error()}, err
 	}
 	o := &Operation{OpID: command.OpID, Cmd: command.Cmd, Spec: command.Spec, Status: Unknown, Put: time.Now()}
-	s := c.store.counting()
+	s := c.store.withRetryCounter()
 	bounded, cancel := context.WithDeadlineCause(ctx, o.Put.Add(command.Timeout+c.grace), errDeadline)
 	defer cancel()
-	err := c.put(bounded, s, o, command)
+	err := c.putCommand(bounded, s, o, command)
 	if err == nil {
 		err = c.follow(bounded, s, o)
 	}
 	if err != nil && errors.Is(context.Cause(bounded), errDeadline) && o.OpID != "" {
-		err = c.end(ctx, s, o, fmt.Sprintf("%v after the command", command.Timeout))
+		err = c.forceEnd(ctx, s, o, fmt.Sprintf("%v after the command", command.Timeout))
 	}
 	o.Retries = s.retries.Load()
 	if err != nil {
@@ -133,26 +133,29 @@ func (c *Caller) Do(ctx context.Context, command Command) (Operation, error) {
 	return *o, err
 }
 
-// ticket is the value of a key below commands.
-type ticket struct {
+// commandRecord is the value of a key below commandsPrefix.
+type commandRecord struct {
 	Call    string          `json:"call"` // a number unique to that call; "" if a node stored the command
 	Command json.RawMessage `json:"command"`
 }
 
-// put stores the command, and sets the operation's number and the revision of the command.
-func (c *Caller) put(ctx context.Context, s store, o *Operation, command Command) error {
+// putCommand stores the command, and sets the operation's number and the revision of the command.
+func (c *Caller) putCommand(ctx context.Context, s store, o *Operation, command Command) error {
 	call := rand.Text()
-	chosen := command.OpID != ""
+	fixedID := command.OpID != ""
 	for {
-		if !chosen {
-			command.OpID = strconv.FormatInt(c.number(time.Now()), 10)
+		if !fixedID {
+			command.OpID = strconv.FormatInt(c.nextOpID(time.Now()), 10)
 		}
 		o.OpID = command.OpID
 		value := command.encode()
-		key := commands + o.OpID
-		resp, err := s.txn(ctx, "put the command", []clientv3.Cmp{created(key, 0), created(opsPrefix+o.OpID, 0)},
-			[]clientv3.Op{clientv3.OpPut(key, encode(ticket{call, json.RawMessage(value)})), clientv3.OpPut(controlKey, value+"\n")},
-			clientv3.OpGet(key))
+		key := commandsPrefix + o.OpID
+		unused := []clientv3.Cmp{createdAt(key, 0), createdAt(opsPrefix+o.OpID, 0)}
+		puts := []clientv3.Op{
+			clientv3.OpPut(key, encode(commandRecord{call, json.RawMessage(value)})),
+			clientv3.OpPut(controlKey, value+"\n"),
+		}
+		resp, err := s.txn(ctx, "put the command", unused, puts, clientv3.OpGet(key))
 		if err != nil {
 			return err
 		}
@@ -162,32 +165,33 @@ func (c *Caller) put(ctx context.Context, s store, o *Operation, command Command
 			return nil
 		}
 		for _, kv := range resp.Responses[0].GetResponseRange().Kvs {
-			var t ticket
-			err := json.Unmarshal(kv.Value, &t)
-			if err == nil && (t.Call == call || chosen && string(t.Command) == value) {
+			var stored commandRecord
+			err := json.Unmarshal(kv.Value, &stored)
+			sameCommand := fixedID && string(stored.Command) == value
+			if err == nil && (stored.Call == call || sameCommand) {
 				o.CommandRev = kv.CreateRevision
 				return nil
 			}
 		}
-		if chosen {
+		if fixedID {
 			return fmt.Errorf("operation %s: another command has that number", o.OpID)
 		}
 	}
 }
 
-// number returns the next number to try: the current second, as in the original, or the last number
+// nextOpID returns the next number to try: the current second, as in the original, or the last number
 // plus one. Trying a number that is taken costs a transaction, so without the latter a caller whose
 // operations take less than a second would become slower with each.
-func (c *Caller) number(now time.Time) int64 {
+func (c *Caller) nextOpID(now time.Time) int64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.last = max(now.Unix(), c.last+1)
-	return c.last
+	c.lastOpID = max(now.Unix(), c.lastOpID+1)
+	return c.lastOpID
 }
 
 // follow observes the operation from its command to its end.
 func (c *Caller) follow(ctx context.Context, s store, o *Operation) error {
-	o.touch(o.Acknowledged)
+	o.recordChange(o.Acknowledged)
 	revision := o.CommandRev + 1
 	for {
 		ended, err := c.watch(ctx, s, o, revision)
@@ -195,13 +199,13 @@ func (c *Caller) follow(ctx context.Context, s store, o *Operation) error {
 			return err
 		}
 		// The history is compacted: read the present state instead.
-		if revision, err = c.read(ctx, s, o); err != nil || o.ended() {
+		if revision, err = c.loadOperation(ctx, s, o); err != nil || o.hasEnded() {
 			return err
 		}
 	}
 }
 
-func (o *Operation) ended() bool { return !o.Ended.IsZero() }
+func (o *Operation) hasEnded() bool { return !o.Ended.IsZero() }
 
 // watch applies changes until the operation ends. It returns false without an error if the history
 // that it needs was compacted.
@@ -219,72 +223,72 @@ func (c *Caller) watch(ctx context.Context, s store, o *Operation, revision int6
 			snapshot.Nodes = slices.Clone(o.Nodes)
 			c.Watch(snapshot)
 		}
-		if o.ended() {
+		if o.hasEnded() {
 			return true, nil
 		}
-		if b.lost {
+		if b.compacted {
 			return false, nil
 		}
 	}
 	return false, fmt.Errorf("follow operation %s: %w", o.OpID, context.Cause(ctx))
 }
 
-// read applies the state of the operation at one revision: statuses and results before its own key,
+// loadOperation applies the state of the operation at one revision: statuses and results before its own key,
 // in the order in which they were put.
-func (c *Caller) read(ctx context.Context, s store, o *Operation) (next int64, err error) {
-	begun, err := s.get(ctx, startingOf+o.OpID)
+func (c *Caller) loadOperation(ctx context.Context, s store, o *Operation) (next int64, err error) {
+	started, err := s.get(ctx, startingPrefix+o.OpID)
 	if err != nil {
 		return 0, err
 	}
-	at := clientv3.WithRev(begun.Header.Revision)
-	all := begun.Kvs
+	at := clientv3.WithRev(started.Header.Revision)
+	kvs := started.Kvs
 	for _, get := range []struct {
 		key     string
 		options []clientv3.OpOption
 	}{
-		{statuses + o.OpID + "/", []clientv3.OpOption{clientv3.WithPrefix(), at}},
-		{resultsOf + o.OpID + "/", []clientv3.OpOption{clientv3.WithPrefix(), at}},
+		{statusPrefix + o.OpID + "/", []clientv3.OpOption{clientv3.WithPrefix(), at}},
+		{resultsPrefix + o.OpID + "/", []clientv3.OpOption{clientv3.WithPrefix(), at}},
 		{opsPrefix + o.OpID, []clientv3.OpOption{at}},
 	} {
 		resp, err := s.get(ctx, get.key, get.options...)
 		if err != nil {
 			return 0, err
 		}
-		all = append(all, resp.Kvs...)
+		kvs = append(kvs, resp.Kvs...)
 	}
 	now := time.Now()
-	for _, kv := range all {
+	for _, kv := range kvs {
 		o.apply(&clientv3.Event{Type: clientv3.EventTypePut, Kv: kv}, now)
 	}
-	return begun.Header.Revision + 1, nil
+	return started.Header.Revision + 1, nil
 }
 
-// end ends an operation that nobody else has ended in time, because no worker is left to aggregate
-// it, or none ever started it. It cannot start later either: starting requires that the operation
-// has no key yet.
-func (c *Caller) end(ctx context.Context, s store, o *Operation, why string) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, endTime, errDeadline)
+// forceEnd ends an operation that is overdue, because no worker is left to aggregate it or none ever started it. It
+// cannot start later either, since starting requires that the operation has no key.
+func (c *Caller) forceEnd(ctx context.Context, s store, o *Operation, why string) error {
+	ctx, cancel := context.WithTimeoutCause(ctx, forceEndTimeout, errDeadline)
 	defer cancel()
 	for {
-		f := newAggregator(s)
-		revision, err := f.read(ctx)
+		a := newAggregator(s)
+		revision, err := a.load(ctx)
 		if err != nil {
 			return err
 		}
-		op, to, mod := f.ops[o.OpID], rejected(fmt.Errorf("no node has started it, %s", why)), int64(0)
-		var members []member
-		if op != nil {
-			op.expired = why
-			to, mod, members = op.standing(), op.mod, op.members
+		to := rejectedStanding(fmt.Errorf("no node has started it, %s", why))
+		var mod int64
+		var members []nodeRecord
+		if op := a.ops[o.OpID]; op != nil {
+			op.expiryReason = why
+			to, mod, members = op.standing(), op.modRevision, op.members
 		}
-		_, err = swap(ctx, s, o.OpID, mod, to, members)
-		if err != nil && !errors.Is(err, errOverwritten) { // which another one's end is too
+		_, err = swapStanding(ctx, s, o.OpID, mod, to, members)
+		if err != nil && !errors.Is(err, errOverwritten) { // errOverwritten may mean that somebody else ended it
 			return err
 		}
-		if _, err := c.read(ctx, s, o); err != nil || o.ended() {
+		if _, err := c.loadOperation(ctx, s, o); err != nil || o.hasEnded() {
 			return err
 		}
-		if !rest(ctx, firstPause) {
+		if !sleepJittered(ctx, minBackoff) {
 			return fmt.Errorf("end operation %s after revision %d: %w", o.OpID, revision, context.Cause(ctx))
 		}
 	}

@@ -12,17 +12,17 @@ import (
 	"github.com/reckon-bench/reckon/workloads/internal/kibishii"
 )
 
-// A Command is what a caller wants of all nodes.
+// A Command tells all nodes to generate or verify a tree.
 type Command struct {
-	// OpID is a decimal number that no other operation has. Where it is empty the caller picks one.
+	// OpID is a decimal number that no other operation has. If it is empty, the caller picks one.
 	OpID string
 	Cmd  kibishii.Command
 	Spec kibishii.Spec
-	// Timeout is the operation's deadline, in whole seconds; 0 leaves it to the workers' own.
+	// Timeout is the operation's deadline, in whole seconds; 0 means the workers' default.
 	Timeout time.Duration
 }
 
-// control is the value of the control key. The first eight are the original's.
+// control is the value of the control key. The first eight fields are the original's.
 type control struct {
 	OpID          string `json:"opID"`
 	Cmd           string `json:"cmd"`
@@ -35,7 +35,7 @@ type control struct {
 	Timeout       string `json:"timeout,omitempty"` // seconds
 }
 
-// encode is the command as callers put it.
+// encode returns the command as a value of the control key.
 func (c Command) encode() string {
 	v := control{
 		OpID: c.OpID, Cmd: string(c.Cmd), Levels: strconv.Itoa(c.Spec.Levels), DirsPerLevel: strconv.Itoa(c.Spec.Dirs),
@@ -45,13 +45,13 @@ func (c Command) encode() string {
 	if c.Timeout > 0 {
 		v.Timeout = strconv.FormatInt(int64(c.Timeout/time.Second), 10)
 	}
-	b, _ := json.Marshal(v) // strings can always be written
+	b, _ := json.Marshal(v) // a struct of strings always encodes
 	return string(b)
 }
 
-// Validate returns an error, with the value and the rule, where no node could carry it out.
+// Validate returns an error if no node could execute the command.
 func (c Command) Validate() error {
-	if c.OpID != "" && !decimal(c.OpID) {
+	if c.OpID != "" && !isDecimal(c.OpID) {
 		return fmt.Errorf("opID %q: must be a decimal number", c.OpID)
 	}
 	switch {
@@ -63,15 +63,14 @@ func (c Command) Validate() error {
 	return c.Spec.Validate()
 }
 
-func decimal(s string) bool {
+func isDecimal(s string) bool {
 	_, err := strconv.ParseUint(s, 10, 63)
 	return err == nil && !strings.HasPrefix(s, "+")
 }
 
-// decode reads the value of a control key. Where that is no command the error says why, and the
-// command has at least the OpID if it can be read, so that the error also reaches whoever waits for
-// that operation.
-func decode(value []byte) (Command, error) {
+// decodeCommand parses a value of the control key. With an error, the command still has its OpID if that is readable,
+// so that the error can be reported to those who wait for the operation.
+func decodeCommand(value []byte) (Command, error) {
 	fields := map[string]json.RawMessage{}
 	d := json.NewDecoder(bytes.NewReader(value))
 	err := d.Decode(&fields)
@@ -83,13 +82,13 @@ func decode(value []byte) (Command, error) {
 	}
 	var c Command
 	var errs []error
-	text := func(name string, wanted bool) string {
-		s, err := textOf(name, fields[name], wanted)
+	text := func(name string, required bool) string {
+		s, err := stringField(name, fields[name], required)
 		errs = append(errs, err)
 		return s
 	}
-	number := func(name string, bits int, wanted bool) int64 {
-		s := text(name, wanted)
+	number := func(name string, bits int, required bool) int64 {
+		s := text(name, required)
 		n, err := strconv.ParseInt(s, 10, bits)
 		if err != nil && s != "" {
 			errs = append(errs, fmt.Errorf("%s %q: must be a decimal number of %d bits", name, s, bits))
@@ -99,43 +98,45 @@ func decode(value []byte) (Command, error) {
 	c.OpID = text("opID", true)
 	c.Cmd = kibishii.Command(text("cmd", true))
 	c.Spec = kibishii.Spec{
-		Levels: int(number("levels", 32, true)), Dirs: int(number("dirsPerLevel", 32, true)), Files: int(number("filesPerLevel", 32, true)),
-		Length: number("fileLength", 64, true), BlockSize: number("blockSize", 64, true), Pass: int32(number("passNum", 32, true)),
+		Levels: int(number("levels", 32, true)), Dirs: int(number("dirsPerLevel", 32, true)),
+		Files: int(number("filesPerLevel", 32, true)), Length: number("fileLength", 64, true),
+		BlockSize: number("blockSize", 64, true), Pass: int32(number("passNum", 32, true)),
 	}
 	c.Timeout = time.Duration(number("timeout", 32, false)) * time.Second
 	if err := errors.Join(errs...); err != nil {
-		return Command{OpID: tellable(fields["opID"])}, firstOf(err)
+		return Command{OpID: salvageOpID(fields["opID"])}, firstError(err)
 	}
 	return c, c.Validate()
 }
 
-// textOf is a field's string.
-func textOf(name string, raw json.RawMessage, wanted bool) (s string, err error) {
+// stringField decodes a field that must be a JSON string. raw is nil if the field is absent.
+func stringField(name string, raw json.RawMessage, required bool) (s string, err error) {
 	switch {
-	case raw == nil && !wanted:
+	case raw == nil && !required:
 		return "", nil
 	case raw == nil:
 		return "", fmt.Errorf("%s is missing", name)
 	case json.Unmarshal(raw, &s) != nil || raw[0] != '"':
 		return "", fmt.Errorf("%s is %s: must be a string", name, raw)
-	case s == "" && wanted:
+	case s == "" && required:
 		return "", fmt.Errorf("%s is empty", name)
 	}
 	return s, nil
 }
 
-// tellable is the opID, also where it is a number instead of a string; "" where a key cannot have
-// it.
-func tellable(raw json.RawMessage) string {
+// salvageOpID returns the opID of an invalid command, even if it is a number instead of a string. It returns "" if the
+// opID cannot be part of a key.
+func salvageOpID(raw json.RawMessage) string {
+	const maxLen = 100
 	s := strings.Trim(string(raw), `"`)
-	if !validName(s) || len(s) > 100 || strings.ContainsAny(s, "\\\n {}[]") {
+	if !validName(s) || len(s) > maxLen || strings.ContainsAny(s, "\\\n {}[]") {
 		return ""
 	}
 	return s
 }
 
-// firstOf is one line of the errors that were joined.
-func firstOf(err error) error {
+// firstError returns the first line of a joined error.
+func firstError(err error) error {
 	line, _, _ := strings.Cut(err.Error(), "\n")
 	return errors.New(line)
 }

@@ -69,7 +69,7 @@ func TestKilled(t *testing.T) {
 			c.worker(Worker{Node: "n3", Roots: []string{c.root("data")}})
 			caller := c.caller()
 			end := background(c, caller, Command{OpID: "5", Cmd: kibishii.CmdGenerate, Spec: long})
-			c.there(statuses + "5/" + victim)
+			c.there(statusPrefix + "5/" + victim)
 			ps[victim].kill()
 			ps[victim].start() // at once: it waits for its name
 			wantLost(t, <-end, victim)
@@ -91,7 +91,7 @@ func TestStopped(t *testing.T) {
 	c.worker(Worker{Node: "n2", Roots: []string{c.root("data")}})
 	caller := c.caller()
 	end := background(c, caller, Command{OpID: "5", Cmd: kibishii.CmdGenerate, Spec: long})
-	c.there(statuses + "5/n1")
+	c.there(statusPrefix + "5/n1")
 	n1.signal(stopSignal)
 	wantLost(t, <-end, "n1")
 	n1.signal(continueSignal)
@@ -99,7 +99,7 @@ func TestStopped(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.do(caller, Command{Cmd: kibishii.CmdGenerate, Spec: small}, Success)
-	if got := c.value(resultsOf + "5/n1"); got != "" {
+	if got := c.value(resultsPrefix + "5/n1"); got != "" {
 		t.Errorf("n1 has put a result into the operation that it lost: %s", got)
 	}
 }
@@ -127,7 +127,7 @@ func TestNobody(t *testing.T) {
 	}
 	c.workers(1)
 	c.do(c.caller(), Command{Cmd: kibishii.CmdGenerate, Spec: small}, Success)
-	if got := c.value(resultsOf + op.OpID + "/n1"); got != "" {
+	if got := c.value(resultsPrefix + op.OpID + "/n1"); got != "" {
 		t.Errorf("it started after its end: %s", got)
 	}
 }
@@ -137,7 +137,7 @@ func TestEtcdRestarts(t *testing.T) {
 	c := newCluster(t, 1)
 	c.workers(3)
 	end := background(c, c.caller(), Command{OpID: "5", Cmd: kibishii.CmdGenerate, Spec: long})
-	c.there(statuses + "5/n2")
+	c.there(statusPrefix + "5/n2")
 	c.members[0].kill()
 	c.members[0].start()
 	if op := <-end; op.Status != Success || op.Standing.NodesSuccessful != "n1,n2,n3" {
@@ -175,7 +175,7 @@ func TestMemberFaults(t *testing.T) {
 		strike(fmt.Sprintf("m%d killed", i), m.kill, m.start)
 		c.serves(i)
 	}
-	resp, err := c.client().Get(t.Context(), resultsOf, clientv3.WithPrefix())
+	resp, err := c.client().Get(t.Context(), resultsPrefix, clientv3.WithPrefix())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -205,7 +205,7 @@ func TestCompacted(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.close()
-	if b := <-s.changes(t.Context(), "x", 1); !b.lost {
+	if b := <-s.changes(t.Context(), "x", 1); !b.compacted {
 		t.Errorf("%+v", b)
 	}
 	// A caller whose watch begins below what is compacted reads how the operation stands instead.
@@ -316,10 +316,10 @@ func TestUnansweredResultCounts(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.close()
-	o := &operation{Command: Command{OpID: "5"}, n: &node{name: "n1", key: "n1data"}, store: s}
-	for key, revision := range map[string]*int64{o.nodeKey(): &o.s.fence, runningOf + o.OpID: &o.created} {
+	o := &operation{Command: Command{OpID: "5"}, node: &node{name: "n1", key: "n1data"}, store: s}
+	for key, revision := range map[string]*int64{o.nodeKey(): &o.session.fence, runningPrefix + o.OpID: &o.createRevision} {
 		// By the node's own connection: one that turns deaf during its handshake never sends a request.
-		resp, err := s.c.Put(t.Context(), key, "1")
+		resp, err := s.client.Put(t.Context(), key, "1")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -328,7 +328,7 @@ func TestUnansweredResultCounts(t *testing.T) {
 	ctx, lose := context.WithCancelCause(t.Context())
 	d.set(true)
 	ended := make(chan error)
-	go func() { ended <- o.conclude(ctx, kibishii.Result{Cmd: kibishii.CmdGenerate}) }()
+	go func() { ended <- o.putResult(ctx, kibishii.Result{Cmd: kibishii.CmdGenerate}) }()
 	c.there(o.resultKey())
 	lose(ErrLeaseLost)
 	if err := <-ended; err == nil || errors.Is(err, ErrLeaseLost) || !strings.Contains(err.Error(), "which may count") {
@@ -352,11 +352,11 @@ func (kv *countedKV) Txn(ctx context.Context) clientv3.Txn {
 func TestNumbers(t *testing.T) {
 	c := newCluster(t, 1)
 	caller := c.caller()
-	kv := &countedKV{KV: caller.store.c.KV}
-	caller.store.c.KV = kv
+	kv := &countedKV{KV: caller.store.client.KV}
+	caller.store.client.KV = kv
 	const puts = 20
 	for range puts {
-		if err := caller.put(t.Context(), caller.store, new(Operation), Command{Cmd: kibishii.CmdGenerate, Spec: small}); err != nil {
+		if err := caller.putCommand(t.Context(), caller.store, new(Operation), Command{Cmd: kibishii.CmdGenerate, Spec: small}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -370,7 +370,7 @@ func TestNumbers(t *testing.T) {
 func TestDeadlineStays(t *testing.T) {
 	now := time.Now()
 	begun := func(f *aggregator, at time.Time) time.Duration {
-		if err := f.begin("5", []byte(encode(starting{OpID: "5", Timeout: 60, At: at}))); err != nil {
+		if err := f.addOperation("5", []byte(encode(startRecord{OpID: "5", Timeout: 60, At: at}))); err != nil {
 			t.Fatal(err)
 		}
 		return f.ops["5"].deadline.Sub(now).Round(10 * time.Second)
@@ -407,22 +407,22 @@ func TestSuccessWantsLeases(t *testing.T) {
 		}
 		return resp.Header.Revision
 	}
-	var all []member
+	var all []nodeRecord
 	for i := range maxConditions + 10 { // more than fit into a transaction
-		m := member{Key: fmt.Sprint("n", i, "data")}
+		m := nodeRecord{Key: fmt.Sprint("n", i, "data")}
 		m.Fence = put(nodesPrefix + m.Key)
 		all = append(all, m)
 	}
 	mod := put(opsPrefix + "5")
 	late := slices.Clone(all)
 	late[3].Fence-- // it has registered again
-	if _, err := swap(t.Context(), s, "5", mod, Standing{Status: Success}, late); !errors.Is(err, errOverwritten) {
+	if _, err := swapStanding(t.Context(), s, "5", mod, Standing{Status: Success}, late); !errors.Is(err, errOverwritten) {
 		t.Errorf("a success without a lease: %v", err)
 	}
-	if mod, err = swap(t.Context(), s, "5", mod, Standing{Status: Running}, late); err != nil {
+	if mod, err = swapStanding(t.Context(), s, "5", mod, Standing{Status: Running}, late); err != nil {
 		t.Error(err)
 	}
-	if _, err := swap(t.Context(), s, "5", mod, Standing{Status: Success}, all); err != nil {
+	if _, err := swapStanding(t.Context(), s, "5", mod, Standing{Status: Success}, all); err != nil {
 		t.Error(err)
 	}
 }

@@ -23,26 +23,25 @@
 //
 // # Guarantees
 //
-// A node is distinguished from an earlier one of the same name by its fence, the revision that
-// created its key. The first node that sees a command creates the operation, in one transaction with the list
-// of the nodes that are there then and their fences. A node puts its result in a transaction that
-// wants its fence and the running operation. So a node whose lease expired is never counted, and no
-// result comes after the end.
+// A node is distinguished from an earlier one of the same name by its fence, the revision that created its key. The
+// first node that sees a command creates the operation, in one transaction with the list of the registered nodes and
+// their fences. A node puts its result in a transaction that requires its fence and the running operation. So a node
+// whose lease expired is never counted, and no result comes after the end.
 //
-// One worker, the aggregator, sees the results in the order of their revisions and writes them into
-// the operation's key, all that have arrived at a time; n workers that compared and swapped that
-// key would need n*n attempts. If it dies, another one takes its place when its lease has expired.
-// An operation ends when each of its nodes has a result or has lost its lease, or at its deadline.
-// It is a success if each has put a successful result and none has lost its lease before the end:
-// the transaction that ends it wants their fences, up to the 127 that etcd's limit leaves room for;
-// of more nodes, those beyond may lose theirs in the moment between the aggregator's last look and
-// the end. The deadline goes by the aggregator's clock, and, where another one takes its place, by
-// that of the node that created the operation.
+// One worker, the aggregator, sees the results in order of revision and writes them to the operation's key in batches.
+// If n workers each compared and swapped that key, they would need n*n attempts. If the aggregator dies, another worker
+// takes over when its lease has expired.
 //
-// A worker reads the control key at a revision and watches it from there, and does the commands in
-// their order, one at a time. It passes over a command whose operation has ended, or has started
-// without this node, or that it has done: so a value that is put twice is done once. If two commands
-// have one number, the operation fails, since the outcome of the first says nothing about the second.
+// An operation ends when each of its nodes has a result or has lost its lease, or at its deadline. It is a success if
+// each node has put a successful result and none has lost its lease before the end. The final transaction checks the
+// fences of up to 127 nodes, which is etcd's limit. Any further node may lose its lease unnoticed between the
+// aggregator's last update and the end. The deadline is measured by the aggregator's clock. After a takeover, it counts
+// from the start time recorded by the node that created the operation.
+//
+// A worker reads the control key at a revision and watches it from there. It executes the commands in order, one at a
+// time. It skips a command that it has already executed, or whose operation has ended or started without this node. So
+// a value that is put twice is executed once. If two commands have the same number, the operation fails, since the
+// outcome of the first says nothing about the second.
 package fleet
 
 import (
@@ -54,35 +53,37 @@ import (
 )
 
 const (
-	root          = "/kibishii/"
-	controlKey    = root + "control"
-	aggregatorKey = root + "folder"
-	nodesPrefix   = root + "nodes/"
-	opsPrefix     = root + "ops/"
-	statuses      = root + "status/"
-	resultsOf     = root + "results/"
-	commands      = root + "commands/"
-	startingOf    = root + "starting/"
-	runningOf     = root + "running/"
-	generatedOf   = root + "generated/"
+	root            = "/kibishii/"
+	controlKey      = root + "control"
+	aggregatorKey   = root + "folder"
+	nodesPrefix     = root + "nodes/"
+	opsPrefix       = root + "ops/"
+	statusPrefix    = root + "status/"
+	resultsPrefix   = root + "results/"
+	commandsPrefix  = root + "commands/"
+	startingPrefix  = root + "starting/"
+	runningPrefix   = root + "running/"
+	generatedPrefix = root + "generated/"
 )
 
-// A member is a node as the store knows it.
-type member struct {
+// A nodeRecord is a node as it is registered in the store.
+type nodeRecord struct {
 	Name  string `json:"name"`
 	Key   string `json:"key"`   // below nodesPrefix
 	Fence int64  `json:"fence"` // the revision that created the key
 }
 
-// members are the nodes of those keys, in the keys' order.
-func members(kvs []*mvccpb.KeyValue) []member {
+// nodeRecords returns the nodes that the keys register, in the same order.
+func nodeRecords(kvs []*mvccpb.KeyValue) []nodeRecord {
 	shared := map[string]int{}
 	for _, kv := range kvs {
 		shared[string(kv.Value)]++
 	}
-	var all []member
+	var all []nodeRecord
 	for _, kv := range kvs {
-		m := member{Name: string(kv.Value), Key: strings.TrimPrefix(string(kv.Key), nodesPrefix), Fence: kv.CreateRevision}
+		m := nodeRecord{
+			Name: string(kv.Value), Key: strings.TrimPrefix(string(kv.Key), nodesPrefix), Fence: kv.CreateRevision,
+		}
 		if shared[m.Name] > 1 || !validName(m.Name) {
 			m.Name = m.Key
 		}
@@ -96,8 +97,8 @@ func validName(s string) bool {
 	return s != "" && !strings.ContainsAny(s, ",/") && !strings.ContainsFunc(s, unicode.IsControl)
 }
 
-// volume is what a root adds to a node's key.
-func volume(root string) string {
+// volumeName returns the last element of the root, which is part of a node's key.
+func volumeName(root string) string {
 	abs, err := filepath.Abs(root)
 	if err != nil { // there is no working directory
 		return filepath.Base(root)

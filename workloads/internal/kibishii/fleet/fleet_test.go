@@ -50,11 +50,11 @@ func TestControl(t *testing.T) {
 	if got := command.encode(); got != text {
 		t.Errorf("encoded %s, want %s", got, text)
 	}
-	if got, err := decode([]byte(text + "\n")); got != command || err != nil {
+	if got, err := decodeCommand([]byte(text + "\n")); got != command || err != nil {
 		t.Errorf("decoded %+v, %v", got, err)
 	}
 	command.Timeout = time.Minute
-	if got, err := decode([]byte(command.encode())); got != command || err != nil {
+	if got, err := decodeCommand([]byte(command.encode())); got != command || err != nil {
 		t.Errorf("with a time-out decoded %+v, %v", got, err)
 	}
 }
@@ -91,7 +91,7 @@ func TestMalformed(t *testing.T) {
 			continue
 		}
 		c.there(opsPrefix + row.id)
-		if got, want := c.value(opsPrefix+row.id), encode(rejected(errors.New(row.want))); got != want {
+		if got, want := c.value(opsPrefix+row.id), encode(rejectedStanding(errors.New(row.want))); got != want {
 			t.Errorf("%s: %s, want %s", row.value, got, want)
 		}
 	}
@@ -252,12 +252,12 @@ func TestInOrder(t *testing.T) {
 	c.there(opsPrefix + "104")
 	last := c.do(c.caller(), Command{Cmd: kibishii.CmdVerify, Spec: kibishii.Spec{Levels: 2, Dirs: 2, Files: 2, Length: 2048, BlockSize: 1024, Pass: 4}}, Success)
 	var order []string
-	resp, err := c.client().Get(t.Context(), resultsOf, clientv3.WithPrefix(), clientv3.WithSort(clientv3.SortByCreateRevision, clientv3.SortAscend))
+	resp, err := c.client().Get(t.Context(), resultsPrefix, clientv3.WithPrefix(), clientv3.WithSort(clientv3.SortByCreateRevision, clientv3.SortAscend))
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, kv := range resp.Kvs {
-		id, name, _ := strings.Cut(strings.TrimPrefix(string(kv.Key), resultsOf), "/")
+		id, name, _ := strings.Cut(strings.TrimPrefix(string(kv.Key), resultsPrefix), "/")
 		if name == "n1" {
 			order = append(order, id)
 		}
@@ -284,7 +284,7 @@ func TestNumberUsedTwice(t *testing.T) {
 	for _, first := range []func() (opID string){
 		func() string { return c.do(caller, Command{Cmd: kibishii.CmdGenerate, Spec: small}, Success).OpID },
 		func() string { // as a script does it
-			id := fmt.Sprint(caller.number(time.Now()))
+			id := fmt.Sprint(caller.nextOpID(time.Now()))
 			c.put(controlKey, Command{OpID: id, Cmd: kibishii.CmdGenerate, Spec: small}.encode())
 			c.becomes(opsPrefix+id, Success)
 			return id
@@ -309,7 +309,7 @@ func TestNumberUsedTwice(t *testing.T) {
 // TestNoneIsMissed: whatever comes once a worker is registered is done, even if it does not listen yet.
 func TestNoneIsMissed(t *testing.T) {
 	c := newCluster(t, 1)
-	w, err := Worker{Etcd: c.etcd(), Node: "n1", Roots: []string{c.root("data")}, Lease: testLease}.activeWorker(t.Context())
+	w, err := Worker{Etcd: c.etcd(), Node: "n1", Roots: []string{c.root("data")}, Lease: testLease}.activate(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -323,7 +323,7 @@ func TestNoneIsMissed(t *testing.T) {
 	for _, value := range want[1:] {
 		c.put(controlKey, value)
 	}
-	queue := make(chan order, len(want))
+	queue := make(chan controlValue, len(want))
 	w.nodes[0].queue = queue
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan struct{})
@@ -348,7 +348,7 @@ func TestLate(t *testing.T) {
 	n1 := c.workerProcess("n1", c.root("data"))
 	caller := c.caller()
 	c.put(controlKey, Command{OpID: "5", Cmd: kibishii.CmdGenerate, Spec: long}.encode())
-	c.there(statuses + "5/n1")
+	c.there(statusPrefix + "5/n1")
 	n1.signal(stopSignal) // so that the operation lasts
 	root := c.root("data")
 	c.worker(Worker{Node: "n2", Roots: []string{root}})

@@ -16,11 +16,11 @@ func FuzzCommand(f *testing.F) {
 	f.Add([]byte(`{"opID":7,"cmd":null}`))
 	f.Add([]byte(`{"opID":"7","cmd":"verify","levels":"99999999999"} x`))
 	f.Fuzz(func(t *testing.T, value []byte) {
-		c, err := decode(value)
+		c, err := decodeCommand(value)
 		if err != nil {
 			return
 		}
-		if again, err := decode([]byte(c.encode())); err != nil || again != c {
+		if again, err := decodeCommand([]byte(c.encode())); err != nil || again != c {
 			t.Fatalf("%q is %+v, and again %+v, %v", value, c, again, err)
 		}
 	})
@@ -53,12 +53,12 @@ func FuzzReport(f *testing.F) {
 			}
 		}
 		put(nodesPrefix+"n1", []byte("n1"))
-		put(startingOf+"7", []byte(encode(starting{OpID: "7", Members: []member{{Name: "n1", Key: "n1", Fence: 3}}, Cmd: "verify", PassNum: "1", Timeout: 60})))
-		put(statuses+"7/n1", status)
+		put(startingPrefix+"7", []byte(encode(startRecord{OpID: "7", Members: []nodeRecord{{Name: "n1", Key: "n1", Fence: 3}}, Cmd: "verify", PassNum: "1", Timeout: 60})))
+		put(statusPrefix+"7/n1", status)
 		if n := o.node("n1"); n.State != NotCompleted || n.Result == nil {
 			t.Fatalf("by its status %q it is %+v", status, n)
 		}
-		put(resultsOf+"7/n1", result)
+		put(resultsPrefix+"7/n1", result)
 		n := o.node("n1")
 		if succeeded := a.ops["7"].results["n1"]; succeeded != (n.State == Succeeded) || !succeeded && n.State != HasFailed {
 			t.Fatalf("by its result %q it is %s; a success for the aggregator: %v", result, n.State, succeeded)
@@ -68,7 +68,7 @@ func FuzzReport(f *testing.F) {
 		}
 		_ = n.Result.String()
 		put(opsPrefix+"7", standing)
-		if done, of := o.Completed(); done > of || o.ExitStatus() == 0 && o.Status != Success || o.ended() == (o.Status == Running) {
+		if done, of := o.Completed(); done > of || o.ExitStatus() == 0 && o.Status != Success || o.hasEnded() == (o.Status == Running) {
 			t.Fatalf("%d of %d have completed, the exit status is %d: %+v", done, of, o.ExitStatus(), o)
 		}
 	})

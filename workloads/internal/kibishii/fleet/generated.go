@@ -15,17 +15,19 @@ type Generation struct {
 	Status string   `json:"status"`
 	Nodes  []string `json:"nodes"`          // that succeeded
 	Failed []string `json:"failed"`         // that did not
-	Lost   []string `json:"lost,omitempty"` // of those, whose lease expired in its middle
+	Lost   []string `json:"lost,omitempty"` // those of Failed whose lease expired during the operation
 	Error  string   `json:"error,omitempty"`
 }
 
 func (s Standing) generation(opID string) Generation {
-	return Generation{opID, s.Status, list(s.NodesSuccessful), list(s.NodesFailed), list(s.NodesLost), s.Error}
+	return Generation{
+		opID, s.Status, splitNames(s.NodesSuccessful), splitNames(s.NodesFailed), splitNames(s.NodesLost), s.Error,
+	}
 }
 
 // Generated returns the last operation that generated the pass; false if none of our workers did.
 func (c *Caller) Generated(ctx context.Context, pass int32) (g Generation, found bool, err error) {
-	resp, err := c.store.get(ctx, generatedOf+strconv.Itoa(int(pass)))
+	resp, err := c.store.get(ctx, generatedPrefix+strconv.Itoa(int(pass)))
 	if err != nil {
 		return g, false, err
 	}
@@ -38,8 +40,8 @@ func (c *Caller) Generated(ctx context.Context, pass int32) (g Generation, found
 	return g, true, nil
 }
 
-// When returns the time at which the operation was called, which is in its number as the original's
-// callers choose it; zero if it is not.
+// When returns the time at which the operation was called. The original's callers use the Unix time as its number. When
+// returns zero if the number is not a plausible time.
 func (g Generation) When() time.Time {
 	seconds, err := strconv.ParseInt(g.OpID, 10, 64)
 	if err != nil || seconds < 1e9 || seconds > 1e10 {
@@ -48,8 +50,8 @@ func (g Generation) When() time.Time {
 	return time.Unix(seconds, 0)
 }
 
-// Compare returns which nodes generated the pass and are not among those of a later operation, and
-// which are only among these.
+// Compare compares the nodes that generated the pass with those of a later operation. It returns the nodes that are
+// missing from the later one, and those that are new in it.
 func (g Generation) Compare(later []string) (gone, added []string) {
 	for _, n := range slices.Concat(g.Nodes, g.Failed) {
 		if !slices.Contains(later, n) {

@@ -308,7 +308,7 @@ func (c *cluster) worker(w Worker) (stop func()) {
 	}
 	c.t.Cleanup(stop)
 	for _, r := range w.Roots {
-		c.there(nodesPrefix + w.Node + volume(r))
+		c.there(nodesPrefix + w.Node + volumeName(r))
 	}
 	return stop
 }

@@ -16,7 +16,7 @@ func TestLocked(t *testing.T) {
 	c := newCluster(t, 1)
 	root := c.root("data")
 	c.worker(Worker{Node: "n1", Roots: []string{root}, Lease: time.Second})
-	unlock, err := lock(t.Context(), root, time.Second)
+	unlock, err := lockRoot(t.Context(), root, time.Second)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -34,19 +34,19 @@ func TestLocked(t *testing.T) {
 // Who waits for a tree gets it as soon as it is free, and not after its time is up.
 func TestLockIsWaitedFor(t *testing.T) {
 	root := t.TempDir()
-	unlock, err := lock(t.Context(), root, time.Second)
+	unlock, err := lockRoot(t.Context(), root, time.Second)
 	if err != nil {
 		t.Fatal(err)
 	}
 	over, cancel := context.WithCancelCause(t.Context())
 	why := errors.New("over")
 	cancel(why)
-	if _, err := lock(over, root, time.Hour); !errors.Is(err, why) {
+	if _, err := lockRoot(over, root, time.Hour); !errors.Is(err, why) {
 		t.Errorf("waits beyond its time: %v", err)
 	}
 	got := make(chan error)
 	go func() {
-		again, err := lock(t.Context(), root, time.Hour)
+		again, err := lockRoot(t.Context(), root, time.Hour)
 		if err == nil {
 			again()
 		}

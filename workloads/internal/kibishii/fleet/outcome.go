@@ -41,7 +41,7 @@ type Operation struct {
 	Starting     []string         `json:"starting"`               // the nodes present when it started, by the list in etcd; empty if that was not observed
 	Nodes        []NodeOutcome    `json:"nodes"`                  // those and any others that reported, by name
 	Retries      int64            `json:"retries"`                // how many of the caller's requests were repeated, and watches opened again
-	StoodStill   time.Duration    `json:"stood_still_ns"`         // see Operation.touch
+	StoodStill   time.Duration    `json:"stood_still_ns"`         // see Operation.recordChange
 	Standing     Standing         `json:"standing"`               // the operation's key, as last seen
 	Error        string           `json:"error,omitempty"`        // why it is not a success, if the outcomes of the nodes do not show it
 	CommandRev   int64            `json:"command_revision"`       // the revision at which the command was stored; 0 if unknown
@@ -74,12 +74,12 @@ func (o Operation) ExitStatus() int {
 	return 2
 }
 
-// touch records that a key of the operation has changed. StoodStill is the longest time between two
+// recordChange records that a key of the operation has changed. StoodStill is the longest time between two
 // such changes, as the caller observed them, from the acknowledgement of the command to the end of
 // the operation. The keys are the operation's own and those of its statuses and results. A node
 // reports only every 10 s while it works, which counts too; so compare the value with that of
 // operations without a fault.
-func (o *Operation) touch(now time.Time) {
+func (o *Operation) recordChange(now time.Time) {
 	if o.gapOpen {
 		o.StoodStill = max(o.StoodStill, now.Sub(o.lastChange))
 	}
@@ -94,9 +94,9 @@ func (o *Operation) apply(e *clientv3.Event, now time.Time) {
 	}
 	switch {
 	case key == opsPrefix+o.OpID:
-		o.stand(e.Kv.Value, e.Kv.ModRevision, now)
-	case key == startingOf+o.OpID:
-		var s starting
+		o.applyStanding(e.Kv.Value, e.Kv.ModRevision, now)
+	case key == startingPrefix+o.OpID:
+		var s startRecord
 		if json.Unmarshal(e.Kv.Value, &s) == nil {
 			o.Starting = nil // it may be read again
 			for _, m := range s.Members {
@@ -104,26 +104,28 @@ func (o *Operation) apply(e *clientv3.Event, now time.Time) {
 				o.node(m.Name)
 			}
 		}
-	case strings.HasPrefix(key, statuses+o.OpID+"/"):
-		o.report(strings.TrimPrefix(key, statuses+o.OpID+"/"), e.Kv.Value, now, false)
-	case strings.HasPrefix(key, resultsOf+o.OpID+"/"):
-		o.report(strings.TrimPrefix(key, resultsOf+o.OpID+"/"), e.Kv.Value, now, true)
+	case strings.HasPrefix(key, statusPrefix+o.OpID+"/"):
+		o.applyReport(strings.TrimPrefix(key, statusPrefix+o.OpID+"/"), e.Kv.Value, now, false)
+	case strings.HasPrefix(key, resultsPrefix+o.OpID+"/"):
+		o.applyReport(strings.TrimPrefix(key, resultsPrefix+o.OpID+"/"), e.Kv.Value, now, true)
 	default:
 		return
 	}
-	o.touch(now)
+	o.recordChange(now)
 }
 
 // node returns the node of that name, and adds it if it is new.
 func (o *Operation) node(name string) *NodeOutcome {
-	at, found := slices.BinarySearchFunc(o.Nodes, name, func(n NodeOutcome, name string) int { return strings.Compare(n.Name, name) })
+	byName := func(n NodeOutcome, name string) int { return strings.Compare(n.Name, name) }
+	at, found := slices.BinarySearchFunc(o.Nodes, name, byName)
 	if !found {
 		o.Nodes = slices.Insert(o.Nodes, at, NodeOutcome{Name: name, State: NotCompleted})
 	}
 	return &o.Nodes[at]
 }
 
-func (o *Operation) stand(value []byte, revision int64, now time.Time) {
+// applyStanding applies a value of the operation's key. If the operation has ended, it sets the nodes' final states.
+func (o *Operation) applyStanding(value []byte, revision int64, now time.Time) {
 	var s Standing
 	if err := json.Unmarshal(value, &s); err != nil {
 		s = Standing{Status: Failed, Error: fmt.Sprintf("its key cannot be read: %v", err)}
@@ -138,8 +140,8 @@ func (o *Operation) stand(value []byte, revision int64, now time.Time) {
 	if o.Ended.IsZero() {
 		o.Ended, o.EndRev = now, revision
 	}
-	lost, failed := list(s.NodesLost), list(s.NodesFailed)
-	for _, name := range slices.Concat(list(s.NodesSuccessful), failed) {
+	lost, failed := splitNames(s.NodesLost), splitNames(s.NodesFailed)
+	for _, name := range slices.Concat(splitNames(s.NodesSuccessful), failed) {
 		n := o.node(name)
 		switch {
 		case slices.Contains(lost, name):
@@ -152,20 +154,20 @@ func (o *Operation) stand(value []byte, revision int64, now time.Time) {
 	}
 }
 
-func list(s string) []string {
+func splitNames(s string) []string {
 	if s == "" {
 		return nil
 	}
 	return strings.Split(s, ",")
 }
 
-// report applies a status or a result.
-func (o *Operation) report(name string, value []byte, now time.Time, result bool) {
+// applyReport applies a status or a result.
+func (o *Operation) applyReport(name string, value []byte, now time.Time, isResult bool) {
 	n := o.node(name)
 	if n.Started.IsZero() {
 		n.Started = now
 	}
-	if !result && !n.Completed.IsZero() {
+	if !isResult && !n.Completed.IsZero() {
 		return
 	}
 	var r report
@@ -174,7 +176,7 @@ func (o *Operation) report(name string, value []byte, now time.Time, result bool
 		r.Error = fmt.Sprintf("its result cannot be read: %v", err)
 	}
 	n.Result, n.Retries = &r.Result, r.Retries
-	if !result {
+	if !isResult {
 		return
 	}
 	if n.Completed.IsZero() {

@@ -12,7 +12,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// ErrTaken: the node's name belongs to another worker, which is alive.
+// ErrTaken means that the node's name belongs to another live worker.
 var ErrTaken = errors.New("the name is taken")
 
 // session is the lifetime of a worker's registration: it ends when the lease expires.
@@ -23,29 +23,29 @@ type session struct {
 }
 
 // register creates the keys of all nodes, in one transaction and with one lease. If a name is taken,
-// it waits as long as the holder may be dead. patience limits how long etcd may fail to answer; 0 is
+// it waits as long as the holder may be dead. timeout limits how long etcd may fail to answer; 0 is
 // no limit.
-func (c *activeWorker) register(ctx context.Context, patience time.Duration) (session, error) {
-	s, err := c.grant(ctx, patience)
+func (c *activeWorker) register(ctx context.Context, timeout time.Duration) (session, error) {
+	s, err := c.grantLease(ctx, timeout)
 	if err != nil {
 		return s, err
 	}
 	alive, cancel := context.WithCancel(ctx)
 	defer cancel() // from then on, serve keeps it alive
 	go func(s session) { _ = c.store.keepAlive(alive, s.lease, s.ttl) }(s)
-	var wait waiting
+	var wait nameWait
 	for {
 		resp, err := c.store.get(ctx, nodesPrefix, clientv3.WithPrefix())
 		if err != nil {
 			return s, err
 		}
-		taken, ours := c.conflict(resp, s.lease)
+		taken, ours := c.findConflict(resp, s.lease)
 		switch {
 		case ours != 0: // an earlier attempt, whose answer did not come
 			s.fence = ours
 			return s, nil
 		case taken != "":
-			if err := c.wait(ctx, &wait, taken); err != nil {
+			if err := c.waitForName(ctx, &wait, taken); err != nil {
 				return s, err
 			}
 			continue
@@ -57,14 +57,16 @@ func (c *activeWorker) register(ctx context.Context, patience time.Duration) (se
 	}
 }
 
-func (c *activeWorker) grant(ctx context.Context, patience time.Duration) (s session, err error) {
-	if patience > 0 {
+// grantLease returns a session with a new lease and no fence yet. A timeout of 0 means none.
+func (c *activeWorker) grantLease(ctx context.Context, timeout time.Duration) (s session, err error) {
+	if timeout > 0 {
 		var cancel func()
-		ctx, cancel = context.WithTimeoutCause(ctx, patience, fmt.Errorf("no answer within %v from %s", patience, strings.Join(c.Etcd.Endpoints, ", ")))
+		cause := fmt.Errorf("no answer within %v from %s", timeout, strings.Join(c.Etcd.Endpoints, ", "))
+		ctx, cancel = context.WithTimeoutCause(ctx, timeout, cause)
 		defer cancel()
 	}
-	err = c.store.try(ctx, "get a lease from etcd", func(ctx context.Context) error {
-		resp, err := c.store.c.Grant(ctx, int64(c.Lease/time.Second))
+	err = c.store.retry(ctx, "get a lease from etcd", func(ctx context.Context) error {
+		resp, err := c.store.client.Grant(ctx, int64(c.Lease/time.Second))
 		if err == nil {
 			s.lease, s.ttl = resp.ID, time.Duration(resp.TTL)*time.Second
 		}
@@ -73,10 +75,10 @@ func (c *activeWorker) grant(ctx context.Context, patience time.Duration) (s ses
 	return s, err
 }
 
-// conflict returns the key of another worker that has one of our names, "" if none has, and the
+// findConflict returns the key of another worker that has one of our names, "" if none has, and the
 // revision of our own registration if it exists.
-func (c *activeWorker) conflict(resp *clientv3.GetResponse, lease clientv3.LeaseID) (taken string, ours int64) {
-	for i, m := range members(resp.Kvs) {
+func (c *activeWorker) findConflict(resp *clientv3.GetResponse, lease clientv3.LeaseID) (taken string, ours int64) {
+	for i, m := range nodeRecords(resp.Kvs) {
 		kv := resp.Kvs[i]
 		if kv.Lease == int64(lease) {
 			return "", kv.CreateRevision
@@ -95,7 +97,7 @@ func (c *activeWorker) claim(ctx context.Context, s *session, read *clientv3.Get
 	var conditions []clientv3.Cmp
 	var puts []clientv3.Op
 	for _, n := range c.nodes {
-		conditions = append(conditions, created(nodesPrefix+n.key, 0))
+		conditions = append(conditions, createdAt(nodesPrefix+n.key, 0))
 		puts = append(puts, clientv3.OpPut(nodesPrefix+n.key, c.Node, clientv3.WithLease(s.lease)))
 		if len(read.Kvs) > 0 {
 			conditions = append(conditions, clientv3.Compare(clientv3.Value(nodesPrefix).WithPrefix(), "!=", n.name))
@@ -104,13 +106,13 @@ func (c *activeWorker) claim(ctx context.Context, s *session, read *clientv3.Get
 	if len(read.Kvs) > 0 {
 		conditions = append(conditions, clientv3.Compare(clientv3.Value(nodesPrefix).WithPrefix(), "!=", c.Node))
 	} else {
-		conditions = append(conditions, created(nodesPrefix, 0).WithPrefix())
+		conditions = append(conditions, createdAt(nodesPrefix, 0).WithPrefix())
 	}
 	// Another worker's volume may get the name of this node.
-	conditions = append(conditions, created(nodesPrefix+c.Node, createdAt(read, nodesPrefix+c.Node)))
+	conditions = append(conditions, createdAt(nodesPrefix+c.Node, createRevisionOf(read, nodesPrefix+c.Node)))
 	resp, err := c.store.txn(ctx, "register "+c.Node, conditions, puts)
 	if errors.Is(err, rpctypes.ErrLeaseNotFound) {
-		*s, err = c.grant(ctx, 0)
+		*s, err = c.grantLease(ctx, 0)
 		return false, err
 	}
 	if err != nil || !resp.Succeeded {
@@ -120,7 +122,7 @@ func (c *activeWorker) claim(ctx context.Context, s *session, read *clientv3.Get
 	return true, nil
 }
 
-func createdAt(read *clientv3.GetResponse, key string) int64 {
+func createRevisionOf(read *clientv3.GetResponse, key string) int64 {
 	for _, kv := range read.Kvs {
 		if string(kv.Key) == key {
 			return kv.CreateRevision
@@ -129,27 +131,27 @@ func createdAt(read *clientv3.GetResponse, key string) int64 {
 	return 0
 }
 
-// waiting is the state of a wait for a name.
-type waiting struct {
+// nameWait is the state of a wait for a name.
+type nameWait struct {
 	began time.Time
-	since time.Time // the same, or when etcd's leader has changed last
+	since time.Time // began, or the last change of etcd's leader
 	term  uint64    // of etcd's leader
 }
 
 const (
-	waitPoll = 250 * time.Millisecond
+	namePollInterval = 250 * time.Millisecond
 	// expirySlack is how long after its time a lease may be revoked: etcd checks every 500 ms, and
 	// the revocation is itself a proposal.
 	expirySlack = 2 * time.Second
 	maxLeases   = 4 // how many lease times a wait lasts at most
 )
 
-// wait waits for the name for a short while. It gives up after the time of one lease, within which
-// the lease of a dead holder expires. Each new leader of etcd restarts all leases, so the time counts
-// from the last election.
-func (c *activeWorker) wait(ctx context.Context, w *waiting, key string) error {
-	h, err := c.holder(ctx, key)
-	if err != nil || !h.there {
+// waitForName sleeps for one poll interval if the key is still taken. It gives up after the time of one lease, within
+// which the lease of a dead holder expires. Each new leader of etcd restarts all leases, so the time counts from the
+// last election.
+func (c *activeWorker) waitForName(ctx context.Context, w *nameWait, key string) error {
+	h, err := c.readHolder(ctx, key)
+	if err != nil || !h.exists {
 		return err
 	}
 	now := time.Now()
@@ -160,33 +162,34 @@ func (c *activeWorker) wait(ctx context.Context, w *waiting, key string) error {
 	if h.term != w.term {
 		w.term, w.since = h.term, now
 	}
-	whole := max(c.Lease, h.granted)
-	if now.Sub(w.since) > whole+expirySlack || now.Sub(w.began) > maxLeases*(whole+expirySlack) {
-		return fmt.Errorf("node %s: %w: %s is there, and still is after %v", c.Node, ErrTaken, key, now.Sub(w.began).Round(time.Second))
+	ttl := max(c.Lease, h.granted)
+	if now.Sub(w.since) > ttl+expirySlack || now.Sub(w.began) > maxLeases*(ttl+expirySlack) {
+		return fmt.Errorf("node %s: %w: %s is there, and still is after %v",
+			c.Node, ErrTaken, key, now.Sub(w.began).Round(time.Second))
 	}
-	rest(ctx, waitPoll)
+	sleepJittered(ctx, namePollInterval)
 	return ctx.Err()
 }
 
-// holding is the state of a node's key.
-type holding struct {
-	there   bool
-	granted time.Duration // its lease's whole time; 0 where it has none
-	term    uint64        // of etcd's leader, who keeps the time
+// holderState is the state of a node's key.
+type holderState struct {
+	exists  bool
+	granted time.Duration // the TTL of its lease; 0 without a lease
+	term    uint64        // the Raft term of etcd's leader, which times the leases
 }
 
-func (c *activeWorker) holder(ctx context.Context, key string) (h holding, err error) {
+func (c *activeWorker) readHolder(ctx context.Context, key string) (h holderState, err error) {
 	resp, err := c.store.get(ctx, key)
 	if err != nil || len(resp.Kvs) == 0 {
 		return h, err
 	}
-	h.there, h.term = true, resp.Header.RaftTerm
+	h.exists, h.term = true, resp.Header.RaftTerm
 	id := clientv3.LeaseID(resp.Kvs[0].Lease)
 	if id == clientv3.NoLease {
 		return h, nil
 	}
-	err = c.store.try(ctx, "ask for the lease of "+key, func(ctx context.Context) error {
-		ttl, err := c.store.c.TimeToLive(ctx, id)
+	err = c.store.retry(ctx, "ask for the lease of "+key, func(ctx context.Context) error {
+		ttl, err := c.store.client.TimeToLive(ctx, id)
 		if err == nil {
 			h.granted = time.Duration(ttl.GrantedTTL) * time.Second
 		}
@@ -195,15 +198,15 @@ func (c *activeWorker) holder(ctx context.Context, key string) (h holding, err e
 	return h, err
 }
 
-// leaveTime is how long a worker that is stopping tries to release its names.
-const leaveTime = 2 * time.Second
+// deregisterTimeout is how long a worker that is stopping tries to release its names.
+const deregisterTimeout = 2 * time.Second
 
-// leave releases the names at once. If that fails, they become free when the lease expires.
-func (c *activeWorker) leave(s session) {
-	ctx, cancel := context.WithTimeout(context.Background(), leaveTime)
+// deregister releases the names at once. If that fails, they become free when the lease expires.
+func (c *activeWorker) deregister(s session) {
+	ctx, cancel := context.WithTimeout(context.Background(), deregisterTimeout)
 	defer cancel()
-	err := c.store.try(ctx, "give the lease back", func(ctx context.Context) error {
-		_, err := c.store.c.Revoke(ctx, s.lease)
+	err := c.store.retry(ctx, "give the lease back", func(ctx context.Context) error {
+		_, err := c.store.client.Revoke(ctx, s.lease)
 		return err
 	})
 	if err != nil && !errors.Is(err, rpctypes.ErrLeaseNotFound) {

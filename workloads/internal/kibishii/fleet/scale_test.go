@@ -54,7 +54,7 @@ func TestHundredWorkers(t *testing.T) {
 			t.Fatal(err)
 		}
 		writes := resp.Header.Revision - op.CommandRev
-		beside := int64(op.Ended.Sub(op.Put)/statusEvery) * n
+		beside := int64(op.Ended.Sub(op.Put)/statusInterval) * n
 		t.Logf("%s: %v, %d writes, %.2f a worker", cmd, op.Ended.Sub(op.Put).Round(time.Millisecond), writes, float64(writes)/n)
 		if writes-beside > most*n {
 			t.Errorf("%s: %d writes for %d workers, want at most %d a worker", cmd, writes, n, most)
@@ -67,7 +67,7 @@ func TestHundredWorkers(t *testing.T) {
 			t.Errorf("%s: the operation's key was written %d times", cmd, v)
 		}
 	}
-	left, err := c.client().Get(t.Context(), runningOf, clientv3.WithPrefix())
+	left, err := c.client().Get(t.Context(), runningPrefix, clientv3.WithPrefix())
 	if err != nil || len(left.Kvs) != 0 {
 		t.Errorf("left: %v, %v", left.Kvs, err)
 	}
@@ -116,11 +116,11 @@ func BenchmarkThousand(b *testing.B) {
 					b.Fatalf("%s: %v", op.Status, err)
 				}
 				took = append(took, op.Ended.Sub(op.Put))
-				lost += len(list(op.Standing.NodesLost))
+				lost += len(splitNames(op.Standing.NodesLost))
 				if op.Status == Success {
 					successes++
 				}
-				if good := len(list(op.Standing.NodesSuccessful)); good < n && op.Status == Success || len(op.Starting) != n {
+				if good := len(splitNames(op.Standing.NodesSuccessful)); good < n && op.Status == Success || len(op.Starting) != n {
 					b.Errorf("%s: %d of %d workers were successful, %d started", op.Status, good, n, len(op.Starting))
 				}
 				if kill {

@@ -34,7 +34,7 @@ type Etcd struct {
 }
 
 // Settings of a client's connections. A member that is paused or cut off keeps them open, so every
-// request and every watch also has a time limit of its own (see members).
+// request and every watch also has a time limit of its own (see endpointRing).
 const (
 	pingAfter      = 10 * time.Second // the least that gRPC allows
 	pingTimeout    = 3 * time.Second
@@ -45,65 +45,65 @@ const (
 
 // store is an etcd cluster; requests to it are repeated until one is answered.
 type store struct {
-	c       *clientv3.Client
+	client  *clientv3.Client
 	retries *atomic.Int64 // how many requests were repeated and watches opened again
-	ring    *ring
+	ring    *endpointRing
 }
 
-// ring is the members of etcd. One is used until it fails; then all requests and watches go to the
+// endpointRing selects a member of etcd. One member is used until it fails. Then all requests and watches go to the
 // next.
 //
-// Why not in turn, as etcd's client would: while one of three members is paused, every third request
+// etcd's client uses round robin instead. While one of three members is paused, every third request
 // would time out, and an operation is a sequence of requests. That would last for the 13 s after
 // which gRPC gives up the connection.
-type ring struct {
-	mu        sync.Mutex
-	endpoints []string
-	at        int
-	patience  time.Duration // beyond firstAttempt: how long the current one may take to answer
+type endpointRing struct {
+	mu              sync.Mutex
+	endpoints       []string
+	index           int
+	adaptiveTimeout time.Duration // the adaptive timeout; it applies when it is above minAttemptTimeout
 }
 
 // current returns the member to which requests go now.
-func (r *ring) current() int {
+func (r *endpointRing) current() int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.at
+	return r.index
 }
 
-// wait returns how long a member may take to answer. Where the next one is as silent, all are busy:
-// to change members ever again would give them more to do, until no lease is renewed. So the time is
-// doubled whenever a member is left for its silence, and halved as soon as one answers fast.
-func (r *ring) wait() time.Duration {
+// timeout returns how long a member may take to answer. If the next member is just as slow, all are overloaded, and
+// switching again and again would add load until no lease is renewed. So the timeout doubles with each failover after a
+// timeout, and halves with each fast response.
+func (r *endpointRing) timeout() time.Duration {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return max(firstAttempt, r.patience)
+	return max(minAttemptTimeout, r.adaptiveTimeout)
 }
 
-// answered notes how long a member took.
-func (r *ring) answered(took time.Duration) {
+// recordLatency halves the timeout after a response that took less than an eighth of it.
+func (r *endpointRing) recordLatency(took time.Duration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if took < r.patience/8 {
-		r.patience /= 2
+	if took < r.adaptiveTimeout/8 {
+		r.adaptiveTimeout /= 2
 	}
 }
 
-// leave makes the next member current, unless another request has done so already.
-func (s store) leave(at int, silent bool) {
+// failOver switches from the member at index from to the next, unless another request has already done so.
+func (s store) failOver(from int, timedOut bool) {
 	s.ring.mu.Lock()
 	defer s.ring.mu.Unlock()
-	if at != s.ring.at {
+	if from != s.ring.index {
 		return
 	}
-	if silent {
-		s.ring.patience = min(2*max(firstAttempt, s.ring.patience), longAttempt)
+	if timedOut {
+		s.ring.adaptiveTimeout = min(2*max(minAttemptTimeout, s.ring.adaptiveTimeout), maxAttemptTimeout)
 	}
 	if len(s.ring.endpoints) == 1 {
 		return
 	}
-	s.ring.at = (at + 1) % len(s.ring.endpoints)
-	if s.c != nil {
-		s.c.SetEndpoints(s.ring.endpoints[s.ring.at])
+	s.ring.index = (from + 1) % len(s.ring.endpoints)
+	if s.client != nil {
+		s.client.SetEndpoints(s.ring.endpoints[s.ring.index])
 	}
 }
 
@@ -111,11 +111,13 @@ func (s store) leave(at int, silent bool) {
 func (e Etcd) connect(ctx context.Context) (store, error) {
 	config := clientv3.Config{
 		TLS: e.TLS, Username: e.User, Password: e.Password, DialTimeout: authTimeout,
-		Logger:          zap.NewNop(), // we report its errors
-		MaxUnaryRetries: 1,            // and repeat what failed
+		Logger:          zap.NewNop(), // this package reports errors
+		MaxUnaryRetries: 1,            // and retries requests itself
 		DialOptions: []grpc.DialOption{
 			grpc.WithConnectParams(grpc.ConnectParams{
-				Backoff:           backoff.Config{BaseDelay: reconnectDelay / 8, Multiplier: 2, Jitter: 0.2, MaxDelay: reconnectDelay},
+				Backoff: backoff.Config{
+					BaseDelay: reconnectDelay / 8, Multiplier: 2, Jitter: 0.2, MaxDelay: reconnectDelay,
+				},
 				MinConnectTimeout: connectTimeout,
 			}),
 			grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: pingAfter, Timeout: pingTimeout}),
@@ -123,30 +125,29 @@ func (e Etcd) connect(ctx context.Context) (store, error) {
 		},
 	}
 	if e.Dial != nil {
-		config.DialOptions = append(config.DialOptions, grpc.WithContextDialer(func(ctx context.Context, address string) (net.Conn, error) {
-			return e.Dial(ctx, "tcp", address)
-		}))
+		dial := func(ctx context.Context, address string) (net.Conn, error) { return e.Dial(ctx, "tcp", address) }
+		config.DialOptions = append(config.DialOptions, grpc.WithContextDialer(dial))
 	}
 	if len(e.Endpoints) == 0 {
 		return store{}, errors.New("connect to etcd: no endpoints")
 	}
-	s := store{retries: new(atomic.Int64), ring: &ring{endpoints: e.Endpoints, at: rand.N(len(e.Endpoints))}}
-	err := s.try(ctx, "connect to etcd", func(context.Context) (err error) {
+	s := store{retries: new(atomic.Int64), ring: &endpointRing{endpoints: e.Endpoints, index: rand.N(len(e.Endpoints))}}
+	err := s.retry(ctx, "connect to etcd", func(context.Context) (err error) {
 		config.Endpoints = e.Endpoints[s.ring.current():][:1]
-		s.c, err = clientv3.New(config)
+		s.client, err = clientv3.New(config)
 		return err
 	})
 	if err != nil {
 		return store{}, fmt.Errorf("%w (endpoints %s)", err, strings.Join(e.Endpoints, ", "))
 	}
-	go s.mind()
+	go s.monitorConnection()
 	return s, nil
 }
 
-// mind leaves a member as soon as it refuses connections, until the store is closed. By themselves,
-// watches reopen, but at the same member.
-func (s store) mind() {
-	conn := s.c.ActiveConnection()
+// monitorConnection fails over as soon as a member refuses connections, until the store is closed. Without it, watches
+// would reopen at the same member.
+func (s store) monitorConnection() {
+	conn := s.client.ActiveConnection()
 	for {
 		at := s.ring.current()
 		state := conn.GetState()
@@ -156,8 +157,8 @@ func (s store) mind() {
 		case connectivity.Idle:
 			conn.Connect()
 		case connectivity.TransientFailure:
-			s.leave(at, false)
-			rest(context.Background(), firstPause) // so that members which all refuse are not tried in a busy loop
+			s.failOver(at, false)
+			sleepJittered(context.Background(), minBackoff) // avoids a busy loop when all members refuse
 		}
 		conn.WaitForStateChange(context.Background(), state)
 	}
@@ -165,59 +166,65 @@ func (s store) mind() {
 
 // failFast makes a request to a member that refuses connections fail at once, with the reason.
 // Etcd's client would wait for the member.
-func failFast(ctx context.Context, method string, req, reply any, cc *grpc.ClientConn, invoke grpc.UnaryInvoker, options ...grpc.CallOption) error {
+func failFast(
+	ctx context.Context, method string, req, reply any, cc *grpc.ClientConn, invoke grpc.UnaryInvoker,
+	options ...grpc.CallOption,
+) error {
 	return invoke(ctx, method, req, reply, cc, append(options, grpc.WaitForReady(false))...)
 }
 
 // failStreamFast does the same for streams.
-func failStreamFast(ctx context.Context, desc *grpc.StreamDesc, cc *grpc.ClientConn, method string, open grpc.Streamer, options ...grpc.CallOption) (grpc.ClientStream, error) {
+func failStreamFast(
+	ctx context.Context, desc *grpc.StreamDesc, cc *grpc.ClientConn, method string, open grpc.Streamer,
+	options ...grpc.CallOption,
+) (grpc.ClientStream, error) {
 	return open(ctx, desc, cc, method, append(options, grpc.WaitForReady(false))...)
 }
 
-func (s store) close() { _ = s.c.Close() } // nothing can be lost
+func (s store) close() { _ = s.client.Close() } // nothing can be lost
 
-// counting returns the same store with its own count of retries.
-func (s store) counting() store { return store{s.c, new(atomic.Int64), s.ring} }
+// withRetryCounter returns the same store with its own count of retries.
+func (s store) withRetryCounter() store { return store{s.client, new(atomic.Int64), s.ring} }
 
 // Time limits of an attempt and of the pause before the next.
 const (
-	firstAttempt = time.Second
-	longAttempt  = 5 * time.Second
-	firstPause   = 20 * time.Millisecond
-	longPause    = time.Second
+	minAttemptTimeout = time.Second
+	maxAttemptTimeout = 5 * time.Second
+	minBackoff        = 20 * time.Millisecond
+	maxBackoff        = time.Second
 )
 
-// try calls f, each time with a time limit, until it succeeds, fails permanently, or ctx ends. A
+// retry calls f, each time with a time limit, until it succeeds, fails permanently, or ctx ends. A
 // request that was not answered may have taken effect, so f must be safe to repeat.
-func (s store) try(ctx context.Context, what string, f func(context.Context) error) error {
-	attempt, pause := firstAttempt, firstPause
-	var last error // more specific than a timeout
+func (s store) retry(ctx context.Context, what string, f func(context.Context) error) error {
+	timeout, pause := minAttemptTimeout, minBackoff
+	var lastErr error // more specific than a timeout
 	for {
-		at, began := s.ring.current(), time.Now()
-		bounded, cancel := context.WithTimeout(clientv3.WithRequireLeader(ctx), max(attempt, s.ring.wait()))
+		endpoint, began := s.ring.current(), time.Now()
+		bounded, cancel := context.WithTimeout(clientv3.WithRequireLeader(ctx), max(timeout, s.ring.timeout()))
 		err := f(bounded)
-		silent := bounded.Err() != nil
+		timedOut := bounded.Err() != nil
 		cancel()
-		if last == nil || !errors.Is(err, context.DeadlineExceeded) {
-			last = err
+		if lastErr == nil || !errors.Is(err, context.DeadlineExceeded) {
+			lastErr = err
 		}
 		switch {
 		case err == nil:
-			s.ring.answered(time.Since(began))
+			s.ring.recordLatency(time.Since(began))
 			return nil
-		case ctx.Err() == nil && permanent(err):
+		case ctx.Err() == nil && isPermanent(err):
 			return fmt.Errorf("%s: %w", what, err)
-		case !rest(ctx, pause):
-			return fmt.Errorf("%s: %w; last: %v", what, context.Cause(ctx), last)
+		case !sleepJittered(ctx, pause):
+			return fmt.Errorf("%s: %w; last: %v", what, context.Cause(ctx), lastErr)
 		}
-		s.leave(at, silent)
+		s.failOver(endpoint, timedOut)
 		s.retries.Add(1)
-		attempt, pause = min(2*attempt, longAttempt), min(2*pause, longPause)
+		timeout, pause = min(2*timeout, maxAttemptTimeout), min(2*pause, maxBackoff)
 	}
 }
 
-// permanent reports whether repeating the request cannot help.
-func permanent(err error) bool {
+// isPermanent reports whether repeating the request cannot help.
+func isPermanent(err error) bool {
 	code := status.Code(err)
 	var e rpctypes.EtcdError
 	if errors.As(err, &e) {
@@ -234,8 +241,8 @@ func permanent(err error) bool {
 // errLearner is what a learner answers to almost all requests.
 var errLearner = rpctypes.Error(rpctypes.ErrGRPCNotSupportedForLearner)
 
-// rest waits for about d; it returns false if ctx ends first.
-func rest(ctx context.Context, d time.Duration) bool {
+// sleepJittered sleeps for a random time between d/2 and 3d/2. It returns false if ctx ends first.
+func sleepJittered(ctx context.Context, d time.Duration) bool {
 	t := time.NewTimer(d/2 + rand.N(d))
 	defer t.Stop()
 	select {
@@ -247,9 +254,11 @@ func rest(ctx context.Context, d time.Duration) bool {
 }
 
 // get reads linearizably.
-func (s store) get(ctx context.Context, key string, options ...clientv3.OpOption) (resp *clientv3.GetResponse, err error) {
-	err = s.try(ctx, "read "+key, func(ctx context.Context) (err error) {
-		resp, err = s.c.Get(ctx, key, options...)
+func (s store) get(
+	ctx context.Context, key string, options ...clientv3.OpOption,
+) (resp *clientv3.GetResponse, err error) {
+	err = s.retry(ctx, "read "+key, func(ctx context.Context) (err error) {
+		resp, err = s.client.Get(ctx, key, options...)
 		return err
 	})
 	return resp, err
@@ -257,41 +266,43 @@ func (s store) get(ctx context.Context, key string, options ...clientv3.OpOption
 
 // txn runs one transaction, which must be safe to repeat: if no answer comes, it may have been
 // applied, and is sent again.
-func (s store) txn(ctx context.Context, what string, conditions []clientv3.Cmp, then []clientv3.Op, otherwise ...clientv3.Op) (resp *clientv3.TxnResponse, err error) {
-	err = s.try(ctx, what, func(ctx context.Context) (err error) {
-		resp, err = s.c.Txn(ctx).If(conditions...).Then(then...).Else(otherwise...).Commit()
+func (s store) txn(
+	ctx context.Context, what string, conditions []clientv3.Cmp, then []clientv3.Op, otherwise ...clientv3.Op,
+) (resp *clientv3.TxnResponse, err error) {
+	err = s.retry(ctx, what, func(ctx context.Context) (err error) {
+		resp, err = s.client.Txn(ctx).If(conditions...).Then(then...).Else(otherwise...).Commit()
 		return err
 	})
 	return resp, err
 }
 
-// created returns the condition that the key was created at that revision; 0: that it does not exist.
-func created(key string, revision int64) clientv3.Cmp {
+// createdAt returns the condition that the key was created at that revision; 0: that it does not exist.
+func createdAt(key string, revision int64) clientv3.Cmp {
 	return clientv3.Compare(clientv3.CreateRevision(key), "=", revision)
 }
 
-// ErrLeaseLost: the lease expired, and with it all keys attached to it. A worker logs it where it
-// ends an operation.
+// ErrLeaseLost means that the lease expired, and with it all keys attached to it. A worker logs it if it ends an
+// operation.
 var ErrLeaseLost = errors.New("the lease expired")
 
 // keepAlive renews the lease until ctx ends; if the lease expires first, it returns ErrLeaseLost.
 // While etcd does not answer, the lease may still be valid, so it keeps trying.
 //
-// Why not Client.KeepAlive: all its leases share one stream, and if the member at the other end is
-// paused, detecting that takes longer than a lease.
+// Client.KeepAlive does not suit: all its leases share one stream, and detecting a paused member at the other end takes
+// longer than a lease.
 func (s store) keepAlive(ctx context.Context, id clientv3.LeaseID, ttl time.Duration) error {
-	for rest(ctx, ttl/4) {
-		pause := firstPause
+	for sleepJittered(ctx, ttl/4) {
+		pause := minBackoff
 		for {
 			at := s.ring.current()
-			left, err := s.renew(ctx, id, min(s.ring.wait(), ttl/5))
-			if err == nil && left <= 0 || errors.Is(rpctypes.Error(err), rpctypes.ErrLeaseNotFound) {
+			secondsLeft, err := s.renew(ctx, id, min(s.ring.timeout(), ttl/5))
+			if (err == nil && secondsLeft <= 0) || errors.Is(rpctypes.Error(err), rpctypes.ErrLeaseNotFound) {
 				return ErrLeaseLost
 			}
-			if err == nil || !rest(ctx, pause) {
+			if err == nil || !sleepJittered(ctx, pause) {
 				break
 			}
-			s.leave(at, status.Code(err) == codes.DeadlineExceeded)
+			s.failOver(at, status.Code(err) == codes.DeadlineExceeded)
 			s.retries.Add(1)
 			pause = min(2*pause, ttl/10)
 		}
@@ -300,10 +311,10 @@ func (s store) keepAlive(ctx context.Context, id clientv3.LeaseID, ttl time.Dura
 }
 
 // renew renews the lease once, on a stream of its own.
-func (s store) renew(ctx context.Context, id clientv3.LeaseID, bound time.Duration) (left int64, err error) {
-	ctx, cancel := context.WithTimeout(ctx, bound)
+func (s store) renew(ctx context.Context, id clientv3.LeaseID, timeout time.Duration) (secondsLeft int64, err error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	stream, err := pb.NewLeaseClient(s.c.ActiveConnection()).LeaseKeepAlive(ctx)
+	stream, err := pb.NewLeaseClient(s.client.ActiveConnection()).LeaseKeepAlive(ctx)
 	if err != nil {
 		return 0, err
 	}

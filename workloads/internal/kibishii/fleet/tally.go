@@ -6,44 +6,46 @@ import (
 	"strings"
 )
 
-// The words of Standing.Status.
+// The values of Standing.Status.
 const (
 	Running = "running"
 	Success = "success"
 	Failed  = "failed"
 )
 
-// A Standing is the value of an operation's key. The first five are the original's; lists are
+// A Standing is the value of an operation's key. The first five fields are the original's; lists are
 // joined by commas.
 type Standing struct {
 	NodesStarting   string `json:"nodesStarting"`   // how many
 	NodesCompleted  string `json:"nodesCompleted"`  // how many have put a result
 	NodesSuccessful string `json:"nodesSuccessful"` // their names
-	NodesFailed     string `json:"nodesFailed"`     // the names of the others that count: with damage, an error, a lost lease or no result at the deadline
+	NodesFailed     string `json:"nodesFailed"`     // those with damage, an error, a lost lease or no result in time
 	Status          string `json:"status"`
 	NodesLost       string `json:"nodesLost,omitempty"` // those of NodesFailed that lost their lease
 	Error           string `json:"error,omitempty"`     // why it failed, beyond what the results say
 
-	cmd, pass string // what was done, as the control key had it: not of the key's value
+	cmd, pass string // from the control key; not stored in the operation's key
 }
 
-// started is how an operation stands at its start.
-func (s starting) standing() Standing {
-	return Standing{NodesStarting: strconv.Itoa(len(s.Members)), NodesCompleted: "0", Status: Running, cmd: s.Cmd, pass: s.PassNum}
+// standing returns the operation's initial state.
+func (s startRecord) standing() Standing {
+	return Standing{
+		NodesStarting: strconv.Itoa(len(s.Members)), NodesCompleted: "0", Status: Running, cmd: s.Cmd, pass: s.PassNum,
+	}
 }
 
-// rejected is how an operation stands that no node can carry out.
-func rejected(err error) Standing {
+// rejectedStanding returns the state of an operation that no node can execute.
+func rejectedStanding(err error) Standing {
 	return Standing{NodesStarting: "0", NodesCompleted: "0", Status: Failed, Error: err.Error()}
 }
 
 // tally is what is known of a running operation.
 type tally struct {
-	cmd, pass string
-	members   []member
-	results   map[string]bool  // whether it was successful, by name, of those that have put one
-	present   map[string]int64 // the fences of the nodes that are there, by key; shared by all operations
-	expired   string           // why it ends now, whatever is missing; "" for it does not
+	cmd, pass    string
+	members      []nodeRecord
+	results      map[string]bool  // by name, for nodes with a result: whether it is a success
+	fences       map[string]int64 // the fences of the nodes that are there, by key; shared by all operations
+	expiryReason string           // why it must end even though results are missing; "" until then
 }
 
 // standing returns the state of the operation from what is known.
@@ -51,46 +53,46 @@ func (t tally) standing() Standing {
 	var successful, failed, lost, late []string
 	completed := 0
 	for _, m := range t.members {
-		success, has := t.results[m.Name]
-		if has {
+		success, hasResult := t.results[m.Name]
+		if hasResult {
 			completed++
 		}
 		switch {
-		case t.present[m.Key] != m.Fence:
+		case t.fences[m.Key] != m.Fence:
 			lost = append(lost, m.Name)
 			failed = append(failed, m.Name)
-		case has && success:
+		case hasResult && success:
 			successful = append(successful, m.Name)
-		case has:
+		case hasResult:
 			failed = append(failed, m.Name)
-		case t.expired != "":
+		case t.expiryReason != "":
 			late = append(late, m.Name)
 			failed = append(failed, m.Name)
 		}
 	}
 	s := Standing{
 		NodesStarting: strconv.Itoa(len(t.members)), NodesCompleted: strconv.Itoa(completed), Status: Running,
-		NodesSuccessful: strings.Join(successful, ","), NodesFailed: strings.Join(failed, ","), NodesLost: strings.Join(lost, ","),
-		cmd: t.cmd, pass: t.pass,
+		NodesSuccessful: strings.Join(successful, ","), NodesFailed: strings.Join(failed, ","),
+		NodesLost: strings.Join(lost, ","), cmd: t.cmd, pass: t.pass,
 	}
 	if len(successful)+len(failed) < len(t.members) {
 		return s
 	}
 	s.Status = Success
-	if len(failed) > 0 || t.expired != "" && len(t.members) == 0 {
+	if len(failed) > 0 || (t.expiryReason != "" && len(t.members) == 0) {
 		s.Status = Failed
 	}
-	s.Error = t.why(lost, late)
+	s.Error = t.failureReason(lost, late)
 	return s
 }
 
-func (t tally) why(lost, late []string) string {
+func (t tally) failureReason(lost, late []string) string {
 	var parts []string
 	if len(lost) > 0 {
 		parts = append(parts, "lost the lease: "+strings.Join(lost, ","))
 	}
 	if len(late) > 0 {
-		parts = append(parts, fmt.Sprintf("no result, %s: %s", t.expired, strings.Join(late, ",")))
+		parts = append(parts, fmt.Sprintf("no result, %s: %s", t.expiryReason, strings.Join(late, ",")))
 	}
 	return strings.Join(parts, "; ")
 }

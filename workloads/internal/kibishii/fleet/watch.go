@@ -15,40 +15,40 @@ import (
 // A batch is the changes that a watch delivers together.
 type batch struct {
 	events []*clientv3.Event
-	// lost: the history that was asked for is compacted. Nothing follows; whoever watches must read
-	// anew.
-	lost bool
+	// compacted means that the requested history is compacted. No batch follows, and the receiver must read the current
+	// state again.
+	compacted bool
 }
 
-// silences is how often a watch is asked for a sign of life without giving one until its member is
-// left. It is asked once in the time that a member has to answer.
-const silences = 2.5
+// maxSilentIntervals is how many probe intervals a watch may stay silent before a failover. The interval is the timeout
+// of a request.
+const maxSilentIntervals = 2.5
 
-// changes are all changes of the key, or below it, from the revision on, in order and each once,
-// whatever becomes of connections and members. The channel is closed when ctx ends.
+// changes delivers all changes of the key or range from the revision on, in order and exactly once, across
+// reconnections and failovers. The channel is closed when ctx ends.
 func (s store) changes(ctx context.Context, key string, revision int64, options ...clientv3.OpOption) <-chan batch {
 	out := make(chan batch)
 	go func() {
 		defer close(out)
-		pause := firstPause
+		pause := minBackoff
 		for {
 			before := revision
 			at := s.ring.current()
-			var lost bool
-			revision, lost = s.watch(ctx, key, revision, options, out)
-			if lost {
-				send(ctx, out, batch{lost: true})
+			var compacted bool
+			revision, compacted = s.watch(ctx, key, revision, options, out)
+			if compacted {
+				send(ctx, out, batch{compacted: true})
 				return
 			}
 			if revision > before {
-				pause = firstPause
+				pause = minBackoff
 			}
-			if !rest(ctx, pause) {
+			if !sleepJittered(ctx, pause) {
 				return
 			}
-			s.leave(at, false)
+			s.failOver(at, false)
 			s.retries.Add(1)
-			pause = min(2*pause, longPause)
+			pause = min(2*pause, maxBackoff)
 		}
 	}()
 	return out
@@ -63,50 +63,52 @@ func send(ctx context.Context, out chan<- batch, b batch) bool {
 	}
 }
 
-// watches numbers the streams: etcd's client lets watches of equal metadata share one, and it could
-// not be left while another holds it.
-var watches atomic.Int64
+// watchCounter gives each watch distinct metadata. etcd's client shares one stream among watches with equal metadata,
+// and a shared stream cannot be abandoned while another watch uses it.
+var watchCounter atomic.Int64
 
-// watch is one watch, for as long as it gives signs of life; next is the revision from which to go
-// on. To open one takes as long as the member at the other end does not answer, hence the guard
-// from outside.
-func (s store) watch(ctx context.Context, key string, revision int64, options []clientv3.OpOption, out chan<- batch) (next int64, lost bool) {
+// watch runs one watch until it fails or falls silent, and returns the revision from which to continue. Opening a watch
+// blocks while the member does not answer, so a separate timer cancels it.
+func (s store) watch(
+	ctx context.Context, key string, revision int64, options []clientv3.OpOption, out chan<- batch,
+) (next int64, compacted bool) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	at, every := s.ring.current(), s.ring.wait()
-	silentFor := time.Duration(silences * float64(every))
-	guard := time.AfterFunc(silentFor, func() { s.leave(at, true); cancel() })
-	defer guard.Stop()
-	ctx = clientv3.WithRequireLeader(metadata.AppendToOutgoingContext(ctx, "reckon-watch", strconv.FormatInt(watches.Add(1), 10)))
-	answers := s.c.Watch(ctx, key, append(options, clientv3.WithRev(revision))...)
-	probe := time.NewTicker(every)
+	at, interval := s.ring.current(), s.ring.timeout()
+	maxSilence := time.Duration(maxSilentIntervals * float64(interval))
+	watchdog := time.AfterFunc(maxSilence, func() { s.failOver(at, true); cancel() })
+	defer watchdog.Stop()
+	id := strconv.FormatInt(watchCounter.Add(1), 10)
+	ctx = clientv3.WithRequireLeader(metadata.AppendToOutgoingContext(ctx, "reckon-watch", id))
+	responses := s.client.Watch(ctx, key, append(options, clientv3.WithRev(revision))...)
+	probe := time.NewTicker(interval)
 	defer probe.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return revision, false
 		case <-probe.C:
-			s.probe(ctx)
-		case answer, ok := <-answers:
-			if err := answer.Err(); err != nil || !ok {
+			s.requestProgress(ctx)
+		case resp, ok := <-responses:
+			if err := resp.Err(); err != nil || !ok {
 				return revision, errors.Is(err, rpctypes.ErrCompacted)
 			}
-			if len(answer.Events) > 0 {
-				guard.Stop() // whoever takes it in may take his time
-				if !send(ctx, out, batch{events: answer.Events}) {
+			if len(resp.Events) > 0 {
+				watchdog.Stop() // a slow receiver is not a silent member
+				if !send(ctx, out, batch{events: resp.Events}) {
 					return revision, false
 				}
-				revision = answer.Events[len(answer.Events)-1].Kv.ModRevision + 1
+				revision = resp.Events[len(resp.Events)-1].Kv.ModRevision + 1
 			}
-			guard.Reset(silentFor)
+			watchdog.Reset(maxSilence)
 		}
 	}
 }
 
-// probe asks the watch for an answer. It does not wait where the stream takes nothing: the silence
-// will tell.
-func (s store) probe(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, firstAttempt/10)
+// requestProgress asks the watch for a progress notification. It gives up quickly if the stream is blocked, which the
+// watch's timer then detects.
+func (s store) requestProgress(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, minAttemptTimeout/10)
 	defer cancel()
-	_ = s.c.RequestProgress(ctx)
+	_ = s.client.RequestProgress(ctx)
 }

@@ -17,27 +17,31 @@ import (
 	"github.com/reckon-bench/reckon/workloads/internal/kibishii"
 )
 
-// A Worker generates and verifies trees at a caller's command, as one node a root.
+// A Worker generates and verifies trees at a caller's command, as one node for each root.
 type Worker struct {
 	Etcd  Etcd
 	Node  string   // its nodeID
 	Roots []string // directories that exist
 
-	Lease    time.Duration // how long a silent worker counts as there; 0 for 10 s; whole seconds
-	Patience time.Duration // how long etcd may not answer at the start; 0 for 10 s
+	Lease    time.Duration // how long a silent worker counts as present; 0 for 10 s; whole seconds
+	Patience time.Duration // how long to wait for etcd at startup; 0 for 10 s
 	Limit    time.Duration // the deadline of operations whose command has none; 0 for a day
-	Identity bool          // write node and volume into the blocks, and want them there
+	Identity bool          // write node and volume into the blocks, and verify them
 	Options  kibishii.Options
 	Content  Content      // what the trees hold; nil for Kibishii's files
 	Log      *slog.Logger // nil for none
 }
 
-// Content generates or verifies the tree below a root. An implementation of its own takes the number
-// of the pass from the Spec, and the rest from wherever it likes.
-type Content func(ctx context.Context, cmd kibishii.Command, root string, s kibishii.Spec, o kibishii.Options) (kibishii.Result, error)
+// Content generates or verifies the tree below a root. A custom implementation needs only the pass from the Spec, and
+// may ignore the rest.
+type Content func(
+	ctx context.Context, cmd kibishii.Command, root string, s kibishii.Spec, o kibishii.Options,
+) (kibishii.Result, error)
 
-// proving is the content of Kibishii itself.
-func proving(ctx context.Context, cmd kibishii.Command, root string, s kibishii.Spec, o kibishii.Options) (kibishii.Result, error) {
+// defaultContent generates or verifies files in Kibishii's format.
+func defaultContent(
+	ctx context.Context, cmd kibishii.Command, root string, s kibishii.Spec, o kibishii.Options,
+) (kibishii.Result, error) {
 	if cmd == kibishii.CmdVerify {
 		return kibishii.Verify(ctx, root, s, o)
 	}
@@ -51,7 +55,7 @@ const (
 	maxRoots        = 32 // etcd takes a transaction of 128 conditions
 )
 
-// Validate returns an error, with the value and the rule, where there can be no such worker.
+// Validate returns an error if the worker's node ID, roots or lease are invalid.
 func (w Worker) Validate() error {
 	switch {
 	case !validName(w.Node):
@@ -63,12 +67,13 @@ func (w Worker) Validate() error {
 	}
 	byName := map[string]string{}
 	for _, r := range w.Roots {
-		if other, taken := byName[volume(r)]; taken {
-			return fmt.Errorf("roots %s and %s: both are called %q, and must differ in that", other, r, volume(r))
+		if other, taken := byName[volumeName(r)]; taken {
+			return fmt.Errorf("roots %s and %s: both are called %q, and must differ in that", other, r, volumeName(r))
 		}
-		byName[volume(r)] = r
-		if !validName(volume(r)) {
-			return fmt.Errorf("root %s: its last element is a volume's name, and must hold no comma, slash or control character", r)
+		byName[volumeName(r)] = r
+		if !validName(volumeName(r)) {
+			return fmt.Errorf("root %s: its last element is a volume's name, and must hold no comma, slash or "+
+				"control character", r)
 		}
 		info, err := os.Stat(r)
 		if err != nil {
@@ -81,29 +86,29 @@ func (w Worker) Validate() error {
 	return nil
 }
 
-// Run works until ctx ends; then it gives its names back and returns nil. An error means that it
-// cannot work: it is not valid, etcd did not answer at the start, or a name is taken (ErrTaken).
-// Whatever fails later, it goes on as soon as it can.
+// Run executes commands until ctx ends. Then it releases its names and returns nil. It returns an error if the worker
+// is invalid, etcd does not answer at startup, or a name is taken (ErrTaken). It recovers from other failures as soon
+// as it can.
 func (w Worker) Run(ctx context.Context) error {
-	c, err := w.activeWorker(ctx)
+	c, err := w.activate(ctx)
 	if err != nil {
 		return err
 	}
 	defer c.store.close()
-	patience := c.Patience
+	timeout := c.Patience
 	for {
-		s, err := c.register(ctx, patience)
+		s, err := c.register(ctx, timeout)
 		if ctx.Err() != nil {
 			return nil
 		}
 		if err != nil {
 			return err
 		}
-		patience = 0 // it has been there: from now on it waits as long as it takes
+		timeout = 0 // after the first registration, wait for etcd without a limit
 		c.Log.Info("registered", "nodes", c.names(), "revision", s.fence)
 		err = c.serve(ctx, s)
 		if ctx.Err() != nil {
-			c.leave(s)
+			c.deregister(s)
 			return nil
 		}
 		c.Log.Warn("registering again", "because", err)
@@ -122,18 +127,20 @@ type activeWorker struct {
 // node is one root.
 type node struct {
 	name, key, root string
-	queue           chan order
+	queue           chan controlValue
 	options         kibishii.Options
 }
 
-// activeWorker makes everything that outlives a lease.
-func (w Worker) activeWorker(ctx context.Context) (*activeWorker, error) {
+// activate sets the defaults, creates the nodes and connects to etcd. All of these outlive a lease.
+func (w Worker) activate(ctx context.Context) (*activeWorker, error) {
 	if err := w.Validate(); err != nil {
 		return nil, err
 	}
-	w.Lease, w.Patience, w.Limit = cmp.Or(w.Lease, defaultLease), cmp.Or(w.Patience, defaultPatience), cmp.Or(w.Limit, defaultLimit)
+	w.Lease = cmp.Or(w.Lease, defaultLease)
+	w.Patience = cmp.Or(w.Patience, defaultPatience)
+	w.Limit = cmp.Or(w.Limit, defaultLimit)
 	if w.Content == nil {
-		w.Content = proving
+		w.Content = defaultContent
 	}
 	if w.Log == nil {
 		w.Log = slog.New(slog.DiscardHandler)
@@ -144,12 +151,12 @@ func (w Worker) activeWorker(ctx context.Context) (*activeWorker, error) {
 		if err != nil {
 			return nil, fmt.Errorf("root %s: %w", r, err)
 		}
-		n := &node{name: w.Node, key: w.Node + volume(abs), root: abs, options: w.Options}
+		n := &node{name: w.Node, key: w.Node + volumeName(abs), root: abs, options: w.Options}
 		if len(w.Roots) > 1 {
 			n.name = n.key
 		}
 		if w.Identity {
-			n.options.Identity = kibishii.Identity{Node: w.Node, Volume: volume(abs)}
+			n.options.Identity = kibishii.Identity{Node: w.Node, Volume: volumeName(abs)}
 		}
 		c.nodes = append(c.nodes, n)
 	}
@@ -167,57 +174,57 @@ func (c *activeWorker) names() (all []string) {
 	return all
 }
 
-// serve works while the lease lives. It returns when all that it began has ended.
+// serve executes commands until the lease is lost or ctx ends. It returns after all its goroutines have ended.
 func (c *activeWorker) serve(ctx context.Context, s session) error {
-	ctx, lose := context.WithCancelCause(ctx)
-	var all sync.WaitGroup
+	ctx, cancel := context.WithCancelCause(ctx)
+	var wg sync.WaitGroup
 	for _, n := range c.nodes {
-		n.queue = make(chan order, queued)
+		n.queue = make(chan controlValue, queueLength)
 	}
-	all.Go(func() { lose(c.store.keepAlive(ctx, s.lease, s.ttl)) })
-	all.Go(func() { c.listen(ctx, s.fence) })
-	all.Go(func() { c.aggregate(ctx, s) })
+	wg.Go(func() { cancel(c.store.keepAlive(ctx, s.lease, s.ttl)) })
+	wg.Go(func() { c.listen(ctx, s.fence) })
+	wg.Go(func() { c.aggregate(ctx, s) })
 	for _, n := range c.nodes {
-		all.Go(func() {
+		wg.Go(func() {
 			for {
 				select {
 				case <-ctx.Done():
 					return
-				case o := <-n.queue:
-					if err := c.execute(ctx, s, n, o); errors.Is(err, ErrLeaseLost) {
-						lose(err)
+				case entry := <-n.queue:
+					if err := c.execute(ctx, s, n, entry); errors.Is(err, ErrLeaseLost) {
+						cancel(err)
 					}
 				}
 			}
 		})
 	}
-	all.Wait()
+	wg.Wait()
 	return context.Cause(ctx)
 }
 
-// order is a value of the control key.
-type order struct {
+// controlValue is a value of the control key.
+type controlValue struct {
 	value    []byte
 	revision int64
 	seen     time.Time
 }
 
-// queued is how many orders may wait for a node; where more come, the watch waits.
-const queued = 64
+// queueLength is how many commands may wait for a node. A full queue blocks the watch.
+const queueLength = 64
 
-// listen hands every value of the control key to every node: the one that was there at the revision of its
-// registration, and all that came since. It also notes when the aggregator's key is deleted. No other key is
-// between the two, so one watch does for both.
+// listen queues every value of the control key for every node, beginning with its value at the revision of the
+// registration. It also signals when the aggregator's key is deleted. The two keys are adjacent, so one watch covers
+// both.
 func (c *activeWorker) listen(ctx context.Context, registered int64) {
-	last := int64(0) // the newest that was handed out
-	hand := func(value []byte, revision int64) {
+	last := int64(0) // the revision of the last value that was queued
+	enqueue := func(value []byte, revision int64) {
 		if revision <= last {
 			return
 		}
 		last = revision
 		for _, n := range c.nodes {
 			select {
-			case n.queue <- order{value, revision, time.Now()}:
+			case n.queue <- controlValue{value, revision, time.Now()}:
 			case <-ctx.Done():
 			}
 		}
@@ -229,43 +236,43 @@ func (c *activeWorker) listen(ctx context.Context, registered int64) {
 			continue
 		}
 		if err != nil {
-			c.complain(ctx, "cannot read the control key", err)
+			c.logAndBackOff(ctx, "cannot read the control key", err)
 			continue
 		}
 		from := cmp.Or(registered, resp.Header.Revision) + 1
 		registered = 0
-		c.stand() // it may have been deleted before that revision
+		c.signalVacancy() // the aggregator's key may have been deleted before that revision
 		for _, kv := range resp.Kvs {
-			hand(kv.Value, kv.ModRevision)
+			enqueue(kv.Value, kv.ModRevision)
 		}
 		for b := range c.store.changes(ctx, controlKey, from, clientv3.WithRange(aggregatorKey+"\x00")) {
-			if b.lost {
+			if b.compacted {
 				c.Log.Warn("the control key's history is compacted: reading it again")
 			}
 			for _, e := range b.events {
 				switch key := string(e.Kv.Key); {
 				case key == controlKey && e.Type == clientv3.EventTypePut:
-					hand(e.Kv.Value, e.Kv.ModRevision)
+					enqueue(e.Kv.Value, e.Kv.ModRevision)
 				case key == aggregatorKey && e.Type == clientv3.EventTypeDelete:
-					c.stand()
+					c.signalVacancy()
 				}
 			}
 		}
 	}
 }
 
-// stand makes this worker stand for the aggregator.
-func (c *activeWorker) stand() {
+// signalVacancy makes this worker campaign for the role of aggregator.
+func (c *activeWorker) signalVacancy() {
 	select {
 	case c.vacant <- struct{}{}:
-	default: // it will anyway
+	default: // a signal is already pending
 	}
 }
 
-// complain logs what will not pass by itself, and waits before it is tried again.
-func (c *activeWorker) complain(ctx context.Context, what string, err error) {
+// logAndBackOff logs a persistent error, and pauses before the next attempt.
+func (c *activeWorker) logAndBackOff(ctx context.Context, what string, err error) {
 	if ctx.Err() == nil {
 		c.Log.Error(what, "error", err)
-		rest(ctx, longPause)
+		sleepJittered(ctx, maxBackoff)
 	}
 }
