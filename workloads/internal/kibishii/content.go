@@ -9,111 +9,109 @@ import (
 	"sync"
 )
 
-// blocks is how many blocks a file has. There must be files.
-func (s Spec) blocks() int64 { return s.Length / s.BlockSize }
+// blockCount returns the number of blocks in a file. The Spec must have files.
+func (s Spec) blockCount() int64 { return s.Length / s.BlockSize }
 
-// textEnd is where the text of a block of that size ends; the blocks of 40 to 60 bytes have none.
+// textEnd returns the offset at which the text ends in a block of that size. Blocks of 40 to 60 bytes have no text.
 func textEnd(size int64) int64 { return max(headerSize, size-sumSize-padSize) }
 
-// A stencil holds the beginnings of a file's first blocks, as far as they are the same in every
-// file of the tree: without an identity the whole blocks, with one as far as the longest line does
-// not reach. What it holds need not be hashed again for every file. It never changes once it is
-// made.
-type stencil struct {
-	spec   Spec
-	keep   int64  // bytes at the beginning of each block
-	blocks int64  // how many
-	bytes  []byte // one after the other
-	hashes []byte // the state of each block's hash after those bytes; nil where they are whole blocks
+// A blockCache holds the part of a file's first blocks that is the same in every file of the tree, so that it is not
+// hashed again for each file. Without an identity, that part is the whole block. With one, it ends where the longest
+// identity line begins. A blockCache is immutable.
+type blockCache struct {
+	spec      Spec
+	prefixLen int64  // bytes cached at the beginning of each block
+	blocks    int64  // number of cached blocks
+	prefixes  []byte // the prefixes, concatenated
+	hashes    []byte // the state of each block's hash after its prefix; nil if whole blocks are cached
 }
 
-// stencilSize is how many bytes a stencil may take. What of a file lies behind it is computed.
-const stencilSize = 16 << 20
+// maxCacheBytes limits a blockCache. The rest of a file is computed each time.
+const maxCacheBytes = 16 << 20
 
-// newStencil makes a stencil in which each block has room for a line of that length at the end of
-// its text.
-func newStencil(s Spec, line, workers int) *stencil {
-	t := &stencil{spec: s, keep: s.BlockSize}
+// newBlockCache returns a cache that leaves lineLen bytes for the identity line at the end of each block's text.
+func newBlockCache(s Spec, lineLen, workers int) *blockCache {
+	c := &blockCache{spec: s, prefixLen: s.BlockSize}
 	if s.Size().Files < 2 || s.Length == 0 {
-		return t // nothing would be used twice
+		return c // nothing would be used twice
 	}
-	state := 0
-	if line > 0 {
-		t.keep = textEnd(s.BlockSize) - int64(line)
-		state = len(hashState(sha1.New(), nil))
+	stateSize := 0
+	if lineLen > 0 {
+		c.prefixLen = textEnd(s.BlockSize) - int64(lineLen)
+		stateSize = len(appendHashState(sha1.New(), nil))
 	}
-	t.blocks = min(s.blocks(), stencilSize/(t.keep+int64(state)))
-	t.bytes, t.hashes = make([]byte, t.blocks*t.keep), make([]byte, t.blocks*int64(state))
-	var all sync.WaitGroup
-	for first := range min(int64(workers), t.blocks) {
-		all.Go(func() {
-			m := newMaker(&stencil{spec: s}) // one that holds nothing
-			for n := first; n < t.blocks; n += int64(workers) {
-				m.block(n)
-				m.next(t.bytes[n*t.keep:][:t.keep])
-				if state > 0 {
-					hashState(m.hash, t.hashes[n*int64(state):n*int64(state)])
+	c.blocks = min(s.blockCount(), maxCacheBytes/(c.prefixLen+int64(stateSize)))
+	c.prefixes, c.hashes = make([]byte, c.blocks*c.prefixLen), make([]byte, c.blocks*int64(stateSize))
+	var wg sync.WaitGroup
+	for first := range min(int64(workers), c.blocks) {
+		wg.Go(func() {
+			g := newGenerator(&blockCache{spec: s}) // with an empty cache
+			for n := first; n < c.blocks; n += int64(workers) {
+				g.startBlock(n)
+				g.fill(c.prefixes[n*c.prefixLen:][:c.prefixLen])
+				if stateSize > 0 {
+					appendHashState(g.hash, c.hashes[n*int64(stateSize):n*int64(stateSize)])
 				}
 			}
 		})
 	}
-	all.Wait()
-	return t
+	wg.Wait()
+	return c
 }
 
-// hashState appends what is needed to go on with the hash.
-func hashState(h hash.Hash, b []byte) []byte {
-	b, _ = h.(encoding.BinaryAppender).AppendBinary(b) // crypto/sha1 promises it, without an error
+// appendHashState appends the hash's internal state to b.
+func appendHashState(h hash.Hash, b []byte) []byte {
+	b, _ = h.(encoding.BinaryAppender).AppendBinary(b) // crypto/sha1 implements it, and never fails
 	return b
 }
 
-// A maker makes the bytes of one file at a time, block after block.
-type maker struct {
-	*stencil
-	line  []byte // at the end of each block's text: whose the file is
-	n, at int64  // the next byte: which block, and where in it
-	word  []byte // what this block's text repeats
-	hash  hash.Hash
-	head  [headerSize]byte
-	sum   [sumSize]byte
-	made  []byte
+// A generator produces the bytes of one file at a time, block after block.
+type generator struct {
+	*blockCache
+	line    []byte // the identity line at the end of each block's text
+	n, at   int64  // the position of the next byte: its block, and its offset in the block
+	pattern []byte // what this block's text repeats
+	hash    hash.Hash
+	head    [headerSize]byte
+	sum     [sumSize]byte
+	buffer  []byte
 }
 
-func newMaker(t *stencil) *maker { return &maker{stencil: t, hash: sha1.New()} }
+func newGenerator(c *blockCache) *generator { return &generator{blockCache: c, hash: sha1.New()} }
 
-// piece is the next n bytes of the file, beginning at the offset; they hold until the next call.
-// The offset is where the last piece ended, or where a block begins.
-func (m *maker) piece(offset int64, n int) []byte {
-	if m.keep == m.spec.BlockSize && offset+int64(n) <= int64(len(m.bytes)) {
-		return m.bytes[offset:][:n]
+// chunk returns n bytes of the file from the offset. They are valid until the next call. The offset must be the end of
+// the last chunk or the beginning of a block.
+func (g *generator) chunk(offset int64, n int) []byte {
+	if g.prefixLen == g.spec.BlockSize && offset+int64(n) <= int64(len(g.prefixes)) {
+		return g.prefixes[offset:][:n]
 	}
-	if cap(m.made) < n {
-		m.made = make([]byte, n)
+	if cap(g.buffer) < n {
+		g.buffer = make([]byte, n)
 	}
-	p := m.made[:n]
+	p := g.buffer[:n]
 	for rest := p; len(rest) > 0; {
-		if offset%m.spec.BlockSize == 0 {
-			m.block(offset / m.spec.BlockSize)
+		if offset%g.spec.BlockSize == 0 {
+			g.startBlock(offset / g.spec.BlockSize)
 		}
-		k := min(int64(len(rest)), m.spec.BlockSize-m.at)
-		m.next(rest[:k])
+		k := min(int64(len(rest)), g.spec.BlockSize-g.at)
+		g.fill(rest[:k])
 		rest, offset = rest[k:], offset+k
 	}
 	return p
 }
 
-// block begins block n.
-func (m *maker) block(n int64) {
-	m.n, m.at = n, 0
-	m.head = header(m.spec, n)
-	m.word = append(m.word[:0], "iGeekTest-"...)
-	m.word = strconv.AppendInt(m.word, int64(m.spec.Pass), 10)
-	m.word = append(m.word, '-')
-	m.word = strconv.AppendInt(m.word, n, 10)
-	m.hash.Reset()
+// startBlock moves to the beginning of block n.
+func (g *generator) startBlock(n int64) {
+	g.n, g.at = n, 0
+	g.head = header(g.spec, n)
+	g.pattern = append(g.pattern[:0], "iGeekTest-"...)
+	g.pattern = strconv.AppendInt(g.pattern, int64(g.spec.Pass), 10)
+	g.pattern = append(g.pattern, '-')
+	g.pattern = strconv.AppendInt(g.pattern, n, 10)
+	g.hash.Reset()
 }
 
-// header is the first bytes of block n.
+// header returns the header of block n.
 func header(s Spec, n int64) (b [headerSize]byte) {
 	binary.BigEndian.PutUint64(b[0:], uint64(n*s.BlockSize))
 	binary.BigEndian.PutUint64(b[8:], uint64(n))
@@ -121,59 +119,60 @@ func header(s Spec, n int64) (b [headerSize]byte) {
 	return b
 }
 
-// next fills p with the bytes of the block that come next.
-func (m *maker) next(p []byte) {
-	end, body := textEnd(m.spec.BlockSize), m.spec.BlockSize-sumSize
+// fill fills p with the next bytes of the current block.
+func (g *generator) fill(p []byte) {
+	end, body := textEnd(g.spec.BlockSize), g.spec.BlockSize-sumSize
 	for len(p) > 0 {
 		var k int
-		switch at := m.at; {
-		case m.n < m.blocks && at < m.keep:
-			k = copy(p, m.bytes[m.n*m.keep+at:(m.n+1)*m.keep])
-			m.resume(at + int64(k))
-			p, m.at = p[k:], at+int64(k)
-			continue // it is in the hash
+		switch at := g.at; {
+		case g.n < g.blocks && at < g.prefixLen:
+			k = copy(p, g.prefixes[g.n*g.prefixLen+at:(g.n+1)*g.prefixLen])
+			g.restoreHash(at + int64(k))
+			p, g.at = p[k:], at+int64(k)
+			continue // the cached hash state covers these bytes
 		case at < headerSize:
-			k = copy(p, m.head[at:])
+			k = copy(p, g.head[at:])
 		case at < end:
 			k = int(min(int64(len(p)), end-at))
-			m.text(p[:k], at, end)
+			g.fillText(p[:k], at, end)
 		case at < body:
 			k = int(min(int64(len(p)), body-at))
 			clear(p[:k])
 		default:
 			if at == body {
-				m.hash.Sum(m.sum[:0])
+				g.hash.Sum(g.sum[:0])
 			}
-			k = copy(p, m.sum[at-body:])
+			k = copy(p, g.sum[at-body:])
 		}
-		if m.at < body {
-			m.hash.Write(p[:k]) // never an error
+		if g.at < body {
+			g.hash.Write(p[:k]) // never an error
 		}
-		p, m.at = p[k:], m.at+int64(k)
+		p, g.at = p[k:], g.at+int64(k)
 	}
 }
 
-// resume takes the hash from where the stencil ends.
-func (m *maker) resume(at int64) {
-	if at == m.keep && m.hashes != nil {
-		size := int64(len(m.hashes)) / m.blocks
-		_ = m.hash.(encoding.BinaryUnmarshaler).UnmarshalBinary(m.hashes[m.n*size:][:size]) // it is its own
+// restoreHash loads the cached hash state if at is the end of the block's cached prefix.
+func (g *generator) restoreHash(at int64) {
+	if at == g.prefixLen && g.hashes != nil {
+		size := int64(len(g.hashes)) / g.blocks
+		state := g.hashes[g.n*size:][:size]
+		_ = g.hash.(encoding.BinaryUnmarshaler).UnmarshalBinary(state) // crypto/sha1 wrote this state
 	}
 }
 
-// text fills p with the text that stands at that place of the block: the word again and again, and
-// at the end the line.
-func (m *maker) text(p []byte, at, end int64) {
-	size := int64(len(m.word))
-	n := copy(p, m.word[(at-headerSize)%size:])
+// fillText fills p with the block's text from the offset at. The text repeats the pattern, and has the identity line
+// just before the offset end.
+func (g *generator) fillText(p []byte, at, end int64) {
+	size := int64(len(g.pattern))
+	n := copy(p, g.pattern[(at-headerSize)%size:])
 	for n < len(p) && int64(n) < size {
-		n += copy(p[n:], m.word)
+		n += copy(p[n:], g.pattern)
 	}
-	for n < len(p) { // what is there, as often as it fits
+	for n < len(p) { // double what has been filled
 		n += copy(p[n:], p[int64(n)%size:n])
 	}
-	line := end - int64(len(m.line)) // where it begins
-	if from := at + int64(len(p)); from > line {
-		copy(p[max(0, line-at):], m.line[max(0, at-line):])
+	lineStart := end - int64(len(g.line))
+	if at+int64(len(p)) > lineStart {
+		copy(p[max(0, lineStart-at):], g.line[max(0, at-lineStart):])
 	}
 }

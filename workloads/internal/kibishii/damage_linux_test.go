@@ -186,11 +186,11 @@ func TestAllowExtra(t *testing.T) {
 
 // Blocks larger than a piece are judged as a whole, too.
 func TestLargeBlockDamage(t *testing.T) {
-	s := Spec{Files: 2, Length: 3 * (3*pieceSize + 7), BlockSize: 3*pieceSize + 7, Pass: 1}
+	s := Spec{Files: 2, Length: 3 * (3*chunkSize + 7), BlockSize: 3*chunkSize + 7, Pass: 1}
 	for _, id := range []Identity{{}, ours} {
 		o := Options{Identity: id}
 		tree := planted(t, s, o)
-		for _, at := range []int64{s.BlockSize, s.BlockSize + pieceSize + 5, 2*s.BlockSize - 1} {
+		for _, at := range []int64{s.BlockSize, s.BlockSize + chunkSize + 5, 2*s.BlockSize - 1} {
 			whole := tree.read("file1")
 			spoiled := slices.Clone(whole)
 			spoiled[at] ^= 0x80

@@ -12,19 +12,19 @@ import (
 	"time"
 )
 
-// explained is up to how many bytes of a damaged block are looked at to say what stands there.
-const explained = 1 << 20
+// maxExplainBytes limits how much of a damaged block explain examines.
+const maxExplainBytes = 1 << 20
 
-// explain returns what stands in the place of block n, by what Kibishii writes into every block.
+// explain describes what was found in place of block n. It recognizes other blocks by their text.
 func (w *worker) explain(n int64, block io.ReaderAt) string {
-	size := min(w.spec.BlockSize, explained)
+	size := min(w.spec.BlockSize, maxExplainBytes)
 	got := make([]byte, size)
 	if _, err := block.ReadAt(got, 0); err != nil {
 		return ""
 	}
-	m := newMaker(&stencil{spec: w.spec})
-	m.line = w.maker.line
-	want := m.piece(n*w.spec.BlockSize, int(size))
+	g := newGenerator(&blockCache{spec: w.spec})
+	g.line = w.generator.line
+	want := g.chunk(n*w.spec.BlockSize, int(size))
 	first, last, wrong, flipped := -1, 0, 0, 0
 	for i := range got {
 		if got[i] != want[i] {
@@ -35,7 +35,7 @@ func (w *worker) explain(n int64, block io.ReaderAt) string {
 		}
 	}
 	if first < 0 {
-		return "" // the damage is behind what is looked at
+		return "" // the damage is beyond maxExplainBytes
 	}
 	where := fmt.Sprintf("bytes %d to %d of block %d", first, last, n)
 	if first == last {
@@ -44,36 +44,37 @@ func (w *worker) explain(n int64, block io.ReaderAt) string {
 	if first <= headerSize && last >= int(size)-sumSize {
 		where = fmt.Sprintf("block %d", n)
 	}
-	there := got[first : last+1]
-	switch kind := textOfBlock.FindSubmatch(there); {
-	case len(bytes.Trim(there, "\x00")) == 0 && wrong > 1:
+	damaged := got[first : last+1]
+	switch match := blockTextPattern.FindSubmatch(damaged); {
+	case len(bytes.Trim(damaged, "\x00")) == 0 && wrong > 1:
 		return where + ": zeros"
-	case kind != nil && (string(kind[1]) != fmt.Sprint(w.spec.Pass) || string(kind[2]) != fmt.Sprint(n)):
-		return fmt.Sprintf("%s: block %s of pass %s%s", where, kind[2], kind[1], ownerIn(got, w.spec, string(kind[2])))
+	case match != nil && (string(match[1]) != fmt.Sprint(w.spec.Pass) || string(match[2]) != fmt.Sprint(n)):
+		return fmt.Sprintf("%s: block %s of pass %s%s", where, match[2], match[1], ownerSuffix(got, w.spec, string(match[2])))
 	case wrong <= sumSize:
-		return fmt.Sprintf("%s: %s", where, count(int64(flipped), "bit differs", "bits differ"))
-	case first > headerSize || kind != nil:
+		return fmt.Sprintf("%s: %s", where, countNoun(int64(flipped), "bit differs", "bits differ"))
+	case first > headerSize || match != nil:
 		return fmt.Sprintf("%s: %d bytes differ", where, wrong)
 	}
 	return where + ": nothing that Kibishii writes"
 }
 
-// textOfBlock is the text that a block of a pass repeats.
-var textOfBlock = regexp.MustCompile(`iGeekTest-(-?\d+)-(\d+)i`)
+// blockTextPattern matches the text that a block repeats, and captures the pass and the block's number.
+var blockTextPattern = regexp.MustCompile(`iGeekTest-(-?\d+)-(\d+)i`)
 
-// ownerIn returns whose block n it is that stands in b, where that is a whole one with an identity.
-func ownerIn(b []byte, s Spec, n string) string {
+// ownerSuffix returns " of " and the identity line if b is a whole block with the number n and an identity. Otherwise
+// it returns "".
+func ownerSuffix(b []byte, s Spec, n string) string {
 	end := textEnd(s.BlockSize)
 	if len(b) < headerSize || int64(len(b)) < end || strconv.FormatUint(binary.BigEndian.Uint64(b[8:]), 10) != n {
 		return ""
 	}
-	if line := lineIn(b[max(0, end-longestLine):end]); strings.Contains(line, ":") {
+	if line := identityLine(b[max(0, end-maxLineBytes):end]); strings.Contains(line, ":") {
 		return " of " + line
 	}
 	return ""
 }
 
-// written describes when a file was last written, which identifies the pass that did it.
-func written(at, now time.Time) string {
+// describeModTime describes when a file was last written, which identifies the pass that did it.
+func describeModTime(at, now time.Time) string {
 	return fmt.Sprintf("last written %v ago, at %s", now.Sub(at).Round(time.Second), at.UTC().Format(time.RFC3339))
 }

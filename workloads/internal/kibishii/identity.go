@@ -6,12 +6,12 @@ import (
 	"unicode"
 )
 
-// An Identity is whose a tree is. With one, the text of every block ends with a line
+// An Identity names the owner of a tree. With an identity, the text of every block ends with the line
 //
 //	<Node>/<Volume>:<path below the root>
 //
-// between two newlines, and verifying wants that line. Without, verifying wants the three header
-// fields and the checksum, as the original does, and accepts trees with any identity or none.
+// between two newlines, and Verify requires that line. Without one, Verify checks only the three header fields and the
+// checksum, as the original does. It then accepts trees with any identity or none.
 type Identity struct {
 	Node   string `json:"node"`
 	Volume string `json:"volume"`
@@ -29,16 +29,15 @@ func ParseIdentity(s string) (Identity, error) {
 
 func (id Identity) String() string { return id.Node + "/" + id.Volume }
 
-// Validate returns an error, with the value and the rule, where a name cannot be one. The zero
-// Identity is valid.
+// Validate returns an error if a name is invalid. The zero Identity is valid.
 func (id Identity) Validate() error {
 	if id == (Identity{}) {
 		return nil
 	}
 	for _, f := range []struct{ what, name string }{{"node", id.Node}, {"volume", id.Volume}} {
 		switch {
-		case f.name == "" || len(f.name) > maxName:
-			return fmt.Errorf("%s %q: must have 1 to %d bytes", f.what, f.name, maxName)
+		case f.name == "" || len(f.name) > maxNameBytes:
+			return fmt.Errorf("%s %q: must have 1 to %d bytes", f.what, f.name, maxNameBytes)
 		case strings.ContainsAny(f.name, ",/") || strings.ContainsFunc(f.name, unicode.IsControl):
 			return fmt.Errorf("%s %q: must hold no comma, slash or control character", f.what, f.name)
 		}
@@ -46,10 +45,10 @@ func (id Identity) Validate() error {
 	return nil
 }
 
-const maxName = 255 // bytes, as of a file's name
+const maxNameBytes = 255 // bytes, as for a file name
 
-// longest is how long the line of the tree's longest path is; 0 without an identity.
-func (id Identity) longest(s Spec) int {
+// maxLineLen returns the length of the identity line for the tree's longest path, or 0 without an identity.
+func (id Identity) maxLineLen(s Spec) int {
 	if id == (Identity{}) {
 		return 0
 	}
@@ -60,14 +59,15 @@ func (id Identity) longest(s Spec) int {
 	return len(id.String()) + len("\n:\n") + dirs + len(fmt.Sprintf("file%d", max(s.Files-1, 0)))
 }
 
-// fits returns an error where a block has no room for the line of the longest path: cut, it could
-// not tell two files apart.
-func (id Identity) fits(s Spec) error {
-	least := int64(id.longest(s)) + headerSize + padSize + sumSize
-	if id == (Identity{}) || s.Files == 0 || s.Length == 0 || s.BlockSize >= least {
+// checkBlockSize returns an error if a block has no room for the longest identity line. A truncated line could not tell
+// two files apart.
+func (id Identity) checkBlockSize(s Spec) error {
+	minSize := int64(id.maxLineLen(s)) + headerSize + padSize + sumSize
+	if id == (Identity{}) || s.Files == 0 || s.Length == 0 || s.BlockSize >= minSize {
 		return nil
 	}
-	return fmt.Errorf("block size %d: must be at least %d to hold the identity %s with the longest path of this tree", s.BlockSize, least, id)
+	return fmt.Errorf("block size %d: must be at least %d to hold the identity %s with the longest path of this tree",
+		s.BlockSize, minSize, id)
 }
 
 // appendLine appends the line that the blocks of a file carry.

@@ -16,7 +16,7 @@ func (w *worker) inspect(n int64, block io.ReaderAt) string {
 	size, end := w.spec.BlockSize, textEnd(w.spec.BlockSize)
 	var head [headerSize]byte
 	var sum [sumSize]byte
-	text := make([]byte, min(end-headerSize, longestLine)) // the end of the block's text
+	text := make([]byte, min(end-headerSize, maxLineBytes)) // the end of the block's text
 	w.hash.Reset()
 	_, err := io.Copy(w.hash, io.NewSectionReader(block, 0, size-sumSize))
 	for _, part := range []struct {
@@ -29,28 +29,29 @@ func (w *worker) inspect(n int64, block io.ReaderAt) string {
 	}
 	switch {
 	case err != nil:
-		return lost(n, err)
+		return describeReadError(n, err)
 	case !bytes.Equal(w.hash.Sum(nil), sum[:]):
-		return corrupt(n, "sha1")
+		return describeCorrupt(n, "sha1")
 	case head != header(w.spec, n):
-		return corrupt(n, w.wrongHeader(n, head))
-	case !bytes.HasSuffix(text, w.maker.line):
-		return fmt.Sprintf("identity: block %d is %s, want %s", n, lineIn(text), strings.TrimSpace(string(w.maker.line)))
+		return describeCorrupt(n, w.wrongHeader(n, head))
+	case !bytes.HasSuffix(text, w.generator.line):
+		return fmt.Sprintf("identity: block %d is %s, want %s",
+			n, identityLine(text), strings.TrimSpace(string(w.generator.line)))
 	}
 	return ""
 }
 
-// inspectLarge inspects a block of which only a piece fits into memory; the piece at the offset was
+// inspectLarge inspects a block of which only a chunk fits into memory; the chunk at the offset was
 // not as expected. It returns the number of bytes from the offset to the end of the block.
 func (w *worker) inspectLarge(f *file, offset int64, got, want []byte) int64 {
 	size := w.spec.BlockSize
 	n := offset / size
 	what := w.inspect(n, io.NewSectionReader(descriptor(f.fd), n*size, size))
 	if what == "" && readAt(f.fd, got, offset) == nil && bytes.Equal(got, want) {
-		what = corrupt(n, "read twice, and not the same")
+		what = describeCorrupt(n, "read twice, and not the same")
 	}
 	if what != "" {
-		f.badBlock(n, what, func() string { return w.explain(n, io.NewSectionReader(descriptor(f.fd), n*size, size)) })
+		f.recordBadBlock(n, what, func() string { return w.explain(n, io.NewSectionReader(descriptor(f.fd), n*size, size)) })
 	}
 	return (n+1)*size - offset
 }
@@ -67,21 +68,23 @@ func (w *worker) wrongHeader(n int64, head [headerSize]byte) string {
 	return fmt.Sprintf("pass %d, want %d", int32(binary.BigEndian.Uint32(head[16:])), w.spec.Pass)
 }
 
-func corrupt(n int64, what string) string { return fmt.Sprintf("corrupt: block %d: %s", n, what) }
+func describeCorrupt(n int64, what string) string {
+	return fmt.Sprintf("corrupt: block %d: %s", n, what)
+}
 
-// lost returns the damage of a block that could not be read.
-func lost(n int64, err error) string {
+// describeReadError returns the damage of a block that could not be read.
+func describeReadError(n int64, err error) string {
 	if errors.Is(err, io.ErrUnexpectedEOF) {
-		return corrupt(n, "the file was cut while it was read")
+		return describeCorrupt(n, "the file was cut while it was read")
 	}
 	return fmt.Sprintf("unreadable: block %d: %v", n, err)
 }
 
-// longestLine is the number of bytes of a text that are searched for the line of an identity.
-const longestLine = 1 << 10
+// maxLineBytes is the number of bytes at the end of a text that are searched for the identity line.
+const maxLineBytes = 1 << 10
 
-// lineIn returns the line at the end of a text, which names the owner of the block.
-func lineIn(text []byte) string {
+// identityLine returns the line at the end of a text, which names the owner of the block.
+func identityLine(text []byte) string {
 	before, ends := bytes.CutSuffix(text, []byte("\n"))
 	i := bytes.LastIndexByte(before, '\n')
 	if !ends || i < 0 {

@@ -4,7 +4,7 @@
 //
 //	make(dir, L): if L > 1, dir0 ... dir<Dirs-1>, each made with L-1; then file0 ... file<Files-1>
 //
-// A file is a row of blocks. Block n, of size B, stands at the offset n*B:
+// A file is a sequence of blocks. Block n, of size B, is at the offset n*B:
 //
 //	[0,8)    n*B, big-endian         [20,B-40)    the text "iGeekTest-<Pass>-<n>" again and again, cut at B-40
 //	[8,16)   n, big-endian           [B-40,B-20)  zeros
@@ -47,12 +47,15 @@ const (
 	MaxLevels = 256
 )
 
-// Validate returns an error, with the value and the rule, where no such tree can be.
+// Validate returns an error if the Spec describes no valid tree.
 func (s Spec) Validate() error {
 	for _, f := range []struct {
 		name  string
 		value int64
-	}{{"levels", int64(s.Levels)}, {"dirs", int64(s.Dirs)}, {"files", int64(s.Files)}, {"length", s.Length}, {"block size", s.BlockSize}} {
+	}{
+		{"levels", int64(s.Levels)}, {"dirs", int64(s.Dirs)}, {"files", int64(s.Files)},
+		{"length", s.Length}, {"block size", s.BlockSize},
+	} {
 		if f.value < 0 {
 			return fmt.Errorf("%s %d: must not be negative", f.name, f.value)
 		}
@@ -61,7 +64,8 @@ func (s Spec) Validate() error {
 		return fmt.Errorf("levels %d: must be at most %d", s.Levels, MaxLevels)
 	}
 	if _, ok := s.size(); !ok {
-		return fmt.Errorf("levels %d, dirs %d, files %d, length %d: too many for a count of 64 bits", s.Levels, s.Dirs, s.Files, s.Length)
+		return fmt.Errorf("levels %d, dirs %d, files %d, length %d: too many for a count of 64 bits",
+			s.Levels, s.Dirs, s.Files, s.Length)
 	}
 	if s.Files == 0 {
 		return nil // callers in the wild ask for 0 files of 0 bytes in blocks of 0
@@ -88,11 +92,11 @@ func (s Spec) Size() Size {
 	return size
 }
 
-func (s Spec) size() (Size, bool) { return s.below(max(s.Levels, 1)) }
+func (s Spec) size() (Size, bool) { return s.subtreeSize(max(s.Levels, 1)) }
 
-// below returns the size of a directory with that many levels, counting its own; ok is false if it
+// subtreeSize returns the size of a directory with that many levels, counting its own; ok is false if it
 // exceeds an int64.
-func (s Spec) below(levels int) (Size, bool) {
+func (s Spec) subtreeSize(levels int) (Size, bool) {
 	ok := true
 	mul := func(a, b int64) int64 {
 		hi, lo := bits.Mul64(uint64(a), uint64(b))
@@ -121,7 +125,7 @@ type Options struct {
 	syncBlocks bool // generate: sync every block before the next is written, as the original does
 }
 
-// Validate returns an error, with the value and the rule, where no such tree can be.
+// Validate returns an error if the Spec or the identity is invalid, or if the identity does not fit into a block.
 func (o Options) Validate(s Spec) error {
-	return cmp.Or(s.Validate(), o.Identity.Validate(), o.Identity.fits(s))
+	return cmp.Or(s.Validate(), o.Identity.Validate(), o.Identity.checkBlockSize(s))
 }

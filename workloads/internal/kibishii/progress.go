@@ -5,8 +5,7 @@ import (
 	"sync"
 )
 
-// Progress is how a generate or a verify goes, for whoever watches it. The zero value is ready; its
-// methods may be called at any time, by any goroutine.
+// Progress tracks a running generate or verify. The zero value is ready to use. It is safe for concurrent use.
 type Progress struct {
 	mu     sync.Mutex
 	total  Size
@@ -14,21 +13,21 @@ type Progress struct {
 	result Result
 }
 
-// Total is how much there is to do; zero until it has begun.
+// Total returns the size of the whole tree, or zero before the work has begun.
 func (p *Progress) Total() Size {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.total
 }
 
-// Done is how much of it is done. What is missing is done as soon as that is known.
+// Done returns how much is done. Missing files count as done once they are known to be missing.
 func (p *Progress) Done() Size {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.done
 }
 
-// Result is what has come of it so far.
+// Result returns the result so far.
 func (p *Progress) Result() Result {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -43,7 +42,7 @@ func (p *Progress) begin(cmd Command) {
 	p.total, p.done, p.result = Size{}, Size{}, Result{Cmd: cmd}
 }
 
-func (p *Progress) expect(total Size) {
+func (p *Progress) setTotal(total Size) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.total = total
@@ -52,18 +51,18 @@ func (p *Progress) expect(total Size) {
 func (p *Progress) end(err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.result.over(err)
+	p.result.complete(err)
 }
 
-// passed counts bytes that were written or read.
-func (p *Progress) passed(n int64) {
+// addBytes counts bytes that were written or read.
+func (p *Progress) addBytes(n int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.done.Bytes += n
 	p.result.Bytes += n
 }
 
-func (p *Progress) goodFile(cmd Command) {
+func (p *Progress) addGoodFile(cmd Command) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.done.Files++
@@ -74,8 +73,8 @@ func (p *Progress) goodFile(cmd Command) {
 	}
 }
 
-// badFile counts a file that is missing or damaged, and of which so many bytes will not be read.
-func (p *Progress) badFile(path, what, found string, unread int64) {
+// addBadFile counts a missing or damaged file. unread is the number of its bytes that will not be read.
+func (p *Progress) addBadFile(path, what, found string, unread int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.done.Files++
@@ -85,10 +84,10 @@ func (p *Progress) badFile(path, what, found string, unread int64) {
 	} else {
 		p.result.CorruptedFiles++
 	}
-	p.result.note(path, what, found)
+	p.result.addDamage(path, what, found)
 }
 
-func (p *Progress) foundDir(cmd Command) {
+func (p *Progress) addDir(cmd Command) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.done.Dirs++
@@ -99,8 +98,8 @@ func (p *Progress) foundDir(cmd Command) {
 	}
 }
 
-// missingDir counts a directory that is not there, with all that should be below it.
-func (p *Progress) missingDir(path, what string, below Size) {
+// addMissingDir counts a missing directory and its expected contents.
+func (p *Progress) addMissingDir(path, what string, below Size) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.done.Dirs += 1 + below.Dirs
@@ -108,27 +107,27 @@ func (p *Progress) missingDir(path, what string, below Size) {
 	p.done.Bytes += below.Bytes
 	p.result.MissingDirs += 1 + below.Dirs
 	p.result.MissingFiles += below.Files
-	p.result.note(path, what, "")
+	p.result.addDamage(path, what, "")
 }
 
-// damaged notes damage that no count stands for.
-func (p *Progress) damaged(path, what string) {
+// addDamage records damage that has no counter.
+func (p *Progress) addDamage(path, what string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.result.note(path, what, "")
+	p.result.addDamage(path, what, "")
 }
 
-func (p *Progress) extra(path string) {
+func (p *Progress) addExtra(path string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.result.ExtraFiles++
-	p.result.note(path, "extra", "")
+	p.result.addDamage(path, "extra", "")
 }
 
 const missing = "missing"
 
-// note adds one damage.
-func (r *Result) note(path, what, found string) {
+// addDamage lists the damage, or only counts it if the list is full.
+func (r *Result) addDamage(path, what, found string) {
 	if len(r.Damage) == MaxDamage {
 		r.MoreDamage++
 		return

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// A Command is what is done with a tree, in the original's words.
+// A Command is an operation on a tree. The names are the original's.
 type Command string
 
 const (
@@ -16,9 +16,8 @@ const (
 	CmdVerify   Command = "verify"
 )
 
-// A Result is what came of generating or verifying one tree, or, while that goes on, of what is
-// done so far. Its JSON has the original's names, and ours besides: cmd, bytes, extraFiles, damage,
-// moreDamage.
+// A Result is the outcome of generating or verifying one tree, or the progress so far. Its JSON has the original's
+// keys, and adds cmd, bytes, extraFiles, damage and moreDamage.
 type Result struct {
 	Cmd Command `json:"cmd"`
 	GenerateCounts
@@ -26,27 +25,26 @@ type Result struct {
 	Outcome
 }
 
-// GenerateCounts are in the results of a generate alone.
+// GenerateCounts are the counters of a generate.
 type GenerateCounts struct {
 	GeneratedFiles int64 `json:"generatedFiles"`
 	GeneratedDirs  int64 `json:"generatedDirs"` // without the root
 }
 
-// VerifyCounts are in the results of a verify alone. When it has come to its end, verified, missing
-// and corrupted files are together as many as the Spec wants, and so are verified and missing
-// directories.
+// VerifyCounts are the counters of a verify. At its end, the verified, missing and corrupted files add up to the Spec's
+// number of files. Likewise, the verified and missing directories add up to its number of directories.
 type VerifyCounts struct {
-	MissingFiles   int64    `json:"missingFiles"`   // with those of missing directories
-	MissingDirs    int64    `json:"missingDirs"`    // or that are something else, or cannot be opened; with those below them
-	CorruptedFiles int64    `json:"corruptedFiles"` // there, but not proven to be what they should be, for whatever reason
+	MissingFiles   int64    `json:"missingFiles"`   // including those in missing directories
+	MissingDirs    int64    `json:"missingDirs"`    // also if not a directory or unreadable; includes subdirectories
+	CorruptedFiles int64    `json:"corruptedFiles"` // present, but not verified, for any reason
 	VerifiedFiles  int64    `json:"verifiedFiles"`
 	VerifiedDirs   int64    `json:"verifiedDirs"`
-	ExtraFiles     int64    `json:"extraFiles"`           // files and directories that the Spec does not know, not counting what is in those directories
+	ExtraFiles     int64    `json:"extraFiles"`           // entries that are not in the Spec, without their contents
 	Damage         []Damage `json:"damage,omitempty"`     // the first MaxDamage, in no particular order
 	MoreDamage     int64    `json:"moreDamage,omitempty"` // how many more there were
 }
 
-// MaxDamage is how many damages a Result names.
+// MaxDamage limits the length of Result.Damage.
 const MaxDamage = 100
 
 // A Damage is what is wrong at one path: "missing", "extra", "corrupt: block 7: sha1", "length
@@ -55,14 +53,14 @@ const MaxDamage = 100
 type Damage struct {
 	Path string `json:"path"` // below the root
 	What string `json:"what"`
-	// Found is what stands in the place of the first damaged block, and when the file was last written.
+	// Found is what was found in place of the first damaged block, and when the file was last written.
 	Found string `json:"found,omitempty"`
 	// Size and Wrong are for contents that know which bytes are wrong, and where those come from.
 	Size  int64   `json:"size,omitempty"`
 	Wrong []Wrong `json:"wrong,omitempty"`
 }
 
-// Wrong is some bytes of a file that should be others.
+// Wrong is a range of damaged bytes in a file. From says where they came from.
 type Wrong struct {
 	Off  int64  `json:"off"`
 	Len  int64  `json:"len"`
@@ -71,13 +69,13 @@ type Wrong struct {
 
 func (d Damage) String() string { return d.Path + ": " + d.What }
 
-// An Outcome is in every Result.
+// An Outcome is the part of a Result that generate and verify share.
 type Outcome struct {
 	Bytes           int64  `json:"bytes"`     // written, or read
-	Completed       bool   `json:"completed"` // it is over, well or not, as in the original
+	Completed       bool   `json:"completed"` // it has ended, even with an error, as in the original
 	CompletedTime   string `json:"completedTime,omitempty"`
-	Error           string `json:"error,omitempty"`           // why it could not be carried through
-	ErrorStackTrace string `json:"errorStackTrace,omitempty"` // the same, a line each cause
+	Error           string `json:"error,omitempty"`           // why it could not finish
+	ErrorStackTrace string `json:"errorStackTrace,omitempty"` // the same, with one line for each cause
 }
 
 // MarshalJSON leaves out the counts of the other command.
@@ -98,39 +96,43 @@ func (r Result) MarshalJSON() ([]byte, error) {
 
 // Success reports whether the operation came to its end and nothing was wrong.
 func (r Result) Success() bool {
-	return r.Completed && r.Error == "" && r.MissingFiles == 0 && r.MissingDirs == 0 && r.CorruptedFiles == 0 && r.ExtraFiles == 0 &&
-		len(r.Damage) == 0 && r.MoreDamage == 0
+	noneMissing := r.MissingFiles == 0 && r.MissingDirs == 0
+	noneWrong := r.CorruptedFiles == 0 && r.ExtraFiles == 0
+	noneListed := len(r.Damage) == 0 && r.MoreDamage == 0
+	intact := noneMissing && noneWrong && noneListed
+	return r.Completed && r.Error == "" && intact
 }
 
-// String is one line for people, without the time and the bytes.
+// String returns a one-line summary, without the time and the bytes.
 func (r Result) String() string {
-	parts := []string{"verified " + count(r.VerifiedFiles, "file", "files") + ", " + count(r.VerifiedDirs, "directory", "directories")}
+	verb, files, dirs := "verified ", r.VerifiedFiles, r.VerifiedDirs
 	if r.Cmd == CmdGenerate {
-		parts[0] = "generated " + count(r.GeneratedFiles, "file", "files") + ", " + count(r.GeneratedDirs, "directory", "directories")
+		verb, files, dirs = "generated ", r.GeneratedFiles, r.GeneratedDirs
 	}
+	parts := []string{verb + countNoun(files, "file", "files") + ", " + countNoun(dirs, "directory", "directories")}
 	for _, c := range []struct {
-		n             int64
-		one, more, is string
+		n                        int64
+		singular, plural, suffix string
 	}{
 		{r.MissingFiles, "file", "files", " missing"}, {r.MissingDirs, "directory", "directories", " missing"},
 		{r.CorruptedFiles, "file", "files", " corrupted"}, {r.ExtraFiles, "extra", "extra", ""},
 	} {
 		if c.n > 0 {
-			parts = append(parts, count(c.n, c.one, c.more)+c.is)
+			parts = append(parts, countNoun(c.n, c.singular, c.plural)+c.suffix)
 		}
 	}
 	return strings.Join(parts, "; ")
 }
 
-func count(n int64, one, more string) string {
+func countNoun(n int64, singular, plural string) string {
 	if n == 1 {
-		more = one
+		plural = singular
 	}
-	return fmt.Sprintf("%d %s", n, more)
+	return fmt.Sprintf("%d %s", n, plural)
 }
 
-// over notes the end.
-func (r *Result) over(err error) {
+// complete marks the result as completed now, with the error if there is one.
+func (r *Result) complete(err error) {
 	r.Completed, r.CompletedTime = true, time.Now().UTC().Format(completedLayout)
 	if err == nil {
 		return

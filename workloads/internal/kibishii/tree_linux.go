@@ -12,48 +12,46 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Generate writes the tree below root, a directory that must exist, over what is there. When it
-// returns without an error, all of it is on the disk: files of at least 1 MiB by an fsync each,
-// everything else by one syncfs at the end. What else stands below root is left alone, and Verify
-// will call it extra.
+// Generate writes the tree below root, which must be an existing directory, and overwrites existing files. If it
+// returns no error, the tree is on disk: each file of at least 1 MiB gets an fsync, and one syncfs at the end covers
+// the rest. Other entries below root are left alone, and Verify reports them as extra.
 func Generate(ctx context.Context, root string, s Spec, o Options) (Result, error) {
-	return do(ctx, CmdGenerate, root, s, o)
+	return runWithProgress(ctx, CmdGenerate, root, s, o)
 }
 
-// Verify reads the tree below root and compares it with what Generate writes there. What is wrong
-// is in the Result; an error means that the verifying could not be carried through, and then
-// nothing is a success.
+// Verify reads the tree below root and compares it with what Generate writes. The Result lists the damage. An error
+// means that verification could not finish, and the Result is then not a success.
 func Verify(ctx context.Context, root string, s Spec, o Options) (Result, error) {
-	return do(ctx, CmdVerify, root, s, o)
+	return runWithProgress(ctx, CmdVerify, root, s, o)
 }
 
-// do does the command, and writes down its end.
-func do(ctx context.Context, cmd Command, root string, s Spec, o Options) (Result, error) {
+// runWithProgress runs the command, and records its beginning and end in the Progress.
+func runWithProgress(ctx context.Context, cmd Command, root string, s Spec, o Options) (Result, error) {
 	p := o.Progress
 	if p == nil {
 		p = new(Progress)
 	}
 	p.begin(cmd)
-	err := carryOut(ctx, cmd, root, s, o, p)
+	err := runCommand(ctx, cmd, root, s, o, p)
 	p.end(err)
 	return p.Result(), err
 }
 
-func carryOut(ctx context.Context, cmd Command, root string, s Spec, o Options, p *Progress) error {
+func runCommand(ctx context.Context, cmd Command, root string, s Spec, o Options, p *Progress) error {
 	if err := o.Validate(s); err != nil {
 		return err
 	}
-	p.expect(s.Size())
+	p.setTotal(s.Size())
 	if o.Workers <= 0 {
-		o.Workers = min(max(leastWorkers, 2*runtime.GOMAXPROCS(0)), mostWorkers)
+		o.Workers = min(max(minWorkers, 2*runtime.GOMAXPROCS(0)), maxWorkers)
 	}
-	t := &tree{cmd: cmd, spec: s, o: o, p: p, jobs: make(chan job, o.Workers)}
+	t := &tree{cmd: cmd, spec: s, options: o, progress: p, jobs: make(chan job, o.Workers)}
 	top, err := t.openRoot(root)
 	if err != nil {
 		return err
 	}
 	defer top.release()
-	t.stencil = newStencil(s, o.Identity.longest(s), o.Workers)
+	t.cache = newBlockCache(s, o.Identity.maxLineLen(s), o.Workers)
 	if err := t.run(ctx, top); err != nil {
 		return err
 	}
@@ -66,30 +64,29 @@ func carryOut(ctx context.Context, cmd Command, root string, s Spec, o Options, 
 	return nil
 }
 
-// More workers than processors, because they wait for the disk; each holds a file open and a buffer
-// or two.
+// Limits of the default number of workers. There are more workers than cores, because they wait for the disk. Each
+// holds an open file and one or two buffers.
 const (
-	leastWorkers = 8
-	mostWorkers  = 64
+	minWorkers = 8
+	maxWorkers = 64
 )
 
-// A tree is one that is being generated or verified: one goroutine walks it and opens its
-// directories, the workers take its files. At no time is there a list of either.
+// A tree is the state of one generate or verify. One goroutine walks it and opens its directories, and workers process
+// its files. No list of all directories or files is ever built.
 type tree struct {
-	cmd     Command
-	spec    Spec
-	o       Options
-	p       *Progress
-	stencil *stencil
-	jobs    chan job
-	cancel  context.CancelFunc
-	mu      sync.Mutex
-	err     error       // the first
-	atime   atomic.Bool // O_NOATIME is not allowed
+	cmd           Command
+	spec          Spec
+	options       Options
+	progress      *Progress
+	cache         *blockCache
+	jobs          chan job
+	cancel        context.CancelFunc
+	mu            sync.Mutex
+	err           error       // the first error
+	noatimeDenied atomic.Bool // O_NOATIME is not allowed
 }
 
-// A job is for one worker: the files of a directory with the numbers from up to to; or of one open
-// file those blocks.
+// A job is a unit of work for one worker: the files [from, to) of dir or, if file is set, its blocks [from, to).
 type job struct {
 	dir      *dir
 	file     *file
@@ -99,20 +96,20 @@ type job struct {
 func (t *tree) run(ctx context.Context, top *dir) error {
 	ctx, t.cancel = context.WithCancel(ctx)
 	defer t.cancel()
-	var all sync.WaitGroup
-	all.Go(func() {
+	var wg sync.WaitGroup
+	wg.Go(func() {
 		defer close(t.jobs)
 		t.fail(t.walk(ctx, top, max(t.spec.Levels, 1)))
 	})
-	for range t.o.Workers {
+	for range t.options.Workers {
 		w := t.newWorker()
-		all.Go(func() {
-			for j := range t.jobs { // to the end, so that everything is closed
-				t.fail(w.do(ctx, j))
+		wg.Go(func() {
+			for j := range t.jobs { // drain the queue even after an error, so that everything is closed
+				t.fail(w.runJob(ctx, j))
 			}
 		})
 	}
-	all.Wait()
+	wg.Wait()
 	return t.err
 }
 
@@ -126,37 +123,37 @@ func (t *tree) fail(err error) {
 	}
 }
 
-// interrupted is why to stop, if that is so.
-func interrupted(ctx context.Context) error {
+// checkInterrupted returns an error if ctx has ended.
+func checkInterrupted(ctx context.Context) error {
 	if ctx.Err() != nil {
 		return fmt.Errorf("interrupted: %w", context.Cause(ctx))
 	}
 	return nil
 }
 
-// walk visits a directory with that many levels, its own among them.
+// walk visits a directory with that many levels, including its own.
 func (t *tree) walk(ctx context.Context, d *dir, levels int) error {
-	if t.cmd == CmdVerify && !t.o.AllowExtra {
+	if t.cmd == CmdVerify && !t.options.AllowExtra {
 		if err := t.findExtra(ctx, d, levels); err != nil {
 			return err
 		}
 	}
-	if err := t.files(ctx, d); err != nil || levels == 1 {
+	if err := t.queueFiles(ctx, d); err != nil || levels == 1 {
 		return err
 	}
 	for i := range t.spec.Dirs {
-		if err := interrupted(ctx); err != nil {
+		if err := checkInterrupted(ctx); err != nil {
 			return err
 		}
-		below, err := t.openDir(d, "dir"+strconv.Itoa(i), levels-1)
+		child, err := t.openDir(d, "dir"+strconv.Itoa(i), levels-1)
 		if err != nil {
 			return err
 		}
-		if below == nil {
+		if child == nil {
 			continue // it is missing, and everything below it
 		}
-		err = t.walk(ctx, below, levels-1)
-		if err := cmp.Or(err, below.release()); err != nil {
+		err = t.walk(ctx, child, levels-1)
+		if err := cmp.Or(err, child.release()); err != nil {
 			return err
 		}
 	}
@@ -164,18 +161,19 @@ func (t *tree) walk(ctx context.Context, d *dir, levels int) error {
 }
 
 const (
-	batchFiles = 64      // at most so many files a job
-	batchBytes = 1 << 20 // and at most so many bytes, unless one file has more
-	partBytes  = 4 << 20 // a file that is to be shared by workers is cut at blocks after so many
+	batchFiles        = 64      // the most files in a job
+	batchBytes        = 1 << 20 // the most bytes in a job, unless a single file is larger
+	minFilesPerWorker = 4       // with fewer files in the tree, workers share large files
+	partBytes         = 4 << 20 // the size of a job in a shared file, rounded to whole blocks
 )
 
-// files hands the directory's files to the workers.
-func (t *tree) files(ctx context.Context, d *dir) error {
+// queueFiles queues the directory's files for the workers.
+func (t *tree) queueFiles(ctx context.Context, d *dir) error {
 	if t.spec.Files == 0 {
 		return nil
 	}
-	if t.spec.Length > partBytes && t.spec.Size().Files < int64(4*t.o.Workers) {
-		return t.parts(ctx, d)
+	if t.spec.Length > partBytes && t.spec.Size().Files < int64(minFilesPerWorker*t.options.Workers) {
+		return t.queueFileParts(ctx, d)
 	}
 	batch := int64(batchFiles)
 	if t.spec.Length > 0 {
@@ -189,9 +187,9 @@ func (t *tree) files(ctx context.Context, d *dir) error {
 	return nil
 }
 
-// parts hands over large files of which there are too few to busy every worker, in parts.
-func (t *tree) parts(ctx context.Context, d *dir) error {
-	blocks, part := t.spec.blocks(), max(1, partBytes/t.spec.BlockSize)
+// queueFileParts splits the directory's files into several jobs each, so that a few large files keep all workers busy.
+func (t *tree) queueFileParts(ctx context.Context, d *dir) error {
+	blocks, part := t.spec.blockCount(), max(1, partBytes/t.spec.BlockSize)
 	for i := range int64(t.spec.Files) {
 		f := &file{dir: d, name: fileName(i)}
 		if ok, err := t.open(f); !ok {
@@ -200,13 +198,13 @@ func (t *tree) parts(ctx context.Context, d *dir) error {
 			}
 			continue
 		}
-		f.held.Add(1)
+		f.refs.Add(1)
 		var err error
 		for n := int64(0); n < blocks && err == nil; n += part {
-			f.held.Add(1)
+			f.refs.Add(1)
 			err = t.send(ctx, job{dir: d, file: f, from: n, to: min(n+part, blocks)})
 		}
-		if err = cmp.Or(err, t.leave(f, err == nil)); err != nil {
+		if err = cmp.Or(err, t.releaseFile(f, err == nil)); err != nil {
 			return err
 		}
 	}
@@ -215,7 +213,7 @@ func (t *tree) parts(ctx context.Context, d *dir) error {
 
 // send waits for a worker to be free. The directory is held until the job is done.
 func (t *tree) send(ctx context.Context, j job) error {
-	j.dir.held.Add(1)
-	t.jobs <- j // workers take jobs to the end, whatever happens
-	return interrupted(ctx)
+	j.dir.refs.Add(1)
+	t.jobs <- j // cannot block forever: workers drain the queue even after an error
+	return checkInterrupted(ctx)
 }

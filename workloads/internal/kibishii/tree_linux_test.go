@@ -24,15 +24,15 @@ func TestContent(t *testing.T) {
 		{Levels: 2, Dirs: 10, Files: 10, Length: 1024, BlockSize: 1024},
 		{Files: 1, Length: 1000 * 1001, BlockSize: 1001},
 		{Files: 2, Length: 1000 * 1001, BlockSize: 1001},
-		{Files: 2, Length: 4 * pieceSize, BlockSize: pieceSize, Pass: 5},
-		{Files: 1, Length: 4 * (pieceSize + 1), BlockSize: pieceSize + 1, Pass: 5},
-		{Files: 2, Length: 4 * (pieceSize - 1), BlockSize: pieceSize - 1, Pass: 5},
-		{Files: 2, Length: 3 * (2*pieceSize + 11), BlockSize: 2*pieceSize + 11, Pass: 5},
-		{Files: 2, Length: stencilSize + 3<<16, BlockSize: 1 << 16, Pass: 5}, // the stencil's end, and parts
-		{Files: 2, Length: stencilSize + 3, BlockSize: stencilSize + 3},      // no stencil
+		{Files: 2, Length: 4 * chunkSize, BlockSize: chunkSize, Pass: 5},
+		{Files: 1, Length: 4 * (chunkSize + 1), BlockSize: chunkSize + 1, Pass: 5},
+		{Files: 2, Length: 4 * (chunkSize - 1), BlockSize: chunkSize - 1, Pass: 5},
+		{Files: 2, Length: 3 * (2*chunkSize + 11), BlockSize: 2*chunkSize + 11, Pass: 5},
+		{Files: 2, Length: maxCacheBytes + 3<<16, BlockSize: 1 << 16, Pass: 5}, // the cache's end, and parts
+		{Files: 2, Length: maxCacheBytes + 3, BlockSize: maxCacheBytes + 3},    // no cache
 	} {
 		for _, id := range []Identity{{}, ours} {
-			if id.fits(c) != nil {
+			if id.checkBlockSize(c) != nil {
 				continue
 			}
 			t.Run(fmt.Sprintf("%+v %v", c, id), func(t *testing.T) {

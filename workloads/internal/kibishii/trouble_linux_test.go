@@ -113,7 +113,7 @@ func TestTwoFileSystems(t *testing.T) {
 // Another file system in the tree is synced when the last file on it is written, not when the walk has left it.
 func TestSyncedAtTheEnd(t *testing.T) {
 	root := grown(t)
-	tr := &tree{cmd: CmdGenerate, spec: damageSpec, p: new(Progress)}
+	tr := &tree{cmd: CmdGenerate, spec: damageSpec, progress: new(Progress)}
 	top, err := tr.openRoot(root.root)
 	root.must(err)
 	defer top.release()
@@ -122,14 +122,14 @@ func TestSyncedAtTheEnd(t *testing.T) {
 	root.must(err)
 	below, err := tr.openDir(mount, "dir1", 1)
 	root.must(err)
-	below.held.Add(1) // a worker writes its files
+	below.refs.Add(1) // a worker writes its files
 	root.must(below.release())
 	root.must(mount.release())
-	if mount.held.Load() == 0 {
+	if mount.refs.Load() == 0 {
 		t.Error("dir0 was synced before the files in dir0/dir1 were written")
 	}
 	root.must(below.release())
-	if n := mount.held.Load(); n != 0 {
+	if n := mount.refs.Load(); n != 0 {
 		t.Errorf("%d still hold dir0", n)
 	}
 }
@@ -179,12 +179,12 @@ func TestUnreadable(t *testing.T) {
 
 // A file whose blocks cannot be read is damage, and says which block.
 func TestReadError(t *testing.T) {
-	tr := &tree{cmd: CmdVerify, spec: damageSpec, p: new(Progress), stencil: newStencil(damageSpec, 0, 1)}
+	tr := &tree{cmd: CmdVerify, spec: damageSpec, progress: new(Progress), cache: newBlockCache(damageSpec, 0, 1)}
 	f := &file{dir: &dir{path: "dir0/"}, name: "file1", fd: -1}
-	if err := tr.newWorker().blocks(t.Context(), f, 3, 5); err != nil {
+	if err := tr.newWorker().processBlocks(t.Context(), f, 3, 5); err != nil {
 		t.Fatal(err)
 	}
-	if got := f.damage(); got != "unreadable: block 3: bad file descriptor" {
+	if got := f.describeDamage(); got != "unreadable: block 3: bad file descriptor" {
 		t.Error(got)
 	}
 	null, err := os.Open(os.DevNull) // ends at once
@@ -193,10 +193,10 @@ func TestReadError(t *testing.T) {
 	}
 	defer null.Close()
 	f = &file{dir: f.dir, name: f.name, fd: int(null.Fd())}
-	if err := tr.newWorker().blocks(t.Context(), f, 3, 5); err != nil {
+	if err := tr.newWorker().processBlocks(t.Context(), f, 3, 5); err != nil {
 		t.Fatal(err)
 	}
-	if got := f.damage(); got != "corrupt: block 3: the file was cut while it was read" {
+	if got := f.describeDamage(); got != "corrupt: block 3: the file was cut while it was read" {
 		t.Error(got)
 	}
 }
@@ -226,7 +226,7 @@ func TestDescriptors(t *testing.T) {
 		}))
 		tree.verify(s, Options{})
 		tree.fail(CmdGenerate, s, Options{})
-		if n := most() - before; n > s.Levels+4*mostWorkers {
+		if n := most() - before; n > s.Levels+4*maxWorkers {
 			t.Errorf("%+v: %d descriptors", s, n)
 		}
 		if after := openHandles(); after != before {

@@ -12,37 +12,36 @@ import (
 // A worker writes or reads files, one job after the other.
 type worker struct {
 	*tree
-	maker *maker
-	hash  hash.Hash
-	file  file   // the one under way, if it is this worker's alone
-	got   []byte // what was read
+	generator *generator
+	hash      hash.Hash
+	file      file   // the current file, unless it is shared with other workers
+	got       []byte // read buffer
 }
 
-// pieceSize is how many bytes are written or read at a time, so that they are still near when they
-// are looked at.
-const pieceSize = 64 << 10
+// chunkSize is how many bytes are written or read at a time. It is small enough to stay in the CPU cache.
+const chunkSize = 64 << 10
 
 func (t *tree) newWorker() *worker {
-	return &worker{tree: t, maker: newMaker(t.stencil), hash: sha1.New()}
+	return &worker{tree: t, generator: newGenerator(t.cache), hash: sha1.New()}
 }
 
-func (w *worker) do(ctx context.Context, j job) (err error) {
+func (w *worker) runJob(ctx context.Context, j job) (err error) {
 	defer func() { err = cmp.Or(err, j.dir.release()) }()
 	if j.file != nil {
-		err := w.blocks(ctx, j.file, j.from, j.to)
-		return cmp.Or(err, w.leave(j.file, err == nil))
+		err := w.processBlocks(ctx, j.file, j.from, j.to)
+		return cmp.Or(err, w.releaseFile(j.file, err == nil))
 	}
 	for i := j.from; i < j.to; i++ {
-		if err := interrupted(ctx); err != nil {
+		if err := checkInterrupted(ctx); err != nil {
 			return err
 		}
 		f := &w.file
 		*f = file{dir: j.dir, name: fileName(i)}
-		f.held.Store(1)
+		f.refs.Store(1)
 		ok, err := w.open(f)
 		if ok {
-			err = w.blocks(ctx, f, 0, w.spec.blocks())
-			err = cmp.Or(err, w.leave(f, err == nil))
+			err = w.processBlocks(ctx, f, 0, w.spec.blockCount())
+			err = cmp.Or(err, w.releaseFile(f, err == nil))
 		}
 		if err != nil {
 			return err
@@ -51,47 +50,47 @@ func (w *worker) do(ctx context.Context, j job) (err error) {
 	return nil
 }
 
-// blocks writes or verifies those blocks of the file, a piece at a time: as many whole blocks as
-// fit into one, or part of one.
-func (w *worker) blocks(ctx context.Context, f *file, from, to int64) error {
-	w.maker.line = w.o.Identity.appendLine(w.maker.line[:0], f.dir.path, f.name)
+// processBlocks writes or verifies the blocks [from, to) of the file, one chunk at a time. A chunk is as many whole
+// processBlocks as fit into chunkSize, or a part of a larger block.
+func (w *worker) processBlocks(ctx context.Context, f *file, from, to int64) error {
+	w.generator.line = w.options.Identity.appendLine(w.generator.line[:0], f.dir.path, f.name)
 	size := w.spec.BlockSize
 	for offset, end := from*size, to*size; offset < end; {
-		if err := interrupted(ctx); err != nil {
+		if err := checkInterrupted(ctx); err != nil {
 			return err
 		}
 		n := size
 		switch {
-		case w.o.syncBlocks:
-		case size > pieceSize:
-			n = min(pieceSize, size-offset%size)
+		case w.options.syncBlocks:
+		case size > chunkSize:
+			n = min(chunkSize, size-offset%size)
 		default:
-			n = min(pieceSize/size*size, end-offset)
+			n = min(chunkSize/size*size, end-offset)
 		}
-		want := w.maker.piece(offset, int(n))
+		want := w.generator.chunk(offset, int(n))
 		if w.cmd == CmdGenerate {
 			if err := writeAt(f.fd, want, offset); err != nil {
 				return fmt.Errorf("write file %s at %d: %w", f.path(), offset, err)
 			}
-		} else if n = w.compare(f, want, offset); n == 0 {
-			return nil // and no more of this file can be read
+		} else if n = w.verifyChunk(f, want, offset); n == 0 {
+			return nil // the rest of the file is unreadable
 		}
 		offset += n
-		f.passed.Add(n)
-		w.p.passed(n)
+		f.bytesDone.Add(n)
+		w.progress.addBytes(n)
 	}
 	return nil
 }
 
-// compare reads what should be want and says how many bytes were dealt with; 0 where there is no
-// reading on.
-func (w *worker) compare(f *file, want []byte, offset int64) int64 {
+// verifyChunk reads the chunk at the offset, compares it with want, and records bad blocks. It returns how many bytes
+// it covered, or 0 after a read error.
+func (w *worker) verifyChunk(f *file, want []byte, offset int64) int64 {
 	if cap(w.got) < len(want) {
 		w.got = make([]byte, len(want))
 	}
 	got, size := w.got[:len(want)], w.spec.BlockSize
 	if err := readAt(f.fd, got, offset); err != nil {
-		f.broken(lost(offset/size, err))
+		f.recordProblem(describeReadError(offset/size, err))
 		return 0
 	}
 	if bytes.Equal(got, want) {
@@ -104,7 +103,7 @@ func (w *worker) compare(f *file, want []byte, offset int64) int64 {
 		if block := got[at:][:size]; !bytes.Equal(block, want[at:][:size]) {
 			n := (offset + at) / size
 			if what := w.inspect(n, bytes.NewReader(block)); what != "" {
-				f.badBlock(n, what, func() string { return w.explain(n, bytes.NewReader(block)) })
+				f.recordBadBlock(n, what, func() string { return w.explain(n, bytes.NewReader(block)) })
 			}
 		}
 	}
