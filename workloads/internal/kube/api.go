@@ -1,6 +1,6 @@
-// Package kube runs a Kubernetes control plane before a store, and measures what it feels: on the host of
-// each member an API server, a controller manager and a scheduler, and on the clients' hosts kwok, which stands in
-// for kubelets. Its Client asks the API servers for objects.
+// Package kube runs a Kubernetes control plane on top of a store, and measures how faults affect it. Each member's host
+// runs an API server, a controller manager and a scheduler. The clients' hosts run kwok, which stands in for kubelets.
+// Dial returns a client of the API servers.
 //
 // It speaks the API as JSON over HTTP, so that reckon needs none of Kubernetes' modules.
 package kube
@@ -25,35 +25,35 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 )
 
-// port is that of API servers.
-const port = 6443
+// apiServerPort is the port on which API servers listen.
+const apiServerPort = 6443
 
-// A server is the API server beside a member.
+// A server is a client of the API server on a member's host.
 type server struct {
 	node  string
 	url   string
-	token string // "" for a client that shows none
+	token string // "" for an anonymous client
 	http  *http.Client
 }
 
-// address returns the URL of the API server beside the member.
-func address(m reckon.Member) string {
-	return "https://" + netip.AddrPortFrom(m.Addr, port).String()
+// serverURL returns the URL of the API server beside the member.
+func serverURL(m reckon.Member) string {
+	return "https://" + netip.AddrPortFrom(m.Addr, apiServerPort).String()
 }
 
-// servers returns the user's clients of the API servers beside the members.
-func servers(members []reckon.Member, user string, dial reckon.Dial) (all []*server) {
+// newServers returns the user's clients of the API servers beside the members.
+func newServers(members []reckon.Member, user string, dial reckon.Dial) (all []*server) {
 	for _, m := range members {
-		all = append(all, &server{node: m.Name, url: address(m), token: user, http: httpClient(dial)})
+		all = append(all, &server{node: m.Name, url: serverURL(m), token: user, http: httpClient(dial)})
 	}
 	return all
 }
 
-// httpClient gives each request a connection to itself, as with HTTP/1.1, so that one that is lost holds up no other.
+// httpClient returns an HTTP/1.1 client. Concurrent requests use separate connections, so a lost one delays no other.
 func httpClient(dial reckon.Dial) *http.Client {
 	return &http.Client{Transport: &http.Transport{
 		DialContext:         dial,
-		TLSClientConfig:     &tls.Config{InsecureSkipVerify: true}, // their certificates are of their own making
+		TLSClientConfig:     &tls.Config{InsecureSkipVerify: true}, // API servers sign their own certificates
 		TLSNextProto:        map[string]func(string, *tls.Conn) http.RoundTripper{},
 		MaxIdleConnsPerHost: 64, IdleConnTimeout: time.Minute,
 	}}
@@ -61,8 +61,8 @@ func httpClient(dial reckon.Dial) *http.Client {
 
 func (s *server) close() { s.http.CloseIdleConnections() }
 
-// A refusal is the answer of an API server that did not do what it was asked to.
-type refusal struct {
+// A statusError is an API server's error response.
+type statusError struct {
 	Code    int
 	Reason  string `json:"reason"`
 	Message string `json:"message"`
@@ -70,57 +70,50 @@ type refusal struct {
 	retryAfter time.Duration // from the header of a 429 or 5xx; 0 without one
 }
 
-func (r *refusal) Error() string { return fmt.Sprintf("%d %s: %s", r.Code, r.Reason, r.Message) }
+func (r *statusError) Error() string { return fmt.Sprintf("%d %s: %s", r.Code, r.Reason, r.Message) }
 
-// The reasons of answers that decide what a client does next.
+// The reasons of error responses that decide what a client does next.
 const (
-	notFound      = "NotFound"
-	alreadyExists = "AlreadyExists"
-	conflict      = "Conflict"
-	expired       = "Expired" // the revision was compacted away
-	gone          = "Gone"
+	reasonNotFound      = "NotFound"
+	reasonAlreadyExists = "AlreadyExists"
+	reasonConflict      = "Conflict"
+	reasonExpired       = "Expired" // the revision was compacted away
+	reasonGone          = "Gone"
 )
 
-// is reports whether the error is a refusal for one of the reasons.
-func is(err error, reasons ...string) bool {
-	var r *refusal
-	if !errors.As(err, &r) {
-		return false
-	}
-	for _, reason := range reasons {
-		if r.Reason == reason {
-			return true
-		}
-	}
-	return false
+// hasReason reports whether the error is a statusError with one of the reasons.
+func hasReason(err error, reasons ...string) bool {
+	var r *statusError
+	return errors.As(err, &r) && slices.Contains(reasons, r.Reason)
 }
 
-// never reports whether the error excludes that the request had an effect: it was never sent, or the server refused
-// it before it asked the store. Of a server's own errors (5xx) nothing is known.
-func never(err error) bool {
-	var r *refusal
+// hadNoEffect reports whether the failed request certainly had no effect: it was never sent, or the server rejected it
+// before it reached the store. After a server error (5xx), the effect is unknown.
+func hadNoEffect(err error) bool {
+	var r *statusError
 	if errors.As(err, &r) {
-		return r.Code >= 400 && r.Code < 500 && r.Code != http.StatusRequestTimeout && r.Reason != ""
+		clientError := r.Code >= 400 && r.Code < 500
+		return clientError && r.Code != http.StatusRequestTimeout && r.Reason != ""
 	}
-	var lost *net.OpError
-	return errors.As(err, &lost) && lost.Op == "dial"
+	var netErr *net.OpError
+	return errors.As(err, &netErr) && netErr.Op == "dial"
 }
 
-// open sends the request and returns the answer's body, which the caller closes.
+// open sends the request and returns the response's body, which the caller closes.
 func (s *server) open(ctx context.Context, method, path string, query url.Values, body any) (io.ReadCloser, error) {
-	var sent io.Reader
+	var payload io.Reader
 	if body != nil {
 		b, err := json.Marshal(body)
 		if err != nil {
 			return nil, err
 		}
-		sent = bytes.NewReader(b)
+		payload = bytes.NewReader(b)
 	}
-	to := s.url + path
+	target := s.url + path
 	if len(query) > 0 {
-		to += "?" + query.Encode()
+		target += "?" + query.Encode()
 	}
-	req, err := http.NewRequestWithContext(ctx, method, to, sent)
+	req, err := http.NewRequestWithContext(ctx, method, target, payload)
 	if err != nil {
 		return nil, err
 	}
@@ -139,10 +132,10 @@ func (s *server) open(ctx context.Context, method, path string, query url.Values
 		return resp.Body, nil
 	}
 	defer resp.Body.Close()
-	said, _ := io.ReadAll(io.LimitReader(resp.Body, mostRefusal))
-	r := &refusal{}
-	if json.Unmarshal(said, r) != nil {
-		r.Message = gist(string(said))
+	text, _ := io.ReadAll(io.LimitReader(resp.Body, maxErrorBytes))
+	r := &statusError{}
+	if json.Unmarshal(text, r) != nil {
+		r.Message = summarizeBody(string(text))
 	}
 	r.Code = resp.StatusCode
 	if r.Code == http.StatusTooManyRequests {
@@ -155,31 +148,31 @@ func (s *server) open(ctx context.Context, method, path string, query url.Values
 	return nil, r
 }
 
-// gist returns a text in one line: of a list of health checks, those that failed.
-func gist(text string) string {
+// summarizeBody returns a response body as one line. It omits the health checks that passed.
+func summarizeBody(text string) string {
 	lines := strings.Split(strings.TrimSpace(text), "\n")
 	return strings.Join(slices.DeleteFunc(lines, func(l string) bool { return strings.HasPrefix(l, "[+]") }), "; ")
 }
 
-// mostRefusal bounds what is read of a refusal.
-const mostRefusal = 4 << 10
+// maxErrorBytes limits how much of an error response is read.
+const maxErrorBytes = 4 << 10
 
-// ask sends the request, and decodes the answer into answer, unless that is nil.
-func (s *server) ask(ctx context.Context, method, path string, body, answer any) error {
-	got, err := s.open(ctx, method, path, nil, body)
+// call sends the request, and decodes the response into result unless that is nil.
+func (s *server) call(ctx context.Context, method, path string, body, result any) error {
+	response, err := s.open(ctx, method, path, nil, body)
 	if err != nil {
 		return err
 	}
-	defer got.Close()
-	if answer == nil {
-		_, err = io.Copy(io.Discard, got)
+	defer response.Close()
+	if result == nil {
+		_, err = io.Copy(io.Discard, response)
 		return err
 	}
-	return json.NewDecoder(got).Decode(answer)
+	return json.NewDecoder(response).Decode(result)
 }
 
-// meta is what every object has.
-type meta struct {
+// objectMeta is an object's metadata.
+type objectMeta struct {
 	Name        string            `json:"name,omitempty"`
 	Namespace   string            `json:"namespace,omitempty"`
 	UID         string            `json:"uid,omitempty"`
@@ -189,7 +182,7 @@ type meta struct {
 }
 
 // revision returns the store's revision at which the object was written: etcd's, for a server that uses etcd.
-func (m meta) revision() int64 {
+func (m objectMeta) revision() int64 {
 	n, _ := strconv.ParseInt(m.Version, 10, 64) // 0 where there is none
 	return n
 }

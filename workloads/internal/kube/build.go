@@ -18,8 +18,8 @@ import (
 
 const (
 	module = "k8s.io/kubernetes"
-	// staging is where that module has those that are published by themselves, with the same minor and patch version.
-	staging = "./staging/src/"
+	// stagingDir holds the modules that are also published separately, with the same minor and patch version.
+	stagingDir = "./staging/src/"
 	// kwokVersion is the module that stands in for kubelets, whatever the version of Kubernetes.
 	kwokVersion = "sigs.k8s.io/kwok@v0.8.0"
 )
@@ -27,28 +27,33 @@ const (
 // Tested is the version that reckon's own tests run.
 const Tested = "v1.37.3"
 
-// oldest is the first minor that reckon tries to build.
-const oldest = "v1.30"
+// minVersion is the oldest minor version that reckon tries to build.
+const minVersion = "v1.30"
 
 // Build returns the exact version, and the directory with its components, which are built if they are not in the
-// user's cache. A build that was interrupted goes on where it was: Go keeps each package that it has compiled.
+// user's cache. A build that was interrupted resumes: Go keeps each package that it has compiled.
 func Build(ctx context.Context, version string, progress io.Writer) (exact, dir string, err error) {
 	p := workshop.Product{
 		Name: "Kubernetes", Kind: "kubernetes", Module: module, Program: Kwok,
 		Instead: "give the directory of its binaries: --kubernetes DIR",
-		Begins:  " (it takes about ten minutes on two cores, 4 GB of memory and 5 GB of disk; interrupted, it goes on from there)",
+		Begins: " (it takes about ten minutes on two cores, 4 GB of memory and 5 GB of disk; interrupted, it " +
+			"goes on from there)",
 		Build: func(ctx context.Context, m *workshop.Module, version, dir string) error {
-			if err := enough("building Kubernetes", buildMemory, heap.Free(), "--kubernetes DIR"); err != nil {
+			if err := checkMemory("building Kubernetes", buildMemory, heap.Free(), "--kubernetes DIR"); err != nil {
 				return err
 			}
 			if err := requireKubernetes(ctx, m, version); err != nil {
 				return err
 			}
-			set := "-X k8s.io/component-base/version."
-			minor := strings.Split(strings.TrimPrefix(semver.MajorMinor(version), "v"), ".")
-			about := []string{set + "gitVersion=" + version, set + "gitMajor=" + minor[0], set + "gitMinor=" + minor[1]}
+			versionFlag := "-X k8s.io/component-base/version."
+			parts := strings.Split(strings.TrimPrefix(semver.MajorMinor(version), "v"), ".")
+			ldflags := []string{
+				versionFlag + "gitVersion=" + version,
+				versionFlag + "gitMajor=" + parts[0],
+				versionFlag + "gitMinor=" + parts[1],
+			}
 			for _, name := range []string{APIServer, Controller, Scheduler} {
-				if err := compile(ctx, m, module+"/cmd/"+name, name, dir, progress, about...); err != nil {
+				if err := compile(ctx, m, module+"/cmd/"+name, name, dir, progress, ldflags...); err != nil {
 					return err
 				}
 			}
@@ -65,18 +70,18 @@ func Build(ctx context.Context, version string, progress io.Writer) (exact, dir 
 	return p.Make(ctx, version, progress)
 }
 
-// requireKubernetes has the module require that version, with the modules of its staging directory as they were
-// published: in its own go.mod they are directories of Kubernetes' repository.
+// requireKubernetes makes the module require that version of Kubernetes, and the published versions of its staging
+// modules. Kubernetes' own go.mod replaces those with directories of its repository.
 func requireKubernetes(ctx context.Context, m *workshop.Module, version string) error {
 	out, err := m.Go(ctx, "mod", "download", "-json", module+"@"+version)
 	if err != nil {
 		return err
 	}
-	var got struct{ GoMod string }
-	if err := json.Unmarshal([]byte(out), &got); err != nil {
+	var download struct{ GoMod string }
+	if err := json.Unmarshal([]byte(out), &download); err != nil {
 		return fmt.Errorf("find Kubernetes' go.mod: %w", err)
 	}
-	text, err := os.ReadFile(got.GoMod)
+	text, err := os.ReadFile(download.GoMod)
 	if err != nil {
 		return err
 	}
@@ -87,7 +92,7 @@ func requireKubernetes(ctx context.Context, m *workshop.Module, version string) 
 	return m.Write("go.mod", ours)
 }
 
-// goMod returns the go.mod of a module that builds Kubernetes in that version, whose own is text.
+// goMod returns the go.mod of a module that builds that version of Kubernetes. text is Kubernetes' own go.mod.
 func goMod(text []byte, version string) (string, error) {
 	theirs, err := modfile.Parse("go.mod", text, nil)
 	if err != nil {
@@ -100,34 +105,36 @@ func goMod(text []byte, version string) (string, error) {
 	}
 	published := "v0." + strings.SplitN(version, ".", 2)[1]
 	for _, r := range theirs.Replace {
-		if path, ok := strings.CutPrefix(r.New.Path, staging); ok {
+		if path, ok := strings.CutPrefix(r.New.Path, stagingDir); ok {
 			fmt.Fprintf(&b, "replace %s => %s %s\n", r.Old.Path, path, published)
 		}
 	}
 	return b.String(), nil
 }
 
-// compile builds one program, unless an earlier build finished it, and says how far it is.
-func compile(ctx context.Context, m *workshop.Module, what, name, dir string, progress io.Writer, about ...string) error {
+// compile builds one program, unless an earlier build finished it, and reports its progress.
+func compile(
+	ctx context.Context, m *workshop.Module, pkg, name, dir string, progress io.Writer, ldflags ...string,
+) error {
 	if _, err := os.Stat(filepath.Join(dir, name)); err == nil {
 		return nil
 	}
 	// What an earlier program, or an interrupted build, has compiled is not stale.
 	stale, err := m.Go(ctx, "list", "-trimpath", "-buildvcs=false", "-deps",
-		"-f", "{{if .Stale}}{{.ImportPath}}{{end}}", what)
+		"-f", "{{if .Stale}}{{.ImportPath}}{{end}}", pkg)
 	if err != nil {
 		return err
 	}
-	packages, done, said := max(1, len(strings.Fields(stale))), 0, 0
+	packages, done, tenthsReported := max(1, len(strings.Fields(stale))), 0, 0
 	fmt.Fprintf(progress, "%s: %d packages to compile\n", name, packages)
 	m.Compiled = func(string) {
-		if done++; 10*done/packages > said {
-			said = 10 * done / packages
+		if done++; 10*done/packages > tenthsReported {
+			tenthsReported = 10 * done / packages
 			fmt.Fprintf(progress, "%s: %d of %d packages compiled\n", name, done, packages)
 		}
 	}
 	defer func() { m.Compiled = nil }()
-	if err := m.Build(ctx, what, name, about...); err != nil {
+	if err := m.Build(ctx, pkg, name, ldflags...); err != nil {
 		return err
 	}
 	return m.Keep(name, dir)

@@ -11,10 +11,10 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// Dial returns a client of the API servers beside the members. It sends each request to the next one, as a load
-// balancer does that knows nothing of their health.
+// Dial returns a client of the API servers beside the members. It sends each request to the next one, like a load
+// balancer without health checks.
 func Dial(members []reckon.Member, dial reckon.Dial) reckon.Client {
-	return &client{servers: servers(members, loadUser, dial)}
+	return &client{servers: newServers(members, loadUser, dial)}
 }
 
 type client struct {
@@ -39,52 +39,53 @@ func (c *client) Do(ctx context.Context, op reckon.Op) reckon.Op {
 	if op.Kind == history.Read {
 		read := s.get
 		if turn/n%2 == 1 {
-			read = s.find
+			read = s.getByList
 		}
 		got, err = read(ctx, op.Key)
-		op.Value = got.Data[field]
+		op.Value = got.Data[dataKey]
 	} else {
 		err = s.write(ctx, newConfigMap(op.Key, op.Value), &got)
 	}
 	if err != nil {
-		return refused(op, err)
+		return withError(op, err)
 	}
 	op.Outcome, op.Member, op.Revision = history.OK, s.node, got.Meta.revision()
 	return op
 }
 
-// get returns the object, which the server reads from the store; the zero value where there is none.
+// get returns the object, which the server reads from the store. It returns the zero value if there is none.
 func (s *server) get(ctx context.Context, name string) (got configMap, err error) {
-	if err = s.ask(ctx, http.MethodGet, configMaps+"/"+name, nil, &got); is(err, notFound) {
+	if err = s.call(ctx, http.MethodGet, configMapsPath+"/"+name, nil, &got); hasReason(err, reasonNotFound) {
 		return configMap{}, nil
 	}
 	return got, err
 }
 
-// find is get by a list of the objects with that name. It must be as current, though the server answers from its cache.
-func (s *server) find(ctx context.Context, name string) (configMap, error) {
+// getByList is like get, but lists the objects with that name. The result must be just as current, although the server
+// answers from its cache.
+func (s *server) getByList(ctx context.Context, name string) (configMap, error) {
 	var l struct{ Items []configMap }
-	err := s.ask(ctx, http.MethodGet, configMaps+"?fieldSelector=metadata.name%3D"+name, nil, &l)
+	err := s.call(ctx, http.MethodGet, configMapsPath+"?fieldSelector=metadata.name%3D"+name, nil, &l)
 	if err != nil || len(l.Items) == 0 {
 		return configMap{}, err
 	}
 	return l.Items[0], nil
 }
 
-// refused decides what is known of an operation that was not acknowledged.
-func refused(op reckon.Op, err error) reckon.Op {
+// withError records the error in an operation. The outcome stays unknown for a write that may have had an effect.
+func withError(op reckon.Op, err error) reckon.Op {
 	if op.Kind != history.Write {
 		op.Value = ""
 	}
-	op.Error = "through " + op.Via + ": " + cause(err)
-	if op.Kind == history.Read || never(err) {
+	op.Error = "through " + op.Via + ": " + errorText(err)
+	if op.Kind == history.Read || hadNoEffect(err) {
 		op.Outcome = history.Failed
 	}
 	return op
 }
 
-// cause returns the error without the request's address, which would make one error many.
-func cause(err error) string {
+// errorText returns the error's text without the request's URL, so that equal errors can be grouped.
+func errorText(err error) string {
 	if errors.Is(err, context.DeadlineExceeded) {
 		return "no answer in time"
 	}
@@ -95,19 +96,19 @@ func cause(err error) string {
 	return text
 }
 
-// turns bounds how often a write changes between creating and updating, as others do either meanwhile.
-const turns = 3
+// maxWriteAttempts limits how often a write alternates between update and create, which races with other clients.
+const maxWriteAttempts = 3
 
-// write updates the object, and creates it where there is none. Each refusal says that nothing was written, so the
-// last answer decides.
+// write updates the object, or creates it if there is none. NotFound and AlreadyExists mean that nothing was written,
+// so the last response decides the outcome.
 func (s *server) write(ctx context.Context, object configMap, got *configMap) (err error) {
-	for range turns {
-		err = s.ask(ctx, http.MethodPut, configMaps+"/"+object.Meta.Name, object, got)
-		if !is(err, notFound) {
+	for range maxWriteAttempts {
+		err = s.call(ctx, http.MethodPut, configMapsPath+"/"+object.Meta.Name, object, got)
+		if !hasReason(err, reasonNotFound) {
 			return err
 		}
-		err = s.ask(ctx, http.MethodPost, configMaps, object, got)
-		if !is(err, alreadyExists) {
+		err = s.call(ctx, http.MethodPost, configMapsPath, object, got)
+		if !hasReason(err, reasonAlreadyExists) {
 			return err
 		}
 	}

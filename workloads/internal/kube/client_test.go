@@ -38,7 +38,7 @@ func TestClientCreatesUpdatesAndReads(t *testing.T) {
 	f.refuse = func(r *http.Request) int {
 		f.mu.Lock()
 		defer f.mu.Unlock()
-		if r.URL.Path == configMaps {
+		if r.URL.Path == configMapsPath {
 			lists++
 		}
 		return 0
@@ -137,14 +137,14 @@ func storedObject(name, value string) string {
 	put := func(b []byte, n protowire.Number, v []byte) []byte {
 		return protowire.AppendBytes(protowire.AppendTag(b, n, protowire.BytesType), v)
 	}
-	entry := put(put(nil, 1, []byte(field)), 2, []byte(value))
+	entry := put(put(nil, 1, []byte(dataKey)), 2, []byte(value))
 	object := put(put(nil, 1, put(nil, 1, []byte(name))), 2, entry)
-	return magic + string(put(put(nil, 1, []byte("v1 ConfigMap")), 2, object))
+	return protobufMagic + string(put(put(nil, 1, []byte("v1 ConfigMap")), 2, object))
 }
 
 func TestStoreIsToldAsClientsSeeIt(t *testing.T) {
 	t.Parallel()
-	ours := history.Change{Key: "/k8s/" + stored + "object-7", Revision: 9, Version: 3, Created: 4, Value: "abridged"}
+	ours := history.Change{Key: "/k8s/" + storagePath + "object-7", Revision: 9, Version: 3, Created: 4, Value: "abridged"}
 	got, ok := Told("/k8s/", ours, storedObject("object-7", "hello"))
 	if want := (history.Change{Key: "object-7", Revision: 9, Value: "hello"}); !ok || got != want {
 		t.Errorf("told %v, %v; want %v", got, ok, want)
@@ -183,7 +183,7 @@ func TestGivenFlagsReplaceOwn(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	args := strings.Join(files("/f").apiServer(reckon.Member{Name: "n1"}, store{endpoints: []string{"http://10.1.0.1:2379"}}, given), " ")
+	args := strings.Join(configDir("/f").apiServerCommand(reckon.Member{Name: "n1"}, etcdAccess{endpoints: []string{"http://10.1.0.1:2379"}}, given), " ")
 	if strings.Count(args, "authorization-mode") != 1 || !strings.HasSuffix(args, "--authorization-mode=RBAC") || strings.Contains(args, "--v=2") {
 		t.Errorf("the API server gets %s", args)
 	}
@@ -204,7 +204,7 @@ func TestModuleBuildsKubernetesFromPublishedModules(t *testing.T) {
 
 func TestHealthChecksAreSaidInALine(t *testing.T) {
 	t.Parallel()
-	got := gist("[+]ping ok\n[-]etcd failed: reason withheld\n[+]log ok\nreadyz check failed\n")
+	got := summarizeBody("[+]ping ok\n[-]etcd failed: reason withheld\n[+]log ok\nreadyz check failed\n")
 	if want := "[-]etcd failed: reason withheld; readyz check failed"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}

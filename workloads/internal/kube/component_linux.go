@@ -16,16 +16,16 @@ import (
 	"github.com/reckon-bench/reckon/workloads/internal/supervisor"
 )
 
-// role is the name under which reckon's binary becomes a component: the host has a name of its own then, by which the
+// componentRole is the name under which reckon's binary executes a component. It first sets the host name, by which the
 // components tell each other apart.
-const role = "reckon-kubernetes"
+const componentRole = "reckon-kubernetes"
 
-func init() { reexec.Register(role, become) }
+func init() { reexec.Register(componentRole, execComponent) }
 
-// become gives the process the host name in its first argument, and runs the program in the second with the rest as
-// its command line.
-func become() {
-	runtime.LockOSThread() // only this thread has the name, and it is the one that goes on
+// execComponent sets the host name to its first argument, and executes the program in the second with the rest as its
+// command line.
+func execComponent() {
+	runtime.LockOSThread() // only this thread gets the new namespace, so it must be the one that calls exec
 	err := unix.Unshare(unix.CLONE_NEWUTS)
 	if err == nil {
 		err = unix.Sethostname([]byte(os.Args[1]))
@@ -39,48 +39,48 @@ func become() {
 
 // A component is a process that is started again when it ends, as a kubelet does with a static pod.
 type component struct {
-	name   string        // "kube-scheduler"
-	member reckon.Member // beside which it is, or whose API server it uses
-	host   string        // on which it runs
-	path   string        // of its program
-	args   []string
-	health string // the URL by which it is probed; "" where it is not
-	env    reckon.Env
+	name      string        // "kube-scheduler"
+	member    reckon.Member // the member on its host, or the one whose API server it uses
+	host      string        // on which it runs
+	path      string        // of its program
+	args      []string
+	healthURL string // the URL of its liveness probe; "" for none
+	env       reckon.Env
 
-	*supervisor.Supervisor // set by supervised
+	*supervisor.Supervisor // set by withSupervisor
 }
 
 // String returns the component's name in the record.
 func (c *component) String() string { return Named(c.name, c.member.Name) }
 
-// The pauses before a container that ended is started again, in a kubelet: none the first time, but for the second in
-// which it notices, and then ever longer ones. They begin anew once it has run for ten minutes.
+// A kubelet's delays before it restarts a container. The first restart takes only the second in which the kubelet
+// notices the exit. Later delays double. They reset once the container has run for ten minutes.
 const (
-	noticed      = time.Second
-	firstBackOff = 10 * time.Second
-	mostBackOff  = 5 * time.Minute
+	exitDetectionDelay = time.Second
+	minRestartBackoff  = 10 * time.Second
+	maxRestartBackoff  = 5 * time.Minute
 )
 
-// pause returns the pause after the n-th end, from 0.
-func pause(n int) time.Duration {
+// restartDelay returns the delay after the n-th exit, counted from 0.
+func restartDelay(n int) time.Duration {
 	if n == 0 {
-		return noticed
+		return exitDetectionDelay
 	}
-	return min(firstBackOff<<min(n-1, 10), mostBackOff)
+	return min(minRestartBackoff<<min(n-1, 10), maxRestartBackoff)
 }
 
 // withSupervisor gives the component its supervisor, and returns it.
 func (c *component) withSupervisor() *component {
 	c.Supervisor = supervisor.New(supervisor.Config{
 		Name: c.String(), Start: c.startProcess, Watch: c.probe, Exited: c.recordExit,
-		Backoff: func(e supervisor.Exit) (time.Duration, bool) { return pause(e.Earlier), true },
+		Backoff: func(e supervisor.Exit) (time.Duration, bool) { return restartDelay(e.Earlier), true },
 		Failed:  func(err error) { c.env.Event(history.NewHarness(err.Error())) },
 	})
 	return c
 }
 
 func (c *component) startProcess() (reckon.Process, error) {
-	args := append([]string{role, c.member.Name, c.path}, c.args...)
+	args := append([]string{componentRole, c.member.Name, c.path}, c.args...)
 	p, err := c.env.Start(c.host, c.name+"-"+c.member.Name, reckon.Command{Args: args}, nil)
 	if err == nil {
 		c.env.Event(history.NewFelt(history.Started, c.String(), ""))
@@ -96,17 +96,18 @@ func (c *component) recordExit(e supervisor.Exit) {
 	c.env.Event(history.NewFelt(history.Finished, c.String(), e.Reason))
 }
 
-// await asks until the answer is true, or ctx ends; why is the last reason against it.
-func await(ctx context.Context, ask func() (why string)) error {
+// await polls until check returns "" or ctx ends. Its error includes the last problem that check returned.
+func await(ctx context.Context, check func() (problem string)) error {
+	const interval = 200 * time.Millisecond
 	for {
-		why := ask()
-		if why == "" {
+		problem := check()
+		if problem == "" {
 			return nil
 		}
 		select {
-		case <-time.After(200 * time.Millisecond):
+		case <-time.After(interval):
 		case <-ctx.Done():
-			return fmt.Errorf("not within the time there is: %s", why)
+			return fmt.Errorf("not within the time there is: %s", problem)
 		}
 	}
 }

@@ -20,7 +20,7 @@ import (
 func TestPausesAreThoseOfAKubelet(t *testing.T) {
 	t.Parallel()
 	for n, want := range []float64{1, 10, 20, 40, 80, 160, 300, 300} {
-		if got := pause(n).Seconds(); got != want {
+		if got := restartDelay(n).Seconds(); got != want {
 			t.Errorf("pause before start %d: %v, want %v", n+1, got, want)
 		}
 	}
@@ -47,7 +47,7 @@ type life struct {
 
 func live(t *testing.T, health string) *life {
 	l := &life{begun: time.Now()}
-	l.component = &component{name: Scheduler, member: reckon.Member{Name: "n1"}, health: health, env: reckon.Env{
+	l.component = &component{name: Scheduler, member: reckon.Member{Name: "n1"}, healthURL: health, env: reckon.Env{
 		Start: func(string, string, reckon.Command, io.Writer) (reckon.Process, error) {
 			l.last = &mortal{done: make(chan struct{})}
 			return l.last, nil

@@ -17,13 +17,13 @@ const (
 	Kwok       = "kwok"
 )
 
-// Components are those that flags can be given to.
+// Components lists the components that accept flags.
 var Components = []string{APIServer, Controller, Scheduler, Kwok}
 
 // Named returns the name that a component has in the record: "kube-scheduler on n1".
 func Named(component, member string) string { return component + " on " + member }
 
-// A Flag is one for a component, as its command line has it.
+// A Flag is a command-line flag for a component.
 type Flag struct{ Component, Name, Value string }
 
 // parseFlag reads "apiserver:name=value"; the component's name may begin with kube-.
@@ -35,7 +35,8 @@ func parseFlag(s string) (f Flag, err error) {
 	}
 	i := slices.IndexFunc(Components, func(c string) bool { return c == component || c == "kube-"+component })
 	if i < 0 {
-		return f, fmt.Errorf("there is no component %q; there are apiserver, controller-manager, scheduler and kwok", component)
+		return f, fmt.Errorf(
+			"there is no component %q; there are apiserver, controller-manager, scheduler and kwok", component)
 	}
 	return Flag{Components[i], name, value}, nil
 }
@@ -44,31 +45,31 @@ func (f Flag) String() string {
 	return strings.TrimPrefix(f.Component, "kube-") + ":" + f.Name + "=" + f.Value
 }
 
-// files are what the components of a run share, in one directory.
-type files string
+// configDir is the directory of the files that the components of a run share.
+type configDir string
 
-func (f files) path(name string) string { return filepath.Join(string(f), name) }
+func (f configDir) path(name string) string { return filepath.Join(string(f), name) }
 
 // kubeconfig returns the file that gives a component its user, and sends it to the API server beside the member.
-func (f files) kubeconfig(component string, m reckon.Member) string {
+func (f configDir) kubeconfig(component string, m reckon.Member) string {
 	return f.path(component + "-" + m.Name + ".yaml")
 }
 
-// store is how an API server reaches the store.
-type store struct {
+// etcdAccess says how an API server connects to etcd.
+type etcdAccess struct {
 	endpoints     []string
 	ca, cert, key string // "" without TLS
 }
 
-// apiServer returns the command of the API server beside the member. What is not needed to be reached is as kubeadm has it, but
-// that nothing is compacted: the store's history is the record of the run.
-func (f files) apiServer(m reckon.Member, s store, more []Flag) []string {
+// apiServerCommand returns the command line of the member's API server. Apart from addresses and credentials, the flags
+// are kubeadm's. Compaction is off, because the store's history is the record of the run.
+func (f configDir) apiServerCommand(m reckon.Member, s etcdAccess, userFlags []Flag) []string {
 	flags := []Flag{
 		{"", "etcd-servers", strings.Join(s.endpoints, ",")},
 		{"", "etcd-compaction-interval", "0"},
 		{"", "advertise-address", m.Addr.String()},
 		{"", "bind-address", m.Addr.String()},
-		{"", "secure-port", fmt.Sprint(port)},
+		{"", "secure-port", fmt.Sprint(apiServerPort)},
 		{"", "cert-dir", f.path("certificates-" + m.Name)},
 		{"", "token-auth-file", f.path("tokens.csv")},
 		{"", "authorization-mode", "Node,RBAC"},
@@ -81,13 +82,14 @@ func (f files) apiServer(m reckon.Member, s store, more []Flag) []string {
 		{"", "service-account-signing-key-file", f.path("accounts.key")},
 	}
 	if s.ca != "" {
-		flags = append(flags, Flag{"", "etcd-cafile", s.ca}, Flag{"", "etcd-certfile", s.cert}, Flag{"", "etcd-keyfile", s.key})
+		flags = append(flags,
+			Flag{"", "etcd-cafile", s.ca}, Flag{"", "etcd-certfile", s.cert}, Flag{"", "etcd-keyfile", s.key})
 	}
-	return command(APIServer, flags, more)
+	return commandLine(APIServer, flags, userFlags)
 }
 
-// client returns the flags of a component that is a client of the API server beside the member.
-func (f files) client(component string, m reckon.Member) []Flag {
+// clientFlags returns the flags of a component that is a client of the API server beside the member.
+func (f configDir) clientFlags(component string, m reckon.Member) []Flag {
 	return []Flag{
 		{"", "kubeconfig", f.kubeconfig(component, m)},
 		{"", "bind-address", m.Addr.String()},
@@ -95,35 +97,35 @@ func (f files) client(component string, m reckon.Member) []Flag {
 	}
 }
 
-func (f files) controller(m reckon.Member, more []Flag) []string {
-	return command(Controller, append(f.client(Controller, m),
+func (f configDir) controllerCommand(m reckon.Member, userFlags []Flag) []string {
+	return commandLine(Controller, append(f.clientFlags(Controller, m),
 		Flag{"", "service-account-private-key-file", f.path("accounts.key")},
 		Flag{"", "controllers", "*,bootstrapsigner,tokencleaner"},
-		Flag{"", "use-service-account-credentials", "true"}), more)
+		Flag{"", "use-service-account-credentials", "true"}), userFlags)
 }
 
-func (f files) scheduler(m reckon.Member, more []Flag) []string {
-	return command(Scheduler, f.client(Scheduler, m), more)
+func (f configDir) schedulerCommand(m reckon.Member, userFlags []Flag) []string {
+	return commandLine(Scheduler, f.clientFlags(Scheduler, m), userFlags)
 }
 
-// share is the label that divides the nodes among the kwok processes.
-const share = "reckon/share"
+// shareLabel is the label that divides the nodes among the kwok processes.
+const shareLabel = "reckon/share"
 
 // kwokLeaseFlag has kwok renew the nodes' leases, unless it is 0.
 const kwokLeaseFlag = "node-lease-duration-seconds"
 
-// kwok returns the command of the process that reports the status of one share of the nodes, and of their pods. Each
-// node's lease is renewed by a heartbeat.
-func (f files) kwok(m reckon.Member, more []Flag) []string {
-	return command(Kwok, []Flag{
+// kwokCommand returns the command of the process that reports the status of one share of the nodes, and of their pods.
+// Each node's lease is renewed by a heartbeat.
+func (f configDir) kwokCommand(m reckon.Member, userFlags []Flag) []string {
+	return commandLine(Kwok, []Flag{
 		{"", "kubeconfig", f.kubeconfig(Kwok, m)}, {"", "config", f.path("stages.yaml")},
-		{"", "manage-all-nodes", "false"}, {"", "manage-nodes-with-label-selector", share + "=" + m.Name},
+		{"", "manage-all-nodes", "false"}, {"", "manage-nodes-with-label-selector", shareLabel + "=" + m.Name},
 		{"", kwokLeaseFlag, "0"},
-	}, more)
+	}, userFlags)
 }
 
-// command returns the component's command line. Of a flag that is given, reckon's own is left out.
-func command(component string, own, given []Flag) (args []string) {
+// commandLine returns the component's command line. A flag that the user has given replaces reckon's own.
+func commandLine(component string, own, given []Flag) (args []string) {
 	given = slices.DeleteFunc(slices.Clone(given), func(f Flag) bool { return f.Component != component })
 	args = []string{component}
 	for _, f := range own {

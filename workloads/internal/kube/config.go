@@ -4,14 +4,14 @@ import "time"
 
 // Config describes a control plane.
 type Config struct {
-	Programs string // the directory with those of all components
-	// AllMembers: each API server uses all members of etcd, and not only the one beside it.
+	Programs string // the directory with the components' binaries
+	// AllMembers makes each API server use all members of etcd, not only the one on its host.
 	AllMembers bool
-	// WholeHost: what a fault does to a member befalls the components on its host too.
+	// WholeHost extends a fault on a member to the components on its host.
 	WholeHost bool
 	Liveness  string // the path by which API servers are probed
 	Flags     Flags
-	Nodes     int           // that kwok has
-	Pods      int           // of a Deployment that is there from the beginning
-	Change    time.Duration // how often another Deployment is changed
+	Nodes     int           // how many nodes kwok simulates
+	Pods      int           // the replicas of the Deployment that does not change
+	Change    time.Duration // the interval between rollouts of the other Deployment
 }

@@ -30,7 +30,7 @@ func (*Edition) Type() string { return "version|dir" }
 
 func (e *Edition) String() string { return e.version + e.dir }
 
-// Set does not look for the directory: a recorded run must read the same where it is gone.
+// Set parses a version or a directory. The directory need not exist, so that a recorded run can be read without it.
 func (e *Edition) Set(s string) error {
 	if !versionLike.MatchString(s) {
 		dir, err := filepath.Abs(s)
@@ -38,15 +38,16 @@ func (e *Edition) Set(s string) error {
 		return err
 	}
 	v := "v" + strings.TrimPrefix(s, "v")
-	if minor := semver.MajorMinor(v); strings.Count(v, ".") == 0 || minor == "" || semver.Compare(minor, oldest) < 0 {
-		return fmt.Errorf("want a version from %s on, such as v1.37, or the directory with the binaries of another", oldest)
+	if minor := semver.MajorMinor(v); strings.Count(v, ".") == 0 || minor == "" || semver.Compare(minor, minVersion) < 0 {
+		return fmt.Errorf("want a version from %s on, such as v1.37, or the directory with the binaries of another",
+			minVersion)
 	}
 	*e = Edition{version: v}
 	return nil
 }
 
-// Prepare builds the version, or looks whether the directory has all binaries, and asks each for its version and
-// whether it takes its flags.
+// Prepare builds the version, or checks that the directory has all binaries. It runs each binary to get its version and
+// to check that it accepts its flags.
 func (e *Edition) Prepare(ctx context.Context, flags Flags, progress io.Writer) (*reckon.Prepared, error) {
 	found := &reckon.Prepared{Word: e.String(), Path: e.dir}
 	if e.version != "" {
@@ -61,7 +62,9 @@ func (e *Edition) Prepare(ctx context.Context, flags Flags, progress io.Writer) 
 		path := filepath.Join(found.Path, name)
 		f, err := os.Open(path)
 		if errors.Is(err, os.ErrNotExist) {
-			return nil, fmt.Errorf("--kubernetes %s: there is no %s in it; want a version such as v1.37, or a directory with %s", e, name, strings.Join(Components, ", "))
+			return nil, fmt.Errorf(
+				"--kubernetes %s: there is no %s in it; want a version such as v1.37, or a directory with %s",
+				e, name, strings.Join(Components, ", "))
 		}
 		if err != nil {
 			return nil, err
@@ -75,7 +78,7 @@ func (e *Edition) Prepare(ctx context.Context, flags Flags, progress io.Writer) 
 		if err != nil {
 			return nil, fmt.Errorf("--kubernetes %s: %w", e, err)
 		}
-		if given := command(name, nil, flags)[1:]; len(given) > 0 {
+		if given := commandLine(name, nil, flags)[1:]; len(given) > 0 {
 			if _, err := versionOf(ctx, path, given...); err != nil {
 				return nil, fmt.Errorf("--kube-flag: %w; its --help lists its flags", err)
 			}
@@ -88,40 +91,40 @@ func (e *Edition) Prepare(ctx context.Context, flags Flags, progress io.Writer) 
 	return found, nil
 }
 
-// askTime bounds how long a program may take to say its version.
-const askTime = 20 * time.Second
+// versionTimeout bounds how long a program may take to print its version.
+const versionTimeout = 20 * time.Second
 
-// complaint matches why a program refuses its flags: Kubernetes' programs say it in a line, kwok in JSON.
-var complaint = regexp.MustCompile(`(?m)^Error: (.*)|"err":"(.*)"}`)
+// flagErrorPattern matches a program's error about its flags. Kubernetes' programs print a line, and kwok prints JSON.
+var flagErrorPattern = regexp.MustCompile(`(?m)^Error: (.*)|"err":"(.*)"}`)
 
 // versionOf returns the version in the first line with which a component answers --version: "Kubernetes v1.37.2",
 // "kwok version v0.8.0 go1.26 (linux/amd64)".
 func versionOf(ctx context.Context, path string, flags ...string) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, askTime)
+	ctx, cancel := context.WithTimeout(ctx, versionTimeout)
 	defer cancel()
 	out, err := exec.CommandContext(ctx, path, append(flags, "--version")...).CombinedOutput()
-	said, _, _ := strings.Cut(strings.TrimSpace(string(out)), "\n")
-	var cannot *os.PathError
+	message, _, _ := strings.Cut(strings.TrimSpace(string(out)), "\n")
+	var pathErr *os.PathError
 	switch {
-	case errors.As(err, &cannot): // of another architecture, say
-		return "", fmt.Errorf("run %s: %w; want programs for %s/%s", path, cannot.Err, runtime.GOOS, runtime.GOARCH)
+	case errors.As(err, &pathErr): // such as a binary for another architecture
+		return "", fmt.Errorf("run %s: %w; want programs for %s/%s", path, pathErr.Err, runtime.GOOS, runtime.GOARCH)
 	case err != nil && len(flags) > 0:
-		if why := complaint.FindStringSubmatch(string(out)); why != nil {
-			said = why[1] + why[2]
+		if match := flagErrorPattern.FindStringSubmatch(string(out)); match != nil {
+			message = match[1] + match[2]
 		}
-		return "", fmt.Errorf("%s refuses: %.200s", filepath.Base(path), said)
+		return "", fmt.Errorf("%s refuses: %.200s", filepath.Base(path), message)
 	case err != nil:
-		return "", fmt.Errorf("%s, asked for its --version, ended with %w: %.200q", path, err, said)
+		return "", fmt.Errorf("%s, asked for its --version, ended with %w: %.200q", path, err, message)
 	}
-	for word := range strings.FieldsSeq(said) {
-		if semver.IsValid(word) {
-			return word, nil
+	for field := range strings.FieldsSeq(message) {
+		if semver.IsValid(field) {
+			return field, nil
 		}
 	}
-	return "", fmt.Errorf("%s, asked for its --version, says %.200q", path, said)
+	return "", fmt.Errorf("%s, asked for its --version, says %.200q", path, message)
 }
 
-// Flags are those for components, as the value of a flag that may be repeated.
+// Flags are the user's flags for components. They are the value of a flag that may be repeated.
 type Flags []Flag
 
 func (*Flags) Type() string            { return "component:name=value" }

@@ -86,8 +86,8 @@ func (f *fake) get(w http.ResponseWriter, path, name string) {
 			items = append(items, o)
 		}
 	}
-	if items == nil && strings.Count(path, "/") > strings.Count(configMaps, "/") {
-		refuseWith(w, http.StatusNotFound, notFound)
+	if items == nil && strings.Count(path, "/") > strings.Count(configMapsPath, "/") {
+		refuseWith(w, http.StatusNotFound, reasonNotFound)
 		return
 	}
 	_ = json.NewEncoder(w).Encode(object{"metadata": object{"resourceVersion": strconv.Itoa(len(f.events) + 1)}, "items": items})
@@ -105,9 +105,9 @@ func (f *fake) write(w http.ResponseWriter, r *http.Request) {
 	f.mu.Unlock()
 	switch {
 	case r.Method == http.MethodPut && !there:
-		refuseWith(w, http.StatusNotFound, notFound)
+		refuseWith(w, http.StatusNotFound, reasonNotFound)
 	case r.Method == http.MethodPost && there:
-		refuseWith(w, http.StatusConflict, alreadyExists)
+		refuseWith(w, http.StatusConflict, reasonAlreadyExists)
 	default:
 		_, _ = w.Write(f.set(path, o))
 	}
@@ -157,7 +157,7 @@ func (f *fake) account() (all []history.Change) {
 		var o configMap
 		_ = json.Unmarshal(e.object, &o)
 		if o.Meta.Name != endMark {
-			all = append(all, history.Change{Revision: e.revision, Key: o.Meta.Name, Value: o.Data[field], Member: "n1"})
+			all = append(all, history.Change{Revision: e.revision, Key: o.Meta.Name, Value: o.Data[dataKey], Member: "n1"})
 		}
 	}
 	return all

@@ -42,19 +42,19 @@ func newHeartbeat(node string, m reckon.Member, dial reckon.Dial, rng *rand.Rand
 		ForceAttemptHTTP2: true,
 		HTTP2:             &http.HTTP2Config{SendPingTimeout: 30 * time.Second, PingTimeout: 15 * time.Second},
 	}}
-	s := &server{node: m.Name, url: address(m), token: nodeUser(node), http: client}
+	s := &server{node: m.Name, url: serverURL(m), token: nodeUser(node), http: client}
 	return &heartbeat{node: node, server: s, rng: rng}
 }
 
 // run renews the lease until ctx ends. It starts at a random phase, because kubelets do not start together.
 func (h *heartbeat) run(ctx context.Context) {
 	defer h.server.close()
-	for pause := h.upTo(renewInterval); sleep(ctx, pause); pause = renewInterval + h.upTo(renewJitter) {
+	for delay := h.randomDuration(renewInterval); sleep(ctx, delay); delay = renewInterval + h.randomDuration(renewJitter) {
 		h.renew(ctx)
 	}
 }
 
-func (h *heartbeat) upTo(limit time.Duration) time.Duration {
+func (h *heartbeat) randomDuration(limit time.Duration) time.Duration {
 	return time.Duration(h.rng.Int64N(int64(limit)))
 }
 
@@ -74,7 +74,7 @@ func (h *heartbeat) update(ctx context.Context) bool {
 		switch err := h.send(ctx, http.MethodPut, "/"+h.node, h.lease(h.version)); {
 		case err == nil:
 			return true
-		case is(err, conflict):
+		case hasReason(err, reasonConflict):
 			h.refresh(ctx)
 		case attempt > 0:
 			h.server.close() // a kubelet drops its idle connections after repeated failures
@@ -87,7 +87,7 @@ func (h *heartbeat) update(ctx context.Context) bool {
 func (h *heartbeat) refresh(ctx context.Context) (created bool) {
 	for backoff := minBackoff; ; backoff = min(2*backoff, maxBackoff) {
 		err := h.send(ctx, http.MethodGet, "/"+h.node, nil)
-		missing := is(err, notFound)
+		missing := hasReason(err, reasonNotFound)
 		if missing {
 			err = h.send(ctx, http.MethodPost, "", h.lease(""))
 		}
@@ -106,13 +106,13 @@ func (h *heartbeat) send(ctx context.Context, method, path string, body any) err
 	ctx, cancel := context.WithTimeout(ctx, renewTimeout)
 	defer cancel()
 	for {
-		var lease struct{ Metadata meta }
-		err := h.server.ask(ctx, method, nodeLeasesPath+path+"?timeout="+renewTimeout.String(), body, &lease)
+		var lease struct{ Metadata objectMeta }
+		err := h.server.call(ctx, method, nodeLeasesPath+path+"?timeout="+renewTimeout.String(), body, &lease)
 		if err == nil {
 			h.version = lease.Metadata.Version
 			return nil
 		}
-		var r *refusal
+		var r *statusError
 		if !errors.As(err, &r) || r.retryAfter <= 0 || !sleep(ctx, r.retryAfter) {
 			return err
 		}

@@ -28,7 +28,7 @@ func (s *leaseServer) RoundTrip(r *http.Request) (*http.Response, error) {
 	if err := r.Context().Err(); err != nil {
 		return nil, err
 	}
-	var sent struct{ Metadata meta }
+	var sent struct{ Metadata objectMeta }
 	if r.Body != nil {
 		_ = json.NewDecoder(r.Body).Decode(&sent)
 	}
@@ -101,7 +101,7 @@ func TestHeartbeatRenewsEveryTenSeconds(t *testing.T) {
 func TestThrottledWriteHasNoEffect(t *testing.T) {
 	h, _ := scriptedHeartbeat("", http.StatusTooManyRequests)
 	err := h.server.write(t.Context(), newConfigMap("object-1", "a"), new(configMap))
-	if !never(err) || !strings.HasPrefix(err.Error(), "429 TooManyRequests: Too many") {
+	if !hadNoEffect(err) || !strings.HasPrefix(err.Error(), "429 TooManyRequests: Too many") {
 		t.Errorf("got %v, want a 429 that counts as failed", err)
 	}
 }

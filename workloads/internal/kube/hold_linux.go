@@ -20,21 +20,22 @@ func (p *Plane) Hold(server string, s reckon.State) (seen string, release func()
 	return seen, func() (string, error) { return p.apis[i].Release(s.Held()) }, err
 }
 
-// Struck has the components on the member's host share what a fault did to the member, or its end.
+// Struck is called when a fault kills or pauses a member, and when that fault ends. With WholeHost, it does the same to
+// the components on the member's host.
 func (p *Plane) Struck(e history.Event) {
-	s, shared := map[history.State]reckon.State{history.Dead: reckon.Dead, history.Paused: reckon.Paused}[e.State]
-	if !p.WholeHost || !shared {
+	state, applies := map[history.State]reckon.State{history.Dead: reckon.Dead, history.Paused: reckon.Paused}[e.State]
+	if !p.WholeHost || !applies {
 		return
 	}
 	for _, c := range slices.Concat(p.apis, p.others) {
 		if c.host != e.Subject {
 			continue
 		}
-		do := c.Release
+		apply := c.Release
 		if e.Kind == history.Held {
-			do = c.Hold
+			apply = c.Hold
 		}
-		if _, err := do(s); err != nil {
+		if _, err := apply(state); err != nil {
 			p.env.Event(history.NewHarness(err.Error()))
 		}
 	}

@@ -46,8 +46,8 @@ func tokenFile(nodes int) []byte {
 	return file
 }
 
-// as returns a client that authenticates as the user, and shares the connections of s.
-func (s *server) as(user string) *server {
+// withUser returns a client that authenticates as the user, and shares the connections of s.
+func (s *server) withUser(user string) *server {
 	other := *s
 	other.token = user
 	return &other
@@ -70,7 +70,7 @@ func createRoles(ctx context.Context, admin *server) error {
 			"metadata": object{"name": name},
 			"rules":    []object{{"apiGroups": []string{"*"}, "resources": resources, "verbs": []string{"*"}}},
 		}
-		if err := admin.ask(ctx, http.MethodPost, "/apis/"+rbac+"/v1/clusterroles", role, nil); err != nil {
+		if err := admin.call(ctx, http.MethodPost, "/apis/"+rbac+"/v1/clusterroles", role, nil); err != nil {
 			return fmt.Errorf("create the role %s: %w", name, err)
 		}
 		binding := object{
@@ -78,7 +78,7 @@ func createRoles(ctx context.Context, admin *server) error {
 			"roleRef":  object{"apiGroup": rbac, "kind": "ClusterRole", "name": name},
 			"subjects": []object{{"apiGroup": rbac, "kind": "User", "name": user}},
 		}
-		if err := admin.ask(ctx, http.MethodPost, "/apis/"+rbac+"/v1/clusterrolebindings", binding, nil); err != nil {
+		if err := admin.call(ctx, http.MethodPost, "/apis/"+rbac+"/v1/clusterrolebindings", binding, nil); err != nil {
 			return fmt.Errorf("bind the role %s: %w", name, err)
 		}
 	}

@@ -12,13 +12,14 @@ const (
 	hostMemory  = 700e6 // by a member with the components beside it, and its kwok
 )
 
-// Fits returns an error unless so many bytes of memory are enough for a control plane beside so many members.
+// Fits returns an error if free bytes of memory are too few for a control plane on that many members.
 func Fits(members int, free uint64) error {
 	what := fmt.Sprintf("a control plane on %d hosts", members)
-	return enough(what, float64(members)*hostMemory, free, "--number-nodes")
+	return checkMemory(what, float64(members)*hostMemory, free, "--number-nodes")
 }
 
-func enough(what string, need float64, free uint64, flag string) error {
+// checkMemory returns an error if less memory is free than needed, in bytes. The error suggests the flag.
+func checkMemory(what string, need float64, free uint64, flag string) error {
 	if float64(free) >= need {
 		return nil
 	}

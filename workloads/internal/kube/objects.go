@@ -12,36 +12,37 @@ import (
 
 // The objects of the load are ConfigMaps with one value, in a namespace that exists anyway.
 const (
-	configMaps = "/api/v1/namespaces/default/configmaps"
-	// stored is where the API server keeps them in etcd, below its prefix.
-	stored = "configmaps/default/"
+	configMapsPath = "/api/v1/namespaces/default/configmaps"
+	// storagePath is where the API server keeps them in etcd, below its prefix.
+	storagePath = "configmaps/default/"
 	// Prefix begins the name of each, and of nothing else there.
-	Prefix = "object-"
-	field  = "value"
+	Prefix  = "object-"
+	dataKey = "value"
 )
 
 // configMap is an object of the load.
 type configMap struct {
 	API  string            `json:"apiVersion"`
 	Kind string            `json:"kind"`
-	Meta meta              `json:"metadata"`
+	Meta objectMeta        `json:"metadata"`
 	Data map[string]string `json:"data"`
 }
 
 func newConfigMap(name, value string) configMap {
-	return configMap{"v1", "ConfigMap", meta{Name: name}, map[string]string{field: value}}
+	return configMap{"v1", "ConfigMap", objectMeta{Name: name}, map[string]string{dataKey: value}}
 }
 
-// object is one that is sent as it is.
+// object is an untyped JSON object for a request.
 type object = map[string]any
 
-// Told returns a change in the store as clients of the API servers see it; ok is false for what is no object of the
-// load. How often a key was written is known to the store alone. The API servers' keys begin with etcdPrefix.
-func Told(etcdPrefix string, c history.Change, object string) (told history.Change, ok bool) {
+// Told translates a change in etcd to the change that clients of the API servers see. It drops the key's version and
+// create revision, which only etcd knows. ok is false for an object that is not part of the load. Changes outside
+// etcdPrefix, the API servers' key prefix, are returned as they are.
+func Told(etcdPrefix string, c history.Change, object string) (translated history.Change, ok bool) {
 	if !strings.HasPrefix(c.Key, etcdPrefix) {
 		return c, true
 	}
-	name, ok := strings.CutPrefix(c.Key, etcdPrefix+stored)
+	name, ok := strings.CutPrefix(c.Key, etcdPrefix+storagePath)
 	if !ok || !strings.HasPrefix(name, Prefix) {
 		return c, false
 	}
@@ -62,28 +63,28 @@ func Undecoded(c history.Change) bool { return c.Value == errNoObject.Error() }
 // errNoObject is the error for bytes that reckon cannot decode. Records have its text in place of the value.
 var errNoObject = errors.New("no ConfigMap as an API server stores it")
 
-// magic begins what API servers store in Protocol Buffers.
-const magic = "k8s\x00"
+// protobufMagic is the prefix of objects that API servers store as Protocol Buffers.
+const protobufMagic = "k8s\x00"
 
 // valueOf returns the value of a stored object of the load. An API server stores ConfigMaps as Protocol Buffers, in an
 // envelope (runtime.Unknown in k8s.io/apimachinery, whose field 2 is the object): the data are field 2 of a ConfigMap.
 func valueOf(object string) (string, error) {
-	rest, ok := strings.CutPrefix(object, magic)
+	rest, ok := strings.CutPrefix(object, protobufMagic)
 	if !ok {
 		return jsonValueOf(object)
 	}
-	raw, err := nth([]byte(rest), 2)
+	raw, err := bytesField([]byte(rest), 2)
 	if err != nil {
 		return "", err
 	}
-	entry, err := nth(raw, 2)
+	entry, err := bytesField(raw, 2)
 	if err != nil {
 		return "", err
 	}
-	if name, err := nth(entry, 1); err != nil || string(name) != field {
+	if name, err := bytesField(entry, 1); err != nil || string(name) != dataKey {
 		return "", errNoObject
 	}
-	value, err := nth(entry, 2)
+	value, err := bytesField(entry, 2)
 	return string(value), err
 }
 
@@ -93,24 +94,24 @@ func jsonValueOf(object string) (string, error) {
 	if json.Unmarshal([]byte(object), &c) != nil || c.Kind != "ConfigMap" {
 		return "", errNoObject
 	}
-	return c.Data[field], nil
+	return c.Data[dataKey], nil
 }
 
-// nth returns the first field of that number, which must be one of bytes.
-func nth(message []byte, number protowire.Number) ([]byte, error) {
+// bytesField returns the first length-delimited field with that number in a Protocol Buffers message.
+func bytesField(message []byte, number protowire.Number) ([]byte, error) {
 	for len(message) > 0 {
-		n, kind, tag := protowire.ConsumeTag(message)
-		if tag < 0 {
+		n, wireType, tagLen := protowire.ConsumeTag(message)
+		if tagLen < 0 {
 			return nil, errNoObject
 		}
-		message = message[tag:]
-		if n == number && kind == protowire.BytesType {
+		message = message[tagLen:]
+		if n == number && wireType == protowire.BytesType {
 			if b, size := protowire.ConsumeBytes(message); size >= 0 {
 				return b, nil
 			}
 			return nil, errNoObject
 		}
-		size := protowire.ConsumeFieldValue(n, kind, message)
+		size := protowire.ConsumeFieldValue(n, wireType, message)
 		if size < 0 {
 			return nil, errNoObject
 		}

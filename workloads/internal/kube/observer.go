@@ -13,37 +13,37 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// An observer records what becomes of leases, nodes and pods. It watches them through every API server, and goes by
-// whichever tells of a change first: one that stands still hides nothing that another shows.
+// An observer records changes of leases, nodes and pods. It watches them through every API server and uses the first
+// report of each change, so a stalled server hides nothing.
 type observer struct {
 	env     reckon.Env
 	cancel  context.CancelFunc
 	streams sync.WaitGroup
 
 	mu      sync.Mutex
-	changed chan struct{} // closed and replaced whenever any of this changes
-	seen    map[string]int64
-	leases  map[string]spec   // by name
-	nodes   map[string]bool   // by name: whether it is ready
-	pods    map[string]*thing // by name
-	evicted map[string]bool   // by pod
+	changed chan struct{}              // closed and replaced whenever any of this changes
+	seen    map[string]int64           // the last revision, by path
+	leases  map[string]leaseSpec       // by name
+	nodes   map[string]bool            // by name: whether it is ready
+	pods    map[string]*observedObject // by name
+	evicted map[string]bool            // by pod
 }
 
-// A thing is what an observer reads of an object.
-type thing struct {
+// An observedObject holds the fields that an observer reads from a lease, a node or a pod.
+type observedObject struct {
 	Meta struct {
-		meta
+		objectMeta
 		Deletion string `json:"deletionTimestamp"`
 	} `json:"metadata"`
-	Spec   spec `json:"spec"`
+	Spec   leaseSpec `json:"spec"`
 	Status struct {
 		Phase      string      `json:"phase"`
 		Conditions []condition `json:"conditions"`
 	} `json:"status"`
 }
 
-// spec is that of a lease.
-type spec struct {
+// leaseSpec is the spec of a lease.
+type leaseSpec struct {
 	Holder   string    `json:"holderIdentity"`
 	Acquired time.Time `json:"acquireTime"`
 	Renewed  time.Time `json:"renewTime"`
@@ -53,8 +53,8 @@ type condition struct {
 	Type, Status, Reason string
 }
 
-// has reports whether the thing has the condition.
-func (t *thing) has(kind, status, reason string) bool {
+// hasCondition reports whether the object has the condition. An empty reason matches any.
+func (t *observedObject) hasCondition(kind, status, reason string) bool {
 	for _, c := range t.Status.Conditions {
 		if c.Type == kind {
 			return c.Status == status && (reason == "" || c.Reason == reason)
@@ -63,23 +63,28 @@ func (t *thing) has(kind, status, reason string) bool {
 	return false
 }
 
-// What is watched.
+// The paths that an observer watches.
 const (
 	leasesPath = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases"
 	nodesPath  = "/api/v1/nodes"
 	podsPath   = "/api/v1/namespaces/default/pods"
 )
 
+// A changeHandler applies the change of one object. The caller holds the observer's lock.
+type changeHandler func(t *observedObject, removed bool)
+
 // observe watches through the servers until it is stopped.
 func observe(all []*server, env reckon.Env) *observer {
 	ctx, cancel := context.WithCancel(context.Background())
 	o := &observer{
 		env: env, cancel: cancel, changed: make(chan struct{}), seen: map[string]int64{},
-		leases: map[string]spec{}, nodes: map[string]bool{}, pods: map[string]*thing{}, evicted: map[string]bool{},
+		leases: map[string]leaseSpec{}, nodes: map[string]bool{}, pods: map[string]*observedObject{},
+		evicted: map[string]bool{},
 	}
+	handlers := map[string]changeHandler{leasesPath: o.handleLease, nodesPath: o.handleNode, podsPath: o.handlePod}
 	for _, s := range all {
-		for path, take := range map[string]func(*thing, bool){leasesPath: o.lease, nodesPath: o.node, podsPath: o.pod} {
-			o.streams.Go(func() { o.follow(ctx, s, path, take) })
+		for path, handle := range handlers {
+			o.streams.Go(func() { o.follow(ctx, s, path, handle) })
 		}
 	}
 	return o
@@ -90,64 +95,67 @@ func (o *observer) stop() {
 	o.streams.Wait()
 }
 
-// follow lists, and watches from there on, again and again.
-func (o *observer) follow(ctx context.Context, s *server, path string, take func(*thing, bool)) {
-	after := int64(0) // what has been seen; 0: it must list
+// follow lists and watches the path through one server until ctx ends. It reconnects after errors.
+func (o *observer) follow(ctx context.Context, s *server, path string, handle changeHandler) {
+	after := int64(0) // the last revision seen; 0 means that a list is needed
 	for ctx.Err() == nil {
-		after, _ = o.once(ctx, s, path, after, take) // the next attempt sees what is wrong
+		after, _ = o.listAndWatch(ctx, s, path, after, handle) // any error leads to another attempt
 		select {
 		case <-ctx.Done():
-		case <-time.After(reopenAfter):
+		case <-time.After(retryDelay):
 		}
 	}
 }
 
-// listPatience bounds how long a list may take.
-const listPatience = 10 * time.Second
+// listTimeout bounds how long a list may take.
+const listTimeout = 10 * time.Second
 
-// once watches until the stream is lost, and returns how far it got.
-func (o *observer) once(ctx context.Context, s *server, path string, after int64, take func(*thing, bool)) (int64, error) {
+// listAndWatch watches from the revision after until the stream is lost. If after is 0, it lists first. It returns the
+// revision from which to continue.
+func (o *observer) listAndWatch(
+	ctx context.Context, s *server, path string, after int64, handle changeHandler,
+) (int64, error) {
 	if after == 0 {
-		var l struct {
-			Meta  meta    `json:"metadata"`
-			Items []thing `json:"items"`
+		var list struct {
+			Meta  objectMeta       `json:"metadata"`
+			Items []observedObject `json:"items"`
 		}
-		asked, cancel := context.WithTimeout(ctx, listPatience)
+		listCtx, cancel := context.WithTimeout(ctx, listTimeout)
 		defer cancel()
-		if err := s.ask(asked, http.MethodGet, path, nil, &l); err != nil {
+		if err := s.call(listCtx, http.MethodGet, path, nil, &list); err != nil {
 			return 0, err
 		}
-		for i := range l.Items {
-			o.take(path, &l.Items[i], false, take)
+		for i := range list.Items {
+			o.dispatch(path, &list.Items[i], false, handle)
 		}
-		after = l.Meta.revision()
+		after = list.Meta.revision()
 	}
-	got, err := s.watch(ctx, path, after)
-	if is(err, expired, gone) {
+	body, err := s.watch(ctx, path, after)
+	if hasReason(err, reasonExpired, reasonGone) {
 		return 0, err
 	}
 	if err != nil {
 		return after, err
 	}
-	defer got.Close()
-	for in := json.NewDecoder(got); ; {
+	defer body.Close()
+	for decoder := json.NewDecoder(body); ; {
 		var e event
-		if err := in.Decode(&e); err != nil {
+		if err := decoder.Decode(&e); err != nil {
 			return after, err
 		}
-		var t thing
-		if err := json.Unmarshal(e.Object, &t); err != nil || e.Type == failure {
+		var t observedObject
+		if err := json.Unmarshal(e.Object, &t); err != nil || e.Type == eventError {
 			return 0, err
 		}
 		after = max(after, t.Meta.revision())
-		if e.Type != bookmark {
-			o.take(path, &t, e.Type == deleted, take)
+		if e.Type != eventBookmark {
+			o.dispatch(path, &t, e.Type == eventDeleted, handle)
 		}
 	}
 }
 
-// take passes on a change, unless another server told of it.
-func (o *observer) take(path string, t *thing, gone bool, take func(*thing, bool)) {
+// dispatch passes a change to its handler, unless another server has already reported it.
+func (o *observer) dispatch(path string, t *observedObject, removed bool, handle changeHandler) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	key := path + "/" + t.Meta.Name
@@ -155,76 +163,78 @@ func (o *observer) take(path string, t *thing, gone bool, take func(*thing, bool
 		return
 	}
 	o.seen[key] = t.Meta.revision()
-	take(t, gone)
+	handle(t, removed)
 	close(o.changed)
 	o.changed = make(chan struct{})
 }
 
-// lease records who took the lease of the scheduler or of the controllers, and for how long nobody had renewed it.
-func (o *observer) lease(t *thing, gone bool) {
-	if t.Meta.Name != Scheduler && t.Meta.Name != Controller || gone {
+// handleLease records who took the lease of the scheduler or of the controllers, and for how long nobody had renewed
+// it.
+func (o *observer) handleLease(t *observedObject, removed bool) {
+	if removed || (t.Meta.Name != Scheduler && t.Meta.Name != Controller) {
 		return
 	}
-	if t.Spec.Holder == "" { // given back, which is no renewal though it has the time of one
+	if t.Spec.Holder == "" { // released: this sets the renewal time, but is not a renewal
 		return
 	}
-	was := o.leases[t.Meta.Name]
+	previous := o.leases[t.Meta.Name]
 	o.leases[t.Meta.Name] = t.Spec
-	if t.Spec.Holder == was.Holder {
+	if t.Spec.Holder == previous.Holder {
 		return
 	}
-	node, _, _ := strings.Cut(t.Spec.Holder, "_") // the host's name, and a number
-	// The lease has the time at which it was asked for, and the request may have waited for etcd.
-	taken, vacant := t.Spec.Acquired.Add(min(time.Since(t.Spec.Acquired), longestRequest)), time.Duration(0)
-	if !was.Renewed.IsZero() {
-		vacant = max(0, taken.Sub(was.Renewed))
+	node, _, _ := strings.Cut(t.Spec.Holder, "_") // the holder is HOSTNAME_ID
+	// The acquire time is when the request was made, and the request may have waited for etcd.
+	acquired, vacant := t.Spec.Acquired.Add(min(time.Since(t.Spec.Acquired), leaseRequestTimeout)), time.Duration(0)
+	if !previous.Renewed.IsZero() {
+		vacant = max(0, acquired.Sub(previous.Renewed))
 	}
-	o.env.Event(history.NewTaken(t.Meta.Name, node, vacant).When(o.at(taken)))
+	o.env.Event(history.NewTaken(t.Meta.Name, node, vacant).When(o.runTime(acquired)))
 }
 
-// longestRequest is after how long a candidate gives up its request for a lease: half of the deadline for renewing it.
-const longestRequest = 5 * time.Second
+// leaseRequestTimeout is a candidate's timeout for a lease request: half of its renew deadline.
+const leaseRequestTimeout = 5 * time.Second
 
-// at converts a time of the wall clock to the run's clock.
-func (o *observer) at(t time.Time) time.Duration { return o.env.Clock.Now() - time.Since(t) }
+// runTime converts a time of the wall clock to the run's clock.
+func (o *observer) runTime(t time.Time) time.Duration { return o.env.Clock.Now() - time.Since(t) }
 
-// node records when a node ceases to be ready, and when it is again.
-func (o *observer) node(t *thing, gone bool) {
-	ready := !gone && t.has("Ready", "True", "")
-	was, known := o.nodes[t.Meta.Name]
+// handleNode records when a node becomes not ready, and when it becomes ready again.
+func (o *observer) handleNode(t *observedObject, removed bool) {
+	ready := !removed && t.hasCondition("Ready", "True", "")
+	wasReady, known := o.nodes[t.Meta.Name]
 	o.nodes[t.Meta.Name] = ready
 	switch {
-	case known && was && !ready:
+	case known && wasReady && !ready:
 		o.env.Event(history.NewFelt(history.NotReady, t.Meta.Name, ""))
-	case known && !was && ready:
+	case known && !wasReady && ready:
 		o.env.Event(history.NewFelt(history.Ready, t.Meta.Name, ""))
 	}
 }
 
-// pod records pods that are evicted because their node cannot be reached.
-func (o *observer) pod(t *thing, gone bool) {
-	if t.has("DisruptionTarget", "True", "DeletionByTaintManager") && !o.evicted[t.Meta.Name] {
+// handlePod records pods that are evicted because their node cannot be reached.
+func (o *observer) handlePod(t *observedObject, removed bool) {
+	if t.hasCondition("DisruptionTarget", "True", "DeletionByTaintManager") && !o.evicted[t.Meta.Name] {
 		o.evicted[t.Meta.Name] = true
 		o.env.Event(history.NewFelt(history.Evicted, t.Meta.Name, ""))
 	}
-	if o.pods[t.Meta.Name] = t; gone {
+	if o.pods[t.Meta.Name] = t; removed {
 		delete(o.pods, t.Meta.Name)
 	}
 }
 
-// running counts the pods of the Deployment that run and are to stay, with that change or a later one.
-func (o *observer) running(app string, change int) (n int) {
+// runningPods counts the Deployment's running pods that are not being deleted, from that rollout or a later one.
+func (o *observer) runningPods(app string, minRollout int) (n int) {
 	for _, t := range o.pods {
-		of, _ := strconv.Atoi(t.Meta.Annotations[changed])
-		if t.Meta.Labels["app"] == app && t.Status.Phase == "Running" && t.Meta.Deletion == "" && of >= change {
+		rollout, _ := strconv.Atoi(t.Meta.Annotations[rolloutAnnotation])
+		live := t.Status.Phase == "Running" && t.Meta.Deletion == ""
+		if live && t.Meta.Labels["app"] == app && rollout >= minRollout {
 			n++
 		}
 	}
 	return n
 }
 
-// until waits until the condition holds, which is asked after each change.
-func (o *observer) until(ctx context.Context, holds func() bool) error {
+// waitUntil waits until the condition holds. It evaluates the condition under the lock, after each change.
+func (o *observer) waitUntil(ctx context.Context, holds func() bool) error {
 	for {
 		o.mu.Lock()
 		ok, next := holds(), o.changed

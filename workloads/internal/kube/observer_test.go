@@ -22,11 +22,11 @@ func TestObserverRecordsChangesOnce(t *testing.T) {
 		mu.Lock()
 		defer mu.Unlock()
 		got = append(got, e.Subject+" "+string(e.Step)+" "+e.Detail)
-		if e.Detail == "n2" && (e.Vacant() < time.Minute || e.Vacant() > time.Minute+longestRequest) {
+		if e.Detail == "n2" && (e.Vacant() < time.Minute || e.Vacant() > time.Minute+leaseRequestTimeout) {
 			t.Errorf("nobody had renewed the lease for %v, want a minute: until it was seen taken, not asked for", e.Vacant())
 		}
 	}}
-	o := observe(servers([]reckon.Member{m, m}, adminUser, dial), env)
+	o := observe(newServers([]reckon.Member{m, m}, adminUser, dial), env)
 	defer o.stop()
 
 	now := time.Now()
@@ -42,7 +42,7 @@ func TestObserverRecordsChangesOnce(t *testing.T) {
 		t.Helper()
 		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 		defer cancel()
-		if err := o.until(ctx, holds); err != nil {
+		if err := o.waitUntil(ctx, holds); err != nil {
 			t.Fatalf("%s was never seen", what)
 		}
 	}

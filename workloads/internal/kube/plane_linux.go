@@ -19,16 +19,16 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 )
 
-// A Plane is a control plane at work.
+// A Plane is a running control plane.
 type Plane struct {
 	Config
 	env     reckon.Env
-	files   files
+	files   configDir
 	client  string    // the host from which it is watched
 	servers []*server // as adminUser
 
 	apis, others []*component
-	felt         *observer
+	observer     *observer
 
 	heartbeats       sync.WaitGroup
 	cancelHeartbeats context.CancelFunc // nil before they start
@@ -37,27 +37,27 @@ type Plane struct {
 //go:embed stages.yaml
 var stages []byte
 
-// Launch starts a control plane, and returns when its nodes are ready and its pods run. What it returns with an error
-// is to be stopped too.
+// Launch starts a control plane, and returns when its nodes are ready and its pods run. The caller must stop the Plane
+// even after an error.
 func Launch(ctx context.Context, c Config, env reckon.Env) (*Plane, error) {
 	p := &Plane{Config: c, env: env, client: env.Setting.Clients[0]}
-	p.servers = servers(env.Members, adminUser, env.Dial(p.client))
+	p.servers = newServers(env.Members, adminUser, env.Dial(p.client))
 	dir, err := env.Scratch("kubernetes")
 	if err != nil {
 		return p, err
 	}
-	p.files = files(dir)
+	p.files = configDir(dir)
 	if err := p.files.write(env.Members, c.Nodes); err != nil {
 		return p, fmt.Errorf("write what a control plane needs: %w", err)
 	}
 	for _, m := range env.Members {
-		c := p.component(APIServer, m, m.Name, p.files.apiServer(m, p.store(m), p.Flags))
+		c := p.newComponent(APIServer, m, m.Name, p.files.apiServerCommand(m, p.etcdAccessFor(m), p.Flags))
 		p.apis = append(p.apis, c)
 		if err := c.Start(); err != nil {
 			return p, err
 		}
 	}
-	if err := p.serving(ctx); err != nil {
+	if err := p.awaitServers(ctx); err != nil {
 		return p, err
 	}
 	if err := createRoles(ctx, p.servers[0]); err != nil {
@@ -65,23 +65,23 @@ func Launch(ctx context.Context, c Config, env reckon.Env) (*Plane, error) {
 	}
 	for i, m := range env.Members {
 		p.others = append(p.others,
-			p.component(Controller, m, m.Name, p.files.controller(m, p.Flags)),
-			p.component(Scheduler, m, m.Name, p.files.scheduler(m, p.Flags)),
-			p.component(Kwok, m, p.kubeletHost(i), p.files.kwok(m, p.Flags)))
+			p.newComponent(Controller, m, m.Name, p.files.controllerCommand(m, p.Flags)),
+			p.newComponent(Scheduler, m, m.Name, p.files.schedulerCommand(m, p.Flags)),
+			p.newComponent(Kwok, m, p.kubeletHost(i), p.files.kwokCommand(m, p.Flags)))
 	}
 	for _, c := range p.others {
 		if err := c.Start(); err != nil {
 			return p, err
 		}
 	}
-	p.felt = observe(p.servers, env)
+	p.observer = observe(p.servers, env)
 	return p, p.populate(ctx)
 }
 
-func (p *Plane) component(name string, m reckon.Member, host string, args []string) *component {
+func (p *Plane) newComponent(name string, m reckon.Member, host string, args []string) *component {
 	c := &component{
 		name: name, member: m, host: host, path: filepath.Join(p.Programs, name), args: args,
-		health: p.health(name, m), env: p.env,
+		healthURL: p.healthURL(name, m), env: p.env,
 	}
 	return c.withSupervisor()
 }
@@ -92,8 +92,8 @@ func (p *Plane) kubeletHost(i int) string {
 	return clients[i%len(clients)]
 }
 
-// store returns how the API server beside the member reaches etcd.
-func (p *Plane) store(m reckon.Member) (s store) {
+// etcdAccessFor returns how the API server beside the member reaches etcd.
+func (p *Plane) etcdAccessFor(m reckon.Member) (s etcdAccess) {
 	for i, other := range p.env.Members {
 		if p.AllMembers || other.Name == m.Name {
 			s.endpoints = append(s.endpoints, p.env.Setting.Endpoints[i])
@@ -106,14 +106,14 @@ func (p *Plane) store(m reckon.Member) (s store) {
 	return s
 }
 
-// serving waits until every API server is ready.
-func (p *Plane) serving(ctx context.Context) error {
+// awaitServers waits until every API server is ready.
+func (p *Plane) awaitServers(ctx context.Context) error {
 	for _, s := range p.servers {
 		err := await(ctx, func() string {
-			asked, cancel := context.WithTimeout(ctx, 2*time.Second)
+			probeCtx, cancel := context.WithTimeout(ctx, 2*time.Second)
 			defer cancel()
-			if err := s.ask(asked, http.MethodGet, "/readyz", nil, nil); err != nil {
-				return cause(err)
+			if err := s.call(probeCtx, http.MethodGet, "/readyz", nil, nil); err != nil {
+				return errorText(err)
 			}
 			return ""
 		})
@@ -125,7 +125,7 @@ func (p *Plane) serving(ctx context.Context) error {
 }
 
 // write writes the files: the key that signs service accounts, the users, and where the servers are.
-func (f files) write(members []reckon.Member, nodes int) error {
+func (f configDir) write(members []reckon.Member, nodes int) error {
 	key, err := rsa.GenerateKey(rand.Reader, 2048)
 	if err != nil {
 		return err
@@ -143,7 +143,7 @@ func (f files) write(members []reckon.Member, nodes int) error {
 	users := map[string]string{Controller: controllerUser, Scheduler: schedulerUser, Kwok: kwokUser}
 	for _, m := range members {
 		for component, user := range users {
-			all[filepath.Base(f.kubeconfig(component, m))] = fmt.Appendf(nil, kubeconfig, address(m), user)
+			all[filepath.Base(f.kubeconfig(component, m))] = fmt.Appendf(nil, kubeconfig, serverURL(m), user)
 		}
 	}
 	for name, content := range all {
@@ -165,8 +165,8 @@ current-context: run
 // Stop ends all components.
 func (p *Plane) Stop() {
 	p.stopHeartbeats()
-	if p.felt != nil {
-		p.felt.stop()
+	if p.observer != nil {
+		p.observer.stop()
 	}
 	for _, c := range slices.Concat(p.others, p.apis) {
 		c.Stop()

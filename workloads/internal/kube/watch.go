@@ -25,24 +25,24 @@ type event struct {
 
 // The types of events.
 const (
-	deleted  = "DELETED"
-	bookmark = "BOOKMARK"
-	failure  = "ERROR"
+	eventDeleted  = "DELETED"
+	eventBookmark = "BOOKMARK"
+	eventError    = "ERROR"
 )
 
 const (
-	// reopenAfter is the pause before a watch that was lost is opened again.
-	reopenAfter = 100 * time.Millisecond
-	// catchUp bounds how long a stream may take at the end to show that it has everything, and lastTry how long
-	// through one server.
-	catchUp, lastTry = 30 * time.Second, 5 * time.Second
-	// endMark is an object that is written at the end: a stream that has its event has had all before it. A bookmark
-	// would say the same, but an API server sends none while it knows of no later revision than the stream does.
+	// retryDelay is the pause before a watch that was lost is opened again.
+	retryDelay = 100 * time.Millisecond
+	// catchUpTimeout limits how long a stream may take at the end to catch up, and catchUpAttemptTimeout how long it
+	// may try through one server.
+	catchUpTimeout, catchUpAttemptTimeout = 30 * time.Second, 5 * time.Second
+	// endMark is an object that is written at the end. A stream that has its event has all earlier ones. A bookmark
+	// would show the same, but an API server sends none while the stream is up to date.
 	endMark = "end-of-watch"
 )
 
-// Watch keeps a watch of the load's objects going, as an informer does: it lists, watches from there on, goes on after
-// the last event where the stream was lost, and lists again where that is too long ago.
+// Watch watches the load's objects as an informer does. It lists them and watches from that revision. If the stream is
+// lost, it resumes after the last event, or lists again if that is too old.
 func (c *client) Watch(ctx context.Context, w reckon.Watch, record func(history.Notice)) {
 	s := &stream{client: c, plan: w, record: record, turn: w.First}
 	for ctx.Err() == nil {
@@ -50,43 +50,43 @@ func (c *client) Watch(ctx context.Context, w reckon.Watch, record func(history.
 		s.turn++
 		select {
 		case <-ctx.Done():
-		case <-time.After(reopenAfter):
+		case <-time.After(retryDelay):
 		}
 	}
-	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), catchUp)
+	catchUpCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), catchUpTimeout)
 	defer cancel()
-	for ; !s.told && last.Err() == nil; s.turn++ {
-		if !s.finish(last) {
-			time.Sleep(reopenAfter)
+	for ; !s.caughtUp && catchUpCtx.Err() == nil; s.turn++ {
+		if !s.finish(catchUpCtx) {
+			time.Sleep(retryDelay)
 		}
 	}
 	record(history.Notice{Kind: history.WatchClosed})
 }
 
-// stream is a watch over its connections.
+// stream is the state of a watch across reconnections.
 type stream struct {
-	client *client
-	plan   reckon.Watch
-	record func(history.Notice)
-	turn   int   // whose turn it is
-	next   int64 // the revision from which on events are missing; 0: not listed yet
-	end    int64 // the revision of the mark; 0 before it is written
-	told   bool  // the stream has reached that
+	client   *client
+	plan     reckon.Watch
+	record   func(history.Notice)
+	turn     int   // selects the current server
+	next     int64 // the next revision to receive; 0 before the first list
+	end      int64 // the revision of the mark; 0 before it is written
+	caughtUp bool  // the stream has reached end
 }
 
-// server returns the one whose turn it is.
+// server returns the current server.
 func (s *stream) server() *server { return s.client.servers[s.turn%len(s.client.servers)] }
 
 // finish writes the mark, and reports whether the stream has reached it.
 func (s *stream) finish(ctx context.Context) bool {
-	ctx, cancel := context.WithTimeout(ctx, lastTry)
+	ctx, cancel := context.WithTimeout(ctx, catchUpAttemptTimeout)
 	defer cancel()
 	var mark configMap
 	if s.server().write(ctx, newConfigMap(endMark, rand.Text()), &mark) == nil {
 		s.end = mark.Meta.revision()
 		s.run(ctx)
 	}
-	return s.told
+	return s.caughtUp
 }
 
 // run keeps the stream open through one server until it is lost.
@@ -101,30 +101,32 @@ func (s *stream) run(ctx context.Context) {
 	if err == nil {
 		return
 	}
-	if is(err, expired, gone) {
-		newest, again := server.list(ctx)
-		if again == nil {
+	if hasReason(err, reasonExpired, reasonGone) {
+		newest, listErr := server.listRevision(ctx)
+		if listErr == nil {
 			s.next = newest + 1
-			note(history.Notice{Kind: history.WatchCanceled, Store: newest, Compacted: s.next, Error: "too old, so listed again"})
+			note(history.Notice{
+				Kind: history.WatchCanceled, Store: newest, Compacted: s.next, Error: "too old, so listed again",
+			})
 		}
-		err = errors.Join(err, again)
+		err = errors.Join(err, listErr)
 	}
-	note(history.Notice{Kind: history.WatchLost, Error: cause(err)})
+	note(history.Notice{Kind: history.WatchLost, Error: errorText(err)})
 }
 
-// list returns the revision of a list of the objects.
-func (s *server) list(ctx context.Context) (int64, error) {
+// listRevision returns the revision of a list of the objects.
+func (s *server) listRevision(ctx context.Context) (int64, error) {
 	var l struct {
-		Meta meta `json:"metadata"`
+		Meta objectMeta `json:"metadata"`
 	}
-	err := s.ask(ctx, http.MethodGet, configMaps+"?limit=1", nil, &l)
+	err := s.call(ctx, http.MethodGet, configMapsPath+"?limit=1", nil, &l)
 	return l.Meta.revision(), err
 }
 
 // follow opens the watch, and passes on what it sends. It ends with an error, or at the mark.
 func (s *stream) follow(ctx context.Context, server *server, note func(history.Notice)) error {
 	if s.next == 0 {
-		newest, err := server.list(ctx)
+		newest, err := server.listRevision(ctx)
 		if err != nil {
 			return err
 		}
@@ -132,23 +134,23 @@ func (s *stream) follow(ctx context.Context, server *server, note func(history.N
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	got, err := server.watch(ctx, configMaps, s.next-1)
+	body, err := server.watch(ctx, configMapsPath, s.next-1)
 	if err != nil {
 		return err
 	}
-	defer got.Close()
+	defer body.Close()
 	note(history.Notice{Kind: history.WatchCreated, Store: s.next - 1})
-	for in := json.NewDecoder(got); ; {
+	for decoder := json.NewDecoder(body); ; {
 		var e event
-		if err := in.Decode(&e); err != nil {
+		if err := decoder.Decode(&e); err != nil {
 			return err
 		}
-		n, err := s.read(e)
+		n, err := s.toNotice(e)
 		switch {
 		case err != nil:
 			return err
 		case n.Kind == history.WatchProgress && s.end > 0 && n.Store >= s.end:
-			s.told = true
+			s.caughtUp = true
 			note(n)
 			return nil
 		case n.Kind != "":
@@ -163,10 +165,10 @@ func (s *server) watch(ctx context.Context, path string, after int64) (io.ReadCl
 	return s.open(ctx, http.MethodGet, path, q, nil)
 }
 
-// read returns the message as it is recorded; one without a kind is about no object of the load.
-func (s *stream) read(e event) (n history.Notice, err error) {
-	if e.Type == failure {
-		r := &refusal{}
+// toNotice converts an event to its record. The notice has no Kind if the event is not about a watched object.
+func (s *stream) toNotice(e event) (n history.Notice, err error) {
+	if e.Type == eventError {
+		r := &statusError{}
 		if err := json.Unmarshal(e.Object, r); err != nil {
 			return n, err
 		}
@@ -176,17 +178,17 @@ func (s *stream) read(e event) (n history.Notice, err error) {
 	if err := json.Unmarshal(e.Object, &o); err != nil {
 		return n, fmt.Errorf("read an event: %w", err)
 	}
-	at := o.Meta.revision()
+	revision := o.Meta.revision()
 	switch {
-	case e.Type == bookmark, o.Meta.Name == endMark:
-		return history.Notice{Kind: history.WatchProgress, Store: at}, nil
+	case e.Type == eventBookmark, o.Meta.Name == endMark:
+		return history.Notice{Kind: history.WatchProgress, Store: revision}, nil
 	case !strings.HasPrefix(o.Meta.Name, s.plan.Key):
 		return n, nil
 	}
-	c := history.Change{Revision: at, Key: o.Meta.Name, Value: history.Abridge(o.Data[field])}
-	if e.Type == deleted {
+	c := history.Change{Revision: revision, Key: o.Meta.Name, Value: history.Abridge(o.Data[dataKey])}
+	if e.Type == eventDeleted {
 		c.Value, c.Deleted = "", true
 	}
-	s.next = max(s.next, at+1)
-	return history.Notice{Kind: history.WatchEvents, Store: at, Changes: []history.Change{c}}, nil
+	s.next = max(s.next, revision+1)
+	return history.Notice{Kind: history.WatchEvents, Store: revision, Changes: []history.Change{c}}, nil
 }

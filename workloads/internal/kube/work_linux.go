@@ -12,37 +12,37 @@ import (
 	"github.com/reckon-bench/reckon/reckon/seed"
 )
 
-// The Deployments: one whose pods are there all the time, and one that is changed again and again.
+// There are two Deployments. One never changes, and the other is rolled out repeatedly.
 const (
-	web     = "web"
-	rolling = "rolling"
-	// changed is the annotation of pods that says which change they are of.
-	changed = "reckon/change"
+	steadyDeployment  = "web"
+	rollingDeployment = "rolling"
+	// rolloutAnnotation holds the number of the rollout that created a pod.
+	rolloutAnnotation = "reckon/change"
 
-	deployments = "/apis/apps/v1/namespaces/default/deployments"
+	deploymentsPath = "/apis/apps/v1/namespaces/default/deployments"
 )
 
-func deployment(name string, pods int) object {
+func newDeployment(name string, pods int) object {
 	labels := object{"app": name}
 	return object{
 		"apiVersion": "apps/v1", "kind": "Deployment", "metadata": object{"name": name},
 		"spec": object{
 			"replicas": pods, "selector": object{"matchLabels": labels},
 			"template": object{
-				"metadata": object{"labels": labels, "annotations": object{changed: "0"}},
+				"metadata": object{"labels": labels, "annotations": object{rolloutAnnotation: "0"}},
 				"spec":     object{"containers": []object{{"name": "main", "image": "none"}}},
 			},
 		},
 	}
 }
 
-// node is one of the member's share.
-func node(name string, m reckon.Member) object {
-	room := object{"cpu": "32", "memory": "256Gi", "pods": "110"}
+// newNode returns a Node that the member's kwok process manages.
+func newNode(name string, m reckon.Member) object {
+	resources := object{"cpu": "32", "memory": "256Gi", "pods": "110"}
 	return object{
 		"apiVersion": "v1", "kind": "Node",
-		"metadata": object{"name": name, "labels": object{share: m.Name, "kubernetes.io/hostname": name}},
-		"status":   object{"allocatable": room, "capacity": room},
+		"metadata": object{"name": name, "labels": object{shareLabel: m.Name, "kubernetes.io/hostname": name}},
+		"status":   object{"allocatable": resources, "capacity": resources},
 	}
 }
 
@@ -51,17 +51,17 @@ func (p *Plane) populate(ctx context.Context) error {
 	s := p.servers[0]
 	for i := range p.Nodes {
 		m := p.env.Members[i%len(p.env.Members)]
-		if err := s.ask(ctx, http.MethodPost, nodesPath, node(nodeName(i), m), nil); err != nil {
+		if err := s.call(ctx, http.MethodPost, nodesPath, newNode(nodeName(i), m), nil); err != nil {
 			return fmt.Errorf("create a node: %w", err)
 		}
 	}
 	p.startHeartbeats()
-	for name, pods := range map[string]int{web: p.Pods, rolling: 1} {
-		if err := s.ask(ctx, http.MethodPost, deployments, deployment(name, pods), nil); err != nil {
+	for name, pods := range map[string]int{steadyDeployment: p.Pods, rollingDeployment: 1} {
+		if err := s.call(ctx, http.MethodPost, deploymentsPath, newDeployment(name, pods), nil); err != nil {
 			return fmt.Errorf("create a Deployment: %w", err)
 		}
 	}
-	if missing := p.well(ctx); missing != "" {
+	if missing := p.awaitHealthy(ctx); missing != "" {
 		return fmt.Errorf("the control plane is not ready: %s; the logs of its components may say why", missing)
 	}
 	return nil
@@ -89,18 +89,20 @@ func (p *Plane) stopHeartbeats() {
 	}
 }
 
-// well waits until all nodes are ready and all pods run, and returns what is missing when ctx ends.
-func (p *Plane) well(ctx context.Context) (missing string) {
-	err := p.felt.until(ctx, func() bool {
+// awaitHealthy waits until all nodes are ready, all pods run and both leaders are elected. It returns "" then, or the
+// current state if ctx ends first.
+func (p *Plane) awaitHealthy(ctx context.Context) (missing string) {
+	err := p.observer.waitUntil(ctx, func() bool {
 		ready := 0
-		for _, ok := range p.felt.nodes {
+		for _, ok := range p.observer.nodes {
 			if ok {
 				ready++
 			}
 		}
-		running := p.felt.running(web, 0) + p.felt.running(rolling, 0)
+		running := p.observer.runningPods(steadyDeployment, 0) + p.observer.runningPods(rollingDeployment, 0)
 		missing = fmt.Sprintf("%d of %d nodes are ready, and %d of %d pods run", ready, p.Nodes, running, p.Pods+1)
-		return ready == p.Nodes && running >= p.Pods+1 && len(p.felt.leases) == 2
+		elected := len(p.observer.leases) == 2 // the scheduler and the controller manager
+		return ready == p.Nodes && running >= p.Pods+1 && elected
 	})
 	if err == nil {
 		missing = ""
@@ -108,12 +110,14 @@ func (p *Plane) well(ctx context.Context) (missing string) {
 	return missing
 }
 
-// Run changes a Deployment again and again, and records how long it took until a pod of the change ran.
+// Run rolls out a Deployment repeatedly, and records how long each rollout takes until a new pod runs.
 func (p *Plane) Run(ctx context.Context) error {
 	for n := 1; ctx.Err() == nil; n++ {
 		begun := time.Now()
 		due := p.env.Clock.Now()
-		if p.change(ctx, n); p.felt.until(ctx, func() bool { return p.felt.running(rolling, n) > 0 }) == nil {
+		p.startRollout(ctx, n)
+		rolledOut := func() bool { return p.observer.runningPods(rollingDeployment, n) > 0 }
+		if p.observer.waitUntil(ctx, rolledOut) == nil {
 			p.env.Event(history.NewRolled(n, p.env.Clock.Now()-due))
 		} else {
 			p.env.Event(history.NewUnrolled(n, p.env.Clock.Now()-due))
@@ -126,45 +130,47 @@ func (p *Plane) Run(ctx context.Context) error {
 	return nil
 }
 
-// changePatience bounds one attempt to change the Deployment.
-const changePatience = 5 * time.Second
+// patchTimeout bounds one attempt to change the Deployment.
+const patchTimeout = 5 * time.Second
 
-// change asks one server after the other until one accepts the change.
-func (p *Plane) change(ctx context.Context, n int) {
-	patch := object{"spec": object{"template": object{"metadata": object{"annotations": object{changed: fmt.Sprint(n)}}}}}
+// startRollout patches the Deployment for rollout n. It tries the servers in turn until one accepts.
+func (p *Plane) startRollout(ctx context.Context, n int) {
+	metadata := object{"annotations": object{rolloutAnnotation: fmt.Sprint(n)}}
+	patch := object{"spec": object{"template": object{"metadata": metadata}}}
 	for i := n; ctx.Err() == nil; i++ {
-		asked, cancel := context.WithTimeout(ctx, changePatience)
-		err := p.servers[i%len(p.servers)].as(deployUser).ask(asked, http.MethodPatch, deployments+"/"+rolling, patch, nil)
+		attemptCtx, cancel := context.WithTimeout(ctx, patchTimeout)
+		s := p.servers[i%len(p.servers)].withUser(deployUser)
+		err := s.call(attemptCtx, http.MethodPatch, deploymentsPath+"/"+rollingDeployment, patch, nil)
 		cancel()
 		if err == nil {
 			return
 		}
 		select {
-		case <-time.After(reopenAfter):
+		case <-time.After(retryDelay):
 		case <-ctx.Done():
 		}
 	}
 }
 
-// recovery bounds how long the control plane may take, once the store has settled, until it is as before the load.
-const recovery = time.Minute
+// recoveryTimeout limits how long the control plane may take to recover after the store has settled.
+const recoveryTimeout = time.Minute
 
-// Finish waits until the API servers are ready, which are asked for every object next, and until nodes and pods are
-// as before the load; that they are not in time is recorded, and no error. Then nobody else changes the store.
-// Components that wait to be started again, which may take minutes, are started at once.
+// Finish waits until the API servers are ready for the final reads, and until nodes and pods have recovered. If nodes
+// or pods do not recover in time, it records that and returns no error. Components in a restart backoff, which may last
+// minutes, are started at once. At the end it stops all but the API servers, so that they no longer change the store.
 func (p *Plane) Finish(ctx context.Context) error {
-	bounded, cancel := context.WithTimeout(ctx, recovery)
+	bounded, cancel := context.WithTimeout(ctx, recoveryTimeout)
 	defer cancel()
 	for _, c := range slices.Concat(p.apis, p.others) {
 		c.Hurry()
 	}
-	if err := p.serving(bounded); err != nil {
+	if err := p.awaitServers(bounded); err != nil {
 		return err
 	}
-	if missing := p.well(bounded); missing != "" {
+	if missing := p.awaitHealthy(bounded); missing != "" {
 		p.env.Event(history.NewFelt(history.GaveUp, "control plane", missing))
 	}
-	p.felt.stop()
+	p.observer.stop()
 	p.stopHeartbeats()
 	for _, c := range p.others {
 		c.Stop()

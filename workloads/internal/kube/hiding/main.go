@@ -1,5 +1,5 @@
-// Command hiding is a broken API server, for tests that want its damage found: a proxy before a real one, called
-// kube-apiserver, that keeps one event from each watch of ConfigMaps. The real program is beside it, as real-apiserver.
+// Command hiding is a faulty API server, for tests of the watch check. It is a proxy that drops one event from each
+// watch of ConfigMaps. It is installed as kube-apiserver, with the real program beside it as real-apiserver.
 package main
 
 import (
@@ -20,11 +20,11 @@ import (
 	"syscall"
 )
 
-// hidden is which event of a watch never comes.
-const hidden = 20
+// droppedEvent is the number of the event that each watch loses.
+const droppedEvent = 20
 
-// watched is what the clients of the load watch.
-const watched = "/api/v1/namespaces/default/configmaps"
+// watchedPath is the path that the load's clients watch.
+const watchedPath = "/api/v1/namespaces/default/configmaps"
 
 func main() {
 	if err := run(); err != nil {
@@ -64,35 +64,35 @@ func run() error {
 	return server.Wait()
 }
 
-// serve passes everything on to the server, and back.
-func serve(at string, to *url.URL) {
-	proxy := httputil.NewSingleHostReverseProxy(to)
+// serve runs a reverse proxy for the real server.
+func serve(addr string, target *url.URL) {
+	proxy := httputil.NewSingleHostReverseProxy(target)
 	proxy.FlushInterval = -1
 	proxy.Transport = &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, MaxIdleConnsPerHost: 64}
 	proxy.ModifyResponse = func(r *http.Response) error {
-		if r.Request.URL.Path == watched && r.Request.URL.Query().Has("watch") {
-			r.Body = hide(r.Body)
+		if r.Request.URL.Path == watchedPath && r.Request.URL.Query().Has("watch") {
+			r.Body = dropEvent(r.Body)
 		}
 		return nil
 	}
-	certified := httptest.NewUnstartedServer(nil) // which has a certificate
-	certified.StartTLS()
-	defer certified.Close()
-	s := &http.Server{Addr: at, Handler: proxy, TLSConfig: &tls.Config{Certificates: certified.TLS.Certificates}}
+	certSource := httptest.NewUnstartedServer(nil) // only for its certificate
+	certSource.StartTLS()
+	defer certSource.Close()
+	s := &http.Server{Addr: addr, Handler: proxy, TLSConfig: &tls.Config{Certificates: certSource.TLS.Certificates}}
 	fmt.Fprintln(os.Stderr, s.ListenAndServeTLS("", ""))
 	os.Exit(1)
 }
 
-// hide returns the stream, in which each event is a line, without one of them.
-func hide(events io.ReadCloser) io.ReadCloser {
+// dropEvent returns the stream, in which each event is a line, without one of them.
+func dropEvent(events io.ReadCloser) io.ReadCloser {
 	out, in := io.Pipe()
 	go func() {
 		lines := bufio.NewReader(events)
 		for n := 1; ; n++ {
 			line, err := lines.ReadBytes('\n')
-			if n != hidden || bytes.Contains(line, []byte(`"BOOKMARK"`)) {
-				if _, gone := in.Write(line); gone != nil {
-					err = gone
+			if n != droppedEvent || bytes.Contains(line, []byte(`"BOOKMARK"`)) {
+				if _, writeErr := in.Write(line); writeErr != nil {
+					err = writeErr
 				}
 			}
 			if err != nil {
