@@ -54,7 +54,7 @@ func Launch(ctx context.Context, c Config, env reckon.Env) (*Application, error)
 		if err := a.startUnblocked(probes); err != nil {
 			return false, err
 		}
-		return a.ready(env.Clock.Now() > deadline)
+		return a.checkReady(env.Clock.Now() > deadline)
 	})
 	if err != nil {
 		return a, err
@@ -88,7 +88,7 @@ func (a *Application) startUnblocked(probes context.Context) error {
 			if slices.Contains(in.service.StartAfter, other.service.Name) {
 				return !other.launched
 			}
-			return slices.Contains(in.service.DependsOn, other.service.Name) && !other.serves(0)
+			return slices.Contains(in.service.DependsOn, other.service.Name) && !other.isServing(0)
 		}
 		if in.launched || a.awaitsFirst(in) || slices.ContainsFunc(a.instances, blocks) {
 			continue
@@ -103,30 +103,32 @@ func (a *Application) startUnblocked(probes context.Context) error {
 // awaitsFirst reports whether the instance waits for the first of its service to become the leader, so that users know
 // which host to target. The wait is short, because the first may need the others.
 func (a *Application) awaitsFirst(in *instance) bool {
-	first := a.instances[slices.IndexFunc(a.instances, func(other *instance) bool { return other.service == in.service })]
-	if in.leader == nil || in == first || first.leads() {
+	sameService := func(other *instance) bool { return other.service == in.service }
+	first := a.instances[slices.IndexFunc(a.instances, sameService)]
+	if in.leader == nil || in == first || first.isLeader() {
 		return false
 	}
 	return !first.launched || a.env.Clock.Now() < first.launchedAt+min(maxHeadStart, a.config.Ready/4)
 }
 
-// ready reports whether the load can begin. It returns an error if it never can, or cannot and the time is up.
-func (a *Application) ready(timeIsUp bool) (bool, error) {
+// checkReady reports whether the load can begin. It returns an error if an instance has failed for good, or if the
+// application is not ready and the time is up.
+func (a *Application) checkReady(timeIsUp bool) (bool, error) {
 	waiting := a.notServing(0)
 	for _, in := range waiting {
 		last, exits := in.lastExit()
 		switch {
-		case in.service.Job && last.Success: // just now
+		case in.service.Job && last.Success: // it has completed since notServing was called
 		case exits >= maxStartExits || (exits > 0 && in.supervisor.Finished()):
 			return false, in.startError(fmt.Sprintf("exited before it was ready (%s)", last.Reason))
 		case timeIsUp && in.launched:
-			return false, in.startError(fmt.Sprintf("was not ready within %v: %s", a.config.Ready, in.trouble()))
+			return false, in.startError(fmt.Sprintf("was not ready within %v: %s", a.config.Ready, in.notServingReason()))
 		}
 	}
 	if len(waiting) > 0 {
 		return false, nil
 	}
-	in := a.leaderless()
+	in := a.findLeaderless()
 	if in != nil && timeIsUp {
 		_, answer := in.leader.latest()
 		return false, in.startError(fmt.Sprintf(
@@ -135,15 +137,15 @@ func (a *Application) ready(timeIsUp bool) (bool, error) {
 	return in == nil, nil
 }
 
-// notServing returns the instances that no probe since then shows to serve.
+// notServing returns the instances without a successful probe since that time.
 func (a *Application) notServing(since time.Duration) []*instance {
-	return slices.DeleteFunc(slices.Clone(a.instances), func(in *instance) bool { return in.serves(since) })
+	return slices.DeleteFunc(slices.Clone(a.instances), func(in *instance) bool { return in.isServing(since) })
 }
 
-// leaderless returns an instance of a service that should have a leader and has none, or nil.
-func (a *Application) leaderless() *instance {
+// findLeaderless returns an instance of a service that should have a leader and has none, or nil.
+func (a *Application) findLeaderless() *instance {
 	for _, in := range a.instances {
-		leads := func(other *instance) bool { return other.service == in.service && other.leads() }
+		leads := func(other *instance) bool { return other.service == in.service && other.isLeader() }
 		if in.leader != nil && !slices.ContainsFunc(a.instances, leads) {
 			return in
 		}
@@ -169,7 +171,8 @@ func (a *Application) Finish(ctx context.Context) error {
 		return fmt.Errorf("wait for the application to serve: %w", err)
 	}
 	for _, in := range down {
-		why := fmt.Sprintf("did not serve within %v after the cluster had settled: %s", a.config.Recovery, in.trouble())
+		why := fmt.Sprintf("did not serve within %v after the cluster had settled: %s",
+			a.config.Recovery, in.notServingReason())
 		if in.supervisor.Finished() {
 			last, _ := in.lastExit()
 			why = fmt.Sprintf("exited (%s) and was not restarted", last.Reason)

@@ -36,9 +36,9 @@ type instance struct {
 	launched   bool
 	launchedAt time.Duration
 
-	mu      sync.Mutex
-	started time.Duration // when the last process did
-	exits   []supervisor.Exit
+	mu        sync.Mutex
+	startedAt time.Duration // when the last process started
+	exits     []supervisor.Exit
 }
 
 func newInstance(s *Service, host string, env reckon.Env) (*instance, error) {
@@ -63,6 +63,7 @@ func newInstance(s *Service, host string, env reckon.Env) (*instance, error) {
 	return in, nil
 }
 
+// backoff returns the delay before the next start, and whether the policy restarts after this exit.
 func (r Restart) backoff(e supervisor.Exit) (time.Duration, bool) {
 	restart := r == Always || (r == OnFailure && !e.Success)
 	return min(firstBackoff<<min(e.Earlier, 10), maxBackoff), restart
@@ -111,7 +112,7 @@ func (in *instance) startProcess() (reckon.Process, error) {
 	in.env.Event(apprecord.New(apprecord.Started, in.name, ""))
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	in.started = in.env.Clock.Now()
+	in.startedAt = in.env.Clock.Now()
 	return p, nil
 }
 
@@ -136,9 +137,9 @@ func (in *instance) lastExit() (last supervisor.Exit, count int) {
 	return in.exits[len(in.exits)-1], len(in.exits)
 }
 
-// serves reports whether the newest probe succeeded, and was called after since and after the process had run for
+// isServing reports whether the newest probe succeeded, and was called after since and after the process had run for
 // minUptime. A job serves once it has succeeded.
-func (in *instance) serves(since time.Duration) bool {
+func (in *instance) isServing(since time.Duration) bool {
 	if in.service.Job {
 		last, _ := in.lastExit()
 		return last.Success
@@ -149,17 +150,17 @@ func (in *instance) serves(since time.Duration) bool {
 	p, _ := in.serving.latest()
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	return p.OK && p.Call >= max(since, in.started+minUptime)
+	return p.OK && p.Call >= max(since, in.startedAt+minUptime)
 }
 
-// leads reports whether the newest leader probe succeeded.
-func (in *instance) leads() bool {
+// isLeader reports whether the newest leader probe succeeded.
+func (in *instance) isLeader() bool {
 	p, _ := in.leader.latest()
 	return p.OK
 }
 
-// trouble says why the instance does not serve.
-func (in *instance) trouble() string {
+// notServingReason says why the instance does not serve.
+func (in *instance) notServingReason() string {
 	last, exits := in.lastExit()
 	if exits > 0 && !in.supervisor.Running() {
 		return fmt.Sprintf("it exited (%s)", last.Reason)
@@ -173,7 +174,7 @@ func (in *instance) trouble() string {
 	return "it has only just started"
 }
 
-// quotedLines is how many lines of a log an error has.
+// quotedLines is how many lines of a log an error quotes.
 const quotedLines = 10
 
 // startError returns the error of an instance that is not ready, with the end of its log.

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync"
 	"time"
+	"unicode"
 )
 
 const (
@@ -54,7 +55,7 @@ func (l *boundedLog) lastLines(n int) (lines []string) {
 	return lines[max(0, len(lines)-n):]
 }
 
-// lastLine returns "" if there is none.
+// lastLine returns the last line that is not blank, or "" if there is none.
 func (l *boundedLog) lastLine() string { return strings.Join(l.lastLines(1), "") }
 
 // finish adds the end of the output to a log that was cut.
@@ -64,17 +65,18 @@ func (l *boundedLog) finish() error {
 	if l.total <= l.limit {
 		return nil
 	}
-	_, err := fmt.Fprintf(l.file, "\n[reckon: cut after %d of %d bytes; the last lines follow]\n%s", l.limit, l.total, l.tail)
+	_, err := fmt.Fprintf(l.file, "\n[reckon: cut after %d of %d bytes; the last lines follow]\n%s",
+		l.limit, l.total, l.tail)
 	return err
 }
 
-// shorten returns the line as printable text of at most maxLineBytes.
+// shorten cuts the line after maxLineBytes, and replaces control characters with spaces.
 func shorten(line string) string {
 	if len(line) > maxLineBytes {
 		line = line[:maxLineBytes] + "…"
 	}
 	return strings.Map(func(r rune) rune {
-		if r < ' ' || (r >= 0x7f && r < 0xa0) {
+		if unicode.IsControl(r) {
 			return ' '
 		}
 		return r

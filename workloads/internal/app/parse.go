@@ -51,11 +51,17 @@ func ParseProbe(text string) (*Probe, error) {
 	}
 	const ownHost = "own-host"
 	u, err := url.Parse(parametersOf(reckon.Env{}, ownHost).expand(text))
-	if err != nil || !(u.Scheme == "http" || u.Scheme == "https" || (u.Scheme == "tcp" && u.Port() != "")) {
-		return nil, fmt.Errorf("%q: want a URL such as http://localhost:8080/healthz or tcp://localhost:8080, or a command", text)
+	if err != nil || !isProbeURL(u) {
+		return nil, fmt.Errorf(
+			"%q: want a URL such as http://localhost:8080/healthz or tcp://localhost:8080, or a command", text)
 	}
 	if host := u.Hostname(); host != "localhost" && host != ownHost && !net.ParseIP(host).IsLoopback() {
 		return nil, fmt.Errorf("%q: a probe asks the instance on its own host; want localhost or {host}", text)
 	}
 	return &Probe{URL: text}, nil
+}
+
+// isProbeURL reports whether a probe supports the scheme. A tcp URL also needs a port.
+func isProbeURL(u *url.URL) bool {
+	return u.Scheme == "http" || u.Scheme == "https" || (u.Scheme == "tcp" && u.Port() != "")
 }

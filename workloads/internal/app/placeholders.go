@@ -45,8 +45,8 @@ func (ps parameters) expand(text string) string {
 	return strings.NewReplacer(pairs...).Replace(text)
 }
 
-// expandPlaceholders returns the command with its placeholders replaced. A value that no argument has is added to the environment:
-// etcdctl refuses a flag together with its variable.
+// expandPlaceholders returns the command with its placeholders replaced. A value that no argument uses is passed in the
+// environment instead. It is never passed both ways, because etcdctl refuses a flag together with its variable.
 func (ps parameters) expandPlaceholders(c reckon.Command) reckon.Command {
 	var args, env []string
 	for _, p := range ps {

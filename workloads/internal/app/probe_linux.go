@@ -19,11 +19,11 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// A prober asks one instance one question at a fixed rate, whether or not earlier probes have been answered.
+// A prober runs one probe of one instance at a fixed rate, whether or not earlier probes have returned.
 type prober struct {
 	instance          *instance
 	step              history.Step
-	ask               func(context.Context) error // nil means yes
+	check             func(context.Context) error // returns nil on success
 	interval, timeout time.Duration
 
 	mu     sync.Mutex
@@ -31,18 +31,18 @@ type prober struct {
 	answer string          // of that probe, if it failed
 }
 
-// newProber returns a prober for the probe. Without one, it asks whether the process runs.
+// newProber returns a prober for the probe. Without one, it checks whether the process runs.
 func newProber(in *instance, step history.Step, p *Probe) *prober {
 	r := &prober{instance: in, step: step, interval: NetworkInterval, timeout: ProbeTimeout, answer: "no answer yet"}
 	switch {
 	case p == nil:
-		r.ask = in.askProcess
+		r.check = in.probeProcess
 		return r
 	case p.URL == "":
-		r.ask, r.interval = func(ctx context.Context) error { return in.askCommand(ctx, p) }, CommandInterval
+		r.check, r.interval = func(ctx context.Context) error { return in.probeCommand(ctx, p) }, CommandInterval
 	default:
 		address := in.parameters.expand(p.URL)
-		r.ask = func(ctx context.Context) error { return in.askURL(ctx, address) }
+		r.check = func(ctx context.Context) error { return in.probeURL(ctx, address) }
 	}
 	r.interval, r.timeout = cmp.Or(p.Interval, r.interval), cmp.Or(p.Timeout, r.timeout)
 	return r
@@ -64,13 +64,13 @@ func (r *prober) run(ctx context.Context) {
 	}
 }
 
-// probe asks once, and records the answer unless ctx has ended.
+// probe runs one probe, and records the result unless ctx has ended.
 func (r *prober) probe(ctx context.Context) {
 	env := r.instance.env
 	bounded, cancel := context.WithTimeout(ctx, r.timeout)
 	defer cancel()
 	p := apprecord.Probe{Call: env.Clock.Now()}
-	err := r.ask(bounded)
+	err := r.check(bounded)
 	p.Return, p.OK = env.Clock.Now(), err == nil
 	var answer string
 	switch {
@@ -96,14 +96,14 @@ func (r *prober) latest() (apprecord.Probe, string) {
 	return r.last, r.answer
 }
 
-func (in *instance) askProcess(context.Context) error {
+func (in *instance) probeProcess(context.Context) error {
 	if !in.supervisor.Running() {
 		return errors.New("the process does not run")
 	}
 	return nil
 }
 
-func (in *instance) askCommand(ctx context.Context, p *Probe) error {
+func (in *instance) probeCommand(ctx context.Context, p *Probe) error {
 	c := in.ownCommand()
 	c.Path, c.Args, c.Env = p.Command.Path, p.Command.Args, slices.Concat(c.Env, p.Command.Env)
 	output := &boundedLog{file: io.Discard, limit: tailBytes}
@@ -124,8 +124,8 @@ func (in *instance) askCommand(ctx context.Context, p *Probe) error {
 	return nil
 }
 
-// askURL opens a new connection each time, and does not verify certificates, like a kubelet. It follows no redirects.
-func (in *instance) askURL(ctx context.Context, address string) error {
+// probeURL opens a new connection each time, and does not verify certificates, like a kubelet. It follows no redirects.
+func (in *instance) probeURL(ctx context.Context, address string) error {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {
 		return err
@@ -168,18 +168,18 @@ func (in *instance) dial(ctx context.Context, u *url.URL) (net.Conn, error) {
 			return nil, err
 		}
 	}
-	var first error
+	var firstErr error
 	for _, address := range addresses {
 		conn, err := dial(ctx, "tcp", net.JoinHostPort(address, port))
 		if err == nil {
 			return conn, nil
 		}
-		first = cmp.Or(first, err)
+		firstErr = cmp.Or(firstErr, err)
 	}
-	if failed := new(net.OpError); errors.As(first, &failed) {
-		return nil, failed.Err // without the address, which is the probe's
+	if opErr := new(net.OpError); errors.As(firstErr, &opErr) {
+		return nil, opErr.Err // without the address, which is the probe's
 	}
-	return nil, first
+	return nil, firstErr
 }
 
 func answerError(status, text string) error {

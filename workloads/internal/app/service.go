@@ -35,7 +35,8 @@ type Service struct {
 	DependsOn []string
 	// StartAfter names the services that must have been started before this one is.
 	StartAfter []string
-	// Job: it runs once before the load, and is ready when it has exited with status 0. It is not probed.
+	// Job marks a service that runs once before the load. It is ready when it has exited with status 0, and is not
+	// probed.
 	Job bool
 }
 
@@ -49,7 +50,7 @@ const (
 	Always
 )
 
-// A Probe asks an instance a question, on the instance's host.
+// A Probe checks an instance from the instance's host.
 type Probe struct {
 	// URL has the scheme http, https or tcp. It may have placeholders.
 	URL string
