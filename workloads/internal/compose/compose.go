@@ -92,7 +92,7 @@ func Load(ctx context.Context, c Config) (*Project, error) {
 			p.Etcd = append(p.Etcd, append(Names{name}, aliases(config)...))
 			reasons = etcdRefusals(config)
 		} else if config.GetScale() > 0 {
-			reasons = p.add(ctx, file, config, c)
+			reasons = p.addService(ctx, file, config, c)
 		}
 		if len(reasons) > 0 {
 			refusals = append(refusals, name+": "+strings.Join(reasons, ", "))
@@ -105,8 +105,8 @@ func Load(ctx context.Context, c Config) (*Project, error) {
 	return p, p.checkSize()
 }
 
-// add translates a service, and returns the reasons why it cannot run.
-func (p *Project) add(ctx context.Context, file *types.Project, config types.ServiceConfig, c Config) []string {
+// addService translates a service, and returns the reasons why it cannot run.
+func (p *Project) addService(ctx context.Context, file *types.Project, config types.ServiceConfig, c Config) []string {
 	refusals, ignored := classifyKeys(config)
 	if len(ignored) > 0 {
 		p.Notes = append(p.Notes, fmt.Sprintf("service %s: ignored %s", config.Name, strings.Join(ignored, ", ")))
@@ -115,7 +115,7 @@ func (p *Project) add(ctx context.Context, file *types.Project, config types.Ser
 	s := translate(file, config, image)
 	s.Image = name
 	var volumeRefusals []string
-	s.Volumes, volumeRefusals = volumes(file, config)
+	s.Volumes, volumeRefusals = translateVolumes(file, config)
 	refusals = append(refusals, volumeRefusals...)
 	if imageErr != nil {
 		refusals = append(refusals, imageErr.Error())

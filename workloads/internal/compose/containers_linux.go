@@ -55,7 +55,7 @@ func (c *Containers) Create(s Service, replica int, image rootfs.FS) (reckon.Com
 		{Kind: Tmpfs, Target: "/dev/shm"},
 	}
 	for _, v := range slices.Concat(builtIn, s.Volumes) {
-		source, err := c.source(v, image)
+		source, err := c.mountSource(v, image)
 		if err != nil {
 			return reckon.Command{}, fmt.Errorf("mount %s: %w", v.Target, err)
 		}
@@ -73,8 +73,8 @@ func (c *Containers) Create(s Service, replica int, image rootfs.FS) (reckon.Com
 	}, nil
 }
 
-// source returns the path to mount. Instances share bind mounts and named volumes, as they do under Compose.
-func (c *Containers) source(v Volume, image rootfs.FS) (string, error) {
+// mountSource returns the path to mount. Instances share bind mounts and named volumes, as they do under Compose.
+func (c *Containers) mountSource(v Volume, image rootfs.FS) (string, error) {
 	id := volumeID{v.Kind, v.Source}
 	if path, ok := c.shared[id]; ok {
 		return path, nil

@@ -56,7 +56,8 @@ func etcdRefusals(s types.ServiceConfig) []string {
 	if value := s.Environment["ETCD_LISTEN_CLIENT_URLS"]; value != nil {
 		urls = *value
 	}
-	if match := clientURLsFlag.FindStringSubmatch(strings.Join(slices.Concat(s.Entrypoint, s.Command), " ")); match != nil {
+	line := strings.Join(slices.Concat(s.Entrypoint, s.Command), " ")
+	if match := clientURLsFlag.FindStringSubmatch(line); match != nil {
 		urls = match[1]
 	}
 	usable := func(url string) bool {

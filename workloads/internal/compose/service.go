@@ -57,6 +57,8 @@ func environment(s types.ServiceConfig) (env []string) {
 	return env
 }
 
+// healthcheck merges the service's healthcheck with the image's. The command is nil if there is none, or it is
+// disabled.
 func healthcheck(own *types.HealthCheckConfig, image *rootfs.Healthcheck) (command []string, timeout time.Duration) {
 	var test []string
 	if image != nil {
@@ -96,6 +98,7 @@ func restartPolicy(s types.ServiceConfig) Restart {
 	return Never
 }
 
+// isJob reports whether another service waits for this one to complete.
 func isJob(file *types.Project, name string) bool {
 	for _, other := range file.Services {
 		if other.DependsOn[name].Condition == types.ServiceConditionCompletedSuccessfully {
@@ -117,6 +120,7 @@ func aliases(s types.ServiceConfig) []string {
 	return slices.DeleteFunc(slices.Compact(names), func(name string) bool { return name == "" || name == s.Name })
 }
 
+// extraHosts returns the service's extra_hosts and the aliases of its links.
 func extraHosts(s types.ServiceConfig) map[string][]string {
 	hosts := map[string][]string{}
 	maps.Copy(hosts, s.ExtraHosts)

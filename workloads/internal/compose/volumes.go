@@ -33,8 +33,8 @@ const (
 	Content                   // the content of a config or secret
 )
 
-// volumes returns the service's mounts, parents first, and those that cannot be honoured.
-func volumes(file *types.Project, s types.ServiceConfig) (all []Volume, refusals []string) {
+// translateVolumes returns the service's mounts, parents first, and those that cannot be honoured.
+func translateVolumes(file *types.Project, s types.ServiceConfig) (all []Volume, refusals []string) {
 	add := func(v Volume, err error) {
 		if err == nil && v.Kind == Bind {
 			err = checkBindSource(v.Source)
@@ -46,7 +46,7 @@ func volumes(file *types.Project, s types.ServiceConfig) (all []Volume, refusals
 		all = append(all, v)
 	}
 	for _, v := range s.Volumes {
-		add(volume(v))
+		add(translateVolume(v))
 	}
 	for _, spec := range s.Tmpfs {
 		target, _, _ := strings.Cut(spec, ":")
@@ -62,7 +62,7 @@ func volumes(file *types.Project, s types.ServiceConfig) (all []Volume, refusals
 	return all, refusals
 }
 
-func volume(config types.ServiceVolumeConfig) (Volume, error) {
+func translateVolume(config types.ServiceVolumeConfig) (Volume, error) {
 	v := Volume{Source: config.Source, Target: config.Target, ReadOnly: config.ReadOnly}
 	switch config.Type {
 	case types.VolumeTypeBind:
@@ -81,7 +81,9 @@ func volume(config types.ServiceVolumeConfig) (Volume, error) {
 }
 
 // fileVolume returns the mount of a config or secret. A relative target is below dir.
-func fileVolume(file *types.Project, object types.FileObjectConfig, ref types.FileReferenceConfig, dir string) (Volume, error) {
+func fileVolume(
+	file *types.Project, object types.FileObjectConfig, ref types.FileReferenceConfig, dir string,
+) (Volume, error) {
 	v := Volume{Kind: Content, Source: object.Content, Target: cmp.Or(ref.Target, ref.Source), ReadOnly: true}
 	if !path.IsAbs(v.Target) {
 		v.Target = path.Join(dir, v.Target)
