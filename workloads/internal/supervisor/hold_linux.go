@@ -12,7 +12,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 )
 
-// Hold returns when the process is in the state, with what was observed. None is started while it is held.
+// Hold kills, terminates or pauses the process, and describes what it observed. No process is started until Release.
 func (s *Supervisor) Hold(state reckon.State) (seen string, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -28,7 +28,7 @@ func (s *Supervisor) Hold(state reckon.State) (seen string, err error) {
 	case p == nil:
 		return "it has no process, and gets none", nil
 	case state == reckon.Paused:
-		return s.move(p, unix.SIGSTOP)
+		return s.signalAndWait(p, unix.SIGSTOP)
 	case state == reckon.Terminated:
 		terminate(p, reckon.Grace)
 	}
@@ -54,7 +54,7 @@ func (s *Supervisor) Release(state reckon.State) (seen string, err error) {
 	if s.dead+s.paused > 0 {
 		return "another fault still holds it", nil
 	}
-	if err := s.run(); err != nil {
+	if err := s.startIfAllowed(); err != nil {
 		return "", err
 	}
 	switch {
@@ -63,18 +63,18 @@ func (s *Supervisor) Release(state reckon.State) (seen string, err error) {
 	case s.process == nil:
 		return "its supervisor waits before it starts it again", nil
 	}
-	return s.move(s.process, unix.SIGCONT)
+	return s.signalAndWait(s.process, unix.SIGCONT)
 }
 
-// moveTime bounds how long a process may take to stop, or to continue.
-const moveTime = 10 * time.Second
+// signalTimeout bounds how long a process may take to stop, or to continue.
+const signalTimeout = 10 * time.Second
 
-// move stops or continues the process, and waits until the kernel says that it has, or that it has ended.
-func (s *Supervisor) move(p reckon.Process, sig unix.Signal) (seen string, err error) {
+// signalAndWait sends SIGSTOP or SIGCONT, and waits until the kernel shows the new state or the process has exited.
+func (s *Supervisor) signalAndWait(p reckon.Process, sig unix.Signal) (seen string, err error) {
 	if err := signal(p, sig); err != nil {
 		return "", fmt.Errorf("send %s to %s: %w", unix.SignalName(sig), s.config.Name, err)
 	}
-	for begun := time.Now(); time.Since(begun) < moveTime; time.Sleep(time.Millisecond) {
+	for begun := time.Now(); time.Since(begun) < signalTimeout; time.Sleep(time.Millisecond) {
 		status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.PID()))
 		switch stopped := strings.Contains(string(status), "State:\tT"); {
 		case err != nil:
@@ -85,7 +85,7 @@ func (s *Supervisor) move(p reckon.Process, sig unix.Signal) (seen string, err e
 			return fmt.Sprintf("process %d runs", p.PID()), nil
 		}
 	}
-	return "", fmt.Errorf("send %s to %s: no effect within %v", unix.SignalName(sig), s.config.Name, moveTime)
+	return "", fmt.Errorf("send %s to %s: no effect within %v", unix.SignalName(sig), s.config.Name, signalTimeout)
 }
 
 // terminate asks the process to end, and kills it if it has not within the grace period.
@@ -111,7 +111,7 @@ func signal(p reckon.Process, sig unix.Signal) error {
 	// A host also knows the daemons that have left the process group.
 	switch tree, ok := p.(pauser); {
 	case ok && sig == unix.SIGSTOP:
-		_ = tree.Pause() // it fails if the process has just ended, which move observes
+		_ = tree.Pause() // it fails if the process has just exited, which signalAndWait observes
 	case ok && sig == unix.SIGCONT:
 		return tree.Resume()
 	}

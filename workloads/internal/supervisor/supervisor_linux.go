@@ -17,11 +17,11 @@ type Config struct {
 	Start func() (reckon.Process, error)
 	// Watch runs in a goroutine for each process, and must return when that has ended. It may be nil.
 	Watch func(reckon.Process)
-	// Exited is told of each exit before Stop.
+	// Exited is called for each exit until Stop.
 	Exited func(Exit)
 	// Backoff returns how long to wait before the next start; restart is false if there is to be none.
 	Backoff func(Exit) (wait time.Duration, restart bool)
-	// Failed is told why a restart failed.
+	// Failed is called with the error of a failed restart.
 	Failed func(error)
 }
 
@@ -43,10 +43,10 @@ type Supervisor struct {
 	mu           sync.Mutex
 	process      reckon.Process // nil while none runs
 	reason       string         // given to Condemn
-	dead, paused int            // how many faults hold it so
-	exits        int
-	restart      *time.Timer // nil unless it waits for a restart
-	finished     bool        // it exited, and is not to be restarted
+	dead, paused int            // how many faults keep it dead, and paused
+	exits        int            // that count towards the backoff
+	restart      *time.Timer    // nil unless it waits for a restart
+	finished     bool           // it exited, and is not to be restarted
 	stopped      bool
 	watching     sync.WaitGroup
 }
@@ -58,12 +58,15 @@ func New(c Config) *Supervisor { return &Supervisor{config: c} }
 func (s *Supervisor) Start() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.run()
+	return s.startIfAllowed()
 }
 
-// run starts a process, unless there is one, or there is to be none now. The caller holds the lock.
-func (s *Supervisor) run() error {
-	if s.process != nil || s.restart != nil || s.finished || s.stopped || s.dead+s.paused > 0 {
+// startIfAllowed starts a process, unless one runs or none may run now. The caller holds the lock.
+func (s *Supervisor) startIfAllowed() error {
+	active := s.process != nil || s.restart != nil
+	ended := s.finished || s.stopped
+	held := s.dead+s.paused > 0
+	if active || ended || held {
 		return nil
 	}
 	p, err := s.config.Start()
@@ -93,7 +96,7 @@ func (s *Supervisor) handleExit(p reckon.Process) {
 		return
 	}
 	s.process = nil
-	if err := p.Kill(); err != nil { // what it left behind
+	if err := p.Kill(); err != nil { // kill any children that it left behind
 		s.config.Failed(err)
 	}
 	state := p.State()
@@ -107,12 +110,12 @@ func (s *Supervisor) handleExit(p reckon.Process) {
 	}
 }
 
-// Hurry ends the backoff, if the supervisor is in one.
+// Hurry skips the rest of a restart backoff, if one is pending.
 func (s *Supervisor) Hurry() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.cancelRestart()
-	if err := s.run(); err != nil {
+	if err := s.startIfAllowed(); err != nil {
 		s.config.Failed(err)
 	}
 }
