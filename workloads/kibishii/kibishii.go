@@ -1,5 +1,5 @@
 // Package kibishii holds the command "reckon kibishii": it generates and verifies trees of files, on this
-// machine or with workers on several that take their orders from etcd.
+// machine or with workers on several that get their commands through etcd.
 //
 // # What to read first
 //
@@ -45,7 +45,7 @@ import (
 	"github.com/reckon-bench/reckon/workloads/internal/kibishii"
 )
 
-const exits = `
+const exitStatusHelp = `
 Exit status: 0 success, 1 something failed or is damaged, 64 wrong usage (2 means something else in "kibishii run").`
 
 // New returns the command, in the group of commands.
@@ -54,17 +54,19 @@ func New(group string) *cobra.Command {
 		Use: "kibishii", Short: "Generate and verify trees of self-verifying files, in Kibishii's format", GroupID: group,
 		Long: `Generate trees of files whose every block says where it belongs and carries a checksum, and verify them:
 in the format of Kibishii, so that either verifies what the other generated.
-` + exits,
+` + exitStatusHelp,
 	}
-	parent.SetFlagErrorFunc(wrongFlag)
-	suite.New(parent, newTree(kibishii.CmdGenerate), newTree(kibishii.CmdVerify), newWorker(), newRun())
+	parent.SetFlagErrorFunc(flagError)
+	suite.New(parent, newTreeCommand(kibishii.CmdGenerate), newTreeCommand(kibishii.CmdVerify), newWorkerCommand(),
+		newRunCommand())
 	run := parent.RunE
 	parent.RunE = func(cmd *cobra.Command, args []string) error { return exit.Usage(run(cmd, args)) }
 	return parent
 }
 
-// wrongFlag words the error of a wrong flag. For an unknown one it names the nearest, and all that are known.
-func wrongFlag(cmd *cobra.Command, err error) error {
+// flagError turns a flag error into a usage error. For an unknown flag, it suggests the closest and lists all known
+// ones.
+func flagError(cmd *cobra.Command, err error) error {
 	var unknown *pflag.NotExistError
 	if !errors.As(err, &unknown) || len(unknown.GetSpecifiedName()) < 2 {
 		return exit.Usage(cmd.Root().FlagErrorFunc()(cmd, err))
@@ -79,23 +81,25 @@ func bindSpec(fs *pflag.FlagSet, s *kibishii.Spec) {
 	fs.IntVar(&s.Levels, "levels", 2, "levels of directories, the root's among them")
 	fs.IntVar(&s.Dirs, "dirs", 10, "directories in each directory above the last level")
 	fs.IntVar(&s.Files, "files", 10, "files in each directory")
-	flags.BytesVar(fs, &s.Length, "length", 1<<10, "length of each file, a multiple of the block size; a bare number is bytes")
+	flags.BytesVar(fs, &s.Length, "length", 1<<10,
+		"length of each file, a multiple of the block size; a bare number is bytes")
 	flags.BytesVar(fs, &s.BlockSize, "block-size", 1<<10, "size of a block, at least 40 bytes; a bare number is bytes")
 	fs.Int32Var(&s.Pass, "pass", 0, "number of the pass, which is written into every block")
 }
 
-// newTree returns the command generate or verify.
-func newTree(do kibishii.Command) *cobra.Command {
+// newTreeCommand returns the command generate or verify.
+func newTreeCommand(operation kibishii.Command) *cobra.Command {
 	var s kibishii.Spec
 	var o kibishii.Options
 	var identity string
 	var asJSON bool
 	cmd := &cobra.Command{
-		Use: string(do) + " ROOT", Short: "Generate a tree of files below ROOT, which must exist",
-		Long: "Generate a tree of files below ROOT, which must exist, over what is there. At the end all of it is on the disk.\n" + exits,
+		Use: string(operation) + " ROOT", Short: "Generate a tree of files below ROOT, which must exist",
+		Long: "Generate a tree of files below ROOT, which must exist, over what is there. At the end all of it " +
+			"is on the disk.\n" + exitStatusHelp,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) != 1 {
-				return exit.Usage(fmt.Errorf("kibishii %s: want one root directory, and got %d", do, len(args)))
+				return exit.Usage(fmt.Errorf("kibishii %s: want one root directory, and got %d", operation, len(args)))
 			}
 			if identity != "" {
 				var err error
@@ -106,38 +110,42 @@ func newTree(do kibishii.Command) *cobra.Command {
 			if err := o.Validate(s); err != nil {
 				return exit.Usage(err)
 			}
-			return runTree(cmd, do, args[0], s, o, asJSON)
+			return runTree(cmd, operation, args[0], s, o, asJSON)
 		},
 	}
 	fs := cmd.Flags()
 	bindSpec(fs, &s)
-	fs.StringVar(&identity, "identity", "", "NODE/VOLUME that the tree belongs to; every block carries it and the file's path")
+	fs.StringVar(&identity, "identity", "",
+		"NODE/VOLUME that the tree belongs to; every block carries it and the file's path")
 	fs.BoolVar(&asJSON, "json", false, "print the result as JSON")
-	if do == kibishii.CmdVerify {
+	if operation == kibishii.CmdVerify {
 		cmd.Short = "Verify the tree of files below ROOT"
-		cmd.Long = "Verify the tree of files below ROOT: each file's type, length, and every block; and that there is nothing else.\n" + exits
+		cmd.Long = "Verify the tree of files below ROOT: each file's type, length, and every block; and that " +
+			"there is nothing else.\n" + exitStatusHelp
 		fs.BoolVar(&o.AllowExtra, "allow-extra", false, "files and directories that do not belong to the tree are no damage")
 	}
 	return cmd
 }
 
 // runTree generates or verifies, and prints the result.
-func runTree(cmd *cobra.Command, do kibishii.Command, root string, s kibishii.Spec, o kibishii.Options, asJSON bool) error {
+func runTree(
+	cmd *cobra.Command, operation kibishii.Command, root string, s kibishii.Spec, o kibishii.Options, asJSON bool,
+) error {
 	ctx, stop := signal.NotifyContext(cmd.Context(), child.Interrupts()...)
 	defer stop()
-	f := kibishii.Generate
-	if do == kibishii.CmdVerify {
-		f = kibishii.Verify
+	execute := kibishii.Generate
+	if operation == kibishii.CmdVerify {
+		execute = kibishii.Verify
 	}
 	o.Progress = new(kibishii.Progress)
-	hide := screen.Bar(os.Stderr, string(do), func() (done, all screen.Amount) {
+	hideBar := screen.Bar(os.Stderr, string(operation), func() (done, all screen.Amount) {
 		d, a := o.Progress.Done(), o.Progress.Total()
 		return screen.Amount{Files: d.Files, Bytes: d.Bytes}, screen.Amount{Files: a.Files, Bytes: a.Bytes}
 	})
 	begin := time.Now()
-	r, err := f(ctx, root, s, o)
+	r, err := execute(ctx, root, s, o)
 	took := time.Since(begin)
-	hide()
+	hideBar()
 	if asJSON {
 		if err := json.NewEncoder(cmd.OutOrStdout()).Encode(r); err != nil {
 			return fmt.Errorf("print the result: %w", err)
@@ -147,7 +155,7 @@ func runTree(cmd *cobra.Command, do kibishii.Command, root string, s kibishii.Sp
 	}
 	switch {
 	case err != nil:
-		fmt.Fprintf(os.Stderr, "reckon: %s: %s\n", do, history.Printable(err.Error()))
+		fmt.Fprintf(os.Stderr, "reckon: %s: %s\n", operation, history.Printable(err.Error()))
 		return exit.Status(1)
 	case !r.Success():
 		return exit.Status(1)
@@ -164,15 +172,15 @@ func printResult(w io.Writer, r kibishii.Result, took time.Duration) {
 	if r.MoreDamage > 0 {
 		fmt.Fprintf(w, "and %d more\n", r.MoreDamage)
 	}
-	word := "ok"
+	verdict := "ok"
 	if !r.Success() {
-		word = "failed"
+		verdict = "failed"
 	}
 	rate := ""
 	if took > 0 {
 		rate = fmt.Sprintf(", %s/s", capture.Size(int64(float64(r.Bytes)/took.Seconds())))
 	}
-	fmt.Fprintf(w, "%s: %s; %s in %v%s\n", word, r, capture.Size(r.Bytes), took.Round(time.Millisecond), rate)
+	fmt.Fprintf(w, "%s: %s; %s in %v%s\n", verdict, r, capture.Size(r.Bytes), took.Round(time.Millisecond), rate)
 }
 
 // printDamage prints what is wrong, and below it what was found there.

@@ -27,19 +27,19 @@ import (
 
 // The exit statuses of the original's callers, besides 0 for success.
 const (
-	failed     = 1
-	incomplete = 2
-	tooFew     = 101
+	exitFailed      = 1
+	exitIncomplete  = 2
+	exitTooFewNodes = 101
 )
 
-// ends prints the error and returns an exit status that is not one of reckon's own.
-func ends(status int, err error) error {
+// exitWith prints the error, and returns an error that sets the exit status.
+func exitWith(status int, err error) error {
 	fmt.Fprintln(os.Stderr, "reckon:", history.Printable(err.Error()))
 	return exit.Status(status)
 }
 
-// run holds the flags of one call.
-type run struct {
+// runFlags holds the flags of "kibishii run".
+type runFlags struct {
 	access  access.Flags
 	command fleet.Command
 	nodes   int
@@ -47,8 +47,8 @@ type run struct {
 	json    bool
 }
 
-func newRun() *cobra.Command {
-	r := &run{}
+func newRunCommand() *cobra.Command {
+	r := &runFlags{}
 	cmd := &cobra.Command{
 		Use: "run generate|verify --nodes N", Short: "Have N workers generate or verify, and print the results",
 		Long: `Wait until N nodes are present, put the command, follow it, and print each node's result.
@@ -70,38 +70,41 @@ Exit status: 0 success, 1 failed, 2 not all nodes have completed, 64 wrong usage
 	return cmd
 }
 
-func (r *run) bind(fs *pflag.FlagSet) {
+func (r *runFlags) bind(fs *pflag.FlagSet) {
 	fs.IntVar(&r.nodes, "nodes", 1, "how many nodes must be present")
 	bindSpec(fs, &r.command.Spec)
-	fs.StringVar(&r.command.OpID, "op", "", "the operation's number (default the time in seconds, or the next that is free); the same call again follows the operation instead of starting it again")
+	fs.StringVar(&r.command.OpID, "op", "",
+		"the operation's number (default the time in seconds, or the next that is free); the same call again "+
+			"follows the operation instead of starting it again")
 	flags.SecondsVar(fs, &r.command.Timeout, "timeout", time.Hour, "the operation's deadline: then it has failed")
 	flags.SecondsVar(fs, &r.wait, "wait", time.Minute, "how long to wait for the nodes")
 	fs.BoolVar(&r.json, "json", false, "print one JSON object")
 }
 
 // prepare checks the arguments and flags before anything is started.
-func (r *run) prepare(args []string) (e fleet.Etcd, err error) {
+func (r *runFlags) prepare(args []string) (e fleet.Etcd, err error) {
 	if len(args) != 1 {
-		return e, fmt.Errorf("kibishii run: want one argument, %s or %s, and got %d", kibishii.CmdGenerate, kibishii.CmdVerify, len(args))
+		return e, fmt.Errorf("kibishii run: want one argument, %s or %s, and got %d",
+			kibishii.CmdGenerate, kibishii.CmdVerify, len(args))
 	}
 	r.command.Cmd = kibishii.Command(args[0])
 	if err := r.validate(); err != nil {
 		return e, err
 	}
-	return etcd(r.access)
+	return etcdFromFlags(r.access)
 }
 
-// etcd returns the cluster that the flags describe.
-func etcd(a access.Flags) (fleet.Etcd, error) {
+// etcdFromFlags returns the cluster that the flags describe.
+func etcdFromFlags(a access.Flags) (fleet.Etcd, error) {
 	c, err := a.Cluster()
 	return fleet.Etcd{Endpoints: c.Endpoints, TLS: c.TLS, User: c.User, Password: c.Password}, err
 }
 
-func (r *run) validate() error {
-	words := []string{string(kibishii.CmdGenerate), string(kibishii.CmdVerify)}
-	switch word := string(r.command.Cmd); {
-	case !slices.Contains(words, word):
-		return flags.Suggest("operation", word, words)
+func (r *runFlags) validate() error {
+	operations := []string{string(kibishii.CmdGenerate), string(kibishii.CmdVerify)}
+	switch name := string(r.command.Cmd); {
+	case !slices.Contains(operations, name):
+		return flags.Suggest("operation", name, operations)
 	case r.nodes < 1:
 		return fmt.Errorf("--nodes %d: must be at least 1", r.nodes)
 	case r.command.Timeout < time.Second:
@@ -113,20 +116,20 @@ func (r *run) validate() error {
 }
 
 // call carries out the command and returns how it ended.
-func (r *run) call(ctx context.Context, e fleet.Etcd, out io.Writer) error {
-	waiting, cancel := context.WithTimeoutCause(ctx, r.wait, fmt.Errorf("no answer within %v", r.wait))
+func (r *runFlags) call(ctx context.Context, e fleet.Etcd, out io.Writer) error {
+	waitCtx, cancel := context.WithTimeoutCause(ctx, r.wait, fmt.Errorf("no answer within %v", r.wait))
 	defer cancel()
-	c, err := fleet.Call(waiting, e)
+	c, err := fleet.Call(waitCtx, e)
 	if err != nil {
-		return ends(failed, err)
+		return exitWith(exitFailed, err)
 	}
 	defer c.Close()
-	if _, err := c.Await(waiting, r.nodes); err != nil {
-		var few *fleet.TooFewError
-		if errors.As(err, &few) {
-			return ends(tooFew, err)
+	if _, err := c.Await(waitCtx, r.nodes); err != nil {
+		var tooFewErr *fleet.TooFewError
+		if errors.As(err, &tooFewErr) {
+			return exitWith(exitTooFewNodes, err)
 		}
-		return ends(failed, fmt.Errorf("etcd at %s: %w", strings.Join(e.Endpoints, ", "), err))
+		return exitWith(exitFailed, fmt.Errorf("etcd at %s: %w", strings.Join(e.Endpoints, ", "), err))
 	}
 	if !r.json {
 		shown := time.Now()
@@ -138,49 +141,50 @@ func (r *run) call(ctx context.Context, e fleet.Etcd, out io.Writer) error {
 		}
 	}
 	op, err := c.Do(ctx, r.command)
-	var g *generated
+	var g *generationReport
 	if r.command.Cmd == kibishii.CmdVerify && err == nil {
-		g = whoGenerated(ctx, c, op)
+		g = lookUpGeneration(ctx, c, op)
 	}
 	r.print(out, op, g)
 	switch {
 	case err != nil:
-		return ends(incomplete, err)
-	case op.Status == fleet.Success && len(op.Nodes) < r.nodes: // some went between the wait and the start
-		return ends(incomplete, fmt.Errorf("only %d of %d nodes were there at the start", len(op.Nodes), r.nodes))
+		return exitWith(exitIncomplete, err)
+	case op.Status == fleet.Success && len(op.Nodes) < r.nodes: // nodes left between the wait and the start
+		return exitWith(exitIncomplete, fmt.Errorf("only %d of %d nodes were there at the start", len(op.Nodes), r.nodes))
 	case op.ExitStatus() != 0:
 		return exit.Status(op.ExitStatus())
 	}
 	return nil
 }
 
-// A generated is the operation that generated what was verified: of a damaged tree it is what the
-// coordination saw when it was written.
-type generated struct {
+// A generationReport describes the operation that generated the verified pass. For a damaged tree, it shows what
+// happened to the nodes while the tree was written.
+type generationReport struct {
 	fleet.Generation
 	Gone  []string `json:"gone"`  // generated the pass and did not verify it
 	Added []string `json:"added"` // verified the pass and did not generate it
 }
 
-// whoGenerated returns nil if that is not known.
-func whoGenerated(ctx context.Context, c *fleet.Caller, op fleet.Operation) *generated {
-	bounded, cancel := context.WithTimeout(ctx, 10*time.Second)
+// lookUpGeneration returns the report on the pass that op verified, or nil if its generation is unknown.
+func lookUpGeneration(ctx context.Context, c *fleet.Caller, op fleet.Operation) *generationReport {
+	const timeout = 10 * time.Second
+	bounded, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	g, found, err := c.Generated(bounded, op.Spec.Pass)
 	if err != nil || !found {
 		return nil
 	}
-	var now []string
+	var verifiers []string
 	for _, n := range op.Nodes {
-		now = append(now, n.Name)
+		verifiers = append(verifiers, n.Name)
 	}
-	all := &generated{Generation: g}
-	all.Gone, all.Added = g.Compare(now)
-	return all
+	report := &generationReport{Generation: g}
+	report.Gone, report.Added = g.Compare(verifiers)
+	return report
 }
 
-// print prints how many nodes there were then and now, and which are others.
-func (g *generated) print(out io.Writer, op fleet.Operation) {
+// print prints how many nodes generated and verified the pass, and which nodes differ. g may be nil.
+func (g *generationReport) print(out io.Writer, op fleet.Operation) {
 	if g == nil {
 		fmt.Fprintf(out, "which nodes generated pass %d is not known\n", op.Spec.Pass)
 		return
@@ -189,7 +193,8 @@ func (g *generated) print(out io.Writer, op fleet.Operation) {
 	if at := g.When(); !at.IsZero() {
 		when = fmt.Sprintf(", %v before", op.Put.Sub(at).Round(time.Second))
 	}
-	fmt.Fprintf(out, "pass %d was generated by operation %s%s: %s, on %s; %s verified it\n", op.Spec.Pass, g.OpID, when, g.Status, nodes(len(g.Nodes)+len(g.Failed)), nodes(len(op.Nodes)))
+	fmt.Fprintf(out, "pass %d was generated by operation %s%s: %s, on %s; %s verified it\n",
+		op.Spec.Pass, g.OpID, when, g.Status, countNodes(len(g.Nodes)+len(g.Failed)), countNodes(len(op.Nodes)))
 	for _, l := range []struct {
 		what  string
 		nodes []string
@@ -206,7 +211,7 @@ func (g *generated) print(out io.Writer, op fleet.Operation) {
 	}
 }
 
-func nodes(n int) string {
+func countNodes(n int) string {
 	if n == 1 {
 		return "1 node"
 	}
@@ -215,7 +220,7 @@ func nodes(n int) string {
 
 // progressLine describes the progress of an operation.
 func progressLine(o fleet.Operation) string {
-	done, of := o.Completed()
+	done, total := o.Completed()
 	var files, bytes int64
 	for _, n := range o.Nodes {
 		if n.Result != nil {
@@ -224,11 +229,12 @@ func progressLine(o fleet.Operation) string {
 		}
 	}
 	want := o.Spec.Size()
-	line := fmt.Sprintf("operation %s: %d of %d nodes, %d of %d files, %s", o.OpID, done, of, files, want.Files*int64(of), capture.Size(bytes))
+	line := fmt.Sprintf("operation %s: %d of %d nodes, %d of %d files, %s",
+		o.OpID, done, total, files, want.Files*int64(total), capture.Size(bytes))
 	elapsed := time.Since(o.Put)
 	if bytes > 0 && want.Bytes > 0 {
 		rate := float64(bytes) / elapsed.Seconds()
-		left := time.Duration(float64(want.Bytes*int64(of)-bytes) / rate * float64(time.Second))
+		left := time.Duration(float64(want.Bytes*int64(total)-bytes) / rate * float64(time.Second))
 		line += fmt.Sprintf(", %s/s, about %v left", capture.Size(int64(rate)), max(0, left).Round(time.Second))
 	}
 	return line
@@ -237,33 +243,19 @@ func progressLine(o fleet.Operation) string {
 // maxPrinted is the number of damages per node that are printed.
 const maxPrinted = 10
 
-func (r *run) print(out io.Writer, o fleet.Operation, g *generated) {
+func (r *runFlags) print(out io.Writer, o fleet.Operation, g *generationReport) {
 	if r.json {
 		enc := json.NewEncoder(out)
 		enc.SetIndent("", "  ")
 		_ = enc.Encode(struct { // if it fails, standard output is closed and nobody reads it
 			fleet.Operation
-			Generated *generated `json:"generated,omitempty"`
+			Generated *generationReport `json:"generated,omitempty"`
 		}{o, g})
 		return
 	}
-	out = history.PrintableWriter(out) // workers say what they like
+	out = history.PrintableWriter(out) // workers' output is untrusted
 	for _, n := range o.Nodes {
-		line := fmt.Sprintf("%s: %s", n.Name, n.State)
-		if n.Result != nil {
-			line += ": " + n.Result.String()
-		}
-		fmt.Fprintln(out, line)
-		if n.Result == nil {
-			continue
-		}
-		for i, d := range n.Result.Damage {
-			if i == maxPrinted {
-				fmt.Fprintf(out, "  and %d more (--json has up to %d)\n", len(n.Result.Damage)-i+int(n.Result.MoreDamage), kibishii.MaxDamage)
-				break
-			}
-			printDamage(out, "  ", d)
-		}
+		printNode(out, n)
 	}
 	line := fmt.Sprintf("operation %s: %s", o.OpID, o.Status)
 	if !o.Ended.IsZero() {
@@ -275,5 +267,22 @@ func (r *run) print(out io.Writer, o fleet.Operation, g *generated) {
 	fmt.Fprintln(out, line)
 	if o.Cmd == kibishii.CmdVerify && !o.Ended.IsZero() {
 		g.print(out, o)
+	}
+}
+
+// printNode prints a node's state and result, and the first of its damages.
+func printNode(out io.Writer, n fleet.NodeOutcome) {
+	if n.Result == nil {
+		fmt.Fprintf(out, "%s: %s\n", n.Name, n.State)
+		return
+	}
+	fmt.Fprintf(out, "%s: %s: %s\n", n.Name, n.State, n.Result.String())
+	for i, d := range n.Result.Damage {
+		if i == maxPrinted {
+			more := len(n.Result.Damage) - i + int(n.Result.MoreDamage)
+			fmt.Fprintf(out, "  and %d more (--json has up to %d)\n", more, kibishii.MaxDamage)
+			break
+		}
+		printDamage(out, "  ", d)
 	}
 }

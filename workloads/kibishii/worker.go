@@ -16,11 +16,12 @@ import (
 	"github.com/reckon-bench/reckon/workloads/internal/kibishii/fleet"
 )
 
-func newWorker() *cobra.Command {
+func newWorkerCommand() *cobra.Command {
 	var w fleet.Worker
-	var at access.Flags
+	var etcdFlags access.Flags
 	cmd := &cobra.Command{
-		Use: "worker --endpoints HOST:PORT,... --node ID ROOT...", Short: "Generate and verify trees below the roots on a caller's command",
+		Use:   "worker --endpoints HOST:PORT,... --node ID ROOT...",
+		Short: "Generate and verify trees below the roots on a caller's command",
 		Long: `The worker registers in etcd and carries out callers' commands in order until SIGINT or SIGTERM. With one root it is the
 node ID. With several it is one node per root, named by ID and the root's last element.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -29,7 +30,7 @@ node ID. With several it is one node per root, named by ID and the root's last e
 			}
 			w.Roots = args
 			var err error
-			if w.Etcd, err = etcd(at); err != nil {
+			if w.Etcd, err = etcdFromFlags(etcdFlags); err != nil {
 				return exit.Usage(err)
 			}
 			if err := w.Validate(); err != nil {
@@ -39,19 +40,22 @@ node ID. With several it is one node per root, named by ID and the root's last e
 			ctx, stop := signal.NotifyContext(cmd.Context(), child.Interrupts()...)
 			defer stop()
 			if err := w.Run(ctx); err != nil {
-				return ends(failed, err)
+				return exitWith(exitFailed, err)
 			}
 			return nil
 		},
 	}
 	fs := cmd.Flags()
-	at.Bind(fs)
+	etcdFlags.Bind(fs)
 	fs.StringVar(&w.Node, "node", "", "the worker's ID, which no other worker has; no comma, no slash")
-	fs.BoolVar(&w.Identity, "identity", false, "write node, volume and path into the blocks and verify them, which detects swapped files, volumes and nodes")
+	fs.BoolVar(&w.Identity, "identity", false,
+		"write node, volume and path into the blocks and verify them, which detects swapped files, volumes and nodes")
 	fs.BoolVar(&w.Options.AllowExtra, "allow-extra", false, "files that do not belong to the tree are no damage")
-	flags.CountVar(fs, &w.Options.Workers, "workers", 1000, "how many files a root works on at a time (default the number of cores)")
+	flags.CountVar(fs, &w.Options.Workers, "workers", 1000,
+		"how many files a root works on at a time (default the number of cores)")
 	flags.SecondsVar(fs, &w.Lease, "lease", 10*time.Second, "how long a silent worker still counts as present")
-	flags.SecondsVar(fs, &w.Patience, "patience", 10*time.Second, "how long to keep trying at startup while etcd does not answer")
+	flags.SecondsVar(fs, &w.Patience, "patience", 10*time.Second,
+		"how long to keep trying at startup while etcd does not answer")
 	flags.SecondsVar(fs, &w.Limit, "limit", 24*time.Hour, "the deadline of operations whose caller gave none")
 	return cmd
 }
