@@ -37,7 +37,7 @@ func (f *composeFile) bind(fs *pflag.FlagSet) {
 		"the Compose services to which --app-probe and --app-leader apply (default: the only one)")
 }
 
-func (f *composeFile) given() bool { return len(f.paths) > 0 }
+func (f *composeFile) isSet() bool { return len(f.paths) > 0 }
 
 func (f *composeFile) wrap(err error) error {
 	return fmt.Errorf("--compose %s: %w", filepath.Base(f.paths[0]), err)
@@ -69,7 +69,7 @@ func (f *composeFile) inspect(ctx context.Context, image string) (rootfs.ImageCo
 
 // HostCounts returns how many members and client hosts the Compose file needs; 0 where any number will do.
 func (a *application) HostCounts() (nodes, clients int, err error) {
-	if !a.compose.given() {
+	if !a.compose.isSet() {
 		return 0, 0, nil
 	}
 	p, err := a.compose.project()
@@ -202,7 +202,7 @@ func (a *application) Notes() []string {
 
 // ServiceTable returns a row for each service of the Compose file: its name, its hosts and its probe.
 func (a *application) ServiceTable(s reckon.Setting) (rows [][]string) {
-	if !a.compose.given() {
+	if !a.compose.isSet() {
 		return nil
 	}
 	c, err := a.planCompose(s)

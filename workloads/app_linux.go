@@ -92,7 +92,7 @@ func (a *application) Validate(s reckon.Setting) error {
 	if longest := maxPendingProbes * cmp.Or(a.interval, app.NetworkInterval); a.timeout <= 0 || a.timeout > longest {
 		return fmt.Errorf("--app-probe-timeout %v: must be above 0 and at most %v", a.timeout, longest)
 	}
-	if a.compose.given() {
+	if a.compose.isSet() {
 		_, err := a.planCompose(s)
 		return err
 	}
@@ -157,7 +157,7 @@ func (a *application) Checks(s reckon.Setting) []reckon.Check {
 
 // Launch starts the instances.
 func (a *application) Launch(ctx context.Context, env reckon.Env) (reckon.Workers, error) {
-	if a.compose.given() {
+	if a.compose.isSet() {
 		return a.launchComposed(ctx, env)
 	}
 	services, err := a.services(env.Setting)

@@ -19,7 +19,7 @@ func (a *application) hasOwnRoot() bool { return a.image != "" || a.root != "" }
 // Prepare opens the file system of --app-image or --app-root, and looks for the programs there.
 func (a *application) Prepare(ctx context.Context, progress io.Writer) (_ *reckon.Prepared, err error) {
 	switch {
-	case a.compose.given():
+	case a.compose.isSet():
 		images, err := a.compose.unpackImages(ctx, progress)
 		return &reckon.Prepared{Word: "app", Images: images}, err
 	case a.image != "":
@@ -42,25 +42,27 @@ func (a *application) Prepare(ctx context.Context, progress io.Writer) (_ *recko
 // Use makes the instances run in the prepared file system.
 func (a *application) Use(p reckon.Prepared) {
 	a.compose.roots = p.Images
-	if a.files = (rootfs.FS{Root: p.Root}); a.image != "" {
+	a.files = rootfs.FS{Root: p.Root}
+	if a.image != "" {
 		a.files = rootfs.Unpacked(p.Root)
 	}
 }
 
 // locate sets the path of the command's program. A machine without etcdctl gets the one that is built in.
 func (a *application) locate(c *reckon.Command) (err error) {
-	if a.compose.given() { // it is looked up in the container
+	if a.compose.isSet() { // it is looked up in the container
 		c.Path = c.Args[0]
 		return nil
 	}
 	if a.hasOwnRoot() && a.files.Root == "" {
 		return nil // Prepare has not opened it yet
 	}
-	if c.Path, _, err = a.files.Find(c.Args[0]); err != nil && c.Args[0] == "etcdctl" && !a.hasOwnRoot() {
+	c.Path, _, err = a.files.Find(c.Args[0])
+	if err != nil && c.Args[0] == "etcdctl" && !a.hasOwnRoot() {
 		return nil
 	}
-	if failed := new(exec.Error); errors.As(err, &failed) {
-		return fmt.Errorf("cannot run %q: %w", c.Args[0], failed.Err)
+	if execErr := new(exec.Error); errors.As(err, &execErr) {
+		return fmt.Errorf("cannot run %q: %w", c.Args[0], execErr.Err)
 	}
 	return err
 }

@@ -62,7 +62,8 @@ func (a *appendWorkload) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.
 				key := fmt.Sprintf("append/%d/%d", n/txnsPerGroup, list)
 				t.If = append(t.If, history.Compare{Key: key, What: history.ModifiedOf, Is: "=", Number: history.LastSeen})
 				get := history.Action{Do: history.Get, Key: key}
-				t.Then = append(t.Then, get, history.Action{Do: history.Append, Key: key, Value: "a" + strconv.FormatInt(int64(2*n+i), 36)})
+				element := "a" + strconv.FormatInt(int64(2*n+i), 36)
+				t.Then = append(t.Then, get, history.Action{Do: history.Append, Key: key, Value: element})
 				t.Else = append(t.Else, get)
 			}
 			due := time.Duration(float64(n) / a.rate * float64(time.Second))

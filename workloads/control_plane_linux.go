@@ -25,8 +25,9 @@ import (
 func init() {
 	reckon.Workloads.Register(reckon.Word[reckon.Workload]{
 		Name: "control-plane",
-		Doc:  "a Kubernetes control plane on the members' hosts, and clients that create, read and update objects through its API servers",
-		New:  func(fs *pflag.FlagSet) reckon.Workload { return newControlPlane(fs) },
+		Doc: "a Kubernetes control plane on the members' hosts, and clients that create, read and update " +
+			"objects through its API servers",
+		New: func(fs *pflag.FlagSet) reckon.Workload { return newControlPlane(fs) },
 	})
 }
 
@@ -49,17 +50,19 @@ var (
 
 // The values of --apiserver-etcd and --fault-scope.
 const (
-	ownMember, allMembers             = "own", "all"
-	etcdAlone, wholeHost, serverAlone = "etcd", "host", "apiserver"
+	ownMember, allMembers                = "own", "all"
+	scopeEtcd, scopeHost, scopeAPIServer = "etcd", "host", "apiserver"
 )
 
 func newControlPlane(fs *pflag.FlagSet) *controlPlane {
 	k := &controlPlane{}
 	k.Change = 5 * time.Second
 	_ = k.edition.Set("v1.37")
-	fs.Var(&k.edition, "kubernetes", "a version of Kubernetes, which is built once, or the directory with "+strings.Join(kube.Components, ", "))
-	flags.ChoiceVar(fs, &k.etcd, "apiserver-etcd", ownMember, []string{ownMember, allMembers}, "which members an API server uses: the one on its host, as kubeadm has it, or all")
-	flags.ChoiceVar(fs, &k.scope, "fault-scope", etcdAlone, []string{etcdAlone, wholeHost, serverAlone},
+	fs.Var(&k.edition, "kubernetes",
+		"a version of Kubernetes, which is built once, or the directory with "+strings.Join(kube.Components, ", "))
+	flags.ChoiceVar(fs, &k.etcd, "apiserver-etcd", ownMember, []string{ownMember, allMembers},
+		"which members an API server uses: the one on its host, as kubeadm has it, or all")
+	flags.ChoiceVar(fs, &k.scope, "fault-scope", scopeEtcd, []string{scopeEtcd, scopeHost, scopeAPIServer},
 		"what suffers when a fault kills or pauses a member: "+
 			"etcd alone, all that runs on its host, or the API server there instead")
 	fs.StringVar(&k.Liveness, "apiserver-liveness", "/livez",
@@ -103,7 +106,7 @@ func (k *controlPlane) Prepare(ctx context.Context, progress io.Writer) (*reckon
 
 // Instead returns the API server on the member's host if faults affect it in place of the member, or else "".
 func (k *controlPlane) Instead(member string) string {
-	if k.scope != serverAlone {
+	if k.scope != scopeAPIServer {
 		return ""
 	}
 	return kube.Named(kube.APIServer, member)
@@ -150,7 +153,9 @@ func (k *controlPlane) due(n int) time.Duration {
 func (k *controlPlane) Preload(s reckon.Setting, client, attempt int) iter.Seq[reckon.Op] {
 	return func(yield func(reckon.Op) bool) {
 		for n := client; n < k.objects; n += len(s.Clients) {
-			op := reckon.Op{Stage: history.Preload, Kind: history.Write, Key: objectKey(n), Value: objectValue(attempt*k.objects + n)}
+			op := reckon.Op{
+				Stage: history.Preload, Kind: history.Write, Key: objectKey(n), Value: objectValue(attempt*k.objects + n),
+			}
 			if !yield(op) {
 				return
 			}
@@ -161,7 +166,8 @@ func (k *controlPlane) Preload(s reckon.Setting, client, attempt int) iter.Seq[r
 // Final reads every object, including those that the load tried to create.
 func (k *controlPlane) Final(s reckon.Setting) iter.Seq[reckon.Op] {
 	return func(yield func(reckon.Op) bool) {
-		for n := 0; n < k.objects || k.due((n-k.objects)*createEvery+createEvery-1) < s.Duration; n++ {
+		createdAt := func(n int) time.Duration { return k.due((n-k.objects)*createEvery + createEvery - 1) }
+		for n := 0; n < k.objects || createdAt(n) < s.Duration; n++ {
 			if !yield(reckon.Op{Stage: history.Final, Kind: history.Read, Key: objectKey(n)}) {
 				return
 			}
@@ -179,13 +185,13 @@ func (k *controlPlane) Watches(_ reckon.Setting, client int) []reckon.Watch {
 func (k *controlPlane) Checks(s reckon.Setting) []reckon.Check {
 	durable := historyCheck("durable", ifDecoded(check.DurableInOrder))
 	durable.Packed, durable.ByKey = true, true
+	replicas := replicasCheck(s)
+	replicas.Packed = true
 	return []reckon.Check{
-		{Name: "replicas", Unobserved: true, Packed: true, Run: func(_ context.Context, h *reckon.History) check.Result { return check.Replicas(h, s.Nodes) }},
+		replicas,
 		durable,
 		sharedCheck("watch", ifDecoded(check.Watch)),
-		{Name: "linearizable", Packed: true, ByKey: true, Run: func(ctx context.Context, h *reckon.History) check.Result {
-			return check.Linearizable(ctx, h, check.Bounds{})
-		}},
+		linearizableCheck(),
 	}
 }
 
@@ -215,6 +221,6 @@ func (*controlPlane) DialFront(_ context.Context, members []reckon.Member, dial 
 // Launch starts the control plane.
 func (k *controlPlane) Launch(ctx context.Context, env reckon.Env) (reckon.Workers, error) {
 	c := k.Config
-	c.AllMembers, c.WholeHost = k.etcd == allMembers, k.scope == wholeHost
+	c.AllMembers, c.WholeHost = k.etcd == allMembers, k.scope == scopeHost
 	return kube.Launch(ctx, c, env)
 }

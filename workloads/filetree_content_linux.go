@@ -37,7 +37,9 @@ func (f *fileTree) viewAfter(pass int32) (*tree.View, error) {
 }
 
 // runCommand generates or verifies the tree for a pass. It implements fleet.Worker.Content.
-func (f *fileTree) runCommand(ctx context.Context, cmd kibishii.Command, root string, s kibishii.Spec, _ kibishii.Options) (r kibishii.Result, err error) {
+func (f *fileTree) runCommand(
+	ctx context.Context, cmd kibishii.Command, root string, s kibishii.Spec, _ kibishii.Options,
+) (r kibishii.Result, err error) {
 	r.Cmd = cmd
 	v, err := f.viewAfter(s.Pass)
 	switch {
@@ -63,16 +65,16 @@ var treeOptions = disk.Options{NoOwners: true}
 // generateTree updates root to match the view. It may advance several generations, because a worker that was away has
 // missed some.
 func generateTree(ctx context.Context, root string, v *tree.View) error {
-	l, err := disk.ReadLabel(root)
+	label, err := disk.ReadLabel(root)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	if err == nil && l.Spec.Seed != v.Tree().Spec.Seed {
+	if err == nil && label.Spec.Seed != v.Tree().Spec.Seed {
 		if err := removeTree(root); err != nil {
 			return fmt.Errorf("remove the tree before: %w", err)
 		}
 	}
-	if err != nil || l.Spec.Seed != v.Tree().Spec.Seed || l.Generation < 0 {
+	if err != nil || label.Spec.Seed != v.Tree().Spec.Seed || label.Generation < 0 {
 		first, err := v.Tree().At(0)
 		if err != nil {
 			return err
@@ -80,9 +82,9 @@ func generateTree(ctx context.Context, root string, v *tree.View) error {
 		if err := disk.Generate(ctx, root, first, treeOptions); err != nil {
 			return err
 		}
-		l.Generation = 0
+		label.Generation = 0
 	}
-	for at := l.Generation; at < v.Generation(); at++ {
+	for generation := label.Generation; generation < v.Generation(); generation++ {
 		if _, err := disk.Advance(ctx, root, treeOptions); err != nil {
 			return err
 		}
@@ -108,21 +110,23 @@ func removeTree(root string) error {
 
 // verifyTree compares root with the view, and records in r what is wrong with each damaged path.
 func verifyTree(ctx context.Context, root string, v *tree.View, r *kibishii.Result) error {
-	l, err := disk.ReadLabel(root)
+	label, err := disk.ReadLabel(root)
 	if err != nil {
 		return err
 	}
-	if l.Spec.Seed != v.Tree().Spec.Seed || l.Generation != v.Generation() || l.Writing >= 0 {
-		return fmt.Errorf("the tree is at generation %d of seed %d, want %d of %d", l.Generation, l.Spec.Seed, v.Generation(), v.Tree().Spec.Seed)
+	if label.Spec.Seed != v.Tree().Spec.Seed || label.Generation != v.Generation() || label.Writing >= 0 {
+		return fmt.Errorf("the tree is at generation %d of seed %d, want %d of %d",
+			label.Generation, label.Spec.Seed, v.Generation(), v.Tree().Spec.Seed)
 	}
-	report, err := disk.Verify(ctx, root, v, disk.Options{NoOwners: !l.Owners, NoXattrs: !l.Xattrs, NoHoles: !l.Holes})
+	options := disk.Options{NoOwners: !label.Owners, NoXattrs: !label.Xattrs, NoHoles: !label.Holes}
+	report, err := disk.Verify(ctx, root, v, options)
 	if err != nil {
 		return err
 	}
 	r.VerifiedFiles, r.VerifiedDirs, r.Bytes = report.Files, report.Directories, report.Bytes
-	at := map[string]int{}
+	indexOf := map[string]int{}
 	for _, d := range report.Damage {
-		if i, ok := at[d.Path]; ok {
+		if i, ok := indexOf[d.Path]; ok {
 			r.Damage[i].What += "; " + d.Detail()
 			r.Damage[i].Wrong = appendWrongRange(r.Damage[i].Wrong, d)
 			continue
@@ -139,12 +143,14 @@ func verifyTree(ctx context.Context, root string, v *tree.View, r *kibishii.Resu
 			r.MoreDamage++
 			continue
 		}
-		at[d.Path] = len(r.Damage)
+		indexOf[d.Path] = len(r.Damage)
 		size := int64(0)
 		if e, ok := v.Resolve(d.Path); ok {
 			size = v.Size(e)
 		}
-		r.Damage = append(r.Damage, kibishii.Damage{Path: d.Path, What: d.Detail(), Size: size, Wrong: appendWrongRange(nil, d)})
+		r.Damage = append(r.Damage, kibishii.Damage{
+			Path: d.Path, What: d.Detail(), Size: size, Wrong: appendWrongRange(nil, d),
+		})
 	}
 	r.CorruptedFiles, r.MoreDamage = r.CorruptedFiles+report.More, r.MoreDamage+report.More
 	return nil

@@ -25,9 +25,12 @@ func init() {
 			"generation. The workers coordinate through the store",
 		New: func(fs *pflag.FlagSet) reckon.Workload {
 			f := &fileTreeWorkload{}
-			fs.StringVar(&f.parameters, "filetree", "", "parameters of the trees, as reckon data has them, e.g. size=64MiB,files=1000,change_rate=0.1")
-			fs.IntVar(&f.generations, "filetree-generations", 50, "generations of a tree, after which a worker begins another one")
-			flags.SecondsVar(fs, &f.lease, "filetree-lease", 5*time.Second, "how long a silent worker still counts as present, in whole seconds")
+			fs.StringVar(&f.parameters, "filetree", "",
+				"parameters of the trees, as reckon data has them, e.g. size=64MiB,files=1000,change_rate=0.1")
+			fs.IntVar(&f.generations, "filetree-generations", 50,
+				"generations of a tree, after which a worker begins another one")
+			flags.SecondsVar(fs, &f.lease, "filetree-lease", 5*time.Second,
+				"how long a silent worker still counts as present, in whole seconds")
 			return f
 		},
 	})
@@ -81,7 +84,8 @@ func parseTree(text string) (tree.Spec, error) {
 		if !ok {
 			return tree.Spec{}, fmt.Errorf("%q: want NAME=VALUE", part)
 		}
-		all = append(all, config.Setting{Name: strings.ReplaceAll(strings.TrimSpace(name), "-", "_"), Value: strings.TrimSpace(value)})
+		name = strings.ReplaceAll(strings.TrimSpace(name), "-", "_")
+		all = append(all, config.Setting{Name: name, Value: strings.TrimSpace(value)})
 	}
 	c, err := config.Default(all)
 	if err != nil {
@@ -122,10 +126,10 @@ func (f *fileTreeWorkload) Checks(reckon.Setting) []reckon.Check {
 }
 
 // Launch starts a worker on every client host and waits until all are registered.
-func (f *fileTreeWorkload) Launch(ctx context.Context, c reckon.Env) (reckon.Workers, error) {
-	return launchWorkers(ctx, f.workerConfig(), c)
+func (f *fileTreeWorkload) Launch(ctx context.Context, env reckon.Env) (reckon.Workers, error) {
+	return launchWorkers(ctx, f.workerConfig(), env)
 }
 
 func (f *fileTreeWorkload) workerConfig() workerConfig {
-	return workerConfig{word: "filetree", lease: f.lease, tree: f.treeFor}
+	return workerConfig{workload: "filetree", lease: f.lease, tree: f.treeFor}
 }

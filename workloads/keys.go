@@ -24,14 +24,17 @@ type keyChooser struct {
 }
 
 func (k *keyChooser) bind(fs *pflag.FlagSet) {
-	flags.ChoiceVar(fs, &k.distribution, "key-distribution", "uniform", []string{"uniform", "zipfian", "latest", "hotspot"},
+	distributions := []string{"uniform", "zipfian", "latest", "hotspot"}
+	flags.ChoiceVar(fs, &k.distribution, "key-distribution", "uniform", distributions,
 		"which keys are popular: none (uniform), the lowest (zipfian), the last written (latest) or a few "+
 			"(hotspot). Add -h to see the parameters of a distribution")
 	k.zipfian, k.hotKeys, k.hotOps = 0.99, 0.2, 0.8
 	with := func(of ...string) flagCondition { return flagCondition{"key-distribution", &k.distribution, of} }
-	parameterVar(fs, &k.zipfian, with("zipfian", "latest"), "zipfian-constant", "exponent of zipfian and latest, above 0 and below 1 (default 0.99)")
+	parameterVar(fs, &k.zipfian, with("zipfian", "latest"), "zipfian-constant",
+		"exponent of zipfian and latest, above 0 and below 1 (default 0.99)")
 	parameterVar(fs, &k.hotKeys, with("hotspot"), "hotspot-data-fraction", "share of keys that are hot (default 0.2)")
-	parameterVar(fs, &k.hotOps, with("hotspot"), "hotspot-operation-fraction", "share of operations that go to hot keys (default 0.8)")
+	parameterVar(fs, &k.hotOps, with("hotspot"), "hotspot-operation-fraction",
+		"share of operations that go to hot keys (default 0.8)")
 }
 
 func (k *keyChooser) validate() error {
@@ -62,16 +65,16 @@ func (k *keyChooser) draw(rng *rand.Rand, n int) int {
 	return rng.IntN(n)
 }
 
-// key returns the key of arrival number at, given what was drawn for it. With latest, writes go
-// through the keys in turn, and reads go to those written a short while ago.
-func (k *keyChooser) key(drawn, at, n int, write bool) int {
+// key returns the key of an arrival, given the result of draw. With latest, writes go through the keys in turn, and
+// reads go to recently written ones.
+func (k *keyChooser) key(drawn, arrival, n int, write bool) int {
 	if k.distribution != "latest" {
 		return drawn
 	}
 	if write {
 		drawn = 0
 	}
-	return ((at-drawn)%n + n) % n
+	return ((arrival-drawn)%n + n) % n
 }
 
 // A zipf draws ranks from 0 up to n, rank r with a probability proportional to 1/(r+1)^s, s below 1

@@ -18,15 +18,18 @@ import (
 func init() {
 	reckon.Workloads.Register(reckon.Word[reckon.Workload]{
 		Name: "kibishii",
-		Doc:  "a worker on every client host generates a tree of self-verifying files and verifies it, over and over; the workers coordinate through the store",
+		Doc: "a worker on every client host generates a tree of self-verifying files and verifies it, over and " +
+			"over; the workers coordinate through the store",
 		New: func(fs *pflag.FlagSet) reckon.Workload {
 			k := &kibishiiWorkload{}
 			fs.IntVar(&k.spec.Levels, "kibishii-levels", 2, "levels of directories of each worker's tree")
 			fs.IntVar(&k.spec.Dirs, "kibishii-dirs", 4, "directories in each directory above the last level")
 			fs.IntVar(&k.spec.Files, "kibishii-files", 8, "files in each directory")
-			flags.BytesVar(fs, &k.spec.Length, "kibishii-length", 16<<10, "length of each file, a multiple of the block size; a bare number is bytes")
+			flags.BytesVar(fs, &k.spec.Length, "kibishii-length", 16<<10,
+				"length of each file, a multiple of the block size; a bare number is bytes")
 			flags.BytesVar(fs, &k.spec.BlockSize, "kibishii-block-size", 4<<10, "size of a block; a bare number is bytes")
-			flags.SecondsVar(fs, &k.lease, "kibishii-lease", 5*time.Second, "how long a silent worker still counts as present, in whole seconds")
+			flags.SecondsVar(fs, &k.lease, "kibishii-lease", 5*time.Second,
+				"how long a silent worker still counts as present, in whole seconds")
 			return k
 		},
 	})
@@ -70,14 +73,16 @@ func (k *kibishiiWorkload) Tree(string, int32) (files, dirs, bytes int64) {
 
 // Checks verify that the passes kept the guarantees of the protocol.
 func (k *kibishiiWorkload) Checks(reckon.Setting) []reckon.Check {
-	return []reckon.Check{{Name: "kibishii", Unobserved: true, Run: func(_ context.Context, h *reckon.History) check.Result { return check.Passes(h) }}}
+	passes := historyCheck("kibishii", check.Passes)
+	passes.Unobserved = true
+	return []reckon.Check{passes}
 }
 
 // Launch starts a worker on every client host and waits until all are registered.
-func (k *kibishiiWorkload) Launch(ctx context.Context, c reckon.Env) (reckon.Workers, error) {
-	return launchWorkers(ctx, k.workerConfig(), c)
+func (k *kibishiiWorkload) Launch(ctx context.Context, env reckon.Env) (reckon.Workers, error) {
+	return launchWorkers(ctx, k.workerConfig(), env)
 }
 
 func (k *kibishiiWorkload) workerConfig() workerConfig {
-	return workerConfig{word: "kibishii", spec: k.spec, lease: k.lease}
+	return workerConfig{workload: "kibishii", spec: k.spec, lease: k.lease}
 }

@@ -66,8 +66,9 @@ func workerMain() {
 	}
 	w := fleet.Worker{
 		Etcd: store, Node: job.Node, Roots: []string{job.Root}, Lease: job.Lease, Identity: true,
-		Patience: time.Hour,                                                                // the run decides whether the store can be reached
-		Log:      slog.New(slog.NewJSONHandler(io.MultiWriter(os.Stdout, os.Stderr), nil)), // for the run, and for the log
+		Patience: time.Hour, // the run decides whether the store can be reached
+		// The run reads standard output, and standard error goes to the log file.
+		Log: slog.New(slog.NewJSONHandler(io.MultiWriter(os.Stdout, os.Stderr), nil)),
 	}
 	if job.Tree != nil {
 		w.Identity, w.Content = false, job.Tree.runCommand
@@ -105,8 +106,8 @@ type treeVisit struct {
 	done chan error
 }
 
-func newWorkerHandle(d *workerGroup, name string) *workerHandle {
-	return &workerHandle{group: d, name: name, changed: make(chan struct{})}
+func newWorkerHandle(g *workerGroup, name string) *workerHandle {
+	return &workerHandle{group: g, name: name, changed: make(chan struct{})}
 }
 
 // Name returns the name of the worker, which is also that of its host.
@@ -114,7 +115,7 @@ func (h *workerHandle) Name() string { return h.name }
 
 // start starts the worker's process. It keeps the tree of an earlier process, if there is one.
 func (h *workerHandle) start() error {
-	dir, err := h.group.env.Scratch(h.group.word + "-" + h.name)
+	dir, err := h.group.env.Scratch(h.group.workload + "-" + h.name)
 	if err != nil {
 		return err
 	}
@@ -122,11 +123,14 @@ func (h *workerHandle) start() error {
 	if err := os.MkdirAll(h.tree, 0o777); err != nil {
 		return fmt.Errorf("make a tree's root: %w", err)
 	}
-	todo := workerJob{Endpoints: h.group.env.Setting.Endpoints, Node: h.name, Root: h.tree, Lease: h.group.lease, Store: h.group.env.Certificates}
-	if h.group.workerConfig.tree != nil {
-		todo.Tree = h.group.workerConfig.tree(h.name)
+	job := workerJob{
+		Endpoints: h.group.env.Setting.Endpoints, Node: h.name, Root: h.tree, Lease: h.group.lease,
+		Store: h.group.env.Certificates,
 	}
-	job, err := json.Marshal(todo)
+	if h.group.workerConfig.tree != nil {
+		job.Tree = h.group.workerConfig.tree(h.name)
+	}
+	encoded, err := json.Marshal(job)
 	if err != nil {
 		return err
 	}
@@ -134,7 +138,8 @@ func (h *workerHandle) start() error {
 	if err != nil {
 		return fmt.Errorf("make a pipe: %w", err)
 	}
-	process, err := h.group.env.Start(h.name, h.group.word+"-"+h.name, reckon.Command{Args: []string{workerRole, string(job)}}, stdout)
+	command := reckon.Command{Args: []string{workerRole, string(encoded)}}
+	process, err := h.group.env.Start(h.name, h.group.workload+"-"+h.name, command, stdout)
 	stdout.Close()
 	if err != nil {
 		out.Close()
@@ -167,32 +172,32 @@ func (h *workerHandle) readOutput(out io.ReadCloser, outputDone chan<- struct{})
 	defer out.Close()
 	sc := bufio.NewScanner(out)
 	for sc.Scan() {
-		var s workerLogLine
-		if json.Unmarshal(sc.Bytes(), &s) != nil {
+		var line workerLogLine
+		if json.Unmarshal(sc.Bytes(), &line) != nil {
 			continue
 		}
-		h.handleLogLine(s)
+		h.handleLogLine(line)
 	}
 }
 
-func (h *workerHandle) handleLogLine(s workerLogLine) {
-	worked := func(step history.Step) { h.group.env.Event(history.NewWorked(h.name, step, s.Op)) }
+func (h *workerHandle) handleLogLine(line workerLogLine) {
+	record := func(step history.Step) { h.group.env.Event(history.NewWorked(h.name, step, line.Op)) }
 	switch {
-	case s.Message == "begins":
-		worked(history.Started)
-	case s.Message == "ended" && s.Error == "":
-		worked(history.Finished)
-	case s.Message == "ended" && s.Lost:
-		worked(history.Lost)
-	case s.Message == "ended":
-		worked(history.GaveUp)
+	case line.Message == "begins":
+		record(history.Started)
+	case line.Message == "ended" && line.Error == "":
+		record(history.Finished)
+	case line.Message == "ended" && line.Lost:
+		record(history.Lost)
+	case line.Message == "ended":
+		record(history.GaveUp)
 	}
 	h.update(func() {
-		switch s.Message {
+		switch line.Message {
 		case "registered":
 			h.registered = true
 		case "begins":
-			h.currentOp, h.currentPass = s.Op, fmt.Sprintf("%s %d", s.Cmd, s.Pass)
+			h.currentOp, h.currentPass = line.Op, fmt.Sprintf("%s %d", line.Cmd, line.Pass)
 		case "ended":
 			h.currentOp, h.currentPass = "", ""
 		}
@@ -239,13 +244,13 @@ func (h *workerHandle) Kill(context.Context) (string, func(context.Context) (str
 		return "", nil, err
 	}
 	<-h.outputDone // the process is dead and has closed its end of the pipe
-	var in string
+	var pass string
 	h.update(func() {
-		in = h.currentPass
+		pass = h.currentPass
 		h.currentOp, h.currentPass = "", ""
 	})
-	seen := fmt.Sprintf("process %d of worker %s is gone, in the middle of %s", pid, h.name, in)
-	if in == "" {
+	seen := fmt.Sprintf("process %d of worker %s is gone, in the middle of %s", pid, h.name, pass)
+	if pass == "" {
 		seen = fmt.Sprintf("process %d of worker %s is gone, as a pass ended", pid, h.name)
 	}
 	return seen, h.restart, nil
@@ -274,21 +279,21 @@ func (h *workerHandle) Back(ctx context.Context, within time.Duration) (string, 
 	defer cancel()
 	h.starting.Lock()
 	begun, process := time.Now(), h.process
-	var number int
-	h.update(func() { number = h.starts })
+	var starts int
+	h.update(func() { starts = h.starts })
 	h.starting.Unlock()
-	var again, gone bool
+	var killedAgain, exited bool
 	err := h.await(ctx, "register again", func() bool {
-		again = h.killed || h.starts != number
-		gone = h.exited
-		return h.registered || again || gone
+		killedAgain = h.killed || h.starts != starts
+		exited = h.exited
+		return h.registered || killedAgain || exited
 	})
 	switch {
 	case err != nil:
 		return fmt.Sprintf("but is not registered again within %v", within), nil
-	case again:
+	case killedAgain:
 		return "and was killed again before it was asked", nil
-	case gone:
+	case exited:
 		return "", fmt.Errorf("process %d of worker %s has ended by itself (%v)", process.PID(), h.name, process.State())
 	}
 	return fmt.Sprintf("and is registered again after %v", time.Since(begun).Round(time.Millisecond)), nil

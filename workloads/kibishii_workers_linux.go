@@ -16,10 +16,10 @@ import (
 
 // workerConfig describes what the workers of a workload generate and verify.
 type workerConfig struct {
-	word  string
-	spec  kibishii.Spec
-	lease time.Duration
-	tree  func(node string) *fileTree // of that worker; nil for Kibishii's files
+	workload string
+	spec     kibishii.Spec
+	lease    time.Duration
+	tree     func(node string) *fileTree // of that worker; nil for Kibishii's files
 }
 
 // validate returns an error if workers cannot coordinate through the store, or if the lease is invalid.
@@ -30,7 +30,7 @@ func (c workerConfig) validate(s reckon.Setting) error {
 	case s.Revisions == reckon.LocalRevisions:
 		return errors.New("its workers meet by transactions and leases: the system must have both, as etcd does")
 	case c.lease < time.Second || c.lease%time.Second != 0:
-		return fmt.Errorf("--%s-lease %v: must be whole seconds, at least 1s", c.word, c.lease)
+		return fmt.Errorf("--%s-lease %v: must be whole seconds, at least 1s", c.workload, c.lease)
 	}
 	return nil
 }
@@ -41,72 +41,72 @@ type workerGroup struct {
 	timeout time.Duration // of one operation
 	env     reckon.Env
 	caller  *fleet.Caller
-	members []*workerHandle
+	workers []*workerHandle
 
-	lastPass        int32 // of the last pass
+	lastPass        int32 // the number of the last pass
 	allAcknowledged bool  // all trees of that pass are acknowledged
 }
 
-// passTime is how long a pass may take, in addition to the twenty election timeouts that a faulty store may need.
-const passTime = 30 * time.Second
+// passTimeout is how long a pass may take, in addition to the twenty election timeouts that a faulty store may need.
+const passTimeout = 30 * time.Second
 
 // launchWorkers starts a worker on every client host and waits until all are registered.
-func launchWorkers(ctx context.Context, what workerConfig, c reckon.Env) (reckon.Workers, error) {
-	d, err := newWorkerGroup(ctx, what, c)
+func launchWorkers(ctx context.Context, config workerConfig, env reckon.Env) (reckon.Workers, error) {
+	g, err := newWorkerGroup(ctx, config, env)
 	if err != nil {
 		return nil, err
 	}
-	if err := d.launch(ctx); err != nil {
-		d.Stop()
+	if err := g.launch(ctx); err != nil {
+		g.Stop()
 		return nil, err
 	}
-	return d, nil
+	return g, nil
 }
 
-func newWorkerGroup(ctx context.Context, what workerConfig, c reckon.Env) (*workerGroup, error) {
-	d := &workerGroup{workerConfig: what, env: c}
+func newWorkerGroup(ctx context.Context, config workerConfig, env reckon.Env) (*workerGroup, error) {
+	g := &workerGroup{workerConfig: config, env: env}
 	// The timeout is longer than any fault, so that a pass that waits for the end of an outage is late, not lost.
-	d.timeout = (c.Setting.Duration + passTime + 20*c.Setting.ElectionTimeout).Round(time.Second)
-	for _, client := range c.Setting.Clients {
-		d.members = append(d.members, newWorkerHandle(d, client))
+	g.timeout = (env.Setting.Duration + passTimeout + 20*env.Setting.ElectionTimeout).Round(time.Second)
+	for _, client := range env.Setting.Clients {
+		g.workers = append(g.workers, newWorkerHandle(g, client))
 	}
-	store, err := storeConfig(c.Setting.Endpoints, c.Certificates, c.Setting.Clients[0])
+	store, err := storeConfig(env.Setting.Endpoints, env.Certificates, env.Setting.Clients[0])
 	if err != nil {
-		return d, err
+		return g, err
 	}
-	store.Dial = c.Dial(c.Setting.Clients[0])
-	d.caller, err = fleet.Call(ctx, store)
-	return d, err
+	store.Dial = env.Dial(env.Setting.Clients[0])
+	g.caller, err = fleet.Call(ctx, store)
+	return g, err
 }
 
 // launch starts the workers and waits until they are registered in the store.
-func (d *workerGroup) launch(ctx context.Context) error {
-	for _, h := range d.members {
+func (g *workerGroup) launch(ctx context.Context) error {
+	for _, h := range g.workers {
 		if err := h.start(); err != nil {
 			return err
 		}
 	}
-	return d.awaitAll(ctx)
+	return g.awaitAll(ctx)
 }
 
 // awaitAll waits, for a bounded time, until all workers are registered.
-func (d *workerGroup) awaitAll(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, passTime+d.lease)
+func (g *workerGroup) awaitAll(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, passTimeout+g.lease)
 	defer cancel()
-	_, err := d.caller.Await(ctx, len(d.members))
+	_, err := g.caller.Await(ctx, len(g.workers))
 	return err
 }
 
 // Run generates and verifies until ctx is done.
-func (d *workerGroup) Run(ctx context.Context) error {
+func (g *workerGroup) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
-		if err := d.generate(ctx, history.Load); err != nil {
+		if err := g.generate(ctx, history.Load); err != nil {
 			return err
 		}
 		if ctx.Err() != nil {
 			break // what is left is verified after settling
 		}
-		if _, err := d.runPass(ctx, kibishii.CmdVerify, history.Load); err != nil {
+		if _, err := g.runPass(ctx, kibishii.CmdVerify, history.Load); err != nil {
 			return err
 		}
 	}
@@ -114,37 +114,38 @@ func (d *workerGroup) Run(ctx context.Context) error {
 }
 
 // Finish verifies every tree. If one is not acknowledged as complete, all are generated again first.
-func (d *workerGroup) Finish(ctx context.Context) error {
-	if err := d.awaitAll(ctx); err != nil {
+func (g *workerGroup) Finish(ctx context.Context) error {
+	if err := g.awaitAll(ctx); err != nil {
 		return err
 	}
-	if !d.allAcknowledged {
-		if err := d.generate(ctx, history.Final); err != nil {
+	if !g.allAcknowledged {
+		if err := g.generate(ctx, history.Final); err != nil {
 			return err
 		}
 	}
-	_, err := d.runPass(ctx, kibishii.CmdVerify, history.Final)
+	_, err := g.runPass(ctx, kibishii.CmdVerify, history.Final)
 	return err
 }
 
 // generate generates all trees again, and then runs the pending accesses to those that succeeded.
-func (d *workerGroup) generate(ctx context.Context, stage history.Stage) error {
-	d.lastPass, d.allAcknowledged = d.lastPass+1, false
-	op, err := d.runPass(ctx, kibishii.CmdGenerate, stage)
+func (g *workerGroup) generate(ctx context.Context, stage history.Stage) error {
+	g.lastPass, g.allAcknowledged = g.lastPass+1, false
+	op, err := g.runPass(ctx, kibishii.CmdGenerate, stage)
 	if err != nil {
 		return err
 	}
-	d.allAcknowledged = op.Status == fleet.Success && len(op.Nodes) == len(d.members) // an absent worker still has the tree of an earlier pass
+	// An absent worker still has the tree of an earlier pass.
+	g.allAcknowledged = op.Status == fleet.Success && len(op.Nodes) == len(g.workers)
 	for _, n := range op.Nodes {
-		if h := d.findWorker(n.Name); h != nil && n.State == fleet.Succeeded {
+		if h := g.findWorker(n.Name); h != nil && n.State == fleet.Succeeded {
 			h.runVisits()
 		}
 	}
 	return nil
 }
 
-func (d *workerGroup) findWorker(name string) *workerHandle {
-	for _, h := range d.members {
+func (g *workerGroup) findWorker(name string) *workerHandle {
+	for _, h := range g.workers {
 		if h.name == name {
 			return h
 		}
@@ -153,26 +154,27 @@ func (d *workerGroup) findWorker(name string) *workerHandle {
 }
 
 // runPass runs one pass and records it. The pass continues if the load ends meanwhile; only its timeout stops it.
-func (d *workerGroup) runPass(ctx context.Context, cmd kibishii.Command, stage history.Stage) (fleet.Operation, error) {
+func (g *workerGroup) runPass(ctx context.Context, cmd kibishii.Command, stage history.Stage) (fleet.Operation, error) {
 	// The workers' own deadline ends the operation; the caller waits a little longer to see that.
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), d.timeout+passTime)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), g.timeout+passTimeout)
 	defer cancel()
-	spec := d.spec
-	spec.Pass = d.lastPass
-	op, err := d.caller.Do(ctx, fleet.Command{Cmd: cmd, Spec: spec, Timeout: d.timeout})
+	spec := g.spec
+	spec.Pass = g.lastPass
+	op, err := g.caller.Do(ctx, fleet.Command{Cmd: cmd, Spec: spec, Timeout: g.timeout})
 	if err != nil && op.OpID == "" {
-		return op, fmt.Errorf("%s %d: %w", cmd, d.lastPass, err)
+		return op, fmt.Errorf("%s %d: %w", cmd, g.lastPass, err)
 	}
-	d.env.Pass(d.passRecord(op, stage))
+	g.env.Pass(g.passRecord(op, stage))
 	return op, nil
 }
 
 // passRecord converts the operation to the history's record of a pass.
-func (d *workerGroup) passRecord(op fleet.Operation, stage history.Stage) history.Pass {
+func (g *workerGroup) passRecord(op fleet.Operation, stage history.Stage) history.Pass {
 	p := history.Pass{
 		ID: op.OpID, Command: string(op.Cmd), Number: op.Spec.Pass, Stage: stage.String(),
-		Call: d.runTime(op.Put), Return: d.runTime(op.Ended), Error: op.Error, Retries: int(op.Retries), Stood: op.StoodStill,
-		Starting: op.Starting, Successful: splitNames(op.Standing.NodesSuccessful), Failing: splitNames(op.Standing.NodesFailed),
+		Call: g.runTime(op.Put), Return: g.runTime(op.Ended), Error: op.Error, Retries: int(op.Retries), Stood: op.StoodStill,
+		Starting: op.Starting, Successful: splitNames(op.Standing.NodesSuccessful),
+		Failing: splitNames(op.Standing.NodesFailed),
 	}
 	switch op.Status {
 	case fleet.Success:
@@ -180,10 +182,12 @@ func (d *workerGroup) passRecord(op fleet.Operation, stage history.Stage) histor
 	case fleet.Failed:
 		p.Outcome = history.Failed
 	default:
-		p.Return = d.env.Clock.Now()
+		p.Return = g.env.Clock.Now()
 	}
 	if p.Outcome != history.Unknown {
-		p.Counts = &history.PassCounts{Starting: parseCount(op.Standing.NodesStarting), Completed: parseCount(op.Standing.NodesCompleted)}
+		p.Counts = &history.PassCounts{
+			Starting: parseCount(op.Standing.NodesStarting), Completed: parseCount(op.Standing.NodesCompleted),
+		}
 	}
 	for _, n := range op.Nodes {
 		if op.Starting == nil { // the list was gone before it could be read
@@ -192,7 +196,7 @@ func (d *workerGroup) passRecord(op fleet.Operation, stage history.Stage) histor
 		if !n.Completed.IsZero() {
 			p.Completed = append(p.Completed, n.Name)
 		}
-		p.Nodes = append(p.Nodes, d.nodeRecord(n))
+		p.Nodes = append(p.Nodes, g.nodeRecord(n))
 		p.Retries += int(n.Retries)
 	}
 	return p
@@ -215,13 +219,13 @@ func splitNames(list string) []string {
 	return strings.Split(list, ",")
 }
 
-func (d *workerGroup) nodeRecord(n fleet.NodeOutcome) history.PassNode {
+func (g *workerGroup) nodeRecord(n fleet.NodeOutcome) history.PassNode {
 	p := history.PassNode{Node: n.Name, Host: n.Name, State: string(n.State)}
 	if !n.Started.IsZero() {
-		p.Started = d.runTime(n.Started)
+		p.Started = g.runTime(n.Started)
 	}
 	if !n.Completed.IsZero() {
-		p.Completed = d.runTime(n.Completed)
+		p.Completed = g.runTime(n.Completed)
 	}
 	r := n.Result
 	if r == nil {
@@ -229,37 +233,37 @@ func (d *workerGroup) nodeRecord(n fleet.NodeOutcome) history.PassNode {
 	}
 	p.Files, p.Dirs, p.Bytes, p.Error = r.GeneratedFiles+r.VerifiedFiles, r.GeneratedDirs+r.VerifiedDirs, r.Bytes, r.Error
 	p.Missing, p.Corrupted, p.Extra, p.More = r.MissingFiles+r.MissingDirs, r.CorruptedFiles, r.ExtraFiles, r.MoreDamage
-	for _, x := range r.Damage {
-		what := x.What
-		if x.Found != "" {
-			what += "; " + x.Found
+	for _, d := range r.Damage {
+		what := d.What
+		if d.Found != "" {
+			what += "; " + d.Found
 		}
-		d := history.Damage{Path: x.Path, What: what, Size: x.Size}
-		for _, b := range x.Wrong {
-			d.Wrong = append(d.Wrong, history.WrongBytes{Off: b.Off, Len: b.Len, From: history.Source(b.From)})
+		damage := history.Damage{Path: d.Path, What: what, Size: d.Size}
+		for _, b := range d.Wrong {
+			damage.Wrong = append(damage.Wrong, history.WrongBytes{Off: b.Off, Len: b.Len, From: history.Source(b.From)})
 		}
-		p.Damage = append(p.Damage, d)
+		p.Damage = append(p.Damage, damage)
 	}
 	return p
 }
 
 // runTime converts a time of the wall clock to the run's clock.
-func (d *workerGroup) runTime(t time.Time) time.Duration { return d.env.Clock.Now() - time.Since(t) }
+func (g *workerGroup) runTime(t time.Time) time.Duration { return g.env.Clock.Now() - time.Since(t) }
 
 // List returns the workers, for faults.
-func (d *workerGroup) List() (all []reckon.Worker) {
-	for _, h := range d.members {
+func (g *workerGroup) List() (all []reckon.Worker) {
+	for _, h := range g.workers {
 		all = append(all, h)
 	}
 	return all
 }
 
 // Stop ends the workers.
-func (d *workerGroup) Stop() {
-	for _, h := range d.members {
+func (g *workerGroup) Stop() {
+	for _, h := range g.workers {
 		h.stop()
 	}
-	if d.caller != nil {
-		d.caller.Close()
+	if g.caller != nil {
+		g.caller.Close()
 	}
 }

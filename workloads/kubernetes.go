@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"iter"
 	"math/rand/v2"
+	"strings"
 	"time"
 
 	"github.com/spf13/pflag"
@@ -16,7 +17,8 @@ import (
 func init() {
 	reckon.Workloads.Register(reckon.Word[reckon.Workload]{
 		Name: "kubernetes",
-		Doc:  "what a Kubernetes API server asks of etcd: paginated lists and watches of pods, updates by compare-and-swap, events that expire with their lease",
+		Doc: "what a Kubernetes API server asks of etcd: paginated lists and watches of pods, updates by " +
+			"compare-and-swap, events that expire with their lease",
 		New: func(fs *pflag.FlagSet) reckon.Workload {
 			k := &kubernetes{}
 			rateVar(fs, &k.rate)
@@ -84,7 +86,8 @@ func (k *kubernetes) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[
 	}
 }
 
-// randomOp returns the operation of arrival n.
+// randomOp returns the operation of arrival n. Of 20 operations, 4 read a pod, 2 read a page of the list, 2 write an
+// event, 1 deletes a pod and 11 update one.
 func (k *kubernetes) randomOp(rng *rand.Rand, n int, lease int64) reckon.Op {
 	name := podKey(rng.IntN(k.pods))
 	chance := rng.IntN(20)
@@ -92,13 +95,16 @@ func (k *kubernetes) randomOp(rng *rand.Rand, n int, lease int64) reckon.Op {
 	case chance < 4:
 		return reckon.Op{Key: name, Serializable: chance == 0}
 	case chance < 6: // a page of the list as of one revision
-		get := history.Action{Do: history.Get, Key: podPrefix, Prefix: true, Limit: pageSize, Start: podKey(rng.IntN(k.pods) / pageSize * pageSize)}
+		start := podKey(rng.IntN(k.pods) / pageSize * pageSize)
+		get := history.Action{Do: history.Get, Key: podPrefix, Prefix: true, Limit: pageSize, Start: start}
 		if chance == 5 {
 			get.At = history.LastSeen
 		}
 		return reckon.Op{Txn: &history.Txn{Then: []history.Action{get}}}
 	case chance < 8:
-		return reckon.Op{Kind: history.Write, Key: fmt.Sprintf("%sdefault/%s.%x", eventPrefix, name[len(podPrefix)+len("default/"):], n), Value: fmt.Sprintf("event %d", n), Lease: lease}
+		pod := strings.TrimPrefix(name, podPrefix+"default/")
+		key := fmt.Sprintf("%sdefault/%s.%x", eventPrefix, pod, n)
+		return reckon.Op{Kind: history.Write, Key: key, Value: fmt.Sprintf("event %d", n), Lease: lease}
 	}
 	change := history.Action{Do: history.Put, Key: name, Value: fmt.Sprintf("pod %d", n)}
 	if chance == 8 { // its controller creates it again by the next update

@@ -23,7 +23,7 @@ func init() {
 			"sticky, etcd's own client keeps them alive as sessions",
 		New: func(fs *pflag.FlagSet) reckon.Workload {
 			l := &lease{}
-			fs.IntVar(&l.atOnce, "leases", 20, "leases that are kept alive at once, of all clients together")
+			fs.IntVar(&l.count, "leases", 20, "leases that are kept alive at once, of all clients together")
 			flags.SecondsVar(fs, &l.ttl, "lease-ttl", 4*time.Second, "time to live of each lease, in whole seconds")
 			return l
 		},
@@ -34,8 +34,8 @@ func init() {
 // second lease is then revoked, and the others expire. A new lease takes the place of each. The first leases are
 // renewed one to six times, so that some of them end early.
 type lease struct {
-	atOnce int
-	ttl    time.Duration
+	count int
+	ttl   time.Duration
 }
 
 const (
@@ -53,12 +53,13 @@ func (*lease) Needs() []reckon.Power { return []reckon.Power{reckon.Leases, reck
 // Validate returns an error for a load that cannot be sent.
 func (l *lease) Validate(s reckon.Setting) error {
 	switch {
-	case l.atOnce < 1 || l.atOnce > 10_000:
-		return fmt.Errorf("--leases %d: must be from 1 to 10,000", l.atOnce)
+	case l.count < 1 || l.count > 10_000:
+		return fmt.Errorf("--leases %d: must be from 1 to 10,000", l.count)
 	case l.ttl < 2*time.Second || l.ttl > time.Hour || l.ttl%time.Second != 0:
 		return fmt.Errorf("--lease-ttl %v: must be whole seconds, from 2s to 1h", l.ttl)
 	case s.Shared && l.ttl > maxSharedTTL:
-		return fmt.Errorf("--lease-ttl %v: at most %v in a cluster of others, where nothing of a run that was killed stays for longer", l.ttl, maxSharedTTL)
+		return fmt.Errorf("--lease-ttl %v: at most %v in a cluster of others, where nothing of a run that was "+
+			"killed stays for longer", l.ttl, maxSharedTTL)
 	case l.ttl < 2*max(s.ElectionTimeout, s.SlowestElection):
 		return fmt.Errorf("--lease-ttl %v: etcd grants no less than one and a half election timeouts; at least %v",
 			l.ttl, 2*max(s.ElectionTimeout, s.SlowestElection))
@@ -74,9 +75,9 @@ func (l *lease) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[recko
 	return func(yield func(reckon.Op) bool) {
 		for turn := 0; ; turn++ {
 			var ops []reckon.Op
-			for i := client; i < l.atOnce; i += len(s.Clients) {
-				begin := time.Duration(turn)*l.period() + time.Duration(i)*l.ttl/time.Duration(l.atOnce)
-				ops = append(ops, l.leaseOps(s, turn*l.atOnce+i, begin)...)
+			for i := client; i < l.count; i += len(s.Clients) {
+				begin := time.Duration(turn)*l.period() + time.Duration(i)*l.ttl/time.Duration(l.count)
+				ops = append(ops, l.leaseOps(s, turn*l.count+i, begin)...)
 			}
 			if len(ops) == 0 {
 				return
@@ -98,12 +99,12 @@ func (l *lease) leaseOps(s reckon.Setting, n int, begin time.Duration) (ops []re
 		op.Stage, op.Due, op.Kind, op.Lease = history.Load, begin+at, history.Write, id
 		ops = append(ops, op)
 	}
-	renewals := renewals
-	if n < l.atOnce {
-		renewals = 1 + n/2%renewals
+	keepAlives := renewals
+	if n < l.count {
+		keepAlives = 1 + n/2%renewals
 	}
 	key, value, ttl := fmt.Sprintf("lease/%d", id), fmt.Sprintf("L%d", id), int64(l.ttl/time.Second)
-	end := time.Duration(renewals+1) * l.ttl / 3
+	end := time.Duration(keepAlives+1) * l.ttl / 3
 	if s.Sticky {
 		add(0, reckon.Op{Verb: history.Grant, TTL: ttl, Key: key})
 		add(leaseStep, reckon.Op{Key: key, Value: value})
@@ -112,13 +113,13 @@ func (l *lease) leaseOps(s reckon.Setting, n int, begin time.Duration) (ops []re
 	}
 	add(0, reckon.Op{Verb: history.Grant, TTL: ttl})
 	add(leaseStep, reckon.Op{Key: key, Value: value})
-	for i := range renewals {
+	for i := range keepAlives {
 		// Members take turns, so that a lease is also renewed through those that do not lead.
-		through := ""
+		via := ""
 		if !s.Pinned {
-			through = s.Nodes[(n+i)%len(s.Nodes)]
+			via = s.Nodes[(n+i)%len(s.Nodes)]
 		}
-		add(time.Duration(i+1)*l.ttl/3, reckon.Op{Verb: history.KeepAlive, Via: through})
+		add(time.Duration(i+1)*l.ttl/3, reckon.Op{Verb: history.KeepAlive, Via: via})
 	}
 	if n%2 == 0 {
 		add(end, reckon.Op{Verb: history.Revoke})

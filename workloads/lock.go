@@ -16,7 +16,8 @@ import (
 func init() {
 	reckon.Workloads.Register(reckon.Word[reckon.Workload]{
 		Name: "lock",
-		Doc:  "writes under etcd's mutex and election: half of them fenced by the lock's key, half of them not, which shows what fencing is for",
+		Doc: "writes under etcd's mutex and election: half of them fenced by the lock's key, half of them not, " +
+			"which shows what fencing is for",
 		New: func(fs *pflag.FlagSet) reckon.Workload {
 			l := &lock{}
 			fs.Float64Var(&l.rate, "lock-rate", 10,
@@ -53,9 +54,10 @@ func (*lock) Needs() []reckon.Power { return []reckon.Power{reckon.Transactions,
 
 // Validate returns an error for a load that cannot be sent.
 func (l *lock) Validate(s reckon.Setting) error {
-	switch least := l.Lasts(s); {
-	case s.OpTimeout < least && !s.Recorded:
-		return fmt.Errorf("--op-timeout %v: with --failure-timeout %v, some holders stand still for %v, until their lock has expired; at least %v", s.OpTimeout, s.ElectionTimeout, l.pause(s), least)
+	switch minTimeout := l.Lasts(s); {
+	case s.OpTimeout < minTimeout && !s.Recorded:
+		return fmt.Errorf("--op-timeout %v: with --failure-timeout %v, some holders stand still for %v, until "+
+			"their lock has expired; at least %v", s.OpTimeout, s.ElectionTimeout, l.pause(s), minTimeout)
 	case !(l.rate > 0 && l.rate <= 10_000):
 		return fmt.Errorf("--lock-rate %v: must be above 0 and at most 10,000", l.rate)
 	case l.locks < 1 || l.locks > 10_000:

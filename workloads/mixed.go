@@ -2,7 +2,6 @@ package workloads
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"iter"
 	"math/rand/v2"
@@ -17,8 +16,9 @@ import (
 func init() {
 	reckon.Workloads.Register(reckon.Word[reckon.Workload]{
 		Name: "mixed",
-		Doc:  "gets, puts, deletes, ranges (also of the past), compare-and-swaps and transactions, at a fixed rate; judged by the store's revisions",
-		New:  func(fs *pflag.FlagSet) reckon.Workload { return newMixed(fs, "m") },
+		Doc: "gets, puts, deletes, ranges (also of the past), compare-and-swaps and transactions, at a fixed " +
+			"rate; judged by the store's revisions",
+		New: func(fs *pflag.FlagSet) reckon.Workload { return newMixed(fs, "m") },
 	})
 }
 
@@ -32,15 +32,19 @@ type mixed struct {
 
 func newMixed(fs *pflag.FlagSet, prefix string) *mixed {
 	m := &mixed{uniform: bindUniform(fs), prefix: prefix}
-	fs.IntVar(&m.compareAllPercent, "compare-all", 0, "percent of the operations that compare the versions of all keys before they read or write one: with thousands of keys, each keeps a member busy for milliseconds")
+	fs.IntVar(&m.compareAllPercent, "compare-all", 0,
+		"percent of the operations that compare the versions of all keys before they read or write one: with "+
+			"thousands of keys, each keeps a member busy for milliseconds")
 	return m
 }
 
 // groupSize is how many keys have a prefix in common.
 const groupSize = 10
 
-func (m *mixed) name(key int) string  { return fmt.Sprintf("%s%d", m.group(key), key%groupSize) }
-func (m *mixed) group(key int) string { return fmt.Sprintf("%s%d/", m.prefix, key/groupSize) }
+func (m *mixed) keyName(key int) string {
+	return fmt.Sprintf("%s%d", m.groupPrefix(key), key%groupSize)
+}
+func (m *mixed) groupPrefix(key int) string { return fmt.Sprintf("%s%d/", m.prefix, key/groupSize) }
 
 // Needs returns the operations that the workload uses: transactions.
 func (*mixed) Needs() []reckon.Power { return []reckon.Power{reckon.Transactions} }
@@ -81,13 +85,13 @@ func (m *mixed) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[recko
 // revision.
 func (m *mixed) read(rng *rand.Rand, a arrival) reckon.Op {
 	if m.drawCompareAll(rng) {
-		return reckon.Op{Txn: m.compareAllTxn(history.Action{Do: history.Get, Key: m.name(a.key)})}
+		return reckon.Op{Txn: m.compareAllTxn(history.Action{Do: history.Get, Key: m.keyName(a.key)})}
 	}
 	chance := rng.IntN(10)
 	if chance < 7 {
-		return reckon.Op{Key: m.name(a.key), Serializable: chance == 0}
+		return reckon.Op{Key: m.keyName(a.key), Serializable: chance == 0}
 	}
-	get := history.Action{Do: history.Get, Key: m.group(a.key), Prefix: true}
+	get := history.Action{Do: history.Get, Key: m.groupPrefix(a.key), Prefix: true}
 	switch chance {
 	case 7:
 		get.Limit = 3
@@ -100,8 +104,8 @@ func (m *mixed) read(rng *rand.Rand, a arrival) reckon.Op {
 // write returns a put, or in half of the cases a deletion, a compare-and-swap or a transaction.
 func (m *mixed) write(rng *rand.Rand, a arrival) reckon.Op {
 	op := reckon.Op{Kind: history.Write}
-	key := m.name(a.key)
-	unique := m.preloadValueIndex(reckon.PreloadAttempts, 0) + 2*a.number // and the next
+	key := m.keyName(a.key)
+	unique := m.preloadValueIndex(reckon.PreloadAttempts, 0) + 2*a.number // each arrival has two values
 	put := history.Action{Do: history.Put, Key: key, Value: m.value(unique)}
 	if m.drawCompareAll(rng) {
 		op.Txn = m.compareAllTxn(put)
@@ -119,11 +123,11 @@ func (m *mixed) write(rng *rand.Rand, a arrival) reckon.Op {
 		}
 	default: // reads the group, and changes two of its keys
 		other := a.key - a.key%groupSize + (a.key+1+rng.IntN(groupSize-1))%groupSize
-		second := history.Action{Do: history.Put, Key: m.name(other), Value: m.value(unique + 1)}
+		second := history.Action{Do: history.Put, Key: m.keyName(other), Value: m.value(unique + 1)}
 		if chance == 9 {
 			second = history.Action{Do: history.Delete, Key: second.Key}
 		}
-		op.Txn = &history.Txn{Then: []history.Action{{Do: history.Get, Key: m.group(a.key), Prefix: true}, put, second}}
+		op.Txn = &history.Txn{Then: []history.Action{{Do: history.Get, Key: m.groupPrefix(a.key), Prefix: true}, put, second}}
 	}
 	return op
 }
@@ -134,7 +138,8 @@ func (m *mixed) drawCompareAll(rng *rand.Rand) bool {
 
 // compareAllTxn returns the action as a transaction with a condition on every key.
 func (m *mixed) compareAllTxn(a history.Action) *history.Txn {
-	return &history.Txn{If: []history.Compare{{Key: m.prefix, Prefix: true, What: history.VersionOf, Is: ">"}}, Then: []history.Action{a}}
+	allExist := history.Compare{Key: m.prefix, Prefix: true, What: history.VersionOf, Is: ">"}
+	return &history.Txn{If: []history.Compare{allExist}, Then: []history.Action{a}}
 }
 
 // Preload writes every key once; clients share the keys.
@@ -142,7 +147,7 @@ func (m *mixed) Preload(s reckon.Setting, client, attempt int) iter.Seq[reckon.O
 	return func(yield func(reckon.Op) bool) {
 		for key := client; key <= m.maxKey; key += len(s.Clients) {
 			value := m.value(m.preloadValueIndex(attempt, key))
-			if !yield(reckon.Op{Stage: history.Preload, Kind: history.Write, Key: m.name(key), Value: value}) {
+			if !yield(reckon.Op{Stage: history.Preload, Kind: history.Write, Key: m.keyName(key), Value: value}) {
 				return
 			}
 		}
@@ -153,7 +158,7 @@ func (m *mixed) Preload(s reckon.Setting, client, attempt int) iter.Seq[reckon.O
 func (m *mixed) Final(reckon.Setting) iter.Seq[reckon.Op] {
 	return func(yield func(reckon.Op) bool) {
 		for key := range m.maxKey + 1 {
-			if !yield(reckon.Op{Stage: history.Final, Kind: history.Read, Key: m.name(key)}) {
+			if !yield(reckon.Op{Stage: history.Final, Kind: history.Read, Key: m.keyName(key)}) {
 				return
 			}
 		}
@@ -166,7 +171,7 @@ func (m *mixed) Checks(s reckon.Setting) []reckon.Check {
 	if s.Shared { // the nodes' hashes also cover other users' data
 		return all
 	}
-	return append([]reckon.Check{
-		{Name: "replicas", Unobserved: true, Whole: true, Run: func(_ context.Context, h *reckon.History) check.Result { return check.Replicas(h, s.Nodes) }},
-	}, all...)
+	replicas := replicasCheck(s)
+	replicas.Whole = true
+	return append([]reckon.Check{replicas}, all...)
 }

@@ -12,26 +12,26 @@ import (
 
 // A flagCondition holds if another flag has one of the given values.
 type flagCondition struct {
-	flag  string
-	value *string
-	is    []string
+	flag   string
+	value  *string
+	values []string
 }
 
 // A parameter is the value of a flag that applies only under a condition. Otherwise it prints as empty, unless it was
 // set.
 type parameter struct {
-	to   *float64
-	when flagCondition
-	set  bool
+	value *float64
+	when  flagCondition
+	set   bool
 }
 
 // parameterVar declares a flag that applies only under the condition. Its default is the current value of *to.
 func parameterVar(fs *pflag.FlagSet, to *float64, when flagCondition, name, usage string) {
-	fs.Var(&parameter{to: to, when: when}, name, usage)
+	fs.Var(&parameter{value: to, when: when}, name, usage)
 }
 
 // Applies reports whether the condition holds.
-func (p *parameter) Applies() bool { return slices.Contains(p.when.is, *p.when.value) }
+func (p *parameter) Applies() bool { return slices.Contains(p.when.values, *p.when.value) }
 
 func (p *parameter) Type() string { return "float64" }
 
@@ -39,11 +39,11 @@ func (p *parameter) String() string {
 	if !p.set && !p.Applies() {
 		return ""
 	}
-	return strconv.FormatFloat(*p.to, 'g', -1, 64)
+	return strconv.FormatFloat(*p.value, 'g', -1, 64)
 }
 
 func (p *parameter) Set(s string) (err error) {
-	if *p.to, err = strconv.ParseFloat(s, 64); err != nil {
+	if *p.value, err = strconv.ParseFloat(s, 64); err != nil {
 		return errors.New("want a number")
 	}
 	p.set = true
@@ -54,7 +54,7 @@ func (p *parameter) Set(s string) (err error) {
 func checkParametersApply(fs *pflag.FlagSet) (err error) {
 	fs.Visit(func(f *pflag.Flag) {
 		if p, ok := f.Value.(*parameter); ok && !p.Applies() && err == nil {
-			err = fmt.Errorf("--%s only applies with --%s %s", f.Name, p.when.flag, strings.Join(p.when.is, " or "))
+			err = fmt.Errorf("--%s only applies with --%s %s", f.Name, p.when.flag, strings.Join(p.when.values, " or "))
 		}
 	})
 	return err

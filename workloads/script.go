@@ -1,7 +1,6 @@
 package workloads
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"iter"
@@ -26,7 +25,9 @@ func init() {
 		Doc:  "the operations of --script, one after the other, as a bug report lists them",
 		New: func(fs *pflag.FlagSet) reckon.Workload {
 			s := &script{}
-			fs.StringVar(&s.text, "script", "", "operations, one a line or separated by semicolons: put KEY [VALUE], get KEY, delete KEY, watch KEY, wait 2s; see "+manual.Page("flags"))
+			fs.StringVar(&s.text, "script", "",
+				"operations, one a line or separated by semicolons: put KEY [VALUE], get KEY, delete KEY, watch "+
+					"KEY, wait 2s; see "+manual.Page("flags"))
 			patientVar(fs, &s.patient)
 			return s
 		},
@@ -77,7 +78,8 @@ func (w *script) parse() (s parsedScript, err error) {
 		}
 	}
 	if len(s.keys) == 0 {
-		return parsedScript{}, errors.New("--script: it puts, gets or deletes no single key; for example: --script 'put a; delete a; get a'")
+		return parsedScript{}, errors.New(
+			"--script: it puts, gets or deletes no single key; for example: --script 'put a; delete a; get a'")
 	}
 	return s, nil
 }
@@ -110,8 +112,8 @@ func (s *parsedScript) addLine(line string) error {
 		return fmt.Errorf("more than %d operations", maxScriptSteps)
 	}
 	for range times {
-		if words := normalizeAction(line); len(words) > 0 && words[0] == "watch" {
-			if err := s.addWatch(words[1:], via); err != nil {
+		if fields := normalizeAction(line); len(fields) > 0 && fields[0] == "watch" {
+			if err := s.addWatch(fields[1:], via); err != nil {
 				return err
 			}
 			continue
@@ -128,19 +130,19 @@ func (s *parsedScript) addLine(line string) error {
 }
 
 // addWatch adds a watch stream: "KEY", "PREFIX*", "KEY from -3".
-func (s *parsedScript) addWatch(words []string, via string) error {
+func (s *parsedScript) addWatch(fields []string, via string) error {
 	w := reckon.Watch{Open: s.end}
 	switch {
-	case len(words) == 3 && words[1] == "from":
-		n, err := strconv.ParseInt(words[2], 10, 64)
+	case len(fields) == 3 && fields[1] == "from":
+		n, err := strconv.ParseInt(fields[2], 10, 64)
 		if err != nil || n == 0 {
 			return errors.New("want how many revisions after the newest one, or before it: watch a from -3")
 		}
 		w.From = n
-	case len(words) != 1:
+	case len(fields) != 1:
 		return errors.New("want watch KEY, or watch KEY from -3")
 	}
-	w.Key, w.Prefix = strings.CutSuffix(words[0], "*")
+	w.Key, w.Prefix = strings.CutSuffix(fields[0], "*")
 	s.watches, s.watchNodes = append(s.watches, w), append(s.watchNodes, via)
 	s.end += scriptStep
 	return nil
@@ -171,44 +173,47 @@ func (s *parsedScript) parseOperation(line string) (op reckon.Op, err error) {
 
 // normalizeAction splits an action into fields in the script's syntax. It also accepts etcdctl's syntax, which bug
 // reports use: "etcdctl del foo --prefix", "get foo --rev=3".
-func normalizeAction(line string) (words []string) {
+func normalizeAction(line string) (fields []string) {
 	prefix, revision := false, ""
 	for i, w := range strings.Fields(line) {
-		switch rev, is := strings.CutPrefix(w, "--rev="); {
-		case is:
+		isPromptOrProgram := w == "$" || (i < 2 && path.Base(w) == "etcdctl")
+		switch rev, isRevision := strings.CutPrefix(w, "--rev="); {
+		case isRevision:
 			revision = rev
 		case w == "--prefix":
 			prefix = true
-		case len(words) == 0 && (w == "$" || (i < 2 && path.Base(w) == "etcdctl")):
-		case len(words) == 0 && w == "del":
-			words = append(words, string(history.Delete))
+		case len(fields) == 0 && isPromptOrProgram: // skip it
+		case len(fields) == 0 && w == "del":
+			fields = append(fields, string(history.Delete))
 		default:
-			words = append(words, w)
+			fields = append(fields, w)
 		}
 	}
-	if prefix && len(words) > 1 {
-		words[1] += "*"
+	if prefix && len(fields) > 1 {
+		fields[1] += "*"
 	}
 	if revision != "" {
-		words = append(words, "at", revision)
+		fields = append(fields, "at", revision)
 	}
-	return words
+	return fields
 }
 
 // parseAction parses one action. A put without a value gets its key followed by the operation's number.
-func (s *parsedScript) parseAction(words []string) (a history.Action, err error) {
+func (s *parsedScript) parseAction(fields []string) (a history.Action, err error) {
 	do := history.Do("")
-	if len(words) > 0 {
-		do = history.Do(words[0])
+	if len(fields) > 0 {
+		do = history.Do(fields[0])
 	}
-	reads, valued := do == history.Get && len(words) == 4 && words[2] == "at", do == history.Put && len(words) == 3
-	if !slices.Contains([]history.Do{history.Get, history.Put, history.Delete}, do) || (len(words) != 2 && !reads && !valued) {
+	keyOnly := len(fields) == 2 && slices.Contains([]history.Do{history.Get, history.Put, history.Delete}, do)
+	hasRevision := do == history.Get && len(fields) == 4 && fields[2] == "at"
+	hasValue := do == history.Put && len(fields) == 3
+	if !keyOnly && !hasRevision && !hasValue {
 		return a, errors.New("want put KEY, put KEY VALUE, get KEY, get KEY at REVISION, delete KEY, watch KEY or wait TIME")
 	}
 	a.Do = do
-	a.Key, a.Prefix = strings.CutSuffix(words[1], "*")
-	if reads {
-		if a.At, err = strconv.ParseInt(words[3], 10, 64); err != nil || a.At < reckon.FirstRevision {
+	a.Key, a.Prefix = strings.CutSuffix(fields[1], "*")
+	if hasRevision {
+		if a.At, err = strconv.ParseInt(fields[3], 10, 64); err != nil || a.At < reckon.FirstRevision {
 			return a, errors.New("want a revision, as in get a at 3")
 		}
 	}
@@ -216,8 +221,8 @@ func (s *parsedScript) parseAction(words []string) (a history.Action, err error)
 		if a.Prefix {
 			return a, errors.New("only one key can be put")
 		}
-		if a.Value = fmt.Sprintf("%s%d", a.Key, len(s.ops)+1); valued {
-			a.Value = strings.Trim(words[2], `"'`)
+		if a.Value = fmt.Sprintf("%s%d", a.Key, len(s.ops)+1); hasValue {
+			a.Value = strings.Trim(fields[2], `"'`)
 		}
 	}
 	if !a.Prefix && !slices.Contains(s.keys, a.Key) {
@@ -240,24 +245,25 @@ func (w *script) Needs() (all []reckon.Power) {
 
 // Validate returns an error if the script is invalid, does not suit the cluster, or outlasts the load.
 func (w *script) Validate(s reckon.Setting) error {
-	scene, err := w.parse()
+	parsed, err := w.parse()
 	if err != nil {
 		return err
 	}
 	if s.Revisions != reckon.GlobalRevisions {
 		return errors.New("needs a store whose revisions count all its changes; etcd's do")
 	}
-	through := scene.watchNodes
-	for _, op := range scene.ops {
-		through = append(through, op.Via)
+	nodes := parsed.watchNodes
+	for _, op := range parsed.ops {
+		nodes = append(nodes, op.Via)
 	}
-	for _, member := range through {
+	for _, member := range nodes {
 		if member != "" && !slices.Contains(s.Nodes, member) {
 			return fmt.Errorf("--script: via %s: there is no such member; there are %s", member, strings.Join(s.Nodes, ", "))
 		}
 	}
-	if scene.end > s.Duration {
-		return fmt.Errorf("--script takes %v, and the load lasts %v: want --duration %v or longer", scene.end, s.Duration, scene.end.Round(time.Second)+time.Second)
+	if parsed.end > s.Duration {
+		return fmt.Errorf("--script takes %v, and the load lasts %v: want --duration %v or longer",
+			parsed.end, s.Duration, parsed.end.Round(time.Second)+time.Second)
 	}
 	return checkPatient(w.patient, s)
 }
@@ -287,11 +293,11 @@ func (w *script) Watches(s reckon.Setting, client int) []reckon.Watch {
 	if client > 0 {
 		return nil
 	}
-	scene, _ := w.parse() // Validate returns the error
-	for i, member := range scene.watchNodes {
-		scene.watches[i].First, scene.watches[i].Patient = max(0, slices.Index(s.Nodes, member)), w.patient
+	parsed, _ := w.parse() // Validate returns the error
+	for i, member := range parsed.watchNodes {
+		parsed.watches[i].First, parsed.watches[i].Patient = max(0, slices.Index(s.Nodes, member)), w.patient
 	}
-	return scene.watches
+	return parsed.watches
 }
 
 // Final reads the keys that the script names.
@@ -308,10 +314,9 @@ func (w *script) Final(reckon.Setting) iter.Seq[reckon.Op] {
 
 // Checks verify revisions, that replicas agree, and the events of watch streams if there are any.
 func (w *script) Checks(s reckon.Setting) []reckon.Check {
-	all := []reckon.Check{
-		{Name: "replicas", Unobserved: true, Whole: true, Run: func(_ context.Context, h *reckon.History) check.Result { return check.Replicas(h, s.Nodes) }},
-		sharedCheck("revisions", check.Revisions),
-	}
+	replicas := replicasCheck(s)
+	replicas.Whole = true
+	all := []reckon.Check{replicas, sharedCheck("revisions", check.Revisions)}
 	if len(w.Watches(s, 0)) > 0 {
 		all = append(all, sharedCheck("watch", check.Watch))
 	}

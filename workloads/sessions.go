@@ -17,7 +17,8 @@ import (
 func init() {
 	reckon.Workloads.Register(reckon.Word[reckon.Workload]{
 		Name: "sessions",
-		Doc:  "clients that write, read back and delete: each on keys of its own, and all on shared ones; for stores that need not be linearizable",
+		Doc: "clients that write, read back and delete: each on keys of its own, and all on shared ones; for " +
+			"stores that need not be linearizable",
 		New: func(fs *pflag.FlagSet) reckon.Workload {
 			s := &sessions{}
 			rateVar(fs, &s.rate)
@@ -30,7 +31,7 @@ func init() {
 //
 //	write and read back a shared register, twice
 //	write a key of its own that nobody wrote before, and read it
-//	delete such a key that it wrote some turns ago, and read that: it must stay away
+//	delete such a key that it wrote some turns ago, and read that: it must stay deleted
 type sessions struct{ rate float64 }
 
 const (
@@ -69,20 +70,20 @@ func (w *sessions) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[re
 		for seq := 0; ; seq++ {
 			n := seq*len(s.Clients) + client
 			op := reckon.Op{Stage: history.Load, Due: time.Duration(float64(n) / w.rate * float64(time.Second))}
-			switch at, now := seq%opsPerTurn, seq/opsPerTurn; at {
+			switch step, turn := seq%opsPerTurn, seq/opsPerTurn; step {
 			case 0, 2:
 				shared = "r" + strconv.Itoa(rng.IntN(sharedKeys))
 				op.Kind, op.Key, op.Value = history.Write, shared, "v"+strconv.Itoa(n)
 			case 1, 3:
 				op.Key = shared
 			case 4:
-				op.Kind, op.Key, op.Value = history.Write, ownKey(client, now), "v"+strconv.Itoa(n)
+				op.Kind, op.Key, op.Value = history.Write, ownKey(client, turn), "v"+strconv.Itoa(n)
 			case 5:
-				op.Key = ownKey(client, now)
+				op.Key = ownKey(client, turn)
 			case 6:
-				op.Kind, op.Delete, op.Key = history.Write, true, ownKey(client, max(0, now-keyLifetimeTurns))
+				op.Kind, op.Delete, op.Key = history.Write, true, ownKey(client, max(0, turn-keyLifetimeTurns))
 			case 7:
-				op.Key = ownKey(client, rng.IntN(max(0, now-keyLifetimeTurns)+1))
+				op.Key = ownKey(client, rng.IntN(max(0, turn-keyLifetimeTurns)+1))
 			}
 			if !yield(op) {
 				return

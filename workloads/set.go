@@ -115,6 +115,20 @@ func sharedCheck(name string, run func(h *reckon.History) check.Result) reckon.C
 	return c
 }
 
+// replicasCheck returns the check that all nodes hold the same data.
+func replicasCheck(s reckon.Setting) reckon.Check {
+	c := historyCheck("replicas", func(h *reckon.History) check.Result { return check.Replicas(h, s.Nodes) })
+	c.Unobserved = true
+	return c
+}
+
+func linearizableCheck() reckon.Check {
+	run := func(ctx context.Context, h *reckon.History) check.Result {
+		return check.Linearizable(ctx, h, check.Bounds{})
+	}
+	return reckon.Check{Name: "linearizable", Packed: true, ByKey: true, Run: run}
+}
+
 func convergenceCheck(s reckon.Setting) reckon.Check {
 	return historyCheck("converges", func(h *reckon.History) check.Result { return check.Converges(h, s.Nodes) })
 }

@@ -2,7 +2,6 @@ package workloads
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"iter"
 	"math"
@@ -34,10 +33,13 @@ func bindUniform(fs *pflag.FlagSet) *uniform {
 	flags.ChoiceVar(fs, &u.arrivalProcess, "arrival-process", "uniform", []string{"uniform", "poisson", closedLoop},
 		"how operations are spaced: evenly (uniform) or with exponential gaps (poisson). With closed, each caller "+
 			"waits for its last answer, which measures peak throughput")
-	parameterVar(fs, &u.rate, flagCondition{"arrival-process", &u.arrivalProcess, []string{"uniform", "poisson"}}, "rate", "operations per second, over all clients")
-	parameterVar(fs, &u.callers, flagCondition{"arrival-process", &u.arrivalProcess, []string{closedLoop}}, "in-flight", "callers of a closed arrival process, of all clients together (default 256)")
+	ifOpen := flagCondition{"arrival-process", &u.arrivalProcess, []string{"uniform", "poisson"}}
+	ifClosed := flagCondition{"arrival-process", &u.arrivalProcess, []string{closedLoop}}
+	parameterVar(fs, &u.rate, ifOpen, "rate", "operations per second, over all clients")
+	parameterVar(fs, &u.callers, ifClosed, "in-flight",
+		"callers of a closed arrival process, of all clients together (default 256)")
 	u.keys.bind(fs)
-	fs.Float64Var(&u.writes, "write-ratio", 0.5, "share of operations that write, 0 to 1")
+	fs.Float64Var(&u.writeRatio, "write-ratio", 0.5, "share of operations that write, 0 to 1")
 	fs.IntVar(&u.maxKey, "max-key", 99, "the highest key; keys are numbered from 0")
 	fs.IntVar(&u.size, "payload-size", 10, "size of each value, in bytes")
 	return u
@@ -46,13 +48,14 @@ func bindUniform(fs *pflag.FlagSet) *uniform {
 // closedLoop is the arrival process in which each caller waits for its last response.
 const closedLoop = "closed"
 
+// uniform reads and writes single keys. Other workloads reuse its arrivals, keys and values.
 type uniform struct {
 	flags          *pflag.FlagSet
 	rate           float64
 	arrivalProcess string
 	callers        float64 // of a closed-loop load
 	keys           keyChooser
-	writes         float64
+	writeRatio     float64
 	maxKey, size   int
 }
 
@@ -75,13 +78,14 @@ func (u *uniform) Validate(s reckon.Setting) error {
 	if err := checkParametersApply(u.flags); err != nil {
 		return err
 	}
+	validCallers := u.callers >= 1 && u.callers <= maxCallers && u.callers == math.Trunc(u.callers)
 	switch {
-	case u.arrivalProcess == closedLoop && !(u.callers >= 1 && u.callers <= maxCallers && u.callers == math.Trunc(u.callers)):
+	case u.arrivalProcess == closedLoop && !validCallers:
 		return fmt.Errorf("--in-flight %v: must be a whole number from 1 to %s", u.callers, amount.Count(maxCallers))
 	case !(u.rate > 0 && u.rate <= maxRate):
 		return fmt.Errorf("--rate %v: must be above 0 and at most 1,000,000", u.rate)
-	case !(u.writes >= 0 && u.writes <= 1):
-		return fmt.Errorf("--write-ratio %v: must be from 0 to 1", u.writes)
+	case !(u.writeRatio >= 0 && u.writeRatio <= 1):
+		return fmt.Errorf("--write-ratio %v: must be from 0 to 1", u.writeRatio)
 	case u.maxKey < 0 || u.maxKey >= 1e7:
 		return fmt.Errorf("--max-key %d: must be from 0 to 9,999,999", u.maxKey)
 	case u.size < 1 || u.size > 1<<20:
@@ -98,28 +102,31 @@ const requestOverheadBytes = 1 << 10
 
 // checkRequestSize returns an error if a request with that many values would exceed the store's size limit.
 func (u *uniform) checkRequestSize(s reckon.Setting, values int) error {
-	if most := (s.LargestRequest - requestOverheadBytes) / values; s.LargestRequest > 0 && u.size > most && !s.Recorded {
-		return fmt.Errorf("--payload-size %d: some requests have %d, and the store takes requests of %d bytes; at most %d", u.size, values, s.LargestRequest, max(0, most))
+	maxSize := (s.LargestRequest - requestOverheadBytes) / values
+	if s.LargestRequest > 0 && u.size > maxSize && !s.Recorded {
+		return fmt.Errorf("--payload-size %d: some requests have %d, and the store takes requests of %d "+
+			"bytes; at most %d", u.size, values, s.LargestRequest, max(0, maxSize))
 	}
 	return nil
 }
 
-// uniqueValuesNeeded returns an upper bound on the values that a run writes, given that an arrival writes at most each.
+// uniqueValuesNeeded returns an upper bound on the values that a run writes, if an arrival writes at most perArrival.
 // Values are unique, so that a read identifies its write. The bound allows ten standard deviations for Poisson
 // arrivals.
-func (u *uniform) uniqueValuesNeeded(s reckon.Setting, each float64) float64 {
+func (u *uniform) uniqueValuesNeeded(s reckon.Setting, perArrival float64) float64 {
 	rate := u.rate
 	if u.arrivalProcess == closedLoop {
 		rate = maxRate
 	}
 	n := rate * s.Duration.Seconds()
-	return each*(n+10*math.Sqrt(n)+float64(len(s.Clients))) + float64(u.preloadValueIndex(reckon.PreloadAttempts, 0))
+	return perArrival*(n+10*math.Sqrt(n)+float64(len(s.Clients))) + float64(u.preloadValueIndex(reckon.PreloadAttempts, 0))
 }
 
 // checkValueSize returns an error if size bytes are too few for n distinct values.
 func (u *uniform) checkValueSize(n float64, size int) error {
 	if width := int(math.Ceil(math.Log(n) / math.Log(36))); size < width {
-		return fmt.Errorf("--payload-size %d: too small for the %.0f unique values of this run; at least %d", u.size, n, width+u.size-size)
+		return fmt.Errorf("--payload-size %d: too small for the %.0f unique values of this run; at least %d",
+			u.size, n, width+u.size-size)
 	}
 	return nil
 }
@@ -149,7 +156,7 @@ func (u *uniform) arrivals(s reckon.Setting, client int, rng *rand.Rand) iter.Se
 			}
 			a := arrival{due: time.Duration(at * float64(time.Second)), number: n}
 			drawn := u.keys.draw(rng, u.maxKey+1)
-			a.write = rng.Float64() < u.writes
+			a.write = rng.Float64() < u.writeRatio
 			a.key = u.keys.key(drawn, n, u.maxKey+1, a.write)
 			if !yield(a) {
 				return
@@ -180,7 +187,10 @@ func (u *uniform) preloadValueIndex(attempt, key int) int { return attempt*(u.ma
 func (u *uniform) Preload(s reckon.Setting, client, attempt int) iter.Seq[reckon.Op] {
 	return func(yield func(reckon.Op) bool) {
 		for key := client; key <= u.maxKey; key += len(s.Clients) {
-			op := reckon.Op{Stage: history.Preload, Kind: history.Write, Key: strconv.Itoa(key), Value: u.value(u.preloadValueIndex(attempt, key))}
+			op := reckon.Op{
+				Stage: history.Preload, Kind: history.Write, Key: strconv.Itoa(key),
+				Value: u.value(u.preloadValueIndex(attempt, key)),
+			}
 			if !yield(op) {
 				return
 			}
@@ -202,8 +212,8 @@ func (u *uniform) Final(reckon.Setting) iter.Seq[reckon.Op] {
 // value returns the n-th unique value of the payload's size.
 func (u *uniform) value(n int) string { return uniqueValue(n, u.size) }
 
-// uniqueValue is n in base 36, padded on the left to 13 digits, which hold any int64, or to the
-// size, and filled up with dots.
+// uniqueValue returns n in base 36 as a value of size bytes. It is padded with leading zeros to at most 13 digits,
+// which hold any int64, and then with trailing dots.
 func uniqueValue(n, size int) string {
 	id := strconv.FormatInt(int64(n), 36)
 	width := min(size, 13)
@@ -226,7 +236,9 @@ func (u *uniform) Checks(s reckon.Setting) (all []reckon.Check) {
 	}
 	shared := s.Revisions != reckon.LocalRevisions
 	if s.Hasher && shared {
-		all = append(all, reckon.Check{Name: "replicas", Unobserved: true, Packed: true, Run: func(_ context.Context, h *reckon.History) check.Result { return check.Replicas(h, s.Nodes) }})
+		c := replicasCheck(s)
+		c.Packed = true
+		all = append(all, c)
 	}
 	if !s.Historian && !s.Eventual {
 		c := historyCheck("lost-update", check.LostUpdate)
@@ -242,7 +254,5 @@ func (u *uniform) Checks(s reckon.Setting) (all []reckon.Check) {
 		c.Packed, c.ByKey = true, true
 		all = append(all, c)
 	}
-	return append(all, reckon.Check{Name: "linearizable", Packed: true, ByKey: true, Run: func(ctx context.Context, h *reckon.History) check.Result {
-		return check.Linearizable(ctx, h, check.Bounds{})
-	}})
+	return append(all, linearizableCheck())
 }

@@ -16,14 +16,16 @@ import (
 func init() {
 	reckon.Workloads.Register(reckon.Word[reckon.Workload]{
 		Name: "watch",
-		Doc:  "the operations of mixed, and watch streams on their keys from now, from the past and from the future, some of which move between members",
+		Doc: "the operations of mixed, and watch streams on their keys from now, from the past and from the " +
+			"future, some of which move between members",
 		New: func(fs *pflag.FlagSet) reckon.Workload {
 			w := &watch{mixed: newMixed(fs, "w")}
 			fs.IntVar(&w.streams, "watchers", 10, "watch streams, of all clients together")
 			flags.SecondsVar(fs, &w.move, "watch-move", 5*time.Second,
 				"how often half of the watch streams move to the next node")
 			patientVar(fs, &w.patient)
-			flags.IntervalVar(fs, &w.progress, "watch-progress", "how often each stream requests a progress notification; 0: only at the end")
+			flags.IntervalVar(fs, &w.progress, "watch-progress",
+				"how often each stream requests a progress notification; 0: only at the end")
 			return w
 		},
 	})
@@ -59,7 +61,8 @@ func (w *watch) Validate(s reckon.Setting) error {
 
 // patientVar declares --watch-patient.
 func patientVar(fs *pflag.FlagSet, p *bool) {
-	flags.BoolVar(fs, p, "watch-patient", false, "keep streams open on a node without a leader, like clients that do not use WithRequireLeader")
+	flags.BoolVar(fs, p, "watch-patient", false,
+		"keep streams open on a node without a leader, like clients that do not use WithRequireLeader")
 }
 
 // checkPatient rejects --watch-patient for simulated clusters, whose clients always require a leader.
@@ -73,15 +76,16 @@ func checkPatient(patient bool, s reckon.Setting) error {
 // Watches returns the client's share of the streams.
 func (w *watch) Watches(s reckon.Setting, client int) (all []reckon.Watch) {
 	for i := client; i < w.streams; i += len(s.Clients) {
-		x := reckon.Watch{Key: w.prefix, Prefix: true, First: i, From: []int64{0, -200, 200}[i%3], Progress: w.progress, Patient: w.patient}
+		from := []int64{0, -200, 200}[i%3] // relative to the current revision
+		stream := reckon.Watch{Key: w.prefix, Prefix: true, First: i, From: from, Progress: w.progress, Patient: w.patient}
 		if i%4 == 3 {
-			x.Key = w.group(0)
+			stream.Key = w.groupPrefix(0)
 		}
 		if i%2 == 1 {
-			x.Move = w.move
+			stream.Move = w.move
 		}
-		x.Open = time.Duration(i%3) * s.Duration / 10 // a past revision must exist first
-		all = append(all, x)
+		stream.Open = time.Duration(i%3) * s.Duration / 10 // a past revision must exist first
+		all = append(all, stream)
 	}
 	return all
 }
