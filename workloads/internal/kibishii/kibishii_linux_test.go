@@ -22,7 +22,7 @@ func TestKnownAnswers(t *testing.T) {
 		{Spec{Files: 1, Length: 1024, BlockSize: 1024}, "29d94b095531400423ff3dbbb0fe0bea1df2eee45da01ff45704c10067980577"},
 		{Spec{Files: 1, Length: 2 << 20, BlockSize: 1 << 20, Pass: 2}, "864f7b1d4247d59f1570eaa0f1249812a3e67fb1eed1b83d806f0867bdbedc3a"},
 	} {
-		for _, files := range []int{1, 2} { // computed, and from the stencil
+		for _, files := range []int{1, 2} { // computed, and from the cache
 			c.spec.Files = files
 			tree := planted(t, c.spec, Options{})
 			if sum := sha256.Sum256(tree.read("file0")); hex.EncodeToString(sum[:]) != c.sum {

@@ -11,7 +11,7 @@ var (
 	theirs = Identity{"n2", "data"}
 )
 
-// Every file is what the simplest way makes, whichever way it was made: from the stencil or not,
+// Every file is what the simplest way makes, whichever way it was made: from the cache or not,
 // whole or in parts, in pieces that hold many blocks or one or a part of one.
 func TestContent(t *testing.T) {
 	for _, c := range []Spec{
