@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,14 +17,14 @@ import (
 
 // adminFault is a fault in which an administrator acts on one member. Each is a row of adminFaults.
 type adminFault struct {
-	does      string // for the plan; WHO stands for its target
-	did       string // for the record, with the member's name in place of %s
-	role      string
+	plan      string       // describes the injection in the plan; WHO stands for its target
+	detail    string       // describes it in the record; %s stands for the member's name
+	role      string       // the default target
 	stopsNode bool         // the member's process is ended first, and started again at the heal
 	steps     []admin.Step // performed in order before the process ends; undone in reverse order
-	after     []admin.Step // performed once the process has ended
-	fatal     bool         // the store cannot survive it, and the run must say so
-	brief     bool         // it is instantaneous
+	afterStop []admin.Step // performed once the process has ended
+	fatal     bool         // the store cannot survive it, so the run must be invalid
+	instant   bool         // it has no duration
 	minNodes  int
 }
 
@@ -32,29 +33,79 @@ var adminFaults = []struct {
 	name, doc, source string
 	adminFault
 }{
-	{"replace-member", "a follower is lost with its data, and is removed from the cluster. A new member later joins " +
-		"in its place", "etcd's guide to replacing a failed member", adminFault{
-		does: "kill WHO, and have the cluster forget it", did: "killed %s, which the cluster has forgotten", role: roleFollower, stopsNode: true, after: []admin.Step{admin.Replace}, minNodes: 3,
-	}},
-	{"add-learner", "as `replace-member`, but the new member joins as a learner, and votes once it has caught up", "etcd's guide to learners", adminFault{
-		does: "kill WHO, and have the cluster forget it", did: "killed %s, which the cluster has forgotten", role: roleFollower, stopsNode: true, steps: []admin.Step{admin.Promote}, after: []admin.Step{admin.ReplaceByLearner}, minNodes: 3,
-	}},
-	{"restore-empty", "a follower loses its data, and is started again under its old name and identity instead of being replaced. Raft assumes that this never happens: etcd refuses it, or may lose acknowledged writes", "a disk that was replaced, or a volume that was not attached", adminFault{
-		does: "kill WHO, and erase its data", did: "killed %s, and erased its data", role: roleFollower, stopsNode: true, after: []admin.Step{admin.Erase}, fatal: true, minNodes: 3,
-	}},
-	{"quota", "the store's space quota is used up, so it rejects writes. It is then compacted and defragmented, " +
-		"and accepts writes again", "etcd's guide to space quotas", adminFault{
-		does: "use up the quota of disk space", did: "used up the quota of disk space, by an alarm of %s", role: roleLeader, steps: []admin.Step{admin.Fill}, minNodes: 1,
-	}},
-	{"compact", "the store is compacted up to its newest revision at a third of the load", "etcd's guide to maintenance", adminFault{
-		does: "compact the store", did: "compacted the store through %s", role: roleLeader, steps: []admin.Step{admin.Compact}, brief: true, minNodes: 1,
-	}},
-	{"refuse", "new connections to the leader are refused, while existing ones continue", "exhausted file descriptors; a firewall's new rule", adminFault{
-		does: "refuse new connections to WHO", did: "refused new connections to %s", role: roleLeader, steps: []admin.Step{admin.Refuse}, minNodes: 2,
-	}},
-	{"reset", "every connection between the leader and other hosts is reset at a third of the load", "a restarted load balancer or firewall", adminFault{
-		does: "reset the connections of WHO", did: "reset the connections of %s", role: roleLeader, steps: []admin.Step{admin.Disconnect}, brief: true, minNodes: 2,
-	}},
+	{
+		name:   "replace-member",
+		doc:    "a follower is lost with its data, and is removed from the cluster. A new member later joins in its place",
+		source: "etcd's guide to replacing a failed member",
+		adminFault: adminFault{
+			plan:   "kill WHO, and have the cluster forget it",
+			detail: "killed %s, which the cluster has forgotten",
+			role:   roleFollower, stopsNode: true, afterStop: []admin.Step{admin.Replace}, minNodes: 3,
+		},
+	},
+	{
+		name:   "add-learner",
+		doc:    "as `replace-member`, but the new member joins as a learner, and votes once it has caught up",
+		source: "etcd's guide to learners",
+		adminFault: adminFault{
+			plan:   "kill WHO, and have the cluster forget it",
+			detail: "killed %s, which the cluster has forgotten",
+			role:   roleFollower, stopsNode: true,
+			steps: []admin.Step{admin.Promote}, afterStop: []admin.Step{admin.ReplaceByLearner}, minNodes: 3,
+		},
+	},
+	{
+		name: "restore-empty",
+		doc: "a follower loses its data, and is started again under its old name and identity instead of being " +
+			"replaced. Raft assumes that this never happens: etcd refuses it, or may lose acknowledged writes",
+		source: "a disk that was replaced, or a volume that was not attached",
+		adminFault: adminFault{
+			plan:   "kill WHO, and erase its data",
+			detail: "killed %s, and erased its data",
+			role:   roleFollower, stopsNode: true, afterStop: []admin.Step{admin.Erase}, fatal: true, minNodes: 3,
+		},
+	},
+	{
+		name: "quota",
+		doc: "the store's space quota is used up, so it rejects writes. It is then compacted and defragmented, " +
+			"and accepts writes again",
+		source: "etcd's guide to space quotas",
+		adminFault: adminFault{
+			plan:   "use up the quota of disk space",
+			detail: "used up the quota of disk space, by an alarm of %s",
+			role:   roleLeader, steps: []admin.Step{admin.Fill}, minNodes: 1,
+		},
+	},
+	{
+		name:   "compact",
+		doc:    "the store is compacted up to its newest revision at a third of the load",
+		source: "etcd's guide to maintenance",
+		adminFault: adminFault{
+			plan:   "compact the store",
+			detail: "compacted the store through %s",
+			role:   roleLeader, steps: []admin.Step{admin.Compact}, instant: true, minNodes: 1,
+		},
+	},
+	{
+		name:   "refuse",
+		doc:    "new connections to the leader are refused, while existing ones continue",
+		source: "exhausted file descriptors; a firewall's new rule",
+		adminFault: adminFault{
+			plan:   "refuse new connections to WHO",
+			detail: "refused new connections to %s",
+			role:   roleLeader, steps: []admin.Step{admin.Refuse}, minNodes: 2,
+		},
+	},
+	{
+		name:   "reset",
+		doc:    "every connection between the leader and other hosts is reset at a third of the load",
+		source: "a restarted load balancer or firewall",
+		adminFault: adminFault{
+			plan:   "reset the connections of WHO",
+			detail: "reset the connections of %s",
+			role:   roleLeader, steps: []admin.Step{admin.Disconnect}, instant: true, minNodes: 2,
+		},
+	},
 }
 
 func init() {
@@ -73,9 +124,9 @@ func (f *adminFault) Compacts() bool {
 	return slices.Contains(f.steps, admin.Fill) || slices.Contains(f.steps, admin.Compact)
 }
 
-// replaces reports whether the member is replaced. An administrator does that only while all others serve: a
+// replacesMember reports whether the member is replaced. An administrator does that only while all others serve: a
 // cluster of three that has lost one tolerates no other failure until the new member votes.
-func (f *adminFault) replaces() bool { return f.stopsNode && !f.fatal }
+func (f *adminFault) replacesMember() bool { return f.stopsNode && !f.fatal }
 
 func (f *adminFault) Requires() []reckon.Requirement {
 	switch {
@@ -89,11 +140,12 @@ func (f *adminFault) Requires() []reckon.Requirement {
 }
 
 func (f *adminFault) Validate(s reckon.Setting) error {
-	errs := []error{s.Suffers(f), oneTarget.check(s), wantNodes(s, f.minNodes, 0, "so that others are left")}
-	if from, _ := middleThird(s); f.replaces() && from < minConnectedTime {
-		errs = append(errs, fmt.Errorf("begins at %v, and a store replaces a member only once the others have been connected for a while: want --fault-at %v or later", from, minConnectedTime))
+	errs := []error{s.Suffers(f), oneTarget.check(s), requireNodes(s, f.minNodes, 0, "so that others are left")}
+	if from, _ := middleThird(s); f.replacesMember() && from < minConnectedTime {
+		errs = append(errs, fmt.Errorf("begins at %v, and a store replaces a member only once the others have been "+
+			"connected for a while: want --fault-at %v or later", from, minConnectedTime))
 	}
-	return firstError(append(errs, checkAdminSupport(s)))
+	return cmp.Or(append(errs, checkAdminSupport(s))...)
 }
 
 // checkAdminSupport returns an error if the system has no administrative operations.
@@ -106,17 +158,17 @@ func checkAdminSupport(s reckon.Setting) error {
 
 func (f *adminFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	from, to := middleThird(s)
-	if f.brief {
+	if f.instant {
 		from, to = instantWindow(s)
 	}
-	k := drawTarget(s, f.role, rng)
+	tgt := drawTarget(s, f.role, rng)
 	patient := slices.Contains(f.steps, admin.Promote) || slices.Contains(f.steps, admin.Fill)
-	return []reckon.Strike{{From: from, To: to, Patient: patient, Name: k.describe(f.does), Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-		n, err := k.on(c).targetNode(ctx)
+	apply := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+		n, err := tgt.resolveIn(c).targetNode(ctx)
 		if err != nil {
 			return reckon.Injection{}, err
 		}
-		if f.replaces() {
+		if f.replacesMember() {
 			if _, err := awaitQuorum(ctx, c, n.Name(), "replacing"); err != nil {
 				return reckon.Injection{}, err
 			}
@@ -125,8 +177,9 @@ func (f *adminFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 		if f.stopsNode {
 			acts = append(acts, holdAll(c, []reckon.Node{n}, reckon.Dead)...)
 		}
-		return inject(ctx, fmt.Sprintf(f.did, n.Name()), append(acts, adminActions(c, n, f.after...)...)...)
-	}}}
+		return inject(ctx, fmt.Sprintf(f.detail, n.Name()), append(acts, adminActions(c, n, f.afterStop...)...)...)
+	}
+	return []reckon.Strike{{From: from, To: to, Patient: patient, Name: tgt.describe(f.plan), Inject: apply}}
 }
 
 // adminActions returns the actions that perform the steps on the node.
@@ -144,8 +197,8 @@ const minConnectedTime = 5 * time.Second
 // Trial returns the test settings. A replacement begins after minConnectedTime, because etcd neither removes nor adds a
 // member before then.
 func (f *adminFault) Trial() reckon.Trial {
-	if !f.stopsNode || f.fatal {
+	if !f.replacesMember() {
 		return reckon.Trial{Invalid: f.fatal}
 	}
-	return reckon.Trial{Flags: map[string][]string{"duration": {"14s"}, "fault-at": {(6 * time.Second).String()}, "fault-for": {"3s"}}}
+	return reckon.Trial{Flags: map[string][]string{"duration": {"14s"}, "fault-at": {"6s"}, "fault-for": {"3s"}}}
 }

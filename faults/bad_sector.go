@@ -4,11 +4,11 @@ import "github.com/reckon-bench/reckon/reckon/disk"
 
 func init() {
 	registerDiskFault(diskFault{
-		word: "bad-sector",
+		name: "bad-sector",
 		doc: "a sector of a follower's log becomes unreadable. The node is restarted, so that it has to read " +
 			"that sector",
-		from: "latent sector errors (Bairavasundaram et al., SIGMETRICS'07)",
-		role: roleFollower, does: "make a sector of the log of WHO unreadable, and start it again",
+		source: "latent sector errors (Bairavasundaram et al., SIGMETRICS'07)",
+		role:   roleFollower, plan: "make a sector of the log of WHO unreadable, and start it again",
 		Trouble: disk.Trouble{Kind: disk.BadSector},
 	})
 }

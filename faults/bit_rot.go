@@ -9,12 +9,12 @@ import (
 )
 
 func init() {
-	const most = 1 << 20
+	const maxOffset = 1 << 20 // exclusive
 	registerDiskFault(diskFault{
-		word: "bit-rot",
-		doc:  "a bit of a follower's log is flipped. The node is restarted, so that it has to read that bit",
-		from: "redundancy does not imply fault tolerance (Ganesan et al., FAST'17)",
-		role: roleFollower, does: "flip a bit of the log of WHO, and start it again",
+		name:   "bit-rot",
+		doc:    "a bit of a follower's log is flipped. The node is restarted, so that it has to read that bit",
+		source: "redundancy does not imply fault tolerance (Ganesan et al., FAST'17)",
+		role:   roleFollower, plan: "flip a bit of the log of WHO, and start it again",
 		Trouble: disk.Trouble{Kind: disk.Rot},
 		flags: func(fs *pflag.FlagSet, t *disk.Trouble) {
 			fs.IntVar(&t.Byte, "rot-byte", 40,
@@ -22,8 +22,8 @@ func init() {
 					"first record with data")
 		},
 		check: func(t disk.Trouble) error {
-			if t.Byte < 0 || t.Byte >= most {
-				return fmt.Errorf("--rot-byte %d: must be from 0 to %d", t.Byte, most-1)
+			if t.Byte < 0 || t.Byte >= maxOffset {
+				return fmt.Errorf("--rot-byte %d: must be from 0 to %d", t.Byte, maxOffset-1)
 			}
 			return nil
 		},

@@ -41,12 +41,12 @@ func refuseChaosMesh(doc *yaml.Node) error {
 	if doc.Decode(&manifest) != nil || !strings.HasPrefix(manifest.APIVersion, "chaos-mesh.org/") {
 		return nil
 	}
-	what := fmt.Sprintf("this is a Chaos Mesh manifest of kind %.40q, not a timeline", manifest.Kind)
+	problem := fmt.Sprintf("this is a Chaos Mesh manifest of kind %.40q, not a timeline", manifest.Kind)
 	args, err := chaosArguments(manifest.Kind, &manifest.Spec)
 	if err != nil {
-		return fmt.Errorf("%s, and reckon knows no equivalent line: %v", what, err)
+		return fmt.Errorf("%s, and reckon knows no equivalent line: %v", problem, err)
 	}
-	return fmt.Errorf("%s; if its selectors mean the store's nodes, write %s", what, args)
+	return fmt.Errorf("%s; if its selectors mean the store's nodes, write %s", problem, args)
 }
 
 // chaosArguments returns the flags of a run that does what the experiment does.
@@ -73,12 +73,12 @@ func chaosArguments(kind string, node *yaml.Node) (string, error) {
 	if spec.Duration == "" {
 		return fmt.Sprintf(command, line), nil
 	}
-	lasts, err := time.ParseDuration(spec.Duration)
-	if err != nil || lasts <= 0 {
+	duration, err := time.ParseDuration(spec.Duration)
+	if err != nil || duration <= 0 {
 		return "", fmt.Errorf("duration %.40q is not a time", spec.Duration)
 	}
 	// Faults begin at a third of the load, and the cluster needs as long to recover.
-	return fmt.Sprintf(command+" --duration %v", fmt.Sprintf("%s for=%v", line, lasts), 3*lasts), nil
+	return fmt.Sprintf(command+" --duration %v", fmt.Sprintf("%s for=%v", line, duration), 3*duration), nil
 }
 
 // fault returns the experiment as an entry of a timeline on one line, without its duration.
@@ -136,12 +136,12 @@ func (s *chaosSpec) networkFault() (string, error) {
 	return "shape " + paths + " " + shape.Words(), err
 }
 
-// chaosHosts returns the name of the hosts that a mode selects, as shape and cut take it.
+// chaosHosts returns the hosts that a mode selects, as a name that the faults shape and cut accept.
 func chaosHosts(mode string) string {
 	return cmp.Or(map[string]string{"all": allNodes, "one": roleFollower}[mode], roleMinority)
 }
 
-// shape returns what the experiment does to packets, by way of the netem line that Chaos Mesh would run.
+// shape returns the impairments of the experiment. It parses the netem line that Chaos Mesh would run.
 func (s *chaosSpec) shape() (link.Shape, error) {
 	var delay struct {
 		Latency, Jitter, Correlation string

@@ -19,7 +19,7 @@ import (
 // plan.
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name: churnWord,
+		Name: churnName,
 		Doc: "a random fault is injected every --churn-slot, and lasts for half of that time. Only faults that " +
 			"heal themselves and fit the number of nodes are drawn",
 		Source: "Jepsen's mixed nemeses",
@@ -33,7 +33,7 @@ func init() {
 	})
 }
 
-const churnWord = "churn"
+const churnName = "churn"
 
 type churn struct {
 	slot       time.Duration
@@ -42,7 +42,7 @@ type churn struct {
 
 // namedFault is a fault with its registered name.
 type namedFault struct {
-	word  string
+	name  string
 	fault reckon.Fault
 }
 
@@ -51,19 +51,19 @@ type namedFault struct {
 func (f *churn) bind(fs *pflag.FlagSet) {
 	var sets []*pflag.FlagSet
 	for _, w := range reckon.Faults.Words() {
-		if w.Name == churnWord || w.Name == randomWord { // binding these would recurse forever
+		if w.Name == churnName || w.Name == randomName { // binding these would recurse forever
 			continue
 		}
-		own := pflag.NewFlagSet(w.Name, pflag.ContinueOnError)
-		fault := w.New(own)
+		faultFlags := pflag.NewFlagSet(w.Name, pflag.ContinueOnError)
+		fault := w.New(faultFlags)
 		if h, ok := fault.(reckon.SelfHealing); !ok || !h.HealsItself() {
 			continue
 		}
 		f.candidates = append(f.candidates, namedFault{w.Name, fault})
-		sets = append(sets, own)
+		sets = append(sets, faultFlags)
 	}
-	for _, own := range sets {
-		own.VisitAll(func(flag *pflag.Flag) {
+	for _, faultFlags := range sets {
+		faultFlags.VisitAll(func(flag *pflag.Flag) {
 			if shared := fs.Lookup(flag.Name); shared != nil {
 				shared.Value = teeValue{shared.Value, flag.Value}
 				return
@@ -90,9 +90,11 @@ func (v teeValue) Set(s string) error {
 // their own, which needs root too.
 var rootOnly = []string{reckon.OwnDisks, reckon.BlockDisks, reckon.ControlGroups}
 
+func isRootOnly(need reckon.Requirement) bool { return slices.Contains(rootOnly, need.Name) }
+
 func (e namedFault) needsRoot() bool {
 	r, ok := e.fault.(reckon.Requirer)
-	return ok && slices.ContainsFunc(r.Requires(), func(need reckon.Requirement) bool { return slices.Contains(rootOnly, need.Name) })
+	return ok && slices.ContainsFunc(r.Requires(), isRootOnly)
 }
 
 // eligibleFaults returns the faults that are valid in the setting of a slot.
@@ -115,9 +117,9 @@ func (f *churn) slots(s reckon.Setting) (all []reckon.Setting) {
 	from, to := middleThird(s)
 	for at := from; at+f.slot <= to; at += f.slot {
 		half := f.slot / 2
-		in := s
-		in.FaultAt, in.FaultFor = &at, &half
-		all = append(all, in)
+		slotSetting := s
+		slotSetting.FaultAt, slotSetting.FaultFor = &at, &half
+		all = append(all, slotSetting)
 	}
 	return all
 }
@@ -128,13 +130,13 @@ const minSlotTimeouts = 4
 
 func (f *churn) Validate(s reckon.Setting) error {
 	from, to := middleThird(s)
-	switch least := minSlotTimeouts * s.ElectionTimeout; {
-	case f.slot < least:
-		return fmt.Errorf("--churn-slot %v: want at least %v, %d election timeouts", f.slot, least, minSlotTimeouts)
+	switch minSlot := minSlotTimeouts * s.ElectionTimeout; {
+	case f.slot < minSlot:
+		return fmt.Errorf("--churn-slot %v: want at least %v, %d election timeouts", f.slot, minSlot, minSlotTimeouts)
 	case f.slot > to-from:
 		return fmt.Errorf("--churn-slot %v: want at most %v, for which the fault lasts", f.slot, to-from)
 	}
-	return firstError([]error{noTarget.check(s), f.checkImpairments(s)})
+	return cmp.Or(noTarget.check(s), f.checkImpairments(s))
 }
 
 // checkImpairments returns an error if an eligible link fault has impairments that cannot be added to any link of the
@@ -163,7 +165,7 @@ func (f *churn) Requires() (all []reckon.Requirement) {
 			continue
 		}
 		for _, need := range r.Requires() {
-			if !slices.Contains(rootOnly, need.Name) && !slices.Contains(all, need) {
+			if !isRootOnly(need) && !slices.Contains(all, need) {
 				all = append(all, need)
 			}
 		}
@@ -177,15 +179,15 @@ func (*churn) Trial() reckon.Trial {
 }
 
 func (f *churn) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.Strike) {
-	for _, in := range f.slots(s) {
-		fit := f.eligibleFaults(in)
-		if len(fit) == 0 {
+	for _, slotSetting := range f.slots(s) {
+		eligible := f.eligibleFaults(slotSetting)
+		if len(eligible) == 0 {
 			return nil
 		}
-		drawn := fit[rng.IntN(len(fit))]
-		own := rand.New(rand.NewPCG(rng.Uint64(), rng.Uint64()))
-		for _, strike := range drawn.fault.Strikes(in, own) {
-			strike.Word = drawn.word
+		drawn := eligible[rng.IntN(len(eligible))]
+		faultRNG := rand.New(rand.NewPCG(rng.Uint64(), rng.Uint64()))
+		for _, strike := range drawn.fault.Strikes(slotSetting, faultRNG) {
+			strike.Word = drawn.name
 			all = append(all, strike)
 		}
 	}

@@ -13,7 +13,7 @@ func init() {
 		Source: "Jepsen's clock nemesis (bump-time)",
 		New: newNodeFault(nodeFault{
 			Harm: reckon.Harm{Kind: reckon.ClockJump, By: time.Hour}, role: roleLeader,
-			does: "let the clock of WHO jump", window: middleThird,
+			plan: "let the clock of WHO jump", window: middleThird,
 		}),
 	})
 }

@@ -13,7 +13,7 @@ func init() {
 		Source: "Jepsen's clock nemesis",
 		New: newNodeFault(nodeFault{
 			Harm: reckon.Harm{Kind: reckon.ClockSkew, By: time.Hour}, role: roleLeader,
-			does: "set the clock of WHO off", window: wholeLoad,
+			plan: "set the clock of WHO off", window: wholeLoad,
 		}),
 	})
 }

@@ -17,8 +17,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
-// An acknowledged tree is damaged at rest, without the workers' knowledge. A run that does not
-// report the damage has verified nothing: this fault shows that a valid run means something.
+// corrupt-data damages an acknowledged tree at rest, without the workers' knowledge. It tests the verification itself:
+// a run that does not report the damage has verified nothing.
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
 		Name: "corrupt-data",
@@ -27,7 +27,8 @@ func init() {
 		Source: "silent damage to data at rest, as Jepsen's and ZFS's fault injectors do it",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			c := &corruptData{}
-			flags.ChoiceVar(fs, &c.kind, "corrupt", drawnKind, append([]string{drawnKind}, damages...), "how to damage the tree; drawn picks one of the others by the seed")
+			flags.ChoiceVar(fs, &c.kind, "corrupt", drawnKind, append([]string{drawnKind}, damages...),
+				"how to damage the tree; drawn picks one of the others by the seed")
 			return c
 		},
 	})
@@ -41,7 +42,7 @@ var damages = []string{"flip", "truncate", "delete", "swap", "add", "misplace", 
 
 func (*corruptData) Only() reckon.ClusterKind { return reckon.RealOnly }
 
-func (f *corruptData) Validate(s reckon.Setting) error { return wantWorkers(s, f) }
+func (f *corruptData) Validate(s reckon.Setting) error { return requireWorkers(s, f) }
 
 func (*corruptData) Trial() reckon.Trial {
 	return reckon.Trial{Workload: "uniform,kibishii", Flags: map[string][]string{"number-clients": {"2"}}, Invalid: true}
@@ -50,13 +51,16 @@ func (*corruptData) Trial() reckon.Trial {
 func (f *corruptData) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	at := s.Duration / 3
 	from, to := s.Window(at, at) // the damage lasts
-	drawn := drawWorker(rng)
-	d := damage{kind: damages[rng.IntN(len(damages))], file: rng.Uint64(), place: rng.Uint64(), bit: rng.UintN(8), before: map[string][]byte{}}
+	pickWorker := drawWorker(rng)
+	d := damage{
+		kind: damages[rng.IntN(len(damages))], file: rng.Uint64(), place: rng.Uint64(), bit: rng.UintN(8),
+		before: map[string][]byte{},
+	}
 	if f.kind != drawnKind {
 		d.kind = f.kind
 	}
-	return []reckon.Strike{{From: from, To: to, Name: "damage a worker's tree: " + d.kind, Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-		w, err := drawn(c)
+	apply := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+		w, err := pickWorker(c)
 		if err != nil {
 			return reckon.Injection{}, err
 		}
@@ -65,13 +69,14 @@ func (f *corruptData) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike 
 				return reckon.Injection{}, err
 			}
 		}
-		var did string
-		err = w.AtRest(ctx, func(tree string) (seen string, err error) {
-			did, seen, err = d.apply(tree, w)
-			return seen, err
+		var detail string
+		err = w.AtRest(ctx, func(tree string) (evidence string, err error) {
+			detail, evidence, err = d.apply(tree, w)
+			return evidence, err
 		})
-		return reckon.Injection{Detail: did, Heal: nothingToHeal}, err
-	}}}
+		return reckon.Injection{Detail: detail, Heal: nothingToHeal}, err
+	}
+	return []reckon.Strike{{From: from, To: to, Name: "damage a worker's tree: " + d.kind, Inject: apply}}
 }
 
 // damage describes how to damage a tree. file and place are random numbers, taken modulo the number of files and the
@@ -84,9 +89,9 @@ type damage struct {
 	before map[string][]byte // earlier contents by path, which loseWrite restores
 }
 
-// apply damages the tree and reads it back. did describes the damage, and seen the observation that confirms it.
-func (d damage) apply(tree string, w reckon.Worker) (did, seen string, err error) {
-	files, err := filesBelow(tree)
+// apply damages the tree and reads it back. detail describes the damage, and evidence the observation that confirms it.
+func (d damage) apply(tree string, w reckon.Worker) (detail, evidence string, err error) {
+	files, err := listFiles(tree)
 	if err != nil {
 		return "", "", err
 	}
@@ -117,9 +122,9 @@ func (d damage) apply(tree string, w reckon.Worker) (did, seen string, err error
 	}
 }
 
-// filesBelow returns the regular files of the tree in order of name, without hidden ones: those
-// are the workers' own.
-func filesBelow(tree string) (files []string, err error) {
+// listFiles returns the regular files of the tree, sorted by name. It skips hidden files, in which workers keep their
+// own state.
+func listFiles(tree string) (files []string, err error) {
 	err = filepath.WalkDir(tree, func(path string, e fs.DirEntry, err error) error {
 		if err != nil || !e.Type().IsRegular() || strings.HasPrefix(e.Name(), ".") {
 			return err
@@ -143,7 +148,7 @@ func (d damage) offsetIn(path string) (int64, error) {
 	return int64(d.place % uint64(info.Size())), nil
 }
 
-func (d damage) flip(path, name string) (did, seen string, err error) {
+func (d damage) flip(path, name string) (detail, evidence string, err error) {
 	at, err := d.offsetIn(path)
 	if err != nil {
 		return "", "", err
@@ -153,24 +158,27 @@ func (d damage) flip(path, name string) (did, seen string, err error) {
 		return "", "", err
 	}
 	defer f.Close()
-	var was, is [1]byte
-	if _, err := f.ReadAt(was[:], at); err != nil {
+	var before, after [1]byte
+	if _, err := f.ReadAt(before[:], at); err != nil {
 		return "", "", err
 	}
-	if err := keepModTime(path, func() error { _, err := f.WriteAt([]byte{was[0] ^ 1<<d.bit}, at); return err }); err != nil {
+	flipped := before[0] ^ (1 << d.bit)
+	if err := keepModTime(path, func() error { _, err := f.WriteAt([]byte{flipped}, at); return err }); err != nil {
 		return "", "", err
 	}
-	if _, err := f.ReadAt(is[:], at); err != nil {
+	if _, err := f.ReadAt(after[:], at); err != nil {
 		return "", "", err
 	}
-	if is[0] != was[0]^1<<d.bit {
-		return "", "", fmt.Errorf("byte %d of %s is still %#02x", at, name, is[0])
+	if after[0] != flipped {
+		return "", "", fmt.Errorf("byte %d of %s is still %#02x", at, name, after[0])
 	}
-	return fmt.Sprintf("flipped bit %d of byte %d of %s", d.bit, at, name), fmt.Sprintf("byte %d of %s was %#02x and reads %#02x", at, name, was[0], is[0]), nil
+	detail = fmt.Sprintf("flipped bit %d of byte %d of %s", d.bit, at, name)
+	evidence = fmt.Sprintf("byte %d of %s was %#02x and reads %#02x", at, name, before[0], after[0])
+	return detail, evidence, nil
 }
 
-func (d damage) truncate(path, name string) (did, seen string, err error) {
-	to, err := d.offsetIn(path)
+func (d damage) truncate(path, name string) (detail, evidence string, err error) {
+	size, err := d.offsetIn(path)
 	if err != nil {
 		return "", "", err
 	}
@@ -178,20 +186,22 @@ func (d damage) truncate(path, name string) (did, seen string, err error) {
 	if err != nil {
 		return "", "", err
 	}
-	if err := keepModTime(path, func() error { return os.Truncate(path, to) }); err != nil {
+	if err := keepModTime(path, func() error { return os.Truncate(path, size) }); err != nil {
 		return "", "", err
 	}
 	after, err := os.Stat(path)
 	if err != nil {
 		return "", "", err
 	}
-	if after.Size() != to {
+	if after.Size() != size {
 		return "", "", fmt.Errorf("%s still has %d bytes", name, after.Size())
 	}
-	return fmt.Sprintf("truncated %s to %d bytes", name, to), fmt.Sprintf("%s had %d bytes and has %d", name, before.Size(), after.Size()), nil
+	detail = fmt.Sprintf("truncated %s to %d bytes", name, size)
+	evidence = fmt.Sprintf("%s had %d bytes and has %d", name, before.Size(), after.Size())
+	return detail, evidence, nil
 }
 
-func (d damage) remove(path, name string) (did, seen string, err error) {
+func (d damage) remove(path, name string) (detail, evidence string, err error) {
 	if err := os.Remove(path); err != nil {
 		return "", "", err
 	}
@@ -202,16 +212,16 @@ func (d damage) remove(path, name string) (did, seen string, err error) {
 }
 
 // swap exchanges the names of two files.
-func (d damage) swap(a, b, nameA, nameB string) (did, seen string, err error) {
-	wasA, err := os.ReadFile(a)
+func (d damage) swap(a, b, nameA, nameB string) (detail, evidence string, err error) {
+	oldA, err := os.ReadFile(a)
 	if err != nil {
 		return "", "", err
 	}
-	wasB, err := os.ReadFile(b)
+	oldB, err := os.ReadFile(b)
 	if err != nil {
 		return "", "", err
 	}
-	if bytes.Equal(wasA, wasB) {
+	if bytes.Equal(oldA, oldB) {
 		return "", "", fmt.Errorf("%s and %s hold the same: to swap them is no damage", nameA, nameB)
 	}
 	aside := a + "-aside"
@@ -220,31 +230,33 @@ func (d damage) swap(a, b, nameA, nameB string) (did, seen string, err error) {
 			return "", "", err
 		}
 	}
-	isA, err := os.ReadFile(a)
+	newA, err := os.ReadFile(a)
 	if err != nil {
 		return "", "", err
 	}
-	isB, err := os.ReadFile(b)
+	newB, err := os.ReadFile(b)
 	if err != nil {
 		return "", "", err
 	}
-	if !bytes.Equal(isA, wasB) || !bytes.Equal(isB, wasA) {
+	if !bytes.Equal(newA, oldB) || !bytes.Equal(newB, oldA) {
 		return "", "", fmt.Errorf("%s and %s did not change places", nameA, nameB)
 	}
-	return fmt.Sprintf("swapped %s with %s", nameA, nameB), fmt.Sprintf("each of %s and %s reads as the other did", nameA, nameB), nil
+	detail = fmt.Sprintf("swapped %s with %s", nameA, nameB)
+	evidence = fmt.Sprintf("each of %s and %s reads as the other did", nameA, nameB)
+	return detail, evidence, nil
 }
 
-func (d damage) add(path, name string) (did, seen string, err error) {
+func (d damage) add(path, name string) (detail, evidence string, err error) {
 	content := fmt.Appendf(nil, "%016x", d.place)
 	if err := os.WriteFile(path, content, 0o666); err != nil {
 		return "", "", err
 	}
-	is, err := os.ReadFile(path)
+	readBack, err := os.ReadFile(path)
 	if err != nil {
 		return "", "", err
 	}
-	if !bytes.Equal(is, content) {
+	if !bytes.Equal(readBack, content) {
 		return "", "", fmt.Errorf("%s does not hold what was written", name)
 	}
-	return "added " + name, fmt.Sprintf("%s is there, with %d bytes", name, len(is)), nil
+	return "added " + name, fmt.Sprintf("%s is there, with %d bytes", name, len(readBack)), nil
 }

@@ -36,31 +36,38 @@ func (*defrag) Only() reckon.ClusterKind { return reckon.RealOnly }
 func (f *defrag) Validate(s reckon.Setting) error {
 	errs := []error{s.Suffers(f), checkAdminSupport(s)}
 	if isGroup(s.Target) && s.Target != roleAll {
-		errs = append(errs, fmt.Errorf("target %s: want %s, %s, %s, %s or a node's name", s.Target, roleLeader, roleFollower, roleRandom, roleAll))
+		errs = append(errs,
+			fmt.Errorf("target %s: want %s, %s, %s, %s or a node's name",
+				s.Target, roleLeader, roleFollower, roleRandom, roleAll))
 	}
-	return firstError(append(errs, anyTarget.check(s)))
+	return cmp.Or(append(errs, anyTarget.check(s))...)
 }
 
 func (f *defrag) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.Strike) {
 	if cmp.Or(s.Target, roleAll) != roleAll {
 		from, to := instantWindow(s)
-		k := drawTarget(s, roleLeader, rng)
-		return []reckon.Strike{{From: from, To: to, Patient: true, Name: k.describe("defragment WHO"), Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-			n, err := k.on(c).targetNode(ctx)
+		tgt := drawTarget(s, roleLeader, rng)
+		apply := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+			n, err := tgt.resolveIn(c).targetNode(ctx)
 			if err != nil {
 				return reckon.Injection{}, err
 			}
 			return defragment(ctx, c, n.Name())
-		}}}
+		}
+		return []reckon.Strike{{From: from, To: to, Patient: true, Name: tgt.describe("defragment WHO"), Inject: apply}}
 	}
 	from, to := middleThird(s)
 	slot := (to - from) / time.Duration(len(s.Nodes))
 	turns := newRotation(s.Nodes, f.order)
 	for i := range s.Nodes {
 		at := from + time.Duration(i)*slot
-		all = append(all, reckon.Strike{From: at, To: at + min(slot/2, time.Second), Patient: true, Name: "defragment " + turns.describeTurn(i), Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+		apply := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
 			return turns.injectTurn(ctx, c, i, defragment)
-		}})
+		}
+		all = append(all, reckon.Strike{
+			From: at, To: at + min(slot/2, time.Second), Patient: true, Name: "defragment " + turns.describeTurn(i),
+			Inject: apply,
+		})
 	}
 	return all
 }

@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"math/rand/v2"
@@ -12,17 +13,20 @@ import (
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
-// Certificates are read when a connection is opened, so one that expires is noticed by the next
-// restart, or by whatever else closes connections.
+// Certificates are checked only when a connection is opened. An expired one goes unnoticed until a restart or something
+// else closes connections.
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
 		Name: "expire-certificate",
 		Doc: "the certificate of the leader, of all clients or of both expires, as --expired says. Open " +
 			"connections keep working, so the outage begins only after a restart or a `reset`",
-		Source: "certificates of Kubernetes clusters that kubeadm made, which last a year; etcd reads them at each handshake (client/pkg/transport)",
+		Source: "certificates of Kubernetes clusters that kubeadm made, which last a year; " +
+			"etcd reads them at each handshake (client/pkg/transport)",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			f := &expireCertificate{}
-			flags.ChoiceVar(fs, &f.of, "expired", ofMembers, []string{ofMembers, ofClients, ofBoth}, "whose certificates expire: those of the targeted members, those of all clients (whatever the target), or both")
+			flags.ChoiceVar(fs, &f.of, "expired", ofMembers, []string{ofMembers, ofClients, ofBoth},
+				"whose certificates expire: those of the targeted members, "+
+					"those of all clients (whatever the target), or both")
 			return f
 		},
 	})
@@ -45,45 +49,47 @@ func (f *expireCertificate) Validate(s reckon.Setting) error {
 	case !s.Certified.Members:
 		errs = append(errs, errors.New("nobody shows a certificate in this run: want --tls all, peers or clients"))
 	case f.of != ofMembers && !s.Certified.Clients:
-		errs = append(errs, errors.New("--expired "+f.of+": clients show no certificate in this run: want --tls all or clients"))
+		errs = append(errs,
+			errors.New("--expired "+f.of+": clients show no certificate in this run: want --tls all or clients"))
 	}
-	return firstError(errs)
+	return cmp.Or(errs...)
 }
 
 func (f *expireCertificate) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	from, to := middleThird(s)
-	k := drawTarget(s, roleLeader, rng)
-	does := "let the certificate of WHO expire"
+	tgt := drawTarget(s, roleLeader, rng)
+	plan := "let the certificate of WHO expire"
 	switch f.of {
 	case ofClients:
-		does = "let the certificates of all clients expire"
+		plan = "let the certificates of all clients expire"
 	case ofBoth:
-		does += ", and those of all clients"
+		plan += ", and those of all clients"
 	}
-	return []reckon.Strike{{From: from, To: to, Name: k.describe(does), Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-		nodes, err := k.on(c).targetNodes(ctx)
+	apply := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+		nodes, err := tgt.resolveIn(c).targetNodes(ctx)
 		if err != nil {
 			return reckon.Injection{}, err
 		}
 		var acts []action
-		did := "expired the certificate of all clients"
+		detail := "expired the certificate of all clients"
 		if f.of != ofClients {
-			did = "expired the certificate of " + joinNames(sortedHosts(nodeNames(nodes)))
+			detail = "expired the certificate of " + joinNodes(nodes)
 			for _, n := range nodes {
 				acts = append(acts, adminActions(c, n, admin.Expire)...)
 			}
 		}
 		if f.of == ofBoth {
-			did += " and of all clients"
+			detail += " and of all clients"
 		}
 		if f.of != ofMembers {
 			acts = append(acts, adminActions(c, nodes[0], admin.ExpireClients)...)
 		}
-		return inject(ctx, did, acts...)
-	}}}
+		return inject(ctx, detail, acts...)
+	}
+	return []reckon.Strike{{From: from, To: to, Name: tgt.describe(plan), Inject: apply}}
 }
 
-// Trial runs with certificates.
+// Trial returns test settings with TLS.
 func (*expireCertificate) Trial() reckon.Trial {
 	return reckon.Trial{Flags: map[string][]string{"tls": {"all"}}}
 }

@@ -11,14 +11,15 @@ import (
 
 func init() {
 	registerDiskFault(diskFault{
-		word: "failing-disk",
+		name: "failing-disk",
 		doc: "requests to a follower's disk fail (EIO). --disk-fails chooses the kind of request, and " +
 			"--disk-share how many fail",
-		from: "fsync failures (Rebello et al., ATC'20)",
-		role: roleFollower, does: "let requests to the disk of WHO fail",
+		source: "fsync failures (Rebello et al., ATC'20)",
+		role:   roleFollower, plan: "let requests to the disk of WHO fail",
 		Trouble: disk.Trouble{Kind: disk.Failing},
 		flags: func(fs *pflag.FlagSet, t *disk.Trouble) {
-			flags.ChoiceVar(fs, (*string)(&t.On), "disk-fails", string(disk.Flushes), disk.Requests, "which requests to a failing disk fail")
+			flags.ChoiceVar(fs, (*string)(&t.On), "disk-fails", string(disk.Flushes), disk.Requests,
+				"which requests to a failing disk fail")
 			flags.PercentVar(fs, &t.Share, "disk-share", 1, "percentage of the requests in --disk-fails that fail")
 		},
 		check: func(t disk.Trouble) error {

@@ -6,12 +6,13 @@ import (
 
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name:   "false-message",
-		Doc:    "at a third of the load, a follower receives a message that tells it to stand for election at once, which no node sent",
+		Name: "false-message",
+		Doc: "at a third of the load, a follower receives a message that tells it to stand for election at once, " +
+			"which no node sent",
 		Source: "messages of a faulty or older peer",
 		New: newNodeFault(nodeFault{
 			Harm: reckon.Harm{Kind: reckon.FalseMessage}, role: roleFollower,
-			does: "send WHO an order to stand for election, which no node gave", window: instantWindow,
+			plan: "send WHO an order to stand for election, which no node gave", window: instantWindow,
 		}),
 	})
 }

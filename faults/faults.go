@@ -34,10 +34,10 @@ type action func(context.Context) (undo, error)
 // applyAll applies the actions in order and returns a function that undoes them in reverse order. That function
 // continues after an error. If an action fails, applyAll undoes the earlier ones.
 func applyAll(ctx context.Context, acts ...action) (undo, error) {
-	var done []undo
-	back := func(ctx context.Context) error {
+	var undos []undo
+	undoAll := func(ctx context.Context) error {
 		var errs []error
-		for _, u := range slices.Backward(done) {
+		for _, u := range slices.Backward(undos) {
 			errs = append(errs, u(ctx))
 		}
 		return errors.Join(errs...)
@@ -45,14 +45,14 @@ func applyAll(ctx context.Context, acts ...action) (undo, error) {
 	for _, do := range acts {
 		u, err := do(ctx)
 		if err != nil {
-			if left := back(context.WithoutCancel(ctx)); left != nil {
-				err = fmt.Errorf("%w; and what had been done could not be undone: %w", err, left)
+			if undoErr := undoAll(context.WithoutCancel(ctx)); undoErr != nil {
+				err = fmt.Errorf("%w; and what had been done could not be undone: %w", err, undoErr)
 			}
 			return nil, err
 		}
-		done = append(done, u)
+		undos = append(undos, u)
 	}
-	return back, nil
+	return undoAll, nil
 }
 
 // inject applies the actions as one injection.
@@ -63,8 +63,8 @@ func inject(ctx context.Context, detail string, acts ...action) (reckon.Injectio
 
 // holdAll returns the actions that hold the nodes in the state, simultaneously if the cluster supports that.
 func holdAll(c reckon.Cluster, nodes []reckon.Node, s reckon.State) (acts []action) {
-	if g, ok := c.(reckon.GroupHolder); ok {
-		return []action{func(ctx context.Context) (undo, error) { return g.HoldAll(ctx, nodes, s) }}
+	if holder, ok := c.(reckon.GroupHolder); ok {
+		return []action{func(ctx context.Context) (undo, error) { return holder.HoldAll(ctx, nodes, s) }}
 	}
 	for _, n := range nodes {
 		acts = append(acts, func(ctx context.Context) (undo, error) { return n.Hold(ctx, s) })
@@ -103,6 +103,12 @@ func joinNames(names []string) string {
 	last := len(names) - 1
 	return strings.Join(names[:last], ", ") + " and " + names[last]
 }
+
+// joinHosts is like joinNames, but sorts the hosts first.
+func joinHosts(hosts []string) string { return joinNames(sortedHosts(hosts)) }
+
+// joinNodes is like joinHosts, for nodes.
+func joinNodes(nodes []reckon.Node) string { return joinHosts(nodeNames(nodes)) }
 
 // sortedHosts returns the names in numeric order: n2 before n10.
 func sortedHosts(names []string) []string {

@@ -10,7 +10,8 @@ import (
 // signalVar declares --signal: how a fault ends processes, reckon.Dead or reckon.Terminated.
 func signalVar(fs *pflag.FlagSet, s *reckon.State) {
 	*s = reckon.Dead
-	fs.Var((*signalValue)(s), "signal", "how processes are ended: kill (SIGKILL), or term (SIGTERM), on which a leader can hand over first")
+	fs.Var((*signalValue)(s), "signal",
+		"how processes are ended: kill (SIGKILL), or term (SIGTERM), on which a leader can hand over first")
 }
 
 type signalValue reckon.State

@@ -4,10 +4,10 @@ import "github.com/reckon-bench/reckon/reckon/disk"
 
 func init() {
 	registerDiskFault(diskFault{
-		word: "full-disk",
-		doc:  "a follower's disk is full (ENOSPC), because reckon fills the free space with a file",
-		from: "etcd's documentation (out of disk space); Jepsen and chaos-mesh have it too",
-		role: roleFollower, does: "fill the disk of WHO",
+		name:   "full-disk",
+		doc:    "a follower's disk is full (ENOSPC), because reckon fills the free space with a file",
+		source: "etcd's documentation (out of disk space); Jepsen and chaos-mesh have it too",
+		role:   roleFollower, plan: "fill the disk of WHO",
 		Trouble: disk.Trouble{Kind: disk.Full},
 	})
 }

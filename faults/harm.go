@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"context"
 	"math/rand/v2"
 	"time"
@@ -16,7 +17,7 @@ import (
 type nodeFault struct {
 	reckon.Harm
 	role   string // the default target
-	does   string // "let the clock of WHO jump", for the plan
+	plan   string // describes the injection in the plan; WHO stands for its target
 	window func(reckon.Setting) (from, to time.Duration)
 }
 
@@ -35,22 +36,23 @@ func (*nodeFault) Only() reckon.ClusterKind { return reckon.SimulatedOnly }
 
 func (h *nodeFault) Validate(s reckon.Setting) error {
 	errs := []error{s.Suffers(h), anyTarget.check(s)}
-	if s.Target == roleFollower || (s.Target == "" && h.role == roleFollower) {
-		errs = append(errs, wantNodes(s, 2, 0, "so that there is a follower"))
+	if cmp.Or(s.Target, h.role) == roleFollower {
+		errs = append(errs, requireFollower(s))
 	}
-	return firstError(errs)
+	return cmp.Or(errs...)
 }
 
 func (h *nodeFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	from, to := h.window(s)
-	k := drawTarget(s, h.role, rng)
-	return []reckon.Strike{{From: from, To: to, Name: k.describe(h.does), Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-		nodes, err := k.on(c).targetNodes(ctx)
+	tgt := drawTarget(s, h.role, rng)
+	apply := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+		nodes, err := tgt.resolveIn(c).targetNodes(ctx)
 		if err != nil {
 			return reckon.Injection{}, err
 		}
-		return inject(ctx, h.String()+": "+joinNames(sortedHosts(nodeNames(nodes))), nodeFaultActions(nodes, h.Harm)...)
-	}}}
+		return inject(ctx, h.String()+": "+joinNodes(nodes), nodeFaultActions(nodes, h.Harm)...)
+	}
+	return []reckon.Strike{{From: from, To: to, Name: tgt.describe(h.plan), Inject: apply}}
 }
 
 // instantWindow returns the window of an instantaneous fault: by default one second, at a third of the load.

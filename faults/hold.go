@@ -28,7 +28,7 @@ func newHold(h hold) func(*pflag.FlagSet) reckon.Fault {
 }
 
 // stateVerbs returns the verb for putting a node into the state: "kill" for the plan, "killed" for the record.
-func stateVerbs(s reckon.State) (does, did string) {
+func stateVerbs(s reckon.State) (verb, pastTense string) {
 	switch s {
 	case reckon.Paused:
 		return "pause", "paused"
@@ -45,7 +45,7 @@ func (*hold) Validate(s reckon.Setting) error {
 	if err := anyTarget.check(s); err != nil || s.Target != roleFollower {
 		return err
 	}
-	return wantNodes(s, 2, 0, "so that there is a follower")
+	return requireFollower(s)
 }
 
 // HealsItself reports whether the fault's own window ends before the load does.
@@ -57,13 +57,14 @@ func (h *hold) HealsItself() bool {
 
 func (h *hold) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	from, to := h.window(s)
-	k := drawTarget(s, roleLeader, rng)
-	does, did := stateVerbs(h.state)
-	return []reckon.Strike{{From: from, To: to, Name: does + " " + describeRole(k.role), Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-		nodes, err := k.on(c).targetNodes(ctx)
+	tgt := drawTarget(s, roleLeader, rng)
+	verb, pastTense := stateVerbs(h.state)
+	apply := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+		nodes, err := tgt.resolveIn(c).targetNodes(ctx)
 		if err != nil {
 			return reckon.Injection{}, err
 		}
-		return inject(ctx, did+" "+joinNames(sortedHosts(nodeNames(nodes))), holdAll(c, nodes, h.state)...)
-	}}}
+		return inject(ctx, pastTense+" "+joinNodes(nodes), holdAll(c, nodes, h.state)...)
+	}
+	return []reckon.Strike{{From: from, To: to, Name: verb + " " + describeRole(tgt.role), Inject: apply}}
 }

@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math/rand/v2"
@@ -13,22 +14,28 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-// A link that comes and goes (Cloudflare, "A Byzantine failure in the real world", 2020). Each time
-// it comes back, the node that was cut off may call an election.
+// These faults model a flapping link (Cloudflare, "A Byzantine failure in the real world", 2020). Each time it comes
+// back, the node that was cut off may call an election.
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
 		Name: "intermittent-partial",
 		Doc: "the leader and one follower are repeatedly cut from each other for --mtbf, and reconnected for " +
 			"as long",
 		Source: "the 2020 Cloudflare outage",
-		New:    newIntermittent(intermittent{role: roleLeader, first: "cut WHO and one follower from each other", again: "cut the same two from each other again", bind: linkToFollower}),
+		New: newIntermittent(intermittent{
+			role: roleLeader, first: "cut WHO and one follower from each other",
+			again: "cut the same two from each other again", chooseLinks: linkToFollower,
+		}),
 	})
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
 		Name: "intermittent-full",
 		Doc: "one follower is repeatedly cut from all other nodes for --mtbf, and reconnected for as long. The " +
 			"others keep a majority",
 		Source: "NEAT: complete partition, flapping",
-		New:    newIntermittent(intermittent{role: roleFollower, first: "cut WHO from every other node", again: "cut the same one from every other node again", bind: linksToOtherNodes}),
+		New: newIntermittent(intermittent{
+			role: roleFollower, first: "cut WHO from every other node",
+			again: "cut the same one from every other node again", chooseLinks: linksToOtherNodes,
+		}),
 	})
 }
 
@@ -37,7 +44,7 @@ func init() {
 type intermittent struct {
 	role         string
 	first, again string // descriptions of the first injection and of later ones
-	bind         func(context.Context, *resolver) (string, link.Matrix, error)
+	chooseLinks  func(context.Context, *resolver) (string, link.Matrix, error)
 
 	mtbf time.Duration
 	mode reckon.CutMode
@@ -45,8 +52,9 @@ type intermittent struct {
 
 func newIntermittent(f intermittent) func(*pflag.FlagSet) reckon.Fault {
 	return func(fs *pflag.FlagSet) reckon.Fault {
-		f := f // each has its own flags
-		flags.SecondsVar(fs, &f.mtbf, "mtbf", time.Second, "mean time between failures: how long an intermittent fault lasts, and how long it then pauses")
+		f := f // a copy, so that each instance has its own flags
+		flags.SecondsVar(fs, &f.mtbf, "mtbf", time.Second,
+			"mean time between failures: how long an intermittent fault lasts, and how long it then pauses")
 		reckon.CutModeVar(fs, &f.mode)
 		return &f
 	}
@@ -56,9 +64,9 @@ func newIntermittent(f intermittent) func(*pflag.FlagSet) reckon.Fault {
 const minMTBF = 10 * time.Millisecond
 
 func (f *intermittent) Validate(s reckon.Setting) error {
-	least, why := 3, "so that the others are a majority"
+	minNodes, why := 3, "so that the others are a majority"
 	if f.role == roleLeader && (s.Target == "" || s.Target == roleLeader) {
-		least, why = 2, "so that there is a follower"
+		minNodes, why = 2, "so that there is a follower"
 	}
 	from, to := middleThird(s)
 	switch {
@@ -67,7 +75,7 @@ func (f *intermittent) Validate(s reckon.Setting) error {
 	case f.mtbf > to-from:
 		return fmt.Errorf("--mtbf %v: want at most %v, for which the fault lasts", f.mtbf, to-from)
 	}
-	return firstError([]error{oneTarget.check(s), wantNodes(s, least, 0, why), noLinkDown(f.mode)})
+	return cmp.Or(oneTarget.check(s), requireNodes(s, minNodes, 0, why), rejectLinkDown(f.mode))
 }
 
 func (f *intermittent) Requires() []reckon.Requirement { return cutRequirements(f.mode) }
@@ -82,28 +90,28 @@ func (f *intermittent) Injections(s reckon.Setting) int {
 
 func (f *intermittent) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.Strike) {
 	from, to := middleThird(s)
-	k := drawTarget(s, f.role, rng)
-	var bound link.Matrix
+	tgt := drawTarget(s, f.role, rng)
+	var links link.Matrix
 	var detail string
-	strike := func(ctx context.Context, c reckon.Cluster) (in reckon.Injection, err error) {
-		if bound == nil {
-			if detail, bound, err = f.bind(ctx, k.on(c)); err != nil {
+	cutLinks := func(ctx context.Context, c reckon.Cluster) (in reckon.Injection, err error) {
+		if links == nil {
+			if detail, links, err = f.chooseLinks(ctx, tgt.resolveIn(c)); err != nil {
 				return in, err
 			}
 		}
-		return inject(ctx, detail, cut(c, bound.Paths(), f.mode))
+		return inject(ctx, detail, cut(c, links.Paths(), f.mode))
 	}
-	name := k.describe(f.first)
+	name := tgt.describe(f.first)
 	for at := from; at < to; at += 2 * f.mtbf {
-		all = append(all, reckon.Strike{From: at, To: min(at+f.mtbf, to), Name: name, Inject: strike})
+		all = append(all, reckon.Strike{From: at, To: min(at+f.mtbf, to), Name: name, Inject: cutLinks})
 		name = f.again
 	}
 	return all
 }
 
 // linkToFollower returns the link between the target and one follower.
-func linkToFollower(ctx context.Context, g *resolver) (string, link.Matrix, error) {
-	a, b, err := g.targetAndFollower(ctx)
+func linkToFollower(ctx context.Context, r *resolver) (string, link.Matrix, error) {
+	a, b, err := r.targetAndFollower(ctx)
 	if err != nil {
 		return "", nil, err
 	}
@@ -111,11 +119,11 @@ func linkToFollower(ctx context.Context, g *resolver) (string, link.Matrix, erro
 }
 
 // linksToOtherNodes returns all links between the target and the other nodes.
-func linksToOtherNodes(ctx context.Context, g *resolver) (string, link.Matrix, error) {
-	n, err := g.targetNode(ctx)
+func linksToOtherNodes(ctx context.Context, r *resolver) (string, link.Matrix, error) {
+	n, err := r.targetNode(ctx)
 	if err != nil {
 		return "", nil, err
 	}
-	others := g.otherNames(n.Name())
-	return fmt.Sprintf("cut %s from %s", n.Name(), joinNames(sortedHosts(others))), link.Cut([]string{n.Name()}, others), nil
+	others := r.otherNames(n.Name())
+	return fmt.Sprintf("cut %s from %s", n.Name(), joinHosts(others)), link.Cut([]string{n.Name()}, others), nil
 }

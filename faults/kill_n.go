@@ -19,10 +19,10 @@ func init() {
 		Doc:    "--kill-n random nodes are killed (SIGKILL) when the load starts, and stay dead until it ends",
 		Source: "crash faults at and beyond the minority that a quorum tolerates",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
-			k := &killN{}
-			fs.IntVar(&k.n, "kill-n", 1, "how many nodes to kill")
-			signalVar(fs, &k.signal)
-			return k
+			f := &killN{}
+			fs.IntVar(&f.n, "kill-n", 1, "how many nodes to kill")
+			signalVar(fs, &f.signal)
+			return f
 		},
 	})
 }
@@ -32,26 +32,27 @@ type killN struct {
 	signal reckon.State
 }
 
-func (k *killN) Validate(s reckon.Setting) error {
-	if k.n < 1 || k.n > len(s.Nodes) {
-		return fmt.Errorf("--kill-n %d: want 1 to %d, the number of nodes", k.n, len(s.Nodes))
+func (f *killN) Validate(s reckon.Setting) error {
+	if f.n < 1 || f.n > len(s.Nodes) {
+		return fmt.Errorf("--kill-n %d: want 1 to %d, the number of nodes", f.n, len(s.Nodes))
 	}
 	return noTarget.check(s)
 }
 
-func (k *killN) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
-	from, to := s.Window(0, s.Duration)
-	drawn := drawTarget(s, roleRandom, rng)
-	does, did := stateVerbs(k.signal)
-	name := fmt.Sprintf("%s %d nodes", does, k.n)
-	if k.n == 1 {
-		name = does + " one node"
+func (f *killN) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
+	from, to := wholeLoad(s)
+	tgt := drawTarget(s, roleRandom, rng)
+	verb, pastTense := stateVerbs(f.signal)
+	name := fmt.Sprintf("%s %d nodes", verb, f.n)
+	if f.n == 1 {
+		name = verb + " one node"
 	}
-	return []reckon.Strike{{From: from, To: to, Name: name, Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-		nodes, err := drawn.on(c).pickLive(k.n)
+	apply := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+		nodes, err := tgt.resolveIn(c).pickLive(f.n)
 		if err != nil {
 			return reckon.Injection{}, err
 		}
-		return inject(ctx, did+" "+joinNames(sortedHosts(nodeNames(nodes))), holdAll(c, nodes, k.signal)...)
-	}}}
+		return inject(ctx, pastTense+" "+joinNodes(nodes), holdAll(c, nodes, f.signal)...)
+	}
+	return []reckon.Strike{{From: from, To: to, Name: name, Inject: apply}}
 }

@@ -29,7 +29,7 @@ const workerDowntime = time.Second
 
 func (killWorker) Only() reckon.ClusterKind { return reckon.RealOnly }
 
-func (f killWorker) Validate(s reckon.Setting) error { return wantWorkers(s, f) }
+func (f killWorker) Validate(s reckon.Setting) error { return requireWorkers(s, f) }
 
 // Trial returns test settings whose passes are long enough to be interrupted. The fault causes no election, so the
 // election timeout may be longer.
@@ -42,9 +42,9 @@ func (killWorker) Trial() reckon.Trial {
 
 func (killWorker) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	from, to := s.Window(s.Duration/3, s.Duration/3+workerDowntime)
-	drawn := drawWorker(rng)
-	return []reckon.Strike{{From: from, To: to, Name: "kill a worker", Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-		w, err := drawn(c)
+	pickWorker := drawWorker(rng)
+	apply := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+		w, err := pickWorker(c)
 		if err != nil {
 			return reckon.Injection{}, err
 		}
@@ -59,5 +59,6 @@ func (killWorker) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 			_, err := restart(ctx)
 			return err
 		}}, nil
-	}}}
+	}
+	return []reckon.Strike{{From: from, To: to, Name: "kill a worker", Inject: apply}}
 }

@@ -1,9 +1,11 @@
 package faults
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -26,11 +28,15 @@ type linkFault struct {
 	// minNodes and maxNodes bound the number of nodes (0: no bound); why gives the reason.
 	minNodes, maxNodes int
 	why                string
-	recent             bool                                                       // added after churn was first recorded
-	degrades           bool                                                       // it cuts nothing, so it has no --cut
-	isolates           bool                                                       // it cuts hosts off from all others, so an interface may go down
-	validate           func(s reckon.Setting) error                               // further validation, or nil
-	apply              func(context.Context, *resolver) (string, []action, error) // returns the description and the actions
+
+	skipInChurn bool // the fault is newer than churn, and would change the injections of recorded runs
+	degrades    bool // it cuts nothing, so it has no --cut
+	isolates    bool // it cuts hosts off from all others, so an interface may go down
+
+	// validate checks further conditions. It may be nil.
+	validate func(s reckon.Setting) error
+	// apply returns the description of the injection and its actions.
+	apply func(context.Context, *resolver) (string, []action, error)
 }
 
 // linkFaults affect a set of links. Sources: NEAT is Alquraan et al., OSDI 2018;
@@ -39,91 +45,108 @@ type linkFault struct {
 // Byzantine failure in the real world", 2020.
 var linkFaults = []linkFault{
 	{ // NEAT's and Nifty's partial partition. It has no effect with pre-vote, and an election at the heal without.
-		name: "partial-partition", doc: "the leader and one follower are cut from each other, both ways; all else stays connected",
+		name:   "partial-partition",
+		doc:    "the leader and one follower are cut from each other, both ways; all else stays connected",
 		source: "NEAT (OSDI'18), Nifty (OSDI'20)",
 		plan:   "cut WHO and one follower from each other", role: roleLeader, accepts: oneTarget,
 		minNodes: 2, why: "so that there is a follower", apply: partialPartition,
 	},
 	{ // NEAT's complete partition of one node.
-		name: "isolate", doc: "the leader is cut from every node and client",
+		name:   "isolate",
+		doc:    "the leader is cut from every node and client",
 		source: "NEAT: complete partition",
 		plan:   "cut WHO from every node and client", role: roleLeader, accepts: anyTarget,
 		minNodes: 2, why: "so that there is another", isolates: true, apply: isolate,
 	},
 	{
-		name: "isolate-follower", doc: "one follower is cut from every node and client",
+		name:   "isolate-follower",
+		doc:    "one follower is cut from every node and client",
 		source: "NEAT: complete partition",
 		plan:   "cut WHO from every node and client", role: roleFollower,
 		minNodes: 2, why: "so that there is a follower", isolates: true, apply: isolate,
 	},
 	{ // Clients reach a node that cannot reach the leader. Stores differ in how it responds.
-		name: "detach-follower", doc: "one follower is cut from the other nodes, but clients still reach it",
+		name:   "detach-follower",
+		doc:    "one follower is cut from the other nodes, but clients still reach it",
 		source: "NEAT: partial partition",
 		plan:   "cut WHO from the other nodes", role: roleFollower,
-		minNodes: 3, why: "so that the others have a leader", recent: true, apply: detach,
+		minNodes: 3, why: "so that the others have a leader", skipInChurn: true, apply: detach,
 	},
 	{ // NEAT's simplex partition.
-		name: "one-way", doc: "the leader's packets to the other nodes are lost; theirs arrive",
+		name:   "one-way",
+		doc:    "the leader's packets to the other nodes are lost; theirs arrive",
 		source: "NEAT: simplex partition",
 		plan:   "lose the packets of WHO to the other nodes", role: roleLeader, accepts: anyTarget,
 		minNodes: 2, why: "so that there is another", apply: oneWay,
 	},
 	{
-		name: "one-way-in", doc: "the other nodes' packets to the leader are lost; its own arrive",
+		name:   "one-way-in",
+		doc:    "the other nodes' packets to the leader are lost; its own arrive",
 		source: "NEAT: simplex partition",
 		plan:   "lose the packets of the other nodes to WHO", role: roleLeader, accepts: anyTarget,
 		minNodes: 2, why: "so that there is another", apply: oneWayIn,
 	},
 	{ // Jepsen's partition-random-halves, always with a majority on one side.
-		name: "majority", doc: "a random majority of the nodes and the rest are cut from each other",
+		name:     "majority",
+		doc:      "a random majority of the nodes and the rest are cut from each other",
 		source:   "NEAT: complete partition; Jepsen's random halves",
 		plan:     "cut a random majority and the rest from each other",
 		minNodes: 3, why: "so that somebody is left over", apply: halves,
 	},
 	{ // Jepsen's majorities-ring.
-		name: "ring", doc: "the nodes form a ring in which each is connected to a majority, no two to the same one",
+		name:     "ring",
+		doc:      "the nodes form a ring in which each is connected to a majority, no two to the same one",
 		source:   "Jepsen's majorities-ring",
 		plan:     "leave every node the neighbours in a random ring that make a majority with it",
 		minNodes: 5, why: "so that majorities can differ", apply: ring,
 	},
 	{ // Jepsen's bridge.
-		name: "bridge", doc: "the nodes are split into two halves that are connected only through one node, drawn at random",
+		name:   "bridge",
+		doc:    "the nodes are split into two halves that are connected only through one node, drawn at random",
 		source: "Jepsen's bridge; NEAT: partial partition",
 		plan:   "cut two random halves from each other that meet in WHO", role: roleRandom, accepts: oneTarget,
 		minNodes: 3, why: "so that there is somebody on either side", apply: bridge,
 	},
 	{ // OmniPaxos, section 2, published for five nodes. With more, the hub is still the only one that sees a majority.
-		name: "quorum-loss", doc: "every link is cut except those of one follower, which is then the only node connected to a majority",
+		name:     "quorum-loss",
+		doc:      "every link is cut except those of one follower, which is then the only node connected to a majority",
 		source:   "OmniPaxos (EuroSys'23)",
 		plan:     "cut every link that does not touch one follower",
 		minNodes: 5, why: "so that a node that sees only the quorum-connected one sees no majority", apply: quorumLoss,
 	},
 	{ // OmniPaxos, section 2. With three nodes it is partial-partition, under the name of the publication.
-		name: "chained", doc: "the leader and one follower are cut from each other, and both stay connected to the third node",
+		name:   "chained",
+		doc:    "the leader and one follower are cut from each other, and both stay connected to the third node",
 		source: "OmniPaxos (EuroSys'23)",
 		plan:   "cut the leader and one follower from each other, with the third between them", role: roleLeader,
-		minNodes: 3, maxNodes: 3, why: "as published; partial-partition cuts the same link among more", apply: partialPartition,
+		minNodes: 3, maxNodes: 3, why: "as published; partial-partition cuts the same link among more",
+		apply: partialPartition,
 	},
 	{ // Howard & Abraham's second topology: 1, 2 and 3 see each other, 4 leads and sees only 2, 5 is dead.
-		name: "no-quorum-leader", doc: "the leader is connected to one follower only, which is connected to two more; the fifth node is dead (SIGKILL)",
+		name: "no-quorum-leader",
+		doc: "the leader is connected to one follower only, which is connected to two more; " +
+			"the fifth node is dead (SIGKILL)",
 		source:   "Howard & Abraham 2020, second topology",
 		plan:     "leave the leader one of three followers that see each other, and kill the fifth",
 		minNodes: 5, maxNodes: 5, why: "as published", apply: noQuorumLeader,
 	},
 	{ // Cloudflare: a switch that lost some of the packets between some of the nodes.
-		name: "flaky-link", doc: "30% of the packets between the leader and one follower are lost, both ways",
+		name:   "flaky-link",
+		doc:    "30% of the packets between the leader and one follower are lost, both ways",
 		source: "the 2020 Cloudflare outage",
 		plan:   "lose 30% of the packets between WHO and one follower", role: roleLeader, accepts: oneTarget,
 		minNodes: 2, why: "so that there is a follower", degrades: true, apply: flakyLink,
 	},
 	{
-		name: "slow-link", doc: "the latency between the leader and the other nodes is ten times as high",
+		name:   "slow-link",
+		doc:    "the latency between the leader and the other nodes is ten times as high",
 		source: "chaos-mesh",
 		plan:   "make the links of WHO to the other nodes ten times as slow", role: roleLeader, accepts: anyTarget,
-		minNodes: 2, why: "so that there is another", degrades: true, validate: wantLatency, apply: slowLink,
+		minNodes: 2, why: "so that there is another", degrades: true, validate: requireLatency, apply: slowLink,
 	},
 	{
-		name: "lossy", doc: "10% of the packets between the leader and the other nodes are lost, both ways",
+		name:   "lossy",
+		doc:    "10% of the packets between the leader and the other nodes are lost, both ways",
 		source: "chaos-mesh",
 		plan:   "lose 10% of the packets between WHO and the other nodes", role: roleLeader, accepts: anyTarget,
 		minNodes: 2, why: "so that there is another", degrades: true, apply: lossy,
@@ -160,11 +183,11 @@ func (f *configuredLinkFault) Validate(s reckon.Setting) error {
 	if f.isolates && f.accepts == anyTarget && targetsApp(s) {
 		return nil
 	}
-	least := f.minNodes
+	minNodes := f.minNodes
 	if f.accepts == oneTarget && s.Target != "" && s.Target != roleLeader {
-		least = max(least, 3) // the target may be a follower, and needs another
+		minNodes = max(minNodes, 3) // the target may be a follower, and needs another
 	}
-	errs := []error{f.accepts.check(s), wantNodes(s, least, f.maxNodes, f.why)}
+	errs := []error{f.accepts.check(s), requireNodes(s, minNodes, f.maxNodes, f.why)}
 	if f.validate != nil && !f.impairments.given {
 		errs = append(errs, f.validate(s))
 	}
@@ -172,25 +195,17 @@ func (f *configuredLinkFault) Validate(s reckon.Setting) error {
 		errs = append(errs, f.impairments.validate(s, link.Cut(s.Nodes, s.Nodes).Paths()))
 	}
 	if !f.isolates {
-		errs = append(errs, noLinkDown(f.mode))
+		errs = append(errs, rejectLinkDown(f.mode))
 	}
-	return firstError(errs)
+	return cmp.Or(errs...)
 }
 
-func firstError(errs []error) error {
-	for _, err := range errs {
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// noLinkDown rejects --cut link-down for a fault that cuts only some of a host's paths, because that mode would cut all
-// of them.
-func noLinkDown(w reckon.CutMode) error {
-	if w == reckon.LinkDown {
-		return errors.New("--cut link-down: takes down a host's only interface, so only isolate and isolate-follower can use it; want drop or reset")
+// rejectLinkDown rejects --cut link-down for a fault that cuts only some of a host's paths, because that mode would cut
+// all of them.
+func rejectLinkDown(mode reckon.CutMode) error {
+	if mode == reckon.LinkDown {
+		return errors.New("--cut link-down: takes down a host's only interface, " +
+			"so only isolate and isolate-follower can use it; want drop or reset")
 	}
 	return nil
 }
@@ -199,9 +214,8 @@ func (f *configuredLinkFault) Notes() []string { return f.impairments.notes() }
 
 func (f *configuredLinkFault) Requires() []reckon.Requirement { return cutRequirements(f.mode) }
 
-// HealsItself reports whether churn may draw the fault. It is false for newer rows, because they would change the
-// injections of recorded churn runs.
-func (f *configuredLinkFault) HealsItself() bool { return !f.recent }
+// HealsItself reports whether churn may draw the fault.
+func (f *configuredLinkFault) HealsItself() bool { return !f.skipInChurn }
 
 // Trial returns test settings with enough nodes for the fault. The default is enough for most.
 func (f *configuredLinkFault) Trial() reckon.Trial {
@@ -213,64 +227,66 @@ func (f *configuredLinkFault) Trial() reckon.Trial {
 
 func (f *configuredLinkFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	from, to := middleThird(s)
-	k := drawTarget(s, f.role, rng)
-	name := k.describe(f.plan)
+	tgt := drawTarget(s, f.role, rng)
+	name := tgt.describe(f.plan)
 	if f.impairments.given {
 		shape, _ := f.impairments.shape(link.Shape{}) // has been validated
-		name = fmt.Sprintf("add to links of %s: %v", describeRole(k.role), shape)
+		name = fmt.Sprintf("add to links of %s: %v", describeRole(tgt.role), shape)
 	}
-	return []reckon.Strike{{From: from, To: to, Name: name, Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-		detail, acts, err := f.apply(ctx, k.on(c).withCutMode(f.mode).withImpairments(&f.impairments))
+	apply := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+		detail, acts, err := f.apply(ctx, tgt.resolveIn(c).withCutMode(f.mode).withImpairments(&f.impairments))
 		if err != nil {
 			return reckon.Injection{}, err
 		}
 		return inject(ctx, detail, acts...)
-	}}}
+	}
+	return []reckon.Strike{{From: from, To: to, Name: name, Inject: apply}}
 }
 
 // cut returns the actions that cut all paths of the matrix.
-func (g *resolver) cut(m link.Matrix) []action { return []action{cut(g, m.Paths(), g.mode)} }
+func (r *resolver) cut(m link.Matrix) []action { return []action{cut(r, m.Paths(), r.mode)} }
 
 // targetAndFollower returns the target, a single node, and one follower other than it.
-func (g *resolver) targetAndFollower(ctx context.Context) (a, b string, err error) {
-	n, err := g.targetNode(ctx)
+func (r *resolver) targetAndFollower(ctx context.Context) (a, b string, err error) {
+	n, err := r.targetNode(ctx)
 	if err != nil {
 		return "", "", err
 	}
-	f, err := g.followers(ctx, 1, n)
+	f, err := r.followers(ctx, 1, n)
 	if err != nil {
 		return "", "", err
 	}
 	return n.Name(), f[0].Name(), nil
 }
 
-func partialPartition(ctx context.Context, g *resolver) (string, []action, error) {
-	a, b, err := g.targetAndFollower(ctx)
+func partialPartition(ctx context.Context, r *resolver) (string, []action, error) {
+	a, b, err := r.targetAndFollower(ctx)
 	if err != nil {
 		return "", nil, err
 	}
-	return fmt.Sprintf("cut %s and %s from each other", a, b), g.cut(link.Cut([]string{a}, []string{b})), nil
+	return fmt.Sprintf("cut %s and %s from each other", a, b), r.cut(link.Cut([]string{a}, []string{b})), nil
 }
 
-func isolate(ctx context.Context, g *resolver) (string, []action, error) {
-	nodes, err := g.targetNodes(ctx)
+func isolate(ctx context.Context, r *resolver) (string, []action, error) {
+	nodes, err := r.targetNodes(ctx)
 	if err != nil {
 		return "", nil, err
 	}
-	hosts := allHosts(g.setting)
+	hosts := allHosts(r.setting)
 	var acts []action
 	for _, n := range nodes { // a cut each, because an interface belongs to one host
-		acts = append(acts, g.cut(link.Cut([]string{n.Name()}, hosts))...)
+		acts = append(acts, r.cut(link.Cut([]string{n.Name()}, hosts))...)
 	}
-	return fmt.Sprintf("cut %s from every node and client", joinNames(sortedHosts(nodeNames(nodes)))), acts, nil
+	return fmt.Sprintf("cut %s from every node and client", joinNodes(nodes)), acts, nil
 }
 
-func detach(ctx context.Context, g *resolver) (string, []action, error) {
-	n, err := g.targetNode(ctx)
+func detach(ctx context.Context, r *resolver) (string, []action, error) {
+	n, err := r.targetNode(ctx)
 	if err != nil {
 		return "", nil, err
 	}
-	return fmt.Sprintf("cut %s from the other nodes; clients still reach it", n.Name()), g.cut(link.Cut([]string{n.Name()}, g.otherNames(n.Name()))), nil
+	detail := fmt.Sprintf("cut %s from the other nodes; clients still reach it", n.Name())
+	return detail, r.cut(link.Cut([]string{n.Name()}, r.otherNames(n.Name()))), nil
 }
 
 // allHosts returns every host of the run. It includes those that the system does not use, because a host whose
@@ -283,26 +299,26 @@ func allHosts(s reckon.Setting) []string {
 	return slices.Compact(sortedHosts(all))
 }
 
-func oneWay(ctx context.Context, g *resolver) (string, []action, error) {
-	return g.simplex(ctx, false, "lost the packets of %s to %s")
+func oneWay(ctx context.Context, r *resolver) (string, []action, error) {
+	return r.simplex(ctx, false, "lost the packets of %s to %s")
 }
 
-func oneWayIn(ctx context.Context, g *resolver) (string, []action, error) {
-	return g.simplex(ctx, true, "lost the packets to %s from %s")
+func oneWayIn(ctx context.Context, r *resolver) (string, []action, error) {
+	return r.simplex(ctx, true, "lost the packets to %s from %s")
 }
 
-// simplex cuts the paths from the target to the other nodes or, if back, those in the other
-// direction.
-func (g *resolver) simplex(ctx context.Context, back bool, detail string) (string, []action, error) {
-	nodes, err := g.targetNodes(ctx)
+// simplex cuts the paths from the target to the other nodes. If inbound is set, it cuts those in the other direction
+// instead. format takes the target and the other nodes.
+func (r *resolver) simplex(ctx context.Context, inbound bool, format string) (string, []action, error) {
+	nodes, err := r.targetNodes(ctx)
 	if err != nil {
 		return "", nil, err
 	}
 	m := link.Matrix{}
 	for _, n := range nodes {
-		for _, o := range g.otherNames(n.Name()) {
+		for _, o := range r.otherNames(n.Name()) {
 			p := link.Path{From: n.Name(), To: o}
-			if back {
+			if inbound {
 				p = p.Back()
 			}
 			m[p] = link.Shape{Cut: true}
@@ -310,31 +326,29 @@ func (g *resolver) simplex(ctx context.Context, back bool, detail string) (strin
 	}
 	others := "the other nodes"
 	if len(nodes) == 1 {
-		others = joinNames(sortedHosts(g.otherNames(nodes[0].Name())))
+		others = joinHosts(r.otherNames(nodes[0].Name()))
 	}
-	return fmt.Sprintf(detail, joinNames(sortedHosts(nodeNames(nodes))), others), g.cut(m), nil
+	return fmt.Sprintf(format, joinNodes(nodes), others), r.cut(m), nil
 }
 
-func halves(_ context.Context, g *resolver) (string, []action, error) {
-	many := len(g.order)/2 + 1
-	a, b := g.order[:many], g.order[many:]
-	return fmt.Sprintf("cut %s from %s", joinNames(sortedHosts(a)), joinNames(sortedHosts(b))), g.cut(link.Cut(a, b)), nil
+func halves(_ context.Context, r *resolver) (string, []action, error) {
+	majority := len(r.order)/2 + 1
+	a, b := r.order[:majority], r.order[majority:]
+	return fmt.Sprintf("cut %s from %s", joinHosts(a), joinHosts(b)), r.cut(link.Cut(a, b)), nil
 }
 
-// ring leaves each node connected to those at most reach steps away in a ring of random order,
-// which with it are a majority. With five nodes reach is 1:
+// ring arranges the nodes in a ring of random order. Each stays connected to those at most reach steps away, and
+// forms a majority with them. With five nodes, reach is 1:
 //
 //	1 sees 5 1 2    2 sees 1 2 3    3 sees 2 3 4    4 sees 3 4 5    5 sees 4 5 1
-func ring(_ context.Context, g *resolver) (string, []action, error) {
-	n := len(g.order)
+func ring(_ context.Context, r *resolver) (string, []action, error) {
+	n := len(r.order)
 	reach := (n/2 + 1) / 2 // 2*reach + 1 is the smallest odd number that is at least a majority
 	m := link.Matrix{}
-	for i, a := range g.order {
+	for i, a := range r.order {
 		for j := i + 1; j < n; j++ {
 			if min(j-i, n-(j-i)) > reach {
-				for p, s := range link.Cut([]string{a}, []string{g.order[j]}) {
-					m[p] = s
-				}
+				maps.Copy(m, link.Cut([]string{a}, []string{r.order[j]}))
 			}
 		}
 	}
@@ -342,46 +356,49 @@ func ring(_ context.Context, g *resolver) (string, []action, error) {
 	if reach > 1 {
 		neighbours = fmt.Sprintf("its %d neighbours on either side", reach)
 	}
-	return fmt.Sprintf("left each node %s in the ring %s", neighbours, strings.Join(g.order, " ")), g.cut(m), nil
+	return fmt.Sprintf("left each node %s in the ring %s", neighbours, strings.Join(r.order, " ")), r.cut(m), nil
 }
 
-func bridge(ctx context.Context, g *resolver) (string, []action, error) {
-	n, err := g.targetNode(ctx)
+func bridge(ctx context.Context, r *resolver) (string, []action, error) {
+	n, err := r.targetNode(ctx)
 	if err != nil {
 		return "", nil, err
 	}
-	rest := slices.DeleteFunc(slices.Clone(g.order), func(name string) bool { return name == n.Name() })
+	rest := slices.DeleteFunc(slices.Clone(r.order), func(name string) bool { return name == n.Name() })
 	a, b := rest[:len(rest)/2], rest[len(rest)/2:]
-	return fmt.Sprintf("cut %s from %s; %s sees both sides", joinNames(sortedHosts(a)), joinNames(sortedHosts(b)), n.Name()), g.cut(link.Cut(a, b)), nil
+	detail := fmt.Sprintf("cut %s from %s; %s sees both sides", joinHosts(a), joinHosts(b), n.Name())
+	return detail, r.cut(link.Cut(a, b)), nil
 }
 
-func quorumLoss(ctx context.Context, g *resolver) (string, []action, error) {
-	f, err := g.followers(ctx, 1)
+func quorumLoss(ctx context.Context, r *resolver) (string, []action, error) {
+	f, err := r.followers(ctx, 1)
 	if err != nil {
 		return "", nil, err
 	}
 	hub := f[0].Name()
-	rest := g.otherNames(hub)
-	return fmt.Sprintf("cut every link that does not touch %s", hub), g.cut(link.Cut(rest, rest)), nil
+	rest := r.otherNames(hub)
+	return fmt.Sprintf("cut every link that does not touch %s", hub), r.cut(link.Cut(rest, rest)), nil
 }
 
-func noQuorumLeader(ctx context.Context, g *resolver) (string, []action, error) {
-	four, err := g.liveLeader(ctx)
+// noQuorumLeader connects the leader only to a hub, which is connected to two more followers. It kills the fifth node.
+func noQuorumLeader(ctx context.Context, r *resolver) (string, []action, error) {
+	leader, err := r.liveLeader(ctx)
 	if err != nil {
 		return "", nil, err
 	}
-	f, err := g.followers(ctx, 3)
+	followers, err := r.followers(ctx, 3)
 	if err != nil {
 		return "", nil, err
 	}
-	one, two, three := f[0].Name(), f[1].Name(), f[2].Name()
-	fifth := g.otherNames(four.Name(), one, two, three)[0] // it may be dead already: then it is held dead once more
-	var five []reckon.Node
-	for _, n := range g.Nodes() {
+	hub, cutOff := followers[1].Name(), []string{followers[0].Name(), followers[2].Name()}
+	fifth := r.otherNames(leader.Name(), hub, cutOff[0], cutOff[1])[0]
+	var victims []reckon.Node // the fifth node, even if another fault has killed it already
+	for _, n := range r.Nodes() {
 		if n.Name() == fifth {
-			five = append(five, n)
+			victims = append(victims, n)
 		}
 	}
-	detail := fmt.Sprintf("killed %s, and cut %s from %s; %s sees them all", fifth, four.Name(), joinNames(sortedHosts([]string{one, three})), two)
-	return detail, append(holdAll(g.Cluster, five, reckon.Dead), g.cut(link.Cut([]string{four.Name()}, []string{one, three}))...), nil
+	detail := fmt.Sprintf("killed %s, and cut %s from %s; %s sees them all", fifth, leader.Name(), joinHosts(cutOff), hub)
+	kill := holdAll(r.Cluster, victims, reckon.Dead)
+	return detail, append(kill, r.cut(link.Cut([]string{leader.Name()}, cutOff))...), nil
 }

@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math/rand/v2"
@@ -36,11 +37,14 @@ func (loseQuorum) Salvages() bool { return true }
 func (loseQuorum) HealsItself() bool { return false } // what was lost stays lost
 
 func (f loseQuorum) Validate(s reckon.Setting) error {
-	errs := []error{s.Suffers(f), oneTarget.check(s), wantNodes(s, 3, 0, "so that a majority can be lost"), checkAdminSupport(s)}
-	if _, to := middleThird(s); replacementTime(to, len(s.Nodes)-2) >= s.Duration {
-		errs = append(errs, fmt.Errorf("etcd accepts new members one by one, which takes longer than the load of %v: want --duration %v, or an earlier or shorter fault", s.Duration, minRecoveryLoad(s)))
+	errs := []error{
+		s.Suffers(f), oneTarget.check(s), requireNodes(s, 3, 0, "so that a majority can be lost"), checkAdminSupport(s),
 	}
-	return firstError(errs)
+	if _, to := middleThird(s); replacementTime(to, len(s.Nodes)-2) >= s.Duration {
+		errs = append(errs, fmt.Errorf("etcd accepts new members one by one, which takes longer than the load of %v: "+
+			"want --duration %v, or an earlier or shorter fault", s.Duration, minRecoveryLoad(s)))
+	}
+	return cmp.Or(errs...)
 }
 
 // minRecoveryLoad returns the shortest load, in whole seconds, within which all lost nodes are replaced. A longer load
@@ -71,35 +75,43 @@ func replacementTime(to time.Duration, i int) time.Duration {
 	return to + firstJoinDelay + time.Duration(i)*joinInterval
 }
 
-// Trial is long enough for three nodes.
+// Trial returns test settings with a load that is long enough for three nodes.
 func (loseQuorum) Trial() reckon.Trial {
 	return reckon.Trial{Flags: map[string][]string{"duration": {"24s"}, "fault-at": {"2s"}, "fault-for": {"4s"}}}
 }
 
 func (loseQuorum) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.Strike) {
 	from, to := middleThird(s)
-	left := &survivor{target: drawTarget(s, roleFollower, rng)}
+	chosen := &survivor{target: drawTarget(s, roleFollower, rng)}
 	for i := range len(s.Nodes) - 1 {
-		name := fmt.Sprintf("%s (%d of %d)", left.target.describe("lose every node but WHO for good"), i+1, len(s.Nodes)-1)
-		all = append(all, reckon.Strike{From: from, To: replacementTime(to, i), Line: lostNodeLine(i), Name: name, Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-			stays, err := left.resolve(ctx, c)
+		name := fmt.Sprintf("%s (%d of %d)", chosen.target.describe("lose every node but WHO for good"), i+1,
+			len(s.Nodes)-1)
+		apply := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+			kept, err := chosen.resolve(ctx, c)
 			if err != nil {
 				return reckon.Injection{}, err
 			}
-			n := slices.DeleteFunc(c.Nodes(), func(n reckon.Node) bool { return n.Name() == stays.Name() })[i]
+			n := slices.DeleteFunc(c.Nodes(), func(n reckon.Node) bool { return n.Name() == kept.Name() })[i]
 			acts := append(holdAll(c, []reckon.Node{n}, reckon.Dead), adminActions(c, n, admin.Lose)...)
-			return inject(ctx, fmt.Sprintf("lost %s with its disk; %s is to survive", n.Name(), stays.Name()), acts...)
-		}})
+			return inject(ctx, fmt.Sprintf("lost %s with its disk; %s is to survive", n.Name(), kept.Name()), acts...)
+		}
+		all = append(all, reckon.Strike{
+			From: from, To: replacementTime(to, i), Line: lostNodeLine(i), Name: name, Inject: apply,
+		})
 	}
 	halfway := from + (to-from)/2
-	return append(all, reckon.Strike{From: halfway, To: halfway + (to-halfway)/4, Line: "salvage", Joins: lostNodeLine(0), Name: "make a new cluster of the survivor", Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-		n, err := left.resolve(ctx, c)
+	salvage := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+		n, err := chosen.resolve(ctx, c)
 		if err != nil {
 			return reckon.Injection{}, err
 		}
 		acts := append(adminActions(c, n, admin.Salvage), holdAll(c, []reckon.Node{n}, reckon.Dead)...)
 		return inject(ctx, "ended "+n.Name()+", to make a new cluster of it", acts...)
-	}})
+	}
+	return append(all, reckon.Strike{
+		From: halfway, To: halfway + (to-halfway)/4, Line: "salvage", Joins: lostNodeLine(0),
+		Name: "make a new cluster of the survivor", Inject: salvage,
+	})
 }
 
 // lostNodeLine returns the Strike.Line of the i-th lost node.
@@ -116,7 +128,7 @@ func (s *survivor) resolve(ctx context.Context, c reckon.Cluster) (reckon.Node, 
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.name == "" {
-		n, err := s.target.on(c).targetNode(ctx)
+		n, err := s.target.resolveIn(c).targetNode(ctx)
 		if err != nil {
 			return nil, err
 		}

@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"math/rand/v2"
@@ -14,7 +15,7 @@ import (
 // Some disks acknowledge a flush but keep the data in their cache. This goes unnoticed until the power fails.
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name: lostWord,
+		Name: lostFlushName,
 		Doc: "a follower's disk acknowledges flushes without writing anything, and then loses power. Raft " +
 			"assumes that this never happens, so the node may not come back, and writes may be lost",
 		Source: "disks that lie about flushing (Rajimwale et al., DSN'11); etcd's issues on `tocommit is out of range`",
@@ -22,43 +23,46 @@ func init() {
 	})
 }
 
-const lostWord = "lost-flush"
+const lostFlushName = "lost-flush"
 
 type lostFlush struct{}
 
-func (lostFlush) Requires() []reckon.Requirement { return diskRequirements(lostWord, disk.Block) }
+func (lostFlush) Requires() []reckon.Requirement { return diskRequirements(lostFlushName, disk.Block) }
 
 // Trial expects an invalid run: etcd does not survive it.
 func (lostFlush) Trial() reckon.Trial { return reckon.Trial{Invalid: true} }
 
 func (lostFlush) Validate(s reckon.Setting) error {
-	return firstError([]error{oneTarget.check(s), wantDisk(s, disk.Block), wantNodes(s, 2, 0, "so that there is a follower")})
+	return cmp.Or(oneTarget.check(s), requireDisk(s, disk.Block), requireFollower(s))
 }
 
 func (lostFlush) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	from, to := s.Window(s.Duration/3, s.Duration)
-	k := drawTarget(s, roleFollower, rng)
-	var lies reckon.Node
-	cut := from + (to-from)/2
+	tgt := drawTarget(s, roleFollower, rng)
+	var faulty reckon.Node // nil until the first injection chooses it
+	loseFlushes := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+		n, err := tgt.resolveIn(c).targetNode(ctx)
+		if err != nil {
+			return reckon.Injection{}, err
+		}
+		faulty = n
+		lying := reckon.Harm{Kind: reckon.DiskTrouble, Disk: disk.Trouble{Kind: disk.Lying}}
+		return inject(ctx, "the disk of "+n.Name()+" loses flushes", nodeFaultActions([]reckon.Node{n}, lying)...)
+	}
+	cutPower := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+		if faulty == nil {
+			return reckon.Injection{}, errors.New("no disk loses flushes")
+		}
+		for _, n := range c.Nodes() {
+			if n.Name() == faulty.Name() {
+				return inject(ctx, "cut the power of "+n.Name(), holdAll(c, []reckon.Node{n}, reckon.PowerOff)...)
+			}
+		}
+		return reckon.Injection{}, errors.New("there is no node " + faulty.Name())
+	}
+	halfway := from + (to-from)/2
 	return []reckon.Strike{
-		{From: from, To: to, Name: k.describe("let the disk of WHO lose flushes"), Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-			n, err := k.on(c).targetNode(ctx)
-			if err != nil {
-				return reckon.Injection{}, err
-			}
-			lies = n
-			return inject(ctx, "the disk of "+n.Name()+" loses flushes", nodeFaultActions([]reckon.Node{n}, reckon.Harm{Kind: reckon.DiskTrouble, Disk: disk.Trouble{Kind: disk.Lying}})...)
-		}},
-		{From: cut, To: cut + (to-from)/8, Name: "cut its power", Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-			if lies == nil {
-				return reckon.Injection{}, errors.New("no disk loses flushes")
-			}
-			for _, n := range c.Nodes() {
-				if n.Name() == lies.Name() {
-					return inject(ctx, "cut the power of "+n.Name(), holdAll(c, []reckon.Node{n}, reckon.PowerOff)...)
-				}
-			}
-			return reckon.Injection{}, errors.New("there is no node " + lies.Name())
-		}},
+		{From: from, To: to, Name: tgt.describe("let the disk of WHO lose flushes"), Inject: loseFlushes},
+		{From: halfway, To: halfway + (to-from)/8, Name: "cut its power", Inject: cutPower},
 	}
 }

@@ -22,12 +22,9 @@ func isMahimahi(text string) bool {
 	return strings.Trim(strings.TrimSpace(first), "0123456789") == "" && first != ""
 }
 
-// convertMahimahi turns a Mahimahi trace into CSV rows with the rate of each second. Each line of the trace is a
-// millisecond at which a packet could be sent. The trace repeats after its last line, as the manual page of mm-link
-// describes.
-func convertMahimahi(text string) (rows []string, err error) {
-	var packets []uint64 // by second
-	last := uint64(0)
+// countPackets returns the packets of each second of a Mahimahi trace, and its last millisecond. Each line of the trace
+// is a millisecond at which a packet could be sent.
+func countPackets(text string) (perSecond []uint64, lastMillis uint64, err error) {
 	n := 0
 	for line := range strings.Lines(text) {
 		n++
@@ -37,37 +34,49 @@ func convertMahimahi(text string) (rows []string, err error) {
 		ms, err := strconv.ParseUint(line, 10, 32)
 		switch {
 		case err != nil:
-			return nil, fmt.Errorf("line %d: want milliseconds, as Mahimahi's traces have them, or a first row that names columns", n)
-		case ms < last:
-			return nil, fmt.Errorf("line %d: %d after %d: want the milliseconds in order", n, ms, last)
+			return nil, 0, fmt.Errorf("line %d: want milliseconds, as Mahimahi's traces have them, "+
+				"or a first row that names columns", n)
+		case ms < lastMillis:
+			return nil, 0, fmt.Errorf("line %d: %d after %d: want the milliseconds in order", n, ms, lastMillis)
 		case ms > uint64(maxMahimahiDuration.Milliseconds()):
-			return nil, fmt.Errorf("line %d: longer than a day", n)
+			return nil, 0, fmt.Errorf("line %d: longer than a day", n)
 		}
-		for last = ms; uint64(len(packets)) <= ms/1000; {
-			packets = append(packets, 0)
+		lastMillis = ms
+		for uint64(len(perSecond)) <= ms/1000 {
+			perSecond = append(perSecond, 0)
 		}
-		packets[ms/1000]++
+		perSecond[ms/1000]++
 	}
-	if last == 0 {
+	return perSecond, lastMillis, nil
+}
+
+// convertMahimahi turns a Mahimahi trace into CSV rows with the rate of each second. The trace repeats after its last
+// line, as the manual page of mm-link describes.
+func convertMahimahi(text string) (rows []string, err error) {
+	packets, lastMillis, err := countPackets(text)
+	if err != nil {
+		return nil, err
+	}
+	if lastMillis == 0 {
 		return nil, errors.New("the trace lasts no time: want its last line above 0")
 	}
 	// The time after the last whole second gets its own row if it is at least half a second.
-	parts := max(1, int((last+500)/1000))
-	for _, more := range packets[parts:] {
-		packets[parts-1] += more
+	intervals := max(1, int((lastMillis+500)/1000))
+	for _, n := range packets[intervals:] {
+		packets[intervals-1] += n
 	}
-	for i, n := range packets[:parts] {
-		length := 1.
-		if i == parts-1 {
-			length = float64(last)/1000 - float64(i)
+	for i, n := range packets[:intervals] {
+		seconds := 1.
+		if i == intervals-1 {
+			seconds = float64(lastMillis)/1000 - float64(i)
 		}
-		rate := fmt.Sprintf(",%.0fbit", math.Round(float64(n*packetBits)/length))
+		rate := fmt.Sprintf(",%.0fbit", math.Round(float64(n*packetBits)/seconds))
 		if i == 0 || !strings.HasSuffix(rows[len(rows)-1], rate) {
 			rows = append(rows, fmt.Sprintf("%ds%s", i, rate))
 		}
 	}
-	if len(rows) > 1 { // else it never changes
-		rows = append(rows, fmt.Sprintf("%v,%s", time.Duration(last)*time.Millisecond, repeatMarker))
+	if len(rows) > 1 { // a constant rate need not repeat
+		rows = append(rows, fmt.Sprintf("%v,%s", time.Duration(lastMillis)*time.Millisecond, repeatMarker))
 	}
 	return append([]string{"time,rate"}, rows...), nil
 }

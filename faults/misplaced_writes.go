@@ -21,7 +21,7 @@ const blockBytes = 4 << 10
 const minMisplacedBytes = 128
 
 // misplace copies a block of one file into another, at an unaligned offset.
-func (d damage) misplace(tree string, files []string, w reckon.Worker) (did, seen string, err error) {
+func (d damage) misplace(tree string, files []string, w reckon.Worker) (detail, evidence string, err error) {
 	for i := range files {
 		from := files[(d.file+uint64(i))%uint64(len(files))]
 		to := files[(d.file+uint64(i)+1+d.place%uint64(max(len(files)-1, 1)))%uint64(len(files))]
@@ -37,55 +37,57 @@ func (d damage) misplace(tree string, files []string, w reckon.Worker) (did, see
 		if from == to || n < minMisplacedBytes {
 			continue
 		}
-		at := int64(d.place%uint64(len(target)-n)) | 1
-		off := int64(d.place>>20%uint64(len(source)-n)) &^ 1
-		part := source[off:][:n]
-		if len(bytes.Trim(part, "\x00")) == 0 || bytes.Equal(part, target[at:][:len(part)]) {
-			continue // a hole, or the same: no damage
+		targetOffset := int64(d.place%uint64(len(target)-n)) | 1
+		sourceOffset := int64(d.place>>20%uint64(len(source)-n)) &^ 1
+		block := source[sourceOffset:][:n]
+		if len(bytes.Trim(block, "\x00")) == 0 || bytes.Equal(block, target[targetOffset:][:len(block)]) {
+			continue // a hole or equal bytes would do no damage
 		}
-		what := fmt.Sprintf("%d bytes at %d of %s", len(part), at, describeWorkerPath(to, w))
-		if err := overwrite(filepath.Join(tree, to), part, at); err != nil {
+		what := fmt.Sprintf("%d bytes at %d of %s", len(block), targetOffset, describeWorkerPath(to, w))
+		if err := overwrite(filepath.Join(tree, to), block, targetOffset); err != nil {
 			return "", "", fmt.Errorf("overwrite %s: %w", what, err)
 		}
-		return fmt.Sprintf("overwrote %s with those at %d of %s", what, off, from), what + " read as those at the other place", nil
+		return fmt.Sprintf("overwrote %s with those at %d of %s", what, sourceOffset, from),
+			what + " read as those at the other place", nil
 	}
-	return "", "", fmt.Errorf("the tree of %s has no two files of %d bytes or more that differ", w.Name(), 2*minMisplacedBytes)
+	return "", "", fmt.Errorf("the tree of %s has no two files of %d bytes or more that differ",
+		w.Name(), 2*minMisplacedBytes)
 }
 
 // maxSavedBytes limits how much of a tree is saved for restoring one of its blocks.
 const maxSavedBytes = 64 << 20
 
 // saveContents saves the current contents of the tree's files in d.before.
-func (d damage) saveContents(tree string) (seen string, err error) {
-	files, err := filesBelow(tree)
-	sum := 0
+func (d damage) saveContents(tree string) (evidence string, err error) {
+	files, err := listFiles(tree)
+	savedBytes := 0
 	for _, path := range files {
-		if err != nil || sum > maxSavedBytes {
+		if err != nil || savedBytes > maxSavedBytes {
 			break
 		}
 		d.before[path], err = os.ReadFile(filepath.Join(tree, path))
-		sum += len(d.before[path])
+		savedBytes += len(d.before[path])
 	}
 	return "", err
 }
 
 // loseWrite restores a block of a file that has changed since saveContents.
-func (d damage) loseWrite(tree string, files []string, w reckon.Worker) (did, seen string, err error) {
+func (d damage) loseWrite(tree string, files []string, w reckon.Worker) (detail, evidence string, err error) {
 	for i := range files {
 		path := files[(d.file+uint64(i))%uint64(len(files))]
-		now, err := os.ReadFile(filepath.Join(tree, path))
+		current, err := os.ReadFile(filepath.Join(tree, path))
 		if err != nil {
 			return "", "", err
 		}
-		was := d.before[path]
-		was = was[:min(len(was), len(now))]
-		for at := 0; at < len(was); at += blockBytes {
-			old, is := was[at:min(at+blockBytes, len(was))], now[at:min(at+blockBytes, len(was))]
-			if bytes.Equal(old, is) {
+		saved := d.before[path]
+		saved = saved[:min(len(saved), len(current))]
+		for at := 0; at < len(saved); at += blockBytes {
+			oldBlock, newBlock := saved[at:min(at+blockBytes, len(saved))], current[at:min(at+blockBytes, len(saved))]
+			if bytes.Equal(oldBlock, newBlock) {
 				continue
 			}
-			what := fmt.Sprintf("%d bytes at %d of %s", len(old), at, describeWorkerPath(path, w))
-			if err := overwrite(filepath.Join(tree, path), old, int64(at)); err != nil {
+			what := fmt.Sprintf("%d bytes at %d of %s", len(oldBlock), at, describeWorkerPath(path, w))
+			if err := overwrite(filepath.Join(tree, path), oldBlock, int64(at)); err != nil {
 				return "", "", fmt.Errorf("overwrite %s: %w", what, err)
 			}
 			return "lost the last write of " + what, what + " read as they did before the last pass", nil
@@ -117,11 +119,11 @@ func overwrite(path string, b []byte, at int64) error {
 	if err := keepModTime(path, func() error { _, err := f.WriteAt(b, at); return err }); err != nil {
 		return err
 	}
-	is := make([]byte, len(b))
-	if _, err := f.ReadAt(is, at); err != nil {
+	readBack := make([]byte, len(b))
+	if _, err := f.ReadAt(readBack, at); err != nil {
 		return err
 	}
-	if !bytes.Equal(is, b) {
+	if !bytes.Equal(readBack, b) {
 		return errors.New("it does not read as it was written")
 	}
 	return nil

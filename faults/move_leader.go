@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,8 +15,9 @@ import (
 // The leader hands over, as it does before maintenance. This is the cheapest possible leader change.
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name:   "move-leader",
-		Doc:    "the leader hands over to a follower at a third of the load, as operators do before maintenance (etcdctl move-leader)",
+		Name: "move-leader",
+		Doc: "the leader hands over to a follower at a third of the load, " +
+			"as operators do before maintenance (etcdctl move-leader)",
 		Source: "Raft, leadership transfer (Ongaro 2014, section 3.10)",
 		New:    func(*pflag.FlagSet) reckon.Fault { return leaderTransfer{} },
 	})
@@ -27,7 +29,7 @@ func (leaderTransfer) Validate(s reckon.Setting) error {
 	if s.Target == roleLeader {
 		return errors.New("target leader: leads already; want follower or a node's name")
 	}
-	return firstError([]error{oneTarget.check(s), checkLeaderTransfer(s), wantNodes(s, 2, 0, "so that there is a follower")})
+	return cmp.Or(oneTarget.check(s), checkLeaderTransfer(s), requireFollower(s))
 }
 
 // checkLeaderTransfer returns an error if the system does not support leadership transfer.
@@ -40,19 +42,22 @@ func checkLeaderTransfer(s reckon.Setting) error {
 
 func (leaderTransfer) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	from, to := instantWindow(s)
-	k := drawTarget(s, roleFollower, rng)
-	return []reckon.Strike{{From: from, To: to, Name: "have the leader hand over to " + describeRole(k.role), Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-		g := k.on(c)
-		leader, err := g.liveLeader(ctx)
+	tgt := drawTarget(s, roleFollower, rng)
+	apply := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+		r := tgt.resolveIn(c)
+		leader, err := r.liveLeader(ctx)
 		if err != nil {
 			return reckon.Injection{}, err
 		}
-		next, err := g.targetNode(ctx)
+		next, err := r.targetNode(ctx)
 		if err != nil {
 			return reckon.Injection{}, err
 		}
 		return inject(ctx, fmt.Sprintf("had %s hand over to %s", leader.Name(), next.Name()), moveLeader(c, next))
-	}}}
+	}
+	return []reckon.Strike{
+		{From: from, To: to, Name: "have the leader hand over to " + describeRole(tgt.role), Inject: apply},
+	}
 }
 
 // moveLeader returns the action that transfers leadership to the node.

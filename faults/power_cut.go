@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,8 +15,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
-// A host loses its power. Unlike a kill, that loses what its kernel had not written back, so it finds
-// a store that acknowledges what it has not flushed.
+// A host loses power. Unlike a kill, that loses what its kernel had not written back. So this fault exposes a store
+// that acknowledges writes before it flushes them.
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
 		Name: "power-cut",
@@ -25,7 +26,8 @@ func init() {
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			f := &powerCut{}
 			flags.CountVar(fs, &f.times, "power-cuts", 10_000, "how often the power is cut (default: once)")
-			flags.SecondsVar(fs, &f.off, "power-off", time.Second, "how long the power is off each time; --fault-for overrides it for a single cut, as do the times that churn and random draw")
+			flags.SecondsVar(fs, &f.off, "power-off", time.Second, "how long the power is off each time; "+
+				"--fault-for overrides it for a single cut, as do the times that churn and random draw")
 			return f
 		},
 	})
@@ -44,13 +46,14 @@ func (*powerCut) HealsItself() bool { return true }
 
 func (f *powerCut) Validate(s reckon.Setting) error {
 	from, to := f.window(s)
-	if least := 2 * f.off * time.Duration(max(1, f.times)); f.times > 0 && to-from < least {
-		return fmt.Errorf("--power-cuts %d: want a window of at least %v, twice as long as the power is off in all; it has %v (--fault-for)", f.times, least, to-from)
+	if minWindow := 2 * f.off * time.Duration(max(1, f.times)); f.times > 0 && to-from < minWindow {
+		return fmt.Errorf("--power-cuts %d: want a window of at least %v, twice as long as the power is off in all; "+
+			"it has %v (--fault-for)", f.times, minWindow, to-from)
 	}
 	if f.off <= 0 {
 		return fmt.Errorf("--power-off %v: must be above 0", f.off)
 	}
-	return firstError([]error{anyTarget.check(s), wantDisk(s, disk.FS)})
+	return cmp.Or(anyTarget.check(s), requireDisk(s, disk.FS))
 }
 
 // window returns the period in which the power cuts happen.
@@ -74,29 +77,29 @@ func (f *powerCut) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.Strik
 	return all
 }
 
-// injection returns one power cut of the target. If again is set, it first waits until the live nodes have recovered
-// from the previous cut.
-func (f *powerCut) injection(k target, from, to time.Duration, again bool) reckon.Strike {
-	return reckon.Strike{From: from, To: to, Name: k.describe("cut the power of WHO"), Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-		at := k.on(c)
-		for _, n := range at.liveNodes() {
-			if !again {
-				break
-			}
-			if err := n.Ready(ctx); err != nil {
-				return reckon.Injection{}, err
+// injection returns one power cut of the target. If awaitRecovery is set, it first waits until the live nodes have
+// recovered from the previous cut.
+func (f *powerCut) injection(tgt target, from, to time.Duration, awaitRecovery bool) reckon.Strike {
+	apply := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+		r := tgt.resolveIn(c)
+		if awaitRecovery {
+			for _, n := range r.liveNodes() {
+				if err := n.Ready(ctx); err != nil {
+					return reckon.Injection{}, err
+				}
 			}
 		}
-		nodes, err := at.targetNodes(ctx)
+		nodes, err := r.targetNodes(ctx)
 		if err != nil {
 			return reckon.Injection{}, err
 		}
-		return inject(ctx, "cut the power of "+joinNames(sortedHosts(nodeNames(nodes))), holdAll(c, nodes, reckon.PowerOff)...)
-	}}
+		return inject(ctx, "cut the power of "+joinNodes(nodes), holdAll(c, nodes, reckon.PowerOff)...)
+	}
+	return reckon.Strike{From: from, To: to, Name: tgt.describe("cut the power of WHO"), Inject: apply}
 }
 
-// wantDisk returns an error if the nodes' disks lack the features of the given kind.
-func wantDisk(s reckon.Setting, kind disk.Kind) error {
+// requireDisk returns an error if the nodes' disks lack the features of the given kind.
+func requireDisk(s reckon.Setting, kind disk.Kind) error {
 	if s.Simulated || s.Disk == "" || s.Disk.Covers(kind) {
 		return nil
 	}

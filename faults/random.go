@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math/rand/v2"
@@ -19,7 +20,7 @@ import (
 // random finds combinations that nobody thought of. It injects many faults at random times, and they may overlap.
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name: randomWord,
+		Name: randomName,
 		Doc: "--random-count random faults are injected at random times during the whole load. They overlap, " +
 			"and each lasts for one to eight election timeouts",
 		Source: "random fault schedules of deterministic simulators (FoundationDB, TigerBeetle)",
@@ -35,8 +36,12 @@ func init() {
 }
 
 const (
-	randomWord  = "random"
-	randomCount = 12
+	randomName         = "random"
+	defaultRandomCount = 12
+	// minRandomLoadTimeouts is the minimum length of the load, in election timeouts.
+	minRandomLoadTimeouts = 20
+	// maxWeight bounds a weight in --random-weights.
+	maxWeight = 1000
 )
 
 type random struct {
@@ -49,11 +54,11 @@ type random struct {
 func (f *random) bind(fs *pflag.FlagSet) {
 	f.churn.bind(fs)
 	for _, w := range reckon.Faults.Words() {
-		if w.Name == randomWord || w.Name == churnWord { // binding these would recurse forever
+		if w.Name == randomName || w.Name == churnName { // binding these would recurse forever
 			continue
 		}
-		own := pflag.NewFlagSet(w.Name, pflag.ContinueOnError)
-		if h, ok := w.New(own).(*nodeFault); ok {
+		faultFlags := pflag.NewFlagSet(w.Name, pflag.ContinueOnError)
+		if h, ok := w.New(faultFlags).(*nodeFault); ok {
 			f.candidates = append(f.candidates, namedFault{w.Name, h})
 			if h.Kind == reckon.Twin { // no store survives it
 				f.weights[w.Name] = 0
@@ -70,8 +75,8 @@ func (*weightsValue) Type() string { return "word=n,..." }
 func (v *weightsValue) String() string {
 	var parts []string
 	for _, e := range v.candidates {
-		if n, given := v.weights[e.word]; given {
-			parts = append(parts, fmt.Sprintf("%s=%d", e.word, n))
+		if n, given := v.weights[e.name]; given {
+			parts = append(parts, fmt.Sprintf("%s=%d", e.name, n))
 		}
 	}
 	slices.Sort(parts)
@@ -81,18 +86,18 @@ func (v *weightsValue) String() string {
 func (v *weightsValue) Set(s string) error {
 	var known []string
 	for _, e := range v.candidates {
-		known = append(known, e.word)
+		known = append(known, e.name)
 	}
 	for part := range strings.SplitSeq(s, ",") {
-		word, number, _ := strings.Cut(part, "=")
+		name, number, _ := strings.Cut(part, "=")
 		n, err := strconv.Atoi(number)
 		switch {
-		case err != nil || n < 0 || n > 1000:
-			return fmt.Errorf("%q: want FAULT=NUMBER, with a whole number from 0 to 1000", part)
-		case !slices.Contains(known, word):
-			return flags.Suggest("fault that heals itself", word, known)
+		case err != nil || n < 0 || n > maxWeight:
+			return fmt.Errorf("%q: want FAULT=NUMBER, with a whole number from 0 to %d", part, maxWeight)
+		case !slices.Contains(known, name):
+			return flags.Suggest("fault that heals itself", name, known)
 		}
-		v.weights[word] = n
+		v.weights[name] = n
 	}
 	return nil
 }
@@ -105,13 +110,15 @@ func (*random) Only() reckon.ClusterKind { return reckon.SimulatedOnly }
 func (*random) HealsItself() bool { return false }
 
 func (f *random) Validate(s reckon.Setting) error {
-	if least := 20 * s.ElectionTimeout; s.Duration < least {
-		return fmt.Errorf("a load of %v: want at least %v, 20 election timeouts", s.Duration, least)
+	if minLoad := minRandomLoadTimeouts * s.ElectionTimeout; s.Duration < minLoad {
+		return fmt.Errorf("a load of %v: want at least %v, %d election timeouts",
+			s.Duration, minLoad, minRandomLoadTimeouts)
 	}
 	if from, to := f.window(s); to-from < s.ElectionTimeout && !s.Recorded {
-		return fmt.Errorf("--fault-at and --fault-for leave %v for faults: want at least %v, one election timeout; the first and the last election timeout of the load do not count", max(0, to-from), s.ElectionTimeout)
+		return fmt.Errorf("--fault-at and --fault-for leave %v for faults: want at least %v, one election timeout; "+
+			"the first and the last election timeout of the load do not count", max(0, to-from), s.ElectionTimeout)
 	}
-	return firstError([]error{s.Suffers(f), noTarget.check(s), f.checkImpairments(s)})
+	return cmp.Or(s.Suffers(f), noTarget.check(s), f.checkImpairments(s))
 }
 
 // window returns the period in which faults are injected. It excludes the first and the last election timeout of the
@@ -130,26 +137,24 @@ func (*random) Trial() reckon.Trial {
 func (*random) Requires() []reckon.Requirement { return nil }
 
 func (f *random) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.Strike) {
-	count := f.count
-	if count == 0 {
-		count = randomCount
-	}
+	count := cmp.Or(f.count, defaultRandomCount)
 	from, to := f.window(s)
 	if to-from < s.ElectionTimeout { // a recorded run, for which the window did not matter
 		from, to = s.ElectionTimeout, s.Duration-s.ElectionTimeout
 	}
 	for i := range count {
-		length := time.Duration((1 + 7*rng.Float64()) * float64(s.ElectionTimeout)).Truncate(time.Millisecond)
+		timeouts := 1 + 7*rng.Float64()
+		length := time.Duration(timeouts * float64(s.ElectionTimeout)).Truncate(time.Millisecond)
 		length = min(length, to-from)
 		at := from + time.Duration(rng.Float64()*float64(to-from-length)).Truncate(time.Millisecond)
-		in := s
-		in.FaultAt, in.FaultFor = &at, &length
-		e, ok := f.drawFault(in, rng)
+		faultSetting := s
+		faultSetting.FaultAt, faultSetting.FaultFor = &at, &length
+		drawn, ok := f.drawFault(faultSetting, rng)
 		if !ok {
 			return nil
 		}
-		for _, strike := range e.fault.Strikes(in, rand.New(rand.NewPCG(rng.Uint64(), rng.Uint64()))) {
-			strike.Word, strike.Line = e.word, fmt.Sprintf("%d %s", i, strike.Line)
+		for _, strike := range drawn.fault.Strikes(faultSetting, rand.New(rand.NewPCG(rng.Uint64(), rng.Uint64()))) {
+			strike.Word, strike.Line = drawn.name, fmt.Sprintf("%d %s", i, strike.Line)
 			strike.Inject = skipOnError(strike.Inject)
 			all = append(all, strike)
 		}
@@ -160,31 +165,34 @@ func (f *random) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.Strike)
 
 // drawFault draws an eligible fault by weight. It returns false if there is none.
 func (f *random) drawFault(s reckon.Setting, rng *rand.Rand) (namedFault, bool) {
-	var fit []namedFault
+	var weighted []namedFault
 	for _, e := range f.eligibleFaults(s) {
-		n, given := f.weights[e.word]
+		weight, given := f.weights[e.name]
 		if !given {
-			n = 1
+			weight = 1
 		}
-		for range n {
-			fit = append(fit, e)
+		for range weight {
+			weighted = append(weighted, e)
 		}
 	}
-	if len(fit) == 0 {
+	if len(weighted) == 0 {
 		return namedFault{}, false
 	}
-	return fit[rng.IntN(len(fit))], true
+	return weighted[rng.IntN(len(weighted))], true
 }
+
+// injectFunc is the type of reckon.Strike.Inject.
+type injectFunc = func(context.Context, reckon.Cluster) (reckon.Injection, error)
 
 // skipOnError wraps an injection so that it is skipped if it fails, for example because other faults have left no
 // leader.
-func skipOnError(inject func(context.Context, reckon.Cluster) (reckon.Injection, error)) func(context.Context, reckon.Cluster) (reckon.Injection, error) {
+func skipOnError(inject injectFunc) injectFunc {
 	return func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
 		in, err := inject(ctx, c)
 		if err == nil || ctx.Err() != nil {
 			return in, err
 		}
-		heal, nothing := c.Degrade(ctx, link.Matrix{}) // an empty overlay passes verification
-		return reckon.Injection{Detail: "skipped: " + err.Error(), Heal: heal}, nothing
+		heal, overlayErr := c.Degrade(ctx, link.Matrix{}) // an empty overlay passes verification
+		return reckon.Injection{Detail: "skipped: " + err.Error(), Heal: heal}, overlayErr
 	}
 }

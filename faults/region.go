@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -44,7 +45,7 @@ func init() {
 
 // region affects all hosts of one region.
 type region struct {
-	name   string // "" for the leader's at that time
+	name   string // "" for the leader's region at the time of the injection
 	cuts   bool
 	mode   reckon.CutMode
 	signal reckon.State
@@ -65,11 +66,11 @@ func (f *region) Validate(s reckon.Setting) error {
 	if f.name != "" && !known[f.name] {
 		return flags.Suggest("--fault-region", f.name, slices.Sorted(maps.Keys(known)))
 	}
-	errs := []error{noTarget.check(s), noLinkDown(f.mode)}
+	errs := []error{noTarget.check(s), rejectLinkDown(f.mode)}
 	if f.cuts && len(known) == 1 {
 		errs = append(errs, errors.New("every node is in one region, so there is nothing to cut it from"))
 	}
-	return firstError(errs)
+	return cmp.Or(errs...)
 }
 
 func (f *region) Requires() []reckon.Requirement { return cutRequirements(f.mode) }
@@ -79,17 +80,17 @@ func (f *region) Trial() reckon.Trial { return reckon.Trial{Topology: "wan"} }
 
 func (f *region) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	from, to := middleThird(s)
-	k := drawTarget(s, roleLeader, rng)
+	tgt := drawTarget(s, roleLeader, rng)
 	where := "the leader's region"
 	if f.name != "" {
 		where = f.name
 	}
-	does, did := stateVerbs(f.signal)
-	does += " every node in " + where
+	verb, pastTense := stateVerbs(f.signal)
+	plan := verb + " every node in " + where
 	if f.cuts {
-		does = "cut " + where + " from all others"
+		plan = "cut " + where + " from all others"
 	}
-	return []reckon.Strike{{From: from, To: to, Name: does, Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+	apply := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
 		name := f.name
 		if name == "" {
 			leader, err := c.Leader(ctx)
@@ -98,22 +99,25 @@ func (f *region) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 			}
 			name = s.Regions[leader.Name()]
 		}
-		g := k.on(c)
+		r := tgt.resolveIn(c)
 		if f.cuts {
-			in, err := g.hosts(ctx, name, nil)
+			inside, err := r.hosts(ctx, name, nil)
 			if err != nil {
 				return reckon.Injection{}, err
 			}
-			out, err := g.hosts(ctx, allOthers, []string{name})
+			outside, err := r.hosts(ctx, allOthers, []string{name})
 			if err != nil {
 				return reckon.Injection{}, err
 			}
-			return inject(ctx, fmt.Sprintf("cut %s (%s) from all others", name, joinNames(in)), cut(c, link.Cut(in, out).Paths(), f.mode))
+			detail := fmt.Sprintf("cut %s (%s) from all others", name, joinNames(inside))
+			return inject(ctx, detail, cut(c, link.Cut(inside, outside).Paths(), f.mode))
 		}
-		there := slices.DeleteFunc(g.liveNodes(), func(n reckon.Node) bool { return s.Regions[n.Name()] != name })
-		if len(there) == 0 {
+		victims := slices.DeleteFunc(r.liveNodes(), func(n reckon.Node) bool { return s.Regions[n.Name()] != name })
+		if len(victims) == 0 {
 			return reckon.Injection{}, fmt.Errorf("every node in %s is dead already", name)
 		}
-		return inject(ctx, fmt.Sprintf("%s all of %s (%s)", did, name, joinNames(sortedHosts(nodeNames(there)))), holdAll(c, there, f.signal)...)
-	}}}
+		return inject(ctx, fmt.Sprintf("%s all of %s (%s)", pastTense, name, joinNodes(victims)),
+			holdAll(c, victims, f.signal)...)
+	}
+	return []reckon.Strike{{From: from, To: to, Name: plan, Inject: apply}}
 }

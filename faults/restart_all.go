@@ -37,12 +37,13 @@ func (*restartAll) HealsItself() bool { return true }
 
 func (r *restartAll) Strikes(s reckon.Setting, _ *rand.Rand) []reckon.Strike {
 	from, to := s.Window(s.Duration/3, s.Duration/3+time.Second)
-	does, did := stateVerbs(r.signal)
-	return []reckon.Strike{{From: from, To: to, Name: does + " all nodes", Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+	verb, pastTense := stateVerbs(r.signal)
+	apply := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
 		nodes := slices.DeleteFunc(c.Nodes(), func(n reckon.Node) bool { return n.State() == reckon.Dead })
 		if len(nodes) == 0 {
 			return reckon.Injection{}, errors.New("all nodes are dead already")
 		}
-		return inject(ctx, did+" "+joinNames(nodeNames(nodes)), holdAll(c, nodes, r.signal)...)
-	}}}
+		return inject(ctx, pastTense+" "+joinNames(nodeNames(nodes)), holdAll(c, nodes, r.signal)...)
+	}
+	return []reckon.Strike{{From: from, To: to, Name: verb + " all nodes", Inject: apply}}
 }

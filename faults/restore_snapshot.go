@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,7 +23,8 @@ func init() {
 		Source: "etcd's guide to disaster recovery",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			f := &restoreSnapshot{}
-			fs.Int64Var(&f.bump, "bump-revision", 0, "add this to the revision of the restored snapshot; use with --mark-compacted")
+			fs.Int64Var(&f.bump, "bump-revision", 0,
+				"add this to the revision of the restored snapshot; use with --mark-compacted")
 			flags.BoolVar(fs, &f.compacted, "mark-compacted", false,
 				"revisions below the bumped one count as compacted, so that watchers are told to start again")
 			return f
@@ -50,7 +52,9 @@ func (*restoreSnapshot) HealsItself() bool { return false } // what was lost sta
 func (f *restoreSnapshot) Validate(s reckon.Setting) error {
 	errs := []error{s.Suffers(f), noTarget.check(s), checkAdminSupport(s)}
 	if from, _ := middleThird(s); from < minTimeToSnapshot {
-		errs = append(errs, fmt.Errorf("--fault-at %v: a snapshot is saved halfway to then, so want at least %v", from, minTimeToSnapshot))
+		errs = append(errs,
+			fmt.Errorf("--fault-at %v: a snapshot is saved halfway to then, so want at least %v",
+				from, minTimeToSnapshot))
 	}
 	switch {
 	case f.bump < 0 || f.bump > maxBump:
@@ -60,26 +64,31 @@ func (f *restoreSnapshot) Validate(s reckon.Setting) error {
 	case f.bump == 0 && f.compacted:
 		errs = append(errs, errors.New("--mark-compacted: etcdutl takes it only with a bump: want --bump-revision 1000000"))
 	}
-	return firstError(errs)
+	return cmp.Or(errs...)
 }
 
 func (f *restoreSnapshot) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	from, to := middleThird(s)
-	k := drawTarget(s, roleRandom, rng)
+	tgt := drawTarget(s, roleRandom, rng)
+	save := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+		n, err := tgt.resolveIn(c).targetNode(ctx)
+		if err != nil {
+			return reckon.Injection{}, err
+		}
+		return inject(ctx, "saved a snapshot through "+n.Name(), adminActions(c, n, admin.Save)...)
+	}
+	restore := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+		acts := holdAll(c, c.Nodes(), reckon.Dead)
+		for _, n := range c.Nodes() {
+			acts = append(acts, adminActions(c, n, admin.RestoreBumped(f.bump))...)
+		}
+		return inject(ctx, "lost "+joinNodes(c.Nodes())+" with their disks", acts...)
+	}
 	return []reckon.Strike{
-		{From: from / 2, To: from/2 + min(time.Second, from/4), Name: "save a snapshot", Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-			n, err := k.on(c).targetNode(ctx)
-			if err != nil {
-				return reckon.Injection{}, err
-			}
-			return inject(ctx, "saved a snapshot through "+n.Name(), adminActions(c, n, admin.Save)...)
-		}},
-		{From: from, To: to, Patient: true, Name: "lose every node with its disk, and restore the snapshot", Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-			acts := holdAll(c, c.Nodes(), reckon.Dead)
-			for _, n := range c.Nodes() {
-				acts = append(acts, adminActions(c, n, admin.RestoreBumped(f.bump))...)
-			}
-			return inject(ctx, "lost "+joinNames(sortedHosts(nodeNames(c.Nodes())))+" with their disks", acts...)
-		}},
+		{From: from / 2, To: from/2 + min(time.Second, from/4), Name: "save a snapshot", Inject: save},
+		{
+			From: from, To: to, Patient: true,
+			Name: "lose every node with its disk, and restore the snapshot", Inject: restore,
+		},
 	}
 }

@@ -61,26 +61,27 @@ func (*rolling) HealsItself() bool { return true }
 func (r *rolling) Strikes(s reckon.Setting, _ *rand.Rand) (all []reckon.Strike) {
 	from, to := middleThird(s)
 	slot := (to - from) / time.Duration(len(s.Nodes))
-	does, _ := stateVerbs(r.signal)
+	verb, _ := stateVerbs(r.signal)
 	turns := newRotation(s.Nodes, r.order)
 	for i := range s.Nodes {
 		at := from + time.Duration(i)*slot
-		all = append(all, reckon.Strike{From: at, To: at + slot/2, Name: does + " " + turns.describeTurn(i), Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+		apply := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
 			return turns.injectTurn(ctx, c, i, r.stopNode)
-		}})
+		}
+		all = append(all, reckon.Strike{From: at, To: at + slot/2, Name: verb + " " + turns.describeTurn(i), Inject: apply})
 	}
 	return all
 }
 
-// awaitOthers waits until all running nodes except besides respond, and returns them. before names the pending
-// operation for the error message.
-func awaitOthers(ctx context.Context, c reckon.Cluster, besides, before string) (others []reckon.Node, err error) {
+// awaitOthers waits until all running nodes but the one named except respond, and returns them. operation names what is
+// about to happen to that node, for the error message.
+func awaitOthers(ctx context.Context, c reckon.Cluster, except, operation string) (others []reckon.Node, err error) {
 	for _, n := range c.Nodes() {
-		if n.Name() == besides || n.State() != reckon.Running {
+		if n.Name() == except || n.State() != reckon.Running {
 			continue
 		}
 		if err := n.Ready(ctx); err != nil {
-			return nil, fmt.Errorf("wait for the other nodes before %s %s: %w", before, besides, err)
+			return nil, fmt.Errorf("wait for the other nodes before %s %s: %w", operation, except, err)
 		}
 		others = append(others, n)
 	}
@@ -89,19 +90,20 @@ func awaitOthers(ctx context.Context, c reckon.Cluster, besides, before string) 
 
 // awaitQuorum is like awaitOthers, but returns reckon.ErrNotReady if faults hold so many of the other nodes that the
 // rest are no majority. A member that is still being replaced counts as held.
-func awaitQuorum(ctx context.Context, c reckon.Cluster, besides, before string) ([]reckon.Node, error) {
-	others, err := awaitOthers(ctx, c, besides, before)
-	if all := len(c.Nodes()); err == nil && len(others) < all-1 && len(others) <= all/2 {
-		err = fmt.Errorf("%w: %s %s would leave %d of %d members", reckon.ErrNotReady, before, besides, len(others), all)
+func awaitQuorum(ctx context.Context, c reckon.Cluster, except, operation string) ([]reckon.Node, error) {
+	others, err := awaitOthers(ctx, c, except, operation)
+	if total := len(c.Nodes()); err == nil && len(others) < total-1 && len(others) <= total/2 {
+		err = fmt.Errorf("%w: %s %s would leave %d of %d members",
+			reckon.ErrNotReady, operation, except, len(others), total)
 	}
 	return others, err
 }
 
 // stopNode ends the node's process. Unless noWait is set, it first waits until the other nodes respond.
 func (r *rolling) stopNode(ctx context.Context, c reckon.Cluster, name string) (reckon.Injection, error) {
-	does, did := stateVerbs(r.signal)
-	it := slices.DeleteFunc(slices.Clone(c.Nodes()), func(n reckon.Node) bool { return n.Name() != name })
-	if len(it) > 0 && it[0].State() == reckon.Dead {
+	verb, pastTense := stateVerbs(r.signal)
+	victims := slices.DeleteFunc(slices.Clone(c.Nodes()), func(n reckon.Node) bool { return n.Name() != name })
+	if len(victims) > 0 && victims[0].State() == reckon.Dead {
 		return reckon.Injection{}, fmt.Errorf("%w: %s is dead already", reckon.ErrNotReady, name)
 	}
 	var others []reckon.Node
@@ -111,13 +113,13 @@ func (r *rolling) stopNode(ctx context.Context, c reckon.Cluster, name string) (
 			wait = awaitQuorum
 		}
 		var err error
-		if others, err = wait(ctx, c, name, strings.TrimSuffix(does, "e")+"ing"); err != nil {
+		if others, err = wait(ctx, c, name, strings.TrimSuffix(verb, "e")+"ing"); err != nil {
 			return reckon.Injection{}, err
 		}
 	}
-	detail, acts := did+" "+name, holdAll(c, it, r.signal)
-	if len(it) > 0 {
-		acts = append(adminActions(c, it[0], r.steps...), acts...)
+	detail, acts := pastTense+" "+name, holdAll(c, victims, r.signal)
+	if len(victims) > 0 {
+		acts = append(adminActions(c, victims[0], r.steps...), acts...)
 	}
 	if r.move && len(others) > 0 {
 		leader, err := c.Leader(ctx)
@@ -125,7 +127,7 @@ func (r *rolling) stopNode(ctx context.Context, c reckon.Cluster, name string) (
 			return reckon.Injection{}, err
 		}
 		if leader.Name() == name {
-			detail = fmt.Sprintf("%s %s, which had handed over to %s", did, name, others[0].Name())
+			detail = fmt.Sprintf("%s %s, which had handed over to %s", pastTense, name, others[0].Name())
 			acts = append([]action{moveLeader(c, others[0])}, acts...)
 		}
 	}

@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"math/rand/v2"
@@ -24,13 +25,14 @@ func init() {
 		Source: "etcd-io/etcd#11555; siderolabs/talos#8808",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			f := &rotateCA{}
-			flags.ChoiceVar(fs, &f.how, "rotation", stepwise, []string{stepwise, atOnce}, "how the certificate authority is replaced: with a period in which both are trusted, or at once")
+			flags.ChoiceVar(fs, &f.how, "rotation", stepwise, []string{stepwise, atOnce},
+				"how the certificate authority is replaced: with a period in which both are trusted, or at once")
 			return f
 		},
 	})
 }
 
-// How authorities are exchanged.
+// The values of --rotation.
 const (
 	stepwise = "stepwise"
 	atOnce   = "at-once"
@@ -45,12 +47,14 @@ func (f *rotateCA) Validate(s reckon.Setting) error {
 	if !s.Certified.Members || !s.Certified.Clients {
 		errs = append(errs, errors.New("members and clients show no certificates in this run: want --tls all"))
 	}
-	return firstError(errs)
+	return cmp.Or(errs...)
 }
 
-// Trial leaves time for six restarts.
+// Trial returns test settings that leave time for six restarts.
 func (*rotateCA) Trial() reckon.Trial {
-	return reckon.Trial{Flags: map[string][]string{"tls": {"all"}, "duration": {"24s"}, "fault-at": {"2s"}, "fault-for": {"18s"}}}
+	return reckon.Trial{
+		Flags: map[string][]string{"tls": {"all"}, "duration": {"24s"}, "fault-at": {"2s"}, "fault-for": {"18s"}},
+	}
 }
 
 func (f *rotateCA) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
@@ -58,7 +62,8 @@ func (f *rotateCA) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	n := time.Duration(len(s.Nodes))
 	if f.how == atOnce {
 		slot := (to - from) / (n + 1)
-		return append([]reckon.Strike{renewCertificates(s, from, slot, rng)}, rollingRestart(s, from+slot, n*slot, admin.TrustSecond, true)...)
+		renew := renewCertificates(s, from, slot, rng)
+		return append([]reckon.Strike{renew}, rollingRestart(s, from+slot, n*slot, admin.TrustSecond, true)...)
 	}
 	slot := (to - from) / (2*n + 1)
 	all := append(rollingRestart(s, from, n*slot, admin.TrustBoth, false), renewCertificates(s, from+n*slot, slot, rng))
@@ -74,12 +79,13 @@ func rollingRestart(s reckon.Setting, from, length time.Duration, step admin.Ste
 }
 
 func renewCertificates(s reckon.Setting, at, slot time.Duration, rng *rand.Rand) reckon.Strike {
-	k := drawTarget(s, roleRandom, rng)
-	return reckon.Strike{From: at, To: at + slot/2, Name: "renew all certificates", Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-		n, err := k.on(c).targetNode(ctx)
+	tgt := drawTarget(s, roleRandom, rng)
+	apply := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+		n, err := tgt.resolveIn(c).targetNode(ctx)
 		if err != nil {
 			return reckon.Injection{}, err
 		}
 		return inject(ctx, "renewed all certificates", adminActions(c, n, admin.Renew)...)
-	}}
+	}
+	return reckon.Strike{From: at, To: at + slot/2, Name: "renew all certificates", Inject: apply}
 }

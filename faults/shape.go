@@ -28,7 +28,8 @@ func init() {
 			f := &customLinkFault{}
 			f.bind(fs)
 			f.impairments.bind(fs)
-			fs.Var(&f.trace, "fault-trace", "impairments that vary over time: a CSV file with columns such as time, latency, loss and rate, or a Mahimahi trace")
+			fs.Var(&f.trace, "fault-trace", "impairments that vary over time: a CSV file with columns such as time, "+
+				"latency, loss and rate, or a Mahimahi trace")
 			return f
 		},
 	})
@@ -48,7 +49,7 @@ func init() {
 // customLinkFault cuts or impairs the links between the hosts that its flags name.
 type customLinkFault struct {
 	between, from, to []string
-	both              bool // from and to are two sides
+	bothWays          bool // also affect the paths in the other direction
 	cuts              bool
 	mode              reckon.CutMode
 	impairments       impairments
@@ -62,7 +63,7 @@ func (f *customLinkFault) bind(fs *pflag.FlagSet) {
 			"A single name, such as nodes, means the links within that group")
 	fs.Var((*hostList)(&f.from), "fault-from", "affect only packets from these hosts, named as in --fault-between")
 	fs.Var((*hostList)(&f.to), "fault-to", "affect only packets to these hosts, named as in --fault-between")
-	fs.BoolVar(&f.both, "fault-both-ways", false, "also affect packets from --fault-to to --fault-from")
+	fs.BoolVar(&f.bothWays, "fault-both-ways", false, "also affect packets from --fault-to to --fault-from")
 }
 
 // hostList is the value of a comma list.
@@ -91,8 +92,30 @@ const (
 	allOthers    = "others"
 )
 
+// minNodesForRole is the size of the smallest cluster in which a role exists.
+var minNodesForRole = map[string]int{roleFollower: 2, roleFollowers: 2, roleMinority: 3}
+
+// nodeRoles are the names whose nodes are known only at the time of the injection.
+var nodeRoles = []string{roleLeader, roleFollower, roleFollowers, roleMinority}
+
 func (f *customLinkFault) Validate(s reckon.Setting) error {
-	groups := []string{roleLeader, roleFollower, roleFollowers, roleMinority, allNodes, allClients, allOthers}
+	if err := f.checkHostNames(s); err != nil {
+		return err
+	}
+	if err := f.checkFlags(s); err != nil {
+		return err
+	}
+	errs := []error{noTarget.check(s), rejectLinkDown(f.mode)}
+	if !f.cuts {
+		paths := f.candidatePaths(s)
+		errs = append(errs, f.impairments.validate(s, paths), checkAddable(s, paths, f.trace.shapes()...))
+	}
+	return cmp.Or(errs...)
+}
+
+// checkHostNames returns an error for a name that is unknown or ambiguous, or a role that no node can have.
+func (f *customLinkFault) checkHostNames(s reckon.Setting) error {
+	groups := slices.Concat(nodeRoles, []string{allNodes, allClients, allOthers})
 	known := slices.Concat(groups, sortedHosts(s.Nodes), sortedHosts(s.Clients))
 	for _, region := range s.Regions {
 		if !slices.Contains(known, region) {
@@ -107,16 +130,21 @@ func (f *customLinkFault) Validate(s reckon.Setting) error {
 		if slices.Contains(groups, name) && slices.Contains(slices.Collect(maps.Values(s.Regions)), name) && !s.Recorded {
 			return fmt.Errorf("%s is a region here, and also names other hosts; rename the region", name)
 		}
-		if least := map[string]int{roleFollower: 2, roleFollowers: 2, roleMinority: 3}[name]; len(s.Nodes) < least && !s.Recorded {
-			return fmt.Errorf("%s: there is none of %d nodes; want at least %d", name, len(s.Nodes), least)
+		if minNodes := minNodesForRole[name]; len(s.Nodes) < minNodes && !s.Recorded {
+			return fmt.Errorf("%s: there is none of %d nodes; want at least %d", name, len(s.Nodes), minNodes)
 		}
 	}
+	return nil
+}
+
+// checkFlags returns an error for flags that are missing or contradict each other.
+func (f *customLinkFault) checkFlags(s reckon.Setting) error {
 	switch ends := len(f.from) + len(f.to); {
 	case len(f.between) == 0 && ends == 0:
 		return errors.New("between which hosts? want --fault-between n1,n3, or --fault-from and --fault-to")
 	case len(f.between) > 0 && ends > 0:
 		return errors.New("--fault-between is both ways: leave --fault-from and --fault-to out")
-	case f.both && ends == 0:
+	case f.bothWays && ends == 0:
 		return errors.New("--fault-both-ways: --fault-between is so already; want --fault-from, --fault-to or both")
 	case len(f.between) == 1 && !isMultiHost(s, f.between[0]):
 		return fmt.Errorf("--fault-between %s: want at least two, such as %s,%s", f.between[0], f.between[0], allOthers)
@@ -124,18 +152,14 @@ func (f *customLinkFault) Validate(s reckon.Setting) error {
 		return errors.New("--fault-trace says what the links do: leave out --fault-latency, --fault-loss and the like")
 	case hasTooManySpans(s, &f.trace):
 		from, to := middleThird(s)
-		return fmt.Errorf("--fault-trace: it changes more than %d times in the %v of the fault: want fewer rows, or a shorter --fault-for", maxTraceSpans, to-from)
+		return fmt.Errorf("--fault-trace: it changes more than %d times in the %v of the fault: want fewer rows, "+
+			"or a shorter --fault-for", maxTraceSpans, to-from)
 	case !f.cuts && !f.impairments.given && len(f.trace.rows) == 0:
 		return errors.New("what is to change? want one of --fault-latency, --fault-loss, --fault-rate, " +
 			"--fault-jitter, --fault-duplicate, --fault-reorder, --fault-corrupt, --fault-burst, --fault-mtu, " +
 			"or a netem line in --fault-netem; --netem describes the links throughout the run")
 	}
-	errs := []error{noTarget.check(s), noLinkDown(f.mode)}
-	if !f.cuts {
-		paths := f.candidatePaths(s)
-		errs = append(errs, f.impairments.validate(s, paths), checkAddable(s, paths, f.trace.shapes()...))
-	}
-	return firstError(errs)
+	return nil
 }
 
 // candidatePaths returns the paths that the fault may affect, whichever node leads.
@@ -143,26 +167,29 @@ func (f *customLinkFault) candidatePaths(s reckon.Setting) []link.Path {
 	anyNode := func(names []string) []string {
 		names = slices.Clone(names)
 		for i, name := range names {
-			if slices.Contains([]string{roleLeader, roleFollower, roleFollowers, roleMinority}, name) {
+			if slices.Contains(nodeRoles, name) {
 				names[i] = allNodes
 			}
 		}
 		return names
 	}
-	named := &customLinkFault{between: anyNode(f.between), from: anyNode(f.from), to: anyNode(f.to), both: f.both}
-	paths, _ := named.paths(context.Background(), &resolver{target: target{setting: s}}) // an error means that there are none
+	named := &customLinkFault{between: anyNode(f.between), from: anyNode(f.from), to: anyNode(f.to), bothWays: f.bothWays}
+	// An error means that there are no paths.
+	paths, _ := named.paths(context.Background(), &resolver{target: target{setting: s}})
 	return paths
 }
 
 // isMultiHost reports whether the name is a region, "nodes" or "clients", and stands for more than one host.
 func isMultiHost(s reckon.Setting, name string) bool {
-	in := 0
+	hostsInRegion := 0
 	for _, region := range s.Regions {
 		if region == name {
-			in++
+			hostsInRegion++
 		}
 	}
-	return in > 1 || (name == allNodes && len(s.Nodes) > 1) || (name == allClients && len(s.Clients) > 1)
+	severalNodes := name == allNodes && len(s.Nodes) > 1
+	severalClients := name == allClients && len(s.Clients) > 1
+	return hostsInRegion > 1 || severalNodes || severalClients
 }
 
 // hasTooManySpans reports whether the trace has more than maxTraceSpans spans within the fault's window.
@@ -186,120 +213,92 @@ func (f *customLinkFault) Trial() reckon.Trial {
 
 func (f *customLinkFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	from, to := middleThird(s)
-	k := drawTarget(s, roleLeader, rng)
+	tgt := drawTarget(s, roleLeader, rng)
 	shape, _ := f.impairments.shape(link.Shape{Cut: true}) // has been validated
 	spans := []traceSpan{{from, to, shape}}
 	if len(f.trace.rows) > 0 {
 		spans = f.trace.spansWithin(from, to)
 	}
 	var all []reckon.Strike
-	for _, x := range spans {
-		does := "cut the links " + f.describeLinks(nil)
-		if !f.cuts && !x.shape.Cut {
-			does = fmt.Sprintf("add to the links %s: %v", f.describeLinks(nil), x.shape)
+	for _, span := range spans {
+		plan := "cut the links " + f.describeLinks(nil)
+		if !f.cuts && !span.shape.Cut {
+			plan = fmt.Sprintf("add to the links %s: %v", f.describeLinks(nil), span.shape)
 		}
-		all = append(all, reckon.Strike{From: x.from, To: x.to, Name: does, Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-			g := k.on(c)
-			paths, err := f.paths(ctx, g)
+		apply := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+			r := tgt.resolveIn(c)
+			paths, err := f.paths(ctx, r)
 			if err != nil {
 				return reckon.Injection{}, err
 			}
-			if f.cuts || x.shape.Cut {
-				return inject(ctx, "cut the links "+f.describeLinks(g), cut(c, paths, f.mode))
+			if f.cuts || span.shape.Cut {
+				return inject(ctx, "cut the links "+f.describeLinks(r), cut(c, paths, f.mode))
 			}
 			m := link.Matrix{}
 			for _, p := range paths {
-				m[p] = x.shape
+				m[p] = span.shape
 			}
-			return inject(ctx, fmt.Sprintf("added to the links %s: %v", f.describeLinks(g), x.shape), degrade(c, m))
-		}})
+			return inject(ctx, fmt.Sprintf("added to the links %s: %v", f.describeLinks(r), span.shape), degrade(c, m))
+		}
+		all = append(all, reckon.Strike{From: span.from, To: span.to, Name: plan, Inject: apply})
 	}
 	return all
 }
 
-// describeLinks returns a readable description of the affected links. If g is not nil, roles are replaced by the nodes
+// describeLinks returns a readable description of the affected links. If r is not nil, roles are replaced by the nodes
 // that they stand for.
-func (f *customLinkFault) describeLinks(g *resolver) string {
-	words := map[string]string{roleLeader: describeRole(roleLeader), roleFollower: describeRole(roleFollower), roleFollowers: "the followers", roleMinority: "a random minority", allNodes: "the nodes", allClients: "the clients", allOthers: "all others"}
-	if g != nil {
-		ctx := context.Background() // they have been looked up, so nothing waits
-		for _, role := range []string{roleLeader, roleFollower, roleFollowers, roleMinority} {
+func (f *customLinkFault) describeLinks(r *resolver) string {
+	phrases := map[string]string{
+		roleLeader: describeRole(roleLeader), roleFollower: describeRole(roleFollower), roleFollowers: "the followers",
+		roleMinority: "a random minority", allNodes: "the nodes", allClients: "the clients", allOthers: "all others",
+	}
+	if r != nil {
+		ctx := context.Background() // the roles have been resolved, so nothing waits
+		for _, role := range nodeRoles {
 			if slices.Contains(slices.Concat(f.between, f.from, f.to), role) {
-				if h, err := g.hosts(ctx, role, nil); err == nil {
-					words[role] = joinNames(sortedHosts(h))
+				if h, err := r.hosts(ctx, role, nil); err == nil {
+					phrases[role] = joinHosts(h)
 				}
 			}
 		}
 	}
-	part := func(word string, names []string) string {
+	clause := func(preposition string, names []string) string {
 		if len(names) == 0 {
 			return ""
 		}
 		var all []string
 		for _, n := range names {
-			all = append(all, cmp.Or(words[n], n))
+			all = append(all, cmp.Or(phrases[n], n))
 		}
-		return word + joinNames(all)
+		return preposition + joinNames(all)
 	}
 	if len(f.between) == 1 {
-		return "among " + cmp.Or(words[f.between[0]], f.between[0])
+		return "among " + cmp.Or(phrases[f.between[0]], f.between[0])
 	}
-	where := strings.TrimSpace(part("between ", f.between) + part("from ", f.from) + part(" to ", f.to))
-	if f.both {
+	where := strings.TrimSpace(clause("between ", f.between) + clause("from ", f.from) + clause(" to ", f.to))
+	if f.bothWays {
 		where += " and back"
 	}
 	return where
 }
 
 // paths returns the paths between the hosts that the names stand for now.
-func (f *customLinkFault) paths(ctx context.Context, g *resolver) ([]link.Path, error) {
+func (f *customLinkFault) paths(ctx context.Context, r *resolver) ([]link.Path, error) {
 	named := slices.Concat(f.between, f.from, f.to)
 	var groups [][]string
 	for _, name := range named {
-		hosts, err := g.hosts(ctx, name, named)
+		hosts, err := r.hosts(ctx, name, named)
 		if err != nil {
 			return nil, err
 		}
 		groups = append(groups, hosts)
 	}
-	m := link.Matrix{}
-	if len(f.between) == 1 { // the links among them
-		for _, a := range groups[0] {
-			groups = append(groups, []string{a})
-		}
-		groups = groups[1:]
-	}
+	var m link.Matrix
 	if len(f.between) > 0 {
-		for i, a := range groups {
-			for _, b := range groups[i+1:] {
-				for p, s := range link.Cut(a, b) {
-					m[p] = s
-				}
-			}
-		}
+		m = linksBetween(groups)
 	} else {
 		senders, receivers := slices.Concat(groups[:len(f.from)]...), slices.Concat(groups[len(f.from):]...)
-		rest := func(of []string) []string {
-			return slices.DeleteFunc(allHosts(g.setting), func(h string) bool { return slices.Contains(of, h) })
-		}
-		if len(f.from) == 0 {
-			senders = rest(receivers)
-		}
-		if len(f.to) == 0 {
-			receivers = rest(senders)
-		}
-		for _, a := range senders {
-			for _, b := range receivers {
-				if a == b {
-					continue
-				}
-				there := link.Path{From: a, To: b}
-				m[there] = link.Shape{Cut: true}
-				if f.both {
-					m[there.Back()] = link.Shape{Cut: true}
-				}
-			}
-		}
+		m = f.directedLinks(r.setting, senders, receivers)
 	}
 	if len(m) == 0 {
 		return nil, errors.New("there is no link between " + joinNames(named))
@@ -307,50 +306,92 @@ func (f *customLinkFault) paths(ctx context.Context, g *resolver) ([]link.Path, 
 	return m.Paths(), nil
 }
 
+// linksBetween returns the links between hosts of different groups. For a single group, it returns those within it.
+func linksBetween(groups [][]string) link.Matrix {
+	if len(groups) == 1 {
+		groups = slices.Collect(slices.Chunk(groups[0], 1))
+	}
+	m := link.Matrix{}
+	for i, a := range groups {
+		for _, b := range groups[i+1:] {
+			maps.Copy(m, link.Cut(a, b))
+		}
+	}
+	return m
+}
+
+// directedLinks returns the paths from the senders to the receivers. If the flags name only one of the two sides, the
+// other consists of all remaining hosts.
+func (f *customLinkFault) directedLinks(s reckon.Setting, senders, receivers []string) link.Matrix {
+	allExcept := func(hosts []string) []string {
+		return slices.DeleteFunc(allHosts(s), func(h string) bool { return slices.Contains(hosts, h) })
+	}
+	if len(f.from) == 0 {
+		senders = allExcept(receivers)
+	}
+	if len(f.to) == 0 {
+		receivers = allExcept(senders)
+	}
+	m := link.Matrix{}
+	for _, a := range senders {
+		for _, b := range receivers {
+			if a == b {
+				continue
+			}
+			path := link.Path{From: a, To: b}
+			m[path] = link.Shape{Cut: true}
+			if f.bothWays {
+				m[path.Back()] = link.Shape{Cut: true}
+			}
+		}
+	}
+	return m
+}
+
 // hosts returns the hosts that the name stands for; named are all the names of the fault.
-func (g *resolver) hosts(ctx context.Context, name string, named []string) ([]string, error) {
+func (r *resolver) hosts(ctx context.Context, name string, named []string) ([]string, error) {
 	switch name {
 	case roleLeader:
-		n, err := g.liveLeader(ctx)
+		n, err := r.liveLeader(ctx)
 		if err != nil {
 			return nil, err
 		}
 		return []string{n.Name()}, nil
 	case roleFollower:
-		n, err := g.followers(ctx, 1)
+		n, err := r.followers(ctx, 1)
 		if err != nil {
 			return nil, err
 		}
 		return nodeNames(n[:1]), nil
 	case roleFollowers:
-		n, err := g.followers(ctx, 1)
+		n, err := r.followers(ctx, 1)
 		return nodeNames(n), err
 	case roleMinority:
-		found, err := g.pickLive((len(g.setting.Nodes) - 1) / 2)
+		found, err := r.pickLive((len(r.setting.Nodes) - 1) / 2)
 		return nodeNames(found), err
 	case allNodes:
-		return slices.Clone(g.setting.Nodes), nil
+		return slices.Clone(r.setting.Nodes), nil
 	case allClients:
-		return slices.Clone(g.setting.Clients), nil
+		return slices.Clone(r.setting.Clients), nil
 	case allOthers:
-		all := allHosts(g.setting)
+		all := allHosts(r.setting)
 		for _, n := range named {
 			if n == allOthers {
 				continue
 			}
-			taken, err := g.hosts(ctx, n, nil)
+			excluded, err := r.hosts(ctx, n, nil)
 			if err != nil {
 				return nil, err
 			}
-			all = slices.DeleteFunc(all, func(h string) bool { return slices.Contains(taken, h) })
+			all = slices.DeleteFunc(all, func(h string) bool { return slices.Contains(excluded, h) })
 		}
 		return all, nil
 	}
-	var in []string
-	for _, h := range allHosts(g.setting) {
-		if h == name || g.setting.Regions[h] == name {
-			in = append(in, h)
+	var matching []string
+	for _, h := range allHosts(r.setting) {
+		if h == name || r.setting.Regions[h] == name {
+			matching = append(matching, h)
 		}
 	}
-	return in, nil
+	return matching, nil
 }

@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,23 +20,23 @@ type impairments struct {
 }
 
 // bind declares the flags. Each prints as empty until it is given, so that only given flags are recorded.
-func (z *impairments) bind(fs *pflag.FlagSet) {
-	z.parts = link.NewFlags(0)
-	z.parts.Set.VisitAll(func(f *pflag.Flag) {
-		f.Value, f.DefValue = &givenValue{Value: f.Value, impairments: z}, ""
+func (imp *impairments) bind(fs *pflag.FlagSet) {
+	imp.parts = link.NewFlags(0)
+	imp.parts.Set.VisitAll(func(f *pflag.Flag) {
+		f.Value, f.DefValue = &givenValue{Value: f.Value, impairments: imp}, ""
 	})
-	z.parts.Bind(fs, impairmentPrefix)
-	z.parts.BindNetem(fs, netemFlag)
+	imp.parts.Bind(fs, impairmentPrefix)
+	imp.parts.BindNetem(fs, netemFlag)
 	line := fs.Lookup(netemFlag)
-	line.Value = &givenValue{Value: line.Value, impairments: z}
+	line.Value = &givenValue{Value: line.Value, impairments: imp}
 }
 
 // notes says what was read from a file of delays or a netem line.
-func (z *impairments) notes() []string {
-	if !z.given {
+func (imp *impairments) notes() []string {
+	if !imp.given {
 		return nil
 	}
-	return z.parts.Notes()
+	return imp.parts.Notes()
 }
 
 const (
@@ -43,6 +44,7 @@ const (
 	netemFlag        = impairmentPrefix + "netem"
 )
 
+// givenValue wraps the value of an impairment flag, and records whether it was set.
 type givenValue struct {
 	pflag.Value
 	impairments *impairments
@@ -64,15 +66,15 @@ func (v *givenValue) Set(s string) error {
 	return nil
 }
 
-// shape returns the impairments that were given, or otherwise if none were. It returns an error if they are invalid or
+// shape returns the impairments that were given, or fallback if none were. It returns an error if they are invalid or
 // would change nothing.
-func (z *impairments) shape(otherwise link.Shape) (link.Shape, error) {
-	if !z.given {
-		return otherwise, nil
+func (imp *impairments) shape(fallback link.Shape) (link.Shape, error) {
+	if !imp.given {
+		return fallback, nil
 	}
-	s, err := z.parts.Shape()
+	s, err := imp.parts.Shape()
 	if err == nil {
-		err = z.parts.Validate()
+		err = imp.parts.Validate()
 	}
 	if err == nil && s == (link.Shape{}) {
 		err = errors.New("latency, loss and all else are 0: that would change nothing")
@@ -84,9 +86,9 @@ func (z *impairments) shape(otherwise link.Shape) (link.Shape, error) {
 }
 
 // validate returns an error if the impairments are invalid or cannot be added to any of the paths.
-func (z *impairments) validate(s reckon.Setting, paths []link.Path) error {
-	added, err := z.shape(link.Shape{})
-	return firstError([]error{err, checkAddable(s, paths, added)})
+func (imp *impairments) validate(s reckon.Setting, paths []link.Path) error {
+	added, err := imp.shape(link.Shape{})
+	return cmp.Or(err, checkAddable(s, paths, added))
 }
 
 // checkAddable returns an error if one of the shapes cannot be added to any of the paths. A path cannot have a second
@@ -113,55 +115,59 @@ func checkAnyPathAccepts(links link.Matrix, paths []link.Path, added link.Shape)
 	return err
 }
 
-func flakyLink(ctx context.Context, g *resolver) (string, []action, error) {
-	a, b, err := g.targetAndFollower(ctx)
+func flakyLink(ctx context.Context, r *resolver) (string, []action, error) {
+	a, b, err := r.targetAndFollower(ctx)
 	if err != nil {
 		return "", nil, err
 	}
 	p := link.Path{From: a, To: b}
-	s, err := g.impairments.shape(link.Shape{Loss: 0.3})
+	s, err := r.impairments.shape(link.Shape{Loss: 0.3})
 	detail := fmt.Sprintf("lost 30%% of the packets between %s and %s", a, b)
-	if g.impairments.given {
+	if r.impairments.given {
 		detail = fmt.Sprintf("added to the link between %s and %s: %v", a, b, s)
 	}
-	return detail, []action{degrade(g, link.Matrix{p: s, p.Back(): s})}, err
+	return detail, []action{degrade(r, link.Matrix{p: s, p.Back(): s})}, err
 }
 
-func lossy(ctx context.Context, g *resolver) (string, []action, error) {
-	return g.degradeTargetLinks(ctx, "lost 10%% of the packets between %s and the other nodes", func(link.Path) link.Shape { return link.Shape{Loss: 0.1} })
+func lossy(ctx context.Context, r *resolver) (string, []action, error) {
+	return r.degradeTargetLinks(ctx, "lost 10%% of the packets between %s and the other nodes",
+		func(link.Path) link.Shape { return link.Shape{Loss: 0.1} })
 }
 
 // slowdown is the latency added to a slow link, in multiples of its baseline.
 const slowdown = 9
 
-func slowLink(ctx context.Context, g *resolver) (string, []action, error) {
-	return g.degradeTargetLinks(ctx, "made the links between %s and the other nodes ten times as slow", func(p link.Path) link.Shape {
-		return link.Shape{Delay: slowdown * g.setting.Links[p].Delay}
-	})
+func slowLink(ctx context.Context, r *resolver) (string, []action, error) {
+	return r.degradeTargetLinks(ctx, "made the links between %s and the other nodes ten times as slow",
+		func(p link.Path) link.Shape {
+			return link.Shape{Delay: slowdown * r.setting.Links[p].Delay}
+		})
 }
 
 // degradeTargetLinks degrades the links between the target and the other nodes, in both directions.
-func (g *resolver) degradeTargetLinks(ctx context.Context, detail string, shape func(link.Path) link.Shape) (string, []action, error) {
-	nodes, err := g.targetNodes(ctx)
+func (r *resolver) degradeTargetLinks(
+	ctx context.Context, detail string, shape func(link.Path) link.Shape,
+) (string, []action, error) {
+	nodes, err := r.targetNodes(ctx)
 	if err != nil {
 		return "", nil, err
 	}
-	who := joinNames(sortedHosts(nodeNames(nodes)))
+	who := joinNodes(nodes)
 	detail = fmt.Sprintf(detail, who)
 	m := link.Matrix{}
-	for p := range link.Cut(nodeNames(nodes), nodeNames(g.Nodes())) {
-		if m[p], err = g.impairments.shape(shape(p)); err != nil {
+	for p := range link.Cut(nodeNames(nodes), nodeNames(r.Nodes())) {
+		if m[p], err = r.impairments.shape(shape(p)); err != nil {
 			return "", nil, err
 		}
-		if g.impairments.given {
+		if r.impairments.given {
 			detail = fmt.Sprintf("added to the links between %s and the other nodes: %v", who, m[p])
 		}
 	}
-	return detail, []action{degrade(g, m)}, nil
+	return detail, []action{degrade(r, m)}, nil
 }
 
-// wantLatency refuses links that have no latency to multiply.
-func wantLatency(s reckon.Setting) error {
+// requireLatency refuses links that have no latency to multiply.
+func requireLatency(s reckon.Setting) error {
 	for _, p := range link.Cut(s.Nodes, s.Nodes).Paths() {
 		if d := s.Links[p].Delay; d == 0 {
 			return fmt.Errorf("the path %s has no latency that could be ten times as long: want --link-latency above 0", p)

@@ -15,14 +15,15 @@ import (
 // Slow disks are the commonest complaint of etcd's operators.
 func init() {
 	registerDiskFault(diskFault{
-		word: "slow-disk",
+		name: "slow-disk",
 		doc: "each flush of the leader's disk takes --disk-delay longer, plus a random time with the mean " +
 			"--disk-spread. With --disk-distribution, each fsync of the log takes a measured time instead",
-		from: "etcd's documentation (slow disks); fail-slow hardware (Gunawi et al., FAST'18)",
-		role: roleLeader, does: "make the disk of WHO slow",
+		source: "etcd's documentation (slow disks); fail-slow hardware (Gunawi et al., FAST'18)",
+		role:   roleLeader, plan: "make the disk of WHO slow",
 		Trouble: disk.Trouble{Kind: disk.Slow},
 		flags: func(fs *pflag.FlagSet, t *disk.Trouble) {
-			flags.SecondsVar(fs, &t.Delay, "disk-delay", 100*time.Millisecond, "how much longer each flush of a slow disk takes")
+			flags.SecondsVar(fs, &t.Delay, "disk-delay", 100*time.Millisecond,
+				"how much longer each flush of a slow disk takes")
 			flags.SecondsVar(fs, &t.Spread, "disk-spread", 0,
 				"the mean of a random, exponentially distributed delay on top of --disk-delay")
 			measured := &distributionValue{trouble: t, flags: fs}

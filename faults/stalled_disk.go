@@ -4,11 +4,11 @@ import "github.com/reckon-bench/reckon/reckon/disk"
 
 func init() {
 	registerDiskFault(diskFault{
-		word: "stalled-disk",
+		name: "stalled-disk",
 		doc: "the leader's disk stops responding. Its process blocks when it needs the disk, and cannot be " +
 			"killed then",
-		from: "hung storage, as after the loss of a path to a network disk; fail-slow hardware (Gunawi et al., FAST'18)",
-		role: roleLeader, does: "let the disk of WHO stall",
+		source: "hung storage, as after the loss of a path to a network disk; fail-slow hardware (Gunawi et al., FAST'18)",
+		role:   roleLeader, plan: "let the disk of WHO stall",
 		Trouble: disk.Trouble{Kind: disk.Stalled},
 	})
 }

@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"errors"
 	"math/rand/v2"
 
@@ -12,25 +13,27 @@ import (
 	"github.com/reckon-bench/reckon/reckon/limits"
 )
 
-// A process that gets too little of its machine, as beside a noisy neighbour or under a limit that is too
-// low.
+// A process gets too few resources, as with a noisy neighbour or a limit that is too low.
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name: starveWord,
+		Name: starveName,
 		Doc: "the leader is limited to --starve-cpu of a core, --starve-memory and --starve-io. The last two " +
 			"limits restart it first",
 		Source: "chaos-mesh (StressChaos); limits of containers",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			f := &starve{}
-			flags.PercentVar(fs, &f.CPU, "starve-cpu", 0.1, "the CPU limit of a starved process, in percent of one core; 0: no limit")
-			flags.SizeVar(fs, &f.Memory, "starve-memory", 0, "the memory limit of a starved process, including its page cache; 0: no limit")
-			flags.SizeVar(fs, &f.IO, "starve-io", 0, "the disk bandwidth of a starved process, per second and direction; 0: no limit")
+			flags.PercentVar(fs, &f.CPU, "starve-cpu", 0.1,
+				"the CPU limit of a starved process, in percent of one core; 0: no limit")
+			flags.SizeVar(fs, &f.Memory, "starve-memory", 0,
+				"the memory limit of a starved process, including its page cache; 0: no limit")
+			flags.SizeVar(fs, &f.IO, "starve-io", 0,
+				"the disk bandwidth of a starved process, per second and direction; 0: no limit")
 			return f
 		},
 	})
 }
 
-const starveWord = "starve"
+const starveName = "starve"
 
 type starve struct{ limits.Limits }
 
@@ -39,7 +42,7 @@ func (*starve) HealsItself() bool { return true }
 func (*starve) Only() reckon.ClusterKind { return reckon.RealOnly }
 
 func (f *starve) Requires() []reckon.Requirement {
-	all := []reckon.Requirement{{Name: reckon.ControlGroups, By: "fault " + starveWord}}
+	all := []reckon.Requirement{{Name: reckon.ControlGroups, By: "fault " + starveName}}
 	if f.IO > 0 {
 		all = append(all, diskRequirements("starve with --starve-io", disk.FS)...)
 	}
@@ -59,12 +62,15 @@ func (f *starve) Validate(s reckon.Setting) error {
 	case f.Memory > 0 && f.Memory < minMemoryBytes:
 		errs = append(errs, errors.New("--starve-memory: want at least "+flags.Size(minMemoryBytes)))
 	case f.IO > 0:
-		errs = append(errs, wantDisk(s, disk.FS))
+		errs = append(errs, requireDisk(s, disk.FS))
 	}
-	return firstError(errs)
+	return cmp.Or(errs...)
 }
 
 func (f *starve) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
-	h := nodeFault{Harm: reckon.Harm{Kind: reckon.Starved, Only: f.Limits}, role: roleLeader, does: "starve WHO", window: middleThird}
+	h := nodeFault{
+		Harm: reckon.Harm{Kind: reckon.Starved, Only: f.Limits}, role: roleLeader, plan: "starve WHO",
+		window: middleThird,
+	}
 	return h.Strikes(s, rng)
 }

@@ -55,16 +55,16 @@ func describeRole(role string) string {
 	case roleAll:
 		return "every node"
 	}
-	return joinNames(sortedHosts(targetNames(role)))
+	return joinHosts(targetNames(role))
 }
 
 // targetRule says which targets a fault accepts in place of its default.
 type targetRule int
 
 const (
-	noTarget  targetRule = iota // none: it has no target that could be replaced
-	oneTarget                   // any role of one node
-	anyTarget
+	noTarget  targetRule = iota // the fault has no target that could be replaced
+	oneTarget                   // a role or name of a single node
+	anyTarget                   // also groups of nodes
 )
 
 // check returns an error for a target that is unknown or that the fault does not accept.
@@ -73,7 +73,8 @@ func (t targetRule) check(s reckon.Setting) error {
 		return nil
 	}
 	if slices.Contains(s.Clients, s.Target) {
-		return fmt.Errorf("target %s: a client host is a target only with the workload app, of leader, pause and isolate", s.Target)
+		return fmt.Errorf("target %s: a client host is a target only with the workload app, of leader, "+
+			"pause and isolate", s.Target)
 	}
 	if err := checkTarget(s.Target, s.Nodes); err != nil {
 		return err
@@ -85,7 +86,7 @@ func (t targetRule) check(s reckon.Setting) error {
 		one := slices.DeleteFunc(slices.Concat(roles, s.Nodes), isGroup)
 		return fmt.Errorf("target %s: this fault affects one node; want %s", s.Target, strings.Join(one, ", "))
 	case s.Target == roleFollowers:
-		return wantNodes(s, 2, 0, "so that there is a follower")
+		return requireFollower(s)
 	}
 	return nil
 }
@@ -118,17 +119,18 @@ func checkTarget(target string, nodes []string) error {
 	return nil
 }
 
-// wantNodes returns an error unless the number of nodes is from least to most. If most is 0, there is no upper bound.
-func wantNodes(s reckon.Setting, least, most int, why string) error {
+// requireNodes returns an error unless the number of nodes is from minNodes to maxNodes. If maxNodes is 0, there is no
+// upper bound.
+func requireNodes(s reckon.Setting, minNodes, maxNodes int, why string) error {
 	n := len(s.Nodes)
-	want := fmt.Sprintf("at least %d", least)
+	want := fmt.Sprintf("at least %d", minNodes)
 	switch {
-	case least == most:
-		want = fmt.Sprintf("%d", least)
-	case most != 0:
-		want = fmt.Sprintf("%d to %d", least, most)
+	case minNodes == maxNodes:
+		want = fmt.Sprintf("%d", minNodes)
+	case maxNodes != 0:
+		want = fmt.Sprintf("%d to %d", minNodes, maxNodes)
 	}
-	if n >= least && (most == 0 || n <= most) {
+	if n >= minNodes && (maxNodes == 0 || n <= maxNodes) {
 		return nil
 	}
 	have := fmt.Sprintf("%d nodes", n)
@@ -138,12 +140,17 @@ func wantNodes(s reckon.Setting, least, most int, why string) error {
 	return fmt.Errorf("%s: want %s, %s", have, want, why)
 }
 
+// requireFollower returns an error if the cluster has only one node.
+func requireFollower(s reckon.Setting) error {
+	return requireNodes(s, 2, 0, "so that there is a follower")
+}
+
 // target selects the nodes that an injection affects. It is drawn when the injections are planned, and resolved to
 // nodes when one takes effect.
 type target struct {
 	setting reckon.Setting
 	role    string   // a role, a node's name, or a comma list of nodes
-	order   []string // of preference among the nodes
+	order   []string // all nodes, in order of preference
 }
 
 // drawTarget returns a target with a random order of preference. Its role is the one given, unless the setting names
@@ -156,15 +163,15 @@ func drawTarget(s reckon.Setting, role string, rng *rand.Rand) target {
 
 // describe returns the text with the target in place of WHO. If the target is a follower, "one follower" becomes
 // "another follower".
-func (k target) describe(does string) string {
-	if k.role == roleFollower {
-		does = strings.ReplaceAll(does, "one follower", "another follower")
+func (tgt target) describe(text string) string {
+	if tgt.role == roleFollower {
+		text = strings.ReplaceAll(text, "one follower", "another follower")
 	}
-	return strings.ReplaceAll(does, "WHO", describeRole(k.role))
+	return strings.ReplaceAll(text, "WHO", describeRole(tgt.role))
 }
 
-// on returns a resolver of the target in the cluster.
-func (k target) on(c reckon.Cluster) *resolver { return &resolver{Cluster: c, target: k} }
+// resolveIn returns a resolver of the target in the cluster.
+func (tgt target) resolveIn(c reckon.Cluster) *resolver { return &resolver{Cluster: c, target: tgt} }
 
 // resolver resolves a target to nodes of the cluster, at the time of an injection.
 type resolver struct {
@@ -175,84 +182,84 @@ type resolver struct {
 	leader      reckon.Node // nil until it is asked for
 }
 
-func (g *resolver) withCutMode(mode reckon.CutMode) *resolver {
-	g.mode = mode
-	return g
+func (r *resolver) withCutMode(mode reckon.CutMode) *resolver {
+	r.mode = mode
+	return r
 }
 
-func (g *resolver) withImpairments(z *impairments) *resolver {
-	g.impairments = z
-	return g
+func (r *resolver) withImpairments(imp *impairments) *resolver {
+	r.impairments = imp
+	return r
 }
 
 // liveLeader returns the leader, or an error if it is dead. It asks the cluster only until it has found one.
-func (g *resolver) liveLeader(ctx context.Context) (reckon.Node, error) {
-	if g.leader == nil {
-		n, err := g.Leader(ctx)
+func (r *resolver) liveLeader(ctx context.Context) (reckon.Node, error) {
+	if r.leader == nil {
+		n, err := r.Leader(ctx)
 		if err != nil {
 			return nil, err
 		}
 		if n.State() == reckon.Dead {
 			return nil, fmt.Errorf("%s, which leads, is dead already", n.Name())
 		}
-		g.leader = n
+		r.leader = n
 	}
-	return g.leader, nil
+	return r.leader, nil
 }
 
 // preferredNodes returns every node, in order of preference.
-func (g *resolver) preferredNodes() []reckon.Node {
-	nodes := g.Nodes()
+func (r *resolver) preferredNodes() []reckon.Node {
+	nodes := r.Nodes()
 	slices.SortStableFunc(nodes, func(a, b reckon.Node) int {
-		return cmp.Compare(slices.Index(g.order, a.Name()), slices.Index(g.order, b.Name()))
+		return cmp.Compare(slices.Index(r.order, a.Name()), slices.Index(r.order, b.Name()))
 	})
 	return nodes
 }
 
 // liveNodes returns every live node, in order of preference.
-func (g *resolver) liveNodes() []reckon.Node {
-	return slices.DeleteFunc(g.preferredNodes(), func(n reckon.Node) bool { return n.State() == reckon.Dead })
+func (r *resolver) liveNodes() []reckon.Node {
+	return slices.DeleteFunc(r.preferredNodes(), func(n reckon.Node) bool { return n.State() == reckon.Dead })
 }
 
-// followers returns the live nodes other than the leader and those given. It is an error if they
-// are fewer than wanted.
-func (g *resolver) followers(ctx context.Context, wanted int, but ...reckon.Node) ([]reckon.Node, error) {
-	l, err := g.liveLeader(ctx)
+// followers returns the live nodes other than the leader and those in except. It returns an error if there are fewer
+// than minCount.
+func (r *resolver) followers(ctx context.Context, minCount int, except ...reckon.Node) ([]reckon.Node, error) {
+	leader, err := r.liveLeader(ctx)
 	if err != nil {
 		return nil, err
 	}
-	taken := append(nodeNames(but), l.Name())
-	found := slices.DeleteFunc(g.liveNodes(), func(n reckon.Node) bool { return slices.Contains(taken, n.Name()) })
-	if len(found) < wanted {
-		return nil, fmt.Errorf("%d live followers, want at least %d", len(found), wanted)
+	excluded := append(nodeNames(except), leader.Name())
+	found := slices.DeleteFunc(r.liveNodes(), func(n reckon.Node) bool { return slices.Contains(excluded, n.Name()) })
+	if len(found) < minCount {
+		return nil, fmt.Errorf("%d live followers, want at least %d", len(found), minCount)
 	}
 	return found, nil
 }
 
 // targetNodes returns the nodes that the target stands for.
-func (g *resolver) targetNodes(ctx context.Context) ([]reckon.Node, error) {
-	switch g.role {
+func (r *resolver) targetNodes(ctx context.Context) ([]reckon.Node, error) {
+	switch r.role {
 	case roleLeader:
-		n, err := g.liveLeader(ctx)
+		n, err := r.liveLeader(ctx)
 		return []reckon.Node{n}, err
 	case roleFollower:
-		f, err := g.followers(ctx, 1)
+		f, err := r.followers(ctx, 1)
 		return f[:min(1, len(f))], err
 	case roleFollowers:
-		return g.followers(ctx, 1)
+		return r.followers(ctx, 1)
 	case roleRandom:
-		return g.pickLive(1)
+		return r.pickLive(1)
 	case roleMajority:
-		return g.pickLive(len(g.Nodes())/2 + 1)
+		return r.pickLive(len(r.Nodes())/2 + 1)
 	case roleAll:
-		return g.pickLive(max(1, len(g.liveNodes())))
+		return r.pickLive(max(1, len(r.liveNodes())))
 	}
-	if c, ok := g.Cluster.(appCluster); ok && targetsApp(g.setting) {
-		return []reckon.Node{c.Instance(g.role)}, nil
+	if c, ok := r.Cluster.(appCluster); ok && targetsApp(r.setting) {
+		return []reckon.Node{c.Instance(r.role)}, nil
 	}
 	var nodes []reckon.Node
-	for _, name := range targetNames(g.role) {
-		n, err := g.liveNode(name)
+	for _, name := range targetNames(r.role) {
+		n, err := r.liveNode(name)
 		if err != nil {
 			return nil, err
 		}
@@ -262,12 +269,12 @@ func (g *resolver) targetNodes(ctx context.Context) ([]reckon.Node, error) {
 }
 
 // liveNode returns the node with the name, which must be alive.
-func (g *resolver) liveNode(name string) (reckon.Node, error) {
-	i := slices.IndexFunc(g.Nodes(), func(n reckon.Node) bool { return n.Name() == name })
+func (r *resolver) liveNode(name string) (reckon.Node, error) {
+	i := slices.IndexFunc(r.Nodes(), func(n reckon.Node) bool { return n.Name() == name })
 	if i < 0 {
 		return nil, fmt.Errorf("there is no node %s", name)
 	}
-	n := g.Nodes()[i]
+	n := r.Nodes()[i]
 	if n.State() == reckon.Dead {
 		return nil, fmt.Errorf("%s is dead already", name)
 	}
@@ -275,8 +282,8 @@ func (g *resolver) liveNode(name string) (reckon.Node, error) {
 }
 
 // targetNode is like targetNodes, for faults whose target must be a single node.
-func (g *resolver) targetNode(ctx context.Context) (reckon.Node, error) {
-	nodes, err := g.targetNodes(ctx)
+func (r *resolver) targetNode(ctx context.Context) (reckon.Node, error) {
+	nodes, err := r.targetNodes(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -286,16 +293,16 @@ func (g *resolver) targetNode(ctx context.Context) (reckon.Node, error) {
 	return nodes[0], nil
 }
 
-// pickLive returns the first wanted live nodes in order of preference, or an error if there are fewer.
-func (g *resolver) pickLive(wanted int) ([]reckon.Node, error) {
-	l := g.liveNodes()
-	if len(l) < wanted {
-		return nil, fmt.Errorf("%d live nodes, want at least %d", len(l), wanted)
+// pickLive returns the first count live nodes in order of preference, or an error if there are fewer.
+func (r *resolver) pickLive(count int) ([]reckon.Node, error) {
+	live := r.liveNodes()
+	if len(live) < count {
+		return nil, fmt.Errorf("%d live nodes, want at least %d", len(live), count)
 	}
-	return l[:wanted], nil
+	return live[:count], nil
 }
 
 // otherNames returns the names of all nodes but those given, dead ones too.
-func (g *resolver) otherNames(but ...string) []string {
-	return slices.DeleteFunc(nodeNames(g.Nodes()), func(n string) bool { return slices.Contains(but, n) })
+func (r *resolver) otherNames(except ...string) []string {
+	return slices.DeleteFunc(nodeNames(r.Nodes()), func(n string) bool { return slices.Contains(except, n) })
 }

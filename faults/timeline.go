@@ -16,20 +16,21 @@ import (
 	"github.com/reckon-bench/reckon/reckon/trigger"
 )
 
-// timelineWord is the name of the fault that a timeline file describes.
-const timelineWord = "timeline"
+// timelineName is the name of the fault that a timeline file describes.
+const timelineName = "timeline"
 
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name:   timelineWord,
-		Doc:    "the faults of a YAML file, each with its own time and target: --faults FILE in place of the fault argument",
+		Name: timelineName,
+		Doc: "the faults of a YAML file, each with its own time and target: " +
+			"--faults FILE in place of the fault argument",
 		Source: "yours",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			t := &timeline{}
 			fs.Var(t, "faults",
 				"a timeline that replaces the fault argument. Give a YAML file with a list of {fault: NAME, at: TIME, "+
-					"for: TIME, target: ROLE, when: CONDITION, within: TIME, with: {FLAG: VALUE}}. On one line, write 'NAME "+
-					"KEY=VALUE ...; NAME ...'")
+					"for: TIME, target: ROLE, when: CONDITION, within: TIME, with: {FLAG: VALUE}}. "+
+					"On one line, write 'NAME KEY=VALUE ...; NAME ...'")
 			return t
 		},
 	})
@@ -67,8 +68,8 @@ func (e timelineEntry) setting(s reckon.Setting) reckon.Setting {
 
 // injections returns the injections of the entry. Its random stream depends on its index, so appending an entry does
 // not change earlier ones.
-func (e timelineEntry) injections(s reckon.Setting, place int) ([]reckon.Strike, error) {
-	all := e.fault.Strikes(e.setting(s), seed.Stream(s.Seed, fmt.Sprintf("fault %s %d %s", timelineWord, place, e.Word)))
+func (e timelineEntry) injections(s reckon.Setting, index int) ([]reckon.Strike, error) {
+	all := e.fault.Strikes(e.setting(s), seed.Stream(s.Seed, fmt.Sprintf("fault %s %d %s", timelineName, index, e.Word)))
 	if e.when.None() {
 		return all, nil
 	}
@@ -97,8 +98,8 @@ func (t *timeline) Validate(s reckon.Setting) error {
 func (t *timeline) checkSingleVersion() error {
 	to, _ := t.To()
 	for i, e := range t.entries {
-		u, is := e.fault.(admin.Upgrader)
-		if !is {
+		u, ok := e.fault.(admin.Upgrader)
+		if !ok {
 			continue
 		}
 		if version, _ := u.To(); version != to || u.Lowers() != t.Lowers() {
@@ -136,10 +137,10 @@ func (t *timeline) Notes() (all []string) {
 	return all
 }
 
-// upgrader returns the first entry that switches members to another version; nil where there is none.
+// upgrader returns the fault of the first entry that switches nodes to another version, or nil.
 func (t *timeline) upgrader() admin.Upgrader {
 	for _, e := range t.entries {
-		if u, is := e.fault.(admin.Upgrader); is {
+		if u, ok := e.fault.(admin.Upgrader); ok {
 			return u
 		}
 	}
@@ -177,16 +178,17 @@ func (t *timeline) Salvages() bool {
 }
 
 // validate returns an error if the entry cannot be injected in the setting.
-func (e timelineEntry) validate(s reckon.Setting, place int) error {
+func (e timelineEntry) validate(s reckon.Setting, index int) error {
 	if n, ok := e.fault.(reckon.Validator); ok {
 		if err := n.Validate(e.setting(s)); err != nil {
 			return err
 		}
 	}
-	strikes, err := e.injections(s, place)
-	for _, k := range strikes {
-		if k.To > s.Duration || k.From >= s.Duration {
-			return fmt.Errorf("would last from %v to %v, outside the run, which lasts %v", k.From, k.To, s.Duration)
+	strikes, err := e.injections(s, index)
+	for _, strike := range strikes {
+		if strike.To > s.Duration || strike.From >= s.Duration {
+			return fmt.Errorf("would last from %v to %v, outside the run, which lasts %v",
+				strike.From, strike.To, s.Duration)
 		}
 	}
 	return err

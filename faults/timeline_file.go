@@ -23,8 +23,8 @@ import (
 
 func (*timeline) Type() string { return "FILE" }
 
-// String returns the list on one line, which is YAML too, and never a file's name, so that a
-// recorded plan can be made again without the file.
+// String returns the entries as one line of JSON, which is also YAML. It never returns a file name, so that a recorded
+// plan can be rebuilt without the file.
 func (t *timeline) String() string {
 	if len(t.entries) == 0 {
 		return ""
@@ -82,14 +82,14 @@ func oneLineToYAML(s string) (list []byte, ok bool) {
 		}
 		entry, with := map[string]any{"fault": fields[0]}, map[string]string{}
 		for _, f := range fields[1:] {
-			key, value, valued := strings.Cut(f, "=")
+			key, value, hasValue := strings.Cut(f, "=")
 			if quotedValue.MatchString(value) {
 				value = value[1 : len(value)-1]
 			}
 			switch {
 			case slices.Contains(entryKeys, key):
 				entry[key] = value
-			case valued:
+			case hasValue:
 				with[key] = value
 			default:
 				with[key] = "true"
@@ -104,14 +104,15 @@ func oneLineToYAML(s string) (list []byte, ok bool) {
 	return list, err == nil
 }
 
-// readTimeline reads a timeline strictly: anything unknown is an error that names its line. The
-// errors wrap nothing, because a flag shows the innermost.
+// readTimeline reads a timeline strictly: anything unknown is an error that names its line. The errors wrap no others,
+// because only the innermost error of a flag is shown.
 func readTimeline(text []byte) (entries []timelineEntry, err error) {
 	var doc yaml.Node
 	d := yaml.NewDecoder(strings.NewReader(string(text)))
 	switch err := d.Decode(&doc); {
 	case errors.Is(err, io.EOF):
-		return nil, errors.New("empty: want a list of {fault: NAME, at: TIME, for: TIME, target: ROLE, with: {FLAG: VALUE}}")
+		return nil, errors.New("empty: want a list of {fault: NAME, at: TIME, for: TIME, target: ROLE, with: " +
+			"{FLAG: VALUE}}")
 	case err != nil:
 		if cause := yamlerr.Whitespace(string(text)); cause != nil {
 			return nil, cause
@@ -129,7 +130,8 @@ func readTimeline(text []byte) (entries []timelineEntry, err error) {
 		list = &yaml.Node{Kind: yaml.SequenceNode, Line: list.Line, Content: []*yaml.Node{list}}
 	}
 	if list.Kind != yaml.SequenceNode || len(list.Content) == 0 {
-		return nil, errorAt(list, errors.New("want a list of {fault: NAME, at: TIME, for: TIME, target: ROLE, with: {FLAG: VALUE}}"))
+		return nil, errorAt(list,
+			errors.New("want a list of {fault: NAME, at: TIME, for: TIME, target: ROLE, with: {FLAG: VALUE}}"))
 	}
 	for _, n := range list.Content {
 		e, err := readEntry(n)
@@ -148,14 +150,14 @@ var yamlPrefix = regexp.MustCompile(`^yaml: (line \d+: )?`)
 // firstInvalidLine returns the number of the first line that is not valid YAML: the one after the longest valid prefix
 // that it finds. It parses the text at most a few dozen times, however long that is.
 func firstInvalidLine(text string) int {
-	const near = 32
+	const maxLookBack = 32
 	lines := &lineReader{lines: strings.SplitAfter(text, "\n")}
-	_ = yaml.NewDecoder(lines).Decode(new(yaml.Node)) // it reads little beyond the line that breaks it
+	_ = yaml.NewDecoder(lines).Decode(new(yaml.Node)) // it stops soon after the invalid line
 	readable := func(n int) bool {
 		return yaml.Unmarshal([]byte(strings.Join(lines.lines[:n], "")), new(yaml.Node)) == nil
 	}
 	n := min(lines.read, len(lines.lines))
-	for ; n > 0 && n > lines.read-near; n-- {
+	for ; n > 0 && n > lines.read-maxLookBack; n-- {
 		if readable(n) {
 			return n + 1
 		}
@@ -205,7 +207,7 @@ func readEntry(n *yaml.Node) (e timelineEntry, err error) {
 	switch {
 	case err != nil:
 		return e, errorAt(word, err)
-	case w.Name == timelineWord:
+	case w.Name == timelineName:
 		return e, errorAt(word, errors.New("a timeline cannot contain a timeline"))
 	}
 	e.Word = w.Name

@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"context"
 	"math/rand/v2"
 	"time"
@@ -15,7 +16,7 @@ import (
 // only some sectors of one write.
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name: tornWord,
+		Name: tornWriteName,
 		Doc: "the leader's host loses power for a second, and only a random subset of its unflushed sectors is " +
 			"written",
 		Source: "torn writes and reordering (Pillai et al., OSDI'14; CrashMonkey, OSDI'18)",
@@ -23,27 +24,31 @@ func init() {
 	})
 }
 
-const tornWord = "torn-write"
+const tornWriteName = "torn-write"
 
 type tornWrite struct{}
 
-func (tornWrite) Requires() []reckon.Requirement { return diskRequirements(tornWord, disk.Block) }
+func (tornWrite) Requires() []reckon.Requirement { return diskRequirements(tornWriteName, disk.Block) }
 
 func (tornWrite) HealsItself() bool { return true }
 
 func (tornWrite) Validate(s reckon.Setting) error {
-	return firstError([]error{anyTarget.check(s), wantDisk(s, disk.Block)})
+	return cmp.Or(anyTarget.check(s), requireDisk(s, disk.Block))
 }
 
 func (tornWrite) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	from, to := s.Window(s.Duration/3, s.Duration/3+time.Second)
-	k := drawTarget(s, roleLeader, rng)
-	return []reckon.Strike{{From: from, To: to, Name: k.describe("cut the power of WHO, with torn writes"), Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-		nodes, err := k.on(c).targetNodes(ctx)
+	tgt := drawTarget(s, roleLeader, rng)
+	apply := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+		nodes, err := tgt.resolveIn(c).targetNodes(ctx)
 		if err != nil {
 			return reckon.Injection{}, err
 		}
 		acts := nodeFaultActions(nodes, reckon.Harm{Kind: reckon.DiskTrouble, Disk: disk.Trouble{Kind: disk.Tearing}})
-		return inject(ctx, "cut the power of "+joinNames(sortedHosts(nodeNames(nodes)))+", with torn writes", append(acts, holdAll(c, nodes, reckon.PowerOff)...)...)
-	}}}
+		acts = append(acts, holdAll(c, nodes, reckon.PowerOff)...)
+		return inject(ctx, "cut the power of "+joinNodes(nodes)+", with torn writes", acts...)
+	}
+	return []reckon.Strike{
+		{From: from, To: to, Name: tgt.describe("cut the power of WHO, with torn writes"), Inject: apply},
+	}
 }

@@ -24,7 +24,7 @@ import (
 type linkTrace struct {
 	text   string // as CSV, rows separated by semicolons, so that a recorded plan does not need the file
 	rows   []traceRow
-	period time.Duration        // after which it begins again; 0: never
+	period time.Duration        // after which the trace repeats; 0 if it does not
 	bare   map[string][]float64 // by column, the numbers above 0 that have no unit
 }
 
@@ -35,7 +35,7 @@ type traceRow struct {
 }
 
 const (
-	maxTrace = 64 << 20 // bytes of a file
+	maxTraceBytes = 64 << 20
 	// minTraceSpan is the minimum length of a span. Its effect is verified with packets, which takes time.
 	minTraceSpan = 500 * time.Millisecond
 	// maxTraceSpans is the maximum number of spans in one fault.
@@ -70,15 +70,15 @@ func openTrace(s string) (*table.Table, error) {
 	if table.Inline(s) {
 		content = strings.ReplaceAll(s, ";", "\n")
 	} else {
-		b, err := flags.ReadFile(s, maxTrace)
+		b, err := flags.ReadFile(s, maxTraceBytes)
 		if err != nil {
 			return nil, err
 		}
-		if decoded, _, err := text.Decode(b); err != nil || !isMahimahi(string(decoded)) {
+		decoded, err := toUTF8(b)
+		if err != nil || !isMahimahi(string(decoded)) {
 			return table.Read(b)
-		} else {
-			content = string(decoded)
 		}
+		content = string(decoded)
 	}
 	if isMahimahi(content) {
 		rows, err := convertMahimahi(content)
@@ -96,7 +96,8 @@ func toUTF8(b []byte) ([]byte, error) {
 	return b, err
 }
 
-func readTrace(from *table.Table) (t linkTrace, err error) {
+// readTraceHeader finds the row that names the columns. It returns the columns, and the rows below it.
+func readTraceHeader(from *table.Table) (columns []traceColumn, rows []table.Row, err error) {
 	head := slices.IndexFunc(from.Rows, func(r table.Row) bool {
 		for i := range r.Len() {
 			if name, _ := table.Heading(r.Cell(i)); name == "time" {
@@ -106,25 +107,32 @@ func readTrace(from *table.Table) (t linkTrace, err error) {
 		return false
 	})
 	if head < 0 || head+1 == len(from.Rows) || from.Rows[head].Len() < 2 {
-		return t, errors.New("want a first row such as time,latency,loss,rate, and at least one more")
+		return nil, nil, errors.New("want a first row such as time,latency,loss,rate, and at least one more")
 	}
-	columns, err := readTraceColumns(from.Rows[head])
-	if err != nil {
-		return t, fmt.Errorf("line %d: %v", from.Rows[head].Line, err)
+	if columns, err = readTraceColumns(from.Rows[head]); err != nil {
+		return nil, nil, fmt.Errorf("line %d: %v", from.Rows[head].Line, err)
 	}
 	for i, c := range columns {
 		if c.unit == "" {
 			if columns[i].unit, err = from.Unit(from.Rows[:head], c.name, true); err != nil {
-				return t, err
+				return nil, nil, err
 			}
 		}
 	}
+	return columns, from.Rows[head+1:], nil
+}
+
+func readTrace(from *table.Table) (t linkTrace, err error) {
+	columns, rows, err := readTraceHeader(from)
+	if err != nil {
+		return t, err
+	}
 	t.bare = map[string][]float64{}
-	rows := from.Rows[head+1:]
 	if len(rows) > maxTraceRows {
 		return t, fmt.Errorf("more than %d rows", maxTraceRows)
 	}
-	if err := from.Numbers(rows, func(i int) bool { return i < len(columns) && columns[i].name == "burst" }); err != nil {
+	isBurst := func(i int) bool { return i < len(columns) && columns[i].name == "burst" }
+	if err := from.Numbers(rows, isBurst); err != nil {
 		return t, err
 	}
 	var text strings.Builder
@@ -133,24 +141,28 @@ func readTrace(from *table.Table) (t linkTrace, err error) {
 	for i, c := range columns {
 		names[i] = c.name
 	}
-	_ = w.Write(names) // to memory
+	_ = w.Write(names) // writing to memory cannot fail
 	for i, r := range rows {
 		row, cells, err := readTraceRow(columns, r)
-		switch last := len(t.rows) - 1; {
+		isFirst := len(t.rows) == 0
+		wrongStart := isFirst && row.at != 0
+		tooSoon := !isFirst && row.at-t.rows[len(t.rows)-1].at < minTraceSpan
+		switch {
 		case err != nil:
 			return t, fmt.Errorf("line %d: %v", r.Line, err)
-		case (last < 0 && row.at != 0) || (last >= 0 && row.at-t.rows[last].at < minTraceSpan):
-			return t, fmt.Errorf("line %d: the first time must be 0, and each at least %v after the one before", r.Line, minTraceSpan)
-		case slices.Contains(cells, repeatMarker) && (i != len(rows)-1 || last < 0):
+		case wrongStart || tooSoon:
+			return t, fmt.Errorf("line %d: the first time must be 0, and each at least %v after the one before",
+				r.Line, minTraceSpan)
+		case slices.Contains(cells, repeatMarker) && (i != len(rows)-1 || isFirst):
 			return t, fmt.Errorf("line %d: only the last row can be that from which the trace repeats", r.Line)
 		case slices.Contains(cells, repeatMarker):
 			t.period = row.at
 		default:
 			t.rows = append(t.rows, row)
 		}
-		for k, cell := range cells {
+		for column, cell := range cells {
 			if x, err := strconv.ParseFloat(cell, 64); err == nil && x > 0 {
-				t.bare[names[k]] = append(t.bare[names[k]], x)
+				t.bare[names[column]] = append(t.bare[names[column]], x)
 			}
 		}
 		_ = w.Write(cells)
@@ -219,7 +231,7 @@ func readTraceRow(columns []traceColumn, r table.Row) (row traceRow, cells []str
 			flags.SecondsVar(fs, &row.at, c.name, 0, "")
 			err = fs.Set(c.name, value)
 		case value == repeatMarker:
-		case c.name == "rate" && strings.Trim(strings.ToLower(value), "0.kmgbit") == "":
+		case c.name == "rate" && strings.Trim(strings.ToLower(value), "0.kmgbit") == "": // zero, in any unit
 			row.shape.Cut, cells[i] = true, "0"
 		default:
 			err = parts.Set.Set(c.name, value)

@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"math/rand/v2"
@@ -15,50 +16,55 @@ import (
 // is restarted when the disk is healed.
 type diskFault struct {
 	disk.Trouble
-	word, doc, from string
-	role            string // the default target
-	does            string // "make the disk of WHO slow", for the plan
-	flags           func(*pflag.FlagSet, *disk.Trouble)
-	check           func(disk.Trouble) error
+	name, doc, source string
+	role              string // the default target
+	plan              string // describes the injection in the plan; WHO stands for its target
+	flags             func(*pflag.FlagSet, *disk.Trouble)
+	check             func(disk.Trouble) error
 }
 
-func registerDiskFault(t diskFault) {
-	reckon.Faults.Register(reckon.Word[reckon.Fault]{Name: t.word, Doc: t.doc, Source: t.from, New: func(fs *pflag.FlagSet) reckon.Fault {
-		f := t
-		if f.flags != nil {
-			f.flags(fs, &f.Trouble)
-		}
-		return &f
-	}})
+func registerDiskFault(template diskFault) {
+	reckon.Faults.Register(reckon.Word[reckon.Fault]{
+		Name: template.name, Doc: template.doc, Source: template.source,
+		New: func(fs *pflag.FlagSet) reckon.Fault {
+			f := template
+			if f.flags != nil {
+				f.flags(fs, &f.Trouble)
+			}
+			return &f
+		},
+	})
 }
 
 // diskRequirements returns the requirements of a fault that needs disks of the given kind.
-func diskRequirements(word string, kind disk.Kind) []reckon.Requirement {
+func diskRequirements(faultName string, kind disk.Kind) []reckon.Requirement {
 	need := map[disk.Kind]string{disk.FS: reckon.OwnDisks, disk.Block: reckon.BlockDisks}
-	return []reckon.Requirement{{Name: need[kind], By: "fault " + word}}
+	return []reckon.Requirement{{Name: need[kind], By: "fault " + faultName}}
 }
 
-func (f *diskFault) Requires() []reckon.Requirement { return diskRequirements(f.word, f.Needs()) }
+func (f *diskFault) Requires() []reckon.Requirement { return diskRequirements(f.name, f.Needs()) }
 
 func (*diskFault) HealsItself() bool { return true }
 
 func (f *diskFault) Validate(s reckon.Setting) error {
-	errs := []error{anyTarget.check(s), wantDisk(s, f.Needs())}
-	if s.Target == roleFollower || (s.Target == "" && f.role == roleFollower) {
-		errs = append(errs, wantNodes(s, 2, 0, "so that there is a follower"))
+	errs := []error{anyTarget.check(s), requireDisk(s, f.Needs())}
+	if cmp.Or(s.Target, f.role) == roleFollower {
+		errs = append(errs, requireFollower(s))
 	}
-	// Only etcd's log is known to be allocated before it is written, which a real disk needs to recognise it.
+	// A real disk recognises only a log that is preallocated. Only etcd's is known to be.
 	if f.Times != "" && !s.Simulated && !s.Administered {
 		errs = append(errs, errors.New("--disk-distribution: real runs support it for etcd only; want --disk-delay"))
 	}
 	if f.check != nil {
 		errs = append(errs, f.check(f.Trouble))
 	}
-	return firstError(errs)
+	return cmp.Or(errs...)
 }
 
 func (f *diskFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
-	h := nodeFault{Harm: reckon.Harm{Kind: reckon.DiskTrouble, Disk: f.Trouble}, role: f.role, does: f.does, window: middleThird}
+	h := nodeFault{
+		Harm: reckon.Harm{Kind: reckon.DiskTrouble, Disk: f.Trouble}, role: f.role, plan: f.plan, window: middleThird,
+	}
 	return h.Strikes(s, rng)
 }
 

@@ -17,7 +17,8 @@ const (
 )
 
 func orderVar(fs *pflag.FlagSet, order *string) {
-	flags.ChoiceVar(fs, order, "order", byName, []string{byName, followersFirst}, "the order of the nodes: by name, or with the leader last")
+	flags.ChoiceVar(fs, order, "order", byName, []string{byName, followersFirst},
+		"the order of the nodes: by name, or with the leader last")
 }
 
 // rotation tracks a fault that affects every node once, one after the other.
@@ -40,8 +41,13 @@ func (t *rotation) describeTurn(i int) string {
 	return t.all[i]
 }
 
+// nodeInjector injects a fault into the named node.
+type nodeInjector func(ctx context.Context, c reckon.Cluster, name string) (reckon.Injection, error)
+
 // injectTurn injects the fault into the node of the i-th turn.
-func (t *rotation) injectTurn(ctx context.Context, c reckon.Cluster, i int, strike func(ctx context.Context, c reckon.Cluster, name string) (reckon.Injection, error)) (reckon.Injection, error) {
+func (t *rotation) injectTurn(
+	ctx context.Context, c reckon.Cluster, i int, injectInto nodeInjector,
+) (reckon.Injection, error) {
 	next := t.all[i]
 	if t.order == followersFirst {
 		var err error
@@ -49,7 +55,7 @@ func (t *rotation) injectTurn(ctx context.Context, c reckon.Cluster, i int, stri
 			return reckon.Injection{}, err
 		}
 	}
-	in, err := strike(ctx, c, next)
+	in, err := injectInto(ctx, c, next)
 	if err == nil {
 		t.left = slices.DeleteFunc(slices.Clone(t.left), func(n string) bool { return n == next })
 	}

@@ -12,7 +12,7 @@ func init() {
 		Source: "a node that was restored from a backup while the original still ran",
 		New: newNodeFault(nodeFault{
 			Harm: reckon.Harm{Kind: reckon.Twin}, role: roleFollower,
-			does: "start a copy of WHO beside it", window: middleThird,
+			plan: "start a copy of WHO beside it", window: middleThird,
 		}),
 	})
 }

@@ -1,6 +1,8 @@
 package faults
 
 import (
+	"cmp"
+
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -13,7 +15,10 @@ func init() {
 			"much with `--etcd-flag log-level=debug`",
 		Source: "etcd-io/etcd#22214; a log collector that hangs",
 		New: func(*pflag.FlagSet) reckon.Fault {
-			return &unreadLog{nodeFault{Harm: reckon.Harm{Kind: reckon.LogUnread}, role: roleLeader, does: "leave the log of WHO unread", window: middleThird}}
+			return &unreadLog{nodeFault{
+				Harm: reckon.Harm{Kind: reckon.LogUnread}, role: roleLeader,
+				plan: "leave the log of WHO unread", window: middleThird,
+			}}
 		},
 	})
 }
@@ -24,7 +29,7 @@ func (*unreadLog) Only() reckon.ClusterKind { return reckon.RealOnly }
 
 // Validate overrides nodeFault.Validate, which accepts only simulated clusters.
 func (f *unreadLog) Validate(s reckon.Setting) error {
-	return firstError([]error{s.Suffers(f), anyTarget.check(s)})
+	return cmp.Or(s.Suffers(f), anyTarget.check(s))
 }
 
 // Trial returns test settings in which etcd logs enough to block.

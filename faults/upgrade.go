@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"math/rand/v2"
@@ -12,21 +13,31 @@ import (
 	"github.com/reckon-bench/reckon/reckon/admin"
 )
 
-// Members change their version one after the other, as operators do it: by SIGTERM, followers first,
-// and the leader hands over before its turn. Meanwhile versions are mixed.
+// The nodes change their version in turn, as operators do it: they get SIGTERM, followers first, and the leader hands
+// over before its turn. Meanwhile, the cluster runs mixed versions.
 func init() {
 	for _, row := range []struct {
 		name, doc, source string
 		down              bool
 	}{
-		{"upgrade", "the nodes are stopped (SIGTERM) in turn, followers first, and restarted as another version", "etcd's guides to upgrades", false},
-		{"downgrade", "as `upgrade`, to an older version, which the cluster is asked to allow first", "etcd's guides to downgrades", true},
+		{
+			"upgrade", "the nodes are stopped (SIGTERM) in turn, followers first, and restarted as another version",
+			"etcd's guides to upgrades", false,
+		},
+		{
+			"downgrade", "as `upgrade`, to an older version, which the cluster is asked to allow first",
+			"etcd's guides to downgrades", true,
+		},
 	} {
 		reckon.Faults.Register(reckon.Word[reckon.Fault]{
 			Name: row.name, Doc: row.doc, Source: row.source,
 			New: func(fs *pflag.FlagSet) reckon.Fault {
-				f := &upgrade{rolling: rolling{signal: reckon.Terminated, order: followersFirst, move: true, steps: []admin.Step{admin.Switch}}, down: row.down}
-				fs.StringVar(&f.to, "to-version", "", "the version to which members are switched, as after the @ of the system (default: the one built into reckon)")
+				restart := rolling{
+					signal: reckon.Terminated, order: followersFirst, move: true, steps: []admin.Step{admin.Switch},
+				}
+				f := &upgrade{rolling: restart, down: row.down}
+				fs.StringVar(&f.to, "to-version", "", "the version to which members are switched, "+
+					"as after the @ of the system (default: the one built into reckon)")
 				return f
 			},
 		})
@@ -53,14 +64,18 @@ func (f *upgrade) Validate(s reckon.Setting) error {
 	if !s.Administered {
 		errs = append(errs, errors.New("the system has no versions to switch between; etcd has"))
 	}
-	return firstError(append(errs, f.rolling.Validate(s)))
+	return cmp.Or(append(errs, f.rolling.Validate(s))...)
 }
 
 // Trial returns the test settings. An upgrade goes to reckon's own binary, which contains etcd. A downgrade goes to the
 // previous minor version, and leaves etcd time to prepare for it.
 func (f *upgrade) Trial() reckon.Trial {
 	if f.down {
-		return reckon.Trial{Flags: map[string][]string{"to-version": {"v3.6.16"}, "duration": {"30s"}, "fault-at": {"16s"}, "fault-for": {"9s"}}}
+		return reckon.Trial{
+			Flags: map[string][]string{
+				"to-version": {"v3.6.16"}, "duration": {"30s"}, "fault-at": {"16s"}, "fault-for": {"9s"},
+			},
+		}
 	}
 	return reckon.Trial{Flags: map[string][]string{"to-version": {"/proc/self/exe"}, "duration": {"12s"}}}
 }
@@ -78,12 +93,13 @@ func (f *upgrade) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 		return all
 	}
 	from := all[0].From
-	allow := reckon.Strike{From: max(0, from-downgradeLeadTime), To: from, Name: "allow a downgrade", Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+	apply := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
 		leader, err := c.Leader(ctx)
 		if err != nil {
 			return reckon.Injection{}, err
 		}
 		return inject(ctx, "allowed a downgrade", adminActions(c, leader, admin.Lower)...)
-	}}
+	}
+	allow := reckon.Strike{From: max(0, from-downgradeLeadTime), To: from, Name: "allow a downgrade", Inject: apply}
 	return append([]reckon.Strike{allow}, all...)
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 )
 
-// wantWorkers returns an error for a run without workers. Simulated runs have none.
-func wantWorkers(s reckon.Setting, f reckon.Fault) error {
+// requireWorkers returns an error for a run without workers. Simulated runs have none.
+func requireWorkers(s reckon.Setting, f reckon.Fault) error {
 	if err := s.Suffers(f); err != nil {
 		return err
 	}
@@ -25,8 +25,8 @@ func drawWorker(rng *rand.Rand) func(c reckon.Cluster) (reckon.Worker, error) {
 	drawn := rng.Uint64()
 	return func(c reckon.Cluster) (reckon.Worker, error) {
 		var all []reckon.Worker
-		if with, ok := c.(reckon.WorkerCluster); ok {
-			all = with.Workers()
+		if cluster, ok := c.(reckon.WorkerCluster); ok {
+			all = cluster.Workers()
 		}
 		if len(all) == 0 {
 			return nil, errors.New("there is no worker")
