@@ -62,57 +62,38 @@ func (l *leaseChecker) judge() Result {
 		if x.renewed == nil || (x.renewed.Outcome != history.OK && len(puts) == 0) { // nothing shows that it was granted
 			continue
 		}
-		t.granted++
-		if at, ended := l.earlyEnd(x); ended {
-			t.early = append(t.early, l.timeSinceFault(x, at))
-			if !x.session && x.left == nil && x.wanted < at && x.wanted < x.renewed.Call+x.ttl/2 {
-				t.leaving++
-			}
-		}
-		t.denied += l.countWrongRefusals(x, puts)
+		l.tallyLease(&t, x, puts)
 		for _, put := range puts {
-			if r := l.checkDenials(x, put); r != nil {
+			if r := l.checkKey(x, put); r != nil {
 				return *r
 			}
-			d, gone := l.gone[put.Key]
-			expires := max(x.renewed.Return, x.acked, l.latestGrantTime(x, put)) + x.ttl
-			overdue := l.last - expires
-			remains := !gone && !x.session && l.nextChange(put) > l.account.last && overdue > 0
-			switch {
-			case x.revoked != nil:
-				if r := l.checkRevocation(x, put, d, gone); r != nil {
-					return *r
-				}
-				switch {
-				case gone && d.at < x.revoked.Call:
-					t.ended++
-				case x.revoked.Outcome == history.OK && x.revoked.Lapsed == 0:
-					t.revoked++
-				case remains:
-					t.remain = append(t.remain, overdue)
-				default: // the revocation was not answered, or may have found the lease gone
-					if t.either++; gone && !x.session && d.at != time.Duration(afterAll) {
-						t.unsure = max(t.unsure, d.seen-expires)
-					}
-				}
-			case gone && d.at < x.renewed.Call+x.ttl:
-				return *violation(fmt.Sprintf("key %s went %s after lease %x had been renewed for %v: it was deleted at revision %d, and nobody revoked the lease",
-					put.Key, formatDuration(d.at-x.renewed.Call), x.id, x.ttl, d.revision), *put, *x.renewed)
-			case gone && (x.session || d.at == time.Duration(afterAll)):
-				t.ended++
-			case gone:
-				t.outlived = append(t.outlived, d.seen-expires)
-				t.ended++
-			case remains:
-				t.remain = append(t.remain, overdue)
-			}
-			if o := l.overdueWitness(x, put); !x.session && o != nil {
-				return *violation(fmt.Sprintf("lease %x was renewed last for %v, and by revision %d its key %s was still there %s later, when %s was called",
-					x.id, x.ttl, o.Store, put.Key, formatDuration(o.Call-x.latest), opName(o)), *put, *x.renewed, *o)
-			}
+			l.tallyKey(&t, x, put)
 		}
 	}
 	return t.result(l.unmade)
+}
+
+// checkKey checks the key that put attached to the lease. It returns nil if no guarantee was violated.
+func (l *leaseChecker) checkKey(x *leaseRecord, put *history.Op) *Result {
+	if r := l.checkDenials(x, put); r != nil {
+		return r
+	}
+	switch d, gone := l.gone[put.Key]; {
+	case x.revoked != nil:
+		if r := l.checkRevocation(x, put, d, gone); r != nil {
+			return r
+		}
+	case gone && d.at < x.renewed.Call+x.ttl:
+		return violation(fmt.Sprintf("key %s went %s after lease %x had been renewed for %v: "+
+			"it was deleted at revision %d, and nobody revoked the lease",
+			put.Key, formatDuration(d.at-x.renewed.Call), x.id, x.ttl, d.revision), *put, *x.renewed)
+	}
+	if o := l.overdueWitness(x, put); !x.session && o != nil {
+		return violation(fmt.Sprintf("lease %x was renewed last for %v, "+
+			"and by revision %d its key %s was still there %s later, when %s was called",
+			x.id, x.ttl, o.Store, put.Key, formatDuration(o.Call-x.latest), opName(o)), *put, *x.renewed, *o)
+	}
+	return nil
 }
 
 // effectivePuts returns the writes with the lease that took effect. An unanswered write gets its revision from the

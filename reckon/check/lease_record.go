@@ -37,6 +37,7 @@ type leaseRecord struct {
 	missed  []time.Duration // when keep-alives were refused that were called after it had been granted
 }
 
+// collect reads the recording, and builds the records of the leases and the deletions of their keys.
 func (l *leaseChecker) collect() {
 	l.loadEnd = time.Duration(afterAll)
 	for _, e := range l.in.Events() {
@@ -44,35 +45,63 @@ func (l *leaseChecker) collect() {
 			l.loadEnd = e.At
 		}
 	}
-	var f finalReadStatus
+	var finals finalReadStatus
 	for _, o := range l.in.Ops() {
-		f.observe(o, l.account.member)
-		if o.Outcome == history.OK {
-			l.last = max(l.last, o.Call)
-		}
-		if x := l.by[o.Lease]; o.NoLease() && (x == nil || x.made == 0 || x.made > o.Call) {
-			l.unmade++
-		}
-		if o.Lease != 0 && o.Outcome != history.Failed {
-			l.addOp(o)
-		}
-		if x := l.by[o.Lease]; x != nil && o.Verb == history.KeepAlive {
-			x.wanted, x.waited = max(x.wanted, o.Call), max(x.waited, min(o.Return, o.Call+x.ttl))
-			if o.NoLease() && x.made > 0 && x.made < o.Call {
-				x.missed = append(x.missed, o.Return)
-			}
-			if o.NoLease() && x.acked > 0 && x.acked < o.Call && x.refused < x.acked {
-				x.refused = o.Return
-			}
-			if last := x.renewed; o.NoLease() && last != nil && last.Verb == history.KeepAlive &&
-				last.Client == o.Client && last.Return < o.Call {
-				x.denials = append(x.denials, denial{last, o})
-			}
-		} else if x != nil && o.Verb == history.Revoke {
-			x.left = o
-		}
+		finals.observe(o, l.account.member)
+		l.collectOp(o)
 	}
-	l.account.setCompleteness(l.in.Events(), f)
+	l.account.setCompleteness(l.in.Events(), finals)
+	l.collectWatchedDeletions()
+	l.collectLoggedChanges()
+	l.boundDeletionTimes()
+}
+
+// collectOp is the part of collect for one operation, whatever its outcome.
+func (l *leaseChecker) collectOp(o *history.Op) {
+	if o.Outcome == history.OK {
+		l.last = max(l.last, o.Call)
+	}
+	if x := l.by[o.Lease]; o.NoLease() && (x == nil || x.made == 0 || x.made > o.Call) {
+		l.unmade++
+	}
+	if o.Lease != 0 && o.Outcome != history.Failed {
+		l.addOp(o)
+	}
+	x := l.by[o.Lease]
+	if x == nil {
+		return
+	}
+	switch o.Verb {
+	case history.KeepAlive:
+		x.wanted = max(x.wanted, o.Call)
+		x.waited = max(x.waited, min(o.Return, o.Call+x.ttl))
+		if o.NoLease() {
+			x.addRefusal(o)
+		}
+	case history.Revoke:
+		x.left = o
+	}
+}
+
+// addRefusal records a keep-alive that got "lease not found".
+func (x *leaseRecord) addRefusal(o *history.Op) {
+	if x.made > 0 && x.made < o.Call {
+		x.missed = append(x.missed, o.Return)
+	}
+	if x.acked > 0 && x.acked < o.Call && x.refused < x.acked {
+		x.refused = o.Return
+	}
+	last := x.renewed
+	if last == nil || last.Verb != history.KeepAlive {
+		return
+	}
+	if last.Client == o.Client && last.Return < o.Call {
+		x.denials = append(x.denials, denial{last, o})
+	}
+}
+
+// collectWatchedDeletions records, for each key, the first deletion that a watch stream received.
+func (l *leaseChecker) collectWatchedDeletions() {
 	for n := range l.in.Notices() {
 		for _, c := range n.Changes {
 			if d, known := l.gone[c.Key]; c.Deleted && (!known || n.At < d.at) {
@@ -80,17 +109,21 @@ func (l *leaseChecker) collect() {
 			}
 		}
 	}
+}
+
+// collectLoggedChanges records the changes of leased keys in the change log. It adds the deletions that no watch stream
+// received, because a stream does not get what was compacted meanwhile.
+func (l *leaseChecker) collectLoggedChanges() {
 	for c := range l.account.changesIn(l.in) {
-		all, leased := l.changed[c.Key]
+		revisions, leased := l.changed[c.Key]
 		if !leased {
 			continue
 		}
-		l.changed[c.Key] = append(all, c.Revision)
-		if _, known := l.gone[c.Key]; c.Deleted && !known { // a stream does not get what was compacted meanwhile
+		l.changed[c.Key] = append(revisions, c.Revision)
+		if _, known := l.gone[c.Key]; c.Deleted && !known {
 			l.gone[c.Key] = deletion{at: time.Duration(afterAll), revision: c.Revision}
 		}
 	}
-	l.boundDeletionTimes()
 }
 
 // boundDeletionTimes caps each deletion's time at the first response with its revision or a newer one. It also records

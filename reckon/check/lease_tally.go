@@ -67,6 +67,48 @@ func (t leaseTally) result(unmade int) Result {
 	return Result{Verdict: Valid, Detail: d, Leases: kept}
 }
 
+// tallyLease counts a granted lease, whether it ended early, and its wrongly refused keep-alives.
+func (l *leaseChecker) tallyLease(t *leaseTally, x *leaseRecord, puts []*history.Op) {
+	t.granted++
+	if at, ended := l.earlyEnd(x); ended {
+		t.early = append(t.early, l.timeSinceFault(x, at))
+		stoppedRenewing := x.wanted < at && x.wanted < x.renewed.Call+x.ttl/2
+		if !x.session && x.left == nil && stoppedRenewing {
+			t.leaving++
+		}
+	}
+	t.denied += l.countWrongRefusals(x, puts)
+}
+
+// tallyKey counts the key that put attached to the lease as revoked, expired or remaining. It also records by how much
+// the key outlived the lease.
+func (l *leaseChecker) tallyKey(t *leaseTally, x *leaseRecord, put *history.Op) {
+	d, gone := l.gone[put.Key]
+	expires := max(x.renewed.Return, x.acked, l.latestGrantTime(x, put)) + x.ttl
+	overdue := l.last - expires
+	// The renewals of a session are not recorded, so the time at which it expires is unknown.
+	measurable := gone && !x.session && d.at != time.Duration(afterAll)
+	stillExists := !gone && l.nextChange(put) > l.account.last
+	switch revoke := x.revoked; {
+	case gone && revoke == nil:
+		t.ended++
+		if measurable {
+			t.outlived = append(t.outlived, d.seen-expires)
+		}
+	case gone && d.at < revoke.Call:
+		t.ended++
+	case revoke != nil && revoke.Outcome == history.OK && revoke.Lapsed == 0:
+		t.revoked++
+	case stillExists && !x.session && overdue > 0:
+		t.remain = append(t.remain, overdue)
+	case revoke != nil: // the revocation was not answered, or may have found the lease gone
+		t.either++
+		if measurable {
+			t.unsure = max(t.unsure, d.seen-expires)
+		}
+	}
+}
+
 // earlyEnd reports whether a lease ended while its client still wanted it, and the latest time at which it did. A
 // session has also ended once its client considers it ended, whatever the store does.
 func (l *leaseChecker) earlyEnd(x *leaseRecord) (at time.Duration, ended bool) {
