@@ -52,49 +52,86 @@ type Cause struct {
 //
 // A fault that acts later in an outage may prolong it, but is not its cause.
 func CauseOf(begin time.Duration, faults []Fault, floor time.Duration) Cause {
-	leader, felled, harmed, last, next, force, healed := -1, -1, -1, -1, -1, -1, -1
-	others := slices.ContainsFunc(faults, func(f Fault) bool { return !f.Mild && f.Acted-floor/2 <= begin && begin-floor/2 <= f.Healed })
-	for i, f := range faults {
-		if f.Redundant || (f.Mild && others) {
-			continue
-		}
-		switch near := (f.Acted - begin).Abs() <= floor/2; {
-		case near && f.Leader:
-			leader = i
-		case f.Felled > 0 && (f.Felled-begin).Abs() <= floor/2:
-			felled = i
-		case near && f.Harmed:
-			if harmed < 0 || f.Acted <= begin {
-				harmed = i
-			}
-		case near && f.Acted <= begin:
-			if last < 0 || f.Healed > begin || faults[last].Healed <= begin {
-				last = i
-			}
-		case near && next < 0:
-			next = i
-		}
-		if f.Acted < begin && begin+floor/2 < f.Healed {
-			force = i
-		}
-		if f.Healed-floor/2 <= begin && (healed < 0 || f.Healed >= faults[healed].Healed) {
-			healed = i
-		}
-	}
+	margin := floor / 2
+	candidates := candidateFaults(faults, begin, margin)
 	c := Cause{Fault: -1, Since: begin}
-	for _, i := range []int{leader, felled, harmed, last, next, force} {
-		if i >= 0 {
-			c.Fault, c.Since = i, faults[i].Acted
-			break
-		}
-	}
-	if c.Fault < 0 && healed >= 0 {
-		c.Fault, c.Heal, c.Since = healed, true, faults[healed].Healed
+	if i := nearFault(faults, candidates, begin, margin); i >= 0 {
+		c = Cause{Fault: i, Since: faults[i].Acted}
+	} else if i := lastActiveFault(faults, candidates, begin, margin); i >= 0 {
+		c = Cause{Fault: i, Since: faults[i].Acted}
+	} else if i := lastHealedFault(faults, candidates, begin, margin); i >= 0 {
+		c = Cause{Fault: i, Heal: true, Since: faults[i].Healed}
 	}
 	if c.Since < begin-floor {
 		c.Since = begin
 	}
 	return c
+}
+
+// candidateFaults returns the indexes of the faults that may be the cause of an outage that began at begin. It leaves
+// out redundant faults, and mild ones if another fault was active within margin of begin.
+func candidateFaults(faults []Fault, begin, margin time.Duration) (candidates []int) {
+	severeActive := slices.ContainsFunc(faults, func(f Fault) bool {
+		return !f.Mild && f.Acted-margin <= begin && begin-margin <= f.Healed
+	})
+	for i, f := range faults {
+		if f.Redundant || (f.Mild && severeActive) {
+			continue
+		}
+		candidates = append(candidates, i)
+	}
+	return candidates
+}
+
+// nearFault returns the candidate that rules 1 to 5 of CauseOf select, or -1.
+func nearFault(faults []Fault, candidates []int, begin, margin time.Duration) int {
+	leaderLost, memberExited, leaderHit, before, after := -1, -1, -1, -1, -1
+	for _, i := range candidates {
+		f := faults[i]
+		switch near := (f.Acted - begin).Abs() <= margin; {
+		case near && f.Leader:
+			leaderLost = i
+		case f.Felled > 0 && (f.Felled-begin).Abs() <= margin:
+			memberExited = i
+		case near && f.Harmed:
+			if leaderHit < 0 || f.Acted <= begin {
+				leaderHit = i
+			}
+		case near && f.Acted <= begin:
+			if before < 0 || f.Healed > begin || faults[before].Healed <= begin {
+				before = i
+			}
+		case near && after < 0:
+			after = i
+		}
+	}
+	for _, i := range []int{leaderLost, memberExited, leaderHit, before, after} {
+		if i >= 0 {
+			return i
+		}
+	}
+	return -1
+}
+
+// lastActiveFault returns the last candidate that acted before begin and was still active margin after it, or -1.
+func lastActiveFault(faults []Fault, candidates []int, begin, margin time.Duration) int {
+	for _, i := range slices.Backward(candidates) {
+		if faults[i].Acted < begin && begin+margin < faults[i].Healed {
+			return i
+		}
+	}
+	return -1
+}
+
+// lastHealedFault returns the candidate that was healed last, but at most margin after begin, or -1.
+func lastHealedFault(faults []Fault, candidates []int, begin, margin time.Duration) int {
+	last := -1
+	for _, i := range candidates {
+		if healed := faults[i].Healed; healed-margin <= begin && (last < 0 || healed >= faults[last].Healed) {
+			last = i
+		}
+	}
+	return last
 }
 
 // Began returns the time at which to look for the cause of an outage of the load. That is normally from, the start of
