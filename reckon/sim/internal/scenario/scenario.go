@@ -108,24 +108,24 @@ func (e Entry) String() string {
 			parts = append(parts, fmt.Sprintf("%s %v", name, value))
 		}
 	}
-	add("at", e.At, e.At > 0 || e.Step == 0 && e.After == "")
+	add("at", e.At, e.At > 0 || (e.Step == 0 && e.After == ""))
 	add("at step", e.Step, e.Step > 0)
 	add("after", e.After, e.After != "")
 	add("for", e.For, e.For > 0)
 	return strings.Join(parts, ", ") + ": " + cmp.Or(e.Do, "want "+e.Want)
 }
 
-// most bounds a file, in bytes.
-const most = 4 << 20
+// maxFileBytes limits the size of a scenario file.
+const maxFileBytes = 4 << 20
 
 // Read reads a scenario strictly. Its errors are one line.
 func Read(r io.Reader) (s Scenario, err error) {
-	text, err := io.ReadAll(io.LimitReader(r, most+1))
+	text, err := io.ReadAll(io.LimitReader(r, maxFileBytes+1))
 	if err != nil {
 		return s, err
 	}
-	if len(text) > most {
-		return s, fmt.Errorf("longer than %d bytes", most)
+	if len(text) > maxFileBytes {
+		return s, fmt.Errorf("longer than %d bytes", maxFileBytes)
 	}
 	d := yaml.NewDecoder(bytes.NewReader(text))
 	d.KnownFields(true)
@@ -152,26 +152,13 @@ func (s Scenario) Encode() []byte {
 // Validate returns what is wrong with the scenario, in one line; nil if nothing is.
 func (s Scenario) Validate() error {
 	c := s.Cluster
-	switch {
-	case c.System == "memory" && c.Members != 1:
-		return fmt.Errorf("cluster: members %d: memory has one", c.Members)
-	case c.System != "memory" && c.Lies != 0:
-		return errors.New("cluster: lies: only memory does")
-	case c.Members < 1 || c.Members > 9:
-		return fmt.Errorf("cluster: members %d: want 1 to 9", c.Members)
-	case c.Clients < 0 || c.Clients > 99:
-		return fmt.Errorf("cluster: clients %d: want 1 to 99", c.Clients)
-	case c.ElectionTimeout < 10*time.Millisecond || c.ElectionTimeout > time.Minute:
-		return fmt.Errorf("cluster: election-timeout %v: want 10ms to 1m", c.ElectionTimeout)
-	case c.OpTimeout < 0 || c.OpTimeout > time.Hour:
-		return fmt.Errorf("cluster: op-timeout %v: want 0s to 1h", c.OpTimeout)
-	case s.Lasts <= 0 || s.Lasts > 24*time.Hour:
-		return fmt.Errorf("lasts %v: want more than 0s, and at most 24h", s.Lasts)
-	case s.Load != nil && !(s.Load.Rate > 0 && s.Load.Rate <= 1e5 && s.Load.Writes >= 0 && s.Load.Writes <= 1 && s.Load.Keys > 0):
-		return errors.New("load: want {rate: OPERATIONS A SECOND, writes: SHARE FROM 0 TO 1, keys: NUMBER}")
-	case s.Load != nil && s.Operations != nil:
-		return errors.New("load and operations: want one of them")
-	case c.Defect != "" && !raftkv.Known(c.Defect):
+	if err := c.validateRanges(); err != nil {
+		return fmt.Errorf("cluster: %w", err)
+	}
+	if err := s.validateLoad(); err != nil {
+		return err
+	}
+	if c.Defect != "" && !raftkv.Known(c.Defect) {
 		return fmt.Errorf("cluster: defect %s: want one of %v", c.Defect, raftkv.Defects())
 	}
 	if _, err := store.Named(c.System, c.Options); err != nil {
@@ -181,21 +168,70 @@ func (s Scenario) Validate() error {
 		return err
 	}
 	for i, o := range s.Operations {
-		switch op, err := o.parse(); {
-		case err != nil:
+		if err := s.validateOperation(o); err != nil {
 			return fmt.Errorf("operation %d: %w", i+1, err)
-		case !slices.Contains(s.clients(), op.Client):
-			return fmt.Errorf("operation %d: no client %s; there are %v", i+1, op.Client, s.clients())
-		case o.Through != "" && !slices.Contains(s.members(), o.Through):
-			return fmt.Errorf("operation %d: no member %s; there are %v", i+1, o.Through, s.members())
-		case o.At < 0 || o.At >= s.Lasts:
-			return fmt.Errorf("operation %d: at %v: the load lasts %v", i+1, o.At, s.Lasts)
 		}
 	}
 	for i, e := range s.Timeline {
 		if _, err := e.parse(); err != nil {
 			return fmt.Errorf("entry %d of the timeline: %w", i+1, err)
 		}
+	}
+	return nil
+}
+
+// validateRanges checks that the cluster's numbers and timeouts are within the ranges that its system allows.
+func (c Cluster) validateRanges() error {
+	switch {
+	case c.System == "memory" && c.Members != 1:
+		return fmt.Errorf("members %d: memory has one", c.Members)
+	case c.System != "memory" && c.Lies != 0:
+		return errors.New("lies: only memory does")
+	case c.Members < 1 || c.Members > 9:
+		return fmt.Errorf("members %d: want 1 to 9", c.Members)
+	case c.Clients < 0 || c.Clients > 99:
+		return fmt.Errorf("clients %d: want 1 to 99", c.Clients)
+	case c.ElectionTimeout < 10*time.Millisecond || c.ElectionTimeout > time.Minute:
+		return fmt.Errorf("election-timeout %v: want 10ms to 1m", c.ElectionTimeout)
+	case c.OpTimeout < 0 || c.OpTimeout > time.Hour:
+		return fmt.Errorf("op-timeout %v: want 0s to 1h", c.OpTimeout)
+	}
+	return nil
+}
+
+// maxLoadRate is the highest rate of a Load, in operations per second.
+const maxLoadRate = 1e5
+
+// validateLoad checks the duration of the load and, if the load is drawn from the seed, its parameters.
+func (s Scenario) validateLoad() error {
+	if s.Lasts <= 0 || s.Lasts > 24*time.Hour {
+		return fmt.Errorf("lasts %v: want more than 0s, and at most 24h", s.Lasts)
+	}
+	if s.Load == nil {
+		return nil
+	}
+	validRate := s.Load.Rate > 0 && s.Load.Rate <= maxLoadRate
+	validWrites := s.Load.Writes >= 0 && s.Load.Writes <= 1
+	if !validRate || !validWrites || s.Load.Keys <= 0 {
+		return errors.New("load: want {rate: OPERATIONS A SECOND, writes: SHARE FROM 0 TO 1, keys: NUMBER}")
+	}
+	if s.Operations != nil {
+		return errors.New("load and operations: want one of them")
+	}
+	return nil
+}
+
+// validateOperation checks the operation's syntax, that its hosts exist, and that it is due during the load.
+func (s Scenario) validateOperation(o Operation) error {
+	switch op, err := o.parse(); {
+	case err != nil:
+		return err
+	case !slices.Contains(s.clients(), op.Client):
+		return fmt.Errorf("no client %s; there are %v", op.Client, s.clients())
+	case o.Through != "" && !slices.Contains(s.members(), o.Through):
+		return fmt.Errorf("no member %s; there are %v", o.Through, s.members())
+	case o.At < 0 || o.At >= s.Lasts:
+		return fmt.Errorf("at %v: the load lasts %v", o.At, s.Lasts)
 	}
 	return nil
 }
