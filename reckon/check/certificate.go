@@ -111,7 +111,11 @@ func (m *model) step(o *history.Op, p Placed) error {
 			t.Answers = []history.Answer{{}}
 		default:
 			lease := m.keys[o.Key].Lease // which the answer to a plain read does not record
-			t.Answers = []history.Answer{{Count: 1, Keys: []history.KV{{Key: o.Key, Value: o.Value, Created: o.Created, Modified: o.Revision, Version: o.Version, Lease: lease}}}}
+			kv := history.KV{
+				Key: o.Key, Value: history.Abridge(o.Value), Lease: lease,
+				Created: o.Created, Modified: o.Revision, Version: o.Version,
+			}
+			t.Answers = []history.Answer{{Count: 1, Keys: []history.KV{kv}}}
 		}
 	}
 	if p.Action >= 0 {
@@ -208,6 +212,7 @@ func (m *model) holds(c history.Compare) bool {
 	}
 	kv, ok := m.keys[c.Key]
 	if c.What == history.ValueOf {
+		c.Value = history.Abridge(c.Value) // as the model's values are
 		return ok && map[string]bool{"=": kv.Value == c.Value, "!=": kv.Value != c.Value, "<": kv.Value < c.Value, ">": kv.Value > c.Value}[c.Is]
 	}
 	n := map[history.What]int64{history.ModifiedOf: kv.Modified, history.CreatedOf: kv.Created, history.VersionOf: kv.Version}[c.What]

@@ -106,6 +106,38 @@ func TestRevisionsOfHonestStores(t *testing.T) {
 	}
 }
 
+// A history that was never written to a file has its long values unabridged. Its certificate holds all the same.
+func TestCertificateWithLongValues(t *testing.T) {
+	long := strings.Repeat("v", history.AbridgeOver+1)
+	putIf := func(is string, held bool) *history.Txn {
+		put := []history.Action{{Do: history.Put, Key: "k", Value: "new"}}
+		txn := &history.Txn{If: []history.Compare{{Key: "k", What: history.ValueOf, Is: is, Value: long}}, Then: put}
+		if held {
+			txn.Held, txn.Answers = true, []history.Answer{{}}
+		}
+		return txn
+	}
+	for name, second := range map[string]history.Op{
+		"read":      {Kind: history.Read, Key: "k", Value: long, Created: 2, Revision: 2, Version: 1, Store: 2},
+		"equal":     {Kind: history.Write, Txn: putIf("=", true), Revision: 3, Store: 3},
+		"not equal": {Kind: history.Write, Txn: putIf("!=", false), Store: 2},
+	} {
+		h := &history.History{Ops: []history.Op{{Kind: history.Write, Key: "k", Value: long, Revision: 2, Store: 2}, second}}
+		for i := range h.Ops {
+			o := &h.Ops[i]
+			o.Client, o.Outcome = "c1", history.OK
+			o.Call, o.Return = time.Duration(2*i)*time.Second, time.Duration(2*i+1)*time.Second
+		}
+		r, c := Certify(h)
+		if r.Verdict != Valid {
+			t.Fatalf("%s: %v", name, r)
+		}
+		if err := c.Verify(h); err != nil {
+			t.Errorf("%s: the certificate does not hold: %v", name, err)
+		}
+	}
+}
+
 // lieAbout changes an answer of the history; it returns false where there is nothing to change.
 func lieAbout(h *history.History, rng *rand.Rand) bool {
 	for range 100 {
