@@ -22,11 +22,11 @@ func AppendsOf(in Recording) Result {
 	if err := in.Err(); err != nil {
 		return Result{Name: "cycles", Detail: err.Error()}
 	}
-	r, who, premature := judgeAppends(txns)
+	r, involved, premature := judgeAppends(txns)
 	if premature {
 		return clocksDisagree(r.Detail).withName(r.Name)
 	}
-	for _, i := range who {
+	for _, i := range involved {
 		r.Evidence = append(r.Evidence, *opAt(in, places[i]))
 	}
 	return r

@@ -9,36 +9,36 @@ import (
 type Balance struct {
 	Account string
 	Amount  int64
-	None    bool // the account was there without an amount
+	None    bool // the account exists, but has no amount
 }
 
 // Bank checks reads of all accounts of a bank while money is transferred between them. Every read must have the same
 // total, and no balance may be negative unless overdrafts is set. If total is nil, the first read's total is used. Bank
 // also returns the index of the first wrong read, or -1.
 func Bank(reads iter.Seq[[]Balance], total *int64, overdrafts bool) (Result, int) {
-	wrong := func(format string, args ...any) Result {
+	invalid := func(format string, args ...any) Result {
 		return Result{Name: "bank", Verdict: Invalid, Detail: fmt.Sprintf(format, args...)}
 	}
 	assumed := total == nil
 	n := 0
 	for accounts := range reads {
-		var all int64
+		var sum int64
 		for _, a := range accounts {
 			switch {
 			case a.None:
-				return wrong("account %s has no balance", a.Account), n
+				return invalid("account %s has no balance", a.Account), n
 			case a.Amount < 0 && !overdrafts:
-				return wrong("account %s has %d", a.Account, a.Amount), n
+				return invalid("account %s has %d", a.Account, a.Amount), n
 			}
-			all += a.Amount
+			sum += a.Amount
 		}
 		switch {
 		case total == nil:
-			total = &all
-		case all != *total && assumed:
-			return wrong("a read has a total of %d, and the first read one of %d", all, *total), n
-		case all != *total:
-			return wrong("a read has a total of %d, not %d", all, *total), n
+			total = &sum
+		case sum != *total && assumed:
+			return invalid("a read has a total of %d, and the first read one of %d", sum, *total), n
+		case sum != *total:
+			return invalid("a read has a total of %d, not %d", sum, *total), n
 		}
 		n++
 	}
@@ -46,7 +46,9 @@ func Bank(reads iter.Seq[[]Balance], total *int64, overdrafts bool) (Result, int
 	case n == 0:
 		return Result{Name: "bank", Detail: "no read was answered, so there is nothing to judge by"}, -1
 	case assumed:
-		return Result{Name: "bank", Verdict: Valid, Detail: fmt.Sprintf("%s with the same total, %d, which was not given", count(n, "read"), *total)}, -1
+		detail := fmt.Sprintf("%s with the same total, %d, which was not given", count(n, "read"), *total)
+		return Result{Name: "bank", Verdict: Valid, Detail: detail}, -1
 	}
-	return Result{Name: "bank", Verdict: Valid, Detail: fmt.Sprintf("%s with a total of %d", count(n, "read"), *total)}, -1
+	detail := fmt.Sprintf("%s with a total of %d", count(n, "read"), *total)
+	return Result{Name: "bank", Verdict: Valid, Detail: detail}, -1
 }

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -20,18 +21,18 @@ type CaughtUp struct {
 func CatchUps(h *history.History) (all []CaughtUp) {
 	p := newValueIndex(h)
 	events := withoutSkipped(h.Events)
-	var struck []time.Duration
+	var injections []time.Duration
 	for _, e := range events {
 		if e.Kind == history.Struck {
-			struck = append(struck, e.At)
+			injections = append(injections, e.At)
 		}
 	}
 	for _, e := range events {
 		if e.Kind != history.Healed {
 			continue
 		}
-		end := time.Duration(1<<63 - 1)
-		for _, at := range struck {
+		end := time.Duration(math.MaxInt64)
+		for _, at := range injections {
 			if at > e.At {
 				end = min(end, at)
 			}
@@ -43,10 +44,10 @@ func CatchUps(h *history.History) (all []CaughtUp) {
 	return all
 }
 
+// measureCatchUp measures the staleness of the reads that were called in [heal, end).
 func (p *valueIndex) measureCatchUp(heal, end time.Duration) CaughtUp {
 	c := CaughtUp{Heal: heal}
-	var late []time.Duration
-	var calls []time.Duration
+	var calls, staleCalls []time.Duration
 	for _, key := range p.keys {
 		for _, i := range p.reads[key] {
 			o := &p.h.Ops[i]
@@ -56,23 +57,23 @@ func (p *valueIndex) measureCatchUp(heal, end time.Duration) CaughtUp {
 			c.Reads++
 			calls = append(calls, o.Call)
 			if p.missesWriteBy(o, heal) {
-				late = append(late, o.Call)
+				staleCalls = append(staleCalls, o.Call)
 			}
 		}
 	}
-	if len(late) == 0 {
+	if len(staleCalls) == 0 {
 		return c
 	}
-	last := slices.Max(late)
+	last := slices.Max(staleCalls)
 	c.After = last - heal
 	// If few reads followed the last stale one, the members may not have caught up yet.
-	after := 0
+	freshSince := 0
 	for _, at := range calls {
 		if at > last {
-			after++
+			freshSince++
 		}
 	}
-	c.Cut = after < settledReads
+	c.Cut = freshSince < settledReads
 	return c
 }
 
@@ -88,7 +89,7 @@ func (p *valueIndex) missesWriteBy(o *history.Op, by time.Duration) bool {
 		if w.Outcome != history.OK || w.Return > by {
 			continue
 		}
-		if (got != nil && got != w && precedes(got, w)) || (o.Value == "" && w.Value != "" && p.absentBefore(o, w)) {
+		if p.writeIsNewer(w, got, o) {
 			return true
 		}
 	}
@@ -102,8 +103,8 @@ func (p *valueIndex) missesWriteBy(o *history.Op, by time.Duration) bool {
 func Unseen(h *history.History) (unseen, writes int) {
 	p := newValueIndex(h)
 	for _, key := range p.keys {
-		n, of := p.unseenWrites(key)
-		unseen, writes = unseen+n, writes+of
+		n, total := p.unseenWrites(key)
+		unseen, writes = unseen+n, writes+total
 	}
 	return unseen, writes
 }
@@ -131,13 +132,13 @@ func (p *valueIndex) unseenWrites(key string) (unseen, writes int) {
 func withoutSkipped(events []history.Event) []history.Event {
 	empty, acted := map[int]bool{}, map[int]bool{}
 	for _, e := range events {
-		if i, struck := e.Strike(); struck {
+		if i, ofInjection := e.Strike(); ofInjection {
 			empty[i] = empty[i] || (e.Kind == history.Degraded && len(e.Overlay) == 0)
 			acted[i] = acted[i] || e.Kind == history.Held || len(e.Overlay) > 0
 		}
 	}
 	return slices.DeleteFunc(slices.Clone(events), func(e history.Event) bool {
-		i, struck := e.Strike()
-		return struck && empty[i] && !acted[i]
+		i, ofInjection := e.Strike()
+		return ofInjection && empty[i] && !acted[i]
 	})
 }

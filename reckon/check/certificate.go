@@ -39,7 +39,7 @@ func (c Certificate) Verify(h *history.History) error {
 		m.changes[x.Revision] = append(m.changes[x.Revision], x)
 	}
 	seen := map[Placed]bool{}
-	var latest time.Duration // the latest call up to here
+	var latestCall time.Duration
 	for _, p := range c {
 		if p.Revision < m.revision {
 			return fmt.Errorf("revision %d follows revision %d", p.Revision, m.revision)
@@ -48,35 +48,37 @@ func (c Certificate) Verify(h *history.History) error {
 			m.applyOtherChanges(p.Revision)
 			continue
 		}
-		if key := (Placed{Op: p.Op, Action: p.Action}); p.Op < 0 || int(p.Op) >= len(h.Ops) || seen[key] {
+		key := Placed{Op: p.Op, Action: p.Action}
+		if p.Op < 0 || int(p.Op) >= len(h.Ops) || seen[key] {
 			return fmt.Errorf("operation %d is there twice, or not in the history", p.Op)
-		} else {
-			seen[key] = true
 		}
+		seen[key] = true
 		o := &h.Ops[p.Op]
 		if o.Outcome == history.Failed {
 			return fmt.Errorf("%v failed", o)
 		}
-		ofPast := p.Action >= 0 || (o.Txn != nil && o.Txn.IsRange() && o.Txn.Then[0].At != 0)
-		if !o.Serializable && !ofPast {
-			if o.Outcome == history.OK && o.Return < latest {
+		readsPast := p.Action >= 0 || isRangeOfPast(o.Txn)
+		if !o.Serializable && !readsPast {
+			if o.Outcome == history.OK && o.Return < latestCall {
 				return fmt.Errorf("%v stands after an operation that was called later than it returned", o)
 			}
-			latest = max(latest, o.Call)
+			latestCall = max(latestCall, o.Call)
 		}
 		if err := m.step(o, p); err != nil {
 			return fmt.Errorf("%v: %w", o, err)
 		}
 	}
 	for i := range h.Ops {
-		if o := &h.Ops[i]; o.Outcome == history.OK && o.Verb == history.Data && o.Stage != history.Probing && !seen[Placed{Op: int32(i), Action: wholeOp}] {
+		o := &h.Ops[i]
+		required := o.Outcome == history.OK && isDataOp(o)
+		if required && !seen[Placed{Op: int32(i), Action: wholeOp}] {
 			return fmt.Errorf("%v is missing", o)
 		}
 	}
 	return nil
 }
 
-// A model is a store as a plain map.
+// A model is a store, implemented as a plain map. It is kept apart from keyspace, so that each checks the other.
 type model struct {
 	revision int64
 	keys     map[string]history.KV
@@ -95,29 +97,30 @@ func (m *model) applyOtherChanges(revision int64) {
 	}
 }
 
+// asTxn returns the operation and its response as a transaction.
+func (m *model) asTxn(o *history.Op) *history.Txn {
+	if o.Txn != nil {
+		return o.Txn
+	}
+	action, answer := history.Action{Do: history.Get, Key: o.Key}, history.Answer{}
+	switch {
+	case o.Delete:
+		action.Do, answer.Count = history.Delete, min(o.Revision, 1)
+	case o.Kind == history.Write:
+		action = history.Action{Do: history.Put, Key: o.Key, Value: o.Value, Lease: o.Lease}
+	case o.Version != 0:
+		answer.Count = 1
+		answer.Keys = []history.KV{{
+			Key: o.Key, Value: history.Abridge(o.Value), Created: o.Created, Modified: o.Revision, Version: o.Version,
+			Lease: m.keys[o.Key].Lease, // the response to a plain read does not record it
+		}}
+	}
+	return &history.Txn{Held: true, Then: []history.Action{action}, Answers: []history.Answer{answer}}
+}
+
 // step applies an operation and checks its response.
 func (m *model) step(o *history.Op, p Placed) error {
-	t := o.Txn
-	if t == nil { // as a transaction
-		t = &history.Txn{Held: true, Then: []history.Action{{Do: history.Get, Key: o.Key}}}
-		switch {
-		case o.Delete:
-			t.Then[0].Do = history.Delete
-			t.Answers = []history.Answer{{Count: min(o.Revision, 1)}}
-		case o.Kind == history.Write:
-			t.Then[0] = history.Action{Do: history.Put, Key: o.Key, Value: o.Value, Lease: o.Lease}
-			t.Answers = []history.Answer{{}}
-		case o.Version == 0:
-			t.Answers = []history.Answer{{}}
-		default:
-			lease := m.keys[o.Key].Lease // which the answer to a plain read does not record
-			kv := history.KV{
-				Key: o.Key, Value: history.Abridge(o.Value), Lease: lease,
-				Created: o.Created, Modified: o.Revision, Version: o.Version,
-			}
-			t.Answers = []history.Answer{{Count: 1, Keys: []history.KV{kv}}}
-		}
-	}
+	t := m.asTxn(o)
 	if p.Action >= 0 {
 		_, got := m.applyAction(t.Taken()[p.Action], p.Revision)
 		return checkAnswer(got, t.Answers[p.Action])
@@ -174,11 +177,11 @@ func (m *model) applyAction(a history.Action, revision int64) (changed bool, ans
 		m.keys[a.Key] = kv
 		return true, answer
 	}
-	about := []string{a.Key}
+	candidates := []string{a.Key}
 	if a.Prefix {
-		about = slices.Sorted(maps.Keys(m.keys))
+		candidates = slices.Sorted(maps.Keys(m.keys))
 	}
-	for _, key := range about {
+	for _, key := range candidates {
 		kv, ok := m.keys[key]
 		if !ok || key < a.Start || !strings.HasPrefix(key, a.Key) {
 			continue
@@ -193,28 +196,40 @@ func (m *model) applyAction(a history.Action, revision int64) (changed bool, ans
 	return a.Do == history.Delete && answer.Count > 0, answer
 }
 
+// holds evaluates a comparison. One with a prefix must hold for every matching key, or for an absent key if none
+// matches.
 func (m *model) holds(c history.Compare) bool {
 	if c.Prefix {
-		one, any := c, false
-		one.Prefix = false
+		single, matched := c, false
+		single.Prefix = false
 		for key := range m.keys {
 			if strings.HasPrefix(key, c.Key) {
-				any, one.Key = true, key
-				if !m.holds(one) {
+				matched, single.Key = true, key
+				if !m.holds(single) {
 					return false
 				}
 			}
 		}
-		if any {
-			return true
-		}
-		c = one
+		return matched || m.holds(single)
 	}
-	kv, ok := m.keys[c.Key]
+	kv, exists := m.keys[c.Key]
 	if c.What == history.ValueOf {
-		c.Value = history.Abridge(c.Value) // as the model's values are
-		return ok && map[string]bool{"=": kv.Value == c.Value, "!=": kv.Value != c.Value, "<": kv.Value < c.Value, ">": kv.Value > c.Value}[c.Is]
+		return exists && satisfies(kv.Value, c.Is, history.Abridge(c.Value)) // the model's values are abridged
 	}
-	n := map[history.What]int64{history.ModifiedOf: kv.Modified, history.CreatedOf: kv.Created, history.VersionOf: kv.Version}[c.What]
-	return map[string]bool{"=": n == c.Number, "!=": n != c.Number, "<": n < c.Number, ">": n > c.Number}[c.Is]
+	return satisfies(comparedNumber(kv, c.What), c.Is, c.Number)
+}
+
+// satisfies reports whether "a operator b" is true. It is false for an unknown operator.
+func satisfies[T cmp.Ordered](a T, operator string, b T) bool {
+	switch operator {
+	case "=":
+		return a == b
+	case "!=":
+		return a != b
+	case "<":
+		return a < b
+	case ">":
+		return a > b
+	}
+	return false
 }

@@ -1,9 +1,8 @@
 // Package check judges a history: was it linearizable, did everything that was
 // acknowledged survive, do the replicas agree.
 //
-// It is pure: a history in, verdicts out. It reads no file, opens no
-// connection, and knows no system and no fault. It refuses to guess: what it
-// cannot decide within its bounds is Unknown, and Unknown is never a pass.
+// The package is pure: it takes a history and returns verdicts. It reads no file, opens no connection, and knows no
+// system and no fault. What it cannot decide within its bounds is Unknown, which is never a pass.
 package check
 
 import (
@@ -18,7 +17,7 @@ import (
 type Verdict uint8
 
 const (
-	// Unknown: not decided (out of time or memory, or nothing to judge by).
+	// Unknown: not decided (out of time or memory, or nothing to check).
 	Unknown Verdict = iota
 	// Valid: the guarantee held in all of the history.
 	Valid
@@ -38,9 +37,10 @@ func (v Verdict) String() string {
 	return fmt.Sprintf("Verdict(%d)", uint8(v))
 }
 
-// MarshalText and UnmarshalText encode a verdict as its name in JSON.
+// MarshalText encodes the verdict as its name.
 func (v Verdict) MarshalText() ([]byte, error) { return []byte(v.String()), nil }
 
+// UnmarshalText decodes a verdict from its name.
 func (v *Verdict) UnmarshalText(b []byte) error {
 	for _, w := range []Verdict{Unknown, Valid, Invalid} {
 		if w.String() == string(b) {
@@ -211,10 +211,10 @@ func Durable(h *history.History) Result { return durable(h).withName("durable") 
 // real-time order.
 func DurableInOrder(h *history.History) Result {
 	r := durable(h)
-	if b := checkRevisionOrder(h); r.Verdict != Invalid && b != nil {
-		r = *b
-		if doubt := checkCausality(h); doubt != nil {
-			r = *doubt
+	if disorder := checkRevisionOrder(h); r.Verdict != Invalid && disorder != nil {
+		r = *disorder
+		if skew := checkCausality(h); skew != nil {
+			r = *skew
 		}
 	}
 	return r.withName("durable")

@@ -21,7 +21,8 @@ func clocksDisagree(what string) *Result {
 // otherwise.
 func checkCausality(h *history.History) *Result {
 	for read, w := range Early(h) {
-		return clocksDisagree(fmt.Sprintf("key %s: %s %s before %s was called to write it", w.Key, describeRead(read), formatDuration(w.Call-read.Return), processName(w)))
+		return clocksDisagree(fmt.Sprintf("key %s: %s %s before %s was called to write it",
+			w.Key, describeRead(read), formatDuration(w.Call-read.Return), processName(w)))
 	}
 	return nil
 }
@@ -38,28 +39,28 @@ func Early(h *history.History) iter.Seq2[*history.Op, *history.Op] {
 			call time.Duration
 			op   int
 		}
-		by := map[put]write{} // the first that was called: a script may write a value again
-		wrote := func(i int, o *history.Op, key, value string) {
+		firstWrite := map[put]write{} // a script may write a value more than once
+		addWrite := func(i int, o *history.Op, key, value string) {
 			p := put{key, history.Abridge(value)}
-			if w, before := by[p]; !before || o.Call < w.call {
-				by[p] = write{o.Call, i}
+			if w, known := firstWrite[p]; !known || o.Call < w.call {
+				firstWrite[p] = write{o.Call, i}
 			}
 		}
 		for i, o := range h.Each() {
 			if o.Txn == nil && o.Kind == history.Write && o.Value != "" {
-				wrote(i, o, o.Key, o.Value)
+				addWrite(i, o, o.Key, o.Value)
 			}
 			if o.Txn != nil {
 				for _, a := range slices.Concat(o.Txn.Then, o.Txn.Else) {
 					if a.Do == history.Put {
-						wrote(i, o, a.Key, a.Value)
+						addWrite(i, o, a.Key, a.Value)
 					}
 				}
 			}
 		}
 		for _, o := range h.Each() {
 			for kv := range answersOf(o) {
-				if w, written := by[put{kv.Key, history.Abridge(kv.Value)}]; written && o.Return < w.call {
+				if w, written := firstWrite[put{kv.Key, history.Abridge(kv.Value)}]; written && o.Return < w.call {
 					if write := h.At(w.op); !yield(o, &write) {
 						return
 					}
@@ -74,9 +75,10 @@ func Early(h *history.History) iter.Seq2[*history.Op, *history.Op] {
 func isCausal(h *history.History) bool {
 	called := make([]time.Duration, h.Values())
 	for n := range called {
-		if called[n] = math.MinInt64; len(h.Value(uint32(n))) > history.AbridgeOver { // which may be read abridged
-			return false
+		if len(h.Value(uint32(n))) > history.AbridgeOver {
+			return false // a read may have returned it abridged, as another value
 		}
+		called[n] = math.MinInt64
 	}
 	for _, o := range h.Rows() {
 		if !o.Plain() {
@@ -98,8 +100,8 @@ func isCausal(h *history.History) bool {
 // it returns Unknown instead.
 func (p *valueIndex) checkClocks(r Result) Result {
 	if r.Verdict == Invalid {
-		if doubt := checkCausality(p.h); doubt != nil {
-			return doubt.withName(r.Name)
+		if skew := checkCausality(p.h); skew != nil {
+			return skew.withName(r.Name)
 		}
 	}
 	return r
@@ -109,41 +111,43 @@ func (p *valueIndex) checkClocks(r Result) Result {
 // a read returned before its write was called, or if one skewed clock explains them. Then only a violation that does
 // not depend on times counts.
 func (s *sweep) recheckWithoutTimes(found Result) Result {
-	again := newSweep(s.in)
-	again.undated, again.repeated = true, s.repeated
-	r := again.judge()
+	untimed := newSweep(s.in)
+	untimed.ignoreTimes, untimed.repeated = true, s.repeated
+	r := untimed.judge()
 	switch {
-	case r.Verdict == Invalid && again.early != nil:
+	case r.Verdict == Invalid && untimed.earlyRead != nil:
 		return r
-	case again.early != nil:
-		return *again.early
+	case untimed.earlyRead != nil:
+		return *untimed.earlyRead
 	}
-	if o, wrong := again.clocks.smallestOffset(); wrong && r.Verdict != Invalid {
+	if o, skewed := untimed.clocks.smallestOffset(); skewed && r.Verdict != Invalid {
 		return *clocksDisagree(o.String() + "; as recorded, " + found.Detail)
 	}
 	return found
 }
 
-// checkEarlyRead records the call time of o on the keys that it wrote, and sets s.early if o returned a value before
-// its write was called. It does nothing unless s.undated is set.
+// checkEarlyRead records the call time of o on the keys that it wrote, and sets s.earlyRead if o returned a value
+// before its write was called. It does nothing unless s.ignoreTimes is set.
 func (s *sweep) checkEarlyRead(o *history.Op, writes bool) {
-	if !s.undated {
+	if !s.ignoreTimes {
 		return
 	}
 	if writes {
-		for _, c := range s.keys.wrote {
-			c.called = o.Call
+		for _, c := range s.keys.changed {
+			c.writerCall = o.Call
 		}
 	}
-	if s.early != nil {
+	if s.earlyRead != nil {
 		return
 	}
 	for kv := range answersOf(o) {
 		c := s.keys.get(kv.Key)
-		if c == nil || c.by < 0 || c.Modified != kv.Modified || c.Value != kv.Value || c.called <= o.Return {
+		readsCell := c != nil && c.Modified == kv.Modified && c.Value == kv.Value
+		if !readsCell || c.writer < 0 || c.writerCall <= o.Return {
 			continue
 		}
-		w := opAt(s.in, c.by)
-		s.early = clocksDisagree(fmt.Sprintf("%s was answered %s %s before %s was called", opName(o), kv.Value, formatDuration(w.Call-o.Return), opName(w)))
+		w := opAt(s.in, c.writer)
+		s.earlyRead = clocksDisagree(fmt.Sprintf("%s was answered %s %s before %s was called",
+			opName(o), kv.Value, formatDuration(w.Call-o.Return), opName(w)))
 	}
 }

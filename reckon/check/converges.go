@@ -16,37 +16,22 @@ import (
 func Converges(h *history.History, members []string) Result {
 	r := Result{Name: "converges"}
 	p := newValueIndex(h)
-	var apart, missing []string
+	late := newLateWrites(h)
 	asked := map[string]bool{}
-	stores := map[string][2]int64{} // by member: the lowest and the highest revision of its store in the final reads
 	for _, o := range h.In(history.Final) {
-		if asked[o.Key] = asked[o.Key] || o.Kind == history.Read; o.Outcome == history.OK && o.Store > 0 {
-			seen := stores[o.Client]
-			stores[o.Client] = [2]int64{min(cmp.Or(seen[0], o.Store), o.Store), max(seen[1], o.Store)}
-		}
+		asked[o.Key] = asked[o.Key] || o.Kind == history.Read
 	}
-	unanswered := map[[2]string]bool{} // by key and value, which a deletion lacks
-	for _, o := range h.In(history.Load) {
-		if o.Kind == history.Write && o.Outcome == history.Unknown {
-			unanswered[[2]string{o.Key, o.Value}] = true
-		}
-	}
-	// late reports whether the second read shows a write of unknown outcome that took effect after the first: the store
-	// was seen to move on during the final reads, and the first was not called after the second had ended.
-	late := func(first, second *history.Op) bool {
-		written := cmp.Or(second.Revision, second.Store) // at the latest: a deleted key has no revision
-		moved := func(seen [2]int64) bool { return seen[0] < min(written, seen[1]) && first.Store < seen[1] }
-		return unanswered[[2]string{second.Key, second.Value}] && first.Store < written && first.Call <= second.Return &&
-			slices.ContainsFunc(slices.Collect(maps.Values(stores)), moved)
-	}
+	var diverged, missing []string
 	answered, changed := false, 0
 	for _, key := range slices.Sorted(maps.Keys(asked)) {
 		finals := p.finalReads(key)
 		answered = answered || len(finals) > 0
 		differs := func(o *history.Op) bool { return o.Value != finals[0].Value }
-		unexplained := func(o *history.Op) bool { return differs(o) && !late(finals[0], o) && !late(o, finals[0]) }
+		unexplained := func(o *history.Op) bool {
+			return differs(o) && !late.explain(finals[0], o) && !late.explain(o, finals[0])
+		}
 		if i := slices.IndexFunc(finals, unexplained); i >= 0 {
-			apart, r.Evidence = append(apart, key), append(r.Evidence, *finals[0], *finals[i])
+			diverged, r.Evidence = append(diverged, key), append(r.Evidence, *finals[0], *finals[i])
 		} else if slices.ContainsFunc(finals, differs) {
 			changed++
 		}
@@ -57,9 +42,10 @@ func Converges(h *history.History, members []string) Result {
 		}
 	}
 	switch {
-	case len(apart) > 0:
+	case len(diverged) > 0:
 		r.Verdict, r.Evidence = Invalid, r.Evidence[:2]
-		r.Detail = fmt.Sprintf("members hold different values of %s: %s", count(len(apart), "key"), joinFirstFew(apart))
+		r.Detail = fmt.Sprintf("members hold different values of %s: %s",
+			count(len(diverged), "key"), joinFirstFew(diverged))
 	case !answered || len(members) == 0:
 		r.Detail = nothingToJudge("no final read was answered").Detail
 	case len(missing) > 0:
@@ -68,8 +54,51 @@ func Converges(h *history.History, members []string) Result {
 		r.Verdict = Valid
 		r.Detail = fmt.Sprintf("%s agree on %s", count(len(members), "member"), count(len(asked)-changed, "key"))
 		if changed > 0 {
-			r.Detail += fmt.Sprintf("; %d more cannot be compared, as writes of unknown outcome took effect during the final reads", changed)
+			r.Detail += fmt.Sprintf("; %d more cannot be compared, "+
+				"as writes of unknown outcome took effect during the final reads", changed)
 		}
 	}
 	return r
+}
+
+// lateWrites recognizes writes of unknown outcome that took effect during the final reads.
+type lateWrites struct {
+	unknown   map[[2]string]bool       // the load's writes of unknown outcome, by key and value; a deletion has ""
+	revisions map[string]revisionRange // by member: the store's revisions in its final reads
+}
+
+type revisionRange struct{ lowest, highest int64 }
+
+func newLateWrites(h *history.History) lateWrites {
+	l := lateWrites{unknown: map[[2]string]bool{}, revisions: map[string]revisionRange{}}
+	for _, o := range h.In(history.Load) {
+		if o.Kind == history.Write && o.Outcome == history.Unknown {
+			l.unknown[[2]string{o.Key, o.Value}] = true
+		}
+	}
+	for _, o := range h.In(history.Final) {
+		if o.Outcome == history.OK && o.Store > 0 {
+			seen := l.revisions[o.Client]
+			seen.lowest = min(cmp.Or(seen.lowest, o.Store), o.Store)
+			seen.highest = max(seen.highest, o.Store)
+			l.revisions[o.Client] = seen
+		}
+	}
+	return l
+}
+
+// explain reports whether the second read shows a write of unknown outcome that took effect after the first read. For
+// that, some member's revision must have advanced during the final reads, and the first read must not have been called
+// after the second returned.
+func (l lateWrites) explain(first, second *history.Op) bool {
+	written := cmp.Or(second.Revision, second.Store) // an upper bound for a deleted key, which has no revision
+	if !l.unknown[[2]string{second.Key, second.Value}] || first.Store >= written || first.Call > second.Return {
+		return false
+	}
+	for _, seen := range l.revisions {
+		if seen.lowest < min(written, seen.highest) && first.Store < seen.highest {
+			return true
+		}
+	}
+	return false
 }

@@ -21,8 +21,8 @@ type CounterOp struct {
 // search for a single order of all operations. It also returns the index of the first read that is out of bounds, or
 // -1.
 func Counter(ops []CounterOp, initial int64) (Result, int) {
-	// An addition that was acknowledged counts from its return, any that did not fail from its call.
-	var sure, possible prefixSums
+	// An acknowledged addition is certain from its return on. One that did not fail is possible from its call on.
+	var certain, possible prefixSums
 	var reads []int
 	for i, o := range ops {
 		switch {
@@ -32,26 +32,29 @@ func Counter(ops []CounterOp, initial int64) (Result, int) {
 		default:
 			possible.add(o.Call, o.N)
 			if o.Outcome == history.OK {
-				sure.add(o.Return, o.N)
+				certain.add(o.Return, o.N)
 			}
 		}
 	}
 	if len(reads) == 0 {
 		return Result{Name: "counter", Detail: "no read was answered, so there is nothing to judge by"}, -1
 	}
-	sure.accumulate()
+	certain.accumulate()
 	possible.accumulate()
 	slices.SortFunc(reads, func(a, b int) int { return cmp.Compare(ops[a].Return, ops[b].Return) })
 	for _, i := range reads {
 		o := &ops[i]
-		up, down := sure.totalsAt(o.Call - 1)
-		upmost, downmost := possible.totalsAt(o.Return)
-		least, most := initial+up+downmost, initial+upmost+down
-		if o.N < least || o.N > most {
-			return Result{Name: "counter", Verdict: Invalid, Detail: fmt.Sprintf("a read returned %d, and the counter was from %d to %d then", o.N, least, most)}, i
+		up, down := certain.totalsAt(o.Call - 1)
+		possibleUp, possibleDown := possible.totalsAt(o.Return)
+		lower, upper := initial+up+possibleDown, initial+possibleUp+down
+		if o.N < lower || o.N > upper {
+			detail := fmt.Sprintf("a read returned %d, and the counter was from %d to %d then", o.N, lower, upper)
+			return Result{Name: "counter", Verdict: Invalid, Detail: detail}, i
 		}
 	}
-	return Result{Name: "counter", Verdict: Valid, Detail: fmt.Sprintf("%s within the bounds that %s left", count(len(reads), "read"), count(len(possible.all), "addition"))}, -1
+	detail := fmt.Sprintf("%s within the bounds that %s left",
+		count(len(reads), "read"), count(len(possible.all), "addition"))
+	return Result{Name: "counter", Verdict: Valid, Detail: detail}, -1
 }
 
 // prefixSums holds additions by the time from which they count. After accumulate, each entry is a running total.

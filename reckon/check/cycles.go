@@ -10,8 +10,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// An AppendTxn is a transaction that appends to lists and reads them: from what was read, the order of
-// all appends can be recovered (Kingsbury & Alvaro, Elle, VLDB 2020).
+// An AppendTxn is a transaction that appends to lists and reads them. The reads reveal the order of all appends
+// (Kingsbury & Alvaro, Elle, VLDB 2020).
 type AppendTxn struct {
 	Name    string // shown in messages
 	Outcome history.Outcome
@@ -58,29 +58,31 @@ func judgeAppends(txns []AppendTxn) (r Result, involved []int, premature bool) {
 	for _, t := range txns {
 		g.timed = g.timed || t.Call != 0 || t.Return != 0
 	}
-	if twice := g.indexAuthors(); twice != "" {
-		return Result{Name: "cycles", Detail: "validity check failed: " + twice}, nil, false
+	if duplicate := g.indexAuthors(); duplicate != "" {
+		return Result{Name: "cycles", Detail: "validity check failed: " + duplicate}, nil, false
 	}
-	for _, ask := range []func() (string, []int){g.recoverOrder, g.checkElements, g.checkReads, g.findCycle} {
-		if wrong, who := ask(); wrong != "" {
-			but := "not serializable: "
+	for _, find := range []func() (string, []int){g.recoverOrder, g.checkElements, g.checkReads, g.findCycle} {
+		if anomaly, culprits := find(); anomaly != "" {
+			prefix := "not serializable: "
 			if g.byTime {
-				but = "serializable, but not strictly: "
+				prefix = "serializable, but not strictly: "
 			}
-			return Result{Name: "cycles", Verdict: Invalid, Detail: but + wrong}, who, g.premature
+			return Result{Name: "cycles", Verdict: Invalid, Detail: prefix + anomaly}, culprits, g.premature
 		}
 	}
-	if g.seen == 0 {
+	if g.listsRead == 0 {
 		return Result{Name: "cycles", Detail: "no list was read, so there is nothing to judge by"}, nil, false
 	}
-	promise := "serializable"
+	guarantee := "serializable"
 	if g.timed {
-		promise = "strictly serializable"
+		guarantee = "strictly serializable"
 	}
-	return Result{Name: "cycles", Verdict: Valid, Detail: fmt.Sprintf("%s: %s with %s read, and no cycle among %d dependencies",
-		promise, count(len(txns), "transaction"), count(g.seen, "list"), g.graph.dependencies)}, nil, false
+	detail := fmt.Sprintf("%s: %s with %s read, and no cycle among %d dependencies",
+		guarantee, count(len(txns), "transaction"), count(g.listsRead, "list"), g.graph.dependencies)
+	return Result{Name: "cycles", Verdict: Valid, Detail: detail}, nil, false
 }
 
+// An element is a value in the list of a key.
 type element struct{ key, value string }
 
 // An author identifies the transaction that appended an element, and the element's position among that transaction's
@@ -97,12 +99,13 @@ type view struct {
 	list []string
 }
 
+// An appendOrder recovers the order of appends from the reads of a history, and looks for anomalies in it.
 type appendOrder struct {
 	txns      []AppendTxn
-	timed     bool
+	timed     bool // the transactions have call and return times
 	author    map[element]author
 	longest   map[string][]string // by key: the longest list that was read
-	seen      int
+	listsRead int
 	views     []view
 	graph     graph
 	byTime    bool // the anomaly depends on real-time order
@@ -111,7 +114,7 @@ type appendOrder struct {
 
 // indexAuthors records the author of each element. If two transactions may have appended the same element, it returns a
 // message that names them.
-func (g *appendOrder) indexAuthors() (twice string) {
+func (g *appendOrder) indexAuthors() (duplicate string) {
 	for i, t := range g.txns {
 		last := map[string]element{}
 		for _, p := range t.Parts {
@@ -119,16 +122,17 @@ func (g *appendOrder) indexAuthors() (twice string) {
 				continue
 			}
 			e := element{p.Key, p.Value}
-			other, again := g.author[e]
+			other, repeated := g.author[e]
 			switch {
-			case again && t.Outcome == history.Failed:
+			case repeated && t.Outcome == history.Failed:
 				continue
-			case again && g.txns[other.txn].Outcome != history.Failed:
-				return fmt.Sprintf("%s was appended to %s twice, by %s and %s", p.Value, p.Key, g.txns[other.txn].Name, t.Name)
+			case repeated && g.txns[other.txn].Outcome != history.Failed:
+				return fmt.Sprintf("%s was appended to %s twice, by %s and %s",
+					p.Value, p.Key, g.txns[other.txn].Name, t.Name)
 			}
 			nth := 0
-			if before, more := last[p.Key]; more {
-				nth = g.author[before].nth + 1
+			if previous, ok := last[p.Key]; ok {
+				nth = g.author[previous].nth + 1
 			}
 			g.author[e], last[p.Key] = author{txn: i, nth: nth}, e
 		}
@@ -141,22 +145,22 @@ func (g *appendOrder) indexAuthors() (twice string) {
 	return ""
 }
 
-// writer returns who appended the n-th element of the longest list that was read.
+// writer returns the transaction that appended the n-th element of the longest list that was read.
 func (g *appendOrder) writer(key string, n int) int {
 	return g.author[element{key, g.longest[key][n]}].txn
 }
 
 // eachRead calls do for every read of an acknowledged transaction. It stops at the first non-empty message, and returns
 // it with the transaction's index.
-func (g *appendOrder) eachRead(do func(i int, p *AppendPart) string) (wrong string, who []int) {
+func (g *appendOrder) eachRead(do func(i int, p *AppendPart) string) (anomaly string, involved []int) {
 	for i := range g.txns {
 		if g.txns[i].Outcome != history.OK {
 			continue
 		}
 		for j := range g.txns[i].Parts {
 			if p := &g.txns[i].Parts[j]; p.Read {
-				if wrong := do(i, p); wrong != "" {
-					return wrong, []int{i}
+				if anomaly := do(i, p); anomaly != "" {
+					return anomaly, []int{i}
 				}
 			}
 		}
@@ -167,27 +171,27 @@ func (g *appendOrder) eachRead(do func(i int, p *AppendPart) string) (wrong stri
 // recoverOrder takes the longest read of each key as the order of its appends, and checks that every other read is a
 // prefix of it.
 func (g *appendOrder) recoverOrder() (string, []int) {
-	by := map[string]int{}
+	longestReader := map[string]int{}
 	_, _ = g.eachRead(func(i int, p *AppendPart) string {
-		g.seen++
+		g.listsRead++
 		if best, read := g.longest[p.Key]; !read || len(p.List) > len(best) {
-			g.longest[p.Key], by[p.Key] = p.List, i
+			g.longest[p.Key], longestReader[p.Key] = p.List, i
 		}
 		return ""
 	})
 	other := 0
-	wrong, who := g.eachRead(func(i int, p *AppendPart) string {
+	anomaly, involved := g.eachRead(func(i int, p *AppendPart) string {
 		if slices.Equal(p.List, g.longest[p.Key][:len(p.List)]) {
 			return ""
 		}
-		other = by[p.Key]
+		other = longestReader[p.Key]
 		return fmt.Sprintf("%s read %s as [%s], and %s read [%s]: neither is the beginning of the other",
 			g.txns[i].Name, p.Key, strings.Join(p.List, " "), g.txns[other].Name, strings.Join(g.longest[p.Key], " "))
 	})
-	if wrong != "" && other != who[0] {
-		who = append(who, other)
+	if anomaly != "" && other != involved[0] {
+		involved = append(involved, other)
 	}
-	return wrong, who
+	return anomaly, involved
 }
 
 // checkElements checks each element that was read against the transaction that appended it.
@@ -197,16 +201,21 @@ func (g *appendOrder) checkElements() (string, []int) {
 		var last author
 		for n, v := range g.longest[key] {
 			a, known := g.author[element{key, v}]
-			name := g.txns[a.txn].Name
-			switch {
-			case !known:
+			if !known {
 				return fmt.Sprintf("%s is in the list %s, and nobody appended it", v, key), g.findReader(key, v)
+			}
+			anomaly := ""
+			switch writer := &g.txns[a.txn]; {
 			case read[v]:
-				return fmt.Sprintf("%s is in the list %s twice", v, key), append(g.findReader(key, v), a.txn)
-			case g.txns[a.txn].Outcome == history.Failed:
-				return fmt.Sprintf("G1a: %s is in the list %s, and %s, which appended it, failed", v, key, name), append(g.findReader(key, v), a.txn)
+				anomaly = fmt.Sprintf("%s is in the list %s twice", v, key)
+			case writer.Outcome == history.Failed:
+				anomaly = fmt.Sprintf("G1a: %s is in the list %s, and %s, which appended it, failed",
+					v, key, writer.Name)
 			case n > 0 && last.txn == a.txn && last.nth > a.nth:
-				return fmt.Sprintf("%s is in the list %s after what %s appended later", v, key, name), append(g.findReader(key, v), a.txn)
+				anomaly = fmt.Sprintf("%s is in the list %s after what %s appended later", v, key, writer.Name)
+			}
+			if anomaly != "" {
+				return anomaly, append(g.findReader(key, v), a.txn)
 			}
 			read[v], last = true, a
 		}
@@ -216,13 +225,13 @@ func (g *appendOrder) checkElements() (string, []int) {
 
 // findReader returns a transaction that read the element.
 func (g *appendOrder) findReader(key, value string) []int {
-	_, who := g.eachRead(func(_ int, p *AppendPart) string {
+	_, readers := g.eachRead(func(_ int, p *AppendPart) string {
 		if p.Key == key && slices.Contains(p.List, value) {
 			return "found"
 		}
 		return ""
 	})
-	return who
+	return readers
 }
 
 // checkReads looks for internal inconsistencies and intermediate reads (G1b).
@@ -231,14 +240,17 @@ func (g *appendOrder) checkReads() (string, []int) {
 		if g.txns[i].Outcome != history.OK {
 			continue
 		}
-		if wrong := g.checkInternal(i); wrong != "" {
-			return "internal: " + wrong, []int{i}
+		if anomaly := g.checkInternal(i); anomaly != "" {
+			return "internal: " + anomaly, []int{i}
 		}
 	}
 	for _, v := range g.views {
 		if n := len(v.list); n > 0 {
 			if a := g.author[element{v.key, v.list[n-1]}]; !a.last {
-				return fmt.Sprintf("G1b: %s read %s up to %s, from the middle of %s", g.txns[v.txn].Name, v.key, v.list[n-1], g.txns[a.txn].Name), []int{v.txn, a.txn}
+				reader, writer := g.txns[v.txn].Name, g.txns[a.txn].Name
+				anomaly := fmt.Sprintf("G1b: %s read %s up to %s, from the middle of %s",
+					reader, v.key, v.list[n-1], writer)
+				return anomaly, []int{v.txn, a.txn}
 			}
 		}
 	}
@@ -247,29 +259,29 @@ func (g *appendOrder) checkReads() (string, []int) {
 
 // checkInternal records the views of transaction i, and describes how it contradicts itself, if it does. Each list that
 // it reads must consist of what it saw there before, followed by all of its own appends.
-func (g *appendOrder) checkInternal(i int) (wrong string) {
-	name, own, saw := g.txns[i].Name, map[string][]string{}, map[string][]string{}
+func (g *appendOrder) checkInternal(i int) (anomaly string) {
+	name, own, viewed := g.txns[i].Name, map[string][]string{}, map[string][]string{}
 	for _, p := range g.txns[i].Parts {
 		if !p.Read {
 			own[p.Key] = append(own[p.Key], p.Value)
 			continue
 		}
-		mine, read := own[p.Key], fmt.Sprintf("%s read %s as [%s]", name, p.Key, strings.Join(p.List, " "))
-		others := len(p.List) - len(mine)
-		if others < 0 || !slices.Equal(p.List[others:], mine) {
-			return fmt.Sprintf("%s after it had appended %s", read, strings.Join(mine, " "))
+		appended, read := own[p.Key], fmt.Sprintf("%s read %s as [%s]", name, p.Key, strings.Join(p.List, " "))
+		others := len(p.List) - len(appended)
+		if others < 0 || !slices.Equal(p.List[others:], appended) {
+			return fmt.Sprintf("%s after it had appended %s", read, strings.Join(appended, " "))
 		}
 		list := p.List[:others]
-		before, again := saw[p.Key]
+		before, readBefore := viewed[p.Key]
 		switch {
-		case again && !slices.Equal(before, list):
+		case readBefore && !slices.Equal(before, list):
 			return fmt.Sprintf("%s after it had read [%s] of others there", read, strings.Join(before, " "))
-		case again:
+		case readBefore:
 			continue
 		case slices.ContainsFunc(list, func(v string) bool { return g.author[element{p.Key, v}].txn == i }):
 			return read + " before it appended that"
 		}
-		saw[p.Key] = list
+		viewed[p.Key] = list
 		g.views = append(g.views, view{i, p.Key, list})
 	}
 	return ""

@@ -13,7 +13,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// A dependency is how one transaction comes before another.
+// A dependency is the reason why one transaction must precede another.
 type dependency uint8
 
 const (
@@ -35,14 +35,14 @@ type edge struct {
 // A graph is the dependency graph. Its nodes are the transactions, by index, followed by junctions. A junction stands
 // for all dependencies between two groups of transactions, which keeps the graph linear in the size of the history.
 type graph struct {
-	from         [][]edge
+	edges        [][]edge
 	txns         int
 	dependencies int
 }
 
 func (g *graph) add(from, to int, kind dependency, key string) {
 	if from != to {
-		g.from[from] = append(g.from[from], edge{to, kind, key})
+		g.edges[from] = append(g.edges[from], edge{to, kind, key})
 		if kind != fromJunction {
 			g.dependencies++
 		}
@@ -50,14 +50,14 @@ func (g *graph) add(from, to int, kind dependency, key string) {
 }
 
 func (g *graph) addJunction() int {
-	g.from = append(g.from, nil)
-	return len(g.from) - 1
+	g.edges = append(g.edges, nil)
+	return len(g.edges) - 1
 }
 
 // buildGraph builds the dependency graph from what the transactions read and from their real-time order.
 func (g *appendOrder) buildGraph() {
-	g.graph = graph{from: make([][]edge, len(g.txns)), txns: len(g.txns)}
-	happened := make([]bool, len(g.txns)) // acknowledged, or seen
+	g.graph = graph{edges: make([][]edge, len(g.txns)), txns: len(g.txns)}
+	happened := make([]bool, len(g.txns)) // it was acknowledged, or one of its appends was read
 	for i := range g.txns {
 		happened[i] = g.txns[i].Outcome == history.OK
 	}
@@ -96,28 +96,29 @@ func (g *appendOrder) buildGraph() {
 // appends follow everything that was read, in an unknown order.
 func (g *appendOrder) unreadAppenders(happened []bool) map[string]*txnGroup {
 	read := map[element]bool{}
-	all := map[string]*txnGroup{}
+	groups := map[string]*txnGroup{}
 	for key, list := range g.longest {
-		all[key] = &txnGroup{}
+		groups[key] = &txnGroup{}
 		for _, v := range list {
 			read[element{key, v}] = true
 		}
 	}
 	for i, t := range g.txns {
 		for _, p := range t.Parts {
-			c := all[p.Key]
-			if p.Read || !happened[i] || c == nil || read[element{p.Key, p.Value}] {
+			group := groups[p.Key]
+			unreadAppend := !p.Read && !read[element{p.Key, p.Value}]
+			if !unreadAppend || !happened[i] || group == nil {
 				continue
 			}
-			if n := len(c.who); n == 0 || c.who[n-1] != i {
-				c.who = append(c.who, i)
+			if n := len(group.members); n == 0 || group.members[n-1] != i {
+				group.members = append(group.members, i)
 			}
 		}
 	}
-	for _, c := range all {
-		c.connect(&g.graph)
+	for _, group := range groups {
+		group.connect(&g.graph)
 	}
-	return all
+	return groups
 }
 
 // A txnGroup is a set of transactions that all come after some others. Two chains of junctions make it possible to
@@ -125,21 +126,22 @@ func (g *appendOrder) unreadAppenders(happened []bool) map[string]*txnGroup {
 // then appended to it.
 //
 //	up:    to the first, the first two, ...      down:  to all, all but the first, ...
-type txnGroup struct{ who, up, down []int }
+type txnGroup struct{ members, up, down []int }
 
+// connect adds the group's two chains of junctions to the graph.
 func (c *txnGroup) connect(g *graph) {
-	for i, who := range c.who {
+	for i, txn := range c.members {
 		c.up = append(c.up, g.addJunction())
-		g.add(c.up[i], who, fromJunction, "")
+		g.add(c.up[i], txn, fromJunction, "")
 		if i > 0 {
 			g.add(c.up[i], c.up[i-1], fromJunction, "")
 		}
 	}
-	c.down = make([]int, len(c.who))
-	for i, who := range slices.Backward(c.who) {
+	c.down = make([]int, len(c.members))
+	for i, txn := range slices.Backward(c.members) {
 		c.down[i] = g.addJunction()
-		g.add(c.down[i], who, fromJunction, "")
-		if i+1 < len(c.who) {
+		g.add(c.down[i], txn, fromJunction, "")
+		if i+1 < len(c.members) {
 			g.add(c.down[i], c.down[i+1], fromJunction, "")
 		}
 	}
@@ -147,16 +149,16 @@ func (c *txnGroup) connect(g *graph) {
 
 // orderAfter adds edges from txn to every member of the group except txn itself.
 func (c *txnGroup) orderAfter(g *graph, txn int, kind dependency, key string) {
-	i, member := slices.BinarySearch(c.who, txn)
+	i, member := slices.BinarySearch(c.members, txn)
 	switch {
-	case len(c.who) == 0:
+	case len(c.members) == 0:
 	case !member:
 		g.add(txn, c.down[0], kind, key)
 	default:
 		if i > 0 {
 			g.add(txn, c.up[i-1], kind, key)
 		}
-		if i+1 < len(c.who) {
+		if i+1 < len(c.members) {
 			g.add(txn, c.down[i+1], kind, key)
 		}
 	}
@@ -200,12 +202,12 @@ func (g *appendOrder) addRealTimeEdges(happened []bool) {
 
 // An edgeFilter selects the dependencies that a kind of anomaly may use.
 type edgeFilter struct {
-	most dependency
-	time bool
+	maxKind dependency
+	timed   bool
 }
 
 func (f edgeFilter) allows(k dependency) bool {
-	return k <= f.most || k == fromJunction || (k == realTime && f.time)
+	return k <= f.maxKind || k == fromJunction || (k == realTime && f.timed)
 }
 
 // maxCyclesTried limits how many rw edges findSingleRWCycle tries.
@@ -214,33 +216,35 @@ const maxCyclesTried = 1000
 // findCycle looks for anomalies from the most to the least severe, first without real-time edges and then with them.
 func (g *appendOrder) findCycle() (string, []int) {
 	g.buildGraph()
-	rest := g.graph.cycleCandidates()
-	if len(rest) == 0 {
+	candidates := g.graph.cycleCandidates()
+	if len(candidates) == 0 {
 		return "", nil
 	}
-	for _, time := range []bool{false, true} {
+	for _, timed := range []bool{false, true} {
 		suffix := ""
-		if g.byTime = time; time {
-			if wrong, who := g.findEarlyRead(); wrong != "" {
-				return wrong, who
+		g.byTime = timed
+		if timed {
+			if anomaly, involved := g.findEarlyRead(); anomaly != "" {
+				return anomaly, involved
 			}
 			suffix = "-realtime"
 		}
 		for _, a := range []struct {
-			name string
-			most dependency
+			name    string
+			maxKind dependency
 		}{{"G0", writeWrite}, {"G1c", writeRead}} {
-			f := edgeFilter{a.most, time}
-			if parts := g.graph.components(rest, f); len(parts) > 0 {
-				return g.describe(a.name+suffix, g.graph.shortestPath(parts[0][0], parts[0][0], f))
+			f := edgeFilter{a.maxKind, timed}
+			if components := g.graph.components(candidates, f); len(components) > 0 {
+				return g.describe(a.name+suffix, g.graph.shortestPath(components[0][0], components[0][0], f))
 			}
 		}
-		parts := g.graph.components(rest, edgeFilter{readWrite, time})
-		if way := g.graph.findSingleRWCycle(parts, edgeFilter{writeRead, time}); way != nil {
-			return g.describe("G-single"+suffix, way)
+		anyEdge := edgeFilter{readWrite, timed}
+		components := g.graph.components(candidates, anyEdge)
+		if cycle := g.graph.findSingleRWCycle(components, edgeFilter{writeRead, timed}); cycle != nil {
+			return g.describe("G-single"+suffix, cycle)
 		}
-		if len(parts) > 0 {
-			return g.describe("G2-item"+suffix, g.graph.shortestPath(parts[0][0], parts[0][0], edgeFilter{readWrite, time}))
+		if len(components) > 0 {
+			return g.describe("G2-item"+suffix, g.graph.shortestPath(components[0][0], components[0][0], anyEdge))
 		}
 	}
 	return "", nil
@@ -251,21 +255,23 @@ func (g *appendOrder) findEarlyRead() (string, []int) {
 	latest := map[string][]int{} // by key and position: the appender up to there that was called last
 	for key, list := range g.longest {
 		for n := range list {
-			who := g.writer(key, n)
-			if n > 0 && g.txns[latest[key][n-1]].Call > g.txns[who].Call {
-				who = latest[key][n-1]
+			appender := g.writer(key, n)
+			if n > 0 && g.txns[latest[key][n-1]].Call > g.txns[appender].Call {
+				appender = latest[key][n-1]
 			}
-			latest[key] = append(latest[key], who)
+			latest[key] = append(latest[key], appender)
 		}
 	}
 	for _, v := range g.views {
 		if len(v.list) == 0 {
 			continue
 		}
-		who := latest[v.key][len(v.list)-1]
-		if reader, writer := &g.txns[v.txn], &g.txns[who]; reader.Return < writer.Call {
+		appender := latest[v.key][len(v.list)-1]
+		if reader, writer := &g.txns[v.txn], &g.txns[appender]; reader.Return < writer.Call {
 			g.premature = true
-			return fmt.Sprintf("%s read of %s what %s was called to append only later", reader.Name, v.key, writer.Name), []int{v.txn, who}
+			anomaly := fmt.Sprintf("%s read of %s what %s was called to append only later",
+				reader.Name, v.key, writer.Name)
+			return anomaly, []int{v.txn, appender}
 		}
 	}
 	return "", nil
@@ -276,7 +282,7 @@ func (g *graph) findSingleRWCycle(parts [][]int, others edgeFilter) []step {
 	tried := 0
 	for _, part := range parts {
 		for _, from := range part {
-			for _, e := range g.from[from] {
+			for _, e := range g.edges[from] {
 				if e.kind != readWrite {
 					continue
 				}
@@ -295,27 +301,27 @@ func (g *graph) findSingleRWCycle(parts [][]int, others edgeFilter) []step {
 // cycleCandidates repeatedly removes nodes without incoming edges and returns the rest. The result is empty if the
 // graph has no cycle.
 func (g *graph) cycleCandidates() map[int]bool {
-	before := make([]int, len(g.from))
-	for _, edges := range g.from {
+	inDegree := make([]int, len(g.edges))
+	for _, edges := range g.edges {
 		for _, e := range edges {
-			before[e.to]++
+			inDegree[e.to]++
 		}
 	}
-	var free []int
-	for i, n := range before {
+	var removed []int
+	for i, n := range inDegree {
 		if n == 0 {
-			free = append(free, i)
+			removed = append(removed, i)
 		}
 	}
-	for n := 0; n < len(free); n++ {
-		for _, e := range g.from[free[n]] {
-			if before[e.to]--; before[e.to] == 0 {
-				free = append(free, e.to)
+	for n := 0; n < len(removed); n++ {
+		for _, e := range g.edges[removed[n]] {
+			if inDegree[e.to]--; inDegree[e.to] == 0 {
+				removed = append(removed, e.to)
 			}
 		}
 	}
 	rest := map[int]bool{}
-	for i, n := range before {
+	for i, n := range inDegree {
 		if n > 0 {
 			rest[i] = true
 		}
@@ -328,7 +334,7 @@ func (g *graph) cycleCandidates() map[int]bool {
 func (g *graph) components(among map[int]bool, f edgeFilter) (all [][]int) {
 	d := simple.NewDirectedGraph()
 	for from := range among {
-		for _, e := range g.from[from] {
+		for _, e := range g.edges[from] {
 			if among[e.to] && f.allows(e.kind) {
 				d.SetEdge(simple.Edge{F: simple.Node(from), T: simple.Node(e.to)})
 			}
@@ -350,6 +356,7 @@ func (g *graph) components(among map[int]bool, f edgeFilter) (all [][]int) {
 	return all
 }
 
+// A step is an edge of a path, with the node that it leaves.
 type step struct {
 	from int
 	edge edge
@@ -357,40 +364,40 @@ type step struct {
 
 // shortestPath returns the shortest path of at least one edge between two nodes, or nil if there is none.
 func (g *graph) shortestPath(from, to int, f edgeFilter) []step {
-	came := map[int]step{}
+	reachedBy := map[int]step{}
 	queue := []int{from}
 	for len(queue) > 0 {
 		at := queue[0]
 		queue = queue[1:]
-		for _, e := range g.from[at] {
-			if _, seen := came[e.to]; seen || !f.allows(e.kind) {
+		for _, e := range g.edges[at] {
+			if _, seen := reachedBy[e.to]; seen || !f.allows(e.kind) {
 				continue
 			}
-			came[e.to] = step{at, e}
+			reachedBy[e.to] = step{at, e}
 			if e.to != to {
 				queue = append(queue, e.to)
 				continue
 			}
-			way := []step{came[to]}
-			for way[0].from != from {
-				way = append([]step{came[way[0].from]}, way...)
+			path := []step{reachedBy[to]}
+			for path[0].from != from {
+				path = append([]step{reachedBy[path[0].from]}, path...)
 			}
-			return way
+			return path
 		}
 	}
 	return nil
 }
 
 // describe returns a description of the cycle, and its transactions.
-func (g *appendOrder) describe(name string, way []step) (string, []int) {
+func (g *appendOrder) describe(name string, cycle []step) (string, []int) {
 	var b strings.Builder
-	var who []int
-	for _, s := range way {
+	var involved []int
+	for _, s := range cycle {
 		if s.edge.kind == fromJunction {
 			continue
 		}
 		fmt.Fprintf(&b, "%s -%s-> ", g.txns[s.from].Name, strings.TrimSpace(s.edge.kind.String()+" "+s.edge.key))
-		who = append(who, s.from)
+		involved = append(involved, s.from)
 	}
-	return fmt.Sprintf("%s: %s%s", name, &b, g.txns[who[0]].Name), who
+	return fmt.Sprintf("%s: %s%s", name, &b, g.txns[involved[0]].Name), involved
 }

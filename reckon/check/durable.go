@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"fmt"
 	"iter"
 	"slices"
@@ -11,107 +12,114 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
+// durable implements Durable. The result has no name.
 func durable(h *history.History) Result {
 	r := newRecord(h)
-	if b := r.checkUniqueValues(); b != nil {
-		return *b
+	if invalid := r.checkUniqueValues(); invalid != nil {
+		return *invalid
 	}
 	if r.acked == 0 {
 		return Result{Detail: "no write was acknowledged, so there is nothing to check"}
 	}
-	accounts := r.memberLogs()
-	if len(accounts) == 0 {
+	logs := r.memberLogs()
+	if len(logs) == 0 {
 		_, loaded := h.PhaseStart("load")
-		_, asked := h.PhaseStart("collect")
-		if !asked && slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Interrupted }) {
+		_, collecting := h.PhaseStart("collect")
+		if !collecting && eventOf(h, history.Interrupted) != nil {
 			return Result{Detail: "the run was interrupted before the store's record of its changes was collected"}
 		}
-		if loaded && !asked {
+		if loaded && !collecting {
 			return Result{Detail: "the run ended before the store's record of its changes was collected"}
 		}
 		return Result{Detail: "the system keeps no record of its changes, so there is nothing to check"}
 	}
-	var d findings
+	var found findings
 	known := r.knownTimes()
-	for _, a := range accounts {
-		a.indexChanges(&d)
-		a.checkWrites(&d)
-		a.checkReads(&d)
-		a.checkFinalReads(&d, known)
+	for _, a := range logs {
+		a.indexChanges(&found)
+		a.checkWrites(&found)
+		a.checkReads(&found)
+		a.checkFinalReads(&found, known)
 	}
-	if d.first != nil {
-		return d.result(len(r.keys))
+	if found.first != nil {
+		return found.result(len(r.keys))
 	}
-	if a := accounts[0]; a.doubt != "" {
-		return Result{Detail: fmt.Sprintf("%s up to revision %d shows nothing wrong, but %s", a.name(), a.lastRevision(), a.doubt)}
+	if a := logs[0]; a.incomplete != "" {
+		return Result{Detail: fmt.Sprintf("%s up to revision %d shows nothing wrong, but %s",
+			a.name(), a.lastRevision(), a.incomplete)}
 	}
-	return Result{Verdict: Valid, Detail: r.durableDetail(accounts), Kept: &Kept{Writes: r.acked}}
+	return Result{Verdict: Valid, Detail: r.durableDetail(logs), Kept: &Kept{Writes: r.acked}}
 }
 
-func (r *record) durableDetail(accounts []*memberLog) string {
+// durableDetail returns the explanation of a Valid verdict of Durable.
+func (r *record) durableDetail(logs []*memberLog) string {
 	var names []string
-	for _, a := range accounts {
+	for _, a := range logs {
 		s := a.name()
 		if a.behind {
 			s += fmt.Sprintf(" up to revision %d", a.lastRevision())
 		}
 		names = append(names, s)
 	}
-	d := fmt.Sprintf("%s in %s", count(r.acked, "acknowledged write"), strings.Join(names, ", "))
-	a := accounts[0]
+	detail := fmt.Sprintf("%s in %s", count(r.acked, "acknowledged write"), strings.Join(names, ", "))
+	a := logs[0]
 	if r.unknown > 0 {
-		d += fmt.Sprintf("; %s of %s writes of unknown outcome took effect", amount.Count(a.entered-r.acked), amount.Count(r.unknown))
+		detail += fmt.Sprintf("; %s of %s writes of unknown outcome took effect",
+			amount.Count(a.matched-r.acked), amount.Count(r.unknown))
 	}
 	members := make(map[string]bool)
-	var finals, silent int
+	var finals, unanswered int
 	for _, o := range r.finalOps() {
 		switch {
 		case o.Kind != history.Read:
 		case o.Outcome != history.OK:
-			silent++
+			unanswered++
 		default:
 			finals++
 			members[o.Member] = true
 		}
 	}
 	if finals == 0 {
-		d += "; no final read was answered"
+		detail += "; no final read was answered"
 	} else {
-		d += fmt.Sprintf("; %s through %s as recorded", count(finals, "final read"), count(len(members), "member"))
+		detail += fmt.Sprintf("; %s through %s as recorded", count(finals, "final read"), count(len(members), "member"))
 	}
-	if silent > 0 {
-		d += fmt.Sprintf(", %d were not answered", silent)
+	if unanswered > 0 {
+		detail += fmt.Sprintf(", %d were not answered", unanswered)
 	}
 	if a.foreign > 0 {
-		d += fmt.Sprintf("; %s of keys that no operation used ignored", count(a.foreign, "change"))
+		detail += fmt.Sprintf("; %s of keys that no operation used ignored", count(a.foreign, "change"))
 	}
-	return d
+	return detail
 }
 
 // A memberLog holds one member's changes, in the order in which the member reports them.
 type memberLog struct {
-	r       *record
-	member  string
-	changes []history.Change
-	doubt   string // why the log may be incomplete; "" if it is complete
-	behind  bool   // the log may be incomplete, or another one reaches further
+	r          *record
+	member     string
+	changes    []history.Change
+	incomplete string // why the log may be incomplete; "" if it is complete
+	behind     bool   // the log may be incomplete, or another one reaches further
 
-	place   []int32 // by operation: 1 + where the write is among the changes, or 0
-	last    []int32 // by the number of a key: 1 + where its last change is, or 0
-	past    []int32 // by change: the same for the one before it of its key
-	entered int     // changes matched to recorded writes
-	foreign int     // changes of keys that no operation touched
+	changeAt   []int32 // by operation: 1 + the index of the write's change, or 0
+	lastChange []int32 // by key number: 1 + the index of the key's last change, or 0
+	previous   []int32 // by change: 1 + the index of the previous change of its key, or 0
+	matched    int     // changes matched to recorded writes
+	foreign    int     // changes of keys that no operation touched
 }
 
 // memberLogs groups the changes by the member that reported them. The logs that reach furthest come first.
 func (r *record) memberLogs() []*memberLog {
-	by := make(map[string]*memberLog)
+	byMember := make(map[string]*memberLog)
 	var all []*memberLog
-	of := func(member string) *memberLog {
-		a := by[member]
+	logOf := func(member string) *memberLog {
+		a := byMember[member]
 		if a == nil {
-			a = &memberLog{r: r, member: member, place: make([]int32, len(r.places)), last: make([]int32, r.h.Keys())}
-			by[member] = a
+			a = &memberLog{
+				r: r, member: member,
+				changeAt: make([]int32, len(r.places)), lastChange: make([]int32, r.h.Keys()),
+			}
+			byMember[member] = a
 			all = append(all, a)
 		}
 		return a
@@ -121,7 +129,7 @@ func (r *record) memberLogs() []*memberLog {
 		if n < 0 {
 			n = len(rest)
 		}
-		if a := of(rest[0].Member); a.changes == nil {
+		if a := logOf(rest[0].Member); a.changes == nil {
 			a.changes = rest[:n:n] // usually all of the member's changes
 		} else {
 			a.changes = append(a.changes, rest[:n]...)
@@ -130,18 +138,15 @@ func (r *record) memberLogs() []*memberLog {
 	}
 	for _, e := range r.h.Events {
 		if e.Kind == history.Collected {
-			of(e.Subject) // an empty log counts too
+			logOf(e.Subject) // an empty log counts too
 		}
 	}
 	slices.SortFunc(all, func(a, b *memberLog) int {
-		if d := b.lastRevision() - a.lastRevision(); d != 0 {
-			return int(min(max(d, -1), 1))
-		}
-		return strings.Compare(a.member, b.member)
+		return cmp.Or(cmp.Compare(b.lastRevision(), a.lastRevision()), strings.Compare(a.member, b.member))
 	})
 	for _, a := range all {
-		a.doubt = a.incompleteReason()
-		a.behind = a.doubt != "" || a.lastRevision() < all[0].lastRevision()
+		a.incomplete = a.incompleteReason()
+		a.behind = a.incomplete != "" || a.lastRevision() < all[0].lastRevision()
 	}
 	return all
 }
@@ -155,19 +160,20 @@ func (a *memberLog) incompleteReason() string {
 // shows that all of it was collected, or the member answered no final read and so may lack the last writes. Recordings
 // made before history.Collected existed are complete if the run finished without an error.
 func whyIncomplete(events []history.Event, member string, changes int, f finalReadStatus) string {
-	var whole, marks, failed, done bool
+	var collected, anyCollected, failed, done bool
 	for _, e := range events {
 		switch e.Kind {
 		case history.Collected:
-			marks = true
-			whole = whole || (e.Subject == member && e.Changes() == changes)
+			anyCollected = true
+			collected = collected || (e.Subject == member && e.Changes() == changes)
 		case history.Harness, history.Interrupted, history.Ended:
 			failed = true
 		case history.Phase:
 			done = done || e.Subject == "done"
 		}
 	}
-	if !whole && (marks || failed || !done) {
+	completeOldRecording := !anyCollected && !failed && done
+	if !collected && !completeOldRecording {
 		return "not all of it was collected"
 	}
 	if f.asked && !f.answered {
@@ -176,7 +182,7 @@ func whyIncomplete(events []history.Event, member string, changes int, f finalRe
 	return ""
 }
 
-// finalReadStatus holds whether a member was asked for the final reads, and answered one.
+// finalReadStatus records whether a member was sent a final read, and whether it answered one.
 type finalReadStatus struct{ asked, answered bool }
 
 func (f *finalReadStatus) observe(o *history.Op, member string) {
@@ -210,27 +216,29 @@ func (a *memberLog) name() string {
 
 // indexChanges indexes the changes, and checks each against its writer and against the previous change of its key.
 func (a *memberLog) indexChanges(d *findings) {
-	a.past = make([]int32, len(a.changes))
+	a.previous = make([]int32, len(a.changes))
 	for i := range a.changes {
 		c := &a.changes[i]
 		key, known := a.r.h.KeyNumber(c.Key)
-		if !known || !a.r.ours[key] {
+		if !known || !a.r.hasKey[key] {
 			if c.Key != history.ServingKey {
 				a.foreign++
 			}
 			continue
 		}
 		if c.Deleted {
-			d.add(c.Key, fmt.Sprintf("%s has its deletion at revision %d, which no client requested", a.name(), c.Revision))
+			d.add(c.Key, fmt.Sprintf("%s has its deletion at revision %d, which no client requested",
+				a.name(), c.Revision))
 			continue
 		}
-		past := a.last[key]
-		a.last[key], a.past[i] = int32(i)+1, past
+		previous := a.lastChange[key]
+		a.lastChange[key], a.previous[i] = int32(i)+1, previous
 		a.checkAuthor(d, i, key)
-		if past != 0 {
-			a.checkSuccessor(d, &a.changes[past-1], c)
+		if previous != 0 {
+			a.checkSuccessor(d, &a.changes[previous-1], c)
 		} else if c.Version > 1 {
-			d.add(c.Key, fmt.Sprintf("%s begins with version %d, %s at revision %d: what came before is missing", a.name(), c.Version, c.Value, c.Revision))
+			d.add(c.Key, fmt.Sprintf("%s begins with version %d, %s at revision %d: what came before is missing",
+				a.name(), c.Version, c.Value, c.Revision))
 		}
 	}
 }
@@ -239,35 +247,40 @@ func (a *memberLog) indexChanges(d *findings) {
 func (a *memberLog) checkAuthor(d *findings, i int, key uint32) {
 	c := &a.changes[i]
 	at, written := a.r.writerOfChange(c)
-	if written && a.place[at] == 0 && a.r.row(at).Key == key && a.r.row(at).Outcome != history.Failed {
-		a.place[at] = int32(i) + 1
-		a.entered++
-		return
-	}
 	if !written {
 		d.add(c.Key, fmt.Sprintf("%s has %s at revision %d, which no client wrote", a.name(), c.Value, c.Revision))
+		return
+	}
+	if row := a.r.row(at); a.changeAt[at] == 0 && row.Key == key && row.Outcome != history.Failed {
+		a.changeAt[at] = int32(i) + 1
+		a.matched++
 		return
 	}
 	w := a.r.at(at)
 	switch {
 	case w.Key != c.Key:
-		d.add(c.Key, fmt.Sprintf("%s has %s at revision %d, which %s wrote to key %s", a.name(), c.Value, c.Revision, processName(&w), w.Key), w)
+		d.add(c.Key, fmt.Sprintf("%s has %s at revision %d, which %s wrote to key %s",
+			a.name(), c.Value, c.Revision, processName(&w), w.Key), w)
 	case w.Outcome == history.Failed:
-		d.add(c.Key, fmt.Sprintf("%s has %s at revision %d, whose write by %s failed%s, so it must never take effect", a.name(), c.Value, c.Revision, processName(&w), errorSuffix(&w)), w)
+		d.add(c.Key, fmt.Sprintf("%s has %s at revision %d, whose write by %s failed%s, so it must never take effect",
+			a.name(), c.Value, c.Revision, processName(&w), errorSuffix(&w)), w)
 	default:
-		first := &a.changes[a.place[at]-1]
-		d.add(c.Key, fmt.Sprintf("%s has %s at revision %d and again at revision %d, but %s wrote it once", a.name(), c.Value, first.Revision, c.Revision, processName(&w)), w)
+		first := &a.changes[a.changeAt[at]-1]
+		d.add(c.Key, fmt.Sprintf("%s has %s at revision %d and again at revision %d, but %s wrote it once",
+			a.name(), c.Value, first.Revision, c.Revision, processName(&w)), w)
 	}
 }
 
 // checkSuccessor checks the revision and version of c against the previous change of its key. Version 0 means that the
 // system does not count versions.
-func (a *memberLog) checkSuccessor(d *findings, past, c *history.Change) {
+func (a *memberLog) checkSuccessor(d *findings, previous, c *history.Change) {
 	switch {
-	case c.Revision <= past.Revision:
-		d.add(c.Key, fmt.Sprintf("%s has %s at revision %d after %s at revision %d", a.name(), c.Value, c.Revision, past.Value, past.Revision))
-	case c.Version != past.Version+1 && (c.Version != 0 || past.Version != 0):
-		d.add(c.Key, fmt.Sprintf("%s goes from version %d (%s, revision %d) to version %d (%s, revision %d)", a.name(), past.Version, past.Value, past.Revision, c.Version, c.Value, c.Revision))
+	case c.Revision <= previous.Revision:
+		d.add(c.Key, fmt.Sprintf("%s has %s at revision %d after %s at revision %d",
+			a.name(), c.Value, c.Revision, previous.Value, previous.Revision))
+	case c.Version != previous.Version+1 && (c.Version != 0 || previous.Version != 0):
+		d.add(c.Key, fmt.Sprintf("%s goes from version %d (%s, revision %d) to version %d (%s, revision %d)",
+			a.name(), previous.Version, previous.Value, previous.Revision, c.Version, c.Value, c.Revision))
 	}
 }
 
@@ -286,19 +299,27 @@ func (a *memberLog) checkWrites(d *findings) {
 		}
 		o := a.r.at(int32(i))
 		switch {
-		case c == nil && a.behind && (o.Revision == 0 || o.Revision > end):
+		case c == nil && a.mayEndBefore(o.Revision, end):
 		case c == nil:
-			d.add(o.Key, fmt.Sprintf("%s was acknowledged%s but is not in %s", opPhrase(&o), revisionSuffix(&o), a.name()), o)
+			d.add(o.Key, fmt.Sprintf("%s was acknowledged%s but is not in %s",
+				opPhrase(&o), revisionSuffix(&o), a.name()), o)
 			d.addMissing(i, o.Key)
 		default:
-			d.add(o.Key, fmt.Sprintf("%s was acknowledged%s but is at revision %d in %s", opPhrase(&o), revisionSuffix(&o), c.Revision, a.name()), o)
+			d.add(o.Key, fmt.Sprintf("%s was acknowledged%s but is at revision %d in %s",
+				opPhrase(&o), revisionSuffix(&o), c.Revision, a.name()), o)
 		}
 	}
 }
 
+// mayEndBefore reports whether the log, whose last revision is end, may simply not have reached the revision. Revision
+// 0 is unknown.
+func (a *memberLog) mayEndBefore(revision, end int64) bool {
+	return a.behind && (revision == 0 || revision > end)
+}
+
 // changeOf returns the log's change for the write, or nil.
 func (a *memberLog) changeOf(write int32) *history.Change {
-	if p := a.place[write]; p != 0 {
+	if p := a.changeAt[write]; p != 0 {
 		return &a.changes[p-1]
 	}
 	return nil
@@ -317,33 +338,42 @@ func (a *memberLog) checkReads(d *findings) {
 		if written {
 			c = a.changeOf(w)
 		}
-		if c != nil && a.r.row(w).Key == row.Key {
+		if c != nil && a.r.row(w).Key == row.Key { // the common case, which needs no unpacked operation
 			revision, version, created := a.r.revisions(int32(i))
-			if (revision == 0 || revision == c.Revision) && equalIfKnown(version, c.Version) && equalIfKnown(created, c.Created) {
+			sameRevision := revision == 0 || revision == c.Revision
+			if sameRevision && equalIfKnown(version, c.Version) && equalIfKnown(created, c.Created) {
 				continue
 			}
 		}
 		read := a.r.at(int32(i))
-		o := &read
-		wrong := func(answer string) {
-			evidence := []history.Op{*o}
-			if written {
-				evidence = []history.Op{a.r.at(w), *o}
-			}
-			d.add(o.Key, answer, evidence...)
-		}
+		mismatch := a.readMismatch(&read, c, end)
 		switch {
-		case c == nil && a.behind && (o.Revision == 0 || o.Revision > end):
-		case c == nil || c.Key != o.Key:
-			wrong(fmt.Sprintf("%s, which is not in %s", describeRead(o), a.name()))
-		case o.Revision != 0 && o.Revision != c.Revision:
-			wrong(fmt.Sprintf("%s, which is at revision %d in %s", describeRead(o), c.Revision, a.name()))
-		case o.Version != 0 && c.Version != 0 && o.Version != c.Version:
-			wrong(fmt.Sprintf("%s as version %d, which is version %d in %s", describeRead(o), o.Version, c.Version, a.name()))
-		case o.Created != 0 && c.Created != 0 && o.Created != c.Created:
-			wrong(fmt.Sprintf("%s as created at revision %d, which was at %d in %s", describeRead(o), o.Created, c.Created, a.name()))
+		case mismatch == "":
+		case written:
+			d.add(read.Key, mismatch, a.r.at(w), read)
+		default:
+			d.add(read.Key, mismatch, read)
 		}
 	}
+}
+
+// readMismatch describes how read o contradicts c, the logged change of its value, or returns "". c is nil if the log
+// lacks the value. end is the log's last revision.
+func (a *memberLog) readMismatch(o *history.Op, c *history.Change, end int64) string {
+	switch {
+	case c == nil && a.mayEndBefore(o.Revision, end):
+	case c == nil || c.Key != o.Key:
+		return fmt.Sprintf("%s, which is not in %s", describeRead(o), a.name())
+	case o.Revision != 0 && o.Revision != c.Revision:
+		return fmt.Sprintf("%s, which is at revision %d in %s", describeRead(o), c.Revision, a.name())
+	case !equalIfKnown(o.Version, c.Version):
+		return fmt.Sprintf("%s as version %d, which is version %d in %s",
+			describeRead(o), o.Version, c.Version, a.name())
+	case !equalIfKnown(o.Created, c.Created):
+		return fmt.Sprintf("%s as created at revision %d, which was at %d in %s",
+			describeRead(o), o.Created, c.Created, a.name())
+	}
+	return ""
 }
 
 // equalIfKnown reports whether a and b are equal or either is unknown (0).
@@ -364,7 +394,7 @@ func (a *memberLog) checkFinalReads(d *findings, known []time.Duration) {
 			continue
 		}
 		key, _ := a.r.h.KeyNumber(o.Key)
-		for n := a.last[key]; n != 0; n = a.past[n-1] {
+		for n := a.lastChange[key]; n != 0; n = a.previous[n-1] {
 			c := &a.changes[n-1]
 			if !foundAbsent(o) && c.Value == o.Value {
 				break

@@ -10,14 +10,14 @@ import (
 )
 
 // A pair is two operations of which the first returned before the second was called.
-type pair struct{ first, second int } // places in register.ops
+type pair struct{ first, second int } // indexes into register.ops
 
 // A proof shows that clusters a and b cannot be ordered: one pair puts a before b, and another puts b before a. It
 // consists of these four operations and the writes of both clusters. Some of them may be the same operation.
 type proof struct {
 	a, b   int32
 	ab, ba pair
-	set    []int // places in register.ops
+	set    []int // indexes into register.ops
 }
 
 // bestProof returns the smallest proof that takes one operation from each of the four lists, or nil.
@@ -51,21 +51,19 @@ func (g *register) proveConflict(a, b int32) *proof {
 
 // smallestProof returns the smallest proof that the clusters of p conflict.
 //
-// A set of operations proves something only if each read in it comes with its
-// write, or dropping a write would "prove" that its value came from nowhere. So what may be dropped
-// is a read, or a write together with the reads of it. Without a whole cluster the other stands
-// alone, and is in order. What remains is to use few reads: none, one or two of each cluster. If
-// two are needed, or one and the write, the earliest and latest do as well as any others, and
-// proveConflict has tried them. But one read may also stand for both, after some operation of the other
-// cluster and before another, and that need be neither the earliest nor the latest:
+// A proof must include the write of each of its reads. Otherwise it would "prove" that the value came from nowhere. It
+// also needs both clusters, because one cluster alone is always linearizable. So it can only shrink by using fewer
+// reads: none, one or two of each cluster. If it needs two reads, or one and the write, the earliest and the latest are
+// as good as any, and proveConflict has tried them. But a single read may serve in both pairs: it follows one operation
+// of the other cluster and precedes another. That read need not be the earliest or the latest:
 //
 //	w(a) |--|
 //	w(b)  |--------?
-//	r(b)      |--|                        after w(a), so a before b; and it returned before r(a) was called, so b before a
+//	r(b)      |--|                        after w(a), so a before b; and before r(a), so b before a
 //	r(b)          |--|                    the latest of b, which proves no more
 //	r(a)            |--|
 func (g *register) smallestProof(p *proof) *proof {
-	better := func(q *proof) {
+	keepSmaller := func(q *proof) {
 		if q != nil && len(q.set) < len(p.set) {
 			p = q
 		}
@@ -77,9 +75,9 @@ func (g *register) smallestProof(p *proof) *proof {
 		switch o := &g.ops[i]; {
 		case o.write:
 		case o.cluster == a:
-			better(g.bestProof(a, b, []int{i}, lateB, earlyB, []int{i}))
+			keepSmaller(g.bestProof(a, b, []int{i}, lateB, earlyB, []int{i}))
 		case o.cluster == b:
-			better(g.bestProof(a, b, earlyA, []int{i}, []int{i}, lateA))
+			keepSmaller(g.bestProof(a, b, earlyA, []int{i}, []int{i}, lateA))
 		}
 	}
 	return p
@@ -96,6 +94,7 @@ func (g *register) betterProof(p, q *proof) bool {
 	return cmp.Or(cmp.Compare(len(p.set), len(q.set)), cmp.Compare(g.ops[ps.second].call, g.ops[qs.second].call)) < 0
 }
 
+// findingOf converts a proof to a finding.
 func (g *register) findingOf(p *proof) *finding {
 	evidence := make([]history.Op, len(p.set))
 	for i, at := range p.set {
@@ -147,15 +146,17 @@ func (g *register) explain(stale, order pair) string {
 	if x.op < 0 || (x.write && y.write) {
 		return s
 	}
-	return s + fmt.Sprintf(", and %s began after %s had ended", opPhrase(g.op(order.second)), opPhrase(g.op(order.first)))
+	return s + fmt.Sprintf(", and %s began after %s had ended",
+		opPhrase(g.op(order.second)), opPhrase(g.op(order.first)))
 }
 
+// op returns the recorded operation of g.ops[at].
 func (g *register) op(at int) *history.Op {
 	o := g.r.at(g.ops[at].op)
 	return &o
 }
 
-// describeRead returns what a read answered: "c1/4 read a17 (revision 40, from n2)".
+// describeRead formats a read and its result: "c1/4 read a17 (revision 40, from n2)".
 func describeRead(read *history.Op) string {
 	s := processName(read)
 	if foundAbsent(read) {

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,32 +15,41 @@ import (
 // A keyspace is the reference model of a store with global revisions. Operations are applied to it one at a time, and
 // their recorded responses are compared with the model's.
 type keyspace struct {
-	cells map[string]*cell
-	order btree.Map[string, *cell] // those that exist, for prefixes
-	wrote []*cell                  // what the last operation changed
-	brief bool                     // answers say neither when a key was created nor its lease
+	cells        map[string]*cell
+	sorted       btree.Map[string, *cell] // the keys that exist, for lookups by prefix
+	changed      []*cell                  // what the last operation changed
+	briefAnswers bool                     // responses include neither a key's create revision nor its lease
 }
 
 // A cell is a key, or the tombstone of a deleted one.
 type cell struct {
 	history.KV
-	live   bool
-	leased bool          // it once had a lease, whose end may have deleted it
-	by     int32         // the operation that changed it last; -1: none that is known
-	called time.Duration // when that operation was called
+	live       bool
+	leased     bool          // it once had a lease, whose end may have deleted it
+	writer     int32         // the operation that changed it last; -1 if unknown
+	writerCall time.Duration // when that operation was called
 }
 
 func newKeyspace() *keyspace { return &keyspace{cells: map[string]*cell{}} }
 
 // A difference is a mismatch between a recorded response and the model's.
 type difference struct {
-	key    string
-	prefix bool // the mismatch is in the number of keys with this prefix
-	got    string
-	want   string
-	is     *cell      // the key as it should have been seen; nil where there never was one
-	answer string     // the value that was answered in its place
-	told   history.KV // the key as it was answered; of version 0 where the answer does not have it
+	key           string
+	prefix        bool // the mismatch is in the number of keys with this prefix
+	got           string
+	want          string
+	expected      *cell      // the key in the model; nil if it never existed
+	returnedValue string     // the value in the response
+	returned      history.KV // the key in the response; its version is 0 if the response lacks it
+}
+
+// unexpectedKey returns the difference for a key that was returned as got. stored is the key's cell in the model, which
+// may be a tombstone or nil. want is the cell that the response should have had, or nil.
+func unexpectedKey(got history.KV, stored, want *cell) *difference {
+	return &difference{
+		key: got.Key, expected: copyCell(stored), returned: got, returnedValue: got.Value,
+		got: describeCell(&cell{KV: got}), want: describeCell(want),
+	}
 }
 
 // copyCell returns a copy of c, or nil if c is nil.
@@ -47,11 +57,11 @@ func copyCell(c *cell) *cell {
 	if c == nil {
 		return nil
 	}
-	now := *c
-	return &now
+	clone := *c
+	return &clone
 }
 
-func (k *keyspace) put(key, value string, lease, revision int64, by int32) {
+func (k *keyspace) put(key, value string, lease, revision int64, writer int32) {
 	c := k.cells[key]
 	if c == nil {
 		c = &cell{KV: history.KV{Key: key}}
@@ -59,21 +69,21 @@ func (k *keyspace) put(key, value string, lease, revision int64, by int32) {
 	}
 	if !c.live {
 		c.live, c.Created, c.Version = true, revision, 0
-		k.order.Set(key, c)
+		k.sorted.Set(key, c)
 	}
-	c.Value, c.Lease, c.Modified, c.by = value, lease, revision, by
+	c.Value, c.Lease, c.Modified, c.writer = value, lease, revision, writer
 	c.Version++
 	c.leased = c.leased || lease != 0
-	k.wrote = append(k.wrote, c)
+	k.changed = append(k.changed, c)
 }
 
-func (k *keyspace) delete(c *cell, revision int64, by int32) {
-	k.order.Delete(c.Key)
-	*c = cell{KV: history.KV{Key: c.Key, Modified: revision}, by: by, leased: c.leased}
-	k.wrote = append(k.wrote, c)
+func (k *keyspace) delete(c *cell, revision int64, writer int32) {
+	k.sorted.Delete(c.Key)
+	*c = cell{KV: history.KV{Key: c.Key, Modified: revision}, writer: writer, leased: c.leased}
+	k.changed = append(k.changed, c)
 }
 
-// get returns the key, or nil where it does not exist.
+// get returns the key, or nil if it does not exist.
 func (k *keyspace) get(key string) *cell {
 	if c := k.cells[key]; c != nil && c.live {
 		return c
@@ -87,7 +97,7 @@ func (k *keyspace) asReported(c *cell, answer *history.KV) history.KV {
 	if answer.Version == history.Untold {
 		kv.Version = history.Untold
 	}
-	if k.brief {
+	if k.briefAnswers {
 		kv.Created, kv.Lease = 0, 0
 	}
 	return kv
@@ -107,7 +117,7 @@ func (k *keyspace) markLeased(o *history.Op) {
 			return
 		}
 		if k.cells[key] == nil {
-			k.cells[key] = &cell{KV: history.KV{Key: key}, by: -1}
+			k.cells[key] = &cell{KV: history.KV{Key: key}, writer: -1}
 		}
 		k.cells[key].leased = true
 	}
@@ -124,26 +134,26 @@ func (k *keyspace) markLeased(o *history.Op) {
 func (k *keyspace) adoptAnswer(d *difference) bool {
 	c := k.cells[d.key]
 	if c == nil {
-		c = &cell{by: -1}
+		c = &cell{writer: -1}
 		k.cells[d.key] = c
 	}
-	if d.told.Version == 0 {
+	if d.returned.Version == 0 {
 		if !c.live {
 			return false
 		}
-		k.order.Delete(d.key)
-		*c = cell{KV: history.KV{Key: d.key, Modified: c.Modified}, by: -1, leased: c.leased}
+		k.sorted.Delete(d.key)
+		*c = cell{KV: history.KV{Key: d.key, Modified: c.Modified}, writer: -1, leased: c.leased}
 		return true
 	}
-	lease := d.told.Lease
-	if d.told.Modified != c.Modified {
-		c.by = -1
+	lease := d.returned.Lease
+	if d.returned.Modified != c.Modified {
+		c.writer = -1
 	} else {
-		lease = max(lease, c.Lease) // which the answer to a plain read does not record
+		lease = max(lease, c.Lease) // the response to a plain read does not record it
 	}
-	c.KV, c.live = d.told, true
+	c.KV, c.live = d.returned, true
 	c.Lease = lease
-	k.order.Set(d.key, c)
+	k.sorted.Set(d.key, c)
 	return true
 }
 
@@ -155,7 +165,7 @@ func (k *keyspace) matchingCells(a *history.Action) (all []*cell) {
 		}
 		return all
 	}
-	k.order.Ascend(max(a.Key, a.Start), func(key string, c *cell) bool {
+	k.sorted.Ascend(max(a.Key, a.Start), func(key string, c *cell) bool {
 		if !strings.HasPrefix(key, a.Key) {
 			return false
 		}
@@ -168,15 +178,15 @@ func (k *keyspace) matchingCells(a *history.Action) (all []*cell) {
 // holds evaluates a comparison as etcd does.
 func (k *keyspace) holds(c *history.Compare) bool {
 	if c.Prefix {
-		one := *c
-		one.Prefix = false
+		single := *c
+		single.Prefix = false
 		cells := k.matchingCells(&history.Action{Key: c.Key, Prefix: true})
 		for _, cell := range cells {
-			if one.Key = cell.Key; !k.holds(&one) {
+			if single.Key = cell.Key; !k.holds(&single) {
 				return false
 			}
 		}
-		return len(cells) > 0 || k.holds(&one)
+		return len(cells) > 0 || k.holds(&single)
 	}
 	var kv history.KV
 	if cell := k.get(c.Key); cell != nil {
@@ -184,12 +194,11 @@ func (k *keyspace) holds(c *history.Compare) bool {
 	} else if c.What == history.ValueOf {
 		return false
 	}
-	sign := 0
+	var sign int
 	if c.What == history.ValueOf {
 		sign = strings.Compare(kv.Value, history.Abridge(c.Value))
 	} else {
-		n := map[history.What]int64{history.ModifiedOf: kv.Modified, history.CreatedOf: kv.Created, history.VersionOf: kv.Version}[c.What]
-		sign = int(min(max(n-c.Number, -1), 1))
+		sign = cmp.Compare(comparedNumber(kv, c.What), c.Number)
 	}
 	switch c.Is {
 	case "=":
@@ -202,10 +211,23 @@ func (k *keyspace) holds(c *history.Compare) bool {
 	return sign > 0
 }
 
-// do applies the operation at the revision. If answered is set, the response is known, and do returns the first
-// difference from it.
-func (k *keyspace) do(o *history.Op, i int32, revision int64, answered bool) (d *difference) {
-	k.wrote = k.wrote[:0]
+// comparedNumber returns the number of the key that a comparison refers to, or 0 if what is not a number.
+func comparedNumber(kv history.KV, what history.What) int64 {
+	switch what {
+	case history.ModifiedOf:
+		return kv.Modified
+	case history.CreatedOf:
+		return kv.Created
+	case history.VersionOf:
+		return kv.Version
+	}
+	return 0
+}
+
+// apply applies o, the i-th operation, at the revision. If answered is set, the response is known, and apply returns
+// the first difference from it.
+func (k *keyspace) apply(o *history.Op, i int32, revision int64, answered bool) (d *difference) {
+	k.changed = k.changed[:0]
 	switch {
 	case o.Txn != nil:
 		return k.transact(o.Txn, i, revision, answered)
@@ -217,7 +239,7 @@ func (k *keyspace) do(o *history.Op, i int32, revision int64, answered bool) (d 
 	}
 	c := k.get(o.Key)
 	if answered && (c != nil) != (o.Revision != 0) {
-		d = &difference{key: o.Key, is: copyCell(k.cells[o.Key]), got: "nothing to delete", want: describeCell(c)}
+		d = &difference{key: o.Key, expected: copyCell(k.cells[o.Key]), got: "nothing to delete", want: describeCell(c)}
 		if c == nil {
 			d.got = "a key to delete"
 		}
@@ -231,19 +253,21 @@ func (k *keyspace) do(o *history.Op, i int32, revision int64, answered bool) (d 
 // compareRead compares the response to a single-key read with the model.
 func (k *keyspace) compareRead(o *history.Op) *difference {
 	c := k.get(o.Key)
-	got := history.KV{Key: o.Key, Value: history.Abridge(o.Value), Created: o.Created, Modified: o.Revision, Version: o.Version}
+	got := history.KV{
+		Key: o.Key, Value: history.Abridge(o.Value), Created: o.Created, Modified: o.Revision, Version: o.Version,
+	}
 	if c == nil {
 		if foundAbsent(o) {
 			return nil
 		}
-		return &difference{key: o.Key, is: copyCell(k.cells[o.Key]), got: describeCell(&cell{KV: got}), want: describeCell(nil), answer: got.Value, told: got}
+		return unexpectedKey(got, k.cells[o.Key], nil)
 	}
 	want := k.asReported(c, &got)
-	want.Lease = 0 // which the answer to a plain read does not record
+	want.Lease = 0 // the response to a plain read does not record it
 	if got == want {
 		return nil
 	}
-	d := &difference{key: o.Key, is: copyCell(c), got: describeCell(&cell{KV: got}), want: describeCell(c), answer: got.Value, told: got}
+	d := unexpectedKey(got, c, c)
 	if foundAbsent(o) {
 		d.got = describeCell(nil)
 	}
@@ -254,8 +278,14 @@ func (k *keyspace) compareRead(o *history.Op) *difference {
 // operation took effect, the comparison held.
 func lacksOperand(c history.Compare) bool { return c.Number == history.LastSeen }
 
+// conditionDifference returns the difference for a comparison whose reported result, got, contradicts the model.
+func (k *keyspace) conditionDifference(c *history.Compare, got string) *difference {
+	return &difference{key: c.Key, expected: copyCell(k.cells[c.Key]), got: got, want: describeCell(k.get(c.Key))}
+}
+
+// transact is apply for a transaction. If the response is known, it takes the same branch as the store did.
 func (k *keyspace) transact(t *history.Txn, i int32, revision int64, answered bool) (first *difference) {
-	note := func(d *difference) {
+	keepFirst := func(d *difference) {
 		if first == nil {
 			first = d
 		}
@@ -265,18 +295,17 @@ func (k *keyspace) transact(t *history.Txn, i int32, revision int64, answered bo
 		if c := &t.If[n]; (answered || !lacksOperand(*c)) && !k.holds(c) {
 			held = false
 			if answered && t.Held {
-				note(&difference{key: c.Key, is: copyCell(k.cells[c.Key]), got: "that " + c.String() + " holds", want: describeCell(k.get(c.Key))})
+				keepFirst(k.conditionDifference(c, "that "+c.String()+" holds"))
 			}
 		}
 	}
-	actions := t.Else
-	if answered && held && !t.Held {
-		c := &t.If[0]
-		note(&difference{key: c.Key, is: copyCell(k.cells[c.Key]), got: "that its conditions do not hold", want: describeCell(k.get(c.Key))})
-	}
 	if answered {
+		if held && !t.Held {
+			keepFirst(k.conditionDifference(&t.If[0], "that its conditions do not hold"))
+		}
 		held = t.Held
 	}
+	actions := t.Else
 	if held {
 		actions = t.Then
 	}
@@ -288,7 +317,7 @@ func (k *keyspace) transact(t *history.Txn, i int32, revision int64, answered bo
 		if answered {
 			answer = &t.Answers[n]
 		}
-		note(k.applyAction(&actions[n], answer, i, revision))
+		keepFirst(k.applyAction(&actions[n], answer, i, revision))
 	}
 	return first
 }
@@ -330,20 +359,20 @@ func compareAnswer(k *keyspace, a *history.Action, answer *history.Answer, cells
 		for n := range max(len(want), len(answer.Keys)) {
 			switch {
 			case n >= len(want) || (n < len(answer.Keys) && answer.Keys[n].Key < want[n].Key):
-				kv := answer.Keys[n]
-				return &difference{key: kv.Key, is: copyCell(k.cells[kv.Key]), got: describeCell(&cell{KV: kv}), want: describeCell(nil), answer: kv.Value, told: kv}
+				return unexpectedKey(answer.Keys[n], k.cells[answer.Keys[n].Key], nil)
 			case n >= len(answer.Keys) || answer.Keys[n].Key > want[n].Key:
-				return &difference{key: want[n].Key, is: copyCell(want[n]), got: describeCell(nil), want: describeCell(want[n])}
+				c := want[n]
+				return &difference{key: c.Key, expected: copyCell(c), got: describeCell(nil), want: describeCell(c)}
 			case answer.Keys[n] != k.asReported(want[n], &answer.Keys[n]):
-				kv := answer.Keys[n]
-				return &difference{key: kv.Key, is: copyCell(want[n]), got: describeCell(&cell{KV: kv}), want: describeCell(want[n]), answer: kv.Value, told: kv}
+				return unexpectedKey(answer.Keys[n], want[n], want[n])
 			}
 		}
 	}
 	if answer.Count != int64(len(cells)) {
-		d := &difference{key: a.Key, prefix: a.Prefix, got: fmt.Sprintf("that there are %d", answer.Count), want: count(len(cells), "key")}
+		d := &difference{key: a.Key, prefix: a.Prefix}
+		d.got, d.want = fmt.Sprintf("that there are %d", answer.Count), count(len(cells), "key")
 		if len(cells) > 0 {
-			d.is = copyCell(cells[0])
+			d.expected = copyCell(cells[0])
 		}
 		return d
 	}

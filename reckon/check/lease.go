@@ -11,13 +11,11 @@ import (
 // Lease checks leases against etcd's guarantees (etcd.io, "Lease API"; Gray & Cheriton, Leases, SOSP 1989). It takes
 // deletions from watch streams and from the store's change log:
 //
-//   - one that is kept alive is not lost: no key goes before the time to live has passed since the
-//     call of the last keep-alive that was acknowledged, and no client is told that it is gone
-//     (see checkDenials);
-//   - one that expired goes with its keys within a bound, which counts from its last renewal, or from the
-//     last change of leader if that was later (see tenures);
-//   - one that was revoked is gone by the revision at which that was acknowledged, also in the store's
-//     change log.
+//   - A lease that is kept alive is not lost. None of its keys is deleted within the time to live after the call of the
+//     last acknowledged keep-alive, and no client is told that the lease is gone (see checkDenials).
+//   - The keys of an expired lease are deleted within a bound. The bound counts from the last renewal, or from the last
+//     change of leader if that was later (see tenures).
+//   - The keys of a revoked lease are deleted by the revision of the revocation, also in the store's change log.
 //
 // A key counts as deleted once a stream got its deletion or, since a stream may be cut off, once any response had that
 // revision. Lease also measures how long leases outlive their time to live. It counts sessions that ended although
@@ -27,8 +25,11 @@ func Lease(h *history.History, election time.Duration) Result { return LeaseOf(i
 
 // LeaseOf is Lease for a recording that need not be in memory.
 func LeaseOf(in Recording, election time.Duration) Result {
-	l := leaseChecker{in: in, election: election, by: map[int64]*leaseRecord{}, gone: map[string]deletion{}, changed: map[string][]int64{}}
-	l.account, l.tenures, l.faults = readLedger(in), tenuresOf(in), faultSpans(withoutSkipped(in.Events()))
+	l := leaseChecker{
+		in: in, election: election,
+		byID: map[int64]*leaseRecord{}, deletions: map[string]deletion{}, keyChanges: map[string][]int64{},
+	}
+	l.ledger, l.tenures, l.faults = readLedger(in), tenuresOf(in), faultSpans(withoutSkipped(in.Events()))
 	l.collect()
 	l.indexLifetimes()
 	r := l.judge()
@@ -38,29 +39,30 @@ func LeaseOf(in Recording, election time.Duration) Result {
 	return r.withName("lease")
 }
 
+// A leaseChecker holds the state of Lease.
 type leaseChecker struct {
-	in       Recording
-	election time.Duration
-	by       map[int64]*leaseRecord
-	order    []*leaseRecord
-	gone     map[string]deletion // by key
-	account  ledger
-	changed  map[string][]int64 // by key with a lease: the revisions of its changes in the change log
-	tenures  tenures
-	faults   []faultSpan
-	granted  []time.Duration // sorted times at which leases were granted; ended has their known ends
-	ended    []time.Duration
-	last     time.Duration // when the last operation was called that the store answered
-	loadEnd  time.Duration // afterAll if none is recorded
-	unmade   int           // refusals for leases whose grant had not been acknowledged
+	in         Recording
+	election   time.Duration // the election timeout
+	byID       map[int64]*leaseRecord
+	leases     []*leaseRecord      // in the order in which they appear in the recording
+	deletions  map[string]deletion // by key
+	ledger     ledger
+	keyChanges map[string][]int64 // by leased key: the revisions of its changes in the change log
+	tenures    tenures
+	faults     []faultSpan
+	grantTimes []time.Duration // when leases were requested, sorted
+	endTimes   []time.Duration // when they are known to have ended, sorted
+	lastCall   time.Duration   // the latest call of an operation that the store answered
+	loadEnd    time.Duration   // afterAll if none is recorded
+	ungranted  int             // refusals for leases whose grant had not been acknowledged
 }
 
 func (l *leaseChecker) judge() Result {
 	var t leaseTally
-	for _, x := range l.order {
+	for _, x := range l.leases {
 		puts := l.effectivePuts(x)
-		if x.renewed == nil || (x.renewed.Outcome != history.OK && len(puts) == 0) { // nothing shows that it was granted
-			continue
+		if x.renewal == nil || (x.renewal.Outcome != history.OK && len(puts) == 0) {
+			continue // nothing shows that it was granted
 		}
 		l.tallyLease(&t, x, puts)
 		for _, put := range puts {
@@ -70,7 +72,7 @@ func (l *leaseChecker) judge() Result {
 			l.tallyKey(&t, x, put)
 		}
 	}
-	return t.result(l.unmade)
+	return t.result(l.ungranted)
 }
 
 // checkKey checks the key that put attached to the lease. It returns nil if no guarantee was violated.
@@ -78,20 +80,20 @@ func (l *leaseChecker) checkKey(x *leaseRecord, put *history.Op) *Result {
 	if r := l.checkDenials(x, put); r != nil {
 		return r
 	}
-	switch d, gone := l.gone[put.Key]; {
-	case x.revoked != nil:
+	switch d, gone := l.deletions[put.Key]; {
+	case x.revocation != nil:
 		if r := l.checkRevocation(x, put, d, gone); r != nil {
 			return r
 		}
-	case gone && d.at < x.renewed.Call+x.ttl:
+	case gone && d.at < x.renewal.Call+x.ttl:
 		return violation(fmt.Sprintf("key %s went %s after lease %x had been renewed for %v: "+
 			"it was deleted at revision %d, and nobody revoked the lease",
-			put.Key, formatDuration(d.at-x.renewed.Call), x.id, x.ttl, d.revision), *put, *x.renewed)
+			put.Key, formatDuration(d.at-x.renewal.Call), x.id, x.ttl, d.revision), *put, *x.renewal)
 	}
 	if o := l.overdueWitness(x, put); !x.session && o != nil {
 		return violation(fmt.Sprintf("lease %x was renewed last for %v, "+
 			"and by revision %d its key %s was still there %s later, when %s was called",
-			x.id, x.ttl, o.Store, put.Key, formatDuration(o.Call-x.latest), opName(o)), *put, *x.renewed, *o)
+			x.id, x.ttl, o.Store, put.Key, formatDuration(o.Call-x.lastArrival), opName(o)), *put, *x.renewal, *o)
 	}
 	return nil
 }
@@ -99,8 +101,8 @@ func (l *leaseChecker) checkKey(x *leaseRecord, put *history.Op) *Result {
 // effectivePuts returns the writes with the lease that took effect. An unanswered write gets its revision from the
 // change log.
 func (l *leaseChecker) effectivePuts(x *leaseRecord) (puts []*history.Op) {
-	for _, put := range x.keys {
-		if changes := l.changed[put.Key]; put.Outcome == history.OK {
+	for _, put := range x.puts {
+		if changes := l.keyChanges[put.Key]; put.Outcome == history.OK {
 			puts = append(puts, put)
 		} else if len(changes) > 0 {
 			found := *put
@@ -113,27 +115,35 @@ func (l *leaseChecker) effectivePuts(x *leaseRecord) (puts []*history.Op) {
 
 // checkRevocation checks a key of a lease that a client revoked, or tried to revoke.
 func (l *leaseChecker) checkRevocation(x *leaseRecord, put *history.Op, d deletion, gone bool) *Result {
-	r := x.revoked
+	r := x.revocation
+	goneBefore := gone && d.at < r.Call
 	switch {
-	case gone && d.at < r.Call && r.Outcome == history.OK && r.Lapsed == 0 && d.revision == r.Store:
-		return clocksDisagree(fmt.Sprintf("key %s went %s before its lease %x was revoked, at the revision of that", put.Key, formatDuration(r.Call-d.at), x.id))
-	case gone && d.at < r.Call && d.at < x.renewed.Call+x.ttl:
-		return violation(fmt.Sprintf("key %s went %s before its lease %x was revoked, and within its time to live", put.Key, formatDuration(r.Call-d.at), x.id), *put, *x.renewed, *r)
+	case goneBefore && x.wasRevoked() && d.revision == r.Store:
+		return clocksDisagree(fmt.Sprintf("key %s went %s before its lease %x was revoked, at the revision of that",
+			put.Key, formatDuration(r.Call-d.at), x.id))
+	case goneBefore && d.at < x.renewal.Call+x.ttl:
+		return violation(fmt.Sprintf("key %s went %s before its lease %x was revoked, and within its time to live",
+			put.Key, formatDuration(r.Call-d.at), x.id), *put, *x.renewal, *r)
 	case r.Outcome != history.OK || put.Return > r.Call:
 	case l.unchangedUntil(put, r.Store):
-		return violation(fmt.Sprintf("lease %x was revoked at revision %d, but by the store's own account its key %s was still there", x.id, r.Store, put.Key), *put, *r)
+		return violation(fmt.Sprintf("lease %x was revoked at revision %d, "+
+			"but by the store's own account its key %s was still there", x.id, r.Store, put.Key), *put, *r)
 	case gone && r.Store != 0 && d.revision > r.Store:
-		return violation(fmt.Sprintf("lease %x was revoked at revision %d, but its key %s went at revision %d", x.id, r.Store, put.Key, d.revision), *put, *r)
+		return violation(fmt.Sprintf("lease %x was revoked at revision %d, but its key %s went at revision %d",
+			x.id, r.Store, put.Key, d.revision), *put, *r)
 	}
 	return nil
 }
 
 // unchangedUntil reports whether the change log shows the key unchanged from put up to the revision.
 func (l *leaseChecker) unchangedUntil(put *history.Op, revision int64) bool {
-	if put.Revision == 0 || revision < put.Revision || !l.account.covers(put.Revision) || !l.account.covers(revision) {
+	covered := l.ledger.covers(put.Revision) && l.ledger.covers(revision)
+	if put.Revision == 0 || revision < put.Revision || !covered {
 		return false
 	}
-	return !slices.ContainsFunc(l.changed[put.Key], func(at int64) bool { return at > put.Revision && at <= revision })
+	return !slices.ContainsFunc(l.keyChanges[put.Key], func(at int64) bool {
+		return at > put.Revision && at <= revision
+	})
 }
 
 // slack returns how late a healthy store may expire a lease. It looks for expired leases twice a second, proposes a
@@ -151,15 +161,15 @@ func (l *leaseChecker) overdueWitness(x *leaseRecord, put *history.Op) *history.
 	if next == 0 {
 		return nil
 	}
-	born := l.latestGrantTime(x, put)
+	granted := l.latestGrantTime(x, put)
 	for i := range l.tenures {
 		t := &l.tenures[i]
-		since := max(x.latest, t.from, born)
+		since := max(x.lastArrival, t.from, granted)
 		if t.to <= since {
 			continue
 		}
-		crowd := time.Duration(l.maxAliveAt(since)) * time.Second / revokedPerSecond
-		if o := t.lastBelow(next); o != nil && o.Call > since+x.ttl+crowd+l.slack() {
+		backlog := time.Duration(l.maxAliveAt(since)) * time.Second / revokedPerSecond
+		if o := t.lastBelow(next); o != nil && o.Call > since+x.ttl+backlog+l.slack() {
 			return o
 		}
 	}
@@ -170,15 +180,15 @@ func (l *leaseChecker) overdueWitness(x *leaseRecord, put *history.Op) *history.
 // acknowledged. An unacknowledged grant may be delayed in the network for any time, but it preceded the write of the
 // key.
 func (l *leaseChecker) latestGrantTime(x *leaseRecord, put *history.Op) time.Duration {
-	if x.made > 0 {
+	if x.firstAck > 0 {
 		return 0
 	}
 	at := put.Return
 	if put.Outcome != history.OK {
-		at = l.last
+		at = l.lastCall
 		for _, t := range l.tenures {
-			if i := t.countBelow(put.Revision); i < len(t.seen) {
-				at = min(at, t.seen[i].Return)
+			if i := t.countBelow(put.Revision); i < len(t.witnesses) {
+				at = min(at, t.witnesses[i].Return)
 			}
 		}
 	}
@@ -188,21 +198,21 @@ func (l *leaseChecker) latestGrantTime(x *leaseRecord, put *history.Op) time.Dur
 // nextChange returns the revision of the key's next change after put. If there was none, it returns a revision past the
 // end of the change log. It returns 0 if the log does not cover put.
 func (l *leaseChecker) nextChange(put *history.Op) int64 {
-	if put.Revision == 0 || !l.account.covers(put.Revision) {
+	if put.Revision == 0 || !l.ledger.covers(put.Revision) {
 		return 0
 	}
-	for _, at := range l.changed[put.Key] {
+	for _, at := range l.keyChanges[put.Key] {
 		if at > put.Revision {
 			return at
 		}
 	}
-	return l.account.last + 1
+	return l.ledger.last + 1
 }
 
 // maxAliveAt returns how many leases may have existed at the time: those that were granted and are not known to have
 // ended.
 func (l *leaseChecker) maxAliveAt(at time.Duration) int {
-	granted, _ := slices.BinarySearch(l.granted, at)
-	ended, _ := slices.BinarySearch(l.ended, at)
+	granted, _ := slices.BinarySearch(l.grantTimes, at)
+	ended, _ := slices.BinarySearch(l.endTimes, at)
 	return granted - ended
 }

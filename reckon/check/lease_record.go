@@ -19,22 +19,31 @@ type deletion struct {
 
 // A leaseRecord holds what the history shows about one lease.
 type leaseRecord struct {
-	id      int64
-	begun   time.Duration // when it was first asked for
-	keys    []*history.Op // writes of keys attached to it
-	renewed *history.Op   // the grant or acknowledged keep-alive that makes it last longest
-	made    time.Duration // when a grant or a renewal was first acknowledged
-	acked   time.Duration // when a renewal was last acknowledged
-	latest  time.Duration // until when a renewal may have reached the store
-	ttl     time.Duration
-	revoked *history.Op   // nil where nobody tried
-	wanted  time.Duration // when somebody last tried to renew it
-	waited  time.Duration // until when a renewal was under way, for at most the time that it asked for
-	session bool          // its client keeps it alive by itself
-	left    *history.Op   // a revocation with any outcome: from then on nobody renews the lease
-	refused time.Duration // when a keep-alive that was called after acked first found it gone; 0: none did
-	denials []denial
-	missed  []time.Duration // when keep-alives were refused that were called after it had been granted
+	id        int64
+	ttl       time.Duration
+	session   bool          // its client renews it automatically, and those renewals are not recorded
+	firstCall time.Duration // the earliest call of an operation on it
+	puts      []*history.Op // writes of keys attached to it
+
+	renewal      *history.Op   // the grant or acknowledged keep-alive that makes it last longest
+	firstAck     time.Duration // when a grant or a renewal was first acknowledged
+	lastAck      time.Duration // when a renewal was last acknowledged
+	lastArrival  time.Duration // the latest time at which a renewal may have reached the store
+	lastAttempt  time.Duration // the call of the last keep-alive, whatever its outcome
+	pendingUntil time.Duration // until when a keep-alive was in flight; each counts for at most the time to live
+
+	revocation    *history.Op // the last revocation that did not fail, or nil
+	revokeAttempt *history.Op // the last revocation, whatever its outcome; nobody renews the lease after it
+
+	// A refusal is a keep-alive that got "lease not found".
+	refusals  []time.Duration // when the refusals returned that were called after firstAck
+	refusedAt time.Duration   // when the first refusal returned that was called after lastAck; 0 if none did
+	denials   []denial
+}
+
+// wasRevoked reports whether a revocation was acknowledged, and the lease had not expired before it.
+func (x *leaseRecord) wasRevoked() bool {
+	return x.revocation != nil && x.revocation.Outcome == history.OK && x.revocation.Lapsed == 0
 }
 
 // collect reads the recording, and builds the records of the leases and the deletions of their keys.
@@ -47,10 +56,10 @@ func (l *leaseChecker) collect() {
 	}
 	var finals finalReadStatus
 	for _, o := range l.in.Ops() {
-		finals.observe(o, l.account.member)
+		finals.observe(o, l.ledger.member)
 		l.collectOp(o)
 	}
-	l.account.setCompleteness(l.in.Events(), finals)
+	l.ledger.setCompleteness(l.in.Events(), finals)
 	l.collectWatchedDeletions()
 	l.collectLoggedChanges()
 	l.boundDeletionTimes()
@@ -59,39 +68,41 @@ func (l *leaseChecker) collect() {
 // collectOp is the part of collect for one operation, whatever its outcome.
 func (l *leaseChecker) collectOp(o *history.Op) {
 	if o.Outcome == history.OK {
-		l.last = max(l.last, o.Call)
+		l.lastCall = max(l.lastCall, o.Call)
 	}
-	if x := l.by[o.Lease]; o.NoLease() && (x == nil || x.made == 0 || x.made > o.Call) {
-		l.unmade++
+	if o.NoLease() {
+		if x := l.byID[o.Lease]; x == nil || x.firstAck == 0 || x.firstAck > o.Call {
+			l.ungranted++
+		}
 	}
 	if o.Lease != 0 && o.Outcome != history.Failed {
 		l.addOp(o)
 	}
-	x := l.by[o.Lease]
+	x := l.byID[o.Lease]
 	if x == nil {
 		return
 	}
 	switch o.Verb {
 	case history.KeepAlive:
-		x.wanted = max(x.wanted, o.Call)
-		x.waited = max(x.waited, min(o.Return, o.Call+x.ttl))
+		x.lastAttempt = max(x.lastAttempt, o.Call)
+		x.pendingUntil = max(x.pendingUntil, min(o.Return, o.Call+x.ttl))
 		if o.NoLease() {
 			x.addRefusal(o)
 		}
 	case history.Revoke:
-		x.left = o
+		x.revokeAttempt = o
 	}
 }
 
 // addRefusal records a keep-alive that got "lease not found".
 func (x *leaseRecord) addRefusal(o *history.Op) {
-	if x.made > 0 && x.made < o.Call {
-		x.missed = append(x.missed, o.Return)
+	if x.firstAck > 0 && x.firstAck < o.Call {
+		x.refusals = append(x.refusals, o.Return)
 	}
-	if x.acked > 0 && x.acked < o.Call && x.refused < x.acked {
-		x.refused = o.Return
+	if x.lastAck > 0 && x.lastAck < o.Call && x.refusedAt < x.lastAck {
+		x.refusedAt = o.Return
 	}
-	last := x.renewed
+	last := x.renewal
 	if last == nil || last.Verb != history.KeepAlive {
 		return
 	}
@@ -104,8 +115,8 @@ func (x *leaseRecord) addRefusal(o *history.Op) {
 func (l *leaseChecker) collectWatchedDeletions() {
 	for n := range l.in.Notices() {
 		for _, c := range n.Changes {
-			if d, known := l.gone[c.Key]; c.Deleted && (!known || n.At < d.at) {
-				l.gone[c.Key] = deletion{at: n.At, revision: c.Revision}
+			if d, known := l.deletions[c.Key]; c.Deleted && (!known || n.At < d.at) {
+				l.deletions[c.Key] = deletion{at: n.At, revision: c.Revision}
 			}
 		}
 	}
@@ -114,14 +125,14 @@ func (l *leaseChecker) collectWatchedDeletions() {
 // collectLoggedChanges records the changes of leased keys in the change log. It adds the deletions that no watch stream
 // received, because a stream does not get what was compacted meanwhile.
 func (l *leaseChecker) collectLoggedChanges() {
-	for c := range l.account.changesIn(l.in) {
-		revisions, leased := l.changed[c.Key]
+	for c := range l.ledger.changesIn(l.in) {
+		revisions, leased := l.keyChanges[c.Key]
 		if !leased {
 			continue
 		}
-		l.changed[c.Key] = append(revisions, c.Revision)
-		if _, known := l.gone[c.Key]; c.Deleted && !known {
-			l.gone[c.Key] = deletion{at: time.Duration(afterAll), revision: c.Revision}
+		l.keyChanges[c.Key] = append(revisions, c.Revision)
+		if _, known := l.deletions[c.Key]; c.Deleted && !known {
+			l.deletions[c.Key] = deletion{at: time.Duration(afterAll), revision: c.Revision}
 		}
 	}
 }
@@ -130,11 +141,11 @@ func (l *leaseChecker) collectLoggedChanges() {
 // when each key was last seen.
 func (l *leaseChecker) boundDeletionTimes() {
 	var revisions []int64
-	for _, d := range l.gone {
+	for _, d := range l.deletions {
 		revisions = append(revisions, d.revision)
 	}
 	slices.Sort(revisions)
-	first := make([]time.Duration, len(revisions)) // an answer that has this revision, and not the next
+	first := make([]time.Duration, len(revisions)) // the first response from this revision to before the next
 	for i := range first {
 		first[i] = time.Duration(afterAll)
 	}
@@ -157,36 +168,37 @@ func (l *leaseChecker) boundDeletionTimes() {
 	for i := len(first) - 2; i >= 0; i-- {
 		first[i] = min(first[i], first[i+1])
 	}
-	for key, d := range l.gone {
+	for key, d := range l.deletions {
 		n, _ := slices.BinarySearch(revisions, d.revision)
 		d.at, d.seen = min(d.at, first[n]), seen[n]
-		l.gone[key] = d
+		l.deletions[key] = d
 	}
 }
 
 // addOp adds an operation to the record of its lease.
 func (l *leaseChecker) addOp(o *history.Op) {
-	x := l.by[o.Lease]
+	x := l.byID[o.Lease]
 	if x == nil {
-		x = &leaseRecord{id: o.Lease, begun: o.Call}
-		l.by[o.Lease] = x
-		l.order = append(l.order, x)
+		x = &leaseRecord{id: o.Lease, firstCall: o.Call}
+		l.byID[o.Lease] = x
+		l.leases = append(l.leases, x)
 	}
-	x.begun = min(x.begun, o.Call)
+	x.firstCall = min(x.firstCall, o.Call)
 	switch o.Verb {
 	case history.Data:
-		x.keys = append(x.keys, o)
-		l.changed[o.Key] = nil
+		x.puts = append(x.puts, o)
+		l.keyChanges[o.Key] = nil
 	case history.Revoke:
-		x.revoked = o
+		x.revocation = o
 	default:
 		x.session = x.session || (o.Verb == history.Grant && o.Key != "")
-		x.ttl, x.latest = max(x.ttl, time.Duration(o.TTL)*time.Second), max(x.latest, l.latestArrival(o))
+		x.ttl, x.lastArrival = max(x.ttl, time.Duration(o.TTL)*time.Second), max(x.lastArrival, l.latestArrival(o))
 		if o.Outcome == history.OK {
-			x.made, x.acked = cmp.Or(x.made, o.Return), max(x.acked, o.Return)
+			x.firstAck, x.lastAck = cmp.Or(x.firstAck, o.Return), max(x.lastAck, o.Return)
 		}
-		if (o.Outcome == history.OK || o.Verb == history.Grant) && (x.renewed == nil || o.Call > x.renewed.Call) {
-			x.renewed = o
+		startsTTL := o.Outcome == history.OK || o.Verb == history.Grant
+		if startsTTL && (x.renewal == nil || o.Call > x.renewal.Call) {
+			x.renewal = o
 		}
 	}
 }
@@ -210,35 +222,36 @@ func (l *leaseChecker) latestArrival(o *history.Op) time.Duration {
 // A faultSpan is the period during which an injected fault was in effect.
 type faultSpan struct{ injected, healed time.Duration }
 
+// faultSpans returns the spans of the faults that were healed. A span begins with the fault's first action.
 func faultSpans(events []history.Event) (all []faultSpan) {
-	struck := map[int]time.Duration{}
+	injected := map[int]time.Duration{}
 	for _, e := range events {
 		n, _ := e.Strike()
 		switch e.Kind {
 		case history.Struck:
-			struck[n] = e.At - e.Injection().Took
+			injected[n] = e.At - e.Injection().Took
 		case history.Healed:
-			all = append(all, faultSpan{struck[n], e.At})
+			all = append(all, faultSpan{injected[n], e.At})
 		}
 	}
 	return all
 }
 
-// indexLifetimes fills l.granted and l.ended.
+// indexLifetimes fills l.grantTimes and l.endTimes.
 func (l *leaseChecker) indexLifetimes() {
-	for _, x := range l.order {
-		l.granted = append(l.granted, x.begun)
+	for _, x := range l.leases {
+		l.grantTimes = append(l.grantTimes, x.firstCall)
 		ended := time.Duration(afterAll)
-		if x.revoked != nil && x.revoked.Outcome == history.OK {
-			ended = x.revoked.Return
+		if x.revocation != nil && x.revocation.Outcome == history.OK {
+			ended = x.revocation.Return
 		}
-		for _, put := range x.keys {
-			if d, gone := l.gone[put.Key]; gone {
+		for _, put := range x.puts {
+			if d, gone := l.deletions[put.Key]; gone {
 				ended = min(ended, d.at)
 			}
 		}
-		l.ended = append(l.ended, ended)
+		l.endTimes = append(l.endTimes, ended)
 	}
-	slices.Sort(l.granted)
-	slices.Sort(l.ended)
+	slices.Sort(l.grantTimes)
+	slices.Sort(l.endTimes)
 }

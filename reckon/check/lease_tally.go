@@ -11,100 +11,110 @@ import (
 
 // leaseTally holds the measurements of leases that violate no guarantee.
 type leaseTally struct {
-	denied                 int             // keep-alives that were refused though their lease lived on
-	leaving                int             // of the early ones, see Leases
-	granted                int             // leases
-	ended, revoked, either int             // keys; either: the revocation was not answered
-	outlived, remain       []time.Duration // by how much keys outlived their leases: those that expired, and those still there
-	unsure                 time.Duration   // the same of those counted in either, at the longest
-	early                  []time.Duration // how long after a fault leases ended that their clients wanted to keep
+	granted       int             // leases
+	earlyEnds     []time.Duration // of leases that ended while still wanted: the time since the preceding fault
+	leaving       int             // early ends of leases that were not to be renewed again; see Leases.Leaving
+	wrongRefusals int             // keep-alives that were refused although their lease still existed
+
+	expired, revoked int // keys that expired, and keys that were revoked
+	ambiguous        int // keys whose revocation was not answered, so that they may have expired instead
+
+	// The times by which keys outlived their leases.
+	outlived     []time.Duration // of expired keys
+	remain       []time.Duration // of keys that still exist
+	maxAmbiguous time.Duration   // the longest of ambiguous keys
 }
 
-// result returns the verdict. unmade counts refusals for leases whose grant had not been acknowledged.
-func (t leaseTally) result(unmade int) Result {
+// result returns the verdict. ungranted counts refusals for leases whose grant had not been acknowledged.
+func (t leaseTally) result(ungranted int) Result {
 	ms := func(d time.Duration) float64 { return float64(d.Microseconds()) / 1e3 }
-	outlived, remain, early := t.outlived, t.remain, t.early
-	d := fmt.Sprintf("%s, none ended within its time to live; of their keys, %d were revoked and %d expired",
-		count(t.granted, "lease"), t.revoked, t.ended)
-	kept := &Leases{Kept: t.granted, Ended: len(early), Leaving: t.leaving, Denied: t.denied}
+	outlived, remain, early := t.outlived, t.remain, t.earlyEnds
+	detail := fmt.Sprintf("%s, none ended within its time to live; of their keys, %d were revoked and %d expired",
+		count(t.granted, "lease"), t.revoked, t.expired)
+	leases := &Leases{Kept: t.granted, Ended: len(early), Leaving: t.leaving, Denied: t.wrongRefusals}
 	if len(outlived) > 0 {
 		slices.Sort(outlived)
 		longest := max(0, outlived[len(outlived)-1])
-		kept.Outlived = ms(longest)
-		d += fmt.Sprintf(", which outlived their time to live by %s (median) and at most %s", formatDuration(max(0, outlived[len(outlived)/2])), formatDuration(longest))
+		leases.Outlived = ms(longest)
+		detail += fmt.Sprintf(", which outlived their time to live by %s (median) and at most %s",
+			formatDuration(max(0, outlived[len(outlived)/2])), formatDuration(longest))
 	}
 	if len(remain) > 0 {
-		kept.Remain, kept.Overdue = len(remain), ms(slices.Max(remain))
-		kept.Outlived = max(kept.Outlived, kept.Overdue)
-		d += fmt.Sprintf("; %d had outlived it by up to %s at the last answer", len(remain), formatDuration(slices.Max(remain)))
+		leases.Remain, leases.Overdue = len(remain), ms(slices.Max(remain))
+		leases.Outlived = max(leases.Outlived, leases.Overdue)
+		detail += fmt.Sprintf("; %d had outlived it by up to %s at the last answer",
+			len(remain), formatDuration(slices.Max(remain)))
 	}
-	if t.ended+t.revoked+t.either == 0 {
+	if t.expired+t.revoked+t.ambiguous == 0 {
 		r := nothingToJudge("no lease with a key ended")
-		if kept.Remain > 0 {
-			r.Leases = kept
+		if leases.Remain > 0 {
+			r.Leases = leases
 		}
 		return r
 	}
-	if t.either > 0 {
-		d += fmt.Sprintf("; %d more may have been revoked or have expired", t.either)
+	if t.ambiguous > 0 {
+		detail += fmt.Sprintf("; %d more may have been revoked or have expired", t.ambiguous)
 	}
-	if ms(t.unsure) > kept.Outlived {
-		kept.Outlived, d = ms(t.unsure), d+", up to "+formatDuration(t.unsure)+" after their time to live"
+	if ms(t.maxAmbiguous) > leases.Outlived {
+		leases.Outlived = ms(t.maxAmbiguous)
+		detail += ", up to " + formatDuration(t.maxAmbiguous) + " after their time to live"
 	}
 	if len(early) > 0 {
-		d += fmt.Sprintf("; %s ended although the client lived", count(len(early), "session"))
+		detail += fmt.Sprintf("; %s ended although the client lived", count(len(early), "session"))
 		if first, last := slices.Min(early), slices.Max(early); first > 0 {
-			kept.First, kept.Last = ms(first), ms(last)
-			d += ", " + strings.Join(slices.Compact([]string{formatDuration(first), formatDuration(last)}), " to ") + " after the start of the preceding fault"
+			leases.First, leases.Last = ms(first), ms(last)
+			bounds := slices.Compact([]string{formatDuration(first), formatDuration(last)})
+			detail += ", " + strings.Join(bounds, " to ") + " after the start of the preceding fault"
 		}
 	}
-	if t.denied > 0 {
-		d += fmt.Sprintf("; %s for leases that lived on, which a deposed leader may not know", count(t.denied, "refusal"))
+	if t.wrongRefusals > 0 {
+		detail += fmt.Sprintf("; %s for leases that lived on, which a deposed leader may not know",
+			count(t.wrongRefusals, "refusal"))
 	}
-	if unmade > 0 {
-		d += fmt.Sprintf("; %s for leases whose grant had not been acknowledged", count(unmade, "refusal"))
+	if ungranted > 0 {
+		detail += fmt.Sprintf("; %s for leases whose grant had not been acknowledged", count(ungranted, "refusal"))
 	}
-	return Result{Verdict: Valid, Detail: d, Leases: kept}
+	return Result{Verdict: Valid, Detail: detail, Leases: leases}
 }
 
 // tallyLease counts a granted lease, whether it ended early, and its wrongly refused keep-alives.
 func (l *leaseChecker) tallyLease(t *leaseTally, x *leaseRecord, puts []*history.Op) {
 	t.granted++
 	if at, ended := l.earlyEnd(x); ended {
-		t.early = append(t.early, l.timeSinceFault(x, at))
-		stoppedRenewing := x.wanted < at && x.wanted < x.renewed.Call+x.ttl/2
-		if !x.session && x.left == nil && stoppedRenewing {
+		t.earlyEnds = append(t.earlyEnds, l.timeSinceFault(x, at))
+		stoppedRenewing := x.lastAttempt < at && x.lastAttempt < x.renewal.Call+x.ttl/2
+		if !x.session && x.revokeAttempt == nil && stoppedRenewing {
 			t.leaving++
 		}
 	}
-	t.denied += l.countWrongRefusals(x, puts)
+	t.wrongRefusals += l.countWrongRefusals(x, puts)
 }
 
 // tallyKey counts the key that put attached to the lease as revoked, expired or remaining. It also records by how much
 // the key outlived the lease.
 func (l *leaseChecker) tallyKey(t *leaseTally, x *leaseRecord, put *history.Op) {
-	d, gone := l.gone[put.Key]
-	expires := max(x.renewed.Return, x.acked, l.latestGrantTime(x, put)) + x.ttl
-	overdue := l.last - expires
+	d, gone := l.deletions[put.Key]
+	expires := max(x.renewal.Return, x.lastAck, l.latestGrantTime(x, put)) + x.ttl
+	overdue := l.lastCall - expires
 	// The renewals of a session are not recorded, so the time at which it expires is unknown.
 	measurable := gone && !x.session && d.at != time.Duration(afterAll)
-	stillExists := !gone && l.nextChange(put) > l.account.last
-	switch revoke := x.revoked; {
+	stillExists := !gone && l.nextChange(put) > l.ledger.last
+	switch revoke := x.revocation; {
 	case gone && revoke == nil:
-		t.ended++
+		t.expired++
 		if measurable {
 			t.outlived = append(t.outlived, d.seen-expires)
 		}
 	case gone && d.at < revoke.Call:
-		t.ended++
-	case revoke != nil && revoke.Outcome == history.OK && revoke.Lapsed == 0:
+		t.expired++
+	case x.wasRevoked():
 		t.revoked++
 	case stillExists && !x.session && overdue > 0:
 		t.remain = append(t.remain, overdue)
 	case revoke != nil: // the revocation was not answered, or may have found the lease gone
-		t.either++
+		t.ambiguous++
 		if measurable {
-			t.unsure = max(t.unsure, d.seen-expires)
+			t.maxAmbiguous = max(t.maxAmbiguous, d.seen-expires)
 		}
 	}
 }
@@ -112,24 +122,35 @@ func (l *leaseChecker) tallyKey(t *leaseTally, x *leaseRecord, put *history.Op) 
 // earlyEnd reports whether a lease ended while its client still wanted it, and the latest time at which it did. A
 // session has also ended once its client considers it ended, whatever the store does.
 func (l *leaseChecker) earlyEnd(x *leaseRecord) (at time.Duration, ended bool) {
-	left := time.Duration(afterAll)
-	switch o := x.left; {
-	case o != nil && o.Lapsed > 0:
-		at, ended, left = o.Call-o.Lapsed, true, o.Call
-	case o != nil: // a revocation may overtake the grant, or be called in time and wait until the lease has expired
-		at, ended, left = o.Return, o.NoLease() && x.made > 0 && max(x.made, x.renewed.Call+x.ttl) <= o.Call, o.Call
-	case !x.session && x.wanted <= x.renewed.Call: // nobody tried to renew it any more
+	wantedUntil := time.Duration(afterAll)
+	switch revoke := x.revokeAttempt; {
+	case revoke != nil && revoke.Lapsed > 0:
+		wantedUntil = revoke.Call
+		at, ended = revoke.Call-revoke.Lapsed, true
+	case revoke != nil:
+		wantedUntil = revoke.Call
+		// A refusal alone is not enough: the revocation may overtake the grant, or be called in time and then wait
+		// until the lease has expired.
+		calledAfterExpiry := x.firstAck > 0 && max(x.firstAck, x.renewal.Call+x.ttl) <= revoke.Call
+		at, ended = revoke.Return, revoke.NoLease() && calledAfterExpiry
+	case x.session: // wanted until it is revoked
+	case x.lastAttempt <= x.renewal.Call: // nobody tried to renew it any more
 		return 0, false
-	case !x.session && x.renewed.Call+x.ttl > l.loadEnd: // nor did anybody once the load had ended
+	case x.renewal.Call+x.ttl > l.loadEnd: // nobody renews leases after the load
 		return 0, false
-	case !x.session:
-		left = max(x.wanted+x.ttl/2, x.waited) // a client that still wanted it would have tried again, or was waiting
+	default: // a client that still wanted it would have tried again, or was waiting
+		wantedUntil = max(x.lastAttempt+x.ttl/2, x.pendingUntil)
 	}
-	if x.refused > x.acked && (x.left == nil || x.refused < left) && (!ended || x.refused < at) {
-		at, ended = x.refused, true
+	refusedWhileWanted := x.refusedAt > x.lastAck && (x.revokeAttempt == nil || x.refusedAt < wantedUntil)
+	if refusedWhileWanted && (!ended || x.refusedAt < at) {
+		at, ended = x.refusedAt, true
 	}
-	for _, put := range x.keys {
-		if d, gone := l.gone[put.Key]; gone && ((ended && d.at < at) || (!ended && d.at < left)) {
+	for _, put := range x.puts {
+		limit := wantedUntil
+		if ended {
+			limit = at
+		}
+		if d, gone := l.deletions[put.Key]; gone && d.at < limit {
 			at, ended = d.at, true
 		}
 	}
@@ -139,9 +160,11 @@ func (l *leaseChecker) earlyEnd(x *leaseRecord) (at time.Duration, ended bool) {
 // countWrongRefusals counts the keep-alives that got "lease not found" although a majority had the lease afterwards.
 // For a lease without keys, only a later renewal shows that.
 func (l *leaseChecker) countWrongRefusals(x *leaseRecord, puts []*history.Op) (n int) {
-	for _, at := range x.missed {
-		lived := func(put *history.Op) bool { return l.aliveAfter(x, put, at) }
-		if (x.acked > at && slices.ContainsFunc(puts, lived)) || (len(puts) == 0 && x.renewed.Call > at) {
+	for _, at := range x.refusals {
+		alive := func(put *history.Op) bool { return l.aliveAfter(x, put, at) }
+		shownByKey := x.lastAck > at && slices.ContainsFunc(puts, alive)
+		shownByRenewal := len(puts) == 0 && x.renewal.Call > at
+		if shownByKey || shownByRenewal {
 			n++
 		}
 	}
@@ -150,15 +173,15 @@ func (l *leaseChecker) countWrongRefusals(x *leaseRecord, puts []*history.Op) (n
 
 // timeSinceFault returns the time from the start of the preceding fault to at, the end of the lease, or 0 if no fault
 // preceded it. A fault that began after the time to live had run out did not end the lease, and is ignored.
-func (l *leaseChecker) timeSinceFault(x *leaseRecord, at time.Duration) (least time.Duration) {
+func (l *leaseChecker) timeSinceFault(x *leaseRecord, at time.Duration) (shortest time.Duration) {
 	latest := at
-	if !x.session { // whose renewals are not on record
-		latest = min(at, x.renewed.Call+x.ttl)
+	if !x.session { // a session's renewals are not recorded
+		latest = min(at, x.renewal.Call+x.ttl)
 	}
 	for _, f := range l.faults {
-		if f.injected <= latest && (least == 0 || at-f.injected < least) {
-			least = at - f.injected
+		if f.injected <= latest && (shortest == 0 || at-f.injected < shortest) {
+			shortest = at - f.injected
 		}
 	}
-	return least
+	return shortest
 }

@@ -11,24 +11,24 @@ import (
 // in order.
 type ledger struct {
 	member      string
-	changes     int   // how many of them are in order
-	first, last int64 // the revisions that these cover
-	whole       bool  // they reach to the end of the run
-	begun       bool  // they begin before the run's first write
+	changes     int   // the number of leading changes that are in revision order
+	first, last int64 // the revisions that those changes cover
+	reachesEnd  bool  // they reach to the end of the run
+	coversStart bool  // they begin before the run's first write
 
-	recorded int   // changes of the member, also those that cannot be relied on
-	end      int64 // revision of the last of those
+	recorded int   // the number of all changes of the member, including those out of order
+	end      int64 // the revision of the last of them
 }
 
 // readLedger selects the member whose change log is used. Call setCompleteness once the final reads are known.
 func readLedger(in Recording) (best ledger) {
-	by := map[string]*ledger{}
+	byMember := map[string]*ledger{}
 	var l *ledger
 	for c := range in.Changes() {
 		if l == nil || l.member != c.Member {
-			if l = by[c.Member]; l == nil {
+			if l = byMember[c.Member]; l == nil {
 				l = &ledger{member: c.Member, first: c.Revision}
-				by[c.Member] = l
+				byMember[c.Member] = l
 			}
 		}
 		if l.changes == l.recorded && c.Revision >= l.last {
@@ -36,7 +36,7 @@ func readLedger(in Recording) (best ledger) {
 		}
 		l.recorded, l.end = l.recorded+1, c.Revision
 	}
-	for _, l := range by {
+	for _, l := range byMember {
 		if l.end > best.end || (l.end == best.end && l.member < best.member) {
 			best = *l
 		}
@@ -44,18 +44,20 @@ func readLedger(in Recording) (best ledger) {
 	return best
 }
 
-// setCompleteness sets l.whole and l.begun.
+// setCompleteness sets l.reachesEnd and l.coversStart.
 func (l *ledger) setCompleteness(events []history.Event, f finalReadStatus) {
-	l.whole = l.changes > 0 && l.changes == l.recorded && whyIncomplete(events, l.member, l.recorded, f) == ""
-	l.begun = l.first <= firstChange || slices.ContainsFunc(events, func(e history.Event) bool { return e.Kind == history.Collected && e.FromBefore() })
+	l.reachesEnd = l.changes > 0 && l.changes == l.recorded && whyIncomplete(events, l.member, l.recorded, f) == ""
+	l.coversStart = l.first <= firstChange || slices.ContainsFunc(events, func(e history.Event) bool {
+		return e.Kind == history.Collected && e.FromBefore()
+	})
 }
 
 // complete reports whether the ledger has every write of the run.
-func (l *ledger) complete() bool { return l.whole && l.begun }
+func (l *ledger) complete() bool { return l.reachesEnd && l.coversStart }
 
 // covers reports whether the ledger has everything that happened at the revision.
 func (l *ledger) covers(revision int64) bool {
-	return (revision >= l.first && revision <= l.last) || (l.whole && revision > l.last)
+	return (revision >= l.first && revision <= l.last) || (l.reachesEnd && revision > l.last)
 }
 
 // changesIn yields the changes of the ledger.
@@ -79,15 +81,15 @@ func (l *ledger) changesIn(in Recording) iter.Seq[*history.Change] {
 // A ledgerHistory is an in-memory history together with the store's change log.
 type ledgerHistory struct {
 	ledger
-	h       *history.History
-	account []history.Change
+	h   *history.History
+	log []history.Change
 }
 
 func withLedger(h *history.History) ledgerHistory {
 	in := inMemory{h}
 	a := ledgerHistory{ledger: readLedger(in), h: h}
 	for c := range a.changesIn(in) {
-		a.account = append(a.account, *c)
+		a.log = append(a.log, *c)
 	}
 	a.setCompleteness(h.Events, finalReadStatusOf(h.In(history.Final), a.member))
 	return a

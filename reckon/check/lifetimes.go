@@ -13,17 +13,17 @@ import (
 // restart unnoticed or be behind proxies. Any fault other than a link fault or a pause counts as disturbing all
 // members.
 func membersUndisturbed(events []history.Event, from, to time.Duration) bool {
-	own := false
-	mild, begun, healed := map[int]bool{}, map[int]time.Duration{}, map[int]time.Duration{}
+	probed := false
+	mild, injected, healed := map[int]bool{}, map[int]time.Duration{}, map[int]time.Duration{}
 	for _, e := range events {
 		n, _ := e.Strike()
 		switch {
 		case e.Kind == history.Probed:
-			own = true
+			probed = true
 		case e.Kind == history.Degraded, e.Kind == history.Held && e.State == history.Paused:
 			mild[n] = true
 		case e.Kind == history.Struck:
-			begun[n] = e.At - e.Injection().Took
+			injected[n] = e.At - e.Injection().Took
 		case e.Kind == history.Healed:
 			healed[n] = e.At
 		case e.Kind == history.Held:
@@ -35,12 +35,14 @@ func membersUndisturbed(events []history.Event, from, to time.Duration) bool {
 			return false // the effect, its target and its time are unknown
 		}
 	}
-	for n, at := range begun {
-		if end, ended := healed[n]; !mild[n] && at <= to && (!ended || end >= from) {
+	for n, at := range injected {
+		end, wasHealed := healed[n]
+		overlaps := at <= to && (!wasHealed || end >= from)
+		if overlaps && !mild[n] {
 			return false
 		}
 	}
-	return own
+	return probed
 }
 
 // A clientMember is a client and a member that answers it. All operations between them are timed by one clock.
@@ -51,18 +53,20 @@ type clientMember struct{ client, member string }
 // serves reads while it replays its log.
 func (s *sweep) checkMemberMonotonic(p *place) *Result {
 	o := p.o
-	if o.Outcome != history.OK || o.Verb != history.Data || o.Member == "" || o.Member != o.Via {
+	direct := o.Member != "" && o.Member == o.Via
+	if o.Outcome != history.OK || o.Verb != history.Data || !direct {
 		return nil
 	}
 	pair := clientMember{o.Client, o.Member}
-	read := s.local[pair]
-	if read != nil && read.Store < o.Store && o.Return < read.Call && membersUndisturbed(s.in.Events(), o.Call, read.Return) {
+	read := s.lastLocalRead[pair]
+	wentBack := read != nil && read.Store < o.Store && o.Return < read.Call
+	if wentBack && membersUndisturbed(s.in.Events(), o.Call, read.Return) {
 		return violation(fmt.Sprintf("member %s went back without a restart: it answered %s at revision %d, "+
 			"which was called %s after it had answered %s at revision %d",
 			o.Member, opName(read), read.Store, formatDuration(read.Call-o.Return), opName(o), o.Store), *o, *read)
 	}
 	if o.Serializable && (read == nil || o.Call > read.Call) {
-		s.local[pair] = o
+		s.lastLocalRead[pair] = o
 	}
 	return nil
 }
@@ -77,14 +81,16 @@ func (l *leaseChecker) checkDenials(x *leaseRecord, put *history.Op) *Result {
 	for _, d := range x.denials {
 		from, to := d.renewed.Call, d.refused.Return
 		i := slices.IndexFunc(l.tenures, func(t tenure) bool { return t.from <= from && to < t.to-leaderDetectionLag })
-		if i < 0 || l.tenures[i].vacant || x.renewed.Client != d.refused.Client || x.renewed.Call < to {
+		renewedAfter := x.renewal.Client == d.refused.Client && x.renewal.Call >= to
+		if i < 0 || l.tenures[i].vacant || !renewedAfter {
 			continue
 		}
-		if l.aliveAfter(x, put, to) && membersUndisturbed(l.in.Events(), from, to) && l.oldLeadersSteppedDown(l.tenures[i].from, from) {
+		if l.aliveAfter(x, put, to) && membersUndisturbed(l.in.Events(), from, to) &&
+			l.oldLeadersSteppedDown(l.tenures[i].from, from) {
 			return violation(fmt.Sprintf("%s was answered that the lease was not found, "+
 				"though lease %x was renewed %s before and %s after, and the leader did not change",
-				opName(d.refused), x.id, formatDuration(d.refused.Call-d.renewed.Return), formatDuration(x.renewed.Call-to)),
-				*d.renewed, *d.refused, *x.renewed)
+				opName(d.refused), x.id, formatDuration(d.refused.Call-d.renewed.Return),
+				formatDuration(x.renewal.Call-to)), *d.renewed, *d.refused, *x.renewal)
 		}
 	}
 	return nil
@@ -93,7 +99,7 @@ func (l *leaseChecker) checkDenials(x *leaseRecord, put *history.Op) *Result {
 // aliveAfter reports whether a majority still had the lease after the given time: it was revoked later, or its key
 // still existed.
 func (l *leaseChecker) aliveAfter(x *leaseRecord, put *history.Op, at time.Duration) bool {
-	if o := x.revoked; o != nil && o.Outcome == history.OK && o.Lapsed == 0 && o.Call > at {
+	if x.wasRevoked() && x.revocation.Call > at {
 		return true
 	}
 	next := l.nextChange(put)
@@ -114,7 +120,8 @@ func (l *leaseChecker) oldLeadersSteppedDown(from, by time.Duration) bool {
 	}
 	delete(former, leader)
 	for _, o := range l.in.Ops() {
-		if o.Outcome == history.OK && o.Verb == history.Data && !o.Serializable && o.Call > from && o.Return < by {
+		neededMajority := o.Outcome == history.OK && o.Verb == history.Data && !o.Serializable
+		if neededMajority && o.Call > from && o.Return < by {
 			delete(former, o.Member)
 		}
 	}

@@ -24,18 +24,19 @@ func (b Bounds) orDefault() Bounds {
 
 func linearizable(ctx context.Context, h *history.History, b Bounds) Result {
 	h = h.Packed()
-	r := recordOf(h, slices.DeleteFunc(h.RegisterPlaces(), func(at int32) bool { return h.Row(int(at)).Serializable() }))
-	if broken := r.checkValidity(); broken != nil {
-		return *broken
+	serializable := func(at int32) bool { return h.Row(int(at)).Serializable() }
+	r := recordOf(h, slices.DeleteFunc(h.RegisterPlaces(), serializable))
+	if invalid := r.checkValidity(); invalid != nil {
+		return *invalid
 	}
-	if doubt := checkCausality(r.h); doubt != nil {
-		return r.judgeWithoutTimes(*doubt)
+	if skew := checkCausality(r.h); skew != nil {
+		return r.judgeWithoutTimes(*skew)
 	}
 	return r.summarise(ctx, judgeAll(ctx, r, b.orDefault()))
 }
 
-// judgeWithoutTimes checks only what needs no clock: that every value read was written. If so, it returns doubt.
-func (r *record) judgeWithoutTimes(doubt Result) Result {
+// judgeWithoutTimes checks only what needs no clock: that every value read was written. If so, it returns skew.
+func (r *record) judgeWithoutTimes(skew Result) Result {
 	var all []judgement
 	for _, key := range r.keys {
 		if _, f := r.observedUnknownWrites(key); f != nil {
@@ -43,24 +44,24 @@ func (r *record) judgeWithoutTimes(doubt Result) Result {
 		}
 	}
 	if len(all) == 0 {
-		return doubt
+		return skew
 	}
 	return r.summarise(context.Background(), all)
 }
 
 // A judgement is the result for one key.
 type judgement struct {
-	done    bool     // false: ctx ended before it
-	verdict Verdict  // Unknown where the judges disagree
-	finding *finding // where Invalid
-	why     string   // where Unknown
+	done    bool     // false if ctx ended first
+	verdict Verdict  // Unknown if the two methods disagree
+	finding *finding // set if Invalid
+	reason  string   // set if Unknown
 }
 
 // A finding is a violation: its description and the operations that prove it.
 type finding struct {
 	detail   string
 	evidence []history.Op  // in order of Call
-	at       time.Duration // when it showed
+	at       time.Duration // when it became visible
 }
 
 // betterThan reports whether f should be reported instead of g. The smaller proof wins, then the earlier one.
@@ -71,7 +72,7 @@ func (f *finding) betterThan(g *finding) bool {
 	return cmp.Or(cmp.Compare(len(f.evidence), len(g.evidence)), cmp.Compare(f.at, g.at)) < 0
 }
 
-// judgeAll judges the keys, b.Parallel at a time. The answers are in the order of r.keys.
+// judgeAll judges the keys, b.Parallel at a time. The results are in the order of r.keys.
 func judgeAll(ctx context.Context, r *record, b Bounds) []judgement {
 	var (
 		all      = make([]judgement, len(r.keys))
@@ -100,16 +101,13 @@ func judgeAll(ctx context.Context, r *record, b Bounds) []judgement {
 
 // judge checks one key in two independent ways.
 //
-// First by construction: build the one order that must work if any does, and
-// replay it (order.go). That it works is a certificate of Valid which needs no
-// theory: anyone can replay it. Where it does not work, it names a few operations,
-// and porcupine confirms that those alone cannot be ordered: a certificate of
-// Invalid, since what is removed from a linearizable history (reads, and writes
-// together with all reads of theirs) leaves a linearizable one.
+// First it constructs the one order that must work if any does, and replays it (order.go). If that works, the order is
+// a certificate of Valid that anyone can replay. If not, it yields a few operations, and porcupine confirms that those
+// alone are not linearizable. That is a certificate of Invalid, because a history stays linearizable when reads are
+// removed, or writes together with all their reads.
 //
-// Then by search: porcupine judges the whole key (search.go). Where it answers
-// and contradicts, one of the two is wrong, so the key is Unknown. Where it runs
-// out of its bounds the certificate stands: it is no guess.
+// Then porcupine searches the whole key (search.go). If it contradicts the first result, one of the two is wrong, and
+// the key is Unknown. If it exceeds its budget, the certificate stands.
 func (r *record) judge(key keyOps, b *budget) judgement {
 	reg, f := r.register(key)
 	if f != nil { // a value from nowhere: there is no register to search
@@ -119,18 +117,20 @@ func (r *record) judge(key keyOps, b *budget) judgement {
 	j.verdict, j.finding = reg.decide()
 	searched := reg.search(b)
 	j.done = !b.ctxEnded()
-	j.verdict, j.why = reconcileVerdicts(key.name, j.verdict, searched)
+	j.verdict, j.reason = reconcileVerdicts(key.name, j.verdict, searched)
 	return confirmEvidence(j)
 }
 
 // reconcileVerdicts returns the decided verdict, or Unknown with a reason if there is none or the search contradicts
 // it.
-func reconcileVerdicts(key string, decided, searched Verdict) (v Verdict, why string) {
+func reconcileVerdicts(key string, decided, searched Verdict) (v Verdict, reason string) {
 	switch {
 	case decided == Unknown:
-		return Unknown, fmt.Sprintf("key %s: there is neither an order that works nor a proof that none does: a defect of this check", key)
+		return Unknown, fmt.Sprintf("key %s: there is neither an order that works nor a proof that none does: "+
+			"a defect of this check", key)
 	case searched != Unknown && searched != decided:
-		return Unknown, fmt.Sprintf("key %s: ordering by zones says %s and porcupine says %s: a defect of this check", key, decided, searched)
+		return Unknown, fmt.Sprintf("key %s: ordering by zones says %s and porcupine says %s: a defect of this check",
+			key, decided, searched)
 	}
 	return decided, ""
 }
@@ -139,7 +139,7 @@ func reconcileVerdicts(key string, decided, searched Verdict) (v Verdict, why st
 // verdict becomes Unknown.
 func confirmEvidence(j judgement) judgement {
 	if j.verdict == Invalid && isLinearizable(j.finding.evidence) {
-		j.verdict, j.why = Unknown, j.finding.detail+": but its evidence is legal by itself: a defect of this check"
+		j.verdict, j.reason = Unknown, j.finding.detail+": but its evidence is legal by itself: a defect of this check"
 	}
 	if j.verdict == Invalid {
 		j.done = true // a proof stands even if the rest was cut short
@@ -149,21 +149,21 @@ func confirmEvidence(j judgement) judgement {
 
 // summarise combines the judgements of all keys into one result.
 func (r *record) summarise(ctx context.Context, all []judgement) Result {
-	var invalid, undone int
+	var invalid, unjudged int
 	var best *finding
-	var why string
+	var reason string
 	for i := range all {
 		j := &all[i]
 		switch {
 		case !j.done:
-			undone++
+			unjudged++
 		case j.verdict == Invalid:
 			invalid++
 			if j.finding.betterThan(best) {
 				best = j.finding
 			}
-		case j.verdict == Unknown && why == "":
-			why = j.why
+		case j.verdict == Unknown && reason == "":
+			reason = j.reason
 		}
 	}
 	switch {
@@ -173,10 +173,11 @@ func (r *record) summarise(ctx context.Context, all []judgement) Result {
 			detail += affectedSuffix(invalid, len(all))
 		}
 		return Result{Verdict: Invalid, Detail: detail, Evidence: best.evidence}
-	case why != "":
-		return Result{Detail: why}
-	case undone > 0:
-		return Result{Detail: fmt.Sprintf("cut short (%v): %d of %s not judged", context.Cause(ctx), undone, count(len(all), "key"))}
+	case reason != "":
+		return Result{Detail: reason}
+	case unjudged > 0:
+		return Result{Detail: fmt.Sprintf("cut short (%v): %d of %s not judged",
+			context.Cause(ctx), unjudged, count(len(all), "key"))}
 	}
 	return Result{Verdict: Valid, Detail: fmt.Sprintf("%s, %s answered, %s acknowledged, %s unknown",
 		count(len(all), "key"), count(r.reads, "read"), count(r.acked, "write"), amount.Count(r.unknown))}

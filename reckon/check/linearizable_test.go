@@ -74,7 +74,7 @@ func TestAgainstPorcupine(t *testing.T) {
 		r := newRecord(h)
 		j := r.judge(r.keys[0], plenty())
 		if (j.verdict == Valid) != legal || j.verdict == Unknown {
-			t.Errorf("judged %s (%s), but legal is %v", j.verdict, j.why, legal)
+			t.Errorf("judged %s (%s), but legal is %v", j.verdict, j.reason, legal)
 		}
 		if j.finding == nil != legal {
 			t.Errorf("finding %v, but legal is %v", j.finding, legal)
@@ -137,10 +137,10 @@ func TestReductions(t *testing.T) {
 		}
 		check("left out", slices.Clone(g.ops))
 		check("narrow", g.narrow())
-		check("narrow, thin", g.thin(g.narrow()))
+		check("narrow, thin", g.dropInnerReads(g.narrow()))
 		check("merge", g.merge(slices.Clone(g.ops)))
 		check("merge, separate", g.separate(g.merge(slices.Clone(g.ops))))
-		check("narrow, thin, merge, separate", g.separate(g.merge(g.thin(g.narrow()))))
+		check("narrow, thin, merge, separate", g.separate(g.merge(g.dropInnerReads(g.narrow()))))
 	})
 	if tried < histories()/2 || cut < histories() {
 		t.Errorf("only %d registers were tried and %d cuts made", tried, cut)
@@ -321,7 +321,7 @@ func TestCompare(t *testing.T) {
 	}
 	// A finding whose evidence is legal by itself proves nothing.
 	j := confirmEvidence(judgement{done: true, verdict: Invalid, finding: &finding{detail: "key k: nonsense"}})
-	if j.verdict != Unknown || j.why == "" {
+	if j.verdict != Unknown || j.reason == "" {
 		t.Errorf("an empty proof: %+v", j)
 	}
 }

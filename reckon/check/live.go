@@ -13,15 +13,15 @@ import (
 // An operation is applied once none with a lower revision can still arrive. An operation recorded from now on was
 // called at most one window ago, so it has at least the revision that had been returned by then.
 type Live struct {
-	s      *sweep
+	sweep  *sweep
 	window time.Duration
 
-	n       int32         // operations so far
-	now     time.Duration // the latest return of those
-	highest []place       // answers of an ever higher revision, in order of return
-	at      []time.Duration
-	passed  place // the highest answer older than the window
-	over    bool  // nothing more is judged
+	taken     int32           // operations so far
+	now       time.Duration   // their latest return
+	highest   []place         // responses with increasing revisions, in order of return
+	highestAt []time.Duration // when each of them had returned
+	settled   place           // the response with the highest revision before the window
+	stopped   bool            // nothing more is checked
 }
 
 // liveStep is the minimum spacing of the responses in Live.highest.
@@ -31,39 +31,39 @@ const liveStep = 20 * time.Millisecond
 // evidence of a violation.
 func NewLive(soFar Recording, window time.Duration) *Live {
 	s := newSweep(soFar)
-	s.keys.brief = true
-	return &Live{s: s, window: window}
+	s.keys.briefAnswers = true
+	return &Live{sweep: s, window: window}
 }
 
 // Take adds the next recorded operation and returns the violation that it reveals, or nil. Checking stops after the
 // first violation.
 func (l *Live) Take(o *history.Op) *Result {
-	i := l.n
-	l.n++
-	if l.over {
+	i := l.taken
+	l.taken++
+	if l.stopped {
 		return nil
 	}
 	l.now = max(l.now, o.Return)
-	if o.Return < o.Call || (o.Verb == history.Data && o.Stage != history.Probing && l.s.collectDataOp(o, i) != nil) {
-		l.over = true // a validity check failed; Revisions will report it
+	if o.Return < o.Call || (isDataOp(o) && l.sweep.collectDataOp(o, i) != nil) {
+		l.stopped = true // a validity check failed; Revisions will report it
 		return nil
 	}
 	var found *Result
 	placesOf(o, i, func(p place) {
-		if p.revision >= l.passed.revision {
-			l.s.queue.push(p)
+		if p.revision >= l.settled.revision {
+			l.sweep.queue.push(p)
 		} else if r := l.checkLateAnswer(&p); r != nil {
 			found = r
 		}
 	})
 	l.trackHighest(o, i)
 	if found == nil && l.advanceWindow() {
-		found = l.s.advance(l.passed.revision)
+		found = l.sweep.advance(l.settled.revision)
 	}
-	if found == nil || l.over {
+	if found == nil || l.stopped {
 		return nil
 	}
-	l.over = true
+	l.stopped = true
 	found.Name = "revisions"
 	return found
 }
@@ -71,38 +71,40 @@ func (l *Live) Take(o *history.Op) *Result {
 // checkLateAnswer checks a response whose revision is below those already applied. If that is legal, the response can
 // no longer be checked.
 func (l *Live) checkLateAnswer(p *place) *Result {
-	o, first := p.o, l.passed.o
-	if p.revision != o.Store || p.action >= 0 || o.Serializable || o.Verb == history.KeepAlive {
+	o, first := p.o, l.settled.o
+	readsPast := p.revision != o.Store || p.action >= 0
+	if readsPast || answeredLocally(o) {
 		return nil
 	}
 	if first.Return < o.Call {
-		return staleRevision(p, &l.passed)
+		return staleRevision(p, &l.settled)
 	}
-	l.over = true // it was recorded later than the window allows
+	l.stopped = true // it was recorded later than the window allows
 	return nil
 }
 
 // trackHighest keeps the response if its revision is the highest so far.
 func (l *Live) trackHighest(o *history.Op, i int32) {
 	n := len(l.highest)
-	if o.Outcome != history.OK || o.Store <= l.passed.revision || (n > 0 && o.Store <= l.highest[n-1].revision) {
+	isHighest := o.Store > l.settled.revision && (n == 0 || o.Store > l.highest[n-1].revision)
+	if o.Outcome != history.OK || !isHighest {
 		return
 	}
 	p, at := place{revision: o.Store, o: o, op: i}, o.Return
 	if n > 0 {
-		at = max(at, l.at[n-1])
+		at = max(at, l.highestAt[n-1])
 	}
-	if n > 1 && at-l.at[n-2] < liveStep {
-		l.highest, l.at = l.highest[:n-1], l.at[:n-1]
+	if n > 1 && at-l.highestAt[n-2] < liveStep {
+		l.highest, l.highestAt = l.highest[:n-1], l.highestAt[:n-1]
 	}
-	l.highest, l.at = append(l.highest, p), append(l.at, at)
+	l.highest, l.highestAt = append(l.highest, p), append(l.highestAt, at)
 }
 
-// advanceWindow moves l.passed up to the start of the window, and reports whether more operations can be applied.
+// advanceWindow moves l.settled up to the start of the window, and reports whether more operations can be applied.
 func (l *Live) advanceWindow() (further bool) {
-	for len(l.at) > 0 && l.at[0] < l.now-l.window {
-		l.passed, further = l.highest[0], true
-		l.highest, l.at = l.highest[1:], l.at[1:]
+	for len(l.highestAt) > 0 && l.highestAt[0] < l.now-l.window {
+		l.settled, further = l.highest[0], true
+		l.highest, l.highestAt = l.highest[1:], l.highestAt[1:]
 	}
 	return further
 }

@@ -76,7 +76,7 @@ func BenchmarkLive(b *testing.B) {
 		l := NewLive(inMemory{h}, 7*time.Second)
 		for rest := lines; len(rest) > 0; {
 			end := 0 // what comes in a fifth of a second
-			for range min(1000, len(h.Ops)-int(l.n)) {
+			for range min(1000, len(h.Ops)-int(l.taken)) {
 				end += bytes.IndexByte(rest[end:], '\n') + 1
 			}
 			ops, _, err := history.ReadOps(bytes.NewReader(rest[:end]))
@@ -90,7 +90,7 @@ func BenchmarkLive(b *testing.B) {
 			}
 			rest = rest[end:]
 		}
-		if l.over || l.passed.revision == 0 {
+		if l.stopped || l.settled.revision == 0 {
 			b.Fatal("it gave up")
 		}
 	}

@@ -19,32 +19,36 @@ const LockTTL = 2
 // that it holds another client's lock. No client may lose its key within LockTTL. Unfenced writes that took effect
 // after the key expired are only counted, because that is the risk of not fencing and no fault of the store.
 func Lock(h *history.History) Result {
-	l := lockChecker{ledgerHistory: withLedger(h), waiting: map[string][]string{}, entered: map[string]int64{}}
-	l.all = l.begun && eventOf(h, history.Salvaged) == nil
+	l := lockChecker{ledgerHistory: withLedger(h), queues: map[string][]string{}, createdAt: map[string]int64{}}
+	l.hasAllKeys = l.coversStart && eventOf(h, history.Salvaged) == nil
 	return l.judge().withName("lock")
 }
 
+// A lockChecker replays the change log, to know the holder of each lock at each revision.
 type lockChecker struct {
-	paused int // late writes whose client was paused on purpose
 	ledgerHistory
-	all     bool                // the change log has every key that was in a lock
-	waiting map[string][]string // by lock: the keys in it, the oldest first
-	entered map[string]int64    // by key: the revision at which it came
+	hasAllKeys bool                // the change log has every key that was in a lock
+	queues     map[string][]string // by lock: its keys, oldest first
+	createdAt  map[string]int64    // by key: the revision at which it was created
 
-	fenced, unfenced, late, refused int
+	fenced   int // fenced writes that took effect
+	refused  int // writes that the fence refused
+	unfenced int // unfenced writes that took effect while their client held the lock
+	late     int // unfenced writes that took effect after their client had lost the lock
+	paused   int // late writes whose client was paused on purpose
 }
 
 func (l *lockChecker) judge() Result {
-	if len(l.account) == 0 {
+	if len(l.log) == 0 {
 		return nothingToJudge("the store's own account of its changes is not on record")
 	}
-	held := map[int64]*history.Op{} // by revision: writes under a lock
+	writeAt := map[int64]*history.Op{} // by revision: writes under a lock
 	for i := range l.h.Ops {
 		o := &l.h.Ops[i]
 		switch {
 		case o.Lock == "" || o.Outcome != history.OK:
 		case o.Revision != 0:
-			held[o.Revision] = o
+			writeAt[o.Revision] = o
 		case o.Txn != nil:
 			if r := l.checkLostLock(o); r != nil {
 				return *r
@@ -52,9 +56,9 @@ func (l *lockChecker) judge() Result {
 			l.refused++
 		}
 	}
-	for _, c := range l.account {
-		if o := held[c.Revision]; o != nil {
-			delete(held, c.Revision)
+	for _, c := range l.log {
+		if o := writeAt[c.Revision]; o != nil {
+			delete(writeAt, c.Revision)
 			if r := l.checkWrite(o); r != nil {
 				return *r
 			}
@@ -67,7 +71,8 @@ func (l *lockChecker) judge() Result {
 		return nothingToJudge("no fenced write took effect")
 	}
 	r := Result{Verdict: Valid, Detail: fmt.Sprintf("%s by holders of the locks alone. "+
-		"Of clients that had lost their lock, the fence refused %s; of those acknowledged without a fence, %d of %d took effect too late",
+		"Of clients that had lost their lock, the fence refused %s; "+
+		"of those acknowledged without a fence, %d of %d took effect too late",
 		count(l.fenced, "fenced write"), count(l.refused, "write"), l.late, l.late+l.unfenced)}
 	if l.late > 0 {
 		r.Unfenced = &Unfenced{Writes: l.late + l.unfenced, Late: l.late, Paused: l.paused}
@@ -78,24 +83,26 @@ func (l *lockChecker) judge() Result {
 // checkWrite checks a write under a lock against the lock's holder at the write's revision.
 func (l *lockChecker) checkWrite(o *history.Op) *Result {
 	holder := "nobody"
-	if keys := l.waiting[lockOf(o.Lock)]; len(keys) > 0 {
+	if keys := l.queues[lockOf(o.Lock)]; len(keys) > 0 {
 		holder = keys[0]
 	}
-	took := fmt.Sprintf("%s took effect at revision %d", opName(o), o.Revision)
-	switch own, older := l.entered[o.Lock], l.entered[holder]; {
+	effect := fmt.Sprintf("%s took effect at revision %d", opName(o), o.Revision)
+	switch own, older := l.createdAt[o.Lock], l.createdAt[holder]; {
 	case o.Txn != nil && holder != o.Lock:
-		return violation(fmt.Sprintf("%s as that of the lock's holder, which was %s", took, holder), *o)
+		return violation(fmt.Sprintf("%s as that of the lock's holder, which was %s", effect, holder), *o)
 	case o.Txn != nil:
 		l.fenced++
 	case holder == o.Lock:
 		l.unfenced++
 	case older != 0 && older < own:
 		return violation(fmt.Sprintf("%s under the lock's key %s, while the lock was held by the older key %s",
-			took, o.Lock, holder), *o)
-	case own == 0 && l.all:
-		return violation(fmt.Sprintf("%s under the lock's key %s, which had never been in the lock", took, o.Lock), *o)
+			effect, o.Lock, holder), *o)
+	case own == 0 && l.hasAllKeys:
+		return violation(fmt.Sprintf("%s under the lock's key %s, which had never been in the lock",
+			effect, o.Lock), *o)
 	default:
-		if l.late++; o.Paused > 0 {
+		l.late++
+		if o.Paused > 0 {
 			l.paused++
 		}
 		return l.checkLostLock(o)
@@ -106,10 +113,11 @@ func (l *lockChecker) checkWrite(o *history.Op) *Result {
 // checkLostLock checks that an operation that had lost its lock took at least LockTTL. Its lease was granted after its
 // call.
 func (l *lockChecker) checkLostLock(o *history.Op) *Result {
-	if !l.all || o.Return-o.Call >= LockTTL*time.Second {
+	if !l.hasAllKeys || o.Return-o.Call >= LockTTL*time.Second {
 		return nil
 	}
-	return violation(fmt.Sprintf("%s had lost the lock's key %s %s after it was called, within its time to live of %d s",
+	return violation(fmt.Sprintf("%s had lost the lock's key %s %s after it was called, "+
+		"within its time to live of %d s",
 		opName(o), o.Lock, formatDuration(o.Return-o.Call), LockTTL), *o)
 }
 
@@ -118,13 +126,13 @@ func (l *lockChecker) applyChange(c *history.Change) {
 	lock := lockOf(c.Key)
 	switch {
 	case c.Deleted:
-		l.waiting[lock] = slices.DeleteFunc(l.waiting[lock], func(key string) bool { return key == c.Key })
+		l.queues[lock] = slices.DeleteFunc(l.queues[lock], func(key string) bool { return key == c.Key })
 	case c.Version == 1:
-		l.waiting[lock], l.entered[c.Key] = append(l.waiting[lock], c.Key), c.Revision
+		l.queues[lock], l.createdAt[c.Key] = append(l.queues[lock], c.Key), c.Revision
 	}
 }
 
-// lockOf returns the lock in which the key is.
+// lockOf returns the name of the lock that the key belongs to.
 func lockOf(key string) string {
 	if i := strings.LastIndexByte(key, '/'); i >= 0 {
 		return key[:i]

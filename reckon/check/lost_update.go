@@ -14,9 +14,8 @@ import (
 func LostUpdate(h *history.History) Result {
 	r := Result{Name: "lost-update"}
 	p := newValueIndex(h)
-	if b := p.checkUniqueValues(); b != nil {
-		b.Name = r.Name
-		return *b
+	if invalid := p.checkUniqueValues(); invalid != nil {
+		return invalid.withName(r.Name)
 	}
 	var lost []string
 	judged, followed, gone, kept := 0, 0, 0, &Kept{}
@@ -26,8 +25,8 @@ func LostUpdate(h *history.History) Result {
 			judged++
 			f := p.countWriteFates(key, finals)
 			followed, gone = followed+f.followed, gone+f.gone
-			if unseen, of := p.unseenWrites(key); of > 0 {
-				kept.Writes, kept.Unseen = kept.Writes+of, kept.Unseen+unseen
+			if unseen, writes := p.unseenWrites(key); writes > 0 {
+				kept.Writes, kept.Unseen = kept.Writes+writes, kept.Unseen+unseen
 			} else { // without a count of the key's writes, those that were overwritten cannot be followed
 				kept.Writes, kept.Overwritten = kept.Writes+f.followed, kept.Overwritten+f.overwritten
 			}
@@ -45,14 +44,18 @@ func LostUpdate(h *history.History) Result {
 	switch {
 	case len(lost) > 0:
 		r.Verdict = Invalid
-		r.Missing = &Missing{Writes: max(gone, len(lost)), Of: max(followed, len(lost)), Keys: slices.SortedFunc(slices.Values(lost), compareKeys)}
-		r.Detail = fmt.Sprintf("acknowledged writes of %s were undone by earlier ones, or are gone: %s", count(len(lost), "key"), joinFirstFew(lost))
+		r.Missing = &Missing{Writes: max(gone, len(lost)), Of: max(followed, len(lost))}
+		r.Missing.Keys = slices.SortedFunc(slices.Values(lost), compareKeys)
+		r.Detail = fmt.Sprintf("acknowledged writes of %s were undone by earlier ones, or are gone: %s",
+			count(len(lost), "key"), joinFirstFew(lost))
 	case judged == 0:
 		r.Detail = nothingToJudge("no final read was answered").Detail
 	default:
 		r.Verdict = Valid
-		r.Detail = fmt.Sprintf("the final values of %s are of writes that no acknowledged write followed", count(judged, "key"))
-		if r.Kept = kept; kept.Unseen > 0 {
+		r.Detail = fmt.Sprintf("the final values of %s are of writes that no acknowledged write followed",
+			count(judged, "key"))
+		r.Kept = kept
+		if kept.Unseen > 0 {
 			r.Detail += fmt.Sprintf("; %d of %s were overwritten by writes whose members had not seen them",
 				kept.Unseen, count(kept.Writes, "acknowledged write"))
 		}
@@ -71,8 +74,9 @@ func (p *valueIndex) countWriteFates(key string, finals []*history.Op) (f writeF
 		if w.Outcome != history.OK {
 			continue
 		}
+		missesWrite := func(final *history.Op) bool { return p.readIsOlder(final, p.writeReadBy(final), w) }
 		switch {
-		case slices.ContainsFunc(finals, func(final *history.Op) bool { return p.readIsOlder(final, p.writeReadBy(final), w) }):
+		case slices.ContainsFunc(finals, missesWrite):
 			f.gone++
 			f.followed++
 		case p.laterAckedWrite(w) == nil:

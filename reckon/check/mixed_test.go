@@ -98,7 +98,7 @@ func (l mixed) history(seed uint64) *history.History {
 	s := simulated{keyspace: newKeyspace(), revision: 1}
 	for _, p := range points {
 		s.carryOut(&h.Ops[p.op], p.op)
-		for _, c := range s.wrote {
+		for _, c := range s.changed {
 			if l.account {
 				h.Changes = append(h.Changes, history.Change{Revision: s.revision, Key: c.Key, Value: c.Value, Version: c.Version, Created: c.Created, Deleted: !c.live})
 			}
@@ -115,7 +115,7 @@ type simulated struct {
 }
 
 func (s *simulated) carryOut(o *history.Op, i int32) {
-	s.wrote = s.wrote[:0]
+	s.changed = s.changed[:0]
 	next := s.revision + 1
 	answered := o.Outcome == history.OK
 	switch {
@@ -140,14 +140,14 @@ func (s *simulated) carryOut(o *history.Op, i int32) {
 	default:
 		s.put(o.Key, o.Value, 0, next, i)
 	}
-	if len(s.wrote) > 0 {
+	if len(s.changed) > 0 {
 		s.revision = next
 	}
 	if !answered {
 		return
 	}
 	o.Store = s.revision
-	if o.Kind == history.Write && len(s.wrote) > 0 {
+	if o.Kind == history.Write && len(s.changed) > 0 {
 		o.Revision = next
 	}
 }

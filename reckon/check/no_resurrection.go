@@ -16,28 +16,28 @@ import (
 func NoResurrection(h *history.History) Result {
 	r := Result{Name: "no-resurrection"}
 	p := newValueIndex(h)
-	var back []string
+	var resurrected []string
 	judged := 0
 	for _, key := range p.keys {
 		d := p.finalDeletion(key)
 		if d == nil {
 			continue
 		}
-		evidence, asked := p.resurrectionEvidence(key, d)
-		if asked {
+		evidence, wasRead := p.resurrectionEvidence(key, d)
+		if wasRead {
 			judged++
 		}
 		if evidence != nil {
-			back = append(back, key)
+			resurrected = append(resurrected, key)
 			if r.Evidence == nil {
 				r.Evidence = evidence
 			}
 		}
 	}
 	switch {
-	case len(back) > 0:
+	case len(resurrected) > 0:
 		r.Verdict = Invalid
-		r.Detail = fmt.Sprintf("%s came back: %s", count(len(back), "deleted key"), joinFirstFew(back))
+		r.Detail = fmt.Sprintf("%s came back: %s", count(len(resurrected), "deleted key"), joinFirstFew(resurrected))
 	case judged == 0:
 		r.Detail = nothingToJudge("no key was deleted for good and read thereafter").Detail
 	default:
@@ -47,8 +47,7 @@ func NoResurrection(h *history.History) Result {
 	return p.checkClocks(r)
 }
 
-// finalDeletion returns the acknowledged deletion after which the key was certainly not written, nil
-// where there is none.
+// finalDeletion returns the acknowledged deletion after which the key was certainly not written, or nil.
 func (p *valueIndex) finalDeletion(key string) (last *history.Op) {
 	for _, i := range p.writes[key] {
 		if o := &p.h.Ops[i]; o.Value == "" && o.Outcome == history.OK {
@@ -67,39 +66,42 @@ func (p *valueIndex) finalDeletion(key string) (last *history.Op) {
 	return last
 }
 
-// resurrectionEvidence returns the operations that show the key reappearing after deletion d, or nil. asked reports
+// resurrectionEvidence returns the operations that show the key reappearing after deletion d, or nil. wasRead reports
 // whether the key was read after the deletion.
-func (p *valueIndex) resurrectionEvidence(key string, d *history.Op) (evidence []history.Op, asked bool) {
-	had := p.firstHeldTimes(key)
-	gone := map[string]*history.Op{} // by member: the first read that found it absent
+func (p *valueIndex) resurrectionEvidence(key string, d *history.Op) (evidence []history.Op, wasRead bool) {
+	heldSince := p.firstHeldTimes(key)
+	firstAbsent := map[string]*history.Op{} // by member: the first read that found it absent
 	for _, i := range p.reads[key] {
 		o := &p.h.Ops[i]
 		if o.Call <= d.Return {
 			continue
 		}
-		asked = true
+		wasRead = true
 		member := o.Member
 		if o.Stage == history.Final {
 			member = o.Client
 		}
-		switch first := gone[member]; {
+		switch first := firstAbsent[member]; {
 		case o.Value == "":
-			if since, ok := had[member]; first == nil && ok && since < o.Call {
-				gone[member] = o
+			if since, ok := heldSince[member]; first == nil && ok && since < o.Call {
+				firstAbsent[member] = o
 			}
 		case o.Stage == history.Final:
 			return []history.Op{*d, *o}, true
-		case member != "" && first != nil && first.Return < o.Call && !p.lostDisk(member, first.Return, o.Call):
+		case member == "" || first == nil: // no known member has reported the key absent
+		case first.Return < o.Call && !p.lostDisk(member, first.Return, o.Call):
 			return []history.Op{*d, *first, *o}, true
 		}
 	}
-	return nil, asked
+	return nil, wasRead
 }
 
-// lostDisk reports whether what is on the member's disk was damaged between the two times.
+// lostDisk reports whether the data on the member's disk was damaged between the two times.
 func (p *valueIndex) lostDisk(member string, from, to time.Duration) bool {
 	return slices.ContainsFunc(p.h.Events, func(e history.Event) bool {
-		return e.Kind == history.Held && e.Subject == member && e.At > from && e.At < to && (e.State == history.BadSector || e.State == history.BitRot)
+		damaged := e.Kind == history.Held && (e.State == history.BadSector || e.State == history.BitRot)
+		during := e.At > from && e.At < to
+		return damaged && during && e.Subject == member
 	})
 }
 

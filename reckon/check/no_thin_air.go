@@ -11,10 +11,10 @@ import (
 func NoThinAir(h *history.History) Result {
 	r := Result{Name: "no-thin-air"}
 	p := newValueIndex(h)
-	elsewhere := map[string]int{}
+	writeOfValue := map[string]int{}
 	for i := range h.Ops {
 		if o := &h.Ops[i]; o.Kind == history.Write && o.Value != "" {
-			elsewhere[o.Value] = i
+			writeOfValue[o.Value] = i
 		}
 	}
 	wrong, reads := 0, 0
@@ -26,20 +26,20 @@ func NoThinAir(h *history.History) Result {
 				continue
 			}
 			w := p.writeReadBy(o)
-			what := ""
+			problem := ""
 			switch {
 			case w == nil:
-				what = "that nobody wrote"
-				if j, ok := elsewhere[o.Value]; ok {
-					what, w = "that was written to another key", &h.Ops[j]
+				problem = "that nobody wrote"
+				if j, ok := writeOfValue[o.Value]; ok {
+					problem, w = "that was written to another key", &h.Ops[j]
 				}
 			case w.Outcome == history.Failed:
-				what = "whose write definitely failed"
+				problem = "whose write definitely failed"
 			default:
 				continue
 			}
 			if wrong++; wrong == 1 {
-				r.Detail = fmt.Sprintf("key %s was read with a value %s", key, what)
+				r.Detail = fmt.Sprintf("key %s was read with a value %s", key, problem)
 				r.Evidence = append(r.Evidence, *o)
 				if w != nil {
 					r.Evidence = append(r.Evidence, *w)
@@ -52,8 +52,8 @@ func NoThinAir(h *history.History) Result {
 		r.Detail += fmt.Sprintf(" (%s of %d)", count(wrong, "read"), reads)
 		return r
 	}
-	if doubt := checkCausality(h); doubt != nil {
-		return doubt.withName(r.Name)
+	if skew := checkCausality(h); skew != nil {
+		return skew.withName(r.Name)
 	}
 	if reads == 0 {
 		r.Detail = nothingToJudge("no read was answered").Detail

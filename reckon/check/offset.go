@@ -15,18 +15,19 @@ import (
 // A clockOffset is the range by which one client's clock may be ahead of all others, such that no recorded effect
 // precedes its cause.
 type clockOffset struct {
-	client      string
-	least, most time.Duration
+	client             string
+	minAhead, maxAhead time.Duration
 }
 
-func (o clockOffset) midpoint() time.Duration { return o.least + (o.most-o.least)/2 }
+func (o clockOffset) midpoint() time.Duration { return o.minAhead + (o.maxAhead-o.minAhead)/2 }
 
 func (o clockOffset) String() string {
 	by, side := o.midpoint(), "ahead of"
 	if by < 0 {
 		by, side = -by, "behind"
 	}
-	return fmt.Sprintf("nothing contradicts the order of revisions if the clock of %s was %s %s the others", o.client, formatDuration(by), side)
+	return fmt.Sprintf("nothing contradicts the order of revisions if the clock of %s was %s %s the others",
+		o.client, formatDuration(by), side)
 }
 
 // clockBounds bounds the skew between clients' clocks, using operations that must have been called before others
@@ -36,31 +37,33 @@ func (o clockOffset) String() string {
 //	w(b) by c2         |--| revision 299      c2's clock is ahead, or the store is wrong
 //
 // If w(b) came first, it was called before w(a) returned. So c2's clock is ahead by at least the time between the two.
-// Every pair of clients has a bound in each direction; they hold for the whole record, so that a wrong clock explains
-// many answers, and one stale answer is not explained by a clock that others show to be right.
+// Every pair of clients has a bound in each direction, which holds for the whole recording. So a skewed clock can
+// explain many responses, but not a single stale one if other responses show that the clock is right.
 type clockBounds struct {
-	of    map[string]int
+	index map[string]int // by client name: its index in the slices
 	names []string
 	ahead [][]time.Duration // [b][a]: the most that b's clock can be ahead of a's
-	// by client: the latest call of what is known to have come before
+	// called holds, by client, the latest call of the operations that are known to precede the next one.
 	called []time.Duration
-	// reads of one revision may have come in any order: they count from the next revision on
-	reads    []call
+	// reads are those of the current revision. They may have run in any order, so they count from the next revision on.
+	reads    []clientCall
 	revision int64
 }
 
-type call struct {
+type clientCall struct {
 	client int
 	at     time.Duration
 }
 
-func newClockBounds() *clockBounds { return &clockBounds{of: map[string]int{}} }
+func newClockBounds() *clockBounds { return &clockBounds{index: map[string]int{}} }
 
 func (c *clockBounds) clientIndex(name string) int {
-	i, known := c.of[name]
+	i, known := c.index[name]
 	if !known {
 		i = len(c.names)
-		c.of[name], c.names, c.called = i, append(c.names, name), append(c.called, math.MinInt64)
+		c.index[name] = i
+		c.names = append(c.names, name)
+		c.called = append(c.called, math.MinInt64)
 		for a := range c.ahead {
 			c.ahead[a] = append(c.ahead[a], math.MaxInt64)
 		}
@@ -69,8 +72,9 @@ func (c *clockBounds) clientIndex(name string) int {
 	return i
 }
 
-// addOp adds the next operation in revision order. Unless own or orders is set, only its return time is used.
-func (c *clockBounds) addOp(o *history.Op, revision int64, own, orders bool) {
+// addOp adds the next operation in revision order. writes says that it created the revision, and orders that it
+// must respect real-time order. If neither is set, only its return time is used.
+func (c *clockBounds) addOp(o *history.Op, revision int64, writes, orders bool) {
 	if revision != c.revision {
 		for _, r := range c.reads {
 			c.called[r.client] = max(c.called[r.client], r.at)
@@ -86,10 +90,10 @@ func (c *clockBounds) addOp(o *history.Op, revision int64, own, orders bool) {
 		}
 	}
 	switch {
-	case own:
+	case writes:
 		c.called[client] = max(c.called[client], o.Call)
 	case orders:
-		c.reads = append(c.reads, call{client, o.Call})
+		c.reads = append(c.reads, clientCall{client, o.Call})
 	}
 }
 
@@ -101,22 +105,22 @@ func (c *clockBounds) addBound(a, b int, called, answered time.Duration) {
 // offsets yields each offset of a single clock that satisfies all bounds.
 func (c *clockBounds) offsets() iter.Seq[clockOffset] {
 	return func(yield func(clockOffset) bool) {
-		for one, name := range c.names {
-			o := clockOffset{client: name, least: math.MinInt64, most: math.MaxInt64}
-			possible := true // as for the clocks of the others
+		for skewed, name := range c.names {
+			o := clockOffset{client: name, minAhead: math.MinInt64, maxAhead: math.MaxInt64}
+			possible := true
 			for b := range c.names {
-				for a, most := range c.ahead[b] {
+				for a, bound := range c.ahead[b] {
 					switch {
-					case (a == one) == (b == one):
-						possible = possible && most >= 0
-					case b == one:
-						o.most = min(o.most, most)
-					case most != math.MaxInt64:
-						o.least = max(o.least, -most)
+					case (a == skewed) == (b == skewed): // the offset does not affect this pair
+						possible = possible && bound >= 0
+					case b == skewed:
+						o.maxAhead = min(o.maxAhead, bound)
+					case bound != math.MaxInt64:
+						o.minAhead = max(o.minAhead, -bound)
 					}
 				}
 			}
-			if possible && o.least <= o.most && !yield(o.withFiniteBounds()) {
+			if possible && o.minAhead <= o.maxAhead && !yield(o.withFiniteBounds()) {
 				return
 			}
 		}
@@ -126,11 +130,11 @@ func (c *clockBounds) offsets() iter.Seq[clockOffset] {
 // withFiniteBounds replaces an unbounded end of the range by a finite one.
 func (o clockOffset) withFiniteBounds() clockOffset {
 	const far = time.Minute
-	if o.least == math.MinInt64 {
-		o.least = min(o.most, 0) - far
+	if o.minAhead == math.MinInt64 {
+		o.minAhead = min(o.maxAhead, 0) - far
 	}
-	if o.most == math.MaxInt64 {
-		o.most = max(o.least, 0) + far
+	if o.maxAhead == math.MaxInt64 {
+		o.maxAhead = max(o.minAhead, 0) + far
 	}
 	return o
 }
@@ -139,7 +143,7 @@ func (o clockOffset) withFiniteBounds() clockOffset {
 // need no correction.
 func (c *clockBounds) smallestOffset() (found clockOffset, ok bool) {
 	for o := range c.offsets() {
-		if o.least <= 0 && o.most >= 0 {
+		if o.minAhead <= 0 && o.maxAhead >= 0 {
 			return clockOffset{}, false
 		}
 		if !ok || o.midpoint().Abs() < found.midpoint().Abs() {
@@ -153,7 +157,7 @@ func (c *clockBounds) smallestOffset() (found clockOffset, ok bool) {
 // writes.
 func clockBoundsOf(h *history.History) (c *clockBounds, revisions bool) {
 	s := newSweep(inMemory{h})
-	s.undated = true
+	s.ignoreTimes = true
 	s.judge()
 	if len(s.clocks.names) > 0 {
 		return s.clocks, true
@@ -185,32 +189,32 @@ func Excused(h *history.History, r Result, judge func(*history.History) Result) 
 	if r.Verdict != Invalid {
 		return r
 	}
-	whole := h.Unpacked()
-	c, revisions := clockBoundsOf(whole)
+	unpacked := h.Unpacked()
+	c, revisions := clockBoundsOf(unpacked)
 	if len(c.names) < 2 {
 		return r
 	}
 	for o := range c.offsets() {
-		var by []time.Duration
+		var shifts []time.Duration
 		switch {
 		case !revisions:
 			for n := range time.Duration(offsetsTried) {
-				by = append(by, o.least+(o.most-o.least)*n/(offsetsTried-1))
+				shifts = append(shifts, o.minAhead+(o.maxAhead-o.minAhead)*n/(offsetsTried-1))
 			}
-		case o.least > 0 || o.most < 0: // else the clocks are right
-			by = append(by, o.midpoint())
+		case o.minAhead > 0 || o.maxAhead < 0: // else the clocks are right
+			shifts = append(shifts, o.midpoint())
 		}
-		slices.SortFunc(by, func(a, b time.Duration) int { return cmp.Compare(a.Abs(), b.Abs()) })
-		for _, d := range by {
+		slices.SortFunc(shifts, func(a, b time.Duration) int { return cmp.Compare(a.Abs(), b.Abs()) })
+		for _, d := range shifts {
 			if d == 0 {
 				continue
 			}
-			righted := o.correctHistory(whole, d)
-			if h != whole {
-				righted = righted.Packed()
+			corrected := o.correctHistory(unpacked, d)
+			if h != unpacked {
+				corrected = corrected.Packed()
 			}
-			if again := judge(righted); again.Verdict != Invalid {
-				o.least, o.most = d, d
+			if rechecked := judge(corrected); rechecked.Verdict != Invalid {
+				o.minAhead, o.maxAhead = d, d
 				return clocksDisagree(o.String() + "; as recorded, " + r.Detail).withName(r.Name)
 			}
 		}
@@ -220,17 +224,17 @@ func Excused(h *history.History, r Result, judge func(*history.History) Result) 
 
 // correctHistory returns a copy of h in which the client's times are moved back by the given duration.
 func (o clockOffset) correctHistory(h *history.History, by time.Duration) *history.History {
-	righted := *h
-	righted.Ops, righted.Notices = slices.Clone(h.Ops), slices.Clone(h.Notices)
-	for i := range righted.Ops {
-		if x := &righted.Ops[i]; x.Client == o.client {
+	corrected := *h
+	corrected.Ops, corrected.Notices = slices.Clone(h.Ops), slices.Clone(h.Notices)
+	for i := range corrected.Ops {
+		if x := &corrected.Ops[i]; x.Client == o.client {
 			x.Due, x.Call, x.Return = x.Due-by, x.Call-by, x.Return-by
 		}
 	}
-	for i := range righted.Notices {
-		if n := &righted.Notices[i]; strings.HasPrefix(n.Stream, o.client+"/") {
+	for i := range corrected.Notices {
+		if n := &corrected.Notices[i]; strings.HasPrefix(n.Stream, o.client+"/") {
 			n.At -= by
 		}
 	}
-	return &righted
+	return &corrected
 }

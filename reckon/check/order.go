@@ -5,46 +5,41 @@ import (
 	"slices"
 )
 
-// decide judges the register by the order of its zones, in O(n log n): after
-// Gibbons & Korach, Testing Shared Memories, SIAM J. Comput. 26(4), 1997, section
-// on histories in which each read names its write.
+// decide checks the register by ordering its zones, in O(n log n). It follows Gibbons & Korach, Testing Shared
+// Memories, SIAM J. Comput. 26(4), 1997, on histories in which each read identifies its write.
 //
-// Call e(A) the earliest return in cluster A and l(A) the latest call; what lies
-// between them is A's zone.
+// Let e(A) be the earliest return in cluster A, and l(A) the latest call. A's zone lies between them.
 //
-// In any order that a register allows, the operations of a cluster stand together:
-// once another value is written, A's is never read again. So two clusters are
-// wholly before or after each other. If e(A) < l(B), some operation of A returned before
-// one of B was called, so A comes before B. Hence the
-//
-// Conflict: if e(A) < l(B) and e(B) < l(A), no order works. A stale read:
+// In any legal order, the operations of a cluster are adjacent: once another value is written, A's is never read again.
+// So one cluster is entirely before or after another. If e(A) < l(B), some operation of A returned before one of B was
+// called, so A precedes B. Two clusters conflict if e(A) < l(B) and e(B) < l(A), and then no order works. A stale read
+// is an example:
 //
 //	w(a) |--|                      e(A)
 //	w(b)        |--|               l(B) e(B)
 //	r(a)               |--|        l(A)         e(A) < l(B) and e(B) < l(A)
 //
-// Now order clusters by the middles of their zones, e + l, in each the write first
-// and then the reads by call. Suppose that this contradicts time: x, of A, stands
-// before y, of B, but y returned before x was called. Within a cluster that
-// cannot be (no read returns before its write is called: record.register saw to that; and reads
-// stand by call). So A ≠ B, and e(B) <= y.ret < x.call <= l(A). With e(A) + l(A) <= e(B) + l(B)
-// it follows that e(A) <= l(B) - (l(A) - e(B)) < l(B): a conflict. So either this order
-// works, or the place where it fails names two clusters in conflict; nothing is left to search.
+// Now sort the clusters by the midpoints of their zones, e + l. Within each, put the write first and then the reads by
+// call. Suppose that this order contradicts real time: x, of A, precedes y, of B, but y returned before x was called.
+// That is impossible within a cluster, because no read returns before its write is called (see checkCausality), and
+// the reads are sorted by call. So A ≠ B, and e(B) <= y.ret < x.call <= l(A). With e(A) + l(A) <= e(B) + l(B) it
+// follows that e(A) <= l(B) - (l(A) - e(B)) < l(B), which is a conflict. So either this order works, or it fails at two
+// clusters that conflict. No search is needed.
 func (g *register) decide() (Verdict, *finding) {
 	order := g.order()
 	if !g.isLegalOrder(order) {
 		return Unknown, nil
 	}
 	var best *proof
-	fits := true
+	consistent := true
 	g.replay(order, func(x, y int) {
-		fits = false
+		consistent = false
 		if p := g.proveConflict(g.ops[x].cluster, g.ops[y].cluster); p != nil && g.betterProof(p, best) {
 			best = p
 		}
 	})
 	switch {
-	case fits:
+	case consistent:
 		return Valid, nil
 	case best != nil:
 		return Invalid, g.findingOf(g.smallestProof(best))
@@ -52,7 +47,7 @@ func (g *register) decide() (Verdict, *finding) {
 	return Unknown, nil
 }
 
-// order returns the operations by the middles of their clusters' zones.
+// order returns the indexes of the operations, sorted by compare.
 func (g *register) order() []int {
 	order := make([]int, len(g.ops))
 	for i := range order {
@@ -62,12 +57,13 @@ func (g *register) order() []int {
 	return order
 }
 
-// compare orders by the middle of the cluster's zone; in a cluster the write is first, and the
-// reads stand by call.
+// compare orders operations by the midpoint of their cluster's zone. Within a cluster, the write comes first and the
+// reads follow by call.
 func (g *register) compare(x, y *operation) int {
 	switch {
 	case x.cluster != y.cluster:
-		return cmp.Or(cmp.Compare(g.zoneMidpoint(x.cluster), g.zoneMidpoint(y.cluster)), cmp.Compare(x.cluster, y.cluster))
+		return cmp.Or(cmp.Compare(g.zoneMidpoint(x.cluster), g.zoneMidpoint(y.cluster)),
+			cmp.Compare(x.cluster, y.cluster))
 	case x.write != y.write && x.write:
 		return -1
 	case x.write != y.write:

@@ -21,14 +21,16 @@ import (
 //   - a tree that was acknowledged as generated verifies, with as many files, until it is generated
 //     again.
 //
-// It is Unknown if there is nothing to check: no pass, none that verified, a tree that could not be
-// read, or, if the run was cut short or its harness failed, a pass that did not end. In a run that
-// came to its final reads it is Unknown unless the last verify, after settling, succeeded on every
-// tree that was acknowledged.
+// It is Unknown if there was no pass, if none verified a tree, or if a tree could not be read. A pass that did not end
+// makes it Unknown if the run was cut short or the harness failed. If the run reached its final reads, the last verify
+// after settling must have succeeded on every acknowledged tree, or the result is Unknown too.
 func Passes(h *history.History) Result { return passes(h).withName("kibishii") }
 
 func passes(h *history.History) Result {
-	p := passChecker{whole: map[string]tree{}, runs: map[string]int{}, lost: map[string]bool{}, named: map[string]bool{}}
+	p := passChecker{
+		trees: map[string]tree{}, runs: map[string]int{},
+		leaseLost: map[string]bool{}, reportedDamage: map[string]bool{},
+	}
 	for _, e := range h.Events {
 		p.addEvent(e)
 	}
@@ -37,12 +39,12 @@ func passes(h *history.History) Result {
 	}
 	p.checkLastVerify(h)
 	switch {
-	case len(p.broken) > 0:
-		return Result{Verdict: Invalid, Detail: joinReasons(p.broken)}
+	case len(p.violations) > 0:
+		return Result{Verdict: Invalid, Detail: joinReasons(p.violations)}
 	case len(h.Passes) == 0:
 		return Result{Detail: "no pass was recorded"}
-	case len(p.open) > 0:
-		return Result{Detail: joinReasons(p.open)}
+	case len(p.undecided) > 0:
+		return Result{Detail: joinReasons(p.undecided)}
 	case p.verified == 0:
 		return Result{Detail: "no tree that had been acknowledged was verified"}
 	}
@@ -51,20 +53,18 @@ func passes(h *history.History) Result {
 
 // A passChecker checks the passes in order.
 type passChecker struct {
-	whole map[string]tree // by node: what it has acknowledged, and is not being overwritten
-	runs  map[string]int  // by node and pass: how often the worker says that it started
-	lost  map[string]bool // by node and pass: the worker says that its lease ran out
-	// named holds damage by node and path, once it was reported: extra files stay from pass to
-	// pass.
-	named  map[string]bool
-	cut    string // what else may have kept a pass from ending
-	broken []string
-	open   []string      // what is not known
-	last   *history.Pass // the last verify after settling
+	trees     map[string]tree // by node: its acknowledged tree, unless that is being overwritten
+	runs      map[string]int  // by node and pass: how often the worker says that it started
+	leaseLost map[string]bool // by node and pass: the worker says that its lease ran out
+	// reportedDamage holds, by node and path, the damage that was already reported. Extra files stay from pass to pass.
+	reportedDamage map[string]bool
+	cutReason      string // what else may have kept a pass from ending
+	violations     []string
+	undecided      []string      // why the verdict is Unknown
+	lastVerify     *history.Pass // the last verify after settling
 
-	generated, verified int // passes
-	failed              int
-	files, bytes        int64 // verified
+	generated, verified, failed int   // passes
+	files, bytes                int64 // verified
 }
 
 // A tree is the file tree that a node has acknowledged.
@@ -79,40 +79,41 @@ func nodeKey(node, pass string) string { return node + " " + pass }
 func (p *passChecker) addEvent(e history.Event) {
 	switch e.Kind {
 	case history.Interrupted:
-		p.cut = "the run was cut short"
+		p.cutReason = "the run was cut short"
 	case history.Ended:
-		p.cut = cmp.Or(p.cut, e.Subject+" had ended by itself")
+		p.cutReason = cmp.Or(p.cutReason, e.Subject+" had ended by itself")
 	case history.Harness, history.Missed:
-		p.cut = cmp.Or(p.cut, "the harness failed ("+e.Detail+")")
+		p.cutReason = cmp.Or(p.cutReason, "the harness failed ("+e.Detail+")")
 	case history.Worked:
 		switch e.Step {
 		case history.Started:
 			p.runs[nodeKey(e.Subject, e.Pass)]++
 		case history.Lost:
-			p.lost[nodeKey(e.Subject, e.Pass)] = true
+			p.leaseLost[nodeKey(e.Subject, e.Pass)] = true
 		}
 	}
 }
 
 func (p *passChecker) violationf(format string, args ...any) {
-	p.broken = append(p.broken, fmt.Sprintf(format, args...))
+	p.violations = append(p.violations, fmt.Sprintf(format, args...))
 }
 
 func (p *passChecker) checkPass(x *history.Pass) {
 	name := fmt.Sprintf("%s %d (%s)", x.Command, x.Number, x.ID)
 	if x.Outcome == history.Unknown {
-		if p.cut != "" {
-			p.open = append(p.open, name+" was not seen to end, and "+p.cut)
+		if p.cutReason != "" {
+			p.undecided = append(p.undecided, name+" was not seen to end, and "+p.cutReason)
 		} else {
 			p.violationf("%s did not end: %s", name, x.Error)
 		}
 	}
 	p.checkLists(name, x)
+	p.checkWorkers(name, x)
 	for i := range x.Nodes {
 		p.checkNode(name, x, &x.Nodes[i])
 	}
 	if x.Command == "verify" && x.Stage == history.Final.String() {
-		p.last = x
+		p.lastVerify = x
 	}
 	switch {
 	case x.Outcome != history.OK:
@@ -124,7 +125,7 @@ func (p *passChecker) checkPass(x *history.Pass) {
 	}
 }
 
-// checkLists checks the pass's node lists against each other and against the workers' own reports.
+// checkLists checks the pass's node lists against each other and against its counts.
 func (p *passChecker) checkLists(name string, x *history.Pass) {
 	if x.Outcome != history.Unknown && len(x.Starting) == 0 {
 		p.violationf("%s was lost: no worker started", name)
@@ -151,21 +152,25 @@ func (p *passChecker) checkLists(name string, x *history.Pass) {
 			p.violationf("%s says that %d completed, and %d have given a result", name, c.Completed, len(x.Completed))
 		}
 	}
+}
+
+// checkWorkers checks the result of each worker that started, against the pass's outcome and the worker's own reports.
+func (p *passChecker) checkWorkers(name string, x *history.Pass) {
 	for _, n := range x.Starting {
-		good := slices.Contains(x.Successful, n)
+		successful := slices.Contains(x.Successful, n)
 		switch {
 		case p.runs[nodeKey(n, x.ID)] > 1:
 			p.violationf("%s was run %d times by %s", name, p.runs[nodeKey(n, x.ID)], n)
-		case good && p.runs[nodeKey(n, x.ID)] == 0:
+		case successful && p.runs[nodeKey(n, x.ID)] == 0:
 			p.violationf("%s counts %s as successful, which says that it never started", name, n)
 		}
-		if good && p.lost[nodeKey(n, x.ID)] {
+		if successful && p.leaseLost[nodeKey(n, x.ID)] {
 			p.violationf("%s counts %s as successful, whose lease had run out", name, n)
 		}
-		if good && slices.Contains(x.Failing, n) {
+		if successful && slices.Contains(x.Failing, n) {
 			p.violationf("%s counts %s as successful and as failed", name, n)
 		}
-		if x.Outcome == history.OK && !good {
+		if x.Outcome == history.OK && !successful {
 			p.violationf("%s is called a success, but %s was none", name, n)
 		}
 	}
@@ -177,26 +182,28 @@ func (p *passChecker) checkNode(name string, x *history.Pass, n *history.PassNod
 		p.violationf("%s counts %s as successful, which failed: %s", name, n.Node, n.Error)
 	}
 	if x.Command == "generate" {
-		delete(p.whole, n.Node) // it is being overwritten, whether or not that succeeds
+		delete(p.trees, n.Node) // it is being overwritten, whether or not that succeeds
 		if n.State == "success" {
-			p.whole[n.Node] = tree{x.Number, n.Files}
+			p.trees[n.Node] = tree{x.Number, n.Files}
 		}
 		return
 	}
 	damaged := n.Missing+n.Corrupted+n.Extra > 0 || len(n.Damage) > 0
-	made, whole := p.whole[n.Node]
-	whole = whole && made.number == x.Number
+	generated, acknowledged := p.trees[n.Node]
+	acknowledged = acknowledged && generated.number == x.Number
 	switch {
-	case damaged && whole:
+	case damaged && acknowledged:
 		if p.hasNewDamage(n) {
 			p.violationf("%s: the tree of %s was acknowledged, and is damaged: %s", name, n.Node, describeDamage(n))
 		}
 	case damaged && n.State == "success":
 		p.violationf("%s counts %s as successful, whose tree is damaged: %s", name, n.Node, describeDamage(n))
-	case whole && n.State == "success" && n.Files != made.files:
-		p.violationf("%s found %s in the tree of %s, in which %d were generated", name, count(int(n.Files), "file"), n.Node, made.files)
-	case whole && n.State == "failed":
-		p.open = append(p.open, fmt.Sprintf("%s could not tell whether the tree of %s is whole: %s", name, n.Node, n.Error))
+	case acknowledged && n.State == "success" && n.Files != generated.files:
+		p.violationf("%s found %s in the tree of %s, in which %d were generated",
+			name, count(int(n.Files), "file"), n.Node, generated.files)
+	case acknowledged && n.State == "failed":
+		p.undecided = append(p.undecided, fmt.Sprintf("%s could not tell whether the tree of %s is whole: %s",
+			name, n.Node, n.Error))
 	case n.State == "success":
 		p.files += n.Files
 		p.bytes += n.Bytes
@@ -205,47 +212,49 @@ func (p *passChecker) checkNode(name string, x *history.Pass, n *history.PassNod
 
 // checkLastVerify checks that every acknowledged tree was verified after settling, if the run reached its final reads.
 func (p *passChecker) checkLastVerify(h *history.History) {
-	_, ended := h.PhaseStart("final") // the last verify comes before
+	_, reachedFinal := h.PhaseStart("final") // the last verify comes before
 	switch {
-	case p.last == nil && !ended:
+	case p.lastVerify == nil && !reachedFinal:
 		return
-	case p.last == nil:
-		p.open = append(p.open, "no tree was verified after the load")
+	case p.lastVerify == nil:
+		p.undecided = append(p.undecided, "no tree was verified after the load")
 		return
-	case p.last.Outcome == history.Failed:
-		p.open = append(p.open, fmt.Sprintf("verify %d (%s), the last, after the load, failed: %s", p.last.Number, p.last.ID, cmp.Or(p.last.Error, "not every worker succeeded")))
+	case p.lastVerify.Outcome == history.Failed:
+		reason := cmp.Or(p.lastVerify.Error, "not every worker succeeded")
+		p.undecided = append(p.undecided, fmt.Sprintf("verify %d (%s), the last, after the load, failed: %s",
+			p.lastVerify.Number, p.lastVerify.ID, reason))
 		return
 	}
-	for _, n := range slices.Sorted(maps.Keys(p.whole)) {
-		if !slices.Contains(p.last.Successful, n) {
-			p.open = append(p.open, "the tree of "+n+" was acknowledged, and not verified after the load")
+	for _, n := range slices.Sorted(maps.Keys(p.trees)) {
+		if !slices.Contains(p.lastVerify.Successful, n) {
+			p.undecided = append(p.undecided, "the tree of "+n+" was acknowledged, and not verified after the load")
 		}
 	}
 }
 
 // hasNewDamage reports whether the node's tree has damage that was not reported before, and marks it as reported.
 func (p *passChecker) hasNewDamage(n *history.PassNode) bool {
-	some := n.More > 0 || len(n.Damage) == 0
+	found := n.More > 0 || len(n.Damage) == 0
 	for _, d := range n.Damage {
-		if k := nodeKey(n.Node, d.Path); !p.named[k] {
-			p.named[k], some = true, true
+		if k := nodeKey(n.Node, d.Path); !p.reportedDamage[k] {
+			p.reportedDamage[k], found = true, true
 		}
 	}
-	return some
+	return found
 }
 
 // maxDamageShown is how many damaged paths a verdict names; the report has the rest.
 const maxDamageShown = 20
 
 func describeDamage(n *history.PassNode) string {
-	var what []string
+	var items []string
 	for _, d := range n.Damage[:min(len(n.Damage), maxDamageShown)] {
-		what = append(what, d.Path+" ("+d.What+")")
+		items = append(items, d.Path+" ("+d.What+")")
 	}
-	if more := max(n.Missing+n.Corrupted+n.Extra, int64(len(n.Damage))+n.More) - int64(len(what)); more > 0 {
-		what = append(what, fmt.Sprintf("and %d more", more))
+	if more := max(n.Missing+n.Corrupted+n.Extra, int64(len(n.Damage))+n.More) - int64(len(items)); more > 0 {
+		items = append(items, fmt.Sprintf("and %d more", more))
 	}
-	return strings.Join(what, ", ")
+	return strings.Join(items, ", ")
 }
 
 // maxReasonsShown is how many violations a verdict names.
@@ -266,7 +275,8 @@ func countPasses(n int) string {
 }
 
 func (p *passChecker) summary() string {
-	s := fmt.Sprintf("%s generated and %d verified, %d files of %.1f MB in all, nothing missing, corrupted or extra", countPasses(p.generated), p.verified, p.files, float64(p.bytes)/1e6)
+	s := fmt.Sprintf("%s generated and %d verified, %d files of %.1f MB in all, nothing missing, corrupted or extra",
+		countPasses(p.generated), p.verified, p.files, float64(p.bytes)/1e6)
 	if p.failed > 0 {
 		s += fmt.Sprintf("; %s failed and reported it", countPasses(p.failed))
 	}

@@ -10,15 +10,15 @@ import (
 type place struct {
 	revision int64
 	o        *history.Op
-	op       int32 // the operation's place in the record
+	op       int32 // the operation's index in the recording
 	action   int16 // wholeOp, timeOnly, or the number of an action that reads an older revision
-	own      bool  // the revision is the operation's own: it changed something
+	isWrite  bool  // the operation changed something, and so created the revision
 }
 
 // Values of place.action.
 const (
 	wholeOp = -1 // the whole operation
-	// timeOnly: the answer says that the store had reached the revision, and nothing more is judged.
+	// timeOnly marks a response that only shows that the store had reached the revision. It is not applied.
 	timeOnly = -2
 )
 
@@ -27,8 +27,8 @@ func (p *place) before(q *place) bool {
 	if p.revision != q.revision {
 		return p.revision < q.revision
 	}
-	if p.own != q.own {
-		return p.own
+	if p.isWrite != q.isWrite {
+		return p.isWrite
 	}
 	return cmp.Or(cmp.Compare(p.o.Call, q.o.Call), cmp.Compare(p.op, q.op), cmp.Compare(p.action, q.action)) < 0
 }
@@ -75,20 +75,29 @@ func (q *placeHeap) pop() place {
 	return first
 }
 
+// isDataOp reports whether the operation reads or writes keys, and is not a probe. Not all probes are recorded.
+func isDataOp(o *history.Op) bool { return o.Verb == history.Data && o.Stage != history.Probing }
+
+// answeredLocally reports whether a member may answer the operation by itself, without a majority.
+func answeredLocally(o *history.Op) bool { return o.Serializable || o.Verb == history.KeepAlive }
+
+// isRangeOfPast reports whether t is a range at an older revision. t may be nil.
+func isRangeOfPast(t *history.Txn) bool { return t != nil && t.IsRange() && t.Then[0].At != 0 }
+
 // placesOf calls add with the places of an answered operation.
 func placesOf(o *history.Op, i int32, add func(place)) {
 	if o.Outcome != history.OK || o.Store == 0 {
 		return
 	}
-	p := place{revision: o.Store, o: o, op: i, action: wholeOp, own: o.Kind == history.Write && o.Revision != 0}
-	if o.Verb != history.Data || o.Stage == history.Probing { // not all of those are on record
+	p := place{revision: o.Store, o: o, op: i, action: wholeOp, isWrite: o.Kind == history.Write && o.Revision != 0}
+	if !isDataOp(o) {
 		p.action = timeOnly
 	}
 	if o.Txn == nil || p.action == timeOnly {
 		add(p)
 		return
 	}
-	if o.Txn.IsRange() && o.Txn.Then[0].At != 0 {
+	if isRangeOfPast(o.Txn) {
 		add(place{revision: o.Txn.Then[0].At, o: o, op: i, action: wholeOp})
 		p.action = timeOnly
 		add(p)

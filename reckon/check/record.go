@@ -13,15 +13,16 @@ import (
 
 // A record is a history of registers, indexed for checking. An operation is identified by its index in places.
 type record struct {
-	h      *history.History // with all of its operations, packed
-	places []int32          // those of registers in it
-	keys   []keyOps         // by name
-	writer []int32          // by the number of a value: 1 + the write of it, whatever its outcome; 0: nobody wrote it
-	twice  [2]int32         // two writes of one value, where repeated
-	repeat bool
-	// scratch, by operation: the cluster that a write heads; each key's judge touches only its own
+	h            *history.History // packed; it may have other operations too
+	places       []int32          // the indexes in h of the operations on registers
+	keys         []keyOps         // sorted by name
+	hasKey       []bool           // by key number: whether the key is in keys
+	writer       []int32          // by value number: 1 + its write, whatever the outcome; 0 if nobody wrote it
+	hasDuplicate bool             // some value was written twice
+	duplicates   [2]int32         // the first two writes of that value
+	// cluster is scratch space that holds the cluster of each write. Keys are checked in parallel, and each check
+	// touches only the entries of its own operations.
 	cluster []int32
-	ours    []bool // by the number of a key: whether it is in keys
 
 	reads, acked, unknown int // answered reads; acknowledged writes; writes of unknown outcome
 }
@@ -41,30 +42,31 @@ func newRecord(h *history.History) *record {
 // recordOf indexes the operations at these places of a packed history.
 func recordOf(h *history.History, places []int32) *record {
 	r := &record{h: h, places: places, writer: make([]int32, h.Values()), cluster: make([]int32, len(places))}
-	of := make([]int, h.Keys()) // how many operations each key has
+	opCounts := make([]int, h.Keys())
 	for _, o := range r.rows() {
-		of[o.Key]++
+		opCounts[o.Key]++
 	}
-	all, by := make([]int32, len(places)), make([][]int32, h.Keys())
-	for k, n := range of {
+	backing, opsByKey := make([]int32, len(places)), make([][]int32, h.Keys())
+	for k, n := range opCounts {
 		if n > 0 {
-			by[k], all = all[:0:n], all[n:]
+			opsByKey[k], backing = backing[:0:n], backing[n:]
 		}
 	}
 	for i, o := range r.rows() {
-		by[o.Key] = append(by[o.Key], int32(i))
+		opsByKey[o.Key] = append(opsByKey[o.Key], int32(i))
 		r.tally(o)
 		if o.Kind != history.Write {
 			continue
 		}
-		if first := r.writer[o.Value]; first != 0 && !r.repeat {
-			r.repeat, r.twice = true, [2]int32{first - 1, int32(i)}
+		if first := r.writer[o.Value]; first != 0 && !r.hasDuplicate {
+			r.hasDuplicate, r.duplicates = true, [2]int32{first - 1, int32(i)}
 		}
 		r.writer[o.Value] = int32(i) + 1
 	}
-	r.ours = make([]bool, len(by))
-	for k, ops := range by {
-		if r.ours[k] = len(ops) > 0; r.ours[k] {
+	r.hasKey = make([]bool, len(opsByKey))
+	for k, ops := range opsByKey {
+		if len(ops) > 0 {
+			r.hasKey[k] = true
 			r.keys = append(r.keys, keyOps{h.Key(uint32(k)), ops})
 		}
 	}
@@ -142,9 +144,8 @@ func (r *record) tally(o *history.Row) {
 // was recorded wrongly and says nothing about the store. The assumptions are:
 //
 //   - no operation returns before it was called;
-//   - a process does one thing at a time, and nothing after an operation of unknown
-//     outcome: its client may still be at work on that;
-//   - no value is written twice in the history, so that a read names its write;
+//   - a process runs one operation at a time, and none after an unknown outcome, which may still be in flight;
+//   - no value is written twice in the history, so that a read identifies its write;
 //   - at least one read was answered: without one, nothing can be contradicted.
 func (r *record) checkValidity() *Result {
 	for i, o := range r.rows() {
@@ -165,12 +166,14 @@ func (r *record) checkValidity() *Result {
 }
 
 func (r *record) checkUniqueValues() *Result {
-	if !r.repeat {
+	if !r.hasDuplicate {
 		return nil
 	}
-	return validityFailure("one value was written twice", r.at(r.twice[0]), r.at(r.twice[1]))
+	return validityFailure("one value was written twice", r.at(r.duplicates[0]), r.at(r.duplicates[1]))
 }
 
+// checkSequential returns an Unknown result if a process's operations overlap or follow an unknown outcome, and nil
+// otherwise.
 func (r *record) checkSequential() *Result {
 	if r.h.InTurn() {
 		return nil
@@ -211,17 +214,20 @@ func (r *record) checkSequential() *Result {
 	return nil
 }
 
+// validityFailure returns the Unknown result for a history that violates an assumption of a check.
 func validityFailure(what string, ops ...history.Op) *Result {
-	d := "validity check failed: " + what
-	for i, o := range ops {
-		d += [...]string{": ", " and "}[min(i, 1)] + o.String()
+	detail, separator := "validity check failed: "+what, ": "
+	for _, o := range ops {
+		detail += separator + o.String()
+		separator = " and "
 	}
-	return &Result{Detail: d}
+	return &Result{Detail: detail}
 }
 
 // foundAbsent reports whether a read found that there is no such key.
 func foundAbsent(o *history.Op) bool { return o.Version == 0 && o.Value == "" }
 
+// count formats n with the noun in the singular or the plural: "1 key", "3 keys".
 func count(n int, noun string) string {
 	if n == 1 {
 		return "1 " + noun

@@ -8,7 +8,7 @@ import (
 
 // A Recording is a history that a check reads sequentially, as often as it needs to, so it need not be in memory.
 type Recording interface {
-	// Ops yields the operations, each with its place in the record. They may be kept.
+	// Ops yields the operations, each with its index in the recording. The caller may keep them.
 	Ops() iter.Seq2[int32, *history.Op]
 	Changes() iter.Seq[*history.Change]
 	Notices() iter.Seq[*history.Notice]
@@ -35,6 +35,7 @@ func (m inMemory) Notices() iter.Seq[*history.Notice] { return pointers(m.h.Noti
 func (m inMemory) Events() []history.Event            { return m.h.Events }
 func (inMemory) Err() error                           { return nil }
 
+// pointers yields a pointer to each element.
 func pointers[T any](all []T) iter.Seq[*T] {
 	return func(yield func(*T) bool) {
 		for i := range all {
@@ -59,7 +60,7 @@ func opAt(in Recording, place int32) *history.Op {
 	return nil
 }
 
-// writerOf returns the operation that may have written the value, nil where there is none.
+// writerOf returns the operation that may have written the value, or nil.
 func writerOf(in Recording, value string) *history.Op {
 	for _, o := range in.Ops() {
 		if o.Kind != history.Write || o.Verb != history.Data {

@@ -10,89 +10,110 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// Recovers checks that the store recovers once all faults are healed: after the load, with every
-// process running and every link as planned, every member must serve within a bound, and, where the
-// system has a leader, one must stay. A member serves when it answers a client that uses no other
-// (operations of the stage history.Probing); what it reports about itself is compared with this. In
-// older records, which have no such operations, a member that knew a leader counts as serving.
+// Recovers checks that the store recovers once all faults are healed. After the load, with every process running and
+// every link as planned, every member must serve within a bound. If the system has a leader, one leader must stay. A
+// member serves when it answers a client that uses no other member (operations of the stage history.Probing), and its
+// own status reports are compared with that. In older records, which have no such operations, a member that knew a
+// leader counts as serving.
 //
-// If the store did not recover, the result is Invalid only if every heal was verified: while a
-// fault may still act, the store cannot be blamed, nor if the machine kept the harness itself from running
-// for a third of the bound. It is Invalid as well if a process of the store
-// ended by itself: no fault but a kill makes a program end. Commands that people ran on hosts may
-// have any effect, and nobody knows when it ends: after them it is Unknown. It is Unknown if the record does not show
-// a read through every member answered, or if a member never answered a final read: what it holds of
-// the last writes is not known.
-func Recovers(h *history.History) Result {
-	r := Result{Name: "recovers"}
-	un, missed, ended := eventOf(h, history.Unsettled), eventOf(h, history.Missed), eventOf(h, history.Ended)
-	harness, typed := eventOf(h, history.Harness), eventOf(h, history.Typed)
-	switch {
-	case typed != nil && ended != nil:
-		r.Detail = fmt.Sprintf("%s ended, which a command on a host may have caused, such as %q on %s: %s", ended.Subject, typed.Detail, typed.Subject, ended.Detail)
-		return r
-	case typed != nil && un != nil:
-		r.Detail = fmt.Sprintf("%s, but a command on a host may still have an effect, such as %q on %s", un.Detail, typed.Detail, typed.Subject)
-		return r
-	case ended != nil:
-		r.Verdict, r.Detail = Invalid, fmt.Sprintf("%s ended by itself: %s", ended.Subject, ended.Detail)
-		return r
-	case un != nil && harness != nil:
-		r.Detail = fmt.Sprintf("%s, but the harness failed: %s", un.Detail, harness.Detail)
-		return r
-	case un != nil && missed != nil:
-		r.Detail = fmt.Sprintf("%s, but a fault was not injected or healed as planned: %s", un.Detail, missed.Detail)
-		return r
-	case un != nil && 3*stallTime(h, un.At) > un.Bound():
-		r.Detail = fmt.Sprintf("the machine was so busy that the harness itself stood still for %s while it waited: %s",
-			formatDuration(stallTime(h, un.At)), un.Detail)
-		return r
-	case un != nil:
-		r.Verdict, r.Detail = Invalid, fmt.Sprintf("%v after the load, with every process running and every fault healed: %s", un.Bound(), un.Detail)
-		return r
+// The result is Invalid if the store did not recover, or if one of its processes exited by itself: no fault but a kill
+// should end a process. It is Unknown instead if the store may not be to blame:
+//
+//   - a heal was not verified, so a fault may still be active;
+//   - the machine stalled the harness for a third of the bound;
+//   - the user ran a command on a host, which may have any effect for any time.
+//
+// It is also Unknown if the record lacks an answered read through some member, or if a member never answered a final
+// read. That member may then lack the last writes.
+func Recovers(h *history.History) Result { return recovers(h).withName("recovers") }
+
+func recovers(h *history.History) Result {
+	if ended := eventOf(h, history.Ended); ended != nil {
+		return judgeExit(h, ended)
+	}
+	if unsettled := eventOf(h, history.Unsettled); unsettled != nil {
+		return judgeUnsettled(h, unsettled)
 	}
 	settled := eventOf(h, history.Settled)
 	if missing := missingProbeEvidence(h, settled); missing != "" {
-		r.Detail = "the members are recorded to have settled, but " + missing
-		return r
+		return Result{Detail: "the members are recorded to have settled, but " + missing}
 	}
-	if silent := unansweredFinalReads(h); len(silent) > 0 {
-		r.Detail = "after the load every member served, but some final reads were never answered: " + strings.Join(silent[:min(len(silent), maxUnansweredShown)], ", ")
-		if more := len(silent) - maxUnansweredShown; more > 0 {
-			r.Detail += fmt.Sprintf(", and %d more", more)
+	if unanswered := unansweredFinalReads(h); len(unanswered) > 0 {
+		list := strings.Join(unanswered[:min(len(unanswered), maxUnansweredShown)], ", ")
+		if more := len(unanswered) - maxUnansweredShown; more > 0 {
+			list += fmt.Sprintf(", and %d more", more)
 		}
-		return r
+		return Result{Detail: "after the load every member served, but some final reads were never answered: " + list}
 	}
-	if _, asked := h.PhaseStart("final"); asked || settled != nil { // final reads follow settling alone
-		r.Verdict, r.Detail = Valid, "after the load every member served"
-		if e := eventOf(h, history.Collected); e != nil && e.FromBefore() { // observed: one may be a load balancer
-			r.Detail = "after the load every endpoint served"
-		}
-		if settled != nil && len(settled.Waived()) > 0 {
-			r.Detail += " but " + strings.Join(settled.Waived(), ", ") + ", which did not before the run either"
-		}
-		if settled == nil || settled.Subject != "" {
-			r.Detail += ", and one leader stayed"
-		}
-		return r
+	// The final reads begin only after the cluster has settled.
+	if _, reachedFinal := h.PhaseStart("final"); !reachedFinal && settled == nil {
+		return Result{Detail: "the run ended before recovery could be checked"}
 	}
-	r.Detail = "the run ended before recovery could be checked"
+	return Result{Verdict: Valid, Detail: recoveredDetail(h, settled)}
+}
+
+// judgeExit returns the result for a run in which a process of the store exited by itself.
+func judgeExit(h *history.History, ended *history.Event) Result {
+	if typed := eventOf(h, history.Typed); typed != nil {
+		return Result{Detail: fmt.Sprintf("%s ended, which a command on a host may have caused, such as %q on %s: %s",
+			ended.Subject, typed.Detail, typed.Subject, ended.Detail)}
+	}
+	return Result{Verdict: Invalid, Detail: fmt.Sprintf("%s ended by itself: %s", ended.Subject, ended.Detail)}
+}
+
+// judgeUnsettled returns the result for a run whose cluster did not settle within the bound.
+func judgeUnsettled(h *history.History, unsettled *history.Event) Result {
+	var r Result
+	typed, harness, missed := eventOf(h, history.Typed), eventOf(h, history.Harness), eventOf(h, history.Missed)
+	switch stalled := stallTime(h, unsettled.At); {
+	case typed != nil:
+		r.Detail = fmt.Sprintf("%s, but a command on a host may still have an effect, such as %q on %s",
+			unsettled.Detail, typed.Detail, typed.Subject)
+	case harness != nil:
+		r.Detail = fmt.Sprintf("%s, but the harness failed: %s", unsettled.Detail, harness.Detail)
+	case missed != nil:
+		r.Detail = fmt.Sprintf("%s, but a fault was not injected or healed as planned: %s",
+			unsettled.Detail, missed.Detail)
+	case 3*stalled > unsettled.Bound():
+		r.Detail = fmt.Sprintf("the machine was so busy that the harness itself stood still for %s while it waited: %s",
+			formatDuration(stalled), unsettled.Detail)
+	default:
+		r.Verdict = Invalid
+		r.Detail = fmt.Sprintf("%v after the load, with every process running and every fault healed: %s",
+			unsettled.Bound(), unsettled.Detail)
+	}
 	return r
+}
+
+// recoveredDetail returns the explanation of a Valid verdict of Recovers. settled may be nil.
+func recoveredDetail(h *history.History, settled *history.Event) string {
+	detail := "after the load every member served"
+	if e := eventOf(h, history.Collected); e != nil && e.FromBefore() {
+		detail = "after the load every endpoint served" // an observed cluster may be behind a load balancer
+	}
+	if settled != nil && len(settled.Waived()) > 0 {
+		detail += " but " + strings.Join(settled.Waived(), ", ") + ", which did not before the run either"
+	}
+	if settled == nil || settled.Subject != "" {
+		detail += ", and one leader stayed"
+	}
+	return detail
 }
 
 // stallTime returns how long the harness was stalled between the start of settling and until. The harness samples the
 // machine four times a second, so this is the sum of the long gaps between samples.
 func stallTime(h *history.History, until time.Duration) (sum time.Duration) {
-	const long = 2 * time.Second
+	const minStall = 2 * time.Second
 	last, settling := h.PhaseStart("settle")
 	if !settling || eventOf(h, history.Noise) == nil {
 		return 0
 	}
 	for _, e := range h.Events {
-		if e.At <= last || e.At > until || (e.Kind != history.Noise && e.Kind != history.Unsettled) {
+		isSample := e.Kind == history.Noise || e.Kind == history.Unsettled
+		if !isSample || e.At <= last || e.At > until {
 			continue
 		}
-		if e.At-last > long {
+		if e.At-last > minStall {
 			sum += e.At - last
 		}
 		last = e.At
@@ -107,10 +128,10 @@ func missingProbeEvidence(h *history.History, settled *history.Event) string {
 	if settled == nil || settled.Members() == 0 {
 		return ""
 	}
-	begun, _ := h.PhaseStart("settle")
+	settleStart, _ := h.PhaseStart("settle")
 	served, refused := map[string]bool{}, map[string]bool{}
 	for _, o := range h.In(history.Probing) {
-		if o.Call < begun {
+		if o.Call < settleStart {
 			continue
 		}
 		switch {
@@ -125,8 +146,8 @@ func missingProbeEvidence(h *history.History, settled *history.Event) string {
 	if len(served) < settled.Members() {
 		return fmt.Sprintf("only of %d of %d a client was answered", len(served), settled.Members())
 	}
-	for _, m := range slices.Sorted(maps.Keys(refused)) {
-		return "no write through " + m + " was acknowledged"
+	if members := slices.Sorted(maps.Keys(refused)); len(members) > 0 {
+		return "no write through " + members[0] + " was acknowledged"
 	}
 	return ""
 }
@@ -137,35 +158,35 @@ const maxUnansweredShown = 10
 // unansweredFinalReads lists the final reads that were never answered: all keys of a member ("n2"), or
 // some ("key 7 by n2").
 func unansweredFinalReads(h *history.History) []string {
-	type ask struct{ member, key string }
-	told, by := map[ask]bool{}, map[string]bool{}
-	var asks []ask
+	type request struct{ member, key string }
+	answered, memberAnswered := map[request]bool{}, map[string]bool{}
+	var requests []request
 	for _, o := range h.In(history.Final) {
 		if o.Kind != history.Read {
 			continue
 		}
-		k := ask{o.Client, o.Key} // a final read's client is on the member that it asks
-		if _, before := told[k]; !before {
-			asks = append(asks, k)
+		k := request{o.Client, o.Key} // a final read's client is on the member that it asks
+		if _, repeated := answered[k]; !repeated {
+			requests = append(requests, k)
 		}
-		told[k] = told[k] || o.Outcome == history.OK
-		by[k.member] = by[k.member] || o.Outcome == history.OK
+		answered[k] = answered[k] || o.Outcome == history.OK
+		memberAnswered[k.member] = memberAnswered[k.member] || o.Outcome == history.OK
 	}
-	var silent []string
-	for _, k := range asks {
+	var unanswered []string
+	for _, k := range requests {
 		switch {
-		case told[k]:
-		case by[k.member]:
-			silent = append(silent, fmt.Sprintf("key %s by %s", k.key, k.member))
-		case !slices.Contains(silent, k.member):
-			silent = append(silent, k.member)
+		case answered[k]:
+		case memberAnswered[k.member]:
+			unanswered = append(unanswered, fmt.Sprintf("key %s by %s", k.key, k.member))
+		case !slices.Contains(unanswered, k.member):
+			unanswered = append(unanswered, k.member)
 		}
 	}
-	slices.Sort(silent)
-	return silent
+	slices.Sort(unanswered)
+	return unanswered
 }
 
-// eventOf returns the first event of the kind, nil where there is none.
+// eventOf returns the first event of the kind, or nil.
 func eventOf(h *history.History, k history.EventKind) *history.Event {
 	for i := range h.Events {
 		if h.Events[i].Kind == k {

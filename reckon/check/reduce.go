@@ -5,10 +5,9 @@ import (
 	"slices"
 )
 
-// narrow shrinks intervals to where the operations can have taken effect: a write not after the
-// earliest return of a read of it, a read not before its write was called. This gives a write of
-// unknown outcome an end; it never ends before its call, because no read returns before its write
-// is called.
+// narrow shrinks each interval to the time in which the operation can have taken effect. A write takes effect before
+// any read of it returns, and a read after its write was called. This gives a write of unknown outcome an end. That end
+// is never before its call, because no read returns before its write is called.
 //
 //	w(u) |------?                w(u) |-------|
 //	r(u)     |---|          ->   r(u)     |---|
@@ -27,20 +26,18 @@ func (g *register) narrow() []operation {
 	return ops
 }
 
-// thin keeps, of each cluster of narrowed operations, the write and the operation
-// that was called last, and leaves the other reads out. If an order works without
-// them they fit in again: put a left-out read r among the operations of its own
-// cluster, which stand together, wherever time allows. What stands before the
-// cluster stands before the write, so it was called by the write's narrowed return, which is no
-// later than r's. What stands after it stands after late, so it returned no sooner than late's
-// call, which is no sooner than r's.
+// dropInnerReads keeps only the write and the last-called operation (late) of each cluster of narrowed operations. If
+// an order works without the other reads, each dropped read r can be put back among the adjacent operations of its
+// cluster. Whatever precedes the cluster precedes the write, so it was called by the write's narrowed return, which is
+// no later than r's return. Whatever follows the cluster follows late, so it returned no sooner than late's call, which
+// is no sooner than r's call.
 //
 //	w(a)  |--|                      w(a)  |--|
 //	r(a)     |--|
 //	r(a)       |----|          ->
 //	r(a)            |---|           late            |---|
 //	w(b)             |-----|        w(b)             |-----|
-func (g *register) thin(ops []operation) []operation {
+func (g *register) dropInnerReads(ops []operation) []operation {
 	kept := make([]operation, 0, 2*len(g.clusters))
 	for i, o := range ops {
 		if o.write || i == g.clusters[o.cluster].late {
@@ -50,18 +47,17 @@ func (g *register) thin(ops []operation) []operation {
 	return kept
 }
 
-// merge makes one write of each cluster whose operations have an instant in common, the latest call
-// being no later than the earliest return: it may take effect between those two.
+// merge replaces a cluster by a single write if all its operations overlap, that is, if the latest call is no later
+// than the earliest return. The write may take effect between those two.
 //
 //	w(a) |-------|
 //	r(a)     |-----|           ->  w(a)      |---|
 //	r(a)    |-------|
 //
-// If an order of the merged operations works, the members can stand where their cluster does, all
-// in one instant. If an order of the members works, they stand together in it, at instants from p
-// to q, with no other operation between. The one that returned first has p no later than its
-// return, the one that was called last has q no sooner than its call. So some instant is in [p, q]
-// and between latest call and earliest return, and all of them can be moved there.
+// If an order of the merged operations works, the cluster's operations can all take effect at the instant of the merged
+// write. If an order of the original operations works, those of the cluster are adjacent in it, at instants from p to
+// q. p is no later than the earliest return, and q is no sooner than the latest call. So some instant of [p, q] lies
+// between the latest call and the earliest return, and all of them can be moved there.
 func (g *register) merge(ops []operation) []operation {
 	kept := ops[:0]
 	for _, o := range ops {
@@ -77,10 +73,10 @@ func (g *register) merge(ops []operation) []operation {
 	return kept
 }
 
-// separate narrows the writes that merge made by what decide knows of two clusters: if a's earliest
-// return is before b's latest call, all of a takes effect before all of b. So nothing of b takes
-// effect before a's latest call, and nothing of a after b's earliest return. Where that would leave
-// no instant at all, no order works, and the interval stays for porcupine to find that out.
+// separate narrows the merged writes by the rule that decide uses: if a's earliest return is before b's latest call,
+// all of a takes effect before all of b. So nothing of b takes effect before a's latest call, and nothing of a after
+// b's earliest return. If that would leave an empty interval, no order works. The interval then stays unchanged, and
+// porcupine finds the conflict.
 //
 //	w(a) |--|                     w(a) |--|
 //	r(a)        |-------|    ->   r(a)        |-------|
@@ -132,14 +128,14 @@ func latestPredecessorCalls(first, last []int64) []int64 {
 		order[i] = i
 	}
 	slices.SortFunc(order, func(a, b int) int { return cmp.Compare(first[a], first[b]) })
-	most := []int64{beforeAll} // of each prefix of order
+	prefixMax := []int64{beforeAll} // the largest last in each prefix of order
 	for i, d := range order {
-		most = append(most, max(most[i], last[d]))
+		prefixMax = append(prefixMax, max(prefixMax[i], last[d]))
 	}
 	found := make([]int64, len(first))
 	for c := range found {
 		n, _ := slices.BinarySearchFunc(order, last[c], func(d int, t int64) int { return cmp.Compare(first[d], t) })
-		found[c] = most[n]
+		found[c] = prefixMax[n]
 	}
 	return found
 }
@@ -166,22 +162,18 @@ type segment struct {
 // porcupine's memory grows with the square of a segment's length.
 const minSegmentOps = 48
 
-// split cuts the operations, ordered by call, at instants at which none is under way,
-// and says which state is carried over each cut. Values are unique, so there is
-// never more than one candidate:
+// split cuts the operations, which are sorted by call, at instants at which none is in flight. It also determines the
+// state at each cut. Values are unique, so there are three cases:
 //
-//   - One cluster has operations on both sides. Its value is the state at the cut.
-//     The write is on the left (no read returns before its write is
-//     called), so the state that a read on the right found can only have come from the left,
-//     and nothing between may have replaced it. The segment on the left must end with the value, which
-//     a read added at the cut makes sure of, and the one on the right starts with it.
-//   - Two clusters have operations on both sides. Each would have to be the
-//     state at the cut, so no order works. Whichever is carried, the read of the other on the right finds that out.
-//   - None has. Then no read on the right depends on the state at the cut, and it may be
-//     anything; the segment on the right starts with noCluster.
+//   - One cluster has operations on both sides. Its write is on the left, because no read returns before its write is
+//     called, and nothing may replace its value before the read on the right. So that value is the state at the cut.
+//     The left segment gets a closing read of it, and the right segment starts with it.
+//   - Two clusters have operations on both sides. Each would have to be the state at the cut, so no order works.
+//     Whichever is carried over, the read of the other fails on the right.
+//   - No cluster has. Then no read on the right depends on the state, and the right segment starts with noCluster.
 //
-// An order of the whole puts all of the left before all of the right, so cut in two it is
-// an order of each segment; and orders of the segments, one after the other, are one of the whole.
+// Any order of the whole puts the left segment before the right one, so it gives an order of each. Conversely, the
+// orders of the segments concatenate to an order of the whole.
 //
 //	w(a) |--|         |           w(a) |--|
 //	w(b)  |--|        |      ->   w(b)  |--|          then from a:  r(a) |--|
@@ -194,30 +186,31 @@ func (g *register) split(ops []operation, size int) []segment {
 		last[o.cluster] = i
 	}
 	var (
-		stretches []segment
-		open      = make(map[int32]bool) // clusters with operations on both sides of place i
-		start     int32                  // absent
-		from      int
-		latest    = beforeAll
+		segments []segment
+		spanning = make(map[int32]bool) // clusters with operations on both sides of place i
+		start    int32                  // cluster 0: the key is absent at first
+		from     int
+		latest   = beforeAll
 	)
 	if len(ops) > 0 && ops[last[0]].cluster == 0 {
-		open[0] = true
+		spanning[0] = true
 	}
 	for i, o := range ops {
 		if i >= from+size && o.call > latest {
 			c := int32(noCluster)
-			for c = range open {
+			for c = range spanning { // any one will do
 				break
 			}
-			stretches = append(stretches, segment{start, withClosingRead(ops[from:i], c, o.call)})
+			segments = append(segments, segment{start, withClosingRead(ops[from:i], c, o.call)})
 			start, from = c, i
 		}
 		latest = max(latest, o.ret)
-		if open[o.cluster] = true; last[o.cluster] == i {
-			delete(open, o.cluster)
+		spanning[o.cluster] = true
+		if last[o.cluster] == i {
+			delete(spanning, o.cluster)
 		}
 	}
-	return append(stretches, segment{start, ops[from:]})
+	return append(segments, segment{start, ops[from:]})
 }
 
 // withClosingRead returns ops followed by a read of cluster c's value at the given time. It adds nothing for noCluster.

@@ -15,24 +15,24 @@ const (
 	afterAll  int64 = math.MaxInt64 / 2
 )
 
-// An operation has the part of a history.Op that matters for a register. Its interval is closed:
-// [1, 2] and [2, 3] are concurrent. Clocks tick, and two operations that share an instant may have
-// happened in either order, so any other reading would call a store wrong that was right:
+// An operation has the part of a history.Op that matters for a register. Its interval is closed: [1, 2] and [2, 3] are
+// concurrent. Clocks have a finite resolution, so two operations that share an instant may have happened in either
+// order. With open intervals, a correct store could fail the check:
 //
 //	w(a)  |--|           [1, 2]
 //	r(-)     |--|        [2, 3]   found nothing: right, if both took effect at 2 and the read first
 type operation struct {
-	op        int32 // place in the history; -1 for the absence that every key starts with
+	op        int32 // index in the record; -1 for a synthetic operation, such as the initial write
 	cluster   int32
 	write     bool
 	call, ret int64
 }
 
-// A cluster is a write and the reads of its value. Cluster 0 is the absence
-// that every key starts with, written before time, and the reads that found nothing.
+// A cluster is a write and the reads of its value. Cluster 0 has the reads that found nothing, and a synthetic initial
+// write that precedes all operations.
 type cluster struct {
-	write int // place in register.ops
-	// early is the member that returned first, late the one that was called last: the cluster's
+	write int // index into register.ops
+	// early is the operation that returned first, and late the one that was called last. The cluster's
 	// zone is between ops[early].ret and ops[late].call.
 	early, late int
 }
@@ -64,7 +64,10 @@ type register struct {
 
 // register builds the reduced register of a key. If a read returned an impossible value, it returns a finding instead.
 func (r *record) register(key keyOps) (*register, *finding) {
-	reg := &register{r: r, key: key.name, ops: make([]operation, 0, len(key.ops)+1), clusters: make([]cluster, 0, len(key.ops)/2+1)}
+	reg := &register{
+		r: r, key: key.name,
+		ops: make([]operation, 0, len(key.ops)+1), clusters: make([]cluster, 0, len(key.ops)/2+1),
+	}
 	seen, f := r.observedUnknownWrites(key)
 	if f != nil {
 		return nil, f
@@ -72,7 +75,10 @@ func (r *record) register(key keyOps) (*register, *finding) {
 	reg.addWrite(operation{op: -1, write: true, call: beforeAll, ret: beforeAll})
 	for _, i := range key.ops {
 		o := r.row(i)
-		if o.Kind != history.Write || o.Outcome == history.Failed || (o.Outcome == history.Unknown && !seen[i]) {
+		if o.Kind != history.Write || o.Outcome == history.Failed {
+			continue
+		}
+		if o.Outcome == history.Unknown && !seen[i] {
 			continue
 		}
 		ret := int64(o.Return)
@@ -148,9 +154,12 @@ func (r *record) thinAirFinding(read *history.Op, writer int32, written bool) *f
 	}
 	w := r.at(writer)
 	if w.Key != read.Key {
-		return newFinding(read.Return, read.Key, fmt.Sprintf("%s, which %s wrote to key %s", describeRead(read), processName(&w), w.Key), *read)
+		detail := fmt.Sprintf("%s, which %s wrote to key %s", describeRead(read), processName(&w), w.Key)
+		return newFinding(read.Return, read.Key, detail, *read)
 	}
-	return newFinding(read.Return, read.Key, fmt.Sprintf("%s, whose write by %s failed%s, so it must never take effect", describeRead(read), processName(&w), errorSuffix(&w)), w, *read)
+	detail := fmt.Sprintf("%s, whose write by %s failed%s, so it must never take effect",
+		describeRead(read), processName(&w), errorSuffix(&w))
+	return newFinding(read.Return, read.Key, detail, w, *read)
 }
 
 func newFinding(at time.Duration, key, detail string, evidence ...history.Op) *finding {

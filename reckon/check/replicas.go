@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,8 +14,8 @@ func replicas(h *history.History, members []string) Result {
 	if len(members) == 0 {
 		return Result{Detail: "there are no members to compare"}
 	}
-	told := hashesByRevision(h, members)
-	for _, at := range told {
+	reports := hashesByRevision(h, members)
+	for _, at := range reports {
 		if at.differ() {
 			return Result{Verdict: Invalid, Detail: "hashes differ at " + at.String()}
 		}
@@ -22,19 +23,19 @@ func replicas(h *history.History, members []string) Result {
 	if len(members) == 1 {
 		return Result{Verdict: Valid, Detail: "there is only one member, " + members[0]}
 	}
-	if n := len(told); n > 0 && len(told[n-1].members()) == len(members) { // earlier ones say nothing of the end
-		d := "all members agree at " + told[n-1].String()
-		if before := countCompared(told[:n-1]); before > 0 {
-			d += fmt.Sprintf("; members also agreed at %s", count(before, "earlier revision"))
+	if n := len(reports); n > 0 && len(reports[n-1].members()) == len(members) { // earlier ones say nothing of the end
+		detail := "all members agree at " + reports[n-1].String()
+		if earlier := countCompared(reports[:n-1]); earlier > 0 {
+			detail += fmt.Sprintf("; members also agreed at %s", count(earlier, "earlier revision"))
 		}
-		return Result{Verdict: Valid, Detail: d}
+		return Result{Verdict: Valid, Detail: detail}
 	}
-	return Result{Detail: whyNotComparable(told, members)}
+	return Result{Detail: whyNotComparable(reports, members)}
 }
 
 // countCompared returns at how many revisions several members reported a hash.
-func countCompared(told []revisionHashes) (n int) {
-	for _, at := range told {
+func countCompared(reports []revisionHashes) (n int) {
+	for _, at := range reports {
 		if len(at.members()) > 1 {
 			n++
 		}
@@ -43,9 +44,9 @@ func countCompared(told []revisionHashes) (n int) {
 }
 
 // whyNotComparable returns why there is no revision at which the members could be compared.
-func whyNotComparable(told []revisionHashes, members []string) string {
+func whyNotComparable(reports []revisionHashes, members []string) string {
 	answered := make(map[string]bool)
-	for _, at := range told {
+	for _, at := range reports {
 		for _, m := range at.members() {
 			answered[m] = true
 		}
@@ -55,7 +56,7 @@ func whyNotComparable(told []revisionHashes, members []string) string {
 		return fmt.Sprintf("no hash from %s (%d of %d members)", strings.Join(silent, ", "), len(silent), len(members))
 	}
 	var all []string
-	for _, at := range told {
+	for _, at := range reports {
 		if len(at.members()) == len(members) {
 			return "not all members told a hash after they agreed at " + at.String()
 		}
@@ -67,7 +68,7 @@ func whyNotComparable(told []revisionHashes, members []string) string {
 // revisionHashes are the hashes that members reported of one revision.
 type revisionHashes struct {
 	revision int64
-	told     []memberHash // by member, then hash, without repetition
+	hashes   []memberHash // by member, then hash, without repetition
 }
 
 type memberHash struct {
@@ -77,58 +78,55 @@ type memberHash struct {
 
 // hashesByRevision gathers what the members reported, by revision.
 func hashesByRevision(h *history.History, members []string) []revisionHashes {
-	by := make(map[int64][]memberHash)
+	byRevision := make(map[int64][]memberHash)
 	for _, e := range h.Events {
 		revision, hash, ok := e.Hash()
 		if !ok || !slices.Contains(members, e.Subject) {
 			continue
 		}
-		by[revision] = append(by[revision], memberHash{e.Subject, hash})
+		byRevision[revision] = append(byRevision[revision], memberHash{e.Subject, hash})
 	}
 	var all []revisionHashes
-	for revision, told := range by {
-		slices.SortFunc(told, func(a, b memberHash) int {
-			if a.member != b.member {
-				return strings.Compare(a.member, b.member)
-			}
-			return int(int64(a.hash) - int64(b.hash))
+	for revision, hashes := range byRevision {
+		slices.SortFunc(hashes, func(a, b memberHash) int {
+			return cmp.Or(strings.Compare(a.member, b.member), cmp.Compare(a.hash, b.hash))
 		})
-		all = append(all, revisionHashes{revision, slices.Compact(told)})
+		all = append(all, revisionHashes{revision, slices.Compact(hashes)})
 	}
-	slices.SortFunc(all, func(a, b revisionHashes) int { return int(a.revision - b.revision) })
+	slices.SortFunc(all, func(a, b revisionHashes) int { return cmp.Compare(a.revision, b.revision) })
 	return all
 }
 
 func (r revisionHashes) differ() bool {
-	return slices.ContainsFunc(r.told, func(m memberHash) bool { return m.hash != r.told[0].hash })
+	return slices.ContainsFunc(r.hashes, func(m memberHash) bool { return m.hash != r.hashes[0].hash })
 }
 
 func (r revisionHashes) members() []string {
 	var all []string
-	for _, m := range r.told {
+	for _, m := range r.hashes {
 		all = append(all, m.member)
 	}
 	return all
 }
 
-// String is "revision 812: n1 and n2 have 1234abcd, n3 has 99ff0000", the hashes in the order of
-// who reported them first.
+// String returns a text such as "revision 812: n1 and n2 have 1234abcd, n3 has 99ff0000". The hashes are in the order
+// of their first members.
 func (r revisionHashes) String() string {
 	var order []uint32
-	who := make(map[uint32][]string)
-	for _, m := range r.told {
-		if who[m.hash] == nil {
+	holders := make(map[uint32][]string)
+	for _, m := range r.hashes {
+		if holders[m.hash] == nil {
 			order = append(order, m.hash)
 		}
-		who[m.hash] = append(who[m.hash], m.member)
+		holders[m.hash] = append(holders[m.hash], m.member)
 	}
 	var parts []string
 	for _, hash := range order {
 		verb := "has"
-		if len(who[hash]) > 1 {
+		if len(holders[hash]) > 1 {
 			verb = "have"
 		}
-		parts = append(parts, fmt.Sprintf("%s %s %08x", joinWithAnd(who[hash]), verb, hash))
+		parts = append(parts, fmt.Sprintf("%s %s %08x", joinWithAnd(holders[hash]), verb, hash))
 	}
 	return fmt.Sprintf("revision %d: %s", r.revision, strings.Join(parts, ", "))
 }

@@ -10,23 +10,21 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// Revisions judges a store whose revisions are global by the revision that each of its answers
-// carries, a witness of the order in which it carried out its operations. The history is valid where
-// that order explains it, which makes it strictly serializable (linearizable as one object):
+// Revisions checks a store that has global revisions. Each response carries a revision, and these give the order in
+// which the store applied the operations. The history is Valid if that order explains it, which makes it strictly
+// serializable (linearizable as one object):
 //
-//   - no operation's revision is below the highest that had been answered before it was called; reads
-//     that may be served from a member's own state (serializable ones) are only held to what that
-//     member had answered (see checkMemberMonotonic);
-//   - carried out in order of revision, every read, range, comparison and count answers what it did;
-//   - each write has its revision alone, which all changes of a transaction share;
-//   - a read of an old revision sees exactly that past;
-//   - the store's change log has every acknowledged write, where it was acknowledged,
-//     and nothing that no client asked for.
+//   - No operation has a revision below the highest that had been returned before its call. A serializable read, which
+//     a member may serve from its own state, is only compared with that member's responses (see checkMemberMonotonic).
+//   - Applied in revision order, every read, range, comparison and count gives the recorded response.
+//   - No two writes share a revision. All changes of a transaction have the same one.
+//   - A read of an old revision sees exactly the state at that revision.
+//   - The store's change log has every acknowledged write at its acknowledged revision, and nothing that no client
+//     requested.
 //
-// Writes of unknown outcome took effect where the change log, a watch or a read has them. It takes
-// O(n log n) (Gibbons & Korach 1997: with the order of the writes known, judging is easy). It is
-// Unknown where answers lack the store's revision, and where only writes of unknown outcome that
-// nobody saw could explain an answer.
+// A write of unknown outcome took effect at the revision at which the change log, a watch or a read shows it. The check
+// takes O(n log n), because the order of the writes is known (Gibbons & Korach 1997). The result is Unknown if
+// responses lack the store's revision, or if only unobserved writes of unknown outcome could explain a response.
 func Revisions(h *history.History) Result { return newSweep(inMemory{h}).result() }
 
 // RevisionsOf is Revisions for a recording that need not be in memory. Its memory grows with the number of keys, the
@@ -68,39 +66,41 @@ func KeptBy(h *history.History) *Kept {
 // A sweep checks a recording in revision order. It reads the recording twice: first to collect what must be known in
 // advance, and then to apply the operations.
 type sweep struct {
-	in      Recording
-	keys    *keyspace
-	ledger  ledger
-	account cursor // what of the ledger has not been carried out yet
-	unacked unackedWrites
-	touched map[string]bool // keys that operations write, where there is a ledger
-	finals  finalReadStatus
+	in        Recording
+	keys      *keyspace
+	ledger    ledger
+	unapplied cursor // the first change of the ledger that has not been applied
+	unacked   unackedWrites
+	touched   map[string]bool // keys that operations may write; empty if there is no ledger
+	finals    finalReadStatus
 
 	// lowest holds, for each block of operations, the lowest revision in that block or a later one. Everything below
 	// it can be applied once the earlier blocks have been read.
 	lowest []int64
 	queue  placeHeap
 
-	// undated disables the checks that depend on times, so that only revision order counts. early is then set if a
-	// read returned before the write of its value was called.
-	undated bool
-	early   *Result
-	clocks  *clockBounds // compared where undated
+	// ignoreTimes disables the checks that depend on times, so that only revision order counts. earlyRead is then set
+	// if a read returned before the write of its value was called.
+	ignoreTimes bool
+	earlyRead   *Result
+	clocks      *clockBounds // filled only with ignoreTimes
 
 	// repeated holds the values, with their revisions, that both an acknowledged and an unacknowledged write wrote.
 	repeated map[valueAt]bool
 
-	local map[clientMember]*history.Op // the serializable read that was called last among what was carried out
+	lastLocalRead map[clientMember]*history.Op // of the applied serializable reads, the one that was called last
 
-	latest  place // what was called last among what was carried out
-	written place // the last write that was carried out
-	certify bool
-	order   Certificate
+	latest    place // of the applied operations, the one that was called last
+	lastWrite place // the last write that was applied
+	certify   bool  // record the order of the operations in order
+	order     Certificate
 
-	dated                   bool // a violation was found by times
-	judged, past, undecided int
-	writes                  int // that were acknowledged
-	newest                  int64
+	usedTimes bool  // a violation depends on the times of operations
+	judged    int   // operations that took effect
+	pastReads int   // reads of an older revision
+	undecided int   // responses that only an unobserved write could explain
+	writes    int   // acknowledged writes
+	newest    int64 // the last revision that was applied
 }
 
 // opsPerBlock is how many operations have one entry in sweep.lowest.
@@ -109,21 +109,22 @@ const opsPerBlock = 1024
 func newSweep(in Recording) *sweep {
 	return &sweep{
 		in: in, keys: newKeyspace(), unacked: newUnackedWrites(), touched: map[string]bool{}, clocks: newClockBounds(),
-		local: map[clientMember]*history.Op{},
+		lastLocalRead: map[clientMember]*history.Op{},
 	}
 }
 
+// result runs the check. It reconsiders a violation that repeated values or skewed clocks may explain.
 func (s *sweep) result() (r Result) {
 	r = s.judge()
 	if r.Verdict == Invalid {
 		if repeated := s.repeatedValues(); len(repeated) > 0 {
-			again := newSweep(s.in)
-			again.certify, again.repeated = s.certify, repeated
-			*s = *again
+			retry := newSweep(s.in)
+			retry.certify, retry.repeated = s.certify, repeated
+			*s = *retry
 			r = s.judge()
 		}
 	}
-	if s.dated {
+	if s.usedTimes {
 		r = s.recheckWithoutTimes(r)
 	}
 	if err := s.in.Err(); err != nil {
@@ -133,12 +134,13 @@ func (s *sweep) result() (r Result) {
 	return r
 }
 
+// judge makes both passes over the recording.
 func (s *sweep) judge() Result {
 	s.ledger = readLedger(s.in)
-	s.keys.brief = true
+	s.keys.briefAnswers = true
 	for i, o := range s.in.Ops() {
-		if b := s.collect(o, i); b != nil {
-			return *b
+		if r := s.collect(o, i); r != nil {
+			return *r
 		}
 	}
 	if s.judged == 0 {
@@ -148,33 +150,35 @@ func (s *sweep) judge() Result {
 		s.lowest[i] = min(s.lowest[i], s.lowest[i+1])
 	}
 	s.ledger.setCompleteness(s.in.Events(), s.finals)
-	if b := s.resolveUnacked(); b != nil {
-		return *b
+	if r := s.resolveUnacked(); r != nil {
+		return *r
 	}
-	if b := s.replay(); b != nil {
-		return *b
+	if r := s.replay(); r != nil {
+		return *r
 	}
 	return s.verdict()
 }
 
+// verdict returns the result of a sweep that found no violation.
 func (s *sweep) verdict() Result {
-	d := fmt.Sprintf("%s in order of revision up to %d", count(s.judged, "operation"), s.newest)
-	if s.past > 0 {
-		d += fmt.Sprintf("; %s of an older revision", count(s.past, "read"))
+	detail := fmt.Sprintf("%s in order of revision up to %d", count(s.judged, "operation"), s.newest)
+	if s.pastReads > 0 {
+		detail += fmt.Sprintf("; %s of an older revision", count(s.pastReads, "read"))
 	}
 	if s.unacked.unknown > 0 {
-		d += fmt.Sprintf("; %d of %d writes of unknown outcome took effect", s.unacked.found, s.unacked.unknown)
+		detail += fmt.Sprintf("; %d of %d writes of unknown outcome took effect", s.unacked.applied, s.unacked.unknown)
 	}
 	switch l := s.ledger; {
-	case l.whole:
-		d += fmt.Sprintf("; the store's own account, %s, agrees", count(l.changes, "change"))
+	case l.reachesEnd:
+		detail += fmt.Sprintf("; the store's own account, %s, agrees", count(l.changes, "change"))
 	case l.changes > 0:
-		d += fmt.Sprintf("; the store's own account agrees from revision %d to %d", l.first, l.last)
+		detail += fmt.Sprintf("; the store's own account agrees from revision %d to %d", l.first, l.last)
 	}
 	if s.undecided > 0 {
-		return Result{Detail: fmt.Sprintf("%s; %s can only come of writes of unknown outcome that nothing else shows", d, count(s.undecided, "answer"))}
+		return Result{Detail: fmt.Sprintf("%s; %s can only come of writes of unknown outcome that nothing else shows",
+			detail, count(s.undecided, "answer"))}
 	}
-	r := Result{Verdict: Valid, Detail: d}
+	r := Result{Verdict: Valid, Detail: detail}
 	if s.ledger.complete() {
 		r.Kept = &Kept{Writes: s.writes}
 	}
@@ -190,9 +194,9 @@ func (s *sweep) collect(o *history.Op, i int32) *Result {
 	if o.Return < o.Call {
 		return validityFailure("an operation returned before it was called", *o)
 	}
-	if o.Verb == history.Data && o.Stage != history.Probing {
-		if b := s.collectDataOp(o, i); b != nil {
-			return b
+	if isDataOp(o) {
+		if r := s.collectDataOp(o, i); r != nil {
+			return r
 		}
 	}
 	lowest := &s.lowest[len(s.lowest)-1]
@@ -207,8 +211,8 @@ func (s *sweep) collectDataOp(o *history.Op, i int32) *Result {
 	}
 	if o.Outcome != history.OK {
 		if o.Kind == history.Write {
-			if twice := s.unacked.add(o, i); twice != nil {
-				return validityFailure("one value was written twice", twice.Op, *o)
+			if earlier := s.unacked.add(o, i); earlier != nil {
+				return validityFailure("one value was written twice", earlier.Op, *o)
 			}
 			s.keys.markLeased(o)
 		}
@@ -218,13 +222,13 @@ func (s *sweep) collectDataOp(o *history.Op, i int32) *Result {
 	if o.Wrote() {
 		s.writes++
 	}
-	s.keys.brief = s.keys.brief && !hasCreateRevision(o)
+	s.keys.briefAnswers = s.keys.briefAnswers && !hasCreateRevision(o)
 	switch t := o.Txn; {
 	case o.Unobserved || o.Store == 0:
 		return validityFailure("an answer lacks the store's revision", *o)
 	case t != nil && len(t.Answers) != len(t.Taken()):
 		return validityFailure("a transaction does not have one answer for each of its actions", *o)
-	case o.Kind == history.Write && ((o.Revision != 0) != changedStore(o) || (o.Revision != 0 && o.Revision != o.Store)):
+	case o.Kind == history.Write && !hasConsistentRevision(o):
 		return validityFailure("a write's revision is not the store's", *o)
 	}
 	return nil
@@ -245,7 +249,16 @@ func (s *sweep) markTouched(o *history.Op) {
 	}
 }
 
-// changedStore reports whether an acknowledged write changed anything, by its own answer.
+// hasConsistentRevision reports whether an acknowledged write has the store's revision if it changed something, and
+// revision 0 if it did not.
+func hasConsistentRevision(o *history.Op) bool {
+	if changedStore(o) {
+		return o.Revision != 0 && o.Revision == o.Store
+	}
+	return o.Revision == 0
+}
+
+// changedStore reports whether an acknowledged write changed anything, according to its response.
 func changedStore(o *history.Op) bool {
 	if o.Txn == nil {
 		return !o.Delete || o.Revision != 0
@@ -260,14 +273,14 @@ func (s *sweep) resolveUnacked() *Result {
 		return nil
 	}
 	for c := range s.ledger.changesIn(s.in) {
-		if b := s.observeValue(c.Value, c.Revision, nil); b != nil {
-			return b
+		if r := s.observeValue(c.Value, c.Revision, nil); r != nil {
+			return r
 		}
 	}
 	for n := range s.in.Notices() {
 		for _, c := range n.Changes {
-			if b := s.observeValue(c.Value, c.Revision, nil); b != nil {
-				return b
+			if r := s.observeValue(c.Value, c.Revision, nil); r != nil {
+				return r
 			}
 		}
 	}
@@ -276,8 +289,8 @@ func (s *sweep) resolveUnacked() *Result {
 	}
 	for _, o := range s.in.Ops() {
 		for kv := range answersOf(o) {
-			if b := s.observeValue(kv.Value, kv.Modified, o); b != nil {
-				return b
+			if r := s.observeValue(kv.Value, kv.Modified, o); r != nil {
+				return r
 			}
 		}
 	}
@@ -287,7 +300,7 @@ func (s *sweep) resolveUnacked() *Result {
 // firstChange is the revision of the first change of a store that was empty.
 const firstChange = 2
 
-// answersOf yields the keys that were answered.
+// answersOf yields the keys in the operation's response.
 func answersOf(o *history.Op) iter.Seq[history.KV] {
 	return func(yield func(history.KV) bool) {
 		if o.Outcome != history.OK {
@@ -336,8 +349,11 @@ func (s *sweep) repeatedValues() map[valueAt]bool {
 // nil if the change log or a watch does.
 func (s *sweep) observeValue(value string, revision int64, by *history.Op) *Result {
 	w := s.unacked.writerOf(value)
-	if w == nil || revision == 0 || w.found == revision || s.repeated[valueAt{value, revision}] {
+	if w == nil || revision == 0 {
 		return nil
+	}
+	if w.appliedAt == revision || s.repeated[valueAt{value, revision}] {
+		return nil // already known, or an acknowledged write of the same value
 	}
 	evidence := []history.Op{w.Op}
 	if by != nil {
@@ -345,28 +361,34 @@ func (s *sweep) observeValue(value string, revision int64, by *history.Op) *Resu
 	}
 	switch {
 	case w.Outcome == history.Failed:
-		return violation(fmt.Sprintf("%s failed%s, so it must never take effect, but %s was written at revision %d", opName(&w.Op), errorSuffix(&w.Op), value, revision), evidence...)
-	case w.found != 0:
-		return violation(fmt.Sprintf("%s took effect at revision %d and again at revision %d", opName(&w.Op), w.found, revision), evidence...)
+		return violation(fmt.Sprintf("%s failed%s, so it must never take effect, but %s was written at revision %d",
+			opName(&w.Op), errorSuffix(&w.Op), value, revision), evidence...)
+	case w.appliedAt != 0:
+		return violation(fmt.Sprintf("%s took effect at revision %d and again at revision %d",
+			opName(&w.Op), w.appliedAt, revision), evidence...)
 	}
 	s.unacked.setRevision(w, revision)
 	s.judged++
-	s.queue.push(place{revision: revision, o: &w.Op, op: w.place, action: wholeOp, own: true})
+	s.queue.push(place{revision: revision, o: &w.Op, op: w.place, action: wholeOp, isWrite: true})
 	return nil
 }
 
-// violation is an Invalid result with its evidence.
+// violation returns an Invalid result. Its evidence is ops in call order, without duplicates.
 func violation(detail string, ops ...history.Op) *Result {
 	slices.SortFunc(ops, func(a, b history.Op) int { return cmp.Compare(a.Call, b.Call) })
-	return &Result{Verdict: Invalid, Detail: detail, Evidence: slices.CompactFunc(ops, func(a, b history.Op) bool {
+	ops = slices.CompactFunc(ops, func(a, b history.Op) bool {
 		return a.Client == b.Client && a.Process == b.Process && a.Call == b.Call
-	})}
+	})
+	return invalidResult(detail, ops...)
 }
+
+// isSingleKey reports whether the operation reads, writes or deletes one key without a transaction.
+func isSingleKey(o *history.Op) bool { return o.Verb == history.Data && o.Txn == nil }
 
 // opName formats the operation for messages, without its response.
 func opName(o *history.Op) string {
 	text := processName(o) + "'s " + o.What()
-	if o.Kind == history.Write && o.Txn == nil && !o.Delete && o.Verb == history.Data {
+	if isSingleKey(o) && o.Kind == history.Write && !o.Delete {
 		text += "=" + o.Value
 	}
 	return text

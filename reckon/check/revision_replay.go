@@ -22,19 +22,19 @@ func (c *cursor) move() { c.head, _ = c.next() }
 func (s *sweep) replay() *Result {
 	next, stop := iter.Pull(s.ledger.changesIn(s.in))
 	defer stop()
-	s.account.next = next
-	s.account.move()
+	s.unapplied.next = next
+	s.unapplied.move()
 	push := s.queue.push
 	for i, o := range s.in.Ops() {
 		if int(i)%opsPerBlock == 0 {
-			if b := s.advance(s.lowest[i/opsPerBlock]); b != nil {
-				return b
+			if r := s.advance(s.lowest[i/opsPerBlock]); r != nil {
+				return r
 			}
 		}
 		placesOf(o, i, push)
 	}
-	if b := s.advance(math.MaxInt64); b != nil {
-		return b
+	if r := s.advance(math.MaxInt64); r != nil {
+		return r
 	}
 	return s.applyOtherChanges(s.ledger.last+1, true)
 }
@@ -43,14 +43,14 @@ func (s *sweep) replay() *Result {
 func (s *sweep) advance(revision int64) *Result {
 	for len(s.queue) > 0 && s.queue[0].revision < revision {
 		p := s.queue.pop()
-		if b := s.checkRealTime(&p); b != nil {
-			return b
+		if r := s.checkRealTime(&p); r != nil {
+			return r
 		}
 		if p.action == timeOnly {
 			continue
 		}
-		if b := s.step(&p); b != nil {
-			return b
+		if r := s.step(&p); r != nil {
+			return r
 		}
 	}
 	return nil
@@ -69,13 +69,13 @@ func (s *sweep) checkRealTime(p *place) *Result {
 	if (o.Outcome == history.OK && p.revision != o.Store) || p.action >= 0 {
 		return nil // a read of the past
 	}
-	orders := !o.Serializable && o.Verb != history.KeepAlive
-	if s.undated {
-		s.clocks.addOp(o, p.revision, p.own, orders)
+	orders := !answeredLocally(o)
+	if s.ignoreTimes {
+		s.clocks.addOp(o, p.revision, p.isWrite, orders)
 		return nil
 	}
 	if o.Outcome == history.OK && last != nil && o.Return < last.Call {
-		s.dated = true
+		s.usedTimes = true
 		return staleRevision(&s.latest, p)
 	}
 	if (last == nil || o.Call > last.Call) && orders {
@@ -87,32 +87,34 @@ func (s *sweep) checkRealTime(p *place) *Result {
 // staleRevision returns the violation for an operation that was called after a higher revision had been returned.
 func staleRevision(p, first *place) *Result {
 	return violation(fmt.Sprintf("%s is of revision %d, and was called %s after revision %d had been answered to %s",
-		opName(p.o), p.revision, formatDuration(p.o.Call-first.o.Return), first.revision, opName(first.o)), *first.o, *p.o)
+		opName(p.o), p.revision, formatDuration(p.o.Call-first.o.Return), first.revision, opName(first.o)),
+		*first.o, *p.o)
 }
 
 // step applies an operation, or one of its actions.
 func (s *sweep) step(p *place) *Result {
-	if b := s.applyOtherChanges(p.revision, p.own); b != nil {
-		return b
+	if r := s.applyOtherChanges(p.revision, p.isWrite); r != nil {
+		return r
 	}
 	o := p.o
-	if p.own {
-		if first := s.written; first.o != nil && first.revision == p.revision {
-			return violation(fmt.Sprintf("%s and %s both took effect at revision %d", opName(first.o), opName(o), p.revision), *first.o, *o)
+	if p.isWrite {
+		if first := s.lastWrite; first.o != nil && first.revision == p.revision {
+			return violation(fmt.Sprintf("%s and %s both took effect at revision %d",
+				opName(first.o), opName(o), p.revision), *first.o, *o)
 		}
-		s.written = *p
+		s.lastWrite = *p
 	}
 	if s.certify {
 		s.order = append(s.order, Placed{Op: p.op, Action: p.action, Revision: p.revision})
 	}
 	s.newest = p.revision
 	if o.Outcome == history.OK && p.revision != o.Store {
-		s.past++
+		s.pastReads++
 	}
-	b := s.applyAndCompare(o, p)
-	s.checkEarlyRead(o, p.own)
-	if b != nil || !p.own {
-		return b
+	r := s.applyAndCompare(o, p)
+	s.checkEarlyRead(o, p.isWrite)
+	if r != nil || !p.isWrite {
+		return r
 	}
 	return s.checkAgainstLedger(o, p)
 }
@@ -125,20 +127,21 @@ func (s *sweep) applyAndCompare(o *history.Op, p *place) *Result {
 			a := &o.Txn.Taken()[p.action]
 			return compareAnswer(s.keys, a, &o.Txn.Answers[p.action], s.keys.matchingCells(a))
 		}
-		return s.keys.do(o, p.op, p.revision, o.Outcome == history.OK)
+		return s.keys.apply(o, p.op, p.revision, o.Outcome == history.OK)
 	}
-	unsure := false
+	undecided := false
 	for d := compare(); d != nil; d = compare() {
 		if s.ledger.covers(p.revision) || !s.mayBeExplained(d, o) {
 			return s.contradiction(o, p, d)
 		}
-		unsure = true
-		if o.Kind == history.Write || d.prefix || p.revision != o.Store || !s.keys.adoptAnswer(d) {
+		undecided = true
+		readsCurrentKey := o.Kind != history.Write && !d.prefix && p.revision == o.Store
+		if !readsCurrentKey || !s.keys.adoptAnswer(d) {
 			break
 		}
-		s.unacked.markSeen(d.key, d.told.Value)
+		s.unacked.markSeen(d.key, d.returned.Value)
 	}
-	if unsure {
+	if undecided {
 		s.undecided++
 	}
 	return nil
@@ -147,32 +150,37 @@ func (s *sweep) applyAndCompare(o *history.Op, p *place) *Result {
 // mayBeExplained reports whether the difference may be due to a lease, a lock's holder, or a write of unknown outcome
 // that was not seen to take effect.
 func (s *sweep) mayBeExplained(d *difference, o *history.Op) bool {
-	c := d.is
-	if c != nil && d.told.Modified != 0 && (d.told.Modified < c.Modified || (c.live && d.told.Modified == c.Modified && d.told.Value != c.Value)) {
-		return false // whatever else happened, the key was changed at that revision
+	c := d.expected
+	if got := d.returned; c != nil && got.Modified != 0 {
+		otherValue := c.live && got.Modified == c.Modified && got.Value != c.Value
+		if got.Modified < c.Modified || otherValue {
+			return false // whatever else happened, the key was changed at that revision
+		}
 	}
-	if (c != nil && c.leased) || strings.HasPrefix(d.key, history.LockPrefix) || s.unacked.mayHaveChanged(d.key, d.prefix, o.Return) {
+	mayExpire := (c != nil && c.leased) || strings.HasPrefix(d.key, history.LockPrefix)
+	if mayExpire || s.unacked.mayHaveChanged(d.key, d.prefix, o.Return) {
 		return true
 	}
 	if !s.unacked.mayHaveChanged(d.key, d.prefix, time.Duration(afterAll)) {
 		return false
 	}
-	s.dated = true // only a write that was called later could explain it
-	return s.undated
+	s.usedTimes = true // only a write that was called later could explain it
+	return s.ignoreTimes
 }
 
 // contradiction returns the violation for a response that revision order rules out. Its evidence includes the writes of
 // the expected value and of the returned value.
 func (s *sweep) contradiction(o *history.Op, p *place, d *difference) *Result {
 	ops := []history.Op{*o}
-	detail := fmt.Sprintf("%s answered %s for key %s at revision %d, where the order of revisions has %s", opName(o), d.got, d.key, p.revision, d.want)
-	if d.is != nil && d.is.by >= 0 {
-		w := opAt(s.in, d.is.by)
+	detail := fmt.Sprintf("%s answered %s for key %s at revision %d, where the order of revisions has %s",
+		opName(o), d.got, d.key, p.revision, d.want)
+	if d.expected != nil && d.expected.writer >= 0 {
+		w := opAt(s.in, d.expected.writer)
 		ops = append(ops, *w)
 		detail += fmt.Sprintf(", by %s", opName(w))
 	}
-	if d.answer != "" {
-		if w := writerOf(s.in, d.answer); w != nil {
+	if d.returnedValue != "" {
+		if w := writerOf(s.in, d.returnedValue); w != nil {
 			ops = append(ops, *w)
 			if w.Outcome == history.Failed {
 				detail += fmt.Sprintf("; %s failed, so it must never take effect", opName(w))
@@ -190,15 +198,17 @@ func (s *sweep) checkAgainstLedger(o *history.Op, p *place) *Result {
 		return nil
 	}
 	n := 0
-	for ; s.account.head != nil && s.account.head.Revision == p.revision; n++ {
-		c := s.account.head
+	for ; s.unapplied.head != nil && s.unapplied.head.Revision == p.revision; n++ {
+		c := s.unapplied.head
 		if k := s.keys.cells[c.Key]; k == nil || k.Modified != p.revision || !matchesChange(k, c) {
-			return violation(fmt.Sprintf("%s took effect at revision %d, but the store's own account has %v", opName(o), p.revision, c), *o)
+			return violation(fmt.Sprintf("%s took effect at revision %d, but the store's own account has %v",
+				opName(o), p.revision, c), *o)
 		}
-		s.account.move()
+		s.unapplied.move()
 	}
-	if n != len(s.keys.wrote) {
-		return violation(fmt.Sprintf("%s changed %s at revision %d, but the store's own account has %d there", opName(o), count(len(s.keys.wrote), "key"), p.revision, n), *o)
+	if n != len(s.keys.changed) {
+		return violation(fmt.Sprintf("%s changed %s at revision %d, but the store's own account has %d there",
+			opName(o), count(len(s.keys.changed), "key"), p.revision, n), *o)
 	}
 	return nil
 }
@@ -209,18 +219,24 @@ func matchesChange(k *cell, c *history.Change) bool {
 	if c.Deleted || !k.live {
 		return c.Deleted != k.live
 	}
-	return k.Value == c.Value && (k.Version == c.Version || c.Version == 0) && (k.Created == c.Created || c.Created == 0)
+	sameVersion := k.Version == c.Version || c.Version == 0
+	sameCreation := k.Created == c.Created || c.Created == 0
+	return k.Value == c.Value && sameVersion && sameCreation
 }
 
 // applyOtherChanges applies the logged changes below the revision, and those at it unless an operation has claimed it.
 // Each needs a cause: a lease ended, a deletion of unknown outcome took effect, or another user of the store changed
 // its own keys.
 func (s *sweep) applyOtherChanges(revision int64, claimed bool) *Result {
-	for c := s.account.head; c != nil && (c.Revision < revision || (c.Revision == revision && !claimed)); c = s.account.head {
+	for ; s.unapplied.head != nil; s.unapplied.move() {
+		c := s.unapplied.head
+		if c.Revision > revision || (c.Revision == revision && claimed) {
+			break
+		}
 		k := s.keys.get(c.Key)
 		switch {
 		case c.Deleted && k == nil:
-			// of a key from before the change log begins
+			// The key was created before the change log begins.
 		case c.Deleted:
 			if s.touched[c.Key] && k.Lease == 0 {
 				w := s.unacked.matchingDeletion(c)
@@ -234,16 +250,16 @@ func (s *sweep) applyOtherChanges(revision int64, claimed bool) *Result {
 			return s.unrequestedChange(c, k)
 		default:
 			s.keys.put(c.Key, c.Value, 0, c.Revision, -1)
-			now := s.keys.cells[c.Key]
-			now.Version = max(c.Version, 1)
+			stored := s.keys.cells[c.Key]
+			stored.Version = max(c.Version, 1)
 			if c.Created != 0 {
-				now.Created = c.Created
+				stored.Created = c.Created
 			}
 		}
-		if n := len(s.order); s.certify && (n == 0 || s.order[n-1] != (Placed{Op: Others, Action: wholeOp, Revision: c.Revision})) {
-			s.order = append(s.order, Placed{Op: Others, Action: wholeOp, Revision: c.Revision})
+		others := Placed{Op: Others, Action: wholeOp, Revision: c.Revision}
+		if n := len(s.order); s.certify && (n == 0 || s.order[n-1] != others) {
+			s.order = append(s.order, others)
 		}
-		s.account.move()
 	}
 	return nil
 }
@@ -255,8 +271,8 @@ func (s *sweep) unrequestedChange(c *history.Change, k *cell) *Result {
 	if w := writerOf(s.in, c.Value); w != nil && !c.Deleted {
 		ops = append(ops, *w)
 		detail += fmt.Sprintf("; %s is at revision %d", opName(w), w.Revision)
-	} else if k != nil && k.by >= 0 {
-		ops = append(ops, *opAt(s.in, k.by))
+	} else if k != nil && k.writer >= 0 {
+		ops = append(ops, *opAt(s.in, k.writer))
 	}
 	return violation(detail, ops...)
 }

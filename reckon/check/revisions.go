@@ -25,7 +25,7 @@ func checkRevisionOrder(h *history.History) *Result {
 	}
 	type answer struct {
 		revision int64
-		at       time.Duration // of a write its call, of others their return
+		at       time.Duration // the operation's call or return
 		op       int32
 	}
 	var calls, returns []answer
@@ -42,7 +42,8 @@ func checkRevisionOrder(h *history.History) *Result {
 	for i := 1; i < len(calls); i++ {
 		if calls[i-1].revision == calls[i].revision {
 			a, b := h.At(int(calls[i-1].op)), h.At(int(calls[i].op))
-			return invalidResult(fmt.Sprintf("%s and %s were both acknowledged at revision %d", opPhrase(&a), opPhrase(&b), a.Revision), a, b)
+			return invalidResult(fmt.Sprintf("%s and %s were both acknowledged at revision %d",
+				opPhrase(&a), opPhrase(&b), a.Revision), a, b)
 		}
 	}
 	slices.SortStableFunc(calls, func(a, b answer) int { return cmp.Compare(a.at, b.at) })
@@ -56,9 +57,10 @@ func checkRevisionOrder(h *history.History) *Result {
 			returns = returns[1:]
 		}
 		if newest.revision >= w.revision {
-			first, then := h.At(int(newest.op)), h.At(int(w.op))
-			return invalidResult(fmt.Sprintf("%s was acknowledged at revision %d, and called %s after revision %d had been answered",
-				opPhrase(&then), w.revision, formatDuration(w.at-newest.at), newest.revision), first, then)
+			first, second := h.At(int(newest.op)), h.At(int(w.op))
+			return invalidResult(fmt.Sprintf("%s was acknowledged at revision %d, "+
+				"and called %s after revision %d had been answered",
+				opPhrase(&second), w.revision, formatDuration(w.at-newest.at), newest.revision), first, second)
 		}
 	}
 	return nil
@@ -78,18 +80,19 @@ func revisionsInOrder(h *history.History) bool {
 // any order and uses 16 bytes per revision.
 type Dates struct {
 	called, answered []time.Duration
-	taken            int64
-	unclear          bool
+	ops              int64
+	undecidable      bool
 }
 
 // Take adds an operation.
 func (d *Dates) Take(kind history.Kind, outcome history.Outcome, revision int64, call, ret time.Duration) {
-	d.taken++
-	if outcome != history.OK || revision == 0 || d.unclear {
+	d.ops++
+	if outcome != history.OK || revision == 0 || d.undecidable {
 		return
 	}
-	if revision < 0 || revision > 1000+4*d.taken { // it would take more memory than the operations
-		d.unclear = true
+	const spareRevisions, revisionsPerOp = 1000, 4 // more would take more memory than the operations
+	if revision < 0 || revision > spareRevisions+revisionsPerOp*d.ops {
+		d.undecidable = true
 		return
 	}
 	for int64(len(d.called)) <= revision {
@@ -97,7 +100,7 @@ func (d *Dates) Take(kind history.Kind, outcome history.Outcome, revision int64,
 	}
 	d.answered[revision] = min(d.answered[revision], ret)
 	if kind == history.Write {
-		d.unclear = d.called[revision] != math.MinInt64 // two writes have it
+		d.undecidable = d.called[revision] != math.MinInt64 // two writes have it
 		d.called[revision] = call
 	}
 }
@@ -111,7 +114,7 @@ func (d *Dates) InOrder() bool {
 			return false
 		}
 	}
-	return !d.unclear
+	return !d.undecidable
 }
 
 func invalidResult(detail string, ops ...history.Op) *Result {

@@ -20,12 +20,12 @@ import (
 // A lost write is excused only if it was acknowledged before the rebuild, at a revision that the survivor did not have.
 // If its revision is unknown, so is the cause of its loss. A history without a rebuild is checked unchanged.
 func AfterSalvage(ctx context.Context, h *history.History, run func(context.Context, *history.History) Result) Result {
-	anew := salvageEvents(h)
-	if len(anew) == 0 {
+	rebuilds := salvageEvents(h)
+	if len(rebuilds) == 0 {
 		return run(ctx, h)
 	}
 	h = h.Unpacked()
-	r := afterSalvage(ctx, h, anew, run)
+	r := afterSalvage(ctx, h, rebuilds, run)
 	if r.Reads != nil {
 		r.Reads = StaleReads(h)
 	}
@@ -33,24 +33,29 @@ func AfterSalvage(ctx context.Context, h *history.History, run func(context.Cont
 }
 
 // salvageEvents returns the events that record a rebuild of the cluster.
-func salvageEvents(h *history.History) (anew []history.Event) {
+func salvageEvents(h *history.History) (rebuilds []history.Event) {
 	for _, e := range h.Events {
 		if e.Kind == history.Salvaged {
-			anew = append(anew, e)
+			rebuilds = append(rebuilds, e)
 		}
 	}
-	return anew
+	return rebuilds
 }
 
-func afterSalvage(ctx context.Context, h *history.History, anew []history.Event, run func(context.Context, *history.History) Result) Result {
-	rest, lost, undated := withoutLostWrites(h, anew)
+// afterSalvage runs the check on the history without the lost writes, and on its part before the first rebuild.
+func afterSalvage(
+	ctx context.Context, h *history.History, rebuilds []history.Event,
+	run func(context.Context, *history.History) Result,
+) Result {
+	rest, lost, unplaced := withoutLostWrites(h, rebuilds)
 	r := run(ctx, rest)
-	if before := run(ctx, beforeSalvage(h, anew)); before.Verdict == Invalid && r.Verdict != Invalid {
+	if before := run(ctx, beforeSalvage(h, rebuilds)); before.Verdict == Invalid && r.Verdict != Invalid {
 		before.Detail = "before the cluster was rebuilt: " + before.Detail
 		return before
 	}
-	if undated > 0 && r.Verdict == Valid {
-		return Result{Name: r.Name, Detail: fmt.Sprintf("%s of what is gone since the cluster was rebuilt: without a revision it is not known whether that had it", count(undated, "answer"))}
+	if unplaced > 0 && r.Verdict == Valid {
+		return Result{Name: r.Name, Detail: fmt.Sprintf("%s of what is gone since the cluster was rebuilt: "+
+			"without a revision it is not known whether that had it", count(unplaced, "answer"))}
 	}
 	if r.Kept != nil && r.Verdict == Valid && lost > 0 {
 		r.Kept.WithQuorum = lost
@@ -58,54 +63,62 @@ func afterSalvage(ctx context.Context, h *history.History, anew []history.Event,
 		if lost == 1 {
 			writes = "1 acknowledged write was"
 		}
-		r.Detail += fmt.Sprintf("; %s lost with the disks, as the cluster was rebuilt from what did not have them", writes)
+		r.Detail += fmt.Sprintf("; %s lost with the disks, as the cluster was rebuilt from what did not have them",
+			writes)
 	}
 	return r
 }
 
 // withoutLostWrites returns the history without the writes lost in a rebuild and the reads that saw them. lost counts
-// the acknowledged writes among them. undated counts the operations whose value is gone but whose revision is unknown.
-func withoutLostWrites(h *history.History, anew []history.Event) (rest *history.History, lost, undated int) {
-	has := map[string]bool{} // what the store's change log has
+// the acknowledged writes among them. unplaced counts the operations whose value is gone but whose revision is unknown.
+func withoutLostWrites(h *history.History, rebuilds []history.Event) (rest *history.History, lost, unplaced int) {
+	logged := map[string]bool{} // the IDs of the changes in the store's change log
 	for i := range h.Changes {
 		c := &h.Changes[i]
-		has[changeID(c.Key, c.Value, c.Deleted, c.Revision)] = true
+		logged[changeID(c.Key, c.Value, c.Deleted, c.Revision)] = true
 	}
-	less := *h
-	less.Notices = nil
-	less.Events = slices.DeleteFunc(slices.Clone(h.Events), func(e history.Event) bool { // their revisions were reused
-		return e.Kind == history.Hash && e.At <= anew[len(anew)-1].At
+	valueLogged := func(o *history.Op) bool { return logged[changeID(o.Key, o.Value, false, 0)] }
+	lastRebuild := rebuilds[len(rebuilds)-1].At
+	kept := *h
+	kept.Notices = nil
+	kept.Events = slices.DeleteFunc(slices.Clone(h.Events), func(e history.Event) bool {
+		return e.Kind == history.Hash && e.At <= lastRebuild // its revision may have been reused
 	})
-	less.Ops = make([]history.Op, 0, len(h.Ops))
-	for i := range h.Ops {
-		o := h.Ops[i]
-		gone := o.Outcome == history.OK && slices.ContainsFunc(anew, func(e history.Event) bool {
+	kept.Ops = make([]history.Op, 0, len(h.Ops))
+	for _, o := range h.Ops {
+		unknownRevision := lacksRevision(&o) && o.Return <= lastRebuild
+		atLostRevision := o.Outcome == history.OK && slices.ContainsFunc(rebuilds, func(e history.Event) bool {
 			return o.Return <= e.At && max(o.Store, o.Revision) > e.Salvaged()
 		})
 		switch {
-		case len(has) > 0 && lacksRevision(&o) && o.Return <= anew[len(anew)-1].At && !has[changeID(o.Key, o.Value, false, 0)]:
-			undated++
+		case unknownRevision && len(logged) > 0 && !valueLogged(&o):
+			unplaced++
 			continue
-		case !gone, o.Unobserved, o.Kind == history.Write && writeSurvived(&o, has):
+		case !atLostRevision, o.Unobserved, o.Kind == history.Write && writeSurvived(&o, logged):
+			// The operation stays as it is.
 		case o.Kind == history.Write:
 			if o.Revision > 0 && o.Stage != history.Probing {
 				lost++
 			}
 			continue
-		case o.Txn != nil, foundAbsent(&o), o.Revision > salvagedRevision(anew, &o) && !has[changeID(o.Key, o.Value, false, 0)]:
-			continue
-		default:
-			o.Store = max(o.Revision, min(o.Store, salvagedRevision(anew, &o))) // as far as it had come without what was lost
+		case o.Txn != nil, foundAbsent(&o), o.Revision > salvagedRevision(rebuilds, &o) && !valueLogged(&o):
+			continue // the read may have seen a lost write
+		default: // the read saw a surviving value, so it moves to a surviving revision
+			o.Store = max(o.Revision, min(o.Store, salvagedRevision(rebuilds, &o)))
 		}
-		less.Ops = append(less.Ops, o)
+		kept.Ops = append(kept.Ops, o)
 	}
-	return &less, lost, undated
+	return &kept, lost, unplaced
 }
 
 // lacksRevision reports whether the operation wrote or read a value but its response has no revision. Client programs
 // may omit it.
 func lacksRevision(o *history.Op) bool {
-	return o.Outcome == history.OK && o.Stage != history.Probing && o.Verb == history.Data && o.Txn == nil && !o.Delete && !o.Unobserved && !foundAbsent(o) && o.Store == 0 && o.Revision == 0
+	if o.Outcome != history.OK || o.Stage == history.Probing || !isSingleKey(o) {
+		return false
+	}
+	hasValue := !o.Delete && !o.Unobserved && !foundAbsent(o)
+	return hasValue && o.Store == 0 && o.Revision == 0
 }
 
 // changeID identifies a change by its key and its unique value, or a deletion by its key and revision.
@@ -117,8 +130,8 @@ func changeID(key, value string, deleted bool, revision int64) string {
 }
 
 // salvagedRevision returns the last revision kept by the first rebuild after o returned, or o.Store if none followed.
-func salvagedRevision(anew []history.Event, o *history.Op) int64 {
-	for _, e := range anew {
+func salvagedRevision(rebuilds []history.Event, o *history.Op) int64 {
+	for _, e := range rebuilds {
 		if o.Return <= e.At {
 			return e.Salvaged()
 		}
@@ -127,21 +140,23 @@ func salvagedRevision(anew []history.Event, o *history.Op) int64 {
 }
 
 // writeSurvived reports whether the change log contains what the operation wrote.
-func writeSurvived(o *history.Op, has map[string]bool) bool {
+func writeSurvived(o *history.Op, logged map[string]bool) bool {
 	if o.Txn == nil {
-		return has[changeID(o.Key, o.Value, o.Delete, o.Revision)]
+		return logged[changeID(o.Key, o.Value, o.Delete, o.Revision)]
 	}
-	return slices.ContainsFunc(o.Txn.Taken(), func(a history.Action) bool { return a.Do == history.Put && has[changeID(a.Key, a.Value, false, 0)] })
+	return slices.ContainsFunc(o.Txn.Taken(), func(a history.Action) bool {
+		return a.Do == history.Put && logged[changeID(a.Key, a.Value, false, 0)]
+	})
 }
 
 // beforeSalvage returns the history up to the first rebuild. Its change log has only the changes that every rebuild
 // kept.
-func beforeSalvage(h *history.History, anew []history.Event) *history.History {
-	at, kept := anew[0].At, anew[0].Salvaged()
-	for _, e := range anew {
+func beforeSalvage(h *history.History, rebuilds []history.Event) *history.History {
+	at, kept := rebuilds[0].At, rebuilds[0].Salvaged()
+	for _, e := range rebuilds {
 		kept = min(kept, e.Salvaged())
 	}
-	first := &history.History{}
+	before := &history.History{}
 	for _, o := range h.Ops {
 		if o.Call >= at {
 			continue
@@ -152,22 +167,22 @@ func beforeSalvage(h *history.History, anew []history.Event) *history.History {
 				o.Outcome = history.Failed
 			}
 		}
-		first.Ops = append(first.Ops, o)
+		before.Ops = append(before.Ops, o)
 	}
 	for _, e := range h.Events {
 		if e.At < at {
-			first.Events = append(first.Events, e)
+			before.Events = append(before.Events, e)
 		}
 	}
 	for _, c := range h.Changes {
 		if c.Revision <= kept {
-			first.Changes = append(first.Changes, c)
+			before.Changes = append(before.Changes, c)
 		}
 	}
 	for _, n := range h.Notices {
 		if n.At < at {
-			first.Notices = append(first.Notices, n)
+			before.Notices = append(before.Notices, n)
 		}
 	}
-	return first
+	return before
 }

@@ -11,14 +11,13 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// search judges the register by porcupine, independently of decide. It is Unknown where
-// porcupine runs out of its budget.
+// search checks the register with porcupine, independently of decide. It returns Unknown if the budget runs out.
 //
-// Bare porcupine remembers every set of operations that it has tried to put first, which is
-// exponential in what overlaps and quadratic in the length. So what it is given is made small
-// first, in ways that change no answer (reduce.go): narrow, thin, merge, separate, split.
+// Porcupine remembers every set of operations that it has tried to put first. That is exponential in the number of
+// overlapping operations, and quadratic in the length of the history. So the functions of reduce.go first shrink the
+// history, in ways that cannot change the verdict.
 func (g *register) search(b *budget) Verdict {
-	ops := sortedRealOps(g.separate(g.merge(g.thin(g.narrow()))))
+	ops := sortedRealOps(g.separate(g.merge(g.dropInnerReads(g.narrow()))))
 	values := make([]int32, len(g.clusters))
 	for i := range values {
 		values[i] = int32(i)
@@ -27,17 +26,16 @@ func (g *register) search(b *budget) Verdict {
 	for _, s := range g.split(ops, minSegmentOps) {
 		v := s.search(g, values, b)
 		if v == Invalid {
-			return Invalid // the other keys do not matter
+			return Invalid // the other segments do not matter
 		}
 		worst = worst.Worst(v)
 	}
 	return worst
 }
 
-// events returns the segment as porcupine tries it: calls before returns of the same instant, since
-// intervals are closed. Among calls with no return between them the order says nothing about time,
-// but it is the order in which porcupine tries them, so they stand in the order that decide would
-// try.
+// events returns the segment's calls and returns for porcupine. Intervals are closed, so calls precede returns of the
+// same instant. The order of consecutive calls means nothing for time, but porcupine tries them in that order. So they
+// are sorted as decide would sort them.
 func (s *segment) events(g *register) []porcupine.Event {
 	returns := make([]int, len(s.ops))
 	for i := range returns {
@@ -58,10 +56,13 @@ func (s *segment) events(g *register) []porcupine.Event {
 	return events
 }
 
+// search checks the segment with porcupine. values[c] is c. Pointers into it are the model's states, so that a step
+// allocates nothing.
 func (s *segment) search(g *register, values []int32, b *budget) Verdict {
 	if !b.begin(len(s.ops)) {
 		return Unknown
 	}
+	const fibonacciHash = 0x9e3779b97f4a7c15 // 2^64 divided by the golden ratio
 	start := int32(noCluster)
 	state := &start
 	if s.start != noCluster {
@@ -69,7 +70,7 @@ func (s *segment) search(g *register, values []int32, b *budget) Verdict {
 	}
 	model := porcupine.Model{
 		Init: func() any { return state },
-		Hash: func(state any) uint64 { return uint64(*state.(*int32)) * 0x9e3779b97f4a7c15 },
+		Hash: func(state any) uint64 { return uint64(*state.(*int32)) * fibonacciHash },
 		// Once the budget is spent, every step fails. That ends the search at once, and its result is discarded.
 		Step: func(state, input, _ any) (bool, any) {
 			o := input.(*operation)
@@ -84,7 +85,7 @@ func (s *segment) search(g *register, values []int32, b *budget) Verdict {
 	}
 	found := porcupine.CheckEvents(model, s.events(g))
 	switch {
-	case b.out:
+	case b.exhausted:
 		return Unknown
 	case found:
 		return Valid
@@ -94,11 +95,11 @@ func (s *segment) search(g *register, values []int32, b *budget) Verdict {
 
 // A budget limits the searches of one key: the memory of each search, and the time of all of them together.
 type budget struct {
-	ctx    context.Context
-	until  time.Time
-	memory int64
-	steps  int64 // left to the present search
-	out    bool  // the present search ran out
+	ctx       context.Context
+	until     time.Time
+	memory    int64
+	steps     int64 // how many the current search has left
+	exhausted bool  // the current search ran out of steps or time
 }
 
 func newBudget(ctx context.Context, until time.Time, memory int64) *budget {
@@ -109,19 +110,20 @@ func newBudget(ctx context.Context, until time.Time, memory int64) *budget {
 // porcupine store n bits and a state. A search that terminates usually takes one step per operation, rarely ten. One
 // that has taken a hundred has become exponential.
 func (b *budget) begin(n int) bool {
-	b.steps = min(b.memory/int64(n/8+128), int64(10_000+100*n))
-	b.out = !b.inTime()
-	return !b.out
+	const stateBytes, baseSteps, stepsPerOp = 128, 10_000, 100
+	b.steps = min(b.memory/int64(n/8+stateBytes), int64(baseSteps+stepsPerOp*n))
+	b.exhausted = !b.inTime()
+	return !b.exhausted
 }
 
 // spend takes one step from the budget, and returns false if none is left.
 func (b *budget) spend() bool {
-	const look = 256 // steps between looks at the clock
+	const stepsPerClockCheck = 256
 	b.steps--
-	if b.steps < 0 || (b.steps%look == 0 && !b.inTime()) {
-		b.out = true
+	if b.steps < 0 || (b.steps%stepsPerClockCheck == 0 && !b.inTime()) {
+		b.exhausted = true
 	}
-	return !b.out
+	return !b.exhausted
 }
 
 func (b *budget) inTime() bool { return !b.ctxEnded() && time.Now().Before(b.until) }
@@ -143,7 +145,7 @@ func isLinearizable(ops []history.Op) bool {
 		}
 		in = append(in, porcupine.Operation{Input: o, Call: int64(o.Call), Return: ret})
 	}
-	// The state is the write that was last, nil where there is none.
+	// The state is the last write, or nil if there is none.
 	return porcupine.CheckOperations(porcupine.Model{
 		Init: func() any { return (*history.Op)(nil) },
 		Step: func(state, input, _ any) (bool, any) {

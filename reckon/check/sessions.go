@@ -18,15 +18,13 @@ import (
 //	                     another, acknowledged one
 //	writes follow reads  the final value is none that the process read before it wrote
 //
-// A session is pinned where all its operations were answered by one member, which is known; else it
-// roams. A violation in a pinned session is Invalid; those of roaming sessions are counted, and
-// Invalid only with strict.
+// A session is pinned if one known member answered all its operations. Otherwise it is roaming. A violation in a pinned
+// session is Invalid. Violations in roaming sessions are counted, and are Invalid only if strict is set.
 func Sessions(h *history.History, strict bool) Result {
 	r := Result{Name: "sessions"}
 	p := newValueIndex(h)
-	if b := p.checkUniqueValues(); b != nil {
-		b.Name = r.Name
-		return *b
+	if invalid := p.checkUniqueValues(); invalid != nil {
+		return invalid.withName(r.Name)
 	}
 	var pinned, roaming sessionTally
 	for _, s := range splitSessions(h) {
@@ -64,10 +62,12 @@ func (t *sessionTally) String() string {
 	if t.total() == 0 {
 		return fmt.Sprintf("%s with %s, no violation", count(t.sessions, "session"), count(t.reads, "read"))
 	}
-	return fmt.Sprintf("%s with %s violate read your writes %d, monotonic reads %d, monotonic writes %d, writes follow reads %d times",
+	return fmt.Sprintf("%s with %s violate read your writes %d, monotonic reads %d, monotonic writes %d, "+
+		"writes follow reads %d times",
 		count(t.sessions, "session"), count(t.reads, "read"), t.ownWrites, t.monotonicReads, t.writes, t.followReads)
 }
 
+// add increments the counter n. The first violation's operations become the evidence, except for nil ones.
 func (t *sessionTally) add(n *int, ops ...*history.Op) {
 	*n++
 	if t.evidence == nil {
@@ -107,6 +107,7 @@ func splitSessions(h *history.History) (all [][]*history.Op) {
 	return all
 }
 
+// isPinned reports whether one known member answered all acknowledged operations of the session.
 func isPinned(s []*history.Op) bool {
 	member := ""
 	for _, o := range s {
@@ -123,21 +124,21 @@ func isPinned(s []*history.Op) bool {
 
 // checkSession judges one process.
 func (p *valueIndex) checkSession(s []*history.Op, t *sessionTally) {
-	wrote := map[string]*history.Op{}     // the own acknowledged write of each key that is last
-	read := map[string]*history.Op{}      // the read of each key that answered the newest
-	earlier := map[string][]*history.Op{} // own and read writes of each key before its last own write
+	lastWrite := map[string]*history.Op{}  // by key: the session's last acknowledged write
+	newestRead := map[string]*history.Op{} // by key: the session's read of the newest value
+	earlier := map[string][]*history.Op{}  // by key: the writes that the session made or read before its last write
 	for _, o := range s {
 		if o.Outcome != history.OK {
 			continue
 		}
 		if o.Kind == history.Write {
-			if w := wrote[o.Key]; w != nil {
+			if w := lastWrite[o.Key]; w != nil {
 				earlier[o.Key] = append(earlier[o.Key], w)
 			}
-			if seen := read[o.Key]; seen != nil && p.writeReadBy(seen) != nil {
+			if seen := newestRead[o.Key]; seen != nil && p.writeReadBy(seen) != nil {
 				earlier[o.Key] = append(earlier[o.Key], p.writeReadBy(seen))
 			}
-			wrote[o.Key] = o
+			lastWrite[o.Key] = o
 			continue
 		}
 		if o.Unobserved {
@@ -145,16 +146,18 @@ func (p *valueIndex) checkSession(s []*history.Op, t *sessionTally) {
 		}
 		t.reads++
 		got := p.writeReadBy(o)
-		if w := wrote[o.Key]; w != nil && p.readIsOlder(o, got, w) {
+		if w := lastWrite[o.Key]; w != nil && p.readIsOlder(o, got, w) {
 			t.add(&t.ownWrites, w, got, o)
 		}
-		if seen := read[o.Key]; seen != nil && p.writeReadBy(seen) != nil && p.readIsOlder(o, got, p.writeReadBy(seen)) {
-			t.add(&t.monotonicReads, p.writeReadBy(seen), seen, got, o)
-			continue
+		if seen := newestRead[o.Key]; seen != nil {
+			if w := p.writeReadBy(seen); w != nil && p.readIsOlder(o, got, w) {
+				t.add(&t.monotonicReads, w, seen, got, o)
+				continue
+			}
 		}
-		read[o.Key] = o
+		newestRead[o.Key] = o
 	}
-	p.checkFinalValues(wrote, earlier, t)
+	p.checkFinalValues(lastWrite, earlier, t)
 }
 
 // readIsOlder reports whether the read's result is certainly older than write w. got is the write that it returned, or
@@ -166,8 +169,11 @@ func (p *valueIndex) readIsOlder(read, got, w *history.Op) bool {
 	if w.Value == "" {
 		return false
 	}
-	for _, i := range p.writes[read.Key] { // absent: before every write, unless something was deleted that is not certainly before
-		if d := &p.h.Ops[i]; d.Value == "" && d.Outcome != history.Failed && !precedes(d, w) && d.Call < read.Return {
+	// The read found no key. That is older than w, unless a deletion may have followed w.
+	for _, i := range p.writes[read.Key] {
+		d := &p.h.Ops[i]
+		mayHaveDeleted := d.Value == "" && d.Outcome != history.Failed
+		if mayHaveDeleted && !precedes(d, w) && d.Call < read.Return {
 			return false
 		}
 	}
@@ -175,9 +181,11 @@ func (p *valueIndex) readIsOlder(read, got, w *history.Op) bool {
 }
 
 // checkFinalValues checks the final values against the order of the process's writes.
-func (p *valueIndex) checkFinalValues(wrote map[string]*history.Op, earlier map[string][]*history.Op, t *sessionTally) {
+func (p *valueIndex) checkFinalValues(
+	lastWrite map[string]*history.Op, earlier map[string][]*history.Op, t *sessionTally,
+) {
 	for _, key := range p.keys {
-		last := wrote[key]
+		last := lastWrite[key]
 		if last == nil {
 			continue
 		}

@@ -8,13 +8,12 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// Set judges a growing set whose elements are keys, each written once and never deleted: whether
-// every element that was acknowledged is there in the end, at every member, and none appears that
-// was never added or whose addition definitely failed.
+// Set checks a growing set whose elements are keys, each written once and never deleted. Every acknowledged element
+// must exist on every member in the end. No element may appear that was never added, or whose addition failed.
 //
-// A read that does not see an element that was acknowledged before it was called is stale. With
-// fresh, that is Invalid as well; without, it is counted, with the time from the acknowledgement to
-// the last stale read (the element's stable latency, as in Jepsen's set-full).
+// A read is stale if it misses an element that was acknowledged before its call. If fresh is set, that is Invalid too.
+// Otherwise it is counted, with the time from the acknowledgement to the last stale read. Jepsen's set-full calls that
+// the element's stable latency.
 func Set(h *history.History, fresh bool) Result {
 	r := Result{Name: "set"}
 	p := newValueIndex(h)
@@ -30,7 +29,8 @@ func Set(h *history.History, fresh bool) Result {
 		r.Verdict = Invalid
 		r.Detail = fmt.Sprintf("%s: %s", count(len(t.wrong), "element")+" wrong", joinFirstFew(t.wrong))
 		if len(t.lost) > 0 {
-			r.Missing = &Missing{Writes: len(t.lost), Of: t.judged, Keys: slices.SortedFunc(slices.Values(t.lost), compareKeys)}
+			r.Missing = &Missing{Writes: len(t.lost), Of: t.judged}
+			r.Missing.Keys = slices.SortedFunc(slices.Values(t.lost), compareKeys)
 		}
 		return r
 	case t.judged == 0:
@@ -46,8 +46,9 @@ func Set(h *history.History, fresh bool) Result {
 		count(t.judged, "element"), t.stale, count(t.reads, "read"))
 	if len(t.latency) > 0 {
 		slices.Sort(t.latency)
+		median, longest := t.latency[len(t.latency)/2], t.latency[len(t.latency)-1]
 		r.Detail += fmt.Sprintf(", the last of them %s after it (median of %s; at most %s)",
-			milliseconds(t.latency[len(t.latency)/2]), count(len(t.latency), "element"), milliseconds(t.latency[len(t.latency)-1]))
+			milliseconds(median), count(len(t.latency), "element"), milliseconds(longest))
 	}
 	return r
 }
@@ -56,12 +57,12 @@ type setTally struct {
 	judged, stale, reads    int
 	wrong, lost             []string
 	evidence, staleEvidence []history.Op
-	latency                 []time.Duration // of elements that were read stale: from acknowledged to the last such read
+	latency                 []time.Duration // the stable latency of each element that had a stale read
 }
 
 // checkElement judges one key.
 func (p *valueIndex) checkElement(key string, t *setTally) {
-	wrong := func(what string, ops ...history.Op) {
+	report := func(what string, ops ...history.Op) {
 		t.wrong = append(t.wrong, key+" "+what)
 		if t.evidence == nil {
 			t.evidence = ops
@@ -72,7 +73,7 @@ func (p *valueIndex) checkElement(key string, t *setTally) {
 	possible := slices.ContainsFunc(writes, func(i int) bool { return p.h.Ops[i].Outcome != history.Failed })
 	for _, i := range p.reads[key] {
 		if o := &p.h.Ops[i]; o.Value != "" && !possible {
-			wrong("appeared though nobody added it", *o)
+			report("appeared though nobody added it", *o)
 			return
 		}
 	}
@@ -87,7 +88,7 @@ func (p *valueIndex) checkElement(key string, t *setTally) {
 	for _, o := range finals {
 		if o.Value == "" {
 			t.lost = append(t.lost, key)
-			wrong("is missing in the final read through "+o.Client, *add, *o)
+			report("is missing in the final read through "+o.Client, *add, *o)
 			break
 		}
 	}

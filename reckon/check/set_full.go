@@ -16,17 +16,16 @@ type SetOp struct {
 	Elements []int32
 }
 
-// SetFull judges a set whose reads return all elements, as jepsen.checker/set-full does. An element
-// is known from when its addition was acknowledged, or a read that had it returned. It is lost if no
-// read that was called later than the last one with it, and after it was known, has it. A read that
-// misses a known element is stale, which is a violation only of a set that is to be linearizable.
+// SetFull checks a set whose reads return all elements, as jepsen.checker/set-full does. An element is known once its
+// addition was acknowledged, or a read has returned it. It is lost if the last read lacks it, and was called after it
+// was known. An earlier read that misses a known element is stale, which is a violation only if linearizable is set.
 //
 // It is also a violation to read an element that nobody added or whose additions all failed, or to read one twice in
 // the same read. SetFull also returns the indexes of the operations that prove a violation.
 func SetFull(names []string, ops []SetOp, linearizable bool) (Result, []int) {
 	s := fullSet{names: names, ops: ops, elements: make([]setElement, len(names))}
 	for i := range s.elements {
-		s.elements[i] = setElement{known: afterAll, add: -1, last: -1}
+		s.elements[i] = setElement{knownAt: afterAll, add: -1, last: -1}
 	}
 	if r, who := s.indexElements(); r.Verdict == Invalid {
 		return r, who
@@ -39,13 +38,13 @@ func SetFull(names []string, ops []SetOp, linearizable bool) (Result, []int) {
 
 // A setElement holds what is known about one element of a fullSet.
 type setElement struct {
-	known     int64 // since when
-	add       int   // the operation that added it; -1: none
-	attempted bool  // by one that did not fail
-	seen      bool  // a read has it
-	last      int   // the place among the reads of the last that has it, or of the last called before it was known
-	missed    int   // how many later reads do not have it, up to last
-	stale     int   // the place of the last of these
+	knownAt   int64 // since when it is known; afterAll if never
+	add       int   // the operation that added it, or -1
+	attempted bool  // an addition of it did not fail
+	seen      bool  // a read returned it
+	last      int   // index into fullSet.reads: the last read that has it, or that was called before it was known
+	missed    int   // the number of stale reads before last
+	stale     int   // index into fullSet.reads: the last of those stale reads
 }
 
 type fullSet struct {
@@ -70,7 +69,7 @@ func (s *fullSet) indexElements() (Result, []int) {
 		}
 		m.attempted = m.attempted || o.Outcome != history.Failed
 		if o.Outcome == history.OK {
-			m.known = min(m.known, o.Return)
+			m.knownAt = min(m.knownAt, o.Return)
 		}
 	}
 	slices.SortStableFunc(s.reads, func(a, b int) int { return cmp.Compare(s.ops[a].Call, s.ops[b].Call) })
@@ -81,12 +80,14 @@ func (s *fullSet) indexElements() (Result, []int) {
 			case m.add < 0:
 				return s.invalidElement("%s was read, and nobody added it", e), []int{i}
 			case !m.attempted:
-				return s.invalidElement("%s was read, and was added only by an operation that reported a failure; one that may have taken effect, as after a time-out, must be recorded as of unknown outcome", e), []int{m.add, i}
+				return s.invalidElement("%s was read, and was added only by an operation that reported a failure; "+
+					"one that may have taken effect, as after a time-out, must be recorded as of unknown outcome",
+					e), []int{m.add, i}
 			case m.last == n:
 				return s.invalidElement("%s is twice in one read", e), []int{i}
 			}
 			m.last, m.seen = n, true
-			m.known = min(m.known, s.ops[i].Return)
+			m.knownAt = min(m.knownAt, s.ops[i].Return)
 		}
 	}
 	return Result{}, nil
@@ -100,7 +101,7 @@ func (s *fullSet) invalidElement(format string, e int32) Result {
 func (s *fullSet) judge(linearizable bool) (Result, []int) {
 	for i := range s.elements {
 		m := &s.elements[i]
-		m.last = sort.Search(len(s.reads), func(n int) bool { return s.ops[s.reads[n]].Call > m.known }) - 1
+		m.last = sort.Search(len(s.reads), func(n int) bool { return s.ops[s.reads[n]].Call > m.knownAt }) - 1
 	}
 	for n, i := range s.reads {
 		for _, e := range s.ops[i].Elements {
@@ -117,7 +118,7 @@ func (s *fullSet) judge(linearizable bool) (Result, []int) {
 	final := len(s.reads) - 1
 	for e := range s.elements {
 		switch m := &s.elements[e]; {
-		case m.known == afterAll:
+		case m.knownAt == afterAll:
 		case m.last < final:
 			lost = append(lost, e)
 		case m.seen:
@@ -131,13 +132,13 @@ func (s *fullSet) judge(linearizable bool) (Result, []int) {
 }
 
 func (s *fullSet) result(kept int, lost, stale []int, linearizable bool) (Result, []int) {
-	prove := func(e, read int) []int {
+	evidence := func(e, read int) []int {
 		if at := s.elements[e].add; at >= 0 {
 			return []int{at, s.reads[read]}
 		}
 		return []int{s.reads[read]}
 	}
-	some := func(all []int) string {
+	nameList := func(all []int) string {
 		var names []string
 		for _, e := range all {
 			names = append(names, s.names[e])
@@ -146,17 +147,19 @@ func (s *fullSet) result(kept int, lost, stale []int, linearizable bool) (Result
 	}
 	switch {
 	case len(lost) > 0:
-		return Result{Name: "set", Verdict: Invalid, Detail: fmt.Sprintf("%s lost: %s", count(len(lost), "element"), some(lost))},
-			prove(lost[0], len(s.reads)-1)
+		detail := fmt.Sprintf("%s lost: %s", count(len(lost), "element"), nameList(lost))
+		return Result{Name: "set", Verdict: Invalid, Detail: detail}, evidence(lost[0], len(s.reads)-1)
 	case len(stale) > 0 && linearizable:
-		return Result{Name: "set", Verdict: Invalid, Detail: fmt.Sprintf("%s missing in reads that began after they were known: %s", count(len(stale), "element"), some(stale))},
-			prove(stale[0], s.elements[stale[0]].stale)
+		detail := fmt.Sprintf("%s missing in reads that began after they were known: %s",
+			count(len(stale), "element"), nameList(stale))
+		return Result{Name: "set", Verdict: Invalid, Detail: detail}, evidence(stale[0], s.elements[stale[0]].stale)
 	case kept == 0:
-		return Result{Name: "set", Detail: "no read began after an element was known, so there is nothing to judge by"}, nil
+		return nothingToJudge("no read began after an element was known").withName("set"), nil
 	}
 	detail := fmt.Sprintf("%s known, none lost", count(kept, "element"))
 	if len(stale) > 0 {
-		detail += fmt.Sprintf("; %d of them missing for some time in reads that began after they were known, which only a set that is to be linearizable may not do", len(stale))
+		detail += fmt.Sprintf("; %d of them missing for some time in reads that began after they were known, "+
+			"which only a set that is to be linearizable may not do", len(stale))
 	}
 	return Result{Name: "set", Verdict: Valid, Detail: detail}, nil
 }

@@ -31,8 +31,17 @@ type FreshWithin struct {
 }
 
 // staleSteps are the steps of the curve.
-var staleSteps = []time.Duration{time.Millisecond, 3 * time.Millisecond, 10 * time.Millisecond, 30 * time.Millisecond, 100 * time.Millisecond,
-	300 * time.Millisecond, time.Second, 3 * time.Second, 10 * time.Second, math.MaxInt64}
+var staleSteps = []time.Duration{
+	time.Millisecond, 3 * time.Millisecond, 10 * time.Millisecond, 30 * time.Millisecond,
+	100 * time.Millisecond, 300 * time.Millisecond, time.Second, 3 * time.Second, 10 * time.Second, math.MaxInt64,
+}
+
+// The indexes of Staleness.Phases.
+const (
+	beforeFaults = iota
+	duringFaults
+	afterFaults
+)
 
 // Measure measures the staleness of the load's reads.
 func Measure(h *history.History) Staleness {
@@ -52,19 +61,20 @@ func Measure(h *history.History) Staleness {
 			if newest < 0 {
 				continue // nothing had been acknowledged yet
 			}
-			phase := 1
+			phase := duringFaults
 			if o.Call < from {
-				phase = 0
+				phase = beforeFaults
 			} else if o.Call >= to {
-				phase = 2
+				phase = afterFaults
 			}
-			s.count(behind, o.Call-newest, phase)
+			s.addRead(behind, o.Call-newest, phase)
 		}
 	}
 	return s
 }
 
-func (s *Staleness) count(behind int, since time.Duration, phase int) {
+// addRead counts a read that was behind by that many versions. since is the time since the key's last acknowledgement.
+func (s *Staleness) addRead(behind int, since time.Duration, phase int) {
 	s.Reads++
 	s.Phases[phase].Reads++
 	s.Behind[min(behind, len(s.Behind)-1)]++
@@ -101,7 +111,10 @@ func (p *valueIndex) versionsBehind(o *history.Op) (versions int, newest time.Du
 // writeIsNewer reports whether acknowledged write w is certainly newer than the read's result. got is the write that
 // the read returned, or nil.
 func (p *valueIndex) writeIsNewer(w, got, read *history.Op) bool {
-	return (got != nil && got != w && precedes(got, w)) || (read.Value == "" && w.Value != "" && p.absentBefore(read, w))
+	if got != nil && got != w && precedes(got, w) {
+		return true
+	}
+	return read.Value == "" && w.Value != "" && p.absentBefore(read, w)
 }
 
 // absentBefore reports whether a read that found no key is certainly older than write w, because no deletion explains
@@ -123,8 +136,7 @@ func faultPeriod(h *history.History) (from, to time.Duration) {
 	return from, max(from, to)
 }
 
-// Stale reports the staleness. It is a measurement, so it is Valid where there was anything to
-// measure.
+// Stale reports the staleness of the load's reads. It is a measurement, and is Valid if there was anything to measure.
 func Stale(h *history.History) Result {
 	r := Result{Name: "stale"}
 	s := Measure(h)
@@ -133,7 +145,8 @@ func Stale(h *history.History) Result {
 		return r
 	}
 	r.Verdict, r.Reads = Valid, StaleReads(h)
-	r.Detail = fmt.Sprintf("%s of %s that followed a write were fresh", percent(s.Fresh, s.Reads), count(s.Reads, "read"))
+	r.Detail = fmt.Sprintf("%s of %s that followed a write were fresh",
+		percent(s.Fresh, s.Reads), count(s.Reads, "read"))
 	if s.Fresh == s.Reads {
 		return r
 	}
@@ -158,7 +171,7 @@ func Stale(h *history.History) Result {
 	}
 	r.Detail += describeCatchUps(CatchUps(h))
 	for i, name := range []string{"before", "during", "after"} {
-		if ph := s.Phases[i]; ph.Reads > 0 && s.Phases[0].Reads < s.Reads {
+		if ph := s.Phases[i]; ph.Reads > 0 && s.Phases[beforeFaults].Reads < s.Reads {
 			r.Detail += fmt.Sprintf("; %s the faults %s", name, percent(ph.Fresh, ph.Reads))
 		}
 	}
@@ -177,10 +190,12 @@ func describeCatchUps(heals []CaughtUp) (text string) {
 		switch {
 		case n == 0:
 		case cut:
-			text += fmt.Sprintf("; after %s the last older value was read up to %s later, with too few reads after it to tell "+
-				"whether members had caught up", count(n, "heal"), milliseconds(longest))
+			text += fmt.Sprintf("; after %s the last older value was read up to %s later, "+
+				"with too few reads after it to tell whether members had caught up",
+				count(n, "heal"), milliseconds(longest))
 		default:
-			text += fmt.Sprintf("; after %s nothing older was read once %s had passed", count(n, "heal"), milliseconds(longest))
+			text += fmt.Sprintf("; after %s nothing older was read once %s had passed",
+				count(n, "heal"), milliseconds(longest))
 		}
 	}
 	return text

@@ -36,19 +36,19 @@ func EachStale(h *history.History, stale func(read *history.Op, old time.Duratio
 	h = h.Unpacked()
 	p := newValueIndex(h)
 	for _, key := range p.keys {
-		seen := p.ackedWrites(key)
+		acked := p.ackedWrites(key)
 		for _, i := range p.reads[key] {
 			o := &h.Ops[i]
 			if o.Stage != history.Load {
 				continue
 			}
 			switch got := p.writeReadBy(o); {
-			case seen == nil || o.Value == "": // a deletion may explain it
-				if since, lacks := p.firstMissedWrite(o); lacks {
+			case acked == nil || o.Value == "": // a deletion may explain it
+				if since, missed := p.firstMissedWrite(o); missed {
 					stale(o, o.Call-since)
 				}
-			case got != nil && got.Outcome == history.OK && seen.latestCallAckedBefore(o.Call) > got.Return:
-				stale(o, o.Call-seen.firstAckCalledAfter(got.Return))
+			case got != nil && got.Outcome == history.OK && acked.latestCallAckedBefore(o.Call) > got.Return:
+				stale(o, o.Call-acked.firstAckCalledAfter(got.Return))
 			}
 		}
 	}
@@ -59,20 +59,23 @@ func EachStale(h *history.History, stale func(read *history.Op, old time.Duratio
 func (p *valueIndex) firstMissedWrite(o *history.Op) (since time.Duration, stale bool) {
 	got := p.writeReadBy(o)
 	for _, i := range p.writes[o.Key] {
-		if w := &p.h.Ops[i]; w.Outcome == history.OK && w.Return < o.Call && p.writeIsNewer(w, got, o) && (!stale || w.Return < since) {
+		w := &p.h.Ops[i]
+		if precedes(w, o) && p.writeIsNewer(w, got, o) && (!stale || w.Return < since) {
 			since, stale = w.Return, true
 		}
 	}
 	return since, stale
 }
 
-// acks are the acknowledged writes of a key, by when they returned.
-type acks []struct {
+// acks are the acknowledged writes of a key, sorted by return.
+type acks []ack
+
+type ack struct {
 	ret  time.Duration
-	call time.Duration // the latest of all up to this one
+	call time.Duration // the latest call of all writes up to this one
 }
 
-// ackedWrites returns the acknowledged writes of the key, nil where one deletes it.
+// ackedWrites returns the acknowledged writes of the key, or nil if any write deletes it.
 func (p *valueIndex) ackedWrites(key string) acks {
 	all := acks{}
 	for _, i := range p.writes[key] {
@@ -81,10 +84,10 @@ func (p *valueIndex) ackedWrites(key string) acks {
 			return nil
 		}
 		if o.Outcome == history.OK {
-			all = append(all, struct{ ret, call time.Duration }{o.Return, o.Call})
+			all = append(all, ack{o.Return, o.Call})
 		}
 	}
-	slices.SortFunc(all, func(a, b struct{ ret, call time.Duration }) int { return cmp.Compare(a.ret, b.ret) })
+	slices.SortFunc(all, func(a, b ack) int { return cmp.Compare(a.ret, b.ret) })
 	for i := 1; i < len(all); i++ {
 		all[i].call = max(all[i].call, all[i-1].call)
 	}

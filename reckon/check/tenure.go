@@ -12,9 +12,9 @@ import (
 // operations that show how long the store stayed at a revision: each was called later than all others with the same or
 // a lower revision.
 type tenure struct {
-	from, to time.Duration
-	vacant   bool // nobody was seen to lead; somebody may have
-	seen     []*history.Op
+	from, to  time.Duration
+	vacant    bool // no leader was observed, though there may have been one
+	witnesses []*history.Op
 }
 
 // tenures are those of a run, in order. A store without a leader has a single one.
@@ -23,6 +23,7 @@ type tenures []tenure
 // leaderDetectionLag is how long a member may be leader before that is observed.
 const leaderDetectionLag = time.Second
 
+// tenuresOf returns the run's tenures, each with the operations that certainly ran within it.
 func tenuresOf(in Recording) tenures {
 	all := tenures{{}}
 	for _, e := range in.Events() {
@@ -36,7 +37,9 @@ func tenuresOf(in Recording) tenures {
 		if !hasCurrentRevision(o) {
 			continue
 		}
-		i, found := slices.BinarySearchFunc(all, o.Call, func(t tenure, at time.Duration) int { return cmp.Compare(t.from, at) })
+		i, found := slices.BinarySearchFunc(all, o.Call, func(t tenure, at time.Duration) int {
+			return cmp.Compare(t.from, at)
+		})
 		if !found {
 			i--
 		}
@@ -49,34 +52,38 @@ func tenuresOf(in Recording) tenures {
 
 // hasCurrentRevision reports whether the operation's answer has a revision that was current after its call.
 func hasCurrentRevision(o *history.Op) bool {
-	return o.Outcome == history.OK && o.Store != 0 && !o.Serializable && o.Verb != history.KeepAlive
+	return o.Outcome == history.OK && o.Store != 0 && !answeredLocally(o)
 }
 
+// addOp adds o as a witness, unless one with the same or a lower revision was called no earlier. It removes the
+// witnesses that o supersedes.
 func (t *tenure) addOp(o *history.Op) {
 	from := t.countBelow(o.Store + 1)
-	if from > 0 && t.seen[from-1].Call >= o.Call {
+	if from > 0 && t.witnesses[from-1].Call >= o.Call {
 		return
 	}
 	to := from
-	for to < len(t.seen) && t.seen[to].Call <= o.Call {
+	for to < len(t.witnesses) && t.witnesses[to].Call <= o.Call {
 		to++
 	}
-	if from > 0 && t.seen[from-1].Store == o.Store {
+	if from > 0 && t.witnesses[from-1].Store == o.Store {
 		from--
 	}
-	t.seen = slices.Replace(t.seen, from, to, o)
+	t.witnesses = slices.Replace(t.witnesses, from, to, o)
 }
 
 // countBelow returns how many of the operations were answered below the revision.
 func (t *tenure) countBelow(revision int64) int {
-	n, _ := slices.BinarySearchFunc(t.seen, revision, func(o *history.Op, r int64) int { return cmp.Compare(o.Store, r) })
+	n, _ := slices.BinarySearchFunc(t.witnesses, revision, func(o *history.Op, r int64) int {
+		return cmp.Compare(o.Store, r)
+	})
 	return n
 }
 
-// lastBelow returns the operation of a lower revision that was called last; nil where there is none.
+// lastBelow returns the operation of a lower revision that was called last, or nil.
 func (t *tenure) lastBelow(revision int64) *history.Op {
 	if n := t.countBelow(revision); n > 0 {
-		return t.seen[n-1]
+		return t.witnesses[n-1]
 	}
 	return nil
 }

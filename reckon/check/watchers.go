@@ -23,7 +23,7 @@ type Watchers struct {
 }
 
 func (w *Watchers) add(s *stream) {
-	if !s.crossed {
+	if !s.sawRebuild {
 		return
 	}
 	w.Open++
@@ -31,7 +31,7 @@ func (w *Watchers) add(s *stream) {
 	switch {
 	case s.unaware:
 		w.Unaware++
-	case s.told:
+	case s.toldCompacted:
 		w.Told++
 	}
 }
@@ -56,17 +56,17 @@ func (s *stream) horizon() int64 {
 
 // passSalvages applies the rebuilds that preceded the notice, and checks that the stream was told of them if it had to
 // be.
-func (s *stream) passSalvages(n *history.Notice) (wrong string) {
+func (s *stream) passSalvages(n *history.Notice) (problem string) {
 	for ; len(s.salvages) > 0 && s.salvages[0].At < n.At; s.salvages = s.salvages[1:] {
 		s.applySalvage(s.salvages[0])
 	}
 	switch {
-	case s.owed == 0:
-	case n.Kind == history.WatchCanceled && n.Compacted >= s.owed:
-		s.owed, s.told = 0, true
+	case s.compactedBelow == 0:
+	case n.Kind == history.WatchCanceled && n.Compacted >= s.compactedBelow:
+		s.compactedBelow, s.toldCompacted = 0, true
 	case n.Kind == history.WatchEvents, n.Kind == history.WatchProgress:
 		return fmt.Sprintf("went on from revision %d, and was not told that the store had been restored with all "+
-			"below revision %d compacted", s.position(), s.owed)
+			"below revision %d compacted", s.position(), s.compactedBelow)
 	}
 	return ""
 }
@@ -74,9 +74,9 @@ func (s *stream) passSalvages(n *history.Notice) (wrong string) {
 // position returns the first revision that the stream has not yet received, or 0 if it has not started.
 func (s *stream) position() int64 {
 	if s.last == 0 {
-		return s.asked
+		return s.firstRevision
 	}
-	return max(s.asked, s.last+1)
+	return max(s.firstRevision, s.last+1)
 }
 
 // applySalvage updates the stream for a rebuild of the cluster. A restore has one event for each member.
@@ -85,16 +85,16 @@ func (s *stream) applySalvage(e history.Event) {
 	if from == 0 {
 		return
 	}
-	s.crossed, s.caughtUp, s.bookmark = true, false, min(s.bookmark, kept)
+	s.sawRebuild, s.caughtUp, s.bookmark = true, false, min(s.bookmark, kept)
 	switch {
 	case e.Resumed() > kept && from < e.Resumed():
-		s.owed = e.Resumed()
-	case max(s.last, s.since) > kept && from > s.counted:
-		for i := range s.w.account {
-			if c := &s.w.account[i]; c.Revision > max(kept, s.counted-1) && c.Revision < from && s.watches(c.Key) {
+		s.compactedBelow = e.Resumed()
+	case max(s.last, s.createdAt) > kept && from > s.countedBelow:
+		for i := range s.w.log {
+			if c := &s.w.log[i]; c.Revision > max(kept, s.countedBelow-1) && c.Revision < from && s.watches(c.Key) {
 				s.missed++
 			}
 		}
-		s.unaware, s.counted = true, from
+		s.unaware, s.countedBelow = true, from
 	}
 }

@@ -10,22 +10,21 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// The checks of stores that are not linearizable share these notions. A write of the empty value is
-// a deletion. Values are unique, so that a read names its write. One write is certainly before
-// another where it was acknowledged before that was called; nothing else is known of their order,
-// and no check here relies on the store's own stamps.
-
-// A valueIndex indexes a history of unique values by key and by value.
+// A valueIndex indexes a history by key and by value, for the checks of stores that are not linearizable.
+//
+// A write of the empty value is a deletion. Values are unique, so a read identifies its write. One write certainly
+// precedes another if it was acknowledged before the other was called. Nothing else is known about their order, and no
+// check relies on the store's own timestamps.
 type valueIndex struct {
 	h      *history.History
 	keys   []string          // in order of name
 	writes map[string][]int  // of each key, by Call
 	reads  map[string][]int  // answered ones of each key, by Call
-	wrote  map[[2]string]int // key and value -> its write
+	writer map[[2]string]int // key and value -> its write
 }
 
 func newValueIndex(h *history.History) *valueIndex {
-	p := &valueIndex{h: h, writes: map[string][]int{}, reads: map[string][]int{}, wrote: map[[2]string]int{}}
+	p := &valueIndex{h: h, writes: map[string][]int{}, reads: map[string][]int{}, writer: map[[2]string]int{}}
 	for i := range h.Ops {
 		o := &h.Ops[i]
 		switch {
@@ -33,15 +32,15 @@ func newValueIndex(h *history.History) *valueIndex {
 		case o.Kind == history.Write:
 			p.writes[o.Key] = append(p.writes[o.Key], i)
 			if o.Value != "" {
-				p.wrote[[2]string{o.Key, o.Value}] = i
+				p.writer[[2]string{o.Key, o.Value}] = i
 			}
 		case o.Outcome == history.OK && !o.Unobserved:
 			p.reads[o.Key] = append(p.reads[o.Key], i)
 		}
 	}
 	seen := map[string]bool{}
-	for _, by := range []map[string][]int{p.writes, p.reads} {
-		for key, ops := range by {
+	for _, opsByKey := range []map[string][]int{p.writes, p.reads} {
+		for key, ops := range opsByKey {
 			slices.SortFunc(ops, func(a, b int) int {
 				return cmp.Or(cmp.Compare(h.Ops[a].Call, h.Ops[b].Call), cmp.Compare(a, b))
 			})
@@ -55,13 +54,12 @@ func newValueIndex(h *history.History) *valueIndex {
 	return p
 }
 
-// checkUniqueValues returns a result that names two writes of one value to one key, nil where there are
-// none.
+// checkUniqueValues returns an Unknown result if a value was written to the same key twice, and nil otherwise.
 func (p *valueIndex) checkUniqueValues() *Result {
 	for _, key := range p.keys {
 		for _, i := range p.writes[key] {
 			o := &p.h.Ops[i]
-			if j := p.wrote[[2]string{key, o.Value}]; o.Value != "" && j != i {
+			if j := p.writer[[2]string{key, o.Value}]; o.Value != "" && j != i {
 				return validityFailure("one value was written twice", *o, p.h.Ops[j])
 			}
 		}
@@ -71,7 +69,7 @@ func (p *valueIndex) checkUniqueValues() *Result {
 
 // writeReadBy returns the write whose value o read, or nil.
 func (p *valueIndex) writeReadBy(o *history.Op) *history.Op {
-	if i, ok := p.wrote[[2]string{o.Key, o.Value}]; ok && o.Value != "" {
+	if i, ok := p.writer[[2]string{o.Key, o.Value}]; ok && o.Value != "" {
 		return &p.h.Ops[i]
 	}
 	return nil
@@ -80,16 +78,16 @@ func (p *valueIndex) writeReadBy(o *history.Op) *history.Op {
 // precedes reports whether write a was certainly before write b.
 func precedes(a, b *history.Op) bool { return a.Outcome == history.OK && a.Return < b.Call }
 
-// finalReads returns the answered final reads of the key, the last of each member (a final read's
-// client is on the member that it asks).
+// finalReads returns each member's last answered final read of the key. The client of a final read is named after the
+// member that it asks.
 func (p *valueIndex) finalReads(key string) (ops []*history.Op) {
-	by := map[string]*history.Op{}
+	byMember := map[string]*history.Op{}
 	for _, i := range p.reads[key] {
 		if o := &p.h.Ops[i]; o.Stage == history.Final {
-			by[o.Client] = o
+			byMember[o.Client] = o
 		}
 	}
-	for _, o := range by {
+	for _, o := range byMember {
 		ops = append(ops, o)
 	}
 	slices.SortFunc(ops, func(a, b *history.Op) int { return cmp.Compare(a.Client, b.Client) })

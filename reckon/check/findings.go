@@ -26,6 +26,7 @@ func (d *findings) addMissing(write int, key string) {
 	d.missing[write] = key
 }
 
+// add records a violation on the key. Only the first one keeps its detail and evidence.
 func (d *findings) add(key, detail string, evidence ...history.Op) {
 	if d.first == nil {
 		d.first = newFinding(0, key, detail, evidence...)
@@ -34,6 +35,7 @@ func (d *findings) add(key, detail string, evidence ...history.Op) {
 	d.keys[key] = true
 }
 
+// result returns the Invalid result. keys is the number of keys that were checked.
 func (d *findings) result(keys int) Result {
 	r := Result{Verdict: Invalid, Detail: d.first.detail, Evidence: d.first.evidence}
 	if n := len(d.missing); n > 0 {
@@ -41,7 +43,8 @@ func (d *findings) result(keys int) Result {
 	}
 	switch n := len(d.keys); {
 	case r.Missing != nil && len(r.Missing.Keys) < n:
-		r.Detail += fmt.Sprintf(" (%d of %d keys are affected, %d of them by lost writes)", n, keys, len(r.Missing.Keys))
+		r.Detail += fmt.Sprintf(" (%d of %d keys are affected, %d of them by lost writes)",
+			n, keys, len(r.Missing.Keys))
 	case n > 1:
 		r.Detail += affectedSuffix(n, keys)
 	}

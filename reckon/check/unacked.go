@@ -11,28 +11,29 @@ import (
 // An unackedWrite is a write that failed or whose outcome is unknown.
 type unackedWrite struct {
 	history.Op
-	place int32
-	found int64 // the revision at which it took effect; 0: none is known
+	place     int32
+	appliedAt int64 // the revision at which it took effect; 0 if unknown
 }
 
 // unackedWrites indexes the unacknowledged writes of a history.
 type unackedWrites struct {
-	author         map[string]*unackedWrite   // by value
-	open           map[string][]*unackedWrite // of unknown outcome, by the keys that they may change
-	prefixes       []*unackedWrite            // those that may delete all keys with a prefix
-	unknown, found int
+	author   map[string]*unackedWrite   // by value
+	pending  map[string][]*unackedWrite // of unknown outcome, by the keys that they may change
+	prefixes []*unackedWrite            // those that may delete all keys with a prefix
+	unknown  int                        // writes of unknown outcome
+	applied  int                        // those of them that are known to have taken effect
 }
 
 func newUnackedWrites() unackedWrites {
-	return unackedWrites{author: map[string]*unackedWrite{}, open: map[string][]*unackedWrite{}}
+	return unackedWrites{author: map[string]*unackedWrite{}, pending: map[string][]*unackedWrite{}}
 }
 
 // add adds an unacknowledged write. If an earlier one wrote the same value, add returns that one.
-func (u *unackedWrites) add(o *history.Op, place int32) (twice *unackedWrite) {
+func (u *unackedWrites) add(o *history.Op, place int32) (earlier *unackedWrite) {
 	w := &unackedWrite{Op: *o, place: place}
 	for _, v := range putsOf(o) {
-		if twice = u.author[v]; twice != nil {
-			return twice
+		if earlier = u.author[v]; earlier != nil {
+			return earlier
 		}
 		u.author[v] = w
 	}
@@ -41,7 +42,7 @@ func (u *unackedWrites) add(o *history.Op, place int32) (twice *unackedWrite) {
 	}
 	u.unknown++
 	if o.Txn == nil {
-		u.open[o.Key] = append(u.open[o.Key], w)
+		u.pending[o.Key] = append(u.pending[o.Key], w)
 		return nil
 	}
 	for _, a := range slices.Concat(o.Txn.Then, o.Txn.Else) {
@@ -50,7 +51,7 @@ func (u *unackedWrites) add(o *history.Op, place int32) (twice *unackedWrite) {
 		case a.Prefix:
 			u.prefixes = append(u.prefixes, w)
 		default:
-			u.open[a.Key] = append(u.open[a.Key], w)
+			u.pending[a.Key] = append(u.pending[a.Key], w)
 		}
 	}
 	return nil
@@ -67,13 +68,14 @@ func (u *unackedWrites) writerOf(value string) *unackedWrite {
 // mayHaveChanged reports whether a write of unknown outcome and unknown revision may have changed the key before the
 // given time. If prefix is set, any key with that prefix counts.
 func (u *unackedWrites) mayHaveChanged(key string, prefix bool, before time.Duration) bool {
-	open := func(w *unackedWrite) bool { return w.found == 0 && w.Call <= before }
-	if slices.ContainsFunc(u.open[key], open) || slices.ContainsFunc(u.prefixes, func(w *unackedWrite) bool { return open(w) && mayWrite(&w.Op, key, prefix) }) {
+	pending := func(w *unackedWrite) bool { return w.appliedAt == 0 && w.Call <= before }
+	coversKey := func(w *unackedWrite) bool { return pending(w) && mayWrite(&w.Op, key, prefix) }
+	if slices.ContainsFunc(u.pending[key], pending) || slices.ContainsFunc(u.prefixes, coversKey) {
 		return true
 	}
 	if prefix {
-		for k, all := range u.open {
-			if strings.HasPrefix(k, key) && slices.ContainsFunc(all, open) {
+		for k, all := range u.pending {
+			if strings.HasPrefix(k, key) && slices.ContainsFunc(all, pending) {
 				return true
 			}
 		}
@@ -81,11 +83,12 @@ func (u *unackedWrites) mayHaveChanged(key string, prefix bool, before time.Dura
 	return false
 }
 
-// matchingDeletion returns a deletion of unknown outcome that explains the change; nil where there is none.
+// matchingDeletion returns a deletion of unknown outcome that explains the change, or nil.
 func (u *unackedWrites) matchingDeletion(c *history.Change) *unackedWrite {
-	for _, all := range [][]*unackedWrite{u.open[c.Key], u.prefixes} {
+	for _, all := range [][]*unackedWrite{u.pending[c.Key], u.prefixes} {
 		for _, w := range all {
-			if (w.found == 0 || w.found == c.Revision) && len(putsOf(&w.Op)) == 0 && mayWrite(&w.Op, c.Key, false) {
+			available := w.appliedAt == 0 || w.appliedAt == c.Revision
+			if available && len(putsOf(&w.Op)) == 0 && mayWrite(&w.Op, c.Key, false) {
 				return w
 			}
 		}
@@ -95,16 +98,16 @@ func (u *unackedWrites) matchingDeletion(c *history.Change) *unackedWrite {
 
 // setRevision records the revision at which the write took effect.
 func (u *unackedWrites) setRevision(w *unackedWrite, revision int64) {
-	if w.found == 0 {
-		u.found++
+	if w.appliedAt == 0 {
+		u.applied++
 	}
-	w.found = revision
+	w.appliedAt = revision
 }
 
 // markSeen records that a response showed the value of an unacknowledged write, so its effect on the key is known.
 func (u *unackedWrites) markSeen(key, value string) {
 	if w := u.writerOf(value); w != nil {
-		u.open[key] = slices.DeleteFunc(u.open[key], func(x *unackedWrite) bool { return x == w })
+		u.pending[key] = slices.DeleteFunc(u.pending[key], func(x *unackedWrite) bool { return x == w })
 	}
 }
 
@@ -126,13 +129,15 @@ func putsOf(o *history.Op) (values []string) {
 	return values
 }
 
-// mayWrite reports whether the operation may change the key, or one that begins with it.
+// mayWrite reports whether the operation may change the key. If prefix is set, any key with that prefix counts.
 func mayWrite(o *history.Op, key string, prefix bool) bool {
 	if o.Txn == nil {
 		return o.Key == key || (prefix && strings.HasPrefix(o.Key, key))
 	}
-	about := func(a history.Action) bool {
-		return a.Do != history.Get && (a.Key == key || (a.Prefix && strings.HasPrefix(key, a.Key)) || (prefix && strings.HasPrefix(a.Key, key)))
+	writesKey := func(a history.Action) bool {
+		coversKey := a.Key == key || (a.Prefix && strings.HasPrefix(key, a.Key))
+		underPrefix := prefix && strings.HasPrefix(a.Key, key)
+		return a.Do != history.Get && (coversKey || underPrefix)
 	}
-	return slices.ContainsFunc(o.Txn.Then, about) || slices.ContainsFunc(o.Txn.Else, about)
+	return slices.ContainsFunc(o.Txn.Then, writesKey) || slices.ContainsFunc(o.Txn.Else, writesKey)
 }
