@@ -7,9 +7,10 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode/utf8"
 )
 
-// An opDecoder reads JSON objects as they are recorded.
+// An opDecoder decodes recorded operations and changes without reflection.
 type opDecoder struct {
 	seen   map[string]string // names that recur in every line are stored once
 	values strings.Builder   // the last values, which share their memory
@@ -31,10 +32,11 @@ func (d *opDecoder) decode(line []byte, o *Op) error {
 	return o.UnmarshalJSON(line)
 }
 
-// fastOp reads the line into o and reports whether it understood all of it.
+// fastOp reads the line into o and reports whether it understood all of it. It is one flat switch, because it runs for
+// every field of every operation.
 func (d *opDecoder) fastOp(line []byte, o *Op) bool {
 	r := reader{d: d, b: line}
-	var stage, kind, outcome bool // encoding/json reports which field is missing
+	var stage, kind, outcome bool // if one is missing, the slow path reports the error
 	r.object(func(name []byte) {
 		switch string(name) {
 		case "stage":
@@ -94,14 +96,15 @@ func (d *opDecoder) fastOp(line []byte, o *Op) bool {
 		case "lapsed":
 			o.Lapsed = time.Duration(r.number())
 		case "txn":
-			r.bad = r.bad || o.Txn != nil // which encoding/json would merge
+			r.bad = r.bad || o.Txn != nil // encoding/json would merge a repeated field
 			o.Txn = r.txn()
 		default:
 			r.bad = true
 		}
 	})
 	o.inferVia()
-	return !r.bad && len(r.b) == 0 && stage && kind && outcome
+	hasRequired := stage && kind && outcome
+	return r.finished() && hasRequired
 }
 
 // plainString reads a string without escapes that holds only printable ASCII.
@@ -113,7 +116,7 @@ func plainString(b []byte) (s, rest []byte, ok bool) {
 		switch c := b[i]; {
 		case c == '"':
 			return b[1:i], b[i+1:], true
-		case c == '\\' || c < 0x20 || c >= 0x80:
+		case c == '\\' || c < ' ' || c >= utf8.RuneSelf:
 			return nil, nil, false
 		}
 	}
@@ -122,9 +125,9 @@ func plainString(b []byte) (s, rest []byte, ok bool) {
 
 // readEnum reads the name of one of the known values.
 func readEnum[T fmt.Stringer](r *reader, to *T, known ...T) bool {
-	word := r.text()
+	name := r.text()
 	for _, k := range known {
-		if k.String() == string(word) {
+		if k.String() == string(name) {
 			*to = k
 			return true
 		}
@@ -145,13 +148,13 @@ func (d *opDecoder) intern(b []byte) string {
 // packString copies b into a buffer that several strings share. Allocated separately, a short string could take twice
 // its length.
 func (d *opDecoder) packString(b []byte) string {
-	const room = 1 << 10
-	if len(b) > room/8 {
+	const bufferBytes = 1 << 10
+	if len(b) > bufferBytes/8 { // a long string would waste too much of the buffer's end
 		return string(b)
 	}
 	if d.values.Len()+len(b) > d.values.Cap() {
 		d.values.Reset()
-		d.values.Grow(room)
+		d.values.Grow(bufferBytes)
 	}
 	start := d.values.Len()
 	d.values.Write(b)
@@ -161,10 +164,12 @@ func (d *opDecoder) packString(b []byte) string {
 // parseInteger reads a JSON integer (RFC 8259).
 func parseInteger(value []byte) (int64, bool) {
 	digits := bytes.TrimPrefix(value, []byte{'-'})
-	if (len(digits) > 1 && digits[0] == '0') || (len(value) > 0 && value[0] == '+') {
+	leadingZero := len(digits) > 1 && digits[0] == '0'
+	if leadingZero || (len(value) > 0 && value[0] == '+') {
 		return 0, false
 	}
-	if len(digits) == 0 || len(digits) > 18 {
+	const maxSafeDigits = 18 // more may overflow an int64
+	if len(digits) == 0 || len(digits) > maxSafeDigits {
 		n, err := strconv.ParseInt(string(value), 10, 64)
 		return n, err == nil
 	}
@@ -224,7 +229,7 @@ func (e *Event) parseLegacyDetail() {
 	case Worked:
 		if e.Step == "" {
 			step, pass, _ := strings.Cut(e.Detail, " ")
-			if rest, gave := strings.CutPrefix(e.Detail, "gave up on "); gave {
+			if rest, gaveUp := strings.CutPrefix(e.Detail, "gave up on "); gaveUp {
 				step, pass = string(GaveUp), rest
 			}
 			e.Step, e.Pass = Step(step), pass

@@ -74,8 +74,8 @@ func TestDecodingAcrossChunks(t *testing.T) {
 	}
 	log, cut, err := ReadLog(bytes.NewReader(lines))
 	must(t, err)
-	if log.n != n || cut {
-		t.Fatalf("packed: %d operations, cut %v", log.n, cut)
+	if log.rowCount != n || cut {
+		t.Fatalf("packed: %d operations, cut %v", log.rowCount, cut)
 	}
 	for i, o := range (&History{Log: log}).Each() {
 		if *o != op(i) {

@@ -14,9 +14,9 @@ import (
 // value.
 const AbridgeOver = 64
 
-// Abridge returns the value itself up to AbridgeOver bytes; of a longer one, its first 20 bytes,
-// its length and 128 bits of its SHA-256, so that equal values remain equal and different ones
-// different. An abridged value remains as it is.
+// Abridge returns a value of up to AbridgeOver bytes unchanged. It replaces a longer one by its first 20 bytes, its
+// length and 128 bits of its SHA-256, so equal values stay equal and different ones stay different. Abridging an
+// abridged value does not change it.
 func Abridge(value string) string {
 	if len(value) <= AbridgeOver {
 		return value
@@ -44,7 +44,7 @@ type opJSON struct {
 	Via        string        `json:"via"`
 	Unobserved bool          `json:"untold"`
 	Delete     bool          `json:"delete"`
-	// absent in recordings from when operations only read and wrote one key
+	// Older recordings, whose operations only read and wrote one key, lack the remaining fields.
 	Verb         string        `json:"verb"`
 	Txn          *Txn          `json:"txn"`
 	Serializable bool          `json:"serializable"`
@@ -94,11 +94,11 @@ func (o Op) AppendJSON(b []byte) []byte {
 	if o.Delete {
 		b = append(b, `,"delete":true`...)
 	}
-	return append(o.appendMore(b), '}')
+	return append(o.appendExtraFields(b), '}')
 }
 
-// appendMore appends the fields that not every operation has.
-func (o *Op) appendMore(b []byte) []byte {
+// appendExtraFields appends the optional fields for transactions, leases, locks and the store's revision.
+func (o *Op) appendExtraFields(b []byte) []byte {
 	if o.Verb != Data {
 		b = append(b, `,"verb":"`...)
 		b = append(b, o.Verb.String()...)
@@ -141,7 +141,7 @@ func appendOptionalNumber(b []byte, name string, n int64) []byte {
 // otherwise.
 func appendString(b []byte, s string) []byte {
 	for i := 0; i < len(s); i++ {
-		if c := s[i]; c < 0x20 || c == '"' || c == '\\' || c >= utf8.RuneSelf {
+		if c := s[i]; c < ' ' || c == '"' || c == '\\' || c >= utf8.RuneSelf {
 			q, _ := json.Marshal(s) // a string always marshals
 			return append(b, q...)
 		}
@@ -163,25 +163,31 @@ func (o *Op) UnmarshalJSON(b []byte) error {
 	*o = Op{
 		Client: j.Client, Process: j.Process, Key: j.Key, Value: j.Value,
 		Due: j.Due, Call: j.Call, Return: j.Return, Error: j.Error,
-		Revision: j.Revision, Version: j.Version, Member: j.Member, Via: j.Via, Unobserved: j.Unobserved, Delete: j.Delete,
+		Revision: j.Revision, Version: j.Version, Member: j.Member, Via: j.Via,
+		Unobserved: j.Unobserved, Delete: j.Delete,
 		Txn: j.Txn, Serializable: j.Serializable, Store: j.Store, Created: j.Created, Lease: j.Lease, TTL: j.TTL,
-		Lock: j.Lock, Paused: j.Paused, Waited: j.Waited, Queued: j.Queued,
-		Lapsed: j.Lapsed,
+		Lock: j.Lock, Paused: j.Paused, Waited: j.Waited, Queued: j.Queued, Lapsed: j.Lapsed,
 	}
-	var ok [4]bool
-	o.Stage, ok[0] = parseEnum(j.Stage, Load, Preload, Final, Probing)
-	o.Kind, ok[1] = parseEnum(j.Kind, Read, Write)
-	o.Outcome, ok[2] = parseEnum(j.Outcome, Unknown, OK, Failed)
-	o.Verb, ok[3] = parseEnum(cmp.Or(j.Verb, Data.String()), Data, Grant, KeepAlive, Revoke)
-	for i, name := range []string{"stage " + j.Stage, "kind " + j.Kind, "outcome " + j.Outcome, "verb " + j.Verb} {
-		if !ok[i] {
-			return fmt.Errorf("operation: unknown %s", name)
-		}
+	var stageOK, kindOK, outcomeOK, verbOK bool
+	o.Stage, stageOK = parseEnum(j.Stage, Load, Preload, Final, Probing)
+	o.Kind, kindOK = parseEnum(j.Kind, Read, Write)
+	o.Outcome, outcomeOK = parseEnum(j.Outcome, Unknown, OK, Failed)
+	o.Verb, verbOK = parseEnum(cmp.Or(j.Verb, Data.String()), Data, Grant, KeepAlive, Revoke)
+	switch {
+	case !stageOK:
+		return fmt.Errorf("operation: unknown stage %s", j.Stage)
+	case !kindOK:
+		return fmt.Errorf("operation: unknown kind %s", j.Kind)
+	case !outcomeOK:
+		return fmt.Errorf("operation: unknown outcome %s", j.Outcome)
+	case !verbOK:
+		return fmt.Errorf("operation: unknown verb %s", j.Verb)
 	}
 	o.inferVia()
 	return nil
 }
 
+// parseEnum returns the known value whose name is s, and whether there is one.
 func parseEnum[T fmt.Stringer](s string, known ...T) (T, bool) {
 	for _, k := range known {
 		if k.String() == s {

@@ -31,10 +31,10 @@ func (e Event) Epoch() (time.Time, bool) {
 	return time.UnixMicro(int64(math.Round(s * 1e6))), true
 }
 
-// Counts is how many of each kind were recorded; -1 where the record does not say.
+// Counts holds the number of records of each kind. A field is -1 if the recording does not state it.
 type Counts struct{ Ops, Changes, Passes, Notices int }
 
-// NewDone records that the run ended, and recorded so many of each.
+// NewDone records that the run ended, with the number of records that it wrote.
 func NewDone(c Counts) Event {
 	return Event{Kind: Phase, Subject: "done", Data: data{
 		"ops": float64(c.Ops), "changes": float64(c.Changes), "passes": float64(c.Passes), "notices": float64(c.Notices),
@@ -49,12 +49,13 @@ func (e Event) Done() (Counts, bool) {
 		}
 		return -1
 	}
-	return Counts{count("ops"), count("changes"), count("passes"), count("notices")}, e.Kind == Phase && e.Subject == "done"
+	c := Counts{Ops: count("ops"), Changes: count("changes"), Passes: count("passes"), Notices: count("notices")}
+	return c, e.Kind == Phase && e.Subject == "done"
 }
 
 // An Injection describes a fault injection that took effect.
 type Injection struct {
-	Strike                 int
+	Strike                 int // the injection's number, counted from 0 across all faults
 	Fault                  string
 	Target                 string        // for people: "killed n2"
 	PlannedFrom, PlannedTo time.Duration // since the start of the load
@@ -110,7 +111,8 @@ func NewHealed(strike int, fault string) Event {
 // NewVerified records that an end of the injection was observed. subject is a node, a worker, "links", or "" for links
 // that the injector observed itself. seen describes the observation.
 func NewVerified(strike int, end End, subject, seen string) Event {
-	return Event{Kind: Verified, Subject: subject, Detail: string(end) + ": " + seen, Data: strikeData(strike), End: end}
+	detail := string(end) + ": " + seen
+	return Event{Kind: Verified, Subject: subject, Detail: detail, Data: strikeData(strike), End: end}
 }
 
 // NewMissed records that the injection, or its healing, did not take effect.
@@ -217,7 +219,7 @@ func NewUnsettled(bound time.Duration, missing string) Event {
 	return Event{Kind: Unsettled, Detail: missing, Data: data{"bound_s": bound.Seconds()}}
 }
 
-// Bound returns the bound of an Unsettled event.
+// Bound returns how long the cluster of an Unsettled event had to become stable.
 func (e Event) Bound() time.Duration { return seconds(e.Data["bound_s"]) }
 
 // NewEnded records that the node's process ended by itself.
@@ -252,7 +254,7 @@ func NewExited(node string, why error) Event {
 // Exited reports whether the event is one of NewExited.
 func (e Event) Exited() bool { return e.Kind == Down && e.Data["exited"] == 1 }
 
-// NewNoise records a sample of what the host machine did, in percent by name.
+// NewNoise records a sample of the host machine's activity, as percentages by name.
 func NewNoise(sample map[string]float64) Event { return Event{Kind: Noise, Data: sample} }
 
 // NewMetrics records a sample of the member's own metrics by name.
@@ -271,10 +273,11 @@ func NewHash(member string, revision int64, hash uint32) Event {
 // Hash returns the facts of a Hash event, and whether it has both. A number that does not fit into
 // 32 bits is no hash: truncated, it might equal another.
 func (e Event) Hash() (revision int64, hash uint32, ok bool) {
-	r, okR := e.Data["revision"]
-	h, okH := e.Data["hash"]
-	whole := h == math.Trunc(h) && h >= 0 && h <= math.MaxUint32
-	return int64(r), uint32(h), e.Kind == Hash && okR && okH && whole
+	r, hasRevision := e.Data["revision"]
+	h, hasHash := e.Data["hash"]
+	isUint32 := h == math.Trunc(h) && h >= 0 && h <= math.MaxUint32
+	complete := hasRevision && hasHash && isUint32
+	return int64(r), uint32(h), e.Kind == Hash && complete
 }
 
 // NewCollected records that the member's change history has been collected completely.
@@ -312,7 +315,9 @@ func (e Event) ViolatedAt() uint64 { return uint64(e.Data["step"]) }
 
 // NewTyped records the end of a command that the user ran on the host.
 func NewTyped(host, line string, took time.Duration, status int) Event {
-	return Event{Kind: Typed, Subject: host, Detail: line, Data: data{"took_s": took.Seconds(), "status": float64(status)}}
+	return Event{Kind: Typed, Subject: host, Detail: line, Data: data{
+		"took_s": took.Seconds(), "status": float64(status),
+	}}
 }
 
 // Typed returns how long the command of a Typed event took, and its exit status.
@@ -357,16 +362,17 @@ func NewDefragmented(member string, took time.Duration, err error) Event {
 	return Event{Kind: Defragmented, Subject: member, Detail: errorText(err), Data: data{"took_s": took.Seconds()}}
 }
 
-// A Defragmentation is a time during which a member rewrote its database, and may have answered nobody.
+// A Defragmentation is a time during which a member rewrote its database, and may not have served clients.
 type Defragmentation struct {
 	Member   string
 	From, To time.Duration
-	Failed   string // why it did not end as it should; "" if it did
+	Failed   string // the error; "" if it succeeded
 }
 
 // Defragmentation returns the facts of a Defragmented event, and whether e is one.
 func (e Event) Defragmentation() (d Defragmentation, ok bool) {
-	return Defragmentation{e.Subject, e.At - max(0, seconds(e.Data["took_s"])), e.At, e.Detail}, e.Kind == Defragmented
+	took := max(0, seconds(e.Data["took_s"]))
+	return Defragmentation{Member: e.Subject, From: e.At - took, To: e.At, Failed: e.Detail}, e.Kind == Defragmented
 }
 
 func errorText(err error) string {

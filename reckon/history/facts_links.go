@@ -5,7 +5,7 @@ import "time"
 // Traffic is what a fabric counted, in packets, for one path or for all together.
 type Traffic struct {
 	Packets                          uint64
-	Lost                             uint64 // by the loss of the shape
+	Lost                             uint64 // by the path's random loss
 	Cut                              uint64 // by a partition
 	Overflow                         uint64 // because a queue was full
 	Duplicated, Corrupted, Reordered uint64 // for one path only
@@ -26,7 +26,7 @@ func (e Event) Traffic() Traffic {
 	}
 }
 
-// NewPath records that the fabric counted this on the path ("n1>n2").
+// NewPath records the fabric's counters for the path ("n1>n2").
 func NewPath(path string, t Traffic) Event {
 	e := Event{Kind: Path, Subject: path, Data: t.data()}
 	e.Data["duplicated"], e.Data["corrupted"] = float64(t.Duplicated), float64(t.Corrupted)
@@ -34,7 +34,7 @@ func NewPath(path string, t Traffic) Event {
 	return e
 }
 
-// Late is the distribution of how long after its due time something was done, in microseconds.
+// Late is a distribution of lag: how long after its due time something happened, in microseconds.
 type Late struct{ P50, P99, Max float64 }
 
 func putLate(d data, name string, l Late) {
@@ -49,8 +49,8 @@ func (e Event) lateStats(name string) *Late {
 	return &Late{e.Data[name+"_p50_us"], p99, e.Data[name+"_max_us"]}
 }
 
-// NewLinks records that the fabric counted this over all paths. late is nil where it does not measure how late
-// it was; details is for people.
+// NewLinks records the fabric's counters over all paths. late is nil if the fabric does not measure its delivery lag.
+// details is for people.
 func NewLinks(fabric, details string, t Traffic, late *Late) Event {
 	e := Event{Kind: Links, Subject: fabric, Detail: details, Data: t.data()}
 	if late != nil {
@@ -92,7 +92,8 @@ type Range struct{ From, To float64 }
 
 // NewProbe records that the path was measured.
 func NewProbe(m Measurement) Event {
-	e := Event{Kind: Probe, Subject: m.Path, Detail: m.Shape, Data: data{"sent": float64(m.Sent), "lost": float64(m.Lost)}}
+	e := Event{Kind: Probe, Subject: m.Path, Detail: m.Shape}
+	e.Data = data{"sent": float64(m.Sent), "lost": float64(m.Lost)}
 	if m.Fewest != nil && m.Most != nil {
 		e.Data["fewest"], e.Data["most"] = float64(*m.Fewest), float64(*m.Most)
 	}
@@ -120,7 +121,7 @@ func (e Event) Measurement() Measurement {
 	return m
 }
 
-// A Survey is how much of the links was measured before the load.
+// A Survey summarizes the probing of the links before the load.
 type Survey struct {
 	Paths, Probed, Packets int
 	Took                   time.Duration
@@ -129,7 +130,8 @@ type Survey struct {
 // NewProbed records that the links were measured.
 func NewProbed(s Survey) Event {
 	return Event{Kind: Probed, Data: data{
-		"paths": float64(s.Paths), "probed": float64(s.Probed), "packets": float64(s.Packets), "took_s": s.Took.Seconds(),
+		"paths": float64(s.Paths), "probed": float64(s.Probed), "packets": float64(s.Packets),
+		"took_s": s.Took.Seconds(),
 	}}
 }
 
@@ -138,7 +140,7 @@ func (e Event) Survey() Survey {
 	return Survey{int(e.Data["paths"]), int(e.Data["probed"]), int(e.Data["packets"]), seconds(e.Data["took_s"])}
 }
 
-// A Capture is how much of a host's packets was recorded.
+// A Capture holds the counters of a host's packet capture.
 type Capture struct {
 	Packets   uint64
 	Bytes     int64  // of the file
@@ -146,14 +148,18 @@ type Capture struct {
 	Unwritten uint64 // past the file's limit
 }
 
-// NewCaptured records that the capture of the host's packets ended; text is the same for people.
+// NewCaptured records that the capture of the host's packets ended. text describes c for people.
 func NewCaptured(host, text string, c Capture) Event {
 	return Event{Kind: Captured, Subject: host, Detail: text, Data: data{
-		"packets": float64(c.Packets), "bytes": float64(c.Bytes), "dropped": float64(c.Dropped), "unwritten": float64(c.Unwritten),
+		"packets": float64(c.Packets), "bytes": float64(c.Bytes),
+		"dropped": float64(c.Dropped), "unwritten": float64(c.Unwritten),
 	}}
 }
 
 // Capture returns the facts of a Captured event.
 func (e Event) Capture() Capture {
-	return Capture{uint64(e.Data["packets"]), int64(e.Data["bytes"]), uint64(e.Data["dropped"]), uint64(e.Data["unwritten"])}
+	return Capture{
+		Packets: uint64(e.Data["packets"]), Bytes: int64(e.Data["bytes"]),
+		Dropped: uint64(e.Data["dropped"]), Unwritten: uint64(e.Data["unwritten"]),
+	}
 }

@@ -45,9 +45,10 @@ func (o Outcome) String() string {
 	return fmt.Sprintf("Outcome(%d)", uint8(o))
 }
 
-// MarshalText and UnmarshalText encode an outcome as its name.
+// MarshalText encodes the outcome as its name.
 func (o Outcome) MarshalText() ([]byte, error) { return []byte(o.String()), nil }
 
+// UnmarshalText decodes an outcome from its name.
 func (o *Outcome) UnmarshalText(b []byte) error {
 	w, ok := parseEnum(string(b), Unknown, OK, Failed)
 	if !ok {
@@ -61,8 +62,8 @@ func (o *Outcome) UnmarshalText(b []byte) error {
 type Kind uint8
 
 const (
-	Read  Kind = iota // it cannot: a read of one key, or by Txn
-	Write             // it may: a write of one key, by Txn, or an operation on a lease
+	Read  Kind = iota // a read of one key, or a read-only transaction
+	Write             // a write of one key, a transaction that may write, or an operation on a lease
 )
 
 func (k Kind) String() string {
@@ -190,8 +191,10 @@ func (o Op) String() string {
 	switch {
 	case o.Verb != Data, o.Txn != nil && o.Outcome != OK:
 	case o.Txn != nil:
-		for i, a := range o.Txn.Answers {
-			s += []string{" -> ", "; "}[min(i, 1)] + a.String()
+		separator := " -> "
+		for _, a := range o.Txn.Answers {
+			s += separator + a.String()
+			separator = "; "
 		}
 	case o.Delete:
 	case o.Kind == Write:
@@ -246,7 +249,7 @@ type Change struct {
 // in order of Call, notices in the order in which their streams received them.
 type History struct {
 	Ops     []Op
-	Log     *Log // has the operations where it is not nil; Ops is nil then
+	Log     *Log // if not nil, it holds the operations, and Ops is nil
 	Events  []Event
 	Changes []Change
 	Passes  []Pass
@@ -296,52 +299,65 @@ func (h *History) Registers() *History {
 // RegisterPlaces returns the indexes in the history of the operations that Registers keeps.
 func (h *History) RegisterPlaces() []int32 {
 	h = h.Packed()
-	other := make([]bool, h.Keys())
-	var prefixes []string
-	also := func(key string) {
-		if n, known := h.Log.keys.find(key); known {
-			other[n] = true
+	excluded := h.nonRegisterKeys()
+	places := make([]int32, 0, h.Len())
+	for i, r := range h.Rows() {
+		if r.Stage != Probing && !excluded[r.Key] && h.isRegisterOp(i, r) {
+			places = append(places, int32(i))
 		}
 	}
-	more := func(i int, r *Row) bool {
-		if r.Plain() {
-			return r.Delete()
+	return places
+}
+
+// isRegisterOp reports whether the i-th operation of a packed history, whose row is r, only reads or writes the value
+// of one key.
+func (h *History) isRegisterOp(i int, r *Row) bool {
+	if r.Plain() {
+		return !r.Delete()
+	}
+	o := h.At(i)
+	usesLease := o.Verb != Data || o.Lease != 0
+	return o.Txn == nil && !o.Delete && !usesLease
+}
+
+// nonRegisterKeys returns, by key number, whether a transaction, a lease or a deletion may change the key. The history
+// must be packed.
+func (h *History) nonRegisterKeys() []bool {
+	excluded := make([]bool, h.Keys())
+	var prefixes []string
+	exclude := func(key string) {
+		if n, known := h.KeyNumber(key); known {
+			excluded[n] = true
 		}
-		o := h.At(i)
-		return o.Txn != nil || o.Verb != Data || o.Delete || o.Lease != 0
 	}
 	for i, r := range h.Rows() {
-		if !more(i, r) {
+		if h.isRegisterOp(i, r) {
 			continue
 		}
 		o := h.At(i)
 		if o.Txn == nil {
-			also(o.Key)
+			exclude(o.Key)
 			continue
 		}
 		for _, actions := range [][]Action{o.Txn.Then, o.Txn.Else} {
 			for _, a := range actions {
-				if a.Do != Get && a.Prefix {
+				switch {
+				case a.Do == Get:
+				case a.Prefix:
 					prefixes = append(prefixes, a.Key)
-				} else if a.Do != Get {
-					also(a.Key)
+				default:
+					exclude(a.Key)
 				}
 			}
 		}
 	}
 	slices.Sort(prefixes)
 	for _, p := range slices.Compact(prefixes) {
-		for n := range other {
-			other[n] = other[n] || strings.HasPrefix(h.Key(uint32(n)), p)
+		for n := range excluded {
+			excluded[n] = excluded[n] || strings.HasPrefix(h.Key(uint32(n)), p)
 		}
 	}
-	places := make([]int32, 0, h.Len())
-	for i, r := range h.Rows() {
-		if r.Stage != Probing && !other[r.Key] && !more(i, r) {
-			places = append(places, int32(i))
-		}
-	}
-	return places
+	return excluded
 }
 
 // Unprobed returns the history without the operations of Probing.

@@ -33,7 +33,10 @@ func EachLine[T any](r io.Reader, do func(*T) error) (cut bool, err error) {
 	return eachDecoded(r, newDecoder[T], do)
 }
 
-func eachDecoded[T any](r io.Reader, newDecoder func() func([]byte, *T) error, do func(*T) error) (cut bool, err error) {
+// A lineDecoder decodes one line into a record. It need not be safe for concurrent use.
+type lineDecoder[T any] = func(line []byte, record *T) error
+
+func eachDecoded[T any](r io.Reader, newDecoder func() lineDecoder[T], do func(*T) error) (cut bool, err error) {
 	return decodeBlocks(r, newDecoder, emptySlice[T], func(block []T) error {
 		for i := range block {
 			if err := do(&block[i]); err != nil {
@@ -44,16 +47,16 @@ func eachDecoded[T any](r io.Reader, newDecoder func() func([]byte, *T) error, d
 	})
 }
 
-func newOpDecoder() func([]byte, *Op) error {
+func newOpDecoder() lineDecoder[Op] {
 	d := opDecoder{seen: map[string]string{}}
 	return d.decode
 }
 
 // newDecoder returns a decoder that uses encoding/json. Changes get a faster one, because they are as numerous as
 // operations.
-func newDecoder[T any]() func([]byte, *T) error {
+func newDecoder[T any]() lineDecoder[T] {
 	d := opDecoder{seen: map[string]string{}}
-	if fast, ok := any(d.decodeChange).(func([]byte, *T) error); ok {
+	if fast, ok := any(d.decodeChange).(lineDecoder[T]); ok {
 		return fast
 	}
 	return func(line []byte, t *T) error { return json.Unmarshal(line, t) }
@@ -64,14 +67,14 @@ const chunkBytes = 1 << 20
 
 // readLines decodes all lines. If the reader can seek, it counts the objects first and decodes them in place, so that a
 // long record is not in memory twice.
-func readLines[T any](r io.Reader, newDecoder func() func([]byte, *T) error) (all []T, cut bool, err error) {
+func readLines[T any](r io.Reader, newDecoder func() lineDecoder[T]) (all []T, cut bool, err error) {
 	n, err := countObjects(r)
 	if err != nil {
 		return nil, false, err
 	}
 	free := make([]T, n)
 	all = free[:0]
-	room := func(n int) []T {
+	allocate := func(n int) []T {
 		if n > len(free) { // there are more than were counted
 			free = nil
 			return emptySlice[T](n)
@@ -80,9 +83,9 @@ func readLines[T any](r io.Reader, newDecoder func() func([]byte, *T) error) (al
 		free = free[n:]
 		return part
 	}
-	cut, err = decodeBlocks(r, newDecoder, room, func(block []T) error {
+	cut, err = decodeBlocks(r, newDecoder, allocate, func(block []T) error {
 		if n := len(all); len(block) > 0 && n < cap(all) && &all[:n+1][n] == &block[0] {
-			all = all[:n+len(block)] // it is there already
+			all = all[:n+len(block)] // the block was decoded in place
 			return nil
 		}
 		all = append(all, block...)
@@ -105,17 +108,18 @@ func countObjects(r io.Reader) (n int, err error) {
 		return 0, nil // a pipe
 	}
 	block := make([]byte, chunkBytes)
-	open := false // the last block ended with an object, without the end of its line
+	endedWithBrace := false // "}\n" may straddle two blocks
 	for err == nil {
 		var m int
 		m, err = r.Read(block)
 		if m == 0 {
 			continue
 		}
-		if n += bytes.Count(block[:m], []byte("}\n")); open && block[0] == '\n' {
+		n += bytes.Count(block[:m], []byte("}\n"))
+		if endedWithBrace && block[0] == '\n' {
 			n++
 		}
-		open = block[m-1] == '}'
+		endedWithBrace = block[m-1] == '}'
 	}
 	_, err = s.Seek(from, io.SeekStart) // the caller will meet a read error again
 	return n, err
@@ -125,18 +129,21 @@ func countObjects(r io.Reader) (n int, err error) {
 func emptySlice[T any](n int) []T { return make([]T, 0, n) }
 
 // decodeBlocks decodes blocks of lines in parallel, with one decoder per CPU, and passes the results to do in order.
-// room returns an empty slice for the objects of that many lines.
-func decodeBlocks[T any](r io.Reader, newDecoder func() func([]byte, *T) error, room func(lines int) []T, do func([]T) error) (cut bool, err error) {
+// allocate returns an empty slice for the objects of that many lines.
+func decodeBlocks[T any](
+	r io.Reader, newDecoder func() lineDecoder[T], allocate func(lines int) []T, do func([]T) error,
+) (cut bool, err error) {
 	var (
 		pending []*decodeJob[T] // being decoded
 		spare   []byte          // memory of a block that has been decoded
-		rest    []byte
+		rest    []byte          // the incomplete line at the end of the last block
 		line    = 1
 	)
-	first := func() error {
+	finishOldest := func() error {
 		p := pending[0]
 		pending = pending[1:]
-		if <-p.done; p.err != nil {
+		<-p.done
+		if p.err != nil {
 			return p.err
 		}
 		spare = p.lines
@@ -155,18 +162,18 @@ func decodeBlocks[T any](r io.Reader, newDecoder func() func([]byte, *T) error, 
 			continue
 		}
 		n = bytes.Count(block[:end], []byte{'\n'})
-		p := &decodeJob[T]{lines: block[:end], first: line, out: room(n), done: make(chan struct{})}
+		p := &decodeJob[T]{lines: block[:end], first: line, out: allocate(n), done: make(chan struct{})}
 		pending = append(pending, p)
 		line += n
 		go p.decode(newDecoder())
 		if len(pending) > runtime.GOMAXPROCS(0) {
-			if err := first(); err != nil {
+			if err := finishOldest(); err != nil {
 				return false, err
 			}
 		}
 	}
 	for len(pending) > 0 {
-		if err := first(); err != nil {
+		if err := finishOldest(); err != nil {
 			return false, err
 		}
 	}
@@ -185,7 +192,7 @@ type decodeJob[T any] struct {
 	done  chan struct{} // closed once it is decoded
 }
 
-func (p *decodeJob[T]) decode(decode func([]byte, *T) error) {
+func (p *decodeJob[T]) decode(decode lineDecoder[T]) {
 	defer close(p.done)
 	for i, lines := 0, p.lines; len(lines) > 0; i++ {
 		line, rest, _ := bytes.Cut(lines, []byte{'\n'})

@@ -15,10 +15,10 @@ type Log struct {
 	names    nameTable // hosts and errors
 	keys     stringTable
 	// Values are interned too, so that a read can be matched to its write without comparing strings.
-	values stringTable
-	n, m   int // how many are in rows and in overflow
+	values                  stringTable
+	rowCount, overflowCount int // the number of operations in rows and in overflow
 
-	unobserved int
+	unobserved int // operations with Unobserved set
 }
 
 // A Row is the packed form of an operation in a Log. It has the most used fields; History.At returns the rest. Keys and
@@ -27,7 +27,7 @@ type Row struct {
 	Due, Call, Return                          time.Duration
 	Key, Value                                 uint32
 	process, revision, store, created, version uint32 // with isOverflow, process is an index into Log.overflow
-	client, member, via, err                   uint16 // names
+	client, member, via, err                   uint16 // numbers in Log.names
 	Stage                                      Stage
 	Kind                                       Kind
 	Outcome                                    Outcome
@@ -99,16 +99,16 @@ func (l *Log) add(o *Op, wrote bool) {
 	}
 	if !l.pack(o, &r) {
 		r.flags |= isOverflow
-		r.process = uint32(l.m)
+		r.process = uint32(l.overflowCount)
 		l.overflow = appendBlock(l.overflow, *o)
-		l.m++
+		l.overflowCount++
 	}
 	l.rows = appendBlock(l.rows, r)
-	l.n++
+	l.rowCount++
 }
 
-// appendBlock appends to the last block, or to a new one where that is full. The first grows with what it holds: most
-// histories are short.
+// appendBlock appends to the last block, or to a new one if that is full. The first block grows on demand, because
+// most histories are short.
 func appendBlock[T any](blocks [][]T, x T) [][]T {
 	if n := len(blocks); n == 0 {
 		blocks = append(blocks, nil)
@@ -122,17 +122,21 @@ func appendBlock[T any](blocks [][]T, x T) [][]T {
 
 // pack puts the operation's remaining fields into the row, and reports whether they all fit.
 func (l *Log) pack(o *Op, r *Row) bool {
-	if o.Txn != nil || o.Verb != Data || o.Lease != 0 || o.Lock != "" || o.Paused != 0 || o.Waited != 0 ||
-		o.Queued != 0 || o.Lapsed != 0 || o.TTL != 0 {
+	usesLease := o.Verb != Data || o.Lease != 0 || o.TTL != 0 || o.Lapsed != 0
+	usesLock := o.Lock != "" || o.Paused != 0 || o.Waited != 0 || o.Queued != 0
+	if o.Txn != nil || usesLease || usesLock {
 		return false
 	}
-	client, member, via, err := l.names.intern(o.Client), l.names.intern(o.Member), l.names.intern(o.Via), l.names.intern(o.Error)
+	client, member := l.names.intern(o.Client), l.names.intern(o.Member)
+	via, err := l.names.intern(o.Via), l.names.intern(o.Error)
 	if max(client, member, via, err) > math.MaxUint16 {
 		return false
 	}
 	r.client, r.member, r.via, r.err = uint16(client), uint16(member), uint16(via), uint16(err)
-	r.process, r.revision, r.store, r.created, r.version = uint32(o.Process), uint32(o.Revision), uint32(o.Store), uint32(o.Created), uint32(o.Version)
-	return int(r.process) == o.Process && int64(r.revision) == o.Revision && int64(r.store) == o.Store && int64(r.created) == o.Created && int64(r.version) == o.Version
+	r.process, r.version = uint32(o.Process), uint32(o.Version)
+	r.revision, r.store, r.created = uint32(o.Revision), uint32(o.Store), uint32(o.Created)
+	revisionsFit := int64(r.revision) == o.Revision && int64(r.store) == o.Store && int64(r.created) == o.Created
+	return revisionsFit && int(r.process) == o.Process && int64(r.version) == o.Version
 }
 
 func (l *Log) row(i int) *Row { return &l.rows[i/logBlock][i%logBlock] }
@@ -150,7 +154,8 @@ func (l *Log) read(i int, o *Op) {
 	*o = Op{
 		Stage: r.Stage, Kind: r.Kind, Outcome: r.Outcome,
 		Serializable: r.Serializable(), Unobserved: r.Unobserved(), Delete: r.Delete(),
-		Client: l.names.lookup(uint32(r.client)), Member: l.names.lookup(uint32(r.member)), Via: l.names.lookup(uint32(r.via)), Error: l.names.lookup(uint32(r.err)),
+		Client: l.names.lookup(uint32(r.client)), Member: l.names.lookup(uint32(r.member)),
+		Via: l.names.lookup(uint32(r.via)), Error: l.names.lookup(uint32(r.err)),
 		Process: int(r.process), Key: l.keys.lookup(r.Key), Value: l.values.lookup(r.Value),
 		Due: r.Due, Call: r.Call, Return: r.Return,
 		Revision: int64(r.revision), Store: int64(r.store), Created: int64(r.created), Version: int64(r.version),
@@ -159,27 +164,28 @@ func (l *Log) read(i int, o *Op) {
 
 // nameTable interns a small set of strings as numbers; "" is 0.
 type nameTable struct {
-	all []string
-	at  map[string]uint32
+	all     []string
+	numbers map[string]uint32
 }
 
 func (n *nameTable) intern(s string) uint32 {
 	if s == "" {
 		return 0
 	}
-	for i, known := range n.all[:min(len(n.all), 4)] { // mostly it is one of few hosts
+	const scanned = 4 // most names are one of a few hosts, which a scan finds faster than the map
+	for i, known := range n.all[:min(len(n.all), scanned)] {
 		if s == known {
 			return uint32(i + 1)
 		}
 	}
-	i, known := n.at[s]
+	i, known := n.numbers[s]
 	if !known {
-		if n.at == nil {
-			n.at = map[string]uint32{}
+		if n.numbers == nil {
+			n.numbers = map[string]uint32{}
 		}
 		n.all = append(n.all, s)
 		i = uint32(len(n.all))
-		n.at[s] = i
+		n.numbers[s] = i
 	}
 	return i
 }
@@ -195,7 +201,7 @@ func (n *nameTable) lookup(i uint32) string {
 func ReadLog(r io.Reader) (l *Log, cut bool, err error) {
 	l = &Log{}
 	var spare [][]Op // blocks that have been packed and can be reused
-	room := func(n int) []Op {
+	allocate := func(n int) []Op {
 		for len(spare) > 0 {
 			last := spare[len(spare)-1]
 			if spare = spare[:len(spare)-1]; cap(last) >= n {
@@ -204,7 +210,7 @@ func ReadLog(r io.Reader) (l *Log, cut bool, err error) {
 		}
 		return emptySlice[Op](n + n/8)
 	}
-	cut, err = decodeBlocks(r, newOpDecoder, room, func(block []Op) error {
+	cut, err = decodeBlocks(r, newOpDecoder, allocate, func(block []Op) error {
 		for i := range block {
 			l.Add(&block[i])
 		}
@@ -226,7 +232,7 @@ func (h *History) Add(o Op) {
 // Len returns how many operations there are.
 func (h *History) Len() int {
 	if h.Log != nil {
-		return h.Log.n
+		return h.Log.rowCount
 	}
 	return len(h.Ops)
 }
@@ -302,8 +308,8 @@ func (h *History) Hosts(i int) (client, via string) {
 }
 
 // Keys and Values return the number of distinct keys and values in a packed history, including "".
-func (h *History) Keys() int   { return len(h.Log.keys.at) + 1 }
-func (h *History) Values() int { return len(h.Log.values.at) + 1 }
+func (h *History) Keys() int   { return len(h.Log.keys.offsets) + 1 }
+func (h *History) Values() int { return len(h.Log.values.offsets) + 1 }
 
 // Key and Value return the key or value with the number.
 func (h *History) Key(n uint32) string   { return h.Log.keys.lookup(n) }
@@ -339,7 +345,7 @@ func (h *History) Each() iter.Seq2[int, *Op] {
 			return
 		}
 		var o Op
-		for i := range h.Log.n {
+		for i := range h.Log.rowCount {
 			h.Log.read(i, &o)
 			if !yield(i, &o) {
 				return
@@ -354,7 +360,7 @@ func (h *History) Unpacked() *History {
 		return h
 	}
 	whole := *h
-	whole.Log, whole.Ops = nil, make([]Op, h.Log.n)
+	whole.Log, whole.Ops = nil, make([]Op, h.Log.rowCount)
 	for i := range whole.Ops {
 		h.Log.read(i, &whole.Ops[i])
 	}

@@ -65,8 +65,8 @@ func TestWords(t *testing.T) {
 			}
 		}
 	}
-	if len(w.texts) < 3 {
-		t.Fatalf("%d blocks", len(w.texts))
+	if len(w.blocks) < 3 {
+		t.Fatalf("%d blocks", len(w.blocks))
 	}
 	for i := range n {
 		if got, known := w.find(word(i)); w.lookup(uint32(i+1)) != word(i) || got != uint32(i+1) || !known {

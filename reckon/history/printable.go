@@ -2,6 +2,7 @@ package history
 
 import (
 	"bytes"
+	"encoding/hex"
 	"io"
 	"strconv"
 	"strings"
@@ -9,10 +10,9 @@ import (
 	"unicode/utf8"
 )
 
-// Printable returns the text with every character that cannot be printed, except for ends of lines
-// and tabs, written as in Go: a control character becomes "\\x1b". A record may contain anything
-// that a store, a file's name or a stranger put there, and must neither control a terminal nor
-// break a drawing.
+// Printable returns the text with every unprintable character escaped as in Go, such as "\x1b". It keeps newlines and
+// tabs. A record may contain anything that a store, a file name or a stranger put there, and must neither control a
+// terminal nor break a figure.
 func Printable(s string) string {
 	if !strings.ContainsFunc(s, isUnprintable) && utf8.ValidString(s) {
 		return s
@@ -21,7 +21,7 @@ func Printable(s string) string {
 	for i, r := range s {
 		switch _, size := utf8.DecodeRuneInString(s[i:]); {
 		case r == utf8.RuneError && size == 1:
-			b.WriteString(`\x` + strconv.FormatUint(uint64(s[i])|0x100, 16)[1:])
+			b.WriteString(`\x` + hex.EncodeToString([]byte{s[i]}))
 		case isUnprintable(r):
 			quoted := strconv.QuoteRuneToASCII(r)
 			b.WriteString(quoted[1 : len(quoted)-1])
@@ -39,21 +39,21 @@ func isUnprintable(r rune) bool { return !unicode.IsGraphic(r) && r != '\n' && r
 func PrintableWriter(w io.Writer) io.Writer { return &printableWriter{w: w} }
 
 type printableWriter struct {
-	w    io.Writer
-	half []byte // the beginning of a character
+	w       io.Writer
+	partial []byte // the first bytes of a character that the last Write split
 }
 
 func (p *printableWriter) Write(b []byte) (int, error) {
-	all := append(p.half, b...)
-	whole := len(all)
+	all := append(p.partial, b...)
+	complete := len(all)
 	for i := max(0, len(all)-utf8.UTFMax+1); i < len(all); i++ {
 		if utf8.RuneStart(all[i]) && !utf8.FullRune(all[i:]) {
-			whole = i
+			complete = i
 			break
 		}
 	}
-	p.half = bytes.Clone(all[whole:])
-	if _, err := io.WriteString(p.w, Printable(string(all[:whole]))); err != nil {
+	p.partial = bytes.Clone(all[complete:])
+	if _, err := io.WriteString(p.w, Printable(string(all[:complete]))); err != nil {
 		return 0, err
 	}
 	return len(b), nil

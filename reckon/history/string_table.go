@@ -8,11 +8,11 @@ import (
 // stringTable interns strings as numbers: "" is 0, and the others count from 1. Each takes its length plus about 12
 // bytes, and has no pointers for the garbage collector to follow.
 type stringTable struct {
-	texts []string // blocks of strings, each after its length
-	text  strings.Builder
-	at    []uint32 // by number, less 1: where the string is in texts
-	slots []uint32 // a hash table of numbers; 0 is a free slot
-	seed  maphash.Seed
+	blocks  []string        // each holds many strings, each preceded by its length
+	builder strings.Builder // builds the last block
+	offsets []uint32        // by number minus 1: the string's offset in the blocks
+	slots   []uint32        // a hash table of numbers; 0 is a free slot
+	seed    maphash.Seed
 }
 
 const textBlock = 1 << 20 // bytes
@@ -22,13 +22,13 @@ func (w *stringTable) intern(s string) uint32 {
 	if s == "" {
 		return 0
 	}
-	if 4*len(w.at) >= 3*len(w.slots) {
+	if 4*len(w.offsets) >= 3*len(w.slots) { // three quarters full
 		w.grow()
 	}
 	slot := w.slot(s)
 	if *slot == 0 {
-		w.at = append(w.at, w.storeString(s))
-		*slot = uint32(len(w.at))
+		w.offsets = append(w.offsets, w.storeString(s))
+		*slot = uint32(len(w.offsets))
 	}
 	return *slot
 }
@@ -52,13 +52,14 @@ func (w *stringTable) slot(s string) *uint32 {
 	}
 }
 
+// grow doubles the hash table, or creates it.
 func (w *stringTable) grow() {
 	if len(w.slots) == 0 {
 		w.seed = maphash.MakeSeed()
 	}
 	w.slots = make([]uint32, max(64, 2*len(w.slots)))
 	mask := uint64(len(w.slots) - 1)
-	for n := range w.at {
+	for n := range w.offsets {
 		i := maphash.String(w.seed, w.lookup(uint32(n+1))) & mask
 		for w.slots[i] != 0 {
 			i = (i + 1) & mask
@@ -70,25 +71,29 @@ func (w *stringTable) grow() {
 // longLengthMarker marks a length that is stored in the next four bytes.
 const longLengthMarker = 255
 
+// longHeaderBytes is the size of longLengthMarker and the length after it.
+const longHeaderBytes = 5
+
 // storeString stores the string and returns its offset. A block exceeds textBlock only if its last string does.
 func (w *stringTable) storeString(s string) uint32 {
-	if len(w.texts) == 0 || w.text.Len()+5+len(s) > textBlock {
-		w.text.Reset()
-		if len(w.texts) > 0 { // the first grows with what it holds: most histories are short
-			w.text.Grow(max(textBlock, 5+len(s)))
+	if len(w.blocks) == 0 || w.builder.Len()+longHeaderBytes+len(s) > textBlock {
+		w.builder.Reset()
+		if len(w.blocks) > 0 { // the first block grows on demand, because most histories are short
+			w.builder.Grow(max(textBlock, longHeaderBytes+len(s)))
 		}
-		if w.texts = append(w.texts, ""); len(w.texts) > 1<<32/textBlock {
+		w.blocks = append(w.blocks, "")
+		if len(w.blocks) > 1<<32/textBlock {
 			panic("the keys and values of a history take more than 4 GiB")
 		}
 	}
-	last, at := len(w.texts)-1, w.text.Len()
+	last, at := len(w.blocks)-1, w.builder.Len()
 	if n := len(s); n < longLengthMarker {
-		w.text.WriteByte(byte(n))
+		w.builder.WriteByte(byte(n))
 	} else {
-		w.text.Write([]byte{longLengthMarker, byte(n >> 24), byte(n >> 16), byte(n >> 8), byte(n)})
+		w.builder.Write([]byte{longLengthMarker, byte(n >> 24), byte(n >> 16), byte(n >> 8), byte(n)})
 	}
-	w.text.WriteString(s)
-	w.texts[last] = w.text.String()
+	w.builder.WriteString(s)
+	w.blocks[last] = w.builder.String()
 	return uint32(last*textBlock + at)
 }
 
@@ -97,10 +102,11 @@ func (w *stringTable) lookup(n uint32) string {
 	if n == 0 {
 		return ""
 	}
-	at := w.at[n-1]
-	text := w.texts[at/textBlock][at%textBlock:]
+	at := w.offsets[n-1]
+	text := w.blocks[at/textBlock][at%textBlock:]
 	if text[0] < longLengthMarker {
 		return text[1 : 1+int(text[0])]
 	}
-	return text[5 : 5+(int(text[1])<<24|int(text[2])<<16|int(text[3])<<8|int(text[4]))]
+	length := int(text[1])<<24 | int(text[2])<<16 | int(text[3])<<8 | int(text[4])
+	return text[longHeaderBytes : longHeaderBytes+length]
 }

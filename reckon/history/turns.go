@@ -27,7 +27,8 @@ func (t Turns) take(p Process, outcome Outcome, call, ret time.Duration) (free b
 		t[p] = last
 	}
 	free = call >= *last
-	if *last = ret; outcome == Unknown {
+	*last = ret
+	if outcome == Unknown {
 		*last = math.MaxInt64
 	}
 	return free

@@ -7,13 +7,13 @@ import (
 	"time"
 )
 
-// A Verb is what an operation does where it neither reads nor writes keys.
+// A Verb distinguishes operations on keys from the operations on leases.
 type Verb uint8
 
 const (
 	// Data is the verb of operations on keys: Kind, Delete and Txn say which.
 	Data Verb = iota
-	// Grant makes the lease Lease, with a time to live of TTL seconds.
+	// Grant creates the lease Lease, with a time to live of TTL seconds.
 	Grant
 	// KeepAlive renews the lease.
 	KeepAlive
@@ -36,9 +36,9 @@ func (v Verb) String() string {
 }
 
 const (
-	// LockPrefix begins the names of locks, whose keys no workload writes itself.
+	// LockPrefix is the prefix of the names of locks. No workload writes their keys itself.
 	LockPrefix = "lock/"
-	// ElectionPrefix begins the names of those that are acquired by winning an election.
+	// ElectionPrefix is the prefix of the locks that are acquired by winning an election.
 	ElectionPrefix = LockPrefix + "election-"
 )
 
@@ -58,14 +58,14 @@ type Txn struct {
 // and every comparison of its value fails.
 type Compare struct {
 	Key    string `json:"key"`
-	Prefix bool   `json:"prefix,omitempty"` // it must hold for every key that begins with Key, of which there may be none
+	Prefix bool   `json:"prefix,omitempty"` // it must hold for all keys that begin with Key; there may be none
 	What   What   `json:"what"`
 	Is     string `json:"is"` // "=", "!=", "<" or ">"
 	Number int64  `json:"number,omitempty"`
 	Value  string `json:"value,omitempty"` // of ValueOf
 }
 
-// What is compared.
+// What is the property of a key that a Compare tests.
 type What string
 
 // The properties of a key that can be compared.
@@ -95,7 +95,7 @@ type Action struct {
 	At int64 `json:"at,omitempty"`
 }
 
-// Do is what an action does.
+// Do is the type of an Action.
 type Do string
 
 // The actions of a transaction.
@@ -111,7 +111,7 @@ const (
 // An Answer is the result of one action.
 type Answer struct {
 	Keys  []KV  `json:"keys,omitempty"`  // of Get, in order of key
-	Count int64 `json:"count,omitempty"` // of Get: how many keys there are, beyond the limit too; of Delete: how many were deleted
+	Count int64 `json:"count,omitempty"` // of Get: all matching keys, ignoring the limit; of Delete: the deleted keys
 }
 
 // A KV is a key with its properties in the store.
@@ -127,7 +127,7 @@ type KV struct {
 // Untold is the Version of a key if the response does not include it.
 const Untold = -1
 
-// Taken returns the actions that were carried out according to the answer.
+// Taken returns the actions of the branch that the store executed, according to the response.
 func (t *Txn) Taken() []Action {
 	if t.Held {
 		return t.Then
@@ -159,7 +159,8 @@ func (o *Op) NoLease() bool {
 // Changed reports whether a transaction that was answered changed any key.
 func (t *Txn) Changed() bool {
 	for n, a := range t.Taken() {
-		if a.Do == Put || a.Do == Append || (a.Do == Delete && n < len(t.Answers) && t.Answers[n].Count > 0) {
+		deleted := a.Do == Delete && n < len(t.Answers) && t.Answers[n].Count > 0
+		if a.Do == Put || a.Do == Append || deleted {
 			return true
 		}
 	}
@@ -168,9 +169,9 @@ func (t *Txn) Changed() bool {
 
 // Writes reports whether any action may change a key.
 func (t *Txn) Writes() bool {
-	for _, steps := range [][]Action{t.Then, t.Else} {
-		for i := range steps {
-			if steps[i].Do != Get {
+	for _, actions := range [][]Action{t.Then, t.Else} {
+		for i := range actions {
+			if actions[i].Do != Get {
 				return true
 			}
 		}
@@ -207,7 +208,7 @@ func (t *Txn) Plan() *Txn {
 	return p
 }
 
-// Appended returns the value followed by another, as Append leaves it.
+// Appended returns the list value after an Append of the element.
 func Appended(value, element string) string {
 	if value == "" {
 		return element
@@ -217,9 +218,10 @@ func Appended(value, element string) string {
 
 func (t *Txn) String() string {
 	var b strings.Builder
-	for i, c := range t.If {
-		b.WriteString([]string{"if ", " and "}[min(i, 1)])
-		b.WriteString(c.String())
+	separator := "if "
+	for _, c := range t.If {
+		b.WriteString(separator + c.String())
+		separator = " and "
 	}
 	if len(t.If) > 0 {
 		b.WriteString(" then ")
@@ -231,10 +233,10 @@ func (t *Txn) String() string {
 	return b.String()
 }
 
-func actionsText(steps []Action) string {
+func actionsText(actions []Action) string {
 	var all []string
-	for _, s := range steps {
-		all = append(all, s.String())
+	for _, a := range actions {
+		all = append(all, a.String())
 	}
 	return strings.Join(all, ", ")
 }
@@ -252,28 +254,28 @@ func (c Compare) String() string {
 	return fmt.Sprintf("%s of %s %s %d", c.What, c.Key, c.Is, c.Number)
 }
 
-func (s Action) String() string {
-	text := string(s.Do) + " " + s.Key
-	if s.Prefix {
+func (a Action) String() string {
+	text := string(a.Do) + " " + a.Key
+	if a.Prefix {
 		text += "*"
 	}
-	if s.Start != "" {
-		text += " from " + s.Start
+	if a.Start != "" {
+		text += " from " + a.Start
 	}
-	if s.Do == Append {
-		text += " + " + s.Value
+	if a.Do == Append {
+		text += " + " + a.Value
 	}
-	if s.Do == Put {
-		text += "=" + s.Value
+	if a.Do == Put {
+		text += "=" + a.Value
 	}
-	if s.Lease != 0 {
-		text += fmt.Sprintf(" with lease %x", s.Lease)
+	if a.Lease != 0 {
+		text += fmt.Sprintf(" with lease %x", a.Lease)
 	}
-	if s.Limit != 0 {
-		text += fmt.Sprintf(" limit %d", s.Limit)
+	if a.Limit != 0 {
+		text += fmt.Sprintf(" limit %d", a.Limit)
 	}
-	if s.At != 0 {
-		text += fmt.Sprintf(" at revision %d", s.At)
+	if a.At != 0 {
+		text += fmt.Sprintf(" at revision %d", a.At)
 	}
 	return text
 }

@@ -22,7 +22,7 @@ func appendTxn(b []byte, t *Txn) []byte {
 }
 
 // appendList appends a field with a comma after it, nothing where the list is empty.
-func appendList[T any](b []byte, name string, all []T, one func([]byte, *T) []byte) []byte {
+func appendList[T any](b []byte, name string, all []T, appendItem func([]byte, *T) []byte) []byte {
 	if len(all) == 0 {
 		return b
 	}
@@ -33,7 +33,7 @@ func appendList[T any](b []byte, name string, all []T, one func([]byte, *T) []by
 		if i > 0 {
 			b = append(b, ',')
 		}
-		b = one(b, &all[i])
+		b = appendItem(b, &all[i])
 	}
 	return append(b, `],`...)
 }
@@ -78,22 +78,22 @@ func appendCompare(b []byte, c *Compare) []byte {
 	return closeObject(b, start)
 }
 
-func appendAction(b []byte, s *Action) []byte {
+func appendAction(b []byte, a *Action) []byte {
 	start := len(b)
-	b = appendText(append(b, '{'), "do", string(s.Do))
-	b = appendText(b, "key", s.Key)
-	if s.Prefix {
+	b = appendText(append(b, '{'), "do", string(a.Do))
+	b = appendText(b, "key", a.Key)
+	if a.Prefix {
 		b = append(b, `"prefix":true,`...)
 	}
-	if s.Start != "" {
-		b = appendText(b, "start", s.Start)
+	if a.Start != "" {
+		b = appendText(b, "start", a.Start)
 	}
-	if s.Value != "" {
-		b = appendText(b, "value", Abridge(s.Value))
+	if a.Value != "" {
+		b = appendText(b, "value", Abridge(a.Value))
 	}
-	b = appendNumber(b, "lease", s.Lease)
-	b = appendNumber(b, "limit", s.Limit)
-	b = appendNumber(b, "at", s.At)
+	b = appendNumber(b, "lease", a.Lease)
+	b = appendNumber(b, "limit", a.Limit)
+	b = appendNumber(b, "at", a.At)
 	return closeObject(b, start)
 }
 
@@ -163,7 +163,10 @@ func (r *reader) expect(c byte) {
 	}
 }
 
-// object calls field for each name, which is to read the value.
+// finished reports whether all input was read without anything unusual.
+func (r *reader) finished() bool { return !r.bad && len(r.b) == 0 }
+
+// object reads a JSON object. It calls field with each name, and field must read the value.
 func (r *reader) object(field func(name []byte)) {
 	r.expect('{')
 	if r.consume('}') {
@@ -184,22 +187,22 @@ func (r *reader) object(field func(name []byte)) {
 }
 
 // readList reads a JSON array. A repeated field sets bad, because encoding/json would merge it. The elements are
-// collected in room and then copied, so that the result has no spare capacity.
-func readList[T any](r *reader, have []T, room *[]T, one func(*T)) []T {
+// collected in scratch and then copied, so that the result has no spare capacity.
+func readList[T any](r *reader, existing []T, scratch *[]T, readItem func(*T)) []T {
 	r.expect('[')
-	if have != nil {
+	if existing != nil {
 		r.bad = true
 	}
-	all := (*room)[:0]
+	all := (*scratch)[:0]
 	for !r.bad {
 		all = append(all, *new(T))
-		one(&all[len(all)-1])
+		readItem(&all[len(all)-1])
 		if !r.consume(',') {
 			r.expect(']')
 			break
 		}
 	}
-	*room = all
+	*scratch = all
 	return slices.Clone(all)
 }
 
@@ -216,19 +219,19 @@ func (r *reader) internedText() string { return r.d.intern(r.text()) }
 func (r *reader) value() string        { return r.d.packString(r.text()) }
 
 func (r *reader) boolean() bool {
-	rest, is := bytes.CutPrefix(r.b, []byte("true"))
-	if !is {
-		var not bool
-		rest, not = bytes.CutPrefix(r.b, []byte("false"))
-		r.bad = r.bad || !not
+	rest, isTrue := bytes.CutPrefix(r.b, []byte("true"))
+	if !isTrue {
+		var isFalse bool
+		rest, isFalse = bytes.CutPrefix(r.b, []byte("false"))
+		r.bad = r.bad || !isFalse
 	}
 	r.b = rest
-	return is
+	return isTrue
 }
 
 func (r *reader) number() int64 {
 	end := 0
-	for end < len(r.b) && (r.b[end] == '-' || (r.b[end] >= '0' && r.b[end] <= '9')) {
+	for end < len(r.b) && isIntegerByte(r.b[end]) {
 		end++
 	}
 	n, ok := parseInteger(r.b[:end])
@@ -238,6 +241,8 @@ func (r *reader) number() int64 {
 	r.b = r.b[end:]
 	return n
 }
+
+func isIntegerByte(c byte) bool { return c == '-' || (c >= '0' && c <= '9') }
 
 func (r *reader) compare(c *Compare) {
 	r.object(func(name []byte) {
@@ -260,25 +265,25 @@ func (r *reader) compare(c *Compare) {
 	})
 }
 
-func (r *reader) action(s *Action) {
+func (r *reader) action(a *Action) {
 	r.object(func(name []byte) {
 		switch string(name) {
 		case "do":
-			s.Do = Do(r.internedText())
+			a.Do = Do(r.internedText())
 		case "key":
-			s.Key = r.internedText()
+			a.Key = r.internedText()
 		case "prefix":
-			s.Prefix = r.boolean()
+			a.Prefix = r.boolean()
 		case "start":
-			s.Start = r.internedText()
+			a.Start = r.internedText()
 		case "value":
-			s.Value = r.value()
+			a.Value = r.value()
 		case "lease":
-			s.Lease = r.number()
+			a.Lease = r.number()
 		case "limit":
-			s.Limit = r.number()
+			a.Limit = r.number()
 		case "at":
-			s.At = r.number()
+			a.At = r.number()
 		default:
 			r.bad = true
 		}
@@ -351,5 +356,5 @@ func (d *opDecoder) fastChange(line []byte, c *Change) bool {
 			r.bad = true
 		}
 	})
-	return !r.bad && len(r.b) == 0
+	return r.finished()
 }
