@@ -139,7 +139,8 @@ func lastHealedFault(faults []Fault, candidates []int, begin, margin time.Durati
 // majority in that pause and was still active, Began returns when that fault acted.
 func Began(from, pause time.Duration, faults []Fault) time.Duration {
 	for _, f := range faults {
-		if (f.Leader || f.Majority) && from-pause < f.Acted && f.Acted < from && from < f.Healed {
+		actedInPause := from-pause < f.Acted && f.Acted < from
+		if (f.Leader || f.Majority) && actedInPause && from < f.Healed {
 			return f.Acted
 		}
 	}

@@ -24,16 +24,17 @@ func (i opTimes) service(w Window, closed bool) (Service, iter.Seq[Stretch]) {
 		return s, m.stretches(w.End)
 	}
 	s.Floor, s.Ten = m.floor(w)
-	least := minOutageOps
+	minOps := minOutageOps
 	if closed {
-		least = 1
+		minOps = 1
 	}
 	judged := func(yield func(Stretch) bool) {
 		for x := range m.stretches(w.End) {
 			if x.Length() >= s.Floor {
-				x.Outage = x.Due >= least && (i.hasSilence(x) || 2*i.countLost(x) >= x.Due)
-				x.Possibly = x.Due < least && x.Due >= minPossibleOps && x.Acked == 0
-				if x.Slow = x.Due >= least && !x.Outage; x.Slow {
+				x.Outage = x.Due >= minOps && (i.hasSilence(x) || 2*i.countLost(x) >= x.Due)
+				x.Possibly = x.Due < minOps && x.Due >= minPossibleOps && x.Acked == 0
+				x.Slow = x.Due >= minOps && !x.Outage
+				if x.Slow {
 					x.Lost = i.countLost(x)
 				}
 			}
@@ -49,23 +50,23 @@ func (i opTimes) service(w Window, closed bool) (Service, iter.Seq[Stretch]) {
 	return s, judged
 }
 
-// pauses returns how long no operation became due in the stretch, and just before it. Pauses shorter than least do not
-// count.
-func (i opTimes) pauses(s Stretch, least time.Duration) (in, before time.Duration) {
-	long := func(from, to time.Duration) time.Duration {
-		if to-from < least {
+// pauses returns how long no operation became due in the stretch, and just before it. Pauses shorter than minPause do
+// not count.
+func (i opTimes) pauses(s Stretch, minPause time.Duration) (within, before time.Duration) {
+	pause := func(from, to time.Duration) time.Duration {
+		if to-from < minPause {
 			return 0
 		}
 		return to - from
 	}
 	if earlier := i.due.before(dueMark(s.From)); len(earlier) > 0 {
-		before = long(markTime(earlier[len(earlier)-1]), s.From)
+		before = pause(markTime(earlier[len(earlier)-1]), s.From)
 	}
 	last := s.From
 	for _, m := range i.due.between(s.From, s.To) {
-		in, last = in+long(last, markTime(m)), markTime(m)
+		within, last = within+pause(last, markTime(m)), markTime(m)
 	}
-	return in + long(last, s.To), before
+	return within + pause(last, s.To), before
 }
 
 // hasSilence reports whether the stretch has half a second in which nothing was acknowledged.
@@ -117,12 +118,13 @@ func Longer(a, b Stretch) bool {
 
 // judgeMember returns the service through a member, and that of its reads and writes.
 func (l *Load) judgeMember(name string, k *opsByKind, w Window) Part {
-	reads, writes := k.of[history.Read], k.of[history.Write]
+	reads, writes := k.byKind[history.Read], k.byKind[history.Write]
 	p := Part{Name: name}
 	p.Reads, _ = memberRequests{reads, writes.acknowledged, k.down, l.unnamed}.service(w)
-	p.Writes, p.all = memberRequests{writes, reads.acknowledged, k.down, l.unnamed}.service(w)
-	if p.Service = p.Writes; !l.LocalReads || p.Writes.Asked == 0 { // a prober may write once the load has ended
-		p.Service, p.all = memberRequests{reads.mergedWith(writes), nil, k.down, l.unnamed}.service(w)
+	p.Writes, p.stretches = memberRequests{writes, reads.acknowledged, k.down, l.unnamed}.service(w)
+	p.Service = p.Writes
+	if !l.LocalReads || p.Writes.Asked == 0 { // a prober may write once the load has ended
+		p.Service, p.stretches = memberRequests{reads.mergedWith(writes), nil, k.down, l.unnamed}.service(w)
 	}
 	return p
 }
@@ -131,12 +133,13 @@ func (l *Load) judgeMember(name string, k *opsByKind, w Window) Part {
 // answer to its next.
 type memberRequests struct {
 	opTimes
-	others marks              // its answers to other operations
-	down   [][2]time.Duration // when it did not answer when asked for its status
+	others marks  // its answers to other operations
+	down   []span // when it did not answer when asked for its status
 	// unnamed has the operations that failed and name no member, as when a client program did not answer in time.
 	unnamed opTimes
 }
 
+// service judges the member by the gaps between its answers. It also returns all of those gaps.
 func (q memberRequests) service(w Window) (Service, iter.Seq[Stretch]) {
 	asked := q.due.between(w.Begin, w.End)
 	s := Service{Asked: len(asked), OfMember: true}
@@ -144,11 +147,12 @@ func (q memberRequests) service(w Window) (Service, iter.Seq[Stretch]) {
 		return s, func(func(Stretch) bool) {}
 	}
 	first := q.acknowledged.between(w.Begin, w.End).firstAck(w.End)
-	calm := min(w.Fault, w.Begin+(w.End-w.Begin)/3)
-	s.Floor = baselineFloor(q.silences(first, calm))
-	if s.Ten = minOutageOps * (w.End - w.Begin) / time.Duration(s.Asked); first < calm {
-		if n := len(q.due.between(first, calm)); n >= minBaselineOps {
-			s.Ten = minOutageOps * (calm - first) / time.Duration(n)
+	baselineEnd := w.baselineEnd()
+	s.Floor = baselineFloor(q.silences(first, baselineEnd))
+	s.Ten = minOutageOps * (w.End - w.Begin) / time.Duration(s.Asked)
+	if first < baselineEnd {
+		if n := len(q.due.between(first, baselineEnd)); n >= minBaselineOps {
+			s.Ten = minOutageOps * (baselineEnd - first) / time.Duration(n)
 		}
 	}
 	from := w.Begin
@@ -159,7 +163,8 @@ func (q memberRequests) service(w Window) (Service, iter.Seq[Stretch]) {
 		for x := range q.silences(from, w.End) {
 			if x.Length() >= s.Floor {
 				failed := len(q.failuresBetween(x.From, x.To))
-				x.Outage = failed >= minFailures || (failed >= minPossibleOps && x.Length() >= s.Ten) || len(q.statusFailures(x)) > 0
+				enoughFailed := failed >= minFailures || (failed >= minPossibleOps && x.Length() >= s.Ten)
+				x.Outage = enoughFailed || len(q.statusFailures(x)) > 0
 				x.Possibly = failed > 0 && !x.Outage
 			}
 			if !yield(x) {
@@ -167,7 +172,8 @@ func (q memberRequests) service(w Window) (Service, iter.Seq[Stretch]) {
 			}
 		}
 	}
-	if s.addStretches(judged); s.Longest == (Stretch{}) { // it was asked only while clients were connecting
+	s.addStretches(judged)
+	if s.Longest == (Stretch{}) { // it was asked only while clients were connecting
 		return Service{}, judged
 	}
 	return s, judged
@@ -203,10 +209,10 @@ func (q memberRequests) silences(from, to time.Duration) iter.Seq[Stretch] {
 
 // statusFailures returns the spans that overlap the stretch in which the member did not answer status requests. A span
 // that begins while the stretch's closing answer is in transit, and outlasts it, belongs to the next stretch.
-func (q memberRequests) statusFailures(s Stretch) (all [][2]time.Duration) {
+func (q memberRequests) statusFailures(s Stretch) (all []span) {
 	for _, d := range q.down {
-		next := !s.Open && d[0] > s.To-maxResponseTransit && d[1] > s.To
-		if d[0] < s.To && s.From < d[1] && !next {
+		belongsToNext := !s.Open && d.from > s.To-maxResponseTransit && d.to > s.To
+		if d.from < s.To && s.From < d.to && !belongsToNext {
 			all = append(all, d)
 		}
 	}
@@ -217,39 +223,41 @@ func (q memberRequests) statusFailures(s Stretch) (all [][2]time.Duration) {
 // last answer before the first failure to its next answer after the last failure. If nobody asks the member for a
 // second before or after, an answer to a status request counts instead. A failed operation that names no member may
 // have been sent to this one.
-func (q memberRequests) narrowSilence(s Stretch, failed []failure, down [][2]time.Duration) Stretch {
-	whole, first, last := s, s.To, s.From
+func (q memberRequests) narrowSilence(s Stretch, failed []failure, down []span) Stretch {
+	original, firstFailure, lastFailure := s, s.To, s.From
 	s.Failed = s.To
 	for _, f := range failed {
-		first, last, s.Failed = min(first, f.due), max(last, f.end), min(s.Failed, f.end, f.due+minOutage)
+		firstFailure, lastFailure = min(firstFailure, f.due), max(lastFailure, f.end)
+		s.Failed = min(s.Failed, f.end, f.due+minOutage)
 	}
-	up := last
+	up := lastFailure // the end of the last failure, of an operation or of status requests
 	for _, d := range down {
-		first, up, s.Failed = min(first, d[0]), max(up, d[1]), min(s.Failed, d[0])
+		firstFailure, up = min(firstFailure, d.from), max(up, d.to)
+		s.Failed = min(s.Failed, d.from)
 	}
-	if before := q.others.before(ackMark(first)); len(before) > 0 {
+	if before := q.others.before(ackMark(firstFailure)); len(before) > 0 {
 		s.From = max(s.From, markTime(before[len(before)-1]))
 	}
-	if first-s.From > minIdle {
-		maybe := q.unnamed.failuresBetween(s.From, first)
-		if i := slices.IndexFunc(maybe, func(f failure) bool { return !f.unsent }); i >= 0 {
-			first = maybe[i].due
+	if firstFailure-s.From > minIdle {
+		unnamed := q.unnamed.failuresBetween(s.From, firstFailure)
+		if i := slices.IndexFunc(unnamed, func(f failure) bool { return !f.unsent }); i >= 0 {
+			firstFailure = unnamed[i].due
 		}
-		if first-s.From > minIdle {
-			s.From = first
+		if firstFailure-s.From > minIdle {
+			s.From = firstFailure
 		}
 	}
 	if after := q.others.between(up, s.To); len(after) > 0 {
 		s.To, s.Open = markTime(after[0]), false
 	}
-	if up > last && up < s.To && len(q.due.between(up, min(up+minIdle, s.To))) == 0 {
+	if up > lastFailure && up < s.To && len(q.due.between(up, min(up+minIdle, s.To))) == 0 {
 		s.To, s.Open = up, false
 	}
-	if cut := s.From - whole.From; cut >= minIdle {
-		s.Sooner = cut
+	if trimmed := s.From - original.From; trimmed >= minIdle {
+		s.Sooner = trimmed
 	}
-	if cut := whole.To - s.To; cut >= minIdle {
-		s.Later = cut
+	if trimmed := original.To - s.To; trimmed >= minIdle {
+		s.Later = trimmed
 	}
 	s.Unasked, s.UnaskedFrom = q.longestUnasked(s, failed, down)
 	return s
@@ -257,21 +265,22 @@ func (q memberRequests) narrowSilence(s Stretch, failed []failure, down [][2]tim
 
 // longestUnasked returns the length and start of the longest span after the member's failure without evidence that it
 // was down: no operation was due or waiting, and it answered status requests. Spans shorter than a second are ignored.
-func (q memberRequests) longestUnasked(s Stretch, failed []failure, down [][2]time.Duration) (longest, from time.Duration) {
-	seen := slices.Clone(down)
-	for _, f := range slices.Concat(failed, q.unnamed.failuresBetween(s.From, s.To)) { // these may have been sent to it
-		seen = append(seen, [2]time.Duration{f.due, f.end})
+func (q memberRequests) longestUnasked(s Stretch, failed []failure, down []span) (longest, from time.Duration) {
+	evidence := slices.Clone(down)
+	unnamed := q.unnamed.failuresBetween(s.From, s.To) // these may have been sent to the member
+	for _, f := range slices.Concat(failed, unnamed) {
+		evidence = append(evidence, span{f.due, f.end})
 	}
 	for _, m := range q.due.between(s.Failed, s.To) {
-		seen = append(seen, [2]time.Duration{markTime(m), markTime(m)})
+		evidence = append(evidence, span{markTime(m), markTime(m)})
 	}
-	slices.SortFunc(seen, func(a, b [2]time.Duration) int { return cmp.Compare(a[0], b[0]) })
+	slices.SortFunc(evidence, func(a, b span) int { return cmp.Compare(a.from, b.from) })
 	until := s.Failed
-	for _, at := range append(seen, [2]time.Duration{s.To, s.To}) {
-		if wait := min(at[0], s.To) - until; wait >= minIdle && wait > longest {
-			longest, from = wait, until
+	for _, e := range append(evidence, span{s.To, s.To}) {
+		if gap := min(e.from, s.To) - until; gap >= minIdle && gap > longest {
+			longest, from = gap, until
 		}
-		until = max(until, at[1])
+		until = max(until, e.to)
 	}
 	return longest, from
 }

@@ -43,18 +43,18 @@ type opTimes struct {
 type failure struct {
 	due, end time.Duration
 	lost     bool // it was never acknowledged
-	unsent   bool // it is a write that surely had no effect, and names no member
+	unsent   bool // it is a write that certainly had no effect, and names no member
 }
 
-// add adds an operation. If patient is true, a late acknowledgement is not a failure.
-func (i *opTimes) add(o *history.Op, patient bool) {
+// add adds an operation. If allowSlow is true, a late acknowledgement is not a failure.
+func (i *opTimes) add(o *history.Op, allowSlow bool) {
 	at := o.Due + o.Waited // waiting for other clients is not the store's time
 	i.due = append(i.due, dueMark(at))
 	lost := !gotAnswer(o)
 	if !lost {
 		i.acknowledged = append(i.acknowledged, ackMark(o.Return)) // they are recorded in order
 	}
-	if lost || (o.Return-at >= minOutage && !patient) {
+	if lost || (o.Return-at >= minOutage && !allowSlow) {
 		i.failures = append(i.failures, failure{due: at, end: o.Return, lost: lost})
 	}
 }
@@ -70,16 +70,22 @@ func sortByDue(all []failure) []failure {
 }
 
 func (i opTimes) mergedWith(j opTimes) opTimes {
-	return opTimes{mergeMarks(i.acknowledged, j.acknowledged), mergeMarks(i.due, j.due), sortByDue(slices.Concat(i.failures, j.failures))}
+	return opTimes{
+		acknowledged: mergeMarks(i.acknowledged, j.acknowledged),
+		due:          mergeMarks(i.due, j.due),
+		failures:     sortByDue(slices.Concat(i.failures, j.failures)),
+	}
 }
 
 // failuresBetween returns the failures that became due in [from, to).
 func (i opTimes) failuresBetween(from, to time.Duration) []failure {
-	at := func(t time.Duration) int {
-		n, _ := slices.BinarySearchFunc(i.failures, t, func(f failure, t time.Duration) int { return cmp.Compare(f.due, t) })
+	indexAt := func(t time.Duration) int {
+		n, _ := slices.BinarySearchFunc(i.failures, t, func(f failure, t time.Duration) int {
+			return cmp.Compare(f.due, t)
+		})
 		return n
 	}
-	return i.failures[at(from):max(at(from), at(to))]
+	return i.failures[indexAt(from):max(indexAt(from), indexAt(to))]
 }
 
 // marks returns the marks of all operations, in order.
@@ -130,29 +136,30 @@ func (m marks) stretches(end time.Duration) iter.Seq[Stretch] {
 			if !isDue(m[i]) {
 				continue
 			}
-			first, last, count, height := i, i, 0, 0
+			first, peakAt, count, peak := i, i, 0, 0
 			for ; i < len(m); i++ {
 				if isDue(m[i]) {
 					count++
 				} else {
 					count -= 2
 				}
-				if count > height {
-					height, last = count, i
-				} else if count <= 0 || markTime(m[i])-markTime(m[last+1]) >= minOutage {
+				if count > peak {
+					peak, peakAt = count, i
+				} else if count <= 0 || markTime(m[i])-markTime(m[peakAt+1]) >= minOutage {
 					break
 				}
 			}
-			marks := last - first + 1
-			s := Stretch{From: markTime(m[first]), To: end, Acked: (marks - height) / 3, Open: last+1 == len(m)}
-			s.Due = marks - s.Acked
+			// Up to the peak, total = Due + Acked and peak = Due - 2*Acked.
+			total := peakAt - first + 1
+			s := Stretch{From: markTime(m[first]), To: end, Acked: (total - peak) / 3, Open: peakAt+1 == len(m)}
+			s.Due = total - s.Acked
 			if !s.Open { // the mark after a peak is an acknowledgement
-				s.To = markTime(m[last+1])
+				s.To = markTime(m[peakAt+1])
 			}
 			if !yield(s) {
 				return
 			}
-			i = last + 1
+			i = peakAt + 1
 		}
 	}
 }
@@ -180,16 +187,16 @@ func (m marks) inWindow(w Window) marks {
 // first answer to the first fault, and lies within the first third of the load.
 func (m marks) floor(w Window) (floor, ten time.Duration) {
 	first := m.firstAck(w.End)
-	until := min(w.Fault, w.Begin+(w.End-w.Begin)/3)
-	calm := m.before(dueMark(until) + 1)
-	calm = calm[len(calm.before(dueMark(first)+1)):]
-	n := calm.countDue()
+	until := w.baselineEnd()
+	baseline := m.before(dueMark(until) + 1)
+	baseline = baseline[len(baseline.before(dueMark(first)+1)):]
+	n := baseline.countDue()
 	if n < minBaselineOps {
 		ten = minOutageOps * (w.End - w.Begin) / time.Duration(max(1, m.countDue()))
 		return max(minOutage, ten), ten
 	}
 	ten = minOutageOps * (until - first) / time.Duration(n)
-	return max(baselineFloor(calm.stretches(until)), ten), ten
+	return max(baselineFloor(baseline.stretches(until)), ten), ten
 }
 
 // maxBaselineFloor caps the floor that stretches before the first fault can set. A store that is already unhealthy is
@@ -197,9 +204,9 @@ func (m marks) floor(w Window) (floor, ten time.Duration) {
 const maxBaselineFloor = 2 * time.Second
 
 // baselineFloor returns three times the longest of the stretches, but at least minOutage and at most maxBaselineFloor.
-func baselineFloor(calm iter.Seq[Stretch]) time.Duration {
+func baselineFloor(stretches iter.Seq[Stretch]) time.Duration {
 	longest := time.Duration(0)
-	for s := range calm {
+	for s := range stretches {
 		longest = max(longest, s.Length())
 	}
 	return max(minOutage, min(3*longest, maxBaselineFloor))

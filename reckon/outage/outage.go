@@ -87,13 +87,12 @@ type Service struct {
 	Floor time.Duration
 	// Ten is the time in which ten operations become due.
 	Ten time.Duration
-	// Longest is the longest outage or, where there was none, the longest stretch: numbers, limits and comparisons
-	// take it as it is, so that a hand-over of 60 ms can be compared with one of 130 ms.
+	// Longest is the longest outage or, if there was none, the longest stretch. Statistics, limits and comparisons use
+	// it in both cases, so that a handover of 60 ms can be compared with one of 130 ms.
 	Longest  Stretch
 	Outages  []Stretch // in order of time
 	Possible []Stretch // possible outages, in order of time
-	// Slow are the stretches that were slow, in the order of time.
-	Slow []Stretch
+	Slow     []Stretch // slow stretches, in order of time
 }
 
 // Down returns how long all outages lasted together.
@@ -108,11 +107,17 @@ func (s Service) Down() (total time.Duration) {
 // longest stretch, which was not one. They were too rare if most outages would fit between two operations, or if a
 // stretch that long would be an outage at a higher rate.
 func (s Service) TooRare(longest time.Duration) bool {
-	return s.Asked == 0 || s.Ten >= minOutageOps*minOutage || (longest >= minOutage && s.Ten >= s.Floor)
+	outageFitsBetweenOps := s.Ten >= minOutageOps*minOutage
+	rateRaisedFloor := s.Ten >= s.Floor
+	return s.Asked == 0 || outageFitsBetweenOps || (longest >= minOutage && rateRaisedFloor)
 }
 
 // Window holds when the load began and ended, and when the first fault began to act. Without a fault, Fault equals End.
 type Window struct{ Begin, Fault, End time.Duration }
+
+// baselineEnd returns the end of the period that shows the store's normal behavior: the first fault, but at most a
+// third of the load.
+func (w Window) baselineEnd() time.Duration { return min(w.Fault, w.Begin+(w.End-w.Begin)/3) }
 
 // Config is what a Load needs to know of the run.
 type Config struct {
@@ -138,9 +143,12 @@ type Load struct {
 // opsByKind holds the times of reads and of writes. For a member, it also holds when the member did not answer status
 // requests.
 type opsByKind struct {
-	of   [2]opTimes
-	down [][2]time.Duration
+	byKind [2]opTimes
+	down   []span
 }
+
+// A span is a period of time since the run's epoch.
+type span struct{ from, to time.Duration }
 
 // NewLoad returns an empty load.
 func NewLoad(c Config) *Load {
@@ -151,7 +159,8 @@ func NewLoad(c Config) *Load {
 // member, and all others are ignored. So are reads that a member may answer from its own state, because service
 // needs a majority. Operations may come in any order, but adding them in the order of their returns is faster.
 func (l *Load) Add(o *history.Op) {
-	if (o.Stage != history.Load && (o.Stage != history.Probing || l.Fronted)) || o.Serializable || timedOutOnLock(o) {
+	counts := o.Stage == history.Load || (o.Stage == history.Probing && !l.Fronted)
+	if !counts || o.Serializable || timedOutOnLock(o) {
 		return
 	}
 	kind := o.Kind
@@ -159,14 +168,15 @@ func (l *Load) Add(o *history.Op) {
 		kind = history.Read
 	}
 	if o.Stage == history.Load {
-		opsFor(l.clients, o.Client).of[kind].add(withLockWaitLast(o), false)
+		opsFor(l.clients, o.Client).byKind[kind].add(withoutLockWait(o), false)
 	}
 	if o.Via != "" {
 		// An operation under a lock takes several requests, and only the last need have gone to this member.
-		opsFor(l.members, o.Via).of[kind].add(o, o.Lock != "")
+		opsFor(l.members, o.Via).byKind[kind].add(o, o.Lock != "")
 	} else if !gotAnswer(o) {
 		unsent := o.Kind == history.Write && o.Outcome == history.Failed
-		l.unnamed.failures = append(l.unnamed.failures, failure{o.Due + o.Waited, o.Return, true, unsent})
+		f := failure{due: o.Due + o.Waited, end: o.Return, lost: true, unsent: unsent}
+		l.unnamed.failures = append(l.unnamed.failures, f)
 	}
 }
 
@@ -178,23 +188,25 @@ func gotAnswer(o *history.Op) bool { return o.Outcome == history.OK || o.NoLease
 // client's lock. Such a failure says nothing about the store.
 func timedOutOnLock(o *history.Op) bool { return !gotAnswer(o) && 5*o.Waited > 4*(o.Return-o.Due) }
 
-// withLockWaitLast returns the operation as if it had returned without waiting for a lock, if it stalled before that
-// wait, and for longer than after it. The stall then counts when it happened, not when the operation left the queue.
-// Other operations are returned unchanged.
-func withLockWaitLast(o *history.Op) *history.Op {
-	if before := o.Call + o.Queued - o.Due; o.Queued == 0 || before < minOutage || 2*before <= o.Return-o.Due-o.Waited {
+// withoutLockWait removes the wait for a lock from an operation that stalled before that wait, for longer than after
+// it. The stall then counts when it happened, not when the operation left the lock's queue. Other operations are
+// returned unchanged.
+func withoutLockWait(o *history.Op) *history.Op {
+	beforeWait := o.Call + o.Queued - o.Due
+	outsideWait := o.Return - o.Due - o.Waited
+	if o.Queued == 0 || beforeWait < minOutage || 2*beforeWait <= outsideWait {
 		return o
 	}
-	sooner := *o
-	sooner.Return, sooner.Waited = o.Return-o.Waited, 0
-	return &sooner
+	shortened := *o
+	shortened.Return, shortened.Waited = o.Return-o.Waited, 0
+	return &shortened
 }
 
 // Down records that the member did not answer status requests between from and to. Call it after adding the member's
 // operations.
 func (l *Load) Down(member string, from, to time.Duration) {
 	if k := l.members[member]; k != nil {
-		k.down = append(k.down, [2]time.Duration{from, to})
+		k.down = append(k.down, span{from, to})
 	}
 }
 
@@ -204,11 +216,11 @@ type Part struct {
 	Service
 	Reads, Writes Service
 
-	all iter.Seq[Stretch]
+	stretches iter.Seq[Stretch]
 }
 
 // Stretches yields all stretches, in the order of time.
-func (p Part) Stretches() iter.Seq[Stretch] { return p.all }
+func (p Part) Stretches() iter.Seq[Stretch] { return p.stretches }
 
 // Parts is the service for all clients together, for each of them, in each region, and through each
 // member that operations were sent through.
@@ -228,9 +240,10 @@ func (l *Load) Parts(w Window) Parts {
 		all.merge(clients[name])
 	}
 	part := func(name string, k *opsByKind) Part { return l.judgePart(name, k, w) }
+	member := func(name string, k *opsByKind) Part { return l.judgeMember(name, k, w) }
 	return Parts{
 		All: part("", all), Clients: judgeParts(clients, part), Regions: judgeParts(regions, part),
-		Members: judgeParts(sortParts(l.members), func(name string, k *opsByKind) Part { return l.judgeMember(name, k, w) }),
+		Members: judgeParts(sortParts(l.members), member),
 	}
 }
 
@@ -238,11 +251,12 @@ func (l *Load) Parts(w Window) Parts {
 func sortParts(parts map[string]*opsByKind) map[string]*opsByKind {
 	all := map[string]*opsByKind{}
 	for name, k := range parts {
-		all[name] = &opsByKind{[2]opTimes{k.of[history.Read].sorted(), k.of[history.Write].sorted()}, k.down}
+		all[name] = &opsByKind{[2]opTimes{k.byKind[history.Read].sorted(), k.byKind[history.Write].sorted()}, k.down}
 	}
 	return all
 }
 
+// opsFor returns the entry for the name, and creates it if there is none.
 func opsFor(all map[string]*opsByKind, name string) *opsByKind {
 	k := all[name]
 	if k == nil {
@@ -253,11 +267,12 @@ func opsFor(all map[string]*opsByKind, name string) *opsByKind {
 }
 
 func (k *opsByKind) merge(with *opsByKind) {
-	for i := range k.of {
-		k.of[i] = k.of[i].mergedWith(with.of[i])
+	for i := range k.byKind {
+		k.byKind[i] = k.byKind[i].mergedWith(with.byKind[i])
 	}
 }
 
+// judgeParts judges each part, in order of name.
 func judgeParts(all map[string]*opsByKind, judge func(string, *opsByKind) Part) (parts []Part) {
 	for _, name := range slices.SortedFunc(maps.Keys(all), link.CompareHosts) {
 		parts = append(parts, judge(name, all[name]))
@@ -269,12 +284,12 @@ func judgeParts(all map[string]*opsByKind, judge func(string, *opsByKind) Part) 
 func (l *Load) judgePart(name string, k *opsByKind, w Window) Part {
 	judge := func(i opTimes) (Service, iter.Seq[Stretch]) { return i.service(w, l.Closed) }
 	p := Part{Name: name}
-	p.Reads, _ = judge(k.of[history.Read])
-	p.Writes, _ = judge(k.of[history.Write])
-	served := k.of[history.Write]
+	p.Reads, _ = judge(k.byKind[history.Read])
+	p.Writes, _ = judge(k.byKind[history.Write])
+	served := k.byKind[history.Write]
 	if !l.LocalReads || p.Writes.Asked == 0 {
-		served = served.mergedWith(k.of[history.Read])
+		served = served.mergedWith(k.byKind[history.Read])
 	}
-	p.Service, p.all = judge(served)
+	p.Service, p.stretches = judge(served)
 	return p
 }
