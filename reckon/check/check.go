@@ -75,9 +75,9 @@ type Result struct {
 	Kept *Kept `json:"kept,omitempty"`
 	// Reads says how many answers were older than an acknowledged write; nil where the check does not look.
 	Reads *Reads `json:"reads,omitempty"`
-	// Leases says how many ended that clients wanted to keep; nil where the check does not look.
+	// Leases counts the leases that ended while clients wanted them; nil where the check does not look.
 	Leases *Leases `json:"leases,omitempty"`
-	// Watchers says what watch streams noticed of a cluster that was made anew; nil where none was.
+	// Watchers says how watch streams were affected by a rebuild of the cluster; nil where there was none.
 	Watchers *Watchers `json:"watchers,omitempty"`
 	// Unfenced counts the writes without a fencing token that took effect too late; nil where none did.
 	Unfenced *Unfenced `json:"unfenced,omitempty"`
@@ -89,43 +89,42 @@ type Result struct {
 // Kept counts acknowledged writes of which none is missing.
 type Kept struct {
 	Writes int `json:"writes"`
-	// Overwritten more cannot be followed, as the store keeps no account of its changes.
+	// Overwritten counts further writes, which cannot be followed because the store keeps no change log.
 	Overwritten int `json:"overwritten,omitempty"`
-	// Unseen of them were overwritten by writes whose members had not seen them.
+	// Unseen counts the writes that were overwritten by a member that had not seen them.
 	Unseen int `json:"unseen,omitempty"`
-	// WithQuorum more were lost with a majority's disks: the cluster was then made anew from what one member,
-	// or a snapshot, had, and they were not there.
+	// WithQuorum counts further writes that were lost with a majority's disks. The cluster was then rebuilt from one
+	// member or a snapshot, which did not have them.
 	WithQuorum int `json:"lost_with_quorum,omitempty"`
 }
 
 // Reads counts the answered reads of the load.
 type Reads struct {
 	Answered int `json:"answered"`
-	// Stale of them answered what was certainly older than a write that had been acknowledged before they
-	// were called.
+	// Stale counts the reads whose result was certainly older than a write acknowledged before their call.
 	Stale int `json:"stale"`
-	// Oldest is for how long the write that a stale answer lacked had been acknowledged when the read was called, at
-	// the longest, in milliseconds.
+	// Oldest is the longest time from a write's acknowledgement to the call of a read that missed it, in milliseconds.
 	Oldest float64 `json:"oldest_ms,omitempty"`
 }
 
 // Leases counts leases that clients kept alive.
 type Leases struct {
 	Kept int `json:"kept_alive"`
-	// Ended of them expired though their clients had not stopped renewing them: the last renewal was refused, or
+	// Ended counts the leases that expired while their clients were renewing them: the last renewal was refused, or
 	// never answered.
 	Ended int `json:"ended_unasked"`
-	// Leaving of those were not to be renewed again or revoked: they expired only sooner than their clients meant them to.
+	// Leaving counts the ended leases that were not to be renewed again or revoked. They only expired sooner than
+	// their clients intended.
 	Leaving int `json:"ended_in_last_renewal,omitempty"`
-	// First and Last are how long after the last fault began they ended, at the least and at the most, in
-	// milliseconds; 0 where one ended before any fault.
+	// First and Last are the shortest and the longest time from the start of the preceding fault to such an end, in
+	// milliseconds; 0 where a lease ended before any fault.
 	First float64 `json:"first_ended_ms,omitempty"`
 	Last  float64 `json:"last_ended_ms,omitempty"`
-	// Outlived is for how many milliseconds after its lease's time to live a key was seen to exist, at the most.
+	// Outlived is the longest time for which a key was seen to exist after its lease's time to live, in milliseconds.
 	Outlived float64 `json:"outlived_ms,omitempty"`
 	// Remain counts keys that were still there in the end, after their lease's time to live.
 	Remain int `json:"keys_remain,omitempty"`
-	// Overdue is by how many milliseconds those had outlived it by then, at the most.
+	// Overdue is the longest time by which a remaining key had outlived its lease, in milliseconds.
 	Overdue float64 `json:"overdue_ms,omitempty"`
 	// Denied counts keep-alives that were told that their lease was gone, though it lived on and was renewed afterwards.
 	Denied int `json:"wrongly_refused,omitempty"`
@@ -135,7 +134,7 @@ type Leases struct {
 type Unfenced struct {
 	Writes int `json:"writes"`
 	Late   int `json:"late"` // took effect after their client had lost the lock
-	// Paused of those were of clients that the workload had stand still.
+	// Paused counts the late writes whose client the workload had paused.
 	Paused int `json:"paused"`
 }
 

@@ -6,19 +6,19 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// Watchers counts what watch streams noticed of a cluster that was made anew from older data. A stream goes on from
-// the revision after its last event. The store can tell that this is of another past only where it takes that revision
-// for compacted, as it does after a restore with a bump that is large enough (etcd.io, "Disaster recovery"). Then it
-// must cancel the stream. Otherwise the stream waits until the new cluster has reached its revision, which is the
-// administrator's doing and no violation.
+// Watchers counts how watch streams were affected when a cluster was rebuilt from older data. A stream resumes at the
+// revision after its last event. The store can tell that this revision is from before the rebuild only if it treats it
+// as compacted, as it does after a restore with a large enough bump (etcd.io, "Disaster recovery"). Then it must cancel
+// the stream. Otherwise the stream waits until the new cluster reaches its revision. That is the administrator's
+// choice, and no violation.
 type Watchers struct {
-	// Open streams had begun before the cluster was made anew.
+	// Open counts the streams that had begun before the cluster was rebuilt.
 	Open int `json:"open"`
-	// Told of them were canceled as compacted, so that their clients start anew.
+	// Told counts the open streams that were canceled as compacted, so that their clients start again.
 	Told int `json:"told"`
-	// Unaware of them had seen revisions that were lost, and were told nothing.
+	// Unaware counts the open streams that had seen lost revisions, and were not told.
 	Unaware int `json:"unaware"`
-	// Missed is how many events of the new cluster these never got.
+	// Missed counts the events of the new cluster that unaware streams never received.
 	Missed int `json:"missed_events"`
 }
 
