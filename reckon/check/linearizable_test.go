@@ -137,10 +137,10 @@ func TestReductions(t *testing.T) {
 		}
 		check("left out", slices.Clone(g.ops))
 		check("narrow", g.narrow())
-		check("narrow, thin", g.dropInnerReads(g.narrow()))
+		check("narrow, dropInnerReads", g.dropInnerReads(g.narrow()))
 		check("merge", g.merge(slices.Clone(g.ops)))
 		check("merge, separate", g.separate(g.merge(slices.Clone(g.ops))))
-		check("narrow, thin, merge, separate", g.separate(g.merge(g.dropInnerReads(g.narrow()))))
+		check("narrow, dropInnerReads, merge, separate", g.separate(g.merge(g.dropInnerReads(g.narrow()))))
 	})
 	if tried < histories()/2 || cut < histories() {
 		t.Errorf("only %d registers were tried and %d cuts made", tried, cut)
