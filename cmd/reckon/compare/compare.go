@@ -1,4 +1,4 @@
-// Package compare has the command that compares runs, and has them run first if asked to.
+// Package compare implements reckon compare and reckon plot.
 package compare
 
 import (
@@ -34,8 +34,9 @@ import (
 	"github.com/reckon-bench/reckon/results/series"
 )
 
-// comparing holds the flags of compare that are not flags of a run.
-type comparing struct {
+// compareOptions holds the flags of compare that are not flags of a run.
+
+type compareOptions struct {
 	run, force, json, full, dryRun, lab bool
 
 	measures      []string
@@ -48,24 +49,33 @@ type comparing struct {
 	look          figures.Look
 }
 
-// ofRuns are the flags that want --run.
-var ofRuns = []string{"run", "repeats", "lab", "seeds", "result-location", "dry-run", "retry-harness"}
+// maxRepeats bounds the number of runs of each side.
+const maxRepeats = 1000
 
-func (c *comparing) bind(fs *pflag.FlagSet) {
+// runOnlyFlags are the flags that require --run.
+var runOnlyFlags = []string{"run", "repeats", "lab", "seeds", "result-location", "dry-run", "retry-harness"}
+
+func (c *compareOptions) bind(fs *pflag.FlagSet) {
 	fs.BoolVar(&c.run, "run", false, "run both systems first, interleaved, and compare the results")
 	fs.IntVar(&c.repeats, "repeats", 20, "with --run: how often to run each system")
 	fs.BoolVar(&c.lab, "lab", false, "with --run: run them in the lab (reckon lab), where a run depends on its seed and on nothing else")
 	fs.StringVar(&c.seeds, "seeds", "", "with --run: a run of each system for every one of these seeds, as in 1..20, in place of --repeats")
-	fs.StringVar(&c.location, "result-location", "", "with --run: the directory of the runs; those that it has are not repeated (default runs/TIME-compare-ARGUMENTS)")
+	fs.StringVar(&c.location, "result-location", "", "with --run: the directory of the runs; "+
+		"those that it has are not repeated (default runs/TIME-compare-ARGUMENTS)")
 	fs.BoolVar(&c.dryRun, "dry-run", false, "with --run: say how many runs there would be, how many are needed, and how long they take")
 	fs.IntVar(&c.retry, "retry-harness", series.Usual, "with --run: how often to repeat an inconclusive run")
-	fs.StringSliceVar(&c.measures, "measure", nil, "the primary measure, such as ttr or \"failed passes\" (reckon list measures): it is corrected for no other; repeatable")
-	fs.StringVar(&c.failOn, "fail-on", "", "regression: exit status 1 if a measure is worse in B than in A (with --measure, if a primary one is), or if B violates guarantees that A keeps; 4 if there are too few runs to tell")
-	fs.StringVar(&c.detect, "detect", "", "with --fail-on: exit status 4 if a change for the worse by so much, as in 20ms or 5%, might have been missed in a primary measure")
+	fs.StringSliceVar(&c.measures, "measure", nil, "the primary measure, such as ttr or \"failed passes\" "+
+		"(reckon list measures): it is corrected for no other; repeatable")
+	fs.StringVar(&c.failOn, "fail-on", "", "regression: exit status 1 if a measure is worse in B than in A "+
+		"(with --measure, if a primary one is), or if B violates guarantees that A keeps; "+
+		"4 if there are too few runs to tell")
+	fs.StringVar(&c.detect, "detect", "", "with --fail-on: exit status 4 if a change for the worse by so much, "+
+		"as in 20ms or 5%, might have been missed in a primary measure")
 	fs.BoolVar(&c.force, "force", false, "compare runs of different plans: the cells that both sides have")
 	fs.BoolVar(&c.full, "full", false, "print a sentence for each measure too, as comparison.txt has it")
 	fs.BoolVar(&c.json, "json", false, "print JSON instead of a table and sentences")
-	fs.StringVarP(&c.out, "output", "o", "", "the directory of the figures and tables (default: next to the runs that --run made, otherwise runs/compare-TIME)")
+	fs.StringVarP(&c.out, "output", "o", "", "the directory of the figures and tables "+
+		"(default: next to the runs that --run made, otherwise runs/compare-TIME)")
 	flags.Former(fs, "out", "output")
 	c.look.Bind(fs)
 	c.look.BindLabels(fs, "A=NAME or B=NAME: what figures and tables call a side")
@@ -73,7 +83,7 @@ func (c *comparing) bind(fs *pflag.FlagSet) {
 
 // New returns the command.
 func New(group string) *cobra.Command {
-	var c comparing
+	var c compareOptions
 	cmd := &cobra.Command{
 		Use:   "compare A... -- B...",
 		Short: "Compare runs, with confidence intervals; --run SYSTEM_A SYSTEM_B ... runs them first", GroupID: group,
@@ -100,13 +110,16 @@ one plan, or of the same plans as the other; both may differ in one thing, which
 			}
 			dash := cmd.ArgsLenAtDash()
 			if dash < 1 || dash == len(args) {
-				return fmt.Errorf("compare wants directories of runs on both sides of --, for example: reckon compare runs/a -- runs/b (or --run SYSTEM_A SYSTEM_B <topology> <workload> <fault>)")
+				return fmt.Errorf("compare wants directories of runs on both sides of --, for example: " +
+					"reckon compare runs/a -- runs/b (or --run SYSTEM_A SYSTEM_B <topology> <workload> <fault>)")
 			}
-			if flags := runFlags(cmd.Flags()); len(flags) > 0 || slices.ContainsFunc(ofRuns, cmd.Flags().Changed) {
-				return fmt.Errorf("flags of a run, --repeats, --lab, --seeds, --dry-run and --result-location want --run: recorded runs are compared as they are")
+			if flags := runFlags(cmd.Flags()); len(flags) > 0 || slices.ContainsFunc(runOnlyFlags, cmd.Flags().Changed) {
+				return fmt.Errorf("flags of a run, --repeats, --lab, --seeds, " +
+					"--dry-run and --result-location want --run: recorded runs are compared as they are")
 			}
 			if i := slices.IndexFunc(args[dash:], func(a string) bool { return strings.HasPrefix(a, "-") }); i >= 0 {
-				return fmt.Errorf("%s: what follows -- are directories; flags stand before them, as in reckon compare %s A -- B", args[dash+i], args[dash+i])
+				return fmt.Errorf("%s: what follows -- are directories; flags stand before them, "+
+					"as in reckon compare %s A -- B", args[dash+i], args[dash+i])
 			}
 			return c.compare(args[:dash], args[dash:])
 		},
@@ -119,24 +132,41 @@ one plan, or of the same plans as the other; both may differ in one thing, which
 	return cmd
 }
 
-// help prints the flags by what they are for. Those of runs are hundreds, and belong to words.
+// help prints the command's own flags in two groups. It omits the flags of a run, of which there are hundreds.
 func help(cmd *cobra.Command, _ []string) {
 	own, ofRun := pflag.NewFlagSet("", pflag.ContinueOnError), pflag.NewFlagSet("", pflag.ContinueOnError)
 	all := pflag.NewFlagSet("", pflag.ContinueOnError)
-	new(comparing).bind(all)
+	new(compareOptions).bind(all)
 	all.VisitAll(func(f *pflag.Flag) {
-		if slices.Contains(ofRuns, f.Name) {
+		if slices.Contains(runOnlyFlags, f.Name) {
 			ofRun.AddFlag(f)
 		} else {
 			own.AddFlag(f)
 		}
 	})
-	fmt.Fprintf(cmd.OutOrStdout(), "%s\n\nUsage:\n  reckon compare [flags] A... -- B...\n  reckon compare --run SYSTEM_A SYSTEM_B <topology> <workload> <fault> [flags]\n\nExamples:\n%s\n\nThe comparison:\n%s\nRunning both first:\n%s\nWith --run also every flag of a run: reckon SYSTEM TOPOLOGY WORKLOAD FAULT -h shows those that its arguments take.\n",
-		cmd.Long, cmd.Example, own.FlagUsagesWrapped(100), ofRun.FlagUsagesWrapped(100))
+	const width = 100
+	fmt.Fprintf(cmd.OutOrStdout(), helpFormat,
+		cmd.Long, cmd.Example, own.FlagUsagesWrapped(width), ofRun.FlagUsagesWrapped(width))
 }
 
-// validate refuses what cannot be meant, before anything is run.
-func (c *comparing) validate() error {
+const helpFormat = `%s
+
+Usage:
+  reckon compare [flags] A... -- B...
+  reckon compare --run SYSTEM_A SYSTEM_B <topology> <workload> <fault> [flags]
+
+Examples:
+%s
+
+The comparison:
+%s
+Running both first:
+%s
+With --run also every flag of a run: reckon SYSTEM TOPOLOGY WORKLOAD FAULT -h shows those that its arguments take.
+`
+
+// validate checks the flags before anything is run.
+func (c *compareOptions) validate() error {
 	if c.failOn != "" && c.failOn != "regression" {
 		return fmt.Errorf("--fail-on %s: want regression", c.failOn)
 	}
@@ -157,12 +187,12 @@ func (c *comparing) validate() error {
 	if err := canvas.SetType(c.look.Type); err != nil {
 		return err
 	}
-	_, err := c.primary()
+	_, err := c.primaryMeasures()
 	return err
 }
 
-// labels returns what the user calls the sides.
-func (c *comparing) labels() (map[string]string, error) {
+// labels returns the names that --label gives to the sides, keyed by "A" and "B".
+func (c *compareOptions) labels() (map[string]string, error) {
 	return c.look.Labels(func(side string) error {
 		if side != "A" && side != "B" {
 			return fmt.Errorf("there is no side %s: want A or B", side)
@@ -171,13 +201,13 @@ func (c *comparing) labels() (map[string]string, error) {
 	})
 }
 
-// primary returns the measures that --measure names.
-func (c *comparing) primary() (all []measure.Measure, err error) {
-	return named(c.measures)
+// primaryMeasures returns the measures that --measure names.
+func (c *compareOptions) primaryMeasures() (all []measure.Measure, err error) {
+	return findMeasures(c.measures)
 }
 
-// named returns the measures given by --measure.
-func named(names []string) (all []measure.Measure, err error) {
+// findMeasures returns the measures given by --measure.
+func findMeasures(names []string) (all []measure.Measure, err error) {
 	for _, name := range names {
 		m, err := measure.Find(name)
 		if err != nil {
@@ -191,7 +221,7 @@ func named(names []string) (all []measure.Measure, err error) {
 // runFlags returns the flags of a run that were given.
 func runFlags(fs *pflag.FlagSet) plan.Flags {
 	ours := pflag.NewFlagSet("", pflag.ContinueOnError)
-	new(comparing).bind(ours)
+	new(compareOptions).bind(ours)
 	out := plan.Flags{}
 	fs.Visit(func(f *pflag.Flag) {
 		if ours.Lookup(f.Name) == nil && f.Name != "help" && !words.IsAlias(f) {
@@ -202,12 +232,12 @@ func runFlags(fs *pflag.FlagSet) plan.Flags {
 }
 
 // runBoth runs both systems and compares them.
-func (c *comparing) runBoth(cmd *cobra.Command, args []string) error {
+func (c *compareOptions) runBoth(cmd *cobra.Command, args []string) error {
 	if len(args) != 5 {
 		return fmt.Errorf("compare --run wants five arguments, SYSTEM_A SYSTEM_B <topology> <workload> <fault>, and got %d", len(args))
 	}
-	if c.repeats < 1 || c.repeats > 1000 {
-		return fmt.Errorf("--repeats %d: must be from 1 to 1000", c.repeats)
+	if c.repeats < 1 || c.repeats > maxRepeats {
+		return fmt.Errorf("--repeats %d: must be from 1 to %d", c.repeats, maxRepeats)
 	}
 	seeds, err := c.parseSeeds(cmd)
 	if err != nil {
@@ -222,13 +252,13 @@ func (c *comparing) runBoth(cmd *cobra.Command, args []string) error {
 	if args[0] == args[1] {
 		fmt.Fprintln(os.Stderr, "note: both sides are the same system")
 	}
-	runs := pairs{
+	runs := pairedRuns{
 		Sides: sides, Words: plan.Words{Topology: args[2], Workload: args[3], Fault: args[4]},
 		Flags: runFlags(cmd.Flags()), Repeats: c.repeats, Location: c.location,
 		Lab: c.lab, Seeds: seeds, Again: c.retry,
 	}
 	if c.dryRun {
-		return c.announce(&runs)
+		return c.printDryRun(&runs)
 	}
 	if err := runs.run(); err != nil {
 		return err
@@ -239,11 +269,12 @@ func (c *comparing) runBoth(cmd *cobra.Command, args []string) error {
 	return c.compare([]string{runs.directory(0)}, []string{runs.directory(1)})
 }
 
-// parseSide reads a system word and flags that only its side has: "etcd --tls all". Those of both sides may not be among them.
+// parseSide parses a system and the flags that only its side has, such as "etcd --tls all". It refuses --seed, and any
+// flag that is also in both.
 func parseSide(text string, both plan.Flags) (s side, err error) {
-	word, flags, some := strings.Cut(text, " --")
-	s.System = strings.TrimSpace(word)
-	if !some {
+	system, flags, hasFlags := strings.Cut(text, " --")
+	s.System = strings.TrimSpace(system)
+	if !hasFlags {
 		return s, nil
 	}
 	fs := pflag.NewFlagSet("", pflag.ContinueOnError)
@@ -264,8 +295,8 @@ func parseSide(text string, both plan.Flags) (s side, err error) {
 	return s, nil
 }
 
-// watches reports whether one of the workloads has watch streams.
-func watches(workloads string) bool {
+// hasWatchers reports whether one of the workloads has watch streams.
+func hasWatchers(workloads string) bool {
 	return slices.ContainsFunc(strings.Split(workloads, ","), func(name string) bool {
 		w, err := reckon.Workloads.Lookup(name)
 		if err != nil {
@@ -276,15 +307,17 @@ func watches(workloads string) bool {
 	})
 }
 
-// announce prints what would be run, whether that is enough, and how long it takes.
-func (c *comparing) announce(runs *pairs) error {
+// printDryRun prints how many runs would be made, whether that is enough, and how long they take.
+func (c *compareOptions) printDryRun(runs *pairedRuns) error {
 	one, err := runs.estimate()
 	if err != nil {
 		return err
 	}
 	tests := len(c.measures)
 	if tests == 0 {
-		tests = len(slices.DeleteFunc(measure.Compared(), func(m measure.Measure) bool { return m.Control || m.OfWatches && !watches(runs.Words.Workload) }))
+		tests = len(slices.DeleteFunc(measure.Compared(), func(m measure.Measure) bool {
+			return m.Control || (m.OfWatches && !hasWatchers(runs.Words.Workload))
+		}))
 	}
 	need := compare.Repeats(tests)
 	takes := func(repeats int) time.Duration { return (time.Duration(2*repeats) * one).Round(time.Minute) }
@@ -304,8 +337,8 @@ func (c *comparing) announce(runs *pairs) error {
 	return nil
 }
 
-// parseSeeds reads --seeds, which also says how many repeats there are.
-func (c *comparing) parseSeeds(cmd *cobra.Command) (seeds []uint64, err error) {
+// parseSeeds parses --seeds, and sets c.repeats to the number of seeds.
+func (c *compareOptions) parseSeeds(cmd *cobra.Command) (seeds []uint64, err error) {
 	if c.seeds == "" {
 		return nil, nil
 	}
@@ -313,8 +346,8 @@ func (c *comparing) parseSeeds(cmd *cobra.Command) (seeds []uint64, err error) {
 		return nil, errors.New("--seeds: goes without --repeats and --seed, whose place it takes")
 	}
 	from, to, ok := seed.Range(c.seeds)
-	if !ok || to-from >= 1000 {
-		return nil, fmt.Errorf("--seeds %s: want the first and the last seed, at most 1000, as in 1..20", c.seeds)
+	if !ok || to-from >= maxRepeats {
+		return nil, fmt.Errorf("--seeds %s: want the first and the last seed, at most %d, as in 1..20", c.seeds, maxRepeats)
 	}
 	for s := from; s <= to && len(seeds) <= int(to-from); s++ {
 		seeds = append(seeds, s)
@@ -324,7 +357,7 @@ func (c *comparing) parseSeeds(cmd *cobra.Command) (seeds []uint64, err error) {
 }
 
 // compare compares recorded runs, prints the result, and writes figures and tables.
-func (c *comparing) compare(a, b []string) error {
+func (c *compareOptions) compare(a, b []string) error {
 	left, err := compare.Load(a)
 	if err != nil {
 		return err
@@ -333,7 +366,7 @@ func (c *comparing) compare(a, b []string) error {
 	if err != nil {
 		return err
 	}
-	primary, err := c.primary()
+	primary, err := c.primaryMeasures()
 	if err != nil {
 		return err
 	}
@@ -350,8 +383,8 @@ func (c *comparing) compare(a, b []string) error {
 	if err != nil {
 		return err
 	}
-	called, _ := c.labels() // which validate has read
-	result.A.Label, result.B.Label = cmp.Or(called["A"], result.A.Label), cmp.Or(called["B"], result.B.Label)
+	labels, _ := c.labels() // validate has checked them
+	result.A.Label, result.B.Label = cmp.Or(labels["A"], result.A.Label), cmp.Or(labels["B"], result.B.Label)
 	out, err := c.outDir()
 	if err != nil {
 		return err
@@ -362,6 +395,11 @@ func (c *comparing) compare(a, b []string) error {
 	if err := c.print(result, out); err != nil {
 		return exit.Harness(err)
 	}
+	return c.checkRegression(result, primary)
+}
+
+// checkRegression returns the exit status that --fail-on asks for.
+func (c *compareOptions) checkRegression(result *compare.Comparison, primary []measure.Measure) error {
 	switch blind := result.Blind(primary...); {
 	case c.failOn == "":
 	case len(result.Violations) > 0:
@@ -373,14 +411,14 @@ func (c *comparing) compare(a, b []string) error {
 		fmt.Fprintln(os.Stderr, "--fail-on regression: unknown:", history.Printable(blind))
 		return exit.Status(results.StatusUnknown.Exit())
 	default:
-		return c.sure(result)
+		return c.checkSensitivity(result)
 	}
 	return nil
 }
 
-// sure ends with unknown where a change as small as --detect might have been missed. Without that flag it says which
-// would have been found.
-func (c *comparing) sure(result *compare.Comparison) error {
+// checkSensitivity returns the exit status for unknown if a change as small as --detect might have been missed.
+// Without that flag, it prints how large a change would have been found.
+func (c *compareOptions) checkSensitivity(result *compare.Comparison) error {
 	if c.detect == "" {
 		if found := result.Findable(); found != "" {
 			fmt.Fprintln(os.Stderr, "--fail-on regression: none found; four of five such comparisons would find", history.Printable(found))
@@ -398,7 +436,7 @@ func (c *comparing) sure(result *compare.Comparison) error {
 	return nil
 }
 
-func (c *comparing) print(result *compare.Comparison, out string) error {
+func (c *compareOptions) print(result *compare.Comparison, out string) error {
 	switch {
 	case c.json:
 		enc := json.NewEncoder(screen.Data(os.Stdout))
@@ -414,7 +452,7 @@ func (c *comparing) print(result *compare.Comparison, out string) error {
 }
 
 // outDir makes the directory for figures and tables.
-func (c *comparing) outDir() (string, error) {
+func (c *compareOptions) outDir() (string, error) {
 	path := c.out
 	if path == "" {
 		path = filepath.Join("runs", "compare-"+time.Now().Format("20060102-150405.000"))

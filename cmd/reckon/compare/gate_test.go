@@ -22,7 +22,7 @@ func TestGate(t *testing.T) {
 		side("same", 1000, results.StatusValid): 0, side("slower", 2000, results.StatusValid): 1, side("lossy", 1000, results.StatusInvalid): 1,
 	} {
 		for gate, want := range map[string]int{"": 0, "regression": want} {
-			c := comparing{failOn: gate, out: filepath.Join(t.TempDir(), "out"), measures: []string{"ttr"}}
+			c := compareOptions{failOn: gate, out: filepath.Join(t.TempDir(), "out"), measures: []string{"ttr"}}
 			if got, _ := exit.Code(c.compare([]string{a}, []string{b})); got != want {
 				t.Errorf("%s, --fail-on %q: exit status %d, want %d", filepath.Base(b), gate, got, want)
 			}
@@ -44,7 +44,7 @@ func TestGateThatCouldHaveMissedIt(t *testing.T) {
 		detect string
 		want   int
 	}{{noisy, "", 0}, {noisy, "20ms", 4}, {noisy, "2%", 4}, {noisy, "2s", 0}, {quiet, "20ms", 0}, {quiet, "2%", 0}} {
-		gate := comparing{failOn: "regression", detect: c.detect, out: filepath.Join(t.TempDir(), "out"), measures: []string{"ttr"}}
+		gate := compareOptions{failOn: "regression", detect: c.detect, out: filepath.Join(t.TempDir(), "out"), measures: []string{"ttr"}}
 		if err := gate.validate(); err != nil {
 			t.Fatal(err)
 		}
@@ -53,11 +53,11 @@ func TestGateThatCouldHaveMissedIt(t *testing.T) {
 		}
 	}
 	for _, wrong := range []string{"20", "-5%", "fast", "0ms"} {
-		if err := (&comparing{failOn: "regression", detect: wrong}).validate(); err == nil {
+		if err := (&compareOptions{failOn: "regression", detect: wrong}).validate(); err == nil {
 			t.Errorf("--detect %s is accepted", wrong)
 		}
 	}
-	if err := (&comparing{detect: "20ms"}).validate(); err == nil {
+	if err := (&compareOptions{detect: "20ms"}).validate(); err == nil {
 		t.Error("--detect without --fail-on is accepted")
 	}
 }

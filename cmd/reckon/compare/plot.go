@@ -37,7 +37,7 @@ Each figure is written as SVG, PDF, PNG and CSV.`,
 			if len(args) == 0 {
 				return errors.New("plot wants directories of runs, for example: reckon plot runs/matrix-20261231-120000")
 			}
-			all, err := named(names)
+			all, err := findMeasures(names)
 			if err != nil {
 				return err
 			}
@@ -73,7 +73,8 @@ Each figure is written as SVG, PDF, PNG and CSV.`,
 			}
 			drawn.Report(os.Stderr)
 			if n := drawn.Undrawn; n > 0 {
-				fmt.Fprintf(os.Stderr, "too many combinations to draw all: plot leaves out the figures of %d; to draw them, name only their runs\n", n)
+				fmt.Fprintf(os.Stderr, "too many combinations to draw all: plot leaves out the figures of %d; "+
+					"to draw them, name only their runs\n", n)
 			}
 			return exit.Harness(owner.Give(out, filepath.Dir(out)))
 		},

@@ -22,7 +22,7 @@ import (
 	"github.com/reckon-bench/reckon/results/series"
 )
 
-// A side is one of the two that are compared.
+// A side is one of the two systems that are compared.
 type side struct {
 	System string
 	Flags  plan.Flags // that only this side has
@@ -33,28 +33,28 @@ func (s side) String() string {
 	return strings.Join(append([]string{s.System}, s.Flags.Arguments()...), " ")
 }
 
-// pairs are runs of two systems in turn with the same plans, so that their results can be compared.
-type pairs struct {
+// pairedRuns runs two systems in turn with the same plans, so that their results can be compared.
+type pairedRuns struct {
 	Sides    [2]side
 	Words    plan.Words // without the system
 	Flags    plan.Flags
 	Repeats  int      // runs per system
-	Location string   // the directory of all runs; "": runs/TIME-compare-ARGUMENTS. Those that it has are not made again
-	Again    int      // how often an inconclusive run is made again
+	Location string   // default runs/TIME-compare-ARGUMENTS; runs that are already there are not repeated
+	Again    int      // how often to retry an inconclusive run
 	Lab      bool     // run them in the lab, where a run depends on its seed and on nothing else
-	Seeds    []uint64 // one a repeat; nil: derived from the plan's
+	Seeds    []uint64 // one for each repeat; if nil, they are derived from the plan's seed
 
 	seed uint64
 }
 
 // directory returns the directory with the runs of the first system (0) or the second (1).
-func (r *pairs) directory(side int) string {
+func (r *pairedRuns) directory(side int) string {
 	return filepath.Join(r.Location, string(rune('a'+side)))
 }
 
 // run makes the runs, in the order A B B A A B ..., so that a machine whose speed drifts favours
 // neither system. Both plans are made, and both systems prepared, before the first run.
-func (r *pairs) run() error {
+func (r *pairedRuns) run() error {
 	if err := launch.Claimable(r.Location); err != nil { // before a system is built
 		return err
 	}
@@ -64,7 +64,7 @@ func (r *pairs) run() error {
 			return err
 		}
 	}
-	words := []string{given[0].short(), given[1].short(), r.Words.Topology, r.Words.Workload, r.Words.Fault}
+	words := []string{given[0].shortName(), given[1].shortName(), r.Words.Topology, r.Words.Workload, r.Words.Fault}
 	r.Location = launch.Place(r.Location, "compare-"+launch.InPath(strings.Join(words, " ")))
 	if err := launch.Claim(r.Location, r.command()); err != nil {
 		return err
@@ -76,13 +76,16 @@ func (r *pairs) run() error {
 	return err
 }
 
-// command returns what all runs have in common, but for how many they are, as on the command line.
-func (r *pairs) command() []string {
+// command returns the command line that all runs share. It omits the number of runs.
+func (r *pairedRuns) command() []string {
 	seeds := fmt.Sprintf("--seed=%d", r.seed)
 	if r.Seeds != nil {
 		seeds = fmt.Sprintf("--seeds=%d..", r.Seeds[0])
 	}
-	command := []string{"compare", "--run", results.Quote(r.Sides[0].String()), results.Quote(r.Sides[1].String()), r.Words.Topology, r.Words.Workload, r.Words.Fault}
+	command := []string{
+		"compare", "--run", results.Quote(r.Sides[0].String()), results.Quote(r.Sides[1].String()),
+		r.Words.Topology, r.Words.Workload, r.Words.Fault,
+	}
 	command = append(append(command, r.Flags.Arguments()...), seeds)
 	if r.Lab {
 		command = append(command, "--lab")
@@ -90,15 +93,15 @@ func (r *pairs) command() []string {
 	return command
 }
 
-// estimate returns roughly how long one run takes. It refuses what run would, and runs nothing.
-func (r *pairs) estimate() (time.Duration, error) {
+// estimate returns roughly how long one run takes. It validates both sides as run does, but runs nothing.
+func (r *pairedRuns) estimate() (time.Duration, error) {
 	longest := time.Duration(0)
 	for side := range r.Sides {
 		p, err := r.plan(side)
 		if err != nil {
 			return 0, err
 		}
-		if err := missing(p); err != nil {
+		if err := checkProgramExists(p); err != nil {
 			return 0, err
 		}
 		longest = max(longest, p.Options.Duration+launch.PerRun)
@@ -106,37 +109,37 @@ func (r *pairs) estimate() (time.Duration, error) {
 	return longest, nil
 }
 
-// missing returns an error if the system's program is not there. It builds none: what takes time ends at
-// once, as the context has ended.
-func missing(p *plan.Plan) error {
+// checkProgramExists returns an error if the system's program is missing. It calls Prepare with a cancelled context,
+// so that nothing is built.
+func checkProgramExists(p *plan.Plan) error {
 	s := reckon.AbilitiesOf(p.System).Preparer
 	if s == nil {
 		return nil
 	}
-	ended, end := context.WithCancel(context.Background())
-	end()
-	if _, err := s.Prepare(ended, io.Discard); errors.Is(err, fs.ErrNotExist) || errors.Is(err, exec.ErrNotFound) {
+	ctx, cancel := context.WithCancel(context.Background())
+	cancel()
+	if _, err := s.Prepare(ctx, io.Discard); errors.Is(err, fs.ErrNotExist) || errors.Is(err, exec.ErrNotFound) {
 		return err
 	}
 	return nil
 }
 
 // plan returns the plan of one side.
-func (r *pairs) plan(side int) (*plan.Plan, error) {
+func (r *pairedRuns) plan(side int) (*plan.Plan, error) {
 	w, flags := r.Words, maps.Clone(r.Flags)
 	w.System = r.Sides[side].System
 	maps.Copy(flags, r.Sides[side].Flags)
 	return plan.New(w, flags)
 }
 
-// short returns the side for the name of a directory.
-func (s side) short() string {
+// shortName returns a short form of the side, for directory names.
+func (s side) shortName() string {
 	s.System = launch.ShortSystem(s.System)
 	return s.String()
 }
 
 // prepare makes the plan of one side and prepares its system.
-func (r *pairs) prepare(side int) error {
+func (r *pairedRuns) prepare(side int) error {
 	p, err := r.plan(side)
 	if err != nil {
 		return err
@@ -144,20 +147,21 @@ func (r *pairs) prepare(side int) error {
 	if err := launch.Ready(p, r.Lab); err != nil {
 		return err
 	}
-	r.Sides[side].System = p.Words.System // exact: the newest patch release now may not be that of the last run
+	r.Sides[side].System = p.Words.System // pin the version, as a patch release may appear between two runs
 	r.seed = p.Options.Seed
 	return nil
 }
 
 // plans returns the plans of all runs, in order, each with its side. The two of one repeat have the same seed.
-func (r *pairs) plans() (sides []int, all []series.Plan) {
+func (r *pairedRuns) plans() (sides []int, all []series.Plan) {
 	for i := range r.Repeats {
 		own := seed.Derive(r.seed, fmt.Sprintf("repeat %d", i))
 		if r.Seeds != nil {
 			own = r.Seeds[i]
 		}
 		for _, side := range [2]int{i % 2, 1 - i%2} {
-			args := slices.Concat([]string{r.Sides[side].System, r.Words.Topology, r.Words.Workload, r.Words.Fault}, r.Flags.Arguments(), r.Sides[side].Flags.Arguments())
+			args := slices.Concat([]string{r.Sides[side].System, r.Words.Topology, r.Words.Workload, r.Words.Fault},
+				r.Flags.Arguments(), r.Sides[side].Flags.Arguments())
 			sides = append(sides, side)
 			all = append(all, series.Plan{Name: fmt.Sprintf("%c/%03d", 'a'+side, i+1), Args: append(args, fmt.Sprintf("--seed=%d", own))})
 		}

@@ -13,7 +13,7 @@ import (
 // comparison that goes on repeats nothing.
 func TestPlans(t *testing.T) {
 	runs := func(repeats int, seeds ...uint64) (names []string) {
-		r := pairs{
+		r := pairedRuns{
 			Sides: [2]side{{System: "etcd"}, {System: "etcd", Flags: plan.Flags{"tls": {"all"}}}},
 			Words: plan.Words{Topology: "simple", Workload: "uniform", Fault: "none"}, Flags: plan.Flags{"seed": {"7"}, "rate": {"5"}},
 			Repeats: repeats, Seeds: seeds, seed: 7,
