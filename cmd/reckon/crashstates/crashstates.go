@@ -1,4 +1,4 @@
-// Package crashstates has the command that tries in which states a power cut may leave a store.
+// Package crashstates implements reckon crash-states, which restarts a store from disk states that a power cut can leave.
 package crashstates
 
 import (
@@ -62,47 +62,47 @@ The exit status is 1 if a write is missing or the store does not start.`,
 	return cmd
 }
 
-// most is how many images can be asked for.
-const most = 1_000_000
+// maxImages bounds --images and --only.
+const maxImages = 1_000_000
 
 func (o *options) run(cmd *cobra.Command, args []string) error {
-	words := args
-	var more []string
+	var runFlags []string
 	if at := cmd.ArgsLenAtDash(); at >= 0 {
-		words, more = args[:at], args[at:]
+		args, runFlags = args[:at], args[at:]
 	}
+	setsNodes := func(f string) bool { return f == "--number-nodes" || strings.HasPrefix(f, "--number-nodes=") }
 	switch {
-	case o.images < 1 || o.images > most:
-		return fmt.Errorf("--images %d: want 1 to %d", o.images, most)
-	case o.only < 0 || o.only > most:
+	case o.images < 1 || o.images > maxImages:
+		return fmt.Errorf("--images %d: want 1 to %d", o.images, maxImages)
+	case o.only < 0 || o.only > maxImages:
 		return fmt.Errorf("--only %d: want the number of an image, from 1 on", o.only)
 	case o.jobs < 1 || o.jobs > 64:
 		return fmt.Errorf("--jobs %d: want 1 to 64", o.jobs)
-	case len(words) == 1 && len(more) == 0:
-		dir, err := results.Open(words[0])
+	case len(args) == 1 && len(runFlags) == 0:
+		dir, err := results.Open(args[0])
 		if err != nil {
 			return err
 		}
 		return o.judge(dir.Path())
-	case slices.ContainsFunc(more, func(f string) bool { return f == "--number-nodes" || strings.HasPrefix(f, "--number-nodes=") }):
+	case slices.ContainsFunc(runFlags, setsNodes):
 		return errors.New("--number-nodes: the store has one member, so that nobody else can make up for what its disk lost")
-	case len(words) != 2:
+	case len(args) != 2:
 		return errors.New("want a system and a workload, or the directory of an earlier run; for example: reckon crash-states etcd uniform")
 	}
-	if err := accountable(words[0]); err != nil {
+	if err := checkKeepsHistory(args[0]); err != nil {
 		return err
 	}
 	if o.location == "" {
 		o.location = filepath.Join("runs", time.Now().Format("20060102-150405")+"-crash-states")
 	}
-	if err := o.record(words[0], words[1], more); err != nil {
+	if err := o.record(args[0], args[1], runFlags); err != nil {
 		return err
 	}
 	return o.judge(o.location)
 }
 
-// accountable refuses a system whose members could not tell which writes they have.
-func accountable(system string) error {
+// checkKeepsHistory returns an error if the system's nodes cannot list the writes that they have.
+func checkKeepsHistory(system string) error {
 	word, err := reckon.Systems.Lookup(system)
 	if err != nil {
 		return err
@@ -113,33 +113,34 @@ func accountable(system string) error {
 	return nil
 }
 
-// record runs the store under load, and records its disk. Links have no delay, so that clients know of an acknowledgement
-// that came too early before the disk has caught up.
-func (o *options) record(system, workload string, more []string) error {
+// record runs the store under load, and records its disk. Links have no delay, so that a premature acknowledgement
+// reaches the client before the write reaches the disk.
+func (o *options) record(system, workload string, runFlags []string) error {
 	args := append([]string{
-		"run", system, "simple", workload, "none", "--number-nodes", "1", "--record-disks", "--keep-data", "--failure-timeout", "200ms", "--link-latency", "0",
+		"run", system, "simple", workload, "none", "--number-nodes", "1", "--record-disks", "--keep-data",
+		"--failure-timeout", "200ms", "--link-latency", "0",
 		"--duration", o.duration.String(), "--seed", strconv.FormatUint(o.seed, 10), "--result-location", o.location,
-	}, more...)
+	}, runFlags...)
 	cmd := exec.Command(reexec.Self(), args...)
-	cmd.Args[0] = "reckon" // by which a test's binary knows what it is
+	cmd.Args[0] = "reckon" // a test binary acts as reckon under this name
 	cmd.Stdin, cmd.Stderr = os.Stdin, os.Stderr
 	err := cmd.Run()
 	var ended *exec.ExitError
 	if errors.As(err, &ended) {
 		switch ended.ExitCode() {
-		case exit.HarnessStatus: // such as a generator that lagged, which does not matter here
+		case exit.HarnessStatus: // an inconclusive run, such as one whose generator lagged, is still usable
 			return nil
-		case results.StatusUnknown.Exit(): // nor does a check that such a short load does not decide
+		case results.StatusUnknown.Exit(): // so is one that was too short to decide a check
 			if s, err := series.Summary(o.location); err == nil && !s.Interrupted {
 				return nil
 			}
 		}
-		return exit.Status(max(1, ended.ExitCode())) // it has said why
+		return exit.Status(max(1, ended.ExitCode())) // the child has printed the reason
 	}
 	return err
 }
 
-// judge tries the images in a private process tree, which prints what came of them.
+// judge tests the images in an isolated process tree, which prints the results.
 func (o *options) judge(dir string) error {
 	cmd := reexec.Command(Role, dir, strconv.Itoa(o.images), strconv.Itoa(o.only), strconv.Itoa(o.jobs), strconv.FormatUint(o.seed, 10))
 	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr

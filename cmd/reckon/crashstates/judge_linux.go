@@ -26,10 +26,10 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// Role is the name under which the binary tries the images of a run's directory.
+// Role is the program name under which reckon's binary tests the images of a recorded run.
 const Role = "reckon-crash-states"
 
-// resultsFile has what came of each image, in the run's directory.
+// resultsFile is the file in the run's directory that holds the result of each image.
 const resultsFile = "crash-states.json"
 
 func init() { reexec.Register(Role, judgeMain) }
@@ -42,10 +42,10 @@ func judgeMain() {
 	switch {
 	case errors.Is(err, context.Canceled):
 		fmt.Fprintln(os.Stderr, "reckon: interrupted; nothing more is tried")
-		os.Exit(4)
+		os.Exit(results.StatusUnknown.Exit())
 	case err != nil:
 		fmt.Fprintln(os.Stderr, "reckon:", err)
-		if errors.As(err, new(unfit)) {
+		if errors.As(err, new(usageError)) {
 			os.Exit(exit.UsageStatus)
 		}
 		os.Exit(exit.HarnessStatus)
@@ -54,8 +54,8 @@ func judgeMain() {
 	}
 }
 
-// patience is how long a store may take to start on an image.
-const patience = 20 * time.Second
+// startTimeout is how long a store may take to start on an image.
+const startTimeout = 20 * time.Second
 
 // judgeAll tries the images, and reports whether a write is missing or the store did not start.
 func judgeAll(ctx context.Context, path string, args []string) (found bool, err error) {
@@ -78,7 +78,7 @@ func judgeAll(ctx context.Context, path string, args []string) (found bool, err 
 		return false, err
 	}
 	defer dir.Close()
-	s, from, to, err := subject(dir)
+	s, from, to, err := loadSubject(dir)
 	if err != nil {
 		return false, err
 	}
@@ -111,26 +111,29 @@ func judgeAll(ctx context.Context, path string, args []string) (found bool, err 
 			return false, err
 		}
 	}
-	return show(os.Stdout, done, path, seed, s, time.Since(begun)), nil
+	return printResults(os.Stdout, done, path, seed, s, time.Since(begun)), nil
 }
 
-// unfit is the error of a run that has no recorded disk.
-type unfit struct{ error }
+// usageError reports that a run is not suitable for crash-states.
+type usageError struct{ error }
 
-// subject returns the store whose disk was recorded, and from when to when the load lasted.
-func subject(dir *results.Dir) (s *crash.Subject, from, to time.Time, err error) {
+// loadSubject returns the store whose disk was recorded, and the start and end of the load.
+func loadSubject(dir *results.Dir) (s *crash.Subject, from, to time.Time, err error) {
 	p, _, err := dir.Plan()
 	if err != nil {
 		return nil, from, to, err
 	}
 	if reckon.AbilitiesOf(p.System).Historian == nil {
-		return nil, from, to, unfit{fmt.Errorf("system %s keeps no account of its changes, with which acknowledged writes could be compared; etcd does", p.Words.System)}
+		return nil, from, to, usageError{fmt.Errorf("system %s keeps no account of its changes, "+
+			"with which acknowledged writes could be compared; etcd does", p.Words.System)}
 	}
 	if len(p.Members) != 1 || !p.Options.RecordDisks {
-		return nil, from, to, unfit{fmt.Errorf("%s is not of one member whose disk was recorded; reckon crash-states etcd uniform makes such a run", dir)}
+		return nil, from, to, usageError{fmt.Errorf("%s is not of one member whose disk was recorded; "+
+			"reckon crash-states etcd uniform makes such a run", dir)}
 	}
 	if p.Forgets() {
-		return nil, from, to, unfit{fmt.Errorf("the store of %s discarded old revisions, so it cannot tell which writes it has; leave compaction out", dir)}
+		return nil, from, to, usageError{fmt.Errorf("the store of %s discarded old revisions, "+
+			"so it cannot tell which writes it has; leave compaction out", dir)}
 	}
 	requests, err := blockdev.ReadRecording(volume.Recording(dir.Path(results.ScratchDir, volume.Images), p.Members[0].Name))
 	if err != nil {
@@ -153,12 +156,13 @@ func subject(dir *results.Dir) (s *crash.Subject, from, to time.Time, err error)
 	}
 	scratch, err := dir.Scratch("crash-states")
 	return &crash.Subject{
-		System: systemOf(dir), Member: p.Members[0], Requests: requests, Ops: h.Ops, Epoch: epoch, Scratch: scratch, Patience: patience,
+		System: systemFactory(dir), Member: p.Members[0], Requests: requests, Ops: h.Ops, Epoch: epoch,
+		Scratch: scratch, Patience: startTimeout,
 	}, epoch.Add(begin), epoch.Add(end), err
 }
 
-// systemOf returns what makes the run's system anew.
-func systemOf(dir *results.Dir) func() (reckon.System, error) {
+// systemFactory returns a function that creates a new instance of the run's system.
+func systemFactory(dir *results.Dir) func() (reckon.System, error) {
 	return func() (reckon.System, error) {
 		p, _, err := dir.Plan()
 		if err != nil {
@@ -168,11 +172,17 @@ func systemOf(dir *results.Dir) func() (reckon.System, error) {
 	}
 }
 
-// shown is how many findings are printed.
-const shown = 10
+const maxPrintedFindings = 10
 
-// show prints a table of the images by class, which the seed drew, and what was found. It reports whether anything was.
-func show(w io.Writer, done []crash.Result, path string, seed uint64, s *crash.Subject, took time.Duration) (found bool) {
+// classLabels say which of the writes since the last flush reach the disk.
+var classLabels = map[crash.Class]string{
+	crash.InOrder:   "the first",
+	crash.Reordered: "any",
+	crash.Torn:      "any of their sectors",
+}
+
+// printResults prints a table of the images by class, and then the first findings. It reports whether there were any.
+func printResults(w io.Writer, done []crash.Result, path string, seed uint64, s *crash.Subject, took time.Duration) (found bool) {
 	flushes, acknowledged := 0, 0
 	for _, q := range s.Requests {
 		if q.Data == nil {
@@ -184,9 +194,11 @@ func show(w io.Writer, done []crash.Result, path string, seed uint64, s *crash.S
 			acknowledged++
 		}
 	}
-	fmt.Fprintf(w, "%d writes and %d flushes of the disk; %d writes of clients were acknowledged\n\n", len(s.Requests)-flushes, flushes, acknowledged)
+	fmt.Fprintf(w, "%d writes and %d flushes of the disk; %d writes of clients were acknowledged\n\n",
+		len(s.Requests)-flushes, flushes, acknowledged)
 	out := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(out, "writes since the last flush that reached the disk\timages\tall acknowledged writes there\tsome missing\tdoes not start")
+	fmt.Fprintln(out, "writes since the last flush that reached the disk\timages\t"+
+		"all acknowledged writes there\tsome missing\tdoes not start")
 	for _, class := range crash.Classes {
 		var n, lost, failed int
 		for _, r := range done {
@@ -200,11 +212,16 @@ func show(w io.Writer, done []crash.Result, path string, seed uint64, s *crash.S
 				lost++
 			}
 		}
-		fmt.Fprintf(out, "%s\t%d\t%d\t%d\t%d\n", map[crash.Class]string{crash.InOrder: "the first", crash.Reordered: "any", crash.Torn: "any of their sectors"}[class], n, n-lost-failed, lost, failed)
+		fmt.Fprintf(out, "%s\t%d\t%d\t%d\t%d\n", classLabels[class], n, n-lost-failed, lost, failed)
 	}
 	out.Flush()
 	fmt.Fprintf(w, "\n%d images in %v\n", len(done), took.Round(time.Second))
-	left := shown
+	return printFindings(w, done, path, seed)
+}
+
+// printFindings prints the first images that failed, each with a command to repeat it. It reports whether any failed.
+func printFindings(w io.Writer, done []crash.Result, path string, seed uint64) (found bool) {
+	left := maxPrintedFindings
 	for _, r := range done {
 		if r.Failed == "" && len(r.Lost) == 0 {
 			continue

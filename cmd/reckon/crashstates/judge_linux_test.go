@@ -19,7 +19,7 @@ import (
 // The command that is printed for an image makes the same one: its seed draws it.
 func TestAgain(t *testing.T) {
 	var out strings.Builder
-	found := show(&out, []crash.Result{{Image: crash.Image{Number: 137, Class: crash.Torn}, Failed: "it ended by itself"}}, "my runs/1", 2, &crash.Subject{}, 0)
+	found := printResults(&out, []crash.Result{{Image: crash.Image{Number: 137, Class: crash.Torn}, Failed: "it ended by itself"}}, "my runs/1", 2, &crash.Subject{}, 0)
 	if want := "again: reckon crash-states 'my runs/1' --only 137 --seed 2\n"; !found || !strings.HasSuffix(out.String(), want) {
 		t.Errorf("%t\n%s\nwant %s", found, &out, want)
 	}
@@ -40,7 +40,7 @@ func TestCompactedRun(t *testing.T) {
 	if err := dir.WritePlan(results.NewPlanFile(p, dir.Path())); err != nil {
 		t.Fatal(err)
 	}
-	if _, _, _, err := subject(dir); !errors.As(err, new(unfit)) || !strings.Contains(err.Error(), "discarded old revisions") {
+	if _, _, _, err := loadSubject(dir); !errors.As(err, new(usageError)) || !strings.Contains(err.Error(), "discarded old revisions") {
 		t.Error(err)
 	}
 }
