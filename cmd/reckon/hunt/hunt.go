@@ -1,5 +1,5 @@
-// Package hunt has the commands that look for failures and corner them: hunt runs one plan with many
-// seeds, search draws the plans too, and shrink reduces a run that fails to the least that still does.
+// Package hunt implements the commands that find and minimise failures. hunt runs one plan with many seeds, search
+// also draws the plans at random, and shrink reduces a failing run to the smallest plan that still fails.
 package hunt
 
 import (
@@ -30,10 +30,10 @@ import (
 // A Hunt runs a plan with one seed after the other.
 type Hunt struct {
 	seeds string // "1..100"
-	until string // "invalid": stop at the first; "": go on
+	until string // "invalid" stops at the first invalid run; "" never stops early
 	jobs  int
 	shard string
-	vary  bool // runs that showed something new
+	vary  bool // repeat runs that showed something new, with other fault times
 	lab   bool
 }
 
@@ -42,13 +42,16 @@ func (h *Hunt) Bind(fs *pflag.FlagSet) {
 	fs.StringVar(&h.seeds, "seeds", "1..100", "the seeds, from the first to the last")
 	fs.StringVar(&h.until, "until", "", "invalid: stop at the first run that is")
 	fs.IntVar(&h.jobs, "jobs", 1, "how many runs at a time")
-	fs.StringVar(&h.shard, "shard", "", "run part i of n of the seeds, as i/n, or all; auto takes it from a CI service, a Kubernetes Indexed Job, or an array of jobs of Slurm, AWS Batch or Google (default auto, but all in an array of jobs)")
-	fs.BoolVar(&h.vary, "vary", false, "in place of every other seed, take one whose run showed something new, and inject its faults at another time and for another length")
+	fs.StringVar(&h.shard, "shard", "", "run part i of n of the seeds, as i/n, or all; "+
+		"auto takes it from a CI service, a Kubernetes Indexed Job, or an array of jobs of Slurm, "+
+		"AWS Batch or Google (default auto, but all in an array of jobs)")
+	fs.BoolVar(&h.vary, "vary", false, "in place of every other seed, take one whose run showed something new, "+
+		"and inject its faults at another time and for another length")
 	fs.BoolVar(&h.lab, "lab", false, "run in the virtual machine of reckon lab, where a seed gives the same run again")
 }
 
-// bounds returns the first and the last seed.
-func (h *Hunt) bounds() (first, last uint64, err error) {
+// seedRange returns the first and the last seed. It also validates --until and --jobs.
+func (h *Hunt) seedRange() (first, last uint64, err error) {
 	first, last, ok := seed.Range(h.seeds)
 	if !ok {
 		return 0, 0, fmt.Errorf("--seeds %q: want the first and the last, as in 1..100", h.seeds)
@@ -66,10 +69,9 @@ func checkUntilAndJobs(until string, jobs int) error {
 	return nil
 }
 
-// Run makes the runs. Records of valid ones are removed. Its exit status is that of an invalid run where
-// there was one.
+// Run makes the runs, and removes the records of valid ones. If any run was invalid, so is the exit status.
 func (h *Hunt) Run(p *plan.Plan, location string) error {
-	first, last, err := h.bounds()
+	first, last, err := h.seedRange()
 	if err != nil {
 		return err
 	}
@@ -85,17 +87,17 @@ func (h *Hunt) Run(p *plan.Plan, location string) error {
 	}
 	location = launch.Place(location, "hunt")
 	given := simplify.Given(p.Words, p.Flags, p.Given)
-	c, err := openHunt(location, quoted(given.Arguments()))
+	c, err := openHunt(location, shellJoin(given.Arguments()))
 	if err != nil {
 		return err
 	}
 	defer c.close()
 	plans := func(yield func(outcome, series.Plan) bool) {
 		for n := first; ; n++ {
-			if !c.ran(n) && shard.Takes(n-first) {
-				o := outcome{number: n, Try: h.next(c, n, given, p.Options.Duration)}
-				run := series.Plan{Name: o.name(), Args: with(given, o.Try).Arguments()}
-				_ = discard(filepath.Join(location, run.Name)) // what an interrupted run left; else it is set aside
+			if !c.hasRun(n) && shard.Takes(n-first) {
+				o := outcome{number: n, Try: h.nextTry(c, n, given, p.Options.Duration)}
+				run := series.Plan{Name: o.name(), Args: applyTry(given, o.Try).Arguments()}
+				_ = discard(filepath.Join(location, run.Name)) // otherwise an interrupted run would be set aside
 				if !yield(o, run) {
 					return
 				}
@@ -105,13 +107,14 @@ func (h *Hunt) Run(p *plan.Plan, location string) error {
 			}
 		}
 	}
-	s := &series.Series{Location: location, Jobs: h.jobs, Lab: h.lab} // in place of an inconclusive run, the next seed will do
+	// An inconclusive run is not retried: the next seed is as good.
+	s := &series.Series{Location: location, Jobs: h.jobs, Lab: h.lab}
 	err = launch.Series(s, func(ctx context.Context) error {
 		return series.All(ctx, s, plans, func(o outcome, r series.Run, err error) error {
 			if err != nil {
 				return err
 			}
-			return h.caught(c, o, r, quoted(s.Command(r.Args)))
+			return h.recordRun(c, o, r, shellJoin(s.Command(r.Args)))
 		})
 	})
 	if err != nil {
@@ -128,9 +131,9 @@ func (o outcome) name() string {
 	return fmt.Sprintf("seed-%d", o.number)
 }
 
-// caught adds a run to those that the hunt has; the command makes it again.
-func (h *Hunt) caught(c *caught, o outcome, r series.Run, command string) error {
-	shown, err := traits(r.Dir)
+// recordRun adds a finished run to the log. command is the command line that repeats the run.
+func (h *Hunt) recordRun(c *huntLog, o outcome, r series.Run, command string) error {
+	shown, err := readTraits(r.Dir)
 	if err != nil { // the run counts all the same
 		fmt.Fprintf(os.Stderr, "seed %d: what it showed cannot be read: %v\n", o.number, err)
 	}
@@ -144,25 +147,26 @@ func (h *Hunt) caught(c *caught, o outcome, r series.Run, command string) error 
 	return nil
 }
 
-// next returns run n, which is that of seed n where the faults cannot act at another time.
-func (h *Hunt) next(c *caught, n uint64, given simplify.Case, load time.Duration) novelty.Try {
+// nextTry returns the seed and fault times of run n. That is plain seed n without --vary, or if the varied plan is
+// refused.
+func (h *Hunt) nextTry(c *huntLog, n uint64, given simplify.Case, load time.Duration) novelty.Try {
 	if h.vary {
 		t := c.picker.Next(n, load)
-		if _, err := plan.New(given.Words, with(given, t).Flags); err == nil {
+		if _, err := plan.New(given.Words, applyTry(given, t).Flags); err == nil {
 			return t
 		}
 	}
 	return novelty.Try{Seed: n}
 }
 
-// with returns the case as the run of the hunt has it.
-func with(c simplify.Case, t novelty.Try) simplify.Case {
+// applyTry returns a copy of the case with the flags of t.
+func applyTry(c simplify.Case, t novelty.Try) simplify.Case {
 	c.Flags = maps.Clone(c.Flags)
 	maps.Copy(c.Flags, t.Flags())
 	return c
 }
 
-// discard removes a run, and what the lab notes beside it.
+// discard removes a run's directory, and the lab's host file beside it.
 func discard(dir string) error {
 	err := os.Remove(lab.HostFile(dir))
 	if errors.Is(err, os.ErrNotExist) {
@@ -171,7 +175,7 @@ func discard(dir string) error {
 	return cmp.Or(os.RemoveAll(dir), err)
 }
 
-func traits(path string) ([]string, error) {
+func readTraits(path string) ([]string, error) {
 	dir, err := results.Open(path)
 	if err != nil {
 		return nil, err

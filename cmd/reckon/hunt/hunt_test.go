@@ -60,29 +60,29 @@ func recorded(t *testing.T, path string, s results.Summary) series.Exit {
 func TestBudgetEnds(t *testing.T) {
 	c := simplify.Case{Words: plan.Words{System: "memory", Topology: "simple", Workload: "uniform", Fault: "none"}}
 	made := 0
-	h := &shrinking{Series: &series.Series{Location: t.TempDir()}, check: "durable", from: 1, tries: 2, end: time.Now().Add(time.Hour)}
+	h := &shrinker{Series: &series.Series{Location: t.TempDir()}, check: "durable", firstSeed: 1, tries: 2, deadline: time.Now().Add(time.Hour)}
 	h.start = func(_ context.Context, path string) series.Exit {
 		made++
 		return recorded(t, path, results.Summary{Verdict: results.StatusValid})
 	}
 	const cut = "the budget ended before all simpler plans were tried"
-	if h.fails(t.Context(), c) || h.err != nil || made != 2 || strings.Contains(h.found(c.Arguments()), cut) {
-		t.Errorf("in time: %d runs, %v\n%s", made, h.err, h.found(c.Arguments()))
+	if h.fails(t.Context(), c) || h.err != nil || made != 2 || strings.Contains(h.resultText(c.Arguments()), cut) {
+		t.Errorf("in time: %d runs, %v\n%s", made, h.err, h.resultText(c.Arguments()))
 	}
-	h.end = time.Now().Add(-time.Second)
-	if h.fails(t.Context(), c) || made != 2 || !strings.Contains(h.found(c.Arguments()), cut) {
-		t.Errorf("too late: %d runs\n%s", made, h.found(c.Arguments()))
+	h.deadline = time.Now().Add(-time.Second)
+	if h.fails(t.Context(), c) || made != 2 || !strings.Contains(h.resultText(c.Arguments()), cut) {
+		t.Errorf("too late: %d runs\n%s", made, h.resultText(c.Arguments()))
 	}
-	h = &shrinking{Series: &series.Series{Location: t.TempDir()}, check: "durable", from: 1, end: h.end, start: h.start}
-	if err := h.reduce(t.Context(), c); err == nil || h.given != 1 || h.often() != "0 of 1 runs" {
-		t.Errorf("%v, %s", err, h.often())
+	h = &shrinker{Series: &series.Series{Location: t.TempDir()}, check: "durable", firstSeed: 1, deadline: h.deadline, start: h.start}
+	if err := h.reduce(t.Context(), c); err == nil || h.baselineRuns != 1 || h.failureRate() != "0 of 1 runs" {
+		t.Errorf("%v, %s", err, h.failureRate())
 	}
 }
 
 // An inconclusive run says nothing of how often the given plan fails.
 func TestInconclusiveRunsAreRepeated(t *testing.T) {
 	verdicts := []results.Status{results.StatusHarness, results.StatusHarness, results.StatusInvalid}
-	h := newShrinking("durable", false)
+	h := newShrinker("durable", false)
 	h.Location = t.TempDir()
 	h.start = func(_ context.Context, path string) series.Exit {
 		s := results.Summary{Verdict: verdicts[0]}
@@ -91,7 +91,7 @@ func TestInconclusiveRunsAreRepeated(t *testing.T) {
 		}
 		return recorded(t, path, s)
 	}
-	if !h.once(t.Context(), simplify.Case{}, 1) || h.err != nil || len(verdicts) > 0 {
+	if !h.failsWithSeed(t.Context(), simplify.Case{}, 1) || h.err != nil || len(verdicts) > 0 {
 		t.Errorf("%v, %d runs not made", h.err, len(verdicts))
 	}
 }
@@ -100,11 +100,11 @@ func TestFailing(t *testing.T) {
 	s := results.Summary{Checks: []check.Result{
 		{Name: "linearizable", Verdict: check.Invalid, NotGuaranteed: true}, {Name: "replicas", Verdict: check.Valid}, {Name: "durable", Verdict: check.Invalid},
 	}}
-	if got, err := failing(s, ""); got != "durable" || err != nil {
+	if got, err := violatedCheck(s, ""); got != "durable" || err != nil {
 		t.Errorf("%q, %v", got, err)
 	}
 	for name, s := range map[string]results.Summary{"replicas": s, "": {}} {
-		if got, err := failing(s, name); err == nil {
+		if got, err := violatedCheck(s, name); err == nil {
 			t.Errorf("check %q: %q fails", name, got)
 		}
 	}
@@ -178,15 +178,15 @@ func TestGoingOn(t *testing.T) {
 			if got, ok := readOutcome(o.line()); !ok || got != o {
 				t.Errorf("%+v is read as %+v", o, got)
 			}
-			if !c.ran(o.number) {
+			if !c.hasRun(o.number) {
 				err = errors.Join(err, c.add(o, []string{"a", fmt.Sprint(o.number)}, filepath.Join(dir, "none"), "", ""))
 			}
 		}
 		if got := c.progress(); !strings.HasPrefix(got, "3 seeds, ") || !strings.HasSuffix(got, ", 1 not valid") {
 			t.Errorf("progress: %s", got)
 		}
-		if err != nil || !c.ran(3) || c.ran(6) || c.picker.Seen() != 3 || c.latest != 5 {
-			t.Errorf("%v, %v; %d things, the last in run %d", err, c.done, c.picker.Seen(), c.latest)
+		if err != nil || !c.hasRun(3) || c.hasRun(6) || c.picker.Seen() != 3 || c.lastNovelRun != 5 {
+			t.Errorf("%v, %v; %d things, the last in run %d", err, c.done, c.picker.Seen(), c.lastNovelRun)
 		}
 		c.close()
 	}
@@ -219,17 +219,17 @@ func TestAnotherHunt(t *testing.T) {
 
 func TestBounds(t *testing.T) {
 	for _, h := range []Hunt{{seeds: "5", jobs: 1}, {seeds: "5..1", jobs: 1}, {seeds: "1..x", jobs: 1}, {seeds: "1..2"}, {seeds: "1..2", jobs: 1, until: "valid"}} {
-		if _, _, err := h.bounds(); err == nil {
+		if _, _, err := h.seedRange(); err == nil {
 			t.Errorf("%+v is accepted", h)
 		}
 	}
-	if first, last, err := (&Hunt{seeds: "3..7", jobs: 1, until: "invalid"}).bounds(); first != 3 || last != 7 || err != nil {
+	if first, last, err := (&Hunt{seeds: "3..7", jobs: 1, until: "invalid"}).seedRange(); first != 3 || last != 7 || err != nil {
 		t.Errorf("%d to %d, %v", first, last, err)
 	}
 }
 
 func TestQuoted(t *testing.T) {
-	if got, want := quoted([]string{"etcd", "--script=put a; it's"}), `etcd '--script=put a; it'\''s'`; got != want {
+	if got, want := shellJoin([]string{"etcd", "--script=put a; it's"}), `etcd '--script=put a; it'\''s'`; got != want {
 		t.Errorf("%s, want %s", got, want)
 	}
 }

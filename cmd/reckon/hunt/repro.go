@@ -22,13 +22,13 @@ const (
 	testName    = "repro_test.go"
 )
 
-// goTest returns a Go test that fails while the check is violated by the case in any of so many runs. seen
-// says how often the given plan failed.
+// goTest returns a Go test that fails if the case violates the check in any of the given number of runs. seen says how
+// often the original plan failed.
 func goTest(c simplify.Case, check, seen string, runs int) ([]byte, error) {
 	words := c.Words.List()
 	var rest strings.Builder
 	for _, a := range c.Arguments()[len(words):] {
-		rest.WriteString(",\n" + literal(a))
+		rest.WriteString(",\n" + goLiteral(a))
 	}
 	return format.Source(fmt.Appendf(nil, `// Package repro has a failure that reckon shrink reduced, as a test that fails for as long as it is there.
 package repro
@@ -49,16 +49,16 @@ func TestRepro(t *testing.T) {
 `, seen, check, runs, strings.Join(words, " "), rest.String()))
 }
 
-// literal returns the text as a Go literal, without escapes where it can do without.
-func literal(s string) string {
+// goLiteral returns s as a Go string literal. It prefers a raw literal to escaped quotes.
+func goLiteral(s string) string {
 	if strings.Contains(s, `"`) && strconv.CanBackquote(s) {
 		return "`" + s + "`"
 	}
 	return strconv.Quote(s)
 }
 
-// draw draws the run's violation of the check.
-func draw(path, name string) ([]byte, error) {
+// drawViolation draws the run's violation of the check.
+func drawViolation(path, name string) ([]byte, error) {
 	dir, err := results.Open(path)
 	if err != nil {
 		return nil, err
@@ -87,18 +87,20 @@ func draw(path, name string) ([]byte, error) {
 	return f.SVG(canvas.Page), nil
 }
 
-// often returns how many runs of the given plan failed, as text.
-func (h *shrinking) often() string { return fmt.Sprintf("%d of %d runs", h.failed, h.given) }
+// failureRate returns how often the original plan failed, such as "3 of 4 runs".
+func (h *shrinker) failureRate() string {
+	return fmt.Sprintf("%d of %d runs", h.baselineFailures, h.baselineRuns)
+}
 
-// leave writes the drawing and the Go test of what the run was reduced to, and returns their paths. There is no test of a
-// run in the lab, as tests run on this machine's links.
-func (h *shrinking) leave(c simplify.Case) (drawing, test string, err error) {
+// writeRepro writes the drawing and the Go test of the reduced case, and returns their paths. A run in the lab gets no
+// test, because Go tests do not run there.
+func (h *shrinker) writeRepro(c simplify.Case) (drawing, test string, err error) {
 	drawing, test = filepath.Join(h.Location, drawingName), filepath.Join(h.Location, testName)
-	picture, e1 := draw(h.last, h.check)
+	picture, e1 := drawViolation(h.lastFailedDir, h.check)
 	if h.Lab {
 		return drawing, "", errors.Join(e1, results.WriteFile(drawing, picture))
 	}
-	text, e2 := goTest(c, h.check, h.often(), h.tries)
+	text, e2 := goTest(c, h.check, h.failureRate(), h.tries)
 	if err := errors.Join(e1, e2); err != nil {
 		return "", "", err
 	}

@@ -30,7 +30,7 @@ import (
 
 // NewSearch returns the command.
 func NewSearch(group string) *cobra.Command {
-	var s searching
+	var s searcher
 	cmd := &cobra.Command{
 		Use: "search FILE.yaml", Short: "Look for unknown bugs in runs with random workloads, faults and flags", GroupID: group,
 		Long: `search draws runs from the arguments, faults and flags that a file lists, with several faults that overlap.
@@ -48,47 +48,48 @@ removes all others. The exit status is 1 if this call found such a failure, and 
 		RunE: func(_ *cobra.Command, args []string) error { return s.run(args[0]) },
 	}
 	fs := cmd.Flags()
-	fs.StringVar(&s.path, "state", "", "the file of what was tried (default FILE.state.yaml)")
+	fs.StringVar(&s.statePath, "state", "", "the file of what was tried (default FILE.state.yaml)")
 	fs.StringVar(&s.location, "result-location", "", "the directory of the runs, which must not exist (default runs/TIME-search)")
 	flags.SecondsVar(fs, &s.within, "within", 2*time.Hour, "begin no run later than this")
-	fs.IntVar(&s.most, "runs", 0, "make no more runs than these (default no limit)")
+	fs.IntVar(&s.maxRuns, "runs", 0, "make no more runs than these (default no limit)")
 	fs.StringVar(&s.until, "until", "", "invalid: stop at the first failure that the file does not explain")
 	fs.IntVar(&s.jobs, "jobs", 1, "how many runs at a time")
-	fs.StringSliceVar(&s.only, "area", nil, "search only the areas with these names")
+	fs.StringSliceVar(&s.areaNames, "area", nil, "search only the areas with these names")
 	fs.StringVar(&s.pause, "pause-while", "", "a shell command: no run begins while it succeeds")
 	fs.BoolVar(&s.tables, "tables", false, "run nothing, and print what was tried and what that leaves open, in Markdown")
 	return cmd
 }
 
-// A searching is one call of search.
-type searching struct {
-	path, location, until, pause string
-	within                       time.Duration
-	most, jobs                   int
-	only                         []string
-	tables                       bool
+// A searcher holds the flags and the progress of one call of reckon search.
+type searcher struct {
+	statePath, location, until, pause string
+	within                            time.Duration
+	maxRuns, jobs                     int
+	areaNames                         []string
+	tables                            bool
 
 	*matrix.Space
 	state      *search.State
-	saved      []byte // what its file has
-	runs       int    // of this call
-	conclusive int    // of those
-	found      int    // of those: invalid, and not explained
-	broken     int    // the latest runs, in a row, that left no summary
+	saved      []byte // the content of the state file
+	runs       int    // runs of this call
+	conclusive int    // how many of them had a result
+	found      int    // how many of them were invalid without a known cause
+	broken     int    // consecutive runs, up to the latest, that left no summary
 }
 
-// mostBroken is after how many such runs one more ends the search: then the machine is at fault.
-const mostBroken = 5
+// maxBrokenRuns is how many consecutive runs may leave no summary. One more ends the search, because then the machine
+// is at fault.
+const maxBrokenRuns = 5
 
-// maxState bounds the file of a state, in bytes.
-const maxState = 64 << 20
+// maxStateBytes bounds the size of the state file.
+const maxStateBytes = 64 << 20
 
-func (s *searching) run(file string) (err error) {
+func (s *searcher) run(file string) (err error) {
 	if err := s.open(file); err != nil {
 		return err
 	}
 	if s.tables && s.saved == nil {
-		return fmt.Errorf("--state %s: no search has written it", s.path)
+		return fmt.Errorf("--state %s: no search has written it", s.statePath)
 	}
 	if s.tables {
 		fmt.Println(s.state.Hours())
@@ -97,16 +98,16 @@ func (s *searching) run(file string) (err error) {
 		}
 		return nil
 	}
-	if err := cmp.Or(launch.Free(s.location, "search never overwrites runs"), s.ready(file)); err != nil {
+	if err := cmp.Or(launch.Free(s.location, "search never overwrites runs"), s.prepareAreas(file)); err != nil {
 		return err
 	}
-	if err := s.save(); err != nil {
+	if err := s.saveState(); err != nil {
 		return err
 	}
 	all := &series.Series{Location: launch.Place(s.location, "search"), Jobs: s.jobs}
 	var stopped error // why no further run could be drawn
 	err = launch.Series(all, func(ctx context.Context) error {
-		err := series.All(ctx, all, func(yield func(search.Try, series.Plan) bool) { stopped = s.draw(ctx, yield) }, s.add)
+		err := series.All(ctx, all, func(yield func(search.Try, series.Plan) bool) { stopped = s.yieldRuns(ctx, yield) }, s.recordRun)
 		if errors.Is(err, series.ErrInterrupted) { // which is one way to end a search
 			return nil
 		}
@@ -117,12 +118,12 @@ func (s *searching) run(file string) (err error) {
 }
 
 // open reads the file and the state, and checks the flags.
-func (s *searching) open(file string) (err error) {
+func (s *searcher) open(file string) (err error) {
 	switch {
 	case s.within <= 0:
 		return fmt.Errorf("--within %v: must be above 0", s.within)
-	case s.most < 0:
-		return fmt.Errorf("--runs %d: must not be negative", s.most)
+	case s.maxRuns < 0:
+		return fmt.Errorf("--runs %d: must not be negative", s.maxRuns)
 	}
 	if err := checkUntilAndJobs(s.until, s.jobs); err != nil {
 		return err
@@ -134,45 +135,46 @@ func (s *searching) open(file string) (err error) {
 	for _, a := range s.Areas {
 		names = append(names, a.Name)
 	}
-	for _, name := range s.only {
+	for _, name := range s.areaNames {
 		if !slices.Contains(names, name) {
 			return fmt.Errorf("--area: %w", flags.Suggest("area", name, names))
 		}
 	}
-	s.Areas = slices.DeleteFunc(s.Areas, func(a matrix.Area) bool { return len(s.only) > 0 && !slices.Contains(s.only, a.Name) })
-	s.path = cmp.Or(s.path, strings.TrimSuffix(file, filepath.Ext(file))+".state.yaml")
-	if s.saved, err = s.read(); err == nil {
+	s.Areas = slices.DeleteFunc(s.Areas, func(a matrix.Area) bool { return len(s.areaNames) > 0 && !slices.Contains(s.areaNames, a.Name) })
+	s.statePath = cmp.Or(s.statePath, strings.TrimSuffix(file, filepath.Ext(file))+".state.yaml")
+	if s.saved, err = s.readState(); err == nil {
 		s.state, err = search.Parse(s.saved)
 	}
 	if err != nil {
-		return fmt.Errorf("--state %s: %w", s.path, err)
+		return fmt.Errorf("--state %s: %w", s.statePath, err)
 	}
 	return nil
 }
 
-// read returns what the state's file has; nothing where there is none.
-func (s *searching) read() ([]byte, error) {
-	text, err := flags.ReadFile(s.path, maxState)
+// readState returns the content of the state file, or nil if it does not exist.
+func (s *searcher) readState() ([]byte, error) {
+	text, err := flags.ReadFile(s.statePath, maxStateBytes)
 	if errors.Is(err, os.ErrNotExist) {
 		return nil, nil
 	}
 	return text, err
 }
 
-// save writes the state, unless somebody else has.
-func (s *searching) save() error {
-	if there, err := s.read(); err != nil || !bytes.Equal(there, s.saved) {
-		return fmt.Errorf("--state %s: has changed meanwhile; each search needs a file of its own", s.path)
+// saveState writes the state file. It fails if another process has changed the file.
+func (s *searcher) saveState() error {
+	if there, err := s.readState(); err != nil || !bytes.Equal(there, s.saved) {
+		return fmt.Errorf("--state %s: has changed meanwhile; each search needs a file of its own", s.statePath)
 	}
-	if _, err := os.Stat(filepath.Dir(s.path)); err != nil {
-		return fmt.Errorf("--state %s: its directory does not exist", s.path)
+	if _, err := os.Stat(filepath.Dir(s.statePath)); err != nil {
+		return fmt.Errorf("--state %s: its directory does not exist", s.statePath)
 	}
 	s.saved = s.state.Text()
-	return results.WriteFile(s.path, s.saved)
+	return results.WriteFile(s.statePath, s.saved)
 }
 
-// ready wants every fault to fit some run of its area, and this machine to allow it; and it builds the stores.
-func (s *searching) ready(file string) error {
+// prepareAreas checks that every fault fits some run of its area, and that this machine can make that run. It also
+// builds the stores.
+func (s *searcher) prepareAreas(file string) error {
 	done := map[string]bool{}
 	for _, a := range s.Areas {
 		plans, err := search.Samples(a)
@@ -180,8 +182,9 @@ func (s *searching) ready(file string) error {
 			return fmt.Errorf("%s: %w", file, err)
 		}
 		for _, p := range plans {
-			if needs := fmt.Sprint(a.Name, p.Words.System, p.Requires()); a.Simulated {
-				err = simulable(p)
+			needs := fmt.Sprint(a.Name, p.Words.System, p.Requires())
+			if a.Simulated {
+				err = checkSimulable(p)
 			} else if !done[needs] {
 				done[needs], err = true, launch.Ready(p, false)
 			}
@@ -193,7 +196,7 @@ func (s *searching) ready(file string) error {
 	return nil
 }
 
-func simulable(p *plan.Plan) error {
+func checkSimulable(p *plan.Plan) error {
 	s, err := sim.New(p)
 	if err == nil {
 		s.Close()
@@ -201,24 +204,25 @@ func simulable(p *plan.Plan) error {
 	return err
 }
 
-// overdue is how long after its load a run counts as hanging, and is killed.
-const overdue = 15 * time.Minute
+// hangTimeout is how long a run may outlast its load before it is killed.
+const hangTimeout = 15 * time.Minute
 
-// draw yields runs until the time or the runs are used up.
-func (s *searching) draw(ctx context.Context, yield func(search.Try, series.Plan) bool) error {
+// yieldRuns yields runs until the time or the runs are used up.
+func (s *searcher) yieldRuns(ctx context.Context, yield func(search.Try, series.Plan) bool) error {
 	ctx, cancel := context.WithTimeout(ctx, s.within)
 	defer cancel()
-	for n := 0; s.most == 0 || n < s.most; n++ {
-		if s.wait(ctx); ctx.Err() != nil {
+	for n := 0; s.maxRuns == 0 || n < s.maxRuns; n++ {
+		s.waitWhilePaused(ctx)
+		if ctx.Err() != nil {
 			return nil
 		}
 		t, err := s.state.Next(s.Areas)
 		if err != nil {
 			return err
 		}
-		p, _ := t.Plan() // it was drawn for having one
+		p, _ := t.Plan() // Next returns only tries whose plan is valid
 		start := func(ctx context.Context, dir string) series.Exit {
-			return series.Process{Args: append(t.Arguments(), "--result-location="+dir), Limit: p.Options.Duration + overdue}.Run(ctx)
+			return series.Process{Args: append(t.Arguments(), "--result-location="+dir), Limit: p.Options.Duration + hangTimeout}.Run(ctx)
 		}
 		if !yield(t, series.Plan{Name: fmt.Sprintf("%s-%d", t.Area, t.Number), Args: t.Arguments(), Start: start}) {
 			return nil
@@ -227,10 +231,12 @@ func (s *searching) draw(ctx context.Context, yield func(search.Try, series.Plan
 	return nil
 }
 
-// wait returns when the command of --pause-while fails, or ctx ends.
-func (s *searching) wait(ctx context.Context) {
-	for said := false; s.pause != "" && exec.CommandContext(ctx, "/bin/sh", "-c", s.pause).Run() == nil; said = true {
-		if !said {
+// waitWhilePaused returns when the command of --pause-while fails, or ctx ends.
+func (s *searcher) waitWhilePaused(ctx context.Context) {
+	announced := false
+	for s.pause != "" && exec.CommandContext(ctx, "/bin/sh", "-c", s.pause).Run() == nil {
+		if !announced {
+			announced = true
 			fmt.Fprintln(os.Stderr, "paused, as the command of --pause-while succeeds")
 		}
 		select {
@@ -240,27 +246,29 @@ func (s *searching) wait(ctx context.Context) {
 	}
 }
 
-// add counts a run, prints a line about it, and removes it unless it is among the first of a failure that is not explained.
-func (s *searching) add(t search.Try, r series.Run, err error) error {
-	o := search.Outcome{Summary: r.Summary, Command: "reckon " + quoted(r.Args), Began: r.Began, Took: r.Took}
+// recordRun counts a run and prints a line about it. It removes the run's directory, unless the run left no summary or
+// is among the first of an unexplained failure.
+func (s *searcher) recordRun(t search.Try, r series.Run, err error) error {
+	o := search.Outcome{Summary: r.Summary, Command: "reckon " + shellJoin(r.Args), Began: r.Began, Took: r.Took}
 	var none *series.Error
 	switch {
 	case errors.Is(err, series.ErrInterrupted):
 		return exit.Harness(discard(r.Dir))
-	case errors.As(err, &none) && s.broken < mostBroken:
+	case errors.As(err, &none) && s.broken < maxBrokenRuns:
 		s.broken++
 		o.Summary = results.Summary{Verdict: results.StatusHarness, Reason: none.Error()}
 	case err != nil:
 		return err
 	default:
 		s.broken = 0
-		if o.Traits, err = traits(r.Dir); err != nil { // the run counts all the same
+		if o.Traits, err = readTraits(r.Dir); err != nil { // the run counts all the same
 			fmt.Fprintf(os.Stderr, "%s: what it showed cannot be read: %v\n", r.Name, err)
 		}
 	}
 	fresh, failure := s.state.Add(t, o, s.Known)
 	s.runs++
-	line, suspect := r.Name+": "+o.Summary.Verdict.Word(), failure != nil && failure.Explained(s.Known) == ""
+	suspect := failure != nil && failure.Explained(s.Known) == ""
+	line := r.Name + ": " + o.Summary.Verdict.Word()
 	switch {
 	case failure != nil && !suspect:
 		line += ", as is known: " + failure.Explained(s.Known)
@@ -277,26 +285,29 @@ func (s *searching) add(t search.Try, r series.Run, err error) error {
 	if suspect {
 		s.found++
 	}
-	if err = nil; suspect && (failure.Times <= search.KeptRuns || s.found == 1) {
+	var discardErr error
+	if suspect && (failure.Times <= search.KeptRuns || s.found == 1) {
 		fmt.Printf("%s\n  %s\n  %s\n", history.Printable(o.Summary.Reason), r.Dir, o.Command)
-	} else if none == nil { // else it may show a bug of reckon
-		err = discard(r.Dir)
+	} else if none == nil { // a run without a summary is kept, as it may show a bug in reckon
+		discardErr = discard(r.Dir)
 	}
-	if err = cmp.Or(s.save(), err); err == nil && suspect && s.until != "" {
+	if err = cmp.Or(s.saveState(), discardErr); err == nil && suspect && s.until != "" {
 		return series.ErrEnough
 	}
 	return exit.Harness(err)
 }
 
-// conclude prints what all calls have come to, and returns this one's exit status.
-func (s *searching) conclude() error {
-	fmt.Printf("This call: %d of %d runs with a result, %d invalid without an explanation.\n%s\n\n", s.conclusive, s.runs, s.found, s.state.Hours())
+// conclude prints the totals of this and all earlier calls, and returns this call's exit status.
+func (s *searcher) conclude() error {
+	fmt.Printf("This call: %d of %d runs with a result, %d invalid without an explanation.\n%s\n\n",
+		s.conclusive, s.runs, s.found, s.state.Hours())
 	w := screen.Table(os.Stdout)
 	for _, row := range s.state.ByArea(s.Areas) {
 		fmt.Fprintln(w, strings.Join(row, "\t"))
 	}
 	_ = w.Flush() // as the lines before it
-	fmt.Printf("\nA bug that shows in a larger share of the runs than is left open would probably (95 %%) have been found.\n%s has the rest.\n", history.Printable(s.path))
+	fmt.Printf("\nA bug that shows in a larger share of the runs than is left open would probably (95 %%) have been "+
+		"found.\n%s has the rest.\n", history.Printable(s.statePath))
 	switch {
 	case s.found > 0:
 		fmt.Println("reckon shrink DIR reduces a run to the least that still fails")

@@ -53,37 +53,38 @@ A run that was made in the lab is reduced there, and what still fails can be rep
 	}
 	fs := cmd.Flags()
 	fs.StringVar(&location, "result-location", "", "the directory of the runs, which must not exist (default runs/TIME-shrink)")
-	fs.StringVar(&name, "check", "", "the check that must fail, or a limit that must be missed, as of --threshold (default: the first that was)")
+	fs.StringVar(&name, "check", "",
+		"the check that must fail, or a limit that must be missed, as of --threshold (default: the first that was)")
 	flags.SecondsVar(fs, &budget, "budget", 15*time.Minute, "how long to go on; what was reached by then counts")
 	return cmd
 }
 
-// A shrinking reduces one run.
-type shrinking struct {
+// A shrinker reduces one run.
+type shrinker struct {
 	*series.Series
-	check string // by which it fails
-	how   string // its evidence in the given run
-	end   time.Time
-	from  uint64 // the first seed
+	check     string // the check or threshold that must keep failing
+	evidence  string // the check's detail in the original run
+	deadline  time.Time
+	firstSeed uint64
 
-	given  int  // runs of the given plan, to see how often it fails
-	failed int  // of those
-	tries  int  // of each plan, before it counts as sound
-	cut    bool // the budget ended before a plan had so many
-	runs   int
-	last   string // the directory of the latest run that failed
-	seed   uint64 // of that run
-	err    error
-	// start makes a run in place of reckon; nil: reckon does.
+	baselineRuns     int  // runs of the original plan, to see how often it fails
+	baselineFailures int  // how many of them failed
+	tries            int  // how many runs a plan must pass to count as passing
+	outOfBudget      bool // the budget ended before some plan had all its tries
+	runs             int
+	lastFailedDir    string // the directory of the latest run that failed
+	lastFailedSeed   uint64 // that run's seed
+	err              error
+	// start, if not nil, replaces the reckon process of each run. Tests set it.
 	start func(ctx context.Context, dir string) series.Exit
 }
 
-func newShrinking(check string, lab bool) *shrinking {
-	return &shrinking{Series: &series.Series{Lab: lab, Repeats: series.Usual}, check: check, from: 1}
+func newShrinker(check string, lab bool) *shrinker {
+	return &shrinker{Series: &series.Series{Lab: lab, Repeats: series.Usual}, check: check, firstSeed: 1}
 }
 
-// first is how often the given plan is run, to see how often it fails.
-const first = 4
+// maxBaselineRuns is how often the original plan is run, to see how often it fails.
+const maxBaselineRuns = 4
 
 func shrink(path, location, name string, budget time.Duration) error {
 	dir, err := results.Open(path)
@@ -109,16 +110,16 @@ func shrink(path, location, name string, budget time.Duration) error {
 		name, s = limit.Text, measure.AsCheck(limit.Text, s, p.Options.FailureTimeout)
 	}
 	s.Checks = slices.Concat(s.Checks, s.Thresholds)
-	if name, err = failing(s, name); err != nil {
+	if name, err = violatedCheck(s, name); err != nil {
 		return fmt.Errorf("%s: %w", path, err)
 	}
 	if file.Backend == results.Simulated {
 		return fmt.Errorf("%s was simulated, and this reduces it: %s --shrink DIR", path, file.Command)
 	}
 	_, err = os.Stat(filepath.Join(dir.Path(), results.LabName))
-	h := newShrinking(name, err == nil) // made there, as the given run was
+	h := newShrinker(name, err == nil) // shrink in the lab if the original run was made there
 	if h.Lab {
-		h.from = p.Options.Seed
+		h.firstSeed = p.Options.Seed
 	}
 	if err := launch.Ready(p, h.Lab); err != nil {
 		return err
@@ -128,14 +129,14 @@ func shrink(path, location, name string, budget time.Duration) error {
 	}
 	h.Location = launch.Place(location, "shrink")
 	found, _ := summary.Violated(s, name)
-	h.how, h.end = found.Detail, time.Now().Add(budget)
+	h.evidence, h.deadline = found.Detail, time.Now().Add(budget)
 	return launch.Series(h.Series, func(ctx context.Context) error {
 		return h.reduce(ctx, simplify.Given(p.Words, file.Flags, file.Given))
 	})
 }
 
-// failing returns the check that the run violates.
-func failing(s results.Summary, name string) (string, error) {
+// violatedCheck returns name if the run violates that check. If name is "", it returns the first violated check.
+func violatedCheck(s results.Summary, name string) (string, error) {
 	var all []string
 	for _, r := range s.Checks {
 		if r.Verdict == check.Invalid && !r.NotGuaranteed {
@@ -152,100 +153,101 @@ func failing(s results.Summary, name string) (string, error) {
 }
 
 // reduce finds out how often the case fails, and reduces it.
-func (h *shrinking) reduce(ctx context.Context, c simplify.Case) error {
-	for n := range first {
-		if h.once(ctx, c, h.from+uint64(n)) {
-			h.failed++
+func (h *shrinker) reduce(ctx context.Context, c simplify.Case) error {
+	for n := range maxBaselineRuns {
+		if h.failsWithSeed(ctx, c, h.firstSeed+uint64(n)) {
+			h.baselineFailures++
 		}
-		if h.stopped() || h.Lab && h.failed > 0 { // there it would fail again
+		if h.mustStop() || (h.Lab && h.baselineFailures > 0) { // in the lab, one failing seed is enough
 			break
 		}
 	}
-	h.given = h.runs
+	h.baselineRuns = h.runs
 	h.Repeats = 0 // a simpler plan may always be inconclusive
 	switch {
 	case h.err != nil:
 		return h.err
-	case h.failed == 0:
-		return fmt.Errorf("%s did not fail again in %d runs: reckon hunt looks for a seed with which it does, and reckon lab repeats a run exactly", h.check, h.runs)
+	case h.baselineFailures == 0:
+		return fmt.Errorf("%s did not fail again in %d runs: reckon hunt looks for a seed with which it does, "+
+			"and reckon lab repeats a run exactly", h.check, h.runs)
 	}
-	h.tries = triesFor(h.failed, h.given)
+	h.tries = triesFor(h.baselineFailures, h.baselineRuns)
 	if h.Lab {
-		h.from, h.tries = h.seed, first
+		h.firstSeed, h.tries = h.lastFailedSeed, maxBaselineRuns
 	}
-	fmt.Fprintf(os.Stderr, "%s failed in %s; a simpler plan is run up to %d times\n", h.check, h.often(), h.tries)
+	fmt.Fprintf(os.Stderr, "%s failed in %s; a simpler plan is run up to %d times\n", h.check, h.failureRate(), h.tries)
 	small := simplify.Reduce(c, func(c simplify.Case) bool { return h.fails(ctx, c) })
 	if h.err != nil {
 		return h.err
 	}
-	drawing, test, err := h.leave(small)
+	drawing, test, err := h.writeRepro(small)
 	if err != nil {
 		return exit.Harness(err)
 	}
 	args := small.Arguments()
 	if h.Lab {
-		args = h.Command(seeded(small, h.seed))
+		args = h.Command(seededArgs(small, h.lastFailedSeed))
 	}
-	fmt.Printf("\n%s\nthe last run that failed: %s\nits drawing: %s\n", h.found(args), h.last, drawing)
+	fmt.Printf("\n%s\nthe last run that failed: %s\nits drawing: %s\n", h.resultText(args), h.lastFailedDir, drawing)
 	if h.Lab {
-		fmt.Printf("reckon lab replay %s repeats it\n", h.last)
+		fmt.Printf("reckon lab replay %s repeats it\n", h.lastFailedDir)
 	} else {
 		fmt.Printf("a Go test: %s\n", test)
 	}
 	return nil
 }
 
-// found returns the text with the simplest command that still fails. If the budget ended the search, it adds that.
-func (h *shrinking) found(args []string) string {
-	s := fmt.Sprintf("%s still fails with this, found in %d runs:\n\n    reckon %s\n", h.check, h.runs, quoted(args))
-	if h.cut {
+// resultText returns the text with the simplest command that still fails. If the budget ended the search, it adds that.
+func (h *shrinker) resultText(args []string) string {
+	s := fmt.Sprintf("%s still fails with this, found in %d runs:\n\n    reckon %s\n", h.check, h.runs, shellJoin(args))
+	if h.outOfBudget {
 		s += "\nthe budget ended before all simpler plans were tried; a larger --budget may find one\n"
 	}
 	return s
 }
 
-// triesFor returns how many runs a plan must pass to count as sound: so many that one which fails as often
-// as the first, in failed of so many runs, passes them with at most 5 %.
+// triesFor returns how many runs a plan must pass to count as passing. A plan that fails as often as the original, in
+// failed of runs, passes that many with a probability of at most 5 %.
 func triesFor(failed, runs int) int {
 	p := float64(failed) / float64(runs+1) // a little less than was seen
 	return int(math.Ceil(math.Log(0.05) / math.Log(1-p)))
 }
 
-func (h *shrinking) stopped() bool { return h.err != nil || time.Now().After(h.end) }
+func (h *shrinker) mustStop() bool { return h.err != nil || time.Now().After(h.deadline) }
 
-// fails runs the case until it fails, or counts as sound. One that cannot be run is sound.
-func (h *shrinking) fails(ctx context.Context, c simplify.Case) bool {
+// fails runs the case up to h.tries times, and reports whether a run failed. A case whose plan is refused passes.
+func (h *shrinker) fails(ctx context.Context, c simplify.Case) bool {
 	if _, err := plan.New(c.Words, c.Flags); err != nil {
 		return false
 	}
 	for n := range h.tries {
-		if h.stopped() {
-			h.cut = true
+		if h.mustStop() {
+			h.outOfBudget = true
 			return false
 		}
-		if h.once(ctx, c, h.from+uint64(n)) {
-			fmt.Fprintf(os.Stderr, "run %d fails: %s\n", h.runs, quoted(c.Arguments()))
+		if h.failsWithSeed(ctx, c, h.firstSeed+uint64(n)) {
+			fmt.Fprintf(os.Stderr, "run %d fails: %s\n", h.runs, shellJoin(c.Arguments()))
 			return true
 		}
 	}
 	return false
 }
 
-// seeded returns the arguments of reckon for a run of the case with the seed.
-func seeded(c simplify.Case, seed uint64) []string {
+// seededArgs returns the arguments of reckon for a run of the case with the seed.
+func seededArgs(c simplify.Case, seed uint64) []string {
 	return append(c.Arguments(), fmt.Sprintf("--seed=%d", seed))
 }
 
-// once makes one run, and reports whether the check fails as in the given run.
-func (h *shrinking) once(ctx context.Context, c simplify.Case, seed uint64) bool {
+// failsWithSeed makes one run, and reports whether the check fails as it did in the original run.
+func (h *shrinker) failsWithSeed(ctx context.Context, c simplify.Case, seed uint64) bool {
 	h.runs++
-	r, err := h.One(ctx, series.Plan{Name: fmt.Sprintf("%03d", h.runs), Args: seeded(c, seed), Start: h.start})
+	r, err := h.One(ctx, series.Plan{Name: fmt.Sprintf("%03d", h.runs), Args: seededArgs(c, seed), Start: h.start})
 	var none *series.Error
 	switch {
-	case errors.Is(err, series.ErrInterrupted): // nothing goes on from here
+	case errors.Is(err, series.ErrInterrupted):
 		h.err = exit.Status(results.StatusUnknown.Exit())
 		return false
-	case errors.As(err, &none) && none.Status == exit.UsageStatus: // a plan that is refused is sound
+	case errors.As(err, &none) && none.Status == exit.UsageStatus: // a refused plan passes
 		return false
 	case err != nil:
 		h.err = err
@@ -255,8 +257,8 @@ func (h *shrinking) once(ctx context.Context, c simplify.Case, seed uint64) bool
 		p, _ := plan.New(c.Words, c.Flags) // it has been run
 		r.Summary = measure.AsCheck(h.check, r.Summary, p.Options.FailureTimeout)
 	}
-	if found, violated := summary.Violated(r.Summary, h.check); violated && simplify.Alike(found.Detail, h.how) {
-		h.last, h.seed = r.Dir, seed
+	if found, violated := summary.Violated(r.Summary, h.check); violated && simplify.Alike(found.Detail, h.evidence) {
+		h.lastFailedDir, h.lastFailedSeed = r.Dir, seed
 		return true
 	}
 	if err := discard(r.Dir); err != nil {
@@ -265,8 +267,8 @@ func (h *shrinking) once(ctx context.Context, c simplify.Case, seed uint64) bool
 	return false
 }
 
-// quoted returns the arguments as a shell takes them.
-func quoted(args []string) string {
+// shellJoin quotes the arguments for a shell, and joins them.
+func shellJoin(args []string) string {
 	var all []string
 	for _, a := range args {
 		all = append(all, results.Quote(a))
