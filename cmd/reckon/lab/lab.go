@@ -16,13 +16,13 @@ type Options struct {
 	Verbose  bool   // print all rows of the scorecard
 	Suite    string // the Debian release whose kernel the machine has
 	Memory   int    // MiB
-	Location string // of the directory; "": runs/TIME-ARGUMENTS
+	Location string // the run's directory; default runs/TIME-ARGUMENTS
 	KeepData bool
-	BreakAt  string // a point at which to stop for questions; "": none
+	BreakAt  string // the breakpoint at which to show a prompt, if any
 }
 
-// Memory that the machine may have, in MiB: below, three members do not fit.
-const leastMemory, mostMemory = 1024, 65536
+// The range of --memory. Three nodes do not fit in less than the minimum.
+const minMemoryMiB, maxMemoryMiB = 1024, 65536
 
 // Bind declares the flags.
 func (o *Options) Bind(fs *pflag.FlagSet) {
@@ -34,14 +34,15 @@ func (o *Options) Bind(fs *pflag.FlagSet) {
 	}
 }
 
-// BindBreak declares --break-at, which also goes with a recorded run.
+// BindBreak declares --break-at, which also applies to replays.
 func (o *Options) BindBreak(fs *pflag.FlagSet) {
-	fs.StringVar(&o.BreakAt, "break-at", "", "replay the run, stop it at a time of the load (2.5s), at an event (fault, leads:2) or where a check became invalid (invalid), and show a prompt")
+	fs.StringVar(&o.BreakAt, "break-at", "", "replay the run, stop it at a time of the load (2.5s), "+
+		"at an event (fault, leads:2) or where a check became invalid (invalid), and show a prompt")
 }
 
 func (o Options) check() error {
-	if o.Memory < leastMemory || o.Memory > mostMemory {
-		return fmt.Errorf("--memory %d: want from %d to %d (MiB)", o.Memory, leastMemory, mostMemory)
+	if o.Memory < minMemoryMiB || o.Memory > maxMemoryMiB {
+		return fmt.Errorf("--memory %d: want from %d to %d (MiB)", o.Memory, minMemoryMiB, maxMemoryMiB)
 	}
 	if o.BreakAt != "" {
 		_, err := breakpoint.Parse(o.BreakAt)

@@ -19,39 +19,46 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// An inspector has the commands at the prompt of a stopped machine.
+// An inspector implements the commands at the prompt of a stopped machine.
 type inspector struct {
-	guest *vm.Guest
-	hosts string    // a line for each: address and name
-	at    time.Time // at which it stopped
-	zero  time.Time // of the run's own clock: the beginning of the load
-	until time.Time // to which it goes on; the zero time is its end
-	err   error     // that ends the machine, or its inspection
+	guest     *vm.Guest
+	hosts     string    // a line for each host, with its address and name
+	stoppedAt time.Time // by the guest's clock, as are the other times
+	loadStart time.Time // the prompt shows times relative to this
+	until     time.Time // the next stop; the zero time means run to the end
+	err       error     // why the machine or its inspection ended
 
-	failed  bool // a command of a script
-	touched []string
-	socket  string // at which gdb can attach
+	failed  bool     // a command of a script failed
+	touched []string // the commands that changed the run
+	socket  string   // where gdb can attach
 }
 
 func newInspector(recorded *results.Dir, at time.Time) *inspector {
-	i := &inspector{at: at}
-	if zero, err := when(recorded, breakpoint.Point{}); err == nil {
-		i.zero = zero
+	i := &inspector{stoppedAt: at}
+	if zero, err := guestTime(recorded, breakpoint.Point{}); err == nil {
+		i.loadStart = zero
 	}
 	return i
 }
 
 func (i *inspector) prompt(hosts []plan.Host) *prompt.Prompt {
 	p := &prompt.Prompt{Name: "lab", Out: os.Stdout, HostDoc: "any command on the host, by sh -c", Commands: []prompt.Command{
-		{Name: "ps", Doc: "what runs", Run: i.asks("ps")},
-		{Name: "events", Args: "[N]", Doc: "the last events of the record", Most: 1, Run: i.asks("events")},
-		{Name: "log", Args: "HOST [N]", Doc: "its last lines", Least: 1, Most: 2, Run: i.asks("log")},
-		{Name: "links", Doc: "every host's interface and counters", Run: i.asks("links")},
-		{Name: "disk", Args: "NODE", Doc: "its files", Least: 1, Most: 1, Run: i.asks("disk")},
-		{Name: "sh", Args: "COMMAND...", Doc: "any command outside the hosts", Least: 1, Most: prompt.Rest, Run: i.asks("sh")},
-		{Name: "touch", Args: "COMMAND...", Doc: "what one of the commands above, or one on a host, changes stays, and the run is marked as touched: touch n1 kill -9 1234", Least: 1, Most: prompt.Rest, Run: i.touch},
+		{Name: "ps", Doc: "what runs", Run: i.guestCommand("ps")},
+		{Name: "events", Args: "[N]", Doc: "the last events of the record", Most: 1, Run: i.guestCommand("events")},
+		{Name: "log", Args: "HOST [N]", Doc: "its last lines", Least: 1, Most: 2, Run: i.guestCommand("log")},
+		{Name: "links", Doc: "every host's interface and counters", Run: i.guestCommand("links")},
+		{Name: "disk", Args: "NODE", Doc: "its files", Least: 1, Most: 1, Run: i.guestCommand("disk")},
+		{Name: "sh", Args: "COMMAND...", Doc: "any command outside the hosts", Least: 1, Most: prompt.Rest, Run: i.guestCommand("sh")},
+		{
+			Name: "touch", Args: "COMMAND...", Least: 1, Most: prompt.Rest, Run: i.touch,
+			Doc: "what one of the commands above, or one on a host, changes stays, " +
+				"and the run is marked as touched: touch n1 kill -9 1234",
+		},
 		{Name: "step", Args: "[TIME]", Doc: "run for that long (10ms), and stop again", Most: 1, Run: i.step},
-		{Name: "continue", Doc: "run to the end; Ctrl-D does the same", Run: func(context.Context, []string) error { return prompt.ErrExit }},
+		{
+			Name: "continue", Doc: "run to the end; Ctrl-D does the same",
+			Run: func(context.Context, []string) error { return prompt.ErrExit },
+		},
 		{Name: "gdb", Doc: "let gdb attach, and drive the machine from here on", Run: i.gdb},
 		{Name: "exit", Doc: "end the machine and keep nothing", Run: i.exit},
 	}}
@@ -67,12 +74,12 @@ func (i *inspector) prompt(hosts []plan.Host) *prompt.Prompt {
 		if !slices.Contains(p.Hosts, first) {
 			return false, nil
 		}
-		return true, i.answered(i.guest.Ask(i.question(first, rest)))
+		return true, i.commandError(i.guest.Ask(i.shellScript(first, rest)))
 	}
 	return p
 }
 
-// inspect serves the prompt whenever the machine has stopped, until it is to go on to its end.
+// inspect serves the prompt each time the machine stops, until the user lets it run to its end.
 func (i *inspector) inspect(ctx context.Context, g *vm.Guest, p *prompt.Prompt) (touched []string, err error) {
 	i.guest = g
 	for {
@@ -80,7 +87,8 @@ func (i *inspector) inspect(ctx context.Context, g *vm.Guest, p *prompt.Prompt) 
 		if err != nil || !stopped {
 			return i.touched, err
 		}
-		fmt.Fprintf(os.Stderr, "stopped %.3f s after the beginning of the load; help lists the commands\n", i.at.Sub(i.zero).Seconds())
+		fmt.Fprintf(os.Stderr, "stopped %.3f s after the beginning of the load; help lists the commands\n",
+			i.stoppedAt.Sub(i.loadStart).Seconds())
 		i.until = time.Time{}
 		failed, err := p.Serve(ctx, p.Do)
 		i.failed = i.failed || failed
@@ -93,7 +101,7 @@ func (i *inspector) inspect(ctx context.Context, g *vm.Guest, p *prompt.Prompt) 
 		if err := g.Continue(i.until); err != nil || i.until.IsZero() {
 			return i.touched, err
 		}
-		i.at = i.until
+		i.stoppedAt = i.until
 	}
 }
 
@@ -103,15 +111,15 @@ func (i *inspector) end(err error) error {
 	return prompt.ErrExit
 }
 
-// asks returns the command that asks the guest the question of that name.
-func (i *inspector) asks(name string) func(context.Context, []string) error {
+// guestCommand returns a prompt command that runs the named query in the guest.
+func (i *inspector) guestCommand(name string) func(context.Context, []string) error {
 	return func(_ context.Context, args []string) error {
-		return i.answered(i.guest.Ask(i.question(name, strings.Join(args, " "))))
+		return i.commandError(i.guest.Ask(i.shellScript(name, strings.Join(args, " "))))
 	}
 }
 
-// answered returns the error of a command in the guest. If the guest itself failed, that ends the inspection.
-func (i *inspector) answered(status int, err error) error {
+// commandError returns the error of a command in the guest. If the guest itself failed, that ends the inspection.
+func (i *inspector) commandError(status int, err error) error {
 	switch {
 	case err != nil:
 		return i.end(err)
@@ -122,14 +130,14 @@ func (i *inspector) answered(status int, err error) error {
 }
 
 func (i *inspector) touch(_ context.Context, args []string) error {
-	i.note(args[0])
-	word, rest, _ := strings.Cut(args[0], " ")
-	return i.answered(i.guest.Touch(i.question(word, rest)))
+	i.recordChange(args[0])
+	command, rest, _ := strings.Cut(args[0], " ")
+	return i.commandError(i.guest.Touch(i.shellScript(command, rest)))
 }
 
-// note records that the run was changed.
-func (i *inspector) note(what string) {
-	i.touched = append(i.touched, fmt.Sprintf("%.3f s: %s", i.at.Sub(i.zero).Seconds(), what))
+// recordChange records that the run was changed.
+func (i *inspector) recordChange(what string) {
+	i.touched = append(i.touched, fmt.Sprintf("%.3f s: %s", i.stoppedAt.Sub(i.loadStart).Seconds(), what))
 }
 
 func (i *inspector) exit(context.Context, []string) error {
@@ -147,8 +155,11 @@ func (i *inspector) gdb(context.Context, []string) error {
 		return fmt.Errorf("let gdb attach: %w", err)
 	}
 	i.socket = path
-	i.note("gdb")
-	fmt.Printf("gdb bin/reckon -ex 'target remote %s'\nThe machine waits for gdb, and goes on when you say continue there. All members run the same program, so each can reach a\nbreakpoint. gdb needs the binary that this run has, with symbols: make build LDFLAGS= before it.\n", path)
+	i.recordChange("gdb")
+	fmt.Printf("gdb bin/reckon -ex 'target remote %s'\n"+
+		"The machine waits for gdb, and goes on when you say continue there. "+
+		"All members run the same program, so each can reach a\n"+
+		"breakpoint. gdb needs the binary that this run has, with symbols: make build LDFLAGS= before it.\n", path)
 	return i.end(errAttached)
 }
 
@@ -160,13 +171,13 @@ func (i *inspector) step(_ context.Context, args []string) error {
 			return fmt.Errorf("step %s: want a time from %v up, such as 100ms", args[0], guest.Beat)
 		}
 	}
-	i.until = i.at.Add(length)
+	i.until = i.stoppedAt.Add(length)
 	return prompt.ErrExit
 }
 
-// enter defines a shell function that runs a command in a host, whose processes may all be dead. The
-// runner (reckon-run) has every host's network namespace open. $hosts has a line for each host: address and name.
-const enter = `run=$(grep -l ^reckon-run /proc/[0-9]*/cmdline | head -n 1); run=${run%/cmdline}; mounts=--mount=$run/ns/mnt
+// hostShellPrelude defines the shell function on, which runs a command in a host, even one whose processes are all
+// dead. The runner (reckon-run) has every host's network namespace open. $hosts has each host's address and name.
+const hostShellPrelude = `run=$(grep -l ^reckon-run /proc/[0-9]*/cmdline | head -n 1); run=${run%/cmdline}; mounts=--mount=$run/ns/mnt
 on() { h=$1; shift; ip=$(echo "$hosts" | awk -v h="$h" '$2 == h { print $1 }')
 for f in $run/fd/*; do
 	case $ip$(readlink $f) in [0-9]*net:*)
@@ -175,21 +186,22 @@ for f in $run/fd/*; do
 done; echo "there is no host $h; try help" >&2; return 1; }
 `
 
-// question returns the shell's line for what was typed.
-func (i *inspector) question(word, rest string) string {
-	enter := "hosts='" + i.hosts + "'\n" + enter
+// shellScript returns the script that the guest runs for a line typed at the prompt. command is the line's first field.
+func (i *inspector) shellScript(command, rest string) string {
+	const defaultLines = "20"
+	prelude := "hosts='" + i.hosts + "'\n" + hostShellPrelude
 	first, second, _ := strings.Cut(rest, " ")
 	if second == "" {
-		second = "20"
+		second = defaultLines
 	}
-	switch word {
+	switch command {
 	case "ps":
 		return "ps -o pid,ppid,stat,rss,args | grep -v '\\]$'"
 	case "sh":
 		return rest
 	case "events":
 		if first == "" {
-			first = "20"
+			first = defaultLines
 		}
 		return "grep -vE '\"kind\":\"(noise|metrics)\"' run/events.jsonl | tail -n " + first
 	case "log":
@@ -197,8 +209,9 @@ func (i *inspector) question(word, rest string) string {
 	case "disk":
 		return "find run/scratch/" + first + " -type f | xargs ls -l"
 	case "links":
-		// /proc/net is that of the process that reads it, which the /proc of the run's hosts does not have
-		return enter + "mounts=; for h in $(echo \"$hosts\" | awk '{ print $2 }'); do echo \"== $h\"; on $h 'ip -o address show eth0; cat /proc/net/dev'; done"
+		// /proc/net belongs to the process that reads it, which the hosts' /proc does not list. So keep our own mounts.
+		return prelude + "mounts=; for h in $(echo \"$hosts\" | awk '{ print $2 }'); do echo \"== $h\"; " +
+			"on $h 'ip -o address show eth0; cat /proc/net/dev'; done"
 	}
-	return enter + "on " + word + " " + results.Quote(rest)
+	return prelude + "on " + command + " " + results.Quote(rest)
 }

@@ -23,8 +23,7 @@ import (
 // consoleName is the file with what the machine's kernel printed.
 const consoleName = "console.txt"
 
-// A Record is what a run in the machine depends on: where two runs have the same, all their files are
-// the same.
+// A Record lists everything that a run in the lab depends on. Two runs with equal records produce identical files.
 type Record struct {
 	Seed      uint64   `json:"seed"`
 	Program   string   `json:"program_sha256"`
@@ -35,18 +34,17 @@ type Record struct {
 	Arguments []string `json:"arguments"`
 	Suite     string   `json:"debian"`
 	Memory    int      `json:"memory_mib"`
-	// Touched are the commands by which somebody changed the run at a prompt: it is then not what its seed
-	// alone gives.
+	// Touched lists the commands typed at the prompt that changed the run. Its seed alone does not reproduce it then.
 	Touched []string `json:"touched,omitempty"`
 }
 
-// A Host is what this machine had to do with a run. It is kept beside the run's directory, which has
-// nothing that differs between two runs of a seed.
+// A Host records what a run cost on the host machine, and the digests of its files. It is stored beside the run's
+// directory, because that must be identical for two runs of one seed.
 type Host struct {
 	Started time.Time         `json:"started"`
 	Wall    float64           `json:"wall_s"`
 	CPU     float64           `json:"cpu_s"`      // of QEMU
-	Boot    float64           `json:"boot_cpu_s"` // of it, for booting; 0: an earlier run had booted
+	Boot    float64           `json:"boot_cpu_s"` // the part of CPU spent booting; 0 if an earlier run had booted
 	Load    string            `json:"load_average"`
 	Guest   float64           `json:"guest_s"`
 	Idle    float64           `json:"guest_idle_s"`
@@ -54,9 +52,9 @@ type Host struct {
 	Files   map[string]string `json:"files"`  // SHA-256 of each
 }
 
-// keep writes the run's files to a new directory, or returns nil if there are none.
-func keep(p *plan.Plan, o Options, out vm.Outcome) (dir *results.Dir, err error) {
-	if len(out.Files) == 0 || !bytes.Contains(out.Files[:min(len(out.Files), 4096)], []byte(inGuest+"/")) {
+// saveRun writes the run's files to a new directory, or returns nil if there are none.
+func saveRun(p *plan.Plan, o Options, out vm.Outcome) (dir *results.Dir, err error) {
+	if len(out.Files) == 0 || !bytes.Contains(out.Files[:min(len(out.Files), 4096)], []byte(guestRunDir+"/")) {
 		return nil, nil
 	}
 	if dir, err = launch.Create(p, o.Location); err != nil {
@@ -69,7 +67,7 @@ func keep(p *plan.Plan, o Options, out vm.Outcome) (dir *results.Dir, err error)
 	return dir, nil
 }
 
-// unpack writes what the archive has below inGuest to the directory.
+// unpack extracts the files below guestRunDir from a tar archive into the directory to.
 func unpack(files []byte, to string) error {
 	root, err := os.OpenRoot(to)
 	if err != nil {
@@ -85,7 +83,7 @@ func unpack(files []byte, to string) error {
 		if err != nil {
 			return err
 		}
-		name, ours := strings.CutPrefix(strings.TrimSuffix(h.Name, "/"), inGuest+"/")
+		name, ours := strings.CutPrefix(strings.TrimSuffix(h.Name, "/"), guestRunDir+"/")
 		if !ours {
 			continue
 		}
@@ -120,14 +118,15 @@ func newRecord(m vm.Machine, o Options) (Record, error) {
 	}, err
 }
 
-// HostFile returns the path of what this machine had to do with the run in the directory.
+// HostFile returns the path of the Host record that belongs to the run in dir.
 func HostFile(dir string) string { return filepath.Clean(dir) + ".host.json" }
 
 // writeHost writes the digests of the run's files, and what the run cost, beside its directory.
 func writeHost(dir *results.Dir, began time.Time, out vm.Outcome) (h Host, err error) {
 	load, _ := os.ReadFile("/proc/loadavg")
 	h = Host{
-		Started: began, Wall: time.Since(began).Seconds(), CPU: out.CPU.Seconds(), Boot: out.Boot.Seconds(), Load: strings.TrimSpace(string(load)),
+		Started: began, Wall: time.Since(began).Seconds(), CPU: out.CPU.Seconds(), Boot: out.Boot.Seconds(),
+		Load:  strings.TrimSpace(string(load)),
 		Guest: out.Up.Seconds(), Idle: out.Idle.Seconds(),
 	}
 	if h.Digest, h.Files, err = Digest(dir.Path()); err != nil {

@@ -18,8 +18,8 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// Replay runs a recorded run of the lab again. Without a point to stop at it compares every file. With
-// one it stops there, for questions and commands.
+// Replay repeats a run that was recorded in the lab. With a breakpoint, it stops there and shows a prompt. Otherwise it
+// compares every file with the recorded one.
 func Replay(recorded *results.Dir, o Options) error {
 	stop, err := breakpoint.Parse(o.BreakAt)
 	if o.BreakAt != "" && err != nil {
@@ -36,7 +36,7 @@ func Replay(recorded *results.Dir, o Options) error {
 	o.Suite, o.Memory = old.Suite, old.Memory
 	ctx, end := signal.NotifyContext(context.Background(), child.Interrupts()...)
 	defer end()
-	m, err := machine(ctx, p, o)
+	m, err := newMachine(ctx, p, o)
 	if err != nil {
 		return err
 	}
@@ -45,32 +45,33 @@ func Replay(recorded *results.Dir, o Options) error {
 	if err != nil {
 		return err
 	}
-	for _, d := range append(old.differs(now), otherStores(file.Prepared, p.Prepared)...) {
+	for _, d := range append(old.differences(now), changedPrograms(file.Prepared, p.Prepared)...) {
 		fmt.Fprintf(os.Stderr, "note: %s is another than that of %s, so the run may differ\n", d, recorded)
 	}
 	if len(old.Touched) > 0 {
-		fmt.Fprintf(os.Stderr, "note: commands typed at the prompt changed %s; they are not repeated, so this run differs from the first of them on\n", recorded)
+		fmt.Fprintf(os.Stderr, "note: commands typed at the prompt changed %s; they are not repeated, "+
+			"so this run differs from the first of them on\n", recorded)
 	}
-	c := carrier{machine: m, plan: p, options: o}
+	c := labRun{machine: m, plan: p, options: o}
 	if o.BreakAt == "" {
-		return c.again(ctx, recorded)
+		return c.replayAndCompare(ctx, recorded)
 	}
-	if c.stop, err = when(recorded, stop); err != nil {
+	if c.stop, err = guestTime(recorded, stop); err != nil {
 		return err
 	}
 	i := newInspector(recorded, c.stop)
 	defer func() { _ = os.Remove(i.socket) }() // there may be none
 	prompt := i.prompt(p.Hosts)
 	c.inspect = func(ctx context.Context, g *vm.Guest) ([]string, error) { return i.inspect(ctx, g, prompt) }
-	_, status, err := c.carry(ctx)
+	_, status, err := c.execute(ctx)
 	if i.failed {
 		status = exit.Status(1)
 	}
 	return errors.Join(err, status, prompt.Close())
 }
 
-// when returns the time of the point by the guest's clock.
-func when(recorded *results.Dir, stop breakpoint.Point) (time.Time, error) {
+// guestTime returns the time of the breakpoint by the guest's clock.
+func guestTime(recorded *results.Dir, stop breakpoint.Point) (time.Time, error) {
 	h, _, err := recorded.History()
 	if err != nil {
 		return time.Time{}, err
@@ -102,8 +103,8 @@ func readRecord(dir *results.Dir) (r Record, err error) {
 	return r, json.Unmarshal(b, &r)
 }
 
-// differs names what the two runs do not have in common, apart from what the user asked for.
-func (r Record) differs(now Record) (names []string) {
+// differences names what the two runs do not have in common, apart from what the user asked for.
+func (r Record) differences(now Record) (names []string) {
 	for _, f := range []struct {
 		name string
 		same bool
@@ -118,8 +119,8 @@ func (r Record) differs(now Record) (names []string) {
 	return names
 }
 
-// otherStores is differs for the programs of the store, which are in the plan.
-func otherStores(then, now *reckon.Prepared) (names []string) {
+// changedPrograms returns the paths of the store's programs that have changed since the recorded run.
+func changedPrograms(then, now *reckon.Prepared) (names []string) {
 	for ; then != nil && now != nil; then, now = then.Next, now.Next {
 		if then.SHA256 != now.SHA256 {
 			names = append(names, now.Path)
@@ -128,7 +129,7 @@ func otherStores(then, now *reckon.Prepared) (names []string) {
 	return names
 }
 
-// errDiffers is for a run that did not repeat.
+// errDiffers reports that a replay produced different files.
 var errDiffers = errors.New("the run did not repeat")
 
 // compareFiles returns the names of files that differ between the recorded run and the new one.
@@ -155,9 +156,9 @@ func compareFiles(a, b string) (names []string, all int, err error) {
 	return names, len(right), nil
 }
 
-// again runs the plan once more and says whether every file is the same.
-func (c carrier) again(ctx context.Context, recorded *results.Dir) error {
-	dir, _, err := c.carry(ctx)
+// replayAndCompare runs the plan once more and says whether every file is the same.
+func (c labRun) replayAndCompare(ctx context.Context, recorded *results.Dir) error {
+	dir, _, err := c.execute(ctx)
 	if err != nil {
 		return err
 	}

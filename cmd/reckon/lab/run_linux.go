@@ -27,48 +27,50 @@ import (
 	"github.com/reckon-bench/reckon/results/simplify"
 )
 
-// inGuest is where the run's directory is in the machine.
-const inGuest = "run"
+// guestRunDir is where the run's directory is in the machine.
+const guestRunDir = "run"
 
-// Run carries out the plan in the machine, and checks and draws the record here, where that is faster.
-// With a point to stop at it then replays the run to there.
+// Run executes the plan in the virtual machine. It checks and draws the record on the host, which is faster. With a
+// breakpoint, it then replays the run up to there.
 func Run(p *plan.Plan, o Options) error {
 	if err := errors.Join(o.check(), launch.Free(o.Location, "a run never overwrites another")); err != nil {
 		return err
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), child.Interrupts()...)
 	defer stop()
-	m, err := machine(ctx, p, o)
+	m, err := newMachine(ctx, p, o)
 	if err != nil {
 		return err
 	}
-	c := carrier{machine: m, plan: p, options: o}
-	dir, status, err := c.carry(ctx)
+	c := labRun{machine: m, plan: p, options: o}
+	dir, status, err := c.execute(ctx)
 	if err != nil {
 		return err
 	}
 	if o.BreakAt != "" {
 		stop()
-		o.Location = "" // which this run has
+		o.Location = "" // the first run occupies it
 		return Replay(dir, o)
 	}
 	return status
 }
 
-// A carrier carries out one plan in one machine.
-type carrier struct {
+// A labRun executes one plan in one virtual machine.
+type labRun struct {
 	machine vm.Machine
 	plan    *plan.Plan
 	options Options
 
-	stop    time.Time                                                      // by the guest's clock; zero: it runs to its end
-	inspect func(context.Context, *vm.Guest) (touched []string, err error) // the stopped guest, until it goes on for good
+	// stop is the breakpoint by the guest's clock. The zero time means none.
+	stop time.Time
+	// inspect, if not nil, takes over the stopped guest. It returns when the guest is to run to its end.
+	inspect func(context.Context, *vm.Guest) (touched []string, err error)
 }
 
-// carry returns the run's directory, and the exit status that its verdict asks for.
-func (c carrier) carry(ctx context.Context) (dir *results.Dir, status, err error) {
+// execute makes the run and prints its summary. It returns the run's directory, and the exit status for its verdict.
+func (c labRun) execute(ctx context.Context) (dir *results.Dir, status, err error) {
 	began := time.Now()
-	out, touched, err := c.run(ctx)
+	out, touched, err := c.runMachine(ctx)
 	switch {
 	case ctx.Err() != nil:
 		fmt.Fprintln(os.Stderr, "interrupted: nothing is kept; the same seed gives the same run")
@@ -76,7 +78,7 @@ func (c carrier) carry(ctx context.Context) (dir *results.Dir, status, err error
 	case err != nil:
 		return nil, nil, exit.Harness(err)
 	}
-	if dir, err = keep(c.plan, c.options, out); err != nil {
+	if dir, err = saveRun(c.plan, c.options, out); err != nil {
 		return nil, nil, exit.Harness(err)
 	}
 	if dir == nil { // refused before anything was started, or lost; the machine said why
@@ -86,7 +88,7 @@ func (c carrier) carry(ctx context.Context) (dir *results.Dir, status, err error
 	if err != nil && len(touched) > 0 { // no seed gives this run again
 		return nil, nil, exit.Harness(fmt.Errorf("%w; the record is kept in %s", err, dir))
 	}
-	if err != nil { // most often of a full disk; half a run is worth nothing where its seed gives it again
+	if err != nil { // usually a full disk; a partial run is not worth keeping, as its seed reproduces it
 		_ = os.Remove(HostFile(dir.Path()))           // it may not exist
 		first, _, _ := strings.Cut(err.Error(), "\n") // there may be one for each figure
 		return nil, nil, exit.Harness(errors.Join(fmt.Errorf("%s; nothing is kept", first), os.RemoveAll(dir.Path())))
@@ -95,12 +97,12 @@ func (c carrier) carry(ctx context.Context) (dir *results.Dir, status, err error
 		_ = results.PointLatest(dir.Path()) // only a convenience: the path is printed below
 	}
 	screen.Summary(os.Stdout, dir, summary, c.options.Verbose)
-	fmt.Println(repeats(h, touched))
+	fmt.Println(digestLine(h, touched))
 	return dir, exit.Of(summary.Verdict), nil
 }
 
-// repeats returns the line with the run's digest, and whether the same seed reproduces the run.
-func repeats(h Host, touched []string) string {
+// digestLine returns the line with the run's digest, and whether the same seed reproduces the run.
+func digestLine(h Host, touched []string) string {
 	s := fmt.Sprintf("digest: %s (%d files); ", h.Digest[:16], len(h.Files))
 	if len(touched) > 0 {
 		return s + "commands at the prompt changed this run, so its seed alone does not give it again"
@@ -109,7 +111,7 @@ func repeats(h Host, touched []string) string {
 }
 
 // conclude completes the directory: what the run depends on, its verdict and figures, and the digests.
-func (c carrier) conclude(dir *results.Dir, began time.Time, out vm.Outcome, touched []string) (s results.Summary, h Host, err error) {
+func (c labRun) conclude(dir *results.Dir, began time.Time, out vm.Outcome, touched []string) (s results.Summary, h Host, err error) {
 	record, err := newRecord(c.machine, c.options)
 	if err != nil {
 		return s, h, err
@@ -127,8 +129,8 @@ func (c carrier) conclude(dir *results.Dir, began time.Time, out vm.Outcome, tou
 	return s, h, dir.GiveBack()
 }
 
-// run runs the machine to its end.
-func (c carrier) run(ctx context.Context) (out vm.Outcome, touched []string, err error) {
+// runMachine runs the machine to its end.
+func (c labRun) runMachine(ctx context.Context) (out vm.Outcome, touched []string, err error) {
 	g, err := c.machine.Start(ctx, c.stop)
 	if err != nil {
 		return out, nil, err
@@ -143,9 +145,9 @@ func (c carrier) run(ctx context.Context) (out vm.Outcome, touched []string, err
 	return out, touched, err
 }
 
-// machine returns the machine that carries out the plan.
-func machine(ctx context.Context, p *plan.Plan, o Options) (m vm.Machine, err error) {
-	if err := fits(p); err != nil {
+// newMachine configures the virtual machine for the plan.
+func newMachine(ctx context.Context, p *plan.Plan, o Options) (m vm.Machine, err error) {
+	if err := checkProgramsAvailable(p); err != nil {
 		return m, err
 	}
 	kernel, err := vm.Find(ctx, o.Suite, os.Stderr)
@@ -157,7 +159,7 @@ func machine(ctx context.Context, p *plan.Plan, o Options) (m vm.Machine, err er
 		return m, fmt.Errorf("read reckon's own binary: %w", err)
 	}
 	const instead = "make build, or CGO_ENABLED=0 go install ./cmd/reckon"
-	if err := static("this reckon", self, instead); err != nil {
+	if err := checkStaticallyLinked("this reckon", self, instead); err != nil {
 		return m, err
 	}
 	if p.HasUserData() {
@@ -168,18 +170,18 @@ func machine(ctx context.Context, p *plan.Plan, o Options) (m vm.Machine, err er
 	}
 	m = vm.Machine{
 		Kernel: kernel, Program: self, Memory: o.Memory, Seed: p.Options.Seed,
-		Args: arguments(p, o.KeepData),
-		// Collecting garbage a quarter as often saves a tenth of the time: the processor is emulated.
+		Args: guestArgs(p, o.KeepData),
+		// Collecting garbage a quarter as often saves a tenth of the time: the CPU is emulated.
 		Env:    []string{"RECKON_MACHINE=lab", "GOGC=400"},
 		Stdout: io.Discard, Stderr: os.Stderr, Answers: os.Stdout,
 		States: kernel.States,
 	}
-	err = bring(&m, p.Prepared)
+	err = addSystemPrograms(&m, p.Prepared)
 	return m, err
 }
 
-// fits returns an error for a plan that needs programs which the machine does not have.
-func fits(p *plan.Plan) error {
+// checkProgramsAvailable returns an error for a plan that needs programs which the machine does not have.
+func checkProgramsAvailable(p *plan.Plan) error {
 	const has = "the lab's machine has no programs but reckon, busybox and your own etcd"
 	switch {
 	case p.Words.System == "program":
@@ -190,9 +192,9 @@ func fits(p *plan.Plan) error {
 	return nil
 }
 
-// bring puts the system's program, if that is not reckon's own binary, into the machine, and the one that a
-// fault has members switch to.
-func bring(m *vm.Machine, found *reckon.Prepared) error {
+// addSystemPrograms adds the system's program to the machine's files, and the program that a fault switches nodes to.
+// It skips those that are reckon's own binary.
+func addSystemPrograms(m *vm.Machine, found *reckon.Prepared) error {
 	if found == nil {
 		return nil
 	}
@@ -200,11 +202,11 @@ func bring(m *vm.Machine, found *reckon.Prepared) error {
 		return errors.New("the lab has no room for a store's own file system: run it without --lab")
 	}
 	m.Files = map[string][]byte{}
-	there := *found
+	inGuest := *found // a copy, with the paths that the programs have in the machine
 	if found.Next != nil {
-		there.Next = new(*found.Next)
+		inGuest.Next = new(*found.Next)
 	}
-	for p, path := &there, "/usr/bin/system"; p != nil; p, path = p.Next, "/usr/bin/next" {
+	for p, path := &inGuest, "/usr/bin/system"; p != nil; p, path = p.Next, "/usr/bin/next" {
 		if p.Path == "" { // reckon's own
 			continue
 		}
@@ -212,29 +214,29 @@ func bring(m *vm.Machine, found *reckon.Prepared) error {
 		if err != nil {
 			return fmt.Errorf("bring the system into the machine: %w", err)
 		}
-		if err := static(p.Path, program, "build it with CGO_ENABLED=0"); err != nil {
+		if err := checkStaticallyLinked(p.Path, program, "build it with CGO_ENABLED=0"); err != nil {
 			return err
 		}
 		m.Files[path[1:]], p.Path = program, path
 	}
-	b, err := json.Marshal(there)
+	b, err := json.Marshal(inGuest)
 	m.Env = append(m.Env, launch.PreparedVariable+"="+string(b))
 	return err
 }
 
-// arguments returns the command line of reckon in the machine. It has only the flags that were given, because some flags
+// guestArgs returns the command line of reckon in the machine. It has only the flags that were given, because some flags
 // refuse others even with their default values.
-func arguments(p *plan.Plan, keepData bool) []string {
+func guestArgs(p *plan.Plan, keepData bool) []string {
 	args := append([]string{guest.Program, "run"}, simplify.Given(p.Words, p.Flags, p.Given).Arguments()...)
 	if keepData {
 		args = append(args, "--keep-data")
 	}
-	return append(args, "--record-only", "--result-location="+inGuest, fmt.Sprintf("--seed=%d", p.Options.Seed))
+	return append(args, "--record-only", "--result-location="+guestRunDir, fmt.Sprintf("--seed=%d", p.Options.Seed))
 }
 
-// static returns an error, with what to do instead, for a script, and for a program that needs a dynamic linker,
-// which the machine does not have.
-func static(name string, program []byte, instead string) error {
+// checkStaticallyLinked returns an error for a script or a dynamically linked program, which the machine cannot run.
+// instead is the advice that the error gives.
+func checkStaticallyLinked(name string, program []byte, instead string) error {
 	f, err := elf.NewFile(bytes.NewReader(program))
 	if err != nil || slices.ContainsFunc(f.Progs, func(p *elf.Prog) bool { return p.Type == elf.PT_INTERP }) {
 		return fmt.Errorf("the lab needs a statically linked program, and %s is none: %s", name, instead)

@@ -24,9 +24,9 @@ func TestArguments(t *testing.T) {
 	}
 	want := []string{
 		guest.Program, "run", "etcd", "wan", "uniform", "none", "--wan-regions=frankfurt", "--wan-regions=london", "--wan-regions=madrid",
-		"--keep-data", "--record-only", "--result-location=" + inGuest, "--seed=7",
+		"--keep-data", "--record-only", "--result-location=" + guestRunDir, "--seed=7",
 	}
-	if got := arguments(p, true); !slices.Equal(got, want) {
+	if got := guestArgs(p, true); !slices.Equal(got, want) {
 		t.Errorf("%q, want %q", got, want)
 	}
 }
@@ -35,10 +35,10 @@ func TestArguments(t *testing.T) {
 func TestOtherStores(t *testing.T) {
 	old := &reckon.Prepared{SHA256: "a", Next: &reckon.Prepared{SHA256: "b"}}
 	rebuilt := &reckon.Prepared{SHA256: "a", Next: &reckon.Prepared{Path: "/home/u/etcd", SHA256: "c"}}
-	if got := otherStores(old, rebuilt); !slices.Equal(got, []string{"/home/u/etcd"}) {
+	if got := changedPrograms(old, rebuilt); !slices.Equal(got, []string{"/home/u/etcd"}) {
 		t.Errorf("got %q", got)
 	}
-	if got := append(otherStores(old, old), otherStores(nil, nil)...); len(got) > 0 {
+	if got := append(changedPrograms(old, old), changedPrograms(nil, nil)...); len(got) > 0 {
 		t.Errorf("nothing was rebuilt: %q", got)
 	}
 }
@@ -47,10 +47,10 @@ func TestOtherStores(t *testing.T) {
 func TestRepeats(t *testing.T) {
 	h := Host{Digest: strings.Repeat("ab", 32), Files: map[string]string{"plan.json": ""}}
 	const same = "the same seed, reckon, kernel and QEMU give it again"
-	if got := repeats(h, nil); got != "digest: abababababababab (1 files); "+same {
+	if got := digestLine(h, nil); got != "digest: abababababababab (1 files); "+same {
 		t.Error(got)
 	}
-	if got := repeats(h, []string{"1.000 s: n1 kill -9 812"}); strings.Contains(got, same) || !strings.Contains(got, "its seed alone does not give it again") {
+	if got := digestLine(h, []string{"1.000 s: n1 kill -9 812"}); strings.Contains(got, same) || !strings.Contains(got, "its seed alone does not give it again") {
 		t.Error(got)
 	}
 }

@@ -19,7 +19,7 @@ func TestOnlyStaticPrograms(t *testing.T) {
 	}
 	for _, path := range []string{"/bin/sh", script} {
 		var m vm.Machine
-		if err := bring(&m, &reckon.Prepared{Path: path}); err == nil || !strings.Contains(err.Error(), path) || !strings.Contains(err.Error(), "CGO_ENABLED=0") {
+		if err := addSystemPrograms(&m, &reckon.Prepared{Path: path}); err == nil || !strings.Contains(err.Error(), path) || !strings.Contains(err.Error(), "CGO_ENABLED=0") {
 			t.Errorf("%s: %v", path, err)
 		}
 	}
@@ -28,15 +28,15 @@ func TestOnlyStaticPrograms(t *testing.T) {
 // Plans that need more programs are refused by the name of what needs them.
 func TestFits(t *testing.T) {
 	p := &plan.Plan{}
-	if err := fits(p); err != nil {
+	if err := checkProgramsAvailable(p); err != nil {
 		t.Error(err)
 	}
 	p.Options.ClientCmd = "python3 client.py"
-	if err := fits(p); err == nil || !strings.HasPrefix(err.Error(), "--client-cmd: ") {
+	if err := checkProgramsAvailable(p); err == nil || !strings.HasPrefix(err.Error(), "--client-cmd: ") {
 		t.Error(err)
 	}
 	p.Words.System = "program"
-	if err := fits(p); err == nil || !strings.HasPrefix(err.Error(), "system program: ") {
+	if err := checkProgramsAvailable(p); err == nil || !strings.HasPrefix(err.Error(), "system program: ") {
 		t.Error(err)
 	}
 }
