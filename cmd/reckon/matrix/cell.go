@@ -17,11 +17,11 @@ import (
 // A Runner runs the cells of a matrix, each as a child process.
 type Runner struct {
 	KeepData bool   // keep the data of nodes and workers of every run
-	WorkDir  string // where cells run before their records are copied to the matrix; "" for there
+	WorkDir  string // if set, cells run here, and their records are then copied to the matrix
 }
 
-// drawing is how long a cell may take beyond everything that has a bound of its own.
-const drawing = 5 * time.Minute
+// reportTime is the time allowed for the steps of a cell that have no timeout of their own, such as drawing its report.
+const reportTime = 5 * time.Minute
 
 // Run runs the cell in dir and returns how its process ended. The process's output goes to the file
 // log, and each of its lines to say. When ctx ends the process is interrupted, once.
@@ -34,14 +34,14 @@ func (r Runner) Run(ctx context.Context, c *matrix.Cell, dir, log string, say fu
 	if r.WorkDir == "" {
 		return r.process(c, dir, out, say).Run(ctx)
 	}
-	away, err := newElsewhere(r.WorkDir, c.Name, dir)
+	scratch, err := newScratchRun(r.WorkDir, c.Name, dir)
 	if err != nil {
 		return campaign.Exit{Status: -1, Why: err.Error()}
 	}
-	p := r.process(c, away.run, out, say)
-	p.Replace = strings.NewReplacer(away.run, dir)
+	p := r.process(c, scratch.run, out, say)
+	p.Replace = strings.NewReplacer(scratch.run, dir)
 	e := p.Run(ctx)
-	if err := away.bring(dir, func(err error) { fmt.Fprintln(out, "warning:", err) }); err != nil {
+	if err := scratch.moveTo(dir, func(err error) { fmt.Fprintln(out, "warning:", err) }); err != nil {
 		e.Status, e.Why = -1, err.Error()
 	}
 	return e
@@ -53,11 +53,13 @@ func (r Runner) process(c *matrix.Cell, dir string, log io.Writer, say func(line
 	if r.KeepData {
 		args = append(args, "--keep-data")
 	}
-	return series.Process{Args: args, Log: log, Line: say, Limit: limit(c)}
+	return series.Process{Args: args, Log: log, Line: say, Limit: cellTimeout(c)}
 }
 
-// limit returns how long the run may take. One that has not ended by then never will.
-func limit(c *matrix.Cell) time.Duration {
+// cellTimeout returns how long the cell's run may take before it counts as hanging.
+func cellTimeout(c *matrix.Cell) time.Duration {
 	p := c.Plan()
-	return p.Bounds.Ready + p.Bounds.Preload + p.Options.Duration + p.Options.OpTimeout + p.Bounds.Settle + p.Bounds.Final + judge.CheckTime + drawing
+	setup := p.Bounds.Ready + p.Bounds.Preload
+	load := p.Options.Duration + p.Options.OpTimeout
+	return setup + load + p.Bounds.Settle + p.Bounds.Final + judge.CheckTime + reportTime
 }

@@ -27,7 +27,7 @@ func TestDeployedMatrix(t *testing.T) {
 		t.Fatal(err)
 	}
 	f.Name = "examples/matrix.yaml"
-	cells, err := cellsOf(f)
+	cells, err := planCells(f)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -66,7 +66,7 @@ func TestFilesOfPods(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cells, err := cellsOf(f)
+	cells, err := planCells(f)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,17 +13,16 @@ import (
 	"github.com/reckon-bench/reckon/results/owner"
 )
 
-// An elsewhere is a directory on a local disk in which one cell runs before its record is copied to
-// where the matrix keeps it. Members of a store wait for every write to their disk, so a network
-// file system below them would change what is measured.
-type elsewhere struct {
+// A scratchRun is a directory on a local disk in which one cell runs before its record is copied to the matrix. Nodes
+// wait for every write to their disk, so running them on a network file system would change the measurements.
+type scratchRun struct {
 	dir string // of this cell alone
 	run string // the directory that the run makes
 }
 
-// newElsewhere makes a directory for the cell below workDir, whose record will be in home. Its name
-// follows from home, so that what an attempt left there that was killed is removed by the next.
-func newElsewhere(workDir, cell, home string) (*elsewhere, error) {
+// newScratchRun creates a directory below workDir for the cell whose record belongs in home. The directory's name is
+// derived from home, so that the next attempt removes what a killed attempt left.
+func newScratchRun(workDir, cell, home string) (*scratchRun, error) {
 	dir, err := filepath.Abs(workDir) // as the run will print it
 	if err == nil {
 		home, err = filepath.Abs(home)
@@ -38,41 +37,42 @@ func newElsewhere(workDir, cell, home string) (*elsewhere, error) {
 	if err != nil {
 		return nil, fmt.Errorf("--work-dir: %w", err)
 	}
-	return &elsewhere{dir: dir, run: filepath.Join(dir, cell)}, nil
+	return &scratchRun{dir: dir, run: filepath.Join(dir, cell)}, nil
 }
 
-// bring copies the run to the new directory home, and removes it here. The summary is copied after
-// the record and the report, because a run that has one counts as complete. Where only the data of
-// the members cannot be copied the run is complete too, and warn gets the reason. A run of which anything
-// could not be copied stays here, and the error or the warning says where.
-func (e *elsewhere) bring(home string, warn func(error)) error {
+// moveTo copies the run to the new directory home, and removes the original. It copies the summary after the record
+// and the report, because a run with a summary counts as complete.
+//
+// If only the nodes' data cannot be copied, the run is still complete, and warn gets the reason. After any failure to
+// copy, the original is kept, and the error or the warning says where.
+func (e *scratchRun) moveTo(home string, warn func(error)) error {
 	if _, err := os.Stat(e.run); errors.Is(err, fs.ErrNotExist) { // refused before it recorded anything
 		return os.RemoveAll(e.dir)
 	}
-	if err := e.copy(home); err != nil {
-		return e.keep(err)
+	if err := e.copyRecord(home); err != nil {
+		return e.preserve(err)
 	}
 	var lost error
-	if _, err := os.Stat(e.data()); err == nil {
-		lost = os.CopyFS(filepath.Join(home, results.ScratchDir), os.DirFS(e.data()))
+	if _, err := os.Stat(e.dataPath()); err == nil {
+		lost = os.CopyFS(filepath.Join(home, results.ScratchDir), os.DirFS(e.dataPath()))
 	}
 	if err := owner.Give(home, filepath.Dir(home)); err != nil {
-		return e.keep(err)
+		return e.preserve(err)
 	}
 	if lost != nil {
-		warn(e.keep(fmt.Errorf("the data of the members is not complete: %w", lost)))
+		warn(e.preserve(fmt.Errorf("the data of the members is not complete: %w", lost)))
 		return nil
 	}
 	return os.RemoveAll(e.dir)
 }
 
-func (e *elsewhere) data() string    { return filepath.Join(e.dir, "data") }
-func (e *elsewhere) summary() string { return filepath.Join(e.dir, results.SummaryFile) }
+func (e *scratchRun) dataPath() string    { return filepath.Join(e.dir, "data") }
+func (e *scratchRun) summaryPath() string { return filepath.Join(e.dir, results.SummaryFile) }
 
-// keep puts the whole run where no later attempt at the cell removes it.
-func (e *elsewhere) keep(why error) error {
+// preserve moves the whole run to where no later attempt removes it. It returns why, with the new location added.
+func (e *scratchRun) preserve(why error) error {
 	kept, err := os.MkdirTemp(filepath.Dir(e.dir), "kept-*")
-	for from, to := range map[string]string{e.data(): results.ScratchDir, e.summary(): results.SummaryFile} {
+	for from, to := range map[string]string{e.dataPath(): results.ScratchDir, e.summaryPath(): results.SummaryFile} {
 		if err != nil {
 			break
 		}
@@ -90,9 +90,9 @@ func (e *elsewhere) keep(why error) error {
 	return errors.Join(fmt.Errorf("%w; the whole run is in %s", why, run), os.Remove(e.dir))
 }
 
-// copy copies all but the data of the members.
-func (e *elsewhere) copy(home string) error {
-	data, summary := e.data(), e.summary()
+// copyRecord copies everything except the nodes' data.
+func (e *scratchRun) copyRecord(home string) error {
+	data, summary := e.dataPath(), e.summaryPath()
 	for from, to := range map[string]string{results.ScratchDir: data, results.SummaryFile: summary} {
 		if err := os.Rename(filepath.Join(e.run, from), to); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("--work-dir: %w", err)

@@ -15,7 +15,7 @@ func TestKilledCellLeavesNothing(t *testing.T) {
 	t.Parallel()
 	work, home := t.TempDir(), filepath.Join(t.TempDir(), "cells", "a")
 	for range 2 {
-		e, err := newElsewhere(work, "a", home)
+		e, err := newScratchRun(work, "a", home)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -26,7 +26,7 @@ func TestKilledCellLeavesNothing(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if other, err := newElsewhere(work, "b", home+"b"); err != nil || other.bring(home+"b", nil) != nil {
+	if other, err := newScratchRun(work, "b", home+"b"); err != nil || other.moveTo(home+"b", nil) != nil {
 		t.Errorf("another cell: %v", err)
 	}
 	if left, err := os.ReadDir(work); err != nil || len(left) != 1 {
@@ -42,7 +42,7 @@ func TestRunThatCannotBeCopiedIsKept(t *testing.T) {
 		t.Fatal(err)
 	}
 	home := filepath.Join(full, "a")
-	e, err := newElsewhere(work, "a", home)
+	e, err := newScratchRun(work, "a", home)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -56,12 +56,12 @@ func TestRunThatCannotBeCopiedIsKept(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	err = e.bring(home, func(error) {})
+	err = e.moveTo(home, func(error) {})
 	if err == nil {
 		t.Fatal("copied into a file")
 	}
 	_, kept, _ := strings.Cut(err.Error(), "the whole run is in ")
-	if _, err := newElsewhere(work, "a", home); err != nil { // the next attempt
+	if _, err := newScratchRun(work, "a", home); err != nil { // the next attempt
 		t.Fatal(err)
 	}
 	for _, name := range files {
@@ -75,7 +75,7 @@ func TestRunThatCannotBeCopiedIsKept(t *testing.T) {
 func TestDataThatCannotBeCopiedIsKept(t *testing.T) {
 	t.Parallel()
 	home := filepath.Join(t.TempDir(), "a")
-	e, err := newElsewhere(t.TempDir(), "a", home)
+	e, err := newScratchRun(t.TempDir(), "a", home)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -90,7 +90,7 @@ func TestDataThatCannotBeCopiedIsKept(t *testing.T) {
 		t.Fatal(err)
 	}
 	kept := ""
-	err = e.bring(home, func(err error) { _, kept, _ = strings.Cut(err.Error(), "the whole run is in ") })
+	err = e.moveTo(home, func(err error) { _, kept, _ = strings.Cut(err.Error(), "the whole run is in ") })
 	if _, missing := os.Stat(filepath.Join(home, results.SummaryFile)); err != nil || missing != nil {
 		t.Errorf("the run is not complete: %v, %v", err, missing)
 	}

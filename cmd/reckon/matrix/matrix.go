@@ -25,15 +25,15 @@ import (
 
 // matrixCall holds the flags of one call of the matrix command.
 type matrixCall struct {
-	location string
-	resume   string
-	shard    string
-	dryRun   bool
-	example  bool
-	simulate bool
-	safe     bool
-	runner   Runner
-	submit   submission
+	location  string
+	resume    string
+	shard     string
+	dryRun    bool
+	example   bool
+	simulate  bool
+	safeCells bool
+	runner    Runner
+	submit    submission
 	campaign.Options
 }
 
@@ -62,7 +62,7 @@ The exit status is that of the worst cell: invalid 1, inconclusive 3, unknown or
   reckon matrix --resume runs/matrix-TIME        go on after an interruption
   reckon matrix nightly.yaml --shard 2/4         a quarter of it; reckon merge joins them
   reckon matrix nightly.yaml --submit slurm --shards 20 | sh`,
-		Args: cobra.ArbitraryArgs, // judged below, where an example can be given
+		Args: cobra.ArbitraryArgs, // checked below, so that the error can give an example
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if cmd.Flags().Changed("within") && call.Within <= 0 {
 				return fmt.Errorf("--within %v: must be above 0", call.Within)
@@ -82,27 +82,37 @@ The exit status is that of the worst cell: invalid 1, inconclusive 3, unknown or
 	}
 	fs := cmd.Flags()
 	fs.StringVar(&call.location, "result-location", "", "the matrix's directory, which must not exist (default runs/matrix-TIME)")
-	fs.StringVar(&call.resume, "resume", "", "go on with the matrix in this directory; what is finished is not repeated. With a file, begin it there if the directory does not exist")
-	fs.StringVar(&call.shard, "shard", "", "run part i of n, as i/n, or all; auto takes it from a CI service, a Kubernetes Indexed Job, or an array of jobs of Slurm, AWS Batch or Google (default auto, but all in an array of jobs)")
+	fs.StringVar(&call.resume, "resume", "", "go on with the matrix in this directory; "+
+		"what is finished is not repeated. With a file, begin it there if the directory does not exist")
+	fs.StringVar(&call.shard, "shard", "", "run part i of n, as i/n, or all; auto takes it from a CI service, "+
+		"a Kubernetes Indexed Job, or an array of jobs of Slurm, AWS Batch or Google (default auto, "+
+		"but all in an array of jobs)")
 	fs.BoolVar(&call.dryRun, "dry-run", false, "list the cells and the time they take; run none")
 	fs.BoolVar(&call.example, "example", false, "print a matrix file to start from, and run nothing")
-	fs.BoolVar(&call.simulate, "simulate", false, "run every cell in virtual time, as reckon simulate does: fast, and the same on a busy machine")
+	fs.BoolVar(&call.simulate, "simulate", false,
+		"run every cell in virtual time, as reckon simulate does: fast, and the same on a busy machine")
 	fs.IntVar(&call.Jobs, "jobs", 1, "how many cells to run at a time; with --simulate, one for each core by default")
-	fs.BoolVar(&call.safe, "safe-cells", false, "put an apostrophe before text in CSV files that a spreadsheet would take for a formula")
+	fs.BoolVar(&call.safeCells, "safe-cells", false,
+		"put an apostrophe before text in CSV files that a spreadsheet would take for a formula")
 	fs.BoolVar(&call.FailFast, "fail-fast", false, "start no further cells once one is not valid")
-	fs.IntVar(&call.RetryHarness, "retry-harness", 0, "how often to repeat a cell whose run was inconclusive, also with --resume; earlier attempts are kept and recorded")
+	fs.IntVar(&call.RetryHarness, "retry-harness", 0, "how often to repeat a cell whose run was inconclusive, "+
+		"also with --resume; earlier attempts are kept and recorded")
 	fs.DurationVar(&call.Within, "within", 0, "begin no cell that would probably end later than this; --resume goes on (default no limit)")
-	fs.StringVar(&call.submit.Scheduler, "submit", "", "run nothing; print what has a scheduler run the matrix in shards: slurm or kubernetes")
+	fs.StringVar(&call.submit.Scheduler, "submit", "",
+		"run nothing; print what has a scheduler run the matrix in shards: slurm or kubernetes")
 	fs.IntVar(&call.submit.Shards, "shards", 4, "with --submit, the number of shards")
-	fs.BoolVar(&call.runner.KeepData, "keep-data", false, "keep the data of nodes and workers of every run (kept in any case when a run is invalid or unknown)")
-	fs.StringVar(&call.runner.WorkDir, "work-dir", "", "run each cell in this directory, and copy its record to the matrix's when it has ended: a local disk, where the results are on a network file system")
+	fs.BoolVar(&call.runner.KeepData, "keep-data", false,
+		"keep the data of nodes and workers of every run (kept in any case when a run is invalid or unknown)")
+	fs.StringVar(&call.runner.WorkDir, "work-dir", "", "run each cell in this directory, "+
+		"and copy its record to the matrix's when it has ended: a local disk, "+
+		"where the results are on a network file system")
 	return cmd
 }
 
 var errSimulatedData = errors.New("--keep-data: simulated nodes leave no data; it goes with real runs only")
 
-// passedOn returns the flags that also hold for the jobs of a scheduler.
-func (m *matrixCall) passedOn() (given []string) {
+// forwardedFlags returns the flags to pass on to the jobs of a scheduler.
+func (m *matrixCall) forwardedFlags() (given []string) {
 	if m.RetryHarness > 0 {
 		given = append(given, fmt.Sprintf("--retry-harness=%d", m.RetryHarness))
 	}
@@ -112,7 +122,7 @@ func (m *matrixCall) passedOn() (given []string) {
 	if m.FailFast {
 		given = append(given, "--fail-fast")
 	}
-	if m.safe {
+	if m.safeCells {
 		given = append(given, "--safe-cells")
 	}
 	if m.runner.KeepData {
@@ -123,6 +133,8 @@ func (m *matrixCall) passedOn() (given []string) {
 
 // run reads the file, plans every cell and runs those of this shard.
 func (m *matrixCall) run(args []string) error {
+	// With a file, --resume starts a new matrix if its directory does not exist yet.
+	resuming := m.resume != "" && (len(args) != 1 || launch.Free(m.resume, "") != nil)
 	switch {
 	case m.Jobs < 1:
 		return fmt.Errorf("--jobs %d: must be at least 1", m.Jobs)
@@ -131,22 +143,24 @@ func (m *matrixCall) run(args []string) error {
 	case m.simulate && m.runner.KeepData:
 		return errSimulatedData
 	case m.runner.WorkDir != "" && m.submit.Scheduler != "":
-		return fmt.Errorf("--work-dir and --submit: jobs run their cells on the disk of their machine: $TMPDIR with slurm, an emptyDir with kubernetes")
+		return fmt.Errorf("--work-dir and --submit: jobs run their cells on the disk of their machine: " +
+			"$TMPDIR with slurm, an emptyDir with kubernetes")
 	case m.runner.WorkDir != "" && !isDirectory(m.runner.WorkDir):
 		return fmt.Errorf("--work-dir %s: want a directory that exists", m.runner.WorkDir)
-	case m.resume != "" && !(len(args) == 1 && launch.Free(m.resume, "") == nil):
-		return m.resumed(args)
+	case resuming:
+		return m.resumeMatrix(args)
 	case m.resume != "" && m.location != "":
 		return fmt.Errorf("--resume and --result-location: a matrix goes on in its own directory")
 	case len(args) != 1:
-		return fmt.Errorf("matrix wants one file, for example: reckon matrix examples/matrix.yaml (reckon matrix --example prints it; %s has more)", manual.Examples)
+		return fmt.Errorf("matrix wants one file, for example: "+
+			"reckon matrix examples/matrix.yaml (reckon matrix --example prints it; %s has more)", manual.Examples)
 	}
 	f, err := matrix.Read(args[0])
 	if err != nil {
 		return err
 	}
 	f.Simulated = m.simulate
-	cells, err := cellsOf(f)
+	cells, err := planCells(f)
 	if err != nil {
 		return err
 	}
@@ -154,7 +168,7 @@ func (m *matrixCall) run(args []string) error {
 		fmt.Fprintln(os.Stderr, "note:", history.Printable(n))
 	}
 	if m.submit.Scheduler != "" {
-		m.submit.Flags, m.submit.Files = m.passedOn(), matrix.Files(cells)
+		m.submit.Flags, m.submit.Files = m.forwardedFlags(), matrix.Files(cells)
 		return m.submit.write(os.Stdout, f, len(cells))
 	}
 	shard, err := matrix.AskedShard(m.shard, os.Getenv, os.Stderr)
@@ -183,8 +197,8 @@ func (m *matrixCall) run(args []string) error {
 	return m.begin(dir)
 }
 
-// cellsOf returns the file's cells, planned. It says so where that takes a while.
-func cellsOf(f *matrix.File) ([]*matrix.Cell, error) {
+// planCells lists and plans the file's cells. It prints a notice if that is slow.
+func planCells(f *matrix.File) ([]*matrix.Cell, error) {
 	listed := screen.Announce(os.Stderr, screen.Patience, "listing the cells of "+f.Name)
 	cells, err := f.Cells()
 	listed()
@@ -198,8 +212,8 @@ func cellsOf(f *matrix.File) ([]*matrix.Cell, error) {
 	return cells, checkSimulable(f, cells)
 }
 
-// resumed goes on with a matrix. Its file and shard are those with which it was begun.
-func (m *matrixCall) resumed(args []string) error {
+// resumeMatrix continues a matrix with the file and the shard that it was started with.
+func (m *matrixCall) resumeMatrix(args []string) error {
 	switch {
 	case len(args) > 1:
 		return fmt.Errorf("matrix --resume wants at most one file")
@@ -228,7 +242,8 @@ func (m *matrixCall) resumed(args []string) error {
 		return errSimulatedData
 	}
 	if f != nil && f.Sum() != dir.Index.Sum {
-		return fmt.Errorf("--resume %s: it was begun with another file than %s now is: resume it without naming a file, or begin a new matrix", m.resume, args[0])
+		return fmt.Errorf("--resume %s: it was begun with another file than %s now is: "+
+			"resume it without naming a file, or begin a new matrix", m.resume, args[0])
 	}
 	if m.shard != "" {
 		asked, err := matrix.AskedShard(m.shard, os.Getenv, os.Stderr)
@@ -253,7 +268,7 @@ func (m *matrixCall) resumed(args []string) error {
 	if err := Prepare(dir.Index.Cells); err != nil {
 		return err
 	}
-	dir.Index.SafeCells = dir.Index.SafeCells || m.safe
+	dir.Index.SafeCells = dir.Index.SafeCells || m.safeCells
 	return Run(dir, m.Options, m.runner)
 }
 
@@ -264,7 +279,7 @@ func (m *matrixCall) begin(dir *campaign.Dir) error {
 		return err
 	}
 	defer unlock()
-	dir.Index.SafeCells = dir.Index.SafeCells || m.safe
+	dir.Index.SafeCells = dir.Index.SafeCells || m.safeCells
 	return Run(dir, m.Options, m.runner)
 }
 

@@ -20,26 +20,30 @@ import (
 func NewMerge(group string) *cobra.Command {
 	var out string
 	cmd := &cobra.Command{
-		Use: "merge DIR... --output DIR", Short: "Join the shards of a matrix, or runs that observed one cluster from several places; the worst verdict is the exit status", GroupID: group,
+		Use: "merge DIR... --output DIR",
+		Short: "Join the shards of a matrix, or runs that observed one cluster from several places; " +
+			"the worst verdict is the exit status",
+		GroupID: group,
 		Long: `merge joins the shards of a matrix in a new directory.
 
 It also joins runs of reckon observe that went on at the same time in different places, and says for whom the cluster was down. Each
 place is called as the run's directory. Their clocks need not agree: the cluster's revisions show how they differ.`,
 		Example: `  reckon merge shard-1 shard-2 --output whole
   reckon merge zone-a zone-b --output zones`,
-		Args: cobra.ArbitraryArgs, // judged below, where an example can be given
+		Args: cobra.ArbitraryArgs, // checked below, so that the error can give an example
 		RunE: func(_ *cobra.Command, args []string) error {
 			if len(args) == 0 || out == "" {
-				return fmt.Errorf("merge wants directories of shards and a new one, for example: reckon merge shard-1 shard-2 --output whole")
+				return fmt.Errorf("merge wants directories of shards and a new one, for example: " +
+					"reckon merge shard-1 shard-2 --output whole")
 			}
 			if slices.ContainsFunc(args, joint.Observed) {
-				return join(out, args)
+				return joinObservations(out, args)
 			}
 			dir, err := campaign.Merge(out, args)
 			if err != nil {
 				return err
 			}
-			dir.Index.Figures = figures(dir)
+			dir.Index.Figures = drawFigures(dir)
 			if err := dir.Write(); err != nil {
 				return err
 			}
@@ -51,8 +55,8 @@ place is called as the run's directory. Their clocks need not agree: the cluster
 	return cmd
 }
 
-// join joins runs that observed one cluster, and prints what they say together.
-func join(out string, runs []string) error {
+// joinObservations joins runs that observed one cluster, and prints their combined result.
+func joinObservations(out string, runs []string) error {
 	j, err := joint.Join(out, runs)
 	if err != nil {
 		return err
@@ -62,7 +66,8 @@ func join(out string, runs []string) error {
 	w := screen.Table(to)
 	fmt.Fprintln(w, "  clients in\tverdict\tdown\tlongest gap\tclock ahead by")
 	for _, p := range j.Parts {
-		fmt.Fprintf(w, "  %s\t%s\t%s\t%s\t%.1f ms, give or take %.1f\n", p.Name, p.Verdict, amount.Length(p.Down), amount.Length(p.Longest), p.Ahead, p.Doubt)
+		fmt.Fprintf(w, "  %s\t%s\t%s\t%s\t%.1f ms, give or take %.1f\n",
+			p.Name, p.Verdict, amount.Length(p.Down), amount.Length(p.Longest), p.Ahead, p.Doubt)
 	}
 	fmt.Fprintf(w, "  all together\t%s\t%s\t%s\t\n", j.Verdict, amount.Length(j.All.Down), amount.Length(j.All.Longest))
 	w.Flush()

@@ -21,7 +21,7 @@ func TestMergeDrawsTheWhole(t *testing.T) {
 	for i := 1; i <= 2; i++ {
 		f, err := matrix.Parse("m.yaml", []byte("{system: [memory, memory-liar], topology: simple, workload: uniform, fault: leader, repeats: 4}"))
 		must(t, err)
-		cells, err := cellsOf(f)
+		cells, err := planCells(f)
 		must(t, err)
 		d, err := campaign.Create(filepath.Join(root, string(rune('0'+i))), f, cells, matrix.Shard{Index: i, Of: 2}, "test")
 		must(t, err)

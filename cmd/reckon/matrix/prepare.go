@@ -27,23 +27,22 @@ func Prepare(cells []*index.Cell) error {
 	if err := launch.Possible(); err != nil {
 		return err
 	}
-	// The exact word of each system by that of the file: what is newest now may not be so when the
-	// last cell is run.
+	// exact maps each system in the file to its pinned version, as a patch release may appear while the matrix runs.
 	exact := map[string]string{}
 	for _, c := range cells {
 		if c.System != "" {
 			exact[c.Words.System] = c.System
 		}
 	}
-	// What a machine or a program may lack depends on these alone.
+	// Cells with the same key need the same of the machine and of the system's program.
 	key := func(c *index.Cell) string { return fmt.Sprintln(c.Plan().Words.System, c.Words.Fault, c.Flags) }
 	seen := map[string]bool{}
 	for _, c := range cells {
 		if c.State == index.Finished {
 			continue
 		}
-		if word := exact[c.Words.System]; word != "" && c.System == "" {
-			if err := c.Pin(word); err != nil {
+		if system := exact[c.Words.System]; system != "" && c.System == "" {
+			if err := c.Pin(system); err != nil {
 				return err
 			}
 		}

@@ -23,21 +23,21 @@ func Print(out io.Writer, dir *campaign.Dir) error {
 	x := dir.Index
 	out = history.PrintableWriter(out)
 	fmt.Fprintf(out, "\n%s  %s\n", scorecard.StatusWith(x.Verdict, x.Worst()), x.Reason)
-	w, again := screen.Table(out), false
+	w, anyInconclusive := screen.Table(out), false
 	for _, n := range x.Notes {
 		fmt.Fprintf(w, "  note\t%s\n", n)
 	}
 	for _, c := range x.Cells {
 		if c.State == index.Finished && !c.Passed() {
 			fmt.Fprintf(w, "  %s\t%s\t%s\n", c.Word(), c.Name, c.Outcome.Reason)
-			again = again || c.Verdict() == results.StatusHarness
+			anyInconclusive = anyInconclusive || c.Verdict() == results.StatusHarness
 		}
 	}
 	w.Flush()
 	if x.Unfinished > 0 {
 		fmt.Fprintf(out, "\nto go on: reckon matrix --resume %s\n", results.Quote(dir.Path()))
 	}
-	if again {
+	if anyInconclusive {
 		fmt.Fprintf(out, "\nto repeat what is inconclusive: reckon matrix --resume %s --retry-harness 2\n", results.Quote(dir.Path()))
 	}
 	fmt.Fprintf(out, "\nreport: %s\n", screen.ReportPath(dir.Report()))
@@ -63,7 +63,7 @@ func List(seed uint64, cells []*matrix.Cell, all int, shard matrix.Shard, jobs i
 	if shard.Of > 1 {
 		of = fmt.Sprintf(" of %d, shard %s", all, shard)
 	}
-	fmt.Printf("\nseed %d  %d cells%s, about %v", seed, len(cells), of, roughly(total/time.Duration(jobs)))
+	fmt.Printf("\nseed %d  %d cells%s, about %v", seed, len(cells), of, roundEstimate(total/time.Duration(jobs)))
 	if jobs > 1 {
 		fmt.Printf(" with --jobs %d", jobs)
 	}

@@ -16,7 +16,7 @@ func TestCommandThatGoesOn(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cells, err := cellsOf(f)
+	cells, err := planCells(f)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -26,7 +26,7 @@ func TestResumeFromElsewhere(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cells, err := cellsOf(f)
+	cells, err := planCells(f)
 	if err != nil {
 		t.Fatal(err)
 	}

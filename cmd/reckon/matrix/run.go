@@ -28,21 +28,23 @@ func Reopen(path string) (*campaign.Dir, error) {
 	here, err := os.Getwd()
 	if begun := dir.Index.Directory; err == nil && begun != "" && begun != here {
 		if err := os.Chdir(begun); err != nil {
-			fmt.Fprintf(os.Stderr, "warning: relative paths in the matrix file now refer to this directory, not to the one where the matrix was begun: %v\n", err)
+			fmt.Fprintf(os.Stderr, "warning: relative paths in the matrix file now refer to this directory, "+
+				"not to the one where the matrix was begun: %v\n", err)
 		} else {
-			fmt.Fprintf(os.Stderr, "resuming in %s, where the matrix was begun: relative paths in its file refer to that directory\n", begun)
+			fmt.Fprintf(os.Stderr, "resuming in %s, where the matrix was begun: "+
+				"relative paths in its file refer to that directory\n", begun)
 		}
 	}
 	return campaign.Resume(dir.Path())
 }
 
-// coresACell is the number of cores that a cell keeps busy: one by the system under test, one by
-// the load generator and the links, which must never wait for the system.
-const coresACell = 2
+// coresPerCell is the number of cores that a cell keeps busy. The system under test uses one. The load generator and
+// the links use the other, and must never wait for the system.
+const coresPerCell = 2
 
-// figures draws the figures that the file lists, or else those that suit the finished runs. A matrix in which nothing
+// drawFigures draws the figures that the file lists, or else those that suit the finished runs. A matrix in which nothing
 // varies, or whose runs are inconclusive, has none.
-func figures(dir *campaign.Dir) (names []string) {
+func drawFigures(dir *campaign.Dir) (names []string) {
 	dir.Index.Undrawn = 0
 	side, err := compare.Load([]string{dir.Path(index.CellsDir)})
 	if err != nil {
@@ -71,12 +73,12 @@ func figures(dir *campaign.Dir) (names []string) {
 	return names
 }
 
-// Run runs the cells that are not finished by the runner, and prints the result. The matrix's
-// directory is locked.
+// Run runs the unfinished cells with the runner, and prints the result. The caller must hold the directory's Lock.
 func Run(dir *campaign.Dir, o campaign.Options, runner Runner) error {
-	if cores := runtime.NumCPU(); o.Jobs > 1 && o.Jobs*coresACell > cores && !dir.Index.Simulated {
-		fmt.Fprintf(os.Stderr, "warning: --jobs %d on %d cores: cells share cores, and what one does shows in the latencies of another (a cell keeps %d busy; at most --jobs %d here)\n",
-			o.Jobs, cores, coresACell, max(1, cores/coresACell))
+	if cores := runtime.NumCPU(); o.Jobs > 1 && o.Jobs*coresPerCell > cores && !dir.Index.Simulated {
+		fmt.Fprintf(os.Stderr, "warning: --jobs %d on %d cores: cells share cores, "+
+			"and what one does shows in the latencies of another (a cell keeps %d busy; at most --jobs %d here)\n",
+			o.Jobs, cores, coresPerCell, max(1, cores/coresPerCell))
 	}
 	ctx, stop := series.Interruptible()
 	defer stop()
@@ -85,7 +87,7 @@ func Run(dir *campaign.Dir, o campaign.Options, runner Runner) error {
 		return runner.Run(ctx, c.Cell, dir, log, func(line string) { watch.Line(c, line) })
 	}
 	o.Watch = watch.Turn
-	o.Draw = func() []string { return figures(dir) }
+	o.Draw = func() []string { return drawFigures(dir) }
 	err := dir.Run(ctx, o)
 	watch.Close()
 	if err != nil {

@@ -29,13 +29,13 @@ type Screen struct {
 	dir  *campaign.Dir
 	jobs int
 
-	mu      sync.Mutex
-	running []*runningCell
-	drawn   int                       // lines of the table on the screen
-	ended   map[string]results.Status // verdicts of finished cells, by name
-	left    time.Duration             // estimate for the cells that have not begun
-	shown   context.Context           // until the screen is closed
-	close   context.CancelFunc
+	mu         sync.Mutex
+	running    []*runningCell
+	tableLines int                       // how many lines of the table are on the screen
+	ended      map[string]results.Status // verdicts of finished cells, by name
+	left       time.Duration             // estimate for the cells that have not begun
+	ctx        context.Context           // done once the screen is closed
+	cancel     context.CancelFunc
 }
 
 type runningCell struct {
@@ -44,10 +44,10 @@ type runningCell struct {
 	line  string // its last line of output
 }
 
-// NewScreen returns a screen on out for the matrix in dir, of which so many cells run at a time.
+// NewScreen returns a screen on out for the matrix in dir. jobs is the number of cells that run at a time.
 func NewScreen(out *os.File, dir *campaign.Dir, jobs int) *Screen {
 	s := &Screen{out: out, live: term.IsTerminal(int(out.Fd())), dir: dir, jobs: jobs, ended: map[string]results.Status{}}
-	s.shown, s.close = context.WithCancel(context.Background())
+	s.ctx, s.cancel = context.WithCancel(context.Background())
 	for _, c := range dir.Index.Cells {
 		if c.State == index.Finished {
 			s.ended[c.Name] = c.Outcome.Verdict
@@ -56,7 +56,8 @@ func NewScreen(out *os.File, dir *campaign.Dir, jobs int) *Screen {
 		}
 	}
 	fmt.Fprintf(out, "%s\n", dir)
-	fmt.Fprintf(out, "seed %d  %d cells, %d finished  about %v to go\n", dir.Index.Seed, len(dir.Index.Cells), len(s.ended), roughly(s.left/time.Duration(jobs)))
+	fmt.Fprintf(out, "seed %d  %d cells, %d finished  about %v to go\n",
+		dir.Index.Seed, len(dir.Index.Cells), len(s.ended), roundEstimate(s.left/time.Duration(jobs)))
 	if s.live {
 		go s.redraw()
 	}
@@ -65,10 +66,10 @@ func NewScreen(out *os.File, dir *campaign.Dir, jobs int) *Screen {
 
 // redraw keeps the times in the table up to date.
 func (s *Screen) redraw() {
-	clock.Every(s.shown, 500*time.Millisecond, func() {
+	clock.Every(s.ctx, 500*time.Millisecond, func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		s.table()
+		s.drawTable()
 	})
 }
 
@@ -83,7 +84,7 @@ func (s *Screen) Line(c *index.Cell, line string) {
 	}
 }
 
-// Turn notes that the cell begins or ends.
+// Turn must be called when a cell starts, and again when it ends.
 func (s *Screen) Turn(c *index.Cell) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -95,7 +96,7 @@ func (s *Screen) Turn(c *index.Cell) {
 		} else {
 			s.left -= c.Estimate()
 		}
-		s.table()
+		s.drawTable()
 		return
 	}
 	s.running = slices.Delete(s.running, i, i+1)
@@ -104,7 +105,7 @@ func (s *Screen) Turn(c *index.Cell) {
 		s.ended[c.Name] = c.Outcome.Verdict
 	}
 	fmt.Fprintf(s.out, "%*d/%d  %s\n", len(fmt.Sprint(len(s.dir.Index.Cells))), len(s.ended), len(s.dir.Index.Cells), cellLine(c))
-	s.table()
+	s.drawTable()
 }
 
 // cellLine returns the line for a cell that has ended.
@@ -137,14 +138,14 @@ func cellLine(c *index.Cell) string {
 
 // erase removes the table from the screen.
 func (s *Screen) erase() {
-	if s.drawn > 0 {
-		fmt.Fprintf(s.out, "\x1b[%dA\x1b[J", s.drawn) // up by that many lines, then clear to the end of the screen
-		s.drawn = 0
+	if s.tableLines > 0 {
+		fmt.Fprintf(s.out, "\x1b[%dA\x1b[J", s.tableLines) // up by that many lines, then clear to the end of the screen
+		s.tableLines = 0
 	}
 }
 
-// table redraws the table.
-func (s *Screen) table() {
+// drawTable replaces the table on a terminal. The caller must hold s.mu.
+func (s *Screen) drawTable() {
 	if !s.live {
 		return
 	}
@@ -153,7 +154,7 @@ func (s *Screen) table() {
 	for _, u := range s.running {
 		lines = append(lines, history.Printable(fmt.Sprintf("  %5.1fs  %s  %s", time.Since(u.began).Seconds(), u.cell.Name, u.line)))
 	}
-	lines = append(lines, s.total())
+	lines = append(lines, s.totalsLine())
 	s.erase()
 	for _, l := range lines {
 		if r := []rune(l); len(r) >= width {
@@ -161,11 +162,11 @@ func (s *Screen) table() {
 		}
 		fmt.Fprintln(s.out, l)
 	}
-	s.drawn = len(lines)
+	s.tableLines = len(lines)
 }
 
-// total returns the last line of the table.
-func (s *Screen) total() string {
+// totalsLine returns the last line of the table.
+func (s *Screen) totalsLine() string {
 	left := s.left
 	for _, u := range s.running {
 		left += max(0, u.cell.Estimate()-time.Since(u.began))
@@ -179,10 +180,10 @@ func (s *Screen) total() string {
 			parts = append(parts, fmt.Sprintf("%d %s", n, v))
 		}
 	}
-	return strings.Join(append(parts, fmt.Sprintf("about %v to go", roughly(left/time.Duration(s.jobs)))), "  ")
+	return strings.Join(append(parts, fmt.Sprintf("about %v to go", roundEstimate(left/time.Duration(s.jobs)))), "  ")
 }
 
-func roughly(d time.Duration) time.Duration {
+func roundEstimate(d time.Duration) time.Duration {
 	if d > time.Hour {
 		return d.Round(time.Minute)
 	}
@@ -191,7 +192,7 @@ func roughly(d time.Duration) time.Duration {
 
 // Close removes the table.
 func (s *Screen) Close() {
-	s.close()
+	s.cancel()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.erase()

@@ -44,7 +44,7 @@ func TestCellsRunAgainAreCountedOnce(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if n := strings.Count(string(text), "6/6 "); n != 6 || !strings.Contains(s.total(), "6 of 6 cells  6 valid  about 0s") {
-		t.Errorf("%s%s", text, s.total())
+	if n := strings.Count(string(text), "6/6 "); n != 6 || !strings.Contains(s.totalsLine(), "6 of 6 cells  6 valid  about 0s") {
+		t.Errorf("%s%s", text, s.totalsLine())
 	}
 }

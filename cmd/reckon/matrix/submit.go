@@ -23,13 +23,14 @@ import (
 //go:embed *.tmpl
 var jobFiles embed.FS
 
-// templates are the schedulers, by name, with the file that describes a job to each. They are parsed on
-// first use, as every process of a run is this program, and starts it.
+// templates returns the job template of each scheduler. They are parsed on first use, because every process of a run
+// is this program, and would otherwise parse them at startup.
 var templates = sync.OnceValue(func() *template.Template {
-	return template.Must(template.New("").Funcs(template.FuncMap{"scalar": scalar, "quote": results.Quote, "comment": comment}).ParseFS(jobFiles, "*.tmpl"))
+	funcs := template.FuncMap{"scalar": yamlScalar, "quote": results.Quote, "comment": oneLineComment}
+	return template.Must(template.New("").Funcs(funcs).ParseFS(jobFiles, "*.tmpl"))
 })
 
-// schedulers are the names that are allowed.
+// schedulers are the values of --submit.
 var schedulers = []string{"kubernetes", "slurm"}
 
 // A submission is a matrix that a scheduler runs in shards, one job each. Cells are independent of each
@@ -37,8 +38,8 @@ var schedulers = []string{"kubernetes", "slurm"}
 type submission struct {
 	Scheduler string
 	Shards    int
-	Flags     []string // more flags of reckon matrix, each one word: "--retry-harness=2"
-	Files     []string // that the matrix names; all machines of Slurm see them, those of Kubernetes get them
+	Flags     []string // more flags of reckon matrix, one argument each: "--retry-harness=2"
+	Files     []string // files that the matrix names; Slurm's machines share them, and Kubernetes' get a copy
 }
 
 // write writes the job for its scheduler: a shell script, or manifests.
@@ -54,29 +55,30 @@ func (j submission) write(w io.Writer, f *matrix.File, cells int) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", f.Name, err)
 	}
-	var beside []carried
+	var embedded []embeddedFile
 	if j.Scheduler == "kubernetes" {
-		if beside, err = carry(j.Files); err != nil {
+		if embedded, err = readEmbeddedFiles(j.Files); err != nil {
 			return fmt.Errorf("--submit %s: %w", j.Scheduler, err)
 		}
 	}
 	return t.Execute(w, map[string]any{
-		"File": f.Name, "Text": string(decoded), "Name": jobName(f.Name), "Shards": j.Shards, "Cells": cells, "Flags": j.Flags, "Carried": beside,
+		"File": f.Name, "Text": string(decoded), "Name": jobName(f.Name), "Shards": j.Shards, "Cells": cells,
+		"Flags": j.Flags, "Carried": embedded,
 	})
 }
 
-var unfit = regexp.MustCompile(`[^a-z0-9]+`)
+var nonAlphanumeric = regexp.MustCompile(`[^a-z0-9]+`)
 
-// jobName makes a name that every scheduler takes from that of a file.
+// jobName derives a job name that every scheduler accepts from the name of a file.
 func jobName(file string) string {
 	stem := strings.TrimSuffix(filepath.Base(file), filepath.Ext(file))
-	name := strings.Trim(unfit.ReplaceAllString(strings.ToLower(stem), "-"), "-")
-	return strings.TrimRight(("reckon-" + name)[:min(40, len("reckon-"+name))], "-")
+	name := "reckon-" + strings.Trim(nonAlphanumeric.ReplaceAllString(strings.ToLower(stem), "-"), "-")
+	const maxLength = 40
+	return strings.TrimRight(name[:min(maxLength, len(name))], "-")
 }
 
-// scalar returns the text as a value of YAML: as it is, with n spaces before each line, or in quotes
-// where that would be another text.
-func scalar(n int, text string) string {
+// yamlScalar returns the text as a YAML block indented by n spaces, or as a quoted string if a block would change it.
+func yamlScalar(n int, text string) string {
 	lines := strings.Split(strings.TrimRight(text, "\n"), "\n")
 	for i, line := range lines {
 		if line != "" {
@@ -85,11 +87,14 @@ func scalar(n int, text string) string {
 	}
 	block := "|\n" + strings.Join(lines, "\n")
 	var read struct{ X string }
-	if err := yaml.Unmarshal([]byte("x: "+block+"\n"), &read); err == nil && strings.TrimRight(read.X, "\n") == strings.TrimRight(text, "\n") {
+	err := yaml.Unmarshal([]byte("x: "+block+"\n"), &read)
+	if err == nil && strings.TrimRight(read.X, "\n") == strings.TrimRight(text, "\n") {
 		return block
 	}
 	return strconv.QuoteToASCII(text) // its escapes are YAML's too
 }
 
-// comment returns the text on one line.
-func comment(text string) string { return strings.ReplaceAll(history.Printable(text), "\n", `\n`) }
+// oneLineComment returns the text on one line.
+func oneLineComment(text string) string {
+	return strings.ReplaceAll(history.Printable(text), "\n", `\n`)
+}
