@@ -31,10 +31,12 @@ func (c *call) announce(p *plan.Plan, dir *results.Dir, stay *observe.Stay) {
 	}
 }
 
-func observed(prefix string, members []observe.Member) *results.Observed {
+func describeCluster(prefix string, members []observe.Member) *results.Observed {
 	o := &results.Observed{Prefix: prefix}
 	for _, m := range members {
-		o.Members = append(o.Members, results.ObservedMember{Name: m.Name, Endpoint: m.Endpoint, Member: m.Called, ID: fmt.Sprintf("%x", m.ID), Version: m.Version})
+		o.Members = append(o.Members, results.ObservedMember{
+			Name: m.Name, Endpoint: m.Endpoint, Member: m.Called, ID: fmt.Sprintf("%x", m.ID), Version: m.Version,
+		})
 	}
 	return o
 }

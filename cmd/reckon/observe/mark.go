@@ -18,22 +18,22 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// socketName is where in its directory a run that observes a cluster takes marks.
+// socketName is the Unix socket, in the run's directory, on which reckon observe accepts marks.
 const socketName = "marks.socket"
 
-// markWithin bounds one mark, which waits for the load to begin.
-const markWithin = 2 * time.Minute
+// markTimeout bounds one request. It is long because a mark waits for the load to begin.
+const markTimeout = 2 * time.Minute
 
-// longestMark is how long a mark may be, in bytes: it stands in a sentence.
-const longestMark = 200
+// maxMarkBytes bounds the text of a mark, which the report quotes within a sentence.
+const maxMarkBytes = 200
 
-// A request is a mark, or the end of the last one.
-type request struct {
+// A markRequest starts a mark, or ends the latest one.
+type markRequest struct {
 	Text string `json:"text,omitempty"`
 	End  bool   `json:"end,omitempty"`
 }
 
-// NewMark returns the command that marks what people do to a cluster that is observed.
+// NewMark returns reckon mark, which records a user's action on an observed cluster.
 func NewMark(group string) *cobra.Command {
 	var end bool
 	cmd := &cobra.Command{
@@ -43,26 +43,30 @@ over. The report shades that time and shows its effect. The command returns once
 		Example: `  reckon mark runs/latest "cut the link to dc2" && ssh router cut-dc2
   reckon mark runs/latest --end`,
 		RunE: func(_ *cobra.Command, args []string) error {
-			r := request{End: end}
+			r := markRequest{End: end}
+			wantArgs := 2
+			if end {
+				wantArgs = 1
+			}
 			switch {
-			case len(args) == 0 || end && len(args) > 1 || !end && len(args) != 2:
+			case len(args) != wantArgs:
 				return errors.New(`want a run and what you do, as in: reckon mark runs/latest "cut the link to dc2"; or a run and --end`)
 			case !end:
 				r.Text = strings.Join(strings.Fields(args[1]), " ")
-				if r.Text == "" || len(r.Text) > longestMark {
-					return fmt.Errorf("want a short description of what you do, at most %d bytes", longestMark)
+				if r.Text == "" || len(r.Text) > maxMarkBytes {
+					return fmt.Errorf("want a short description of what you do, at most %d bytes", maxMarkBytes)
 				}
 			}
-			return send(args[0], r)
+			return sendMark(args[0], r)
 		},
 	}
 	cmd.Flags().BoolVar(&end, "end", false, "what was marked last is over")
 	return cmd
 }
 
-// socket returns a path of the run's socket that is short enough for one, however long the run's is, and
-// what keeps it valid.
-func socket(run string) (path string, keep *os.File, err error) {
+// socketPath returns a path to the run's socket that fits in a socket address, however long the run's own path is.
+// The path is valid until keep is closed.
+func socketPath(run string) (path string, keep *os.File, err error) {
 	keep, err = os.Open(run)
 	if err != nil {
 		return "", nil, err
@@ -70,12 +74,12 @@ func socket(run string) (path string, keep *os.File, err error) {
 	return fmt.Sprintf("/proc/self/fd/%d/%s", keep.Fd(), socketName), keep, nil
 }
 
-func send(run string, r request) error {
+func sendMark(run string, r markRequest) error {
 	dir, err := results.Open(run)
 	if err != nil {
 		return err
 	}
-	path, keep, err := socket(dir.Path())
+	path, keep, err := socketPath(dir.Path())
 	if err != nil {
 		return err
 	}
@@ -85,7 +89,7 @@ func send(run string, r request) error {
 		return fmt.Errorf("%s takes no marks: only a run of reckon observe does, while its load lasts", run)
 	}
 	defer conn.Close()
-	_ = conn.SetDeadline(time.Now().Add(markWithin)) // it has one
+	_ = conn.SetDeadline(time.Now().Add(markTimeout)) // Unix sockets support deadlines
 	if err := json.NewEncoder(conn).Encode(r); err != nil {
 		return err
 	}
@@ -95,17 +99,17 @@ func send(run string, r request) error {
 		return fmt.Errorf("mark %s: %w", run, err)
 	case len(answer) == 0:
 		return fmt.Errorf("mark %s: the run ended", run)
-	case string(answer) != taken:
+	case string(answer) != replyOK:
 		return errors.New(strings.TrimSpace(string(answer)))
 	}
 	return nil
 }
 
-const taken = "ok\n"
+const replyOK = "ok\n"
 
-// listen takes marks for the run until unlisten is called.
-func listen(s *observe.Stay, dir *results.Dir) (unlisten func(), err error) {
-	path, keep, err := socket(dir.Path())
+// listenForMarks accepts marks for the run until unlisten is called.
+func listenForMarks(s *observe.Stay, dir *results.Dir) (unlisten func(), err error) {
+	path, keep, err := socketPath(dir.Path())
 	if err != nil {
 		return nil, err
 	}
@@ -121,20 +125,20 @@ func listen(s *observe.Stay, dir *results.Dir) (unlisten func(), err error) {
 			if err != nil {
 				return // closed below
 			}
-			go answer(ctx, s, conn)
+			go handleMark(ctx, s, conn)
 		}
 	}()
 	return func() { stop(); l.Close(); keep.Close() }, nil
 }
 
-// answer takes one mark.
-func answer(ctx context.Context, s *observe.Stay, conn net.Conn) {
+// handleMark serves one markRequest, and replies with replyOK or an error message.
+func handleMark(ctx context.Context, s *observe.Stay, conn net.Conn) {
 	defer conn.Close()
-	ctx, cancel := context.WithTimeout(ctx, markWithin)
+	ctx, cancel := context.WithTimeout(ctx, markTimeout)
 	defer cancel()
-	_ = conn.SetDeadline(time.Now().Add(markWithin)) // it has one
-	var r request
-	line, err := bufio.NewReader(io.LimitReader(conn, 4*longestMark)).ReadBytes('\n')
+	_ = conn.SetDeadline(time.Now().Add(markTimeout)) // Unix sockets support deadlines
+	var r markRequest
+	line, err := bufio.NewReader(io.LimitReader(conn, 4*maxMarkBytes)).ReadBytes('\n')
 	if err == nil {
 		err = json.Unmarshal(line, &r)
 	}
@@ -145,9 +149,9 @@ func answer(ctx context.Context, s *observe.Stay, conn net.Conn) {
 	default:
 		err = s.Mark(ctx, r.Text)
 	}
-	say := taken
+	reply := replyOK
 	if err != nil {
-		say = err.Error() + "\n"
+		reply = err.Error() + "\n"
 	}
-	_, _ = io.WriteString(conn, say) // who does not wait for the answer does not need it
+	_, _ = io.WriteString(conn, reply) // fails only if the client has stopped waiting
 }

@@ -1,5 +1,5 @@
-// Package observe holds the commands for a cluster that runs already: one that offers it a load and
-// records what comes of that, and one that marks in the record what people do to the cluster.
+// Package observe implements the commands for a cluster that is already running. reckon observe sends it load and
+// records the results, and reckon mark adds a user's actions to that record.
 package observe
 
 import (
@@ -35,13 +35,13 @@ import (
 	"github.com/reckon-bench/reckon/results/judge"
 )
 
-// workloads are those that need nothing of the cluster but its keys.
+// workloads lists the workloads that need only access to the cluster's keys.
 var workloads = []string{"uniform", "mixed", "watch", "lease", "lock", "append"}
 
-// usualRate is the default number of operations per second.
-const usualRate = "20"
+// defaultRate is the default number of operations per second.
+const defaultRate = "20"
 
-// call is one call of the command.
+// call holds the flags of one call of reckon observe.
 type call struct {
 	access   access.Flags
 	prefix   string
@@ -50,12 +50,12 @@ type call struct {
 	location string
 	limits   limits.Limits
 	verbose  bool
-	own      *pflag.FlagSet // the flags that are no part of the plan
+	ownFlags *pflag.FlagSet // the flags that are no part of the plan
 }
 
 // New returns the command.
 func New(group string) *cobra.Command {
-	c := &call{own: pflag.NewFlagSet("", pflag.ContinueOnError)}
+	c := &call{ownFlags: pflag.NewFlagSet("", pflag.ContinueOnError)}
 	cmd := &cobra.Command{
 		Use: "observe [WORKLOAD] --endpoints URL,...", Short: "Send load to a running etcd cluster, then check and report", GroupID: group,
 		Long: `observe sends a small load to an etcd cluster that runs already, while you, or the commands that you give, break it, and reports
@@ -81,20 +81,22 @@ It never compacts, defragments, moves leaders or changes members. Workloads: ` +
 }
 
 func (c *call) bind(fs *pflag.FlagSet) {
-	c.access.BindAll(c.own)
-	c.own.StringVar(&c.prefix, "prefix", "", "what all keys of the run begin with; nothing else may be there (default /reckon/RUN/)")
-	c.own.StringVar(&c.fault.Do, "fault-cmd", "", "a command that breaks something; its output is kept")
-	c.own.StringVar(&c.fault.Undo, "heal-cmd", "", "a command that repairs it; it also runs where the load is cut short")
-	flags.SecondsVar(c.own, &c.fault.At, "fault-at", 0, "when --fault-cmd runs, from the start of the load (default a third of the load)")
-	flags.SecondsVar(c.own, &c.fault.For, "fault-for", 0, "how long until --heal-cmd runs (default a third of the load)")
+	c.access.BindAll(c.ownFlags)
+	c.ownFlags.StringVar(&c.prefix, "prefix", "", "what all keys of the run begin with; nothing else may be there (default /reckon/RUN/)")
+	c.ownFlags.StringVar(&c.fault.Do, "fault-cmd", "", "a command that breaks something; its output is kept")
+	c.ownFlags.StringVar(&c.fault.Undo, "heal-cmd", "", "a command that repairs it; it also runs where the load is cut short")
+	flags.SecondsVar(c.ownFlags, &c.fault.At, "fault-at", 0,
+		"when --fault-cmd runs, from the start of the load (default a third of the load)")
+	flags.SecondsVar(c.ownFlags, &c.fault.For, "fault-for", 0, "how long until --heal-cmd runs (default a third of the load)")
 	for _, name := range []string{"fault-at", "fault-for"} {
-		c.own.Lookup(name).DefValue = "" // it depends on the load
+		c.ownFlags.Lookup(name).DefValue = "" // it depends on the load
 	}
-	flags.BytesVar(c.own, &c.quota, "quota-backend-bytes", 0, "etcd's quota, where members do not tell it (before 3.6, without /metrics on the client port)")
-	c.own.StringVar(&c.location, "result-location", "", "the run's directory, which must not exist (default runs/TIME-ARGUMENTS)")
-	c.limits.Bind(c.own)
-	screen.BindVerbose(c.own, &c.verbose)
-	fs.AddFlagSet(c.own)
+	flags.BytesVar(c.ownFlags, &c.quota, "quota-backend-bytes", 0,
+		"etcd's quota, where members do not tell it (before 3.6, without /metrics on the client port)")
+	c.ownFlags.StringVar(&c.location, "result-location", "", "the run's directory, which must not exist (default runs/TIME-ARGUMENTS)")
+	c.limits.Bind(c.ownFlags)
+	screen.BindVerbose(c.ownFlags, &c.verbose)
+	fs.AddFlagSet(c.ownFlags)
 	options := pflag.NewFlagSet("", pflag.ContinueOnError)
 	new(parts.Options).BindObserved(options)
 	fs.AddFlagSet(options)
@@ -107,7 +109,7 @@ func (c *call) bind(fs *pflag.FlagSet) {
 		}
 	}
 	if rate := fs.Lookup("rate"); rate != nil {
-		rate.DefValue = usualRate
+		rate.DefValue = defaultRate
 	}
 }
 
@@ -131,7 +133,7 @@ func (c *call) run(cmd *cobra.Command, args []string) error {
 	if _, err := c.limits.Parse(); err != nil {
 		return err
 	}
-	if err := c.faults(cmd.Flags(), p.Options.Duration); err != nil {
+	if err := c.resolveFaultTimes(cmd.Flags(), p.Options.Duration); err != nil {
 		return err
 	}
 	if err := launch.Free(c.location, "a run never overwrites another"); err != nil {
@@ -143,12 +145,12 @@ func (c *call) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	stay, err := c.visit(ctx, p, dir, cluster, endpoints)
+	stay, err := c.connect(ctx, p, dir, cluster, endpoints)
 	if err != nil {
 		return errors.Join(err, os.Remove(dir.Path())) // nothing is in it yet
 	}
 	file := results.NewPlanFile(p, dir.Path())
-	file.Backend, file.Command, file.Observed = results.Elsewhere, c.again(cmd, args, p), observed(c.prefix, stay.Members())
+	file.Backend, file.Command, file.Observed = results.Elsewhere, c.commandLine(cmd, args, p), describeCluster(c.prefix, stay.Members())
 	file.Versions["system"] = versions(stay.Members())
 	if err := dir.WritePlan(file); err != nil {
 		return exit.Harness(errors.Join(err, stay.Leave()))
@@ -157,19 +159,20 @@ func (c *call) run(cmd *cobra.Command, args []string) error {
 		_ = results.PointLatest(dir.Path()) // only a convenience: the path is printed below
 	}
 	c.announce(p, dir, stay)
-	runErr := c.stay(ctx, stay, dir)
+	runErr := c.runLoad(ctx, stay, dir)
 	if runErr != nil {
 		fmt.Fprintln(os.Stderr, "reckon:", history.Printable(runErr.Error()))
 	}
 	summary, err := judge.Conclude(dir, c.limits.Hold(p.Options.FailureTimeout))
 	if err != nil {
-		return exit.Harness(fmt.Errorf("%w\nThe record is kept: once this is fixed, run reckon check %s", errors.Join(runErr, err), results.Quote(dir.Path())))
+		return exit.Harness(fmt.Errorf("%w\nThe record is kept: once this is fixed, run reckon check %s",
+			errors.Join(runErr, err), results.Quote(dir.Path())))
 	}
 	screen.Summary(os.Stdout, dir, summary, c.verbose)
 	return cmp.Or(exit.Of(summary.Verdict), limits.Report(dir, summary), exit.Harness(dir.GiveBack()))
 }
 
-// plan makes the plan of the flags that are no others.
+// plan builds the plan from the workload in args and from the flags that are not in c.ownFlags.
 func (c *call) plan(fs *pflag.FlagSet, args []string, members int) (*plan.Plan, error) {
 	workload := "uniform"
 	if len(args) == 1 {
@@ -184,12 +187,12 @@ func (c *call) plan(fs *pflag.FlagSet, args []string, members int) (*plan.Plan, 
 			return nil, flags.Suggest("workload", name, workloads)
 		}
 		if w, err := reckon.Workloads.Lookup(name); err == nil && paced && w.Flags().Lookup("rate") != nil {
-			values["rate"] = []string{usualRate}
+			values["rate"] = []string{defaultRate}
 		}
 	}
 	given := []string{"number-nodes"}
 	fs.Visit(func(f *pflag.Flag) {
-		if c.own.Lookup(f.Name) == nil && f.Name != "help" {
+		if c.ownFlags.Lookup(f.Name) == nil && f.Name != "help" {
 			values[f.Name] = parts.FlagValues(f)
 			given = append(given, f.Name)
 		}
@@ -198,8 +201,8 @@ func (c *call) plan(fs *pflag.FlagSet, args []string, members int) (*plan.Plan, 
 	return plan.Observed(plan.Words{System: "etcd", Workload: workload}, values, given, false)
 }
 
-// faults completes the times of the fault, and refuses what cannot be.
-func (c *call) faults(fs *pflag.FlagSet, load time.Duration) error {
+// resolveFaultTimes sets the defaults of --fault-at and --fault-for, and checks that the fault lies within the load.
+func (c *call) resolveFaultTimes(fs *pflag.FlagSet, load time.Duration) error {
 	if c.fault.Do == "" {
 		for _, name := range []string{"heal-cmd", "fault-at", "fault-for"} {
 			if fs.Changed(name) {
@@ -223,8 +226,10 @@ func (c *call) faults(fs *pflag.FlagSet, load time.Duration) error {
 	return nil
 }
 
-// visit gets in touch with the cluster.
-func (c *call) visit(ctx context.Context, p *plan.Plan, dir *results.Dir, cluster access.Cluster, endpoints []access.Endpoint) (*observe.Stay, error) {
+// connect chooses the key prefix, unless --prefix did, and connects to the cluster.
+func (c *call) connect(
+	ctx context.Context, p *plan.Plan, dir *results.Dir, cluster access.Cluster, endpoints []access.Endpoint,
+) (*observe.Stay, error) {
 	if c.prefix == "" {
 		run := filepath.Base(dir.Path())
 		if c.location == "" { // runs that begin in the same second on several machines have the same name
@@ -243,31 +248,32 @@ func (c *call) visit(ctx context.Context, p *plan.Plan, dir *results.Dir, cluste
 	return observe.Visit(ctx, config)
 }
 
-// stay offers the load, takes in marks, and removes the keys in the end.
-func (c *call) stay(ctx context.Context, s *observe.Stay, dir *results.Dir) error {
-	unlisten, err := listen(s, dir)
+// runLoad sends the load and accepts marks meanwhile. Then it removes the run's keys.
+func (c *call) runLoad(ctx context.Context, s *observe.Stay, dir *results.Dir) error {
+	unlisten, err := listenForMarks(s, dir)
 	if err != nil {
 		return errors.Join(err, s.Leave())
 	}
-	shown := screen.New(os.Stderr)
-	err = s.Run(ctx, dir, shown.Update)
-	shown.Close()
+	progress := screen.New(os.Stderr)
+	err = s.Run(ctx, dir, progress.Update)
+	progress.Close()
 	unlisten()
-	left := s.Leave()
+	leaveErr := s.Leave()
 	for _, what := range s.Swept() {
 		fmt.Fprintln(os.Stderr, "note:", history.Printable(what))
 	}
 	switch {
-	case errors.Is(left, reckon.ErrKeysGone) || errors.Is(err, reckon.ErrKeysGone): // what the checks find comes of that
-		err = errors.Join(dir.NoteRunnerEnd(cmp.Or(left, err)), err)
-	case left != nil:
-		fmt.Fprintln(os.Stderr, "note:", history.Printable(left.Error()))
+	case errors.Is(leaveErr, reckon.ErrKeysGone) || errors.Is(err, reckon.ErrKeysGone):
+		// Record the loss of the keys, because it explains whatever the checks find.
+		err = errors.Join(dir.NoteRunnerEnd(cmp.Or(leaveErr, err)), err)
+	case leaveErr != nil:
+		fmt.Fprintln(os.Stderr, "note:", history.Printable(leaveErr.Error()))
 	}
 	return errors.Join(err, dir.Close())
 }
 
-// interruptible returns a context that the first interrupt ends, and with it the load; the second ends
-// the process.
+// interruptible returns a context that the first interrupt cancels, which ends the load. A second interrupt exits the
+// process.
 func (c *call) interruptible() (context.Context, func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	signals := make(chan os.Signal, 2)
@@ -275,7 +281,8 @@ func (c *call) interruptible() (context.Context, func()) {
 	go func() {
 		for n := 0; ; n++ {
 			<-signals
-			if cancel(); n > 0 {
+			cancel()
+			if n > 0 {
 				os.Exit(results.StatusUnknown.Exit())
 			}
 			leaving := "the keys end by themselves within two minutes, or two minutes after the last change of leader"
@@ -288,8 +295,8 @@ func (c *call) interruptible() (context.Context, func()) {
 	return ctx, func() { signal.Stop(signals); cancel() }
 }
 
-// again returns what to type to observe the cluster again. It has no password.
-func (c *call) again(cmd *cobra.Command, args []string, p *plan.Plan) string {
+// commandLine returns the command that repeats this observation, without passwords or tokens.
+func (c *call) commandLine(cmd *cobra.Command, args []string, p *plan.Plan) string {
 	line := append([]string{"reckon", "observe"}, args...)
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		switch f.Name {
