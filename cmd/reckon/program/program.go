@@ -1,5 +1,4 @@
-// Package program is the command "reckon program": it tries the description of a store, as the system program has
-// it, before a run does.
+// Package program implements reckon program, which tests the YAML description of a store before a run uses it.
 package program
 
 import (
@@ -32,12 +31,14 @@ func New(group string) *cobra.Command {
 	return suite.New(parent, newCheck())
 }
 
-// ownFiles are the flags that give members a file system of their own.
-var ownFiles = []string{"program-root", "program-image"}
+// rootFSFlags are the flags that give members a file system of their own.
+var rootFSFlags = []string{"program-root", "program-image"}
 
 func newCheck() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "check <file or name>", Short: "Start the store's members, ask them for their state, write and read, and name the key that is wrong",
+		Use: "check <file or name>",
+		Short: "Start the store's members, ask them for their state, write and read, " +
+			"and name the key that is wrong",
 		Long: `Start three members of the described store, as a run does, ask each for its state, write one key and read it
 through each member. It names the key of the description to look at where something does not work.
 
@@ -53,7 +54,7 @@ Exit status: 0, or 1 if something does not work; 2 if nothing was started.`,
 		if len(*set) > 0 {
 			given["program-set"] = *set
 		}
-		for _, name := range ownFiles {
+		for _, name := range rootFSFlags {
 			if f := cmd.Flags().Lookup(name); f.Changed {
 				given[name] = []string{f.Value.String()}
 			}
@@ -66,7 +67,7 @@ Exit status: 0, or 1 if something does not work; 2 if nothing was started.`,
 	return cmd
 }
 
-// check tries the description in a private process tree, and keeps nothing of it.
+// check tests the description in an isolated process tree, and removes all files afterwards.
 func check(given plan.Flags) error {
 	p, err := plan.New(plan.Words{System: "program", Topology: "simple", Workload: "uniform", Fault: "none"}, given)
 	if err != nil {
@@ -92,7 +93,7 @@ func check(given plan.Flags) error {
 	err = host.RunIsolated(cmd)
 	var ended *exec.ExitError
 	switch {
-	case errors.As(err, &ended) && ended.ExitCode() == launch.NotPermitted: // it has said why
+	case errors.As(err, &ended) && ended.ExitCode() == launch.NotPermitted: // the child has printed the reason
 		return exit.Status(exit.UsageStatus)
 	case errors.As(err, &ended):
 		return exit.Status(1)
@@ -100,7 +101,7 @@ func check(given plan.Flags) error {
 		return err
 	}
 	run := "reckon program simple uniform leader"
-	for _, name := range append([]string{"program", "program-set"}, ownFiles...) {
+	for _, name := range append([]string{"program", "program-set"}, rootFSFlags...) {
 		for _, value := range given[name] {
 			run += " --" + name + " " + results.Quote(value)
 		}

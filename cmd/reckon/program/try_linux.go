@@ -46,7 +46,7 @@ func tryMain() {
 	os.Exit(1)
 }
 
-// try starts the plan's members and tries them.
+// try starts the nodes of the plan in path, and checks that they report their state and serve a write and reads.
 func try(ctx context.Context, path string) error {
 	dir, err := results.Open(path)
 	if err != nil {
@@ -57,15 +57,16 @@ func try(ctx context.Context, path string) error {
 	if err != nil {
 		return err
 	}
-	own := os.Stderr
-	defer func() { os.Stderr = own }()
-	if os.Stderr, err = os.Create(dir.Path("client.log")); err != nil { // clients print much that helps only if they fail
+	// Clients print a lot, which helps only if they fail.
+	stderr := os.Stderr
+	defer func() { os.Stderr = stderr }()
+	if os.Stderr, err = os.Create(dir.Path("client.log")); err != nil {
 		return err
 	}
-	tried := errors.New("interrupted")
+	tryErr := errors.New("interrupted")
 	err = runner.Attempt(ctx, p, launch.Packets{Dir: dir}, func(runner.Progress) {}, func(ctx context.Context, s *runner.Session) {
 		fmt.Printf("command: started %d members\n", len(s.Members()))
-		tried = systems.Try(ctx, p.System, systems.Trial{
+		tryErr = systems.Try(ctx, p.System, systems.Trial{
 			Members: s.Members(), Client: p.Setting.Clients[0],
 			Dial: func(name string) reckon.Dial { return s.Host(name).Dial },
 			Listens: func(name string) []netip.AddrPort {
@@ -79,10 +80,10 @@ func try(ctx context.Context, path string) error {
 		return err
 	}
 	text, _ := os.ReadFile(dir.Path("client.log")) // whatever there is of it
-	if tried != nil && strings.HasPrefix(tried.Error(), "client: ") && len(text) > 0 {
+	if tryErr != nil && strings.HasPrefix(tryErr.Error(), "client: ") && len(text) > 0 {
 		last := lastwords.New(io.Discard)
 		_, _ = last.Write(text)
-		return fmt.Errorf("%w%s", tried, last.Quote())
+		return fmt.Errorf("%w%s", tryErr, last.Quote())
 	}
-	return tried
+	return tryErr
 }
