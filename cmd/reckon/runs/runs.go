@@ -28,16 +28,16 @@ func Commands(group string) []*cobra.Command {
 	return []*cobra.Command{newRuns(group), newServe(group), newSite(group)}
 }
 
-// directory returns the only argument, or runs.
-func directory(args []string) (string, error) {
+// directoryArg returns the only argument, or "runs" if there is none.
+func directoryArg(args []string) (string, error) {
 	if len(args) > 1 {
 		return "", fmt.Errorf("want one directory of runs, and got %d", len(args))
 	}
 	return append(args, "runs")[0], nil
 }
 
-// about says what each field of a query may be.
-var about = map[string]string{
+// fieldUsage has the help text for each of archive.Fields.
+var fieldUsage = map[string]string{
 	"word":    "only runs with these arguments, e.g. \"etcd leader\"",
 	"verdict": "only runs of this verdict: valid, invalid, failed, inconclusive or unknown",
 	"since":   "only runs since this day, e.g. 2026-12-31",
@@ -63,7 +63,7 @@ func newRuns(group string) *cobra.Command {
   reckon runs --word leader --since 2026-12-01 --sort outage
   reckon runs runs/nightly --verdict invalid --json`,
 		RunE: func(_ *cobra.Command, args []string) error {
-			dir, err := directory(args)
+			dir, err := directoryArg(args)
 			if err != nil {
 				return err
 			}
@@ -83,19 +83,19 @@ func newRuns(group string) *cobra.Command {
 			if asJSON {
 				return printJSON(x, all)
 			}
-			print(dir, x, all, limit)
+			printTable(dir, x, all, limit)
 			return nil
 		},
 	}
 	for _, name := range archive.Fields {
-		fields[name] = c.Flags().String(name, "", about[name])
+		fields[name] = c.Flags().String(name, "", fieldUsage[name])
 	}
 	c.Flags().IntVar(&limit, "limit", 40, "list so many at most; 0 lists all")
 	c.Flags().BoolVar(&asJSON, "json", false, "print all as JSON, with every measure")
 	return c
 }
 
-func print(dir string, x *archive.Index, all []*archive.Run, limit int) {
+func printTable(dir string, x *archive.Index, all []*archive.Run, limit int) {
 	shown := all
 	if limit > 0 {
 		shown = all[:min(limit, len(all))]
@@ -105,7 +105,8 @@ func print(dir string, x *archive.Index, all []*archive.Run, limit int) {
 	differ := archive.Differences(shown)
 	for i, r := range shown {
 		n := r.Shown()
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", r.Started.Local().Format("2006-01-02 15:04"), r.Title(), r.Status(), n.Found, n.Outage, n.Part, n.Good, n.P99, differ[i], filepath.Join(dir, r.Path))
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", r.Started.Local().Format("2006-01-02 15:04"),
+			r.Title(), r.Status(), n.Found, n.Outage, n.Part, n.Good, n.P99, differ[i], filepath.Join(dir, r.Path))
 	}
 	w.Flush()
 	if more := len(all) - len(shown); more > 0 {
@@ -122,18 +123,18 @@ func print(dir string, x *archive.Index, all []*archive.Run, limit int) {
 	if len(all) == 0 {
 		fmt.Printf("none of %d runs\n", len(x.Runs))
 	}
-	leave(x)
+	printSkipped(x)
 }
 
-// leave names what was left out.
-func leave(x *archive.Index) {
+// printSkipped prints the directories that are not listed, each with the reason.
+func printSkipped(x *archive.Index) {
 	for _, l := range x.Left {
 		fmt.Fprintln(os.Stderr, "left out:", history.Printable(filepath.Join(x.Root, l.Path)+": "+l.Why))
 	}
 }
 
-// listed is a run in JSON.
-type listed struct {
+// jsonRun is a run as reckon runs --json prints it.
+type jsonRun struct {
 	Dir       string              `json:"dir"`
 	Matrix    string              `json:"matrix,omitempty"`
 	Started   time.Time           `json:"started"`
@@ -150,9 +151,9 @@ type listed struct {
 }
 
 func printJSON(x *archive.Index, all []*archive.Run) error {
-	out := []listed{}
+	out := []jsonRun{}
 	for _, r := range all {
-		l := listed{
+		l := jsonRun{
 			filepath.Join(x.Root, r.Path), r.Matrix, r.Started, r.Words, r.Version, append([]string{}, r.Flags...),
 			r.Seed, r.Verdict.String(), r.Reason, map[string]*float64{}, r.Found, r.Doubts, r.Simulated(),
 		}
@@ -166,7 +167,7 @@ func printJSON(x *archive.Index, all []*archive.Run) error {
 		}
 		out = append(out, l)
 	}
-	leave(x)
+	printSkipped(x)
 	enc := json.NewEncoder(screen.Data(os.Stdout))
 	enc.SetIndent("", " ")
 	return enc.Encode(out)
@@ -179,7 +180,7 @@ func newSite(group string) *cobra.Command {
 		Use: "site [DIR]", Short: "Write the pages of reckon serve as files, for GitHub Pages or a web server", GroupID: group,
 		Example: "  reckon site runs --output public",
 		RunE: func(_ *cobra.Command, args []string) error {
-			dir, err := directory(args)
+			dir, err := directoryArg(args)
 			if err != nil {
 				return err
 			}
@@ -203,6 +204,7 @@ func newSite(group string) *cobra.Command {
 	}
 	c.Flags().StringVarP(&out, "output", "o", "", "the directory to write, which must not exist")
 	flags.Former(c.Flags(), "out", "output")
-	c.Flags().BoolVar(&records, "records", false, "copy the records too, operation by operation; without them the pages, figures and summaries")
+	c.Flags().BoolVar(&records, "records", false,
+		"copy the records too, operation by operation; without them the pages, figures and summaries")
 	return c
 }

@@ -25,7 +25,8 @@ import (
 	"github.com/reckon-bench/reckon/results/archive/site"
 )
 
-// tokenVariable has the token that readers must know; without it one is made where one is needed.
+// tokenVariable holds the token that readers must present. If it is unset, serve generates a token for any address
+// other than loopback.
 const tokenVariable = "RECKON_TOKEN"
 
 func newServe(group string) *cobra.Command {
@@ -38,7 +39,7 @@ this machine. Where --listen names another address, readers need a token: the on
   reckon serve runs --listen 127.0.0.1:0     any free port
   reckon serve runs --listen :8080           other machines too, with a token`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			dir, err := directory(args)
+			dir, err := directoryArg(args)
 			if err != nil {
 				return err
 			}
@@ -59,17 +60,17 @@ this machine. Where --listen names another address, readers need a token: the on
 			if token == "" && !local {
 				token = rand.Text()
 			}
-			address := url.URL{Scheme: "http", Host: reachable(l.Addr().(*net.TCPAddr)), Path: "/"}
+			address := url.URL{Scheme: "http", Host: publicAddress(l.Addr().(*net.TCPAddr)), Path: "/"}
 			if token != "" && os.Getenv(tokenVariable) == "" {
 				address.RawQuery = url.Values{"token": {token}}.Encode()
 			}
 			fmt.Fprintln(cmd.OutOrStdout(), address.String())
 			h := s.Handler()
 			if local {
-				h = onlyHere(h)
+				h = requireLocalHost(h)
 			}
 			if token != "" {
-				h = withToken(token, h)
+				h = requireToken(token, h)
 			}
 			return serve(l, h)
 		},
@@ -78,16 +79,15 @@ this machine. Where --listen names another address, readers need a token: the on
 	return c
 }
 
-// reachable returns the address as readers elsewhere can use it: by this machine's name where it is
-// every address of it.
-func reachable(a *net.TCPAddr) string {
+// publicAddress returns the address for readers on other machines. It replaces a wildcard IP with the host name.
+func publicAddress(a *net.TCPAddr) string {
 	if name, err := os.Hostname(); err == nil && a.IP.IsUnspecified() {
 		return net.JoinHostPort(name, strconv.Itoa(a.Port))
 	}
 	return a.String()
 }
 
-// serve answers until it is interrupted.
+// serve serves HTTP until the process is interrupted.
 func serve(l net.Listener, h http.Handler) error {
 	ctx, stop := signal.NotifyContext(context.Background(), child.Interrupts()...)
 	defer stop()
@@ -102,9 +102,9 @@ func serve(l net.Listener, h http.Handler) error {
 	}
 }
 
-// onlyHere refuses requests for another name than this machine's own: a page from elsewhere whose name
-// was made to lead here could read the runs otherwise.
-func onlyHere(next http.Handler) http.Handler {
+// requireLocalHost refuses requests whose Host header is not localhost or a loopback address. Otherwise a foreign page
+// could read the runs through DNS rebinding.
+func requireLocalHost(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		host, _, err := net.SplitHostPort(r.Host)
 		if err != nil {
@@ -118,21 +118,24 @@ func onlyHere(next http.Handler) http.Handler {
 	})
 }
 
-// cookie keeps the token in a reader's browser.
-const cookie = "reckon-token"
+// tokenCookie keeps the token in a reader's browser.
+const tokenCookie = "reckon-token"
 
-// withToken answers only those who know the token: in the address, where it is taken out at once; in a
-// cookie; or as a bearer token.
-func withToken(token string, next http.Handler) http.Handler {
+// requireToken refuses requests without the token. It accepts a bearer token, a cookie or a query parameter. For the
+// last, it sets the cookie and redirects to the URL without the token.
+func requireToken(token string, next http.Handler) http.Handler {
 	want := sha256.Sum256([]byte(token))
-	right := func(given string) bool { // in constant time, whatever is given
+	matches := func(given string) bool { // hashing makes the comparison's time independent of the length
 		got := sha256.Sum256([]byte(given))
 		return subtle.ConstantTimeCompare(got[:], want[:]) == 1
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		query := r.URL.Query()
-		if query.Has("token") && right(query.Get("token")) {
-			http.SetCookie(w, &http.Cookie{Name: cookie, Value: url.QueryEscape(token), Path: "/", HttpOnly: true, SameSite: http.SameSiteLaxMode})
+		if query.Has("token") && matches(query.Get("token")) {
+			http.SetCookie(w, &http.Cookie{
+				Name: tokenCookie, Value: url.QueryEscape(token), Path: "/",
+				HttpOnly: true, SameSite: http.SameSiteLaxMode,
+			})
 			query.Del("token")
 			to := url.URL{Path: r.URL.Path, RawQuery: query.Encode()}
 			w.Header().Set("Referrer-Policy", "no-referrer")
@@ -140,10 +143,10 @@ func withToken(token string, next http.Handler) http.Handler {
 			return
 		}
 		given, _ := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
-		if c, err := r.Cookie(cookie); err == nil && given == "" {
+		if c, err := r.Cookie(tokenCookie); err == nil && given == "" {
 			given, _ = url.QueryUnescape(c.Value)
 		}
-		if query.Has("token") || !right(given) {
+		if query.Has("token") || !matches(given) {
 			http.Error(w, "401: the token is wrong or missing: open the address that reckon serve printed", http.StatusUnauthorized)
 			return
 		}

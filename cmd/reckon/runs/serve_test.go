@@ -13,7 +13,7 @@ import (
 // Readers from elsewhere must know the token; here nobody can pretend that the page is theirs.
 func TestWhoMayRead(t *testing.T) {
 	page := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { _, _ = io.WriteString(w, "runs "+r.URL.RawQuery) })
-	guarded := httptest.NewServer(withToken("right", page))
+	guarded := httptest.NewServer(requireToken("right", page))
 	defer guarded.Close()
 	jar, _ := cookiejar.New(nil)
 	known := &http.Client{Jar: jar}
@@ -40,7 +40,7 @@ func TestWhoMayRead(t *testing.T) {
 		}
 	}
 
-	local := httptest.NewServer(onlyHere(page))
+	local := httptest.NewServer(requireLocalHost(page))
 	defer local.Close()
 	for host, status := range map[string]int{"localhost:1": 200, "127.0.0.1": 200, "[::1]:8090": 200, "example.org": 403, "127.0.0.1.example.org:80": 403} {
 		r, _ := http.NewRequest(http.MethodGet, local.URL, nil)
