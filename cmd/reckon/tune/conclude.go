@@ -18,17 +18,17 @@ import (
 	"github.com/reckon-bench/reckon/results/simplify"
 )
 
-// conclude writes the table and the figure, and confirms some settings if it is to.
+// conclude makes the real runs that --repeats asks for, and writes the table and the figure.
 func (t *tuner) conclude(out, progress io.Writer) error {
 	all, err := t.points()
 	if err != nil {
 		return exit.Harness(err)
 	}
-	real, err := t.real(progress, all)
+	confirmed, err := t.confirmWithRealRuns(progress, all)
 	if err != nil {
 		return err
 	}
-	text := table(all, real, t.floor) + "\n" + advice(all, t.floor, t.describeDisks())
+	text := table(all, confirmed, t.floor) + "\n" + advice(all, t.floor, t.describeDisks())
 	fmt.Fprint(out, text)
 	f := figure(all)
 	for _, kind := range []string{"svg", "pdf", "png"} {
@@ -44,9 +44,9 @@ func (t *tuner) conclude(out, progress io.Writer) error {
 	return nil
 }
 
-// chosen returns the settings that real runs confirm: the one that is advised, etcd's default, and the
+// setupsToConfirm returns the settings that real runs confirm: the one that is advised, etcd's default, and the
 // shortest.
-func chosen(all []Point, floor time.Duration) (some []Setup) {
+func setupsToConfirm(all []Point, floor time.Duration) (some []Setup) {
 	add := func(s Setup) {
 		if !slices.Contains(some, s) {
 			some = append(some, s)
@@ -64,53 +64,53 @@ func chosen(all []Point, floor time.Duration) (some []Setup) {
 	return some
 }
 
-// calmFor is how long a real leader is left alone, once for each that is killed.
-const calmFor = 20 * time.Second
+// realCalmDuration is the length of a real run without a fault. There is one for each run that kills the leader.
+const realCalmDuration = 20 * time.Second
 
-// real makes the real runs that are missing, and returns what all came to.
-func (t *tuner) real(progress io.Writer, all []Point) (map[Setup]Point, error) {
-	came := map[Setup]Point{}
+// confirmWithRealRuns makes the real runs that are missing, and returns the results of all of them by setup.
+func (t *tuner) confirmWithRealRuns(progress io.Writer, all []Point) (map[Setup]Point, error) {
+	bySetup := map[Setup]Point{}
 	if t.repeats == 0 {
-		return came, nil
+		return bySetup, nil
 	}
 	runs := &series.Series{Location: t.location, Repeats: series.Usual}
 	err := launch.Series(runs, func(ctx context.Context) error {
-		for _, s := range chosen(all, t.floor) {
+		for _, s := range setupsToConfirm(all, t.floor) {
 			p := Point{Setup: s}
 			for n := range t.repeats {
-				for _, death := range []bool{true, false} {
-					r, err := runs.One(ctx, t.realPlan(s, death, uint64(n)+1))
+				for _, killLeader := range []bool{true, false} {
+					r, err := runs.One(ctx, t.realPlan(s, killLeader, uint64(n)+1))
 					switch {
 					case err != nil:
 						return err
 					case r.Summary.Verdict != results.StatusValid:
 						fmt.Fprintf(progress, "%v: a real run was %s: %s\n",
 							strings.ReplaceAll(s.String(), "\t", " "), r.Summary.Verdict.Word(), r.Summary.Reason)
-					case death:
+					case killLeader:
 						p.Outages = append(p.Outages, r.Summary.Unavailability.LongestGap)
 					default:
 						p.Changes += r.Summary.Leaders.Changes
-						p.Calm += calmFor
+						p.Calm += realCalmDuration
 					}
 				}
 			}
 			if len(p.Outages) > 0 {
 				slices.Sort(p.Outages)
-				came[s] = p
+				bySetup[s] = p
 			}
 		}
 		return nil
 	})
-	return came, err
+	return bySetup, err
 }
 
 // realPlan returns the plan of a real run.
-func (t *tuner) realPlan(s Setup, death bool, seed uint64) series.Plan {
-	kind, lasts := "calm", calmFor
-	if death {
-		kind, lasts = "death", s.lasts()
+func (t *tuner) realPlan(s Setup, killLeader bool, seed uint64) series.Plan {
+	kind, duration := "calm", realCalmDuration
+	if killLeader {
+		kind, duration = "death", s.killRunDuration()
 	}
-	w, f := t.run(s, death, seed, lasts)
+	w, f := t.runSpec(s, killLeader, seed, duration)
 	return series.Plan{
 		Name: fmt.Sprintf("real-%v-%v-%t-%s-%d", s.Election, s.Heartbeat, s.PreVote, kind, seed),
 		Args: simplify.Case{Words: w, Flags: f}.Arguments(),

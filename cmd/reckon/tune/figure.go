@@ -13,8 +13,8 @@ import (
 	"github.com/reckon-bench/reckon/results/canvas"
 )
 
-// figure draws both measures against the election timeout, with pre-vote and without, for ten heartbeats
-// a timeout.
+// figure plots the outage and the rate of leader changes against the election timeout, with and without pre-vote. It
+// shows only the setups with ten heartbeats per timeout.
 func figure(all []Point) canvas.Chart {
 	var shown []Point
 	var ticks plot.ConstantTicks
@@ -24,12 +24,12 @@ func figure(all []Point) canvas.Chart {
 			continue
 		}
 		shown = append(shown, p)
-		at := place(p.Election)
+		at := logPosition(p.Election)
 		if slices.ContainsFunc(ticks, func(t plot.Tick) bool { return t.Value == at }) {
 			continue
 		}
 		t := plot.Tick{Value: at, Label: p.Election.String()}
-		if at-labelled < room {
+		if at-labelled < minLabelGap {
 			t.Label = ""
 		} else {
 			labelled = at
@@ -59,7 +59,7 @@ func figure(all []Point) canvas.Chart {
 		}
 		return math.Log10(mid + 1), math.Log10(low + 1), math.Log10(high + 1)
 	})
-	replaced.Y.Tick.Marker = counts(replaced.Y.Max)
+	replaced.Y.Tick.Marker = logTicks(replaced.Y.Max)
 	replaced.X.Label.Text = "election timeout"
 	legend := []canvas.Key{{Text: "with pre-vote", Color: canvas.Blue}}
 	if slices.ContainsFunc(shown, func(p Point) bool { return !p.PreVote }) {
@@ -67,7 +67,8 @@ func figure(all []Point) canvas.Chart {
 	}
 	return canvas.Chart{
 		Name: "tune", Title: "What an election timeout costs", Left: 46,
-		Caption: "Ten heartbeats to a timeout. Above: how long there is no service after the leader's death, median with its 95 % interval. Below: how many healthy leaders are replaced a day.",
+		Caption: "Ten heartbeats to a timeout. Above: how long there is no service after the leader's death, " +
+			"median with its 95 % interval. Below: how many healthy leaders are replaced a day.",
 		Panels: []canvas.ChartPanel{
 			{Plot: down, Y: "down (s)", Height: 110, Legend: legend},
 			{Plot: replaced, Y: "replaced a day", Height: 110},
@@ -75,8 +76,9 @@ func figure(all []Point) canvas.Chart {
 	}
 }
 
-// counts marks numbers on an axis of their logarithms: decades, and where these are few 2 and 5 times each too.
-func counts(most float64) (ticks plot.ConstantTicks) {
+// logTicks returns the ticks of an axis of log10(n+1) that ends at most. It marks the powers of ten, and on a short axis
+// also their multiples by 2 and 5.
+func logTicks(most float64) (ticks plot.ConstantTicks) {
 	mark := func(n int) {
 		if v := math.Log10(float64(n) + 1); v <= most {
 			ticks = append(ticks, plot.Tick{Value: v, Label: amount.Count(n)})
@@ -95,11 +97,11 @@ func counts(most float64) (ticks plot.ConstantTicks) {
 	return ticks
 }
 
-// room is what a label needs on that axis.
-const room = 0.5
+// minLabelGap is the least distance between two labels on the x axis, in the unit of logPosition.
+const minLabelGap = 0.5
 
-// place puts timeouts on a logarithmic axis.
-func place(d time.Duration) float64 { return math.Log(d.Seconds()) }
+// logPosition returns the position of a timeout on the logarithmic x axis.
+func logPosition(d time.Duration) float64 { return math.Log(d.Seconds()) }
 
 // marks draws the points with their intervals, and a line through each series.
 type marks struct {
@@ -121,7 +123,7 @@ func (m marks) Plot(c draw.Canvas, p *plot.Plot) {
 				continue
 			}
 			mid, low, high := m.of(pt)
-			at := vg.Point{X: x(place(pt.Election)) + shift, Y: y(mid)}
+			at := vg.Point{X: x(logPosition(pt.Election)) + shift, Y: y(mid)}
 			c.StrokeLine2(draw.LineStyle{Color: line.Color, Width: 1}, at.X, y(low), at.X, y(high))
 			canvas.FillRect(c, line.Color, at.X-1.8, at.Y-1.8, at.X+1.8, at.Y+1.8)
 			through = append(through, at)

@@ -15,22 +15,21 @@ import (
 	"github.com/reckon-bench/reckon/reckon/stats"
 )
 
-// A Point is what a setup came to.
+// A Point holds the results of one setup.
 type Point struct {
 	Setup
-	Outages []float64 // ms, of each killed leader, sorted
-	Changes int       // of the leader, while nothing was wrong
-	Calm    time.Duration
+	Outages []float64     // the outage after each kill of the leader, in ms, sorted
+	Changes int           // leader changes in runs without a fault
+	Calm    time.Duration // the total length of those runs
 }
 
-// Median returns the usual outage in milliseconds, and the interval of the median at 95 %, by order
-// statistics.
+// Median returns the median outage in milliseconds, and its 95 % interval from order statistics.
 func (p Point) Median() (mid, low, high float64) {
 	n := len(p.Outages)
 	if n == 0 {
 		return math.NaN(), math.NaN(), math.NaN()
 	}
-	k := max(1, stats.MedianRank(n)) // of few, the range
+	k := max(1, stats.MedianRank(n)) // with few runs, the interval is their range
 	return stats.QuantileSorted(p.Outages, 0.5), p.Outages[k-1], p.Outages[n-k]
 }
 
@@ -45,8 +44,8 @@ func (p Point) Daily() (rate, low, high float64) {
 	return k / days, low / days, distuv.Gamma{Alpha: k + 1, Beta: 1}.Quantile(0.975) / days
 }
 
-// beats reports whether p is as good as q in both respects, and better in one.
-func (p Point) beats(q Point) bool {
+// dominates reports whether p is as good as q in both respects, and better in one.
+func (p Point) dominates(q Point) bool {
 	a, _, _ := p.Median()
 	b, _, _ := q.Median()
 	x, _, _ := p.Daily()
@@ -54,10 +53,10 @@ func (p Point) beats(q Point) bool {
 	return a <= b && x <= y && (a < b || x < y)
 }
 
-// Front returns the points that no other beats, the shortest outage first.
+// Front returns the Pareto front of the points, the shortest outage first.
 func Front(all []Point) (best []Point) {
 	for _, p := range all {
-		if !slices.ContainsFunc(all, func(q Point) bool { return q.beats(p) }) {
+		if !slices.ContainsFunc(all, func(q Point) bool { return q.dominates(p) }) {
 			best = append(best, p)
 		}
 	}
@@ -69,16 +68,18 @@ func Front(all []Point) (best []Point) {
 	return best
 }
 
-// allowed returns the points whose election timeout is at least the floor.
-func allowed(all []Point, floor time.Duration) []Point {
+// atOrAboveFloor returns the points whose election timeout is at least the floor.
+func atOrAboveFloor(all []Point, floor time.Duration) []Point {
 	return slices.DeleteFunc(slices.Clone(all), func(p Point) bool { return p.Election < floor })
 }
 
-// Advise returns the setting with the shortest outage among those that never replaced a healthy leader, and whose election
-// timeout is at least the floor; ok is false where there is none. Without pre-vote it must be shorter by more than chance: a member that
-// comes back then forces an election.
+// Advise returns the setting with the shortest outage among those that never replaced a healthy leader and whose
+// election timeout is at least floor. ok is false if there is none.
+//
+// It prefers pre-vote unless the outage without it is shorter by more than chance, because without pre-vote a
+// returning node forces an election.
 func Advise(all []Point, floor time.Duration) (best Point, ok bool) {
-	all = allowed(all, floor)
+	all = atOrAboveFloor(all, floor)
 	for _, p := range Front(all) {
 		if p.Changes == 0 {
 			best, ok = p, true
@@ -88,16 +89,18 @@ func Advise(all []Point, floor time.Duration) (best Point, ok bool) {
 	if !ok || best.PreVote {
 		return best, ok
 	}
+	withPreVote := best.Setup
+	withPreVote.PreVote = true
 	_, _, high := best.Median()
 	for _, p := range all {
-		if mid, _, _ := p.Median(); p.PreVote && p.Changes == 0 && p.Election == best.Election && p.Heartbeat == best.Heartbeat && mid <= high {
+		if mid, _, _ := p.Median(); p.Setup == withPreVote && p.Changes == 0 && mid <= high {
 			return p, true
 		}
 	}
 	return best, ok
 }
 
-// points returns what the record has, in order of the settings.
+// points returns the recorded results of each setup, in the order of t.setups.
 func (t *tuner) points() (all []Point, err error) {
 	by := map[Setup]*Point{}
 	for _, s := range t.setups {
@@ -109,15 +112,16 @@ func (t *tuner) points() (all []Point, err error) {
 			continue
 		}
 		v, err := strconv.ParseFloat(text, 64)
-		if err != nil || v < 0 || math.IsNaN(v) || math.IsInf(v, 0) {
+		finite := !math.IsNaN(v) && !math.IsInf(v, 0)
+		if err != nil || !finite || v < 0 {
 			return nil, fmt.Errorf("%v came to %q", r, text)
 		}
 		p := by[r.Setup]
-		if r.death {
+		if r.killLeader {
 			p.Outages = append(p.Outages, v)
 		} else {
 			p.Changes += int(v)
-			p.Calm += stretch
+			p.Calm += calmRunDuration
 		}
 	}
 	for _, s := range t.setups {
@@ -127,27 +131,28 @@ func (t *tuner) points() (all []Point, err error) {
 	return all, nil
 }
 
-// seconds writes milliseconds as seconds.
-func seconds(ms float64) string { return strconv.FormatFloat(ms/1000, 'f', 2, 64) }
+// formatSeconds formats milliseconds as seconds.
+func formatSeconds(ms float64) string { return strconv.FormatFloat(ms/1000, 'f', 2, 64) }
 
-// daily writes a rate a day.
-func daily(rate float64) string {
+// formatDailyRate formats a rate with one decimal, or with none from 100 on.
+func formatDailyRate(rate float64) string {
 	if rate >= 100 {
 		return amount.Count(int(math.Round(rate)))
 	}
 	return strconv.FormatFloat(stats.Round(rate, 1), 'f', -1, 64)
 }
 
-// table returns the points in Markdown; real has what real runs of some came to.
-func table(all []Point, real map[Setup]Point, floor time.Duration) string {
+// table returns the points as a Markdown table. confirmed has the results of real runs for some of the setups.
+func table(all []Point, confirmed map[Setup]Point, floor time.Duration) string {
 	var b strings.Builder
-	b.WriteString("| election timeout | heartbeat | pre-vote | down after the leader's death, s | healthy leaders replaced a day | |\n| --- | --- | --- | --- | --- | --- |\n")
-	front := Front(allowed(all, floor))
+	b.WriteString("| election timeout | heartbeat | pre-vote | down after the leader's death, " +
+		"s | healthy leaders replaced a day | |\n| --- | --- | --- | --- | --- | --- |\n")
+	front := Front(atOrAboveFloor(all, floor))
 	advised, ok := Advise(all, floor)
 	for _, p := range all {
 		mid, low, high := p.Median()
 		rate, least, most := p.Daily()
-		replaced := fmt.Sprintf("%s (%s to %s)", daily(rate), daily(least), daily(most))
+		replaced := fmt.Sprintf("%s (%s to %s)", formatDailyRate(rate), formatDailyRate(least), formatDailyRate(most))
 		if p.Changes == 0 { // an interval would only show for how long it was watched
 			replaced = fmt.Sprintf("0 in %v", p.Calm)
 		}
@@ -163,9 +168,10 @@ func table(all []Point, real map[Setup]Point, floor time.Duration) string {
 		if ok && p.Setup == advised.Setup {
 			notes = append(notes, "**advised**")
 		}
-		if r, ok := real[p.Setup]; ok {
+		if r, ok := confirmed[p.Setup]; ok {
 			mid, low, high := r.Median()
-			notes = append(notes, fmt.Sprintf("real: %s (%s to %s), %d replaced in %v", seconds(mid), seconds(low), seconds(high), r.Changes, r.Calm))
+			notes = append(notes, fmt.Sprintf("real: %s (%s to %s), %d replaced in %v",
+				formatSeconds(mid), formatSeconds(low), formatSeconds(high), r.Changes, r.Calm))
 		}
 		preVote := "no"
 		if p.PreVote {
@@ -173,7 +179,7 @@ func table(all []Point, real map[Setup]Point, floor time.Duration) string {
 		}
 		fmt.Fprintf(&b, "| %v | %v | %s | %s (%s to %s) | %s | %s |\n",
 			p.Election, p.Heartbeat, preVote,
-			seconds(mid), seconds(low), seconds(high), replaced, strings.Join(notes, "; "))
+			formatSeconds(mid), formatSeconds(low), formatSeconds(high), replaced, strings.Join(notes, "; "))
 	}
 	return b.String()
 }
@@ -189,7 +195,7 @@ func (o *Options) describeDisks() string {
 	return "fast disks (--disk-distribution or --flush-spread describes slower ones)"
 }
 
-// advice says which flags to give etcd, what they gain, and what the answer assumes.
+// advice says which flags to give etcd, what they gain, and what the advice assumes.
 // disks is what describeDisks returns.
 func advice(all []Point, floor time.Duration, disks string) string {
 	p, ok := Advise(all, floor)
@@ -201,15 +207,15 @@ func advice(all []Point, floor time.Duration, disks string) string {
 	fmt.Fprintf(&b, "Advice: start etcd with --election-timeout=%d --heartbeat-interval=%d --pre-vote=%t\n",
 		p.Election.Milliseconds(), p.Heartbeat.Milliseconds(), p.PreVote)
 	mid, _, _ := p.Median()
-	fmt.Fprintf(&b, "- Down for %s s after the leader dies (median)", seconds(mid))
+	fmt.Fprintf(&b, "- Down for %s s after the leader dies (median)", formatSeconds(mid))
 	i := slices.IndexFunc(all, func(q Point) bool { return q.Setup == etcdDefault })
 	if i >= 0 && p.Setup != etcdDefault {
 		usual, _, _ := all[i].Median()
-		fmt.Fprintf(&b, "; %s s with etcd's default", seconds(usual))
+		fmt.Fprintf(&b, "; %s s with etcd's default", formatSeconds(usual))
 	}
 	_, _, most := p.Daily()
 	fmt.Fprintf(&b, ".\n- No healthy leader was replaced in %v. That proves fewer than %s a day (95 %%); "+
-		"a longer --calm lowers the bound.\n", p.Calm, daily(most))
+		"a longer --calm lowers the bound.\n", p.Calm, formatDailyRate(most))
 	fmt.Fprintf(&b, "- Nothing below ten round trips (%v here) is advised, as in etcd's tuning guide: "+
 		"a few late packets would cost a leader.\n", floor)
 	fmt.Fprintf(&b, "- Simulated with idle CPUs and %s.\n", disks)

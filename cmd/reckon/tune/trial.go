@@ -28,21 +28,21 @@ func (s Setup) String() string {
 // etcdDefault is what etcd has unless its flags say otherwise.
 var etcdDefault = Setup{Election: time.Second, Heartbeat: 100 * time.Millisecond, PreVote: true}
 
-// stretch is how long a run without a fault lasts.
-const stretch = 10 * time.Minute
+// calmRunDuration is the length of a simulated run without a fault.
+const calmRunDuration = 10 * time.Minute
 
-// glance is the fault-free time that a quick study gives the settings that it does not advise.
-const glance = time.Hour
+// quickCalmDuration is the fault-free time that a quick study gives the settings that it does not advise.
+const quickCalmDuration = time.Hour
 
 // A trial is one run of a setup: the leader is killed, or is left alone.
 type trial struct {
 	Setup
-	death bool
-	seed  uint64
+	killLeader bool
+	seed       uint64
 }
 
-// String returns the run as a line of the record begins.
-func (r trial) String() string { return fmt.Sprintf("%v\t%t\t%d", r.Setup, r.death, r.seed) }
+// String returns the trial's key in the study's record.
+func (r trial) String() string { return fmt.Sprintf("%v\t%t\t%d", r.Setup, r.killLeader, r.seed) }
 
 // trials lists the study's runs, shuffled, so that the first of them are a fair sample.
 func (t *tuner) trials() (all []trial) {
@@ -51,10 +51,10 @@ func (t *tuner) trials() (all []trial) {
 			all = append(all, trial{s, true, uint64(n) + 1})
 		}
 		calm := t.calm
-		if t.quick && !t.longer[s] {
-			calm = min(calm, glance)
+		if t.quick && !t.fullCalm[s] {
+			calm = min(calm, quickCalmDuration)
 		}
-		for n := range int(calm / stretch) {
+		for n := range int(calm / calmRunDuration) {
 			all = append(all, trial{s, false, uint64(n) + 1})
 		}
 	}
@@ -62,8 +62,8 @@ func (t *tuner) trials() (all []trial) {
 	return all
 }
 
-// run returns the words and flags of a run, simulated or real.
-func (t *tuner) run(s Setup, death bool, seed uint64, lasts time.Duration) (plan.Words, plan.Flags) {
+// runSpec returns the arguments and flags of a run, simulated or real.
+func (t *tuner) runSpec(s Setup, killLeader bool, seed uint64, duration time.Duration) (plan.Words, plan.Flags) {
 	w, f := t.words, maps.Clone(t.given)
 	if !s.PreVote {
 		w.System = strings.Replace(w.System, "etcd", "etcd-no-pre-vote", 1)
@@ -71,36 +71,39 @@ func (t *tuner) run(s Setup, death bool, seed uint64, lasts time.Duration) (plan
 	f["failure-timeout"] = []string{s.Election.String()}
 	f["etcd-flag"] = []string{fmt.Sprintf("heartbeat-interval=%d", s.Heartbeat.Milliseconds())}
 	f["seed"] = []string{strconv.FormatUint(seed, 10)}
-	f["duration"] = []string{lasts.String()}
-	var strikes []string
+	f["duration"] = []string{duration.String()}
+	var injections []string
 	if t.flush > 0 {
-		strikes = append(strikes, fmt.Sprintf("slow-disk at=0s for=%v target=all disk-delay=1ms disk-spread=%v", lasts, t.flush))
+		injections = append(injections,
+			fmt.Sprintf("slow-disk at=0s for=%v target=all disk-delay=1ms disk-spread=%v", duration, t.flush))
 	}
 	if times := t.fsyncs.String(); times != "" {
-		strikes = append(strikes, fmt.Sprintf("slow-disk at=0s for=%v target=all disk-distribution=%s", lasts, times))
+		injections = append(injections,
+			fmt.Sprintf("slow-disk at=0s for=%v target=all disk-distribution=%s", duration, times))
 	}
-	if death {
+	if killLeader {
 		f["rate"] = []string{"50"} // so that gaps can be told from outages
-		strikes = append(strikes, fmt.Sprintf("leader at=%v for=%v", lasts/3, lasts/3))
+		injections = append(injections, fmt.Sprintf("leader at=%v for=%v", duration/3, duration/3))
 	} else {
 		f["rate"] = []string{"10"}
 	}
-	if w.Fault = "none"; len(strikes) > 0 {
-		w.Fault, f["faults"] = "timeline", []string{strings.Join(strikes, "; ")}
+	w.Fault = "none"
+	if len(injections) > 0 {
+		w.Fault, f["faults"] = "timeline", []string{strings.Join(injections, "; ")}
 	}
 	return w, f
 }
 
-// lasts is how long a run is in which the leader is killed: a third of it is enough for some elections.
-func (s Setup) lasts() time.Duration { return max(9*time.Second, 15*s.Election) }
+// killRunDuration returns the length of a run in which the leader is killed. A third of it allows several elections.
+func (s Setup) killRunDuration() time.Duration { return max(9*time.Second, 15*s.Election) }
 
-// one simulates the run. What it comes to is the outage in milliseconds, or how often the leader changed.
-func (t *tuner) one(ctx context.Context, r trial) (string, error) {
-	lasts := stretch
-	if r.death {
-		lasts = r.lasts()
+// simulateTrial simulates the trial, and returns its trialResult.
+func (t *tuner) simulateTrial(ctx context.Context, r trial) (string, error) {
+	duration := calmRunDuration
+	if r.killLeader {
+		duration = r.killRunDuration()
 	}
-	w, f := t.run(r.Setup, r.death, r.seed, lasts)
+	w, f := t.runSpec(r.Setup, r.killLeader, r.seed, duration)
 	p, err := plan.Simulated(w, f)
 	if err != nil {
 		return "", err
@@ -115,12 +118,12 @@ func (t *tuner) one(ctx context.Context, r trial) (string, error) {
 	if sum.Verdict != results.StatusValid {
 		return "", fmt.Errorf("%s: %s", sum.Verdict, sum.Reason)
 	}
-	return came(sum, r.death), nil
+	return trialResult(sum, r.killLeader), nil
 }
 
-// came returns what a run came to.
-func came(s results.Summary, death bool) string {
-	if death {
+// trialResult returns a trial's longest gap in milliseconds if the leader was killed, else its leader changes.
+func trialResult(s results.Summary, killLeader bool) string {
+	if killLeader {
 		return strconv.FormatFloat(s.Unavailability.LongestGap, 'f', 1, 64)
 	}
 	return strconv.Itoa(s.Leaders.Changes)

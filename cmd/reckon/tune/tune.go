@@ -1,6 +1,6 @@
-// Package tune is the command that answers which election timeout an etcd should have: how long it is
-// down after its leader dies, and how often it replaces a healthy leader, for many settings, in virtual
-// time; some settings are confirmed by real runs.
+// Package tune implements reckon tune, which recommends an election timeout for etcd. It simulates many settings, and
+// measures for each how long the cluster is down after its leader dies, and how often it replaces a healthy leader.
+// Real runs can confirm some of the settings.
 package tune
 
 import (
@@ -33,25 +33,24 @@ import (
 // Options are the command's own flags.
 type Options struct {
 	timeouts []string
-	runs     int // in which the leader is killed
+	runs     int // simulated runs per setup in which the leader is killed
 	calm     time.Duration
 	flush    time.Duration
-	fsyncs   flushtime.Distribution // measured ones, in place of flush
-	repeats  int                    // real ones
+	fsyncs   flushtime.Distribution // measured fsync times, in place of flush
+	repeats  int                    // real runs per confirmed setup
 	quick    bool
 	shard    string
 	dryRun   bool
 }
 
-// usual are the election timeouts that are tried: from the shortest that suits a data centre to etcd's
-// advice for links around the world.
-var usual = []string{"100ms", "200ms", "300ms", "500ms", "700ms", "1s", "1.5s", "2s", "3s", "5s"}
+// defaultTimeouts range from the shortest election timeout that suits a data centre to etcd's advice for global links.
+var defaultTimeouts = []string{"100ms", "200ms", "300ms", "500ms", "700ms", "1s", "1.5s", "2s", "3s", "5s"}
 
 // Bind declares the flags.
 func (o *Options) Bind(fs *pflag.FlagSet) {
 	fs.BoolVar(&o.quick, "quick", false, "answer within a minute: with pre-vote and ten heartbeats, try timeouts "+
 		"from ten round trips upwards until one replaces no healthy leader")
-	fs.StringSliceVar(&o.timeouts, "election-timeouts", usual,
+	fs.StringSliceVar(&o.timeouts, "election-timeouts", defaultTimeouts,
 		"those to be tried; ones too short for a round trip are left out")
 	fs.IntVar(&o.runs, "runs", 50, "how many simulated runs of each setting have the leader killed")
 	flags.Former(fs, "deaths", "runs")
@@ -65,25 +64,25 @@ func (o *Options) Bind(fs *pflag.FlagSet) {
 	fs.BoolVar(&o.dryRun, "dry-run", false, "print how many runs there are, and how long they take")
 }
 
-// A tuner carries a study out.
+// A tuner runs one study.
 type tuner struct {
 	Options
 	words    plan.Words
-	given    plan.Flags // what describes links and load
+	given    plan.Flags // the user's flags, which describe links and load
 	location string
 	setups   []Setup
 	untried  []Setup        // with quick: those that are tried next, in this order
 	floor    time.Duration  // below which no election timeout is advised
-	longer   map[Setup]bool // with quick: the settings that get all of calm
+	fullCalm map[Setup]bool // with quick: the settings that get all of calm
 	record   *study.Record
 }
 
-// own are flags that the study sets.
-var own = []string{"failure-timeout", "duration", "seed", "fault-at", "fault-for", "etcd-flag", "rate", "faults"}
+// reservedFlags are set by the study, so the user may not give them.
+var reservedFlags = []string{"failure-timeout", "duration", "seed", "fault-at", "fault-for", "etcd-flag", "rate", "faults"}
 
-// Run carries the study out, or goes on with the one in the directory.
+// Run runs the study, or resumes the one in location.
 func (o *Options) Run(out, progress io.Writer, p *plan.Plan, location string) error {
-	t := &tuner{Options: *o, words: p.Words, given: plan.Flags{}, location: location, longer: map[Setup]bool{}}
+	t := &tuner{Options: *o, words: p.Words, given: plan.Flags{}, location: location, fullCalm: map[Setup]bool{}}
 	if err := t.plan(p); err != nil {
 		return err
 	}
@@ -115,7 +114,8 @@ func (o *Options) Run(out, progress io.Writer, p *plan.Plan, location string) er
 		return exit.Status(results.StatusUnknown.Exit())
 	}
 	if shard.Of > 1 && len(t.record.Done) < len(trials) {
-		fmt.Fprintf(out, "%d of %d runs are done: copy the files of all shards into one directory, and call reckon tune with that\n", len(t.record.Done), len(trials))
+		fmt.Fprintf(out, "%d of %d runs are done: copy the files of all shards into one directory, "+
+			"and call reckon tune with that\n", len(t.record.Done), len(trials))
 		return nil
 	}
 	stop() // from here on real runs get the interrupts
@@ -125,12 +125,12 @@ func (o *Options) Run(out, progress io.Writer, p *plan.Plan, location string) er
 // simulate makes the runs that are missing. A quick study goes on to longer timeouts until it has one to advise, and
 // then gives that one all of --calm: rare elections do not show in the short time that the others get.
 func (t *tuner) simulate(ctx context.Context, trials []trial, shard matrix.Shard, progress io.Writer) error {
-	add := func(r trial, came string) error { return t.record.Add(r.String(), came) }
+	add := func(r trial, result string) error { return t.record.Add(r.String(), result) }
 	for {
-		if err := study.Simulate(ctx, t.missing(trials, shard), t.one, add, progress); err != nil || ctx.Err() != nil {
+		if err := study.Simulate(ctx, t.missingTrials(trials, shard), t.simulateTrial, add, progress); err != nil || ctx.Err() != nil {
 			return err
 		}
-		if len(t.missing(trials, matrix.Shard{})) > 0 {
+		if len(t.missingTrials(trials, matrix.Shard{})) > 0 {
 			return nil // other shards have them
 		}
 		all, err := t.points()
@@ -142,10 +142,10 @@ func (t *tuner) simulate(ctx context.Context, trials []trial, shard matrix.Shard
 		case len(t.untried) > 0 && (!ok || t.untried[0].Election < best.Election):
 			t.setups, t.untried = append(t.setups, t.untried[0]), t.untried[1:]
 			slices.SortFunc(t.setups, byElection)
-		case ok && best.Calm+stretch <= t.calm:
+		case ok && best.Calm+calmRunDuration <= t.calm:
 			fmt.Fprintf(progress, "first answer: an election timeout of %v; watching it for %v of virtual time\n",
 				best.Election, t.calm)
-			t.longer[best.Setup] = true
+			t.fullCalm[best.Setup] = true
 		default:
 			return nil
 		}
@@ -153,10 +153,10 @@ func (t *tuner) simulate(ctx context.Context, trials []trial, shard matrix.Shard
 	}
 }
 
-// trips is how many round trips an election timeout is at least, as etcd's guide to tuning wants it.
-const trips = 10
+// minRoundTrips is the shortest election timeout that etcd's tuning guide advises, in round trips.
+const minRoundTrips = 10
 
-// plan takes from the command line's plan what the study keeps, and works out the settings.
+// plan validates the command line, copies the user's flags from p, and chooses the setups.
 func (t *tuner) plan(p *plan.Plan) error {
 	system, _, _ := strings.Cut(t.words.System, "@")
 	switch {
@@ -166,36 +166,47 @@ func (t *tuner) plan(p *plan.Plan) error {
 		return fmt.Errorf("fault %s: tune kills the leader: want leader", t.words.Fault)
 	case t.runs < 5:
 		return fmt.Errorf("--runs %d: must be at least 5", t.runs)
-	case t.calm < stretch:
-		return fmt.Errorf("--calm %v: must be at least %v", t.calm, stretch)
+	case t.calm < calmRunDuration:
+		return fmt.Errorf("--calm %v: must be at least %v", t.calm, calmRunDuration)
 	case t.repeats < 0 || t.flush < 0:
 		return errors.New("--repeats, --flush-spread: not negative")
 	case t.flush > 0 && t.fsyncs.String() != "":
 		return errors.New("--disk-distribution says how long fsyncs take: leave --flush-spread out")
 	}
 	for _, name := range p.Given {
-		if slices.Contains(own, name) {
+		if slices.Contains(reservedFlags, name) {
 			return fmt.Errorf("--%s: the study sets it", name)
 		}
 		t.given[name] = p.Flags[name]
 	}
-	farthest := time.Duration(0)
+	return t.chooseSetups(longestRoundTrip(p))
+}
+
+// longestRoundTrip returns the longest planned round-trip time between two nodes.
+func longestRoundTrip(p *plan.Plan) (longest time.Duration) {
 	for _, a := range p.Members {
 		for _, b := range p.Members {
 			if a.Name != b.Name {
-				there := link.Path{From: a.Name, To: b.Name}
-				farthest = max(farthest, p.Links[there].Delay+p.Links[there.Back()].Delay)
+				path := link.Path{From: a.Name, To: b.Name}
+				longest = max(longest, p.Links[path].Delay+p.Links[path.Back()].Delay)
 			}
 		}
 	}
-	t.floor = trips * farthest
+	return longest
+}
+
+// chooseSetups sets t.floor, t.setups and t.untried from --election-timeouts and the longest round trip.
+func (t *tuner) chooseSetups(roundTrip time.Duration) error {
+	const step, maxTimeout = 50 * time.Millisecond, 50 * time.Second
+	t.floor = minRoundTrips * roundTrip
 	for _, s := range t.timeouts {
 		d, err := time.ParseDuration(strings.TrimSpace(s))
-		if err != nil || d < 50*time.Millisecond || d%(50*time.Millisecond) != 0 || d > 50*time.Second {
+		inRange := d >= step && d <= maxTimeout
+		if err != nil || !inRange || d%step != 0 {
 			return fmt.Errorf("--election-timeouts %s: want times from 50ms to 50s that are multiples of 50ms, such as 500ms,1s", s)
 		}
 		switch {
-		case d <= 2*farthest, t.quick && d < t.floor:
+		case d <= 2*roundTrip, t.quick && d < t.floor: // too short to try
 		case t.quick:
 			t.setups = append(t.setups, Setup{Election: d, Heartbeat: d / 10, PreVote: true})
 		default:
@@ -208,7 +219,7 @@ func (t *tuner) plan(p *plan.Plan) error {
 	}
 	if len(t.setups) == 0 {
 		return fmt.Errorf("--election-timeouts: a round trip takes %v, and each must be above twice that, "+
-			"with --quick at least ten times", farthest)
+			"with --quick at least ten times", roundTrip)
 	}
 	if t.quick { // it begins with the shortest, and etcd's default to compare with
 		slices.SortFunc(t.setups, byElection)
@@ -239,22 +250,23 @@ func (t *tuner) form() study.Form {
 	}
 }
 
-func (t *tuner) missing(all []trial, shard matrix.Shard) []trial {
+func (t *tuner) missingTrials(all []trial, shard matrix.Shard) []trial {
 	return study.Missing(all, shard, func(r trial) bool { _, done := t.record.Done[r.String()]; return done })
 }
 
-// sampled is how many runs a dry run makes to see how long they take.
-const sampled = 20
+// estimateRuns is how many runs a dry run makes to see how long they take.
+const estimateRuns = 20
 
 func (t *tuner) estimate(out io.Writer, trials []trial, shard matrix.Shard) (err error) {
 	if t.record, err = study.Read(t.location, t.form()); err != nil {
 		return fmt.Errorf("--result-location: %w", err)
 	}
-	left := t.missing(trials, shard)
-	took, err := study.Estimate(left, sampled, t.one)
+	left := t.missingTrials(trials, shard)
+	took, err := study.Estimate(left, estimateRuns, t.simulateTrial)
 	if err != nil {
 		return exit.Harness(err)
 	}
-	fmt.Fprintf(out, "%d settings, %d runs, of which %d are to be made here: some %v on this machine as it is now\n", len(t.setups), len(trials), len(left), took)
+	fmt.Fprintf(out, "%d settings, %d runs, of which %d are to be made here: some %v on this machine as it is now\n",
+		len(t.setups), len(trials), len(left), took)
 	return nil
 }

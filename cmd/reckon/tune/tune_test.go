@@ -128,7 +128,7 @@ func planOf(t *testing.T, latency string) *plan.Plan {
 // watches that one for all of --calm, in whole runs.
 func TestQuickStudy(t *testing.T) {
 	o := Options{
-		quick: true, timeouts: []string{"3s", "100ms", "2s"}, runs: 5, calm: glance + stretch + time.Minute,
+		quick: true, timeouts: []string{"3s", "100ms", "2s"}, runs: 5, calm: quickCalmDuration + calmRunDuration + time.Minute,
 		flush: 50 * time.Millisecond, shard: "all",
 	}
 	var out, progress strings.Builder
@@ -150,7 +150,7 @@ func TestQuickStudy(t *testing.T) {
 // flushes often take as long as the election timeout cost healthy leaders.
 func TestStudy(t *testing.T) {
 	p := planOf(t, "2ms")
-	o := Options{timeouts: []string{"100ms", "1s"}, runs: 5, calm: stretch, flush: 50 * time.Millisecond, shard: "all"}
+	o := Options{timeouts: []string{"100ms", "1s"}, runs: 5, calm: calmRunDuration, flush: 50 * time.Millisecond, shard: "all"}
 	said := func(dir string) string {
 		t.Helper()
 		var out strings.Builder
@@ -188,7 +188,7 @@ func TestRareLongFsyncs(t *testing.T) {
 	}
 	for election, stable := range map[time.Duration]bool{100 * time.Millisecond: false, 2 * time.Second: true} {
 		setup := Setup{Election: election, Heartbeat: election / 10, PreVote: true}
-		changes, err := tuner.one(t.Context(), trial{Setup: setup, seed: 1})
+		changes, err := tuner.simulateTrial(t.Context(), trial{Setup: setup, seed: 1})
 		if err != nil || (changes == "0") != stable {
 			t.Errorf("%v: %s leader changes, %v", election, changes, err)
 		}
