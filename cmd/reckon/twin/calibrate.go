@@ -10,35 +10,34 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// What etcd counts of its flushes, in seconds.
+// etcd's metrics for the total time of its WAL flushes, in seconds, and for their number.
 const (
 	flushSum   = "etcd_disk_wal_fsync_duration_seconds_sum"
 	flushCount = "etcd_disk_wal_fsync_duration_seconds_count"
 )
 
-// trials is how many simulated runs show what waiting for a processor makes of the latency, and firstWait
-// the wait that is tried first.
+// Each step of the calibration simulates calibrationRuns runs with one CPU wait. It tries firstWait first.
 const (
-	trials    = 8
-	firstWait = 5 * time.Millisecond
+	calibrationRuns = 8
+	firstWait       = 5 * time.Millisecond
 )
 
-// calibrate returns the machine on which the real runs were made, as far as it shows in how long flushes
-// took, and operations before the fault. Nothing after the fault is used, as that is what is compared.
+// calibrate returns a simulated machine like the one that made the real runs. It matches their mean flush time and
+// their latency before the fault. It uses nothing from after the fault, because that is what twin compares.
 func calibrate(ctx context.Context, p *plan.Plan, measured []results.Summary) (m sim.Machine, err error) {
-	m.Flush = flush(measured)
-	want := usual(measured)
+	m.Flush = meanFlushTime(measured)
+	want := baselineLatency(measured)
 	if want == 0 {
 		return m, nil
 	}
 	latency := func(wait time.Duration) float64 {
 		m := m
 		m.Wait = wait
-		all, failed := simulateAll(ctx, p, trials, m)
+		all, failed := simulateAll(ctx, p, calibrationRuns, m)
 		if failed != nil {
 			err = failed
 		}
-		return usual(all)
+		return baselineLatency(all)
 	}
 	idle := latency(0)
 	if want <= idle || err != nil {
@@ -54,12 +53,14 @@ func calibrate(ctx context.Context, p *plan.Plan, measured []results.Summary) (m
 	return m, err
 }
 
-// flush returns the mean time that a flush of the members' logs took; 0 where nobody counted.
-func flush(runs []results.Summary) time.Duration {
+// meanFlushTime returns the mean duration of the nodes' WAL flushes, or 0 if none was counted.
+func meanFlushTime(runs []results.Summary) time.Duration {
 	seconds, count := 0.0, 0.0
 	for _, s := range runs {
 		for _, m := range s.Members {
-			seconds, count = seconds+m[flushSum].Max, count+m[flushCount].Max // a member that is started again counts anew
+			// Max, because a restart resets a node's counters.
+			seconds += m[flushSum].Max
+			count += m[flushCount].Max
 		}
 	}
 	if count == 0 {
@@ -68,9 +69,9 @@ func flush(runs []results.Summary) time.Duration {
 	return time.Duration(seconds / count * float64(time.Second))
 }
 
-// usual returns the median latency before the fault in milliseconds, of the run in the middle; 0 where
-// nothing precedes a fault.
-func usual(runs []results.Summary) float64 {
+// baselineLatency returns the median, over the runs, of their p50 latency before the fault in milliseconds. It returns
+// 0 if no run has one.
+func baselineLatency(runs []results.Summary) float64 {
 	var all []float64
 	for _, s := range runs {
 		if before := s.Latency.Before; before != nil && s.Verdict != results.StatusHarness {

@@ -1,5 +1,4 @@
-// Package twin is the command that makes one plan's runs twice, simulated and real, and says whether
-// they agree.
+// Package twin implements reckon twin, which runs one plan both simulated and for real, and says whether they agree.
 package twin
 
 import (
@@ -32,7 +31,7 @@ import (
 
 // Options are the command's own flags.
 type Options struct {
-	Location string // the directory of the real runs; "": runs/TIME-twin-WORDS
+	Location string // the directory of the real runs; default runs/TIME-twin-ARGUMENTS
 	runs     uint64
 	repeats  int
 	jobs     int
@@ -51,15 +50,15 @@ func (o *Options) Bind(fs *pflag.FlagSet) {
 	fs.BoolVar(&o.dryRun, "dry-run", false, "say how long it takes, and run nothing")
 }
 
-// most bounds both numbers of runs: their summaries are held in memory.
-const most = 10_000
+// maxRuns bounds --runs and --repeats, because all summaries are held in memory.
+const maxRuns = 10_000
 
 func (o *Options) validate() error {
 	switch {
-	case o.runs < twin.LeastRuns || o.runs > most:
-		return fmt.Errorf("--runs %d: must be from %d to %d", o.runs, twin.LeastRuns, most)
-	case o.repeats < 1 || o.repeats > most:
-		return fmt.Errorf("--repeats %d: must be from 1 to %d; with fewer than %d nothing is decided", o.repeats, most, twin.LeastRuns)
+	case o.runs < twin.LeastRuns || o.runs > maxRuns:
+		return fmt.Errorf("--runs %d: must be from %d to %d", o.runs, twin.LeastRuns, maxRuns)
+	case o.repeats < 1 || o.repeats > maxRuns:
+		return fmt.Errorf("--repeats %d: must be from 1 to %d; with fewer than %d nothing is decided", o.repeats, maxRuns, twin.LeastRuns)
 	case o.jobs < 1:
 		return fmt.Errorf("--jobs %d: must be at least 1", o.jobs)
 	}
@@ -76,11 +75,11 @@ func (o *Options) Run(p *plan.Plan) error {
 	if err != nil {
 		return fmt.Errorf("--shard: %w", err)
 	}
-	imagined, err := simulate.Seeded(p, p.Options.Seed)
+	simPlan, err := simulate.Seeded(p, p.Options.Seed)
 	if err != nil {
 		return err
 	}
-	s, err := sim.New(imagined)
+	s, err := sim.New(simPlan)
 	if err != nil {
 		return err
 	}
@@ -88,7 +87,7 @@ func (o *Options) Run(p *plan.Plan) error {
 	o.Location = launch.Place(o.Location, "twin-"+launch.InPath(p.Words.String()))
 	runs := &series.Series{Location: o.Location, Jobs: o.jobs, Repeats: series.Usual, Lab: o.lab}
 	if o.dryRun {
-		return o.announce(p, runs.Missing(launch.Seeds(nil, p.Options.Seed, o.repeats, shard)))
+		return o.printDryRun(p, runs.Missing(launch.Seeds(nil, p.Options.Seed, o.repeats, shard)))
 	}
 	if err := launch.Ready(p, o.lab); err != nil {
 		return err
@@ -102,7 +101,8 @@ func (o *Options) Run(p *plan.Plan) error {
 		return err
 	}
 	if len(measured) < o.repeats {
-		fmt.Printf("%d of %d real runs are done: copy the runs of all shards into one directory, and call reckon twin with that\n", len(measured), o.repeats)
+		fmt.Printf("%d of %d real runs are done: copy the runs of all shards into one directory, "+
+			"and call reckon twin with that\n", len(measured), o.repeats)
 		return nil
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), child.Interrupts()...)
@@ -118,25 +118,25 @@ func (o *Options) Run(p *plan.Plan) error {
 	return o.conclude(p, simulated, measured, m)
 }
 
-// announce prints how long it all takes, with so many real runs. One simulated run is made to see what it takes.
-func (o *Options) announce(p *plan.Plan, real int) error {
+// printDryRun prints how long the simulated runs and the missing real runs would take. It times one simulated run.
+func (o *Options) printDryRun(p *plan.Plan, realRuns int) error {
 	began := time.Now()
 	if _, _, _, err := simulate.Seed(context.Background(), p, p.Options.Seed, sim.Machine{}); err != nil {
 		return err
 	}
 	simulated := time.Duration(o.runs) * time.Since(began) / time.Duration(runtime.GOMAXPROCS(0))
-	turns := (real + o.jobs - 1) / o.jobs
+	turns := (realRuns + o.jobs - 1) / o.jobs
 	measured := time.Duration(turns) * (p.Options.Duration + launch.PerRun)
 	fmt.Printf("%d simulated runs, about %v, and %d real ones, %d at a time, about %v\n",
-		o.runs, simulated.Round(time.Second), real, o.jobs, measured.Round(time.Second))
+		o.runs, simulated.Round(time.Second), realRuns, o.jobs, measured.Round(time.Second))
 	if o.lab {
 		fmt.Println("in the lab a run takes several times as long")
 	}
 	return nil
 }
 
-// simulateAll makes so many simulated runs, over all processors. They are made anew every time: it takes
-// less than a real run, and the simulator may have changed.
+// simulateAll makes the simulated runs on all cores. It never reuses earlier ones: they take less time than one real
+// run, and the simulator may have changed.
 func simulateAll(ctx context.Context, p *plan.Plan, runs uint64, m sim.Machine) (all []results.Summary, err error) {
 	all = make([]results.Summary, runs)
 	sim.Campaign{
@@ -158,18 +158,20 @@ func simulateAll(ctx context.Context, p *plan.Plan, runs uint64, m sim.Machine) 
 	return all, err
 }
 
-// conclude prints the table, leaves it in the directory too, and returns the exit status.
+// conclude prints the comparison, saves it as twin.tsv, and returns the exit status.
 func (o *Options) conclude(p *plan.Plan, simulated, measured []results.Summary, m sim.Machine) error {
-	simulated, one := series.Conclusive(simulated)
-	measured, other := series.Conclusive(measured)
-	fmt.Printf("%s\n  real       %s\n  simulated  %s; a flush takes %v and a message waits %v for a CPU, as in the real runs before the fault\n\n",
-		p.Words, other, one, m.Flush.Round(10*time.Microsecond), m.Wait.Round(10*time.Microsecond))
+	simulated, simulatedTally := series.Conclusive(simulated)
+	measured, realTally := series.Conclusive(measured)
+	fmt.Printf("%s\n  real       %s\n  simulated  %s; a flush takes %v and a message waits %v for a CPU, "+
+		"as in the real runs before the fault\n\n",
+		p.Words, realTally, simulatedTally, m.Flush.Round(10*time.Microsecond), m.Wait.Round(10*time.Microsecond))
 	rows, together := twin.Compare(simulated, measured, float64(p.Setting.ElectionTimeout.Milliseconds())/10)
 	twin.Print(os.Stdout, rows)
-	if err := o.keep(rows); err != nil {
+	if err := o.writeTSV(rows); err != nil {
 		return exit.Harness(err)
 	}
-	fmt.Printf("\n%s: a median agrees within %.0f %% of the real one, a 90th percentile within %.0f %%\n", together, 100*twin.MedianWithin, 100*twin.P90Within)
+	fmt.Printf("\n%s: a median agrees within %.0f %% of the real one, a 90th percentile within %.0f %%\n",
+		together, 100*twin.MedianWithin, 100*twin.P90Within)
 	switch together {
 	case twin.Agrees:
 		return nil
@@ -183,8 +185,8 @@ func (o *Options) conclude(p *plan.Plan, simulated, measured []results.Summary, 
 	return exit.Status(results.StatusUnknown.Exit())
 }
 
-// keep writes the table for programs.
-func (o *Options) keep(rows []twin.Row) error {
+// writeTSV writes the rows to twin.tsv in the runs' directory.
+func (o *Options) writeTSV(rows []twin.Row) error {
 	var b bytes.Buffer
 	twin.Write(&b, rows)
 	path := filepath.Join(o.Location, "twin.tsv")
