@@ -33,7 +33,7 @@ The directory gets the result as a page (audit.html), as Markdown (audit.md) and
 The exit status is 1 if the server has any of the bugs, 4 if a run was inconclusive, and else 0.`,
 		Example: `  reckon audit etcd@v3.5.9
   reckon audit etcd --budget 20m   as many runs as that allows, of the bugs that are least certain to be absent`,
-		Args: cobra.ArbitraryArgs, // judged below, where an example can be given
+		Args: cobra.ArbitraryArgs, // checked below, so that the error can give an example
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch {
 			case len(args) != 1:
@@ -42,38 +42,41 @@ The exit status is 1 if the server has any of the bugs, 4 if a run was inconclus
 				return fmt.Errorf("the known bugs are etcd's, and %s is another system: want etcd, etcd@VERSION or etcd@PATH", args[0])
 			case tries < 1:
 				return fmt.Errorf("--tries %d: must be at least 1", tries)
-			case budget < 0 || budget == 0 && cmd.Flags().Changed("budget"):
+			case budget < 0 || (budget == 0 && cmd.Flags().Changed("budget")):
 				return fmt.Errorf("--budget %v: must be above 0", budget)
 			}
-			a := &audit{about: zoo.Audit{System: args[0]}}
+			a := &audit{result: zoo.Audit{System: args[0]}}
 			if err := a.prepare(); err != nil {
 				return err
 			}
-			return keep(location, "audit", func(k keeper) error {
-				a.keeper, a.about.Began, a.end = k, time.Now(), time.Now().Add(budget)
+			return withRunner(location, "audit", func(k bugRunner) error {
+				a.bugRunner, a.result.Began, a.deadline = k, time.Now(), time.Now().Add(budget)
 				return a.run(tries, budget > 0)
 			})
 		},
 	}
 	fs := cmd.Flags()
-	fs.StringVar(&location, "result-location", "", "the directory of the runs; those that it has are not repeated (default runs/TIME-audit)")
+	fs.StringVar(&location, "result-location", "",
+		"the directory of the runs; those that it has are not repeated (default runs/TIME-audit)")
 	fs.IntVar(&tries, "tries", 2, "how many runs for each bug that is not found")
-	flags.SecondsVar(fs, &budget, "budget", 0, "in place of --tries: go on for this long, always with the bug that is least certain to be absent")
+	flags.SecondsVar(fs, &budget, "budget", 0,
+		"in place of --tries: go on for this long, always with the bug that is least certain to be absent")
 	return cmd
 }
 
-// isEtcd reports whether the system's word is one of etcd's. An unknown word is refused with a list later.
+// isEtcd reports whether the system is a variant of etcd. It also accepts unknown systems, which planning then refuses
+// with a list of the known ones.
 func isEtcd(system string) bool {
 	name, _, _ := strings.Cut(system, "@")
 	_, err := reckon.Systems.Lookup(name)
 	return err != nil || name == "etcd" || name == "etcd-no-pre-vote"
 }
 
-// An audit is what is known of one server.
+// An audit tests one server for every known bug.
 type audit struct {
-	keeper
-	about    zoo.Audit // without its findings
-	end      time.Time // of the budget
+	bugRunner
+	result   zoo.Audit // without its findings
+	deadline time.Time // when the budget ends
 	findings []*finding
 }
 
@@ -90,7 +93,7 @@ func (a *audit) prepare() error {
 	for _, b := range zoo.All() {
 		f := &finding{}
 		var err error
-		if f.Bug, f.server, f.Refused, err = prepare(b, b.Words(a.about.System)); err != nil {
+		if f.Bug, f.server, f.Refused, err = prepare(b, b.Words(a.result.System)); err != nil {
 			return err
 		}
 		if f.Refused == "" {
@@ -104,6 +107,13 @@ func (a *audit) prepare() error {
 	return nil
 }
 
+var trialLabels = map[check.Verdict]string{
+	check.Valid:   "not found",
+	check.Invalid: "FOUND",
+	check.Unknown: "inconclusive",
+}
+
+// run tries the bugs and prints the result. It gives each bug tries runs, or if timed continues until the deadline.
 func (a *audit) run(tries int, timed bool) error {
 	for f := a.next(tries, timed); f != nil; f = a.next(tries, timed) {
 		f.tried++
@@ -118,23 +128,23 @@ func (a *audit) run(tries int, timed bool) error {
 			f.Tally.Found++
 		}
 		f.Evidence, f.Run = t.evidence, t.name
-		fmt.Fprintf(os.Stderr, "%s run %d: %s\n", f.Bug.Issue, f.tried, map[check.Verdict]string{check.Valid: "not found", check.Invalid: "FOUND", check.Unknown: "inconclusive"}[t.verdict])
+		fmt.Fprintf(os.Stderr, "%s run %d: %s\n", f.Bug.Issue, f.tried, trialLabels[t.verdict])
 	}
 	return a.print()
 }
 
-// mostInconclusive is how many inconclusive runs a bug may have before it is left at that.
-const mostInconclusive = 3
+// maxInconclusive is the number of inconclusive runs after which the audit gives up on a bug.
+const maxInconclusive = 3
 
-// next returns the bug to be run next: each once, and then the one that is the least certain to be
-// absent; nil where all are done.
+// next returns the bug to try next, or nil if all are done. It returns each bug once, and from then on the one that is
+// least certain to be absent.
 func (a *audit) next(tries int, timed bool) (best *finding) {
 	for _, f := range a.findings {
 		switch {
-		case f.Refused != "" || f.Tally.Found > 0 || f.tried-f.Tally.Runs >= mostInconclusive:
+		case f.Refused != "" || f.Tally.Found > 0 || f.tried-f.Tally.Runs >= maxInconclusive:
 		case f.tried == 0:
 			return f
-		case !timed && f.Tally.Runs >= tries, timed && time.Now().After(a.end):
+		case !timed && f.Tally.Runs >= tries, timed && time.Now().After(a.deadline):
 		case best == nil || f.Missed() > best.Missed():
 			best = f
 		}
@@ -142,25 +152,25 @@ func (a *audit) next(tries int, timed bool) (best *finding) {
 	return best
 }
 
-// print prints the table, and leaves it in the audit's directory in every form. Its error is the exit
-// status.
+// print prints the table, and writes the result as HTML, Markdown and JUnit XML. Its error carries the exit status.
 func (a *audit) print() error {
-	about := a.about
+	about := a.result
 	about.Took = time.Since(about.Began)
 	w := screen.Table(os.Stdout)
 	for _, f := range a.findings {
 		about.Findings = append(about.Findings, f.Finding)
 		if about.Version == "" && f.Run != "" {
-			about.Version = version(filepath.Join(a.Location, f.Run))
+			about.Version = recordedVersion(filepath.Join(a.Location, f.Run))
 		}
 		verdict := string(f.Verdict())
 		if f.Verdict() == zoo.Found {
 			verdict = "FOUND"
 		}
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", f.Bug.Issue, f.Bug.Title, verdict, short(f.Says()))
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", f.Bug.Issue, f.Bug.Title, verdict, truncate(f.Says()))
 	}
 	w.Flush()
-	fmt.Printf("\nPercentages are the largest probability with which a server that has the bug would have passed the same runs, at 95 %% confidence.\npage: %s\n", filepath.Join(a.Location, "audit.html"))
+	fmt.Printf("\nPercentages are the largest probability with which a server that has the bug would have passed the "+
+		"same runs, at 95 %% confidence.\npage: %s\n", filepath.Join(a.Location, "audit.html"))
 	page, err := about.Page()
 	if err != nil {
 		return exit.Harness(err)
@@ -183,8 +193,8 @@ func (a *audit) print() error {
 	return nil
 }
 
-// version returns what the run's server said that it is, "" where that is not on record.
-func version(dir string) string {
+// recordedVersion returns the server's version as the run in dir recorded it, or "" if it did not.
+func recordedVersion(dir string) string {
 	d, err := results.Open(dir)
 	if err != nil {
 		return ""

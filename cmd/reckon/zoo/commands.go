@@ -19,27 +19,27 @@ import (
 	"github.com/reckon-bench/reckon/systems"
 )
 
-// A keeper makes the bugs' runs. It repeats none that is inconclusive: the command decides which is next.
-type keeper struct {
+// A bugRunner makes the runs that provoke bugs. It does not retry inconclusive runs: the command decides what is next.
+type bugRunner struct {
 	*series.Series
 	ctx context.Context
-	// start makes a run in place of reckon; nil: reckon does.
+	// start, if not nil, replaces the reckon process of each run. Tests set it.
 	start func(ctx context.Context, dir string) series.Exit
 }
 
-// keep has a command make runs in the location, or in runs/TIME-NAME.
-func keep(location, name string, runs func(k keeper) error) error {
+// withRunner calls runs with a bugRunner that stores its runs in location, by default runs/TIME-NAME.
+func withRunner(location, name string, runs func(k bugRunner) error) error {
 	s := &series.Series{Location: launch.Place(location, name)}
-	return launch.Series(s, func(ctx context.Context) error { return runs(keeper{Series: s, ctx: ctx}) })
+	return launch.Series(s, func(ctx context.Context) error { return runs(bugRunner{Series: s, ctx: ctx}) })
 }
 
-// A server is what the words of a run stand for on this machine.
+// A server is the program that a run's arguments resolve to on this machine.
 type server struct {
-	words   plan.Words // with the exact word of the system
-	program string     // tells programs apart that have the same word, such as builds of a file
+	words   plan.Words // with the system's exact version
+	program string     // distinguishes programs of the same name, such as two builds of one file
 }
 
-// programOf returns server.program by what was prepared for a run, and the version on record.
+// programOf returns the value for server.program: the program's digest if it is known, else its version.
 func programOf(found *reckon.Prepared, version string) string {
 	if found != nil && found.SHA256 != "" {
 		return "the program with SHA-256 " + found.SHA256
@@ -47,8 +47,8 @@ func programOf(found *reckon.Prepared, version string) string {
 	return version
 }
 
-// prepare plans a run of the bug, and finds or builds its server. It returns the bug with the names that
-// the server's flags have; refused says which flag the server lacks, so that the bug cannot be provoked.
+// prepare plans a run of the bug, and finds or builds its server. It returns the bug with its flags named as that
+// server names them. If the server lacks a flag that provokes the bug, refused says which.
 func prepare(b zoo.Bug, w plan.Words) (ready zoo.Bug, s server, refused string, err error) {
 	b = b.With(w)
 	for _, ready := range []zoo.Bug{b, b.Later()} {
@@ -68,22 +68,22 @@ func prepare(b zoo.Bug, w plan.Words) (ready zoo.Bug, s server, refused string, 
 	return b, s, refused, nil
 }
 
-// A trial is one run, judged.
+// A trial is the result of one run.
 type trial struct {
 	verdict  check.Verdict // Invalid: it shows the bug
 	evidence string
 	name     string // of its directory
 }
 
-// try makes the n-th run of the server, from 1, unless an earlier call did. One that was inconclusive then is made
-// again.
-func (k keeper) try(b zoo.Bug, s server, n int) (t trial, err error) {
+// try makes the n-th run of the bug on the server, counting from 1. It reuses the run of an earlier call, unless that
+// was inconclusive.
+func (k bugRunner) try(b zoo.Bug, s server, n int) (t trial, err error) {
 	t.name = fmt.Sprintf("%s-%s-%d", b.Issue, launch.InPath(launch.ShortSystem(s.words.System)+" "+s.words.Fault), n)
 	args := append(s.words.List(), b.Arguments()...)
 	p := series.Plan{Name: t.name, Args: append(args, fmt.Sprintf("--seed=%d", seed.Derive(1, t.name))), Start: k.start}
-	r, there := k.Made(p)
-	if there {
-		if err := s.made(r.Dir); err != nil {
+	r, exists := k.Made(p)
+	if exists {
+		if err := s.checkSameServer(r.Dir); err != nil {
 			return t, fmt.Errorf("--result-location %s: %s %w: want another directory", k.Location, t.name, err)
 		}
 		if t.verdict, t.evidence = b.Judge(r.Summary); t.verdict != check.Unknown {
@@ -99,8 +99,8 @@ func (k keeper) try(b zoo.Bug, s server, n int) (t trial, err error) {
 	return t, err
 }
 
-// made returns an error if another server made the run in the directory.
-func (s server) made(path string) error {
+// checkSameServer returns an error if another server made the run in the directory.
+func (s server) checkSameServer(path string) error {
 	dir, err := results.Open(path)
 	if err != nil {
 		return err
@@ -118,11 +118,11 @@ func (s server) made(path string) error {
 	return nil
 }
 
-// short shortens evidence to one line.
-func short(text string) string {
-	const most = 160
-	if r := []rune(text); len(r) > most {
-		return string(r[:most-1]) + "…"
+// truncate shortens evidence to one line.
+func truncate(text string) string {
+	const maxRunes = 160
+	if r := []rune(text); len(r) > maxRunes {
+		return string(r[:maxRunes-1]) + "…"
 	}
 	return text
 }

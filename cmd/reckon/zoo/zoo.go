@@ -51,10 +51,10 @@ and 4 if a run was inconclusive.`,
 			case len(args) == 0 && cmd.Flags().NFlag() > 0:
 				return errors.New("which bugs? For example: reckon zoo 13766, or reckon zoo all")
 			case len(args) == 0:
-				list()
+				printBugs()
 				return nil
 			}
-			bugs, err := chosen(args)
+			bugs, err := findBugs(args)
 			if err != nil {
 				return err
 			}
@@ -65,7 +65,7 @@ and 4 if a run was inconclusive.`,
 					}
 				}
 			}
-			return keep(location, "zoo", func(k keeper) error { return k.show(bugs, tries, repeats) })
+			return withRunner(location, "zoo", func(k bugRunner) error { return k.reproduceAll(bugs, tries, repeats) })
 		},
 	}
 	fs := cmd.Flags()
@@ -75,18 +75,19 @@ and 4 if a run was inconclusive.`,
 	return cmd
 }
 
-// list prints all bugs.
-func list() {
+// printBugs prints a table of all known bugs.
+func printBugs() {
 	w := screen.Table(os.Stdout)
 	fmt.Fprintln(w, "ISSUE\tAFFECTED\tFIXED IN\tCONTROL\tFOUND IN\t")
 	for _, b := range zoo.All() {
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d of %d runs\t%s\n", b.Issue, b.Affected, b.FixedIn(), b.ControlSystem(), b.Detected.Found, b.Detected.Runs, b.Title)
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d of %d runs\t%s\n",
+			b.Issue, b.Affected, b.FixedIn(), b.ControlSystem(), b.Detected.Found, b.Detected.Runs, b.Title)
 	}
 	w.Flush()
 }
 
-// chosen returns the bugs of the issues.
-func chosen(issues []string) (bugs []zoo.Bug, err error) {
+// findBugs returns the bugs with the given issue numbers, or all bugs for "all".
+func findBugs(issues []string) (bugs []zoo.Bug, err error) {
 	if len(issues) == 1 && issues[0] == "all" {
 		return zoo.All(), nil
 	}
@@ -103,11 +104,11 @@ func chosen(issues []string) (bugs []zoo.Bug, err error) {
 	return bugs, nil
 }
 
-// show runs every bug's two versions, and prints what was found.
-func (k keeper) show(bugs []zoo.Bug, tries, repeats int) error {
+// reproduceAll runs every bug's two versions, and prints what was found.
+func (k bugRunner) reproduceAll(bugs []zoo.Bug, tries, repeats int) error {
 	worst := check.Valid
 	for _, b := range bugs {
-		v, err := k.one(b, tries, repeats)
+		v, err := k.reproduce(b, tries, repeats)
 		if err != nil {
 			return err
 		}
@@ -117,19 +118,19 @@ func (k keeper) show(bugs []zoo.Bug, tries, repeats int) error {
 	return exit.Verdict(worst)
 }
 
-// one runs a bug's two versions. It is Valid if the bug was found where it is, and nowhere else.
-func (k keeper) one(b zoo.Bug, tries, repeats int) (check.Verdict, error) {
+// reproduce runs a bug's affected version and its control. It returns Valid if only the affected version shows the bug.
+func (k bugRunner) reproduce(b zoo.Bug, tries, repeats int) (check.Verdict, error) {
 	fmt.Printf("%s  %s: %s\n", b.Issue, b.Title, strings.Join(strings.Fields(b.Cause), " "))
-	most := tries
+	maxRuns := tries
 	if repeats > 0 {
-		most = repeats
+		maxRuns = repeats
 	}
-	affected, last, err := k.runs(b, false, most, repeats == 0)
+	affected, last, err := k.runVersion(b, false, maxRuns, repeats == 0)
 	if err != nil {
 		return check.Unknown, err
 	}
 	fmt.Printf("  %-14s %s\n", b.Affected, describe(b, affected, last, "found", "NOT FOUND"))
-	control, found, err := k.runs(b, true, affected.Runs, false)
+	control, found, err := k.runVersion(b, true, affected.Runs, false)
 	if err != nil {
 		return check.Unknown, err
 	}
@@ -149,9 +150,9 @@ func (k keeper) one(b zoo.Bug, tries, repeats int) (check.Verdict, error) {
 	return check.Valid, nil
 }
 
-// runs makes at most so many runs, of the control or else of the version that has the bug. Inconclusive
-// runs do not count. last is the run that shows the bug, or the last one.
-func (k keeper) runs(b zoo.Bug, control bool, most int, untilFound bool) (t zoo.Tally, last trial, err error) {
+// runVersion makes up to maxRuns runs of the control, or else of the affected version. The tally omits inconclusive
+// runs. last is the first run that shows the bug, or else the last run.
+func (k bugRunner) runVersion(b zoo.Bug, control bool, maxRuns int, untilFound bool) (t zoo.Tally, last trial, err error) {
 	w := b.Words(b.Affected)
 	if control {
 		w = b.Controlled()
@@ -160,7 +161,7 @@ func (k keeper) runs(b zoo.Bug, control bool, most int, untilFound bool) (t zoo.
 	if err != nil {
 		return t, last, err
 	}
-	for n := 1; n <= most; n++ {
+	for n := 1; n <= maxRuns; n++ {
 		one, err := k.try(b, s, n)
 		if err != nil {
 			return t, last, err
@@ -182,12 +183,13 @@ func (k keeper) runs(b zoo.Bug, control bool, most int, untilFound bool) (t zoo.
 }
 
 // describe says in how many runs the bug was found, and by what.
-func describe(b zoo.Bug, t zoo.Tally, last trial, found, not string) string {
+func describe(b zoo.Bug, t zoo.Tally, last trial, found, notFound string) string {
 	switch {
 	case t.Runs == 0:
-		return "inconclusive: " + history.Printable(short(last.evidence))
+		return "inconclusive: " + history.Printable(truncate(last.evidence))
 	case t.Found == 0:
-		return fmt.Sprintf("%s in %s", not, zoo.Runs(t.Runs))
+		return fmt.Sprintf("%s in %s", notFound, zoo.Runs(t.Runs))
 	}
-	return fmt.Sprintf("%s in %d of %s, by %s: %s", found, t.Found, zoo.Runs(t.Runs), strings.TrimPrefix(b.By(), "check "), history.Printable(short(last.evidence)))
+	return fmt.Sprintf("%s in %d of %s, by %s: %s", found, t.Found, zoo.Runs(t.Runs),
+		strings.TrimPrefix(b.By(), "check "), history.Printable(truncate(last.evidence)))
 }

@@ -61,7 +61,7 @@ func TestContinue(t *testing.T) {
 	now := server{b.Words(found.Word), programOf(&found, "")}
 	verdicts := []check.Verdict{check.Unknown, check.Invalid} // of the runs that are made
 	made := 0
-	k := keeper{Series: &series.Series{Location: t.TempDir()}, ctx: t.Context()}
+	k := bugRunner{Series: &series.Series{Location: t.TempDir()}, ctx: t.Context()}
 	k.start = func(_ context.Context, path string) series.Exit {
 		dir, err := results.Create(path)
 		if err != nil {
