@@ -1,7 +1,7 @@
-// Package overhead measures what reckon itself costs. BenchmarkOverhead offers the same load to the
+// Package overhead measures what reckon itself costs. BenchmarkOverhead sends the same load to the
 // same three etcd processes twice: on plain loopback, by a few lines around etcd's client library,
 // and in a run of bin/reckon. Both sides take turns, and /proc says which process used the
-// processors. BenchmarkScale measures runs of growing size, and memory over a long load;
+// CPUs. BenchmarkScale measures runs of growing size, and memory over a long load;
 // BenchmarkRecords judges long records; BenchmarkShards measures a matrix in shards.
 //
 // The package has nothing but tests. make bench-overhead, make bench-scale and make bench-shards run
