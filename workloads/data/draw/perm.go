@@ -2,20 +2,18 @@ package draw
 
 import "math/bits"
 
-// rounds of the Feistel network; four make a permutation that no test of
-// this use can tell from a random one (Luby and Rackoff 1988).
+// rounds is the number of Feistel rounds. Four make the permutation pseudorandom (Luby and Rackoff 1988).
 const rounds = 4
 
-// Perm is a keyed permutation of [0, n), both ways without memory. The zero
-// value permutes nothing.
+// Perm is a keyed permutation of [0, n) that is computed in either direction without a table. The zero value is empty.
 type Perm struct {
 	n    uint64
-	half uint // bits of a half of the network's domain, which has 4^half >= n elements
+	half uint // bits in each half of the Feistel network, whose domain has 4^half >= n elements
 	mask uint64
 	keys [rounds]Key
 }
 
-// NewPerm returns the permutation of [0, n) that the key names.
+// NewPerm returns the permutation of [0, n) for the key.
 func NewPerm(k Key, n uint64) Perm {
 	p := Perm{n: n, half: uint(max(1, (bits.Len64(max(n, 1)-1)+1)/2))}
 	p.mask = 1<<p.half - 1
@@ -28,8 +26,8 @@ func NewPerm(k Key, n uint64) Perm {
 // Len returns how many numbers are permuted.
 func (p *Perm) Len() uint64 { return p.n }
 
-// To returns where x, which must be below n, goes. The network's domain is at
-// most four times too large, so a walk along the cycle soon comes back into [0, n).
+// To returns the image of x, which must be below n. It applies the network until the result is in [0, n),
+// which is known as cycle walking. That takes few steps, because the network's domain has at most 4n elements.
 func (p *Perm) To(x uint64) uint64 {
 	for {
 		l, r := x>>p.half, x&p.mask
@@ -42,7 +40,7 @@ func (p *Perm) To(x uint64) uint64 {
 	}
 }
 
-// From returns what goes to y: the inverse of To.
+// From is the inverse of To.
 func (p *Perm) From(y uint64) uint64 {
 	for {
 		l, r := y>>p.half, y&p.mask
