@@ -9,38 +9,38 @@ import (
 	"github.com/reckon-bench/reckon/reckon/seed"
 )
 
-// unit is the size of a cipher's block.
-const unit = aes.BlockSize
+// cipherBlock is the size of an AES block in bytes.
+const cipherBlock = aes.BlockSize
 
-// The tags of a counter: a literal of one stream, or a block that several share.
+// A counter's tag says whether the bytes belong to one stream or to a block that several streams share.
 const (
 	tagOwn    = 0xd1a7
 	tagShared = 0xd1a8
 )
 
-// A counter is what a cipher's block encrypts:
+// A counter is the plaintext of one AES block. Its fields and their widths in bits are:
 //
 //	tag 16 | generation 16 | stream 32 | index 64, big-endian
 //
-// where index counts units of 16 bytes.
-type counter [unit]byte
+// The index counts AES blocks.
+type counter [cipherBlock]byte
 
 func newCounter(tag uint16, s Source) (c counter) {
 	binary.BigEndian.PutUint16(c[0:], tag)
 	binary.BigEndian.PutUint16(c[2:], s.Generation)
 	binary.BigEndian.PutUint32(c[4:], s.Stream)
-	binary.BigEndian.PutUint64(c[8:], uint64(s.Offset)/unit)
+	binary.BigEndian.PutUint64(c[8:], uint64(s.Offset)/cipherBlock)
 	return c
 }
 
-// random makes the bytes that are nothing but random, and tells where such bytes come from.
-type random struct {
+// byteCipher generates incompressible bytes, and decrypts them to their source.
+type byteCipher struct {
 	block  cipher.Block
 	kernel kernel
 	keys   *roundKeys // nil for noVAES
 }
 
-// A kernel is what encrypts several blocks by one instruction.
+// A kernel is an assembly routine that encrypts several blocks per instruction.
 type kernel uint8
 
 const (
@@ -53,37 +53,37 @@ func (k kernel) String() string {
 	return [...]string{"AES", "VAES with AVX2", "VAES with AVX-512"}[k]
 }
 
-// Instructions says by which of the processor's instructions bytes are made.
-func Instructions() string { return vaes().String() }
+// Instructions names the CPU instructions that generate the bytes on this machine.
+func Instructions() string { return bestKernel().String() }
 
-func newRandom(number uint64) random {
+func newByteCipher(number uint64) byteCipher {
 	key := seed.Key(number, fmt.Sprintf("data %d", Version))
-	block, err := aes.NewCipher(key[:unit])
+	block, err := aes.NewCipher(key[:cipherBlock])
 	if err != nil {
 		panic(err) // only for a key of another length
 	}
-	r := random{block: block, kernel: vaes()}
+	r := byteCipher{block: block, kernel: bestKernel()}
 	if r.kernel != noVAES {
-		r.keys = expandKey([unit]byte(key[:unit]))
+		r.keys = expandKey([cipherBlock]byte(key[:cipherBlock]))
 	}
 	return r
 }
 
-// group is how many bytes keystream makes at once.
-const group = 4 * unit
+// groupBytes is the smallest amount that keystream generates.
+const groupBytes = 4 * cipherBlock
 
-// fillVAES is fill by keystream, several times as fast as the standard library.
-func (r random) fillVAES(b []byte, tag uint16, s Source) {
+// fillVAES implements fill with keystream, which is several times as fast as the standard library.
+func (r byteCipher) fillVAES(b []byte, tag uint16, s Source) {
 	high := uint64(tag)<<48 | uint64(s.Generation)<<32 | uint64(s.Stream)
-	index := uint64(s.Offset) / unit
-	var part [group]byte
-	if skip := s.Offset % unit; skip != 0 {
+	index := uint64(s.Offset) / cipherBlock
+	var part [groupBytes]byte
+	if skip := s.Offset % cipherBlock; skip != 0 {
 		r.keystream(&part[0], 1, high, index)
-		b, index = b[copy(b, part[skip:]):], index+group/unit
+		b, index = b[copy(b, part[skip:]):], index+groupBytes/cipherBlock
 	}
-	if n := len(b) / group; n > 0 {
+	if n := len(b) / groupBytes; n > 0 {
 		r.keystream(&b[0], n, high, index)
-		b, index = b[n*group:], index+uint64(n)*(group/unit)
+		b, index = b[n*groupBytes:], index+uint64(n)*(groupBytes/cipherBlock)
 	}
 	if len(b) > 0 {
 		r.keystream(&part[0], 1, high, index)
@@ -91,32 +91,32 @@ func (r random) fillVAES(b []byte, tag uint16, s Source) {
 	}
 }
 
-// direct is up to how many bytes single blocks are faster than setting up a stream.
-const direct = 8 * unit
+// maxBlockwiseBytes is the length up to which encrypting single blocks is faster than setting up a CTR stream.
+const maxBlockwiseBytes = 8 * cipherBlock
 
-// fill fills b with the bytes of the source, beginning anywhere within a unit.
-func (r random) fill(b []byte, tag uint16, s Source) {
+// fill fills b with the bytes of the source, whose offset may lie inside an AES block.
+func (r byteCipher) fill(b []byte, tag uint16, s Source) {
 	if r.keys != nil {
 		r.fillVAES(b, tag, s)
 		return
 	}
-	if skip := int(s.Offset % unit); skip != 0 {
-		var whole counter = newCounter(tag, s)
+	if skip := int(s.Offset % cipherBlock); skip != 0 {
+		whole := newCounter(tag, s)
 		r.block.Encrypt(whole[:], whole[:])
 		n := copy(b, whole[skip:])
 		b, s.Offset = b[n:], s.Offset+int64(n)
 	}
 	c := newCounter(tag, s)
-	if len(b) > direct {
+	if len(b) > maxBlockwiseBytes {
 		clear(b)
 		cipher.NewCTR(r.block, c[:]).XORKeyStream(b, b)
 		return
 	}
-	for index := uint64(s.Offset) / unit; len(b) > 0; index++ {
+	for index := uint64(s.Offset) / cipherBlock; len(b) > 0; index++ {
 		binary.BigEndian.PutUint64(c[8:], index)
-		if len(b) >= unit {
+		if len(b) >= cipherBlock {
 			r.block.Encrypt(b, c[:])
-			b = b[unit:]
+			b = b[cipherBlock:]
 			continue
 		}
 		var last counter
@@ -125,25 +125,24 @@ func (r random) fill(b []byte, tag uint16, s Source) {
 	}
 }
 
-// open decrypts the first 16 bytes of b to what they were made for. It reports
-// false for bytes that were not made by this seed, or that begin within a unit;
-// of others one of 2^15 passes, so ask further what makes sense.
-func (r random) open(b []byte) (tag uint16, s Source, ok bool) {
+// open implements Content.Open, and returns the counter's tag.
+func (r byteCipher) open(b []byte) (tag uint16, s Source, ok bool) {
 	var c counter
-	r.block.Decrypt(c[:], b[:unit])
+	r.block.Decrypt(c[:], b[:cipherBlock])
 	tag = binary.BigEndian.Uint16(c[0:])
 	index := binary.BigEndian.Uint64(c[8:])
-	if tag != tagOwn && tag != tagShared || index >= 1<<59 {
+	const indexLimit = 1 << 59 // from here on, the offset in bytes overflows an int64
+	if (tag != tagOwn && tag != tagShared) || index >= indexLimit {
 		return 0, s, false
 	}
-	return tag, Source{binary.BigEndian.Uint32(c[4:]), binary.BigEndian.Uint16(c[2:]), int64(index) * unit}, true
+	return tag, Source{binary.BigEndian.Uint32(c[4:]), binary.BigEndian.Uint16(c[2:]), int64(index) * cipherBlock}, true
 }
 
-// Open decrypts the first 16 bytes of b to the source that they were made for.
-// It reports false if this seed did not make them or they begin within a unit.
-// Of foreign bytes, one in 2^15 positions passes: ask whether there is such a
-// file, with such a generation. Shared bytes have a pool's content in their offset.
+// Open decrypts the first 16 bytes of b to their source. It reports false if this seed did not generate them,
+// or if they do not begin at an AES block boundary. Foreign bytes pass at one position in 2^15, so the caller
+// must check that the file and the generation exist. For shared bytes, the offset is the pool's content number
+// times its block size, plus the offset in the block.
 func (c *Content) Open(b []byte) (s Source, shared, ok bool) {
-	tag, s, ok := c.random.open(b)
+	tag, s, ok := c.cipher.open(b)
 	return s, tag == tagShared, ok
 }

@@ -6,21 +6,20 @@ import (
 	"github.com/reckon-bench/reckon/workloads/data/draw"
 )
 
-// What text is made of: words of which the r-th most frequent is used as often
-// as 1/(r+20) (Zipf and Mandelbrot). With these numbers the ratios of lz4 -1,
-// gzip -6 and zstd -3 are about as 1 to 1.5 to 1.75, as those of source code and
-// logs are; of six kinds of text tried, this came nearest.
+// The text consists of words whose frequencies follow the Zipf-Mandelbrot law: the word of rank r has a
+// weight of 1/(r+zipfShift). With these parameters the ratios of lz4 -1, gzip -6 and zstd -3 relate as about
+// 1 : 1.5 : 1.75, as they do for source code and logs. Of six kinds of text tried, this one came closest.
 const (
-	corpusSize = 16 << 20
-	words      = 60_000
-	shift      = 20
-	tableBits  = 20
-	corpusKey  = draw.Key(0x7265636b6f6e2031)
+	corpusSize     = 16 << 20
+	vocabularySize = 60_000
+	zipfShift      = 20
+	tableBits      = 20
+	corpusKey      = draw.Key(0x7265636b6f6e2031)
 )
 
 // corpus returns the text, which is the same for every seed.
 var corpus = sync.OnceValue(func() []byte {
-	vocabulary := make([][]byte, words)
+	vocabulary := make([][]byte, vocabularySize)
 	for i := range vocabulary {
 		k := corpusKey.Sub(uint64(i))
 		w := make([]byte, 2+draw.Below(k.At(0), 9), 12)
@@ -30,7 +29,7 @@ var corpus = sync.OnceValue(func() []byte {
 		}
 		vocabulary[i] = append(w, ' ')
 	}
-	table := zipf()
+	table := zipfTable()
 	text := make([]byte, 0, corpusSize+16)
 	for i := uint64(0); len(text) < corpusSize; i++ {
 		text = append(text, vocabulary[table[corpusKey.At(i)>>(64-tableBits)]]...)
@@ -38,19 +37,19 @@ var corpus = sync.OnceValue(func() []byte {
 	return text[:corpusSize]
 })
 
-// zipf maps tableBits uniform bits to a word.
-func zipf() []uint16 {
+// zipfTable returns a table that maps tableBits uniform bits to the rank of a word.
+func zipfTable() []uint16 {
 	var sum uint64
-	weight := func(r uint64) uint64 { return 1 << 40 / (r + shift) }
-	for r := range uint64(words) {
+	weight := func(r uint64) uint64 { return 1 << 40 / (r + zipfShift) }
+	for r := range uint64(vocabularySize) {
 		sum += weight(r)
 	}
 	table := make([]uint16, 1<<tableBits)
-	r, until := uint64(0), weight(0)
+	r, cumulative := uint64(0), weight(0)
 	for i := range table {
-		for uint64(i) >= draw.MulDiv(until, 1<<tableBits, sum) && r < words-1 {
+		for uint64(i) >= draw.MulDiv(cumulative, 1<<tableBits, sum) && r < vocabularySize-1 {
 			r++
-			until += weight(r)
+			cumulative += weight(r)
 		}
 		table[i] = uint16(r)
 	}

@@ -7,25 +7,26 @@ import (
 	"github.com/reckon-bench/reckon/workloads/data/draw"
 )
 
-// A File is a stream with its history: what it holds at any generation.
+// A File is a stream with its history, which determines its bytes at every generation.
 type File struct {
 	Content *Content
 	Stream  uint32
 	History History
-	// Pool, if there is one, has blocks of the file's first bytes, of which the first is block First of the pool.
+	// Pool, if not nil, supplies the whole blocks that the file has at birth. The file's first block is block
+	// First of the pool.
 	Pool  *Pool
 	First uint64
 }
 
-// Stream returns a file of its own of so many bytes, at generation 0.
+// Stream returns a file that has size bytes at generation 0 and belongs to no tree or pool.
 func (c *Content) Stream(stream uint32, size int64) *File {
 	return &File{Content: c, Stream: stream, History: History{Size: size}}
 }
 
-// Advance adds a generation to the file that changes it so.
+// Advance appends a generation that applies the change to the file.
 func (f *File) Advance(generation uint16, change Change, spread Spread) error {
-	last := f.History.SizeAt(MaxGeneration)
-	s, err := NewStep(f.Key(generation), generation, last, change, spread)
+	size := f.History.SizeAt(MaxGeneration)
+	s, err := NewStep(f.Key(generation), generation, size, change, spread)
 	if err != nil {
 		return fmt.Errorf("advance stream %d to generation %d: %w", f.Stream, generation, err)
 	}
@@ -52,7 +53,7 @@ type View struct {
 // Size returns the size in bytes.
 func (v *View) Size() int64 { return v.size }
 
-// ReadAt fills b with the bytes from off. It is io.ReaderAt's.
+// ReadAt implements io.ReaderAt.
 func (v *View) ReadAt(b []byte, off int64) (int, error) {
 	if off < 0 {
 		return 0, fmt.Errorf("read stream %d at %d: must not be negative", v.File.Stream, off)
@@ -70,26 +71,26 @@ func (v *View) ReadAt(b []byte, off int64) (int, error) {
 	return n, nil
 }
 
-// fill fills b with what the generation wrote from there on.
+// fill fills b with the bytes that the generation wrote, starting at offset from among them.
 func (f *File) fill(b []byte, generation uint16, from int64) {
 	s := Source{f.Stream, generation, from}
-	if generation != f.History.Birth || f.Content.Holes == 0 && f.Pool == nil {
+	if generation != f.History.Birth || (f.Content.Holes == 0 && f.Pool == nil) {
 		f.Content.fill(b, tagOwn, s)
 		return
 	}
 	for len(b) > 0 {
 		n := min(int64(len(b)), HoleUnit-s.Offset%HoleUnit)
-		if f.Content.hole(f.Stream, s.Offset/HoleUnit) {
+		if f.Content.isHole(f.Stream, s.Offset/HoleUnit) {
 			clear(b[:n])
 		} else {
-			f.solid(b[:n], s)
+			f.fillData(b[:n], s)
 		}
 		b, s.Offset = b[n:], s.Offset+n
 	}
 }
 
-// solid fills b with a new file's bytes that are no hole.
-func (f *File) solid(b []byte, s Source) {
+// fillData fills b with bytes that the file has at birth and that lie outside holes.
+func (f *File) fillData(b []byte, s Source) {
 	for len(b) > 0 {
 		block, n := int64(0), int64(len(b))
 		if f.Pool != nil {
@@ -101,13 +102,13 @@ func (f *File) solid(b []byte, s Source) {
 			return
 		}
 		content := f.Pool.Content(f.First + uint64(block))
-		f.Content.fill(b[:n], tagShared, Source{0, f.Pool.generation, int64(content)*f.Pool.unit + s.Offset%f.Pool.unit})
+		poolOffset := int64(content)*f.Pool.unit + s.Offset%f.Pool.unit
+		f.Content.fill(b[:n], tagShared, Source{0, f.Pool.generation, poolOffset})
 		b, s.Offset = b[n:], s.Offset+n
 	}
 }
 
-// Segments calls yield with the file in runs of data and of holes, in order,
-// until it returns false. Neighbouring runs differ.
+// Segments calls yield with the file's alternating runs of data and holes, in order, until it returns false.
 func (v *View) Segments(yield func(off, n int64, hole bool) bool) {
 	var start, at int64
 	var hole, stopped bool
@@ -127,7 +128,7 @@ func (v *View) Segments(yield func(off, n int64, hole bool) bool) {
 	}
 }
 
-// Runs calls yield with [off, off+n) in runs of data and of holes; neighbours may be alike.
+// Runs calls yield with the runs of data and holes in [off, off+n). Adjacent runs may be of the same kind.
 func (v *View) Runs(off, n int64, yield func(n int64, hole bool) bool) {
 	f := v.File
 	f.History.Pieces(v.Generation, off, n, func(p Piece) bool {
@@ -136,7 +137,7 @@ func (v *View) Runs(off, n int64, yield func(n int64, hole bool) bool) {
 		}
 		for p.Len > 0 {
 			n := min(p.Len, HoleUnit-p.From%HoleUnit)
-			if !yield(n, f.Content.hole(f.Stream, p.From/HoleUnit)) {
+			if !yield(n, f.Content.isHole(f.Stream, p.From/HoleUnit)) {
 				return false
 			}
 			p.From, p.Len = p.From+n, p.Len-n
@@ -145,8 +146,8 @@ func (v *View) Runs(off, n int64, yield func(n int64, hole bool) bool) {
 	})
 }
 
-// Differ calls yield with the runs of [0, v.Size()) that are not what the
-// earlier generation held at the same place, in order, until it returns false.
+// Differ calls yield with the ranges of the view that differ from the earlier generation at the same offset,
+// in order, until it returns false.
 func (v *View) Differ(earlier uint16, yield func(off, n int64) bool) {
 	old := v.File.At(earlier)
 	start, at := int64(-1), int64(0)
@@ -163,7 +164,7 @@ func (v *View) Differ(earlier uint16, yield func(off, n int64) bool) {
 			n, same := p.Len, false
 			if at < old.size {
 				n = min(n, old.size-at)
-				q := old.first(at, n)
+				q := old.pieceAt(at, n)
 				n, same = q.Len, q.Generation == p.Generation && q.From == p.From
 			}
 			if same && !flush() {
@@ -181,8 +182,8 @@ func (v *View) Differ(earlier uint16, yield func(off, n int64) bool) {
 	}
 }
 
-// first returns the piece at off, up to n bytes of it.
-func (v *View) first(off, n int64) (p Piece) {
+// pieceAt returns the piece that begins at off, cut to at most n bytes.
+func (v *View) pieceAt(off, n int64) (p Piece) {
 	v.File.History.Pieces(v.Generation, off, n, func(q Piece) bool { p = q; return false })
 	return p
 }

@@ -6,14 +6,13 @@ import (
 	"math/bits"
 )
 
-// A Flat is a view that keeps where all of its bytes come from, about 30 bytes for
-// each piece: so reading at random takes as long at a late generation as at an early
-// one. It is safe for concurrent use.
+// A Flat is a view that stores the source of all its bytes, in about 30 bytes per piece. Random reads
+// therefore take no longer at a late generation than at an early one. It is safe for concurrent use.
 type Flat struct {
 	view   *View
 	pieces []flatPiece
-	// first has, for each 2^shift bytes of the file, the piece in which they begin. There are about as
-	// many entries as pieces, so that the piece of an offset is there or a few further on.
+	// first[k] is the index of the piece that contains offset k<<shift. There are about as many entries as
+	// pieces, so a lookup has to skip only a few pieces.
 	first []uint32
 	shift uint
 }
@@ -23,14 +22,14 @@ type flatPiece struct {
 	generation uint16
 }
 
-// Flat goes through the whole file once.
+// Flat returns the view as a Flat. It walks all pieces of the file once.
 func (v *View) Flat() *Flat {
 	f := &Flat{view: v}
 	at := int64(0)
 	v.File.History.Pieces(v.Generation, 0, v.size, func(p Piece) bool {
 		if n := len(f.pieces); n > 0 {
 			if last := f.pieces[n-1]; last.generation == p.Generation && last.from+at-last.off == p.From {
-				at += p.Len // goes on where the last one ends
+				at += p.Len // p continues the last piece
 				return true
 			}
 		}
@@ -38,11 +37,11 @@ func (v *View) Flat() *Flat {
 		at += p.Len
 		return true
 	})
-	f.index()
+	f.buildIndex()
 	return f
 }
 
-func (f *Flat) index() {
+func (f *Flat) buildIndex() {
 	f.shift = uint(max(0, bits.Len64(uint64(f.view.size)/uint64(len(f.pieces)+1))-1))
 	f.first = make([]uint32, f.view.size>>f.shift+1)
 	i := 0
@@ -60,7 +59,7 @@ func (f *Flat) Size() int64 { return f.view.size }
 // Pieces returns how many pieces are kept.
 func (f *Flat) Pieces() int { return len(f.pieces) }
 
-// ReadAt fills b with the bytes from off. It is io.ReaderAt's.
+// ReadAt implements io.ReaderAt.
 func (f *Flat) ReadAt(b []byte, off int64) (int, error) {
 	if off < 0 {
 		return 0, fmt.Errorf("read stream %d at %d: must not be negative", f.view.File.Stream, off)

@@ -2,11 +2,11 @@ package stream
 
 import "math/bits"
 
-// roundKeys are what AES-128 adds before its first round and after each of ten (FIPS 197, section 5.2).
-type roundKeys [11][unit]byte
+// roundKeys holds the AES-128 key schedule: the initial key and one for each of ten rounds (FIPS 197, section 5.2).
+type roundKeys [11][cipherBlock]byte
 
-func expandKey(key [unit]byte) *roundKeys {
-	box := substitutions()
+func expandKey(key [cipherBlock]byte) *roundKeys {
+	box := sBox()
 	k := &roundKeys{key}
 	constant := byte(1)
 	for i := 1; i < len(k); i++ {
@@ -16,21 +16,22 @@ func expandKey(key [unit]byte) *roundKeys {
 			word[j%4] ^= last[j]
 			k[i][j] = word[j%4]
 		}
-		constant = double(constant)
+		constant = gfDouble(constant)
 	}
 	return k
 }
 
-// double multiplies by x in AES's field of 256 elements.
-func double(b byte) byte { return b<<1 ^ b>>7*0x1b }
+// gfDouble multiplies by x in GF(2^8), the field of AES.
+func gfDouble(b byte) byte { return b<<1 ^ b>>7*0x1b }
 
-// substitutions returns AES's S-box. It goes through the field by p, which is
-// multiplied by 3, beside its inverse q, which is divided by 3.
-func substitutions() (box [256]byte) {
+// sBox computes the AES S-box. It visits every nonzero element p of the field by multiplying by 3, and keeps
+// the inverse q by dividing by 3.
+func sBox() (box [256]byte) {
 	box[0] = 0x63
 	for p, q := byte(1), byte(1); ; {
-		box[p] = 0x63 ^ q ^ bits.RotateLeft8(q, 1) ^ bits.RotateLeft8(q, 2) ^ bits.RotateLeft8(q, 3) ^ bits.RotateLeft8(q, 4)
-		p ^= double(p)
+		box[p] = 0x63 ^ q ^ bits.RotateLeft8(q, 1) ^ bits.RotateLeft8(q, 2) ^
+			bits.RotateLeft8(q, 3) ^ bits.RotateLeft8(q, 4)
+		p ^= gfDouble(p)
 		q ^= q << 1
 		q ^= q << 2
 		q ^= q << 4

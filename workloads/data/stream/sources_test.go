@@ -55,18 +55,18 @@ func TestBytesNameTheirSource(t *testing.T) {
 			t.Fatal(err)
 		}
 		b := make([]byte, 1<<20)
-		want := Source{77, 3, 12345 * cell}
+		want := Source{77, 3, 12345 * cellBytes}
 		c.fill(b, tagOwn, want)
 		named := 0
-		for at := 0; at < len(b); at += unit {
+		for at := 0; at < len(b); at += cipherBlock {
 			s, shared, ok := c.Open(b[at:])
 			if ok && s == (Source{77, 3, want.Offset + int64(at)}) && !shared {
 				named++
-			} else if at%cell == 0 {
+			} else if at%cellBytes == 0 {
 				t.Fatalf("redundancy %v: the cell at %d names %+v, %v", redundancy.Float(), at, s, ok)
 			}
 		}
-		t.Logf("redundancy %v: %d of %d units name their source", redundancy.Float(), named, len(b)/unit)
+		t.Logf("redundancy %v: %d of %d units name their source", redundancy.Float(), named, len(b)/cipherBlock)
 		if _, _, ok := c.Open(b[1:]); ok {
 			t.Error("bytes within a unit name a source")
 		}

@@ -10,33 +10,32 @@ import (
 // A Change is how many bytes a generation adds to a file and deletes from it.
 type Change struct{ Add, Delete int64 }
 
-// A Step is one generation's change of one file, as edits of three kinds that
-// are spread over it. The file is cut into strata of equal size, a power of two
-// of them; each has its share of the inserted, overwritten and deleted bytes, at
-// three places that are drawn. So where a byte comes from is found without
-// looking at any other stratum.
+// A Step is one generation's change to one file: inserts, overwrites and deletes that are spread over it. The
+// file is cut into strata of equal size, whose number is a power of two. Each stratum gets its share of the
+// inserted, overwritten and deleted bytes, at three random positions. The source of a byte can therefore be
+// found from its stratum alone.
 type Step struct {
 	Generation uint16
 	Old, New   int64 // size before and after
 
-	Insert, Overwrite, Delete int64 // in units of align bytes, at multiples of which edits begin and end
+	Insert, Overwrite, Delete int64 // in units of align bytes; edits begin and end at unit boundaries
 	Append                    int64 // bytes added at the end, fewer than a unit
 
 	log2 uint // of the number of strata
-	// By how much a place in the new file is multiplied to get about its stratum, in 2^-64; 0 where that
-	// is 1 or more.
-	strata uint64
-	key    draw.Key
-	align  int64
+	// strataPerByte, in units of 2^-64, turns an offset in the new file into an estimate of its stratum. It is
+	// 0 if the ratio would be 1 or more.
+	strataPerByte uint64
+	key           draw.Key
+	align         int64
 }
 
 // Spread says where edits are made.
 type Spread struct {
-	Extent int64 // about how many bytes an edit has, if there are enough
-	Align  int64 // edits begin and end at multiples of so many bytes; 1 for anywhere
+	Extent int64 // approximate size of an edit in bytes, if the change is large enough
+	Align  int64 // edits begin and end at multiples of this many bytes; 1 for anywhere
 }
 
-// Usual is the spread where none is given.
+// Usual is the default spread.
 var Usual = Spread{Extent: 32 << 10, Align: 1}
 
 // NewStep returns the step from a file of size old to the generation. Half of
@@ -50,20 +49,20 @@ func NewStep(k draw.Key, generation uint16, old int64, c Change, sp Spread) (Ste
 	case c.Delete > old:
 		return Step{}, fmt.Errorf("delete %d bytes of a file of %d: must not be more than it has", c.Delete, old)
 	}
-	a := max(sp.Align, 1)
-	units, add, del := old/a, c.Add/a, c.Delete/a
-	s := Step{Generation: generation, Old: old, key: k, align: a}
+	alignment := max(sp.Align, 1)
+	units, add, del := old/alignment, c.Add/alignment, c.Delete/alignment
+	s := Step{Generation: generation, Old: old, key: k, align: alignment}
 	s.Overwrite = min(add, del) / 2
 	s.Insert, s.Delete = add-s.Overwrite, del-s.Overwrite
-	s.Append = c.Add % a
-	s.New = old + (s.Insert-s.Delete)*a + s.Append
-	wanted := (s.Insert + s.Overwrite + s.Delete) / max(1, 3*sp.Extent/a)
-	s.log2 = uint(max(bits.Len64(uint64(wanted))-1, 0))
-	for s.log2 > 0 && units>>s.log2 < up(s.Overwrite, s.log2)+up(s.Delete, s.log2) {
+	s.Append = c.Add % alignment
+	s.New = old + (s.Insert-s.Delete)*alignment + s.Append
+	wantedStrata := (s.Insert + s.Overwrite + s.Delete) / max(1, 3*sp.Extent/alignment)
+	s.log2 = uint(max(bits.Len64(uint64(wantedStrata))-1, 0))
+	for s.log2 > 0 && units>>s.log2 < ceilShift(s.Overwrite, s.log2)+ceilShift(s.Delete, s.log2) {
 		s.log2--
 	}
 	if n := uint64(s.New - s.Append); n > 1<<s.log2 {
-		s.strata, _ = bits.Div64(1<<s.log2, 0, n)
+		s.strataPerByte, _ = bits.Div64(1<<s.log2, 0, n)
 	}
 	return s, nil
 }
@@ -71,16 +70,16 @@ func NewStep(k draw.Key, generation uint16, old int64, c Change, sp Spread) (Ste
 // Added returns how many bytes the generation writes: the size of its source.
 func (s *Step) Added() int64 { return (s.Insert+s.Overwrite)*s.align + s.Append }
 
-// up returns x/2^k rounded up.
-func up(x int64, k uint) int64 { return (x + 1<<k - 1) >> k }
+// ceilShift returns x/2^k rounded up.
+func ceilShift(x int64, k uint) int64 { return (x + 1<<k - 1) >> k }
 
-// share returns floor(j*x/2^k).
-func share(j, x int64, k uint) int64 {
+// mulShift returns floor(j*x/2^k).
+func mulShift(j, x int64, k uint) int64 {
 	hi, lo := bits.Mul64(uint64(j), uint64(x))
 	return int64(hi<<((64-k)&63) | lo>>(k&63)) // for k = 0 hi is 0
 }
 
-// An op is what one part of a stratum is.
+// An op is what a step does to one part of a stratum.
 type op uint8
 
 const (
@@ -90,16 +89,16 @@ const (
 	remove
 )
 
-// A part of a stratum: bytes of one kind that stand together. Old and new are
-// where it begins before and after; src, of what is written, where it begins in
-// the generation's source. All in the step's units, as n is.
+// A part is a contiguous range of a stratum with one op. It begins at old in the old file and at new in the
+// new one. If the step writes it, it begins at src in the generation's source. These offsets and the length n
+// are in the step's units.
 type part struct {
 	op            op
 	old, new, src int64
 	n             int64
 }
 
-// before and after the part.
+// oldLen returns the part's length in the old file.
 func (p part) oldLen() int64 {
 	if p.op == insert {
 		return 0
@@ -107,6 +106,7 @@ func (p part) oldLen() int64 {
 	return p.n
 }
 
+// newLen returns the part's length in the new file.
 func (p part) newLen() int64 {
 	if p.op == remove {
 		return 0
@@ -114,35 +114,48 @@ func (p part) newLen() int64 {
 	return p.n
 }
 
-// orders are those in which three edits can follow each other.
-var orders = [6][3]op{
+// editOrders lists the permutations of a stratum's three edits.
+var editOrders = [6][3]op{
 	{insert, overwrite, remove}, {insert, remove, overwrite}, {overwrite, insert, remove},
 	{overwrite, remove, insert}, {remove, insert, overwrite}, {remove, overwrite, insert},
 }
 
+// units returns the number of whole units in the old file.
 func (s *Step) units() int64 { return s.Old / s.align }
 
-// An edge is where a stratum begins: in the old file, and among what is
-// inserted, overwritten and deleted, in units.
+// An edge is the start of a stratum: its offset in the old file, and how much the strata before it insert,
+// overwrite and remove. All are in units.
 type edge struct{ old, insert, overwrite, remove int64 }
 
+// edge returns the start of stratum j.
 func (s *Step) edge(j int64) edge {
-	return edge{share(j, s.units(), s.log2), share(j, s.Insert, s.log2), share(j, s.Overwrite, s.log2), share(j, s.Delete, s.log2)}
+	return edge{
+		old:       mulShift(j, s.units(), s.log2),
+		insert:    mulShift(j, s.Insert, s.log2),
+		overwrite: mulShift(j, s.Overwrite, s.log2),
+		remove:    mulShift(j, s.Delete, s.log2),
+	}
 }
 
-// new returns where that is in the new file.
-func (e edge) new() int64 { return e.old + e.insert - e.remove }
+// newOffset returns the edge's offset in the new file.
+func (e edge) newOffset() int64 { return e.old + e.insert - e.remove }
 
-// stratum sets the parts of stratum j, which lies between two edges, in order; those without bytes are empty.
-func (s *Step) stratum(j int64, a, b edge, parts *[7]part) {
-	n := [4]int64{insert: b.insert - a.insert, overwrite: b.overwrite - a.overwrite, remove: b.remove - a.remove}
-	src := [4]int64{insert: a.insert, overwrite: s.Insert + a.overwrite}
-	old, at := a.old, a.new()
-	free := uint64(b.old-a.old-n[overwrite]-n[remove]) + 1
+// stratum fills parts with the layout of stratum j, which lies between the edges lo and hi: four kept ranges
+// with three edits between them. A part may be empty.
+func (s *Step) stratum(j int64, lo, hi edge, parts *[7]part) {
+	n := [4]int64{insert: hi.insert - lo.insert, overwrite: hi.overwrite - lo.overwrite, remove: hi.remove - lo.remove}
+	src := [4]int64{insert: lo.insert, overwrite: s.Insert + lo.overwrite}
+	old, at := lo.old, lo.newOffset()
+	free := uint64(hi.old-lo.old-n[overwrite]-n[remove]) + 1
 	u := s.key.At(uint64(j))
-	cuts := [4]int64{int64(draw.Below(u, free)), int64(draw.Below(bits.RotateLeft64(u, 21), free)), int64(draw.Below(bits.RotateLeft64(u, 42), free)), int64(free - 1)}
+	cuts := [4]int64{ // where each kept range ends, counted in kept units
+		int64(draw.Below(u, free)),
+		int64(draw.Below(bits.RotateLeft64(u, 21), free)),
+		int64(draw.Below(bits.RotateLeft64(u, 42), free)),
+		int64(free - 1),
+	}
 	sort3(&cuts)
-	order := &orders[u%6]
+	order := &editOrders[u%6]
 	done := int64(0)
 	for i, cut := range cuts {
 		parts[2*i] = part{op: keep, old: old, new: at, n: cut - done}
@@ -157,33 +170,33 @@ func (s *Step) stratum(j int64, a, b edge, parts *[7]part) {
 	}
 }
 
-// sort3 puts the first three in order, without branches: these could not be predicted.
+// sort3 sorts the first three elements. It avoids branches, which the CPU could not predict here.
 func sort3(c *[4]int64) {
 	lo, hi := min(c[0], c[1]), max(c[0], c[1])
 	mid := min(hi, c[2])
 	c[0], c[1], c[2] = min(lo, mid), max(lo, mid), max(hi, c[2])
 }
 
-// guess returns about the stratum in which x is, of n units in all.
-func (s *Step) guess(x, n int64) int64 {
+// estimateStratum returns approximately the stratum that contains unit x of n.
+func (s *Step) estimateStratum(x, n int64) int64 {
 	if n == 0 {
 		return 0
 	}
 	return min(1<<s.log2-1, int64(draw.MulDiv(uint64(x), 1<<s.log2, uint64(n))))
 }
 
-// stratumOf returns the last stratum that begins at or before x, of which units
-// there are n, and its edges; start says where one begins.
-func (s *Step) stratumOf(x, n int64, start func(edge) int64) (j int64, a, b edge) {
-	j = s.guess(x, n)
-	a, b = s.edge(j), s.edge(j+1)
-	for j > 0 && start(a) > x {
+// stratumOf returns the last stratum that begins at or before unit x of n, and its edges. start selects the
+// coordinate of an edge that x is measured in.
+func (s *Step) stratumOf(x, n int64, start func(edge) int64) (j int64, lo, hi edge) {
+	j = s.estimateStratum(x, n)
+	lo, hi = s.edge(j), s.edge(j+1)
+	for j > 0 && start(lo) > x {
 		j--
-		a, b = s.edge(j), a
+		lo, hi = s.edge(j), lo
 	}
-	for j < 1<<s.log2-1 && start(b) <= x {
+	for j < 1<<s.log2-1 && start(hi) <= x {
 		j++
-		a, b = b, s.edge(j+1)
+		lo, hi = hi, s.edge(j+1)
 	}
-	return j, a, b
+	return j, lo, hi
 }

@@ -1,7 +1,7 @@
 package stream
 
-// A run is bytes of the new file that come from one part: of the old file, or
-// of what the generation wrote. In bytes.
+// A run is a range of the new file that comes from one part. It was either kept from the old file or written
+// by the generation. Its offset and length are in bytes.
 type run struct {
 	written bool
 	from    int64 // in the old file, or in the generation's source
@@ -11,23 +11,23 @@ type run struct {
 // runs calls yield with the runs of [off, off+n) of the new file, in order. It
 // reports whether yield wanted all of them.
 func (s *Step) runs(off, n int64, yield func(run) bool) bool {
-	a, end := s.align, off+n
-	limit := s.New - s.Append - s.Old%a // what is left behind the last unit belongs to no stratum
+	align, end := s.align, off+n
+	limit := s.New - s.Append - s.Old%align // the remainder after the last whole unit belongs to no stratum
 	if off < limit {
 		var parts [7]part
-		j, from, to := s.stratumOf(off/a, limit/a, edge.new)
+		j, from, to := s.stratumOf(off/align, limit/align, edge.newOffset)
 		for ; off < end; j, from, to = j+1, to, s.edge(j+2) {
 			s.stratum(j, from, to, &parts)
 			for i := range parts {
 				p := &parts[i]
-				stop := min(end, (p.new+p.newLen())*a)
+				stop := min(end, (p.new+p.newLen())*align)
 				if stop <= off {
 					continue
 				}
-				into := off - p.new*a
-				r := run{p.op != keep, p.old*a + into, stop - off}
+				into := off - p.new*align
+				r := run{p.op != keep, p.old*align + into, stop - off}
 				if r.written {
-					r.from = p.src*a + into
+					r.from = p.src*align + into
 				}
 				if !yield(r) {
 					return false
@@ -49,26 +49,26 @@ func (s *Step) runs(off, n int64, yield func(run) bool) bool {
 	return off >= end || yield(run{true, s.Added() - (s.New - off), end - off})
 }
 
-// moved returns where the byte at old stands after the step, and false if it was deleted or overwritten.
-func (s *Step) moved(old int64) (int64, bool) {
-	a := s.align
-	if old >= s.units()*a {
+// offsetOfOld returns the new offset of the byte at old. It reports false if the step deletes or overwrites it.
+func (s *Step) offsetOfOld(old int64) (int64, bool) {
+	align := s.align
+	if old >= s.units()*align {
 		return old + s.New - s.Append - s.Old, true
 	}
-	x := old / a
+	x := old / align
 	var parts [7]part
 	j, from, to := s.stratumOf(x, s.units(), func(e edge) int64 { return e.old })
 	s.stratum(j, from, to, &parts)
 	for _, p := range parts {
 		if x >= p.old && x < p.old+p.oldLen() {
-			return p.new*a + old - p.old*a, p.op == keep
+			return p.new*align + old - p.old*align, p.op == keep
 		}
 	}
 	return 0, false
 }
 
-// placed returns where the byte of the generation's source stands after the step.
-func (s *Step) placed(src int64) (int64, bool) {
+// offsetOfWritten returns the new file's offset of the byte at src in the generation's source.
+func (s *Step) offsetOfWritten(src int64) (int64, bool) {
 	if src < 0 || src >= s.Added() {
 		return 0, false
 	}
@@ -78,7 +78,8 @@ func (s *Step) placed(src int64) (int64, bool) {
 	x, n, shift := src/s.align, s.Insert, int64(0)
 	kind, start := insert, func(e edge) int64 { return e.insert }
 	if x >= s.Insert {
-		kind, x, n, shift, start = overwrite, x-s.Insert, s.Overwrite, s.Insert, func(e edge) int64 { return e.overwrite }
+		x, n, shift = x-s.Insert, s.Overwrite, s.Insert // in the source, overwrites follow the inserts
+		kind, start = overwrite, func(e edge) int64 { return e.overwrite }
 	}
 	var parts [7]part
 	j, from, to := s.stratumOf(x, n, start)

@@ -5,7 +5,7 @@ DATA swap<>+0(SB)/8, $0x08090a0b0c0d0e0f
 DATA swap<>+8(SB)/8, $0x0001020304050607
 GLOBL swap<>(SB), RODATA|NOPTR, $16
 
-// By how much the counters of four lanes differ from the first.
+// The offsets of the four lanes' counters from the first.
 DATA lanes<>+0(SB)/8, $0
 DATA lanes<>+8(SB)/8, $0
 DATA lanes<>+16(SB)/8, $1
@@ -16,7 +16,7 @@ DATA lanes<>+48(SB)/8, $3
 DATA lanes<>+56(SB)/8, $0
 GLOBL lanes<>(SB), RODATA|NOPTR, $64
 
-// What is added to get the next four.
+// The increment to the next four counters.
 DATA four<>+0(SB)/8, $4
 DATA four<>+8(SB)/8, $0
 GLOBL four<>(SB), RODATA|NOPTR, $16
@@ -123,13 +123,13 @@ done:
 	VZEROUPPER
 	RET
 
-// The next two counters, encrypted by the first round: for processors without AVX-512.
+// The next two counters, encrypted by the first round: for CPUs without AVX-512.
 #define COUNT2(Y) \
 	VPSHUFB Y9, Y10, Y \
 	VPADDQ  Y11, Y10, Y10 \
 	VPXOR   Y12, Y, Y
 
-// One round of 16 blocks, by the key that stands at an offset.
+// One round of 16 blocks, with the round key at an offset.
 #define ROUND2(OP, AT) \
 	VBROADCASTI128 AT(SI), Y8 \
 	OP Y8, Y0, Y0 \
@@ -141,7 +141,7 @@ done:
 	OP Y8, Y6, Y6 \
 	OP Y8, Y7, Y7
 
-// The same of the four blocks of one group.
+// The same for the four blocks of one group.
 #define ROUND1(OP, AT) \
 	VBROADCASTI128 AT(SI), Y8 \
 	OP Y8, Y0, Y0 \

@@ -2,6 +2,6 @@
 
 package stream
 
-func vaes() kernel { return noVAES }
+func bestKernel() kernel { return noVAES }
 
-func (r random) keystream(*byte, int, uint64, uint64) { panic("no VAES here") }
+func (r byteCipher) keystream(*byte, int, uint64, uint64) { panic("no VAES here") }
