@@ -14,7 +14,7 @@ import (
 // anyFile goes down to a random directory and takes a file there.
 func anyFile(v *View, r *rand.Rand) Entry {
 	for {
-		for e := range v.Entries(r.Uint64N(v.tree.all())) {
+		for e := range v.Entries(r.Uint64N(v.tree.directoryCount())) {
 			if e.Kind != Directory && r.IntN(20) == 0 {
 				return e
 			}

@@ -8,16 +8,16 @@ import (
 	"github.com/reckon-bench/reckon/workloads/data/stream"
 )
 
-// A cohort is the files that were added by one generation. They die from the
-// highest rank down, so whether one is alive is one comparison.
+// A cohort is the set of files that one generation added. They are deleted from the highest rank down, so one
+// comparison tells whether a name still exists.
 type cohort struct {
 	birth  uint16
-	names  uint64 // at birth
-	first  uint64 // the stream of its first file
-	inodes uint64 // at birth
-	perm   draw.Perm
-	place  draw.Key // of names in directories
-	sizes  sizes    // at birth
+	names  uint64    // at birth
+	first  uint64    // the stream number of its first file
+	inodes uint64    // at birth
+	perm   draw.Perm // from slot to rank
+	place  draw.Key  // for dividing the names among directories
+	sizes  fileSizes // at birth
 	pool   *stream.Pool
 	alive  []uint64 // names, by generation from birth on
 }
@@ -30,9 +30,8 @@ func (c *cohort) aliveAt(generation uint16) uint64 {
 	return c.alive[generation-c.birth]
 }
 
-// split returns the slot of the cohort at which directory d's names begin, of so
-// many directories. Where names are divided is drawn.
-func (c *cohort) split(d, directories uint64) uint64 {
+// firstSlot returns the slot at which the names of directory d begin. The boundaries between directories are random.
+func (c *cohort) firstSlot(d, directories uint64) uint64 {
 	const one = 1 << 16
 	switch d {
 	case 0:
@@ -43,55 +42,56 @@ func (c *cohort) split(d, directories uint64) uint64 {
 	return draw.MulDiv(d*one+c.place.At(d)%one, c.names, directories*one)
 }
 
-// directory returns the directory in which the slot is.
-func (c *cohort) directory(slot, directories uint64) uint64 {
+// directoryOf returns the directory that contains the slot.
+func (c *cohort) directoryOf(slot, directories uint64) uint64 {
 	d := draw.MulDiv(slot, directories, c.names)
-	for d > 0 && c.split(d, directories) > slot {
+	for d > 0 && c.firstSlot(d, directories) > slot {
 		d--
 	}
-	for c.split(d+1, directories) <= slot {
+	for c.firstSlot(d+1, directories) <= slot {
 		d++
 	}
 	return d
 }
 
-// groups are into how many parts, by rank, the files of a cohort are divided: a
-// generation changes all the files of some of them. Of these the first is always
-// changed, so some files are hot; the others take turns.
+// groups is the number of groups into which a cohort's files are divided by rank. A generation changes all
+// files of some groups. The first group changes every time, so that some files are hot. The others take turns.
 const groups = 16
 
-// group returns in which group a file is.
+// group returns the group that contains the file.
 func (c *cohort) group(inode uint64) uint64 { return draw.MulDiv(inode, groups, c.inodes) }
 
 // groupStart returns the first file of group k.
 func (c *cohort) groupStart(k uint64) uint64 { return (k*c.inodes + groups - 1) / groups }
 
-// turns says which groups change when, and how much larger that makes them.
-type turns struct {
-	perGeneration uint64 // groups
-	delete        draw.Rate
-	growth        uint64           // of a file by each change, in 2^-32
-	count         [][groups]uint16 // by generation, how often each has changed
+// A changeSchedule says which groups change in which generation, and by how much their files grow.
+type changeSchedule struct {
+	perGeneration uint64           // groups
+	delete        draw.Rate        // share of a file that each change deletes
+	growth        uint64           // of a file per change, in units of 1/growthOne
+	count         [][groups]uint16 // by generation, how often each group has changed
 }
 
-// due reports whether generation g changes group k.
-func (t *turns) due(k, g uint64) bool {
+// isDue reports whether generation g changes group k.
+func (t *changeSchedule) isDue(k, g uint64) bool {
 	others := t.perGeneration - 1
 	return k == 0 || (k-1+g*others)%(groups-1) < others
 }
 
-// newTurns plans for generations up to last. Half of what is added and of what is
-// deleted is in whole files; this is the other half, which changed files share.
-func newTurns(s Spec, last uint16) turns {
-	t := turns{perGeneration: max(4, (uint64(s.Change)*groups/2+uint64(draw.One)-1)/uint64(draw.One))}
+// newChangeSchedule plans the generations up to last. Half of the added and deleted bytes are whole files. The
+// schedule spreads the other half over the changed files.
+func newChangeSchedule(s Spec, last uint16) changeSchedule {
+	const minPerGeneration = 4
+	needed := (uint64(s.Change)*groups/2 + uint64(draw.One) - 1) / uint64(draw.One) // rounded up
+	t := changeSchedule{perGeneration: max(minPerGeneration, needed)}
 	share := func(r draw.Rate) draw.Rate { return r * groups / 2 / draw.Rate(t.perGeneration) }
 	t.delete = share(s.Change - s.Growth)
-	t.growth = draw.MulDiv(uint64(share(s.Growth)), 1<<32, uint64(draw.One))
+	t.growth = draw.MulDiv(uint64(share(s.Growth)), growthOne, uint64(draw.One))
 	t.count = make([][groups]uint16, int(last)+1)
 	for g := 1; g <= int(last); g++ {
 		t.count[g] = t.count[g-1]
 		for k := range uint64(groups) {
-			if t.due(k, uint64(g)) {
+			if t.isDue(k, uint64(g)) {
 				t.count[g][k]++
 			}
 		}
@@ -99,44 +99,48 @@ func newTurns(s Spec, last uint16) turns {
 	return t
 }
 
-// mostGrowth is up to what factor a tree can grow, in 2^-32, so that nothing overflows.
-const mostGrowth = 1 << (32 + 16)
+// Growth factors are fixed-point numbers with 32 fractional bits.
+const (
+	growthOne = 1 << 32
+	maxGrowth = growthOne << 16 // keeps sizes from overflowing
+)
 
-// compound returns the growth after one more generation.
-func compound(growth uint64, rate draw.Rate, generation int) (uint64, error) {
-	if growth = draw.MulDiv(growth, uint64(draw.One+rate), uint64(draw.One)); growth > mostGrowth {
-		return 0, fmt.Errorf("generation %d: the tree would have grown more than %d times", generation, mostGrowth>>32)
+// compoundGrowth returns the growth factor after one more generation.
+func compoundGrowth(growth uint64, rate draw.Rate, generation int) (uint64, error) {
+	if growth = draw.MulDiv(growth, uint64(draw.One+rate), uint64(draw.One)); growth > maxGrowth {
+		return 0, fmt.Errorf("generation %d: the tree would have grown more than %d times", generation, maxGrowth>>32)
 	}
 	return growth, nil
 }
 
-// changes returns how often the group has been changed from one generation, without it, to another.
-func (t *turns) changes(k uint64, from, to uint16) uint16 { return t.count[to][k] - t.count[from][k] }
+// changeCount returns how often group k changes in the generations (from, to].
+func (t *changeSchedule) changeCount(k uint64, from, to uint16) uint16 {
+	return t.count[to][k] - t.count[from][k]
+}
 
-// grown returns what x bytes at the start of a group have become. It is done step
-// by step, so that no part of a group ever becomes smaller, as it would now and then by
-// rounding a power.
-func (t *turns) grown(x uint64, changes uint16) uint64 {
+// grownSize returns the size that the first x bytes of a group have after a number of changes. It applies the
+// changes one by one. A rounded power would sometimes make a part of a group shrink.
+func (t *changeSchedule) grownSize(x uint64, changes uint16) uint64 {
 	for range changes {
-		more, part := bits.Mul64(x, t.growth)
-		x += more<<32 | part>>32
+		hi, lo := bits.Mul64(x, t.growth)
+		x += hi<<32 | lo>>32
 	}
 	return x
 }
 
-// bytes returns how many bytes the first n files of the cohort have at the generation.
-func (c *cohort) bytes(t *turns, n uint64, generation uint16) (sum uint64) {
+// totalBytes returns the size of the cohort's first n files at the generation.
+func (c *cohort) totalBytes(t *changeSchedule, n uint64, generation uint16) (sum uint64) {
 	for k := range uint64(groups) {
 		lo, hi := c.groupStart(k), min(n, c.groupStart(k+1))
 		if lo >= hi {
 			continue
 		}
-		sum += t.grown(c.sizes.before(hi)-c.sizes.before(lo), t.changes(k, c.birth, generation))
+		sum += t.grownSize(c.sizes.bytesBefore(hi)-c.sizes.bytesBefore(lo), t.changeCount(k, c.birth, generation))
 	}
 	return sum
 }
 
-// A span is where a file is among its group's bytes at birth.
+// A span is the range that a file takes up among its group's bytes at birth.
 type span struct {
 	group  uint64
 	lo, hi uint64
@@ -144,11 +148,11 @@ type span struct {
 
 func (c *cohort) span(inode uint64) span {
 	k := c.group(inode)
-	start := c.sizes.before(c.groupStart(k))
-	return span{k, c.sizes.before(inode) - start, c.sizes.before(inode+1) - start}
+	start := c.sizes.bytesBefore(c.groupStart(k))
+	return span{k, c.sizes.bytesBefore(inode) - start, c.sizes.bytesBefore(inode+1) - start}
 }
 
-// size returns how many bytes the file has after so many changes.
-func (t *turns) size(s span, changes uint16) int64 {
-	return int64(t.grown(s.hi, changes) - t.grown(s.lo, changes))
+// fileSize returns the size in bytes of the file with span s after a number of changes.
+func (t *changeSchedule) fileSize(s span, changes uint16) int64 {
+	return int64(t.grownSize(s.hi, changes) - t.grownSize(s.lo, changes))
 }

@@ -5,66 +5,70 @@ import (
 	"io"
 	"io/fs"
 	"iter"
+	"path"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/reckon-bench/reckon/workloads/data/stream"
 )
 
-// FS returns the view as a file system to read, with fs.StatFS, fs.ReadDirFS and
-// fs.ReadLinkFS; its files are io.ReaderAt and io.Seeker too. As those of
-// os.DirFS do, Open follows symbolic links and Lstat does not.
-func (v *View) FS() fs.FS { return system{v} }
+// FS returns the view as a read-only file system that implements fs.StatFS, fs.ReadDirFS and fs.ReadLinkFS.
+// Its files also implement io.ReaderAt and io.Seeker. As with os.DirFS, Open follows symbolic links and Lstat
+// does not.
+func (v *View) FS() fs.FS { return viewFS{v} }
 
-type system struct{ v *View }
+type viewFS struct{ v *View }
 
 // maxLinks is how many symbolic links are followed from one name.
 const maxLinks = 40
 
-func (s system) find(op, name string, follow bool) (Entry, error) {
+// resolve returns the entry at a path. It follows a symbolic link in the last element only if follow is set.
+func (s viewFS) resolve(op, name string, follow bool) (Entry, error) {
 	if !fs.ValidPath(name) {
 		return Entry{}, &fs.PathError{Op: op, Path: name, Err: fs.ErrInvalid}
 	}
-	at, path := Entry{}, name
+	lastLink, current := Entry{}, name
 	for range maxLinks {
-		e, rest, err := s.walk(path)
-		if err == nil && (e.Kind != Symlink || !follow && rest == "") {
-			if rest != "" {
-				err = errors.New("not a directory")
-			} else {
-				return e, nil
-			}
-		}
-		if err != nil {
+		e, rest, err := s.walk(current)
+		switch {
+		case err != nil:
 			return Entry{}, &fs.PathError{Op: op, Path: name, Err: err}
+		case e.Kind == Symlink && (follow || rest != ""):
+			// A target outside the tree keeps its leading "..", and is not found.
+			current = path.Join(s.v.tree.directoryPath(e.Parent), s.v.Target(e), rest)
+			lastLink = e
+		case rest != "":
+			return Entry{}, &fs.PathError{Op: op, Path: name, Err: errors.New("not a directory")}
+		default:
+			return e, nil
 		}
-		path = join(s.v.tree.directoryPath(e.Parent), s.v.Target(e), rest)
-		at = e
 	}
-	return at, &fs.PathError{Op: op, Path: name, Err: errors.New("too many symbolic links")}
+	return lastLink, &fs.PathError{Op: op, Path: name, Err: errors.New("too many symbolic links")}
 }
 
-// walk goes down the path to its end or the first that is no directory, and
-// returns what is then left of the path.
-func (s system) walk(path string) (e Entry, rest string, err error) {
-	for path != "" && path != "." {
-		part, after := cut(path)
+// walk follows a path to its end or to the first entry that is not a directory. It returns that entry and the
+// rest of the path.
+func (s viewFS) walk(name string) (e Entry, rest string, err error) {
+	for name != "" && name != "." {
+		part, after, _ := strings.Cut(name, "/")
 		var ok bool
 		if e, ok = s.v.Lookup(e.Number, part); !ok {
 			return e, "", fs.ErrNotExist
 		}
-		if path = after; e.Kind != Directory {
+		if name = after; e.Kind != Directory {
 			return e, after, nil
 		}
 	}
 	return e, "", nil
 }
 
-func (s system) Open(name string) (fs.File, error) {
-	e, err := s.find("open", name, true)
+func (s viewFS) Open(name string) (fs.File, error) {
+	e, err := s.resolve("open", name, true)
 	if err != nil {
 		return nil, err
 	}
-	i := info{s.v, e, name}
+	i := entryInfo{s.v, e, name}
 	if e.Kind == Directory {
 		next, stop := iter.Pull(s.v.Entries(e.Number))
 		return &openDirectory{info: i, next: next, stop: stop}, nil
@@ -76,24 +80,24 @@ func (s system) Open(name string) (fs.File, error) {
 	return &openFile{i, content, io.NewSectionReader(content, 0, content.Size())}, nil
 }
 
-func (s system) Stat(name string) (fs.FileInfo, error) {
-	e, err := s.find("stat", name, true)
+func (s viewFS) Stat(name string) (fs.FileInfo, error) {
+	e, err := s.resolve("stat", name, true)
 	if err != nil {
 		return nil, err
 	}
-	return info{s.v, e, name}, nil
+	return entryInfo{s.v, e, name}, nil
 }
 
-func (s system) Lstat(name string) (fs.FileInfo, error) {
-	e, err := s.find("lstat", name, false)
+func (s viewFS) Lstat(name string) (fs.FileInfo, error) {
+	e, err := s.resolve("lstat", name, false)
 	if err != nil {
 		return nil, err
 	}
-	return info{s.v, e, name}, nil
+	return entryInfo{s.v, e, name}, nil
 }
 
-func (s system) ReadLink(name string) (string, error) {
-	e, err := s.find("readlink", name, false)
+func (s viewFS) ReadLink(name string) (string, error) {
+	e, err := s.resolve("readlink", name, false)
 	if err != nil {
 		return "", err
 	}
@@ -103,8 +107,8 @@ func (s system) ReadLink(name string) (string, error) {
 	return s.v.Target(e), nil
 }
 
-func (s system) ReadDir(name string) ([]fs.DirEntry, error) {
-	e, err := s.find("readdir", name, true)
+func (s viewFS) ReadDir(name string) ([]fs.DirEntry, error) {
+	e, err := s.resolve("readdir", name, true)
 	if err != nil {
 		return nil, err
 	}
@@ -113,34 +117,40 @@ func (s system) ReadDir(name string) ([]fs.DirEntry, error) {
 	}
 	var all []fs.DirEntry
 	for child := range s.v.Entries(e.Number) {
-		all = append(all, info{s.v, child, child.Name})
+		all = append(all, entryInfo{s.v, child, child.Name})
 	}
-	sortByName(all)
+	slices.SortFunc(all, func(a, b fs.DirEntry) int { return strings.Compare(a.Name(), b.Name()) })
 	return all, nil
 }
 
-// An info is what fs.FileInfo and fs.DirEntry say of an entry. Its Sys is the Entry.
-type info struct {
+// An entryInfo implements fs.FileInfo and fs.DirEntry. Its Sys method returns the Entry.
+type entryInfo struct {
 	v    *View
 	e    Entry
-	name string // by which it was asked for
+	name string // the path that the caller asked for
 }
 
-func (i info) Name() string               { _, base := split(i.name); return base }
-func (i info) Size() int64                { return i.v.Size(i.e) }
-func (i info) IsDir() bool                { return i.e.Kind == Directory }
-func (i info) Sys() any                   { return i.e }
-func (i info) Type() fs.FileMode          { return i.Mode().Type() }
-func (i info) Info() (fs.FileInfo, error) { return i, nil }
-func (i info) String() string             { return fs.FormatFileInfo(i) }
+func (i entryInfo) Name() string               { return path.Base(i.name) }
+func (i entryInfo) Size() int64                { return i.v.Size(i.e) }
+func (i entryInfo) IsDir() bool                { return i.e.Kind == Directory }
+func (i entryInfo) Sys() any                   { return i.e }
+func (i entryInfo) Type() fs.FileMode          { return i.Mode().Type() }
+func (i entryInfo) Info() (fs.FileInfo, error) { return i, nil }
+func (i entryInfo) String() string             { return fs.FormatFileInfo(i) }
 
-func (i info) Mode() fs.FileMode {
-	kind := map[Kind]fs.FileMode{Directory: fs.ModeDir, Symlink: fs.ModeSymlink}[i.e.Kind]
-	return kind | fs.FileMode(i.v.Attributes(i.e).Mode)
+func (i entryInfo) Mode() fs.FileMode {
+	mode := fs.FileMode(i.v.Attributes(i.e).Mode)
+	switch i.e.Kind {
+	case Directory:
+		mode |= fs.ModeDir
+	case Symlink:
+		mode |= fs.ModeSymlink
+	}
+	return mode
 }
 
-// ModTime is a directory's generation's, since it has none of its own.
-func (i info) ModTime() time.Time {
+// ModTime returns the modification time. A directory has none of its own, and reports the start of the generation.
+func (i entryInfo) ModTime() time.Time {
 	if i.e.Kind == Directory {
 		return i.v.tree.Start.Add(time.Duration(i.v.generation) * i.v.tree.Period)
 	}
@@ -148,7 +158,7 @@ func (i info) ModTime() time.Time {
 }
 
 type openFile struct {
-	info    info
+	info    entryInfo
 	content *stream.View
 	*io.SectionReader
 }
@@ -157,7 +167,7 @@ func (f *openFile) Stat() (fs.FileInfo, error) { return f.info, nil }
 func (f *openFile) Close() error               { return nil }
 
 type openDirectory struct {
-	info info
+	info entryInfo
 	next func() (Entry, bool)
 	stop func()
 }
@@ -182,7 +192,7 @@ func (d *openDirectory) ReadDir(n int) (all []fs.DirEntry, err error) {
 			}
 			return all, err
 		}
-		all = append(all, info{d.info.v, e, e.Name})
+		all = append(all, entryInfo{d.info.v, e, e.Name})
 	}
 	return all, nil
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/reckon-bench/reckon/workloads/data/stream"
 )
 
-// owner returns the cohort of a stream, and the file's number in it.
-func (t *Tree) owner(number uint32) (c *cohort, inode uint64, ok bool) {
+// locateStream returns the cohort of a stream, and the file's number within it.
+func (t *Tree) locateStream(number uint32) (c *cohort, inode uint64, ok bool) {
 	i := sort.Search(len(t.cohorts), func(i int) bool { return t.cohorts[i].first > uint64(number) })
 	if i == 0 {
 		return nil, 0, false
@@ -21,38 +21,40 @@ func (t *Tree) owner(number uint32) (c *cohort, inode uint64, ok bool) {
 	return c, inode, inode < c.inodes
 }
 
-// Stream returns the file of that number with all its generations.
+// Stream returns the file with that stream number, including its whole history.
 func (t *Tree) Stream(number uint32) (*stream.File, error) {
-	c, inode, ok := t.owner(number)
+	c, inode, ok := t.locateStream(number)
 	if !ok {
 		return nil, fmt.Errorf("stream %d: there is no such file", number)
 	}
 	s := c.span(inode)
-	f := &stream.File{Content: t.content, Stream: number, History: stream.History{Birth: c.birth, Size: int64(s.hi - s.lo)}}
+	history := stream.History{Birth: c.birth, Size: int64(s.hi - s.lo)}
+	f := &stream.File{Content: t.content, Stream: number, History: history}
 	if c.pool != nil {
-		f.Pool, f.First = c.pool, c.sizes.before(inode)/uint64(t.DedupUnit)
+		f.Pool, f.First = c.pool, c.sizes.bytesBefore(inode)/uint64(t.DedupUnit)
 	}
 	changes := uint16(0)
 	size := f.History.Size
 	for g := int(c.birth) + 1; g <= int(t.last); g++ {
-		if !t.turns.due(s.group, uint64(g)) {
+		if !t.schedule.isDue(s.group, uint64(g)) {
 			continue
 		}
 		changes++
-		now := t.turns.size(s, changes)
-		deleted := int64(t.turns.delete.Of(uint64(size)))
+		newSize := t.schedule.fileSize(s, changes)
+		deleted := int64(t.schedule.delete.Of(uint64(size)))
 		deleted -= deleted % t.Spread.Align
-		step, err := stream.NewStep(f.Key(uint16(g)), uint16(g), size, stream.Change{Add: deleted + now - size, Delete: deleted}, t.Spread)
+		change := stream.Change{Add: deleted + newSize - size, Delete: deleted}
+		step, err := stream.NewStep(f.Key(uint16(g)), uint16(g), size, change, t.Spread)
 		if err != nil {
 			return nil, fmt.Errorf("stream %d, generation %d: %w", number, g, err)
 		}
 		f.History.Steps = append(f.History.Steps, step)
-		size = now
+		size = newSize
 	}
 	return f, nil
 }
 
-// File returns what the file of that entry holds.
+// File returns the content of the entry, which must be a regular file.
 func (v *View) File(e Entry) (*stream.View, error) {
 	if e.Kind != File {
 		return nil, fmt.Errorf("read %s: is a %v", e.Name, e.Kind)
@@ -69,39 +71,39 @@ func (v *View) Size(e Entry) int64 {
 	if e.Kind != File {
 		return 0
 	}
-	s := e.c.span(e.Number - e.c.first)
-	return v.tree.turns.size(s, v.tree.turns.changes(s.group, e.c.birth, v.generation))
+	s := e.cohort.span(e.Number - e.cohort.first)
+	return v.tree.schedule.fileSize(s, v.tree.schedule.changeCount(s.group, e.cohort.birth, v.generation))
 }
 
-// Names returns the entries that name the stream, if it is alive: at least one, in a fixed order.
+// Names yields the names of the stream's file in a fixed order. It yields none if the file does not exist in the view.
 func (v *View) Names(number uint32) iter.Seq[Entry] {
 	return func(yield func(Entry) bool) {
-		c, inode, ok := v.tree.owner(number)
+		c, inode, ok := v.tree.locateStream(number)
 		if !ok {
 			return
 		}
 		alive := c.aliveAt(v.generation)
-		first, n := v.tree.links.names(inode)
+		first, n := v.tree.links.namePositions(inode)
 		for p := first; p < first+n; p++ {
 			rank := v.tree.links.rank(p)
 			if rank >= alive {
 				return
 			}
 			slot := c.perm.From(rank)
-			if !yield(v.tree.fileEntry(c, slot, c.directory(slot, v.tree.all()))) {
+			if !yield(v.tree.fileEntry(c, slot, c.directoryOf(slot, v.tree.directoryCount()))) {
 				return
 			}
 		}
 	}
 }
 
-// First reports whether the entry is the first name of what it names.
+// First reports whether the entry is the first name of its file. It is true for directories and symbolic links.
 func (v *View) First(e Entry) bool {
 	if e.Kind != File {
 		return true
 	}
-	first, _ := v.tree.links.names(e.Number - e.c.first)
-	return v.tree.links.positions(e.c.perm.To(e.slot)) == first
+	first, _ := v.tree.links.namePositions(e.Number - e.cohort.first)
+	return v.tree.links.positions(e.cohort.perm.To(e.slot)) == first
 }
 
 // Links returns how many names the entry's file has.
@@ -109,12 +111,12 @@ func (v *View) Links(e Entry) int {
 	if e.Kind != File {
 		return 1
 	}
-	first, n := v.tree.links.names(e.Number - e.c.first)
-	return int(min(n, v.tree.links.positions(e.c.aliveAt(v.generation))-first))
+	first, n := v.tree.links.namePositions(e.Number - e.cohort.first)
+	return int(min(n, v.tree.links.positions(e.cohort.aliveAt(v.generation))-first))
 }
 
-// Holds returns the stream of the tree, and the offset in it at birth, that has
-// block n of the pool that the generation's cohort shares.
+// Holds returns the stream that holds a block of the pool of cohort birth, and the block's offset in that file
+// at birth.
 func (t *Tree) Holds(birth uint16, block uint64) (number uint32, off int64, ok bool) {
 	c := t.cohortOf(birth)
 	if c == nil || c.pool == nil {
@@ -124,12 +126,13 @@ func (t *Tree) Holds(birth uint16, block uint64) (number uint32, off int64, ok b
 	if (block+1)*unit > c.sizes.bytes {
 		return 0, 0, false
 	}
-	// The file whose first block is the last at or before this one: files share the bytes of the cohort
-	// in order, and count blocks from the one in which they begin.
-	inode := c.sizes.at(min((block+1)*unit-1, c.sizes.bytes-1))
+	// Start at the last file whose first block is at or before this one. Files divide the cohort's bytes in
+	// order, and each counts its blocks from the one in which it begins.
+	inode := c.sizes.fileAt(min((block+1)*unit-1, c.sizes.bytes-1))
 	for {
-		start := c.sizes.before(inode) / unit
-		if size := c.sizes.before(inode+1) - c.sizes.before(inode); block >= start && block-start < size/unit {
+		start := c.sizes.bytesBefore(inode) / unit
+		size := c.sizes.bytesBefore(inode+1) - c.sizes.bytesBefore(inode)
+		if block >= start && block-start < size/unit {
 			return uint32(c.first + inode), int64((block - start) * unit), true
 		}
 		if inode == 0 || start+1 < block {
@@ -147,11 +150,11 @@ func (t *Tree) Pool(birth uint16) *stream.Pool {
 	return nil
 }
 
-// Attributes are an entry's, but for what its kind says.
+// Attributes are the metadata of an entry, apart from its kind.
 type Attributes struct {
 	Mode     uint32 // permission bits
 	UID, GID uint32
-	Time     time.Time // of the last change; zero for directories, whose times say what was done to them
+	Time     time.Time // of the last change; zero for directories, whose times are not generated
 	Xattrs   map[string]string
 }
 
@@ -166,14 +169,12 @@ const (
 	firstOwner = 1000
 )
 
-// Attributes returns those of the entry; names of one file have the same.
+// Attributes returns the entry's attributes, which are the same for all names of a file.
 func (v *View) Attributes(e Entry) Attributes {
 	t := v.tree
 	k := t.attrKey.Sub(e.ID())
-	birth := uint16(0)
-	if e.c != nil {
-		birth = e.c.birth
-	}
+	const modeFamily, xattrFamily = 1 << 40, 1 << 41 // indexes of k above those of the generations
+	birth := e.Birth()
 	since := birth // when mode and owner last changed
 	for g := v.generation; g > birth; g-- {
 		if t.Spec.Attributes.Hit(k.At(uint64(g))) {
@@ -181,86 +182,91 @@ func (v *View) Attributes(e Entry) Attributes {
 			break
 		}
 	}
-	u := k.Sub(1 << 40).At(uint64(since))
+	u := k.Sub(modeFamily).At(uint64(since))
 	a := Attributes{UID: firstOwner + uint32(u>>8%owners), GID: firstOwner + uint32(u>>16%owners)}
 	switch e.Kind {
 	case Directory:
 		a.Mode = directoryModes[u>>24%uint64(len(directoryModes))]
 		return a
 	case Symlink:
-		a.Mode, a.Time = 0o777, t.time(e, birth)
+		a.Mode, a.Time = 0o777, t.modTime(e, birth)
 		return a
 	}
 	a.Mode = fileModes[u>>24%uint64(len(fileModes))]
-	a.Time = t.time(e, v.changed(e))
-	if t.Xattrs > 0 && t.Xattrs.Hit(k.Sub(1<<41).At(0)) {
-		a.Xattrs = map[string]string{"user.reckon.kind": fileWords[u>>32%uint64(len(fileWords))], "user.reckon.serial": fmt.Sprintf("%016x", u)}
+	a.Time = t.modTime(e, v.lastWritten(e))
+	if t.Xattrs > 0 && t.Xattrs.Hit(k.Sub(xattrFamily).At(0)) {
+		a.Xattrs = map[string]string{
+			"user.reckon.kind":   fileWords[u>>32%uint64(len(fileWords))],
+			"user.reckon.serial": fmt.Sprintf("%016x", u),
+		}
 	}
 	return a
 }
 
-// changed returns the last generation that wrote to the file.
-func (v *View) changed(e Entry) uint16 {
+// lastWritten returns the last generation that wrote to the file.
+func (v *View) lastWritten(e Entry) uint16 {
 	if e.Kind == Symlink {
-		return e.c.birth
+		return e.cohort.birth
 	}
-	k := e.c.group(e.Number - e.c.first)
-	for g := v.generation; g > e.c.birth; g-- {
-		if v.tree.turns.due(k, uint64(g)) {
+	k := e.cohort.group(e.Number - e.cohort.first)
+	for g := v.generation; g > e.cohort.birth; g-- {
+		if v.tree.schedule.isDue(k, uint64(g)) {
 			return g
 		}
 	}
-	return e.c.birth
+	return e.cohort.birth
 }
 
 // Changed reports whether the view's generation wrote to the entry's file, or added it.
-func (v *View) Changed(e Entry) bool { return e.c != nil && v.changed(e) == v.generation }
+func (v *View) Changed(e Entry) bool { return e.cohort != nil && v.lastWritten(e) == v.generation }
 
-// time returns when within the generation's window the entry was written, in whole seconds,
-// since not every tool keeps parts of one.
-func (t *Tree) time(e Entry, generation uint16) time.Time {
-	window := uint64(t.Period / time.Second)
-	into := draw.Below(t.timeKey.Sub(e.ID()).At(uint64(generation)), window)
-	return t.Start.Add(time.Duration(generation) * (t.Period / time.Second * time.Second)).Add(time.Duration(into) * time.Second)
+// modTime returns a random time within the generation's period at which the entry was written. It is in whole
+// seconds, because not every tool preserves fractions.
+func (t *Tree) modTime(e Entry, generation uint16) time.Time {
+	periodSeconds := uint64(t.Period / time.Second)
+	second := draw.Below(t.timeKey.Sub(e.ID()).At(uint64(generation)), periodSeconds)
+	start := t.Start.Add(time.Duration(generation) * (t.Period / time.Second * time.Second))
+	return start.Add(time.Duration(second) * time.Second)
 }
 
-// longestTarget is how long a symbolic link's path is at most; file systems take 4095 bytes, some of them 1023.
-const longestTarget = 1023
+// maxTargetLen limits the target of a symbolic link. Most file systems accept 4095 bytes, but some only 1023.
+const maxTargetLen = 1023
 
-// Target returns what the symbolic link leads to: a path relative to its directory, of another
-// entry of the tree. Later generations may have removed that, as happens. Where the path would be
-// too long, the link leads to its own directory.
+// Target returns the target of a symbolic link: the path of another entry, relative to the link's directory. A
+// later generation may delete that entry and leave the link dangling. If the path would be too long, the
+// target is ".".
 func (v *View) Target(e Entry) string {
-	if path := v.target(e); len(path) <= longestTarget {
+	if path := v.drawTarget(e); len(path) <= maxTargetLen {
 		return path
 	}
 	return "."
 }
 
-func (v *View) target(e Entry) string {
+// drawTarget picks a directory for one link in four, and otherwise a file of the first cohort.
+func (v *View) drawTarget(e Entry) string {
 	t := v.tree
-	u := t.linkKey.Sub(uint64(e.c.birth)).At(e.Number)
+	u := t.linkKey.Sub(uint64(e.cohort.birth)).At(e.Number)
 	up := ""
 	for d := e.Parent; d > 0; d = t.parent(d) {
 		up += "../"
 	}
 	first := t.cohorts[0]
-	if u%4 == 0 && t.Directories > 0 || first.inodes == 0 {
-		return up + "./" + t.directoryPath(draw.Below(u, t.all()))
+	if (u%4 == 0 && t.Directories > 0) || first.inodes == 0 {
+		return up + "./" + t.directoryPath(draw.Below(u, t.directoryCount()))
 	}
-	position, _ := t.links.names(draw.Below(u, first.inodes))
+	position, _ := t.links.namePositions(draw.Below(u, first.inodes))
 	slot := first.perm.From(t.links.rank(position))
-	target := t.fileEntry(first, slot, first.directory(slot, t.all()))
+	target := t.fileEntry(first, slot, first.directoryOf(slot, t.directoryCount()))
 	return up + v.Path(target)
 }
 
-// Alive returns the generations, of those that there are, in which the stream has a name.
+// Alive returns the first and the last generation of the tree in which the stream has a name.
 func (t *Tree) Alive(number uint32) (first, last int, ok bool) {
-	c, inode, ok := t.owner(number)
+	c, inode, ok := t.locateStream(number)
 	if !ok {
 		return 0, 0, false
 	}
-	position, _ := t.links.names(inode)
+	position, _ := t.links.namePositions(inode)
 	rank := t.links.rank(position)
 	n := sort.Search(len(c.alive), func(i int) bool { return c.alive[i] <= rank })
 	return int(c.birth), int(c.birth) + n - 1, n > 0

@@ -2,39 +2,41 @@ package tree
 
 import "github.com/reckon-bench/reckon/workloads/data/draw"
 
-// classes are how many names the files have that have several; of each a cycle has one.
-var classes = [...]uint64{2, 3, 5}
+// linkCounts lists how many names a hard-linked file can have. Each cycle has one file of each count.
+var linkCounts = [...]uint64{2, 3, 5}
 
-const classNames = 2 + 3 + 5
+// linkedNames is the sum of linkCounts.
+const linkedNames = 2 + 3 + 5
 
-// links says what each rank of a cohort is. Ranks are the cohort's names in an
-// order that is drawn, so what follows each other by rank stands anywhere in the
-// tree. Symbolic links are every so many ranks. What remains, the positions, goes
-// in cycles: first the names of each class, then files of one name. Files are
+// linkLayout maps the ranks of a cohort to symbolic links and files. Ranks are in random order, so adjacent
+// ranks lie anywhere in the tree. Symbolic links are spaced evenly among the ranks. The other ranks are the
+// positions, which form cycles: first the names of the hard-linked files, then files with one name. Files are
 // numbered in the order of their first position.
-type links struct {
+type linkLayout struct {
 	symlinks draw.Rate
-	cycle    uint64 // positions of a cycle; 0 where no file has several names
+	cycle    uint64 // positions per cycle; 0 if there are no hard links
 }
 
-func newLinks(s Spec) links {
-	l := links{symlinks: s.Symlinks}
+func newLinkLayout(s Spec) linkLayout {
+	l := linkLayout{symlinks: s.Symlinks}
 	if s.HardLinks > 0 {
-		l.cycle = max(classNames, (classNames*uint64(draw.One)+uint64(s.HardLinks)/2)/uint64(s.HardLinks))
+		l.cycle = max(linkedNames, (linkedNames*uint64(draw.One)+uint64(s.HardLinks)/2)/uint64(s.HardLinks))
 	}
 	return l
 }
 
 // symlinksBefore returns how many of the first ranks are symbolic links.
-func (l links) symlinksBefore(rank uint64) uint64 { return l.symlinks.Of(rank) }
+func (l linkLayout) symlinksBefore(rank uint64) uint64 { return l.symlinks.Of(rank) }
 
-func (l links) isSymlink(rank uint64) bool { return l.symlinksBefore(rank+1) > l.symlinksBefore(rank) }
+func (l linkLayout) isSymlink(rank uint64) bool {
+	return l.symlinksBefore(rank+1) > l.symlinksBefore(rank)
+}
 
-// positions returns how many of the first ranks are none.
-func (l links) positions(ranks uint64) uint64 { return ranks - l.symlinksBefore(ranks) }
+// positions returns how many of the first ranks are not symbolic links.
+func (l linkLayout) positions(ranks uint64) uint64 { return ranks - l.symlinksBefore(ranks) }
 
 // rank returns the rank of a position.
-func (l links) rank(position uint64) uint64 {
+func (l linkLayout) rank(position uint64) uint64 {
 	r := draw.MulDiv(position, uint64(draw.One), uint64(draw.One-l.symlinks))
 	for r > 0 && l.positions(r) > position {
 		r--
@@ -45,17 +47,17 @@ func (l links) rank(position uint64) uint64 {
 	return r
 }
 
-// perCycle is how many files a cycle has.
-func (l links) perCycle() uint64 { return l.cycle - classNames + uint64(len(classes)) }
+// filesPerCycle returns the number of files in a cycle.
+func (l linkLayout) filesPerCycle() uint64 { return l.cycle - linkedNames + uint64(len(linkCounts)) }
 
 // inodes returns how many files have their first name among the first ranks.
-func (l links) inodes(ranks uint64) uint64 {
+func (l linkLayout) inodes(ranks uint64) uint64 {
 	p := l.positions(ranks)
 	if l.cycle == 0 {
 		return p
 	}
-	n, p := p/l.cycle*l.perCycle(), p%l.cycle
-	for _, size := range classes {
+	n, p := p/l.cycle*l.filesPerCycle(), p%l.cycle
+	for _, size := range linkCounts {
 		if p == 0 {
 			return n
 		}
@@ -65,31 +67,31 @@ func (l links) inodes(ranks uint64) uint64 {
 }
 
 // inode returns the number of the file that a position names.
-func (l links) inode(position uint64) uint64 {
+func (l linkLayout) inode(position uint64) uint64 {
 	if l.cycle == 0 {
 		return position
 	}
-	n, p := position/l.cycle*l.perCycle(), position%l.cycle
-	for i, size := range classes {
+	n, p := position/l.cycle*l.filesPerCycle(), position%l.cycle
+	for i, size := range linkCounts {
 		if p < size {
 			return n + uint64(i)
 		}
 		p -= size
 	}
-	return n + uint64(len(classes)) + p
+	return n + uint64(len(linkCounts)) + p
 }
 
-// names returns the positions of a file's names: the first, and how many.
-func (l links) names(inode uint64) (first, n uint64) {
+// namePositions returns the position of a file's first name, and the number of its names.
+func (l linkLayout) namePositions(inode uint64) (first, n uint64) {
 	if l.cycle == 0 {
 		return inode, 1
 	}
-	at, k := inode/l.perCycle()*l.cycle, inode%l.perCycle()
-	for i, size := range classes {
+	at, k := inode/l.filesPerCycle()*l.cycle, inode%l.filesPerCycle()
+	for i, size := range linkCounts {
 		if k == uint64(i) {
 			return at, size
 		}
 		at += size
 	}
-	return at + k - uint64(len(classes)), 1
+	return at + k - uint64(len(linkCounts)), 1
 }

@@ -2,41 +2,40 @@ package tree
 
 import "github.com/reckon-bench/reckon/workloads/data/draw"
 
-// sizes divides bytes among files, exactly, by halving: the files into halves
-// and the bytes in about that proportion, until one file is left. Each halving
-// is drawn, so sizes spread about as a log-normal distribution, over three to four
-// powers of ten; every file has at least one byte.
-type sizes struct {
+// fileSizes divides a number of bytes exactly among files. It halves the files recursively, and splits the
+// bytes between the halves at a random ratio. The sizes come out roughly log-normal, over three to four orders
+// of magnitude. Every file gets one byte, and the rest are called spare.
+type fileSizes struct {
 	key   draw.Key
 	files uint64
 	bytes uint64
 }
 
-// rough is up to how many files a halving is far from even. Above, all parts of
-// the tree are about alike, and totals of few files still differ much.
-const rough = 4 << 10
+// maxUnevenFiles is the largest number of files that is split very unevenly. Larger sets are split almost
+// evenly, so large parts of the tree are alike while the totals of a few files still differ widely.
+const maxUnevenFiles = 4 << 10
 
-// left returns how many of the spare bytes the files [lo, middle) get of [lo, hi).
-func (z sizes) left(lo, middle, hi, spare uint64) uint64 {
+// leftShare returns how many of the spare bytes of the files [lo, hi) go to the files [lo, middle).
+func (z fileSizes) leftShare(lo, middle, hi, spare uint64) uint64 {
 	const one = 1 << 16
-	tilt := z.key.Sub(lo).At(hi) % (one * 3 / 2) // from -3/4 to 3/4 of one, less 3/4
-	a, b := one/4+tilt, one/4+one*3/2-tilt
-	if hi-lo > rough {
-		a, b = one+a/16, one+b/16
+	tilt := z.key.Sub(lo).At(hi) % (one * 3 / 2) // makes each weight range from 1/4 to 7/4 of one
+	leftWeight, rightWeight := one/4+tilt, one/4+one*3/2-tilt
+	if hi-lo > maxUnevenFiles {
+		leftWeight, rightWeight = one+leftWeight/16, one+rightWeight/16
 	}
-	a, b = a*(middle-lo), b*(hi-middle)
-	return draw.MulDiv(spare, a, a+b)
+	leftWeight, rightWeight = leftWeight*(middle-lo), rightWeight*(hi-middle)
+	return draw.MulDiv(spare, leftWeight, leftWeight+rightWeight)
 }
 
-// before returns how many bytes the first i files have.
-func (z sizes) before(i uint64) uint64 {
+// bytesBefore returns the total size of the first i files.
+func (z fileSizes) bytesBefore(i uint64) uint64 {
 	lo, hi, spare, sum := uint64(0), z.files, z.bytes-z.files, uint64(0)
 	for i > lo {
 		if i == hi {
 			return sum + spare + i
 		}
 		middle := lo + (hi-lo)/2
-		left := z.left(lo, middle, hi, spare)
+		left := z.leftShare(lo, middle, hi, spare)
 		if i < middle {
 			hi, spare = middle, left
 		} else {
@@ -46,12 +45,12 @@ func (z sizes) before(i uint64) uint64 {
 	return sum + i
 }
 
-// at returns the file in which byte x of all of them is; x must be below their sum.
-func (z sizes) at(x uint64) uint64 {
+// fileAt returns the file that contains byte x of all files laid end to end. x must be below their total size.
+func (z fileSizes) fileAt(x uint64) uint64 {
 	lo, hi, spare, sum := uint64(0), z.files, z.bytes-z.files, uint64(0)
 	for hi-lo > 1 {
 		middle := lo + (hi-lo)/2
-		left := z.left(lo, middle, hi, spare)
+		left := z.leftShare(lo, middle, hi, spare)
 		if x < sum+left+middle {
 			hi, spare = middle, left
 		} else {

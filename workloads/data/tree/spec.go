@@ -9,16 +9,16 @@ import (
 	"github.com/reckon-bench/reckon/workloads/data/stream"
 )
 
-// A Spec is all that decides a tree. Rates are for each generation.
+// A Spec determines a tree completely. Rates are per generation.
 type Spec struct {
 	Seed        uint64 `json:"seed"`
-	Size        int64  `json:"size"` // bytes of all files at generation 0; a file of several names counts once
+	Size        int64  `json:"size"` // bytes of all files at generation 0; hard links count once
 	Files       int64  `json:"files"`
 	Directories int64  `json:"directories"` // below the root
 	Fanout      int64  `json:"fanout"`      // directories in a directory
 
 	Symlinks  draw.Rate `json:"symlinks"`   // share of the files that are symbolic links
-	HardLinks draw.Rate `json:"hard_links"` // share of the other names that are one of several of a file
+	HardLinks draw.Rate `json:"hard_links"` // share of the other names whose file has several names
 	Xattrs    draw.Rate `json:"xattrs"`     // share of files with extended attributes
 	Holes     draw.Rate `json:"holes"`      // share of the bytes of new files that are holes
 
@@ -26,7 +26,7 @@ type Spec struct {
 	Growth     draw.Rate `json:"growth"`     // of the tree; change - growth is deleted
 	Attributes draw.Rate `json:"attributes"` // share of files whose mode and owner change
 
-	Start  time.Time     `json:"start"`  // when generation 0 is
+	Start  time.Time     `json:"start"`  // the time of generation 0
 	Period time.Duration `json:"period"` // between generations
 
 	Redundancy  draw.Rate     `json:"redundancy"`   // see stream.Options
@@ -35,11 +35,11 @@ type Spec struct {
 	Spread      stream.Spread `json:"edits_spread"` // of the edits of a changed file
 }
 
-// maxSize is up to how many bytes a tree has at generation 0.
+// maxSize is the largest size of a tree at generation 0, in bytes.
 const maxSize = 1 << 46
 
-// fill sets what the caller left out.
-func (s *Spec) fill() {
+// setDefaults fills in the fields that the caller left zero.
+func (s *Spec) setDefaults() {
 	if s.Duplication == 0 {
 		s.Duplication = 1
 	}
@@ -57,21 +57,26 @@ func (s *Spec) fill() {
 	}
 }
 
-// MaxFiles is how many files there can be, of all generations together: a stream has a number of 32 bits.
+// MaxFiles limits the files of all generations together, because a stream's number has 32 bits.
 const MaxFiles = math.MaxUint32
 
-// MaxGeneration is the last generation of a tree: what is alive of each is kept for each.
+// MaxGeneration is the highest generation of a tree. It bounds memory: each cohort stores a count per generation.
 const MaxGeneration = 1024
 
-// Validate returns what is wrong with the spec, by the names that configuration files use.
+// Validate checks the spec. Its errors use the parameter names of configuration files.
 func (s Spec) Validate() error {
-	s.fill()
+	s.setDefaults()
 	for _, r := range []struct {
 		name string
 		rate draw.Rate
 	}{
-		{"symlink_probability", s.Symlinks}, {"hard_link_probability", s.HardLinks}, {"xattr_probability", s.Xattrs}, {"hole_probability", s.Holes},
-		{"change_rate", s.Change}, {"growth_rate", s.Growth}, {"attribute_change_rate", s.Attributes},
+		{"symlink_probability", s.Symlinks},
+		{"hard_link_probability", s.HardLinks},
+		{"xattr_probability", s.Xattrs},
+		{"hole_probability", s.Holes},
+		{"change_rate", s.Change},
+		{"growth_rate", s.Growth},
+		{"attribute_change_rate", s.Attributes},
 	} {
 		if r.rate > draw.One {
 			return fmt.Errorf("%s %v: must be between 0 and 1", r.name, r.rate.Float())
@@ -79,7 +84,9 @@ func (s Spec) Validate() error {
 	}
 	switch {
 	case s.Growth > s.Change:
-		return fmt.Errorf("growth_rate %v: must not be above change_rate %v, since what is added and does not grow the tree replaces what is deleted", s.Growth.Float(), s.Change.Float())
+		return fmt.Errorf("growth_rate %v: must not be above change_rate %v, "+
+			"since what is added and does not grow the tree replaces what is deleted",
+			s.Growth.Float(), s.Change.Float())
 	case s.Files < 0 || s.Files > MaxFiles:
 		return fmt.Errorf("files %d: must be between 0 and %d", s.Files, int64(MaxFiles))
 	case s.Directories < 0 || s.Directories > MaxFiles:
@@ -97,10 +104,11 @@ func (s Spec) Validate() error {
 	case s.Spread.Extent < 1 || s.Spread.Align < 1:
 		return fmt.Errorf("edits of %d bytes aligned at %d: both must be at least 1", s.Spread.Extent, s.Spread.Align)
 	}
-	l := newLinks(s)
+	l := newLinkLayout(s)
 	inodes := int64(l.inodes(uint64(s.Files)))
 	if s.Size < inodes {
-		return fmt.Errorf("size %d: must be at least %d bytes, one for each file that is no symbolic link", s.Size, inodes)
+		return fmt.Errorf("size %d: must be at least %d bytes, one for each file that is no symbolic link",
+			s.Size, inodes)
 	}
 	if s.Size > 0 && inodes == 0 {
 		return fmt.Errorf("size %d: must be 0 where there is no file to hold bytes", s.Size)

@@ -93,8 +93,8 @@ func TestTotalsAreExact(t *testing.T) {
 				case Symlink:
 					got.Symlinks++
 					got.Files++
-					if v.Changed(e) != (int(e.c.birth) == g) {
-						t.Fatalf("%s: changed %v by generation %d, added by %d", v.Path(e), v.Changed(e), g, e.c.birth)
+					if v.Changed(e) != (int(e.cohort.birth) == g) {
+						t.Fatalf("%s: changed %v by generation %d, added by %d", v.Path(e), v.Changed(e), g, e.cohort.birth)
 					}
 				case File:
 					got.Files++
@@ -204,7 +204,7 @@ func TestRatesAreKept(t *testing.T) {
 			}
 		})
 		walk(v, 0, func(e Entry) {
-			if e.Kind == File && int(e.c.birth) == g {
+			if e.Kind == File && int(e.cohort.birth) == g {
 				added += float64(v.Size(e))
 			}
 		})
