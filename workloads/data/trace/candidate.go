@@ -6,13 +6,13 @@ import (
 	"github.com/reckon-bench/reckon/workloads/data/stream"
 )
 
-// most is in how many places a block that several files share is looked for.
-const most = 64
+// maxSharedSources limits how many copies of a shared block are considered.
+const maxSharedSources = 64
 
-// written returns the sources that the bytes may be: one, or for those of a pool
-// every place in which the pool has them.
-func (t *Tracer) written(i int, source stream.Source, shared bool) (all []stream.Source) {
-	tr := t.trees[i]
+// possibleSources returns the file sources that a decrypted source can stand for: the source itself, or the
+// copies of a shared block.
+func (t *Tracer) possibleSources(treeIndex int, source stream.Source, shared bool) (all []stream.Source) {
+	tr := t.trees[treeIndex]
 	if !shared {
 		return []stream.Source{source}
 	}
@@ -23,18 +23,19 @@ func (t *Tracer) written(i int, source stream.Source, shared bool) (all []stream
 	content := uint64(source.Offset / pool.Unit())
 	pool.Blocks(content, func(block uint64) bool {
 		if number, off, ok := tr.Holds(source.Generation, block); ok {
-			all = append(all, stream.Source{Stream: number, Generation: source.Generation, Offset: off + source.Offset%pool.Unit()})
+			off += source.Offset % pool.Unit()
+			all = append(all, stream.Source{Stream: number, Generation: source.Generation, Offset: off})
 		}
-		return len(all) < most
+		return len(all) < maxSharedSources
 	})
 	return all
 }
 
-// candidates are the places in which the source's file had the byte, of the
-// generations in which it had a name.
-func (t *Tracer) candidates(i int, source stream.Source, at int64) iter.Seq[candidate] {
+// candidates yields each version of the source's file that has a name and holds the source's byte. at is the
+// byte's offset in the scanned input.
+func (t *Tracer) candidates(treeIndex int, source stream.Source, at int64) iter.Seq[candidate] {
 	return func(yield func(candidate) bool) {
-		tr := t.trees[i]
+		tr := t.trees[treeIndex]
 		first, last, ok := tr.Alive(source.Stream)
 		if !ok || int(source.Generation) < first || int(source.Generation) > last {
 			return
@@ -44,18 +45,18 @@ func (t *Tracer) candidates(i int, source stream.Source, at int64) iter.Seq[cand
 			return
 		}
 		for _, p := range f.History.Places(source.Generation, source.Offset, uint16(last)) {
-			// What stands around the byte may change though it stays in its place.
+			// The surrounding bytes may change even while this byte keeps its offset.
 			for lo := int(p.First); lo <= int(p.Last); {
 				hi := lo
 				for hi < int(p.Last) && !f.History.Changed(uint16(hi+1)) {
 					hi++
 				}
-				o := Origin{Tree: i, Stream: source.Stream, First: lo, Last: hi, Offset: p.Off}
+				o := Origin{Tree: treeIndex, Stream: source.Stream, First: lo, Last: hi, Offset: p.Off}
 				c := candidate{Origin: o, view: f.At(uint16(lo))}
-				expected := t.hinted && t.tree == i
-				c.same = expected && t.stream == source.Stream && p.Off == at
-				c.generated = expected && lo <= t.generation && t.generation <= hi
-				c.Path = t.path(i, source.Stream, hi)
+				expected := t.hinted && t.tree == treeIndex
+				c.hintedPlace = expected && t.stream == source.Stream && p.Off == at
+				c.hintedGeneration = expected && lo <= t.generation && t.generation <= hi
+				c.Path = t.firstPath(treeIndex, source.Stream, hi)
 				if !yield(c) {
 					return
 				}
@@ -65,9 +66,9 @@ func (t *Tracer) candidates(i int, source stream.Source, at int64) iter.Seq[cand
 	}
 }
 
-// path returns the first name of the stream at the generation.
-func (t *Tracer) path(i int, number uint32, generation int) string {
-	v, err := t.trees[i].At(generation)
+// firstPath returns the path of the stream's first name at the generation.
+func (t *Tracer) firstPath(treeIndex int, number uint32, generation int) string {
+	v, err := t.trees[treeIndex].At(generation)
 	if err != nil {
 		return ""
 	}
@@ -77,15 +78,15 @@ func (t *Tracer) path(i int, number uint32, generation int) string {
 	return ""
 }
 
-// extend finds how far the candidate explains the bytes before and after s.at, up to limit.
-func (s *scan) extend(c *candidate, limit int64) error {
+// extendMatch counts how many bytes before and after s.at match the candidate, up to limit in each direction.
+func (s *scan) extendMatch(c *candidate, limit int64) error {
 	c.before, c.after = 0, 0
 	for {
-		n := min(choose, s.end-s.at-c.after, c.view.Size()-c.Offset-c.after, limit-c.after)
+		n := min(compareBytes, s.end-s.at-c.after, c.view.Size()-c.Offset-c.after, limit-c.after)
 		if n <= 0 {
 			break
 		}
-		same, err := s.common(c, s.at+c.after, c.Offset+c.after, n)
+		same, err := s.commonPrefix(c, s.at+c.after, c.Offset+c.after, n)
 		if err != nil {
 			return err
 		}
@@ -94,11 +95,11 @@ func (s *scan) extend(c *candidate, limit int64) error {
 		}
 	}
 	for {
-		n := min(choose, s.at-c.before-s.start, c.Offset-c.before, limit-c.before)
+		n := min(compareBytes, s.at-c.before-s.start, c.Offset-c.before, limit-c.before)
 		if n <= 0 {
 			return nil
 		}
-		same, err := s.backward(c, s.at-c.before-n, c.Offset-c.before-n, n)
+		same, err := s.commonSuffix(c, s.at-c.before-n, c.Offset-c.before-n, n)
 		if err != nil {
 			return err
 		}
@@ -108,11 +109,11 @@ func (s *scan) extend(c *candidate, limit int64) error {
 	}
 }
 
-// read reads n bytes at at, and those that the candidate has at off.
-func (s *scan) read(c *candidate, at, off, n int64) (got, want []byte, err error) {
-	got, want = s.compared[:n], s.wanted[:n]
-	if at >= s.from && at+n <= s.from+int64(len(s.buf)) {
-		copy(got, s.buf[at-s.from:])
+// readBoth reads n bytes of the input at offset at, and n bytes of the candidate at off.
+func (s *scan) readBoth(c *candidate, at, off, n int64) (got, want []byte, err error) {
+	got, want = s.gotBuf[:n], s.wantBuf[:n]
+	if at >= s.bufStart && at+n <= s.bufStart+int64(len(s.buf)) {
+		copy(got, s.buf[at-s.bufStart:])
 	} else if _, err := s.r.ReadAt(got, at); err != nil {
 		return nil, nil, err
 	}
@@ -120,9 +121,9 @@ func (s *scan) read(c *candidate, at, off, n int64) (got, want []byte, err error
 	return got, want, err
 }
 
-// common returns how many bytes are alike from the start.
-func (s *scan) common(c *candidate, at, off, n int64) (int64, error) {
-	got, want, err := s.read(c, at, off, n)
+// commonPrefix returns the length of the common prefix of the ranges that readBoth reads.
+func (s *scan) commonPrefix(c *candidate, at, off, n int64) (int64, error) {
+	got, want, err := s.readBoth(c, at, off, n)
 	for i := range got {
 		if got[i] != want[i] {
 			return int64(i), err
@@ -131,9 +132,9 @@ func (s *scan) common(c *candidate, at, off, n int64) (int64, error) {
 	return n, err
 }
 
-// backward returns how many bytes are alike up to the end.
-func (s *scan) backward(c *candidate, at, off, n int64) (int64, error) {
-	got, want, err := s.read(c, at, off, n)
+// commonSuffix returns the length of the common suffix of the ranges that readBoth reads.
+func (s *scan) commonSuffix(c *candidate, at, off, n int64) (int64, error) {
+	got, want, err := s.readBoth(c, at, off, n)
 	for i := len(got) - 1; i >= 0; i-- {
 		if got[i] != want[i] {
 			return n - 1 - int64(i), err
