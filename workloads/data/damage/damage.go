@@ -1,5 +1,4 @@
-// Package damage words what is wrong with a file system, and says where wrong
-// bytes come from.
+// Package damage describes how a file system differs from its tree, and where wrong bytes come from.
 package damage
 
 import (
@@ -15,14 +14,14 @@ type Kind string
 
 // The kinds.
 const (
-	Missing Kind = "missing" // it should be there
-	Extra   Kind = "extra"   // it should not
+	Missing Kind = "missing" // an expected name does not exist
+	Extra   Kind = "extra"   // an unexpected name exists
 	Type    Kind = "type"    // a directory, file, link or device where another should be
 	Size    Kind = "size"    // a file is shorter or longer
-	Content Kind = "content" // bytes are others
+	Content Kind = "content" // bytes differ
 	Hole    Kind = "hole"    // zeros are written out where nothing should be allocated
-	Link    Kind = "link"    // names of one file are not, or others are
-	Target  Kind = "target"  // a symbolic link leads elsewhere
+	Link    Kind = "link"    // hard links are broken, or separate files are linked
+	Target  Kind = "target"  // a symbolic link has the wrong target
 	Mode    Kind = "mode"
 	Owner   Kind = "owner"
 	Time    Kind = "time"
@@ -30,22 +29,22 @@ const (
 	Failed  Kind = "failed" // it cannot be read
 )
 
-// A Damage is one thing that is wrong.
+// A Damage is one difference from the expected tree.
 type Damage struct {
 	Path string `json:"path"`
 	Kind Kind   `json:"kind"`
 	What string `json:"what"`
-	Off  int64  `json:"off,omitempty"` // of wrong bytes in the file, and how many
+	Off  int64  `json:"off,omitempty"` // Off and Len locate wrong bytes in the file
 	Len  int64  `json:"len,omitempty"`
 	// Where the wrong bytes come from, and the file that held them, if any did.
 	Source history.Source `json:"source,omitempty"`
 	Origin *trace.Origin  `json:"origin,omitempty"`
 }
 
-// String is one line, whatever the path has in it.
+// String returns a single line, even if the path contains a newline.
 func (d Damage) String() string { return Printable(d.Path) + ": " + d.Detail() }
 
-// Detail is the line without the path.
+// Detail is like String, without the path.
 func (d Damage) Detail() string {
 	where := ""
 	switch {
@@ -57,7 +56,7 @@ func (d Damage) Detail() string {
 	return fmt.Sprintf("%s:%s %s", d.Kind, where, d.What)
 }
 
-// Printable returns the path, quoted if it is not plain.
+// Printable returns the path, quoted if it contains characters that need escaping.
 func Printable(path string) string {
 	if q := fmt.Sprintf("%q", path); q != `"`+path+`"` {
 		return q
@@ -67,24 +66,27 @@ func Printable(path string) string {
 
 // Names of reckon's own files in the root of a tree on a disk.
 const (
-	LabelName = ".reckon-data.json" // which tree this is
-	CutName   = LabelName + ".cut"  // how far it had come when a snapshot was taken
+	LabelName = ".reckon-data.json" // identifies the tree
+	CutName   = LabelName + ".cut"  // records the progress of an advance at a snapshot
 )
 
-// Beside reports whether the name may stand in a tree's root although no
-// generation has it: a backup keeps reckon's own files, ext4 makes lost+found, and
-// Velero leaves .velero in a volume that it restored.
+// Beside reports whether the name is allowed in a tree's root although no generation has it. A backup keeps
+// reckon's own files, ext4 creates lost+found, and Velero leaves .velero in a volume that it restored.
 func Beside(name string) bool {
-	return name == LabelName || name == LabelName+".new" || name == CutName || name == "lost+found" || name == ".velero"
+	switch name {
+	case LabelName, LabelName + ".new", CutName, "lost+found", ".velero":
+		return true
+	}
+	return false
 }
 
-// MaxDamage is how many damages a report holds; of more it has the number.
+// MaxDamage is the most findings that a report lists. It only counts further ones.
 const MaxDamage = 1000
 
-// A Report is what a verify found.
+// A Report is the result of a verification.
 type Report struct {
 	Generation  int      `json:"generation"`
-	Files       int64    `json:"files"` // names that are no directories, and are right
+	Files       int64    `json:"files"` // correct names other than directories
 	Directories int64    `json:"directories"`
 	Bytes       int64    `json:"bytes"` // read and compared
 	Damage      []Damage `json:"damage"`
@@ -94,10 +96,10 @@ type Report struct {
 	mu sync.Mutex
 }
 
-// OK reports whether everything is as it should be.
+// OK reports whether no damage was found.
 func (r *Report) OK() bool { return len(r.Damage) == 0 }
 
-// Add adds damages.
+// Add records findings. It is safe for concurrent use.
 func (r *Report) Add(d ...Damage) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -110,7 +112,7 @@ func (r *Report) Add(d ...Damage) {
 	}
 }
 
-// Count counts what is right, and bytes that were compared.
+// Count adds to the numbers of correct files, correct directories and compared bytes. It is safe for concurrent use.
 func (r *Report) Count(files, directories, bytes int64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -11,34 +11,34 @@ import (
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
-// An Extent is bytes of a file.
+// An Extent is a byte range of a file.
 type Extent struct{ Off, Len int64 }
 
-// Extents are wrong bytes, in order.
+// Extents are ranges of wrong bytes, in order.
 type Extents []Extent
 
 const (
-	// near is how many bytes lie between two places at least: of fewer some are right by accident, and of as many
-	// a whole block may be right.
-	near = 16
-	// MaxExtents is how many places are told apart in a file; the last has the rest.
+	// minExtentGap is the fewest correct bytes that separate two extents. Fewer can match by accident, while
+	// this many can be an intact AES block.
+	minExtentGap = 16
+	// MaxExtents limits the extents of one file. The last one covers all further wrong bytes.
 	MaxExtents = 256
 )
 
-// Compare adds the bytes that differ; both begin at at in the file.
+// Compare adds the bytes in which got and want differ. Both begin at file offset at.
 func (x *Extents) Compare(got, want []byte, at int64) {
 	for i := range got {
 		if got[i] != want[i] {
-			x.note(at + int64(i))
+			x.addByte(at + int64(i))
 		}
 	}
 }
 
-// note adds one wrong byte.
-func (x *Extents) note(at int64) {
+// addByte adds one wrong byte.
+func (x *Extents) addByte(at int64) {
 	if k := len(*x); k > 0 {
 		last := &(*x)[k-1]
-		if at < last.Off+last.Len+near || k == MaxExtents {
+		if at < last.Off+last.Len+minExtentGap || k == MaxExtents {
 			last.Len = at + 1 - last.Off
 			return
 		}
@@ -46,7 +46,7 @@ func (x *Extents) note(at int64) {
 	*x = append(*x, Extent{at, 1})
 }
 
-// Overlap reports whether any of them lies in [lo, hi).
+// Overlap reports whether any extent overlaps [lo, hi).
 func (x Extents) Overlap(lo, hi int64) bool {
 	for _, e := range x {
 		if e.Off < hi && lo < e.Off+e.Len {
@@ -56,7 +56,7 @@ func (x Extents) Overlap(lo, hi int64) bool {
 	return false
 }
 
-// A File is one that has wrong bytes.
+// A File describes a file that has wrong bytes.
 type File struct {
 	Path       string
 	Entry      tree.Entry
@@ -65,45 +65,45 @@ type File struct {
 	Compared   int64        // how many bytes from its start could be compared
 }
 
-// short is up to how many wrong bytes no block was exchanged, but bytes were changed.
-const short = 16
+// maxFlipBytes is the longest extent that is reported as flipped bits instead of being traced.
+const maxFlipBytes = 16
 
-// Explain says where the wrong bytes of one place come from; r holds what is there.
+// Explain traces the wrong bytes of one extent to their origins. r reads the file's actual content.
 func (f *File) Explain(t *trace.Tracer, r io.ReaderAt, x Extent) (found []Damage, err error) {
-	if x.Len <= short {
-		d, err := f.flip(r, x)
+	if x.Len <= maxFlipBytes {
+		d, err := f.describeFlips(r, x)
 		return []Damage{d}, err
 	}
 	t.Expect(0, uint32(f.Entry.Number), f.Generation)
-	err = t.Scan(r, x.Off, x.Len, func(t trace.Found) bool {
-		if f.right(r, t.Off, t.Len) {
+	err = t.Scan(r, x.Off, x.Len, func(run trace.Found) bool {
+		if f.isIntact(r, run.Off, run.Len) {
 			return true
 		}
-		d := Damage{Path: f.Path, Kind: Content, Off: t.Off, Len: t.Len}
-		switch t.Kind {
+		d := Damage{Path: f.Path, Kind: Content, Off: run.Off, Len: run.Len}
+		switch run.Kind {
 		case trace.Zeros:
 			d.Source, d.What = history.ZeroBytes, "zeros where data should be"
 		case trace.Unknown:
-			if x.Len != t.Len && t.Len <= short {
-				return true // by accident right, or too few to say more than their neighbours
+			if x.Len != run.Len && run.Len <= maxFlipBytes {
+				return true // correct by accident, or too short to add anything to the adjacent findings
 			}
 			d.Source, d.What = history.NoSource, "bytes that no generation of this tree has"
 		case trace.Generated:
-			d.Origin = &t.Origin
-			d.Source, d.What = f.describe(t)
+			d.Origin = &run.Origin
+			d.Source, d.What = f.describeOrigin(run)
 		}
 		found = append(found, d)
 		return len(found) < MaxExtents
 	})
-	if err == nil && len(found) == 0 { // single ones between right ones, in the last of MaxExtents places
+	if err == nil && len(found) == 0 { // scattered wrong bytes in the last of MaxExtents extents
 		what := "some of these bytes are changed"
 		found = []Damage{{Path: f.Path, Kind: Content, Off: x.Off, Len: x.Len, Source: history.ChangedBits, What: what}}
 	}
 	return found, err
 }
 
-// right reports whether these bytes are all as they should be.
-func (f *File) right(r io.ReaderAt, off, n int64) bool {
+// isIntact reports whether [off, off+n) of r has the expected content.
+func (f *File) isIntact(r io.ReaderAt, off, n int64) bool {
 	var got, want [4 << 10]byte
 	for n > 0 {
 		size := min(n, int64(len(got)))
@@ -118,25 +118,25 @@ func (f *File) right(r io.ReaderAt, off, n int64) bool {
 	return true
 }
 
-// describe words the origin of wrong bytes.
-func (f *File) describe(t trace.Found) (history.Source, string) {
-	o := t.Origin
+// describeOrigin classifies and describes generated bytes that are in the wrong place.
+func (f *File) describeOrigin(run trace.Found) (history.Source, string) {
+	o := run.Origin
 	shift := ""
-	if d := t.Off - o.Offset; d != 0 {
+	if d := run.Off - o.Offset; d != 0 {
 		shift = fmt.Sprintf(", shifted by %+d", d)
 	}
-	same := o.Tree == 0 && o.Stream == uint32(f.Entry.Number)
+	sameFile := o.Tree == 0 && o.Stream == uint32(f.Entry.Number)
 	source := history.AnotherFile
 	if o.Tree != 0 {
 		source = history.AnotherTree
 	}
 	current := o.Tree == 0 && o.First <= f.Generation && f.Generation <= o.Last
 	switch {
-	case same && !current:
+	case sameFile && !current:
 		return history.Stale, fmt.Sprintf("stale: %v%s", o, shift)
-	case same:
+	case sameFile:
 		return history.SameFile, fmt.Sprintf("bytes of the same file, %v%s", o, shift)
-	case t.Off == 0 && o.Offset == 0 && t.Len == f.Compared:
+	case run.Off == 0 && o.Offset == 0 && run.Len == f.Compared:
 		return source, fmt.Sprintf("swapped: all of it is %v", o)
 	case o.Tree != 0:
 		return source, fmt.Sprintf("bytes of another tree (number %d), %v%s", o.Tree, o, shift)
@@ -144,9 +144,9 @@ func (f *File) describe(t trace.Found) (history.Source, string) {
 	return source, fmt.Sprintf("bytes of another file, %v%s", o, shift)
 }
 
-// flip words a few wrong bytes.
-func (f *File) flip(r io.ReaderAt, x Extent) (d Damage, err error) {
-	var got, want [short]byte
+// describeFlips describes an extent of at most maxFlipBytes as flipped bits.
+func (f *File) describeFlips(r io.ReaderAt, x Extent) (d Damage, err error) {
+	var got, want [maxFlipBytes]byte
 	if _, err := r.ReadAt(got[:x.Len], x.Off); err != nil {
 		return d, err
 	}
@@ -161,5 +161,6 @@ func (f *File) flip(r io.ReaderAt, x Extent) (d Damage, err error) {
 	if n == 1 {
 		word = "bit"
 	}
-	return Damage{Path: f.Path, Kind: Content, Off: x.Off, Len: x.Len, Source: history.ChangedBits, What: fmt.Sprintf("%d %s flipped: %x, want %x", n, word, got[:x.Len], want[:x.Len])}, nil
+	what := fmt.Sprintf("%d %s flipped: %x, want %x", n, word, got[:x.Len], want[:x.Len])
+	return Damage{Path: f.Path, Kind: Content, Off: x.Off, Len: x.Len, Source: history.ChangedBits, What: what}, nil
 }
