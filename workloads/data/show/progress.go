@@ -10,7 +10,7 @@ import (
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
-// Progress shows the progress, where out is a terminal, until hide is called.
+// Progress shows a progress bar until hide is called, if out is a terminal.
 func Progress(out *os.File, what string, p *disk.Progress) (hide func()) {
 	return screen.Bar(out, what, func() (done, all screen.Amount) {
 		done.Files, done.Bytes = p.Done()
@@ -21,10 +21,11 @@ func Progress(out *os.File, what string, p *disk.Progress) (hide func()) {
 
 // Totals describes the size of a tree.
 func Totals(t tree.Totals) string {
-	return fmt.Sprintf("%d directories, %d names (%d symbolic links, %d files), %s", t.Directories, t.Files, t.Symlinks, t.Inodes, Size(t.Bytes))
+	return fmt.Sprintf("%d directories, %d names (%d symbolic links, %d files), %s",
+		t.Directories, t.Files, t.Symlinks, t.Inodes, Size(t.Bytes))
 }
 
-// Took describes how long something took since begin, and the rate of bytes where there are some.
+// Took formats the time since begin, followed by the throughput if bytes is positive.
 func Took(begin time.Time, bytes int64) string {
 	d := time.Since(begin)
 	s := d.Round(time.Millisecond).String()
@@ -34,7 +35,7 @@ func Took(begin time.Time, bytes int64) string {
 	return s
 }
 
-// Size returns a number of bytes with its unit, in three digits.
+// Size formats a number of bytes with a binary unit and three significant digits.
 func Size(n int64) string {
 	x, unit := float64(n), "B"
 	for _, u := range []string{"KiB", "MiB", "GiB", "TiB", "PiB"} {

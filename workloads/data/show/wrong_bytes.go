@@ -13,8 +13,8 @@ import (
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
-// Damage prints what is damaged, one a line, and returns the result in words. name is the tree's
-// directory, "." for the only one.
+// Damage prints one finding per line, and returns a short result such as "ok". name is the tree's directory,
+// or "." if there is only one tree.
 func Damage(out io.Writer, name string, r *damage.Report) (result string) {
 	for _, d := range r.Damage {
 		if name != "." {
@@ -38,15 +38,15 @@ func Damage(out io.Writer, name string, r *damage.Report) (result string) {
 // DamagedFiles returns the files with wrong bytes, in the order in which they were found. name is
 // as for Damage.
 func DamagedFiles(name string, r *damage.Report, v *tree.View) (all []figure.DamagedFile) {
-	at := map[string]int{}
+	indexOf := map[string]int{}
 	for _, d := range r.Damage {
 		if d.Source == "" {
 			continue
 		}
-		i, ok := at[d.Path]
+		i, ok := indexOf[d.Path]
 		if !ok {
 			i = len(all)
-			at[d.Path] = i
+			indexOf[d.Path] = i
 			f := figure.DamagedFile{Name: damage.Printable(d.Path)}
 			if name != "." {
 				f.Name = name + "/" + f.Name
@@ -61,7 +61,7 @@ func DamagedFiles(name string, r *damage.Report, v *tree.View) (all []figure.Dam
 	return all
 }
 
-// WrongBytes draws the wrong bytes of the files.
+// WrongBytes plots the wrong bytes of the files, and writes the SVG to the file to.
 func WrongBytes(to string, files []figure.DamagedFile) error {
 	if err := os.WriteFile(to, figure.WrongBytes(files).SVG(canvas.Page), 0o644); err != nil {
 		return fmt.Errorf("draw wrong bytes: %w", err)
