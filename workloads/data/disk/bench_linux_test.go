@@ -23,7 +23,7 @@ import (
 type largeFile struct {
 	path        string
 	v           *stream.View
-	reader      *reader
+	reader      *comparer
 	buf, memory []byte
 }
 
@@ -32,7 +32,7 @@ func newLargeFile(b *testing.B, path string) *largeFile {
 	if err != nil {
 		b.Fatal(err)
 	}
-	l := &largeFile{path, c.Stream(1, benchBytes).At(0), newReader(trace.New()), make([]byte, buffer), bytes.Repeat([]byte{1}, buffer)}
+	l := &largeFile{path, c.Stream(1, benchBytes).At(0), newComparer(trace.New()), make([]byte, bufferSize), bytes.Repeat([]byte{1}, bufferSize)}
 	copy(l.buf, l.memory) // touched before it is measured
 	return l
 }
@@ -45,7 +45,7 @@ func (l *largeFile) round(b *testing.B, r rates) {
 	defer f.Close()
 	chunks := func(do func(off int64) error) func() error {
 		return func() error {
-			for off := int64(0); off < benchBytes; off += buffer {
+			for off := int64(0); off < benchBytes; off += bufferSize {
 				if err := do(off); err != nil {
 					return err
 				}
@@ -69,7 +69,7 @@ func (l *largeFile) round(b *testing.B, r rates) {
 	r.measure(b, "cp", benchBytes, func() error { return exec.Command("cp", "--reflink=never", l.path, l.path+".copy").Run() })
 	r.measure(b, "read", benchBytes, chunks(func(off int64) error { _, err := f.ReadAt(l.buf, off); return err }))
 	r.measure(b, "verify", benchBytes, func() error {
-		_, err := l.reader.compare(readFile(int(f.Fd())), l.v, benchBytes)
+		_, err := l.reader.compare(fdReader(int(f.Fd())), l.v, benchBytes)
 		if len(l.reader.wrong) > 0 {
 			return fmt.Errorf("%d places are wrong", len(l.reader.wrong))
 		}
@@ -113,7 +113,7 @@ func smallFiles(b *testing.B, r rates, dir string) {
 	r.measure(b, "create bare", benchFiles, loop(func(i int) error { return os.WriteFile(name(i), block, 0o644) }))
 	w := prepared(b, ours, v, o)
 	unix.Sync()
-	r.measure(b, "create", benchFiles, func() error { return w.passes(context.Background()) })
+	r.measure(b, "create", benchFiles, func() error { return w.runPasses(context.Background()) })
 	unix.Close(w.root)
 	if err := Generate(context.Background(), ours, v, o); err != nil { // finds all of it done, and labels it
 		b.Fatal(err)
@@ -139,7 +139,7 @@ func prepared(b *testing.B, dir string, v *tree.View, o Options) *writer {
 	if err := l.write(dir); err != nil {
 		b.Fatal(err)
 	}
-	w := &writer{dir: dir, label: l, new: v, o: o}
+	w := &writer{dir: dir, label: l, new: v, opts: o}
 	if w.root, err = unix.Open(dir, unix.O_RDONLY|unix.O_DIRECTORY|unix.O_CLOEXEC, 0); err != nil {
 		b.Fatal(err)
 	}

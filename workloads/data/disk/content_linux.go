@@ -17,21 +17,21 @@ import (
 
 func unixTime(t unix.Timespec) time.Time { return time.Unix(t.Sec, t.Nsec).UTC() }
 
-// A reader is what a worker compares files with.
-type reader struct {
+// A comparer holds one worker's buffers and tracer for comparing file contents.
+type comparer struct {
 	tracer    *trace.Tracer
 	got, want []byte
 	wrong     damage.Extents
 }
 
-func newReader(t *trace.Tracer) *reader {
-	return &reader{tracer: t, got: make([]byte, buffer), want: make([]byte, buffer)}
+func newComparer(t *trace.Tracer) *comparer {
+	return &comparer{tracer: t, got: make([]byte, bufferSize), want: make([]byte, bufferSize)}
 }
 
-// readFile is a file by its descriptor.
-type readFile int
+// An fdReader is an io.ReaderAt on a file descriptor.
+type fdReader int
 
-func (f readFile) ReadAt(b []byte, off int64) (n int, err error) {
+func (f fdReader) ReadAt(b []byte, off int64) (n int, err error) {
 	for n < len(b) {
 		k, err := unix.Pread(int(f), b[n:], off+int64(n))
 		switch {
@@ -46,18 +46,23 @@ func (f readFile) ReadAt(b []byte, off int64) (n int, err error) {
 	return n, nil
 }
 
-// file verifies a file, and returns how many bytes it has read.
-func (c *checker) file(r *reader, in *folder, e tree.Entry, path string, st *unix.Stat_t) (found []damage.Damage, compared int64) {
-	found, standing := c.links(e, path, st)
-	if len(found) == 0 && !standing {
-		return nil, 0 // it is verified by another name
+// checkFile verifies a regular file. It returns the damage and the number of bytes compared.
+func (c *checker) checkFile(
+	r *comparer, in *sharedDir, e tree.Entry, path string, st *unix.Stat_t,
+) (found []damage.Damage, compared int64) {
+	found, primary := c.checkHardLinks(e, path, st)
+	if len(found) == 0 && !primary {
+		return nil, 0 // the file is verified through another of its names
 	}
 	fail := func(what string, err error) ([]damage.Damage, int64) {
-		return append(found, damage.Damage{Path: path, Kind: damage.Failed, What: fmt.Sprintf("%s: %v", what, err)}), compared
+		return append(found, damage.Damage{
+			Path: path, Kind: damage.Failed, What: fmt.Sprintf("%s: %v", what, err),
+		}), compared
 	}
-	fd, err := unix.Openat(in.fd, e.Name, unix.O_RDONLY|unix.O_NOFOLLOW|unix.O_CLOEXEC|unix.O_NONBLOCK|unix.O_NOATIME, 0)
-	if errors.Is(err, unix.EPERM) {
-		fd, err = unix.Openat(in.fd, e.Name, unix.O_RDONLY|unix.O_NOFOLLOW|unix.O_CLOEXEC|unix.O_NONBLOCK, 0)
+	const openFlags = unix.O_RDONLY | unix.O_NOFOLLOW | unix.O_CLOEXEC | unix.O_NONBLOCK
+	fd, err := unix.Openat(in.fd, e.Name, openFlags|unix.O_NOATIME, 0)
+	if errors.Is(err, unix.EPERM) { // only the owner may use O_NOATIME
+		fd, err = unix.Openat(in.fd, e.Name, openFlags, 0)
 	}
 	if err != nil {
 		return fail("open", err)
@@ -68,36 +73,39 @@ func (c *checker) file(r *reader, in *folder, e tree.Entry, path string, st *uni
 		return fail("make", err)
 	}
 	if st.Size != v.Size() {
-		word := "truncated"
+		problem := "truncated"
 		if st.Size > v.Size() {
-			word = "too long"
+			problem = "too long"
 		}
-		found = append(found, damage.Damage{Path: path, Kind: damage.Size, What: fmt.Sprintf("%s: has %d bytes, want %d", word, st.Size, v.Size())})
+		found = append(found, damage.Damage{
+			Path: path, Kind: damage.Size,
+			What: fmt.Sprintf("%s: has %d bytes, want %d", problem, st.Size, v.Size()),
+		})
 	}
-	if compared, err = r.compare(readFile(fd), v, min(st.Size, v.Size())); err != nil {
+	if compared, err = r.compare(fdReader(fd), v, min(st.Size, v.Size())); err != nil {
 		return fail("read", err)
 	}
-	c.o.Progress.bytes.Add(v.Size())
+	c.opts.Progress.bytes.Add(v.Size())
 	f := damage.File{Path: path, Entry: e, Generation: c.view.Generation(), Want: v, Compared: min(st.Size, v.Size())}
 	for _, x := range r.wrong {
-		d, err := f.Explain(r.tracer, readFile(fd), x)
+		d, err := f.Explain(r.tracer, fdReader(fd), x)
 		if err != nil {
 			return fail("read", err)
 		}
 		found = append(found, d...)
 	}
-	if !c.o.NoHoles {
+	if !c.opts.NoHoles {
 		found = append(found, c.holes.verify(fd, path, st, v, r.wrong)...)
 	}
 	a := c.view.Attributes(e)
-	if !c.o.NoXattrs {
-		found = append(found, c.xattrs(fd, path, a.Xattrs)...)
+	if !c.opts.NoXattrs {
+		found = append(found, c.checkXattrs(fd, path, a.Xattrs)...)
 	}
-	return append(found, c.attributes(path, st, a, false)...), compared
+	return append(found, c.checkAttributes(path, st, a, false)...), compared
 }
 
-// compare reads n bytes and notes which are wrong.
-func (r *reader) compare(f readFile, v *stream.View, n int64) (done int64, err error) {
+// compare reads the first n bytes of f, and records in r.wrong where they differ from v.
+func (r *comparer) compare(f fdReader, v *stream.View, n int64) (done int64, err error) {
 	r.wrong = r.wrong[:0]
 	for done < n {
 		size := min(n-done, int64(len(r.want)))

@@ -86,7 +86,7 @@ func plantLink(s *scene) []damage.Damage {
 	if err := os.Remove(s.full(path) + ".keep"); err != nil {
 		s.t.Fatal(err)
 	}
-	in := &folder{fd: unix.AT_FDCWD, path: "."}
+	in := &sharedDir{fd: unix.AT_FDCWD, path: "."}
 	w := &writer{label: Label{Owners: !options().NoOwners, Xattrs: true, Holes: true}, new: s.v}
 	f, err := s.v.File(e)
 	if err != nil {
@@ -94,7 +94,7 @@ func plantLink(s *scene) []damage.Damage {
 	}
 	at := e
 	at.Name = s.full(path)
-	if err := w.rewrite(make([]byte, buffer), in, at, f, s.v.Attributes(e)); err != nil {
+	if err := w.rewrite(make([]byte, bufferSize), in, at, f, s.v.Attributes(e)); err != nil {
 		s.t.Fatal(err)
 	}
 	return []damage.Damage{

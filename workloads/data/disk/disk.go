@@ -1,10 +1,9 @@
-// Package disk writes trees of generated files to a directory, takes them from
-// one generation to the next, and verifies them, without a copy and without a
-// list of files: what should be there is always computed.
+// Package disk writes trees of generated files to a directory, advances them from
+// one generation to the next, and verifies them. It needs neither a copy nor a
+// list of files, because it computes what should be there.
 //
-// A label in the directory, LabelName, says which tree is there and at which
-// generation, so that a call that was interrupted can go on, and a directory of
-// something else is left alone.
+// A label in the directory, LabelName, records the tree and its generation. It
+// lets an interrupted call resume, and protects directories with other content.
 package disk
 
 import (
@@ -15,17 +14,17 @@ import (
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
-// Options are how to go about it, not what.
+// Options control how a tree is written and verified. They do not affect which tree it is.
 type Options struct {
-	Workers  int       // at a time; 0 for twice the processors
+	Workers  int       // files handled at a time; 0 for twice the number of cores, from 4 to 64
 	Progress *Progress // may be nil
-	// What is set and verified besides modes and times. Owners take privilege, and extended attributes
-	// and holes a file system that has them.
+	// These turn off setting and verifying owners, extended attributes and holes. Setting owners needs
+	// privileges. The other two need support from the file system.
 	NoOwners, NoXattrs, NoHoles bool
-	// AllowExtra: for Verify, a name that no generation has is no damage.
+	// AllowExtra makes Verify accept names that no generation has.
 	AllowExtra bool
-	// Snapshot, unless nil, is called in the middle of an Advance, which goes on meanwhile, when all that
-	// is done has been synced. How far that is, ReadCut says then.
+	// Snapshot, if not nil, is called halfway through an Advance, after the finished files have been synced.
+	// The Advance continues during the call. Afterwards, ReadCut tells how far it had come.
 	Snapshot func(context.Context) error
 }
 
@@ -36,13 +35,13 @@ func (o *Options) workers() int {
 	return min(max(4, 2*runtime.GOMAXPROCS(0)), 64)
 }
 
-// Progress is how far it has come; its methods may be called at any time. The zero value is ready.
+// Progress counts the work done. Its methods are safe for concurrent use, and the zero value is ready to use.
 type Progress struct{ files, bytes, allFiles, allBytes atomic.Int64 }
 
-// Done returns how many names and bytes have been dealt with.
+// Done returns how many names and bytes have been processed.
 func (p *Progress) Done() (files, bytes int64) { return p.files.Load(), p.bytes.Load() }
 
-// All returns how many there are; zero before it has begun.
+// All returns the total numbers of names and bytes, which are zero until the work begins.
 func (p *Progress) All() (files, bytes int64) { return p.allFiles.Load(), p.allBytes.Load() }
 
 func (p *Progress) begin(t tree.Totals) {

@@ -172,7 +172,7 @@ func TestAdvanceTouchesOnlyWhatChanges(t *testing.T) {
 			continue
 		}
 		moved := before[path] != is
-		should := v.Changed(e) || !same(old.Attributes(e), v.Attributes(e)) || old.Links(e) != v.Links(e)
+		should := v.Changed(e) || !sameAttributes(old.Attributes(e), v.Attributes(e)) || old.Links(e) != v.Links(e)
 		if moved != should {
 			t.Errorf("%s: touched %v, want %v", path, moved, should)
 		}

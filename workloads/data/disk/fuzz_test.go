@@ -21,7 +21,7 @@ func FuzzLabel(f *testing.F) {
 			}
 		}
 		if c, err := ReadCut(dir); err == nil {
-			c.unsure()
+			c.indeterminateFiles()
 		}
 		l, err := ReadLabel(dir)
 		if err != nil {

@@ -12,28 +12,30 @@ import (
 	"github.com/reckon-bench/reckon/workloads/data/stream"
 )
 
-// holes collects what is wrong with holes until it is known whether the file system reports any: one that
-// does not, as most in user space, answers as if all of a file were data.
-type holes struct {
-	reported atomic.Bool // one was, or the file system is of a kind that reports them
+// A holeChecker holds back damage to holes until it is known whether the file system reports holes at all. One
+// that does not, like most in user space, presents every file as all data.
+type holeChecker struct {
+	reported atomic.Bool // a hole was seen, or the file system's type is known to report them
 	filled   damage.Report
 }
 
-// reporting are the kinds of file systems that report every hole.
-var reporting = []int64{
+// holeReportingTypes are the file system types that report every hole.
+var holeReportingTypes = []int64{
 	unix.EXT4_SUPER_MAGIC, unix.XFS_SUPER_MAGIC, unix.BTRFS_SUPER_MAGIC, unix.TMPFS_MAGIC, unix.F2FS_SUPER_MAGIC,
-	unix.BCACHEFS_SUPER_MAGIC, unix.OCFS2_SUPER_MAGIC, unix.OVERLAYFS_SUPER_MAGIC, 0x2fc12fc1, // the last is ZFS
+	unix.BCACHEFS_SUPER_MAGIC, unix.OCFS2_SUPER_MAGIC, unix.OVERLAYFS_SUPER_MAGIC, zfsSuperMagic,
 }
 
-func newHoles(root int) *holes {
-	h := new(holes)
+const zfsSuperMagic = 0x2fc12fc1
+
+func newHoleChecker(root int) *holeChecker {
+	h := new(holeChecker)
 	var st unix.Statfs_t
-	h.reported.Store(unix.Fstatfs(root, &st) == nil && slices.Contains(reporting, int64(st.Type)))
+	h.reported.Store(unix.Fstatfs(root, &st) == nil && slices.Contains(holeReportingTypes, int64(st.Type)))
 	return h
 }
 
-// add adds what was found about one name to the report, but keeps back what concerns holes.
-func (h *holes) add(r *damage.Report, found []damage.Damage, bytes int64) {
+// add adds the findings for one name to the report, but holds back those about holes.
+func (h *holeChecker) add(r *damage.Report, found []damage.Damage, bytes int64) {
 	if len(found) == 0 {
 		r.Count(1, 0, bytes)
 		return
@@ -49,12 +51,12 @@ func (h *holes) add(r *damage.Report, found []damage.Damage, bytes int64) {
 	}
 	r.Add(others...)
 	if len(others) == 0 {
-		h.filled.Count(1, 0, 0) // right, if it has its holes
+		h.filled.Count(1, 0, 0) // correct, unless the holes turn out to count
 	}
 }
 
-// settle completes the report.
-func (h *holes) settle(r *damage.Report) {
+// finishReport adds the findings that were held back, or notes that holes could not be verified.
+func (h *holeChecker) finishReport(r *damage.Report) {
 	switch {
 	case h.filled.OK():
 	case h.reported.Load():
@@ -66,16 +68,17 @@ func (h *holes) settle(r *damage.Report) {
 	}
 }
 
-// slack is how many bytes a file may have allocated beyond its data, for what describes where they are.
-const slack = 64 << 10
+// metadataSlack is how many bytes a file may have allocated beyond its data, for metadata such as extent trees.
+const metadataSlack = 64 << 10
 
-// verify verifies that nothing is allocated where the view has holes, by SEEK_DATA and
-// by the number of blocks. Of a hole only whole blocks count; where bytes are
-// wrong, that has been said.
-func (h *holes) verify(fd int, path string, st *unix.Stat_t, v *stream.View, wrong damage.Extents) []damage.Damage {
+// verify checks that nothing is allocated where the view has holes, using SEEK_DATA and the number of blocks.
+// Only the whole blocks of a hole count. It skips holes with wrong bytes, which have been reported already.
+func (h *holeChecker) verify(
+	fd int, path string, st *unix.Stat_t, v *stream.View, wrong damage.Extents,
+) []damage.Damage {
 	var found []damage.Damage
 	block := max(int64(st.Blksize), 4096)
-	data, lost := int64(0), int64(0)
+	data, filledHoles := int64(0), int64(0)
 	v.Segments(func(off, n int64, hole bool) bool {
 		lo, hi := (off+block-1)/block*block, (off+n)/block*block
 		if !hole || lo >= hi || hi > st.Size {
@@ -84,7 +87,7 @@ func (h *holes) verify(fd int, path string, st *unix.Stat_t, v *stream.View, wro
 		}
 		data += n - (hi - lo) + 2*block
 		at, err := unix.Seek(fd, lo, unix.SEEK_DATA)
-		if err == nil && at > lo || errors.Is(err, unix.ENXIO) { // ENXIO: no data behind
+		if (err == nil && at > lo) || errors.Is(err, unix.ENXIO) { // ENXIO: no data follows
 			h.reported.Store(true)
 		}
 		if err != nil || at >= hi || wrong.Overlap(lo, hi) {
@@ -94,12 +97,14 @@ func (h *holes) verify(fd int, path string, st *unix.Stat_t, v *stream.View, wro
 		if err != nil {
 			end = hi
 		}
-		lost++
+		filledHoles++
 		what := "zeros are written out, want a hole"
 		found = append(found, damage.Damage{Path: path, Kind: damage.Hole, Off: at, Len: min(end, hi) - at, What: what})
-		return lost < damage.MaxExtents
+		return filledHoles < damage.MaxExtents
 	})
-	if allocated := st.Blocks * 512; lost == 0 && len(wrong) == 0 && data < v.Size() && allocated > data+data/16+slack {
+	allocated := st.Blocks * 512 // st_blocks counts units of 512 bytes
+	overallocated := data < v.Size() && allocated > data+data/16+metadataSlack
+	if overallocated && filledHoles == 0 && len(wrong) == 0 {
 		what := fmt.Sprintf("has %d bytes allocated, for %d bytes of data", allocated, data)
 		found = append(found, damage.Damage{Path: path, Kind: damage.Hole, What: what})
 	}

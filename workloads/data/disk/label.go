@@ -23,23 +23,23 @@ const LabelName = damage.LabelName
 type Label struct {
 	Format     int       `json:"format"` // stream.Version
 	Spec       tree.Spec `json:"spec"`
-	Generation int       `json:"generation"` // that is there, complete; -1 for none
-	Writing    int       `json:"writing"`    // that is being written, -1 for none
+	Generation int       `json:"generation"` // the last complete generation; -1 for none
+	Writing    int       `json:"writing"`    // the generation being written; -1 for none
 	Owners     bool      `json:"owners"`     // whether files were given their owners
 	Xattrs     bool      `json:"xattrs"`     // and their extended attributes
 	Holes      bool      `json:"holes"`      // and holes
 }
 
-// maxLabel bounds a label, in bytes.
-const maxLabel = 1 << 20
+// maxLabelBytes limits how much is read of a label or a cut.
+const maxLabelBytes = 1 << 20
 
-// none is no generation.
-const none = -1
+// noGeneration is the value of a Label's Generation or Writing if there is none.
+const noGeneration = -1
 
-// ReadLabel returns the label of the directory. It is an error that wraps fs.ErrNotExist if there is none.
+// ReadLabel returns the label of the directory. If there is none, the error wraps fs.ErrNotExist.
 func ReadLabel(dir string) (l Label, err error) {
 	path := filepath.Join(dir, LabelName)
-	text, err := flags.ReadFile(path, maxLabel)
+	text, err := flags.ReadFile(path, maxLabelBytes)
 	if errors.Is(err, fs.ErrNotExist) {
 		return l, fmt.Errorf("read %s: %w; it says which tree a directory holds", path, fs.ErrNotExist)
 	}
@@ -58,7 +58,7 @@ func ReadLabel(dir string) (l Label, err error) {
 	return l, nil
 }
 
-// write replaces the label at once, so that there is always one. It returns when the new one is on the disk.
+// write replaces the label atomically, and returns once the new one is durable.
 func (l Label) write(dir string) error {
 	text, err := json.MarshalIndent(l, "", "  ")
 	if err != nil {
@@ -71,7 +71,7 @@ func (l Label) write(dir string) error {
 	}
 	_, err = f.Write(append(text, '\n'))
 	rename := func() error { return os.Rename(path+".new", path) }
-	for _, step := range []func() error{f.Sync, f.Close, rename, func() error { return syncNames(dir) }} {
+	for _, step := range []func() error{f.Sync, f.Close, rename, func() error { return syncDirectory(dir) }} {
 		if err == nil {
 			err = step()
 		}
@@ -82,8 +82,8 @@ func (l Label) write(dir string) error {
 	return nil
 }
 
-// syncNames flushes which names the directory has, where the file system can do that.
-func syncNames(dir string) error {
+// syncDirectory flushes the directory's entries, if the file system supports that.
+func syncDirectory(dir string) error {
 	err := directory.Sync(dir)
 	if errors.Is(err, syscall.EINVAL) || errors.Is(err, errors.ErrUnsupported) {
 		return nil
@@ -91,38 +91,54 @@ func syncNames(dir string) error {
 	return err
 }
 
-// ours reports whether the name in the root is the label's, or what many file systems have there.
-func ours(directory uint64, name string) bool {
+// isReservedName reports whether a name in the directory with that number belongs to reckon or to the file
+// system instead of the tree.
+func isReservedName(directory uint64, name string) bool {
 	return directory == 0 && damage.Beside(name)
 }
 
-// Prepare returns the label to generate into the directory with, and makes the
-// directory if it is missing. It refuses one that has something else in it.
+// Prepare returns the label with which to generate into dir, and creates dir if it is missing. It refuses a
+// directory that holds anything else.
 func Prepare(dir string, s tree.Spec, generation int, o Options) (Label, error) {
 	l, err := ReadLabel(dir)
 	switch {
-	case err == nil && l.Spec != s:
-		return l, fmt.Errorf("generate into %s: holds a tree of another configuration (seed %d, %d files, %d bytes); want an empty directory or one of the same", dir, l.Spec.Seed, l.Spec.Files, l.Spec.Size)
-	case err == nil && l.Writing == none && l.Generation != generation:
-		return l, fmt.Errorf("generate into %s: holds generation %d; advance takes it to the next, and another generation wants another directory", dir, l.Generation)
-	case err == nil && l.Writing != none && (l.Writing != generation || l.Generation != none):
-		return l, fmt.Errorf("generate into %s: generation %d is there in part; finish that first, with the command that wrote it", dir, l.Writing)
 	case err == nil:
-		return l, nil
+		return l, l.checkResumable(dir, s, generation)
 	case !errors.Is(err, fs.ErrNotExist):
 		return l, err
 	}
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return l, fmt.Errorf("generate: %w", err)
 	}
-	there, err := os.ReadDir(dir)
+	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return l, fmt.Errorf("generate: %w", err)
 	}
-	for _, e := range there {
-		if !ours(0, e.Name()) {
-			return l, fmt.Errorf("generate into %s: has %q in it and no label of a tree; want an empty directory", dir, e.Name())
+	for _, e := range entries {
+		if !isReservedName(0, e.Name()) {
+			return l, fmt.Errorf("generate into %s: has %q in it and no label of a tree; want an empty directory",
+				dir, e.Name())
 		}
 	}
-	return Label{stream.Version, s, none, none, !o.NoOwners, !o.NoXattrs, !o.NoHoles}, nil
+	return Label{
+		Format: stream.Version, Spec: s, Generation: noGeneration, Writing: noGeneration,
+		Owners: !o.NoOwners, Xattrs: !o.NoXattrs, Holes: !o.NoHoles,
+	}, nil
+}
+
+// checkResumable returns an error unless the label is that of a finished or interrupted Generate of the same
+// spec and generation.
+func (l Label) checkResumable(dir string, s tree.Spec, generation int) error {
+	switch {
+	case l.Spec != s:
+		return fmt.Errorf("generate into %s: holds a tree of another configuration (seed %d, %d files, %d bytes); "+
+			"want an empty directory or one of the same", dir, l.Spec.Seed, l.Spec.Files, l.Spec.Size)
+	case l.Writing == noGeneration && l.Generation != generation:
+		return fmt.Errorf("generate into %s: holds generation %d; advance takes it to the next, "+
+			"and another generation wants another directory", dir, l.Generation)
+	case l.Writing != noGeneration && (l.Writing != generation || l.Generation != noGeneration):
+		return fmt.Errorf("generate into %s: generation %d is there in part; finish that first, "+
+			"with the command that wrote it", dir, l.Writing)
+	}
+	return nil
 }

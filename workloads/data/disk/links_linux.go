@@ -11,22 +11,22 @@ import (
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
-// links verifies that the names of a file are one file. The first of them that is there stands for the file:
-// standing reports whether that is this one, through which the rest of the file is verified.
-func (c *checker) links(e tree.Entry, path string, st *unix.Stat_t) (found []damage.Damage, standing bool) {
+// checkHardLinks verifies that the names of a file lead to one inode. The rest of the file is verified only
+// through its first existing name. primary reports whether e is that name.
+func (c *checker) checkHardLinks(e tree.Entry, path string, st *unix.Stat_t) (found []damage.Damage, primary bool) {
 	if !c.view.First(e) {
-		for n, other := range c.there(e) {
+		for n, other := range c.existingNames(e) {
 			if n.Parent == e.Parent && n.Name == e.Name {
 				break
 			}
 			if other.Dev == st.Dev && other.Ino == st.Ino {
 				return nil, false
 			}
-			is := "a file of its own"
+			actual := "a file of its own"
 			if st.Nlink > 1 {
-				is = "another file"
+				actual = "another file"
 			}
-			what := fmt.Sprintf("is %s, want another name of %q", is, c.view.Path(n))
+			what := fmt.Sprintf("is %s, want another name of %q", actual, c.view.Path(n))
 			return []damage.Damage{{Path: path, Kind: damage.Link, What: what}}, false
 		}
 	}
@@ -34,11 +34,11 @@ func (c *checker) links(e tree.Entry, path string, st *unix.Stat_t) (found []dam
 	if int(st.Nlink) == want {
 		return nil, true
 	}
-	there := 0 // of others it is said that they are missing
-	for range c.there(e) {
-		there++
+	existing := 0 // missing names are reported separately
+	for range c.existingNames(e) {
+		existing++
 	}
-	if int(st.Nlink) == there {
+	if int(st.Nlink) == existing {
 		return nil, true
 	}
 	var names []string
@@ -49,8 +49,8 @@ func (c *checker) links(e tree.Entry, path string, st *unix.Stat_t) (found []dam
 	return []damage.Damage{{Path: path, Kind: damage.Link, What: what}}, true
 }
 
-// there yields those names of the entry's file, in their order, that are there and name a file.
-func (c *checker) there(e tree.Entry) iter.Seq2[tree.Entry, *unix.Stat_t] {
+// existingNames yields, in order, the names of the entry's file that exist on disk as regular files.
+func (c *checker) existingNames(e tree.Entry) iter.Seq2[tree.Entry, *unix.Stat_t] {
 	return func(yield func(tree.Entry, *unix.Stat_t) bool) {
 		for n := range c.view.Names(uint32(e.Number)) {
 			dir, err := openDirectory(c.root, c.view.Path(c.view.Tree().Directory(n.Parent)))

@@ -14,25 +14,25 @@ import (
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
-// A lister compares what a directory lists with the view's entries, without holding either.
-type lister struct {
-	balance  uint64 // of the directory being walked: the sum of the hashes of listed names, less that of the view's
+// A listingCheck compares a directory's listing with the view's entries, without keeping either in memory.
+type listingCheck struct {
+	balance  uint64 // for the current directory: the sum of the listed names' hashes minus that of the view's
 	failed   bool   // its listing ended with an error
-	unlisted []unlisted
+	unlisted []unlistedName
 }
 
-// An unlisted name is found when it is asked for, and its directory does not list it.
-type unlisted struct {
+// An unlistedName can be looked up, but is missing from its directory's listing.
+type unlistedName struct {
 	path string
 	kind tree.Kind
 }
 
-var seed = maphash.MakeSeed()
+var hashSeed = maphash.MakeSeed()
 
-func hash(name string) uint64 { return maphash.String(seed, name) }
+func hashName(name string) uint64 { return maphash.String(hashSeed, name) }
 
 // list calls do for each name that the directory lists.
-func (c *checker) list(in *folder, do func(name string)) error {
+func (c *checker) list(in *sharedDir, do func(name string)) error {
 	fd, err := unix.Openat(in.fd, ".", dirFlags, 0)
 	if err != nil {
 		return fmt.Errorf("list %s: %w", damage.Printable(in.path), err)
@@ -47,7 +47,7 @@ func (c *checker) list(in *folder, do func(name string)) error {
 		if err != nil && !errors.Is(err, io.EOF) {
 			c.listing.failed = true
 			what := fmt.Sprintf("list: %v", errors.Unwrap(err))
-			c.r.Add(damage.Damage{Path: in.path, Kind: damage.Failed, What: what})
+			c.report.Add(damage.Damage{Path: in.path, Kind: damage.Failed, What: what})
 		}
 		if err != nil || len(names) == 0 {
 			return nil
@@ -55,29 +55,30 @@ func (c *checker) list(in *folder, do func(name string)) error {
 	}
 }
 
-// extra finds names that do not belong into the directory.
-func (c *checker) extra(in *folder) error {
+// checkExtraNames reports the listed names that do not belong in the directory, and adds the expected ones to
+// the balance.
+func (c *checker) checkExtraNames(in *sharedDir) error {
 	c.listing.balance, c.listing.failed = 0, false
 	return c.list(in, func(name string) {
 		if _, ok := c.view.Lookup(in.number, name); ok {
-			c.listing.balance += hash(name)
+			c.listing.balance += hashName(name)
 			return
 		}
-		if ours(in.number, name) {
+		if isReservedName(in.number, name) {
 			return
 		}
 		what := "should not be there"
-		if last := c.lastWith(in, name); last >= 0 {
+		if last := c.lastGenerationWith(in, name); last >= 0 {
 			what += fmt.Sprintf("; it belongs to generation %d", last)
-		} else if c.o.AllowExtra {
+		} else if c.opts.AllowExtra {
 			return
 		}
-		c.r.Add(damage.Damage{Path: in.at(name), Kind: damage.Extra, What: what})
+		c.report.Add(damage.Damage{Path: in.pathOf(name), Kind: damage.Extra, What: what})
 	})
 }
 
-// lastWith returns the last generation that has the name, -1 for none.
-func (c *checker) lastWith(in *folder, name string) int {
+// lastGenerationWith returns the last generation that has the name, or -1 if none has.
+func (c *checker) lastGenerationWith(in *sharedDir, name string) int {
 	last := -1
 	for g := range c.view.Tree().Last() + 1 {
 		if v, err := c.view.Tree().At(g); err == nil {
@@ -89,42 +90,45 @@ func (c *checker) lastWith(in *folder, name string) int {
 	return last
 }
 
-// expect takes what should have been listed.
-func (c *checker) expect(e tree.Entry) { c.listing.balance -= hash(e.Name) }
+// expectListed subtracts an entry of the view from the balance.
+func (c *checker) expectListed(e tree.Entry) { c.listing.balance -= hashName(e.Name) }
 
-// expected finds the entries that were not listed.
-func (c *checker) expected(in *folder) error {
+// findUnlisted records the entries that exist but were not listed, if the balance shows that there may be some.
+func (c *checker) findUnlisted(in *sharedDir) error {
 	if c.listing.balance == 0 || c.listing.failed {
 		return nil
 	}
 	var listed []uint64
-	if err := c.list(in, func(name string) { listed = append(listed, hash(name)) }); err != nil || c.listing.failed {
+	err := c.list(in, func(name string) { listed = append(listed, hashName(name)) })
+	if err != nil || c.listing.failed {
 		return err
 	}
 	slices.Sort(listed)
 	for e := range c.view.Entries(in.number) {
-		if _, ok := slices.BinarySearch(listed, hash(e.Name)); ok {
+		if _, ok := slices.BinarySearch(listed, hashName(e.Name)); ok {
 			continue
 		}
-		var st unix.Stat_t // what is not there at all is reported as missing by itself
+		var st unix.Stat_t // a name that does not exist at all is reported elsewhere
 		if unix.Fstatat(in.fd, e.Name, &st, unix.AT_SYMLINK_NOFOLLOW) == nil {
-			c.listing.unlisted = append(c.listing.unlisted, unlisted{in.at(e.Name), e.Kind})
+			c.listing.unlisted = append(c.listing.unlisted, unlistedName{in.pathOf(e.Name), e.Kind})
 		}
 	}
 	return nil
 }
 
-// reportUnlisted adds the names that were not listed to the report. One that was counted as right is not.
+// reportUnlisted adds the unlisted names to the report, and takes back the count of those that had passed as correct.
 func (c *checker) reportUnlisted() {
 	for _, u := range c.listing.unlisted {
-		named := func(d damage.Damage) bool { return d.Path == u.path }
+		samePath := func(d damage.Damage) bool { return d.Path == u.path }
 		switch {
-		case slices.ContainsFunc(c.r.Damage, named):
+		case slices.ContainsFunc(c.report.Damage, samePath):
 		case u.kind == tree.Directory:
-			c.r.Count(0, -1, 0)
+			c.report.Count(0, -1, 0)
 		default:
-			c.r.Count(-1, 0, 0)
+			c.report.Count(-1, 0, 0)
 		}
-		c.r.Add(damage.Damage{Path: u.path, Kind: damage.Missing, What: "is there, but its directory does not list it"})
+		c.report.Add(damage.Damage{
+			Path: u.path, Kind: damage.Missing, What: "is there, but its directory does not list it",
+		})
 	}
 }

@@ -107,7 +107,7 @@ func TestHolesWhereNoneAreReported(t *testing.T) {
 	if !r.OK() || r.Files != want.Files || !slices.Contains(r.Skipped, unsaid) {
 		t.Errorf("%d of %d files are right; skipped %q; %v", r.Files, want.Files, r.Skipped, r.Damage)
 	}
-	if r := verify(t, (&mirror{}).show(t, s.dir), s.v); !r.OK() || len(r.Skipped) != len(skipped(s.v.Tree(), options())) {
+	if r := verify(t, (&mirror{}).show(t, s.dir), s.v); !r.OK() || len(r.Skipped) != len(skippedChecks(s.v.Tree(), options())) {
 		t.Errorf("skipped %q; %v", r.Skipped, r.Damage)
 	}
 	planted := plantHole(s)[0]

@@ -64,7 +64,7 @@ func TestCallsGoOnAfterPowerFailures(t *testing.T) {
 	s := spec()
 	first, next := view(t, s, 0), view(t, s, 1)
 	dir := generate(t, first)
-	loseBytes(t, dir, first, none, func(e tree.Entry) []byte { return make([]byte, first.Size(e)) })
+	loseBytes(t, dir, first, noGeneration, func(e tree.Entry) []byte { return make([]byte, first.Size(e)) })
 	if err := Generate(context.Background(), dir, first, options()); err != nil {
 		t.Fatal(err)
 	}
@@ -135,7 +135,7 @@ func TestCompleteTreesOutlastPowerFailures(t *testing.T) {
 			t.Fatal(err)
 		}
 		l, err := ReadLabel(filepath.Join(left, "tree"))
-		if err != nil || l.Generation != g || l.Writing != none {
+		if err != nil || l.Generation != g || l.Writing != noGeneration {
 			t.Errorf("generation %d was complete before the power failed; its label: %+v, %v", g, l, err)
 		}
 		if r, err := Verify(t.Context(), filepath.Join(left, "tree"), view(t, s, g), options()); err != nil || !r.OK() {

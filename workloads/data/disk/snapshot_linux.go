@@ -20,15 +20,13 @@ import (
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
-// CutName is the name, in a tree's root, of the record of the last snapshot that was taken while
-// the tree was changed.
+// CutName is the file in a tree's root that holds the Cut of the last snapshot.
 const CutName = damage.CutName
 
-// A Cut says how far an advance had come when a snapshot was taken. The files that it changes are
-// numbered in the order in which it takes them up. Those before Written, but for the few in Writing,
-// were written and synced before the snapshot began, so it must have them as they are now; those
-// from Begun on were taken up after it had ended, so it must have them as they were. Others were
-// being written.
+// A Cut records how far an advance had come when a snapshot was taken. The changed files are numbered in the
+// order in which the advance starts them. Those below Written, except the ones in Writing, were written and
+// synced before the snapshot began, so it must have their new state. Those from Begun on were started after it
+// ended, so it must have their old state. The rest were being written.
 type Cut struct {
 	Generation int     `json:"generation"` // to which the tree was advanced
 	Written    int64   `json:"written"`
@@ -36,12 +34,12 @@ type Cut struct {
 	Begun      int64   `json:"begun"`
 }
 
-// unsure returns how many files may be as they were, as they are now, or anything between.
-func (c *Cut) unsure() int64 { return c.Begun - c.Written + int64(len(c.Writing)) }
+// indeterminateFiles returns how many files may be in their old state, their new state, or anything between.
+func (c *Cut) indeterminateFiles() int64 { return c.Begun - c.Written + int64(len(c.Writing)) }
 
 // ReadCut returns the record of the last snapshot of the tree in dir.
 func ReadCut(dir string) (c Cut, err error) {
-	text, err := flags.ReadFile(filepath.Join(dir, CutName), maxLabel)
+	text, err := flags.ReadFile(filepath.Join(dir, CutName), maxLabelBytes)
 	if err == nil {
 		err = json.Unmarshal(text, &c)
 	}
@@ -51,46 +49,46 @@ func ReadCut(dir string) (c Cut, err error) {
 	return c, nil
 }
 
-// An order numbers jobs as they are given out, and knows which are under way.
-type order struct {
-	mu      sync.Mutex
-	next    int64
-	doing   map[int64]bool
-	reached func(n int64) // is called with each number before it is given out
+// A jobTracker numbers jobs as they are handed out, and tracks which are in progress.
+type jobTracker struct {
+	mu         sync.Mutex
+	next       int64
+	inProgress map[int64]bool
+	beforeJob  func(n int64) // called with each number before it is handed out
 }
 
-func (o *order) begin() int64 {
-	o.reached(o.next) // only begin changes next, and one goroutine calls it
+func (o *jobTracker) begin() int64 {
+	o.beforeJob(o.next) // only begin changes next, and one goroutine calls it
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	o.doing[o.next] = true
+	o.inProgress[o.next] = true
 	o.next++
 	return o.next - 1
 }
 
-func (o *order) end(n int64) {
+func (o *jobTracker) end(n int64) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	delete(o.doing, n)
+	delete(o.inProgress, n)
 }
 
-// state returns which are under way, and the first number that was not given out.
-func (o *order) state() (doing []int64, next int64) {
+// state returns the jobs in progress, and the first number that has not been handed out.
+func (o *jobTracker) state() (doing []int64, next int64) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return slices.Sorted(maps.Keys(o.doing)), o.next
+	return slices.Sorted(maps.Keys(o.inProgress)), o.next
 }
 
-// changes reports whether a file differs between two views, or is new.
-func changes(old, new *tree.View, e tree.Entry) bool {
-	return !old.Has(e) || new.Changed(e) || !same(old.Attributes(e), new.Attributes(e))
+// entryChanged reports whether the entry is new, or differs between the two views.
+func entryChanged(old, new *tree.View, e tree.Entry) bool {
+	return !old.Has(e) || new.Changed(e) || !sameAttributes(old.Attributes(e), new.Attributes(e))
 }
 
-// countChanges returns how many files an advance will take up.
+// countChanges returns how many files an advance has to write.
 func countChanges(old, new *tree.View) (n int64) {
 	for d := range uint64(new.Totals().Directories + 1) {
 		for e := range new.Entries(d) {
-			if e.Kind != tree.Directory && changes(old, new, e) {
+			if e.Kind != tree.Directory && entryChanged(old, new, e) {
 				n++
 			}
 		}
@@ -98,37 +96,37 @@ func countChanges(old, new *tree.View) (n int64) {
 	return n
 }
 
-// snapshot has a snapshot taken when half of the changed files have been taken up. The function that
-// it returns takes how the advance ended, waits for the snapshot, and records the cut.
-func (w *writer) snapshot(ctx context.Context) (*order, func(error) error) {
+// scheduleSnapshot returns a tracker that triggers the snapshot once half of the changed files have been
+// started. The returned function takes the error of the walk, waits for the snapshot, and records the cut.
+func (w *writer) scheduleSnapshot(ctx context.Context) (*jobTracker, func(error) error) {
 	half := countChanges(w.old, w.new) / 2
-	taken := make(chan error, 1)
+	snapshotErr := make(chan error, 1)
 	cut := Cut{Generation: w.new.Generation()}
-	o := &order{doing: map[int64]bool{}}
-	begun := false
-	o.reached = func(n int64) {
+	o := &jobTracker{inProgress: map[int64]bool{}}
+	started := false
+	o.beforeJob = func(n int64) {
 		if n != half {
 			return
 		}
-		begun = true
+		started = true
 		cut.Writing, cut.Written = o.state()
 		go func() {
 			err := unix.Syncfs(w.root)
 			if err == nil {
-				err = w.o.Snapshot(ctx)
+				err = w.opts.Snapshot(ctx)
 			}
 			_, cut.Begun = o.state()
-			taken <- err
+			snapshotErr <- err
 		}()
 	}
-	return o, func(ended error) error {
-		if !begun && ended != nil {
-			return ended
+	return o, func(walkErr error) error {
+		if !started && walkErr != nil {
+			return walkErr
 		}
-		if !begun {
-			o.reached(half) // no file is changed
+		if !started {
+			o.beforeJob(half) // no file is changed
 		}
-		if err := cmp.Or(<-taken, ended); err != nil {
+		if err := cmp.Or(<-snapshotErr, walkErr); err != nil {
 			return fmt.Errorf("take a snapshot: %w", err)
 		}
 		text, err := json.Marshal(cut)
@@ -142,8 +140,8 @@ func (w *writer) snapshot(ctx context.Context) (*order, func(error) error) {
 	}
 }
 
-// VerifySnapshot compares a snapshot, in dir, with what a tree held when it was taken: the
-// generation before the cut's, changed as far as the cut says.
+// VerifySnapshot compares the snapshot in dir with the state of the tree when it was taken: the generation
+// before the cut's, with the changes that the cut records as written.
 func VerifySnapshot(ctx context.Context, dir string, t *tree.Tree, cut Cut, o Options) (*damage.Report, error) {
 	after, err := t.At(cut.Generation)
 	if err != nil {
@@ -162,44 +160,44 @@ func VerifySnapshot(ctx context.Context, dir string, t *tree.Tree, cut Cut, o Op
 		return nil, fmt.Errorf("verify %s: %w", dir, err)
 	}
 	defer unix.Close(root)
-	r := &damage.Report{Generation: cut.Generation, Damage: []damage.Damage{}, Skipped: skipped(t, o)}
+	r := &damage.Report{Generation: cut.Generation, Damage: []damage.Damage{}, Skipped: skippedChecks(t, o)}
 	if t.Spec.HardLinks > 0 {
 		r.Skipped = append(r.Skipped, "files of several names")
 	}
-	if n := cut.unsure(); n > 0 {
+	if n := cut.indeterminateFiles(); n > 0 {
 		r.Skipped = append(r.Skipped, fmt.Sprintf("%d files that were being written", n))
 	}
-	s := &snapshotted{before: before, after: after, cut: cut, root: root}
-	holes := newHoles(root)
+	s := &snapshotCheck{before: before, after: after, cut: cut, root: root}
+	holes := newHoleChecker(root)
 	for _, view := range []*tree.View{after, before} {
-		c := &checker{root: root, view: view, o: o, r: r, holes: holes}
-		w := walk{view: after, root: root, workers: o.workers(), enter: s.enter, do: c.entry}
+		c := &checker{root: root, view: view, opts: o, report: r, holes: holes}
+		w := walk{view: after, root: root, workers: o.workers(), enter: s.enter, do: c.checkEntry}
 		if view == after {
-			w.enter, w.listed, w.pick = s.directories(c), c.extra, s.written()
+			w.enter, w.afterEnter, w.pick = s.directoryChecker(c), c.checkExtraNames, s.pickWritten()
 		} else {
-			w.pick, w.do = s.untouched(), s.old(c)
+			w.pick, w.do = s.pickUntouched(), s.oldStateChecker(c)
 		}
 		for range w.workers {
-			c.readers = append(c.readers, newReader(trace.New(t)))
+			c.comparers = append(c.comparers, newComparer(trace.New(t)))
 		}
 		if err := w.run(ctx); err != nil {
 			return r, err
 		}
 	}
-	holes.settle(r)
+	holes.finishReport(r)
 	return r, nil
 }
 
-// snapshotted is a snapshot of a tree between two generations.
-type snapshotted struct {
+// A snapshotCheck verifies a snapshot of a tree between two generations.
+type snapshotCheck struct {
 	before, after *tree.View
 	cut           Cut
 	root          int
 }
 
-// enter opens a directory. Without it nobody knows how far the advance was elsewhere, since files are
-// numbered through all directories.
-func (s *snapshotted) enter(_ tree.Entry, path string) (int, bool, error) {
+// enter opens a directory. A missing one is an error: files are numbered across all directories, so the cut
+// would no longer apply to the others.
+func (s *snapshotCheck) enter(_ tree.Entry, path string) (int, bool, error) {
 	fd, err := openDirectory(s.root, path)
 	if err != nil {
 		return 0, false, fmt.Errorf("open directory %s, which all generations have: %w", damage.Printable(path), err)
@@ -207,52 +205,60 @@ func (s *snapshotted) enter(_ tree.Entry, path string) (int, bool, error) {
 	return fd, true, nil
 }
 
-// directories verifies those, which may have the attributes of either generation.
-func (s *snapshotted) directories(c *checker) func(tree.Entry, string) (int, bool, error) {
+// directoryChecker returns a walk's enter function that also verifies the directory. It skips that if the
+// advance changes the attributes, because the snapshot may have either set.
+func (s *snapshotCheck) directoryChecker(c *checker) func(tree.Entry, string) (int, bool, error) {
 	return func(d tree.Entry, path string) (int, bool, error) {
 		fd, ok, err := s.enter(d, path)
-		if err != nil || !same(s.before.Attributes(d), s.after.Attributes(d)) {
+		if err != nil || !sameAttributes(s.before.Attributes(d), s.after.Attributes(d)) {
 			return fd, ok, err
 		}
 		unix.Close(fd)
-		return c.directory(d, path)
+		return c.checkDirectory(d, path)
 	}
 }
 
-// numbered calls in with the number of each file that the advance changes, and with -1 for others.
-func (s *snapshotted) numbered(in func(n int64) bool) func(tree.Entry) bool {
+// pickByNumber returns a walk's pick function that selects the files whose number passes include. Files that
+// the advance does not change have the number -1. Files with several names are never picked.
+func (s *snapshotCheck) pickByNumber(include func(n int64) bool) func(tree.Entry) bool {
 	next := int64(0)
 	return func(e tree.Entry) bool {
 		n := int64(-1)
-		if changes(s.before, s.after, e) {
+		if entryChanged(s.before, s.after, e) {
 			n = next
 			next++
 		}
-		return in(n) && s.after.Links(e) == 1 && (!s.before.Has(e) || s.before.Links(e) == 1)
+		if !include(n) || s.after.Links(e) != 1 {
+			return false
+		}
+		return !s.before.Has(e) || s.before.Links(e) == 1
 	}
 }
 
-// written picks what is as it is after the advance.
-func (s *snapshotted) written() func(tree.Entry) bool {
-	return s.numbered(func(n int64) bool { return n < s.cut.Written && !slices.Contains(s.cut.Writing, n) })
+// pickWritten picks the files that must be in their new state.
+func (s *snapshotCheck) pickWritten() func(tree.Entry) bool {
+	return s.pickByNumber(func(n int64) bool { return n < s.cut.Written && !slices.Contains(s.cut.Writing, n) })
 }
 
-// untouched picks what the advance took up after the snapshot.
-func (s *snapshotted) untouched() func(tree.Entry) bool {
-	return s.numbered(func(n int64) bool { return n >= s.cut.Begun })
+// pickUntouched picks the files that the advance started after the snapshot.
+func (s *snapshotCheck) pickUntouched() func(tree.Entry) bool {
+	return s.pickByNumber(func(n int64) bool { return n >= s.cut.Begun })
 }
 
-// old verifies what should be as it was before the advance, or not be there.
-func (s *snapshotted) old(c *checker) func(int, *folder, tree.Entry) error {
-	return func(worker int, in *folder, e tree.Entry) error {
+// oldStateChecker returns a walk's do function that verifies that an entry is as it was before the advance. An
+// entry that the advance adds must not exist.
+func (s *snapshotCheck) oldStateChecker(c *checker) func(int, *sharedDir, tree.Entry) error {
+	return func(worker int, in *sharedDir, e tree.Entry) error {
 		if s.before.Has(e) {
-			return c.entry(worker, in, e)
+			return c.checkEntry(worker, in, e)
 		}
 		var st unix.Stat_t
 		if err := unix.Fstatat(in.fd, e.Name, &st, unix.AT_SYMLINK_NOFOLLOW); !errors.Is(err, unix.ENOENT) {
-			c.r.Add(damage.Damage{Path: in.at(e.Name), Kind: damage.Extra, What: "was made after the snapshot"})
+			c.report.Add(damage.Damage{
+				Path: in.pathOf(e.Name), Kind: damage.Extra, What: "was made after the snapshot",
+			})
 		} else {
-			c.r.Count(1, 0, 0) // it is rightly not there
+			c.report.Count(1, 0, 0) // correctly absent
 		}
 		return nil
 	}

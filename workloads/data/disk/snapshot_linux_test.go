@@ -58,8 +58,8 @@ func TestSnapshotInTheMiddleOfAnAdvance(t *testing.T) {
 	}
 	// A write that was acknowledged before the snapshot and is not in it: the first changed file is the old one.
 	before, after := at(t, tr, 0), at(t, tr, 1)
-	s := &snapshotted{before: before, after: after, cut: cut}
-	lost := findEntry(t, after, s.written(), func(e tree.Entry) bool {
+	s := &snapshotCheck{before: before, after: after, cut: cut}
+	lost := findEntry(t, after, s.pickWritten(), func(e tree.Entry) bool {
 		return e.Kind == tree.File && before.Has(e) && after.Changed(e) && after.Size(e) > 100
 	})
 	old := filepath.Join(base, "old")
@@ -80,7 +80,7 @@ func TestSnapshotInTheMiddleOfAnAdvance(t *testing.T) {
 	// One that was begun only after it, and is in it. With an early end of the cut there are some.
 	cut.Begun = cut.Written
 	s.cut = cut
-	early := findEntry(t, after, s.untouched(), func(e tree.Entry) bool { return e.Kind == tree.File && !before.Has(e) })
+	early := findEntry(t, after, s.pickUntouched(), func(e tree.Entry) bool { return e.Kind == tree.File && !before.Has(e) })
 	path = after.Path(early)
 	if err := os.WriteFile(filepath.Join(snapshot, path), []byte("early"), 0o600); err != nil {
 		t.Fatal(err)

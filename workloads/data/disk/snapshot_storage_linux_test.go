@@ -82,7 +82,7 @@ func TestSnapshotsOfStorage(t *testing.T) {
 			}
 			// All but what was being written was verified: at least what had been written by then.
 			total := at(t, tr, 1).Totals().Files
-			if r.Files+cut.unsure() != total || r.Files < total/3 {
+			if r.Files+cut.indeterminateFiles() != total || r.Files < total/3 {
 				t.Errorf("%+v: of %d files %d are right", cut, total, r.Files)
 			}
 		})

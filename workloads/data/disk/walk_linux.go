@@ -11,8 +11,8 @@ import (
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
-// A folder is an open directory that jobs share; the last closes it.
-type folder struct {
+// A sharedDir is an open directory that several jobs use. The last release closes it.
+type sharedDir struct {
 	fd     int
 	number uint64
 	path   string // relative to the root, "." for it
@@ -20,13 +20,13 @@ type folder struct {
 	users  int
 }
 
-func (f *folder) hold() {
+func (f *sharedDir) hold() {
 	f.mu.Lock()
 	f.users++
 	f.mu.Unlock()
 }
 
-func (f *folder) release() {
+func (f *sharedDir) release() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.users--; f.users == 0 {
@@ -34,8 +34,8 @@ func (f *folder) release() {
 	}
 }
 
-// at returns the path of a name in it.
-func (f *folder) at(name string) string {
+// pathOf returns the path of a name in the directory, relative to the root.
+func (f *sharedDir) pathOf(name string) string {
 	if f.path == "." {
 		return name
 	}
@@ -44,92 +44,92 @@ func (f *folder) at(name string) string {
 
 const dirFlags = unix.O_RDONLY | unix.O_DIRECTORY | unix.O_NOFOLLOW | unix.O_CLOEXEC
 
-// longest is how long a path the kernel takes at once.
-const longest = unix.PathMax - 1
+// maxPathLen is the longest path that the kernel accepts in one call.
+const maxPathLen = unix.PathMax - 1
 
-// openDirectory opens a directory below the root, however deep.
+// openDirectory opens a directory below root. It opens a path longer than maxPathLen in several steps.
 func openDirectory(root int, path string) (int, error) {
-	at := root
-	for len(path) > longest {
-		i := strings.LastIndexByte(path[:longest], '/')
-		fd, err := unix.Openat(at, path[:i], dirFlags, 0)
-		if at != root {
-			unix.Close(at)
+	base := root
+	for len(path) > maxPathLen {
+		i := strings.LastIndexByte(path[:maxPathLen], '/')
+		fd, err := unix.Openat(base, path[:i], dirFlags, 0)
+		if base != root {
+			unix.Close(base)
 		}
 		if err != nil {
 			return 0, err
 		}
-		at, path = fd, path[i+1:]
+		base, path = fd, path[i+1:]
 	}
-	fd, err := unix.Openat(at, path, dirFlags, 0)
-	if at != root {
-		unix.Close(at)
+	fd, err := unix.Openat(base, path, dirFlags, 0)
+	if base != root {
+		unix.Close(base)
 	}
 	return fd, err
 }
 
-// A job is some entries of one directory.
+// A job is a batch of entries of one directory.
 type job struct {
-	in      *folder
+	dir     *sharedDir
 	entries []tree.Entry
-	number  int64 // by the walk's order
+	number  int64 // from the walk's tracker
 }
 
-// batch is how many names one job has at most.
-const batch = 64
+// maxJobEntries is the most entries that one job has.
+const maxJobEntries = 64
 
-// A walk goes through the tree with several workers.
+// A walk visits the entries of a view with several workers.
 type walk struct {
 	view    *tree.View
 	root    int
 	workers int
-	// enter opens each directory; it is called by one goroutine, parents first. False leaves out what is below.
+	// enter opens each directory. One goroutine calls it, parents first. Returning false skips the subtree.
 	enter func(d tree.Entry, path string) (fd int, ok bool, err error)
-	// listed, if there is one, is called after that.
-	listed func(*folder) error
-	// expect and expected, if there are, are then called for each entry of the directory, and after the last.
-	expect   func(tree.Entry)
-	expected func(*folder) error
-	// pick says which of the directory's other entries to work on; all if nil.
+	// afterEnter, if not nil, is called with each directory that enter opened.
+	afterEnter func(*sharedDir) error
+	// onEntry and afterEntries, if not nil, are then called for each entry of the directory, and after the last.
+	onEntry      func(tree.Entry)
+	afterEntries func(*sharedDir) error
+	// pick selects the files and symbolic links to pass to do. If it is nil, all are selected.
 	pick func(tree.Entry) bool
-	// do is called for these, by all workers. Each has a number of its own.
-	do func(worker int, in *folder, e tree.Entry) error
-	// order, if there is one, numbers the entries, each of which is a job of its own.
-	order *order
+	// do is called concurrently for the selected entries, with the index of the calling worker.
+	do func(worker int, in *sharedDir, e tree.Entry) error
+	// tracker, if not nil, numbers the selected entries, each of which is then a job of its own.
+	tracker *jobTracker
 
 	jobs   chan job
 	cancel context.CancelCauseFunc
 }
 
-// run walks to the end or the first error.
+// run walks the whole view, and stops at the first error.
 func (w *walk) run(ctx context.Context) error {
 	ctx, w.cancel = context.WithCancelCause(ctx)
 	defer w.cancel(nil)
 	w.jobs = make(chan job, w.workers)
-	var all sync.WaitGroup
+	var wg sync.WaitGroup
 	for i := range w.workers {
-		all.Go(func() {
+		wg.Go(func() {
 			for j := range w.jobs {
 				for _, e := range j.entries {
 					if ctx.Err() != nil {
 						break
 					}
-					if err := w.do(i, j.in, e); err != nil {
+					if err := w.do(i, j.dir, e); err != nil {
 						w.cancel(err)
 					}
 				}
-				if w.order != nil {
-					w.order.end(j.number)
+				if w.tracker != nil {
+					w.tracker.end(j.number)
 				}
-				j.in.release()
+				j.dir.release()
 			}
 		})
 	}
-	if err := w.directory(ctx, tree.Root); err != nil {
+	if err := w.visitDirectory(ctx, tree.Root); err != nil {
 		w.cancel(err)
 	}
 	close(w.jobs)
-	all.Wait()
+	wg.Wait()
 	if ctx.Err() != nil {
 		if cause := context.Cause(ctx); !errors.Is(cause, context.Canceled) {
 			return cause
@@ -139,15 +139,16 @@ func (w *walk) run(ctx context.Context) error {
 	return nil
 }
 
-func (w *walk) directory(ctx context.Context, d tree.Entry) error {
+// visitDirectory hands the entries of d to the workers, and then visits its subdirectories.
+func (w *walk) visitDirectory(ctx context.Context, d tree.Entry) error {
 	path := w.view.Path(d)
 	fd, ok, err := w.enter(d, path)
 	if err != nil || !ok {
 		return err
 	}
-	in := &folder{fd: fd, number: d.Number, path: path, users: 1}
-	if w.listed != nil {
-		if err := w.listed(in); err != nil {
+	in := &sharedDir{fd: fd, number: d.Number, path: path, users: 1}
+	if w.afterEnter != nil {
+		if err := w.afterEnter(in); err != nil {
 			in.release()
 			return err
 		}
@@ -155,8 +156,8 @@ func (w *walk) directory(ctx context.Context, d tree.Entry) error {
 	var entries []tree.Entry
 	var directories []tree.Entry
 	for e := range w.view.Entries(d.Number) {
-		if w.expect != nil {
-			w.expect(e)
+		if w.onEntry != nil {
+			w.onEntry(e)
 		}
 		if e.Kind == tree.Directory {
 			directories = append(directories, e)
@@ -165,7 +166,7 @@ func (w *walk) directory(ctx context.Context, d tree.Entry) error {
 		if w.pick != nil && !w.pick(e) {
 			continue
 		}
-		if entries = append(entries, e); len(entries) == batch || w.order != nil {
+		if entries = append(entries, e); len(entries) == maxJobEntries || w.tracker != nil {
 			w.send(ctx, in, entries)
 			entries = nil
 		}
@@ -173,29 +174,30 @@ func (w *walk) directory(ctx context.Context, d tree.Entry) error {
 	if len(entries) > 0 {
 		w.send(ctx, in, entries)
 	}
-	if w.expected != nil {
-		err = w.expected(in)
+	if w.afterEntries != nil {
+		err = w.afterEntries(in)
 	}
-	in.release() // before going down, however deep that is
+	in.release() // before descending, so that a deep tree does not use up file descriptors
 	if err != nil {
 		return err
 	}
 	for _, e := range directories {
 		if ctx.Err() != nil {
-			return nil // run says why
+			return nil // run returns the cause
 		}
-		if err := w.directory(ctx, e); err != nil {
+		if err := w.visitDirectory(ctx, e); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (w *walk) send(ctx context.Context, in *folder, entries []tree.Entry) {
+// send queues a job, unless the walk has been cancelled.
+func (w *walk) send(ctx context.Context, in *sharedDir, entries []tree.Entry) {
 	in.hold()
-	j := job{in: in, entries: entries}
-	if w.order != nil {
-		j.number = w.order.begin()
+	j := job{dir: in, entries: entries}
+	if w.tracker != nil {
+		j.number = w.tracker.begin()
 	}
 	select {
 	case w.jobs <- j:

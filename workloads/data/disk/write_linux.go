@@ -14,20 +14,20 @@ import (
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
-// buffer is how many bytes are made and written at a time.
-const buffer = 1 << 20
+// bufferSize is how many bytes are generated and written at a time.
+const bufferSize = 1 << 20
 
-// file makes the file what the new view says, whatever stands there of it.
-func (w *writer) file(buf []byte, in *folder, e tree.Entry) error {
+// writeFile brings a file to its state in the new view, whatever state it is in.
+func (w *writer) writeFile(buf []byte, in *sharedDir, e tree.Entry) error {
 	want := w.new.Attributes(e)
 	content, err := w.new.File(e)
 	if err != nil {
 		return err
 	}
-	if w.old == nil || !w.old.Has(e) { // mostly it is not there, and to make it at once spares a look
+	if w.old == nil || !w.old.Has(e) { // it rarely exists, so creating it first saves a stat
 		fd, err := unix.Openat(in.fd, e.Name, unix.O_WRONLY|unix.O_CREAT|unix.O_EXCL|unix.O_CLOEXEC, 0o600)
 		if err == nil {
-			return w.finish(fd, in, e, want, w.whole(fd, buf, content))
+			return w.finishFile(fd, in, e, want, w.writeContent(fd, buf, content))
 		}
 		if !errors.Is(err, unix.EEXIST) {
 			return err
@@ -41,13 +41,13 @@ func (w *writer) file(buf []byte, in *folder, e tree.Entry) error {
 	case err != nil:
 		return err
 	case st.Mode&unix.S_IFMT != unix.S_IFREG:
-		return fmt.Errorf("is a %s where a file should be", kindOf(st.Mode))
-	case w.looks(&st, content.Size(), want) && !w.otherXattrs(e, want) && w.holds(buf, in, e, content):
+		return fmt.Errorf("is a %s where a file should be", fileTypeName(st.Mode))
+	case w.statMatches(&st, content.Size(), want) && !w.xattrsChanged(e, want) && w.hasNewContent(buf, in, e, content):
 		return nil // the time is set last, so all else is done
 	case w.old == nil || !w.old.Has(e):
 		return w.rewrite(buf, in, e, content, want)
 	}
-	if had := w.old.Attributes(e); !w.looks(&st, w.old.Size(e), had) {
+	if had := w.old.Attributes(e); !w.statMatches(&st, w.old.Size(e), had) {
 		return w.rewrite(buf, in, e, content, want)
 	}
 	fd, err := openWritable(in.fd, e.Name, 0)
@@ -57,19 +57,19 @@ func (w *writer) file(buf []byte, in *folder, e tree.Entry) error {
 	if w.new.Changed(e) {
 		err = w.patch(fd, buf, content)
 	}
-	return w.finish(fd, in, e, want, err)
+	return w.finishFile(fd, in, e, want, err)
 }
 
-// otherXattrs reports whether the generation gives the file other extended
-// attributes, which a look at it does not tell.
-func (w *writer) otherXattrs(e tree.Entry, a tree.Attributes) bool {
+// xattrsChanged reports whether the new generation changes the file's extended attributes, which stat does not show.
+func (w *writer) xattrsChanged(e tree.Entry, a tree.Attributes) bool {
 	return w.old != nil && w.old.Has(e) && !maps.Equal(w.old.Attributes(e).Xattrs, a.Xattrs)
 }
 
-// holds reports whether the file has the content of the new view. Only after an interruption does it read the
-// file: when the power fails, a file system may keep the time that was set last, and lose bytes written before.
-func (w *writer) holds(buf []byte, in *folder, e tree.Entry, v *stream.View) bool {
-	if !w.resuming || w.old != nil && !changes(w.old, w.new, e) {
+// hasNewContent reports whether a file with the new size and attributes also has the new content. It reads the
+// file only when resuming: after a power failure, a file system may keep the time that was set last and lose
+// bytes that were written before it.
+func (w *writer) hasNewContent(buf []byte, in *sharedDir, e tree.Entry, v *stream.View) bool {
+	if !w.resuming || (w.old != nil && !entryChanged(w.old, w.new, e)) {
 		return true
 	}
 	fd, err := unix.Openat(in.fd, e.Name, unix.O_RDONLY|unix.O_NOFOLLOW|unix.O_CLOEXEC, 0)
@@ -77,19 +77,21 @@ func (w *writer) holds(buf []byte, in *folder, e tree.Entry, v *stream.View) boo
 		return false
 	}
 	defer unix.Close(fd)
-	r := &reader{got: buf[:len(buf)/2], want: buf[len(buf)/2:]}
-	_, err = r.compare(readFile(fd), v, v.Size())
+	r := &comparer{got: buf[:len(buf)/2], want: buf[len(buf)/2:]}
+	_, err = r.compare(fdReader(fd), v, v.Size())
 	return err == nil && len(r.wrong) == 0
 }
 
-// looks reports whether the file has this size and these attributes. The time is set last: unless the power
-// failed since, the file was completed as that.
-func (w *writer) looks(st *unix.Stat_t, size int64, a tree.Attributes) bool {
-	return st.Size == size && st.Mode&0o7777 == a.Mode && st.Mtim.Sec == a.Time.Unix() && st.Mtim.Nsec == 0 &&
-		(!w.label.Owners || st.Uid == a.UID && st.Gid == a.GID)
+// statMatches reports whether the file has this size and these attributes. The time is set last, so a match
+// means that the file was completed, unless the power has failed since.
+func (w *writer) statMatches(st *unix.Stat_t, size int64, a tree.Attributes) bool {
+	sameMode := st.Mode&0o7777 == a.Mode
+	sameTime := st.Mtim.Sec == a.Time.Unix() && st.Mtim.Nsec == 0
+	sameOwner := !w.label.Owners || (st.Uid == a.UID && st.Gid == a.GID)
+	return st.Size == size && sameMode && sameTime && sameOwner
 }
 
-// openWritable opens the file to write, also one whose owner may not.
+// openWritable opens a file for writing. If the file's mode forbids that, it changes the mode first.
 func openWritable(dir int, name string, flags int) (int, error) {
 	flags |= unix.O_WRONLY | unix.O_NOFOLLOW | unix.O_CLOEXEC
 	fd, err := unix.Openat(dir, name, flags, 0o600)
@@ -99,17 +101,17 @@ func openWritable(dir int, name string, flags int) (int, error) {
 	return fd, err
 }
 
-// rewrite writes all of the file.
-func (w *writer) rewrite(buf []byte, in *folder, e tree.Entry, v *stream.View, a tree.Attributes) error {
+// rewrite creates or truncates the file, and writes its content and attributes.
+func (w *writer) rewrite(buf []byte, in *sharedDir, e tree.Entry, v *stream.View, a tree.Attributes) error {
 	fd, err := openWritable(in.fd, e.Name, unix.O_CREAT|unix.O_TRUNC)
 	if err != nil {
 		return err
 	}
-	return w.finish(fd, in, e, a, w.whole(fd, buf, v))
+	return w.finishFile(fd, in, e, a, w.writeContent(fd, buf, v))
 }
 
-// whole writes what the view holds into an empty file.
-func (w *writer) whole(fd int, buf []byte, v *stream.View) (err error) {
+// writeContent writes the whole view into an empty file.
+func (w *writer) writeContent(fd int, buf []byte, v *stream.View) (err error) {
 	end := int64(0)
 	v.Segments(func(off, n int64, hole bool) bool {
 		if hole && w.label.Holes {
@@ -125,7 +127,7 @@ func (w *writer) whole(fd int, buf []byte, v *stream.View) (err error) {
 	return err
 }
 
-// writeRange writes [off, off+n) of the view to the same place.
+// writeRange writes [off, off+n) of the view to the same offset of the file.
 func writeRange(fd int, buf []byte, v *stream.View, off, n int64) error {
 	for n > 0 {
 		b := buf[:min(n, int64(len(buf)))]
@@ -146,7 +148,7 @@ func writeRange(fd int, buf []byte, v *stream.View, off, n int64) error {
 	return nil
 }
 
-// patch writes what differs from the old generation, and makes the holes.
+// patch writes the ranges that differ from the old generation, and punches the holes.
 func (w *writer) patch(fd int, buf []byte, v *stream.View) error {
 	if err := unix.Ftruncate(fd, v.Size()); err != nil {
 		return err
@@ -165,7 +167,7 @@ func (w *writer) patch(fd int, buf []byte, v *stream.View) error {
 	if err != nil || !w.label.Holes {
 		return err
 	}
-	// All holes again: one that moved by a few bytes frees blocks of which only a part differs.
+	// Punch every hole again: one that moved by a few bytes frees blocks of which only a part differs.
 	v.Segments(func(off, n int64, hole bool) bool {
 		if hole {
 			err = unix.Fallocate(fd, unix.FALLOC_FL_PUNCH_HOLE|unix.FALLOC_FL_KEEP_SIZE, off, n)
@@ -174,14 +176,15 @@ func (w *writer) patch(fd int, buf []byte, v *stream.View) error {
 	})
 	if errors.Is(err, unix.EOPNOTSUPP) || errors.Is(err, unix.ENOSYS) {
 		if err = unix.Ftruncate(fd, 0); err == nil {
-			err = w.whole(fd, buf, v)
+			err = w.writeContent(fd, buf, v)
 		}
 	}
 	return err
 }
 
-// finish gives the file its attributes, the time last, and closes it.
-func (w *writer) finish(fd int, in *folder, e tree.Entry, a tree.Attributes, err error) error {
+// finishFile sets the file's attributes, the time last, and closes it. If err, the result of writing the
+// content, is not nil, it only closes the file and returns err.
+func (w *writer) finishFile(fd int, in *sharedDir, e tree.Entry, a tree.Attributes, err error) error {
 	if err == nil && w.label.Xattrs {
 		for name, value := range a.Xattrs {
 			if err = unix.Fsetxattr(fd, name, []byte(value), 0); err != nil {
@@ -198,8 +201,8 @@ func (w *writer) finish(fd int, in *folder, e tree.Entry, a tree.Attributes, err
 	if err == nil {
 		err = unix.Fchmod(fd, a.Mode)
 	}
-	if closed := unix.Close(fd); err == nil {
-		err = closed
+	if closeErr := unix.Close(fd); err == nil {
+		err = closeErr
 	}
 	if err == nil {
 		err = setTime(in.fd, e.Name, a.Time)
@@ -212,8 +215,8 @@ func setTime(dir int, name string, t time.Time) error {
 	return unix.UtimesNanoAt(dir, name, []unix.Timespec{ts, ts}, unix.AT_SYMLINK_NOFOLLOW)
 }
 
-// symlink makes the symbolic link, or gives it another target and attributes.
-func (w *writer) symlink(in *folder, e tree.Entry) error {
+// writeSymlink creates the symbolic link, or updates its target and attributes.
+func (w *writer) writeSymlink(in *sharedDir, e tree.Entry) error {
 	want, a := w.new.Target(e), w.new.Attributes(e)
 	got, err := readlink(in.fd, e.Name)
 	if err == nil && got != want {
@@ -243,30 +246,33 @@ func readlink(dir int, name string) (string, error) {
 	return string(buf[:max(n, 0)]), err
 }
 
-// links makes the further names of files that have several.
-func (w *writer) links(ctx context.Context) error {
+// createHardLinks creates all names of each file after the first.
+func (w *writer) createHardLinks(ctx context.Context) error {
 	if w.label.Spec.HardLinks == 0 {
 		return nil
 	}
 	walk := walk{
 		view: w.new, root: w.root, workers: len(w.buffers),
-		enter: w.open,
+		enter: w.enterExisting,
 		pick: func(e tree.Entry) bool {
-			return !w.new.First(e) && (w.old == nil || w.resuming || !w.old.Has(e))
-		},
-		do: func(_ int, in *folder, e tree.Entry) error {
-			if err := w.link(in, e); err != nil {
-				return fmt.Errorf("link %s: %w", damage.Printable(in.at(e.Name)), err)
+			if w.new.First(e) {
+				return false
 			}
-			w.o.Progress.files.Add(1)
+			return w.old == nil || w.resuming || !w.old.Has(e)
+		},
+		do: func(_ int, in *sharedDir, e tree.Entry) error {
+			if err := w.createHardLink(in, e); err != nil {
+				return fmt.Errorf("link %s: %w", damage.Printable(in.pathOf(e.Name)), err)
+			}
+			w.opts.Progress.files.Add(1)
 			return nil
 		},
 	}
 	return walk.run(ctx)
 }
 
-// first opens the directory of the file's first name, and returns that name.
-func first(root int, v *tree.View, e tree.Entry) (dir int, name string, err error) {
+// openFirstName opens the directory of the file's first name, and returns it with that name.
+func openFirstName(root int, v *tree.View, e tree.Entry) (dir int, name string, err error) {
 	for f := range v.Names(uint32(e.Number)) {
 		dir, err = openDirectory(root, v.Path(v.Tree().Directory(f.Parent)))
 		return dir, f.Name, err
@@ -274,8 +280,9 @@ func first(root int, v *tree.View, e tree.Entry) (dir int, name string, err erro
 	return 0, "", unix.ENOENT
 }
 
-func (w *writer) link(in *folder, e tree.Entry) error {
-	dir, name, err := first(w.root, w.new, e)
+// createHardLink links e to the first name of its file. It replaces a name that leads to another inode.
+func (w *writer) createHardLink(in *sharedDir, e tree.Entry) error {
+	dir, name, err := openFirstName(w.root, w.new, e)
 	if err != nil {
 		return err
 	}
@@ -284,14 +291,14 @@ func (w *writer) link(in *folder, e tree.Entry) error {
 	if !errors.Is(err, unix.EEXIST) {
 		return err
 	}
-	var a, b unix.Stat_t
-	if err := unix.Fstatat(dir, name, &a, unix.AT_SYMLINK_NOFOLLOW); err != nil {
+	var source, existing unix.Stat_t
+	if err := unix.Fstatat(dir, name, &source, unix.AT_SYMLINK_NOFOLLOW); err != nil {
 		return err
 	}
-	if err := unix.Fstatat(in.fd, e.Name, &b, unix.AT_SYMLINK_NOFOLLOW); err != nil {
+	if err := unix.Fstatat(in.fd, e.Name, &existing, unix.AT_SYMLINK_NOFOLLOW); err != nil {
 		return err
 	}
-	if a.Dev == b.Dev && a.Ino == b.Ino {
+	if source.Dev == existing.Dev && source.Ino == existing.Ino {
 		return nil
 	}
 	if err := unix.Unlinkat(in.fd, e.Name, 0); err != nil {
@@ -300,8 +307,8 @@ func (w *writer) link(in *folder, e tree.Entry) error {
 	return unix.Linkat(dir, name, in.fd, e.Name, 0)
 }
 
-// kindOf is what a file of this mode is called.
-func kindOf(mode uint32) string {
+// fileTypeName returns the name of the file type in mode.
+func fileTypeName(mode uint32) string {
 	switch mode & unix.S_IFMT {
 	case unix.S_IFREG:
 		return "file"
