@@ -1,9 +1,9 @@
-// Package expect compares what is written to a file system with what a
-// generation of a tree holds, as it arrives: in any order, overlapping, sparse,
-// under temporary names that are renamed later. It keeps no file's bytes that it
-// expects, and those of other names in a spool until it knows what they are.
+// Package expect compares writes to a file system with a generation of a tree as
+// they arrive. Writes may come in any order, overlap, leave gaps, and use
+// temporary names that are renamed later. Expected bytes are not stored. The bytes
+// of a file with an unexpected name are spooled until it gets an expected one.
 //
-// It is a file system of nodes, as a server of one needs: Restore is its root.
+// A Restore is a tree of nodes with the operations that a file server needs.
 package expect
 
 import (
@@ -26,35 +26,34 @@ var (
 	ErrIsDir    = errors.New("is a directory")
 	ErrNotDir   = errors.New("is no directory")
 	ErrInvalid  = errors.New("is not allowed")
-	ErrWrong    = errors.New("is not what is expected") // of a write, unless wrong bytes are only recorded
+	ErrWrong    = errors.New("is not what is expected") // from a write of wrong bytes, unless RecordOnly is set
 )
 
-// Options are how strict to be.
+// Options configure a Restore.
 type Options struct {
-	RecordOnly         bool   // wrong writes succeed, and are reported in the end
-	Spool              string // directory of bytes that wait for their name; empty for the usual one
+	RecordOnly         bool   // wrong writes succeed, and are reported at the end
+	Spool              string // directory for spool files; empty for os.TempDir
 	NoOwners, NoXattrs bool
 	Now                func() time.Time // nil for time.Now
 }
 
-// A Restore is a tree into which somebody restores.
+// A Restore is a file system that receives a restore and checks it.
 type Restore struct {
-	o    Options
+	opts Options
 	view *tree.View
 	from tree.Entry // the directory that is expected
 	root *Node
 
-	mu     sync.Mutex // of names
+	mu     sync.Mutex // guards nextID, nodes, and the names of all nodes
 	nextID uint64
 	nodes  map[uint64]*Node // by ID, those that have a name
 
-	tracing sync.Mutex
-	tracer  *trace.Tracer
+	tracerMu sync.Mutex
+	tracer   *trace.Tracer
 }
 
-// New returns an empty tree that expects what stands below the directory at
-// source, "." for all, of the view. Wrong bytes are looked for in the view's tree
-// and in the others.
+// New returns an empty Restore that expects the content of the view's directory source, or of the whole view
+// for ".". Wrong bytes are traced to the view's tree and to the other trees.
 func New(v *tree.View, source string, o Options, others ...*tree.Tree) (*Restore, error) {
 	from, ok := v.Resolve(source)
 	if !ok || from.Kind != tree.Directory {
@@ -68,8 +67,9 @@ func New(v *tree.View, source string, o Options, others ...*tree.Tree) (*Restore
 	if o.Now == nil {
 		o.Now = time.Now
 	}
-	r := &Restore{o: o, view: v, from: from, nodes: map[uint64]*Node{}, tracer: trace.New(append([]*tree.Tree{v.Tree()}, others...)...)}
-	r.root = r.node(tree.Directory, 0o755)
+	tracer := trace.New(append([]*tree.Tree{v.Tree()}, others...)...)
+	r := &Restore{opts: o, view: v, from: from, nodes: map[uint64]*Node{}, tracer: tracer}
+	r.root = r.newNode(tree.Directory, 0o755)
 	r.root.directory = &binding{from, true}
 	r.nodes[r.root.id] = r.root
 	return r, nil
@@ -78,35 +78,35 @@ func New(v *tree.View, source string, o Options, others ...*tree.Tree) (*Restore
 // Root returns the root's node.
 func (r *Restore) Root() *Node { return r.root }
 
-// A binding is which entry of the expected tree a name stands for; false for none.
+// A binding is the entry of the expected tree that a name stands for. ok is false if there is none.
 type binding struct {
 	entry tree.Entry
 	ok    bool
 }
 
-// same reports whether both are the same file, or none.
-func (b binding) same(other binding) bool {
+// sameFile reports whether both are bound to the same file, or both are unbound.
+func (b binding) sameFile(other binding) bool {
 	return b.ok == other.ok && (!b.ok || b.entry.Number == other.entry.Number)
 }
 
-// Attributes are what a node has.
+// Attributes are the metadata of a node.
 type Attributes struct {
 	Mode     uint32 // permission bits
 	UID, GID uint32
 	Time     time.Time
 }
 
-// A Node is a directory, file or symbolic link. Its methods may be called at any time.
+// A Node is a directory, file or symbolic link. Its methods are safe for concurrent use.
 type Node struct {
-	r    *Restore
-	id   uint64
-	kind tree.Kind
+	restore *Restore
+	id      uint64
+	kind    tree.Kind
 
-	// By Restore.mu.
+	// Guarded by Restore.mu.
 	children  map[string]*Node
 	parent    *Node
-	names     map[name]bool // of a file or link; several by hard links
-	directory *binding      // of a directory: the expected one
+	names     map[nodeName]bool // of a file or link; several if it has hard links
+	directory *binding          // of a directory: the expected one
 
 	mu     sync.Mutex
 	attr   Attributes
@@ -115,27 +115,27 @@ type Node struct {
 	file   file
 }
 
-// A name is one by which a node is reached.
-type name struct {
+// A nodeName is one name of a node: a directory and an entry in it.
+type nodeName struct {
 	in   *Node
 	name string
 }
 
-func (r *Restore) node(k tree.Kind, mode uint32) *Node {
+func (r *Restore) newNode(k tree.Kind, mode uint32) *Node {
 	r.nextID++
-	n := &Node{r: r, id: r.nextID, kind: k, attr: Attributes{Mode: mode, Time: r.o.Now()}}
+	n := &Node{restore: r, id: r.nextID, kind: k, attr: Attributes{Mode: mode, Time: r.opts.Now()}}
 	if k == tree.Directory {
 		n.children = map[string]*Node{}
 	} else {
-		n.names = map[name]bool{}
+		n.names = map[nodeName]bool{}
 	}
 	return n
 }
 
-// ID returns a number of the node's own.
+// ID returns a number that is unique within the Restore.
 func (n *Node) ID() uint64 { return n.id }
 
-// Node returns the node of that number, if it has a name.
+// Node returns the node with that ID, if it still has a name.
 func (r *Restore) Node(id uint64) (*Node, bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -143,13 +143,13 @@ func (r *Restore) Node(id uint64) (*Node, bool) {
 	return n, ok
 }
 
-// Kind returns what the node is.
+// Kind returns the node's type.
 func (n *Node) Kind() tree.Kind { return n.kind }
 
 // Links returns how many names the node has.
 func (n *Node) Links() int {
-	n.r.mu.Lock()
-	defer n.r.mu.Unlock()
+	n.restore.mu.Lock()
+	defer n.restore.mu.Unlock()
 	if n.kind == tree.Directory {
 		return 2
 	}
@@ -163,7 +163,7 @@ func (n *Node) Attributes() Attributes {
 	return n.attr
 }
 
-// SetAttributes sets them.
+// SetAttributes calls set to modify the attributes, under the node's lock.
 func (n *Node) SetAttributes(set func(*Attributes)) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -178,7 +178,7 @@ func (n *Node) Xattr(name string) (value string, ok bool) {
 	return value, ok
 }
 
-// Xattrs returns the names of all.
+// Xattrs returns the names of the extended attributes, in no particular order.
 func (n *Node) Xattrs() (all []string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -195,41 +195,43 @@ func (n *Node) SetXattr(name, value string, remove bool) {
 	if n.xattrs == nil {
 		n.xattrs = map[string]string{}
 	}
-	if n.xattrs[name] = value; remove {
+	if remove {
 		delete(n.xattrs, name)
+	} else {
+		n.xattrs[name] = value
 	}
 }
 
 // Target returns where a symbolic link leads.
 func (n *Node) Target() string { return n.target }
 
-// expected returns what the tree has under the name in the directory.
-func (n *Node) expected(name string) binding {
+// expectedChild returns the entry that the expected tree has under the name in this directory.
+func (n *Node) expectedChild(name string) binding {
 	if n.directory == nil || !n.directory.ok {
 		return binding{}
 	}
-	e, ok := n.r.view.Lookup(n.directory.entry.Number, name)
+	e, ok := n.restore.view.Lookup(n.directory.entry.Number, name)
 	return binding{e, ok}
 }
 
-// explain words wrong bytes; b was written at at.
+// explain traces the wrong extent x of the bytes b, which were written at offset at.
 func (r *Restore) explain(f *damage.File, b []byte, at int64, x damage.Extent) []damage.Damage {
-	r.tracing.Lock()
-	defer r.tracing.Unlock()
-	found, err := f.Explain(r.tracer, shifted{b, at}, x)
+	r.tracerMu.Lock()
+	defer r.tracerMu.Unlock()
+	found, err := f.Explain(r.tracer, offsetReader{b, at}, x)
 	if err != nil {
 		found = []damage.Damage{{Path: f.Path, Kind: damage.Failed, Off: x.Off, Len: x.Len, What: err.Error()}}
 	}
 	return found
 }
 
-// shifted is bytes that stand at an offset.
-type shifted struct {
+// An offsetReader is an io.ReaderAt on bytes that begin at a file offset.
+type offsetReader struct {
 	b  []byte
 	at int64
 }
 
-func (s shifted) ReadAt(b []byte, off int64) (int, error) {
+func (s offsetReader) ReadAt(b []byte, off int64) (int, error) {
 	if off < s.at || off+int64(len(b)) > s.at+int64(len(s.b)) {
 		return 0, fmt.Errorf("read %d bytes at %d: not among those that were written", len(b), off)
 	}

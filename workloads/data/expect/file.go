@@ -13,15 +13,15 @@ import (
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
-// A file is what has been written to a node. Bound to an expected file it keeps
-// which bytes were written and which were wrong, and else, in a spool, the bytes.
+// A file holds what has been written to a node. While it is bound to an expected file, it records which ranges
+// were written and which of them were wrong. Otherwise it keeps the written bytes in a spool.
 type file struct {
 	bound   binding
 	want    *stream.View // of the bound file
 	size    int64
 	written spans
 	wrong   spans           // of a bound file: where what was written is not what is expected
-	traced  []damage.Damage // what is said of these places, of many only of the first
+	traced  []damage.Damage // the findings for those ranges, up to damage.MaxDamage
 	spool   *os.File        // unlinked; holds all that was written unless bound, and wrong bytes if it is
 }
 
@@ -34,9 +34,9 @@ func (n *Node) rebind() error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	f := &n.file
-	now := n.lookup()
-	if now.same(f.bound) {
-		f.bound = now
+	current := n.findBinding()
+	if current.sameFile(f.bound) {
+		f.bound = current
 		return nil
 	}
 	if f.bound.ok {
@@ -44,42 +44,51 @@ func (n *Node) rebind() error {
 			return err
 		}
 	}
-	if !now.ok {
+	if !current.ok {
 		return nil
 	}
-	want, err := n.r.view.File(now.entry)
+	want, err := n.restore.view.File(current.entry)
 	if err != nil {
 		return err
 	}
-	f.bound, f.want = now, want
+	f.bound, f.want = current, want
 	if f.spool == nil {
 		return nil
 	}
-	err = f.pieces(func(b []byte, at int64) error {
+	return n.compareSpooled()
+}
+
+// compareSpooled compares the spooled bytes with the file that the node has just been bound to. It drops the
+// spool if all of them are expected. The caller holds n.mu.
+func (n *Node) compareSpooled() error {
+	f := &n.file
+	err := f.forEachChunk(func(b []byte, at int64) error {
 		if _, err := f.spool.ReadAt(b, at); err != nil {
 			return fmt.Errorf("compare spooled bytes: %w", err)
 		}
 		wrong, err := n.compare(b, at)
 		if err == nil {
-			n.note(b, at, wrong)
+			n.recordWrong(b, at, wrong)
 		}
 		return err
 	})
-	if err != nil { // then nothing counts as right
+	if err != nil { // nothing counts as correct
 		lo, hi := f.written[0].lo, f.written[len(f.written)-1].hi
 		f.wrong = slices.Clone(f.written)
 		f.traced = []damage.Damage{{Kind: damage.Failed, Off: lo, Len: hi - lo, What: err.Error()}}
 		return err
 	}
-	if n := len(f.written); len(f.wrong) == 0 && (n == 0 || f.written[n-1].hi <= want.Size()) {
-		_ = f.spool.Close() // it has no name, and nothing in it is asked for again
+	withinSize := len(f.written) == 0 || f.written[len(f.written)-1].hi <= f.want.Size()
+	if len(f.wrong) == 0 && withinSize {
+		_ = f.spool.Close() // it is unlinked, and will not be read again
 		f.spool = nil
 	}
 	return nil
 }
 
-// pieces calls do with room for each piece of what was written, and its place.
-func (f *file) pieces(do func(b []byte, at int64) error) error {
+// forEachChunk divides the written ranges into chunks, and calls do with a buffer of each chunk's size and its
+// offset. It does not fill the buffer.
+func (f *file) forEachChunk(do func(b []byte, at int64) error) error {
 	buf := make([]byte, 1<<20)
 	for _, s := range f.written {
 		for at := s.lo; at < s.hi; {
@@ -93,16 +102,17 @@ func (f *file) pieces(do func(b []byte, at int64) error) error {
 	return nil
 }
 
-// lookup returns the expected file of one of the node's names: as long as it can be, of the present one.
-func (n *Node) lookup() (found binding) {
-	n.r.mu.Lock()
-	defer n.r.mu.Unlock()
+// findBinding returns the expected file for one of the node's names. It keeps the current binding while a name
+// still leads to it.
+func (n *Node) findBinding() (found binding) {
+	n.restore.mu.Lock()
+	defer n.restore.mu.Unlock()
 	if len(n.names) == 0 {
-		return n.file.bound // it is gone, and may still be open
+		return n.file.bound // it was unlinked, but may still be open
 	}
 	for at := range n.names {
-		if b := at.in.expected(at.name); b.ok && b.entry.Kind == tree.File {
-			if found = b; b.same(n.file.bound) {
+		if b := at.in.expectedChild(at.name); b.ok && b.entry.Kind == tree.File {
+			if found = b; b.sameFile(n.file.bound) {
 				break
 			}
 		}
@@ -110,14 +120,14 @@ func (n *Node) lookup() (found binding) {
 	return found
 }
 
-// unbind spools what the file was expected to hold, as far as it was written.
+// unbind copies the written ranges to the spool, and detaches the node from its expected file.
 func (n *Node) unbind() error {
 	f := &n.file
-	err := f.pieces(func(b []byte, at int64) error {
+	err := f.forEachChunk(func(b []byte, at int64) error {
 		if err := n.read(b, at); err != nil {
 			return err
 		}
-		return n.keep(b, at)
+		return n.writeSpool(b, at)
 	})
 	if err == nil {
 		f.bound, f.want, f.wrong, f.traced = binding{}, nil, nil, nil
@@ -125,11 +135,11 @@ func (n *Node) unbind() error {
 	return err
 }
 
-// keep spools bytes.
-func (n *Node) keep(b []byte, at int64) error {
+// writeSpool writes b to the spool, which it creates on first use.
+func (n *Node) writeSpool(b []byte, at int64) error {
 	f := &n.file
 	if f.spool == nil {
-		spool, err := os.CreateTemp(n.r.o.Spool, "reckon-expect-")
+		spool, err := os.CreateTemp(n.restore.opts.Spool, "reckon-expect-")
 		if err != nil {
 			return fmt.Errorf("spool: %w", err)
 		}
@@ -144,8 +154,8 @@ func (n *Node) keep(b []byte, at int64) error {
 	return nil
 }
 
-// WriteAt takes bytes that somebody restores. Wrong ones are an error that wraps
-// ErrWrong, unless they are only recorded; all are taken as far as possible.
+// WriteAt records restored bytes. If some are wrong and RecordOnly is not set, it returns an error that wraps
+// ErrWrong. The bytes count as written even then.
 func (n *Node) WriteAt(b []byte, at int64) (int, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -158,22 +168,24 @@ func (n *Node) WriteAt(b []byte, at int64) (int, error) {
 	if f.bound.ok {
 		wrong, err = n.compare(b, at)
 	}
-	if err == nil && (!f.bound.ok || len(wrong) > 0 || end > f.want.Size()) {
-		err = n.keep(b, at)
+	needsSpool := !f.bound.ok || len(wrong) > 0 || end > f.want.Size()
+	if err == nil && needsSpool {
+		err = n.writeSpool(b, at)
 	}
-	if err != nil { // then none of it counts as written
+	if err != nil { // none of b counts as written
 		return 0, err
 	}
 	f.written.add(at, end)
 	f.size = max(f.size, end)
-	n.attr.Time = n.r.o.Now()
-	if said := n.note(b, at, wrong); len(said) > 0 && !n.r.o.RecordOnly {
-		return 0, fmt.Errorf("%w: %v", ErrWrong, said[len(said)-1])
+	n.attr.Time = n.restore.opts.Now()
+	if found := n.recordWrong(b, at, wrong); len(found) > 0 && !n.restore.opts.RecordOnly {
+		return 0, fmt.Errorf("%w: %v", ErrWrong, found[len(found)-1])
 	}
 	return len(b), nil
 }
 
-// compare returns which bytes are not what is expected at their place. Those beyond the end make the size wrong.
+// compare returns where b differs from the expected bytes at that offset. It ignores bytes beyond the expected
+// end, which show up as a wrong size.
 func (n *Node) compare(b []byte, at int64) (wrong damage.Extents, err error) {
 	f := &n.file
 	want := make([]byte, max(0, min(int64(len(b)), f.want.Size()-at)))
@@ -186,55 +198,57 @@ func (n *Node) compare(b []byte, at int64) (wrong damage.Extents, err error) {
 	return wrong, nil
 }
 
-// note records which of the bytes written at a place are wrong, and returns a description of each with its origin.
-func (n *Node) note(b []byte, at int64, wrong damage.Extents) (said []damage.Damage) {
+// recordWrong records the wrong extents of the bytes b written at offset at, and returns their traced origins.
+func (n *Node) recordWrong(b []byte, at int64, wrong damage.Extents) (found []damage.Damage) {
 	f := &n.file
-	f.forget(at, at+int64(len(b)))
+	f.clearWrong(at, at+int64(len(b)))
 	if len(wrong) == 0 {
 		return nil
 	}
 	d := damage.File{
-		Path: n.r.view.Path(f.bound.entry), Entry: f.bound.entry, Generation: n.r.view.Generation(),
+		Path: n.restore.view.Path(f.bound.entry), Entry: f.bound.entry, Generation: n.restore.view.Generation(),
 		Want: f.want, Compared: f.want.Size(),
 	}
 	for _, x := range wrong {
 		f.wrong.add(x.Off, x.Off+x.Len)
-		said = append(said, n.r.explain(&d, b, at, x)...)
+		found = append(found, n.restore.explain(&d, b, at, x)...)
 	}
-	f.traced = append(f.traced, said...)
+	f.traced = append(f.traced, found...)
 	f.traced = f.traced[:min(len(f.traced), damage.MaxDamage)]
-	return said
+	return found
 }
 
-// forget cuts what is written over out of what was wrong.
-func (f *file) forget(lo, hi int64) {
+// clearWrong removes [lo, hi) from the wrong ranges and from their findings.
+func (f *file) clearWrong(lo, hi int64) {
 	f.wrong.remove(lo, hi)
 	var kept []damage.Damage
 	for _, d := range f.traced {
-		if end := d.Off + d.Len; lo > d.Off || hi < end { // something of it stays
-			if d.Off < hi && lo < end {
-				left, right := d, d
-				left.Len = max(0, lo-d.Off)
-				right.Off, right.Len = hi, max(0, end-hi)
-				if right.Origin != nil {
-					o := *right.Origin
-					o.Offset += hi - d.Off
-					right.Origin = &o
-				}
-				for _, part := range []damage.Damage{left, right} {
-					if part.Len > 0 {
-						kept = append(kept, part)
-					}
-				}
-				continue
-			}
+		end := d.Off + d.Len
+		if lo <= d.Off && end <= hi {
+			continue // entirely covered
+		}
+		if hi <= d.Off || end <= lo {
 			kept = append(kept, d)
+			continue
+		}
+		left, right := d, d
+		left.Len = max(0, lo-d.Off)
+		right.Off, right.Len = hi, max(0, end-hi)
+		if right.Origin != nil {
+			o := *right.Origin
+			o.Offset += hi - d.Off
+			right.Origin = &o
+		}
+		for _, part := range []damage.Damage{left, right} {
+			if part.Len > 0 {
+				kept = append(kept, part)
+			}
 		}
 	}
 	f.traced = kept
 }
 
-// ReadAt reads back what was written; between that, zeros.
+// ReadAt reads back what was written. Gaps read as zeros.
 func (n *Node) ReadAt(b []byte, at int64) (int, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -251,10 +265,11 @@ func (n *Node) ReadAt(b []byte, at int64) (int, error) {
 	return size, nil
 }
 
+// read fills b from the expected file and the spool. The caller holds n.mu.
 func (n *Node) read(b []byte, at int64) error {
 	f := &n.file
 	clear(b)
-	for _, s := range f.written.within(at, at+int64(len(b))) {
+	for _, s := range f.written.intersect(at, at+int64(len(b))) {
 		part := b[s.lo-at : s.hi-at]
 		if !f.bound.ok {
 			if _, err := f.spool.ReadAt(part, s.lo); err != nil {
@@ -274,7 +289,7 @@ func (n *Node) read(b []byte, at int64) error {
 			}
 		}
 	}
-	for _, s := range f.wrong.within(at, at+int64(len(b))) { // as it was written
+	for _, s := range f.wrong.intersect(at, at+int64(len(b))) { // wrong bytes read back as they were written
 		if _, err := f.spool.ReadAt(b[s.lo-at:s.hi-at], s.lo); err != nil {
 			return fmt.Errorf("read spool: %w", err)
 		}
@@ -282,7 +297,7 @@ func (n *Node) read(b []byte, at int64) error {
 	return nil
 }
 
-// Truncate makes the file that long; what is beyond it is gone, what is new zeros.
+// Truncate sets the file's size. Bytes beyond it are dropped, and new bytes read as zeros.
 func (n *Node) Truncate(size int64) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -290,26 +305,26 @@ func (n *Node) Truncate(size int64) error {
 		return ErrInvalid
 	}
 	f := &n.file
-	n.attr.Time = n.r.o.Now()
-	f.forget(size, max(size, f.size))
-	f.written.cut(size)
+	n.attr.Time = n.restore.opts.Now()
+	f.clearWrong(size, max(size, f.size))
+	f.written.truncate(size)
 	f.size = size
 	return nil
 }
 
-// Punch makes zeros of [at, at+size), as a hole is, without making the file longer.
+// Punch turns [at, at+size) into a hole, without changing the file's size.
 func (n *Node) Punch(at, size int64) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.kind != tree.File || at < 0 || size < 0 {
 		return ErrInvalid
 	}
-	n.file.forget(at, at+size)
+	n.file.clearWrong(at, at+size)
 	n.file.written.remove(at, at+size)
 	return nil
 }
 
-// Size returns how long the file is.
+// Size returns the size of a file, or the length of a symbolic link's target.
 func (n *Node) Size() int64 {
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -9,8 +9,8 @@ import (
 
 // Lookup returns the node of that name in the directory.
 func (n *Node) Lookup(child string) (*Node, error) {
-	n.r.mu.Lock()
-	defer n.r.mu.Unlock()
+	n.restore.mu.Lock()
+	defer n.restore.mu.Unlock()
 	if n.kind != tree.Directory {
 		return nil, ErrNotDir
 	}
@@ -20,10 +20,11 @@ func (n *Node) Lookup(child string) (*Node, error) {
 	return nil, ErrNotExist
 }
 
-// Parent returns the directory in which a directory is, and its name there; false for the root.
+// Parent returns the parent of a directory, and the directory's name in it. It reports false for the root and
+// for a removed directory.
 func (n *Node) Parent() (in *Node, child string, ok bool) {
-	n.r.mu.Lock()
-	defer n.r.mu.Unlock()
+	n.restore.mu.Lock()
+	defer n.restore.mu.Unlock()
 	if n.parent == nil {
 		return nil, "", false
 	}
@@ -37,8 +38,8 @@ func (n *Node) Parent() (in *Node, child string, ok bool) {
 
 // Names returns the names in the directory, in order.
 func (n *Node) Names() (all []string) {
-	n.r.mu.Lock()
-	defer n.r.mu.Unlock()
+	n.restore.mu.Lock()
+	defer n.restore.mu.Unlock()
 	for c := range n.children {
 		all = append(all, c)
 	}
@@ -46,8 +47,8 @@ func (n *Node) Names() (all []string) {
 	return all
 }
 
-// add gives the node a name. The caller holds Restore.mu.
-func (n *Node) add(child string, c *Node) error {
+// addChild enters c in the directory under the name child. The caller holds Restore.mu.
+func (n *Node) addChild(child string, c *Node) error {
 	switch {
 	case n.kind != tree.Directory:
 		return ErrNotDir
@@ -55,46 +56,47 @@ func (n *Node) add(child string, c *Node) error {
 		return ErrExist
 	}
 	n.children[child] = c
-	n.r.nodes[c.id] = c
-	c.named(n, child)
+	n.restore.nodes[c.id] = c
+	c.attach(n, child)
 	return nil
 }
 
-// drop takes a name from the directory. The caller holds Restore.mu.
-func (n *Node) drop(child string) {
+// removeChild removes a name from the directory. The caller holds Restore.mu.
+func (n *Node) removeChild(child string) {
 	c := n.children[child]
 	delete(n.children, child)
-	delete(c.names, name{n, child})
+	delete(c.names, nodeName{n, child})
 	if len(c.names) == 0 {
-		delete(n.r.nodes, c.id)
+		delete(n.restore.nodes, c.id)
 	}
 }
 
-// named binds a node to what is expected where it now is.
-func (c *Node) named(in *Node, child string) {
-	c.parent = in
-	b := in.expected(child)
-	if c.kind != tree.Directory {
-		c.names[name{in, child}] = true
+// attach records that the node is now named child in the directory in. If the node is a directory, attach
+// binds it and its subdirectories to the expected ones. The caller holds Restore.mu.
+func (n *Node) attach(in *Node, child string) {
+	n.parent = in
+	b := in.expectedChild(child)
+	if n.kind != tree.Directory {
+		n.names[nodeName{in, child}] = true
 		return
 	}
 	b.ok = b.ok && b.entry.Kind == tree.Directory
-	c.directory = &b
-	for grandchild, g := range c.children {
+	n.directory = &b
+	for grandchild, g := range n.children {
 		if g.kind == tree.Directory {
-			g.named(c, grandchild)
+			g.attach(n, grandchild)
 		}
 	}
 }
 
 // Mkdir makes a directory.
 func (n *Node) Mkdir(child string, mode uint32) (*Node, error) {
-	return n.make(child, n.r.node, tree.Directory, mode)
+	return n.createChild(child, tree.Directory, mode)
 }
 
 // Create makes a file.
 func (n *Node) Create(child string, mode uint32) (*Node, error) {
-	c, err := n.make(child, n.r.node, tree.File, mode)
+	c, err := n.createChild(child, tree.File, mode)
 	if err == nil {
 		err = c.rebind()
 	}
@@ -103,18 +105,18 @@ func (n *Node) Create(child string, mode uint32) (*Node, error) {
 
 // Symlink makes a symbolic link.
 func (n *Node) Symlink(child, target string) (*Node, error) {
-	c, err := n.make(child, n.r.node, tree.Symlink, 0o777)
+	c, err := n.createChild(child, tree.Symlink, 0o777)
 	if err == nil {
 		c.target = target
 	}
 	return c, err
 }
 
-func (n *Node) make(child string, node func(tree.Kind, uint32) *Node, k tree.Kind, mode uint32) (*Node, error) {
-	n.r.mu.Lock()
-	defer n.r.mu.Unlock()
-	c := node(k, mode)
-	return c, n.add(child, c)
+func (n *Node) createChild(child string, k tree.Kind, mode uint32) (*Node, error) {
+	n.restore.mu.Lock()
+	defer n.restore.mu.Unlock()
+	c := n.restore.newNode(k, mode)
+	return c, n.addChild(child, c)
 }
 
 // Link gives a file another name, in this directory.
@@ -122,16 +124,16 @@ func (n *Node) Link(child string, c *Node) error {
 	if c.kind == tree.Directory {
 		return ErrIsDir
 	}
-	n.r.mu.Lock()
-	err := n.add(child, c)
-	n.r.mu.Unlock()
+	n.restore.mu.Lock()
+	err := n.addChild(child, c)
+	n.restore.mu.Unlock()
 	if err != nil {
 		return err
 	}
 	return c.rebind()
 }
 
-// Unlink removes a name that is no directory; with its last name a file is gone.
+// Unlink removes the name of a file or a symbolic link. A file is deleted with its last name.
 func (n *Node) Unlink(child string) error {
 	c, err := n.unlink(child)
 	if err != nil {
@@ -141,8 +143,8 @@ func (n *Node) Unlink(child string) error {
 }
 
 func (n *Node) unlink(child string) (*Node, error) {
-	n.r.mu.Lock()
-	defer n.r.mu.Unlock()
+	n.restore.mu.Lock()
+	defer n.restore.mu.Unlock()
 	c := n.children[child]
 	switch {
 	case c == nil:
@@ -150,14 +152,14 @@ func (n *Node) unlink(child string) (*Node, error) {
 	case c.kind == tree.Directory:
 		return nil, ErrIsDir
 	}
-	n.drop(child)
+	n.removeChild(child)
 	return c, nil
 }
 
 // Rmdir removes an empty directory.
 func (n *Node) Rmdir(child string) error {
-	n.r.mu.Lock()
-	defer n.r.mu.Unlock()
+	n.restore.mu.Lock()
+	defer n.restore.mu.Unlock()
 	c := n.children[child]
 	switch {
 	case c == nil:
@@ -167,17 +169,17 @@ func (n *Node) Rmdir(child string) error {
 	case len(c.children) > 0:
 		return ErrNotEmpty
 	}
-	n.drop(child)
+	n.removeChild(child)
 	return nil
 }
 
-// Rename moves a name to another directory, over what is there as rename(2) does;
-// with noReplace it does not do that.
+// Rename moves child to the directory to, under the name as. Like rename(2), it replaces an existing name,
+// unless noReplace is set.
 func (n *Node) Rename(child string, to *Node, as string, noReplace bool) error {
 	moved, err := n.rename(child, to, as, noReplace)
 	var files []*Node
 	for _, c := range moved {
-		files = c.below(files)
+		files = c.appendFiles(files)
 	}
 	for _, f := range files {
 		err = errors.Join(err, f.rebind())
@@ -185,10 +187,10 @@ func (n *Node) Rename(child string, to *Node, as string, noReplace bool) error {
 	return err
 }
 
-// below returns the files that the node is or has below it.
-func (n *Node) below(all []*Node) []*Node {
-	n.r.mu.Lock()
-	defer n.r.mu.Unlock()
+// appendFiles appends the regular files at or below the node to all.
+func (n *Node) appendFiles(all []*Node) []*Node {
+	n.restore.mu.Lock()
+	defer n.restore.mu.Unlock()
 	var collect func(*Node)
 	collect = func(n *Node) {
 		if n.kind == tree.File {
@@ -202,10 +204,10 @@ func (n *Node) below(all []*Node) []*Node {
 	return all
 }
 
-// rename returns the nodes whose names are others now.
+// rename moves the name, and returns the nodes whose names changed.
 func (n *Node) rename(child string, to *Node, as string, noReplace bool) (moved []*Node, err error) {
-	n.r.mu.Lock()
-	defer n.r.mu.Unlock()
+	n.restore.mu.Lock()
+	defer n.restore.mu.Unlock()
 	c := n.children[child]
 	switch {
 	case c == nil:
@@ -213,30 +215,30 @@ func (n *Node) rename(child string, to *Node, as string, noReplace bool) (moved 
 	case to.kind != tree.Directory:
 		return nil, ErrNotDir
 	}
-	for up := to; up != nil; up = up.parent {
-		if up == c {
+	for ancestor := to; ancestor != nil; ancestor = ancestor.parent {
+		if ancestor == c {
 			return nil, ErrInvalid // into itself
 		}
 	}
-	if over := to.children[as]; over != nil {
+	if replaced := to.children[as]; replaced != nil {
 		switch {
 		case noReplace:
 			return nil, ErrExist
-		case over == c:
+		case replaced == c:
 			return nil, nil // two names of one file: rename(2) does nothing
-		case over.kind == tree.Directory && c.kind != tree.Directory:
+		case replaced.kind == tree.Directory && c.kind != tree.Directory:
 			return nil, ErrIsDir
-		case over.kind != tree.Directory && c.kind == tree.Directory:
+		case replaced.kind != tree.Directory && c.kind == tree.Directory:
 			return nil, ErrNotDir
-		case len(over.children) > 0:
+		case len(replaced.children) > 0:
 			return nil, ErrNotEmpty
 		}
-		to.drop(as)
-		moved = append(moved, over)
+		to.removeChild(as)
+		moved = append(moved, replaced)
 	}
 	delete(n.children, child)
-	delete(c.names, name{n, child})
+	delete(c.names, nodeName{n, child})
 	to.children[as] = c
-	c.named(to, as)
+	c.attach(to, as)
 	return append(moved, c), nil
 }

@@ -10,54 +10,60 @@ import (
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
-// Report says what of the expected tree is missing, extra or wrong by now.
+// Report lists what is missing, extra or wrong so far, compared with the expected tree.
 func (r *Restore) Report() *damage.Report {
 	report := &damage.Report{Generation: r.view.Generation(), Damage: []damage.Damage{}, Skipped: []string{}}
-	if r.o.NoOwners {
+	if r.opts.NoOwners {
 		report.Skipped = append(report.Skipped, "owners")
 	}
-	if r.o.NoXattrs && r.view.Tree().Xattrs > 0 {
+	if r.opts.NoXattrs && r.view.Tree().Xattrs > 0 {
 		report.Skipped = append(report.Skipped, "extended attributes")
 	}
 	a := &audit{r, report, map[uint64]*Node{}}
-	a.directory(r.root, r.from, "")
+	a.checkDirectory(r.root, r.from, "")
 	return report
 }
 
-// An audit goes through the expected tree beside the restored one.
+// An audit walks the expected tree and the restored one side by side.
 type audit struct {
-	r      *Restore
-	report *damage.Report
-	files  map[uint64]*Node // by stream: the node that a name of it led to
+	restore *Restore
+	report  *damage.Report
+	files   map[uint64]*Node // by stream: the node found under its first audited name
 }
 
-func join(dir, name string) string {
+func joinPath(dir, name string) string {
 	if dir == "" {
 		return name
 	}
 	return dir + "/" + name
 }
 
-func (a *audit) directory(n *Node, d tree.Entry, path string) {
-	for e := range a.r.view.Entries(d.Number) {
-		at := join(path, e.Name)
-		c, err := n.Lookup(e.Name)
+// checkDirectory compares the node n with the expected directory d, recursively.
+func (a *audit) checkDirectory(n *Node, d tree.Entry, path string) {
+	for e := range a.restore.view.Entries(d.Number) {
+		childPath := joinPath(path, e.Name)
+		child, err := n.Lookup(e.Name)
 		switch {
 		case err != nil && e.Kind == tree.Directory:
-			a.report.Add(damage.Damage{Path: at, Kind: damage.Missing, What: "was not restored, nor anything below it"})
+			a.report.Add(damage.Damage{
+				Path: childPath, Kind: damage.Missing, What: "was not restored, nor anything below it",
+			})
 		case err != nil:
-			a.report.Add(damage.Damage{Path: at, Kind: damage.Missing, What: "was not restored"})
-		case c.kind != e.Kind:
-			a.report.Add(damage.Damage{Path: at, Kind: damage.Type, What: fmt.Sprintf("is a %v, want a %v", c.kind, e.Kind)})
+			a.report.Add(damage.Damage{Path: childPath, Kind: damage.Missing, What: "was not restored"})
+		case child.kind != e.Kind:
+			a.report.Add(damage.Damage{
+				Path: childPath, Kind: damage.Type,
+				What: fmt.Sprintf("is a %v, want a %v", child.kind, e.Kind),
+			})
 		case e.Kind == tree.Directory:
-			if found := a.attributes(c, e, at); len(found) > 0 {
+			if found := a.checkAttributes(child, e, childPath); len(found) > 0 {
 				a.report.Add(found...)
 			} else {
 				a.report.Count(0, 1, 0)
 			}
-			a.directory(c, e, at)
+			a.checkDirectory(child, e, childPath)
 		default:
-			found, bytes := a.entry(c, e, at)
+			found, bytes := a.checkEntry(child, e, childPath)
 			a.report.Add(found...)
 			if len(found) == 0 {
 				a.report.Count(1, 0, bytes)
@@ -65,19 +71,23 @@ func (a *audit) directory(n *Node, d tree.Entry, path string) {
 		}
 	}
 	for _, name := range n.Names() {
-		if b := n.expected(name); !b.ok && !(path == "" && damage.Beside(name)) {
-			a.report.Add(damage.Damage{Path: join(path, name), Kind: damage.Extra, What: "should not be there"})
+		reserved := path == "" && damage.Beside(name)
+		if !n.expectedChild(name).ok && !reserved {
+			a.report.Add(damage.Damage{Path: joinPath(path, name), Kind: damage.Extra, What: "should not be there"})
 		}
 	}
 }
 
-// entry audits a name that is no directory.
-func (a *audit) entry(c *Node, e tree.Entry, path string) (found []damage.Damage, bytes int64) {
+// checkEntry audits a file or a symbolic link.
+func (a *audit) checkEntry(c *Node, e tree.Entry, path string) (found []damage.Damage, bytes int64) {
 	if e.Kind == tree.Symlink {
-		if want := a.r.view.Target(e); c.Target() != want {
-			found = append(found, damage.Damage{Path: path, Kind: damage.Target, What: fmt.Sprintf("leads to %q, want %q", c.Target(), want)})
+		if want := a.restore.view.Target(e); c.Target() != want {
+			found = append(found, damage.Damage{
+				Path: path, Kind: damage.Target,
+				What: fmt.Sprintf("leads to %q, want %q", c.Target(), want),
+			})
 		}
-		return append(found, a.attributes(c, e, path)...), 0
+		return append(found, a.checkAttributes(c, e, path)...), 0
 	}
 	c.mu.Lock()
 	bound := c.file.bound
@@ -85,35 +95,40 @@ func (a *audit) entry(c *Node, e tree.Entry, path string) (found []damage.Damage
 	other, known := a.files[e.Number]
 	switch {
 	case known && other != c:
-		return []damage.Damage{{Path: path, Kind: damage.Link, What: fmt.Sprintf("is a file of its own, want another name of %q", a.firstPath(e))}}, 0
+		return []damage.Damage{{
+			Path: path, Kind: damage.Link,
+			What: fmt.Sprintf("is a file of its own, want another name of %q", a.firstPath(e)),
+		}}, 0
 	case known:
-		return nil, 0 // it was audited by its other name
-	case bound.ok && !bound.same(binding{e, true}):
-		what := fmt.Sprintf("is the file of %q, want another", a.r.view.Path(bound.entry))
+		return nil, 0 // already audited under another name
+	case bound.ok && !bound.sameFile(binding{e, true}):
+		what := fmt.Sprintf("is the file of %q, want another", a.restore.view.Path(bound.entry))
 		return []damage.Damage{{Path: path, Kind: damage.Link, What: what}}, 0
 	}
 	a.files[e.Number] = c
-	found, bytes = a.content(c, e, path)
-	if !a.r.o.NoXattrs {
-		for name, want := range a.r.view.Attributes(e).Xattrs {
+	found, bytes = a.checkContent(c, e, path)
+	if !a.restore.opts.NoXattrs {
+		for name, want := range a.restore.view.Attributes(e).Xattrs {
 			if got, ok := c.Xattr(name); !ok || got != want {
-				found = append(found, damage.Damage{Path: path, Kind: damage.Xattr, What: fmt.Sprintf("%s is %q, want %q", name, got, want)})
+				found = append(found, damage.Damage{
+					Path: path, Kind: damage.Xattr, What: fmt.Sprintf("%s is %q, want %q", name, got, want),
+				})
 			}
 		}
 	}
-	return append(found, a.attributes(c, e, path)...), bytes
+	return append(found, a.checkAttributes(c, e, path)...), bytes
 }
 
 func (a *audit) firstPath(e tree.Entry) string {
-	for n := range a.r.view.Names(uint32(e.Number)) {
-		return a.r.view.Path(n)
+	for n := range a.restore.view.Names(uint32(e.Number)) {
+		return a.restore.view.Path(n)
 	}
 	return ""
 }
 
-// content says what of the file's bytes is wrong or was never written.
-func (a *audit) content(c *Node, e tree.Entry, path string) (found []damage.Damage, bytes int64) {
-	want, err := a.r.view.File(e)
+// checkContent reports the bytes of the file that are wrong or were never written, and a wrong size.
+func (a *audit) checkContent(c *Node, e tree.Entry, path string) (found []damage.Damage, bytes int64) {
+	want, err := a.restore.view.File(e)
 	if err != nil {
 		return []damage.Damage{{Path: path, Kind: damage.Failed, What: err.Error()}}, 0
 	}
@@ -125,7 +140,7 @@ func (a *audit) content(c *Node, e tree.Entry, path string) (found []damage.Dama
 		found = append(found, d)
 	}
 	for _, s := range f.wrong {
-		if len(found) > damage.MaxDamage { // and no report has more
+		if len(found) > damage.MaxDamage { // a report lists no more than that
 			break
 		}
 		if !slices.ContainsFunc(f.traced, func(d damage.Damage) bool { return d.Off < s.hi && s.lo < d.Off+d.Len }) {
@@ -136,37 +151,43 @@ func (a *audit) content(c *Node, e tree.Entry, path string) (found []damage.Dama
 		}
 	}
 	if f.size != want.Size() {
-		word := "truncated"
+		problem := "truncated"
 		if f.size > want.Size() {
-			word = "too long"
+			problem = "too long"
 		}
-		found = append(found, damage.Damage{Path: path, Kind: damage.Size, What: fmt.Sprintf("%s: has %d bytes, want %d", word, f.size, want.Size())})
+		found = append(found, damage.Damage{
+			Path: path, Kind: damage.Size,
+			What: fmt.Sprintf("%s: has %d bytes, want %d", problem, f.size, want.Size()),
+		})
 	}
-	return append(found, unwritten(f, want, path)...), want.Size()
+	return append(found, findUnwritten(f, want, path)...), want.Size()
 }
 
-// unwritten finds data that was never written, so that zeros stand there. Data
-// that is zero by chance need not be written.
-func unwritten(f *file, want *stream.View, path string) (found []damage.Damage) {
+// findUnwritten reports expected data that was never written and therefore reads as zeros. Data that happens
+// to be zero need not be written.
+func findUnwritten(f *file, want *stream.View, path string) (found []damage.Damage) {
 	buf := make([]byte, 64<<10)
-	gap := func(at, end int64) {
+	checkGap := func(at, end int64) {
 		for ; at < end; at += int64(len(buf)) {
 			b := buf[:min(end-at, int64(len(buf)))]
 			if _, err := want.ReadAt(b, at); err != nil {
 				found = append(found, damage.Damage{Path: path, Kind: damage.Failed, What: err.Error()})
 				return
 			}
-			left := len(b) - len(bytes.TrimLeft(b, "\x00"))
-			n := len(bytes.TrimRight(b[left:], "\x00"))
+			leadingZeros := len(b) - len(bytes.TrimLeft(b, "\x00"))
+			n := len(bytes.TrimRight(b[leadingZeros:], "\x00"))
 			if n == 0 {
 				continue
 			}
-			from := at + int64(left)
-			if k := len(found); k > 0 && found[k-1].Off+found[k-1].Len >= from-near {
+			from := at + int64(leadingZeros)
+			if k := len(found); k > 0 && found[k-1].Off+found[k-1].Len >= from-maxZeroGap {
 				found[k-1].Len = from + int64(n) - found[k-1].Off
 				continue
 			}
-			found = append(found, damage.Damage{Path: path, Kind: damage.Content, Off: from, Len: int64(n), What: "was never written: zeros where data should be"})
+			found = append(found, damage.Damage{
+				Path: path, Kind: damage.Content, Off: from, Len: int64(n),
+				What: "was never written: zeros where data should be",
+			})
 		}
 	}
 	want.Segments(func(off, n int64, hole bool) bool {
@@ -175,9 +196,9 @@ func unwritten(f *file, want *stream.View, path string) (found []damage.Damage) 
 			return true
 		}
 		at := off
-		for _, s := range append(f.written.within(off, end), span{end, end}) {
+		for _, s := range append(f.written.intersect(off, end), span{end, end}) {
 			if s.lo > at {
-				gap(at, s.lo)
+				checkGap(at, s.lo)
 			}
 			at = max(at, s.hi)
 		}
@@ -186,20 +207,28 @@ func unwritten(f *file, want *stream.View, path string) (found []damage.Damage) 
 	return found
 }
 
-// near is how many zeros between bytes that were never written belong to them.
-const near = 32
+// maxZeroGap is the longest run of expected zeros across which two unwritten ranges are reported as one.
+const maxZeroGap = 32
 
-func (a *audit) attributes(c *Node, e tree.Entry, path string) (found []damage.Damage) {
-	got, want := c.Attributes(), a.r.view.Attributes(e)
+func (a *audit) checkAttributes(c *Node, e tree.Entry, path string) (found []damage.Damage) {
+	got, want := c.Attributes(), a.restore.view.Attributes(e)
 	if got.Mode != want.Mode && e.Kind != tree.Symlink {
-		found = append(found, damage.Damage{Path: path, Kind: damage.Mode, What: fmt.Sprintf("is %04o, want %04o", got.Mode, want.Mode)})
+		found = append(found, damage.Damage{
+			Path: path, Kind: damage.Mode, What: fmt.Sprintf("is %04o, want %04o", got.Mode, want.Mode),
+		})
 	}
-	if !a.r.o.NoOwners && (got.UID != want.UID || got.GID != want.GID) {
-		found = append(found, damage.Damage{Path: path, Kind: damage.Owner, What: fmt.Sprintf("is %d:%d, want %d:%d", got.UID, got.GID, want.UID, want.GID)})
+	if !a.restore.opts.NoOwners && (got.UID != want.UID || got.GID != want.GID) {
+		found = append(found, damage.Damage{
+			Path: path, Kind: damage.Owner,
+			What: fmt.Sprintf("is %d:%d, want %d:%d", got.UID, got.GID, want.UID, want.GID),
+		})
 	}
 	if !want.Time.IsZero() && !got.Time.Equal(want.Time) {
 		const layout = "2006-01-02T15:04:05.999999999Z"
-		found = append(found, damage.Damage{Path: path, Kind: damage.Time, What: fmt.Sprintf("is %s, want %s", got.Time.UTC().Format(layout), want.Time.UTC().Format(layout))})
+		found = append(found, damage.Damage{
+			Path: path, Kind: damage.Time,
+			What: fmt.Sprintf("is %s, want %s", got.Time.UTC().Format(layout), want.Time.UTC().Format(layout)),
+		})
 	}
 	return found
 }

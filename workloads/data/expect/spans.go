@@ -5,13 +5,13 @@ import (
 	"sort"
 )
 
-// A span is bytes from lo to below hi.
+// A span is the byte range [lo, hi).
 type span struct{ lo, hi int64 }
 
-// spans are places in a file, in order, apart from each other.
+// spans is a sorted set of ranges that neither overlap nor touch.
 type spans []span
 
-// add adds a span, and joins those that touch.
+// add adds [lo, hi), and merges it with the spans that it overlaps or touches.
 func (s *spans) add(lo, hi int64) {
 	if lo >= hi {
 		return
@@ -41,15 +41,15 @@ func (s *spans) remove(lo, hi int64) {
 	*s = slices.Replace(*s, i, j, kept...)
 }
 
-// cut removes what is at size or beyond.
-func (s *spans) cut(size int64) {
+// truncate removes everything from offset size on.
+func (s *spans) truncate(size int64) {
 	if n := len(*s); n > 0 && (*s)[n-1].hi > size {
 		s.remove(size, (*s)[n-1].hi)
 	}
 }
 
-// within returns what of [lo, hi) they have.
-func (s spans) within(lo, hi int64) (all spans) {
+// intersect returns the parts of the spans that lie in [lo, hi).
+func (s spans) intersect(lo, hi int64) (all spans) {
 	for i := sort.Search(len(s), func(i int) bool { return s[i].hi > lo }); i < len(s) && s[i].lo < hi; i++ {
 		all = append(all, span{max(lo, s[i].lo), min(hi, s[i].hi)})
 	}
