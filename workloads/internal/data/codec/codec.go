@@ -26,8 +26,8 @@ type Codec struct {
 	Level int
 }
 
-// Entropy is no codec but a bound: that of coding bytes by their frequency
-// alone. A ratio of 2 is an entropy of 4 bits a byte.
+// Entropy is a pseudo-codec: the bound for coding bytes by their frequency alone. A ratio of 2 is an entropy
+// of 4 bits per byte.
 var Entropy = Codec{"entropy", 0}
 
 // Reported are the codecs by which a ratio is reported: a fast one, a common one, and a strong one.
@@ -40,12 +40,12 @@ func (c Codec) String() string {
 	return fmt.Sprintf("%s -%d", c.Name, c.Level)
 }
 
-// levels are those that each codec has; zstd's are the original's.
-var levels = map[string][2]int{"lz4": {1, 9}, "gzip": {1, 9}, "zstd": {1, 19}, "entropy": {0, 0}}
+// levelRanges holds the lowest and highest level of each codec. Those of zstd follow the reference implementation.
+var levelRanges = map[string][2]int{"lz4": {1, 9}, "gzip": {1, 9}, "zstd": {1, 19}, "entropy": {0, 0}}
 
-// Validate returns why the codec is none that is known.
+// Validate returns an error if the codec's name or level is unknown.
 func (c Codec) Validate() error {
-	l, ok := levels[c.Name]
+	l, ok := levelRanges[c.Name]
 	switch {
 	case !ok:
 		return fmt.Errorf("codec %q: must be one of lz4, gzip, zstd and entropy", c.Name)
@@ -55,11 +55,14 @@ func (c Codec) Validate() error {
 	return nil
 }
 
-// lz4Levels are this library's words for levels.
-var lz4Levels = []lz4.CompressionLevel{lz4.Fast, lz4.Fast, lz4.Level2, lz4.Level3, lz4.Level4, lz4.Level5, lz4.Level6, lz4.Level7, lz4.Level8, lz4.Level9}
+// lz4Levels maps a level to the lz4 library's constant.
+var lz4Levels = []lz4.CompressionLevel{
+	lz4.Fast, lz4.Fast, lz4.Level2, lz4.Level3, lz4.Level4, lz4.Level5, lz4.Level6, lz4.Level7, lz4.Level8,
+	lz4.Level9,
+}
 
-// writer compresses into w.
-func (c Codec) writer(w io.Writer) (io.WriteCloser, error) {
+// newWriter returns a writer that compresses into w.
+func (c Codec) newWriter(w io.Writer) (io.WriteCloser, error) {
 	switch c.Name {
 	case "lz4":
 		z := lz4.NewWriter(w)
@@ -67,7 +70,8 @@ func (c Codec) writer(w io.Writer) (io.WriteCloser, error) {
 	case "gzip":
 		return gzip.NewWriterLevel(w, c.Level)
 	default:
-		return zstd.NewWriter(w, zstd.WithEncoderLevel(zstd.EncoderLevelFromZstd(c.Level)), zstd.WithEncoderConcurrency(1))
+		level := zstd.EncoderLevelFromZstd(c.Level)
+		return zstd.NewWriter(w, zstd.WithEncoderLevel(level), zstd.WithEncoderConcurrency(1))
 	}
 }
 
@@ -82,8 +86,8 @@ func (c Codec) Ratio(b []byte) (float64, error) {
 	if c.Name == Entropy.Name {
 		return entropyRatio(b), nil
 	}
-	var size counter
-	w, err := c.writer(&size)
+	var size byteCounter
+	w, err := c.newWriter(&size)
 	if err != nil {
 		return 0, fmt.Errorf("compress with %v: %w", c, err)
 	}
@@ -96,9 +100,13 @@ func (c Codec) Ratio(b []byte) (float64, error) {
 	return float64(len(b)) / float64(size), nil
 }
 
-type counter int64
+// A byteCounter is a writer that only counts bytes.
+type byteCounter int64
 
-func (c *counter) Write(b []byte) (int, error) { *c += counter(len(b)); return len(b), nil }
+func (c *byteCounter) Write(b []byte) (int, error) {
+	*c += byteCounter(len(b))
+	return len(b), nil
+}
 
 func entropyRatio(b []byte) float64 {
 	var count [256]float64
@@ -114,12 +122,13 @@ func entropyRatio(b []byte) float64 {
 	return 8 * float64(len(b)) / max(bits, 1)
 }
 
-// Sample is how many bytes a ratio is measured on: more than the window of the
-// strongest codec reported, which else would find more in long files than in it.
+// Sample is how many bytes a ratio is measured on. It exceeds the window of the strongest reported codec,
+// which would otherwise compress long files better than the sample.
 const Sample = 4 << 20
 
-// sample returns bytes of that redundancy. Their seed is always the same: ratios of seeds differ by a few per mille.
-func sample(redundancy draw.Rate) ([]byte, error) {
+// sampleBytes generates bytes with that redundancy. The seed is fixed, because ratios differ between seeds by
+// only a few per mille.
+func sampleBytes(redundancy draw.Rate) ([]byte, error) {
 	c, err := stream.New(stream.Options{Seed: 1, Redundancy: redundancy})
 	if err != nil {
 		return nil, err
@@ -131,17 +140,17 @@ func sample(redundancy draw.Rate) ([]byte, error) {
 
 // Measure returns the ratio of bytes of that redundancy.
 func (c Codec) Measure(redundancy draw.Rate) (float64, error) {
-	b, err := sample(redundancy)
+	b, err := sampleBytes(redundancy)
 	if err != nil {
 		return 0, err
 	}
 	return c.Ratio(b)
 }
 
-// precision is what a bisection ends at.
+// precision is the width of the interval at which Calibrate stops bisecting.
 const precision = draw.One / 500
 
-// Calibrate returns the redundancy by which the codec reaches the ratio.
+// Calibrate returns the redundancy at which the codec reaches the ratio.
 func (c Codec) Calibrate(ratio float64) (draw.Rate, error) {
 	if err := c.Validate(); err != nil {
 		return 0, err
@@ -152,12 +161,13 @@ func (c Codec) Calibrate(ratio float64) (draw.Rate, error) {
 	if ratio == 1 {
 		return 0, nil
 	}
-	most, err := c.Measure(2 * draw.One)
+	maxRatio, err := c.Measure(2 * draw.One)
 	if err != nil {
 		return 0, err
 	}
-	if ratio > most {
-		return 0, fmt.Errorf("compression ratio %v: must be at most %.1f, what %v reaches, as 16 bytes of every 4 KiB stay random", ratio, most, c)
+	if ratio > maxRatio {
+		return 0, fmt.Errorf("compression ratio %v: must be at most %.1f, what %v reaches, "+
+			"as 16 bytes of every 4 KiB stay random", ratio, maxRatio, c)
 	}
 	low, high := draw.Rate(0), 2*draw.One
 	for high-low > precision {
@@ -177,12 +187,12 @@ func (c Codec) Calibrate(ratio float64) (draw.Rate, error) {
 
 // Parse reads a codec such as zstd-3, zstd, or entropy.
 func Parse(s string) (Codec, error) {
-	name, level, given := strings.Cut(s, "-")
+	name, level, hasLevel := strings.Cut(s, "-")
 	c := Codec{Name: name}
 	if i := slices.IndexFunc(Reported, func(r Codec) bool { return r.Name == name }); i >= 0 {
 		c.Level = Reported[i].Level
 	}
-	if given {
+	if hasLevel {
 		if _, err := fmt.Sscanf(level, "%d", &c.Level); err != nil {
 			return c, fmt.Errorf("codec %q: want a name and a level such as zstd-3", s)
 		}

@@ -46,7 +46,7 @@ func TestCalibratedBytesReachTheRatio(t *testing.T) {
 // Codecs must spread as they do on real data, which zero-filling does not: a
 // stronger codec finds more.
 func TestStrongerCodecsFindMore(t *testing.T) {
-	b, err := sample(draw.RateOf(0.7))
+	b, err := sampleBytes(draw.RateOf(0.7))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -62,7 +62,7 @@ func TestStrongerCodecsFindMore(t *testing.T) {
 
 // The libraries' ratio is that of the program users have, where there is one.
 func TestGzipAgreesWithTheProgram(t *testing.T) {
-	b, err := sample(draw.RateOf(0.7))
+	b, err := sampleBytes(draw.RateOf(0.7))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -90,7 +90,7 @@ func TestRatioOfKnownBytes(t *testing.T) {
 			t.Errorf("entropy ratio %v, want %v, %v", got, c.want, err)
 		}
 	}
-	random, _ := sample(0)
+	random, _ := sampleBytes(0)
 	for _, c := range append(Reported, Entropy) {
 		if got, err := c.Ratio(random); err != nil || got > 1.001 || got < 0.99 {
 			t.Errorf("%v: random bytes have ratio %v, %v", c, got, err)
