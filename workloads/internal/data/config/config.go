@@ -1,4 +1,4 @@
-// Package config reads what file systems are to be generated: the YAML of
+// Package config reads the description of the file systems to generate, from YAML such as
 //
 //	hosts:
 //	 - count: 10
@@ -7,7 +7,7 @@
 //	     size: 10737418240
 //	     change_rate: 0.05
 //
-// and flags of the same names, which override it. It names keys that it does not know.
+// Flags of the same names override the parameters. An unknown key is an error.
 package config
 
 import (
@@ -16,6 +16,7 @@ import (
 	"fmt"
 	"io"
 	"path"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -35,19 +36,18 @@ type Host struct {
 // MaxHosts is how many file systems one file can describe.
 const MaxHosts = 100_000
 
-// A Setting is a parameter that was given by flag.
+// A Setting is the value of one parameter, from the file or from a flag.
 type Setting struct{ Name, Value string }
 
-// An Expectation is that what is restored below a path is what stands below
-// another of a generation.
+// An Expectation says that what is restored at one path must equal a directory of a generation.
 type Expectation struct {
-	Host       string // host1 unless said otherwise
+	Host       string // host1 by default
 	Generation int
 	Source     string // path in the tree, "." for all of it
 	Restore    string // path in the mount
 }
 
-// A File is what a configuration file says.
+// A File is the content of a configuration file.
 type File struct {
 	Hosts        []Host
 	Expectations []Expectation
@@ -55,7 +55,7 @@ type File struct {
 
 // Default returns the one host that the settings describe.
 func Default(settings []Setting) (File, error) {
-	all, err := hosts([]group{{count: 1}}, settings)
+	all, err := expandGroups([]hostGroup{{count: 1}}, settings)
 	return File{Hosts: all}, err
 }
 
@@ -65,23 +65,20 @@ func Parse(text []byte, settings []Setting) (f File, err error) {
 	if err != nil {
 		return File{}, err
 	}
-	f.Hosts, err = hosts(groups, settings)
+	f.Hosts, err = expandGroups(groups, settings)
 	if err != nil {
 		return File{}, err
 	}
 	for _, e := range f.Expectations {
-		known := false
-		for _, h := range f.Hosts {
-			known = known || h.Name == e.Host
-		}
-		if !known {
+		if !slices.ContainsFunc(f.Hosts, func(h Host) bool { return h.Name == e.Host }) {
 			return File{}, fmt.Errorf("expectations: host %q: must be one of host1 to host%d", e.Host, len(f.Hosts))
 		}
 	}
 	return f, nil
 }
 
-func (f *File) parse(text []byte) ([]group, error) {
+// parse decodes the YAML, stores the expectations in f, and returns the groups of hosts.
+func (f *File) parse(text []byte) ([]hostGroup, error) {
 	for n, line := range strings.Split(string(text), "\n") {
 		if indent := line[:len(line)-len(strings.TrimLeft(line, " \t"))]; strings.Contains(indent, "\t") {
 			return nil, fmt.Errorf("line %d: is indented with a tab; YAML wants spaces", n+1)
@@ -97,20 +94,20 @@ func (f *File) parse(text []byte) ([]group, error) {
 	if err := dec.Decode(new(yaml.Node)); !errors.Is(err, io.EOF) {
 		return nil, errors.New("has more than one document; want one")
 	}
-	return f.top(doc.Content[0])
+	return f.parseTopLevel(doc.Content[0])
 }
 
-// A group is a list item: so many hosts with these parameters.
-type group struct {
+// A hostGroup is one item of the list "hosts": count hosts with the same parameters.
+type hostGroup struct {
 	count    int
 	settings []Setting
 }
 
-// top reads the file's keys.
-func (f *File) top(n *yaml.Node) (all []group, err error) {
-	err = mapping(n, "the file", []string{"hosts", "expectations"}, func(key string, list *yaml.Node) error {
+// parseTopLevel parses the keys "hosts" and "expectations".
+func (f *File) parseTopLevel(n *yaml.Node) (all []hostGroup, err error) {
+	err = forEachKey(n, "the file", []string{"hosts", "expectations"}, func(key string, list *yaml.Node) error {
 		if list.Kind != yaml.SequenceNode || len(list.Content) == 0 {
-			return at(list, fmt.Errorf("%s: want a list", key))
+			return lineError(list, fmt.Errorf("%s: want a list", key))
 		}
 		for _, item := range list.Content {
 			if key == "expectations" {
@@ -137,21 +134,23 @@ func (f *File) top(n *yaml.Node) (all []group, err error) {
 
 func parseExpectation(item *yaml.Node) (e Expectation, err error) {
 	e = Expectation{Host: "host1", Source: ".", Generation: -1}
-	err = mapping(item, "expectations", []string{"generation", "source_path", "restore_path", "host"}, func(key string, value *yaml.Node) error {
+	keys := []string{"generation", "source_path", "restore_path", "host"}
+	err = forEachKey(item, "expectations", keys, func(key string, value *yaml.Node) error {
 		if value.Kind != yaml.ScalarNode || value.Value == "" {
-			return at(value, fmt.Errorf("%s: want one value", key))
+			return lineError(value, fmt.Errorf("%s: want one value", key))
 		}
 		switch key {
 		case "host":
 			e.Host = value.Value
 		case "source_path":
-			e.Source = clean(value.Value)
+			e.Source = cleanPath(value.Value)
 		case "restore_path":
-			e.Restore = clean(value.Value)
+			e.Restore = cleanPath(value.Value)
 		case "generation":
 			n, err := strconv.Atoi(value.Value)
 			if err != nil || n < 0 || n > tree.MaxGeneration {
-				return at(value, fmt.Errorf("generation %q: want a whole number from 0 to %d", value.Value, tree.MaxGeneration))
+				return lineError(value, fmt.Errorf("generation %q: want a whole number from 0 to %d",
+					value.Value, tree.MaxGeneration))
 			}
 			e.Generation = n
 		}
@@ -160,38 +159,39 @@ func parseExpectation(item *yaml.Node) (e Expectation, err error) {
 	switch {
 	case err != nil:
 	case e.Generation < 0:
-		err = at(item, errors.New("generation: is missing"))
+		err = lineError(item, errors.New("generation: is missing"))
 	case e.Restore == "" || e.Restore == ".":
-		err = at(item, errors.New("restore_path: is missing; want a path below the mount"))
+		err = lineError(item, errors.New("restore_path: is missing; want a path below the mount"))
 	}
 	return e, err
 }
 
-// clean makes a path relative to its root.
-func clean(p string) string {
+// cleanPath returns the path relative to its root, or "." for the root itself.
+func cleanPath(p string) string {
 	if p = strings.TrimPrefix(path.Clean("/"+p), "/"); p == "" {
 		return "."
 	}
 	return p
 }
 
-func parseGroup(item *yaml.Node) (group, error) {
-	g := group{count: 1}
-	err := mapping(item, "hosts", []string{"count", "parameters"}, func(key string, value *yaml.Node) error {
+func parseGroup(item *yaml.Node) (hostGroup, error) {
+	g := hostGroup{count: 1}
+	err := forEachKey(item, "hosts", []string{"count", "parameters"}, func(key string, value *yaml.Node) error {
 		if key == "count" {
 			n, err := strconv.Atoi(value.Value)
-			if err != nil || value.Kind != yaml.ScalarNode || n < 1 || n > MaxHosts {
-				return at(value, fmt.Errorf("count %q: want a whole number from 1 to %d", value.Value, MaxHosts))
+			isNumber := err == nil && value.Kind == yaml.ScalarNode
+			if !isNumber || n < 1 || n > MaxHosts {
+				return lineError(value, fmt.Errorf("count %q: want a whole number from 1 to %d", value.Value, MaxHosts))
 			}
 			g.count = n
 			return nil
 		}
-		return mapping(value, "parameters", names(), func(key string, value *yaml.Node) error {
+		return forEachKey(value, "parameters", parameterNames(), func(key string, value *yaml.Node) error {
 			if value.Kind != yaml.ScalarNode {
-				return at(value, fmt.Errorf("%s: want one value", key))
+				return lineError(value, fmt.Errorf("%s: want one value", key))
 			}
 			if err := new(values).set(Setting{key, value.Value}); err != nil {
-				return at(value, err)
+				return lineError(value, err)
 			}
 			g.settings = append(g.settings, Setting{key, value.Value})
 			return nil
@@ -200,10 +200,10 @@ func parseGroup(item *yaml.Node) (group, error) {
 	return g, err
 }
 
-// mapping calls do with each key of the mapping and its value. It refuses other keys than the known, and a second of one.
-func mapping(n *yaml.Node, what string, known []string, do func(key string, value *yaml.Node) error) error {
+// forEachKey calls do with each key of the mapping and its value. It rejects unknown and duplicate keys.
+func forEachKey(n *yaml.Node, what string, known []string, do func(key string, value *yaml.Node) error) error {
 	if n.Kind != yaml.MappingNode {
-		return at(n, fmt.Errorf("%s: want keys and values, of %s", what, strings.Join(known, ", ")))
+		return lineError(n, fmt.Errorf("%s: want keys and values, of %s", what, strings.Join(known, ", ")))
 	}
 	seen := map[string]bool{}
 	for i := 0; i+1 < len(n.Content); i += 2 {
@@ -211,15 +211,11 @@ func mapping(n *yaml.Node, what string, known []string, do func(key string, valu
 		if value.Kind == yaml.AliasNode {
 			value = value.Alias
 		}
-		ok := false
-		for _, k := range known {
-			ok = ok || k == key.Value
-		}
 		switch {
-		case !ok:
-			return at(key, flags.Suggest("key", key.Value, known))
+		case !slices.Contains(known, key.Value):
+			return lineError(key, flags.Suggest("key", key.Value, known))
 		case seen[key.Value]:
-			return at(key, fmt.Errorf("key %q: is given twice", key.Value))
+			return lineError(key, fmt.Errorf("key %q: is given twice", key.Value))
 		}
 		seen[key.Value] = true
 		if err := do(key.Value, value); err != nil {
@@ -229,14 +225,14 @@ func mapping(n *yaml.Node, what string, known []string, do func(key string, valu
 	return nil
 }
 
-func at(n *yaml.Node, err error) error { return fmt.Errorf("line %d: %w", n.Line, err) }
+func lineError(n *yaml.Node, err error) error { return fmt.Errorf("line %d: %w", n.Line, err) }
 
-// hosts makes the file systems of the groups.
-func hosts(groups []group, overriding []Setting) (all []Host, err error) {
-	used := map[uint64]string{}
+// expandGroups returns the hosts of the groups, which must all have different seeds.
+func expandGroups(groups []hostGroup, overrides []Setting) (all []Host, err error) {
+	hostBySeed := map[uint64]string{}
 	for _, g := range groups {
 		v := newValues()
-		for _, s := range append(append([]Setting{}, g.settings...), overriding...) {
+		for _, s := range append(append([]Setting{}, g.settings...), overrides...) {
 			if err := v.set(s); err != nil {
 				return nil, err
 			}
@@ -251,10 +247,11 @@ func hosts(groups []group, overriding []Setting) (all []Host, err error) {
 		for i := range g.count {
 			h := Host{fmt.Sprintf("host%d", len(all)+1), spec}
 			h.Spec.Seed += uint64(i)
-			if other, ok := used[h.Spec.Seed]; ok {
-				return nil, fmt.Errorf("seed_start: %s and %s would both have seed %d; begin the later ones higher", other, h.Name, h.Spec.Seed)
+			if other, ok := hostBySeed[h.Spec.Seed]; ok {
+				return nil, fmt.Errorf("seed_start: %s and %s would both have seed %d; begin the later ones higher",
+					other, h.Name, h.Spec.Seed)
 			}
-			used[h.Spec.Seed] = h.Name
+			hostBySeed[h.Spec.Seed] = h.Name
 			all = append(all, h)
 		}
 	}

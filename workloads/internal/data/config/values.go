@@ -22,16 +22,16 @@ type values struct {
 	tree    tree.Spec
 	codec   codec.Codec
 	ratio   float64
-	entropy float64 // bits a byte
+	entropy float64 // bits per byte
 }
 
-// A Parameter is one that a file system has: a key in YAML, and with hyphens a flag.
+// A Parameter is a property of a file system. Its name is a key in YAML and, with hyphens for underscores, a flag.
 type Parameter struct {
 	Name, Usage string
 	set         func(*values, string) error
 }
 
-// Modules are the kinds of tree that there are, and what each is.
+// Modules maps each kind of tree to its description.
 var Modules = map[string]string{
 	"Complex":       "directories, files, symbolic links and holes as the parameters say",
 	"HardLinks":     "half of the names belong to files with 2, 3 or 5 of them",
@@ -40,66 +40,86 @@ var Modules = map[string]string{
 	"SmallFiles":    "files of 2 KiB on average",
 }
 
-var modules = []string{"Complex", "HardLinks", "HugeDirectory", "DeepTree", "SmallFiles"}
+var moduleNames = []string{"Complex", "HardLinks", "HugeDirectory", "DeepTree", "SmallFiles"}
 
-// Parameters returns all that there are, in the order in which to show them.
+// Parameters returns all parameters, in the order of the help text.
 func Parameters() []Parameter {
 	return []Parameter{
-		{"module", "kind of tree: Complex, HardLinks, HugeDirectory, DeepTree or SmallFiles", func(v *values, s string) error {
-			v.module = s
-			if _, ok := Modules[s]; !ok {
-				return flags.UnknownChoice(s, modules)
-			}
-			return nil
-		}},
-		{"size", "bytes of all files together at generation 0, e.g. 10GiB", size(func(v *values) *int64 { return &v.tree.Size })},
-		{"files", "names that are no directories: files, symbolic and hard links", whole(func(v *values) *int64 { return &v.tree.Files })},
-		{"directories", "directories below the root", whole(func(v *values) *int64 { return &v.tree.Directories })},
-		{"directory_fanout", "directories in a directory", whole(func(v *values) *int64 { return &v.tree.Fanout })},
+		{"module", "kind of tree: Complex, HardLinks, HugeDirectory, DeepTree or SmallFiles",
+			func(v *values, s string) error {
+				v.module = s
+				if _, ok := Modules[s]; !ok {
+					return flags.UnknownChoice(s, moduleNames)
+				}
+				return nil
+			}},
+		{"size", "bytes of all files together at generation 0, e.g. 10GiB",
+			sizeSetter(func(v *values) *int64 { return &v.tree.Size })},
+		{"files", "names that are no directories: files, symbolic and hard links",
+			intSetter(func(v *values) *int64 { return &v.tree.Files })},
+		{"directories", "directories below the root", intSetter(func(v *values) *int64 { return &v.tree.Directories })},
+		{"directory_fanout", "directories in a directory", intSetter(func(v *values) *int64 { return &v.tree.Fanout })},
 		{"seed_start", "seed of the first file system; the next has the next", func(v *values, s string) (err error) {
 			if v.tree.Seed, err = strconv.ParseUint(s, 10, 64); err != nil {
 				return fmt.Errorf("want a whole number from 0 up")
 			}
 			return nil
 		}},
-		{"initial_time", "when generation 0 is, e.g. 2020-01-01T00:00:00, in UTC", when},
-		{"generation_period", "time between generations, in which times of changed files lie, e.g. 48h", period},
-		{"change_rate", "bytes added by a generation, as a share of the tree", rate(func(v *values) *draw.Rate { return &v.tree.Change })},
-		{"growth_rate", "by how much a generation is larger; change_rate - growth_rate is deleted", rate(func(v *values) *draw.Rate { return &v.tree.Growth })},
-		{"attribute_change_rate", "share of files that get another mode and owner", rate(func(v *values) *draw.Rate { return &v.tree.Attributes })},
-		{"symlink_probability", "share of the files that are symbolic links", rate(func(v *values) *draw.Rate { return &v.tree.Symlinks })},
-		{"hole_probability", "share of the bytes of new files that are holes", rate(func(v *values) *draw.Rate { return &v.tree.Holes })},
-		{"hard_link_probability", "share of the other names that belong to files of several", rate(func(v *values) *draw.Rate { return &v.tree.HardLinks })},
-		{"xattr_probability", "share of files with extended attributes", rate(func(v *values) *draw.Rate { return &v.tree.Xattrs })},
-		{"compression_ratio", "how well compression_codec compresses what files hold; 1 not at all", number(func(v *values) *float64 { return &v.ratio })},
-		{"compression_codec", "codec and level of compression_ratio, e.g. zstd-3, gzip-6, lz4-1", func(v *values, s string) (err error) {
-			v.codec, err = codec.Parse(s)
-			return err
-		}},
-		{"entropy", "bits a byte by frequency alone, in place of compression_ratio; 8 for random", number(func(v *values) *float64 { return &v.entropy })},
-		{"deduplication_ratio", "how often each block of a new file occurs in the tree, on average", number(func(v *values) *float64 { return &v.tree.Duplication })},
-		{"deduplication_unit", "size of such a block, a multiple of 4KiB", size(func(v *values) *int64 { return &v.tree.DedupUnit })},
-		{"edit_size", "about how many bytes an insert, overwrite or delete within a file has", size(func(v *values) *int64 { return &v.tree.Spread.Extent })},
-		{"edit_align", "edits begin and end at multiples of so many bytes; above 1, blocks of fixed size still deduplicate", size(func(v *values) *int64 { return &v.tree.Spread.Align })},
+		{"initial_time", "when generation 0 is, e.g. 2020-01-01T00:00:00, in UTC", setStart},
+		{"generation_period", "time between generations, in which times of changed files lie, e.g. 48h", setPeriod},
+		{"change_rate", "bytes added by a generation, as a share of the tree",
+			rateSetter(func(v *values) *draw.Rate { return &v.tree.Change })},
+		{"growth_rate", "by how much a generation is larger; change_rate - growth_rate is deleted",
+			rateSetter(func(v *values) *draw.Rate { return &v.tree.Growth })},
+		{"attribute_change_rate", "share of files that get another mode and owner",
+			rateSetter(func(v *values) *draw.Rate { return &v.tree.Attributes })},
+		{"symlink_probability", "share of the files that are symbolic links",
+			rateSetter(func(v *values) *draw.Rate { return &v.tree.Symlinks })},
+		{"hole_probability", "share of the bytes of new files that are holes",
+			rateSetter(func(v *values) *draw.Rate { return &v.tree.Holes })},
+		{"hard_link_probability", "share of the other names that belong to files of several",
+			rateSetter(func(v *values) *draw.Rate { return &v.tree.HardLinks })},
+		{"xattr_probability", "share of files with extended attributes",
+			rateSetter(func(v *values) *draw.Rate { return &v.tree.Xattrs })},
+		{"compression_ratio", "how well compression_codec compresses what files hold; 1 not at all",
+			floatSetter(func(v *values) *float64 { return &v.ratio })},
+		{"compression_codec", "codec and level of compression_ratio, e.g. zstd-3, gzip-6, lz4-1",
+			func(v *values, s string) (err error) {
+				v.codec, err = codec.Parse(s)
+				return err
+			}},
+		{"entropy", "bits a byte by frequency alone, in place of compression_ratio; 8 for random",
+			floatSetter(func(v *values) *float64 { return &v.entropy })},
+		{"deduplication_ratio", "how often each block of a new file occurs in the tree, on average",
+			floatSetter(func(v *values) *float64 { return &v.tree.Duplication })},
+		{"deduplication_unit", "size of such a block, a multiple of 4KiB",
+			sizeSetter(func(v *values) *int64 { return &v.tree.DedupUnit })},
+		{"edit_size", "about how many bytes an insert, overwrite or delete within a file has",
+			sizeSetter(func(v *values) *int64 { return &v.tree.Spread.Extent })},
+		{"edit_align",
+			"edits begin and end at multiples of so many bytes; above 1, blocks of fixed size still deduplicate",
+			sizeSetter(func(v *values) *int64 { return &v.tree.Spread.Align })},
 	}
 }
 
-func names() (all []string) {
+func parameterNames() (all []string) {
 	for _, p := range Parameters() {
 		all = append(all, p.Name)
 	}
 	return all
 }
 
-// newValues are the defaults: the article's tree, but small.
+// newValues returns the defaults: a small version of the tree in testdata/article.yaml.
 func newValues() *values {
 	return &values{
-		module: modules[0], given: map[string]bool{}, codec: codec.Codec{Name: "zstd", Level: 3}, ratio: 1, entropy: 8,
+		module: moduleNames[0], given: map[string]bool{}, codec: codec.Codec{Name: "zstd", Level: 3},
+		ratio: 1, entropy: 8,
 		tree: tree.Spec{
 			Seed: 1, Size: 64 << 20, Files: 1000, Directories: 100, Fanout: 40,
-			Symlinks: draw.RateOf(0.05), Holes: draw.RateOf(0.1), Change: draw.RateOf(0.05), Growth: draw.RateOf(0.01), Attributes: draw.RateOf(0.05),
-			Start: time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC), Period: 48 * time.Hour, Duplication: 1, DedupUnit: 16 << 10,
-			Spread: stream.Usual,
+			Symlinks: draw.RateOf(0.05), Holes: draw.RateOf(0.1),
+			Change: draw.RateOf(0.05), Growth: draw.RateOf(0.01), Attributes: draw.RateOf(0.05),
+			Start: time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC), Period: 48 * time.Hour,
+			Duplication: 1, DedupUnit: 16 << 10, Spread: stream.Usual,
 		},
 	}
 }
@@ -118,13 +138,13 @@ func (v *values) set(s Setting) error {
 			return nil
 		}
 	}
-	return flags.Suggest("parameter", s.Name, names())
+	return flags.Suggest("parameter", s.Name, parameterNames())
 }
 
-// spec returns what the values amount to.
+// spec applies the module to the values, and returns the validated spec.
 func (v *values) spec() (s tree.Spec, err error) {
 	s = v.tree
-	refuse := func(names ...string) error {
+	rejectIfGiven := func(names ...string) error {
 		for _, n := range names {
 			if v.given[n] {
 				return fmt.Errorf("module %s: decides %s itself; leave it out", v.module, n)
@@ -138,11 +158,12 @@ func (v *values) spec() (s tree.Spec, err error) {
 			s.HardLinks = draw.One / 2
 		}
 	case "HugeDirectory":
-		s.Directories, err = 0, refuse("directories", "directory_fanout")
+		s.Directories, err = 0, rejectIfGiven("directories", "directory_fanout")
 	case "DeepTree":
-		s.Fanout, err = 1, refuse("directory_fanout")
+		s.Fanout, err = 1, rejectIfGiven("directory_fanout")
 	case "SmallFiles":
-		s.Size, err = max(s.Files, s.Files*2048), refuse("size")
+		const averageSize = 2 << 10
+		s.Size, err = max(s.Files, s.Files*averageSize), rejectIfGiven("size")
 	}
 	if err != nil {
 		return s, err
@@ -153,7 +174,7 @@ func (v *values) spec() (s tree.Spec, err error) {
 	return s, s.Validate()
 }
 
-// redundancy calibrates.
+// redundancy returns the redundancy that gives the requested entropy or compression ratio.
 func (v *values) redundancy() (draw.Rate, error) {
 	switch {
 	case v.given["entropy"] && (v.given["compression_ratio"] || v.given["compression_codec"]):
@@ -167,48 +188,50 @@ func (v *values) redundancy() (draw.Rate, error) {
 	return v.codec.Calibrate(v.ratio)
 }
 
-func rate(of func(*values) *draw.Rate) func(*values, string) error {
+// rateSetter returns a Parameter's set function that parses a rate into the field. The setters below do the
+// same for other types.
+func rateSetter(field func(*values) *draw.Rate) func(*values, string) error {
 	return func(v *values, s string) error {
 		x, err := strconv.ParseFloat(s, 64)
 		if err != nil || !(x >= 0 && x <= 1) {
 			return fmt.Errorf("want a share between 0 and 1")
 		}
-		*of(v) = draw.RateOf(x)
+		*field(v) = draw.RateOf(x)
 		return nil
 	}
 }
 
-func whole(of func(*values) *int64) func(*values, string) error {
+func intSetter(field func(*values) *int64) func(*values, string) error {
 	return func(v *values, s string) (err error) {
 		n, err := strconv.ParseInt(s, 10, 64)
 		if err != nil || n < 0 {
 			return fmt.Errorf("want a whole number from 0 up")
 		}
-		*of(v) = n
+		*field(v) = n
 		return nil
 	}
 }
 
-func number(of func(*values) *float64) func(*values, string) error {
+func floatSetter(field func(*values) *float64) func(*values, string) error {
 	return func(v *values, s string) (err error) {
 		x, err := strconv.ParseFloat(s, 64)
 		if err != nil || math.IsNaN(x) || math.IsInf(x, 0) {
 			return fmt.Errorf("want a number")
 		}
-		*of(v) = x
+		*field(v) = x
 		return nil
 	}
 }
 
-func size(of func(*values) *int64) func(*values, string) error {
+func sizeSetter(field func(*values) *int64) func(*values, string) error {
 	return func(v *values, s string) error {
 		fs := pflag.NewFlagSet("", pflag.ContinueOnError)
-		flags.BytesVar(fs, of(v), "size", *of(v), "")
+		flags.BytesVar(fs, field(v), "size", *field(v), "")
 		return fs.Lookup("size").Value.Set(s)
 	}
 }
 
-func when(v *values, s string) (err error) {
+func setStart(v *values, s string) (err error) {
 	for _, layout := range []string{"2006-01-02T15:04:05", "2006-01-02 15:04:05", time.RFC3339, time.DateOnly} {
 		if v.tree.Start, err = time.ParseInLocation(layout, s, time.UTC); err == nil {
 			v.tree.Start = v.tree.Start.UTC()
@@ -218,7 +241,7 @@ func when(v *values, s string) (err error) {
 	return fmt.Errorf("want a time such as 2020-01-01T00:00:00")
 }
 
-func period(v *values, s string) (err error) {
+func setPeriod(v *values, s string) (err error) {
 	if v.tree.Period, err = time.ParseDuration(s); err != nil || v.tree.Period < time.Second {
 		return fmt.Errorf("want a duration such as 48h, of at least 1s")
 	}
