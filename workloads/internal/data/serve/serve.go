@@ -1,6 +1,5 @@
-// Package serve gives trees to read over HTTP: files with ranges of bytes, and
-// lists of directories as HTML. Over a network of machines that have reckon,
-// send the seed instead.
+// Package serve serves trees read-only over HTTP: files with range requests, and directory listings as HTML.
+// Between machines that both have reckon, send the seed instead.
 package serve
 
 import (
@@ -13,13 +12,13 @@ import (
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
-// A Handler serves views below paths. Add before it serves.
+// A Handler serves views below paths. Add all views before serving.
 type Handler struct {
 	mux   *http.ServeMux
 	paths []string
 }
 
-// New returns a handler of nothing.
+// New returns a handler without views.
 func New() *Handler {
 	h := &Handler{mux: http.NewServeMux()}
 	h.mux.HandleFunc("GET /{$}", h.index)
@@ -41,5 +40,5 @@ func (h *Handler) index(w http.ResponseWriter, _ *http.Request) {
 	for _, p := range slices.Sorted(slices.Values(h.paths)) {
 		fmt.Fprintf(&b, "<a href=\"%s/\">%s</a><br>\n", html.EscapeString(p), html.EscapeString(p))
 	}
-	_, _ = w.Write([]byte(b.String())) // whoever asked is gone
+	_, _ = w.Write([]byte(b.String())) // fails only if the client is gone
 }
