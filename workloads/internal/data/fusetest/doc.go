@@ -1,2 +1,2 @@
-// Package fusetest ends the FUSE mounts of tests.
+// Package fusetest unmounts the FUSE mounts of tests.
 package fusetest

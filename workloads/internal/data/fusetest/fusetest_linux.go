@@ -7,15 +7,15 @@ import (
 	"github.com/hanwen/go-fuse/v2/fuse"
 )
 
-// patience is how long others may use a mount when its test has ended.
-const patience = time.Minute
+// unmountTimeout is how long a mount may stay busy after its test has ended.
+const unmountTimeout = time.Minute
 
-// Unmount unmounts when the test ends, as soon as nobody uses the mount: a process that another test starts has the
-// files that this one had open, until it runs its program.
+// Unmount unmounts s when the test ends, and retries while the mount is busy. A process that another test
+// forks holds this test's open files until it calls exec.
 func Unmount(t testing.TB, s *fuse.Server) {
 	t.Cleanup(func() {
 		err := s.Unmount()
-		for began := time.Now(); err != nil && time.Since(began) < patience; err = s.Unmount() {
+		for began := time.Now(); err != nil && time.Since(began) < unmountTimeout; err = s.Unmount() {
 			time.Sleep(10 * time.Millisecond)
 		}
 		if err != nil {
