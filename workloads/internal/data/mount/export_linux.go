@@ -12,24 +12,24 @@ import (
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
-// A server of NFS names files by their inode numbers alone, for as long as its clients like: when
-// the kernel has long forgotten them, and when the same trees have been mounted anew. So every node
-// can be found by its number:
+// An NFS server identifies files by inode number alone, for as long as its clients like: after the
+// kernel has forgotten them, and after the same trees have been mounted again. Every node can
+// therefore be found from its inode number, which has one of these layouts:
 //
-//	of a tree            kind 2 bits from 61, tree 7 from 54, generation 11 from 43, cohort 11 from 32, number 32
-//	of a restore         its place among restores, from 1, from 48; its own number
-//	of what is above     from 2
+//	tree entry     kind in bits 61-62, tree in 54-60, generation in 43-53, cohort in 32-42, number in 0-31
+//	restored node  the restore's number, counted from 1, from bit 48 up; the node's ID below
+//	other nodes    consecutive numbers from 2
 
-// A registry is what a mount serves, by the parts of inode numbers.
+// A registry maps the parts of an inode number to what a mount serves.
 type registry struct {
-	trees    map[*tree.Tree]uint64
-	views    map[viewNumber]*tree.View
-	restores []*expect.Restore
-	fixed    map[uint64]*fusefs.Inode // directories that are there as long as the mount: above trees, and their roots
-	above    uint64                   // the last number of what is above
-	// mount is the generation number of restored nodes: what another mount called by the same number is
-	// not there any more.
-	mount uint64
+	trees      map[*tree.Tree]uint64
+	views      map[viewNumber]*tree.View
+	restores   []*expect.Restore
+	persistent map[uint64]*fusefs.Inode // nodes that last as long as the mount: the trees' roots and all above them
+	lastIno    uint64                   // the last inode number given to a node above the trees
+	// mountID is the inode generation of restored nodes. It makes handles from an earlier mount stale, even if
+	// they have the same inode number.
+	mountID uint64
 }
 
 type viewNumber struct{ tree, generation uint64 }
@@ -43,106 +43,117 @@ const (
 	generationMask  = 1<<11 - 1
 )
 
+// The values of an inode number's kind bits, in both directions.
+var (
+	kindCodes  = map[tree.Kind]uint64{tree.Directory: 1, tree.File: 2, tree.Symlink: 3}
+	kindByCode = map[uint64]tree.Kind{1: tree.Directory, 2: tree.File, 3: tree.Symlink}
+)
+
 func newRegistry() *registry {
 	return &registry{
-		trees: map[*tree.Tree]uint64{}, views: map[viewNumber]*tree.View{}, fixed: map[uint64]*fusefs.Inode{}, above: 1,
-		mount: uint64(rand.Uint32()),
+		trees: map[*tree.Tree]uint64{}, views: map[viewNumber]*tree.View{}, persistent: map[uint64]*fusefs.Inode{},
+		lastIno: 1, mountID: uint64(rand.Uint32()),
 	}
 }
 
-// next returns the number of another node above the trees.
-func (r *registry) next() uint64 {
-	r.above++
-	return r.above
+// nextIno allocates an inode number for a node above the trees.
+func (r *registry) nextIno() uint64 {
+	r.lastIno++
+	return r.lastIno
 }
 
-// restore returns the number of another restore.
-func (r *registry) restore(x *expect.Restore) uint64 {
+// addRestore registers a restore, and returns its number.
+func (r *registry) addRestore(x *expect.Restore) uint64 {
 	r.restores = append(r.restores, x)
 	return uint64(len(r.restores))
 }
 
 // LookupNode returns the node of an inode number.
-func (m *menu) LookupNode(ctx context.Context, ino uint64, out *fuse.EntryOut) (*fusefs.Inode, syscall.Errno) {
-	if i, ok := m.all.fixed[ino]; ok {
-		return described(ctx, i, out)
+func (m *folderDir) LookupNode(ctx context.Context, ino uint64, out *fuse.EntryOut) (*fusefs.Inode, syscall.Errno) {
+	if i, ok := m.reg.persistent[ino]; ok {
+		return withAttributes(ctx, i, out)
 	}
-	if number := ino >> restoreShift; number > 0 && number <= uint64(len(m.all.restores)) {
-		r := m.all.restores[number-1]
-		return newRestored(r.Root(), r, number, m.all).find(ctx, &m.Inode, ino, out)
+	if number := ino >> restoreShift; number > 0 && number <= uint64(len(m.reg.restores)) {
+		r := m.reg.restores[number-1]
+		return newRestoredNode(r.Root(), r, number, m.reg).lookupIno(ctx, &m.Inode, ino, out)
 	}
-	at := viewNumber{ino >> treeShift & (most - 1), ino >> generationShift & generationMask}
-	v, ok := m.all.views[at]
+	at := viewNumber{ino >> treeShift & (maxTrees - 1), ino >> generationShift & generationMask}
+	v, ok := m.reg.views[at]
 	if !ok {
 		return nil, syscall.ESTALE
 	}
-	kind := map[uint64]tree.Kind{1: tree.Directory, 2: tree.File, 3: tree.Symlink}[ino>>kindShift]
+	kind := kindByCode[ino>>kindShift]
 	e, ok := v.Find(kind, uint16(ino>>cohortShift&generationMask), ino&(1<<cohortShift-1))
 	if !ok {
 		return nil, syscall.ESTALE
 	}
-	return described(ctx, (&what{v, e, at.tree, m.all}).inode(ctx, &m.Inode, e), out)
+	return withAttributes(ctx, (&viewEntry{v, e, at.tree, m.reg}).inode(ctx, &m.Inode, e), out)
 }
 
-// described fills in the attributes of a node.
-func described(ctx context.Context, i *fusefs.Inode, out *fuse.EntryOut) (*fusefs.Inode, syscall.Errno) {
+// withAttributes fills out with the attributes of i, and returns i.
+func withAttributes(ctx context.Context, i *fusefs.Inode, out *fuse.EntryOut) (*fusefs.Inode, syscall.Errno) {
 	n, ok := i.Operations().(fusefs.NodeGetattrer)
 	if !ok {
 		return nil, syscall.ESTALE
 	}
 	var a fuse.AttrOut
-	no := n.Getattr(ctx, nil, &a)
+	status := n.Getattr(ctx, nil, &a)
 	out.Attr = a.Attr
-	return i, no
+	return i, status
 }
 
-// LookupParent returns the directory in which a directory of a generation is, and its name there.
+// LookupParent returns the parent of a generation's directory, and the directory's name in it.
 func (d *directory) LookupParent(ctx context.Context, out *fuse.EntryOut) (*fusefs.Inode, string, syscall.Errno) {
-	if d.e.Number == 0 {
-		return parentOf(ctx, &d.Inode, out)
+	if d.entry.Number == 0 {
+		return lookupPersistentParent(ctx, &d.Inode, out)
 	}
-	parent, no := described(ctx, d.inode(ctx, &d.Inode, d.v.Tree().Directory(d.e.Parent)), out)
-	return parent, d.e.Name, no
+	parent, status := withAttributes(ctx, d.inode(ctx, &d.Inode, d.view.Tree().Directory(d.entry.Parent)), out)
+	return parent, d.entry.Name, status
 }
 
-// LookupParent returns the directory in which a directory above the trees is, and its name there.
-func (m *menu) LookupParent(ctx context.Context, out *fuse.EntryOut) (*fusefs.Inode, string, syscall.Errno) {
-	return parentOf(ctx, &m.Inode, out)
+// LookupParent returns the parent of a directory above the trees, and the directory's name in it.
+func (m *folderDir) LookupParent(ctx context.Context, out *fuse.EntryOut) (*fusefs.Inode, string, syscall.Errno) {
+	return lookupPersistentParent(ctx, &m.Inode, out)
 }
 
-// parentOf is LookupParent of an inode that is there as long as the mount.
-func parentOf(ctx context.Context, i *fusefs.Inode, out *fuse.EntryOut) (*fusefs.Inode, string, syscall.Errno) {
+// lookupPersistentParent implements LookupParent for an inode that lasts as long as the mount.
+func lookupPersistentParent(
+	ctx context.Context, i *fusefs.Inode, out *fuse.EntryOut,
+) (*fusefs.Inode, string, syscall.Errno) {
 	name, parent := i.Parent()
 	if parent == nil {
 		return nil, "", syscall.ESTALE
 	}
-	_, no := described(ctx, parent, out)
-	return parent, name, no
+	_, status := withAttributes(ctx, parent, out)
+	return parent, name, status
 }
 
-// LookupNode returns the node of an inode number, where a restore is all that is served.
-func (d *restored) LookupNode(ctx context.Context, ino uint64, out *fuse.EntryOut) (*fusefs.Inode, syscall.Errno) {
-	if ino == d.ino(d.n) {
+// LookupNode returns the node of an inode number, in a mount whose root is a restore.
+func (d *restoredNode) LookupNode(ctx context.Context, ino uint64, out *fuse.EntryOut) (*fusefs.Inode, syscall.Errno) {
+	if ino == d.ino(d.node) {
 		return nil, syscall.ESTALE // the root has another number here
 	}
-	return d.find(ctx, &d.Inode, ino, out)
+	return d.lookupIno(ctx, &d.Inode, ino, out)
 }
 
-func (d *restored) find(ctx context.Context, by *fusefs.Inode, ino uint64, out *fuse.EntryOut) (*fusefs.Inode, syscall.Errno) {
-	n, ok := d.r.Node(ino & (1<<restoreShift - 1))
+// lookupIno returns the node of the same restore that has the inode number.
+func (d *restoredNode) lookupIno(
+	ctx context.Context, creator *fusefs.Inode, ino uint64, out *fuse.EntryOut,
+) (*fusefs.Inode, syscall.Errno) {
+	n, ok := d.restore.Node(ino & (1<<restoreShift - 1))
 	if !ok || d.ino(n) != ino {
 		return nil, syscall.ESTALE
 	}
-	d.fill(n, &out.Attr)
-	return d.inode(ctx, by, n), 0
+	d.fillAttr(n, &out.Attr)
+	return d.inode(ctx, creator, n), 0
 }
 
-// LookupParent returns the directory in which a restored directory is, and its name there.
-func (d *restored) LookupParent(ctx context.Context, out *fuse.EntryOut) (*fusefs.Inode, string, syscall.Errno) {
-	parent, name, ok := d.n.Parent()
+// LookupParent returns the parent of a restored directory, and the directory's name in it.
+func (d *restoredNode) LookupParent(ctx context.Context, out *fuse.EntryOut) (*fusefs.Inode, string, syscall.Errno) {
+	parent, name, ok := d.node.Parent()
 	if !ok {
-		return parentOf(ctx, &d.Inode, out)
+		return lookupPersistentParent(ctx, &d.Inode, out)
 	}
-	d.fill(parent, &out.Attr)
+	d.fillAttr(parent, &out.Attr)
 	return d.inode(ctx, &d.Inode, parent), name, 0
 }

@@ -1,6 +1,6 @@
 // Package mount serves trees through FUSE: their generations as directories to
 // read, and directories to restore into, whose writes are compared as they
-// arrive. Nothing of a tree is kept; inode numbers are the same at every mount.
+// arrive. No tree data is stored, and inode numbers are the same at every mount.
 package mount
 
 import (
@@ -21,31 +21,32 @@ import (
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
-// A Folder is what is served under a name: one of its fields.
+// A Folder is served under a name. Exactly one of View, Restore and Folders is set.
 type Folder struct {
 	Name    string
 	View    *tree.View      // to read
 	Restore *expect.Restore // to restore into; its report is in a file beside it
-	Folders []Folder        // or folders again
+	Folders []Folder        // subfolders
 }
 
 // ReportSuffix ends the name of the file that has a restore's report.
 const ReportSuffix = ".report.json"
 
-// most is how many trees one mount serves: an inode number has so much room for them.
-const most = 128
+// maxTrees is how many trees one mount can serve: an inode number has 7 bits for the tree.
+const maxTrees = 128
 
-// device is what is opened to serve.
-const device = "/dev/fuse"
+const fuseDevice = "/dev/fuse"
 
-// maxWrite is how many bytes one read or write has at most.
+// maxWrite is the size of the largest read or write request, in bytes.
 const maxWrite = 1 << 20
 
 // Mount serves the folders at the directory until the server is unmounted.
 func Mount(at string, folders []Folder) (*fuse.Server, error) {
-	f, err := os.OpenFile(device, os.O_RDWR, 0)
+	f, err := os.OpenFile(fuseDevice, os.O_RDWR, 0)
 	if err != nil {
-		return nil, fmt.Errorf("mount %s: open %s: %w; a container wants --device %s and CAP_SYS_ADMIN, a machine the module fuse; generate, verify and serve need neither", at, device, errors.Unwrap(err), device)
+		return nil, fmt.Errorf("mount %s: open %s: %w; a container wants --device %s and CAP_SYS_ADMIN, "+
+			"a machine the module fuse; generate, verify and serve need neither",
+			at, fuseDevice, errors.Unwrap(err), fuseDevice)
 	}
 	f.Close()
 	info, err := os.Stat(at)
@@ -55,33 +56,42 @@ func Mount(at string, folders []Folder) (*fuse.Server, error) {
 	if !info.IsDir() {
 		return nil, fmt.Errorf("mount %s: is no directory", at)
 	}
-	all := newRegistry()
+	reg := newRegistry()
 	if len(folders) == 1 && folders[0].Name == "" && folders[0].Restore != nil {
 		r := folders[0].Restore
-		root := newRestored(r.Root(), r, all.restore(r), all)
-		all.fixed[root.ino(root.n)] = &root.Inode
+		root := newRestoredNode(r.Root(), r, reg.addRestore(r), reg)
+		reg.persistent[root.ino(root.node)] = &root.Inode
 		return serve(at, root)
 	}
-	if err := all.number(folders); err != nil {
+	if err := reg.addViews(folders); err != nil {
 		return nil, fmt.Errorf("mount %s: %w", at, err)
 	}
-	return serve(at, &menu{folders: folders, all: all})
+	return serve(at, &folderDir{folders: folders, reg: reg})
 }
 
-// Dedicate prepares a process that does little but serve. Each goroutine that waits for the kernel's
-// next request occupies one of Go's processors. With twice as many, the runtime takes fewer of them
-// away and gives them back: random reads of 4 KiB by 8 readers were a tenth faster.
+// Dedicate doubles GOMAXPROCS, for a process that does little but serve. Each goroutine that waits for the
+// kernel's next request occupies one of the scheduler's Ps. With twice as many, the runtime hands them off
+// less often: random 4 KiB reads by 8 readers were a tenth faster.
 func Dedicate() { runtime.GOMAXPROCS(2 * runtime.GOMAXPROCS(0)) }
 
 func serve(at string, root fusefs.InodeEmbedder) (*fuse.Server, error) {
-	none := time.Duration(0)
+	noCaching := time.Duration(0) // each node sets its own timeouts
 	s, err := fusefs.Mount(at, root, &fusefs.Options{
 		MountOptions: fuse.MountOptions{
-			FsName: "reckon-data", Name: "reckon", DirectMount: true, DisableSplice: true, MaxWrite: maxWrite, MaxBackground: 64,
-			AllowOther: os.Geteuid() == 0, Options: []string{"default_permissions"}, ExtraCapabilities: fuse.CAP_EXPORT_SUPPORT,
+			FsName:            "reckon-data",
+			Name:              "reckon",
+			DirectMount:       true,
+			DisableSplice:     true,
+			MaxWrite:          maxWrite,
+			MaxBackground:     64,
+			AllowOther:        os.Geteuid() == 0,
+			Options:           []string{"default_permissions"},
+			ExtraCapabilities: fuse.CAP_EXPORT_SUPPORT,
 		},
-		ExternalNodeID: true,                                             // see registry
-		EntryTimeout:   &none, AttrTimeout: &none, NullPermissions: true, // each node says how long it stays
+		ExternalNodeID:  true, // see registry
+		EntryTimeout:    &noCaching,
+		AttrTimeout:     &noCaching,
+		NullPermissions: true,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("mount %s: %w", at, err)
@@ -89,18 +99,18 @@ func serve(at string, root fusefs.InodeEmbedder) (*fuse.Server, error) {
 	return s, nil
 }
 
-// forever is how long the kernel may keep what never changes.
-const forever = 24 * time.Hour
+// cacheTimeout is how long the kernel may cache entries and attributes that never change.
+const cacheTimeout = 24 * time.Hour
 
-// A menu is a directory of folders.
-type menu struct {
+// A folderDir is a directory that lists folders.
+type folderDir struct {
 	fusefs.Inode
 	folders []Folder
-	all     *registry
+	reg     *registry
 }
 
-// number numbers the trees.
-func (r *registry) number(folders []Folder) error {
+// addViews registers the views in and below the folders, and numbers their trees.
+func (r *registry) addViews(folders []Folder) error {
 	for _, f := range folders {
 		if f.View != nil {
 			if _, ok := r.trees[f.View.Tree()]; !ok {
@@ -108,57 +118,58 @@ func (r *registry) number(folders []Folder) error {
 			}
 			r.views[viewNumber{r.trees[f.View.Tree()], uint64(f.View.Generation())}] = f.View
 		}
-		if err := r.number(f.Folders); err != nil {
+		if err := r.addViews(f.Folders); err != nil {
 			return err
 		}
 	}
-	if len(r.trees) > most {
-		return fmt.Errorf("has %d trees; at most %d can be served at once", len(r.trees), most)
+	if len(r.trees) > maxTrees {
+		return fmt.Errorf("has %d trees; at most %d can be served at once", len(r.trees), maxTrees)
 	}
 	return nil
 }
 
-// OnAdd makes what is below.
-func (m *menu) OnAdd(ctx context.Context) {
+// OnAdd creates the inodes of the folders, and a report file beside each restore.
+func (m *folderDir) OnAdd(ctx context.Context) {
 	for _, f := range m.folders {
 		var child fusefs.InodeEmbedder
 		var ino uint64
 		switch {
 		case f.View != nil:
-			d := &directory{node{what: what{f.View, tree.Root, m.all.trees[f.View.Tree()], m.all}}}
+			d := &directory{node{viewEntry: viewEntry{f.View, tree.Root, m.reg.trees[f.View.Tree()], m.reg}}}
 			child, ino = d, d.ino(tree.Root)
 		case f.Restore != nil:
-			d := newRestored(f.Restore.Root(), f.Restore, m.all.restore(f.Restore), m.all)
-			child, ino = d, d.ino(d.n)
-			text := m.NewPersistentInode(ctx, &report{r: f.Restore}, fusefs.StableAttr{Mode: syscall.S_IFREG, Ino: m.all.next()})
-			m.all.fixed[text.StableAttr().Ino] = text
-			m.AddChild(f.Name+ReportSuffix, text, true)
+			d := newRestoredNode(f.Restore.Root(), f.Restore, m.reg.addRestore(f.Restore), m.reg)
+			child, ino = d, d.ino(d.node)
+			attr := fusefs.StableAttr{Mode: syscall.S_IFREG, Ino: m.reg.nextIno()}
+			reportInode := m.NewPersistentInode(ctx, &reportFile{r: f.Restore}, attr)
+			m.reg.persistent[reportInode.StableAttr().Ino] = reportInode
+			m.AddChild(f.Name+ReportSuffix, reportInode, true)
 		default:
-			child, ino = &menu{folders: f.Folders, all: m.all}, m.all.next()
+			child, ino = &folderDir{folders: f.Folders, reg: m.reg}, m.reg.nextIno()
 		}
-		m.all.fixed[ino] = child.EmbeddedInode()
+		m.reg.persistent[ino] = child.EmbeddedInode()
 		m.AddChild(f.Name, m.NewPersistentInode(ctx, child, fusefs.StableAttr{Mode: syscall.S_IFDIR, Ino: ino}), true)
 	}
 }
 
-func (m *menu) Getattr(_ context.Context, _ fusefs.FileHandle, out *fuse.AttrOut) syscall.Errno {
+func (m *folderDir) Getattr(_ context.Context, _ fusefs.FileHandle, out *fuse.AttrOut) syscall.Errno {
 	out.Mode = syscall.S_IFDIR | 0o755
 	return 0
 }
 
-// A report is a file with what a restore has come to.
-type report struct {
+// A reportFile serves the report of a restore as JSON.
+type reportFile struct {
 	fusefs.Inode
 	r *expect.Restore
 }
 
-func (r *report) Getattr(_ context.Context, _ fusefs.FileHandle, out *fuse.AttrOut) syscall.Errno {
+func (r *reportFile) Getattr(_ context.Context, _ fusefs.FileHandle, out *fuse.AttrOut) syscall.Errno {
 	out.Mode = syscall.S_IFREG | 0o444
 	return 0
 }
 
-// Open makes the report of that moment.
-func (r *report) Open(context.Context, uint32) (fusefs.FileHandle, uint32, syscall.Errno) {
+// Open computes the current report, which reads through this handle then return.
+func (r *reportFile) Open(context.Context, uint32) (fusefs.FileHandle, uint32, syscall.Errno) {
 	text, err := json.MarshalIndent(r.r.Report(), "", "  ")
 	if err != nil {
 		return nil, 0, syscall.EIO
@@ -166,7 +177,9 @@ func (r *report) Open(context.Context, uint32) (fusefs.FileHandle, uint32, sysca
 	return &text, fuse.FOPEN_DIRECT_IO, 0
 }
 
-func (r *report) Read(_ context.Context, f fusefs.FileHandle, b []byte, off int64) (fuse.ReadResult, syscall.Errno) {
+func (r *reportFile) Read(
+	_ context.Context, f fusefs.FileHandle, b []byte, off int64,
+) (fuse.ReadResult, syscall.Errno) {
 	text, ok := f.(*[]byte)
 	if !ok {
 		return nil, syscall.EBADF
@@ -178,17 +191,25 @@ func (r *report) Read(_ context.Context, f fusefs.FileHandle, b []byte, off int6
 	return fuse.ReadResultData(b[:n]), 0
 }
 
-// modes are the types of files as st_mode has them.
-var modes = map[tree.Kind]uint32{tree.Directory: syscall.S_IFDIR, tree.File: syscall.S_IFREG, tree.Symlink: syscall.S_IFLNK}
+// typeBits maps a kind to its file type bits in st_mode.
+var typeBits = map[tree.Kind]uint32{
+	tree.Directory: syscall.S_IFDIR, tree.File: syscall.S_IFREG, tree.Symlink: syscall.S_IFLNK,
+}
 
-// errno is the number of an error.
-func errno(err error) syscall.Errno {
+// toErrno maps an error to an errno, which is EIO for an unknown error.
+func toErrno(err error) syscall.Errno {
 	for _, e := range []struct {
 		err error
 		no  syscall.Errno
 	}{
-		{nil, 0}, {expect.ErrExist, syscall.EEXIST}, {expect.ErrNotExist, syscall.ENOENT}, {expect.ErrNotEmpty, syscall.ENOTEMPTY},
-		{expect.ErrIsDir, syscall.EISDIR}, {expect.ErrNotDir, syscall.ENOTDIR}, {expect.ErrInvalid, syscall.EINVAL}, {fs.ErrPermission, syscall.EPERM},
+		{nil, 0},
+		{expect.ErrExist, syscall.EEXIST},
+		{expect.ErrNotExist, syscall.ENOENT},
+		{expect.ErrNotEmpty, syscall.ENOTEMPTY},
+		{expect.ErrIsDir, syscall.EISDIR},
+		{expect.ErrNotDir, syscall.ENOTDIR},
+		{expect.ErrInvalid, syscall.EINVAL},
+		{fs.ErrPermission, syscall.EPERM},
 	} {
 		if errors.Is(err, e.err) {
 			return e.no
@@ -196,7 +217,7 @@ func errno(err error) syscall.Errno {
 	}
 	var no syscall.Errno
 	if errors.As(err, &no) {
-		return no // of the spool, e.g. ENOSPC
+		return no // from the spool, e.g. ENOSPC
 	}
 	return syscall.EIO
 }

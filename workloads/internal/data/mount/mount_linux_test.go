@@ -35,7 +35,7 @@ func newScene(t *testing.T, o expect.Options) *scene {
 	if os.Geteuid() != 0 {
 		unmet.Skip(t, "root, to mount")
 	}
-	if f, err := os.OpenFile(device, os.O_RDWR, 0); err != nil {
+	if f, err := os.OpenFile(fuseDevice, os.O_RDWR, 0); err != nil {
 		unmet.Skip(t, "FUSE: ", err)
 	} else {
 		f.Close()
@@ -268,7 +268,7 @@ func TestWrongRestoreFails(t *testing.T) {
 func TestMountSaysWhatIsMissing(t *testing.T) {
 	if _, err := Mount(filepath.Join(t.TempDir(), "absent"), nil); err == nil {
 		t.Error("mounted on a directory that is not there")
-	} else if !errors.Is(err, fs.ErrNotExist) && !strings.Contains(err.Error(), device) {
+	} else if !errors.Is(err, fs.ErrNotExist) && !strings.Contains(err.Error(), fuseDevice) {
 		t.Error(err)
 	}
 }

@@ -17,32 +17,38 @@ import (
 // A node is an entry of a view.
 type node struct {
 	fusefs.Inode
-	what
+	viewEntry
 }
 
-// What a node is.
-type what struct {
-	v    *tree.View
-	e    tree.Entry
-	tree uint64
-	all  *registry
+// A viewEntry identifies an entry of one view of one tree.
+type viewEntry struct {
+	view  *tree.View
+	entry tree.Entry
+	tree  uint64
+	reg   *registry
 }
 
 // ino returns the inode number of an entry of the same view; see registry.
-func (n *what) ino(e tree.Entry) uint64 {
-	number, kind := e.Number, map[tree.Kind]uint64{tree.Directory: 1, tree.File: 2, tree.Symlink: 3}[e.Kind]
+func (n *viewEntry) ino(e tree.Entry) uint64 {
+	kind, generation := kindCodes[e.Kind], uint64(n.view.Generation())
 	birth := uint64(0)
 	if e.Kind == tree.Symlink {
 		birth = uint64(e.Birth())
 	}
-	return kind<<kindShift | n.tree<<treeShift | uint64(n.v.Generation())<<generationShift | birth<<cohortShift | number
+	return kind<<kindShift | n.tree<<treeShift | generation<<generationShift | birth<<cohortShift | e.Number
 }
 
-// fill says what the entry is.
-func (n *what) fill(e tree.Entry, out *fuse.Attr) syscall.Errno {
-	a := n.v.Attributes(e)
-	out.Ino, out.Mode, out.Nlink = n.ino(e), modes[e.Kind]|a.Mode, uint32(n.v.Links(e))
-	out.Uid, out.Gid, out.Blksize = a.UID, a.GID, 4096
+// blockSize is the I/O block size that the mount reports, and the size of each directory.
+const blockSize = 4096
+
+// statBlocks converts bytes to st_blocks, which counts units of 512 bytes.
+func statBlocks(bytes int64) uint64 { return uint64(bytes+511) / 512 }
+
+// fillAttr sets out to the attributes of an entry of the same view.
+func (n *viewEntry) fillAttr(e tree.Entry, out *fuse.Attr) syscall.Errno {
+	a := n.view.Attributes(e)
+	out.Ino, out.Mode, out.Nlink = n.ino(e), typeBits[e.Kind]|a.Mode, uint32(n.view.Links(e))
+	out.Uid, out.Gid, out.Blksize = a.UID, a.GID, blockSize
 	if e.Kind == tree.Directory && e.Number == 0 {
 		out.Mode, out.Uid, out.Gid = syscall.S_IFDIR|0o755, 0, 0
 	}
@@ -51,14 +57,14 @@ func (n *what) fill(e tree.Entry, out *fuse.Attr) syscall.Errno {
 	}
 	switch e.Kind {
 	case tree.Directory:
-		out.Nlink, out.Size = 2, 4096
+		out.Nlink, out.Size = 2, blockSize
 	case tree.Symlink:
-		out.Size = uint64(len(n.v.Target(e)))
+		out.Size = uint64(len(n.view.Target(e)))
 	case tree.File:
-		size := n.v.Size(e)
+		size := n.view.Size(e)
 		data := size
-		if n.v.Tree().Spec.Holes > 0 && size > stream.HoleUnit {
-			f, err := n.v.File(e)
+		if n.view.Tree().Spec.Holes > 0 && size > stream.HoleUnit {
+			f, err := n.view.File(e)
 			if err != nil {
 				return syscall.EIO
 			}
@@ -70,49 +76,49 @@ func (n *what) fill(e tree.Entry, out *fuse.Attr) syscall.Errno {
 				return true
 			})
 		}
-		out.Size, out.Blocks = uint64(size), uint64(data+511)/512
+		out.Size, out.Blocks = uint64(size), statBlocks(data)
 	}
 	return 0
 }
 
 func (n *node) Getattr(_ context.Context, _ fusefs.FileHandle, out *fuse.AttrOut) syscall.Errno {
-	out.SetTimeout(forever)
-	return n.fill(n.e, &out.Attr)
+	out.SetTimeout(cacheTimeout)
+	return n.fillAttr(n.entry, &out.Attr)
 }
 
-// inode returns the inode of an entry of the same view, made by another inode of the mount.
-func (n *what) inode(ctx context.Context, by *fusefs.Inode, e tree.Entry) *fusefs.Inode {
-	if i, ok := n.all.fixed[n.ino(e)]; ok {
+// inode returns the inode of an entry of the same view. creator may be any inode of the mount.
+func (n *viewEntry) inode(ctx context.Context, creator *fusefs.Inode, e tree.Entry) *fusefs.Inode {
+	if i, ok := n.reg.persistent[n.ino(e)]; ok {
 		return i
 	}
-	c := what{n.v, e, n.tree, n.all}
+	c := viewEntry{n.view, e, n.tree, n.reg}
 	var ops fusefs.InodeEmbedder
 	switch e.Kind {
 	case tree.Directory:
-		ops = &directory{node{what: c}}
+		ops = &directory{node{viewEntry: c}}
 	case tree.Symlink:
-		ops = &link{node{what: c}}
+		ops = &link{node{viewEntry: c}}
 	default:
-		ops = &file{node{what: c}}
+		ops = &file{node{viewEntry: c}}
 	}
-	return by.NewInode(ctx, ops, fusefs.StableAttr{Mode: modes[e.Kind], Ino: n.ino(e)})
+	return creator.NewInode(ctx, ops, fusefs.StableAttr{Mode: typeBits[e.Kind], Ino: n.ino(e)})
 }
 
 type directory struct{ node }
 
 func (d *directory) Lookup(ctx context.Context, name string, out *fuse.EntryOut) (*fusefs.Inode, syscall.Errno) {
-	e, ok := d.v.Lookup(d.e.Number, name)
+	e, ok := d.view.Lookup(d.entry.Number, name)
 	if !ok {
-		out.SetEntryTimeout(forever)
+		out.SetEntryTimeout(cacheTimeout)
 		return nil, syscall.ENOENT
 	}
-	out.SetEntryTimeout(forever)
-	out.SetAttrTimeout(forever)
-	return d.inode(ctx, &d.Inode, e), d.fill(e, &out.Attr)
+	out.SetEntryTimeout(cacheTimeout)
+	out.SetAttrTimeout(cacheTimeout)
+	return d.inode(ctx, &d.Inode, e), d.fillAttr(e, &out.Attr)
 }
 
 func (d *directory) Readdir(context.Context) (fusefs.DirStream, syscall.Errno) {
-	next, stop := iter.Pull(d.v.Entries(d.e.Number))
+	next, stop := iter.Pull(d.view.Entries(d.entry.Number))
 	l := &listing{d: d, next: next, stop: stop}
 	l.e, l.ok = next()
 	return l, 0
@@ -131,23 +137,25 @@ func (l *listing) HasNext() bool { return l.ok }
 func (l *listing) Close()        { l.stop() }
 
 func (l *listing) Next() (fuse.DirEntry, syscall.Errno) {
-	d := fuse.DirEntry{Name: l.e.Name, Ino: l.d.ino(l.e), Mode: modes[l.e.Kind]}
+	d := fuse.DirEntry{Name: l.e.Name, Ino: l.d.ino(l.e), Mode: typeBits[l.e.Kind]}
 	l.e, l.ok = l.next()
 	return d, 0
 }
 
 type link struct{ node }
 
-func (l *link) Readlink(context.Context) ([]byte, syscall.Errno) { return []byte(l.v.Target(l.e)), 0 }
+func (l *link) Readlink(context.Context) ([]byte, syscall.Errno) {
+	return []byte(l.view.Target(l.entry)), 0
+}
 
 type file struct{ node }
 
-// Open prepares the file's history, and lets the kernel keep what it has read: it never changes.
+// Open computes the file's history. It lets the kernel keep its page cache, because the content never changes.
 func (f *file) Open(_ context.Context, flags uint32) (fusefs.FileHandle, uint32, syscall.Errno) {
 	if flags&syscall.O_ACCMODE != syscall.O_RDONLY {
 		return nil, 0, syscall.EROFS
 	}
-	content, err := f.v.File(f.e)
+	content, err := f.view.File(f.entry)
 	if err != nil {
 		return nil, 0, syscall.EIO
 	}
@@ -166,7 +174,7 @@ func (f *file) Read(_ context.Context, h fusefs.FileHandle, b []byte, off int64)
 	return fuse.ReadResultData(b[:n]), 0
 }
 
-// What lseek(2) is asked.
+// The whence values SEEK_DATA and SEEK_HOLE of lseek(2).
 const (
 	seekData = 3
 	seekHole = 4
@@ -174,7 +182,7 @@ const (
 
 func (f *file) Lseek(_ context.Context, h fusefs.FileHandle, off uint64, whence uint32) (uint64, syscall.Errno) {
 	content, ok := h.(*stream.View)
-	if !ok || whence != seekData && whence != seekHole {
+	if !ok || (whence != seekData && whence != seekHole) {
 		return 0, syscall.EINVAL
 	}
 	if off >= uint64(content.Size()) {
@@ -197,23 +205,24 @@ func (f *file) Lseek(_ context.Context, h fusefs.FileHandle, off uint64, whence 
 }
 
 func (f *file) Getxattr(_ context.Context, name string, dest []byte) (uint32, syscall.Errno) {
-	value, ok := f.v.Attributes(f.e).Xattrs[name]
+	value, ok := f.view.Attributes(f.entry).Xattrs[name]
 	if !ok {
 		return 0, syscall.ENODATA
 	}
-	return answer(dest, value)
+	return copyXattr(dest, value)
 }
 
 func (f *file) Listxattr(_ context.Context, dest []byte) (uint32, syscall.Errno) {
 	var all string
-	for name := range f.v.Attributes(f.e).Xattrs {
+	for name := range f.view.Attributes(f.entry).Xattrs {
 		all += name + "\x00"
 	}
-	return answer(dest, all)
+	return copyXattr(dest, all)
 }
 
-// answer gives an extended attribute to a buffer that may be too small, which asks for its size.
-func answer(dest []byte, value string) (uint32, syscall.Errno) {
+// copyXattr copies value to dest. If dest is too small, which is how a caller asks for the size, it returns
+// the size and ERANGE.
+func copyXattr(dest []byte, value string) (uint32, syscall.Errno) {
 	if len(dest) < len(value) {
 		return uint32(len(value)), syscall.ERANGE
 	}
