@@ -20,14 +20,14 @@ func NewGRPC(s *Server) *grpc.Server {
 	return g
 }
 
-// grpcData translates calls.
+// grpcData adapts a Server to the gRPC interface.
 type grpcData struct {
 	pb.UnimplementedDataServer
 	s *Server
 }
 
-// coded gives an error the code that data.proto says.
-func coded(err error) error {
+// grpcError converts err to a status with the code that data.proto specifies.
+func grpcError(err error) error {
 	if err == nil {
 		return nil
 	}
@@ -36,9 +36,14 @@ func coded(err error) error {
 		err  error
 		code codes.Code
 	}{
-		{expect.ErrNotExist, codes.NotFound}, {expect.ErrExist, codes.AlreadyExists}, {expect.ErrInvalid, codes.InvalidArgument},
-		{expect.ErrIsDir, codes.InvalidArgument}, {expect.ErrNotDir, codes.InvalidArgument},
-		{expect.ErrNotEmpty, codes.FailedPrecondition}, {errReadOnly, codes.FailedPrecondition}, {expect.ErrWrong, codes.DataLoss},
+		{expect.ErrNotExist, codes.NotFound},
+		{expect.ErrExist, codes.AlreadyExists},
+		{expect.ErrInvalid, codes.InvalidArgument},
+		{expect.ErrIsDir, codes.InvalidArgument},
+		{expect.ErrNotDir, codes.InvalidArgument},
+		{expect.ErrNotEmpty, codes.FailedPrecondition},
+		{errReadOnly, codes.FailedPrecondition},
+		{expect.ErrWrong, codes.DataLoss},
 	} {
 		if errors.Is(err, r.err) {
 			code = r.code
@@ -47,7 +52,7 @@ func coded(err error) error {
 	return status.Error(code, err.Error())
 }
 
-func done(err error) (*pb.Done, error) { return &pb.Done{}, coded(err) }
+func doneReply(err error) (*pb.Done, error) { return &pb.Done{}, grpcError(err) }
 
 func toProto(e Entry) *pb.Entry {
 	return &pb.Entry{
@@ -57,12 +62,15 @@ func toProto(e Entry) *pb.Entry {
 }
 
 func fromProto(e *pb.Entry) Entry {
-	return Entry{Path: e.Path, Kind: tree.Kind(e.Kind), Mode: e.Mode, UID: e.Uid, GID: e.Gid, Modified: e.Modified, Target: e.Target, Xattrs: e.Xattrs}
+	return Entry{
+		Path: e.Path, Kind: tree.Kind(e.Kind), Mode: e.Mode, UID: e.Uid, GID: e.Gid, Modified: e.Modified,
+		Target: e.Target, Xattrs: e.Xattrs,
+	}
 }
 
 func (g grpcData) Stat(_ context.Context, r *pb.PathRequest) (*pb.Entry, error) {
 	e, err := g.s.Stat(r.Path)
-	return toProto(e), coded(err)
+	return toProto(e), grpcError(err)
 }
 
 func (g grpcData) List(_ context.Context, r *pb.ListRequest) (*pb.ListReply, error) {
@@ -71,50 +79,55 @@ func (g grpcData) List(_ context.Context, r *pb.ListRequest) (*pb.ListReply, err
 	for _, e := range all {
 		out.Entries = append(out.Entries, toProto(e))
 	}
-	return out, coded(err)
+	return out, grpcError(err)
 }
 
 func (g grpcData) Read(_ context.Context, r *pb.ReadRequest) (*pb.ReadReply, error) {
 	b, err := g.s.Read(r.Path, r.Offset, int(r.Length))
-	return &pb.ReadReply{Data: b}, coded(err)
+	return &pb.ReadReply{Data: b}, grpcError(err)
 }
 
 func (g grpcData) Create(_ context.Context, e *pb.Entry) (*pb.Done, error) {
-	return done(g.s.Create(fromProto(e)))
+	return doneReply(g.s.Create(fromProto(e)))
 }
 
 func (g grpcData) Write(_ context.Context, r *pb.WriteRequest) (*pb.Done, error) {
-	return done(g.s.Write(r.Path, r.Offset, r.Data))
+	return doneReply(g.s.Write(r.Path, r.Offset, r.Data))
 }
 
 func (g grpcData) Truncate(_ context.Context, r *pb.TruncateRequest) (*pb.Done, error) {
-	return done(g.s.Truncate(r.Path, r.Size))
+	return doneReply(g.s.Truncate(r.Path, r.Size))
 }
 
 func (g grpcData) SetAttributes(_ context.Context, e *pb.Entry) (*pb.Done, error) {
-	return done(g.s.SetAttributes(fromProto(e)))
+	return doneReply(g.s.SetAttributes(fromProto(e)))
 }
 
 func (g grpcData) Link(_ context.Context, r *pb.MoveRequest) (*pb.Done, error) {
-	return done(g.s.Link(r.Path, r.To))
+	return doneReply(g.s.Link(r.Path, r.To))
 }
 
 func (g grpcData) Rename(_ context.Context, r *pb.MoveRequest) (*pb.Done, error) {
-	return done(g.s.Rename(r.Path, r.To))
+	return doneReply(g.s.Rename(r.Path, r.To))
 }
 
 func (g grpcData) Remove(_ context.Context, r *pb.PathRequest) (*pb.Done, error) {
-	return done(g.s.Remove(r.Path))
+	return doneReply(g.s.Remove(r.Path))
 }
 
 func (g grpcData) Report(_ context.Context, r *pb.PathRequest) (*pb.ReportReply, error) {
 	report, err := g.s.Report(r.Path)
 	if err != nil {
-		return nil, coded(err)
+		return nil, grpcError(err)
 	}
-	out := &pb.ReportReply{Ok: report.OK(), Files: report.Files, Directories: report.Directories, Bytes: report.Bytes, More: report.More}
+	out := &pb.ReportReply{
+		Ok: report.OK(), Files: report.Files, Directories: report.Directories, Bytes: report.Bytes,
+		More: report.More,
+	}
 	for _, d := range report.Damage {
-		out.Damage = append(out.Damage, &pb.Damage{Path: d.Path, Kind: string(d.Kind), What: d.What, Offset: d.Off, Length: d.Len})
+		out.Damage = append(out.Damage, &pb.Damage{
+			Path: d.Path, Kind: string(d.Kind), What: d.What, Offset: d.Off, Length: d.Len,
+		})
 	}
 	return out, nil
 }

@@ -1,6 +1,6 @@
-// Package remote serves generated file systems by remote calls, over gRPC (data.proto) and Thrift
-// (data.thrift): generations to read, and directories to restore into, whose writes are compared as
-// they arrive. Both speak to a Server.
+// Package remote serves generated file systems over gRPC (data.proto) and Thrift (data.thrift): generations to
+// read, and directories to restore into, whose writes are compared as they arrive. Both protocols delegate to
+// a Server.
 package remote
 
 import (
@@ -18,11 +18,11 @@ import (
 
 // Limits of one call.
 const (
-	maxBytes     = 1 << 20
-	usualEntries = 1000
+	maxBytes   = 1 << 20
+	maxEntries = 1000
 )
 
-// errReadOnly is of a call that would change a generation.
+// errReadOnly is returned by a call that would change a generation.
 var errReadOnly = errors.New("is a generation, which is only read")
 
 // An Entry is a directory, file or symbolic link.
@@ -38,10 +38,11 @@ type Entry struct {
 	ID             uint64
 }
 
-// A Server answers calls. It is safe for concurrent use once all is added.
+// A Server implements the calls of both protocols. It is safe for concurrent use once all views and restores
+// are added.
 type Server struct{ volumes []volume }
 
-// A volume is what is served below a path: one of both.
+// A volume is a view or a restore that is served below a path.
 type volume struct {
 	path    string
 	view    *tree.View
@@ -53,17 +54,17 @@ func (s *Server) AddView(path string, v *tree.View) {
 	s.volumes = append(s.volumes, volume{path: path, view: v})
 }
 
-// AddRestore serves a directory to restore into below the path, unless that leads to something already.
+// AddRestore serves a directory to restore into below the path. It fails if the path lies in a volume already.
 func (s *Server) AddRestore(path string, r *expect.Restore) error {
-	if v, _, err := s.find(path); err == nil {
+	if v, _, err := s.findVolume(path); err == nil {
 		return fmt.Errorf("%s is served already", v.path)
 	}
 	s.volumes = append(s.volumes, volume{path: path, restore: r})
 	return nil
 }
 
-// find returns the volume of a path, and what is left of the path: "" for its root.
-func (s *Server) find(path string) (volume, string, error) {
+// findVolume returns the volume that contains a path, and the path within it, which is "" for its root.
+func (s *Server) findVolume(path string) (volume, string, error) {
 	var served []string
 	for _, v := range s.volumes {
 		if rest, ok := strings.CutPrefix(path, v.path); ok && (rest == "" || rest[0] == '/') {
@@ -74,9 +75,9 @@ func (s *Server) find(path string) (volume, string, error) {
 	return volume{}, "", fmt.Errorf("%s: %w; served are %s", path, expect.ErrNotExist, strings.Join(served, ", "))
 }
 
-// writable returns the node in which a path's last element is, and that element.
-func (s *Server) writable(path string) (r *expect.Restore, in *expect.Node, name string, err error) {
-	v, rest, err := s.find(path)
+// resolveWritable resolves a path within a restore to its parent directory and its last element.
+func (s *Server) resolveWritable(path string) (r *expect.Restore, in *expect.Node, name string, err error) {
+	v, rest, err := s.findVolume(path)
 	switch {
 	case err != nil:
 		return nil, nil, "", err
@@ -89,12 +90,12 @@ func (s *Server) writable(path string) (r *expect.Restore, in *expect.Node, name
 	if i := strings.LastIndexByte(rest, '/'); i >= 0 {
 		dir, rest = rest[:i], rest[i+1:]
 	}
-	in, err = node(v.restore, dir)
-	return v.restore, in, rest, named(path, err)
+	in, err = lookupNode(v.restore, dir)
+	return v.restore, in, rest, pathError(path, err)
 }
 
-// node returns the node at a path below the root.
-func node(r *expect.Restore, path string) (n *expect.Node, err error) {
+// lookupNode returns the node at a path relative to the restore's root.
+func lookupNode(r *expect.Restore, path string) (n *expect.Node, err error) {
 	n = r.Root()
 	if path == "" {
 		return n, nil
@@ -107,8 +108,8 @@ func node(r *expect.Restore, path string) (n *expect.Node, err error) {
 	return n, nil
 }
 
-// named puts the path before an error.
-func named(path string, err error) error {
+// pathError prefixes err with the path. It returns nil if err is nil.
+func pathError(path string, err error) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", path, err)
 	}
@@ -117,27 +118,30 @@ func named(path string, err error) error {
 
 // Stat returns what is at the path, without following symbolic links.
 func (s *Server) Stat(path string) (Entry, error) {
-	v, rest, err := s.find(path)
+	v, rest, err := s.findVolume(path)
 	if err != nil {
 		return Entry{}, err
 	}
 	if v.restore != nil {
-		n, err := node(v.restore, rest)
+		n, err := lookupNode(v.restore, rest)
 		if err != nil {
-			return Entry{}, named(path, err)
+			return Entry{}, pathError(path, err)
 		}
-		return restored(path, n), nil
+		return restoredEntry(path, n), nil
 	}
 	e, ok := v.view.Resolve(rest)
 	if !ok {
-		return Entry{}, named(path, expect.ErrNotExist)
+		return Entry{}, pathError(path, expect.ErrNotExist)
 	}
-	return generated(path, v.view, e), nil
+	return generatedEntry(path, v.view, e), nil
 }
 
-func generated(path string, v *tree.View, e tree.Entry) Entry {
+func generatedEntry(path string, v *tree.View, e tree.Entry) Entry {
 	a := v.Attributes(e)
-	out := Entry{Path: path, Kind: e.Kind, Size: v.Size(e), Mode: a.Mode, UID: a.UID, GID: a.GID, Xattrs: a.Xattrs, Links: v.Links(e), ID: e.ID()}
+	out := Entry{
+		Path: path, Kind: e.Kind, Size: v.Size(e), Mode: a.Mode, UID: a.UID, GID: a.GID, Xattrs: a.Xattrs,
+		Links: v.Links(e), ID: e.ID(),
+	}
 	if !a.Time.IsZero() {
 		out.Modified = a.Time.Unix()
 	}
@@ -147,22 +151,26 @@ func generated(path string, v *tree.View, e tree.Entry) Entry {
 	return out
 }
 
-func restored(path string, n *expect.Node) Entry {
+func restoredEntry(path string, n *expect.Node) Entry {
 	a := n.Attributes()
-	out := Entry{Path: path, Kind: n.Kind(), Size: n.Size(), Mode: a.Mode, UID: a.UID, GID: a.GID, Modified: a.Time.Unix(), Target: n.Target(), Links: n.Links(), ID: n.ID(), Xattrs: map[string]string{}}
+	out := Entry{
+		Path: path, Kind: n.Kind(), Size: n.Size(), Mode: a.Mode, UID: a.UID, GID: a.GID,
+		Modified: a.Time.Unix(), Target: n.Target(), Links: n.Links(), ID: n.ID(),
+		Xattrs: map[string]string{},
+	}
 	for _, name := range n.Xattrs() {
 		out.Xattrs[name], _ = n.Xattr(name)
 	}
 	return out
 }
 
-// List returns names of the directory, in a fixed order, those that follow the one given; more says
-// whether there are others.
+// List returns up to limit entries of the directory, in a fixed order, beginning after the name after. more
+// reports whether further entries follow.
 func (s *Server) List(path, after string, limit int) (all []Entry, more bool, err error) {
-	if limit <= 0 || limit > usualEntries {
-		limit = usualEntries
+	if limit <= 0 || limit > maxEntries {
+		limit = maxEntries
 	}
-	v, rest, err := s.find(path)
+	v, rest, err := s.findVolume(path)
 	if err != nil {
 		return nil, false, err
 	}
@@ -175,16 +183,16 @@ func (s *Server) List(path, after string, limit int) (all []Entry, more bool, er
 		return true
 	}
 	if v.restore != nil {
-		n, err := node(v.restore, rest)
+		n, err := lookupNode(v.restore, rest)
 		if err == nil && n.Kind() != tree.Directory {
 			err = expect.ErrNotDir
 		}
 		if err != nil {
-			return nil, false, named(path, err)
+			return nil, false, pathError(path, err)
 		}
-		for _, name := range n.Names() { // in order; the one given may be gone
+		for _, name := range n.Names() { // sorted, so this works even if after has been removed
 			child, err := n.Lookup(name)
-			if err == nil && name > after && !add(name, func(p string) Entry { return restored(p, child) }) {
+			if err == nil && name > after && !add(name, func(p string) Entry { return restoredEntry(p, child) }) {
 				break
 			}
 		}
@@ -192,13 +200,13 @@ func (s *Server) List(path, after string, limit int) (all []Entry, more bool, er
 	}
 	d, ok := v.view.Resolve(rest)
 	if !ok || d.Kind != tree.Directory {
-		return nil, false, named(path, expect.ErrNotDir)
+		return nil, false, pathError(path, expect.ErrNotDir)
 	}
 	skip := after != ""
 	for e := range v.view.Entries(d.Number) {
 		if skip {
 			skip = e.Name != after
-		} else if !add(e.Name, func(p string) Entry { return generated(p, v.view, e) }) {
+		} else if !add(e.Name, func(p string) Entry { return generatedEntry(p, v.view, e) }) {
 			break
 		}
 	}
@@ -208,37 +216,38 @@ func (s *Server) List(path, after string, limit int) (all []Entry, more bool, er
 	return all, more, nil
 }
 
-// Read returns bytes of a file, fewer at its end.
+// Read returns n bytes of a file from off, or fewer at its end.
 func (s *Server) Read(path string, off int64, n int) ([]byte, error) {
 	if off < 0 || n < 0 || n > maxBytes {
-		return nil, fmt.Errorf("%s: read %d bytes at %d: %w; at most %d at once", path, n, off, expect.ErrInvalid, maxBytes)
+		return nil, fmt.Errorf("%s: read %d bytes at %d: %w; at most %d at once",
+			path, n, off, expect.ErrInvalid, maxBytes)
 	}
-	v, rest, err := s.find(path)
+	v, rest, err := s.findVolume(path)
 	if err != nil {
 		return nil, err
 	}
 	var from io.ReaderAt
 	if v.restore != nil {
-		from, err = node(v.restore, rest)
+		from, err = lookupNode(v.restore, rest)
 	} else if e, ok := v.view.Resolve(rest); !ok {
 		err = expect.ErrNotExist
 	} else {
 		from, err = v.view.File(e)
 	}
 	if err != nil {
-		return nil, named(path, err)
+		return nil, pathError(path, err)
 	}
 	b := make([]byte, n)
 	k, err := from.ReadAt(b, off)
 	if errors.Is(err, io.EOF) {
 		err = nil
 	}
-	return b[:k], named(path, err)
+	return b[:k], pathError(path, err)
 }
 
-// Create makes what the entry is, with its attributes, in a directory that is there.
+// Create creates the entry with its attributes. Its parent directory must exist.
 func (s *Server) Create(e Entry) error {
-	_, in, name, err := s.writable(e.Path)
+	_, in, name, err := s.resolveWritable(e.Path)
 	if err != nil {
 		return err
 	}
@@ -252,13 +261,13 @@ func (s *Server) Create(e Entry) error {
 		n, err = in.Create(name, e.Mode)
 	}
 	if err == nil {
-		set(n, e)
+		applyAttributes(n, e)
 	}
-	return named(e.Path, err)
+	return pathError(e.Path, err)
 }
 
-// set gives the node the entry's attributes.
-func set(n *expect.Node, e Entry) {
+// applyAttributes gives the node the entry's attributes.
+func applyAttributes(n *expect.Node, e Entry) {
 	n.SetAttributes(func(a *expect.Attributes) {
 		a.Mode, a.UID, a.GID = e.Mode, e.UID, e.GID
 		if e.Modified != 0 {
@@ -270,9 +279,9 @@ func set(n *expect.Node, e Entry) {
 	}
 }
 
-// at calls do with the node at a path that can be changed.
-func (s *Server) at(path string, do func(*expect.Node) error) error {
-	_, in, name, err := s.writable(path)
+// withWritableNode calls do with the node at a path within a restore.
+func (s *Server) withWritableNode(path string, do func(*expect.Node) error) error {
+	_, in, name, err := s.resolveWritable(path)
 	if err != nil {
 		return err
 	}
@@ -280,28 +289,28 @@ func (s *Server) at(path string, do func(*expect.Node) error) error {
 	if err == nil {
 		err = do(n)
 	}
-	return named(path, err)
+	return pathError(path, err)
 }
 
-// SetAttributes sets mode, owner, time and extended attributes. A write sets the time, so set it after.
+// SetAttributes sets mode, owner, time and extended attributes. A write sets the time, so call it last.
 func (s *Server) SetAttributes(e Entry) error {
-	return s.at(e.Path, func(n *expect.Node) error { set(n, e); return nil })
+	return s.withWritableNode(e.Path, func(n *expect.Node) error { applyAttributes(n, e); return nil })
 }
 
-// Write writes to a file that is there. Bytes that are not what is expected are an error.
+// Write writes to an existing file. Unexpected bytes are an error.
 func (s *Server) Write(path string, off int64, b []byte) error {
-	return s.at(path, func(n *expect.Node) error { _, err := n.WriteAt(b, off); return err })
+	return s.withWritableNode(path, func(n *expect.Node) error { _, err := n.WriteAt(b, off); return err })
 }
 
-// Truncate makes a file that long.
+// Truncate sets the size of a file.
 func (s *Server) Truncate(path string, size int64) error {
-	return s.at(path, func(n *expect.Node) error { return n.Truncate(size) })
+	return s.withWritableNode(path, func(n *expect.Node) error { return n.Truncate(size) })
 }
 
 // Link gives a file another name.
 func (s *Server) Link(path, to string) error {
-	return s.at(path, func(n *expect.Node) error {
-		_, in, name, err := s.beside(path, to)
+	return s.withWritableNode(path, func(n *expect.Node) error {
+		_, in, name, err := s.resolveDestination(path, to)
 		if err == nil {
 			err = in.Link(name, n)
 		}
@@ -309,24 +318,24 @@ func (s *Server) Link(path, to string) error {
 	})
 }
 
-// Rename moves a name, over what is there as rename(2) does.
+// Rename moves a name. Like rename(2), it replaces an existing one.
 func (s *Server) Rename(path, to string) error {
-	_, from, old, err := s.writable(path)
+	_, from, old, err := s.resolveWritable(path)
 	if err != nil {
 		return err
 	}
-	_, in, name, err := s.beside(path, to)
+	_, in, name, err := s.resolveDestination(path, to)
 	if err == nil {
 		err = from.Rename(old, in, name, false)
 	}
-	return named(path, err)
+	return pathError(path, err)
 }
 
-// beside is writable for a second path, which must be in the same restore.
-func (s *Server) beside(path, to string) (r *expect.Restore, in *expect.Node, name string, err error) {
-	first, _, _, err := s.writable(path)
+// resolveDestination is resolveWritable for to, which must be in the same restore as path.
+func (s *Server) resolveDestination(path, to string) (r *expect.Restore, in *expect.Node, name string, err error) {
+	first, _, _, err := s.resolveWritable(path)
 	if err == nil {
-		r, in, name, err = s.writable(to)
+		r, in, name, err = s.resolveWritable(to)
 	}
 	if err == nil && r != first {
 		err = fmt.Errorf("%w: %s is in another restore", expect.ErrInvalid, to)
@@ -336,19 +345,20 @@ func (s *Server) beside(path, to string) (r *expect.Restore, in *expect.Node, na
 
 // Remove removes a name or an empty directory.
 func (s *Server) Remove(path string) error {
-	_, in, name, err := s.writable(path)
+	_, in, name, err := s.resolveWritable(path)
 	if err != nil {
 		return err
 	}
 	if err = in.Unlink(name); errors.Is(err, expect.ErrIsDir) {
 		err = in.Rmdir(name)
 	}
-	return named(path, err)
+	return pathError(path, err)
 }
 
-// Report says what of a restore is missing, extra or wrong by now.
+// Report lists what is missing, extra or wrong in a restore so far.
 func (s *Server) Report(path string) (*damage.Report, error) {
-	i := slices.IndexFunc(s.volumes, func(v volume) bool { return v.path == strings.TrimSuffix(path, "/") && v.restore != nil })
+	root := strings.TrimSuffix(path, "/")
+	i := slices.IndexFunc(s.volumes, func(v volume) bool { return v.path == root && v.restore != nil })
 	if i < 0 {
 		return nil, fmt.Errorf("%s: %w: nothing is restored there", path, expect.ErrNotExist)
 	}

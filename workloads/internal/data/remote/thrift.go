@@ -15,7 +15,7 @@ import (
 	"github.com/reckon-bench/reckon/workloads/internal/data/remote/datathrift"
 )
 
-// A server that is stopped waits so long for its clients to leave; by default it waits for ever.
+// Limit how long Stop waits for clients to disconnect. By default it waits forever.
 func init() { thrift.ServerStopTimeout = time.Second }
 
 // NewThrift returns a server of the interface in data.thrift at the address, over framed transport
@@ -26,20 +26,21 @@ func NewThrift(address string, s *Server) (*thrift.TSimpleServer, *thrift.TServe
 		return nil, nil, fmt.Errorf("serve Thrift: %w", err)
 	}
 	c := &thrift.TConfiguration{MaxMessageSize: 2 * maxBytes, MaxFrameSize: 2 * maxBytes}
-	transport := thrift.NewTFramedTransportFactoryConf(connections{}, c)
-	server := thrift.NewTSimpleServer4(datathrift.NewDataProcessor(thriftData{s}), socket, transport, thrift.NewTBinaryProtocolFactoryConf(c))
-	server.SetLogContext(context.Background()) // of what clients do wrong, which is logged
+	transport := thrift.NewTFramedTransportFactoryConf(connectionFactory{}, c)
+	protocol := thrift.NewTBinaryProtocolFactoryConf(c)
+	server := thrift.NewTSimpleServer4(datathrift.NewDataProcessor(thriftData{s}), socket, transport, protocol)
+	server.SetLogContext(context.Background()) // for logging the errors of clients
 	return server, socket, nil
 }
 
-// connections are those of clients.
-type connections struct{}
+// connectionFactory wraps each client's transport in a connection.
+type connectionFactory struct{}
 
-func (connections) GetTransport(t thrift.TTransport) (thrift.TTransport, error) {
+func (connectionFactory) GetTransport(t thrift.TTransport) (thrift.TTransport, error) {
 	return connection{t}, nil
 }
 
-// A connection ends, and does not fail, when the server closes it.
+// A connection reports io.EOF instead of an error after the server has closed it.
 type connection struct{ thrift.TTransport }
 
 func (c connection) Read(b []byte) (int, error) {
@@ -50,11 +51,11 @@ func (c connection) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// thriftData translates calls.
+// thriftData adapts a Server to the Thrift interface.
 type thriftData struct{ s *Server }
 
-// failure is the exception of an error.
-func failure(err error) error {
+// thriftError converts err to the exception that data.thrift specifies.
+func thriftError(err error) error {
 	if err == nil {
 		return nil
 	}
@@ -63,9 +64,14 @@ func failure(err error) error {
 		err    error
 		reason datathrift.Reason
 	}{
-		{expect.ErrNotExist, datathrift.Reason_NOT_FOUND}, {expect.ErrExist, datathrift.Reason_EXISTS}, {expect.ErrInvalid, datathrift.Reason_INVALID},
-		{expect.ErrIsDir, datathrift.Reason_INVALID}, {expect.ErrNotDir, datathrift.Reason_INVALID},
-		{expect.ErrNotEmpty, datathrift.Reason_NOT_POSSIBLE}, {errReadOnly, datathrift.Reason_NOT_POSSIBLE}, {expect.ErrWrong, datathrift.Reason_WRONG_BYTES},
+		{expect.ErrNotExist, datathrift.Reason_NOT_FOUND},
+		{expect.ErrExist, datathrift.Reason_EXISTS},
+		{expect.ErrInvalid, datathrift.Reason_INVALID},
+		{expect.ErrIsDir, datathrift.Reason_INVALID},
+		{expect.ErrNotDir, datathrift.Reason_INVALID},
+		{expect.ErrNotEmpty, datathrift.Reason_NOT_POSSIBLE},
+		{errReadOnly, datathrift.Reason_NOT_POSSIBLE},
+		{expect.ErrWrong, datathrift.Reason_WRONG_BYTES},
 	} {
 		if errors.Is(err, r.err) {
 			f.Reason = r.reason
@@ -76,22 +82,26 @@ func failure(err error) error {
 
 func toThrift(e Entry) *datathrift.Entry {
 	return &datathrift.Entry{
-		Path: e.Path, Kind: datathrift.Kind(e.Kind), Size: e.Size, Mode: int32(e.Mode), UID: int32(e.UID), Gid: int32(e.GID),
+		Path: e.Path, Kind: datathrift.Kind(e.Kind), Size: e.Size,
+		Mode: int32(e.Mode), UID: int32(e.UID), Gid: int32(e.GID),
 		Modified: e.Modified, Target: e.Target, Xattrs: e.Xattrs, Links: int32(e.Links), ID: int64(e.ID),
 	}
 }
 
 func fromThrift(e *datathrift.Entry) Entry {
-	if e == nil { // the call had none
+	if e == nil { // the client sent no entry
 		return Entry{}
 	}
-	return Entry{Path: e.Path, Kind: tree.Kind(e.Kind), Mode: uint32(e.Mode), UID: uint32(e.UID), GID: uint32(e.Gid), Modified: e.Modified, Target: e.Target, Xattrs: e.Xattrs}
+	return Entry{
+		Path: e.Path, Kind: tree.Kind(e.Kind), Mode: uint32(e.Mode), UID: uint32(e.UID), GID: uint32(e.Gid),
+		Modified: e.Modified, Target: e.Target, Xattrs: e.Xattrs,
+	}
 }
 
 func (t thriftData) Stat(_ context.Context, path string) (*datathrift.Entry, error) {
 	e, err := t.s.Stat(path)
 	if err != nil {
-		return nil, failure(err)
+		return nil, thriftError(err)
 	}
 	return toThrift(e), nil
 }
@@ -99,7 +109,7 @@ func (t thriftData) Stat(_ context.Context, path string) (*datathrift.Entry, err
 func (t thriftData) ListDirectory(_ context.Context, path, after string, limit int32) (*datathrift.Listing, error) {
 	all, more, err := t.s.List(path, after, int(limit))
 	if err != nil {
-		return nil, failure(err)
+		return nil, thriftError(err)
 	}
 	l := &datathrift.Listing{More: more, Entries: []*datathrift.Entry{}}
 	for _, e := range all {
@@ -110,43 +120,50 @@ func (t thriftData) ListDirectory(_ context.Context, path, after string, limit i
 
 func (t thriftData) Read(_ context.Context, path string, off int64, n int32) ([]byte, error) {
 	b, err := t.s.Read(path, off, int(n))
-	return b, failure(err)
+	return b, thriftError(err)
 }
 
 func (t thriftData) Create(_ context.Context, e *datathrift.Entry) error {
-	return failure(t.s.Create(fromThrift(e)))
+	return thriftError(t.s.Create(fromThrift(e)))
 }
 
 func (t thriftData) Write(_ context.Context, path string, off int64, b []byte) error {
-	return failure(t.s.Write(path, off, b))
+	return thriftError(t.s.Write(path, off, b))
 }
 
 func (t thriftData) Truncate(_ context.Context, path string, size int64) error {
-	return failure(t.s.Truncate(path, size))
+	return thriftError(t.s.Truncate(path, size))
 }
 
 func (t thriftData) SetAttributes(_ context.Context, e *datathrift.Entry) error {
-	return failure(t.s.SetAttributes(fromThrift(e)))
+	return thriftError(t.s.SetAttributes(fromThrift(e)))
 }
 
 func (t thriftData) Link(_ context.Context, path, to string) error {
-	return failure(t.s.Link(path, to))
+	return thriftError(t.s.Link(path, to))
 }
 
 func (t thriftData) Rename(_ context.Context, path, to string) error {
-	return failure(t.s.Rename(path, to))
+	return thriftError(t.s.Rename(path, to))
 }
 
-func (t thriftData) Remove(_ context.Context, path string) error { return failure(t.s.Remove(path)) }
+func (t thriftData) Remove(_ context.Context, path string) error {
+	return thriftError(t.s.Remove(path))
+}
 
 func (t thriftData) Report(_ context.Context, path string) (*datathrift.Report, error) {
 	r, err := t.s.Report(path)
 	if err != nil {
-		return nil, failure(err)
+		return nil, thriftError(err)
 	}
-	out := &datathrift.Report{Ok: r.OK(), Files: r.Files, Directories: r.Directories, Bytes: r.Bytes, More: r.More, Damage: []*datathrift.Damage{}}
+	out := &datathrift.Report{
+		Ok: r.OK(), Files: r.Files, Directories: r.Directories, Bytes: r.Bytes, More: r.More,
+		Damage: []*datathrift.Damage{},
+	}
 	for _, d := range r.Damage {
-		out.Damage = append(out.Damage, &datathrift.Damage{Path: d.Path, Kind: string(d.Kind), What: d.What, Offset: d.Off, Length: d.Len})
+		out.Damage = append(out.Damage, &datathrift.Damage{
+			Path: d.Path, Kind: string(d.Kind), What: d.What, Offset: d.Off, Length: d.Len,
+		})
 	}
 	return out, nil
 }
