@@ -3,18 +3,19 @@
 //
 // # What to read first
 //
-// docs/data.md has what users see. generate_linux.go is the shortest way through all layers.
+// docs/data.md is the user's guide. generate_linux.go is the shortest path through all layers.
 //
 // # Where things are
 //
-// One file for each command, such as stat.go with the columns of "reckon data stat"; show prints and draws.
-// The packages below this one are a library. Each uses only those before it:
+// Commands have their own files: stat.go, for example, has the columns of "reckon data stat".
+// Package show formats and plots their results.
+// The packages below this one are a library. Each imports only those before it:
 //
 //	draw      random choices without state
 //	stream    the bytes of a file, at any offset
 //	tree      names, directories, links and attributes, at any generation
 //	trace     which file, generation and offset bytes come from
-//	damage    what is wrong with a file system, in words
+//	damage    descriptions of what is wrong with a file system
 //	disk      writes, advances and verifies a directory
 //	expect    compares what is written to a mount with what a restore should write
 //
@@ -30,7 +31,7 @@
 //
 // # What may change freely
 //
-// Everything but the bytes: the golden files of draw, stream and tree hold what a seed gives, and trees that
+// Everything but the bytes: the golden files of draw, stream and tree pin what a seed generates. Trees that
 // users generated must verify with every later version (format in .reckon-data.json).
 package data
 
@@ -46,31 +47,33 @@ import (
 	"github.com/reckon-bench/reckon/reckon/child"
 )
 
-const exits = `
+// exitStatusHelp ends the long help of each command.
+const exitStatusHelp = `
 Exit status: 0 success, 1 something is damaged, 2 wrong usage or it could not be done.`
 
-// damaged is the exit status of a verify that found something.
-const damaged exit.Status = 1
+// exitDamaged is the exit status when a verification finds damage.
+const exitDamaged exit.Status = 1
 
-// New returns the command, in the group of commands.
+// New returns the command "reckon data", as a member of the given help group.
 func New(group string) *cobra.Command {
 	parent := &cobra.Command{
 		Use: "data", Short: "Generate and verify file systems whose every byte names its origin", GroupID: group,
 		Long: `Generate file systems: directories, files, symbolic and hard links, holes and attributes, all from a seed; take them
 through generations of changes; verify them without a copy; and say of any bytes which file, generation and
 offset they come from.
-` + exits,
+` + exitStatusHelp,
 	}
-	return suite.New(parent, newGenerate(), newAdvance(), newVerify(), newIdentify(), newStat(), newMount(), newServe(), newExpect())
+	return suite.New(parent, newGenerate(), newAdvance(), newVerify(),
+		newIdentify(), newStat(), newMount(), newServe(), newExpect())
 }
 
-// interruptible returns a context that an interrupt ends.
-func interruptible(cmd *cobra.Command) (context.Context, context.CancelFunc) {
+// interruptContext returns a context that is cancelled by an interrupt signal.
+func interruptContext(cmd *cobra.Command) (context.Context, context.CancelFunc) {
 	return signal.NotifyContext(cmd.Context(), child.Interrupts()...)
 }
 
-// oneDirectory refuses any arguments but one.
-func oneDirectory(cmd *cobra.Command, args []string) error {
+// requireOneDirectory accepts exactly one argument.
+func requireOneDirectory(cmd *cobra.Command, args []string) error {
 	if len(args) != 1 {
 		return fmt.Errorf("data %s: want one directory, and got %d", cmd.Name(), len(args))
 	}

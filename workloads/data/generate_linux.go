@@ -18,7 +18,7 @@ import (
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
-// bindOptions declares the flags that say how to go about it.
+// bindOptions declares the flags for the disk options.
 func bindOptions(fs *pflag.FlagSet, o *disk.Options) {
 	flags.CountVar(fs, &o.Workers, "workers", 1000, "files at a time (default twice the number of cores)")
 	fs.BoolVar(&o.NoOwners, "no-owners", os.Geteuid() != 0, "leave owners alone, which only root can set")
@@ -27,26 +27,26 @@ func bindOptions(fs *pflag.FlagSet, o *disk.Options) {
 }
 
 func newGenerate() *cobra.Command {
-	var s source
+	var s treeSource
 	var o disk.Options
 	var generation int
 	cmd := &cobra.Command{
 		Use: "generate DIR", Short: "Write file systems into a directory, which may be absent or empty",
 		Long: `Write file systems into a directory, which may be absent or empty: one into DIR itself, several into DIR/host1 and so
 on. At the end all of it is on the disk. The same command goes on with what an interrupted one has left.
-` + exits,
-		Args: oneDirectory,
+` + exitStatusHelp,
+		Args: requireOneDirectory,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			places, err := s.places(args[0])
+			places, err := s.configuredDirs(args[0])
 			if err != nil {
 				return err
 			}
-			for _, p := range places { // all are judged before the first is written
+			for _, p := range places { // check all before writing any
 				if err := checkGeneration(p, generation, o); err != nil {
 					return err
 				}
 			}
-			ctx, stop := interruptible(cmd)
+			ctx, stop := interruptContext(cmd)
 			defer stop()
 			for _, p := range places {
 				if err := generate(ctx, cmd, p, generation, o); err != nil {
@@ -63,7 +63,8 @@ on. At the end all of it is on the disk. The same command goes on with what an i
 	return cmd
 }
 
-func checkGeneration(p place, generation int, o disk.Options) error {
+// checkGeneration returns an error if the generation cannot be generated into p.
+func checkGeneration(p treeDir, generation int, o disk.Options) error {
 	if _, err := tree.New(p.Spec, generation); err != nil {
 		return err
 	}
@@ -74,7 +75,7 @@ func checkGeneration(p place, generation int, o disk.Options) error {
 	return err
 }
 
-func generate(ctx context.Context, cmd *cobra.Command, p place, generation int, o disk.Options) error {
+func generate(ctx context.Context, cmd *cobra.Command, p treeDir, generation int, o disk.Options) error {
 	t, err := tree.New(p.Spec, generation)
 	if err != nil {
 		return err
@@ -89,37 +90,40 @@ func generate(ctx context.Context, cmd *cobra.Command, p place, generation int, 
 	err = disk.Generate(ctx, p.dir, v, o)
 	hide()
 	if err == nil {
-		fmt.Fprintf(cmd.OutOrStdout(), "%s: generation %d: %s; %s\n", p.dir, generation, show.Totals(v.Totals()), show.Took(begin, v.Totals().Bytes))
+		fmt.Fprintf(cmd.OutOrStdout(), "%s: generation %d: %s; %s\n",
+			p.dir, generation, show.Totals(v.Totals()), show.Took(begin, v.Totals().Bytes))
 	}
 	return err
 }
 
 func newAdvance() *cobra.Command {
-	var s source
+	var s treeSource
 	var o disk.Options
-	var h hooks
+	var h snapshotHooks
 	to := -1
 	cmd := &cobra.Command{
 		Use: "advance DIR", Short: "Take the file systems in a directory to their next generation",
 		Long: `Take the file systems in a directory to their next generation, in place: only what changes is touched. The same command
 goes on with what an interrupted one has left.
-` + exits,
-		Args: oneDirectory,
+` + exitStatusHelp,
+		Args: requireOneDirectory,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			places, labels, err := s.labelled(args[0])
+			places, labels, err := s.labelledDirs(args[0])
 			if err != nil {
 				return err
 			}
-			if o.Snapshot, err = h.snapshot(places); err != nil {
+			if o.Snapshot, err = h.snapshotFunc(places); err != nil {
 				return err
 			}
-			ctx, stop := interruptible(cmd)
+			ctx, stop := interruptContext(cmd)
 			defer stop()
 			for i, p := range places {
 				target := labels[i].Generation + 1
 				if cmd.Flags().Changed("to") {
-					if target = to; to < labels[i].Generation {
-						return fmt.Errorf("--to %d: %s is at generation %d, and goes forward only", to, p.dir, labels[i].Generation)
+					target = to
+					if to < labels[i].Generation {
+						return fmt.Errorf("--to %d: %s is at generation %d, and goes forward only",
+							to, p.dir, labels[i].Generation)
 					}
 				}
 				for at := labels[i].Generation; at < target; at++ {
@@ -139,7 +143,7 @@ goes on with what an interrupted one has left.
 	return cmd
 }
 
-func advance(ctx context.Context, cmd *cobra.Command, p place, o disk.Options) error {
+func advance(ctx context.Context, cmd *cobra.Command, p treeDir, o disk.Options) error {
 	begin := time.Now()
 	o.Progress = new(disk.Progress)
 	hide := show.Progress(os.Stderr, "advance "+p.Name, o.Progress)
@@ -156,33 +160,37 @@ func advance(ctx context.Context, cmd *cobra.Command, p place, o disk.Options) e
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(cmd.OutOrStdout(), "%s: generation %d: %s; %s\n", p.dir, g, show.Totals(v.Totals()), show.Took(begin, 0))
+	fmt.Fprintf(cmd.OutOrStdout(), "%s: generation %d: %s; %s\n",
+		p.dir, g, show.Totals(v.Totals()), show.Took(begin, 0))
 	return nil
 }
 
-// hooks are the commands by which a snapshot is taken.
-type hooks struct{ quiesce, take, release string }
+// snapshotHooks are the shell commands that take a snapshot.
+type snapshotHooks struct{ quiesce, take, release string }
 
-func (h *hooks) bind(fs *pflag.FlagSet) {
-	fs.StringVar(&h.take, "snapshot-cmd", "", "shell command that takes a snapshot of the tree, in $TREE, when half of the changes are written")
+func (h *snapshotHooks) bind(fs *pflag.FlagSet) {
+	fs.StringVar(&h.take, "snapshot-cmd", "",
+		"shell command that takes a snapshot of the tree, in $TREE, when half of the changes are written")
 	fs.StringVar(&h.quiesce, "quiesce-cmd", "", "shell command to run before that, e.g. fsfreeze -f")
-	fs.StringVar(&h.release, "release-cmd", "", "shell command to run after that, whatever became of it, e.g. fsfreeze -u")
+	fs.StringVar(&h.release, "release-cmd", "",
+		"shell command to run after that, whatever became of it, e.g. fsfreeze -u")
 }
 
-// snapshot returns the function that takes a snapshot, nil where none is wanted.
-func (h *hooks) snapshot(places []place) (func(context.Context) error, error) {
+// snapshotFunc returns the function that takes a snapshot, or nil if none was requested.
+func (h *snapshotHooks) snapshotFunc(places []treeDir) (func(context.Context) error, error) {
 	switch {
-	case h.take == "" && h.quiesce+h.release == "":
+	case h.take == "" && h.quiesce == "" && h.release == "":
 		return nil, nil
 	case h.take == "":
 		return nil, errors.New("--quiesce-cmd and --release-cmd: are for a snapshot; want --snapshot-cmd too")
 	case len(places) > 1:
-		return nil, fmt.Errorf("--snapshot-cmd: takes a snapshot of one tree, and there are %d; want --host", len(places))
+		return nil, fmt.Errorf("--snapshot-cmd: takes a snapshot of one tree, and there are %d; want --host",
+			len(places))
 	}
 	dir := places[0].dir
 	return func(ctx context.Context) (err error) {
 		if h.release != "" {
-			defer func() { // also when it is interrupted: a frozen file system stays so
+			defer func() { // also after an interrupt, or the file system would stay frozen
 				err = errors.Join(err, runHook(context.WithoutCancel(ctx), "--release-cmd", h.release, dir))
 			}()
 		}
@@ -208,9 +216,10 @@ func runHook(ctx context.Context, flag, command, dir string) error {
 	return fmt.Errorf("%s %q: %w: %s", flag, command, err, bytes.ReplaceAll(out, []byte("\n"), []byte(" ")))
 }
 
-// snapshot verifies a snapshot by what its tree had written when it was taken.
-func (v *verification) snapshot(cmd *cobra.Command, places []place, labels []disk.Label) (bool, error) {
-	if len(places) != 1 || v.given("generation") {
+// verifySnapshot verifies a snapshot against what its tree had written when it was taken. It reports whether
+// nothing is damaged.
+func (v *verification) verifySnapshot(cmd *cobra.Command, places []treeDir, labels []disk.Label) (bool, error) {
+	if len(places) != 1 || v.flagChanged("generation") {
 		return false, errors.New("--snapshot-of: wants one tree, and no --generation")
 	}
 	p, l := places[0], labels[0]
@@ -223,19 +232,19 @@ func (v *verification) snapshot(cmd *cobra.Command, places []place, labels []dis
 		return false, err
 	}
 	if live.Spec != l.Spec {
-		return false, fmt.Errorf("verify %s: is a snapshot of another tree (seed %d) than %s (seed %d)", p.dir, l.Spec.Seed, v.snapshotOf, live.Spec.Seed)
+		return false, fmt.Errorf("verify %s: is a snapshot of another tree (seed %d) than %s (seed %d)",
+			p.dir, l.Spec.Seed, v.snapshotOf, live.Spec.Seed)
 	}
 	if l.Writing != cut.Generation {
-		return false, fmt.Errorf("verify %s: was not taken while the tree was advanced to generation %d, as the last snapshot of %s was", p.dir, cut.Generation, v.snapshotOf)
+		return false, fmt.Errorf("verify %s: was not taken while the tree was advanced to generation %d, "+
+			"as the last snapshot of %s was", p.dir, cut.Generation, v.snapshotOf)
 	}
 	t, err := tree.New(l.Spec, cut.Generation)
 	if err != nil {
 		return false, err
 	}
-	o := v.options
-	o.NoOwners, o.NoXattrs, o.NoHoles = o.NoOwners || !l.Owners, o.NoXattrs || !l.Xattrs, o.NoHoles || !l.Holes
-	o.Progress = new(disk.Progress)
-	ctx, stop := interruptible(cmd)
+	o := v.optionsFor(l)
+	ctx, stop := interruptContext(cmd)
 	defer stop()
 	begin := time.Now()
 	hide := show.Progress(os.Stderr, "verify", o.Progress)
@@ -248,5 +257,5 @@ func (v *verification) snapshot(cmd *cobra.Command, places []place, labels []dis
 	if err != nil {
 		return false, err
 	}
-	return r.OK(), v.print(cmd.OutOrStdout(), p, r, after, begin)
+	return r.OK(), v.printReport(cmd.OutOrStdout(), p, r, after, begin)
 }

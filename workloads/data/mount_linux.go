@@ -17,7 +17,7 @@ import (
 )
 
 func newMount() *cobra.Command {
-	var s served
+	var s serveSelection
 	var o expect.Options
 	var restores []string
 	cmd := &cobra.Command{
@@ -25,8 +25,8 @@ func newMount() *cobra.Command {
 		Long: `Serve generations through FUSE as directories to read (gen0, gen1 and so on; of several trees in host1, host2 ...), until
 interrupted or unmounted. With --restore G there is also restoreG: what is written there is compared with generation G as
 it arrives, wrong writes fail, and restoreG.report.json says at any time what is missing, extra or wrong.
-` + exits,
-		Args: oneDirectory,
+` + exitStatusHelp,
+		Args: requireOneDirectory,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			trees, expected, err := s.trees()
 			if err != nil {
@@ -39,7 +39,7 @@ it arrives, wrong writes fail, and restoreG.report.json says at any time what is
 				}
 				expected = append(expected, e)
 			}
-			folders, all, err := layout(trees, expected, o)
+			folders, all, err := mountLayout(trees, expected, o)
 			if err != nil {
 				return err
 			}
@@ -49,41 +49,44 @@ it arrives, wrong writes fail, and restoreG.report.json says at any time what is
 	fs := cmd.Flags()
 	s.bind(fs)
 	bindExpect(fs, &o)
-	fs.StringArrayVar(&restores, "restore", nil, "expect a restore of this generation, e.g. 2, or 2:docs for a directory of it, or host3:2:docs; repeatable")
+	fs.StringArrayVar(&restores, "restore", nil,
+		"expect a restore of this generation, e.g. 2, or 2:docs for a directory of it, or host3:2:docs; repeatable")
 	return cmd
 }
 
-// layout returns what is served under which name.
-func layout(trees []shown, expected []config.Expectation, o expect.Options) (folders []mount.Folder, all []restoring, err error) {
+// mountLayout returns the folders to mount, and the restores among them.
+func mountLayout(
+	trees []servedTree, expected []config.Expectation, o expect.Options,
+) (folders []mount.Folder, restores []namedRestore, err error) {
 	for _, t := range trees {
-		var below []mount.Folder
+		var generations []mount.Folder
 		for g := range t.tree.Last() + 1 {
 			v, err := t.tree.At(g)
 			if err != nil {
 				return nil, nil, err
 			}
-			below = append(below, mount.Folder{Name: fmt.Sprintf("gen%d", g), View: v})
+			generations = append(generations, mount.Folder{Name: fmt.Sprintf("gen%d", g), View: v})
 		}
 		if len(trees) > 1 {
-			below = []mount.Folder{{Name: t.name, Folders: below}}
+			generations = []mount.Folder{{Name: t.name, Folders: generations}}
 		}
-		folders = append(folders, below...)
+		folders = append(folders, generations...)
 	}
 	for _, e := range expected {
-		r, err := expectation(trees, e, o)
+		r, err := newRestore(trees, e, o)
 		if err != nil {
 			return nil, nil, err
 		}
-		if folders, err = putAt(folders, strings.Split(e.Restore, "/"), r); err != nil {
+		if folders, err = insertRestore(folders, strings.Split(e.Restore, "/"), r); err != nil {
 			return nil, nil, fmt.Errorf("expect at %s: %w", e.Restore, err)
 		}
-		all = append(all, restoring{e.Restore, r})
+		restores = append(restores, namedRestore{e.Restore, r})
 	}
-	return folders, all, nil
+	return folders, restores, nil
 }
 
-// putAt puts a restore at a path among folders.
-func putAt(folders []mount.Folder, path []string, r *expect.Restore) ([]mount.Folder, error) {
+// insertRestore adds a restore to the folders at a path, and creates the folders on the way.
+func insertRestore(folders []mount.Folder, path []string, r *expect.Restore) ([]mount.Folder, error) {
 	for i, f := range folders {
 		if f.Name != path[0] {
 			continue
@@ -91,19 +94,19 @@ func putAt(folders []mount.Folder, path []string, r *expect.Restore) ([]mount.Fo
 		if len(path) == 1 || f.View != nil || f.Restore != nil {
 			return nil, fmt.Errorf("%s is served already", path[0])
 		}
-		below, err := putAt(f.Folders, path[1:], r)
+		below, err := insertRestore(f.Folders, path[1:], r)
 		folders[i].Folders = below
 		return folders, err
 	}
 	if len(path) == 1 {
 		return append(folders, mount.Folder{Name: path[0], Restore: r}), nil
 	}
-	below, err := putAt(nil, path[1:], r)
+	below, err := insertRestore(nil, path[1:], r)
 	return append(folders, mount.Folder{Name: path[0], Folders: below}), err
 }
 
 func newExpect() *cobra.Command {
-	var s served
+	var s serveSelection
 	var o expect.Options
 	var generation int
 	var from, to string
@@ -112,7 +115,7 @@ func newExpect() *cobra.Command {
 		Long: `Mount an empty file system at DIR through FUSE, to restore into: what is written there is compared with the generation as
 it arrives, in any order and under temporary names too; wrong writes fail, and say where their bytes come from. When it
 is interrupted or unmounted, it says what is missing or extra.
-` + exits,
+` + exitStatusHelp,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch {
 			case len(args) > 0:
@@ -131,11 +134,11 @@ is interrupted or unmounted, it says what is missing or extra.
 				return fmt.Errorf("data expect: %d trees are meant; want one, by --host", len(trees))
 			}
 			e := config.Expectation{Host: trees[0].name, Generation: generation, Source: strings.Trim(from, "/")}
-			r, err := expectation(trees, e, o)
+			r, err := newRestore(trees, e, o)
 			if err != nil {
 				return err
 			}
-			return serveUntilUnmounted(cmd, to, []mount.Folder{{Restore: r}}, []restoring{{to, r}})
+			return serveUntilUnmounted(cmd, to, []mount.Folder{{Restore: r}}, []namedRestore{{to, r}})
 		},
 	}
 	fs := cmd.Flags()
@@ -148,40 +151,40 @@ is interrupted or unmounted, it says what is missing or extra.
 	return cmd
 }
 
-// serveUntilUnmounted serves until it is interrupted or unmounted, and prints what came of
-// restores.
-func serveUntilUnmounted(cmd *cobra.Command, dir string, folders []mount.Folder, all []restoring) error {
+// serveUntilUnmounted serves the folders until it is interrupted or unmounted, and then prints the results of
+// the restores.
+func serveUntilUnmounted(cmd *cobra.Command, dir string, folders []mount.Folder, restores []namedRestore) error {
 	mount.Dedicate()
 	server, err := mount.Mount(dir, folders)
 	if err != nil {
 		return err
 	}
-	ctx, stop := interruptible(cmd)
+	ctx, stop := interruptContext(cmd)
 	defer stop()
 	fmt.Fprintf(cmd.OutOrStdout(), "mounted at %s, until interrupted or unmounted\n", dir)
 	unmounted := make(chan struct{})
-	var waiting sync.WaitGroup
-	waiting.Go(func() { unmount(ctx, server, dir, unmounted) })
+	var wg sync.WaitGroup
+	wg.Go(func() { unmountOnCancel(ctx, server, dir, unmounted) })
 	server.Wait()
 	close(unmounted)
-	waiting.Wait()
-	return printRestores(cmd.OutOrStdout(), all)
+	wg.Wait()
+	return printRestores(cmd.OutOrStdout(), restores)
 }
 
-// unmount unmounts when the context ends, as soon as nobody uses the mount. It
-// leaves alone what others may mount there once this is unmounted.
-func unmount(ctx context.Context, server *fuse.Server, dir string, unmounted <-chan struct{}) {
+// unmountOnCancel unmounts once ctx is done, and retries while the mount is busy. It stops when unmounted is
+// closed, so that it never removes a later mount at the same directory.
+func unmountOnCancel(ctx context.Context, server *fuse.Server, dir string, unmounted <-chan struct{}) {
 	select {
 	case <-ctx.Done():
 	case <-unmounted:
 		return
 	}
-	for said := false; ; said = true {
+	for warned := false; ; warned = true {
 		err := server.Unmount()
 		if err == nil {
 			return
 		}
-		if !said {
+		if !warned {
 			fmt.Fprintf(os.Stderr, "reckon: unmount %s: %v; waiting until nobody uses it\n", dir, err)
 		}
 		select {

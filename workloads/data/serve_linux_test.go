@@ -165,7 +165,7 @@ func TestServesCalls(t *testing.T) {
 	}
 	r.stop()
 	err = <-r.ended
-	if rest := r.rest(); !errors.Is(err, damaged) || !strings.Contains(rest, "bytes of the same file, ") || !strings.Contains(rest, "restore1: generation 1: DAMAGED (") {
+	if rest := r.rest(); !errors.Is(err, exitDamaged) || !strings.Contains(rest, "bytes of the same file, ") || !strings.Contains(rest, "restore1: generation 1: DAMAGED (") {
 		t.Errorf("%v, %s", err, rest)
 	}
 }
@@ -215,7 +215,7 @@ func TestExpectsWhatTheTreeHas(t *testing.T) {
 		{nil, []string{"owners"}},
 		{[]string{"--no-owners=false"}, nil}, // what the mount itself shows has owners
 	} {
-		var s served
+		var s serveSelection
 		var o expect.Options
 		fs := pflag.NewFlagSet("serve", pflag.ContinueOnError)
 		s.bind(fs)
@@ -227,7 +227,7 @@ func TestExpectsWhatTheTreeHas(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		r, err := expectation(trees, config.Expectation{Host: trees[0].name}, o)
+		r, err := newRestore(trees, config.Expectation{Host: trees[0].name}, o)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -274,7 +274,7 @@ func TestMountExpectsRestores(t *testing.T) {
 	r.stop()
 	err, rest := <-r.ended, r.rest()
 	var status exit.Status
-	if !errors.As(err, &status) || status != damaged || !strings.Contains(rest, "missing: was not restored\n") || !strings.Contains(rest, "other: extra: ") {
+	if !errors.As(err, &status) || status != exitDamaged || !strings.Contains(rest, "missing: was not restored\n") || !strings.Contains(rest, "other: extra: ") {
 		t.Errorf("%v, %s", err, rest)
 	}
 }

@@ -16,33 +16,32 @@ import (
 	"github.com/reckon-bench/reckon/workloads/internal/data/config"
 )
 
-// A source is what file systems are meant, by a file and by flags that override it.
-type source struct {
+// A treeSource selects the file systems that a command works on, by a configuration file and flags that override it.
+type treeSource struct {
 	file     string
 	host     string
 	settings []config.Setting
 }
 
-func (s *source) bind(fs *pflag.FlagSet) {
+func (s *treeSource) bind(fs *pflag.FlagSet) {
 	fs.StringVar(&s.file, "config", "", "YAML file of the file systems' parameters, which flags override")
 	fs.StringVar(&s.host, "host", "", "only this of several file systems, e.g. host3")
 	for _, p := range config.Parameters() {
-		fs.Var(&parameter{p.Name, s}, strings.ReplaceAll(p.Name, "_", "-"), p.Usage)
+		fs.Var(&parameterFlag{p.Name, s}, strings.ReplaceAll(p.Name, "_", "-"), p.Usage)
 	}
 }
 
-// given reports whether it was said at all which file systems are meant.
-func (s *source) given() bool { return s.file != "" || len(s.settings) > 0 }
+// isSet reports whether a configuration file or any parameter was given.
+func (s *treeSource) isSet() bool { return s.file != "" || len(s.settings) > 0 }
 
-// maxConfig bounds a configuration file, in bytes.
-const maxConfig = 16 << 20
+const maxConfigBytes = 16 << 20
 
-// read returns what the configuration says.
-func (s *source) read() (f config.File, err error) {
+// read returns the configuration, narrowed to --host if that is set.
+func (s *treeSource) read() (f config.File, err error) {
 	if s.file == "" {
 		f, err = config.Default(s.settings)
 	} else {
-		text, readErr := flags.ReadFile(s.file, maxConfig)
+		text, readErr := flags.ReadFile(s.file, maxConfigBytes)
 		if readErr != nil {
 			return f, fmt.Errorf("read configuration: open %s: %w", s.file, readErr)
 		}
@@ -56,47 +55,49 @@ func (s *source) read() (f config.File, err error) {
 	for _, h := range f.Hosts {
 		if h.Name == s.host {
 			f.Hosts = []config.Host{h}
-			f.Expectations = slices.DeleteFunc(f.Expectations, func(e config.Expectation) bool { return e.Host != h.Name })
+			otherHost := func(e config.Expectation) bool { return e.Host != h.Name }
+			f.Expectations = slices.DeleteFunc(f.Expectations, otherHost)
 			return f, nil
 		}
 	}
 	return f, fmt.Errorf("--host %s: must be one of host1 to host%d", s.host, len(f.Hosts))
 }
 
-// hosts returns the file systems.
-func (s *source) hosts() ([]config.Host, error) {
+// hosts returns the selected file systems.
+func (s *treeSource) hosts() ([]config.Host, error) {
 	f, err := s.read()
 	return f.Hosts, err
 }
 
-// A parameter is a flag that overrides one of the configuration.
-type parameter struct {
+// A parameterFlag overrides one parameter of the configuration.
+type parameterFlag struct {
 	name string
-	s    *source
+	s    *treeSource
 }
 
-func (p *parameter) Type() string   { return "value" }
-func (p *parameter) String() string { return "" }
+func (p *parameterFlag) Type() string   { return "value" }
+func (p *parameterFlag) String() string { return "" }
 
-func (p *parameter) Set(value string) error {
+func (p *parameterFlag) Set(value string) error {
 	p.s.settings = append(p.s.settings, config.Setting{Name: p.name, Value: value})
 	return nil
 }
 
-// A place is a directory with the file system that is, or is to be, in it.
-type place struct {
+// A treeDir is a directory with the file system that it holds or is going to hold.
+type treeDir struct {
 	config.Host
 	dir string
 }
 
-// places are where the file systems go: one in dir itself, several in a directory each.
-func (s *source) places(dir string) (all []place, err error) {
+// configuredDirs assigns the configured file systems to directories: a single one to dir itself, and several
+// to one subdirectory each.
+func (s *treeSource) configuredDirs(dir string) (all []treeDir, err error) {
 	hosts, err := s.hosts()
 	if err != nil {
 		return nil, err
 	}
 	for _, h := range hosts {
-		p := place{h, filepath.Join(dir, h.Name)}
+		p := treeDir{h, filepath.Join(dir, h.Name)}
 		if len(hosts) == 1 && s.host == "" {
 			p.dir = dir
 		}
@@ -105,21 +106,24 @@ func (s *source) places(dir string) (all []place, err error) {
 	return all, nil
 }
 
-// labelled finds the file systems that are in dir, by their labels: one in dir itself, or one in
-// each of its host directories.
-func (s *source) labelled(dir string) (all []place, labels []disk.Label, err error) {
+// labelledDirs finds the file systems in dir by their labels: one in dir itself, or one in each of its host
+// directories.
+func (s *treeSource) labelledDirs(dir string) (all []treeDir, labels []disk.Label, err error) {
 	l, err := disk.ReadLabel(dir)
 	if err == nil {
-		return []place{{config.Host{Name: ".", Spec: l.Spec}, dir}}, []disk.Label{l}, nil
+		return []treeDir{{config.Host{Name: ".", Spec: l.Spec}, dir}}, []disk.Label{l}, nil
 	}
-	below, globErr := filepath.Glob(filepath.Join(dir, "host*", disk.LabelName))
-	if !errors.Is(err, fs.ErrNotExist) || globErr != nil || len(below) == 0 {
+	labelPaths, globErr := filepath.Glob(filepath.Join(dir, "host*", disk.LabelName))
+	if !errors.Is(err, fs.ErrNotExist) || globErr != nil || len(labelPaths) == 0 {
 		return nil, nil, err
 	}
-	sort.Slice(below, func(i, j int) bool { // host2 before host10
-		return len(below[i]) < len(below[j]) || len(below[i]) == len(below[j]) && below[i] < below[j]
+	sort.Slice(labelPaths, func(i, j int) bool { // host2 before host10
+		if len(labelPaths[i]) != len(labelPaths[j]) {
+			return len(labelPaths[i]) < len(labelPaths[j])
+		}
+		return labelPaths[i] < labelPaths[j]
 	})
-	for _, path := range below {
+	for _, path := range labelPaths {
 		sub := filepath.Dir(path)
 		name := filepath.Base(sub)
 		if s.host != "" && s.host != name {
@@ -129,10 +133,10 @@ func (s *source) labelled(dir string) (all []place, labels []disk.Label, err err
 		if err != nil {
 			return nil, nil, err
 		}
-		all, labels = append(all, place{config.Host{Name: name, Spec: l.Spec}, sub}), append(labels, l)
+		all, labels = append(all, treeDir{config.Host{Name: name, Spec: l.Spec}, sub}), append(labels, l)
 	}
 	if len(all) == 0 {
-		return nil, nil, fmt.Errorf("--host %s: %s has %d others", s.host, dir, len(below))
+		return nil, nil, fmt.Errorf("--host %s: %s has %d others", s.host, dir, len(labelPaths))
 	}
 	return all, labels, nil
 }

@@ -14,23 +14,24 @@ import (
 	"github.com/reckon-bench/reckon/workloads/internal/data/config"
 )
 
-// A statement is what one file system will be.
-type statement struct {
+// hostStats describes one file system as it would be generated.
+type hostStats struct {
 	Host        string             `json:"host"`
 	Seed        uint64             `json:"seed"`
 	Generations []tree.Totals      `json:"generations"`
-	Compression map[string]float64 `json:"compression"` // ratio of bytes that are no hole, by codec
+	Compression map[string]float64 `json:"compression"` // ratio of the bytes outside holes, by codec
 	Duplication float64            `json:"duplication"` // of blocks of new files
 	HoleShare   float64            `json:"hole_share"`  // of new files
 }
 
 func newStat() *cobra.Command {
-	var s source
+	var s treeSource
 	var generation int
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use: "stat", Short: "Print what file systems will be, without making them",
-		Long: "Print what file systems will be, generation by generation, and how well they will compress and deduplicate, without making them.\n" + exits,
+		Long: "Print what file systems will be, generation by generation, and how well they will compress " +
+			"and deduplicate, without making them.\n" + exitStatusHelp,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 0 {
 				return fmt.Errorf("data stat: wants no argument, and got %q", args[0])
@@ -39,21 +40,21 @@ func newStat() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			var all []statement
+			var all []hostStats
 			measured := map[draw.Rate]map[string]float64{} // hosts of one group compress alike
 			for _, h := range hosts {
-				one, err := state(h, generation, measured)
+				stats, err := computeStats(h, generation, measured)
 				if err != nil {
 					return err
 				}
-				all = append(all, one)
+				all = append(all, stats)
 			}
 			if asJSON {
 				e := json.NewEncoder(cmd.OutOrStdout())
 				e.SetIndent("", "  ")
 				return e.Encode(all)
 			}
-			return printStatements(cmd, all)
+			return printStats(cmd, all)
 		},
 	}
 	fs := cmd.Flags()
@@ -63,12 +64,13 @@ func newStat() *cobra.Command {
 	return cmd
 }
 
-func state(h config.Host, generation int, measured map[draw.Rate]map[string]float64) (s statement, err error) {
+// computeStats describes the host up to the generation. measured caches compression ratios by redundancy.
+func computeStats(h config.Host, generation int, measured map[draw.Rate]map[string]float64) (s hostStats, err error) {
 	t, err := tree.New(h.Spec, generation)
 	if err != nil {
 		return s, err
 	}
-	s = statement{Host: h.Name, Seed: h.Spec.Seed, Duplication: h.Spec.Duplication, HoleShare: h.Spec.Holes.Float()}
+	s = hostStats{Host: h.Name, Seed: h.Spec.Seed, Duplication: h.Spec.Duplication, HoleShare: h.Spec.Holes.Float()}
 	for g := range generation + 1 {
 		v, err := t.At(g)
 		if err != nil {
@@ -89,15 +91,16 @@ func state(h config.Host, generation int, measured map[draw.Rate]map[string]floa
 	return s, nil
 }
 
-// printStatements prints a table; hosts differ in their seed only, and often in nothing that it
-// shows.
-func printStatements(cmd *cobra.Command, all []statement) error {
+// printStats prints a table of all hosts and generations. It shows compression, holes and duplication for the
+// first host only, because hosts usually differ only in their seed.
+func printStats(cmd *cobra.Command, all []hostStats) error {
 	w := tabwriter.NewWriter(cmd.OutOrStdout(), 0, 0, 2, ' ', tabwriter.AlignRight)
 	fmt.Fprintln(w, "host\tseed\tgeneration\tdirectories\tnames\tsymbolic links\tfiles\tbytes\t")
 	var sum int64
 	for _, s := range all {
 		for g, t := range s.Generations {
-			fmt.Fprintf(w, "%s\t%d\t%d\t%d\t%d\t%d\t%d\t%d\t\n", s.Host, s.Seed, g, t.Directories, t.Files, t.Symlinks, t.Inodes, t.Bytes)
+			fmt.Fprintf(w, "%s\t%d\t%d\t%d\t%d\t%d\t%d\t%d\t\n",
+				s.Host, s.Seed, g, t.Directories, t.Files, t.Symlinks, t.Inodes, t.Bytes)
 		}
 		sum += s.Generations[len(s.Generations)-1].Bytes
 	}
@@ -110,6 +113,7 @@ func printStatements(cmd *cobra.Command, all []statement) error {
 	for _, c := range codec.Reported {
 		fmt.Fprintf(cmd.OutOrStdout(), "  %v %.2f", c, s.Compression[c.String()])
 	}
-	fmt.Fprintf(cmd.OutOrStdout(), "\nholes: %.3g %% of new files\nduplication: each block of new files occurs %.3g times\n", 100*s.HoleShare, s.Duplication)
+	fmt.Fprintf(cmd.OutOrStdout(), "\nholes: %.3g %% of new files\nduplication: "+
+		"each block of new files occurs %.3g times\n", 100*s.HoleShare, s.Duplication)
 	return nil
 }

@@ -17,16 +17,16 @@ import (
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
-// A verification is one call.
+// A verification holds the flags and the findings of one run of "reckon data verify".
 type verification struct {
-	source     source
-	options    disk.Options
-	generation int
-	json       bool
-	snapshotOf string
-	plot       string
-	damaged    []figure.DamagedFile // of all trees
-	given      func(flag string) bool
+	source      treeSource
+	options     disk.Options
+	generation  int
+	json        bool
+	snapshotOf  string
+	plot        string
+	damaged     []figure.DamagedFile // of all trees
+	flagChanged func(flag string) bool
 }
 
 func newVerify() *cobra.Command {
@@ -37,16 +37,16 @@ func newVerify() *cobra.Command {
 modes, owners, times and extended attributes, and that there is nothing else. Of wrong bytes it says which file,
 generation and offset they come from. What they are is read from their labels, which a backup keeps too;
 without one, --config says it, or flags.
-` + exits,
-		Args: oneDirectory,
+` + exitStatusHelp,
+		Args: requireOneDirectory,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			v.given = cmd.Flags().Changed
+			v.flagChanged = cmd.Flags().Changed
 			ok, err := v.run(cmd, args[0])
 			if err == nil && v.plot != "" && len(v.damaged) > 0 {
 				err = show.WrongBytes(v.plot, v.damaged)
 			}
 			if err == nil && !ok {
-				err = damaged
+				err = exitDamaged
 			}
 			return err
 		},
@@ -55,56 +55,63 @@ without one, --config says it, or flags.
 	v.source.bind(fs)
 	bindOptions(fs, &v.options)
 	fs.IntVar(&v.generation, "generation", 0, "the generation that should be there (default the label's)")
-	fs.BoolVar(&v.options.AllowExtra, "allow-extra", false, "files and directories that no generation has are no damage")
-	fs.StringVar(&v.snapshotOf, "snapshot-of", "", "DIR is a snapshot that advance --snapshot-cmd took of the tree in this directory")
+	fs.BoolVar(&v.options.AllowExtra, "allow-extra", false,
+		"files and directories that no generation has are no damage")
+	fs.StringVar(&v.snapshotOf, "snapshot-of", "",
+		"DIR is a snapshot that advance --snapshot-cmd took of the tree in this directory")
 	fs.StringVar(&v.plot, "plot", "", "draw wrong bytes by origin as SVG into this file, if there are any")
 	fs.BoolVar(&v.json, "json", false, "print one JSON object for each file system")
 	return cmd
 }
 
-// what finds which file systems should be in dir, and at which generation each.
-func (v *verification) what(dir string) (places []place, labels []disk.Label, err error) {
-	places, labels, err = v.source.labelled(dir)
-	if !v.source.given() {
+// expectedTrees returns the file systems that should be in dir, with their labels. If dir has none, it derives
+// them from the configuration and --generation.
+func (v *verification) expectedTrees(dir string) (places []treeDir, labels []disk.Label, err error) {
+	places, labels, err = v.source.labelledDirs(dir)
+	if !v.source.isSet() {
 		return places, labels, err
 	}
-	said, saidErr := v.source.places(dir)
-	if saidErr != nil {
-		return nil, nil, saidErr
+	configured, configErr := v.source.configuredDirs(dir)
+	if configErr != nil {
+		return nil, nil, configErr
 	}
 	if err == nil {
-		return places, labels, match(places, said)
+		return places, labels, checkPlacement(places, configured)
 	}
-	if !v.given("generation") {
+	if !v.flagChanged("generation") {
 		return nil, nil, fmt.Errorf("verify %s: has no label that says its generation; want --generation", dir)
 	}
-	for i, p := range said {
-		if _, err := os.Stat(p.dir); err != nil && len(said) == 1 {
-			said[i].dir = dir // a copy of one file system stands anywhere
+	for i, p := range configured {
+		if _, err := os.Stat(p.dir); err != nil && len(configured) == 1 {
+			configured[i].dir = dir // a copy of a single file system need not be in a host directory
 		}
-		labels = append(labels, disk.Label{Spec: p.Spec, Generation: v.generation, Writing: -1, Owners: !v.options.NoOwners, Xattrs: true, Holes: true})
+		labels = append(labels, disk.Label{
+			Spec: p.Spec, Generation: v.generation, Writing: -1, Owners: !v.options.NoOwners, Xattrs: true,
+			Holes: true,
+		})
 	}
-	return said, labels, nil
+	return configured, labels, nil
 }
 
-// match returns an error unless the file systems that are there are those that were said to be: each
-// in its place, so that a volume that is missing or was attached in place of another is found.
-func match(there, said []place) error {
+// checkPlacement returns an error unless each configured file system is present in its own directory. This
+// detects a volume that is missing, or was attached in place of another.
+func checkPlacement(present, configured []treeDir) error {
 	names := map[tree.Spec]string{}
-	for _, s := range said {
+	for _, s := range configured {
 		names[s.Spec] = s.Name
 	}
 	found := map[string]bool{}
-	for _, p := range there {
+	for _, p := range present {
 		found[p.Name] = true
 		switch name := names[p.Spec]; {
 		case name == "":
-			return fmt.Errorf("verify %s: holds a tree of another configuration (seed %d, %d files, %d bytes)", p.dir, p.Spec.Seed, p.Spec.Files, p.Spec.Size)
+			return fmt.Errorf("verify %s: holds a tree of another configuration (seed %d, %d files, %d bytes)",
+				p.dir, p.Spec.Seed, p.Spec.Files, p.Spec.Size)
 		case p.Name != "." && p.Name != name:
 			return fmt.Errorf("verify %s: holds the tree of %s", p.dir, name)
 		}
 	}
-	for _, s := range said {
+	for _, s := range configured {
 		if !found["."] && !found[s.Name] {
 			return fmt.Errorf("verify %s: holds no tree, and should", s.dir)
 		}
@@ -112,29 +119,31 @@ func match(there, said []place) error {
 	return nil
 }
 
-// run verifies all, and reports whether nothing is damaged.
+// run verifies all file systems in dir, and reports whether nothing is damaged.
 func (v *verification) run(cmd *cobra.Command, dir string) (bool, error) {
-	places, labels, err := v.what(dir)
+	places, labels, err := v.expectedTrees(dir)
 	if err != nil {
 		return false, err
 	}
 	if v.snapshotOf != "" {
-		return v.snapshot(cmd, places, labels)
+		return v.verifySnapshot(cmd, places, labels)
 	}
 	trees := make([]*tree.Tree, len(places))
 	generations := make([]int, len(places))
 	for i, l := range labels {
 		generations[i] = l.Generation
-		if v.given("generation") {
+		if v.flagChanged("generation") {
 			generations[i] = v.generation
 		} else if l.Writing >= 0 {
-			return false, fmt.Errorf("verify %s: generation %d is there in part; finish that first, with the command that wrote it, or say --generation, or of a snapshot --snapshot-of", places[i].dir, l.Writing)
+			return false, fmt.Errorf("verify %s: generation %d is there in part; finish that first, "+
+				"with the command that wrote it, or say --generation, or of a snapshot --snapshot-of",
+				places[i].dir, l.Writing)
 		}
 		if trees[i], err = tree.New(l.Spec, max(generations[i], l.Generation, 0)); err != nil {
 			return false, fmt.Errorf("verify %s: %w", places[i].dir, err)
 		}
 	}
-	ctx, stop := interruptible(cmd)
+	ctx, stop := interruptContext(cmd)
 	defer stop()
 	ok := true
 	for i, p := range places {
@@ -143,7 +152,7 @@ func (v *verification) run(cmd *cobra.Command, dir string) (bool, error) {
 			return false, err
 		}
 		others := append(append([]*tree.Tree{}, trees[:i]...), trees[i+1:]...)
-		r, err := v.one(ctx, cmd.OutOrStdout(), p, labels[i], view, others)
+		r, err := v.verifyTree(ctx, cmd.OutOrStdout(), p, labels[i], view, others)
 		if err != nil {
 			return false, fmt.Errorf("verify %s: %w", p.dir, err)
 		}
@@ -152,13 +161,21 @@ func (v *verification) run(cmd *cobra.Command, dir string) (bool, error) {
 	return ok, nil
 }
 
-// one verifies one file system and prints what came of it.
-func (v *verification) one(ctx context.Context, out io.Writer, p place, l disk.Label, view *tree.View, others []*tree.Tree) (*damage.Report, error) {
+// optionsFor returns the options for one tree. They skip what its label says was never written.
+func (v *verification) optionsFor(l disk.Label) disk.Options {
 	o := v.options
 	o.NoOwners = o.NoOwners || !l.Owners
 	o.NoXattrs = o.NoXattrs || !l.Xattrs
 	o.NoHoles = o.NoHoles || !l.Holes
 	o.Progress = new(disk.Progress)
+	return o
+}
+
+// verifyTree verifies one file system and prints the result.
+func (v *verification) verifyTree(
+	ctx context.Context, out io.Writer, p treeDir, l disk.Label, view *tree.View, others []*tree.Tree,
+) (*damage.Report, error) {
+	o := v.optionsFor(l)
 	begin := time.Now()
 	hide := show.Progress(os.Stderr, "verify "+p.Name, o.Progress)
 	r, err := disk.Verify(ctx, p.dir, view, o, others...)
@@ -166,14 +183,14 @@ func (v *verification) one(ctx context.Context, out io.Writer, p place, l disk.L
 	if err != nil {
 		return nil, err
 	}
-	return r, v.print(out, p, r, view, begin)
+	return r, v.printReport(out, p, r, view, begin)
 }
 
 // rootNote ends the last line. The root is often a mount point, so no generation sets its attributes.
 const rootNote = "the root directory's owner, mode and times were not verified"
 
-// print prints what was found.
-func (v *verification) print(out io.Writer, p place, r *damage.Report, view *tree.View, begin time.Time) error {
+// printReport prints the report of one file system, and collects its damaged files for --plot.
+func (v *verification) printReport(out io.Writer, p treeDir, r *damage.Report, view *tree.View, begin time.Time) error {
 	v.damaged = append(v.damaged, show.DamagedFiles(p.Name, r, view)...)
 	t := view.Totals()
 	if v.json {
@@ -185,6 +202,7 @@ func (v *verification) print(out io.Writer, p place, r *damage.Report, view *tre
 	}
 	result := show.Damage(out, p.Name, r)
 	fmt.Fprintf(out, "%s: generation %d: %s: %d of %d names and %d of %d directories are right; %s; %s\n",
-		p.dir, r.Generation, result, r.Files, t.Files, r.Directories, t.Directories, show.Took(begin, r.Bytes), rootNote)
+		p.dir, r.Generation, result, r.Files, t.Files, r.Directories, t.Directories,
+		show.Took(begin, r.Bytes), rootNote)
 	return nil
 }
