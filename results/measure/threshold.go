@@ -19,11 +19,11 @@ import (
 type Threshold struct {
 	Text    string // as it was given
 	Measure Measure
-	// Below: the number must be below the limit, or equal to it where Equal is set; else above it.
+	// Below is set if the value must be below the limit, and unset if it must be above. Equal also allows the limit.
 	Below, Equal bool
 	Limit        float64 // in the measure's unit, or in election timeouts
 	Elections    bool
-	// Calm: a run without a fault keeps a limit on what faults do, as it is the control of others that have one.
+	// Calm lets a run without a fault pass a limit on the effects of faults. Such a run is the control for others.
 	Calm bool
 
 	exact bool // the number must equal the limit; Below and Equal are set too
@@ -79,51 +79,74 @@ func (t *Threshold) scale(unit string) error {
 	return nil
 }
 
-// Hold holds a run to the threshold, where its system has the election timeout given. It is Unknown
-// whether a run kept within it whose measure is missing.
+// Hold judges a run by the threshold, and returns the verdict with its reason. election is the system's election
+// timeout. The verdict is Unknown if the run did not measure enough to decide.
 func (t Threshold) Hold(o Outcome, election time.Duration) (check.Verdict, string) {
 	limit := t.Limit
 	if t.Elections {
 		limit *= float64(election) / float64(time.Millisecond)
 	}
-	v, few := t.Measure.Of(o)
-	afterHeal := t.Measure.Name == "recovery after the heal"
-	never := ": " + cmp.Or(t.Measure.never, "service did not recover")
+	v, minSamples := t.Measure.Of(o)
 	switch {
 	case t.Elections && election <= 0:
 		return check.Unknown, "the election timeout is not known"
 	case o.Ops.Offered == 0 && t.Measure.needs == "":
 		return check.Unknown, "no operation was sent"
-	case math.IsNaN(v) && few == 0 && t.Measure.OfWatches:
+	case minSamples > 0 && t.Measure.OfWatches:
+		return check.Unknown, fmt.Sprintf("%s needs at least %d events", t.Measure.Name, minSamples)
+	case minSamples > 0:
+		return check.Unknown, fmt.Sprintf("%s needs at least %d operations", t.Measure.Name, minSamples)
+	case t.isAfterHeal() && slices.Contains(o.Unavailability.Censored, true) && !(v > limit): // v may be NaN
+		return check.Unknown,
+			t.Measure.Name + " is not known, as service did not come back from every fault before the load ended"
+	case math.IsNaN(v):
+		return t.judgeMissing(o)
+	case math.IsInf(v, 1):
+		return t.judgeUnfinished(o, limit)
+	}
+	return t.judgeValue(o, v, limit)
+}
+
+// isAfterHeal reports whether the threshold limits the time from a heal to the recovery.
+func (t Threshold) isAfterHeal() bool { return t.Measure.Name == "recovery after the heal" }
+
+// judgeMissing is Hold for a run that has no value for the measure.
+func (t Threshold) judgeMissing(o Outcome) (check.Verdict, string) {
+	recovered := slices.ContainsFunc(o.Unavailability.TTR, func(ms *float64) bool { return ms != nil })
+	switch {
+	case t.Measure.OfWatches:
 		return check.Unknown, "no watch stream was to have an event"
-	case few > 0 && t.Measure.OfWatches:
-		return check.Unknown, fmt.Sprintf("%s needs at least %d events", t.Measure.Name, few)
-	case few > 0:
-		return check.Unknown, fmt.Sprintf("%s needs at least %d operations", t.Measure.Name, few)
-	case afterHeal && slices.Contains(o.Unavailability.Censored, true) && !(v > limit):
-		return check.Unknown, t.Measure.Name + " is not known, as service did not come back from every fault before the load ended"
-	case math.IsNaN(v) && afterHeal && slices.ContainsFunc(o.Unavailability.TTR, func(ms *float64) bool { return ms != nil }):
+	case t.isAfterHeal() && recovered:
 		return check.Valid, "service came back before the heal"
-	case math.IsNaN(v) && o.FaultFrom == nil && !t.Measure.anyRun:
+	case o.FaultFrom == nil && !t.Measure.anyRun:
 		if t.Calm {
 			return check.Valid, "no fault was injected"
 		}
 		return check.Unknown, "no fault was injected"
-	case math.IsNaN(v) && t.Measure.needs != "":
+	case t.Measure.needs != "":
 		return check.Unknown, t.Measure.Name + " was not measured; it needs " + t.Measure.needs
-	case math.IsNaN(v):
-		return check.Unknown, t.Measure.Name + " was not measured"
-	case math.IsInf(v, 1) && t.Below:
-		least, _ := t.Measure.Of(o.cutOff())
-		if least < limit { // the load ended too soon to tell
-			return check.Unknown, fmt.Sprintf("%s was more than %s, as it had not ended when the load did; the limit is %s", t.Measure.Name, amount.Beside(t.Measure.Unit, least, limit), amount.Beside(t.Measure.Unit, limit, least))
-		}
-		return check.Invalid, t.Measure.Name + never
-	case math.IsInf(v, 1):
-		return check.Valid, t.Measure.Name + never
 	}
+	return check.Unknown, t.Measure.Name + " was not measured"
+}
+
+// judgeUnfinished is Hold for a duration that had not ended when the load did.
+func (t Threshold) judgeUnfinished(o Outcome, limit float64) (check.Verdict, string) {
+	detail := t.Measure.Name + ": " + cmp.Or(t.Measure.never, "service did not recover")
+	if !t.Below {
+		return check.Valid, detail
+	}
+	if least, _ := t.Measure.Of(o.cutOff()); least < limit { // the load ended too soon to tell
+		return check.Unknown, fmt.Sprintf("%s was more than %s, as it had not ended when the load did; the limit is %s",
+			t.Measure.Name, amount.Beside(t.Measure.Unit, least, limit), amount.Beside(t.Measure.Unit, limit, least))
+	}
+	return check.Invalid, detail
+}
+
+// judgeValue is Hold for the finite value v.
+func (t Threshold) judgeValue(o Outcome, v, limit float64) (check.Verdict, string) {
 	unit := t.Measure.Unit
-	detail := fmt.Sprintf("%s was %s, the limit is %s", t.Measure.Name, amount.Beside(unit, v, limit), amount.Beside(unit, limit, v))
+	detail := fmt.Sprintf("%s was %s, the limit is %s",
+		t.Measure.Name, amount.Beside(unit, v, limit), amount.Beside(unit, limit, v))
 	if open := t.Measure.undecided; open != nil && t.keeps(v, limit) != t.keeps(v+open(o), limit) {
 		return check.Unknown, fmt.Sprintf("%s, and %s more did not end", detail, amount.In(unit, open(o)))
 	}
@@ -141,8 +164,8 @@ func (t Threshold) keeps(v, limit float64) bool {
 	return (t.Below && v < limit) || (!t.Below && v > limit) || (t.Equal && v == limit)
 }
 
-// Hold holds a run to thresholds: Valid are those that it kept, Unknown those of which that is not
-// known. The measurements of a run do not count if it is inconclusive, or if the harness misbehaved.
+// Hold judges a run by each of the thresholds. All results are Unknown if the run's measurements do not count: it is
+// inconclusive or was interrupted, or the harness misbehaved.
 func Hold(all []Threshold, s results.Summary, election time.Duration) (held []check.Result) {
 	for _, t := range all {
 		h := check.Result{Name: t.Text, Detail: fmt.Sprintf("the run's verdict is %s, so its measurements do not count", s.Verdict)}
