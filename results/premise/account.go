@@ -14,9 +14,9 @@ import (
 // may share a revision, as those of a transaction do.
 func (r *validator) checkChangeLog() {
 	collected := r.eventsOf(history.Collected)
-	forgets := r.p.Forgets() || r.p.Observed // so that it was collected from the beginning on
+	streamed := r.p.Forgets() || r.p.Observed // the log was collected throughout the run, not at its end
 	if !r.p.Setting.Historian || (!r.settled && !r.p.Observed) {
-		if len(collected) > 0 || (len(r.h.Changes) > 0 && !forgets) {
+		if len(collected) > 0 || (len(r.h.Changes) > 0 && !streamed) {
 			r.harnessDefect(Account, "%d changes are on record, of a run that collects none", len(r.h.Changes))
 		}
 		return
@@ -31,15 +31,19 @@ func (r *validator) checkChangeLog() {
 		c := &r.h.Changes[i]
 		newest = max(newest, c.Revision)
 		if c.Member != first {
-			r.recordDefect(Account, "the change of %s at revision %d is of %s; the account is that of %s", c.Key, c.Revision, c.Member, first)
+			r.recordDefect(Account, "the change of %s at revision %d is of %s; the account is that of %s",
+				c.Key, c.Revision, c.Member, first)
 		}
-		if (c.Deleted && c.Value != "") || c.Version < 0 || (c.Deleted && c.Version != 0) {
-			r.recordDefect(Account, "the change of %s at revision %d deletes it, and has version %d and value %q", c.Key, c.Revision, c.Version, c.Value)
+		hasContent := c.Value != "" || c.Version != 0
+		if c.Version < 0 || (c.Deleted && hasContent) {
+			r.recordDefect(Account, "the change of %s at revision %d deletes it, and has version %d and value %q",
+				c.Key, c.Revision, c.Version, c.Value)
 		}
 	}
 	for _, e := range collected {
 		if at := int64(e.Data["revision"]); e.Changes() != len(r.h.Changes) || at != newest {
-			r.recordDefect(Account, "%s's account has %d changes up to revision %d; on record are %d, up to %d", e.Subject, e.Changes(), at, len(r.h.Changes), newest)
+			r.recordDefect(Account, "%s's account has %d changes up to revision %d; on record are %d, up to %d",
+				e.Subject, e.Changes(), at, len(r.h.Changes), newest)
 		}
 	}
 	if r.p.Setting.Revisions == reckon.GlobalRevisions {
@@ -51,7 +55,7 @@ func (r *validator) checkChangeLog() {
 
 // checkRevisionOrder checks that the change log is in revision order. It applies to stores with global revisions.
 func (r *validator) checkRevisionOrder() {
-	last, anew := int64(reckon.FirstRevision), r.eventsOf(history.Salvaged)
+	last, rebuilds := int64(reckon.FirstRevision), r.eventsOf(history.Salvaged)
 	if d := r.p.Dataset(); d != nil {
 		last = d.Revision
 	}
@@ -60,13 +64,14 @@ func (r *validator) checkRevisionOrder() {
 		c := &r.h.Changes[i]
 		if c.Revision > last {
 			clear(seen)
-			last = revisionAfterBump(anew, last)
+			last = revisionAfterBump(rebuilds, last)
 		}
 		switch {
 		case c.Revision < last:
 			r.harnessDefect(Account, "the account has revision %d after revision %d", c.Revision, last)
 		case c.Revision > last+1 && !r.p.Setting.Shared:
-			r.harnessDefect(Account, "the account goes from revision %d to revision %d: what came between is missing", last, c.Revision)
+			r.harnessDefect(Account, "the account goes from revision %d to revision %d: what came between is missing",
+				last, c.Revision)
 		case c.Revision <= reckon.FirstRevision:
 			r.harnessDefect(Account, "the account has a change at revision %d, the empty store's", c.Revision)
 		case seen[c.Key]:
@@ -80,8 +85,8 @@ func (r *validator) checkRevisionOrder() {
 
 // revisionAfterBump returns the revision from which the store continued after the given one. It is higher if a restore
 // bumped the revision.
-func revisionAfterBump(anew []history.Event, revision int64) int64 {
-	for _, e := range anew {
+func revisionAfterBump(rebuilds []history.Event, revision int64) int64 {
+	for _, e := range rebuilds {
 		if e.Salvaged() == revision {
 			revision = e.Resumed()
 		}
@@ -94,22 +99,24 @@ func revisionAfterBump(anew []history.Event, revision int64) int64 {
 func (r *validator) checkMaxRevision(end int64) {
 	shared := r.p.Setting.Shared
 	for _, o := range r.h.Each() {
-		at := o.Store
+		revision := o.Store
 		if shared {
-			at = o.Revision
+			revision = o.Revision
 		}
-		if at > end && !r.beforeSalvage(o.Return) {
-			r.recordDefect(Account, "%s was answered at revision %d of the store, whose account ends at %d", o, at, end)
+		if revision > end && !r.beforeSalvage(o.Return) {
+			r.recordDefect(Account, "%s was answered at revision %d of the store, whose account ends at %d",
+				o, revision, end)
 		}
 	}
 	for i := range r.h.Notices {
 		n := &r.h.Notices[i]
-		at := n.Store
+		revision := n.Store
 		if shared {
-			at = newestRevision(n.Changes)
+			revision = newestRevision(n.Changes)
 		}
-		if at > end && !r.beforeSalvage(n.At) {
-			r.recordDefect(Account, "%v is of a revision that the store's account, which ends at %d, does not reach", n, end)
+		if revision > end && !r.beforeSalvage(n.At) {
+			r.recordDefect(Account, "%v is of a revision that the store's account, which ends at %d, does not reach",
+				n, end)
 		}
 	}
 }
@@ -123,7 +130,8 @@ func (r *validator) beforeSalvage(at time.Duration) bool {
 // covers every key in the change log, including those that no client of the run uses.
 func (r *validator) checkVersions() {
 	version, created := map[string]int64{}, map[string]int64{}
-	tells := slices.ContainsFunc(r.h.Changes, func(c history.Change) bool { return c.Created != 0 }) // unlike earlier releases
+	// Recordings of earlier releases lack creation revisions.
+	hasCreated := slices.ContainsFunc(r.h.Changes, func(c history.Change) bool { return c.Created != 0 })
 	for i := range r.h.Changes {
 		c := &r.h.Changes[i]
 		want := version[c.Key] + 1
@@ -131,13 +139,19 @@ func (r *validator) checkVersions() {
 			want = 0
 		}
 		if c.Version != want {
-			r.harnessDefect(Account, "key %s has version %d at revision %d, after version %d", c.Key, c.Version, c.Revision, version[c.Key])
+			r.harnessDefect(Account, "key %s has version %d at revision %d, after version %d",
+				c.Key, c.Version, c.Revision, version[c.Key])
 		}
 		if c.Version == 1 {
 			created[c.Key] = c.Revision
 		}
-		if want := created[c.Key]; tells && ((c.Deleted && c.Created != 0) || (!c.Deleted && c.Created != want)) {
-			r.harnessDefect(Account, "key %s of revision %d was created at %d, by its own record at %d", c.Key, c.Revision, want, c.Created)
+		wantCreated := created[c.Key]
+		if c.Deleted {
+			wantCreated = 0
+		}
+		if hasCreated && c.Created != wantCreated {
+			r.harnessDefect(Account, "key %s of revision %d was created at %d, by its own record at %d",
+				c.Key, c.Revision, created[c.Key], c.Created)
 		}
 		version[c.Key] = c.Version
 	}
@@ -147,22 +161,23 @@ func (r *validator) checkVersions() {
 // not before the end of the change log. checkMaintenance covers hashes taken during the load.
 func (r *validator) checkHashes() {
 	collect, _ := r.h.PhaseStart("collect")
-	all := slices.DeleteFunc(r.eventsOf(history.Hash), func(e history.Event) bool { return e.At < collect })
+	hashes := slices.DeleteFunc(r.eventsOf(history.Hash), func(e history.Event) bool { return e.At < collect })
 	var want []string
 	if reckon.AbilitiesOf(r.p.System).Hasher != nil && r.settled {
 		want = r.p.Setting.Nodes
 	}
-	r.checkExactlyOnce(Hashes, "the hash", subjects(all), want)
+	r.checkExactlyOnce(Hashes, "the hash", subjects(hashes), want)
 	var newest float64
 	for _, e := range r.eventsOf(history.Collected) {
 		newest = e.Data["revision"]
 	}
-	for _, e := range all {
+	for _, e := range hashes {
 		if h := e.Data["hash"]; h > math.MaxUint32 {
 			r.harnessDefect(Hashes, "%s has hash %v, which is none of 32 bits", e.Subject, h)
 		}
-		if at := e.Data["revision"]; at != all[0].Data["revision"] || at < newest {
-			r.harnessDefect(Hashes, "%s gave its hash at revision %v, and %s at %v; the account ends at %v", e.Subject, at, all[0].Subject, all[0].Data["revision"], newest)
+		if revision := e.Data["revision"]; revision != hashes[0].Data["revision"] || revision < newest {
+			r.harnessDefect(Hashes, "%s gave its hash at revision %v, and %s at %v; the account ends at %v",
+				e.Subject, revision, hashes[0].Subject, hashes[0].Data["revision"], newest)
 		}
 	}
 }

@@ -30,7 +30,7 @@ func (s *spans) sort() {
 	}
 }
 
-// contains reports whether one of them contains the operation, from its call to its return.
+// contains reports whether one of the spans contains the operation, from its call to its return.
 func (s *spans) contains(o *history.Op) bool {
 	if s == nil {
 		return false
@@ -47,11 +47,11 @@ func (s *spans) contains(o *history.Op) bool {
 // A reachability says which member could answer which client, and how soon, according to the record and the plan.
 type reachability struct {
 	*validator
-	held   map[history.State]map[string]*spans // by state and member
-	cut    map[link.Path]*spans
-	vacant spans // nobody can have led
-	reads  bool  // answers need a leader
-	delays delays
+	held        map[history.State]map[string]*spans // by state and member
+	cut         map[link.Path]*spans
+	leaderless  spans // when no member can have led
+	needsLeader bool  // the store answers only while it has a leader
+	delays      delays
 }
 
 // checkResponses checks that every acknowledgement was possible. The member must not have been dead, paused or cut off
@@ -66,41 +66,61 @@ func (r *validator) checkResponses() {
 }
 
 func (r *validator) newReachability() *reachability {
-	x := &reachability{validator: r, held: map[history.State]map[string]*spans{history.Dead: {}, history.Paused: {}}, cut: map[link.Path]*spans{}}
-	var effects []effect
-	for _, a := range r.faults {
-		for _, e := range a.held {
-			if by := x.held[e.State]; by != nil {
-				span := r.effectSpan(a, e, a.released, func(end history.Event) bool { return end.Subject == e.Subject && end.State == e.State })
-				addSpan(by, e.Subject, r.silentSpan(span))
-				effects = append(effects, effect{span: span, held: e.Subject})
-			}
-		}
-		for _, e := range a.degraded {
-			span := r.effectSpan(a, e, a.restored, func(end history.Event) bool { return overlayText(end.Overlay) == overlayText(e.Overlay) })
-			for _, l := range e.Overlay {
-				p := link.Path{From: l.From, To: l.To}
-				if l.Cut {
-					addSpan(x.cut, p, r.silentSpan(span))
-				}
-				if s := a.overlay[p]; s.Cut == l.Cut && (l.Cut || s.String() == l.Shape) {
-					effects = append(effects, effect{span: span, path: p, shape: s})
-				}
-			}
-		}
+	x := &reachability{
+		validator:   r,
+		held:        map[history.State]map[string]*spans{history.Dead: {}, history.Paused: {}},
+		cut:         map[link.Path]*spans{},
+		needsLeader: r.reportsRevisions() && !r.p.Setting.Leaderless,
 	}
-	for _, by := range x.held {
-		for _, s := range by {
+	var effects []effect
+	for _, f := range r.faults {
+		effects = append(effects, x.addHolds(f)...)
+		effects = append(effects, x.addOverlays(f)...)
+	}
+	for _, byMember := range x.held {
+		for _, s := range byMember {
 			s.sort()
 		}
 	}
 	for _, s := range x.cut {
 		s.sort()
 	}
-	x.reads = r.reportsRevisions() && !r.p.Setting.Leaderless
 	x.delays = r.newDelays(effects)
 	x.findLeaderlessSpans()
 	return x
+}
+
+// addHolds records when the fault kept members dead or paused, and returns these effects.
+func (x *reachability) addHolds(f *faultRecord) (effects []effect) {
+	for _, e := range f.held {
+		byMember := x.held[e.State]
+		if byMember == nil {
+			continue
+		}
+		undoes := func(end history.Event) bool { return end.Subject == e.Subject && end.State == e.State }
+		during := x.effectSpan(f, e, f.released, undoes)
+		addSpan(byMember, e.Subject, x.silentSpan(during))
+		effects = append(effects, effect{span: during, held: e.Subject})
+	}
+	return effects
+}
+
+// addOverlays records when the fault cut paths. It returns the effects on paths that the replay confirmed.
+func (x *reachability) addOverlays(f *faultRecord) (effects []effect) {
+	for _, e := range f.degraded {
+		undoes := func(end history.Event) bool { return overlayText(end.Overlay) == overlayText(e.Overlay) }
+		during := x.effectSpan(f, e, f.restored, undoes)
+		for _, l := range e.Overlay {
+			p := link.Path{From: l.From, To: l.To}
+			if l.Cut {
+				addSpan(x.cut, p, x.silentSpan(during))
+			}
+			if s := f.overlay[p]; s.Cut == l.Cut && (l.Cut || s.String() == l.Shape) {
+				effects = append(effects, effect{span: during, path: p, shape: s})
+			}
+		}
+	}
+	return effects
 }
 
 // silentSpan returns the part of an effect's span in which no response can have arrived. In a simulation, a response
@@ -119,27 +139,32 @@ func addSpan[K comparable](by map[K]*spans, key K, s span) {
 	by[key].add(s.from, s.to)
 }
 
-// detectionDelay returns how long a busy machine may take to record an event. That is an election timeout, but no less
-// than two polls of a member may take.
+// maxPollTime is how long one poll of a member's status may take.
+const maxPollTime = 200 * time.Millisecond
+
+// detectionDelay returns how long a busy machine may take to record an event: an election timeout or two polls,
+// whichever is longer.
 func (r *validator) detectionDelay() time.Duration {
-	return max(r.p.Options.FailureTimeout, 400*time.Millisecond)
+	return max(r.p.Options.FailureTimeout, 2*maxPollTime)
 }
 
 // certainEnd returns the time until which an effect of the fault certainly lasted. The end event may have been recorded
-// up to late after the fact, but no heal begins before it is due.
-func (a *faultRecord) certainEnd(end history.Event, late time.Duration) time.Duration {
-	if a.due <= end.At {
-		return max(end.At-late, a.due)
+// up to maxDelay late, but no heal begins before it is due.
+func (f *faultRecord) certainEnd(end history.Event, maxDelay time.Duration) time.Duration {
+	if f.due <= end.At {
+		return max(end.At-maxDelay, f.due)
 	}
-	return end.At - late
+	return end.At - maxDelay
 }
 
 // effectSpan returns the span during which the effect certainly lasted. Its end is recorded only after it happened.
-func (r *validator) effectSpan(a *faultRecord, begun history.Event, ends []history.Event, same func(history.Event) bool) span {
+func (r *validator) effectSpan(
+	f *faultRecord, begun history.Event, ends []history.Event, undoes func(history.Event) bool,
+) span {
 	to := r.done
 	for _, e := range ends {
-		if e.At >= begun.At && same(e) {
-			to = min(to, a.certainEnd(e, r.detectionDelay()))
+		if e.At >= begun.At && undoes(e) {
+			to = min(to, f.certainEnd(e, r.detectionDelay()))
 		}
 	}
 	return span{begun.At, to}
@@ -149,11 +174,11 @@ func (r *validator) effectSpan(a *faultRecord, begun history.Event, ends []histo
 // polling interval before a new leader was seen. A poll that takes more than half of that interval is recorded as a
 // member that does not answer.
 func (x *reachability) findLeaderlessSpans() {
-	look := x.detectionDelay() * 11 / 10
+	pollInterval := x.detectionDelay() * 11 / 10
 	led := slices.DeleteFunc(x.eventsOf(history.Leads), func(e history.Event) bool { return e.Subject == "" })
 	for member, dead := range x.held[history.Dead] {
 		for _, s := range dead.all {
-			n, _ := slices.BinarySearchFunc(led, s.from, func(e history.Event, at time.Duration) int { return cmp.Compare(e.At, at) })
+			n := len(eventsUntil(led, s.from-1))
 			if n == 0 || led[n-1].Subject != member {
 				continue
 			}
@@ -161,25 +186,27 @@ func (x *reachability) findLeaderlessSpans() {
 			if n < len(led) {
 				until = x.silentSince(led[n])
 			}
-			x.vacant.add(s.from, until-look)
+			x.leaderless.add(s.from, until-pollInterval)
 		}
 	}
-	x.vacant.sort()
+	x.leaderless.sort()
 }
 
-// silentSince returns since when a new leader had not been answering when it was seen to lead.
+// silentSince returns when a new leader stopped answering polls, if it was silent until about when it was seen to lead.
+// Otherwise it returns when it was seen to lead.
 func (x *reachability) silentSince(leads history.Event) time.Duration {
 	for _, e := range slices.Backward(eventsUntil(x.index.presence[leads.Subject], leads.At)) {
 		switch {
 		case e.Kind == history.Down:
 			return e.At
-		case leads.At-e.At > x.detectionDelay(): // it has been asked again since then
+		case leads.At-e.At > x.detectionDelay(): // it has been polled again since then
 			return leads.At
 		}
 	}
 	return leads.At
 }
 
+// checkResponse is checkResponses for one operation.
 func (x *reachability) checkResponse(o *history.Op) {
 	member := cmp.Or(o.Member, o.Via)
 	if o.Outcome != history.OK || member == "" {
@@ -192,23 +219,26 @@ func (x *reachability) checkResponse(o *history.Op) {
 			return
 		}
 	}
-	now := x.delays.periodOf(o)
-	soonest, round := now.delay(there)+now.delay(back), time.Duration(0)
-	consent := x.reads && !x.answeredByFront(o) && !x.mayReadStale(o) && o.Verb != history.KeepAlive
-	if consent {
-		round = now.quorumRoundTrip(member)
+	p := x.delays.periodOf(o)
+	clientTrip, quorumTrip := p.delay(there)+p.delay(back), time.Duration(0)
+	answeredAlone := x.answeredByFront(o) || x.mayReadStale(o) || o.Verb == history.KeepAlive
+	needsQuorum := x.needsLeader && !answeredAlone
+	if needsQuorum {
+		quorumTrip = p.quorumRoundTrip(member)
 	}
 	switch {
 	case x.cut[there].contains(o), x.cut[back].contains(o):
-		x.recordDefect(Answers, "%s was acknowledged by %s, from which %s was cut off all the while", o, member, o.Client)
-	case o.Return-o.Call < soonest-clockError:
-		x.recordDefect(Answers, "%s was acknowledged after %v; the links between %s and %s take %v", o, o.Return-o.Call, o.Client, member, soonest)
-	case round >= never:
+		x.recordDefect(Answers, "%s was acknowledged by %s, from which %s was cut off all the while",
+			o, member, o.Client)
+	case o.Return-o.Call < clientTrip-delayTolerance:
+		x.recordDefect(Answers, "%s was acknowledged after %v; the links between %s and %s take %v",
+			o, o.Return-o.Call, o.Client, member, clientTrip)
+	case quorumTrip >= infiniteDelay:
 		x.harnessDefect(Answers, "%s was acknowledged by %s, which reached no majority all the while", o, member)
-	case o.Return-o.Call < soonest+round-clockError:
+	case o.Return-o.Call < clientTrip+quorumTrip-delayTolerance:
 		x.harnessDefect(Answers, "%s was acknowledged after %v; the links from %s through %s to a majority and back take %v",
-			o, o.Return-o.Call, o.Client, member, soonest+round)
-	case consent && x.vacant.contains(o):
+			o, o.Return-o.Call, o.Client, member, clientTrip+quorumTrip)
+	case needsQuorum && x.leaderless.contains(o):
 		x.harnessDefect(Answers, "%s was acknowledged after the leader had died, and before another led", o)
 	}
 }
@@ -224,5 +254,5 @@ func (x *reachability) mayReadStale(o *history.Op) bool {
 	return o.Serializable || (o.Kind == history.Read && x.p.Setting.Eventual)
 }
 
-// clockError is by how much the links may seem to be quicker than they are.
-const clockError = time.Millisecond
+// delayTolerance is how much faster than the links allow a response may seem, because of clock errors.
+const delayTolerance = time.Millisecond

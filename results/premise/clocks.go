@@ -11,7 +11,8 @@ import (
 // disagree, and their order is unreliable.
 func (r *validator) checkClocks() {
 	for read, write := range check.Early(r.h) {
-		r.recordDefect(Clocks, "they disagree: %s had returned %v before %s was called, which wrote that", read, write.Call-read.Return, write)
+		r.recordDefect(Clocks, "they disagree: %s had returned %v before %s was called, which wrote that",
+			read, write.Call-read.Return, write)
 	}
 	if len(r.h.Notices) > 0 && len(r.eventsOf(history.Salvaged)) == 0 { // a salvaged cluster reuses revisions
 		r.checkEarlyNotices()
@@ -30,7 +31,7 @@ func (r *validator) checkEarlyNotices() {
 	for i := range r.h.Notices {
 		n := &r.h.Notices[i]
 		compacted := n.Compacted
-		if r.p.Front() != nil { // an informer that lists again goes on with the next revision, which need not exist yet
+		if r.p.Front() != nil { // an informer that lists again continues with the next revision, which need not exist yet
 			compacted--
 		}
 		for _, revision := range []int64{n.Store, compacted, newestRevision(n.Changes)} {

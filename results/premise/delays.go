@@ -10,8 +10,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-// never is the delay of what does not arrive. Sums of a few do not overflow.
-const never = time.Duration(1 << 56)
+// infiniteDelay is the delay of a cut path. It is small enough that the sum of a few does not overflow.
+const infiniteDelay = time.Duration(1 << 56)
 
 // An effect is a held member or an impaired path, with the span for which it certainly lasted.
 type effect struct {
@@ -21,38 +21,38 @@ type effect struct {
 	shape link.Shape
 }
 
-// delays gives the minimum delays between hosts. periods[i] applies between edges[i] and edges[i+1], and always applies
-// at any time.
+// delays gives the minimum delays between hosts. periods[i] applies between edges[i] and edges[i+1]. baseline has no
+// effects, so its delays are lower bounds at any time.
 type delays struct {
-	edges   []time.Duration
-	periods []*period
-	always  *period
+	edges    []time.Duration
+	periods  []*period
+	baseline *period
 }
 
 // A period is a time during which no effect began or ended.
 type period struct {
 	*network
-	slowed map[link.Path]time.Duration
-	held   map[string]bool
-	rounds map[string]time.Duration // by member, once asked for
+	faultDelays map[link.Path]time.Duration // the minimum delays of impaired paths
+	held        map[string]bool             // the members that are dead or paused
+	quorumTrips map[string]time.Duration    // caches quorumRoundTrip
 }
 
 // A network is what all periods share.
 type network struct {
-	links    link.Matrix
-	hastened map[link.Path]bool // a fault lets packets there come sooner than planned, by jitter or by reordering
-	members  []string
-	majority int // 0 where it is not known
+	links      link.Matrix
+	mayBeEarly map[link.Path]bool // jitter or reordering by a fault lets packets arrive sooner than planned
+	members    []string
+	majority   int // 0 where it is not known
 }
 
 func (r *validator) newDelays(effects []effect) (d delays) {
-	n := &network{links: r.p.Links, hastened: map[link.Path]bool{}, members: r.p.Setting.Nodes}
+	n := &network{links: r.p.Links, mayBeEarly: map[link.Path]bool{}, members: r.p.Setting.Nodes}
 	n.majority = len(n.members)/2 + 1
-	for _, a := range r.faults {
-		for p, s := range a.overlay {
-			n.hastened[p] = n.hastened[p] || s.Reorder > 0 || (s.Jitter > 0 && expect.Earliest(s) <= 0)
+	for _, f := range r.faults {
+		for p, s := range f.overlay {
+			n.mayBeEarly[p] = n.mayBeEarly[p] || s.Reorder > 0 || (s.Jitter > 0 && expect.Earliest(s) <= 0)
 		}
-		if a.regrouped {
+		if f.membershipChanged {
 			n.majority = 0
 		}
 	}
@@ -60,7 +60,7 @@ func (r *validator) newDelays(effects []effect) (d delays) {
 		d.edges = append(d.edges, e.from, e.to)
 	}
 	slices.Sort(d.edges)
-	d.edges, d.always = slices.Compact(d.edges), n.period()
+	d.edges, d.baseline = slices.Compact(d.edges), n.period()
 	for range d.edges {
 		d.periods = append(d.periods, n.period())
 	}
@@ -82,64 +82,66 @@ func (p *period) addEffect(e effect) {
 	case e.held != "":
 		p.held[e.held] = true
 	case e.shape.Cut:
-		p.slowed[e.path] = never
-	case err == nil && !p.hastened[e.path]:
-		p.slowed[e.path] = max(p.slowed[e.path], expect.Earliest(sum))
+		p.faultDelays[e.path] = infiniteDelay
+	case err == nil && !p.mayBeEarly[e.path]:
+		p.faultDelays[e.path] = max(p.faultDelays[e.path], expect.Earliest(sum))
 	}
 }
 
-// periodOf returns the period that contains the whole operation, or d.always if there is none.
+// periodOf returns the period that contains the whole operation, or d.baseline if there is none.
 func (d *delays) periodOf(o *history.Op) *period {
 	next, _ := slices.BinarySearch(d.edges, o.Call+1)
 	if next == 0 || next == len(d.edges) || o.Return > d.edges[next] {
-		return d.always
+		return d.baseline
 	}
 	return d.periods[next-1]
 }
 
-// delay returns how long a packet takes on the path, at least.
-func (p *period) delay(on link.Path) time.Duration {
-	if p.hastened[on] {
-		return p.slowed[on]
+// delay returns the minimum delay of the path.
+func (p *period) delay(path link.Path) time.Duration {
+	if p.mayBeEarly[path] {
+		return p.faultDelays[path]
 	}
-	return max(p.slowed[on], expect.Earliest(p.links[on]))
+	return max(p.faultDelays[path], expect.Earliest(p.links[path]))
 }
 
 // quorumRoundTrip returns the shortest time in which the member can reach a majority and get its replies, by way of any
 // other members. A write and a linearizable read wait at least that long, whichever member leads.
 func (p *period) quorumRoundTrip(member string) time.Duration {
-	took, known := p.rounds[member]
+	took, known := p.quorumTrips[member]
 	if known || p.majority == 0 || !slices.Contains(p.members, member) {
 		return took
 	}
-	all := p.distances(member, func(near, far string) link.Path { return link.Path{From: near, To: far} })
-	for i, back := range p.distances(member, func(near, far string) link.Path { return link.Path{From: far, To: near} }) {
-		all[i] += back
+	outward := func(near, far string) link.Path { return link.Path{From: near, To: far} }
+	inward := func(near, far string) link.Path { return link.Path{From: far, To: near} }
+	trips := p.distances(member, outward)
+	for i, back := range p.distances(member, inward) {
+		trips[i] += back
 	}
-	slices.Sort(all)
-	p.rounds[member] = all[p.majority-1]
-	return p.rounds[member]
+	slices.Sort(trips)
+	p.quorumTrips[member] = trips[p.majority-1]
+	return p.quorumTrips[member]
 }
 
 // distances returns the minimum delay between the member and every member, through running members only. It uses
 // Dijkstra's algorithm.
 func (p *period) distances(member string, path func(near, far string) link.Path) []time.Duration {
-	all := slices.Repeat([]time.Duration{never}, len(p.members))
-	var open []int
+	dist := slices.Repeat([]time.Duration{infiniteDelay}, len(p.members))
+	var unvisited []int
 	for i, m := range p.members {
 		if m == member {
-			all[i] = 0
+			dist[i] = 0
 		}
 		if !p.held[m] {
-			open = append(open, i)
+			unvisited = append(unvisited, i)
 		}
 	}
-	for len(open) > 0 {
-		near := slices.MinFunc(open, func(a, b int) int { return cmp.Compare(all[a], all[b]) })
-		open = slices.DeleteFunc(open, func(i int) bool { return i == near })
-		for _, far := range open {
-			all[far] = min(all[far], all[near]+p.delay(path(p.members[near], p.members[far])))
+	for len(unvisited) > 0 {
+		near := slices.MinFunc(unvisited, func(a, b int) int { return cmp.Compare(dist[a], dist[b]) })
+		unvisited = slices.DeleteFunc(unvisited, func(i int) bool { return i == near })
+		for _, far := range unvisited {
+			dist[far] = min(dist[far], dist[near]+p.delay(path(p.members[near], p.members[far])))
 		}
 	}
-	return all
+	return dist
 }

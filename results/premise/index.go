@@ -20,7 +20,7 @@ type eventIndex struct {
 	holds    map[string][]holdCount     // by node
 }
 
-// A holdCount is how many faults hold a node dead or paused, from an instant on.
+// A holdCount is the number of faults that keep a node dead or paused, starting at an instant.
 type holdCount struct {
 	at           time.Duration
 	dead, paused int
@@ -50,12 +50,14 @@ func newEventIndex(events []history.Event) *eventIndex {
 		switch e.Kind {
 		case history.Leads:
 			term = max(term, e.Term())
-			x.leads, x.terms, x.changes = append(x.leads, e), append(x.terms, term), append(x.changes, e)
+			x.leads, x.terms = append(x.leads, e), append(x.terms, term)
+			x.changes = append(x.changes, e)
 		case history.Held, history.Released:
 			count := x.holdsAt(e.Subject, e.At)
 			count.at = e.At
 			count.add(e, 1)
-			x.holds[e.Subject], x.changes = append(x.holds[e.Subject], count), append(x.changes, e)
+			x.holds[e.Subject] = append(x.holds[e.Subject], count)
+			x.changes = append(x.changes, e)
 		case history.Up, history.Down:
 			x.presence[e.Subject] = append(x.presence[e.Subject], e)
 		case history.Salvaged:

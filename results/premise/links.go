@@ -46,7 +46,8 @@ func (r *validator) checkProbes() {
 	for _, e := range surveys {
 		s := e.Survey()
 		if s.Paths != n*(n-1) || s.Probed != len(paths) || s.Packets != packets {
-			r.harnessDefect(Probes, "%d of %d paths were probed, by %d packets; the plan has %d of %d, by %d", s.Probed, s.Paths, s.Packets, len(paths), n*(n-1), packets)
+			r.harnessDefect(Probes, "%d of %d paths were probed, by %d packets; the plan has %d of %d, by %d",
+				s.Probed, s.Paths, s.Packets, len(paths), n*(n-1), packets)
 		}
 		if took := s.Took; took <= 0 || took > r.at["start"]-r.at["probe"] {
 			r.harnessDefect(Probes, "probing the links took %v, and the phase %v", took, r.at["start"]-r.at["probe"])
@@ -64,27 +65,39 @@ func (r *validator) checkInPhase(n Name, e history.Event, from, to string) {
 
 func millis(d time.Duration) float64 { return float64(d.Microseconds()) / 1e3 }
 
-// checkProbe compares what was measured on a path with its planned shape.
+// boundToleranceMillis is how far a recorded bound on a delay may be from the recomputed one, because of rounding.
+const boundToleranceMillis = 0.0015
+
+// checkProbe compares what was measured on a path with its planned impairments.
 func (r *validator) checkProbe(e history.Event, s link.Shape, sent int) {
-	m, x := e.Measurement(), expect.Of(s, sent, r.p.Bounds.Late)
-	differ := func(a, b float64) bool { return math.Abs(a-b) > 0.0015 }
+	m, want := e.Measurement(), expect.Of(s, sent, r.p.Bounds.Late)
+	floor, ceiling := millis(want.Floor), millis(want.Ceiling)
+	differ := func(a, b float64) bool { return math.Abs(a-b) > boundToleranceMillis }
+	outside := func(v, low, high float64) bool { return v < low || v > high }
 	switch {
 	case m.Shape != s.String():
 		r.harnessDefect(Probes, "path %s was probed as %q; the plan has %s", m.Path, m.Shape, s)
 	case m.Sent != sent:
 		r.harnessDefect(Probes, "path %s was probed by %d packets; the plan has %d", m.Path, m.Sent, sent)
-	case m.Lost < x.Fewest || m.Lost > x.Most:
-		r.harnessDefect(Probes, "path %s, planned %s, lost %d of %d probes; expected are %d to %d", m.Path, s, m.Lost, sent, x.Fewest, x.Most)
+	case m.Lost < want.Fewest || m.Lost > want.Most:
+		r.harnessDefect(Probes, "path %s, planned %s, lost %d of %d probes; expected are %d to %d",
+			m.Path, s, m.Lost, sent, want.Fewest, want.Most)
 	case (m.Delay == nil) != (m.Lost == m.Sent):
-		r.harnessDefect(Probes, "%d of %d probes came through %s, and their delay is recorded: %v", m.Sent-m.Lost, m.Sent, m.Path, m.Delay != nil)
-	case m.Delay != nil && (m.Delay.P50 < millis(x.Floor) || m.Delay.P50 > millis(x.Ceiling) || m.Delay.P99 < m.Delay.P50 || m.Delay.P99 > millis(x.Ceiling+r.maxLateness())):
-		r.harnessDefect(Probes, "path %s, planned %s, delays by %.3f ms, and by %.3f ms at p99; expected are %.3f to %.3f ms", m.Path, s, m.Delay.P50, m.Delay.P99, millis(x.Floor), millis(x.Ceiling))
-	case m.Most != nil && (*m.Fewest != x.Fewest || *m.Most != x.Most):
-		r.harnessDefect(Probes, "path %s is recorded to lose %d to %d probes; by its shape it is %d to %d", m.Path, *m.Fewest, *m.Most, x.Fewest, x.Most)
+		r.harnessDefect(Probes, "%d of %d probes came through %s, and their delay is recorded: %v",
+			m.Sent-m.Lost, m.Sent, m.Path, m.Delay != nil)
+	case m.Delay != nil && (outside(m.Delay.P50, floor, ceiling) ||
+		outside(m.Delay.P99, m.Delay.P50, millis(want.Ceiling+r.maxLateness()))):
+		r.harnessDefect(Probes,
+			"path %s, planned %s, delays by %.3f ms, and by %.3f ms at p99; expected are %.3f to %.3f ms",
+			m.Path, s, m.Delay.P50, m.Delay.P99, floor, ceiling)
+	case m.Most != nil && (*m.Fewest != want.Fewest || *m.Most != want.Most):
+		r.harnessDefect(Probes, "path %s is recorded to lose %d to %d probes; by its shape it is %d to %d",
+			m.Path, *m.Fewest, *m.Most, want.Fewest, want.Most)
 	case (m.Bounds == nil) != s.Cut:
 		r.harnessDefect(Probes, "path %s, planned %s, has bounds on its delay: %v", m.Path, s, m.Bounds != nil)
-	case m.Bounds != nil && (differ(m.Bounds.From, millis(x.Floor)) || differ(m.Bounds.To, millis(x.Ceiling))):
-		r.harnessDefect(Probes, "path %s is recorded to delay by %v to %v ms; by its shape it is %v to %v ms", m.Path, m.Bounds.From, m.Bounds.To, millis(x.Floor), millis(x.Ceiling))
+	case m.Bounds != nil && (differ(m.Bounds.From, floor) || differ(m.Bounds.To, ceiling)):
+		r.harnessDefect(Probes, "path %s is recorded to delay by %v to %v ms; by its shape it is %v to %v ms",
+			m.Path, m.Bounds.From, m.Bounds.To, floor, ceiling)
 	}
 }
 
@@ -105,7 +118,10 @@ func (r *validator) checkTraffic() {
 			r.harnessDefect(Traffic, "path %s is counted twice", e.Subject)
 		}
 		seen[e.Subject] = t
-		sum.Packets, sum.Lost, sum.Cut, sum.Overflow = sum.Packets+t.Packets, sum.Lost+t.Lost, sum.Cut+t.Cut, sum.Overflow+t.Overflow
+		sum.Packets += t.Packets
+		sum.Lost += t.Lost
+		sum.Cut += t.Cut
+		sum.Overflow += t.Overflow
 		var p link.Path
 		if p.UnmarshalText([]byte(e.Subject)) != nil || !r.isPlannedPath(p) {
 			r.harnessDefect(Traffic, "the links counted packets on %q, which the plan does not have", e.Subject)
@@ -119,7 +135,8 @@ func (r *validator) checkTraffic() {
 	}
 	for _, e := range r.eventsOf(history.Probe) {
 		if carried := seen[e.Subject].Packets; carried < uint64(e.Measurement().Sent) {
-			r.harnessDefect(Traffic, "path %s carried %d packets, and was probed by %d", e.Subject, carried, e.Measurement().Sent)
+			r.harnessDefect(Traffic, "path %s carried %d packets, and was probed by %d",
+				e.Subject, carried, e.Measurement().Sent)
 		}
 	}
 	r.checkCutCounters(seen)
@@ -130,6 +147,7 @@ func (r *validator) checkTraffic() {
 	r.checkExactlyOnce(Traffic, "the capture", subjects(r.eventsOf(history.Captured)), want)
 }
 
+// isPlannedPath reports whether the path connects two different hosts of the plan.
 func (r *validator) isPlannedPath(p link.Path) bool {
 	n := 0
 	for _, h := range r.p.Hosts {
@@ -142,12 +160,16 @@ func (r *validator) isPlannedPath(p link.Path) bool {
 
 // checkTrafficTotal compares the fabric's totals with the sum of the per-path counters.
 func (r *validator) checkTrafficTotal(e history.Event, sum history.Traffic) {
-	if t := e.Traffic(); t.Packets != sum.Packets || t.Lost != sum.Lost || t.Cut != sum.Cut || t.Overflow != sum.Overflow {
-		r.harnessDefect(Traffic, "the links carried %d packets, lost %d, cut %d and overflowed with %d; by path it is %d, %d, %d and %d", t.Packets, t.Lost, t.Cut, t.Overflow, sum.Packets, sum.Lost, sum.Cut, sum.Overflow)
+	t := e.Traffic()
+	if t.Packets != sum.Packets || t.Lost != sum.Lost || t.Cut != sum.Cut || t.Overflow != sum.Overflow {
+		r.harnessDefect(Traffic,
+			"the links carried %d packets, lost %d, cut %d and overflowed with %d; by path it is %d, %d, %d and %d",
+			t.Packets, t.Lost, t.Cut, t.Overflow, sum.Packets, sum.Lost, sum.Cut, sum.Overflow)
 	}
-	word := r.p.Options.Links
-	if known := e.Subject == "userspace" || e.Subject == "direct" || e.Subject == "netem"; !known || (word != "auto" && word != e.Subject) {
-		r.harnessDefect(Traffic, "the links were %q; the plan has %s", e.Subject, word)
+	planned := r.p.Options.Links
+	known := e.Subject == "userspace" || e.Subject == "direct" || e.Subject == "netem"
+	if !known || (planned != "auto" && planned != e.Subject) {
+		r.harnessDefect(Traffic, "the links were %q; the plan has %s", e.Subject, planned)
 	}
 	if e.Subject != "netem" {
 		r.checkAscending(Traffic, e, "late_p50_us", "late_p99_us", "late_max_us")
@@ -159,8 +181,8 @@ func (r *validator) checkTrafficTotal(e history.Event, sum history.Traffic) {
 // touched.
 func (r *validator) worstOverlays() (worst link.Matrix, touched map[link.Path]bool) {
 	worst, touched = link.Matrix{}, map[link.Path]bool{}
-	for _, a := range r.faults {
-		for p, s := range a.overlay {
+	for _, f := range r.faults {
+		for p, s := range f.overlay {
 			touched[p] = true
 			w := worst[p]
 			if sum, err := w.Then(s); err == nil {
@@ -189,34 +211,40 @@ func (r *validator) checkPathCounters(p link.Path, t history.Traffic, worst link
 		bounds.Fewest = 0
 	}
 	bursts := s.Burst != (link.Burst{}) || worst.Burst != (link.Burst{}) || worst.MTU > 0 // any number may be lost
-	for _, x := range []struct {
-		what  string
-		n     uint64
-		asked bool
+	for _, counter := range []struct {
+		what    string
+		n       uint64
+		allowed bool
 	}{
-		{"lost", t.Lost, worst.Loss > 0 || bursts}, {"cut", t.Cut, worst.Cut}, {"overflowed with", t.Overflow, worst.Rate > 0},
-		{"duplicated", t.Duplicated, worst.Duplicate > 0}, {"corrupted", t.Corrupted, worst.Corrupt > 0}, {"reordered", t.Reordered, worst.Reorder > 0},
+		{"lost", t.Lost, worst.Loss > 0 || bursts},
+		{"cut", t.Cut, worst.Cut},
+		{"overflowed with", t.Overflow, worst.Rate > 0},
+		{"duplicated", t.Duplicated, worst.Duplicate > 0},
+		{"corrupted", t.Corrupted, worst.Corrupt > 0},
+		{"reordered", t.Reordered, worst.Reorder > 0},
 	} {
-		if (x.n > 0 && !x.asked) || x.n > t.Packets {
-			r.harnessDefect(Traffic, "path %s, planned %s, %s %d of %d packets", p, s, x.what, x.n, t.Packets)
+		if (counter.n > 0 && !counter.allowed) || counter.n > t.Packets {
+			r.harnessDefect(Traffic, "path %s, planned %s, %s %d of %d packets",
+				p, s, counter.what, counter.n, t.Packets)
 		}
 	}
 	bounded := !bursts && !correlated && !worst.Cut
 	if lost := int(min(t.Lost, math.MaxInt32)); bounded && (lost < bounds.Fewest || lost > bounds.Most) {
-		r.harnessDefect(Traffic, "path %s, planned %s, lost %d of %d packets; expected are %d to %d", p, s, lost, t.Packets, bounds.Fewest, bounds.Most)
+		r.harnessDefect(Traffic, "path %s, planned %s, lost %d of %d packets; expected are %d to %d",
+			p, s, lost, t.Packets, bounds.Fewest, bounds.Most)
 	}
 }
 
 // checkCutCounters checks that every path that was probed to verify a cut counted cut packets. It is skipped if a fault
 // took an interface down, because nothing is sent then.
 func (r *validator) checkCutCounters(seen map[string]history.Traffic) {
-	for _, a := range r.faults {
-		if a.down {
+	for _, f := range r.faults {
+		if f.linkDown {
 			return
 		}
 	}
-	for n, a := range r.faults {
-		cut, _ := expect.Verified(a.overlay)
+	for n, f := range r.faults {
+		cut, _ := expect.Verified(f.overlay)
 		for _, p := range cut {
 			if seen[p.String()].Cut == 0 {
 				r.harnessDefect(Traffic, "fault %d cut path %s, and no packet was counted as cut there", n+1, p)

@@ -13,21 +13,25 @@ import (
 	"github.com/reckon-bench/reckon/reckon/seed"
 )
 
-// A task is what the plan determines of an operation.
+// A task is the part of an operation that the plan determines.
 type task struct {
 	due        time.Duration // since the epoch
 	kind       history.Kind
 	key, value string
 	delete     bool
-	more       string // what else the operation is to do
+	options    string // describes its transaction, lock, lease and consistency level
 }
 
 func (t task) String() string {
-	return strings.TrimSpace(strings.TrimSuffix(fmt.Sprintf("%s %s=%s", t.kind, t.key, t.value), "=") + " " + t.more)
+	request := strings.TrimSuffix(fmt.Sprintf("%s %s=%s", t.kind, t.key, t.value), "=")
+	return strings.TrimSpace(request + " " + t.options)
 }
 
 func compareTasks(a, b task) int {
-	return cmp.Or(cmp.Compare(a.due, b.due), cmp.Compare(a.kind, b.kind), cmp.Compare(a.key, b.key), cmp.Compare(a.value, b.value), cmp.Compare(a.more, b.more))
+	return cmp.Or(
+		cmp.Compare(a.due, b.due), cmp.Compare(a.kind, b.kind), cmp.Compare(a.key, b.key),
+		cmp.Compare(a.value, b.value), cmp.Compare(a.options, b.options),
+	)
 }
 
 // taskOf returns the task of an operation. For a read, it includes the request but not the result.
@@ -37,40 +41,42 @@ func taskOf(o *history.Op, due time.Duration) task {
 		t.value = history.Abridge(o.Value)
 	}
 	if o.Txn != nil {
-		t.more = o.Txn.Plan().String()
+		t.options = o.Txn.Plan().String()
 	}
-	if o.Lock != "" { // by its client's key, or as planned
+	if o.Lock != "" { // the plan has the lock's name, and the record has the client's key below that name
 		name, _, _ := strings.Cut(strings.TrimPrefix(o.Lock, history.LockPrefix), "/")
-		t.more = " under lock " + name
+		t.options = " under lock " + name
 		if o.Paused != 0 {
-			t.more += " after a pause" // how long depends on the lease, and was the same for all in earlier releases
+			t.options += " after a pause" // its length depends on the lease, and was constant in earlier releases
 		}
 		if o.Txn != nil {
 			plan := o.Txn.Plan()
-			plan.If = slices.DeleteFunc(plan.If, func(c history.Compare) bool { return strings.HasPrefix(c.Key, history.LockPrefix) })
-			t.more += " " + plan.String()
+			plan.If = slices.DeleteFunc(plan.If, func(c history.Compare) bool {
+				return strings.HasPrefix(c.Key, history.LockPrefix)
+			})
+			t.options += " " + plan.String()
 		}
 	}
 	if o.Serializable {
-		t.more += " serializable"
+		t.options += " serializable"
 	}
 	if o.Verb != history.Data || o.Lease != 0 {
-		t.more += fmt.Sprintf(" %s %x", o.Verb, o.Lease)
+		t.options += fmt.Sprintf(" %s %x", o.Verb, o.Lease)
 	}
 	if o.Verb == history.Grant {
-		t.more += fmt.Sprintf(" for %d s", o.TTL)
+		t.options += fmt.Sprintf(" for %d s", o.TTL)
 	}
 	return t
 }
 
-// An offer is an operation of the load.
-type offer struct {
-	at time.Duration // when it was due; of a caller that waits for each answer, when it was sent
+// A sentOp refers to a recorded operation of the load.
+type sentOp struct {
+	at time.Duration // when it was due; in a closed loop, when it was called
 	op int           // its index in the history
 }
 
 // sentTask returns the task of an operation that was sent.
-func (r *validator) sentTask(x offer) task {
+func (r *validator) sentTask(x sentOp) task {
 	o := r.h.At(x.op)
 	if r.p.Setting.InFlight > 0 { // the plan fixes only the order of a closed-loop load
 		return taskOf(&o, r.loadStart)
@@ -81,30 +87,32 @@ func (r *validator) sentTask(x offer) task {
 // checkClients checks that each client's recorded load operations are exactly its planned ones, with their due times.
 // For closed-loop clients, which wait for each response, the plan fixes only the order.
 func (r *validator) checkClients() {
-	by, waiting := map[string][]offer{}, r.p.Setting.InFlight > 0
+	byClient, closedLoop := map[string][]sentOp{}, r.p.Setting.InFlight > 0
 	for i, o := range r.h.Each() {
-		switch {
-		case o.Stage == history.Final && r.isMember(o.Client), o.Stage != history.Final && r.isClient(o.Client):
-		default:
+		mayHaveSent := r.isClient
+		if o.Stage == history.Final { // final reads come from the members' hosts
+			mayHaveSent = r.isMember
+		}
+		if !mayHaveSent(o.Client) {
 			r.recordDefect(Clients, "%s has an operation of the %s, and the plan gives it none", o.Client, o.Stage)
 		}
 		if o.Stage == history.Load {
 			at := o.Due
-			if waiting {
+			if closedLoop {
 				at = o.Call
 			}
-			by[o.Client] = append(by[o.Client], offer{at, i})
+			byClient[o.Client] = append(byClient[o.Client], sentOp{at, i})
 		}
 	}
 	for i, c := range r.p.Setting.Clients {
-		got := by[c]
-		slices.SortFunc(got, func(a, b offer) int {
-			if a.at != b.at || waiting {
+		got := byClient[c]
+		slices.SortFunc(got, func(a, b sentOp) int {
+			if a.at != b.at || closedLoop {
 				return cmp.Compare(a.at, b.at)
 			}
 			return compareTasks(r.sentTask(a), r.sentTask(b))
 		})
-		if waiting {
+		if closedLoop {
 			r.checkClientOps(c, got, firstTasks(r.plannedTasks(i), len(got)))
 			continue
 		}
@@ -114,7 +122,7 @@ func (r *validator) checkClients() {
 		}
 		r.checkClientOps(c, got, planned)
 	}
-	r.checkDriverReports(by)
+	r.checkDriverReports(byClient)
 }
 
 // firstTasks yields the first n tasks.
@@ -132,40 +140,42 @@ func firstTasks(tasks iter.Seq[task], n int) iter.Seq[task] {
 }
 
 // checkClientOps compares a client's recorded operations with its planned tasks. Both must be sorted.
-func (r *validator) checkClientOps(client string, got []offer, planned iter.Seq[task]) {
+func (r *validator) checkClientOps(client string, got []sentOp, planned iter.Seq[task]) {
 	n := 0
 	for want := range planned {
 		if n >= len(got) {
-			r.recordDefect(Clients, "%s did not send %s, due at %s; its record ends after %d operations", client, want, r.loadTime(want.due), n)
+			r.recordDefect(Clients, "%s did not send %s, due at %s; its record ends after %d operations",
+				client, want, r.loadTime(want.due), n)
 			return
 		}
-		if did := r.sentTask(got[n]); did != want {
-			r.recordDefect(Clients, "%s sent %s, due at %s, where its plan has %s, due at %s", client, did, r.loadTime(did.due), want, r.loadTime(want.due))
+		if sent := r.sentTask(got[n]); sent != want {
+			r.recordDefect(Clients, "%s sent %s, due at %s, where its plan has %s, due at %s",
+				client, sent, r.loadTime(sent.due), want, r.loadTime(want.due))
 			return
 		}
 		n++
 	}
 	if n < len(got) {
-		did := r.sentTask(got[n])
-		r.recordDefect(Clients, "%s sent %s, due at %s, after the end of its plan", client, did, r.loadTime(did.due))
+		sent := r.sentTask(got[n])
+		r.recordDefect(Clients, "%s sent %s, due at %s, after the end of its plan", client, sent, r.loadTime(sent.due))
 	}
 }
 
 // plannedTasks yields the client's tasks in order: the streams of all workloads, merged.
 func (r *validator) plannedTasks(client int) iter.Seq[task] {
 	return func(yield func(task) bool) {
-		var next []func() (reckon.Op, bool)
+		var streams []func() (reckon.Op, bool)
 		for _, w := range r.p.Workloads {
 			rng := seed.Stream(r.p.Options.Seed, fmt.Sprintf("workload %s client %d", w.Name, client))
 			pull, stop := iter.Pull(w.Value.Ops(r.p.Setting, client, rng))
 			defer stop()
-			next = append(next, pull)
+			streams = append(streams, pull)
 		}
 		var heads []task
-		var of []func() (reckon.Op, bool)
-		for _, pull := range next {
+		var sources []func() (reckon.Op, bool) // the stream of each head
+		for _, pull := range streams {
 			if t, ok := r.nextTask(pull); ok {
-				heads, of = append(heads, t), append(of, pull)
+				heads, sources = append(heads, t), append(sources, pull)
 			}
 		}
 		for len(heads) > 0 {
@@ -178,9 +188,10 @@ func (r *validator) plannedTasks(client int) iter.Seq[task] {
 			if !yield(heads[i]) {
 				return
 			}
-			t, ok := r.nextTask(of[i])
-			if heads[i] = t; !ok {
-				heads, of = slices.Delete(heads, i, i+1), slices.Delete(of, i, i+1)
+			if t, ok := r.nextTask(sources[i]); ok {
+				heads[i] = t
+			} else {
+				heads, sources = slices.Delete(heads, i, i+1), slices.Delete(sources, i, i+1)
 			}
 		}
 	}
@@ -189,22 +200,22 @@ func (r *validator) plannedTasks(client int) iter.Seq[task] {
 // sortSameDue sorts tasks that have the same due time, in the order used for recorded operations.
 func sortSameDue(tasks iter.Seq[task]) iter.Seq[task] {
 	return func(yield func(task) bool) {
-		var now []task
+		var batch []task
 		flush := func() bool {
-			slices.SortFunc(now, compareTasks)
-			for _, t := range now {
+			slices.SortFunc(batch, compareTasks)
+			for _, t := range batch {
 				if !yield(t) {
 					return false
 				}
 			}
-			now = now[:0]
+			batch = batch[:0]
 			return true
 		}
 		for t := range tasks {
-			if len(now) > 0 && now[0].due != t.due && !flush() {
+			if len(batch) > 0 && batch[0].due != t.due && !flush() {
 				return
 			}
-			now = append(now, t)
+			batch = append(batch, t)
 		}
 		flush()
 	}
@@ -234,24 +245,31 @@ func (r *validator) distinctDueTimes(tasks iter.Seq[task]) iter.Seq[task] {
 	}
 }
 
+// maxHistogramMicros is the largest dispatch lag that a load driver's histogram holds.
+const maxHistogramMicros = 60e6
+
 // checkDriverReports compares each load driver's report with the record: the number of operations sent, and the largest
 // dispatch lag, to the precision of the driver's histogram.
-func (r *validator) checkDriverReports(by map[string][]offer) {
-	r.checkExactlyOnce(Clients, "the report of the load driver", subjects(r.eventsOf(history.Driver)), r.p.Setting.Clients)
+func (r *validator) checkDriverReports(byClient map[string][]sentOp) {
+	reports := r.eventsOf(history.Driver)
+	r.checkExactlyOnce(Clients, "the report of the load driver", subjects(reports), r.p.Setting.Clients)
 	lag := map[string]time.Duration{}
 	for _, o := range r.h.Each() {
 		if o.Stage == history.Load {
 			lag[o.Client] = max(lag[o.Client], o.Call-o.Due)
 		}
 	}
-	for _, e := range r.eventsOf(history.Driver) {
-		if e.Offered() != len(by[e.Subject]) {
-			r.recordDefect(Clients, "%s sent %d operations, %d are on record", e.Subject, e.Offered(), len(by[e.Subject]))
+	for _, e := range reports {
+		if e.Offered() != len(byClient[e.Subject]) {
+			r.recordDefect(Clients, "%s sent %d operations, %d are on record",
+				e.Subject, e.Offered(), len(byClient[e.Subject]))
 		}
 		r.checkAscending(Clients, e, "lag_p50_us", "lag_p99_us", "lag_max_us")
-		is, says := float64(lag[e.Subject].Nanoseconds())/1e3, e.Data["lag_max_us"]
-		if len(by[e.Subject]) > 0 && is < 60e6 && (says < is*0.99-1 || says > is*1.01+1) {
-			r.harnessDefect(Clients, "%s says that it was at most %.0f µs late, and by its operations it was %.0f µs", e.Subject, says, is)
+		recorded, reported := float64(lag[e.Subject].Nanoseconds())/1e3, e.Data["lag_max_us"]
+		differs := reported < recorded*0.99-1 || reported > recorded*1.01+1 // by more than 1 % and 1 µs
+		if len(byClient[e.Subject]) > 0 && recorded < maxHistogramMicros && differs {
+			r.harnessDefect(Clients, "%s says that it was at most %.0f µs late, and by its operations it was %.0f µs",
+				e.Subject, reported, recorded)
 		}
 	}
 }
@@ -286,24 +304,24 @@ func (r *validator) checkPreload() {
 	planned := 0
 	for i, c := range r.p.Setting.Clients {
 		for _, w := range r.p.Preloaders() {
-			open, began := map[string]bool{}, false
+			unacknowledged, retrying := map[string]bool{}, false
 			for n := range reckon.PreloadAttempts {
 				for op := range w.Value.Preload(r.p.Setting, i, n) {
-					if began && !open[op.Key] {
+					if retrying && !unacknowledged[op.Key] {
 						continue
 					}
-					was, tried := outcome[attempt{c, op.Key, history.Abridge(op.Value)}]
+					result, tried := outcome[attempt{c, op.Key, history.Abridge(op.Value)}]
 					if tried {
 						planned++
 					} else {
 						r.recordDefect(Preload, "%s did not write key %s before the load", c, op.Key)
 					}
-					open[op.Key] = tried && was != history.OK
+					unacknowledged[op.Key] = tried && result != history.OK
 				}
-				began = true
+				retrying = true
 			}
-			for key := range open {
-				if open[key] {
+			for key := range unacknowledged {
+				if unacknowledged[key] {
 					r.recordDefect(Preload, "the first value of key %s was not acknowledged", key)
 				}
 			}
@@ -320,43 +338,47 @@ const finalTries = 3
 // checkFinalReads checks that, once the cluster had settled, every key was read through every member from that member's
 // host. A read is retried until it succeeds or has been tried finalTries times.
 func (r *validator) checkFinalReads() {
-	type ask struct{ member, key string }
-	asked := map[ask][]history.Op{}
+	type finalRead struct{ member, key string }
+	reads := map[finalRead][]history.Op{}
 	for _, o := range r.h.Each() {
 		if o.Stage != history.Final {
 			continue
 		}
 		if o.Kind != history.Read || (o.Member != "" && o.Member != o.Client) {
-			r.recordDefect(Final, "%s is a %s through %q; final reads ask the member on their own host", o.Client, o.Kind, o.Member)
+			r.recordDefect(Final, "%s is a %s through %q; final reads ask the member on their own host",
+				o.Client, o.Kind, o.Member)
 		}
-		asked[ask{o.Client, o.Key}] = append(asked[ask{o.Client, o.Key}], *o)
+		read := finalRead{o.Client, o.Key}
+		reads[read] = append(reads[read], *o)
 	}
-	planned := map[ask]bool{}
+	planned := map[finalRead]bool{}
 	if r.settled {
 		for op := range r.p.Finals(r.p.Setting) {
 			for _, m := range r.p.Setting.Nodes {
 				if !slices.Contains(r.waived, m) {
-					planned[ask{m, op.Key}] = true
+					planned[finalRead{m, op.Key}] = true
 				}
 			}
 		}
 	}
-	for a := range planned {
-		tries := asked[a]
+	for read := range planned {
+		tries := reads[read]
 		slices.SortFunc(tries, func(x, y history.Op) int { return cmp.Compare(x.Call, y.Call) })
 		answered := slices.IndexFunc(tries, func(o history.Op) bool { return o.Outcome == history.OK })
 		switch n := len(tries); {
 		case n == 0:
-			r.recordDefect(Final, "key %s was not read through %s at the end", a.key, a.member)
+			r.recordDefect(Final, "key %s was not read through %s at the end", read.key, read.member)
 		case answered >= 0 && answered < n-1, n > finalTries:
-			r.recordDefect(Final, "key %s was read %d times through %s at the end", a.key, n, a.member)
+			r.recordDefect(Final, "key %s was read %d times through %s at the end", read.key, n, read.member)
 		case answered < 0 && n < finalTries:
-			r.recordDefect(Final, "key %s was not answered by %s at the end, and asked %d times only", a.key, a.member, n)
+			r.recordDefect(Final, "key %s was not answered by %s at the end, and asked %d times only",
+				read.key, read.member, n)
 		}
 	}
-	for a := range asked {
-		if !planned[a] {
-			r.recordDefect(Final, "key %s was read through %s at the end, which the plan does not have", a.key, a.member)
+	for read := range reads {
+		if !planned[read] {
+			r.recordDefect(Final, "key %s was read through %s at the end, which the plan does not have",
+				read.key, read.member)
 		}
 	}
 }

@@ -26,48 +26,53 @@ func (r *validator) checkPasses() {
 		return
 	}
 	byID, number := map[string]*history.Pass{}, int32(0)
-	var before *history.Pass
+	var previous *history.Pass
 	for i := range r.h.Passes {
-		x := &r.h.Passes[i]
-		if byID[x.ID] != nil || x.ID == "" {
-			r.recordDefect(Passes, "two passes have the id %q", x.ID)
+		pass := &r.h.Passes[i]
+		if byID[pass.ID] != nil || pass.ID == "" {
+			r.recordDefect(Passes, "two passes have the id %q", pass.ID)
 		}
-		byID[x.ID] = x
-		number = r.checkPassNumber(x, number)
-		r.checkPassTimes(x, before)
-		r.checkPassLists(x)
-		before = x
+		byID[pass.ID] = pass
+		number = r.checkPassNumber(pass, number)
+		r.checkPassTimes(pass, previous)
+		r.checkPassLists(pass)
+		previous = pass
 	}
 	r.checkWorkerReports(byID)
 }
 
 // checkPassNumber checks that a generate has the next number and a verify has the number of the last generate. It
 // returns the pass's number.
-func (r *validator) checkPassNumber(x *history.Pass, number int32) int32 {
-	if x.Command == "generate" {
+func (r *validator) checkPassNumber(pass *history.Pass, number int32) int32 {
+	if pass.Command == "generate" {
 		number++
 	}
-	if (x.Command != "generate" && x.Command != "verify") || x.Number != number || number == 0 {
-		r.recordDefect(Passes, "pass %s is %s %d; pass %d was generated last", x.ID, x.Command, x.Number, number)
+	if (pass.Command != "generate" && pass.Command != "verify") || pass.Number != number || number == 0 {
+		r.recordDefect(Passes, "pass %s is %s %d; pass %d was generated last",
+			pass.ID, pass.Command, pass.Number, number)
 	}
-	return x.Number
+	return pass.Number
 }
 
 // checkPassTimes checks that a pass returns after it was called and before the next one is called. Load passes are
 // called during the load, and the others after the cluster has settled.
-func (r *validator) checkPassTimes(x, before *history.Pass) {
-	took := x.Return - x.Call
+func (r *validator) checkPassTimes(pass, previous *history.Pass) {
+	took := pass.Return - pass.Call
 	longest := r.p.Options.Duration + extraPassTime + retryTimeouts*r.p.Options.FailureTimeout + r.maxLateness()
-	if took < 0 || took > longest || x.Stood < 0 || x.Stood > took+wallClockSlack || x.Retries < 0 {
-		r.recordDefect(Passes, "pass %s took %v, stood still for %v, with %d retries; it may take %v", x.ID, took, x.Stood, x.Retries, longest)
+	badStandstill := pass.Stood < 0 || pass.Stood > took+wallClockSlack
+	badDuration := took < 0 || took > longest
+	if badDuration || badStandstill || pass.Retries < 0 {
+		r.recordDefect(Passes, "pass %s took %v, stood still for %v, with %d retries; it may take %v",
+			pass.ID, took, pass.Stood, pass.Retries, longest)
 	}
-	if before != nil && x.Call < before.Return-wallClockSlack {
-		r.recordDefect(Passes, "pass %s was called at %s, before pass %s returned at %s", x.ID, r.loadTime(x.Call), before.ID, r.loadTime(before.Return))
+	if previous != nil && pass.Call < previous.Return-wallClockSlack {
+		r.recordDefect(Passes, "pass %s was called at %s, before pass %s returned at %s",
+			pass.ID, r.loadTime(pass.Call), previous.ID, r.loadTime(previous.Return))
 	}
-	// Workers go on until the load's last operation has ended, which can take as long as its timeout. A pass that was
-	// decided on during the load asks the store who is there before it is sent.
+	// Workers continue until the load's last operation has ended, which can take as long as its timeout. A pass that
+	// starts during the load first asks the store which workers are present, so it may be called a little later.
 	from, to := r.loadStart, max(r.loadEnd+time.Second, r.at["settle"])
-	switch x.Stage {
+	switch pass.Stage {
 	case history.Load.String():
 	case history.Final.String():
 		from, to = r.at["settle"], r.done
@@ -75,81 +80,102 @@ func (r *validator) checkPassTimes(x, before *history.Pass) {
 			to = at
 		}
 	default:
-		r.recordDefect(Passes, "pass %s is of stage %q; passes are of the load and final", x.ID, x.Stage)
+		r.recordDefect(Passes, "pass %s is of stage %q; passes are of the load and final", pass.ID, pass.Stage)
 	}
-	if x.Call < from-time.Second || x.Call > to+wallClockSlack || x.Return > r.done {
-		r.recordDefect(Passes, "pass %s is of the %s, from %s to %s, and was called at %s", x.ID, x.Stage, r.loadTime(from), r.loadTime(to), r.loadTime(x.Call))
+	if pass.Call < from-time.Second || pass.Call > to+wallClockSlack || pass.Return > r.done {
+		r.recordDefect(Passes, "pass %s is of the %s, from %s to %s, and was called at %s",
+			pass.ID, pass.Stage, r.loadTime(from), r.loadTime(to), r.loadTime(pass.Call))
 	}
-	if why := x.Error != "" || len(x.Failing) > 0 || len(x.Successful) < len(x.Starting); (x.Outcome == history.OK) == why {
-		r.recordDefect(Passes, "pass %s is %s, with the error %q, and %d of its %d workers succeeded", x.ID, x.Outcome, x.Error, len(x.Successful), len(x.Starting))
+	failed := pass.Error != "" || len(pass.Failing) > 0 || len(pass.Successful) < len(pass.Starting)
+	if (pass.Outcome == history.OK) == failed {
+		r.recordDefect(Passes, "pass %s is %s, with the error %q, and %d of its %d workers succeeded",
+			pass.ID, pass.Outcome, pass.Error, len(pass.Successful), len(pass.Starting))
 	}
 }
 
-// checkPassLists compares the lists of a pass with what its workers' parts say, and those with the plan.
-func (r *validator) checkPassLists(x *history.Pass) {
-	by := map[string]*history.PassNode{}
-	for i := range x.Nodes {
-		n := &x.Nodes[i]
-		if by[n.Node] != nil || !r.isClient(n.Node) || (n.Host != n.Node && n.Host != "") {
-			r.recordDefect(Passes, "pass %s has a part of %q on %q; workers are on the plan's client hosts, one on each", x.ID, n.Node, n.Host)
+// checkPassLists compares the pass's lists of workers with each worker's result, and the results with the plan.
+func (r *validator) checkPassLists(pass *history.Pass) {
+	parts := map[string]*history.PassNode{}
+	for i := range pass.Nodes {
+		n := &pass.Nodes[i]
+		onOtherHost := n.Host != n.Node && n.Host != ""
+		if parts[n.Node] != nil || !r.isClient(n.Node) || onOtherHost {
+			r.recordDefect(Passes,
+				"pass %s has a part of %q on %q; workers are on the plan's client hosts, one on each",
+				pass.ID, n.Node, n.Host)
 		}
-		by[n.Node] = n
-		r.checkWorkerPart(x, n)
+		parts[n.Node] = n
+		r.checkWorkerPart(pass, n)
 	}
-	if c := x.Counts; c != nil && (c.Starting < 0 || c.Completed < 0) {
-		r.recordDefect(Passes, "pass %s says that %d started and %d completed", x.ID, c.Starting, c.Completed)
+	if c := pass.Counts; c != nil && (c.Starting < 0 || c.Completed < 0) {
+		r.recordDefect(Passes, "pass %s says that %d started and %d completed", pass.ID, c.Starting, c.Completed)
 	}
-	for _, name := range slices.Concat(x.Starting, x.Completed, x.Successful, x.Failing) {
-		if by[name] == nil {
-			r.recordDefect(Passes, "pass %s lists %s, and has no part of it", x.ID, name)
+	for _, name := range slices.Concat(pass.Starting, pass.Completed, pass.Successful, pass.Failing) {
+		if parts[name] == nil {
+			r.recordDefect(Passes, "pass %s lists %s, and has no part of it", pass.ID, name)
 		}
 	}
-	for name, n := range by {
-		ok, done := slices.Contains(x.Successful, name), slices.Contains(x.Completed, name)
+	for name, n := range parts {
+		successful, completed := slices.Contains(pass.Successful, name), slices.Contains(pass.Completed, name)
 		switch {
-		case x.Outcome == history.OK && (n.State != "success" || slices.Contains(x.Failing, name)):
-			r.recordDefect(Passes, "pass %s is ok, and its worker %s is %q", x.ID, name, n.State)
-		case x.Outcome == history.OK && !slices.Contains(x.Starting, name):
-			r.recordDefect(Passes, "pass %s has a part of %s, which it does not list as started", x.ID, name)
-		case (n.State == "success") != ok && x.Outcome != history.Unknown && done:
-			r.recordDefect(Passes, "pass %s has worker %s as %q, and lists it as successful: %v", x.ID, name, n.State, ok)
-		case done != (n.Completed != 0):
-			r.recordDefect(Passes, "pass %s lists %s as completed: %v; its part was completed at %s", x.ID, name, done, r.loadTime(n.Completed))
+		case pass.Outcome == history.OK && (n.State != "success" || slices.Contains(pass.Failing, name)):
+			r.recordDefect(Passes, "pass %s is ok, and its worker %s is %q", pass.ID, name, n.State)
+		case pass.Outcome == history.OK && !slices.Contains(pass.Starting, name):
+			r.recordDefect(Passes, "pass %s has a part of %s, which it does not list as started", pass.ID, name)
+		case (n.State == "success") != successful && pass.Outcome != history.Unknown && completed:
+			r.recordDefect(Passes, "pass %s has worker %s as %q, and lists it as successful: %v",
+				pass.ID, name, n.State, successful)
+		case completed != (n.Completed != 0):
+			r.recordDefect(Passes, "pass %s lists %s as completed: %v; its part was completed at %s",
+				pass.ID, name, completed, r.loadTime(n.Completed))
 		}
 	}
 }
 
-// checkWorkerPart compares one worker's part with the pass and the planned tree.
-func (r *validator) checkWorkerPart(x *history.Pass, n *history.PassNode) {
+// checkWorkerPart compares one worker's result with the pass and the planned tree.
+func (r *validator) checkWorkerPart(pass *history.Pass, n *history.PassNode) {
 	switch n.State {
 	case "success", "failed", "lost", "not completed":
 	default:
-		r.recordDefect(Passes, "pass %s has worker %s as %q", x.ID, n.Node, n.State)
+		r.recordDefect(Passes, "pass %s has worker %s as %q", pass.ID, n.Node, n.State)
 	}
-	early := (n.Started != 0 && n.Started < x.Call-wallClockSlack) || (n.Completed != 0 && n.Completed < max(n.Started, x.Call)-wallClockSlack)
-	late := max(n.Started, n.Completed) > x.Return+wallClockSlack && x.Outcome == history.OK
+	startedEarly := n.Started != 0 && n.Started < pass.Call-wallClockSlack
+	completedEarly := n.Completed != 0 && n.Completed < max(n.Started, pass.Call)-wallClockSlack
+	early := startedEarly || completedEarly
+	late := max(n.Started, n.Completed) > pass.Return+wallClockSlack && pass.Outcome == history.OK
 	if early || late || (n.State == "success" && n.Completed == 0) {
-		r.recordDefect(Passes, "worker %s began pass %s at %s and completed it at %s; it lasted from %s to %s", n.Node, x.ID, r.loadTime(n.Started), r.loadTime(n.Completed), r.loadTime(x.Call), r.loadTime(x.Return))
+		r.recordDefect(Passes, "worker %s began pass %s at %s and completed it at %s; it lasted from %s to %s",
+			n.Node, pass.ID, r.loadTime(n.Started), r.loadTime(n.Completed), r.loadTime(pass.Call),
+			r.loadTime(pass.Return))
 	}
-	if n.Files < 0 || n.Dirs < 0 || n.Bytes < 0 || n.Missing < 0 || n.Corrupted < 0 || n.Extra < 0 || n.More < 0 {
-		r.recordDefect(Passes, "worker %s counted less than nothing in pass %s", n.Node, x.ID)
+	if min(n.Files, n.Dirs, n.Bytes, n.Missing, n.Corrupted, n.Extra, n.More) < 0 {
+		r.recordDefect(Passes, "worker %s counted less than nothing in pass %s", n.Node, pass.ID)
 	}
 	if named := int64(len(n.Damage)) + n.More; named != n.Missing+n.Corrupted+n.Extra {
-		r.recordDefect(Passes, "worker %s counted %d damages in pass %s, and names %d", n.Node, n.Missing+n.Corrupted+n.Extra, x.ID, named)
+		r.recordDefect(Passes, "worker %s counted %d damages in pass %s, and names %d",
+			n.Node, n.Missing+n.Corrupted+n.Extra, pass.ID, named)
 	}
+	r.checkTreeSize(pass, n)
+}
+
+// checkTreeSize checks that a worker's tree has the planned size. It may be smaller if the worker did not succeed.
+func (r *validator) checkTreeSize(pass *history.Pass, n *history.PassNode) {
 	for _, w := range r.p.Workloads {
-		files, dirs, bytes, ok := reckon.TreeOf(w.Value, n.Node, x.Number)
+		files, dirs, bytes, ok := reckon.TreeOf(w.Value, n.Node, pass.Number)
 		if !ok {
 			continue
 		}
 		if n.State != "success" {
 			if n.Files > files || n.Dirs > dirs || n.Bytes > bytes {
-				r.recordDefect(Passes, "worker %s has %d files in pass %s; a planned tree has %d", n.Node, n.Files, x.ID, files)
+				r.recordDefect(Passes, "worker %s has %d files in pass %s; a planned tree has %d",
+					n.Node, n.Files, pass.ID, files)
 			}
 			continue
 		}
 		if n.Files != files || n.Dirs != dirs || n.Bytes != bytes {
-			r.recordDefect(Passes, "worker %s has %d files, %d directories and %d bytes in pass %s; a planned tree has %d, %d and %d", n.Node, n.Files, n.Dirs, n.Bytes, x.ID, files, dirs, bytes)
+			r.recordDefect(Passes,
+				"worker %s has %d files, %d directories and %d bytes in pass %s; a planned tree has %d, %d and %d",
+				n.Node, n.Files, n.Dirs, n.Bytes, pass.ID, files, dirs, bytes)
 		}
 	}
 }
@@ -158,41 +184,46 @@ func (r *validator) checkWorkerPart(x *history.Pass, n *history.PassNode) {
 func (r *validator) checkWorkerReports(byID map[string]*history.Pass) {
 	type part struct{ node, pass string }
 	began, finished := map[part]int{}, map[part]int{}
-	killed := map[part]bool{}  // by a strike, before it reported the end of a part that may be stored as done
-	doing := map[string]part{} // by worker: the part it reported last
+	killed := map[part]bool{}    // a fault killed the worker, so it may have finished without reporting it
+	current := map[string]part{} // by worker: the part it reported last
 	for _, e := range r.h.Events {
 		if e.Kind == history.Verified && e.End == history.EndStruck {
-			killed[doing[e.Subject]] = true
+			killed[current[e.Subject]] = true
 		}
 		if e.Kind != history.Worked {
 			continue
 		}
-		x, k := byID[e.Pass], part{e.Subject, e.Pass}
-		doing[e.Subject] = k
+		pass, key := byID[e.Pass], part{e.Subject, e.Pass}
+		current[e.Subject] = key
 		switch {
-		case x == nil:
+		case pass == nil:
 			r.recordDefect(Passes, "worker %s reports a part in pass %q, which is not on record", e.Subject, e.Pass)
 			continue
-		case e.At < x.Call-wallClockSlack:
-			r.recordDefect(Passes, "worker %s reports at %s that it %s pass %s, which was called at %s", e.Subject, r.loadTime(e.At), e.Step, e.Pass, r.loadTime(x.Call))
+		case e.At < pass.Call-wallClockSlack:
+			r.recordDefect(Passes, "worker %s reports at %s that it %s pass %s, which was called at %s",
+				e.Subject, r.loadTime(e.At), e.Step, e.Pass, r.loadTime(pass.Call))
 		}
 		switch e.Step {
 		case history.Started:
-			began[k]++
+			began[key]++
 		case history.Finished, history.Lost, history.GaveUp:
-			if finished[k]++; began[k] == 0 {
-				r.recordDefect(Passes, "worker %s reports that it %s pass %s, which it had not begun", e.Subject, e.Step, e.Pass)
+			finished[key]++
+			if began[key] == 0 {
+				r.recordDefect(Passes, "worker %s reports that it %s pass %s, which it had not begun",
+					e.Subject, e.Step, e.Pass)
 			}
 		default:
 			r.recordDefect(Passes, "worker %s reports %q of pass %s", e.Subject, e.Step, e.Pass)
 		}
 	}
-	for id, x := range byID {
-		for _, n := range x.Nodes {
-			k := part{n.Node, id}
-			ended := finished[k] == 1 || (finished[k] == 0 && killed[k])
-			if n.State == "success" && (began[k] != 1 || !ended) {
-				r.recordDefect(Passes, "worker %s succeeded in pass %s, and reported %d times that it began and %d times that it ended", n.Node, id, began[k], finished[k])
+	for id, pass := range byID {
+		for _, n := range pass.Nodes {
+			key := part{n.Node, id}
+			ended := finished[key] == 1 || (finished[key] == 0 && killed[key])
+			if n.State == "success" && (began[key] != 1 || !ended) {
+				r.recordDefect(Passes,
+					"worker %s succeeded in pass %s, and reported %d times that it began and %d times that it ended",
+					n.Node, id, began[key], finished[key])
 			}
 		}
 	}

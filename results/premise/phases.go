@@ -33,24 +33,29 @@ func (r *validator) checkPhases() {
 		got = append(got, e.Subject)
 	}
 	if want := phaseNames(r.p, r.settled); !slices.Equal(got, want) {
-		r.recordDefect(Phases, "the run went through %s; its plan has %s", strings.Join(got, ", "), strings.Join(want, ", "))
+		r.recordDefect(Phases, "the run went through %s; its plan has %s",
+			strings.Join(got, ", "), strings.Join(want, ", "))
 	}
-	if over := r.at["drain"] - r.loadEnd; over < 0 || over > r.maxLateness() {
+	if overrun := r.at["drain"] - r.loadEnd; overrun < 0 || overrun > r.maxLateness() {
 		r.recordDefect(Phases, "the load ended at %s, planned are %v", r.loadTime(r.at["drain"]), r.p.Options.Duration)
 	}
-	if over := r.done - max(r.at["collect"], r.at["settle"]); over > r.p.Bounds.Final+r.p.Bounds.Settle {
-		r.harnessDefect(Phases, "the run ended %v after its last phase began; it has %v", over, r.p.Bounds.Final+r.p.Bounds.Settle)
+	if overrun := r.done - max(r.at["collect"], r.at["settle"]); overrun > r.p.Bounds.Final+r.p.Bounds.Settle {
+		r.harnessDefect(Phases, "the run ended %v after its last phase began; it has %v",
+			overrun, r.p.Bounds.Final+r.p.Bounds.Settle)
 	}
 	for _, e := range r.eventsOf(history.Phase) {
 		if epoch, ok := e.Epoch(); ok && (epoch.Year() < 2000 || epoch.Year() > 2200) {
 			r.harnessDefect(Phases, "the run began in the year %d", epoch.Year())
 		}
 		if _, ok := e.Epoch(); ok != (e.Subject == "build") {
-			r.harnessDefect(Phases, "the wall clock's time of the epoch belongs to phase build alone; %s has it: %v", e.Subject, ok)
+			r.harnessDefect(Phases, "the wall clock's time of the epoch belongs to phase build alone; %s has it: %v",
+				e.Subject, ok)
 		}
 	}
-	if n, un := len(r.eventsOf(history.Settled)), len(r.eventsOf(history.Unsettled)); n+un != 1 {
-		r.harnessDefect(Phases, "the record says %d times that the cluster settled, and %d times that it did not", n, un)
+	settled, unsettled := len(r.eventsOf(history.Settled)), len(r.eventsOf(history.Unsettled))
+	if settled+unsettled != 1 {
+		r.harnessDefect(Phases, "the record says %d times that the cluster settled, and %d times that it did not",
+			settled, unsettled)
 	}
 	for _, e := range r.h.Events {
 		if e.At < 0 || (e.At > r.done && e.Kind != history.Captured) {
@@ -110,15 +115,16 @@ func isOptionalCount(e history.Event, name string) bool {
 
 // checkNumbers checks that counts are whole numbers and that no number is infinite or NaN.
 func (r *validator) checkNumbers() {
-	const most = 1 << 53
+	const maxExact = 1 << 53 // a float64 holds every integer up to this one
 	for _, e := range r.h.Events {
 		for _, name := range countFields[e.Kind] {
-			v, there := e.Data[name]
+			v, present := e.Data[name]
+			countsNotices := name == "notices" && e.Subject == "done" && len(r.h.Notices) > 0
 			switch {
-			case !there && isOptionalCount(e, name) && (name != "notices" || e.Subject != "done" || len(r.h.Notices) == 0):
-			case !there:
+			case !present && isOptionalCount(e, name) && !countsNotices:
+			case !present:
 				r.harnessDefect(Numbers, "event %q of %q has no %s", e.Kind, e.Subject, name)
-			case v < 0 || v > most || v != math.Trunc(v):
+			case v < 0 || v > maxExact || v != math.Trunc(v):
 				r.harnessDefect(Numbers, "event %q of %q has %s %v, which counts nothing", e.Kind, e.Subject, name, v)
 			}
 		}
@@ -169,23 +175,25 @@ func (r *validator) checkPlaces() {
 		}
 		_, given := e.Data["strike"]
 		if n, ok := e.Strike(); given && (!ok || n >= strikes) {
-			r.harnessDefect(Places, "event %q of %q belongs to fault %v of %d", e.Kind, e.Subject, e.Data["strike"], strikes)
+			r.harnessDefect(Places, "event %q of %q belongs to fault %v of %d",
+				e.Kind, e.Subject, e.Data["strike"], strikes)
 		}
 	}
 }
 
-// strayField returns a field of the event that means nothing in events of its kind.
+// strayField describes a field of the event that does not apply to its kind. It returns "" if there is none.
 func strayField(e history.Event) string {
-	held, overlay := e.Kind == history.Held || e.Kind == history.Released, e.Kind == history.Degraded || e.Kind == history.Restored
-	stepped := e.Kind == history.Worked || e.Kind == history.Felt || e.Kind == apprecord.Kind
+	hasState := e.Kind == history.Held || e.Kind == history.Released
+	hasOverlay := e.Kind == history.Degraded || e.Kind == history.Restored
+	hasStep := e.Kind == history.Worked || e.Kind == history.Felt || e.Kind == apprecord.Kind
 	switch {
 	case e.End != "" && e.Kind != history.Verified:
 		return "an end"
-	case e.State != "" && !held:
+	case e.State != "" && !hasState:
 		return "a state"
-	case e.Pass != "" && e.Kind != history.Worked, e.Step != "" && !stepped:
+	case e.Pass != "" && e.Kind != history.Worked, e.Step != "" && !hasStep:
 		return "a part in a pass"
-	case len(e.Overlay) > 0 && !overlay:
+	case len(e.Overlay) > 0 && !hasOverlay:
 		return "an overlay"
 	}
 	return ""
@@ -196,33 +204,35 @@ func isNodeFault(s history.State) bool {
 	return disk.Known(string(s)) || strings.HasPrefix(string(s), limits.Prefix) || s == history.State(reckon.LogUnread)
 }
 
-// holdable reports whether faults can hold what has that name: a member, a server in its place, or the host of an
+// isFaultTarget reports whether node faults can act on the name: a member, a server in its place, or the host of an
 // application.
-func (r *validator) holdable(name string) bool {
+func (r *validator) isFaultTarget(name string) bool {
 	if r.p.Setting.HasApp && r.isClient(name) {
 		return true
 	}
-	return r.isMember(name) || slices.ContainsFunc(r.p.Setting.Nodes, func(n string) bool { return r.p.Struck(n) == name })
+	standsIn := func(member string) bool { return r.p.Struck(member) == name }
+	return r.isMember(name) || slices.ContainsFunc(r.p.Setting.Nodes, standsIn)
 }
 
 // hasValidSubject reports whether the event is of a known kind and has a subject that is valid for that kind.
 func (r *validator) hasValidSubject(e history.Event) bool {
 	switch e.Kind {
 	case history.Held, history.Released:
-		return r.holdable(e.Subject) &&
-			(e.State == history.Dead || e.State == history.Paused || isNodeFault(e.State) || (r.p.Simulated && e.State != ""))
+		realState := e.State == history.Dead || e.State == history.Paused || isNodeFault(e.State)
+		simulatedState := r.p.Simulated && e.State != ""
+		return r.isFaultTarget(e.Subject) && (realState || simulatedState)
 	case history.Settled:
 		return r.isMember(e.Subject) || (e.Subject == "" && r.p.Setting.Leaderless)
-	case history.Up, history.Down, history.Metrics, history.Hash, history.Collected, history.Served, history.Defragmented, history.Salvaged:
+	case history.Up, history.Down, history.Metrics, history.Hash, history.Collected, history.Served,
+		history.Defragmented, history.Salvaged:
 		return r.isMember(e.Subject)
 	case history.Leads:
 		return e.Subject == "" || r.isMember(e.Subject)
 	case history.Verified:
-		return (e.End == history.EndStruck || e.End == history.EndHealed) &&
-			(e.Subject == "" || e.Subject == "links" || r.holdable(e.Subject) || r.isClient(e.Subject))
-	case history.Worked:
-		return r.isClient(e.Subject)
-	case history.Driver:
+		knownEnd := e.End == history.EndStruck || e.End == history.EndHealed
+		ofNetwork := e.Subject == "" || e.Subject == "links"
+		return knownEnd && (ofNetwork || r.isFaultTarget(e.Subject) || r.isClient(e.Subject))
+	case history.Worked, history.Driver:
 		return r.isClient(e.Subject)
 	case history.Captured:
 		return slices.ContainsFunc(r.p.Hosts, func(h plan.Host) bool { return h.Name == e.Subject })
@@ -230,8 +240,8 @@ func (r *validator) hasValidSubject(e history.Event) bool {
 		return r.p.Setting.HasApp && e.Subject != ""
 	case history.Links, history.Felt:
 		return e.Subject != ""
-	case history.Phase, history.Struck, history.Triggered, history.Healed, history.Path, history.Probe: // compared one by one
-		return e.Subject != ""
+	case history.Phase, history.Struck, history.Triggered, history.Healed, history.Path, history.Probe:
+		return e.Subject != "" // other checks compare each subject with the plan
 	case history.Compacted:
 		return r.isMember(e.Subject) && r.p.Options.CompactEvery > 0
 	case history.Noise, history.Probed, history.Degraded, history.Restored, history.Unsettled:

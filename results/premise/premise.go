@@ -4,9 +4,8 @@
 //
 //	for _, d := range premise.Violated(p, h) { ... } // the run is inconclusive
 //
-// A violated premise means that the record, or the harness that wrote it, cannot be relied on. It
-// says nothing about the store. docs/checks.md lists the premises; each has a test that plants its
-// violation. The package is pure.
+// A failed check means that the record, or the harness that wrote it, cannot be relied on. It says nothing about the
+// store. docs/checks.md lists the checks, and each has a test that makes it fail. The package is pure.
 package premise
 
 import (
@@ -16,7 +15,6 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
@@ -34,33 +32,33 @@ func (d Defect) String() string { return fmt.Sprintf("%s: %s", d.Premise, d.Why)
 // Name identifies a validity check.
 type Name string
 
-// The premises, in the order in which they are reported.
+// The validity checks, in the order in which they are reported.
 const (
 	Phases   Name = "phases"   // every phase of the plan was entered once, in order
-	Numbers  Name = "numbers"  // counts and numbers are what they count
-	Places   Name = "places"   // events name hosts, words and passes of the plan
-	Clients  Name = "clients"  // each client offered its planned operations, and nothing else
+	Numbers  Name = "numbers"  // counts are whole numbers, and all numbers are finite
+	Places   Name = "places"   // events name hosts, faults and passes of the plan
+	Clients  Name = "clients"  // each client sent its planned operations, and nothing else
 	Preload  Name = "preload"  // every key was written before the load
 	Final    Name = "final"    // every key was read through every member at the end
 	Times    Name = "times"    // operations are due, called and returned in order and in time
-	Process  Name = "process"  // a logical process does one thing at a time and ends with an unknown
-	Clocks   Name = "clocks"   // nothing is read, or comes in a stream, before it is to be written
-	Answers  Name = "answers"  // who answered could, and not sooner than the links allow
-	Strikes  Name = "strikes"  // each strike was injected and healed once, when planned
-	Effects  Name = "effects"  // a strike did what its fault does to those who led and lived then
-	Observed Name = "observed" // each effect was observed after it began, each heal likewise
+	Process  Name = "process"  // a logical process is sequential, and ends at its first unknown outcome
+	Clocks   Name = "clocks"   // no read or watch sees a value before its write is called
+	Answers  Name = "answers"  // each response was possible, and no faster than the links allow
+	Strikes  Name = "strikes"  // each fault was injected and healed once, when planned
+	Effects  Name = "effects"  // each injection did what its fault does, given the cluster's state
+	Observed Name = "observed" // each effect and each heal was observed after it happened
 	Leaders  Name = "leaders"  // members answered and led before the load, and when it had settled
 	Serving  Name = "serving"  // members were asked whether they serve, and answered as recorded
 	Probes   Name = "probes"   // every path was probed, and does what the plan says
 	Traffic  Name = "traffic"  // links carried packets, and dropped them only for planned reasons
-	Account  Name = "account"  // the store's account of its past is whole and in order
-	Hashes   Name = "hashes"   // every member gave its hash at the account's last revision
-	Watches  Name = "watches"  // each planned watch stream was opened, and went on as streams do
+	Account  Name = "account"  // the store's change log is complete and in order
+	Hashes   Name = "hashes"   // every member reported its hash at the change log's last revision
+	Watches  Name = "watches"  // each planned watch stream was opened, and followed the protocol
 	Upkeep   Name = "upkeep"   // the store was compacted and defragmented as planned
 	Passes   Name = "passes"   // workers' passes follow each other, and do the planned work
 )
 
-// Names lists the premises, in the order in which they are reported.
+// Names lists the validity checks, in the order in which they are reported.
 var Names = []Name{
 	Phases, Numbers, Places, Clients, Preload, Final, Times, Process, Clocks, Answers,
 	Strikes, Effects, Observed, Leaders, Serving, Probes, Traffic, Account, Hashes, Watches, Upkeep, Passes,
@@ -73,7 +71,7 @@ const maxListedDefects = 3
 // reports a harness failure, because such a run is invalid anyway.
 func Violated(p *plan.Plan, h *history.History) []Defect {
 	r := newValidator(p, h)
-	if p.Observed || r.stopped { // members, links and faults are not the run's, or not as the plan has them
+	if p.Observed || r.stopped { // the plan does not determine the members, links and faults
 		return r.runChecks(
 			(*validator).checkNumbers, (*validator).checkClients, (*validator).checkPreload,
 			(*validator).checkFinalReads, (*validator).checkTimes, (*validator).checkProcesses,
@@ -118,12 +116,12 @@ func (r *validator) linkChecks() []func(*validator) {
 	return []func(*validator){(*validator).checkProbes, (*validator).checkTraffic}
 }
 
-func (r *validator) runChecks(premises ...func(*validator)) []Defect {
+func (r *validator) runChecks(checks ...func(*validator)) []Defect {
 	if !r.complete {
 		return nil
 	}
-	for _, ask := range premises {
-		ask(r)
+	for _, run := range checks {
+		run(r)
 	}
 	return r.defects()
 }
@@ -137,7 +135,7 @@ type validator struct {
 	stopped   bool // a fault stopped early because a member did not serve; such a run may be valid
 	settled   bool
 	waived    []string                 // members that had been down since before the run when the cluster settled
-	at        map[string]time.Duration // of each phase
+	at        map[string]time.Duration // start of each phase
 	loadStart time.Duration            // start of the load
 	loadEnd   time.Duration
 	done      time.Duration
@@ -147,7 +145,7 @@ type validator struct {
 	found     []Defect
 }
 
-// A faultRecord holds the recorded events of one fault.
+// A faultRecord holds the recorded events of one fault injection, by kind.
 type faultRecord struct {
 	struck, healed     []history.Event
 	triggered          []history.Event
@@ -158,14 +156,14 @@ type faultRecord struct {
 
 	due time.Duration // when the heal was due, given the plan and earlier delays; 0 if unknown
 
-	// Set by replay: the link impairments, whether the fault did more than drop packets, and the affected workers.
-	overlay link.Matrix
-	beyond  bool
-	down    bool // beyond is an interface that was taken down
-	workers []string
-	// An administrator changed who the members are, and with that how many make a majority.
-	regrouped bool
+	modelEffects // set by replay
 }
+
+// ranOnce reports whether the fault was injected exactly once and healed exactly once. f may be nil.
+func (f *faultRecord) ranOnce() bool { return f != nil && len(f.struck) == 1 && len(f.healed) == 1 }
+
+// actedAt returns when the injection began to act. Its Struck event is recorded when it has finished.
+func (f *faultRecord) actedAt() time.Duration { return f.struck[0].At - f.struck[0].Injection().Took }
 
 func newValidator(p *plan.Plan, h *history.History) *validator {
 	r := &validator{p: p, h: h, at: map[string]time.Duration{}, faults: map[int]*faultRecord{}}
@@ -176,11 +174,13 @@ func newValidator(p *plan.Plan, h *history.History) *validator {
 		case history.Interrupted, history.Harness, history.Ended:
 			r.complete = false
 		case history.Violated:
-			r.complete = r.complete && !p.Simulated // no other run has invariants
+			r.complete = r.complete && !p.Simulated // only simulated runs have invariants
 		case history.Missed:
-			n, of := e.Strike()
-			r.stopped = r.stopped || e.Stopped()
-			r.complete = r.complete && (e.Stopped() || !of || n >= len(p.Strikes)) // no verdict counts a miss without a fault
+			if e.Stopped() {
+				r.stopped = true
+			} else if n, ok := e.Strike(); ok && n < len(p.Strikes) { // the verdict ignores a miss of no planned fault
+				r.complete = false
+			}
 		case history.Settled:
 			r.settled, r.waived = true, e.Waived()
 		case history.Phase:
@@ -199,28 +199,28 @@ func newValidator(p *plan.Plan, h *history.History) *validator {
 }
 
 func (r *validator) addFaultEvent(n int, e history.Event) {
-	s := r.faults[n]
-	if s == nil {
-		s = &faultRecord{}
-		r.faults[n] = s
+	f := r.faults[n]
+	if f == nil {
+		f = &faultRecord{}
+		r.faults[n] = f
 	}
 	switch e.Kind {
 	case history.Triggered:
-		s.triggered = append(s.triggered, e)
+		f.triggered = append(f.triggered, e)
 	case history.Struck:
-		s.struck = append(s.struck, e)
+		f.struck = append(f.struck, e)
 	case history.Healed:
-		s.healed = append(s.healed, e)
+		f.healed = append(f.healed, e)
 	case history.Held:
-		s.held, s.holds = append(s.held, e), append(s.holds, e)
+		f.held, f.holds = append(f.held, e), append(f.holds, e)
 	case history.Released:
-		s.released, s.holds = append(s.released, e), append(s.holds, e)
+		f.released, f.holds = append(f.released, e), append(f.holds, e)
 	case history.Degraded:
-		s.degraded = append(s.degraded, e)
+		f.degraded = append(f.degraded, e)
 	case history.Restored:
-		s.restored = append(s.restored, e)
+		f.restored = append(f.restored, e)
 	case history.Verified:
-		s.verified = append(s.verified, e)
+		f.verified = append(f.verified, e)
 	}
 }
 
@@ -234,7 +234,7 @@ func (r *validator) recordDefect(n Name, format string, args ...any) {
 	r.found = append(r.found, Defect{n, fmt.Sprintf(format, args...), true})
 }
 
-// defects returns the first few violations of each premise, and how many more there are.
+// defects returns the first few violations of each check, and how many more there are.
 func (r *validator) defects() []Defect {
 	slices.SortStableFunc(r.found, func(a, b Defect) int {
 		return cmp.Compare(slices.Index(Names, a.Premise), slices.Index(Names, b.Premise))
@@ -284,11 +284,11 @@ func (r *validator) eventsOf(k history.EventKind) (all []history.Event) {
 func (r *validator) checkExactlyOnce(n Name, what string, got, want []string) {
 	got, want = slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(want))
 	for _, w := range want {
-		switch k := countOf(got, w); {
-		case k == 0:
+		switch count := countOf(got, w); {
+		case count == 0:
 			r.harnessDefect(n, "%s of %s is missing", what, w)
-		case k > 1:
-			r.harnessDefect(n, "%s of %s is recorded %d times", what, w, k)
+		case count > 1:
+			r.harnessDefect(n, "%s of %s is recorded %d times", what, w, count)
 		}
 	}
 	for _, g := range slices.Compact(got) {

@@ -16,7 +16,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
-// effectsOf lists what was held and laid over the links, in order: "n2 dead", "cut n1>n2".
+// effectsOf describes Held and Degraded events as a sorted list, such as "links: n1>n2 cut", "n2 dead".
 func effectsOf(held, degraded []history.Event) (all []string) {
 	for _, e := range held {
 		all = append(all, e.Subject+" "+string(e.State))
@@ -34,30 +34,31 @@ func effectsOf(held, degraded []history.Event) (all []string) {
 	return all
 }
 
+// overlayText describes the impairments of an overlay, independently of the order of its layers.
 func overlayText(layers []history.Layer) string {
 	layers = slices.SortedFunc(slices.Values(layers), func(a, b history.Layer) int {
 		return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To), cmp.Compare(a.Shape, b.Shape))
 	})
-	say := []string{"links:"}
+	words := []string{"links:"}
 	for _, l := range layers {
 		var cut string
 		if l.Cut {
 			cut = "cut "
 		}
-		say = append(say, strings.TrimSpace(l.From+">"+l.To+" "+cut+l.Shape))
+		words = append(words, strings.TrimSpace(l.From+">"+l.To+" "+cut+l.Shape))
 	}
 	if len(layers) == 0 {
-		say = append(say, "unchanged")
+		words = append(words, "unchanged")
 	}
-	return strings.Join(say, " ")
+	return strings.Join(words, " ")
 }
 
 // A clusterView is what an injection may have seen: the leader, the time at which it saw the node states, and whether
 // the members that it waited for were unready.
 type clusterView struct {
-	leader  string
-	states  time.Duration
-	unready bool
+	leader   string
+	statesAt time.Duration
+	unready  bool
 }
 
 // replay injects the plan's faults into a model of the cluster, in the recorded order, and compares their effects with
@@ -65,8 +66,7 @@ type clusterView struct {
 // have had.
 func (r *validator) replay() {
 	order := slices.DeleteFunc(slices.Clone(r.p.Strikes), func(s plan.Strike) bool {
-		a := r.faults[s.Index]
-		return a == nil || len(a.struck) != 1 || len(a.healed) != 1
+		return !r.faults[s.Index].ranOnce()
 	})
 	slices.SortStableFunc(order, func(a, b plan.Strike) int {
 		return cmp.Compare(r.faults[a.Index].struck[0].At, r.faults[b.Index].struck[0].At)
@@ -74,38 +74,40 @@ func (r *validator) replay() {
 	var chosen []clusterView
 	m := newModel(r)
 	for k, s := range order {
-		did, want := "", fmt.Sprint(effectsOf(r.faults[s.Index].held, r.faults[s.Index].degraded))
-		choices := r.candidateViews(s)
-		if want == fmt.Sprint([]string{overlayText(nil)}) { // as a random fault does that cannot go on
-			choices = append(choices, clusterView{choices[0].leader, choices[0].states, true})
+		f := r.faults[s.Index]
+		recorded := fmt.Sprint(effectsOf(f.held, f.degraded))
+		views := r.candidateViews(s)
+		if recorded == fmt.Sprint([]string{overlayText(nil)}) { // a random fault changes nothing if nodes are unready
+			views = append(views, clusterView{leader: views[0].leader, statesAt: views[0].statesAt, unready: true})
 		}
-		ok := false
-		for i, c := range slices.Concat(choices, choices) { // prefer a view whose effects were observed
+		likeliest, matched := "", false
+		for i, view := range slices.Concat(views, views) { // the first round accepts only effects that were observed
 			if i > 0 { // the wrong view changed state that faults share
 				m = newModel(r)
 				for j, earlier := range order[:k] {
 					m.inject(earlier, chosen[j])
 				}
 			}
-			got := m.inject(s, c)
-			if did = cmp.Or(did, got); got == want && (i >= len(choices) || r.faults[s.Index].observedAll(m.workers)) {
-				chosen, ok = append(chosen, c), true
+			got := m.inject(s, view)
+			likeliest = cmp.Or(likeliest, got)
+			if got == recorded && (i >= len(views) || f.observedAll(m.targets)) {
+				chosen, matched = append(chosen, view), true
 				break
 			}
 		}
-		if !ok {
-			r.harnessDefect(Effects, "fault %d (%s) did %s; by who led and lived then it does %s", s.Index+1, s.Fault, want, did)
-			chosen = append(chosen, choices[0])
+		if !matched {
+			r.harnessDefect(Effects, "fault %d (%s) did %s; by who led and lived then it does %s",
+				s.Index+1, s.Fault, recorded, likeliest)
+			chosen = append(chosen, views[0])
 		}
-		a := r.faults[s.Index]
-		a.overlay, a.beyond, a.down, a.workers, a.regrouped = m.overlay, m.beyond, m.down, m.workers, m.regrouped
+		f.modelEffects = m.modelEffects
 	}
 }
 
-// observedAll reports whether something was observed of each of the subjects.
-func (a *faultRecord) observedAll(subjects []string) bool {
+// observedAll reports whether the fault has a Verified event for each of the subjects.
+func (f *faultRecord) observedAll(subjects []string) bool {
 	return !slices.ContainsFunc(subjects, func(s string) bool {
-		return !slices.ContainsFunc(a.verified, func(e history.Event) bool { return e.Subject == s })
+		return !slices.ContainsFunc(f.verified, func(e history.Event) bool { return e.Subject == s })
 	})
 }
 
@@ -114,17 +116,16 @@ const maxViews = 256
 
 // candidateViews lists the views that the injection may have had, the likeliest first.
 func (r *validator) candidateViews(s plan.Strike) (all []clusterView) {
-	struck := r.faults[s.Index].struck[0]
-	acted := struck.At - struck.Injection().Took
-	due := r.loadStart + s.From
-	if once := r.faults[s.Index].triggered; len(once) > 0 {
-		due = once[0].At
+	f := r.faults[s.Index]
+	acted, due := f.actedAt(), r.loadStart+s.From
+	if len(f.triggered) > 0 {
+		due = f.triggered[0].At
 	}
 	earliest := min(due, acted) - r.p.Options.FailureTimeout/2
 	leaders := []string{r.leaderAt(acted)}
 	instants := []time.Duration{acted, due, earliest}
-	for _, e := range eventsFrom(eventsUntil(r.index.changes, struck.At), earliest) {
-		if n, of := e.Strike(); of && n == s.Index {
+	for _, e := range eventsFrom(eventsUntil(r.index.changes, f.struck[0].At), earliest) {
+		if n, ok := e.Strike(); ok && n == s.Index {
 			continue
 		}
 		switch e.Kind {
@@ -137,15 +138,15 @@ func (r *validator) candidateViews(s plan.Strike) (all []clusterView) {
 	leaders = append(leaders, r.leaderAt(earliest))
 	for _, t := range instants {
 		for _, l := range leaders {
-			if c := (clusterView{leader: l, states: t}); !slices.Contains(all, c) && len(all) < maxViews {
-				all = append(all, c)
+			if view := (clusterView{leader: l, statesAt: t}); !slices.Contains(all, view) && len(all) < maxViews {
+				all = append(all, view)
 			}
 		}
 	}
 	return all
 }
 
-// leaderAt returns who led at that time.
+// leaderAt returns the leader at that time, or "" if there was none.
 func (r *validator) leaderAt(at time.Duration) string {
 	if led := eventsUntil(r.index.leads, at); len(led) > 0 {
 		return led[len(led)-1].Subject
@@ -157,16 +158,22 @@ func (r *validator) leaderAt(at time.Duration) string {
 type model struct {
 	r       *validator
 	strikes []plan.Strike
-	strike  int
-	sees    clusterView
+	current int         // the number of the fault that is being injected
+	view    clusterView // what that fault sees
 
-	did     []string
-	overlay link.Matrix // all that was laid over the links
-	beyond  bool        // something was done beyond dropping packets
-	down    bool        // an interface was taken down, which is observed again when it is up
-	workers []string    // affected workers and targets of leader transfers; only Verified events name them
+	actions []string // what it did, as effectsOf describes it
+	modelEffects
+}
 
-	regrouped bool // this fault or an earlier one changed the membership
+// modelEffects is what one injection did to the model.
+type modelEffects struct {
+	overlay   link.Matrix // the impairments that it added to links
+	activeCut bool        // it did more than drop packets: it reset connections, or took an interface down
+	linkDown  bool        // it took an interface down, which is observed again when the interface is up
+	// targets are the workers, new leaders and administered nodes that it acted on. Only Verified events name them.
+	targets []string
+
+	membershipChanged bool // by this fault or an earlier one, so that the size of a majority is unknown
 }
 
 var (
@@ -179,14 +186,14 @@ var (
 func newModel(r *validator) *model { return &model{r: r, strikes: r.p.StrikesAnew()} }
 
 // inject injects the fault into the model and returns a description of its effects.
-func (m *model) inject(s plan.Strike, c clusterView) string {
-	m.strike, m.sees, m.did, m.beyond, m.down, m.workers = s.Index, c, nil, false, false, nil
-	m.overlay = link.Matrix{}
+func (m *model) inject(s plan.Strike, view clusterView) string {
+	m.current, m.view, m.actions = s.Index, view, nil
+	m.modelEffects = modelEffects{overlay: link.Matrix{}, membershipChanged: m.membershipChanged}
 	if _, err := m.strikes[s.Index].Inject(context.Background(), m); err != nil {
 		return fmt.Sprintf("nothing (%v)", err)
 	}
-	slices.Sort(m.did)
-	return fmt.Sprint(m.did)
+	slices.Sort(m.actions)
+	return fmt.Sprint(m.actions)
 }
 
 func (m *model) Nodes() (all []reckon.Node) {
@@ -200,22 +207,22 @@ func (m *model) Nodes() (all []reckon.Node) {
 func (m *model) Instance(host string) reckon.Node { return modelNode{m, host} }
 
 func (m *model) Leader(context.Context) (reckon.Node, error) {
-	if !m.r.isMember(m.sees.leader) {
+	if !m.r.isMember(m.view.leader) {
 		return nil, reckon.ErrNoLeader
 	}
-	return modelNode{m, m.sees.leader}, nil
+	return modelNode{m, m.view.leader}, nil
 }
 
 func (m *model) Degrade(_ context.Context, overlay link.Matrix) (func(context.Context) error, error) {
-	m.did = append(m.did, overlayText(overlay.Layers()))
+	m.actions = append(m.actions, overlayText(overlay.Layers()))
 	maps.Copy(m.overlay, overlay)
 	return noopHeal, nil
 }
 
 func (m *model) Cut(ctx context.Context, paths []link.Path, mode reckon.CutMode) (func(context.Context) error, error) {
 	overlay := link.CutPaths(paths...)
-	m.beyond = m.beyond || mode != reckon.Drop
-	m.down = m.down || mode == reckon.LinkDown
+	m.activeCut = m.activeCut || mode != reckon.Drop
+	m.linkDown = m.linkDown || mode == reckon.LinkDown
 	if mode == reckon.LinkDown {
 		overlay = m.linkDownOverlay(paths)
 	}
@@ -259,7 +266,7 @@ type modelNode struct {
 func (n modelNode) Name() string { return n.name }
 
 func (n modelNode) Ready(context.Context) error {
-	if n.m.sees.unready {
+	if n.m.view.unready {
 		return reckon.ErrNotReady
 	}
 	return nil
@@ -267,9 +274,9 @@ func (n modelNode) Ready(context.Context) error {
 
 // State returns the state in which other faults held the node, at the time of the current view.
 func (n modelNode) State() reckon.State {
-	holds := n.m.r.index.holdsAt(n.name, n.m.sees.states)
-	for _, own := range n.m.r.faults[n.m.strike].holds {
-		if own.Subject == n.name && own.At <= n.m.sees.states {
+	holds := n.m.r.index.holdsAt(n.name, n.m.view.statesAt)
+	for _, own := range n.m.r.faults[n.m.current].holds {
+		if own.Subject == n.name && own.At <= n.m.view.statesAt {
 			holds.add(own, -1)
 		}
 	}
@@ -284,32 +291,32 @@ func (n modelNode) State() reckon.State {
 
 func (n modelNode) Hold(_ context.Context, s reckon.State) (func(context.Context) error, error) {
 	name := n.m.r.p.Struck(n.name)
-	n.m.did = append(n.m.did, name+" "+s.String())
+	n.m.actions = append(n.m.actions, name+" "+s.String())
 	if s.Held() != s {
-		n.m.did = append(n.m.did, name+" "+s.Held().String())
+		n.m.actions = append(n.m.actions, name+" "+s.Held().String())
 	}
 	return noopHeal, nil
 }
 
 func (n modelNode) Harm(_ context.Context, h reckon.Harm) (func(context.Context) error, error) {
-	if n.m.sees.unready && n.m.r.p.Simulated { // not every simulated store can suffer every harm
+	if n.m.view.unready && n.m.r.p.Simulated { // not every simulated store supports every node fault
 		return nil, reckon.ErrNotReady
 	}
-	n.m.did = append(n.m.did, n.name+" "+h.String())
+	n.m.actions = append(n.m.actions, n.name+" "+h.String())
 	return noopHeal, nil
 }
 
 // MoveLeader records the target of the transfer.
 func (m *model) MoveLeader(_ context.Context, to reckon.Node) (func(context.Context) error, error) {
-	m.workers = append(m.workers, to.Name())
+	m.targets = append(m.targets, to.Name())
 	return noopHeal, nil
 }
 
 // Administer records the affected node, which only Verified events name.
 func (m *model) Administer(_ context.Context, n reckon.Node, s admin.Step) (func(context.Context) error, error) {
-	m.workers = append(m.workers, n.Name())
-	regroups := []admin.Step{admin.Replace, admin.ReplaceByLearner, admin.Salvage, admin.Restore}
-	m.regrouped = m.regrouped || slices.Contains(regroups, s)
+	m.targets = append(m.targets, n.Name())
+	membershipSteps := []admin.Step{admin.Replace, admin.ReplaceByLearner, admin.Salvage, admin.Restore}
+	m.membershipChanged = m.membershipChanged || slices.Contains(membershipSteps, s)
 	return noopHeal, nil
 }
 
@@ -323,13 +330,13 @@ func (w modelWorker) Name() string { return w.name }
 func (w modelWorker) Busy(context.Context) error { return nil }
 
 func (w modelWorker) Kill(context.Context) (string, func(context.Context) (string, error), error) {
-	w.m.workers = append(w.m.workers, w.name)
+	w.m.targets = append(w.m.targets, w.name)
 	return "", func(context.Context) (string, error) { return "", nil }, nil
 }
 
 func (w modelWorker) Back(context.Context, time.Duration) (string, error) { return "", nil }
 
 func (w modelWorker) AtRest(context.Context, func(string) (string, error)) error {
-	w.m.workers = append(w.m.workers, w.name)
+	w.m.targets = append(w.m.targets, w.name)
 	return nil
 }

@@ -7,8 +7,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// startTime is the metric in which a process says when it started, in seconds.
-const startTime = "process_start_time_seconds"
+// startTimeMetric is the metric that holds a process's start time, in seconds.
+const startTimeMetric = "process_start_time_seconds"
 
 // checkRestarts checks that a killed member's own metrics show a new process afterwards. It reports a defect only if
 // two samples on each side have the same start time, because a sample may be recorded some time from when it was taken.
@@ -16,7 +16,7 @@ const startTime = "process_start_time_seconds"
 func (r *validator) checkRestarts() {
 	samples := map[string][]history.Event{}
 	for _, e := range byTime(r.eventsOf(history.Metrics)) {
-		if _, told := e.Data[startTime]; told {
+		if _, ok := e.Data[startTimeMetric]; ok {
 			samples[e.Subject] = append(samples[e.Subject], e)
 		}
 	}
@@ -28,13 +28,13 @@ func (r *validator) checkRestarts() {
 		if len(before) < 2 || len(since) < 2 {
 			continue
 		}
-		var around []float64
+		var startTimes []float64
 		for _, e := range slices.Concat(before[len(before)-2:], since[:2]) {
-			around = append(around, e.Data[startTime])
+			startTimes = append(startTimes, e.Data[startTimeMetric])
 		}
-		if started := slices.Min(around); started == slices.Max(around) && started != math.Trunc(started) {
+		if started := slices.Min(startTimes); started == slices.Max(startTimes) && started != math.Trunc(started) {
 			r.harnessDefect(Observed, "%s was killed at %s, but its own metric %s is the same before and after",
-				held.Subject, r.loadTime(held.At), startTime)
+				held.Subject, r.loadTime(held.At), startTimeMetric)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package premise
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -8,8 +9,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// probingEnd returns until when members were asked whether they serve: until the cluster had settled, and
-// the next phase began.
+// probingEnd returns when the serving probes ended: at the start of the phase that follows "settle".
 func (r *validator) probingEnd() time.Duration {
 	until := r.done
 	for _, e := range r.eventsOf(history.Phase) {
@@ -20,52 +20,73 @@ func (r *validator) probingEnd() time.Duration {
 	return until
 }
 
-// checkServing checks the serving probes. A probe reads the reserved key through a planned member, or writes it while
-// the cluster settles. A member that is recorded as serving again must have answered at that time, at the recorded
-// delay after the heal. If the cluster settled because every member served, each must have answered probes.
+// checkServing checks the serving probes. A member that is recorded as serving again must have answered at that time,
+// at the recorded delay after the heal. If the cluster settled because every member served, each must have answered
+// probes.
 func (r *validator) checkServing() {
-	answered := map[time.Duration][]string{} // through whom, when a member is recorded as serving again
+	answered := map[time.Duration][]string{} // by the time of a Served event: the members that answered at that time
 	for _, e := range r.eventsOf(history.Served) {
 		answered[e.At] = nil
 	}
-	last := map[string]map[history.Kind]bool{}
+	finalProbes := map[string]map[history.Kind]bool{} // by member: the kinds of probe that it answered after the load
 	for _, o := range r.h.Each() {
-		if o.Stage == history.Probing {
-			if o.Key != history.ServingKey || o.Via == "" {
-				r.recordDefect(Serving, "%s asks whether a member serves, through %q", o, o.Via)
-			}
-			if o.Kind == history.Write && o.Outcome == history.OK && r.settled && !r.inChangeLog(o) {
-				r.recordDefect(Serving, "%s is not in the store's account as it was written", o)
-			}
-			if o.Kind == history.Write && o.Call < r.at["settle"] {
-				r.recordDefect(Serving, "%s is a write of the reserved key, before the cluster was to settle", o)
-			}
-		} else if o.Key == history.ServingKey {
-			r.recordDefect(Serving, "%s is of the reserved key, and no probe", o)
-		}
-		if o.Outcome == history.OK && (o.Stage == history.Probing || o.Stage == history.Load) {
-			if members, asked := answered[o.Return]; asked {
-				answered[o.Return] = append(members, o.Via)
-			}
-			if o.Stage == history.Probing && o.Return >= r.at["drain"] {
-				if last[o.Via] == nil {
-					last[o.Via] = map[history.Kind]bool{}
-				}
-				last[o.Via][o.Kind] = true
-			}
-		}
-	}
-	r.checkRecoveries(answered, len(last) > 0)
-	for _, e := range r.eventsOf(history.Settled) {
-		if len(last) == 0 { // the record predates serving probes
+		r.checkServingKey(o)
+		if o.Outcome != history.OK || (o.Stage != history.Probing && o.Stage != history.Load) {
 			continue
 		}
+		if members, ok := answered[o.Return]; ok {
+			answered[o.Return] = append(members, o.Via)
+		}
+		if o.Stage == history.Probing && o.Return >= r.at["drain"] {
+			if finalProbes[o.Via] == nil {
+				finalProbes[o.Via] = map[history.Kind]bool{}
+			}
+			finalProbes[o.Via][o.Kind] = true
+		}
+	}
+	probed := len(finalProbes) > 0 // older records have no serving probes
+	r.checkRecoveries(answered, probed)
+	if probed {
+		r.checkFinalProbes(finalProbes)
+	}
+}
+
+// checkServingKey checks that exactly the probes use the reserved key. A probe reads it through a member, or writes it
+// while the cluster settles.
+func (r *validator) checkServingKey(o *history.Op) {
+	if o.Stage != history.Probing {
+		if o.Key == history.ServingKey {
+			r.recordDefect(Serving, "%s is of the reserved key, and no probe", o)
+		}
+		return
+	}
+	if o.Key != history.ServingKey || o.Via == "" {
+		r.recordDefect(Serving, "%s asks whether a member serves, through %q", o, o.Via)
+	}
+	if o.Kind != history.Write {
+		return
+	}
+	if o.Outcome == history.OK && r.settled && !r.inChangeLog(o) {
+		r.recordDefect(Serving, "%s is not in the store's account as it was written", o)
+	}
+	if o.Call < r.at["settle"] {
+		r.recordDefect(Serving, "%s is a write of the reserved key, before the cluster was to settle", o)
+	}
+}
+
+// checkFinalProbes checks that every member of a settled cluster answered a read, and a write unless probes only read.
+func (r *validator) checkFinalProbes(answered map[string]map[history.Kind]bool) {
+	for _, e := range r.eventsOf(history.Settled) {
 		if e.Members() != len(r.p.Setting.Nodes) {
-			r.harnessDefect(Serving, "%d members are recorded as serving when the cluster had settled, and there are %d", e.Members(), len(r.p.Setting.Nodes))
+			r.harnessDefect(Serving,
+				"%d members are recorded as serving when the cluster had settled, and there are %d",
+				e.Members(), len(r.p.Setting.Nodes))
 		}
 		for _, m := range r.p.Setting.Nodes {
-			if got := last[m]; !got[history.Read] || (!got[history.Write] && !reckon.ServingOf(r.p.System).ReadOnly) {
-				r.harnessDefect(Serving, "%s is recorded as serving when the cluster had settled, and no client was answered a read and a write through it alone", m)
+			got := answered[m]
+			if !got[history.Read] || (!got[history.Write] && !reckon.ServingOf(r.p.System).ReadOnly) {
+				r.harnessDefect(Serving, "%s is recorded as serving when the cluster had settled, "+
+					"and no client was answered a read and a write through it alone", m)
 			}
 		}
 	}
@@ -82,7 +103,7 @@ func (r *validator) inChangeLog(o *history.Op) bool {
 }
 
 // checkRecoveries checks that every member that a fault held and released is recorded once as serving again.
-func (r *validator) checkRecoveries(answered map[time.Duration][]string, asked bool) {
+func (r *validator) checkRecoveries(answered map[time.Duration][]string, probed bool) {
 	type heal struct {
 		strike int
 		member string
@@ -95,13 +116,17 @@ func (r *validator) checkRecoveries(answered map[time.Duration][]string, asked b
 	}
 	for h, times := range got {
 		if times > 1 {
-			r.harnessDefect(Serving, "%s is recorded %d times as serving again after fault %d", h.member, times, h.strike+1)
+			r.harnessDefect(Serving, "%s is recorded %d times as serving again after fault %d",
+				h.member, times, h.strike+1)
 		}
 	}
-	for n, a := range r.faults {
-		for _, e := range a.released {
+	if !probed || !r.settled {
+		return
+	}
+	for n, f := range r.faults {
+		for _, e := range f.released {
 			// A server that was held in place of a member is not probed.
-			if asked && r.settled && r.isMember(e.Subject) && got[heal{n, e.Subject}] == 0 {
+			if r.isMember(e.Subject) && got[heal{n, e.Subject}] == 0 {
 				r.harnessDefect(Serving, "fault %d released %s, which is not recorded as serving again", n+1, e.Subject)
 			}
 		}
@@ -115,18 +140,20 @@ const healTimeSlack = 10 * time.Millisecond
 func (r *validator) checkRecovery(e history.Event, answered map[time.Duration][]string) {
 	n, _ := e.Strike()
 	if !slices.Contains(answered[e.At], e.Subject) {
-		r.harnessDefect(Serving, "%s is recorded as serving again at %s, when no client was answered through it", e.Subject, r.loadTime(e.At))
+		r.harnessDefect(Serving, "%s is recorded as serving again at %s, when no client was answered through it",
+			e.Subject, r.loadTime(e.At))
 	}
-	a := r.faults[n]
-	if a == nil || len(a.healed) != 1 {
+	f := r.faults[n]
+	if f == nil || len(f.healed) != 1 {
 		r.harnessDefect(Serving, "%s is recorded as serving again after fault %d, which was not healed", e.Subject, n+1)
 		return
 	}
 	after, given := e.Data["after_s"]
-	healed := func(h history.Event) bool {
-		return (max(0, e.At-h.At).Seconds()-after) < healTimeSlack.Seconds() && after-max(0, e.At-h.At).Seconds() < healTimeSlack.Seconds()
+	matches := func(h history.Event) bool {
+		return math.Abs(max(0, e.At-h.At).Seconds()-after) < healTimeSlack.Seconds()
 	}
-	if heals := slices.Concat(a.released, a.restored, a.healed); !given || !slices.ContainsFunc(heals, healed) {
-		r.harnessDefect(Serving, "%s is recorded as serving again %v after fault %d was healed, at %s; that was at %s", e.Subject, e.After(), n+1, r.loadTime(e.At), r.loadTime(a.healed[0].At))
+	if heals := slices.Concat(f.released, f.restored, f.healed); !given || !slices.ContainsFunc(heals, matches) {
+		r.harnessDefect(Serving, "%s is recorded as serving again %v after fault %d was healed, at %s; that was at %s",
+			e.Subject, e.After(), n+1, r.loadTime(e.At), r.loadTime(f.healed[0].At))
 	}
 }

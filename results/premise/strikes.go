@@ -31,30 +31,34 @@ func (r *validator) checkInjections() {
 
 // checkFaultEvents checks a fault's Struck and Healed events, except for when they happened.
 func (r *validator) checkFaultEvents(s plan.Strike) {
-	a := r.faults[s.Index]
-	if a == nil || len(a.struck) != 1 || len(a.healed) != 1 {
-		n, m := 0, 0
-		if a != nil {
-			n, m = len(a.struck), len(a.healed)
+	f := r.faults[s.Index]
+	if !f.ranOnce() {
+		injections, heals := 0, 0
+		if f != nil {
+			injections, heals = len(f.struck), len(f.healed)
 		}
-		r.harnessDefect(Strikes, "fault %d (%s) was injected %d times and healed %d times", s.Index+1, s.Fault, n, m)
+		r.harnessDefect(Strikes, "fault %d (%s) was injected %d times and healed %d times",
+			s.Index+1, s.Fault, injections, heals)
 		return
 	}
-	in := a.struck[0].Injection()
-	for _, e := range []history.Event{a.struck[0], a.healed[0]} {
+	injection := f.struck[0].Injection()
+	for _, e := range []history.Event{f.struck[0], f.healed[0]} {
 		if e.Subject != s.Fault {
-			r.harnessDefect(Strikes, "fault %d is recorded as one of %s; the plan has %s", s.Index+1, e.Subject, s.Fault)
+			r.harnessDefect(Strikes, "fault %d is recorded as one of %s; the plan has %s",
+				s.Index+1, e.Subject, s.Fault)
 		}
 	}
-	if in.PlannedFrom != s.From || in.PlannedTo != s.To {
-		r.harnessDefect(Strikes, "fault %d (%s) is recorded as planned from %v to %v; the plan has %v to %v", s.Index+1, s.Fault, in.PlannedFrom, in.PlannedTo, s.From, s.To)
+	if injection.PlannedFrom != s.From || injection.PlannedTo != s.To {
+		r.harnessDefect(Strikes, "fault %d (%s) is recorded as planned from %v to %v; the plan has %v to %v",
+			s.Index+1, s.Fault, injection.PlannedFrom, injection.PlannedTo, s.From, s.To)
 	}
-	took, tries := a.struck[0].Data["took_s"], in.Tries
+	took, tries := f.struck[0].Data["took_s"], injection.Tries
 	longest := r.maxLateness()
-	if slices.ContainsFunc(a.held, history.Event.Terminated) || len(a.held)+len(a.degraded) == 0 {
+	if slices.ContainsFunc(f.held, history.Event.Terminated) || len(f.held)+len(f.degraded) == 0 {
 		longest += reckon.Grace // a process may take its time to end, and a leader to hand over
 	}
-	if took < 0 || in.Took > longest || tries < 1 || tries > r.maxTries(s) {
+	badDuration := took < 0 || injection.Took > longest
+	if badDuration || tries < 1 || tries > r.maxTries(s) {
 		r.harnessDefect(Strikes, "fault %d (%s) took %.2f s to inject, at try %d; at most %v and %d tries are allowed",
 			s.Index+1, s.Fault, took, tries, longest.Round(time.Millisecond), r.maxTries(s))
 	}
@@ -63,42 +67,44 @@ func (r *validator) checkFaultEvents(s plan.Strike) {
 // maxTries returns how often an injection can have been tried: every quarter of an election timeout, until the fault
 // would have been healed.
 func (r *validator) maxTries(s plan.Strike) int {
-	et := r.p.Options.FailureTimeout
-	return 2 + int(min(retryTimeouts*et, s.To-s.From)/(et/4))
+	election := r.p.Options.FailureTimeout
+	return 2 + int(min(retryTimeouts*election, s.To-s.From)/(election/4))
 }
 
-// checkFaultQueue compares the injection and heal times of one queue of faults with the plan.
-func (r *validator) checkFaultQueue(list []plan.Strike) {
-	var shift time.Duration
-	before := r.loadStart // when the nemesis was done with what came before
-	for _, e := range plan.Ends(list) {
-		a := r.faults[e.Strike.Index]
-		if a == nil || len(a.struck) != 1 || len(a.healed) != 1 {
+// checkFaultQueue compares the injection and heal times of one queue of faults with the plan. It sets when each heal
+// was due.
+func (r *validator) checkFaultQueue(queue []plan.Strike) {
+	var shift time.Duration // how much triggers and late injections have delayed the queue
+	idleAt := r.loadStart   // when the nemesis had finished the previous steps
+	for _, step := range plan.Ends(queue) {
+		s, f := step.Strike, r.faults[step.Strike.Index]
+		if !f.ranOnce() {
 			return
 		}
-		due := min(r.loadStart+e.At+shift, r.loadEnd) // what is still in effect then is healed
-		if !e.Heal {
-			at := r.checkTrigger(e.Strike, due)
-			shift, due = shift+at-due, at
+		due := min(r.loadStart+step.At+shift, r.loadEnd) // all faults are healed when the load ends
+		if step.Heal {
+			f.due = due
+			latest := max(due, idleAt, r.drainTimeFor(due)) + r.maxHealTime(s)
+			r.checkOnTime(s, "healed", f.healed[0].At, span{due, latest})
+			idleAt = max(idleAt, f.healed[0].At)
+			continue
 		}
-		at, latest := a.healed[0].At, max(due, before, r.drainTimeFor(due))+r.maxHealTime(e.Strike)
-		if e.Heal {
-			a.due = due
-		} else {
-			if acted := a.struck[0].At - a.struck[0].Injection().Took; acted < due-time.Millisecond {
-				r.harnessDefect(Strikes, "fault %d (%s) first acted at %s, and was due at %s", e.Strike.Index+1, e.Strike.Fault, r.loadTime(acted), r.loadTime(due))
-			}
-			at, latest = a.struck[0].At, r.injectionDeadline(e.Strike, max(due, before))
-			shift += max(0, at-due)
+		triggered, at := r.checkTrigger(s, due), f.struck[0].At
+		if f.actedAt() < triggered-time.Millisecond {
+			r.harnessDefect(Strikes, "fault %d (%s) first acted at %s, and was due at %s",
+				s.Index+1, s.Fault, r.loadTime(f.actedAt()), r.loadTime(triggered))
 		}
-		before = max(before, at)
-		what := "injected"
-		if e.Heal {
-			what = "healed"
-		}
-		if at < due || at > latest {
-			r.harnessDefect(Strikes, "fault %d (%s) was %s at %s, due at %s and at the latest at %s", e.Strike.Index+1, e.Strike.Fault, what, r.loadTime(at), r.loadTime(due), r.loadTime(latest))
-		}
+		r.checkOnTime(s, "injected", at, span{triggered, r.injectionDeadline(s, max(triggered, idleAt))})
+		shift += max(triggered, at) - due
+		idleAt = max(idleAt, at)
+	}
+}
+
+// checkOnTime checks that the fault was injected or healed, as verb says, within the allowed span.
+func (r *validator) checkOnTime(s plan.Strike, verb string, at time.Duration, allowed span) {
+	if at < allowed.from || at > allowed.to {
+		r.harnessDefect(Strikes, "fault %d (%s) was %s at %s, due at %s and at the latest at %s",
+			s.Index+1, s.Fault, verb, r.loadTime(at), r.loadTime(allowed.from), r.loadTime(allowed.to))
 	}
 }
 
@@ -136,48 +142,65 @@ func (r *validator) injectionDeadline(s plan.Strike, begun time.Duration) time.D
 // effects must fall between the start and the end of the injection, and the heal must undo them.
 func (r *validator) checkEffects() {
 	for _, s := range r.p.Strikes {
-		if a := r.faults[s.Index]; a != nil && len(a.struck) == 1 && len(a.healed) == 1 {
-			r.checkUndone(s, a)
+		if f := r.faults[s.Index]; f.ranOnce() {
+			f.dropFailedTries()
+			r.checkUndone(s, f)
+			r.checkEffectTimes(s, f)
 		}
 	}
 	r.replay()
 }
 
-// checkUndone checks that the heal undid what the injection did, and that both acted at the right times.
-func (r *validator) checkUndone(s plan.Strike, a *faultRecord) {
-	in := a.struck[0]
-	acted := in.At - in.Injection().Took
-	_, measured := in.Data["took_s"]                              // not in old records
-	final := func(events []history.Event) (all []history.Event) { // without those of tries that failed
-		for _, e := range events {
-			if !measured || e.At >= acted-time.Microsecond {
-				all = append(all, e)
-			}
-		}
-		return all
+// hasDuration reports whether the record says how long the injection took. Old records do not.
+func (f *faultRecord) hasDuration() bool {
+	_, ok := f.struck[0].Data["took_s"]
+	return ok
+}
+
+// dropFailedTries removes the events of tries that failed before the injection succeeded.
+func (f *faultRecord) dropFailedTries() {
+	if !f.hasDuration() {
+		return
 	}
-	a.held, a.released = final(a.held), final(a.released)
-	a.degraded, a.restored = final(a.degraded), final(a.restored)
-	did := slices.DeleteFunc(effectsOf(a.held, a.degraded), func(e string) bool {
-		return strings.HasSuffix(e, " "+reckon.Terminated.String()) || strings.HasSuffix(e, " "+reckon.PowerOff.String())
+	earlier := func(e history.Event) bool { return e.At < f.actedAt()-time.Microsecond }
+	f.held, f.released = slices.DeleteFunc(f.held, earlier), slices.DeleteFunc(f.released, earlier)
+	f.degraded, f.restored = slices.DeleteFunc(f.degraded, earlier), slices.DeleteFunc(f.restored, earlier)
+}
+
+// checkUndone checks that the heal undid what the injection did.
+func (r *validator) checkUndone(s plan.Strike, f *faultRecord) {
+	// A release does not say how the process was stopped.
+	did := slices.DeleteFunc(effectsOf(f.held, f.degraded), func(e string) bool {
+		return strings.HasSuffix(e, " "+reckon.Terminated.String()) ||
+			strings.HasSuffix(e, " "+reckon.PowerOff.String())
 	})
-	if undid := effectsOf(a.released, a.restored); !slices.Equal(did, undid) {
+	if undid := effectsOf(f.released, f.restored); !slices.Equal(did, undid) {
 		r.harnessDefect(Effects, "fault %d (%s) did %v, and took back %v", s.Index+1, s.Fault, did, undid)
 	}
+}
+
+// checkEffectTimes checks that the fault acted shortly before its Struck event, and was undone shortly before its
+// Healed event.
+func (r *validator) checkEffectTimes(s plan.Strike, f *faultRecord) {
+	injected, healed := f.struck[0].At, f.healed[0].At
 	last := time.Duration(0)
-	for _, e := range slices.Concat(a.held, a.degraded) {
+	for _, e := range slices.Concat(f.held, f.degraded) {
 		last = max(last, e.At)
-		if e.At > in.At {
-			r.harnessDefect(Effects, "fault %d (%s) was in effect at %s, and acted on %s at %s", s.Index+1, s.Fault, r.loadTime(in.At), cmp.Or(e.Subject, "the links"), r.loadTime(e.At))
+		if e.At > injected {
+			r.harnessDefect(Effects, "fault %d (%s) was in effect at %s, and acted on %s at %s",
+				s.Index+1, s.Fault, r.loadTime(injected), cmp.Or(e.Subject, "the links"), r.loadTime(e.At))
 		}
 	}
-	if last > 0 && in.At-last > r.maxLateness() {
-		r.harnessDefect(Effects, "fault %d (%s) was in effect at %s, and acted last at %s", s.Index+1, s.Fault, r.loadTime(in.At), r.loadTime(last))
+	if last > 0 && injected-last > r.maxLateness() {
+		r.harnessDefect(Effects, "fault %d (%s) was in effect at %s, and acted last at %s",
+			s.Index+1, s.Fault, r.loadTime(injected), r.loadTime(last))
 	}
-	for _, e := range slices.Concat(a.released, a.restored) {
-		early := e.At < in.At || (measured && e.At < a.due-time.Millisecond)
-		if early || e.At > a.healed[0].At || a.healed[0].At-e.At > r.maxHealTime(s) {
-			r.harnessDefect(Effects, "fault %d (%s) was in effect from %s to %s, and let go of %s at %s", s.Index+1, s.Fault, r.loadTime(in.At), r.loadTime(a.healed[0].At), cmp.Or(e.Subject, "the links"), r.loadTime(e.At))
+	for _, e := range slices.Concat(f.released, f.restored) {
+		early := e.At < injected || (f.hasDuration() && e.At < f.due-time.Millisecond)
+		if early || e.At > healed || healed-e.At > r.maxHealTime(s) {
+			r.harnessDefect(Effects, "fault %d (%s) was in effect from %s to %s, and let go of %s at %s",
+				s.Index+1, s.Fault, r.loadTime(injected), r.loadTime(healed), cmp.Or(e.Subject, "the links"),
+				r.loadTime(e.At))
 		}
 	}
 }

@@ -12,23 +12,26 @@ import (
 // checkTrigger returns the earliest time at which the fault could be injected: its due time, or the time when its
 // trigger fired. It checks that the trigger fired in time and that the record agrees with the condition.
 func (r *validator) checkTrigger(s plan.Strike, due time.Duration) time.Duration {
-	events, wants := r.faults[s.Index].triggered, 1
+	events, want := r.faults[s.Index].triggered, 1
 	if s.Once.None() {
-		wants = 0
+		want = 0
 	}
-	if len(events) != wants {
-		r.harnessDefect(Strikes, "fault %d (%s) is recorded as triggered %d times; the plan has %d", s.Index+1, s.Fault, len(events), wants)
+	if len(events) != want {
+		r.harnessDefect(Strikes, "fault %d (%s) is recorded as triggered %d times; the plan has %d",
+			s.Index+1, s.Fault, len(events), want)
 		return due
 	}
-	if wants == 0 {
+	if want == 0 {
 		return due
 	}
 	at := events[0].At
 	if events[0].Subject != s.Fault || at < due || at > due+s.Within+r.maxLateness() {
-		r.harnessDefect(Strikes, "fault %d is recorded as %s triggered at %s; the plan has %s, from %s on for %v", s.Index+1, events[0].Subject, r.loadTime(at), s.Fault, r.loadTime(due), s.Within)
+		r.harnessDefect(Strikes, "fault %d is recorded as %s triggered at %s; the plan has %s, from %s on for %v",
+			s.Index+1, events[0].Subject, r.loadTime(at), s.Fault, r.loadTime(due), s.Within)
 	}
 	if why := r.triggerMismatch(s.Once, due, at); why != "" {
-		r.harnessDefect(Strikes, "fault %d (%s) was triggered by %q at %s, and %s", s.Index+1, s.Fault, s.Once, r.loadTime(at), why)
+		r.harnessDefect(Strikes, "fault %d (%s) was triggered by %q at %s, and %s",
+			s.Index+1, s.Fault, s.Once, r.loadTime(at), why)
 	}
 	return max(at, due)
 }
@@ -42,11 +45,12 @@ func (r *validator) triggerMismatch(c trigger.Condition, due, at time.Duration) 
 			return "nobody began to lead a newer term by then"
 		}
 	case trigger.Ops:
-		if r.h.Len() == 0 { // the record is too long to be held
+		if r.h.Len() == 0 { // the operations are too many to hold in memory
 			return ""
 		}
-		ended := r.endedBy(at)
-		if slices.Contains([]string{">", ">=", "=="}, c.Compare) && trigger.NewWatch(trigger.Condition{Kind: trigger.Ops, Compare: ">=", Than: c.Than}, nil).Counted(ended) == "" {
+		needsMinimum := slices.Contains([]string{">", ">=", "=="}, c.Compare)
+		minimum := trigger.Condition{Kind: trigger.Ops, Compare: ">=", Than: c.Than}
+		if needsMinimum && trigger.NewWatch(minimum, nil).Counted(r.endedBy(at)) == "" {
 			return "fewer operations had ended"
 		}
 	}

@@ -21,8 +21,12 @@ func (r *validator) checkMaintenance() {
 	}
 	for _, e := range r.eventsOf(history.Compacted) {
 		to := e.Data["revision"]
-		if e.Subject != r.p.Members[0].Name || to < last || to == reckon.FirstRevision || (r.settled && to > newest) {
-			r.harnessDefect(Upkeep, "the store was compacted to revision %v through %s, after revision %v; its account ends at %v", to, e.Subject, last, newest)
+		beyondLog := r.settled && to > newest
+		badRevision := to < last || to == reckon.FirstRevision || beyondLog
+		if e.Subject != r.p.Members[0].Name || badRevision {
+			r.harnessDefect(Upkeep,
+				"the store was compacted to revision %v through %s, after revision %v; its account ends at %v",
+				to, e.Subject, last, newest)
 		}
 		last = to
 	}
@@ -35,13 +39,16 @@ func (r *validator) checkDefragmentations() {
 	for i, e := range r.eventsOf(history.Defragmented) {
 		d, _ := e.Defragmentation()
 		if turn := r.p.Members[i%len(r.p.Members)].Name; d.Member != turn {
-			r.harnessDefect(Upkeep, "%s was defragmented at %s, when it was the turn of %s", d.Member, r.loadTime(d.From), turn)
+			r.harnessDefect(Upkeep, "%s was defragmented at %s, when it was the turn of %s",
+				d.Member, r.loadTime(d.From), turn)
 		}
 		switch {
 		case d.To <= d.From || d.From < last || d.To-d.From > plan.WorkBound+r.maxLateness():
-			r.harnessDefect(Upkeep, "%s was defragmented from %s to %s, after the one before had ended at %s", d.Member, r.loadTime(d.From), r.loadTime(d.To), r.loadTime(last))
+			r.harnessDefect(Upkeep, "%s was defragmented from %s to %s, after the one before had ended at %s",
+				d.Member, r.loadTime(d.From), r.loadTime(d.To), r.loadTime(last))
 		case d.Failed != "" && !r.faultActiveBetween(d.From, d.To):
-			r.harnessDefect(Upkeep, "%s could not be defragmented at %s, with no fault active: %s", d.Member, r.loadTime(d.From), d.Failed)
+			r.harnessDefect(Upkeep, "%s could not be defragmented at %s, with no fault active: %s",
+				d.Member, r.loadTime(d.From), d.Failed)
 		}
 		last = d.To
 		begun = append(begun, e.When(d.From))
@@ -51,11 +58,11 @@ func (r *validator) checkDefragmentations() {
 
 // faultActiveBetween reports whether a fault was active between from and to, or ended just before.
 func (r *validator) faultActiveBetween(from, to time.Duration) bool {
-	for _, s := range r.faults {
-		if len(s.struck) == 0 || s.struck[0].At-s.struck[0].Injection().Took > to {
+	for _, f := range r.faults {
+		if len(f.struck) == 0 || f.actedAt() > to {
 			continue
 		}
-		if len(s.healed) == 0 || s.healed[0].At+r.maxLateness() >= from {
+		if len(f.healed) == 0 || f.healed[0].At+r.maxLateness() >= from {
 			return true
 		}
 	}
@@ -71,7 +78,8 @@ func (r *validator) checkIntervals(steps []history.Event, every time.Duration) {
 		case every == 0:
 			r.harnessDefect(Upkeep, "the store was %s at %s, which the plan does not have", e.Kind, r.loadTime(e.At))
 		case e.At < last+every-recordingSkew || e.At > r.loadEnd+r.p.Bounds.Settle+r.maxLateness():
-			r.harnessDefect(Upkeep, "the store was %s at %s, less than %v after %s or after the load", e.Kind, r.loadTime(e.At), every, r.loadTime(last))
+			r.harnessDefect(Upkeep, "the store was %s at %s, less than %v after %s or after the load",
+				e.Kind, r.loadTime(e.At), every, r.loadTime(last))
 		}
 		last = e.At
 	}
@@ -80,14 +88,14 @@ func (r *validator) checkIntervals(steps []history.Event, every time.Duration) {
 // hashedDuringLoad returns the first hash of each round of hashes before the collect phase. The hashes of one round
 // have the same revision.
 func (r *validator) hashedDuringLoad() (first []history.Event) {
-	collect, asked := r.h.PhaseStart("collect")
+	collect, collected := r.h.PhaseStart("collect")
 	last := 0.
 	for _, e := range r.eventsOf(history.Hash) {
-		if asked && e.At >= collect {
+		if collected && e.At >= collect {
 			break
 		}
-		if at := e.Data["revision"]; at != last {
-			first, last = append(first, e), at
+		if revision := e.Data["revision"]; revision != last {
+			first, last = append(first, e), revision
 		}
 	}
 	return first

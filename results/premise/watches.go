@@ -11,15 +11,15 @@ import (
 // checkWatches checks that exactly the planned watch streams were opened, on time and on the planned keys. Each must
 // use its client's members, one at a time, and be closed at the end.
 func (r *validator) checkWatches() {
-	by := map[string][]*history.Notice{}
+	byStream := map[string][]*history.Notice{}
 	for i := range r.h.Notices {
 		n := &r.h.Notices[i]
-		by[n.Stream] = append(by[n.Stream], n)
+		byStream[n.Stream] = append(byStream[n.Stream], n)
 	}
 	planned := 0
 	for i, client := range r.p.Setting.Clients {
 		for _, w := range r.p.Watches(r.p.Setting, i) {
-			if notices := by[w.Name]; len(notices) > 0 {
+			if notices := byStream[w.Name]; len(notices) > 0 {
 				planned++
 				r.checkWatchStream(client, w.Value, notices)
 			} else {
@@ -27,13 +27,13 @@ func (r *validator) checkWatches() {
 			}
 		}
 	}
-	if planned != len(by) {
-		r.recordDefect(Watches, "%d streams are on record, %d of them planned", len(by), planned)
+	if planned != len(byStream) {
+		r.recordDefect(Watches, "%d streams are on record, %d of them planned", len(byStream), planned)
 	}
 }
 
 // checkWatchStream compares one stream with its plan.
-func (r *validator) checkWatchStream(client string, x reckon.Watch, notices []*history.Notice) {
+func (r *validator) checkWatchStream(client string, planned reckon.Watch, notices []*history.Notice) {
 	if notices[0].Kind != history.WatchOpened {
 		r.recordDefect(Watches, "%v is the first of its stream", notices[0])
 		return
@@ -48,21 +48,21 @@ func (r *validator) checkWatchStream(client string, x reckon.Watch, notices []*h
 		switch {
 		case last != nil && last.Kind == history.WatchClosed:
 			why = "follows the end of its stream"
-		case last != nil && n.At < last.At, n.At < r.loadStart+x.Open, n.At > r.done:
+		case last != nil && n.At < last.At, n.At < r.loadStart+planned.Open, n.At > r.done:
 			why = "is out of time, at " + r.loadTime(n.At)
 		case n.Kind == history.WatchClosed:
-			if n.Member != "" || n.Store != 0 || n.Error != "" || n.Compacted != 0 || len(n.Changes) > 0 || hasRequestFields(n) {
+			if n.Member != "" || hasResponseFields(n) || hasRequestFields(n) {
 				why = "says more than that the client closed it"
 			}
 		case !r.mayUseMember(&history.Op{Client: client}, n.Member):
 			why = fmt.Sprintf("goes through %q, which is no member that %s uses", n.Member, client)
 		case n.Kind == history.WatchOpened:
-			why = openingError(x, n, last, next)
+			why = openingError(planned, n, last, next)
 		case n.Member != opened.Member:
 			why = fmt.Sprintf("comes from %s; the stream was opened through %s", n.Member, opened.Member)
 		case last.Kind == history.WatchOpened && (n.Kind == history.WatchEvents || n.Kind == history.WatchProgress):
 			why = "comes before the store confirmed the stream"
-		case n.Compacted > 0 && !r.p.Forgets() && !r.p.Salvages() && !r.p.Setting.Shared && r.p.Front() == nil:
+		case n.Compacted > 0 && !r.mayCompact():
 			why = "is spared what was compacted, and nobody compacts the store"
 		default:
 			why = noticeFieldError(n)
@@ -75,6 +75,12 @@ func (r *validator) checkWatchStream(client string, x reckon.Watch, notices []*h
 	if r.settled && last.Kind != history.WatchClosed {
 		r.recordDefect(Watches, "stream %s was not closed", last.Stream)
 	}
+}
+
+// mayCompact reports whether anything may discard old revisions: the run, a rebuild of the cluster, other users of a
+// shared store, or a server in front of it.
+func (r *validator) mayCompact() bool {
+	return r.p.Forgets() || r.p.Salvages() || r.p.Setting.Shared || r.p.Front() != nil
 }
 
 // nextRevision returns the next revision that a stream needs after it has received the notice.
@@ -95,32 +101,37 @@ func nextRevision(n *history.Notice, next int64) int64 {
 // hasRequestFields reports whether the notice has fields that belong to the opening of a stream.
 func hasRequestFields(n *history.Notice) bool { return n.Key != "" || n.Prefix || n.From != 0 }
 
+// hasResponseFields reports whether the notice has fields that belong to a message from the store.
+func hasResponseFields(n *history.Notice) bool {
+	return n.Store != 0 || n.Error != "" || n.Compacted != 0 || len(n.Changes) > 0
+}
+
 // openingError returns what is wrong with a notice that opens a stream, or "". last is the previous notice, and next is
 // the next revision that the stream needs.
-func openingError(x reckon.Watch, n, last *history.Notice, next int64) string {
+func openingError(planned reckon.Watch, n, last *history.Notice, next int64) string {
 	switch {
-	case n.Key != x.Key || n.Prefix != x.Prefix:
+	case n.Key != planned.Key || n.Prefix != planned.Prefix:
 		return "is not on the planned keys"
-	case last == nil && (n.From != 0) != (x.From != 0), n.From < 0, last != nil && n.From != next:
+	case last == nil && (n.From != 0) != (planned.From != 0), n.From < 0, last != nil && n.From != next:
 		return fmt.Sprintf("does not begin where it is to, at revision %d", next)
 	case last != nil && last.Kind != history.WatchLost:
 		return "opens a stream that was not lost"
-	case n.Store != 0 || n.Error != "" || n.Compacted != 0 || len(n.Changes) > 0:
+	case hasResponseFields(n):
 		return "has an answer, and is a question"
 	}
 	return ""
 }
 
-// noticeFieldError returns what is wrong with the fields of a message.
+// noticeFieldError returns what is wrong with the fields of a message from the store, or "".
 func noticeFieldError(n *history.Notice) string {
 	lost := n.Kind == history.WatchLost
-	forgotten := n.Kind == history.WatchCanceled && n.Compacted > 0 // etcd may send no other field with it
+	compacted := n.Kind == history.WatchCanceled && n.Compacted > 0 // etcd may send no other field with it
 	switch {
 	case hasRequestFields(n):
 		return "has what belongs to the opening of a stream"
-	case (lost == (n.Store != 0) && !forgotten) || n.Store < 0:
+	case (lost == (n.Store != 0) && !compacted) || n.Store < 0:
 		return "lacks the store's revision, or should have none"
-	case (n.Error != "") != (lost || n.Kind == history.WatchCanceled) && !forgotten:
+	case (n.Error != "") != (lost || n.Kind == history.WatchCanceled) && !compacted:
 		return "lacks a reason, or should have none"
 	case (n.Compacted != 0 && n.Kind != history.WatchCanceled) || n.Compacted < 0:
 		return "speaks of compaction"
