@@ -14,21 +14,21 @@ import (
 // may share a revision, as those of a transaction do.
 func (r *validator) checkChangeLog() {
 	collected := r.eventsOf(history.Collected)
-	streamed := r.p.Forgets() || r.p.Observed // the log was collected throughout the run, not at its end
-	if !r.p.Setting.Historian || (!r.settled && !r.p.Observed) {
-		if len(collected) > 0 || (len(r.h.Changes) > 0 && !streamed) {
-			r.harnessDefect(Account, "%d changes are on record, of a run that collects none", len(r.h.Changes))
+	streamed := r.plan.Forgets() || r.plan.Observed // the log was collected throughout the run, not at its end
+	if !r.plan.Setting.Historian || (!r.settled && !r.plan.Observed) {
+		if len(collected) > 0 || (len(r.history.Changes) > 0 && !streamed) {
+			r.harnessDefect(Account, "%d changes are on record, of a run that collects none", len(r.history.Changes))
 		}
 		return
 	}
-	first := r.p.Members[0].Name
-	if r.p.Observed && len(collected) == 1 && r.isMember(collected[0].Subject) { // the first may have been down
+	first := r.plan.Members[0].Name
+	if r.plan.Observed && len(collected) == 1 && r.isMember(collected[0].Subject) { // the first may have been down
 		first = collected[0].Subject
 	}
 	r.checkExactlyOnce(Account, "the account", subjects(collected), []string{first})
 	var newest int64
-	for i := range r.h.Changes {
-		c := &r.h.Changes[i]
+	for i := range r.history.Changes {
+		c := &r.history.Changes[i]
 		newest = max(newest, c.Revision)
 		if c.Member != first {
 			r.recordDefect(Account, "the change of %s at revision %d is of %s; the account is that of %s",
@@ -41,12 +41,12 @@ func (r *validator) checkChangeLog() {
 		}
 	}
 	for _, e := range collected {
-		if at := int64(e.Data["revision"]); e.Changes() != len(r.h.Changes) || at != newest {
+		if at := int64(e.Data["revision"]); e.Changes() != len(r.history.Changes) || at != newest {
 			r.recordDefect(Account, "%s's account has %d changes up to revision %d; on record are %d, up to %d",
-				e.Subject, e.Changes(), at, len(r.h.Changes), newest)
+				e.Subject, e.Changes(), at, len(r.history.Changes), newest)
 		}
 	}
-	if r.p.Setting.Revisions == reckon.GlobalRevisions {
+	if r.plan.Setting.Revisions == reckon.GlobalRevisions {
 		r.checkRevisionOrder()
 		r.checkVersions()
 		r.checkMaxRevision(revisionAfterBump(r.eventsOf(history.Salvaged), newest))
@@ -56,12 +56,12 @@ func (r *validator) checkChangeLog() {
 // checkRevisionOrder checks that the change log is in revision order. It applies to stores with global revisions.
 func (r *validator) checkRevisionOrder() {
 	last, rebuilds := int64(reckon.FirstRevision), r.eventsOf(history.Salvaged)
-	if d := r.p.Dataset(); d != nil {
+	if d := r.plan.Dataset(); d != nil {
 		last = d.Revision
 	}
 	seen := map[string]bool{} // the keys that changed at the last revision
-	for i := range r.h.Changes {
-		c := &r.h.Changes[i]
+	for i := range r.history.Changes {
+		c := &r.history.Changes[i]
 		if c.Revision > last {
 			clear(seen)
 			last = revisionAfterBump(rebuilds, last)
@@ -69,7 +69,7 @@ func (r *validator) checkRevisionOrder() {
 		switch {
 		case c.Revision < last:
 			r.harnessDefect(Account, "the account has revision %d after revision %d", c.Revision, last)
-		case c.Revision > last+1 && !r.p.Setting.Shared:
+		case c.Revision > last+1 && !r.plan.Setting.Shared:
 			r.harnessDefect(Account, "the account goes from revision %d to revision %d: what came between is missing",
 				last, c.Revision)
 		case c.Revision <= reckon.FirstRevision:
@@ -97,8 +97,8 @@ func revisionAfterBump(rebuilds []history.Event, revision int64) int64 {
 // checkMaxRevision checks that no response has a revision beyond the end of the change log. A shared store advances
 // without the run, so there only changes to the run's keys count.
 func (r *validator) checkMaxRevision(end int64) {
-	shared := r.p.Setting.Shared
-	for _, o := range r.h.Each() {
+	shared := r.plan.Setting.Shared
+	for _, o := range r.history.Each() {
 		revision := o.Store
 		if shared {
 			revision = o.Revision
@@ -108,8 +108,8 @@ func (r *validator) checkMaxRevision(end int64) {
 				o, revision, end)
 		}
 	}
-	for i := range r.h.Notices {
-		n := &r.h.Notices[i]
+	for i := range r.history.Notices {
+		n := &r.history.Notices[i]
 		revision := n.Store
 		if shared {
 			revision = newestRevision(n.Changes)
@@ -131,9 +131,9 @@ func (r *validator) beforeSalvage(at time.Duration) bool {
 func (r *validator) checkVersions() {
 	version, created := map[string]int64{}, map[string]int64{}
 	// Recordings of earlier releases lack creation revisions.
-	hasCreated := slices.ContainsFunc(r.h.Changes, func(c history.Change) bool { return c.Created != 0 })
-	for i := range r.h.Changes {
-		c := &r.h.Changes[i]
+	hasCreated := slices.ContainsFunc(r.history.Changes, func(c history.Change) bool { return c.Created != 0 })
+	for i := range r.history.Changes {
+		c := &r.history.Changes[i]
 		want := version[c.Key] + 1
 		if c.Deleted {
 			want = 0
@@ -160,11 +160,11 @@ func (r *validator) checkVersions() {
 // checkHashes checks that each member reported one 32-bit hash at the end. All hashes must be at one revision, which is
 // not before the end of the change log. checkMaintenance covers hashes taken during the load.
 func (r *validator) checkHashes() {
-	collect, _ := r.h.PhaseStart("collect")
+	collect, _ := r.history.PhaseStart("collect")
 	hashes := slices.DeleteFunc(r.eventsOf(history.Hash), func(e history.Event) bool { return e.At < collect })
 	var want []string
-	if reckon.AbilitiesOf(r.p.System).Hasher != nil && r.settled {
-		want = r.p.Setting.Nodes
+	if reckon.AbilitiesOf(r.plan.System).Hasher != nil && r.settled {
+		want = r.plan.Setting.Nodes
 	}
 	r.checkExactlyOnce(Hashes, "the hash", subjects(hashes), want)
 	var newest float64

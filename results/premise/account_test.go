@@ -17,10 +17,10 @@ func TestBeyondTheAccount(t *testing.T) {
 		{false, 10, 9, false}, {false, 11, 9, true}, {true, 11, 9, false}, {true, 11, 11, true},
 	} {
 		r := asked(nil, history.Op{Store: c.store, Revision: c.revision})
-		r.h.Notices = []history.Notice{{Kind: history.WatchEvents, Store: c.store, Changes: []history.Change{{Revision: c.revision}}}}
-		r.p.Setting.Shared = c.shared
-		if r.checkMaxRevision(10); len(r.found) > 0 != c.want {
-			t.Errorf("%+v: %v", c, r.found)
+		r.history.Notices = []history.Notice{{Kind: history.WatchEvents, Store: c.store, Changes: []history.Change{{Revision: c.revision}}}}
+		r.plan.Setting.Shared = c.shared
+		if r.checkMaxRevision(10); len(r.violations) > 0 != c.want {
+			t.Errorf("%+v: %v", c, r.violations)
 		}
 	}
 }

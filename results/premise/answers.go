@@ -60,7 +60,7 @@ type reachability struct {
 // acknowledged before another member can have led.
 func (r *validator) checkResponses() {
 	x := r.newReachability()
-	for _, o := range r.h.Each() {
+	for _, o := range r.history.Each() {
 		x.checkResponse(o)
 	}
 }
@@ -70,7 +70,7 @@ func (r *validator) newReachability() *reachability {
 		validator:   r,
 		held:        map[history.State]map[string]*spans{history.Dead: {}, history.Paused: {}},
 		cut:         map[link.Path]*spans{},
-		needsLeader: r.reportsRevisions() && !r.p.Setting.Leaderless,
+		needsLeader: r.reportsRevisions() && !r.plan.Setting.Leaderless,
 	}
 	var effects []effect
 	for _, f := range r.faults {
@@ -126,7 +126,7 @@ func (x *reachability) addOverlays(f *faultRecord) (effects []effect) {
 // silentSpan returns the part of an effect's span in which no response can have arrived. In a simulation, a response
 // can arrive at the very instant of the heal.
 func (r *validator) silentSpan(s span) span {
-	if r.p.Simulated {
+	if r.plan.Simulated {
 		s.to--
 	}
 	return s
@@ -145,7 +145,7 @@ const maxPollTime = 200 * time.Millisecond
 // detectionDelay returns how long a busy machine may take to record an event: an election timeout or two polls,
 // whichever is longer.
 func (r *validator) detectionDelay() time.Duration {
-	return max(r.p.Options.FailureTimeout, 2*maxPollTime)
+	return max(r.plan.Options.FailureTimeout, 2*maxPollTime)
 }
 
 // certainEnd returns the time until which an effect of the fault certainly lasted. The end event may have been recorded
@@ -236,7 +236,8 @@ func (x *reachability) checkResponse(o *history.Op) {
 	case quorumTrip >= infiniteDelay:
 		x.harnessDefect(Answers, "%s was acknowledged by %s, which reached no majority all the while", o, member)
 	case o.Return-o.Call < clientTrip+quorumTrip-delayTolerance:
-		x.harnessDefect(Answers, "%s was acknowledged after %v; the links from %s through %s to a majority and back take %v",
+		x.harnessDefect(Answers,
+			"%s was acknowledged after %v; the links from %s through %s to a majority and back take %v",
 			o, o.Return-o.Call, o.Client, member, clientTrip+quorumTrip)
 	case needsQuorum && x.leaderless.contains(o):
 		x.harnessDefect(Answers, "%s was acknowledged after the leader had died, and before another led", o)
@@ -245,13 +246,13 @@ func (x *reachability) checkResponse(o *history.Op) {
 
 // answeredByFront reports whether a server in front of the member answered the operation, and not the member itself.
 func (x *reachability) answeredByFront(o *history.Op) bool {
-	return x.p.Front() != nil && o.Stage != history.Probing
+	return x.plan.Front() != nil && o.Stage != history.Probing
 }
 
 // mayReadStale reports whether a member may answer the operation without its leader: a read that may be stale,
 // because the client or the store allows it.
 func (x *reachability) mayReadStale(o *history.Op) bool {
-	return o.Serializable || (o.Kind == history.Read && x.p.Setting.Eventual)
+	return o.Serializable || (o.Kind == history.Read && x.plan.Setting.Eventual)
 }
 
 // delayTolerance is how much faster than the links allow a response may seem, because of clock errors.

@@ -42,8 +42,8 @@ func TestSeenLate(t *testing.T) {
 		{"n3", 3100, 3500, true},
 	} {
 		r := asked(events, history.Op{Member: x.member, Outcome: history.OK, Call: at(x.call), Return: at(x.answer)})
-		if r.checkResponses(); len(r.found) > 0 != x.want {
-			t.Errorf("answered by %s from %d to %d ms: %v", x.member, x.call, x.answer, r.found)
+		if r.checkResponses(); len(r.violations) > 0 != x.want {
+			t.Errorf("answered by %s from %d to %d ms: %v", x.member, x.call, x.answer, r.violations)
 		}
 	}
 }
@@ -57,9 +57,9 @@ func TestAnsweredWithoutALeader(t *testing.T) {
 		want  bool
 	}{{history.Read, false, true}, {history.Read, true, false}, {history.Write, true, true}} {
 		r := asked(events, history.Op{Kind: x.kind, Member: "n2", Outcome: history.OK, Call: 1100 * time.Millisecond, Return: 1200 * time.Millisecond})
-		r.p.Setting.Eventual = x.stale
-		if r.checkResponses(); len(r.found) > 0 != x.want {
-			t.Errorf("%v, reads may be stale: %t: %v", x.kind, x.stale, r.found)
+		r.plan.Setting.Eventual = x.stale
+		if r.checkResponses(); len(r.violations) > 0 != x.want {
+			t.Errorf("%v, reads may be stale: %t: %v", x.kind, x.stale, r.violations)
 		}
 	}
 }
@@ -71,11 +71,11 @@ func TestWrittenAgain(t *testing.T) {
 	}
 	read := history.Op{Key: "a", Value: "x", Outcome: history.OK, Call: 20, Return: 30}
 	r := asked(nil, put(10), read, put(40))
-	if r.checkClocks(); len(r.found) > 0 {
-		t.Errorf("read between two writes: %v", r.found)
+	if r.checkClocks(); len(r.violations) > 0 {
+		t.Errorf("read between two writes: %v", r.violations)
 	}
 	r = asked(nil, read, put(40), put(50))
-	if r.checkClocks(); len(r.found) == 0 {
+	if r.checkClocks(); len(r.violations) == 0 {
 		t.Error("read before any write: no premise is violated")
 	}
 }
@@ -90,8 +90,8 @@ func TestAnsweredAtTheEndOfDeath(t *testing.T) {
 		at := ms * time.Millisecond
 		r := asked(events, history.Op{Member: "n1", Outcome: history.OK, Call: at - 50*time.Millisecond, Return: at})
 		r.faults[0].due = 3 * time.Second
-		if r.checkResponses(); len(r.found) > 0 != want {
-			t.Errorf("answered at %v: %v", at, r.found)
+		if r.checkResponses(); len(r.violations) > 0 != want {
+			t.Errorf("answered at %v: %v", at, r.violations)
 		}
 	}
 }
@@ -126,14 +126,14 @@ func TestAnsweredWithoutAMajority(t *testing.T) {
 				Client: "c1", Member: "n1", Outcome: history.OK, Serializable: alone,
 				Call: 2 * time.Second, Return: 2*time.Second + took,
 			})
-			r.p.Setting.Nodes, r.p.Links, r.faults[0].overlay = []string{"n1", "n2", "n3"}, link.Matrix{}, x.overlay
+			r.plan.Setting.Nodes, r.plan.Links, r.faults[0].overlay = []string{"n1", "n2", "n3"}, link.Matrix{}, x.overlay
 			for _, from := range []string{"c1", "n1", "n2", "n3"} {
 				for _, to := range []string{"c1", "n1", "n2", "n3"} {
-					r.p.Links[path(from, to)] = link.Shape{Delay: 10 * ms}
+					r.plan.Links[path(from, to)] = link.Shape{Delay: 10 * ms}
 				}
 			}
 			r.checkResponses()
-			return len(r.found) > 0
+			return len(r.violations) > 0
 		}
 		if x.least == 0 && (!doubted(time.Second, false) || doubted(20*ms, true)) {
 			t.Errorf("%s: want only what the member may answer alone to pass", x.name)

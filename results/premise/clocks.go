@@ -10,11 +10,11 @@ import (
 // checkClocks checks that no value was read before its write was called. Otherwise the clocks that timed the operations
 // disagree, and their order is unreliable.
 func (r *validator) checkClocks() {
-	for read, write := range check.Early(r.h) {
+	for read, write := range check.Early(r.history) {
 		r.recordDefect(Clocks, "they disagree: %s had returned %v before %s was called, which wrote that",
 			read, write.Call-read.Return, write)
 	}
-	if len(r.h.Notices) > 0 && len(r.eventsOf(history.Salvaged)) == 0 { // a salvaged cluster reuses revisions
+	if len(r.history.Notices) > 0 && len(r.eventsOf(history.Salvaged)) == 0 { // a salvaged cluster reuses revisions
 		r.checkEarlyNotices()
 	}
 }
@@ -23,15 +23,16 @@ func (r *validator) checkClocks() {
 // store may have invented the revision, which the consistency checks must find.
 func (r *validator) checkEarlyNotices() {
 	called := map[int64]time.Duration{}
-	for _, o := range r.h.Each() {
+	for _, o := range r.history.Each() {
 		if o.Kind == history.Write && o.Revision != 0 {
 			called[o.Revision] = o.Call
 		}
 	}
-	for i := range r.h.Notices {
-		n := &r.h.Notices[i]
+	for i := range r.history.Notices {
+		n := &r.history.Notices[i]
 		compacted := n.Compacted
-		if r.p.Front() != nil { // an informer that lists again continues with the next revision, which need not exist yet
+		if r.plan.Front() != nil {
+			// An informer that lists again continues with the next revision, which need not exist yet.
 			compacted--
 		}
 		for _, revision := range []int64{n.Store, compacted, newestRevision(n.Changes)} {

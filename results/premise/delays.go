@@ -46,7 +46,7 @@ type network struct {
 }
 
 func (r *validator) newDelays(effects []effect) (d delays) {
-	n := &network{links: r.p.Links, mayBeEarly: map[link.Path]bool{}, members: r.p.Setting.Nodes}
+	n := &network{links: r.plan.Links, mayBeEarly: map[link.Path]bool{}, members: r.plan.Setting.Nodes}
 	n.majority = len(n.members)/2 + 1
 	for _, f := range r.faults {
 		for p, s := range f.overlay {

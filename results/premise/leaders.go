@@ -16,7 +16,7 @@ func (r *validator) checkObservations() {
 	if r.settled {
 		deadline = r.probingEnd()
 	}
-	for _, s := range r.p.Strikes {
+	for _, s := range r.plan.Strikes {
 		f := r.faults[s.Index]
 		if !f.ranOnce() {
 			continue
@@ -52,7 +52,7 @@ func effectTimes(ofNodes, ofLinks []history.Event) map[string]time.Duration {
 // predatesResets reports whether the fault was recorded by an earlier simulator, which did not record resets and
 // interfaces that went down. Only that simulator described the links in these words.
 func (r *validator) predatesResets(f *faultRecord) bool {
-	return r.p.Simulated && slices.ContainsFunc(f.verified, func(e history.Event) bool {
+	return r.plan.Simulated && slices.ContainsFunc(f.verified, func(e history.Event) bool {
 		return strings.HasSuffix(e.Detail, "paths do as the links say")
 	})
 }
@@ -93,16 +93,16 @@ func (r *validator) checkLeaders() {
 	up, exited, leaderOfTerm := map[string]bool{}, map[string]bool{}, map[uint64]string{}
 	var last history.Event
 	started, hadLeader := map[string]bool{}, false
-	deadline := r.at["preload"]
-	if r.p.Simulated { // members are polled, and the load may begin between two polls
+	deadline := r.phaseStart["preload"]
+	if r.plan.Simulated { // members are polled, and the load may begin between two polls
 		deadline += r.detectionDelay()
 	}
-	for _, e := range r.h.Events {
+	for _, e := range r.history.Events {
 		switch e.Kind {
 		case history.Up, history.Down:
 			repeated := up[e.Subject] == (e.Kind == history.Up)
 			// An exit and a failed poll are recorded separately. So is the end of a simulated member's program.
-			mayRepeat := e.Exited() || (e.Kind == history.Down && (exited[e.Subject] || r.p.Simulated))
+			mayRepeat := e.Exited() || (e.Kind == history.Down && (exited[e.Subject] || r.plan.Simulated))
 			exited[e.Subject] = e.Exited()
 			if repeated && !mayRepeat {
 				r.harnessDefect(Leaders, "%s is recorded as %q twice in a row, at %s",
@@ -116,15 +116,15 @@ func (r *validator) checkLeaders() {
 			last = e
 		}
 	}
-	for _, m := range r.p.Setting.Nodes {
+	for _, m := range r.plan.Setting.Nodes {
 		if !started[m] {
 			r.harnessDefect(Leaders, "%s was not seen to answer before the load", m)
 		}
 	}
-	if want := r.p.Leader(); want != "" && r.leaderAt(r.loadStart) != want {
+	if want := r.plan.Leader(); want != "" && r.leaderAt(r.loadStart) != want {
 		r.harnessDefect(Leaders, "the plan has %s lead as the load begins, and %q led", want, r.leaderAt(r.loadStart))
 	}
-	if !hadLeader && !r.p.Setting.Leaderless {
+	if !hadLeader && !r.plan.Setting.Leaderless {
 		r.harnessDefect(Leaders, "no node was seen to lead before the load")
 	}
 	r.checkDeadStaySilent()
@@ -163,7 +163,7 @@ func (r *validator) checkLeaderChange(e, last history.Event, leaderOfTerm map[ui
 		r.harnessDefect(Leaders, "at %s it is recorded that %q leads term %d", r.loadTime(e.At), e.Subject, term)
 	case other != "" && other != e.Subject:
 		r.harnessDefect(Leaders, "term %d has two leaders, %s and %s", term, other, e.Subject)
-	case other == "" && !r.p.Setting.Leaderless && term < r.newestTerm(max(e.At, last.At)):
+	case other == "" && !r.plan.Setting.Leaderless && term < r.newestTerm(max(e.At, last.At)):
 		// Only a term's first record counts. A cut-off leader may be seen again after a newer leader has died.
 		for newer, leader := range leaderOfTerm {
 			if newer > term {
@@ -206,7 +206,7 @@ func (r *validator) checkDeadStaySilent() {
 func (r *validator) checkSettledLeader() {
 	var end time.Duration
 	for _, e := range byTime(r.eventsOf(history.Phase)) {
-		if e.At > r.at["settle"] {
+		if e.At > r.phaseStart["settle"] {
 			end = e.At
 			break
 		}
@@ -214,7 +214,7 @@ func (r *validator) checkSettledLeader() {
 	for _, s := range r.eventsOf(history.Settled) {
 		var leads history.Event
 		upWhenSettled, upAtEnd := map[string]bool{}, map[string]bool{} // a busy member may miss one of the two polls
-		for _, e := range r.h.Events {
+		for _, e := range r.history.Events {
 			switch {
 			case e.At > end:
 			case e.Kind == history.Leads:
@@ -226,8 +226,8 @@ func (r *validator) checkSettledLeader() {
 				}
 			}
 		}
-		stableAt := leads.At + 2*r.p.Options.FailureTimeout
-		if r.p.Setting.Leaderless {
+		stableAt := leads.At + 2*r.plan.Options.FailureTimeout
+		if r.plan.Setting.Leaderless {
 			stableAt, leads.Subject = 0, s.Subject
 		}
 		if leads.Subject != s.Subject || s.At < stableAt || s.At > end {
@@ -235,15 +235,15 @@ func (r *validator) checkSettledLeader() {
 				"the cluster is recorded as settled under %s at %s; %q had led since %s, and settling ended at %s",
 				s.Subject, r.loadTime(s.At), leads.Subject, r.loadTime(leads.At), r.loadTime(end))
 		}
-		for _, m := range r.p.Setting.Nodes {
+		for _, m := range r.plan.Setting.Nodes {
 			if !upWhenSettled[m] && !upAtEnd[m] {
 				r.harnessDefect(Leaders, "the cluster is recorded as settled, and %s does not answer", m)
 			}
 		}
 	}
 	for _, e := range r.eventsOf(history.Unsettled) {
-		if e.Bound() != r.p.Bounds.Settle {
-			r.harnessDefect(Leaders, "the cluster had %v to settle; the plan has %v", e.Bound(), r.p.Bounds.Settle)
+		if e.Bound() != r.plan.Bounds.Settle {
+			r.harnessDefect(Leaders, "the cluster had %v to settle; the plan has %v", e.Bound(), r.plan.Bounds.Settle)
 		}
 	}
 }

@@ -21,24 +21,24 @@ func hostNames(p *plan.Plan) (names []string) {
 // checkProbes checks that every planned path was probed with the planned number of packets. The measurements must be
 // within bounds that are recomputed from the path's planned impairments.
 func (r *validator) checkProbes() {
-	paths := expect.Paths(hostNames(r.p), expect.MaxProbed, seed.Stream(r.p.Options.Seed, "probe"))
+	paths := expect.Paths(hostNames(r.plan), expect.MaxProbed, seed.Stream(r.plan.Options.Seed, "probe"))
 	var want []string
 	packets := 0
 	planned := map[string]link.Path{}
 	for _, p := range paths {
 		want = append(want, p.String())
 		planned[p.String()] = p
-		packets += expect.Probes(r.p.Links[p], len(paths))
+		packets += expect.Probes(r.plan.Links[p], len(paths))
 	}
 	got := r.eventsOf(history.Probe)
 	r.checkExactlyOnce(Probes, "the probe", subjects(got), want)
 	for _, e := range got {
 		r.checkInPhase(Probes, e, "probe", "start")
 		if p, ok := planned[e.Subject]; ok {
-			r.checkProbe(e, r.p.Links[p], expect.Probes(r.p.Links[p], len(paths)))
+			r.checkProbe(e, r.plan.Links[p], expect.Probes(r.plan.Links[p], len(paths)))
 		}
 	}
-	n := len(r.p.Hosts)
+	n := len(r.plan.Hosts)
 	surveys := r.eventsOf(history.Probed)
 	if len(surveys) != 1 {
 		r.harnessDefect(Probes, "the links were probed %d times", len(surveys))
@@ -49,8 +49,9 @@ func (r *validator) checkProbes() {
 			r.harnessDefect(Probes, "%d of %d paths were probed, by %d packets; the plan has %d of %d, by %d",
 				s.Probed, s.Paths, s.Packets, len(paths), n*(n-1), packets)
 		}
-		if took := s.Took; took <= 0 || took > r.at["start"]-r.at["probe"] {
-			r.harnessDefect(Probes, "probing the links took %v, and the phase %v", took, r.at["start"]-r.at["probe"])
+		if took := s.Took; took <= 0 || took > r.phaseStart["start"]-r.phaseStart["probe"] {
+			r.harnessDefect(Probes, "probing the links took %v, and the phase %v",
+				took, r.phaseStart["start"]-r.phaseStart["probe"])
 		}
 		r.checkInPhase(Probes, e, "probe", "start")
 	}
@@ -58,7 +59,7 @@ func (r *validator) checkProbes() {
 
 // checkInPhase checks that the event happened between the starts of the two phases.
 func (r *validator) checkInPhase(n Name, e history.Event, from, to string) {
-	if e.At < r.at[from] || e.At > r.at[to] {
+	if e.At < r.phaseStart[from] || e.At > r.phaseStart[to] {
 		r.harnessDefect(n, "event %q of %q is of %s, outside phase %s", e.Kind, e.Subject, r.loadTime(e.At), from)
 	}
 }
@@ -70,7 +71,7 @@ const boundToleranceMillis = 0.0015
 
 // checkProbe compares what was measured on a path with its planned impairments.
 func (r *validator) checkProbe(e history.Event, s link.Shape, sent int) {
-	m, want := e.Measurement(), expect.Of(s, sent, r.p.Bounds.Late)
+	m, want := e.Measurement(), expect.Of(s, sent, r.plan.Bounds.Late)
 	floor, ceiling := millis(want.Floor), millis(want.Ceiling)
 	differ := func(a, b float64) bool { return math.Abs(a-b) > boundToleranceMillis }
 	outside := func(v, low, high float64) bool { return v < low || v > high }
@@ -141,8 +142,8 @@ func (r *validator) checkTraffic() {
 	}
 	r.checkCutCounters(seen)
 	var want []string
-	if r.p.Options.Pcap {
-		want = hostNames(r.p)
+	if r.plan.Options.Pcap {
+		want = hostNames(r.plan)
 	}
 	r.checkExactlyOnce(Traffic, "the capture", subjects(r.eventsOf(history.Captured)), want)
 }
@@ -150,7 +151,7 @@ func (r *validator) checkTraffic() {
 // isPlannedPath reports whether the path connects two different hosts of the plan.
 func (r *validator) isPlannedPath(p link.Path) bool {
 	n := 0
-	for _, h := range r.p.Hosts {
+	for _, h := range r.plan.Hosts {
 		if h.Name == p.From || h.Name == p.To {
 			n++
 		}
@@ -166,7 +167,7 @@ func (r *validator) checkTrafficTotal(e history.Event, sum history.Traffic) {
 			"the links carried %d packets, lost %d, cut %d and overflowed with %d; by path it is %d, %d, %d and %d",
 			t.Packets, t.Lost, t.Cut, t.Overflow, sum.Packets, sum.Lost, sum.Cut, sum.Overflow)
 	}
-	planned := r.p.Options.Links
+	planned := r.plan.Options.Links
 	known := e.Subject == "userspace" || e.Subject == "direct" || e.Subject == "netem"
 	if !known || (planned != "auto" && planned != e.Subject) {
 		r.harnessDefect(Traffic, "the links were %q; the plan has %s", e.Subject, planned)
@@ -199,7 +200,7 @@ func (r *validator) worstOverlays() (worst link.Matrix, touched map[link.Path]bo
 
 // checkPathCounters compares a path's counters with what its impairments allow.
 func (r *validator) checkPathCounters(p link.Path, t history.Traffic, worst link.Shape, touched bool) {
-	s := r.p.Links[p]
+	s := r.plan.Links[p]
 	correlated := s.Correlation.Loss != 0 || worst.Correlation.Loss != 0 // the binomial bounds do not hold then
 	if sum, err := s.Then(worst); err == nil {
 		worst = sum

@@ -77,8 +77,8 @@ type sentOp struct {
 
 // sentTask returns the task of an operation that was sent.
 func (r *validator) sentTask(x sentOp) task {
-	o := r.h.At(x.op)
-	if r.p.Setting.InFlight > 0 { // the plan fixes only the order of a closed-loop load
+	o := r.history.At(x.op)
+	if r.plan.Setting.InFlight > 0 { // the plan fixes only the order of a closed-loop load
 		return taskOf(&o, r.loadStart)
 	}
 	return taskOf(&o, o.Due)
@@ -87,8 +87,8 @@ func (r *validator) sentTask(x sentOp) task {
 // checkClients checks that each client's recorded load operations are exactly its planned ones, with their due times.
 // For closed-loop clients, which wait for each response, the plan fixes only the order.
 func (r *validator) checkClients() {
-	byClient, closedLoop := map[string][]sentOp{}, r.p.Setting.InFlight > 0
-	for i, o := range r.h.Each() {
+	byClient, closedLoop := map[string][]sentOp{}, r.plan.Setting.InFlight > 0
+	for i, o := range r.history.Each() {
 		mayHaveSent := r.isClient
 		if o.Stage == history.Final { // final reads come from the members' hosts
 			mayHaveSent = r.isMember
@@ -104,7 +104,7 @@ func (r *validator) checkClients() {
 			byClient[o.Client] = append(byClient[o.Client], sentOp{at, i})
 		}
 	}
-	for i, c := range r.p.Setting.Clients {
+	for i, c := range r.plan.Setting.Clients {
 		got := byClient[c]
 		slices.SortFunc(got, func(a, b sentOp) int {
 			if a.at != b.at || closedLoop {
@@ -117,7 +117,7 @@ func (r *validator) checkClients() {
 			continue
 		}
 		planned := sortSameDue(r.plannedTasks(i))
-		if r.p.Options.ClientCmd != "" {
+		if r.plan.Options.ClientCmd != "" {
 			planned = r.distinctDueTimes(planned)
 		}
 		r.checkClientOps(c, got, planned)
@@ -165,9 +165,9 @@ func (r *validator) checkClientOps(client string, got []sentOp, planned iter.Seq
 func (r *validator) plannedTasks(client int) iter.Seq[task] {
 	return func(yield func(task) bool) {
 		var streams []func() (reckon.Op, bool)
-		for _, w := range r.p.Workloads {
-			rng := seed.Stream(r.p.Options.Seed, fmt.Sprintf("workload %s client %d", w.Name, client))
-			pull, stop := iter.Pull(w.Value.Ops(r.p.Setting, client, rng))
+		for _, w := range r.plan.Workloads {
+			rng := seed.Stream(r.plan.Options.Seed, fmt.Sprintf("workload %s client %d", w.Name, client))
+			pull, stop := iter.Pull(w.Value.Ops(r.plan.Setting, client, rng))
 			defer stop()
 			streams = append(streams, pull)
 		}
@@ -224,7 +224,7 @@ func sortSameDue(tasks iter.Seq[task]) iter.Seq[task] {
 // nextTask returns the next task of a stream, or false if none is due before the load ends.
 func (r *validator) nextTask(next func() (reckon.Op, bool)) (task, bool) {
 	op, ok := next()
-	if !ok || op.Due >= r.p.Options.Duration {
+	if !ok || op.Due >= r.plan.Options.Duration {
 		return task{}, false
 	}
 	return taskOf(&op, r.loadStart+op.Due), true
@@ -252,9 +252,9 @@ const maxHistogramMicros = 60e6
 // dispatch lag, to the precision of the driver's histogram.
 func (r *validator) checkDriverReports(byClient map[string][]sentOp) {
 	reports := r.eventsOf(history.Driver)
-	r.checkExactlyOnce(Clients, "the report of the load driver", subjects(reports), r.p.Setting.Clients)
+	r.checkExactlyOnce(Clients, "the report of the load driver", subjects(reports), r.plan.Setting.Clients)
 	lag := map[string]time.Duration{}
-	for _, o := range r.h.Each() {
+	for _, o := range r.history.Each() {
 		if o.Stage == history.Load {
 			lag[o.Client] = max(lag[o.Client], o.Call-o.Due)
 		}
@@ -291,7 +291,7 @@ func (r *validator) checkAscending(n Name, e history.Event, names ...string) {
 func (r *validator) checkPreload() {
 	type attempt struct{ client, key, value string }
 	outcome := map[attempt]history.Outcome{}
-	for _, o := range r.h.Each() {
+	for _, o := range r.history.Each() {
 		if o.Stage != history.Preload {
 			continue
 		}
@@ -302,11 +302,11 @@ func (r *validator) checkPreload() {
 		outcome[a] = o.Outcome
 	}
 	planned := 0
-	for i, c := range r.p.Setting.Clients {
-		for _, w := range r.p.Preloaders() {
+	for i, c := range r.plan.Setting.Clients {
+		for _, w := range r.plan.Preloaders() {
 			unacknowledged, retrying := map[string]bool{}, false
 			for n := range reckon.PreloadAttempts {
-				for op := range w.Value.Preload(r.p.Setting, i, n) {
+				for op := range w.Value.Preload(r.plan.Setting, i, n) {
 					if retrying && !unacknowledged[op.Key] {
 						continue
 					}
@@ -340,7 +340,7 @@ const finalTries = 3
 func (r *validator) checkFinalReads() {
 	type finalRead struct{ member, key string }
 	reads := map[finalRead][]history.Op{}
-	for _, o := range r.h.Each() {
+	for _, o := range r.history.Each() {
 		if o.Stage != history.Final {
 			continue
 		}
@@ -353,8 +353,8 @@ func (r *validator) checkFinalReads() {
 	}
 	planned := map[finalRead]bool{}
 	if r.settled {
-		for op := range r.p.Finals(r.p.Setting) {
-			for _, m := range r.p.Setting.Nodes {
+		for op := range r.plan.Finals(r.plan.Setting) {
+			for _, m := range r.plan.Setting.Nodes {
 				if !slices.Contains(r.waived, m) {
 					planned[finalRead{m, op.Key}] = true
 				}

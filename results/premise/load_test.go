@@ -51,8 +51,8 @@ func TestCallersSendWhatIsPlanned(t *testing.T) {
 		"one is another":    {func(ops []history.Op) []history.Op { ops[7].Key = "none"; return ops }, true},
 		"one was sent late": {func(ops []history.Op) []history.Op { ops[7].Call += time.Second; return ops }, true},
 	} {
-		if r := read(c.change); len(r.found) > 0 != c.want {
-			t.Errorf("%s: %s", name, fmt.Sprint(r.found))
+		if r := read(c.change); len(r.violations) > 0 != c.want {
+			t.Errorf("%s: %s", name, fmt.Sprint(r.violations))
 		}
 	}
 	if n := p.Setting.InFlight; n != 256 || p.Flags["rate"] != nil {

@@ -19,16 +19,16 @@ const (
 // Every worker must be in the plan, agree with the pass's lists, and report its start and end. Every generated or
 // verified tree must have the planned size.
 func (r *validator) checkPasses() {
-	if len(r.p.Launchers()) == 0 {
-		if len(r.h.Passes)+len(r.eventsOf(history.Worked)) > 0 {
-			r.recordDefect(Passes, "%d passes are on record, of a run without workers", len(r.h.Passes))
+	if len(r.plan.Launchers()) == 0 {
+		if len(r.history.Passes)+len(r.eventsOf(history.Worked)) > 0 {
+			r.recordDefect(Passes, "%d passes are on record, of a run without workers", len(r.history.Passes))
 		}
 		return
 	}
 	byID, number := map[string]*history.Pass{}, int32(0)
 	var previous *history.Pass
-	for i := range r.h.Passes {
-		pass := &r.h.Passes[i]
+	for i := range r.history.Passes {
+		pass := &r.history.Passes[i]
 		if byID[pass.ID] != nil || pass.ID == "" {
 			r.recordDefect(Passes, "two passes have the id %q", pass.ID)
 		}
@@ -58,7 +58,7 @@ func (r *validator) checkPassNumber(pass *history.Pass, number int32) int32 {
 // called during the load, and the others after the cluster has settled.
 func (r *validator) checkPassTimes(pass, previous *history.Pass) {
 	took := pass.Return - pass.Call
-	longest := r.p.Options.Duration + extraPassTime + retryTimeouts*r.p.Options.FailureTimeout + r.maxLateness()
+	longest := r.plan.Options.Duration + extraPassTime + retryTimeouts*r.plan.Options.FailureTimeout + r.maxLateness()
 	badStandstill := pass.Stood < 0 || pass.Stood > took+wallClockSlack
 	badDuration := took < 0 || took > longest
 	if badDuration || badStandstill || pass.Retries < 0 {
@@ -71,12 +71,12 @@ func (r *validator) checkPassTimes(pass, previous *history.Pass) {
 	}
 	// Workers continue until the load's last operation has ended, which can take as long as its timeout. A pass that
 	// starts during the load first asks the store which workers are present, so it may be called a little later.
-	from, to := r.loadStart, max(r.loadEnd+time.Second, r.at["settle"])
+	from, to := r.loadStart, max(r.loadEnd+time.Second, r.phaseStart["settle"])
 	switch pass.Stage {
 	case history.Load.String():
 	case history.Final.String():
-		from, to = r.at["settle"], r.done
-		if at, ok := r.at["final"]; ok {
+		from, to = r.phaseStart["settle"], r.done
+		if at, ok := r.phaseStart["final"]; ok {
 			to = at
 		}
 	default:
@@ -160,7 +160,7 @@ func (r *validator) checkWorkerPart(pass *history.Pass, n *history.PassNode) {
 
 // checkTreeSize checks that a worker's tree has the planned size. It may be smaller if the worker did not succeed.
 func (r *validator) checkTreeSize(pass *history.Pass, n *history.PassNode) {
-	for _, w := range r.p.Workloads {
+	for _, w := range r.plan.Workloads {
 		files, dirs, bytes, ok := reckon.TreeOf(w.Value, n.Node, pass.Number)
 		if !ok {
 			continue
@@ -186,7 +186,7 @@ func (r *validator) checkWorkerReports(byID map[string]*history.Pass) {
 	began, finished := map[part]int{}, map[part]int{}
 	killed := map[part]bool{}    // a fault killed the worker, so it may have finished without reporting it
 	current := map[string]part{} // by worker: the part it reported last
-	for _, e := range r.h.Events {
+	for _, e := range r.history.Events {
 		if e.Kind == history.Verified && e.End == history.EndStruck {
 			killed[current[e.Subject]] = true
 		}

@@ -32,16 +32,18 @@ func (r *validator) checkPhases() {
 	for _, e := range byTime(r.eventsOf(history.Phase)) {
 		got = append(got, e.Subject)
 	}
-	if want := phaseNames(r.p, r.settled); !slices.Equal(got, want) {
+	if want := phaseNames(r.plan, r.settled); !slices.Equal(got, want) {
 		r.recordDefect(Phases, "the run went through %s; its plan has %s",
 			strings.Join(got, ", "), strings.Join(want, ", "))
 	}
-	if overrun := r.at["drain"] - r.loadEnd; overrun < 0 || overrun > r.maxLateness() {
-		r.recordDefect(Phases, "the load ended at %s, planned are %v", r.loadTime(r.at["drain"]), r.p.Options.Duration)
+	if overrun := r.phaseStart["drain"] - r.loadEnd; overrun < 0 || overrun > r.maxLateness() {
+		r.recordDefect(Phases, "the load ended at %s, planned are %v",
+			r.loadTime(r.phaseStart["drain"]), r.plan.Options.Duration)
 	}
-	if overrun := r.done - max(r.at["collect"], r.at["settle"]); overrun > r.p.Bounds.Final+r.p.Bounds.Settle {
+	lastPhase := r.done - max(r.phaseStart["collect"], r.phaseStart["settle"])
+	if allowed := r.plan.Bounds.Final + r.plan.Bounds.Settle; lastPhase > allowed {
 		r.harnessDefect(Phases, "the run ended %v after its last phase began; it has %v",
-			overrun, r.p.Bounds.Final+r.p.Bounds.Settle)
+			lastPhase, allowed)
 	}
 	for _, e := range r.eventsOf(history.Phase) {
 		if epoch, ok := e.Epoch(); ok && (epoch.Year() < 2000 || epoch.Year() > 2200) {
@@ -57,7 +59,7 @@ func (r *validator) checkPhases() {
 		r.harnessDefect(Phases, "the record says %d times that the cluster settled, and %d times that it did not",
 			settled, unsettled)
 	}
-	for _, e := range r.h.Events {
+	for _, e := range r.history.Events {
 		if e.At < 0 || (e.At > r.done && e.Kind != history.Captured) {
 			r.harnessDefect(Phases, "event %q of %q is of %v, outside the run", e.Kind, e.Subject, e.At)
 		}
@@ -116,10 +118,10 @@ func isOptionalCount(e history.Event, name string) bool {
 // checkNumbers checks that counts are whole numbers and that no number is infinite or NaN.
 func (r *validator) checkNumbers() {
 	const maxExact = 1 << 53 // a float64 holds every integer up to this one
-	for _, e := range r.h.Events {
+	for _, e := range r.history.Events {
 		for _, name := range countFields[e.Kind] {
 			v, present := e.Data[name]
-			countsNotices := name == "notices" && e.Subject == "done" && len(r.h.Notices) > 0
+			countsNotices := name == "notices" && e.Subject == "done" && len(r.history.Notices) > 0
 			switch {
 			case !present && isOptionalCount(e, name) && !countsNotices:
 			case !present:
@@ -151,8 +153,8 @@ func (r *validator) checkPercentages(e history.Event) {
 
 // checkPlaces checks that events are of known kinds and name hosts, faults, paths and passes of the plan.
 func (r *validator) checkPlaces() {
-	strikes := len(r.p.Strikes)
-	for _, e := range r.h.Events {
+	strikes := len(r.plan.Strikes)
+	for _, e := range r.history.Events {
 		if what := strayField(e); what != "" {
 			r.harnessDefect(Places, "event %q of %q has %s, which events of its kind do not", e.Kind, e.Subject, what)
 		}
@@ -165,7 +167,7 @@ func (r *validator) checkPlaces() {
 			r.checkInPhase(Places, e, "collect", "done")
 		case history.Hash:
 			from := "collect"
-			if r.p.Options.HashEvery > 0 {
+			if r.plan.Options.HashEvery > 0 {
 				from = "load"
 			}
 			r.checkInPhase(Places, e, from, "done")
@@ -207,11 +209,11 @@ func isNodeFault(s history.State) bool {
 // isFaultTarget reports whether node faults can act on the name: a member, a server in its place, or the host of an
 // application.
 func (r *validator) isFaultTarget(name string) bool {
-	if r.p.Setting.HasApp && r.isClient(name) {
+	if r.plan.Setting.HasApp && r.isClient(name) {
 		return true
 	}
-	standsIn := func(member string) bool { return r.p.Struck(member) == name }
-	return r.isMember(name) || slices.ContainsFunc(r.p.Setting.Nodes, standsIn)
+	standsIn := func(member string) bool { return r.plan.Struck(member) == name }
+	return r.isMember(name) || slices.ContainsFunc(r.plan.Setting.Nodes, standsIn)
 }
 
 // hasValidSubject reports whether the event is of a known kind and has a subject that is valid for that kind.
@@ -219,10 +221,10 @@ func (r *validator) hasValidSubject(e history.Event) bool {
 	switch e.Kind {
 	case history.Held, history.Released:
 		realState := e.State == history.Dead || e.State == history.Paused || isNodeFault(e.State)
-		simulatedState := r.p.Simulated && e.State != ""
+		simulatedState := r.plan.Simulated && e.State != ""
 		return r.isFaultTarget(e.Subject) && (realState || simulatedState)
 	case history.Settled:
-		return r.isMember(e.Subject) || (e.Subject == "" && r.p.Setting.Leaderless)
+		return r.isMember(e.Subject) || (e.Subject == "" && r.plan.Setting.Leaderless)
 	case history.Up, history.Down, history.Metrics, history.Hash, history.Collected, history.Served,
 		history.Defragmented, history.Salvaged:
 		return r.isMember(e.Subject)
@@ -235,15 +237,15 @@ func (r *validator) hasValidSubject(e history.Event) bool {
 	case history.Worked, history.Driver:
 		return r.isClient(e.Subject)
 	case history.Captured:
-		return slices.ContainsFunc(r.p.Hosts, func(h plan.Host) bool { return h.Name == e.Subject })
+		return slices.ContainsFunc(r.plan.Hosts, func(h plan.Host) bool { return h.Name == e.Subject })
 	case apprecord.Kind:
-		return r.p.Setting.HasApp && e.Subject != ""
+		return r.plan.Setting.HasApp && e.Subject != ""
 	case history.Links, history.Felt:
 		return e.Subject != ""
 	case history.Phase, history.Struck, history.Triggered, history.Healed, history.Path, history.Probe:
 		return e.Subject != "" // other checks compare each subject with the plan
 	case history.Compacted:
-		return r.isMember(e.Subject) && r.p.Options.CompactEvery > 0
+		return r.isMember(e.Subject) && r.plan.Options.CompactEvery > 0
 	case history.Noise, history.Probed, history.Degraded, history.Restored, history.Unsettled:
 		return e.Subject == ""
 	}

@@ -110,7 +110,7 @@ func ViolatedByEvents(p *plan.Plan, events []history.Event) []Defect {
 // linkChecks returns the checks of the links. Simulated links need none: they match the plan by construction and are
 // not probed.
 func (r *validator) linkChecks() []func(*validator) {
-	if r.p.Simulated {
+	if r.plan.Simulated {
 		return nil
 	}
 	return []func(*validator){(*validator).checkProbes, (*validator).checkTraffic}
@@ -128,21 +128,21 @@ func (r *validator) runChecks(checks ...func(*validator)) []Defect {
 
 // A validator compares a record with its plan and collects the defects.
 type validator struct {
-	p *plan.Plan
-	h *history.History
+	plan    *plan.Plan
+	history *history.History
 
-	complete  bool // the run reached its end and reports no harness failure
-	stopped   bool // a fault stopped early because a member did not serve; such a run may be valid
-	settled   bool
-	waived    []string                 // members that had been down since before the run when the cluster settled
-	at        map[string]time.Duration // start of each phase
-	loadStart time.Duration            // start of the load
-	loadEnd   time.Duration
-	done      time.Duration
-	faults    map[int]*faultRecord // by number
-	index     *eventIndex
-	returns   []time.Duration // of the load's operations, sorted; nil until endedBy needs them
-	found     []Defect
+	complete   bool // the run reached its end and reports no harness failure
+	stopped    bool // a fault stopped early because a member did not serve; such a run may be valid
+	settled    bool
+	waived     []string                 // members that had been down since before the run when the cluster settled
+	phaseStart map[string]time.Duration // start of each phase
+	loadStart  time.Duration            // start of the load
+	loadEnd    time.Duration
+	done       time.Duration
+	faults     map[int]*faultRecord // by number
+	index      *eventIndex
+	returns    []time.Duration // of the load's operations, sorted; nil until endedBy needs them
+	violations []Defect
 }
 
 // A faultRecord holds the recorded events of one fault injection, by kind.
@@ -166,7 +166,7 @@ func (f *faultRecord) ranOnce() bool { return f != nil && len(f.struck) == 1 && 
 func (f *faultRecord) actedAt() time.Duration { return f.struck[0].At - f.struck[0].Injection().Took }
 
 func newValidator(p *plan.Plan, h *history.History) *validator {
-	r := &validator{p: p, h: h, at: map[string]time.Duration{}, faults: map[int]*faultRecord{}}
+	r := &validator{plan: p, history: h, phaseStart: map[string]time.Duration{}, faults: map[int]*faultRecord{}}
 	r.index = newEventIndex(h.Events)
 	r.complete = true
 	for _, e := range h.Events {
@@ -184,16 +184,16 @@ func newValidator(p *plan.Plan, h *history.History) *validator {
 		case history.Settled:
 			r.settled, r.waived = true, e.Waived()
 		case history.Phase:
-			r.at[e.Subject] = e.At
+			r.phaseStart[e.Subject] = e.At
 		}
 		if n, ok := e.Strike(); ok {
 			r.addFaultEvent(n, e)
 		}
 	}
-	if _, ended := r.at["done"]; !ended {
+	if _, ended := r.phaseStart["done"]; !ended {
 		r.complete = false
 	}
-	r.loadStart, r.done = r.at["load"], r.at["done"]
+	r.loadStart, r.done = r.phaseStart["load"], r.phaseStart["done"]
 	r.loadEnd = r.loadStart + p.Options.Duration
 	return r
 }
@@ -226,22 +226,22 @@ func (r *validator) addFaultEvent(n int, e history.Event) {
 
 // harnessDefect records a violation in what the harness did.
 func (r *validator) harnessDefect(n Name, format string, args ...any) {
-	r.found = append(r.found, Defect{n, fmt.Sprintf(format, args...), false})
+	r.violations = append(r.violations, Defect{n, fmt.Sprintf(format, args...), false})
 }
 
 // recordDefect records a violation that makes the recorded operations unreliable.
 func (r *validator) recordDefect(n Name, format string, args ...any) {
-	r.found = append(r.found, Defect{n, fmt.Sprintf(format, args...), true})
+	r.violations = append(r.violations, Defect{n, fmt.Sprintf(format, args...), true})
 }
 
 // defects returns the first few violations of each check, and how many more there are.
 func (r *validator) defects() []Defect {
-	slices.SortStableFunc(r.found, func(a, b Defect) int {
+	slices.SortStableFunc(r.violations, func(a, b Defect) int {
 		return cmp.Compare(slices.Index(Names, a.Premise), slices.Index(Names, b.Premise))
 	})
 	count := map[Name]int{}
 	var all []Defect
-	for _, d := range r.found {
+	for _, d := range r.violations {
 		if count[d.Premise]++; count[d.Premise] <= maxListedDefects {
 			all = append(all, d)
 		}
@@ -258,7 +258,7 @@ func (r *validator) defects() []Defect {
 // maxLateness returns how late a busy machine may perform an instantaneous step: five seconds or two election timeouts,
 // whichever is longer.
 func (r *validator) maxLateness() time.Duration {
-	return max(5*time.Second, 2*r.p.Options.FailureTimeout)
+	return max(5*time.Second, 2*r.plan.Options.FailureTimeout)
 }
 
 // loadTime formats a time as seconds since the start of the load.
@@ -266,13 +266,13 @@ func (r *validator) loadTime(at time.Duration) string {
 	return fmt.Sprintf("%.3f s", (at - r.loadStart).Seconds())
 }
 
-func (r *validator) isMember(name string) bool { return slices.Contains(r.p.Setting.Nodes, name) }
+func (r *validator) isMember(name string) bool { return slices.Contains(r.plan.Setting.Nodes, name) }
 
-func (r *validator) isClient(name string) bool { return slices.Contains(r.p.Setting.Clients, name) }
+func (r *validator) isClient(name string) bool { return slices.Contains(r.plan.Setting.Clients, name) }
 
 // eventsOf returns the events of the kind, in order of time.
 func (r *validator) eventsOf(k history.EventKind) (all []history.Event) {
-	for _, e := range r.h.Events {
+	for _, e := range r.history.Events {
 		if e.Kind == k {
 			all = append(all, e)
 		}

@@ -65,7 +65,7 @@ type clusterView struct {
 // the record. What an injection saw is not recorded and may be slightly stale, so replay tries every view that it may
 // have had.
 func (r *validator) replay() {
-	order := slices.DeleteFunc(slices.Clone(r.p.Strikes), func(s plan.Strike) bool {
+	order := slices.DeleteFunc(slices.Clone(r.plan.Strikes), func(s plan.Strike) bool {
 		return !r.faults[s.Index].ranOnce()
 	})
 	slices.SortStableFunc(order, func(a, b plan.Strike) int {
@@ -121,7 +121,7 @@ func (r *validator) candidateViews(s plan.Strike) (all []clusterView) {
 	if len(f.triggered) > 0 {
 		due = f.triggered[0].At
 	}
-	earliest := min(due, acted) - r.p.Options.FailureTimeout/2
+	earliest := min(due, acted) - r.plan.Options.FailureTimeout/2
 	leaders := []string{r.leaderAt(acted)}
 	instants := []time.Duration{acted, due, earliest}
 	for _, e := range eventsFrom(eventsUntil(r.index.changes, f.struck[0].At), earliest) {
@@ -183,7 +183,7 @@ var (
 	_ reckon.Harmable            = modelNode{}
 )
 
-func newModel(r *validator) *model { return &model{r: r, strikes: r.p.StrikesAnew()} }
+func newModel(r *validator) *model { return &model{r: r, strikes: r.plan.StrikesAnew()} }
 
 // inject injects the fault into the model and returns a description of its effects.
 func (m *model) inject(s plan.Strike, view clusterView) string {
@@ -197,7 +197,7 @@ func (m *model) inject(s plan.Strike, view clusterView) string {
 }
 
 func (m *model) Nodes() (all []reckon.Node) {
-	for _, x := range m.r.p.Members {
+	for _, x := range m.r.plan.Members {
 		all = append(all, modelNode{m, x.Name})
 	}
 	return all
@@ -232,12 +232,12 @@ func (m *model) Cut(ctx context.Context, paths []link.Path, mode reckon.CutMode)
 // linkDownOverlay cuts all paths of the host whose interface goes down. That host is an end of every given path.
 func (m *model) linkDownOverlay(paths []link.Path) link.Matrix {
 	overlay := link.Matrix{}
-	for _, h := range m.r.p.Hosts {
+	for _, h := range m.r.plan.Hosts {
 		touches := func(p link.Path) bool { return p.From == h.Name || p.To == h.Name }
 		if slices.ContainsFunc(paths, func(p link.Path) bool { return !touches(p) }) {
 			continue
 		}
-		for _, other := range m.r.p.Hosts {
+		for _, other := range m.r.plan.Hosts {
 			if p := (link.Path{From: h.Name, To: other.Name}); p.From != p.To {
 				overlay[p], overlay[p.Back()] = link.Shape{Cut: true}, link.Shape{Cut: true}
 			}
@@ -247,10 +247,10 @@ func (m *model) linkDownOverlay(paths []link.Path) link.Matrix {
 	return overlay
 }
 
-func (m *model) Links() link.Matrix { return m.r.p.Links }
+func (m *model) Links() link.Matrix { return m.r.plan.Links }
 
 func (m *model) Workers() (all []reckon.Worker) {
-	for _, c := range m.r.p.Setting.Clients {
+	for _, c := range m.r.plan.Setting.Clients {
 		all = append(all, modelWorker{m, c})
 	}
 	return all
@@ -290,7 +290,7 @@ func (n modelNode) State() reckon.State {
 }
 
 func (n modelNode) Hold(_ context.Context, s reckon.State) (func(context.Context) error, error) {
-	name := n.m.r.p.Struck(n.name)
+	name := n.m.r.plan.Struck(n.name)
 	n.m.actions = append(n.m.actions, name+" "+s.String())
 	if s.Held() != s {
 		n.m.actions = append(n.m.actions, name+" "+s.Held().String())
@@ -299,7 +299,7 @@ func (n modelNode) Hold(_ context.Context, s reckon.State) (func(context.Context
 }
 
 func (n modelNode) Harm(_ context.Context, h reckon.Harm) (func(context.Context) error, error) {
-	if n.m.view.unready && n.m.r.p.Simulated { // not every simulated store supports every node fault
+	if n.m.view.unready && n.m.r.plan.Simulated { // not every simulated store supports every node fault
 		return nil, reckon.ErrNotReady
 	}
 	n.m.actions = append(n.m.actions, n.name+" "+h.String())

@@ -13,7 +13,7 @@ import (
 func (r *validator) probingEnd() time.Duration {
 	until := r.done
 	for _, e := range r.eventsOf(history.Phase) {
-		if e.At > r.at["settle"] {
+		if e.At > r.phaseStart["settle"] {
 			until = min(until, e.At)
 		}
 	}
@@ -29,7 +29,7 @@ func (r *validator) checkServing() {
 		answered[e.At] = nil
 	}
 	finalProbes := map[string]map[history.Kind]bool{} // by member: the kinds of probe that it answered after the load
-	for _, o := range r.h.Each() {
+	for _, o := range r.history.Each() {
 		r.checkServingKey(o)
 		if o.Outcome != history.OK || (o.Stage != history.Probing && o.Stage != history.Load) {
 			continue
@@ -37,7 +37,7 @@ func (r *validator) checkServing() {
 		if members, ok := answered[o.Return]; ok {
 			answered[o.Return] = append(members, o.Via)
 		}
-		if o.Stage == history.Probing && o.Return >= r.at["drain"] {
+		if o.Stage == history.Probing && o.Return >= r.phaseStart["drain"] {
 			if finalProbes[o.Via] == nil {
 				finalProbes[o.Via] = map[history.Kind]bool{}
 			}
@@ -69,7 +69,7 @@ func (r *validator) checkServingKey(o *history.Op) {
 	if o.Outcome == history.OK && r.settled && !r.inChangeLog(o) {
 		r.recordDefect(Serving, "%s is not in the store's account as it was written", o)
 	}
-	if o.Call < r.at["settle"] {
+	if o.Call < r.phaseStart["settle"] {
 		r.recordDefect(Serving, "%s is a write of the reserved key, before the cluster was to settle", o)
 	}
 }
@@ -77,14 +77,14 @@ func (r *validator) checkServingKey(o *history.Op) {
 // checkFinalProbes checks that every member of a settled cluster answered a read, and a write unless probes only read.
 func (r *validator) checkFinalProbes(answered map[string]map[history.Kind]bool) {
 	for _, e := range r.eventsOf(history.Settled) {
-		if e.Members() != len(r.p.Setting.Nodes) {
+		if e.Members() != len(r.plan.Setting.Nodes) {
 			r.harnessDefect(Serving,
 				"%d members are recorded as serving when the cluster had settled, and there are %d",
-				e.Members(), len(r.p.Setting.Nodes))
+				e.Members(), len(r.plan.Setting.Nodes))
 		}
-		for _, m := range r.p.Setting.Nodes {
+		for _, m := range r.plan.Setting.Nodes {
 			got := answered[m]
-			if !got[history.Read] || (!got[history.Write] && !reckon.ServingOf(r.p.System).ReadOnly) {
+			if !got[history.Read] || (!got[history.Write] && !reckon.ServingOf(r.plan.System).ReadOnly) {
 				r.harnessDefect(Serving, "%s is recorded as serving when the cluster had settled, "+
 					"and no client was answered a read and a write through it alone", m)
 			}
@@ -94,10 +94,10 @@ func (r *validator) checkFinalProbes(answered map[string]map[history.Kind]bool) 
 
 // inChangeLog reports whether the change log has the write. It returns true for a store that keeps no log.
 func (r *validator) inChangeLog(o *history.Op) bool {
-	if len(r.h.Changes) == 0 {
+	if len(r.history.Changes) == 0 {
 		return true
 	}
-	return slices.ContainsFunc(r.h.Changes, func(c history.Change) bool {
+	return slices.ContainsFunc(r.history.Changes, func(c history.Change) bool {
 		return c.Key == o.Key && c.Revision == o.Revision && c.Value == history.Abridge(o.Value)
 	})
 }

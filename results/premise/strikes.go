@@ -20,7 +20,7 @@ const retryTimeouts = 20
 // the queues as the nemesis does.
 func (r *validator) checkInjections() {
 	queues := map[string][]plan.Strike{}
-	for _, s := range r.p.Strikes {
+	for _, s := range r.plan.Strikes {
 		queues[s.Queue] = append(queues[s.Queue], s)
 		r.checkFaultEvents(s)
 	}
@@ -67,7 +67,7 @@ func (r *validator) checkFaultEvents(s plan.Strike) {
 // maxTries returns how often an injection can have been tried: every quarter of an election timeout, until the fault
 // would have been healed.
 func (r *validator) maxTries(s plan.Strike) int {
-	election := r.p.Options.FailureTimeout
+	election := r.plan.Options.FailureTimeout
 	return 2 + int(min(retryTimeouts*election, s.To-s.From)/(election/4))
 }
 
@@ -120,7 +120,7 @@ func (r *validator) maxHealTime(s plan.Strike) time.Duration {
 // one.
 func (r *validator) drainTimeFor(due time.Duration) time.Duration {
 	if due >= r.loadEnd {
-		return r.at["drain"]
+		return r.phaseStart["drain"]
 	}
 	return 0
 }
@@ -134,14 +134,14 @@ func (r *validator) injectionDeadline(s plan.Strike, begun time.Duration) time.D
 			return r.loadEnd + r.maxLateness()
 		}
 	}
-	wait := retryTimeouts * r.p.Options.FailureTimeout
+	wait := retryTimeouts * r.plan.Options.FailureTimeout
 	return min(begun+min(wait, s.To-s.From)+wait, r.loadEnd) + r.maxLateness()
 }
 
 // checkEffects checks that each injection did what its fault does, given the leader and the live nodes at the time. The
 // effects must fall between the start and the end of the injection, and the heal must undo them.
 func (r *validator) checkEffects() {
-	for _, s := range r.p.Strikes {
+	for _, s := range r.plan.Strikes {
 		if f := r.faults[s.Index]; f.ranOnce() {
 			f.dropFailedTries()
 			r.checkUndone(s, f)

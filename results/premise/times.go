@@ -11,12 +11,12 @@ import (
 )
 
 // maxOpDuration returns how long an operation may take: its timeout plus the lateness of a busy machine.
-func (r *validator) maxOpDuration() time.Duration { return r.p.Options.OpTimeout + r.maxLateness() }
+func (r *validator) maxOpDuration() time.Duration { return r.plan.Options.OpTimeout + r.maxLateness() }
 
 // allowedClockSkew returns how far a client program, which uses the wall clock, may seem to run ahead of the schedule.
 // reckon's own clients share the schedule's clock.
 func (r *validator) allowedClockSkew() time.Duration {
-	if r.p.Options.ClientCmd != "" {
+	if r.plan.Options.ClientCmd != "" {
 		return time.Second
 	}
 	return 0
@@ -24,14 +24,14 @@ func (r *validator) allowedClockSkew() time.Duration {
 
 // reportsRevisions reports whether the store has global revisions and the clients are reckon's own, which record them.
 func (r *validator) reportsRevisions() bool {
-	return r.p.Setting.Revisions == reckon.GlobalRevisions && r.p.Options.ClientCmd == ""
+	return r.plan.Setting.Revisions == reckon.GlobalRevisions && r.plan.Options.ClientCmd == ""
 }
 
 // checkTimes checks that each operation is called no earlier than it is due, returns within its timeout and stays
 // within its phase. It also checks that the operation's fields are consistent. It reports one defect per operation.
 func (r *validator) checkTimes() {
 	stages, hasStoreRevisions := r.stageSpans(), r.hasStoreRevisions()
-	for _, o := range r.h.Each() {
+	for _, o := range r.history.Each() {
 		why := extendedFieldError(o)
 		if why == "" && r.reportsRevisions() {
 			why = storeRevisionError(o, hasStoreRevisions)
@@ -47,13 +47,13 @@ func (r *validator) checkTimes() {
 // stageSpans returns the span within which the operations of each stage must lie.
 func (r *validator) stageSpans() map[history.Stage]span {
 	startOrDone := func(phase string) time.Duration {
-		if at, ok := r.at[phase]; ok {
+		if at, ok := r.phaseStart[phase]; ok {
 			return at
 		}
 		return r.done
 	}
 	return map[history.Stage]span{
-		history.Preload: {r.at["preload"], r.loadStart},
+		history.Preload: {r.phaseStart["preload"], r.loadStart},
 		history.Load:    {r.loadStart, r.loadEnd + r.maxOpDuration()},
 		history.Final:   {startOrDone("final"), startOrDone("collect")},
 		history.Probing: {r.loadStart, r.probingEnd() + r.maxOpDuration()},
@@ -62,7 +62,7 @@ func (r *validator) stageSpans() map[history.Stage]span {
 
 // hasStoreRevisions reports whether responses have the store's revision. Recordings of earlier releases lack it.
 func (r *validator) hasStoreRevisions() bool {
-	for _, o := range r.h.Each() {
+	for _, o := range r.history.Each() {
 		if o.Store != 0 {
 			return true
 		}
@@ -78,7 +78,8 @@ func (r *validator) checkOpTimes(o *history.Op, stage span) bool {
 	case o.Call < o.Due-r.allowedClockSkew():
 		r.recordDefect(Times, "%s called an operation before it was due, at %s: %s", o.Client, r.loadTime(o.Due), o)
 	case o.Return-o.Call > r.maxOpDuration() || (o.Stage != history.Load && o.Call-o.Due > r.maxOpDuration()):
-		r.recordDefect(Times, "an operation whose time-out is %v took %v: %s", r.p.Options.OpTimeout, o.Return-o.Due, o)
+		r.recordDefect(Times, "an operation whose time-out is %v took %v: %s",
+			r.plan.Options.OpTimeout, o.Return-o.Due, o)
 	case o.Due < stage.from || o.Return > stage.to:
 		r.recordDefect(Times, "%s is an operation of the %s, from %s to %s, and was under way outside it",
 			o, o.Stage, r.loadTime(stage.from), r.loadTime(stage.to))
@@ -90,7 +91,7 @@ func (r *validator) checkOpTimes(o *history.Op, stage span) bool {
 
 // checkOpOutcome checks that the operation's kind, outcome and error agree. It reports whether it found no defect.
 func (r *validator) checkOpOutcome(o *history.Op) bool {
-	mayBeUnobserved := o.Kind == history.Read && o.Outcome == history.OK && r.p.Options.ClientCmd != ""
+	mayBeUnobserved := o.Kind == history.Read && o.Outcome == history.OK && r.plan.Options.ClientCmd != ""
 	switch {
 	case (o.Outcome == history.OK) != (o.Error == ""):
 		r.recordDefect(Times, "%s is %s, with the error %q", o, o.Outcome, o.Error)
@@ -243,7 +244,7 @@ func (r *validator) mayUseMember(o *history.Op, member string) bool {
 	case history.Probing:
 		return r.isMember(member)
 	}
-	return slices.Contains(r.p.Setting.Used(o.Client), member)
+	return slices.Contains(r.plan.Setting.Used(o.Client), member)
 }
 
 // checkProcesses checks that each process id belongs to its client, that the operations of a process do not overlap,
@@ -251,7 +252,7 @@ func (r *validator) mayUseMember(o *history.Op, member string) bool {
 func (r *validator) checkProcesses() {
 	// The first pass finds the suspect processes, so that only their operations need to be copied and sorted.
 	turns, suspects := history.Turns{}, map[history.Process][]history.Op{}
-	for _, o := range r.h.Each() {
+	for _, o := range r.history.Each() {
 		if free := turns.Take(o); !free || o.Return < o.Call {
 			suspects[o.By()] = nil
 		}
@@ -262,7 +263,7 @@ func (r *validator) checkProcesses() {
 	if len(suspects) == 0 {
 		return
 	}
-	for _, o := range r.h.Each() {
+	for _, o := range r.history.Each() {
 		if ops, ok := suspects[o.By()]; ok {
 			suspects[o.By()] = append(ops, *o)
 		}
@@ -281,11 +282,11 @@ func (r *validator) hasValidProcessID(o *history.Op) bool {
 	if o.Process < 0 || (o.Process >= history.ProbeProcess) != (o.Stage == history.Probing) {
 		return false
 	}
-	if r.p.Simulated || (o.Stage != history.Load && o.Stage != history.Preload) {
+	if r.plan.Simulated || (o.Stage != history.Load && o.Stage != history.Preload) {
 		return true
 	}
-	client := slices.Index(r.p.Setting.Clients, o.Client)
-	return client < 0 || o.Process%len(r.p.Setting.Clients) == client
+	client := slices.Index(r.plan.Setting.Clients, o.Client)
+	return client < 0 || o.Process%len(r.plan.Setting.Clients) == client
 }
 
 // checkSequential checks that each operation of the process follows one that has returned with a known outcome. It
@@ -307,12 +308,12 @@ func (r *validator) checkSequential(p history.Process, ops []history.Op) {
 // checkLapses checks that no client gave up a session before it had requested it.
 func (r *validator) checkLapses() {
 	firstGrant := map[int64]time.Duration{}
-	for _, o := range r.h.Each() {
+	for _, o := range r.history.Each() {
 		if at, known := firstGrant[o.Lease]; o.Verb == history.Grant && (!known || o.Call < at) {
 			firstGrant[o.Lease] = o.Call
 		}
 	}
-	for _, o := range r.h.Each() {
+	for _, o := range r.history.Each() {
 		if at, known := firstGrant[o.Lease]; known && o.Lapsed > 0 && o.Call-o.Lapsed < at-time.Second {
 			r.recordDefect(Times, "%s gave lease %x up %v before it asked for it",
 				o.Client, o.Lease, at-o.Call+o.Lapsed)

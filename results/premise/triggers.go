@@ -45,7 +45,7 @@ func (r *validator) triggerMismatch(c trigger.Condition, due, at time.Duration) 
 			return "nobody began to lead a newer term by then"
 		}
 	case trigger.Ops:
-		if r.h.Len() == 0 { // the operations are too many to hold in memory
+		if r.history.Len() == 0 { // the operations are too many to hold in memory
 			return ""
 		}
 		needsMinimum := slices.Contains([]string{">", ">=", "=="}, c.Compare)
@@ -69,7 +69,7 @@ func (r *validator) newestTerm(at time.Duration) uint64 {
 func (r *validator) endedBy(at time.Duration) int64 {
 	if r.returns == nil {
 		r.returns = []time.Duration{}
-		for _, o := range r.h.Each() {
+		for _, o := range r.history.Each() {
 			if o.Stage == history.Load {
 				r.returns = append(r.returns, o.Return)
 			}

@@ -12,8 +12,8 @@ import (
 // change log that never decrease. Members are defragmented in turn and report their hashes. Each of these keeps its
 // planned interval, and happens only if planned.
 func (r *validator) checkMaintenance() {
-	r.checkIntervals(r.eventsOf(history.Compacted), r.p.Options.CompactEvery)
-	r.checkIntervals(r.hashedDuringLoad(), r.p.Options.HashEvery)
+	r.checkIntervals(r.eventsOf(history.Compacted), r.plan.Options.CompactEvery)
+	r.checkIntervals(r.hashedDuringLoad(), r.plan.Options.HashEvery)
 	r.checkDefragmentations()
 	last, newest := float64(reckon.FirstRevision), 0.
 	for _, e := range r.eventsOf(history.Collected) {
@@ -23,7 +23,7 @@ func (r *validator) checkMaintenance() {
 		to := e.Data["revision"]
 		beyondLog := r.settled && to > newest
 		badRevision := to < last || to == reckon.FirstRevision || beyondLog
-		if e.Subject != r.p.Members[0].Name || badRevision {
+		if e.Subject != r.plan.Members[0].Name || badRevision {
 			r.harnessDefect(Upkeep,
 				"the store was compacted to revision %v through %s, after revision %v; its account ends at %v",
 				to, e.Subject, last, newest)
@@ -38,7 +38,7 @@ func (r *validator) checkDefragmentations() {
 	last := time.Duration(0)
 	for i, e := range r.eventsOf(history.Defragmented) {
 		d, _ := e.Defragmentation()
-		if turn := r.p.Members[i%len(r.p.Members)].Name; d.Member != turn {
+		if turn := r.plan.Members[i%len(r.plan.Members)].Name; d.Member != turn {
 			r.harnessDefect(Upkeep, "%s was defragmented at %s, when it was the turn of %s",
 				d.Member, r.loadTime(d.From), turn)
 		}
@@ -53,7 +53,7 @@ func (r *validator) checkDefragmentations() {
 		last = d.To
 		begun = append(begun, e.When(d.From))
 	}
-	r.checkIntervals(begun, r.p.Options.DefragEvery)
+	r.checkIntervals(begun, r.plan.Options.DefragEvery)
 }
 
 // faultActiveBetween reports whether a fault was active between from and to, or ended just before.
@@ -77,7 +77,7 @@ func (r *validator) checkIntervals(steps []history.Event, every time.Duration) {
 		switch {
 		case every == 0:
 			r.harnessDefect(Upkeep, "the store was %s at %s, which the plan does not have", e.Kind, r.loadTime(e.At))
-		case e.At < last+every-recordingSkew || e.At > r.loadEnd+r.p.Bounds.Settle+r.maxLateness():
+		case e.At < last+every-recordingSkew || e.At > r.loadEnd+r.plan.Bounds.Settle+r.maxLateness():
 			r.harnessDefect(Upkeep, "the store was %s at %s, less than %v after %s or after the load",
 				e.Kind, r.loadTime(e.At), every, r.loadTime(last))
 		}
@@ -88,7 +88,7 @@ func (r *validator) checkIntervals(steps []history.Event, every time.Duration) {
 // hashedDuringLoad returns the first hash of each round of hashes before the collect phase. The hashes of one round
 // have the same revision.
 func (r *validator) hashedDuringLoad() (first []history.Event) {
-	collect, collected := r.h.PhaseStart("collect")
+	collect, collected := r.history.PhaseStart("collect")
 	last := 0.
 	for _, e := range r.eventsOf(history.Hash) {
 		if collected && e.At >= collect {

@@ -12,13 +12,13 @@ import (
 // use its client's members, one at a time, and be closed at the end.
 func (r *validator) checkWatches() {
 	byStream := map[string][]*history.Notice{}
-	for i := range r.h.Notices {
-		n := &r.h.Notices[i]
+	for i := range r.history.Notices {
+		n := &r.history.Notices[i]
 		byStream[n.Stream] = append(byStream[n.Stream], n)
 	}
 	planned := 0
-	for i, client := range r.p.Setting.Clients {
-		for _, w := range r.p.Watches(r.p.Setting, i) {
+	for i, client := range r.plan.Setting.Clients {
+		for _, w := range r.plan.Watches(r.plan.Setting, i) {
 			if notices := byStream[w.Name]; len(notices) > 0 {
 				planned++
 				r.checkWatchStream(client, w.Value, notices)
@@ -80,7 +80,7 @@ func (r *validator) checkWatchStream(client string, planned reckon.Watch, notice
 // mayCompact reports whether anything may discard old revisions: the run, a rebuild of the cluster, other users of a
 // shared store, or a server in front of it.
 func (r *validator) mayCompact() bool {
-	return r.p.Forgets() || r.p.Salvages() || r.p.Setting.Shared || r.p.Front() != nil
+	return r.plan.Forgets() || r.plan.Salvages() || r.plan.Setting.Shared || r.plan.Front() != nil
 }
 
 // nextRevision returns the next revision that a stream needs after it has received the notice.

@@ -38,8 +38,8 @@ func TestListedAgain(t *testing.T) {
 			t.Fatal(err)
 		}
 		r := newValidator(p, h)
-		if r.checkClocks(); len(r.found) != want {
-			t.Errorf("%s: %v", workload, r.found)
+		if r.checkClocks(); len(r.violations) != want {
+			t.Errorf("%s: %v", workload, r.violations)
 		}
 	}
 }
