@@ -25,8 +25,8 @@ func (r *Reading) Allowed() (*results.LateWrites, *results.StaleReads) {
 	if len(unknown)+len(serializable) == 0 || len(r.H.Changes) == 0 || r.wasRebuilt() {
 		return nil, nil
 	}
-	a := r.indexChanges()
-	return r.lateWrites(a, unknown), r.staleReads(a, serializable)
+	byKey := r.indexChanges()
+	return r.lateWrites(byKey, unknown), r.staleReads(byKey, serializable)
 }
 
 // wasRebuilt reports whether the cluster was rebuilt during the run, and so reused revisions.
@@ -39,7 +39,7 @@ type changesByKey map[string][]change
 
 type change struct {
 	*history.Change
-	by *history.Row // the operation, if it was acknowledged
+	by *history.Row // the operation that made the change; nil unless it was acknowledged
 }
 
 func (r *Reading) indexChanges() changesByKey {
@@ -50,18 +50,18 @@ func (r *Reading) indexChanges() changesByKey {
 			acknowledged[revision] = o
 		}
 	}
-	a := changesByKey{}
+	byKey := changesByKey{}
 	for i := range r.H.Changes {
 		c := &r.H.Changes[i]
-		a[c.Key] = append(a[c.Key], change{c, acknowledged[c.Revision]})
+		byKey[c.Key] = append(byKey[c.Key], change{c, acknowledged[c.Revision]})
 	}
-	return a
+	return byKey
 }
 
 // lateWrites counts the writes with an unknown outcome that took effect late: after an acknowledged write that was
 // called when their client had already given up. Only a value identifies the writer, so deletions are not counted.
 // Conditional writes, such as fenced ones, are not blind and are not counted either.
-func (r *Reading) lateWrites(a changesByKey, unknown []int) *results.LateWrites {
+func (r *Reading) lateWrites(byKey changesByKey, unknown []int) *results.LateWrites {
 	puts := map[[2]string]time.Duration{} // by key and value: when the client gave up
 	for _, i := range unknown {
 		switch o := r.H.At(i); {
@@ -69,25 +69,26 @@ func (r *Reading) lateWrites(a changesByKey, unknown []int) *results.LateWrites 
 		case o.Txn == nil:
 			puts[[2]string{o.Key, o.Value}] = o.Return
 		case len(o.Txn.If) == 0:
-			for _, do := range o.Txn.Then {
-				puts[[2]string{do.Key, do.Value}] = o.Return
+			for _, action := range o.Txn.Then {
+				puts[[2]string{action.Key, action.Value}] = o.Return
 			}
 		}
 	}
-	ended := map[int64]time.Duration{} // the same by revision
+	gaveUp := map[int64]time.Duration{} // by revision: when the client gave up
 	for _, c := range r.H.Changes {
-		if at, put := puts[[2]string{c.Key, c.Value}]; put && c.Value != "" {
-			ended[c.Revision] = at
+		if at, ok := puts[[2]string{c.Key, c.Value}]; ok && c.Value != "" {
+			gaveUp[c.Revision] = at
 		}
 	}
 	late, remain := map[int64]bool{}, 0
-	for _, changes := range a {
-		newest := time.Duration(0) // call of an acknowledged write that has taken effect
+	for _, changes := range byKey {
+		newest := time.Duration(0) // the latest call among the acknowledged writes so far
 		for i, c := range changes {
 			if c.by != nil {
 				newest = max(newest, c.by.Call)
-			} else if at, known := ended[c.Revision]; known && at < newest {
-				if late[c.Revision] = true; i == len(changes)-1 {
+			} else if at, known := gaveUp[c.Revision]; known && at < newest {
+				late[c.Revision] = true
+				if i == len(changes)-1 {
 					remain++
 				}
 			}
@@ -100,15 +101,17 @@ func (r *Reading) lateWrites(a changesByKey, unknown []int) *results.LateWrites 
 }
 
 // staleReads counts the reads whose member lacked a change to the key that was acknowledged before the call.
-func (r *Reading) staleReads(a changesByKey, reads []int) *results.StaleReads {
+func (r *Reading) staleReads(byKey changesByKey, reads []int) *results.StaleReads {
 	stale := results.StaleReads{Of: len(reads)}
 	for _, i := range reads {
 		o, oldest := r.H.At(i), time.Duration(0)
-		changes := a[o.Key]
-		for _, c := range changes[sort.Search(len(changes), func(i int) bool { return changes[i].Revision > o.Store }):] {
+		changes := byKey[o.Key]
+		firstMissed := sort.Search(len(changes), func(i int) bool { return changes[i].Revision > o.Store })
+		for _, c := range changes[firstMissed:] {
 			if o.Store == 0 || (c.by != nil && c.by.Call > o.Call) { // all later ones took effect after the call
 				break
-			} else if c.by != nil {
+			}
+			if c.by != nil {
 				oldest = max(oldest, o.Call-c.by.Return)
 			}
 		}

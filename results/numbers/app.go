@@ -17,7 +17,7 @@ type appProbes struct {
 	serving, leader []apprecord.Probe
 }
 
-// app returns what the probes of an application showed; nil if the run had none, or no load.
+// app returns what the probes of an application showed, or nil if the run had no application or no load.
 func (r *Reading) app() *results.App {
 	a := &results.App{Exits: []results.AppExit{}}
 	var services []string
@@ -38,7 +38,9 @@ func (r *Reading) app() *results.App {
 		case in == nil:
 		case e.Step == apprecord.Exited:
 			status, line := apprecord.Exit(e)
-			a.Exits = append(a.Exits, results.AppExit{Instance: e.Subject, At: r.Since(e.At), Status: status, LastLine: line})
+			a.Exits = append(a.Exits, results.AppExit{
+				Instance: e.Subject, At: r.Since(e.At), Status: status, LastLine: line,
+			})
 		case e.Step == apprecord.Probed:
 			in.serving = append(in.serving, apprecord.ProbeOf(e))
 		case e.Step == apprecord.LeaderProbe:
@@ -56,7 +58,7 @@ func (r *Reading) app() *results.App {
 
 func (r *Reading) appService(name string, instances []*appProbes) results.AppService {
 	s := results.AppService{Name: name}
-	window := outage.Window{Begin: r.load0, End: r.load0}
+	window := outage.Window{Begin: r.loadStart, End: r.loadStart} // it lasts until the last probe has returned
 	byCall := func(a, b apprecord.Probe) int { return cmp.Compare(a.Call, b.Call) }
 	for _, in := range instances {
 		slices.SortFunc(in.serving, byCall)
@@ -65,7 +67,8 @@ func (r *Reading) appService(name string, instances []*appProbes) results.AppSer
 			window.End = max(window.End, p.Return+1)
 		}
 	}
-	if window.Fault = window.End; r.FaultFrom >= 0 {
+	window.Fault = window.End
+	if r.FaultFrom >= 0 {
 		window.Fault = r.FaultFrom
 	}
 	s.Longest = r.appGap(window, instances...)
@@ -84,13 +87,14 @@ func (r *Reading) appService(name string, instances []*appProbes) results.AppSer
 	return s
 }
 
-// appGap judges the probes of the instances as the operations of a load.
+// appGap returns the longest gap in the instances' service. It treats their probes as the operations of a load.
 func (r *Reading) appGap(w outage.Window, instances ...*appProbes) results.AppGap {
 	load := outage.NewLoad(outage.Config{})
 	for _, in := range instances {
 		for _, p := range in.serving {
 			op := history.Op{
-				Stage: history.Load, Client: in.instance, Due: p.Call, Call: p.Call, Return: p.Return, Outcome: history.Failed,
+				Stage: history.Load, Client: in.instance, Due: p.Call, Call: p.Call, Return: p.Return,
+				Outcome: history.Failed,
 			}
 			if p.OK {
 				op.Outcome = history.OK
@@ -106,15 +110,17 @@ func (r *Reading) appGap(w outage.Window, instances ...*appProbes) results.AppGa
 	}
 }
 
+// appLeadership returns how long no instance claimed to lead, and when several provably did. See leaderTerms.
 func (r *Reading) appLeadership(instances []*appProbes, claimed, proven []period) *results.AppLeadership {
 	// Leadership is known from when every instance has answered a probe, until the last call.
-	known := period{r.load0, r.load0}
+	known := period{r.loadStart, r.loadStart}
 	for _, in := range instances {
 		if len(in.leader) > 0 {
-			known.from, known.to = max(known.from, in.leader[0].Return), max(known.to, in.leader[len(in.leader)-1].Call)
+			known.from = max(known.from, in.leader[0].Return)
+			known.to = max(known.to, in.leader[len(in.leader)-1].Call)
 		}
 	}
-	overlaps := coveredBy(2, proven, period{r.load0, known.to})
+	overlaps := coveredBy(2, proven, period{r.loadStart, known.to})
 	return &results.AppLeadership{
 		None:     Millis(max(0, known.to-known.from) - totalLength(coveredBy(1, claimed, known))),
 		Several:  Millis(totalLength(overlaps)),
@@ -196,7 +202,7 @@ func totalLength(periods []period) (total time.Duration) {
 func (r *Reading) periodSeconds(periods []period) [][2]float64 {
 	all := [][2]float64{}
 	for _, p := range periods {
-		if from := max(p.from, r.load0); from < p.to {
+		if from := max(p.from, r.loadStart); from < p.to {
 			all = append(all, [2]float64{r.Since(from), r.Since(p.to)})
 		}
 	}

@@ -12,40 +12,50 @@ import (
 // was already in flight.
 const inFlightMargin = 0.25
 
+// causeWindowMillis bounds causeWindow. It is a minimum for a member, which clients may not ask for a second. It is a
+// maximum for other parts of the load, whose floor may be many seconds.
+const causeWindowMillis = 2000
+
+// causeWindow returns the width, in milliseconds, of the window around an outage's start in which its cause may lie.
+func causeWindow(s results.Summary, d results.Downtime, floor float64) float64 {
+	switch {
+	case d.Scope == results.OfMember:
+		return max(floor, causeWindowMillis)
+	case d.Scope != results.OfAll || (d.Kind != "" && !s.Outages.LocalReads):
+		return min(floor, causeWindowMillis)
+	}
+	return floor
+}
+
 // attributeCause sets the cause of the outage. began is the time of its first failure, and floor is its minimum length.
 func attributeCause(s results.Summary, d *results.Downtime, began, floor float64) {
-	late := func(cause float64) float64 {
-		if ms := 1e3 * (min(d.From, began) - cause); ms > floor {
-			return ms
-		}
-		return 0
-	}
-	near := floor
-	if d.Scope == results.OfMember { // clients may not ask a member for a second
-		near = max(floor, 2000)
-	} else if d.Scope != results.OfAll || (d.Kind != "" && !s.Outages.LocalReads) { // its floor may be many seconds
-		near = min(floor, 2000)
-	}
-	of, heal := CauseOf(s.Strikes, began, near)
-	if heal && *s.Strikes[of].Healed-began > inFlightMargin {
+	window := causeWindow(s, *d, floor)
+	cause, heal := CauseOf(s.Strikes, began, window)
+	if heal && *s.Strikes[cause].Healed-began > inFlightMargin {
 		heal = false
 	}
-	if i := faultOnMember(s, *d, near/2e3); i >= 0 {
-		of, heal = i, false
+	if i := faultOnMember(s, *d, window/2e3); i >= 0 {
+		cause, heal = i, false
 	}
-	if i := commandNear(s, d.From, floor); i >= 0 && (of < 0 || heal || math.Abs(*s.Strikes[of].Acted-d.From) > math.Abs(s.Typed[i].At-d.From)) {
-		d.Typed = &i
+	if i := commandNear(s, d.From, floor); i >= 0 {
+		if cause < 0 || heal || math.Abs(*s.Strikes[cause].Acted-d.From) > math.Abs(s.Typed[i].At-d.From) {
+			d.Typed = &i
+			return
+		}
+	}
+	if cause < 0 {
 		return
 	}
-	if of < 0 {
-		return
-	}
-	d.Strike, d.Heal = &of, heal
-	if k := s.Strikes[of]; !heal && d.From < *k.Struck {
+	d.Strike, d.Heal = &cause, heal
+	k := s.Strikes[cause]
+	causedAt := *k.Struck
+	if heal {
+		causedAt = *k.Healed
+	} else if d.From < *k.Struck {
 		d.Restarted = k.Restarted
 	}
-	if d.Late = late(*s.Strikes[of].Struck); heal {
-		d.Late = late(*s.Strikes[of].Healed)
+	if delay := 1e3 * (min(d.From, began) - causedAt); delay > floor {
+		d.Late = delay
 	}
 }
 
@@ -64,7 +74,11 @@ func outageOnset(s results.Summary, d results.Downtime) float64 {
 func faultsUntil(strikes []results.Strike, member string, at, end float64) []results.Strike {
 	strikes = slices.Clone(strikes)
 	for i, k := range strikes {
-		if k.Acted != nil && *k.Acted > at && !(*k.Acted < min(at+inFlightMargin, end) && slices.Contains(k.Troubled, member)) {
+		if k.Acted == nil || *k.Acted <= at {
+			continue
+		}
+		hitInFlight := *k.Acted < min(at+inFlightMargin, end) && slices.Contains(k.Troubled, member)
+		if !hitInFlight {
 			strikes[i] = results.Strike{}
 		}
 	}
@@ -76,57 +90,77 @@ func faultsUntil(strikes []results.Strike, member string, at, end float64) []res
 // neither, it returns the last node fault that lasted until about when the member came back. It returns -1 if there is
 // no such fault, or if the outage is not a member's.
 func faultOnMember(s results.Summary, d results.Downtime, within float64) int {
-	cut, troubled := -1, -1
+	if d.Scope != results.OfMember {
+		return -1
+	}
+	partition, nodeFault := -1, -1
 	for i, k := range s.Strikes {
-		if d.Scope == results.OfMember && !d.Kept && k.Struck != nil && slices.Contains(k.Troubled, d.Of) {
-			atOnce := func(e results.Exit) bool {
-				return e.Member == d.Of && *k.Acted <= e.At && e.At < *k.Struck+inFlightMargin
-			}
-			if math.Abs(*k.Acted-d.From) <= within && slices.ContainsFunc(s.Outages.Exits, atOnce) {
+		if k.Struck == nil {
+			continue
+		}
+		near := math.Abs(*k.Acted-d.From) <= within
+		if !d.Kept && slices.Contains(k.Troubled, d.Of) {
+			if near && exitedAtOnce(s, k, d.Of) {
 				return i
 			}
 			if k.Healed == nil || (math.Abs(*k.Healed-d.To()) < within && *k.Healed > d.From) {
-				troubled = i
+				nodeFault = i
 			}
 		}
 		switch {
-		case d.Scope != results.OfMember || k.Redundant || k.Did == nil || k.Struck == nil || math.Abs(*k.Acted-d.From) > within:
-		case !slices.Contains(k.Did.Hosts, d.Of) && !cutFromLeader(s, k, d.Of):
+		case !near || k.Redundant || !actedOnMember(s, k, d.Of):
 		case k.Did.Did != results.Partitioned:
 			return i
-		case cut < 0:
-			cut = i
+		case partition < 0:
+			partition = i
 		}
 	}
-	if cut < 0 {
-		return troubled
+	if partition < 0 {
+		return nodeFault
 	}
 	for i, k := range s.Strikes { // a partition only prolongs an outage that began with the loss of the leader
-		if k.TookLeader && k.Struck != nil && math.Abs(*k.Acted-d.From) <= inFlightMargin && *k.Acted+inFlightMargin < *s.Strikes[cut].Acted {
+		if !k.TookLeader || k.Struck == nil {
+			continue
+		}
+		if math.Abs(*k.Acted-d.From) <= inFlightMargin && *k.Acted+inFlightMargin < *s.Strikes[partition].Acted {
 			return i
 		}
 	}
-	return cut
+	return partition
+}
+
+// exitedAtOnce reports whether the member exited while the fault was being injected, or just after.
+func exitedAtOnce(s results.Summary, k results.Strike, member string) bool {
+	return slices.ContainsFunc(s.Outages.Exits, func(e results.Exit) bool {
+		return e.Member == member && *k.Acted <= e.At && e.At < *k.Struck+inFlightMargin
+	})
+}
+
+// actedOnMember reports whether the fault stopped the member, partitioned it, or cut it off from the leader.
+func actedOnMember(s results.Summary, k results.Strike, member string) bool {
+	return k.Did != nil && (slices.Contains(k.Did.Hosts, member) || cutFromLeader(s, k, member))
 }
 
 // cutFromLeader reports whether the fault cut the leader off from only some members, including this one.
 func cutFromLeader(s results.Summary, k results.Strike, member string) bool {
-	return k.Did.Rest == "" && slices.Contains(k.Did.From, member) && slices.Contains(k.Did.Hosts, s.Leaders.At(*k.Acted))
+	return k.Did.Rest == "" && slices.Contains(k.Did.From, member) &&
+		slices.Contains(k.Did.Hosts, s.Leaders.At(*k.Acted))
 }
 
 // commandNear returns the index of the last typed command that began or ended about when the outage began, or -1. The
 // tolerance follows from floor, the minimum outage length. It extends both ways, because an operation in flight began
 // before the command acted. A command on a member is preferred, as the likelier cause.
 func commandNear(s results.Summary, begin, floor float64) int {
-	last, near := -1, floor/1e3
-	member := func(t results.Typed) bool {
+	last, tolerance := -1, floor/1e3
+	onMember := func(t results.Typed) bool {
 		return slices.ContainsFunc(s.Outages.Members, func(m results.Part) bool { return m.Name == t.Host })
 	}
+	near := func(at float64) bool { return at-begin <= tolerance/2 && begin-at <= tolerance }
 	for i, t := range s.Typed {
-		if last >= 0 && member(s.Typed[last]) && !member(t) {
+		if last >= 0 && onMember(s.Typed[last]) && !onMember(t) {
 			continue
 		}
-		if slices.ContainsFunc([]float64{t.At, t.At + t.Took}, func(at float64) bool { return at-begin <= near/2 && begin-at <= near }) {
+		if near(t.At) || near(t.At+t.Took) {
 			last = i
 		}
 	}

@@ -12,53 +12,72 @@ import (
 // faultActions returns what each fault did to hosts, by fault number. It has only faults that the record shows as one
 // kind of action: killing or pausing members, or a partition.
 func (r *Reading) faultActions() map[int]*results.Deed {
-	held, cut, other := map[int]*results.Deed{}, map[int]map[link.Path]bool{}, map[int]bool{}
-	disk := map[int]bool{} // a disk fault is part of a power cut that tears writes
-	seen := map[int]int{}  // how many things it was observed to do
+	records := map[int]*actionRecord{}
 	for _, e := range r.H.Events {
-		i, struck := e.Strike()
-		switch {
-		case !struck:
-		case e.Kind == history.Held:
-			did := actionOf(e)
-			if d := held[i]; did == "" {
-				disk[i] = true
-			} else if d != nil && d.Did != did {
-				other[i] = true
-			} else if d == nil {
-				held[i] = &results.Deed{Did: did, Hosts: []string{e.Subject}}
-			} else if !slices.Contains(d.Hosts, e.Subject) {
-				d.Hosts = append(d.Hosts, e.Subject)
+		if i, ok := e.Strike(); ok {
+			if records[i] == nil {
+				records[i] = &actionRecord{cut: map[link.Path]bool{}}
 			}
-		case e.Kind == history.Verified && e.End == history.EndStruck:
-			seen[i]++
-		case e.Kind == history.Degraded:
-			if cut[i] == nil {
-				cut[i] = map[link.Path]bool{}
-			}
-			for _, l := range e.Overlay {
-				cut[i][link.Path{From: l.From, To: l.To}] = true
-				other[i] = other[i] || !l.Cut
-			}
+			records[i].add(e)
 		}
 	}
-	for i, paths := range cut {
-		if len(paths) == 0 {
-			continue
-		}
-		if d := r.partition(paths); d == nil || held[i] != nil {
-			other[i] = true
-		} else {
-			held[i] = d
+	actions := map[int]*results.Deed{}
+	for i, record := range records {
+		if d := r.singleAction(record); d != nil {
+			actions[i] = d
 		}
 	}
-	maps.DeleteFunc(held, func(i int, d *results.Deed) bool { return other[i] || (disk[i] && d.Did != results.PoweredOff) })
-	for i, d := range held {
-		d.More = (d.Did == results.Killed || d.Did == results.Terminated) && seen[i] > len(d.Hosts)
-		slices.SortFunc(d.Hosts, link.CompareHosts)
-		d.Region = r.wholeRegion(d.Hosts)
+	return actions
+}
+
+// An actionRecord collects what the events of one fault say that it did.
+type actionRecord struct {
+	stop         *results.Deed // how it stopped which members; nil if it stopped none
+	cut          map[link.Path]bool
+	diskFault    bool
+	mixed        bool // it stopped members in different ways, or impaired a path without cutting it
+	observations int  // how many of its effects were observed
+}
+
+func (a *actionRecord) add(e history.Event) {
+	switch {
+	case e.Kind == history.Held:
+		switch action := actionOf(e); {
+		case action == "":
+			a.diskFault = true
+		case a.stop == nil:
+			a.stop = &results.Deed{Did: action, Hosts: []string{e.Subject}}
+		case a.stop.Did != action:
+			a.mixed = true
+		case !slices.Contains(a.stop.Hosts, e.Subject):
+			a.stop.Hosts = append(a.stop.Hosts, e.Subject)
+		}
+	case e.Kind == history.Verified && e.End == history.EndStruck:
+		a.observations++
+	case e.Kind == history.Degraded:
+		for _, l := range e.Overlay {
+			a.cut[link.Path{From: l.From, To: l.To}] = true
+			a.mixed = a.mixed || !l.Cut
+		}
 	}
-	return held
+}
+
+// singleAction returns what the fault did, or nil unless that is exactly one kind of action.
+func (r *Reading) singleAction(a *actionRecord) *results.Deed {
+	if a.mixed || (a.stop != nil && len(a.cut) > 0) {
+		return nil
+	}
+	d := a.stop
+	if len(a.cut) > 0 {
+		d = r.partition(a.cut)
+	}
+	if d == nil || (a.diskFault && d.Did != results.PoweredOff) { // a power cut may include torn writes
+		return nil
+	}
+	d.More = (d.Did == results.Killed || d.Did == results.Terminated) && a.observations > len(d.Hosts)
+	slices.SortFunc(d.Hosts, link.CompareHosts)
+	d.Region = r.wholeRegion(d.Hosts)
+	return d
 }
 
 // singlesOut reports whether the action names the host: as a target, or as a host that the targets were partitioned
@@ -71,7 +90,7 @@ func singlesOut(d *results.Deed, host string) bool {
 func (r *Reading) impairedHosts() map[int][]string {
 	hosts := map[int][]string{}
 	for _, e := range r.H.Events {
-		if i, struck := e.Strike(); struck && e.Kind == history.Degraded {
+		if i, ok := e.Strike(); ok && e.Kind == history.Degraded {
 			for _, l := range e.Overlay {
 				if _, known := hosts[i]; !known {
 					hosts[i] = slices.SortedFunc(slices.Values([]string{l.From, l.To}), link.CompareHosts)
@@ -85,10 +104,11 @@ func (r *Reading) impairedHosts() map[int][]string {
 
 // Impairs reports whether the fault with that number impaired a path from the member to another member.
 func (r *Reading) Impairs(strike int, member string) bool {
-	out := func(l history.Layer) bool { return l.From == member && slices.Contains(r.state.members, l.To) }
+	toPeer := func(l history.Layer) bool { return l.From == member && slices.Contains(r.state.members, l.To) }
 	return slices.ContainsFunc(r.H.Events, func(e history.Event) bool {
-		i, struck := e.Strike()
-		return struck && i == strike && e.Kind == history.Degraded && slices.ContainsFunc(e.Overlay, out)
+		i, ok := e.Strike()
+		ofFault := ok && i == strike
+		return ofFault && e.Kind == history.Degraded && slices.ContainsFunc(e.Overlay, toPeer)
 	})
 }
 
@@ -121,21 +141,21 @@ func actionOf(e history.Event) results.Did {
 // partition returns the two sides of a partition, the smaller one first. It returns nil unless the paths are exactly
 // those between two sets of hosts, in both directions.
 func (r *Reading) partition(paths map[link.Path]bool) *results.Deed {
-	far := map[string][]string{}
+	cutFrom := map[string][]string{} // by host: the hosts that it is cut off from
 	for p := range paths {
 		if !paths[link.Path{From: p.To, To: p.From}] {
 			return nil // in one direction only
 		}
-		far[p.From] = append(far[p.From], p.To)
+		cutFrom[p.From] = append(cutFrom[p.From], p.To)
 	}
-	hosts := slices.SortedFunc(maps.Keys(far), link.CompareHosts)
-	to := slices.SortedFunc(slices.Values(far[hosts[0]]), link.CompareHosts)
+	hosts := slices.SortedFunc(maps.Keys(cutFrom), link.CompareHosts)
+	to := slices.SortedFunc(slices.Values(cutFrom[hosts[0]]), link.CompareHosts)
 	from := slices.DeleteFunc(slices.Clone(hosts), func(h string) bool { return slices.Contains(to, h) })
 	if 2*len(from)*len(to) != len(paths) {
 		return nil
 	}
 	for _, h := range from {
-		if !slices.Equal(to, slices.SortedFunc(slices.Values(far[h]), link.CompareHosts)) {
+		if !slices.Equal(to, slices.SortedFunc(slices.Values(cutFrom[h]), link.CompareHosts)) {
 			return nil
 		}
 	}
@@ -143,14 +163,14 @@ func (r *Reading) partition(paths map[link.Path]bool) *results.Deed {
 		from, to = to, from
 	}
 	d := &results.Deed{Did: results.Partitioned, Hosts: from, From: to}
-	all := func(of []string) bool {
-		return !slices.ContainsFunc(of, func(h string) bool { return !slices.Contains(hosts, h) })
+	includesAll := func(names []string) bool {
+		return !slices.ContainsFunc(names, func(h string) bool { return !slices.Contains(hosts, h) })
 	}
 	nodes, clients := r.Info.NodesIn(r.H), r.Info.ClientsIn(r.H)
 	switch {
-	case all(nodes) && all(clients):
+	case includesAll(nodes) && includesAll(clients):
 		d.Rest = "all others"
-	case all(nodes) && len(hosts) == len(nodes):
+	case includesAll(nodes) && len(hosts) == len(nodes):
 		d.Rest = "the other nodes"
 	}
 	return d

@@ -18,16 +18,17 @@ func (r *Reading) defragmentations() (all []results.Defragmentation) {
 // of the load. It returns "" if all defragmentations together cover less than half of that time. If only is not empty,
 // other members are ignored.
 func defragmentingMember(all []results.Defragmentation, only string, from, to float64) (member string) {
-	took, together := map[string]float64{}, 0.0
+	took, total := map[string]float64{}, 0.0
 	for _, d := range all {
-		if part := min(to, d.At+d.Took/1e3) - max(from, d.At); part > 0 && (only == "" || d.Member == only) {
-			together += part
-			if took[d.Member] += part; took[d.Member] > took[member] {
+		if overlap := min(to, d.At+d.Took/1e3) - max(from, d.At); overlap > 0 && (only == "" || d.Member == only) {
+			total += overlap
+			took[d.Member] += overlap
+			if took[d.Member] > took[member] {
 				member = d.Member
 			}
 		}
 	}
-	if together < (to-from)/2 {
+	if total < (to-from)/2 {
 		return ""
 	}
 	return member

@@ -45,8 +45,9 @@ func (r *Reading) sloOps(limit time.Duration) iter.Seq2[int, *history.Row] {
 
 // cancelledAtEnd reports whether the operation was cancelled within the limit, because the load ended early.
 func (r *Reading) cancelledAtEnd(o *history.Row, limit time.Duration) bool {
-	early := r.LoadEnd < r.load0+r.Info.Duration-cancelMargin
-	return early && !gotAnswer(o) && (o.Return-r.LoadEnd).Abs() < cancelMargin && o.Latency() < limit
+	early := r.LoadEnd < r.loadStart+r.Info.Duration-cancelMargin
+	cancelled := early && !gotAnswer(o) && (o.Return-r.LoadEnd).Abs() < cancelMargin
+	return cancelled && o.Latency() < limit
 }
 
 // cancelMargin is how close to an early end of the load an operation must return to count as cancelled.
@@ -56,8 +57,8 @@ const cancelMargin = 100 * time.Millisecond
 // because no client waits longer.
 func (r *Reading) sloLimit() (limit time.Duration, basis string) {
 	limit, basis = r.baselineLimit()
-	if most := r.Info.OpTimeout; most > 0 && limit > most {
-		return most, "operation timeout"
+	if timeout := r.Info.OpTimeout; timeout > 0 && limit > timeout {
+		return timeout, "operation timeout"
 	}
 	return limit, basis
 }
@@ -78,21 +79,23 @@ func (r *Reading) baselineLimit() (limit time.Duration, basis string) {
 		}
 		return all
 	}
-	from := "before"
-	var usual []time.Duration
+	source := "before"
+	var baseline []time.Duration
 	if len(r.outagesBeforeFault()) == 0 {
-		usual = samples(func(o *history.Row) bool { return r.isMeasured(o) && r.phaseOf(o.Due, o.Return) == Before })
+		baseline = samples(func(o *history.Row) bool {
+			return r.isMeasured(o) && r.phaseOf(o.Due, o.Return) == Before
+		})
 	}
-	if len(usual) == 0 {
-		from = "preload"
-		usual = samples(func(o *history.Row) bool { return o.Stage == history.Preload })
+	if len(baseline) == 0 {
+		source = "preload"
+		baseline = samples(func(o *history.Row) bool { return o.Stage == history.Preload })
 	}
-	if len(usual) == 0 {
+	if len(baseline) == 0 {
 		return limit, basis
 	}
-	usual = stats.Ordered(usual)
-	if most := sloMedianFactor * stats.Quantile(usual, 0.5); most > limit {
-		return most, from
+	baseline = stats.Ordered(baseline)
+	if scaled := sloMedianFactor * stats.Quantile(baseline, 0.5); scaled > limit {
+		return scaled, source
 	}
 	return limit, basis
 }
@@ -102,8 +105,9 @@ func (r *Reading) baselineLimit() (limit time.Duration, basis string) {
 func (r *Reading) BadSince(at, ms float64) (bad, all int) {
 	limit := duration(ms / 1e3)
 	for i, o := range r.sloOps(limit) {
-		if o.Due >= r.at(at) {
-			if all++; !r.withinSLO(i, o, limit) {
+		if o.Due >= r.instantAt(at) {
+			all++
+			if !r.withinSLO(i, o, limit) {
 				bad++
 			}
 		}
@@ -126,20 +130,22 @@ func (r *Reading) outagesBeforeFault() (all []outage.Stretch) {
 // degradation returns the share of operations within SLO, and when that share was lower than before the fault.
 func (r *Reading) degradation(limit time.Duration, basis string) *results.Degradation {
 	d := &results.Degradation{Limit: Millis(limit), Basis: basis}
-	var by [3]results.Share
-	offered := false
+	var shares [3]results.Share
+	anyOps := false
 	unanswered := map[string]int{}
 	for i, o := range r.sloOps(limit) {
-		offered = true
+		anyOps = true
 		phase := r.phaseOf(o.Due, o.Return)
-		by[phase].Offered++
-		if r.withinSLO(i, o, limit) {
-			if by[phase].Good++; phase == During && o.NoLease() {
+		shares[phase].Offered++
+		switch {
+		case r.withinSLO(i, o, limit):
+			shares[phase].Good++
+			if phase == During && o.NoLease() {
 				d.RefusedDuring++
 			}
-		} else if !gotAnswer(o) && phase == During {
+		case !gotAnswer(o) && phase == During:
 			d.UnansweredDuring++
-		} else if !gotAnswer(o) && phase == After {
+		case !gotAnswer(o) && phase == After:
 			_, via := r.H.Hosts(i)
 			unanswered[via]++
 			d.Unanswered++
@@ -150,10 +156,10 @@ func (r *Reading) degradation(limit time.Duration, basis string) *results.Degrad
 			d.Through = via
 		}
 	}
-	if !offered {
+	if !anyOps {
 		return nil
 	}
-	d.Good = r.byPhase(by)
+	d.Good = r.sharesByPhase(shares)
 	if r.FaultFrom >= 0 && r.FaultFrom < r.LoadEnd {
 		r.addDegradedPeriod(d, limit)
 	}
@@ -166,46 +172,48 @@ func (r *Reading) degradation(limit time.Duration, basis string) *results.Degrad
 func (r *Reading) addDegradedPeriod(d *results.Degradation, limit time.Duration) {
 	before, after := map[int]*results.Share{}, map[int]*results.Share{}
 	for i, o := range r.sloOps(limit) {
-		of, k := after, int(max(0, o.Due-r.FaultFrom)/sloWindow)
+		windows, k := after, int(max(0, o.Due-r.FaultFrom)/sloWindow)
 		if r.phaseOf(o.Due, o.Return) == Before {
-			of, k = before, int((r.FaultFrom-o.Due-1)/sloWindow)
+			windows, k = before, int((r.FaultFrom-o.Due-1)/sloWindow)
 		}
-		if of[k] == nil {
-			of[k] = &results.Share{}
+		if windows[k] == nil {
+			windows[k] = &results.Share{}
 		}
-		of[k].Offered++
+		windows[k].Offered++
 		if r.withinSLO(i, o, limit) {
-			of[k].Good++
+			windows[k].Good++
 		}
 	}
-	lowest := r.baselineShare(before)
+	baseline := r.baselineShare(before)
 	var degraded, lost float64 // seconds
 	for _, k := range slices.Sorted(maps.Keys(after)) {
 		ratio := float64(after[k].Good) / float64(after[k].Offered)
 		from := r.FaultFrom + time.Duration(k)*sloWindow
 		to := min(from+sloWindow, r.LoadEnd)
-		if ratio >= lowest || to <= from {
+		if ratio >= baseline || to <= from {
 			continue
 		}
 		degraded += (to - from).Seconds()
-		lost += (lowest - ratio) * (to - from).Seconds()
+		lost += (baseline - ratio) * (to - from).Seconds()
 		if d.From == nil {
 			d.From = new(r.Since(from))
 		}
 		d.To = new(r.Since(to))
 	}
-	d.Lowest, d.Degraded, d.Lost = new(stats.Round(lowest, 6)), new(stats.Round(1e3*degraded, 3)), new(stats.Round(lost, 6))
+	d.Lowest = new(stats.Round(baseline, 6))
+	d.Degraded = new(stats.Round(1e3*degraded, 3))
+	d.Lost = new(stats.Round(lost, 6))
 }
 
 // baselineShare returns the first percentile of the shares within SLO in the windows before the fault, or 1 if there
 // are none. The windows are numbered backwards from the fault. Those that overlap an outage are ignored.
 func (r *Reading) baselineShare(windows map[int]*results.Share) float64 {
-	whole, trouble := int((r.FaultFrom-r.measuredFrom())/sloWindow), r.outagesBeforeFault()
+	wholeWindows, outages := int((r.FaultFrom-r.measuredFrom())/sloWindow), r.outagesBeforeFault()
 	var shares []float64
 	for k, s := range windows {
 		to := r.FaultFrom - time.Duration(k)*sloWindow
-		down := slices.ContainsFunc(trouble, func(o outage.Stretch) bool { return o.From < to && to-sloWindow < o.To })
-		if !down && (k < whole || whole == 0) {
+		down := slices.ContainsFunc(outages, func(o outage.Stretch) bool { return o.From < to && to-sloWindow < o.To })
+		if !down && (k < wholeWindows || wholeWindows == 0) {
 			shares = append(shares, float64(s.Good)/float64(s.Offered))
 		}
 	}

@@ -19,10 +19,11 @@ func Downtimes(s results.Summary) []results.Downtime {
 	}
 	for i := range s.Outages.Members {
 		m := &s.Outages.Members[i]
-		members = append(members, ownOutages(s, part{results.OfMember, "", results.PartGap{Part: m, Gap: &m.Gap}}, load)...)
+		p := part{scope: results.OfMember, PartGap: results.PartGap{Part: m, Gap: &m.Gap}}
+		members = append(members, ownOutages(s, p, load)...)
 		members = append(members, singleKindOutages(s, m)...)
 	}
-	longest := func(a, b results.Downtime) int {
+	byRank := func(a, b results.Downtime) int {
 		if a.Possibly != b.Possibly {
 			if a.Possibly {
 				return 1
@@ -31,14 +32,14 @@ func Downtimes(s results.Summary) []results.Downtime {
 		}
 		return cmp.Compare(b.Length, a.Length)
 	}
-	slices.SortStableFunc(load, longest)
-	slices.SortStableFunc(members, longest)
+	slices.SortStableFunc(load, byRank)
+	slices.SortStableFunc(members, byRank)
 	return append(load, members...)
 }
 
 // DowntimesOf returns the outages of one part of the load, whether or not they lie in those of a wider one.
 func DowntimesOf(s results.Summary, scope results.Scope, p results.PartGap) []results.Downtime {
-	return ownOutages(s, part{scope, "", p}, nil)
+	return ownOutages(s, part{scope: scope, PartGap: p}, nil)
 }
 
 // part is a subset of the load: all operations, or those of one region, client or member.
@@ -48,36 +49,42 @@ type part struct {
 	results.PartGap
 }
 
-// loadParts returns the parts of the load, wider ones first. Regions are parts where some have several clients.
+// loadParts returns the parts of the load, wider ones first. Regions are parts only if there are several, and some have
+// several clients.
 func loadParts(s results.Summary) []part {
 	total, o := s.Unavailability.Total(), s.Outages
-	all := part{results.OfAll, "", results.PartGap{Gap: &total}}
+	all := part{scope: results.OfAll, PartGap: results.PartGap{Gap: &total}}
 	if o.LocalReads && o.Reads != nil && o.Writes != nil {
 		all.Kind = "writes"
 	}
-	parts := []part{all, {results.OfAll, "", results.PartGap{Kind: "writes", Gap: o.Writes}}, {results.OfAll, "", results.PartGap{Kind: "reads", Gap: o.Reads}}}
-	add := func(scope results.Scope, of []results.Part, region bool) {
-		for i := range of {
-			p := part{scope, "", results.PartGap{Part: &of[i], Gap: &of[i].Gap}}
-			if region {
-				p.region = of[i].Region
-			}
-			if o.LocalReads && of[i].Writes != nil {
-				p.Kind = "writes"
-			}
-			parts = append(parts, p)
-			writes, reads := p, p
-			writes.Kind, writes.Gap = "writes", of[i].Writes
-			reads.Kind, reads.Gap = "reads", of[i].Reads
-			parts = append(parts, writes, reads)
+	parts := []part{all, all.only("writes", o.Writes), all.only("reads", o.Reads)}
+	add := func(scope results.Scope, region string, of *results.Part) {
+		p := part{scope, region, results.PartGap{Part: of, Gap: &of.Gap}}
+		if o.LocalReads && of.Writes != nil {
+			p.Kind = "writes"
+		}
+		parts = append(parts, p, p.only("writes", of.Writes), p.only("reads", of.Reads))
+	}
+	byRegion := len(o.Regions) > 1 && len(o.Regions) < len(o.Clients)
+	if byRegion {
+		for i := range o.Regions {
+			add(results.OfRegion, "", &o.Regions[i])
 		}
 	}
-	regions := len(o.Regions) > 1 && len(o.Regions) < len(o.Clients)
-	if regions {
-		add(results.OfRegion, o.Regions, false)
+	for i := range o.Clients {
+		region := ""
+		if byRegion {
+			region = o.Clients[i].Region
+		}
+		add(results.OfClient, region, &o.Clients[i])
 	}
-	add(results.OfClient, o.Clients, regions)
 	return parts
+}
+
+// only returns the part narrowed to one kind of operation, whose service is g.
+func (p part) only(kind string, g *results.Gap) part {
+	p.Kind, p.Gap = kind, g
+	return p
 }
 
 // ownOutages returns the outages of the part that no outage of a wider part covers.
@@ -119,34 +126,39 @@ func ownOutages(s results.Summary, p part, wider []results.Downtime) (all []resu
 
 // coveredByWider reports whether the outage of the part is the same event as one of a wider part.
 func coveredByWider(s results.Summary, p part, d results.Downtime, wider []results.Downtime) bool {
-	t := s.Unavailability.Total()
-	if p.scope == results.OfMember && t.Usual != nil && !t.Outage() && len(s.Unavailability.Slow) == 0 &&
-		d.Length-results.Overlap(d.Span(), t.At) < *p.Usual {
+	total := s.Unavailability.Total()
+	onlyShortGaps := total.Usual != nil && !total.Outage() && len(s.Unavailability.Slow) == 0
+	if p.scope == results.OfMember && onlyShortGaps && d.Length-results.Overlap(d.Span(), total.At) < *p.Usual {
 		return true // nobody was served, for less than an outage
 	}
-	within := func(kind string) bool {
-		of := p
-		of.Kind = kind
+	covered := func(kind string) bool {
+		narrowed := p.only(kind, p.Gap)
 		return slices.ContainsFunc(wider, func(w results.Downtime) bool {
-			both := results.Overlap(d.Span(), w.Span())
-			if both > 0 {
-				both += d.Idle
+			overlap := results.Overlap(d.Span(), w.Span())
+			if overlap > 0 {
+				overlap += d.Idle
 			}
-			return (d.Possibly || !w.Possibly) && includesPart(w, of) && d.Length-both < *p.Usual
+			asCertain := d.Possibly || !w.Possibly
+			return asCertain && includesPart(w, narrowed) && d.Length-overlap < *p.Usual
 		})
 	}
-	return within(p.Kind) || (p.Kind == "" && within("reads") && within("writes"))
+	return covered(p.Kind) || (p.Kind == "" && covered("reads") && covered("writes"))
 }
 
 // explain sets the cause of the outage, and what else was wrong at the time. failed is when a member first failed in
 // it, and floor is the minimum outage length.
 func explain(s results.Summary, d *results.Downtime, failed, floor float64) {
 	known, began := s, outageOnset(s, *d)
-	if d.Scope == results.OfMember && slices.ContainsFunc(s.Outages.Members, func(m results.Part) bool { return m.Absences != nil }) {
+	hasAbsences := slices.ContainsFunc(s.Outages.Members, func(m results.Part) bool { return m.Absences != nil })
+	if d.Scope == results.OfMember && hasAbsences { // older summaries do not say when a member first failed
 		known.Strikes, began = faultsUntil(s.Strikes, d.Of, failed, d.To()), failed
 	}
-	if attributeCause(known, d, began, floor); d.Typed == nil && (d.Strike == nil || d.Late > 0) {
-		only := map[results.Scope]string{results.OfMember: d.Of}[d.Scope]
+	attributeCause(known, d, began, floor)
+	if d.Typed == nil && (d.Strike == nil || d.Late > 0) {
+		only := ""
+		if d.Scope == results.OfMember {
+			only = d.Of
+		}
 		d.Defragmenting = defragmentingMember(s.Defragmentations, only, d.From, d.To())
 	}
 	for i, k := range s.Strikes {
@@ -155,6 +167,8 @@ func explain(s results.Summary, d *results.Downtime, failed, floor float64) {
 		}
 	}
 	addConcurrentFaults(s, d)
+	d.Spared = sparedMembers(s, *d)
+	addQuorumLoss(s, d)
 	d.Amid = hasAmbiguousCause(s, *d)
 	d.After, d.Already = afterFaults(s, *d), alreadyDown(s, *d)
 }

@@ -11,6 +11,9 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
+// slowAnswer is how many seconds an operation must wait to count as unanswered in an outage.
+const slowAnswer = 0.5
+
 // Probed returns the members that answered the prober during at least the last half second of the outage, or nil if
 // none did. The prober only reads, so the result says nothing about writes.
 func (r *Reading) Probed(d results.Downtime) *results.Answering {
@@ -18,22 +21,23 @@ func (r *Reading) Probed(d results.Downtime) *results.Answering {
 		return nil
 	}
 	var probes []history.Op
-	lost := map[string]bool{}
-	failed := map[string]float64{} // by member: the last call that was not answered within half a second
+	unanswered := map[string]bool{}
+	lastSlow := map[string]float64{} // by member: the last call that was not answered within half a second
 	for _, o := range r.H.In(history.Probing) {
 		switch at := r.Since(o.Call); {
 		case at < d.From || at >= d.To():
-		case o.Outcome == history.OK && Millis(o.Return-o.Call) < 500:
+		case o.Outcome == history.OK && Millis(o.Return-o.Call) < 1e3*slowAnswer:
 			probes = append(probes, *o)
 		default:
-			if failed[o.Via] = max(failed[o.Via], at); o.Outcome != history.OK {
-				lost[o.Via] = true
+			lastSlow[o.Via] = max(lastSlow[o.Via], at)
+			if o.Outcome != history.OK {
+				unanswered[o.Via] = true
 			}
 		}
 	}
-	first := map[string]float64{}
+	first := map[string]float64{} // by member: its first answer after that call
 	for _, o := range probes {
-		if at := r.Since(o.Return); r.Since(o.Call) > failed[o.Via] && at <= d.To()-0.5 {
+		if at := r.Since(o.Return); r.Since(o.Call) > lastSlow[o.Via] && at <= d.To()-slowAnswer {
 			first[o.Via] = min(cmp.Or(first[o.Via], at), at)
 		}
 	}
@@ -41,11 +45,11 @@ func (r *Reading) Probed(d results.Downtime) *results.Answering {
 		return nil
 	}
 	members := slices.SortedFunc(maps.Keys(first), link.CompareHosts)
-	maps.DeleteFunc(lost, func(m string, _ bool) bool { return m == "" || first[m] > 0 })
+	maps.DeleteFunc(unanswered, func(m string, _ bool) bool { return m == "" || first[m] > 0 })
 	return &results.Answering{
-		Failed:  slices.SortedFunc(maps.Keys(lost), link.CompareHosts),
+		Failed:  slices.SortedFunc(maps.Keys(unanswered), link.CompareHosts),
 		Members: members, From: slices.Min(slices.Collect(maps.Values(first))),
-		Always: !slices.ContainsFunc(members, func(m string) bool { return failed[m] > 0 }),
+		Always: !slices.ContainsFunc(members, func(m string) bool { return lastSlow[m] > 0 }),
 	}
 }
 
@@ -53,49 +57,62 @@ func (r *Reading) Probed(d results.Downtime) *results.Answering {
 // unless that span began half a second before the outage or ended a second after it. The two can differ because a
 // leader answers keep-alives until it notices that it has lost its majority or its disk.
 func (r *Reading) Unwritten(d results.Downtime) *[2]float64 {
-	middle := d.From + d.Length/2e3
-	last, at := 0.0, [2]float64{forever, r.Since(r.LoadEnd)}
-	var due []int
+	writes, lastAck, nextAck := r.writesAround(d.From + d.Length/2e3)
+	firstDue := forever
+	sooner, later := map[string]bool{}, map[string]bool{} // members that left writes unanswered outside the outage
+	for _, i := range writes {
+		due := r.Since(r.H.Row(i).Due)
+		if due <= lastAck || due > nextAck-slowAnswer {
+			continue
+		}
+		firstDue = min(firstDue, due)
+		client, via := r.H.Hosts(i)
+		switch {
+		case via == "" || r.wasCutOff(client, due): // the write shows nothing about a member
+		case due < d.From:
+			sooner[via] = true
+		case due > d.To():
+			later[via] = true
+		}
+	}
+	beganSooner := firstDue <= d.From-slowAnswer
+	endedLater := nextAck >= d.To()+1 && nextAck-firstDue >= d.Length/1e3+1
+	if (beganSooner && len(sooner) > 1) || (endedLater && len(later) > 1) { // else one member may explain it
+		return &[2]float64{firstDue, nextAck}
+	}
+	return nil
+}
+
+// writesAround returns the indexes of the load's writes, and the times of the last answer to one before the instant and
+// of the first answer after it. These default to the start and the end of the load.
+func (r *Reading) writesAround(instant float64) (writes []int, lastAck, nextAck float64) {
+	nextAck = r.Since(r.LoadEnd)
 	for i, o := range r.H.Rows() {
 		if o.Stage != history.Load || r.kindOf(i, o) != "writes" {
 			continue
 		}
-		switch due = append(due, i); {
+		writes = append(writes, i)
+		switch at := r.Since(o.Return); {
 		case !gotAnswer(o):
-		case r.Since(o.Return) < middle:
-			last = max(last, r.Since(o.Return))
+		case at < instant:
+			lastAck = max(lastAck, at)
 		default:
-			at[1] = min(at[1], r.Since(o.Return))
+			nextAck = min(nextAck, at)
 		}
 	}
-	sooner, later := map[string]bool{}, map[string]bool{} // members that left writes unanswered before, and after, the outage
-	for _, i := range due {
-		client, via := r.H.Hosts(i)
-		then := r.Since(r.H.Row(i).Due)
-		if slices.ContainsFunc(r.strikes, func(k results.Strike) bool { return k.CutOff(client) && k.InForce(then) }) {
-			via = "" // it shows nothing of that member
-		}
-		if then <= last || then > at[1]-0.5 {
-			continue
-		}
-		if at[0] = min(at[0], then); via != "" && then < d.From {
-			sooner[via] = true
-		} else if via != "" && then > d.To() {
-			later[via] = true
-		}
-	}
-	began, ended := at[0] <= d.From-0.5, at[1] >= d.To()+1 && at[1]-at[0] >= d.Length/1e3+1
-	if (began && len(sooner) > 1) || (ended && len(later) > 1) { // else one member may explain it
-		return &at
-	}
-	return nil
+	return writes, lastAck, nextAck
+}
+
+// wasCutOff reports whether a fault had isolated the host at that time.
+func (r *Reading) wasCutOff(host string, at float64) bool {
+	return slices.ContainsFunc(r.strikes, func(k results.Strike) bool { return k.CutOff(host) && k.InForce(at) })
 }
 
 // Answered counts the operations of the kind that became due in the outage, and were answered in it.
 func (r *Reading) Answered(d results.Downtime, kind string) (n int) {
 	for i, o := range r.H.Rows() {
-		within := d.From <= r.Since(o.Due) && r.Since(o.Return) < d.To()
-		if within && o.Stage == history.Load && gotAnswer(o) && r.kindOf(i, o) == kind {
+		within := o.Stage == history.Load && d.From <= r.Since(o.Due) && r.Since(o.Return) < d.To()
+		if within && gotAnswer(o) && r.kindOf(i, o) == kind {
 			n++
 		}
 	}
@@ -106,7 +123,8 @@ func (r *Reading) Answered(d results.Downtime, kind string) (n int) {
 // in milliseconds. A write that hangs is no evidence for the time in which it hangs.
 func (r *Reading) Unsent(s results.Summary, d results.Downtime) (ms float64) {
 	m := slices.IndexFunc(s.Outages.Members, func(m results.Part) bool { return m.Name == d.Of })
-	if d.Scope != results.OfMember || d.Kind != "writes" || s.Outages.LocalReads || m < 0 {
+	ofMemberWrites := d.Scope == results.OfMember && d.Kind == "writes"
+	if !ofMemberWrites || s.Outages.LocalReads || m < 0 {
 		return 0
 	}
 	times := []float64{d.From, d.To()}
@@ -120,7 +138,7 @@ func (r *Reading) Unsent(s results.Summary, d results.Downtime) (ms float64) {
 	slices.Sort(times)
 	for i, to := range times[1:] {
 		idle := 1e3 * (to - times[i])
-		if idle-results.Overlap([2]float64{times[i], to}, s.Outages.Members[m].Unable...) >= 1000 {
+		if idle-results.Overlap([2]float64{times[i], to}, s.Outages.Members[m].Unable...) >= minPauseMillis {
 			ms = max(ms, stats.Round(idle, 3))
 		}
 	}
@@ -132,13 +150,21 @@ func (r *Reading) Unsent(s results.Summary, d results.Downtime) (ms float64) {
 // seconds unanswered.
 func (r *Reading) Failing(s results.Summary, d results.Downtime) (members []string) {
 	for _, m := range s.Outages.Members {
-		unable := func(at [2]float64) bool { return at[0] < d.From && d.From < at[1] }
-		if slices.Contains(d.Already, m.Name) && (askedOften(s, m) || slices.ContainsFunc(m.Unable, unable) ||
-			(s.Leaders.At(d.From) != m.Name && r.countUnanswered(m.Name, d.From-3, d.From) >= 3)) {
+		if slices.Contains(d.Already, m.Name) && r.isShownDown(s, m, d.From) {
 			members = append(members, m.Name)
 		}
 	}
 	return members
+}
+
+// isShownDown reports whether a member that had an outage at that time was down by the criteria of Failing.
+func (r *Reading) isShownDown(s results.Summary, m results.Part, at float64) bool {
+	const lookback, minUnanswered = 3.0, 3 // seconds, operations
+	contains := func(span [2]float64) bool { return span[0] < at && at < span[1] }
+	if askedOften(s, m) || slices.ContainsFunc(m.Unable, contains) {
+		return true
+	}
+	return s.Leaders.At(at) != m.Name && r.countUnanswered(m.Name, at-lookback, at) >= minUnanswered
 }
 
 // countUnanswered counts the operations sent to the member that were due in [from, to) and were not acknowledged by the

@@ -16,27 +16,34 @@ import (
 // faultState is the state of members and links under faults at one instant, and the effect of each fault so far.
 type faultState struct {
 	members, clients []string
-	held             map[string]int    // by member: how many faults keep it dead or paused
-	cut, impaired    map[[2]string]int // by path; a cut one is impaired too
-	exited           map[string]bool   // by member: its process ended under a fault, and has not answered since
-	leader           string
-	led              []history.Event // each time that a member began to lead
+	localReads       bool // members answer reads without a majority
 
-	strikes map[int]*faultEffect
-	away    timeline // when each member was kept from a majority
-	stopped timeline // when each was held dead or paused
-	out     timeline // when each was kept from a majority or from all clients; members that exited count as stopped
+	held          map[string]int    // by member: how many faults keep it dead or paused
+	cut, impaired map[[2]string]int // by path: how many faults cut or impair it; a cut counts as both
+	exited        map[string]bool   // by member: its process ended under a fault, and has not answered since
+	leader        string
+	leaderChanges []history.Event          // each time that a member began to lead
+	lastDown      map[string]time.Duration // by member: its latest Down event
+
+	effects map[int]*faultEffect // by fault number
+	active  map[int]*faultEffect // the faults that have acted, and whose heal has not begun
+
+	noMajority timeline // when each member was kept from a majority
+	stopped    timeline // when each was held dead or paused
+	unable     timeline // when each was kept from a majority or from all clients; members that exited count as stopped
 }
 
-// timeline holds, by member, the spans in which the member lacked something. The last span may end at outage.Never.
+// timeline holds, by member, the sorted spans in which a condition held. The last span may end at outage.Never.
 type timeline map[string][]Span
 
-func (t timeline) update(member string, has bool, at time.Duration) {
+// update records whether the condition holds for the member from the given time on.
+func (t timeline) update(member string, holds bool, at time.Duration) {
 	last := len(t[member]) - 1
-	switch lacked := last >= 0 && t[member][last].To == outage.Never; {
-	case !has && !lacked:
+	open := last >= 0 && t[member][last].To == outage.Never
+	switch {
+	case holds && !open:
 		t[member] = append(t[member], Span{at, outage.Never})
-	case has && lacked:
+	case !holds && open:
 		t[member][last].To = at
 	}
 }
@@ -56,107 +63,131 @@ func (t timeline) totalWithin(member string, from, to time.Duration) (total time
 	return total
 }
 
-// wholeCluster is the key in faultState.away for the times in which no member had a majority.
+// wholeCluster is the key in faultState.noMajority for the times in which no member had a majority.
 const wholeCluster = ""
 
 // faultEffect is what one fault injection did.
 type faultEffect struct {
-	acted          bool // it acted on a member or a link
-	empty          bool // it was seen to act on none
-	tookLeader     bool // it separated the leader from a majority
-	clock          bool // it only set a clock
-	clients        bool // it acted on the links of clients
-	harmedLeader   bool // it hit the leader's disk or process; a wrong clock does not count
-	tookMajority   bool
+	acted          bool          // it acted on a member or a link
+	emptyOverlay   bool          // it recorded an overlay without paths
+	tookLeader     bool          // it separated the leader from a majority
+	clockOnly      bool          // it only set a clock
+	hitClients     bool          // it acted on the links of clients
+	hitLeader      bool          // it hit the leader's disk or process; a wrong clock does not count
+	tookMajority   bool          // it left no member with a majority
 	exitedAt       time.Duration // when a member that it hit exited, leaving no majority or no leader; 0: never
 	redundant      bool          // all its paths were already cut, or led to stopped members, for its whole duration
-	unused         [][2]string   // those paths of stopped members
+	uncutPaths     [][2]string   // its paths that no other fault had cut
 	restarted      string        // the member that it started again, so as to act on its process
 	faultedMembers []string      // members that it hit without stopping them
 	couldServe     []string      // members that could serve a client when its heal began
-	healing        bool
+	healing        bool          // its heal has begun
 }
 
 // replayFaults replays what the record says was done to members and links.
 func (r *Reading) replayFaults() *faultState {
 	f := &faultState{
-		members: r.Info.NodesIn(r.H), clients: r.Info.ClientsIn(r.H), held: map[string]int{}, cut: map[[2]string]int{}, impaired: map[[2]string]int{},
-		strikes: map[int]*faultEffect{}, away: timeline{}, out: timeline{}, stopped: timeline{}, exited: map[string]bool{},
-	}
-	ended := map[string]time.Duration{}
-	open := map[int]*faultEffect{} // the faults that may still stop being redundant
-	note := func(at time.Duration) {
-		running := f.withExits()
-		for _, m := range f.members {
-			f.away.update(m, f.canFollowLeader(m), at)
-			f.stopped.update(m, f.held[m] == 0, at)
-			able := running.canFollowLeader(m) || (r.Info.LocalReads && running.held[m] == 0) // local reads need no majority
-			f.out.update(m, able && f.reachable(m), at)
-		}
-		f.away.update(wholeCluster, f.anyMajority(), at)
-		for i, k := range open {
-			if k.healing {
-				delete(open, i)
-			} else if slices.ContainsFunc(k.unused, func(p [2]string) bool { return running.held[p[0]]+running.held[p[1]] == 0 }) {
-				k.redundant = false
-			}
-		}
+		members: r.Info.NodesIn(r.H), clients: r.Info.ClientsIn(r.H), localReads: r.Info.LocalReads,
+		held: map[string]int{}, cut: map[[2]string]int{}, impaired: map[[2]string]int{},
+		exited: map[string]bool{}, lastDown: map[string]time.Duration{},
+		effects: map[int]*faultEffect{}, active: map[int]*faultEffect{},
+		noMajority: timeline{}, stopped: timeline{}, unable: timeline{},
 	}
 	for _, e := range r.H.Events {
-		i, struck := e.Strike()
 		if e.Exited() || (e.Kind == history.Up && f.exited[e.Subject]) {
-			whole := f.anyMajority()
-			if f.exited[e.Subject] = e.Exited(); e.Exited() && whole && (!f.anyMajority() || e.Subject == f.leader) {
-				f.attributeExit(e)
-			}
-			note(e.At)
+			f.applyExitOrReturn(e)
 		}
-		switch {
+		switch i, ofFault := e.Strike(); {
 		case e.Kind == history.Leads:
 			if e.Subject != "" { // the loss of a leader is recorded before the kill that caused it
-				f.leader, f.led = e.Subject, append(f.led, e)
+				f.leader, f.leaderChanges = e.Subject, append(f.leaderChanges, e)
 			}
-			continue
 		case e.Kind == history.Down:
-			ended[e.Subject] = e.At
-			continue
-		case !struck:
-			continue
-		case f.strikes[i] == nil:
-			f.strikes[i] = &faultEffect{}
+			f.lastDown[e.Subject] = e.At
+		case ofFault:
+			r.replayFaultEvent(f, i, e)
 		}
-		switch e.Kind {
-		case history.Held, history.Released, history.Degraded, history.Restored, history.Healed:
-		default:
-			continue
-		}
-		if at, down := ended[e.Subject]; down && e.Kind == history.Held && e.State != history.Dead && e.State != history.Paused && r.faultBegun(i, at) {
-			f.strikes[i].restarted, f.strikes[i].tookLeader = e.Subject, f.leader == e.Subject
-		}
-		for _, l := range e.Overlay {
-			if slices.Contains(f.clients, l.From) || slices.Contains(f.clients, l.To) {
-				f.strikes[i].clients = true
-			}
-		}
-		led, whole := f.hasMajority(f.leader), f.anyMajority()
-		f.apply(e, f.strikes[i])
-		open[i] = f.strikes[i]
-		if led && whole && !f.hasMajority(f.leader) {
-			f.strikes[i].tookLeader = true
-		}
-		if whole && !f.anyMajority() {
-			f.strikes[i].tookMajority = true
-		}
-		note(e.At)
 	}
 	return f
 }
 
+// replayFaultEvent applies an event of fault i, and notes whether it took the leader or the majority.
+func (r *Reading) replayFaultEvent(f *faultState, i int, e history.Event) {
+	if f.effects[i] == nil {
+		f.effects[i] = &faultEffect{}
+	}
+	effect := f.effects[i]
+	switch e.Kind {
+	case history.Held, history.Released, history.Degraded, history.Restored, history.Healed:
+	default:
+		return
+	}
+	// A member that went down while a node fault was being injected was restarted for that fault.
+	nodeFault := e.Kind == history.Held && !stopsMember(e.State)
+	if at, wentDown := f.lastDown[e.Subject]; nodeFault && wentDown && r.faultBegun(i, at) {
+		effect.restarted, effect.tookLeader = e.Subject, f.leader == e.Subject
+	}
+	if slices.ContainsFunc(e.Overlay, f.isClientPath) {
+		effect.hitClients = true
+	}
+	hadLeader, hadMajority := f.hasMajority(f.leader), f.anyMajority()
+	f.apply(e, effect)
+	if hadLeader && hadMajority && !f.hasMajority(f.leader) {
+		effect.tookLeader = true
+	}
+	if hadMajority && !f.anyMajority() {
+		effect.tookMajority = true
+	}
+	if effect.healing {
+		delete(f.active, i)
+	} else {
+		f.active[i] = effect
+	}
+	f.recordState(e.At)
+}
+
+// stopsMember reports whether a member in that state does not run.
+func stopsMember(s history.State) bool { return s == history.Dead || s == history.Paused }
+
+func (f *faultState) isClientPath(l history.Layer) bool {
+	return slices.Contains(f.clients, l.From) || slices.Contains(f.clients, l.To)
+}
+
+// applyExitOrReturn applies the exit of a member's process, or the member's first answer after one.
+func (f *faultState) applyExitOrReturn(e history.Event) {
+	hadMajority := f.anyMajority()
+	f.exited[e.Subject] = e.Exited()
+	if e.Exited() && hadMajority && (!f.anyMajority() || e.Subject == f.leader) {
+		f.attributeExit(e)
+	}
+	f.recordState(e.At)
+}
+
+// recordState adds the current state to the timelines. An active fault stops being redundant once both ends of one of
+// its own paths run.
+func (f *faultState) recordState(at time.Duration) {
+	withExits := f.withExits()
+	for _, m := range f.members {
+		f.noMajority.update(m, !f.canFollowLeader(m), at)
+		f.stopped.update(m, f.held[m] > 0, at)
+		able := withExits.canFollowLeader(m) || (f.localReads && withExits.held[m] == 0)
+		f.unable.update(m, !able || !f.reachable(m), at)
+	}
+	f.noMajority.update(wholeCluster, !f.anyMajority(), at)
+	bothRun := func(path [2]string) bool { return withExits.held[path[0]]+withExits.held[path[1]] == 0 }
+	for _, effect := range f.active {
+		if slices.ContainsFunc(effect.uncutPaths, bothRun) {
+			effect.redundant = false
+		}
+	}
+}
+
 // attributeExit attributes the exit to the last active node fault on the member.
 func (f *faultState) attributeExit(exit history.Event) {
-	for _, i := range slices.Backward(slices.Sorted(maps.Keys(f.strikes))) {
-		if k := f.strikes[i]; !k.healing && slices.Contains(k.faultedMembers, exit.Subject) {
-			k.exitedAt, k.tookMajority = cmp.Or(k.exitedAt, exit.At), k.tookMajority || !f.anyMajority()
+	for _, i := range slices.Backward(slices.Sorted(maps.Keys(f.active))) {
+		if effect := f.active[i]; slices.Contains(effect.faultedMembers, exit.Subject) {
+			effect.exitedAt = cmp.Or(effect.exitedAt, exit.At)
+			effect.tookMajority = effect.tookMajority || !f.anyMajority()
 			return
 		}
 	}
@@ -164,41 +195,58 @@ func (f *faultState) attributeExit(exit history.Event) {
 
 // faultBegun reports whether the fault had begun to act at the given time.
 func (r *Reading) faultBegun(strike int, at time.Duration) bool {
-	return strike < len(r.strikes) && r.strikes[strike].Acted != nil && at >= r.at(*r.strikes[strike].Acted)
+	return strike < len(r.strikes) && r.strikes[strike].Acted != nil && at >= r.instantAt(*r.strikes[strike].Acted)
 }
 
-func (f *faultState) apply(e history.Event, of *faultEffect) {
-	by := 1
+// apply changes the state by one event of the fault that has the given effect.
+func (f *faultState) apply(e history.Event, effect *faultEffect) {
+	delta := 1
 	switch e.Kind {
 	case history.Released, history.Restored, history.Healed:
-		if !of.healing {
-			of.healing, of.couldServe = true, f.couldServe()
+		if !effect.healing {
+			effect.healing, effect.couldServe = true, f.couldServe()
 		}
-		by = -1
+		delta = -1
 	}
 	switch e.Kind {
 	case history.Held, history.Released:
-		of.acted, of.redundant = true, false
-		if e.State == history.Dead || e.State == history.Paused {
-			f.held[e.Subject] = max(0, f.held[e.Subject]+by)
-		} else if e.Kind == history.Held && !slices.Contains(of.faultedMembers, e.Subject) {
-			of.faultedMembers = append(of.faultedMembers, e.Subject)
-			of.clock = strings.HasPrefix(string(e.State), "clock")
-			of.harmedLeader = of.harmedLeader || (e.Subject == f.leader && !of.clock)
-		}
+		f.applyHold(e, effect, delta)
 	case history.Degraded, history.Restored:
-		of.redundant = of.redundant || (!of.acted && len(e.Overlay) > 0)
-		of.acted, of.empty = of.acted || len(e.Overlay) > 0, of.empty || len(e.Overlay) == 0
-		stopped := f.withExits().held
-		for _, l := range e.Overlay {
-			path := [2]string{l.From, l.To}
-			if min(f.cut[path], f.cut[path]+by) <= 0 {
-				of.redundant, of.unused = of.redundant && stopped[l.From]+stopped[l.To] > 0, append(of.unused, path)
-			}
-			f.impaired[path] = max(0, f.impaired[path]+by)
-			if l.Cut {
-				f.cut[path] = max(0, f.cut[path]+by)
-			}
+		f.applyOverlay(e.Overlay, effect, delta)
+	}
+}
+
+// applyHold applies a Held event, whose delta is 1, or a Released event, whose delta is -1.
+func (f *faultState) applyHold(e history.Event, effect *faultEffect, delta int) {
+	effect.acted, effect.redundant = true, false
+	if stopsMember(e.State) {
+		f.held[e.Subject] = max(0, f.held[e.Subject]+delta)
+	} else if e.Kind == history.Held && !slices.Contains(effect.faultedMembers, e.Subject) {
+		effect.faultedMembers = append(effect.faultedMembers, e.Subject)
+		effect.clockOnly = strings.HasPrefix(string(e.State), "clock")
+		effect.hitLeader = effect.hitLeader || (e.Subject == f.leader && !effect.clockOnly)
+	}
+}
+
+// applyOverlay adds the overlay to the links if delta is 1, and removes it if delta is -1.
+func (f *faultState) applyOverlay(overlay []history.Layer, effect *faultEffect, delta int) {
+	if len(overlay) == 0 {
+		effect.emptyOverlay = true
+		return
+	}
+	if !effect.acted {
+		effect.acted, effect.redundant = true, true // until one of its paths makes a difference
+	}
+	stopped := f.withExits().held
+	for _, l := range overlay {
+		path := [2]string{l.From, l.To}
+		if cutByOthers := min(f.cut[path], f.cut[path]+delta) > 0; !cutByOthers {
+			effect.redundant = effect.redundant && stopped[l.From]+stopped[l.To] > 0
+			effect.uncutPaths = append(effect.uncutPaths, path)
+		}
+		f.impaired[path] = max(0, f.impaired[path]+delta)
+		if l.Cut {
+			f.cut[path] = max(0, f.cut[path]+delta)
 		}
 	}
 }
@@ -232,14 +280,15 @@ func (f *faultState) anyMajority() bool {
 func (f *faultState) withExits() *faultState {
 	g := *f
 	g.held = maps.Clone(f.held)
-	for m, gone := range f.exited {
-		if gone {
+	for m, exited := range f.exited {
+		if exited {
 			g.held[m]++
 		}
 	}
 	return &g
 }
 
+// reachesMajority reports whether the member runs and has unbroken paths to and from a majority of running members.
 func (f *faultState) reachesMajority(member string, broken map[[2]string]int) bool {
 	if member == "" || f.held[member] > 0 {
 		return false
@@ -253,12 +302,13 @@ func (f *faultState) reachesMajority(member string, broken map[[2]string]int) bo
 	return 2*n > len(f.members)
 }
 
-// couldServe returns the members that could serve a client: no link impaired between them and a majority,
-// nor between them and some client.
+// couldServe returns the members that have unimpaired links to a majority and to some client.
 func (f *faultState) couldServe() (able []string) {
 	for _, m := range f.members {
-		asks := func(c string) bool { return f.impaired[[2]string{c, m}] == 0 && f.impaired[[2]string{m, c}] == 0 }
-		if f.reachesMajority(m, f.impaired) && slices.ContainsFunc(f.clients, asks) {
+		unimpaired := func(client string) bool {
+			return f.impaired[[2]string{client, m}] == 0 && f.impaired[[2]string{m, client}] == 0
+		}
+		if f.reachesMajority(m, f.impaired) && slices.ContainsFunc(f.clients, unimpaired) {
 			able = append(able, m)
 		}
 	}
@@ -267,58 +317,59 @@ func (f *faultState) couldServe() (able []string) {
 
 // timeSinceRejoin returns how long before the end of the span the member last regained a majority. It returns 0 if the
 // member was never without one in the span.
-func (f *faultState) timeSinceRejoin(member string, from, to time.Duration) (free time.Duration) {
-	for _, s := range f.away.overlapping(member, from, to) {
-		free = max(0, to-s.To)
+func (f *faultState) timeSinceRejoin(member string, from, to time.Duration) (since time.Duration) {
+	for _, s := range f.noMajority.overlapping(member, from, to) {
+		since = max(0, to-s.To)
 	}
-	return free
+	return since
 }
 
-// leaderAt returns who led at the instant; "" where nobody was seen to.
+// leaderAt returns the last member that was seen to lead by that time, or "".
 func (r *Reading) leaderAt(at time.Duration) string {
-	led := r.state.led
-	if n := sort.Search(len(led), func(i int) bool { return led[i].At > at }); n > 0 {
-		return led[n-1].Subject
+	changes := r.state.leaderChanges
+	if n := sort.Search(len(changes), func(i int) bool { return changes[i].At > at }); n > 0 {
+		return changes[n-1].Subject
 	}
 	return ""
 }
 
-// Faults converts the injections that took effect to the form in which package outage searches for a cause. place holds
-// the index of each in strikes. Times are since the start of the load.
-func Faults(strikes []results.Strike) (faults []outage.Fault, place []int) {
+// Faults converts the injections that took effect to the form in which package outage searches for a cause. indexes
+// holds the index of each in strikes. Times are since the start of the load.
+func Faults(strikes []results.Strike) (faults []outage.Fault, indexes []int) {
 	for i, k := range strikes {
 		if k.Struck != nil && !k.Nothing {
-			place = append(place, i)
+			indexes = append(indexes, i)
 		}
 	}
-	slices.SortStableFunc(place, func(a, b int) int { return cmp.Compare(*strikes[a].Acted, *strikes[b].Acted) })
-	for _, i := range place {
+	slices.SortStableFunc(indexes, func(a, b int) int { return cmp.Compare(*strikes[a].Acted, *strikes[b].Acted) })
+	for _, i := range indexes {
 		k := strikes[i]
 		f := outage.Fault{
 			Acted: duration(*k.Acted), Healed: outage.Never,
-			Leader: k.TookLeader, Majority: k.TookMajority, Harmed: k.HarmedLeader, Redundant: k.Redundant, Mild: k.Clock,
+			Leader: k.TookLeader, Majority: k.TookMajority, Harmed: k.HarmedLeader,
+			Redundant: k.Redundant, Mild: k.Clock,
 		}
 		if k.Felled != nil {
 			f.Felled = duration(*k.Felled)
 		}
-		if strikes[i].Healed != nil {
-			f.Healed = duration(*strikes[i].Healed)
+		if k.Healed != nil {
+			f.Healed = duration(*k.Healed)
 		}
 		faults = append(faults, f)
 	}
-	return faults, place
+	return faults, indexes
 }
 
-func duration(s float64) time.Duration { return time.Duration(s * 1e9) }
+func duration(seconds float64) time.Duration { return time.Duration(seconds * 1e9) }
 
 // CauseOf returns the index of the fault that caused an outage, or -1, and whether the cause was that fault's heal.
 // begin is the start of the outage, in seconds since the start of the load. floor is the minimum outage length in
 // milliseconds.
 func CauseOf(strikes []results.Strike, begin, floor float64) (strike int, heal bool) {
-	faults, place := Faults(strikes)
+	faults, indexes := Faults(strikes)
 	c := outage.CauseOf(duration(begin), faults, duration(floor/1e3))
 	if c.Fault < 0 {
 		return -1, false
 	}
-	return place[c.Fault], c.Heal
+	return indexes[c.Fault], c.Heal
 }

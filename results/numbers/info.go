@@ -12,7 +12,7 @@ import (
 
 // Info is what numbers and figures need to know of a run's plan.
 type Info struct {
-	Words           []string
+	Words           []string // the run's arguments: system, topology, workload and fault
 	Seed            uint64
 	Duration        time.Duration // of the load
 	Warmup          time.Duration // the part of Duration that is not measured
@@ -53,7 +53,7 @@ type Planned struct {
 	From, To    time.Duration
 }
 
-// Fact is something that a reader may want to know of a run.
+// Fact is a named value that the report shows about a run.
 type Fact struct {
 	Group string // "Flags", "Versions", "Machine": facts of one group are shown together
 	Name  string
@@ -68,8 +68,8 @@ func (i Info) ClientsIn(h *history.History) []string {
 	}
 	seen := map[string]bool{}
 	for _, o := range h.Each() {
-		if c := o.Client; o.Stage == history.Load && !seen[c] {
-			seen[c] = true
+		if o.Stage == history.Load {
+			seen[o.Client] = true
 		}
 	}
 	return slices.SortedFunc(maps.Keys(seen), link.CompareHosts)

@@ -19,27 +19,28 @@ func (r *Reading) kubernetes() *results.Kubernetes {
 		Restarts: []results.Restart{}, Leases: []results.Tenure{}, NotReady: []results.Unready{}, Evicted: []string{},
 	}
 	var took [3][]time.Duration
-	there := false
+	hasControlPlane := false
 	last := map[string]history.Event{} // by component: when its lease was last taken
 	for _, e := range byTime(r.H.Events) {
 		if e.Kind != history.Felt {
 			continue
 		}
-		there = true
-		before := e.At < r.load0
+		hasControlPlane = true
+		beforeLoad := e.At < r.loadStart
 		switch {
 		case e.Step == history.Taken:
 			t := results.Tenure{
 				Component: e.Subject, Node: e.Detail, At: r.Since(e.At),
 				Vacant: Millis(e.Vacant()), Overlap: Millis(r.leaseOverlap(last[e.Subject], e)),
 			}
-			if last[e.Subject] = e; !before {
+			last[e.Subject] = e
+			if !beforeLoad {
 				k.Leases = append(k.Leases, t)
 			}
-		case before:
+		case beforeLoad:
 		case e.Step == history.Rolled:
-			in := r.phaseOf(e.At-e.Took(), e.At)
-			took[in] = append(took[in], e.Took())
+			p := r.phaseOf(e.At-e.Took(), e.At)
+			took[p] = append(took[p], e.Took())
 		case e.Step == history.GaveUp && e.Took() > 0:
 			k.Unfinished = Millis(e.Took())
 		case e.Step == history.GaveUp:
@@ -50,24 +51,22 @@ func (r *Reading) kubernetes() *results.Kubernetes {
 			r.addComponentEvent(k, e)
 		}
 	}
-	if !there || !r.Loaded {
+	if !hasControlPlane || !r.Loaded {
 		return nil
 	}
 	k.Accepted = r.acceptedShare(func(due time.Duration) bool { return r.phaseOf(due, due) == During })
 	k.Scarce = r.scarceWrites()
-	k.Rollouts = results.PassTimes{
-		All:    passTime(slices.Concat(took[:]...)),
-		Before: passTime(took[Before]), During: passTime(took[During]), After: passTime(took[After]),
-	}
+	k.Rollouts = passTimesByPhase(took)
 	return k
 }
 
-// acceptedShare returns the acknowledged share of the writes whose due time satisfies then, or nil if there are none.
-func (r *Reading) acceptedShare(then func(due time.Duration) bool) *float64 {
+// acceptedShare returns the acknowledged share of the writes whose due time is selected, or nil if there are none.
+func (r *Reading) acceptedShare(selected func(due time.Duration) bool) *float64 {
 	due, acked := 0, 0
 	for _, o := range r.H.Rows() {
-		if o.Stage == history.Load && o.Kind == history.Write && then(o.Due) {
-			if due++; o.Outcome == history.OK {
+		if o.Stage == history.Load && o.Kind == history.Write && selected(o.Due) {
+			due++
+			if o.Outcome == history.OK {
 				acked++
 			}
 		}
@@ -84,14 +83,15 @@ const negligibleAckRatio = 10
 
 // scarceWrites returns when some writes were acknowledged, but too few.
 func (r *Reading) scarceWrites() *results.Scarce {
-	some := slices.DeleteFunc(slices.Clone(r.service().All.Writes.Outages), func(o outage.Stretch) bool {
+	partial := slices.DeleteFunc(slices.Clone(r.service().All.Writes.Outages), func(o outage.Stretch) bool {
 		return negligibleAckRatio*o.Acked < o.Due
 	})
-	if len(some) == 0 {
+	if len(partial) == 0 {
 		return nil
 	}
-	from, to := some[0].From, some[len(some)-1].To
-	share := r.acceptedShare(func(due time.Duration) bool { return from <= due && due < to }) // an outage begins with one
+	from, to := partial[0].From, partial[len(partial)-1].To
+	// The share is not nil, because an outage of writes begins when one is due.
+	share := r.acceptedShare(func(due time.Duration) bool { return from <= due && due < to })
 	return &results.Scarce{At: [2]float64{r.Since(from), r.Since(to)}, Accepted: *share}
 }
 
@@ -131,13 +131,14 @@ func (r *Reading) addComponentEvent(k *results.Kubernetes, e history.Event) {
 
 // leaseOverlap returns how long the previous holder's process kept running after the lease was taken. A process that
 // was started on that node later does not count, because it holds no lease.
-func (r *Reading) leaseOverlap(before, taken history.Event) time.Duration {
-	if before.Detail == "" {
+func (r *Reading) leaseOverlap(previous, taken history.Event) time.Duration {
+	if previous.Detail == "" {
 		return 0
 	}
-	holder, ended := before.Subject+" on "+before.Detail, r.LoadEnd
+	holder, ended := previous.Subject+" on "+previous.Detail, r.LoadEnd
 	for _, e := range r.H.Events {
-		if e.Kind == history.Felt && e.Step == history.Finished && e.At > before.At && e.Subject == holder {
+		holderExited := e.Kind == history.Felt && e.Step == history.Finished && e.Subject == holder
+		if holderExited && e.At > previous.At {
 			ended = min(ended, e.At)
 		}
 	}

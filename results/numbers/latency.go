@@ -30,13 +30,14 @@ func quantiles(samples []time.Duration, unit func(time.Duration) float64) *resul
 // phase is a part of the load relative to its faults.
 type phase int
 
+// The phases: before the first fault, from then until the last heal, and after that.
 const (
 	Before phase = iota
 	During
 	After
 )
 
-// PhaseNames are what the phases are called.
+// PhaseNames has the name of each phase.
 var PhaseNames = [...]string{Before: "before", During: "during", After: "after"}
 
 // phaseOf returns the phase of a span. It is During if the span overlaps the time from the first fault to the last
@@ -52,27 +53,27 @@ func (r *Reading) phaseOf(from, to time.Duration) phase {
 }
 
 // Latencies returns the latency samples by phase, and by kind (reads, writes), in the order of the record.
-func (r *Reading) Latencies() (by [3][]time.Duration, kinds [2][]time.Duration) {
+func (r *Reading) Latencies() (byPhase [3][]time.Duration, byKind [2][]time.Duration) {
 	for _, o := range r.H.Rows() {
 		if r.isMeasured(o) && o.Outcome == history.OK {
 			p := r.phaseOf(o.Due, o.Return)
-			by[p] = append(by[p], o.Latency())
-			kinds[o.Kind] = append(kinds[o.Kind], o.Latency())
+			byPhase[p] = append(byPhase[p], o.Latency())
+			byKind[o.Kind] = append(byKind[o.Kind], o.Latency())
 		}
 	}
-	return by, kinds
+	return byPhase, byKind
 }
 
 func (r *Reading) latency() results.Latency {
-	by, kinds := r.Latencies()
-	all := slices.Concat(by[:]...)
+	byPhase, byKind := r.Latencies()
+	all := slices.Concat(byPhase[:]...)
 	return results.Latency{
 		All:    quantiles(all, Millis),
-		Before: quantiles(by[Before], Millis),
-		During: quantiles(by[During], Millis),
-		After:  quantiles(by[After], Millis),
-		Reads:  quantiles(kinds[history.Read], Millis),
-		Writes: quantiles(kinds[history.Write], Millis),
+		Before: quantiles(byPhase[Before], Millis),
+		During: quantiles(byPhase[During], Millis),
+		After:  quantiles(byPhase[After], Millis),
+		Reads:  quantiles(byKind[history.Read], Millis),
+		Writes: quantiles(byKind[history.Write], Millis),
 	}
 }
 
@@ -89,19 +90,20 @@ func (r *Reading) answeredIn(at time.Duration) phase {
 	return After
 }
 
+// throughput returns the rates of operations after the warm-up, per second. slo is the latency limit for goodput.
 func (r *Reading) throughput(slo time.Duration) results.Throughput {
-	var offered, ok, good int
-	var by [3]int
+	var sent, ok, withinSLO int
+	var byPhase [3]int
 	for i, o := range r.H.Rows() {
 		if !r.isMeasured(o) {
 			continue
 		}
-		offered++
+		sent++
 		if o.Outcome == history.OK {
 			ok++
-			by[r.answeredIn(o.Return)]++
+			byPhase[r.answeredIn(o.Return)]++
 			if o.Return <= r.LoadEnd && r.withinSLO(i, o, slo) {
-				good++
+				withinSLO++
 			}
 		}
 	}
@@ -109,22 +111,22 @@ func (r *Reading) throughput(slo time.Duration) results.Throughput {
 	if r.FaultFrom >= 0 {
 		edges[1], edges[2] = min(r.FaultFrom, r.LoadEnd), min(r.faultTo, r.LoadEnd)
 	}
-	per := func(n int, from, to time.Duration) *float64 {
+	rate := func(n int, from, to time.Duration) *float64 {
 		if to <= from {
 			return nil
 		}
 		return new(stats.Round(float64(n)/(to-from).Seconds(), 3))
 	}
 	t := results.Throughput{
-		Before: per(by[Before], edges[0], edges[1]),
-		During: per(by[During], edges[1], edges[2]),
-		After:  per(by[After], edges[2], edges[3]),
+		Before: rate(byPhase[Before], edges[0], edges[1]),
+		During: rate(byPhase[During], edges[1], edges[2]),
+		After:  rate(byPhase[After], edges[2], edges[3]),
 	}
-	if all := per(ok, r.measuredFrom(), r.LoadEnd); all != nil {
-		t.OK, t.Offered = *all, *per(offered, r.measuredFrom(), r.LoadEnd)
+	if all := rate(ok, r.measuredFrom(), r.LoadEnd); all != nil {
+		t.OK, t.Offered = *all, *rate(sent, r.measuredFrom(), r.LoadEnd)
 	}
-	if offered > 0 {
-		t.Goodput = per(good, r.measuredFrom(), r.LoadEnd)
+	if sent > 0 {
+		t.Goodput = rate(withinSLO, r.measuredFrom(), r.LoadEnd)
 	}
 	return t
 }

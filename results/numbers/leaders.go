@@ -21,25 +21,27 @@ func (r *Reading) leaderships() (all []results.Leadership) {
 	if r.Info.Leaderless && !r.Info.LocalReads { // it may have a leader that reckon cannot see
 		return nil
 	}
-	newest, anew := uint64(0), false // the newest term with a leader; the rebuilt cluster has had no leader yet
+	var newest uint64 // the newest term with a leader
+	rebuilt := false  // the cluster was rebuilt, and has had no leader since
 	for _, e := range r.H.Events {
 		if e.Kind == history.Salvaged { // terms start over
-			newest, anew = 0, true
+			newest, rebuilt = 0, true
 		}
 		if e.Kind != history.Leads {
 			continue
 		}
-		now := results.Leadership{At: r.Since(e.At), Node: e.Subject, Term: e.Term()}
-		if now.Term < newest && !r.Info.Leaderless { // a deposed leader that has not heard of it
-			now.Node, now.Term = "", 0
+		l := results.Leadership{At: r.Since(e.At), Node: e.Subject, Term: e.Term()}
+		if l.Term < newest && !r.Info.Leaderless { // a deposed leader that does not know it yet
+			l.Node, l.Term = "", 0
 		}
-		if newest = max(newest, now.Term); now.Node != "" {
-			now.Anew, anew = anew, false
+		newest = max(newest, l.Term)
+		if l.Node != "" {
+			l.Anew, rebuilt = rebuilt, false
 		}
-		if now.At < 0 { // before the load: only who led as it began matters
+		if l.At < 0 { // before the load: only who led as it began matters
 			all = all[:0]
 		}
-		all = append(all, now)
+		all = append(all, l)
 	}
 	return all
 }
@@ -53,7 +55,7 @@ func (r *Reading) leaderlessSpans() [][2]float64 {
 	}
 	for i, l := range all {
 		to := ledUntil(all, i, end)
-		for _, at := range r.seconds(r.state.stopped[l.Node]) {
+		for _, at := range r.spanSeconds(r.state.stopped[l.Node]) {
 			if at = [2]float64{max(at[0], l.At), min(at[1], to)}; at[0] < at[1] {
 				spans = append(spans, at)
 			}
@@ -73,18 +75,19 @@ func ledUntil(all []results.Leadership, i int, end float64) float64 {
 // forever is later than any instant of a run, in seconds.
 const forever = math.MaxFloat64
 
-// changesBetween counts the changes in [from, to), in seconds since the start of the load.
+// changesBetween counts the leader changes in [from, to), in seconds since the start of the load.
 func changesBetween(l results.Leaders, from, to float64) (n int) {
 	var last results.Leadership
-	for _, now := range l.List {
-		if now.Node == "" {
+	for _, next := range l.List {
+		if next.Node == "" {
 			continue
 		}
-		other := now.Node != last.Node || now.Term != last.Term || now.Anew
-		if last.Node != "" && other && now.At >= from && now.At < to {
+		differs := next.Node != last.Node || next.Term != last.Term || next.Anew
+		within := next.At >= from && next.At < to
+		if last.Node != "" && differs && within {
 			n++
 		}
-		last = now
+		last = next
 	}
 	return n
 }

@@ -13,12 +13,12 @@ import (
 // links returns the statistics of the links. If several fabrics reported, it takes the worst lateness.
 func (r *Reading) links() results.Links {
 	l := results.Links{Backend: r.Info.Backend, Paths: []results.LinkPath{}}
-	at := map[string]*results.LinkPath{}
+	byName := map[string]*results.LinkPath{}
 	path := func(name string) *results.LinkPath {
-		if at[name] == nil {
-			at[name] = r.plannedPath(name)
+		if byName[name] == nil {
+			byName[name] = r.plannedPath(name)
 		}
-		return at[name]
+		return byName[name]
 	}
 	for _, e := range r.H.Events {
 		switch e.Kind {
@@ -37,16 +37,18 @@ func (r *Reading) links() results.Links {
 			addMeasurement(path(e.Subject), e.Measurement())
 		case history.Probed:
 			s := e.Survey()
-			l.Probed = &results.Probed{Paths: s.Paths, Probed: s.Probed, Packets: s.Packets, Took: stats.Round(s.Took.Seconds(), 6)}
+			l.Probed = &results.Probed{
+				Paths: s.Paths, Probed: s.Probed, Packets: s.Packets, Took: stats.Round(s.Took.Seconds(), 6),
+			}
 		}
 	}
-	for _, p := range at {
+	for _, p := range byName {
 		l.Paths = append(l.Paths, *p)
 	}
 	slices.SortFunc(l.Paths, func(a, b results.LinkPath) int {
-		af, at := a.Ends()
-		bf, bt := b.Ends()
-		return cmp.Or(link.CompareHosts(af, bf), link.CompareHosts(at, bt))
+		aFrom, aTo := a.Ends()
+		bFrom, bTo := b.Ends()
+		return cmp.Or(link.CompareHosts(aFrom, bFrom), link.CompareHosts(aTo, bTo))
 	})
 	return l
 }
@@ -54,11 +56,11 @@ func (r *Reading) links() results.Links {
 // plannedPath returns the path as planned. A path that the plan does not list has no impairments.
 func (r *Reading) plannedPath(name string) *results.LinkPath {
 	p := &results.LinkPath{Path: name}
-	var of link.Path
-	if len(r.Info.Links) == 0 || of.UnmarshalText([]byte(name)) != nil || of.To == "*" {
+	var path link.Path
+	if len(r.Info.Links) == 0 || path.UnmarshalText([]byte(name)) != nil || path.To == "*" {
 		return p
 	}
-	s := r.Info.Links[of]
+	s := r.Info.Links[path]
 	p.Shape, p.Jittered = s.String(), s.Jitter > 0
 	p.Planned = new(Millis(s.Delay))
 	p.PlannedLoss = new(stats.Round(1-(1-s.Uncorrelated().Loss)*(1-s.Burst.Loss()), 6))
@@ -85,7 +87,7 @@ func addMeasurement(p *results.LinkPath, m history.Measurement) {
 
 // addLinkTotals adds the counters that a fabric reported for all its paths.
 func addLinkTotals(l *results.Links, e history.Event) {
-	l.Backend, l.Details = e.Subject, e.Detail // what it was, whatever was asked for ("auto")
+	l.Backend, l.Details = e.Subject, e.Detail // the actual backend; the plan may say "auto"
 	t, late := e.Traffic(), e.Lateness()
 	l.Packets += float64(t.Packets)
 	l.Lost += float64(t.Lost)
@@ -106,7 +108,10 @@ func (r *Reading) captureCounts() (rows []results.Captured) {
 	for _, e := range r.H.Events {
 		if e.Kind == history.Captured {
 			c := e.Capture()
-			rows = append(rows, results.Captured{Host: e.Subject, Packets: float64(c.Packets), Bytes: float64(c.Bytes), Dropped: float64(c.Dropped), Unwritten: float64(c.Unwritten)})
+			rows = append(rows, results.Captured{
+				Host: e.Subject, Packets: float64(c.Packets), Bytes: float64(c.Bytes),
+				Dropped: float64(c.Dropped), Unwritten: float64(c.Unwritten),
+			})
 		}
 	}
 	slices.SortStableFunc(rows, func(a, b results.Captured) int { return link.CompareHosts(a.Host, b.Host) })

@@ -10,87 +10,125 @@ import (
 
 // addConcurrentFaults sets d.Others to the other faults that were active during the outage, except those that ended as
 // it began. It includes faults whose effect lingers, and faults that took the leader or the majority in a pause of the
-// load just before. It also sets the time without a leader or a majority, and the members that still served reads.
+// load just before.
 func addConcurrentFaults(s results.Summary, d *results.Downtime) {
-	from, pause := d.From+inFlightMargin, 0.0
-	if d.Scope != results.OfMember && d.Strike != nil && !d.Heal {
-		from = min(from, max(d.From, *s.Strikes[*d.Strike].Acted))
+	if d.Strike == nil {
+		return
 	}
+	from, pause := d.From+inFlightMargin, 0.0
 	if d.Scope != results.OfMember {
 		pause = d.Unseen / 1e3
+		if !d.Heal {
+			from = min(from, max(d.From, *s.Strikes[*d.Strike].Acted))
+		}
+	}
+	healedInPause := func(k results.Strike) bool {
+		return pause > 0 && *k.Healed > d.From-pause && (k.TookLeader || k.TookMajority)
 	}
 	for i, k := range s.Strikes {
-		if d.Strike == nil || *d.Strike == i || k.Struck == nil || k.Nothing || *k.Acted >= d.To() {
+		tookEffect := k.Struck != nil && !k.Nothing
+		if i == *d.Strike || !tookEffect || *k.Acted >= d.To() {
 			continue
 		}
-		if k.Healed == nil || *k.Healed > from || effectLingers(s, k, *d) ||
-			(pause > 0 && *k.Healed > d.From-pause && (k.TookLeader || k.TookMajority)) {
+		active := k.Healed == nil || *k.Healed > from
+		if active || effectLingers(s, k, *d) || healedInPause(k) {
 			d.Others = append(d.Others, i)
 		}
 	}
-	if s.Outages.LocalReads && d.Scope == results.OfAll && d.Kind == "reads" {
-		for _, m := range s.Outages.Members {
-			if m.Ops.OK > 0 && results.Overlap(d.Span(), slices.Concat(m.Outages, m.Possible, m.Unable)...) == 0 {
-				d.Spared = append(d.Spared, m.Name)
-			}
+}
+
+// sparedMembers returns the members that kept serving during an outage of all clients' local reads.
+func sparedMembers(s results.Summary, d results.Downtime) (members []string) {
+	if !s.Outages.LocalReads || d.Scope != results.OfAll || d.Kind != "reads" {
+		return nil
+	}
+	for _, m := range s.Outages.Members {
+		if m.Ops.OK > 0 && results.Overlap(d.Span(), slices.Concat(m.Outages, m.Possible, m.Unable)...) == 0 {
+			members = append(members, m.Name)
 		}
 	}
+	return members
+}
+
+// addQuorumLoss sets how long there was no majority and no leader in an outage of the load under several faults.
+func addQuorumLoss(s results.Summary, d *results.Downtime) {
 	if len(d.Others) > 0 && d.Scope != results.OfMember && !s.Outages.LocalReads {
-		d.NoMajority, d.NoLeader = results.Overlap(d.Span(), s.Outages.NoMajority...), results.Overlap(d.Span(), noLeader(s.Leaders.List, s.LoadEnd)...)
+		d.NoMajority = results.Overlap(d.Span(), s.Outages.NoMajority...)
+		d.NoLeader = results.Overlap(d.Span(), noLeader(s.Leaders.List, s.LoadEnd)...)
 	}
 }
 
-// effectLingers reports whether the fault ended within two seconds before an outage of the load, and a member that it
-// hit was not back yet. Of several faults that hit only the member's links, only the last counts.
+// maxLinger is how many seconds after its heal a fault may still contribute to an outage.
+const maxLinger = 2
+
+// effectLingers reports whether the fault ended shortly before an outage of the load, and a member that it hit was not
+// back yet. Of several faults that hit only the member's links, only the last counts.
 func effectLingers(s results.Summary, k results.Strike, d results.Downtime) bool {
-	away := func(at [2]float64) bool {
+	if d.Scope == results.OfMember || *k.Healed < d.From-maxLinger {
+		return false
+	}
+	stillDown := func(at [2]float64) bool {
 		return *k.Acted-1 <= at[0] && at[0] < *k.Healed && at[1] > d.From+inFlightMargin
 	}
-	hit := func(k results.Strike, member string) bool {
-		if k.Did != nil {
-			return singlesOut(k.Did, member)
+	return slices.ContainsFunc(s.Outages.Members, func(m results.Part) bool {
+		hitLater := func(other results.Strike) bool {
+			healedLater := other.Healed != nil && *other.Healed > *k.Healed+results.JustThen
+			return healedLater && *other.Healed <= d.From && affects(other, m.Name)
 		}
-		return !k.Clock && (slices.Contains(k.Troubled, member) || slices.Contains(k.LinksOf, member))
-	}
-	return d.Scope != results.OfMember && *k.Healed >= d.From-2 &&
-		slices.ContainsFunc(s.Outages.Members, func(m results.Part) bool {
-			later := func(o results.Strike) bool {
-				return o.Healed != nil && *o.Healed > *k.Healed+results.JustThen && *o.Healed <= d.From && hit(o, m.Name)
-			}
-			last := k.Hit() != nil || !slices.ContainsFunc(s.Strikes, later) // a restart may take long by itself
-			return last && hit(k, m.Name) && slices.ContainsFunc(m.Outages, away)
-		})
+		counts := k.Hit() != nil || !slices.ContainsFunc(s.Strikes, hitLater) // a restart may take long by itself
+		return counts && affects(k, m.Name) && slices.ContainsFunc(m.Outages, stillDown)
+	})
 }
+
+// affects reports whether the fault acted on the member or its links. A wrong clock does not count.
+func affects(k results.Strike, member string) bool {
+	if k.Did != nil {
+		return singlesOut(k.Did, member)
+	}
+	return !k.Clock && (slices.Contains(k.Troubled, member) || slices.Contains(k.LinksOf, member))
+}
+
+// simultaneous is how many seconds apart two faults may act and still have no order.
+const simultaneous = 0.01
 
 // hasAmbiguousCause reports whether several faults were active when the outage began, and none stands out as its cause.
 func hasAmbiguousCause(s results.Summary, d results.Downtime) bool {
-	if d.Strike == nil || d.Heal || d.Typed != nil || d.Defragmenting != "" {
+	otherCause := d.Heal || d.Typed != nil || d.Defragmenting != ""
+	if d.Strike == nil || otherCause || len(d.Others) == 0 {
 		return false
 	}
 	k, began := s.Strikes[*d.Strike], outageOnset(s, d)
 	near := func(at float64) bool { return math.Abs(at-began) <= results.JustThen }
 	rival := func(i int) bool { return near(*s.Strikes[i].Acted) && !s.Strikes[i].Clock && !s.Strikes[i].Redundant }
-	earlier := func(i int) bool { return rival(i) && *s.Strikes[i].Acted < *k.Acted-0.01 }
+	earlierRival := func(i int) bool { return rival(i) && *s.Strikes[i].Acted < *k.Acted-simultaneous }
 	stopped := len(k.Stops())
+	stoppedMajority := 2*stopped > len(s.Outages.Members) && stopped > 1
+	tookQuorum := k.TookLeader || k.TookMajority
 	switch {
-	case len(d.Others) == 0:
-		return false
 	case d.Late > 0 || *k.Acted > began+results.JustThen:
 		return true
-	case 2*stopped > len(s.Outages.Members) && stopped > 1 && *k.Acted <= began+inFlightMargin: // stopping a majority explains it
+	case stoppedMajority && *k.Acted <= began+inFlightMargin:
 		return false
-	case s.Outages.LocalReads: // where no leader matters
+	case s.Outages.LocalReads: // the loss of a leader explains nothing
 		return true
 	case k.TookLeader && stopped > 0:
-		return slices.ContainsFunc(d.Others, earlier)
+		return slices.ContainsFunc(d.Others, earlierRival)
+	case d.Scope != results.OfMember && !tookQuorum && followsOutage(s, d.From):
+		return true
 	}
-	if slices.ContainsFunc(s.Unavailability.Outages, func(o results.Outage) bool {
-		return o.At[1] <= d.From && d.From-o.At[1] < results.JustThen
-	}) && d.Scope != results.OfMember && !k.TookLeader && !k.TookMajority {
-		return true // service had hardly been back
+	lostQuorumAtOnce := k.TookMajority
+	if k.Felled != nil {
+		lostQuorumAtOnce = near(*k.Felled)
 	}
-	grave := k.TookLeader || k.HarmedLeader || (k.TookMajority && k.Felled == nil) || (k.Felled != nil && near(*k.Felled))
-	return !grave || slices.ContainsFunc(d.Others, rival)
+	severe := k.TookLeader || k.HarmedLeader || lostQuorumAtOnce
+	return !severe || slices.ContainsFunc(d.Others, rival)
+}
+
+// followsOutage reports whether an outage of all clients had ended just before that time.
+func followsOutage(s results.Summary, at float64) bool {
+	return slices.ContainsFunc(s.Unavailability.Outages, func(o results.Outage) bool {
+		return o.At[1] <= at && at-o.At[1] < results.JustThen
+	})
 }
 
 // Unfelt returns the spans of the load, half a second or longer, in which there was no leader or no majority but
@@ -110,15 +148,19 @@ func Unfelt(s results.Summary) (spans [][2]float64) {
 	return longSpans(spans)
 }
 
+// minPauseMillis is the shortest time without operations that is worth reporting.
+const minPauseMillis = 1000
+
 // addLoadPauses sets how long the load paused during and before an outage, and the share of operations answered in it.
 func addLoadPauses(s results.Summary, p part, d *results.Downtime) {
 	if i := slices.IndexFunc(p.Pauses, func(x results.Pause) bool { return x.From == d.From }); i >= 0 {
-		none := results.Overlap(d.Span(), s.Outages.NoMajority...)
-		if s.Outages.LocalReads {
-			none = 0
+		// Without a leader or a majority the store was down, whether or not operations were due.
+		noQuorum := results.Overlap(d.Span(), noLeader(s.Leaders.List, s.LoadEnd)...)
+		if !s.Outages.LocalReads {
+			noQuorum = max(noQuorum, results.Overlap(d.Span(), s.Outages.NoMajority...))
 		}
 		d.Unseen = p.Pauses[i].Before
-		if idle := min(p.Pauses[i].In, d.Length-max(none, results.Overlap(d.Span(), noLeader(s.Leaders.List, s.LoadEnd)...))); idle >= 1000 {
+		if idle := min(p.Pauses[i].In, d.Length-noQuorum); idle >= minPauseMillis {
 			d.Idle = stats.Round(idle, 3)
 		}
 	}
@@ -142,13 +184,14 @@ func alreadyDown(s results.Summary, d results.Downtime) (members []string) {
 	if !d.Heal && !d.Amid {
 		since = min(since, *s.Strikes[*d.Strike].Acted)
 	}
-	then := func(at [2]float64) bool { return at[0] < since-results.JustThen && at[1] > d.From+inFlightMargin }
+	spansStart := func(at [2]float64) bool { return at[0] < since-results.JustThen && at[1] > d.From+inFlightMargin }
 	for _, m := range s.Outages.Members {
-		i := slices.IndexFunc(m.Outages, then) // outages come first among the absences
-		reads := d.Kind != "reads" || (m.Reads != nil && slices.ContainsFunc(m.Reads.Outages, then)) ||
-			slices.ContainsFunc(m.Unable, then)
-		if reads && i >= 0 && i < len(m.Absences) && m.Absences[i].Failed < since &&
-			(!unaskedAt(m.Absences[i], d.From) || slices.ContainsFunc(m.Unable, then)) {
+		i := slices.IndexFunc(m.Outages, spansStart) // outages come first among the absences
+		if i < 0 || i >= len(m.Absences) || m.Absences[i].Failed >= since {
+			continue
+		}
+		sameKind := d.Kind != "reads" || (m.Reads != nil && slices.ContainsFunc(m.Reads.Outages, spansStart))
+		if slices.ContainsFunc(m.Unable, spansStart) || (sameKind && !unaskedAt(m.Absences[i], d.From)) {
 			members = append(members, m.Name)
 		}
 	}
@@ -179,7 +222,8 @@ func afterFaults(s results.Summary, d results.Downtime) float64 {
 	for _, i := range append([]int{*d.Strike}, d.Others...) {
 		k := s.Strikes[i]
 		hit := k.Hit()
-		if k.Did != nil && k.Did.Rest != "" && !k.TookLeader && !k.TookMajority { // it cut off a minority
+		tookQuorum := k.TookLeader || k.TookMajority
+		if k.Did != nil && k.Did.Rest != "" && !tookQuorum { // it cut off a minority
 			hit = k.Did.Hosts
 		}
 		switch elsewhere := d.Scope == results.OfMember && len(hit) > 0 && !slices.Contains(hit, d.Of); {

@@ -18,18 +18,18 @@ func (r *Reading) memberMetrics() map[string]map[string]results.Metric {
 		if e.Kind != history.Metrics {
 			continue
 		}
-		of := out[e.Subject]
-		if of == nil {
-			of = map[string]results.Metric{}
-			out[e.Subject] = of
+		metrics := out[e.Subject]
+		if metrics == nil {
+			metrics = map[string]results.Metric{}
+			out[e.Subject] = metrics
 		}
 		for name, v := range foldHistograms(e.Sample()) {
-			m, ok := of[name]
+			m, ok := metrics[name]
 			if !ok {
 				m = results.Metric{First: v, Max: v}
 			}
 			m.Last, m.Max = v, max(m.Max, v)
-			of[name] = m
+			metrics[name] = m
 		}
 	}
 	return out
@@ -58,20 +58,22 @@ func foldHistograms(sample map[string]float64) map[string]float64 {
 	return out
 }
 
+// generatorLag returns how late operations were sent, and how much that adds to the p99 latency before any fault.
 func (r *Reading) generatorLag() results.Load {
 	l := results.Load{Bound: Micros(r.Info.LagBound), Late: Micros(r.Info.LateBound)}
-	var lags, with, without []time.Duration
+	var lags, withLag, withoutLag []time.Duration
 	for _, o := range r.H.Rows() {
 		if o.Stage != history.Load {
 			continue
 		}
 		lags = append(lags, o.Call-o.Due)
 		if r.isMeasured(o) && o.Outcome == history.OK && r.phaseOf(o.Due, o.Return) == Before {
-			with, without = append(with, o.Latency()), append(without, o.Return-o.Call)
+			withLag, withoutLag = append(withLag, o.Latency()), append(withoutLag, o.Return-o.Call)
 		}
 	}
-	if len(with) > 0 {
-		l.InP99 = new(Millis(stats.Quantile(stats.Ordered(with), 0.99) - stats.Quantile(stats.Ordered(without), 0.99)))
+	if len(withLag) > 0 {
+		p99 := func(samples []time.Duration) time.Duration { return stats.Quantile(stats.Ordered(samples), 0.99) }
+		l.InP99 = new(Millis(p99(withLag) - p99(withoutLag)))
 	}
 	if q := quantiles(lags, Micros); q != nil {
 		l.Lag = &results.Lateness{P50: q.P50, P99: q.P99, Max: q.Max}
@@ -83,7 +85,7 @@ func (r *Reading) generatorLag() results.Load {
 func (r *Reading) hostMetrics() map[string]results.Level {
 	sums, counts, out := map[string]float64{}, map[string]int{}, map[string]results.Level{}
 	for _, e := range r.H.Events {
-		if e.Kind != history.Noise || e.At < r.load0 || e.At > r.LoadEnd {
+		if e.Kind != history.Noise || e.At < r.loadStart || e.At > r.LoadEnd {
 			continue
 		}
 		for k, v := range e.Sample() {

@@ -39,6 +39,7 @@ func newFaultIndex(faults []outage.Fault) *faultIndex {
 
 func faultEnd(f outage.Fault) time.Duration { return max(f.Acted, f.Healed, f.Felled) }
 
+// build fills latestEnd for faults[low:high], and returns the latest end among them.
 func (x *faultIndex) build(low, high int) time.Duration {
 	if low == high {
 		return 0
@@ -94,13 +95,13 @@ func pick[T any](all []T, indexes []int) []T {
 // A strikeIndex is a faultIndex for the strikes of a summary.
 type strikeIndex struct {
 	faults     *faultIndex
-	place      []int // of each fault among the strikes
+	indexes    []int // of each fault among the strikes
 	unfinished []int // the strikes that were only tried, or never healed
 }
 
 func newStrikeIndex(strikes []results.Strike) *strikeIndex {
-	faults, place := Faults(strikes)
-	x := &strikeIndex{faults: newFaultIndex(faults), place: place}
+	faults, indexes := Faults(strikes)
+	x := &strikeIndex{faults: newFaultIndex(faults), indexes: indexes}
 	for i, k := range strikes {
 		if k.Tried != nil || (k.Struck != nil && k.Healed == nil) {
 			x.unfinished = append(x.unfinished, i)
@@ -116,7 +117,7 @@ const explainMargin = 3
 func (x *strikeIndex) explain(s results.Summary, d *results.Downtime, failed, floor float64) {
 	margin := explainMargin + floor/1e3
 	from, to := min(d.From-d.Unseen/1e3, failed)-margin, max(d.To(), failed)+margin
-	indexes := append(pick(x.place, x.faults.near(duration(from), duration(to))), x.unfinished...)
+	indexes := append(pick(x.indexes, x.faults.near(duration(from), duration(to))), x.unfinished...)
 	slices.Sort(indexes)
 	indexes = slices.Compact(indexes)
 	s.Strikes = pick(s.Strikes, indexes)

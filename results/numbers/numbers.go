@@ -1,8 +1,8 @@
-// Package numbers works out every number of a summary from the history of a run. It is pure: the same
+// Package numbers computes every number of a summary from the history of a run. It is pure: the same
 // history gives the same numbers.
 //
-// Times lie on the axis of the record's clock, in durations since the run's epoch; in a Summary they
-// are seconds since the start of the load.
+// An instant of type time.Duration counts from the run's epoch. One of type float64, as in a Summary, is in seconds
+// since the start of the load. A length of type float64 is in milliseconds, unless its comment says otherwise.
 package numbers
 
 import (
@@ -23,19 +23,44 @@ func (r *Reading) Numbers() results.Summary {
 	info := r.Info
 	s := results.Summary{
 		Definitions: results.DefinitionsVersion,
-		Seed:        info.Seed, Words: nonNil(info.Words), Duration: info.Duration.Seconds(),
-		Ops: r.ops(), Latency: r.latency(), Throughput: r.throughput(limit),
-		Strikes: nonNil(r.strikes), Unavailability: r.unavailability(service), Leaders: r.leaders(), Outages: r.outages(r.countLoad(limit), service),
-		Degradation: r.degradation(limit, basis), Stages: r.stages(), Errors: r.errors(), Kibishii: r.kibishii(), Kubernetes: r.kubernetes(),
-		Links: r.links(), Captured: r.captureCounts(), Typed: r.typedCommands(), Watch: r.watchDelays(), Load: r.generatorLag(), Host: r.hostMetrics(), Members: r.memberMetrics(),
-		Phases: r.phases(), LoadEnd: r.Since(r.LoadEnd), Settle: r.settleTime(), Defragmentations: r.defragmentations(),
+		Seed:        info.Seed,
+		Words:       nonNil(info.Words),
+		Duration:    info.Duration.Seconds(),
+		Warmup:      info.Warmup.Seconds(),
+		Phases:      r.phases(),
+		LoadEnd:     r.Since(r.LoadEnd),
+		Settle:      r.settleTime(),
+
+		Ops:        r.loadOps(),
+		Stages:     r.stages(),
+		Errors:     r.errorCounts(),
+		Latency:    r.latency(),
+		Throughput: r.throughput(limit),
+
+		Strikes:          nonNil(r.strikes),
+		Typed:            r.typedCommands(),
+		Defragmentations: r.defragmentations(),
+		Leaders:          r.leaders(),
+		Unavailability:   r.unavailability(service),
+		Outages:          r.outages(r.countLoad(limit), service),
+		Degradation:      r.degradation(limit, basis),
+
+		Watch:      r.watchDelays(),
+		Kibishii:   r.kibishii(),
+		Kubernetes: r.kubernetes(),
+		App:        r.app(),
+
+		Links:    r.links(),
+		Captured: r.captureCounts(),
+		Load:     r.generatorLag(),
+		Host:     r.hostMetrics(),
+		Members:  r.memberMetrics(),
 	}
 	if r.FaultFrom >= 0 {
 		s.FaultFrom, s.FaultTo = new(r.Since(r.FaultFrom)), new(r.Since(r.faultTo))
 	}
-	s.App = r.app()
-	s.Warmup, s.Resources = info.Warmup.Seconds(), r.resources(s.Members)
-	s.InFault, s.AtHeal = r.stretches(service, s.Leaders)
+	s.Resources = r.resources(s.Members)
+	s.InFault, s.AtHeal = r.serviceAroundHeal(service, s.Leaders)
 	if s.Degradation != nil {
 		s.Degradation.Late = r.slowMedian(service.All.Service)
 	}
@@ -57,29 +82,34 @@ func (r *Reading) typedCommands() (all []results.Typed) {
 			continue
 		}
 		took, status := e.Typed()
-		all = append(all, results.Typed{At: r.Since(e.At - took), Took: took.Seconds(), Host: e.Subject, Command: e.Detail, Status: status})
+		all = append(all, results.Typed{
+			At: r.Since(e.At - took), Took: took.Seconds(), Host: e.Subject, Command: e.Detail, Status: status,
+		})
 	}
 	slices.SortStableFunc(all, func(a, b results.Typed) int { return cmp.Compare(a.At, b.At) })
 	return all
 }
 
-func (r *Reading) ops() results.Ops {
-	var o results.Ops
-	for _, op := range r.H.Rows() {
-		if op.Stage != history.Load {
-			continue
-		}
-		o.Offered++
-		switch op.Outcome {
-		case history.OK:
-			o.OK++
-		case history.Failed:
-			o.Failed++
-		default:
-			o.Unknown++
+// loadOps counts the operations of the load by outcome.
+func (r *Reading) loadOps() (ops results.Ops) {
+	for _, o := range r.H.Rows() {
+		if o.Stage == history.Load {
+			countOp(&ops, o.Outcome)
 		}
 	}
-	return o
+	return ops
+}
+
+func countOp(ops *results.Ops, outcome history.Outcome) {
+	ops.Offered++
+	switch outcome {
+	case history.OK:
+		ops.OK++
+	case history.Failed:
+		ops.Failed++
+	default:
+		ops.Unknown++
+	}
 }
 
 // readStrikes combines the recorded injections with the planned ones. A fault's number is its index in the plan.
@@ -88,7 +118,7 @@ func (r *Reading) readStrikes() []results.Strike {
 	for i, p := range r.Info.Planned {
 		strikes[i] = results.Strike{Fault: p.Fault, Name: p.Name, Planned: [2]float64{Seconds(p.From), Seconds(p.To)}}
 	}
-	r.seen = map[int]*verification{}
+	r.verifications = map[int]*verification{}
 	for _, e := range r.H.Events {
 		switch e.Kind {
 		case history.Struck, history.Triggered, history.Healed, history.Verified, history.Missed, history.Served:
@@ -99,13 +129,13 @@ func (r *Reading) readStrikes() []results.Strike {
 			for len(strikes) <= i {
 				strikes = append(strikes, results.Strike{})
 			}
-			if r.seen[i] == nil {
-				r.seen[i] = &verification{}
+			if r.verifications[i] == nil {
+				r.verifications[i] = &verification{}
 			}
-			r.apply(e, &strikes[i], r.seen[i])
+			r.addFaultEvent(e, &strikes[i], r.verifications[i])
 		}
 	}
-	for i, v := range r.seen {
+	for i, v := range r.verifications {
 		strikes[i].Verified = v.struck && v.healed && strikes[i].Missed == ""
 	}
 	return strikes
@@ -116,13 +146,14 @@ type verification struct{ struck, healed bool }
 
 // Observed reports whether the fault with that number was observed in effect, and whether its heal was observed.
 func (r *Reading) Observed(strike int) (struck, healed bool) {
-	if v := r.seen[strike]; v != nil {
+	if v := r.verifications[strike]; v != nil {
 		return v.struck, v.healed
 	}
 	return false, false
 }
 
-func (r *Reading) apply(e history.Event, s *results.Strike, v *verification) {
+// addFaultEvent copies what one event says about an injection into s and v.
+func (r *Reading) addFaultEvent(e history.Event, s *results.Strike, v *verification) {
 	switch e.Kind {
 	case history.Struck:
 		in := e.Injection()
@@ -139,7 +170,8 @@ func (r *Reading) apply(e history.Event, s *results.Strike, v *verification) {
 		s.Fault, s.Healed, s.StillDown = cmp.Or(s.Fault, e.Subject), new(r.Since(e.At)), e.StillDown()
 	case history.Served:
 		again := results.ServedAgain{Member: e.Subject, At: r.Since(e.At), After: Seconds(e.After())}
-		s.Served = append(slices.DeleteFunc(s.Served, func(x results.ServedAgain) bool { return x.Member == e.Subject }), again)
+		s.Served = slices.DeleteFunc(s.Served, func(x results.ServedAgain) bool { return x.Member == e.Subject })
+		s.Served = append(s.Served, again)
 	case history.Missed:
 		s.Fault = cmp.Or(s.Fault, e.Subject)
 		s.Missed, s.Stopped = cmp.Or(e.Detail, "no reason was given"), e.Stopped()

@@ -16,108 +16,114 @@ import (
 
 // partCounts counts the operations of one client, member or region.
 type partCounts struct {
-	ops  results.Ops
-	good [3]results.Share // by phase
+	ops       results.Ops
+	withinSLO [3]results.Share // by phase
 }
 
-func (s *partCounts) add(r *Reading, o *history.Row, rated, good bool) {
-	s.ops.Offered++
-	switch o.Outcome {
-	case history.OK:
-		s.ops.OK++
-	case history.Failed:
-		s.ops.Failed++
-	default:
-		s.ops.Unknown++
-	}
-	in := &s.good[r.phaseOf(o.Due, o.Return)]
+// add counts an operation. rated says whether it counts towards the share within SLO.
+func (c *partCounts) add(outcome history.Outcome, p phase, rated, withinSLO bool) {
+	countOp(&c.ops, outcome)
 	if rated {
-		in.Offered++
+		c.withinSLO[p].Offered++
 	}
-	if good {
-		in.Good++
+	if withinSLO {
+		c.withinSLO[p].Good++
 	}
 }
 
 // loadCounts holds the counts of all parts of the load.
 type loadCounts struct {
-	offered                   bool
-	clients, members, regions map[string]*partCounts
-	keepAlives, reads         bool          // there were some
-	lockWait                  time.Duration // the longest
+	clients, members, regions       map[string]*partCounts
+	hasOps, hasReads, hasKeepAlives bool
+	maxLockWait                     time.Duration
 }
 
 // countLoad counts the operations of every part in one pass. limit is the latency limit of the SLO.
 func (r *Reading) countLoad(limit time.Duration) *loadCounts {
-	s := &loadCounts{
+	counts := &loadCounts{
 		clients: map[string]*partCounts{}, members: map[string]*partCounts{}, regions: map[string]*partCounts{},
 	}
 	for _, c := range r.Info.ClientsIn(r.H) {
-		s.clients[c] = &partCounts{}
+		counts.clients[c] = &partCounts{}
 	}
 	for i, o := range r.H.Rows() {
 		if o.Stage != history.Load {
 			continue
 		}
-		if s.offered, s.reads = true, s.reads || o.Kind == history.Read; !o.Plain() {
+		counts.hasOps = true
+		counts.hasReads = counts.hasReads || o.Kind == history.Read
+		if !o.Plain() {
 			op := r.H.At(i)
-			s.lockWait = max(s.lockWait, op.LockWait())
-			s.keepAlives = s.keepAlives || op.Verb == history.KeepAlive
+			counts.maxLockWait = max(counts.maxLockWait, op.LockWait())
+			counts.hasKeepAlives = counts.hasKeepAlives || op.Verb == history.KeepAlive
 		}
 		client, via := r.H.Hosts(i)
-		rated, good := r.isMeasured(o) && !r.cancelledAtEnd(o, limit), r.withinSLO(i, o, limit)
-		countsFor(s.clients, client).add(r, o, rated, good)
+		p, rated := r.phaseOf(o.Due, o.Return), r.isMeasured(o) && !r.cancelledAtEnd(o, limit)
+		withinSLO := r.withinSLO(i, o, limit)
+		countsFor(counts.clients, client).add(o.Outcome, p, rated, withinSLO)
 		if via != "" {
-			countsFor(s.members, via).add(r, o, rated, good)
+			countsFor(counts.members, via).add(o.Outcome, p, rated, withinSLO)
 		}
 		if region := r.Info.Regions[client]; region != "" {
-			countsFor(s.regions, region).add(r, o, rated, good)
+			countsFor(counts.regions, region).add(o.Outcome, p, rated, withinSLO)
 		}
 	}
-	return s
+	return counts
 }
 
 // outages returns the service of every part.
-func (r *Reading) outages(s *loadCounts, service outage.Parts) results.Outages {
-	out := results.Outages{Clients: []results.Part{}, Members: []results.Part{}, Regions: []results.Part{}, LocalReads: r.Info.LocalReads}
-	if !r.Loaded || !s.offered {
+func (r *Reading) outages(counts *loadCounts, service outage.Parts) results.Outages {
+	out := results.Outages{
+		Clients: []results.Part{}, Members: []results.Part{}, Regions: []results.Part{}, LocalReads: r.Info.LocalReads,
+	}
+	if !r.Loaded || !counts.hasOps {
 		return out
 	}
-	if len(s.members) > 0 {
+	if len(counts.members) > 0 {
 		for _, m := range r.Info.Used {
-			countsFor(s.members, m)
+			countsFor(counts.members, m) // list members that received nothing too
 		}
 	}
 	out.Reads, out.Writes = r.gap(service.All.Reads), r.gap(service.All.Writes)
-	out.Clients, out.Members, out.Regions = r.parts(s.clients, service.Clients), r.parts(s.members, service.Members), r.parts(s.regions, service.Regions)
-	leaderless, unread := r.leaderlessSpans(), r.readGaps(service.Members)
-	silent := r.statusSilences()
-	for i := range out.Members {
-		m := &out.Members[i]
-		m.Kept = Millis(r.state.away.totalWithin(m.Name, r.at(m.At[0]), r.at(m.At[1])))
+	out.Clients = r.parts(counts.clients, service.Clients)
+	out.Members = r.parts(counts.members, service.Members)
+	out.Regions = r.parts(counts.regions, service.Regions)
+	r.addMemberAbsences(out.Members, service.Members)
+	out.NoMajority = r.spanSeconds(r.state.noMajority[wholeCluster])
+	out.Exits = r.exits()
+	out.LockWait, out.KeepAlives = Millis(counts.maxLockWait), counts.hasKeepAlives && !counts.hasReads
+	return out
+}
+
+// addMemberAbsences sets when each member was unable to serve, and what faults did to it during its outages.
+func (r *Reading) addMemberAbsences(members []results.Part, service []outage.Part) {
+	leaderless, readGaps, silences := r.leaderlessSpans(), r.readGaps(service), r.statusSilences()
+	for i := range members {
+		m := &members[i]
+		m.Kept = Millis(r.state.noMajority.totalWithin(m.Name, r.instantAt(m.At[0]), r.instantAt(m.At[1])))
 		var down []Span
-		for _, s := range silent[m.Name] {
+		for _, s := range silences[m.Name] {
 			if (r.Info.Leaderless && r.Info.LocalReads) || r.killedIn(m.Name, s.Span) {
 				down = append(down, s.Span)
 			}
 		}
-		m.Unable = unionSpans(r.Since(r.end), r.seconds(r.state.out[m.Name]), leaderless, r.seconds(down))
-		if at := slices.IndexFunc(service.Members, func(p outage.Part) bool { return p.Name == m.Name }); at >= 0 {
-			m.Absences = r.absences(service.Members[at], m.Unable, unread[m.Name])
+		m.Unable = unionSpans(r.Since(r.recordEnd),
+			r.spanSeconds(r.state.unable[m.Name]), leaderless, r.spanSeconds(down))
+		if j := slices.IndexFunc(service, func(p outage.Part) bool { return p.Name == m.Name }); j >= 0 {
+			m.Absences = r.absences(service[j], m.Unable, readGaps[m.Name])
 		}
 	}
-	out.NoMajority = r.seconds(r.state.away[wholeCluster])
-	out.Exits = r.exits()
-	out.LockWait, out.KeepAlives = Millis(s.lockWait), s.keepAlives && !s.reads
-	return out
 }
+
+// killDetectionLag is how long after a kill the member may be recorded as not answering.
+const killDetectionLag = 100 * time.Millisecond
 
 // killedIn reports whether a fault killed the member at the start of the span, or during it. The span is one in which
 // the member did not answer status requests. A killed member is unable to serve until it has started again.
 func (r *Reading) killedIn(member string, s Span) bool {
 	return !r.Info.Fronted && slices.ContainsFunc(r.H.Events, func(e history.Event) bool {
 		killed := e.Kind == history.Held && e.State == history.Dead && e.Subject == member
-		return killed && s.From-100*time.Millisecond <= e.At && e.At < s.To
+		return killed && s.From-killDetectionLag <= e.At && e.At < s.To
 	})
 }
 
@@ -125,15 +131,18 @@ func (r *Reading) killedIn(member string, s Span) bool {
 func (r *Reading) exits() (all []results.Exit) {
 	starting := map[string]bool{} // by member: it has not answered since its process ended
 	for _, e := range r.H.Events {
-		switch i, struck := e.Strike(); {
-		case e.Kind == history.Held && struck && i < len(r.strikes):
-			starting[e.Subject] = starting[e.Subject] || e.State == history.Dead || r.strikes[i].Restarted == e.Subject
+		switch i, ofFault := e.Strike(); {
+		case e.Kind == history.Held && ofFault && i < len(r.strikes):
+			if e.State == history.Dead || r.strikes[i].Restarted == e.Subject {
+				starting[e.Subject] = true
+			}
 		case e.Kind == history.Up:
 			starting[e.Subject] = false
 		case e.Exited():
 			at := r.Since(e.At)
 			all = append(all, results.Exit{
-				Member: e.Subject, At: at, Why: e.Detail, AtStart: starting[e.Subject], Strike: r.faultBehindExit(e.Subject, at),
+				Member: e.Subject, At: at, Why: e.Detail, AtStart: starting[e.Subject],
+				Strike: r.faultBehindExit(e.Subject, at),
 			})
 			r.blameDisk(&all[len(all)-1])
 			starting[e.Subject] = true
@@ -142,7 +151,7 @@ func (r *Reading) exits() (all []results.Exit) {
 	return all
 }
 
-// blameDisk adds the faults of the member's disk that may as well have made it exit.
+// blameDisk adds the active faults of the member's disk as further possible causes of its exit.
 func (r *Reading) blameDisk(e *results.Exit) {
 	for _, fault := range []string{"bad-sector", "bit-rot", "failing-disk", "full-disk"} {
 		i := slices.IndexFunc(r.strikes, func(k results.Strike) bool {
@@ -162,43 +171,47 @@ func (r *Reading) blameDisk(e *results.Exit) {
 // prefers a fault that had just restarted the member, then one that had just begun, then any active one. It returns nil
 // if none of these groups has exactly one fault.
 func (r *Reading) faultBehindExit(member string, at float64) *int {
-	var all, just []int
+	var active, recent []int
 	for i, k := range r.strikes {
 		if !k.InForce(at) || k.Clock || !slices.Contains(k.Troubled, member) {
 			continue
 		}
-		if all = append(all, i); at-*k.Acted < results.JustThen {
-			just = append(just, i)
+		active = append(active, i)
+		if at-*k.Acted < results.JustThen {
+			recent = append(recent, i)
 		}
 	}
-	restarted := slices.DeleteFunc(slices.Clone(just), func(i int) bool { return r.strikes[i].Restarted != member })
-	for _, some := range [][]int{restarted, just, all} {
-		if len(some) == 1 {
-			return &some[0]
+	restarted := slices.DeleteFunc(slices.Clone(recent), func(i int) bool { return r.strikes[i].Restarted != member })
+	for _, candidates := range [][]int{restarted, recent, active} {
+		if len(candidates) == 1 {
+			return &candidates[0]
 		}
 	}
 	return nil
 }
 
-// seconds returns the spans in seconds since the start of the load; one without an end ends with the record.
-func (r *Reading) seconds(spans []Span) (all [][2]float64) {
+// spanSeconds returns the spans in seconds since the start of the load. An open span ends with the record.
+func (r *Reading) spanSeconds(spans []Span) (all [][2]float64) {
 	for _, s := range spans {
-		all = append(all, [2]float64{r.Since(s.From), r.Since(min(s.To, r.end))})
+		all = append(all, [2]float64{r.Since(s.From), r.Since(min(s.To, r.recordEnd))})
 	}
 	return all
 }
 
-func countsFor(of map[string]*partCounts, name string) *partCounts {
-	if of[name] == nil {
-		of[name] = &partCounts{}
+// countsFor returns the named counts, and adds them if they are missing.
+func countsFor(byName map[string]*partCounts, name string) *partCounts {
+	if byName[name] == nil {
+		byName[name] = &partCounts{}
 	}
-	return of[name]
+	return byName[name]
 }
 
-func (r *Reading) parts(of map[string]*partCounts, service []outage.Part) []results.Part {
+// parts combines the counts and the service of each client, member or region, in the order of their names.
+func (r *Reading) parts(counts map[string]*partCounts, service []outage.Part) []results.Part {
 	parts := []results.Part{}
-	for _, name := range slices.SortedFunc(maps.Keys(of), link.CompareHosts) {
-		p := results.Part{Name: name, Region: r.Info.Regions[name], Ops: of[name].ops, Good: r.byPhase(of[name].good)}
+	for _, name := range slices.SortedFunc(maps.Keys(counts), link.CompareHosts) {
+		c := counts[name]
+		p := results.Part{Name: name, Region: r.Info.Regions[name], Ops: c.ops, Good: r.sharesByPhase(c.withinSLO)}
 		if i := slices.IndexFunc(service, func(s outage.Part) bool { return s.Name == name }); i >= 0 {
 			p.Reads, p.Writes = r.gap(service[i].Reads), r.gap(service[i].Writes)
 			if all := r.gap(service[i].Service); all != nil {
@@ -210,8 +223,8 @@ func (r *Reading) parts(of map[string]*partCounts, service []outage.Part) []resu
 	return parts
 }
 
-// byPhase returns the shares of the phases that have operations, and that of all.
-func (r *Reading) byPhase(by [3]results.Share) (out results.ByPhase[*results.Share]) {
+// sharesByPhase returns the share within SLO of each phase that has operations, and of all phases together.
+func (r *Reading) sharesByPhase(by [3]results.Share) (out results.ByPhase[*results.Share]) {
 	ratio := func(s results.Share) *results.Share {
 		if s.Offered == 0 {
 			return nil
@@ -230,29 +243,30 @@ func (r *Reading) byPhase(by [3]results.Share) (out results.ByPhase[*results.Sha
 // stages counts the operations of each stage by outcome.
 func (r *Reading) stages() (s results.Stages) {
 	for _, o := range r.H.Rows() {
-		to := &s.Load
+		stage := &s.Load
 		switch o.Stage {
 		case history.Load:
 		case history.Preload:
-			to = &s.Preload
+			stage = &s.Preload
 		case history.Final:
-			to = &s.Final
+			stage = &s.Final
 		default:
 			continue
 		}
-		to.Offered++
+		stage.Offered++
 		switch o.Outcome {
 		case history.OK:
-			to.OK++
+			stage.OK++
 			if o.Kind == history.Write {
-				if to.Writes++; !o.Wrote() {
-					to.Idle++
+				stage.Writes++
+				if !o.Wrote() {
+					stage.Idle++
 				}
 			}
 		case history.Failed:
-			to.Failed++
+			stage.Failed++
 		default:
-			to.Unknown++
+			stage.Unknown++
 		}
 	}
 	return s
@@ -261,9 +275,9 @@ func (r *Reading) stages() (s results.Stages) {
 // maxErrorKinds is how many distinct errors a summary lists. ops.jsonl has all of them.
 const maxErrorKinds = 50
 
-// errors counts the errors of the load by text and outcome. It strips the member's name from the text, so that the same
-// error from three members is one entry.
-func (r *Reading) errors() []results.ErrorCount {
+// errorCounts counts the errors of the load by text and outcome. It strips the member's name from the text, so that
+// the same error from three members is one entry.
+func (r *Reading) errorCounts() []results.ErrorCount {
 	type kind struct{ text, outcome string }
 	counts := map[kind]*results.ErrorCount{}
 	for i, row := range r.H.Rows() {
@@ -273,7 +287,9 @@ func (r *Reading) errors() []results.ErrorCount {
 		o := r.H.At(i)
 		k := kind{cmp.Or(strings.TrimPrefix(o.Error, "through "+o.Via+": "), "no reason given"), o.Outcome.String()}
 		if counts[k] == nil {
-			counts[k] = &results.ErrorCount{Text: k.text, Outcome: k.outcome, Via: map[string]int{}, Served: o.NoLease()}
+			counts[k] = &results.ErrorCount{
+				Text: k.text, Outcome: k.outcome, Via: map[string]int{}, Served: o.NoLease(),
+			}
 		}
 		counts[k].N++
 		counts[k].Via[o.Via]++

@@ -16,15 +16,15 @@ type Reading struct {
 	H    *history.History
 	Info Info
 
-	load0   time.Duration // start of the load, since the epoch; 0 where there was none
-	LoadEnd time.Duration
-	Loaded  bool
-	end     time.Duration // the last instant in the record
+	loadStart time.Duration // since the epoch; 0 if there was no load
+	LoadEnd   time.Duration // since the epoch
+	Loaded    bool          // the run reached its load phase
+	recordEnd time.Duration // the last instant in the record
 
 	strikes            []results.Strike
-	seen               map[int]*verification // by strike
+	verifications      map[int]*verification // by fault number
 	state              *faultState
-	served             *outage.Parts // the cached result of service
+	cachedService      *outage.Parts // the cached result of service
 	FaultFrom, faultTo time.Duration // since the epoch; -1 if no fault was injected
 }
 
@@ -32,32 +32,41 @@ type Reading struct {
 func NewReading(h *history.History, info Info) *Reading {
 	h = h.Packed()
 	r := &Reading{H: h, Info: info, FaultFrom: -1, faultTo: -1}
-	r.load0, r.Loaded = h.PhaseStart("load")
+	r.loadStart, r.Loaded = h.PhaseStart("load")
 	for i := range h.Events {
-		r.end = max(r.end, h.Events[i].At)
+		r.recordEnd = max(r.recordEnd, h.Events[i].At)
 	}
 	for _, o := range h.Rows() {
-		r.end = max(r.end, o.Return)
+		r.recordEnd = max(r.recordEnd, o.Return)
 	}
 	for i := range h.Passes {
-		r.end = max(r.end, h.Passes[i].Return)
+		r.recordEnd = max(r.recordEnd, h.Passes[i].Return)
 	}
-	r.LoadEnd = r.load0 + info.Duration
+	r.LoadEnd = r.loadStart + info.Duration
 	if at, ok := h.PhaseStart("drain"); ok {
 		// The runner may record the drain late if a heal is in progress, but no load was sent in that time.
 		r.LoadEnd = min(r.LoadEnd, at)
-	} else if r.end < r.LoadEnd {
-		r.LoadEnd = max(r.end, r.load0) // cut short in the middle of the load
+	} else if r.recordEnd < r.LoadEnd {
+		r.LoadEnd = max(r.recordEnd, r.loadStart) // cut short in the middle of the load
 	}
 	r.strikes = r.readStrikes()
 	r.state = r.replayFaults()
-	for i, did := range r.faultActions() {
-		if i < len(r.strikes) {
-			r.strikes[i].Did = did
-			if r.Info.Fronted && !slices.Contains(r.state.members, did.Hosts[0]) && did.Did != results.Partitioned {
-				// It hit the front servers, not the members that it chose.
-				r.strikes[i].Detail = string(did.Did) + " " + strings.Join(did.Hosts, ", ")
-			}
+	r.addFaultTargets()
+	r.addFaultEffects()
+	r.setFaultWindow()
+	return r
+}
+
+// addFaultTargets sets what each injection did, and to which hosts.
+func (r *Reading) addFaultTargets() {
+	for i, action := range r.faultActions() {
+		if i >= len(r.strikes) {
+			continue
+		}
+		r.strikes[i].Did = action
+		if r.Info.Fronted && !slices.Contains(r.state.members, action.Hosts[0]) && action.Did != results.Partitioned {
+			// It hit the front servers, not the members that it chose.
+			r.strikes[i].Detail = string(action.Did) + " " + strings.Join(action.Hosts, ", ")
 		}
 	}
 	for i, hosts := range r.impairedHosts() {
@@ -65,48 +74,56 @@ func NewReading(h *history.History, info Info) *Reading {
 			r.strikes[i].LinksOf = hosts
 		}
 	}
-	for i, did := range r.state.strikes {
+}
+
+// addFaultEffects copies the results of replayFaults to the injections.
+func (r *Reading) addFaultEffects() {
+	for i, effect := range r.state.effects {
 		if i >= len(r.strikes) {
 			continue // it acted, but was never recorded as injected
 		}
-		r.strikes[i].Troubled, r.strikes[i].HarmedLeader = did.faultedMembers, did.harmedLeader
-		r.strikes[i].TookLeader, r.strikes[i].Nothing = did.tookLeader, did.empty && !did.acted
-		r.strikes[i].Redundant, r.strikes[i].Clock, r.strikes[i].Clients = did.redundant, did.clock, did.clients
-		if did.exitedAt > 0 {
-			r.strikes[i].Felled = new(r.Since(did.exitedAt))
+		s := &r.strikes[i]
+		s.Troubled, s.Restarted = effect.faultedMembers, effect.restarted
+		s.TookLeader, s.TookMajority, s.HarmedLeader = effect.tookLeader, effect.tookMajority, effect.hitLeader
+		s.Redundant, s.Clock, s.Clients = effect.redundant, effect.clockOnly, effect.hitClients
+		s.Nothing = effect.emptyOverlay && !effect.acted
+		if effect.exitedAt > 0 {
+			s.Felled = new(r.Since(effect.exitedAt))
 		}
-		r.strikes[i].Restarted, r.strikes[i].TookMajority = did.restarted, did.tookMajority
 	}
+}
+
+// setFaultWindow sets when the first fault acted and when the last one was healed.
+func (r *Reading) setFaultWindow() {
 	for _, s := range r.strikes {
 		if s.Struck == nil || s.Nothing {
 			continue
 		}
-		from, to := r.at(*s.Acted), r.LoadEnd
+		from, to := r.instantAt(*s.Acted), r.LoadEnd
 		if s.Healed != nil {
-			to = r.at(*s.Healed)
+			to = r.instantAt(*s.Healed)
 		}
 		if r.FaultFrom < 0 || from < r.FaultFrom {
 			r.FaultFrom = from
 		}
 		r.faultTo = max(r.faultTo, to)
 	}
-	return r
 }
 
-// measuredFrom returns when the warm-up ended; without one, when the load began.
-func (r *Reading) measuredFrom() time.Duration { return r.load0 + r.Info.Warmup }
+// measuredFrom returns the end of the warm-up, or the start of the load if there was none.
+func (r *Reading) measuredFrom() time.Duration { return r.loadStart + r.Info.Warmup }
 
-// isMeasured reports whether the operation is of the load, and was not due in its warm-up.
+// isMeasured reports whether the operation belongs to the load and was not due in its warm-up.
 func (r *Reading) isMeasured(o *history.Row) bool {
 	return o.Stage == history.Load && (r.Info.Warmup == 0 || o.Due >= r.measuredFrom())
 }
 
 // Since converts an instant to seconds since the start of the load, to the microsecond.
-func (r *Reading) Since(at time.Duration) float64 { return Seconds(at - r.load0) }
+func (r *Reading) Since(at time.Duration) float64 { return Seconds(at - r.loadStart) }
 
-// at is the inverse of Since.
-func (r *Reading) at(s float64) time.Duration {
-	return r.load0 + time.Duration(s*1e6+0.5)*time.Microsecond
+// instantAt is the inverse of Since.
+func (r *Reading) instantAt(seconds float64) time.Duration {
+	return r.loadStart + time.Duration(seconds*1e6+0.5)*time.Microsecond
 }
 
 // Seconds returns d in seconds, to the microsecond.

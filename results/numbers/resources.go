@@ -17,36 +17,36 @@ const (
 	metricFsyncP99 = "etcd_disk_wal_fsync_duration_seconds_p99"
 )
 
-// resources returns what the nodes used; nil where they report none of it.
+// resources returns the nodes' resource usage, or nil if they report none.
 func (r *Reading) resources(members map[string]map[string]results.Metric) *results.Resources {
-	var u results.Resources
-	raise := func(most **float64, v float64) {
-		if *most == nil || v > **most {
-			*most = &v
+	var usage results.Resources
+	raise := func(peak **float64, v float64) {
+		if *peak == nil || v > **peak {
+			*peak = &v
 		}
 	}
 	for _, metrics := range members {
 		if m, ok := metrics[metricMemory]; ok {
-			raise(&u.PeakMemory, m.Max)
+			raise(&usage.PeakMemory, m.Max)
 		}
 		if m, ok := metrics[metricDatabase]; ok {
-			raise(&u.Database, m.Max)
+			raise(&usage.Database, m.Max)
 		}
 	}
-	var cpu time.Duration // whole numbers, whose sum does not depend on the order of the map
-	for _, counted := range r.counterIncreases() {
-		if seconds, ok := counted[metricCPU]; ok {
+	var cpu time.Duration // an integer, so that the sum does not depend on the order of the map
+	for _, increases := range r.counterIncreases() {
+		if seconds, ok := increases[metricCPU]; ok {
 			cpu += duration(seconds)
-			u.CPUTime = new(Millis(cpu))
+			usage.CPUTime = new(Millis(cpu))
 		}
-		if seconds, ok := foldHistograms(counted)[metricFsyncP99]; ok {
-			raise(&u.FsyncP99, stats.Round(1e3*seconds, 3))
+		if seconds, ok := foldHistograms(increases)[metricFsyncP99]; ok {
+			raise(&usage.FsyncP99, stats.Round(1e3*seconds, 3))
 		}
 	}
-	if u == (results.Resources{}) {
+	if usage == (results.Resources{}) {
 		return nil
 	}
-	return &u
+	return &usage
 }
 
 // counterIncreases returns how much each counter of each node rose during the load. An interval between two samples

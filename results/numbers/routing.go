@@ -3,6 +3,7 @@ package numbers
 import (
 	"cmp"
 	"slices"
+	"sort"
 
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -17,33 +18,61 @@ func (r *Reading) Misdirected(s results.Summary, all []results.Downtime) {
 		unavailable[m.Name] = unionSpans(s.LoadEnd, m.Unable, m.Outages)
 	}
 	for i, shares := range r.sharesByMember(all) {
-		d := all[i]
-		if m := explainingMember(s, d, all); shares[m] > 0.4 {
-			all[i].Chance = m
+		d := &all[i]
+		if m := explainingMember(s, *d, all); shares[m] > largeShare {
+			d.Chance = m
 		}
-		away := func(m results.Part) float64 { return results.Overlap(d.Span(), unavailable[m.Name]...) }
-		to, sum := []string(nil), 0.0
-		for _, m := range s.Outages.Members {
-			if 2*away(m) >= d.Length && shares[m.Name] > 0 {
-				to, sum = append(to, m.Name), sum+shares[m.Name]
-			}
+		if explainedByFault(s, *d) {
+			continue
 		}
-		if one := dominantMember(shares); one != "" && results.Overlap(d.Span(), unavailable[one]...) > 0 {
-			to, sum = []string{one}, shares[one]
-		}
-		up := func(m results.Part) bool { return !slices.Contains(to, m.Name) && 2*away(m) < d.Length }
-		own := len(d.Others) == 0 && d.Late == 0 // its fault explains it, and the others may have had to elect a leader
-		if own && s.Load.InFlight > 0 && d.Strike != nil {
-			k := s.Strikes[*d.Strike]
-			own = k.TookLeader || k.HarmedLeader || k.TookMajority
-		}
-		if !own && sum >= nearlyAllShare && slices.ContainsFunc(s.Outages.Members, up) {
-			if all[i].Through = to[0]; len(to) > 1 {
-				all[i].ThroughToo = to[1:]
+		if members := downRecipients(s, *d, shares, unavailable); len(members) > 0 {
+			d.Through = members[0]
+			if len(members) > 1 {
+				d.ThroughToo = members[1:]
 			}
 		}
 	}
 }
+
+// explainedByFault reports whether the outage's own fault explains it, for example by forcing an election. In a closed
+// loop, only a fault that hit the leader or the majority does.
+func explainedByFault(s results.Summary, d results.Downtime) bool {
+	if len(d.Others) > 0 || d.Late != 0 {
+		return false
+	}
+	if s.Load.InFlight > 0 && d.Strike != nil {
+		k := s.Strikes[*d.Strike]
+		return k.TookLeader || k.HarmedLeader || k.TookMajority
+	}
+	return true
+}
+
+// downRecipients returns the members that were down and received nearly all operations of the outage. It returns nil
+// unless another member was up for most of the time. shares and unavailable are by member.
+func downRecipients(
+	s results.Summary, d results.Downtime, shares map[string]float64, unavailable map[string][][2]float64,
+) (members []string) {
+	downtime := func(member string) float64 { return results.Overlap(d.Span(), unavailable[member]...) }
+	share := 0.0
+	for _, m := range s.Outages.Members {
+		if 2*downtime(m.Name) >= d.Length && shares[m.Name] > 0 {
+			members, share = append(members, m.Name), share+shares[m.Name]
+		}
+	}
+	if m := dominantMember(shares); m != "" && downtime(m) > 0 {
+		members, share = []string{m}, shares[m]
+	}
+	otherUp := slices.ContainsFunc(s.Outages.Members, func(m results.Part) bool {
+		return !slices.Contains(members, m.Name) && 2*downtime(m.Name) < d.Length
+	})
+	if share < nearlyAllShare || !otherUp {
+		return nil
+	}
+	return members
+}
+
+// largeShare is the share of a client's operations above which one member's outage can become the client's.
+const largeShare = 0.4
 
 // nearlyAllShare is the smallest share of operations that counts as nearly all.
 const nearlyAllShare = 0.8
@@ -60,47 +89,46 @@ func dominantMember(shares map[string]float64) string {
 
 // sharesByMember returns, for each outage of the load, the share of its operations that were last sent to each member.
 func (r *Reading) sharesByMember(all []results.Downtime) []map[string]float64 {
-	type whose struct{ of, kind string }
-	places := map[whose][]int{} // in order of time
+	type partKey struct{ of, kind string }
+	byPart := map[partKey][]int{} // indexes into all, in order of time
+	var during [][2]float64
 	for i, d := range all {
 		if d.Scope != results.OfMember {
-			places[whose{d.Of, d.Kind}] = append(places[whose{d.Of, d.Kind}], i)
+			key := partKey{d.Of, d.Kind}
+			byPart[key], during = append(byPart[key], i), append(during, d.Span())
 		}
 	}
-	if len(places) == 0 {
+	if len(byPart) == 0 {
 		return nil
 	}
-	var during [][2]float64
-	for _, some := range places {
-		slices.SortFunc(some, func(a, b int) int { return cmp.Compare(all[a].From, all[b].From) })
-		for _, i := range some {
-			during = append(during, all[i].Span())
-		}
+	for _, indexes := range byPart {
+		slices.SortFunc(indexes, func(a, b int) int { return cmp.Compare(all[a].From, all[b].From) })
 	}
 	during = unionSpans(forever, during)
 	sent, due := make([]map[string]float64, len(all)), make([]float64, len(all))
-	count := func(w whose, at float64, via string) {
-		ends := func(i int, at float64) int { return cmp.Compare(all[i].To()-1e-7, at) } // the end is not in it
-		n, _ := slices.BinarySearchFunc(places[w], at, ends)
-		if n == len(places[w]) || at < all[places[w][n]].From {
+	count := func(indexes []int, at float64, via string) {
+		const epsilon = 1e-7 // an outage excludes its end
+		n := sort.Search(len(indexes), func(n int) bool { return all[indexes[n]].To()-epsilon >= at })
+		if n == len(indexes) || at < all[indexes[n]].From {
 			return
 		}
-		i := places[w][n]
-		if due[i]++; sent[i] == nil {
+		i := indexes[n]
+		if sent[i] == nil {
 			sent[i] = map[string]float64{}
 		}
 		sent[i][via]++
+		due[i]++
 	}
 	for i, o := range r.H.Rows() {
 		at := r.Since(o.Due)
-		n, _ := slices.BinarySearchFunc(during, at, func(s [2]float64, at float64) int { return cmp.Compare(s[1], at) })
+		n := sort.Search(len(during), func(n int) bool { return during[n][1] >= at })
 		if o.Stage != history.Load || n == len(during) || at < during[n][0] {
 			continue
 		}
 		client, via := r.H.Hosts(i)
 		for _, of := range slices.Compact([]string{client, r.Info.Regions[client], ""}) {
-			count(whose{of, ""}, at, via)
-			count(whose{of, r.kindOf(i, o)}, at, via)
+			count(byPart[partKey{of, ""}], at, via)
+			count(byPart[partKey{of, r.kindOf(i, o)}], at, via)
 		}
 	}
 	for i := range sent {
@@ -113,19 +141,22 @@ func (r *Reading) sharesByMember(all []results.Downtime) []map[string]float64 {
 
 // explainingMember returns the member whose outage may explain that of a client or region, if much was sent to it.
 func explainingMember(s results.Summary, d results.Downtime, all []results.Downtime) (member string) {
-	uneven := func(i int) bool { return !treatsClientsAlike(s, s.Strikes[i]) }
-	if d.Scope == results.OfAll || d.Scope == results.OfMember || d.Strike == nil ||
-		uneven(*d.Strike) || slices.ContainsFunc(d.Others, uneven) {
+	if d.Scope == results.OfAll || d.Scope == results.OfMember || d.Strike == nil {
 		return ""
 	}
-	if 2*results.Overlap(d.Span(), s.Unavailability.Total().Outages...) >= d.Length { // so were the others
+	uneven := func(i int) bool { return !treatsClientsAlike(s, s.Strikes[i]) }
+	if uneven(*d.Strike) || slices.ContainsFunc(d.Others, uneven) {
+		return ""
+	}
+	if 2*results.Overlap(d.Span(), s.Unavailability.Total().Outages...) >= d.Length { // all clients were down
 		return ""
 	}
 	var down [][2]float64
 	for _, m := range all {
 		if m.Scope != results.OfMember || results.Overlap(d.Span(), m.Span()) == 0 {
 			continue
-		} else if member != "" && member != m.Of {
+		}
+		if member != "" && member != m.Of {
 			return ""
 		}
 		member, down = m.Of, append(down, m.Span())
@@ -133,8 +164,10 @@ func explainingMember(s results.Summary, d results.Downtime, all []results.Downt
 	if down = unionSpans(forever, down); len(down) == 0 {
 		return ""
 	}
-	served := d.Answered+d.Late > 0 || down[0][0] < d.From-results.JustThen // so it does not depend on that member
-	if !served || results.Overlap(d.Span(), down...) < results.AsGood*d.Length || downFor(all, member) < 2*downFor(all, d.Of) {
+	// A client that was served while the member was down does not depend on it.
+	served := d.Answered+d.Late > 0 || down[0][0] < d.From-results.JustThen
+	covered := results.Overlap(d.Span(), down...) >= results.AsGood*d.Length
+	if !served || !covered || downFor(all, member) < 2*downFor(all, d.Of) {
 		return ""
 	}
 	return member
@@ -151,7 +184,7 @@ func downFor(all []results.Downtime, of string) float64 {
 	return results.Overlap([2]float64{0, forever}, unionSpans(forever, spans)...)
 }
 
-// treatsClientsAlike reports whether the strike is known to have treated all clients alike.
+// treatsClientsAlike reports whether the fault is known to have treated all clients alike.
 func treatsClientsAlike(s results.Summary, k results.Strike) bool {
 	if k.Did == nil {
 		return !k.Clients && !k.Marked

@@ -29,8 +29,8 @@ func (r *Reading) Unanswered() map[string][]Span {
 	return spans
 }
 
-// memberSilences is like Unanswered. It omits spans that are not outages and have fewer than least operations.
-func (r *Reading) memberSilences(least int) map[string][]Silence {
+// memberSilences is like Unanswered. It omits spans that are not outages and have fewer than minOps operations.
+func (r *Reading) memberSilences(minOps int) map[string][]Silence {
 	members := r.service().Members
 	if len(members) == 0 {
 		return r.statusSilences()
@@ -42,7 +42,7 @@ func (r *Reading) memberSilences(least int) map[string][]Silence {
 			case s.Length() <= r.Info.ElectionTimeout:
 			case s.Outage:
 				all[m.Name] = append(all[m.Name], Silence{Span: Span{s.From, s.To}})
-			case s.Due >= least:
+			case s.Due >= minOps:
 				all[m.Name] = append(all[m.Name], Silence{Span{s.From, s.To}, s.Due})
 			}
 		}
@@ -54,12 +54,15 @@ func (r *Reading) memberSilences(least int) map[string][]Silence {
 // election timeout. A span is explained by a fault that was active or had ended less than an election timeout before,
 // or by a defragmentation.
 func (r *Reading) Silences() map[string][]Silence {
-	all, upkeep := r.memberSilences(3), r.defragmentations()
+	const minOps = 3
+	all, defragmentations := r.memberSilences(minOps), r.defragmentations()
 	for member, spans := range all {
 		all[member] = slices.DeleteFunc(spans, func(s Silence) bool {
-			struck := r.FaultFrom >= 0 && s.From < r.faultTo+r.Info.ElectionTimeout && s.To > r.FaultFrom
-			struck = struck || defragmentingMember(upkeep, member, r.Since(s.From), r.Since(s.To)) != ""
-			return struck || s.From < r.load0 || s.From >= r.LoadEnd || s.To >= r.end || s.To-s.From <= r.Info.ElectionTimeout
+			underFault := r.FaultFrom >= 0 && s.From < r.faultTo+r.Info.ElectionTimeout && s.To > r.FaultFrom
+			explained := underFault ||
+				defragmentingMember(defragmentations, member, r.Since(s.From), r.Since(s.To)) != ""
+			inLoad := s.From >= r.loadStart && s.From < r.LoadEnd && s.To < r.recordEnd
+			return explained || !inLoad || s.To-s.From <= r.Info.ElectionTimeout
 		})
 	}
 	return all
@@ -79,7 +82,7 @@ func (r *Reading) statusSilences() map[string][]Silence {
 		}
 	}
 	for node, from := range since {
-		spans[node] = append(spans[node], Silence{Span: Span{from, r.end}})
+		spans[node] = append(spans[node], Silence{Span: Span{from, r.recordEnd}})
 	}
 	return spans
 }
@@ -105,13 +108,13 @@ type Ending struct {
 // AroundEnd returns the last answer before the end of the load, and the first answers after it.
 func (r *Reading) AroundEnd() Ending {
 	counts := func(o *history.Row) bool { return o.Stage == history.Load && !o.Serializable() }
-	end, before := Ending{Through: map[[2]string]float64{}}, r.load0
+	end, lastAnswer := Ending{Through: map[[2]string]float64{}}, r.loadStart
 	for i, o := range r.H.Rows() {
 		at, probe := r.Since(o.Return), o.Stage == history.Probing && !r.Info.Fronted
 		switch {
 		case !counts(o) || !gotAnswer(o):
 		case o.Return < r.LoadEnd:
-			before = max(before, o.Return)
+			lastAnswer = max(lastAnswer, o.Return)
 		default:
 			end.Next = min(cmp.Or(end.Next, at), at)
 		}
@@ -119,19 +122,19 @@ func (r *Reading) AroundEnd() Ending {
 			continue
 		}
 		_, via := r.H.Hosts(i)
-		for _, of := range [][2]string{{via, ""}, {via, r.kindOf(i, o)}} {
-			first := end.Through[of]
+		for _, key := range [][2]string{{via, ""}, {via, r.kindOf(i, o)}} {
+			first := end.Through[key]
 			if gotAnswer(o) {
 				first = min(cmp.Or(first, at), at)
 			}
-			end.Through[of] = first
+			end.Through[key] = first
 		}
 	}
 	for _, o := range r.H.Rows() {
-		if counts(o) && o.Due >= before {
+		if counts(o) && o.Due >= lastAnswer {
 			end.Due++
 		}
 	}
-	end.Last = r.Since(before)
+	end.Last = r.Since(lastAnswer)
 	return end
 }

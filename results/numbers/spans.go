@@ -33,7 +33,7 @@ func widenSpan(at [2]float64, others [][2]float64) [2]float64 {
 	return wide
 }
 
-// longSpans returns the spans of half a second or more; nil for none.
+// longSpans returns the spans that last half a second or more.
 func longSpans(spans [][2]float64) (long [][2]float64) {
 	for _, at := range spans {
 		if at[1]-at[0] >= results.JustThen {
@@ -43,7 +43,7 @@ func longSpans(spans [][2]float64) (long [][2]float64) {
 	return long
 }
 
-// noLeader returns when no member was seen to lead, until the end of the load at least.
+// noLeader returns the spans in which no member was seen to lead. If the last one is open, it lasts until end.
 func noLeader(leaders []results.Leadership, end float64) (spans [][2]float64) {
 	for i, l := range leaders {
 		if l.Node == "" {

@@ -14,10 +14,10 @@ import (
 
 // service returns the service of all clients and members. It caches the result.
 func (r *Reading) service() outage.Parts {
-	if r.served == nil {
-		r.served = new(r.judgeService(false))
+	if r.cachedService == nil {
+		r.cachedService = new(r.judgeService(false))
 	}
-	return *r.served
+	return *r.cachedService
 }
 
 // WithLockWaits returns the outages of all clients together if waits for locks count as downtime, the longest first.
@@ -28,9 +28,9 @@ func (r *Reading) WithLockWaits(s results.Summary) []results.Downtime {
 	return all
 }
 
-// judgeService returns the service of all parts. If waits is true, time spent waiting for a lock counts as latency.
-func (r *Reading) judgeService(waits bool) outage.Parts {
-	w := outage.Window{Begin: r.load0, Fault: r.LoadEnd, End: r.LoadEnd}
+// judgeService returns the service of all parts. If countLockWaits is set, waiting for a lock counts as latency.
+func (r *Reading) judgeService(countLockWaits bool) outage.Parts {
+	w := outage.Window{Begin: r.loadStart, Fault: r.LoadEnd, End: r.LoadEnd}
 	if r.FaultFrom >= 0 {
 		w.Fault = r.FaultFrom
 	}
@@ -39,18 +39,17 @@ func (r *Reading) judgeService(waits bool) outage.Parts {
 	})
 	for _, stage := range []history.Stage{history.Load, history.Probing} {
 		for _, o := range r.H.In(stage) {
-			if waits { // o is overwritten by the next
-				o.Waited = 0
+			if countLockWaits {
+				o.Waited = 0 // o is a copy
 			}
 			load.Add(o)
 		}
 	}
-	for member, spans := range r.statusSilences() {
-		if r.Info.Fronted { // the server beside a dead member may use the others
-			break
-		}
-		for _, s := range spans {
-			load.Down(member, s.From, s.To)
+	if !r.Info.Fronted { // the server beside a dead member may use the others
+		for member, spans := range r.statusSilences() {
+			for _, s := range spans {
+				load.Down(member, s.From, s.To)
+			}
 		}
 	}
 	return load.Parts(w)
@@ -65,7 +64,8 @@ func (r *Reading) TooRare(gap float64) bool { return r.service().All.TooRare(dur
 func (r *Reading) LockTime() float64 {
 	var took []time.Duration
 	for i, o := range r.H.Rows() {
-		if o.Stage == history.Load && o.Outcome == history.OK && !o.Plain() && (r.FaultFrom < 0 || o.Return < r.FaultFrom) {
+		inBaseline := o.Stage == history.Load && (r.FaultFrom < 0 || o.Return < r.FaultFrom)
+		if inBaseline && o.Outcome == history.OK && !o.Plain() {
 			if op := r.H.At(i); op.Lock != "" {
 				took = append(took, o.Latency()-op.Waited)
 			}
@@ -81,10 +81,15 @@ func (r *Reading) LockTime() float64 {
 // more than twice that of all operations. Otherwise it returns "".
 func (r *Reading) Rare() string {
 	all := r.service().All
-	for i, k := range []outage.Service{all.Writes, all.Reads} {
-		if k.Asked > 0 && len(k.Outages)+len(k.Possible) == 0 && k.Floor > 2*all.Floor && k.TooRare(k.Longest.Length()) {
-			return []string{"writes", "reads"}[i]
-		}
+	tooRare := func(kind outage.Service) bool {
+		noOutage := kind.Asked > 0 && len(kind.Outages)+len(kind.Possible) == 0
+		return noOutage && kind.Floor > 2*all.Floor && kind.TooRare(kind.Longest.Length())
+	}
+	switch {
+	case tooRare(all.Writes):
+		return "writes"
+	case tooRare(all.Reads):
+		return "reads"
 	}
 	return ""
 }
@@ -94,7 +99,7 @@ func (r *Reading) span(s outage.Stretch) [2]float64 {
 	return [2]float64{r.Since(s.From), r.Since(s.To)}
 }
 
-// gap returns what a summary says of the service of a part; nil where nothing was asked.
+// gap converts the service of a part to its form in a summary. It returns nil if the part had no operations.
 func (r *Reading) gap(s outage.Service) *results.Gap {
 	if s.Asked == 0 {
 		return nil
@@ -104,8 +109,9 @@ func (r *Reading) gap(s outage.Service) *results.Gap {
 		Usual: new(Millis(s.Floor)), Down: Millis(s.Down()), Outages: [][2]float64{},
 	}
 	for _, o := range s.Outages {
-		if g.Outages = append(g.Outages, r.span(o)); !s.OfMember {
-			g.Answered = append(g.Answered, stats.Round(float64(o.Acked)/float64(o.Due), 6))
+		g.Outages = append(g.Outages, r.span(o))
+		if !s.OfMember {
+			g.Answered = append(g.Answered, shareOfDue(o.Acked, o))
 		}
 	}
 	for _, o := range s.Possible {
@@ -113,7 +119,9 @@ func (r *Reading) gap(s outage.Service) *results.Gap {
 	}
 	for _, o := range slices.Concat(s.Outages, s.Possible) {
 		if o.Idle+o.Unseen > 0 {
-			g.Pauses = append(g.Pauses, results.Pause{From: r.Since(o.From), In: Millis(o.Idle), Before: Millis(o.Unseen)})
+			g.Pauses = append(g.Pauses, results.Pause{
+				From: r.Since(o.From), In: Millis(o.Idle), Before: Millis(o.Unseen),
+			})
 		}
 	}
 	return g
@@ -122,24 +130,29 @@ func (r *Reading) gap(s outage.Service) *results.Gap {
 // slowMedian returns the median latency, in milliseconds, of the operations due between the last outage and the heal.
 // It returns nil unless nearly all of them took at least the minimum outage length: the store was slow, but not down.
 func (r *Reading) slowMedian(all outage.Service) *float64 {
-	from := r.FaultFrom
+	if r.FaultFrom < 0 {
+		return nil
+	}
+	from, to := r.FaultFrom, min(r.faultTo, r.LoadEnd)
 	if n := len(all.Outages); n > 0 {
 		from = max(from, all.Outages[n-1].To)
 	}
 	var took []time.Duration
 	quick := 0
 	for i, o := range r.H.Rows() {
-		if o.Stage != history.Load || o.Outcome != history.OK || r.FaultFrom < 0 || o.Due < from || o.Due >= min(r.faultTo, r.LoadEnd) {
+		within := from <= o.Due && o.Due < to
+		if o.Stage != history.Load || o.Outcome != history.OK || !within {
 			continue
 		}
 		latency := o.Latency()
 		if !o.Plain() {
 			latency -= r.H.At(i).Waited // it waited for other clients, not for the store
 		}
-		if took = append(took, latency); latency >= all.Floor {
-			continue
+		took = append(took, latency)
+		if latency < all.Floor {
+			quick++
 		}
-		if quick++; quick > r.H.Len()/quickOpRatio {
+		if quick > r.H.Len()/quickOpRatio { // too many, whatever follows
 			return nil
 		}
 	}
@@ -159,74 +172,91 @@ const minSlowOps = 20
 // faultImpact is what a fault did to the service.
 type faultImpact struct {
 	outage.Stretch
-	took             time.Duration // to recover; at least that long if the stretch is an outage without an end
-	there, heal, own bool          // own: the fault caused the stretch
+	took   time.Duration // the time to recover; a lower bound if the stretch is an outage without an end
+	found  bool          // the fault has a stretch
+	caused bool          // the fault or its heal caused the stretch, and did not only prolong it
+	byHeal bool          // the heal caused it
 }
 
+// unavailability returns the outages of all clients together, and the recovery from each fault.
 func (r *Reading) unavailability(parts outage.Parts) results.Unavailability {
 	n, all := len(r.strikes), parts.All
-	u := results.Unavailability{Outages: []results.Outage{}, TTR: make([]*float64, n), Censored: make([]bool, n), Recoveries: make([]results.Recovery, n)}
+	u := results.Unavailability{
+		Outages: []results.Outage{},
+		TTR:     make([]*float64, n), Censored: make([]bool, n), Recoveries: make([]results.Recovery, n),
+	}
 	if !r.Loaded || all.Asked == 0 { // without requests, silence shows nothing
 		return u
 	}
 	total := r.gap(all.Service)
-	u.LongestGap, u.Gap, u.Lasted, u.Usual, u.Down, u.Possible = total.Length, total.At, total.Lasted, total.Usual, total.Down, total.Possible
-	u.Pauses = total.Pauses
-	slow := func(kind string, of outage.Service) {
-		for _, x := range of.Slow {
-			share := func(n int) float64 { return stats.Round(float64(n)/float64(x.Due), 6) }
-			u.Slow = append(u.Slow, results.SlowGap{Kind: kind, At: r.span(x), Answered: share(x.Acked), Lost: share(x.Lost)})
-		}
-	}
+	u.LongestGap, u.Gap, u.Lasted = total.Length, total.At, total.Lasted
+	u.Usual, u.Down, u.Possible, u.Pauses = total.Usual, total.Down, total.Possible, total.Pauses
 	if r.Info.LocalReads {
-		slow("writes", all.Writes)
-		slow("reads", all.Reads)
+		u.Slow = append(r.slowGaps("writes", all.Writes), r.slowGaps("reads", all.Reads)...)
 	} else {
-		slow("", all.Service)
+		u.Slow = r.slowGaps("", all.Service)
 	}
-	faults, place := r.faults()
+	faults, strikeOf := r.faults()
 	index := newFaultIndex(faults)
 	for _, o := range all.Outages {
-		out := results.Outage{At: r.span(o), Lasted: o.Open, Answered: stats.Round(float64(o.Acked)/float64(o.Due), 6)}
+		out := results.Outage{At: r.span(o), Lasted: o.Open, Answered: shareOfDue(o.Acked, o)}
 		if c := index.causeOf(o, all.Floor); c.Fault >= 0 {
-			out.Strike, out.Heal = new(place[c.Fault]), c.Heal
+			out.Strike, out.Heal = new(strikeOf[c.Fault]), c.Heal
 		}
 		u.Outages = append(u.Outages, out)
 	}
-	whole := make([]results.Downtime, len(u.Outages))
-	for i, o := range u.Outages {
-		whole[i] = results.Downtime{Scope: results.OfAll, From: o.At[0], Length: 1e3 * (o.At[1] - o.At[0])}
-		if r.Info.LocalReads {
-			whole[i].Kind = "writes"
-		}
-	}
-	for i, shares := range r.sharesByMember(whole) {
-		u.Outages[i].Through = dominantMember(shares)
-	}
+	r.addDominantMembers(u.Outages)
 	u.Answered = r.answeredShare(all.Outages)
-	for i, f := range r.faultImpacts(parts, index) {
-		if f.there {
-			at := place[i]
-			u.Recoveries[at], u.TTR[at], u.Censored[at] = r.recovery(f, r.strikes[at], r.state.strikes[at], all.Floor)
+	for i, impact := range r.faultImpacts(parts, index) {
+		if k := strikeOf[i]; impact.found {
+			u.Recoveries[k], u.TTR[k], u.Censored[k] = r.recovery(impact, r.strikes[k], r.state.effects[k], all.Floor)
 		}
 	}
 	return u
 }
 
-// faults is Faults on the record's own time axis. A heal after the load caused nothing in it.
-func (r *Reading) faults() (faults []outage.Fault, place []int) {
-	faults, place = Faults(r.strikes)
-	for i := range faults {
-		if faults[i].Acted += r.load0; faults[i].Felled > 0 {
-			faults[i].Felled += r.load0
+// shareOfDue returns n as a share of the operations that became due in the stretch.
+func shareOfDue(n int, s outage.Stretch) float64 { return stats.Round(float64(n)/float64(s.Due), 6) }
+
+// slowGaps returns the stretches in which the service for that kind of operation was slow, but not down.
+func (r *Reading) slowGaps(kind string, service outage.Service) (gaps []results.SlowGap) {
+	for _, s := range service.Slow {
+		gaps = append(gaps, results.SlowGap{
+			Kind: kind, At: r.span(s), Answered: shareOfDue(s.Acked, s), Lost: shareOfDue(s.Lost, s),
+		})
+	}
+	return gaps
+}
+
+// addDominantMembers sets Through on each outage in which nearly all operations were sent to one member.
+func (r *Reading) addDominantMembers(outages []results.Outage) {
+	downtimes := make([]results.Downtime, len(outages))
+	for i, o := range outages {
+		downtimes[i] = results.Downtime{Scope: results.OfAll, From: o.At[0], Length: 1e3 * (o.At[1] - o.At[0])}
+		if r.Info.LocalReads {
+			downtimes[i].Kind = "writes"
 		}
-		if healed := faults[i].Healed; healed < r.LoadEnd-r.load0 {
-			faults[i].Healed += r.load0
+	}
+	for i, shares := range r.sharesByMember(downtimes) {
+		outages[i].Through = dominantMember(shares)
+	}
+}
+
+// faults is like Faults, with times since the run's epoch. A heal after the load causes no outage, so it is omitted.
+func (r *Reading) faults() (faults []outage.Fault, indexes []int) {
+	faults, indexes = Faults(r.strikes)
+	for i := range faults {
+		faults[i].Acted += r.loadStart
+		if faults[i].Felled > 0 {
+			faults[i].Felled += r.loadStart
+		}
+		if healed := faults[i].Healed; healed < r.LoadEnd-r.loadStart {
+			faults[i].Healed += r.loadStart
 		} else {
 			faults[i].Healed = outage.Never
 		}
 	}
-	return faults, place
+	return faults, indexes
 }
 
 // answeredShare returns the share of operations that were eventually acknowledged, of those due from the first outage
@@ -243,7 +273,8 @@ func (r *Reading) answeredShare(outages []outage.Stretch) *float64 {
 	from, to := outages[0].From, outages[len(outages)-1].To
 	due, ok = 0, 0
 	for _, o := range r.H.Rows() {
-		if o.Stage == history.Load && !o.Serializable() && o.Due >= from && o.Due < to {
+		within := from <= o.Due && o.Due < to
+		if within && o.Stage == history.Load && !o.Serializable() {
 			due++
 			if o.Outcome == history.OK {
 				ok++
@@ -272,72 +303,88 @@ func longestStretches(faults []outage.Fault, all outage.Part) []outage.Stretch {
 // and before the next one did.
 func (r *Reading) faultImpacts(parts outage.Parts, index *faultIndex) []faultImpact {
 	faults, outages := index.faults, parts.All.Outages
-	all, own, longest := make([]faultImpact, len(faults)), slices.Clone(parts.All.Outages), longestStretches(faults, parts.All)
+	longest := longestStretches(faults, parts.All)
+	candidates := slices.Clone(outages)
 	for _, s := range longest {
 		if s.Length() > 0 && !s.Outage {
-			own = append(own, s)
+			candidates = append(candidates, s)
 		}
 	}
-	for _, s := range own {
-		if c := index.causeOf(s, parts.All.Floor); c.Fault >= 0 {
-			f, most := faultImpact{s, s.To - c.Since, true, c.Heal, true}, all[c.Fault]
-			longer := f.took > most.took
-			if !s.Outage { // it counts as it is, after all outages
-				longer = outage.Longer(s, most.Stretch)
-			} else if s.Open { // it is the last, and service did not come back, however long others were
-				f.took, longer = max(f.took, most.took), true
-			}
-			if longer {
-				all[c.Fault] = f
-			}
-		}
-	}
-	for i := len(faults) - 1; i >= 0; i-- {
-		own := all[i].Outage
-		if !all[i].there {
+	impacts := causedImpacts(candidates, index, parts.All.Floor)
+	for i, f := range slices.Backward(faults) {
+		impact := &impacts[i]
+		causedOutage := impact.Outage
+		if !impact.found {
 			if longest[i].Length() == 0 && i+1 < len(faults) {
 				longest[i] = longest[i+1] // they acted at almost the same time
 			}
-			all[i] = faultImpact{Stretch: longest[i], took: longest[i].Length(), there: longest[i].Length() > 0}
+			*impact = faultImpact{Stretch: longest[i], took: longest[i].Length(), found: longest[i].Length() > 0}
 		}
-		if n := sort.Search(len(outages), func(j int) bool { return outages[j].To > faults[i].Acted }); n < len(outages) {
-			o := outages[n]
-			longer := !own || (!all[i].Open && o.From != all[i].From && o.To-faults[i].Acted > all[i].took)
-			if o.From < faults[i].Acted && longer {
-				all[i] = faultImpact{Stretch: o, took: o.To - faults[i].Acted, there: true}
-			}
+		n := sort.Search(len(outages), func(j int) bool { return outages[j].To > f.Acted })
+		if n == len(outages) || outages[n].From >= f.Acted {
+			continue
+		}
+		ongoing := outages[n] // when the fault acted
+		longer := !impact.Open && ongoing.From != impact.From && ongoing.To-f.Acted > impact.took
+		if !causedOutage || longer {
+			*impact = faultImpact{Stretch: ongoing, took: ongoing.To - f.Acted, found: true}
 		}
 	}
-	return all
+	return impacts
+}
+
+// causedImpacts returns, for each fault, the worst of the stretches that it caused. Outages must come first.
+func causedImpacts(stretches []outage.Stretch, index *faultIndex, floor time.Duration) []faultImpact {
+	impacts := make([]faultImpact, len(index.faults))
+	for _, s := range stretches {
+		c := index.causeOf(s, floor)
+		if c.Fault < 0 {
+			continue
+		}
+		impact := faultImpact{Stretch: s, took: s.To - c.Since, found: true, caused: true, byHeal: c.Heal}
+		worst := impacts[c.Fault]
+		worse := impact.took > worst.took
+		if !s.Outage {
+			worse = outage.Longer(s, worst.Stretch)
+		} else if s.Open { // service never came back, which is worse than any earlier outage
+			impact.took, worse = max(impact.took, worst.took), true
+		}
+		if worse {
+			impacts[c.Fault] = impact
+		}
+	}
+	return impacts
 }
 
 // recovery returns how service came back after a fault, and the time to recover. censored is true if it never did.
-func (r *Reading) recovery(f faultImpact, k results.Strike, did *faultEffect, floor time.Duration) (back results.Recovery, ttr *float64, censored bool) {
+func (r *Reading) recovery(
+	f faultImpact, k results.Strike, effect *faultEffect, floor time.Duration,
+) (rec results.Recovery, ttr *float64, censored bool) {
 	healed := outage.Never
 	if k.Healed != nil {
-		healed = r.at(*k.Healed)
+		healed = r.instantAt(*k.Healed)
 	}
-	cause := r.at(*k.Acted)
-	if f.heal {
+	cause := r.instantAt(*k.Acted)
+	if f.byHeal {
 		cause = healed
 	}
-	back = results.Recovery{
+	rec = results.Recovery{
 		Kind: results.RecoveredInFault, Gap: new(r.span(f.Stretch)), Took: new(Millis(f.took)),
-		Prolonged: !f.own && f.Outage,
+		Prolonged: !f.caused && f.Outage,
 	}
 	switch {
 	case f.Open && f.Outage, f.Open && f.Length() >= floor/3 && f.From-cause <= floor:
 		// No ordinary wait is this long. A short wait long after the fault says nothing about the fault.
-		back.Kind = results.NotRecovered
-		return back, nil, true
+		rec.Kind = results.NotRecovered
+		return rec, nil, true
 	case !f.Outage:
-		back.Kind, back.Took = results.RecoveredNoOutage, new(Millis(f.Length()))
-	case f.heal:
-		back.Kind, back.AfterHeal = results.RecoveredFromHeal, back.Took // which may have begun long after the heal
-	case f.To > healed && !r.recoveredWithoutHeal(k, f.To, did):
-		back.Kind, back.AfterHeal = results.RecoveredAfterHeal, new(Millis(f.To-healed))
+		rec.Kind, rec.Took = results.RecoveredNoOutage, new(Millis(f.Length()))
+	case f.byHeal:
+		rec.Kind, rec.AfterHeal = results.RecoveredFromHeal, rec.Took // which may have begun long after the heal
+	case f.To > healed && !r.recoveredWithoutHeal(k, f.To, effect):
+		rec.Kind, rec.AfterHeal = results.RecoveredAfterHeal, new(Millis(f.To-healed))
 	}
-	return back, back.Took, false
+	return rec, rec.Took, false
 }
 
 // leaderDetectionLag is how long it may take to observe a new leader.
@@ -345,35 +392,36 @@ const leaderDetectionLag = 250 * time.Millisecond
 
 // recoveredWithoutHeal reports whether the service that came back at the given time came from members that kept a
 // majority under the fault. For a fault that acted on neither members nor links, it reports whether the leader changed.
-func (r *Reading) recoveredWithoutHeal(k results.Strike, at time.Duration, did *faultEffect) bool {
+func (r *Reading) recoveredWithoutHeal(k results.Strike, at time.Duration, effect *faultEffect) bool {
 	leader := r.leaderAt(at + leaderDetectionLag)
 	switch {
-	case did == nil || !did.acted:
-		return leader != r.leaderAt(r.at(*k.Acted))
+	case effect == nil || !effect.acted:
+		return leader != r.leaderAt(r.instantAt(*k.Acted))
 	case r.Info.Leaderless || leader == "":
-		return len(did.couldServe) > 0
+		return len(effect.couldServe) > 0
 	}
-	return slices.Contains(did.couldServe, leader)
+	return slices.Contains(effect.couldServe, leader)
 }
 
-// stretches returns the service in two periods. inFault runs from the first fault to the last heal, or to the end of
-// the load if that is earlier. atHeal runs from the last heal to the end of the load, and also counts leader changes
-// while the cluster settles. Both are nil if no fault was injected. atHeal is nil if the last heal did not precede the
-// end of the load.
-func (r *Reading) stretches(parts outage.Parts, l results.Leaders) (inFault, atHeal *results.Stretch) {
+// serviceAroundHeal returns the service in two periods. inFault runs from the first fault to the last heal, or to the
+// end of the load if that is earlier. atHeal runs from the last heal to the end of the load, and also counts leader
+// changes while the cluster settles. Both are nil if no fault was injected. atHeal is nil if the last heal did not
+// precede the end of the load.
+func (r *Reading) serviceAroundHeal(parts outage.Parts, l results.Leaders) (inFault, atHeal *results.Stretch) {
 	if !r.Loaded || r.FaultFrom < 0 {
 		return nil, nil
 	}
 	var during, after outage.Stretch
 	to := min(r.faultTo, r.LoadEnd)
 	for s := range parts.All.Stretches() {
-		if part := s; s.To > r.FaultFrom && s.From < to {
-			if part.Open, part.To = s.Open || s.To > to, min(s.To, to); part.Length() > during.Length() {
-				during = part
-			}
+		head, tail := s, s // its parts before and after the heal
+		head.To, head.Open = min(s.To, to), s.Open || s.To > to
+		tail.From = max(s.From, r.faultTo)
+		if s.To > r.FaultFrom && head.Length() > during.Length() {
+			during = head
 		}
-		if s.From = max(s.From, r.faultTo); s.Length() > after.Length() {
-			after = s
+		if tail.Length() > after.Length() {
+			after = tail
 		}
 	}
 	stretch := func(s outage.Stretch, from, to time.Duration, changes int) *results.Stretch {

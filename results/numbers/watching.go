@@ -3,6 +3,7 @@ package numbers
 import (
 	"cmp"
 	"slices"
+	"sort"
 	"strings"
 	"time"
 
@@ -12,7 +13,7 @@ import (
 
 // A Delay is how late a watch stream received an event.
 type Delay struct {
-	Stream, Member string        // Member is "" where the event never came
+	Stream, Member string        // Member is "" if the event never arrived
 	Acked          time.Duration // when the write was acknowledged to its client, since the epoch
 	Late           time.Duration // from then until the stream had the event, or ended
 }
@@ -24,31 +25,7 @@ func (r *Reading) Delays() (all []Delay) {
 	if len(r.H.Notices) == 0 || r.wasRebuilt() {
 		return nil
 	}
-	acked := map[int64]time.Duration{}                                   // by revision
-	leaseOf, revoked := map[string]int64{}, map[[2]int64]time.Duration{} // by key; by lease and the store's revision
-	for _, o := range r.H.In(history.Load) {
-		switch {
-		case o.Kind != history.Write:
-		case o.Outcome == history.OK && o.Revision > 0:
-			acked[o.Revision] = o.Return
-		case o.Outcome == history.OK && o.Verb == history.Revoke:
-			revoked[[2]int64{o.Lease, o.Store}] = o.Return
-		}
-		if o.Verb == history.Data && o.Lease != 0 {
-			leaseOf[o.Key] = o.Lease
-		}
-	}
-	revoke := func(changes []history.Change) { // a revocation has no revision of its own unless it deleted keys
-		for _, c := range changes {
-			if at, so := revoked[[2]int64{leaseOf[c.Key], c.Revision}]; so && c.Deleted {
-				acked[c.Revision] = at
-			}
-		}
-	}
-	revoke(r.H.Changes)
-	for _, n := range r.H.Notices {
-		revoke(n.Changes)
-	}
+	acked := r.ackTimes()
 	streams := map[string]*streamProgress{}
 	var names []string
 	for i := range r.H.Notices {
@@ -66,19 +43,51 @@ func (r *Reading) Delays() (all []Delay) {
 		}
 		s.advance(n)
 	}
-	account := slices.DeleteFunc(slices.Clone(r.H.Changes), func(c history.Change) bool { return acked[c.Revision] == 0 })
-	slices.SortFunc(account, byRevision)
-	account = slices.CompactFunc(account, func(a, b history.Change) bool { return byRevision(a, b) == 0 }) // several members may have given theirs
+	log := slices.DeleteFunc(slices.Clone(r.H.Changes), func(c history.Change) bool { return acked[c.Revision] == 0 })
+	slices.SortFunc(log, byRevision)
+	// Several members may have reported the same change.
+	log = slices.CompactFunc(log, func(a, b history.Change) bool { return byRevision(a, b) == 0 })
 	for _, name := range names {
 		s := streams[name]
-		from, _ := slices.BinarySearchFunc(account, s.next, func(c history.Change, next int64) int { return cmp.Compare(c.Revision, next) })
-		for _, c := range account[from:] {
-			if at := acked[c.Revision]; at >= s.opened && (c.Key == s.key || (s.prefix && strings.HasPrefix(c.Key, s.key))) {
+		firstMissed := sort.Search(len(log), func(i int) bool { return log[i].Revision >= s.next })
+		for _, c := range log[firstMissed:] {
+			if at := acked[c.Revision]; at >= s.opened && s.watches(c.Key) {
 				all = append(all, Delay{Stream: name, Acked: at, Late: max(0, s.end-at)})
 			}
 		}
 	}
 	return all
+}
+
+// ackTimes returns, by revision, when the write or lease revocation of the load that made it was acknowledged.
+func (r *Reading) ackTimes() map[int64]time.Duration {
+	acked := map[int64]time.Duration{}
+	leaseOf := map[string]int64{}           // by key
+	revoked := map[[2]int64]time.Duration{} // by lease and the store's revision
+	for _, o := range r.H.In(history.Load) {
+		switch {
+		case o.Kind != history.Write:
+		case o.Outcome == history.OK && o.Revision > 0:
+			acked[o.Revision] = o.Return
+		case o.Outcome == history.OK && o.Verb == history.Revoke:
+			revoked[[2]int64{o.Lease, o.Store}] = o.Return
+		}
+		if o.Verb == history.Data && o.Lease != 0 {
+			leaseOf[o.Key] = o.Lease
+		}
+	}
+	addRevocations := func(changes []history.Change) { // a revocation has its own revision only if it deleted keys
+		for _, c := range changes {
+			if at, ok := revoked[[2]int64{leaseOf[c.Key], c.Revision}]; ok && c.Deleted {
+				acked[c.Revision] = at
+			}
+		}
+	}
+	addRevocations(r.H.Changes)
+	for _, n := range r.H.Notices {
+		addRevocations(n.Changes)
+	}
+	return acked
 }
 
 func byRevision(a, b history.Change) int {
@@ -90,7 +99,11 @@ type streamProgress struct {
 	key         string
 	prefix      bool
 	opened, end time.Duration
-	next        int64 // the first revision that it lacks; 0 where none was named yet
+	next        int64 // the first revision that it lacks; 0 if not yet known
+}
+
+func (s *streamProgress) watches(key string) bool {
+	return key == s.key || (s.prefix && strings.HasPrefix(key, s.key))
 }
 
 func (s *streamProgress) advance(n *history.Notice) {
@@ -117,10 +130,12 @@ func (s *streamProgress) advance(n *history.Notice) {
 func (r *Reading) waitedOn(d Delay) string {
 	member, until, waited := d.Member, d.Acked+d.Late, map[string]time.Duration{}
 	for _, n := range slices.Backward(r.H.Notices) {
-		if n.Stream != d.Stream || n.Kind != history.WatchOpened || n.Member == "" || n.At >= until {
+		opens := n.Stream == d.Stream && n.Kind == history.WatchOpened && n.Member != ""
+		if !opens || n.At >= until {
 			continue
 		}
-		if waited[n.Member] += max(0, until-max(n.At, d.Acked)); waited[n.Member] > waited[member] {
+		waited[n.Member] += max(0, until-max(n.At, d.Acked))
+		if waited[n.Member] > waited[member] {
 			member = n.Member
 		}
 		until = n.At
@@ -135,13 +150,13 @@ func (r *Reading) watchDelays() *results.Watching {
 		return nil
 	}
 	w := &results.Watching{}
-	var by [3][]time.Duration
+	var byPhase [3][]time.Duration
 	streams := map[string]bool{}
 	worst := all[0]
-	latest := time.Duration(0) // of those that came
+	maxDelivered := time.Duration(0) // the longest delay of an event that arrived
 	for _, d := range all {
 		if d.Member != "" {
-			latest = max(latest, d.Late)
+			maxDelivered = max(maxDelivered, d.Late)
 		}
 	}
 	for _, d := range all {
@@ -152,17 +167,22 @@ func (r *Reading) watchDelays() *results.Watching {
 		}
 		if d.Member == "" { // a missing event must not improve any quantile
 			w.Missing++
-			d.Late = max(d.Late, latest)
+			d.Late = max(d.Late, maxDelivered)
 		}
-		by[p] = append(by[p], d.Late)
+		byPhase[p] = append(byPhase[p], d.Late)
 	}
 	w.Streams = len(streams)
 	if worst.Member != "" {
 		worst.Member = r.waitedOn(worst)
 	}
-	w.Worst = results.LateStream{Stream: worst.Stream, Member: worst.Member, Late: Millis(worst.Late), At: r.Since(worst.Acked)}
+	w.Worst = results.LateStream{
+		Stream: worst.Stream, Member: worst.Member, Late: Millis(worst.Late), At: r.Since(worst.Acked),
+	}
 	w.Late = results.ByPhase[*results.Quantiles]{
-		All: quantiles(slices.Concat(by[:]...), Millis), Before: quantiles(by[Before], Millis), During: quantiles(by[During], Millis), After: quantiles(by[After], Millis),
+		All:    quantiles(slices.Concat(byPhase[:]...), Millis),
+		Before: quantiles(byPhase[Before], Millis),
+		During: quantiles(byPhase[During], Millis),
+		After:  quantiles(byPhase[After], Millis),
 	}
 	return w
 }
