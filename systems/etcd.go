@@ -20,7 +20,8 @@ import (
 
 func init() {
 	registerEtcd("etcd", true, "etcd, built into reckon, with pre-vote (its default since 3.5)")
-	registerEtcd("etcd-no-pre-vote", false, "etcd without pre-vote (its default up to 3.4): a member that was cut off forces an election when it comes back")
+	registerEtcd("etcd-no-pre-vote", false, "etcd without pre-vote (its default up to 3.4): "+
+		"a member that was cut off forces an election when it comes back")
 }
 
 // registerEtcd registers a system. Its argument, if any, selects an etcd other than the built-in one.
@@ -38,9 +39,9 @@ func registerEtcd(name string, preVote bool, doc string) {
 
 // etcd implements the systems etcd and etcd-no-pre-vote.
 type etcd struct {
-	word            string // without its argument
+	word            string // the name of the system, without its argument
 	preVote         bool
-	edition         edition         // which etcd, by the word
+	edition         edition         // the etcd that the system's argument selects
 	program         reckon.Prepared // what Prepare found
 	electionTimeout time.Duration
 	binary          binaryPath // --etcd-binary: another way to write etcd@PATH
@@ -52,7 +53,7 @@ type etcd struct {
 	users           users
 	tls             tlsSettings
 	kubeadm         bool // it serves a Kubernetes control plane
-	watches         int  // how many Changes has open at once
+	watches         int  // how many watches Changes has open at once
 	mapChange       func(history.Change, string) (history.Change, bool)
 
 	conns memberConns
@@ -61,7 +62,8 @@ type etcd struct {
 func newEtcd(fs *pflag.FlagSet, word string, preVote bool, ed edition) *etcd {
 	e := &etcd{word: word, preVote: preVote, edition: ed, watches: watchesAhead}
 	flags.FailureTimeoutVar(fs, &e.electionTimeout)
-	flags.ChoiceVar(fs, &e.reads, "reads", linearizable, []string{linearizable, serializable}, "how clients read: linearizable, or serializable (from the member's own state, which may be stale)")
+	flags.ChoiceVar(fs, &e.reads, "reads", linearizable, []string{linearizable, serializable},
+		"how clients read: linearizable, or serializable (from the member's own state, which may be stale)")
 	e.keepalive.bind(fs)
 	e.users.bind(fs)
 	e.tls.bind(fs)
@@ -80,15 +82,14 @@ const (
 )
 
 const (
-	// maxElection is etcd's own limit (maxElectionMs in embed/config.go).
-	maxElection = 50 * time.Second
-	// electionGrain makes the heartbeat, a tenth of the election timeout, whole milliseconds, which
-	// is what etcd counts in. It matters: etcd divides one by the other and rounds down, so 1005 ms
-	// would be 1000 ms.
-	electionGrain = 10 * time.Millisecond
-	// quota is the size at which etcd turns read-only: the largest that it takes without a warning,
-	// so that a long run is not ended by the 2 GiB of the default.
-	quota = 8 << 30
+	// maxElectionTimeout is etcd's own limit (maxElectionMs in embed/config.go).
+	maxElectionTimeout = 50 * time.Second
+	// electionTimeoutStep makes the heartbeat, a tenth of the election timeout, a whole number of milliseconds. etcd
+	// divides the timeout by the heartbeat and rounds down, so 1005 ms would become 1000 ms.
+	electionTimeoutStep = 10 * time.Millisecond
+	// runQuotaBytes is the size at which etcd turns read-only. It is the largest that etcd accepts without a warning,
+	// because a long run could reach the default of 2 GiB.
+	runQuotaBytes = 8 << 30
 )
 
 // Command returns etcd's command line. It is the same for the user's own etcd as for the built-in
@@ -131,11 +132,11 @@ func (e *etcd) ownFlags(m reckon.Member, peers []reckon.Member) assignments {
 	joined := slices.DeleteFunc(slices.Clone(peers), func(p reckon.Member) bool {
 		return m.Peers != "" && p.Name != m.Name && !slices.Contains(strings.Fields(m.Peers), p.Name)
 	})
-	var alone assignments
+	var forceNew assignments
 	if m.Alone {
-		alone = assignments{{"force-new-cluster", "true"}}
+		forceNew = assignments{{"force-new-cluster", "true"}}
 	}
-	return slices.Concat(alone, assignments{
+	return slices.Concat(forceNew, assignments{
 		{"name", m.Name},
 		{"data-dir", m.Dir},
 		{"listen-peer-urls", e.peerURL(m)},
@@ -149,7 +150,7 @@ func (e *etcd) ownFlags(m reckon.Member, peers []reckon.Member) assignments {
 		{"election-timeout", milliseconds(e.electionTimeout)},
 		{"pre-vote", strconv.FormatBool(e.preVote)}, // always given, because its default differs between versions
 		{"auto-compaction-retention", "0"},          // none: the record of changes reaches back to the first
-		{"quota-backend-bytes", strconv.Itoa(quota)},
+		{"quota-backend-bytes", strconv.Itoa(runQuotaBytes)},
 		{"logger", "zap"},
 		{"log-outputs", "stderr"},
 	}, e.users.flags(), e.tls.flags(m), e.kubeadmFlags(m.Name))
@@ -186,12 +187,13 @@ func (e *etcd) Validate(s reckon.Setting) error {
 
 // checkRoundTrips returns an error if a link is so slow that no client could connect in time.
 func (t tlsSettings) checkRoundTrips(s reckon.Setting) error {
-	longest := connectTimeout * 9 / 10 / t.handshakeRoundTrips()
+	maxRoundTrip := connectTimeout * 9 / 10 / t.handshakeRoundTrips()
 	for _, c := range s.Clients {
 		for _, n := range s.Used(c) {
-			there := link.Path{From: c, To: n}
-			if trip := s.Links[there].Delay + s.Links[there.Back()].Delay; trip > longest {
-				return fmt.Errorf("a round trip from %s to %s takes %v: clients give an attempt to connect %v, which is enough for up to %v", c, n, trip, connectTimeout, longest)
+			path := link.Path{From: c, To: n}
+			if roundTrip := s.Links[path].Delay + s.Links[path.Back()].Delay; roundTrip > maxRoundTrip {
+				return fmt.Errorf("a round trip from %s to %s takes %v: clients give an attempt to connect %v, "+
+					"which is enough for up to %v", c, n, roundTrip, connectTimeout, maxRoundTrip)
 			}
 		}
 	}
@@ -200,15 +202,23 @@ func (t tlsSettings) checkRoundTrips(s reckon.Setting) error {
 
 func (e *etcd) checkElectionTimeout() error {
 	switch d := e.electionTimeout; {
-	case d < electionGrain || d%electionGrain != 0:
-		return fmt.Errorf("--failure-timeout %v: must be a multiple of %v, as the heartbeat is a tenth of it and etcd counts milliseconds", d, electionGrain)
-	case d > maxElection && d%time.Second == 0 && d/1000 >= 100*time.Millisecond && d/1000 <= maxElection:
+	case d < electionTimeoutStep || d%electionTimeoutStep != 0:
+		return fmt.Errorf("--failure-timeout %v: must be a multiple of %v, "+
+			"as the heartbeat is a tenth of it and etcd counts milliseconds", d, electionTimeoutStep)
+	case d > maxElectionTimeout && looksLikeMilliseconds(d):
 		return fmt.Errorf("--failure-timeout %v: etcd's election timeout is at most %v; "+
-			"a bare number is seconds, so write %dms for milliseconds", d, maxElection, d/time.Second)
-	case d > maxElection:
-		return fmt.Errorf("--failure-timeout %v: etcd's election timeout is at most %v", d, maxElection)
+			"a bare number is seconds, so write %dms for milliseconds", d, maxElectionTimeout, d/time.Second)
+	case d > maxElectionTimeout:
+		return fmt.Errorf("--failure-timeout %v: etcd's election timeout is at most %v", d, maxElectionTimeout)
 	}
 	return nil
+}
+
+// looksLikeMilliseconds reports whether d is a number of seconds that would be a usual election timeout in
+// milliseconds.
+func looksLikeMilliseconds(d time.Duration) bool {
+	meant := d / 1000
+	return d%time.Second == 0 && meant >= 100*time.Millisecond && meant <= maxElectionTimeout
 }
 
 // checkEnviron returns an error for environment variables that etcd would read as flags. etcd exits if one conflicts
@@ -217,7 +227,8 @@ func checkEnviron(environ []string) error {
 	for _, v := range environ {
 		name, _, _ := strings.Cut(v, "=")
 		if strings.HasPrefix(name, "ETCD_") && name != "ETCD_UNSUPPORTED_ARCH" && name != "ETCD_VERIFY" {
-			return fmt.Errorf("the environment variable %s would reach etcd unrecorded: unset it, and use --etcd-flag or --etcd-config", name)
+			return fmt.Errorf("the environment variable %s would reach etcd unrecorded: unset it, "+
+				"and use --etcd-flag or --etcd-config", name)
 		}
 	}
 	return nil
@@ -228,7 +239,7 @@ func (f assignment) validate(known *flag.FlagSet) error {
 	if known.Lookup(f.name) == nil {
 		var names []string
 		known.VisitAll(func(k *flag.Flag) { names = append(names, k.Name) })
-		return noFlag("etcd has no such flag" + flags.DidYouMean(f.name, names))
+		return noFlagError("etcd has no such flag" + flags.DidYouMean(f.name, names))
 	}
 	return known.Set(f.name, f.value)
 }

@@ -17,14 +17,16 @@ import (
 var _ admin.System = (*etcd)(nil)
 
 // Members returns the cluster's members and learners by ID, from a linearizable read through the given member.
-func (e *etcd) Members(ctx context.Context, through reckon.Member, dial reckon.Dial) (all map[uint64]string, learners map[uint64]bool, err error) {
+func (e *etcd) Members(
+	ctx context.Context, through reckon.Member, dial reckon.Dial,
+) (all map[uint64]string, learners map[uint64]bool, err error) {
 	c, err := e.conn(through, dial)
 	if err != nil {
 		return nil, nil, err
 	}
-	// etcd 3.4 answers from its own state. A leader that has not applied its first entry yet would then be asked for a
-	// change, which raft ignores and etcd waits for without end.
-	if minor(e.versionNumber()) == "3.4" {
+	// etcd 3.4 lists members from its own state, so read linearizably first. Otherwise a leader that has not applied
+	// its first entry could be asked for a change, which raft ignores and etcd waits for forever.
+	if minorVersion(e.versionNumber()) == "3.4" {
 		if _, err := pb.NewKVClient(c).Range(ctx, &pb.RangeRequest{Key: []byte(history.ServingKey)}); err != nil {
 			return nil, nil, fmt.Errorf("ask %s for the members: %w", through.Name, err)
 		}
@@ -35,7 +37,7 @@ func (e *etcd) Members(ctx context.Context, through reckon.Member, dial reckon.D
 	}
 	all, learners = map[uint64]string{}, map[uint64]bool{}
 	for _, m := range list.Members {
-		all[m.ID] = m.Name // "" of one that has never been started
+		all[m.ID] = m.Name // empty if the member has never been started
 		for _, url := range m.PeerURLs {
 			if m.Name == "" {
 				all[m.ID] = url
@@ -49,7 +51,9 @@ func (e *etcd) Members(ctx context.Context, through reckon.Member, dial reckon.D
 }
 
 // lookUpMember returns a cluster client and the member ID of m.
-func (e *etcd) lookUpMember(ctx context.Context, m, through reckon.Member, dial reckon.Dial) (pb.ClusterClient, uint64, error) {
+func (e *etcd) lookUpMember(
+	ctx context.Context, m, through reckon.Member, dial reckon.Dial,
+) (pb.ClusterClient, uint64, error) {
 	all, _, err := e.Members(ctx, through, dial)
 	if err != nil {
 		return nil, 0, err
@@ -79,7 +83,8 @@ func (e *etcd) Add(ctx context.Context, m, through reckon.Member, learner bool, 
 	if err != nil {
 		return err
 	}
-	_, err = pb.NewClusterClient(c).MemberAdd(ctx, &pb.MemberAddRequest{PeerURLs: []string{e.peerURL(m)}, IsLearner: learner})
+	_, err = pb.NewClusterClient(c).MemberAdd(ctx,
+		&pb.MemberAddRequest{PeerURLs: []string{e.peerURL(m)}, IsLearner: learner})
 	return err
 }
 
@@ -106,15 +111,20 @@ func (e *etcd) Full(ctx context.Context, through reckon.Member, full bool, dial 
 		return err
 	}
 	if full {
-		_, err = pb.NewMaintenanceClient(c).Alarm(ctx, &pb.AlarmRequest{Action: pb.AlarmRequest_ACTIVATE, MemberID: status.Header.MemberId, Alarm: pb.AlarmType_NOSPACE})
+		_, err = pb.NewMaintenanceClient(c).Alarm(ctx, &pb.AlarmRequest{
+			Action: pb.AlarmRequest_ACTIVATE, MemberID: status.Header.MemberId, Alarm: pb.AlarmType_NOSPACE,
+		})
 		return err
 	}
-	all, err := pb.NewMaintenanceClient(c).Alarm(ctx, &pb.AlarmRequest{Action: pb.AlarmRequest_GET, Alarm: pb.AlarmType_NOSPACE})
+	all, err := pb.NewMaintenanceClient(c).Alarm(ctx, &pb.AlarmRequest{
+		Action: pb.AlarmRequest_GET, Alarm: pb.AlarmType_NOSPACE,
+	})
 	if err != nil {
 		return err
 	}
 	for _, a := range all.Alarms {
-		if _, err := pb.NewMaintenanceClient(c).Alarm(ctx, &pb.AlarmRequest{Action: pb.AlarmRequest_DEACTIVATE, MemberID: a.MemberID, Alarm: a.Alarm}); err != nil {
+		disarm := &pb.AlarmRequest{Action: pb.AlarmRequest_DEACTIVATE, MemberID: a.MemberID, Alarm: a.Alarm}
+		if _, err := pb.NewMaintenanceClient(c).Alarm(ctx, disarm); err != nil {
 			return err
 		}
 	}
@@ -124,12 +134,12 @@ func (e *etcd) Full(ctx context.Context, through reckon.Member, full bool, dial 
 // Defragmented returns how many defragmentations the member has finished, and whether one is in progress. etcd reports
 // the latter since 3.5.
 func (e *etcd) Defragmented(ctx context.Context, m reckon.Member, dial reckon.Dial) (times int, busy bool, err error) {
-	ended, err := e.Measure(ctx, m, "etcd_disk_backend_defrag_duration_seconds_count", dial)
+	finished, err := e.Measure(ctx, m, "etcd_disk_backend_defrag_duration_seconds_count", dial)
 	if err != nil {
 		return 0, false, err
 	}
-	at, err := e.Measure(ctx, m, "etcd_disk_defrag_inflight", dial)
-	return int(ended), at > 0, err
+	inFlight, err := e.Measure(ctx, m, "etcd_disk_defrag_inflight", dial)
+	return int(finished), inFlight > 0, err
 }
 
 // Running returns the version that the member answers with.
@@ -141,8 +151,8 @@ func (e *etcd) Running(ctx context.Context, m reckon.Member, dial reckon.Dial) (
 	return status.Version, nil
 }
 
-// minor returns the part of a version that etcd's downgrades are about: "3.6" of "3.6.16".
-func minor(version string) string {
+// minorVersion returns the major and minor version: "3.6" for "3.6.16".
+func minorVersion(version string) string {
 	parts := strings.SplitN(version, ".", 3)
 	return strings.Join(parts[:min(2, len(parts))], ".")
 }
@@ -153,7 +163,8 @@ func (e *etcd) Lower(ctx context.Context, to string, through reckon.Member, dial
 	if err != nil {
 		return err
 	}
-	_, err = pb.NewMaintenanceClient(c).Downgrade(ctx, &pb.DowngradeRequest{Action: pb.DowngradeRequest_ENABLE, Version: minor(to)})
+	_, err = pb.NewMaintenanceClient(c).Downgrade(ctx,
+		&pb.DowngradeRequest{Action: pb.DowngradeRequest_ENABLE, Version: minorVersion(to)})
 	return err
 }
 
@@ -163,7 +174,7 @@ func (e *etcd) Lowered(ctx context.Context, to string, m reckon.Member, dial rec
 	if err != nil {
 		return err
 	}
-	if status.StorageVersion != "" && minor(status.StorageVersion) != minor(to) {
+	if status.StorageVersion != "" && minorVersion(status.StorageVersion) != minorVersion(to) {
 		return fmt.Errorf("the storage of %s is of version %s", m.Name, status.StorageVersion)
 	}
 	return nil
@@ -178,18 +189,22 @@ func (e *etcd) CanBecome(next reckon.System, lower bool) error {
 	if err := to.checkFlags(); to.builtIn() && err != nil { // any other etcd was asked when it was prepared
 		return fmt.Errorf("members are switched to etcd %s: %w", to.versionNumber(), err)
 	}
-	from, then := e.versionNumber(), to.versionNumber()
-	var major, is, wants int
-	if _, err := fmt.Sscanf(from+" "+then, "%d.%d.%d %d.%d", &major, &is, new(int), new(int), &wants); err != nil {
-		return nil // a version of someone's own, such as main-abc123
+	from, toVersion := e.versionNumber(), to.versionNumber()
+	var major, fromMinor, toMinor int
+	_, err := fmt.Sscanf(from+" "+toVersion, "%d.%d.%d %d.%d", &major, &fromMinor, new(int), new(int), &toMinor)
+	if err != nil {
+		return nil // a custom version, such as main-abc123
 	}
 	switch {
-	case lower && wants != is-1:
-		return noFlag(fmt.Sprintf("etcd %s can be downgraded to %d.%d only, not to %s: want --to-version v%[2]d.%[3]d", from, major, is-1, then))
-	case !lower && wants < is:
-		return noFlag(fmt.Sprintf("etcd %s is older than %s, which the members run: that is the fault downgrade", then, from))
-	case !lower && wants > is+1:
-		return noFlag(fmt.Sprintf("etcd %s can be upgraded to %d.%d only, not to %s at once: want --to-version v%[2]d.%[3]d", from, major, is+1, then))
+	case lower && toMinor != fromMinor-1:
+		return noFlagError(fmt.Sprintf("etcd %s can be downgraded to %d.%d only, not to %s: "+
+			"want --to-version v%[2]d.%[3]d", from, major, fromMinor-1, toVersion))
+	case !lower && toMinor < fromMinor:
+		return noFlagError(fmt.Sprintf("etcd %s is older than %s, which the members run: that is the fault downgrade",
+			toVersion, from))
+	case !lower && toMinor > fromMinor+1:
+		return noFlagError(fmt.Sprintf("etcd %s can be upgraded to %d.%d only, not to %s at once: "+
+			"want --to-version v%[2]d.%[3]d", from, major, fromMinor+1, toVersion))
 	}
 	return nil
 }
@@ -205,7 +220,7 @@ func (e *etcd) versionNumber() string {
 // CanLower refuses versions before 3.6. etcd 3.5 has a rolling downgrade too, but by another procedure.
 func (e *etcd) CanLower() error {
 	for _, old := range []string{"3.4", "3.5"} {
-		if minor(strings.TrimPrefix(e.edition.version, "v")) == old {
+		if minorVersion(strings.TrimPrefix(e.edition.version, "v")) == old {
 			return fmt.Errorf("reckon cannot downgrade etcd %s; it can downgrade 3.6 and later", old)
 		}
 	}

@@ -21,10 +21,10 @@ import (
 // sent.
 type guest struct {
 	access reckon.Access
-	base   int64 // leases that the load numbers itself count from here
+	base   int64 // added to the lease IDs that the load chooses
 	leases leases
 	tokens tokens
-	// permanent: keys get no lease of the guest's, since the cluster ends with the run.
+	// permanent is set if the cluster ends with the run, so that keys need no lease of the guest's.
 	permanent bool
 }
 
@@ -41,7 +41,7 @@ var allowedMethods = map[string]bool{
 	"/etcdserverpb.Lease/LeaseKeepAlive": true,
 	"/etcdserverpb.Maintenance/Status":   true,
 	"/etcdserverpb.Cluster/MemberList":   true,
-	authenticate:                         true,
+	authenticateMethod:                   true,
 }
 
 func (g *guest) enter(a reckon.Access, lost func(error)) error {
@@ -49,8 +49,8 @@ func (g *guest) enter(a reckon.Access, lost func(error)) error {
 		return fmt.Errorf("--prefix %q: must end with a slash, and have something before it, as in /reckon/", a.Prefix)
 	}
 	g.access, g.base = a, randomLeaseBase()
-	g.tokens.access, g.tokens.asking = a, make(contextMutex, 1)
-	g.leases.lost, g.leases.of, g.leases.granting = lost, map[string]int64{}, make(contextMutex, 1)
+	g.tokens.access, g.tokens.renewing = a, make(contextMutex, 1)
+	g.leases.lost, g.leases.byKey, g.leases.granting = lost, map[string]int64{}, make(contextMutex, 1)
 	return nil
 }
 
@@ -59,31 +59,39 @@ func (g *guest) options() []grpc.DialOption {
 	return []grpc.DialOption{grpc.WithChainUnaryInterceptor(g.unary), grpc.WithChainStreamInterceptor(g.stream)}
 }
 
-func refuse(method string) error {
+func errMethodNotAllowed(method string) error {
 	return status.Errorf(codes.PermissionDenied, "reckon: a guest does not ask for %s", method)
 }
 
-func (g *guest) unary(ctx context.Context, method string, req, reply any, cc *grpc.ClientConn, invoke grpc.UnaryInvoker, options ...grpc.CallOption) error {
+func (g *guest) unary(
+	ctx context.Context, method string, req, reply any, cc *grpc.ClientConn, invoke grpc.UnaryInvoker,
+	options ...grpc.CallOption,
+) error {
 	if !allowedMethods[method] {
-		return refuse(method)
+		return errMethodNotAllowed(method)
 	}
-	asked, err := g.rewriteRequest(ctx, cc, req)
+	rewritten, err := g.rewriteRequest(ctx, cc, req)
 	if err != nil {
 		return err
 	}
-	err = g.tokens.callWithToken(ctx, cc, method, func(ctx context.Context) error { return invoke(ctx, method, asked, reply, cc, options...) })
+	err = g.tokens.callWithToken(ctx, cc, method, func(ctx context.Context) error {
+		return invoke(ctx, method, rewritten, reply, cc, options...)
+	})
 	if err == nil {
-		g.leases.trackResponse(asked, reply)
+		g.leases.trackResponse(rewritten, reply)
 		g.rewriteResponse(reply)
-	} else if put, ok := asked.(*pb.PutRequest); ok {
+	} else if put, ok := rewritten.(*pb.PutRequest); ok {
 		g.leases.checkPutError(put.Lease, err)
 	}
 	return err
 }
 
-func (g *guest) stream(ctx context.Context, desc *grpc.StreamDesc, cc *grpc.ClientConn, method string, open grpc.Streamer, options ...grpc.CallOption) (grpc.ClientStream, error) {
+func (g *guest) stream(
+	ctx context.Context, desc *grpc.StreamDesc, cc *grpc.ClientConn, method string, open grpc.Streamer,
+	options ...grpc.CallOption,
+) (grpc.ClientStream, error) {
 	if !allowedMethods[method] {
-		return nil, refuse(method)
+		return nil, errMethodNotAllowed(method)
 	}
 	token, err := g.tokens.get(ctx, cc)
 	if err != nil {
@@ -105,11 +113,11 @@ type guestStream struct {
 }
 
 func (s guestStream) SendMsg(m any) error {
-	asked, err := s.guest.rewriteRequest(s.Context(), s.conn, m)
+	rewritten, err := s.guest.rewriteRequest(s.Context(), s.conn, m)
 	if err != nil {
 		return err
 	}
-	return s.ClientStream.SendMsg(asked)
+	return s.ClientStream.SendMsg(rewritten)
 }
 
 func (s guestStream) RecvMsg(m any) error {

@@ -26,7 +26,8 @@ func main() { etcdmain.Main(os.Args) }
 
 // builtEtcd is an etcd that is built from its module.
 var builtEtcd = workshop.Product{
-	Name: "etcd", Kind: "etcd", Module: etcdModule, Program: "etcd", Instead: "give the path of a binary, as in etcd@/usr/bin/etcd",
+	Name: "etcd", Kind: "etcd", Module: etcdModule, Program: "etcd",
+	Instead: "give the path of a binary, as in etcd@/usr/bin/etcd",
 	Build: func(ctx context.Context, m *workshop.Module, version, dir string) error {
 		if err := m.Write("main.go", etcdSource); err != nil {
 			return err

@@ -24,7 +24,8 @@ var BuiltInEtcd func(args []string)
 func init() {
 	reexec.Register(EtcdRole, func() {
 		if BuiltInEtcd == nil {
-			fmt.Fprintln(os.Stderr, "this program has no etcd built in: import github.com/reckon-bench/reckon/systems/etcdserver")
+			fmt.Fprintln(os.Stderr,
+				"this program has no etcd built in: import github.com/reckon-bench/reckon/systems/etcdserver")
 			os.Exit(2)
 		}
 		BuiltInEtcd(os.Args)
@@ -37,7 +38,7 @@ func init() {
 //go:embed etcd_flags.txt
 var builtInFlags string
 
-// BuiltInFlags returns the flags of the built-in etcd, for trying values.
+// BuiltInFlags returns the flags of the built-in etcd, for validating values.
 func BuiltInFlags() *flag.FlagSet {
 	fs := flag.NewFlagSet("etcd", flag.ContinueOnError)
 	fs.SetOutput(io.Discard)
@@ -61,11 +62,11 @@ func BuiltInFlags() *flag.FlagSet {
 		case "string", "Strings", "UniqueStrings":
 			fs.String(name, "", "")
 		case "UniqueURLs":
-			beside := "" // what it accepts that is no URL
+			exception := "" // an accepted value that is not a URL
 			if name == "cors" {
-				beside = "*"
+				exception = "*"
 			}
-			fs.Var(etcdflags.NewUniqueURLsWithExceptions("", beside), name, "")
+			fs.Var(etcdflags.NewUniqueURLsWithExceptions("", exception), name, "")
 		case "featureGate":
 			features.NewDefaultServerFeatureGate("", nil).(featuregate.MutableFeatureGate).AddFlag(fs, name)
 		default:

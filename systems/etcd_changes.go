@@ -17,14 +17,14 @@ const (
 	// watchSpan is how many revisions one watch covers: as many as etcd sends at once
 	// (watchBatchMaxRevs).
 	watchSpan = 1000
-	// watchesAhead is how many watches are open at once. etcd serves all that lag behind together,
-	// every 100 ms, and reads the whole rest of its history each time: one watch over n revisions
-	// would take n/1000 times 100 ms, and n² reads.
+	// watchesAhead is how many watches are open at once. etcd serves all lagging watches together every 100 ms, and
+	// reads the whole rest of its history each time. A single watch over n revisions would therefore take n/1000 times
+	// 100 ms, and O(n²) reads.
 	watchesAhead = 32
 	// watchBudget is how many bytes the open watches may hold in memory together. A single watch may exceed it.
 	watchBudget = 64 << 20
-	// watchStall bounds how long etcd may take to send the next part of its history.
-	watchStall = 30 * time.Second
+	// watchStallTimeout bounds how long etcd may take to send the next part of its history.
+	watchStallTimeout = 30 * time.Second
 )
 
 // Revisions are global: etcd counts the changes of all keys (mvcc).
@@ -41,8 +41,8 @@ func (e *etcd) Changes(ctx context.Context, m reckon.Member, dial reckon.Dial) i
 
 // TellAs sets a function through which Changes passes each change and its stored value. The function may rewrite the
 // change, or return false to drop it.
-func (e *etcd) TellAs(told func(c history.Change, stored string) (history.Change, bool)) {
-	e.mapChange = told
+func (e *etcd) TellAs(mapChange func(c history.Change, stored string) (history.Change, bool)) {
+	e.mapChange = mapChange
 }
 
 // Forgets reports whether --etcd-flag has the members compact their history.
@@ -50,12 +50,17 @@ func (e *etcd) Forgets() bool { return e.autoCompacts() }
 
 // ChangesSince is like Changes, but starts after the given revision. It stops at what the member has applied, so it
 // also works on a partitioned member.
-func (e *etcd) ChangesSince(ctx context.Context, m reckon.Member, after int64, dial reckon.Dial) iter.Seq2[history.Change, error] {
+func (e *etcd) ChangesSince(
+	ctx context.Context, m reckon.Member, after int64, dial reckon.Dial,
+) iter.Seq2[history.Change, error] {
 	return e.streamChanges(ctx, m, after, dial, func(context.Context, *clientv3.Client) error { return nil })
 }
 
 // streamChanges calls ready, and then yields the member's changes after the given revision.
-func (e *etcd) streamChanges(ctx context.Context, m reckon.Member, after int64, dial reckon.Dial, ready func(context.Context, *clientv3.Client) error) iter.Seq2[history.Change, error] {
+func (e *etcd) streamChanges(
+	ctx context.Context, m reckon.Member, after int64, dial reckon.Dial,
+	ready func(context.Context, *clientv3.Client) error,
+) iter.Seq2[history.Change, error] {
 	return func(yield func(history.Change, error) bool) {
 		if err := e.changes(ctx, m, after, dial, ready, func(c history.Change) bool { return yield(c, nil) }); err != nil {
 			yield(history.Change{}, fmt.Errorf("read the changes of %s: %w", m.Name, err))
@@ -63,10 +68,13 @@ func (e *etcd) streamChanges(ctx context.Context, m reckon.Member, after int64, 
 	}
 }
 
-func (e *etcd) changes(ctx context.Context, m reckon.Member, after int64, dial reckon.Dial, ready func(context.Context, *clientv3.Client) error, yield func(history.Change) bool) error {
+func (e *etcd) changes(
+	ctx context.Context, m reckon.Member, after int64, dial reckon.Dial,
+	ready func(context.Context, *clientv3.Client) error, yield func(history.Change) bool,
+) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	client, err := newEtcdClient([]reckon.Member{m}, dial, e.tls, e.users.dialOptions(root))
+	client, err := newEtcdClient([]reckon.Member{m}, dial, e.tls, e.users.dialOptions(rootUser))
 	if err != nil {
 		return err
 	}
@@ -83,10 +91,10 @@ func (e *etcd) changes(ctx context.Context, m reckon.Member, after int64, dial r
 	if d := e.program.Data; d != nil {
 		next = max(next, d.Revision+1)
 	}
-	most := watchLimit(e.watches, status.DbSize, newest)
+	maxOpen := watchLimit(e.watches, status.DbSize, newest)
 	var open []watch
 	for {
-		for ; next <= newest && len(open) < most; next += watchSpan {
+		for ; next <= newest && len(open) < maxOpen; next += watchSpan {
 			open = append(open, openWatch(ctx, client, next, min(next+watchSpan-1, newest)))
 			open[len(open)-1].mapChange = e.ownChange
 		}
@@ -101,10 +109,10 @@ func (e *etcd) changes(ctx context.Context, m reckon.Member, after int64, dial r
 }
 
 // watchLimit returns how many watches fit into watchBudget for a store of that size and revision. The result is between
-// 1 and most.
-func watchLimit(most int, size, revision int64) int {
-	each := max(size, 1) * watchSpan / max(revision, watchSpan)
-	return int(max(1, min(int64(most), watchBudget/max(each, 1))))
+// 1 and maxWatches.
+func watchLimit(maxWatches int, size, revision int64) int {
+	bytesPerWatch := max(size, 1) * watchSpan / max(revision, watchSpan)
+	return int(max(1, min(int64(maxWatches), watchBudget/max(bytesPerWatch, 1))))
 }
 
 // watch is a watch of all keys for revisions up to last.
@@ -121,18 +129,18 @@ func openWatch(ctx context.Context, c *clientv3.Client, first, last int64) watch
 	return watch{last: last, cancel: cancel, answers: c.Watch(ctx, "\x00", clientv3.WithFromKey(), clientv3.WithRev(first))}
 }
 
-// drain yields the watch's changes and closes it; more is false where the consumer wants no more.
-// It ends because each revision above the first has a change.
+// drain yields the watch's changes and closes it. more is false if the consumer has stopped. The loop ends because
+// every revision after the first has a change.
 func (w *watch) drain(ctx context.Context, m reckon.Member, yield func(history.Change) bool) (more bool, err error) {
 	defer w.cancel()
-	stall := time.NewTimer(watchStall)
+	stall := time.NewTimer(watchStallTimeout)
 	defer stall.Stop()
 	for w.last > 1 && w.revision < w.last {
 		select {
 		case <-ctx.Done():
 			return false, ctx.Err()
 		case <-stall.C:
-			return false, fmt.Errorf("nothing after revision %d for %v", w.revision, watchStall)
+			return false, fmt.Errorf("nothing after revision %d for %v", w.revision, watchStallTimeout)
 		case answer, ok := <-w.answers:
 			if err := answer.Err(); err != nil {
 				return false, fmt.Errorf("after revision %d: %w", w.revision, err)
@@ -143,14 +151,16 @@ func (w *watch) drain(ctx context.Context, m reckon.Member, yield func(history.C
 			if more, err := w.yieldEvents(answer.Events, m, yield); err != nil || !more {
 				return more, err
 			}
-			stall.Reset(watchStall)
+			stall.Reset(watchStallTimeout)
 		}
 	}
 	return true, nil
 }
 
 // yieldEvents yields the events up to the watch's last revision. Later ones belong to the next watch.
-func (w *watch) yieldEvents(events []*clientv3.Event, m reckon.Member, yield func(history.Change) bool) (more bool, err error) {
+func (w *watch) yieldEvents(
+	events []*clientv3.Event, m reckon.Member, yield func(history.Change) bool,
+) (more bool, err error) {
 	for _, e := range events {
 		kv := e.Kv
 		w.revision = kv.ModRevision

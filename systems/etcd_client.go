@@ -53,14 +53,15 @@ func (e *etcd) Dial(_ context.Context, members []reckon.Member, dial reckon.Dial
 	return e.client(members, dial)
 }
 
-// DialSticky returns a client that uses the first member that it reaches, until that connection is
-// closed: what gRPC calls pick_first, and what a client without a balancer does.
+// DialSticky returns a client that uses the first member that it reaches, until that connection is closed. This is
+// gRPC's pick_first policy, which clients without a balancer have.
 func (e *etcd) DialSticky(_ context.Context, members []reckon.Member, dial reckon.Dial) (reckon.Client, error) {
-	return e.client(members, dial, grpc.WithDisableServiceConfig(), grpc.WithDefaultServiceConfig(`{"loadBalancingConfig": [{"pick_first": {}}]}`))
+	const pickFirst = `{"loadBalancingConfig": [{"pick_first": {}}]}`
+	return e.client(members, dial, grpc.WithDisableServiceConfig(), grpc.WithDefaultServiceConfig(pickFirst))
 }
 
 func (e *etcd) client(members []reckon.Member, dial reckon.Dial, options ...grpc.DialOption) (reckon.Client, error) {
-	options = append(append(options, e.keepalive.option()), e.users.dialOptions(client)...)
+	options = append(append(options, e.keepalive.option()), e.users.dialOptions(clientUser)...)
 	options = append(options, e.prefixOptions()...)
 	c, err := newEtcdClient(members, dial, e.tls, options)
 	if err != nil {
@@ -68,13 +69,15 @@ func (e *etcd) client(members []reckon.Member, dial reckon.Dial, options ...grpc
 	}
 	return &etcdClient{
 		kv: c, options: options, tls: e.tls, serializable: e.reads == serializable,
-		memory:  &sightings{first: e.dataset().Revision},
-		members: members, dial: dial, single: map[string]*etcdClient{},
+		seen:    &sightings{first: e.dataset().Revision},
+		members: members, dial: dial, memberClients: map[string]*etcdClient{},
 	}, nil
 }
 
 // newEtcdClient makes a client; the options override those of dialOptions.
-func newEtcdClient(members []reckon.Member, dial reckon.Dial, t tlsSettings, options []grpc.DialOption) (*clientv3.Client, error) {
+func newEtcdClient(
+	members []reckon.Member, dial reckon.Dial, t tlsSettings, options []grpc.DialOption,
+) (*clientv3.Client, error) {
 	secure, err := t.config()
 	if err != nil {
 		return nil, err
@@ -107,8 +110,7 @@ func dialOptions(dial reckon.Dial, delay time.Duration) []grpc.DialOption {
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: keepaliveTime, Timeout: keepaliveTimeout}),
 		grpc.WithStaticStreamWindowSize(flowWindow),
 		grpc.WithStaticConnWindowSize(flowWindow),
-		// Etcd's client lifts gRPC's 4 MiB for each of its own calls. Those that go past it, straight to
-		// the API, need it too.
+		// etcd's client lifts gRPC's limit of 4 MiB for its own calls. Direct calls of the API need that too.
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(math.MaxInt32)),
 	}
 }
@@ -116,7 +118,10 @@ func dialOptions(dial reckon.Dial, delay time.Duration) []grpc.DialOption {
 // preventWriteRetry keeps etcd's client from retrying a write. That client retries any request up to 100 times on
 // Canceled or DeadlineExceeded while its caller still waits (unaryClientInterceptor). This interceptor runs inside that
 // one, once per attempt, and changes those codes to Unavailable, after which only reads are retried.
-func preventWriteRetry(ctx context.Context, method string, req, reply any, cc *grpc.ClientConn, invoke grpc.UnaryInvoker, options ...grpc.CallOption) error {
+func preventWriteRetry(
+	ctx context.Context, method string, req, reply any, cc *grpc.ClientConn, invoke grpc.UnaryInvoker,
+	options ...grpc.CallOption,
+) error {
 	err := invoke(ctx, method, req, reply, cc, options...)
 	if code := status.Code(err); ctx.Err() == nil && (code == codes.Canceled || code == codes.DeadlineExceeded) {
 		return status.Error(codes.Unavailable, status.Convert(err).Message())
@@ -128,33 +133,34 @@ func preventWriteRetry(ctx context.Context, method string, req, reply any, cc *g
 type etcdClient struct {
 	kv           *clientv3.Client
 	serializable bool // reads are answered by the member from its own state
-	memory       *sightings
+	seen         *sightings
 	options      []grpc.DialOption // of all its connections
 	tls          tlsSettings
 	sessions     sessions
 
-	members []reckon.Member
-	dial    reckon.Dial
-	mu      sync.Mutex
-	single  map[string]*etcdClient // by member, made on first use
+	members       []reckon.Member
+	dial          reckon.Dial
+	mu            sync.Mutex
+	memberClients map[string]*etcdClient // by member, made on first use
 }
 
 func (c *etcdClient) Close() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for _, one := range c.single {
-		_ = one.Close() // as this one is closed below
+	for _, one := range c.memberClients {
+		_ = one.Close() // only the error of the main client is reported
 	}
-	if err := c.kv.Close(); err != nil && !errors.Is(err, context.Canceled) { // which it returns when it is closed
+	if err := c.kv.Close(); err != nil && !errors.Is(err, context.Canceled) { // a normal close returns Canceled
 		return fmt.Errorf("close the etcd client: %w", err)
 	}
 	return nil
 }
 
-// Do carries out the operation; reads are linearizable unless the client or they themselves are
-// marked otherwise. One that names a member in Via goes through that. A read with an error is
-// Failed. A write with an error is Failed if it was never handed to a connection, or if the error
-// is in the table of definite ones; otherwise it is Unknown.
+// Do carries out the operation. Reads are linearizable unless the client or the operation asks for serializable ones.
+// If op.Via is set, the operation goes through that member.
+//
+// A read with an error is Failed. A write with an error is Failed if it was never handed to a connection, or if the
+// error is a definite refusal. Otherwise it is Unknown.
 func (c *etcdClient) Do(ctx context.Context, op reckon.Op) reckon.Op {
 	if op.Via != "" {
 		one, err := c.memberClient(op.Via)
@@ -173,7 +179,7 @@ func (c *etcdClient) Do(ctx context.Context, op reckon.Op) reckon.Op {
 	var err error
 	switch {
 	case op.Verb != history.Data:
-		err = c.lease(ctx, &op)
+		err = c.doLeaseOp(ctx, &op)
 	case op.Txn != nil:
 		err = c.transact(ctx, &op)
 	case op.Kind == history.Write:
@@ -210,9 +216,10 @@ func (c *etcdClient) put(ctx context.Context, op *reckon.Op) error {
 	if err != nil {
 		return err
 	}
-	op.Revision = resp.Header.Revision // the revision of this write, not that of the store when it answered (storage/mvcc through etcdserver/txn/put.go)
+	// This is the revision of the write, not that of the store when it responded (etcdserver/txn/put.go).
+	op.Revision = resp.Header.Revision
 	op.Store = op.Revision
-	c.memory.record(op.Key, op.Value, op.Revision, op.Store)
+	c.seen.record(op.Key, op.Value, op.Revision, op.Store)
 	return nil
 }
 
@@ -232,7 +239,7 @@ func (c *etcdClient) get(ctx context.Context, op *reckon.Op) error {
 	for _, kv := range resp.Kvs { // one or none
 		op.Value, op.Version, op.Revision, op.Created = string(kv.Value), kv.Version, kv.ModRevision, kv.CreateRevision
 	}
-	c.memory.record(op.Key, op.Value, op.Revision, op.Store)
+	c.seen.record(op.Key, op.Value, op.Revision, op.Store)
 	return nil
 }
 
@@ -241,8 +248,8 @@ type trace struct{ last atomic.Pointer[string] }
 
 type traceKey struct{}
 
-// member returns the member to whose connection the operation was last handed, "" if it was handed
-// to none: then no byte of it was sent, and it cannot have taken effect.
+// member returns the member to whose connection the operation was last handed. If it returns "", no byte was sent, and
+// the operation cannot have taken effect.
 func (t *trace) member() string {
 	if s := t.last.Load(); s != nil {
 		return *s
@@ -250,12 +257,11 @@ func (t *trace) member() string {
 	return ""
 }
 
-// tracer is a stats.Handler that fills in the trace of each operation. It identifies members by
-// address.
+// tracer is a stats.Handler that fills in the trace of each operation. It maps addresses to members' names.
 //
-// Why not by the text of the error: for a time-out, the text contains neither whether the request
-// was sent nor to which member, and gRPC may change it. gRPC reports OutHeader in the goroutine of
-// the call, when it hands the header of the request to the connection, before the request itself.
+// The error of a timeout would not do: its text says neither whether the request was sent nor to which member, and gRPC
+// may change it. gRPC reports OutHeader in the goroutine of the call, before it hands the request itself to the
+// connection.
 type tracer map[string]string
 
 func (t tracer) HandleRPC(ctx context.Context, s stats.RPCStats) {

@@ -21,10 +21,10 @@ const (
 	configFlag = "etcd-config"
 	// maxConfigBytes is far above any manifest of etcd.
 	maxConfigBytes = 1 << 20
-	// defaultQuota and defaultHeartbeat are etcd's own. They apply to a file without these settings, where reckon
+	// defaultQuotaBytes and defaultHeartbeat are etcd's own. They apply to a file without these settings, where reckon
 	// would choose other values.
-	defaultQuota     = 2 << 30
-	defaultHeartbeat = 100 * time.Millisecond
+	defaultQuotaBytes = 2 << 30
+	defaultHeartbeat  = 100 * time.Millisecond
 )
 
 // ImportFlags replaces --etcd-config by the flags that its file stands for, so that the record of a run needs no
@@ -53,7 +53,7 @@ type translation struct {
 	tls   tlsSettings
 
 	kept       assignments
-	became     []string // reckon's own flags
+	translated []string // the flags of reckon that settings were translated to
 	replaced   []string // names of settings
 	overridden []string
 	unknown    []string
@@ -94,7 +94,7 @@ func (t *translation) set(name, value, setting string) {
 		return
 	}
 	t.flags[name] = []string{value}
-	t.became = append(t.became, "--"+name+" "+value)
+	t.translated = append(t.translated, "--"+name+" "+value)
 }
 
 // chooseTLS sets --tls by the file's certificates and URLs. A file that says nothing of peers is an excerpt, since
@@ -110,9 +110,9 @@ func (t *translation) chooseTLS() {
 	case peers:
 		t.set("tls", peersTLS, "TLS")
 	}
-	t.tls.of = noTLS
+	t.tls.scope = noTLS
 	if given := t.flags["tls"]; len(given) > 0 {
-		t.tls.of = given[len(given)-1]
+		t.tls.scope = given[len(given)-1]
 	}
 }
 
@@ -133,8 +133,8 @@ var siteSetting = regexp.MustCompile(`^(initial-cluster-token|cors|host-whitelis
 
 // translateSetting keeps a setting, turns it into a flag of reckon, or lists it as replaced or unknown.
 func (t *translation) translateSetting(s assignment) error {
-	name := strings.TrimPrefix(s.name, experimental)
-	_, isSettled := managedFlags[name]
+	name := strings.TrimPrefix(s.name, experimentalPrefix)
+	_, isManaged := managedFlags[name]
 	switch {
 	case name == "election-timeout":
 		ms, err := strconv.ParseUint(s.value, 10, 32)
@@ -148,7 +148,7 @@ func (t *translation) translateSetting(s assignment) error {
 			return errors.New("want true or false")
 		}
 		t.takePreVote(on)
-	case isSettled || siteSetting.MatchString(name) || t.tls.checkFlag(name) != nil:
+	case isManaged || siteSetting.MatchString(name) || t.tls.checkFlag(name) != nil:
 		t.replaced = append(t.replaced, s.name)
 	case strings.Contains(s.value, "$") && t.known.Lookup(name) != nil:
 		return errors.New("the file does not define this variable; write its value")
@@ -170,7 +170,7 @@ func (t *translation) takePreVote(on bool) {
 		t.overridden = append(t.overridden, "pre-vote")
 	case !on && t.etcd.preVote:
 		t.word = "etcd-no-pre-vote"
-		t.became = append(t.became, "the system "+t.word)
+		t.translated = append(t.translated, "the system "+t.word)
 	}
 }
 
@@ -213,20 +213,20 @@ func (t *translation) keepDefaults() {
 		t.keep(assignment{"heartbeat-interval", milliseconds(defaultHeartbeat)})
 	}
 	if missing("quota-backend-bytes") {
-		t.keep(assignment{"quota-backend-bytes", strconv.Itoa(defaultQuota)})
+		t.keep(assignment{"quota-backend-bytes", strconv.Itoa(defaultQuotaBytes)})
 	}
 }
 
 // imageVersion matches the version in an image's tag, as in etcd:3.6.5-0.
 var imageVersion = regexp.MustCompile(`:v?(3\.\d+\.\d+)`)
 
-// notes lists each setting once. They have no value of a setting that was left out: it may be a password.
+// notes lists each setting once. It omits the values of settings that were left out, which may be passwords.
 func (t *translation) notes() (all []string) {
 	for _, list := range []struct {
 		title string
 		items []string
 	}{
-		{"translated to", t.became},
+		{"translated to", t.translated},
 		{"passed to etcd", t.kept.GetSlice()},
 		{"replaced by reckon", t.replaced},
 		{"overridden by the command line", t.overridden},

@@ -77,13 +77,13 @@ func (e *etcd) checkQuota(bytes int64) error {
 	for _, member := range e.configurations() {
 		limit, err := strconv.ParseInt(e.flagOf(member, "quota-backend-bytes"), 0, 64)
 		if err != nil { // not given
-			limit = quota
+			limit = runQuotaBytes
 		}
 		// etcd takes 0 for its default, and a negative quota for none.
-		if limit = cmp.Or(limit, defaultQuota); limit > 0 && bytes >= limit {
+		if limit = cmp.Or(limit, defaultQuotaBytes); limit > 0 && bytes >= limit {
 			return fmt.Errorf("%s: a database of %s leaves no room in the quota of %s; raise it, as in "+
 				"--etcd-flag quota-backend-bytes=%d", e.data, amount.Size(float64(bytes)), amount.Size(float64(limit)),
-				max(2*bytes, defaultQuota))
+				max(2*bytes, defaultQuotaBytes))
 		}
 	}
 	return nil
@@ -104,10 +104,10 @@ func (e *etcd) Dataset(ctx context.Context) (*reckon.Dataset, error) {
 			return nil, fmt.Errorf("%s: %w", e.data, err)
 		}
 	}
-	runs := minor(e.knownVersion())
-	if semver.IsValid("v"+runs) && semver.Compare("v"+s.Version, "v"+runs) > 0 {
+	running := minorVersion(e.knownVersion())
+	if semver.IsValid("v"+running) && semver.Compare("v"+s.Version, "v"+running) > 0 {
 		return nil, fmt.Errorf("%s: it is from etcd %s, which etcd %s cannot read; use the system %s@v%[2]s",
-			e.data, s.Version, runs, e.word)
+			e.data, s.Version, running, e.word)
 	}
 	return &reckon.Dataset{Bytes: s.Bytes, Revision: s.Revision, SHA256: s.SHA256, Prefix: s.Prefix}, e.checkQuota(s.Bytes)
 }
@@ -157,7 +157,8 @@ func (e *etcd) prefixOptions() []grpc.DialOption {
 	return (&guest{access: reckon.Access{Prefix: prefix}, base: loadLeaseBase, permanent: true}).options()
 }
 
-// ownChange returns a change as the record has it, and whether it is the run's own. Those of the dataset are not.
+// ownChange strips the dataset's prefix from a change and applies mapChange. own is false for a change that is part of
+// the dataset.
 func (e *etcd) ownChange(c history.Change, stored string) (_ history.Change, own bool) {
 	d := e.dataset()
 	if c.Key, own = strings.CutPrefix(c.Key, d.Prefix); !own || c.Revision <= d.Revision {

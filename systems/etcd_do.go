@@ -21,8 +21,8 @@ func (*etcd) Powers() []reckon.Power {
 	return []reckon.Power{reckon.Transactions, reckon.Leases, reckon.Watches}
 }
 
-// sightings are what a client last saw of the store. Compare-and-swaps compare with it, appends add
-// to it, and reads of the past go back from it.
+// sightings holds what a client last saw of the store. It supplies the expected values of compare-and-swaps, the base
+// values of appends, and the revisions of historical reads.
 type sightings struct {
 	first  int64        // the store's revision when the run began; what is older may be compacted
 	newest atomic.Int64 // revision of the store
@@ -50,7 +50,7 @@ func (m *sightings) lookUp(key string) history.Sighting {
 
 // transact carries out a transaction, or a range.
 func (c *etcdClient) transact(ctx context.Context, op *reckon.Op) error {
-	t, then := op.Txn.Fill(c.memory.lookUp, max(c.memory.newest.Load()-pastReadLag, c.memory.first))
+	t, then := op.Txn.Fill(c.seen.lookUp, max(c.seen.newest.Load()-pastReadLag, c.seen.first))
 	op.Txn = t
 	if t.IsRange() {
 		a := &t.Then[0]
@@ -58,15 +58,15 @@ func (c *etcdClient) transact(ctx context.Context, op *reckon.Op) error {
 		if err != nil {
 			return err
 		}
-		t.Held, t.Answers = true, []history.Answer{{Keys: c.keys(resp.Kvs, resp.Header.Revision), Count: resp.Count}}
+		t.Held, t.Answers = true, []history.Answer{{Keys: c.convertKeys(resp.Kvs, resp.Header.Revision), Count: resp.Count}}
 		op.Store = resp.Header.Revision
 		return nil
 	}
 	var conditions []clientv3.Cmp
 	for i := range t.If {
-		conditions = append(conditions, condition(&t.If[i]))
+		conditions = append(conditions, toEtcdCmp(&t.If[i]))
 	}
-	resp, err := c.kv.Txn(ctx).If(conditions...).Then(requests(then)...).Else(requests(t.Else)...).Commit()
+	resp, err := c.kv.Txn(ctx).If(conditions...).Then(toEtcdOps(then)...).Else(toEtcdOps(t.Else)...).Commit()
 	if err != nil {
 		return err
 	}
@@ -76,7 +76,7 @@ func (c *etcdClient) transact(ctx context.Context, op *reckon.Op) error {
 		if t.Held {
 			a = then[i]
 		}
-		answer, changed := c.answer(&a, r, op.Store)
+		answer, changed := c.convertResponse(&a, r, op.Store)
 		if changed {
 			op.Revision = op.Store
 		}
@@ -85,25 +85,31 @@ func (c *etcdClient) transact(ctx context.Context, op *reckon.Op) error {
 	return nil
 }
 
-func (c *etcdClient) answer(a *history.Action, r *pb.ResponseOp, store int64) (answer history.Answer, changed bool) {
+// convertResponse converts the response to one action of a transaction. changed reports whether the action modified the
+// store.
+func (c *etcdClient) convertResponse(
+	a *history.Action, r *pb.ResponseOp, store int64,
+) (answer history.Answer, changed bool) {
 	switch a.Do {
 	case history.Put:
-		c.memory.record(a.Key, a.Value, store, store)
+		c.seen.record(a.Key, a.Value, store, store)
 		return answer, true
 	case history.Delete:
 		n := r.GetResponseDeleteRange().Deleted
 		return history.Answer{Count: n}, n > 0
 	}
 	got := r.GetResponseRange()
-	return history.Answer{Keys: c.keys(got.Kvs, store), Count: got.Count}, false
+	return history.Answer{Keys: c.convertKeys(got.Kvs, store), Count: got.Count}, false
 }
 
-func (c *etcdClient) keys(kvs []*mvccpb.KeyValue, store int64) (all []history.KV) {
+// convertKeys converts etcd's key-value pairs, and records them as seen.
+func (c *etcdClient) convertKeys(kvs []*mvccpb.KeyValue, store int64) (all []history.KV) {
 	for _, kv := range kvs {
 		all = append(all, history.KV{
-			Key: string(kv.Key), Value: string(kv.Value), Created: kv.CreateRevision, Modified: kv.ModRevision, Version: kv.Version, Lease: kv.Lease,
+			Key: string(kv.Key), Value: string(kv.Value), Created: kv.CreateRevision, Modified: kv.ModRevision,
+			Version: kv.Version, Lease: kv.Lease,
 		})
-		c.memory.record(string(kv.Key), string(kv.Value), kv.ModRevision, store)
+		c.seen.record(string(kv.Key), string(kv.Value), kv.ModRevision, store)
 	}
 	return all
 }
@@ -121,7 +127,7 @@ func rangeOptions(a *history.Action, serializable bool) (all []clientv3.OpOption
 	return append(all, clientv3.WithLimit(a.Limit), clientv3.WithRev(a.At))
 }
 
-func requests(actions []history.Action) (all []clientv3.Op) {
+func toEtcdOps(actions []history.Action) (all []clientv3.Op) {
 	for i := range actions {
 		switch a := &actions[i]; a.Do {
 		case history.Put:
@@ -135,11 +141,11 @@ func requests(actions []history.Action) (all []clientv3.Op) {
 	return all
 }
 
-func condition(c *history.Compare) clientv3.Cmp {
+func toEtcdCmp(c *history.Compare) clientv3.Cmp {
 	if c.Prefix {
 		one := *c
 		one.Prefix = false
-		return condition(&one).WithPrefix()
+		return toEtcdCmp(&one).WithPrefix()
 	}
 	switch c.What {
 	case history.ValueOf:
@@ -152,9 +158,9 @@ func condition(c *history.Compare) clientv3.Cmp {
 	return clientv3.Compare(clientv3.ModRevision(c.Key), c.Is, c.Number)
 }
 
-// lease carries out an operation on a lease. The requests are those of the API: etcd's client would
-// choose the lease's ID itself, and repeat a grant whose outcome is unknown.
-func (c *etcdClient) lease(ctx context.Context, op *reckon.Op) error {
+// doLeaseOp carries out an operation on a lease. It calls the API directly, because etcd's client would choose the
+// lease's ID itself, and repeat a grant whose outcome is unknown.
+func (c *etcdClient) doLeaseOp(ctx context.Context, op *reckon.Op) error {
 	api := pb.NewLeaseClient(c.kv.ActiveConnection())
 	switch op.Verb {
 	case history.Grant:
@@ -197,7 +203,7 @@ func keepAlive(ctx context.Context, api pb.LeaseClient, op *reckon.Op) error {
 	switch {
 	case err != nil:
 		return err
-	case resp.TTL <= 0: // which is how etcd says that there is no such lease
+	case resp.TTL <= 0: // etcd reports an unknown lease this way
 		return rpctypes.ErrLeaseNotFound
 	}
 	op.TTL, op.Store = resp.TTL, resp.Header.Revision
@@ -208,7 +214,7 @@ func keepAlive(ctx context.Context, api pb.LeaseClient, op *reckon.Op) error {
 func (c *etcdClient) memberClient(member string) (*etcdClient, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if one, ok := c.single[member]; ok {
+	if one, ok := c.memberClients[member]; ok {
 		return one, nil
 	}
 	for _, m := range c.members {
@@ -219,8 +225,8 @@ func (c *etcdClient) memberClient(member string) (*etcdClient, error) {
 		if err != nil {
 			return nil, err
 		}
-		one := &etcdClient{kv: kv, serializable: c.serializable, memory: c.memory}
-		c.single[member] = one
+		one := &etcdClient{kv: kv, serializable: c.serializable, seen: c.seen}
+		c.memberClients[member] = one
 		return one, nil
 	}
 	return nil, fmt.Errorf("%s is no member that this client uses", member)

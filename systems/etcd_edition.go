@@ -38,8 +38,8 @@ var versionLike = regexp.MustCompile(`^v?[0-9]+(\.[0-9]+)*(-[0-9A-Za-z.-]+)?(\+i
 // oldestModule is the first minor whose server is a module that can be built by requiring it.
 const oldestModule = "v3.5"
 
-// parseEdition parses what follows the @. It does not look for files that are named with a slash: a
-// recorded run must read the same where its binary is gone.
+// parseEdition parses what follows the @. It does not check that a path exists, because a recorded run must still open
+// after its binary is gone.
 func parseEdition(argument string) (edition, error) {
 	if versionLike.MatchString(argument) {
 		return parseVersion("v" + strings.TrimPrefix(argument, "v"))
@@ -53,9 +53,12 @@ func parseVersion(v string) (edition, error) {
 	case minor == "" || strings.Count(v, ".") == 0:
 		return edition{}, fmt.Errorf("want a version such as v3.5.21, or v3.5 for its newest, or the path of a binary")
 	case semver.Compare(minor, oldestModule) < 0:
-		return edition{}, fmt.Errorf("the server of etcd %s is no module that Go can build, only those from %s on: give the path of a binary, as in etcd@/usr/bin/etcd", strings.TrimPrefix(minor, "v"), strings.TrimPrefix(oldestModule, "v"))
+		return edition{}, fmt.Errorf("the server of etcd %s is no module that Go can build, only those from %s on: "+
+			"give the path of a binary, as in etcd@/usr/bin/etcd",
+			strings.TrimPrefix(minor, "v"), strings.TrimPrefix(oldestModule, "v"))
 	case semver.Major(v) != "v3":
-		return edition{}, fmt.Errorf("there is no etcd %s that Go can build: want a version such as v3.6.16, or v3.6 for its newest, or the path of a binary", v)
+		return edition{}, fmt.Errorf("there is no etcd %s that Go can build: want a version such as v3.6.16, "+
+			"or v3.6 for its newest, or the path of a binary", v)
 	}
 	return edition{version: v}, nil
 }
@@ -161,15 +164,15 @@ var versionLine = regexp.MustCompile(`^etcd Version: (\S+)`)
 
 // etcdVersion returns the version that the program reports. The error says why it is not an etcd.
 func etcdVersion(ctx context.Context, path string) (string, error) {
-	out, err := askProgram(ctx, path, "--version")
+	out, err := runProgram(ctx, path, "--version")
 	if m := versionLine.FindStringSubmatch(out); m != nil && err == nil {
 		return m[1], nil
 	}
 	first, _, _ := strings.Cut(strings.TrimSpace(out), "\n")
-	var cannot *os.PathError
+	var pathErr *os.PathError
 	switch {
-	case errors.As(err, &cannot):
-		return "", err // it is missing, no program, or may not be run; the error names it
+	case errors.As(err, &pathErr):
+		return "", err // the file is missing or not executable, and the error names it
 	case err != nil && first != "":
 		return "", fmt.Errorf("%s is no etcd: asked for its --version it ended with %v: %.200q", path, err, first)
 	case err != nil:
@@ -178,22 +181,22 @@ func etcdVersion(ctx context.Context, path string) (string, error) {
 	return "", fmt.Errorf("%s is no etcd: asked for its --version it says %.200q", path, first)
 }
 
-// askTime bounds how long a program may take to answer a query on its command line.
-const askTime = 10 * time.Second
+// programQueryTimeout bounds how long a program may take to answer a query on its command line.
+const programQueryTimeout = 10 * time.Second
 
-// askProgram runs the program as members run it, and returns its output.
-func askProgram(ctx context.Context, path string, args ...string) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, askTime)
+// runProgram runs the program as members run it, and returns its output.
+func runProgram(ctx context.Context, path string, args ...string) (string, error) {
+	ctx, cancel := context.WithTimeout(ctx, programQueryTimeout)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, path, args...)
-	cmd.Args[0] = EtcdRole // as when it is run: a reckon is an etcd by this name
+	cmd.Args[0] = EtcdRole // under this name, reckon's own binary acts as etcd
 	// It may be a script whose children hold its output open: all of them end with it.
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	cmd.WaitDelay = time.Second
 	out, err := cmd.CombinedOutput()
 	if ctx.Err() != nil && err != nil {
-		err = fmt.Errorf("no answer within %v", askTime)
+		err = fmt.Errorf("no answer within %v", programQueryTimeout)
 	}
 	return string(out), err
 }
@@ -220,7 +223,7 @@ func (e *etcd) probeFlags(ctx context.Context, member string) error {
 	one := reckon.Member{Name: cmp.Or(member, "any"), Addr: netip.AddrFrom4([4]byte{127, 0, 0, 1}), Dir: "/"}
 	for {
 		args := e.Command(one, []reckon.Member{one}).Args[1:]
-		out, err := askProgram(ctx, e.program.Path, append(args, "--version")...)
+		out, err := runProgram(ctx, e.program.Path, append(args, "--version")...)
 		if err == nil {
 			return nil
 		}
@@ -229,51 +232,51 @@ func (e *etcd) probeFlags(ctx context.Context, member string) error {
 			first, _, _ := strings.Cut(strings.TrimSpace(out), "\n")
 			return fmt.Errorf("etcd %s refuses its flags: %s (%w)", e.program.Version, first, err)
 		}
-		if err := e.rename(member, m[1]); err != nil { // it renames a flag once, so this ends
+		if err := e.renameFlag(member, m[1]); err != nil { // it renames a flag once, so this ends
 			return err
 		}
 	}
 }
 
-// before34 maps those of reckon's flags that etcd lacked before 3.4 to their replacements, "" for none.
-var before34 = map[string]string{"logger": "", "log-outputs": "log-output", "pre-vote": ""}
+// flagsBefore34 maps those of reckon's flags that etcd lacked before 3.4 to their replacements, "" for none.
+var flagsBefore34 = map[string]string{"logger": "", "log-outputs": "log-output", "pre-vote": ""}
 
-// experimental is the prefix that 3.6 dropped from the flags of mature features, and that 3.7 no
+// experimentalPrefix is the prefix that 3.6 dropped from the flags of mature features, and that 3.7 no
 // longer accepts.
-const experimental = "experimental-"
+const experimentalPrefix = "experimental-"
 
 // ErrNoFlag is wrapped by errors about something that the etcd version lacks: a flag, or an upgrade or downgrade path
 // that a fault needs.
 var ErrNoFlag = errors.New("has no flag")
 
-// noFlag is an error with its own message that matches ErrNoFlag.
-type noFlag string
+// noFlagError is an error with its own message that matches ErrNoFlag.
+type noFlagError string
 
-func (e noFlag) Error() string      { return string(e) }
-func (noFlag) Is(target error) bool { return target == ErrNoFlag }
+func (e noFlagError) Error() string      { return string(e) }
+func (noFlagError) Is(target error) bool { return target == ErrNoFlag }
 
-// rename records another name to try for a flag that the program does not know. It returns an error if there is none
-// left.
-func (e *etcd) rename(member, flag string) error {
+// renameFlag records another name to try for a flag that the program does not know. It returns an error if there is
+// none left.
+func (e *etcd) renameFlag(member, flag string) error {
 	unknown := fmt.Errorf("etcd %s %w --%s", e.program.Version, ErrNoFlag, flag)
-	for given, now := range e.program.Renamed {
-		if now == flag {
+	for given, renamed := range e.program.Renamed {
+		if renamed == flag {
 			return fmt.Errorf("%w, nor --%s", unknown, given)
 		}
 	}
-	other, ours := before34[flag]
+	other, hasOldName := flagsBefore34[flag]
 	switch {
 	case flag == "pre-vote" && e.preVote:
 		return fmt.Errorf("%w: use the system etcd-no-pre-vote", unknown)
-	case ours:
+	case hasOldName:
 	case !slices.ContainsFunc(e.flagsOf(member), func(f assignment) bool { return f.name == flag }):
 		return fmt.Errorf("%w, which reckon needs", unknown)
-	case strings.HasPrefix(flag, experimental):
-		other = strings.TrimPrefix(flag, experimental)
+	case strings.HasPrefix(flag, experimentalPrefix):
+		other = strings.TrimPrefix(flag, experimentalPrefix)
 	default:
-		other = experimental + flag
+		other = experimentalPrefix + flag
 	}
-	if _, again := e.program.Renamed[flag]; again {
+	if _, triedBefore := e.program.Renamed[flag]; triedBefore {
 		return unknown
 	}
 	if e.program.Renamed == nil {

@@ -26,7 +26,8 @@ func init() {
 		New: func(fs *pflag.FlagSet) reckon.Guest {
 			e := &etcd{word: "etcd", watches: watchesAhead}
 			flags.FailureTimeoutVar(fs, &e.electionTimeout)
-			flags.ChoiceVar(fs, &e.reads, "reads", linearizable, []string{linearizable, serializable}, "how clients read: linearizable, or serializable (from the member's own state, which may be stale)")
+			flags.ChoiceVar(fs, &e.reads, "reads", linearizable, []string{linearizable, serializable},
+				"how clients read: linearizable, or serializable (from the member's own state, which may be stale)")
 			e.keepalive.bind(fs)
 			e.users.guest = &guest{}
 			return &externalCluster{guestMethods: e, etcd: e}
@@ -38,10 +39,10 @@ func init() {
 // control over members.
 type externalCluster struct {
 	guestMethods
-	etcd *etcd
-	own  *clientv3.Client // for what the stay itself needs
+	etcd   *etcd
+	client *clientv3.Client // for reckon's own requests
 
-	tenancy runRegistration
+	registration runRegistration
 }
 
 // guestMethods is the subset of etcd's methods that an externalCluster exposes.
@@ -77,43 +78,48 @@ const (
 
 // Visit checks that the user may read and write under the prefix, and that the prefix is empty. It returns the median
 // write latency.
-func (v *externalCluster) Visit(ctx context.Context, members []reckon.Member, dial reckon.Dial) (usual time.Duration, err error) {
+func (v *externalCluster) Visit(
+	ctx context.Context, members []reckon.Member, dial reckon.Dial,
+) (median time.Duration, err error) {
 	g := v.etcd.users.guest
-	if v.own, err = newEtcdClient(members, dial, v.etcd.tls, v.etcd.users.dialOptions(client)); err != nil {
+	if v.client, err = newEtcdClient(members, dial, v.etcd.tls, v.etcd.users.dialOptions(clientUser)); err != nil {
 		return 0, fmt.Errorf("make an etcd client: %w", err)
 	}
-	g.leases.startRenewing(v.own)
+	g.leases.startRenewing(v.client)
 	defer func() {
 		if err == nil {
 			return
 		}
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), leaseRequestTimeout)
 		defer cancel()
-		v.tenancy.leave(ctx)
-		_ = g.leases.revokeAll(ctx, v.own) // what it does not end does so by itself
-		v.own.Close()
+		v.registration.leave(ctx)
+		_ = g.leases.revokeAll(ctx, v.client) // leases that are not revoked expire
+		v.client.Close()
 	}()
-	there, err := v.own.Get(ctx, "", clientv3.WithPrefix(), clientv3.WithCountOnly())
+	existing, err := v.client.Get(ctx, "", clientv3.WithPrefix(), clientv3.WithCountOnly())
 	if err != nil {
 		return 0, g.explainRefusal("read", err)
 	}
-	if there.Count > 0 {
-		return 0, fmt.Errorf("--prefix %s: %d keys are there already; want a prefix of this run's own", g.access.Prefix, there.Count)
+	if existing.Count > 0 {
+		return 0, fmt.Errorf("--prefix %s: %d keys are there already; want a prefix of this run's own",
+			g.access.Prefix, existing.Count)
 	}
-	_ = v.tenancy.register(ctx, v, members, dial) // where the user may not, nobody cleans up after the run but its leases
-	var took []time.Duration
-	for begun := time.Now(); len(took) == 0 || (len(took) < probeWrites && time.Since(begun) < probeDuration); {
-		asked := time.Now()
-		if _, err := v.own.Put(ctx, history.ServingKey, "visit"); err != nil {
+	// If the user may not register the run, only its leases clean up after it.
+	_ = v.registration.register(ctx, v, members, dial)
+	var latencies []time.Duration
+	begun := time.Now()
+	for len(latencies) == 0 || (len(latencies) < probeWrites && time.Since(begun) < probeDuration) {
+		start := time.Now()
+		if _, err := v.client.Put(ctx, history.ServingKey, "visit"); err != nil {
 			return 0, g.explainRefusal("write", err)
 		}
-		took = append(took, time.Since(asked))
+		latencies = append(latencies, time.Since(start))
 	}
-	if _, err := v.own.Delete(ctx, history.ServingKey); err != nil {
+	if _, err := v.client.Delete(ctx, history.ServingKey); err != nil {
 		return 0, g.explainRefusal("write", err)
 	}
-	slices.Sort(took)
-	return took[len(took)/2], nil
+	slices.Sort(latencies)
+	return latencies[len(latencies)/2], nil
 }
 
 // explainRefusal turns the error of one of Visit's requests into a message for the user.
@@ -136,12 +142,13 @@ func (g *guest) explainRefusal(what string, err error) error {
 // Otherwise it returns nil.
 func (g *guest) explainAccessError(err error) error {
 	text := messageOf(err)
+	notGRPC := strings.Contains(text, "reading server preface") && !strings.Contains(text, "remote error")
 	switch {
 	case text == rpctypes.ErrorDesc(rpctypes.ErrGRPCUserEmpty):
 		return errors.New("the cluster wants a user: give --user, and the password as etcdctl takes it")
 	case text == rpctypes.ErrorDesc(rpctypes.ErrGRPCAuthFailed):
 		return fmt.Errorf("--user %s: the cluster knows no such user with that password", g.access.User)
-	case strings.Contains(text, "reading server preface") && !strings.Contains(text, "remote error"), status.Code(err) == codes.Unimplemented:
+	case notGRPC, status.Code(err) == codes.Unimplemented:
 		return errors.New("it answers, and is no etcd")
 	}
 	return nil
@@ -159,18 +166,18 @@ func messageOf(err error) string {
 // Leave revokes the run's leases, which deletes their keys. It revokes them one by one, because a single lease with
 // very many keys would block all clients. Keys that others wrote under the prefix stay.
 func (v *externalCluster) Leave(ctx context.Context) error {
-	if v.own == nil || v.etcd.users.guest.leases.stop == nil {
+	if v.client == nil || v.etcd.users.guest.leases.stop == nil {
 		return nil // nothing was written
 	}
-	defer v.own.Close()
-	gone := v.etcd.users.guest.leases.revokeAll(ctx, v.own)
-	defer v.tenancy.leave(ctx)
-	if gone != nil && !errors.Is(gone, reckon.ErrKeysGone) {
-		return gone
+	defer v.client.Close()
+	revokeErr := v.etcd.users.guest.leases.revokeAll(ctx, v.client)
+	defer v.registration.leave(ctx)
+	if revokeErr != nil && !errors.Is(revokeErr, reckon.ErrKeysGone) {
+		return revokeErr
 	}
-	left, err := v.own.Get(ctx, "", clientv3.WithPrefix()) // asked for keys only, 3.7 leaves out their leases
+	left, err := v.client.Get(ctx, "", clientv3.WithPrefix()) // with WithKeysOnly, etcd 3.7 omits the leases
 	if err != nil {
-		return cmp.Or(gone, err)
+		return cmp.Or(revokeErr, err)
 	}
 	others := 0
 	for _, kv := range left.Kvs {
@@ -179,14 +186,15 @@ func (v *externalCluster) Leave(ctx context.Context) error {
 			continue
 		}
 		// The load was granted this lease, but never got the response.
-		if _, err := v.own.Revoke(ctx, clientv3.LeaseID(kv.Lease)); err != nil && !errors.Is(err, rpctypes.ErrLeaseNotFound) {
-			return cmp.Or(gone, err)
+		_, err := v.client.Revoke(ctx, clientv3.LeaseID(kv.Lease))
+		if err != nil && !errors.Is(err, rpctypes.ErrLeaseNotFound) {
+			return cmp.Or(revokeErr, err)
 		}
 	}
 	if others > 0 {
 		err = fmt.Errorf("%d keys below %s are not the run's, and stay", others, v.etcd.users.guest.access.Prefix)
 	}
-	return cmp.Or(gone, err)
+	return cmp.Or(revokeErr, err)
 }
 
 // Vitals asks for the member's status.

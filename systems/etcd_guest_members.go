@@ -15,11 +15,13 @@ var _ interface {
 } = (*externalCluster)(nil)
 
 // DefaultQuota is that of every version of etcd so far (DefaultQuotaBytes in server/storage).
-func (*externalCluster) DefaultQuota() int64 { return 2 << 30 }
+func (*externalCluster) DefaultQuota() int64 { return defaultQuotaBytes }
 
 // Addresses returns the client URLs by member ID. etcd's gRPC proxy lists itself with ID 0, which yields
 // reckon.ErrProxy.
-func (v *externalCluster) Addresses(ctx context.Context, through reckon.Member, dial reckon.Dial) (map[uint64][]string, error) {
+func (v *externalCluster) Addresses(
+	ctx context.Context, through reckon.Member, dial reckon.Dial,
+) (map[uint64][]string, error) {
 	c, err := v.etcd.conn(through, dial)
 	if err != nil {
 		return nil, err
@@ -46,11 +48,13 @@ func (v *externalCluster) Names(ctx context.Context, through reckon.Member, dial
 
 // Answering returns the IDs of the members that respond at the address. It opens that many connections in turn, because
 // a load balancer picks a member for each.
-func (v *externalCluster) Answering(ctx context.Context, m reckon.Member, dial reckon.Dial, connections int) (map[uint64]bool, error) {
+func (v *externalCluster) Answering(
+	ctx context.Context, m reckon.Member, dial reckon.Dial, connections int,
+) (map[uint64]bool, error) {
 	ids := map[uint64]bool{}
 	for range connections {
 		var own memberConns
-		c, err := own.connTo(m, dial, v.etcd.tls, v.etcd.users.dialOptions(root)...)
+		c, err := own.connTo(m, dial, v.etcd.tls, v.etcd.users.dialOptions(rootUser)...)
 		if err != nil {
 			return ids, err
 		}

@@ -34,9 +34,9 @@ const (
 // keys to expire with their leases, but every new leader renews those. So the next run removes them, once the killed
 // run is certainly over.
 type runRegistration struct {
-	home         *guest // whose keys are those of all runs
+	home         *guest // a guest under defaultPrefix, which sees the keys of all runs
 	client       *clientv3.Client
-	run          string // "" where people gave a prefix of their own
+	run          string // empty if the user chose the prefix
 	lease        clientv3.LeaseID
 	registeredAt time.Time
 	others       map[string]heartbeat // by the name of their runs
@@ -49,7 +49,7 @@ type runRegistration struct {
 // heartbeat is the state of another run's heartbeat key when this run registered.
 type heartbeat struct {
 	revision int64
-	idle     time.Duration // since it was last renewed, where its run is on this machine; else 0
+	idle     time.Duration // since its last renewal; 0 unless the run is on this machine
 }
 
 // runName returns the name of the run with that prefix, or "" unless the prefix is directly under defaultPrefix.
@@ -63,7 +63,9 @@ func runName(prefix string) string {
 
 // register writes this run's heartbeat key and reads those of other runs. An error means that the user lacks
 // permission, and then nothing is cleaned up.
-func (t *runRegistration) register(ctx context.Context, v *externalCluster, members []reckon.Member, dial reckon.Dial) (err error) {
+func (t *runRegistration) register(
+	ctx context.Context, v *externalCluster, members []reckon.Member, dial reckon.Dial,
+) (err error) {
 	access := v.etcd.users.guest.access
 	if t.run = runName(access.Prefix); t.run == "" {
 		return nil
@@ -82,7 +84,8 @@ func (t *runRegistration) register(ctx context.Context, v *externalCluster, memb
 	}
 	t.registeredAt, t.others = time.Now(), map[string]heartbeat{}
 	for _, kv := range all.Kvs {
-		t.others[strings.TrimPrefix(string(kv.Key), heartbeatPrefix)] = heartbeat{kv.ModRevision, timestampAge(string(kv.Value))}
+		run := strings.TrimPrefix(string(kv.Key), heartbeatPrefix)
+		t.others[run] = heartbeat{kv.ModRevision, timestampAge(string(kv.Value))}
 	}
 	granted, err := t.client.Grant(ctx, 2*guestLeaseTTL) // so that it outlives the run's other keys
 	if err != nil {
@@ -94,7 +97,8 @@ func (t *runRegistration) register(ctx context.Context, v *externalCluster, memb
 	}
 	renewing, stop := context.WithCancel(context.Background())
 	t.stop = stop
-	t.renewed.Go(func() { clock.Every(renewing, heartbeatInterval, func() { _ = t.renew(renewing) }) }) // the cluster may be away
+	// Errors are ignored, because the cluster may be unavailable for a while.
+	t.renewed.Go(func() { clock.Every(renewing, heartbeatInterval, func() { _ = t.renew(renewing) }) })
 	return nil
 }
 
@@ -105,12 +109,13 @@ func (t *runRegistration) renew(ctx context.Context) error {
 	if _, err := t.client.Put(ctx, heartbeatPrefix+t.run, bootTimestamp(), clientv3.WithLease(t.lease)); err != nil {
 		return err
 	}
-	return keepAlive(ctx, pb.NewLeaseClient(t.client.ActiveConnection()), &reckon.Op{Verb: history.KeepAlive, Lease: int64(t.lease)})
+	return keepAlive(ctx, pb.NewLeaseClient(t.client.ActiveConnection()),
+		&reckon.Op{Verb: history.KeepAlive, Lease: int64(t.lease)})
 }
 
 // bootTimestamp returns the machine's boot ID and its monotonic clock in seconds, or "" if either is unavailable.
 func bootTimestamp() string {
-	boot, err := os.ReadFile(tokenKey)
+	boot, err := os.ReadFile(bootIDFile)
 	var since unix.Timespec
 	if err != nil || unix.ClockGettime(unix.CLOCK_MONOTONIC, &since) != nil {
 		return "" // nobody can compare it
@@ -119,12 +124,13 @@ func bootTimestamp() string {
 }
 
 // timestampAge returns the age of a bootTimestamp from this machine's current boot, and 0 for any other.
-func timestampAge(then string) time.Duration {
-	boot, at, ok := strings.Cut(then, " ")
-	here, today, _ := strings.Cut(bootTimestamp(), " ")
+func timestampAge(timestamp string) time.Duration {
+	boot, at, ok := strings.Cut(timestamp, " ")
+	currentBoot, now, _ := strings.Cut(bootTimestamp(), " ")
 	from, errFrom := strconv.ParseInt(at, 10, 64)
-	to, errTo := strconv.ParseInt(today, 10, 64)
-	if !ok || boot != here || errFrom != nil || errTo != nil || to < from {
+	to, errTo := strconv.ParseInt(now, 10, 64)
+	sameBoot, parsed := ok && boot == currentBoot, errFrom == nil && errTo == nil
+	if !sameBoot || !parsed || to < from {
 		return 0
 	}
 	return time.Duration(to-from) * time.Second
@@ -145,15 +151,15 @@ func (t *runRegistration) leave(ctx context.Context) {
 		t.stop()
 		t.renewed.Wait()
 	}
-	if t.lease != 0 { // also where the user may have leases, and may not write
-		_, _ = t.client.Revoke(ctx, t.lease) // it ends by itself
+	if t.lease != 0 { // the user may be allowed leases, but no writes
+		_, _ = t.client.Revoke(ctx, t.lease) // otherwise it expires
 	}
 	if t.stop == nil {
-		return // it was never listed
+		return // the run was never registered
 	}
 	all, err := t.client.Get(ctx, heartbeatPrefix, clientv3.WithPrefix())
 	if err != nil {
-		return // the next run will
+		return // the next run cleans up
 	}
 	for _, kv := range all.Kvs {
 		run := strings.TrimPrefix(string(kv.Key), heartbeatPrefix)
@@ -164,8 +170,8 @@ func (t *runRegistration) leave(ctx context.Context) {
 }
 
 // sweep revokes the leases of the run's keys. A key without a lease is not the run's.
-func (t *runRegistration) sweep(ctx context.Context, run string, listed clientv3.LeaseID) {
-	left, err := t.client.Get(ctx, run+"/", clientv3.WithPrefix()) // asked for keys only, 3.7 leaves out their leases
+func (t *runRegistration) sweep(ctx context.Context, run string, heartbeatLease clientv3.LeaseID) {
+	left, err := t.client.Get(ctx, run+"/", clientv3.WithPrefix()) // with WithKeysOnly, etcd 3.7 omits the leases
 	if err != nil {
 		return
 	}
@@ -175,17 +181,18 @@ func (t *runRegistration) sweep(ctx context.Context, run string, listed clientv3
 			keys[clientv3.LeaseID(kv.Lease)]++
 		}
 	}
-	gone := 0
+	removed := 0
 	for lease, n := range keys {
 		if _, err := t.client.Revoke(ctx, lease); err == nil {
-			gone += n
+			removed += n
 		}
 	}
-	_, _ = t.client.Revoke(ctx, listed) // it ends by itself
-	if gone > 0 {
-		t.swept = append(t.swept, fmt.Sprintf("removed %d keys below %s%s/, which a run had left that did not end by itself", gone, defaultPrefix, run))
+	_, _ = t.client.Revoke(ctx, heartbeatLease) // otherwise it expires
+	if removed > 0 {
+		t.swept = append(t.swept, fmt.Sprintf("removed %d keys below %s%s/, which a run had left that did not "+
+			"end by itself", removed, defaultPrefix, run))
 	}
 }
 
 // Swept returns a message for each other run whose keys Leave removed.
-func (v *externalCluster) Swept() []string { return v.tenancy.swept }
+func (v *externalCluster) Swept() []string { return v.registration.swept }

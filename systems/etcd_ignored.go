@@ -16,7 +16,8 @@ func (*etcd) Ignored(line []byte) (what string, last bool) {
 	if strings.HasPrefix(l.Msg, "ready to serve client requests") {
 		return "", true
 	}
-	if l.Level == "warn" && strings.Contains(l.Msg, "ignor") && (strings.HasPrefix(l.Caller, "embed/") || strings.HasPrefix(l.Caller, "etcdmain/")) {
+	fromStartup := strings.HasPrefix(l.Caller, "embed/") || strings.HasPrefix(l.Caller, "etcdmain/")
+	if fromStartup && l.Level == "warn" && strings.Contains(l.Msg, "ignor") {
 		return fmt.Sprintf("etcd ignored a part of its configuration: %s", l.Msg), false
 	}
 	return "", false

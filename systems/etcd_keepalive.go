@@ -19,7 +19,8 @@ func (l *keepaliveConfig) bind(fs *pflag.FlagSet) {
 	flags.SecondsVar(fs, &l.every, "client-keepalive", keepaliveTime,
 		"idle time before a client pings its connection. With 0 it never does, and TCP takes about 15 minutes to "+
 			"give up")
-	flags.SecondsVar(fs, &l.timeout, "client-timeout", keepaliveTimeout, "how long a ping, or any sent byte, may remain unacknowledged before a client closes the connection")
+	flags.SecondsVar(fs, &l.timeout, "client-timeout", keepaliveTimeout,
+		"how long a ping, or any sent byte, may remain unacknowledged before a client closes the connection")
 }
 
 func (l keepaliveConfig) validate() error {

@@ -19,16 +19,16 @@ func (e *etcd) kubeadmFlags(member string) assignments {
 	const corruptCheck, progressInterval = "initial-corrupt-check", "watch-progress-notify-interval"
 	check, progress := assignment{"feature-gates", "InitialCorruptCheck=true"}, assignment{progressInterval, "5s"}
 	all := assignments{{"snapshot-count", "10000"}}
-	switch v := "v" + minor(e.versionNumber()); {
+	switch v := "v" + minorVersion(e.versionNumber()); {
 	case semver.Compare(v, "v3.5") < 0: // older than any etcd that kubeadm installs
 		return all
 	case v == "v3.5":
-		check, progress.name = assignment{experimental + corruptCheck, "true"}, experimental+progressInterval
+		check, progress.name = assignment{experimentalPrefix + corruptCheck, "true"}, experimentalPrefix+progressInterval
 	}
 	// etcd 3.6 refuses a setting that it gets under both its old and its new name.
 	given := func(name string) bool {
 		return slices.ContainsFunc(e.flagsOf(member), func(f assignment) bool {
-			return strings.TrimPrefix(f.name, experimental) == name
+			return strings.TrimPrefix(f.name, experimentalPrefix) == name
 		})
 	}
 	if !given(corruptCheck) {

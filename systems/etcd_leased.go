@@ -58,13 +58,13 @@ func (g *guest) loadLeaseID(id int64) int64 {
 type leases struct {
 	lost     func(error)
 	granting contextMutex
-	ids      sync.Map // the leases, for whoever asks while one is granted
-	loads    sync.Map // those that the load had granted, and did not revoke
+	ids      sync.Map // the guest's own leases, readable without mu
+	ofLoad   sync.Map // the leases that the load was granted and has not revoked
 
-	mu     sync.Mutex
-	of     map[string]int64 // by key
-	all    []int64
-	newest int // how many keys end with the last of them
+	mu         sync.Mutex
+	byKey      map[string]int64
+	all        []int64
+	keysInLast int // how many keys the last lease has
 
 	stop    context.CancelFunc
 	renewed sync.WaitGroup
@@ -85,12 +85,12 @@ func (t contextMutex) lock(ctx context.Context) error {
 func (t contextMutex) unlock() { <-t }
 
 // trackResponse tracks the leases that are granted and revoked through the guest.
-func (l *leases) trackResponse(asked, reply any) {
+func (l *leases) trackResponse(request, reply any) {
 	switch r := reply.(type) {
 	case *pb.LeaseGrantResponse:
-		l.loads.Store(r.ID, true)
+		l.ofLoad.Store(r.ID, true)
 	case *pb.LeaseRevokeResponse:
-		l.loads.Delete(asked.(*pb.LeaseRevokeRequest).ID)
+		l.ofLoad.Delete(request.(*pb.LeaseRevokeRequest).ID)
 	}
 }
 
@@ -119,7 +119,8 @@ func (l *leases) leaseFor(ctx context.Context, cc *grpc.ClientConn, key string) 
 	if id := l.assign(key); id != 0 {
 		return id, nil
 	}
-	ctx, cancel := context.WithTimeout(context.WithValue(ctx, traceKey{}, nil), leaseRequestTimeout) // it is not the operation that is sent
+	// Clear the trace, so that this request does not count as sending the operation.
+	ctx, cancel := context.WithTimeout(context.WithValue(ctx, traceKey{}, nil), leaseRequestTimeout)
 	defer cancel()
 	granted, err := pb.NewLeaseClient(cc).LeaseGrant(ctx, &pb.LeaseGrantRequest{TTL: guestLeaseTTL})
 	if err != nil {
@@ -128,7 +129,7 @@ func (l *leases) leaseFor(ctx context.Context, cc *grpc.ClientConn, key string) 
 	l.ids.Store(granted.ID, true)
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.all, l.newest, l.of[key] = append(l.all, granted.ID), 1, granted.ID
+	l.all, l.keysInLast, l.byKey[key] = append(l.all, granted.ID), 1, granted.ID
 	return granted.ID, nil
 }
 
@@ -136,15 +137,15 @@ func (l *leases) leaseFor(ctx context.Context, cc *grpc.ClientConn, key string) 
 func (l *leases) assign(key string) int64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if id, ok := l.of[key]; ok {
+	if id, ok := l.byKey[key]; ok {
 		return id
 	}
-	if len(l.all) == 0 || l.newest == maxKeysPerLease {
+	if len(l.all) == 0 || l.keysInLast == maxKeysPerLease {
 		return 0
 	}
-	l.of[key] = l.all[len(l.all)-1]
-	l.newest++
-	return l.of[key]
+	l.byKey[key] = l.all[len(l.all)-1]
+	l.keysInLast++
+	return l.byKey[key]
 }
 
 // startRenewing keeps the leases alive until revokeAll is called.
@@ -166,7 +167,8 @@ func (l *leases) list() []int64 {
 	return slices.Clone(l.all)
 }
 
-var errLeaseLost = fmt.Errorf("%w: their lease did, as the cluster was away for longer than %d s, someone revoked it, or the cluster was set back to older data",
+var errLeaseLost = fmt.Errorf("%w: their lease did, as the cluster was away for longer than %d s, "+
+	"someone revoked it, or the cluster was set back to older data",
 	reckon.ErrKeysGone, guestLeaseTTL)
 
 // renew keeps one lease alive. An unavailable cluster does not expire leases, so only ErrLeaseNotFound counts as a
@@ -184,22 +186,23 @@ func (l *leases) renew(ctx context.Context, c *clientv3.Client, id int64) {
 func (l *leases) revokeAll(ctx context.Context, c *clientv3.Client) error {
 	l.stop()
 	l.renewed.Wait()
-	gone := error(nil)
+	var lostErr error
 	for _, id := range l.list() {
-		l.loads.Delete(id)
+		l.ofLoad.Delete(id)
 		_, err := c.Revoke(ctx, clientv3.LeaseID(id))
-		for err != nil && !errors.Is(err, rpctypes.ErrLeaseNotFound) && clock.Rest(ctx, time.Second) == nil { // the cluster may be down, or busy
+		// Retry, because the cluster may be down or busy.
+		for err != nil && !errors.Is(err, rpctypes.ErrLeaseNotFound) && clock.Rest(ctx, time.Second) == nil {
 			_, err = c.Revoke(ctx, clientv3.LeaseID(id))
 		}
 		switch {
 		case errors.Is(err, rpctypes.ErrLeaseNotFound):
-			gone = errLeaseLost
+			lostErr = errLeaseLost
 		case err != nil:
 			return fmt.Errorf("remove the run's keys, which end by themselves within %d s: %w", guestLeaseTTL, err)
 		}
 	}
-	for id := range l.loads.Range {
-		_, _ = c.Revoke(ctx, clientv3.LeaseID(id.(int64))) // it ends by itself, and may have done so
+	for id := range l.ofLoad.Range {
+		_, _ = c.Revoke(ctx, clientv3.LeaseID(id.(int64))) // it may have expired, and otherwise will
 	}
-	return gone
+	return lostErr
 }

@@ -20,22 +20,22 @@ import (
 // unlockTimeout bounds releasing the lock; if that fails, its lease expires.
 const unlockTimeout = time.Second
 
-// doWithLock carries out the operation while it holds the lock of that name, by one of etcd's own
-// recipes. A transaction is fenced: it compares that the holder's key is still there. The lock is released after
-// that, in the background: the operation has ended when its outcome is known.
+// doWithLock carries out the operation while it holds the lock op.Lock, using one of etcd's recipes. A transaction is
+// fenced by a comparison with the holder's key. The lock is released in the background, because the operation ends as
+// soon as its outcome is known.
 func (c *etcdClient) doWithLock(ctx context.Context, op reckon.Op) reckon.Op {
 	lock, called := op.Lock, time.Now()
-	unheld := func(err error) reckon.Op { // the operation itself was never sent
+	notAcquired := func(err error) reckon.Op { // the operation itself was never sent
 		err = cmp.Or(ctx.Err(), err) // the session's context says only that it was cancelled
 		op.Outcome, op.Error = history.Failed, fmt.Sprintf("never sent: the lock %s was not acquired: %v", lock, err)
 		return op
 	}
-	lasting, end := context.WithCancel(context.WithoutCancel(ctx)) // until the lock is released
-	cutShort := context.AfterFunc(ctx, end)
-	session, err := concurrency.NewSession(c.kv, concurrency.WithTTL(check.LockTTL), concurrency.WithContext(lasting))
+	sessionCtx, endSession := context.WithCancel(context.WithoutCancel(ctx)) // until the lock is released
+	detachSession := context.AfterFunc(ctx, endSession)
+	session, err := concurrency.NewSession(c.kv, concurrency.WithTTL(check.LockTTL), concurrency.WithContext(sessionCtx))
 	if err != nil {
-		end()
-		return unheld(err)
+		endSession()
+		return notAcquired(err)
 	}
 	queued := new(atomic.Pointer[time.Time])
 	key, created, release, err := acquire(context.WithValue(ctx, queuedKey{}, queued), session, lock)
@@ -43,17 +43,17 @@ func (c *etcdClient) doWithLock(ctx context.Context, op reckon.Op) reckon.Op {
 		op.Queued, op.Waited = since.Sub(called), time.Since(*since)
 	}
 	defer func() {
-		cutShort()
+		detachSession()
 		go func() {
-			defer end()
+			defer endSession()
 			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), unlockTimeout)
 			defer cancel()
 			release(ctx)
-			_ = session.Close() // its lease ends by itself as well
+			_ = session.Close() // otherwise its lease expires
 		}()
 	}()
 	if err != nil {
-		return unheld(err)
+		return notAcquired(err)
 	}
 	if op.Paused > 0 {
 		session.Orphan()
@@ -83,14 +83,14 @@ func (c *etcdClient) doWithLock(ctx context.Context, op reckon.Op) reckon.Op {
 // queuedKey is the context key of the pointer that receives the time at which the client found the lock held.
 type queuedKey struct{}
 
-// noteQueued notes when a recipe finds the lock taken: both read the key before their own, and wait if there is one.
-// Until then they have waited for the store alone.
+// noteQueued is an interceptor that records when a recipe finds the lock held. Both recipes read the key before their
+// own, and wait if there is one. Any earlier time was spent waiting for the store.
 func noteQueued(ctx context.Context, method string, req, reply any, cc *grpc.ClientConn, invoke grpc.UnaryInvoker,
 	options ...grpc.CallOption,
 ) error {
 	err := invoke(ctx, method, req, reply, cc, options...)
-	if read, is := reply.(*pb.RangeResponse); is && err == nil && len(read.Kvs) > 0 {
-		if queued, asks := ctx.Value(queuedKey{}).(*atomic.Pointer[time.Time]); asks {
+	if read, isRange := reply.(*pb.RangeResponse); isRange && err == nil && len(read.Kvs) > 0 {
+		if queued, wanted := ctx.Value(queuedKey{}).(*atomic.Pointer[time.Time]); wanted {
 			queued.CompareAndSwap(nil, new(time.Now()))
 		}
 	}
@@ -99,9 +99,11 @@ func noteQueued(ctx context.Context, method string, req, reply any, cc *grpc.Cli
 
 // acquire is lockOrCampaign, but returns as soon as ctx ends. etcd's recipes then delete their key, which can block
 // while the store is unavailable, so release waits for that instead. The key also expires with the session's lease.
-func acquire(ctx context.Context, s *concurrency.Session, lock string) (key string, created int64, release func(context.Context), err error) {
+func acquire(
+	ctx context.Context, s *concurrency.Session, lock string,
+) (key string, created int64, release func(context.Context), err error) {
 	done := make(chan struct{})
-	var own struct {
+	var result struct {
 		key     string
 		created int64
 		release func(context.Context)
@@ -109,7 +111,7 @@ func acquire(ctx context.Context, s *concurrency.Session, lock string) (key stri
 	}
 	go func() {
 		defer close(done)
-		own.key, own.created, own.release, own.err = lockOrCampaign(ctx, s, lock)
+		result.key, result.created, result.release, result.err = lockOrCampaign(ctx, s, lock)
 	}()
 	select {
 	case <-done:
@@ -117,17 +119,19 @@ func acquire(ctx context.Context, s *concurrency.Session, lock string) (key stri
 		return "", 0, func(ctx context.Context) {
 			select {
 			case <-done:
-				own.release(ctx)
+				result.release(ctx)
 			case <-ctx.Done():
 			}
 		}, ctx.Err()
 	}
-	return own.key, own.created, own.release, own.err
+	return result.key, result.created, result.release, result.err
 }
 
 // lockOrCampaign waits for the lock with etcd's mutex, or with its election for names with history.ElectionPrefix. It
 // returns the client's key and the revision at which that was created. release is never nil.
-func lockOrCampaign(ctx context.Context, s *concurrency.Session, lock string) (key string, created int64, release func(context.Context), err error) {
+func lockOrCampaign(
+	ctx context.Context, s *concurrency.Session, lock string,
+) (key string, created int64, release func(context.Context), err error) {
 	if strings.HasPrefix(lock, history.ElectionPrefix) {
 		e := concurrency.NewElection(s, lock)
 		err = e.Campaign(ctx, "holder")

@@ -34,7 +34,9 @@ type memberConns struct {
 }
 
 // connTo returns the member's connection, made on first use. It connects with the latest dial.
-func (s *memberConns) connTo(m reckon.Member, dial reckon.Dial, t tlsSettings, options ...grpc.DialOption) (*memberConn, error) {
+func (s *memberConns) connTo(
+	m reckon.Member, dial reckon.Dial, t tlsSettings, options ...grpc.DialOption,
+) (*memberConn, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	address := clientAddress(m)
@@ -64,7 +66,7 @@ func (s *memberConns) connTo(m reckon.Member, dial reckon.Dial, t tlsSettings, o
 }
 
 func (e *etcd) conn(m reckon.Member, dial reckon.Dial) (*memberConn, error) {
-	return e.conns.connTo(m, dial, e.tls, e.users.dialOptions(root)...)
+	return e.conns.connTo(m, dial, e.tls, e.users.dialOptions(rootUser)...)
 }
 
 // Serving describes the read that shows that a member serves. A linearizable read proves a leader with a quorum. A
@@ -94,12 +96,14 @@ func statusOf(resp *pb.StatusResponse) reckon.Status {
 	full := ""
 	for _, alarm := range resp.Errors {
 		if strings.Contains(alarm, pb.AlarmType_NOSPACE.String()) {
-			full = fmt.Sprintf("its store has reached its quota of %d bytes (etcd's alarm NOSPACE; --etcd-flag quota-backend-bytes sets it)", resp.DbSizeQuota)
+			full = fmt.Sprintf("its store has reached its quota of %d bytes (etcd's alarm NOSPACE; "+
+				"--etcd-flag quota-backend-bytes sets it)", resp.DbSizeQuota)
 		}
 	}
 	return reckon.Status{
-		Full:   full,
-		Ready:  resp.Leader != 0 && len(resp.Errors) == 0 && !resp.IsLearner, // errors are alarms, such as a full quota; learners serve no clients
+		Full: full,
+		// Errors are alarms, such as a full quota. Learners serve no clients.
+		Ready:  resp.Leader != 0 && len(resp.Errors) == 0 && !resp.IsLearner,
 		Leader: resp.Leader != 0 && resp.Leader == resp.Header.MemberId,
 		Term:   resp.RaftTerm, Revision: resp.Header.Revision,
 	}
@@ -110,7 +114,7 @@ func (e *etcd) status(ctx context.Context, m reckon.Member, dial reckon.Dial) (*
 	return askStatus(ctx, m, c, err)
 }
 
-// askStatus asks the member over its connection, unless that could not be made.
+// askStatus requests the status over c. If err, the error of connecting, is not nil, it wraps that instead.
 func askStatus(ctx context.Context, m reckon.Member, c *memberConn, err error) (resp *pb.StatusResponse, _ error) {
 	if err == nil {
 		resp, err = pb.NewMaintenanceClient(c).Status(ctx, &pb.StatusRequest{})
@@ -121,27 +125,28 @@ func askStatus(ctx context.Context, m reckon.Member, c *memberConn, err error) (
 	return resp, nil
 }
 
-// Hash returns the member's HashKV, over all keys, versions and values up to the revision. It
-// waits, as long as ctx allows, until the member has applied the revision. Hashes of members are
-// comparable where they have compacted up to the same revision, so where members compact, they do
-// so up to this one first.
-func (e *etcd) Hash(ctx context.Context, m reckon.Member, revision int64, dial reckon.Dial) (at int64, hash uint32, err error) {
+// Hash returns the member's HashKV over all keys, versions and values up to the revision. It waits until the member has
+// applied the revision. Hashes are comparable only if members have compacted equally far, so with auto-compaction it
+// first compacts up to the revision.
+func (e *etcd) Hash(
+	ctx context.Context, m reckon.Member, revision int64, dial reckon.Dial,
+) (at int64, hash uint32, err error) {
 	c, err := e.conn(m, dial)
 	if err != nil {
 		return 0, 0, fmt.Errorf("hash %s: %w", m.Name, err)
 	}
-	ask := revision
+	requested := revision
 	compacted := e.autoCompacts() && revision != 0
 	if compacted {
 		// etcd caches the hashes that it computed while compacting, which cover less data. Revision 0, the newest,
 		// makes it compute a new one.
-		ask = 0
+		requested = 0
 		if err := compact(ctx, c, revision); err != nil {
 			return 0, 0, fmt.Errorf("compact %s up to revision %d: %w", m.Name, revision, err)
 		}
 	}
-	for asked := time.Now(); ; {
-		resp, err := pb.NewMaintenanceClient(c).HashKV(ctx, &pb.HashKVRequest{Revision: ask})
+	for start := time.Now(); ; {
+		resp, err := pb.NewMaintenanceClient(c).HashKV(ctx, &pb.HashKVRequest{Revision: requested})
 		behind := err == nil && compacted && (resp.CompactRevision != revision || resp.Header.Revision != revision)
 		if err == nil && !behind {
 			at = resp.Header.Revision // the store's newest; etcd up to 3.5 says nothing more exact
@@ -153,18 +158,19 @@ func (e *etcd) Hash(ctx context.Context, m reckon.Member, revision int64, dial r
 		if !behind && !errors.Is(rpctypes.Error(err), rpctypes.ErrFutureRev) {
 			return 0, 0, fmt.Errorf("hash %s at revision %d: %w", m.Name, revision, err)
 		}
-		if time.Since(asked) > hashTimeout {
-			return 0, 0, fmt.Errorf("hash %s: it has not had revision %d for %v, and other members have it", m.Name, revision, hashTimeout)
+		if time.Since(start) > hashTimeout {
+			return 0, 0, fmt.Errorf("hash %s: it has not had revision %d for %v, and other members have it",
+				m.Name, revision, hashTimeout)
 		}
 		select {
 		case <-ctx.Done():
 			return 0, 0, fmt.Errorf("hash %s: it has not applied revision %d: %w", m.Name, revision, ctx.Err())
-		case <-time.After(hashRetry):
+		case <-time.After(hashRetryDelay):
 		}
 	}
 }
 
-// compact has the member's store forget all revisions before this one, once it has applied it.
+// compact compacts the store up to the revision, waiting until the member has applied it.
 func compact(ctx context.Context, c *memberConn, revision int64) error {
 	for {
 		_, err := pb.NewKVClient(c).Compact(ctx, &pb.CompactionRequest{Revision: revision, Physical: true})
@@ -177,13 +183,12 @@ func compact(ctx context.Context, c *memberConn, revision int64) error {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-time.After(hashRetry):
+		case <-time.After(hashRetryDelay):
 		}
 	}
 }
 
-// Compact has the store forget all revisions before this one. Another member may have compacted
-// already: that is no error.
+// Compact compacts the store up to the revision. It is not an error if that has been done already.
 func (e *etcd) Compact(ctx context.Context, m reckon.Member, revision int64, dial reckon.Dial) error {
 	c, err := e.conn(m, dial)
 	if err != nil {
@@ -226,7 +231,7 @@ func (e *etcd) MoveLeadership(ctx context.Context, from, to reckon.Member, dial 
 }
 
 const (
-	hashRetry = 10 * time.Millisecond
+	hashRetryDelay = 10 * time.Millisecond
 	// hashTimeout bounds how long a member may lack a revision that another has, once the cluster has settled. A member
 	// whose data has diverged might never reach it.
 	hashTimeout = 15 * time.Second

@@ -68,7 +68,9 @@ func isRecordedMetric(family []byte) bool {
 	return ok
 }
 
-func (e *etcd) scrape(ctx context.Context, m reckon.Member, dial reckon.Dial, wanted func(family []byte) bool) (map[string]*dto.MetricFamily, error) {
+func (e *etcd) scrape(
+	ctx context.Context, m reckon.Member, dial reckon.Dial, wanted func(family []byte) bool,
+) (map[string]*dto.MetricFamily, error) {
 	secure, err := e.tls.config()
 	if err != nil {
 		return nil, err
@@ -77,10 +79,16 @@ func (e *etcd) scrape(ctx context.Context, m reckon.Member, dial reckon.Dial, wa
 }
 
 // scrape reads the metrics at the URL: those of the families that are wanted. Without TLS, secure is nil.
-func scrape(ctx context.Context, url string, secure *tls.Config, dial reckon.Dial, wanted func(family []byte) bool) (map[string]*dto.MetricFamily, error) {
-	// A connection for each sample: they are a second or so apart, and one that outlived its member
-	// would have to be told apart. They never leave the host, so compressing them only costs time.
-	client := http.Client{Transport: &http.Transport{DialContext: dial, TLSClientConfig: secure, DisableKeepAlives: true, DisableCompression: true}}
+func scrape(
+	ctx context.Context, url string, secure *tls.Config, dial reckon.Dial, wanted func(family []byte) bool,
+) (map[string]*dto.MetricFamily, error) {
+	// Each sample gets a new connection: samples are about a second apart, and a kept one could outlive its member.
+	// They never leave the host, so compression would only cost time.
+	client := http.Client{
+		Transport: &http.Transport{
+			DialContext: dial, TLSClientConfig: secure, DisableKeepAlives: true, DisableCompression: true,
+		},
+	}
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
 		return nil, err
@@ -93,7 +101,7 @@ func scrape(ctx context.Context, url string, secure *tls.Config, dial reckon.Dia
 	if resp.StatusCode != http.StatusOK {
 		return nil, fmt.Errorf("get %s: %s", url, resp.Status)
 	}
-	text, err := onlyFamilies(resp.Body, wanted)
+	text, err := filterFamilies(resp.Body, wanted)
 	if err != nil {
 		return nil, err
 	}
@@ -136,18 +144,21 @@ func (*etcd) Measures(name string) error {
 }
 
 // similarMetrics returns the known names that share the longest prefix with name, or a few examples if none does.
-func similarMetrics(name string, known []string) (some []string) {
-	for ; name != "" && len(some) == 0; name = name[:max(0, strings.LastIndexByte(name, '_'))] {
+func similarMetrics(name string, known []string) (similar []string) {
+	for ; name != "" && len(similar) == 0; name = name[:max(0, strings.LastIndexByte(name, '_'))] {
 		for _, k := range known {
 			if strings.HasPrefix(k, name) {
-				some = append(some, k)
+				similar = append(similar, k)
 			}
 		}
 	}
-	if len(some) == 0 {
-		return []string{"etcd_server_is_leader", "etcd_disk_defrag_inflight", "etcd_mvcc_put_total", "and all others of etcd's /metrics"}
+	if len(similar) == 0 {
+		return []string{
+			"etcd_server_is_leader", "etcd_disk_defrag_inflight",
+			"etcd_mvcc_put_total", "and all others of etcd's /metrics",
+		}
 	}
-	return some
+	return similar
 }
 
 // Measure returns the member's metric, summed over its labels.

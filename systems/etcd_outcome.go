@@ -34,9 +34,18 @@ type refusal struct {
 // reports only the last attempt. An earlier attempt may have renewed the lease, even if the last found no leader or no
 // lease.
 var interceptorRefusals = []refusal{
-	{rpctypes.ErrGRPCNotCapable, "etcdserver/api/v3rpc/interceptor.go newUnaryInterceptor, newStreamInterceptor: refused before its handler"},
-	{rpctypes.ErrGRPCNotSupportedForLearner, "etcdserver/api/v3rpc/interceptor.go newUnaryInterceptor, newStreamInterceptor: refused before its handler"},
-	{rpctypes.ErrGRPCInvalidClientAPIVersion, "etcdserver/api/v3rpc/interceptor.go newUnaryInterceptor, newStreamInterceptor: refused before its handler"},
+	{
+		rpctypes.ErrGRPCNotCapable,
+		"etcdserver/api/v3rpc/interceptor.go newUnaryInterceptor, newStreamInterceptor: refused before its handler",
+	},
+	{
+		rpctypes.ErrGRPCNotSupportedForLearner,
+		"etcdserver/api/v3rpc/interceptor.go newUnaryInterceptor, newStreamInterceptor: refused before its handler",
+	},
+	{
+		rpctypes.ErrGRPCInvalidClientAPIVersion,
+		"etcdserver/api/v3rpc/interceptor.go newUnaryInterceptor, newStreamInterceptor: refused before its handler",
+	},
 }
 
 // refusals are those of all writes that are proposed: puts, deletions, transactions, and grants and
@@ -53,17 +62,44 @@ var interceptorRefusals = []refusal{
 // ErrTimeout and its variants, ErrLeaderChanged and ErrStopped end the wait for a proposal that is
 // still in progress and may yet be applied.
 var refusals = []refusal{
-	{rpctypes.ErrGRPCRequestTooManyRequests, "etcdserver/v3_server.go processInternalRaftRequestOnce: refused before it is proposed"},
-	{rpctypes.ErrGRPCRequestTooLarge, "etcdserver/v3_server.go processInternalRaftRequestOnce: refused before it is proposed"},
-	{rpctypes.ErrGRPCInvalidAuthToken, "etcdserver/v3_server.go processInternalRaftRequestOnce: AuthInfoFromCtx comes before the proposal"},
-	{rpctypes.ErrGRPCEmptyKey, "etcdserver/api/v3rpc/key.go checkPutRequest, checkDeleteRequest: refused before the server sees it"},
-	{rpctypes.ErrGRPCNoLeader, "etcdserver/api/v3rpc/interceptor.go newUnaryInterceptor: refused before its handler, the only place for a proposal"},
-	{rpctypes.ErrGRPCPermissionDenied, "etcdserver/apply/auth.go authApplierV3: every member refuses to apply it, by the same state"},
-	{rpctypes.ErrGRPCAuthOldRevision, "etcdserver/apply/auth.go authApplierV3: every member refuses to apply it, by the same state"},
-	{rpctypes.ErrGRPCUserEmpty, "etcdserver/apply/auth.go authApplierV3: every member refuses to apply it, by the same state"},
+	{
+		rpctypes.ErrGRPCRequestTooManyRequests,
+		"etcdserver/v3_server.go processInternalRaftRequestOnce: refused before it is proposed",
+	},
+	{
+		rpctypes.ErrGRPCRequestTooLarge,
+		"etcdserver/v3_server.go processInternalRaftRequestOnce: refused before it is proposed",
+	},
+	{
+		rpctypes.ErrGRPCInvalidAuthToken,
+		"etcdserver/v3_server.go processInternalRaftRequestOnce: AuthInfoFromCtx comes before the proposal",
+	},
+	{
+		rpctypes.ErrGRPCEmptyKey,
+		"etcdserver/api/v3rpc/key.go checkPutRequest, checkDeleteRequest: refused before the server sees it",
+	},
+	{
+		rpctypes.ErrGRPCNoLeader, "etcdserver/api/v3rpc/interceptor.go newUnaryInterceptor: " +
+			"refused before its handler, the only place for a proposal",
+	},
+	{
+		rpctypes.ErrGRPCPermissionDenied,
+		"etcdserver/apply/auth.go authApplierV3: every member refuses to apply it, by the same state",
+	},
+	{
+		rpctypes.ErrGRPCAuthOldRevision,
+		"etcdserver/apply/auth.go authApplierV3: every member refuses to apply it, by the same state",
+	},
+	{
+		rpctypes.ErrGRPCUserEmpty,
+		"etcdserver/apply/auth.go authApplierV3: every member refuses to apply it, by the same state",
+	},
 	{rpctypes.ErrGRPCDuplicateKey, "etcdserver/api/v3rpc/key.go checkIntervals: refused before the server sees it"},
 	{rpctypes.ErrGRPCTooManyOps, "etcdserver/api/v3rpc/key.go checkTxnRequest: refused before the server sees it"},
-	{rpctypes.ErrGRPCLeaseNotFound, "etcdserver/txn/put.go checkLease: before anything is written; lease/lessor.go Revoke: there is nothing to revoke"},
+	{
+		rpctypes.ErrGRPCLeaseNotFound, "etcdserver/txn/put.go checkLease: before anything is written; " +
+			"lease/lessor.go Revoke: there is nothing to revoke",
+	},
 	{rpctypes.ErrGRPCLeaseExist, "lease/lessor.go Grant: returned before the lease is made"},
 	{rpctypes.ErrGRPCLeaseTTLTooLarge, "lease/lessor.go Grant: returned before the lease is made"},
 }
@@ -87,5 +123,6 @@ func isDefiniteFailure(verb history.Verb, err error) bool {
 	case slices.ContainsFunc(refusals, is):
 		return true
 	}
-	return slices.ContainsFunc(plainRefusals, func(r struct{ message, why string }) bool { return strings.HasPrefix(message, r.message) })
+	return slices.ContainsFunc(plainRefusals,
+		func(r struct{ message, why string }) bool { return strings.HasPrefix(message, r.message) })
 }

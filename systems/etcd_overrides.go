@@ -90,9 +90,9 @@ func (e *etcd) checkTimeouts() error {
 		}
 		election := e.electionTimeoutOf(member)
 		if own := e.flagOf(member, "election-timeout"); own != "" && heartbeat > 0 {
-			if own != milliseconds(election) || election < 5*heartbeat || election > maxElection {
+			if own != milliseconds(election) || election < 5*heartbeat || election > maxElectionTimeout {
 				return fmt.Errorf("--etcd-flag %s:election-timeout=%s: must be from %s to %s milliseconds, "+
-					"at least five heartbeats", member, own, milliseconds(5*heartbeat), milliseconds(maxElection))
+					"at least five heartbeats", member, own, milliseconds(5*heartbeat), milliseconds(maxElectionTimeout))
 			}
 		}
 		if heartbeat == 0 || heartbeat > election/5 {

@@ -18,7 +18,7 @@ func (e *etcd) UpgradeWarnings(next reckon.System) []string {
 	from, to := e.knownVersion(), other.knownVersion()
 	if minimum := etcdupgrade.Minimum(from, to); minimum != "" {
 		return []string{fmt.Sprintf("etcd does not support an upgrade from %s to %s: it requires %s or later first; %s",
-			from, minor(to), minimum, caveat)}
+			from, minorVersion(to), minimum, caveat)}
 	}
 	if e.users.on && !etcdupgrade.SupportsAuth(from, to) {
 		return []string{fmt.Sprintf("etcd does not support a rolling upgrade from %s with authentication; %s",

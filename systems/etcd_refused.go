@@ -91,13 +91,13 @@ const (
 
 // LargestRequest returns the smallest request limit of the members and the client, in bytes.
 func (e *etcd) LargestRequest() int {
-	least := maxSendBytes
+	limit := maxSendBytes
 	for _, member := range e.configurations() {
 		n, err := strconv.Atoi(e.flagOf(member, "max-request-bytes"))
 		if err != nil {
 			n = defaultMaxRequestBytes
 		}
-		least = min(least, n)
+		limit = min(limit, n)
 	}
-	return least
+	return limit
 }

@@ -11,26 +11,26 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 )
 
-// sessions are leases that etcd's client keeps alive by itself, all on one stream to one member, as it does for
-// concurrency.Session: a session can end because the client does not notice that this member is gone.
+// sessions holds the leases that etcd's client keeps alive by itself, as for concurrency.Session. It uses one stream to
+// one member, so a session can expire if the client does not notice that this member is gone.
 type sessions struct {
 	kept sync.Map // by lease: its *session
 }
 
 type session struct {
-	leave  context.CancelFunc
+	cancel context.CancelFunc
 	lapsed atomic.Pointer[time.Time] // when the client gave it up: concurrency.Session is Done then
 }
 
-// keep has the client keep the lease alive until it is left, or the client is closed.
+// keep has the client keep the lease alive until end is called or the client is closed.
 func (s *sessions) keep(c *clientv3.Client, id clientv3.LeaseID) error {
-	ctx, leave := context.WithCancel(context.Background())
+	ctx, cancel := context.WithCancel(context.Background())
 	answers, err := c.KeepAlive(ctx, id)
 	if err != nil {
-		leave()
+		cancel()
 		return err
 	}
-	one := &session{leave: leave}
+	one := &session{cancel: cancel}
 	s.kept.Store(id, one)
 	go func() {
 		for range answers { // until the lease has ended, or the client takes it for ended
@@ -48,7 +48,7 @@ func (s *sessions) end(id clientv3.LeaseID) (lapsed time.Duration, ok bool) {
 		return 0, false
 	}
 	one := kept.(*session)
-	defer one.leave()
+	defer one.cancel()
 	if at := one.lapsed.Load(); at != nil {
 		lapsed = time.Since(*at)
 	}

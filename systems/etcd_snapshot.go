@@ -22,7 +22,7 @@ import (
 
 var _ admin.Bumper = (*etcd)(nil)
 
-// Save writes what etcdctl snapshot save does.
+// Save writes a snapshot to the file, as etcdctl snapshot save does, and returns its revision.
 func (e *etcd) Save(ctx context.Context, m reckon.Member, file string, dial reckon.Dial) (revision int64, err error) {
 	c, err := e.conn(m, dial)
 	if err != nil {
@@ -133,7 +133,8 @@ func (e *etcd) Restored(file string, m reckon.Member, peers []reckon.Member) rec
 
 func (e *etcd) restoreCommand(file string, m reckon.Member, peers []reckon.Member, token string) reckon.Command {
 	return reckon.Command{Args: []string{
-		etcdutlRole, "snapshot", "restore", file, "--name", m.Name, "--data-dir", m.Dir, "--initial-cluster", e.initialCluster(peers),
+		etcdutlRole, "snapshot", "restore", file, "--name", m.Name, "--data-dir", m.Dir,
+		"--initial-cluster", e.initialCluster(peers),
 		"--initial-cluster-token", token, "--initial-advertise-peer-urls", e.peerURL(m),
 	}}
 }

@@ -207,10 +207,10 @@ func TestPatience(t *testing.T) {
 	t.Parallel()
 	c := start(t, word(t, "etcd"), 1)
 	m := c.members[0]
-	ctx, cancel := context.WithTimeout(t.Context(), 3*hashRetry)
+	ctx, cancel := context.WithTimeout(t.Context(), 3*hashRetryDelay)
 	defer cancel()
 	asked := time.Now()
-	if _, _, err := c.system.(reckon.Hasher).Hash(ctx, m, 100, direct); err == nil || time.Since(asked) < 2*hashRetry {
+	if _, _, err := c.system.(reckon.Hasher).Hash(ctx, m, 100, direct); err == nil || time.Since(asked) < 2*hashRetryDelay {
 		t.Errorf("the hash at a revision to come, after %v: %v", time.Since(asked), err)
 	}
 	for change, err := range c.system.(reckon.Historian).Changes(c.ctx(), m, direct) {

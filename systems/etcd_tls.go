@@ -21,7 +21,7 @@ var _ reckon.Certified = (*etcd)(nil)
 
 // tlsSettings is the TLS setup of a run. Both ends of a connection present a certificate of the run.
 type tlsSettings struct {
-	of    string            // the connections that have it
+	scope string            // the connections that have it
 	store certificate.Store // "" before the run has any
 	host  string            // whose certificate this process shows
 }
@@ -35,12 +35,12 @@ const (
 )
 
 func (t *tlsSettings) bind(fs *pflag.FlagSet) {
-	flags.ChoiceVar(fs, &t.of, "tls", noTLS, []string{noTLS, allTLS, peersTLS, clientsTLS},
+	flags.ChoiceVar(fs, &t.scope, "tls", noTLS, []string{noTLS, allTLS, peersTLS, clientsTLS},
 		"which connections use mutual TLS, with certificates generated for the run")
 }
 
-func (t tlsSettings) peers() bool   { return t.of == allTLS || t.of == peersTLS }
-func (t tlsSettings) clients() bool { return t.of == allTLS || t.of == clientsTLS }
+func (t tlsSettings) peers() bool   { return t.scope == allTLS || t.scope == peersTLS }
+func (t tlsSettings) clients() bool { return t.scope == allTLS || t.scope == clientsTLS }
 
 // handshakeRoundTrips is how many round trips a new connection takes: one for TCP, one for the settings of HTTP/2, and
 // one for TLS 1.3.
@@ -52,13 +52,13 @@ func (t tlsSettings) handshakeRoundTrips() time.Duration {
 }
 
 func (t tlsSettings) validate(s reckon.Setting) error {
-	if t.of != noTLS && s.Simulated {
-		return fmt.Errorf("--tls %s: simulated clusters have no TLS", t.of)
+	if t.scope != noTLS && s.Simulated {
+		return fmt.Errorf("--tls %s: simulated clusters have no TLS", t.scope)
 	}
 	return nil
 }
 
-// flags returns what member m needs for its side. Whoever connects must show a certificate, too.
+// flags returns the member's TLS flags. They also require a certificate of whoever connects.
 func (t tlsSettings) flags(m reckon.Member) (all assignments) {
 	for _, side := range []struct {
 		on     bool
@@ -76,6 +76,12 @@ func (t tlsSettings) flags(m reckon.Member) (all assignments) {
 	return all
 }
 
+// certificateFlags are etcd's flags that choose certificates, without the prefix "peer-".
+var certificateFlags = []string{
+	"cert-file", "key-file", "client-cert-file", "client-key-file", "trusted-ca-file", "auto-tls",
+	"self-signed-cert-validity",
+}
+
 // checkFlag returns an error for an etcd flag that names certificates, or that etcd would ignore because those
 // connections have no TLS. The user may set all others, such as cipher suites, versions and client authentication.
 func (t tlsSettings) checkFlag(flag string) error {
@@ -84,15 +90,16 @@ func (t tlsSettings) checkFlag(flag string) error {
 		side, on = "all or peers", t.peers()
 	}
 	name := strings.TrimPrefix(flag, "peer-")
+	nameContains := func(part string) bool { return strings.Contains(name, part) }
 	switch {
 	case slices.Contains([]string{"cipher-suites", "tls-min-version", "tls-max-version"}, name):
 		side, on = "all, peers or clients", t.peers() || t.clients()
-	case slices.Contains([]string{"cert-file", "key-file", "client-cert-file", "client-key-file", "trusted-ca-file", "auto-tls", "self-signed-cert-validity"}, name):
+	case slices.Contains(certificateFlags, name):
 		if on {
-			return fmt.Errorf("--tls %s makes the certificates", t.of)
+			return fmt.Errorf("--tls %s makes the certificates", t.scope)
 		}
 		return fmt.Errorf("want --tls %s in its place, which makes the certificates", side)
-	case !slices.ContainsFunc([]string{"cert", "crl-file", "skip-client-san"}, func(part string) bool { return strings.Contains(name, part) }):
+	case !slices.ContainsFunc([]string{"cert", "crl-file", "skip-client-san"}, nameContains):
 		return nil
 	}
 	if !on {
@@ -133,7 +140,7 @@ func (t tlsSettings) config() (*tls.Config, error) {
 	return c, nil
 }
 
-// credentials returns the same for a connection of plain gRPC.
+// credentials is like config, for plain gRPC connections.
 func (t tlsSettings) credentials() (credentials.TransportCredentials, error) {
 	c, err := t.config()
 	if c == nil {
@@ -160,5 +167,8 @@ func (t tlsSettings) environ() []string {
 	if !t.clients() || t.store == "" {
 		return nil
 	}
-	return []string{"ETCDCTL_CACERT=" + t.store.CA(), "ETCDCTL_CERT=" + t.store.Certificate(t.host), "ETCDCTL_KEY=" + t.store.Key(t.host)}
+	return []string{
+		"ETCDCTL_CACERT=" + t.store.CA(), "ETCDCTL_CERT=" + t.store.Certificate(t.host),
+		"ETCDCTL_KEY=" + t.store.Key(t.host),
+	}
 }

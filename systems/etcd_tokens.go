@@ -13,18 +13,18 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 )
 
-// authenticate is the request by which a user gets a token.
-const authenticate = "/etcdserverpb.Auth/Authenticate"
+// authenticateMethod is the request by which a user gets a token.
+const authenticateMethod = "/etcdserverpb.Auth/Authenticate"
 
 // tokens holds the one auth token that all requests of a guest share. Each new token costs the cluster a consensus
 // round and a password hash.
 type tokens struct {
-	access reckon.Access
-	asking contextMutex
+	access   reckon.Access
+	renewing contextMutex
 
-	mu    sync.Mutex
-	token string    // "" where the cluster wants none
-	got   time.Time // when the cluster said so; zero before
+	mu         sync.Mutex
+	token      string    // empty if the cluster needs none
+	receivedAt time.Time // when the token was received; zero until then
 }
 
 // minTokenInterval is the least time between two requests for a token.
@@ -32,8 +32,10 @@ const minTokenInterval = time.Second
 
 // callWithToken sends the request, and retries it once with a new token if the token was rejected. That is safe,
 // because etcd rejects such a request before it has any effect.
-func (t *tokens) callWithToken(ctx context.Context, cc *grpc.ClientConn, method string, request func(context.Context) error) error {
-	if method == authenticate {
+func (t *tokens) callWithToken(
+	ctx context.Context, cc *grpc.ClientConn, method string, request func(context.Context) error,
+) error {
+	if method == authenticateMethod {
 		return request(ctx)
 	}
 	token, err := t.get(ctx, cc)
@@ -61,7 +63,8 @@ func withToken(ctx context.Context, token string) context.Context {
 // isTokenError reports whether the error says that the token is invalid, outdated or missing.
 func isTokenError(err error) bool {
 	switch rpctypes.ErrorDesc(err) {
-	case rpctypes.ErrorDesc(rpctypes.ErrGRPCInvalidAuthToken), rpctypes.ErrorDesc(rpctypes.ErrGRPCAuthOldRevision), rpctypes.ErrorDesc(rpctypes.ErrGRPCUserEmpty):
+	case rpctypes.ErrorDesc(rpctypes.ErrGRPCInvalidAuthToken), rpctypes.ErrorDesc(rpctypes.ErrGRPCAuthOldRevision),
+		rpctypes.ErrorDesc(rpctypes.ErrGRPCUserEmpty):
 		return true
 	}
 	return false
@@ -84,15 +87,16 @@ func (t *tokens) renew(ctx context.Context, cc *grpc.ClientConn, old string) (st
 	if t.access.Token != "" || t.access.User == "" {
 		return old, nil
 	}
-	if err := t.asking.lock(ctx); err != nil {
+	if err := t.renewing.lock(ctx); err != nil {
 		return "", err
 	}
-	defer t.asking.unlock()
+	defer t.renewing.unlock()
 	if token, got := t.current(); !got.IsZero() && (token != old || time.Since(got) < minTokenInterval) {
 		return token, nil
 	}
-	ctx = context.WithValue(ctx, traceKey{}, nil) // it is not the operation that is sent
-	answer, err := pb.NewAuthClient(cc).Authenticate(ctx, &pb.AuthenticateRequest{Name: t.access.User, Password: t.access.Password})
+	ctx = context.WithValue(ctx, traceKey{}, nil) // this request does not count as sending the operation
+	answer, err := pb.NewAuthClient(cc).Authenticate(ctx,
+		&pb.AuthenticateRequest{Name: t.access.User, Password: t.access.Password})
 	switch {
 	case err == nil:
 	case rpctypes.ErrorDesc(err) == rpctypes.ErrorDesc(rpctypes.ErrGRPCAuthNotEnabled):
@@ -102,12 +106,12 @@ func (t *tokens) renew(ctx context.Context, cc *grpc.ClientConn, old string) (st
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.token, t.got = answer.Token, time.Now()
+	t.token, t.receivedAt = answer.Token, time.Now()
 	return t.token, nil
 }
 
 func (t *tokens) current() (token string, got time.Time) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.token, t.got
+	return t.token, t.receivedAt
 }

@@ -37,7 +37,7 @@ func TestTokens(t *testing.T) {
 	healthy := answering(t, func(context.Context) (string, error) { given++; return fmt.Sprint("token ", given), nil })
 	asked := make(chan bool)
 	alone := answering(t, func(ctx context.Context) (string, error) { close(asked); <-ctx.Done(); return "", ctx.Err() })
-	k := &tokens{access: reckon.Access{User: "visitor", Password: "secret"}, asking: make(contextMutex, 1)}
+	k := &tokens{access: reckon.Access{User: "visitor", Password: "secret"}, renewing: make(contextMutex, 1)}
 	var seen []string
 	request := func(refused string) func(context.Context) error {
 		return func(ctx context.Context) error {
@@ -57,7 +57,7 @@ func TestTokens(t *testing.T) {
 		}
 	}
 	do("")
-	k.got = k.got.Add(-minTokenInterval)
+	k.receivedAt = k.receivedAt.Add(-minTokenInterval)
 	ctx, cancel := context.WithCancel(t.Context())
 	cutOff := make(chan error)
 	go func() { cutOff <- k.callWithToken(ctx, alone, "", request("token 1")) }()
@@ -80,7 +80,7 @@ func TestTokens(t *testing.T) {
 func TestNoTokens(t *testing.T) {
 	asked := 0
 	cc := answering(t, func(context.Context) (string, error) { asked++; return "", rpctypes.ErrGRPCAuthNotEnabled })
-	k := &tokens{access: reckon.Access{User: "visitor", Password: "secret"}, asking: make(contextMutex, 1)}
+	k := &tokens{access: reckon.Access{User: "visitor", Password: "secret"}, renewing: make(contextMutex, 1)}
 	for range 3 {
 		if err := k.callWithToken(t.Context(), cc, "", func(context.Context) error { return nil }); err != nil {
 			t.Error(err)

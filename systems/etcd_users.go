@@ -29,24 +29,25 @@ var _ reckon.Initializer = (*etcd)(nil)
 // a member without a leader could not be queried otherwise.
 type users struct {
 	on    bool
-	guest *guest // the cluster is someone else's, and has users of its own; nil where it is reckon's
+	guest *guest // set for an external cluster, which has its own users
 }
 
 const (
-	root   = "root"   // a name that etcd requires
-	client = "client" // a user, and the role that it has
+	rootUser   = "root"   // a name that etcd requires
+	clientUser = "client" // a user, and the role that it has
 )
 
 // authRevision is etcd's auth revision after Initialize. A token names its revision, and etcd refuses reads with any
 // other.
 const authRevision = 7
 
-// tokenKey is the secret by which members tell that a token is genuine. It is a file that every process
-// of this machine can read, in containers too, and that differs between machines.
-const tokenKey = "/proc/sys/kernel/random/boot_id"
+// bootIDFile holds the secret with which tokens are signed. Every process of this machine can read it, in containers
+// too, and it differs between machines.
+const bootIDFile = "/proc/sys/kernel/random/boot_id"
 
 func (u *users) bind(fs *pflag.FlagSet) {
-	flags.BoolVar(fs, &u.on, "auth", false, "enable authentication; clients log in as a user that may read and write every key")
+	flags.BoolVar(fs, &u.on, "auth", false,
+		"enable authentication; clients log in as a user that may read and write every key")
 }
 
 // flags returns the etcd flags with which members verify tokens.
@@ -54,7 +55,7 @@ func (u users) flags() assignments {
 	if !u.on {
 		return nil
 	}
-	return assignments{{"auth-token", "jwt,sign-method=HS256,priv-key=" + tokenKey}}
+	return assignments{{"auth-token", "jwt,sign-method=HS256,priv-key=" + bootIDFile}}
 }
 
 // dialOptions returns the options for connections of the user.
@@ -65,7 +66,8 @@ func (u users) dialOptions(user string) []grpc.DialOption {
 	case !u.on:
 		return nil
 	}
-	return []grpc.DialOption{grpc.WithPerRPCCredentials(bearer(sync.OnceValues(func() (string, error) { return signToken(user) })))}
+	token := sync.OnceValues(func() (string, error) { return signToken(user) })
+	return []grpc.DialOption{grpc.WithPerRPCCredentials(bearer(token))}
 }
 
 // environ returns the variable that logs etcdctl and the user's client programs in as root. etcd's Go client accepts
@@ -74,7 +76,7 @@ func (u users) environ() []string {
 	if !u.on {
 		return nil
 	}
-	token, err := signToken(root)
+	token, err := signToken(rootUser)
 	if err != nil {
 		return nil // members cannot read the key either, and say so
 	}
@@ -86,11 +88,12 @@ type bearer func() (string, error)
 
 // signToken returns a token for the user.
 func signToken(user string) (string, error) {
-	key, err := os.ReadFile(tokenKey)
+	key, err := os.ReadFile(bootIDFile)
 	if err != nil {
 		return "", err
 	}
-	t, err := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.MapClaims{"username": user, "revision": authRevision}).SignedString(key)
+	claims := jwt.MapClaims{"username": user, "revision": authRevision}
+	t, err := jwt.NewWithClaims(jwt.SigningMethodHS256, claims).SignedString(key)
 	if err != nil {
 		return "", fmt.Errorf("sign a token for %s: %w", user, err)
 	}
@@ -113,7 +116,8 @@ func (u users) validate(s reckon.Setting) error {
 	case s.Simulated:
 		return errors.New("--auth: simulated clusters have no users")
 	case s.HasWorkers && !s.HasApp:
-		return errors.New("--auth: the workers of this workload use the store without being anyone: want a workload whose operations reckon sends")
+		return errors.New("--auth: the workers of this workload use the store without being anyone: " +
+			"want a workload whose operations reckon sends")
 	}
 	return nil
 }
@@ -126,7 +130,7 @@ func (e *etcd) Login() (user, password string) {
 	if !e.users.on {
 		return "", ""
 	}
-	return client, clientPassword
+	return clientUser, clientPassword
 }
 
 // Initialize creates the users and enables authentication, if --auth is set.
@@ -142,24 +146,28 @@ func (e *etcd) Initialize(ctx context.Context, through reckon.Member, dial recko
 	everything := &authpb.Permission{PermType: authpb.READWRITE, Key: []byte{0}, RangeEnd: []byte{0}}
 	for _, step := range []func() error{
 		func() error {
-			_, err := auth.UserAdd(ctx, &pb.AuthUserAddRequest{Name: root, Options: &authpb.UserAddOptions{NoPassword: true}})
+			_, err := auth.UserAdd(ctx, &pb.AuthUserAddRequest{
+				Name: rootUser, Options: &authpb.UserAddOptions{NoPassword: true},
+			})
 			return err
 		},
 		func() error {
-			_, err := auth.UserGrantRole(ctx, &pb.AuthUserGrantRoleRequest{User: root, Role: root})
+			_, err := auth.UserGrantRole(ctx, &pb.AuthUserGrantRoleRequest{User: rootUser, Role: rootUser})
 			return err
 		},
-		func() error { _, err := auth.RoleAdd(ctx, &pb.AuthRoleAddRequest{Name: client}); return err },
+		func() error { _, err := auth.RoleAdd(ctx, &pb.AuthRoleAddRequest{Name: clientUser}); return err },
 		func() error {
-			_, err := auth.RoleGrantPermission(ctx, &pb.AuthRoleGrantPermissionRequest{Name: client, Perm: everything})
-			return err
-		},
-		func() error {
-			_, err := auth.UserAdd(ctx, &pb.AuthUserAddRequest{Name: client, Password: clientPassword, Options: &authpb.UserAddOptions{}})
+			_, err := auth.RoleGrantPermission(ctx, &pb.AuthRoleGrantPermissionRequest{Name: clientUser, Perm: everything})
 			return err
 		},
 		func() error {
-			_, err := auth.UserGrantRole(ctx, &pb.AuthUserGrantRoleRequest{User: client, Role: client})
+			_, err := auth.UserAdd(ctx, &pb.AuthUserAddRequest{
+				Name: clientUser, Password: clientPassword, Options: &authpb.UserAddOptions{},
+			})
+			return err
+		},
+		func() error {
+			_, err := auth.UserGrantRole(ctx, &pb.AuthUserGrantRoleRequest{User: clientUser, Role: clientUser})
 			return err
 		},
 		func() error { _, err := auth.AuthEnable(ctx, &pb.AuthEnableRequest{}); return err },
@@ -168,12 +176,13 @@ func (e *etcd) Initialize(ctx context.Context, through reckon.Member, dial recko
 			return fmt.Errorf("make etcd's users: %w", err)
 		}
 	}
-	is, err := auth.AuthStatus(ctx, &pb.AuthStatusRequest{})
+	authStatus, err := auth.AuthStatus(ctx, &pb.AuthStatusRequest{})
 	if status.Code(err) == codes.Unimplemented { // before 3.5; tokens that do not fit would fail the preload
 		return nil
 	}
-	if err == nil && is.AuthRevision != authRevision {
-		err = fmt.Errorf("this etcd counts %d changes of them, and tokens are for %d", is.AuthRevision, authRevision)
+	if err == nil && authStatus.AuthRevision != authRevision {
+		err = fmt.Errorf("this etcd counts %d changes of them, and tokens are for %d",
+			authStatus.AuthRevision, authRevision)
 	}
 	if err != nil {
 		return fmt.Errorf("make etcd's users: %w", err)

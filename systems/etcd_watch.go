@@ -16,8 +16,8 @@ import (
 )
 
 const (
-	// reopenAfter is the pause before a stream that was lost is opened again.
-	reopenAfter = 100 * time.Millisecond
+	// reopenDelay is the pause before a stream that was lost is opened again.
+	reopenDelay = 100 * time.Millisecond
 	// catchUpTimeout bounds how long a stream may take at the end to report that it has all events.
 	catchUpTimeout = 5 * time.Second
 	// progressInterval is how often it is asked for that. etcd leaves a request unanswered while the
@@ -30,20 +30,20 @@ const (
 func (c *etcdClient) Watch(ctx context.Context, w reckon.Watch, record func(history.Notice)) {
 	s := &etcdWatch{client: c, plan: w, record: record, member: w.First}
 	if w.From != 0 {
-		s.next = max(c.memory.newest.Load()+w.From, c.memory.first)
+		s.next = max(c.seen.newest.Load()+w.From, c.seen.first)
 	}
 	for ctx.Err() == nil {
 		s.run(ctx)
 		s.member++
 		select {
 		case <-ctx.Done():
-		case <-time.After(reopenAfter):
+		case <-time.After(reopenDelay):
 		}
 	}
-	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), catchUpTimeout)
+	catchUpCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), catchUpTimeout)
 	defer cancel()
-	for !s.done && last.Err() == nil { // on a stream of its own, so that it ends with an answer
-		s.finish(last)
+	for !s.done && catchUpCtx.Err() == nil { // on a stream of its own, so that it ends with an answer
+		s.finish(catchUpCtx)
 		s.member++
 	}
 	record(history.Notice{Kind: history.WatchClosed})
@@ -93,8 +93,9 @@ func (s *etcdWatch) finish(ctx context.Context) {
 // pollProgress asks the stream for its progress, until it ends.
 func pollProgress(ctx context.Context, stream pb.Watch_WatchClient, every time.Duration) {
 	for ctx.Err() == nil {
-		if stream.Send(&pb.WatchRequest{RequestUnion: &pb.WatchRequest_ProgressRequest{ProgressRequest: &pb.WatchProgressRequest{}}}) != nil {
-			return // the stream's end is received as well
+		progress := &pb.WatchRequest_ProgressRequest{ProgressRequest: &pb.WatchProgressRequest{}}
+		if stream.Send(&pb.WatchRequest{RequestUnion: progress}) != nil {
+			return // Recv reports the error too
 		}
 		select {
 		case <-ctx.Done():
@@ -109,8 +110,8 @@ func (s *etcdWatch) name() string {
 
 // connect opens the stream and processes what it sends. It returns when the stream ends, always
 // with an error, or when the store has reported the progress that opened asked for.
-func (s *etcdWatch) connect(ctx context.Context, last bool, opened func(pb.Watch_WatchClient)) error {
-	one, err := s.client.memberClient(s.name())
+func (s *etcdWatch) connect(ctx context.Context, final bool, opened func(pb.Watch_WatchClient)) error {
+	client, err := s.client.memberClient(s.name())
 	if err != nil {
 		return err
 	}
@@ -119,8 +120,10 @@ func (s *etcdWatch) connect(ctx context.Context, last bool, opened func(pb.Watch
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	s.record(history.Notice{Kind: history.WatchOpened, Member: s.name(), Key: s.plan.Key, Prefix: s.plan.Prefix, From: s.next})
-	stream, err := pb.NewWatchClient(one.kv.ActiveConnection()).Watch(ctx)
+	s.record(history.Notice{
+		Kind: history.WatchOpened, Member: s.name(), Key: s.plan.Key, Prefix: s.plan.Prefix, From: s.next,
+	})
+	stream, err := pb.NewWatchClient(client.kv.ActiveConnection()).Watch(ctx)
 	if err != nil {
 		return err
 	}
@@ -130,41 +133,44 @@ func (s *etcdWatch) connect(ctx context.Context, last bool, opened func(pb.Watch
 	if s.plan.Prefix {
 		create.RangeEnd = []byte(clientv3.GetPrefixRangeEnd(s.plan.Key))
 	}
-	if err := stream.Send(&pb.WatchRequest{RequestUnion: &pb.WatchRequest_CreateRequest{CreateRequest: create}}); err != nil {
+	request := &pb.WatchRequest{RequestUnion: &pb.WatchRequest_CreateRequest{CreateRequest: create}}
+	if err := stream.Send(request); err != nil {
 		return err
 	}
-	var begun []history.Change // of a message of which more is to come
+	var changes []history.Change // of the fragments received so far
 	for {
 		resp, err := stream.Recv()
 		if err != nil {
 			return err
 		}
 		for _, e := range resp.Events {
-			begun = append(begun, changeFromEvent(e))
+			changes = append(changes, changeFromEvent(e))
 		}
 		if resp.Fragment {
 			continue
 		}
-		n := s.notice(resp, begun)
-		begun = nil
+		n := s.notice(resp, changes)
+		changes = nil
 		s.record(n)
 		switch n.Kind {
 		case history.WatchCreated:
-			if n.Store+1 < s.next && last {
+			if n.Store+1 < s.next && final {
 				if s.early++; s.early == len(s.client.members) {
 					s.done = true
 				}
 				return errors.New("the store is not yet as far as where the stream begins")
 			}
-			if last && n.Store+1 == s.next { // nothing more has happened; etcd tells no progress to a stream from the future
+			// Nothing more has happened. etcd reports no progress to a watch that starts in the future.
+			if final && n.Store+1 == s.next {
 				s.done = true
 				return nil
 			}
 			opened(stream)
 		case history.WatchCanceled:
-			return errors.New("canceled by the store: " + cmp.Or(n.Error, fmt.Sprintf("compacted up to revision %d", n.Compacted)))
+			reason := cmp.Or(n.Error, fmt.Sprintf("compacted up to revision %d", n.Compacted))
+			return errors.New("canceled by the store: " + reason)
 		case history.WatchProgress:
-			if last {
+			if final {
 				s.done = true
 				return nil
 			}
@@ -172,8 +178,7 @@ func (s *etcdWatch) connect(ctx context.Context, last bool, opened func(pb.Watch
 	}
 }
 
-// notice returns the message as it is recorded, with the changes of all its fragments, and moves on
-// past them.
+// notice converts a response, with the changes of all its fragments, and advances s.next past them.
 func (s *etcdWatch) notice(resp *pb.WatchResponse, changes []history.Change) history.Notice {
 	n := history.Notice{Member: s.name(), Store: resp.Header.Revision}
 	switch {

@@ -21,7 +21,8 @@ func init() {
 		reexec.Register(role, func() {
 			start := BuiltInTools[role]
 			if start == nil {
-				fmt.Fprintf(os.Stderr, "this program has no %s built in: import github.com/reckon-bench/reckon/systems/etcdserver\n", role)
+				fmt.Fprintf(os.Stderr,
+					"this program has no %s built in: import github.com/reckon-bench/reckon/systems/etcdserver\n", role)
 				os.Exit(2)
 			}
 			start()

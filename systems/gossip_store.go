@@ -26,7 +26,8 @@ func init() {
 	reexec.Register(GossipRole, gossipMain)
 	reckon.Systems.Register(reckon.Word[reckon.System]{
 		Name: "gossip",
-		Doc:  "a key-value store without a leader, whose members reconcile their differences: available everywhere, not linearizable",
+		Doc: "a key-value store without a leader, whose members reconcile their differences: available everywhere, " +
+			"not linearizable",
 		New: func(fs *pflag.FlagSet) reckon.System {
 			g := &gossipStore{}
 			g.tuning.Bind(fs)
@@ -97,7 +98,9 @@ func (g *gossipStore) Endpoints(members []reckon.Member) (urls []string) {
 
 // Tools has etcdctl find all members.
 func (g *gossipStore) Tools(members []reckon.Member) reckon.Tools {
-	return reckon.Tools{Env: []string{"ETCDCTL_ENDPOINTS=" + strings.Join(g.Endpoints(members), ",")}, Names: []string{etcdctlRole}}
+	return reckon.Tools{
+		Env: []string{"ETCDCTL_ENDPOINTS=" + strings.Join(g.Endpoints(members), ",")}, Names: []string{etcdctlRole},
+	}
 }
 
 // Status asks the member alone. See gossipStore for what leading means.
@@ -139,7 +142,7 @@ func (g *gossipStore) Dial(_ context.Context, members []reckon.Member, dial reck
 	if err != nil {
 		return nil, fmt.Errorf("make a gossip client: %w", err)
 	}
-	return &gossipClient{etcdClient{kv: c, memory: new(sightings)}}, nil
+	return &gossipClient{etcdClient{kv: c, seen: new(sightings)}}, nil
 }
 
 // gossipClient is etcd's client, which also knows how this store refuses.

@@ -26,12 +26,14 @@ func init() {
 	reexec.Register(MemoryRole, memoryMain)
 	reckon.Systems.Register(reckon.Word[reckon.System]{
 		Name: "memory",
-		Doc:  "one server on the first node that keeps registers in memory: it forgets everything when it is killed, which the check durable reports",
-		New:  func(*pflag.FlagSet) reckon.System { return newMemory(nil) },
+		Doc: "one server on the first node that keeps registers in memory: it forgets everything when it is killed, " +
+			"which the check durable reports",
+		New: func(*pflag.FlagSet) reckon.System { return newMemory(nil) },
 	})
 	reckon.Systems.Register(reckon.Word[reckon.System]{
 		Name: "memory-liar",
-		Doc:  "like memory, but it sometimes drops a write that it acknowledged, or answers a read with an old value: to show that the checks detect this",
+		Doc: "like memory, but it sometimes drops a write that it acknowledged, " +
+			"or answers a read with an old value: to show that the checks detect this",
 		New: func(fs *pflag.FlagSet) reckon.System {
 			l := &lies{}
 			l.bind(fs)
@@ -97,7 +99,7 @@ func (s *memory) client(m reckon.Member, dial reckon.Dial) *memoryClient {
 		c = &memoryClient{member: m.Name, address: address}
 		s.clients[address] = c
 	}
-	c.redirect(dial)
+	c.setDial(dial)
 	return c
 }
 
@@ -131,7 +133,9 @@ func (s *memory) Changes(ctx context.Context, m reckon.Member, dial reckon.Dial)
 func (*memory) Revisions() reckon.Revisions { return reckon.GlobalRevisions }
 
 // Hash returns a checksum of the changes up to the revision.
-func (s *memory) Hash(ctx context.Context, m reckon.Member, revision int64, dial reckon.Dial) (at int64, hash uint32, err error) {
+func (s *memory) Hash(
+	ctx context.Context, m reckon.Member, revision int64, dial reckon.Dial,
+) (at int64, hash uint32, err error) {
 	h, err := callServer[memoryHash](ctx, s.client(m, dial), "Hash", revision)
 	if err != nil {
 		return 0, 0, fmt.Errorf("hash %s at revision %d: %w", m.Name, revision, err)
@@ -145,7 +149,7 @@ func (s *memory) Dial(_ context.Context, members []reckon.Member, dial reckon.Di
 		return nil, errors.New("make a memory client: no member to use")
 	}
 	c := &memoryClient{member: members[0].Name, address: clientAddress(members[0])}
-	c.redirect(dial)
+	c.setDial(dial)
 	return c, nil
 }
 
@@ -168,7 +172,7 @@ type connAttempt struct {
 
 	mu    sync.Mutex
 	open  int       // requests without an answer
-	since time.Time // when it last answered, or was asked first thereafter
+	since time.Time // of the last response, or of the first request after an idle period
 }
 
 // call asks, and returns when there is an answer, or the connection has failed.
@@ -199,7 +203,7 @@ func (c *connAttempt) unansweredFor() time.Duration {
 
 var errClosed = errors.New("the client is closed")
 
-func (c *memoryClient) redirect(dial reckon.Dial) {
+func (c *memoryClient) setDial(dial reckon.Dial) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.dial = dial
@@ -253,9 +257,9 @@ func callServer[A any](ctx context.Context, c *memoryClient, method string, requ
 	if err != nil {
 		return answer, &unsentError{err}
 	}
-	var late A // receives an answer that comes after ctx has ended
+	var reply A // separate from answer, since the call may write it after ctx has ended
 	done := make(chan error, 1)
-	go func() { done <- conn.call(method, request, &late) }()
+	go func() { done <- conn.call(method, request, &reply) }()
 	select {
 	case <-ctx.Done():
 		if conn.unansweredFor() >= keepaliveTimeout {
@@ -267,7 +271,7 @@ func callServer[A any](ctx context.Context, c *memoryClient, method string, requ
 	var refused rpc.ServerError
 	switch {
 	case err == nil:
-		return late, nil
+		return reply, nil
 	case !errors.As(err, &refused): // then the connection failed
 		c.drop(conn)
 	}
@@ -296,7 +300,7 @@ func (c *memoryClient) connect(ctx context.Context) (*connAttempt, error) {
 	}
 }
 
-// attempt connects once. It outlives the operation that began it, so it has a bound of its own.
+// attempt connects once. It outlives the operation that began it, so it has its own timeout.
 func (c *memoryClient) attempt(conn *connAttempt, dial reckon.Dial) {
 	ctx, cancel := context.WithTimeout(context.Background(), connectTimeout)
 	defer cancel()

@@ -6,10 +6,10 @@ import (
 	"io"
 )
 
-// onlyFamilies returns the lines of metrics in Prometheus' text format that belong to wanted
+// filterFamilies returns the lines of metrics in Prometheus' text format that belong to wanted
 // families. A member of etcd writes more than a thousand lines, and parsing all of them every
 // second takes the runner as much CPU time as everything else that it does.
-func onlyFamilies(r io.Reader, wanted func(family []byte) bool) (*bytes.Buffer, error) {
+func filterFamilies(r io.Reader, wanted func(family []byte) bool) (*bytes.Buffer, error) {
 	var kept bytes.Buffer
 	lines := bufio.NewScanner(r)
 	for lines.Scan() {

@@ -19,7 +19,7 @@ sent_total{to="a b"} 3
 leader 1
 `
 	text := strings.Replace(wanted, "# TYPE sent_total", "# HELP other_seconds wal_seconds\nother_seconds_sum 4\nleader_changes 1\nsent_total_sum{x=\"leader\"} 2\n# TYPE sent_total", 1)
-	got, err := onlyFamilies(strings.NewReader(text), func(family []byte) bool {
+	got, err := filterFamilies(strings.NewReader(text), func(family []byte) bool {
 		return slices.Contains([]string{"wal_seconds", "sent_total", "leader"}, string(family))
 	})
 	if want := strings.Replace(wanted, "# TYPE sent_total", "sent_total_sum{x=\"leader\"} 2\n# TYPE sent_total", 1); err != nil || got.String() != want {

@@ -26,14 +26,19 @@ import (
 func init() {
 	reckon.Systems.Register(reckon.Word[reckon.System]{
 		Name: "program",
-		Doc:  "any store: a YAML file says how to start its members, how to ask them who leads, and which program is a client (--program FILE)",
+		Doc: "any store: a YAML file says how to start its members, how to ask them who leads, " +
+			"and which program is a client (--program FILE)",
 		New: func(fs *pflag.FlagSet) reckon.System {
 			p := &program{}
 			flags.FailureTimeoutVar(fs, &p.electionTimeout)
-			fs.Var(&p.description, "program", "the YAML file that describes the system program, or the name of a store that comes with reckon; "+manual.Page("systems")+" has its keys")
+			fs.Var(&p.description, "program",
+				"the YAML file that describes the system program, "+
+					"or the name of a store that comes with reckon; "+manual.Page("systems")+" has its keys")
 			fs.Var(&p.set, "program-set", "override a setting of the --program file, as name=value; repeatable")
-			fs.Var(&p.root, "program-root", "a directory that members have as their file system, such as debootstrap makes; it is not changed")
-			fs.StringVar(&p.image, "program-image", "", "an image of the local Docker engine that members have as their file system")
+			fs.Var(&p.root, "program-root",
+				"a directory that members have as their file system, such as debootstrap makes; it is not changed")
+			fs.StringVar(&p.image, "program-image", "",
+				"an image of the local Docker engine that members have as their file system")
 			return p
 		},
 	})
@@ -49,7 +54,7 @@ type program struct {
 	found           reckon.Prepared
 	files           rootfs.FS // of the members, as it was found
 	seen            seenFields
-	fromZero        atomic.Bool // a leader reported term 0, which means none in reckon.Status, so add 1 to all
+	termsFromZero   atomic.Bool // a leader reported term 0, which means none in reckon.Status, so add 1 to all
 }
 
 // Validate refuses a run without a description, and settings that it does not have.
@@ -62,7 +67,7 @@ func (p *program) Validate(reckon.Setting) error {
 	}
 	known := slices.Sorted(maps.Keys(p.description.Settings))
 	for _, s := range p.set {
-		if _, there := p.description.Settings[s.name]; there {
+		if _, ok := p.description.Settings[s.name]; ok {
 			continue
 		}
 		if len(known) == 0 {
@@ -88,12 +93,13 @@ func (p *program) Prepare(ctx context.Context, progress io.Writer) (_ *reckon.Pr
 	if _, _, err := findProgram(rootfs.FS{}, "client", p.replacer().Replace(p.description.Client[0])); err != nil {
 		return nil, err
 	}
-	in, name := p.files, p.replacer().Replace(p.description.Command[0])
-	if slices.ContainsFunc(p.sharedPaths(p.replacer()), func(path string) bool { return strings.HasPrefix(name+"/", path+"/") }) {
-		in = rootfs.FS{}
+	files, name := p.files, p.replacer().Replace(p.description.Command[0])
+	containsProgram := func(path string) bool { return strings.HasPrefix(name+"/", path+"/") }
+	if slices.ContainsFunc(p.sharedPaths(p.replacer()), containsProgram) {
+		files = rootfs.FS{}
 	}
 	var file string
-	if p.found.Path, file, err = findProgram(in, "command", name); err != nil {
+	if p.found.Path, file, err = findProgram(files, "command", name); err != nil {
 		return nil, err
 	}
 	if p.found.SHA256, err = hashFile(file); err != nil {
@@ -156,7 +162,8 @@ func (p *program) checkNeeds() error {
 // checkUser returns an error if members are to run as a user that their file system does not have.
 func (p *program) checkUser() error {
 	if name := p.description.User; name != "" && !p.files.HasUser(name) {
-		return fmt.Errorf("--program: user: %s has no user %s: it comes with the store's package, or name another", p.files, name)
+		return fmt.Errorf("--program: user: %s has no user %s: it comes with the store's package, or name another",
+			p.files, name)
 	}
 	return nil
 }
@@ -172,12 +179,13 @@ func (p *program) buildSources() map[string]string {
 
 // findProgram returns the program's absolute path inside the file system, and the path at which this process can open
 // it. key is the description's key, for errors.
-func findProgram(in rootfs.FS, key, name string) (path, file string, err error) {
-	path, file, err = in.Find(name)
+func findProgram(files rootfs.FS, key, name string) (path, file string, err error) {
+	path, file, err = files.Find(name)
 	if errors.Is(err, rootfs.ErrCannotRun) {
 		return "", "", fmt.Errorf("--program: %s: %w", key, err)
 	} else if err != nil {
-		return "", "", fmt.Errorf("--program: %s: %w; want a program on the PATH, {here}/FILE beside the description, or {bin}/NAME of build", key, err)
+		return "", "", fmt.Errorf("--program: %s: %w; want a program on the PATH, "+
+			"{here}/FILE beside the description, or {bin}/NAME of build", key, err)
 	}
 	return path, file, nil
 }
@@ -228,8 +236,8 @@ func (p *program) replacer(more ...string) *strings.Replacer {
 
 // memberReplacer is like replacer, but also replaces the member's own placeholders.
 func (p *program) memberReplacer(m reckon.Member) *strings.Replacer {
-	return p.replacer("{name}", m.Name, "{number}", strings.TrimLeft(m.Name, "n"), "{addr}", m.Addr.String(), "{dir}", m.Dir,
-		"{election_ms}", strconv.FormatInt(p.electionTimeout.Milliseconds(), 10))
+	return p.replacer("{name}", m.Name, "{number}", strings.TrimLeft(m.Name, "n"), "{addr}", m.Addr.String(),
+		"{dir}", m.Dir, "{election_ms}", strconv.FormatInt(p.electionTimeout.Milliseconds(), 10))
 }
 
 // Serving reports a leaderless store if the description has no status.leader. Members of a store that is not
@@ -245,10 +253,11 @@ func (p *program) Serving() reckon.Serving {
 // Guarantees returns true for the checks that the description promises. It is also true for those that every store must
 // pass, such as never returning a value that nobody wrote.
 func (p *program) Guarantees(check string) bool {
-	if p.description.Guarantees == nil || !slices.Contains(promises[linearizable], check) {
+	if p.description.Guarantees == nil || !slices.Contains(checksByGuarantee[linearizable], check) {
 		return true
 	}
-	return slices.ContainsFunc(p.description.Guarantees, func(name string) bool { return slices.Contains(promises[name], check) })
+	return slices.ContainsFunc(p.description.Guarantees,
+		func(name string) bool { return slices.Contains(checksByGuarantee[name], check) })
 }
 
 // Version returns the store's name, the settings that were overridden, and its file system.

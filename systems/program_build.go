@@ -88,7 +88,8 @@ func sourceFingerprint(source string) (string, error) {
 				break
 			}
 			if module == filepath.Dir(module) {
-				return "", fmt.Errorf("%s: want the directory of a program in a Go module, or MODULE/PACKAGE@VERSION", source)
+				return "", fmt.Errorf("%s: want the directory of a program in a Go module, or MODULE/PACKAGE@VERSION",
+					source)
 			}
 		}
 		files, err := buildInputs(source, module)
@@ -99,7 +100,8 @@ func sourceFingerprint(source string) (string, error) {
 		return source + " " + sum, err
 	}
 	if _, version, _ := strings.Cut(source, "@"); !semver.IsValid(version) || semver.Canonical(version) != version {
-		return "", fmt.Errorf("%s: want {here}/DIRECTORY, or MODULE/PACKAGE@VERSION with a whole version, such as @v1.2.3", source)
+		return "", fmt.Errorf("%s: want {here}/DIRECTORY, or MODULE/PACKAGE@VERSION with a whole version, "+
+			"such as @v1.2.3", source)
 	}
 	return source, nil
 }
@@ -131,18 +133,18 @@ func buildInputs(program, module string) (files []string, err error) {
 	for _, dir := range local {
 		files = append(files, matchingFiles(dir, "go.mod", "go.sum")...)
 	}
-	all := build.Default
-	all.CgoEnabled, all.UseAllFiles = false, true // whatever the toolchain leaves out
+	buildContext := build.Default
+	buildContext.CgoEnabled, buildContext.UseAllFiles = false, true // include files that build constraints exclude
 	packages := []string{program}
 	for i := 0; i < len(packages); i++ {
 		dir := packages[i]
-		p, _ := all.ImportDir(dir, 0) // the build reports any error
+		p, _ := buildContext.ImportDir(dir, 0) // the build reports any error
 		read := slices.Concat(p.GoFiles, p.SFiles, p.HFiles, p.SysoFiles, p.EmbedPatterns, []string{"default.pgo"})
 		files = append(files, matchingFiles(dir, read...)...)
 		for _, path := range p.Imports {
-			for begins, there := range local {
-				rest, is := strings.CutPrefix(path, begins)
-				if next := filepath.Join(there, rest); is && !slices.Contains(packages, next) {
+			for prefix, root := range local {
+				rest, ok := strings.CutPrefix(path, prefix)
+				if next := filepath.Join(root, rest); ok && !slices.Contains(packages, next) {
 					packages = append(packages, next)
 				}
 			}

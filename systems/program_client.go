@@ -55,7 +55,6 @@ type programAnswer struct {
 	Target  string          `json:"target"` // the member that was asked
 }
 
-// maxAnswerBytes bounds an answer, in bytes.
 const maxAnswerBytes = 16 << 20
 
 // Dial starts the client program for the members, on the host from which dial connects: the final reads, which
@@ -96,20 +95,22 @@ func (c *programClient) listen(out io.Reader) {
 	for lines.Scan() {
 		var a programAnswer
 		if e := json.Unmarshal(lines.Bytes(), &a); e != nil {
-			err = fmt.Errorf(`the client program printed %#.100q: want only answers, such as {"id":1,"outcome":"ok"}, where outcome is ok, failed or unknown`, lines.Text())
+			err = fmt.Errorf(`the client program printed %#.100q: want only answers, such as {"id":1,"outcome":"ok"}, `+
+				`where outcome is ok, failed or unknown`, lines.Text())
 			break
 		}
 		c.mu.Lock()
-		waits, ok := c.waiting[a.ID]
+		reply, ok := c.waiting[a.ID]
 		delete(c.waiting, a.ID)
 		last := c.last
 		c.mu.Unlock()
 		if a.ID == 0 || a.ID > last {
-			err = fmt.Errorf("the client program answered operation %d, and was given 1 to %d: an answer has the id of its operation: %#.100q", a.ID, last, lines.Text())
+			err = fmt.Errorf("the client program answered operation %d, and was given 1 to %d: "+
+				"an answer has the id of its operation: %#.100q", a.ID, last, lines.Text())
 			break
 		}
-		if ok { // the operation has ended, so a late answer is ignored
-			waits <- a
+		if ok { // otherwise the operation has ended, and the late answer is ignored
+			reply <- a
 		}
 	}
 	if e := lines.Err(); e != nil {
@@ -118,8 +119,8 @@ func (c *programClient) listen(out io.Reader) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.ended = err
-	for id, waits := range c.waiting {
-		close(waits)
+	for id, reply := range c.waiting {
+		close(reply)
 		delete(c.waiting, id)
 	}
 }
@@ -225,13 +226,13 @@ func onHost(ctx context.Context, dial reckon.Dial, target string) bool {
 		return false
 	}
 	defer conn.Close()
-	there, ok := conn.LocalAddr().(*net.UDPAddr)
+	source, ok := conn.LocalAddr().(*net.UDPAddr)
 	if !ok {
 		return false
 	}
-	here, err := net.InterfaceAddrs()
-	return err == nil && slices.ContainsFunc(here, func(a net.Addr) bool {
+	local, err := net.InterfaceAddrs()
+	return err == nil && slices.ContainsFunc(local, func(a net.Addr) bool {
 		n, ok := a.(*net.IPNet)
-		return ok && n.IP.Equal(there.IP)
+		return ok && n.IP.Equal(source.IP)
 	})
 }

@@ -45,7 +45,7 @@ type description struct {
 	Status      statusFields      `yaml:"status" json:"status"`
 	// Client is a program that carries operations out; see programClient.
 	Client []string `yaml:"client" json:"client"`
-	// Guarantees are what the store promises, by the names of promises; nil is all of them, and an empty list
+	// Guarantees are what the store promises, by the keys of checksByGuarantee; nil is all of them, and an empty list
 	// none.
 	Guarantees []string `yaml:"guarantees" json:"guarantees,omitzero"`
 	// Target is one entry of {targets}, which is the comma list of the members that the client
@@ -53,11 +53,13 @@ type description struct {
 	Target string `yaml:"target" json:"target"`
 }
 
-// promises maps each guarantee to the checks that test it. linearizable implies all others.
-var promises = map[string][]string{
+// checksByGuarantee maps each guarantee to the checks that test it. linearizable implies all others.
+var checksByGuarantee = map[string][]string{
 	linearizable: {linearizable, "durable", "lost-update", "set", "converges", "sessions"},
-	"durable":    {"durable", "lost-update", "set", "converges"}, // no acknowledged write is lost
-	"sessions":   {"sessions"},                                   // clients see their own writes, and never older data than before
+	// No acknowledged write is lost.
+	"durable": {"durable", "lost-update", "set", "converges"},
+	// Clients see their own writes, and never older data than before.
+	"sessions": {"sessions"},
 }
 
 // placeholder matches what is filled into a description.
@@ -69,7 +71,6 @@ var (
 	filePlaceholders   = []string{"{here}", "{bin}"}
 )
 
-// maxDescriptionBytes bounds a file, in bytes.
 const maxDescriptionBytes = 1 << 20
 
 // Type returns what the value of the flag is called.
@@ -82,7 +83,7 @@ func (d *description) String() string {
 	}
 	b, err := json.Marshal(d)
 	if err != nil {
-		panic(err) // of strings
+		panic(err) // a description holds only strings
 	}
 	return string(b)
 }
@@ -138,14 +139,15 @@ func descriptionFile(name string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	ready := bundledStores(binary)
-	if file := ready[name]; file != "" {
+	bundled := bundledStores(binary)
+	if file := bundled[name]; file != "" {
 		return file, nil
 	}
-	if len(ready) == 0 {
-		return "", errors.New("want a YAML file that describes a store: there is none of that name, and there are no examples beside " + binary)
+	if len(bundled) == 0 {
+		return "", errors.New("want a YAML file that describes a store: there is none of that name, " +
+			"and there are no examples beside " + binary)
 	}
-	return "", fmt.Errorf("there is no such file, and %w", flags.Suggest("store", name, slices.Sorted(maps.Keys(ready))))
+	return "", fmt.Errorf("there is no such file, and %w", flags.Suggest("store", name, slices.Sorted(maps.Keys(bundled))))
 }
 
 // bundledStores returns the description files that come with reckon, by store name. The examples are beside the binary
@@ -153,10 +155,11 @@ func descriptionFile(name string) (string, error) {
 func bundledStores(binary string) map[string]string {
 	all := map[string]string{}
 	for _, examples := range []string{"examples", "../examples", "../share/reckon/examples"} {
-		files, _ := filepath.Glob(filepath.Join(filepath.Dir(binary), examples, "stores", "*", "*.yaml")) // the pattern is well formed
+		// The pattern is well formed, so there is no error.
+		files, _ := filepath.Glob(filepath.Join(filepath.Dir(binary), examples, "stores", "*", "*.yaml"))
 		for _, file := range files {
 			name := filepath.Base(filepath.Dir(file))
-			if _, there := all[name]; !there && filepath.Base(file) == name+".yaml" {
+			if _, found := all[name]; !found && filepath.Base(file) == name+".yaml" {
 				all[name] = file
 			}
 		}
@@ -177,36 +180,36 @@ func (d *description) entries() (all []entry) {
 			all = append(all, entry{key, v, allowed})
 		}
 	}
-	var own []string
+	var settings []string
 	for _, name := range slices.Sorted(maps.Keys(d.Settings)) {
-		own = append(own, "{"+name+"}")
+		settings = append(settings, "{"+name+"}")
 	}
-	member := slices.Concat(filePlaceholders, memberPlaceholders, own)
-	started := slices.Concat(member, []string{"{peers}"})
-	add("command", started, d.Command...)
+	inStatusCommand := slices.Concat(filePlaceholders, memberPlaceholders, settings)
+	inCommand := slices.Concat(inStatusCommand, []string{"{peers}"})
+	add("command", inCommand, d.Command...)
 	for _, name := range slices.Sorted(maps.Keys(d.Environment)) {
-		add("environment."+name, started, d.Environment[name])
+		add("environment."+name, inCommand, d.Environment[name])
 	}
 	for _, name := range slices.Sorted(maps.Keys(d.Needs)) {
-		add("needs", own, name)
+		add("needs", settings, name)
 	}
 	for _, name := range slices.Sorted(maps.Keys(d.Build)) {
-		add("build."+name, slices.Concat([]string{"{here}"}, own), d.Build[name])
+		add("build."+name, slices.Concat([]string{"{here}"}, settings), d.Build[name])
 	}
 	add("root", []string{"{here}"}, d.Root)
-	add("share", slices.Concat([]string{"{here}", "{name}", "{number}"}, own), d.Share...)
-	add("client", slices.Concat(filePlaceholders, []string{"{targets}"}, own), d.Client...)
-	asked := slices.Concat(memberPlaceholders, own)
-	add("peer", asked, d.Peer)
-	add("target", asked, d.Target)
+	add("share", slices.Concat([]string{"{here}", "{name}", "{number}"}, settings), d.Share...)
+	add("client", slices.Concat(filePlaceholders, []string{"{targets}"}, settings), d.Client...)
+	inQuery := slices.Concat(memberPlaceholders, settings)
+	add("peer", inQuery, d.Peer)
+	add("target", inQuery, d.Target)
 	s := d.Status
-	add("status.command", member, s.Command...)
-	add("status.url", asked, s.URL)
-	add("status.tcp.address", asked, s.TCP.Address)
-	add("status.tcp.send", asked, s.TCP.Send)
-	add("status.ready", asked, s.Ready)
-	add("status.leader", asked, s.Leader)
-	add("status.term", asked, s.Term)
+	add("status.command", inStatusCommand, s.Command...)
+	add("status.url", inQuery, s.URL)
+	add("status.tcp.address", inQuery, s.TCP.Address)
+	add("status.tcp.send", inQuery, s.TCP.Send)
+	add("status.ready", inQuery, s.Ready)
+	add("status.leader", inQuery, s.Leader)
+	add("status.term", inQuery, s.Term)
 	return all
 }
 
@@ -236,8 +239,9 @@ func (d *description) validate() error {
 		}
 	}
 	for _, name := range d.Guarantees {
-		if _, known := promises[name]; !known {
-			return fmt.Errorf("guarantees: %w", flags.Suggest("guarantee", name, slices.Sorted(maps.Keys(promises))))
+		if _, known := checksByGuarantee[name]; !known {
+			return fmt.Errorf("guarantees: %w",
+				flags.Suggest("guarantee", name, slices.Sorted(maps.Keys(checksByGuarantee))))
 		}
 	}
 	for name := range d.Build {
@@ -263,7 +267,8 @@ func (d *description) checkTarget() error {
 			return nil // --program-set may change it
 		}
 	}
-	target := (&program{description: *d}).memberReplacer(reckon.Member{Name: "n1", Addr: netip.IPv4Unspecified()}).Replace(d.Target)
+	example := reckon.Member{Name: "n1", Addr: netip.IPv4Unspecified()}
+	target := (&program{description: *d}).memberReplacer(example).Replace(d.Target)
 	if _, port, err := net.SplitHostPort(target); err != nil || port == "" {
 		return fmt.Errorf("target: %q: want {addr}:PORT", d.Target)
 	}

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"net"
 	"net/http"
 	"os/exec"
 	"slices"
@@ -102,22 +101,20 @@ func (p *program) queryStatus(ctx context.Context, m reckon.Member, dial reckon.
 }
 
 func askHTTP(ctx context.Context, url string, dial reckon.Dial) ([]byte, error) {
-	q, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
 		return nil, err
 	}
-	transport := &http.Transport{DisableKeepAlives: true, DialContext: func(ctx context.Context, network, address string) (net.Conn, error) {
-		return dial(ctx, network, address)
-	}}
-	a, err := transport.RoundTrip(q)
+	transport := &http.Transport{DisableKeepAlives: true, DialContext: dial}
+	resp, err := transport.RoundTrip(req)
 	if err != nil {
 		return nil, err
 	}
-	defer a.Body.Close()
-	if a.StatusCode != http.StatusOK {
-		return nil, errors.New(a.Status)
+	defer resp.Body.Close()
+	if resp.StatusCode != http.StatusOK {
+		return nil, errors.New(resp.Status)
 	}
-	return io.ReadAll(io.LimitReader(a.Body, maxStatusBytes))
+	return io.ReadAll(io.LimitReader(resp.Body, maxStatusBytes))
 }
 
 func askTCP(ctx context.Context, address, send string, dial reckon.Dial) ([]byte, error) {
@@ -143,13 +140,13 @@ func askCommand(ctx context.Context, args []string, address string, dial reckon.
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	cmd.WaitDelay = time.Second
-	var out, complaint bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &complaint
+	var out, stderr bytes.Buffer
+	cmd.Stdout, cmd.Stderr = &out, &stderr
 	if err := startOnHost(ctx, cmd, address, dial); err != nil {
 		return nil, err
 	}
 	if err := cmd.Wait(); err != nil {
-		last := strings.TrimSpace(complaint.String())
+		last := strings.TrimSpace(stderr.String())
 		return nil, fmt.Errorf("%s: %w: %.200s", args[0], err, last[strings.LastIndexByte(last, '\n')+1:])
 	}
 	return out.Bytes()[:min(out.Len(), maxStatusBytes)], nil
@@ -159,14 +156,14 @@ func askCommand(ctx context.Context, args []string, address string, dial reckon.
 func (p *program) parseStatus(b []byte, m reckon.Member) (out reckon.Status, err error) {
 	s, fill := p.description.Status, p.memberReplacer(m)
 	out.Ready = true
-	var a any
+	var fields any
 	if s.Ready != "" || s.Leader != "" {
-		if a, err = parseAnswer(b); err != nil {
+		if fields, err = parseAnswer(b); err != nil {
 			return reckon.Status{}, err
 		}
 	}
 	if s.Ready != "" {
-		if out.Ready, err = p.seen.evalCondition(a, fill.Replace(s.Ready)); err != nil {
+		if out.Ready, err = p.seen.evalCondition(fields, fill.Replace(s.Ready)); err != nil {
 			return reckon.Status{}, fmt.Errorf("status.ready: %w", err)
 		}
 	}
@@ -174,30 +171,30 @@ func (p *program) parseStatus(b []byte, m reckon.Member) (out reckon.Status, err
 		number, _ := strconv.ParseUint(strings.TrimLeft(m.Name, "n"), 10, 64) // members are n1, n2, ...
 		return reckon.Status{Ready: out.Ready, Leader: out.Ready, Term: number}, nil
 	}
-	if out.Leader, err = p.seen.evalCondition(a, fill.Replace(s.Leader)); err != nil {
+	if out.Leader, err = p.seen.evalCondition(fields, fill.Replace(s.Leader)); err != nil {
 		return reckon.Status{}, fmt.Errorf("status.leader: %w", err)
 	}
 	if s.Term == "" {
 		return out, nil
 	}
 	path := fill.Replace(s.Term)
-	x, there := lookUpField(a, path)
-	if !there && !out.Leader { // some members know only who leads
+	value, found := lookUpField(fields, path)
+	if !found && !out.Leader { // some members know only who leads
 		return out, nil
 	}
-	text := fmt.Sprint(x)
+	text := fmt.Sprint(value)
 	term, err := strconv.ParseUint(text, 10, 64)
 	if err != nil {
 		number, err := strconv.ParseFloat(text, 64) // 7.0
 		if err != nil || !(number >= 0 && number < 1<<63) {
-			return reckon.Status{}, fmt.Errorf("status.term: %q is %s, want a number", path, describeValue(x, there))
+			return reckon.Status{}, fmt.Errorf("status.term: %q is %s, want a number", path, describeValue(value, found))
 		}
 		term = uint64(number)
 	}
 	if out.Leader && term == 0 {
-		p.fromZero.Store(true)
+		p.termsFromZero.Store(true)
 	}
-	if p.fromZero.Load() {
+	if p.termsFromZero.Load() {
 		term++
 	}
 	out.Term = term
@@ -236,25 +233,25 @@ func parseAnswer(b []byte) (any, error) {
 
 // lookUpField returns the value at the path: a.b.c, where an entry of a list goes by its number from 0 or by its
 // name.
-func lookUpField(in any, path string) (value any, there bool) {
+func lookUpField(in any, path string) (value any, found bool) {
 	if path == "" {
 		return in, true
 	}
-	if list, is := in.([]any); is {
+	if list, ok := in.([]any); ok {
 		entries := map[string]any{}
 		for i, name := range namesIn(list) {
 			entries[strconv.Itoa(i)], entries[name] = list[i], list[i]
 		}
 		in = entries
 	}
-	fields, is := in.(map[string]any)
-	if !is {
+	fields, ok := in.(map[string]any)
+	if !ok {
 		return nil, false
 	}
 	for end := len(path); end >= 0; end = strings.LastIndexByte(path[:end], '.') { // a name may have dots itself
-		if x, is := fields[path[:end]]; is {
-			if x, there := lookUpField(x, strings.TrimPrefix(path[end:], ".")); there {
-				return x, true
+		if value, ok := fields[path[:end]]; ok {
+			if value, found := lookUpField(value, strings.TrimPrefix(path[end:], ".")); found {
+				return value, true
 			}
 		}
 	}
@@ -265,11 +262,11 @@ func lookUpField(in any, path string) (value any, there bool) {
 // numbers from 0.
 func namesIn(list []any) []string {
 	names := make([]string, len(list))
-	for i, x := range list {
+	for i, value := range list {
 		names[i] = strconv.Itoa(i)
-		object, _ := x.(map[string]any)
-		name, is := object["name"].(string)
-		if _, err := strconv.Atoi(name); is && err != nil && !slices.Contains(names[:i], name) {
+		object, _ := value.(map[string]any)
+		name, ok := object["name"].(string)
+		if _, err := strconv.Atoi(name); ok && err != nil && !slices.Contains(names[:i], name) {
 			names[i] = name
 		}
 	}
@@ -278,8 +275,8 @@ func namesIn(list []any) []string {
 
 // fieldsOf lists the paths of the answer's fields.
 func fieldsOf(in any) (paths []string) {
-	add := func(name string, x any) {
-		below := fieldsOf(x)
+	add := func(name string, value any) {
+		below := fieldsOf(value)
 		if len(below) == 0 {
 			paths = append(paths, name)
 		}
@@ -308,10 +305,10 @@ type seenFields struct {
 	all map[string]bool
 }
 
-func (f *seenFields) everSeen(path string, there bool) bool {
+func (f *seenFields) everSeen(path string, found bool) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if there && !f.all[path] {
+	if found && !f.all[path] {
 		if f.all == nil {
 			f.all = map[string]bool{}
 		}
@@ -326,8 +323,8 @@ const maxFieldsShown = 40
 // evalCondition returns the value of a boolean field or, for PATH=VALUE, whether the field has that value.
 func (f *seenFields) evalCondition(a any, text string) (bool, error) {
 	path, want, compares := strings.Cut(text, "=")
-	x, there := lookUpField(a, path)
-	if !f.everSeen(path, there) {
+	value, found := lookUpField(a, path)
+	if !f.everSeen(path, found) {
 		all := fieldsOf(a)
 		more := ""
 		if len(all) > maxFieldsShown {
@@ -335,26 +332,26 @@ func (f *seenFields) evalCondition(a any, text string) (bool, error) {
 		}
 		return false, fmt.Errorf("the answer has no %q; it has %s%s", path, strings.Join(all, ", "), more)
 	}
-	if !there {
+	if !found {
 		return false, nil
 	}
 	if compares {
-		return fieldEquals(x, want), nil
+		return fieldEquals(value, want), nil
 	}
-	if x == true || x == "true" {
+	if value == true || value == "true" {
 		return true, nil
 	}
-	if x == false || x == "false" {
+	if value == false || value == "false" {
 		return false, nil
 	}
-	return false, fmt.Errorf("%q is %s: want true or false, or %s=VALUE", path, describeValue(x, there), path)
+	return false, fmt.Errorf("%q is %s: want true or false, or %s=VALUE", path, describeValue(value, found), path)
 }
 
 // fieldEquals compares the field with a text; numbers compare by value.
-func fieldEquals(x any, want string) bool {
-	n, is := x.(json.Number)
-	if !is || n.String() == want {
-		return fmt.Sprint(x) == want
+func fieldEquals(value any, want string) bool {
+	n, ok := value.(json.Number)
+	if !ok || n.String() == want {
+		return fmt.Sprint(value) == want
 	}
 	a, err := n.Float64()
 	b, err2 := strconv.ParseFloat(want, 64)
@@ -362,10 +359,10 @@ func fieldEquals(x any, want string) bool {
 }
 
 // describeValue formats a field's value for an error message.
-func describeValue(x any, there bool) string {
-	if !there {
+func describeValue(value any, found bool) string {
+	if !found {
 		return "missing"
 	}
-	b, _ := json.Marshal(x) // it was decoded from JSON, or is a string
+	b, _ := json.Marshal(value) // it was decoded from JSON, or is a string
 	return fmt.Sprintf("%.100s", b)
 }

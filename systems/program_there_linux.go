@@ -25,12 +25,12 @@ func startOnHost(ctx context.Context, cmd *exec.Cmd, address string, dial reckon
 		return fmt.Errorf("find the host for %s: %w", cmd.Args[0], err)
 	}
 	defer namespace.Close()
-	there, err := ns.GetNS(fmt.Sprintf("/proc/self/fd/%d", namespace.Fd()))
+	netNS, err := ns.GetNS(fmt.Sprintf("/proc/self/fd/%d", namespace.Fd()))
 	if err != nil {
 		return fmt.Errorf("enter the host for %s: %w", cmd.Args[0], err)
 	}
-	defer there.Close()
-	return there.Do(func(ns.NetNS) error { return cmd.Start() })
+	defer netNS.Close()
+	return netNS.Do(func(ns.NetNS) error { return cmd.Start() })
 }
 
 // namespaceOf returns the network namespace in which dial makes its sockets.
@@ -40,8 +40,8 @@ func namespaceOf(ctx context.Context, dial reckon.Dial, address string) (*os.Fil
 		return nil, err
 	}
 	defer conn.Close()
-	socket, is := conn.(syscall.Conn)
-	if !is {
+	socket, ok := conn.(syscall.Conn)
+	if !ok {
 		return nil, errors.New("the connection is no socket")
 	}
 	raw, err := socket.SyscallConn()
@@ -49,12 +49,14 @@ func namespaceOf(ctx context.Context, dial reckon.Dial, address string) (*os.Fil
 		return nil, err
 	}
 	var namespace int
-	var asked error
-	if err := raw.Control(func(fd uintptr) { namespace, asked = unix.IoctlRetInt(int(fd), unix.SIOCGSKNS) }); err != nil {
+	var ioctlErr error
+	if err := raw.Control(func(fd uintptr) {
+		namespace, ioctlErr = unix.IoctlRetInt(int(fd), unix.SIOCGSKNS)
+	}); err != nil {
 		return nil, err
 	}
-	if asked != nil {
-		return nil, asked
+	if ioctlErr != nil {
+		return nil, ioctlErr
 	}
 	return os.NewFile(uintptr(namespace), "network namespace"), nil
 }

@@ -24,31 +24,31 @@ type Trial struct {
 	Dial    func(host string) reckon.Dial      // from that host
 	Listens func(host string) []netip.AddrPort // where the host's processes accept connections
 	Say     func(line string)                  // is given what works
-	Patient time.Duration                      // how long a member or a client may give one wrong answer; 0: trialSame
-	Answer  time.Duration                      // how long a client may take to answer; 0: trialAnswer
+	Patient time.Duration                      // how long a member or a client may give one wrong answer; 0: trialPatience
+	Answer  time.Duration                      // how long a client may take to answer; 0: trialOpTimeout
 }
 
 // How long a trial waits. A store may start slowly, and its responses then look like those of a wrong description. But
-// once it listens and has given the same wrong response for trialSame, it is not expected to change.
+// once it listens and has given the same wrong response for trialPatience, it is not expected to change.
 const (
-	trialPause  = 20 * time.Millisecond
-	trialSame   = 7 * time.Second
-	trialStart  = 60 * time.Second
-	trialAnswer = 10 * time.Second // of one operation, as clients connect first
+	trialRetryDelay   = 20 * time.Millisecond
+	trialPatience     = 7 * time.Second
+	trialStartTimeout = 60 * time.Second
+	trialOpTimeout    = 10 * time.Second // of one operation, as clients connect first
 )
 
 // Try asks each member for its state, and writes and reads one key through all of them and through each. The error
 // names the key of the description to look at. It returns ctx's cause when that ends first.
 func Try(ctx context.Context, s reckon.System, t Trial) error {
-	p, is := s.(*program)
-	if !is {
+	p, ok := s.(*program)
+	if !ok {
 		return errors.New("only stores of the system program have a description")
 	}
-	names := func(e entry) bool { return strings.Contains(e.value, "{peers}") }
-	if p.description.Peer == "" && slices.ContainsFunc(p.description.entries(), names) {
+	usesPeers := func(e entry) bool { return strings.Contains(e.value, "{peers}") }
+	if p.description.Peer == "" && slices.ContainsFunc(p.description.entries(), usesPeers) {
 		return errors.New("peer is missing: one entry of {peers}, such as {name}={addr}:PORT")
 	}
-	t.Patient, t.Answer = cmp.Or(t.Patient, trialSame), cmp.Or(t.Answer, trialAnswer)
+	t.Patient, t.Answer = cmp.Or(t.Patient, trialPatience), cmp.Or(t.Answer, trialOpTimeout)
 	// Start the client first, as a run does: some clients create what the members' status refers to.
 	client, err := p.Dial(ctx, t.Members, t.Dial(t.Client))
 	if err != nil {
@@ -69,28 +69,28 @@ func (p *program) tryStates(ctx context.Context, t Trial) error {
 	begun := time.Now()
 	since, last := begun, ""
 	for {
-		said, err := p.describeStates(ctx, t)
+		summary, err := p.describeStates(ctx, t)
 		if err == nil {
-			t.Say("status: " + said)
+			t.Say("status: " + summary)
 			return nil
 		}
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
-		now := err.Error()
+		state := err.Error()
 		for _, m := range t.Members {
-			now += fmt.Sprint(t.Listens(m.Name))
+			state += fmt.Sprint(t.Listens(m.Name))
 		}
-		if now != last {
-			since, last = time.Now(), now
+		if state != last {
+			since, last = time.Now(), state
 		}
-		settled := len(t.Listens(t.Members[0].Name)) > 0 && time.Since(since) > t.Patient
-		if settled || time.Since(begun) > trialStart {
+		stuck := len(t.Listens(t.Members[0].Name)) > 0 && time.Since(since) > t.Patient
+		if stuck || time.Since(begun) > trialStartTimeout {
 			return err
 		}
 		select {
 		case <-ctx.Done():
-		case <-time.After(trialPause):
+		case <-time.After(trialRetryDelay):
 		}
 	}
 }
@@ -115,13 +115,14 @@ func (p *program) askAll(ctx context.Context, t Trial) (answers [][]byte, errs [
 }
 
 // describeStates returns a summary of the members' states, or an error while the cluster cannot serve yet.
-func (p *program) describeStates(ctx context.Context, t Trial) (said string, err error) {
-	var ready, leads, not []string
+func (p *program) describeStates(ctx context.Context, t Trial) (summary string, err error) {
+	var ready, leaders, notReady []string
 	answers, errs := p.askAll(ctx, t)
 	for i, m := range t.Members {
 		b, err := answers[i], errs[i]
 		if err != nil {
-			return "", fmt.Errorf("%s: %s does not answer: %w; it accepts connections at %s", p.statusKey(), m.Name, err, formatAddresses(t.Listens(m.Name)))
+			return "", fmt.Errorf("%s: %s does not answer: %w; it accepts connections at %s",
+				p.statusKey(), m.Name, err, formatAddresses(t.Listens(m.Name)))
 		}
 		st, err := p.parseStatus(b, m)
 		if err != nil {
@@ -130,26 +131,28 @@ func (p *program) describeStates(ctx context.Context, t Trial) (said string, err
 		if st.Ready {
 			ready = append(ready, m.Name)
 		} else {
-			not = append(not, fmt.Sprintf("%s (%s)", m.Name, excerpt(b)))
+			notReady = append(notReady, fmt.Sprintf("%s (%s)", m.Name, excerpt(b)))
 		}
 		if st.Leader {
-			leads = append(leads, m.Name)
+			leaders = append(leaders, m.Name)
 		}
 	}
-	if len(not) > 0 {
-		return "", fmt.Errorf("status.ready: by %q these are not ready: %s", p.description.Status.Ready, strings.Join(not, ", "))
+	if len(notReady) > 0 {
+		return "", fmt.Errorf("status.ready: by %q these are not ready: %s",
+			p.description.Status.Ready, strings.Join(notReady, ", "))
 	}
-	said = strings.Join(ready, ", ") + " are ready"
+	summary = strings.Join(ready, ", ") + " are ready"
 	switch {
 	case p.description.Status.Leader == "":
-		return said + "; there is no leader (status.leader)", nil
-	case len(leads) == 0:
+		return summary + "; there is no leader (status.leader)", nil
+	case len(leaders) == 0:
 		return "", fmt.Errorf("status.leader: by %q nobody leads; %s answers %s",
 			p.description.Status.Leader, t.Members[0].Name, excerpt(answers[0]))
-	case len(leads) > 1:
-		return "", fmt.Errorf("status.leader: by %q there are several leaders: %s", p.description.Status.Leader, strings.Join(leads, ", "))
+	case len(leaders) > 1:
+		return "", fmt.Errorf("status.leader: by %q there are several leaders: %s",
+			p.description.Status.Leader, strings.Join(leaders, ", "))
 	}
-	return said + ", and " + leads[0] + " leads", nil
+	return summary + ", and " + leaders[0] + " leads", nil
 }
 
 // excerpt returns the beginning of a member's answer, in quotes that leave those of JSON as they are.
@@ -189,7 +192,8 @@ func (p *program) tryClients(ctx context.Context, t Trial, client reckon.Client)
 		target := p.memberReplacer(m).Replace(p.description.Target)
 		conn, err := t.Dial(t.Client)(ctx, "tcp", target)
 		if err != nil {
-			return fmt.Errorf("target: nothing accepts connections at %s (%w); %s does at %s", target, err, m.Name, formatAddresses(t.Listens(m.Name)))
+			return fmt.Errorf("target: nothing accepts connections at %s (%w); %s does at %s",
+				target, err, m.Name, formatAddresses(t.Listens(m.Name)))
 		}
 		_ = conn.Close()
 	}
@@ -221,25 +225,29 @@ func (p *program) tryClients(ctx context.Context, t Trial, client reckon.Client)
 // may at first.
 func (t Trial) tryClient(ctx context.Context, c reckon.Client, through string, op reckon.Op, want string) error {
 	for begun := time.Now(); ; {
-		bounded, cancel := context.WithTimeout(ctx, t.Answer)
-		done := c.Do(bounded, op)
-		silent := bounded.Err() != nil
+		opCtx, cancel := context.WithTimeout(ctx, t.Answer)
+		done := c.Do(opCtx, op)
+		timedOut := opCtx.Err() != nil
 		cancel()
 		ended := c.(reckon.DurableClient).Ended()
+		wrongRead := done.Outcome == history.OK && op.Kind == history.Read && done.Value != want
 		switch {
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
-		case silent:
-			return fmt.Errorf("client: it gave no answer to a %s of %q through %s within %v", op.Kind, op.Key, through, t.Answer)
-		case done.Outcome == history.OK && done.Value != want && op.Kind == history.Read && (want == "" || time.Since(begun) > t.Patient):
+		case timedOut:
+			return fmt.Errorf("client: it gave no answer to a %s of %q through %s within %v",
+				op.Kind, op.Key, through, t.Answer)
+		case wrongRead && (want == "" || time.Since(begun) > t.Patient):
 			err := fmt.Errorf("client: it read %q through %s, want %q", done.Value, through, want)
 			if done.Value == "" {
-				return fmt.Errorf("%w: either the store did not replicate the write to %s, or the client lost it", err, through)
+				return fmt.Errorf("%w: either the store did not replicate the write to %s, or the client lost it",
+					err, through)
 			}
 			return err
-		case done.Outcome == history.OK && done.Value != want && op.Kind == history.Read: // a member may lag
+		case wrongRead: // a member may lag
 		case done.Outcome == history.OK && done.Via == "":
-			return errors.New("client: its answers name no target, or none as it stands in {targets}: outages could not be told apart by member")
+			return errors.New("client: its answers name no target, or none as it stands in {targets}: " +
+				"outages could not be told apart by member")
 		case done.Outcome == history.OK:
 			return nil
 		case ended || time.Since(begun) > t.Patient:
@@ -247,11 +255,12 @@ func (t Trial) tryClient(ctx context.Context, c reckon.Client, through string, o
 			if through == allMembers || ended {
 				return err
 			}
-			return fmt.Errorf("%w; a run's final reads go through one member each: if only the leader answers, have the client ask that member who leads", err)
+			return fmt.Errorf("%w; a run's final reads go through one member each: if only the leader answers, "+
+				"have the client ask that member who leads", err)
 		}
 		select {
 		case <-ctx.Done():
-		case <-time.After(trialPause):
+		case <-time.After(trialRetryDelay):
 		}
 	}
 }

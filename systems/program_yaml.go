@@ -31,13 +31,13 @@ func explainYAMLError(text string, err error) error {
 		return cause
 	}
 	s := yamlerr.Explain(text, err).Error()
-	wrong := new(yaml.TypeError)
-	read := errors.As(err, &wrong) // it is YAML
-	if read {
-		s = describeMismatches(wrong.Errors)
+	typeErr := new(yaml.TypeError)
+	validYAML := errors.As(err, &typeErr)
+	if validYAML {
+		s = describeMismatches(typeErr.Errors)
 	}
 	m := unquoted.FindStringSubmatch(quoted.ReplaceAllString(text, `""`))
-	if m != nil && (!read || strings.HasPrefix(m[1]+m[2], "{")) {
+	if m != nil && (!validYAML || strings.HasPrefix(m[1]+m[2], "{")) {
 		s += fmt.Sprintf("; a value with a brace needs quotes: %q", m[1]+m[2])
 	}
 	return errors.New(s)
@@ -65,7 +65,10 @@ func describeMismatches(messages []string) string {
 
 // keysOf returns the keys of that Go type of a description, in their order.
 func keysOf(name string) (keys []string) {
-	for _, t := range []reflect.Type{reflect.TypeFor[description](), reflect.TypeFor[statusFields](), reflect.TypeFor[tcpQuestion]()} {
+	sections := []reflect.Type{
+		reflect.TypeFor[description](), reflect.TypeFor[statusFields](), reflect.TypeFor[tcpQuestion](),
+	}
+	for _, t := range sections {
 		for i := 0; t.String() == name && i < t.NumField(); i++ {
 			keys = append(keys, t.Field(i).Tag.Get("yaml"))
 		}

@@ -27,7 +27,7 @@ func (e *etcd) Simulate(s reckon.Setting, c *invariant.Checker) (node.System, er
 	o := raftkv.Etcd(len(s.Nodes), s.ElectionTimeout, e.preVote)
 	o.Streams, o.Checker = true, c
 	for _, f := range e.flags {
-		if f == (assignment{"quota-backend-bytes", strconv.Itoa(defaultQuota)}) {
+		if f == (assignment{"quota-backend-bytes", strconv.Itoa(defaultQuotaBytes)}) {
 			continue // --etcd-config adds etcd's own default, and the simulated store has no quota
 		}
 		n, err := strconv.ParseUint(f.value, 10, 64)
@@ -39,7 +39,8 @@ func (e *etcd) Simulate(s reckon.Setting, c *invariant.Checker) (node.System, er
 		case "heartbeat-interval":
 			o.Heartbeat = time.Duration(n) * time.Millisecond
 		default:
-			return nil, fmt.Errorf("--etcd-flag %s: cannot be simulated; snapshot-count, snapshot-catchup-entries and heartbeat-interval can", f.name)
+			return nil, fmt.Errorf("--etcd-flag %s: cannot be simulated; snapshot-count, "+
+				"snapshot-catchup-entries and heartbeat-interval can", f.name)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("--etcd-flag %s=%s: want a whole number", f.name, f.value)
