@@ -23,7 +23,8 @@ func init() {
 // etcdutlMain is etcdutl with the commands that runs need.
 func etcdutlMain() {
 	root := &cobra.Command{Use: "etcdutl", Short: "works on the files of etcd's members", SilenceUsage: true}
-	root.PersistentFlags().StringVarP(&etcdutl.OutputFormat, "write-out", "w", "simple", "set the output format (fields, json, protobuf, simple, table)")
+	root.PersistentFlags().StringVarP(&etcdutl.OutputFormat, "write-out", "w", "simple",
+		"set the output format (fields, json, protobuf, simple, table)")
 	root.AddCommand(etcdutl.NewSnapshotCommand(), etcdutl.NewDefragCommand(), etcdutl.NewHashKVCommand())
 	if err := root.Execute(); err != nil {
 		fmt.Fprintln(os.Stderr, err)
