@@ -66,8 +66,12 @@ func newServe() *cobra.Command {
 }
 
 func newCLI() *cobra.Command {
-	cmd := &cobra.Command{Use: "cli", Short: "Open a prompt: put, get, del, join, leave, forget, show, exit (help there lists them)", Args: cobra.NoArgs}
-	endpoints := cmd.Flags().StringSlice("endpoints", []string{"127.0.0.1:2379"}, "client addresses of members, comma-separated; the first is the one that show and join are about")
+	cmd := &cobra.Command{
+		Use: "cli", Short: "Open a prompt: put, get, del, join, leave, forget, show, exit (help there lists them)",
+		Args: cobra.NoArgs,
+	}
+	endpoints := cmd.Flags().StringSlice("endpoints", []string{"127.0.0.1:2379"},
+		"client addresses of members, comma-separated; the first is the one that show and join are about")
 	cmd.RunE = func(*cobra.Command, []string) error {
 		for i, e := range *endpoints {
 			(*endpoints)[i] = strings.TrimPrefix(e, "http://")
@@ -78,7 +82,7 @@ func newCLI() *cobra.Command {
 		}
 		defer c.close()
 		p := c.prompt()
-		wrong, err := p.Serve(cmd.Context(), func(ctx context.Context, line string) error {
+		failed, err := p.Serve(cmd.Context(), func(ctx context.Context, line string) error {
 			ctx, cancel := context.WithTimeout(ctx, commandTimeout)
 			defer cancel()
 			return p.Do(ctx, line)
@@ -86,7 +90,7 @@ func newCLI() *cobra.Command {
 		if err := errors.Join(err, p.Close()); err != nil {
 			return exit.Harness(err)
 		}
-		if wrong {
+		if failed {
 			return exitFailed
 		}
 		return nil

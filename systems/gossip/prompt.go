@@ -45,13 +45,20 @@ func newClient(endpoints []string, out io.Writer) (*client, error) {
 func (c *client) close() { _ = c.kv.Close() }
 
 func (c *client) prompt() *prompt.Prompt {
-	return &prompt.Prompt{Name: "gossip", Out: c.out, Note: `A key or value with spaces goes in double quotes, with Go's escapes.`, Commands: []prompt.Command{
+	const note = `A key or value with spaces goes in double quotes, with Go's escapes.`
+	return &prompt.Prompt{Name: "gossip", Out: c.out, Note: note, Commands: []prompt.Command{
 		{Name: "put", Args: "KEY VALUE", Doc: "give a key a value", Least: 2, Most: 2, Run: c.put},
 		{Name: "get", Args: "KEY", Doc: "print a key's value", Least: 1, Most: 1, Run: c.get},
 		{Name: "del", Args: "KEY", Doc: "delete a key", Least: 1, Most: 1, Run: c.del},
-		{Name: "join", Args: "PEERADDRESS", Doc: "join the cluster of the member at that peer address", Least: 1, Most: 1, Run: c.join},
+		{
+			Name: "join", Args: "PEERADDRESS", Doc: "join the cluster of the member at that peer address",
+			Least: 1, Most: 1, Run: c.join,
+		},
 		{Name: "leave", Doc: "have the member leave its cluster", Run: c.leave},
-		{Name: "forget", Args: "NAME", Doc: "remove a dead member for good, with what only it had; until then deletions are kept", Least: 1, Most: 1, Run: c.forget},
+		{
+			Name: "forget", Args: "NAME", Least: 1, Most: 1, Run: c.forget,
+			Doc: "remove a dead member for good, with what only it had; until then deletions are kept",
+		},
 		{Name: "show", Doc: "print the member's state, and whom it knows and suspects", Run: c.show},
 		{Name: "exit", Doc: "end", Run: func(context.Context, []string) error { return prompt.ErrExit }},
 	}}
@@ -87,7 +94,7 @@ func (c *client) del(ctx context.Context, args []string) error {
 	return nil
 }
 
-// call asks the first endpoint for what etcd's API has no place for.
+// call sends an HTTP request to the first endpoint, for commands that etcd's API lacks.
 func (c *client) call(ctx context.Context, method, path string, values url.Values) ([]byte, error) {
 	u := url.URL{Scheme: "http", Host: c.endpoints[0], Path: path, RawQuery: values.Encode()}
 	q, err := http.NewRequestWithContext(ctx, method, u.String(), nil)
@@ -154,7 +161,8 @@ func (c *client) show(ctx context.Context, _ []string) error {
 	if !s.Ready {
 		ready = "does not serve: " + s.Why
 	}
-	fmt.Fprintf(c.out, "%s of cluster %s %s\nkeys %d, deletions not collected yet %d, digest %s\n", s.Name, s.Cluster, ready, s.Keys, s.Tombstones, s.Digest)
+	fmt.Fprintf(c.out, "%s of cluster %s %s\nkeys %d, deletions not collected yet %d, digest %s\n",
+		s.Name, s.Cluster, ready, s.Keys, s.Tombstones, s.Digest)
 	w := tabwriter.NewWriter(c.out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "MEMBER\tPEERS AT\tCLIENTS AT\tSTATE\tHEARD OF")
 	for _, m := range s.Members {
