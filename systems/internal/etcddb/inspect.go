@@ -129,7 +129,7 @@ func (s *Summary) read(ctx context.Context, tx *bbolt.Tx) error {
 	// A compaction may have removed the newest changes (restore in server/storage/mvcc/kvstore.go).
 	s.Revision = max(1, revisionOf(meta.Get([]byte("finishedCompactRev"))),
 		revisionOf(meta.Get([]byte("scheduledCompactRev"))))
-	taken := 0 // the highest number of a prefix that has keys
+	highestPrefix := 0 // the highest number of a prefix that has keys
 	var change mvccpb.KeyValue
 	err := walk(ctx, tx, func(bucket, key, value []byte) error {
 		if !bytes.Equal(bucket, keyBucket) {
@@ -141,13 +141,13 @@ func (s *Summary) read(ctx context.Context, tx *bbolt.Tx) error {
 		s.Revision = max(s.Revision, revisionOf(key))
 		if m := ownPrefix.FindSubmatch(change.Key); m != nil {
 			number, _ := strconv.Atoi(string(m[1])) // 0 without one
-			taken = max(taken, number, 1)
+			highestPrefix = max(highestPrefix, number, 1)
 		}
 		return nil
 	})
 	s.Prefix = "/reckon/"
-	if taken > 0 {
-		s.Prefix = fmt.Sprintf("/reckon-%d/", taken+1)
+	if highestPrefix > 0 {
+		s.Prefix = fmt.Sprintf("/reckon-%d/", highestPrefix+1)
 	}
 	return err
 }
@@ -178,7 +178,7 @@ func walk(ctx context.Context, tx *bbolt.Tx, visit func(bucket, key, value []byt
 	})
 }
 
-// releasePages takes the pages that were read out of this process's memory. They remain readable.
+// releasePages drops the mapped pages from this process's resident memory. They remain readable.
 func releasePages(tx *bbolt.Tx) {
 	_, _, _ = unix.Syscall(unix.SYS_MADVISE, tx.DB().Info().Data, uintptr(tx.Size()), unix.MADV_DONTNEED) // only advice
 }
