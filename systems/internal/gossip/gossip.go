@@ -91,8 +91,11 @@ func (o *Options) Fill() error {
 	if o.Dir == "" {
 		return errors.New("data directory: want one")
 	}
-	for _, a := range []struct{ what, address string }{{"peer address", o.ListenPeer}, {"client address", o.ListenClient}, {"advertised peer address", o.AdvertisePeer}, {"advertised client address", o.AdvertiseClient}} {
-		if err := validAddress(a.address); err != nil {
+	for _, a := range []struct{ what, address string }{
+		{"peer address", o.ListenPeer}, {"client address", o.ListenClient},
+		{"advertised peer address", o.AdvertisePeer}, {"advertised client address", o.AdvertiseClient},
+	} {
+		if err := checkAddress(a.address); err != nil {
 			return fmt.Errorf("%s: %w", a.what, err)
 		}
 	}
@@ -100,18 +103,20 @@ func (o *Options) Fill() error {
 		what, value string
 		known       []string
 	}{
-		{"ack", o.Ack, core.Acks}, {"reconcile", o.Reconcile, recon.Methods}, {"durability", o.Durability, wal.Durabilities},
+		{"ack", o.Ack, core.Acks}, {"reconcile", o.Reconcile, recon.Methods},
+		{"durability", o.Durability, wal.Durabilities},
 	} {
 		if !slices.Contains(c.known, c.value) {
 			return fmt.Errorf("%s %q: known are %s", c.what, c.value, strings.Join(c.known, ", "))
 		}
 	}
-	return o.validRest()
+	return o.checkJoinAndTuning()
 }
 
-func (o *Options) validRest() error {
+// checkJoinAndTuning checks how the member finds its cluster, and the tuning.
+func (o *Options) checkJoinAndTuning() error {
 	for _, a := range o.Join {
-		if err := validAddress(a); err != nil {
+		if err := checkAddress(a); err != nil {
 			return fmt.Errorf("join: %w", err)
 		}
 	}
@@ -121,7 +126,10 @@ func (o *Options) validRest() error {
 	if o.Defect != "" && !slices.Contains(core.Defects, core.Defect(o.Defect)) {
 		return fmt.Errorf("defect %q: known are %v", o.Defect, core.Defects)
 	}
-	for what, v := range map[string]time.Duration{"interval": o.Interval, "ack timeout": o.AckTimeout, "clock offset": o.MaxOffset} {
+	durations := map[string]time.Duration{
+		"interval": o.Interval, "ack timeout": o.AckTimeout, "clock offset": o.MaxOffset,
+	}
+	for what, v := range durations {
 		if v < 0 || v > time.Hour {
 			return fmt.Errorf("%s %v: must be from 0 to 1h", what, v)
 		}
@@ -135,7 +143,7 @@ func (o *Options) validRest() error {
 	return err
 }
 
-func validAddress(address string) error {
+func checkAddress(address string) error {
 	host, port, err := net.SplitHostPort(address)
 	if err != nil || port == "" || strings.ContainsAny(host, " /") {
 		return fmt.Errorf("%q: want HOST:PORT", address)
@@ -148,20 +156,20 @@ func (o *Options) isOwnPeerAddress(address string) bool {
 	if address == o.AdvertisePeer {
 		return true
 	}
-	a, e1 := net.ResolveTCPAddr("tcp", address)
-	b, e2 := net.ResolveTCPAddr("tcp", o.ListenPeer)
+	given, givenErr := net.ResolveTCPAddr("tcp", address)
+	own, ownErr := net.ResolveTCPAddr("tcp", o.ListenPeer)
 	switch {
-	case e1 != nil || e2 != nil || a.Port != b.Port:
+	case givenErr != nil || ownErr != nil || given.Port != own.Port:
 		return false
-	case !isWildcard(b.IP):
-		return a.IP.Equal(b.IP)
-	case isWildcard(a.IP) || a.IP.IsLoopback():
+	case !isWildcard(own.IP):
+		return given.IP.Equal(own.IP)
+	case isWildcard(given.IP) || given.IP.IsLoopback():
 		return true
 	}
 	local, _ := net.InterfaceAddrs() // without them it is as any other address that nobody answers at
 	return slices.ContainsFunc(local, func(l net.Addr) bool {
 		n, ok := l.(*net.IPNet)
-		return ok && n.IP.Equal(a.IP)
+		return ok && n.IP.Equal(given.IP)
 	})
 }
 
@@ -186,7 +194,7 @@ func (o *Options) initialMembers() (list []core.Member, err error) {
 	names, addrs := map[string]bool{}, map[string]bool{}
 	for _, s := range o.Initial {
 		name, addr, ok := strings.Cut(s, "=")
-		if !ok || name == "" || validAddress(addr) != nil {
+		if !ok || name == "" || checkAddress(addr) != nil {
 			return nil, fmt.Errorf("initial cluster: %q: want NAME=HOST:PORT", s)
 		}
 		if names[name] || addrs[addr] {
@@ -215,7 +223,9 @@ func (o *Options) config() (core.Config, error) {
 	list, err := o.initialMembers()
 	return core.Config{
 		Cluster: o.Cluster,
-		Self:    core.Member{Name: o.Name, Addr: o.AdvertisePeer, Client: (&url.URL{Scheme: "http", Host: o.AdvertiseClient}).String()},
+		Self: core.Member{
+			Name: o.Name, Addr: o.AdvertisePeer, Client: (&url.URL{Scheme: "http", Host: o.AdvertiseClient}).String(),
+		},
 		Initial: list, Join: o.Join, Tick: o.Interval, Contacts: o.Contacts, Fanout: o.Fanout,
 		Ack: core.Ack(o.Ack), AckTimeout: o.AckTimeout, MaxOffset: o.MaxOffset, Method: o.Reconcile,
 		MaxBytes: o.MaxBytes, MaxPending: o.MaxPending, Defect: core.Defect(o.Defect),

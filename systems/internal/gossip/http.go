@@ -53,13 +53,17 @@ func (s *Server) Show() Status {
 	st := Status{
 		Name: s.o.Name, ID: fmt.Sprintf("%016x", n.ID()), Cluster: s.o.Cluster, Ready: n.Ready() == nil,
 		Keys: n.Data().Len() - n.Data().Tombstones(), Tombstones: n.Data().Tombstones(), Bytes: n.Data().Bytes(),
-		Clock: n.Clock().String(), Horizon: n.Horizon().String(), Digest: fmt.Sprintf("%016x%016x/%d", root.Hi, root.Lo, root.Count), Counters: n.Counters,
+		Clock: n.Clock().String(), Horizon: n.Horizon().String(),
+		Digest: fmt.Sprintf("%016x%016x/%d", root.Hi, root.Lo, root.Count), Counters: n.Counters,
 	}
 	if err := n.Ready(); err != nil {
 		st.Why = err.Error()
 	}
 	for _, m := range n.Members(t) {
-		v := MemberState{Name: m.Name, ID: fmt.Sprintf("%016x", m.ID), Peer: m.Addr, Client: m.Client, State: "alive", Suspected: m.Suspected.Seconds(), ClockOff: m.ClockOff.Seconds()}
+		v := MemberState{
+			Name: m.Name, ID: fmt.Sprintf("%016x", m.ID), Peer: m.Addr, Client: m.Client, State: "alive",
+			Suspected: m.Suspected.Seconds(), ClockOff: m.ClockOff.Seconds(),
+		}
 		switch {
 		case m.Forgotten:
 			v.State = "forgotten"
@@ -90,9 +94,9 @@ func (s *Server) Show() Status {
 func (s *Server) handler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /gossip/show", func(w http.ResponseWriter, _ *http.Request) { writeJSON(w, s.Show()) })
-	mux.HandleFunc("GET /gossip/entry", s.entry)
+	mux.HandleFunc("GET /gossip/entry", s.serveEntry)
 	mux.HandleFunc("POST /gossip/join", func(w http.ResponseWriter, r *http.Request) {
-		err := validAddress(r.FormValue("peer"))
+		err := checkAddress(r.FormValue("peer"))
 		if err == nil && s.o.isOwnPeerAddress(r.FormValue("peer")) {
 			err = fmt.Errorf("%q: that is this member's own address", r.FormValue("peer"))
 		}
@@ -102,9 +106,10 @@ func (s *Server) handler() http.Handler {
 		}
 		writeResult(w, s.Join(r.Context(), r.FormValue("peer")))
 	})
-	mux.HandleFunc("POST /gossip/leave", func(w http.ResponseWriter, r *http.Request) { writeResult(w, s.Leave(r.Context())) })
-	mux.HandleFunc("POST /gossip/forget", s.forget)
-	mux.HandleFunc("GET /metrics", s.metrics)
+	mux.HandleFunc("POST /gossip/leave",
+		func(w http.ResponseWriter, r *http.Request) { writeResult(w, s.Leave(r.Context())) })
+	mux.HandleFunc("POST /gossip/forget", s.serveForget)
+	mux.HandleFunc("GET /metrics", s.serveMetrics)
 	mux.HandleFunc("GET /health", func(w http.ResponseWriter, _ *http.Request) { writeResult(w, s.Info().NotReady) })
 	return mux
 }
@@ -124,7 +129,7 @@ func writeResult(w http.ResponseWriter, err error) {
 	fmt.Fprintln(w, "ok")
 }
 
-func (s *Server) forget(w http.ResponseWriter, r *http.Request) {
+func (s *Server) serveForget(w http.ResponseWriter, r *http.Request) {
 	name := r.FormValue("name")
 	for _, m := range s.Members() {
 		if m.Name == name && !m.Self && !m.Forgotten {
@@ -135,8 +140,8 @@ func (s *Server) forget(w http.ResponseWriter, r *http.Request) {
 	http.Error(w, fmt.Sprintf("forget %q: no such other member", name), http.StatusNotFound)
 }
 
-// entry returns what etcd's API has no field for: which member stamped an entry, and when.
-func (s *Server) entry(w http.ResponseWriter, r *http.Request) {
+// serveEntry returns what etcd's API has no field for: which member stamped an entry, and when.
+func (s *Server) serveEntry(w http.ResponseWriter, r *http.Request) {
 	s.mu.Lock()
 	e := s.core.Data().Get(r.FormValue("key"))
 	s.mu.Unlock()
@@ -144,7 +149,10 @@ func (s *Server) entry(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "no such entry", http.StatusNotFound)
 		return
 	}
-	writeJSON(w, map[string]any{"key": e.Key, "value": e.Value, "deleted": e.Deleted, "stamp": e.Time.String(), "origin": fmt.Sprintf("%016x", e.Origin), "version": e.Version, "sequence": e.Mod})
+	writeJSON(w, map[string]any{
+		"key": e.Key, "value": e.Value, "deleted": e.Deleted, "stamp": e.Time.String(),
+		"origin": fmt.Sprintf("%016x", e.Origin), "version": e.Version, "sequence": e.Mod,
+	})
 }
 
 // processMetrics has the usual metrics of a process: CPU time, memory, files.
@@ -154,8 +162,8 @@ var processMetrics = func() *prometheus.Registry {
 	return r
 }()
 
-// metrics are the counters in Prometheus's text format.
-func (s *Server) metrics(w http.ResponseWriter, _ *http.Request) {
+// serveMetrics serves the counters in Prometheus's text format.
+func (s *Server) serveMetrics(w http.ResponseWriter, _ *http.Request) {
 	st := s.Show()
 	var b strings.Builder
 	line := func(kind, name string, v any) {
@@ -169,8 +177,10 @@ func (s *Server) metrics(w http.ResponseWriter, _ *http.Request) {
 		name string
 		v    uint64
 	}{
-		{"peer_sent_bytes", s.peers.SentBytes.Load()}, {"peer_sent_frames", s.peers.SentFrames.Load()}, {"peer_received_bytes", s.peers.ReceivedBytes.Load()},
-		{"peer_received_frames", s.peers.ReceivedFrames.Load()}, {"peer_dropped_frames", s.peers.Dropped.Load()}, {"peer_refused_connections", s.peers.Refused.Load()},
+		{"peer_sent_bytes", s.peers.SentBytes.Load()}, {"peer_sent_frames", s.peers.SentFrames.Load()},
+		{"peer_received_bytes", s.peers.ReceivedBytes.Load()},
+		{"peer_received_frames", s.peers.ReceivedFrames.Load()}, {"peer_dropped_frames", s.peers.Dropped.Load()},
+		{"peer_refused_connections", s.peers.Refused.Load()},
 	} {
 		line("counter", c.name+"_total", c.v)
 	}

@@ -30,22 +30,29 @@ type Tuning struct {
 
 // Bind declares the flags.
 func (u *Tuning) Bind(fs *pflag.FlagSet) {
-	flags.ChoiceVar(fs, &u.Ack, "ack", "local", core.Acks, "how many durable copies a write waits for: the node's own, one more, a majority, or all")
-	flags.ChoiceVar(fs, &u.Reconcile, "reconcile", "riblt", recon.Methods, "the method by which nodes find their differences")
-	flags.ChoiceVar(fs, &u.Durability, "durability", "sync", wal.Durabilities, "what a write waits for: the disk, or the page cache, synced every 100 ms or never")
+	flags.ChoiceVar(fs, &u.Ack, "ack", "local", core.Acks,
+		"how many durable copies a write waits for: the node's own, one more, a majority, or all")
+	flags.ChoiceVar(fs, &u.Reconcile, "reconcile", "riblt", recon.Methods,
+		"the method by which nodes find their differences")
+	flags.ChoiceVar(fs, &u.Durability, "durability", "sync", wal.Durabilities,
+		"what a write waits for: the disk, or the page cache, synced every 100 ms or never")
 	flags.LatencyVar(fs, &u.Interval, "gossip-interval", 250*time.Millisecond, "time between two rounds of anti-entropy")
 	fs.IntVar(&u.Contacts, "gossip-contacts", 2, "members with whom a round reconciles")
 	fs.IntVar(&u.Fanout, "gossip-fanout", 3, "members to whom a new entry is pushed")
-	flags.LatencyVar(fs, &u.MaxOffset, "max-clock-offset", 500*time.Millisecond, "how far a timestamp may be ahead of the local clock")
-	flags.LatencyVar(fs, &u.AckTimeout, "ack-timeout", time.Second, "how long a write waits for other members' copies until its outcome is unknown")
-	fs.StringVar(&u.Defect, "gossip-defect", "", "build in a defect, to show that the checks detect it: "+fmt.Sprint(core.Defects))
+	flags.LatencyVar(fs, &u.MaxOffset, "max-clock-offset", 500*time.Millisecond,
+		"how far a timestamp may be ahead of the local clock")
+	flags.LatencyVar(fs, &u.AckTimeout, "ack-timeout", time.Second,
+		"how long a write waits for other members' copies until its outcome is unknown")
+	fs.StringVar(&u.Defect, "gossip-defect", "",
+		"build in a defect, to show that the checks detect it: "+fmt.Sprint(core.Defects))
 	_ = fs.MarkHidden("gossip-defect") // the flag is there
 }
 
 // Args returns the flags that set these options.
 func (u *Tuning) Args() []string {
 	args := []string{
-		"--ack=" + u.Ack, "--reconcile=" + u.Reconcile, "--durability=" + u.Durability, "--gossip-interval=" + u.Interval.String(),
+		"--ack=" + u.Ack, "--reconcile=" + u.Reconcile, "--durability=" + u.Durability,
+		"--gossip-interval=" + u.Interval.String(),
 		fmt.Sprint("--gossip-contacts=", u.Contacts), fmt.Sprint("--gossip-fanout=", u.Fanout),
 		"--max-clock-offset=" + u.MaxOffset.String(), "--ack-timeout=" + u.AckTimeout.String(),
 	}
@@ -57,11 +64,12 @@ func (u *Tuning) Args() []string {
 
 // apply copies the tuning into the options.
 func (u *Tuning) apply(o *Options) {
-	o.Ack, o.Reconcile, o.Durability, o.Interval, o.Contacts, o.Fanout = u.Ack, u.Reconcile, u.Durability, u.Interval, u.Contacts, u.Fanout
+	o.Ack, o.Reconcile, o.Durability = u.Ack, u.Reconcile, u.Durability
+	o.Interval, o.Contacts, o.Fanout = u.Interval, u.Contacts, u.Fanout
 	o.MaxOffset, o.AckTimeout, o.Defect = u.MaxOffset, u.AckTimeout, u.Defect
 }
 
-// Core returns the part of it that a member's state machine is configured by.
+// Core returns the tuning as the configuration of a member's state machine.
 func (u *Tuning) Core() core.Config {
 	var o Options
 	u.apply(&o)
@@ -94,11 +102,16 @@ func Flags(fs *pflag.FlagSet) func() (Options, error) {
 	fs.StringVar(&o.Dir, "data-dir", "", "directory of its data (default NAME.gossip)")
 	fs.StringVar(&o.Cluster, "cluster", "gossip", "name of the cluster; members of others are refused")
 	fs.StringVar(&o.ListenPeer, "listen-peer", "127.0.0.1:2380", "address on which peers are served")
-	fs.StringVar(&o.ListenClient, "listen-client", "127.0.0.1:2379", "address on which clients are served, by etcd's v3 API")
-	fs.StringVar(&o.AdvertisePeer, "advertise-peer", "", "address at which peers reach it (default: that on which it listens)")
-	fs.StringVar(&o.AdvertiseClient, "advertise-client", "", "address at which clients reach it (default: that on which it listens)")
-	fs.StringSliceVar(&o.Initial, "initial-cluster", nil, "members of a new cluster, all of them, as NAME=PEERADDRESS,...; used once, on an empty directory")
-	fs.StringSliceVar(&o.Join, "join", nil, "peer addresses of members of a cluster to join; used once, on an empty directory")
+	fs.StringVar(&o.ListenClient, "listen-client", "127.0.0.1:2379",
+		"address on which clients are served, by etcd's v3 API")
+	fs.StringVar(&o.AdvertisePeer, "advertise-peer", "",
+		"address at which peers reach it (default: that on which it listens)")
+	fs.StringVar(&o.AdvertiseClient, "advertise-client", "",
+		"address at which clients reach it (default: that on which it listens)")
+	fs.StringSliceVar(&o.Initial, "initial-cluster", nil,
+		"members of a new cluster, all of them, as NAME=PEERADDRESS,...; used once, on an empty directory")
+	fs.StringSliceVar(&o.Join, "join", nil,
+		"peer addresses of members of a cluster to join; used once, on an empty directory")
 	flags.SizeVar(fs, &memory, "max-memory", 0, "entries in memory beyond which writes are refused; 0: no limit")
 	u.Bind(fs)
 	return func() (Options, error) {
@@ -120,7 +133,8 @@ const gcPercent = 50
 // Serve runs a member until it is stopped (SIGINT, SIGTERM) or fails. It logs to w.
 func Serve(o Options, w io.Writer) error {
 	o.Logf = func(format string, args ...any) {
-		fmt.Fprintf(w, "%s gossip %s: %s\n", time.Now().UTC().Format("2006-01-02T15:04:05.000Z"), o.Name, fmt.Sprintf(format, args...))
+		fmt.Fprintf(w, "%s gossip %s: %s\n", time.Now().UTC().Format("2006-01-02T15:04:05.000Z"), o.Name,
+			fmt.Sprintf(format, args...))
 	}
 	debug.SetGCPercent(gcPercent)
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)

@@ -29,13 +29,13 @@ type Server struct {
 	log   *wal.Log
 	hub   *api.Hub
 
-	mu      sync.Mutex // guards the core, and keeps its effects in order
-	core    *core.Node
-	peers   *peer.Transport
-	waiting map[uint64]chan core.Answer
-	ticket  uint64
-	loading int // records that were loaded
-	ended   bool
+	mu            sync.Mutex // guards the core, and keeps its effects in order
+	core          *core.Node
+	peers         *peer.Transport
+	waiting       map[uint64]chan core.Answer
+	ticket        uint64
+	recordsLoaded int
+	ended         bool
 
 	listener net.Listener
 	grpc     *grpc.Server
@@ -58,9 +58,12 @@ func Start(o Options) (*Server, error) {
 	if s.core, err = core.New(config, rand.New(rand.NewPCG(random(), random()))); err != nil {
 		return nil, err
 	}
-	// What is loaded stays: collecting garbage meanwhile would look at all of it over and over.
+	// What is loaded stays live, so collecting garbage meanwhile would only scan it again and again.
 	percent := debug.SetGCPercent(loadingGCPercent)
-	s.log, err = wal.Open(wal.Options{Dir: o.Dir, Cluster: clusterID(o.Cluster), Durability: wal.Durability(o.Durability), Compact: o.CompactSize, Logf: o.Logf}, s.load)
+	s.log, err = wal.Open(wal.Options{
+		Dir: o.Dir, Cluster: clusterID(o.Cluster), Durability: wal.Durability(o.Durability), Compact: o.CompactSize,
+		Logf: o.Logf,
+	}, s.load)
 	debug.SetGCPercent(percent)
 	if err != nil {
 		return nil, err
@@ -80,11 +83,12 @@ func Start(o Options) (*Server, error) {
 	go s.runLog()
 	go s.serve()
 	o.warnUnreachable()
-	o.Logf("%s serves clients on %s and peers on %s, with %d records from %s, loaded in %v", o.Name, s.listener.Addr(), s.peers.Addr(), s.loading, o.Dir, time.Since(s.began).Round(time.Millisecond))
+	o.Logf("%s serves clients on %s and peers on %s, with %d records from %s, loaded in %v",
+		o.Name, s.listener.Addr(), s.peers.Addr(), s.recordsLoaded, o.Dir, time.Since(s.began).Round(time.Millisecond))
 	return s, nil
 }
 
-// loadingGCPercent is that of the collector while a member loads its disk.
+// loadingGCPercent is the GC percentage while a member loads its disk.
 const loadingGCPercent = 400
 
 func random() uint64 {
@@ -94,7 +98,7 @@ func random() uint64 {
 }
 
 func (s *Server) load(record []byte) error {
-	s.loading++
+	s.recordsLoaded++
 	return s.core.Load(record)
 }
 
@@ -291,7 +295,10 @@ func (s *Server) Info() api.Info {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	seq, index := s.core.Seq()
-	return api.Info{Cluster: s.core.ClusterID(), ID: s.core.ID(), Seq: seq, Index: index, NotReady: s.core.Ready(), Bytes: int64(s.core.Data().Bytes())}
+	return api.Info{
+		Cluster: s.core.ClusterID(), ID: s.core.ID(), Seq: seq, Index: index, NotReady: s.core.Ready(),
+		Bytes: int64(s.core.Data().Bytes()),
+	}
 }
 
 // Members implements [api.Store].
