@@ -12,6 +12,7 @@ package api
 import (
 	"context"
 	"errors"
+	"math"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/mvccpb"
@@ -73,8 +74,8 @@ func parseRevision(revision int64, index uint8) (seq int64, ok bool) {
 const (
 	// maxRequestBytes is etcd's limit on a request, in bytes.
 	maxRequestBytes = 1.5 * 1024 * 1024
-	// overhead is how much larger than its keys and values a message may be.
-	overhead = 512 * 1024
+	// messageOverheadBytes is how much larger than its keys and values a message may be.
+	messageOverheadBytes = 512 * 1024
 	// version is the version of etcd's API that the server follows.
 	version = "3.6.0"
 )
@@ -82,8 +83,8 @@ const (
 // Server returns a gRPC server of the store.
 func Server(s Store) *grpc.Server {
 	g := grpc.NewServer(
-		grpc.MaxRecvMsgSize(maxRequestBytes+overhead),
-		grpc.MaxSendMsgSize(1<<31-1),
+		grpc.MaxRecvMsgSize(maxRequestBytes+messageOverheadBytes),
+		grpc.MaxSendMsgSize(math.MaxInt32),
 		grpc.MaxConcurrentStreams(1<<20),
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: keepaliveMin}),
 		grpc.KeepaliveParams(keepalive.ServerParameters{Time: keepaliveEvery, Timeout: keepaliveWait}),
@@ -108,9 +109,7 @@ func toGRPCError(err error) error {
 		return nil
 	case errors.Is(err, core.ErrBusy):
 		return rpctypes.ErrGRPCRequestTooManyRequests
-	case errors.Is(err, core.ErrFull):
-		return status.Error(codes.ResourceExhausted, "gossip: "+err.Error())
-	case errors.Is(err, core.ErrDisk):
+	case errors.Is(err, core.ErrFull), errors.Is(err, core.ErrDisk):
 		return status.Error(codes.ResourceExhausted, "gossip: "+err.Error())
 	case errors.Is(err, core.ErrNoMember):
 		return rpctypes.ErrGRPCMemberNotFound

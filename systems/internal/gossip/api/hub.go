@@ -16,9 +16,9 @@ type Hub struct {
 }
 
 const (
-	// keptChanges bounds how many changes are kept, keptBytes the bytes of their entries.
-	keptChanges = 100_000
-	keptBytes   = 64 << 20
+	// maxKeptChanges bounds how many changes are kept, maxKeptBytes the bytes of their entries.
+	maxKeptChanges = 100_000
+	maxKeptBytes   = 64 << 20
 )
 
 // NewHub returns a hub that has missed everything up to the sequence number.
@@ -35,7 +35,7 @@ func (h *Hub) Publish(changes []core.Change) {
 		h.changes = append(h.changes, c)
 		h.bytes += c.Entry.Size()
 	}
-	for len(h.changes) > keptChanges || h.bytes > keptBytes {
+	for len(h.changes) > maxKeptChanges || h.bytes > maxKeptBytes {
 		h.bytes -= h.changes[0].Entry.Size()
 		h.missed = h.changes[0].Entry.Mod
 		h.changes[0] = core.Change{}
@@ -45,9 +45,9 @@ func (h *Hub) Publish(changes []core.Change) {
 	h.wake = make(chan struct{})
 }
 
-// Since returns up to most changes with sequence numbers above seq, and a channel that is closed
-// when there are more. known is false where some of them are not kept any more.
-func (h *Hub) Since(seq int64, most int) (changes []core.Change, more <-chan struct{}, known bool) {
+// Since returns up to limit changes with sequence numbers above seq, and a channel that is closed when there are more.
+// known is false if some of those changes are no longer kept.
+func (h *Hub) Since(seq int64, limit int) (changes []core.Change, more <-chan struct{}, known bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if seq < h.missed {
@@ -62,7 +62,7 @@ func (h *Hub) Since(seq int64, most int) (changes []core.Change, more <-chan str
 		}
 	}
 	rest := h.changes[low:]
-	return append([]core.Change(nil), rest[:min(len(rest), most)]...), h.wake, true
+	return append([]core.Change(nil), rest[:min(len(rest), limit)]...), h.wake, true
 }
 
 // Missed returns the sequence number up to which changes are not kept any more.

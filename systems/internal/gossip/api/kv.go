@@ -96,8 +96,9 @@ func liveEntries(s *state.Snapshot, from, end string) (entries []*state.Entry) {
 
 // matchesRevisionFilters applies the filters on revisions.
 func matchesRevisionFilters(q *pb.RangeRequest, kv *mvccpb.KeyValue) bool {
-	return kv.ModRevision >= q.MinModRevision && (q.MaxModRevision == 0 || kv.ModRevision <= q.MaxModRevision) &&
-		kv.CreateRevision >= q.MinCreateRevision && (q.MaxCreateRevision == 0 || kv.CreateRevision <= q.MaxCreateRevision)
+	within := func(revision, low, high int64) bool { return revision >= low && (high == 0 || revision <= high) }
+	return within(kv.ModRevision, q.MinModRevision, q.MaxModRevision) &&
+		within(kv.CreateRevision, q.MinCreateRevision, q.MaxCreateRevision)
 }
 
 // sortKeyValues sorts as asked; keys are in ascending order already.
@@ -140,7 +141,8 @@ func (k *kv) Put(ctx context.Context, q *pb.PutRequest) (*pb.PutResponse, error)
 	case q.Lease != 0:
 		return nil, rpctypes.ErrGRPCLeaseNotFound
 	case q.IgnoreValue || q.IgnoreLease:
-		return nil, status.Error(codes.Unimplemented, "gossip: ignore_value and ignore_lease are not possible: another member may be writing the key")
+		return nil, status.Error(codes.Unimplemented,
+			"gossip: ignore_value and ignore_lease are not possible: another member may be writing the key")
 	}
 	answer, err := k.s.Write(ctx, []core.Op{{Key: string(q.Key), Value: string(q.Value)}})
 	if err != nil {
@@ -195,7 +197,8 @@ func (k *kv) DeleteRange(ctx context.Context, q *pb.DeleteRangeRequest) (*pb.Del
 
 // Txn is refused: a comparison here says nothing about what another member is writing.
 func (k *kv) Txn(context.Context, *pb.TxnRequest) (*pb.TxnResponse, error) {
-	return nil, status.Error(codes.Unimplemented, "gossip: no transactions: a comparison at one member says nothing about what another is writing")
+	return nil, status.Error(codes.Unimplemented,
+		"gossip: no transactions: a comparison at one member says nothing about what another is writing")
 }
 
 // Compact is refused: no history is kept that could be compacted.

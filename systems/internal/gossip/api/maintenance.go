@@ -19,8 +19,10 @@ type maintenance struct {
 // Status returns the state of this member. There is no leader and no term.
 func (m *maintenance) Status(context.Context, *pb.StatusRequest) (*pb.StatusResponse, error) {
 	i := m.s.Info()
-	a := &pb.StatusResponse{Header: header(i), Version: version, StorageVersion: version, DbSize: i.Bytes, DbSizeInUse: i.Bytes,
-		RaftIndex: uint64(i.Seq), RaftAppliedIndex: uint64(i.Seq)}
+	a := &pb.StatusResponse{
+		Header: header(i), Version: version, StorageVersion: version, DbSize: i.Bytes, DbSizeInUse: i.Bytes,
+		RaftIndex: uint64(i.Seq), RaftAppliedIndex: uint64(i.Seq),
+	}
 	if i.NotReady != nil {
 		a.Errors = append(a.Errors, i.NotReady.Error())
 	}

@@ -19,8 +19,8 @@ import (
 	"github.com/reckon-bench/reckon/systems/internal/gossip/state"
 )
 
-// snapshotPart is how much of a snapshot one message holds.
-const snapshotPart = 1 << 20
+// snapshotChunkBytes is how much of a snapshot one message holds.
+const snapshotChunkBytes = 1 << 20
 
 // Snapshot sends the member's keys as a database of etcd's, followed by its SHA-256, as etcd does:
 // etcdutl makes an etcd of it. Deletions and stamps have no place in it.
@@ -60,7 +60,7 @@ func sendSnapshot(db backend.Backend, stream pb.Maintenance_SnapshotServer) erro
 	snapshot := db.Snapshot()
 	defer snapshot.Close()
 	sum := sha256.New()
-	out := bufio.NewWriterSize(&snapshotWriter{stream, snapshot.Size()}, snapshotPart)
+	out := bufio.NewWriterSize(&snapshotWriter{stream, snapshot.Size()}, snapshotChunkBytes)
 	if _, err := snapshot.WriteTo(io.MultiWriter(out, sum)); err != nil {
 		return err
 	}

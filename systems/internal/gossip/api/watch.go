@@ -18,9 +18,9 @@ const (
 	keepaliveEvery = 2 * time.Hour
 	keepaliveWait  = 20 * time.Second
 
-	// progressEvery is how often a watch that asked for progress receives the revision while
+	// progressInterval is how often a watch that asked for progress receives the revision while
 	// nothing changes.
-	progressEvery = 10 * time.Second
+	progressInterval = 10 * time.Second
 	// watchBatch bounds the events of one answer.
 	watchBatch = 1000
 	// maxWatchesPerStream bounds the watches of one stream.
@@ -68,15 +68,15 @@ type watchStream struct {
 	ctx    context.Context
 	wait   sync.WaitGroup
 
-	mu      sync.Mutex // of sending, and of what follows
+	mu      sync.Mutex // guards sending on the stream, and the fields below
 	watches map[int64]*watch
 	next    int64
 }
 
 // watch is one watch of a stream.
 type watch struct {
-	stop context.CancelFunc
-	at   int64 // the sequence number up to which the client has got the events
+	stop    context.CancelFunc
+	sentSeq int64 // the sequence number up to which the client has got the events
 }
 
 func (t *watchStream) send(a *pb.WatchResponse) error {
@@ -92,8 +92,8 @@ func (t *watchStream) progress() error {
 	info := t.s.Info()
 	at := info.Seq
 	for _, w := range t.watches {
-		if rest, _, known := t.s.Hub().Since(w.at, 1); known && len(rest) > 0 {
-			at = min(at, w.at)
+		if rest, _, known := t.s.Hub().Since(w.sentSeq, 1); known && len(rest) > 0 {
+			at = min(at, w.sentSeq)
 		}
 	}
 	info.Seq = at
@@ -129,11 +129,11 @@ func (t *watchStream) create(q *pb.WatchCreateRequest) error {
 		cancel()
 		return err
 	}
-	w.at = info.Seq
+	w.sentSeq = info.Seq
 	if q.StartRevision > 0 {
 		first, ours := parseRevision(q.StartRevision, info.Index)
-		if w.at = first - 1; !ours {
-			w.at = -1 // from another member, whose changes cannot be reconstructed here
+		if w.sentSeq = first - 1; !ours {
+			w.sentSeq = -1 // from another member, whose changes cannot be reconstructed here
 		}
 	}
 	t.wait.Add(1)
@@ -161,7 +161,7 @@ func (t *watchStream) cancel(id int64) error {
 func (t *watchStream) sendEvents(w *watch, to int64, a *pb.WatchResponse) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	w.at = to
+	w.sentSeq = to
 	if len(a.Events) == 0 {
 		return nil
 	}
@@ -170,10 +170,10 @@ func (t *watchStream) sendEvents(w *watch, to int64, a *pb.WatchResponse) error 
 
 // follow sends the changes that the watch has not got yet, until it ends.
 func (t *watchStream) follow(ctx context.Context, id int64, q *pb.WatchCreateRequest, w *watch, index uint8) {
-	progress := time.NewTicker(progressEvery)
+	progress := time.NewTicker(progressInterval)
 	defer progress.Stop()
 	for {
-		changes, more, known := t.s.Hub().Since(w.at, watchBatch)
+		changes, more, known := t.s.Hub().Since(w.sentSeq, watchBatch)
 		info := t.s.Info()
 		if !known || info.Index != index {
 			t.cancelAsCompacted(id, info)
@@ -196,7 +196,7 @@ func (t *watchStream) follow(ctx context.Context, id int64, q *pb.WatchCreateReq
 			if !q.ProgressNotify {
 				continue
 			}
-			info.Seq = max(w.at, 1)
+			info.Seq = max(w.sentSeq, 1)
 			if t.send(&pb.WatchResponse{Header: header(info), WatchId: id}) != nil {
 				return
 			}
@@ -219,11 +219,11 @@ func eventsOf(q *pb.WatchCreateRequest, changes []core.Change, index uint8) (eve
 		if !inRange(c.Entry.Key, string(q.Key), string(q.RangeEnd)) {
 			continue
 		}
-		there := c.Prev != nil && !c.Prev.Deleted
+		existed := c.Prev != nil && !c.Prev.Deleted
 		e := &mvccpb.Event{Kv: keyValue(c.Entry, index)}
 		filter := pb.WatchCreateRequest_NOPUT
 		if c.Entry.Deleted {
-			if !there {
+			if !existed {
 				continue // a deletion of what this member never had
 			}
 			e.Type, filter = mvccpb.Event_DELETE, pb.WatchCreateRequest_NODELETE
@@ -231,7 +231,7 @@ func eventsOf(q *pb.WatchCreateRequest, changes []core.Change, index uint8) (eve
 		if slices.Contains(q.Filters, filter) {
 			continue
 		}
-		if q.PrevKv && there {
+		if q.PrevKv && existed {
 			e.PrevKv = keyValue(c.Prev, index)
 		}
 		events = append(events, e)
