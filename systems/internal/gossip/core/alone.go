@@ -14,14 +14,14 @@ import (
 // clock. If that clock proves wrong, the writes are restamped with the times at which they were made. Otherwise the
 // others would refuse stamps that are ahead, and prefer older writes to stamps that are behind.
 type clockCheck struct {
-	over    bool
-	told    uint64        // wall time in ms at monotonic time 0, according to a member that is sure of its time
-	until   time.Duration // when the member stops waiting and uses the clocks that it knows
-	newest  hlc.Stamp     // of members that know no better than this one
-	waits   bool          // for the disk queue to drain; writes are refused meanwhile
-	started Time
-	first   hlc.Stamp // of the writes
-	writes  map[string]timedWrite
+	verified  bool          // the clock has been verified
+	peerEpoch uint64        // wall time in ms at monotonic time 0, according to a member that is sure of its time
+	deadline  time.Duration // when the member stops waiting and uses the clocks that it knows
+	newest    hlc.Stamp     // of members that are not sure of their time either
+	draining  bool          // it waits for the disk queue to drain; writes are refused meanwhile
+	started   Time
+	first     hlc.Stamp // of the writes
+	writes    map[string]timedWrite
 }
 
 // timedWrite is a write and its Time.Mono.
@@ -32,11 +32,13 @@ type timedWrite struct {
 
 // hasUnverifiedWrites reports whether the member has stamped writes with a clock that may be wrong. They are not sent
 // to others until the clock is verified.
-func (n *Node) hasUnverifiedWrites() bool { return !n.clockCheck.over && len(n.clockCheck.writes) > 0 }
+func (n *Node) hasUnverifiedWrites() bool {
+	return !n.clockCheck.verified && len(n.clockCheck.writes) > 0
+}
 
 // trackUnverifiedWrite records one of the member's own writes while its clock is unverified.
 func (n *Node) trackUnverifiedWrite(e *state.Entry) {
-	if n.clockCheck.over {
+	if n.clockCheck.verified {
 		return
 	}
 	if len(n.clockCheck.writes) == 0 {
@@ -52,17 +54,17 @@ const clockWaitTimeouts = 10
 // recordPeerClock records the time in another member's greeting. A member that is sure of its own time ignores members
 // that are not.
 func (n *Node) recordPeerClock(id uint64, g greeting, asked time.Duration) {
-	if n.clockCheck.over && !g.sure {
+	if n.clockCheck.verified && !g.sure {
 		return
 	}
-	if n.clockCheck.until == 0 {
-		n.clockCheck.until = n.now.Mono + n.cfg.Request
+	if n.clockCheck.deadline == 0 {
+		n.clockCheck.deadline = n.now.Mono + n.cfg.Request
 	}
-	shows := g.clock.Milliseconds() - g.ahead // 0: the other knows no better
-	if shows == 0 {
+	peerWall := g.clock.Milliseconds() - g.ahead // 0 if the peer knows that its clock is wrong
+	if peerWall == 0 {
 		n.clockCheck.newest = max(n.clockCheck.newest, g.clock)
-	} else if n.clocks.Heard(id, shows, asked, n.now.Mono) && g.sure {
-		n.clockCheck.told = shows - uint64((asked+n.now.Mono).Milliseconds()/2)
+	} else if n.clocks.Heard(id, peerWall, asked, n.now.Mono) && g.sure {
+		n.clockCheck.peerEpoch = peerWall - uint64((asked+n.now.Mono).Milliseconds()/2)
 	}
 }
 
@@ -70,48 +72,52 @@ func (n *Node) recordPeerClock(id uint64, g greeting, asked time.Duration) {
 // else a majority. A joining member knows none until it gets a response, and a forgotten one must join first.
 func (n *Node) verifyClock() {
 	others := len(n.others())
-	enough := n.clockCheck.told > 0 || (n.joined && n.clocks.Known() >= min(others, others/2+1))
-	if n.clockCheck.over || n.members[n.id].Forgotten || (!enough && (n.clockCheck.until == 0 || n.now.Mono < n.clockCheck.until)) {
+	enough := n.clockCheck.peerEpoch > 0 || (n.joined && n.clocks.Known() >= min(others, others/2+1))
+	timedOut := n.clockCheck.deadline != 0 && n.now.Mono >= n.clockCheck.deadline
+	canDecide := enough || timedOut
+	if n.clockCheck.verified || n.members[n.id].Forgotten || !canDecide {
 		return
 	}
 	began := n.now.Wall - uint64(n.now.Mono.Milliseconds())
-	if n.clockCheck.told > 0 {
-		began = n.clockCheck.told
+	if n.clockCheck.peerEpoch > 0 {
+		began = n.clockCheck.peerEpoch
 	}
-	at := func(mono time.Duration) hlc.Stamp { return hlc.Of(uint64(int64(began) + mono.Milliseconds())) }
-	most := 2 * n.cfg.MaxOffset // both the clocks and the estimate may be off
-	ahead := n.clock.Last() > at(n.now.Mono+most)
+	stampAt := func(mono time.Duration) hlc.Stamp { return hlc.Of(uint64(int64(began) + mono.Milliseconds())) }
+	tolerance := 2 * n.cfg.MaxOffset // both the clocks and the estimate may be off
+	ahead := n.clock.Last() > stampAt(n.now.Mono+tolerance)
 	var behind []timedWrite
 	for _, w := range n.clockCheck.writes {
-		ahead = ahead || w.entry.Time > at(w.at+most)
-		if at(w.at-most) > w.entry.Time {
+		ahead = ahead || w.entry.Time > stampAt(w.at+tolerance)
+		if stampAt(w.at-tolerance) > w.entry.Time {
 			behind = append(behind, w)
 		}
 	}
-	if unsure := !enough || (ahead && n.clockCheck.told == 0); unsure && (ahead || len(behind) > 0) {
-		if others > 0 && n.now.Mono < n.clockCheck.until+clockWaitTimeouts*n.cfg.Request {
-			return // another will be sure before: one whose stamps are right
+	wrong := ahead || len(behind) > 0
+	unsure := !enough || (ahead && n.clockCheck.peerEpoch == 0)
+	if wrong && unsure {
+		if others > 0 && n.now.Mono < n.clockCheck.deadline+clockWaitTimeouts*n.cfg.Request {
+			return // a member whose stamps are right will be sure of its time first
 		}
 		if ahead {
 			n.continueFromNewestStamp()
 			return
 		}
 	}
-	if ahead || len(behind) > 0 {
-		if n.clockCheck.waits = len(n.queue) > 0; n.clockCheck.waits {
+	if wrong {
+		if n.clockCheck.draining = len(n.queue) > 0; n.clockCheck.draining {
 			return
 		}
 		n.note("the clock of this machine was wrong when the member started: what it wrote is stamped again")
 	}
 	if ahead {
-		n.rewindClock(at)
+		n.rewindClock(stampAt)
 	}
-	n.restampForward(behind, at)
-	if at(n.now.Mono) > hlc.Of(n.wall+uint64(most.Milliseconds())) {
-		n.clock.Restore(at(n.now.Mono)) // so that this machine's clock is known to be wrong
+	n.restampForward(behind, stampAt)
+	if stampAt(n.now.Mono) > hlc.Of(n.wall+uint64(tolerance.Milliseconds())) {
+		n.clock.Restore(stampAt(n.now.Mono)) // so that this machine's clock is known to be wrong
 	}
-	n.clockCheck = clockCheck{over: true, started: n.clockCheck.started}
-	n.clocks.Settle(began) // who was heard so far may have been started alone, too
+	n.clockCheck = clockCheck{verified: true, started: n.clockCheck.started}
+	n.clocks.Settle(began) // the members heard so far may have started alone too
 }
 
 // continueFromNewestStamp continues time from the newest stamp, when that is ahead of the clock and no member knows
@@ -120,9 +126,10 @@ func (n *Node) verifyClock() {
 func (n *Node) continueFromNewestStamp() {
 	n.clock.Restore(n.clockCheck.newest)
 	last := max(n.clock.Last().Milliseconds(), n.clockCheck.started.Wall)
-	n.note("the newest stamps on disk are ahead of this machine's clock, and no other member knows better: time goes on from them")
+	n.note("the newest stamps on disk are ahead of this machine's clock, and no other member knows better: " +
+		"time goes on from them")
 	n.clocks.Settle(last - uint64(n.clockCheck.started.Mono.Milliseconds()))
-	n.clockCheck = clockCheck{over: true, started: n.clockCheck.started}
+	n.clockCheck = clockCheck{verified: true, started: n.clockCheck.started}
 }
 
 // restampForward gives new stamps to writes whose stamps are too early.
@@ -149,8 +156,8 @@ func (n *Node) rewindClock(at func(time.Duration) hlc.Stamp) {
 	newest, began := n.horizon, n.clockCheck.started
 	var future []*state.Entry
 	n.data.Ascend("", func(e *state.Entry) bool {
-		w, alone := n.clockCheck.writes[e.Key]
-		if e.Time > at(n.now.Mono+n.cfg.MaxOffset) || (alone && w.entry == e && e.Time > at(w.at)) {
+		w, unverified := n.clockCheck.writes[e.Key]
+		if e.Time > at(n.now.Mono+n.cfg.MaxOffset) || (unverified && w.entry == e && e.Time > at(w.at)) {
 			future = append(future, e)
 		} else {
 			newest = max(newest, e.Time)
@@ -164,11 +171,12 @@ func (n *Node) rewindClock(at func(time.Duration) hlc.Stamp) {
 	}
 	for _, old := range future {
 		e := *old
-		wrote := began.Mono - time.Duration(max(began.Wall, e.Time.Milliseconds())-e.Time.Milliseconds())*time.Millisecond
+		millisBeforeStart := max(began.Wall, e.Time.Milliseconds()) - e.Time.Milliseconds()
+		writtenAt := began.Mono - time.Duration(millisBeforeStart)*time.Millisecond
 		if w := n.clockCheck.writes[e.Key]; w.entry == old {
-			wrote = w.at
+			writtenAt = w.at
 		}
-		e.Time, e.Origin = at(wrote), n.id
+		e.Time, e.Origin = at(writtenAt), n.id
 		newest = max(newest, e.Time)
 		n.seq++
 		e.Mod = n.seq
@@ -179,11 +187,11 @@ func (n *Node) rewindClock(at func(time.Duration) hlc.Stamp) {
 			n.apply(&e)
 		})
 	}
-	was, again := n.clock.Last(), clockCheck{started: began, first: n.clockCheck.first, writes: n.clockCheck.writes}
+	oldLast, retry := n.clock.Last(), clockCheck{started: began, first: n.clockCheck.first, writes: n.clockCheck.writes}
 	n.resetClock(newest)
 	n.enqueue(records.Clock(newest), queuedRecord{failed: []func(error){func(error) { // the disk is full: it is tried again
-		n.clock.Restore(was)
-		n.clockCheck = again
+		n.clock.Restore(oldLast)
+		n.clockCheck = retry
 	}}})
 }
 

@@ -1,6 +1,9 @@
 package core
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // Ack is how many durable copies precede the answer to a write.
 type Ack string
@@ -43,27 +46,14 @@ type Config struct {
 }
 
 func (c *Config) setDefaults() {
-	def := func(d *time.Duration, v time.Duration) {
-		if *d == 0 {
-			*d = v
-		}
-	}
-	def(&c.Tick, 250*time.Millisecond)
-	def(&c.AckTimeout, time.Second)
-	def(&c.Request, time.Second)
-	def(&c.MaxOffset, 500*time.Millisecond)
-	for _, f := range []struct {
-		p *int
-		v int
-	}{{&c.Contacts, 2}, {&c.Fanout, 3}, {&c.Symbols, 65536}, {&c.MaxPending, 64 << 20}} {
-		if *f.p == 0 {
-			*f.p = f.v
-		}
-	}
-	if c.Method == "" {
-		c.Method = "riblt"
-	}
-	if c.Ack == "" {
-		c.Ack = AckLocal
-	}
+	c.Tick = cmp.Or(c.Tick, 250*time.Millisecond)
+	c.AckTimeout = cmp.Or(c.AckTimeout, time.Second)
+	c.Request = cmp.Or(c.Request, time.Second)
+	c.MaxOffset = cmp.Or(c.MaxOffset, 500*time.Millisecond)
+	c.Contacts = cmp.Or(c.Contacts, 2)
+	c.Fanout = cmp.Or(c.Fanout, 3)
+	c.Symbols = cmp.Or(c.Symbols, 65536)
+	c.MaxPending = cmp.Or(c.MaxPending, 64<<20)
+	c.Method = cmp.Or(c.Method, "riblt")
+	c.Ack = cmp.Or(c.Ack, AckLocal)
 }

@@ -107,19 +107,19 @@ type Node struct {
 	wall    uint64 // what this machine's own clock shows
 	out     Effects
 
-	clock   *hlc.Clock
-	clocks  hlc.Clocks // the other members'
-	off     bool       // this machine's is too far from them
-	data    *state.Map
-	seq     int64 // newest sequence number that was given out
-	applied int64 // newest sequence number in data
+	clock    *hlc.Clock
+	clocks   hlc.Clocks // the other members'
+	clockOff bool       // this machine's clock is too far from theirs
+	data     *state.Map
+	seq      int64 // newest sequence number that was given out
+	applied  int64 // newest sequence number in data
 
 	id      uint64
 	index   uint8
 	joined  bool
 	leaving uint64 // the ticket of the present Leave; 0: the member is not leaving
 	left    bool
-	byes    int // how often it has announced that
+	byes    int // how often it has announced its departure
 	joining joining
 	invited []invitation
 	start   starts.Start   // this one
@@ -131,31 +131,34 @@ type Node struct {
 	claims
 	writer
 	pusher
-	sessions  map[uint64]*session       // those that this member began, by their id
-	responses map[responseKey]*response // those that others began
-	expected  float64                   // usual size of a difference
-	forceFull bool                      // an exchange found a wrong difference: the next compares all ids
-	seen      starts.Seen               // how far each member's disk is known to reach; see recordDiskPosition
-	Counters  Counters
-	nextRound time.Duration
+	sessions     map[uint64]*session       // those that this member began, by their id
+	responses    map[responseKey]*response // those that others began
+	expectedDiff float64                   // usual size of a difference
+	forceFull    bool                      // an exchange found a wrong difference: the next compares all ids
+	seen         starts.Seen               // how far each member's disk is known to reach; see recordDiskPosition
+	Counters     Counters
+	nextRound    time.Duration
 
-	index0        recon.Index
-	done          map[uint64]map[uint64]bool // only with the defect FailedIsDone
-	booted        hlc.Stamp                  // own entries from this on were stamped since the start
-	catching      bool                       // it was started, and has not reconciled with another member yet
-	catchBy       time.Duration              // when it serves even without that
-	started       bool                       // the record of this start is durable: until then it is not announced
-	membersDirty  bool                       // the table of members has changes that are not on disk
-	forgottenSafe uint64                     // a digest of the members that it has forgotten, as on its disk
+	reconIndex      recon.Index
+	assumedSent     map[uint64]map[uint64]bool // by peer, the ids that count as sent; only with the defect FailedIsDone
+	booted          hlc.Stamp                  // own entries with this stamp or a later one were written since the start
+	catchingUp      bool                       // it was started, and has not reconciled with another member yet
+	catchUpDeadline time.Duration              // when it serves even without that
+	started         bool                       // the record of this start is durable: until then it is not announced
+	membersDirty    bool                       // the table of members has changes that are not on disk
+	forgottenOnDisk uint64                     // a digest of the members that it has forgotten, as on its disk
 }
 
 // Counters count what happened since the start.
 type Counters struct {
 	Sessions, Equal, Whole, Broken, TimedOut, TooLarge, Misled uint64 // of anti-entropy
-	Refused, Ahead, Dropped                                    uint64 // entries: at or below the horizon, too far ahead, for want of room
-	Repaired                                                   uint64 // entries: at or below the horizon, but still held by others
-	Foreign, Malformed                                         uint64 // messages of other clusters, or none
-	Pushed, Pulled, Collected, Rollbacks, Messages             uint64
+
+	// Entries that were at or below the horizon, too far ahead, or without room.
+	Refused, Ahead, Dropped uint64
+	// Entries at or below the horizon that others still held.
+	Repaired                                       uint64
+	Foreign, Malformed                             uint64 // messages of other clusters, or none
+	Pushed, Pulled, Collected, Rollbacks, Messages uint64
 }
 
 // New returns a member with an empty state. Load gives it what is on disk; then Start starts it.
@@ -176,7 +179,7 @@ func New(cfg Config, rng *rand.Rand) (*Node, error) {
 		return nil, err
 	}
 	n.data = state.New(n.cluster, index)
-	n.index0 = index
+	n.reconIndex = index
 	n.writer.init()
 	n.pusher.init()
 	n.claims.init()
@@ -207,12 +210,13 @@ func (n *Node) Start(t Time) Effects {
 	}
 	n.writeBoot()
 	if len(n.forgottenIDs()) > 0 {
-		n.barrier = n.clock.Next(0) // this machine's clock may be wrong: nothing is stamped by it before others were asked
+		// This machine's clock may be wrong, so it stamps nothing until others have been asked.
+		n.barrier = n.clock.Next(0)
 	}
-	n.forgottenSafe = n.forgottenDigest()
-	n.catching, n.catchBy = n.joined && len(n.others()) > 0, t.Mono+catchUpTimeouts*n.cfg.Request
+	n.forgottenOnDisk = n.forgottenDigest()
+	n.catchingUp, n.catchUpDeadline = n.joined && len(n.others()) > 0, t.Mono+catchUpTimeouts*n.cfg.Request
 	n.updateOwnEntry()
-	n.scheduleTimer(t.Mono)
+	n.scheduleTimer()
 	return n.takeEffects()
 }
 
@@ -280,38 +284,45 @@ func (n *Node) takeEffects() Effects {
 // Timer handles an expired timer.
 func (n *Node) Timer(t Time, _ int) Effects {
 	n.setTime(t)
-	n.scheduleTimer(t.Mono)
-	n.catching = n.catching && t.Mono < n.catchBy
+	n.scheduleTimer()
+	n.catchingUp = n.catchingUp && t.Mono < n.catchUpDeadline
 	n.verifyClock()
 	n.expireSessions()
 	n.retryPushes()
-	if me := n.members[n.id]; t.Mono >= n.nextRound {
+	if t.Mono >= n.nextRound {
 		n.nextRound = t.Mono + n.cfg.Tick
-		if me.Forgotten && me.Renewed && !n.left {
-			// Its disk is one of before it came back as another, or a late greeting of an earlier attempt took its place.
-			n.rejoin(n.joining.active && n.joining.foreign)
-			me = n.members[n.id]
-		}
-		if !n.started && len(n.queue) == 0 { // the disk was full
-			n.writeMembers(nil, nil)
-			n.writeIdentity()
-			n.writeBoot()
-		}
-		if n.joined && !me.Forgotten && n.supersede(me.Name, n.id) {
-			n.membersDirty = true // a process of this name was here before, as the member that its disk says no more
-		}
-		if n.membersDirty && len(n.queue) == 0 {
-			n.writeMembers(nil, nil)
-		}
-		n.advanceColumn()
-		n.invite()
-		n.round()
+		n.tick()
 	}
 	return n.takeEffects()
 }
 
+// tick does the periodic work: it repairs the identity, retries failed disk writes, and begins a round.
+func (n *Node) tick() {
+	me := n.members[n.id]
+	if me.Forgotten && me.Renewed && !n.left {
+		// Either its disk predates its return under a new identity, or a late greeting of an earlier attempt
+		// superseded it.
+		n.rejoin(n.joining.active && n.joining.foreign)
+		me = n.members[n.id]
+	}
+	if !n.started && len(n.queue) == 0 { // the disk was full
+		n.writeMembers(nil, nil)
+		n.writeIdentity()
+		n.writeBoot()
+	}
+	if n.joined && !me.Forgotten && n.supersede(me.Name, n.id) {
+		n.membersDirty = true // an earlier process had this name, under an identity that is no longer on disk
+	}
+	if n.membersDirty && len(n.queue) == 0 {
+		n.writeMembers(nil, nil)
+	}
+	n.advanceColumn()
+	n.sendInvitations()
+	n.round()
+}
+
 // scheduleTimer asks for the next call of Timer. There are four per tick, so deadlines are kept to a quarter of a tick.
-func (n *Node) scheduleTimer(time.Duration) {
+func (n *Node) scheduleTimer() {
 	n.out.Timers = append(n.out.Timers, Timer{ID: 1, After: n.cfg.Tick / 4})
 }
 
@@ -349,7 +360,7 @@ func (n *Node) Ready() error {
 		return ErrLeaving
 	case me != nil && me.Forgotten:
 		return ErrForgotten
-	case n.clockCheck.waits:
+	case n.clockCheck.draining:
 		return ErrCatching
 	}
 	return n.Readable()
@@ -358,11 +369,11 @@ func (n *Node) Ready() error {
 // Readable returns nil while the member serves reads. A forgotten or leaving member still does; it refuses only writes.
 func (n *Node) Readable() error {
 	switch {
-	case !n.joined && n.joining.taken != "":
+	case !n.joined && n.joining.namesakeAddr != "":
 		return fmt.Errorf("%w: %s", ErrNotReady, n.nameConflict())
 	case !n.joined:
 		return ErrNotReady
-	case n.catching:
+	case n.catchingUp:
 		return ErrCatching
 	}
 	return nil

@@ -36,7 +36,10 @@ const (
 )
 
 // Defects lists them.
-var Defects = []Defect{ArrivalOrder, ForgetLog, NoTimer, FailedIsDone, NoTimeout, NeverCollect, OneStampASecond, FixedGrace, VolatileAcks, TrustOldDisk, AckFirst, WallClockStamps}
+var Defects = []Defect{
+	ArrivalOrder, ForgetLog, NoTimer, FailedIsDone, NoTimeout, NeverCollect, OneStampASecond, FixedGrace, VolatileAcks,
+	TrustOldDisk, AckFirst, WallClockStamps,
+}
 
 // countAsDone implements the defect FailedIsDone: the present state counts as what the other side
 // has.
@@ -44,16 +47,16 @@ func (n *Node) countAsDone(s *session) {
 	if n.cfg.Defect != FailedIsDone {
 		return
 	}
-	if n.done == nil {
-		n.done = map[uint64]map[uint64]bool{}
+	if n.assumedSent == nil {
+		n.assumedSent = map[uint64]map[uint64]bool{}
 	}
-	if n.done[s.peer] == nil {
-		n.done[s.peer] = map[uint64]bool{}
+	if n.assumedSent[s.peer] == nil {
+		n.assumedSent[s.peer] = map[uint64]bool{}
 	}
 	for _, id := range n.data.IDs() {
-		n.done[s.peer][id] = true
+		n.assumedSent[s.peer][id] = true
 	}
 }
 
-// graceMS is how long FixedGrace keeps tombstones, in milliseconds.
-const graceMS = 3000
+// fixedGraceMillis is how long FixedGrace keeps tombstones, in milliseconds.
+const fixedGraceMillis = 3000

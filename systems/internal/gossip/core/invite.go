@@ -22,12 +22,12 @@ func (n *Node) Invite(t Time, ticket uint64, addr string) Effects {
 		return n.takeEffects()
 	}
 	n.invited = append(n.invited, invitation{ticket, addr, t.Mono + inviteTimeouts*n.cfg.Request})
-	n.invite()
+	n.sendInvitations()
 	return n.takeEffects()
 }
 
-// invite repeats the request to processes that have not joined yet.
-func (n *Node) invite() {
+// sendInvitations repeats the request to processes that have not joined yet.
+func (n *Node) sendInvitations() {
 	open := n.invited[:0]
 	for _, i := range n.invited {
 		a := Answer{Ticket: i.ticket, Seq: n.applied}

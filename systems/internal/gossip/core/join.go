@@ -104,7 +104,7 @@ func (n *Node) joinVia(addr string, foreign bool) {
 	n.rejoin(foreign)
 	n.joining.via = []string{addr}
 	n.left = false
-	if n.clockCheck.over { // the cluster may go by another time
+	if n.clockCheck.verified { // the cluster may go by another time
 		n.clockCheck = clockCheck{started: n.clockCheck.started}
 	}
 }
@@ -118,7 +118,7 @@ func (n *Node) hasFormerIdentity(list []Member) bool {
 func (n *Node) completeJoin(s *session) {
 	me := n.members[n.id]
 	n.index = me.Index
-	me.Rev++ // of two members that were asked to let it join, each may have given it another
+	me.Rev++ // two members that it asked to join may have given it different indexes
 	n.roster = nil
 	n.writeMembers(nil, nil)
 	n.joining.active, n.joined = false, true
@@ -145,32 +145,20 @@ func (n *Node) completeJoin(s *session) {
 
 // nameConflict returns the message for a member that is refused because a live member has its name.
 func (n *Node) nameConflict() string {
-	return fmt.Sprintf("the member at %s is called %s, too", n.joining.taken, n.cfg.Self.Name)
+	return fmt.Sprintf("the member at %s is called %s, too", n.joining.namesakeAddr, n.cfg.Self.Name)
 }
 
 // onRefused handles the refusal of a request.
 func (n *Node) onRefused(from *Member, sender uint64, r *codec.Reader) error {
-	why := r.Byte()
+	reason := r.Byte()
 	list := member.ReadAll(r)
 	if err := r.End(); err != nil {
 		return err
 	}
-	switch why {
+	switch reason {
 	case refusedForgotten:
-		for _, m := range list {
-			if m.ID == n.id && m.Forgotten && !n.left && !n.members[n.id].Forgotten {
-				n.mergeMembers(list)
-				n.writeMembers(nil, nil)
-				if n.joining.active { // a late greeting of an earlier attempt took its place
-					n.rejoin(n.joining.foreign)
-					return nil
-				}
-				if m.Renewed {
-					n.rejoin(false) // the disk is one of before that
-					return nil
-				}
-				n.note("the cluster has forgotten this member: it takes no part until it is told to join again")
-			}
+		if n.handleForgotten(list) {
+			return nil
 		}
 		if n.left && n.leaving != 0 {
 			n.out.Answers = append(n.out.Answers, Answer{Ticket: n.leaving, Seq: n.applied})
@@ -180,8 +168,8 @@ func (n *Node) onRefused(from *Member, sender uint64, r *codec.Reader) error {
 		self := n.cfg.Self
 		for _, m := range list {
 			namesake := !m.Forgotten && m.Name == self.Name && m.Addr != self.Addr
-			if n.joining.active && namesake && m.Addr != n.joining.taken {
-				n.joining.taken = m.Addr
+			if n.joining.active && namesake && m.Addr != n.joining.namesakeAddr {
+				n.joining.namesakeAddr = m.Addr
 				n.note("%s, so this one is not let in: stop one of them, or give it another name", n.nameConflict())
 			}
 		}
@@ -200,6 +188,29 @@ func (n *Node) onRefused(from *Member, sender uint64, r *codec.Reader) error {
 		}
 	}
 	return nil
+}
+
+// handleForgotten handles a table of members in which this one is forgotten. It reports whether the member has begun
+// to rejoin.
+func (n *Node) handleForgotten(list []Member) (rejoined bool) {
+	for _, m := range list {
+		saysForgotten := m.ID == n.id && m.Forgotten
+		if !saysForgotten || n.left || n.members[n.id].Forgotten {
+			continue
+		}
+		n.mergeMembers(list)
+		n.writeMembers(nil, nil)
+		if n.joining.active { // a late greeting of an earlier attempt superseded it
+			n.rejoin(n.joining.foreign)
+			return true
+		}
+		if m.Renewed {
+			n.rejoin(false) // the disk predates its new identity
+			return true
+		}
+		n.note("the cluster has forgotten this member: it takes no part until it is told to join again")
+	}
+	return false
 }
 
 // bootstrapCluster restarts the cluster if all members lost data at once and are joining. The member with the lowest id

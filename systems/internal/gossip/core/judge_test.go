@@ -59,7 +59,7 @@ func (w *world) settle(bound time.Duration) error {
 			if h.gone {
 				continue
 			}
-			err = fmt.Errorf("%w\n%s %x: barrier %v forgotten %x/%x live %x column %v grave %v", err, h.name, h.node.id, h.node.barrier, h.node.forgottenSafe, h.node.forgottenDigest(), h.node.liveIDs(), h.node.column, h.node.newestTombstone)
+			err = fmt.Errorf("%w\n%s %x: barrier %v forgotten %x/%x live %x column %v grave %v", err, h.name, h.node.id, h.node.barrier, h.node.forgottenOnDisk, h.node.forgottenDigest(), h.node.liveIDs(), h.node.column, h.node.newestTombstone)
 			for _, m := range h.node.liveIDs() {
 				err = fmt.Errorf("%w\n    %x %v", err, m, h.node.rows[m])
 			}

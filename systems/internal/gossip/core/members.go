@@ -18,15 +18,15 @@ type Member = member.Member
 
 // joining is the state of a member on its way into a cluster.
 type joining struct {
-	active  bool
-	via     []string        // peer addresses to ask
-	foreign bool            // it has a history of its own, not one of that cluster
-	since   hlc.Stamp       // own entries stamped at or after this were written by the process that had to join
-	old     uint64          // its id before
-	durable bool            // the new identity is on disk: until then nobody is told of it
-	restamp []*state.Entry  // to be written again once it has joined
-	busy    map[uint64]bool // members that answered that they are joining themselves
-	taken   string          // the address of a live member that has this one's name, so that it is refused
+	active       bool
+	via          []string        // peer addresses to ask
+	foreign      bool            // it has a history of its own, not one of that cluster
+	since        hlc.Stamp       // own entries stamped at or after this were written by the process that had to join
+	old          uint64          // its id before
+	durable      bool            // the new identity is on disk: until then nobody is told of it
+	restamp      []*state.Entry  // to be written again once it has joined
+	busy         map[uint64]bool // members that answered that they are joining themselves
+	namesakeAddr string          // the address of a live member that has this one's name, so that it is refused
 }
 
 // roster is derived from the table of members. It is never modified, only rebuilt.
@@ -37,7 +37,7 @@ type roster struct {
 	digest          uint64    // of what members tell each other of the table
 }
 
-// currentRoster returns the present roster. Whoever changes the table sets n.roster to nil.
+// currentRoster returns the roster, rebuilding it if needed. Code that changes n.members must set n.roster to nil.
 func (n *Node) currentRoster() *roster {
 	if n.roster != nil {
 		return n.roster
@@ -76,18 +76,18 @@ func (n *Node) shuffled(members []*Member) []*Member {
 // it is back. A suspected member is drawn half as often.
 func (n *Node) chooseContacts(k int) (chosen []*Member) {
 	all := n.shuffled(n.others())
-	var passed []*Member
+	var skipped []*Member
 	for _, m := range all {
 		switch {
 		case len(chosen) == k:
 			return chosen
 		case m.Failed > 0 && n.rng.IntN(2) == 0:
-			passed = append(passed, m)
+			skipped = append(skipped, m)
 		default:
 			chosen = append(chosen, m)
 		}
 	}
-	return append(chosen, passed[:min(len(passed), k-len(chosen))]...)
+	return append(chosen, skipped[:min(len(skipped), k-len(chosen))]...)
 }
 
 // markAlive notes that the member answered.
@@ -221,5 +221,6 @@ func (n *Node) freeIndex() uint8 {
 			return uint8(i)
 		}
 	}
-	return uint8(1 + n.rng.IntN(MaxIndex)) // so many members were there ever: two may share one, and a watch that moves between them may miss events
+	// All indexes are in use. Two members then share one, and a watch that moves between them may miss events.
+	return uint8(1 + n.rng.IntN(MaxIndex))
 }

@@ -87,7 +87,7 @@ func (n *Node) message(b []byte) error {
 		if kind == msgBack {
 			n.learnSender(r, sender)
 			if from = n.members[sender]; from == nil {
-				return codec.ErrMalformed // it does not know itself
+				return codec.ErrMalformed // the sender is missing from its own greeting
 			}
 		}
 	}
@@ -96,10 +96,10 @@ func (n *Node) message(b []byte) error {
 
 // learnSender adds an unknown sender to the table, from its greeting.
 func (n *Node) learnSender(r *codec.Reader, sender uint64) {
-	ahead := *r
-	ahead.Uint64()
-	g := readGreeting(&ahead)
-	if ahead.Err() == nil && n.mergeMembers(g.members) {
+	peek := *r
+	peek.Uint64() // the session's id
+	g := readGreeting(&peek)
+	if peek.Err() == nil && n.mergeMembers(g.members) {
 		n.writeMembers(nil, nil)
 	}
 }

@@ -15,15 +15,16 @@ func (n *Node) note(format string, args ...any) {
 // setTime begins a step at time t, corrected to the clocks of most members. There are at least four steps per tick, so
 // a long gap means that the process was paused or got no CPU time.
 func (n *Node) setTime(t Time) {
-	if still := t.Mono - n.now.Mono; n.started && still > n.cfg.Tick+n.cfg.Request {
-		n.note("this member was paused for %v, or got no CPU time: it answered nobody meanwhile", still.Round(100*time.Millisecond))
+	if gap := t.Mono - n.now.Mono; n.started && gap > n.cfg.Tick+n.cfg.Request {
+		n.note("this member was paused for %v, or got no CPU time: it answered nobody meanwhile",
+			gap.Round(100*time.Millisecond))
 	}
 	wall, off := n.clocks.Agreed(t.Wall, t.Mono, n.clock.Last())
 	n.now, n.wall = Time{wall, t.Mono}, t.Wall
-	if off != 0 && !n.off {
+	if off != 0 && !n.clockOff {
 		n.note("the clock of this machine is %v ahead of those of most members: it stamps by theirs", off)
 	}
-	n.off = off != 0
+	n.clockOff = off != 0
 }
 
 // compareClocks compares the clock in another member's greeting with this one's. asked is when this member sent the
@@ -37,11 +38,11 @@ func (n *Node) compareClocks(id uint64, at hlc.Stamp, asked time.Duration) {
 		return
 	}
 	off := time.Duration(int64(at.Milliseconds())-int64(n.now.Wall)) * time.Millisecond
-	late := n.cfg.MaxOffset + n.now.Mono - asked
+	maxBehind := n.cfg.MaxOffset + n.now.Mono - asked
 	switch {
 	case off < 0 && asked < 0:
 		return
-	case off >= -late && off <= n.cfg.MaxOffset:
+	case off >= -maxBehind && off <= n.cfg.MaxOffset:
 		off = 0
 	case m.Ahead != 0: // it has been noted
 	case off > 0:

@@ -17,13 +17,13 @@ type pusher struct {
 	fresh    []*state.Entry          // own entries to push, without confirmation
 	relays   []relay                 // entries of others to pass on
 	waiting  map[uint64]*waitingPush // pushes that writes wait for
-	bunch    []*unconfirmedWrite     // writes to push with the next
+	unpushed []*unconfirmedWrite     // writes that wait for the next push
 }
 
 // relay holds the new entries of one push, and the members that were sent them on their way here.
 type relay struct {
 	entries []*state.Entry
-	got     member.Group
+	reached member.Group
 }
 
 // unconfirmedWrite is a write that waits for copies.
@@ -66,16 +66,18 @@ func (n *Node) awaitCopies(r *request, need int) {
 		n.answer(r, ErrUnknown)
 		return
 	}
-	n.bunch = append(n.bunch, &unconfirmedWrite{r, need})
+	n.unpushed = append(n.unpushed, &unconfirmedWrite{r, need})
 }
 
 // flushPushes sends what became durable.
 func (n *Node) flushPushes() {
-	if len(n.bunch) > 0 {
-		w := &waitingPush{writes: n.bunch, acked: map[uint64]bool{}, began: n.now.Mono, deadline: n.now.Mono + n.cfg.AckTimeout}
-		n.bunch = nil
+	if len(n.unpushed) > 0 {
+		w := &waitingPush{
+			writes: n.unpushed, acked: map[uint64]bool{}, began: n.now.Mono, deadline: n.now.Mono + n.cfg.AckTimeout,
+		}
+		n.unpushed = nil
 		for _, c := range w.writes {
-			w.entries = append(w.entries, c.request.ids...)
+			w.entries = append(w.entries, c.request.entries...)
 		}
 		n.lastPush++
 		n.waiting[n.lastPush] = w
@@ -88,40 +90,36 @@ func (n *Node) flushPushes() {
 		n.pushTo(0, n.pickPushTargets(member.Group{}), member.Group{}, n.fresh)
 	}
 	for _, r := range n.relays {
-		n.pushTo(0, n.pickPushTargets(r.got), r.got, r.entries)
+		n.pushTo(0, n.pickPushTargets(r.reached), r.reached, r.entries)
 	}
 	n.fresh, n.relays = nil, nil
 }
 
 // pickPushTargets picks up to Fanout random members that have not been sent the push.
-func (n *Node) pickPushTargets(got member.Group) (fit []*Member) {
+func (n *Node) pickPushTargets(reached member.Group) (candidates []*Member) {
 	for _, m := range n.others() {
-		if !got.Has(m) {
-			fit = append(fit, m)
+		if !reached.Has(m) {
+			candidates = append(candidates, m)
 		}
 	}
-	return n.shuffled(fit)[:min(len(fit), n.cfg.Fanout)]
+	return n.shuffled(candidates)[:min(len(candidates), n.cfg.Fanout)]
 }
 
-// pushTo sends entries, in as many messages as their size takes, with the group that has been sent
-// them then.
-func (n *Node) pushTo(id uint64, to []*Member, got member.Group, entries []*state.Entry) {
+// pushTo sends entries to the members, in as many messages as needed. Each message names the members that have been
+// sent the push: those in reached, this one and the recipients.
+func (n *Node) pushTo(id uint64, to []*Member, reached member.Group, entries []*state.Entry) {
 	if len(to) == 0 {
 		return
 	}
-	got.Add(n.members[n.id])
+	reached.Add(n.members[n.id])
 	for _, m := range to {
-		got.Add(m)
+		reached.Add(m)
 	}
 	for len(entries) > 0 {
-		size, k := 0, 0
-		for k < len(entries) && (k == 0 || size+entries[k].Size() <= pushBytes) {
-			size += entries[k].Size()
-			k++
-		}
+		k := countFitting(entries, pushBytes)
 		b := n.header(msgPush)
 		b = codec.AppendUint(b, id)
-		b = codec.AppendUint64(codec.AppendUint64(b, got[0]), got[1])
+		b = codec.AppendUint64(codec.AppendUint64(b, reached[0]), reached[1])
 		b = state.AppendAll(b, entries[:k])
 		entries = entries[k:]
 		for _, m := range to {
@@ -129,6 +127,16 @@ func (n *Node) pushTo(id uint64, to []*Member, got member.Group, entries []*stat
 			n.send(m.Addr, b)
 		}
 	}
+}
+
+// countFitting returns how many of the first entries fit into maxBytes. The first one always fits.
+func countFitting(entries []*state.Entry, maxBytes int) int {
+	count, size := 0, 0
+	for count < len(entries) && (count == 0 || size+entries[count].Size() <= maxBytes) {
+		size += entries[count].Size()
+		count++
+	}
+	return count
 }
 
 func (n *Node) sendWaiting(id uint64, w *waitingPush) {
@@ -148,13 +156,13 @@ func (n *Node) sendWaiting(id uint64, w *waitingPush) {
 // giveUpPushes drops all pending pushes and leaves them to anti-entropy. Writes that wait for copies get ErrUnknown.
 func (n *Node) giveUpPushes() {
 	for _, id := range n.sortedWaiting() {
-		n.bunch = append(n.bunch, n.waiting[id].writes...)
+		n.unpushed = append(n.unpushed, n.waiting[id].writes...)
 	}
-	for _, c := range n.bunch {
+	for _, c := range n.unpushed {
 		n.answer(c.request, ErrUnknown)
 	}
 	clear(n.waiting)
-	n.bunch, n.fresh = nil, nil
+	n.unpushed, n.fresh = nil, nil
 }
 
 // retryPushes repeats unconfirmed pushes, and gives up those that have waited too long.
@@ -184,25 +192,25 @@ func (n *Node) sortedWaiting() (ids []uint64) {
 
 // onPush takes entries in, passes new ones on, and confirms them once they are durable.
 func (n *Node) onPush(from *Member, r *codec.Reader) error {
-	id, got, entries := r.Uint(), member.Group{r.Uint64(), r.Uint64()}, state.ReadAll(r)
+	id, reached, entries := r.Uint(), member.Group{r.Uint64(), r.Uint64()}, state.ReadAll(r)
 	if err := r.End(); err != nil {
 		return err
 	}
-	if n.joining.active || n.clockCheck.waits {
+	if n.joining.active || n.clockCheck.draining {
 		return nil // it reconciles before it takes part
 	}
-	whole := true
+	complete := true
 	var fresh []*state.Entry
 	for _, e := range entries {
 		switch n.accept(e, 0) {
 		case entryAccepted:
 			fresh = append(fresh, e)
 		case entryDropped:
-			whole = false
+			complete = false
 		}
 	}
 	confirm := func() {
-		if whole && id != 0 {
+		if complete && id != 0 {
 			n.send(from.Addr, codec.AppendUint(n.header(msgStored), id))
 		}
 	}
@@ -212,7 +220,7 @@ func (n *Node) onPush(from *Member, r *codec.Reader) error {
 	n.afterDurable(func() {
 		fresh = slices.DeleteFunc(fresh, func(e *state.Entry) bool { return n.data.Get(e.Key) != e })
 		if len(fresh) > 0 && n.cfg.Defect != NoTimer && len(n.relays) < maxFreshEntries {
-			n.relays = append(n.relays, relay{fresh, got})
+			n.relays = append(n.relays, relay{fresh, reached})
 		}
 		if n.cfg.Defect != VolatileAcks {
 			confirm()

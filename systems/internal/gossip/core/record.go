@@ -28,7 +28,7 @@ func (n *Node) writeMembers(apply func(), failed func(error)) {
 	n.membersDirty = true
 	digest := n.forgottenDigest()
 	q := queuedRecord{apply: []func(){func() {
-		n.forgottenSafe = digest
+		n.forgottenOnDisk = digest
 		n.membersDirty = digest != n.forgottenDigest()
 	}}}
 	if apply != nil {
@@ -120,11 +120,11 @@ func (n *Node) loadEntry(e *state.Entry) {
 // is answered as if this disk were older than what was seen, which is safe.
 const startsKept = 64
 
-// Snapshot yields records that amount to the state as it is now. They can be read while the member
-// goes on, and loading them and then all that was written since is loading everything.
+// Snapshot yields records that rebuild the current state. They can be read while the member keeps running. Loading
+// them, and then all records written since, restores everything.
 //
-// It begins with the clock as the process found it on the disk, and then has the starts: from these Load takes which
-// entries a member that is joining wrote since. Where it began to join in an earlier process, that one's clock counts.
+// The first records are the clock as the process found it on disk, and the starts. From these, Load learns which
+// entries a joining member wrote since. If it began to join in an earlier process, that process's clock is used.
 func (n *Node) Snapshot() func(yield func(record []byte) bool) {
 	since := n.booted
 	if n.joining.active {

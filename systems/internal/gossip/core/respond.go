@@ -54,10 +54,10 @@ func (n *Node) onHello(from *Member, addr string, r *codec.Reader) error {
 	}
 	if n.mergeMembers(g.members) || join {
 		n.writeMembers(nil, nil)
-		n.afterDurable(func() { n.greet(from, id, join, g, expected) }, nil)
+		n.afterDurable(func() { n.answerHello(from, id, join, g, expected) }, nil)
 		return nil
 	}
-	n.greet(from, id, join, g, expected)
+	n.answerHello(from, id, join, g, expected)
 	return nil
 }
 
@@ -84,28 +84,29 @@ func (n *Node) isNameTaken(list []Member, id uint64) bool {
 		return false
 	}
 	// With many members, one hears of each only now and then.
-	lately := n.now.Mono - n.cfg.Request - time.Duration(len(n.liveIDs()))*n.cfg.Tick
+	recently := n.now.Mono - n.cfg.Request - time.Duration(len(n.liveIDs()))*n.cfg.Tick
 	return slices.ContainsFunc(n.liveIDs(), func(other uint64) bool {
 		m := n.members[other]
-		alive := other == n.id || (m.Failed == 0 && m.HeardAt > max(lately, 0))
+		alive := other == n.id || (m.Failed == 0 && m.HeardAt > max(recently, 0))
 		return alive && other != id && m.Name == list[i].Name && m.Addr != list[i].Addr
 	})
 }
 
-// supersede forgets other members of the name: names are unique, so the one with the id has taken
-// their place.
-func (n *Node) supersede(name string, id uint64) (any bool) {
+// supersede forgets all other members with the name, and reports whether there were any. Names are unique, so the
+// member with the id has replaced them.
+func (n *Node) supersede(name string, id uint64) (superseded bool) {
 	for _, m := range n.others() {
 		if m.Name == name && m.ID != id {
 			n.markForgotten(m)
-			m.Renewed, any = true, true
+			m.Renewed, superseded = true, true
 			n.roster = nil
 		}
 	}
-	return any
+	return superseded
 }
 
-func (n *Node) greet(from *Member, id uint64, join bool, g greeting, expected uint64) {
+// answerHello answers a hello. If the roots differ, it also answers the first query of the search.
+func (n *Node) answerHello(from *Member, id uint64, join bool, g greeting, expected uint64) {
 	m := n.members[from.ID]
 	if m == nil || m.Forgotten || n.left || n.joining.active {
 		return
@@ -122,26 +123,26 @@ func (n *Node) greet(from *Member, id uint64, join bool, g greeting, expected ui
 	b = n.appendGreeting(b, from.ID, join || g.digest != n.currentRoster().digest, join || n.horizon > g.horizon)
 	b = n.ownView().Append(b, n.liveIDs())
 	b = codec.AppendBool(b, equal)
-	n.makeRoom()
+	n.evictOldestResponse()
 	resp := &response{last: n.now.Mono, moved: map[uint64]string{}, equal: equal, join: join, floor: n.horizon}
 	var answer []byte
 	if !equal {
-		resp.view, resp.all = n.index0.View(), n.data.Snapshot()
+		resp.view, resp.all = n.reconIndex.View(), n.data.Snapshot()
 		var err error
-		if answer, err = resp.view.Answer(n.index0.Opening(int(min(expected, 1<<30)))); err != nil {
+		if answer, err = resp.view.Answer(n.reconIndex.Opening(int(min(expected, 1<<30)))); err != nil {
 			return
 		}
 	}
 	if !n.hasUnverifiedWrites() {
 		n.responses[responseKey{from.ID, id}] = resp
-	} else if join && g.sure { // who joins answers no greeting: this is how its time is heard
+	} else if join && g.sure { // a joining member answers no greetings, so its time is taken from its hello
 		n.recordPeerClock(from.ID, g, n.now.Mono)
 	}
 	n.send(m.Addr, append(codec.AppendUint(b, uint64(len(answer))), answer...))
 }
 
-// makeRoom drops the exchange that has waited longest where there are too many.
-func (n *Node) makeRoom() {
+// evictOldestResponse drops the longest idle response if there are too many.
+func (n *Node) evictOldestResponse() {
 	if len(n.responses) < maxResponses {
 		return
 	}
@@ -219,7 +220,10 @@ func (n *Node) onAnswer(from *Member, r *codec.Reader) error {
 	if err := r.Err(); err != nil {
 		return err
 	}
-	if s == nil || s.peer != from.ID || s.finder == nil || s.round > 0 || number != s.asked {
+	if s == nil || s.peer != from.ID {
+		return nil
+	}
+	if searching := s.finder != nil && s.round == 0; !searching || number != s.asked {
 		return nil
 	}
 	return n.search(s, answer)
@@ -250,7 +254,7 @@ func (n *Node) onSwap(from *Member, r *codec.Reader) error {
 			resp.broken = true
 		}
 	}
-	served, found := n.serve(from.ID, resp, want)
+	served, found := n.lookUpEntries(from.ID, resp, want)
 	b := codec.AppendUint64(n.header(msgSwapped), id)
 	b = codec.AppendUint(codec.AppendUint(b, round), uint64(served))
 	b = state.AppendAll(b, found)
@@ -271,8 +275,9 @@ func (n *Node) onSwap(from *Member, r *codec.Reader) error {
 	return nil
 }
 
-// serve finds the entries with the ids, as many as fit; served is how many ids that answers.
-func (n *Node) serve(peer uint64, resp *response, want []uint64) (served int, found []*state.Entry) {
+// lookUpEntries returns the entries with the wanted ids, as many as fit into a message. served is how many of the ids
+// it has handled.
+func (n *Node) lookUpEntries(peer uint64, resp *response, want []uint64) (served int, found []*state.Entry) {
 	size := 0
 	for _, id := range want {
 		e := n.data.ByID(id)
@@ -281,7 +286,7 @@ func (n *Node) serve(peer uint64, resp *response, want []uint64) (served int, fo
 				e = n.data.Get(key)
 			}
 		}
-		if e != nil && !n.done[peer][id] {
+		if e != nil && !n.assumedSent[peer][id] {
 			if size += e.Size(); size > swapBytes && len(found) > 0 {
 				return served, found
 			}

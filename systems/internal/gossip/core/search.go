@@ -19,7 +19,7 @@ const (
 func (n *Node) widenSearch(s *session) {
 	if s.way == byMethod {
 		ids := n.data.IDs()
-		if f, ok := recon.NewFiltered(n.index0, ids); ok {
+		if f, ok := recon.NewFiltered(n.reconIndex, ids); ok {
 			s.way, s.finder = byFilter, f
 			s.root, s.mine, s.moved = n.data.Root(), n.ownView(), map[uint64]string{}
 			return
@@ -64,7 +64,7 @@ func (n *Node) sendNextQuery(s *session) error {
 		return nil
 	}
 	remote, local := s.finder.Difference()
-	n.expected = 0.7*n.expected + 0.3*float64(len(remote)+len(local))
+	n.expectedDiff = 0.7*n.expectedDiff + 0.3*float64(len(remote)+len(local)) // a moving average
 	s.missing = slices.Clone(remote)
 	n.selectEntriesToSend(s, local)
 	n.swap(s)

@@ -25,15 +25,15 @@ import (
 //
 // Whatever is lost ends it, after the time that a request may take; the next round tries again.
 type session struct {
-	id     uint64
-	peer   uint64 // 0: not known yet, in joining
-	addr   string
-	join   bool
-	way    byte // how the difference is searched: byMethod, or in another way because that could not
-	last   time.Duration
-	disk   bool // it waits for nothing but the disk
-	bye    bool // all that this member ever wrote is part of it, and it is leaving
-	broken bool // something that the other had is not here: its row must not be taken over
+	id         uint64
+	peer       uint64 // 0: not known yet, in joining
+	addr       string
+	join       bool
+	way        byte // how the difference is searched: byMethod, byFilter or byAll
+	last       time.Duration
+	awaitsDisk bool // it waits for nothing but the disk
+	isFinal    bool // all that this member ever wrote is part of it, and it is leaving
+	broken     bool // some entry of the peer is missing here, so its row must not be adopted
 
 	finder   recon.Finder
 	root     state.Root     // of this member when the search began
@@ -43,12 +43,12 @@ type session struct {
 	horizon  hlc.Stamp // the other's
 	floor    hlc.Stamp // this member's, when it greeted: see accept
 
-	asked   uint64 // questions, so that an answer that comes twice is not taken for the next
+	asked   uint64 // the number of queries sent, by which duplicate answers are recognised
 	round   uint64
 	missing []uint64
 	extra   []*state.Entry
 	inexact bool              // an entry had been replaced since the search began, so the roots cannot be compared
-	sum     state.Root        // what the other's root will be, once what was got is added
+	sum     state.Root        // the root that the peer should have, computed from the entries exchanged
 	moved   map[uint64]string // keys of entries that were replaced since the search began
 }
 
@@ -58,7 +58,7 @@ const (
 	swapBytes     = 1 << 19 // of entries in one message
 	swapIDs       = 4096    // that are asked for in one
 	maxMovedKeys  = 100_000
-	responseGrace = 5 // requests' time after which an exchange that another began is dropped
+	responseGrace = 5 // request timeouts after which an idle response is dropped
 )
 
 // contact begins an exchange with a member.
@@ -76,14 +76,14 @@ func (n *Node) contact(peer uint64, addr string) {
 	}
 	s := &session{id: n.rng.Uint64(), peer: peer, addr: addr, last: n.now.Mono, join: n.joining.active, floor: n.horizon}
 	s.root, s.mine = n.data.Root(), n.ownView()
-	s.bye = n.leaving != 0 && len(n.ownPending) == 0
+	s.isFinal = n.leaving != 0 && len(n.ownPending) == 0
 	n.sessions[s.id] = s
 	n.Counters.Sessions++
 	b := n.header(msgHello)
 	b = codec.AppendUint64(b, s.id)
 	b = codec.AppendBool(b, s.join)
 	b = n.appendGreeting(b, peer, s.join, s.join)
-	b = codec.AppendUint(b, uint64(n.expected))
+	b = codec.AppendUint(b, uint64(n.expectedDiff))
 	n.send(addr, b)
 }
 
@@ -106,14 +106,14 @@ func (n *Node) appendGreeting(b []byte, to uint64, members, disks bool) []byte {
 	clock := max(n.clock.Last(), hlc.Of(n.now.Wall))
 	wall := n.now.Wall
 	switch {
-	case n.clockCheck.over:
+	case n.clockCheck.verified:
 	case clock > hlc.Of(n.wall+uint64(n.cfg.MaxOffset.Milliseconds())):
 		wall = 0 // it is known to be wrong
 	default:
 		wall = min(n.wall, clock.Milliseconds()) // this machine's own: others are not to hear theirs again
 	}
 	b = codec.AppendUint(codec.AppendUint64(b, uint64(clock)), clock.Milliseconds()-wall)
-	b = codec.AppendBool(b, n.clockCheck.over)
+	b = codec.AppendBool(b, n.clockCheck.verified)
 	b = codec.AppendUint64(b, uint64(n.horizon))
 	b = codec.AppendUint64(b, n.currentRoster().digest)
 	b = member.AppendAll(b, all)
@@ -133,7 +133,7 @@ type greeting struct {
 	seen    map[uint64][]starts.Start // by member
 	clock   hlc.Stamp
 	ahead   uint64 // by how many milliseconds the clock is ahead of the time that the sender goes by
-	sure    bool   // that time is the one that others go by
+	sure    bool   // the sender has verified that time
 	horizon hlc.Stamp
 	digest  uint64 // of the table of members
 	members []Member
@@ -143,11 +143,12 @@ type greeting struct {
 func readGreeting(r *codec.Reader) greeting {
 	return greeting{
 		disks: r.Bool(), seen: starts.ReadAll(r),
-		clock: hlc.Stamp(r.Uint64()), ahead: r.Uint(), sure: r.Bool(), horizon: hlc.Stamp(r.Uint64()), digest: r.Uint64(), members: member.ReadAll(r), root: state.ReadRoot(r),
+		clock: hlc.Stamp(r.Uint64()), ahead: r.Uint(), sure: r.Bool(), horizon: hlc.Stamp(r.Uint64()),
+		digest: r.Uint64(), members: member.ReadAll(r), root: state.ReadRoot(r),
 	}
 }
 
-// onBack goes on after the other's greeting.
+// onBack handles the response to a hello. It ends the session if the roots are equal, and otherwise begins the search.
 func (n *Node) onBack(from *Member, r *codec.Reader) error {
 	s := n.sessions[r.Uint64()]
 	g := readGreeting(r)
@@ -190,7 +191,7 @@ func (n *Node) onBack(from *Member, r *codec.Reader) error {
 	}
 	n.recordDiskPositions(g)
 	if s.join {
-		n.joining.taken = ""
+		n.joining.namesakeAddr = ""
 		n.joining.foreign = n.joining.foreign && !n.hasFormerIdentity(g.members)
 	} else if g.disks {
 		n.adoptHorizon(g.horizon)
@@ -202,8 +203,8 @@ func (n *Node) onBack(from *Member, r *codec.Reader) error {
 		return nil
 	}
 	s.root, s.mine, s.moved = n.data.Root(), n.ownView(), map[uint64]string{}
-	s.finder = n.index0.Find(int(n.expected))
-	s.finder.Query() // it went with the hello: the first question depends on nothing but the expectation
+	s.finder = n.reconIndex.Find(int(n.expectedDiff))
+	s.finder.Query() // the first query depends only on n.expectedDiff, which the hello carried
 	if n.forceFull {
 		n.forceFull = false
 		n.compareAll(s)
@@ -226,7 +227,7 @@ func (n *Node) selectEntriesToSend(s *session, ids []uint64) {
 			}
 		}
 		switch {
-		case n.done[s.peer][id]:
+		case n.assumedSent[s.peer][id]:
 		case e == nil: // it was collected meanwhile: the other has collected it, too
 		case s.join && e.Time <= s.horizon:
 			n.dropOrRestamp(e)
@@ -249,14 +250,9 @@ func (n *Node) dropOrRestamp(e *state.Entry) {
 	n.write(records.Drop(e), func() { n.data.Drop(e) })
 }
 
-// swap sends the next part of what the other lacks, and asks for the next part of what this one
-// does.
+// swap sends the next batch of entries that the peer lacks, and asks for the next batch that this member lacks.
 func (n *Node) swap(s *session) {
-	k, size := 0, 0
-	for k < len(s.extra) && (k == 0 || size+s.extra[k].Size() <= swapBytes) {
-		size += s.extra[k].Size()
-		k++
-	}
+	k := countFitting(s.extra, swapBytes)
 	give, want := s.extra[:k], s.missing[:min(len(s.missing), swapIDs)]
 	s.extra = s.extra[k:]
 	s.round++
@@ -301,7 +297,7 @@ func (n *Node) onSwapped(from *Member, r *codec.Reader) error {
 		}
 	}
 	if !s.broken {
-		n.catchBy = max(n.catchBy, n.now.Mono+n.cfg.Request) // it is catching up
+		n.catchUpDeadline = max(n.catchUpDeadline, n.now.Mono+n.cfg.Request) // it is catching up
 	}
 	s.missing = s.missing[served:]
 	if served == 0 && len(s.missing) > 0 {
@@ -315,7 +311,7 @@ func (n *Node) onSwapped(from *Member, r *codec.Reader) error {
 		n.finishSession(s)
 		return nil
 	}
-	s.disk = true
+	s.awaitsDisk = true
 	n.afterDurable(func() { n.finishSession(s) }, nil)
 	return nil
 }
@@ -338,13 +334,13 @@ func (n *Node) finishSession(s *session) {
 		return
 	}
 	n.Counters.Whole++
-	n.catching = false
+	n.catchingUp = false
 	if s.join {
 		n.completeJoin(s)
 		return
 	}
 	n.recordExchange(s.peer, s.theirs)
-	if s.bye && n.leaving != 0 && !n.left {
+	if s.isFinal && n.leaving != 0 && !n.left {
 		n.markLeft()
 	}
 }
@@ -370,13 +366,13 @@ func (n *Node) noteReplaced(e *state.Entry) {
 	}
 }
 
-// expireSessions gives up what has not gone on for the time that a request may take.
+// expireSessions drops sessions and responses that have been idle for too long.
 func (n *Node) expireSessions() {
 	if n.cfg.Defect == NoTimeout {
 		return
 	}
 	for _, id := range slices.Sorted(maps.Keys(n.sessions)) {
-		if s := n.sessions[id]; !s.disk && n.now.Mono-s.last > n.cfg.Request {
+		if s := n.sessions[id]; !s.awaitsDisk && n.now.Mono-s.last > n.cfg.Request {
 			delete(n.sessions, id)
 			n.Counters.TimedOut++
 			n.markSuspect(s.peer)

@@ -31,7 +31,7 @@ func (n *Node) ownView() stability.View {
 		maps.Copy(r, n.row)
 	}
 	r[n.id] = n.ownColumn()
-	return stability.View{Row: r, Barrier: n.barrier, Forgotten: n.forgottenSafe, At: n.ownDiskPosition()}
+	return stability.View{Row: r, Barrier: n.barrier, Forgotten: n.forgottenOnDisk, At: n.ownDiskPosition()}
 }
 
 // ownColumn returns this member's column: durable, and below every own write that is not in the map
@@ -53,7 +53,7 @@ func (n *Node) forgottenDigest() uint64 { return member.Digest(n.forgottenIDs())
 // takes a write to disk.
 func (n *Node) advanceColumn() {
 	wanted := n.column < n.barrier || (n.data.Tombstones() > 0 && n.column < n.newestTombstone)
-	if !n.joined || n.catching || !wanted {
+	if !n.joined || n.catchingUp || !wanted {
 		return
 	}
 	to := n.clock.Read(n.now.Wall)
@@ -93,7 +93,7 @@ func (n *Node) advanceHorizon() {
 		return
 	}
 	if n.cfg.Defect == FixedGrace {
-		n.adoptHorizon(hlc.Of(max(n.now.Wall, graceMS) - graceMS))
+		n.adoptHorizon(hlc.Of(max(n.now.Wall, fixedGraceMillis) - fixedGraceMillis))
 		return
 	}
 	views := maps.Clone(n.rows)

@@ -159,15 +159,12 @@ const (
 	entryDropped                 // it is not here, and has to be sent again
 )
 
-// accept takes an entry from another member, which had it when this one's horizon was at the floor,
-// or later.
+// accept takes in an entry from another member. floor is this member's horizon at a time before the other sent it.
 //
-// What the horizon covers was held by every member. So an entry at or below it that is not here was
-// deleted, and what arrives is a late copy. But where the horizon has not moved since the other was
-// asked, this member had collected the deletion before that, and the other would have held it, too:
-// the horizon is wrong. That happens when disks of several members are lost at a time, and one of them
-// joins through another that does not know yet what it has lost. To refuse the entry would leave the
-// two different for ever.
+// Every member has held all that the horizon covers. So a missing entry at or below the horizon was deleted, and what
+// arrives is a late copy. But if the horizon is still at floor, the other should have had that deletion too, so the
+// horizon is wrong. That happens when several members lose their disks at once, and one joins through another that has
+// not yet noticed its loss. Refusing the entry would leave the two different forever.
 func (n *Node) accept(e *state.Entry, floor hlc.Stamp) verdict {
 	old := n.latest(e.Key)
 	if n.cfg.Defect == ArrivalOrder {
@@ -228,21 +225,21 @@ func (n *Node) propose(ticket uint64, level Ack, ops []Op) {
 	r := &request{ticket: ticket, level: level}
 	for _, op := range ops {
 		old := n.latest(op.Key)
-		there := old != nil && !old.Deleted
+		exists := old != nil && !old.Deleted
 		e := &state.Entry{Key: op.Key, Value: op.Value, Deleted: op.Deleted, Origin: n.id, Time: n.stamp()}
 		switch {
 		case op.Deleted:
-		case there:
+		case exists:
 			e.Version = old.Version + 1
 		default:
 			e.Version = 1
 		}
 		n.trackUnverifiedWrite(e)
-		r.open++
+		r.notDurable++
 		n.store(e, true, func(prev *state.Entry) { n.onOwnEntryDurable(r, e, prev) }, func(err error) { n.answer(r, err) })
 	}
 	switch {
-	case r.open == 0:
+	case r.notDurable == 0:
 		n.afterDurable(func() { n.answer(r, nil) }, func(err error) { n.answer(r, err) })
 	case n.cfg.Defect == AckFirst && level == AckLocal:
 		n.answer(r, nil)
@@ -261,7 +258,7 @@ func (n *Node) stamp() hlc.Stamp {
 	return s
 }
 
-// admit reports why ops cannot be taken now.
+// admit returns an error if the member cannot accept the ops now.
 func (n *Node) admit(ops []Op) error {
 	if err := n.Ready(); err != nil {
 		return err
@@ -287,24 +284,24 @@ func (n *Node) admit(ops []Op) error {
 
 // request is a client's write under way.
 type request struct {
-	ticket uint64
-	level  Ack
-	open   int // entries that are not durable here
-	prev   []state.Entry
-	seq    int64
-	done   bool
-	ids    []*state.Entry
+	ticket     uint64
+	level      Ack
+	notDurable int // entries that are not durable here
+	prev       []state.Entry
+	seq        int64
+	done       bool
+	entries    []*state.Entry
 }
 
 // onOwnEntryDurable notes that one of the request's entries is durable here.
 func (n *Node) onOwnEntryDurable(r *request, e, prev *state.Entry) {
-	r.open--
+	r.notDurable--
 	r.seq = max(r.seq, e.Mod)
-	r.ids = append(r.ids, e)
+	r.entries = append(r.entries, e)
 	if prev != nil && !prev.Deleted {
 		r.prev = append(r.prev, *prev)
 	}
-	last := r.open == 0
+	last := r.notDurable == 0
 	switch need := n.copiesNeeded(r.level); {
 	case need == 0:
 		n.queuePush(e)
