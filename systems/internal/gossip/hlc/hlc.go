@@ -31,13 +31,13 @@ var ErrAhead = errors.New("stamp is too far ahead of the local clock")
 
 // Clock issues stamps that only rise. It is not safe for concurrent use.
 type Clock struct {
-	last Stamp
-	most time.Duration
+	last      Stamp
+	maxOffset time.Duration
 }
 
-// New returns a clock that has issued, or observed, last at the latest: after a restart, whatever
-// is on disk. It observes stamps that are up to most ahead of the wall clock.
-func New(last Stamp, most time.Duration) *Clock { return &Clock{last: last, most: most} }
+// New returns a clock that continues after last, which is the newest stamp on disk after a restart. It accepts stamps
+// that are up to maxOffset ahead of the wall clock.
+func New(last Stamp, maxOffset time.Duration) *Clock { return &Clock{last: last, maxOffset: maxOffset} }
 
 // Last returns the largest stamp that was issued or observed.
 func (c *Clock) Last() Stamp { return c.last }
@@ -58,7 +58,7 @@ func (c *Clock) Read(wall uint64) Stamp {
 // Observe takes in another node's stamp, so that later stamps here are larger. The error is
 // ErrAhead.
 func (c *Clock) Observe(s Stamp, wall uint64) error {
-	if s > c.last && s > Of(wall+uint64(c.most.Milliseconds())) {
+	if s > c.last && s > Of(wall+uint64(c.maxOffset.Milliseconds())) {
 		return ErrAhead
 	}
 	c.last = max(c.last, s)
