@@ -1,7 +1,7 @@
 package member
 
-// Group is a set of members by index: a bit each. Where a cluster has so many that some share an
-// index, a push may pass a member over, and anti-entropy has the entry reach it.
+// Group is a set of members, with one bit for each index. If members share an index, a push may skip one of them, and
+// anti-entropy then delivers the entry.
 type Group [2]uint64
 
 // Add includes the member.

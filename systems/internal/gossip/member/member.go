@@ -46,10 +46,16 @@ func AppendAll(b []byte, all []*Member) []byte {
 	return b
 }
 
+// minMemberBytes is the size of the shortest encoding of a member.
+const minMemberBytes = 15
+
 // ReadAll reads what AppendAll wrote.
 func ReadAll(r *codec.Reader) (list []Member) {
-	for range r.Count(15) {
-		m := Member{ID: r.Uint64(), Rev: r.Uint(), Index: uint8(r.Uint()), Forgotten: r.Bool(), Renewed: r.Bool(), Name: r.String(), Addr: r.String(), Client: r.String()}
+	for range r.Count(minMemberBytes) {
+		m := Member{
+			ID: r.Uint64(), Rev: r.Uint(), Index: uint8(r.Uint()), Forgotten: r.Bool(), Renewed: r.Bool(),
+			Name: r.String(), Addr: r.String(), Client: r.String(),
+		}
 		list = append(list, m)
 	}
 	return list
