@@ -20,33 +20,33 @@ type sender struct {
 }
 
 // push queues a message; it reports false where there is no room.
-func (l *sender) push(b []byte) bool {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.bytes+len(b) > queueBytes {
+func (s *sender) push(b []byte) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.bytes+len(b) > queueBytes {
 		return false
 	}
-	l.queue = append(l.queue, b)
-	l.bytes += len(b)
+	s.queue = append(s.queue, b)
+	s.bytes += len(b)
 	select {
-	case l.wake <- struct{}{}:
+	case s.wake <- struct{}{}:
 	default:
 	}
 	return true
 }
 
-func (l *sender) pop() [][]byte {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	queue := l.queue
-	l.queue, l.bytes = nil, 0
+func (s *sender) pop() [][]byte {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	queue := s.queue
+	s.queue, s.bytes = nil, 0
 	return queue
 }
 
-// run connects when there is something to send, and sends. What waits while there is no connection
-// is dropped: it would be stale.
-func (l *sender) run() {
-	defer l.t.wait.Done()
+// run sends queued messages, and connects when needed. Messages that cannot be sent are dropped, since they would
+// become stale.
+func (s *sender) run() {
+	defer s.t.wait.Done()
 	var conn *watchedConn
 	var failed time.Time // when the last attempt to connect failed
 	defer func() {
@@ -59,9 +59,9 @@ func (l *sender) run() {
 	for {
 		idle.Reset(idleTimeout)
 		select {
-		case <-l.t.ctx.Done():
+		case <-s.t.ctx.Done():
 			return
-		case <-l.wake:
+		case <-s.wake:
 		case <-idle.C:
 			if conn != nil {
 				conn.Close()
@@ -69,21 +69,21 @@ func (l *sender) run() {
 			}
 			continue
 		}
-		batch := l.pop()
+		batch := s.pop()
 		if len(batch) == 0 {
 			continue
 		}
-		if conn != nil && conn.gone.Load() {
+		if conn != nil && conn.closed.Load() {
 			conn.Close()
 			conn = nil
 		}
 		if conn == nil && time.Since(failed) >= redialDelay {
-			if conn = l.connect(); conn == nil {
+			if conn = s.connect(); conn == nil {
 				failed = time.Now()
 			}
 		}
-		if conn == nil || !l.write(conn, batch) {
-			l.t.Dropped.Add(uint64(len(batch)))
+		if conn == nil || !s.write(conn, batch) {
+			s.t.Dropped.Add(uint64(len(batch)))
 			if conn != nil {
 				conn.Close()
 				conn = nil
@@ -93,10 +93,10 @@ func (l *sender) run() {
 }
 
 // connect makes one attempt, nil where it fails.
-func (l *sender) connect() *watchedConn {
-	ctx, cancel := context.WithTimeout(l.t.ctx, dialTimeout)
+func (s *sender) connect() *watchedConn {
+	ctx, cancel := context.WithTimeout(s.t.ctx, dialTimeout)
 	defer cancel()
-	conn, err := (&net.Dialer{Control: control, KeepAlive: 2 * time.Second}).DialContext(ctx, "tcp", l.to)
+	conn, err := (&net.Dialer{Control: control, KeepAlive: 2 * time.Second}).DialContext(ctx, "tcp", s.to)
 	if err != nil {
 		return nil
 	}
@@ -106,29 +106,29 @@ func (l *sender) connect() *watchedConn {
 		return nil
 	}
 	w := &watchedConn{Conn: conn}
-	go l.watch(w)
+	go s.watch(w)
 	return w
 }
 
 // watchedConn is a connection that knows whether the other end has closed it.
 type watchedConn struct {
 	net.Conn
-	gone atomic.Bool
+	closed atomic.Bool
 }
 
-// watch reads from a connection on which nothing ever comes, and closes it when the other end does:
-// else the first message after a restart of the other would be lost.
-func (l *sender) watch(conn *watchedConn) {
-	stop := context.AfterFunc(l.t.ctx, func() { conn.Close() })
+// watch closes the connection as soon as the peer does. Otherwise the first message after a restart of the peer would
+// be lost. No data ever arrives on it.
+func (s *sender) watch(conn *watchedConn) {
+	stop := context.AfterFunc(s.t.ctx, func() { conn.Close() })
 	defer stop()
 	var b [1]byte
 	_, _ = conn.Read(b[:]) // it ends when either end closes it
-	conn.gone.Store(true)
+	conn.closed.Store(true)
 	conn.Close()
 }
 
-// write sends the messages in as few writes as their sizes suggest.
-func (l *sender) write(conn net.Conn, batch [][]byte) bool {
+// write sends the messages, combined into writes of about 1 MiB. It reports whether it succeeded.
+func (s *sender) write(conn net.Conn, batch [][]byte) bool {
 	var b []byte
 	for i, m := range batch {
 		b = AppendFrame(b, m)
@@ -139,9 +139,9 @@ func (l *sender) write(conn net.Conn, batch [][]byte) bool {
 		if _, err := conn.Write(b); err != nil {
 			return false
 		}
-		l.t.SentBytes.Add(uint64(len(b)))
+		s.t.SentBytes.Add(uint64(len(b)))
 		b = b[:0]
 	}
-	l.t.SentFrames.Add(uint64(len(batch)))
+	s.t.SentFrames.Add(uint64(len(batch)))
 	return true
 }

@@ -68,10 +68,10 @@ type Transport struct {
 	stop     context.CancelFunc
 	wait     sync.WaitGroup
 
-	mu     sync.Mutex
-	lines  map[string]*sender
-	open   map[net.Conn]bool
-	logged map[string]bool // hosts about which an error has been logged
+	mu      sync.Mutex
+	senders map[string]*sender
+	open    map[net.Conn]bool
+	logged  map[string]bool // hosts about which an error has been logged
 }
 
 // Listen begins to receive.
@@ -83,7 +83,7 @@ func Listen(o Options) (*Transport, error) {
 	if o.Logf == nil {
 		o.Logf = func(string, ...any) {}
 	}
-	t := &Transport{o: o, listener: l, lines: map[string]*sender{}, open: map[net.Conn]bool{}, logged: map[string]bool{}}
+	t := &Transport{o: o, listener: l, senders: map[string]*sender{}, open: map[net.Conn]bool{}, logged: map[string]bool{}}
 	t.ctx, t.stop = context.WithCancel(context.Background())
 	t.wait.Add(1)
 	go t.accept()
@@ -117,14 +117,14 @@ func (t *Transport) Send(to string, b []byte) {
 	if t.ctx.Err() != nil {
 		return
 	}
-	l := t.lines[to]
-	if l == nil {
-		l = &sender{t: t, to: to, wake: make(chan struct{}, 1)}
-		t.lines[to] = l
+	s := t.senders[to]
+	if s == nil {
+		s = &sender{t: t, to: to, wake: make(chan struct{}, 1)}
+		t.senders[to] = s
 		t.wait.Add(1)
-		go l.run()
+		go s.run()
 	}
-	if !l.push(b) {
+	if !s.push(b) {
 		t.Dropped.Add(1)
 	}
 }
