@@ -8,10 +8,9 @@ import (
 	"github.com/reckon-bench/reckon/systems/internal/gossip/riblt"
 )
 
-// Filtered is a Finder for sets that have been apart for long. Symbols cost some 18 bytes for each
-// id of the difference; where that is more than a tenth of the sets, it is cheaper to tell all that
-// one has by Bloom filters of a byte an id. Each side learns so what the other surely lacks, a
-// range of ids at a time, and symbols find the few that the filters hid.
+// Filtered is a Finder for sets that differ a lot. Symbols cost about 18 bytes for each id of the difference. If that
+// is more than a tenth of the sets, Bloom filters of one byte per id are cheaper. They show each side what the other
+// certainly lacks, one range of ids at a time. Symbols then find the few ids that false positives hid.
 type Filtered struct {
 	code   riblt.Code
 	sketch *riblt.Sketch // of the local set, with what was found put right
@@ -50,7 +49,7 @@ func (f *Filtered) Query() []byte {
 	return append(b, newBloom(ids)...)
 }
 
-// Answered takes what the other surely has alone, and its own filter.
+// Answered takes the ids that certainly only the peer has, and the peer's filter.
 func (f *Filtered) Answered(answer []byte) error {
 	if f.rest != nil {
 		return f.rest.Answered(answer)
@@ -75,7 +74,11 @@ func (f *Filtered) Answered(answer []byte) error {
 	}
 	if f.from = to + 1; to == math.MaxUint64 {
 		hidden := (len(f.onlyRemote) + len(f.onlyLocal)) / 40
-		f.rest = &symbolFinder{decoder: riblt.NewDecoder(f.code, f.sketch.Len()), local: f.sketch.Clone(), ask: initialSymbolCount(hidden), last: true}
+		f.rest = &symbolFinder{
+			decoder: riblt.NewDecoder(f.code, f.sketch.Len()), local: f.sketch.Clone(),
+			nextCount:  initialSymbolCount(hidden),
+			lastResort: true,
+		}
 	}
 	return nil
 }
@@ -114,11 +117,11 @@ func (v Filters) Answer(query []byte) ([]byte, error) {
 	return codec.AppendString(b, string(newBloom(ids))), nil
 }
 
-// bloom is a Bloom filter with 8 bits for each id, of which 2.2 % that are not there seem to be.
+// bloom is a Bloom filter with 8 bits for each id, and 2.2 % false positives.
 type bloom []byte
 
-// bloomPlaces is how many bits an id sets: 8 ln 2, rounded.
-const bloomPlaces = 6
+// bloomHashes is how many bits an id sets: 8 ln 2, rounded.
+const bloomHashes = 6
 
 func newBloom(ids []uint64) bloom {
 	b := make(bloom, len(ids)+1)
@@ -141,7 +144,7 @@ func (b bloom) has(id uint64) bool {
 
 // bitPositions derives the bits from two halves (Kirsch, Mitzenmacher: Less Hashing, Same Performance,
 // 2006). Ids are random, but those of a range share their first bits, so they are mixed.
-func (b bloom) bitPositions(id uint64) (at [bloomPlaces]uint64) {
+func (b bloom) bitPositions(id uint64) (at [bloomHashes]uint64) {
 	id *= 0x9e3779b97f4a7c15
 	id ^= id >> 29
 	id *= 0xbf58476d1ce4e5b9

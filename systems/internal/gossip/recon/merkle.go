@@ -16,9 +16,9 @@ type merkle struct {
 }
 
 const (
-	levels  = 4 // below the root
-	bitsPer = 4 // each node has 16 children
-	buckets = 1 << (levels * bitsPer)
+	levels       = 4 // below the root
+	bitsPerLevel = 4 // each node has 16 children
+	buckets      = 1 << (levels * bitsPerLevel)
 	// maxNodesPerQuery bounds how many nodes one query asks for.
 	maxNodesPerQuery = 1024
 )
@@ -26,12 +26,12 @@ const (
 func newMerkle() *merkle {
 	m := &merkle{}
 	for level := range m.digests {
-		m.digests[level] = make([]uint64, 1<<(level*bitsPer))
+		m.digests[level] = make([]uint64, 1<<(level*bitsPerLevel))
 	}
 	return m
 }
 
-func bucketOf(id uint64) uint64 { return id >> (64 - levels*bitsPer) }
+func bucketOf(id uint64) uint64 { return id >> (64 - levels*bitsPerLevel) }
 
 func (m *merkle) Add(id uint64) {
 	leaf := &m.leaves[bucketOf(id)]
@@ -49,7 +49,7 @@ func (m *merkle) Remove(id uint64) {
 
 func (m *merkle) change(id, by uint64) {
 	for level := range m.digests {
-		m.digests[level][bucketOf(id)>>((levels-level)*bitsPer)] += by
+		m.digests[level][bucketOf(id)>>((levels-level)*bitsPerLevel)] += by
 	}
 }
 
@@ -93,14 +93,14 @@ func (t *tree) Answer(query []byte) ([]byte, error) {
 	var b []byte
 	for range n {
 		at := node{r.Uint(), r.Uint()}
-		if r.Err() != nil || at.level > levels || at.index >= 1<<(at.level*bitsPer) {
+		if r.Err() != nil || at.level > levels || at.index >= 1<<(at.level*bitsPerLevel) {
 			return nil, ErrMalformed
 		}
 		if at.level == levels {
 			b = codec.AppendIDs(b, t.leaves[at.index])
 			continue
 		}
-		for _, digest := range t.digests[at.level+1][at.index<<bitsPer:][:1<<bitsPer] {
+		for _, digest := range t.digests[at.level+1][at.index<<bitsPerLevel:][:1<<bitsPerLevel] {
 			b = codec.AppendUint64(b, digest)
 		}
 	}
@@ -108,9 +108,9 @@ func (t *tree) Answer(query []byte) ([]byte, error) {
 }
 
 type treeFinder struct {
-	local         *tree
-	todo, under   []node
-	remote, alone []uint64
+	local                 *tree
+	todo, asked           []node
+	onlyRemote, onlyLocal []uint64
 }
 
 func (f *treeFinder) Query() []byte {
@@ -118,9 +118,9 @@ func (f *treeFinder) Query() []byte {
 		return nil
 	}
 	n := min(len(f.todo), maxNodesPerQuery)
-	f.under, f.todo = f.todo[:n:n], f.todo[n:]
+	f.asked, f.todo = f.todo[:n:n], f.todo[n:]
 	b := codec.AppendUint(nil, uint64(n))
-	for _, at := range f.under {
+	for _, at := range f.asked {
 		b = codec.AppendUint(codec.AppendUint(b, at.level), at.index)
 	}
 	return b
@@ -128,23 +128,23 @@ func (f *treeFinder) Query() []byte {
 
 func (f *treeFinder) Answered(answer []byte) error {
 	r := codec.NewReader(answer)
-	for _, at := range f.under {
+	for _, at := range f.asked {
 		if at.level == levels {
 			remote, local := compare(r.IDs(), f.local.leaves[at.index])
-			f.remote, f.alone = append(f.remote, remote...), append(f.alone, local...)
+			f.onlyRemote, f.onlyLocal = append(f.onlyRemote, remote...), append(f.onlyLocal, local...)
 			continue
 		}
-		for child := at.index << bitsPer; child < (at.index+1)<<bitsPer; child++ {
+		for child := at.index << bitsPerLevel; child < (at.index+1)<<bitsPerLevel; child++ {
 			if r.Uint64() != f.local.digests[at.level+1][child] {
 				f.todo = append(f.todo, node{at.level + 1, child})
 			}
 		}
 	}
-	f.under = nil
+	f.asked = nil
 	if r.End() != nil {
 		return ErrMalformed
 	}
 	return nil
 }
 
-func (f *treeFinder) Difference() (remote, local []uint64) { return f.remote, f.alone }
+func (f *treeFinder) Difference() (remote, local []uint64) { return f.onlyRemote, f.onlyLocal }

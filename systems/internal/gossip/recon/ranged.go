@@ -12,7 +12,7 @@ type rangeIndex struct {
 }
 
 const (
-	branch = 16 // into how many parts a range is split
+	rangeFanout = 16 // into how many parts a range is split
 	// maxListedIDs is the size up to which a range is sent as ids instead of fingerprints.
 	maxListedIDs = 16
 	// maxRangesPerQuery bounds how many ranges one query asks for.
@@ -38,7 +38,7 @@ type span struct{ low, high uint64 }
 
 // split returns the range in up to 16 parts of nearly one width.
 func (s span) split() (parts []span) {
-	width := (s.high-s.low)/branch + 1
+	width := (s.high-s.low)/rangeFanout + 1
 	for low := s.low; ; low += width {
 		high := low + width - 1
 		if high >= s.high || high < low {
@@ -88,10 +88,10 @@ func (v rangeView) Answer(query []byte) ([]byte, error) {
 }
 
 type rangeFinder struct {
-	local         []uint64
-	todo          []span
-	under         []span // those that the last query asked for
-	remote, alone []uint64
+	local                 []uint64
+	todo                  []span
+	asked                 []span // those that the last query asked for
+	onlyRemote, onlyLocal []uint64
 }
 
 func (f *rangeFinder) Query() []byte {
@@ -99,9 +99,9 @@ func (f *rangeFinder) Query() []byte {
 		return nil
 	}
 	n := min(len(f.todo), maxRangesPerQuery)
-	f.under, f.todo = f.todo[:n:n], f.todo[n:]
+	f.asked, f.todo = f.todo[:n:n], f.todo[n:]
 	b := codec.AppendUint(nil, uint64(n))
-	for _, s := range f.under {
+	for _, s := range f.asked {
 		b = codec.AppendUint64(codec.AppendUint64(b, s.low), s.high)
 	}
 	return b
@@ -109,11 +109,11 @@ func (f *rangeFinder) Query() []byte {
 
 func (f *rangeFinder) Answered(answer []byte) error {
 	r := codec.NewReader(answer)
-	for _, s := range f.under {
+	for _, s := range f.asked {
 		mine := idsBetween(f.local, s.low, s.high)
 		if r.Bool() {
 			remote, local := compare(r.IDs(), mine)
-			f.remote, f.alone = append(f.remote, remote...), append(f.alone, local...)
+			f.onlyRemote, f.onlyLocal = append(f.onlyRemote, remote...), append(f.onlyLocal, local...)
 			continue
 		}
 		if s.low == s.high {
@@ -127,11 +127,11 @@ func (f *rangeFinder) Answered(answer []byte) error {
 			}
 		}
 	}
-	f.under = nil
+	f.asked = nil
 	if r.End() != nil {
 		return ErrMalformed
 	}
 	return nil
 }
 
-func (f *rangeFinder) Difference() (remote, local []uint64) { return f.remote, f.alone }
+func (f *rangeFinder) Difference() (remote, local []uint64) { return f.onlyRemote, f.onlyLocal }

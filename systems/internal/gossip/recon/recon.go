@@ -63,7 +63,7 @@ type Finder interface {
 func New(method string, salt uint64, symbols int) (Index, error) {
 	switch method {
 	case "riblt":
-		return newSketched(salt, symbols), nil
+		return newSketchIndex(salt, symbols), nil
 	case "range":
 		return &rangeIndex{ids: map[uint64]struct{}{}}, nil
 	case "merkle":

@@ -19,7 +19,7 @@ const (
 	answerSymbols = 8192
 )
 
-func newSketched(salt uint64, symbols int) *sketchIndex {
+func newSketchIndex(salt uint64, symbols int) *sketchIndex {
 	code := riblt.NewCode(salt)
 	return &sketchIndex{code: code, sketch: riblt.NewSketch(code, symbols)}
 }
@@ -51,9 +51,9 @@ func initialSymbolCount(expected int) int {
 
 func (s *sketchIndex) Find(expected int) Finder {
 	return &symbolFinder{
-		decoder: riblt.NewDecoder(s.code, s.sketch.Len()),
-		local:   s.sketch.Clone(),
-		ask:     initialSymbolCount(expected),
+		decoder:   riblt.NewDecoder(s.code, s.sketch.Len()),
+		local:     s.sketch.Clone(),
+		nextCount: initialSymbolCount(expected),
 	}
 }
 
@@ -77,11 +77,11 @@ func (v *symbolView) Answer(query []byte) ([]byte, error) {
 }
 
 type symbolFinder struct {
-	decoder *riblt.Decoder
-	local   *riblt.Sketch
-	ask     int
+	decoder   *riblt.Decoder
+	local     *riblt.Sketch
+	nextCount int
 
-	last          bool    // there is no cheaper way, however large the difference is
+	lastResort    bool    // there is no other method to fall back on
 	net           float64 // how many more ids the other set has, by symbol 0
 	spread, scale float64 // sums over the symbols: squared deviations of their counts, and those that one id causes
 }
@@ -94,7 +94,7 @@ func (f *symbolFinder) Query() []byte {
 		return nil
 	}
 	b := codec.AppendUint(nil, uint64(f.decoder.Len()))
-	return codec.AppendUint(b, uint64(min(f.ask, answerSymbols, f.local.Len()-f.decoder.Len())))
+	return codec.AppendUint(b, uint64(min(f.nextCount, answerSymbols, f.local.Len()-f.decoder.Len())))
 }
 
 func (f *symbolFinder) Answered(answer []byte) error {
@@ -130,7 +130,7 @@ const minIDsForFilters = 8192
 // shouldUseFilters reports whether the difference seems to be more than a sixth of the larger set, or more than
 // the sketch can hold: Filtered finds it with fewer bytes.
 func (f *symbolFinder) shouldUseFilters(remote uint64) bool {
-	if f.last || f.decoder.Done() || f.scale == 0 || f.decoder.Len() < firstSymbols {
+	if f.lastResort || f.decoder.Done() || f.scale == 0 || f.decoder.Len() < firstSymbols {
 		return false
 	}
 	size, ids := f.spread/f.scale, float64(max(int64(remote), f.local.At(0).Count))
@@ -164,7 +164,7 @@ func (f *symbolFinder) planNextQuery() {
 		}
 		want = max(want, min(target, 64*have))
 	}
-	f.ask = want - have
+	f.nextCount = want - have
 }
 
 func (f *symbolFinder) Difference() (remote, local []uint64) { return f.decoder.Difference() }
