@@ -4,11 +4,11 @@ import "container/heap"
 
 // Decoder recovers the difference of two sets from the symbols of both, in order from symbol 0.
 type Decoder struct {
-	code    Code
-	cells   []Symbol // of the difference, without the ids decoded so far
-	decoded walks    // by the next symbol that they are part of, beyond the cells
-	ripe    []uint64 // indices of cells that may hold one id alone
-	limit   int
+	code       Code
+	cells      []Symbol // of the difference, without the ids decoded so far
+	decoded    walks    // by the next symbol that they are part of, beyond the cells
+	candidates []uint64 // indices of cells that may hold one id alone
+	limit      int
 
 	remote, local []uint64
 }
@@ -27,15 +27,15 @@ func (d *Decoder) Add(remote, local Symbol) {
 		heap.Fix(&d.decoded, 0)
 	}
 	d.cells = append(d.cells, cell)
-	d.ripe = append(d.ripe, i)
+	d.candidates = append(d.candidates, i)
 	d.peel()
 }
 
 // peel takes ids that stand alone in a symbol out of all symbols, until none does.
 func (d *Decoder) peel() {
-	for len(d.ripe) > 0 && !d.Failed() {
-		i := d.ripe[len(d.ripe)-1]
-		d.ripe = d.ripe[:len(d.ripe)-1]
+	for len(d.candidates) > 0 && !d.Failed() {
+		i := d.candidates[len(d.candidates)-1]
+		d.candidates = d.candidates[:len(d.candidates)-1]
 		c := d.cells[i]
 		if (c.Count != 1 && c.Count != -1) || d.code.Check(c.ID) != c.Check {
 			continue
@@ -56,7 +56,7 @@ func (d *Decoder) remove(id uint64, check uint32, sign int64) {
 		c := &d.cells[w.index]
 		c.add(id, check, -sign)
 		if c.Count == 1 || c.Count == -1 {
-			d.ripe = append(d.ripe, w.index)
+			d.candidates = append(d.candidates, w.index)
 		}
 	}
 	heap.Push(&d.decoded, walker{w, id, sign})

@@ -7,7 +7,7 @@ import "slices"
 type Sketch struct {
 	code   Code
 	blocks []*block
-	own    []bool // of the blocks: no clone has it
+	own    []bool // for each block, whether no clone shares it
 	cells  int
 }
 
@@ -46,8 +46,7 @@ func (s *Sketch) apply(id uint64, sign int64) {
 	}
 }
 
-// Clone returns the sketch as it is now. It costs little, and each later change of either a copy of
-// the symbols around those that it touches.
+// Clone returns a copy-on-write copy. A later change of either sketch copies only the blocks that it touches.
 func (s *Sketch) Clone() *Sketch {
 	clear(s.own)
 	return &Sketch{code: s.code, blocks: slices.Clone(s.blocks), own: make([]bool, len(s.own)), cells: s.cells}
