@@ -37,11 +37,11 @@ func (l *log) open(load func(record []byte) error) error {
 	if err != nil {
 		return fmt.Errorf("open log: %w", err)
 	}
-	right, err := wal.Frames(bytes.NewReader(b), load)
+	validBytes, err := wal.Frames(bytes.NewReader(b), load)
 	if err != nil && !errors.Is(err, wal.ErrDamaged) {
-		return fmt.Errorf("open log at byte %d: %w", right, err)
+		return fmt.Errorf("open log at byte %d: %w", validBytes, err)
 	}
-	l.size = int(right)
+	l.size = int(validBytes)
 	if err := errors.Join(d.Truncate(name, l.size), d.SyncNow(name)); err != nil {
 		return fmt.Errorf("open log: %w", err)
 	}
@@ -68,7 +68,7 @@ func (l *log) commit() {
 	l.busy = true
 	m, d := l.member, l.member.env.Disk()
 	if err := d.Write(name, l.size, b, nil); err != nil {
-		// As an event of its own: the core is not asked for more effects while it is being asked.
+		// Report the failure in a separate event, because the core is not reentrant.
 		m.env.After(0, func() {
 			l.queue, l.busy = nil, false
 			m.dispatch(m.core.Failed(m.now(), err))
@@ -86,8 +86,7 @@ func (l *log) commit() {
 	}))
 }
 
-// next goes on after a sync: with a snapshot where one is due and nothing waits, else with what
-// waits.
+// next continues after a sync. It commits the queued records, or else writes a snapshot if one is due.
 func (l *log) next() {
 	l.busy = false
 	switch {
@@ -98,8 +97,7 @@ func (l *log) next() {
 	}
 }
 
-// compact has a snapshot take the log's place: the new file is whole on the disk before it gets the
-// name.
+// compact replaces the log by a snapshot. The new file is synced before it is renamed.
 func (l *log) compact() {
 	m, d := l.member, l.member.env.Disk()
 	var b []byte

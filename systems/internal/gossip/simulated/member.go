@@ -91,7 +91,8 @@ func (m *Member) dispatch(e core.Effects) {
 	for _, s := range e.Sends {
 		if to := slices.Index(m.o.Nodes, s.To); to >= 0 {
 			m.env.Send(network.Packet{
-				To: to, Size: frameOverhead + len(s.Bytes), Hash: xxhash.Sum64(s.Bytes), Stream: true, Patience: peer.UserTimeout, Payload: message{s.Bytes},
+				To: to, Size: frameOverhead + len(s.Bytes), Hash: xxhash.Sum64(s.Bytes), Stream: true,
+				Patience: peer.UserTimeout, Payload: message{s.Bytes},
 			})
 		}
 	}
@@ -166,7 +167,10 @@ func (m *Member) Status() node.Status {
 	serves := m.core.Ready() == nil
 	seq, index := m.core.Seq()
 	root := m.core.Data().Root()
-	return node.Status{Serves: serves, Leads: serves, Term: m.o.Rank(m.env.Name()), Revision: api.Revision(seq, index), Hash: uint32(root.Lo)}
+	return node.Status{
+		Serves: serves, Leads: serves, Term: m.o.Rank(m.env.Name()), Revision: api.Revision(seq, index),
+		Hash: uint32(root.Lo),
+	}
 }
 
 // Changes returns nothing: no member knows all changes there were.
