@@ -31,8 +31,8 @@ const maxStartsKept = 6
 // Seen holds the known starts of other members, by their ids. Earlier starts are kept, because they reveal a member
 // that has restarted from an older copy of its disk.
 type Seen struct {
-	of      map[uint64][]Start
-	unsaved map[uint64]bool // members of whom there is news that is not on disk
+	byMember map[uint64][]Start
+	unsaved  map[uint64]bool // members of whom there is news that is not on disk
 }
 
 // New returns what is known at first: nothing.
@@ -43,7 +43,7 @@ func (s *Seen) See(id uint64, at Start) {
 	if at.ID == 0 {
 		return
 	}
-	all := s.of[id]
+	all := s.byMember[id]
 	i := slices.IndexFunc(all, func(o Start) bool { return o.ID == at.ID })
 	switch {
 	case i < 0:
@@ -55,7 +55,7 @@ func (s *Seen) See(id uint64, at Start) {
 	default:
 		return
 	}
-	s.of[id] = all
+	s.byMember[id] = all
 	s.unsaved[id] = true
 }
 
@@ -66,12 +66,12 @@ func (s *Seen) Load(id uint64, at Start) {
 }
 
 // Of returns the starts that were seen of a member.
-func (s *Seen) Of(id uint64) []Start { return s.of[id] }
+func (s *Seen) Of(id uint64) []Start { return s.byMember[id] }
 
 // All calls do with all that is known.
 func (s *Seen) All(do func(id uint64, at Start)) {
-	for _, id := range slices.Sorted(maps.Keys(s.of)) {
-		for _, at := range s.of[id] {
+	for _, id := range slices.Sorted(maps.Keys(s.byMember)) {
+		for _, at := range s.byMember[id] {
 			do(id, at)
 		}
 	}
@@ -80,7 +80,7 @@ func (s *Seen) All(do func(id uint64, at Start)) {
 // Save calls do with what is not on disk yet, and counts it as saved.
 func (s *Seen) Save(do func(id uint64, at Start)) {
 	for _, id := range slices.Sorted(maps.Keys(s.unsaved)) {
-		for _, at := range s.of[id] {
+		for _, at := range s.byMember[id] {
 			do(id, at)
 		}
 	}
@@ -100,12 +100,18 @@ func AppendAll(b []byte, ids []uint64, of func(id uint64) []Start) []byte {
 	return b
 }
 
+// The sizes of the shortest encodings.
+const (
+	minMemberBytes = 9
+	minStartBytes  = 10
+)
+
 // ReadAll reads what AppendAll wrote.
 func ReadAll(r *codec.Reader) map[uint64][]Start {
 	seen := map[uint64][]Start{}
-	for range r.Count(9) {
+	for range r.Count(minMemberBytes) {
 		id := r.Uint64()
-		for range r.Count(10) {
+		for range r.Count(minStartBytes) {
 			seen[id] = append(seen[id], Read(r))
 		}
 	}
