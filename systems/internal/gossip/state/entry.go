@@ -33,7 +33,7 @@ type Sum struct{ Hi, Lo uint64 }
 // ID returns the entry's element in the set that replicas reconcile.
 func (e *Entry) ID() uint64 { return e.sum.Lo }
 
-// Sum returns what [Map.Add] computed of the entry's content.
+// Sum returns what [Map.Merge] computed of the entry's content.
 func (e *Entry) Sum() Sum { return e.sum }
 
 // Compare orders entries of one key: the later wins. It looks at content where stamps are equal,
@@ -96,9 +96,12 @@ func AppendAll(b []byte, entries []*Entry) []byte {
 	return b
 }
 
+// minEntryBytes is a lower bound on the size of an encoded entry.
+const minEntryBytes = 19
+
 // ReadAll reads what AppendAll wrote.
 func ReadAll(r *codec.Reader) (entries []*Entry) {
-	for range r.Count(19) {
+	for range r.Count(minEntryBytes) {
 		entries = append(entries, Read(r))
 	}
 	return entries

@@ -18,7 +18,7 @@ type Map struct {
 	k0, k1     uint64 // the key of the sums
 	tree       *btree.BTreeG[*Entry]
 	byID       map[uint64]*Entry
-	tombstones map[string]*Entry // the tombstones
+	tombstones map[string]*Entry // by key
 	index      recon.Index
 	root       Root
 	buffer     []byte
