@@ -16,8 +16,11 @@ import (
 // magic begins every file, with the format's version as its last byte.
 const magic = "RKGOSSP\x01"
 
-// frameHead is a frame's length and checksum.
-const frameHead = 8
+// headerBytes is the size of a file's header: magic and the cluster's id.
+const headerBytes = int64(len(magic) + 8)
+
+// frameHeaderBytes is a frame's length and checksum.
+const frameHeaderBytes = 8
 
 // maxFrameBytes is the longest record. A length beyond it is damage.
 const maxFrameBytes = 64 << 20
@@ -36,20 +39,20 @@ func AppendFrame(b, record []byte) []byte {
 // ErrDamaged is the error of a frame that is not as it was written.
 var ErrDamaged = errors.New("damaged frame")
 
-// Frames reads frames until the end, or the first that is damaged, and returns how many bytes were
-// right. The record is valid during the call only.
-func Frames(r io.Reader, do func(record []byte) error) (right int64, err error) {
-	var head [frameHead]byte
+// Frames reads frames until the end or the first damaged one, and returns the size of the valid frames. The record is
+// valid only during the call of do.
+func Frames(r io.Reader, do func(record []byte) error) (validBytes int64, err error) {
+	var head [frameHeaderBytes]byte
 	var buffer []byte
 	for {
 		if _, err := io.ReadFull(r, head[:]); err == io.EOF {
-			return right, nil
+			return validBytes, nil
 		} else if err != nil {
-			return right, ErrDamaged
+			return validBytes, ErrDamaged
 		}
 		n := binary.LittleEndian.Uint32(head[:])
 		if n == 0 || n > maxFrameBytes {
-			return right, ErrDamaged
+			return validBytes, ErrDamaged
 		}
 		if uint32(cap(buffer)) < n {
 			// It grows as bytes come, so that a damaged length costs no memory that the file does
@@ -62,22 +65,22 @@ func Frames(r io.Reader, do func(record []byte) error) (right int64, err error) 
 			at := len(buffer)
 			buffer = append(buffer, make([]byte, step)...)
 			if _, err := io.ReadFull(r, buffer[at:]); err != nil {
-				return right, ErrDamaged
+				return validBytes, ErrDamaged
 			}
 		}
 		if crc32.Checksum(buffer, castagnoli) != binary.LittleEndian.Uint32(head[4:]) {
-			return right, ErrDamaged
+			return validBytes, ErrDamaged
 		}
 		if err := do(buffer); err != nil {
-			return right, err
+			return validBytes, err
 		}
-		right += frameHead + int64(n)
+		validBytes += frameHeaderBytes + int64(n)
 	}
 }
 
 // replay loads the newest snapshot and all segments since, and opens the last.
 func (l *Log) replay(load func([]byte) error) error {
-	logs, snaps, err := list(l.o.Dir)
+	logs, snaps, err := listFiles(l.o.Dir)
 	if err != nil {
 		return fmt.Errorf("open log: %w", err)
 	}
@@ -108,13 +111,13 @@ func (l *Log) replay(load func([]byte) error) error {
 		}
 		return nil
 	}
-	l.since = l.size
+	l.sinceSnapshot = l.size
 	return nil
 }
 
 // checkHeader reads a file's header, and returns an error unless its format and cluster match.
 func (l *Log) checkHeader(f *os.File, r io.Reader) error {
-	head := make([]byte, len(magic)+8)
+	head := make([]byte, headerBytes)
 	if _, err := io.ReadFull(r, head); err != nil {
 		return io.ErrUnexpectedEOF
 	}
@@ -122,7 +125,8 @@ func (l *Log) checkHeader(f *os.File, r io.Reader) error {
 	case string(head[:len(magic)-1]) != magic[:len(magic)-1]:
 		return fmt.Errorf("%s is no log of a gossip store", f.Name())
 	case head[len(magic)-1] != magic[len(magic)-1]:
-		return fmt.Errorf("%s has version %d of the format: this program knows version %d", f.Name(), head[len(magic)-1], magic[len(magic)-1])
+		return fmt.Errorf("%s has version %d of the format: this program knows version %d",
+			f.Name(), head[len(magic)-1], magic[len(magic)-1])
 	case binary.LittleEndian.Uint64(head[len(magic):]) != l.o.Cluster:
 		return fmt.Errorf("%s belongs to another cluster", f.Name())
 	}
@@ -142,7 +146,6 @@ func (l *Log) loadSegment(number uint64, last bool, load func([]byte) error) err
 		}
 	}()
 	r := bufio.NewReaderSize(f, 1<<20)
-	headSize := int64(len(magic) + 8)
 	err = l.checkHeader(f, r)
 	if last && errors.Is(err, io.ErrUnexpectedEOF) { // the crash came as it was begun
 		return l.startSegment(number)
@@ -150,16 +153,16 @@ func (l *Log) loadSegment(number uint64, last bool, load func([]byte) error) err
 	if err != nil {
 		return err
 	}
-	right, err := Frames(r, load)
+	validBytes, err := Frames(r, load)
 	switch {
 	case errors.Is(err, ErrDamaged) && last:
-		if err := l.cutTail(f, headSize+right); err != nil {
+		if err := l.cutTail(f, headerBytes+validBytes); err != nil {
 			return err
 		}
 	case errors.Is(err, ErrDamaged):
-		return fmt.Errorf("%s is damaged at byte %d", f.Name(), headSize+right)
+		return fmt.Errorf("%s is damaged at byte %d", f.Name(), headerBytes+validBytes)
 	case err != nil:
-		return fmt.Errorf("%s at byte %d: %w", f.Name(), headSize+right, err)
+		return fmt.Errorf("%s at byte %d: %w", f.Name(), headerBytes+validBytes, err)
 	}
 	if last {
 		// A process that was killed may have written what it did not sync. What is read now will be
@@ -168,7 +171,7 @@ func (l *Log) loadSegment(number uint64, last bool, load func([]byte) error) err
 			return err
 		}
 		keep = true
-		l.file, l.number, l.size = f, number, headSize+right
+		l.file, l.number, l.size = f, number, headerBytes+validBytes
 	}
 	return nil
 }
@@ -240,16 +243,16 @@ func (l *Log) loadSnapshot(number uint64, load func([]byte) error) error {
 	if err := l.checkHeader(f, r); err != nil {
 		return err
 	}
-	whole := false
-	right, err := Frames(r, func(record []byte) error {
+	complete := false
+	validBytes, err := Frames(r, func(record []byte) error {
 		if len(record) == 1 && record[0] == snapshotEnd {
-			whole = true
+			complete = true
 			return nil
 		}
 		return load(record)
 	})
-	if errors.Is(err, ErrDamaged) || (err == nil && !whole) {
-		return fmt.Errorf("%s is damaged at byte %d", f.Name(), int64(len(magic)+8)+right)
+	if errors.Is(err, ErrDamaged) || (err == nil && !complete) {
+		return fmt.Errorf("%s is damaged at byte %d", f.Name(), headerBytes+validBytes)
 	}
 	return err
 }

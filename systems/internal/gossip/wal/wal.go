@@ -66,13 +66,13 @@ type Log struct {
 	wake   chan struct{}
 	closed bool
 
-	file     *os.File
-	number   uint64 // of the open segment
-	size     int64  // of it
-	since    int64  // bytes since the last snapshot was begun
-	buffer   []byte
-	dirty    bool
-	snapping chan struct{} // closed when no snapshot is being written
+	file          *os.File
+	number        uint64 // of the open segment
+	size          int64  // of it
+	sinceSnapshot int64  // bytes since the last snapshot was begun
+	buffer        []byte
+	dirty         bool
+	snapshotDone  chan struct{} // closed when no snapshot is being written
 }
 
 type record struct {
@@ -92,8 +92,8 @@ func Open(o Options, load func(record []byte) error) (*Log, error) {
 	if err := os.MkdirAll(o.Dir, 0o700); err != nil {
 		return nil, fmt.Errorf("open log: %w", err)
 	}
-	l := &Log{o: o, wake: make(chan struct{}, 1), snapping: make(chan struct{})}
-	close(l.snapping)
+	l := &Log{o: o, wake: make(chan struct{}, 1), snapshotDone: make(chan struct{})}
+	close(l.snapshotDone)
 	if err := l.lockDir(); err != nil {
 		return nil, err
 	}
@@ -138,9 +138,12 @@ func (l *Log) Discard() {
 
 // Events are what Run calls, one at a time.
 type Events struct {
-	Written  func(id uint64)                          // the record and all before it are as durable as asked for
-	Failed   func(err error)                          // nothing of what was submitted since the last Written is on disk; call Discard
-	Snapshot func() func(yield func(rec []byte) bool) // the state after the last Written, to be read later
+	// Written reports that the record and all before it are as durable as configured.
+	Written func(id uint64)
+	// Failed reports that nothing submitted since the last Written is on disk. It must call Discard.
+	Failed func(err error)
+	// Snapshot returns the state after the last Written, to be read later.
+	Snapshot func() func(yield func(rec []byte) bool)
 }
 
 // Run writes what is submitted until Close, and then returns nil; any other return is an ErrFatal.
@@ -195,12 +198,12 @@ func (l *Log) commit(batch []record, ev Events) error {
 	}
 	l.dirty = l.o.Durability == Interval
 	l.size += int64(len(l.buffer))
-	l.since += int64(len(l.buffer))
+	l.sinceSnapshot += int64(len(l.buffer))
 	if cap(l.buffer) > 16<<20 {
 		l.buffer = nil
 	}
 	ev.Written(batch[len(batch)-1].id)
-	if l.since >= l.o.Compact && l.snapshotIdle() {
+	if l.sinceSnapshot >= l.o.Compact && l.snapshotIdle() {
 		return l.snapshot(ev)
 	}
 	return nil
@@ -220,7 +223,7 @@ func (l *Log) syncIfDirty() error {
 
 func (l *Log) snapshotIdle() bool {
 	select {
-	case <-l.snapping:
+	case <-l.snapshotDone:
 		return true
 	default:
 		return false
@@ -239,7 +242,7 @@ func (l *Log) Close() {
 }
 
 func (l *Log) finish() error {
-	<-l.snapping
+	<-l.snapshotDone
 	defer l.lock.Close()
 	if err := syncData(l.file); err != nil {
 		return fmt.Errorf("%w: sync: %w", ErrFatal, err)
@@ -247,20 +250,20 @@ func (l *Log) finish() error {
 	return l.file.Close()
 }
 
-// snapshot begins the next segment, and has the state before it written to a file of its own.
+// snapshot begins the next segment, and writes the state before it to a snapshot file in the background.
 func (l *Log) snapshot(ev Events) error {
 	old, number := l.file, l.number+1
-	if err := syncData(old); err != nil { // first: only of the last segment may a loss of power tear off the end
+	if err := syncData(old); err != nil { // first, because only the last segment may have a torn end
 		return fmt.Errorf("%w: sync: %w", ErrFatal, err)
 	}
 	if err := l.startSegment(number); err != nil {
 		l.o.Logf("begin a segment: %v; the log goes on growing", err)
-		l.since = 0
+		l.sinceSnapshot = 0
 		return nil
 	}
 	old.Close()
-	l.since = 0
-	l.snapping = make(chan struct{})
+	l.sinceSnapshot = 0
+	l.snapshotDone = make(chan struct{})
 	state := ev.Snapshot()
 	go func(done chan struct{}) {
 		defer close(done)
@@ -271,7 +274,7 @@ func (l *Log) snapshot(ev Events) error {
 		if err := removeObsolete(l.o.Dir, number); err != nil {
 			l.o.Logf("remove old segments: %v", err)
 		}
-	}(l.snapping)
+	}(l.snapshotDone)
 	return nil
 }
 
@@ -294,7 +297,7 @@ func (l *Log) startSegment(number uint64) error {
 
 // removeObsolete removes files that a snapshot has made obsolete.
 func removeObsolete(dir string, number uint64) error {
-	logs, snaps, err := list(dir)
+	logs, snaps, err := listFiles(dir)
 	if err != nil {
 		return err
 	}
@@ -315,8 +318,8 @@ func removeObsolete(dir string, number uint64) error {
 func logName(n uint64) string  { return fmt.Sprintf("log-%016x", n) }
 func snapName(n uint64) string { return fmt.Sprintf("snap-%016x", n) }
 
-// list finds the segments and snapshots, in order.
-func list(dir string) (logs, snaps []uint64, err error) {
+// listFiles finds the segments and snapshots, in order.
+func listFiles(dir string) (logs, snaps []uint64, err error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return nil, nil, err

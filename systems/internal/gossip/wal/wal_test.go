@@ -144,7 +144,7 @@ func TestKeeps(t *testing.T) {
 			s.wait()
 			s.close()
 		}
-		logs, snaps, err := list(o.Dir)
+		logs, snaps, err := listFiles(o.Dir)
 		if err != nil || len(snaps) != 1 || len(logs) > 2 || logs[0] < 2 {
 			t.Errorf("%s: segments %v and snapshots %v are left, %v", d, logs, snaps, err)
 		}
@@ -223,7 +223,7 @@ func TestSegmentsEndOnDisk(t *testing.T) {
 		if err := l.snapshot(Events{}); !errors.Is(err, ErrFatal) {
 			t.Errorf("%s: a segment that cannot be synced: %v", d, err)
 		}
-		if logs, _, err := list(dir); err != nil || len(logs) != 1 {
+		if logs, _, err := listFiles(dir); err != nil || len(logs) != 1 {
 			t.Errorf("%s: segments %v, %v", d, logs, err)
 		}
 	}
@@ -240,7 +240,7 @@ func TestDamageIsAnError(t *testing.T) {
 		s.wait()
 	}
 	s.close()
-	_, snaps, err := list(dir)
+	_, snaps, err := listFiles(dir)
 	if err != nil || len(snaps) != 1 {
 		t.Fatal(snaps, err)
 	}
