@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -48,13 +47,15 @@ func (w *wan) Contradiction() error {
 	list := strings.Join(w.places, ",")
 	switch n := w.number.count(w.nodes); {
 	case w.number.set && len(w.places) > n:
-		return fmt.Errorf("--wan-regions %s: %d regions for the %d nodes of --number-nodes, which can be left out", list, len(w.places), n)
+		return fmt.Errorf("--wan-regions %s: %d regions for the %d nodes of --number-nodes, which can be left out",
+			list, len(w.places), n)
 	case !w.number.set && len(w.places) == 1:
 		w.nodes = n
 		if _, _, err := w.nodeRegions(); err != nil {
 			return nil // Layout reports the unknown region
 		}
-		return fmt.Errorf("--wan-regions %s: one region is one node; name one for each, as in %s,%s,%s (nodes may share one), or give --number-nodes 1", list, list, list, list)
+		return fmt.Errorf("--wan-regions %s: one region is one node; name one for each, "+
+			"as in %s,%s,%s (nodes may share one), or give --number-nodes 1", list, list, list, list)
 	}
 	return nil
 }
@@ -77,17 +78,18 @@ func (w *wan) nodeRegions() (m regions, places []int, err error) {
 	default:
 		m = w.matrix.regions
 	}
-	where, flag := w.places, "--wan-regions "+strings.Join(w.places, ",")
-	if len(where) == 0 {
-		where, flag = m.names, "--wan-matrix"
+	names, flag := w.places, "--wan-regions "+strings.Join(w.places, ",")
+	if len(names) == 0 {
+		names, flag = m.names, "--wan-matrix"
 	}
-	if len(where) < w.nodes {
-		return m, nil, fmt.Errorf("%s: %d regions for %d nodes; name one for each in --wan-regions (nodes may share one), or take fewer --number-nodes", flag, len(where), w.nodes)
+	if len(names) < w.nodes {
+		return m, nil, fmt.Errorf("%s: %d regions for %d nodes; name one for each in --wan-regions (nodes may share "+
+			"one), or take fewer --number-nodes", flag, len(names), w.nodes)
 	}
-	for _, name := range where[:w.nodes] {
+	for _, name := range names[:w.nodes] {
 		i, err := m.index(name)
 		switch {
-		case err != nil && w.matrix.word == publicCloud && flags.Nearest(foldName(name), m.names) == "":
+		case err != nil && w.matrix.builtInName == publicCloud && flags.Nearest(foldName(name), m.names) == "":
 			return m, nil, fmt.Errorf("--wan-regions: %w; or name all regions yourself, as in dc1,dc1,dc2", err)
 		case err != nil:
 			return m, nil, fmt.Errorf("--wan-regions: %w", err)
@@ -113,19 +115,19 @@ var publicRegions = sync.OnceValue(func() []string {
 
 // customRegions returns the regions of --wan-regions, without latencies, if all names are user-defined. That requires
 // that no matrix was given, and that no name is a public cloud region or a likely misspelling of one.
-func (w *wan) customRegions() (own regions) {
+func (w *wan) customRegions() (custom regions) {
 	if w.matrix.names != nil || len(w.places) == 0 {
 		return regions{}
 	}
 	cloud := publicRegions()
 	for _, name := range w.places {
 		folded := foldName(name)
-		if folded == "" || slices.ContainsFunc(cloud, func(n string) bool { return foldName(n) == folded }) || flags.Nearest(folded, cloud) != "" {
+		if folded == "" || containsRegion(cloud, name) || flags.Nearest(folded, cloud) != "" {
 			return regions{}
 		}
-		if !slices.ContainsFunc(own.names, func(n string) bool { return foldName(n) == folded }) {
-			own.names = append(own.names, regionName(name))
+		if !containsRegion(custom.names, name) {
+			custom.names = append(custom.names, regionName(name))
 		}
 	}
-	return own
+	return custom
 }

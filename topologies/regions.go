@@ -23,12 +23,12 @@ var publicCloudCSV string
 // regions holds the times between named regions.
 type regions struct {
 	names []string
-	// what says what the numbers are: roundTrips, oneWay or unspecified.
-	what string
+	// kind says what the numbers are: roundTrips, oneWay or unspecified.
+	kind string
 	// millis is from the row's region to the column's; NaN where the matrix has nothing.
 	millis [][]float64
-	// wrong holds the cells that are not valid times. Such a cell is an error only if it is used.
-	wrong map[[2]int]string
+	// invalid holds the cells that are not valid times. Such a cell is an error only if it is used.
+	invalid map[[2]int]string
 	// hasUnit is set if the table states the unit of a time.
 	hasUnit bool
 }
@@ -37,32 +37,34 @@ type regions struct {
 const (
 	roundTrips  = "rtt"
 	oneWay      = "one-way"
-	unspecified = "unsaid" // the first cell is something else
+	unspecified = "unsaid" // the first cell says neither
 )
 
 // delay returns the one-way delay between two regions. unit is rtt or one-way; if it is empty, the matrix decides.
 // Within a region the delay is 0 unless the matrix has a value.
 func (m regions) delay(from, to int, unit string) (time.Duration, error) {
 	share := 1.
-	switch cmp.Or(unit, m.what, roundTrips) {
+	switch cmp.Or(unit, m.kind, roundTrips) {
 	case roundTrips:
 		share = 0.5
 	case oneWay:
 	default:
-		return 0, fmt.Errorf("--wan-matrix: its first cell does not say what its milliseconds are: --wan-unit does, %s or %s", roundTrips, oneWay)
+		return 0, fmt.Errorf("--wan-matrix: its first cell does not say what its milliseconds are: "+
+			"--wan-unit does, %s or %s", roundTrips, oneWay)
 	}
 	ms, back := m.millis[from][to], m.millis[to][from]
-	wrong, is := m.wrong[[2]int{from, to}]
+	cell, isInvalid := m.invalid[[2]int{from, to}]
 	switch {
 	case !math.IsNaN(ms):
 		return time.Duration(ms * share * float64(time.Millisecond)), nil
-	case is:
-		_, err := millis(wrong)
-		return 0, fmt.Errorf("--wan-matrix: %q from %s to %s: %w", wrong, m.names[from], m.names[to], err)
+	case isInvalid:
+		_, err := parseMillis(cell)
+		return 0, fmt.Errorf("--wan-matrix: %q from %s to %s: %w", cell, m.names[from], m.names[to], err)
 	case from == to:
 		return 0, nil
 	case !math.IsNaN(back):
-		return 0, fmt.Errorf("--wan-matrix has no time from %s to %s, only the way back: want both, also where they are the same", m.names[from], m.names[to])
+		return 0, fmt.Errorf("--wan-matrix has no time from %s to %s, only the way back: want both, "+
+			"also where they are the same", m.names[from], m.names[to])
 	}
 	return 0, fmt.Errorf("--wan-matrix has no time from %s to %s", m.names[from], m.names[to])
 }
@@ -70,11 +72,11 @@ func (m regions) delay(from, to int, unit string) (time.Duration, error) {
 // text returns the matrix on one line, as Set accepts it.
 func (m regions) text() string {
 	var b strings.Builder
-	b.WriteString(strings.Join(append([]string{cmp.Or(m.what, roundTrips)}, m.names...), ","))
+	b.WriteString(strings.Join(append([]string{cmp.Or(m.kind, roundTrips)}, m.names...), ","))
 	for i, name := range m.names {
 		b.WriteString(";" + name)
 		for to, ms := range m.millis[i] {
-			b.WriteString("," + m.wrong[[2]int{i, to}])
+			b.WriteString("," + m.invalid[[2]int{i, to}])
 			if !math.IsNaN(ms) {
 				b.WriteString(strconv.FormatFloat(ms, 'f', -1, 64))
 			}
@@ -87,15 +89,15 @@ func (m regions) text() string {
 // never prints a file name, so that a recorded plan can be rebuilt without the file.
 type matrixValue struct {
 	regions
-	word     string
-	encoding text.Encoding
+	builtInName string
+	encoding    text.Encoding
 }
 
 func (v *matrixValue) Type() string { return publicCloud + "|FILE" }
 
 func (v *matrixValue) String() string {
-	if v.word != "" || v.names == nil {
-		return v.word
+	if v.builtInName != "" || v.names == nil {
+		return v.builtInName
 	}
 	return v.text()
 }
@@ -109,9 +111,9 @@ func (v *matrixValue) Set(s string) error {
 	if err != nil {
 		return err
 	}
-	v.regions, v.word, v.encoding = read, "", t.Encoding
+	v.regions, v.builtInName, v.encoding = read, "", t.Encoding
 	if s == publicCloud {
-		v.word = s
+		v.builtInName = s
 	}
 	if table.Inline(s) { // recorded plans have milliseconds without a unit
 		return nil
@@ -123,27 +125,28 @@ func (v *matrixValue) open(s string) (*table.Table, error) {
 	if s == publicCloud {
 		return table.Read([]byte(publicCloudCSV))
 	}
-	return table.Open(s, maxMatrix)
+	return table.Open(s, maxMatrixBytes)
 }
 
 // Notes returns what was read from a file, for people.
 func (v *matrixValue) Notes() []string {
-	if v.names == nil || v.word != "" {
+	if v.names == nil || v.builtInName != "" {
 		return nil
 	}
-	least, most := math.Inf(1), 0.
+	lowest, highest := math.Inf(1), 0.
 	measured := map[int]bool{} // regions with times in both directions; other rows may be totals or notes
 	for from, row := range v.millis {
 		for to, ms := range row {
 			if from != to && !math.IsNaN(ms) && !math.IsNaN(v.millis[to][from]) {
-				least, most, measured[from] = min(least, ms), max(most, ms), true
+				lowest, highest, measured[from] = min(lowest, ms), max(highest, ms), true
 			}
 		}
 	}
 	note := fmt.Sprintf("wan-matrix: %d regions", cmp.Or(len(measured), len(v.names)))
-	if most > 0 {
+	if highest > 0 {
 		what := map[string]string{oneWay: "delays", unspecified: "times"}
-		note += fmt.Sprintf(", %s of %v to %v ms", cmp.Or(what[v.what], "round trips"), stats.Round(least, 1), stats.Round(most, 1))
+		note += fmt.Sprintf(", %s of %v to %v ms", cmp.Or(what[v.kind], "round trips"), stats.Round(lowest, 1),
+			stats.Round(highest, 1))
 	}
 	if v.encoding == text.Windows1252 {
 		note += fmt.Sprintf("; the file was read as %s", v.encoding)

@@ -31,7 +31,7 @@ func startsWithDigit(cell string) bool { return strings.IndexAny(cell, "01234567
 
 // isMatrixRow reports whether the second cell is a time or a missing value. In a list of pairs it is a name.
 func isMatrixRow(cells []string) bool {
-	_, err := millis(strings.Replace(cells[1], ",", ".", 1))
+	_, err := parseMillis(strings.Replace(cells[1], ",", ".", 1))
 	return err == nil || table.Missing(cells[1])
 }
 
@@ -62,10 +62,10 @@ func readPairs(t *table.Table) (m regions, err error) {
 	if head := pairCells(rows)[0]; !isPair(head) && !table.Missing(head[2]) {
 		var what string
 		what, unit = table.Heading(" " + head[2])
-		m.what, rows = latencyKind(what), rows[1:]
+		m.kind, rows = latencyKind(what), rows[1:]
 	}
-	if m.what == "" && titleSaysOneWay(titles) {
-		m.what = oneWay
+	if m.kind == "" && titleSaysOneWay(titles) {
+		m.kind = oneWay
 	}
 	if unit == "" {
 		if unit, err = t.Unit(titles, "latency", false); err != nil {
@@ -75,7 +75,7 @@ func readPairs(t *table.Table) (m regions, err error) {
 	if err := t.Numbers(rows, func(column int) bool { return column != 2 }); err != nil {
 		return m, err
 	}
-	place, times := map[string]int{}, map[[2]int]float64{}
+	indexByName, times := map[string]int{}, map[[2]int]float64{}
 	for n, cells := range pairCells(rows) {
 		row := rows[n]
 		if len(cells) != 3 || regionName(cells[0]) == "" || regionName(cells[1]) == "" {
@@ -87,14 +87,14 @@ func readPairs(t *table.Table) (m regions, err error) {
 		var pair [2]int
 		for i, name := range cells[:2] {
 			known := false
-			if pair[i], known = place[foldName(name)]; !known {
-				pair[i] = m.add(regionName(name), place)
+			if pair[i], known = indexByName[foldName(name)]; !known {
+				pair[i] = m.addRegion(regionName(name), indexByName)
 			}
 		}
 		if len(m.names) > maxRegions {
 			return m, fmt.Errorf("line %d: more than %d regions", row.Line, maxRegions)
 		}
-		ms, hasUnit, err := pairTime(cells[2], unit)
+		ms, hasUnit, err := parsePairTime(cells[2], unit)
 		if err != nil {
 			return m, fmt.Errorf("line %d: %q in a list of pairs: %w", row.Line, cells[2], err)
 		}
@@ -107,14 +107,14 @@ func readPairs(t *table.Table) (m regions, err error) {
 	return m, nil
 }
 
-// pairTime returns the milliseconds of a cell, whose number is in the unit unless it has its own.
-func pairTime(cell, unit string) (ms float64, hasUnit bool, err error) {
-	_, notBare := strconv.ParseFloat(cell, 64)
-	if notBare == nil {
+// parsePairTime returns the milliseconds of a cell, whose number is in the unit unless it has its own.
+func parsePairTime(cell, unit string) (ms float64, hasUnit bool, err error) {
+	_, parseErr := strconv.ParseFloat(cell, 64)
+	if parseErr == nil {
 		cell += unit
 	}
-	ms, err = millis(cell)
-	return ms, notBare != nil || unit != "", err
+	ms, err = parseMillis(cell)
+	return ms, parseErr != nil || unit != "", err
 }
 
 // fill makes the matrix of the times between pairs of regions.
@@ -126,7 +126,7 @@ func (m *regions) fill(times map[[2]int]float64) {
 	for pair, ms := range times {
 		from, to := pair[0], pair[1]
 		m.millis[from][to] = ms
-		if _, listed := times[[2]int{to, from}]; !listed && m.what != oneWay {
+		if _, listed := times[[2]int{to, from}]; !listed && m.kind != oneWay {
 			m.millis[to][from] = ms
 		}
 	}

@@ -18,20 +18,20 @@ import (
 
 // Limits of a table of regions: a file's bytes, and its regions.
 const (
-	maxMatrix  = 1 << 20
-	maxRegions = 1000
+	maxMatrixBytes = 1 << 20
+	maxRegions     = 1000
 )
 
 // maxDelay bounds a delay. Light takes less to the moon and back.
 const maxDelay = time.Minute
 
-// wantedMatrix is the form of a table, for errors.
-const wantedMatrix = "want the regions in the first row and in the first column, and milliseconds where they meet"
+// matrixFormatHint is the form of a table, for errors.
+const matrixFormatHint = "want the regions in the first row and in the first column, and milliseconds where they meet"
 
-// readRegions reads a table with regions in its first row and its first column, and the milliseconds
-// from the row's region to the column's. The first cell says what they are: "rtt" (or nothing) for
-// round trips, of which one way is half, or "one-way", with which the two directions may differ. What
-// stands above and below is left out, and a region may lack its row or its column.
+// readRegions reads a list of pairs, or a table with regions in its first row and column. Each cell has the
+// milliseconds from the row's region to the column's. The first cell is "rtt" or empty for round trips, or "one-way",
+// in which case the two directions may differ. Titles and notes around the table are ignored, and a region may lack its
+// row or its column.
 func readRegions(t *table.Table) (m regions, err error) {
 	if len(t.Rows) == 0 {
 		return m, errors.New("empty: want a line of region names, and a line for each region")
@@ -39,7 +39,7 @@ func readRegions(t *table.Table) (m regions, err error) {
 	if isPairList(t.Rows) {
 		return readPairs(t)
 	}
-	at, err := headRow(t.Rows)
+	at, err := findHeaderRow(t.Rows)
 	if err != nil {
 		return m, err
 	}
@@ -48,54 +48,65 @@ func readRegions(t *table.Table) (m regions, err error) {
 		return m, err
 	}
 	what, _ := table.Heading(head.Cell(0))
-	if m.what = latencyKind(what); m.what == "" && titleSaysOneWay(t.Rows[:at]) {
-		m.what = oneWay
+	if m.kind = latencyKind(what); m.kind == "" && titleSaysOneWay(t.Rows[:at]) {
+		m.kind = oneWay
 	}
 	units, err := columnUnits(t, at)
 	if err != nil {
 		return m, err
 	}
-	columns := make([]int, head.Len()) // the place of each column's region
-	place := map[string]int{}
-	for i := 1; i < head.Len(); i++ {
-		name := regionName(head.Cell(i))
-		if columns[i] = -1; name == "" {
-			continue
-		}
-		if _, twice := place[foldName(name)]; twice {
-			return m, fmt.Errorf("region %s has two columns", name)
-		}
-		columns[i] = m.add(name, place)
-	}
-	seen := map[int]bool{}
-	places := make([]int, len(rows))
-	for i, row := range rows {
-		name := regionName(row.Cell(0))
-		if places[i] = -1; name == "" {
-			continue // units, below the names
-		}
-		k, known := place[foldName(name)]
-		if !known {
-			k = m.add(name, place)
-		}
-		if seen[k] {
-			return m, fmt.Errorf("line %d: region %s has two rows", row.Line, name)
-		}
-		places[i], seen[k] = k, true
+	columnRegions, rowRegions, err := m.addRegions(head, rows)
+	if err != nil {
+		return m, err
 	}
 	if len(m.names) > maxRegions {
 		return m, fmt.Errorf("%d regions: must be at most %d", len(m.names), maxRegions)
 	}
-	m.millis, m.wrong = make([][]float64, len(m.names)), map[[2]int]string{}
+	m.millis, m.invalid = make([][]float64, len(m.names)), map[[2]int]string{}
 	for i := range m.millis {
 		m.millis[i] = slices.Repeat([]float64{math.NaN()}, len(m.names))
 	}
 	for i, row := range rows {
-		if err := m.row(row, places[i], columns, units); err != nil {
+		if err := m.addRow(row, rowRegions[i], columnRegions, units); err != nil {
 			return m, fmt.Errorf("line %d: %w", row.Line, err)
 		}
 	}
 	return m, nil
+}
+
+// addRegions adds the regions that the columns and rows name. It returns the index of the region of each, or -1.
+func (m *regions) addRegions(head table.Row, rows []table.Row) (columnRegions, rowRegions []int, err error) {
+	columnRegions = make([]int, head.Len())
+	indexByName := map[string]int{}
+	for i := 1; i < head.Len(); i++ {
+		name := regionName(head.Cell(i))
+		columnRegions[i] = -1
+		if name == "" {
+			continue
+		}
+		if _, twice := indexByName[foldName(name)]; twice {
+			return nil, nil, fmt.Errorf("region %s has two columns", name)
+		}
+		columnRegions[i] = m.addRegion(name, indexByName)
+	}
+	seen := map[int]bool{}
+	rowRegions = make([]int, len(rows))
+	for i, row := range rows {
+		name := regionName(row.Cell(0))
+		rowRegions[i] = -1
+		if name == "" {
+			continue // units, below the names
+		}
+		index, known := indexByName[foldName(name)]
+		if !known {
+			index = m.addRegion(name, indexByName)
+		}
+		if seen[index] {
+			return nil, nil, fmt.Errorf("line %d: region %s has two rows", row.Line, name)
+		}
+		rowRegions[i], seen[index] = index, true
+	}
+	return columnRegions, rowRegions, nil
 }
 
 // columnUnits returns the unit of each column's bare numbers, or "" for none. A row of units below the
@@ -104,7 +115,7 @@ func columnUnits(t *table.Table, headAt int) (units []string, err error) {
 	titles, head, rows := t.Rows[:headAt], t.Rows[headAt], t.Rows[headAt+1:]
 	_, unit := table.Heading(head.Cell(0))
 	if unit == "" {
-		unit = unitAlone(head.Cell(0))
+		unit = parseUnitCell(head.Cell(0))
 	}
 	if unit == "" {
 		if unit, err = t.Unit(titles, "latency", false); err != nil {
@@ -114,14 +125,14 @@ func columnUnits(t *table.Table, headAt int) (units []string, err error) {
 	units = slices.Repeat([]string{unit}, head.Len())
 	if len(rows) > 0 && rows[0].Cell(0) == "" {
 		for i := range units {
-			units[i] = cmp.Or(unitAlone(rows[0].Cell(i)), unit)
+			units[i] = cmp.Or(parseUnitCell(rows[0].Cell(i)), unit)
 		}
 	}
 	return units, nil
 }
 
-// unitAlone returns the unit of a cell that has nothing else, such as "ms" or "(s)".
-func unitAlone(cell string) string {
+// parseUnitCell returns the unit of a cell that has nothing else, such as "ms" or "(s)".
+func parseUnitCell(cell string) string {
 	if name, unit := table.Heading(" " + cell); name == "" {
 		return unit
 	}
@@ -152,21 +163,22 @@ func (m regions) checkBareNumbers() error {
 		return nil
 	}
 	what := roundTrips
-	if m.what == oneWay {
+	if m.kind == oneWay {
 		what = oneWay
 	}
 	return fmt.Errorf(`a bare number is milliseconds, so regions would be %v apart: `+
 		`write the unit in the first cell, "%s (s)" or "%[2]s (ms)"`, time.Duration(math.Round(lowest*1e6)), what)
 }
 
-func (m *regions) add(name string, place map[string]int) int {
+// addRegion adds a region and returns its index.
+func (m *regions) addRegion(name string, indexByName map[string]int) int {
 	m.names = append(m.names, name)
-	place[foldName(name)] = len(m.names) - 1
+	indexByName[foldName(name)] = len(m.names) - 1
 	return len(m.names) - 1
 }
 
-// row adds the times of a row, in the unit of their column where they have none.
-func (m *regions) row(row table.Row, from int, columns []int, units []string) error {
+// addRow adds the times of a row, in the unit of their column where they have none.
+func (m *regions) addRow(row table.Row, from int, columns []int, units []string) error {
 	for i := 1; i < row.Len(); i++ {
 		cell := row.Cell(i)
 		if _, err := strconv.ParseFloat(cell, 64); err == nil && !table.Missing(cell) && i < len(units) {
@@ -176,17 +188,17 @@ func (m *regions) row(row table.Row, from int, columns []int, units []string) er
 		case table.Missing(cell):
 			continue
 		case from < 0:
-			if _, err := millis(cell); err == nil {
+			if _, err := parseMillis(cell); err == nil {
 				return errors.New("times without the name of a region before them")
 			}
 			continue
 		case i >= len(columns) || columns[i] < 0:
-			return fmt.Errorf("%s has no region above it: %s", cell, wantedMatrix)
+			return fmt.Errorf("%s has no region above it: %s", cell, matrixFormatHint)
 		}
 		to := columns[i]
-		ms, err := millis(cell)
+		ms, err := parseMillis(cell)
 		if err != nil {
-			m.wrong[[2]int{from, to}] = separators.Replace(cell)
+			m.invalid[[2]int{from, to}] = separators.Replace(cell)
 			continue
 		}
 		m.millis[from][to] = ms
@@ -197,26 +209,26 @@ func (m *regions) row(row table.Row, from int, columns []int, units []string) er
 	return nil
 }
 
-// separators replaces what separates cells in a recorded plan.
+// separators masks the characters that separate cells in a recorded plan.
 var separators = strings.NewReplacer(",", "?", ";", "?", `"`, "?", "#", "?")
 
-// millis reads a time: 68.2ms, or 68.2, which is milliseconds.
-func millis(cell string) (float64, error) {
+// parseMillis reads a time: 68.2ms, or 68.2, which is milliseconds.
+func parseMillis(cell string) (float64, error) {
 	ms, err := strconv.ParseFloat(cell, 64)
 	if err != nil {
 		var d time.Duration
 		d, err = time.ParseDuration(strings.ReplaceAll(cell, " ", ""))
 		ms = float64(d) / float64(time.Millisecond)
 	}
-	if err != nil || !(ms >= 0 && ms <= float64(maxDelay.Milliseconds())) { // NaN is not
+	if err != nil || !(ms >= 0 && ms <= float64(maxDelay.Milliseconds())) { // the negation also rejects NaN
 		return 0, fmt.Errorf("want milliseconds, 0 to %d, or - for none", maxDelay.Milliseconds())
 	}
 	return ms, nil
 }
 
-// headRow returns the first row that names regions with a row of their own, below a title or a row
-// of groups.
-func headRow(rows []table.Row) (int, error) {
+// findHeaderRow returns the index of the header: the first row that names a region with a later row of its own. Titles
+// and rows of groups may precede it.
+func findHeaderRow(rows []table.Row) (int, error) {
 	last := map[string]int{} // the last row that begins with the name
 	for i, row := range rows {
 		last[foldName(row.Cell(0))] = i
@@ -228,34 +240,39 @@ func headRow(rows []table.Row) (int, error) {
 			}
 		}
 	}
-	return 0, fmt.Errorf("no row names regions that have a row of their own: %s", wantedMatrix)
+	return 0, fmt.Errorf("no row names regions that have a row of their own: %s", matrixFormatHint)
 }
 
 // latencyKind returns what the first cell says of the numbers.
 func latencyKind(cell string) string {
 	words := strings.NewReplacer("-", "", " ", "").Replace(strings.ToLower(cell))
-	trips, ways := strings.Contains(words, "rtt") || strings.Contains(words, "roundtrip"), strings.Contains(words, "oneway")
+	saysRoundTrip := strings.Contains(words, "rtt") || strings.Contains(words, "roundtrip")
+	saysOneWay := strings.Contains(words, "oneway")
 	switch {
 	case cell == "":
 		return ""
-	case trips && !ways:
+	case saysRoundTrip && !saysOneWay:
 		return roundTrips
-	case ways && !trips:
+	case saysOneWay && !saysRoundTrip:
 		return oneWay
 	}
 	return unspecified
 }
 
-// regionName returns the name without what separates names in flags, and cells in a recorded plan.
+// regionName returns the name in the cell, with a space for any separator that flags or recorded plans use.
 func regionName(cell string) string {
 	return strings.Join(strings.FieldsFunc(cell, func(r rune) bool { return strings.ContainsRune(" ,;\"#", r) }), " ")
 }
 
-// foldName returns what all spellings of a region's name have in common.
+// foldName returns the canonical spelling of a region's name.
 func foldName(name string) string { return strings.ToLower(norm.NFC.String(regionName(name))) }
 
-// index returns the place of the region. The error for an unknown one names the nearest and the
-// known.
+// containsRegion reports whether names has the region, in any spelling.
+func containsRegion(names []string, name string) bool {
+	return slices.ContainsFunc(names, func(n string) bool { return foldName(n) == foldName(name) })
+}
+
+// index returns the index of the region. The error for an unknown one suggests known names.
 func (m regions) index(name string) (int, error) {
 	if i := slices.IndexFunc(m.names, func(n string) bool { return foldName(n) == foldName(name) }); i >= 0 {
 		return i, nil

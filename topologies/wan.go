@@ -16,7 +16,8 @@ import (
 func init() {
 	reckon.Topologies.Register(reckon.Word[reckon.Topology]{
 		Name: "wan",
-		Doc:  "one data centre per node, with clients in it: no delay or loss inside, and between them the given latency, jitter and loss, or the latencies between named regions",
+		Doc: "one data centre per node, with clients in it: no delay or loss inside, " +
+			"and between them the given latency, jitter and loss, or the latencies between named regions",
 		New: func(fs *pflag.FlagSet) reckon.Topology {
 			w := &wan{}
 			w.bind(fs)
@@ -56,13 +57,13 @@ func (w *wan) Notes() []string {
 
 // Assumptions returns a note on the latency assumed between user-defined regions. A run's summary repeats it.
 func (w *wan) Assumptions() []string {
-	own := w.customRegions()
+	custom := w.customRegions()
 	shape, err := w.shape()
-	if len(own.names) < 2 || err != nil {
+	if len(custom.names) < 2 || err != nil {
 		return nil
 	}
 	return []string{fmt.Sprintf("wan-regions: %s are names of your own, %v apart one way (--link-latency)",
-		strings.Join(own.names, ", "), shape.Delay)}
+		strings.Join(custom.names, ", "), shape.Delay)}
 }
 
 // Layout numbers the clients by data centre: with two in each, c1 and c2 are beside n1.
@@ -71,16 +72,16 @@ func (w *wan) Layout() (reckon.Layout, error) {
 	if err := w.validate(w.nodes * w.clients); err != nil {
 		return reckon.Layout{}, err
 	}
-	between, err := w.centreShapes()
+	shapes, err := w.centreShapes()
 	if err != nil {
 		return reckon.Layout{}, err
 	}
-	beside, err := w.clientCentres()
+	clientCentres, err := w.clientCentres()
 	if err != nil {
 		return reckon.Layout{}, err
 	}
 	l := reckon.Layout{
-		Nodes: numberedNames("n", w.nodes), Clients: numberedNames("c", len(beside)*w.clients),
+		Nodes: numberedNames("n", w.nodes), Clients: numberedNames("c", len(clientCentres)*w.clients),
 		Links: link.Matrix{}, Nearest: map[string]string{}, Regions: map[string]string{},
 	}
 	centre := map[string]int{}
@@ -88,7 +89,7 @@ func (w *wan) Layout() (reckon.Layout, error) {
 		centre[n] = i
 	}
 	for i, c := range l.Clients {
-		centre[c] = beside[i/w.clients]
+		centre[c] = clientCentres[i/w.clients]
 		l.Nearest[c] = l.Nodes[centre[c]]
 	}
 	for host, i := range centre {
@@ -97,7 +98,7 @@ func (w *wan) Layout() (reckon.Layout, error) {
 	for a, x := range centre {
 		for b, y := range centre {
 			if a != b {
-				l.Links[link.Path{From: a, To: b}] = between[x][y]
+				l.Links[link.Path{From: a, To: b}] = shapes[x][y]
 			}
 		}
 	}
@@ -112,19 +113,19 @@ func (w *wan) clientCentres() (centres []int, err error) {
 		if !slices.Contains(known, region) {
 			known = append(known, region)
 		}
-		if len(w.clientRegions) == 0 || slices.ContainsFunc(w.clientRegions, func(name string) bool { return foldName(name) == foldName(region) }) {
+		if len(w.clientRegions) == 0 || containsRegion(w.clientRegions, region) {
 			centres = append(centres, i)
 		}
 	}
 	for _, name := range w.clientRegions {
-		if !slices.ContainsFunc(known, func(region string) bool { return foldName(name) == foldName(region) }) {
+		if !containsRegion(known, name) {
 			return nil, fmt.Errorf("--client-regions: %w", flags.Suggest("region", name, known))
 		}
 	}
 	return centres, nil
 }
 
-// region names the i-th data centre: by its region, or by its number where regions have no names.
+// region returns the name of the i-th data centre: that of its region, or a numbered one if regions have no names.
 func (w *wan) region(i int) string {
 	if m, places, err := w.nodeRegions(); err == nil && places != nil {
 		return m.names[places[i]]
