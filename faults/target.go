@@ -85,7 +85,7 @@ func (t targetRule) check(s reckon.Setting) error {
 	case t == oneTarget && isGroup(s.Target):
 		one := slices.DeleteFunc(slices.Concat(roles, s.Nodes), isGroup)
 		return fmt.Errorf("target %s: this fault affects one node; want %s", s.Target, strings.Join(one, ", "))
-	case s.Target == roleFollowers:
+	case s.Target == roleFollowers, s.Target == roleFollower && !s.Recorded:
 		return requireFollower(s)
 	}
 	return nil

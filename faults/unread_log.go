@@ -29,11 +29,7 @@ func (*unreadLog) Only() reckon.ClusterKind { return reckon.RealOnly }
 
 // Validate overrides nodeFault.Validate, which accepts only simulated clusters.
 func (f *unreadLog) Validate(s reckon.Setting) error {
-	errs := []error{s.Suffers(f), anyTarget.check(s)}
-	if s.Target == roleFollower && !s.Recorded {
-		errs = append(errs, requireFollower(s))
-	}
-	return cmp.Or(errs...)
+	return cmp.Or(s.Suffers(f), anyTarget.check(s))
 }
 
 // Trial returns test settings in which etcd logs enough to block.
