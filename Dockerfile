@@ -36,7 +36,7 @@ RUN go mod download
 COPY . .
 RUN CGO_ENABLED=0 go build -trimpath -ldflags "-s -w -X github.com/reckon-bench/reckon/results/provenance.Release=${VERSION}" -o /built/bin/reckon ./cmd/reckon \
     && tar -c --exclude=examples/raftkv/raftkv examples | tar -x --no-same-owner -C /built \
-    && cp LICENSE /built/ && bash scripts/notices >/built/NOTICES
+    && cp LICENSE /built/ && bash scripts/release/notices >/built/NOTICES
 
 FROM frame
 COPY --from=compile /built/ /

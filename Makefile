@@ -36,20 +36,20 @@ run: build ## do the main job: WORDS and FLAGS change what (needs root, sudo or 
 
 .PHONY: test
 test: ## run the tests that a change must pass, with each mechanism once on a real cluster
-	@GO='$(GO)' scripts/test -short ./...
+	@GO='$(GO)' scripts/ci/test -short ./...
 
 # The packages whose tests look at -short.
 LONG = git grep -lF 'testing.Short()' -- '*_test.go' | xargs dirname | sort -u
 
 .PHONY: test-real test-faults
 test-real: ## run what make test leaves out too: every fault on a real cluster, and every way in which a run can end
-	@GO='$(GO)' scripts/test $$($(LONG) | sed 's,^,./,')
+	@GO='$(GO)' scripts/ci/test $$($(LONG) | sed 's,^,./,')
 
 test-faults: test-real
 
 .PHONY: test-slow
 test-slow: ## run the tests on one core, beside a busy process there: none may pass by the machine's speed
-	GO='$(GO)' scripts/test-slow
+	GO='$(GO)' scripts/ci/test-slow
 
 ZOO ?= 18089 19179
 .PHONY: test-zoo
@@ -67,7 +67,7 @@ test-snapshot: ## replace a member of a cluster that starts from a snapshot of 1
 
 .PHONY: test-tutorial
 test-tutorial: build ## run the commands of docs/tutorial.md (about five minutes)
-	scripts/test-tutorial
+	scripts/ci/test-tutorial
 
 .PHONY: test-app
 test-app: ## run an application with each of three planted bugs, and without them, ten times (10 minutes)
@@ -75,7 +75,7 @@ test-app: ## run an application with each of three planted bugs, and without the
 
 .PHONY: release-verdicts
 release-verdicts: build ## record runs with each release, and expect the same verdicts from today's build (each release is built once)
-	GO='$(GO)' scripts/release-verdicts bin/reckon
+	GO='$(GO)' scripts/release/verdicts bin/reckon
 
 .PHONY: nightly
 nightly: test-snapshot test-tutorial test-app release-verdicts ## run what runs every night: every fault, older etcds, planted damage (some 50 minutes)
@@ -92,7 +92,7 @@ surface: ## want all commands, flags, words, files and Go packages of the last r
 
 .PHONY: schema
 schema: ## write docs/summary.schema.json again from the Go types and their comments
-	$(GO) test ./scripts/schema -count 1 -update
+	$(GO) test ./scripts/ci/schema -count 1 -update
 
 .PHONY: reference
 reference: ## write the tables of docs/flags.md and docs/measures.md again from the code
@@ -100,19 +100,19 @@ reference: ## write the tables of docs/flags.md and docs/measures.md again from 
 
 .PHONY: fuzz
 fuzz: ## fuzz every decoder for FUZZTIME (5m) each, some hours in all
-	GO='$(GO)' scripts/fuzz
+	GO='$(GO)' scripts/ci/fuzz
 
 .PHONY: liars
 liars: ## measure how often the checks catch a store that lies, and write the table into docs/evidence.md (some minutes)
 	$(GO) test ./reckon/liar -run '^TestTable$$' -parallel 8 -timeout 40m -v -args -table
 
 .PHONY: guarantees
-guarantees: ## run every workload under every fault: none may be called invalid (three hours; scripts/guarantees does it in pieces)
-	scripts/guarantees
+guarantees: ## run every workload under every fault: none may be called invalid (three hours; scripts/studies/guarantees/run does it in pieces)
+	scripts/studies/guarantees/run
 
 .PHONY: judges
 judges: ## ask porcupine and the validators of etcd's robustness tests about the same histories as reckon's checks
-	cd scripts/judges && $(GO) test -count 1 -v .
+	cd scripts/ci/judges && $(GO) test -count 1 -v .
 
 .PHONY: outages
 outages: ## count the outages of 1000 runs with random faults and all workloads again, by a second program (some minutes)
@@ -130,13 +130,13 @@ simulate: build ## simulate etcd in scenarios drawn from new seeds (SEED on), un
 .PHONY: race
 race: export CGO_ENABLED := 1
 race: ## run the tests under the race detector (needs a C compiler)
-	@GO='$(GO)' scripts/test -short -race $$(git grep -lE '\bgo (func|[a-z][A-Za-z.]*\()|\.Go\(|\.Parallel\(\)|synctest' -- '*.go' ':!examples' ':!scripts' ':!deploy' | \
+	@GO='$(GO)' scripts/ci/test -short -race $$(git grep -lE '\bgo (func|[a-z][A-Za-z.]*\()|\.Go\(|\.Parallel\(\)|synctest' -- '*.go' ':!examples' ':!scripts' ':!deploy' | \
 		xargs dirname | sort -u | grep -vE '^(cmd/reckon|reckon/stats|reckon/liar|results/compare|results/compare/drawing)$$|testdata|^\.$$' | sed 's,^,./,')
 
 .PHONY: lint
 lint: ## gofmt, go vet and staticcheck; long files are listed
 	@out=$$(gofmt -l $$(git ls-files '*.go')); [ -z "$$out" ] || { echo "not formatted: $$out" >&2; exit 1; }
-	scripts/sizes
+	scripts/ci/sizes
 	$(GO) vet ./...
 	$(GO) tool staticcheck ./...
 
@@ -148,8 +148,8 @@ bench: ## run the benchmarks of the speed and size that reckon promises
 bench-links: ## measure the links beside a plain bridge, and print what was reached beside the targets
 	$(GO) test -run '^$$' -bench '^BenchmarkLinks$$' -benchtime 1x -timeout 15m ./reckon/link/userspace
 
-bin/benchmark: scripts/peers/go.mod
-	cd scripts/peers && $(GO) build -o $(CURDIR)/bin/benchmark go.etcd.io/etcd/v3/tools/benchmark
+bin/benchmark: scripts/ci/peers/go.mod
+	cd scripts/ci/peers && $(GO) build -o $(CURDIR)/bin/benchmark go.etcd.io/etcd/v3/tools/benchmark
 
 .PHONY: bench-overhead
 bench-overhead: build bin/benchmark ## measure what reckon costs beside plain loopback and etcd's benchmark, and write the table into cmd/reckon/overhead/README.md (15 minutes)
@@ -191,9 +191,9 @@ test-lab: build ## run one plan twice in the lab with one seed, and want the sam
 
 .PHONY: test-netem
 test-netem: build ## run the kernel fabric's tests, and real clusters on it, in a virtual machine that has netem
-	scripts/lab -t 1800 test ./reckon/link/netem
-	scripts/lab -t 1800 reckon etcd wan uniform leader --links netem --duration 10s
-	scripts/lab -t 1800 reckon etcd simple uniform isolate --cut link-down --links netem --duration 9s
+	scripts/ci/lab -t 1800 test ./reckon/link/netem
+	scripts/ci/lab -t 1800 reckon etcd wan uniform leader --links netem --duration 10s
+	scripts/ci/lab -t 1800 reckon etcd simple uniform isolate --cut link-down --links netem --duration 9s
 
 IMAGE ?= reckon
 DOCKER ?= docker
@@ -204,8 +204,8 @@ BINARY = $(if $(shell command -v $(GO)),build,bin/reckon)
 bin/reckon:
 	@echo "there is neither Go here nor bin/reckon: make docker-build builds that in a container" >&2; exit 1
 
-bin/NOTICES: go.mod scripts/notices
-	mkdir -p bin && GO='$(GO)' scripts/notices >$@.part && mv $@.part $@
+bin/NOTICES: go.mod scripts/release/notices
+	mkdir -p bin && GO='$(GO)' scripts/release/notices >$@.part && mv $@.part $@
 
 .PHONY: image
 image: $(BINARY) bin/NOTICES ## build the container image: the binary and examples (needs a Docker engine, no registry)
@@ -214,21 +214,21 @@ image: $(BINARY) bin/NOTICES ## build the container image: the binary and exampl
 
 .PHONY: image-debug
 image-debug: $(BINARY) bin/NOTICES ## build the image with a shell, ping, etcdctl and tcpdump beside it (needs those of this machine, a Debian)
-	scripts/image-root bin/image-debug
+	scripts/release/image-root bin/image-debug
 	$(BUILD_IMAGE) --build-arg ROOT=bin/image-debug -t $(IMAGE)-debug .
 
 .PHONY: image-kibishii
 image-kibishii: $(BINARY) bin/NOTICES ## build the image of deploy/kibishii: workers, their etcd, and the scripts that command them
-	scripts/image-root bin/image-kibishii kibishii
+	scripts/release/image-root bin/image-kibishii kibishii
 	$(BUILD_IMAGE) --build-arg ROOT=bin/image-kibishii -t $(IMAGE)-kibishii .
 
 .PHONY: test-kibishii
 test-kibishii: image-kibishii ## run workers by Compose: generate, back up, destroy, restore, verify; and find a damaged byte
-	KIBISHII_IMAGE=$(IMAGE)-kibishii DOCKER=$(DOCKER) scripts/test-kibishii
+	KIBISHII_IMAGE=$(IMAGE)-kibishii DOCKER=$(DOCKER) scripts/ci/test-kibishii
 
 .PHONY: test-slurm
 test-slurm: build ## have a real Slurm run a matrix in shards, of which one is lost and run again
-	scripts/test-slurm
+	scripts/ci/test-slurm
 
 .PHONY: test-manifests
 test-manifests: ## hold the manifests of deploy/ to Kubernetes' own types, lint the workflows of GitHub Actions, and run the steps of action.yml
@@ -240,11 +240,11 @@ test-apiserver: build ## create what deploy/ has in a real Kubernetes API server
 
 .PHONY: test-kubernetes
 test-kubernetes: build ## run a Kubernetes control plane while its etcd fails, and find an event that it hides (Kubernetes is compiled first: some ten minutes, once)
-	scripts/test-kubernetes $(KUBERNETES)
+	scripts/ci/test-kubernetes $(KUBERNETES)
 
 .PHONY: test-docker-build
 test-docker-build: build bin/NOTICES ## build the image from the source alone, as docker build does in a fresh clone
-	DOCKER=$(DOCKER) scripts/test-docker-build
+	DOCKER=$(DOCKER) scripts/ci/test-docker-build
 
 .PHONY: test-examples
 test-examples: build ## test and build a store that reckon does not know, and run it as a YAML file describes it
@@ -255,11 +255,11 @@ test-examples: build ## test and build a store that reckon does not know, and ru
 .PHONY: test-stores
 test-stores: build ## run ZooKeeper, NATS, Redis and PostgreSQL under faults, and Redis from a Debian 13 and an image (needs what .ci/run installs)
 	cd examples/stores && $(GO) vet ./... && $(GO) test ./...
-	scripts/test-stores
+	scripts/ci/test-stores
 
 .PHONY: test-image
 test-image: image image-debug ## run the images: privileged, reduced, stopped, at a prompt, by Compose
-	IMAGE=$(IMAGE) DOCKER=$(DOCKER) scripts/test-image
+	IMAGE=$(IMAGE) DOCKER=$(DOCKER) scripts/ci/test-image
 
 PORTABLE = ./reckon ./reckon/history ./reckon/seed ./reckon/flags ./reckon/stats ./reckon/link ./reckon/check ./reckon/plan ./reckon/preview ./reckon/expect ./reckon/internal/clusterstate ./reckon/internal/nemesis ./reckon/internal/load
 PORTABLE += $(filter-out %/simulate %/atlas,$(shell $(GO) list ./reckon/sim/...)) # its commands also start real clusters
@@ -276,11 +276,11 @@ install: build bin/NOTICES ## install reckon with its manual pages, completions,
 
 .PHONY: release
 release: bin/NOTICES ## make dist/: archives and Debian packages for amd64 and arm64, with checksums and lists of their parts
-	GO='$(GO)' RELEASE='$(RELEASE)' LDFLAGS='$(LDFLAGS)' scripts/release
+	GO='$(GO)' RELEASE='$(RELEASE)' LDFLAGS='$(LDFLAGS)' scripts/release/build
 
 .PHONY: test-packages
 test-packages: release ## install the Debian package in a new root, and do the main job there as an ordinary user; run arm64's under QEMU
-	scripts/test-packages
+	scripts/ci/test-packages
 
 .PHONY: clean
 clean: ## remove what was built; runs are kept

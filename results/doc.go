@@ -18,7 +18,7 @@
 // # How to test only this
 //
 //	go test -short ./results/...
-//	scripts/rejudge OLD NEW   # two builds say the same of the same runs
+//	scripts/ci/rejudge OLD NEW   # two builds say the same of the same runs
 //
 // # What may change freely
 //

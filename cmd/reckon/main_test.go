@@ -75,7 +75,7 @@ func exits(ts *testscript.TestScript, neg bool, args []string) {
 }
 
 // slowness returns by how much longer the election timeouts of runs in the tests are, from the
-// variable RECKON_TEST_SLOWNESS, which scripts/test-slow sets; elsewhere it is 1. A run allows a
+// variable RECKON_TEST_SLOWNESS, which scripts/ci/test-slow sets; elsewhere it is 1. A run allows a
 // tenth of its election timeout for its own lag, so that on a slow machine every run with a short
 // one would be inconclusive.
 func slowness(tb interface{ Fatalf(string, ...any) }) int {

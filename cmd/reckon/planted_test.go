@@ -44,10 +44,10 @@ var plantedBugs = []plantedBug{
 	{"clock", "wall-clock-stamps", "clock-jump|clock-skew"},
 }
 
-// plantedBudget is how many runs a search gets for a planted bug: about what its area gets in one call of scripts/search.
+// plantedBudget is how many runs a search gets for a planted bug: about what its area gets in one call of scripts/studies/search/run.
 const plantedBudget = 120
 
-// TestSearchFindsPlantedBugs searches as scripts/search does, from the beginning, but in a store with one planted bug.
+// TestSearchFindsPlantedBugs searches as scripts/studies/search/run does, from the beginning, but in a store with one planted bug.
 // A bug counts as found when a run with a fault of its kind is invalid, and the bug has acted in that run. Runs
 // overlap, so the number of runs needed differs from one search to the next.
 // RECKON_PLANTED is a pattern of the kinds (make test-planted).
@@ -76,7 +76,7 @@ func (p plantedBug) search(t *testing.T, server string) {
 	if p.kind == "clock" {
 		area, from, to = "clocks", "\nflags:\n", "\nflags:\n  gossip-defect: "+p.name+"\n"
 	}
-	space, err := os.ReadFile("../../scripts/search.yaml")
+	space, err := os.ReadFile("../../scripts/studies/search/search.yaml")
 	if err := errors.Join(err, os.WriteFile(filepath.Join(dir, "s.yaml"), []byte(strings.Replace(string(space), from, to, 1)), 0o666)); err != nil {
 		t.Fatal(err)
 	}

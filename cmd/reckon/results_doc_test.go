@@ -16,7 +16,7 @@ import (
 )
 
 // docs/files.md names, in the section of each file, every key, event and column that the file
-// has. The keys of summary.json are in its schema, which scripts/schema tests.
+// has. The keys of summary.json are in its schema, which scripts/ci/schema tests.
 func TestResultsAreDocumented(t *testing.T) {
 	b, err := os.ReadFile("../../docs/files.md")
 	if err != nil {

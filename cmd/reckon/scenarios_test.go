@@ -13,14 +13,14 @@ import (
 	"github.com/reckon-bench/reckon/results/matrix"
 )
 
-const scripts = "../../scripts/"
+const studies = "../../scripts/studies/"
 
 // Every fault word is measured wherever it can be. One that has a row for what is published has it
 // for all of that; any other has a row by default.
 func TestScenariosAreComplete(t *testing.T) {
 	t.Parallel()
 	measured := map[string]bool{}
-	cells, err := planned(scripts + "scenarios.yaml")
+	cells, err := planned(studies + "scenarios/scenarios.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -71,7 +71,7 @@ func plans(fault, nodes string) bool {
 }
 
 func literature(t *testing.T) (rows [][]string) {
-	text, err := os.ReadFile(scripts + "scenarios-literature.tsv")
+	text, err := os.ReadFile(studies + "scenarios/literature.tsv")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -115,7 +115,7 @@ func TestScenariosTable(t *testing.T) {
 		`constrained,5,etcd,valid,fine,,true,0.5,0,4000,true,4000,0,true,1,5000,6000,0.5,`+"\n"+
 		`constrained,5,etcd,valid,fine,,true,0.6,1,4000,true,1000,1,false,1,5000,6000,0.5,1000`+"\n"+
 		`constrained,5,etcd,valid,fine,2000,false,0.7,1,2000,false,40,0,false,1,5000,6000,0.5,`+"\n")
-	out, err := exec.Command("awk", "-v", "full="+filepath.Join(dir, "full.tsv"), "-f", scripts+"csv.awk", "-f", scripts+"scenarios.awk", says, a, b).CombinedOutput()
+	out, err := exec.Command("awk", "-v", "full="+filepath.Join(dir, "full.tsv"), "-f", studies+"csv.awk", "-f", studies+"scenarios/table.awk", says, a, b).CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
@@ -146,7 +146,7 @@ func TestScenariosTable(t *testing.T) {
 		t.Errorf("got\n%swant\n%s", got, want)
 	}
 	missing := write("c.csv", "fault,system\nleader,etcd\n")
-	if out, err := exec.Command("awk", "-f", scripts+"csv.awk", "-f", scripts+"scenarios.awk", says, missing).CombinedOutput(); err == nil || !slices.Contains(strings.Fields(string(out)), "number-nodes") {
+	if out, err := exec.Command("awk", "-f", studies+"csv.awk", "-f", studies+"scenarios/table.awk", says, missing).CombinedOutput(); err == nil || !slices.Contains(strings.Fields(string(out)), "number-nodes") {
 		t.Errorf("without a column: %v: %s", err, out)
 	}
 }
@@ -159,7 +159,7 @@ func TestDiskTables(t *testing.T) {
 		if err := os.WriteFile(path, []byte(strings.Join(rows, "\n")+"\n"), 0o666); err != nil {
 			t.Fatal(err)
 		}
-		out, err := exec.Command("awk", "-f", "../../scripts/csv.awk", "-f", "../../scripts/disks.awk", path).CombinedOutput()
+		out, err := exec.Command("awk", "-f", studies+"csv.awk", "-f", studies+"disks/table.awk", path).CombinedOutput()
 		if err != nil {
 			t.Fatalf("%v: %s", err, out)
 		}

@@ -62,7 +62,7 @@ func Machine(dir string) map[string]string {
 		}
 	}
 	if name, err := os.Hostname(); err == nil {
-		// scripts/lab names the machine that it makes
+		// scripts/ci/lab names the machine that it makes
 		m["name"] = cmp.Or(os.Getenv("RECKON_MACHINE"), name)
 	}
 	if b, err := os.ReadFile("/proc/loadavg"); err == nil {

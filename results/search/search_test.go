@@ -248,19 +248,19 @@ func TestClock(t *testing.T) {
 // Every fault of the project's own files fits a run, and the state of its search can be read.
 func TestProjectFiles(t *testing.T) {
 	t.Chdir("../..")
-	for _, file := range []string{"scripts/search.yaml", "examples/search.yaml"} {
+	for _, file := range []string{"scripts/studies/search/search.yaml", "examples/search.yaml"} {
 		s, err := matrix.ReadSpace(file)
 		if err != nil {
 			t.Fatal(err)
 		}
 		for _, a := range s.Areas {
-			delete(a.Flags, "program-root") // which scripts/search makes
+			delete(a.Flags, "program-root") // which scripts/studies/search/run makes
 			if _, err := Samples(a); err != nil {
 				t.Errorf("%s: %v", file, err)
 			}
 		}
 	}
-	text, err := os.ReadFile("scripts/search.state.yaml")
+	text, err := os.ReadFile("scripts/studies/search/search.state.yaml")
 	if err != nil || parsed(t, text).Runs == 0 {
 		t.Errorf("the state has no runs: %v", err)
 	}

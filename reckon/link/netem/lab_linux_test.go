@@ -169,7 +169,7 @@ func TestUniformAfterNormal(t *testing.T) {
 // In virtual time a round trip takes twice the delay, to a tenth of a millisecond.
 func TestRoundTripInTheLab(t *testing.T) {
 	if os.Getenv("RECKON_LAB") != "1" {
-		t.Skip("RECKON_LAB is not 1: only in virtual time is a delay that exact (scripts/lab test ./link/netem)")
+		t.Skip("RECKON_LAB is not 1: only in virtual time is a delay that exact (scripts/ci/lab test ./link/netem)")
 	}
 	l := newLab(t)
 	rounds := func(delay time.Duration) (p50, p99 time.Duration) {

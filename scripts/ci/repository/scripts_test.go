@@ -1,0 +1,100 @@
+package repository_test
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// script returns the command that runs the script. It looks at the file, by which go test knows that what an earlier
+// version passed says nothing.
+func script(t *testing.T, name string, args ...string) *exec.Cmd {
+	t.Helper()
+	if _, err := os.Stat("scripts/" + name); err != nil {
+		t.Fatal(err)
+	}
+	return exec.Command("scripts/"+name, args...)
+}
+
+// Where a script finds no Slurm, no Docker engine or no debootstrap it says so and is skipped; in CI it fails.
+func TestScriptsSkipNothingInCI(t *testing.T) {
+	t.Parallel()
+	tools := t.TempDir() // without any of Slurm's
+	for _, name := range []string{"bash", "dirname"} {
+		path, err := exec.LookPath(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := os.Symlink(path, filepath.Join(tools, name)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for name, missing := range map[string]string{
+		"test-slurm":        "not tested: there is no ",
+		"test-packages":     "not tested: there is no ",
+		"test-kibishii":     "not tested: no Docker engine answers",
+		"test-image":        "not tested: no Docker engine answers",
+		"test-docker-build": "not tested: no Docker engine answers",
+	} {
+		for ci, want := range map[string]int{"": 0, "true": 1} {
+			cmd := script(t, "ci/"+name)
+			cmd.Env = []string{"PATH=" + tools, "CI=" + ci, "DOCKER=" + filepath.Join(tools, "docker")}
+			out, _ := cmd.CombinedOutput() // its status is below
+			if got := cmd.ProcessState.ExitCode(); got != want || !strings.Contains(string(out), missing) {
+				t.Errorf("%s with CI=%s: exit status %d, want %d: %s", name, ci, got, want, out)
+			}
+		}
+	}
+}
+
+// stubs returns a directory with shell scripts of these names.
+func stubs(t *testing.T, scripts map[string]string) string {
+	t.Helper()
+	dir := t.TempDir()
+	for name, text := range scripts {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte("#!/bin/sh\n"+text+"\n"), 0o755); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return dir
+}
+
+// scripts/run has sudo start what an ordinary user may not do: everything, or only the run that reckon refuses.
+func TestRunUsesSudoIfNecessary(t *testing.T) {
+	const reckon = `case $1 in
+doctor) exit "${DOCTOR:-0}" ;;
+power-cut) [ -n "$ROOT" ] || exec "$RECKON_AS_ROOT" "$0" "$@" ;;
+esac
+echo "$*${ROOT:+ as root}"`
+	tools := stubs(t, map[string]string{
+		"reckon": reckon, "id": "echo ${USER_ID:-1000}", "sudo": `shift; export ROOT=yes; exec "$@"`,
+	})
+	for _, c := range []struct{ environment, fault, want string }{
+		{"", "leader", "leader\n"},
+		{"", "power-cut", "power-cut as root\n"},
+		{"DOCTOR=2", "leader", "leader as root\n"},
+		{"USER_ID=0", "leader", "leader\n"},
+	} {
+		cmd := script(t, "run", filepath.Join(tools, "reckon"), c.fault)
+		cmd.Env = []string{"PATH=" + tools + ":" + os.Getenv("PATH"), c.environment}
+		if out, err := cmd.CombinedOutput(); err != nil || string(out) != c.want {
+			t.Errorf("%s %s: %v: %s, want %s", c.environment, c.fault, err, out, c.want)
+		}
+	}
+}
+
+// A fuzz target that is not there is no pass.
+func TestFuzzWantsTargets(t *testing.T) {
+	for name, c := range map[string]struct{ git, want string }{
+		"mistyped": {`echo "a_test.go:func FuzzRecord"`, "there is no fuzz target FuzzRecrd; there are FuzzRecord\n"},
+		"no clone": {"exit 128", "no fuzz target is found: this needs a clone of the repository, and git\n"},
+	} {
+		cmd := script(t, "ci/fuzz", "FuzzRecrd")
+		cmd.Env = []string{"PATH=" + stubs(t, map[string]string{"git": c.git}) + ":" + os.Getenv("PATH"), "GO=true"}
+		if out, err := cmd.CombinedOutput(); cmd.ProcessState.ExitCode() != 1 || string(out) != c.want {
+			t.Errorf("%s: %v: %s, want %s", name, err, out, c.want)
+		}
+	}
+}

@@ -1,0 +1,80 @@
+package repository_test
+
+import (
+	"bytes"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// tiersIn returns the targets that follow what the pattern matches, in order of name.
+func tiersIn(t *testing.T, file, pattern string) []string {
+	t.Helper()
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var all []string
+	for _, m := range regexp.MustCompile(pattern).FindAllSubmatch(text, -1) {
+		all = append(all, strings.Fields(strings.ReplaceAll(string(m[1]), "-- ", ""))...)
+	}
+	slices.Sort(all)
+	return all
+}
+
+// The jobs on GitHub run what .ci/run does on one machine, each tier once, and CONTRIBUTING.md names them all.
+func TestWorkflowsRunEveryTier(t *testing.T) {
+	t.Parallel()
+	tiers := tiersIn(t, ".ci/run", `(?m)^\ttiers\+?=\(([a-z].*|--.*)\)$`)
+	jobs := tiersIn(t, ".github/workflows/ci.yml", `(?m)\.ci/run (.*)$`)
+	jobs = slices.DeleteFunc(jobs, func(tier string) bool { return tier == "test-kubernetes" }) // compiling Kubernetes takes too long for the one machine
+	if !slices.Equal(tiers, jobs) || len(tiers) < 10 {
+		t.Errorf(".ci/run runs\n%s, and ci.yml\n%s", tiers, jobs)
+	}
+	contributing, err := os.ReadFile("CONTRIBUTING.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, tier := range tiers {
+		if !bytes.Contains(contributing, []byte("`make "+tier+"`")) {
+			t.Errorf("CONTRIBUTING.md does not say what make %s is", tier)
+		}
+	}
+}
+
+// A tier that fails keeps no other from running, and the table, the last line and the status tell of it; so they do of one
+// that does not end.
+func TestTiersSumUp(t *testing.T) {
+	t.Parallel()
+	tools := stubs(t, map[string]string{"make": `echo "this is $1"
+case $1 in
+bad) exit 2 ;;
+hangs) exec sleep 600 ;;
+esac`})
+	for _, c := range []struct {
+		limit, tiers, last string
+		status             int
+		rows               []string
+	}{
+		{"10", "one -- two", "2 passed, 0 failed", 0, []string{`one +passed +0\.\d`, `two +passed +0\.\d`}},
+		{"10", "bad one -- two", "2 passed, 1 failed", 1, []string{`bad +FAILED +0\.\d`, `one +passed +0\.\d`, `two +passed +0\.\d`}},
+		{"10", "one -- bad two", "2 passed, 1 failed", 1, []string{`one +passed +0\.\d`, `bad +FAILED +0\.\d`, `two +passed +0\.\d`}},
+		{"0.02", "hangs", "0 passed, 1 failed", 1, []string{`hangs +OUT OF TIME`}},
+	} {
+		cmd := script(t, "ci/tiers", strings.Fields(c.tiers)...)
+		cmd.Env = append(os.Environ(), "PATH="+tools+":"+os.Getenv("PATH"), "LIMIT="+c.limit, "LEFT_OUT=")
+		out, _ := cmd.CombinedOutput() // its status is below
+		text := strings.TrimSpace(string(out))
+		if got := cmd.ProcessState.ExitCode(); got != c.status || !strings.HasSuffix(text, "\n"+c.last) {
+			t.Errorf("%s: exit status %d, want %d, and %q as the last line:\n%s", c.tiers, got, c.status, c.last, text)
+		}
+		for _, row := range c.rows {
+			tier, _, _ := strings.Cut(row, " ")
+			if !regexp.MustCompile(`(?m)^`+row).MatchString(text) || !strings.Contains(text, "this is "+tier) {
+				t.Errorf("%s: there is no row %q, or not what the tier printed:\n%s", c.tiers, row, text)
+			}
+		}
+	}
+}

@@ -1,0 +1,41 @@
+package repository_test
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// scripts/ci/test-tutorial runs only the sh blocks of a page, and fails unless each has its stated exit status.
+func TestTutorialBlocksMustExitAsStated(t *testing.T) {
+	block := func(language, text string) string { return "```" + language + "\n" + text + "\n```\n" }
+	tools := stubs(t, map[string]string{"reckon": `exit "$1"`, "id": "echo 0"})
+	for name, c := range map[string]struct {
+		page, output string
+		status       int
+	}{
+		"passes": {
+			block("sh", "reckon 0") + block("text", "reckon 2") + block("sh", "reckon 1 # exits with status 1"),
+			"all 2 blocks passed", 0,
+		},
+		"a command fails":    {block("sh", "reckon 2\nreckon 0"), "exit status 2, expected 0", 1},
+		"damage is missed":   {block("sh", "reckon 0 # exits with status 1"), "exit status 0, expected 1", 1},
+		"stays inconclusive": {block("sh", "reckon 3"), "exit status 3, expected 0", 1},
+		"no commands":        {block("text", "reckon 0"), "has no sh block", 1},
+	} {
+		dir := t.TempDir()
+		page := filepath.Join(dir, "page.md")
+		if err := os.WriteFile(page, []byte(c.page), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		cmd := script(t, "ci/test-tutorial", page)
+		cmd.Env = []string{
+			"PATH=" + tools + ":" + os.Getenv("PATH"), "RECKON=" + filepath.Join(tools, "reckon"), "TMPDIR=" + dir,
+		}
+		out, _ := cmd.CombinedOutput() // its status is below
+		if got := cmd.ProcessState.ExitCode(); got != c.status || !strings.Contains(string(out), c.output) {
+			t.Errorf("%s: exit status %d, expected %d and %q:\n%s", name, got, c.status, c.output, out)
+		}
+	}
+}

@@ -1,0 +1,94 @@
+package schema_test
+
+import (
+	"bytes"
+	"encoding/json"
+	"flag"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/santhosh-tekuri/jsonschema/v6"
+
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/results/resultstest"
+	"github.com/reckon-bench/reckon/results/summary"
+)
+
+var update = flag.Bool("update", false, "write "+schemaFile)
+
+const schemaFile = "docs/summary.schema.json"
+
+func TestSchemaIsCurrent(t *testing.T) {
+	t.Chdir("../../..")
+	want := generate(t, false)
+	if *update {
+		must(t, os.WriteFile(schemaFile, want, 0o666))
+	}
+	got, err := os.ReadFile(schemaFile)
+	must(t, err)
+	if !bytes.Equal(got, want) {
+		t.Errorf("%s differs from the Go types or their comments: run make schema", schemaFile)
+	}
+}
+
+// strictValidator returns a function that validates a summary. It also refuses keys that the schema lacks.
+func strictValidator(t *testing.T) func([]byte) error {
+	t.Helper()
+	document, err := jsonschema.UnmarshalJSON(bytes.NewReader(generate(t, true)))
+	must(t, err)
+	c := jsonschema.NewCompiler()
+	must(t, c.AddResource("summary.schema.json", document))
+	schema, err := c.Compile("summary.schema.json")
+	must(t, err)
+	return func(b []byte) error {
+		value, err := jsonschema.UnmarshalJSON(bytes.NewReader(b))
+		must(t, err)
+		return schema.Validate(value)
+	}
+}
+
+func TestSummariesMatchTheSchema(t *testing.T) {
+	t.Chdir("../../..")
+	validate := strictValidator(t)
+	scene := resultstest.Scene{Ops: 1000, Duration: 30 * time.Second, Seed: 1, Outage: 1300 * time.Millisecond}
+	for name, run := range map[string]func() (*history.History, summary.Info){
+		"leader": scene.Run, "no fault": scene.None, "many faults": scene.ManyFaults, "down": scene.Down,
+		"regions": scene.Regions, "inconclusive": scene.Vanished,
+		"empty": func() (*history.History, summary.Info) { return &history.History{}, summary.Info{} },
+		"only workers": func() (*history.History, summary.Info) {
+			h, info := scene.Run()
+			h.Ops, h.Passes = nil, resultstest.Worked()
+			return h, info
+		},
+	} {
+		h, info := run()
+		b, err := json.Marshal(summary.Of(h, info, []check.Result{resultstest.StaleRead(), resultstest.Checks[1]}))
+		must(t, err)
+		if err := validate(b); err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+	for _, wrong := range []string{
+		`{"verdict": 1}`, `{"ops": null}`, `{"latency_ms": {"all": {"p98": 1}}}`, `{"checks": [{"verdict": "fine"}]}`,
+	} {
+		if validate([]byte(wrong)) == nil {
+			t.Errorf("the schema accepts %s", wrong)
+		}
+	}
+}
+
+func TestManualsExampleMatchesTheSchema(t *testing.T) {
+	t.Chdir("../../..")
+	page, err := os.ReadFile("docs/files.md")
+	must(t, err)
+	_, example, found := strings.Cut(string(page), "```jsonc\n")
+	if !found {
+		t.Fatal("docs/files.md has no annotated summary.json")
+	}
+	example, _, _ = strings.Cut(example, "```")
+	must(t, strictValidator(t)(regexp.MustCompile(`(?m)\s//.*$`).ReplaceAll([]byte(example), nil)))
+}

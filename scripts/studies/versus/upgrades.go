@@ -1,0 +1,248 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"golang.org/x/mod/semver"
+
+	"github.com/reckon-bench/reckon/internal/etcdupgrade"
+	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// circumstances are the columns of the scoreboard, each with what a run's command has if it belongs there. The first
+// is for all others.
+var circumstances = []struct{ name, mark string }{
+	{"plain", ""}, {"auth", "--auth"}, {"sessions, watches", "lease"}, {"all killed half-way", "restart-all"},
+	{"after a replacement", "replace-member"}, {"after two learners", "add-learner"},
+}
+
+// An upgrade is one run of scripts/studies/upgrades/upgrades.yaml.
+type upgrade struct {
+	from, to string
+	column   int
+	results.Summary
+}
+
+// row returns the versions as the scoreboard names them, with a mark if etcd does not support the upgrade.
+func (u upgrade) row() string {
+	if u.down() {
+		return u.from + " back to " + u.to
+	}
+	if minimum := etcdupgrade.Minimum(u.from, u.to); minimum != "" {
+		return u.from + " to " + u.to + " (**unsupported**: " + minimum + " first)"
+	}
+	if !etcdupgrade.SupportsAuth(u.from, u.to) {
+		return u.from + " to " + u.to + " (**unsupported** with auth)"
+	}
+	return u.from + " to " + u.to
+}
+
+func (u upgrade) down() bool { return semver.Compare("v"+u.from, "v"+u.to) > 0 }
+
+// conclusive reports whether the run failed, or changed the version of every member: one that stopped before a member,
+// as another was still away, is valid and shows nothing.
+func (u upgrade) conclusive() bool {
+	return u.Verdict == results.StatusInvalid || u.Verdict == results.StatusValid && len(u.Findings.Stopped) == 0
+}
+
+// outage returns the longest that clients had from the first change of a version on, in milliseconds. What was done to
+// the cluster before does not count.
+func (u upgrade) outage() (longest float64) {
+	i := slices.IndexFunc(u.Strikes, func(k results.Strike) bool { return strings.HasSuffix(k.Fault, "grade") })
+	for _, d := range u.Findings.Outages {
+		if i >= 0 && d.Scope != results.OfMember && d.To() > u.Strikes[i].Planned[0] {
+			longest = max(longest, d.Length)
+		}
+	}
+	return longest
+}
+
+// complaint finds the message and the error in a line of etcd's log.
+var complaint = regexp.MustCompile(`"msg":"([^"]*)","error":"([^"]*)"`)
+
+// failure returns what went wrong, without the name of a member; "" where nothing did.
+func (u upgrade) failure() string {
+	for _, c := range u.Checks {
+		if c.Verdict != check.Invalid {
+			continue
+		}
+		detail, _, _ := strings.Cut(c.Detail, "\n")
+		if !strings.Contains(detail, " ended by itself") {
+			return c.Name + " was violated: " + detail
+		}
+		_, said, _ := strings.Cut(detail, "after: ")
+		if m := complaint.FindStringSubmatch(said); m != nil {
+			said = m[1] + ": " + m[2]
+		}
+		return "a member ended with `" + said + "`"
+	}
+	return ""
+}
+
+// writeUpgrades fills the page with the runs of the matrices.
+func writeUpgrades(doc string, matrices []string) error {
+	var all []upgrade
+	repeated, machine := 0, ""
+	for _, m := range matrices {
+		dirs, _ := filepath.Glob(filepath.Join(m, "cells", "*")) // the patterns are well formed
+		aside, _ := filepath.Glob(filepath.Join(m, "aside", "*", "*", "plan.json"))
+		for i := range aside {
+			aside[i] = filepath.Dir(aside[i])
+		}
+		for _, path := range append(dirs, aside...) {
+			u, plan, err := readUpgrade(path)
+			switch {
+			case errors.Is(err, fs.ErrNotExist): // it still runs
+			case err != nil:
+				return err
+			case u.conclusive():
+				all = append(all, u)
+				machine = fmt.Sprintf("on %s on %s cores (%s)",
+					plan.Started.Format("2006-01-02"), plan.Machine["processors"], plan.Machine["processor"])
+			case !u.Interrupted:
+				repeated++
+			}
+		}
+	}
+	if len(all) == 0 {
+		return fmt.Errorf("no conclusive run in %s", strings.Join(matrices, ", "))
+	}
+	return fill(doc, map[string]string{"scoreboard": scoreboard(all), "runs": totals(all, repeated, machine)})
+}
+
+func readUpgrade(path string) (u upgrade, plan results.PlanFile, err error) {
+	dir, err := results.Open(path)
+	if err != nil {
+		return u, plan, err
+	}
+	if plan, err = dir.ReadPlan(); err != nil {
+		return u, plan, err
+	}
+	if u.Summary, err = dir.ReadSummary(); err != nil {
+		return u, plan, err
+	}
+	u.from, u.to = plan.Versions["etcd_built_in"], plan.Versions["etcd_built_in"]
+	if p := plan.Prepared; p != nil {
+		if u.from = cmp.Or(p.Version, u.from); p.Next != nil {
+			u.to = p.Next.Version
+		}
+	}
+	for i, c := range circumstances {
+		if strings.Contains(plan.Command, c.mark) && !strings.Contains(plan.Command, c.mark+"=false") {
+			u.column = i
+		}
+	}
+	return u, plan, nil
+}
+
+// scoreboard returns the table, and below it what went wrong in each cell with a failure.
+func scoreboard(all []upgrade) string {
+	slices.SortStableFunc(all, func(a, b upgrade) int {
+		if a.down() != b.down() {
+			if a.down() {
+				return 1
+			}
+			return -1
+		}
+		return semver.Compare("v"+a.from, "v"+b.from)
+	})
+	table, notes := "| from, to |", ""
+	for _, c := range circumstances {
+		table += " " + c.name + " |"
+	}
+	table += "\n|" + strings.Repeat(" --- |", 1+len(circumstances)) + "\n"
+	for len(all) > 0 {
+		versions, _, _ := strings.Cut(all[0].row(), " (")
+		row, cells := all[0].row(), make([][]upgrade, len(circumstances))
+		for ; len(all) > 0 && all[0].row() == row; all = all[1:] {
+			cells[all[0].column] = append(cells[all[0].column], all[0])
+		}
+		table += "| " + row + " |"
+		for i, runs := range cells {
+			table += " " + score(runs) + " |"
+			notes += failures(versions+", "+circumstances[i].name, runs)
+		}
+		table += "\n"
+	}
+	return table + notes
+}
+
+// score returns a cell of the table.
+func score(runs []upgrade) string {
+	if len(runs) == 0 {
+		return ""
+	}
+	failed, down, longest, sessions := 0, 0, 0.0, 0
+	for _, u := range runs {
+		if u.Verdict == results.StatusInvalid {
+			failed++
+		}
+		if ms := u.outage(); ms > 0 {
+			down, longest = down+1, max(longest, ms)
+		}
+		if l := u.Findings.Leases; l != nil {
+			sessions += l.N
+		}
+	}
+	say := fmt.Sprintf("no failure in %d", len(runs))
+	if failed > 0 {
+		say = fmt.Sprintf("**%d of %d failed**", failed, len(runs))
+	}
+	if down > 0 {
+		say += "; down " + amount.Length(longest)
+	}
+	if 0 < down && down < len(runs) {
+		say += fmt.Sprintf(" (in %d)", down)
+	}
+	if sessions > 0 {
+		say += fmt.Sprintf("; sessions ended: %d", sessions)
+	}
+	return say
+}
+
+// failures returns a paragraph for each thing that went wrong in the runs of the cell.
+func failures(cell string, runs []upgrade) (say string) {
+	times := map[string]int{}
+	for _, u := range runs {
+		if why := u.failure(); why != "" {
+			lost := "Whether a write was lost is not known"
+			if l := u.Findings.Lost; l != nil {
+				lost = fmt.Sprintf("Writes lost: %d", l.N)
+			}
+			times[why+". "+lost]++
+		}
+	}
+	for _, why := range slices.Sorted(maps.Keys(times)) {
+		say += fmt.Sprintf("\n**%s**, in %d of %d runs: %s.\n", cell, times[why], len(runs), why)
+	}
+	return say
+}
+
+// totals returns what all runs together showed, and how they were made.
+func totals(all []upgrade, repeated int, machine string) string {
+	passed, writes, lost, busy := 0, 0, 0, 0
+	for _, u := range all {
+		if l := u.Findings.Lost; l != nil && u.Verdict == results.StatusValid {
+			passed, writes, lost = passed+1, writes+l.Of, lost+l.N
+		}
+		if slices.Contains(u.Findings.Doubts, results.DoubtBusy) {
+			busy++
+		}
+	}
+	text := fmt.Sprintf("The %d runs without a failure lost %d of %s acknowledged writes.\n"+
+		"Measured %s. %d inconclusive attempts were repeated.\n", passed, lost, amount.Count(writes), machine, repeated)
+	if busy > 0 {
+		text += "The machine was busy, so the outages are longer than on an idle one.\n"
+	}
+	return text
+}
