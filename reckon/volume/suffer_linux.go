@@ -98,7 +98,7 @@ func (v *Volume) cure(c *check, stop func() error) (seen string, err error) {
 	}
 	anew := c.flaw.AtRest()
 	if c.flaw.Kind == disk.Failing {
-		anew = v.flushed.flush() != nil // the file system gave up
+		anew = v.flushed.commitJournal() != nil // the file system gave up
 	}
 	if anew {
 		if err := errors.Join(stop(), v.unmount(), v.mount()); err != nil {

@@ -46,6 +46,18 @@ func (w *witness) flush() error {
 	return nil
 }
 
+// commitJournal flushes a change of metadata, and so fails if ext4 has aborted its journal. A plain flush can still
+// succeed then: overwriting a block needs no transaction while the file's time stays the same.
+func (w *witness) commitJournal() error {
+	w.mu.Lock()
+	file := w.file
+	w.mu.Unlock()
+	if err := file.Chmod(0o600); err != nil {
+		return err
+	}
+	return w.flush()
+}
+
 // leave writes something that it does not flush, unless the disk is full.
 func (w *witness) leave(dir string) error {
 	// A new file: one that is written over is flushed as it is closed (auto_da_alloc of ext4(5)).
