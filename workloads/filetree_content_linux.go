@@ -124,13 +124,22 @@ func verifyTree(ctx context.Context, root string, v *tree.View, r *kibishii.Resu
 		return err
 	}
 	r.VerifiedFiles, r.VerifiedDirs, r.Bytes = report.Files, report.Directories, report.Bytes
-	indexOf := map[string]int{}
+	addDamage(r, report, v)
+	return nil
+}
+
+// addDamage counts each damaged file of the report once, and lists the first kibishii.MaxDamage of them.
+func addDamage(r *kibishii.Result, report *damage.Report, v *tree.View) {
+	indexOf := map[string]int{} // into r.Damage; past its end for a file that is only counted
 	for _, d := range report.Damage {
 		if i, ok := indexOf[d.Path]; ok {
-			r.Damage[i].What += "; " + d.Detail()
-			r.Damage[i].Wrong = appendWrongRange(r.Damage[i].Wrong, d)
+			if i < len(r.Damage) {
+				r.Damage[i].What += "; " + d.Detail()
+				r.Damage[i].Wrong = appendWrongRange(r.Damage[i].Wrong, d)
+			}
 			continue
 		}
+		indexOf[d.Path] = len(r.Damage)
 		switch {
 		case d.Kind == damage.Missing:
 			r.MissingFiles++
@@ -143,7 +152,6 @@ func verifyTree(ctx context.Context, root string, v *tree.View, r *kibishii.Resu
 			r.MoreDamage++
 			continue
 		}
-		indexOf[d.Path] = len(r.Damage)
 		size := int64(0)
 		if e, ok := v.Resolve(d.Path); ok {
 			size = v.Size(e)
@@ -153,7 +161,6 @@ func verifyTree(ctx context.Context, root string, v *tree.View, r *kibishii.Resu
 		})
 	}
 	r.CorruptedFiles, r.MoreDamage = r.CorruptedFiles+report.More, r.MoreDamage+report.More
-	return nil
 }
 
 // maxWrongRanges limits the damaged byte ranges that a result lists for one file, because results are stored as values
