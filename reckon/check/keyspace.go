@@ -301,7 +301,11 @@ func (k *keyspace) transact(t *history.Txn, i int32, revision int64, answered bo
 	}
 	if answered {
 		if held && !t.Held {
-			keepFirst(k.conditionDifference(&t.If[0], "that its conditions do not hold"))
+			var condition history.Compare // a transaction may have none
+			if len(t.If) > 0 {
+				condition = t.If[0]
+			}
+			keepFirst(k.conditionDifference(&condition, "that its conditions do not hold"))
 		}
 		held = t.Held
 	}

@@ -138,6 +138,17 @@ func TestCertificateWithLongValues(t *testing.T) {
 	}
 }
 
+// A store that takes the else branch of a transaction without conditions is wrong.
+func TestElseBranchWithoutConditions(t *testing.T) {
+	get := []history.Action{{Do: history.Get, Key: "k"}}
+	put := []history.Action{{Do: history.Put, Key: "k", Value: "v"}}
+	txn := &history.Txn{Then: get, Else: put, Answers: []history.Answer{{}}}
+	op := history.Op{Kind: history.Write, Txn: txn, Revision: 2, Store: 2, Client: "c1", Outcome: history.OK, Return: time.Second}
+	if r, _ := Certify(&history.History{Ops: []history.Op{op}}); r.Verdict != Invalid {
+		t.Errorf("got %v, want invalid", r)
+	}
+}
+
 // lieAbout changes an answer of the history; it returns false where there is nothing to change.
 func lieAbout(h *history.History, rng *rand.Rand) bool {
 	for range 100 {
