@@ -1,6 +1,7 @@
 package disk
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -70,13 +71,13 @@ func (l Label) write(dir string) error {
 		return fmt.Errorf("write label: %w", err)
 	}
 	_, err = f.Write(append(text, '\n'))
-	rename := func() error { return os.Rename(path+".new", path) }
-	for _, step := range []func() error{f.Sync, f.Close, rename, func() error { return syncDirectory(dir) }} {
-		if err == nil {
-			err = step()
-		}
+	if err := cmp.Or(err, f.Sync(), f.Close()); err != nil {
+		return fmt.Errorf("write label: %w", err)
 	}
-	if err != nil {
+	if err := os.Rename(path+".new", path); err != nil {
+		return fmt.Errorf("write label: %w", err)
+	}
+	if err := syncDirectory(dir); err != nil {
 		return fmt.Errorf("write label: %w", err)
 	}
 	return nil
