@@ -52,7 +52,7 @@ node ID. With several it is one node per root, named by ID and the root's last e
 		"write node, volume and path into the blocks and verify them, which detects swapped files, volumes and nodes")
 	fs.BoolVar(&w.Options.AllowExtra, "allow-extra", false, "files that do not belong to the tree are no damage")
 	flags.CountVar(fs, &w.Options.Workers, "workers", 1000,
-		"how many files a root works on at a time (default the number of cores)")
+		"how many files a root works on at a time (default twice the number of cores, from 8 to 64)")
 	flags.SecondsVar(fs, &w.Lease, "lease", 10*time.Second, "how long a silent worker still counts as present")
 	flags.SecondsVar(fs, &w.Patience, "patience", 10*time.Second,
 		"how long to keep trying at startup while etcd does not answer")

@@ -47,5 +47,8 @@ func Size(n int64) string {
 	if unit == "B" {
 		return fmt.Sprintf("%d B", n)
 	}
+	if x >= 100 { // %.3g would print 1000 with an exponent
+		return fmt.Sprintf("%.0f %s", x, unit)
+	}
 	return fmt.Sprintf("%.3g %s", x, unit)
 }

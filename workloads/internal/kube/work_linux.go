@@ -100,9 +100,11 @@ func (p *Plane) awaitHealthy(ctx context.Context) (missing string) {
 			}
 		}
 		running := p.observer.runningPods(steadyDeployment, 0) + p.observer.runningPods(rollingDeployment, 0)
-		missing = fmt.Sprintf("%d of %d nodes are ready, and %d of %d pods run", ready, p.Nodes, running, p.Pods+1)
-		elected := len(p.observer.leases) == 2 // the scheduler and the controller manager
-		return ready == p.Nodes && running >= p.Pods+1 && elected
+		const leaders = 2 // the scheduler and the controller manager
+		elected := len(p.observer.leases)
+		missing = fmt.Sprintf("%d of %d nodes are ready, %d of %d pods run, and %d of %d leaders are elected",
+			ready, p.Nodes, running, p.Pods+1, elected, leaders)
+		return ready == p.Nodes && running >= p.Pods+1 && elected == leaders
 	})
 	if err == nil {
 		missing = ""
