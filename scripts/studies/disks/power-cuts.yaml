@@ -1,10 +1,6 @@
-# 1,040 power cuts of a single etcd, and 200 of all three members at once, under load. No write that was acknowledged may
-# be missing afterwards: the check durable compares them all with etcd's own record. Each cut waits until the members
-# serve again after the one before. At last 80 cuts of all five members of etcd 3.5.3, of which etcd-io/etcd#14140 and #14143
-# report a stale read and a lost write.
-#
-#     reckon matrix --resume runs/power-cuts scripts/studies/disks/power-cuts.yaml                 some 30 minutes; once more goes on with it
-#     awk -f scripts/studies/csv.awk -f scripts/studies/disks/table.awk runs/power-cuts/matrix.csv         the table of docs/disks.md
+# 1,040 power cuts of a single etcd under load, and 200 of all three nodes at once. No acknowledged write may be missing
+# afterwards. Each cut waits until the nodes serve again. The last 80 cuts hit all five nodes of etcd 3.5.3, for which
+# etcd-io/etcd#14140 and #14143 report a stale read and a lost write. This takes about 30 minutes.
 system: etcd
 topology: simple
 workload: uniform

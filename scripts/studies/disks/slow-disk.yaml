@@ -1,8 +1,5 @@
-# How slow must the disk of etcd's leader be to unseat it? The election timeout is 500 ms, of which the delay of each flush
-# is a part or a multiple; the disk is slow for 16 election timeouts.
-#
-#     reckon matrix --resume runs/slow-disk scripts/studies/disks/slow-disk.yaml                   some 25 minutes; once more goes on with it
-#     awk -f scripts/studies/csv.awk -f scripts/studies/disks/table.awk runs/slow-disk/matrix.csv          the table of docs/disks.md
+# How slow must the disk of etcd's leader be to cause an election? The election timeout is 500 ms, and the disk is slow
+# for 16 election timeouts. This takes about 25 minutes.
 system: [etcd, etcd@v3.6.16, etcd@v3.5.35]
 topology: simple
 workload: uniform

@@ -1,8 +1,8 @@
-# Make tables in Markdown of what scripts/studies/disks/power-cuts.yaml and scripts/studies/disks/slow-disk.yaml measured:
+# Print the Markdown table of a matrix of power-cuts.yaml or slow-disk.yaml:
 #
-#     awk -f scripts/studies/csv.awk -f scripts/studies/disks/table.awk MATRIX/matrix.csv...
+#     awk -f ../csv.awk -f table.awk MATRIX/matrix.csv...
 #
-# Only runs with a result count. Intervals are Wilson's, at 95 %.
+# Only valid and invalid runs count. Intervals are Wilson's, at 95 %.
 
 FNR == 1 { # the names of the columns: more may be added, in any place
 	for (i = fields($0); i > 0; i--) column[f[i]] = i

@@ -1,9 +1,7 @@
-# Which upgrades of etcd fail? docs/studies/upgrades.md has the answers, and this file measured them:
+# Which upgrades of etcd fail? docs/studies/upgrades.md has the results.
 #
-#     reckon matrix scripts/studies/upgrades/upgrades.yaml --resume runs/upgrades --retry-harness 3
-#
-# Each version is upgraded to the newest patch of the next minor version, one member after the other, under load. Debian
-# 12 has etcd 3.4.23 in its package etcd-server, 3.7 is the one in reckon, and the other versions are built.
+# Each version is upgraded to the newest patch of the next minor version, one node at a time, under load. Version 3.4.23
+# comes from Debian 12's package etcd-server, 3.7 is built into reckon, and the others are built from source.
 system: &from34 etcd@/usr/bin/etcd
 topology: simple
 workload: uniform

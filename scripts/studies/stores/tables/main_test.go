@@ -33,7 +33,7 @@ f waiting - redis - - leader - - - - - - - - - -`
 		}
 		rows = append(rows, row)
 	}
-	trials, left, err := trialsOf(rows)
+	trials, left, err := parseTrials(rows)
 	if err != nil || len(trials) != 7 || left != 1 {
 		t.Fatalf("%d trials, %d inconclusive, %v", len(trials), left, err)
 	}
@@ -41,16 +41,16 @@ f waiting - redis - - leader - - - - - - - - - -`
 		cell func([]trial) string
 		want string
 	}{
-		{outages, "| etcd | 2; in 1 of 2 down again at the end |  |  |  |  |  |\n| NATS |  |  |  |  |  | 8 or to the end |\n| Redis, `appendfsync=everysec` |  |  |  |  |  | to the end |\n" +
+		{outageCell, "| etcd | 2; in 1 of 2 down again at the end |  |  |  |  |  |\n| NATS |  |  |  |  |  | 8 or to the end |\n| Redis, `appendfsync=everysec` |  |  |  |  |  | to the end |\n" +
 			"| PostgreSQL, `synchronous=true` | 9 |  |  |  |  |  |\n| PostgreSQL 15, Patroni 3.0.2 | 9 |  |  |  |  |  |\n"},
-		{lost, "| etcd | 0 |  |  |  |  |  |\n| NATS |  |  |  |  |  | up to 200 in 2 of 2 runs |\n| Redis, `appendfsync=everysec` |  |  |  |  |  | ?; 1 of 1 did not come back |\n" +
+		{lostCell, "| etcd | 0 |  |  |  |  |  |\n| NATS |  |  |  |  |  | up to 200 in 2 of 2 runs |\n| Redis, `appendfsync=everysec` |  |  |  |  |  | ?; 1 of 1 did not come back |\n" +
 			"| PostgreSQL, `synchronous=true` | 0 |  |  |  |  |  |\n| PostgreSQL 15, Patroni 3.0.2 | 7 in 1 of 1 runs |  |  |  |  |  |\n"},
 	} {
 		if got := trialTable(trials, c.cell); !strings.HasSuffix(got, c.want) {
 			t.Errorf("got\n%swant\n%s", got, c.want)
 		}
 	}
-	if _, _, err := trialsOf([][]string{{"state"}, {"finished"}}); err == nil || !strings.Contains(err.Error(), "no column") {
+	if _, _, err := parseTrials([][]string{{"state"}, {"finished"}}); err == nil || !strings.Contains(err.Error(), "no column") {
 		t.Errorf("without columns: %v", err)
 	}
 }
@@ -61,7 +61,7 @@ func TestRecordOfPasses(t *testing.T) {
 	record := filepath.Join(dir, "stores.csv")
 	matrix := func(rows ...string) string {
 		path := filepath.Join(dir, "matrix.csv")
-		text := "number," + strings.Join(recorded, ",") + "\n" + strings.Join(rows, "\n") + "\n"
+		text := "number," + strings.Join(recordColumns, ",") + "\n" + strings.Join(rows, "\n") + "\n"
 		if err := os.WriteFile(path, []byte(text), 0o666); err != nil {
 			t.Fatal(err)
 		}
@@ -80,7 +80,7 @@ func TestRecordOfPasses(t *testing.T) {
 	if err != nil || !slices.EqualFunc(rows, again, slices.Equal) {
 		t.Errorf("it returned %q, and has %q, %v", rows, again, err)
 	}
-	trials, left, err := trialsOf(rows)
+	trials, left, err := parseTrials(rows)
 	if err != nil || len(trials) != 3 || left != 0 {
 		t.Errorf("%d trials, %d inconclusive, %v; want a of both passes, and b", len(trials), left, err)
 	}

@@ -1,8 +1,6 @@
 package main
 
 import (
-	"os"
-	"path/filepath"
 	"testing"
 	"time"
 
@@ -13,14 +11,14 @@ import (
 // TestIntervals against values worked out elsewhere: Wilson's interval of 5 in 100 is 2.2 to 11.2
 // %, and of the 101 numbers from 0 to 100 the median lies between the 41st and the 61st.
 func TestIntervals(t *testing.T) {
-	if got := share(5, 100); got != "5.0 (2.2–11.2)" {
+	if got := percentWithInterval(5, 100); got != "5.0 (2.2–11.2)" {
 		t.Error(got)
 	}
 	var all []float64
 	for i := range 101 {
 		all = append(all, float64(i))
 	}
-	if got := quantile(all, 0.5); got != "50 (39–60)" {
+	if got := quantileWithInterval(all, 0.5); got != "50 (39–60)" {
 		t.Error(got)
 	}
 }
@@ -31,7 +29,7 @@ func TestRise(t *testing.T) {
 	for i, v := range []float64{5, 10, 30, 4, 9} {
 		h.Events = append(h.Events, history.NewMetrics("n1", map[string]float64{"bytes": v}).When(time.Duration(i+1)))
 	}
-	if got := rise(h, "bytes"); got != 5+20+4+5 {
+	if got := counterIncrease(h, "bytes"); got != 5+20+4+5 {
 		t.Errorf("%v", got)
 	}
 }
@@ -50,25 +48,7 @@ func TestWorstOff(t *testing.T) {
 		h.Ops = append(h.Ops, o)
 	}
 	from, to := 2.0, 6.0
-	if got := worstOff(h, []results.Strike{{Struck: &from, Healed: &to}}); got.Good != 1 || got.Offered != 4 {
+	if got := worstClientShare(h, []results.Strike{{Struck: &from, Healed: &to}}); got.Good != 1 || got.Offered != 4 {
 		t.Errorf("%+v", got)
-	}
-}
-
-// TestFill: a table takes the place of the one before it, and nothing else changes; a page without
-// a place for it is an error.
-func TestFill(t *testing.T) {
-	page := filepath.Join(t.TempDir(), "page.md")
-	if err := os.WriteFile(page, []byte("a\n<!-- x -->\nold\n<!-- end -->\nb\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if err := fill(page, map[string]string{"x": "new\n"}); err != nil {
-		t.Fatal(err)
-	}
-	if b, _ := os.ReadFile(page); string(b) != "a\n<!-- x -->\nnew\n<!-- end -->\nb\n" {
-		t.Errorf("%s", b)
-	}
-	if fill(page, map[string]string{"y": ""}) == nil {
-		t.Error("there is no place for y")
 	}
 }

@@ -1,3 +1,8 @@
+// Command tables writes the scoreboard of etcd's upgrades into a page.
+//
+//	tables PAGE MATRIX...
+//
+// Each MATRIX is a result directory of upgrades.yaml.
 package main
 
 import (
@@ -6,6 +11,7 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -14,14 +20,15 @@ import (
 	"golang.org/x/mod/semver"
 
 	"github.com/reckon-bench/reckon/internal/etcdupgrade"
+	"github.com/reckon-bench/reckon/internal/markdown"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/scripts/studies/internal/page"
 )
 
-// circumstances are the columns of the scoreboard, each with what a run's command has if it belongs there. The first
-// is for all others.
-var circumstances = []struct{ name, mark string }{
+// variants are the columns of the scoreboard. A run belongs to the last one whose mark is in its command.
+var variants = []struct{ name, mark string }{
 	{"plain", ""}, {"auth", "--auth"}, {"sessions, watches", "lease"}, {"all killed half-way", "restart-all"},
 	{"after a replacement", "replace-member"}, {"after two learners", "add-learner"},
 }
@@ -33,9 +40,9 @@ type upgrade struct {
 	results.Summary
 }
 
-// row returns the versions as the scoreboard names them, with a mark if etcd does not support the upgrade.
-func (u upgrade) row() string {
-	if u.down() {
+// rowLabel returns the versions as the scoreboard names them, with a mark if etcd does not support the upgrade.
+func (u upgrade) rowLabel() string {
+	if u.isDowngrade() {
 		return u.from + " back to " + u.to
 	}
 	if minimum := etcdupgrade.Minimum(u.from, u.to); minimum != "" {
@@ -47,16 +54,15 @@ func (u upgrade) row() string {
 	return u.from + " to " + u.to
 }
 
-func (u upgrade) down() bool { return semver.Compare("v"+u.from, "v"+u.to) > 0 }
+func (u upgrade) isDowngrade() bool { return semver.Compare("v"+u.from, "v"+u.to) > 0 }
 
-// conclusive reports whether the run failed, or changed the version of every member: one that stopped before a member,
-// as another was still away, is valid and shows nothing.
+// conclusive reports whether the run failed, or changed the version of every node. A run that stopped early, because a
+// node was still down, is valid but shows nothing.
 func (u upgrade) conclusive() bool {
-	return u.Verdict == results.StatusInvalid || u.Verdict == results.StatusValid && len(u.Findings.Stopped) == 0
+	return u.Verdict == results.StatusInvalid || (u.Verdict == results.StatusValid && len(u.Findings.Stopped) == 0)
 }
 
-// outage returns the longest that clients had from the first change of a version on, in milliseconds. What was done to
-// the cluster before does not count.
+// outage returns the longest outage of clients since the first change of version, in milliseconds.
 func (u upgrade) outage() (longest float64) {
 	i := slices.IndexFunc(u.Strikes, func(k results.Strike) bool { return strings.HasSuffix(k.Fault, "grade") })
 	for _, d := range u.Findings.Outages {
@@ -67,10 +73,10 @@ func (u upgrade) outage() (longest float64) {
 	return longest
 }
 
-// complaint finds the message and the error in a line of etcd's log.
-var complaint = regexp.MustCompile(`"msg":"([^"]*)","error":"([^"]*)"`)
+// logError matches the message and the error in a line of etcd's log.
+var logError = regexp.MustCompile(`"msg":"([^"]*)","error":"([^"]*)"`)
 
-// failure returns what went wrong, without the name of a member; "" where nothing did.
+// failure describes the run's first violation without naming the node. It returns "" if there is none.
 func (u upgrade) failure() string {
 	for _, c := range u.Checks {
 		if c.Verdict != check.Invalid {
@@ -80,17 +86,27 @@ func (u upgrade) failure() string {
 		if !strings.Contains(detail, " ended by itself") {
 			return c.Name + " was violated: " + detail
 		}
-		_, said, _ := strings.Cut(detail, "after: ")
-		if m := complaint.FindStringSubmatch(said); m != nil {
-			said = m[1] + ": " + m[2]
+		_, message, _ := strings.Cut(detail, "after: ")
+		if m := logError.FindStringSubmatch(message); m != nil {
+			message = m[1] + ": " + m[2]
 		}
-		return "a member ended with `" + said + "`"
+		return "a member ended with `" + message + "`"
 	}
 	return ""
 }
 
-// writeUpgrades fills the page with the runs of the matrices.
-func writeUpgrades(doc string, matrices []string) error {
+func main() {
+	if len(os.Args) < 3 {
+		fmt.Fprintln(os.Stderr, "usage: tables PAGE MATRIX...")
+		os.Exit(2)
+	}
+	if err := writeTables(os.Args[1], os.Args[2:]); err != nil {
+		fmt.Fprintln(os.Stderr, "tables:", err)
+		os.Exit(1)
+	}
+}
+
+func writeTables(doc string, matrices []string) error {
 	var all []upgrade
 	repeated, machine := 0, ""
 	for _, m := range matrices {
@@ -117,7 +133,7 @@ func writeUpgrades(doc string, matrices []string) error {
 	if len(all) == 0 {
 		return fmt.Errorf("no conclusive run in %s", strings.Join(matrices, ", "))
 	}
-	return fill(doc, map[string]string{"scoreboard": scoreboard(all), "runs": totals(all, repeated, machine)})
+	return page.Fill(doc, map[string]string{"scoreboard": scoreboard(all), "runs": totals(all, repeated, machine)})
 }
 
 func readUpgrade(path string) (u upgrade, plan results.PlanFile, err error) {
@@ -137,7 +153,7 @@ func readUpgrade(path string) (u upgrade, plan results.PlanFile, err error) {
 			u.to = p.Next.Version
 		}
 	}
-	for i, c := range circumstances {
+	for i, c := range variants {
 		if strings.Contains(plan.Command, c.mark) && !strings.Contains(plan.Command, c.mark+"=false") {
 			u.column = i
 		}
@@ -148,37 +164,37 @@ func readUpgrade(path string) (u upgrade, plan results.PlanFile, err error) {
 // scoreboard returns the table, and below it what went wrong in each cell with a failure.
 func scoreboard(all []upgrade) string {
 	slices.SortStableFunc(all, func(a, b upgrade) int {
-		if a.down() != b.down() {
-			if a.down() {
+		if a.isDowngrade() != b.isDowngrade() {
+			if a.isDowngrade() {
 				return 1
 			}
 			return -1
 		}
 		return semver.Compare("v"+a.from, "v"+b.from)
 	})
-	table, notes := "| from, to |", ""
-	for _, c := range circumstances {
-		table += " " + c.name + " |"
+	headings := []string{"from, to"}
+	for _, v := range variants {
+		headings = append(headings, v.name)
 	}
-	table += "\n|" + strings.Repeat(" --- |", 1+len(circumstances)) + "\n"
+	table, notes := markdown.NewTable(headings...), ""
 	for len(all) > 0 {
-		versions, _, _ := strings.Cut(all[0].row(), " (")
-		row, cells := all[0].row(), make([][]upgrade, len(circumstances))
-		for ; len(all) > 0 && all[0].row() == row; all = all[1:] {
+		versions, _, _ := strings.Cut(all[0].rowLabel(), " (")
+		row, cells := all[0].rowLabel(), make([][]upgrade, len(variants))
+		for ; len(all) > 0 && all[0].rowLabel() == row; all = all[1:] {
 			cells[all[0].column] = append(cells[all[0].column], all[0])
 		}
-		table += "| " + row + " |"
+		scores := []string{row}
 		for i, runs := range cells {
-			table += " " + score(runs) + " |"
-			notes += failures(versions+", "+circumstances[i].name, runs)
+			scores = append(scores, scoreCell(runs))
+			notes += failureNotes(versions+", "+variants[i].name, runs)
 		}
-		table += "\n"
+		table.AddRow(scores...)
 	}
-	return table + notes
+	return table.String() + notes
 }
 
-// score returns a cell of the table.
-func score(runs []upgrade) string {
+// scoreCell returns a cell of the table.
+func scoreCell(runs []upgrade) string {
 	if len(runs) == 0 {
 		return ""
 	}
@@ -194,24 +210,24 @@ func score(runs []upgrade) string {
 			sessions += l.N
 		}
 	}
-	say := fmt.Sprintf("no failure in %d", len(runs))
+	text := fmt.Sprintf("no failure in %d", len(runs))
 	if failed > 0 {
-		say = fmt.Sprintf("**%d of %d failed**", failed, len(runs))
+		text = fmt.Sprintf("**%d of %d failed**", failed, len(runs))
 	}
 	if down > 0 {
-		say += "; down " + amount.Length(longest)
+		text += "; down " + amount.Length(longest)
 	}
 	if 0 < down && down < len(runs) {
-		say += fmt.Sprintf(" (in %d)", down)
+		text += fmt.Sprintf(" (in %d)", down)
 	}
 	if sessions > 0 {
-		say += fmt.Sprintf("; sessions ended: %d", sessions)
+		text += fmt.Sprintf("; sessions ended: %d", sessions)
 	}
-	return say
+	return text
 }
 
-// failures returns a paragraph for each thing that went wrong in the runs of the cell.
-func failures(cell string, runs []upgrade) (say string) {
+// failureNotes returns a paragraph for each thing that went wrong in the runs of the cell.
+func failureNotes(cell string, runs []upgrade) (text string) {
 	times := map[string]int{}
 	for _, u := range runs {
 		if why := u.failure(); why != "" {
@@ -223,12 +239,12 @@ func failures(cell string, runs []upgrade) (say string) {
 		}
 	}
 	for _, why := range slices.Sorted(maps.Keys(times)) {
-		say += fmt.Sprintf("\n**%s**, in %d of %d runs: %s.\n", cell, times[why], len(runs), why)
+		text += fmt.Sprintf("\n**%s**, in %d of %d runs: %s.\n", cell, times[why], len(runs), why)
 	}
-	return say
+	return text
 }
 
-// totals returns what all runs together showed, and how they were made.
+// totals returns a paragraph with the number of runs and writes, and where they were measured.
 func totals(all []upgrade, repeated int, machine string) string {
 	passed, writes, lost, busy := 0, 0, 0, 0
 	for _, u := range all {

@@ -1,3 +1,8 @@
+// Command tables writes the tables that compare five stores into a page, and a figure beside it.
+//
+//	tables PAGE [MATRIX.csv...]
+//
+// It first adds the runs of the matrices to the record, a CSV file beside the page that keeps the runs of all passes.
 package main
 
 import (
@@ -13,41 +18,56 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/reckon-bench/reckon/internal/markdown"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results/compare"
 	"github.com/reckon-bench/reckon/results/compare/plots"
 	"github.com/reckon-bench/reckon/results/measure"
+	"github.com/reckon-bench/reckon/scripts/studies/internal/page"
 )
 
-// trial is a run of one of several stores: a row of matrix.csv.
+// A trial is one run of a store: a row of matrix.csv.
 type trial struct {
-	store, setting string  // "NATS", "sync_interval=always"; the latter "" for the defaults
-	fault          string  // one of trialFaults
-	outage         float64 // the longest, in ms; +Inf where it lasted until the load ended
-	again          bool    // that one had ended, and another had not when the load did
-	down           bool    // members did not serve again after the fault
-	lost, stale    int     // acknowledged writes that are missing at the end, and stale reads; -1 where nothing was read
+	store       string
+	setting     string  // such as "sync_interval=always"; "" for the defaults
+	fault       string  // one of trialFaults
+	outage      float64 // the longest, in ms; +Inf if it lasted until the load ended
+	downAgain   bool    // the longest outage ended, but a later one lasted until the load ended
+	unrecovered bool    // some nodes did not serve again after the fault
+	lost, stale int     // lost writes and stale reads; -1 if unknown
 }
 
-// oldPatroni is PostgreSQL as Debian 12 has it, which shows what was mended since.
+// oldPatroni is PostgreSQL from Debian 12, which shows what has been fixed since.
 const oldPatroni = "PostgreSQL 15, Patroni 3.0.2"
 
 var (
-	// trialStores are the names of the stores, by their descriptions; "" is reckon's own.
-	trialStores = map[string]string{"": "etcd", "zookeeper": "ZooKeeper", "nats": "NATS", "redis": "Redis", "postgresql": "PostgreSQL"}
+	// trialStores maps values of --program to the names of the stores.
+	trialStores = map[string]string{
+		"": "etcd", "zookeeper": "ZooKeeper", "nats": "NATS", "redis": "Redis", "postgresql": "PostgreSQL",
+	}
 	trialOrder  = []string{"etcd", "ZooKeeper", "NATS", "Redis", "PostgreSQL", oldPatroni}
 	trialFaults = []string{"leader", "isolate", "partial-partition", "pause", "power-cut", "power-cut of all"}
 )
 
-// writeStores puts the tables into the page, and the figure beside it.
-func writeStores(doc string, matrices []string) error {
+func main() {
+	if len(os.Args) < 2 {
+		fmt.Fprintln(os.Stderr, "usage: tables PAGE [MATRIX.csv...]")
+		os.Exit(2)
+	}
+	if err := writeTables(os.Args[1], os.Args[2:]); err != nil {
+		fmt.Fprintln(os.Stderr, "tables:", err)
+		os.Exit(1)
+	}
+}
+
+func writeTables(doc string, matrices []string) error {
 	record := strings.TrimSuffix(doc, ".md") + ".csv"
 	rows, err := recordTrials(record, matrices)
 	if err != nil {
 		return err
 	}
-	trials, left, err := trialsOf(rows)
+	trials, inconclusive, err := parseTrials(rows)
 	if err != nil {
 		return fmt.Errorf("read %s: %w", record, err)
 	}
@@ -61,27 +81,35 @@ func writeStores(doc string, matrices []string) error {
 	if err := os.WriteFile(strings.TrimSuffix(doc, ".md")+".svg", svg, 0o644); err != nil {
 		return err
 	}
-	return fill(doc, map[string]string{
-		"runs":    fmt.Sprintf("These are %d runs.%s\n", len(trials), inconclusive(left)),
-		"outages": trialTable(trials, outages),
-		"lost":    trialTable(trials, lost),
-		"stale":   trialTable(trials, func(of []trial) string { return most(of, func(t trial) int { return t.stale }) }),
+	return page.Fill(doc, map[string]string{
+		"runs":    fmt.Sprintf("These are %d runs.%s\n", len(trials), inconclusiveNote(inconclusive)),
+		"outages": trialTable(trials, outageCell),
+		"lost":    trialTable(trials, lostCell),
+		"stale":   trialTable(trials, func(runs []trial) string { return maxCountCell(runs, func(t trial) int { return t.stale }) }),
 	})
 }
 
-// recorded are the columns of the record beside the page, which has a row for every finished run of every pass.
-// The first tells runs apart: a cell's seed is derived from the pass and from all that the cell is.
-var recorded = strings.Fields("seed name state run_verdict program program-root program-set fault fault-target " +
+// recordColumns are the columns of the record. The seed identifies a run, because it is derived from the pass and the
+// cell.
+var recordColumns = strings.Fields("seed name state run_verdict program program-root program-set fault fault-target " +
 	"unavailability_ms ttr_censored in_fault_gap_ms in_fault_lasted at_heal_gap_ms at_heal_lasted " +
 	"lost_writes stale_reads recovers")
 
-// optional are the columns that a matrix lacks where no cell has the flag.
-var optional = []string{"program", "program-root", "program-set", "fault-target"}
+// Indexes into recordColumns.
+const (
+	seedColumn  = 0
+	nameColumn  = 1
+	stateColumn = 2
+	rootColumn  = 5
+)
 
-// recordTrials adds the finished runs of the matrices to the record, in place of earlier ones of the same pass, and
-// returns all that it has then.
+// optionalColumns are missing from a matrix in which no cell sets the flag.
+var optionalColumns = []string{"program", "program-root", "program-set", "fault-target"}
+
+// recordTrials adds the finished runs of the matrices to the record, and returns all its rows. A run replaces an
+// earlier one with the same seed.
 func recordTrials(record string, matrices []string) ([][]string, error) {
-	all := [][]string{recorded}
+	all := [][]string{recordColumns}
 	for _, file := range append([]string{record}, matrices...) {
 		b, err := os.ReadFile(file)
 		if errors.Is(err, os.ErrNotExist) && file == record {
@@ -94,28 +122,28 @@ func recordTrials(record string, matrices []string) ([][]string, error) {
 		if err != nil || len(rows) == 0 {
 			return nil, fmt.Errorf("read %s: %w", file, cmp.Or(err, errors.New("it is empty")))
 		}
-		from := make([]int, len(recorded))
-		for i, name := range recorded {
-			if from[i], err = column(rows[0], name); err != nil && !slices.Contains(optional, name) {
+		from := make([]int, len(recordColumns))
+		for i, name := range recordColumns {
+			if from[i], err = columnIndex(rows[0], name); err != nil && !slices.Contains(optionalColumns, name) {
 				return nil, fmt.Errorf("read %s: %w", file, err)
 			}
 		}
 		for _, row := range rows[1:] {
-			kept := make([]string, len(recorded))
+			kept := make([]string, len(recordColumns))
 			for i, at := range from {
 				if at >= 0 {
 					kept[i] = row[at]
 				}
 			}
-			// The cell without its number in the matrix, and without this machine's directories.
-			kept[1], _, _ = strings.Cut(strings.TrimLeft(kept[1], "0123456789-"), "-program-")
-			if kept[5] != "" {
-				kept[5] = filepath.Base(kept[5])
+			// Drop the cell's number and this machine's directories.
+			kept[nameColumn], _, _ = strings.Cut(strings.TrimLeft(kept[nameColumn], "0123456789-"), "-program-")
+			if kept[rootColumn] != "" {
+				kept[rootColumn] = filepath.Base(kept[rootColumn])
 			}
-			if kept[2] != "finished" {
+			if kept[stateColumn] != "finished" {
 				continue
 			}
-			same := func(r []string) bool { return r[0] == kept[0] }
+			same := func(r []string) bool { return r[seedColumn] == kept[seedColumn] }
 			if i := slices.IndexFunc(all, same); i >= 0 {
 				all[i] = kept
 			} else {
@@ -130,7 +158,7 @@ func recordTrials(record string, matrices []string) ([][]string, error) {
 	return all, os.WriteFile(record, b.Bytes(), 0o644)
 }
 
-func inconclusive(n int) string {
+func inconclusiveNote(n int) string {
 	switch n {
 	case 0:
 		return ""
@@ -140,8 +168,8 @@ func inconclusive(n int) string {
 	return fmt.Sprintf(" %d more were inconclusive, and do not count.", n)
 }
 
-// column returns the place of the column with the name.
-func column(names []string, name string) (int, error) {
+// columnIndex returns the index of the named column, or -1 and an error.
+func columnIndex(names []string, name string) (int, error) {
 	i := slices.Index(names, name)
 	if i < 0 {
 		return -1, fmt.Errorf("there is no column %s", name)
@@ -149,14 +177,14 @@ func column(names []string, name string) (int, error) {
 	return i, nil
 }
 
-// trialsOf returns the finished runs, and how many were inconclusive.
-func trialsOf(rows [][]string) (all []trial, left int, err error) {
+// parseTrials returns the finished runs, and how many were inconclusive.
+func parseTrials(rows [][]string) (all []trial, inconclusive int, err error) {
 	if len(rows) == 0 {
 		return nil, 0, errors.New("it is empty")
 	}
 	for _, row := range rows[1:] {
 		col := func(name string) string {
-			i, e := column(rows[0], name)
+			i, e := columnIndex(rows[0], name)
 			if e != nil {
 				err = errors.Join(err, e)
 				return ""
@@ -167,10 +195,10 @@ func trialsOf(rows [][]string) (all []trial, left int, err error) {
 			continue
 		}
 		if col("run_verdict") == "harness" {
-			left++
+			inconclusive++
 			continue
 		}
-		t := trial{store: trialStores[col("program")], setting: chosen(col("program-set")), fault: col("fault")}
+		t := trial{store: trialStores[col("program")], setting: distinctSettings(col("program-set")), fault: col("fault")}
 		if col("program-root") == "debian12" {
 			t.store = oldPatroni
 		}
@@ -187,10 +215,14 @@ func trialsOf(rows [][]string) (all []trial, left int, err error) {
 			}
 			return x
 		}
-		t.outage, t.lost, t.stale, t.down = number("unavailability_ms"), int(number("lost_writes")), int(number("stale_reads")), col("recovers") == "invalid"
+		t.outage = number("unavailability_ms")
+		t.lost, t.stale = int(number("lost_writes")), int(number("stale_reads"))
+		t.unrecovered = col("recovers") == "invalid"
 		if col("ttr_censored") == "true" {
-			ended := func(part string) bool { return number(part+"_gap_ms") == t.outage && col(part+"_lasted") == "false" }
-			if t.again = ended("in_fault") || ended("at_heal"); !t.again {
+			ended := func(part string) bool {
+				return number(part+"_gap_ms") == t.outage && col(part+"_lasted") == "false"
+			}
+			if t.downAgain = ended("in_fault") || ended("at_heal"); !t.downAgain {
 				t.outage = math.Inf(1)
 			}
 		}
@@ -205,11 +237,11 @@ func trialsOf(rows [][]string) (all []trial, left int, err error) {
 		}
 		all = append(all, t)
 	}
-	return all, left, nil
+	return all, inconclusive, nil
 }
 
-// chosen returns the settings without those that all runs of a store have.
-func chosen(settings string) string {
+// distinctSettings returns the settings without those that all runs of a store have.
+func distinctSettings(settings string) string {
 	all := strings.FieldsFunc(settings, func(r rune) bool { return r == ',' || r == ' ' })
 	common := func(s string) bool {
 		name, _, _ := strings.Cut(s, "=")
@@ -220,8 +252,11 @@ func chosen(settings string) string {
 
 // trialTable returns a table with a row for each store and setting, and a column for each fault.
 func trialTable(trials []trial, cell func([]trial) string) string {
-	var b strings.Builder
-	fmt.Fprintf(&b, "| | `%s` |\n|%s\n", strings.Join(trialFaults, "` | `"), strings.Repeat(" --- |", 1+len(trialFaults)))
+	headings := []string{""}
+	for _, fault := range trialFaults {
+		headings = append(headings, markdown.Code(fault))
+	}
+	table := markdown.NewTable(headings...)
 	for _, store := range trialOrder {
 		var settings []string
 		for _, t := range trials {
@@ -233,35 +268,35 @@ func trialTable(trials []trial, cell func([]trial) string) string {
 		for _, setting := range settings {
 			row := []string{store}
 			if setting != "" {
-				row[0] += ", `" + setting + "`"
+				row[0] += ", " + markdown.Code(setting)
 			}
 			for _, fault := range trialFaults {
-				var of []trial
+				var runs []trial
 				for _, t := range trials {
 					if t.store == store && t.setting == setting && t.fault == fault {
-						of = append(of, t)
+						runs = append(runs, t)
 					}
 				}
 				text := ""
-				if len(of) > 0 {
-					text = cell(of)
+				if len(runs) > 0 {
+					text = cell(runs)
 				}
 				row = append(row, text)
 			}
-			fmt.Fprintf(&b, "| %s |\n", strings.Join(row, " | "))
+			table.AddRow(row...)
 		}
 	}
-	return b.String()
+	return table.String()
 }
 
-// outages returns the median in seconds, with its 95 % interval where there are enough runs, and how often service was
-// down again when the load ended.
-func outages(of []trial) string {
+// outageCell returns the median outage in seconds, with its 95 % interval if there are enough runs. It adds how often
+// the store was down again when the load ended.
+func outageCell(runs []trial) string {
 	var all []float64
 	again := 0
-	for _, t := range of {
+	for _, t := range runs {
 		all = append(all, t.outage/1000)
-		if t.again {
+		if t.downAgain {
 			again++
 		}
 	}
@@ -285,42 +320,41 @@ func outages(of []trial) string {
 	return median
 }
 
-// lost returns how many acknowledged writes a run lost at most, and how often members did not serve again, so
-// that nobody knows.
-func lost(of []trial) string {
-	text, down := most(of, func(t trial) int { return t.lost }), 0
-	for _, t := range of {
-		if t.down {
+// lostCell returns the most writes that a run lost. It adds how many runs did not recover, whose loss is unknown.
+func lostCell(runs []trial) string {
+	text, down := maxCountCell(runs, func(t trial) int { return t.lost }), 0
+	for _, t := range runs {
+		if t.unrecovered {
 			down++
 		}
 	}
 	if down > 0 {
-		text += fmt.Sprintf("; %d of %d did not come back", down, len(of))
+		text += fmt.Sprintf("; %d of %d did not come back", down, len(runs))
 	}
 	return text
 }
 
-// most returns the largest number of a run, and in how many runs there were any.
-func most(of []trial, number func(trial) int) string {
-	largest, any, known := 0, 0, 0
-	for _, t := range of {
+// maxCountCell returns the highest count of any run, and how many runs had a count above zero.
+func maxCountCell(runs []trial, number func(trial) int) string {
+	largest, affected, known := 0, 0, 0
+	for _, t := range runs {
 		n := number(t)
 		if n >= 0 {
 			known++
 		}
 		if n > 0 {
-			largest, any = max(largest, n), any+1
+			largest, affected = max(largest, n), affected+1
 		}
 	}
 	switch {
 	case known == 0:
 		return "?"
-	case any == 0:
+	case affected == 0:
 		return "0"
-	case any == 1:
+	case affected == 1:
 		return fmt.Sprintf("%s in 1 of %d runs", amount.Count(largest), known)
 	}
-	return fmt.Sprintf("up to %s in %d of %d runs", amount.Count(largest), any, known)
+	return fmt.Sprintf("up to %s in %d of %d runs", amount.Count(largest), affected, known)
 }
 
 // drawOutages draws the outages of the stores with their default settings, while some members are up.
@@ -329,7 +363,8 @@ func drawOutages(trials []trial) ([]byte, error) {
 	for _, t := range trials {
 		if t.setting == "" && t.store != oldPatroni && t.fault != "power-cut of all" {
 			runs = append(runs, compare.Run{
-				Axes: map[string]string{"system": t.store, "fault": t.fault}, Values: map[string]float64{measure.Unavailability: t.outage},
+				Axes:   map[string]string{"system": t.store, "fault": t.fault},
+				Values: map[string]float64{measure.Unavailability: t.outage},
 			})
 		}
 	}
@@ -337,7 +372,7 @@ func drawOutages(trials []trial) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	dir, err := os.MkdirTemp("", "versus")
+	dir, err := os.MkdirTemp("", "stores")
 	if err != nil {
 		return nil, err
 	}

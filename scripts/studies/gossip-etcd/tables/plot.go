@@ -10,9 +10,12 @@ import (
 	"github.com/reckon-bench/reckon/results/canvas"
 )
 
-func styleOf(k canvas.Key, dashed bool) draw.LineStyle {
+// storeColors has a color for each of stores.
+var storeColors = []color.Color{canvas.Blue, canvas.Sky, canvas.Vermilion, canvas.Orange}
+
+func lineStyle(k canvas.Key) draw.LineStyle {
 	s := draw.LineStyle{Color: k.Color, Width: 1.2}
-	if dashed {
+	if k.Dashed {
 		s.Dashes = canvas.Dashes
 	}
 	return s
@@ -25,17 +28,18 @@ func drawHeals(runs []run) ([]byte, error) {
 	var legend []canvas.Key
 	longest := 0.1
 	for i, store := range stores {
-		took, _ := healed(runs, store)
+		took, _ := catchUpTimes(runs, store)
 		if len(took) == 0 {
 			continue
 		}
-		key := canvas.Key{Text: fmt.Sprintf("%s (n = %d)", store, len(took)), Color: []color.Color{canvas.Blue, canvas.Sky, canvas.Vermilion, canvas.Orange}[i], Dashed: i > 1}
+		key := canvas.Key{Text: fmt.Sprintf("%s (n = %d)", store, len(took)), Color: storeColors[i], Dashed: i > 1}
 		legend = append(legend, key)
 		line := plotter.XYs{{X: 0, Y: 0}}
 		for k, t := range took {
-			line = append(line, plotter.XY{X: t, Y: float64(k) / float64(len(took))}, plotter.XY{X: t, Y: float64(k+1) / float64(len(took))})
+			n := float64(len(took))
+			line = append(line, plotter.XY{X: t, Y: float64(k) / n}, plotter.XY{X: t, Y: float64(k+1) / n})
 		}
-		p.Add(canvas.Polyline{Pts: line, Style: styleOf(key, key.Dashed)})
+		p.Add(canvas.Polyline{Pts: line, Style: lineStyle(key)})
 		longest = max(longest, took[len(took)-1])
 	}
 	canvas.LinearAxis(&p.X, 0, longest, 5)

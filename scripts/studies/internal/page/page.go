@@ -1,0 +1,27 @@
+// Package page updates the generated parts of a study's Markdown page.
+package page
+
+import (
+	"fmt"
+	"os"
+	"regexp"
+)
+
+// Fill replaces the text between <!-- NAME --> and the next <!-- end --> with sections[NAME], for each name. If the
+// file lacks one of the sections, Fill returns an error and writes nothing.
+func Fill(path string, sections map[string]string) error {
+	b, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
+	text := string(b)
+	for name, content := range sections {
+		start, end := "<!-- "+name+" -->\n", "<!-- end -->"
+		section := regexp.MustCompile("(?s)" + regexp.QuoteMeta(start) + ".*?" + end)
+		if !section.MatchString(text) {
+			return fmt.Errorf("%s has no section <!-- %s -->", path, name)
+		}
+		text = section.ReplaceAllLiteralString(text, start+content+end)
+	}
+	return os.WriteFile(path, []byte(text), 0o644)
+}
