@@ -8,12 +8,14 @@ import (
 	"testing"
 )
 
-// script returns the command that runs the script. It looks at the file, by which go test knows that what an earlier
-// version passed says nothing.
+// script returns the command that runs a script. It stats the script and the shared functions, so that go test
+// discards its cached results when either changes.
 func script(t *testing.T, name string, args ...string) *exec.Cmd {
 	t.Helper()
-	if _, err := os.Stat("scripts/" + name); err != nil {
-		t.Fatal(err)
+	for _, path := range []string{"scripts/" + name, "scripts/ci/lib.sh"} {
+		if _, err := os.Stat(path); err != nil {
+			t.Fatal(err)
+		}
 	}
 	return exec.Command("scripts/"+name, args...)
 }
