@@ -1,4 +1,4 @@
-# What gossip and etcd are compared by where members are near each other, so that their own time shows: one run at a time.
+# Gossip and etcd over short links, where their own processing time shows. Run one cell at a time.
 # See gossip-etcd.yaml.
 system: gossip
 topology: simple

@@ -1,9 +1,8 @@
-# What gossip and etcd are compared by where links are long: docs/gossip.md says what came of it, scripts/studies/gossip-etcd/run
-# runs it. Clients use the member beside them alone, so that each member's own availability is seen.
+# Gossip and etcd over long links; docs/gossip.md has the results. Each client uses only its nearest node, so that each
+# node's availability shows.
 #
-# Four ways to ask the same: gossip with one durable copy before the answer (ack local, its default), and with a majority,
-# which is etcd's durability; etcd with linearizable reads, and with reads from whatever the member has (serializable),
-# which are what gossip's reads are.
+# There are four configurations. Gossip acknowledges after one durable copy (ack local, its default), or after a
+# majority as etcd does. etcd serves linearizable reads, or serializable reads from the node's own state as gossip does.
 system: gossip
 topology: wan
 workload: uniform

@@ -1,5 +1,4 @@
-# Every fault on the gossip store, which is to keep all that it promises: reckon matrix scripts/studies/gossip-faults/gossip-faults.yaml.
-# A word that needs flags of its own runs with those that it states itself.
+# Every fault on the gossip store, which must keep all its guarantees. Each fault gets the flags that it needs.
 system: gossip
 topology: wan
 workload: sessions

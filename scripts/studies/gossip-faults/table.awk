@@ -1,4 +1,5 @@
-# The table of what came of gossip's runs, by fault word, from the matrix.csv of real runs and what simulate --runs printed:
+# Print a Markdown table of gossip's verdicts by fault. The inputs are the matrix.csv of real runs and the output of
+# reckon simulate --runs:
 #
 #     awk -f ../csv.awk -f table.awk DIR/real*/matrix.csv DIR/*.seeds
 function add(kind, word, verdict, n) {

@@ -1,5 +1,5 @@
-# What operators ask: what does a rolling restart cost, what happens when a region is lost that has most of the members, and how long
-# is a client down that does not notice? docs/studies/scenarios.md has the answers, and this file measured them:
+# Three questions of operators. What does a rolling restart cost? What happens if the region with most nodes is lost?
+# How long is a client down if its node goes silent? docs/studies/scenarios.md has the results.
 #
 #     reckon matrix scripts/studies/operators/operators.yaml
 system: etcd

@@ -1,9 +1,8 @@
-# Every fault word on three and on five nodes, as it applies, with and without pre-vote: once each, and three times where the
-# literature says what to expect. scripts/studies/scenarios/run runs it and makes a table; that takes half an hour where cells run one at a
-# time. `others` are the words that are not named here, so a new one is measured at once.
+# Every fault on three and five nodes where it applies, with and without pre-vote. Each runs once, or three times if
+# there is a published result. `others` stands for the faults that are not named here, so a new fault is included.
 #
-# A run is short: the election timeout is 500 ms, and a fault lasts eight of them, from 1 s to 5 s of 9 s of load. What was
-# published for other timeouts compares in election timeouts, not in seconds.
+# Runs are short: the election timeout is 500 ms, and a fault lasts from 1 s to 5 s of 9 s of load. Compare results that
+# were published for other timeouts in election timeouts, not in seconds.
 system: [etcd, etcd-no-pre-vote]
 topology: simple
 workload: uniform

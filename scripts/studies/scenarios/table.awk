@@ -1,12 +1,12 @@
-# Make a table in Markdown of what matrices measured, next to what the literature says:
+# Print a Markdown table of measured results beside published ones:
 #
 #     awk -f ../csv.awk -f table.awk literature.tsv MATRIX.csv...
 #
-# The first file has a line a row: the fault word, its numbers of nodes, and what is published, with tabs between. A word that was
-# measured and has no line comes last, with nothing published. A row of the table is one word and number of nodes, with pre-vote (etcd)
-# and without (etcd-no-pre-vote). Where it was run several times, a cell is the median, and from least to greatest.
+# Each line of the first file has a fault, its numbers of nodes and the published result, separated by tabs. Measured
+# faults without a line come last. A row of the table is one fault and number of nodes, with pre-vote (etcd) and without
+# (etcd-no-pre-vote). A cell has the median and the range of its runs.
 #
-# The table has only what was run several times. With -v full=FILE all goes there, with tabs between, and a row for each system.
+# The table has only cases that ran several times. -v full=FILE writes all cases to FILE as TSV, with a row per system.
 
 BEGIN {
 	split("etcd etcd-no-pre-vote", systems, " ")
@@ -88,7 +88,7 @@ function leaders(key,    all, late) {
 	return all == "" || late == "" || late == "0" ? all : all "; at the heal " late
 }
 
-# down is the longest gap in the fault or at the heal; where nothing is struck, in all of the load. One that lasted to the end of its part says so.
+# down is the longest gap in the fault or at the heal; without a fault, in all of the load. One that lasted to the end of its part says so.
 function down(key, part, end,    s) {
 	s = show(key, part, 0)
 	if (!lasted[key, part]) return s

@@ -1,4 +1,4 @@
-# The cells of scripts/studies/stores/run that run one at a time: three JVMs that have just started need both processors of a small machine.
+# The cells that must run one at a time: three JVMs that have just started need both cores of a small machine.
 system: program
 topology: simple
 workload: set

@@ -1,7 +1,7 @@
-# Four stores under the same faults; stores-alone.yaml has the fifth. scripts/studies/stores/run makes passes over both, and replaces DIR.
+# Four stores under the same faults; stores-alone.yaml has the fifth. The script run replaces DIR and the seed.
 #
-# Each store is to miss a leader after a second, or as soon after that as it can be set: NATS elects after 4 to 9 seconds, and
-# Patroni replaces a primary after 20. Their faults last longer, so that they end with a new leader and not with the heal.
+# Each store is set to detect a lost leader after a second, or as soon as it can. NATS elects after 4 to 9 seconds, and
+# Patroni replaces a primary after 20. Their faults last longer, so that a new leader ends the outage, and not the heal.
 system: etcd
 topology: simple
 workload: set # each key is written once, so every lost write is noticed
@@ -37,5 +37,5 @@ include:
     fault: power-cut
     flags: {program: postgresql, program-root: *new, program-set: *sync, duration: 36s, fault-target: all}
 
-  # Patroni 3.0.2, to show what was mended since.
+  # Patroni 3.0.2, to show what has been fixed since.
   - {system: program, fault: [isolate, pause], flags: {program: postgresql, program-root: DIR/debian12, program-set: ttl=20, duration: 36s, fault-for: 28s}}

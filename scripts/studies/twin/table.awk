@@ -1,4 +1,4 @@
-# Make a table in Markdown of what reckon twin found, a row for each file:
+# Print a Markdown table of the results of reckon twin, with a row for each file:
 #
 #     awk -f table.awk leader/twin.tsv pause/twin.tsv...
 
