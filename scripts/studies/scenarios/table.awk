@@ -88,7 +88,8 @@ function leaders(key,    all, late) {
 	return all == "" || late == "" || late == "0" ? all : all "; at the heal " late
 }
 
-# down is the longest gap in the fault or at the heal; without a fault, in all of the load. One that lasted to the end of its part says so.
+# down is the longest gap in the fault or at the heal; without a fault, in all of the load.
+# One that lasted to the end of its part says so.
 function down(key, part, end,    s) {
 	s = show(key, part, 0)
 	if (!lasted[key, part]) return s

@@ -89,7 +89,8 @@ func readRun(path string) (run, error) {
 	for _, m := range s.Outages.Members {
 		r.longestOutage = max(r.longestOutage, m.Length)
 	}
-	r.bytes = counterIncrease(h, "gossip_peer_sent_bytes_total") + counterIncrease(h, "etcd_network_peer_sent_bytes_total")
+	r.bytes = counterIncrease(h, "gossip_peer_sent_bytes_total") +
+		counterIncrease(h, "etcd_network_peer_sent_bytes_total")
 	r.cpu = counterIncrease(h, "process_cpu_seconds_total")
 	return r, nil
 }

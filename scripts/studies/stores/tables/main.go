@@ -85,7 +85,7 @@ func writeTables(doc string, matrices []string) error {
 		"runs":    fmt.Sprintf("These are %d runs.%s\n", len(trials), inconclusiveNote(inconclusive)),
 		"outages": trialTable(trials, outageCell),
 		"lost":    trialTable(trials, lostCell),
-		"stale":   trialTable(trials, func(runs []trial) string { return maxCountCell(runs, func(t trial) int { return t.stale }) }),
+		"stale":   trialTable(trials, staleCell),
 	})
 }
 
@@ -198,7 +198,9 @@ func parseTrials(rows [][]string) (all []trial, inconclusive int, err error) {
 			inconclusive++
 			continue
 		}
-		t := trial{store: trialStores[col("program")], setting: distinctSettings(col("program-set")), fault: col("fault")}
+		t := trial{
+			store: trialStores[col("program")], setting: distinctSettings(col("program-set")), fault: col("fault"),
+		}
 		if col("program-root") == "debian12" {
 			t.store = oldPatroni
 		}
@@ -332,6 +334,11 @@ func lostCell(runs []trial) string {
 		text += fmt.Sprintf("; %d of %d did not come back", down, len(runs))
 	}
 	return text
+}
+
+// staleCell returns the most stale reads of a run.
+func staleCell(runs []trial) string {
+	return maxCountCell(runs, func(t trial) int { return t.stale })
 }
 
 // maxCountCell returns the highest count of any run, and how many runs had a count above zero.
