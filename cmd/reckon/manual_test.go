@@ -24,7 +24,7 @@ func TestTheManualNamesWhatThereIs(t *testing.T) {
 				t.Errorf("%s links to %s: %s", path, m[1], why)
 			}
 		}
-		for _, m := range regexp.MustCompile("`(scripts/[a-z/-]+(?:\\.[a-z]+)?|examples/[a-z/-]+\\.yaml)").FindAllStringSubmatch(text, -1) {
+		for _, m := range regexp.MustCompile("`(scripts/[a-z/_-]+(?:\\.[a-z]+)?|examples/[a-z/-]+\\.yaml)").FindAllStringSubmatch(text, -1) {
 			if _, err := os.Stat(filepath.Join("../..", m[1])); err != nil {
 				t.Errorf("%s names %s: %v", path, m[1], err)
 			}
