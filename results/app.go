@@ -1,7 +1,7 @@
 package results
 
-// App is what the probes of a user's application showed, from the start of the load until every instance served again
-// or the run gave up on it.
+// App holds the results of probing a user's application. Probing lasts from the start of the load until every instance
+// serves again or the run stops waiting.
 type App struct {
 	Services []AppService `json:"services"`
 	// Exits has every exit that no fault caused, in order.
@@ -11,7 +11,7 @@ type App struct {
 // An AppService is a program with one or more instances.
 type AppService struct {
 	Name string `json:"name"`
-	// Longest is the longest outage of all instances together; without an outage, their longest gap.
+	// Longest is the longest outage of all instances together or, if there was none, their longest gap.
 	Longest   AppGap        `json:"longest"`
 	Instances []AppInstance `json:"instances"`
 	// Leadership is absent without a leader probe.
@@ -21,15 +21,15 @@ type AppService struct {
 // An AppInstance is a service on one host.
 type AppInstance struct {
 	Name string `json:"name"` // "app on c1"
-	// Longest is the longest outage; without an outage, the longest gap.
+	// Longest is the longest outage or, if there was none, the longest gap.
 	Longest AppGap `json:"longest"`
-	// Failing has the times from a failed probe to the next one that succeeded.
+	// Failing lists the intervals from a failed probe to the next successful one.
 	Failing [][2]float64 `json:"failing_s"`
-	// Leading has the times in which it answered that it was the leader.
+	// Leading lists the intervals in which the instance reported that it was the leader.
 	Leading [][2]float64 `json:"leading_s,omitempty"`
 }
 
-// An AppGap is a time in which fewer than half of the probes succeeded.
+// An AppGap is an interval in which fewer than half of the probes succeeded.
 type AppGap struct {
 	At     float64 `json:"at_s"`
 	Length float64 `json:"length_ms"`
@@ -39,13 +39,13 @@ type AppGap struct {
 	Unfinished bool `json:"unfinished,omitempty"`
 }
 
-// AppLeadership is what the leader probes of a service showed.
+// AppLeadership holds the results of a service's leader probes.
 type AppLeadership struct {
-	// None is the total time in which no instance answered that it was the leader.
+	// None is the total time in which no instance reported that it was the leader.
 	None float64 `json:"no_leader_ms"`
 	// Several is the total time in which the probes prove that two or more instances considered themselves the leader.
 	Several float64 `json:"two_leaders_ms"`
-	// Overlaps has those times.
+	// Overlaps lists the intervals that make up Several.
 	Overlaps [][2]float64 `json:"two_leaders_s"`
 }
 
@@ -54,5 +54,5 @@ type AppExit struct {
 	Instance string  `json:"instance"`
 	At       float64 `json:"at_s"`
 	Status   string  `json:"status"`    // "exit status 1"
-	LastLine string  `json:"last_line"` // of its log
+	LastLine string  `json:"last_line"` // the last line of its log
 }

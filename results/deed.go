@@ -1,19 +1,20 @@
 package results
 
-// A Deed is what a strike did to hosts.
+// A Deed is the action that an injection took on hosts.
 type Deed struct {
 	Did   Did      `json:"did"`
 	Hosts []string `json:"hosts"`
-	From  []string `json:"from,omitempty"` // of a partition: the other side
-	// Region is where the hosts are, if they are several, and all of its nodes are among them.
+	From  []string `json:"from,omitempty"` // the other side of a partition
+	// Region is the region of the hosts, if there are several hosts and they include all nodes of that region.
 	Region string `json:"region,omitempty"`
-	// More: it also administered the members that it ended, as by removing them from the cluster.
+	// More is true if the injection also took administrative action on the nodes that it stopped, such as removing them
+	// from the cluster.
 	More bool `json:"more,omitempty"`
-	// Rest: From is "the other nodes", or "all others", clients too.
+	// Rest describes From as "the other nodes", or as "all others" if it also includes the clients.
 	Rest string `json:"from_rest,omitempty"`
 }
 
-// Did is the participle of what was done.
+// Did names an action by its past participle.
 type Did string
 
 const (

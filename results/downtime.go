@@ -2,105 +2,115 @@ package results
 
 import "github.com/reckon-bench/reckon/reckon/stats"
 
-// A Downtime is one outage as reports name it: whose it was, when, and what it belongs to. What is not of all
-// clients together is listed only where it lasted longer than the outage of a wider part in which it lies: what the
-// same event did to one client or to writes is a part of it, and no outage of its own.
+// A Downtime is one outage as reports show it: whom it affected, when, and what it is attributed to. An outage of only
+// some operations, such as one client's or the writes, is listed only if it lasted longer than the wider outage that it
+// overlaps. Otherwise it is part of that outage.
 type Downtime struct {
 	Scope Scope `json:"scope"`
-	// Of names the client, region or member; "" where the outage is of all clients together.
+	// Of names the client, region or node. It is absent for an outage of all clients together.
 	Of string `json:"of,omitempty"`
-	// Kind is "reads" or "writes" where only these were down, else "".
+	// Kind is "reads" or "writes" if only those were down. Otherwise it is absent.
 	Kind   string  `json:"kind,omitempty"`
 	From   float64 `json:"from_s"`
-	Length float64 `json:"length_ms"` // until the load ended, where Lasted
+	Length float64 `json:"length_ms"` // up to the end of the load, if Lasted
 	Lasted bool    `json:"lasted"`    // it had not ended when the load did
-	// Possibly: none of three to nine operations was answered, which is too few to be sure.
+	// Possibly is true if only three to nine operations were due and none got a response. That is too few to be sure of
+	// an outage.
 	Possibly bool `json:"possibly,omitempty"`
 
-	// Strike is the fault that it belongs to, by its place in Summary.Strikes; null where none had acted.
+	// Strike is the index in Summary.Strikes of the injection that the outage is attributed to. It is null if none had
+	// acted.
 	Strike *int `json:"strike"`
-	Heal   bool `json:"heal,omitempty"` // it belongs to the heal of that fault
-	// Restarted is the member that reckon started again, so as to act on its process: the outage began with that, before
-	// the fault was in effect.
+	Heal   bool `json:"heal,omitempty"` // it is attributed to the heal of that injection
+	// Restarted is the node that reckon restarted in order to inject a process fault. The outage began with that
+	// restart, before the fault was in effect.
 	Restarted string `json:"restarted,omitempty"`
-	// Tried is the strike that began to act within a second before the outage, or with it, and failed.
+	// Tried is the index of a failed injection that began to act with the outage, or up to a second before it.
 	Tried *int `json:"strike_tried,omitempty"`
-	// Typed is the command that a person had run on a host just before, by its place in Summary.Typed. It is a
-	// likelier cause than Strike; null where there was none.
+	// Typed is the index in Summary.Typed of a command that a user ran on a host just before the outage. It is a more
+	// likely cause than Strike. It is absent if there was none.
 	Typed *int `json:"typed,omitempty"`
-	// Defragmenting is the member that --defrag-every had rewrite its database for most of the outage, where no fault
-	// had just acted. That is a likelier cause than Strike.
+	// Defragmenting is the node that --defrag-every was defragmenting for most of the outage, if no fault had just
+	// acted. That is a more likely cause than Strike.
 	Defragmenting string `json:"defragmenting,omitempty"`
-	// Late is how long after the fault, heal or command the outage began, where there was service in between;
-	// else 0.
+	// Late is the time from the fault, heal or command to the start of the outage. It is absent unless there was
+	// service in between.
 	Late float64 `json:"late_ms,omitempty"`
-	// Others are the other faults that were in force at some time of the outage, and may have caused or prolonged it, by
-	// their places in Summary.Strikes.
+	// Others lists the other injections that were in effect during the outage, as indexes in Summary.Strikes. They may
+	// have caused or prolonged it.
 	Others []int `json:"strikes_meanwhile,omitempty"`
-	// Amid: other faults overlap it, and Strike does not stand out among them. So the answer names them all alike.
+	// Amid is true if other faults overlap the outage, and Strike is no more likely a cause than they are. The summary
+	// then names them all equally.
 	Amid bool `json:"amid_faults,omitempty"`
-	// Already are the members that had failed before that fault, and were still down when the outage began. Absent for
-	// the outage of a member.
+	// Already lists the nodes that had failed before the injection and were still down when the outage began. It is
+	// absent for the outage of a node.
 	Already []string `json:"already_down,omitempty"`
-	// NoMajority is for how much of such an outage the faults together left no majority that ran and was connected.
+	// NoMajority is the time within the outage in which the faults together left no majority running and connected.
 	NoMajority float64 `json:"no_majority_ms,omitempty"`
-	// NoLeader is for how much of it no member was seen to lead.
+	// NoLeader is the time within the outage in which no leader was observed.
 	NoLeader float64 `json:"no_leader_ms,omitempty"`
-	// Kept: of a member, that a fault held it or cut it off for most of the time. Then it could not serve.
+	// Kept is true for a node's outage if a fault kept the node stopped or cut off for most of it, so that it could not
+	// serve.
 	Kept bool `json:"kept_away,omitempty"`
-	// After is how long such a member, or anybody under overlapping faults, stayed down after the last fault had ended that may have kept it away.
+	// After is how long the outage went on after the end of the last fault that may have caused it. It is set if Kept
+	// is true, and for any outage under overlapping faults.
 	After float64 `json:"after_fault_ms,omitempty"`
-	// KeptFor is how long faults held a member or cut it off.
+	// KeptFor is how long faults kept the node stopped or cut off.
 	KeptFor float64 `json:"kept_away_ms,omitempty"`
-	// Idle is for how long of it no operation became due, as far as a missing leader or majority does not show the outage.
+	// Idle is the time within the outage in which no operation became due. It is at most the part of the outage that a
+	// missing leader or majority does not confirm.
 	Idle float64 `json:"idle_ms,omitempty"`
-	// Answered is the share of its operations that was acknowledged in time all the same; absent below a tenth.
+	// Answered is the share of the outage's operations that were still acknowledged in time. It is absent below 0.1.
 	Answered float64 `json:"answered_ratio,omitempty"`
-	// Through is as in Outage, where that member was down and another was not, for most of the time.
+	// Through is as in Outage. It is set only if that node was down, and another was not, for most of the outage.
 	Through string `json:"through,omitempty"`
-	// ThroughToo are other members that were down, if nearly all went to these and Through together.
+	// ThroughToo lists other nodes that were down, if nearly all operations went to these and Through together.
 	ThroughToo []string `json:"through_too,omitempty"`
-	// Spared are the members that had no outage, possible or not, in one of all clients' reads, where members
-	// answer those alone.
+	// Spared lists the nodes that had no outage, not even a possible one, during a read outage of all clients. It is
+	// set only if nodes serve reads locally.
 	Spared []string `json:"spared,omitempty"`
-	// Probed is set for the longest outage of all operations, if members answered the prober in it.
+	// Probed is set for the longest outage of all operations, if nodes responded to the prober during it.
 	Probed *Answering `json:"probed,omitempty"`
-	// Unwritten is set for the same, in a load of keep-alives: from, to. No write was acknowledged for longer than it.
+	// Unwritten is an interval (from, to), longer than the outage, in which no write was acknowledged. It is set only
+	// for the longest outage of all operations in a load of keep-alives.
 	Unwritten *[2]float64 `json:"no_writes_s,omitempty"`
-	// Chance is the one member that was down, for twice as long or more, under a fault that treated clients alike, if this
-	// client or region was served at first or in part: it happened to send much to that member.
+	// Chance is the node that explains why this client or region had an outage under a fault that treated all clients
+	// alike: it happened to send many operations to that node. It was the only node that was down, and for at least
+	// twice as long. It is set only if the client or region was served at first or in part.
 	Chance string `json:"by_chance_through,omitempty"`
-	// Unasked is as in Absence: the member may have served that much sooner.
+	// Unasked is as in Absence. The node may have been able to serve that much sooner.
 	Unasked float64 `json:"unasked_ms,omitempty"`
-	// Unsent is the longest time in an outage of a member's writes alone in which none went to it, though it could serve
-	// for a second of that; else 0.
+	// Unsent is the longest time in which no write was sent to a node during an outage of only its writes. It is absent
+	// unless the node could serve for a second of that time.
 	Unsent float64 `json:"no_write_sent_ms,omitempty"`
-	// Unseen is how much longer it may have been: nobody asked the member, or no operation became due just before.
+	// Unseen is how much longer the outage may have been, because no request went to the node, or because no operation
+	// became due just before the outage.
 	Unseen float64 `json:"unseen_ms,omitempty"`
 	// Unable is as in Absence.
 	Unable float64 `json:"unable_ms,omitempty"`
-	// Unlisted is how many more outages the same operations had as parts of wider ones, and UnlistedFor how long those
-	// lasted together. For a member's reads alone, or its writes, UnlistedFor is all other time in which they were down.
+	// Unlisted counts the further outages of the same operations that were part of wider outages. UnlistedFor is their
+	// total length. For only the reads or only the writes of a node, UnlistedFor is all their other downtime.
 	Unlisted    int     `json:"unlisted,omitempty"`
 	UnlistedFor float64 `json:"unlisted_ms,omitempty"`
 }
 
-// Answering names the members that answered the prober's reads in an outage of the load, the first of them at From.
+// Answering lists the nodes that responded to the prober's reads during an outage of the load. From is the time of the
+// first response.
 type Answering struct {
 	Members []string `json:"members"`
 	From    float64  `json:"from_s"`
-	Failed  []string `json:"failed,omitempty"` // other members, which left a read of the prober unanswered
-	Always  bool     `json:"always,omitempty"` // none of them failed a read of the prober in it
+	Failed  []string `json:"failed,omitempty"` // other nodes, which did not respond to one of those reads
+	Always  bool     `json:"always,omitempty"` // none of Members failed such a read during the outage
 }
 
-// A Scope is whose operations an outage is of.
+// A Scope says whose operations an outage affected.
 type Scope string
 
 const (
 	OfAll    Scope = "all" // all clients together
 	OfRegion Scope = "region"
 	OfClient Scope = "client"
-	OfMember Scope = "member" // operations sent through a member
+	OfMember Scope = "member" // operations sent through one node
 )
 
 // To returns when the outage ended, in seconds since the start of the load.

@@ -8,72 +8,77 @@ import (
 	"github.com/reckon-bench/reckon/reckon/check"
 )
 
-// Findings is what a run showed, without prose. Package summary decides it once, and the scorecard presents
-// it; whatever shows a run shows these, or some of them. The gravest fields come first, and so do the
-// gravest entries of each list.
+// Findings holds the conclusions of a run as structured data. Package summary derives them once, and the scorecard and
+// every other view of a run present some or all of them. Fields, and the entries of each list, are ordered with the
+// most severe first.
 type Findings struct {
-	// Doubts are why the rest may be wrong, or not the store's doing.
+	// Doubts lists the warnings: reasons why the other findings may be wrong, or not caused by the store.
 	Doubts []Doubt `json:"doubts"`
-	// Violated are the names of the checks that found a guarantee violated.
+	// Violated names the checks that found a violated guarantee.
 	Violated []string `json:"violated"`
-	// Lost says how many acknowledged writes the store lost; null where that is not known.
+	// Lost counts the acknowledged writes that the store lost. It is null if that is unknown.
 	Lost *LostWrites `json:"lost_writes"`
-	// Stale says how many reads missed an acknowledged write; null where no check looked.
+	// Stale counts the reads that missed an acknowledged write. It is null if no check measured that.
 	Stale *StaleReads `json:"stale_reads"`
-	// Forgotten are the members that found nothing for keys that they had held, where members answer reads alone.
+	// Forgotten lists the nodes that did not find keys that they had held. It is set only if nodes serve reads locally.
 	Forgotten []Forgotten `json:"forgotten,omitempty"`
-	// Leases says how many leases expired that their clients wanted to keep; null where no check looked.
+	// Leases counts the leases that expired while their clients were renewing them. It is null if no check measured
+	// that.
 	Leases *EndedLeases `json:"ended_leases"`
-	// Events says how late watch streams had events; null where none was to have any.
+	// Events says how late watch streams received events. It is null if no stream expected any.
 	Events *LateEvents `json:"late_events"`
-	// Watchers says what watch streams noticed of a cluster that was made anew; absent where none was.
+	// Watchers says what watch streams noticed when the cluster was rebuilt. It is absent if it was not rebuilt.
 	Watchers *check.Watchers `json:"watchers,omitempty"`
-	// Outages are those that Downtime describes: of the load, the longest first, and then through members.
+	// Outages lists the outages of the load, the longest first, followed by those of single nodes.
 	Outages []Downtime `json:"outages"`
-	// Members has each member's total downtime, the longest first; absent where none was.
+	// Members has each node's total downtime, the longest first. It is absent if no node was down.
 	Members []MemberDown `json:"members_down,omitempty"`
-	// Short are the gaps of all clients that fell short of an outage, and lasted a second or more; the longest first.
+	// Short lists the gaps of all clients that lasted a second or more but did not qualify as outages, the longest
+	// first.
 	Short []SlowGap `json:"short_of_outages,omitempty"`
-	// Unfelt are the times of half a second or more in which there was no leader or no majority, outside the outages of
-	// all clients; each from, to.
+	// Unfelt lists the intervals (from, to) of half a second or more without a leader or a majority, outside the
+	// outages of all clients.
 	Unfelt [][2]float64 `json:"no_leader_outside_s,omitempty"`
-	// Gap is the longest wait of all clients together that was no outage, since the fault where there was one; null
-	// where there was an outage, or nothing was asked.
+	// Gap is the longest gap of all clients together, counted from the fault if there was one. It is null if there was
+	// an outage, or if no operation was sent.
 	Gap *LongestGap `json:"longest_gap"`
-	// End is how the load ended, where service, or a member, was not back then; else absent.
+	// End describes the end of the load. It is absent unless the service or a node had not recovered by then.
 	End *LoadEnd `json:"at_end,omitempty"`
-	// Rare is "reads" or "writes" where these alone were too rare to tell whether they had an outage, or a longer one
-	// than all operations together.
+	// Rare is "reads" or "writes" if those were too rare to tell whether they had an outage, or a longer one than all
+	// operations together.
 	Rare string `json:"too_rare,omitempty"`
-	// Served is "reads" or "writes" where these went on being answered in the longest outage of all clients, and had none.
-	// At least three of them were due and answered in it.
+	// Served is "reads" or "writes" if those had no outage, and were still served during the longest outage of all
+	// clients. At least three of them were due and got a response during it.
 	Served string `json:"still_served,omitempty"`
-	// Slow is the median latency from the last outage to the heal, where nearly all answers were as late as an outage
-	// is long; or that under the only fault, where clients had no outage and it is thrice the usual and 250 ms; else absent.
+	// Slow is a median latency, set in two cases. If nearly all responses between the last outage and the heal took at
+	// least the minimum length of an outage, it is their median. If there was one fault and clients had no outage, it
+	// is the median during the fault, provided that this is at least 250 ms and three times the median before.
 	Slow float64 `json:"slow_ms,omitempty"`
-	// Degraded is how much of the service was left, where it was degraded for a second or more; else absent.
+	// Degraded says how much of the service remained. It is absent unless service was degraded for a second or more.
 	Degraded *DegradedService `json:"degraded,omitempty"`
-	// LockWait is the longest wait for another client's lock, which is in no gap; absent where it was short.
+	// LockWait is the longest wait for another client's lock. Such waits do not count towards gaps. It is absent if the
+	// wait was short.
 	LockWait float64 `json:"lock_wait_ms,omitempty"`
-	// WithWaits are the outages of all clients if those waits count, the longest first. They are absent unless the
-	// longest is then half a second longer, or all together are a second longer.
+	// WithWaits lists the outages of all clients if lock waits are counted, the longest first. It is absent unless that
+	// adds half a second to the longest outage, or a second to the total.
 	WithWaits []Downtime `json:"outages_with_lock_waits,omitempty"`
-	// Unfenced counts writes under a lock without a fencing token; absent where none took effect too late.
+	// Unfenced counts writes made under a lock without a fencing token. It is absent if none took effect too late.
 	Unfenced *check.Unfenced `json:"unfenced_writes,omitempty"`
-	// LateWrites is absent where there were none, or the store keeps no account of its changes.
+	// LateWrites is absent if there were none, or if the store keeps no change history.
 	LateWrites *LateWrites `json:"late_writes,omitempty"`
-	// Serializable counts the stale ones of the reads that asked to be serializable; absent likewise, and beside Stale ones.
+	// Serializable counts the stale reads among those that asked to be serializable. It is absent if there were none or
+	// they could not be counted, and if Stale reports stale reads.
 	Serializable *StaleReads `json:"stale_serializable_reads,omitempty"`
-	// Defragmented is the longest of Summary.Defragmentations; absent where there was none.
+	// Defragmented is the longest of Summary.Defragmentations. It is absent if there was none.
 	Defragmented *Defragmentation `json:"longest_defragmentation,omitempty"`
-	// Exits are those of Summary.Outages.
+	// Exits repeats the exits in Summary.Outages.
 	Exits []Exit `json:"exits,omitempty"`
-	// Undecided are the names of the checks that came to no verdict.
+	// Undecided names the checks that reached no verdict.
 	Undecided []string `json:"undecided"`
-	// Changes is how often the leader changed; null where nobody was seen to lead.
+	// Changes counts the leader changes. It is null if no leader was observed.
 	Changes *int `json:"leader_changes"`
-	// Stopped are the strikes, by their place in Summary.Strikes, that were not injected because the cluster was not
-	// in a state in which an operator would have gone on.
+	// Stopped lists the injections that were skipped because an operator would not have continued with the cluster in
+	// that state. They are indexes in Summary.Strikes.
 	Stopped []int `json:"stopped_strikes,omitempty"`
 }
 

@@ -6,20 +6,20 @@ import (
 	"strings"
 )
 
-// A Doubt is why what a run shows may be wrong, or not the store's doing.
+// A Doubt is a warning: a reason why a run's results may be wrong, or not caused by the store.
 type Doubt string
 
-// The doubts, the gravest first.
+// The warnings, the most severe first.
 const (
-	DoubtHarness   Doubt = "inconclusive"         // the verdict is harness
+	DoubtHarness   Doubt = "inconclusive"         // the run is inconclusive
 	DoubtRecord    Doubt = "record-ends-early"    // operations may be missing from the record
-	DoubtShort     Doubt = "load-ended-early"     // before the time that was planned
-	DoubtBusy      Doubt = "busy-machine"         // latencies are partly the machine's
-	DoubtGenerator Doubt = "late-generator"       // its lag is a large part of the latencies
-	DoubtRare      Doubt = "few-operations"       // too few to tell whether there was an outage
+	DoubtShort     Doubt = "load-ended-early"     // the load ended earlier than planned
+	DoubtBusy      Doubt = "busy-machine"         // contention on the machine adds to the latencies
+	DoubtGenerator Doubt = "late-generator"       // the load generator's lag is a large part of the latencies
+	DoubtRare      Doubt = "few-operations"       // too few operations to rule out an outage
 	DoubtTrouble   Doubt = "down-before-fault"    // service was down before any fault
-	DoubtNoBefore  Doubt = "no-time-before-fault" // nothing shows what is usual
-	DoubtRepeats   Doubt = "few-repeats"          // of several runs: too few to tell a difference from chance
+	DoubtNoBefore  Doubt = "no-time-before-fault" // there is no baseline from before the fault
+	DoubtRepeats   Doubt = "few-repeats"          // too few runs to tell a difference from chance
 )
 
 // warningTexts holds the text of each warning, without final punctuation, the most severe first.

@@ -5,39 +5,39 @@ import (
 	"strings"
 )
 
-// Links compares the links with the plan, by what was measured before the load, and has the
-// fabric's counters since it was made.
+// Links compares the planned links with measurements taken before the load. It also has the fabric's packet counters,
+// which count from its creation.
 type Links struct {
 	Backend string `json:"backend"`
 	// Details are priority, seed and kernel, as the backend reports them.
 	Details  string    `json:"details,omitempty"`
 	Late     *Lateness `json:"late_us"` // from due to delivered, in microseconds
 	Packets  float64   `json:"packets"`
-	Lost     float64   `json:"lost"`     // by the loss that the plan asks for
-	Cut      float64   `json:"cut"`      // by cuts
-	Overflow float64   `json:"overflow"` // because queues were full
+	Lost     float64   `json:"lost"`     // packets dropped by the planned loss
+	Cut      float64   `json:"cut"`      // packets dropped on cut paths
+	Overflow float64   `json:"overflow"` // packets dropped because a queue was full
 
-	Probed *Probed    `json:"probed"` // null where the links were never measured
-	Paths  []LinkPath `json:"paths"`  // those that were measured or carried anything, in order
+	Probed *Probed    `json:"probed"` // null if the links were never measured
+	Paths  []LinkPath `json:"paths"`  // paths that were measured or carried traffic, in order
 }
 
-// Probed is how much was measured before the load.
+// Probed says how much was measured before the load.
 type Probed struct {
-	Paths   int     `json:"paths"`  // between all hosts
-	Probed  int     `json:"probed"` // of those, measured
+	Paths   int     `json:"paths"`  // the number of paths between all hosts
+	Probed  int     `json:"probed"` // how many of them were measured
 	Packets int     `json:"packets"`
 	Took    float64 `json:"took_s"`
 }
 
-// A LinkPath is one ordered path: planned, measured before the load, and counted since the links
-// were made. Delays are one way, in milliseconds; the plan's is what the shape asks for on average.
-// Losses are shares, from 0 to 1.
+// A LinkPath is one directed path, with its plan, its measurements from before the load, and its counters since the
+// links were created. Delays are one-way, in milliseconds. The planned delay is the mean that the impairments specify.
+// Losses are shares from 0 to 1.
 type LinkPath struct {
 	Path         string      `json:"path"`
-	Shape        string      `json:"shape"` // the plan's, "20ms ±2ms, loss 1%"
+	Shape        string      `json:"shape"` // the planned impairments: "20ms ±2ms, loss 1%"
 	Planned      *float64    `json:"planned_ms"`
 	Measured     *Measured   `json:"measured_ms"`
-	Bounds       *[2]float64 `json:"bounds_ms"` // on the measured median
+	Bounds       *[2]float64 `json:"bounds_ms"` // the allowed range of the measured median
 	PlannedLoss  *float64    `json:"planned_loss"`
 	MeasuredLoss *float64    `json:"measured_loss"`
 	LostBounds   *[2]int     `json:"probes_lost_bounds"`
@@ -48,22 +48,22 @@ type LinkPath struct {
 	Cut          float64     `json:"cut"`
 	Overflow     float64     `json:"overflow"`
 
-	// As the plan asked; netem does not count them.
+	// Duplicated, Corrupted and Reordered count the packets that were impaired as planned. netem does not count them.
 	Duplicated float64 `json:"duplicated,omitempty"`
 	Corrupted  float64 `json:"corrupted,omitempty"`
 	Reordered  float64 `json:"reordered,omitempty"`
 
-	// Jittered: as planned, so the median of few probes is off in any case.
+	// Jittered is true if the plan has jitter, so the median of a few probes is expected to deviate.
 	Jittered bool `json:"-"`
 }
 
 // Measured is the delay of a path's probes.
 type Measured struct {
 	P50 float64 `json:"p50"`
-	P99 float64 `json:"p99"` // of ten probes, the slowest
+	P99 float64 `json:"p99"` // with ten probes, this is the slowest
 }
 
-// Lateness is how late something was, in microseconds.
+// Lateness is a distribution of delays behind schedule, in microseconds.
 type Lateness struct {
 	P50 float64 `json:"p50"`
 	P99 float64 `json:"p99"`
@@ -110,11 +110,11 @@ func (p LinkPath) Off() float64 {
 	return p.Measured.P50 - *p.Planned
 }
 
-// A Captured counts the packets of a host that were recorded, and those that could not be.
+// Captured counts the packets of a host that were captured, and those that could not be.
 type Captured struct {
 	Host      string  `json:"host"`
-	Packets   float64 `json:"packets"`   // that are in the file
-	Bytes     float64 `json:"bytes"`     // of the file
-	Dropped   float64 `json:"dropped"`   // for want of room to keep them until they were written
-	Unwritten float64 `json:"unwritten"` // that came when the file had reached its limit
+	Packets   float64 `json:"packets"`   // packets in the file
+	Bytes     float64 `json:"bytes"`     // the size of the file
+	Dropped   float64 `json:"dropped"`   // packets dropped because the buffer was full
+	Unwritten float64 `json:"unwritten"` // packets that arrived after the file had reached its size limit
 }

@@ -16,28 +16,27 @@ import "cmp"
 //     while nobody asks it. Good is never more lenient than the clients' time limit.
 const DefinitionsVersion = 4
 
-// A Gap is the longest outage of some operations; where there was none, the longest time in which fewer than half
-// of those that became due were acknowledged.
+// A Gap is the longest outage of a set of operations. If there was none, it is the longest interval in which fewer than
+// half of the operations that became due were acknowledged.
 type Gap struct {
 	Length float64    `json:"longest_gap_ms"`
 	At     [2]float64 `json:"longest_gap_s"` // from, to
-	// Lasted: the gap had not ended when the load did.
+	// Lasted is true if the gap had not ended when the load did.
 	Lasted bool `json:"lasted"`
-	// Usual is how long a gap is at least to be an outage; shorter waits are latency. Null where no
-	// operation was due.
+	// Usual is the minimum length of an outage. Shorter waits count as latency. It is null if no operation was due.
 	Usual *float64 `json:"usual_gap_ms"`
-	// Down is how long all outages lasted together.
+	// Down is the total length of all outages.
 	Down    float64      `json:"down_ms"`
-	Outages [][2]float64 `json:"outages_s"` // each from, to; in order of time
-	// Possible are those that were possibly outages: too few operations were due to be sure, and none was answered.
+	Outages [][2]float64 `json:"outages_s"` // intervals (from, to), in order of time
+	// Possible lists the possible outages: no operation got a response, but too few were due to be sure.
 	Possible [][2]float64 `json:"possibly_s,omitempty"`
-	// Pauses are those of the load in and before the outages, also the possible ones; absent for members.
+	// Pauses lists the pauses of the load in and before the outages, including possible ones. It is absent for nodes.
 	Pauses []Pause `json:"pauses,omitempty"`
-	// Answered is, for each of Outages, as in Outage; absent for members.
+	// Answered has Outage.Answered for each of Outages. It is absent for nodes.
 	Answered []float64 `json:"answered_ratios,omitempty"`
 }
 
-// A Pause says for how long no operation became due in the outage that began at From, and just before it.
+// A Pause says how long no operation became due, both within the outage that began at From and just before it.
 type Pause struct {
 	From   float64 `json:"from_s"`
 	In     float64 `json:"in_ms"`
@@ -71,83 +70,87 @@ func (g *Gap) Unended(load float64) bool {
 	return (g != nil && g.Lasted && g.Outage()) || g.DownAtEnd(load)
 }
 
-// A Part describes the service for one client, through one member, or in one region.
+// A Part describes the service for one client, through one node, or in one region.
 //
-// Say that a client uses only n2, and that n2 is cut off from 4 s to 14 s: other clients are served
-// all the time, so the run has no outage in total, and this client has one of 10 s.
+// For example, a client uses only n2, which is cut off from 4 s to 14 s. Other clients are served throughout, so the
+// run as a whole has no outage, but this client has one of 10 s.
 type Part struct {
 	Name string `json:"name"`
-	// Region is where the client or the member is; "" where the topology has no regions.
+	// Region is the region of the client or node. It is absent if the topology has no regions.
 	Region string `json:"region,omitempty"`
 	Ops    Ops    `json:"ops"`
 	Gap
-	// Kept is for how much of the longest gap a fault kept the member dead, paused or cut off from a
-	// majority; 0 for clients and regions.
+	// Kept is the part of the longest gap in which a fault kept the node dead, paused or cut off from a majority. It is
+	// 0 for clients and regions.
 	Kept float64 `json:"kept_away_ms"`
-	// Absences are a member's outages, also the possible ones, beside what faults did to it.
+	// Absences lists a node's outages, including possible ones, with the effect of faults on each.
 	Absences []Absence `json:"absences,omitempty"`
 
-	// Unable is when a member did not run, had no majority or no client, or nobody led; each from, to.
+	// Unable lists the intervals (from, to) in which a node was not running, could reach no majority or no client, or
+	// there was no leader.
 	Unable [][2]float64 `json:"unable_s,omitempty"`
 
-	Reads  *Gap            `json:"reads"`  // null where none was offered
-	Writes *Gap            `json:"writes"` // likewise
-	Good   ByPhase[*Share] `json:"good"`
+	Reads  *Gap            `json:"reads"`  // null if no read was sent
+	Writes *Gap            `json:"writes"` // null if no write was sent
+	Good   ByPhase[*Share] `json:"good"`   // the shares of operations within SLO
 }
 
-// An Absence is an outage of a member. Times are seconds since the start of the load.
+// An Absence is an outage of a node. Points in time are seconds since the start of the load.
 type Absence struct {
-	// From and To are those of the outage, with the adjoining times of Part.Unable in which nobody asked the member.
+	// From and To bound the outage, extended by adjacent intervals of Part.Unable in which the node got no requests.
 	From   float64 `json:"from_s"`
 	To     float64 `json:"to_s"`
-	Failed float64 `json:"failed_s"` // when it had first failed: nothing later is the cause
+	Failed float64 `json:"failed_s"` // the time of its first failure; nothing later can be the cause
 	Kept   float64 `json:"kept_away_ms"`
-	// After is how long the outage went on after the last fault had stopped keeping the member away; 0 where none had.
+	// After is how long the outage went on after the last fault stopped keeping the node down. It is absent if no fault
+	// had kept it down.
 	After float64 `json:"after_fault_ms,omitempty"`
-	// Unasked is the longest time in it in which nobody asked the member; 0 below a second.
+	// Unasked is the longest time within the outage in which the node got no requests. It is absent below a second.
 	Unasked     float64 `json:"unasked_ms,omitempty"`
 	UnaskedFrom float64 `json:"unasked_from_s,omitempty"`
-	// Widest also has the times around it in which only its status, or an answer of the other kind, showed that it ran.
+	// Widest extends the outage by the adjacent times in which only the node's status, or a response to the other kind
+	// of operation, showed that it was running.
 	Widest [2]float64 `json:"widest_s"`
-	// NoReads is for how long of it the member answered no read, where members answer reads alone. Clients send a read
-	// to another member if one does not answer, so Part.Reads need not show that.
+	// NoReads is the time within the outage in which the node served no read, if nodes serve reads locally. Part.Reads
+	// may not show it, because clients send a read to another node if one does not respond.
 	NoReads float64 `json:"no_reads_ms,omitempty"`
-	// Unable is how much of it lies in Part.Unable.
+	// Unable is the part of the outage that lies within Part.Unable.
 	Unable float64 `json:"unable_ms,omitempty"`
 }
 
-// An Exit is the end of a member's process under a fault that accounts for it, such as a full disk. It violates nothing.
+// An Exit is the exit of a node's process under a fault that explains it, such as a full disk. It is not a violation.
 type Exit struct {
 	Member string  `json:"member"`
 	At     float64 `json:"at_s"`
 	Why    string  `json:"why"`
-	// AtStart: the member had not answered since its last process ended.
+	// AtStart is true if the node had not responded since its previous process ended.
 	AtStart bool `json:"at_start,omitempty"`
-	// Strike is the one that harmed its disk or process then; absent where several did, and none damaged the disk.
+	// Strike is the index of the injection that was affecting the node's disk or process. It is absent if several were,
+	// and none of them damaged the disk.
 	Strike *int `json:"strike,omitempty"`
-	// Others damaged its disk too, so that any of them may be the cause.
+	// Others lists further injections that damaged its disk. Any of them may be the cause.
 	Others []int `json:"other_strikes,omitempty"`
 }
 
-// Outages are the outages of parts: of reads and of writes, of each client, through each member,
-// and in each region. Unavailability has that of all together, which is none while anybody is
-// served.
+// Outages breaks outages down by reads and writes, by client, by node and by region. Unavailability covers all clients
+// together, and so shows no outage while other clients are served.
 type Outages struct {
-	Reads   *Gap   `json:"reads"` // of all clients; null where none was offered
+	Reads   *Gap   `json:"reads"` // reads of all clients; null if none was sent
 	Writes  *Gap   `json:"writes"`
 	Clients []Part `json:"clients"`
-	// Members are those that clients use, by the field via of operations. Empty where no operation has it.
+	// Members has the nodes that clients used, by the via field of operations. It is empty if no operation has that
+	// field.
 	Members []Part `json:"members"`
-	Regions []Part `json:"regions"` // of clients; empty where the topology has none
-	// NoMajority are the times in which faults and exits left no majority that ran and was connected: each from, to.
+	Regions []Part `json:"regions"` // the regions of clients; empty if the topology has none
+	// NoMajority lists the intervals (from, to) in which faults and exits left no majority running and connected.
 	NoMajority [][2]float64 `json:"no_majority_s,omitempty"`
-	// Exits are when members' processes ended under faults, in the order of time.
+	// Exits lists the exits of nodes under faults, in order of time.
 	Exits []Exit `json:"exits,omitempty"`
-	// KeepAlives: all that counts as reads are keep-alives.
+	// KeepAlives is true if all operations that count as reads are keep-alives.
 	KeepAlives bool `json:"reads_are_keep_alives,omitempty"`
-	// LockWait is the longest that an operation waited for another client's lock, which is in no gap.
+	// LockWait is the longest wait of an operation for another client's lock. Such waits do not count towards gaps.
 	LockWait float64 `json:"lock_wait_ms,omitempty"`
-	// LocalReads: members answer reads from their own state, so only writes show whether there is service.
+	// LocalReads is true if nodes serve reads from their own state. Only writes then show whether there is service.
 	LocalReads bool `json:"local_reads"`
 }
 
@@ -244,90 +247,91 @@ func (o Outages) WorseThan(total Gap) PartGap {
 	return worst
 }
 
-// A Share is how many of some operations were good: acknowledged within the limit of Degradation.
+// A Share counts the operations that were within SLO: acknowledged within Degradation.Limit. Good is their number, and
+// Offered is the number of all operations.
 type Share struct {
 	Good    int     `json:"good"`
 	Offered int     `json:"offered"`
 	Ratio   float64 `json:"ratio"`
 }
 
-// Degradation is how much of the service was good, and for how long less of it than before.
+// Degradation says how much of the service was within SLO, and for how long that share was lower than before the fault.
 //
-// Say that before the fault every second has at least 99 % good operations, that from 10 s on one
-// third of them fails, and from 19 s on all are good again: service was degraded from 10 s to 19 s,
-// and lost 9 s × (0.99 - 0.67), some 2.9 seconds of service.
+// For example, at least 99% of the operations are within SLO in every second before the fault. From 10 s on a third of
+// them fail, and from 19 s on all are within SLO again. Service was then degraded from 10 s to 19 s, and lost 9 s ×
+// (0.99 - 0.67), or about 2.9 seconds of service.
 type Degradation struct {
-	Limit float64 `json:"limit_ms"` // an operation is good if it was acknowledged within it
-	// Basis says where the limit comes from: "flag" (--slo), "before" (ten times the median before
-	// the fault), "preload" (of the preload), "election timeout", which is the least, or "operation timeout", the most.
+	Limit float64 `json:"limit_ms"` // the SLO: the time within which an operation must be acknowledged
+	// Basis is the source of Limit: "flag" (--slo), "before" (ten times the median latency before the fault), "preload"
+	// (the same for the preload), "election timeout" (the lower bound) or "operation timeout" (the upper bound).
 	Basis string `json:"limit_from"`
 
-	Good ByPhase[*Share] `json:"good"`
-	// Lowest is the first percentile of the shares of good operations in windows of one second
-	// before the fault: with up to a hundred such windows, the lowest. 1 where nothing precedes the
-	// fault; null where nothing struck.
+	Good ByPhase[*Share] `json:"good"` // the shares of operations within SLO
+	// Lowest is the first percentile of the shares within SLO in one-second windows before the fault. With up to a
+	// hundred windows, that is the lowest share. It is 1 if nothing precedes the fault, and null if no fault was
+	// injected.
 	Lowest *float64 `json:"lowest_before"`
-	// From and To are the beginning of the first window from the fault on whose share was below
-	// Lowest, and the end of the last; null where there is none.
+	// From is the start of the first window since the fault whose share was below Lowest, and To is the end of the
+	// last. Both are null if there is no such window.
 	From *float64 `json:"from_s"`
 	To   *float64 `json:"to_s"`
-	// Degraded is how long all such windows are together; null where nothing struck.
+	// Degraded is the total length of the windows below Lowest. It is null if no fault was injected.
 	Degraded *float64 `json:"degraded_ms"`
 	// Lost is the area between Lowest and the shares below it, in seconds of service.
 	Lost *float64 `json:"lost_s"`
-	// Late is the median latency of the operations that became due between the last outage and the
-	// heal, where nearly all of them took longer than an outage is at least; else null.
+	// Late is the median latency of the operations due between the last outage and the heal. It is null unless nearly
+	// all of them took at least the minimum length of an outage.
 	Late *float64 `json:"late_ms"`
-	// Unanswered counts the operations after the last heal that were never answered. Through is the member that more
-	// than half of them went through, if there is one.
+	// Unanswered counts the operations after the last heal that never got a response. Through is the node that received
+	// more than half of them, if there is one.
 	Unanswered int    `json:"unanswered_after,omitempty"`
 	Through    string `json:"unanswered_through,omitempty"`
-	// UnansweredDuring counts the same during the faults.
+	// UnansweredDuring counts the operations during the faults that never got a response.
 	UnansweredDuring int `json:"unanswered_during,omitempty"`
-	// RefusedDuring counts the good operations during the faults that were told that their lease was gone.
+	// RefusedDuring counts the operations within SLO during the faults that were told that their lease was gone.
 	RefusedDuring int `json:"refused_during,omitempty"`
 }
 
-// A RecoveryKind says how service came back from a strike. The zero value is that it was not
-// measured: nothing was injected, or nothing was asked of the store afterwards.
+// A RecoveryKind says how service recovered from an injection. The zero value means that recovery was not measured:
+// nothing was injected, or no operation was sent afterwards.
 type RecoveryKind string
 
 const (
-	// RecoveredNoOutage: no gap of the strike was long enough to be an outage.
+	// RecoveredNoOutage: no gap of the injection was long enough to be an outage.
 	RecoveredNoOutage RecoveryKind = "no outage"
-	// RecoveredInFault: service came back by itself: while the fault lasted, or by members that it had
-	// left a majority.
+	// RecoveredInFault: service recovered by itself, either while the fault lasted or through a majority that the fault
+	// had left intact.
 	RecoveredInFault RecoveryKind = "during"
-	// RecoveredAfterHeal: service came back only because of the heal.
+	// RecoveredAfterHeal: service recovered only because of the heal.
 	RecoveredAfterHeal RecoveryKind = "after heal"
-	// RecoveredFromHeal: the outage came of the heal, and not of the fault itself.
+	// RecoveredFromHeal: the heal caused the outage, not the fault itself.
 	RecoveredFromHeal RecoveryKind = "from heal"
-	// NotRecovered: the load ended before service came back.
+	// NotRecovered: the load ended before service recovered.
 	NotRecovered RecoveryKind = "never"
 )
 
-// A Recovery is how service came back from one strike.
+// A Recovery describes how service recovered from one injection.
 type Recovery struct {
 	Kind RecoveryKind `json:"kind"`
-	Gap  *[2]float64  `json:"gap_s"` // from, to; null where there was none
-	// AfterHeal is how long after the heal service came back, where it did so only then.
+	Gap  *[2]float64  `json:"gap_s"` // from, to; null if there was no gap
+	// AfterHeal is the time from the heal to the recovery, if service recovered only after the heal.
 	AfterHeal *float64 `json:"after_heal_ms"`
-	// Took is the time to recover, also where the load ended before: then it is at least that long.
+	// Took is the time to recover. If the load ended first, it is a lower bound.
 	Took *float64 `json:"took_ms"`
-	// Prolonged: the strike acted during an outage that belongs to another.
+	// Prolonged is true if the injection acted during an outage that is attributed to another one.
 	Prolonged bool `json:"prolonged"`
 }
 
-// A StageCount is what was offered in one stage of a run.
+// A StageCount counts the operations of one stage of a run.
 type StageCount struct {
 	Ops
 	Writes int `json:"writes_ok"` // writes that were acknowledged
-	// Idle of them changed no key: requests for leases and locks, and transactions that wrote nothing.
+	// Idle counts the acknowledged writes that changed no key: lease and lock requests, and transactions that wrote
+	// nothing.
 	Idle int `json:"writes_without_change,omitempty"`
 }
 
-// Stages has the operations of each stage of a run. Figures are of the load alone; checks judge the
-// other stages too.
+// Stages counts the operations of each stage of a run. Measurements cover only the load, but checks cover all stages.
 type Stages struct {
 	Preload StageCount `json:"preload"`
 	Load    StageCount `json:"load"`
@@ -344,11 +348,11 @@ func (s Stages) Writes() (n int) {
 
 // An ErrorCount is how many operations of the load ended with one error.
 type ErrorCount struct {
-	Text    string         `json:"text"` // without the member that the operation was sent through
+	Text    string         `json:"text"` // without the name of the node that the operation was sent to
 	Outcome string         `json:"outcome"`
 	N       int            `json:"n"`
-	Via     map[string]int `json:"via"` // by member; "" stands for never sent, or not known
-	// Served: it is the store's answer that a lease is gone, which counts as service.
+	Via     map[string]int `json:"via"` // counts by node; "" means never sent, or unknown
+	// Served is true if the error is the store's response that a lease is gone, which counts as service.
 	Served bool `json:"served,omitempty"`
 }
 

@@ -5,33 +5,34 @@ type Kibishii struct {
 	Generate PassCount `json:"generate"`
 	Verify   PassCount `json:"verify"`
 
-	Files int64 `json:"verified_files"` // found right, over all passes
+	Files int64 `json:"verified_files"` // files found intact, over all passes
 	Bytes int64 `json:"verified_bytes"`
-	// Checked counts the files that verify passes found right, missing, corrupted or extra, also in passes that failed.
+	// Checked counts the files that verify passes found intact, missing, corrupted or extra. It includes passes that
+	// failed.
 	Checked int64 `json:"checked_files"`
 
-	// What verifying found wrong, over all passes; a pass that failed for another reason may have
-	// left its tree half written.
+	// Missing, Corrupted and Extra count the damage that verification found, over all passes. A pass that failed for
+	// another reason may have left its tree half written.
 	Missing   int64         `json:"missing"`
 	Corrupted int64         `json:"corrupted"`
 	Extra     int64         `json:"extra"`
-	Damaged   []DamagedPath `json:"damaged"` // the first hundred, each once
-	// how many more there are; a worker names a hundred a pass
+	Damaged   []DamagedPath `json:"damaged"` // the first hundred damaged paths, without duplicates
+	// DamagedMore counts the damaged paths that are not listed. A worker reports at most a hundred per pass.
 	DamagedMore int64 `json:"damaged_more"`
 
-	// Time is from a command to the last worker's completion, of passes of the load that succeeded.
+	// Time is measured from a command until the last worker completes it. It covers the successful passes of the load.
 	Time PassTimes `json:"time_ms"`
-	// Standstill is the longest time in which work was left of a pass of the load, and no key of it
-	// changed; null where there was no pass.
+	// Standstill is the longest time in which a pass of the load had work left, but none of its keys changed. It is
+	// null if there was no pass.
 	Standstill ByPhase[*float64] `json:"longest_standstill_ms"`
-	Retries    int               `json:"retries"` // of requests to the store
+	Retries    int               `json:"retries"` // retries of requests to the store
 }
 
-// PassCount is how the passes of one command ended.
+// PassCount counts the passes of one command by outcome.
 type PassCount struct {
 	OK      int `json:"ok"`
 	Failed  int `json:"failed"`
-	Unknown int `json:"unknown"` // not seen to end
+	Unknown int `json:"unknown"` // passes whose end was not observed
 }
 
 // DamagedPath is the first damage that was found at a path.
@@ -39,12 +40,11 @@ type DamagedPath struct {
 	Node string  `json:"node"`
 	Path string  `json:"path"`
 	What string  `json:"what"`
-	At   float64 `json:"at_s"` // when the pass ended that found it
+	At   float64 `json:"at_s"` // the end of the pass that found it
 }
 
-// ByPhase has a value for each part of the load. A pass, as an operation, is one of "during" if any
-// of it overlaps the time from the first strike to the last heal: what a fault delays is what was
-// under way.
+// ByPhase has a value for each phase of the load. A pass or an operation counts as "during" if any part of it overlaps
+// the time from the first injection to the last heal, because a fault also delays work that is already in progress.
 type ByPhase[T any] struct {
 	All    T `json:"all"`
 	Before T `json:"before"`
@@ -52,10 +52,10 @@ type ByPhase[T any] struct {
 	After  T `json:"after"`
 }
 
-// PassTimes are in milliseconds; null where no pass counts.
+// PassTimes are in milliseconds. A phase without passes is null.
 type PassTimes = ByPhase[*PassTime]
 
-// PassTime is exact, by nearest rank.
+// PassTime has exact quantiles of the durations of passes, by nearest rank.
 type PassTime struct {
 	N   int     `json:"n"`
 	P50 float64 `json:"p50"`

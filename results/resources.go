@@ -1,11 +1,11 @@
 package results
 
-// Resources is what the nodes used, by the metrics that they report about once a second. A key is absent where no node
-// reports its metric.
+// Resources is the resource usage of the nodes, from the metrics that they report about once a second. A key is absent
+// if no node reports its metric.
 type Resources struct {
 	// PeakMemory is the largest resident memory of any node during the run.
 	PeakMemory *float64 `json:"peak_memory_bytes,omitempty"`
-	// CPUTime is that of all nodes together during the load.
+	// CPUTime is the total CPU time of all nodes during the load.
 	CPUTime *float64 `json:"cpu_ms,omitempty"`
 	// Database is the largest size of any node's database during the run.
 	Database *float64 `json:"database_bytes,omitempty"`

@@ -2,21 +2,20 @@ package results
 
 import "math"
 
-// Latency is of acknowledged operations of the load, in milliseconds from when
-// each was due, not from when it could be sent: a stalled store cannot hide
-// behind a client that stalls with it. An operation is one of "during" if any part of it, from due
-// to return, overlaps the time from the first strike to the last heal; without a strike everything
-// is "before". Null where a phase has no acknowledged operation.
+// Latency covers the acknowledged operations of the load, in milliseconds. It is measured from when each operation was
+// due, not from when it was sent, which avoids coordinated omission. An operation counts as "during" if any part of it,
+// from due to return, overlaps the time from the first injection to the last heal. Without an injection, every
+// operation is "before". A phase without an acknowledged operation is null.
 //
-// Why not by when it was due: say that a leader is killed at 10 s. An operation that was due at
-// 9.99 s and waits for the next leader until 11.4 s would be the slowest of "before".
+// The due time alone would give the wrong phase. If a leader is killed at 10 s, an operation that was due at 9.99 s and
+// waits for the next leader until 11.4 s would be the slowest of "before".
 type Latency struct {
 	All    *Quantiles `json:"all"`
 	Before *Quantiles `json:"before"`
 	During *Quantiles `json:"during"`
 	After  *Quantiles `json:"after"`
-	Reads  *Quantiles `json:"reads"`  // of all phases
-	Writes *Quantiles `json:"writes"` // likewise
+	Reads  *Quantiles `json:"reads"`  // over all phases
+	Writes *Quantiles `json:"writes"` // over all phases
 }
 
 // Quantiles are exact, by nearest rank: p99 is the smallest sample that at least 99 % of all do not
@@ -31,57 +30,58 @@ type Quantiles struct {
 	Mean float64 `json:"mean,omitempty"` // absent in the summaries of earlier releases
 }
 
-// Throughput is in operations a second. An acknowledged operation counts in the phase in which it was
-// acknowledged, and in the last one if that was after the load's end.
+// Throughput is in operations per second. An operation counts in the phase in which it was acknowledged, or in the last
+// phase if that was after the load ended.
 type Throughput struct {
 	Offered float64  `json:"offered_per_s"`
 	OK      float64  `json:"ok_per_s"` // over the whole load
 	Before  *float64 `json:"before_ok_per_s"`
 	During  *float64 `json:"during_ok_per_s"`
 	After   *float64 `json:"after_ok_per_s"`
-	// Peak is what callers that wait for each answer got acknowledged before any fault; absent from other loads.
+	// Peak is the throughput of a closed-loop load before any fault. It is absent for other loads.
 	Peak *float64 `json:"peak_ok_per_s,omitempty"`
-	// Goodput counts only the operations that were acknowledged within the SLO and before the load ended. It is absent
-	// where no operation was sent.
+	// Goodput counts only the operations that were acknowledged within SLO and before the load ended. It is absent if
+	// no operation was sent.
 	Goodput *float64 `json:"goodput_per_s,omitempty"`
 }
 
-// Unavailability is how long service was away for all clients together, by the definition of package
-// outage.
+// Unavailability is the downtime of all clients together, as package outage defines it.
 //
-// Say that a leader is killed at 10 s and started again at 20 s, and that the others answer from 11.4 s
-// on: the longest gap is 1.4 s, and so is the time to recover from the strike. If nobody answers until
-// 20.3 s, both are 10.3 s, and service came back only after the heal. If nobody does until the load ends,
-// the time to recover is null and censored: averages must not leave it out.
+// For example, a leader is killed at 10 s and restarted at 20 s. If the other nodes respond from 11.4 s on, the longest
+// gap and the time to recover are both 1.4 s. If no node responds until 20.3 s, both are 10.3 s, and service recovered
+// only after the heal. If none responds before the load ends, the time to recover is null and censored. Averages must
+// not leave it out.
 type Unavailability struct {
 	LongestGap float64    `json:"longest_gap_ms"`
 	Gap        [2]float64 `json:"longest_gap_s"` // from, to
-	Lasted     bool       `json:"lasted"`        // as in Gap, and so are the next
-	Usual      *float64   `json:"usual_gap_ms"`
-	Down       float64    `json:"down_ms"`
-	Outages    []Outage   `json:"outages"` // in order of time
-	// Possible are those that were possibly outages, as in Gap.
+	Lasted     bool       `json:"lasted"`        // as in Gap
+	Usual      *float64   `json:"usual_gap_ms"`  // as in Gap
+	Down       float64    `json:"down_ms"`       // as in Gap
+	Outages    []Outage   `json:"outages"`       // in order of time
+	// Possible lists the possible outages, as in Gap.
 	Possible [][2]float64 `json:"possibly_s,omitempty"`
 	Pauses   []Pause      `json:"pauses,omitempty"` // as in Gap
-	// Slow are the gaps that were long enough for outages, and none. Where members answer reads alone, those of writes
-	// come first.
+	// Slow lists the gaps that were long enough to be outages, but did not qualify. If nodes serve reads locally, the
+	// gaps of writes come first.
 	Slow []SlowGap `json:"slow,omitempty"`
-	// Answered is the share of the operations due from the first outage to the last that was acknowledged;
-	// null where there was no outage, or less than a third was in the outages themselves.
+	// Answered is the acknowledged share of the operations due from the first outage to the last. It is null if there
+	// was no outage, or if the share within the outages themselves was below a third.
 	Answered *float64 `json:"answered_ratio"`
-	// TTR is, for each strike, the time from when it began to act to the end of the longest outage that
-	// belongs to it, or that it prolonged; where there is none, the longest gap until the next strike, as
-	// it is. Null if the strike was not injected, is censored, or no operation was due afterwards.
+	// TTR is the time to recover from each injection. It runs from when the injection began to act to the end of the
+	// longest outage that it caused or prolonged. Without such an outage, it is the length of the longest gap before
+	// the next injection. It is null if the fault was not injected, the value is censored, or no operation was due
+	// afterwards.
 	TTR []*float64 `json:"ttr_ms"`
-	// Censored: the load ended before service came back.
+	// Censored says, for each injection, whether the load ended before service recovered.
 	Censored []bool `json:"censored"`
-	// Recoveries says, for each strike, what TTR and Censored come of.
+	// Recoveries has, for each injection, the details from which TTR and Censored are derived.
 	Recoveries []Recovery `json:"recoveries"`
 }
 
-// A SlowGap is no outage, as most of its operations were answered in the end, and some all the time.
+// A SlowGap is a gap that is not an outage, because most of its operations got a response eventually, and responses
+// never stopped.
 type SlowGap struct {
-	Kind string     `json:"kind,omitempty"` // "reads" or "writes", where members answer reads alone
+	Kind string     `json:"kind,omitempty"` // "reads" or "writes", if nodes serve reads locally
 	At   [2]float64 `json:"at_s"`
 	// Answered is as in Outage. Lost is the share of the same operations that was never acknowledged.
 	Answered float64 `json:"answered_ratio"`
@@ -91,16 +91,16 @@ type SlowGap struct {
 // Length returns how long it lasted, in milliseconds.
 func (g SlowGap) Length() float64 { return 1e3 * (g.At[1] - g.At[0]) }
 
-// An Outage of all clients together, and what it belongs to.
+// An Outage is an outage of all clients together, and the injection that it is attributed to.
 type Outage struct {
 	At     [2]float64 `json:"at_s"`   // from, to
 	Lasted bool       `json:"lasted"` // it had not ended when the load did
-	// Answered is the share of the operations due in it that was acknowledged in it.
+	// Answered is the share of the operations due during the outage that were also acknowledged during it.
 	Answered float64 `json:"answered_ratio"`
-	Strike   *int    `json:"strike"` // to which it belongs, from 0; null where none had acted
-	Heal     bool    `json:"heal"`   // it belongs to the heal of that strike
-	// Through is the member to which four in five of the operations due in it were sent, or more; of the writes, where
-	// members answer reads alone.
+	Strike   *int    `json:"strike"` // the index of the injection, from 0; null if none had acted
+	Heal     bool    `json:"heal"`   // it is attributed to the heal of that injection
+	// Through is the node that received at least 80% of the operations due during the outage. If nodes serve reads
+	// locally, only writes count.
 	Through string `json:"through,omitempty"`
 }
 

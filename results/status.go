@@ -4,8 +4,7 @@ package results
 type Status string
 
 const (
-	// StatusValid: all checks passed, and every planned fault that found anything to act on was injected, observed
-	// and healed.
+	// StatusValid: all checks passed, and every planned fault that had a target was injected, observed and healed.
 	StatusValid Status = "valid"
 	// StatusUnknown: a check could not decide, nothing was checked, or the run was cut short.
 	StatusUnknown Status = "unknown"

@@ -6,78 +6,82 @@ import (
 	"github.com/reckon-bench/reckon/reckon/check"
 )
 
-// A Summary has the verdict and the numbers of a run, for scripts and for the report. In JSON it is
-// a contract: keys are added, never renamed. Times whose name ends in _s are seconds, and
-// instants count from the start of the load; _ms is milliseconds and _us microseconds. Null stands for
-// what did not happen or was not measured.
+// A Summary holds the verdict and the measurements of a run, for scripts and for the report. Its JSON keys are stable:
+// they are added, never renamed. A key that ends in _s is in seconds, _ms in milliseconds and _us in microseconds.
+// Points in time count from the start of the load. Null means that something did not happen or was not measured.
 type Summary struct {
-	// Definitions is the version of what the numbers mean, DefinitionsVersion as they were made.
+	// Definitions is the version of the measurement definitions (DefinitionsVersion) that this summary was made with.
 	Definitions int `json:"definitions"`
-	// Answer is the status and the headline of the scorecard, as one line for people.
+	// Answer is the status and the headline of the scorecard, as one human-readable line.
 	Answer      string   `json:"answer"`
 	Findings    Findings `json:"findings"`
 	Verdict     Status   `json:"verdict"`
-	Reason      string   `json:"reason"` // one sentence: why it is this verdict
+	Reason      string   `json:"reason"` // the reason for the verdict, in one sentence
 	Interrupted bool     `json:"interrupted"`
 	Seed        uint64   `json:"seed"`
-	Words       []string `json:"words"`
+	Words       []string `json:"words"`      // the system, topology, workload and fault arguments
 	Duration    float64  `json:"duration_s"` // planned length of the load
-	// Warmup is the beginning of the load, and part of Duration. Operations that were due in it are checked and counted
-	// in Ops and in outages, but not in latency, throughput or the shares within the SLO.
+	// Warmup is the first part of the load, and is included in Duration. Operations that were due in it are checked,
+	// and count in Ops and in outages. They do not count in latency, throughput or the shares within SLO.
 	Warmup float64 `json:"warmup_s,omitempty"`
 
 	Checks  []check.Result `json:"checks"`
 	Harness []string       `json:"harness"` // why the run is inconclusive, if it is
-	Notes   []string       `json:"notes"`   // what a reader should know, though it changes no verdict
-	// TooBusy is true if the run is inconclusive only because the load generator or the links did not keep time.
+	Notes   []string       `json:"notes"`   // remarks that do not change the verdict
+	// TooBusy is true if the run is inconclusive only because the load generator or the links fell behind schedule.
 	TooBusy bool `json:"too_busy,omitempty"`
-	// Thresholds are the limits of the command line, by their text: Valid where the run kept within it.
+	// Thresholds has a result for each threshold on the command line, named by its text. It is valid if the run met the
+	// threshold.
 	Thresholds []check.Result `json:"thresholds,omitempty"`
 
 	Ops            Ops            `json:"ops"`
-	Writes         *Writes        `json:"acknowledged_writes,omitempty"` // where a check followed them
-	Reads          *check.Reads   `json:"answered_reads,omitempty"`      // where a check looked how old the answers were
+	Writes         *Writes        `json:"acknowledged_writes,omitempty"` // absent unless a check tracked them
+	Reads          *check.Reads   `json:"answered_reads,omitempty"`      // absent unless a check measured staleness
 	Latency        Latency        `json:"latency_ms"`
 	Throughput     Throughput     `json:"throughput"`
-	Strikes        []Strike       `json:"strikes"`
+	Strikes        []Strike       `json:"strikes"` // the fault injections
 	Unavailability Unavailability `json:"unavailability"`
 	Outages        Outages        `json:"outages"`
-	Degradation    *Degradation   `json:"degradation"`     // null where no operation was sent
-	Watch          *Watching      `json:"watch,omitempty"` // where watch streams were to have events
+	Degradation    *Degradation   `json:"degradation"`     // null if no operation was sent
+	Watch          *Watching      `json:"watch,omitempty"` // absent unless watch streams expected events
 	Stages         Stages         `json:"stages"`
-	Errors         []ErrorCount   `json:"errors"`               // of the load, the most frequent first
-	Kibishii       *Kibishii      `json:"kibishii,omitempty"`   // where the run had workers
-	Kubernetes     *Kubernetes    `json:"kubernetes,omitempty"` // where the run had a control plane
-	App            *App           `json:"app,omitempty"`        // where the run had a user's application
+	Errors         []ErrorCount   `json:"errors"`               // errors of the load, the most frequent first
+	Kibishii       *Kibishii      `json:"kibishii,omitempty"`   // absent unless the run had Kibishii workers
+	Kubernetes     *Kubernetes    `json:"kubernetes,omitempty"` // absent unless the run had a control plane
+	App            *App           `json:"app,omitempty"`        // absent unless the run had a user's application
 	Leaders        Leaders        `json:"leaders"`
-	// from the first strike to the last heal; null where nothing struck
+	// InFault covers the time from the first injection to the last heal. It is null if no fault was injected.
 	InFault *Stretch `json:"in_fault"`
-	// from the last heal to the end of the load; null where nothing was healed before
+	// AtHeal covers the time from the last heal to the end of the load. It is null if nothing was healed before the
+	// load ended.
 	AtHeal *Stretch `json:"at_heal"`
 
 	Links    Links      `json:"links"`
-	Typed    []Typed    `json:"typed,omitempty"`    // commands that people ran on hosts at a prompt
-	Captured []Captured `json:"captured,omitempty"` // packets, host by host, where they were recorded
+	Typed    []Typed    `json:"typed,omitempty"`    // commands that a user ran on hosts at a prompt
+	Captured []Captured `json:"captured,omitempty"` // packet captures by host, if any were made
 	Load     Load       `json:"load"`
-	// those of --defrag-every; the fault defrag has its own among Strikes
+	// Defragmentations lists those made by --defrag-every. Those of the defrag fault are in Strikes.
 	Defragmentations []Defragmentation `json:"defragmentations,omitempty"`
-	// the machine's noise in percent: steal_pct, busy_pct, psi_cpu_pct, psi_io_pct and psi_memory_pct
+	// Host is the contention on the machine, in percent: steal_pct, busy_pct, psi_cpu_pct, psi_io_pct and
+	// psi_memory_pct.
 	Host map[string]Level `json:"host"`
-	// what members counted, by member and by the system's own name of each metric
+	// Members has the metrics that the nodes reported, by node and by the system's own name for the metric.
 	Members map[string]map[string]Metric `json:"members"`
-	// Resources is what the nodes used; absent where they report no metrics.
+	// Resources is the resource usage of the nodes. It is absent if they report no metrics.
 	Resources *Resources `json:"resources,omitempty"`
 
-	Phases    []PhaseAt `json:"phases"`
-	FaultFrom *float64  `json:"fault_from_s"` // the first strike that did anything began to act; "before" ends here
-	FaultTo   *float64  `json:"fault_to_s"`   // the last heal; "after" begins here
-	LoadEnd   float64   `json:"load_end_s"`
-	// from the last heal (where nothing struck, from the end of the load) until every member served
-	// and one leader stayed; null where that never came
+	Phases []PhaseAt `json:"phases"`
+	// FaultFrom is when the first injection that did anything began to act. The "before" phase ends here.
+	FaultFrom *float64 `json:"fault_from_s"`
+	// FaultTo is the time of the last heal. The "after" phase begins here.
+	FaultTo *float64 `json:"fault_to_s"`
+	LoadEnd float64  `json:"load_end_s"`
+	// Settle is the time from the last heal until every node served under a stable leader. If no fault was injected, it
+	// counts from the end of the load. It is null if the cluster never settled.
 	Settle *float64 `json:"settle_s"`
 }
 
-// Ops counts the operations of the load. Every offered one is in exactly one of the other three.
+// Ops counts the operations of the load. Offered is the total, and equals OK + Failed + Unknown.
 type Ops struct {
 	Offered int `json:"offered"`
 	OK      int `json:"ok"`
@@ -85,68 +89,70 @@ type Ops struct {
 	Unknown int `json:"unknown"`
 }
 
-// Writes says what became of acknowledged writes.
+// Writes counts the acknowledged writes that were tracked, and those that were lost.
 type Writes struct {
-	// Followed is of how many the store's own account tells or, without one, the final reads: those that no
-	// other write followed.
+	// Followed is the number of writes whose outcome the store's change history shows. Without such a history, the
+	// final reads show it, but only for writes that no other write followed.
 	Followed int `json:"followed"`
 	Lost     int `json:"lost"`
 }
 
-// A Strike is one strike of a fault, planned and as it happened.
+// A Strike is one injection of a fault, as planned and as it happened.
 type Strike struct {
 	Fault     string     `json:"fault"`
-	Name      string     `json:"name"`                  // what the plan calls it
+	Name      string     `json:"name"`                  // its name in the plan
 	Detail    string     `json:"detail"`                // what it acted on
 	Planned   [2]float64 `json:"planned_s"`             // from, to
-	Triggered *float64   `json:"triggered_s,omitempty"` // when the condition held that it waited for
-	// just before it first did something: it may be felt from here on
+	Triggered *float64   `json:"triggered_s,omitempty"` // when its trigger condition was met
+	// Acted is the time just before its first action. It can affect the system from then on.
 	Acted    *float64 `json:"acted_s"`
-	Struck   *float64 `json:"struck_s"` // in effect, and seen to be
+	Struck   *float64 `json:"struck_s"` // when it was observed to be in effect
 	Healed   *float64 `json:"healed_s"`
 	Verified bool     `json:"verified"`         // both its effect and its end were observed
 	Missed   string   `json:"missed,omitempty"` // why it was not injected or healed as planned
-	// Tried is when it began to act, if it acted for 0.1 s and never reached its effect. The store may have felt that.
+	// Tried is when it began to act, if it acted for at least 0.1 s without taking effect. The attempt may have
+	// affected the store.
 	Tried *float64 `json:"tried_s,omitempty"`
-	// Stopped: it was not injected, as a member did not serve that it needs to: an operator would have stopped there
-	// too.
+	// Stopped is true if it was not injected because a node that it needs was not serving. An operator would have
+	// stopped there too.
 	Stopped bool `json:"stopped,omitempty"`
-	// Did is what it did to hosts; absent where that is several things, or the record does not have it as facts.
+	// Did is its action on hosts. It is absent if there were several actions, or if the record has no structured data
+	// on them.
 	Did *Deed `json:"did,omitempty"`
-	// Troubled are the members whose disk, clock or process it harmed without stopping them.
+	// Troubled lists the nodes that it gave a disk, clock or process fault without stopping them.
 	Troubled []string `json:"troubled,omitempty"`
-	// Marked: people did it to a cluster of their own, and said so; Fault is what they called it.
+	// Marked is true if a user caused the fault in their own cluster and marked it. Fault is then the user's name for
+	// it.
 	Marked bool `json:"marked,omitempty"`
-	// StillDown are the members that did not answer when people marked its end, and had when it began.
+	// StillDown lists the nodes that responded when a marked fault began, but not when the user marked its end.
 	StillDown []string `json:"still_down,omitempty"`
-	// TookLeader: it killed or paused the leader, or cut it off from a majority.
+	// TookLeader is true if it killed or paused the leader, or cut it off from a majority.
 	TookLeader bool `json:"took_leader"`
-	// HarmedLeader: it harmed the leader's disk or process without stopping it.
+	// HarmedLeader is true if it gave the leader a disk or process fault without stopping it.
 	HarmedLeader bool `json:"harmed_leader,omitempty"`
-	// Felled is when a member that it harmed exited, and left no majority or no leader.
+	// Felled is when a node that it affected exited, leaving the cluster without a majority or a leader.
 	Felled *float64 `json:"exit_s,omitempty"`
-	// Clock: it only set a clock.
+	// Clock is true if it only set a clock.
 	Clock bool `json:"clock,omitempty"`
-	// Clients: it acted on links of clients.
+	// Clients is true if it acted on the links of clients.
 	Clients bool `json:"hit_clients,omitempty"`
-	// LinksOf are the hosts at one end of every path that it impaired.
+	// LinksOf lists the hosts that are at one end of every path that it impaired.
 	LinksOf []string `json:"links_of,omitempty"`
-	// Redundant: it only acted on paths that were cut, or of stopped members, from before it until after it.
+	// Redundant is true if every path that it acted on was cut, or belonged to a stopped node, for its whole duration.
 	Redundant bool `json:"redundant,omitempty"`
-	// TookMajority: a majority ran and was connected before it, and none after.
+	// TookMajority is true if a majority was running and connected before it, but not after it.
 	TookMajority bool `json:"took_majority,omitempty"`
-	// Restarted is the member whose process it first started again, before it was in effect, as one whose memory is to be
-	// limited; "" where there was none.
+	// Restarted is the node that it had to restart before it could take effect, for example to limit the node's memory.
+	// It is absent if there was none.
 	Restarted string `json:"restarted,omitempty"`
-	// Nothing: where other faults had left it nobody to act on.
+	// Nothing is true if other faults had left it no target.
 	Nothing bool     `json:"did_nothing,omitempty"`
-	Seen    []string `json:"seen,omitempty"` // the observations
-	// when each member that the strike had acted on answered clients again after its heal; none
-	// that had answered them all along
+	Seen    []string `json:"seen,omitempty"` // the observations of its effect and its end
+	// Served says when each affected node served clients again after the heal. It omits nodes that served throughout.
 	Served []ServedAgain `json:"served,omitempty"`
 }
 
-// Typed is a command that a person ran on a host. It is not known what it changed there.
+// Typed is a command that a user ran on a host. Its effect on the host is unknown.
 type Typed struct {
 	At      float64 `json:"at_s"` // when it began; negative before the load
 	Took    float64 `json:"took_s"`
@@ -181,15 +187,15 @@ func (k Strike) Hit() []string {
 	return k.Troubled
 }
 
-// A Defragmentation is a time during which a member rewrote its database.
+// A Defragmentation is a period in which a node rewrote its database.
 type Defragmentation struct {
 	Member string  `json:"member"`
 	At     float64 `json:"at_s"`
 	Took   float64 `json:"took_ms"`
-	Failed string  `json:"failed,omitempty"` // why it did not end as it should
+	Failed string  `json:"failed,omitempty"` // the error, if it failed
 }
 
-// ServedAgain is when a member first answered a client after a strike on it was healed.
+// ServedAgain is when a node first responded to a client after a fault on it was healed.
 type ServedAgain struct {
 	Member string  `json:"member"`
 	At     float64 `json:"at_s"`
@@ -202,23 +208,21 @@ type PhaseAt struct {
 	At   float64 `json:"at_s"`
 }
 
-// A Stretch describes the service in one part of a run: while faults were in effect, or after the
-// last of them was healed. A gap (see Gap) that reaches from one into the other counts in each for its
-// part.
+// A Stretch describes the service in one part of a run: while faults were in effect, or after the last heal. A Gap that
+// spans both parts is split between them.
 type Stretch struct {
 	LongestGap float64 `json:"longest_gap_ms"`
-	// Lasted says that the longest gap had not ended when the stretch did, and was longer than an
-	// election timeout.
+	// Lasted is true if the longest gap was longer than an election timeout, and had not ended when the stretch did.
 	Lasted  bool `json:"lasted"`
 	Changes int  `json:"leader_changes"`
-	// Unasked: no operation was due in it, so that nothing was measured. LongestGap is null in JSON then.
+	// Unasked is true if no operation was due in the stretch, so nothing was measured. LongestGap is then null in JSON.
 	Unasked bool `json:"unasked,omitempty"`
 }
 
-// Leaders is who led, from the start of the load.
+// Leaders is the history of leaders from the start of the load.
 type Leaders struct {
-	// Changes counts how often another node, or the same one in another term, was seen to lead
-	// after the load began.
+	// Changes counts the leader changes observed after the load began. The same node leading in a new term counts as a
+	// change.
 	Changes int          `json:"changes"`
 	List    []Leadership `json:"list"` // the first may have begun before the load
 }
@@ -243,34 +247,37 @@ func (l Leaders) Leading(s float64) (leader string) {
 	return leader
 }
 
-// Leadership is the first sight of a node leading a term. Node "" means that none led any more.
+// Leadership is the first observation of a node as the leader of a term. An empty Node means that there was no longer a
+// leader.
 type Leadership struct {
 	At   float64 `json:"at_s"`
 	Node string  `json:"node"`
-	Anew bool    `json:"anew,omitempty"` // it is the first to lead a cluster that was made anew
+	Anew bool    `json:"anew,omitempty"` // it is the first leader of a rebuilt cluster
 	Term uint64  `json:"term"`
 }
 
-// Load is how well the generator kept to its schedule.
+// Load describes how well the load generator kept to its schedule.
 type Load struct {
-	// from due to dispatched, in microseconds, over all operations of the load
+	// Lag is the time from when an operation was due until it was dispatched, in microseconds. It covers all operations
+	// of the load.
 	Lag *Lateness `json:"lag_us"`
-	// InP99 is by how much the p99 of latency before the first fault would be lower without each operation's lag, in
-	// milliseconds; absent where nothing was acknowledged then.
+	// InP99 is how much lower the p99 latency before the first fault would be without each operation's lag, in
+	// milliseconds. It is absent if nothing was acknowledged in that time.
 	InP99 *float64 `json:"lag_in_p99_ms,omitempty"`
-	Bound float64  `json:"lag_bound_us"` // on its p99
+	Bound float64  `json:"lag_bound_us"` // the limit on the p99 of Lag
 	Late  float64  `json:"late_bound_us"`
-	// InFlight is how many callers waited for each answer; absent where operations were due at times of their own.
+	// InFlight is the number of callers in a closed-loop load, each of which waits for its response. It is absent if
+	// operations followed a schedule.
 	InFlight int `json:"in_flight,omitempty"`
 }
 
-// Level is how high something was during the load.
+// Level is the mean and the maximum of a quantity during the load.
 type Level struct {
 	Mean float64 `json:"mean"`
 	Max  float64 `json:"max"`
 }
 
-// Metric is one of a member's own metrics over the run.
+// Metric summarises one metric that a node reported during the run.
 type Metric struct {
 	First float64 `json:"first"`
 	Last  float64 `json:"last"`
