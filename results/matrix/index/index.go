@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/scorecard"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/matrix"
 )
@@ -66,18 +67,27 @@ func (c *Cell) Passed() bool {
 
 // Word returns the cell's status, as the scorecard of a run would: "failed" if it only missed a threshold.
 func (c *Cell) Word() string {
-	switch v := c.Verdict().Word(); {
-	case c.Expected():
+	if c.Expected() {
 		return results.StatusInvalid.String() + ", as expected"
-	case c.Missed() && c.Verdict() == results.StatusValid:
-		return "failed"
-	case c.Missed():
-		return v + ", threshold missed"
-	case c.undecidedThreshold():
-		return results.StatusUnknown.Word()
-	default:
-		return v
 	}
+	status := scorecard.StatusWith(c.Verdict(), c.Worst())
+	word := strings.ToLower(string(status))
+	if c.Missed() && status != scorecard.Failed {
+		word += ", threshold missed"
+	}
+	return word
+}
+
+// Worst returns the cell's verdict with its thresholds. A missed threshold counts as invalid, and one that was not
+// measured as unknown.
+func (c *Cell) Worst() results.Status {
+	switch {
+	case c.Missed():
+		return results.StatusInvalid
+	case c.undecidedThreshold():
+		return results.StatusUnknown
+	}
+	return c.Verdict()
 }
 
 // undecidedThreshold reports whether the cell is valid, and a threshold could not be decided.
@@ -249,12 +259,7 @@ func (c *Cell) Findings() results.Findings {
 func (x *Index) Worst() results.Status {
 	worst := x.Verdict
 	for _, c := range x.Cells {
-		switch {
-		case c.Missed():
-			worst = worst.Worst(results.StatusInvalid)
-		case c.Verdict() == results.StatusValid && !c.Passed():
-			worst = worst.Worst(results.StatusUnknown)
-		}
+		worst = worst.Worst(c.Worst())
 	}
 	return worst
 }

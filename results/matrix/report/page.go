@@ -214,11 +214,11 @@ func newLine(c *index.Cell, dims []matrix.Dimension) line {
 		return l
 	}
 	o := c.Outcome
-	l.Class, l.Word, l.Why, l.Link, l.Found = o.Verdict.String(), c.Word(), o.Cause(), link(c), c.Findings().Brief()
-	if c.Missed() && o.Verdict == results.StatusValid {
+	l.Word, l.Why, l.Link, l.Found = c.Word(), o.Cause(), link(c), c.Findings().Brief()
+	status := scorecard.StatusWith(c.Verdict(), c.Worst())
+	l.Class = status.Outcome().String()
+	if status == scorecard.Failed {
 		l.Class = "missed"
-	} else if o.Verdict == results.StatusValid && !c.Passed() {
-		l.Class = results.StatusUnknown.String()
 	}
 	if c.MustFail {
 		l.Word += " (must fail)"

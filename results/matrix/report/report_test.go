@@ -197,3 +197,29 @@ func TestDoubtGoesUp(t *testing.T) {
 		t.Errorf("hollow: %v", hollow)
 	}
 }
+
+func TestStatusOfCells(t *testing.T) {
+	for _, c := range []struct {
+		verdict     results.Status
+		thresholds  index.Thresholds
+		word, class string
+	}{
+		{results.StatusValid, "", "valid", "valid"},
+		{results.StatusValid, index.ThresholdsKept, "valid", "valid"},
+		{results.StatusValid, index.ThresholdMissed, "failed", "missed"},
+		{results.StatusValid, index.ThresholdsUnknown, "unknown", "unknown"},
+		{results.StatusInvalid, index.ThresholdMissed, "invalid, threshold missed", "invalid"},
+		{results.StatusInvalid, index.ThresholdsUnknown, "invalid", "invalid"},
+		{results.StatusHarness, index.ThresholdsUnknown, "inconclusive", "harness"},
+		{results.StatusUnknown, index.ThresholdsUnknown, "unknown", "unknown"},
+	} {
+		cell := &index.Cell{
+			Cell: &matrix.Cell{Name: "a"}, State: index.Finished,
+			Outcome: &index.Outcome{Run: c.verdict, Verdict: c.verdict, Thresholds: c.thresholds},
+		}
+		if l := newLine(cell, nil); l.Word != c.word || l.Class != c.class {
+			t.Errorf("%s, thresholds %q: %q in class %q, want %q in %q",
+				c.verdict, c.thresholds, l.Word, l.Class, c.word, c.class)
+		}
+	}
+}
