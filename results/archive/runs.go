@@ -45,6 +45,8 @@ type Run struct {
 	Uncounted bool
 	// Outcome is the verdict with the thresholds, which decides the exit status.
 	Outcome results.Status
+	// MissedMatrixThreshold reports that the run is valid, and missed a threshold of its matrix's file.
+	MissedMatrixThreshold bool
 }
 
 // Status returns the first word of the run's scorecard in lower case: "failed" if it only missed a threshold.
@@ -112,7 +114,10 @@ func Open(root string) (*Index, error) {
 
 // Refresh returns the index as it is now. It reads what is new or changed.
 func (x *Index) Refresh() (*Index, error) {
-	s := scan{next: &Index{Root: x.Root}, runs: map[string]*Run{}, matrices: map[string]*Matrix{}}
+	s := scan{
+		next: &Index{Root: x.Root},
+		runs: map[string]*Run{}, matrices: map[string]*Matrix{}, indexes: map[string]*matrixIndex{},
+	}
 	for _, r := range x.Runs {
 		s.runs[r.Path] = r
 	}
@@ -124,6 +129,7 @@ func (x *Index) Refresh() (*Index, error) {
 	}
 	s.again()
 	s.read()
+	s.applyMatrixThresholds()
 	slices.SortFunc(s.next.Runs, func(a, b *Run) int { return cmp.Or(b.Started.Compare(a.Started), cmp.Compare(a.Path, b.Path)) })
 	slices.SortFunc(s.next.Matrices, func(a, b *Matrix) int {
 		return cmp.Or(b.Started.Compare(a.Started), cmp.Compare(a.Path, b.Path))
@@ -213,8 +219,12 @@ func (r *Run) Shown() Shown {
 	if r.Outdated != "" {
 		mark = "*"
 	}
+	found := r.Found
+	if r.MissedMatrixThreshold {
+		found = strings.TrimPrefix(found+", missed a threshold of the matrix", ", ")
+	}
 	return Shown{
-		cmp.Or(r.Found, "-"), cmp.Or(r.Longest, amount.Length(r.Value(measure.Unavailability))) + mark,
+		cmp.Or(found, "-"), cmp.Or(r.Longest, amount.Length(r.Value(measure.Unavailability))) + mark,
 		cmp.Or(r.Worse, "-"), amount.ShareCell(share / 100), amount.Length(r.Value("p99")),
 	}
 }

@@ -1,14 +1,12 @@
 package archive
 
 import (
-	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
-	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -21,6 +19,7 @@ type scan struct {
 	next     *Index
 	runs     map[string]*Run // of the last index
 	matrices map[string]*Matrix
+	indexes  map[string]*matrixIndex // those that this scan has read, by the path of their matrix
 	todo     []job
 	known    []job // that were in the last index, and may have changed
 	strict   bool  // a directory that cannot be read is an error
@@ -96,25 +95,19 @@ func (s *scan) matrix(path string) {
 		s.next.Matrices = append(s.next.Matrices, m)
 		return
 	}
-	var x struct {
-		Version int               `json:"version"`
-		File    string            `json:"file"`
-		Started time.Time         `json:"started"`
-		Verdict results.Status    `json:"verdict"`
-		Reason  string            `json:"reason"`
-		Cells   []json.RawMessage `json:"cells"`
-		Missed  int               `json:"thresholds_missed"`
-	}
-	if err := readJSON(filepath.Join(s.next.Root, path, index.IndexFile), &x); err != nil {
+	x, err := s.readMatrixIndex(path)
+	if err != nil {
 		s.leave(path, err.Error())
-		return
-	} else if x.Version != index.Version {
-		s.leave(path, fmt.Sprintf("its index has version %d, and this reckon reads version %d", x.Version, index.Version))
 		return
 	}
 	m := &Matrix{path, x.File, x.Started, x.Verdict, x.Reason, len(x.Cells), stamp, x.Verdict}
 	if x.Missed > 0 {
 		m.Outcome = results.StatusInvalid
+	}
+	for _, c := range x.Cells {
+		if c.Outcome.Thresholds == index.ThresholdsUnknown {
+			m.Outcome = m.Outcome.Worst(results.StatusUnknown)
+		}
 	}
 	s.next.Matrices = append(s.next.Matrices, m)
 }
@@ -179,7 +172,7 @@ func Find(path string) (dirs []string, err error) {
 	if err != nil {
 		return nil, err
 	}
-	s := scan{next: &Index{Root: root}, strict: true}
+	s := scan{next: &Index{Root: root}, indexes: map[string]*matrixIndex{}, strict: true}
 	if _, err := s.directory(".", "", 0); err != nil {
 		return nil, err
 	}
