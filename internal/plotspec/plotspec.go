@@ -148,6 +148,11 @@ type Limits struct{ Low, High float64 }
 // Given reports whether the limits were set.
 func (l Limits) Given() bool { return l.Low < l.High }
 
+// Overlap reports whether the limits include any value from low to high. Limits that were not set include all.
+func (l Limits) Overlap(low, high float64) bool {
+	return !l.Given() || (low <= l.High && high >= l.Low)
+}
+
 // Set reads LOW:HIGH.
 func (l *Limits) Set(text string) error {
 	from, to, _ := strings.Cut(text, ":")

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -68,15 +69,24 @@ Each figure is written as SVG, PDF, PNG and CSV.`,
 			if err != nil {
 				return err
 			}
+			if err := owner.Give(out, filepath.Dir(out)); err != nil {
+				return exit.Harness(err)
+			}
+			if err := checkDrawn(drawn, spec); err != nil {
+				return err
+			}
 			for _, p := range drawn.Paths {
 				fmt.Println(p)
 			}
 			drawn.Report(os.Stderr)
+			if len(drawn.Paths) == 0 {
+				fmt.Fprintln(os.Stderr, "warning: no figure was drawn; choose other measures with --measure")
+			}
 			if n := drawn.Undrawn; n > 0 {
 				fmt.Fprintf(os.Stderr, "too many combinations to draw all: plot leaves out the figures of %d; "+
 					"to draw them, name only their runs\n", n)
 			}
-			return exit.Harness(owner.Give(out, filepath.Dir(out)))
+			return nil
 		},
 	}
 	spec.Bind(c.Flags())
@@ -87,4 +97,18 @@ Each figure is written as SVG, PDF, PNG and CSV.`,
 	look.Bind(c.Flags())
 	look.BindLabels(c.Flags(), "VALUE=NAME or FLAG=VALUE=NAME: what figures call a series, a column or a value on x")
 	return c
+}
+
+// checkDrawn returns an error if --panel or the limits of an axis left nothing to draw. Measures that no run has are
+// no error without --panel, because scripts plot the default measures of any matrix.
+func checkDrawn(drawn plots.Drawn, spec plotspec.Spec) error {
+	switch {
+	case len(drawn.Paths) > 0:
+		return nil
+	case len(drawn.Excluded) > 0:
+		return errors.New("plot: nothing to draw: the limits exclude every point; widen --x-limits or --y-limits")
+	case len(spec.Panels) > 0:
+		return fmt.Errorf("plot: nothing to draw: no run measured %s", strings.Join(drawn.Missing, ", "))
+	}
+	return nil
 }

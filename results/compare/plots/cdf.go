@@ -46,6 +46,9 @@ func (s *sheet) addCDF() error {
 		s.missing = append(s.missing, "acknowledged operations")
 		return nil
 	}
+	if !s.XLimits.Overlap(low, high) {
+		s.emptyPanels++
+	}
 	for k, second := range s.varying[s.Color] {
 		keys = append(keys, style{color: canvas.Dark, dash: k}.lineKey(s.seriesLabel(s.Color, second)))
 	}

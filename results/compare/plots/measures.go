@@ -48,8 +48,27 @@ func (s *sheet) addMeasures(measures []measure.Measure) {
 	for _, p := range plots {
 		s.setY(&p.Y, all, len(s.chart.Panels) == 0)
 	}
+	if !s.anyWithinLimits(all, x) {
+		s.emptyPanels++
+	}
 	s.noteMarks(all, plots[0])
 	s.addPanel(plots, s.yLabel(measures), s.seriesKeys(measures))
+}
+
+// anyWithinLimits reports whether the limits of the axes include a value of the figures in the next panel.
+func (s *sheet) anyWithinLimits(all []*figure, x xScale) bool {
+	firstPanel := len(s.chart.Panels) == 0 // the limits of y apply to no other
+	withinY := func(v float64) bool { return !firstPanel || math.IsInf(v, 0) || s.YLimits.Overlap(v, v) }
+	for _, f := range all {
+		for p := range f.points() {
+			// Runs without an outage, like unbounded values, have their own mark whatever the limits of y are.
+			visible := p.none > 0 || slices.ContainsFunc(p.values, withinY)
+			if at := x.place(p.x); visible && s.XLimits.Overlap(at, at) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // style returns the style of a colour's series of the kth measure of n. Shapes tell the measures of a panel apart,

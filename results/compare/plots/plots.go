@@ -77,6 +77,7 @@ type Drawn struct {
 	Paths    []string // of the SVG files
 	Undrawn  int      // how many combinations of the other axes were left out
 	Missing  []string // what a figure was to show, and none of its runs has
+	Excluded []string // the names of figures that were not drawn, because the limits of the axes exclude all points
 	Warnings []string
 }
 
@@ -84,6 +85,9 @@ type Drawn struct {
 func (d Drawn) Report(w io.Writer) {
 	for _, text := range d.Warnings {
 		fmt.Fprintln(w, "warning:", history.Printable(text))
+	}
+	if len(d.Excluded) > 0 {
+		fmt.Fprintln(w, "warning: not drawn, as the limits exclude every point:", strings.Join(d.Excluded, ", "))
 	}
 	if len(d.Missing) > 0 {
 		fmt.Fprintln(w, "warning: not drawn where no run measured it:", strings.Join(d.Missing, ", "))
@@ -130,6 +134,13 @@ func (d *Drawn) add(runs []compare.Run, spec plotspec.Spec, out string, safeCell
 		d.Missing = append(d.Missing, s.missing...)
 		if len(s.chart.Panels) == 0 {
 			continue
+		}
+		if s.emptyPanels == len(s.chart.Panels) {
+			d.Excluded = append(d.Excluded, s.chart.Name)
+			continue
+		}
+		if s.emptyPanels > 0 {
+			d.Warnings = append(d.Warnings, "the limits exclude every point of a panel of "+s.chart.Name)
 		}
 		if s.fewRuns {
 			d.Warnings = append(d.Warnings,

@@ -19,12 +19,13 @@ import (
 // A sheet is the chart of one group of runs, with its numbers.
 type sheet struct {
 	*layout
-	group   *group
-	columns []*group // named by their values
-	chart   canvas.Chart
-	tables  map[string][][]string // by the suffix of the file's name; the first row is the header
-	missing []string              // what was asked for, and no run has
-	fewRuns bool                  // some point has too few runs for an interval
+	group       *group
+	columns     []*group // named by their values
+	chart       canvas.Chart
+	tables      map[string][][]string // by the suffix of the file's name; the first row is the header
+	missing     []string              // what was asked for, and no run has
+	fewRuns     bool                  // some point has too few runs for an interval
+	emptyPanels int                   // how many panels have no point within the limits of the axes
 }
 
 // The heights of a panel's data and of a labelled x axis, in points.
