@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/markdown"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
@@ -51,7 +52,7 @@ func rewriting() bool { return flag.Lookup("rewrite").Value.String() == "true" }
 
 // tables returns a table of faults for each heading of the page, which decides what stands below it; a
 // fault that it lacks goes below the last one.
-func tables(page string, rows map[string]string) string {
+func tables(page string, rows map[string][]string) string {
 	groups := strings.Split("\n"+page, "\n### ")[1:]
 	of := map[string]int{}
 	for i, g := range groups {
@@ -65,19 +66,20 @@ func tables(page string, rows map[string]string) string {
 	var b strings.Builder
 	for i, g := range groups {
 		title, _, _ := strings.Cut(g, "\n")
-		fmt.Fprintf(&b, "\n### %s\n\n| fault | what | needs and takes |\n| --- | --- | --- |\n", title)
+		table := markdown.NewTable("fault", "what", "needs and takes")
 		for _, name := range slices.Sorted(maps.Keys(rows)) {
 			if at, known := of[name]; at == i && known || !known && i == len(groups)-1 {
-				b.WriteString(rows[name])
+				table.AddRow(rows[name]...)
 			}
 		}
+		fmt.Fprintf(&b, "\n### %s\n\n%s", title, table)
 	}
 	return b.String() + "\n"
 }
 
-// rows returns the line of each fault.
-func rows(t *testing.T) map[string]string {
-	all := map[string]string{}
+// rows returns the cells of each fault's row.
+func rows(t *testing.T) map[string][]string {
+	all := map[string][]string{}
 	for _, w := range reckon.Faults.Words() {
 		if w.Source == "" {
 			t.Errorf("%s has no source", w.Name)
@@ -101,7 +103,7 @@ func rows(t *testing.T) map[string]string {
 		if c, ok := w.New(pflag.NewFlagSet(w.Name, pflag.ContinueOnError)).(reckon.Confined); ok {
 			w.Doc += fmt.Sprintf(" *(%s only)*", c.Only())
 		}
-		all[w.Name] = fmt.Sprintf("| `%s` | %s | %s |\n", w.Name, w.Doc, strings.Join(takes, ", "))
+		all[w.Name] = []string{markdown.Code(w.Name), w.Doc, strings.Join(takes, ", ")}
 	}
 	return all
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/internal/command/words"
+	"github.com/reckon-bench/reckon/internal/markdown"
 	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/results/measure"
 )
@@ -48,14 +49,14 @@ func checkGenerated(t *testing.T, page, part, want string) {
 
 func argumentTables() string {
 	var b strings.Builder
-	kind := ""
-	for _, w := range slices.DeleteFunc(words.All(), isFault) {
-		if w.Kind != kind {
-			kind = w.Kind
-			fmt.Fprintf(&b, "\n| %s | description |\n| --- | --- |\n", kind)
+	for _, kind := range []string{"system", "topology", "workload"} {
+		table := markdown.NewTable(kind, "description")
+		for _, w := range words.All() {
+			if w.Kind == kind {
+				table.AddRow(codeList(slices.Concat([]string{w.Name}, w.Aliases, w.Forms)), tableCell(w.Doc))
+			}
 		}
-		all := slices.Concat([]string{w.Name}, w.Aliases, w.Forms)
-		fmt.Fprintf(&b, "| `%s` | %s |\n", strings.Join(all, "`, `"), tableCell(w.Doc))
+		fmt.Fprintf(&b, "\n%s", table)
 	}
 	return b.String()
 }
@@ -79,13 +80,14 @@ func flagTables() string {
 	var b strings.Builder
 	shown := shownFlags{}
 	table := func(title string, fs *pflag.FlagSet, takers map[string][]string) {
-		fmt.Fprintf(&b, "\n### %s\n\n| flag | meaning | default |\n| --- | --- | --- |\n", title)
+		t := markdown.NewTable("flag", "meaning", "default")
 		fs.VisitAll(func(f *pflag.Flag) {
 			if !f.Hidden && !shown[f.Name] {
 				shown[f.Name] = true
-				b.WriteString(flagRow(f, takers[f.Name]))
+				t.AddRow(flagRow(f, takers[f.Name])...)
 			}
 		})
+		fmt.Fprintf(&b, "\n### %s\n\n%s", title, t)
 	}
 	table("Common flags", commonFlagsOf(root, nil), nil)
 	table("Other flags of every run", every, nil)
@@ -98,37 +100,50 @@ func flagTables() string {
 
 var describedDefault = regexp.MustCompile(` \(default:? (.*)\)$`)
 
-func flagRow(f *pflag.Flag, takers []string) string {
+func flagRow(f *pflag.Flag, takers []string) []string {
 	described, value := *f, ""
 	if m := describedDefault.FindStringSubmatch(f.Usage); m != nil {
 		described.Usage, value = strings.TrimSuffix(f.Usage, m[0]), tableCell(m[1])
 	} else if !slices.Contains([]string{"", "[]", "false", "0", "0s", "0B"}, f.DefValue) {
-		value = "`" + f.DefValue + "`"
+		value = markdown.Code(f.DefValue)
 	}
 	meaning := tableCell(flagUsage(&described))
 	if c, ok := f.Value.(interface{ Choices() []string }); ok {
-		meaning += ". Values: `" + strings.Join(c.Choices(), "`, `") + "`"
+		meaning += ". Values: " + codeList(c.Choices())
 	}
 	const maxNamed = 5
 	if len(takers) > maxNamed {
-		meaning += ". For `" + strings.Join(takers[:3], "`, `") + "` and others"
+		meaning += ". For " + codeList(takers[:3]) + " and others"
 	} else if len(takers) > 0 {
-		meaning += ". For `" + strings.Join(takers, "`, `") + "`"
+		meaning += ". For " + codeList(takers)
 	}
-	return fmt.Sprintf("| `--%s` | %s | %s |\n", f.Name, meaning, value)
+	return []string{markdown.Code("--" + f.Name), meaning, value}
+}
+
+// codeList returns the names as code spans, separated by commas.
+func codeList(names []string) string {
+	var spans []string
+	for _, name := range names {
+		spans = append(spans, markdown.Code(name))
+	}
+	return strings.Join(spans, ", ")
 }
 
 func measureTables() string {
-	var b strings.Builder
-	group := ""
+	var groups []string
+	tables := map[string]*markdown.Table{}
 	for _, m := range measure.All() {
-		if m.Group != group {
-			group = m.Group
-			fmt.Fprintf(&b, "\n## %s\n\n", strings.ToUpper(group[:1])+group[1:])
-			b.WriteString("| measure | unit | meaning | CSV column |\n| --- | --- | --- | --- |\n")
+		if tables[m.Group] == nil {
+			groups = append(groups, m.Group)
+			tables[m.Group] = markdown.NewTable("measure", "unit", "meaning", "CSV column")
 		}
 		unit, _ := m.Axis(0)
-		fmt.Fprintf(&b, "| `%s` | %s | %s | `%s` |\n", m.Called(), cmp.Or(unit, "count"), tableCell(m.Doc), m.Column())
+		tables[m.Group].AddRow(
+			markdown.Code(m.Called()), cmp.Or(unit, "count"), tableCell(m.Doc), markdown.Code(m.Column()))
+	}
+	var b strings.Builder
+	for _, group := range groups {
+		fmt.Fprintf(&b, "\n## %s\n\n%s", strings.ToUpper(group[:1])+group[1:], tables[group])
 	}
 	return b.String()
 }
@@ -137,7 +152,7 @@ var flagInText = regexp.MustCompile(`(^|[ (])(--[a-z][a-z-]*)`)
 
 // tableCell returns help text as Markdown.
 func tableCell(text string) string {
-	text = strings.NewReplacer("`", "", "|", `\|`, "<", "&lt;", "*", `\*`, "\n", " ").Replace(text)
+	text = markdown.Text(strings.ReplaceAll(text, "`", ""))
 	return flagInText.ReplaceAllString(text, "$1`$2`")
 }
 

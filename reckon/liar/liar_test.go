@@ -21,6 +21,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 
 	"github.com/reckon-bench/reckon/internal/loopback"
+	"github.com/reckon-bench/reckon/internal/markdown"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/clock"
@@ -262,15 +263,16 @@ func TestTable(t *testing.T) {
 	if t.Failed() {
 		return
 	}
-	var b strings.Builder
-	b.WriteString("| the store | 0.1 % | 1 % | 10 % |\n| --- | --- | --- | --- |\n")
+	table := markdown.NewTable("the store", "0.1 %", "1 %", "10 %")
 	for _, lie := range Lies {
-		fmt.Fprintf(&b, "| %s |", lie)
+		row := []string{fmt.Sprint(lie)}
 		for _, rate := range rates {
-			fmt.Fprintf(&b, " %d of %d |", caught[cell{lie, rate}], lied[cell{lie, rate}])
+			row = append(row, fmt.Sprintf("%d of %d", caught[cell{lie, rate}], lied[cell{lie, rate}]))
 		}
-		b.WriteString("\n")
+		table.AddRow(row...)
 	}
+	var b strings.Builder
+	b.WriteString(table.String())
 	fmt.Fprintf(&b, "\n%d runs a cell. None of %d runs without a lie was called invalid. Measured on %s, %d cores.\n",
 		*runs, *runs*len(rates), time.Now().Format(time.DateOnly), runtime.NumCPU())
 	page, err := os.ReadFile(tableFile)

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/internal/markdown"
 	"github.com/reckon-bench/reckon/reckon/amount"
 )
 
@@ -91,13 +92,13 @@ func liesPage(table map[string]*row) (string, tally) {
 
 ## Errors that may go unnoticed
 
-| record and field | found | why the others are harmless |
-| --- | --- | --- |
 `)
+	byReason := markdown.NewTable("record and field", "found", "why the others are harmless")
 	for _, why := range slices.SortedFunc(maps.Keys(reasons), func(x, y string) int { return strings.Compare(reasons[x].of[0], reasons[y].of[0]) }) {
 		r := reasons[why]
-		fmt.Fprintf(&b, "| %s | %d of %d | %s |\n", fieldsOf(r.of), r.caught, r.told, why)
+		byReason.AddRow(fieldsOf(r.of), fmt.Sprintf("%d of %d", r.caught, r.told), why)
 	}
+	b.WriteString(byReason.String())
 	b.WriteString(`
 ## All errors, by kind of record
 
@@ -105,12 +106,12 @@ The name of an operation (` + "`op`" + `) has its phase, kind and outcome, that 
 many operations agree: a dead member answers, answers come sooner than the links allow, a client's clock is ahead, an expired lease's key
 stays, and the like.
 
-| record | found |
-| --- | --- |
 `)
+	byRecord := markdown.NewTable("record", "found")
 	for _, class := range slices.Sorted(maps.Keys(records)) {
-		fmt.Fprintf(&b, "| `%s` | %d of %d |\n", class, records[class].caught, records[class].told)
+		byRecord.AddRow(markdown.Code(class), fmt.Sprintf("%d of %d", records[class].caught, records[class].told))
 	}
+	b.WriteString(byRecord.String())
 	return b.String(), all
 }
 

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/markdown"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results/junit"
 	"github.com/reckon-bench/reckon/results/page"
@@ -90,12 +91,12 @@ func Runs(n int) string {
 
 // Markdown returns the table.
 func (a Audit) Markdown() string {
-	var b strings.Builder
-	fmt.Fprintf(&b, "| bug | %s | | the same runs of other versions |\n| --- | --- | --- | --- |\n", a.System)
+	table := markdown.NewTable("bug", markdown.Text(a.System), "", "the same runs of other versions")
 	for _, f := range a.Findings {
-		fmt.Fprintf(&b, "| [%s](%s) %s | %s | %s | %s |\n", f.Bug.Issue, f.Bug.Link(), f.Bug.Title, f.Verdict(), strings.ReplaceAll(f.Says(), "|", `\|`), f.Control())
+		bug := fmt.Sprintf("[%s](%s) %s", f.Bug.Issue, f.Bug.Link(), markdown.Text(f.Bug.Title))
+		table.AddRow(bug, string(f.Verdict()), markdown.Text(f.Says()), f.Control())
 	}
-	return b.String()
+	return table.String()
 }
 
 // JUnit returns junit.xml: a bug that was found is a failure, and an inconclusive one an error.

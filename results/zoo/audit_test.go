@@ -47,7 +47,7 @@ func TestAudit(t *testing.T) {
 		}
 	}
 	text := a.Markdown()
-	for _, want := range []string{`a <b> \| c`, "not found", "inconclusive", "cannot be provoked"} {
+	for _, want := range []string{`a &lt;b> \| c`, "not found", "inconclusive", "cannot be provoked"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("the table lacks %q:\n%s", want, text)
 		}

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/mod/semver"
 
 	_ "github.com/reckon-bench/reckon/faults"
+	"github.com/reckon-bench/reckon/internal/markdown"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
@@ -139,11 +140,12 @@ func TestDocumentation(t *testing.T) {
 
 // bugs returns the bugs as a table in Markdown.
 func bugs() string {
-	var b strings.Builder
-	b.WriteString("| bug | what happens | affected | fixed in | found by | runs that found it |\n| --- | --- | --- | --- | --- | --- |\n")
+	table := markdown.NewTable("bug", "what happens", "affected", "fixed in", "found by", "runs that found it")
 	for _, x := range All() {
-		fmt.Fprintf(&b, "| [%s](%s) | %s | `%s` | %s | `%s` | %d of %d |\n",
-			x.Issue, x.Link(), x.Title, x.Affected, x.FixedIn(), strings.TrimPrefix(x.By(), "check "), x.Detected.Found, x.Detected.Runs)
+		link := fmt.Sprintf("[%s](%s)", x.Issue, x.Link())
+		foundBy := markdown.Code(strings.TrimPrefix(x.By(), "check "))
+		runs := fmt.Sprintf("%d of %d", x.Detected.Found, x.Detected.Runs)
+		table.AddRow(link, markdown.Text(x.Title), markdown.Code(x.Affected), x.FixedIn(), foundBy, runs)
 	}
-	return b.String()
+	return table.String()
 }

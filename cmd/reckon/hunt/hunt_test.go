@@ -19,6 +19,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/novelty"
 	"github.com/reckon-bench/reckon/results/owner/ownertest"
 	"github.com/reckon-bench/reckon/results/series"
@@ -231,5 +232,14 @@ func TestBounds(t *testing.T) {
 func TestQuoted(t *testing.T) {
 	if got, want := shellJoin([]string{"etcd", "--script=put a; it's"}), `etcd '--script=put a; it'\''s'`; got != want {
 		t.Errorf("%s, want %s", got, want)
+	}
+}
+
+func TestOnlyExplanationsAreMarkdown(t *testing.T) {
+	known := []matrix.Known{{Is: "see [the report](a.md)"}}
+	got := markdownTable([][]string{{"cause"}, {known[0].Is}, {"not explained: <nil> | *x*"}}, known).String()
+	const want = "| cause |\n| --- |\n| see [the report](a.md) |\n" + `| not explained: &lt;nil> \| \*x\* |` + "\n"
+	if got != want {
+		t.Errorf("got\n%swant\n%s", got, want)
 	}
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/launch"
 	"github.com/reckon-bench/reckon/internal/command/screen"
+	"github.com/reckon-bench/reckon/internal/markdown"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -94,7 +95,7 @@ func (s *searcher) run(file string) (err error) {
 	if s.tables {
 		fmt.Println(s.state.Hours())
 		for _, rows := range [][][]string{s.state.ByArea(s.Areas), s.state.ByCause(s.Known), s.state.ByFault(s.Areas)} {
-			fmt.Print("\n", markdown(rows))
+			fmt.Print("\n", markdownTable(rows, s.Known))
 		}
 		return nil
 	}
@@ -318,16 +319,18 @@ func (s *searcher) conclude() error {
 	return nil
 }
 
-// markdown returns a table whose first row has the headings.
-func markdown(rows [][]string) string {
-	var b strings.Builder
-	for i, row := range rows {
-		for _, cell := range row {
-			b.WriteString("| " + strings.ReplaceAll(history.Printable(screen.OneLine(cell)), "|", `\|`) + " ")
+// markdownTable returns the rows, of which the first has the headings, as a table. It escapes all cells except the
+// explanations of known failures, which a search's file gives in Markdown.
+func markdownTable(rows [][]string, known []matrix.Known) *markdown.Table {
+	table := markdown.NewTable(markdown.Texts(rows[0]...)...)
+	for _, row := range rows[1:] {
+		cells := markdown.Texts(row...)
+		for i, text := range row {
+			if slices.ContainsFunc(known, func(k matrix.Known) bool { return k.Is == text }) {
+				cells[i] = history.Printable(strings.TrimSpace(text))
+			}
 		}
-		if b.WriteString("|\n"); i == 0 {
-			b.WriteString(strings.Repeat("| --- ", len(row)) + "|\n")
-		}
+		table.AddRow(cells...)
 	}
-	return b.String()
+	return table
 }

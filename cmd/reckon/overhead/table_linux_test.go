@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/markdown"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/stats"
 )
@@ -88,11 +89,11 @@ func own(r result) float64 {
 
 // table returns a Markdown table.
 func table(head []string, rows [][]string) string {
-	var b strings.Builder
-	for _, cells := range append([][]string{head, slices.Repeat([]string{"---"}, len(head))}, rows...) {
-		fmt.Fprintf(&b, "| %s |\n", strings.Join(cells, " | "))
+	t := markdown.NewTable(head...)
+	for _, cells := range rows {
+		t.AddRow(cells...)
 	}
-	return b.String()
+	return t.String()
 }
 
 // targets returns the table of what was reached beside what is wanted; what misses it is bold.

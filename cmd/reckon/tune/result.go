@@ -11,6 +11,7 @@ import (
 
 	"gonum.org/v1/gonum/stat/distuv"
 
+	"github.com/reckon-bench/reckon/internal/markdown"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/stats"
 )
@@ -144,9 +145,8 @@ func formatDailyRate(rate float64) string {
 
 // table returns the points as a Markdown table. confirmed has the results of real runs for some of the setups.
 func table(all []Point, confirmed map[Setup]Point, floor time.Duration) string {
-	var b strings.Builder
-	b.WriteString("| election timeout | heartbeat | pre-vote | down after the leader's death, " +
-		"s | healthy leaders replaced a day | |\n| --- | --- | --- | --- | --- | --- |\n")
+	t := markdown.NewTable("election timeout", "heartbeat", "pre-vote",
+		"down after the leader's death, s", "healthy leaders replaced a day", "")
 	front := Front(atOrAboveFloor(all, floor))
 	advised, ok := Advise(all, floor)
 	for _, p := range all {
@@ -177,11 +177,10 @@ func table(all []Point, confirmed map[Setup]Point, floor time.Duration) string {
 		if p.PreVote {
 			preVote = "yes"
 		}
-		fmt.Fprintf(&b, "| %v | %v | %s | %s (%s to %s) | %s | %s |\n",
-			p.Election, p.Heartbeat, preVote,
-			formatSeconds(mid), formatSeconds(low), formatSeconds(high), replaced, strings.Join(notes, "; "))
+		down := fmt.Sprintf("%s (%s to %s)", formatSeconds(mid), formatSeconds(low), formatSeconds(high))
+		t.AddRow(p.Election.String(), p.Heartbeat.String(), preVote, down, replaced, strings.Join(notes, "; "))
 	}
-	return b.String()
+	return t.String()
 }
 
 // describeDisks says which disks were simulated.

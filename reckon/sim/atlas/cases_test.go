@@ -2,9 +2,10 @@ package atlas
 
 import (
 	"fmt"
-	"strings"
+	"strconv"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/markdown"
 	"github.com/reckon-bench/reckon/reckon/digraph"
 )
 
@@ -13,8 +14,8 @@ const caseRuns = 20
 
 // caseTable runs the known cases, and returns what they came to in Markdown.
 func caseTable() (string, error) {
-	var b strings.Builder
-	b.WriteString("| case | members | connections | theory | with pre-vote | without |\n| --- | ---: | --- | --- | --- | --- |\n")
+	table := markdown.NewTable("case", "members", "connections", "theory", "with pre-vote", "without")
+	table.AlignRight(1)
 	for _, c := range Cases() {
 		var tallies [2]Tally
 		var cell Cell
@@ -31,13 +32,14 @@ func caseTable() (string, error) {
 				tallies[i].add(o)
 			}
 		}
-		name := "`" + c.Name + "`"
+		name := markdown.Code(c.Name)
 		if c.From != "" {
 			name += " (" + c.From + ")"
 		}
-		fmt.Fprintf(&b, "| %s | %d | `%v` | %v | %v | %v |\n", name, c.Nodes, cell.Graph, cell.Graph.Prospect(), &tallies[0], &tallies[1])
+		table.AddRow(name, strconv.Itoa(c.Nodes), markdown.Code(cell.Graph.String()), cell.Graph.Prospect().String(),
+			tallies[0].String(), tallies[1].String())
 	}
-	return b.String(), nil
+	return table.String(), nil
 }
 
 const caseDuration = 60 * time.Second

@@ -1,11 +1,14 @@
 package atlas
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/markdown"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/digraph"
 	"github.com/reckon-bench/reckon/reckon/stats"
@@ -108,12 +111,14 @@ func byElectable(b *strings.Builder, nodes int, done map[Run]Outcome) {
 		}
 		t.add(o)
 	}
-	b.WriteString("| could be elected | runs | with pre-vote: median | 90 % | without: median | 90 % |\n| ---: | ---: | ---: | ---: | ---: | ---: |\n")
+	table := markdown.NewTable("could be elected", "runs", "with pre-vote: median", "90 %", "without: median", "90 %")
+	table.AlignRight(0, 1, 2, 3, 4, 5)
 	for n, t := range tallies {
 		if runs := t[0].Runs + t[1].Runs; runs > 0 {
-			fmt.Fprintf(b, "| %d | %s | %s | %s | %s | %s |\n", n, amount.Count(runs), t[0].at(0.5), t[0].at(0.9), t[1].at(0.5), t[1].at(0.9))
+			table.AddRow(strconv.Itoa(n), amount.Count(runs), t[0].at(0.5), t[0].at(0.9), t[1].at(0.5), t[1].at(0.9))
 		}
 	}
+	b.WriteString(table.String())
 }
 
 // patience is for how long overdue continues a run.
@@ -161,16 +166,18 @@ func byTheory(b *strings.Builder, done map[Run]Outcome) {
 		}
 		graphs[k.prospect][r.Graph] = true
 	}
-	b.WriteString("| theory | cells | pre-vote | runs | serve on | serve again | median | 90 % | longest | down |\n")
-	b.WriteString("| --- | ---: | --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: |\n")
+	table := markdown.NewTable("theory", "cells", "pre-vote", "runs",
+		"serve on", "serve again", "median", "90 %", "longest", "down")
+	table.AlignRight(1, 3, 4, 5, 6, 7, 8, 9)
 	for _, p := range slices.Backward(digraph.Prospects()) {
 		for _, preVote := range []bool{true, false} {
 			if t := tallies[kind{p, preVote}]; t != nil {
-				fmt.Fprintf(b, "| %v | %s | %s | %s | %s | %s | %s | %s | %s | %s |\n", p, amount.Count(len(graphs[p])), onOff(preVote), amount.Count(t.Runs),
+				table.AddRow(p.String(), amount.Count(len(graphs[p])), onOff(preVote), amount.Count(t.Runs),
 					amount.Count(t.Stays), amount.Count(len(t.Again)), t.at(0.5), t.at(0.9), t.at(1), amount.Count(t.Never))
 			}
 		}
 	}
+	b.WriteString(table.String())
 }
 
 func onOff(on bool) string {
@@ -182,25 +189,27 @@ func onOff(on bool) string {
 
 // byGraph writes a row for each graph; those of which the same is to be said share one.
 func byGraph(b *strings.Builder, s Study, done map[Run]Outcome) {
-	b.WriteString("| connections | theory | with pre-vote | without |\n| --- | --- | --- | --- |\n")
 	each := byCell(done)
-	type row struct{ graphs, rest string }
-	var rows []row
+	var rows [][]string
 	for _, g := range s.Graphs() {
-		text := "`" + g.String() + "`"
+		text := markdown.Code(g.String())
 		if k := known(g); k != nil {
 			text += " (" + k.Name + ")"
 		}
-		rest := fmt.Sprintf("%v | %v | %v", g.Prospect(), each[Cell{Graph: g, PreVote: true}], each[Cell{Graph: g}])
-		if last := len(rows) - 1; last >= 0 && rows[last].rest == rest {
-			rows[last].graphs += ", " + text
+		with := cmp.Or(each[Cell{Graph: g, PreVote: true}], &Tally{})
+		without := cmp.Or(each[Cell{Graph: g}], &Tally{})
+		row := []string{text, g.Prospect().String(), with.String(), without.String()}
+		if last := len(rows) - 1; last >= 0 && slices.Equal(rows[last][1:], row[1:]) {
+			rows[last][0] += ", " + text
 			continue
 		}
-		rows = append(rows, row{text, rest})
+		rows = append(rows, row)
 	}
-	for _, r := range rows {
-		fmt.Fprintf(b, "| %s | %s |\n", r.graphs, r.rest)
+	table := markdown.NewTable("connections", "theory", "with pre-vote", "without")
+	for _, row := range rows {
+		table.AddRow(row...)
 	}
+	b.WriteString(table.String())
 }
 
 // byCell tallies the runs of each cell.

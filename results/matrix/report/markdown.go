@@ -3,8 +3,8 @@ package report
 import (
 	"bytes"
 	"fmt"
-	"strings"
 
+	"github.com/reckon-bench/reckon/internal/markdown"
 	"github.com/reckon-bench/reckon/internal/scorecard"
 	"github.com/reckon-bench/reckon/results/matrix/index"
 )
@@ -19,16 +19,16 @@ const (
 // cells that are not valid with their reasons, and a line for each configuration.
 func Markdown(x *index.Index) ([]byte, error) {
 	var b bytes.Buffer
-	fmt.Fprintf(&b, "## reckon matrix: %s\n\n%s `%s`, seed %d, %v.\n",
-		scorecard.StatusWith(x.Verdict, x.Worst()), x.Reason, x.File, x.Seed, took(x.Took))
+	fmt.Fprintf(&b, "## reckon matrix: %s\n\n%s %s, seed %d, %v.\n",
+		scorecard.StatusWith(x.Verdict, x.Worst()), x.Reason, markdown.Code(x.File), x.Seed, took(x.Took))
 	if x.Interrupted {
 		b.WriteString("\nIt was interrupted.\n")
 	}
 	if u := x.Usual(); u != "" {
-		fmt.Fprintf(&b, "\nUnless a row says otherwise, the flags are `%s`.\n", u)
+		fmt.Fprintf(&b, "\nUnless a row says otherwise, the flags are %s.\n", markdown.Code(u))
 	}
 	for _, n := range x.Notes {
-		fmt.Fprintf(&b, "\n> %s\n", escape(n))
+		fmt.Fprintf(&b, "\n> %s\n", markdown.Text(n))
 	}
 	troubles(&b, x)
 	found(&b, x)
@@ -41,19 +41,15 @@ func configurations(b *bytes.Buffer, groups []*index.Group) {
 	if len(groups) == 0 {
 		return
 	}
-	b.WriteString("\n### Configurations\n\n" + keyNumbersCaption + "\n\n" +
-		"| system | topology | workload | fault | flags | verdicts | longest outage | lost writes | damaged files | p99 |\n" +
-		"|---|---|---|---|---|---|---:|---:|---:|---:|\n")
+	table := markdown.NewTable("system", "topology", "workload", "fault", "flags", "verdicts",
+		"longest outage", "lost writes", "damaged files", "p99")
+	table.AlignRight(6, 7, 8, 9)
 	for _, g := range groups[:min(len(groups), summaryConfigurations)] {
-		row := g.Cells[0].Words.List()
-		row = append(row, g.Flags)
-		for i, text := range row {
-			row[i] = escape(text)
-		}
 		n := groupNumbers(g)
-		row = append(row, g.Verdicts(), n.Outage, n.Lost, n.Damaged, n.P99)
-		fmt.Fprintf(b, "| %s |\n", strings.Join(row, " | "))
+		row := append(g.Cells[0].Words.List(), g.Flags, g.Verdicts(), n.Outage, n.Lost, n.Damaged, n.P99)
+		table.AddRow(markdown.Texts(row...)...)
 	}
+	fmt.Fprintf(b, "\n### Configurations\n\n%s\n\n%s", keyNumbersCaption, table)
 	if more := len(groups) - summaryConfigurations; more > 0 {
 		fmt.Fprintf(b, "\nand %d more, in `%s`\n", more, index.CSVFile)
 	}
@@ -65,10 +61,11 @@ func troubles(b *bytes.Buffer, x *index.Index) {
 	if len(all) == 0 {
 		return
 	}
-	b.WriteString("\n### Not passed\n\n| cell | verdict | why |\n|---|---|---|\n")
+	table := markdown.NewTable("cell", "verdict", "why")
 	for _, c := range all[:min(len(all), summaryTroubles)] {
-		fmt.Fprintf(b, "| %s | **%s** | %s |\n", escape(c.Title(x.Dimensions)), c.Word(), escape(c.Outcome.Cause()))
+		table.AddRow(markdown.Text(c.Title(x.Dimensions)), "**"+c.Word()+"**", markdown.Text(c.Outcome.Cause()))
 	}
+	fmt.Fprintf(b, "\n### Not passed\n\n%s", table)
 	if more := len(all) - summaryTroubles; more > 0 {
 		fmt.Fprintf(b, "\nand %d more, in `%s`\n", more, index.CSVFile)
 	}
@@ -76,25 +73,21 @@ func troubles(b *bytes.Buffer, x *index.Index) {
 
 // found writes the table of cells that passed, and in which something was lost, stale or late.
 func found(b *bytes.Buffer, x *index.Index) {
-	n := 0
+	table, n := markdown.NewTable("cell", "found"), 0
 	for _, c := range x.Cells {
 		what := c.Findings().Brief()
 		if what == "" || !c.Passed() {
 			continue
 		}
-		if n++; n == 1 {
-			b.WriteString("\n### Passed, and yet\n\n| cell | found |\n|---|---|\n")
-		}
+		n++
 		if n <= summaryTroubles {
-			fmt.Fprintf(b, "| %s | %s |\n", escape(c.Title(x.Dimensions)), escape(what))
+			table.AddRow(markdown.Texts(c.Title(x.Dimensions), what)...)
 		}
+	}
+	if n > 0 {
+		fmt.Fprintf(b, "\n### Passed, and yet\n\n%s", table)
 	}
 	if more := n - summaryTroubles; more > 0 {
 		fmt.Fprintf(b, "\nand %d more, in `%s`\n", more, index.IndexFile)
 	}
-}
-
-// escape returns the text without what would end its cell of a Markdown table or format it.
-func escape(s string) string {
-	return strings.NewReplacer("|", `\|`, "\n", " ", "<", "&lt;", "*", `\*`, "_", `\_`, "`", "'").Replace(s)
 }

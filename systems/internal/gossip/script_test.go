@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"flag"
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -16,6 +15,8 @@ import (
 
 	"github.com/moby/sys/reexec"
 	"go.etcd.io/etcd/etcdctl/v3/ctlv3"
+
+	"github.com/reckon-bench/reckon/internal/markdown"
 )
 
 var update = flag.Bool("update", false, "write the table of differences to testdata/etcdctl.md")
@@ -56,16 +57,16 @@ func TestScript(t *testing.T) {
 		})
 	}
 	both.Wait()
-	table := "| etcdctl | etcd | gossip |\n| --- | --- | --- |\n"
+	table := markdown.NewTable("etcdctl", "etcd", "gossip")
 	for k, line := range script {
 		said := said[k]
 		name := strings.ReplaceAll(line[0], "DIR/", "")
 		if said[0] != said[1] {
-			table += fmt.Sprintf("| `%s` | %s | %s |\n", name, said[0], said[1])
+			table.AddRow(markdown.Code(name), said[0], said[1])
 		}
 	}
 	path := filepath.Join("testdata", "etcdctl.md")
-	want := "# What etcdctl prints differently\n\nOne script of 40 commands against etcd and against gossip; where both print the same, there is no row.\n\n" + table
+	want := "# What etcdctl prints differently\n\nOne script of 40 commands against etcd and against gossip; where both print the same, there is no row.\n\n" + table.String()
 	if *update {
 		if err := os.WriteFile(path, []byte(want), 0o644); err != nil {
 			t.Fatal(err)

@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/reckon-bench/reckon/internal/markdown"
 	"github.com/reckon-bench/reckon/workloads/data/stream"
 )
 
@@ -59,7 +60,7 @@ type aim struct {
 	beside string  // what else the machine did in the same rounds
 }
 
-func (a aim) String() string {
+func (a aim) cells() []string {
 	sign, met := "at least", a.got >= a.bound
 	if a.most {
 		sign, met = "at most", a.got <= a.bound
@@ -71,7 +72,7 @@ func (a aim) String() string {
 	case !met:
 		got += fmt.Sprintf(" (**want %s %g%s**)", sign, a.bound, a.unit)
 	}
-	return fmt.Sprintf("| %s | %s | %s |", a.what, got, a.beside)
+	return []string{a.what, got, a.beside}
 }
 
 // BenchmarkAims measures generated data beside bare calls, cp and fio, and prints what was
@@ -87,11 +88,11 @@ func BenchmarkAims(b *testing.B) {
 		random.round(b, r)
 		mounted.round(b, r)
 	}
-	var rows []string
+	t := markdown.NewTable("", "measured", "details")
 	for _, a := range aims(r) {
-		rows = append(rows, a.String())
+		t.AddRow(a.cells()...)
 	}
-	table := "| | measured | details |\n| --- | --- | --- |\n" + strings.Join(rows, "\n") + "\n\n" + machine(dir) + "\n"
+	table := t.String() + "\n" + machine(dir) + "\n"
 	fmt.Print("\n", table)
 	if *document != "" {
 		if err := replaceTable(*document, table); err != nil {

@@ -2,12 +2,12 @@ package face_test
 
 import (
 	"flag"
-	"fmt"
 	"os"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/markdown"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/sim/disk"
@@ -177,16 +177,16 @@ func TestTheDocumentListsAllFaces(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	table := "| face | example | |\n| --- | --- | --- |\n"
+	table := markdown.NewTable("face", "example", "")
 	for _, f := range face.Faces() {
-		table += fmt.Sprintf("| `%s` | `%s` | %s |\n", strings.TrimSpace(f.Name+" "+strings.ReplaceAll(f.Args, "|", `\|`)), f.Example, f.Doc)
+		table.AddRow(markdown.Code(strings.TrimSpace(f.Name+" "+f.Args)), markdown.Code(f.Example), f.Doc)
 	}
 	head, rest, _ := strings.Cut(string(doc), "<!-- faces -->\n")
 	_, tail, found := strings.Cut(rest, "<!-- faces end -->\n")
 	if !found {
 		t.Fatalf("%s has no place for the table", file)
 	}
-	want := head + "<!-- faces -->\n" + table + "<!-- faces end -->\n" + tail
+	want := head + "<!-- faces -->\n" + table.String() + "<!-- faces end -->\n" + tail
 	if *update {
 		if err := os.WriteFile(file, []byte(want), 0o666); err != nil {
 			t.Fatal(err)
