@@ -12,15 +12,15 @@ import (
 	"github.com/reckon-bench/reckon/reckon/manual"
 )
 
-// Available returns nil where this process can make volumes, and otherwise what is missing. It tries,
-// once.
-var Available = sync.OnceValue(func() error { return try("") })
+// Available returns nil if this process can create volumes, and otherwise an error that says what is missing. The first
+// call finds out by creating one.
+var Available = sync.OnceValue(func() error { return tryVolume("") })
 
 // BlockAvailable is Available for volumes on a block device of reckon's own.
-var BlockAvailable = sync.OnceValue(func() error { return try("device") })
+var BlockAvailable = sync.OnceValue(func() error { return tryVolume("device") })
 
-// try makes a volume with a device in a directory of that name; "": without.
-func try(device string) error {
+// tryVolume creates and removes a volume. device names the directory of its block device; "" for none.
+func tryVolume(device string) error {
 	dir, err := os.MkdirTemp("", "reckon-disk-")
 	if err != nil {
 		return err
@@ -48,7 +48,7 @@ func try(device string) error {
 	return v.Close()
 }
 
-// explain adds what to do about the kernel's refusal.
+// explain adds a remedy to an error from the kernel.
 func explain(err error) error {
 	container := "a container needs --privileged, or the devices and capabilities that " + manual.Page("container") + " names"
 	switch {

@@ -17,9 +17,8 @@ import (
 // Size is how large a volume is, in bytes.
 const Size = 8 << 30
 
-// template has the blocks of an empty ext4 file system that are not zero, each after its number, so
-// that a machine or a container needs no program to make one. `go test ./reckon/volume -run Template
-// -update` makes it with mke2fs.
+// template has the non-zero blocks of an empty ext4 file system, each preceded by its number, so that reckon does not
+// need mke2fs at run time. `go test ./reckon/volume -run Template -update` generates it with mke2fs.
 //
 //go:embed ext4.gz
 var template []byte
@@ -32,10 +31,10 @@ func Format(image string) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(fill(f), f.Close())
+	return errors.Join(writeTemplate(f), f.Close())
 }
 
-func fill(f *os.File) error {
+func writeTemplate(f *os.File) error {
 	if err := f.Truncate(Size); err != nil {
 		return err
 	}
@@ -56,23 +55,23 @@ func fill(f *os.File) error {
 	}
 }
 
-// options of the file system. The blocks for inodes are zero already, and need not be written.
-const options = "noinit_itable"
+// mountOptions skips the initialisation of the inode tables, which are already zero.
+const mountOptions = "noinit_itable"
 
-// mount mounts the image, which the kernel takes back when nothing uses it any more.
+// mount mounts the image through a loop device, which the kernel releases once it is unused.
 func mount(image, at string) error {
 	dev, err := attach(image)
 	if err != nil {
 		return err
 	}
 	defer dev.Close() // the mount keeps the device
-	return unix.Mount(dev.Name(), at, "ext4", unix.MS_NOATIME|unix.MS_NOSUID|unix.MS_NODEV, options)
+	return unix.Mount(dev.Name(), at, "ext4", unix.MS_NOATIME|unix.MS_NOSUID|unix.MS_NODEV, mountOptions)
 }
 
-// attachTries is how often a free loop device may be taken by someone else.
+// attachTries limits the attempts to get a loop device: another process may take a free one first.
 const attachTries = 100
 
-// attach makes a block device of the image, for as long as something has it open.
+// attach returns a loop device for the image. The device lasts while something has it open.
 func attach(image string) (*os.File, error) {
 	file, err := os.OpenFile(image, os.O_RDWR, 0)
 	if err != nil {
@@ -93,7 +92,8 @@ func attach(image string) (*os.File, error) {
 		if err != nil {
 			return nil, err
 		}
-		err = unix.IoctlLoopConfigure(int(dev.Fd()), &unix.LoopConfig{Fd: uint32(file.Fd()), Info: unix.LoopInfo64{Flags: unix.LO_FLAGS_AUTOCLEAR}})
+		config := unix.LoopConfig{Fd: uint32(file.Fd()), Info: unix.LoopInfo64{Flags: unix.LO_FLAGS_AUTOCLEAR}}
+		err = unix.IoctlLoopConfigure(int(dev.Fd()), &config)
 		if err == nil {
 			return dev, nil
 		}
@@ -105,8 +105,8 @@ func attach(image string) (*os.File, error) {
 	return nil, errors.New("every loop device that was free was taken by others")
 }
 
-// loopDevice opens the device of that number. The kernel makes new ones when all are in use; a container, whose /dev is as
-// it was at the start, has no names for those.
+// loopDevice opens loop device n. The kernel adds devices when all are in use, but a container's /dev does not show
+// them, so a missing device file is created.
 func loopDevice(n int) (*os.File, error) {
 	const major = 7
 	name := fmt.Sprintf("/dev/loop%d", n)
@@ -117,14 +117,14 @@ func loopDevice(n int) (*os.File, error) {
 	return dev, err
 }
 
-// Of the kernel's fs/ext4/ext4.h: EXT4_IOC_SHUTDOWN, and the flag that has it write nothing more, not
-// even its journal.
+// EXT4_IOC_SHUTDOWN from the kernel's fs/ext4/ext4.h, and its flag that prevents all further writes, even to the
+// journal.
 const (
 	iocShutdown = 0x8004587d
 	noLogFlush  = 2
 )
 
-// shutDown has the file system stop at once, as it does when the power fails.
+// shutDown stops the file system at once, as a power failure does.
 func shutDown(root *os.File) error {
 	if err := unix.IoctlSetPointerInt(int(root.Fd()), iocShutdown, noLogFlush); err != nil {
 		return fmt.Errorf("shut down the file system: %w", err)

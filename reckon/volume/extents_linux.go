@@ -30,8 +30,8 @@ func (v *Volume) followLog(flaw *blockdev.Flaw) {
 	for {
 		time.Sleep(locateEvery)
 		v.mu.Lock()
-		follow := v.has(func(f *blockdev.Flaw) bool { return f == flaw })
-		if follow && v.on && !v.has(stalls) {
+		follow := v.hasFault(func(f *blockdev.Flaw) bool { return f == flaw })
+		if follow && v.on && !v.hasFault(isStall) {
 			_ = v.locateLog() // a disk that fails, or has lost its data, keeps the last extents until the next attempt
 		}
 		v.mu.Unlock()
@@ -47,7 +47,7 @@ func (v *Volume) locateLog() error {
 	files := 0
 	err := filepath.WalkDir(v.Dir(), func(path string, e fs.DirEntry, err error) error {
 		// etcd's next segment has the suffix until it is used.
-		if err != nil || !e.Type().IsRegular() || !ofLog(strings.TrimSuffix(path[len(v.At):], ".tmp")) {
+		if err != nil || !e.Type().IsRegular() || !isLogFile(strings.TrimSuffix(path[len(v.At):], ".tmp")) {
 			return nil
 		}
 		f, err := os.Open(path)
@@ -71,10 +71,10 @@ func (v *Volume) locateLog() error {
 	if all = append(all, witness...); slices.Equal(all, v.log) {
 		return nil // new orders would end the wait of a flush
 	}
-	return v.order(func() { v.log = all })
+	return v.configure(func() { v.log = all })
 }
 
-// extents returns where on its disk the file is, with the blocks that are allocated and not yet written.
+// extents returns the file's ranges on its disk, including blocks that are allocated but not yet written.
 func extents(f *os.File) (all []blockdev.Extent, err error) {
 	const (
 		fiemap  = 0xc020660b // FS_IOC_FIEMAP of linux/fs.h
@@ -92,8 +92,8 @@ func extents(f *os.File) (all []blockdev.Extent, err error) {
 	}
 	for {
 		request.length, request.count = ^uint64(0)-request.start, uint32(len(request.extents))
-		if _, _, no := unix.Syscall(unix.SYS_IOCTL, f.Fd(), fiemap, uintptr(unsafe.Pointer(&request))); no != 0 {
-			return nil, fmt.Errorf("find %s on its disk: %w", f.Name(), no)
+		if _, _, errno := unix.Syscall(unix.SYS_IOCTL, f.Fd(), fiemap, uintptr(unsafe.Pointer(&request))); errno != 0 {
+			return nil, fmt.Errorf("find %s on its disk: %w", f.Name(), errno)
 		}
 		for _, e := range request.extents[:request.mapped] {
 			request.start = e.logical + e.length

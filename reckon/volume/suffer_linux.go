@@ -19,17 +19,19 @@ import (
 	"github.com/reckon-bench/reckon/reckon/disk"
 )
 
-// loses reports whether the flaw may have a power cut lose what was flushed.
-func loses(f *blockdev.Flaw) bool { return f.Kind == disk.Lying }
+// losesFlushes reports whether a power cut may lose flushed data under the fault.
+func losesFlushes(f *blockdev.Flaw) bool { return f.Kind == disk.Lying }
 
-// stalls reports whether nothing is answered.
-func stalls(f *blockdev.Flaw) bool { return f.Kind == disk.Stalled }
+// isStall reports whether the fault blocks all requests.
+func isStall(f *blockdev.Flaw) bool { return f.Kind == disk.Stalled }
 
-// Suffer has the disk suffer the trouble until end is called. stop ends the process that uses the disk; it
-// is called where the disk must be mounted anew, and the process started again afterwards. Both return what
-// was observed by other means than those that have the disk suffer.
-func (v *Volume) Suffer(t disk.Trouble, stop func() error) (end func() (seen string, err error), seen string, err error) {
-	if v == nil || v.server == nil && t.Needs() == disk.Block {
+// Suffer injects the disk fault, which lasts until end is called. If the disk must be remounted, Suffer or end calls
+// stop to end the process that uses it, and the caller restarts that process afterwards. Suffer and end both return an
+// observation that is independent of the mechanism that injects the fault.
+func (v *Volume) Suffer(
+	t disk.Trouble, stop func() error,
+) (end func() (seen string, err error), seen string, err error) {
+	if v == nil || (v.server == nil && t.Needs() == disk.Block) {
 		return nil, "", fmt.Errorf("%v: it has no disk that can suffer that (--disk %s)", t, t.Needs())
 	}
 	v.mu.Lock()
@@ -41,9 +43,9 @@ func (v *Volume) Suffer(t disk.Trouble, stop func() error) (end func() (seen str
 		return v.fill()
 	}
 	f := &blockdev.Flaw{Trouble: t}
-	c := &check{v: v, flaw: f}
+	c := &faultCheck{v: v, flaw: f}
 	if t.AtRest() {
-		if err := c.aim(); err != nil {
+		if err := c.chooseByte(); err != nil {
 			return nil, "", err
 		}
 		if err := errors.Join(stop(), v.unmount()); err != nil {
@@ -51,7 +53,7 @@ func (v *Volume) Suffer(t disk.Trouble, stop func() error) (end func() (seen str
 		}
 	}
 	if isMeasured(f) {
-		if err := v.responds(); err != nil {
+		if err := v.awaitUnstalled(); err != nil {
 			return nil, "", err
 		}
 		if err := v.flushed.flush(); err != nil { // so that its file has a block
@@ -62,98 +64,99 @@ func (v *Volume) Suffer(t disk.Trouble, stop func() error) (end func() (seen str
 		}
 		go v.followLog(f)
 	}
-	err = v.order(func() { v.flaws = append(v.flaws, f) })
+	err = v.configure(func() { v.flaws = append(v.flaws, f) })
 	if err == nil && !v.on {
 		err = v.mount()
 	}
 	if err == nil {
-		seen, err = c.suffers()
+		seen, err = c.observeFault()
 	}
-	end = func() (string, error) { return v.cure(c, stop) }
+	end = func() (string, error) { return v.heal(c, stop) }
 	if err != nil {
-		return nil, "", errors.Join(err, v.mend(f))
+		return nil, "", errors.Join(err, v.removeFault(f))
 	}
 	return end, seen, nil
 }
 
-// mend has the disk be without the flaw.
-func (v *Volume) mend(f *blockdev.Flaw) error {
-	return v.order(func() { v.flaws = slices.DeleteFunc(v.flaws, func(x *blockdev.Flaw) bool { return x == f }) })
+// removeFault takes the fault off the block device.
+func (v *Volume) removeFault(f *blockdev.Flaw) error {
+	return v.configure(func() { v.flaws = slices.DeleteFunc(v.flaws, func(x *blockdev.Flaw) bool { return x == f }) })
 }
 
-// cure ends the flaw, and mounts the file system anew where it may hold what came of it.
-func (v *Volume) cure(c *check, stop func() error) (seen string, err error) {
-	if stalls(c.flaw) { // whoever holds mu may be waiting for the disk
-		if err := v.mend(c.flaw); err != nil {
+// heal ends the fault, and remounts the file system if the fault may have left state in it.
+func (v *Volume) heal(c *faultCheck, stop func() error) (seen string, err error) {
+	if isStall(c.flaw) { // whoever holds mu may be waiting for the disk
+		if err := v.removeFault(c.flaw); err != nil {
 			return "", err
 		}
 	}
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	if err := v.mend(c.flaw); err != nil {
+	if err := v.removeFault(c.flaw); err != nil {
 		return "", err
 	}
 	if !v.on {
 		return "its power is off", nil
 	}
-	anew := c.flaw.AtRest()
+	remount := c.flaw.AtRest()
 	if c.flaw.Kind == disk.Failing {
-		anew = v.flushed.commitJournal() != nil // the file system gave up
+		remount = v.flushed.commitJournal() != nil // ext4 has aborted its journal
 	}
-	if anew {
+	if remount {
 		if err := errors.Join(stop(), v.unmount(), v.mount()); err != nil {
 			return "", err
 		}
 	}
-	return c.cured()
+	return c.observeHeal()
 }
 
-// A check observes a flaw from outside of the block device.
-type check struct {
-	v    *Volume
-	flaw *blockdev.Flaw
-	file string     // that holds what is wrong at rest
-	at   int64      // where in it
-	was  byte       // what it held there
-	hung chan error // a flush that does not return, or takes its time
-	of   *os.File   // what that flushes
+// A faultCheck observes a fault from outside the block device.
+type faultCheck struct {
+	v           *Volume
+	flaw        *blockdev.Flaw
+	damagedFile string     // the file that a bad sector or bit rot damages
+	offset      int64      // the offset of the damaged byte in that file
+	original    byte       // that byte's value before the damage
+	hung        chan error // receives the result of a stalled or slow flush
+	hungFile    *os.File   // the file of that flush
 }
 
 const (
-	hangs     = 250 * time.Millisecond // for how long, at most, a flush is watched that must not return
-	checkTime = 5 * time.Second        // bounds how long it takes to observe something
-	failTries = 1000                   // how often a request is tried that fails now and then
+	hangWait  = 250 * time.Millisecond // the longest wait for a flush that must not return
+	checkTime = 5 * time.Second        // the time limit of an observation
+	failTries = 1000                   // attempts to observe an intermittent failure
 )
 
-// suffers returns what shows that the disk suffers, or an error where nothing does.
-func (c *check) suffers() (seen string, err error) {
+// observeFault returns evidence that the fault is in effect, or an error if there is none.
+func (c *faultCheck) observeFault() (seen string, err error) {
 	switch c.flaw.Kind {
 	case disk.Slow:
 		if isMeasured(c.flaw) {
-			return c.drawsTimes()
+			return c.observeMeasuredDelay()
 		}
-		return c.flushHangs(min(hangs, c.flaw.Delay))
+		return c.observeHungFlush(min(hangWait, c.flaw.Delay))
 	case disk.Stalled:
-		return c.flushHangs(hangs)
+		return c.observeHungFlush(hangWait)
 	case disk.Failing:
 		for range failTries {
-			if err := c.request(); err != nil {
-				return fmt.Sprintf("a request fails (%v)", unwrapped(err)), nil
+			if err := c.tryRequest(); err != nil {
+				return fmt.Sprintf("a request fails (%v)", bareErrno(err)), nil
 			}
 		}
 		return "", fmt.Errorf("none of %d requests fails", failTries)
 	case disk.Lying:
-		return c.lies()
+		return c.observeIgnoredFlush()
 	case disk.Tearing:
 		return "nothing to be seen before the power is cut", nil
 	}
-	return c.atRest()
+	return c.observeDamage()
 }
 
-// flushHangs returns an error if a flush returns within the time. It is not waited for, as it may take long.
-func (c *check) flushHangs(wait time.Duration) (seen string, err error) {
+// observeHungFlush starts a flush, and returns an error if it completes within wait. Otherwise the flush stays in
+// progress, because it may take long.
+func (c *faultCheck) observeHungFlush(wait time.Duration) (seen string, err error) {
 	w, hung := &c.v.flushed, make(chan error, 1)
-	c.hung, c.of = hung, w.file
+	c.hung, c.hungFile = hung, w.file
 	go func() { hung <- w.flush() }()
 	select {
 	case err := <-hung:
@@ -163,23 +166,24 @@ func (c *check) flushHangs(wait time.Duration) (seen string, err error) {
 	}
 }
 
-// drawsTimes flushes until a flush takes as long as the median of the measured times. Every other one must.
-func (c *check) drawsTimes() (seen string, err error) {
+// observeMeasuredDelay flushes until a flush takes as long as the median of the measured times. On average, half of
+// them do.
+func (c *faultCheck) observeMeasuredDelay() (seen string, err error) {
 	const tries = 30 // all fail by chance once in a billion times
 	times, err := flushtime.Parse(c.flaw.Times)
 	if err != nil {
 		return "", err
 	}
 	for range tries {
-		if seen, err = c.flushHangs(min(hangs, times.Quantile(0.5).Truncate(time.Microsecond))); err == nil {
+		if seen, err = c.observeHungFlush(min(hangWait, times.Quantile(0.5).Truncate(time.Microsecond))); err == nil {
 			break
 		}
 	}
 	return seen, err
 }
 
-// request makes one of the kind that fails.
-func (c *check) request() error {
+// tryRequest makes a request of the kind that the fault fails.
+func (c *faultCheck) tryRequest() error {
 	if c.flaw.On != disk.Reads {
 		return c.v.flushed.flush()
 	}
@@ -188,35 +192,35 @@ func (c *check) request() error {
 		return err
 	}
 	defer f.Close()
-	_, err = f.ReadAt(aligned(), 0)
+	_, err = f.ReadAt(alignedBlock(), 0)
 	if errors.Is(err, unix.EIO) {
 		return err
 	}
 	return nil
 }
 
-// aligned returns a block of memory that the kernel can read into without a copy.
-func aligned() []byte {
+// alignedBlock returns a block of memory that is aligned for direct I/O.
+func alignedBlock() []byte {
 	b := make([]byte, 2*block)
 	skip := block - int(uintptr(unsafe.Pointer(&b[0]))%block)
 	return b[skip : skip+block]
 }
 
-// lies flushes a number, and looks for it on the medium, beneath the block device.
-func (c *check) lies() (seen string, err error) {
+// observeIgnoredFlush flushes a number, and checks that it is missing from the medium beneath the block device.
+func (c *faultCheck) observeIgnoredFlush() (seen string, err error) {
 	if err := c.v.flushed.flush(); err != nil {
 		return "", err
 	}
-	has, err := c.onMedium()
+	has, err := c.numberOnMedium()
 	if err == nil && has >= c.v.flushed.last {
 		err = errors.New("what is flushed is on the medium")
 	}
 	return "what was flushed is not on the medium", err
 }
 
-// onMedium returns the witness's number as it is on the medium.
-func (c *check) onMedium() (uint64, error) {
-	at, err := place(c.v.flushed.file, 0)
+// numberOnMedium reads the witness's number from the medium.
+func (c *faultCheck) numberOnMedium() (uint64, error) {
+	at, err := diskOffset(c.v.flushed.file, 0)
 	if err != nil {
 		return 0, err
 	}
@@ -230,22 +234,22 @@ func (c *check) onMedium() (uint64, error) {
 	return binary.BigEndian.Uint64(b[:]), err
 }
 
-// aim finds the store's log, and in it a byte that was written.
-func (c *check) aim() error {
+// chooseByte selects the byte to damage in the store's newest log file: the first non-zero one from flaw.Byte on.
+func (c *faultCheck) chooseByte() error {
 	var newest time.Time
 	err := filepath.WalkDir(c.v.Dir(), func(path string, e fs.DirEntry, err error) error {
-		if err != nil || !e.Type().IsRegular() || !ofLog(path[len(c.v.At):]) {
+		if err != nil || !e.Type().IsRegular() || !isLogFile(path[len(c.v.At):]) {
 			return nil // it may have been removed
 		}
 		if info, err := e.Info(); err == nil && info.ModTime().After(newest) {
-			newest, c.file = info.ModTime(), path
+			newest, c.damagedFile = info.ModTime(), path
 		}
 		return nil
 	})
-	if err != nil || c.file == "" {
+	if err != nil || c.damagedFile == "" {
 		return errors.Join(errNoLog, err)
 	}
-	f, err := os.Open(c.file)
+	f, err := os.Open(c.damagedFile)
 	if err != nil {
 		return err
 	}
@@ -254,28 +258,29 @@ func (c *check) aim() error {
 	n, err := f.ReadAt(b, int64(c.flaw.Byte))
 	next := slices.IndexFunc(b[:n], func(x byte) bool { return x != 0 })
 	if next < 0 {
-		return errors.Join(fmt.Errorf("%s has nothing from byte %d on", c.file, c.flaw.Byte), err)
+		return errors.Join(fmt.Errorf("%s has nothing from byte %d on", c.damagedFile, c.flaw.Byte), err)
 	}
-	c.at = int64(c.flaw.Byte + next)
-	c.was, c.flaw.Bit = b[next], 1
-	c.flaw.At, err = place(f, c.at)
+	c.offset = int64(c.flaw.Byte + next)
+	c.original, c.flaw.Bit = b[next], 1
+	c.flaw.At, err = diskOffset(f, c.offset)
 	return err
 }
 
 var errNoLog = errors.New("the store has no log (a file in wal, or log-*) on its disk")
 
-// ofLog reports whether a file is one of a store's log: etcd's are in a directory wal, gossip's are
-// called log-NUMBER.
-func ofLog(path string) bool {
-	return (strings.Contains(path, "wal") || strings.HasPrefix(filepath.Base(path), "log-")) && !strings.HasSuffix(path, ".tmp")
+// isLogFile reports whether the file belongs to a store's log. etcd's log files are in a directory named wal, and
+// gossip's are named log-NUMBER.
+func isLogFile(path string) bool {
+	named := strings.Contains(path, "wal") || strings.HasPrefix(filepath.Base(path), "log-")
+	return named && !strings.HasSuffix(path, ".tmp")
 }
 
-// place returns where on its disk a byte of the file is.
-func place(f *os.File, at int64) (int64, error) {
+// diskOffset translates an offset in the file to an offset on its disk.
+func diskOffset(f *os.File, at int64) (int64, error) {
 	number := int32(at / block)
 	const fibmap = 1 // FIBMAP of linux/fs.h
-	if _, _, no := unix.Syscall(unix.SYS_IOCTL, f.Fd(), fibmap, uintptr(unsafe.Pointer(&number))); no != 0 {
-		return 0, fmt.Errorf("find %s on its disk: %w", f.Name(), no)
+	if _, _, errno := unix.Syscall(unix.SYS_IOCTL, f.Fd(), fibmap, uintptr(unsafe.Pointer(&number))); errno != 0 {
+		return 0, fmt.Errorf("find %s on its disk: %w", f.Name(), errno)
 	}
 	if number == 0 {
 		return 0, fmt.Errorf("find %s on its disk: it is not there", f.Name())
@@ -283,33 +288,34 @@ func place(f *os.File, at int64) (int64, error) {
 	return int64(uint32(number))*block + at%block, nil
 }
 
-// byte reads the byte that is to be wrong.
-func (c *check) byte() (byte, error) {
-	f, err := os.Open(c.file)
+// readByte reads the byte that chooseByte selected.
+func (c *faultCheck) readByte() (byte, error) {
+	f, err := os.Open(c.damagedFile)
 	if err != nil {
 		return 0, err
 	}
 	defer f.Close()
 	var b [1]byte
-	_, err = f.ReadAt(b[:], c.at)
+	_, err = f.ReadAt(b[:], c.offset)
 	return b[0], err
 }
 
-func (c *check) atRest() (seen string, err error) {
-	is, err := c.byte()
+func (c *faultCheck) observeDamage() (seen string, err error) {
+	is, err := c.readByte()
 	switch {
 	case c.flaw.Kind == disk.BadSector && errors.Is(err, unix.EIO):
-		return fmt.Sprintf("%s cannot be read (%v)", filepath.Base(c.file), unix.EIO), nil
-	case c.flaw.Kind == disk.Rot && err == nil && is != c.was:
-		return fmt.Sprintf("byte %d of %s is %#02x and was %#02x", c.at, filepath.Base(c.file), is, c.was), nil
+		return fmt.Sprintf("%s cannot be read (%v)", filepath.Base(c.damagedFile), unix.EIO), nil
+	case c.flaw.Kind == disk.Rot && err == nil && is != c.original:
+		return fmt.Sprintf("byte %d of %s is %#02x and was %#02x",
+			c.offset, filepath.Base(c.damagedFile), is, c.original), nil
 	}
-	return "", errors.Join(fmt.Errorf("byte %d of %s is as it was", c.at, c.file), err)
+	return "", errors.Join(fmt.Errorf("byte %d of %s is as it was", c.offset, c.damagedFile), err)
 }
 
-// cured returns what shows that the disk does not suffer any more.
-func (c *check) cured() (seen string, err error) {
+// observeHeal returns evidence that the fault has ended.
+func (c *faultCheck) observeHeal() (seen string, err error) {
 	w := &c.v.flushed
-	if k := c.flaw.Kind; (k == disk.Slow || k == disk.Stalled || k == disk.Tearing) && c.v.has(stalls) {
+	if k := c.flaw.Kind; (k == disk.Slow || k == disk.Stalled || k == disk.Tearing) && c.v.hasFault(isStall) {
 		return "another fault stalls the disk, so the end of this one could not be observed", nil
 	}
 	switch c.flaw.Kind {
@@ -326,7 +332,7 @@ func (c *check) cured() (seen string, err error) {
 			}
 		}
 	case disk.Stalled:
-		if w.file != c.of { // the disk has been mounted anew, which ended that flush
+		if w.file != c.hungFile { // the disk was remounted, which ended that flush
 			break
 		}
 		select {
@@ -339,24 +345,25 @@ func (c *check) cured() (seen string, err error) {
 		if err := w.flush(); err != nil {
 			return "", err
 		}
-		has, err := c.onMedium()
+		has, err := c.numberOnMedium()
 		if err == nil && has < w.last {
 			err = errors.New("what is flushed is not on the medium")
 		}
 		return "what was flushed is on the medium", err
 	case disk.BadSector, disk.Rot:
-		is, err := c.byte()
-		if err == nil && is != c.was {
-			return fmt.Sprintf("the disk is well, but the store has changed byte %d of %s meanwhile, or written it back as it read it", c.at, filepath.Base(c.file)), nil
+		is, err := c.readByte()
+		if err == nil && is != c.original {
+			return fmt.Sprintf("the disk is well, but the store has changed byte %d of %s meanwhile, "+
+				"or written it back as it read it", c.offset, filepath.Base(c.damagedFile)), nil
 		}
-		return filepath.Base(c.file) + " is as it was", err
+		return filepath.Base(c.damagedFile) + " is as it was", err
 	}
 	return "a flush succeeds", w.flush()
 }
 
-// fill fills the disk with a file of its own. The caller holds mu.
+// fill fills the disk with a filler file, which end removes. The caller holds mu.
 func (v *Volume) fill() (end func() (string, error), seen string, err error) {
-	if err := v.responds(); err != nil {
+	if err := v.awaitUnstalled(); err != nil {
 		return nil, "", err
 	}
 	f, err := os.CreateTemp(v.At, ".filler-")
@@ -376,7 +383,7 @@ func (v *Volume) fill() (end func() (string, error), seen string, err error) {
 	if err := f.Sync(); err != nil { // so that the disk stays full if its power is cut
 		return nil, "", errors.Join(err, os.Remove(f.Name()))
 	}
-	full := v.writeSome()
+	full := v.probeWrite()
 	if !errors.Is(full, unix.ENOSPC) {
 		return nil, "", errors.Join(errors.New("a file can still be written"), full, os.Remove(f.Name()))
 	}
@@ -384,15 +391,15 @@ func (v *Volume) fill() (end func() (string, error), seen string, err error) {
 		v.mu.Lock()
 		defer v.mu.Unlock()
 		if !v.on {
-			v.useless = append(v.useless, f.Name())
+			v.staleFillers = append(v.staleFillers, f.Name())
 			return "its power is off", nil
 		}
-		return "a file can be written", errors.Join(remove(f.Name()), v.writeSome())
+		return "a file can be written", errors.Join(removeIfExists(f.Name()), v.probeWrite())
 	}, fmt.Sprintf("a file cannot be written (%v)", unix.ENOSPC), nil
 }
 
-// writeSome writes a new file of some blocks, and removes it.
-func (v *Volume) writeSome() error {
+// probeWrite writes a new file of a few blocks, and removes it.
+func (v *Volume) probeWrite() error {
 	path := filepath.Join(v.At, ".probe")
 	err := os.WriteFile(path, make([]byte, 16*block), 0o600)
 	return errors.Join(err, os.Remove(path))

@@ -1,7 +1,6 @@
-// Package volume gives members of a cluster disks of their own: an ext4 file system in a file, on a
-// loop device. Its power can be cut, so that the kernel loses what was not flushed, as it does when a
-// machine loses its power. With a block device of reckon's own between the file and the kernel, it can
-// suffer whatever package disk names.
+// Package volume gives each node of a cluster its own disk: an ext4 file system in a file, on a loop device. Cutting
+// its power makes the kernel lose unflushed data, as on a real machine. With reckon's block device between the file and
+// the kernel, it supports every fault of package disk.
 //
 // A volume is mounted in the mount namespace of the process that makes it. When the last process
 // there ends, however it does, the kernel unmounts the file system and releases the loop device.
@@ -24,45 +23,44 @@ import (
 	"github.com/reckon-bench/reckon/reckon/blockdev"
 )
 
-// Images is the name, among the data that a run keeps, of the directory of the disks that members have of
-// their own.
+// Images is the directory, within a run's data, that holds the nodes' disk images.
 const Images = "disks"
 
-// Recording returns the file in that directory that has what the member wrote to its disk.
+// Recording returns the path of the file that records the node's disk writes, in the directory images.
 func Recording(images, member string) string { return filepath.Join(images, member+".requests") }
 
 // Config says where a volume is.
 type Config struct {
-	Image string // the file that holds the disk's blocks; New makes it, sparse, where it is not there
+	Image string // the disk image; New creates it as a sparse file if it does not exist
 	At    string // the directory on which the file system is mounted
-	// Device is the directory in which a block device of reckon's own is served; "": there is none.
+	// Device is the directory in which reckon's block device is served; "" for no block device.
 	Device string
 	Record string          // the file in which the device records all requests; "": none
-	Seed   uint64          // of what the device draws
-	Log    io.Writer       // for what the device complains about
-	Failed func(err error) // is called if the device ends by itself
+	Seed   uint64          // seeds the device's random choices
+	Log    io.Writer       // receives the device's error output
+	Failed func(err error) // called if the device exits unexpectedly
 }
 
-// A Volume is a disk with a file system. It is safe for concurrent use. A nil Volume stands for a
-// directory on the disk of the machine: it is always on, and nothing can be done to it.
+// A Volume is a disk with a file system. It is safe for concurrent use. A nil Volume stands for a directory on the
+// machine's disk: it is always on, and supports no faults.
 type Volume struct {
 	Config
-	server *blockdev.Server // nil: there is no block device of reckon's own
+	server *blockdev.Server // nil without a block device
 
-	mu      sync.Mutex // is held while the disk is used, which may take as long as it stalls
-	on      bool       // it is mounted
-	lied    bool       // when its power was cut last, the disk may have lost what was flushed
-	flushed witness
-	useless []string // files to be removed once it is mounted
+	mu           sync.Mutex // held while the disk is used, which blocks during a stall
+	on           bool       // it is mounted
+	lied         bool       // the last power cut may have lost flushed data
+	flushed      witness
+	staleFillers []string // files to be removed once it is mounted
 
-	ordering sync.Mutex // of the block device; nobody who holds it waits for the disk
+	ordering sync.Mutex // serialises orders to the block device; never held while waiting for the disk
 	flaws    []*blockdev.Flaw
 	log      []blockdev.Extent // where the store's log was found last; changed only while mu is held too
 	off      bool              // the block device has no power
 }
 
-// unmounting is held while a volume is unmounted. No block device may start meanwhile, because it does so with a copy of all
-// that is mounted.
+// unmounting is held while a volume is being unmounted. No block device may start meanwhile, because its process starts
+// with a copy of all mounts.
 var unmounting sync.RWMutex
 
 // New makes a volume and mounts it.
@@ -82,7 +80,7 @@ func New(c Config) (*Volume, error) {
 		}
 		v.server = server
 		if c.Failed != nil {
-			go v.watch()
+			go v.watchServer()
 		}
 		if c.Record != "" {
 			if err := v.server.Order(blockdev.Orders{Record: &c.Record}); err != nil {
@@ -103,8 +101,8 @@ func New(c Config) (*Volume, error) {
 	return v, nil
 }
 
-// watch reports a block device that ends by itself.
-func (v *Volume) watch() {
+// watchServer calls v.Failed if the block device exits unexpectedly.
+func (v *Volume) watchServer() {
 	if err := v.server.Err(); err != nil {
 		v.Failed(fmt.Errorf("%s: %w", v.Image, err))
 	}
@@ -113,16 +111,17 @@ func (v *Volume) watch() {
 // Dir returns the directory for the member's data.
 func (v *Volume) Dir() string { return filepath.Join(v.At, "data") }
 
-// backing returns the file of which the kernel makes a loop device.
-func (v *Volume) backing() string {
+// backingFile returns the file behind the loop device.
+func (v *Volume) backingFile() string {
 	if v.server != nil {
 		return blockdev.File(v.Device)
 	}
 	return v.Image
 }
 
-// order changes what the block device is to do, and returns when it does that.
-func (v *Volume) order(change func()) error {
+// configure calls change with the ordering lock held, sends the resulting state to the block device, and returns once
+// it is in effect.
+func (v *Volume) configure(change func()) error {
 	v.ordering.Lock()
 	defer v.ordering.Unlock()
 	change()
@@ -136,19 +135,20 @@ func (v *Volume) order(change func()) error {
 	return v.server.Order(o)
 }
 
-// power gives the block device power, or takes it.
-func (v *Volume) power(on bool) error { return v.order(func() { v.off = !on }) }
+// setPower switches the block device on or off.
+func (v *Volume) setPower(on bool) error { return v.configure(func() { v.off = !on }) }
 
-// has reports whether the disk has such a flaw.
-func (v *Volume) has(such func(*blockdev.Flaw) bool) bool {
+// hasFault reports whether any of the disk's faults matches.
+func (v *Volume) hasFault(match func(*blockdev.Flaw) bool) bool {
 	v.ordering.Lock()
 	defer v.ordering.Unlock()
-	return slices.ContainsFunc(v.flaws, such)
+	return slices.ContainsFunc(v.flaws, match)
 }
 
-// responds waits for the end of what stalls the disk. That may depend on the caller, so the wait is bounded.
-func (v *Volume) responds() error {
-	for deadline := time.Now().Add(checkTime); v.has(stalls); time.Sleep(time.Millisecond) {
+// awaitUnstalled waits until no fault stalls the disk. The end of a stall may depend on the caller, so the wait is
+// bounded.
+func (v *Volume) awaitUnstalled() error {
+	for deadline := time.Now().Add(checkTime); v.hasFault(isStall); time.Sleep(time.Millisecond) {
 		if time.Now().After(deadline) {
 			return fmt.Errorf("its disk is stalled, and has not responded for %v", checkTime)
 		}
@@ -156,8 +156,8 @@ func (v *Volume) responds() error {
 	return nil
 }
 
-// On mounts the file system where the power is off, and returns what was observed: what had been
-// flushed before the power cut must be there, and what had not must be gone.
+// On mounts the file system if the power is off, and returns what it observed. Data that was flushed before the power
+// cut must be there, and unflushed data must be gone.
 func (v *Volume) On() (seen string, err error) {
 	if v == nil {
 		return "", nil
@@ -167,7 +167,7 @@ func (v *Volume) On() (seen string, err error) {
 	if v.on {
 		return "", nil
 	}
-	if err := v.responds(); err != nil {
+	if err := v.awaitUnstalled(); err != nil {
 		return "", err
 	}
 	begun := time.Now()
@@ -182,28 +182,27 @@ func (v *Volume) On() (seen string, err error) {
 	return fmt.Sprintf(", and its disk is mounted again after %v, %s", took.Round(time.Millisecond), seen), nil
 }
 
-// mount mounts the file system.
+// mount switches the block device on and mounts the file system.
 func (v *Volume) mount() error {
-	if err := v.power(true); err != nil {
+	if err := v.setPower(true); err != nil {
 		return err
 	}
-	if err := mount(v.backing(), v.At); err != nil {
+	if err := mount(v.backingFile(), v.At); err != nil {
 		return fmt.Errorf("mount %s: %w", v.Image, err)
 	}
 	v.on = true
-	for _, path := range v.useless {
-		if err := remove(path); err != nil {
+	for _, path := range v.staleFillers {
+		if err := removeIfExists(path); err != nil {
 			return err
 		}
 	}
-	v.useless = nil
+	v.staleFillers = nil
 	return v.flushed.open(v.At)
 }
 
-// Cut cuts the power of the disk and of the process that uses it. stop has the process stand still, so
-// that it does nothing more once its disk fails: the kernel may tell it then that a flush succeeded which
-// was under way and did not. kill ends it. Both are nil where no process runs. Cut returns what was
-// observed.
+// Cut cuts the power of the disk and of the process that uses it, and returns what it observed. stop freezes the
+// process first, so that it does nothing once its disk fails: the kernel may then report success for a flush that was
+// in progress and did not complete. kill ends the process. Both are nil if no process is running.
 func (v *Volume) Cut(stop, kill func() error) (seen string, err error) {
 	if v == nil {
 		return "", errors.New("cut the power: it has no disk of its own (--disk fs)")
@@ -222,13 +221,13 @@ func (v *Volume) Cut(stop, kill func() error) (seen string, err error) {
 		return "", err
 	}
 	defer root.Close()
-	v.lied = v.has(loses)
-	if !v.has(stalls) { // where a write would not return
-		if err := v.flushed.leave(v.At); err != nil {
+	v.lied = v.hasFault(losesFlushes)
+	if !v.hasFault(isStall) { // a write to a stalled disk would block
+		if err := v.flushed.writeUnflushed(v.At); err != nil {
 			return "", err
 		}
 	}
-	if err := errors.Join(stop(), v.power(false), shutDown(root), kill()); err != nil {
+	if err := errors.Join(stop(), v.setPower(false), shutDown(root), kill()); err != nil {
 		return "", fmt.Errorf("cut the power: %w", err)
 	}
 	failed := v.flushed.flush()
@@ -236,14 +235,14 @@ func (v *Volume) Cut(stop, kill func() error) (seen string, err error) {
 		return "", errors.New("cut the power: its disk can still be written")
 	}
 	root.Close()
-	return fmt.Sprintf(", and a write to its disk fails (%v)", unwrapped(failed)), v.unmount()
+	return fmt.Sprintf(", and a write to its disk fails (%v)", bareErrno(failed)), v.unmount()
 }
 
-// unwrapped returns the system's own error, without the name of the file.
-func unwrapped(err error) error {
-	var no syscall.Errno
-	if errors.As(err, &no) {
-		return no
+// bareErrno returns the errno in err, without the file name, or err if it has none.
+func bareErrno(err error) error {
+	var errno syscall.Errno
+	if errors.As(err, &errno) {
+		return errno
 	}
 	return err
 }
@@ -257,7 +256,7 @@ func (v *Volume) Close() error {
 	defer v.mu.Unlock()
 	var err error
 	if v.on {
-		err = errors.Join(v.order(v.well), v.unmount())
+		err = errors.Join(v.configure(v.clearFaults), v.unmount())
 	}
 	if v.server != nil {
 		v.server.Stop()
@@ -265,16 +264,16 @@ func (v *Volume) Close() error {
 	return err
 }
 
-// Release ends all that keeps a process from using its disk, or from ending.
+// Release ends all faults and restores power, so that no process stays blocked on the disk.
 func (v *Volume) Release() {
 	if v == nil || v.server == nil {
 		return
 	}
-	_ = v.order(v.well) // where that fails, the device has ended, which releases them as well
+	_ = v.configure(v.clearFaults) // this fails only if the device has exited, which also unblocks them
 }
 
-// well has the disk have power, and no flaw. It is for order.
-func (v *Volume) well() { v.flaws, v.off = nil, false }
+// clearFaults removes all faults and restores power. It is an argument for configure.
+func (v *Volume) clearFaults() { v.flaws, v.off = nil, false }
 
 // unmountTime bounds how long a process that has ended may still have files open.
 const unmountTime = 10 * time.Second

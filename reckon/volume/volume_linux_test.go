@@ -160,7 +160,7 @@ func TestFullDiskLosesPower(t *testing.T) {
 		if _, err := v.On(); err != nil {
 			t.Fatal(err)
 		}
-		if err := v.writeSome(); !errors.Is(err, unix.ENOSPC) {
+		if err := v.probeWrite(); !errors.Is(err, unix.ENOSPC) {
 			t.Errorf("the disk is not full any more: %v", err)
 		}
 	}
@@ -173,7 +173,7 @@ func TestFullDiskLosesPower(t *testing.T) {
 	if _, err := v.On(); err != nil {
 		t.Fatal(err)
 	}
-	if err := v.writeSome(); err != nil {
+	if err := v.probeWrite(); err != nil {
 		t.Error(err)
 	}
 }

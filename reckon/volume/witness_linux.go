@@ -18,14 +18,14 @@ const (
 	unflushedFile = ".unflushed"
 )
 
-// A witness writes numbers to a file and flushes each, so that what a disk does can be compared with
-// what it must do. It is not what has the disk do it.
+// A witness writes numbers to a file and flushes each, so that a disk's behaviour can be compared with what is
+// expected. It takes no part in injecting faults.
 type witness struct {
-	mu   sync.Mutex
-	file *os.File
-	next uint64 // the number that is written next
-	last uint64 // the last that was flushed; 0: none
-	left bool   // something was written that nobody flushed
+	mu           sync.Mutex
+	file         *os.File
+	next         uint64 // the number that is written next
+	last         uint64 // the last that was flushed; 0: none
+	hasUnflushed bool   // writeUnflushed has written its file
 }
 
 // flush writes the next number, and returns when it is on the disk.
@@ -58,23 +58,23 @@ func (w *witness) commitJournal() error {
 	return w.flush()
 }
 
-// leave writes something that it does not flush, unless the disk is full.
-func (w *witness) leave(dir string) error {
-	// A new file: one that is written over is flushed as it is closed (auto_da_alloc of ext4(5)).
+// writeUnflushed writes a file without flushing it, unless the disk is full.
+func (w *witness) writeUnflushed(dir string) error {
+	// Use a new file: ext4 flushes an overwritten one on close (auto_da_alloc in ext4(5)).
 	path := filepath.Join(dir, unflushedFile)
-	if err := remove(path); err != nil {
+	if err := removeIfExists(path); err != nil {
 		return err
 	}
 	err := os.WriteFile(path, []byte("not flushed"), 0o600)
 	if errors.Is(err, unix.ENOSPC) {
 		return nil
 	}
-	w.left = err == nil
+	w.hasUnflushed = err == nil
 	return err
 }
 
-// remove removes the file, if it is there: a power cut may have lost it.
-func remove(path string) error {
+// removeIfExists ignores a missing file, because a power cut may have lost it.
+func removeIfExists(path string) error {
 	if err := os.Remove(path); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
@@ -93,8 +93,8 @@ func (w *witness) open(dir string) error {
 	return nil
 }
 
-// compare compares what is on the disk with what was written, and returns what was observed. lies: the disk
-// may have lost what was flushed.
+// compare checks the disk's contents against what was written, and returns what it observed. If lies is true, the disk
+// may have lost flushed data.
 func (w *witness) compare(dir string, lies bool) (seen string, err error) {
 	var b [8]byte
 	_, err = w.file.ReadAt(b[:], 0) // an empty file has none of the numbers
@@ -106,10 +106,10 @@ func (w *witness) compare(dir string, lies bool) (seen string, err error) {
 	default:
 		return "", errors.Join(fmt.Errorf("the disk lost what was flushed: it has %d, and %d was flushed", has, w.last), err)
 	}
-	if w.left {
-		w.left = false
+	if w.hasUnflushed {
+		w.hasUnflushed = false
 		rest, err := os.ReadFile(filepath.Join(dir, unflushedFile))
-		if len(rest) > 0 || err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if len(rest) > 0 || (err != nil && !errors.Is(err, fs.ErrNotExist)) {
 			return "", errors.Join(errors.New("the power cut lost nothing: what was not flushed is still there"), err)
 		}
 		seen += " and without what was not"
