@@ -1,6 +1,6 @@
-// Package blockdev is a disk that is a program: a process that serves a file, of which the kernel makes a
-// block device. What is written to it stays in a cache until it is flushed, as on a disk; and it can
-// be slow, fail, lie and rot as a disk can.
+// Package blockdev emulates a disk in user space: a process serves a file, from which the kernel makes a block device.
+// As on a real disk, writes stay in a cache until they are flushed. The device can be slow, fail requests, ignore
+// flushes and corrupt data.
 package blockdev
 
 import (
@@ -16,10 +16,10 @@ import (
 	"github.com/reckon-bench/reckon/reckon/disk"
 )
 
-// Sector is the size in bytes of what a disk writes whole or not at all.
+// Sector is the size in bytes of an atomic write.
 const Sector = 512
 
-// block is the size in bytes of what the cache holds.
+// block is the size in bytes of a cache entry.
 const block = 4096
 
 // A medium keeps what is on it when the power is cut.
@@ -29,24 +29,24 @@ type medium interface {
 	Sync() error
 }
 
-// Orders is all that a device is to do besides what every disk does.
+// Orders is the configuration of a device: its power, faults and recording.
 type Orders struct {
 	Off      bool    `json:"off,omitempty"` // it has no power, and its cache is lost
 	Troubles []Flaw  `json:"troubles,omitempty"`
 	Record   *string `json:"record,omitempty"` // the file in which requests are recorded from now on; "": none
-	// Log is where the store's log is. A trouble with Times delays the first flush after a write to it, and no other:
-	// one fsync takes one or two flushes, and the store syncs other files too.
+	// Log is the location of the store's log. A fault with Times delays only the first flush after a write to the log,
+	// because one fsync takes one or two flushes, and the store syncs other files too.
 	Log []Extent `json:"log,omitempty"`
 }
 
 // An Extent is a range of the device, in bytes. To is not part of it.
 type Extent struct{ From, To int64 }
 
-// A Flaw is a trouble, and where on the device it is.
+// A Flaw is a disk fault and its location on the device.
 type Flaw struct {
 	disk.Trouble
 	At  int64 `json:"at,omitempty"`  // in bytes
-	Bit byte  `json:"bit,omitempty"` // those that are wrong there
+	Bit byte  `json:"bit,omitempty"` // the mask of the bits to flip
 }
 
 // A device is a disk with a volatile cache: what is written stays there, where every later read sees it,
@@ -58,20 +58,23 @@ type device struct {
 	mu      sync.Mutex
 	cache   map[int64][]byte // blocks that no flush has put on the medium, by number
 	free    [][]byte         // blocks that are not in use
-	now     Orders
+	orders  Orders
 	changed chan struct{} // closed when there are new orders
 	rng     *rand.Rand
 	log     *recording // nil: nothing is recorded
 
-	measured   []flushtime.Distribution // of the troubles that have Times
+	measured   []flushtime.Distribution // of the faults that have Times
 	logWritten bool                     // the store's log was written since the last flush began
 }
 
-// mostCached is how many blocks the cache holds: 64 MiB. A disk that never flushes writes them back then.
-const mostCached = 64 << 20 / block
+// maxCachedBlocks limits the cache to 64 MiB. Beyond that it is written back, even without a flush.
+const maxCachedBlocks = 64 << 20 / block
 
 func newDevice(m medium, seed uint64) *device {
-	return &device{medium: m, sleep: sleep, cache: map[int64][]byte{}, changed: make(chan struct{}), rng: rand.New(rand.NewPCG(seed, 0))}
+	return &device{
+		medium: m, sleep: sleep, cache: map[int64][]byte{}, changed: make(chan struct{}),
+		rng: rand.New(rand.NewPCG(seed, 0)),
+	}
 }
 
 func sleep(d time.Duration, ended <-chan struct{}) {
@@ -83,8 +86,8 @@ func sleep(d time.Duration, ended <-chan struct{}) {
 	}
 }
 
-// obey follows the orders from now on.
-func (d *device) obey(o Orders) error {
+// apply puts the orders into effect, and wakes the requests that are waiting.
+func (d *device) apply(o Orders) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	measured, err := measuredTimes(o.Troubles)
@@ -92,8 +95,8 @@ func (d *device) obey(o Orders) error {
 		return err
 	}
 	d.measured = measured
-	if o.Off && !d.now.Off {
-		err = d.lose()
+	if o.Off && !d.orders.Off {
+		err = d.dropCache()
 	}
 	if o.Record != nil {
 		if d.log != nil {
@@ -106,13 +109,13 @@ func (d *device) obey(o Orders) error {
 			}
 		}
 	}
-	d.now = o
+	d.orders = o
 	close(d.changed)
 	d.changed = make(chan struct{})
 	return err
 }
 
-// measuredTimes returns the distributions of the troubles that have one.
+// measuredTimes returns the fsync time distributions of the faults that have one.
 func measuredTimes(troubles []Flaw) (all []flushtime.Distribution, err error) {
 	for _, f := range troubles {
 		if f.Times == "" {
@@ -127,9 +130,10 @@ func measuredTimes(troubles []Flaw) (all []flushtime.Distribution, err error) {
 	return all, nil
 }
 
-// lose loses the cache, as the power goes; with torn writes, any of its sectors reach the medium before.
-func (d *device) lose() error {
-	torn := slices.ContainsFunc(d.now.Troubles, func(f Flaw) bool { return f.Kind == disk.Tearing })
+// dropCache discards the cache on a power cut. With torn writes, a random subset of its sectors reaches the medium
+// first.
+func (d *device) dropCache() error {
+	torn := slices.ContainsFunc(d.orders.Troubles, func(f Flaw) bool { return f.Kind == disk.Tearing })
 	for _, n := range slices.Sorted(maps.Keys(d.cache)) {
 		for at := 0; torn && at < block; at += Sector {
 			if d.rng.IntN(2) == 0 {
@@ -143,13 +147,13 @@ func (d *device) lose() error {
 	return d.medium.Sync()
 }
 
-// admit waits until the disk gets to the request, and returns the error with which it fails. The caller
-// holds mu, which others may have while it waits.
+// admit delays a request as the faults demand, and returns the error with which it must fail, if any. The caller holds
+// mu, which admit releases while it waits.
 func (d *device) admit(kind disk.Request) error {
 	for {
 		var wait time.Duration
 		stalled := false
-		for _, f := range d.now.Troubles {
+		for _, f := range d.orders.Troubles {
 			switch {
 			case f.Kind == disk.Stalled:
 				stalled = true
@@ -164,7 +168,7 @@ func (d *device) admit(kind disk.Request) error {
 			}
 		}
 		changed := d.changed
-		if d.now.Off || !stalled && wait == 0 {
+		if d.orders.Off || (!stalled && wait == 0) {
 			break
 		}
 		d.mu.Unlock()
@@ -178,10 +182,10 @@ func (d *device) admit(kind disk.Request) error {
 			break
 		}
 	}
-	if d.now.Off {
+	if d.orders.Off {
 		return syscall.EIO
 	}
-	for _, f := range d.now.Troubles {
+	for _, f := range d.orders.Troubles {
 		if f.Kind == disk.Failing && (f.On == kind || f.On == disk.All) && d.rng.Float64() < f.Share {
 			return syscall.EIO
 		}
@@ -189,7 +193,7 @@ func (d *device) admit(kind disk.Request) error {
 	return nil
 }
 
-// read fills b with what is on the disk there.
+// read fills b from offset at. Cached blocks take precedence over the medium.
 func (d *device) read(b []byte, at int64) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -205,9 +209,10 @@ func (d *device) read(b []byte, at int64) error {
 			copy(b[from-at:], cached[from-n*block:])
 		}
 	}
-	for _, f := range d.now.Troubles {
+	for _, f := range d.orders.Troubles {
+		sectorStart := f.At / Sector * Sector
 		switch {
-		case f.Kind == disk.BadSector && at < f.At/Sector*Sector+Sector && f.At/Sector*Sector < at+int64(len(b)):
+		case f.Kind == disk.BadSector && at < sectorStart+Sector && sectorStart < at+int64(len(b)):
 			return syscall.EIO
 		case f.Kind == disk.Rot && at <= f.At && f.At < at+int64(len(b)):
 			b[f.At-at] ^= f.Bit
@@ -225,7 +230,7 @@ func (d *device) write(b []byte, at int64) error {
 	}
 	if len(d.measured) > 0 && !d.logWritten {
 		end := at + int64(len(b))
-		d.logWritten = slices.ContainsFunc(d.now.Log, func(e Extent) bool { return at < e.To && e.From < end })
+		d.logWritten = slices.ContainsFunc(d.orders.Log, func(e Extent) bool { return at < e.To && e.From < end })
 	}
 	if d.log != nil {
 		if err := d.log.write(b, at); err != nil {
@@ -234,21 +239,22 @@ func (d *device) write(b []byte, at int64) error {
 	}
 	for len(b) > 0 {
 		n := at / block
-		cached, err := d.cached(n, at%block == 0 && len(b) >= block)
+		cached, err := d.cacheBlock(n, at%block == 0 && len(b) >= block)
 		if err != nil {
 			return err
 		}
 		done := copy(cached[at%block:], b)
 		b, at = b[done:], at+int64(done)
 	}
-	if len(d.cache) > mostCached {
+	if len(d.cache) > maxCachedBlocks {
 		return d.writeBack()
 	}
 	return nil
 }
 
-// cached returns the block's place in the cache; one that is not written whole is read first.
-func (d *device) cached(n int64, whole bool) ([]byte, error) {
+// cacheBlock returns the cache entry of block n. A new entry is read from the medium, unless the whole block is about
+// to be written.
+func (d *device) cacheBlock(n int64, whole bool) ([]byte, error) {
 	if b, ok := d.cache[n]; ok {
 		return b, nil
 	}
@@ -268,25 +274,25 @@ func (d *device) cached(n int64, whole bool) ([]byte, error) {
 	return b, nil
 }
 
-// flush puts on the medium what was written before.
+// flush writes the cache to the medium, unless the disk is lying.
 func (d *device) flush() error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if err := d.admit(disk.Flushes); err != nil {
 		return err
 	}
-	if slices.ContainsFunc(d.now.Troubles, func(f Flaw) bool { return f.Kind == disk.Lying }) {
+	if slices.ContainsFunc(d.orders.Troubles, func(f Flaw) bool { return f.Kind == disk.Lying }) {
 		return nil
 	}
 	err := d.writeBack()
 	if err == nil && d.log != nil {
-		err = d.log.flush() // whoever was told that it succeeded was so later
+		err = d.log.flush() // recorded before the caller learns that the flush succeeded
 	}
 	return err
 }
 
-// longestRun is how many blocks are written at once.
-const longestRun = 64
+// maxRunBlocks is the most adjacent blocks that writeBack writes in one call.
+const maxRunBlocks = 64
 
 // writeBack puts the cache on the medium.
 func (d *device) writeBack() error {
@@ -301,7 +307,8 @@ func (d *device) writeBack() error {
 		return err
 	}
 	for _, n := range slices.Sorted(maps.Keys(d.cache)) {
-		if len(run) > 0 && n != from+int64(len(run))/block || len(run) == longestRun*block {
+		adjacent := n == from+int64(len(run))/block
+		if (len(run) > 0 && !adjacent) || len(run) == maxRunBlocks*block {
 			if err := write(); err != nil {
 				return err
 			}

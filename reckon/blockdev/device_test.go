@@ -62,11 +62,11 @@ func TestCache(t *testing.T) {
 	if !bytes.Equal(m[block:3*block], old) {
 		t.Error("what was not flushed is on the medium")
 	}
-	must(t, d.obey(Orders{Off: true}))
+	must(t, d.apply(Orders{Off: true}))
 	if err := d.read(make([]byte, 1), 0); !errors.Is(err, syscall.EIO) {
 		t.Errorf("without power: %v", err)
 	}
-	must(t, d.obey(Orders{}))
+	must(t, d.apply(Orders{}))
 	if got := contents(t, d, block, 2*block); !bytes.Equal(got, old) {
 		t.Error("after the loss of power, not what was flushed is read")
 	}
@@ -76,9 +76,9 @@ func TestCache(t *testing.T) {
 func TestTornWrites(t *testing.T) {
 	m := make(memory, 10*block)
 	d := newDevice(m, 1)
-	must(t, d.obey(Orders{Troubles: []Flaw{{Trouble: disk.Trouble{Kind: disk.Tearing}}}}))
+	must(t, d.apply(Orders{Troubles: []Flaw{{Trouble: disk.Trouble{Kind: disk.Tearing}}}}))
 	must(t, d.write(bytes.Repeat([]byte{1}, len(m)), 0))
-	must(t, d.obey(Orders{Off: true, Troubles: []Flaw{{Trouble: disk.Trouble{Kind: disk.Tearing}}}}))
+	must(t, d.apply(Orders{Off: true, Troubles: []Flaw{{Trouble: disk.Trouble{Kind: disk.Tearing}}}}))
 	kept := 0
 	for at := 0; at < len(m); at += Sector {
 		switch bytes.Count(m[at:at+Sector], []byte{1}) {
@@ -100,7 +100,7 @@ func TestFlaws(t *testing.T) {
 	d := newDevice(m, 1)
 	var slept []time.Duration
 	d.sleep = func(t time.Duration, _ <-chan struct{}) { slept = append(slept, t) }
-	with := func(f ...Flaw) { t.Helper(); must(t, d.obey(Orders{Troubles: f})) }
+	with := func(f ...Flaw) { t.Helper(); must(t, d.apply(Orders{Troubles: f})) }
 	ask := func() (read, write, flush error) {
 		return d.read(make([]byte, Sector), block), d.write([]byte{1}, 0), d.flush()
 	}
@@ -138,7 +138,7 @@ func TestFlaws(t *testing.T) {
 // A request to a disk that stalls returns once it does not any more.
 func TestStall(t *testing.T) {
 	d := newDevice(make(memory, block), 1)
-	must(t, d.obey(Orders{Troubles: []Flaw{{Trouble: disk.Trouble{Kind: disk.Stalled}}}}))
+	must(t, d.apply(Orders{Troubles: []Flaw{{Trouble: disk.Trouble{Kind: disk.Stalled}}}}))
 	returned := make(chan error, 1)
 	go func() { returned <- d.flush() }()
 	select {
@@ -146,7 +146,7 @@ func TestStall(t *testing.T) {
 		t.Fatalf("a flush returned: %v", err)
 	case <-time.After(20 * time.Millisecond): // it may be too short to see it, and never fails for that
 	}
-	must(t, d.obey(Orders{}))
+	must(t, d.apply(Orders{}))
 	must(t, <-returned)
 }
 
@@ -156,14 +156,14 @@ func TestRecording(t *testing.T) {
 	d := newDevice(m, 1)
 	must(t, d.write([]byte("before"), 0))
 	path := filepath.Join(t.TempDir(), "requests")
-	must(t, d.obey(Orders{Record: &path}))
+	must(t, d.apply(Orders{Record: &path}))
 	if !bytes.HasPrefix(m, []byte("before")) {
 		t.Error("what was written before is not on the medium")
 	}
 	must(t, d.write([]byte("one"), 100))
 	must(t, d.flush())
 	must(t, d.write(bytes.Repeat([]byte("2"), 2*block), block))
-	must(t, d.obey(Orders{Record: new(string)}))
+	must(t, d.apply(Orders{Record: new(string)}))
 	must(t, d.write([]byte("after"), 0))
 	all, err := ReadRecording(path)
 	must(t, err)
@@ -181,7 +181,7 @@ func TestMeasuredTimesFollowTheLog(t *testing.T) {
 	var slept []time.Duration
 	d.sleep = func(wait time.Duration, _ <-chan struct{}) { slept = append(slept, wait) }
 	slow := Flaw{Trouble: disk.Trouble{Kind: disk.Slow, Times: "7ms-7ms:1"}}
-	must(t, d.obey(Orders{Troubles: []Flaw{slow}, Log: []Extent{{From: block, To: 3 * block}}}))
+	must(t, d.apply(Orders{Troubles: []Flaw{slow}, Log: []Extent{{From: block, To: 3 * block}}}))
 	for n, waits := range []int{0, 1, 2, 2} {
 		must(t, d.write(make([]byte, block), int64(n)*block))
 		must(t, d.flush())

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// A Request is one that a block device recorded.
+// A Request is a write or a flush that a block device recorded.
 type Request struct {
 	When time.Time // when it was written; of a flush, when it was complete
 	At   int64     // in bytes

@@ -27,9 +27,8 @@ import (
 // role is the name under which the binary is a block device: reckon-disk IMAGE SEED. It serves a file, of
 // which the kernel makes a loop device.
 //
-// It is a process of its own, which uses no file of the disk that it serves. Were it a thread of one that
-// does, killing that process would have the kernel wait for ever: for a write that the disk must end, and
-// for the disk, which ends with the last thread.
+// It is a separate process that uses no file on the disk that it serves. If it were a thread of a process that does,
+// killing that process would deadlock: the kernel would wait for a write that only the dying server could complete.
 const role = "reckon-disk"
 
 func init() { reexec.Register(role, serveMain) }
@@ -37,11 +36,10 @@ func init() { reexec.Register(role, serveMain) }
 // servedFile is the name of the file that a block device serves.
 const servedFile = "disk"
 
-// control is the descriptor over which a block device gets its orders, and requests the one over which the
-// kernel sends it those for the file.
+// The descriptors that a block device's process inherits.
 const (
-	control  = 3
-	requests = 4
+	controlFD = 3 // carries its orders
+	fuseFD    = 4 // carries the kernel's FUSE requests
 )
 
 func serveMain() {
@@ -53,7 +51,7 @@ func serveMain() {
 	}
 }
 
-// serve serves the image until nobody gives orders any more.
+// serve serves the image until the control connection is closed.
 func serve(image, seed string) error {
 	n, err := strconv.ParseUint(seed, 10, 64)
 	if err != nil {
@@ -70,26 +68,26 @@ func serve(image, seed string) error {
 	}
 	d := newDevice(imageFile{f}, n)
 	forever := 24 * time.Hour
-	_, err = fusefs.Mount(fmt.Sprintf("/dev/fd/%d", requests), &directory{device: d, size: info.Size()}, &fusefs.Options{
+	_, err = fusefs.Mount(fmt.Sprintf("/dev/fd/%d", fuseFD), &directory{device: d, size: info.Size()}, &fusefs.Options{
 		MountOptions: fuse.MountOptions{DisableXAttrs: true, MaxWrite: maxWrite, MaxBackground: 64},
 		EntryTimeout: &forever, AttrTimeout: &forever,
 	})
-	orderer := os.NewFile(control, "control")
-	in, out := json.NewDecoder(orderer), json.NewEncoder(orderer)
+	conn := os.NewFile(controlFD, "control")
+	in, out := json.NewDecoder(conn), json.NewEncoder(conn)
 	if err = errors.Join(err, leaveDisks(image)); err != nil {
 		return errors.Join(err, out.Encode(err.Error()))
 	}
-	defer d.obey(Orders{Record: new(string)}) // which ends the recording
+	defer d.apply(Orders{Record: new(string)}) // which ends the recording
 	for err := out.Encode(""); err == nil; {
 		var o Orders
 		if err = in.Decode(&o); err != nil {
 			break
 		}
-		said := ""
-		if err := d.obey(o); err != nil {
-			said = err.Error()
+		reply := ""
+		if err := d.apply(o); err != nil {
+			reply = err.Error()
 		}
-		err = out.Encode(said)
+		err = out.Encode(reply)
 	}
 	return nil
 }
@@ -97,7 +95,7 @@ func serve(image, seed string) error {
 // An imageFile is the medium of a block device.
 type imageFile struct{ *os.File }
 
-// Sync does not wait for the time of the last change, for which the file system would have to write its journal.
+// Sync uses fdatasync, because flushing the modification time would need a journal commit.
 func (f imageFile) Sync() error { return unix.Fdatasync(int(f.Fd())) }
 
 // directory has the one file that is served.
@@ -108,60 +106,61 @@ type directory struct {
 }
 
 func (d *directory) OnAdd(ctx context.Context) {
-	d.AddChild(servedFile, d.NewPersistentInode(ctx, &blocks{device: d.device, size: d.size}, fusefs.StableAttr{Mode: syscall.S_IFREG}), true)
+	file := &deviceFile{device: d.device, size: d.size}
+	d.AddChild(servedFile, d.NewPersistentInode(ctx, file, fusefs.StableAttr{Mode: syscall.S_IFREG}), true)
 }
 
-// blocks is that file.
-type blocks struct {
+// deviceFile is the served file. It passes reads, writes and fsyncs to the device.
+type deviceFile struct {
 	fusefs.Inode
 	device *device
 	size   int64
 }
 
 var (
-	_ fusefs.NodeGetattrer = (*blocks)(nil)
-	_ fusefs.NodeOpener    = (*blocks)(nil)
-	_ fusefs.NodeReader    = (*blocks)(nil)
-	_ fusefs.NodeWriter    = (*blocks)(nil)
-	_ fusefs.NodeFsyncer   = (*blocks)(nil)
+	_ fusefs.NodeGetattrer = (*deviceFile)(nil)
+	_ fusefs.NodeOpener    = (*deviceFile)(nil)
+	_ fusefs.NodeReader    = (*deviceFile)(nil)
+	_ fusefs.NodeWriter    = (*deviceFile)(nil)
+	_ fusefs.NodeFsyncer   = (*deviceFile)(nil)
 )
 
-func (f *blocks) Getattr(_ context.Context, _ fusefs.FileHandle, out *fuse.AttrOut) syscall.Errno {
+func (f *deviceFile) Getattr(_ context.Context, _ fusefs.FileHandle, out *fuse.AttrOut) syscall.Errno {
 	out.Mode, out.Size, out.Blocks, out.Blksize = syscall.S_IFREG|0o600, uint64(f.size), uint64(f.size/Sector), block
 	return 0
 }
 
-// Open has the kernel keep nothing of the file, so that every read is one of the disk.
-func (*blocks) Open(context.Context, uint32) (fusefs.FileHandle, uint32, syscall.Errno) {
+// Open bypasses the page cache, so that every read reaches the device.
+func (*deviceFile) Open(context.Context, uint32) (fusefs.FileHandle, uint32, syscall.Errno) {
 	return nil, fuse.FOPEN_DIRECT_IO, 0
 }
 
-func (f *blocks) Read(_ context.Context, _ fusefs.FileHandle, b []byte, at int64) (fuse.ReadResult, syscall.Errno) {
+func (f *deviceFile) Read(_ context.Context, _ fusefs.FileHandle, b []byte, at int64) (fuse.ReadResult, syscall.Errno) {
 	b = b[:max(0, min(int64(len(b)), f.size-at))]
-	return fuse.ReadResultData(b), number(f.device.read(b, at))
+	return fuse.ReadResultData(b), toErrno(f.device.read(b, at))
 }
 
-func (f *blocks) Write(_ context.Context, _ fusefs.FileHandle, b []byte, at int64) (uint32, syscall.Errno) {
-	return uint32(len(b)), number(f.device.write(b, at))
+func (f *deviceFile) Write(_ context.Context, _ fusefs.FileHandle, b []byte, at int64) (uint32, syscall.Errno) {
+	return uint32(len(b)), toErrno(f.device.write(b, at))
 }
 
-func (f *blocks) Fsync(context.Context, fusefs.FileHandle, uint32) syscall.Errno {
-	return number(f.device.flush())
+func (f *deviceFile) Fsync(context.Context, fusefs.FileHandle, uint32) syscall.Errno {
+	return toErrno(f.device.flush())
 }
 
-// number returns the system's number of the error.
-func number(err error) syscall.Errno {
-	var no syscall.Errno
+// toErrno returns the errno in err: 0 for nil, and EIO if it has none.
+func toErrno(err error) syscall.Errno {
+	var errno syscall.Errno
 	switch {
 	case err == nil:
 		return 0
-	case errors.As(err, &no):
-		return no
+	case errors.As(err, &errno):
+		return errno
 	}
 	return syscall.EIO
 }
 
-// A Server is a block device that runs, for those who give it orders. It is safe for concurrent use.
+// A Server controls the process of a running block device. It is safe for concurrent use.
 type Server struct {
 	at      string     // where it is mounted
 	mu      sync.Mutex // allows one order at a time
@@ -172,8 +171,8 @@ type Server struct {
 	err     error // once ended is closed: how it ended
 }
 
-// Start has a process serve the image in the directory. While it starts, no file system on a loop device may be
-// unmounted: see [leaveDisks].
+// Start starts a process that serves the image in the directory. While it starts, no file system on a loop device may
+// be unmounted: see [leaveDisks].
 func Start(image, at string, seed uint64, log io.Writer) (*Server, error) {
 	pair, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
 	if err != nil {
@@ -210,7 +209,7 @@ func Start(image, at string, seed uint64, log io.Writer) (*Server, error) {
 		return nil, errors.Join(s.err, conn.Close(), unmount(at))
 	}
 	theirs.Close() // so that reading ends when the process does
-	if err := s.answer(); err != nil {
+	if err := s.readReply(); err != nil {
 		conn.Close()
 		<-s.ended
 		return nil, errors.Join(err, unmount(at))
@@ -218,32 +217,32 @@ func Start(image, at string, seed uint64, log io.Writer) (*Server, error) {
 	return s, nil
 }
 
-// answer reads the device's answer.
-func (s *Server) answer() error {
-	var said string
-	if err := s.in.Decode(&said); err != nil {
+// readReply reads the device's reply, which is the text of an error or "".
+func (s *Server) readReply() error {
+	var reply string
+	if err := s.in.Decode(&reply); err != nil {
 		return fmt.Errorf("the block device does not answer: %w", err)
 	}
-	if said != "" {
-		return errors.New(said)
+	if reply != "" {
+		return errors.New(reply)
 	}
 	return nil
 }
 
-// Order gives the device its orders, and returns when it follows them.
+// Order sends the orders to the device, and returns once they are in effect.
 func (s *Server) Order(o Orders) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if err := json.NewEncoder(s.conn).Encode(o); err != nil {
 		return fmt.Errorf("give the block device orders: %w", err)
 	}
-	return s.answer()
+	return s.readReply()
 }
 
 // Done is closed when the device has ended.
 func (s *Server) Done() <-chan struct{} { return s.ended }
 
-// Err waits for the end of the device. It returns nil if that was wanted, and otherwise how it ended.
+// Err waits for the device to exit. It returns nil after Stop, and otherwise an error that says how it exited.
 func (s *Server) Err() error {
 	<-s.ended
 	if s.stopped.Load() {
