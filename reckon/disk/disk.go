@@ -1,4 +1,4 @@
-// Package disk names the kinds of disk that members of a real cluster can have.
+// Package disk names the kinds of disk that nodes of a real cluster can have, and their faults.
 package disk
 
 import "slices"
@@ -6,19 +6,19 @@ import "slices"
 // Kind is a kind of disk.
 type Kind string
 
-// The kinds of disk, each of which can do what those before it can.
+// The kinds of disk. Each supports all faults of those before it.
 const (
-	// Dir: a directory on the disk that holds the run, which all members share.
+	// Dir is a directory on the disk that holds the run. All nodes share that disk.
 	Dir Kind = "dir"
-	// FS: a file system of the member's own, which can lose its power and be full.
+	// FS is a file system for one node. It can lose power and be full.
 	FS Kind = "fs"
-	// Block: a file system on a block device of reckon's own, which can also be slow, fail, rot and lie.
+	// Block is a file system on reckon's block device. It can also be slow, fail, corrupt data and ignore flushes.
 	Block Kind = "block"
 )
 
 var kinds = []Kind{Dir, FS, Block}
 
-// Covers reports whether the disk can do what one of the other kind can.
+// Covers reports whether k supports every fault that other does.
 func (k Kind) Covers(other Kind) bool {
 	return slices.Index(kinds, k) >= slices.Index(kinds, other)
 }

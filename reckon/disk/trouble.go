@@ -9,47 +9,48 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// A Trouble is something that is wrong with a disk.
+// A Trouble is a disk fault.
 type Trouble struct {
 	Kind TroubleKind `json:"kind"`
-	// Delay is how much longer a flush takes, and Spread the mean of an exponentially distributed time on
-	// top of that. Of Slow.
+	// For Slow: Delay is added to every flush, plus an exponentially distributed time with the mean Spread.
 	Delay  time.Duration `json:"delay,omitempty"`
 	Spread time.Duration `json:"spread,omitempty"`
-	// Times, in place of Delay and Spread, is a histogram of how long fsyncs of the store's log take:
-	// "1ms-2ms:980,500ms-1s:20". Of Slow.
+	// For Slow, in place of Delay and Spread: Times is a histogram of the fsync times of the store's log, such as
+	// "1ms-2ms:980,500ms-1s:20".
 	Times string `json:"times,omitempty"`
-	// On is which requests fail, and Share which part of them, from 0 to 1. Of Failing.
+	// For Failing: On is the kind of request that fails, and Share the fraction of them, from 0 to 1.
 	On    Request `json:"on,omitempty"`
 	Share float64 `json:"share,omitempty"`
-	// Byte is which byte of the store's log is wrong, or the next that is not zero. Of Rot.
+	// For Rot: Byte is the offset in the store's log to corrupt. If that byte is zero, the next non-zero one is used.
 	Byte int `json:"byte,omitempty"`
 }
 
-// TroubleKind is a kind of trouble.
+// TroubleKind is a kind of disk fault.
 type TroubleKind string
 
-// The kinds of trouble.
+// The kinds of disk fault.
 const (
 	Slow    TroubleKind = "slow disk"    // flushes take longer
-	Stalled TroubleKind = "stalled disk" // nothing is answered
+	Stalled TroubleKind = "stalled disk" // no request completes
 	Failing TroubleKind = "failing disk" // requests fail (EIO)
-	Full    TroubleKind = "full disk"    // nothing more fits on it (ENOSPC)
+	Full    TroubleKind = "full disk"    // no space is left (ENOSPC)
 	Lying   TroubleKind = "lying disk"   // flushes succeed, and put nothing on the medium
-	Tearing TroubleKind = "torn writes"  // a power cut leaves any of the sectors that were not flushed, and not none
+	Tearing TroubleKind = "torn writes"  // a random subset of the unflushed sectors survives a power cut
 
 	BadSector = TroubleKind(history.BadSector) // one sector of the store's log cannot be read
 	Rot       = TroubleKind(history.BitRot)    // one bit of the store's log is wrong
 )
 
-// needs is the least kind of disk that can suffer each.
-var needs = map[TroubleKind]Kind{Slow: Block, Stalled: Block, Failing: Block, Full: FS, BadSector: Block, Rot: Block, Lying: Block, Tearing: Block}
+// needs maps each fault to the simplest kind of disk that supports it.
+var needs = map[TroubleKind]Kind{
+	Full: FS,
+	Slow: Block, Stalled: Block, Failing: Block, BadSector: Block, Rot: Block, Lying: Block, Tearing: Block,
+}
 
-// Needs returns the least kind of disk that can suffer it.
+// Needs returns the simplest kind of disk that supports the fault.
 func (t Trouble) Needs() Kind { return needs[t.Kind] }
 
-// AtRest reports whether the trouble is with what the disk holds, which is noticed only when it is read
-// again.
+// AtRest reports whether the fault damages stored data, which is noticed only when the data is read again.
 func (t Trouble) AtRest() bool { return t.Kind == BadSector || t.Kind == Rot }
 
 func (t Trouble) String() string {
@@ -69,7 +70,7 @@ func (t Trouble) String() string {
 	return string(t.Kind)
 }
 
-// Known reports whether the text is that of a trouble.
+// Known reports whether text begins with the name of a disk fault, as the result of Trouble.String does.
 func Known(text string) bool {
 	for kind := range needs {
 		if strings.HasPrefix(text, string(kind)) {
@@ -93,6 +94,6 @@ const (
 // Requests lists the kinds of requests.
 var Requests = []string{string(Reads), string(Writes), string(Flushes), string(All)}
 
-// ErrDamaged refuses damage at rest that a disk has already: a bit that is flipped twice is right again, and the first
-// repair of a sector would end both faults.
+// ErrDamaged is the error for injecting damage that a disk already has. Flipping a bit twice would restore it, and the
+// first repair of a sector would end both faults.
 var ErrDamaged = errors.New("it has that damage already")
