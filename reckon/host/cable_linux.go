@@ -7,7 +7,7 @@ import (
 	"github.com/vishvananda/netlink"
 )
 
-// withCable changes the host's end of its cable.
+// withCable applies change to the host's end of its cable. what names the action in errors.
 func (h *Host) withCable(what string, change func(eth0 netlink.Link) error) error {
 	eth0, err := h.netlink.LinkByName(Interface)
 	if err == nil {
@@ -26,7 +26,7 @@ func (h *Host) Unplug() error { return h.withCable("unplug", h.netlink.LinkSetDo
 // Plug undoes Unplug, and returns when the cable carries packets both ways.
 func (h *Host) Plug() error {
 	return h.withCable("plug in", func(eth0 netlink.Link) error {
-		if err := h.open(eth0); err != nil {
+		if err := h.bringUp(eth0); err != nil {
 			return err
 		}
 		return h.hub.awaitCables([]*Host{h})
@@ -48,13 +48,13 @@ func (h *Host) SetMAC(mac net.HardwareAddr) error {
 		if err := h.netlink.LinkSetHardwareAddr(eth0, mac); err != nil {
 			return err
 		}
-		return h.open(eth0) // with the address, the kernel forgets the neighbours
+		return h.bringUp(eth0) // changing the address flushes the neighbour entries
 	})
 }
 
-// open brings the interface up and restores the neighbour entry and the default route, which the
-// kernel removes when an interface goes down. The addresses remain.
-func (h *Host) open(eth0 netlink.Link) error {
+// bringUp brings the interface up and restores the neighbour entry and the default route, which the kernel removes when
+// an interface goes down. The addresses remain.
+func (h *Host) bringUp(eth0 netlink.Link) error {
 	if err := h.netlink.LinkSetUp(eth0); err != nil {
 		return fmt.Errorf("bring eth0 up: %w", err)
 	}

@@ -6,7 +6,7 @@ import (
 	"sync"
 )
 
-// Holds counts the strikes that hold each host's interface down: it comes up again when the last
+// Holds counts the injections that hold each host's interface down. An interface comes up again when the last one
 // releases it. The zero value holds none. It is safe for concurrent use.
 type Holds struct {
 	mu   sync.Mutex
@@ -21,7 +21,7 @@ func (x *Holds) Down(h *Host) (seen string, err error) {
 		if err := h.Unplug(); err != nil {
 			return "", err
 		}
-		if err := interfaceIs(h, false); err != nil {
+		if err := checkInterface(h, false); err != nil {
 			return "", errors.Join(err, h.Plug())
 		}
 	}
@@ -32,8 +32,7 @@ func (x *Holds) Down(h *Host) (seen string, err error) {
 	return fmt.Sprintf("%s of %s is down", Interface, h.Name()), nil
 }
 
-// Up releases the host's interface, which comes up unless another strike holds it down, and returns
-// what was observed of it.
+// Up releases the host's interface, which comes up unless another injection holds it down. It returns what it observed.
 func (x *Holds) Up(h *Host) (seen string, err error) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -44,7 +43,7 @@ func (x *Holds) Up(h *Host) (seen string, err error) {
 	if err := h.Plug(); err != nil {
 		return "", err
 	}
-	if err := interfaceIs(h, true); err != nil {
+	if err := checkInterface(h, true); err != nil {
 		return "", err
 	}
 	x.held[h.Name()]--
@@ -67,8 +66,8 @@ func (x *Holds) Held() map[string]bool {
 	return names
 }
 
-// interfaceIs returns an error unless the host's interface is up, or down, as it should be.
-func interfaceIs(h *Host, up bool) error {
+// checkInterface returns an error unless the host's interface is in the expected state.
+func checkInterface(h *Host, up bool) error {
 	switch got, err := h.Plugged(); {
 	case err != nil:
 		return err

@@ -25,7 +25,7 @@ type Host struct {
 	hub  *Host // that hub
 
 	netlink   *netlink.Handle // talks to the kernel about the namespace
-	namespace string          // as /proc has it of processes
+	namespace string          // the target of /proc/PID/ns/net for the host's processes
 	work      chan func()     // the function that the thread runs next
 	closed    chan struct{}
 
@@ -54,7 +54,7 @@ func New(name string) (*Host, error) {
 		processes: map[*Process]struct{}{},
 	}
 	ready := make(chan error)
-	onThread(func() { h.live(ready) })
+	onThread(func() { h.runThread(ready) })
 	if err := <-ready; err != nil {
 		return nil, fmt.Errorf("make host %s: %w", name, err)
 	}
@@ -93,11 +93,10 @@ func onThread(f func()) {
 	}()
 }
 
-// live is the host's thread, from start to end. The thread is never unlocked, so the runtime ends
-// it when live returns instead of reusing it. ns.NetNS.Do would borrow a different thread for every
-// call, and the kernel sends the parent-death signal of a process when the thread that forked it
-// ends, not when the program does.
-func (h *Host) live(ready chan<- error) {
+// runThread is the body of the host's thread. The thread is never unlocked, so the runtime ends it on return instead of
+// reusing it. ns.NetNS.Do would borrow a different thread for every call, and the kernel sends the parent-death signal
+// of a process when the thread that forked it ends, not when the program does.
+func (h *Host) runThread(ready chan<- error) {
 	if err := h.setUp(); err != nil {
 		h.release()
 		ready <- err
@@ -174,7 +173,7 @@ func (h *Host) Dial(ctx context.Context, network, address string) (net.Conn, err
 		return nil, fmt.Errorf("dial %s from %s: %w", address, h.name, err)
 	}
 	var conn net.Conn
-	err := h.visit(func() (err error) {
+	err := h.doOnOtherThread(func() (err error) {
 		conn, err = new(net.Dialer).DialContext(ctx, network, address)
 		return err
 	})
@@ -184,8 +183,8 @@ func (h *Host) Dial(ctx context.Context, network, address string) (net.Conn, err
 	return conn, nil
 }
 
-// visit runs f in the namespace, on a thread other than the host's, and waits for it.
-func (h *Host) visit(f func() error) error {
+// doOnOtherThread runs f in the namespace, on a thread other than the host's, and waits for it.
+func (h *Host) doOnOtherThread(f func() error) error {
 	h.entering.RLock()
 	entered := sync.OnceFunc(h.entering.RUnlock)
 	defer entered()
@@ -236,11 +235,11 @@ func (h *Host) release() {
 
 // CloseAll closes the hosts concurrently.
 func CloseAll(hosts []*Host) error {
-	return each(len(hosts), func(i int) error { return hosts[i].Close() })
+	return forEachParallel(len(hosts), func(i int) error { return hosts[i].Close() })
 }
 
-// each runs f for 0 to n-1 concurrently, a bounded number at a time, and joins the errors.
-func each(n int, f func(i int) error) error {
+// forEachParallel runs f for 0 to n-1 concurrently, a bounded number at a time, and joins the errors.
+func forEachParallel(n int, f func(i int) error) error {
 	errs := make([]error, n)
 	var g errgroup.Group
 	g.SetLimit(4) // the kernel's own locks allow no more

@@ -22,8 +22,8 @@ func remountReadOnly(path string) error {
 	return unix.Mount("", path, "", unix.MS_REMOUNT|unix.MS_BIND|unix.MS_RDONLY|locked, "")
 }
 
-// Layers provides the roots and mounts of containers. They are kept in memory, and last until Close or the end of the isolated process
-// that made them.
+// Layers provides the roots and mounts of containers. They are kept in memory, and last until Close or the end of the
+// isolated process that made them.
 type Layers struct{ dir string }
 
 // NewLayers mounts the file system in memory at the directory. The process must be isolated.

@@ -40,8 +40,8 @@ func Isolate(cmd *exec.Cmd) error {
 	return err
 }
 
-// isolate is Isolate, and returns the ends of the lifeline: this process's, which is to be open as long as the
-// command is to live, and the command's, which this process needs until that has started.
+// isolate is like Isolate, but returns both ends of the lifeline. ours must stay open for as long as the command should
+// live, and theirs until the command has started.
 func isolate(cmd *exec.Cmd) (ours, theirs *os.File, err error) {
 	attr := cmd.SysProcAttr
 	if attr == nil {
@@ -60,7 +60,7 @@ func isolate(cmd *exec.Cmd) (ours, theirs *os.File, err error) {
 	return addLifeline(cmd)
 }
 
-// lifelines are what this process holds open as long as it lives.
+// lifelines stay open for the life of this process.
 var lifelines []*os.File
 
 // addLifeline gives the command one end of a socket, theirs, as a second line of defence besides the
@@ -79,10 +79,9 @@ func addLifeline(cmd *exec.Cmd) (ours, theirs *os.File, err error) {
 	return ours, theirs, nil
 }
 
-// RunIsolated isolates the command, runs it to its end, and passes on to it the signals on which a
-// run ends in order (child.Interrupts), those that come early once it has settled: the kernel drops
-// signals to the first process of a namespace that does not handle them yet. The error is the command's
-// own *exec.ExitError, or wraps ErrNotPermitted.
+// RunIsolated isolates the command, runs it to its end, and forwards child.Interrupts to it. Early signals are held
+// until the command has called Settle, because the kernel drops signals that the first process of a namespace does not
+// handle yet. The error is the command's own *exec.ExitError, or wraps ErrNotPermitted.
 func RunIsolated(cmd *exec.Cmd) error {
 	lifeline, theirs, err := isolate(cmd)
 	if err != nil {
@@ -122,7 +121,7 @@ func RunIsolated(cmd *exec.Cmd) error {
 		}
 	}()
 	stopped := make(chan bool, 1)
-	go func() { stopped <- endIfStopped(cmd.Process.Pid, ended, func() { _ = cmd.Process.Kill() }) }()
+	go func() { stopped <- killIfStopped(cmd.Process.Pid, ended, func() { _ = cmd.Process.Kill() }) }()
 	err = cmd.Wait()
 	close(ended)
 	if <-stopped {

@@ -28,18 +28,18 @@ type Command struct {
 	Stderr io.Writer
 	// ExtraFiles are open in the process from descriptor 3 on.
 	ExtraFiles []*os.File
-	// Root is the directory that the process has as its file system, below a writable layer that ends with it; ""
-	// is this process's. Path and User are looked up there, and Env is its whole environment. Of this process's
-	// files it sees /proc, /sys, /dev, Dir and Shared. All are absolute paths, and Root has no symbolic links.
+	// Root is the process's root directory, under a writable layer that is discarded when it exits; "" is this
+	// process's root. Path and User are looked up there, and Env is the whole environment. Of this process's files, it
+	// sees /proc, /sys, /dev, Dir and Shared. All are absolute paths, and Root has no symbolic links.
 	Root   string
 	Shared []string
-	// Container, if set, has the process write to Root itself, without a layer of its own.
+	// Container, if set, makes the process write to Root itself, without a layer of its own.
 	Container *reckon.Container
-	// Main: the host is there for it, so what pauses, resumes or kills it does so to all processes on the host
-	// that were not started by themselves, even if they have left its process group.
+	// Main marks the host's main process. Pausing, resuming or killing it also affects every process on the host that
+	// does not belong to another started command, even outside its process group.
 	Main bool
-	// Own: the process is reckon's own, and should never be stopped (SIGSTOP): if someone else
-	// stops it for longer than ten seconds, it is killed.
+	// Own marks one of reckon's own processes, which should never be stopped by SIGSTOP. If someone else stops it for
+	// longer than ten seconds, it is killed.
 	Own bool
 }
 
@@ -96,7 +96,7 @@ func (h *Host) start(c Command) (*Process, error) {
 	p := &Process{host: h, name: c.name() + " on " + h.name, main: c.Main, cmd: cmd, done: make(chan struct{})}
 	stopped := make(chan bool, 1)
 	ended := make(chan struct{})
-	go func() { stopped <- c.Own && endIfStopped(p.PID(), ended, func() { _ = p.signal(unix.SIGKILL) }) }()
+	go func() { stopped <- c.Own && killIfStopped(p.PID(), ended, func() { _ = p.signal(unix.SIGKILL) }) }()
 	go func() {
 		p.err = cmd.Wait()
 		close(ended)
@@ -264,12 +264,12 @@ func (p *Process) Pause() error {
 
 const cldStopped = 5 // CLD_STOPPED of siginfo.h
 
-// freezeTime bounds how long a process takes to stand still.
+// freezeTime bounds the wait for a signal to take effect on a process.
 const freezeTime = 5 * time.Second
 
-// Freeze has the process and everything it started stand still, by SIGSTOP, and returns once none of the
-// process's threads can run code of its own any more. Unlike Pause, it does not wait for what they asked
-// the kernel to do: a thread that is in the middle of that stops as soon as it is done.
+// Freeze stops the process and everything it started by SIGSTOP, and returns once none of the process's threads can run
+// user code. Unlike Pause, it does not wait for system calls in progress: such a thread stops as soon as its call
+// returns.
 func (p *Process) Freeze() error {
 	if err := p.signal(unix.SIGSTOP); err != nil {
 		return err
@@ -287,7 +287,7 @@ func (p *Process) Freeze() error {
 				runs++
 			}
 		}
-		// Until one thread has stopped, none of the others knows that it is to.
+		// Until one thread has stopped, the stop is not yet pending for the others.
 		if stopped := slices.Contains(slices.Collect(maps.Values(states)), 'T'); !stopped {
 			clear(still)
 		} else if runs == 0 {
@@ -321,7 +321,7 @@ func (p *Process) states() (map[string]byte, error) {
 	}
 	all := map[string]byte{}
 	for _, t := range tasks {
-		if s, err := statOf(dir + "/" + t.Name()); err == nil { // else it has ended in the meantime
+		if s, err := readProcStat(dir + "/" + t.Name()); err == nil { // else it has ended in the meantime
 			all[t.Name()] = s.state
 		}
 	}

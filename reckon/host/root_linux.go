@@ -16,14 +16,13 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 )
 
-// ofMachine is what a process in a root of its own has of this process's file system in any case. A run
-// names its hosts in the last two.
-var ofMachine = []string{"/proc", "/sys", "/dev", "/etc/hosts", "/etc/resolv.conf"}
+// machinePaths are always shared with a process that has its own root. A run names its hosts in the last two.
+var machinePaths = []string{"/proc", "/sys", "/dev", "/etc/hosts", "/etc/resolv.conf"}
 
 // mounts returns all files of the machine that the command sees in its root, in the order in which they are mounted.
 func (c Command) mounts() []reckon.Mount {
 	var all []reckon.Mount
-	for _, path := range slices.Concat(ofMachine, []string{c.Dir}, c.Shared) {
+	for _, path := range slices.Concat(machinePaths, []string{c.Dir}, c.Shared) {
 		all = append(all, reckon.Mount{Source: path, Target: path})
 	}
 	if c.Container != nil {
@@ -142,7 +141,7 @@ func mountInPlace(root *os.File) error {
 	if err := os.Mkdir("merged", 0o755); err != nil {
 		return err
 	}
-	return unix.Mount(descriptor(root), "merged", "", unix.MS_BIND, "")
+	return unix.Mount(fdPath(root), "merged", "", unix.MS_BIND, "")
 }
 
 // mountLayers covers the lower layer's directory, and mounts both layers at "merged" there.
@@ -153,7 +152,7 @@ func mountLayers(lower *os.File, shares []share) error {
 	err := errors.Join(os.MkdirAll("upper/tmp", 0o755), os.Chmod("upper/tmp", os.ModeSticky|0o777),
 		os.Mkdir("work", 0o755), os.Mkdir("merged", 0o755))
 	for _, s := range shares { // later, an ordinary user could not make them in directories that are root's
-		err = errors.Join(err, s.place("upper"))
+		err = errors.Join(err, s.makeMountPoint("upper"))
 	}
 	if err != nil {
 		return err
@@ -162,7 +161,7 @@ func mountLayers(lower *os.File, shares []share) error {
 }
 
 func mountOverlay(lower *os.File, upper, work, merged string) error {
-	options := "lowerdir=" + descriptor(lower) + ",upperdir=" + upper + ",workdir=" + work
+	options := "lowerdir=" + fdPath(lower) + ",upperdir=" + upper + ",workdir=" + work
 	if ids, _ := os.ReadFile("/proc/self/uid_map"); !strings.Contains(string(ids), "4294967295") {
 		options += ",userxattr" // in a user namespace
 	} else {
@@ -174,8 +173,8 @@ func mountOverlay(lower *os.File, upper, work, merged string) error {
 	return nil
 }
 
-// place makes the share's mount point below the directory, unless it is there.
-func (s share) place(below string) error {
+// makeMountPoint creates the share's mount point below the directory, unless it exists.
+func (s share) makeMountPoint(below string) error {
 	path := filepath.Join(below, s.target)
 	if s.isDir {
 		return os.MkdirAll(path, 0o755)
@@ -198,10 +197,10 @@ func (s share) mount() error {
 		return err
 	}
 	s.target = strings.TrimPrefix(at, "merged")
-	if err := s.place("merged"); err != nil {
+	if err := s.makeMountPoint("merged"); err != nil {
 		return err
 	}
-	if err := unix.Mount(descriptor(s.source), at, "", unix.MS_BIND|unix.MS_REC, ""); err != nil {
+	if err := unix.Mount(fdPath(s.source), at, "", unix.MS_BIND|unix.MS_REC, ""); err != nil {
 		return err
 	}
 	if s.readOnly {
@@ -213,8 +212,8 @@ func (s share) mount() error {
 	return nil
 }
 
-// descriptor returns a path of the file that holds although its name is hidden, and has no comma or colon.
-func descriptor(f *os.File) string { return fmt.Sprintf("/proc/self/fd/%d", f.Fd()) }
+// fdPath returns a path to the open file that stays valid when a mount hides its name, and has no comma or colon.
+func fdPath(f *os.File) string { return fmt.Sprintf("/proc/self/fd/%d", f.Fd()) }
 
 // rootRole is the name under which this program tries to enter a root: reckon-root DIR.
 const rootRole = "reckon-root"
@@ -238,11 +237,11 @@ func init() {
 // TryRoot returns an error if this machine does not let processes run with the directory as their
 // [Command.Root].
 func TryRoot(dir string) error {
-	var said strings.Builder
+	var output strings.Builder
 	cmd := reexec.Command(rootRole, dir)
-	cmd.Stdout = &said
-	if err := RunIsolated(cmd); err != nil || said.Len() == 0 {
+	cmd.Stdout = &output
+	if err := RunIsolated(cmd); err != nil || output.Len() == 0 {
 		return err
 	}
-	return errors.New(said.String())
+	return errors.New(output.String())
 }

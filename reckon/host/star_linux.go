@@ -11,7 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// A Seat is a host's name and its IPv4 address at a hub.
+// A Seat is the name and the IPv4 address of a host that Star creates.
 type Seat struct {
 	Name string
 	Addr netip.Addr
@@ -53,7 +53,7 @@ const queueLength = 1000
 // all of them or none.
 func Star(hub *Host, seats []Seat) ([]*Host, error) {
 	hosts := make([]*Host, len(seats))
-	err := each(len(seats), func(i int) (err error) {
+	err := forEachParallel(len(seats), func(i int) (err error) {
 		if hosts[i], err = New(seats[i].Name); err != nil {
 			return err
 		}
@@ -82,7 +82,7 @@ func (h *Host) join(hub *Host, addr netip.Addr) error {
 	if err := hub.netlink.LinkAdd(cable(port, h)); err != nil {
 		return fmt.Errorf("join %s to %s: make the cable: %w", h.name, hub.name, err)
 	}
-	if err := h.address(addr); err != nil {
+	if err := h.setAddress(addr); err != nil {
 		return fmt.Errorf("join %s to %s: %w", h.name, hub.name, err)
 	}
 	h.port, h.hub = port, hub
@@ -113,8 +113,8 @@ func cable(p Port, h *Host) netlink.Link {
 	}
 }
 
-// address gives the host's end its address, and the gateway as its default route.
-func (h *Host) address(addr netip.Addr) error {
+// setAddress gives the host's end its address, and the gateway as its default route.
+func (h *Host) setAddress(addr netip.Addr) error {
 	eth0, err := h.netlink.LinkByName(Interface)
 	if err != nil {
 		return fmt.Errorf("find eth0: %w", err)
@@ -123,7 +123,7 @@ func (h *Host) address(addr netip.Addr) error {
 	if err := h.netlink.AddrAdd(eth0, self); err != nil {
 		return fmt.Errorf("add address %s: %w", addr, err)
 	}
-	return h.open(eth0)
+	return h.bringUp(eth0)
 }
 
 // gatewayNeighbour returns the permanent neighbour entry of the gateway.

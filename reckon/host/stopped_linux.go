@@ -8,31 +8,30 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// A process of reckon's own that someone else stops (SIGSTOP) does not respond, and blocks
-// everything that waits for it. It is killed once it is found stopped in stopLooks checks in a row,
-// one every stopPause.
-const stopLooks = 10
+// A reckon process that someone else stops with SIGSTOP blocks everything that waits for it. It is killed once
+// stopChecks consecutive checks, one every stopCheckInterval, find it stopped.
+const stopChecks = 10
 
-var stopPause = time.Second // shorter in tests
+var stopCheckInterval = time.Second // shorter in tests
 
 // errStopped is the error of such a process.
-var errStopped = fmt.Errorf("someone else had stopped it (SIGSTOP) for %d s", stopLooks)
+var errStopped = fmt.Errorf("someone else had stopped it (SIGSTOP) for %d s", stopChecks)
 
-// endIfStopped calls kill once the child has been stopped for too long, and reports whether it was.
-// It returns at the latest when the child has ended, which closes ended. It counts checks instead
-// of time, so that a child that was stopped together with this process gets its full time.
-func endIfStopped(pid int, ended <-chan struct{}, kill func()) bool {
-	look := time.NewTicker(stopPause)
-	defer look.Stop()
+// killIfStopped calls kill once the child has been stopped for too long, and reports whether it did. It returns at the
+// latest when ended is closed. It counts checks instead of time, so that a child that was stopped together with this
+// process gets its full time.
+func killIfStopped(pid int, ended <-chan struct{}, kill func()) bool {
+	ticker := time.NewTicker(stopCheckInterval)
+	defer ticker.Stop()
 	for n := 0; ; {
 		select {
 		case <-ended:
 			return false
-		case <-look.C:
+		case <-ticker.C:
 		}
 		if !childStopped(pid) {
 			n = 0
-		} else if n++; n >= stopLooks {
+		} else if n++; n >= stopChecks {
 			kill()
 			return true
 		}

@@ -12,19 +12,20 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// stat is what the kernel says of a process (proc(5)); for its state see Process.states.
-type stat struct {
+// procStat holds fields of /proc/PID/stat (proc(5)). See Process.states for the values of state.
+type procStat struct {
 	state         byte
 	parent, group int
 }
 
-// statOf reads it from the directory that /proc has of a process, or of a thread.
-func statOf(dir string) (s stat, err error) {
+// readProcStat reads the stat file in the /proc directory of a process or a thread.
+func readProcStat(dir string) (s procStat, err error) {
 	text, err := os.ReadFile(dir + "/stat")
 	if err != nil {
 		return s, err
 	}
-	fields := strings.Fields(string(text[strings.LastIndex(string(text), ")")+1:])) // the name before it may contain anything
+	nameEnd := strings.LastIndex(string(text), ")") // the name may contain any character
+	fields := strings.Fields(string(text[nameEnd+1:]))
 	if len(fields) < 3 {
 		return s, errors.New("not a process's state")
 	}
@@ -36,9 +37,9 @@ func statOf(dir string) (s stat, err error) {
 	return s, err
 }
 
-// strays returns the states of the processes on the host other than p that do not come from another process
-// that was started here: what p started, also after its own end, daemons, and whatever else made itself a session,
-// as each of PostgreSQL's processes does. Only the network namespace still says where they belong.
+// strays returns the state, by PID, of every process on the host except p, the other started processes and their
+// descendants. That leaves what p started, even after p has exited, including daemons and other processes with their
+// own session, such as PostgreSQL's. Only their network namespace still ties them to the host.
 func (p *Process) strays() map[int]byte {
 	h := p.host
 	others := map[int]bool{}
@@ -47,8 +48,8 @@ func (p *Process) strays() map[int]byte {
 		others[other.PID()] = other != p
 	}
 	h.mu.Unlock()
-	here := map[int]stat{}
-	proc, _ := os.ReadDir("/proc") // whatever could be read of it
+	here := map[int]procStat{}
+	proc, _ := os.ReadDir("/proc") // on an error, use the entries that were read
 	for _, entry := range proc {
 		pid, err := strconv.Atoi(entry.Name())
 		if err != nil {
@@ -57,23 +58,23 @@ func (p *Process) strays() map[int]byte {
 		if at, err := os.Readlink(fmt.Sprintf("/proc/%d/ns/net", pid)); err != nil || at != h.namespace {
 			continue // or it has ended
 		}
-		if s, err := statOf("/proc/" + entry.Name()); err == nil {
+		if s, err := readProcStat("/proc/" + entry.Name()); err == nil {
 			here[pid] = s
 		}
 	}
 	all := map[int]byte{}
 	for pid, s := range here {
-		if pid != p.PID() && !descends(here, pid, others) {
+		if pid != p.PID() && !descendsFrom(here, pid, others) {
 			all[pid] = s.state
 		}
 	}
 	return all
 }
 
-// descends reports whether the process, or one that it comes from, is one of those, or in the group of one.
-func descends(here map[int]stat, pid int, of map[int]bool) bool {
-	for s, there := here[pid]; there; s, there = here[pid] {
-		if of[pid] || of[s.group] {
+// descendsFrom reports whether the process or one of its ancestors is among roots, or in the process group of one.
+func descendsFrom(here map[int]procStat, pid int, roots map[int]bool) bool {
+	for s, ok := here[pid]; ok; s, ok = here[pid] {
+		if roots[pid] || roots[s.group] {
 			return true
 		}
 		pid = s.parent
@@ -81,18 +82,25 @@ func descends(here map[int]stat, pid int, of map[int]bool) bool {
 	return false
 }
 
-// signalStrays sends the signal to all strays until each has obeyed: there may be new ones in the meantime.
+// signalStrays sends the signal to all strays until it has taken effect on each. It scans repeatedly, because they may
+// fork in the meantime.
 func (p *Process) signalStrays(s syscall.Signal) error {
 	obeys := func(state byte) bool {
 		stopped := state == 'T' || state == 't'
-		return s == unix.SIGSTOP && (stopped || state == 'D') || s == unix.SIGCONT && !stopped
+		switch s {
+		case unix.SIGSTOP:
+			return stopped || state == 'D'
+		case unix.SIGCONT:
+			return !stopped
+		}
+		return false
 	}
-	sent := map[int]bool{} // one that waits in the kernel obeys only once it has the signal
+	sent := map[int]bool{} // a process in state D counts as stopped only once it was signalled
 	deadline := time.Now().Add(freezeTime)
 	for scan := 0; ; scan++ {
 		left := 0
 		for pid, state := range p.strays() {
-			forkedSince := s == unix.SIGCONT && scan > 0 // so it was never stopped, and there may be no end of such
+			forkedSince := s == unix.SIGCONT && scan > 0 // never stopped, and new ones may keep appearing
 			if state == 'Z' || ((sent[pid] || forkedSince) && obeys(state)) {
 				continue
 			}
@@ -106,7 +114,8 @@ func (p *Process) signalStrays(s syscall.Signal) error {
 			return nil
 		}
 		if time.Now().After(deadline) {
-			return fmt.Errorf("send %s to %s: %d processes that it started do not obey within %v", unix.SignalName(s), p.name, left, freezeTime)
+			return fmt.Errorf("send %s to %s: %d processes that it started do not obey within %v",
+				unix.SignalName(s), p.name, left, freezeTime)
 		}
 		time.Sleep(100 * time.Microsecond)
 	}

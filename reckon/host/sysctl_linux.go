@@ -25,7 +25,7 @@ func applySysctls() error {
 		// Probes listen on a well-known port; this lets them do so without a capability.
 		{"ipv4/ip_unprivileged_port_start", "0"},
 	}
-	settings = append(settings, buffers(queueLimit())...)
+	settings = append(settings, tcpBufferSettings(queueLimit())...)
 	for _, s := range settings {
 		err := os.WriteFile("/proc/sys/net/"+s.path, []byte(s.value), 0)
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -35,14 +35,13 @@ func applySysctls() error {
 	return nil
 }
 
-// buffers returns the limits of TCP's buffers, given that a packet socket's queue holds at most
-// limit bytes. Where the queue is deep, buffers are as large as a path with a large bandwidth-delay
-// product needs: 64 MB carry 10 Gbit/s over 50 ms. Where it is not (an ordinary user gets
-// net.core.rmem_max), a large send buffer would only produce bursts that overflow the switch's
-// socket: losses that nobody configured.
-func buffers(limit int) []setting {
-	const most = 64 << 20
-	receive, send := most, most
+// tcpBufferSettings returns the limits of TCP's buffers, given that a packet socket's queue holds at most limit bytes.
+// With a deep queue, the buffers suit a large bandwidth-delay product: 64 MB carry 10 Gbit/s over 50 ms. An ordinary
+// user's queue is limited to net.core.rmem_max. A large send buffer would then produce bursts that overflow the
+// switch's socket, and so cause losses that nobody configured.
+func tcpBufferSettings(limit int) []setting {
+	const maxBuffer = 64 << 20
+	receive, send := maxBuffer, maxBuffer
 	if limit < deepQueue {
 		receive, send = 6<<20, min(max(limit/2, 128<<10), 4<<20) // at most the kernel's defaults
 	}

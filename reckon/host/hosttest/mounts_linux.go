@@ -17,6 +17,7 @@ func Mounts(t testing.TB) string {
 	}
 	lines := strings.Split(strings.TrimSpace(string(b)), "\n")
 	return strings.Join(slices.DeleteFunc(lines, func(line string) bool {
-		return slices.ContainsFunc([]string{" fuse", "/docker/", "/containerd/", "/containers/"}, func(of string) bool { return strings.Contains(line, of) })
+		foreign := []string{" fuse", "/docker/", "/containerd/", "/containers/"}
+		return slices.ContainsFunc(foreign, func(marker string) bool { return strings.Contains(line, marker) })
 	}), "\n")
 }
