@@ -12,8 +12,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
-// Notes returns what a person should know about the plan before running it, none of which prevents
-// the run: what was read from files, and links that are too slow for the load.
+// Notes returns remarks on the plan that do not prevent the run: what was read from files, and links that are too slow
+// for the load.
 func Notes(p *plan.Plan) (all []string) {
 	if n, ok := p.Topology.(interface{ Notes() []string }); ok {
 		all = append(all, n.Notes()...)
@@ -28,7 +28,7 @@ func Notes(p *plan.Plan) (all []string) {
 			all = append(all, n.Notes()...)
 		}
 	}
-	return slices.Concat(all, p.ImportNotes, datasetNotes(p), upgradeNotes(p), crowded(p))
+	return slices.Concat(all, p.ImportNotes, datasetNotes(p), upgradeNotes(p), bandwidthNotes(p))
 }
 
 // datasetNotes says what the members start with.
@@ -65,12 +65,12 @@ const (
 	sampleTime = 30 * time.Second
 )
 
-// traffic is what clients have the members carry, in bits of values per second.
+// traffic is the rate at which clients write and read values, in bits per second.
 type traffic struct{ written, read float64 }
 
-// offered returns the traffic of the client's load, estimated from its beginning. A read is assumed
-// to return a value of the average written size.
-func offered(p *plan.Plan, client int) (t traffic) {
+// estimateTraffic estimates the client's traffic from the start of its load. A read is assumed to return a value of the
+// average written size.
+func estimateTraffic(p *plan.Plan, client int) (t traffic) {
 	for _, ops := range p.Streams(p.Setting, client) {
 		var bits, writes, reads, last float64
 		n := 0
@@ -95,10 +95,10 @@ func offered(p *plan.Plan, client int) (t traffic) {
 	return t
 }
 
-// crowded returns the path whose rate the load exceeds the most: between members, where every
-// written value goes from the leader to each follower, or between a client and the members that it
-// uses.
-func crowded(p *plan.Plan) []string {
+// bandwidthNotes returns a note on the path whose rate limit the load exceeds the most, if there is one. It considers
+// the paths between clients and the nodes that they use, and those between nodes, where the leader sends every written
+// value to each follower.
+func bandwidthNotes(p *plan.Plan) []string {
 	limited := false
 	for _, s := range p.Links {
 		limited = limited || s.Rate > 0
@@ -107,26 +107,27 @@ func crowded(p *plan.Plan) []string {
 		return nil
 	}
 	worst, note := 1., ""
-	look := func(path link.Path, bits float64, what string) {
+	consider := func(path link.Path, bits float64, what string) {
 		if rate := float64(p.Links[path].Rate); rate > 0 && bits/rate > worst {
 			worst = bits / rate
-			note = fmt.Sprintf("%s carries %.4g Mbit/s, and %s takes %.4g Mbit/s: operations will queue up, and time out", path, rate/1e6, what, bits/1e6)
+			note = fmt.Sprintf("%s carries %.4g Mbit/s, and %s takes %.4g Mbit/s: operations will queue up, and time out",
+				path, rate/1e6, what, bits/1e6)
 		}
 	}
 	written := 0.
 	for i, c := range p.Setting.Clients {
-		t := offered(p, i)
+		t := estimateTraffic(p, i)
 		written += t.written
 		used := p.Setting.Used(c)
 		for _, m := range used {
-			look(link.Path{From: c, To: m}, t.written/float64(len(used)), "what "+c+" writes through "+m)
-			look(link.Path{From: m, To: c}, t.read/float64(len(used)), "what "+c+" reads through "+m)
+			consider(link.Path{From: c, To: m}, t.written/float64(len(used)), "what "+c+" writes through "+m)
+			consider(link.Path{From: m, To: c}, t.read/float64(len(used)), "what "+c+" reads through "+m)
 		}
 	}
 	if !reckon.ServingOf(p.System).Leaderless {
 		for _, a := range p.Setting.Nodes {
 			for _, b := range p.Setting.Nodes {
-				look(link.Path{From: a, To: b}, written, "what a leader there sends to each follower")
+				consider(link.Path{From: a, To: b}, written, "what a leader there sends to each follower")
 			}
 		}
 	}

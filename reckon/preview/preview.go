@@ -18,14 +18,14 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
-// A Preview is a state of the network during the plan, as far as it can be known in advance: which
-// member leads when a fault strikes is known only then.
+// A Preview is a state of the network during the plan, as far as it can be predicted. The actual leader at the time of
+// an injection is not known in advance.
 type Preview struct {
 	Reachability
-	From, To time.Duration // of its first time
+	From, To time.Duration // of its first occurrence
 	Times    int           // how often it occurs
 	Details  []string      // what was injected: "cut n1 and n3 from each other"
-	Errors   []string      // of strikes that fail even on the model
+	Errors   []string      // of injections that fail even on the model
 	Quorum   string        // whether there still is one, and whose; "" where the system needs none
 }
 
@@ -34,7 +34,7 @@ type Preview struct {
 // and then the first one that does. It touches nothing real.
 func Of(p *plan.Plan) []Preview {
 	var all []Preview
-	replay(p, func(m *model, from, to time.Duration) { all = m.add(all, from, to) })
+	replay(p, func(m *model, from, to time.Duration) { all = m.recordState(all, from, to) })
 	return all
 }
 
@@ -66,13 +66,13 @@ func replay(p *plan.Plan, visit func(m *model, from, to time.Duration)) *model {
 	return m
 }
 
-// add lists the present state, or counts it again if it has been listed before.
-func (m *model) add(all []Preview, from, to time.Duration) []Preview {
+// recordState appends the current state to all, or counts it again if it is already there.
+func (m *model) recordState(all []Preview, from, to time.Duration) []Preview {
 	now := Preview{Reachability: m.reachability(), From: from, To: to, Times: 1, Errors: m.errors, Quorum: m.quorum()}
 	for _, i := range slices.Sorted(maps.Keys(m.details)) {
 		now.Details = append(now.Details, m.details[i])
 	}
-	if len(now.Details) == 0 && len(now.Errors) == 0 || from == to {
+	if (len(now.Details) == 0 && len(now.Errors) == 0) || from == to {
 		return all
 	}
 	i := slices.IndexFunc(all, func(x Preview) bool {
@@ -87,15 +87,15 @@ func (m *model) add(all []Preview, from, to time.Duration) []Preview {
 
 // A model is a Cluster without processes, hosts and links.
 type model struct {
-	plan     *plan.Plan
-	holds    map[string]map[reckon.State]int
-	overlays []*link.Matrix
-	frozen   string                  // who led before the strikes of this instant
-	states   map[string]reckon.State // before the injections of this instant; nil until the first
-	led      string                  // who led last
+	plan         *plan.Plan
+	holds        map[string]map[reckon.State]int
+	overlays     []*link.Matrix
+	frozenLeader string                  // the leader before the injections of this instant
+	states       map[string]reckon.State // before the injections of this instant; nil until the first
+	lastLeader   string                  // the most recent leader
 
-	healing map[int]func(context.Context) error // by strike
-	details map[int]string                      // by strike in effect
+	healing map[int]func(context.Context) error // by index of the injection
+	details map[int]string                      // by index of the injection, while it is in effect
 	errors  []string
 
 	acting     overlap.Injection // what the current injection has done
@@ -113,7 +113,7 @@ var (
 func (m *model) applyEnd(e plan.End) {
 	if e.Heal {
 		if heal := m.healing[e.Strike.Index]; heal != nil {
-			m.note(e.Strike, heal(context.Background()))
+			m.recordError(e.Strike, heal(context.Background()))
 			delete(m.healing, e.Strike.Index)
 			delete(m.details, e.Strike.Index)
 		}
@@ -128,7 +128,7 @@ func (m *model) applyEnd(e plan.End) {
 	m.acting = overlap.Injection{Fault: e.Strike.Fault, From: e.Strike.From, To: e.Strike.To}
 	in, err := e.Strike.Inject(context.Background(), m)
 	if err != nil {
-		m.note(e.Strike, err)
+		m.recordError(e.Strike, err)
 		return
 	}
 	m.healing[e.Strike.Index], m.details[e.Strike.Index] = in.Heal, in.Detail
@@ -137,24 +137,24 @@ func (m *model) applyEnd(e plan.End) {
 	}
 }
 
-func (m *model) note(s plan.Strike, err error) {
+func (m *model) recordError(s plan.Strike, err error) {
 	if err != nil {
 		m.errors = append(m.errors, fmt.Sprintf("%s: %v", s.Fault, err))
 	}
 }
 
-// freeze takes the snapshot that all strikes planned for one instant share.
-func (m *model) freeze() { m.frozen, m.states = m.leader(), nil }
+// freeze takes the snapshot that all injections planned for one instant share.
+func (m *model) freeze() { m.frozenLeader, m.states = m.leader(), nil }
 
-// leader returns who leads at present; "" where nobody can.
+// leader returns the current leader, or "" if no node can lead.
 func (m *model) leader() string {
-	if m.led != "" && m.electable(m.led) {
-		return m.led
+	if m.lastLeader != "" && m.electable(m.lastLeader) {
+		return m.lastLeader
 	}
 	for _, x := range m.plan.Members {
 		if m.electable(x.Name) {
-			m.led = x.Name
-			return m.led
+			m.lastLeader = x.Name
+			return m.lastLeader
 		}
 	}
 	return ""
@@ -163,12 +163,15 @@ func (m *model) leader() string {
 // electable reports whether the member can lead: it runs and, in a system that has leaders, reaches a
 // majority.
 func (m *model) electable(name string) bool {
-	return m.state(name) == reckon.Running && (m.plan.Setting.Leaderless || len(m.reached(name)) > len(m.plan.Members)/2)
+	if m.state(name) != reckon.Running {
+		return false
+	}
+	return m.plan.Setting.Leaderless || len(m.connectedNodes(name)) > len(m.plan.Members)/2
 }
 
-// reached returns the running members that the member reaches, and that reach it, itself among them.
-func (m *model) reached(name string) (all []string) {
-	overlay := m.over(link.Matrix{})
+// connectedNodes returns the running nodes that are connected to the node in both directions, including itself.
+func (m *model) connectedNodes(name string) (all []string) {
+	overlay := m.withOverlays(link.Matrix{})
 	for _, x := range m.plan.Members {
 		path := link.Path{From: name, To: x.Name}
 		if m.state(x.Name) == reckon.Running && !overlay[path].Cut && !overlay[path.Back()].Cut {
@@ -178,17 +181,19 @@ func (m *model) reached(name string) (all []string) {
 	return all
 }
 
-// quorum says who can still agree; "" where the system has no leader.
+// quorum describes whether there is still a quorum. It returns "" for a leaderless system.
 func (m *model) quorum() string {
-	of := len(m.plan.Members)
+	total := len(m.plan.Members)
 	leader := m.leader()
 	switch {
 	case m.plan.Setting.Leaderless:
 		return ""
 	case leader == "":
-		return fmt.Sprintf("no quorum: no member reaches %d of %d, so nobody leads and no write is acknowledged", of/2+1, of)
+		return fmt.Sprintf("no quorum: no member reaches %d of %d, so nobody leads and no write is acknowledged",
+			total/2+1, total)
 	}
-	return fmt.Sprintf("quorum: %s reaches %d of %d members, itself among them", leader, len(m.reached(leader)), of)
+	return fmt.Sprintf("quorum: %s reaches %d of %d members, itself among them",
+		leader, len(m.connectedNodes(leader)), total)
 }
 
 func (m *model) state(name string) reckon.State {
@@ -201,7 +206,7 @@ func (m *model) state(name string) reckon.State {
 }
 
 func (m *model) reachability() Reachability {
-	s := Reachability{Clients: m.plan.Setting.Clients, Leader: m.leader(), Overlay: m.over(link.Matrix{})}
+	s := Reachability{Clients: m.plan.Setting.Clients, Leader: m.leader(), Overlay: m.withOverlays(link.Matrix{})}
 	for _, x := range m.plan.Members {
 		s.Nodes = append(s.Nodes, x.Name)
 		switch m.state(x.Name) {
@@ -225,10 +230,10 @@ func (m *model) Nodes() (all []reckon.Node) {
 func (m *model) Instance(host string) reckon.Node { return modelNode{m, host} }
 
 func (m *model) Leader(context.Context) (reckon.Node, error) {
-	if m.frozen == "" {
+	if m.frozenLeader == "" {
 		return nil, reckon.ErrNoLeader
 	}
-	return modelNode{m, m.frozen}, nil
+	return modelNode{m, m.frozenLeader}, nil
 }
 
 func (m *model) Degrade(_ context.Context, overlay link.Matrix) (func(context.Context) error, error) {
@@ -250,10 +255,10 @@ func (m *model) Cut(ctx context.Context, paths []link.Path, _ reckon.CutMode) (f
 	return m.Degrade(ctx, link.CutPaths(paths...))
 }
 
-func (m *model) Links() link.Matrix { return m.over(m.plan.Links) }
+func (m *model) Links() link.Matrix { return m.withOverlays(m.plan.Links) }
 
-// over returns the matrix composed with all overlays.
-func (m *model) over(links link.Matrix) link.Matrix {
+// withOverlays returns the matrix composed with all overlays.
+func (m *model) withOverlays(links link.Matrix) link.Matrix {
 	for _, o := range m.overlays {
 		if sum, err := links.Then(*o); err == nil { // real links refuse what does not fit together
 			links = sum
@@ -279,23 +284,23 @@ func (n modelNode) Name() string                { return n.name }
 func (n modelNode) State() reckon.State         { return n.m.states[n.name] }
 func (n modelNode) Ready(context.Context) error { return nil }
 
-// MoveLeader has the node lead from now on.
+// MoveLeader makes the node the leader.
 func (m *model) MoveLeader(_ context.Context, to reckon.Node) (func(context.Context) error, error) {
-	m.led = to.Name()
-	return nothing, nil
+	m.lastLeader = to.Name()
+	return noopHeal, nil
 }
 
-// Administer does nothing that the model has.
+// Administer has no effect on the model.
 func (m *model) Administer(context.Context, reckon.Node, admin.Step) (func(context.Context) error, error) {
-	return nothing, nil
+	return noopHeal, nil
 }
 
-func nothing(context.Context) error { return nil }
+func noopHeal(context.Context) error { return nil }
 
 // Harm only notes its target: the model has no disks or clocks.
 func (n modelNode) Harm(context.Context, reckon.Harm) (func(context.Context) error, error) {
 	n.m.acting.Targets = append(n.m.acting.Targets, []string{n.name})
-	return nothing, nil
+	return noopHeal, nil
 }
 
 func (n modelNode) Hold(_ context.Context, s reckon.State) (func(context.Context) error, error) {

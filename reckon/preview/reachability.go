@@ -19,8 +19,8 @@ type Reachability struct {
 	Overlay link.Matrix // the overlays of all faults, composed
 }
 
-// singleHosts is how many hosts are shown one by one. Among more, those that are alike share a row.
-const singleHosts = 9
+// maxUngroupedNodes is the most nodes that get a row each. With more, equivalent nodes share a row.
+const maxUngroupedNodes = 9
 
 // String draws a row for each host that packets come from and a column for each that they go to.
 // Clients on whose paths there is no overlay are left out.
@@ -87,7 +87,7 @@ func (r Reachability) state(host string) string {
 // groups returns the hosts that are shown, grouped by row.
 func (r Reachability) groups() (groups [][]string) {
 	for _, n := range r.Nodes {
-		groups = r.join(groups, n, len(r.Nodes) > singleHosts)
+		groups = r.addToGroup(groups, n, len(r.Nodes) > maxUngroupedNodes)
 	}
 	nodes := len(groups)
 	touched := map[string]bool{}
@@ -96,15 +96,15 @@ func (r Reachability) groups() (groups [][]string) {
 	}
 	for _, c := range r.Clients {
 		if touched[c] {
-			groups = append(groups[:nodes:nodes], r.join(groups[nodes:], c, true)...)
+			groups = append(groups[:nodes:nodes], r.addToGroup(groups[nodes:], c, true)...)
 		}
 	}
 	return groups
 }
 
-// join adds the host to the first group whose hosts are like it, or to a new one.
-func (r Reachability) join(groups [][]string, host string, may bool) [][]string {
-	i := slices.IndexFunc(groups, func(g []string) bool { return may && r.alike(g[0], host) })
+// addToGroup adds the host to the first group of equivalent hosts if merge is true, and otherwise to a new group.
+func (r Reachability) addToGroup(groups [][]string, host string, merge bool) [][]string {
+	i := slices.IndexFunc(groups, func(g []string) bool { return merge && r.equivalent(g[0], host) })
 	if i < 0 {
 		return append(groups, []string{host})
 	}
@@ -112,13 +112,18 @@ func (r Reachability) join(groups [][]string, host string, may bool) [][]string 
 	return groups
 }
 
-// alike reports whether nothing would change if the two hosts swapped places.
-func (r Reachability) alike(a, b string) bool {
+// equivalent reports whether nothing would change if the two hosts swapped places.
+func (r Reachability) equivalent(a, b string) bool {
 	if r.state(a) != r.state(b) {
 		return false
 	}
 	for _, x := range slices.Concat(r.Nodes, r.Clients) {
-		if x != a && x != b && (r.Overlay[link.Path{From: a, To: x}] != r.Overlay[link.Path{From: b, To: x}] || r.Overlay[link.Path{From: x, To: a}] != r.Overlay[link.Path{From: x, To: b}]) {
+		if x == a || x == b {
+			continue
+		}
+		sameOutgoing := r.Overlay[link.Path{From: a, To: x}] == r.Overlay[link.Path{From: b, To: x}]
+		sameIncoming := r.Overlay[link.Path{From: x, To: a}] == r.Overlay[link.Path{From: x, To: b}]
+		if !sameOutgoing || !sameIncoming {
 			return false
 		}
 	}
