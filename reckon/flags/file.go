@@ -12,22 +12,21 @@ import (
 	"github.com/reckon-bench/reckon/reckon/manual"
 )
 
-// ReadFile reads a file whose name a user gave. It may be a pipe, such as the shell's <(command)
-// makes. A FIFO without a writer is an error instead of a wait, and so is a device without an end,
-// such as /dev/zero, once limit bytes have been read. The error does not include the path, because
-// the error of the flag does. Of an example that is not there it says where they are.
+// ReadFile reads a file that a user named. It may be a pipe, such as the shell's <(command). A FIFO without a writer
+// does not block. Reading more than limit bytes, as from /dev/zero, is an error. Errors omit the path, because the
+// flag's error has it. The error for a missing example says where the examples are.
 func ReadFile(path string, limit int64) ([]byte, error) {
 	f, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0) // a FIFO without a writer is empty
 	if errors.Is(err, os.ErrNotExist) && strings.HasPrefix(filepath.ToSlash(filepath.Clean(path)), "examples/") {
-		return nil, fmt.Errorf("%w; the examples are at %s", reason(err), manual.Examples)
+		return nil, fmt.Errorf("%w; the examples are at %s", withoutPath(err), manual.Examples)
 	}
 	if err != nil {
-		return nil, reason(err)
+		return nil, withoutPath(err)
 	}
 	defer f.Close()
 	text, err := io.ReadAll(io.LimitReader(f, limit+1))
 	if err != nil {
-		return nil, reason(err)
+		return nil, withoutPath(err)
 	}
 	if int64(len(text)) > limit {
 		return nil, fmt.Errorf("longer than %d bytes", limit)
@@ -35,7 +34,7 @@ func ReadFile(path string, limit int64) ([]byte, error) {
 	return text, nil
 }
 
-func reason(err error) error {
+func withoutPath(err error) error {
 	var p *os.PathError
 	if errors.As(err, &p) {
 		return p.Err

@@ -1,8 +1,7 @@
-// Package flags holds flag values with units, as reckon's users know them: a bare number is
-// milliseconds for a latency, seconds for a duration, percent for a share. Suggest words the error
-// for an unknown name.
+// Package flags provides flag values with units. A bare number means milliseconds for a latency, seconds for a duration
+// and percent for a share. Suggest returns the error for an unknown name.
 //
-// It knows no flag set of reckon's: packages that declare flags use it.
+// It has no flag set of its own. The packages that declare flags pass theirs.
 package flags
 
 import (
@@ -57,15 +56,15 @@ func ChoiceVar(fs *pflag.FlagSet, p *string, name, def string, choices []string,
 	fs.Var(&choiceValue{p, choices}, name, usage)
 }
 
-// Former lets a flag be given by the name that it had, too, which help does not list.
+// Former adds old as a hidden alias of the flag name.
 func Former(fs *pflag.FlagSet, old, name string) {
 	f := *fs.Lookup(name)
 	f.Name, f.Shorthand, f.Usage, f.Hidden = old, "", "the former name of --"+name, true
 	fs.AddFlag(&f)
 }
 
-// CountVar declares a flag that is a number from 1 to most. It is 0 unless it is given: so what is
-// given never passes for the default, which the usage describes.
+// CountVar declares a flag that is a number from 1 to most. The value is 0 unless the flag is given, so a given value
+// is never mistaken for the default. The usage should describe the default.
 func CountVar(fs *pflag.FlagSet, p *int, name string, most int, usage string) {
 	*p = 0
 	fs.Var(&countValue{p, most}, name, usage)
@@ -119,8 +118,8 @@ func (v *maybeDuration) Set(s string) error {
 	return nil
 }
 
-// longest bounds every duration, so that sums and multiples of several stay within a time.Duration.
-const longest = 8760 * time.Hour
+// maxDuration is a year. It bounds every duration, so that sums and multiples stay within a time.Duration.
+const maxDuration = 8760 * time.Hour
 
 type durationValue struct {
 	p    *time.Duration
@@ -132,7 +131,10 @@ func (v *durationValue) Type() string   { return v.kind }
 func (v *durationValue) String() string { return v.p.String() }
 
 func (v *durationValue) Set(s string) error {
-	bare := fmt.Sprintf("a bare number is %s", map[time.Duration]string{time.Millisecond: "milliseconds", time.Second: "seconds"}[v.unit])
+	bare := "a bare number is seconds"
+	if v.unit == time.Millisecond {
+		bare = "a bare number is milliseconds"
+	}
 	d, err := time.ParseDuration(s)
 	if err != nil {
 		x, ferr := strconv.ParseFloat(s, 64)
@@ -148,8 +150,8 @@ func (v *durationValue) Set(s string) error {
 	switch {
 	case d < 0:
 		return fmt.Errorf("must not be negative")
-	case d > longest:
-		return fmt.Errorf("out of range: must be at most %v", longest)
+	case d > maxDuration:
+		return fmt.Errorf("out of range: must be at most %v", maxDuration)
 	}
 	*v.p = d
 	return nil
@@ -190,8 +192,8 @@ func Size(bytes uint64) string { return (*sizeValue)(&bytes).String() }
 
 type sizeValue uint64
 
-// sizes are the units of a size, the largest first.
-var sizes = []struct {
+// sizeUnits lists the units of a size, the largest first.
+var sizeUnits = []struct {
 	name string
 	size uint64
 }{{"GiB", 1 << 30}, {"MiB", 1 << 20}, {"KiB", 1 << 10}, {"B", 1}}
@@ -199,7 +201,7 @@ var sizes = []struct {
 func (v *sizeValue) Type() string { return "size" }
 
 func (v *sizeValue) String() string {
-	for _, u := range sizes {
+	for _, u := range sizeUnits {
 		if n := uint64(*v); n >= u.size && n%u.size == 0 {
 			return strconv.FormatUint(n/u.size, 10) + u.name
 		}
@@ -219,7 +221,7 @@ func (v *sizeValue) Set(s string) error {
 // parseSize reads a size; a bare number counts units.
 func parseSize(s string, unit uint64) (uint64, bool) {
 	number := s
-	for _, u := range sizes {
+	for _, u := range sizeUnits {
 		if rest, ok := strings.CutSuffix(s, u.name); ok {
 			unit, number = u.size, rest
 			break

@@ -50,7 +50,7 @@ func sameParts(name, known string) bool {
 	a, b := strings.Split(name, "-"), strings.Split(known, "-")
 	if len(a) != len(b) {
 		joined := levenshtein.ComputeDistance(strings.Join(a, ""), strings.Join(b, ""))
-		return joined <= 1 && !within(a, b) && !within(b, a)
+		return joined <= 1 && !isSubsequence(a, b) && !isSubsequence(b, a)
 	}
 	for i := range a {
 		if negates(a[i]) != negates(b[i]) || levenshtein.ComputeDistance(a[i], b[i]) > max(1, len(a[i])/2) {
@@ -60,8 +60,8 @@ func sameParts(name, known string) bool {
 	return true
 }
 
-// within reports whether the parts are a subsequence of the others.
-func within(parts, others []string) bool {
+// isSubsequence reports whether parts is a subsequence of others.
+func isSubsequence(parts, others []string) bool {
 	for _, o := range others {
 		if len(parts) > 0 && parts[0] == o {
 			parts = parts[1:]
@@ -75,13 +75,20 @@ func negates(part string) bool {
 	return slices.Contains([]string{"no", "not", "non", "without", "disable"}, part)
 }
 
-// numberError matches how strconv words a value that is not a number.
+// numberError matches strconv's error for a value that it cannot parse.
 var numberError = regexp.MustCompile(`strconv\.Parse(Int|Uint|Float|Bool): parsing "[^"]*": [a-z ]+`)
 
-// Plain returns the text of a flag's error with what is wanted where strconv says what it did: "want a
-// whole number".
+// Plain replaces strconv's wording in a flag's error with what the flag expects, such as "want a whole number".
 func Plain(text string) string {
 	return numberError.ReplaceAllStringFunc(text, func(s string) string {
-		return map[string]string{"Int": "want a whole number", "Uint": "want a whole number from 0 up", "Float": "want a number", "Bool": "want true or false"}[numberError.FindStringSubmatch(s)[1]]
+		return expectedValues[numberError.FindStringSubmatch(s)[1]]
 	})
+}
+
+// expectedValues has Plain's text for each type that numberError captures.
+var expectedValues = map[string]string{
+	"Int":   "want a whole number",
+	"Uint":  "want a whole number from 0 up",
+	"Float": "want a number",
+	"Bool":  "want true or false",
 }

@@ -8,14 +8,13 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// BoolVar declares a flag that is on where it stands alone, and that also takes yes and no, as YAML
-// files have them.
+// BoolVar declares a flag that is true if given without a value. It also accepts yes and no, as in YAML files.
 func BoolVar(fs *pflag.FlagSet, p *bool, name string, def bool, usage string) {
 	*p = def
 	fs.VarPF((*boolValue)(p), name, "", usage).NoOptDefVal = "true"
 }
 
-// Truth reads what people write for true and false.
+// Truth parses a boolean, ignoring case. It accepts yes, y, on, no, n and off besides what strconv.ParseBool does.
 func Truth(s string) (bool, error) {
 	switch strings.ToLower(s) {
 	case "yes", "y", "on":
