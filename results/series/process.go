@@ -17,8 +17,8 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// Interruptible returns a context that is done at the first interrupt, which ends the runs under way in order.
-// A second one ends this process at once, and the runs with it.
+// Interruptible returns a context that is cancelled at the first interrupt, which shuts the current runs down cleanly.
+// A second interrupt ends this process and its runs at once.
 func Interruptible() (ctx context.Context, stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	signals, stopped := make(chan os.Signal, 4), make(chan struct{})
@@ -54,7 +54,7 @@ type Process struct {
 // An Exit is how the process of a run ended.
 type Exit struct {
 	Status int
-	Why    string   // the reason to give where it left no summary
+	Why    string   // the reason to report if it left no summary
 	Last   []string // the last lines that it printed
 }
 
@@ -86,7 +86,7 @@ func (p Process) Run(ctx context.Context) Exit {
 	return out.exit(err, late)
 }
 
-// A tail keeps the last lines of what it passes on.
+// A tail is a writer that keeps the last lines of the output that it forwards.
 type tail struct {
 	Process
 	mu    sync.Mutex

@@ -1,12 +1,11 @@
-// Package series makes runs that belong together: each by reckon as a child process, in a directory of
-// its own below one location. A series that was interrupted goes on where it was.
+// Package series executes runs that belong together. Each is a reckon child process with its own directory below one
+// location. An interrupted series resumes where it stopped.
 //
 //	s := &series.Series{Location: "runs/many", Repeats: series.Usual}
 //	err := series.All(ctx, s, plans, func(i int, r series.Run, err error) error { ... })
-//	r, err := s.One(ctx, plan) // where what is run next depends on what came of the last
+//	r, err := s.One(ctx, plan) // if the next run depends on the last result
 //
-// An inconclusive run, whose verdict is harness or which left no summary, says nothing about the store: it
-// is set aside and made again.
+// A run that is inconclusive or left no summary says nothing about the store. It is set aside and repeated.
 package series
 
 import (
@@ -25,40 +24,41 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// Usual is how often an inconclusive run is made again where nobody says otherwise.
+// Usual is the default for Series.Repeats.
 const Usual = 2
 
-// AsideDir has the runs that do not count, below the location: interrupted, or inconclusive and made again.
+// AsideDir is the directory, below the location, for runs that do not count because they were interrupted, or
+// inconclusive and repeated.
 const AsideDir = "aside"
 
-// mostAside limits how many runs of one plan are set aside.
-const mostAside = 1000
+// maxSetAside limits how many runs of one plan are set aside.
+const maxSetAside = 1000
 
-// A Series is runs below one location. Its methods are safe for concurrent use.
+// A Series is a set of runs below one location. Its methods are safe for concurrent use.
 type Series struct {
 	Location string
 	Runs     string // the directory of the runs below Location; "" for Location itself
 	Jobs     int    // runs at a time; 0 is 1
-	Repeats  int    // how often an inconclusive run is made again
-	Lab      bool   // make the runs in the lab, where an inconclusive one would only end so again
-	// Again, if not nil, is called when an inconclusive run is about to be made again. It has what One
-	// would have returned, and where below Location the run is kept now; "" if it left nothing.
+	Repeats  int    // how often an inconclusive run is repeated
+	Lab      bool   // run in the lab, where repeating an inconclusive run would not change it
+	// Again, if not nil, is called before an inconclusive run is repeated. It receives what One would have returned,
+	// and the run's new path below Location, which is "" if the run left nothing.
 	Again func(r Run, err error, aside string) error
 
-	mu sync.Mutex // held while a function of the caller's runs
+	mu sync.Mutex // held while a callback runs
 }
 
 // A Plan is one run that is to be made.
 type Plan struct {
 	Name string   // of its directory
-	Args []string // of reckon, but for the directory
-	// Elsewhere has the run only read: making it is another shard's.
+	Args []string // reckon's arguments, without the directory
+	// Elsewhere means that another shard executes the run, so it is only read here.
 	Elsewhere bool
 	Tried     int // how many of Series.Repeats are used up
 	// Start, if not nil, makes the run in place of reckon with Args.
 	Start func(ctx context.Context, dir string) Exit
-	// Counts reports whether an interrupted run counts all the same. Nil: a violation does, as another
-	// run might not show it.
+	// Counts reports whether an interrupted run still counts. If it is nil, only a run with a violation counts, because
+	// another run might not reproduce it.
 	Counts func(s results.Summary) bool
 }
 
@@ -78,10 +78,10 @@ var ErrInterrupted = errors.New("interrupted")
 // ErrElsewhere is the error of a run that another shard makes.
 var ErrElsewhere = errors.New("another shard makes it")
 
-// ErrEnough ends a series without being its error.
+// ErrEnough can be returned by the callback of All to end the series without an error.
 var ErrEnough = errors.New("no further run is needed")
 
-// An Error says why there is no run.
+// An Error says why a run has no result.
 type Error struct {
 	Dir string
 	Why string // "left no summary: exit status 2, after: panic"
@@ -90,9 +90,9 @@ type Error struct {
 
 func (e *Error) Error() string { return "run " + e.Dir + ": it " + e.Why }
 
-// All makes the runs of the plans, Jobs at a time, and calls done with each and with what belongs to its
-// plan, one at a time. A plan is taken when a run can begin, and never while done is running. The first
-// error that done returns ends the series once the runs under way have ended, and so does the end of ctx.
+// All executes the plans, Jobs at a time, and calls done with each plan's value and run, one call at a time. It takes
+// the next plan when a run can begin, and never while done is running. The first error from done, or the end of ctx,
+// ends the series once the current runs have finished.
 func All[T any](ctx context.Context, s *Series, plans iter.Seq2[T, Plan], done func(T, Run, error) error) error {
 	next, stop := iter.Pull2(plans)
 	defer stop()
@@ -129,8 +129,8 @@ func All[T any](ctx context.Context, s *Series, plans iter.Seq2[T, Plan], done f
 	return ended
 }
 
-// One makes the run of the plan, unless an earlier call did, and again while it is inconclusive. Its error is
-// ErrInterrupted, ErrElsewhere or an *Error. When ctx ends, the run ends in order, and keeps its record.
+// One executes the plan unless an earlier call did, and repeats it while it is inconclusive. Its error is
+// ErrInterrupted, ErrElsewhere or an *Error. When ctx ends, the run shuts down cleanly and keeps its record.
 func (s *Series) One(ctx context.Context, p Plan) (Run, error) {
 	r, there := s.Made(p)
 	switch {
@@ -143,28 +143,29 @@ func (s *Series) One(ctx context.Context, p Plan) (Run, error) {
 	}
 	_, err := s.SetAside(p.Name) // what was interrupted, or inconclusive
 	for tried := p.Tried; err == nil; tried++ {
-		var ended error
-		if r, ended = s.make(ctx, p); !inconclusive(r, ended) || tried >= s.repeats() || ctx.Err() != nil {
-			return r, ended
+		var runErr error
+		r, runErr = s.runOnce(ctx, p)
+		if !isInconclusive(r, runErr) || tried >= s.repeats() || ctx.Err() != nil {
+			return r, runErr
 		}
-		err = s.again(r, ended)
+		err = s.prepareRepeat(r, runErr)
 	}
 	return r, &Error{r.Dir, "cannot be made: " + err.Error(), Exit{Status: -1}}
 }
 
-// again sets an inconclusive run aside.
-func (s *Series) again(r Run, ended error) error {
+// prepareRepeat sets an inconclusive run aside, and calls s.Again.
+func (s *Series) prepareRepeat(r Run, runErr error) error {
 	where, err := s.SetAside(r.Name)
 	if err != nil || s.Again == nil {
 		return err
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.Again(r, ended, where)
+	return s.Again(r, runErr, where)
 }
 
-func inconclusive(r Run, err error) bool {
-	return errors.As(err, new(*Error)) || err == nil && r.Summary.Verdict == results.StatusHarness
+func isInconclusive(r Run, err error) bool {
+	return errors.As(err, new(*Error)) || (err == nil && r.Summary.Verdict == results.StatusHarness)
 }
 
 func (s *Series) repeats() int {
@@ -174,13 +175,14 @@ func (s *Series) repeats() int {
 	return s.Repeats
 }
 
-// Made returns the plan's run if an earlier call made it. One that was inconclusive has to be made again,
-// unless the series repeats none.
+// Made returns the plan's run if an earlier call completed it. An inconclusive run counts only if the series does not
+// repeat runs.
 func (s *Series) Made(p Plan) (r Run, ok bool) {
 	r = Run{Plan: p, Dir: filepath.Join(s.Location, s.Runs, p.Name)}
 	var err error
 	r.Summary, err = Summary(r.Dir)
-	return r, err == nil && p.counts(r.Summary) && (r.Summary.Verdict != results.StatusHarness || s.repeats() == 0)
+	needsRepeat := r.Summary.Verdict == results.StatusHarness && s.repeats() != 0
+	return r, err == nil && p.counts(r.Summary) && !needsRepeat
 }
 
 // Missing returns how many of the plans' runs are still to be made here.
@@ -204,8 +206,8 @@ func (p Plan) counts(s results.Summary) bool {
 	return s.Verdict == results.StatusInvalid
 }
 
-// make makes the run once.
-func (s *Series) make(ctx context.Context, p Plan) (Run, error) {
+// runOnce executes the plan without repeating it.
+func (s *Series) runOnce(ctx context.Context, p Plan) (Run, error) {
 	r := Run{Plan: p, Dir: filepath.Join(s.Location, s.Runs, p.Name), New: true, Began: time.Now()}
 	start := p.Start
 	if start == nil {
@@ -216,14 +218,14 @@ func (s *Series) make(ctx context.Context, p Plan) (Run, error) {
 	exit := start(ctx, r.Dir)
 	r.Took = time.Since(r.Began)
 	sum, err := Summary(r.Dir)
-	_, missing := os.Stat(filepath.Join(r.Dir, results.ReportFile)) // it is written last
+	_, reportErr := os.Stat(filepath.Join(r.Dir, results.ReportFile)) // it is written last
 	r.Summary = sum
 	switch {
-	case ctx.Err() != nil && (err != nil || missing != nil || !p.counts(sum)):
+	case ctx.Err() != nil && (err != nil || reportErr != nil || !p.counts(sum)):
 		return r, ErrInterrupted
 	case err != nil:
 		return r, &Error{r.Dir, "left no summary: " + exit.Why, exit}
-	case missing != nil:
+	case reportErr != nil:
 		return r, &Error{r.Dir, "left no report: " + exit.Why, exit}
 	}
 	return r, nil
@@ -246,8 +248,7 @@ func Summary(path string) (s results.Summary, err error) {
 	return dir.ReadSummary()
 }
 
-// SetAside moves the run of that name, if there is one, to those that do not count, and returns where below
-// Location it is kept.
+// SetAside moves the named run, if it exists, into AsideDir, and returns its new path below Location.
 func (s *Series) SetAside(name string) (where string, err error) {
 	from := filepath.Join(s.Location, s.Runs, name)
 	if _, err := os.Lstat(from); errors.Is(err, fs.ErrNotExist) {
@@ -256,7 +257,7 @@ func (s *Series) SetAside(name string) (where string, err error) {
 	if err := os.MkdirAll(filepath.Join(s.Location, AsideDir, name), 0o777); err != nil {
 		return "", fmt.Errorf("set aside %s: %w", name, err)
 	}
-	for i := 1; i <= mostAside; i++ {
+	for i := 1; i <= maxSetAside; i++ {
 		where = filepath.Join(AsideDir, name, fmt.Sprint(i))
 		to := filepath.Join(s.Location, where)
 		if _, err := os.Lstat(to); errors.Is(err, fs.ErrNotExist) {
@@ -266,5 +267,5 @@ func (s *Series) SetAside(name string) (where string, err error) {
 			return where, nil
 		}
 	}
-	return "", fmt.Errorf("set aside %s: it has %d runs already", name, mostAside)
+	return "", fmt.Errorf("set aside %s: it has %d runs already", name, maxSetAside)
 }
