@@ -17,12 +17,12 @@ import (
 // followEvery is how often Follow looks for new operations: about as often as they are written.
 const followEvery = 200 * time.Millisecond
 
-// Follow hands out the operations of a run while it is recorded, each once its line is whole, until
+// Follow calls do for each operation of a run that is being recorded, as soon as its line is complete. It returns when
 // ctx ends or do returns an error.
 func Follow(ctx context.Context, d *results.Dir, do func(*history.Op) error) error {
 	var (
 		f     *os.File
-		lines []byte // that have not been handed out
+		lines []byte // read, but not yet passed to do
 		block = make([]byte, 1<<18)
 	)
 	for {

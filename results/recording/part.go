@@ -26,8 +26,8 @@ func Size(d *results.Dir) (bytes int64) {
 	return bytes
 }
 
-// Part returns the i-th of n parts of the history, packed: what was done to some of its keys, and to several
-// keys at once. Each member's account of its changes is as complete as that of the whole history.
+// Part returns the i-th of n parts of the history, packed. A part has the operations and changes of some keys, and all
+// those that concern several keys. A node's change history is complete in the part if it is complete in the whole.
 func (r *Recording) Part(i, n int) (*history.History, error) {
 	h := &history.History{Events: slices.Clone(r.sparse.Events)}
 	_, err := readPart(r, results.OpsFile, i, n, func(in io.Reader) (err error) {
@@ -37,32 +37,32 @@ func (r *Recording) Part(i, n int) (*history.History, error) {
 	if err != nil {
 		return nil, err
 	}
-	all, err := readPart(r, results.ChangesFile, i, n, func(in io.Reader) (err error) {
+	unaccounted, err := readPart(r, results.ChangesFile, i, n, func(in io.Reader) (err error) {
 		h.Changes, _, err = history.ReadLines[history.Change](in)
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
-	by := map[string]int{}
+	byMember := map[string]int{}
 	for i := range h.Changes {
-		by[h.Changes[i].Member]++
+		byMember[h.Changes[i].Member]++
 	}
 	for _, e := range h.Events {
 		if e.Kind == history.Collected {
-			all -= e.Changes()
+			unaccounted -= e.Changes()
 		}
 	}
 	for i, e := range h.Events {
-		if e.Kind == history.Collected && all == 0 {
+		if e.Kind == history.Collected && unaccounted == 0 {
 			h.Events[i].Data = maps.Clone(e.Data)
-			h.Events[i].Data["changes"] = float64(by[e.Subject])
+			h.Events[i].Data["changes"] = float64(byMember[e.Subject])
 		}
 	}
 	return h, nil
 }
 
-// readPart reads a part of a file's lines, and returns how many the file has.
+// readPart passes the lines of part i of n to read, and returns the number of lines in the whole file.
 func readPart(r *Recording, name string, i, n int, read func(io.Reader) error) (lines int, err error) {
 	f, err := results.OpenRegular(r.dir.Path(name))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -72,21 +72,21 @@ func readPart(r *Recording, name string, i, n int, read func(io.Reader) error) (
 		return 0, err
 	}
 	defer f.Close()
-	s := sieve{in: bufio.NewReaderSize(f, 1<<18), part: uint32(i), parts: uint32(n)}
+	s := partReader{in: bufio.NewReaderSize(f, 1<<18), part: uint32(i), parts: uint32(n)}
 	err = read(&s)
 	return s.lines, err
 }
 
-// A sieve reads the lines of which the key belongs to a part.
-type sieve struct {
+// A partReader passes on only the lines that belong to one part.
+type partReader struct {
 	in          *bufio.Reader
 	part, parts uint32
 	lines       int
-	rest        []byte // of a line that was kept
+	rest        []byte // the unread rest of the current line
 	err         error
 }
 
-func (s *sieve) Read(to []byte) (n int, err error) {
+func (s *partReader) Read(to []byte) (n int, err error) {
 	for n < len(to) {
 		if len(s.rest) == 0 {
 			if s.err != nil {
@@ -104,7 +104,7 @@ func (s *sieve) Read(to []byte) (n int, err error) {
 }
 
 // next reads lines up to one that is kept.
-func (s *sieve) next() {
+func (s *partReader) next() {
 	for s.err == nil {
 		var line []byte
 		if line, s.err = s.in.ReadSlice('\n'); s.err == bufio.ErrBufferFull {
@@ -123,20 +123,21 @@ func (s *sieve) next() {
 	}
 }
 
-// keyOf returns the key of an operation or change, and whether it concerns no other. Field names are only found
-// as such: within a string, quotes are escaped.
+// keyOf returns the key of an operation or change, and whether it is the only key. Searching for a quoted field name is
+// safe, because quotes within strings are escaped.
 func keyOf(line []byte) (key []byte, one bool) {
 	if bytes.Contains(line, []byte(`"txn":`)) {
 		return nil, false
 	}
 	if _, rest, ok := bytes.Cut(line, []byte(`"key":"`)); ok {
-		if key, _, ok = bytes.Cut(rest, []byte{'"'}); ok && !slices.ContainsFunc(key, func(c byte) bool { return c == '\\' || c >= 0x80 }) {
+		needsDecoding := func(c byte) bool { return c == '\\' || c >= 0x80 }
+		if key, _, ok = bytes.Cut(rest, []byte{'"'}); ok && !slices.ContainsFunc(key, needsDecoding) {
 			return key, true
 		}
 	}
-	var of struct{ Key string }
-	if json.Unmarshal(line, &of) != nil {
-		return nil, false // who reads it says what is wrong
+	var decoded struct{ Key string }
+	if json.Unmarshal(line, &decoded) != nil {
+		return nil, false // keep the line, so that its parser reports the error
 	}
-	return []byte(of.Key), true
+	return []byte(decoded.Key), true
 }

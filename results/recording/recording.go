@@ -41,11 +41,11 @@ func (r *Recording) Events() []history.Event { return r.sparse.Events }
 // Err returns the first error of reading, which ended the sequence in which it occurred.
 func (r *Recording) Err() error { return r.err }
 
-// Ops yields the operations, each with its place.
+// Ops yields the operations, each with its index.
 func (r *Recording) Ops() iter.Seq2[int32, *history.Op] {
 	return func(yield func(int32, *history.Op) bool) {
 		i := int32(-1)
-		for o := range lines(r, results.OpsFile, history.EachOp) {
+		for o := range decodeLines(r, results.OpsFile, history.EachOp) {
 			if i++; !yield(i, o) {
 				return
 			}
@@ -53,14 +53,14 @@ func (r *Recording) Ops() iter.Seq2[int32, *history.Op] {
 	}
 }
 
-// Changes yields the store's own account of its changes.
+// Changes yields the store's change history.
 func (r *Recording) Changes() iter.Seq[*history.Change] {
-	return lines(r, results.ChangesFile, history.EachLine[history.Change])
+	return decodeLines(r, results.ChangesFile, history.EachLine[history.Change])
 }
 
 // Notices yields what watch streams received.
 func (r *Recording) Notices() iter.Seq[*history.Notice] {
-	return lines(r, results.WatchesFile, history.EachLine[history.Notice])
+	return decodeLines(r, results.WatchesFile, history.EachLine[history.Notice])
 }
 
 // Lines returns how many lines there are of operations, changes and notices, by file. It reads those files that
@@ -81,11 +81,11 @@ func (r *Recording) Lines() map[string]int {
 	return r.counts
 }
 
-// errEnough ends reading when nobody wants more.
-var errEnough = errors.New("enough")
+// errStopIteration ends reading when the consumer of a sequence stops.
+var errStopIteration = errors.New("enough")
 
-// lines yields what is in the file; nothing where there is none, and no last line that was cut off.
-func lines[T any](r *Recording, name string, each func(io.Reader, func(*T) error) (bool, error)) iter.Seq[*T] {
+// decodeLines yields the records in the file. A missing file has none, and a truncated last line is skipped.
+func decodeLines[T any](r *Recording, name string, each func(io.Reader, func(*T) error) (bool, error)) iter.Seq[*T] {
 	return func(yield func(*T) bool) {
 		f, err := results.OpenRegular(r.dir.Path(name))
 		if errors.Is(err, fs.ErrNotExist) {
@@ -97,7 +97,7 @@ func lines[T any](r *Recording, name string, each func(io.Reader, func(*T) error
 			defer f.Close()
 			_, err = each(f, func(t *T) error {
 				if n++; !yield(t) {
-					return errEnough
+					return errStopIteration
 				}
 				return nil
 			})
@@ -105,7 +105,7 @@ func lines[T any](r *Recording, name string, each func(io.Reader, func(*T) error
 		if err == nil {
 			r.counts[name] = n
 		}
-		if err != nil && !errors.Is(err, errEnough) && r.err == nil {
+		if err != nil && !errors.Is(err, errStopIteration) && r.err == nil {
 			r.err = fmt.Errorf("read history: %s: %w", r.dir.Path(name), err)
 		}
 	}
