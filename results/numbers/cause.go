@@ -144,7 +144,7 @@ func actedOnMember(s results.Summary, k results.Strike, member string) bool {
 // cutFromLeader reports whether the fault cut the leader off from only some members, including this one.
 func cutFromLeader(s results.Summary, k results.Strike, member string) bool {
 	return k.Did.Rest == "" && slices.Contains(k.Did.From, member) &&
-		slices.Contains(k.Did.Hosts, s.Leaders.At(*k.Acted))
+		slices.Contains(k.Did.Hosts, lastLeader(s.Leaders, *k.Acted))
 }
 
 // commandNear returns the index of the last typed command that began or ended about when the outage began, or -1. The

@@ -94,6 +94,11 @@ func ownOutages(s results.Summary, p part, wider []results.Downtime) (all []resu
 	}
 	unlisted, unlistedFor := 0, 0.0
 	strikes := sync.OnceValue(func() *strikeIndex { return newStrikeIndex(s.Strikes) })
+	total, widerByTime := s.Unavailability.Total(), newDowntimeIndex(wider)
+	pauses := map[float64]results.Pause{} // by the start of their outage
+	for _, pause := range p.Pauses {
+		pauses[pause.From] = pause
+	}
 	for i, at := range slices.Concat(p.Outages, p.Possible) {
 		d := results.Downtime{
 			Scope: p.scope, Kind: p.Kind, From: at[0], Length: 1e3 * (at[1] - at[0]), Lasted: at[1] >= s.LoadEnd,
@@ -105,11 +110,14 @@ func ownOutages(s results.Summary, p part, wider []results.Downtime) (all []resu
 		failed := d.From
 		if p.scope == results.OfMember {
 			failed = addAbsence(s, p.Part, i, &d)
-		} else {
-			addLoadPauses(s, p, &d)
+		} else if pause, ok := pauses[d.From]; ok {
+			addLoadPause(s, pause, &d)
+		}
+		if i < len(p.Answered) && p.Answered[i] >= minAnsweredShare {
+			d.Answered = p.Answered[i]
 		}
 		switch {
-		case !coveredByWider(s, p, d, wider):
+		case !withinShortGap(s, total, p, d) && !coveredByWider(p, d, widerByTime):
 			strikes().explain(s, &d, failed, *p.Usual)
 			all = append(all, d)
 		case !d.Possibly:
@@ -124,16 +132,23 @@ func ownOutages(s results.Summary, p part, wider []results.Downtime) (all []resu
 	return all
 }
 
-// coveredByWider reports whether the outage of the part is the same event as one of a wider part.
-func coveredByWider(s results.Summary, p part, d results.Downtime, wider []results.Downtime) bool {
-	total := s.Unavailability.Total()
+// withinShortGap reports whether a member's outage coincides with a gap of all clients that was too short to be an
+// outage. total is the service of all clients.
+func withinShortGap(s results.Summary, total results.Gap, p part, d results.Downtime) bool {
 	onlyShortGaps := total.Usual != nil && !total.Outage() && len(s.Unavailability.Slow) == 0
-	if p.scope == results.OfMember && onlyShortGaps && d.Length-results.Overlap(d.Span(), total.At) < *p.Usual {
-		return true // nobody was served, for less than an outage
+	return p.scope == results.OfMember && onlyShortGaps && d.Length-results.Overlap(d.Span(), total.At) < *p.Usual
+}
+
+// coveredByWider reports whether the outage of the part is the same event as one of a wider part: less than the part's
+// minimum outage length lies outside that one.
+func coveredByWider(p part, d results.Downtime, wider *downtimeIndex) bool {
+	candidates := wider.all
+	if d.Length >= *p.Usual { // else even an outage at another time would do
+		candidates = wider.touching(d.Span())
 	}
 	covered := func(kind string) bool {
 		narrowed := p.only(kind, p.Gap)
-		return slices.ContainsFunc(wider, func(w results.Downtime) bool {
+		return slices.ContainsFunc(candidates, func(w results.Downtime) bool {
 			overlap := results.Overlap(d.Span(), w.Span())
 			if overlap > 0 {
 				overlap += d.Idle

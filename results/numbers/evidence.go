@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"sort"
 
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -127,18 +128,16 @@ func (r *Reading) Unsent(s results.Summary, d results.Downtime) (ms float64) {
 	if !ofMemberWrites || s.Outages.LocalReads || m < 0 {
 		return 0
 	}
-	times := []float64{d.From, d.To()}
-	for i, o := range r.H.Rows() {
-		if at := r.Since(o.Due); d.From < at && at < d.To() && o.Kind == history.Write {
-			if _, via := r.H.Hosts(i); via == d.Of {
-				times = append(times, at)
-			}
+	times := []float64{d.From}
+	for _, o := range r.sentTo(d.Of, d.From, d.To()) {
+		if at := r.Since(o.Due); at > d.From && o.Kind == history.Write {
+			times = append(times, at)
 		}
 	}
-	slices.Sort(times)
+	times = append(times, d.To())
 	for i, to := range times[1:] {
 		idle := 1e3 * (to - times[i])
-		if idle-results.Overlap([2]float64{times[i], to}, s.Outages.Members[m].Unable...) >= minPauseMillis {
+		if idle-overlapSorted([2]float64{times[i], to}, s.Outages.Members[m].Unable) >= minPauseMillis {
 			ms = max(ms, stats.Round(idle, 3))
 		}
 	}
@@ -161,21 +160,36 @@ func (r *Reading) Failing(s results.Summary, d results.Downtime) (members []stri
 func (r *Reading) isShownDown(s results.Summary, m results.Part, at float64) bool {
 	const lookback, minUnanswered = 3.0, 3 // seconds, operations
 	contains := func(span [2]float64) bool { return span[0] < at && at < span[1] }
-	if askedOften(s, m) || slices.ContainsFunc(m.Unable, contains) {
+	if askedOften(s, m) || slices.ContainsFunc(spansTouching(m.Unable, [2]float64{at, at}), contains) {
 		return true
 	}
-	return s.Leaders.At(at) != m.Name && r.countUnanswered(m.Name, at-lookback, at) >= minUnanswered
+	return lastLeader(s.Leaders, at) != m.Name && r.countUnanswered(m.Name, at-lookback, at) >= minUnanswered
 }
 
 // countUnanswered counts the operations sent to the member that were due in [from, to) and were not acknowledged by the
 // end of that span.
 func (r *Reading) countUnanswered(member string, from, to float64) (n int) {
-	for i, o := range r.H.Rows() {
-		if at := r.Since(o.Due); from <= at && at < to && (o.Outcome != history.OK || r.Since(o.Return) > to) {
-			if _, via := r.H.Hosts(i); via == member {
-				n++
-			}
+	for _, o := range r.sentTo(member, from, to) {
+		if o.Outcome != history.OK || r.Since(o.Return) > to {
+			n++
 		}
 	}
 	return n
+}
+
+// sentTo returns the operations that were sent to the member and were due in [from, to), in the order of their due
+// times. The first call for a member indexes its operations.
+func (r *Reading) sentTo(member string, from, to float64) []*history.Row {
+	ops, indexed := r.opsByMember[member]
+	if !indexed {
+		for i, o := range r.H.Rows() {
+			if _, via := r.H.Hosts(i); via == member {
+				ops = append(ops, o)
+			}
+		}
+		slices.SortFunc(ops, func(a, b *history.Row) int { return cmp.Compare(a.Due, b.Due) })
+		r.opsByMember[member] = ops
+	}
+	ops = ops[sort.Search(len(ops), func(i int) bool { return r.Since(ops[i].Due) >= from }):]
+	return ops[:sort.Search(len(ops), func(i int) bool { return r.Since(ops[i].Due) >= to })]
 }

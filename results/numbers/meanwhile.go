@@ -3,6 +3,7 @@ package numbers
 import (
 	"math"
 	"slices"
+	"sort"
 
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
@@ -43,7 +44,8 @@ func sparedMembers(s results.Summary, d results.Downtime) (members []string) {
 		return nil
 	}
 	for _, m := range s.Outages.Members {
-		if m.Ops.OK > 0 && results.Overlap(d.Span(), slices.Concat(m.Outages, m.Possible, m.Unable)...) == 0 {
+		at := d.Span()
+		if m.Ops.OK > 0 && overlapSorted(at, m.Outages)+overlapSorted(at, m.Possible)+overlapSorted(at, m.Unable) == 0 {
 			members = append(members, m.Name)
 		}
 	}
@@ -53,8 +55,8 @@ func sparedMembers(s results.Summary, d results.Downtime) (members []string) {
 // addQuorumLoss sets how long there was no majority and no leader in an outage of the load under several faults.
 func addQuorumLoss(s results.Summary, d *results.Downtime) {
 	if len(d.Others) > 0 && d.Scope != results.OfMember && !s.Outages.LocalReads {
-		d.NoMajority = results.Overlap(d.Span(), s.Outages.NoMajority...)
-		d.NoLeader = results.Overlap(d.Span(), noLeader(s.Leaders.List, s.LoadEnd)...)
+		d.NoMajority = overlapSorted(d.Span(), s.Outages.NoMajority)
+		d.NoLeader = leaderlessMillis(s, d.Span())
 	}
 }
 
@@ -76,7 +78,8 @@ func effectLingers(s results.Summary, k results.Strike, d results.Downtime) bool
 			return healedLater && *other.Healed <= d.From && affects(other, m.Name)
 		}
 		counts := k.Hit() != nil || !slices.ContainsFunc(s.Strikes, hitLater) // a restart may take long by itself
-		return counts && affects(k, m.Name) && slices.ContainsFunc(m.Outages, stillDown)
+		return counts && affects(k, m.Name) &&
+			slices.ContainsFunc(spansTouching(m.Outages, [2]float64{*k.Acted - 1, *k.Healed}), stillDown)
 	})
 }
 
@@ -126,7 +129,8 @@ func hasAmbiguousCause(s results.Summary, d results.Downtime) bool {
 
 // followsOutage reports whether an outage of all clients had ended just before that time.
 func followsOutage(s results.Summary, at float64) bool {
-	return slices.ContainsFunc(s.Unavailability.Outages, func(o results.Outage) bool {
+	recent := outagesTouching(s.Unavailability.Outages, [2]float64{at - results.JustThen, at})
+	return slices.ContainsFunc(recent, func(o results.Outage) bool {
 		return o.At[1] <= at && at-o.At[1] < results.JustThen
 	})
 }
@@ -138,7 +142,7 @@ func Unfelt(s results.Summary) (spans [][2]float64) {
 		return nil
 	}
 	for _, at := range unionSpans(s.LoadEnd, noLeader(s.Leaders.List, s.LoadEnd), s.Outages.NoMajority) {
-		for _, o := range s.Unavailability.Outages {
+		for _, o := range outagesTouching(s.Unavailability.Outages, at) {
 			if o.At[0] < at[1] && at[0] < o.At[1] {
 				spans, at[0] = append(spans, [2]float64{at[0], o.At[0]}), o.At[1]
 			}
@@ -151,23 +155,16 @@ func Unfelt(s results.Summary) (spans [][2]float64) {
 // minPauseMillis is the shortest time without operations that is worth reporting.
 const minPauseMillis = 1000
 
-// addLoadPauses sets how long the load paused during and before an outage, and the share of operations answered in it.
-func addLoadPauses(s results.Summary, p part, d *results.Downtime) {
-	if i := slices.IndexFunc(p.Pauses, func(x results.Pause) bool { return x.From == d.From }); i >= 0 {
-		// Without a leader or a majority the store was down, whether or not operations were due.
-		noQuorum := results.Overlap(d.Span(), noLeader(s.Leaders.List, s.LoadEnd)...)
-		if !s.Outages.LocalReads {
-			noQuorum = max(noQuorum, results.Overlap(d.Span(), s.Outages.NoMajority...))
-		}
-		d.Unseen = p.Pauses[i].Before
-		if idle := min(p.Pauses[i].In, d.Length-noQuorum); idle >= minPauseMillis {
-			d.Idle = stats.Round(idle, 3)
-		}
+// addLoadPause sets how long the load paused during and before an outage.
+func addLoadPause(s results.Summary, pause results.Pause, d *results.Downtime) {
+	// Without a leader or a majority the store was down, whether or not operations were due.
+	noQuorum := leaderlessMillis(s, d.Span())
+	if !s.Outages.LocalReads {
+		noQuorum = max(noQuorum, overlapSorted(d.Span(), s.Outages.NoMajority))
 	}
-	for i, share := range p.Answered {
-		if p.Outages[i][0] == d.From && share >= minAnsweredShare {
-			d.Answered = share
-		}
+	d.Unseen = pause.Before
+	if idle := min(pause.In, d.Length-noQuorum); idle >= minPauseMillis {
+		d.Idle = stats.Round(idle, 3)
 	}
 }
 
@@ -184,14 +181,21 @@ func alreadyDown(s results.Summary, d results.Downtime) (members []string) {
 	if !d.Heal && !d.Amid {
 		since = min(since, *s.Strikes[*d.Strike].Acted)
 	}
-	spansStart := func(at [2]float64) bool { return at[0] < since-results.JustThen && at[1] > d.From+inFlightMargin }
+	// covering returns the index of the span that began well before since and outlasted the outage's start, or -1.
+	covering := func(spans [][2]float64) int {
+		i := sort.Search(len(spans), func(i int) bool { return spans[i][1] > d.From+inFlightMargin })
+		if i == len(spans) || spans[i][0] >= since-results.JustThen {
+			return -1
+		}
+		return i
+	}
 	for _, m := range s.Outages.Members {
-		i := slices.IndexFunc(m.Outages, spansStart) // outages come first among the absences
+		i := covering(m.Outages) // outages come first among the absences
 		if i < 0 || i >= len(m.Absences) || m.Absences[i].Failed >= since {
 			continue
 		}
-		sameKind := d.Kind != "reads" || (m.Reads != nil && slices.ContainsFunc(m.Reads.Outages, spansStart))
-		if slices.ContainsFunc(m.Unable, spansStart) || (sameKind && !unaskedAt(m.Absences[i], d.From)) {
+		sameKind := d.Kind != "reads" || (m.Reads != nil && covering(m.Reads.Outages) >= 0)
+		if covering(m.Unable) >= 0 || (sameKind && !unaskedAt(m.Absences[i], d.From)) {
 			members = append(members, m.Name)
 		}
 	}

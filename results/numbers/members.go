@@ -3,6 +3,7 @@ package numbers
 import (
 	"cmp"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -19,11 +20,12 @@ func (r *Reading) absences(member outage.Part, unable, readGaps [][2]float64) (a
 	for _, o := range slices.Concat(member.Reads.Outages, member.Reads.Possible) {
 		failing = append(failing, r.span(o))
 	}
+	failing = unionSpans(forever, failing)
 	// In the other gaps the member was just not asked.
-	readGaps = slices.DeleteFunc(readGaps, func(at [2]float64) bool { return results.Overlap(at, failing...) == 0 })
+	readGaps = slices.DeleteFunc(readGaps, func(at [2]float64) bool { return overlapSorted(at, failing) == 0 })
 	for _, o := range slices.Concat(member.Outages, member.Possible) {
 		at, widest := r.span(o), [2]float64{r.Since(o.From - o.Sooner), r.Since(o.To + o.Later)}
-		for _, span := range longUnable {
+		for _, span := range spansTouching(longUnable, widest) {
 			if o.Outage && span[0] <= at[1] && at[0] <= span[1] {
 				at = [2]float64{max(widest[0], min(at[0], span[0])), min(widest[1], max(at[1], span[1]))}
 			}
@@ -31,13 +33,13 @@ func (r *Reading) absences(member outage.Part, unable, readGaps [][2]float64) (a
 		from, to := r.instantAt(at[0]), r.instantAt(at[1])
 		noReads := 0.0
 		if readGaps != nil { // it answers none while it is unable to serve
-			noReads = stats.Round(results.Overlap(r.span(o), readGaps...)+1e3*(at[1]-at[0])-Millis(o.Length()), 3)
+			noReads = stats.Round(overlapSorted(r.span(o), readGaps)+1e3*(at[1]-at[0])-Millis(o.Length()), 3)
 		}
 		all = append(all, results.Absence{
 			From: at[0], To: at[1], Widest: widest, Failed: r.Since(o.Failed), Unasked: Millis(o.Unasked),
 			Kept:   Millis(r.state.noMajority.totalWithin(member.Name, from, to)),
 			After:  Millis(r.state.timeSinceRejoin(member.Name, from, to)),
-			Unable: results.Overlap(at, unable...), NoReads: noReads,
+			Unable: overlapSorted(at, unable), NoReads: noReads,
 		})
 		if o.Unasked > 0 {
 			all[len(all)-1].UnaskedFrom = r.Since(o.UnaskedFrom)
@@ -128,6 +130,7 @@ func kindOutages(s results.Summary, m *results.Part, kind string, g, ofAll *resu
 	if ofAll != nil {
 		known = unionSpans(s.LoadEnd, known, ofAll.Outages)
 	}
+	strikes := sync.OnceValue(func() *strikeIndex { return newStrikeIndex(s.Strikes) })
 	totalOutside := 0.0
 	unlisted := results.Overlap([2]float64{0, s.LoadEnd}, unionSpans(s.LoadEnd, g.Outages, surelyDown(s, *m))...)
 	for _, at := range g.Outages {
@@ -135,12 +138,12 @@ func kindOutages(s results.Summary, m *results.Part, kind string, g, ofAll *resu
 		d := results.Downtime{
 			Scope: results.OfMember, Of: m.Name, Kind: kind,
 			From: at[0], Length: 1e3 * (at[1] - at[0]), Lasted: at[1] >= s.LoadEnd,
-			Unable: results.Overlap(at, m.Unable...),
+			Unable: overlapSorted(at, m.Unable),
 		}
-		outside := d.Length - results.Overlap(at, known...)
+		outside := d.Length - overlapSorted(at, known)
 		totalOutside += outside
 		if 2*outside >= d.Length || outside >= minOutageMillis {
-			explain(s, &d, d.From+*g.Usual/1e3, *g.Usual)
+			strikes().explain(s, &d, d.From+*g.Usual/1e3, *g.Usual)
 			all = append(all, d)
 			unlisted -= d.Length
 		}
@@ -163,7 +166,7 @@ func surelyDown(s results.Summary, m results.Part) [][2]float64 {
 // less than a second remains.
 func unaskedMillis(a results.Absence, unable [][2]float64) float64 {
 	at := [2]float64{a.UnaskedFrom, a.UnaskedFrom + a.Unasked/1e3}
-	if ms := stats.Round(a.Unasked-results.Overlap(at, unable...), 3); ms >= minPauseMillis {
+	if ms := stats.Round(a.Unasked-overlapSorted(at, unable), 3); ms >= minPauseMillis {
 		return ms
 	}
 	return 0

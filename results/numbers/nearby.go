@@ -10,18 +10,82 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
+// An intervalTree finds the intervals that overlap a given one.
+type intervalTree[T cmp.Ordered] struct {
+	intervals [][2]T // sorted by start
+	// latestEnd is an implicit search tree: the middle of each range of intervals holds the latest end in that range.
+	latestEnd []T
+}
+
+// newIntervalTree indexes intervals that are sorted by start.
+func newIntervalTree[T cmp.Ordered](intervals [][2]T) *intervalTree[T] {
+	t := &intervalTree[T]{intervals, make([]T, len(intervals))}
+	t.build(0, len(intervals))
+	return t
+}
+
+// build fills latestEnd for intervals[low:high], and returns the latest end among them, or zero if that is later.
+func (t *intervalTree[T]) build(low, high int) (end T) {
+	if low == high {
+		return end
+	}
+	mid := (low + high) / 2
+	t.latestEnd[mid] = max(t.intervals[mid][1], t.build(low, mid), t.build(mid+1, high))
+	return t.latestEnd[mid]
+}
+
+// touching returns the indexes of the intervals that overlap or touch the one between from and to, in no given order.
+func (t *intervalTree[T]) touching(from, to T) (found []int) {
+	var visit func(low, high int)
+	visit = func(low, high int) {
+		mid := (low + high) / 2
+		if low == high || t.latestEnd[mid] < from || t.intervals[low][0] > to {
+			return
+		}
+		if at := t.intervals[mid]; at[0] <= to && at[1] >= from {
+			found = append(found, mid)
+		}
+		visit(low, mid)
+		visit(mid+1, high)
+	}
+	visit(0, len(t.intervals))
+	return found
+}
+
+// A downtimeIndex finds the outages at a given time.
+type downtimeIndex struct {
+	all  []results.Downtime // sorted by start
+	tree *intervalTree[float64]
+}
+
+func newDowntimeIndex(all []results.Downtime) *downtimeIndex {
+	all = slices.SortedFunc(slices.Values(all), func(a, b results.Downtime) int { return cmp.Compare(a.From, b.From) })
+	spans := make([][2]float64, len(all))
+	for i, d := range all {
+		spans[i] = d.Span()
+	}
+	return &downtimeIndex{all, newIntervalTree(spans)}
+}
+
+// touching returns the outages that overlap or touch the span, in no given order.
+func (x *downtimeIndex) touching(at [2]float64) []results.Downtime {
+	return pick(x.all, x.tree.touching(at[0], at[1]))
+}
+
 // A faultIndex finds the few faults that can explain an outage, so that the search for a cause need not read them all.
 type faultIndex struct {
 	faults []outage.Fault // in the order in which they acted
-	// latestEnd is an implicit search tree: the middle of each range of faults holds the latest end in that range.
-	latestEnd []time.Duration
+	tree   *intervalTree[time.Duration]
 	// byHeal has the faults that can be a cause, in the order of their heals: first the mild ones, then the others.
 	byHeal [2][]int
 }
 
 func newFaultIndex(faults []outage.Fault) *faultIndex {
-	x := &faultIndex{faults: faults, latestEnd: make([]time.Duration, len(faults))}
-	x.build(0, len(faults))
+	spans := make([][2]time.Duration, len(faults))
+	for i, f := range faults {
+		spans[i] = [2]time.Duration{f.Acted, max(f.Acted, f.Healed, f.Felled)}
+	}
+	x := &faultIndex{faults: faults, tree: newIntervalTree(spans)}
 	for i, f := range faults {
 		switch {
 		case f.Redundant:
@@ -37,33 +101,9 @@ func newFaultIndex(faults []outage.Fault) *faultIndex {
 	return x
 }
 
-func faultEnd(f outage.Fault) time.Duration { return max(f.Acted, f.Healed, f.Felled) }
-
-// build fills latestEnd for faults[low:high], and returns the latest end among them.
-func (x *faultIndex) build(low, high int) time.Duration {
-	if low == high {
-		return 0
-	}
-	mid := (low + high) / 2
-	x.latestEnd[mid] = max(faultEnd(x.faults[mid]), x.build(low, mid), x.build(mid+1, high))
-	return x.latestEnd[mid]
-}
-
 // near returns the sorted indexes of the faults that overlap the span, and of the last ones that were healed before it.
-func (x *faultIndex) near(from, to time.Duration) (found []int) {
-	var visit func(low, high int)
-	visit = func(low, high int) {
-		mid := (low + high) / 2
-		if low == high || x.latestEnd[mid] < from || x.faults[low].Acted > to {
-			return
-		}
-		if f := x.faults[mid]; f.Acted <= to && faultEnd(f) >= from {
-			found = append(found, mid)
-		}
-		visit(low, mid)
-		visit(mid+1, high)
-	}
-	visit(0, len(x.faults))
+func (x *faultIndex) near(from, to time.Duration) []int {
+	found := x.tree.touching(from, to)
 	for _, list := range x.byHeal {
 		if n := sort.Search(len(list), func(i int) bool { return x.faults[list[i]].Healed >= from }); n > 0 {
 			found = append(found, list[n-1])

@@ -98,12 +98,13 @@ func (r *Reading) outages(counts *loadCounts, service outage.Parts) results.Outa
 // addMemberAbsences sets when each member was unable to serve, and what faults did to it during its outages.
 func (r *Reading) addMemberAbsences(members []results.Part, service []outage.Part) {
 	leaderless, readGaps, silences := r.leaderlessSpans(), r.readGaps(service), r.statusSilences()
+	kills := r.killTimes()
 	for i := range members {
 		m := &members[i]
 		m.Kept = Millis(r.state.noMajority.totalWithin(m.Name, r.instantAt(m.At[0]), r.instantAt(m.At[1])))
 		var down []Span
 		for _, s := range silences[m.Name] {
-			if (r.Info.Leaderless && r.Info.LocalReads) || r.killedIn(m.Name, s.Span) {
+			if (r.Info.Leaderless && r.Info.LocalReads) || killedIn(kills[m.Name], s.Span) {
 				down = append(down, s.Span)
 			}
 		}
@@ -118,13 +119,28 @@ func (r *Reading) addMemberAbsences(members []results.Part, service []outage.Par
 // killDetectionLag is how long after a kill the member may be recorded as not answering.
 const killDetectionLag = 100 * time.Millisecond
 
-// killedIn reports whether a fault killed the member at the start of the span, or during it. The span is one in which
+// killTimes returns when faults killed each member, in order. It returns nil if the load goes to front servers.
+func (r *Reading) killTimes() map[string][]time.Duration {
+	if r.Info.Fronted {
+		return nil
+	}
+	kills := map[string][]time.Duration{}
+	for _, e := range r.H.Events {
+		if e.Kind == history.Held && e.State == history.Dead {
+			kills[e.Subject] = append(kills[e.Subject], e.At)
+		}
+	}
+	for _, times := range kills {
+		slices.Sort(times)
+	}
+	return kills
+}
+
+// killedIn reports whether one of a member's kills is at the start of the span, or during it. The span is one in which
 // the member did not answer status requests. A killed member is unable to serve until it has started again.
-func (r *Reading) killedIn(member string, s Span) bool {
-	return !r.Info.Fronted && slices.ContainsFunc(r.H.Events, func(e history.Event) bool {
-		killed := e.Kind == history.Held && e.State == history.Dead && e.Subject == member
-		return killed && s.From-killDetectionLag <= e.At && e.At < s.To
-	})
+func killedIn(kills []time.Duration, s Span) bool {
+	i, _ := slices.BinarySearch(kills, s.From-killDetectionLag)
+	return i < len(kills) && kills[i] < s.To
 }
 
 // exits returns the processes that exited under faults.

@@ -24,14 +24,15 @@ type Reading struct {
 	strikes            []results.Strike
 	verifications      map[int]*verification // by fault number
 	state              *faultState
-	cachedService      *outage.Parts // the cached result of service
-	FaultFrom, faultTo time.Duration // since the epoch; -1 if no fault was injected
+	cachedService      *outage.Parts             // the cached result of service
+	opsByMember        map[string][]*history.Row // the index of sentTo
+	FaultFrom, faultTo time.Duration             // since the epoch; -1 if no fault was injected
 }
 
 // NewReading returns the Reading of a history. It finds the instants that all numbers refer to.
 func NewReading(h *history.History, info Info) *Reading {
 	h = h.Packed()
-	r := &Reading{H: h, Info: info, FaultFrom: -1, faultTo: -1}
+	r := &Reading{H: h, Info: info, FaultFrom: -1, faultTo: -1, opsByMember: map[string][]*history.Row{}}
 	r.loadStart, r.Loaded = h.PhaseStart("load")
 	for i := range h.Events {
 		r.recordEnd = max(r.recordEnd, h.Events[i].At)

@@ -17,9 +17,11 @@ func (r *Reading) Misdirected(s results.Summary, all []results.Downtime) {
 	for _, m := range s.Outages.Members {
 		unavailable[m.Name] = unionSpans(s.LoadEnd, m.Unable, m.Outages)
 	}
+	byTime, totals := newDowntimeIndex(all), totalDowntimes(all)
 	for i, shares := range r.sharesByMember(all) {
 		d := &all[i]
-		if m := explainingMember(s, *d, all); shares[m] > largeShare {
+		m := explainingMember(s, *d, byTime)
+		if m != "" && totals[m] >= 2*totals[d.Of] && shares[m] > largeShare { // the member was down far longer
 			d.Chance = m
 		}
 		if explainedByFault(s, *d) {
@@ -52,7 +54,7 @@ func explainedByFault(s results.Summary, d results.Downtime) bool {
 func downRecipients(
 	s results.Summary, d results.Downtime, shares map[string]float64, unavailable map[string][][2]float64,
 ) (members []string) {
-	downtime := func(member string) float64 { return results.Overlap(d.Span(), unavailable[member]...) }
+	downtime := func(member string) float64 { return overlapSorted(d.Span(), unavailable[member]) }
 	share := 0.0
 	for _, m := range s.Outages.Members {
 		if 2*downtime(m.Name) >= d.Length && shares[m.Name] > 0 {
@@ -140,7 +142,7 @@ func (r *Reading) sharesByMember(all []results.Downtime) []map[string]float64 {
 }
 
 // explainingMember returns the member whose outage may explain that of a client or region, if much was sent to it.
-func explainingMember(s results.Summary, d results.Downtime, all []results.Downtime) (member string) {
+func explainingMember(s results.Summary, d results.Downtime, all *downtimeIndex) (member string) {
 	if d.Scope == results.OfAll || d.Scope == results.OfMember || d.Strike == nil {
 		return ""
 	}
@@ -148,11 +150,15 @@ func explainingMember(s results.Summary, d results.Downtime, all []results.Downt
 	if uneven(*d.Strike) || slices.ContainsFunc(d.Others, uneven) {
 		return ""
 	}
-	if 2*results.Overlap(d.Span(), s.Unavailability.Total().Outages...) >= d.Length { // all clients were down
+	var ofAll [][2]float64
+	for _, o := range outagesTouching(s.Unavailability.Outages, d.Span()) {
+		ofAll = append(ofAll, o.At)
+	}
+	if 2*results.Overlap(d.Span(), ofAll...) >= d.Length { // all clients were down
 		return ""
 	}
 	var down [][2]float64
-	for _, m := range all {
+	for _, m := range all.touching(d.Span()) {
 		if m.Scope != results.OfMember || results.Overlap(d.Span(), m.Span()) == 0 {
 			continue
 		}
@@ -167,21 +173,23 @@ func explainingMember(s results.Summary, d results.Downtime, all []results.Downt
 	// A client that was served while the member was down does not depend on it.
 	served := d.Answered+d.Late > 0 || down[0][0] < d.From-results.JustThen
 	covered := results.Overlap(d.Span(), down...) >= results.AsGood*d.Length
-	if !served || !covered || downFor(all, member) < 2*downFor(all, d.Of) {
+	if !served || !covered {
 		return ""
 	}
 	return member
 }
 
-// downFor returns how many milliseconds lie in any outage of the member, client or region.
-func downFor(all []results.Downtime, of string) float64 {
-	var spans [][2]float64
+// totalDowntimes returns how many milliseconds lie in any outage of each member, client or region.
+func totalDowntimes(all []results.Downtime) map[string]float64 {
+	spans := map[string][][2]float64{}
 	for _, d := range all {
-		if d.Of == of {
-			spans = append(spans, d.Span())
-		}
+		spans[d.Of] = append(spans[d.Of], d.Span())
 	}
-	return results.Overlap([2]float64{0, forever}, unionSpans(forever, spans)...)
+	totals := map[string]float64{}
+	for of := range spans {
+		totals[of] = results.Overlap([2]float64{0, forever}, unionSpans(forever, spans[of])...)
+	}
+	return totals
 }
 
 // treatsClientsAlike reports whether the fault is known to have treated all clients alike.

@@ -3,6 +3,7 @@ package numbers
 import (
 	"cmp"
 	"slices"
+	"sort"
 
 	"github.com/reckon-bench/reckon/results"
 )
@@ -22,10 +23,51 @@ func unionSpans(end float64, spans ...[][2]float64) (all [][2]float64) {
 	return all
 }
 
-// widenSpan extends the span to include the other spans that overlap it.
+// touching returns the elements whose span overlaps or touches at. The spans must be sorted and must not overlap.
+func touching[T any](all []T, span func(T) [2]float64, at [2]float64) []T {
+	all = all[sort.Search(len(all), func(i int) bool { return span(all[i])[1] >= at[0] }):]
+	return all[:sort.Search(len(all), func(i int) bool { return span(all[i])[0] > at[1] })]
+}
+
+// spansTouching is touching for plain spans.
+func spansTouching(spans [][2]float64, at [2]float64) [][2]float64 {
+	return touching(spans, func(s [2]float64) [2]float64 { return s }, at)
+}
+
+// outagesTouching is touching for the outages of all clients.
+func outagesTouching(outages []results.Outage, at [2]float64) []results.Outage {
+	return touching(outages, func(o results.Outage) [2]float64 { return o.At }, at)
+}
+
+// overlapSorted is results.Overlap for spans that are sorted and do not overlap. It does not read them all.
+func overlapSorted(at [2]float64, spans [][2]float64) (ms float64) {
+	return results.Overlap(at, spansTouching(spans, at)...)
+}
+
+// leaderlessMillis returns how many milliseconds of the span no member was seen to lead.
+func leaderlessMillis(s results.Summary, at [2]float64) float64 {
+	all := s.Leaders.List
+	first := sort.Search(len(all), func(i int) bool { return all[i].At > at[0] })
+	next := sort.Search(len(all), func(i int) bool { return all[i].At > at[1] })
+	// The entries on either side say who led as the span began, and when the last leadership in it ended.
+	return results.Overlap(at, noLeader(all[max(0, first-1):min(len(all), next+1)], s.LoadEnd)...)
+}
+
+// lastLeader is results.Leaders.At with a binary search.
+func lastLeader(l results.Leaders, at float64) string {
+	n := sort.Search(len(l.List), func(i int) bool { return l.List[i].At > at })
+	for _, x := range slices.Backward(l.List[:n]) {
+		if x.Node != "" {
+			return x.Node
+		}
+	}
+	return ""
+}
+
+// widenSpan extends the span to include the other spans that overlap it. They must be sorted.
 func widenSpan(at [2]float64, others [][2]float64) [2]float64 {
 	wide := at
-	for _, o := range others {
+	for _, o := range spansTouching(others, at) {
 		if o[0] < at[1] && at[0] < o[1] {
 			wide = [2]float64{min(wide[0], o[0]), max(wide[1], o[1])}
 		}

@@ -123,7 +123,7 @@ func (r *validator) checkMaxRevision(end int64) {
 
 // beforeSalvage reports whether the cluster was rebuilt from older data at or after the given time.
 func (r *validator) beforeSalvage(at time.Duration) bool {
-	return slices.ContainsFunc(r.eventsOf(history.Salvaged), func(e history.Event) bool { return at <= e.At })
+	return len(eventsFrom(r.index.salvaged, at)) > 0
 }
 
 // checkVersions checks that a key's version rises by one with each change and restarts at one after a deletion. It
