@@ -266,6 +266,7 @@ func (r reading) processExited() bool {
 // strikeDefects returns a defect for each fault that was not injected, verified and healed as planned.
 func (r reading) strikeDefects(s *results.Summary) []defect {
 	var d []defect
+	endedEarly := s.Interrupted || r.processExited()
 	for i, k := range s.Strikes {
 		name := fmt.Sprintf("fault %d (%s)", i+1, k.Fault)
 		struck, healed := r.Observed(i)
@@ -274,7 +275,7 @@ func (r reading) strikeDefects(s *results.Summary) []defect {
 		case k.Missed != "":
 			d = append(d, defect{why: name + " failed: " + k.Missed})
 		case k.Marked: // only the user can observe a marked fault
-		case s.Interrupted || r.processExited(): // an early end explains the cases below
+		case endedEarly: // which explains the cases below
 		case k.Struck == nil:
 			d = append(d, defect{why: name + " was never injected, and the record does not say why"})
 		case !struck:

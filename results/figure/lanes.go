@@ -1,10 +1,12 @@
 package figure
 
 import (
+	"cmp"
 	"fmt"
 	"image/color"
 	"maps"
 	"slices"
+	"sort"
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
@@ -130,33 +132,64 @@ func (v *view) laneBars() []bar {
 	return slices.DeleteFunc(trimLeadership(o.done), func(b bar) bool { return b.to <= 0 || b.from >= v.end })
 }
 
+// sortedBars holds bars of one node in the order of their starts. latestEnd[i] is the latest end among bars[:i+1].
+type sortedBars struct {
+	bars      []bar
+	latestEnd []float64
+}
+
+// barsByNode returns each node's bars of the given conditions.
+func barsByNode(bars []bar, wanted ...condition) map[string]sortedBars {
+	bars = slices.DeleteFunc(slices.Clone(bars), func(b bar) bool { return !slices.Contains(wanted, b.condition) })
+	slices.SortFunc(bars, func(a, b bar) int { return cmp.Compare(a.from, b.from) })
+	byNode := map[string]sortedBars{}
+	for _, b := range bars {
+		s, end := byNode[b.node], b.to
+		if n := len(s.bars); n > 0 {
+			end = max(end, s.latestEnd[n-1])
+		}
+		byNode[b.node] = sortedBars{append(s.bars, b), append(s.latestEnd, end)}
+	}
+	return byNode
+}
+
+// subtractFrom returns the pieces of b that none of the bars covers, in the order of time.
+func (s sortedBars) subtractFrom(b bar) (pieces []bar) {
+	first := sort.Search(len(s.bars), func(i int) bool { return s.latestEnd[i] > b.from })
+	for _, cover := range s.bars[first:] {
+		if cover.from >= b.to {
+			break
+		}
+		if cover.from > b.from {
+			before := b
+			before.to = cover.from
+			pieces = append(pieces, before)
+		}
+		b.from = max(b.from, cover.from, cover.to)
+	}
+	if b.from < b.to {
+		pieces = append(pieces, b)
+	}
+	return pieces
+}
+
+// coveredUntil returns the latest end of the bars that begin no later than b ends, or the start of b if that is later.
+func (s sortedBars) coveredUntil(b bar) float64 {
+	if n := sort.Search(len(s.bars), func(i int) bool { return s.bars[i].from > b.to }); n > 0 {
+		return max(b.from, s.latestEnd[n-1])
+	}
+	return b.from
+}
+
 // trimLeadership removes from the leadership bars the time in which the node was silent, dead or paused. It is unknown
 // whether the node led then.
 func trimLeadership(bars []bar) []bar {
-	unresponsive := func(c condition) bool { return c == silent || c == dead || c == paused }
+	unresponsive := barsByNode(bars, silent, dead, paused)
 	out := slices.DeleteFunc(slices.Clone(bars), func(b bar) bool { return b.condition == leading })
 	for _, b := range bars {
-		if b.condition != leading {
-			continue
+		if b.condition == leading {
+			out = append(out, unresponsive[b.node].subtractFrom(b)...)
 		}
-		pieces := []bar{b}
-		for _, m := range bars {
-			if m.node != b.node || !unresponsive(m.condition) {
-				continue
-			}
-			var remaining []bar
-			for _, p := range pieces {
-				before, after := p, p
-				before.to, after.from = min(p.to, m.from), max(p.from, m.to)
-				for _, q := range []bar{before, after} {
-					if q.from < q.to {
-						remaining = append(remaining, q)
-					}
-				}
-			}
-			pieces = remaining
-		}
-		out = append(out, pieces...)
 	}
 	return out
 }
@@ -233,6 +266,7 @@ func (l laneChart) Plot(c draw.Canvas, p *plot.Plot) {
 	x, y := p.Transforms(&c)
 	lane := y(1) - y(0)
 	at := drawLanes(c, l.nodes, y, 0.8)
+	stopped := barsByNode(l.bars, dead, paused)
 	// What is drawn later lies on top: a dead node cannot lead, whatever was last heard of it.
 	for _, k := range []condition{silent, leading, paused, dead, degraded, cut} {
 		canvas.Within(c, k.String(), func() {
@@ -247,7 +281,10 @@ func (l laneChart) Plot(c draw.Canvas, p *plot.Plot) {
 					low, high = at-0.48*lane, at-0.30*lane
 				}
 				canvas.FillRect(c, conditions[k].color, x0, low, max(x1, x0+0.5), high)
-				b.label(c, max(x0, x(l.coveredUntil(b))), x1, at)
+				if k == silent { // label only the part that no dead or paused bar covers
+					x0 = max(x0, x(stopped[b.node].coveredUntil(b)))
+				}
+				b.label(c, x0, x1, at)
 			}
 		})
 	}
@@ -269,19 +306,6 @@ func laneReadouts(nodes []string, bars []bar) (read []canvas.Readout) {
 		read = append(read, r)
 	}
 	return read
-}
-
-// coveredUntil returns until when a silent node's bar is covered by a dead or paused bar.
-func (l laneChart) coveredUntil(b bar) float64 {
-	until := b.from
-	for _, other := range l.bars {
-		stopped := other.node == b.node && (other.condition == dead || other.condition == paused)
-		extends := other.from <= b.to && other.to > until
-		if b.condition == silent && stopped && extends {
-			until = other.to
-		}
-	}
-	return until
 }
 
 // label writes the most detailed text that fits between x0 and x1.
