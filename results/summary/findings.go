@@ -2,6 +2,7 @@ package summary
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/reckon-bench/reckon/internal/verdict"
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -47,8 +48,13 @@ func collectFindings(s *results.Summary, r reading) results.Findings {
 		f.Rare = r.Rare()
 	}
 	f.Served = stillServed(s, r, f)
+	found := f.Outages
+	f.Outages = r.DropClientOutages(slices.Clone(found))
 	if f.Served != "" {
-		f.Outages = dropMixedOutages(f.Outages)
+		f.Outages = dropMixedOutages(f.Outages, found)
+	}
+	if !slices.ContainsFunc(f.Outages, func(d results.Downtime) bool { return d.Scope == results.OfAll }) {
+		f.Served = "" // it describes an outage of all clients
 	}
 	f.Doubts = warnings(s, r, f)
 	f.Degraded = degradedService(s, r, f)

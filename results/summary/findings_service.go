@@ -103,19 +103,31 @@ func notableShare(n, of int) float64 {
 	return stats.Round(float64(n)/float64(of), 6)
 }
 
-// dropMixedOutages removes the combined outages of reads and writes that lie within an outage of just one kind. The
-// other kind was served, so they only reflect how the two kinds happened to be mixed.
-func dropMixedOutages(all []results.Downtime) []results.Downtime {
-	var spans [][2]float64
+// dropMixedOutages removes from listed the combined outages of reads and writes that lie within an outage of just one
+// kind. The other kind was served, so they only reflect how the two kinds happened to be mixed. found also has the
+// outages of one kind that only repeat a client's. These do not replace the outage of that client.
+func dropMixedOutages(listed, found []results.Downtime) []results.Downtime {
+	listedSpans, foundSpans := singleKindSpans(listed), singleKindSpans(found)
+	return slices.DeleteFunc(listed, func(d results.Downtime) bool {
+		if d.Scope == results.OfMember || d.Kind != "" {
+			return false
+		}
+		spans := listedSpans
+		if d.Scope == results.OfAll {
+			spans = foundSpans
+		}
+		return results.Overlap(d.Span(), spans...) >= results.AsGood*d.Length
+	})
+}
+
+// singleKindSpans returns the spans of the certain outages of all clients' reads, and of their writes.
+func singleKindSpans(all []results.Downtime) (spans [][2]float64) {
 	for _, d := range all {
 		if d.Scope == results.OfAll && d.Kind != "" && !d.Possibly {
 			spans = append(spans, d.Span())
 		}
 	}
-	return slices.DeleteFunc(all, func(d results.Downtime) bool {
-		combined := d.Scope != results.OfMember && d.Kind == ""
-		return combined && results.Overlap(d.Span(), spans...) >= results.AsGood*d.Length
-	})
+	return spans
 }
 
 // stillServed returns "reads" or "writes" if these were answered throughout the longest outage of all clients, and ""
