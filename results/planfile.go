@@ -112,7 +112,13 @@ func derive(p *plan.Plan) Derived {
 		d.Links[path.String()] = shape.String()
 	}
 	for _, s := range p.Strikes {
-		d.Strikes = append(d.Strikes, PlannedStrike{s.Fault, s.Name, s.From.Seconds(), s.To.Seconds(), s.Patient})
+		d.Strikes = append(d.Strikes, PlannedStrike{
+			Fault:   s.Fault,
+			Name:    s.Name,
+			From:    s.From.Seconds(),
+			To:      s.To.Seconds(),
+			Patient: s.Patient,
+		})
 	}
 	for _, b := range BoundsOf(p) {
 		d.Bounds[b.Name] = b.Value

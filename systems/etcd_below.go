@@ -101,7 +101,7 @@ func (g *guest) stream(
 	if err != nil {
 		return nil, err
 	}
-	return guestStream{s, g, cc, token}, nil
+	return guestStream{ClientStream: s, guest: g, conn: cc, token: token}, nil
 }
 
 // guestStream is a stream of watches, or of keep-alives.

@@ -32,7 +32,7 @@ func (g *register) bestProof(a, b int32, abFirst, abSecond, baFirst, baSecond []
 					}
 					set := g.distinctOps(g.clusters[a].write, g.clusters[b].write, x, y, u, v)
 					if best == nil || len(set) < len(best.set) {
-						best = &proof{a, b, pair{x, y}, pair{u, v}, set}
+						best = &proof{a: a, b: b, ab: pair{x, y}, ba: pair{u, v}, set: set}
 					}
 				}
 			}

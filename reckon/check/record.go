@@ -192,7 +192,7 @@ func (r *record) checkSequential() *Result {
 			c = len(clients)
 			clients[o.Client] = c
 		}
-		steps[i] = step{c, o.Process, o.Call, o.Return, int32(i)}
+		steps[i] = step{client: c, process: o.Process, call: o.Call, ret: o.Return, op: int32(i)}
 	}
 	slices.SortFunc(steps, func(a, b step) int {
 		return cmp.Or(cmp.Compare(a.client, b.client), cmp.Compare(a.process, b.process),

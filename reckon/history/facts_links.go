@@ -137,7 +137,12 @@ func NewProbed(s Survey) Event {
 
 // Survey returns the facts of a Probed event.
 func (e Event) Survey() Survey {
-	return Survey{int(e.Data["paths"]), int(e.Data["probed"]), int(e.Data["packets"]), seconds(e.Data["took_s"])}
+	return Survey{
+		Paths:   int(e.Data["paths"]),
+		Probed:  int(e.Data["probed"]),
+		Packets: int(e.Data["packets"]),
+		Took:    seconds(e.Data["took_s"]),
+	}
 }
 
 // A Capture holds the counters of a host's packet capture.

@@ -51,7 +51,7 @@ func (v *view) passes() *canvas.Figure {
 const finalPassCaption = " A pass that fails after the load is drawn at the right edge."
 
 // red marks a failed pass. It differs from the colour of outages, and has enough contrast on light and dark pages.
-var red = color.RGBA{0xE0, 0x20, 0x28, 255}
+var red = color.RGBA{R: 0xE0, G: 0x20, B: 0x28, A: 255}
 
 // A passOutcome is the outcome of one worker's part in a pass.
 type passOutcome int
@@ -120,7 +120,13 @@ func (v *view) passParts() (parts []passPart) {
 	for i := range v.H.Passes {
 		p := &v.H.Passes[i]
 		for _, n := range p.Nodes {
-			part := passPart{n.Node, p.Command == "verify", passOutcomeOf(n.State), v.Since(p.Call), v.Since(p.Return)}
+			part := passPart{
+				node:    n.Node,
+				verify:  p.Command == "verify",
+				outcome: passOutcomeOf(n.State),
+				from:    v.Since(p.Call),
+				to:      v.Since(p.Return),
+			}
 			if n.Completed > 0 {
 				part.to = v.Since(n.Completed)
 			}

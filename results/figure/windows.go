@@ -33,7 +33,7 @@ func (v *view) windowsOf(number, operations int) windows {
 		}
 	}
 	// A last one that is not half full is left out: a rate over a sliver is noise.
-	return windows{v.Reading, from, width, v.end, max(1, int((v.end-from)/width+0.5))}
+	return windows{r: v.Reading, from: from, width: width, end: v.end, n: max(1, int((v.end-from)/width+0.5))}
 }
 
 // indexAt returns the window into which the instant falls, and whether there is one.

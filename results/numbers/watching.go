@@ -38,7 +38,7 @@ func (r *Reading) Delays() (all []Delay) {
 		}
 		for _, c := range n.Changes {
 			if at, ok := acked[c.Revision]; ok && at >= s.opened {
-				all = append(all, Delay{n.Stream, n.Member, at, max(0, n.At-at)})
+				all = append(all, Delay{Stream: n.Stream, Member: n.Member, Acked: at, Late: max(0, n.At-at)})
 			}
 		}
 		s.advance(n)

@@ -73,7 +73,12 @@ func (r *validator) newDelays(effects []effect) (d delays) {
 }
 
 func (n *network) period() *period {
-	return &period{n, map[link.Path]time.Duration{}, map[string]bool{}, map[string]time.Duration{}}
+	return &period{
+		network:     n,
+		faultDelays: map[link.Path]time.Duration{},
+		held:        map[string]bool{},
+		quorumTrips: map[string]time.Duration{},
+	}
 }
 
 func (p *period) addEffect(e effect) {

@@ -154,8 +154,19 @@ func printJSON(x *archive.Index, all []*archive.Run) error {
 	out := []jsonRun{}
 	for _, r := range all {
 		l := jsonRun{
-			filepath.Join(x.Root, r.Path), r.Matrix, r.Started, r.Words, r.Version, append([]string{}, r.Flags...),
-			r.Seed, r.Verdict.String(), r.Reason, map[string]*float64{}, r.Found, r.Doubts, r.Simulated(),
+			Dir:       filepath.Join(x.Root, r.Path),
+			Matrix:    r.Matrix,
+			Started:   r.Started,
+			Words:     r.Words,
+			Version:   r.Version,
+			Flags:     append([]string{}, r.Flags...),
+			Seed:      r.Seed,
+			Verdict:   r.Verdict.String(),
+			Reason:    r.Reason,
+			Numbers:   map[string]*float64{},
+			Found:     r.Found,
+			Doubts:    r.Doubts,
+			Simulated: r.Simulated(),
 		}
 		for _, m := range measure.All() {
 			switch v := r.Value(m.Name); {

@@ -94,7 +94,13 @@ func layoutCells(length int64, all []trace.Found, legend *mapLegend) []mapCell {
 			continue
 		}
 		c, text := legend.style(all[best])
-		cell := mapCell{int(n%mapColumns) * cellSize, int(n/mapColumns)*cellSize + 24, cellSize, c, text}
+		cell := mapCell{
+			X:     int(n%mapColumns) * cellSize,
+			Y:     int(n/mapColumns)*cellSize + 24,
+			Width: cellSize,
+			Color: c,
+			Text:  text,
+		}
 		if len(cells) > 0 {
 			last := &cells[len(cells)-1]
 			if last.Text == text && last.Y == cell.Y && last.X+last.Width == cell.X {

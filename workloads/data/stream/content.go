@@ -68,7 +68,12 @@ func (c *Content) NewPool(generation uint16, unit int64, blocks, contents uint64
 			blocks, contents)
 	}
 	k := draw.Key(seed.Derive(c.Seed, "data pool")).Sub(uint64(generation))
-	return &Pool{unit, contents, draw.NewPerm(k, max(blocks, 1)), generation}, nil
+	return &Pool{
+		unit:       unit,
+		contents:   contents,
+		perm:       draw.NewPerm(k, max(blocks, 1)),
+		generation: generation,
+	}, nil
 }
 
 // Unit returns the size of a block in bytes.

@@ -29,7 +29,12 @@ type configMap struct {
 }
 
 func newConfigMap(name, value string) configMap {
-	return configMap{"v1", "ConfigMap", objectMeta{Name: name}, map[string]string{dataKey: value}}
+	return configMap{
+		API:  "v1",
+		Kind: "ConfigMap",
+		Meta: objectMeta{Name: name},
+		Data: map[string]string{dataKey: value},
+	}
 }
 
 // object is an untyped JSON object for a request.

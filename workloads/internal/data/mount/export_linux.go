@@ -87,7 +87,12 @@ func (m *folderDir) LookupNode(ctx context.Context, ino uint64, out *fuse.EntryO
 	if !ok {
 		return nil, syscall.ESTALE
 	}
-	return withAttributes(ctx, (&viewEntry{v, e, at.tree, m.reg}).inode(ctx, &m.Inode, e), out)
+	return withAttributes(ctx, (&viewEntry{
+		view:  v,
+		entry: e,
+		tree:  at.tree,
+		reg:   m.reg,
+	}).inode(ctx, &m.Inode, e), out)
 }
 
 // withAttributes fills out with the attributes of i, and returns i.

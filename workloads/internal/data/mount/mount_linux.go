@@ -135,7 +135,12 @@ func (m *folderDir) OnAdd(ctx context.Context) {
 		var ino uint64
 		switch {
 		case f.View != nil:
-			d := &directory{node{viewEntry: viewEntry{f.View, tree.Root, m.reg.trees[f.View.Tree()], m.reg}}}
+			d := &directory{node{viewEntry: viewEntry{
+				view:  f.View,
+				entry: tree.Root,
+				tree:  m.reg.trees[f.View.Tree()],
+				reg:   m.reg,
+			}}}
 			child, ino = d, d.ino(tree.Root)
 		case f.Restore != nil:
 			d := newRestoredNode(f.Restore.Root(), f.Restore, m.reg.addRestore(f.Restore), m.reg)

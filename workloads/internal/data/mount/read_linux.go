@@ -91,7 +91,7 @@ func (n *viewEntry) inode(ctx context.Context, creator *fusefs.Inode, e tree.Ent
 	if i, ok := n.reg.persistent[n.ino(e)]; ok {
 		return i
 	}
-	c := viewEntry{n.view, e, n.tree, n.reg}
+	c := viewEntry{view: n.view, entry: e, tree: n.tree, reg: n.reg}
 	var ops fusefs.InodeEmbedder
 	switch e.Kind {
 	case tree.Directory:

@@ -21,7 +21,12 @@ type Generation struct {
 
 func (s Standing) generation(opID string) Generation {
 	return Generation{
-		opID, s.Status, splitNames(s.NodesSuccessful), splitNames(s.NodesFailed), splitNames(s.NodesLost), s.Error,
+		OpID:   opID,
+		Status: s.Status,
+		Nodes:  splitNames(s.NodesSuccessful),
+		Failed: splitNames(s.NodesFailed),
+		Lost:   splitNames(s.NodesLost),
+		Error:  s.Error,
 	}
 }
 
