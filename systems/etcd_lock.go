@@ -22,7 +22,7 @@ const unlockTimeout = time.Second
 
 // doWithLock carries out the operation while it holds the lock op.Lock, using one of etcd's recipes. A transaction is
 // fenced by a comparison with the holder's key. The lock is released in the background, because the operation ends as
-// soon as its outcome is known.
+// soon as its outcome is known. The holder first pauses for op.Paused. In the result, Lock is the holder's key.
 func (c *etcdClient) doWithLock(ctx context.Context, op reckon.Op) reckon.Op {
 	lock, called := op.Lock, time.Now()
 	notAcquired := func(err error) reckon.Op { // the operation itself was never sent
@@ -56,15 +56,11 @@ func (c *etcdClient) doWithLock(ctx context.Context, op reckon.Op) reckon.Op {
 		return notAcquired(err)
 	}
 	if op.Paused > 0 {
-		session.Orphan()
 		began := time.Now()
 		op.Queued = cmp.Or(op.Queued, began.Sub(called))
-		select {
-		case <-ctx.Done():
-			err = ctx.Err()
-		case <-time.After(op.Paused):
-		}
-		if op.Waited += time.Since(began); err != nil {
+		err := pauseHoldingLock(ctx, session, op.Paused)
+		op.Waited += time.Since(began)
+		if err != nil {
 			op.Outcome, op.Error = history.Failed, fmt.Sprintf("never sent: paused with the lock %s: %v", lock, err)
 			return op
 		}
@@ -78,6 +74,17 @@ func (c *etcdClient) doWithLock(ctx context.Context, op reckon.Op) reckon.Op {
 	done := c.Do(ctx, op)
 	done.Lock = key
 	return done
+}
+
+// pauseHoldingLock acts like a frozen holder: it stops renewing the session's lease, and waits.
+func pauseHoldingLock(ctx context.Context, session *concurrency.Session, pause time.Duration) error {
+	session.Orphan()
+	select {
+	case <-ctx.Done():
+		return ctx.Err()
+	case <-time.After(pause):
+		return nil
+	}
 }
 
 // queuedKey is the context key of the pointer that receives the time at which the client found the lock held.

@@ -30,7 +30,7 @@ import (
 
 // runPlan runs the plan in a new directory, checks and draws the record, and prints the result.
 func runPlan(_ *cobra.Command, p *plan.Plan, l localFlags) error {
-	if err := launch.Free(l.location, "a run never overwrites another"); err != nil {
+	if err := launch.CheckUnused(l.location, "a run never overwrites another"); err != nil {
 		return err
 	}
 	if err := launch.Ready(p, false); err != nil {

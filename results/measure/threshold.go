@@ -45,7 +45,7 @@ func ParseThreshold(text string) (t Threshold, err error) {
 		return t, fmt.Errorf("threshold %q: %w", text, err)
 	}
 	if t.Limit, err = strconv.ParseFloat(m[3], 64); err != nil {
-		return t, fmt.Errorf("threshold %q: %s is no number", text, m[3])
+		return t, fmt.Errorf("threshold %q: %s is not a number", text, m[3])
 	}
 	if t.exact && t.Limit == 0 && m[4] == "" { // zero needs no unit
 		return t, nil

@@ -99,7 +99,7 @@ func (s *searcher) run(file string) (err error) {
 		}
 		return nil
 	}
-	if err := cmp.Or(launch.Free(s.location, "search never overwrites runs"), s.prepareAreas(file)); err != nil {
+	if err := cmp.Or(launch.CheckUnused(s.location, "search never overwrites runs"), s.prepareAreas(file)); err != nil {
 		return err
 	}
 	if err := s.saveState(); err != nil {

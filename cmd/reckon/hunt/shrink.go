@@ -124,7 +124,7 @@ func shrink(path, location, name string, budget time.Duration) error {
 	if err := launch.Ready(p, h.Lab); err != nil {
 		return err
 	}
-	if err := launch.Free(location, "shrink never overwrites runs"); err != nil {
+	if err := launch.CheckUnused(location, "shrink never overwrites runs"); err != nil {
 		return err
 	}
 	h.Location = launch.Place(location, "shrink")

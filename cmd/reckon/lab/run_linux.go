@@ -33,7 +33,7 @@ const guestRunDir = "run"
 // Run executes the plan in the virtual machine. It checks and draws the record on the host, which is faster. With a
 // breakpoint, it then replays the run up to there.
 func Run(p *plan.Plan, o Options) error {
-	if err := errors.Join(o.check(), launch.Free(o.Location, "a run never overwrites another")); err != nil {
+	if err := errors.Join(o.check(), launch.CheckUnused(o.Location, "a run never overwrites another")); err != nil {
 		return err
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), child.Interrupts()...)

@@ -131,10 +131,8 @@ func (m *matrixCall) forwardedFlags() (given []string) {
 	return given
 }
 
-// run reads the file, plans every cell and runs those of this shard.
-func (m *matrixCall) run(args []string) error {
-	// With a file, --resume starts a new matrix if its directory does not exist yet.
-	resuming := m.resume != "" && (len(args) != 1 || launch.Free(m.resume, "") != nil)
+// validateFlags checks the flags that apply both to a new matrix and to a resumed one.
+func (m *matrixCall) validateFlags() error {
 	switch {
 	case m.Jobs < 1:
 		return fmt.Errorf("--jobs %d: must be at least 1", m.Jobs)
@@ -147,7 +145,27 @@ func (m *matrixCall) run(args []string) error {
 			"$TMPDIR with slurm, an emptyDir with kubernetes")
 	case m.runner.WorkDir != "" && !isDirectory(m.runner.WorkDir):
 		return fmt.Errorf("--work-dir %s: want a directory that exists", m.runner.WorkDir)
-	case resuming:
+	}
+	return nil
+}
+
+// isResuming reports whether an existing matrix continues. With a file, --resume starts a new matrix if its directory
+// does not exist yet.
+func (m *matrixCall) isResuming(args []string) bool {
+	if m.resume == "" {
+		return false
+	}
+	_, err := os.Lstat(m.resume)
+	return len(args) != 1 || err == nil
+}
+
+// run reads the file, plans every cell and runs those of this shard.
+func (m *matrixCall) run(args []string) error {
+	if err := m.validateFlags(); err != nil {
+		return err
+	}
+	switch {
+	case m.isResuming(args):
 		return m.resumeMatrix(args)
 	case m.resume != "" && m.location != "":
 		return fmt.Errorf("--resume and --result-location: a matrix goes on in its own directory")
@@ -180,7 +198,7 @@ func (m *matrixCall) run(args []string) error {
 		List(f.Seed, ours, len(cells), shard, m.Jobs)
 		return nil
 	}
-	if err := launch.Free(m.location, "a matrix never overwrites another (--resume continues one)"); err != nil {
+	if err := launch.CheckUnused(m.location, "a matrix never overwrites another (--resume continues one)"); err != nil {
 		return err
 	}
 	if err := Prepare(index.Cells(ours)); err != nil {

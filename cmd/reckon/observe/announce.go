@@ -13,10 +13,10 @@ import (
 )
 
 // announce prints what is observed, and what its members are called in the record.
-func (c *call) announce(p *plan.Plan, dir *results.Dir, stay *observe.Stay) {
+func (c *observeCall) announce(p *plan.Plan, dir *results.Dir, session *observe.Stay) {
 	out := history.PrintableWriter(os.Stderr)
 	fmt.Fprintf(out, "seed %d  %s  %s\n", p.Options.Seed, p.Words, dir)
-	for _, m := range stay.Members() {
+	for _, m := range session.Members() {
 		switch {
 		case m.Down != nil:
 			fmt.Fprintf(out, "%s is %s, and does not answer: %v\n", m.Name, strings.TrimSpace(m.Called+" at "+m.Endpoint), m.Down)
@@ -26,7 +26,7 @@ func (c *call) announce(p *plan.Plan, dir *results.Dir, stay *observe.Stay) {
 			fmt.Fprintf(out, "%s is %s, etcd %s\n", m.Name, strings.TrimSpace(m.Called+" at "+m.Endpoint), m.Version)
 		}
 	}
-	for _, note := range stay.Notes() {
+	for _, note := range session.Notes() {
 		fmt.Fprintf(out, "note: %s\n", note)
 	}
 }

@@ -41,8 +41,8 @@ var workloads = []string{"uniform", "mixed", "watch", "lease", "lock", "append"}
 // defaultRate is the default number of operations per second.
 const defaultRate = "20"
 
-// call holds the flags of one call of reckon observe.
-type call struct {
+// observeCall holds the flags of one call of reckon observe.
+type observeCall struct {
 	access   access.Flags
 	prefix   string
 	fault    observe.Commands
@@ -55,7 +55,7 @@ type call struct {
 
 // New returns the command.
 func New(group string) *cobra.Command {
-	c := &call{ownFlags: pflag.NewFlagSet("", pflag.ContinueOnError)}
+	c := &observeCall{ownFlags: pflag.NewFlagSet("", pflag.ContinueOnError)}
 	cmd := &cobra.Command{
 		Use: "observe [WORKLOAD] --endpoints URL,...", Short: "Send load to a running etcd cluster, then check and report", GroupID: group,
 		Long: `observe sends a small load to an etcd cluster that runs already, while you, or the commands that you give, break it, and reports
@@ -80,7 +80,7 @@ It never compacts, defragments, moves leaders or changes members. Workloads: ` +
 	return cmd
 }
 
-func (c *call) bind(fs *pflag.FlagSet) {
+func (c *observeCall) bind(fs *pflag.FlagSet) {
 	c.access.BindAll(c.ownFlags)
 	c.ownFlags.StringVar(&c.prefix, "prefix", "", "what all keys of the run begin with; nothing else may be there (default /reckon/RUN/)")
 	c.ownFlags.StringVar(&c.fault.Do, "fault-cmd", "", "a command that breaks something; its output is kept")
@@ -114,7 +114,7 @@ func (c *call) bind(fs *pflag.FlagSet) {
 }
 
 // run observes the cluster, checks and draws the record, and prints the result.
-func (c *call) run(cmd *cobra.Command, args []string) error {
+func (c *observeCall) run(cmd *cobra.Command, args []string) error {
 	if err := access.FromEnviron(cmd.Flags()); err != nil {
 		return err
 	}
@@ -122,7 +122,7 @@ func (c *call) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	endpoints, err := cluster.Each()
+	endpoints, err := cluster.ParseEndpoints()
 	if err != nil {
 		return err
 	}
@@ -136,7 +136,7 @@ func (c *call) run(cmd *cobra.Command, args []string) error {
 	if err := c.resolveFaultTimes(cmd.Flags(), p.Options.Duration); err != nil {
 		return err
 	}
-	if err := launch.Free(c.location, "a run never overwrites another"); err != nil {
+	if err := launch.CheckUnused(c.location, "a run never overwrites another"); err != nil {
 		return err
 	}
 	ctx, stop := c.interruptible()
@@ -145,21 +145,23 @@ func (c *call) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	stay, err := c.connect(ctx, p, dir, cluster, endpoints)
+	session, err := c.connect(ctx, p, dir, cluster, endpoints)
 	if err != nil {
 		return errors.Join(err, os.Remove(dir.Path())) // nothing is in it yet
 	}
 	file := results.NewPlanFile(p, dir.Path())
-	file.Backend, file.Command, file.Observed = results.Elsewhere, c.commandLine(cmd, args, p), describeCluster(c.prefix, stay.Members())
-	file.Versions["system"] = versions(stay.Members())
+	file.Backend = results.Elsewhere
+	file.Command = c.commandLine(cmd, args, p)
+	file.Observed = describeCluster(c.prefix, session.Members())
+	file.Versions["system"] = versions(session.Members())
 	if err := dir.WritePlan(file); err != nil {
-		return exit.Harness(errors.Join(err, stay.Leave()))
+		return exit.Harness(errors.Join(err, session.Leave()))
 	}
 	if c.location == "" {
 		_ = results.PointLatest(dir.Path()) // only a convenience: the path is printed below
 	}
-	c.announce(p, dir, stay)
-	runErr := c.runLoad(ctx, stay, dir)
+	c.announce(p, dir, session)
+	runErr := c.runLoad(ctx, session, dir)
 	if runErr != nil {
 		fmt.Fprintln(os.Stderr, "reckon:", history.Printable(runErr.Error()))
 	}
@@ -173,7 +175,7 @@ func (c *call) run(cmd *cobra.Command, args []string) error {
 }
 
 // plan builds the plan from the workload in args and from the flags that are not in c.ownFlags.
-func (c *call) plan(fs *pflag.FlagSet, args []string, members int) (*plan.Plan, error) {
+func (c *observeCall) plan(fs *pflag.FlagSet, args []string, members int) (*plan.Plan, error) {
 	workload := "uniform"
 	if len(args) == 1 {
 		workload = args[0]
@@ -202,7 +204,7 @@ func (c *call) plan(fs *pflag.FlagSet, args []string, members int) (*plan.Plan, 
 }
 
 // resolveFaultTimes sets the defaults of --fault-at and --fault-for, and checks that the fault lies within the load.
-func (c *call) resolveFaultTimes(fs *pflag.FlagSet, load time.Duration) error {
+func (c *observeCall) resolveFaultTimes(fs *pflag.FlagSet, load time.Duration) error {
 	if c.fault.Do == "" {
 		for _, name := range []string{"heal-cmd", "fault-at", "fault-for"} {
 			if fs.Changed(name) {
@@ -227,7 +229,7 @@ func (c *call) resolveFaultTimes(fs *pflag.FlagSet, load time.Duration) error {
 }
 
 // connect chooses the key prefix, unless --prefix did, and connects to the cluster.
-func (c *call) connect(
+func (c *observeCall) connect(
 	ctx context.Context, p *plan.Plan, dir *results.Dir, cluster access.Cluster, endpoints []access.Endpoint,
 ) (*observe.Stay, error) {
 	if c.prefix == "" {
@@ -249,7 +251,7 @@ func (c *call) connect(
 }
 
 // runLoad sends the load and accepts marks meanwhile. Then it removes the run's keys.
-func (c *call) runLoad(ctx context.Context, s *observe.Stay, dir *results.Dir) error {
+func (c *observeCall) runLoad(ctx context.Context, s *observe.Stay, dir *results.Dir) error {
 	unlisten, err := listenForMarks(s, dir)
 	if err != nil {
 		return errors.Join(err, s.Leave())
@@ -274,7 +276,7 @@ func (c *call) runLoad(ctx context.Context, s *observe.Stay, dir *results.Dir) e
 
 // interruptible returns a context that the first interrupt cancels, which ends the load. A second interrupt exits the
 // process.
-func (c *call) interruptible() (context.Context, func()) {
+func (c *observeCall) interruptible() (context.Context, func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	signals := make(chan os.Signal, 2)
 	signal.Notify(signals, child.Interrupts()...)
@@ -296,7 +298,7 @@ func (c *call) interruptible() (context.Context, func()) {
 }
 
 // commandLine returns the command that repeats this observation, without passwords or tokens.
-func (c *call) commandLine(cmd *cobra.Command, args []string, p *plan.Plan) string {
+func (c *observeCall) commandLine(cmd *cobra.Command, args []string, p *plan.Plan) string {
 	line := append([]string{"reckon", "observe"}, args...)
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		switch f.Name {

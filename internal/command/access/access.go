@@ -170,8 +170,8 @@ func redactCredentials(endpoint string) string {
 	return endpoint
 }
 
-// Each parses the endpoints as etcd's client does. An endpoint without a scheme uses TLS if the flags configure TLS.
-func (c Cluster) Each() (all []Endpoint, err error) {
+// ParseEndpoints parses the endpoints as etcd's client does. An endpoint without a scheme uses TLS if the flags configure TLS.
+func (c Cluster) ParseEndpoints() (all []Endpoint, err error) {
 	for _, given := range c.Endpoints {
 		wrong := fmt.Errorf("--endpoints %s: want host:port, http://host:port or https://host:port", redactCredentials(given))
 		text := given

@@ -25,7 +25,7 @@ func TestEach(t *testing.T) {
 		{"[::1]:2379", nil, "http://[::1]:2379"},
 		{"10.0.0.1", nil, ""}, {"ftp://10.0.0.1:2379", nil, ""}, {"http://a:b@10.0.0.1:2379", nil, ""}, {"http://10.0.0.1:2379/v3", nil, ""}, {"unix:///run/etcd", nil, ""},
 	} {
-		all, err := Cluster{Endpoints: []string{c.given}, TLS: c.tls}.Each()
+		all, err := Cluster{Endpoints: []string{c.given}, TLS: c.tls}.ParseEndpoints()
 		switch {
 		case (err != nil) != (c.url == ""):
 			t.Errorf("%s: %v", c.given, err)
@@ -58,7 +58,7 @@ func TestFromEnviron(t *testing.T) {
 // What is wrong with an endpoint is said without the password that it has.
 func TestEndpointWithPassword(t *testing.T) {
 	for _, given := range []string{"http://me:secret@10.0.0.1:2379", "me:secret@10.0.0.1", "http://me:secret@%zz"} {
-		if _, err := (Cluster{Endpoints: []string{given}}).Each(); err == nil || strings.Contains(err.Error(), "secret") {
+		if _, err := (Cluster{Endpoints: []string{given}}).ParseEndpoints(); err == nil || strings.Contains(err.Error(), "secret") {
 			t.Errorf("%s: %v", given, err)
 		}
 	}
@@ -73,7 +73,7 @@ func FuzzEach(f *testing.F) {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, given string) {
-		all, err := Cluster{Endpoints: []string{given}}.Each()
+		all, err := Cluster{Endpoints: []string{given}}.ParseEndpoints()
 		if err != nil {
 			return
 		}

@@ -12,9 +12,9 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// Free returns an error if --result-location names a path that exists. why is the reason that the error gives. An empty
-// location is accepted.
-func Free(location, why string) error {
+// CheckUnused returns an error if --result-location names a path that exists. why is the reason that the error gives.
+// An empty location is accepted.
+func CheckUnused(location, why string) error {
 	if _, err := os.Lstat(location); location != "" && err == nil {
 		return fmt.Errorf("--result-location %s: it exists; %s", location, why)
 	}

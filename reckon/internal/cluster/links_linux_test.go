@@ -251,7 +251,7 @@ func TestLinkDownIsForAllPathsOfAHost(t *testing.T) {
 		isolated("n1")[:3],
 		slices.Concat(isolated("n1"), []link.Path{path("n2", "n3")}),
 	} {
-		if _, err := l.cluster.As(0, nil).Cut(t.Context(), paths, reckon.LinkDown); err == nil || !strings.Contains(err.Error(), "want those of one host, both ways, and no others") {
+		if _, err := l.cluster.As(0, nil).Cut(t.Context(), paths, reckon.LinkDown); err == nil || !strings.Contains(err.Error(), "exactly one host") {
 			t.Errorf("%v: %v", paths, err)
 		}
 	}

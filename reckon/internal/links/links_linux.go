@@ -207,8 +207,8 @@ func (l *Links) isolatedHost(overlay link.Matrix) (string, error) {
 			return name, nil
 		}
 	}
-	return "", fmt.Errorf("cut by %s: a host's only interface carries all its paths: "+
-		"want those of one host, both ways, and no others", reckon.LinkDown)
+	return "", fmt.Errorf("%s must cut all paths to and from exactly one host, "+
+		"because each host has one interface", reckon.LinkDown)
 }
 
 // isolationOverlay returns an overlay that cuts every path from and to the host.

@@ -126,7 +126,7 @@ func shrinkPlan(cmd *cobra.Command, p *plan.Plan, o Options) error {
 
 // simulateOne simulates one seed and leaves a directory as a real run does.
 func simulateOne(p *plan.Plan, o Options) error {
-	if err := launch.Free(o.Location, "a run never overwrites another"); err != nil {
+	if err := launch.CheckUnused(o.Location, "a run never overwrites another"); err != nil {
 		return err
 	}
 	heap.Pace(judge.Garbage)

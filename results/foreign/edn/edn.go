@@ -294,7 +294,7 @@ func (r *Reader) word(c byte) (any, error) {
 		return n, nil
 	}
 	if !number.MatchString(s) {
-		return nil, fmt.Errorf("%.40q is no number", s)
+		return nil, fmt.Errorf("%.40q is not a number", s)
 	}
 	return Word(s), nil
 }

@@ -59,7 +59,7 @@ func TestWhatIsNoValueIsRefusedWithItsCause(t *testing.T) {
 		`[1}`:                       `did not expect '}'`,
 		`"abc`:                      "a string has no end",
 		`"\u12"`:                    "four hexadecimal digits",
-		`12abc`:                     "is no number",
+		`12abc`:                     "is not a number",
 		`:`:                         "a colon without a name",
 		`#`:                         "ends in the middle",
 		`1 2`:                       "has 2 values",

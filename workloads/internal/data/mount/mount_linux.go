@@ -40,12 +40,12 @@ const fuseDevice = "/dev/fuse"
 // maxWrite is the size of the largest read or write request, in bytes.
 const maxWrite = 1 << 20
 
-// Mount serves the folders at the directory until the server is unmounted.
+// Mount mounts the folders at the directory, and returns the server, which runs until it is unmounted.
 func Mount(at string, folders []Folder) (*fuse.Server, error) {
 	f, err := os.OpenFile(fuseDevice, os.O_RDWR, 0)
 	if err != nil {
-		return nil, fmt.Errorf("mount %s: open %s: %w; a container wants --device %s and CAP_SYS_ADMIN, "+
-			"a machine the module fuse; generate, verify and serve need neither",
+		return nil, fmt.Errorf("mount %s: open %s: %w; in a container, add --device %s and CAP_SYS_ADMIN; "+
+			"on a host, load the fuse module; generate, verify and serve need neither",
 			at, fuseDevice, errors.Unwrap(err), fuseDevice)
 	}
 	f.Close()
@@ -54,7 +54,7 @@ func Mount(at string, folders []Folder) (*fuse.Server, error) {
 		return nil, fmt.Errorf("mount: %w", err)
 	}
 	if !info.IsDir() {
-		return nil, fmt.Errorf("mount %s: is no directory", at)
+		return nil, fmt.Errorf("mount %s: not a directory", at)
 	}
 	reg := newRegistry()
 	if len(folders) == 1 && folders[0].Name == "" && folders[0].Restore != nil {

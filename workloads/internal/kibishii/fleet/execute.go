@@ -207,7 +207,7 @@ type report struct {
 // MarshalJSON adds the retries to the Result's JSON. The method promoted from Result would omit them.
 func (r report) MarshalJSON() ([]byte, error) {
 	b, err := json.Marshal(r.Result)
-	if err != nil || len(b) < 2 {
+	if err != nil {
 		return nil, fmt.Errorf("write a result: %w", err)
 	}
 	return fmt.Appendf(b[:len(b)-1], `,"retries":%d}`, r.Retries), nil
