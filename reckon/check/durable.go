@@ -311,8 +311,8 @@ func (a *memberLog) checkWrites(d *findings) {
 	}
 }
 
-// mayEndBefore reports whether the log, whose last revision is end, may simply not have reached the revision. Revision
-// 0 is unknown.
+// mayEndBefore reports whether the log may lack the revision only because its member is behind. end is the log's last
+// revision. A revision of 0 means that it is unknown.
 func (a *memberLog) mayEndBefore(revision, end int64) bool {
 	return a.behind && (revision == 0 || revision > end)
 }

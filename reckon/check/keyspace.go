@@ -211,7 +211,8 @@ func (k *keyspace) holds(c *history.Compare) bool {
 	return sign > 0
 }
 
-// comparedNumber returns the number of the key that a comparison refers to, or 0 if what is not a number.
+// comparedNumber returns the field of kv that what selects: the modification revision, the create revision or the
+// version. It returns 0 for any other field.
 func comparedNumber(kv history.KV, what history.What) int64 {
 	switch what {
 	case history.ModifiedOf:

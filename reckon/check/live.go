@@ -100,7 +100,8 @@ func (l *Live) trackHighest(o *history.Op, i int32) {
 	l.highest, l.highestAt = append(l.highest, p), append(l.highestAt, at)
 }
 
-// advanceWindow moves l.settled up to the start of the window, and reports whether more operations can be applied.
+// advanceWindow raises l.settled to the highest revision that was seen before the window began. It reports whether
+// l.settled advanced, in which case more operations can be applied.
 func (l *Live) advanceWindow() (further bool) {
 	for len(l.highestAt) > 0 && l.highestAt[0] < l.now-l.window {
 		l.settled, further = l.highest[0], true

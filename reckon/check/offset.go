@@ -72,8 +72,8 @@ func (c *clockBounds) clientIndex(name string) int {
 	return i
 }
 
-// addOp adds the next operation in revision order. writes says that it created the revision, and orders that it
-// must respect real-time order. If neither is set, only its return time is used.
+// addOp adds the next operation in revision order. writes is true if the operation created the revision. orders is true
+// if it must respect real-time order. If neither is set, only its return time is used.
 func (c *clockBounds) addOp(o *history.Op, revision int64, writes, orders bool) {
 	if revision != c.revision {
 		for _, r := range c.reads {

@@ -22,7 +22,8 @@ const (
 	timeOnly = -2
 )
 
-// before orders places: by revision, a write before what saw it, and then by call.
+// before reports whether p sorts before q. Places are sorted by revision. Within a revision, the write comes first and
+// the other operations follow by call time.
 func (p *place) before(q *place) bool {
 	if p.revision != q.revision {
 		return p.revision < q.revision
@@ -84,7 +85,8 @@ func answeredLocally(o *history.Op) bool { return o.Serializable || o.Verb == hi
 // isRangeOfPast reports whether t is a range at an older revision. t may be nil.
 func isRangeOfPast(t *history.Txn) bool { return t != nil && t.IsRange() && t.Then[0].At != 0 }
 
-// placesOf calls add with the places of an answered operation.
+// placesOf calls add with each position that the operation has in revision order. It skips operations that were not
+// acknowledged or have no store revision.
 func placesOf(o *history.Op, i int32, add func(place)) {
 	if o.Outcome != history.OK || o.Store == 0 {
 		return

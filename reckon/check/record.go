@@ -39,7 +39,7 @@ func newRecord(h *history.History) *record {
 	return recordOf(h, h.RegisterPlaces())
 }
 
-// recordOf indexes the operations at these places of a packed history.
+// recordOf indexes some operations of a packed history. places holds their indexes in the history.
 func recordOf(h *history.History, places []int32) *record {
 	r := &record{h: h, places: places, writer: make([]int32, h.Values()), cluster: make([]int32, len(places))}
 	opCounts := make([]int, h.Keys())
@@ -97,7 +97,7 @@ func (r *record) revisions(i int32) (revision, version, created int64) {
 	return r.h.Revisions(int(r.places[i]))
 }
 
-// finalOps yields the operations of the stage history.Final, with their places in the history.
+// finalOps yields the record's operations of the stage history.Final, with their indexes in the history.
 func (r *record) finalOps() iter.Seq2[int, *history.Op] {
 	return func(yield func(int, *history.Op) bool) {
 		for at, o := range r.h.In(history.Final) {
@@ -108,7 +108,7 @@ func (r *record) finalOps() iter.Seq2[int, *history.Op] {
 	}
 }
 
-// rows yields the operations, with their places.
+// rows yields the record's operations in packed form, with their indexes in the record.
 func (r *record) rows() iter.Seq2[int, *history.Row] {
 	return func(yield func(int, *history.Row) bool) {
 		for i, at := range r.places {

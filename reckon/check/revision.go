@@ -48,8 +48,8 @@ func Certify(h *history.History) (Result, Certificate) {
 	return r, s.order
 }
 
-// KeptBy returns the Kept of a Valid verdict of Revisions on h, for results that an earlier release recorded without
-// it. It returns nil if the store's change log is incomplete.
+// KeptBy counts the acknowledged writes of h, as Revisions does for a Valid verdict. It is for results that an earlier
+// release recorded without Kept. It returns nil if the store's change log is incomplete.
 func KeptBy(h *history.History) *Kept {
 	if a := withLedger(h); !a.complete() {
 		return nil
@@ -266,8 +266,8 @@ func changedStore(o *history.Op) bool {
 	return o.Txn.Changed()
 }
 
-// resolveUnacked finds the revisions at which unacknowledged writes took effect: whoever saw a value also saw its
-// revision. Responses are skipped if the store's change log is complete.
+// resolveUnacked finds the revisions at which unacknowledged writes took effect, by looking for their values in the
+// change log, watch events and responses. Responses are skipped if the change log is complete.
 func (s *sweep) resolveUnacked() *Result {
 	if len(s.unacked.author) == 0 {
 		return nil

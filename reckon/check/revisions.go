@@ -66,7 +66,7 @@ func checkRevisionOrder(h *history.History) *Result {
 	return nil
 }
 
-// revisionsInOrder reports whether the revisions of a packed history certainly do not contradict time.
+// revisionsInOrder reports whether the revisions of a packed history are certain to agree with real-time order.
 func revisionsInOrder(h *history.History) bool {
 	var d Dates
 	for i, o := range h.Rows() {
@@ -105,8 +105,8 @@ func (d *Dates) Take(kind history.Kind, outcome history.Outcome, revision int64,
 	}
 }
 
-// InOrder reports whether the revisions certainly do not contradict time, in O(n): no operation may have
-// returned before a write was called that has its revision or a lower one.
+// InOrder reports whether the revisions are certain to agree with real-time order. They agree if no operation returned
+// before the call of a write with the same or a lower revision. It takes O(n) time.
 func (d *Dates) InOrder() bool {
 	latest := time.Duration(math.MinInt64)
 	for r, call := range d.called {

@@ -73,7 +73,8 @@ func Measure(h *history.History) Staleness {
 	return s
 }
 
-// addRead counts a read that was behind by that many versions. since is the time since the key's last acknowledgement.
+// addRead counts one read. behind is the number of versions by which it was stale, and since is the time since the
+// key's last acknowledged write.
 func (s *Staleness) addRead(behind int, since time.Duration, phase int) {
 	s.Reads++
 	s.Phases[phase].Reads++

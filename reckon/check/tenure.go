@@ -55,8 +55,8 @@ func hasCurrentRevision(o *history.Op) bool {
 	return o.Outcome == history.OK && o.Store != 0 && !answeredLocally(o)
 }
 
-// addOp adds o as a witness, unless one with the same or a lower revision was called no earlier. It removes the
-// witnesses that o supersedes.
+// addOp adds o as a witness, unless a witness with the same or a lower store revision was called at the same time or
+// later. It removes the witnesses that o supersedes.
 func (t *tenure) addOp(o *history.Op) {
 	from := t.countBelow(o.Store + 1)
 	if from > 0 && t.witnesses[from-1].Call >= o.Call {
@@ -72,7 +72,7 @@ func (t *tenure) addOp(o *history.Op) {
 	t.witnesses = slices.Replace(t.witnesses, from, to, o)
 }
 
-// countBelow returns how many of the operations were answered below the revision.
+// countBelow returns the number of witnesses whose store revision is less than revision.
 func (t *tenure) countBelow(revision int64) int {
 	n, _ := slices.BinarySearchFunc(t.witnesses, revision, func(o *history.Op, r int64) int {
 		return cmp.Compare(o.Store, r)
@@ -80,7 +80,7 @@ func (t *tenure) countBelow(revision int64) int {
 	return n
 }
 
-// lastBelow returns the operation of a lower revision that was called last, or nil.
+// lastBelow returns the most recently called witness whose store revision is less than revision, or nil.
 func (t *tenure) lastBelow(revision int64) *history.Op {
 	if n := t.countBelow(revision); n > 0 {
 		return t.witnesses[n-1]

@@ -54,8 +54,8 @@ func (s *stream) horizon() int64 {
 	return last
 }
 
-// passSalvages applies the rebuilds that preceded the notice, and checks that the stream was told of them if it had to
-// be.
+// passSalvages applies the cluster rebuilds that preceded the notice. It describes the violation if the stream
+// continued without being told that a restore had compacted its revisions, and returns "" otherwise.
 func (s *stream) passSalvages(n *history.Notice) (problem string) {
 	for ; len(s.salvages) > 0 && s.salvages[0].At < n.At; s.salvages = s.salvages[1:] {
 		s.applySalvage(s.salvages[0])
