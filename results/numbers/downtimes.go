@@ -81,7 +81,7 @@ func loadParts(s results.Summary) []part {
 	return parts
 }
 
-// only returns the part narrowed to one kind of operation, whose service is g.
+// only returns a copy of p that is restricted to one kind of operation. g is the service for that kind.
 func (p part) only(kind string, g *results.Gap) part {
 	p.Kind, p.Gap = kind, g
 	return p

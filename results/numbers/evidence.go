@@ -120,8 +120,8 @@ func (r *Reading) Answered(d results.Downtime, kind string) (n int) {
 	return n
 }
 
-// Unsent returns the value for d.Unsent: the longest time in a member's write outage in which no write was sent to it,
-// in milliseconds. A write that hangs is no evidence for the time in which it hangs.
+// Unsent returns the value for d.Unsent: the longest interval, in milliseconds, in which no write was sent to the
+// member during its write outage. A pending write does not show that the member stayed down while it was pending.
 func (r *Reading) Unsent(s results.Summary, d results.Downtime) (ms float64) {
 	m := slices.IndexFunc(s.Outages.Members, func(m results.Part) bool { return m.Name == d.Of })
 	ofMemberWrites := d.Scope == results.OfMember && d.Kind == "writes"

@@ -254,7 +254,7 @@ func (f *faultState) applyOverlay(overlay []history.Layer, effect *faultEffect, 
 // hasMajority reports whether the member runs and exchanges packets with a majority, itself among it.
 func (f *faultState) hasMajority(member string) bool { return f.reachesMajority(member, f.cut) }
 
-// canFollowLeader reports whether the member runs and exchanges packets with a member that has a majority.
+// canFollowLeader reports whether the member is running and is connected to a member that has a majority.
 func (f *faultState) canFollowLeader(member string) bool {
 	return f.held[member] == 0 &&
 		slices.ContainsFunc(f.members, func(m string) bool { return f.linked(m, member) && f.hasMajority(m) })
@@ -265,7 +265,7 @@ func (f *faultState) linked(a, b string) bool {
 	return f.cut[[2]string{a, b}]+f.cut[[2]string{b, a}] == 0
 }
 
-// reachable reports whether some client exchanges packets with the member.
+// reachable reports whether at least one client is connected to the member. It is true if there are no clients.
 func (f *faultState) reachable(member string) bool {
 	return len(f.clients) == 0 || slices.ContainsFunc(f.clients, func(c string) bool { return f.linked(c, member) })
 }

@@ -81,7 +81,8 @@ func (r *Reading) acceptedShare(selected func(due time.Duration) bool) *float64 
 // may be acknowledged at its edges.
 const negligibleAckRatio = 10
 
-// scarceWrites returns when some writes were acknowledged, but too few.
+// scarceWrites returns the period of the write outages in which some writes were still acknowledged, and the share that
+// was acknowledged in that period. It returns nil if there is no such outage.
 func (r *Reading) scarceWrites() *results.Scarce {
 	partial := slices.DeleteFunc(slices.Clone(r.service().All.Writes.Outages), func(o outage.Stretch) bool {
 		return negligibleAckRatio*o.Acked < o.Due

@@ -64,7 +64,7 @@ func (r *Reading) leaderlessSpans() [][2]float64 {
 	return spans
 }
 
-// ledUntil returns when the i-th leadership ended: with the next, or at the end.
+// ledUntil returns when the i-th leadership ended: at the start of the next one, or at end if it is the last.
 func ledUntil(all []results.Leadership, i int, end float64) float64 {
 	if i+1 < len(all) {
 		return all[i+1].At

@@ -208,7 +208,7 @@ func askedOften(s results.Summary, m results.Part) bool {
 	return float64(m.Ops.Offered) >= 10*s.LoadEnd
 }
 
-// unaskedAt reports whether the instant lies in the time in which nobody asked the member.
+// unaskedAt reports whether at lies in the part of the absence in which no request was sent to the member.
 func unaskedAt(a results.Absence, at float64) bool {
 	return a.UnaskedFrom <= at && at < a.UnaskedFrom+a.Unasked/1e3-inFlightMargin
 }

@@ -157,7 +157,8 @@ func kindOutages(s results.Summary, m *results.Part, kind string, g, ofAll *resu
 	return all
 }
 
-// surelyDown returns the member's outages, with the times of half a second or more in which it was unable to serve.
+// surelyDown returns the union of the member's outages and the spans of at least half a second in which it was unable
+// to serve.
 func surelyDown(s results.Summary, m results.Part) [][2]float64 {
 	return unionSpans(s.LoadEnd, m.Outages, longSpans(unionSpans(s.LoadEnd, m.Unable)))
 }

@@ -24,7 +24,7 @@ func newIntervalTree[T cmp.Ordered](intervals [][2]T) *intervalTree[T] {
 	return t
 }
 
-// build fills latestEnd for intervals[low:high], and returns the latest end among them, or zero if that is later.
+// build fills latestEnd for intervals[low:high]. It returns the latest end among them, but at least zero.
 func (t *intervalTree[T]) build(low, high int) (end T) {
 	if low == high {
 		return end
@@ -153,7 +153,8 @@ func newStrikeIndex(strikes []results.Strike) *strikeIndex {
 // explainMargin is how far from an outage explain looks for faults, in seconds, in addition to the outage's floor.
 const explainMargin = 3
 
-// explain calls the function explain with only the strikes near the outage.
+// explain calls the package-level explain with only the faults near the outage. It then converts the fault indexes in d
+// back to indexes into s.Strikes.
 func (x *strikeIndex) explain(s results.Summary, d *results.Downtime, failed, floor float64) {
 	margin := explainMargin + floor/1e3
 	from, to := min(d.From-d.Unseen/1e3, failed)-margin, max(d.To(), failed)+margin

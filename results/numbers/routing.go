@@ -141,7 +141,8 @@ func (r *Reading) sharesByMember(all []results.Downtime) []map[string]float64 {
 	return sent
 }
 
-// explainingMember returns the member whose outage may explain that of a client or region, if much was sent to it.
+// explainingMember returns the member whose outage may explain the outage d of a client or region, or "". The
+// explanation holds only if many of their operations were sent to that member.
 func explainingMember(s results.Summary, d results.Downtime, all *downtimeIndex) (member string) {
 	if d.Scope == results.OfAll || d.Scope == results.OfMember || d.Strike == nil {
 		return ""
