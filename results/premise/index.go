@@ -67,7 +67,7 @@ func newEventIndex(events []history.Event) *eventIndex {
 	return x
 }
 
-// holdsAt returns the holds of the node at that time.
+// holdsAt returns the counts of the faults that held the node at the given time.
 func (x *eventIndex) holdsAt(node string, at time.Duration) holdCount {
 	all := x.holds[node]
 	if n := sort.Search(len(all), func(i int) bool { return all[i].at > at }); n > 0 {

@@ -65,7 +65,7 @@ func (r *validator) newestTerm(at time.Duration) uint64 {
 	return 0
 }
 
-// endedBy returns how many operations of the load had ended by then.
+// endedBy returns the number of load operations that returned at or before the given time.
 func (r *validator) endedBy(at time.Duration) int64 {
 	if r.returns == nil {
 		r.returns = []time.Duration{}
