@@ -43,7 +43,7 @@ func (f *composeFile) wrap(err error) error {
 	return fmt.Errorf("--compose %s: %w", filepath.Base(f.paths[0]), err)
 }
 
-// project reads the files once.
+// project returns the Compose project. It loads the files on first use and caches the result.
 func (f *composeFile) project() (_ *compose.Project, err error) {
 	if f.loaded != nil {
 		return f.loaded, nil
@@ -56,7 +56,8 @@ func (f *composeFile) project() (_ *compose.Project, err error) {
 	return f.loaded, nil
 }
 
-// inspect does not ask the Docker engine once the images are unpacked, since a run may be unable to reach it.
+// inspect returns the image's configuration. Once the images are unpacked, it uses the unpacked copy, because a run may
+// be unable to reach the Docker engine.
 func (f *composeFile) inspect(ctx context.Context, image string) (rootfs.ImageConfig, error) {
 	if f.roots == nil {
 		return rootfs.InspectImage(ctx, image)
@@ -179,7 +180,7 @@ func (a *application) composedService(s compose.Service, hosts []string) app.Ser
 	return service
 }
 
-// addProbes gives the service the probes of the flags. The one of --app-probe replaces its healthcheck.
+// addProbes sets the service's probes from --app-probe and --app-leader. --app-probe replaces its healthcheck.
 func (a *application) addProbes(s *app.Service) error {
 	serving, err := a.parseProbe(a.probe)
 	if err != nil {

@@ -129,7 +129,7 @@ func (a *application) services(s reckon.Setting) ([]app.Service, error) {
 	return []app.Service{service}, nil
 }
 
-// parseProbe returns nil for an empty text.
+// parseProbe parses a probe and sets its interval and timeout from the flags. It returns nil if text is empty.
 func (a *application) parseProbe(text string) (*app.Probe, error) {
 	if text == "" {
 		return nil, nil

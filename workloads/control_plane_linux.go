@@ -104,7 +104,8 @@ func (k *controlPlane) Prepare(ctx context.Context, progress io.Writer) (*reckon
 	return k.edition.Prepare(ctx, k.Flags, progress)
 }
 
-// Instead returns the API server on the member's host if faults affect it in place of the member, or else "".
+// Instead returns the name of the API server on the member's host if faults target API servers instead of members.
+// Otherwise it returns "".
 func (k *controlPlane) Instead(member string) string {
 	if k.scope != scopeAPIServer {
 		return ""
@@ -208,7 +209,7 @@ func ifDecoded(run func(*reckon.History) check.Result) func(*reckon.History) che
 	}
 }
 
-// Told returns a change of the store as clients of the API servers see it.
+// Told translates a change in etcd to the change that clients of the API servers see.
 func (k *controlPlane) Told(c history.Change, stored string) (history.Change, bool) {
 	return kube.Told(k.Flags.EtcdPrefix(), c, stored)
 }

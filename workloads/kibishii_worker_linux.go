@@ -51,8 +51,7 @@ func storeConfig(endpoints []string, s certificate.Store, host string) (e fleet.
 	return e, err
 }
 
-// workerMain works until the process is killed. It reports what it does on standard output, a JSON
-// object per line.
+// workerMain runs a worker until the process is killed. It logs to standard output, one JSON object per line.
 func workerMain() {
 	var job workerJob
 	if err := json.Unmarshal([]byte(os.Args[1]), &job); err != nil {

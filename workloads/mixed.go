@@ -49,7 +49,7 @@ func (m *mixed) groupPrefix(key int) string { return fmt.Sprintf("%s%d/", m.pref
 // Needs returns the operations that the workload uses: transactions.
 func (*mixed) Needs() []reckon.Power { return []reckon.Power{reckon.Transactions} }
 
-// Validate refuses stores that it cannot judge, and settings that uniform refuses.
+// Validate returns an error if the store lacks global revisions, or if the workload's settings are invalid.
 func (m *mixed) Validate(s reckon.Setting) error {
 	if s.Revisions != reckon.GlobalRevisions {
 		return fmt.Errorf("needs a store whose revisions count all its changes; etcd's do")

@@ -288,7 +288,7 @@ func (w *script) Ops(_ reckon.Setting, client int, _ *rand.Rand) iter.Seq[reckon
 	}
 }
 
-// Watches returns the script's streams, which are the first client's.
+// Watches returns the script's watch streams for the first client, and nil for all others.
 func (w *script) Watches(s reckon.Setting, client int) []reckon.Watch {
 	if client > 0 {
 		return nil
