@@ -70,8 +70,8 @@ const (
 	CutName   = LabelName + ".cut"  // records the progress of an advance at a snapshot
 )
 
-// Beside reports whether the name is allowed in a tree's root although no generation has it. A backup keeps
-// reckon's own files, ext4 creates lost+found, and Velero leaves .velero in a volume that it restored.
+// Beside reports whether the name is allowed in a tree's root although it is not part of the tree. Such names are
+// reckon's own files, which a backup keeps, ext4's lost+found, and the .velero that Velero leaves after a restore.
 func Beside(name string) bool {
 	switch name {
 	case LabelName, LabelName + ".new", CutName, "lost+found", ".velero":
