@@ -116,7 +116,8 @@ func (c *checker) findUnlisted(in *sharedDir) error {
 	return nil
 }
 
-// reportUnlisted adds the unlisted names to the report, and takes back the count of those that had passed as correct.
+// reportUnlisted reports each entry that exists but is missing from its directory's listing. If the entry was counted
+// as correct, it is subtracted from that count.
 func (c *checker) reportUnlisted() {
 	for _, u := range c.listing.unlisted {
 		samePath := func(d damage.Damage) bool { return d.Path == u.path }
