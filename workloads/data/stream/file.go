@@ -71,7 +71,7 @@ func (v *View) ReadAt(b []byte, off int64) (int, error) {
 	return n, nil
 }
 
-// fill fills b with the bytes that the generation wrote, starting at offset from among them.
+// fill fills b with the data that the generation wrote. from is an offset into that data, not into the file.
 func (f *File) fill(b []byte, generation uint16, from int64) {
 	s := Source{f.Stream, generation, from}
 	if generation != f.History.Birth || (f.Content.Holes == 0 && f.Pool == nil) {
@@ -89,7 +89,7 @@ func (f *File) fill(b []byte, generation uint16, from int64) {
 	}
 }
 
-// fillData fills b with bytes that the file has at birth and that lie outside holes.
+// fillData fills b with the file's initial content. The range must not include a hole.
 func (f *File) fillData(b []byte, s Source) {
 	for len(b) > 0 {
 		block, n := int64(0), int64(len(b))
