@@ -115,8 +115,8 @@ func (v *View) Links(e Entry) int {
 	return int(min(n, v.tree.links.positions(e.cohort.aliveAt(v.generation))-first))
 }
 
-// Holds returns the stream that holds a block of the pool of cohort birth, and the block's offset in that file
-// at birth.
+// Holds returns the number of the stream that contains a pool block, and the block's offset in that file when it was
+// created. birth selects the cohort whose pool is used. ok is false if no file contains the block.
 func (t *Tree) Holds(birth uint16, block uint64) (number uint32, off int64, ok bool) {
 	c := t.cohortOf(birth)
 	if c == nil || c.pool == nil {

@@ -25,14 +25,14 @@ func newLinkLayout(s Spec) linkLayout {
 	return l
 }
 
-// symlinksBefore returns how many of the first ranks are symbolic links.
+// symlinksBefore returns the number of symbolic links among the ranks [0, rank).
 func (l linkLayout) symlinksBefore(rank uint64) uint64 { return l.symlinks.Of(rank) }
 
 func (l linkLayout) isSymlink(rank uint64) bool {
 	return l.symlinksBefore(rank+1) > l.symlinksBefore(rank)
 }
 
-// positions returns how many of the first ranks are not symbolic links.
+// positions returns the number of names in [0, ranks) that are not symbolic links.
 func (l linkLayout) positions(ranks uint64) uint64 { return ranks - l.symlinksBefore(ranks) }
 
 // rank returns the rank of a position.
@@ -50,7 +50,7 @@ func (l linkLayout) rank(position uint64) uint64 {
 // filesPerCycle returns the number of files in a cycle.
 func (l linkLayout) filesPerCycle() uint64 { return l.cycle - linkedNames + uint64(len(linkCounts)) }
 
-// inodes returns how many files have their first name among the first ranks.
+// inodes returns the number of files whose first name has a rank in [0, ranks).
 func (l linkLayout) inodes(ranks uint64) uint64 {
 	p := l.positions(ranks)
 	if l.cycle == 0 {
