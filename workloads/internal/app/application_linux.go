@@ -100,8 +100,8 @@ func (a *Application) startUnblocked(probes context.Context) error {
 	return nil
 }
 
-// awaitsFirst reports whether the instance waits for the first of its service to become the leader, so that users know
-// which host to target. The wait is short, because the first may need the others.
+// awaitsFirst reports whether the instance must wait for its service's first instance to become the leader. This lets
+// users know which host to target. The wait is short, because the first instance may need the others.
 func (a *Application) awaitsFirst(in *instance) bool {
 	sameService := func(other *instance) bool { return other.service == in.service }
 	first := a.instances[slices.IndexFunc(a.instances, sameService)]
