@@ -138,7 +138,7 @@ func sampleBytes(redundancy draw.Rate) ([]byte, error) {
 	return b, err
 }
 
-// Measure returns the ratio of bytes of that redundancy.
+// Measure returns the codec's compression ratio on sample data with the given redundancy.
 func (c Codec) Measure(redundancy draw.Rate) (float64, error) {
 	b, err := sampleBytes(redundancy)
 	if err != nil {
