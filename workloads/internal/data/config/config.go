@@ -53,7 +53,7 @@ type File struct {
 	Expectations []Expectation
 }
 
-// Default returns the one host that the settings describe.
+// Default returns a configuration with a single host, built from the defaults and the settings.
 func Default(settings []Setting) (File, error) {
 	all, err := expandGroups([]hostGroup{{count: 1}}, settings)
 	return File{Hosts: all}, err
