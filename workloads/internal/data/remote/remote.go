@@ -116,7 +116,7 @@ func pathError(path string, err error) error {
 	return nil
 }
 
-// Stat returns what is at the path, without following symbolic links.
+// Stat returns the entry at the path. It does not follow symbolic links.
 func (s *Server) Stat(path string) (Entry, error) {
 	v, rest, err := s.findVolume(path)
 	if err != nil {
