@@ -10,8 +10,8 @@ import (
 	"strings"
 )
 
-// inspect returns what is wrong with block n, whose bytes are not those that Generate writes; "" if
-// nothing is: without an identity, any text is accepted.
+// inspect describes the damage in block n, whose bytes differ from those that Generate writes. It returns "" if the
+// block is valid anyway, which is possible because any text is accepted when no identity is set.
 func (w *worker) inspect(n int64, block io.ReaderAt) string {
 	size, end := w.spec.BlockSize, textEnd(w.spec.BlockSize)
 	var head [headerSize]byte
@@ -41,8 +41,8 @@ func (w *worker) inspect(n int64, block io.ReaderAt) string {
 	return ""
 }
 
-// inspectLarge inspects a block of which only a chunk fits into memory; the chunk at the offset was
-// not as expected. It returns the number of bytes from the offset to the end of the block.
+// inspectLarge inspects a block that is larger than one chunk, after the chunk at offset failed to match. It returns
+// the number of bytes from offset to the end of the block.
 func (w *worker) inspectLarge(f *file, offset int64, got, want []byte) int64 {
 	size := w.spec.BlockSize
 	n := offset / size

@@ -94,7 +94,7 @@ func (r Result) MarshalJSON() ([]byte, error) {
 	}{r.Cmd, r.VerifyCounts, r.Outcome})
 }
 
-// Success reports whether the operation came to its end and nothing was wrong.
+// Success reports whether the operation completed without an error and found no damage.
 func (r Result) Success() bool {
 	noneMissing := r.MissingFiles == 0 && r.MissingDirs == 0
 	noneWrong := r.CorruptedFiles == 0 && r.ExtraFiles == 0

@@ -51,7 +51,7 @@ func (w *worker) runJob(ctx context.Context, j job) (err error) {
 }
 
 // processBlocks writes or verifies the blocks [from, to) of the file, one chunk at a time. A chunk is as many whole
-// processBlocks as fit into chunkSize, or a part of a larger block.
+// blocks as fit into chunkSize, or a part of a larger block.
 func (w *worker) processBlocks(ctx context.Context, f *file, from, to int64) error {
 	w.generator.line = w.options.Identity.appendLine(w.generator.line[:0], f.dir.path, f.name)
 	size := w.spec.BlockSize
