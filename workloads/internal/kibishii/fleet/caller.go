@@ -33,7 +33,8 @@ type Caller struct {
 	lastOpID int64 // the last number that it gave to an operation
 }
 
-// Call connects to etcd. It waits for etcd only if a user must be authenticated; the methods wait.
+// Call returns a Caller for the etcd cluster. It blocks only if a user must be authenticated. Otherwise the Caller's
+// methods wait for the connection.
 func Call(ctx context.Context, e Etcd) (*Caller, error) {
 	s, err := e.connect(ctx)
 	if err != nil {
@@ -179,9 +180,9 @@ func (c *Caller) putCommand(ctx context.Context, s store, o *Operation, command 
 	}
 }
 
-// nextOpID returns the next number to try: the current second, as in the original, or the last number
-// plus one. Trying a number that is taken costs a transaction, so without the latter a caller whose
-// operations take less than a second would become slower with each.
+// nextOpID returns the next operation ID to try: the current Unix time in seconds, as in the original Kibishii, or the
+// last ID plus one if that is greater. Each try of a used ID costs a transaction, so with the time alone, a series of
+// sub-second operations would get slower and slower.
 func (c *Caller) nextOpID(now time.Time) int64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()

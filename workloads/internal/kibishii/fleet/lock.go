@@ -11,7 +11,7 @@ import (
 
 // lockRoot keeps other processes off the tree while a node works on it. Otherwise a worker that resumes after a pause
 // longer than its lease would write at the same time as its successor. It uses flock(2) on the root directory, so the
-// lockRoot ends with its holder and leaves no file. It waits for the lock until the timeout.
+// lock is released when its holder exits and leaves no file. It waits for the lock until the timeout.
 func lockRoot(ctx context.Context, root string, timeout time.Duration) (unlock func(), err error) {
 	fd, err := unix.Open(root, unix.O_RDONLY|unix.O_DIRECTORY|unix.O_CLOEXEC, 0)
 	if err != nil {

@@ -91,8 +91,8 @@ func (c *activeWorker) findConflict(resp *clientv3.GetResponse, lease clientv3.L
 	return taken, 0
 }
 
-// claim registers, provided that none of our names has appeared since they were read. A condition on
-// a prefix is never met if the prefix has no key, hence the two kinds.
+// claim registers the worker's nodes, unless one of their names was taken after read. etcd never satisfies a value
+// comparison on a prefix without keys, so if read is empty, claim requires that the prefix still has no key.
 func (c *activeWorker) claim(ctx context.Context, s *session, read *clientv3.GetResponse) (done bool, err error) {
 	var conditions []clientv3.Cmp
 	var puts []clientv3.Op

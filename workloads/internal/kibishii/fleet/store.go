@@ -276,7 +276,8 @@ func (s store) txn(
 	return resp, err
 }
 
-// createdAt returns the condition that the key was created at that revision; 0: that it does not exist.
+// createdAt returns the condition that the key was created at the revision. Revision 0 requires that the key does not
+// exist.
 func createdAt(key string, revision int64) clientv3.Cmp {
 	return clientv3.Compare(clientv3.CreateRevision(key), "=", revision)
 }

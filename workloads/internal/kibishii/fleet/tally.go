@@ -48,7 +48,7 @@ type tally struct {
 	expiryReason string           // why it must end even though results are missing; "" until then
 }
 
-// standing returns the state of the operation from what is known.
+// standing computes the operation's state from the results and lost leases seen so far.
 func (t tally) standing() Standing {
 	var successful, failed, lost, late []string
 	completed := 0
