@@ -50,7 +50,8 @@ type configDir string
 
 func (f configDir) path(name string) string { return filepath.Join(string(f), name) }
 
-// kubeconfig returns the file that gives a component its user, and sends it to the API server beside the member.
+// kubeconfig returns the path of the component's kubeconfig file, which names its user and the API server on the
+// member's host.
 func (f configDir) kubeconfig(component string, m reckon.Member) string {
 	return f.path(component + "-" + m.Name + ".yaml")
 }

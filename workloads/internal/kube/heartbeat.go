@@ -58,7 +58,7 @@ func (h *heartbeat) randomDuration(limit time.Duration) time.Duration {
 	return time.Duration(h.rng.Int64N(int64(limit)))
 }
 
-// renew updates the version that it knows. If that fails, it reads the lease and tries again.
+// renew updates the lease at its last known resource version. If that fails, it reads the lease and tries again.
 func (h *heartbeat) renew(ctx context.Context) {
 	if h.version != "" && h.update(ctx) {
 		return

@@ -12,7 +12,7 @@ const (
 	hostMemory  = 700e6 // by a member with the components beside it, and its kwok
 )
 
-// Fits returns an error if free bytes of memory are too few for a control plane on that many members.
+// Fits returns an error if a control plane on that many members needs more than free bytes of memory.
 func Fits(members int, free uint64) error {
 	what := fmt.Sprintf("a control plane on %d hosts", members)
 	return checkMemory(what, float64(members)*hostMemory, free, "--number-nodes")

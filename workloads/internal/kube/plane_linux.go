@@ -124,7 +124,7 @@ func (p *Plane) awaitServers(ctx context.Context) error {
 	return nil
 }
 
-// write writes the files: the key that signs service accounts, the users, and where the servers are.
+// write writes the service account key pair, the token file, kwok's stages and the kubeconfig files.
 func (f configDir) write(members []reckon.Member, nodes int) error {
 	key, err := rsa.GenerateKey(rand.Reader, 2048)
 	if err != nil {

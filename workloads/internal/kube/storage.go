@@ -14,7 +14,7 @@ import (
 // The values of the API server's --storage-media-type that reckon decodes.
 const protobufType, jsonType = "application/vnd.kubernetes.protobuf", "application/json"
 
-// values returns what the component's flag was given, in order.
+// values returns all values that were given for the component's flag, in order.
 func (l Flags) values(component, name string) (all []string) {
 	for _, f := range l {
 		// Kubernetes' programs accept underscores for dashes.

@@ -77,7 +77,7 @@ type stream struct {
 // server returns the current server.
 func (s *stream) server() *server { return s.client.servers[s.turn%len(s.client.servers)] }
 
-// finish writes the mark, and reports whether the stream has reached it.
+// finish writes the end marker object, and reports whether the stream caught up with that write.
 func (s *stream) finish(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, catchUpAttemptTimeout)
 	defer cancel()
@@ -123,7 +123,8 @@ func (s *server) listRevision(ctx context.Context) (int64, error) {
 	return l.Meta.revision(), err
 }
 
-// follow opens the watch, and passes on what it sends. It ends with an error, or at the mark.
+// follow opens the watch and calls note for each notice. It returns nil once the stream has reached the end marker, or
+// an error if the stream fails first.
 func (s *stream) follow(ctx context.Context, server *server, note func(history.Notice)) error {
 	if s.next == 0 {
 		newest, err := server.listRevision(ctx)
@@ -159,7 +160,7 @@ func (s *stream) follow(ctx context.Context, server *server, note func(history.N
 	}
 }
 
-// watch opens a watch of what follows the revision.
+// watch opens a watch on the path for changes after the given revision.
 func (s *server) watch(ctx context.Context, path string, after int64) (io.ReadCloser, error) {
 	q := url.Values{"watch": {"true"}, "allowWatchBookmarks": {"true"}, "resourceVersion": {strconv.FormatInt(after, 10)}}
 	return s.open(ctx, http.MethodGet, path, q, nil)
