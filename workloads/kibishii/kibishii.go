@@ -48,7 +48,7 @@ import (
 const exitStatusHelp = `
 Exit status: 0 success, 1 something failed or is damaged, 64 wrong usage (2 means something else in "kibishii run").`
 
-// New returns the command, in the group of commands.
+// New returns the command "reckon kibishii", as a member of the given help group.
 func New(group string) *cobra.Command {
 	parent := &cobra.Command{
 		Use: "kibishii", Short: "Generate and verify trees of self-verifying files, in Kibishii's format", GroupID: group,
@@ -163,7 +163,7 @@ func runTree(
 	return nil
 }
 
-// printResult prints the damage and one line at the end.
+// printResult prints the damage, followed by a summary line.
 func printResult(w io.Writer, r kibishii.Result, took time.Duration) {
 	w = history.PrintableWriter(w) // files may have any name
 	for _, d := range r.Damage {
@@ -183,7 +183,7 @@ func printResult(w io.Writer, r kibishii.Result, took time.Duration) {
 	fmt.Fprintf(w, "%s: %s; %s in %v%s\n", verdict, r, capture.Size(r.Bytes), took.Round(time.Millisecond), rate)
 }
 
-// printDamage prints what is wrong, and below it what was found there.
+// printDamage prints the damage. If d.Found is set, it follows on an indented line.
 func printDamage(w io.Writer, indent string, d kibishii.Damage) {
 	fmt.Fprintln(w, indent+d.String())
 	if d.Found != "" {

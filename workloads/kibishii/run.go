@@ -115,7 +115,7 @@ func (r *runFlags) validate() error {
 	return r.command.Validate()
 }
 
-// call carries out the command and returns how it ended.
+// call runs the command on the workers and prints the result. Its error carries the exit status.
 func (r *runFlags) call(ctx context.Context, e fleet.Etcd, out io.Writer) error {
 	waitCtx, cancel := context.WithTimeoutCause(ctx, r.wait, fmt.Errorf("no answer within %v", r.wait))
 	defer cancel()
