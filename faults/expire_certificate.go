@@ -32,7 +32,7 @@ func init() {
 	})
 }
 
-// Whose certificates expire.
+// The choices for which certificates expire.
 const (
 	ofMembers = "members"
 	ofClients = "clients"

@@ -17,7 +17,7 @@ import (
 // blockBytes is the size of a misplaced or lost write.
 const blockBytes = 4 << 10
 
-// minMisplacedBytes is how many bytes are needed to recognise where they came from.
+// minMisplacedBytes is the minimum number of bytes needed to identify the source of a misplaced write.
 const minMisplacedBytes = 128
 
 // misplace copies a block of one file into another, at an unaligned offset.

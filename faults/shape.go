@@ -348,7 +348,7 @@ func (f *customLinkFault) directedLinks(s reckon.Setting, senders, receivers []s
 	return m
 }
 
-// hosts returns the hosts that the name stands for; named are all the names of the fault.
+// hosts resolves the name to hosts. named lists all names that the fault's flags mention.
 func (r *resolver) hosts(ctx context.Context, name string, named []string) ([]string, error) {
 	switch name {
 	case roleLeader:

@@ -10,7 +10,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
-// The orders in which nodes have their turn.
+// The values of --order.
 const (
 	byName         = "by-name"
 	followersFirst = "followers-first"
