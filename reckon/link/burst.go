@@ -25,7 +25,7 @@ func (b Burst) Loss() float64 {
 	return bad*b.Bad + (1-bad)*b.Good
 }
 
-// Validate returns what is wrong with the burst, if anything.
+// Validate returns an error if the burst is invalid.
 func (b Burst) Validate() error {
 	if b == (Burst{}) {
 		return nil

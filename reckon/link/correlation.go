@@ -20,7 +20,7 @@ type Correlation struct {
 	Reorder   float64 `json:"reorder,omitempty"`
 }
 
-// A chance is a part of a shape that happens to a packet with some probability.
+// A chance is a random impairment, such as loss, with its per-packet probability and its correlation.
 type chance struct {
 	name                     string
 	probability, correlation *float64
@@ -48,8 +48,9 @@ func (s Shape) Uncorrelated() Shape {
 	return s
 }
 
-// combineChances sets the chances of sum to those of a path that applies a and b. A path has one correlation for each
-// chance, so a chance that both have becomes independent, and keeps its share of the packets.
+// combineChances sets the random impairments of sum to those of a path that applies both a and b. A path has only one
+// correlation per impairment. So an impairment that is in both shapes becomes uncorrelated, with the same long-run
+// rate.
 func combineChances(sum *Shape, a, b Shape) {
 	first, second := a.chances(), b.chances()
 	for i, c := range sum.chances() {

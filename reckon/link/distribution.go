@@ -72,7 +72,7 @@ func (d Distribution) Table() Table {
 	return t
 }
 
-// Validate returns what is wrong with the distribution, if anything.
+// Validate returns an error if the distribution is invalid.
 func (d Distribution) Validate() error {
 	if d == Uniform || namedTables[d] != nil {
 		return nil
@@ -102,7 +102,8 @@ var normalTable = sync.OnceValue(func() Table {
 
 func normalQuantile(p float64) float64 { return math.Sqrt2 * math.Erfinv(2*p-1) }
 
-// netemParetoQuantile is that of a Pareto distribution with exponent 3, less its mean and divided by its variance.
+// netemParetoQuantile is the quantile function of a Pareto distribution with exponent 3, minus its mean and divided by
+// its variance.
 func netemParetoQuantile(p float64) float64 { return min((math.Pow(1-p, -1./3)-1.5)/0.75, 4) }
 
 var netemParetoTable = sync.OnceValue(func() Table { return encode(sample(netemParetoQuantile), 0, 1) })
@@ -148,8 +149,7 @@ func encode(values []float64, mean, unit float64) Table {
 	return t
 }
 
-// moments returns the mean and the population standard deviation of the values, of which there must
-// be some.
+// moments returns the mean and the population standard deviation of the values, which must not be empty.
 func moments(values []float64) (mean, sd float64) {
 	for _, v := range values {
 		mean += v / float64(len(values))

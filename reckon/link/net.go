@@ -69,8 +69,8 @@ func (n *Net) Degrade(ctx context.Context, m Matrix) (heal func(context.Context)
 // restoreTimeout bounds the attempt to undo a failed change.
 const restoreTimeout = 2 * time.Second
 
-// restore is refresh after a failed refresh: the fabric may have made a change that it did not
-// confirm in time.
+// restore refreshes the fabric again after a refresh has failed. The fabric may have applied the failed change without
+// confirming it in time.
 func (n *Net) restore(ctx context.Context, changed Matrix) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), restoreTimeout)
 	defer cancel()

@@ -85,7 +85,7 @@ func (s Shape) Then(t Shape) (Shape, error) {
 // if one of the probabilities is 0.
 func eitherProbability(a, b float64) float64 { return a + b*(1-a) }
 
-// Validate returns what is wrong with the shape, if anything.
+// Validate returns an error if the shape is invalid.
 func (s Shape) Validate() error {
 	switch {
 	case s.Delay < 0:
@@ -112,7 +112,7 @@ func (s Shape) Validate() error {
 	return errors.Join(s.Distribution.Validate(), s.Burst.Validate(), s.validateCorrelation())
 }
 
-// Packets of minMTU bytes pass every path of IPv4 (RFC 791), and hosts send none above their own MTU.
+// Every IPv4 path must carry packets of minMTU bytes (RFC 791), and hosts send no packets larger than their own MTU.
 const (
 	minMTU  = 68
 	hostMTU = fullPacket / 8

@@ -69,7 +69,7 @@ func readTrace(r io.Reader) (t delayTrace, err error) {
 	return t, nil
 }
 
-// minSuspiciousSorted is the number of delays from which ascending order is unlikely to be chance.
+// minSuspiciousSorted is the smallest number of delays that are unlikely to be in ascending order by chance.
 const minSuspiciousSorted = 10
 
 // partMean returns the mean of the i-th of traceSize equal parts of the sorted delays. Each
@@ -128,8 +128,8 @@ func readDelays(r io.Reader) (delays []float64, kind string, err error) {
 	return delays, kind, nil
 }
 
-// delayColumn returns which column has the delays, what they are, the unit of those without one, and
-// the rows that have them: all, or those below a row that names what the column has.
+// delayColumn returns the column that holds the delays, their kind, their default unit, and the data rows. If there is
+// a header row, the data rows are those below it.
 func delayColumn(t *table.Table) (column int, kind, unit string, below []table.Row, err error) {
 	rows := t.Rows
 	head := -1 // the last row that names delays: those above it are titles
