@@ -102,8 +102,8 @@ func ingress(p *port) netlink.Qdisc {
 	}}
 }
 
-// Each filter has a priority of its own, by which it can be found again: one for each destination.
-// Those that let packets on to the switch come first.
+// Each destination's filter has a unique priority, which identifies it later. Filters that pass packets to the switch
+// come first.
 const (
 	detourPriority   = 1
 	shortcutPriority = 1 << 14
@@ -138,7 +138,7 @@ func destinationFilter(from, to *port, priority int) *netlink.U32 {
 	}
 }
 
-// Apply implements link.Fabric. The switch has the new shape of a path before the path leads to it.
+// Apply implements link.Fabric. It gives the switch a path's new shape before routing that path through the switch.
 func (f *Fabric) Apply(ctx context.Context, m link.Matrix) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -176,7 +176,7 @@ func (f *Fabric) port(name string) *port {
 	return f.ports[slices.IndexFunc(f.ports, func(p *port) bool { return p.Name == name })]
 }
 
-// Counters implements link.Fabric: what the switch counted, and what went around it.
+// Counters implements link.Fabric. It adds the packets that bypassed the switch to the switch's counters.
 func (f *Fabric) Counters(ctx context.Context) (map[link.Path]link.Counters, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -220,7 +220,7 @@ func (f *Fabric) addKernelCounters(nl *netlink.Handle, m map[link.Path]link.Coun
 	return nil
 }
 
-// Describe returns what carries the packets.
+// Describe returns a description of the backend.
 func (f *Fabric) Describe() userspace.Description {
 	d := f.Fabric.Describe()
 	d.Backend, d.Ports = Name, "redirection by the kernel for perfect wires, packet sockets for all others"
