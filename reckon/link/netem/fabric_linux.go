@@ -40,9 +40,8 @@ type port struct {
 // needs three.
 const maxPorts = 0x3000
 
-// Start makes the hub a router without hosts. Every chance that the kernel draws from a seed
-// derives from the given one. Start fails if the kernel lacks something that the fabric needs (see
-// Available).
+// Start configures the hub as a router with no hosts attached. netem's random seeds are derived from seed. Start fails
+// if the kernel lacks a feature that the fabric needs (see Available).
 func Start(hub *host.Host, seed uint64) (*Fabric, error) {
 	f, err := start(hub, seed)
 	if err != nil {
@@ -146,9 +145,9 @@ func (f *Fabric) attachPort(p *port) error {
 	return connect(f.hub, p)
 }
 
-// Apply implements link.Fabric. Naming a host that is not attached is an error and changes nothing.
-// Paths change one after the other, each within some tens of microseconds; where both delay and
-// loss of a path change, one of them is new and the other old for less than that.
+// Apply implements link.Fabric. Naming a host that is not attached is an error and changes nothing. Paths are updated
+// one at a time, each within tens of microseconds. During that time, a path may have its new loss with its old delay,
+// or the reverse.
 func (f *Fabric) Apply(ctx context.Context, m link.Matrix) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -187,8 +186,8 @@ func (f *Fabric) applyShapes(ctx context.Context, m link.Matrix) error {
 	return f.setSegmentation(m, true)
 }
 
-// setSegmentation allows sources to send super-frames, or forbids it, as the shapes that their
-// paths are about to have require.
+// setSegmentation enables or disables super-frames at each source, as the new shapes in m require. It only enables them
+// if allow is true, and only disables them otherwise.
 func (f *Fabric) setSegmentation(m link.Matrix, allow bool) error {
 	deltas := map[*port]int{} // by how much the number of paths that decide about each packet changes
 	for name, s := range m {
@@ -274,7 +273,7 @@ func (f *Fabric) pathOf(class place, to *port) *path {
 	return f.paths[link.Path{From: f.ports[i].Name, To: to.Name}]
 }
 
-// A Description names what carries the packets.
+// A Description identifies the backend and the kernel that carry the packets.
 type Description struct {
 	Backend string `json:"backend"` // "netem"
 	Kernel  string `json:"kernel"`  // whose netem it is
@@ -289,7 +288,7 @@ func (d Description) String() string {
 	return fmt.Sprintf("%s of %s, %s", d.Backend, d.Kernel, draws)
 }
 
-// Describe returns what carries the packets.
+// Describe returns the fabric's backend and kernel, and whether netem is seeded.
 func (f *Fabric) Describe() Description {
 	return Description{Backend: "netem", Kernel: f.kernel.name, Seeded: f.kernel.seeded}
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-// Packets above a path's MTU leave by a class of their own, whose queue has no room. Its handle, and its
-// queue's, lie behind those of all paths.
+// Packets larger than a path's MTU go to a separate class, whose queue drops them all. The handles of these classes and
+// queues are higher than those of the paths.
 const (
 	largeClass = 0x4000
 	largeQueue = 0xC010

@@ -53,8 +53,8 @@ func duplicatePart(s link.Shape) link.Shape {
 	return link.Shape{Duplicate: s.Duplicate, Correlation: link.Correlation{Duplicate: s.Correlation.Duplicate}}
 }
 
-// perPacket reports whether the shape decides about each wire packet, so that super-frames would
-// make a difference.
+// perPacket reports whether the shape has any impairment other than a constant delay. Those apply to each wire packet,
+// so super-frames would distort them.
 func perPacket(s link.Shape) bool {
 	s.Delay = 0
 	return s != link.Shape{}
