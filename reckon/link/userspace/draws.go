@@ -8,9 +8,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/seed"
 )
 
-// draws holds the random streams of a path, one for each kind of chance, so that adding corruption
-// to a path does not change which packets it loses. Values are drawn in the order of the path's
-// packets; a stream is made at its first draw.
+// draws holds a path's random streams, one per impairment, so that adding corruption to a path does not change which
+// packets it loses. Values are drawn in packet order. Each stream is created on first use.
 type draws struct {
 	seed uint64
 	path link.Path
@@ -18,7 +17,7 @@ type draws struct {
 	loss, burst, duplicate, corrupt, reorder, jitter source
 }
 
-// A source is the random stream of one kind of chance, with the last number that a correlation depends on.
+// A source is the random stream of one impairment. It keeps the previous value, for correlation.
 type source struct {
 	rng *rand.Rand
 	correlated.Sequence

@@ -41,7 +41,7 @@ var _ link.Fabric = (*Fabric)(nil)
 // unknownDestination is the destination of packets that the kernel dropped unread; see Counters.
 const unknownDestination = "*"
 
-// Bounds on steps that are immediate unless something is badly wrong.
+// Timeouts for steps that normally finish immediately.
 const (
 	startTimeout = 20 * time.Second
 	closeTimeout = 10 * time.Second
@@ -253,7 +253,7 @@ func (f *Fabric) Drops(ctx context.Context) (drops []link.Drop, omitted uint64, 
 	return a.Drops, a.Omitted, nil
 }
 
-// A Description names what carries the packets.
+// A Description identifies the backend that carries the packets.
 type Description struct {
 	Backend  string `json:"backend"`  // "userspace"
 	Ports    string `json:"ports"`    // how the switch is connected to the hosts
@@ -264,7 +264,7 @@ func (d Description) String() string {
 	return fmt.Sprintf("%s, %s, %s priority", d.Backend, d.Ports, d.Priority)
 }
 
-// Describe returns what carries the packets.
+// Describe returns a description of the backend.
 func (f *Fabric) Describe() Description {
 	return Description{Backend: "userspace", Ports: "packet sockets", Priority: f.priority}
 }

@@ -45,7 +45,7 @@ func (p *path) reshape(s link.Shape) {
 	p.shape, p.table, p.limit = s, s.Distribution.Table(), s.QueueLimit()
 }
 
-// drawLoss draws whether a wire packet is lost. Chances that the shape does not have are not drawn.
+// drawLoss decides at random whether a wire packet is lost. It draws no numbers for impairments that the shape lacks.
 func (p *path) drawLoss() bool {
 	single := p.draws.chance(&p.draws.loss, "loss", p.shape.Loss, p.shape.Correlation.Loss)
 	return p.drawBurstLoss() || single // both are drawn, so that neither shifts the other
@@ -143,8 +143,7 @@ func (p *path) maxReadDelay() int64 {
 	}
 }
 
-// perPacket reports whether the wire packets of a super-frame may fare differently, so that it must
-// be split.
+// perPacket reports whether a super-frame must be split, because the shape may treat its wire packets differently.
 func (p *path) perPacket() bool {
 	return p.shape.Loss > 0 || p.shape.Burst != (link.Burst{}) || p.shape.MTU > 0 || p.independent()
 }

@@ -6,9 +6,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// setRealtime gives the calling thread real-time priority, where that is allowed, or takes it away.
-// The thread has it only while some path delays, since it costs every other packet some tens of
-// microseconds.
+// setRealtime turns real-time priority on or off for the calling thread, if permitted. It is on only while some path
+// has a delay, because it adds tens of microseconds to packets that are not delayed.
 func (s *vswitch) setRealtime(realtime bool) {
 	if realtime != s.realtime && setFIFO(realtime) == nil {
 		s.realtime = realtime

@@ -46,7 +46,7 @@ func (q *queue) pop() (due int64, p *packet) {
 	return first.due, first.packet
 }
 
-// remove takes out every packet that drop agrees to.
+// remove removes every packet for which drop returns true.
 func (q *queue) remove(drop func(*packet) bool) {
 	kept := q.heap[:0]
 	for _, e := range q.heap {

@@ -58,7 +58,7 @@ func (p *spinner) cpuIsContended() bool {
 	return p.lastContended > 0 && p.lastSampled-p.lastContended < contentionBackoff
 }
 
-// canSpend reports whether there is credit left, and nobody else who would use the CPU.
+// canSpend reports whether the switch may spin: it has credit left, there are several CPUs, and they are not contended.
 func (p *spinner) canSpend() bool { return p.credit > 0 && !p.oneCPU && !p.cpuIsContended() }
 
 // lead returns how long before a packet is due the switch should wake.
@@ -84,6 +84,5 @@ func (p *spinner) earn(now int64) {
 	p.last = now
 }
 
-// spend deducts time that was spun for nothing. What minLead costs may take the credit below zero,
-// down to a bound.
+// spend deducts wasted spin time from the credit. Spinning for minLead may make the credit negative, down to a limit.
 func (p *spinner) spend(ns int64) { p.credit = max(p.credit-ns, -maxCredit) }

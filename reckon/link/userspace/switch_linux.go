@@ -190,7 +190,7 @@ func (s *vswitch) lateness() *link.Lateness {
 	}
 }
 
-// close closes the sockets concurrently, because the kernel takes its time over each.
+// close closes the sockets concurrently, because closing each one is slow.
 func (s *vswitch) close() {
 	s.warmup.socket.close()
 	done := make(chan struct{})

@@ -10,9 +10,9 @@ import (
 	"github.com/reckon-bench/reckon/reckon/host"
 )
 
-// A warmup sends a packet to nobody along the kernel's path of a delivered packet. After some idle
-// milliseconds that code and its data are in no cache, and a delivery takes 50 us instead of 5;
-// with a warmup just before the packet is due it takes about 25.
+// A warmup sends a dummy packet through the kernel's delivery code, to load it into the CPU caches. After a few idle
+// milliseconds the caches are cold, and a delivery takes 50 us instead of 5. With a warmup just before the packet is
+// due, it takes about 25.
 type warmup struct {
 	socket *socket
 	frame  []byte
