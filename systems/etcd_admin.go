@@ -142,7 +142,7 @@ func (e *etcd) Defragmented(ctx context.Context, m reckon.Member, dial reckon.Di
 	return int(finished), inFlight > 0, err
 }
 
-// Running returns the version that the member answers with.
+// Running returns the version that the member reports in its status.
 func (e *etcd) Running(ctx context.Context, m reckon.Member, dial reckon.Dial) (string, error) {
 	status, err := e.status(ctx, m, dial)
 	if err != nil {

@@ -35,7 +35,7 @@ func (ed edition) String() string { return cmp.Or(ed.version, ed.path) }
 // versionLike matches a version, with or without its v.
 var versionLike = regexp.MustCompile(`^v?[0-9]+(\.[0-9]+)*(-[0-9A-Za-z.-]+)?(\+incompatible)?$`)
 
-// oldestModule is the first minor whose server is a module that can be built by requiring it.
+// oldestModule is the oldest minor version of etcd whose server can be built as a Go module dependency.
 const oldestModule = "v3.5"
 
 // parseEdition parses what follows the @. It does not check that a path exists, because a recorded run must still open

@@ -18,8 +18,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
-// recordedMetrics are the metrics of etcd that matter to a reader of a run, by etcd's own names and in its
-// units (seconds, bytes), and whether a histogram's buckets are recorded as well.
+// recordedMetrics lists the etcd metrics that a run records, with etcd's names and units (seconds, bytes). buckets is
+// set if a histogram's buckets are recorded too.
 var recordedMetrics = map[string]struct{ buckets bool }{
 	"etcd_disk_wal_fsync_duration_seconds":      {buckets: true},
 	"etcd_disk_backend_commit_duration_seconds": {buckets: true},
@@ -46,9 +46,8 @@ var recordedMetrics = map[string]struct{ buckets bool }{
 	"process_start_time_seconds":                {},
 }
 
-// Metrics reads the member's /metrics. A metric with labels is summed over them. Of a histogram h
-// there are h_sum and h_count, and where its buckets are measured h_le_X, the number of
-// observations of at most X.
+// Metrics reads the member's /metrics, summing each metric over its labels. A histogram h yields h_sum and h_count. If
+// its buckets are recorded, it also yields h_le_X, the number of observations of at most X.
 func (e *etcd) Metrics(ctx context.Context, m reckon.Member, dial reckon.Dial) (map[string]float64, error) {
 	families, err := e.scrape(ctx, m, dial, isRecordedMetric)
 	if err != nil {
@@ -78,7 +77,7 @@ func (e *etcd) scrape(
 	return scrape(ctx, e.clientURL(m)+"/metrics", secure, dial, wanted)
 }
 
-// scrape reads the metrics at the URL: those of the families that are wanted. Without TLS, secure is nil.
+// scrape fetches the URL and returns the metric families for which wanted returns true. secure is nil without TLS.
 func scrape(
 	ctx context.Context, url string, secure *tls.Config, dial reckon.Dial, wanted func(family []byte) bool,
 ) (map[string]*dto.MetricFamily, error) {

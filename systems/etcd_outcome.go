@@ -104,7 +104,7 @@ var refusals = []refusal{
 	{rpctypes.ErrGRPCLeaseTTLTooLarge, "lease/lessor.go Grant: returned before the lease is made"},
 }
 
-// plainRefusals are such errors without a value in rpctypes, by the beginning of their message.
+// plainRefusals lists the definite refusals that have no error value in rpctypes. They are matched by message prefix.
 var plainRefusals = []struct{ message, why string }{
 	{"raft proposal dropped", "raft.go: each return of ErrProposalDropped comes before the entry is appended or sent on"},
 	{"grpc: received message larger than max", "gRPC's server drops it before it is decoded"},

@@ -40,8 +40,8 @@ func (s *sessions) keep(c *clientv3.Client, id clientv3.LeaseID) error {
 	return nil
 }
 
-// end stops keeping the lease alive, and reports whether it was a session. lapsed is how long ago the client gave it
-// up by itself; 0 where it did not.
+// end stops keeping the lease alive, and reports whether it was a session. If the client had already stopped renewing
+// the lease on its own, lapsed is the time since then. Otherwise it is 0.
 func (s *sessions) end(id clientv3.LeaseID) (lapsed time.Duration, ok bool) {
 	kept, ok := s.kept.LoadAndDelete(id)
 	if !ok {

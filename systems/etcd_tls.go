@@ -108,7 +108,7 @@ func (t tlsSettings) checkFlag(flag string) error {
 	return nil
 }
 
-// Certified returns who needs a certificate. Members do if any connection has TLS.
+// Certified returns which certificates the run needs. Members need one if any connection uses TLS.
 func (e *etcd) Certified() reckon.Certificates {
 	return reckon.Certificates{Members: e.tls.peers() || e.tls.clients(), Clients: e.tls.clients(), RSA: e.needsRSA()}
 }

@@ -103,7 +103,7 @@ func (g *gossipStore) Tools(members []reckon.Member) reckon.Tools {
 	}
 }
 
-// Status asks the member alone. See gossipStore for what leading means.
+// Status queries only this member. See gossipStore for how a leader is chosen.
 func (g *gossipStore) Status(ctx context.Context, m reckon.Member, dial reckon.Dial) (reckon.Status, error) {
 	c, err := g.conns.connTo(m, dial, tlsSettings{})
 	resp, err := askStatus(ctx, m, c, err)
@@ -145,12 +145,12 @@ func (g *gossipStore) Dial(_ context.Context, members []reckon.Member, dial reck
 	return &gossipClient{etcdClient{kv: c, seen: new(sightings)}}, nil
 }
 
-// gossipClient is etcd's client, which also knows how this store refuses.
+// gossipClient wraps etcd's client, and also recognises the gossip store's refusals.
 type gossipClient struct{ etcdClient }
 
-// gossipRefusals are the errors of a write that guarantee that it had no effect and never will, by
-// a part of their message. The core checks all of them before it stamps anything (core.admit),
-// except the disk's, which cuts off what was written of the record (wal.commit).
+// gossipRefusals lists substrings of the errors that guarantee that a write had no effect and never will. The core
+// returns them before it stamps anything (core.admit). The exception is the disk error, after which the partial record
+// is truncated (wal.commit).
 var gossipRefusals = []string{
 	"gossip: member is joining and does not serve yet",
 	"gossip: member was just started and reconciles before it serves",

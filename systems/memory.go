@@ -53,7 +53,7 @@ type memory struct {
 
 func newMemory(l *lies) *memory { return &memory{lies: l, clients: map[string]*memoryClient{}} }
 
-// lies holds the rate at which a liar lies, and its seed.
+// lies holds the rate and the seed of memory-liar's incorrect responses.
 type lies struct {
 	rate float64
 	seed uint64

@@ -43,8 +43,8 @@ const firstRevision = 1
 // pageSize is the number of changes in one answer.
 const pageSize = 1000
 
-// registers is the server: all changes in order of revision, from firstRevision+1 on, and by key.
-// net/rpc serves its exported methods.
+// registers is the server. It holds all changes from firstRevision+1 on, both in revision order and by key. net/rpc
+// serves its exported methods.
 type registers struct {
 	mu      sync.Mutex
 	changes []history.Change

@@ -78,7 +78,7 @@ func (p *program) Validate(reckon.Setting) error {
 	return nil
 }
 
-// Prepare finds what the store needs, and builds the programs that the description has built.
+// Prepare locates the files that the store needs, and builds the programs that the description lists for building.
 func (p *program) Prepare(ctx context.Context, progress io.Writer) (_ *reckon.Prepared, err error) {
 	if p.files, err = p.fileSystem(ctx, progress); err != nil {
 		return nil, err

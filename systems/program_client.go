@@ -125,8 +125,7 @@ func (c *programClient) listen(out io.Reader) {
 	}
 }
 
-// Do hands the operation to the program. Where the program does not say what became of it, a read
-// has failed and the outcome of a write is unknown.
+// Do sends the operation to the program. If the program reports no outcome, a read is Failed and a write is Unknown.
 func (c *programClient) Do(ctx context.Context, op reckon.Op) reckon.Op {
 	if len(c.members) == 1 {
 		op.Via = c.members[0].Name
@@ -156,7 +155,7 @@ func (c *programClient) Do(ctx context.Context, op reckon.Op) reckon.Op {
 	return op
 }
 
-// sendRequest sends the request, and returns where its answer will come.
+// sendRequest sends the request, and returns the channel that will receive its response.
 func (c *programClient) sendRequest(op reckon.Op) (id uint64, answer chan programAnswer, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -198,7 +197,7 @@ func (c *programClient) applyAnswer(op *reckon.Op, a programAnswer) {
 	}
 }
 
-// Ended reports whether the program has ended: while it runs, it looks after its connections itself.
+// Ended reports whether the program has exited. While it runs, it manages its own connections.
 func (c *programClient) Ended() bool { return c.exitError() != nil }
 
 // exitError returns why the program has ended, or nil while it runs.
@@ -218,8 +217,8 @@ func (c *programClient) Close() error {
 	return nil
 }
 
-// onHost reports whether this process is on the host on which dial connects. A UDP socket that is
-// only connected sends nothing, and has the host's address.
+// onHost reports whether this process runs on the host from which dial connects. It compares addresses using a
+// connected UDP socket, which sends no packets.
 func onHost(ctx context.Context, dial reckon.Dial, target string) bool {
 	conn, err := dial(ctx, "udp", target)
 	if err != nil {

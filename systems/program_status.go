@@ -20,8 +20,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 )
 
-// statusFields describes how to ask a member for its state, and where that is in the answer. The zero value
-// asks nothing: a member is ready when its target accepts a connection.
+// statusFields describes how to query a member's state, and which fields of the response hold it. With the zero value
+// there is no query: a member is ready when its target accepts a connection.
 type statusFields struct {
 	URL     string      `yaml:"url" json:"url,omitempty"`         // answers by HTTP
 	Command []string    `yaml:"command" json:"command,omitempty"` // prints the answer, on the member's host

@@ -95,22 +95,22 @@ func (p *program) tryStates(ctx context.Context, t Trial) error {
 	}
 }
 
-// askAll asks all members at once, and gives them as long as a run does.
+// askAll queries all members concurrently, with the same timeout as in a run.
 func (p *program) askAll(ctx context.Context, t Trial) (answers [][]byte, errs []error) {
 	answers, errs = make([][]byte, len(t.Members)), make([]error, len(t.Members))
-	patience := reckon.StatusPatience(p.electionTimeout)
-	var asking sync.WaitGroup
+	timeout := reckon.StatusPatience(p.electionTimeout)
+	var wg sync.WaitGroup
 	for i, m := range t.Members {
-		asking.Go(func() {
-			asked, cancel := context.WithTimeout(ctx, patience)
+		wg.Go(func() {
+			queryCtx, cancel := context.WithTimeout(ctx, timeout)
 			defer cancel()
-			answers[i], errs[i] = p.queryStatus(asked, m, t.Dial(m.Name))
-			if errs[i] != nil && asked.Err() != nil {
-				errs[i] = fmt.Errorf("a run with this --failure-timeout waits for %v: %w", patience, errs[i])
+			answers[i], errs[i] = p.queryStatus(queryCtx, m, t.Dial(m.Name))
+			if errs[i] != nil && queryCtx.Err() != nil {
+				errs[i] = fmt.Errorf("a run with this --failure-timeout waits for %v: %w", timeout, errs[i])
 			}
 		})
 	}
-	asking.Wait()
+	wg.Wait()
 	return answers, errs
 }
 
@@ -155,7 +155,7 @@ func (p *program) describeStates(ctx context.Context, t Trial) (summary string, 
 	return summary + ", and " + leaders[0] + " leads", nil
 }
 
-// excerpt returns the beginning of a member's answer, in quotes that leave those of JSON as they are.
+// excerpt returns the beginning of a member's response, quoted without escaping JSON's double quotes.
 func excerpt(b []byte) string { return fmt.Sprintf("%#.300q", bytes.TrimSpace(b)) }
 
 // statusKey returns the key of the description that says how members are queried.
@@ -182,7 +182,7 @@ func formatAddresses(all []netip.AddrPort) string {
 	return strings.Join(s, ", ")
 }
 
-// allMembers is what errors call the members of a client that has all of them.
+// allMembers is the name that errors use for the members of a client that connects to all of them.
 const allMembers = "all members"
 
 // tryClients writes a key through a client of all members. It then reads the key through each member from that member's
@@ -221,8 +221,8 @@ func (p *program) tryClients(ctx context.Context, t Trial, client reckon.Client)
 	return nil
 }
 
-// tryClient has the client of those members carry the operation out. It tries again while the store refuses, as it
-// may at first.
+// tryClient runs the operation through a client of the given members. It retries while the store refuses, as a store
+// may do just after it starts.
 func (t Trial) tryClient(ctx context.Context, c reckon.Client, through string, op reckon.Op, want string) error {
 	for begun := time.Now(); ; {
 		opCtx, cancel := context.WithTimeout(ctx, t.Answer)
