@@ -74,7 +74,7 @@ type Options struct {
 	CompactSize int64 // bytes of log after which a snapshot is written
 }
 
-// Fill completes the options, or returns what is wrong with them.
+// Fill sets defaults, and returns an error if the options are invalid.
 func (o *Options) Fill() error {
 	o.Cluster = cmp.Or(o.Cluster, "gossip")
 	o.Ack = cmp.Or(o.Ack, string(core.AckLocal))

@@ -140,7 +140,7 @@ func (s *Server) serveForget(w http.ResponseWriter, r *http.Request) {
 	http.Error(w, fmt.Sprintf("forget %q: no such other member", name), http.StatusNotFound)
 }
 
-// serveEntry returns what etcd's API has no field for: which member stamped an entry, and when.
+// serveEntry reports which member stamped an entry, and when. etcd's API has no fields for these.
 func (s *Server) serveEntry(w http.ResponseWriter, r *http.Request) {
 	s.mu.Lock()
 	e := s.core.Data().Get(r.FormValue("key"))

@@ -77,7 +77,7 @@ func (u *Tuning) Core() core.Config {
 	return c
 }
 
-// Valid returns what is wrong with the tuning, nil if nothing is.
+// Valid returns an error if the tuning is invalid.
 func (u *Tuning) Valid() error {
 	o := Options{Name: "n", Dir: "d", ListenPeer: "h:1", ListenClient: "h:2"}
 	u.apply(&o)

@@ -44,8 +44,7 @@ type Server struct {
 	err      error         // why it has
 }
 
-// Start starts a member on what is in its directory. It serves clients as soon as it is part of a
-// cluster.
+// Start starts a member from the data in its directory. The member serves clients once it is part of a cluster.
 func Start(o Options) (*Server, error) {
 	if err := o.Fill(); err != nil {
 		return nil, err
@@ -173,48 +172,48 @@ func (s *Server) runLog() {
 	})
 }
 
-// serve serves clients: gRPC, and HTTP for what etcd's API has no place for.
+// serve serves clients on one listener: etcd's API over gRPC, and the store's own endpoints over HTTP.
 func (s *Server) serve() {
-	m := cmux.New(s.listener)
-	plain := m.Match(cmux.HTTP1Fast())
-	rest := m.Match(cmux.Any())
+	mux := cmux.New(s.listener)
+	httpListener := mux.Match(cmux.HTTP1Fast())
+	grpcListener := mux.Match(cmux.Any())
 	s.mu.Lock()
 	s.grpc = api.Server(s)
 	s.http = &http.Server{Handler: s.handler(), ReadHeaderTimeout: 10 * time.Second}
 	if s.ended {
 		s.listener.Close()
 	}
-	g, h := s.grpc, s.http
+	grpcServer, httpServer := s.grpc, s.http
 	s.mu.Unlock()
-	go func() { _ = h.Serve(plain) }()
-	go func() { _ = g.Serve(rest) }()
-	_ = m.Serve() // until the listener is closed
+	go func() { _ = httpServer.Serve(httpListener) }()
+	go func() { _ = grpcServer.Serve(grpcListener) }()
+	_ = mux.Serve() // until the listener is closed
 }
 
-// Wait returns when the member has ended, with the reason where it ended by itself.
+// Wait blocks until the member has stopped. If it stopped because of a failure, Wait returns the error.
 func (s *Server) Wait() error {
 	<-s.done
 	return s.err
 }
 
-// Close stops the member cleanly: what it acknowledged, and what it received, is on disk then.
+// Close stops the member cleanly. When it returns, everything that the member acknowledged or received is on disk.
 func (s *Server) Close() error {
 	s.mu.Lock()
 	s.ended = true
-	g, h := s.grpc, s.http
+	grpcServer, httpServer := s.grpc, s.http
 	s.mu.Unlock()
-	if g != nil {
+	if grpcServer != nil {
 		stopped := make(chan struct{})
 		go func() {
-			g.GracefulStop()
+			grpcServer.GracefulStop()
 			close(stopped)
 		}()
 		select {
 		case <-stopped:
 		case <-time.After(500 * time.Millisecond): // watches have no end
 		}
-		g.Stop()
-		h.Close()
+		grpcServer.Stop()
+		httpServer.Close()
 	}
 	s.listener.Close()
 	s.peers.Close()
