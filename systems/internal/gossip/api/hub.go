@@ -21,7 +21,7 @@ const (
 	maxKeptBytes   = 64 << 20
 )
 
-// NewHub returns a hub that has missed everything up to the sequence number.
+// NewHub returns an empty hub. Changes up to the sequence number are not available from it.
 func NewHub(seq int64) *Hub { return &Hub{missed: seq, wake: make(chan struct{})} }
 
 // Publish adds changes, in order of sequence number.

@@ -164,8 +164,8 @@ func (k *kv) header(answer core.Answer) *pb.ResponseHeader {
 	return header(info)
 }
 
-// DeleteRange deletes a key, whether it is here already or not yet, or the keys of a range that are
-// here now. Each gets a tombstone of its own.
+// DeleteRange writes a tombstone for each deleted key. A single key is deleted even if this member does not have it
+// yet. For a range, only the keys that this member has now are deleted.
 func (k *kv) DeleteRange(ctx context.Context, q *pb.DeleteRangeRequest) (*pb.DeleteRangeResponse, error) {
 	if len(q.Key) == 0 {
 		return nil, rpctypes.ErrGRPCEmptyKey

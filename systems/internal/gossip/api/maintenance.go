@@ -37,8 +37,8 @@ func (m *maintenance) Alarm(_ context.Context, q *pb.AlarmRequest) (*pb.AlarmRes
 	return &pb.AlarmResponse{Header: header(m.s.Info())}, nil
 }
 
-// HashKV returns a digest of the whole state, tombstones included: members that agree have the
-// same. The revision is local and so not looked at.
+// HashKV returns a digest of the whole state, including tombstones. Members with equal state have equal digests. The
+// requested revision is ignored, because revisions are local to a member.
 func (m *maintenance) HashKV(context.Context, *pb.HashKVRequest) (*pb.HashKVResponse, error) {
 	hash, i, err := m.digest()
 	if err != nil {

@@ -22,8 +22,8 @@ import (
 // snapshotChunkBytes is how much of a snapshot one message holds.
 const snapshotChunkBytes = 1 << 20
 
-// Snapshot sends the member's keys as a database of etcd's, followed by its SHA-256, as etcd does:
-// etcdutl makes an etcd of it. Deletions and stamps have no place in it.
+// Snapshot streams the member's keys as an etcd database followed by its SHA-256, as etcd does. etcdutl can restore an
+// etcd cluster from it. Tombstones and stamps are left out.
 func (m *maintenance) Snapshot(_ *pb.SnapshotRequest, stream pb.Maintenance_SnapshotServer) error {
 	v, err := m.s.View()
 	if err != nil {

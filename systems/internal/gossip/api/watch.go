@@ -85,7 +85,7 @@ func (t *watchStream) send(a *pb.WatchResponse) error {
 	return t.stream.Send(a)
 }
 
-// progress answers with the revision up to which the client has got the events of all watches of the stream.
+// progress responds with the revision up to which all watches of the stream have sent their events.
 func (t *watchStream) progress() error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
