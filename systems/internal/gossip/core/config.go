@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Ack is how many durable copies precede the answer to a write.
+// Ack specifies how many durable copies a write needs before it is acknowledged.
 type Ack string
 
 const (
@@ -15,10 +15,10 @@ const (
 	AckAll      Ack = "all"      // every member
 )
 
-// Acks are the levels.
+// Acks lists the valid values of Ack.
 var Acks = []string{string(AckLocal), string(AckOne), string(AckMajority), string(AckAll)}
 
-// Config is what a member needs to know. New fills in what is zero.
+// Config configures a member. New sets defaults for fields that are zero.
 type Config struct {
 	Cluster string // members of different clusters refuse each other
 	Self    Member // Name, Addr and Client; the rest is the core's

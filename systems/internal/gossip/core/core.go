@@ -68,13 +68,13 @@ type Timer struct {
 	After time.Duration
 }
 
-// Change is one step of this member's state.
+// Change is one update of this member's state.
 type Change struct {
 	Entry *state.Entry // Mod is its sequence number
 	Prev  *state.Entry // what was there before, nil where nothing was
 }
 
-// Answer is the end of a client's request.
+// Answer is the result of a client's request.
 type Answer struct {
 	Ticket uint64
 	Err    error

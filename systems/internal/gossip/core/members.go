@@ -13,7 +13,7 @@ import (
 	"github.com/reckon-bench/reckon/systems/internal/gossip/state"
 )
 
-// Member is one of the cluster.
+// Member is a member of the cluster.
 type Member = member.Member
 
 // joining is the state of a member on its way into a cluster.

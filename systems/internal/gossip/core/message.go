@@ -23,7 +23,7 @@ const (
 	msgInvite
 )
 
-// Why a member does not answer.
+// The reasons for which a member refuses a request.
 const (
 	refusedForgotten = iota + 1
 	refusedJoining

@@ -10,7 +10,7 @@ import (
 	"github.com/reckon-bench/reckon/systems/internal/gossip/starts"
 )
 
-// claims are what the collection of tombstones rests on: see package stability.
+// claims holds the state that determines when tombstones can be collected; see package stability.
 type claims struct {
 	row             stability.Row
 	column          hlc.Stamp                 // this member's own, durable
@@ -49,8 +49,8 @@ func (n *Node) ownColumn() hlc.Stamp {
 
 func (n *Node) forgottenDigest() uint64 { return member.Digest(n.forgottenIDs()) }
 
-// advanceColumn moves the member's own column on while a tombstone or a barrier waits for that: it
-// takes a write to disk.
+// advanceColumn advances the member's own column. That costs a disk write, so it does so only while a tombstone or a
+// barrier is waiting for it.
 func (n *Node) advanceColumn() {
 	wanted := n.column < n.barrier || (n.data.Tombstones() > 0 && n.column < n.newestTombstone)
 	if !n.joined || n.catchingUp || !wanted {

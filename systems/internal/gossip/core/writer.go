@@ -46,8 +46,8 @@ func (n *Node) enqueue(record []byte, q queuedRecord) {
 	n.out.Writes = append(n.out.Writes, Write{ID: q.id, Record: record})
 }
 
-// afterDurable calls do when everything that is under way now is durable, and failed, if it is not nil,
-// when it will not be.
+// afterDurable calls do once all records that are queued now are durable. If writing them fails, it calls failed
+// instead, unless that is nil.
 func (n *Node) afterDurable(do func(), failed func(error)) {
 	if len(n.queue) == 0 {
 		do()
@@ -205,9 +205,9 @@ type Op struct {
 	Deleted    bool
 }
 
-// Write gives keys values, or deletes them. The ticket is answered when all of it is durable here
-// and at as many others as the level says ("": the member's own default). A deletion is stamped
-// also where the key is not here: another member may have it already, and this one only later.
+// Write sets or deletes keys. The ticket is answered once all ops are durable on this member and on as many others as
+// the level requires. An empty level means the member's default. A deletion is stamped even if the key is absent,
+// because another member may hold a write that has not arrived here yet.
 func (n *Node) Write(t Time, ticket uint64, level Ack, ops []Op) Effects {
 	n.setTime(t)
 	if err := n.admit(ops); err != nil {
