@@ -6,7 +6,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// syncData has what was written, and the file's size, on the disk.
+// syncData flushes the file's data and size to disk.
 func syncData(f *os.File) error { return unix.Fdatasync(int(f.Fd())) }
 
 // lockFile fails where another process has locked the file.

@@ -198,8 +198,7 @@ func (l *Log) cutTail(f *os.File, at int64) error {
 	return syncData(f)
 }
 
-// writeSnapshot writes a state to a temporary file and renames it when it is complete: its last
-// record is one byte that begins no other.
+// writeSnapshot writes a state to a temporary file, ends it with snapshotEnd, and then renames it.
 func writeSnapshot(o Options, number uint64, state func(yield func([]byte) bool)) error {
 	name := filepath.Join(o.Dir, snapName(number))
 	f, err := os.OpenFile(name+".tmp", os.O_CREATE|os.O_WRONLY|os.O_TRUNC, 0o600)
@@ -230,7 +229,7 @@ func writeSnapshot(o Options, number uint64, state func(yield func([]byte) bool)
 	return directory.Sync(o.Dir)
 }
 
-// snapshotEnd is the last record of a snapshot: one byte that begins no other.
+// snapshotEnd is the last record of a snapshot. It is a single byte with which no other record begins.
 const snapshotEnd = 0
 
 func (l *Log) loadSnapshot(number uint64, load func([]byte) error) error {

@@ -21,7 +21,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/directory"
 )
 
-// Durability is what a record waits for.
+// Durability specifies how durable a record must be before it is confirmed.
 type Durability string
 
 const (
@@ -30,7 +30,7 @@ const (
 	None     Durability = "none"     // the page cache
 )
 
-// Durabilities are the levels.
+// Durabilities lists the valid values of Durability.
 var Durabilities = []string{string(Sync), string(Interval), string(None)}
 
 // syncInterval is the time between two syncs with the durability Interval.
