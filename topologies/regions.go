@@ -20,7 +20,7 @@ const publicCloud = "public-cloud"
 //go:embed regions.csv
 var publicCloudCSV string
 
-// regions holds the times between named regions.
+// regions holds the latencies between named regions.
 type regions struct {
 	names []string
 	// kind says what the numbers are: roundTrips, oneWay or unspecified.
@@ -33,7 +33,7 @@ type regions struct {
 	hasUnit bool
 }
 
-// The times that a matrix may hold.
+// The kinds of latency that a matrix may hold.
 const (
 	roundTrips  = "rtt"
 	oneWay      = "one-way"

@@ -26,7 +26,7 @@ func pairCells(rows []table.Row) (all [][]string) {
 	return all
 }
 
-// startsWithDigit tells a time, whatever its unit and decimal sign, from a name.
+// startsWithDigit distinguishes a latency from a region name, regardless of its unit and decimal separator.
 func startsWithDigit(cell string) bool { return strings.IndexAny(cell, "0123456789") == 0 }
 
 // isMatrixRow reports whether the second cell is a time or a missing value. In a list of pairs it is a name.
@@ -117,7 +117,7 @@ func parsePairTime(cell, unit string) (ms float64, hasUnit bool, err error) {
 	return ms, parseErr != nil || unit != "", err
 }
 
-// fill makes the matrix of the times between pairs of regions.
+// fill builds the matrix from the latencies of the pairs of regions.
 func (m *regions) fill(times map[[2]int]float64) {
 	m.millis = make([][]float64, len(m.names))
 	for i := range m.millis {

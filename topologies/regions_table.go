@@ -226,8 +226,8 @@ func parseMillis(cell string) (float64, error) {
 	return ms, nil
 }
 
-// findHeaderRow returns the index of the header: the first row that names a region with a later row of its own. Titles
-// and rows of groups may precede it.
+// findHeaderRow returns the index of the header: the first row that names a region which also has its own row further
+// down. Titles and group headings may precede it.
 func findHeaderRow(rows []table.Row) (int, error) {
 	last := map[string]int{} // the last row that begins with the name
 	for i, row := range rows {
@@ -243,7 +243,7 @@ func findHeaderRow(rows []table.Row) (int, error) {
 	return 0, fmt.Errorf("no row names regions that have a row of their own: %s", matrixFormatHint)
 }
 
-// latencyKind returns what the first cell says of the numbers.
+// latencyKind returns the kind of latency, round-trip or one-way, that the table's first cell declares.
 func latencyKind(cell string) string {
 	words := strings.NewReplacer("-", "", " ", "").Replace(strings.ToLower(cell))
 	saysRoundTrip := strings.Contains(words, "rtt") || strings.Contains(words, "roundtrip")
