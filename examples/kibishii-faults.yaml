@@ -8,6 +8,7 @@ workload: uniform,kibishii
 fault: [none, leader, partial-partition, intermittent-partial, intermittent-full, kill-n]
 flags:
   duration: 18s
+  fault-at: 6s # otherwise kill-n begins with the load
 repeats: 2 # six give each median a 95 % interval
 figures:
   - name: kibishii-faults
