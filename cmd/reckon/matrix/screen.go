@@ -177,7 +177,7 @@ func (s *Screen) totalsLine() string {
 	}
 	for _, v := range []results.Status{results.StatusValid, results.StatusInvalid, results.StatusHarness, results.StatusUnknown} {
 		if n := counts[v]; n > 0 {
-			parts = append(parts, fmt.Sprintf("%d %s", n, v))
+			parts = append(parts, fmt.Sprintf("%d %s", n, v.Word()))
 		}
 	}
 	return strings.Join(append(parts, fmt.Sprintf("about %v to go", roundEstimate(left/time.Duration(s.jobs)))), "  ")
