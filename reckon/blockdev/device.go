@@ -4,6 +4,7 @@
 package blockdev
 
 import (
+	"errors"
 	"io"
 	"maps"
 	"math/rand/v2"
@@ -100,7 +101,7 @@ func (d *device) apply(o Orders) error {
 	}
 	if o.Record != nil {
 		if d.log != nil {
-			err = d.log.close()
+			err = errors.Join(err, d.log.close())
 			d.log = nil
 		}
 		if *o.Record != "" && err == nil {
@@ -317,11 +318,11 @@ func (d *device) writeBack() error {
 			from = n
 		}
 		run = append(run, d.cache[n]...)
-		d.free = append(d.free, d.cache[n])
 	}
 	if err := write(); err != nil {
 		return err
 	}
+	d.free = slices.AppendSeq(d.free, maps.Values(d.cache)) // not earlier: after an error they stay in the cache
 	clear(d.cache)
 	return d.medium.Sync()
 }

@@ -191,3 +191,22 @@ func TestMeasuredTimesFollowTheLog(t *testing.T) {
 		}
 	}
 }
+
+// fullMedium is a medium that refuses writes.
+type fullMedium struct{ memory }
+
+func (fullMedium) WriteAt([]byte, int64) (int, error) { return 0, syscall.ENOSPC }
+
+// A flush that fails leaves its blocks in the cache, where later writes must not reuse them.
+func TestFailedFlushKeepsCache(t *testing.T) {
+	d := newDevice(fullMedium{make(memory, 2*block)}, 1)
+	first := bytes.Repeat([]byte("a"), block)
+	must(t, d.write(first, 0))
+	if err := d.flush(); err == nil {
+		t.Fatal("the flush succeeded on a full medium")
+	}
+	must(t, d.write(bytes.Repeat([]byte("b"), block), block))
+	if !bytes.Equal(contents(t, d, 0, block), first) {
+		t.Error("a write to another block changed the first one")
+	}
+}
