@@ -11,6 +11,7 @@ import (
 	"io"
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/klauspost/compress/zstd"
@@ -193,7 +194,8 @@ func Parse(s string) (Codec, error) {
 		c.Level = Reported[i].Level
 	}
 	if hasLevel {
-		if _, err := fmt.Sscanf(level, "%d", &c.Level); err != nil {
+		var err error
+		if c.Level, err = strconv.Atoi(level); err != nil {
 			return c, fmt.Errorf("codec %q: want a name and a level such as zstd-3", s)
 		}
 	}

@@ -99,7 +99,7 @@ func TestRatioOfKnownBytes(t *testing.T) {
 }
 
 func TestRefuses(t *testing.T) {
-	for _, s := range []string{"rar", "zstd-99", "gzip-0", "zstd-x", ""} {
+	for _, s := range []string{"rar", "zstd-99", "gzip-0", "zstd-x", "zstd-3x", ""} {
 		if c, err := Parse(s); err == nil {
 			t.Errorf("%q is %v", s, c)
 		}
