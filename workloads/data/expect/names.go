@@ -105,11 +105,11 @@ func (n *Node) Create(child string, mode uint32) (*Node, error) {
 
 // Symlink makes a symbolic link.
 func (n *Node) Symlink(child, target string) (*Node, error) {
-	c, err := n.createChild(child, tree.Symlink, 0o777)
-	if err == nil {
-		c.target = target
-	}
-	return c, err
+	n.restore.mu.Lock()
+	defer n.restore.mu.Unlock()
+	c := n.restore.newNode(tree.Symlink, 0o777)
+	c.target = target // before others can find the link
+	return c, n.addChild(child, c)
 }
 
 func (n *Node) createChild(child string, k tree.Kind, mode uint32) (*Node, error) {
