@@ -104,7 +104,7 @@ func (d *opDecoder) fastOp(line []byte, o *Op) bool {
 	})
 	o.inferVia()
 	hasRequired := stage && kind && outcome
-	return r.finished() && hasRequired
+	return r.readAllCleanly() && hasRequired
 }
 
 // plainString reads a string without escapes that holds only printable ASCII.

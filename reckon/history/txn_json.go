@@ -163,8 +163,8 @@ func (r *reader) expect(c byte) {
 	}
 }
 
-// finished reports whether all input was read without anything unusual.
-func (r *reader) finished() bool { return !r.bad && len(r.b) == 0 }
+// readAllCleanly reports whether all input was read without anything unusual.
+func (r *reader) readAllCleanly() bool { return !r.bad && len(r.b) == 0 }
 
 // object reads a JSON object. It calls field with each name, and field must read the value.
 func (r *reader) object(field func(name []byte)) {
@@ -356,5 +356,5 @@ func (d *opDecoder) fastChange(line []byte, c *Change) bool {
 			r.bad = true
 		}
 	})
-	return r.finished()
+	return r.readAllCleanly()
 }

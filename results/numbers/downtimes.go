@@ -57,13 +57,13 @@ func loadParts(s results.Summary) []part {
 	if o.LocalReads && o.Reads != nil && o.Writes != nil {
 		all.Kind = "writes"
 	}
-	parts := []part{all, all.only("writes", o.Writes), all.only("reads", o.Reads)}
+	parts := []part{all, all.restrictedTo("writes", o.Writes), all.restrictedTo("reads", o.Reads)}
 	add := func(scope results.Scope, region string, of *results.Part) {
 		p := part{scope, region, results.PartGap{Part: of, Gap: &of.Gap}}
 		if o.LocalReads && of.Writes != nil {
 			p.Kind = "writes"
 		}
-		parts = append(parts, p, p.only("writes", of.Writes), p.only("reads", of.Reads))
+		parts = append(parts, p, p.restrictedTo("writes", of.Writes), p.restrictedTo("reads", of.Reads))
 	}
 	byRegion := len(o.Regions) > 1 && len(o.Regions) < len(o.Clients)
 	if byRegion {
@@ -81,8 +81,8 @@ func loadParts(s results.Summary) []part {
 	return parts
 }
 
-// only returns a copy of p that is restricted to one kind of operation. g is the service for that kind.
-func (p part) only(kind string, g *results.Gap) part {
+// restrictedTo returns a copy of p that is restricted to one kind of operation. g is the service for that kind.
+func (p part) restrictedTo(kind string, g *results.Gap) part {
 	p.Kind, p.Gap = kind, g
 	return p
 }
@@ -147,7 +147,7 @@ func coveredByWider(p part, d results.Downtime, wider *downtimeIndex) bool {
 		candidates = wider.touching(d.Span())
 	}
 	covered := func(kind string) bool {
-		narrowed := p.only(kind, p.Gap)
+		narrowed := p.restrictedTo(kind, p.Gap)
 		return slices.ContainsFunc(candidates, func(w results.Downtime) bool {
 			overlap := results.Overlap(d.Span(), w.Span())
 			if overlap > 0 {
