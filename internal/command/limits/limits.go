@@ -22,8 +22,8 @@ type Limits struct{ texts []string }
 // Bind declares --threshold.
 func (l *Limits) Bind(fs *pflag.FlagSet) {
 	fs.StringArrayVar(&l.texts, "threshold", nil,
-		"a limit on a measure, such as 'ttr < 2s', 'ttr < 2 elections' or 'good during > 0.6'. A miss gives exit "+
-			"status 1. Repeatable, and writes junit.xml. See reckon list measures")
+		"a limit on a measure, such as 'ttr < 2s' or 'good during > 60%'. A miss gives exit status 1. "+
+			"Repeatable, and writes junit.xml. See reckon list measures")
 }
 
 // Parse returns the thresholds. It is called before anything is started.
