@@ -14,12 +14,12 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// ballastRole is the name under which this test's binary takes processor time, and does nothing else.
+// ballastRole is the name under which this test's binary takes CPU time, and does nothing else.
 const ballastRole = "ballast"
 
 func init() { reexec.Register(ballastRole, ballast) }
 
-// ballast takes the share of one processor that its argument names, in pieces of a millisecond, until it is killed.
+// ballast takes the share of one core that its argument names, in pieces of a millisecond, until it is killed.
 func ballast() {
 	share, err := strconv.ParseFloat(os.Args[1], 64)
 	if err != nil {
@@ -38,7 +38,7 @@ func ballast() {
 	}
 }
 
-// ballasted is the control of a run of reckon: the load on loopback, beside a process that takes as much processor time
+// ballasted is the control of a run of reckon: the load on loopback, beside a process that takes as much CPU time
 // as reckon's processes took more than the plain client. What it lacks to the run's latency is not due to that time.
 func ballasted(b *testing.B, l load, plain, run result) result {
 	extra := run.of(slices.Concat(client, carrier, runner)).cpu - plain.of(client).cpu

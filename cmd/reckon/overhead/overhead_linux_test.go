@@ -110,7 +110,7 @@ func BenchmarkOverhead(b *testing.B) {
 		{name: "2,000 puts/s, 5 ms each way", load: load{Rate: 2000, delay: 5 * time.Millisecond}, share: 0.6},
 		{name: "256 puts in flight", load: load{callers: 256}, least: 0.95},
 	})
-	publish(b, "overhead", targets(rows)+"\n"+latencies(rows)+"\n"+causes(rows)+"\n"+processors(rows)+"\n"+peaks(rows)+"\n"+machine())
+	publish(b, "overhead", targets(rows)+"\n"+latencies(rows)+"\n"+causes(rows)+"\n"+cpuTable(rows)+"\n"+peaks(rows)+"\n"+machine())
 }
 
 // BenchmarkScale prints what runs of growing size cost. Run it with -benchtime 1x.
@@ -227,6 +227,6 @@ func machine() string {
 	average, _ := os.ReadFile("/proc/loadavg")
 	minute, _, _ := strings.Cut(string(average), " ")
 	kernel, _, _ := strings.Cut(unix.ByteSliceToString(u.Release[:]), "-")
-	return fmt.Sprintf("Measured on %s: %d processors, Linux %s, load average %s at the end.\n",
+	return fmt.Sprintf("Measured on %s: %d cores, Linux %s, load average %s at the end.\n",
 		time.Now().Format(time.DateOnly), runtime.NumCPU(), kernel, minute)
 }

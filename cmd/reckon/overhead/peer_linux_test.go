@@ -16,7 +16,7 @@ import (
 // peer is the load generator of etcd's own developers, tools/benchmark, which make bench-overhead builds.
 const peer = "benchmark"
 
-// usualPeak is a typical peak of three members on two processors, in puts a second. The peer takes a number of
+// usualPeak is a typical peak of three members on two cores, in puts a second. The peer takes a number of
 // puts, not a duration.
 const usualPeak = 9000
 

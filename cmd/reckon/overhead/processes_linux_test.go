@@ -15,7 +15,7 @@ import (
 // A usage is what processes have used so far.
 type usage struct {
 	cpu    time.Duration
-	waited time.Duration // for a processor, by threads that were ready to run
+	waited time.Duration // for a core, by threads that were ready to run
 	turns  float64       // times that a thread got one
 	memory float64       // resident now, in bytes
 }

@@ -30,7 +30,7 @@ type shardedRun struct {
 // matrix ends in shards. Run it with -benchtime 1x.
 //
 // The shards run side by side on this machine, as each would on one of its own. So the cells of
-// which there are several at a time leave the processors mostly idle.
+// which there are several at a time leave the cores mostly idle.
 func BenchmarkShards(b *testing.B) {
 	hosttest.Need(b)
 	const cells = 8
@@ -41,7 +41,7 @@ func BenchmarkShards(b *testing.B) {
 			var alone time.Duration
 			for _, shards := range []int{1, 2, 4} {
 				if system == "etcd" && shards > 1 {
-					break // two members of different clusters would share a processor
+					break // two members of different clusters would share a core
 				}
 				r := runShards(b, system, cells, shards)
 				if shards == 1 {

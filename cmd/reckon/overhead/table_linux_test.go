@@ -69,7 +69,7 @@ var (
 	runner  = []string{"reckon-run", "reckon-check", "reckon"} // with what follows the record, and the command that started it
 )
 
-// cpu returns how much of one processor the processes used.
+// cpu returns how much of one core the processes used.
 func (s *side) cpu(names []string) float64 {
 	return s.over(func(r result) float64 { return r.of(names).cpu.Seconds() / r.seconds })
 }
@@ -164,8 +164,8 @@ func latencies(rows []*row) string {
 	}, cells)
 }
 
-// causes returns the table of what loopback's latency becomes with as little processor time as reckon leaves, and
-// of how long threads wait for a processor.
+// causes returns the table of what loopback's latency becomes with as little CPU time as reckon leaves, and
+// of how long threads wait for a core.
 func causes(rows []*row) string {
 	wait := func(s *side, names []string) string {
 		return fmt.Sprintf("%.0f", s.over(func(r result) float64 {
@@ -185,14 +185,14 @@ func causes(rows []*row) string {
 			})
 		}
 	}
-	return "Latency beside loopback's of the control; the mean wait for a turn on a processor:\n\n" + table([]string{
+	return "The control's latency divided by loopback's, and the mean wait for a core:\n\n" + table([]string{
 		"load", "links", "ballast", "control, p50", "control, p99",
 		"etcd waits, µs: loopback, control, reckon", "the switch waits, µs",
 	}, cells)
 }
 
-// processors returns the table of CPU by process.
-func processors(rows []*row) string {
+// cpuTable returns the table of CPU by process.
+func cpuTable(rows []*row) string {
 	var cells [][]string
 	for _, r := range rows {
 		for _, s := range r.measured() {
@@ -207,7 +207,7 @@ func processors(rows []*row) string {
 			cells = append(cells, line)
 		}
 	}
-	return "CPU, as a share of one processor:\n\n" + table([]string{
+	return "CPU time, as a share of one core:\n\n" + table([]string{
 		"load", "links", "etcd", "client", "switch", "runner", "all but etcd / etcd", "packets an operation",
 	}, cells)
 }
@@ -243,7 +243,7 @@ func growth(rows []*row) string {
 			cells = append(cells, line)
 		}
 	}
-	return "CPU as a share of one processor, and the most resident memory:\n\n" +
+	return "CPU time as a share of one core, and peak resident memory:\n\n" +
 		table([]string{"run", "acknowledged", "p50, ms", "all members", "client", "switch", "runner"}, cells)
 }
 
