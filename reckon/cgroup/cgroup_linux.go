@@ -106,7 +106,7 @@ type part struct {
 	lock *os.File // of the directory
 }
 
-// period is in microseconds what the processor time is counted over.
+// period is in microseconds what the CPU time is counted over.
 const period = 100_000
 
 // New makes a group without a process. device is the disk that its I/O is limited to, as stat(2) numbers it.
@@ -121,7 +121,7 @@ func New(l limits.Limits, device uint64) (*Group, error) {
 	return g, nil
 }
 
-// Limit limits the processor time that the running process gets, with all its threads, until the group is
+// Limit limits the CPU time that the running process gets, with all its threads, until the group is
 // removed.
 func Limit(pid int, l limits.Limits, device uint64) (*Group, error) {
 	g, err := New(l, device)

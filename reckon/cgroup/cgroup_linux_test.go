@@ -24,7 +24,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// busy starts a process that always wants a processor.
+// busy starts a process that always wants a core.
 func busy(t *testing.T) *exec.Cmd {
 	t.Helper()
 	cmd := exec.Command("sh", "-c", "while :; do :; done")
@@ -57,7 +57,7 @@ func TestLimit(t *testing.T) {
 		t.Fatal(err)
 	}
 	_ = cmd.Wait() // it was killed
-	// Until it was limited, it may have had all of a processor.
+	// Until it was limited, it may have had all of a core.
 	most := begun.Sub(started).Seconds() + 0.05*time.Since(begun).Seconds() + 0.1
 	if used := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime(); used.Seconds() > most {
 		t.Errorf("it used %v of a processor, and may have %.2f s", used, most)

@@ -23,7 +23,7 @@ type usage struct {
 	disk   [2]uint64 // bytes read and written, by the group's account
 }
 
-// Allowances for what the kernel counts late: it hands out processor time in slices, and I/O in requests.
+// Allowances for what the kernel counts late: it hands out CPU time in slices, and I/O in requests.
 const (
 	sliceOver = 250 * time.Millisecond
 	bytesOver = 8 << 20

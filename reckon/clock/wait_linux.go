@@ -56,8 +56,8 @@ func sleep(ctx context.Context, clock *Monotonic, timer timer, until time.Durati
 }
 
 // A timer is a timerfd that the runtime polls like a connection. Its goroutine gives up thread and
-// processor while it waits, and is woken by the thread that then goes on with what it does. A sleep
-// in clock_nanosleep(2) would keep a processor of the runtime from the operations just begun, until
+// core while it waits, and is woken by the thread that then goes on with what it does. A sleep
+// in clock_nanosleep(2) would keep a P of the runtime from the operations just begun, until
 // the runtime takes it away: with a wait for every operation that costs more CPU than the
 // operations.
 type timer struct {

@@ -10,7 +10,7 @@ import (
 
 // Limits is what a process gets at most. 0 is no limit.
 type Limits struct {
-	CPU    float64 // processors: 0.1 is a tenth of one
+	CPU    float64 // cores: 0.1 is a tenth of one
 	Memory uint64  // bytes
 	IO     uint64  // bytes a second, read from its disk, and as many written
 }

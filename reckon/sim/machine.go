@@ -7,11 +7,11 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/disk"
 )
 
-// A Machine says how fast the simulated hosts are. The zero value has a solid-state disk, and a processor
+// A Machine says how fast the simulated hosts are. The zero value has a solid-state disk, and a core
 // that is always free.
 type Machine struct {
 	Flush time.Duration // the mean time that a sync takes; 0: a millisecond
-	Wait  time.Duration // the mean time for which a message waits until its receiver has a processor
+	Wait  time.Duration // the mean time for which a message waits until its receiver has a core
 }
 
 // timing returns that of the disks.

@@ -41,7 +41,7 @@ func TestMachine(t *testing.T) {
 }
 
 // A leader that stood still hears of its successor and finds the proposals that waited for it, at once. Where
-// goroutines wait for a processor, chance says which comes first, and proposals that it takes for itself are lost.
+// goroutines wait for a core, chance says which comes first, and proposals that it takes for itself are lost.
 func TestPausedLeaderMayTakeProposals(t *testing.T) {
 	const seeds = 16
 	lose := func(m sim.Machine) (runs int) {

@@ -61,7 +61,7 @@ func Version() (string, error) {
 }
 
 // kernelArguments let no random number and no address come from the host, and leave out what takes long:
-// measuring the processor's timer (so another is used), tests of ciphers, accounts of memory.
+// measuring the CPU's timer (so another is used), tests of ciphers, accounts of memory.
 const kernelArguments = "console=ttyS0 quiet panic=-1 nokaslr norandmaps mitigations=off no_timer_check tsc=reliable " +
 	"noapictimer cryptomgr.notests cgroup_disable=memory retain_initrd " +
 	"transparent_hugepage=never init_on_alloc=0 clearcpuid=rep_good " + // to clear as little memory as possible, and fast
@@ -73,7 +73,7 @@ func (m Machine) Arguments() []string {
 		"-nodefaults", "-no-user-config", "-display", "none", "-no-reboot", "-net", "none",
 		"-machine", "pc", "-smp", "1", "-m", fmt.Sprint(m.Memory),
 		// cx16=off: TCG of QEMU 7.2 spoils EFLAGS after cmpxchg16b, and kernels from 6.12 on die of it. erms, fsrm:
-		// an emulated processor copies a byte at a time where it says that it is fast at that.
+		// an emulated CPU copies a byte at a time where it says that it is fast at that.
 		"-cpu", "max,la57=off,cx16=off,rdrand=off,rdseed=off,erms=off,fsrm=off",
 		"-accel", "tcg,thread=single,tb-size=256", "-icount", "shift=0,sleep=off", "-rtc", "base=2026-01-01,clock=vm", "-seed", "1",
 		"-append", kernelArguments,
@@ -249,7 +249,7 @@ func (g *Guest) Wait() (o Outcome, err error) {
 	return o, nil
 }
 
-// used returns the processor time that QEMU took, which has ended.
+// used returns the CPU time that QEMU took, which has ended.
 func (g *Guest) used() time.Duration {
 	return g.cmd.ProcessState.UserTime() + g.cmd.ProcessState.SystemTime()
 }

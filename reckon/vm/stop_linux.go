@@ -81,7 +81,7 @@ func (g *Guest) Continue(until time.Time) error {
 	return g.monitor.do("cont", nil, nil)
 }
 
-// ServeGDB lets gdb attach to the processor of the stopped machine, at a socket with this path. The
+// ServeGDB lets gdb attach to the CPU of the stopped machine, at a socket with this path. The
 // machine is in the state in which it stopped, and does not stop by itself any more.
 func (g *Guest) ServeGDB(path string) error {
 	if err := g.monitor.load(); err != nil {

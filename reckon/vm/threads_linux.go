@@ -7,15 +7,15 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// QEMU has a thread that emulates the processor and its main thread, which skips idle time. A processor
+// QEMU has a thread that emulates the CPU and its main thread, which skips idle time. A CPU
 // that halts says so a moment before it has accounted for its last instructions. If the main thread looks
 // just then, it skips too far: the guest's clock is some nanoseconds ahead, and the run is another.
 //
-// So both run on one processor of the host, where they take turns, and the main thread has always
+// So both run on one CPU of the host, where they take turns, and the main thread has always
 // finished before the other goes on: then it never has anything to do at such a moment. That costs no
 // time, as one of the two always waits for the other.
 
-// oneProcessor has the calling thread, and what it starts, run on one processor until undo is called,
+// oneProcessor has the calling thread, and what it starts, run on one CPU until undo is called,
 // and not interrupt each other when they wake.
 func oneProcessor() (undo func()) {
 	runtime.LockOSThread()

@@ -110,7 +110,7 @@ func Within(dir string, limit time.Duration) (measure.Outcome, error) {
 	return measure.From(s), nil
 }
 
-// Each reads the runs on all processors, and returns what of makes of each.
+// Each reads the runs on all cores, and returns what of makes of each.
 func Each[T any](dirs []string, of func(dir string, r Record, err error) T) []T {
 	all := make([]T, len(dirs))
 	var g errgroup.Group

@@ -113,7 +113,7 @@ func (s *scan) matrix(path string) {
 }
 
 // again takes over the known runs whose summary did not change, and has the others read. Asking for
-// the files is most of the work, and done on all processors.
+// the files is most of the work, and done on all cores.
 func (s *scan) again() {
 	same := make([]bool, len(s.known))
 	var g errgroup.Group

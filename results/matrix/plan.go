@@ -37,7 +37,7 @@ func (c *Cell) Pin(system string) error {
 	return c.makePlan()
 }
 
-// planAll plans the cells on all processors, and returns the error of each. Repeats, which differ
+// planAll plans the cells on all cores, and returns the error of each. Repeats, which differ
 // in their seeds alone, share a plan: it says whether the run is possible and how long it takes,
 // and the run itself makes its own.
 func planAll(cells []*Cell) []error {

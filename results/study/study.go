@@ -127,7 +127,7 @@ func Missing[R any](all []R, shard matrix.Shard, done func(R) bool) (left []R) {
 	return left
 }
 
-// Simulate makes the runs over all processors, calls add with each as it ends, one at a time, and says
+// Simulate makes the runs over all cores, calls add with each as it ends, one at a time, and says
 // every ten seconds how long it will take. The first error ends it.
 func Simulate[R, O any](ctx context.Context, runs []R, one func(context.Context, R) (O, error), add func(R, O) error, progress io.Writer) (failed error) {
 	began := time.Now()

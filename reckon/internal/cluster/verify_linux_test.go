@@ -54,7 +54,7 @@ func (l liar) Apply(ctx context.Context, m link.Matrix) error {
 
 const ms = time.Millisecond
 
-// labSlack is generous: these tests run beside others on few processors.
+// labSlack is generous: these tests run beside others on few cores.
 const labSlack = 500 * ms
 
 func newLabOf(t *testing.T, plan link.Matrix, lie func(link.Path, link.Shape) link.Shape) *lab {

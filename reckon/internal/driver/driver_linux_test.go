@@ -137,7 +137,7 @@ func TestPreloadIsPaced(t *testing.T) {
 	}
 }
 
-// BenchmarkOffer offers operations for two seconds on one processor, through all of a load driver but
+// BenchmarkOffer offers operations for two seconds on one core, through all of a load driver but
 // its client, which does nothing: pacing, processes, recording and encoding. It reports the
 // generator's lag and the CPU that an operation costs, and fails where it could not keep up at all.
 func BenchmarkOffer(b *testing.B) {

@@ -73,7 +73,7 @@ type table struct {
 type row struct {
 	what, target, reached string
 	ok                    bool
-	others                float64 // share of the processors that other programs took; negative until known
+	others                float64 // share of the cores that other programs took; negative until known
 }
 
 // add adds a row, or replaces an earlier measurement of it.
@@ -120,7 +120,7 @@ func (t *table) String() string {
 	return b.String()
 }
 
-// A cpuTime is how long the processors have worked so far, in seconds.
+// A cpuTime is how long the cores have worked so far, in seconds.
 type cpuTime struct{ all, busy, ours float64 }
 
 func cpu() (c cpuTime) {

@@ -25,7 +25,7 @@ func (t *table) roundTrips() {
 	}
 }
 
-// loadedRoundTrips is roundTrips while both processors are busy with something else.
+// loadedRoundTrips is roundTrips while both cores are busy with something else.
 func (t *table) loadedRoundTrips() {
 	var busy []*exec.Cmd
 	for range 4 {

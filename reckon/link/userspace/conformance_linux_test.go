@@ -22,9 +22,9 @@ func TestConformance(t *testing.T) { linktest.Run(t, setup) }
 
 // BenchmarkLinks prints what the fabric reaches beside its targets; run it with -benchtime 1x.
 //
-// On a virtual machine with two processors, three rows fell short of their targets, for reasons
+// On a virtual machine with two cores, three rows fell short of their targets, for reasons
 // that were measured. TCP without delay: every byte is copied into the switch and out of it, on
-// processors that sender and receiver fill already, so half of the bridge's rate is left. Requests:
+// cores that sender and receiver fill already, so half of the bridge's rate is left. Requests:
 // the switch is woken twice, and some 30 us pass between a packet's arrival and its being read each
 // time, which a bridge does not have. Round trips after 100 ms idle: packets leave within 2 us of
 // being due, but the kernel's code on the way to the receiver is in no cache then, and takes 54 us

@@ -30,7 +30,7 @@ func TestLead(t *testing.T) {
 	}
 }
 
-// However often it is asked, spinning beyond minLead takes no more than its share of a processor.
+// However often it is asked, spinning beyond minLead takes no more than its share of a core.
 func TestSpinningIsBounded(t *testing.T) {
 	var p spinner
 	for range 100 {
@@ -50,7 +50,7 @@ func TestSpinningIsBounded(t *testing.T) {
 	}
 }
 
-// A machine with one processor never spins beyond minLead.
+// A machine with one core never spins beyond minLead.
 func TestOneProcessorDoesNotSpin(t *testing.T) {
 	p := spinner{credit: maxCredit, oneCPU: true}
 	for range 100 {
@@ -61,7 +61,7 @@ func TestOneProcessorDoesNotSpin(t *testing.T) {
 	}
 }
 
-// While others want the processors nothing is spun, and soon after it is again.
+// While others want the cores nothing is spun, and soon after it is again.
 func TestWantedProcessorsAreLeftAlone(t *testing.T) {
 	p := spinner{credit: maxCredit}
 	for now := sampleInterval; now < 200*sampleInterval; now += sampleInterval {

@@ -40,7 +40,7 @@ const mtu = 1500
 
 // A Network carries packets between numbered hosts.
 type Network struct {
-	Wait time.Duration // the mean time for which a packet waits until its receiver has a processor
+	Wait time.Duration // the mean time for which a packet waits until its receiver has a core
 
 	loop   *loop.Loop
 	booted time.Duration // for how long the kernel, which all hosts share, had run before
@@ -203,7 +203,7 @@ func (n *Network) pass(r *route, p Packet) {
 	}
 }
 
-// waits draws how long something that is ready waits for a processor.
+// waits draws how long something that is ready waits for a core.
 func (n *Network) waits(rng *rand.Rand) time.Duration {
 	if n.Wait == 0 {
 		return 0
@@ -313,7 +313,7 @@ func (n *Network) land(f *flight) {
 	n.deliver(p)
 }
 
-// late has a packet, whose receiver stood still as it arrived, wait once more: for a processor for the goroutine
+// late has a packet, whose receiver stood still as it arrived, wait once more: for a core for the goroutine
 // that reads its connection. So chance says from which connection a program reads first when it goes on.
 func (n *Network) late(f *flight) {
 	r := f.route

@@ -32,7 +32,7 @@ var loads = []struct {
 }
 
 // closed leaves of the load what so many callers ask that wait for each answer: a caller takes the next operation that is
-// due once its last one has returned. The simulator has no such load, as its processors are never busy.
+// due once its last one has returned. The simulator has no such load, as its cores are never busy.
 func closed(h *history.History, callers int) {
 	slices.SortStableFunc(h.Ops, func(a, b history.Op) int { return cmp.Compare(a.Due, b.Due) })
 	free := make([]time.Duration, callers) // when each caller is

@@ -6,13 +6,13 @@ import (
 	"time"
 )
 
-// The guest stops the machine by a watchdog (ib700), at whose expiry QEMU's main thread stops the processor: not at
+// The guest stops the machine by a watchdog (ib700), at whose expiry QEMU's main thread stops the CPU: not at
 // once, but before the guest can get past an idle time, which only that thread skips. So where the machine stands
 // depends on the host, and what it does when it goes on does not, if the guest lets a [Beat] pass before it reads
 // what the host may have written.
 //
-// A device that stops the processor at the very instruction (pvpanic) does not serve: if the main thread looks a
-// moment late, it takes the stopped processor for idle and skips to the next timer, and the run is another.
+// A device that stops the CPU at the very instruction (pvpanic) does not serve: if the main thread looks a
+// moment late, it takes the stopped CPU for idle and skips to the next timer, and the run is another.
 const (
 	disarmPort = 0x441
 	armPort    = 0x443

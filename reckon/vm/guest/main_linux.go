@@ -250,7 +250,7 @@ func pack(w io.Writer, root, without string) error {
 	return errors.Join(err, t.Close())
 }
 
-// uptime returns the time since the machine's start, and how much of it the processor was idle.
+// uptime returns the time since the machine's start, and how much of it the CPU was idle.
 func uptime() (up, idle time.Duration) {
 	b, _ := os.ReadFile("/proc/uptime")
 	var u, i float64

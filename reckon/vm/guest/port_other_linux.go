@@ -4,7 +4,7 @@ package guest
 
 import "errors"
 
-// The machine is an x86-64: on other processors this package only has to compile.
+// The machine is an x86-64: on other CPUs this package only has to compile.
 
 func allowPorts(int, int) error { return errors.ErrUnsupported }
 

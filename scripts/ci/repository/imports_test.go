@@ -92,7 +92,7 @@ func TestPurePackages(t *testing.T) {
 	imports := importsOf(t, anywhere)
 	for _, name := range pure {
 		for _, to := range imports[name] {
-			if to == "os/exec" || strings.HasPrefix(to, "golang.org/x/sys") && to != "golang.org/x/sys/cpu" { // cpu asks the processor, not the system
+			if to == "os/exec" || strings.HasPrefix(to, "golang.org/x/sys") && to != "golang.org/x/sys/cpu" { // cpu asks the CPU, not the system
 				t.Errorf("%s must not import %s", name, to)
 			}
 			if ours, ok := strings.CutPrefix(to, module+"/"); ok && !slices.Contains(append(pure, "reckon/clock"), ours) {

@@ -95,7 +95,7 @@ func processor(b *testing.B) time.Duration {
 }
 
 // puts has 64 clients put for a while, each through one of the endpoints, and returns how many a
-// second were acknowledged, and the microseconds of processor time that each took, clients
+// second were acknowledged, and the microseconds of CPU time that each took, clients
 // included.
 func puts(b *testing.B, endpoints []string, d time.Duration) (rate, cost float64) {
 	const clients = 64

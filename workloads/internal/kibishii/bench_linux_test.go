@@ -252,7 +252,7 @@ func (t *table) dd(bytes int64) float64 {
 	return time.Since(begin).Seconds()
 }
 
-// sumRate is how many bytes a second one processor has SHA-1 for.
+// sumRate is how many bytes a second one core has SHA-1 for.
 func sumRate() float64 {
 	const size, n = 64 << 10, 4 << 10
 	b := make([]byte, size)

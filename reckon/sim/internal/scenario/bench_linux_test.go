@@ -13,7 +13,7 @@ import (
 )
 
 // Three members with pre-vote and CheckQuorum on a network that loses 1 %, a fault every 8 s, all
-// invariants on: how many seconds are simulated in one of processor time.
+// invariants on: how many seconds are simulated in one of CPU time.
 func BenchmarkEtcd(b *testing.B) {
 	for _, rate := range []float64{10, 100, 1000} {
 		b.Run(fmt.Sprintf("rate=%v", rate), func(b *testing.B) {
@@ -38,7 +38,7 @@ func BenchmarkEtcd(b *testing.B) {
 	}
 }
 
-// cpu returns the processor time that this process has used: what a run costs on a machine that
+// cpu returns the CPU time that this process has used: what a run costs on a machine that
 // does other things, too.
 func cpu() time.Duration {
 	var u syscall.Rusage
@@ -48,7 +48,7 @@ func cpu() time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// A seed of a campaign of trials, on one processor: six seconds of load, and all that goes before and
+// A seed of a campaign of trials, on one core: six seconds of load, and all that goes before and
 // after it.
 func BenchmarkTrials(b *testing.B) {
 	defer debug.SetGCPercent(debug.SetGCPercent(400))
