@@ -60,7 +60,7 @@ func TestScripts(t *testing.T) {
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exits": exits, "runs": runsReal, "summary": wantSummary, "await": await,
-			"selfcert": selfcert, "authenticated": authenticated, "cell": cell, "sameplan": sameplan,
+			"selfcert": selfcert, "authenticated": authenticated, "cell": cell, "sameplan": sameplan, "cdf": wantCDF,
 		},
 		Condition: condition,
 	})
