@@ -341,7 +341,7 @@ func readMapping(n *yaml.Node, kind string, known []string) (map[string]*yaml.No
 		case !slices.Contains(known, key.Value) && len(known) == 0:
 			return nil, errorAt(key, fmt.Errorf("unknown %s %q; it has none", kind, key.Value))
 		case !slices.Contains(known, key.Value):
-			return nil, errorAt(key, flags.Suggest(kind, key.Value, known))
+			return nil, errorAt(key, yamlerr.UnknownKeys(kind, n.Content[i:], known))
 		case out[key.Value] != nil:
 			return nil, errorAt(key, fmt.Errorf("%s %q is there twice", kind, key.Value))
 		}

@@ -5,9 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
 var (
@@ -35,6 +38,19 @@ func Explain(text string, err error) error {
 		return cause
 	}
 	return errors.New(strings.ReplaceAll(strings.TrimPrefix(err.Error(), "yaml: "), "\n", " "))
+}
+
+// UnknownKeys returns the error for the rest of a mapping, whose first key is unknown. It also names the later unknown
+// keys, so that one attempt shows them all. kind is what the message calls a key.
+func UnknownKeys(kind string, rest []*yaml.Node, known []string) error {
+	const maxNamed = 10
+	causes := []string{flags.Suggest(kind, rest[0].Value, known).Error()}
+	for i := 2; i < len(rest) && len(causes) <= maxNamed; i += 2 {
+		if k := rest[i]; k.Kind == yaml.ScalarNode && !slices.Contains(known, k.Value) {
+			causes = append(causes, fmt.Sprintf("line %d: unknown %s %q%s", k.Line, kind, k.Value, flags.DidYouMean(k.Value, known)))
+		}
+	}
+	return errors.New(strings.Join(causes, "; "))
 }
 
 // Whitespace returns an error if the text is indented with a tab or has a no-break space in place of a space. Call it

@@ -116,7 +116,7 @@ func (p *parser) mapping(n *yaml.Node, what string, known []string) (all []entry
 			p.fail(k, "%s: a key must be plain text", what)
 		case !slices.Contains(known, k.Value):
 			if p.err == nil {
-				p.fail(k, "%s: %v%s", what, flags.Suggest("key", k.Value, known), otherUnknownKeys(n.Content[i+2:], known))
+				p.fail(k, "%s: %v", what, yamlerr.UnknownKeys("key", n.Content[i:], known))
 			}
 		case seen[k.Value]:
 			p.fail(k, "%s: key %q is given twice", what, k.Value)
@@ -125,18 +125,6 @@ func (p *parser) mapping(n *yaml.Node, what string, known []string) (all []entry
 		all = append(all, entry{k.Value, k, v})
 	}
 	return all
-}
-
-// otherUnknownKeys names the unknown keys in the rest of a mapping, so that one attempt shows them all.
-func otherUnknownKeys(rest []*yaml.Node, known []string) string {
-	const maxNamed = 10
-	var unknown []string
-	for i := 0; i < len(rest) && len(unknown) < maxNamed; i += 2 {
-		if k := rest[i]; k.Kind == yaml.ScalarNode && !slices.Contains(known, k.Value) {
-			unknown = append(unknown, fmt.Sprintf("; line %d: unknown key %q%s", k.Line, k.Value, flags.DidYouMean(k.Value, known)))
-		}
-	}
-	return strings.Join(unknown, "")
 }
 
 // list returns the elements of a list, aliases resolved. Keys and values alone are a list of one.

@@ -23,7 +23,6 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/reckon-bench/reckon/internal/yamlerr"
-	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
@@ -213,7 +212,7 @@ func forEachKey(n *yaml.Node, what string, known []string, do func(key string, v
 		}
 		switch {
 		case !slices.Contains(known, key.Value):
-			return lineError(key, flags.Suggest("key", key.Value, known))
+			return lineError(key, yamlerr.UnknownKeys("key", n.Content[i:], known))
 		case seen[key.Value]:
 			return lineError(key, fmt.Errorf("key %q: is given twice", key.Value))
 		}
