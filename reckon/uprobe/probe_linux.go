@@ -22,7 +22,7 @@ const pmu = "/sys/bus/event_source/devices/uprobe/type"
 // end of this process.
 type Probe struct{ rings []ring }
 
-// A ring is the kernel's buffer of one processor's hits: a page of counters, and one of records.
+// A ring is the kernel's buffer of one CPU's hits: a page of counters, and one of records.
 type ring struct {
 	fd   int
 	data []byte
@@ -48,7 +48,7 @@ func Attach(path string, offset uint64) (_ *Probe, err error) {
 		Sample_type: unix.PERF_SAMPLE_TID, Ext1: uint64(uintptr(unsafe.Pointer(name))), Ext2: offset,
 	}
 	p := &Probe{}
-	for cpu := range processors() {
+	for cpu := range possibleCPUs() {
 		fd, err := unix.PerfEventOpen(&attr, -1, cpu, -1, unix.PERF_FLAG_FD_CLOEXEC)
 		if errors.Is(err, unix.ENODEV) { // it is offline
 			continue
@@ -68,8 +68,8 @@ func Attach(path string, offset uint64) (_ *Probe, err error) {
 	return p, nil
 }
 
-// processors is how many processors the machine can have.
-func processors() int {
+// possibleCPUs returns how many CPUs the machine can have.
+func possibleCPUs() int {
 	text, err := os.ReadFile("/sys/devices/system/cpu/possible") // "0-3"
 	if err != nil {
 		return runtime.NumCPU()

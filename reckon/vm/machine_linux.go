@@ -168,7 +168,7 @@ func (m Machine) launch(ctx context.Context, files []*os.File, more ...string) (
 	started := make(chan struct{})
 	go func() {
 		defer close(g.ended)
-		defer oneProcessor()()
+		defer pinToOneCPU()()
 		g.err = child.Run(g.cmd, func(ended <-chan struct{}) { close(started); <-ended })
 	}()
 	select {

@@ -15,9 +15,9 @@ import (
 // finished before the other goes on: then it never has anything to do at such a moment. That costs no
 // time, as one of the two always waits for the other.
 
-// oneProcessor has the calling thread, and what it starts, run on one CPU until undo is called,
+// pinToOneCPU has the calling thread, and what it starts, run on one CPU until undo is called,
 // and not interrupt each other when they wake.
-func oneProcessor() (undo func()) {
+func pinToOneCPU() (undo func()) {
 	runtime.LockOSThread()
 	var all, one unix.CPUSet
 	if err := unix.SchedGetaffinity(0, &all); err != nil {

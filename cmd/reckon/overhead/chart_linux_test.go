@@ -37,7 +37,7 @@ func chart(rows []*row, kind string) ([]byte, error) {
 		most = max(most, left)
 	}
 	canvas.LinearAxis(&p.X, 0, most*1.02, 5)
-	p.X.Label.Text = "processors in use"
+	p.X.Label.Text = "CPU cores in use"
 	p.Y.Min, p.Y.Max, p.Y.Tick.Marker, p.Y.Tick.Length = -0.6, float64(len(rows))-0.4, canvas.LaneTicks(names), 0
 	var legend []canvas.Key
 	for _, part := range parts {

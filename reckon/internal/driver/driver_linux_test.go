@@ -158,7 +158,7 @@ func benchmarkOffer(b *testing.B, rate int) {
 			Name: "c1", Clock: mono, Wait: clock.Waiter(mono), Record: d.record, Client: acknowledging{},
 			Timeout: 5 * time.Second, InFlight: plan.MaxInFlight, Clients: 1, Processes: &d.processes,
 		})
-		before := processorTime(b)
+		before := cpuTime(b)
 		start := mono.Now() + 10*time.Millisecond
 		offered, lag, err := g.Offer(b.Context(), evenly(time.Second/time.Duration(rate)), start, start+length)
 		stop()
@@ -167,14 +167,14 @@ func benchmarkOffer(b *testing.B, rate int) {
 		}
 		took := (mono.Now() - start).Seconds()
 		b.ReportMetric(float64(offered)/took, "ops/s")
-		b.ReportMetric(float64((processorTime(b)-before).Nanoseconds())/1e3/float64(offered), "cpu-us/op")
+		b.ReportMetric(float64((cpuTime(b)-before).Nanoseconds())/1e3/float64(offered), "cpu-us/op")
 		b.ReportMetric(float64(lag.ValueAtQuantile(50))/1e3, "lag-p50-us")
 		b.ReportMetric(float64(lag.ValueAtQuantile(99))/1e3, "lag-p99-us")
 	}
 }
 
-// processorTime returns how long this process has worked.
-func processorTime(b *testing.B) time.Duration {
+// cpuTime returns how long this process has worked.
+func cpuTime(b *testing.B) time.Duration {
 	var u unix.Rusage
 	if err := unix.Getrusage(unix.RUSAGE_SELF, &u); err != nil {
 		b.Fatal(err)

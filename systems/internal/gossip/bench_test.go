@@ -85,8 +85,8 @@ func BenchmarkMillionKeys(b *testing.B) {
 	}
 }
 
-// processor returns the processor time that this process has taken.
-func processor(b *testing.B) time.Duration {
+// cpuTime returns the CPU time that this process has taken.
+func cpuTime(b *testing.B) time.Duration {
 	var u syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
 		b.Fatal(err)
@@ -102,7 +102,7 @@ func puts(b *testing.B, endpoints []string, d time.Duration) (rate, cost float64
 	var wait sync.WaitGroup
 	ctx, cancel := context.WithTimeout(context.Background(), d)
 	defer cancel()
-	counts, before := make([]int, clients), processor(b)
+	counts, before := make([]int, clients), cpuTime(b)
 	for i := range clients {
 		k, err := clientv3.New(clientv3.Config{Endpoints: endpoints[i%len(endpoints) : i%len(endpoints)+1], Logger: zap.NewNop()})
 		if err != nil {
@@ -125,7 +125,7 @@ func puts(b *testing.B, endpoints []string, d time.Duration) (rate, cost float64
 	for _, n := range counts {
 		total += n
 	}
-	return float64(total) / d.Seconds(), float64((processor(b) - before).Microseconds()) / float64(total)
+	return float64(total) / d.Seconds(), float64((cpuTime(b) - before).Microseconds()) / float64(total)
 }
 
 // nothing is a store that answers puts, and does nothing else.
