@@ -59,6 +59,7 @@ type Command struct {
 	// Container, if set, makes Root a container's file system. Only workers can have one.
 	Container *Container
 	// Daemons makes faults kill and pause all descendants of a workload's process, even outside its process group.
+	// They also end when it exits.
 	Daemons bool
 }
 

@@ -100,15 +100,8 @@ func (f *composeFile) unpackImages(ctx context.Context, progress io.Writer) (map
 	return roots, nil
 }
 
-// composedApp is a Compose file's application before its file systems exist. The services have no commands yet.
-type composedApp struct {
-	*compose.Project
-	placement *compose.Placement
-	services  []app.Service // one for each of Project.Services
-}
-
 // planCompose builds the application from the Compose file and the flags that add to it.
-func (a *application) planCompose(s reckon.Setting) (c composedApp, err error) {
+func (a *application) planCompose(s reckon.Setting) (c containerPlan, err error) {
 	if a.command != "" || a.hasOwnRoot() {
 		return c, errors.New("--compose names the programs and their images; leave --app, --app-image and --app-root out")
 	}
@@ -163,7 +156,9 @@ func (a *application) probedServices(p *compose.Project) ([]string, error) {
 }
 
 func (a *application) composedService(s compose.Service, hosts []string) app.Service {
-	service := app.Service{Name: s.Name, Hosts: hosts, Job: s.Job, DependsOn: s.ReadyAfter, StartAfter: s.StartAfter}
+	service := app.Service{
+		Name: s.Name, Hosts: hosts, Verbatim: true, Job: s.Job, DependsOn: s.ReadyAfter, StartAfter: s.StartAfter,
+	}
 	switch always := s.Restart == compose.Always || a.restart; {
 	case always && !s.Job:
 		service.Restart = app.Always
@@ -231,45 +226,6 @@ func describeProbes(s app.Service) string {
 		text += "; leader: " + describe(s.Leader)
 	}
 	return text
-}
-
-// launchComposed makes the containers, and starts the services in them.
-func (a *application) launchComposed(ctx context.Context, env reckon.Env) (reckon.Workers, error) {
-	c, err := a.planCompose(env.Setting)
-	if err != nil {
-		return nil, err
-	}
-	dir, err := env.Scratch("containers")
-	if err != nil {
-		return nil, err
-	}
-	containers, err := compose.NewContainers(c.placement, env.Addrs, dir)
-	if err != nil {
-		return nil, app.InputError(err)
-	}
-	for i, s := range c.Services {
-		for replica := range s.Replicas {
-			command, err := containers.Create(s, replica, rootfs.Unpacked(a.compose.roots[s.Image]))
-			if err != nil {
-				err = fmt.Errorf("service %s: %w", s.Name, errors.Join(err, containers.Close()))
-				return nil, app.InputError(err)
-			}
-			c.services[i].Containers = append(c.services[i].Containers, command)
-		}
-	}
-	running, err := app.Launch(ctx, app.Config{Services: c.services, Ready: a.ready, Recovery: a.recovery}, env)
-	return containedApp{running, containers}, err
-}
-
-// containedApp discards the containers when the application stops.
-type containedApp struct {
-	*app.Application
-	containers io.Closer
-}
-
-func (c containedApp) Stop() {
-	c.Application.Stop()
-	_ = c.containers.Close() // the mounts end with the run in any case
 }
 
 // pathList is the value of a flag that may be repeated. A plan records absolute paths.

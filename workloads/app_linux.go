@@ -116,7 +116,6 @@ func (a *application) services(s reckon.Setting) ([]app.Service, error) {
 	if err != nil {
 		return nil, fmt.Errorf("--app: %w", err)
 	}
-	service.Command.Root, service.Command.Env = a.files.Root, append(a.files.Environment(), service.Command.Env...)
 	if service.Serving, err = a.parseProbe(a.probe); err != nil {
 		return nil, fmt.Errorf("--app-probe: %w", err)
 	}
@@ -158,11 +157,18 @@ func (a *application) Checks(s reckon.Setting) []reckon.Check {
 // Launch starts the instances.
 func (a *application) Launch(ctx context.Context, env reckon.Env) (reckon.Workers, error) {
 	if a.compose.isSet() {
-		return a.launchComposed(ctx, env)
+		c, err := a.planCompose(env.Setting)
+		if err != nil {
+			return nil, err
+		}
+		return a.launchInContainers(ctx, env, c)
 	}
 	services, err := a.services(env.Setting)
 	if err != nil {
 		return nil, err
+	}
+	if a.hasOwnRoot() {
+		return a.launchInRoot(ctx, env, services[0])
 	}
 	return app.Launch(ctx, app.Config{Services: services, Ready: a.ready, Recovery: a.recovery}, env)
 }

@@ -6,9 +6,13 @@ import (
 	"fmt"
 	"io"
 	"os/exec"
+	"path"
+	"strings"
 
 	"github.com/reckon-bench/reckon/internal/rootfs"
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/workloads/internal/app"
+	"github.com/reckon-bench/reckon/workloads/internal/compose"
 )
 
 var _ reckon.Preparer = (*application)(nil)
@@ -48,6 +52,16 @@ func (a *application) Use(p reckon.Prepared) {
 	}
 }
 
+// launchInRoot starts each instance of the service in a container of its own, as Compose would.
+func (a *application) launchInRoot(ctx context.Context, env reckon.Env, s app.Service) (reckon.Workers, error) {
+	project := compose.OfImage(s.Name, len(s.Hosts), a.files.Image, s.Command.Args, s.Command.Env)
+	placement, err := project.Place(env.Setting.Nodes, s.Hosts)
+	if err != nil {
+		return nil, err
+	}
+	return a.launchInContainers(ctx, env, containerPlan{project, placement, []app.Service{s}})
+}
+
 // locate sets the path of the command's program. A machine without etcdctl gets the one that is built in.
 func (a *application) locate(c *reckon.Command) (err error) {
 	if a.compose.isSet() { // it is looked up in the container
@@ -57,7 +71,11 @@ func (a *application) locate(c *reckon.Command) (err error) {
 	if a.hasOwnRoot() && a.files.Root == "" {
 		return nil // Prepare has not opened it yet
 	}
-	c.Path, _, err = a.files.Find(c.Args[0])
+	name := c.Args[0]
+	if a.hasOwnRoot() && strings.Contains(name, "/") && !path.IsAbs(name) {
+		name = path.Join("/", a.files.Image.WorkingDir, name)
+	}
+	c.Path, _, err = a.files.Find(name)
 	if err != nil && c.Args[0] == "etcdctl" && !a.hasOwnRoot() {
 		return nil
 	}

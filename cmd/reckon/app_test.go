@@ -164,6 +164,20 @@ func TestAppAsFaultTarget(t *testing.T) {
 	}
 }
 
+func TestCommandProbeFailsWhileTheInstanceIsDead(t *testing.T) {
+	t.Parallel()
+	needHosts(t)
+	if testing.Short() {
+		t.Skip("make test-real runs it")
+	}
+	s := recorded(t, appCommand("leader", "--fault-target", "c2", "--fault-at", "1s", "--fault-for", "4s",
+		"--app", "sleep 600", "--app-probe", "true", "--app-probe-interval", "200ms"))
+	wantAppVerdict(t, s, check.Valid)
+	if c2 := s.App.Services[0].Instances[1]; !c2.Longest.Outage {
+		t.Errorf("want an outage: %+v", c2)
+	}
+}
+
 // etcdctl exits if its credentials are wrong, or if it gets a flag together with its variable.
 func TestAppBesideAnotherWorkload(t *testing.T) {
 	t.Parallel()
@@ -191,6 +205,7 @@ func TestAppThatDoesNotStart(t *testing.T) {
 			[]string{"--app", "sh -c 'echo no config file >&2; exit 7'"},
 			[]string{"exited before it was ready (exit status 7)", "no config file"},
 		},
+		"becomes a daemon": {[]string{"--app", "sh -c 'setsid sleep 600 &'"}, []string{"exited before it was ready"}},
 		"never ready": {
 			[]string{"--app", "yes waiting", "--app-probe", "tcp://localhost:8080", "--app-ready-timeout", "2s"},
 			[]string{"was not ready within 2s", "connection refused", "waiting"},

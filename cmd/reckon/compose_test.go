@@ -17,17 +17,22 @@ import (
 	"github.com/reckon-bench/reckon/reckon/check"
 )
 
-// importComposeImage makes an image with examples/scheduler and the machine's shell.
-func importComposeImage(t *testing.T) (name string) {
+// importComposeImage makes an image with examples/scheduler and the machine's shell. defaults are lines of a Dockerfile.
+func importComposeImage(t *testing.T, defaults ...string) (name string) {
 	t.Helper()
 	if out, err := exec.Command("docker", "version").CombinedOutput(); err != nil {
 		unmet.Skip(t, "a Docker engine that answers: ", string(out))
 	}
-	name = fmt.Sprintf("reckon-test-compose:%d", os.Getpid())
+	name = fmt.Sprintf("reckon-test-compose:%d-%s", os.Getpid(), t.Name())
 	script := `CGO_ENABLED=0 go build -o "$1/bin/scheduler" ../../examples/scheduler
 		cp -L --parents /bin/sh $(ldd /bin/sh | grep -o '/[^ ]*') "$1"
-		tar -C "$1" -c . | docker import --change 'ENV FROM_IMAGE=yes' - "$2"`
-	if out, err := exec.Command("sh", "-ec", script, "sh", t.TempDir(), name).CombinedOutput(); err != nil {
+		root=$1 name=$2; shift 2
+		tar -C "$root" -c . | docker import --change 'ENV FROM_IMAGE=yes' "$@" - "$name"`
+	args := []string{"-ec", script, "sh", t.TempDir(), name}
+	for _, line := range defaults {
+		args = append(args, "--change", line)
+	}
+	if out, err := exec.Command("sh", args...).CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	t.Cleanup(func() { _ = exec.Command("docker", "rmi", name).Run() })
@@ -40,6 +45,20 @@ func importComposeImage(t *testing.T) (name string) {
 		_ = os.Remove(filepath.Dir(image.Root) + ".lock")
 	})
 	return name
+}
+
+// An instance has its image's user and directory and its own host name, and its probe sees what it writes.
+func TestAppInImage(t *testing.T) {
+	t.Parallel()
+	needHosts(t)
+	if testing.Short() {
+		t.Skip("make test-real runs it")
+	}
+	image := importComposeImage(t, "USER 1000", "WORKDIR /bin")
+	const start = `./sh -ec 'read name </proc/sys/kernel/hostname; [ "$name $PWD $FROM_IMAGE" = "{host} /bin yes" ]; ` +
+		`read uid rest </proc/self/uid_map; [ $uid = 1000 ]; echo >/started; exec scheduler'`
+	wantAppVerdict(t, recorded(t, appCommand("none", "--duration", "2s", "--tls", "all", "--app-image", image,
+		"--app", start, "--app-probe", "sh -c '[ -e /started ]'")), check.Valid)
 }
 
 // The schedulers start only if the job has filled the volume from the bind mount. Their healthcheck needs a file that

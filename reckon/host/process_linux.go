@@ -38,6 +38,9 @@ type Command struct {
 	// Main marks the host's main process. Pausing, resuming or killing it also affects every process on the host that
 	// does not belong to another started command, even outside its process group.
 	Main bool
+	// EndsStrays kills those other processes as soon as a Main process exits. If they hold its output open, they would
+	// otherwise delay Done.
+	EndsStrays bool
 	// Own marks one of reckon's own processes, which should never be stopped by SIGSTOP. If someone else stops it for
 	// longer than ten seconds, it is killed.
 	Own bool
@@ -98,6 +101,10 @@ func (h *Host) start(c Command) (*Process, error) {
 	ended := make(chan struct{})
 	go func() { stopped <- c.Own && killIfStopped(p.PID(), ended, func() { _ = p.signal(unix.SIGKILL) }) }()
 	go func() {
+		if c.EndsStrays {
+			p.awaitExit()
+			_ = p.signal(unix.SIGKILL) // Kill tries again, and reports the error
+		}
 		p.err = cmd.Wait()
 		close(ended)
 		if <-stopped {
@@ -112,6 +119,12 @@ func (h *Host) start(c Command) (*Process, error) {
 		return nil, errors.Join(ErrClosed, p.Kill())
 	}
 	return p, nil
+}
+
+// awaitExit returns when the process has exited. It does not reap it, so its ID cannot be reused.
+func (p *Process) awaitExit() {
+	for unix.Waitid(unix.P_PID, p.PID(), nil, unix.WEXITED|unix.WNOWAIT, nil) == unix.EINTR {
+	}
 }
 
 // register adds the process to those that Close kills, and reports whether the host is still open.

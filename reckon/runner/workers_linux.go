@@ -72,7 +72,7 @@ func (r *run) startWorker(hostName, logName string, c reckon.Command, stdout io.
 	}
 	return h.Start(host.Command{
 		Path: c.Path, Args: c.Args, Env: c.Env, User: c.User, Root: c.Root, Shared: c.Shared,
-		Container: c.Container, Main: c.Daemons, Stdout: stdout, Stderr: stderr,
+		Container: c.Container, Main: c.Daemons, EndsStrays: c.Daemons, Stdout: stdout, Stderr: stderr,
 	})
 }
 

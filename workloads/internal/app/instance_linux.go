@@ -91,13 +91,10 @@ func (in *instance) ownCommand() reckon.Command {
 	return in.service.Command
 }
 
-// command returns the command as it runs on the instance's host. In a root, it can read the certificates too.
+// command returns the command as it runs on the instance's host.
 func (in *instance) command(c reckon.Command) reckon.Command {
-	if c.Container != nil {
+	if in.service.Verbatim {
 		return c
-	}
-	if in.env.Certificates != "" {
-		c.Shared = append(slices.Clone(c.Shared), string(in.env.Certificates))
 	}
 	return in.parameters.expandPlaceholders(c)
 }
@@ -183,8 +180,7 @@ func (in *instance) startError(problem string) error {
 	if len(lines) == 0 {
 		return inputError(fmt.Sprintf("%s %s; it printed nothing", in.name, problem))
 	}
-	return inputError(fmt.Sprintf("%s %s; logs/%s-%s.log ends:\n  %s",
-		in.name, problem, in.service.Name, in.host, strings.Join(lines, "\n  ")))
+	return inputError(fmt.Sprintf("%s %s; its output ends:\n  %s", in.name, problem, strings.Join(lines, "\n  ")))
 }
 
 // An inputError says that the user's application cannot start. The runner recognizes it by its method.

@@ -103,7 +103,12 @@ func (in *instance) probeProcess(context.Context) error {
 	return nil
 }
 
+// probeCommand fails while the instance is dead or paused, whatever the command would say. Docker, too, cannot run a
+// healthcheck in such a container.
 func (in *instance) probeCommand(ctx context.Context, p *Probe) error {
+	if err := in.probeProcess(ctx); err != nil {
+		return err
+	}
 	c := in.ownCommand()
 	c.Path, c.Args, c.Env = p.Command.Path, p.Command.Args, slices.Concat(c.Env, p.Command.Env)
 	output := &boundedLog{file: io.Discard, limit: tailBytes}

@@ -25,12 +25,13 @@ type Service struct {
 	Hosts []string
 	// Command may have placeholders in Args and Env. Env is never recorded.
 	Command reckon.Command
-	// Containers, if set, has the command for each of Hosts, instead of Command. These get no placeholders and no
-	// variables of etcdctl, and neither do their command probes.
+	// Containers, if set, has the command for each of Hosts, instead of Command.
 	Containers []reckon.Command
-	Serving    *Probe // nil: an instance serves while its process runs
-	Leader     *Probe // nil: the service has no leader
-	Restart    Restart
+	// Verbatim leaves the commands and command probes as they are: without placeholders and variables of etcdctl.
+	Verbatim bool
+	Serving  *Probe // nil: an instance serves while its process runs
+	Leader   *Probe // nil: the service has no leader
+	Restart  Restart
 	// DependsOn names the services that must be ready before this one starts.
 	DependsOn []string
 	// StartAfter names the services that must have been started before this one is.

@@ -35,6 +35,13 @@ func translate(file *types.Project, config types.ServiceConfig, image rootfs.Ima
 	return s
 }
 
+// OfImage returns a project with one service, which runs the command with the image's user, directory and environment.
+func OfImage(name string, replicas int, image rootfs.ImageConfig, args, env []string) *Project {
+	s := translate(&types.Project{}, types.ServiceConfig{Name: name, Scale: &replicas}, image)
+	s.Args, s.Env = args, env
+	return &Project{Name: name, Services: []Service{s}}
+}
+
 // commandLine follows Docker's rule: a service that sets an entrypoint also drops the image's command.
 func commandLine(s types.ServiceConfig, image rootfs.ImageConfig) []string {
 	if s.Entrypoint != nil {
