@@ -16,6 +16,10 @@ func (e *etcd) UpgradeWarnings(next reckon.System) []string {
 	}
 	const caveat = "a valid run does not show that this upgrade is safe"
 	from, to := e.knownVersion(), other.knownVersion()
+	if next := etcdupgrade.SkippedMinor(from, to); next != "" {
+		return []string{fmt.Sprintf("etcd cannot be upgraded from %s to %s at once, so this run will be refused; "+
+			"use --to-version v%s", from, minorVersion(to), next)}
+	}
 	if minimum := etcdupgrade.Minimum(from, to); minimum != "" {
 		return []string{fmt.Sprintf("etcd does not support an upgrade from %s to %s: it requires %s or later first; %s",
 			from, minorVersion(to), minimum, caveat)}

@@ -4,6 +4,7 @@
 package etcdupgrade
 
 import (
+	"fmt"
 	"strings"
 
 	"golang.org/x/mod/semver"
@@ -22,6 +23,18 @@ func Minimum(from, to string) string {
 		return ""
 	}
 	return minimum
+}
+
+// SkippedMinor returns the minor version after from, such as "3.6", if an upgrade would skip it. Otherwise it is "".
+func SkippedMinor(from, to string) string {
+	var major, minor int
+	if _, err := fmt.Sscanf(from, "%d.%d", &major, &minor); err != nil {
+		return ""
+	}
+	if next := fmt.Sprintf("%d.%d", major, minor+1); raisesMinor(next, to) {
+		return next
+	}
+	return ""
 }
 
 // SupportsAuth reports whether etcd supports this rolling upgrade with authentication enabled.
