@@ -4,6 +4,7 @@ package matrix
 import (
 	"context"
 	"fmt"
+	"math"
 	"os"
 	"slices"
 	"strings"
@@ -124,6 +125,9 @@ func cellLine(c *index.Cell) string {
 		}
 		if t := m.Latency["all"]; t != nil {
 			parts = append(parts, "p99 "+amount.Length(t.P99))
+		}
+		if ms, ok := index.Named("app outage")(m); ok && !math.IsInf(ms, 1) { // else the reason says it
+			parts = append(parts, "app outage "+amount.Length(ms))
 		}
 	}
 	parts = append(parts, fmt.Sprintf("%.1f s", o.Took))

@@ -37,6 +37,17 @@ func (x *Index) Groups() (all []*Group) {
 // it. It is infinite where service did not recover before the load ended.
 type Measure func(m *Metrics) (ms float64, ok bool)
 
+// Named returns the measure of that name, as reckon list measures prints it. It must be a time.
+func Named(name string) Measure {
+	return func(m *Metrics) (ms float64, ok bool) {
+		if m == nil {
+			return 0, false
+		}
+		ms = m.Value(name)
+		return ms, !math.IsNaN(ms)
+	}
+}
+
 // Recovery returns the slowest recovery from a fault.
 func Recovery(m *Metrics) (ms float64, ok bool) { return number(m.TTR, m.Censored) }
 

@@ -32,8 +32,25 @@ func Markdown(x *index.Index) ([]byte, error) {
 	}
 	troubles(&b, x)
 	found(&b, x)
-	configurations(&b, x.Groups())
+	groups := x.Groups()
+	application(&b, newAppTable(groups[:min(len(groups), summaryConfigurations)]))
+	configurations(&b, groups)
 	return b.Bytes(), nil
+}
+
+// application writes the table of the application's measures, if there is one.
+func application(b *bytes.Buffer, t *appTable) {
+	if t == nil {
+		return
+	}
+	table := markdown.NewTable(append([]string{"configuration"}, t.Measures...)...)
+	for i := range t.Measures {
+		table.AlignRight(i + 1)
+	}
+	for _, row := range t.Rows {
+		table.AddRow(markdown.Texts(append([]string{row.Name}, row.Values...)...)...)
+	}
+	fmt.Fprintf(b, "\n### The application\n\n%s\n\n%s", t.Caption, table)
 }
 
 // configurations writes the table of configurations.

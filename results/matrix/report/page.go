@@ -37,6 +37,7 @@ type sheet struct {
 	Figures        []multiples
 	Groups         []groupRow
 	Caption        string // of Groups
+	App            *appTable
 	Runs           []line
 	Open           bool // few enough to show at once
 	Facts          [][2]string
@@ -109,7 +110,7 @@ func Page(x *index.Index) ([]byte, error) {
 	for _, c := range x.Cells {
 		s.Runs = append(s.Runs, newLine(c, x.Dimensions))
 	}
-	s.Facts, s.Caption = pageFacts(x), keyNumbersCaption
+	s.Facts, s.Caption, s.App = pageFacts(x), keyNumbersCaption, newAppTable(groups)
 	var b bytes.Buffer
 	err := pageTemplate().Execute(&b, s)
 	return b.Bytes(), err

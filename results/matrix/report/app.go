@@ -1,0 +1,47 @@
+package report
+
+import (
+	"cmp"
+	"math"
+
+	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/results/matrix/index"
+)
+
+// An appTable has the measures of a user's application, for each configuration that ran one.
+type appTable struct {
+	Caption  string
+	Measures []string
+	Rows     []appRow
+}
+
+type appRow struct {
+	Name   string
+	Values []string // one for each of Measures
+}
+
+// newAppTable returns nil if no run had an application.
+func newAppTable(groups []*index.Group) *appTable {
+	const exits = "app exits"
+	times := []string{"app outage", "instance outage", "app no leader", "app two leaders"}
+	t := &appTable{
+		Caption: "Times are medians, with the range in parentheses. Without an outage, the longest gap is shown. " +
+			"“never” marks an application that did not recover. Exits are totals.",
+		Measures: append(times, exits),
+	}
+	for _, g := range groups {
+		if math.IsNaN(g.Total(exits)) {
+			continue
+		}
+		row := appRow{Name: g.Name}
+		for _, name := range times {
+			row.Values = append(row.Values, cmp.Or(g.Show(index.Named(name)), "-"))
+		}
+		row.Values = append(row.Values, amount.Number(g.Total(exits)))
+		t.Rows = append(t.Rows, row)
+	}
+	if len(t.Rows) == 0 {
+		return nil
+	}
+	return t
+}
