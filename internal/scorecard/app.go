@@ -18,12 +18,12 @@ func appRows(r run) (rows []Row) {
 		if len(r.App.Services) > 1 {
 			service = s.Name
 		}
-		rows = append(rows, appGapRow("app outage", service, s.Longest))
+		rows = append(rows, appGapRow("app outage", service, s.Longest, s.Instances...))
 		if len(s.Instances) > 1 {
 			worst := slices.MaxFunc(s.Instances, func(a, b results.AppInstance) int {
 				return cmp.Compare(a.Longest.Length, b.Longest.Length)
 			})
-			rows = append(rows, appGapRow("instance outage", worst.Name, worst.Longest))
+			rows = append(rows, appGapRow("instance outage", worst.Name, worst.Longest, worst))
 		}
 		rows = append(rows, appLeaderRows(service, s.Leadership)...)
 	}
@@ -38,9 +38,17 @@ func appRows(r run) (rows []Row) {
 	})...)
 }
 
-// appGapRow shows the longest outage of a service or an instance, or its longest gap if it had no outage.
-func appGapRow(label, whose string, g results.AppGap) Row {
-	if !g.Outage {
+// appGapRow shows the longest outage of the instances, or their longest gap if they had no outage. If probes are rare,
+// a gap can last for seconds, so the row says "none" only if all of them succeeded.
+func appGapRow(label, whose string, g results.AppGap, instances ...results.AppInstance) Row {
+	failed := slices.ContainsFunc(instances, func(in results.AppInstance) bool { return len(in.Failing) > 0 })
+	switch {
+	case !g.Outage && failed:
+		return Row{
+			Label: label, Value: amount.Length(g.Length),
+			Detail: joinDetails(whose, "longest gap", "from "+instant(g.At)),
+		}
+	case !g.Outage:
 		return Row{Label: label, Value: "none", Detail: joinDetails(whose, "longest gap "+amount.Length(g.Length))}
 	}
 	return Row{
