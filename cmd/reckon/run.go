@@ -14,6 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/reckon-bench/reckon/internal/apprecord"
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/launch"
 	"github.com/reckon-bench/reckon/internal/command/limits"
@@ -125,7 +126,9 @@ func dataIsEvidence(s results.Summary) bool {
 			return c.Verdict == check.Invalid && !c.NotGuaranteed
 		})
 	}
-	return true
+	failed := slices.DeleteFunc(slices.Clone(s.Checks), func(c check.Result) bool { return c.Verdict == check.Valid })
+	onlyApplication := len(failed) == 1 && failed[0].Name == apprecord.CheckName
+	return !onlyApplication
 }
 
 // interruptedBeforeLoad reports whether the run was interrupted while it was set up. Its data is then no evidence.

@@ -15,12 +15,15 @@ import (
 // Data of nodes are kept as evidence, and not where the harness spoiled the run.
 func TestWhatIsEvidence(t *testing.T) {
 	broken := []check.Result{{Name: "durable", Verdict: check.Invalid}}
+	appDown := []check.Result{{Name: "app-recovers", Verdict: check.Invalid}}
 	for _, c := range []struct {
 		s    results.Summary
 		want bool
 	}{
 		{results.Summary{Verdict: results.StatusValid}, false},
 		{results.Summary{Verdict: results.StatusInvalid, Checks: broken}, true},
+		{results.Summary{Verdict: results.StatusInvalid, Checks: appDown}, false},
+		{results.Summary{Verdict: results.StatusInvalid, Checks: append(appDown, broken...)}, true},
 		{results.Summary{Verdict: results.StatusUnknown}, true},
 		{results.Summary{Verdict: results.StatusHarness}, false},
 		{results.Summary{Verdict: results.StatusHarness, Checks: broken}, true},
