@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/internal/command/words"
+	"github.com/reckon-bench/reckon/internal/flagalias"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/reckon/sim/simulate"
@@ -181,7 +182,7 @@ func (choiceValue) Type() string { return "name" }
 
 // flagUsage returns the description of a flag of a run, with its alias.
 func flagUsage(f *pflag.Flag) string {
-	for _, a := range words.Aliases {
+	for _, a := range flagalias.All {
 		switch {
 		case a.Flag == f.Name && a.Unit != "":
 			return fmt.Sprintf("%s; also --%s, where a bare number is %s", f.Usage, a.Name, a.Unit)

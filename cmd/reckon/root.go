@@ -21,6 +21,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/limits"
 	"github.com/reckon-bench/reckon/internal/command/screen"
 	"github.com/reckon-bench/reckon/internal/command/words"
+	"github.com/reckon-bench/reckon/internal/flagalias"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/parts"
@@ -150,7 +151,7 @@ func acceptRunArgs(
 	var l localFlags
 	l.bind(cmd.Flags())
 	cmd.Flags().AddFlagSet(runFlags())
-	words.AddAliases(cmd.Flags())
+	flagalias.AddTo(cmd.Flags())
 	cmd.Flags().BoolFunc(helpAll, "as --help, with every flag", func(string) error {
 		return cmd.Flags().Set("help", "true")
 	})
@@ -200,7 +201,7 @@ func givenRunFlags(fs *pflag.FlagSet) plan.Flags {
 	fs.Visit(func(f *pflag.Flag) {
 		isHelp := f.Name == "help" || f.Name == helpAll
 		isLocal := local.Lookup(f.Name) != nil || f.Annotations[simulate.NotOfTheRun] != nil
-		if !words.IsAlias(f) && !isHelp && !isLocal {
+		if !flagalias.IsAlias(f) && !isHelp && !isLocal {
 			given[f.Name] = parts.FlagValues(f)
 		}
 	})

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/pflag"
 	"go.yaml.in/yaml/v3"
 
+	"github.com/reckon-bench/reckon/internal/flagalias"
 	"github.com/reckon-bench/reckon/internal/plotspec"
 )
 
@@ -27,7 +28,7 @@ func (p *parser) figures(f *File, n *yaml.Node) {
 			p.fail(item, "figures: the name %q is given twice", s.Name)
 		}
 		for _, name := range []string{s.X, s.Color, s.Columns} {
-			has := func(b block) bool { _, ok := b.axis(name); return ok }
+			has := func(b block) bool { _, ok := b.axis(flagalias.Find(name).Flag); return ok }
 			if name != "" && !slices.ContainsFunc(f.blocks, has) {
 				p.fail(item, "figures: %q is not an axis; want %s or a key of flags", name, strings.Join(kinds, ", "))
 			}

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/reckon-bench/reckon/internal/flagalias"
 	"github.com/reckon-bench/reckon/internal/yamlerr"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/text"
@@ -290,10 +291,38 @@ func (p *parser) flags(n *yaml.Node) (all []axis) {
 			p.fail(k, "flags: %q cannot be set by a matrix file", k.Value)
 		}
 	}
-	for _, e := range p.mapping(n, "flags", knownFlags()) {
+	for _, e := range p.flagMapping(n, "flags", knownFlags()) {
 		all = append(all, p.axis(e.value, e.key))
 	}
 	return all
+}
+
+// flagMapping reads a mapping whose keys may be aliases of flags. It returns the flags' own names and values.
+func (p *parser) flagMapping(n *yaml.Node, what string, known []string) (all []entry) {
+	for _, a := range flagalias.All {
+		known = append(known, a.Name)
+	}
+	for _, e := range p.mapping(n, what, known) {
+		alias := flagalias.Find(e.key)
+		if slices.ContainsFunc(all, func(other entry) bool { return other.key == alias.Flag }) {
+			p.fail(e.value, "%s: %s is given twice, under two names", what, alias.Flag)
+		}
+		e.key, e.value = alias.Flag, aliasedValues(alias, e.value)
+		all = append(all, e)
+	}
+	return all
+}
+
+// aliasedValues converts a value of the alias, or a list of them. It copies the nodes, which an anchor may share.
+func aliasedValues(a flagalias.Alias, n *yaml.Node) *yaml.Node {
+	converted := *n
+	converted.Value, converted.Content = a.Value(n.Value), nil
+	for _, item := range n.Content {
+		element := *follow(item)
+		element.Value = a.Value(element.Value)
+		converted.Content = append(converted.Content, &element)
+	}
+	return &converted
 }
 
 // upTo reads a whole number from 1 to most.
@@ -316,7 +345,7 @@ func (p *parser) truth(n *yaml.Node, what string) bool {
 
 // pair reads the axis whose cells have the same seeds.
 func (p *parser) pair(f *File, n *yaml.Node) string {
-	name := p.text(n, "pair")
+	name := flagalias.Find(p.text(n, "pair")).Flag
 	if names := f.names(); !slices.Contains(names, name) {
 		p.fail(n, "pair: this file sets no %s; it sets %s", name, strings.Join(names, ", "))
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/figures"
 	"github.com/reckon-bench/reckon/internal/command/screen"
 	"github.com/reckon-bench/reckon/internal/command/words"
+	"github.com/reckon-bench/reckon/internal/flagalias"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -118,7 +119,7 @@ one plan, or of the same plans as the other; both may differ in one thing, which
 	}
 	c.bind(cmd.Flags())
 	words.AddFlags(cmd.Flags())
-	words.AddAliases(cmd.Flags())
+	flagalias.AddTo(cmd.Flags())
 	words.CompleteChoices(cmd)
 	cmd.SetHelpFunc(help)
 	return cmd

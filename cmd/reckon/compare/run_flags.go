@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/internal/command/words"
+	"github.com/reckon-bench/reckon/internal/flagalias"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -30,7 +31,7 @@ func runFlags(fs *pflag.FlagSet) plan.Flags {
 	new(compareOptions).bind(ours)
 	out := plan.Flags{}
 	fs.Visit(func(f *pflag.Flag) {
-		if ours.Lookup(f.Name) == nil && f.Name != "help" && !words.IsAlias(f) {
+		if ours.Lookup(f.Name) == nil && f.Name != "help" && !flagalias.IsAlias(f) {
 			out[f.Name] = parts.FlagValues(f)
 		}
 	})
@@ -85,7 +86,7 @@ func parseSide(text string, both plan.Flags) (s side, err error) {
 	}
 	fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 	words.AddFlags(fs)
-	words.AddAliases(fs)
+	flagalias.AddTo(fs)
 	if err := fs.Parse(strings.Fields("--" + flags)); err != nil {
 		return s, fmt.Errorf("%q: %w", text, err)
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/reckon-bench/reckon/internal/flagalias"
 	"github.com/reckon-bench/reckon/internal/plotspec"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/results/canvas"
@@ -34,7 +35,8 @@ func newLayout(runs []compare.Run, s plotspec.Spec) (*layout, error) {
 	}
 	names := slices.Sorted(maps.Keys(l.varying))
 	for _, given := range []*string{&l.X, &l.Color, &l.Columns} {
-		if *given = strings.TrimPrefix(*given, "--"); *given != "" && l.varying[*given] == nil {
+		*given = flagalias.Find(strings.TrimPrefix(*given, "--")).Flag
+		if *given != "" && l.varying[*given] == nil {
 			return nil, fmt.Errorf("plot: the runs do not vary in %q%s; they do in %s",
 				*given, flags.DidYouMean(*given, names), strings.Join(names, ", "))
 		}

@@ -1,4 +1,5 @@
-package words
+// Package flagalias has the other names under which the command line and matrix files accept some flags of a run.
+package flagalias
 
 import (
 	"errors"
@@ -13,17 +14,35 @@ type Alias struct {
 	Unit       string // of a bare number, if it differs from the flag's
 }
 
-// Aliases are the names that people know from etcd and from other tools.
-var Aliases = []Alias{
+// All are the names that people know from etcd and from other tools.
+var All = []Alias{
 	{Name: "nodes", Flag: "number-nodes"},
 	{Name: "clients", Flag: "number-clients"},
 	{Name: "link-delay", Flag: "link-latency"},
 	{Name: "election-timeout", Flag: "failure-timeout", Unit: "ms"},
 }
 
-// AddAliases adds the aliases as hidden flags to a set that has the flags of a run.
-func AddAliases(fs *pflag.FlagSet) {
-	for _, a := range Aliases {
+// Find returns the alias of that name. For any other name it returns one that changes nothing.
+func Find(name string) Alias {
+	for _, a := range All {
+		if a.Name == name {
+			return a
+		}
+	}
+	return Alias{Name: name, Flag: name}
+}
+
+// Value converts a value of the alias into one of its flag.
+func (a Alias) Value(s string) string {
+	if _, err := strconv.ParseFloat(s, 64); err == nil {
+		return s + a.Unit
+	}
+	return s
+}
+
+// AddTo adds the aliases as hidden flags to a set that has the flags of a run.
+func AddTo(fs *pflag.FlagSet) {
+	for _, a := range All {
 		fs.AddFlag(&pflag.Flag{Name: a.Name, Usage: "an alias of --" + a.Flag, Hidden: true, Value: aliasValue{a, fs}})
 	}
 }
@@ -43,10 +62,7 @@ func (v aliasValue) String() string { return "" }
 func (v aliasValue) Type() string   { return v.set.Lookup(v.Flag).Value.Type() }
 
 func (v aliasValue) Set(s string) error {
-	if _, err := strconv.ParseFloat(s, 64); err == nil {
-		s += v.Unit
-	}
-	err := v.set.Set(v.Flag, s)
+	err := v.set.Set(v.Flag, v.Value(s))
 	if invalid := new(pflag.InvalidValueError); errors.As(err, &invalid) {
 		err = invalid.Unwrap() // pflag adds the name that was typed
 	}
