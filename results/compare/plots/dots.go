@@ -71,9 +71,9 @@ func (s style) key(text string) canvas.Key {
 	})}
 }
 
-// drawRun draws the value of one run.
+// drawRun draws the value of one run. It is a dot, because a dash at the end of a range would look like a cap.
 func drawRun(c draw.Canvas, col color.Color, at vg.Point) {
-	canvas.FillRect(c, canvas.Mix(col, 0.45), at.X-3, at.Y-0.3, at.X+3, at.Y+0.3)
+	canvas.Disc(c, canvas.Mix(col, 0.45), at, 1.2, false)
 }
 
 // drawArrow marks a value beyond the top of the axis.
