@@ -23,7 +23,7 @@ import (
 func New(group string) *cobra.Command {
 	parent := &cobra.Command{
 		Use: "program", Short: "Test the YAML file that describes your own store", GroupID: group,
-		Long: "Test the YAML file that describes your own store, or of one that comes with reckon, before a run does.",
+		Long: "Test the YAML file that describes a store, before you use it in a run.",
 		Example: `  reckon program check mystore.yaml
   reckon program check zookeeper
   reckon program simple uniform leader --program mystore.yaml`,

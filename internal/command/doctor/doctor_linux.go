@@ -135,7 +135,7 @@ var probes = []struct {
 	}, tryTUN},
 	{Finding{
 		What: reckon.KernelLinks, Detail: "the kernel emulates links itself",
-		Cost: "links are in user space: some tens of microseconds later, at the same shapes", Mend: "modprobe sch_netem, or a kernel with CONFIG_NET_SCH_NETEM",
+		Cost: "links are emulated in user space, which adds some tens of microseconds", Mend: "modprobe sch_netem, or a kernel with CONFIG_NET_SCH_NETEM",
 	}, netem.Available},
 	{Finding{
 		What: reckon.DirectLinks, Detail: "the kernel carries packets between hosts whose link has no delay or loss",
