@@ -66,7 +66,7 @@ func newControlPlane(fs *pflag.FlagSet) *controlPlane {
 		"what suffers when a fault kills or pauses a member: "+
 			"etcd alone, all that runs on its host, or the API server there instead")
 	fs.StringVar(&k.Liveness, "apiserver-liveness", "/livez",
-		"the path of the API servers' liveness probe; "+
+		"the path of the API servers' liveness and startup probes; "+
 			"with /livez?exclude=etcd they are not restarted while etcd is away")
 	fs.Var(&k.Flags, "kube-flag", "a flag for a component, as in apiserver:max-requests-inflight=100; may be repeated")
 	rateVar(fs, &k.rate)

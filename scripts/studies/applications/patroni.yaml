@@ -11,7 +11,7 @@ flags:
   fault-for: 20s
   compose: patroni/compose.yaml
   app-leader: http://localhost:8008/primary
-  app-probe-interval: 250ms
+  app-probe-interval: 1s
   app-ready-timeout: 60s
 
 include:
