@@ -188,6 +188,17 @@ func TestAppBesideAnotherWorkload(t *testing.T) {
 	wantAppVerdict(t, recorded(t, command), check.Valid)
 }
 
+// The application serves only once a daemon that it started has disappeared, which a zombie has not.
+func TestDaemonsOfAnAppAreReaped(t *testing.T) {
+	t.Parallel()
+	needHosts(t)
+	ready := filepath.Join(t.TempDir(), "{host}")
+	start := `sh -c 'pid=$(setsid sh -c "sleep 0.2 >/dev/null & echo \$!"); ` +
+		`while [ -e /proc/$pid ]; do sleep 0.1; done; touch ` + ready + `; exec sleep 600'`
+	wantAppVerdict(t, recorded(t, appCommand("none", "--duration", "2s", "--app", start, "--app-probe", "test -e "+ready)),
+		check.Valid)
+}
+
 func TestAppInRoot(t *testing.T) {
 	t.Parallel()
 	needHosts(t)

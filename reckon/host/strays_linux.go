@@ -14,8 +14,8 @@ import (
 
 // procStat holds fields of /proc/PID/stat (proc(5)). See Process.states for the values of state.
 type procStat struct {
-	state         byte
-	parent, group int
+	state                  byte
+	parent, group, session int
 }
 
 // readProcStat reads the stat file in the /proc directory of a process or a thread.
@@ -26,14 +26,17 @@ func readProcStat(dir string) (s procStat, err error) {
 	}
 	nameEnd := strings.LastIndex(string(text), ")") // the name may contain any character
 	fields := strings.Fields(string(text[nameEnd+1:]))
-	if len(fields) < 3 {
+	if len(fields) < 4 {
 		return s, errors.New("not a process's state")
 	}
 	s.state = fields[0][0]
 	if s.parent, err = strconv.Atoi(fields[1]); err != nil {
 		return s, err
 	}
-	s.group, err = strconv.Atoi(fields[2])
+	if s.group, err = strconv.Atoi(fields[2]); err != nil {
+		return s, err
+	}
+	s.session, err = strconv.Atoi(fields[3])
 	return s, err
 }
 

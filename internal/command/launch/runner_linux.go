@@ -64,6 +64,7 @@ func runPlan(path string, interrupts <-chan os.Signal) error {
 	if err := host.Settle(); err != nil {
 		return err
 	}
+	host.ReapOrphans()
 	dir, err := results.Open(path)
 	if err != nil {
 		return err
