@@ -29,13 +29,8 @@ func reapEndedOrphans() {
 	if err != nil {
 		return
 	}
-	proc, _ := os.ReadDir("/proc") // on an error, use the entries that were read
-	for _, entry := range proc {
-		pid, err := strconv.Atoi(entry.Name())
-		if err != nil {
-			continue
-		}
-		s, err := readProcStat("/proc/" + entry.Name())
+	for _, pid := range processIDs() {
+		s, err := readProcStat("/proc/" + strconv.Itoa(pid))
 		mayBeOwn := s.session == self.session && (s.group == self.group || s.group == pid)
 		if err == nil && s.state == 'Z' && s.parent == os.Getpid() && !mayBeOwn {
 			_, _ = unix.Wait4(pid, nil, unix.WNOHANG, nil) // if its threads have yet to end, another signal follows

@@ -40,6 +40,17 @@ func readProcStat(dir string) (s procStat, err error) {
 	return s, err
 }
 
+// processIDs returns the ID of every process in /proc.
+func processIDs() (all []int) {
+	proc, _ := os.ReadDir("/proc") // on an error, use the entries that were read
+	for _, entry := range proc {
+		if pid, err := strconv.Atoi(entry.Name()); err == nil {
+			all = append(all, pid)
+		}
+	}
+	return all
+}
+
 // strays returns the state, by PID, of every process on the host except p, the other started processes and their
 // descendants. That leaves what p started, even after p has exited, including daemons and other processes with their
 // own session, such as PostgreSQL's. Only their network namespace still ties them to the host.
@@ -52,16 +63,11 @@ func (p *Process) strays() map[int]byte {
 	}
 	h.mu.Unlock()
 	here := map[int]procStat{}
-	proc, _ := os.ReadDir("/proc") // on an error, use the entries that were read
-	for _, entry := range proc {
-		pid, err := strconv.Atoi(entry.Name())
-		if err != nil {
-			continue
-		}
+	for _, pid := range processIDs() {
 		if at, err := os.Readlink(fmt.Sprintf("/proc/%d/ns/net", pid)); err != nil || at != h.namespace {
 			continue // or it has ended
 		}
-		if s, err := readProcStat("/proc/" + entry.Name()); err == nil {
+		if s, err := readProcStat("/proc/" + strconv.Itoa(pid)); err == nil {
 			here[pid] = s
 		}
 	}
