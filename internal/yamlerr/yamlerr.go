@@ -47,7 +47,8 @@ func UnknownKeys(kind string, rest []*yaml.Node, known []string) error {
 	causes := []string{flags.Suggest(kind, rest[0].Value, known).Error()}
 	for i := 2; i < len(rest) && len(causes) <= maxNamed; i += 2 {
 		if k := rest[i]; k.Kind == yaml.ScalarNode && !slices.Contains(known, k.Value) {
-			causes = append(causes, fmt.Sprintf("line %d: unknown %s %q%s", k.Line, kind, k.Value, flags.DidYouMean(k.Value, known)))
+			hint := flags.DidYouMean(k.Value, known)
+			causes = append(causes, fmt.Sprintf("line %d: unknown %s %q%s", k.Line, kind, k.Value, hint))
 		}
 	}
 	return errors.New(strings.Join(causes, "; "))
