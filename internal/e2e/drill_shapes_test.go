@@ -20,9 +20,9 @@ import (
 	"github.com/reckon-bench/reckon/results/series"
 )
 
-var recordsDir = flag.String("drill-records", "", "the directory in which TestDrillJudgesEachShape saves its records")
+var recordsDir = flag.String("drill-records", "", "the directory in which TestNightlyDrillJudgesEachShape saves its records")
 
-func TestDrillJudgesEachShape(t *testing.T) {
+func TestNightlyDrillJudgesEachShape(t *testing.T) {
 	needAllDrills(t)
 	for _, c := range drillcases.All {
 		t.Run(c.Shape, func(t *testing.T) {

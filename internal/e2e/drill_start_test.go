@@ -30,7 +30,7 @@ func TestDrillFallsBackToLocalhost(t *testing.T) {
 	}
 }
 
-func TestDrillPassesAddresses(t *testing.T) {
+func TestNightlyDrillPassesAddresses(t *testing.T) {
 	t.Parallel()
 	needAllDrills(t)
 	needService(t)
@@ -63,28 +63,32 @@ const twoServicesCompose = `services:
   main: {image: "IMAGE", command: "scheduler --etcd http://store:2379"}
 `
 
-func TestLeaderAmongTwoServices(t *testing.T) {
-	t.Parallel()
+// twoServices returns a Compose file of two services that elect one leader, and the flags of its drill.
+func twoServices(t *testing.T) (file string, flags []string) {
 	needHosts(t)
-	file := filepath.Join(t.TempDir(), "compose.yaml")
+	file = filepath.Join(t.TempDir(), "compose.yaml")
 	text := strings.ReplaceAll(twoServicesCompose, "IMAGE", importComposeImage(t))
 	if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
 		t.Fatal(err)
 	}
+	return file, []string{"--compose", file, "--app-leader", "http://localhost:8080/leader", "--only", "cut-off"}
+}
+
+func TestLeaderAmongTwoServices(t *testing.T) {
+	t.Parallel()
+	file, flags := twoServices(t)
 	wantOutput(t, []string{"plan", "etcd", "wan", "app", "none", "--compose", file, "--number-clients", "2"}, 0,
 		`c1 .*data centre 1`, `c2 .*data centre 2`)
 
-	flags := []string{"--compose", file, "--app-leader", "http://localhost:8080/leader", "--only", "cut-off"}
 	wantDrill(t, slices.Concat(flags, []string{"--compose-probed", "backup,main", "--app-ready-timeout", "8s"}),
 		exit.UsageStatus, `(?s)hint: [^\n]* --compose-probed backup\+main\n.*did not lead within`)
-
-	t.Run("as a group", func(t *testing.T) {
-		needAllDrills(t)
-		wantTakeOver(t, onlyRun(t, wantDrill(t, append(flags, "--compose-probed", "backup+main"), 0, "PASSED")))
-	})
 }
 
-func wantTakeOver(t *testing.T, run string) {
+func TestNightlyDrillProbesAGroup(t *testing.T) {
+	t.Parallel()
+	needAllDrills(t)
+	_, flags := twoServices(t)
+	run := onlyRun(t, wantDrill(t, append(flags, "--compose-probed", "backup+main"), 0, "PASSED"))
 	s, err := series.Summary(run)
 	if err != nil {
 		t.Fatal(err)

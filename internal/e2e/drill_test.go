@@ -179,12 +179,15 @@ func TestRulesOnlyWarnWithoutTheirFlag(t *testing.T) {
 }
 
 func needAllDrills(t *testing.T) {
+	if !strings.HasPrefix(t.Name(), "TestNightlyDrill") {
+		t.Fatal("make test-drill runs only tests whose names begin with TestNightlyDrill")
+	}
 	if !*allDrills {
 		t.Skip("make test-drill runs this")
 	}
 }
 
-func TestDrillFindsTheOtherBugs(t *testing.T) {
+func TestNightlyDrillFindsTheOtherBugs(t *testing.T) {
 	needAllDrills(t)
 	warning := func(bug, scenario, pattern string) func(*testing.T) {
 		return func(t *testing.T) {
@@ -204,7 +207,7 @@ func TestDrillFindsTheOtherBugs(t *testing.T) {
 	})
 }
 
-func TestCorrectApplicationPassesWholeDrills(t *testing.T) {
+func TestNightlyDrillPassesACorrectApplication(t *testing.T) {
 	needAllDrills(t)
 	for flags, count := range map[string]string{"--tls=none": "16 of 16", "--tls=all": "16 of 16", "--auth": "17 of 17"} {
 		t.Run(flags, func(t *testing.T) {

@@ -59,7 +59,7 @@ func TestStaleViewFailsARun(t *testing.T) {
 	}
 }
 
-func TestDrillComparesViews(t *testing.T) {
+func TestNightlyDrillComparesViews(t *testing.T) {
 	needAllDrills(t)
 	stale := []string{"FAILED", "c1 kept a stale view", "\n  - /app/cfg/old = " + mirroredValue}
 	refused := func(pattern string, flags ...string) func(*testing.T) {

@@ -25,7 +25,6 @@ test-app: ## detect three bugs planted in an application (10 min)
 	$(GO) test ./internal/e2e -count 10 -run '^TestAppPlantedBugs$$' -timeout 30m
 
 .PHONY: test-host-rate
-nightly: test-host-rate
 test-host-rate: ## measure --host-rate with three, five and nine nodes
 	$(GO) test ./internal/e2e -count 1 -v -parallel 1 -run '^TestHostRateLimitsTheLeader$$' -large-clusters
 
@@ -39,15 +38,21 @@ test-workers: ## inject each disk fault into a Kibishii worker ten times (5 min)
 
 .PHONY: test-drill
 test-drill: ## drill small programs with and without bugs, and pass three whole drills without a bug
-	$(GO) test ./internal/e2e -count 1 -run '^TestDrillFindsTheOtherBugs$$|EachShape$$|PassesWholeDrills$$' -parallel 4 -timeout 90m -drills
+	$(GO) test ./internal/e2e -count 1 -v -run '^TestNightlyDrill' -parallel 4 -timeout 90m -drills
 
 .PHONY: release-verdicts
 release-verdicts: build ## compare today's verdicts with those of each release
 	GO='$(GO)' scripts/release/verdicts bin/reckon
 
-.PHONY: nightly
-nightly: test-snapshot test-tutorial test-app test-drill test-workers test-sweep release-verdicts ## run the nightly matrix and the long tests
+.PHONY: test-matrix
+test-matrix: ## run every fault on three versions of etcd
 	scripts/nightly
+
+# Each target needs the machine to itself, and a failed one must not cancel the others.
+LONG_TESTS = test-host-rate test-drill test-tutorial test-snapshot test-app test-workers test-sweep release-verdicts
+.PHONY: nightly
+nightly: ## run the nightly matrix and the long tests
+	$(MAKE) -k -j1 $(LONG_TESTS) test-matrix
 
 .PHONY: fuzz
 fuzz: ## run each fuzz target for FUZZTIME

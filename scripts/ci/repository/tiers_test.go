@@ -84,7 +84,7 @@ esac`})
 // The nightly workflow runs every test that make nightly does.
 func TestWorkflowRunsEveryNightlyTest(t *testing.T) {
 	t.Parallel()
-	targets := tiersIn(t, "scripts/make/nightly.mk", `(?m)^nightly:([^#\n]*)`)
+	targets := tiersIn(t, "scripts/make/nightly.mk", `(?m)^LONG_TESTS =(.*)`)
 	jobs := tiersIn(t, ".github/workflows/nightly.yml", `target: \[(.*)\]`)
 	for i := range jobs {
 		jobs[i] = strings.TrimSuffix(jobs[i], ",")
