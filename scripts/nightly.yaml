@@ -63,6 +63,11 @@ include:
   - {system: etcd@v3.5.35, topology: wan, workload: "uniform,kibishii", fault: unread-log, flags: *verbose}
   - {system: etcd@v3.6.16, fault: unread-log, flags: *verbose}
 
+  # The older versions can take three minutes to notice a silent peer connection: see docs/faults.md.
+  - {fault: drop-connections}
+  - {system: etcd@v3.5.35, topology: wan, workload: "uniform,kibishii", fault: drop-connections, flags: &silent {duration: 180s, fault-at: 3s}}
+  - {system: etcd@v3.6.16, fault: drop-connections, flags: *silent}
+
   # Faults that need five nodes.
   - {fault: &five [ring, quorum-loss, constrained, no-quorum-leader], flags: &nodes {number-nodes: 5}}
   - {system: etcd@v3.5.35, fault: *five, flags: *nodes}

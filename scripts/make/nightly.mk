@@ -37,7 +37,7 @@ test-workers: ## inject each disk fault into a Kibishii worker ten times (5 min)
 	$(GO) test ./internal/e2e -count 10 -run '^TestWorkerAsTarget$$' -timeout 30m
 
 .PHONY: test-drill
-test-drill: ## drill small programs with and without bugs, and pass three whole drills without a bug
+test-drill: ## drill small programs with and without bugs, and run three whole drills (55 min)
 	$(GO) test ./internal/e2e -count 1 -v -run '^TestNightlyDrill' -parallel 4 -timeout 90m -drills
 
 .PHONY: release-verdicts
