@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"testing"
 
 	"golang.org/x/sys/unix"
@@ -130,7 +131,10 @@ func TestCompleteTreesOutlastPowerFailures(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		err = errors.Join(run("cp", "--sparse=always", "disk", "copy"), run("mount", "-o", "loop", "copy", "left"))
+		// Each copy is a new file. A mount namespace that another test has created may keep the previous copy mounted,
+		// and mount would then reuse its loop device and its cached inodes.
+		image := "copy" + strconv.Itoa(g)
+		err = errors.Join(run("cp", "--sparse=always", "disk", image), run("mount", "-o", "loop", image, "left"))
 		if err != nil {
 			t.Fatal(err)
 		}
