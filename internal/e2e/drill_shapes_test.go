@@ -20,7 +20,7 @@ import (
 	"github.com/reckon-bench/reckon/results/series"
 )
 
-var recordsDir = flag.String("drill-records", "", "the directory in which TestNightlyDrillJudgesEachShape saves its records")
+var recordsDir = flag.String("drill-records", "", "directory for the records of TestNightlyDrillJudgesEachShape")
 
 func TestNightlyDrillJudgesEachShape(t *testing.T) {
 	needAllDrills(t)

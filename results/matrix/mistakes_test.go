@@ -22,7 +22,8 @@ func TestMistakesInAFile(t *testing.T) {
 		{"system: [memory\ntopology: simple", `m.yaml: line [0-9]+`},
 		{two + "exclude:\n  - system: etdc",
 			`m.yaml:6: exclude: in this file: unknown value of system "etdc", did you mean "etcd"\?; known: memory, etcd`},
-		{two + "exclude:\n  - {system: memory}\n  - {system: memory, fault: leader}\ninclude: [{system: etcd, fault: leader}]",
+		{two + "exclude:\n  - {system: memory}\n  - {system: memory, fault: leader}\n" +
+			"include: [{system: etcd, fault: leader}]",
 			`m.yaml:7: exclude: no cell matches system=memory fault=leader`},
 		{two + "exclude: [{rate: 5}]",
 			`m.yaml:5: exclude: this file sets no rate; it sets system, topology, workload, fault`},
