@@ -128,6 +128,13 @@ func (p *progress) announceProblems(scenario, run string) {
 	}
 }
 
+// announceInterrupt explains the delay after an interrupt: a scenario still gives the application its time to recover.
+func (p *progress) announceInterrupt() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	fmt.Fprintln(p.out, "interrupted: waiting for the checks of the running scenarios; press Ctrl-C again to stop now")
+}
+
 // printVerdict prints the line of a finished scenario.
 func (p *progress) printVerdict(x *index.Index, c *index.Cell) {
 	p.mu.Lock()

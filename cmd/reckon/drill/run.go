@@ -112,6 +112,7 @@ func (c *call) runScenarios(dir *campaign.Dir, d *drill.Drill) error {
 	dir.Index.KeepData = dir.Index.KeepData || c.keepData
 	runner := matrixcmd.Runner{KeepData: dir.Index.KeepData}
 	progress := startProgress(history.PrintableWriter(os.Stderr), d, dir.Index, c.options.Jobs)
+	defer context.AfterFunc(ctx, progress.announceInterrupt)()
 	control := openControl(d, dir.Path(controlDir), progress)
 	c.options.Start = func(ctx context.Context, cell *index.Cell, dir, log string) campaign.Exit {
 		end := progress.track(cell.Label, d.Estimate(drilldir.Task(cell)))

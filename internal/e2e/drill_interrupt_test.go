@@ -1,0 +1,35 @@
+package e2e_test
+
+import (
+	"bufio"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/results"
+)
+
+func TestNightlyDrillResumesAfterAnInterrupt(t *testing.T) {
+	t.Parallel()
+	needAllDrills(t)
+	dir := filepath.Join(t.TempDir(), "drill")
+	args := append([]string{"drill", "--only", "cut-off", "--result-location", dir}, serviceFlags(t, "--ttl 6")...)
+	run := exec.CommandContext(t.Context(), commandLink(t), args...)
+	progress, err := run.StderrPipe()
+	noError(t, err)
+	noError(t, run.Start())
+	announced := false
+	for lines := bufio.NewScanner(progress); lines.Scan(); {
+		t.Log(lines.Text())
+		if strings.HasPrefix(lines.Text(), "scenarios to run") {
+			noError(t, run.Process.Signal(os.Interrupt))
+		}
+		announced = announced || strings.Contains(lines.Text(), "press Ctrl-C again")
+	}
+	if err := run.Wait(); !announced || run.ProcessState.ExitCode() != results.StatusUnknown.Exit() {
+		t.Fatalf("the drill ended with %v; it announced the interrupt: %t", err, announced)
+	}
+	wantOutput(t, []string{"drill", "--resume", dir}, 0, "scenarios to run: 1", "PASSED")
+}
