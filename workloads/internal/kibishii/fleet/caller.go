@@ -233,10 +233,12 @@ func (c *Caller) follow(ctx context.Context, s store, o *Operation) error {
 	revision := o.CommandRev + 1
 	for {
 		ended, err := c.watch(ctx, s, o, revision)
-		if err != nil || ended {
+		if err != nil || (ended && !o.lacksResults()) {
 			return err
 		}
-		// The history is compacted: read the present state instead.
+		// The history is compacted, or a restore has reused revisions that the watch had passed. Read the present state
+		// instead.
+		o.Ended = time.Time{}
 		if revision, err = c.loadOperation(ctx, s, o); err != nil || o.hasEnded() {
 			return err
 		}
@@ -244,6 +246,13 @@ func (c *Caller) follow(ctx context.Context, s store, o *Operation) error {
 }
 
 func (o *Operation) hasEnded() bool { return !o.Ended.IsZero() }
+
+// lacksResults reports whether the operation's key counts more results than were observed.
+func (o *Operation) lacksResults() bool {
+	observed, _ := o.Completed()
+	counted, _ := strconv.Atoi(o.Standing.NodesCompleted)
+	return observed < counted
+}
 
 // watch applies changes until the operation ends. It returns false without an error if the history
 // that it needs was compacted.
@@ -322,6 +331,9 @@ func (c *Caller) forceEnd(ctx context.Context, s store, o *Operation, why string
 		_, err = swapStanding(ctx, s, o.OpID, mod, to, members)
 		if err != nil && !errors.Is(err, errOverwritten) { // errOverwritten may mean that somebody else ended it
 			return err
+		}
+		if hadNoKey := err == nil && mod == 0; hadNoKey && !o.Started.IsZero() {
+			return fmt.Errorf("etcd has lost operation %s after it started, for example in a restore", o.OpID)
 		}
 		if _, err := c.loadOperation(ctx, s, o); err != nil || o.hasEnded() {
 			return err
