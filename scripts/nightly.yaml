@@ -68,6 +68,10 @@ include:
   - {system: etcd@v3.5.35, topology: wan, workload: "uniform,kibishii", fault: drop-connections, flags: &silent {duration: 180s, fault-at: 3s}}
   - {system: etcd@v3.6.16, fault: drop-connections, flags: *silent}
 
+  # Kibishii's workers watch etcd, so their restore must not reuse revisions.
+  - {system: [etcd, etcd@v3.6.16], fault: restore-snapshot}
+  - {system: etcd@v3.5.35, topology: wan, workload: "uniform,kibishii", fault: restore-snapshot, flags: {bump-revision: 1000000, mark-compacted: true}}
+
   # Faults that need five nodes.
   - {fault: &five [ring, quorum-loss, constrained, no-quorum-leader], flags: &nodes {number-nodes: 5}}
   - {system: etcd@v3.5.35, fault: *five, flags: *nodes}

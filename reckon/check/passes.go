@@ -13,7 +13,7 @@ import (
 
 // Passes checks that the passes of Kibishii's workers kept the protocol:
 //
-//   - a pass ends;
+//   - a pass ends, unless a rebuild of the cluster lost it (see checkNotLost);
 //   - it succeeds only if every worker that started succeeded, and no other worker is counted;
 //   - no command is lost, and no worker runs one twice (by the workers' own reports, events of kind
 //     history.Worked);
@@ -31,7 +31,7 @@ func Passes(h *history.History) Result { return passes(h).withName("kibishii") }
 func passes(h *history.History) Result {
 	p := passChecker{
 		trees: map[string]tree{}, runs: map[string]int{},
-		leaseLost: map[string]bool{}, reportedDamage: map[string]bool{},
+		leaseLost: map[string]bool{}, reportedDamage: map[string]bool{}, rebuilds: salvageEvents(h),
 	}
 	for _, e := range h.Events {
 		p.addEvent(e)
@@ -61,6 +61,7 @@ type passChecker struct {
 	// reportedDamage holds, by node and path, the damage that was already reported. Extra files stay from pass to pass.
 	reportedDamage map[string]bool
 	cutReason      string // what else may have kept a pass from ending
+	rebuilds       []history.Event
 	violations     []string
 	undecided      []string      // why the verdict is Unknown
 	lastVerify     *history.Pass // the last verify after settling
@@ -104,13 +105,7 @@ func (p *passChecker) violationf(format string, args ...any) {
 func (p *passChecker) checkPass(pass passoutcome.Pass) {
 	x := pass.Record
 	name := fmt.Sprintf("%s %d (%s)", x.Command, x.Number, x.ID)
-	if x.Outcome == history.Unknown {
-		if p.cutReason != "" {
-			p.undecided = append(p.undecided, name+" was not seen to end, and "+p.cutReason)
-		} else {
-			p.violationf("%s did not end: %s", name, x.Error)
-		}
-	}
+	p.checkNotLost(name, x)
 	p.checkLists(name, x)
 	p.checkWorkers(name, x)
 	for i := range x.Nodes {
@@ -129,11 +124,28 @@ func (p *passChecker) checkPass(pass passoutcome.Pass) {
 	}
 }
 
+// checkNotLost checks that the pass started and ended. A cluster that is rebuilt from older data is expected to lose the
+// running pass. It may also reuse revisions, so that the workers' watches miss later commands.
+func (p *passChecker) checkNotLost(name string, x *history.Pass) {
+	ended := x.Outcome != history.Unknown
+	during := func(e history.Event) bool { return x.Call <= e.At && e.At <= x.Return }
+	before := func(e history.Event) bool { return e.At < x.Call }
+	switch {
+	case ended && len(x.Starting) > 0:
+	case !ended && p.cutReason != "":
+		p.undecided = append(p.undecided, name+" was not seen to end, and "+p.cutReason)
+	case slices.ContainsFunc(p.rebuilds, during):
+	case slices.ContainsFunc(p.rebuilds, before):
+		p.undecided = append(p.undecided, name+" was lost after the cluster was rebuilt from older data")
+	case ended:
+		p.violationf("%s was lost: no worker started", name)
+	default:
+		p.violationf("%s did not end: %s", name, x.Error)
+	}
+}
+
 // checkLists checks the pass's node lists against each other and against its counts.
 func (p *passChecker) checkLists(name string, x *history.Pass) {
-	if x.Outcome != history.Unknown && len(x.Starting) == 0 {
-		p.violationf("%s was lost: no worker started", name)
-	}
 	for _, l := range []struct {
 		what  string
 		nodes []string
