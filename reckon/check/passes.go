@@ -124,8 +124,8 @@ func (p *passChecker) checkPass(pass passoutcome.Pass) {
 	}
 }
 
-// checkNotLost checks that the pass started and ended. A cluster that is rebuilt from older data is expected to lose the
-// running pass. It may also reuse revisions, so that the workers' watches miss later commands.
+// checkNotLost checks that the pass started and ended. A cluster that is rebuilt from older data is expected to lose
+// the running pass. It may also reuse revisions, so that the workers' watches miss later commands.
 func (p *passChecker) checkNotLost(name string, x *history.Pass) {
 	ended := x.Outcome != history.Unknown
 	during := func(e history.Event) bool { return x.Call <= e.At && e.At <= x.Return }
