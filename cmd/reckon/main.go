@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"sync"
 
 	"github.com/moby/sys/reexec"
 	"github.com/spf13/cobra"
@@ -21,6 +22,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/ping"
 	"github.com/reckon-bench/reckon/internal/command/screen"
 	"github.com/reckon-bench/reckon/internal/command/shell"
+	"github.com/reckon-bench/reckon/internal/machine/batch"
 	_ "github.com/reckon-bench/reckon/internal/machine/firstgc"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/host"
@@ -35,6 +37,7 @@ func init() {
 	reexec.Register(shell.Role, shell.Main)
 	reexec.Register(ping.Role, ping.Main)
 	reexec.Register(guest.Role, guest.Main)
+	reexec.Register(batch.Role, func() { os.Exit(batch.Serve(mainWithNewFlags)) })
 }
 
 // runRole runs the role that the process's name selects, and reports whether there is one. A role is a part of a run
@@ -77,6 +80,12 @@ func Main(args []string) int {
 		fmt.Fprintln(os.Stderr, "reckon:", history.Printable(err.Error()))
 	}
 	return status
+}
+
+// mainWithNewFlags is Main for a process that has run other commands, whose values the shared flags still have.
+func mainWithNewFlags(args []string) int {
+	runFlags = sync.OnceValue(newRunFlags)
+	return Main(args)
 }
 
 // executeLine runs the command that the arguments name.

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"bytes"
 	"errors"
 	"io"
 	"net/http"
@@ -58,6 +59,40 @@ func TestOnDemandPagesHaveNoDeadLinks(t *testing.T) {
 	}
 	if _, err := os.Stat(filepath.Join(root, run, results.PlotsDir)); err == nil {
 		t.Error("reckon serve wrote to the run's directory")
+	}
+}
+
+// Cells that are drawn on demand share a process. Each leaves the record that it leaves in a process of its own,
+// whatever ran before it.
+func TestOnDemandCellsLeaveTheSameRecords(t *testing.T) {
+	t.Parallel()
+	const file = `{system: etcd, topology: simple, workload: uniform, fault: none, flags: {duration: 3s, rate: 20},
+include: [{fault: leader, flags: {number-nodes: 5}}, {topology: wan, flags: {link-loss: 2, leader: n2}},
+  {workload: mixed, fault: pause, flags: {fault-target: n3}}, {fault: kill-n}]`
+	root := t.TempDir()
+	for _, reports := range []string{"all", "on-demand"} {
+		path := filepath.Join(root, reports)
+		if err := os.WriteFile(path+".yaml", []byte(file+", reports: "+reports+"}"), 0o666); err != nil {
+			t.Fatal(err)
+		}
+		cmd := exec.Command("reckon", "matrix", path+".yaml", "--simulate", "--seed=1", "--jobs=1", "--resume", path)
+		cmd.Env = append(os.Environ(), "RECKON_TEST_FIGURES=svg")
+		if out, err := cmd.CombinedOutput(); err != nil {
+			t.Fatalf("%v: %s", err, out)
+		}
+	}
+	cells := readIndex(t, root, "all").Cells
+	if len(cells) != 5 {
+		t.Fatalf("got %d cells, want 5", len(cells))
+	}
+	for _, c := range cells {
+		for _, name := range []string{"ops.jsonl", "events.jsonl", results.SummaryFile} {
+			want, errAll := os.ReadFile(filepath.Join(root, "all", "cells", c.Name, name))
+			got, err := os.ReadFile(filepath.Join(root, "on-demand", "cells", c.Name, name))
+			if err := errors.Join(errAll, err); err != nil || !bytes.Equal(got, want) {
+				t.Errorf("%s: %s differs (error: %v)", c.Name, name, err)
+			}
+		}
 	}
 }
 

@@ -136,14 +136,16 @@ func (l *localFlags) validate() error {
 	return err
 }
 
-// runFlags returns the flags of all systems, topologies, workloads and faults. Commands share one set, because a
-// process runs only one command and declaring the flags is the slowest part of startup.
-var runFlags = sync.OnceValue(func() *pflag.FlagSet {
+// runFlags returns the flags of all systems, topologies, workloads and faults. Commands share one set, because only one
+// of them runs and declaring the flags is the slowest part of startup.
+var runFlags = sync.OnceValue(newRunFlags)
+
+func newRunFlags() *pflag.FlagSet {
 	fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 	words.AddFlags(fs)
 	origin.TrackFiles(fs)
 	return fs
-})
+}
 
 // A planAction is what a command does with the plan of a run.
 type planAction = func(*cobra.Command, *plan.Plan, localFlags) error

@@ -6,6 +6,8 @@ import (
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
+	"sync"
+	"sync/atomic"
 )
 
 // least and most bound how much garbage there may be beside live memory, in percent (GOGC).
@@ -18,17 +20,30 @@ const (
 // is live where that is more: a small heap is collected rarely, and a large one does not double. It
 // does nothing where the user has set GOGC.
 func Pace(garbage uint64) {
-	if os.Getenv("GOGC") == "" {
-		pace(garbage)
+	if os.Getenv("GOGC") != "" {
+		return
 	}
+	allowed.Store(garbage)
+	setPercent()
+	pacing.Do(adjustAfterCollections)
 }
 
-// pace sets the percentage, and again after each collection.
-func pace(garbage uint64) {
+var (
+	allowed atomic.Uint64 // bytes of garbage, from the latest call of Pace
+	pacing  sync.Once
+)
+
+func setPercent() {
 	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 	metrics.Read(live)
-	debug.SetGCPercent(percent(live[0].Value.Uint64(), garbage))
-	runtime.SetFinalizer(new([16]byte), func(*[16]byte) { pace(garbage) })
+	debug.SetGCPercent(percent(live[0].Value.Uint64(), allowed.Load()))
+}
+
+func adjustAfterCollections() {
+	runtime.SetFinalizer(new([16]byte), func(*[16]byte) {
+		setPercent()
+		adjustAfterCollections()
+	})
 }
 
 func percent(live, garbage uint64) int {

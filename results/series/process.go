@@ -14,6 +14,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/machine/batch"
 	"github.com/reckon-bench/reckon/internal/machine/cputime"
 	"github.com/reckon-bench/reckon/internal/result/userdata"
 	"github.com/reckon-bench/reckon/reckon/child"
@@ -31,6 +32,8 @@ type Process struct {
 	// Dir is the directory of its run; by default that of --result-location in Args. If the process is killed, the data
 	// of a user's snapshot or application is removed from there, unless Args has --keep-data.
 	Dir string
+	// Pool, if not nil, supplies the process. Only a simulated run leaves it fit for the next.
+	Pool *batch.Pool
 }
 
 // An Exit is how the process of a run ended.
@@ -51,28 +54,25 @@ func (p Process) Run(ctx context.Context) Exit {
 	if isRead { // removeUserData follows
 		args = append(slices.Clone(args), "--keep-data")
 	}
-	cmd := child.Command("reckon", args...)
-	cmd.Stdout, cmd.Stderr, cmd.Env = out, out, cputime.Inherit(jobEnvironment(ctx))
 	late, killed := false, false
-	err := child.Run(cmd, func(ended <-chan struct{}) {
+	err := p.execute(ctx, args, out, func(process *os.Process, ended <-chan struct{}) (signalled bool) {
 		var overdue <-chan time.Time
 		if p.Limit > 0 {
 			overdue = time.After(p.Limit)
 		}
-		stop := ctx.Done()
-		for {
+		for stop := ctx.Done(); ; signalled = true {
 			select {
 			case <-stop:
-				_ = cmd.Process.Signal(os.Interrupt) // it may have ended by now
+				_ = process.Signal(os.Interrupt) // it may have ended by now
 				stop = nil
 			case <-aborted:
-				_ = cmd.Process.Kill() // it may have ended by now
+				_ = process.Kill() // it may have ended by now
 				aborted, killed = nil, true
 			case <-overdue:
 				late = true
-				_ = cmd.Process.Kill() // it may have ended by now
+				_ = process.Kill() // it may have ended by now
 			case <-ended:
-				return
+				return signalled
 			}
 		}
 	})
@@ -86,6 +86,16 @@ func (p Process) Run(ctx context.Context) Exit {
 		userdata.PrintKept(os.Stderr, p.Dir)
 	}
 	return out.exit(err, late)
+}
+
+// execute runs reckon with the arguments, in a process of the pool or in one of its own.
+func (p Process) execute(ctx context.Context, args []string, out io.Writer, watch batch.Watcher) error {
+	if p.Pool != nil {
+		return p.Pool.Run(args, out, watch)
+	}
+	cmd := child.Command("reckon", args...)
+	cmd.Stdout, cmd.Stderr, cmd.Env = out, out, cputime.Inherit(jobEnvironment(ctx))
+	return child.Run(cmd, func(ended <-chan struct{}) { watch(cmd.Process, ended) })
 }
 
 type readerKey struct{}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/command/origin"
+	"github.com/reckon-bench/reckon/internal/machine/batch"
 	"github.com/reckon-bench/reckon/internal/result/inputs"
 	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/results/judge"
@@ -18,11 +19,12 @@ import (
 	"github.com/reckon-bench/reckon/results/series"
 )
 
-// A Runner runs the cells of a matrix, each as a child process.
+// A Runner runs the cells of a matrix, each in a child process.
 type Runner struct {
-	KeepData bool   // keep the data of nodes and workers of every run
-	WorkDir  string // if set, cells run here, and their records are then copied to the matrix
-	tag      string // of the matrix
+	KeepData bool        // keep the data of nodes and workers of every run
+	WorkDir  string      // if set, cells run here, and their records are then copied to the matrix
+	tag      string      // of the matrix
+	drafts   *batch.Pool // if not nil, it runs the cells that are drawn on demand
 }
 
 // reportTime is the time allowed for the steps of a cell that have no timeout of their own, such as drawing its report.
@@ -68,7 +70,11 @@ func (r Runner) process(c *matrix.Cell, dir string, log io.Writer, say func(line
 	if r.KeepData {
 		args = append(args, "--keep-data")
 	}
-	return series.Process{Args: args, Dir: dir, Log: log, Line: say, Limit: cellTimeout(c)}
+	p := series.Process{Args: args, Dir: dir, Log: log, Line: say, Limit: cellTimeout(c)}
+	if c.ReportOnDemand() {
+		p.Pool = r.drafts
+	}
+	return p
 }
 
 // cellTimeout returns how long the cell's run may take before it counts as hanging.

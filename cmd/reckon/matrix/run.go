@@ -9,6 +9,7 @@ import (
 	"runtime"
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
+	"github.com/reckon-bench/reckon/internal/machine/batch"
 	"github.com/reckon-bench/reckon/internal/result/drilldir"
 	"github.com/reckon-bench/reckon/internal/result/userdata"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -107,6 +108,10 @@ func Run(dir *campaign.Dir, o campaign.Options, runner Runner) error {
 	defer stop()
 	watch := NewScreen(os.Stderr, dir, o.Jobs)
 	runner.tag = dir.Index.Tag
+	if dir.Index.Simulated {
+		runner.drafts = new(batch.Pool)
+		defer runner.drafts.Close()
+	}
 	o.Start = func(ctx context.Context, c *index.Cell, dir, log string) campaign.Exit {
 		return runner.Run(ctx, c.Cell, dir, log, func(line string) { watch.Line(c, line) })
 	}
