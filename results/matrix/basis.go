@@ -50,16 +50,37 @@ var earlierFaults = []string{
 // Basis returns the basis of the cells that the file has planned.
 func (f *File) Basis() *Basis { return new(f.basis) }
 
-// Continue makes the file part of a matrix that has this basis and these cells. b is nil if the matrix recorded none.
-// Call it before Cells.
-func (f *File) Continue(b *Basis, stored []*Cell) {
-	if b == nil {
-		b = new(Basis)
-		if f.hasFaultSet() {
-			b.Faults = faultsOfRelease(0, stored)
+// Continue makes the file part of a matrix of total cells that has this basis and the stored ones. b is nil if the
+// matrix recorded none. Call it before Cells.
+func (f *File) Continue(b *Basis, stored []*Cell, total int) {
+	if b != nil {
+		f.basis.Faults, f.basis.Defaults = b.Faults, maps.Clone(b.Defaults)
+		return
+	}
+	f.basis.Faults, f.basis.Defaults = nil, nil
+	if !f.hasFaultSet() {
+		return
+	}
+	// The faults are those of the release with which the file lists the stored cells, or else of the oldest.
+	candidates := [][]string{registeredFaults()}
+	for release := range slices.Backward(earlierFaults) {
+		candidates = append(candidates, faultsOfRelease(release, stored))
+	}
+	for _, f.basis.Faults = range slices.CompactFunc(candidates, slices.Equal) {
+		if f.cellsAround(stored, total) != nil {
+			return
 		}
 	}
-	f.basis.Faults, f.basis.Defaults = b.Faults, maps.Clone(b.Defaults)
+}
+
+// cellsAround returns the file's cells if there are total, and the stored ones are among them in their places.
+func (f *File) cellsAround(stored []*Cell, total int) []*Cell {
+	listed, _ := f.Cells() // then there are none
+	differs := func(c *Cell) bool { return c.Number < 1 || c.Number > total || !listed[c.Number-1].Same(c) }
+	if len(listed) != total || slices.ContainsFunc(stored, differs) {
+		return nil
+	}
+	return listed
 }
 
 // Restore is Cells for a stored matrix of total cells, whose file this is. It returns the stored cells themselves, with
@@ -69,24 +90,13 @@ func (f *File) Restore(b *Basis, stored []*Cell, total int) ([]*Cell, error) {
 	if err := f.checkStored(stored, total); err != nil {
 		return nil, err
 	}
-	f.Continue(b, stored)
-	candidates := [][]string{f.basis.Faults}
-	if b == nil && f.hasFaultSet() {
-		candidates = [][]string{registeredFaults()}
-		for release := range slices.Backward(earlierFaults) {
-			candidates = append(candidates, faultsOfRelease(release, stored))
-		}
-	}
-	all := slices.Clone(stored)
-	for _, f.basis.Faults = range slices.CompactFunc(candidates, slices.Equal) {
-		listed, _ := f.Cells() // without them, the stored cells remain
-		differs := func(c *Cell) bool { return !listed[c.Number-1].Same(c) }
-		if len(listed) == total && !slices.ContainsFunc(stored, differs) {
-			for _, c := range stored {
-				c.MustFail, listed[c.Number-1] = listed[c.Number-1].MustFail, c
-			}
-			all = listed
-			break
+	f.Continue(b, stored, total)
+	all := f.cellsAround(stored, total)
+	if all == nil {
+		all = slices.Clone(stored)
+	} else {
+		for _, c := range stored {
+			c.MustFail, all[c.Number-1] = all[c.Number-1].MustFail, c
 		}
 	}
 	slices.SortFunc(all, func(a, b *Cell) int { return a.Number - b.Number })

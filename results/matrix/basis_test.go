@@ -80,7 +80,7 @@ func TestStoredMatrixKeepsItsCells(t *testing.T) {
 func TestEditedFileKeepsItsFaults(t *testing.T) {
 	stored, b := begin(t, basisHead+"fault: all", []string{"none", "pause"})
 	f := mustParse(t, basisHead+"fault: all\nrepeats: 2\ninclude: {fault: lossy}")
-	f.Continue(b, stored)
+	f.Continue(b, stored, len(stored))
 	cells, err := f.Cells()
 	notes := strings.Join(f.Notes(), "\n")
 	if err != nil || len(cells) != 6 || !strings.Contains(notes, "slow-link: the matrix was begun without it") {

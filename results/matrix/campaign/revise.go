@@ -53,7 +53,7 @@ func (d *Dir) Adapt(f *matrix.File) {
 		f.Seed = d.Index.Seed
 	}
 	f.Simulated = d.Index.Simulated
-	f.Continue(d.Index.Basis, d.storedCells())
+	f.Continue(d.Index.Basis, d.storedCells(), d.Index.All)
 }
 
 // A Revision is the change of a matrix to another file. Nothing is changed before Apply.
@@ -161,7 +161,7 @@ func (d *Dir) formerCells(basis *matrix.Basis) (all []*formerCell, err error) {
 		}
 	}
 	planner := new(matrix.File)
-	planner.Continue(basis, nil)
+	planner.Continue(basis, nil, 0)
 	_ = planner.Plan(toPlan) // a cell that cannot be planned is none of the new ones
 	return all, nil
 }
