@@ -14,24 +14,27 @@ import (
 	"gonum.org/v1/plot/vg/vgimg"
 )
 
-// rasterBuffers holds the megabytes that drawing a PNG needs, for reuse by the next figure.
-type rasterBuffers struct {
+// raster holds the megabytes that drawing a PNG needs. Figures take turns, because the page faults of a second buffer
+// cost as much as drawing into it.
+var raster struct {
+	sync.Mutex
 	pixels  []byte
 	encoder pngEncoder
 }
 
-var rasterPool = sync.Pool{New: func() any { return new(rasterBuffers) }}
+// minPixelBytes holds the usual overview, which is the largest figure of a run.
+const minPixelBytes = 8 << 20
 
 // drawPNG returns the drawing on a white background, with the pixels that vgimg.PngCanvas gives it.
 func drawPNG(w, h vg.Length, dpi int, drawing func(draw.Canvas)) ([]byte, error) {
-	buffers := rasterPool.Get().(*rasterBuffers)
-	defer rasterPool.Put(buffers)
+	raster.Lock()
+	defer raster.Unlock()
 	columns, rows := int(w/vg.Inch*vg.Length(dpi)+0.5), int(h/vg.Inch*vg.Length(dpi)+0.5)
 	size := 4 * columns * rows
-	if len(buffers.pixels) < size {
-		buffers.pixels = make([]byte, size)
+	if len(raster.pixels) < size {
+		raster.pixels = make([]byte, max(size, minPixelBytes))
 	}
-	img := &image.RGBA{Pix: buffers.pixels[:size], Stride: 4 * columns, Rect: image.Rect(0, 0, columns, rows)}
+	img := &image.RGBA{Pix: raster.pixels[:size], Stride: 4 * columns, Rect: image.Rect(0, 0, columns, rows)}
 
 	context := gg.NewContextForRGBA(img) // vgimg's own context would copy the image
 	context.SetLineCapButt()
@@ -42,7 +45,7 @@ func drawPNG(w, h vg.Length, dpi int, drawing func(draw.Canvas)) ([]byte, error)
 		return vgimg.UseImageWithContext(img, context)(c) | vgimg.UseWH(w, h)(c)
 	})
 	drawing(draw.NewCanvas(rightToLeft{canvas}, w, h))
-	return buffers.encoder.encode(img)
+	return raster.encoder.encode(img)
 }
 
 // glyphCopier copies the glyphs of horizontal text, which lie on whole pixels and so need no interpolation.
