@@ -84,6 +84,19 @@ func TestWorkersAreHealedWhenTheyRun(t *testing.T) {
 	}
 }
 
+// An injection has not acted if it only read the tree. One that failed may have changed it.
+func TestReadingATreeIsNoInjection(t *testing.T) {
+	for failure, want := range map[error]bool{nil: false, errors.New("half done"): true} {
+		synctest.Test(t, func(t *testing.T) {
+			v, said := workerViewOf(slowWorker{})
+			err := v.Workers()[0].AtRest(t.Context(), func(string) (string, error) { return "", failure })
+			if _, acted := v.Acted(); acted != want || !errors.Is(err, failure) || len(*said) > 0 {
+				t.Errorf("got acted %v, %v and the events %q; want %v, %v and none", acted, err, *said, want, failure)
+			}
+		})
+	}
+}
+
 func TestATreeIsTouchedWhenItIsAtRest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		v, said := workerViewOf(slowWorker{})
