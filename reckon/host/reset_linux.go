@@ -42,7 +42,8 @@ func reset(found []*netlink.Socket) (n int, err error) {
 	})
 	if !canDestroy() {
 		if n, err = disconnect(found); err != nil {
-			err = fmt.Errorf("the kernel lacks CONFIG_INET_DIAG_DESTROY, and pidfd_getfd cannot replace it: %w", err)
+			err = fmt.Errorf("the kernel lacks CONFIG_INET_DIAG_DESTROY, and pidfd_getfd, which "+
+				"needs Linux 5.6 and CAP_SYS_PTRACE, cannot replace it: %w", err)
 		}
 		return n, err
 	}
