@@ -261,8 +261,8 @@ func (f *faultState) linked(a, b string) bool {
 	return there+back == 0
 }
 
-// unimpaired reports whether no fault affects either direction between the hosts.
-func (f *faultState) unimpaired(a, b string) bool {
+// isUnimpaired reports whether no fault affects either direction between the hosts.
+func (f *faultState) isUnimpaired(a, b string) bool {
 	there, _ := f.now.Faults(link.Path{From: a, To: b})
 	back, _ := f.now.Faults(link.Path{From: b, To: a})
 	return there+back == 0
@@ -303,8 +303,8 @@ func (f *faultState) reachesMajority(member string, connected func(a, b string) 
 // couldServe returns the members that have unimpaired links to a majority and to some client.
 func (f *faultState) couldServe() (able []string) {
 	for _, m := range f.members {
-		unimpaired := func(client string) bool { return f.unimpaired(client, m) }
-		if f.reachesMajority(m, f.unimpaired) && slices.ContainsFunc(f.clients, unimpaired) {
+		unimpaired := func(client string) bool { return f.isUnimpaired(client, m) }
+		if f.reachesMajority(m, f.isUnimpaired) && slices.ContainsFunc(f.clients, unimpaired) {
 			able = append(able, m)
 		}
 	}

@@ -86,7 +86,7 @@ func (g faultGroup) noun(r run) string {
 func (g faultGroup) row(r run) Row {
 	whole := r.Strikes[g[0]]
 	if len(g) == 1 {
-		return Row{Label: "fault", Value: faultSpan(whole), Detail: joinDetails(faultDetail(r, whole), g.reclaimed(r))}
+		return Row{Label: "fault", Value: faultSpan(whole), Detail: joinDetails(faultDetail(r, whole), g.describeReclaimed(r))}
 	}
 	var details []string
 	seen := map[string]bool{}
@@ -106,11 +106,11 @@ func (g faultGroup) row(r run) Row {
 		shown = 1
 	}
 	detail := g.name(r) + ": " + joinFirst(details, shown)
-	return Row{Label: "fault", Value: faultSpan(whole), Detail: joinDetails(detail, g.reclaimed(r))}
+	return Row{Label: "fault", Value: faultSpan(whole), Detail: joinDetails(detail, g.describeReclaimed(r))}
 }
 
-// reclaimed returns what the group's compactions or defragmentations reclaimed together, or "" if it has none.
-func (g faultGroup) reclaimed(r run) string {
+// describeReclaimed returns what the group's compactions or defragmentations reclaimed together, or "" if it has none.
+func (g faultGroup) describeReclaimed(r run) string {
 	var revisions, bytes int64
 	var revisionsText, bytesText string
 	for _, i := range g {

@@ -58,12 +58,20 @@ const (
 
 // Lookup returns the built-in fault with that name.
 func Lookup(name string) (Fault, bool) {
-	i := slices.IndexFunc(builtIn, func(f Fault) bool { return f.Name == name })
-	if i < 0 {
+	f, ok := byName[name]
+	if !ok {
 		return Fault{Name: name, Group: Other}, false
 	}
-	return builtIn[i], true
+	return f, true
 }
+
+var byName = func() map[string]Fault {
+	all := map[string]Fault{}
+	for _, f := range builtIn {
+		all[f.Name] = f
+	}
+	return all
+}()
 
 // Has reports whether the fault with that name has any of the traits.
 func Has(fault string, t Trait) bool {
