@@ -15,7 +15,7 @@ import (
 
 // A release has an archive in testdata/half-finished, with a matrix of `fault: all` and two shards of `fault: others`.
 // Each has one finished cell (--within 1ns). They go on with their own cells and defaults, although this reckon has
-// more faults.
+// more faults. The first release had neither set, so its files list their faults, and it was interrupted.
 func TestHalfFinishedMatricesGoOn(t *testing.T) {
 	if testing.Short() {
 		t.Skip("package matrix tests stored cells quickly")

@@ -35,12 +35,13 @@ var formerDefaults = plan.Flags{"congestion-control": {"host"}}
 // no Basis, so it never grows.
 var earlierFaults = []string{
 	"add-learner bad-sector bit-rot bridge chained churn clock-jump clock-skew compact constrained " +
-		"corrupt-data cut cut-region detach-follower downgrade expire-certificate failing-disk false-message " +
+		"corrupt-data cut cut-region detach-follower downgrade failing-disk false-message " +
 		"flaky-link full-disk intermittent-full intermittent-partial isolate isolate-follower kill-n kill-worker " +
-		"leader leader-only lose-quorum lose-region lossy lost-flush majority move-leader no-quorum-leader none " +
+		"leader leader-only lose-region lossy lost-flush majority move-leader no-quorum-leader none " +
 		"one-way one-way-in partial-partition pause power-cut quorum-loss quota random refuse replace-member " +
-		"reset restart-all restore-empty restore-snapshot ring rolling shape slow-disk slow-link stalled-disk " +
+		"reset restart-all restore-empty ring rolling shape slow-disk slow-link stalled-disk " +
 		"starve timeline torn-write twin-identity unread-log upgrade",
+	"expire-certificate lose-quorum restore-snapshot",
 	"defrag rotate-ca",
 	"revoke-leases rewrite-keys",
 	"change-keys drop-connections drop-replies drop-requests watch-gap",

@@ -55,7 +55,7 @@ func TestStoredMatrixKeepsItsCells(t *testing.T) {
 		{"all", all, few, true, Shard{}, true},
 		{"a shard of others", others, few, true, Shard{2, 2}, true},
 		{"a shard of the oldest release", all, faultsOfRelease(0, nil), false, Shard{2, 3}, true},
-		{"a shard of the release before load-spike", others, faultsOfRelease(3, nil), false, Shard{1, 7}, true},
+		{"a shard of the release before load-spike", others, faultsOfRelease(len(earlierFaults)-2, nil), false, Shard{1, 7}, true},
 		{"an unknown version", all, few, false, Shard{}, true},
 		{"a shard of an unknown version", all, few, false, Shard{1, 2}, false},
 	} {
