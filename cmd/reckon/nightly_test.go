@@ -114,7 +114,7 @@ func TestNightlyIsPairwise(t *testing.T) {
 				}
 				for _, y := range b.values {
 					if !meet(cells, a.name, x, b.name, y) && fits(cells, a.name, x, b.name, y) {
-						t.Errorf("no cell has %s %s with %s %s", a.name, x, b.name, y)
+						t.Errorf("no cell of scripts/nightly*.yaml has %s %s with %s %s", a.name, x, b.name, y)
 					}
 				}
 			}

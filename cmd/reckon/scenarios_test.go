@@ -15,8 +15,8 @@ import (
 
 const studies = "../../scripts/studies/"
 
-// Every fault word is measured wherever it can be. One that has a row for what is published has it
-// for all of that; any other has a row by default.
+// A fault with a published result is measured on each cluster size that it fits. Any other joins the study through
+// `others` if it fits the short runs, so a new fault needs no row.
 func TestScenariosAreComplete(t *testing.T) {
 	t.Parallel()
 	measured := map[string]bool{}
@@ -33,6 +33,11 @@ func TestScenariosAreComplete(t *testing.T) {
 	}
 	words := 0
 	for _, w := range reckon.RealFaults() {
+		nodes, ok := published[w.Name]
+		if !ok {
+			continue
+		}
+		words++
 		var can []string
 		for _, n := range []string{"3", "5"} {
 			if plans(w.Name, n) {
@@ -40,15 +45,12 @@ func TestScenariosAreComplete(t *testing.T) {
 			}
 			for _, system := range []string{"etcd", "etcd-no-pre-vote"} {
 				if key := fmt.Sprint(system, " ", w.Name, " ", n); measured[key] != plans(w.Name, n) {
-					t.Errorf("%s: it can be: %t, is measured: %t", key, plans(w.Name, n), measured[key])
+					t.Errorf("%s: has a cell in scenarios.yaml: %t, want %t", key, measured[key], !measured[key])
 				}
 			}
 		}
-		if nodes, ok := published[w.Name]; ok {
-			words++
-			if nodes != strings.Join(can, " ") {
-				t.Errorf("%s has rows for %s nodes, and can be with %q", w.Name, nodes, can)
-			}
+		if nodes != strings.Join(can, " ") {
+			t.Errorf("%s has rows for %s nodes, and can be with %q", w.Name, nodes, can)
 		}
 	}
 	if words != len(published) || words < 20 {

@@ -1,5 +1,6 @@
 # Every fault on three and five nodes where it applies, with and without pre-vote. Each runs once, or three times if
-# there is a published result. `others` stands for the faults that are not named here, so a new fault is included.
+# there is a published result. `others` stands for the faults that are not named here, so a new fault is included if
+# it fits these flags. A note names each that does not.
 #
 # Runs are short: the election timeout is 500 ms, and a fault lasts from 1 s to 5 s of 9 s of load. Compare results that
 # were published for other timeouts in election timeouts, not in seconds.
