@@ -3,7 +3,6 @@ package premise
 import (
 	"errors"
 	"slices"
-	"strings"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/internal/run/apprecord"
@@ -31,7 +30,7 @@ func (m *model) InstanceHosts(service string) (hosts []string) {
 	for _, e := range m.r.history.Events {
 		isBefore := e.At <= m.r.faults[m.current].struck[0].At
 		if e.Kind == apprecord.Kind && e.Step == apprecord.HeldLock && service == appstate.LockHolder && isBefore {
-			hosts = strings.Split(e.Detail, ",")
+			hosts = apprecord.LockHolders(e)
 		}
 		started := e.Kind == apprecord.Kind && e.Step == apprecord.Started && apprecord.Service(e.Subject) == service
 		if host := apprecord.Host(e.Subject); started && !slices.Contains(hosts, host) {

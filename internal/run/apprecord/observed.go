@@ -1,6 +1,7 @@
 package apprecord
 
 import (
+	"strings"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -17,7 +18,7 @@ const (
 	Baseline   = history.Step("baseline")   // the holdings have been noted; see IsTraced
 	Used       = history.Step("usage")      // see Usage
 	UsedNode   = history.Step("used node")  // a fault asked which node it depends on most; that is the subject
-	// HeldLock says that a fault asked for the instances that lead. Detail has their hosts, separated by commas.
+	// HeldLock says that a fault asked for the instances that lead. See LockHolders.
 	HeldLock = history.Step("held lock")
 	// LoadEnded says that the load of a scenario ended before its planned time, because all faults were over.
 	LoadEnded = history.Step("load ended")
@@ -89,3 +90,6 @@ func UsageOf(e history.Event) Usage {
 	count := func(name string) int { return int(e.Data[name]) }
 	return Usage{count("watchers"), count("leases"), count("requests"), count("leaderless"), count("missing_keys")}
 }
+
+// LockHolders returns the hosts of a HeldLock event. Its Detail is their list, so that format must not change.
+func LockHolders(e history.Event) []string { return strings.Split(e.Detail, ",") }
