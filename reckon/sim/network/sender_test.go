@@ -123,6 +123,53 @@ func TestOpenWindowNeedsOneEventPerMessage(t *testing.T) {
 	}
 }
 
+// The kernel sends what a killed program has written, and nothing that still waited in the program.
+func TestOrphanDrainsItsSendBuffer(t *testing.T) {
+	for _, c := range []struct {
+		name string
+		end  func(w *wire)
+		want []string
+	}{
+		{"reset", func(w *wire) { w.Reset(0, 1) }, []string{"sent", "next program"}},
+		{"orphaned", func(w *wire) { w.Orphan(0, 1) }, []string{"sent", "next program", "buffered"}},
+		{"orphaned and cut", func(w *wire) {
+			w.Orphan(0, 1)
+			w.do(15*ms, func() { w.shape(ab, link.Shape{Cut: true}) })
+			w.do(time.Minute, func() { w.shape(ab, link.Shape{}) })
+		}, []string{"sent", "next program"}},
+	} {
+		w := newDuplex(t, 1, link.Shape{Delay: 10 * ms}, link.Shape{Delay: 10 * ms})
+		send := func(name string, segments int) {
+			w.Send(Packet{To: 1, Size: headerSize + segments*mss, Stream: true, ReadTimeout: time.Second, Payload: name})
+		}
+		send("sent", initialWindow)
+		send("buffered", 5)
+		send("blocked", 100)
+		send("queued", 1)
+		w.do(ms, func() { c.end(w); send("next program", 1) })
+		if w.run(); !slices.Equal(w.got, c.want) {
+			t.Errorf("%s: got %q, want %q", c.name, w.got, c.want)
+		}
+	}
+}
+
+// At 1 Mbit/s, 300 segments take 3.6 s, and 600 longer than the timeout.
+func TestSlowWriteDropsWhatWaitsBehindIt(t *testing.T) {
+	for segments, want := range map[int][]string{300: {"first", "copy", "late"}, 600: {"first", "late"}} {
+		s := link.Shape{Delay: 10 * ms, Rate: 1e6}
+		w := newDuplex(t, 1, s, s)
+		send := func(name string, segments int) {
+			w.Send(Packet{To: 1, Size: segments * mss, Stream: true, ReadTimeout: 5 * time.Second, Payload: name})
+		}
+		send("first", segments)
+		w.do(time.Second, func() { send("copy", 1) })
+		w.do(5100*ms, func() { send("late", 1) })
+		if w.run(); !slices.Equal(w.got, want) {
+			t.Errorf("%d segments: got %q, want %q", segments, w.got, want)
+		}
+	}
+}
+
 func TestMessagesExpireOnlyInFrontOfTheSendBuffer(t *testing.T) {
 	w := newDuplex(t, 1, link.Shape{Delay: 10 * ms}, link.Shape{Delay: 10 * ms})
 	const size = initialWindow * bufferPerSegment / 2

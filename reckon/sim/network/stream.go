@@ -43,6 +43,8 @@ type stream struct {
 	route   *route
 	slot    **stream // where the route keeps it; a stream that is no longer there is closed
 
+	isOrphan bool // its program has ended, so it is not replaced when it fails
+
 	messages  fifo[message] // that are not acknowledged
 	admitted  int           // the number of the first message that waits for room in the send buffer
 	scheduled int           // the number of the first message whose arrival is not known
@@ -106,13 +108,18 @@ func (s *stream) isBufferFull() bool {
 
 // admit moves messages into the send buffer while it has room.
 func (s *stream) admit() {
+	now, blockedSince := s.now(), s.lastWrite
 	for ; s.admitted < s.messages.end && !s.isBufferFull(); s.admitted++ {
 		m := s.messages.at(s.admitted)
-		if m.skipped = m.Expiry > 0 && s.now() > m.queued+m.Expiry; m.skipped {
+		expired := m.Expiry > 0 && now > m.queued+m.Expiry
+		// When a write to a peer times out, etcd drops the messages that wait behind it.
+		writeDeadline := blockedSince + m.ReadTimeout
+		timedOut := m.ReadTimeout > 0 && m.queued < writeDeadline && writeDeadline < now
+		if m.skipped = expired || timedOut; m.skipped {
 			s.network.trip(m.Packet, m.queued, true)
 		} else {
 			s.written += max(1, m.Size-headerSize)
-			s.lastWrite = s.now()
+			s.lastWrite = now
 		}
 		m.end = s.written
 	}
@@ -229,6 +236,8 @@ func (s *stream) redial() {
 	r, p := s.route, s.messages.back().Packet
 	writeDeadline := s.lastWrite + p.ReadTimeout // etcd gives writes as long as reads
 	switch {
+	case s.isOrphan:
+		*s.slot = nil
 	case s.isBufferFull() && s.now() < writeDeadline:
 		s.redialAt = writeDeadline
 	case r.back.shape.Cut || r.transmit(s.now(), headerSize) == never:
@@ -242,8 +251,9 @@ func (s *stream) redial() {
 // abort gives the connection up, and tells the sender's program.
 func (s *stream) abort() {
 	p := s.messages.front()
-	*s.slot = nil
-	s.network.InjectNow(Packet{From: p.To, To: p.From, Hash: p.Hash, Payload: Broken{}})
+	if *s.slot = nil; !s.isOrphan {
+		s.network.InjectNow(Packet{From: p.To, To: p.From, Hash: p.Hash, Payload: Broken{}})
+	}
 }
 
 // Sockets returns, for each path, the bytes in its send buffers that were not sent yet, and the totals of its segments.
@@ -263,6 +273,21 @@ func (n *Network) Sockets() map[link.Path]traffic.Sockets {
 		}
 	}
 	return all
+}
+
+// Orphan detaches the streams from one host to another, whose program has ended. Its kernel goes on sending what is in
+// their send buffers, so the followers of a killed leader may hear from it for seconds.
+func (n *Network) Orphan(from, to int) {
+	for _, s := range n.paths[from][to].streams {
+		if s == nil {
+			continue
+		}
+		s.readAcks()
+		if s.messages.end = s.admitted; s.written > s.acked+s.bufferSize { // its last write was blocked
+			s.messages.back().skipped = true
+		}
+		*s.slot, s.slot, s.isOrphan = nil, new(s), true
+	}
 }
 
 // Reset ends the connections between the two hosts: what waits in them is lost.

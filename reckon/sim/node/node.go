@@ -163,6 +163,9 @@ func (n *Node) stop(s State) {
 	n.state, n.env, n.program, n.gaveUp = s, nil, nil, false
 	n.loop.Drop(n.ID)
 	for peer, talked := range n.peers {
+		if s != Off {
+			n.net.Orphan(n.ID, peer)
+		}
 		n.net.Reset(n.ID, peer)
 		if talked && ran && s != Off {
 			n.say(peer, Closed{}) // the kernel closes a program's connections
