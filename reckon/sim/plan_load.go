@@ -75,7 +75,7 @@ func (s *Simulation) preloaded(p reckon.Preloader, client int, deadline time.Dur
 	return false
 }
 
-// inTurn has the client insist on the operations, plan.AtOnce of them at a time, and calls failed with each that
+// inTurn has the client insist on the operations, as many at a time as a real client, and calls failed with each that
 // is not answered.
 func (s *Simulation) inTurn(client, member int, ops []history.Op, attempts int, failed func(history.Op)) {
 	var one func()
@@ -92,7 +92,11 @@ func (s *Simulation) inTurn(client, member int, ops []history.Op, attempts int, 
 			one()
 		})
 	}
-	for range plan.AtOnce {
+	largest := 1
+	for _, op := range ops {
+		largest = max(largest, len(op.Value))
+	}
+	for range min(plan.AtOnce, max(1, load.PreloadBytes/largest)) {
 		one()
 	}
 }

@@ -238,10 +238,6 @@ const (
 	maxPreloadPause = 2 * time.Second
 )
 
-// preloadBytes limits the bytes of values that one client has in flight during the preload. Many large values would
-// saturate slow links, delay heartbeats and unseat the leader.
-const preloadBytes = 256 << 10
-
 // preloadOnce writes the operations whose keys are in only, or all if only is nil. It returns the keys that were not
 // acknowledged, and the last error.
 func (d *driver) preloadOnce(
@@ -253,12 +249,12 @@ func (d *driver) preloadOnce(
 	)
 	missing = map[string]bool{}
 	g.SetLimit(plan.AtOnce)
-	inFlight := semaphore.NewWeighted(preloadBytes)
+	inFlight := semaphore.NewWeighted(load.PreloadBytes)
 	for op := range ops {
 		if only != nil && !only[op.Key] {
 			continue
 		}
-		size := int64(min(len(op.Value), preloadBytes))
+		size := int64(min(len(op.Value), load.PreloadBytes))
 		if err := inFlight.Acquire(ctx, size); err != nil { // nothing more is written
 			mu.Lock()
 			missing[op.Key], lastErr = true, err

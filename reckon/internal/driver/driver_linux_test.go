@@ -112,13 +112,13 @@ func (w *weighing) Do(_ context.Context, op reckon.Op) reckon.Op {
 func (*weighing) Close() error { return nil }
 
 // Before the load, values are written as fast as links bear: many small ones at once, but no more
-// bytes than preloadBytes, and a value that is larger by itself. A hundred values of 1 MB at once
+// bytes than load.PreloadBytes, and a value that is larger by itself. A hundred values of 1 MB at once
 // would keep a link of 100 Mbit/s busy for longer than followers wait for their leader.
 func TestPreloadIsPaced(t *testing.T) {
 	for _, c := range []struct{ size, values, most int }{
 		{10, plan.AtOnce, 10 * plan.AtOnce},
 		{100_000, 2, 200_000},
-		{preloadBytes, 1, preloadBytes},
+		{load.PreloadBytes, 1, load.PreloadBytes},
 		{1_000_000, 1, 1_000_000},
 	} {
 		client := &weighing{}
