@@ -33,7 +33,8 @@ const (
 	DoubtSimulatedCongestionControl Doubt = "simulated-congestion-control" // the run's own was not simulated
 	DoubtSimulatedCPU               Doubt = "simulated-without-cpu-limit"  // real CPUs would limit the load
 	DoubtSimulatedLatency           Doubt = "simulated-short-latency"      // real CPUs and disks would add much
-	DoubtSimulatedLoss              Doubt = "simulated-tcp-at-its-limit"   // real TCP carries less under loss
+	DoubtSimulatedBacklog           Doubt = "simulated-tcp-at-its-limit"   // small errors decide what times out
+	DoubtSimulatedPause             Doubt = "simulated-paused-leader"      // a real one loses writes when it resumes
 )
 
 // warningTexts holds the text of each warning, without final punctuation, the most severe first.
@@ -52,7 +53,8 @@ var warningTexts = []struct {
 	{DoubtGenerator, "the load generator lagged"},
 	{DoubtSimulatedCongestionControl, "this congestion control was not simulated; make real runs"},
 	{DoubtSimulatedCPU, "real CPUs would limit this load, but simulated ones take no time; make real runs"},
-	{DoubtSimulatedLoss, "loss holds TCP back, and real runs would leave more operations unanswered"},
+	{DoubtSimulatedBacklog, "TCP is at its limit, so real runs may leave many more or fewer operations unanswered"},
+	{DoubtSimulatedPause, "a real leader may lose the writes that waited while it was paused"},
 	{DoubtSimulatedLatency, "simulated latencies this short leave out the time of real CPUs and disks"},
 	{DoubtNoEffect, "a fault may have had no effect, because no write came in time; raise --rate or --fault-for"},
 	{DoubtRare, "too few operations to rule out an outage"},

@@ -15,8 +15,8 @@ const (
 	maxSimulatedWork = 3000
 	// maxSimulatedTraffic is in bits a second, on all paths together.
 	maxSimulatedTraffic = 400e6
-	// minSimulatedLatency is the median, in ms, of which a few more milliseconds are a third.
-	minSimulatedLatency = 15
+	// minSimulatedLatency is the median, in ms, below which the 2 ms of real CPUs and disks are a third of the total.
+	minSimulatedLatency = 5
 )
 
 // simulatorWarnings returns the reasons why a real run would differ from this one, if it is simulated.
@@ -34,18 +34,22 @@ func simulatorWarnings(s *results.Summary, r reading) (all []results.Doubt) {
 	if rate*float64(len(r.Info.Nodes)) >= maxSimulatedWork || peakTraffic(traffic.Read(r.H)) >= maxSimulatedTraffic {
 		all = append(all, results.DoubtSimulatedCPU)
 	}
-	if b := s.Bottlenecks.Backlog; b != nil && b.Full && lostPackets(s.Links) {
-		all = append(all, results.DoubtSimulatedLoss)
+	// Where most operations time out, they do in real runs too.
+	isTipping := s.Ops.OK < s.Ops.Offered && 2*s.Ops.OK > s.Ops.Offered
+	if b := s.Bottlenecks.Backlog; b != nil && b.Full && isTipping {
+		all = append(all, results.DoubtSimulatedBacklog)
 	}
 	if l := s.Latency.All; l != nil && l.P50 < minSimulatedLatency {
 		all = append(all, results.DoubtSimulatedLatency)
 	}
+	if s.Leaders.Changes > 0 && slices.ContainsFunc(s.Strikes, pausedLeader) {
+		all = append(all, results.DoubtSimulatedPause)
+	}
 	return all
 }
 
-// lostPackets reports whether the links lost packets. A corrupted one is lost too, because the receiver drops it.
-func lostPackets(l results.Links) bool {
-	return l.Lost > 0 || slices.ContainsFunc(l.Paths, func(p results.LinkPath) bool { return p.Corrupted > 0 })
+func pausedLeader(k results.Strike) bool {
+	return k.TookLeader && k.Did != nil && k.Did.Did == results.Paused
 }
 
 // peakTraffic returns the most bits a second that all paths delivered together.

@@ -24,10 +24,15 @@ func TestSimulatorWarnings(t *testing.T) {
 		{"none", []string{"rate=800", "number-nodes=5"}, results.DoubtSimulatedCPU},
 		{"load-spike", []string{"spike-rate=2000"}, results.DoubtSimulatedCPU},
 		{"none", []string{"payload-size=200000", "max-key=2", "link-latency=5ms"}, results.DoubtSimulatedCPU},
-		{"none", []string{"link-latency=1ms"}, results.DoubtSimulatedLatency},
-		{"none", []string{"link-loss=2", "payload-size=8000", "write-ratio=1"}, results.DoubtSimulatedLoss},
-		{"none", []string{"link-corrupt=2", "payload-size=8000", "write-ratio=1"}, results.DoubtSimulatedLoss},
-		{"none", []string{"link-rate=1mbit", "payload-size=2000", "write-ratio=1"}, ""},
+		{"none", []string{"link-latency=1ms"}, ""},
+		{"none", []string{"link-latency=200us"}, results.DoubtSimulatedLatency},
+		{"none", []string{"link-loss=2", "payload-size=8000", "write-ratio=1"}, results.DoubtSimulatedBacklog},
+		{"none", []string{"link-rate=1mbit", "payload-size=2000", "write-ratio=1"}, ""}, // all are answered
+		{"none", []string{"link-rate=1mbit", "payload-size=3000", "write-ratio=1"}, results.DoubtSimulatedBacklog},
+		{"none", []string{"link-rate=1mbit", "payload-size=20000", "write-ratio=1"}, ""}, // most time out
+		{"pause", []string{"duration=9s"}, results.DoubtSimulatedPause},
+		{"pause", []string{"fault-for=200ms"}, ""},
+		{"pause", []string{"duration=9s", "fault-target=follower"}, ""},
 	} {
 		_, _, s := simulated(t, "etcd simple uniform "+c.fault, 1, append([]string{"duration=3s"}, c.flags...)...)
 		var want []results.Doubt
@@ -57,5 +62,14 @@ func TestPlacedLeaderIsNoChange(t *testing.T) {
 		if s.Leaders.Changes != 0 {
 			t.Errorf("seed %d: got %d leader changes, want 0", seed+1, s.Leaders.Changes)
 		}
+	}
+}
+
+// As in a real run, large values are preloaded a few at a time, so they fit through a slow link.
+func TestPreloadFitsSlowLinks(t *testing.T) {
+	_, _, s := simulated(t, "etcd simple uniform none", 1,
+		"host-rate=10mbit", "payload-size=100000", "rate=2", "duration=1s")
+	if s.Verdict != results.StatusValid {
+		t.Errorf("got %s, want a valid run", s.Reason)
 	}
 }

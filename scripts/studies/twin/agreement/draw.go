@@ -20,7 +20,7 @@ const (
 
 // allLines returns the lines of all sets.
 func allLines() []line {
-	all := append(drawLines(mainSet, 1, 24), drawLines(heldOutSet, 2, 12)...)
+	all := append(drawLines(mainSet, 1, 24), drawLines(heldOutSet, 3, 12)...)
 	for _, loss := range []int{5, 10} { // as in examples/link-loss.yaml
 		for _, nodes := range []int{3, 5} {
 			all = append(all, line{
@@ -49,7 +49,7 @@ func drawLines(set string, from uint64, n int) (all []line) {
 			for s.payload < 1000 || s.loss > 1 {
 				s = drawSetting(rng)
 			}
-			bits := 8 * s.replicated() / (minUtilisation + rng.Float64()*(maxUtilisation-minUtilisation))
+			bits := 8 * s.replicatedBytes() / (minUtilisation + rng.Float64()*(maxUtilisation-minUtilisation))
 			if limit = "link"; rng.IntN(2) == 0 {
 				limit, bits = "host", bits*float64(s.nodes-1)
 			}
@@ -86,14 +86,14 @@ func drawSetting(rng *rand.Rand) setting {
 	return s
 }
 
-// replicated returns the bytes a second that the leader sends to each follower.
-func (s setting) replicated() float64 { return float64(s.rate*s.payload) * s.writes }
+// replicatedBytes returns the bytes a second that the leader sends to each follower.
+func (s setting) replicatedBytes() float64 { return float64(s.rate*s.payload) * s.writes }
 
 // lossUtilisation returns the load as a share of what TCP carries at that loss (Mathis et al., 1997).
 func (s setting) lossUtilisation() float64 {
 	const segment = 1448
 	rtt := 2 * float64(s.latency) / 1000
-	return s.replicated() * rtt * math.Sqrt(s.loss/100) / (segment * math.Sqrt(1.5))
+	return s.replicatedBytes() * rtt * math.Sqrt(s.loss/100) / (segment * math.Sqrt(1.5))
 }
 
 func (s setting) String() string {

@@ -205,8 +205,8 @@ func compareLines(set string, all []result) error {
 // limits has, for each set, how many lines may differ, differ without a warning, and agree despite a warning.
 // They are the results with real.csv, so the simulator cannot get worse unnoticed. The aim for main is 4, 0 and 4.
 var limits = map[string]struct{ differing, unwarned, needless int }{
-	mainSet:    {13, 3, 5},
-	heldOutSet: {7, 3, 3},
+	mainSet:    {5, 0, 3},
+	heldOutSet: {0, 0, 4},
 }
 
 // compareOrder prints a table of three against five nodes, which alternate in all. It returns an error if the
