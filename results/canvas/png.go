@@ -10,7 +10,7 @@ import (
 )
 
 // A pngEncoder writes opaque images as PNG files (https://www.w3.org/TR/png-3/). Package image/png tries five filters
-// on every row, which took half of a report's CPU time. In a figure, most pixels equal the one above them, so the
+// on every row, which is slow. In a figure, most pixels equal the one above them, so the
 // filter Up suits all rows.
 type pngEncoder struct {
 	data       bytes.Buffer

@@ -115,7 +115,7 @@ The exit status is that of the worst cell: invalid 1, inconclusive 3, unknown or
 		"also with --resume; earlier attempts are kept and recorded")
 	fs.DurationVar(&call.Within, "within", 0, "begin no cell that would probably end later than this; --resume goes on (default no limit)")
 	fs.StringVar(&call.submit.Scheduler, "submit", "",
-		"run nothing; print what has a scheduler run the matrix in shards: slurm or kubernetes")
+		"run nothing; print a job file that runs the matrix in shards: slurm or kubernetes")
 	fs.IntVar(&call.submit.Shards, "shards", 4, "with --submit, the number of shards")
 	fs.BoolVar(&call.runner.KeepData, "keep-data", false,
 		"keep the data of nodes and workers of every run; an invalid or unknown run keeps it anyway, unless it is private")

@@ -29,8 +29,9 @@ func NewMerge(group string) *cobra.Command {
 		GroupID: group,
 		Long: `merge joins the shards of a matrix in a new directory.
 
-It also joins runs of reckon observe that went on at the same time in different places, and says for whom the cluster was down. Each
-place is called as the run's directory. Their clocks need not agree: the cluster's revisions show how they differ.`,
+It also joins runs of reckon observe that went on at the same time in different places, and says
+for whom the cluster was down. Each place is named after the run's directory. Their clocks need not agree:
+the cluster's revisions show how they differ.`,
 		Example: `  reckon merge shard-1 shard-2 --output whole
   reckon merge zone-a zone-b --output zones`,
 		Args: cobra.ArbitraryArgs, // checked below, so that the error can give an example

@@ -42,8 +42,8 @@ type Options struct {
 
 // Bind declares the flags.
 func (o *Options) Bind(fs *pflag.FlagSet) {
-	fs.Uint64Var(&o.runs, "runs", 200, "how many simulated runs: seeds, from --seed on")
-	fs.IntVar(&o.repeats, "repeats", 20, "how many real runs: the first of these seeds")
+	fs.Uint64Var(&o.runs, "runs", 200, "how many simulated runs, with consecutive seeds from --seed")
+	fs.IntVar(&o.repeats, "repeats", 20, "how many real runs, with consecutive seeds from --seed")
 	fs.IntVar(&o.jobs, "jobs", 1, "how many real runs at a time")
 	fs.BoolVar(&o.lab, "lab", false, "make the real runs in the lab (reckon lab), where how busy this machine is does not matter")
 	fs.StringVar(&o.shard, "shard", "all", "i/n: make the i-th of n parts of the real runs")

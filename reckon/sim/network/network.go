@@ -34,7 +34,7 @@ type Packet struct {
 	ReadTimeout time.Duration
 	// Expiry is how long the packet may wait for room in its stream's send buffer before it is discarded; 0: forever.
 	Expiry time.Duration
-	// FirstEntry has no effect.
+	// Deprecated: FirstEntry has no effect.
 	FirstEntry uint64
 	Hash       uint64 // of the content, for the digest
 	Payload    any    // is shared by sender and receiver: neither changes it

@@ -8,7 +8,7 @@ import (
 )
 
 // An envelope is a message between members. As with TCP, a duplicate is recognised, also by a receiver
-// that was started again since: its connections are others then.
+// that was started again since: it then has new connections.
 type envelope struct {
 	start    int // of the sender's program
 	message  *raftpb.Message
@@ -16,8 +16,8 @@ type envelope struct {
 	received bool
 }
 
-// fresh reports whether the message is neither a duplicate nor older than others from the same host: of a
-// program that has ended, whose connections are closed. last is the last start that was heard of.
+// fresh reports whether the message is forged, or neither a duplicate nor from a program that has since restarted.
+// last is the latest start of the sender that the receiver has seen.
 func (e *envelope) fresh(last *int) bool {
 	if e.forged {
 		return true
@@ -53,6 +53,5 @@ func (e *envelope) Beats() bool {
 	return t == raftpb.MsgHeartbeat || t == raftpb.MsgHeartbeatResp
 }
 
-// False returns a message that a member takes for one of another member that never sent it, to be
-// delivered by network.Inject.
+// False returns a forged message, to be delivered by network.Inject.
 func False(m *raftpb.Message) any { return &envelope{message: m, forged: true} }

@@ -100,7 +100,7 @@ func (r Region) putText(stream uint32, b []byte) {
 	r.set(textLength, uint64(n+frameHeader+len(b)))
 }
 
-// Text calls write for each frame after the first from bytes, and returns how many there are now.
+// Text calls write for each frame from the byte offset from, and returns the offset after the last frame.
 func (r Region) Text(from int, write func(stream uint32, b []byte)) int {
 	end := min(int(r.get(textLength)), filesAt-textAt)
 	for from+frameHeader <= end {
