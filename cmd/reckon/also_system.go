@@ -6,14 +6,15 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
 // alsoAsSystem lets a command whose name is also a system start a run when three more arguments follow it.
-func alsoAsSystem(cmd *cobra.Command) *cobra.Command {
+func alsoAsSystem(cmd *cobra.Command, runFlags *pflag.FlagSet) *cobra.Command {
 	runCommand, defaultHelp := cmd.RunE, new(cobra.Command).HelpFunc()
-	acceptRunArgs(cmd, plan.New, addRepeatFlags(cmd))
+	acceptRunArgs(cmd, runFlags, plan.New, addRepeatFlags(cmd))
 	run, complete, help := cmd.RunE, cmd.ValidArgsFunction, cmd.HelpFunc()
 	withSystem := func(args []string) []string { return append([]string{cmd.Name()}, args...) }
 	cmd.RunE = func(c *cobra.Command, args []string) error {

@@ -7,14 +7,17 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/parts"
+	"github.com/reckon-bench/reckon/results/export"
 	"github.com/reckon-bench/reckon/results/measure"
 )
 
 // xShorthand names a flag that stands in for --x during completion.
 const xShorthand = "x-shorthand"
 
-// prepareCompletion adapts the commands to the line that the shell asks to complete. It does nothing for other calls.
+// prepareCompletion adapts the commands to the line that the shell asks to complete. It does nothing for other calls,
+// because cobra keeps every flag that has a completion in a global map, and a batch process would never free them.
 func prepareCompletion(root *cobra.Command, args []string) {
 	if len(args) < 2 || (args[0] != cobra.ShellCompRequestCmd && args[0] != cobra.ShellCompNoDescRequestCmd) {
 		return
@@ -35,9 +38,16 @@ func prepareCompletion(root *cobra.Command, args []string) {
 	values := map[string][]string{
 		"fault-target": targets, "measure": measureNames(), xShorthand: axisNames(), "colour": axisNames(),
 	}
+	if cmd.Name() == "export" {
+		values["format"] = export.Formats()
+	}
+	cmd.Flags().VisitAll(func(f *pflag.Flag) {
+		if c, ok := f.Value.(flags.Chooser); ok {
+			values[f.Name] = c.Choices()
+		}
+	})
 	for name, all := range values {
-		// This fails if the command lacks the flag or completes it itself.
-		_ = cmd.RegisterFlagCompletionFunc(name, completeFrom(all))
+		_ = cmd.RegisterFlagCompletionFunc(name, completeFrom(all)) // fails if the command lacks the flag
 	}
 }
 
@@ -49,10 +59,10 @@ func hideInapplicable(cmd *cobra.Command, line []string) {
 		applicable.AddFlagSet(w.Flags)
 	}
 	hasFault := slices.ContainsFunc(named, isFault)
-	runFlags().VisitAll(func(f *pflag.Flag) {
+	newRunFlags().VisitAll(func(f *pflag.Flag) {
 		replacesFault := f.Name == faultsFlag && !hasFault
 		if applicable.Lookup(f.Name) == nil && !replacesFault {
-			f.Hidden = true
+			hideFlags(cmd, f.Name)
 		}
 	})
 }
@@ -76,7 +86,7 @@ func measureNames() (names []string) {
 // axisNames returns what can vary between runs: the four arguments and the flags.
 func axisNames() []string {
 	names := []string{"system", "topology", "workload", "fault"}
-	runFlags().VisitAll(func(f *pflag.Flag) {
+	newRunFlags().VisitAll(func(f *pflag.Flag) {
 		if !f.Hidden {
 			names = append(names, f.Name)
 		}

@@ -66,9 +66,6 @@ func newExport() *cobra.Command {
 		"every operation, not only those of the load: the preload, and the final reads from each member, too")
 	cmd.Flags().BoolVar(&safe, "safe-cells", false,
 		"of csv: put an apostrophe before text that a spreadsheet would take for a formula")
-	// This fails only for an undeclared flag.
-	_ = cmd.RegisterFlagCompletionFunc("format",
-		cobra.FixedCompletions(export.Formats(), cobra.ShellCompDirectiveNoFileComp))
 	return cmd
 }
 

@@ -161,7 +161,7 @@ func commonFlagsOf(cmd *cobra.Command, named []words.Word) *pflag.FlagSet {
 		available.AddFlagSet(w.Flags)
 	}
 	if !slices.ContainsFunc(named, isFault) {
-		available.AddFlagSet(runFlags())
+		available.AddFlagSet(cmd.Flags())
 	}
 	common := pflag.NewFlagSet("", pflag.ContinueOnError)
 	common.SortFlags = false
@@ -382,7 +382,7 @@ func explainArguments(root *cobra.Command, args []string) error {
 	if slices.ContainsFunc(named, isFault) {
 		placement := pflag.NewFlagSet("", pflag.ContinueOnError)
 		for _, name := range []string{"fault-at", "fault-for", "fault-target"} {
-			placement.AddFlag(runFlags().Lookup(name))
+			placement.AddFlag(root.Flags().Lookup(name))
 		}
 		printFitted(out, "When and where (not every fault takes a target):\n"+shown.usages(placement))
 	}

@@ -2,12 +2,13 @@ package main
 
 import (
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/hunt"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
-func newHunt() *cobra.Command {
+func newHunt(runFlags *pflag.FlagSet) *cobra.Command {
 	var h hunt.Hunt
 	cmd := &cobra.Command{
 		Use:   "hunt <system> <topology> <workload> <fault>",
@@ -15,7 +16,7 @@ func newHunt() *cobra.Command {
 		Example: `  reckon hunt etcd simple mixed churn --duration 20s --seeds 1..200 --until invalid`,
 	}
 	bindOwnFlags(cmd, h.Bind)
-	acceptRunArgs(cmd, plan.New, func(_ *cobra.Command, p *plan.Plan, l localFlags) error {
+	acceptRunArgs(cmd, runFlags, plan.New, func(_ *cobra.Command, p *plan.Plan, l localFlags) error {
 		return h.Run(p, l.location)
 	})
 	adaptForStudy(cmd, "runs/TIME-hunt")

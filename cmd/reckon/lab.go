@@ -2,13 +2,14 @@ package main
 
 import (
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/lab"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 )
 
-func newLab() *cobra.Command {
+func newLab(runFlags *pflag.FlagSet) *cobra.Command {
 	var o lab.Options
 	cmd := &cobra.Command{
 		Use: "lab <system> <topology> <workload> <fault>",
@@ -21,7 +22,7 @@ func newLab() *cobra.Command {
 	}
 	o.Bind(cmd.Flags())
 	cmd.AddCommand(newReplay())
-	acceptRunArgs(cmd, plan.New, func(_ *cobra.Command, p *plan.Plan, l localFlags) error {
+	acceptRunArgs(cmd, runFlags, plan.New, func(_ *cobra.Command, p *plan.Plan, l localFlags) error {
 		o.Location, o.KeepData, o.Verbose = l.location, l.keepData, l.verbose
 		return lab.Run(p, o)
 	})

@@ -12,7 +12,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"sync"
 
 	"github.com/moby/sys/reexec"
 	"github.com/spf13/cobra"
@@ -37,7 +36,7 @@ func init() {
 	reexec.Register(shell.Role, shell.Main)
 	reexec.Register(ping.Role, ping.Main)
 	reexec.Register(guest.Role, guest.Main)
-	reexec.Register(batch.Role, func() { os.Exit(batch.Serve(mainWithNewFlags)) })
+	reexec.Register(batch.Role, func() { os.Exit(batch.Serve(Main)) })
 }
 
 // runRole runs the role that the process's name selects, and reports whether there is one. A role is a part of a run
@@ -80,12 +79,6 @@ func Main(args []string) int {
 		fmt.Fprintln(os.Stderr, "reckon:", history.Printable(err.Error()))
 	}
 	return status
-}
-
-// mainWithNewFlags is Main for a process that has run other commands, whose values the shared flags still have.
-func mainWithNewFlags(args []string) int {
-	runFlags = sync.OnceValue(newRunFlags)
-	return Main(args)
 }
 
 // executeLine runs the command that the arguments name.

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -64,34 +63,38 @@ load, injects faults on a schedule, records every operation, verifies the record
 		CompletionOptions: cobra.CompletionOptions{HiddenDefaultCmd: false},
 	}
 	root.AddGroup(groups...)
-	acceptRunArgs(root, plan.New, addRepeatFlags(root))
+	// The commands share one set, because only one of them runs and declaring the flags is the slowest part of startup.
+	runFlags := newRunFlags()
+	acceptRunArgs(root, runFlags, plan.New, addRepeatFlags(root))
 	run := &cobra.Command{
 		Use:   "run <system> <topology> <workload> <fault>",
 		Short: "Start a cluster, inject a fault and report (the default command)", GroupID: groupStart,
 	}
-	acceptRunArgs(run, plan.New, addRepeatFlags(run))
+	acceptRunArgs(run, runFlags, plan.New, addRepeatFlags(run))
 	planCmd := &cobra.Command{
 		Use:   "plan <system> <topology> <workload> <fault>",
 		Short: "Print a run's hosts, links and timeline without running it", GroupID: groupStart,
 	}
-	acceptRunArgs(planCmd, plan.New, ignoreRepeatFlags(planCmd, printPlan))
+	acceptRunArgs(planCmd, runFlags, plan.New, ignoreRepeatFlags(planCmd, printPlan))
 	hideFlags(planCmd, "debug", "keep-data", "record-only", "result-location", "threshold")
 	runsCmds := runs.Commands(groupRead) // runs, then what shows them as pages
 	for _, c := range runsCmds[1:] {
 		c.GroupID = groupRecords
 	}
 	// In the order of use, in which help lists them.
-	root.AddCommand(run, drill.New(groupStart, runFlags()))
+	root.AddCommand(run, drill.New(groupStart, runFlags))
 	root.AddCommand(observe.New(groupStart), planCmd, newDoctor(), newList())
 	root.AddCommand(runsCmds[0], newReport(), newLogs(), compare.New(groupRead), newRerun())
-	root.AddCommand(matrix.New(groupMany), compare.NewPlot(groupMany), newSimulate())
-	root.AddCommand(newHunt(), hunt.NewSearch(groupBugs), hunt.NewShrink(groupBugs))
+	root.AddCommand(matrix.New(groupMany), compare.NewPlot(groupMany), newSimulate(runFlags))
+	root.AddCommand(newHunt(runFlags), hunt.NewSearch(groupBugs), hunt.NewShrink(groupBugs))
 	root.AddCommand(zoo.New(groupBugs)...)
-	root.AddCommand(crashstates.New(groupBugs), newLab(), newTwin(), newTune(), atlas.New(groupVirtual))
+	root.AddCommand(crashstates.New(groupBugs), newLab(runFlags), newTwin(runFlags), newTune(runFlags))
+	root.AddCommand(atlas.New(groupVirtual))
 	root.AddCommand(newCheck(), newExport(), observe.NewMark(groupRecords))
 	root.AddCommand(runsCmds[1:]...)
 	root.AddCommand(matrix.NewMerge(groupRecords), data.New(groupData), kibishii.New(groupData))
-	root.AddCommand(alsoAsSystem(gossip.New(groupData)), alsoAsSystem(program.New(groupData)), newVersion(), newMan())
+	root.AddCommand(alsoAsSystem(gossip.New(groupData), runFlags), alsoAsSystem(program.New(groupData), runFlags))
+	root.AddCommand(newVersion(), newMan())
 	root.SetHelpCommand(newHelp())
 	root.SetHelpCommandGroupID(groupAbout)
 	root.SetCompletionCommandGroupID(groupAbout)
@@ -136,10 +139,7 @@ func (l *localFlags) validate() error {
 	return err
 }
 
-// runFlags returns the flags of all systems, topologies, workloads and faults. Commands share one set, because only one
-// of them runs and declaring the flags is the slowest part of startup.
-var runFlags = sync.OnceValue(newRunFlags)
-
+// newRunFlags returns the flags of all systems, topologies, workloads and faults.
 func newRunFlags() *pflag.FlagSet {
 	fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 	words.AddFlags(fs)
@@ -147,15 +147,18 @@ func newRunFlags() *pflag.FlagSet {
 	return fs
 }
 
+// A planner makes the plan of a run.
+type planner = func(plan.Words, plan.Flags) (*plan.Plan, error)
+
 // A planAction is what a command does with the plan of a run.
 type planAction = func(*cobra.Command, *plan.Plan, localFlags) error
 
 // acceptRunArgs makes the command accept the four arguments and all flags of a run. The command builds a plan with
 // newPlan and passes it to do.
-func acceptRunArgs(cmd *cobra.Command, newPlan func(plan.Words, plan.Flags) (*plan.Plan, error), do planAction) {
+func acceptRunArgs(cmd *cobra.Command, runFlags *pflag.FlagSet, newPlan planner, do planAction) {
 	var l localFlags
 	l.bind(cmd.Flags())
-	cmd.Flags().AddFlagSet(runFlags())
+	cmd.Flags().AddFlagSet(runFlags)
 	flagalias.AddTo(cmd.Flags())
 	cmd.Flags().BoolFunc(helpAll, "as --help, with every flag", func(string) error {
 		return cmd.Flags().Set("help", "true")
@@ -192,7 +195,6 @@ func acceptRunArgs(cmd *cobra.Command, newPlan func(plan.Words, plan.Flags) (*pl
 		return do(cmd, p, l)
 	}
 	cmd.SetFlagErrorFunc(plainFlagError)
-	words.CompleteChoices(cmd)
 	defaultHelp := new(cobra.Command).HelpFunc()
 	cmd.SetHelpFunc(func(c *cobra.Command, args []string) {
 		if c != cmd { // subcommands inherit the help function, but take no arguments of a run

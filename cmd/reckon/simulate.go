@@ -2,6 +2,7 @@ package main
 
 import (
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim/simulate"
@@ -10,7 +11,7 @@ import (
 // realOnlyFlags are the flags of real runs that simulated ones do not have.
 var realOnlyFlags = []string{"keep-data"}
 
-func newSimulate() *cobra.Command {
+func newSimulate(runFlags *pflag.FlagSet) *cobra.Command {
 	var o simulate.Options
 	cmd := &cobra.Command{
 		Use:     "simulate <system> <topology> <workload> <fault>",
@@ -23,7 +24,7 @@ func newSimulate() *cobra.Command {
 	}
 	o.Bind(cmd.Flags())
 	cmd.AddCommand(simulate.Trials(), simulate.Scenarios())
-	acceptRunArgs(cmd, plan.Simulated, func(cmd *cobra.Command, p *plan.Plan, l localFlags) error {
+	acceptRunArgs(cmd, runFlags, plan.Simulated, func(cmd *cobra.Command, p *plan.Plan, l localFlags) error {
 		o.Location, o.Debug, o.Record, o.Limits = l.location, l.debug, l.record, &l.limits
 		o.Verbose = l.verbose
 		return simulate.Run(cmd, p, o)

@@ -2,12 +2,13 @@ package main
 
 import (
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/tune"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
-func newTune() *cobra.Command {
+func newTune(runFlags *pflag.FlagSet) *cobra.Command {
 	var o tune.Options
 	cmd := &cobra.Command{
 		Use:   "tune etcd <topology> <workload> leader",
@@ -17,7 +18,7 @@ func newTune() *cobra.Command {
   reckon tune etcd simple uniform leader --link-latency 500us --dry-run`,
 	}
 	bindOwnFlags(cmd, o.Bind)
-	acceptRunArgs(cmd, plan.Simulated, func(cmd *cobra.Command, p *plan.Plan, l localFlags) error {
+	acceptRunArgs(cmd, runFlags, plan.Simulated, func(cmd *cobra.Command, p *plan.Plan, l localFlags) error {
 		return o.Run(cmd.OutOrStdout(), cmd.ErrOrStderr(), p, l.location)
 	})
 	adaptForStudy(cmd, "runs/TIME-tune")

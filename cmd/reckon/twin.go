@@ -2,19 +2,20 @@ package main
 
 import (
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/twin"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
-func newTwin() *cobra.Command {
+func newTwin(runFlags *pflag.FlagSet) *cobra.Command {
 	var o twin.Options
 	cmd := &cobra.Command{
 		Use:   "twin <system> <topology> <workload> <fault>",
 		Short: "Run one plan both simulated and on real processes, and compare the results", GroupID: groupVirtual,
 	}
 	bindOwnFlags(cmd, o.Bind)
-	acceptRunArgs(cmd, plan.New, func(_ *cobra.Command, p *plan.Plan, l localFlags) error {
+	acceptRunArgs(cmd, runFlags, plan.New, func(_ *cobra.Command, p *plan.Plan, l localFlags) error {
 		o.Location = l.location
 		return o.Run(p)
 	})

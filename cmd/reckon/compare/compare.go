@@ -128,7 +128,6 @@ one plan, or of the same plans as the other; both may differ in one thing, which
 	c.bind(cmd.Flags())
 	words.AddFlags(cmd.Flags())
 	flagalias.AddTo(cmd.Flags())
-	words.CompleteChoices(cmd)
 	cmd.SetHelpFunc(help)
 	return cmd
 }

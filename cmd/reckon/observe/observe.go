@@ -23,7 +23,6 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/launch"
 	"github.com/reckon-bench/reckon/internal/command/limits"
 	"github.com/reckon-bench/reckon/internal/command/screen"
-	"github.com/reckon-bench/reckon/internal/command/words"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/child"
 	"github.com/reckon-bench/reckon/reckon/flags"
@@ -76,7 +75,6 @@ It never compacts, defragments, moves leaders or changes members. Workloads: ` +
 		},
 	}
 	c.bind(cmd.Flags())
-	words.CompleteChoices(cmd)
 	return cmd
 }
 

@@ -10,7 +10,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/parts"
 )
 
@@ -69,15 +68,6 @@ func AddFlags(fs *pflag.FlagSet) {
 	for _, w := range All() {
 		add(w.Flags)
 	}
-}
-
-// CompleteChoices completes the values of those flags of the command that accept only a few words.
-func CompleteChoices(cmd *cobra.Command) {
-	cmd.Flags().VisitAll(func(f *pflag.Flag) {
-		if c, ok := f.Value.(flags.Chooser); ok {
-			_ = cmd.RegisterFlagCompletionFunc(f.Name, cobra.FixedCompletions(c.Choices(), cobra.ShellCompDirectiveNoFileComp)) // the flag is there
-		}
-	})
 }
 
 // Complete completes the four arguments of a run, for cobra.

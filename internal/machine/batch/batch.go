@@ -22,9 +22,6 @@ const Role = "reckon-batch"
 // endMark follows the output of a command that succeeded.
 const endMark = "\x00done\n"
 
-// maxCommands is how many commands a process runs. Each leaves about 50 kB behind in the libraries' global state.
-const maxCommands = 200
-
 // Serve calls run with the arguments of each command on standard input. It returns the first exit status that is not 0,
 // or 0 at the end of the input.
 func Serve(run func(args []string) int) int {
@@ -51,7 +48,6 @@ type process struct {
 	commands io.WriteCloser
 	output   *bufio.Reader // ends with the process
 	ended    chan error    // gets the error of exec.Cmd.Wait
-	used     int           // for so many commands
 }
 
 // A Watcher is called while a command runs. It must return once ended is closed, and report whether it sent a signal.
@@ -69,12 +65,11 @@ func (p *Pool) Run(args []string, out io.Writer, watch Watcher) error {
 	_ = json.NewEncoder(c.commands).Encode(args) // if the process has ended, so does its output
 	succeeded := c.copyOutput(out)
 	close(ended)
-	c.used++
 	switch wasSignalled := <-signalled; {
 	case !succeeded:
 		return c.close()
-	case wasSignalled || c.used == maxCommands:
-		_ = c.close() // the command has succeeded, also if a signal followed
+	case wasSignalled:
+		_ = c.close() // the signal came too late for the command
 	default:
 		p.mu.Lock()
 		defer p.mu.Unlock()

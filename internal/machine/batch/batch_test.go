@@ -76,19 +76,6 @@ func TestOnlyAnUndisturbedProcessIsUsedAgain(t *testing.T) {
 	}
 }
 
-func TestProcessIsReplacedInTime(t *testing.T) {
-	var pool Pool
-	defer pool.Close()
-	pids := map[string]bool{}
-	for range 2*maxCommands + 1 {
-		pid, _, _ := run(&pool, "", false)
-		pids[pid] = true
-	}
-	if len(pids) != 3 {
-		t.Errorf("got %d processes, want 3", len(pids))
-	}
-}
-
 func TestConcurrentCommandsKeepTheirOutput(t *testing.T) {
 	const jobs = 3
 	var pool Pool
