@@ -21,7 +21,9 @@ import "cmp"
 //     was healed. Silence that the links' round trips explain is no outage. Saving a snapshot is no fault.
 //  8. A backlog that is answered after the load adds no throughput or goodput, and a store that keeps up shows its
 //     offered rate in every phase. Placing the first leader is no change. A node that no client uses has outages too.
-const DefinitionsVersion = 8
+//  9. Operations that a fault loses in flight are not subtracted from the throughput during it. Bottlenecks are found
+//     in the injections of each fault, and in the time between them. A healed path counts once it delivers again.
+const DefinitionsVersion = 9
 
 // A Gap is the longest outage of a set of operations. If there was none, it is the longest interval in which fewer than
 // half of the operations that became due were acknowledged.

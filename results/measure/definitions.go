@@ -9,7 +9,17 @@ import (
 
 // redefined reports, for each version of the definitions, whether it may have changed a measure of a run that was
 // summarised with the version before. A version that is not listed may have changed everything.
-var redefined = map[int]func(Measure, Outcome) bool{6: redefinedIn6, 7: redefinedIn7, 8: redefinedIn8}
+var redefined = map[int]func(Measure, Outcome) bool{6: redefinedIn6, 7: redefinedIn7, 8: redefinedIn8, 9: redefinedIn9}
+
+func redefinedIn9(m Measure, o Outcome) bool {
+	switch m.Whole().Name {
+	case "throughput during", "goodput during", "tcp backlog":
+		return len(o.Strikes) > 0
+	case "busiest link", "slowest disk":
+		return len(o.Strikes) > 1
+	}
+	return false
+}
 
 func redefinedIn8(m Measure, o Outcome) bool {
 	switch {

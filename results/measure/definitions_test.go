@@ -120,3 +120,18 @@ func TestDefinitions8ChangeOnlyWhatTheyCorrect(t *testing.T) {
 		}
 	}
 }
+
+func TestDefinitions9ChangeOnlyWhatTheyCorrect(t *testing.T) {
+	for name, fromInjections := range map[string]int{ // 3 stands for never
+		"throughput during": 1, "goodput{node=n1} during": 1, "tcp backlog": 1, "busiest link": 2, "slowest disk": 2,
+		"throughput": 3, "throughput before": 3, "p99 during": 3, "outage": 3,
+	} {
+		m, err := Find(name)
+		for n := range 3 {
+			got := !m.UnchangedSince(8, Outcome{Strikes: make([]results.Strike, n)})
+			if want := n >= fromInjections; err != nil || got != want {
+				t.Errorf("%s, with %d injections: got changed=%v, want %v; %v", name, n, got, want, err)
+			}
+		}
+	}
+}
