@@ -3,10 +3,12 @@ package results
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
+	"github.com/reckon-bench/reckon/internal/run/simversion"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -94,6 +96,7 @@ func NewSimulatedFile(p *plan.Plan, dir string) PlanFile {
 	f := NewPlanFile(p, dir)
 	f.Command = strings.Replace(f.Command, "reckon ", "reckon simulate ", 1)
 	f.Backend, f.Versions["system"] = Simulated, Simulated
+	f.Versions[simversion.Key] = strconv.Itoa(simversion.Current)
 	return f
 }
 

@@ -38,8 +38,8 @@
 // # What may change freely
 //
 // Everything below internal: nothing outside imports it. Stores rely on client, disk, network, node and
-// store. A seed must go on giving the run that it gave, so where that changes on purpose, raise the version
-// in testdata. Nothing here reads a clock, starts a goroutine or draws from a random source of its own:
+// store. A seed must go on giving the run that it gave, so where that changes on purpose, TestFingerprint
+// says what to do. Nothing here reads a clock, starts a goroutine or draws from a random source of its own:
 // time and chance come from the loop.
 package sim
 

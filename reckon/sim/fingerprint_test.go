@@ -1,0 +1,108 @@
+package sim_test
+
+import (
+	"crypto/sha256"
+	"flag"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/internal/run/simversion"
+	"github.com/reckon-bench/reckon/reckon/plan"
+)
+
+var update = flag.Bool("update", false, "rewrite the fingerprint")
+
+const (
+	fingerprintFile = "testdata/fingerprint.txt"
+	releasedFile    = "testdata/fingerprint-released.txt" // make surface copies it at a release
+)
+
+// fingerprintRuns use each part of the model: elections, TCP, disks, clocks, clients and both stores.
+var fingerprintRuns = []string{
+	"etcd simple uniform none seed=1",
+	"etcd wan uniform leader seed=2",
+	"etcd simple uniform intermittent-partial seed=3",
+	"etcd simple uniform none seed=4 link-loss=2 payload-size=4000 write-ratio=1",
+	"etcd simple uniform slow-link seed=5 link-rate=2Mbit link-jitter=2ms payload-size=4000",
+	"etcd simple uniform slow-disk seed=6 balance=pinned",
+	"etcd simple mixed power-cut seed=7 number-nodes=5",
+	"etcd simple lock pause seed=8",
+	"etcd simple watch isolate seed=9",
+	"etcd simple lease clock-jump seed=10",
+	"gossip simple sessions isolate seed=11",
+}
+
+// fingerprint simulates a run, and returns a hash of its operations and events. It leaves out text for people.
+func fingerprint(t *testing.T, run string) string {
+	args, flags := strings.Fields(run), plan.Flags{"duration": {"9s"}}
+	for _, arg := range args[4:] {
+		name, value, _ := strings.Cut(arg, "=")
+		flags[name] = []string{value}
+	}
+	s, err := carry(t, planOf(t, run, flags))
+	if err != nil {
+		t.Fatalf("%s: %v", run, err)
+	}
+	h := sha256.New()
+	for _, o := range s.History.Each() {
+		fmt.Fprintln(h, o.Client, o.Key, int64(o.Call), int64(o.Return), int(o.Outcome))
+	}
+	for _, e := range s.History.Events {
+		fmt.Fprintln(h, int64(e.At), e.Kind, e.Subject)
+	}
+	return fmt.Sprintf("%.8x", h.Sum(nil))
+}
+
+func readLines(t *testing.T, name string) []string {
+	t.Helper()
+	content, err := os.ReadFile(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return strings.Split(strings.TrimSpace(string(content)), "\n")
+}
+
+func writeLines(t *testing.T, name string, lines []string) {
+	t.Helper()
+	if err := os.WriteFile(name, []byte(strings.Join(lines, "\n")+"\n"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// A baseline pools the simulated runs of one version, so a released version must keep its results.
+func TestFingerprint(t *testing.T) {
+	got := []string{fmt.Sprint("version ", simversion.Current)}
+	for _, run := range fingerprintRuns {
+		got = append(got, fingerprint(t, run)+" "+run)
+	}
+	if released := readLines(t, releasedFile); released[0] == got[0] {
+		for _, line := range released {
+			if !slices.Contains(got, line) {
+				t.Fatalf("%s is released, and no longer gives %q: raise simversion.Current", got[0], line)
+			}
+		}
+	}
+	if *update {
+		writeLines(t, fingerprintFile, got)
+	}
+	if want := readLines(t, fingerprintFile); !slices.Equal(got, want) {
+		t.Errorf("got\n%s\nwant\n%s\nIf that is intended, run: go test ./reckon/sim -run '^TestFingerprint$' -update",
+			strings.Join(got, "\n"), strings.Join(want, "\n"))
+	}
+}
+
+func TestSurfaceOfTheSimulator(t *testing.T) {
+	if *update {
+		writeLines(t, releasedFile, readLines(t, fingerprintFile))
+	}
+	var released int
+	if _, err := fmt.Sscanf(readLines(t, releasedFile)[0], "version %d", &released); err != nil {
+		t.Fatal(err)
+	}
+	if simversion.Current != released && simversion.Current != released+1 {
+		t.Errorf("got version %d, want the released %d or the next", simversion.Current, released)
+	}
+}
