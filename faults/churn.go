@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/internal/run/trait"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/disk"
@@ -21,8 +22,8 @@ import (
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
 		Name: churnName,
-		Doc: "a random fault is injected every --churn-slot, and lasts for half of that time. Only faults that " +
-			"heal themselves and fit the number of nodes are drawn",
+		Doc: "a random fault is injected every --churn-slot, and lasts for half of that time. It is drawn from " +
+			"a fixed list, among the faults that fit the number of nodes",
 		Source: "Jepsen's mixed nemeses",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			f := &churn{}
@@ -39,6 +40,16 @@ const churnName = "churn"
 type churn struct {
 	slot       time.Duration
 	candidates []namedFault
+}
+
+var _ ability.Drawer = (*churn)(nil)
+
+// Candidates returns the names of the faults that churn draws from.
+func (f *churn) Candidates() (names []string) {
+	for _, c := range f.candidates {
+		names = append(names, c.name)
+	}
+	return names
 }
 
 // namedFault is a fault with its registered name.
