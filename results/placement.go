@@ -51,6 +51,9 @@ func describeInherited(m map[string]string, p *plan.Plan) {
 	}
 	_, send := inherited.TCPBuffers()
 	m[inherited.SendBufferKey] = strconv.Itoa(send)
+	if send < inherited.MaxBuffer { // the runner chooses the fabric later
+		m[inherited.NetemSendBufferKey] = strconv.Itoa(inherited.MaxBuffer)
+	}
 	if name := p.Options.CongestionControl; congestion.Missing(name) {
 		m[congestion.MissingKey] = name
 	}

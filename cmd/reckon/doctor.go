@@ -31,7 +31,7 @@ func newDoctor() *cobra.Command {
 func printFindings(out io.Writer, all []doctor.Finding) error {
 	cannotRun := slices.ContainsFunc(all, func(f doctor.Finding) bool { return f.Needed && !f.OK })
 	if cannotRun {
-		fmt.Fprint(out, "This machine cannot run reckon as it is: see \"fix\" below.\n\n")
+		fmt.Fprint(out, "This machine cannot run real clusters as it is: see \"fix\" below.\n\n")
 	} else {
 		fmt.Fprint(out, "This machine can run reckon.\n\n")
 	}
@@ -49,6 +49,7 @@ func printFindings(out io.Writer, all []doctor.Finding) error {
 		}
 	}
 	if cannotRun {
+		fmt.Fprintln(out, "\nMeanwhile,", doctor.SimulationHint())
 		return exit.Status(exit.UsageStatus)
 	}
 	return nil

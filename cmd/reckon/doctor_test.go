@@ -40,7 +40,8 @@ func TestDoctorStatus(t *testing.T) {
 func TestDoctorShowsRawErrorsOnlyIfNothingRuns(t *testing.T) {
 	for needed, want := range map[bool]string{
 		false: "no   netem                  slower links; fix: modprobe\n",
-		true:  "no   netem                  ENOENT\n     cost: slower links\n     fix:  modprobe\n",
+		true: "no   netem                  ENOENT\n     cost: slower links\n     fix:  modprobe\n\nMeanwhile, " +
+			doctor.SimulationHint() + "\n",
 	} {
 		var out strings.Builder
 		f := doctor.Finding{What: "netem", Needed: needed, Detail: "ENOENT", Cost: "slower links", Mend: "modprobe"}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/reckon-bench/reckon/internal/command/doctor"
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/launch"
 	"github.com/reckon-bench/reckon/internal/command/limits"
@@ -83,6 +84,7 @@ func runPlan(_ *cobra.Command, p *plan.Plan, l localFlags) error {
 		return errors.Join(runErr, dir.RemoveScratch(), os.RemoveAll(dir.Path()), restoreLatest())
 	}
 	if launch.Refused(runErr) {
+		runErr = fmt.Errorf("%w; %s", runErr, doctor.SimulationHint())
 		return errors.Join(runErr, dir.RemoveScratch(), removeEmpty(dir), restoreLatest())
 	}
 	if runErr != nil {

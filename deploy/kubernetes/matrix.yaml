@@ -82,7 +82,7 @@ spec:
           securityContext: # docs/container.md says what each is for
             capabilities:
               drop: [ALL]
-              add: [SYS_ADMIN, NET_ADMIN, NET_RAW, DAC_OVERRIDE, CHOWN, SYS_NICE]
+              add: [SYS_ADMIN, NET_ADMIN, NET_RAW, DAC_OVERRIDE, CHOWN, SYS_NICE, SYS_PTRACE]
             appArmorProfile: {type: Unconfined}
           volumeMounts:
             - {name: matrix, mountPath: /matrix}

@@ -91,7 +91,7 @@ func enable(h hierarchy, controller string) error {
 // A Group is what limits one process.
 type Group struct {
 	limits limits.Limits
-	device uint64
+	device string // "7:0"
 	name   string
 	parts  []part
 	pid    int
@@ -104,7 +104,11 @@ type part struct {
 	dir  string
 	back string   // the group in which this process is
 	lock *os.File // of the directory
+	set  []setting
 }
+
+// A setting is a file of a group, with the text that sets its limit and the text that lifts it.
+type setting struct{ file, limited, lifted string }
 
 // period is in microseconds what the CPU time is counted over.
 const period = 100_000
@@ -114,8 +118,9 @@ const period = 100_000
 // A process that is to have less memory, or less of its disk, must begin in its group (see [Enter]): the
 // kernel charges memory, and the pages of a file that is open, to the group that had them first.
 func New(l limits.Limits, device uint64) (*Group, error) {
-	g := &Group{limits: l, device: device, name: mark + strconv.FormatUint(rand.Uint64(), 36)}
-	if err := g.limit(l, device); err != nil {
+	g := &Group{limits: l, name: mark + strconv.FormatUint(rand.Uint64(), 36)}
+	g.device = fmt.Sprintf("%d:%d", unix.Major(device), unix.Minor(device))
+	if err := g.limit(l); err != nil {
 		return nil, errors.Join(err, g.Remove())
 	}
 	return g, nil
@@ -147,21 +152,40 @@ func (g *Group) Files() (paths []string) {
 	return paths
 }
 
-func (g *Group) limit(l limits.Limits, device uint64) error {
+// These files forbid swap, in which a process would outlive its memory limit. They exist only where the kernel accounts
+// for swap. That of version 1 limits the sum of memory and swap.
+const swapV1, swapV2 = "memory.memsw.limit_in_bytes", "memory.swap.max"
+
+func (g *Group) limit(l limits.Limits) error {
 	all, err := hierarchies()
 	if err != nil {
 		return err
 	}
-	where := fmt.Sprintf("%d:%d", unix.Major(device), unix.Minor(device))
-	quota, bytes := strconv.Itoa(int(l.CPU*period)), strconv.FormatUint(l.IO, 10)
+	quota, perPeriod := strconv.Itoa(int(l.CPU*period)), strconv.Itoa(period)
+	memory, rate := strconv.FormatUint(l.Memory, 10), strconv.FormatUint(l.IO, 10)
 	for _, c := range []struct {
 		controller string
 		wanted     bool
-		v1, v2     [][2]string // files and what is written to them
+		v1, v2     []setting
 	}{
-		{"cpu", l.CPU > 0, [][2]string{{"cpu.cfs_period_us", strconv.Itoa(period)}, {"cpu.cfs_quota_us", quota}}, [][2]string{{"cpu.max", quota + " " + strconv.Itoa(period)}}},
-		{"memory", l.Memory > 0, [][2]string{{"memory.limit_in_bytes", strconv.FormatUint(l.Memory, 10)}}, [][2]string{{"memory.max", strconv.FormatUint(l.Memory, 10)}}},
-		{"blkio", l.IO > 0, [][2]string{{"blkio.throttle.read_bps_device", where + " " + bytes}, {"blkio.throttle.write_bps_device", where + " " + bytes}}, [][2]string{{"io.max", where + " rbps=" + bytes + " wbps=" + bytes}}},
+		{
+			"cpu", l.CPU > 0,
+			[]setting{{"cpu.cfs_period_us", perPeriod, perPeriod}, {"cpu.cfs_quota_us", quota, "-1"}},
+			[]setting{{"cpu.max", quota + " " + perPeriod, "max"}},
+		},
+		{
+			"memory", l.Memory > 0,
+			[]setting{{"memory.limit_in_bytes", memory, "-1"}, {swapV1, memory, "-1"}},
+			[]setting{{"memory.max", memory, "max"}, {swapV2, "0", "max"}},
+		},
+		{
+			"blkio", l.IO > 0,
+			[]setting{
+				{"blkio.throttle.read_bps_device", g.device + " " + rate, g.device + " 0"},
+				{"blkio.throttle.write_bps_device", g.device + " " + rate, g.device + " 0"},
+			},
+			[]setting{{"io.max", g.device + " rbps=" + rate + " wbps=" + rate, g.device + " rbps=max wbps=max"}},
+		},
 	} {
 		if !c.wanted {
 			continue
@@ -182,9 +206,10 @@ func (g *Group) limit(l limits.Limits, device uint64) error {
 }
 
 // set makes the group in the hierarchy, or takes the one that is there already, and sets its limits.
-func (g *Group) set(h hierarchy, settings [][2]string) error {
+func (g *Group) set(h hierarchy, settings []setting) error {
 	dir := filepath.Join(h.at, g.name)
-	if !slices.ContainsFunc(g.parts, func(p part) bool { return p.dir == dir }) {
+	i := slices.IndexFunc(g.parts, func(p part) bool { return p.dir == dir })
+	if i < 0 {
 		own, err := groupOf(os.Getpid(), h)
 		if err != nil {
 			return err
@@ -193,14 +218,30 @@ func (g *Group) set(h hierarchy, settings [][2]string) error {
 		if err != nil {
 			return err
 		}
-		g.parts = append(g.parts, part{h, dir, filepath.Join(h.at, own), lock})
+		i, g.parts = len(g.parts), append(g.parts, part{h, dir, filepath.Join(h.at, own), lock, nil})
 	}
 	for _, s := range settings {
-		if err := os.WriteFile(filepath.Join(dir, s[0]), []byte(s[1]), 0); err != nil {
+		path := filepath.Join(dir, s.file)
+		if _, err := os.Stat(path); err != nil && (s.file == swapV1 || s.file == swapV2) {
+			continue
+		}
+		if err := os.WriteFile(path, []byte(s.limited), 0); err != nil {
 			return err
 		}
+		g.parts[i].set = append(g.parts[i].set, s)
 	}
 	return nil
+}
+
+// lift ends the part's limits. A removed group would keep them for the writes that it has queued or left in the cache.
+func (p part) lift() (err error) {
+	for _, s := range slices.Backward(p.set) { // the limit of memory may not exceed that of swapV1
+		// A device that is gone has taken its limits along.
+		if e := os.WriteFile(filepath.Join(p.dir, s.file), []byte(s.lifted), 0); !errors.Is(e, unix.ENODEV) {
+			err = errors.Join(err, e)
+		}
+	}
+	return err
 }
 
 // made makes the directory and locks it. Between the two, someone who sweeps may take it for a leftover.
@@ -285,12 +326,12 @@ func (g *Group) Lacks(pid int) bool {
 // removeTime bounds how long a process that has ended may still be in its group.
 const removeTime = 5 * time.Second
 
-// Remove moves the group's processes to the group of this one, and removes it.
+// Remove lifts the group's limits, moves its processes to the group of this one, and removes it.
 func (g *Group) Remove() error {
 	var errs []error
 	for _, p := range g.parts {
 		has, err := os.ReadFile(filepath.Join(p.dir, "cgroup.procs"))
-		errs = append(errs, err)
+		errs = append(errs, err, p.lift())
 		for pid := range strings.FieldsSeq(string(has)) {
 			err := os.WriteFile(filepath.Join(p.back, "cgroup.procs"), []byte(pid), 0)
 			if err != nil && !errors.Is(err, unix.ESRCH) { // it has ended
@@ -336,11 +377,13 @@ func Sweep() {
 // Available returns nil where this process can limit another, and otherwise what is missing. It tries.
 func Available() error {
 	g, err := Limit(os.Getpid(), limits.Limits{CPU: 64}, 0)
-	if err != nil {
-		if errors.Is(err, fs.ErrPermission) || errors.Is(err, unix.EROFS) {
-			return fmt.Errorf("limiting a process with cgroups needs root; a container needs --privileged, "+
-				"or the settings in %s (%w)", manual.Page("container"), err)
-		}
+	switch {
+	case errors.Is(err, fs.ErrPermission) || errors.Is(err, unix.EROFS):
+		return fmt.Errorf("limiting a process with cgroups needs root; a container needs --privileged --cgroupns host, "+
+			"or the settings in %s (%w)", manual.Page("container"), err)
+	case errors.Is(err, unix.EOPNOTSUPP): // a group with processes cannot have subgroups with processes
+		return fmt.Errorf("a container's own processes are in the way: start it with --cgroupns host (%w)", err)
+	case err != nil:
 		return err
 	}
 	return g.Remove()

@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"time"
 
 	"golang.org/x/sys/unix"
 
+	"github.com/reckon-bench/reckon/internal/machine/cgroupstat"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
@@ -88,42 +88,6 @@ func (g *Group) usage() (u usage, err error) {
 		kilobytes, _ := strconv.ParseUint(strings.Fields(after)[0], 10, 64)
 		u.memory = kilobytes << 10
 	}
-	if g.limits.IO > 0 {
-		u.disk, err = g.transferred()
-	}
-	return u, err
-}
-
-// transferred returns how many bytes the group has read from its disk, and written.
-func (g *Group) transferred() (n [2]uint64, err error) {
-	where := fmt.Sprintf("%d:%d", unix.Major(g.device), unix.Minor(g.device))
-	for _, p := range g.parts {
-		name := "blkio.throttle.io_service_bytes" // "7:0 Write 4096"
-		if p.controllers == nil {
-			name = "io.stat" // "7:0 rbytes=0 wbytes=4096 ..."
-		}
-		text, err := os.ReadFile(filepath.Join(p.dir, name))
-		if errors.Is(err, fs.ErrNotExist) {
-			continue // the part of another controller
-		} else if err != nil {
-			return n, err
-		}
-		for line := range strings.Lines(string(text)) {
-			fields := strings.Fields(line)
-			if len(fields) < 3 || fields[0] != where {
-				continue
-			}
-			for _, pair := range append(fields[1:], fields[1]+"="+fields[2]) {
-				what, amount, _ := strings.Cut(pair, "=")
-				bytes, _ := strconv.ParseUint(amount, 10, 64)
-				switch what {
-				case "Read", "rbytes":
-					n[0] += bytes
-				case "Write", "wbytes":
-					n[1] += bytes
-				}
-			}
-		}
-	}
-	return n, nil
+	u.disk[0], u.disk[1] = cgroupstat.Group(g.Files()).Transferred(g.device)
+	return u, nil
 }

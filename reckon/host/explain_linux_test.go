@@ -18,3 +18,15 @@ func TestRefusalBeginsWithTheRemedy(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAContainersProfileIsToBeUnconfined(t *testing.T) {
+	for label, want := range map[string]bool{
+		"docker-default (enforce)": true, "cri-containerd.apparmor.d (enforce)": true,
+		"docker-default (complain)": false, "unprivileged_userns (enforce)": false, "unconfined": false, "": false,
+		"system_u:system_r:container_t:s0": false,
+	} {
+		if got := isContainerProfile(label); got != want {
+			t.Errorf("%q: got %v, want %v", label, got, want)
+		}
+	}
+}

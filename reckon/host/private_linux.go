@@ -231,6 +231,9 @@ func explain(err error) error {
 	case os.Geteuid() == 0 && !privileged():
 		return notPermitted("start the container with --privileged, or as "+manual.Page("container")+" describes",
 			"root needs CAP_SYS_ADMIN, CAP_NET_ADMIN and CAP_NET_RAW", err)
+	case errors.Is(err, unix.EACCES) && isContainerProfile(procFile("self/attr/current")):
+		return notPermitted("start the container with --security-opt apparmor=unconfined",
+			"its AppArmor profile forbids mounts", err)
 	case sysctl("kernel/apparmor_restrict_unprivileged_userns") == "1":
 		return notPermitted("run as root, or set sysctl kernel.apparmor_restrict_unprivileged_userns=0",
 			"AppArmor denies user namespaces to ordinary programs", err)
@@ -240,6 +243,12 @@ func explain(err error) error {
 	}
 	return notPermitted("run as root, or start the container with --privileged",
 		"the kernel or a seccomp profile forbids namespaces", err)
+}
+
+// isContainerProfile reports whether the label of a process names an enforced AppArmor profile. Ubuntu's profile for the
+// user namespaces of ordinary programs does not count, because it has another remedy.
+func isContainerProfile(label string) bool {
+	return strings.HasSuffix(label, " (enforce)") && !strings.HasPrefix(label, "unprivileged_userns")
 }
 
 // explainProc does the same for mounting /proc, which the kernel refuses where parts of the present
@@ -257,8 +266,10 @@ func notPermitted(remedy, reason string, err error) error {
 }
 
 // sysctl returns the setting's value; "" if the kernel does not have it.
-func sysctl(path string) string {
-	b, err := os.ReadFile("/proc/sys/" + path)
+func sysctl(path string) string { return procFile("sys/" + path) }
+
+func procFile(path string) string {
+	b, err := os.ReadFile("/proc/" + path)
 	if err != nil {
 		return ""
 	}

@@ -28,10 +28,10 @@ func allowPingForAllGroups() bool {
 // applySysctls configures the calling thread's network namespace, which must be new and used by
 // nobody else.
 func applySysctls() error {
-	receive, send := inherited.TCPBuffers()
+	if err := inherited.SetTCPBuffers(inherited.TCPBuffers()); err != nil {
+		return err
+	}
 	settings := []setting{
-		{"ipv4/tcp_rmem", fmt.Sprintf("4096 131072 %d", receive)},
-		{"ipv4/tcp_wmem", fmt.Sprintf("4096 16384 %d", send)},
 		// IPv6 sends packets of its own accord, which would draw from the links' random streams.
 		{"ipv6/conf/all/disable_ipv6", "1"},
 		// A connection must not inherit what an earlier one learned under another fault.

@@ -2,12 +2,15 @@ package summary
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/machine/cgroupstat"
 	"github.com/reckon-bench/reckon/internal/machine/inherited"
 	"github.com/reckon-bench/reckon/internal/run/congestion"
+	"github.com/reckon-bench/reckon/internal/run/traffic"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
@@ -18,14 +21,38 @@ func inheritedNotes(p *plan.Plan, machine map[string]string) (notes []string) {
 		notes = append(notes, fmt.Sprintf("the kernel lacks the congestion control %s, so TCP used %s: "+
 			"with loss or a rate limit, other machines give other results", missing, machine[congestion.MachineKey]))
 	}
-	if environment := machine[inherited.EnvironmentKey]; environment != "" {
+	environment := machine[inherited.EnvironmentKey]
+	isLab := machine["name"] == inherited.LabName && environment == inherited.LabEnvironment
+	if environment != "" && !isLab {
 		notes = append(notes, "the run's processes inherited "+environment+" from the environment")
 	}
-	// The kernel uses about half of a buffer for its own bookkeeping.
-	buffer, err := strconv.ParseUint(machine[inherited.SendBufferKey], 10, 64)
-	if err == nil && buffer < inherited.MaxBuffer && bytesInFlight(p) > float64(buffer)/2 {
-		notes = append(notes, fmt.Sprintf("TCP's send buffer of %s may have limited this load; root gets %s",
-			flags.Size(buffer), flags.Size(inherited.MaxBuffer)))
+	// Records with this key show whether the buffer was full. For older ones it is estimated from the plan.
+	_, isSampled := machine[inherited.NetemSendBufferKey]
+	buffer := inherited.SendBuffer(machine, "")
+	mayBeFull := bytesInFlight(p) > float64(buffer)/2 // the kernel uses about half for its own bookkeeping
+	if !isSampled && buffer > 0 && buffer < inherited.MaxBuffer && mayBeFull {
+		notes = append(notes, sendBufferNote(buffer))
+	}
+	return notes
+}
+
+func sendBufferNote(bytes uint64) string {
+	return fmt.Sprintf("TCP's send buffer of %s may have limited this load; root gets %s",
+		flags.Size(bytes), flags.Size(inherited.MaxBuffer))
+}
+
+// limitNotes names the limits that the record shows to be reached by accident, or not reached as planned.
+func (r reading) limitNotes() (notes []string) {
+	for _, e := range r.H.Events {
+		note := ""
+		if bytes := traffic.FullBuffer(e); bytes > 0 {
+			note = sendBufferNote(bytes)
+		} else if e.Kind == cgroupstat.UnreachedKind {
+			note = fmt.Sprintf("%s never reached the limit that starve set on its %s", e.Subject, e.Detail)
+		}
+		if note != "" && !slices.Contains(notes, note) {
+			notes = append(notes, note)
+		}
 	}
 	return notes
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/launch"
 	"github.com/reckon-bench/reckon/internal/command/screen"
+	"github.com/reckon-bench/reckon/internal/machine/inherited"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/child"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -171,9 +172,8 @@ func newMachine(ctx context.Context, p *plan.Plan, o Options) (m vm.Machine, err
 	}
 	m = vm.Machine{
 		Kernel: kernel, Program: self, Memory: o.Memory, Seed: p.Options.Seed,
-		Args: guestArgs(p, o.KeepData),
-		// Collecting garbage a quarter as often saves a tenth of the time: the CPU is emulated.
-		Env:    []string{"RECKON_MACHINE=lab", "GOGC=400"},
+		Args:   guestArgs(p, o.KeepData),
+		Env:    []string{"RECKON_MACHINE=" + inherited.LabName, inherited.LabEnvironment},
 		Stdout: io.Discard, Stderr: os.Stderr, Answers: os.Stdout,
 		States: kernel.States,
 	}

@@ -50,7 +50,7 @@ func checkCongestionControl(p *plan.Plan) error {
 	if !slices.Contains(p.Given, congestion.Flag) || !congestion.Missing(name) {
 		return nil
 	}
-	return fmt.Errorf("--%s %s: the kernel does not have it; use one of %s, or load it with modprobe tcp_%[2]s",
+	return fmt.Errorf("--%s %s: the kernel does not have it; use one of %s, or load it with sudo modprobe tcp_%[2]s",
 		congestion.Flag, name, strings.Join(append(congestion.Loaded(), congestion.Host), ", "))
 }
 

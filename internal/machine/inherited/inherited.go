@@ -11,7 +11,16 @@ import (
 const (
 	EnvironmentKey = "environment"
 	SendBufferKey  = "tcp_send_buffer" // in bytes
-	QuotaKey       = "cpu_quota"       // in cores; the samples of the machine's noise have it too
+	// NetemSendBufferKey replaces SendBufferKey if the run took netem. It is absent if both are equal.
+	NetemSendBufferKey = "tcp_send_buffer_with_netem"
+	QuotaKey           = "cpu_quota" // in cores; the samples of the machine's noise have it too
+)
+
+// The lab gives its machine this name, and its runs this environment. Collecting garbage a quarter as often saves a
+// tenth of the time, because the CPU is emulated.
+const (
+	LabName        = "lab"
+	LabEnvironment = "GOGC=400"
 )
 
 // tuningPrefixes match the variables that change how Go's runtime, gRPC or etcd's failpoints behave. ETCD_* is not

@@ -18,6 +18,8 @@ const (
 	unsentSuffix        = " unsent"
 	segmentsSuffix      = " segments"
 	retransmittedSuffix = " retransmitted"
+
+	fullBufferKey = "full_send_buffer" // has the FullBuffer of any path
 )
 
 // Sockets is the state of the TCP sockets that send on one path.
@@ -25,12 +27,16 @@ type Sockets struct {
 	Unsent        uint64 // bytes that were written to them, and have not been sent once
 	Segments      uint64 // segments with data that they sent since the previous sample, with retransmissions
 	Retransmitted uint64 // those of Segments that were retransmissions
+	FullBuffer    uint64 // the bytes of a send buffer below root's, if it held one of them back since then
 }
 
 // NewBacklog returns the event for the state of the paths' sockets.
 func NewBacklog(at time.Duration, paths map[link.Path]Sockets) history.Event {
 	e := history.Event{At: at, Kind: BacklogKind, Data: map[string]float64{}}
 	for path, s := range paths {
+		if s.FullBuffer > 0 {
+			e.Data[fullBufferKey] = float64(s.FullBuffer)
+		}
 		if s.Unsent > 0 {
 			name := path.String()
 			e.Data[name+unsentSuffix] = float64(s.Unsent)
@@ -39,6 +45,14 @@ func NewBacklog(at time.Duration, paths map[link.Path]Sockets) history.Event {
 		}
 	}
 	return e
+}
+
+// FullBuffer returns the bytes of the small send buffer that the event shows to be full, or 0.
+func FullBuffer(e history.Event) uint64 {
+	if e.Kind != BacklogKind {
+		return 0
+	}
+	return uint64(max(0, e.Data[fullBufferKey]))
 }
 
 // readBacklog is the inverse of NewBacklog.

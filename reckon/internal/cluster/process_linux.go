@@ -7,6 +7,7 @@ import (
 	"slices"
 	"syscall"
 
+	"github.com/reckon-bench/reckon/internal/machine/cgroupstat"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/cgroup"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -67,8 +68,9 @@ func (n *node) watch(p *host.Process) {
 		return
 	}
 	n.killed = true
+	groups := n.groups
 	n.mu.Unlock()
-	n.recordExit(p)
+	n.recordExit(p, groups)
 	if n.activeFaults.Load() == 0 && n.faultExplainsExit() && !n.cluster.Monitor.Over() {
 		_ = n.ensureStarted() // if this fails, the run finds that the node does not recover
 	}
@@ -86,11 +88,14 @@ type StartError struct {
 	Member, Reason string
 }
 
-// recordExit records that the process has exited by itself.
-func (n *node) recordExit(p *host.Process) {
+// recordExit records that the process has exited by itself, in the control groups with these files.
+func (n *node) recordExit(p *host.Process, groups cgroupstat.Group) {
 	c := n.cluster
 	if n.faultExplainsExit() {
 		why := fmt.Errorf("%v, after: %s", p.State(), n.log.Complaint()) // reads the log, so before the clock
+		if w, _ := p.State().Sys().(syscall.WaitStatus); w.Signal() == syscall.SIGKILL && groups.OutOfMemory() {
+			why = errors.New("out of memory, and killed by the kernel")
+		}
 		c.record(c.Monitor.Exited(c.Clock.Now(), n.Name(), why))
 		return
 	}
@@ -131,7 +136,7 @@ func (n *node) shutDown() {
 	n.killed = true
 	_ = n.process.Kill() // the end of the process tree ends it in any case
 	if !recorded && n.hasExited() && !endedExternally(n.process.State()) {
-		n.recordExit(n.process)
+		n.recordExit(n.process, n.groups)
 	}
 }
 

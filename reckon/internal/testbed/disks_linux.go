@@ -8,10 +8,12 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/reckon-bench/reckon/internal/machine/cgroupstat"
 	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/cgroup"
 	"github.com/reckon-bench/reckon/reckon/disk"
+	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lastwords"
 	"github.com/reckon-bench/reckon/reckon/limits"
 	"github.com/reckon-bench/reckon/reckon/seed"
@@ -130,6 +132,12 @@ func (t *Testbed) starve(
 	}
 	return func() (string, error) {
 		report, err := group.Kept()
+		disk := fmt.Sprintf("%d:%d", unix.Major(device.Dev), unix.Minor(device.Dev))
+		if files := group.Files(); files != nil { // otherwise this is a retry
+			for _, resource := range cgroupstat.Group(files).Unreached(l, disk) {
+				t.Event(history.Event{Kind: cgroupstat.UnreachedKind, Subject: member, Detail: resource})
+			}
+		}
 		lastPID, leaveErr := setCgroups(nil, true)
 		if lastPID != 0 && group.Lacks(lastPID) {
 			err = errors.Join(err,

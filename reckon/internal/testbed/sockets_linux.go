@@ -8,9 +8,25 @@ import (
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
 
+	"github.com/reckon-bench/reckon/internal/machine/inherited"
 	"github.com/reckon-bench/reckon/internal/run/traffic"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
+
+// setTCPBuffers gives the hosts the largest buffers under netem. Other fabrics keep those of a new host.
+func (t *Testbed) setTCPBuffers() error {
+	if t.Fabric.Name != "netem" {
+		_, t.sendBuffer = inherited.TCPBuffers()
+		return nil
+	}
+	t.sendBuffer = inherited.MaxBuffer
+	for _, h := range t.Hosts {
+		if err := h.Do(func() error { return inherited.SetTCPBuffers(t.sendBuffer, t.sendBuffer) }); err != nil {
+			return err
+		}
+	}
+	return nil
+}
 
 // deadTimeouts is how many retransmission timeouts in a row show that a connection carries nothing, for example because
 // a fault drops it. Its bytes are lost rather than slow.
@@ -21,7 +37,9 @@ const deadTimeouts = 2
 type socketSampler struct {
 	handles map[string]*netlink.Handle // by host
 	names   map[netip.Addr]string      // of the hosts
-	last    map[socketID]segmentCounts
+	last    map[socketID]socketCounters
+
+	smallBuffer uint64 // the limit of the send buffers if it is less than root's; otherwise 0
 }
 
 type socketID struct {
@@ -29,12 +47,17 @@ type socketID struct {
 	cookie [2]uint32
 }
 
-// segmentCounts are a socket's counters, which wrap around.
-type segmentCounts struct{ sent, retransmitted uint32 }
+type socketCounters struct {
+	sent, retransmitted uint32 // segments; these wrap around
+	bufferLimited       uint64 // microseconds in which only its full send buffer kept the socket from sending
+}
 
 // newSocketSampler opens a netlink socket on every host. It fails if the kernel lacks sock_diag.
 func (t *Testbed) newSocketSampler() (*socketSampler, error) {
 	s := &socketSampler{handles: map[string]*netlink.Handle{}, names: map[netip.Addr]string{}}
+	if t.sendBuffer < inherited.MaxBuffer {
+		s.smallBuffer = uint64(t.sendBuffer)
+	}
 	for _, h := range t.Plan.Hosts {
 		s.names[h.Addr] = h.Name
 		err := t.Hosts[h.Name].Do(func() error {
@@ -60,7 +83,7 @@ func (s *socketSampler) close() {
 
 // sample returns the state of the sockets on each path between two hosts.
 func (s *socketSampler) sample() (map[link.Path]traffic.Sockets, error) {
-	paths, counts := map[link.Path]traffic.Sockets{}, make(map[socketID]segmentCounts, len(s.last))
+	paths, counts := map[link.Path]traffic.Sockets{}, make(map[socketID]socketCounters, len(s.last))
 	for from, handle := range s.handles {
 		sockets, err := listSockets(handle)
 		if err != nil {
@@ -74,13 +97,16 @@ func (s *socketSampler) sample() (map[link.Path]traffic.Sockets, error) {
 				continue
 			}
 			id, path := socketID{from, socket.InetDiagMsg.ID.Cookie}, link.Path{From: from, To: to}
-			counts[id] = segmentCounts{info.Data_segs_out, info.Total_retrans}
+			counts[id] = socketCounters{info.Data_segs_out, info.Total_retrans, info.Sndbuf_limited}
 			sum := paths[path]
 			if info.Retransmits < deadTimeouts {
 				sum.Unsent += uint64(info.Notsent_bytes)
 			}
 			sum.Segments += uint64(counts[id].sent - s.last[id].sent)
 			sum.Retransmitted += uint64(counts[id].retransmitted - s.last[id].retransmitted)
+			if counts[id].bufferLimited > s.last[id].bufferLimited {
+				sum.FullBuffer = s.smallBuffer
+			}
 			paths[path] = sum
 		}
 	}

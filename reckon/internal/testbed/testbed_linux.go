@@ -46,6 +46,7 @@ type Testbed struct {
 	captured *capture.Capture // of the whole run; nil without --pcap
 
 	congestionControl string // of the hosts' routes; "" if they use the machine's
+	sendBuffer        int    // the limit of the hosts' TCP send buffers, in bytes
 
 	life       context.Context // of the samplers
 	stop       context.CancelFunc
@@ -90,7 +91,7 @@ func (t *Testbed) Build(ctx context.Context) (err error) {
 		t.Hosts[h.Name()] = h
 		ports = append(ports, h.Port())
 	}
-	if err := t.setCongestionControl(); err != nil {
+	if err := errors.Join(t.setCongestionControl(), t.setTCPBuffers()); err != nil {
 		return err
 	}
 	if err := t.Fabric.Attach(ctx, ports); err != nil {
