@@ -70,12 +70,16 @@ func continueMatrices(t *testing.T, dir string) {
 	if all.Simulated {
 		reckon(unfinished, "matrix", "--resume", "all", "--within", "1ns")
 		second := wantCells("all", all.Cells, 2).InOrder()[1]
+		tcp := "host"
+		if all.Basis != nil { // the releases that record their defaults use CUBIC
+			tcp = "cubic"
+		}
 		run, err := results.Open(filepath.Join(dir, "all", index.CellsDir, second.Name))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if plan, err := run.ReadPlan(); err != nil || !slices.Equal(plan.Flags["congestion-control"], []string{"host"}) {
-			t.Errorf("got --congestion-control %q and %v, want host", plan.Flags["congestion-control"], err)
+		if plan, err := run.ReadPlan(); err != nil || !slices.Equal(plan.Flags["congestion-control"], []string{tcp}) {
+			t.Errorf("got --congestion-control %q and %v, want %s", plan.Flags["congestion-control"], err, tcp)
 		}
 	} else { // the release had no simulated matrices
 		reckon(0, "matrix", "--resume", "all", "--dry-run")

@@ -139,17 +139,24 @@ func exceptions(t *testing.T) map[string]string {
 	return all
 }
 
-// comparePackages compares the Go packages that users can import with those of the last release.
-func comparePackages(t *testing.T) {
-	record, err := filepath.Abs(filepath.Join(surfaceDir, "packages.zip"))
+// lastRelease returns the commit of the newest release.
+func lastRelease(t *testing.T) string {
+	t.Helper()
+	const list = "../../scripts/release/verdicts.txt"
+	text, err := os.ReadFile(list)
 	if err != nil {
 		t.Fatal(err)
 	}
-	args := []string{"run", ".", record}
-	if *update {
-		args = []string{"run", ".", "-write", record}
+	first := regexp.MustCompile(`(?m)^release (\w+)$`).FindSubmatch(text)
+	if first == nil {
+		t.Fatalf("%s names no release", list)
 	}
-	cmd := exec.Command("go", args...)
+	return string(first[1])
+}
+
+// comparePackages compares the Go packages that users can import with those of the last release.
+func comparePackages(t *testing.T) {
+	cmd := exec.Command("go", "run", ".", lastRelease(t))
 	cmd.Dir = filepath.Join(surfaceDir, "apidiff")
 	var stderr bytes.Buffer
 	cmd.Stderr = &stderr

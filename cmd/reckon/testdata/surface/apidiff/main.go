@@ -1,28 +1,24 @@
 // Apidiff prints what became incompatible in the Go packages that users can import: one line for each
 // identifier, its package's path, a tab, and what changed.
 //
-//	go run . RECORD          compare the working tree's packages with the record
-//	go run . -write RECORD   record the packages of the working tree
-//	go run . -write RECORD PACKAGE...   record only these, and keep the rest of the record
+//	go run . COMMIT   compare the working tree's packages with those of the commit
 //
 // It is a module of its own, so that reckon does not depend on what it needs.
 package main
 
 import (
-	"archive/zip"
-	"bytes"
 	"errors"
 	"flag"
 	"fmt"
-	"go/token"
 	"go/types"
 	"maps"
 	"os"
+	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 
 	"golang.org/x/exp/apidiff"
-	"golang.org/x/tools/go/gcexportdata"
 	"golang.org/x/tools/go/packages"
 )
 
@@ -32,47 +28,53 @@ const module = "github.com/reckon-bench/reckon/"
 var programDirs = []string{"cmd", "scripts", "examples", "deploy"}
 
 func main() {
-	write := flag.Bool("write", false, "record the packages instead")
 	root := flag.String("C", "../../../../..", "reckon's source")
 	flag.Parse()
-	if err := run(*root, flag.Arg(0), *write, flag.Args()[min(1, flag.NArg()):]); err != nil {
+	if err := run(*root, flag.Arg(0)); err != nil {
 		fmt.Fprintln(os.Stderr, "apidiff:", err)
 		os.Exit(1)
 	}
 }
 
-func run(root, record string, write bool, only []string) error {
-	fset := token.NewFileSet()
-	now, err := load(fset, root)
+func run(root, commit string) error {
+	old, err := loadCommit(root, commit)
 	if err != nil {
 		return err
 	}
-	if write && len(only) > 0 {
-		return update(record, fset, now, only)
-	}
-	if write {
-		return save(record, fset, now)
-	}
-	old, err := open(record)
+	now, err := load(root)
 	if err != nil {
 		return err
 	}
-	if len(old) == 0 {
-		return fmt.Errorf("%s has no packages", record)
-	}
-	for _, was := range old {
-		is := now[was.Path()]
-		if is == nil {
-			fmt.Printf("%s\tremoved\n", strings.TrimPrefix(was.Path(), module))
+	for _, path := range slices.Sorted(maps.Keys(old)) {
+		short := strings.TrimPrefix(path, module)
+		if now[path] == nil {
+			fmt.Printf("%s\tremoved\n", short)
 			continue
 		}
-		for _, c := range apidiff.Changes(was, is).Changes {
+		for _, c := range apidiff.Changes(old[path], now[path]).Changes {
 			if name, what, _ := strings.Cut(c.Message, ": "); !c.Compatible {
-				fmt.Printf("%s.%s\t%s\n", strings.TrimPrefix(was.Path(), module), name, strings.Join(strings.Fields(what), " "))
+				fmt.Printf("%s.%s\t%s\n", short, name, strings.Join(strings.Fields(what), " "))
 			}
 		}
 	}
 	return nil
+}
+
+// loadCommit returns the importable packages of a commit of the repository in root.
+func loadCommit(root, commit string) (map[string]*types.Package, error) {
+	dir, err := os.MkdirTemp("", "apidiff")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(dir)
+	archive := filepath.Join(dir, "source.tar")
+	if out, err := exec.Command("git", "-C", root, "archive", "-o", archive, commit).CombinedOutput(); err != nil {
+		return nil, fmt.Errorf("read %q (a shallow clone needs git fetch --unshallow): %w: %s", commit, err, out)
+	}
+	if out, err := exec.Command("tar", "-xf", archive, "-C", dir).CombinedOutput(); err != nil {
+		return nil, fmt.Errorf("unpack %s: %w: %s", commit, err, out)
+	}
+	return load(dir)
 }
 
 // importablePaths returns the paths of the packages in root that another module can import.
@@ -93,12 +95,17 @@ func importablePaths(root string) ([]string, error) {
 }
 
 // load returns the importable packages of the source in root, by their paths.
-func load(fset *token.FileSet, root string) (map[string]*types.Package, error) {
+func load(root string) (map[string]*types.Package, error) {
 	paths, err := importablePaths(root)
 	if err != nil {
 		return nil, err
 	}
-	all, err := packages.Load(&packages.Config{Fset: fset, Dir: root, Mode: packages.NeedName | packages.NeedTypes}, paths...)
+	if len(paths) == 0 {
+		return nil, errors.New("no importable packages in " + root)
+	}
+	// With NeedDeps, types come from the source, which is quicker than compiling it.
+	const mode = packages.NeedName | packages.NeedTypes | packages.NeedImports | packages.NeedDeps
+	all, err := packages.Load(&packages.Config{Dir: root, Mode: mode}, paths...)
 	if err != nil {
 		return nil, err
 	}
@@ -110,78 +117,4 @@ func load(fset *token.FileSet, root string) (map[string]*types.Package, error) {
 		found[p.PkgPath] = p.Types
 	}
 	return found, nil
-}
-
-// save writes a zip archive with the export data of each package.
-func save(record string, fset *token.FileSet, all map[string]*types.Package) error {
-	f, err := os.Create(record)
-	if err != nil {
-		return err
-	}
-	z := zip.NewWriter(f)
-	for _, p := range slices.Sorted(maps.Keys(all)) {
-		w, err := z.Create(strings.TrimPrefix(p, module))
-		if err != nil {
-			return err
-		}
-		if err := gcexportdata.Write(w, fset, all[p]); err != nil {
-			return fmt.Errorf("record %s: %w", p, err)
-		}
-	}
-	return errors.Join(z.Close(), f.Close())
-}
-
-// update replaces or adds the named packages in the record, and copies the others.
-func update(record string, fset *token.FileSet, all map[string]*types.Package, names []string) error {
-	old, err := zip.OpenReader(record)
-	if err != nil {
-		return err
-	}
-	defer old.Close()
-	var b bytes.Buffer
-	z := zip.NewWriter(&b)
-	for _, entry := range old.File {
-		if slices.Contains(names, entry.Name) {
-			continue
-		}
-		if err := z.Copy(entry); err != nil {
-			return err
-		}
-	}
-	for _, name := range names {
-		if all[module+name] == nil {
-			return fmt.Errorf("%s is not an importable package", name)
-		}
-		w, err := z.Create(name)
-		if err != nil {
-			return err
-		}
-		if err := gcexportdata.Write(w, fset, all[module+name]); err != nil {
-			return fmt.Errorf("record %s: %w", name, err)
-		}
-	}
-	if err := z.Close(); err != nil {
-		return err
-	}
-	return os.WriteFile(record, b.Bytes(), 0o666)
-}
-
-func open(record string) (all []*types.Package, err error) {
-	z, err := zip.OpenReader(record)
-	if err != nil {
-		return nil, err
-	}
-	defer z.Close()
-	for _, entry := range z.File {
-		r, err := entry.Open()
-		if err != nil {
-			return nil, err
-		}
-		p, err := gcexportdata.Read(r, token.NewFileSet(), map[string]*types.Package{}, module+entry.Name)
-		if err != nil {
-			return nil, fmt.Errorf("read %s of %s: %w", entry.Name, record, err)
-		}
-		all = append(all, p)
-	}
-	return all, nil
 }
