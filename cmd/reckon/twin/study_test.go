@@ -20,7 +20,7 @@ func TestStudyCoversBuiltInEtcd(t *testing.T) {
 		t.Fatalf("%s names no version of etcd", study)
 	}
 	if builtIn := provenance.Versions()["etcd_built_in"]; string(measured[1]) != builtIn {
-		t.Errorf("%s was measured with etcd %s, but %s is built in; run scripts/studies/twin/run DIR, and update it",
+		t.Errorf("%s was measured with etcd %s, but %s is built in; run scripts/studies/twin/record DIR, and update it",
 			study, measured[1], builtIn)
 	}
 }

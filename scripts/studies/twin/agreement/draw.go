@@ -13,14 +13,14 @@ type line struct{ name, args string }
 
 // The sets of lines.
 const (
-	mainSet    = "main"
-	heldOutSet = "new" // first compared when the model and its warnings were finished
+	tuningSet  = "tuning"   // showed what the model lacked, and decided its warnings
+	heldOutSet = "held-out" // first compared when the model and its warnings were finished
 	lossSet    = "loss"
 )
 
 // allLines returns the lines of all sets.
 func allLines() []line {
-	all := append(drawLines(mainSet, 1, 24), drawLines(heldOutSet, 3, 12)...)
+	all := append(drawLines(tuningSet, 1, 24), drawLines(heldOutSet, 3, 12)...)
 	for _, loss := range []int{5, 10} { // as in examples/link-loss.yaml
 		for _, nodes := range []int{3, 5} {
 			all = append(all, line{

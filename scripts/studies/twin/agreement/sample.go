@@ -97,10 +97,15 @@ const (
 
 // differences returns the measures in which the simulated median disagrees with the real runs. A median within the
 // range of the real runs always agrees.
-func differences(measured, simulated *sample) (names []string) {
+func differences(measured, simulated *sample) []string {
+	return compareMedians(measured, simulated, true)
+}
+
+// compareMedians returns the measures whose medians differ by more than their tolerances.
+func compareMedians(measured, simulated *sample, acceptRange bool) (names []string) {
 	check := func(name string, got, want []float64, near func(got, want float64) bool) {
 		m := median(got)
-		inRange := slices.Min(want) <= m && m <= slices.Max(want)
+		inRange := acceptRange && slices.Min(want) <= m && m <= slices.Max(want)
 		if !inRange && !near(m, median(want)) {
 			names = append(names, name)
 		}
