@@ -48,8 +48,8 @@ func (w *wan) bind(fs *pflag.FlagSet) {
 	flags.ChoiceVar(fs, &w.unit, "wan-unit", "", []string{roundTrips, oneWay},
 		"whether the times in --wan-matrix are round trips or one-way, overriding its first cell")
 	fs.StringSliceVar(&w.places, "wan-regions", nil,
-		"the region of each node, such as dc1,dc1,dc2. This also sets the number of nodes. Regions that the "+
-			"matrix lacks are --link-latency apart (default: the matrix's regions in order)")
+		"the region of each node, such as dc1,dc1,dc2. This also sets the number of nodes. If all names are "+
+			"your own, they are --link-latency apart (default: the matrix's regions in order)")
 	fs.StringSliceVar(&w.clientRegions, "client-regions", nil, "the regions that have clients (default: all)")
 	flags.BoolVar(fs, &w.spread, "spread-clients", false,
 		"put c1, c2, ... into the regions in turn; --compose turns this on, so that replicas are in different regions")

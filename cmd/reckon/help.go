@@ -13,6 +13,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/screen"
 	"github.com/reckon-bench/reckon/internal/command/words"
 	"github.com/reckon-bench/reckon/internal/run/ability"
+	"github.com/reckon-bench/reckon/internal/run/trait"
 	"github.com/reckon-bench/reckon/internal/syntax/flagalias"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/parts"
@@ -103,6 +104,12 @@ func describe(out io.Writer, w words.Word) string {
 	texts := []string{w.Doc}
 	if len(w.Forms) > 0 {
 		texts = append(texts, "To run a different one: "+strings.Join(w.Forms, " or "))
+	}
+	if isFault(w) && trait.Has(w.Name, trait.Instant) {
+		texts = append(texts, "It is instant, so nothing happens when --fault-for ends.")
+	}
+	if len(w.Draws) > 0 {
+		texts = append(texts, "It draws from: "+strings.Join(w.Draws, ", "))
 	}
 	if w.Source != "" {
 		texts = append(texts, "Source: "+w.Source)
@@ -317,9 +324,9 @@ func overview(root *cobra.Command, all bool) string {
 	return b.String() + "\n" + exitStatuses
 }
 
-const exitStatuses = `Exit status: 0 valid; 1 invalid (the store violated a guarantee) or a --threshold missed; 2 wrong usage, or a
-machine that cannot run it (nothing was started); 3 inconclusive (reckon itself misbehaved, or the machine was
-too busy); 4 unknown. compare ends with 0 unless --fail-on regression finds one; kibishii has its own (reckon kibishii -h).
+const exitStatuses = `Exit status: 0 valid; 1 invalid (the store violated a guarantee) or a --threshold missed; 2 wrong usage, a
+machine that cannot run it, or a node or application that did not start; 3 inconclusive (reckon misbehaved, or the
+machine was too busy); 4 unknown. compare ends with 0 unless --fail-on regression finds one; kibishii has its own.
 `
 
 // newHelp returns the command help, which also explains the arguments of a run.

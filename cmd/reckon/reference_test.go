@@ -108,7 +108,14 @@ func withoutRepeatedUsage(f *pflag.Flag, links *pflag.FlagSet) *pflag.Flag {
 		return f
 	}
 	short := *f
-	short.Usage = "adds to --" + same.Name
+	switch name {
+	case "mtu", "rate":
+		short.Usage = "as --" + same.Name + "; the lower one applies"
+	case "burst", "jitter":
+		short.Usage = "as --" + same.Name + ", for a link that has none"
+	default:
+		short.Usage = "adds to --" + same.Name
+	}
 	return &short
 }
 

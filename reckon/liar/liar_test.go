@@ -273,8 +273,8 @@ func TestTable(t *testing.T) {
 	}
 	var b strings.Builder
 	b.WriteString(table.String())
-	fmt.Fprintf(&b, "\n%d runs a cell. None of %d runs without a lie was called invalid. Measured on %s, %d cores.\n",
-		*runs, *runs*len(rates), time.Now().Format(time.DateOnly), runtime.NumCPU())
+	fmt.Fprintf(&b, "\n%d runs a cell. None of %d runs without a lie was called invalid. Measured on %d cores.\n",
+		*runs, *runs*len(rates), runtime.NumCPU())
 	page, err := os.ReadFile(tableFile)
 	must(t, err)
 	before, rest, found := strings.Cut(string(page), "<!-- liars -->\n")

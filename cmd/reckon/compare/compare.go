@@ -62,7 +62,7 @@ func (c *compareOptions) bind(fs *pflag.FlagSet) {
 	fs.BoolVar(&c.dryRun, "dry-run", false, "with --run: say how many runs there would be, how many are needed, and how long they take")
 	fs.IntVar(&c.retry, "retry-harness", series.Usual, "with --run: how often to repeat an inconclusive run")
 	fs.StringSliceVar(&c.measures, "measure", nil, "the primary measure, such as ttr or \"failed passes\" "+
-		"(reckon list measures): it is corrected for no other; repeatable")
+		"(reckon list measures): its p-value is not corrected for the other measures; repeatable")
 	fs.StringVar(&c.failOn, "fail-on", "", "regression: exit status 1 if a measure is worse in B than in A "+
 		"(with --measure, if a primary one is), or if B violates guarantees that A keeps; "+
 		"4 if there are too few runs to tell")
@@ -89,8 +89,8 @@ throughput, leader changes): the medians of A and of B, their difference with a 
 the P value of Mann and Whitney's test, corrected by Holm's method, and whether B is better or worse.
 Measures of the time before the fault are controls, and corrected apart.
 
-A and B are directories of runs, or directories that hold runs, such as a matrix's. Each side must be of
-one plan, or of the same plans as the other; both may differ in one thing, which is what is compared.`,
+A and B are directories of runs, or directories that hold runs, such as a matrix's. Both sides need the
+same configurations, apart from one setting, which is what is compared.`,
 		Example: `  reckon compare runs/old-* -- runs/new-*
   reckon compare runs/matrix-3.5 runs/matrix-3.6
   reckon compare --run etcd etcd-no-pre-vote simple uniform leader --repeats 20 --duration 30s

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/parts"
 )
@@ -19,7 +20,8 @@ type Word struct {
 	Aliases    []string
 	Forms      []string // ways to write it with an argument
 	Doc        string
-	Source     string // where the idea comes from
+	Source     string   // where the idea comes from
+	Draws      []string // the faults that it draws from
 	Flags      *pflag.FlagSet
 }
 
@@ -33,7 +35,11 @@ func wordsOf[T any](c *reckon.Catalogue[T]) (all []Word) {
 		fs := pflag.NewFlagSet(w.Name, pflag.ContinueOnError)
 		word := Word{Kind: c.Kind, Name: w.Name, Aliases: w.Aliases, Forms: w.Forms(), Doc: w.Doc, Flags: fs}
 		word.Source = w.Source
-		if x, ok := any(w.New(fs)).(reckon.Confined); ok {
+		part := any(w.New(fs))
+		if x, ok := part.(ability.Drawer); ok {
+			word.Draws = x.Candidates()
+		}
+		if x, ok := part.(reckon.Confined); ok {
 			word.Doc += fmt.Sprintf(" (%s clusters only)", x.Only())
 		}
 		all = append(all, word)

@@ -63,7 +63,8 @@ const NotOfTheRun = "not of the run"
 
 // Bind declares the flags.
 func (o *Options) Bind(fs *pflag.FlagSet) {
-	fs.Uint64Var(&o.Runs, "runs", 1, "how many seeds to simulate, from --seed on, on all cores")
+	fs.Uint64Var(&o.Runs, "runs", 1, "how many seeds to simulate, from --seed on, on all cores; "+
+		"several runs are not saved, except one that --break stops at")
 	fs.BoolVar(&o.Stop, "break", false, "with --runs: stop at the first run that is not valid, and leave its directory")
 	fs.StringVar(&o.BreakAt, "break-at", "", "stop there and show a prompt, or run the commands of a script on standard input: at an event of the simulation (its number), a time since the beginning of the load (12.5s), an event of the record (fault, leads:2), or where something became invalid (invalid)")
 	fs.StringVar(&o.Shrink, "shrink", "", "reduce the first run that is invalid to a minimal scenario, for at most a minute, and leave it in this directory with a drawing")

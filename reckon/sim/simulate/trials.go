@@ -209,16 +209,16 @@ func (y *trialTally) print(out io.Writer, t *trials, runs uint64) {
 	fmt.Fprintf(out, "%d seeds from %d: %d failed\n", runs, t.Seed, len(y.failed))
 	fmt.Fprintf(out, "  simulated %v in %v: %.1f seeds a second, %.0f times real time, %.0f events a second\n",
 		y.virtual.Round(time.Second), took.Round(time.Millisecond), float64(runs)/took.Seconds(), y.virtual.Seconds()/took.Seconds(), float64(y.events)/took.Seconds())
-	var seeds []uint64
-	for seed := range y.failed {
-		seeds = append(seeds, seed)
-	}
-	slices.Sort(seeds)
+	seeds := slices.Sorted(maps.Keys(y.failed))
 	for _, seed := range seeds[:min(shown, len(seeds))] {
 		fmt.Fprintf(out, "  %s\n    again: %s\n", firstLine(y.failed[seed].Error()), t.command(seed, y.digests[seed]))
 	}
 	if len(seeds) > 0 {
-		fmt.Fprintf(out, "  by name: %v\n", y.names)
+		var counts []string
+		for _, name := range slices.Sorted(maps.Keys(y.names)) {
+			counts = append(counts, fmt.Sprint(name, " ", y.names[name]))
+		}
+		fmt.Fprintf(out, "  by name: %s\n", strings.Join(counts, ", "))
 	} else if runs >= 10 { // fewer say nothing
 		fmt.Fprintf(out, "  none failed, which leaves a probability of at most %.2g %% that a seed does (at 95 %%)\n", leftOpen(int(runs)))
 	}

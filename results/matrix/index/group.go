@@ -37,6 +37,8 @@ func (x *Index) Groups() (all []*Group) {
 type Measure func(m *Metrics) (ms float64, ok bool)
 
 // Named returns the measure of that name, as reckon list measures prints it. It must be a time.
+//
+// Deprecated: Use package measure, which defines all measures.
 func Named(name string) Measure {
 	return func(m *Metrics) (ms float64, ok bool) {
 		if m == nil {
@@ -48,20 +50,30 @@ func Named(name string) Measure {
 }
 
 // Recovery returns the slowest recovery from a fault.
+//
+// Deprecated: Use package measure, which defines all measures.
 func Recovery(m *Metrics) (ms float64, ok bool) { return number(m.TTR, m.Censored) }
 
 // Outage returns the longest outage of all clients together.
+//
+// Deprecated: Use package measure, which defines all measures.
 func Outage(m *Metrics) (ms float64, ok bool) { return number(m.Unavailability, m.Lasted) }
 
 // Part returns the longest outage of any part.
+//
+// Deprecated: Use package measure, which defines all measures.
 func Part(m *Metrics) (ms float64, ok bool) { return number(m.Part, m.PartLasted) }
 
 // Median returns the median latency of the whole load.
+//
+// Deprecated: Use package measure, which defines all measures.
 func Median(m *Metrics) (ms float64, ok bool) {
 	return tail(m, func(t *Tails) float64 { return t.P50 })
 }
 
 // P99 returns the 99th percentile of latency of the whole load.
+//
+// Deprecated: Use package measure, which defines all measures.
 func P99(m *Metrics) (ms float64, ok bool) { return tail(m, func(t *Tails) float64 { return t.P99 }) }
 
 func number(x *float64, never bool) (ms float64, ok bool) {

@@ -177,7 +177,7 @@ func TestTheDocumentListsAllFaces(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	table := markdown.NewTable("face", "example", "")
+	table := markdown.NewTable("command", "example", "")
 	for _, f := range face.Faces() {
 		table.AddRow(markdown.Code(strings.TrimSpace(f.Name+" "+f.Args)), markdown.Code(f.Example), f.Doc)
 	}
