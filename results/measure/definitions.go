@@ -15,8 +15,10 @@ func redefinedIn9(m Measure, o Outcome) bool {
 	switch m.Whole().Name {
 	case "throughput during", "goodput during", "tcp backlog":
 		return len(o.Strikes) > 0
-	case "busiest link", "slowest disk":
+	case "busiest link":
 		return len(o.Strikes) > 1
+	case "slowest disk": // the samples at the ends of a phase count less
+		return true
 	}
 	return false
 }

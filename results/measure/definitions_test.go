@@ -123,7 +123,7 @@ func TestDefinitions8ChangeOnlyWhatTheyCorrect(t *testing.T) {
 
 func TestDefinitions9ChangeOnlyWhatTheyCorrect(t *testing.T) {
 	for name, fromInjections := range map[string]int{ // 3 stands for never
-		"throughput during": 1, "goodput{node=n1} during": 1, "tcp backlog": 1, "busiest link": 2, "slowest disk": 2,
+		"throughput during": 1, "goodput{node=n1} during": 1, "tcp backlog": 1, "busiest link": 2, "slowest disk": 0,
 		"throughput": 3, "throughput before": 3, "p99 during": 3, "outage": 3,
 	} {
 		m, err := Find(name)
