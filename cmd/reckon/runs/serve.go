@@ -14,6 +14,7 @@ import (
 	"os/signal"
 	"strconv"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
 
@@ -72,7 +73,10 @@ this machine. Where --listen names another address, readers need a token: the on
 			if token != "" {
 				h = requireToken(token, h)
 			}
-			return serve(l, h)
+			ctx, stop := signal.NotifyContext(context.Background(), child.Interrupts()...)
+			defer stop()
+			context.AfterFunc(ctx, stop) // a second signal ends the process at once
+			return serve(ctx, l, h)
 		},
 	}
 	c.Flags().StringVar(&listen, "listen", "127.0.0.1:8090", "the address to listen at; port 0 takes any that is free")
@@ -87,19 +91,24 @@ func publicAddress(a *net.TCPAddr) string {
 	return a.String()
 }
 
-// serve serves HTTP until the process is interrupted.
-func serve(l net.Listener, h http.Handler) error {
-	ctx, stop := signal.NotifyContext(context.Background(), child.Interrupts()...)
-	defer stop()
-	server := &http.Server{Handler: h, ReadHeaderTimeout: 10 * time.Second, MaxHeaderBytes: 64 << 10}
-	ended := make(chan error, 1)
-	go func() { ended <- server.Serve(l) }()
-	select {
-	case err := <-ended:
+// serve serves HTTP until ctx ends. It then cancels the requests and waits for them, so that they can remove their
+// temporary files.
+func serve(ctx context.Context, l net.Listener, h http.Handler) error {
+	var serving sync.RWMutex
+	defer serving.Lock()
+	tracked := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if serving.TryRLock() {
+			defer serving.RUnlock()
+			h.ServeHTTP(w, r)
+		}
+	})
+	server := &http.Server{Handler: tracked, ReadHeaderTimeout: 10 * time.Second, MaxHeaderBytes: 64 << 10}
+	defer server.Close()
+	context.AfterFunc(ctx, func() { server.Close() })
+	if err := server.Serve(l); ctx.Err() == nil {
 		return exit.Harness(err)
-	case <-ctx.Done():
-		return exit.Harness(server.Close())
 	}
+	return nil
 }
 
 // requireLocalHost refuses requests whose Host header is not localhost or a loopback address. Otherwise a foreign page

@@ -1,14 +1,47 @@
 package runs
 
 import (
+	"context"
 	"io"
 	"net"
 	"net/http"
 	"net/http/cookiejar"
 	"net/http/httptest"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"time"
+
+	"go.uber.org/goleak"
 )
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+// A request that draws a report removes its copy of the run after it was cancelled.
+func TestServeWaitsForCancelledRequests(t *testing.T) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	go func() {
+		defer interrupt()
+		if response, err := http.Get("http://" + l.Addr().String()); err == nil {
+			response.Body.Close()
+		}
+	}()
+	var cleaned atomic.Bool
+	err = serve(ctx, l, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		interrupt()
+		<-r.Context().Done()
+		time.Sleep(50 * time.Millisecond) // stands for the removal
+		cleaned.Store(true)
+	}))
+	if err != nil || !cleaned.Load() {
+		t.Errorf("got error %v and cleaned %v, want nil and true", err, cleaned.Load())
+	}
+}
 
 // Readers from elsewhere must know the token; here nobody can pretend that the page is theirs.
 func TestWhoMayRead(t *testing.T) {
