@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/moby/sys/reexec"
+	"go.uber.org/goleak"
 
 	"github.com/reckon-bench/reckon/results"
 )
@@ -49,7 +50,7 @@ func TestMain(m *testing.M) {
 	if reexec.Init() {
 		return
 	}
-	os.Exit(m.Run())
+	goleak.VerifyTestMain(m)
 }
 
 // leave makes the directory of a run, as far as a series reads it.
