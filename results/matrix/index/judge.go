@@ -21,7 +21,10 @@ const (
 // Judge returns the outcome of a cell whose run has the summary: the run's own verdict, and whether
 // it kept within its thresholds, both reversed where the cell must fail.
 func Judge(c *Cell, s results.Summary) *Outcome {
-	o := &Outcome{Run: s.Verdict, Verdict: s.Verdict, Reason: s.Reason, Metrics: metricsOf(s), Answer: s.Answer, Findings: &s.Findings, Excerpt: excerpt(s)}
+	o := &Outcome{
+		Run: s.Verdict, Verdict: s.Verdict, Reason: s.Reason, Metrics: metricsOf(s), Answer: s.Answer,
+		Findings: new(s.Findings), Excerpt: excerpt(s), // a pointer into s would keep all of it in memory
+	}
 	o.Uncounted = s.Interrupted || len(s.Harness) > 0
 	for _, r := range s.Checks {
 		o.Checks = append(o.Checks, Check{r.Name, r.Verdict.String(), r.Explanation()})
@@ -47,7 +50,7 @@ func Judge(c *Cell, s results.Summary) *Outcome {
 // hold takes the result of the thresholds into the outcome. The verdict stays as it is: it is about
 // consistency and correctness, not about times.
 func (o *Outcome) hold(t check.Result) {
-	o.Checks = append(o.Checks, Check{t.Name, t.Verdict.String(), t.Detail})
+	o.Checks = append(o.Checks, Check{Name: t.Name, Verdict: t.Verdict.String(), Detail: t.Detail})
 	o.Thresholds = map[check.Verdict]Thresholds{check.Valid: ThresholdsKept, check.Invalid: ThresholdMissed, check.Unknown: ThresholdsUnknown}[t.Verdict]
 	switch {
 	case o.Thresholds != ThresholdsKept && o.Verdict == results.StatusValid: // all else passed

@@ -74,7 +74,7 @@ type Tails struct {
 // before, during and after faults.
 func Phases() []string { return []string{"all", "before", "during", "after"} }
 
-// metricsOf returns the metrics of a run's summary.
+// metricsOf returns the metrics of a run's summary. They have copies of its numbers, so that it can be freed.
 func metricsOf(s results.Summary) *Metrics {
 	m := &Metrics{
 		Latency: map[string]*Tails{}, Ops: s.Ops, Throughput: s.Throughput.OK, LeaderChanges: s.Leaders.Changes,
@@ -88,10 +88,10 @@ func metricsOf(s results.Summary) *Metrics {
 	}
 	if acknowledged, sent := measure.From(s).Acknowledged(); sent > 0 {
 		r := float64(acknowledged) / float64(sent)
-		m.OKRatio, m.Unavailability = &r, &s.Unavailability.LongestGap
+		m.OKRatio, m.Unavailability = &r, new(s.Unavailability.LongestGap)
 	}
 	if i := slices.IndexFunc(s.Checks, func(r check.Result) bool { return r.Name == "recovers" }); i >= 0 {
-		m.Recovers = &s.Checks[i].Verdict
+		m.Recovers = new(s.Checks[i].Verdict)
 	}
 	m.parts(s)
 	m.Measures = measuresOf(s)
@@ -124,23 +124,23 @@ func (m *Metrics) parts(s results.Summary) {
 	if m.Part = m.Unavailability; m.Part != nil {
 		for _, p := range o.Parts() {
 			if p.Outage() && p.Length > *m.Part {
-				m.Part = &p.Length
+				m.Part = new(p.Length)
 			}
 		}
 	}
 	if p := results.Worst(o.Clients); p != nil {
-		m.Client = &p.Length
+		m.Client = new(p.Length)
 	}
 	if o.Reads != nil {
-		m.Reads = &o.Reads.Length
+		m.Reads = new(o.Reads.Length)
 	}
 	if o.Writes != nil {
-		m.Writes = &o.Writes.Length
+		m.Writes = new(o.Writes.Length)
 	}
 	if d := s.Degradation; d != nil {
 		m.Degraded = d.Degraded
 		if d.Good.During != nil {
-			m.GoodDuring = &d.Good.During.Ratio
+			m.GoodDuring = new(d.Good.During.Ratio)
 		}
 	}
 	for _, r := range s.Unavailability.Recoveries {
