@@ -76,6 +76,8 @@ func (d *opDecoder) fastOp(line []byte, o *Op) bool {
 			o.Value = r.value()
 		case "untold":
 			o.Unobserved = r.boolean()
+		case "lock_missed":
+			o.LockMissed = r.boolean()
 		case "delete":
 			o.Delete = r.boolean()
 		case "serializable":
@@ -115,7 +117,7 @@ func (d *opDecoder) fastOp(line []byte, o *Op) bool {
 			r.bad = true
 		}
 	})
-	o.inferVia()
+	o.parseLegacyError()
 	hasRequired := stage && kind && outcome
 	return r.readAllCleanly() && hasRequired
 }
@@ -199,9 +201,10 @@ func parseInteger(value []byte) (int64, bool) {
 	return n, true
 }
 
-// inferVia sets Via in old records, which lack it. It uses the member that answered, or the text of the error: "through
-// n2: context deadline exceeded".
-func (o *Op) inferVia() {
+// parseLegacyError sets LockMissed and Via in old records, which lack them. Via is the member that answered, or the one
+// in the text of the error: "through n2: context deadline exceeded".
+func (o *Op) parseLegacyError() {
+	o.LockMissed = o.LockMissed || (o.Lock != "" && strings.Contains(o.Error, "was not acquired"))
 	if o.Via != "" {
 		return
 	}
@@ -252,6 +255,10 @@ func (e *Event) parseLegacyDetail() {
 		}
 	}
 }
+
+// PredatesResets reports whether a simulated run's Verified event is from a release whose simulator recorded neither
+// resets nor interfaces that went down.
+func (e Event) PredatesResets() bool { return strings.HasSuffix(e.Detail, "paths do as the links say") }
 
 // parseLegacyShape sets the numbers that old records have only in Shape: "20ms ±5ms normal, loss 1%, rate 2 Mbit/s".
 // The text has four digits of a rate.

@@ -53,6 +53,7 @@ type opJSON struct {
 	Lease        int64         `json:"lease"`
 	TTL          int64         `json:"ttl"`
 	Lock         string        `json:"lock"`
+	LockMissed   bool          `json:"lock_missed"`
 	Paused       time.Duration `json:"paused"`
 	Waited       time.Duration `json:"waited"`
 	Queued       time.Duration `json:"queued"`
@@ -116,6 +117,9 @@ func (o *Op) appendExtraFields(b []byte) []byte {
 	b = appendOptionalNumber(b, `,"queued":`, int64(o.Queued))
 	b = appendOptionalNumber(b, `,"lapsed":`, int64(o.Lapsed))
 	b = appendOptionalText(b, `,"lock":`, o.Lock)
+	if o.LockMissed {
+		b = append(b, `,"lock_missed":true`...)
+	}
 	if o.Txn != nil {
 		b = appendTxn(append(b, `,"txn":`...), o.Txn)
 	}
@@ -166,7 +170,7 @@ func (o *Op) UnmarshalJSON(b []byte) error {
 		Revision: j.Revision, Version: j.Version, Member: j.Member, Via: j.Via,
 		Unobserved: j.Unobserved, Delete: j.Delete,
 		Txn: j.Txn, Serializable: j.Serializable, Store: j.Store, Created: j.Created, Lease: j.Lease, TTL: j.TTL,
-		Lock: j.Lock, Paused: j.Paused, Waited: j.Waited, Queued: j.Queued, Lapsed: j.Lapsed,
+		Lock: j.Lock, LockMissed: j.LockMissed, Paused: j.Paused, Waited: j.Waited, Queued: j.Queued, Lapsed: j.Lapsed,
 	}
 	var stageOK, kindOK, outcomeOK, verbOK bool
 	o.Stage, stageOK = parseEnum(j.Stage, Load, Preload, Final, Probing)
@@ -183,7 +187,7 @@ func (o *Op) UnmarshalJSON(b []byte) error {
 	case !verbOK:
 		return fmt.Errorf("operation: unknown verb %s", j.Verb)
 	}
-	o.inferVia()
+	o.parseLegacyError()
 	return nil
 }
 

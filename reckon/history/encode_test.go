@@ -17,6 +17,7 @@ func TestOpLinesRoundTrip(t *testing.T) {
 		{Stage: Final, Client: "c10", Kind: Read, Key: "ключ", Value: "é", Due: -time.Second, Outcome: Failed, Error: "deadline <exceeded>", Version: 3, Via: "n3"},
 		{Value: strings.Repeat("x", AbridgeOver)},
 		{Client: "c1", Key: "7", Outcome: OK, Unobserved: true},
+		{Client: "c1", Outcome: Failed, Lock: "lock/1", LockMissed: true},
 		{Client: "c1", Kind: Write, Verb: KeepAlive, Outcome: OK, Lease: 1 << 62, TTL: 4, Store: 17},
 		{Client: "c1", Key: "a", Serializable: true, Created: 5, Store: 9},
 		{Client: "c1", Kind: Write, Outcome: OK, Store: 9, Txn: everyField()},

@@ -128,6 +128,8 @@ type Op struct {
 	// Unobserved: for a read that is OK, the client does not report what the store returned, so
 	// Value means nothing.
 	Unobserved bool
+	// LockMissed: the client never got the Lock, so it neither paused nor sent the operation.
+	LockMissed bool
 
 	Client string // the client host, "c1"
 	// Process is the logical process. Its operations never overlap, and it ends with its first Unknown outcome.

@@ -123,7 +123,7 @@ func appendBlock[T any](blocks [][]T, x T) [][]T {
 // pack puts the operation's remaining fields into the row, and reports whether they all fit.
 func (l *Log) pack(o *Op, r *Row) bool {
 	usesLease := o.Verb != Data || o.Lease != 0 || o.TTL != 0 || o.Lapsed != 0
-	usesLock := o.Lock != "" || o.Paused != 0 || o.Waited != 0 || o.Queued != 0
+	usesLock := o.Lock != "" || o.LockMissed || o.Paused != 0 || o.Waited != 0 || o.Queued != 0
 	if o.Txn != nil || usesLease || usesLock {
 		return false
 	}

@@ -26,6 +26,7 @@ func TestLog(t *testing.T) {
 		Op{Revision: 1 << 40}, Op{Store: -1}, Op{Created: math.MaxInt64}, Op{Version: math.MinInt64}, Op{Value: strings.Repeat("x", 255)}, Op{Value: strings.Repeat("x", 256)},
 		Op{Serializable: true}, Op{Unobserved: true}, Op{Delete: true, Kind: Write, Stage: Final, Outcome: Failed, Error: "no"},
 		Op{Verb: Grant, Lease: 5, TTL: 4}, Op{Lapsed: 6}, Op{Lock: "lock/1", Paused: 3, Waited: 4}, Op{Queued: 2}, op(5),
+		Op{LockMissed: true},
 	)
 	l := &Log{}
 	for i := range ops {

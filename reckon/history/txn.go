@@ -144,7 +144,7 @@ func (o *Op) Wrote() bool {
 // LockWait returns a lower bound on how long the client waited for others to release the lock. That is Waited minus its
 // own pause, or all of Waited if it never got the lock.
 func (o *Op) LockWait() time.Duration {
-	if strings.Contains(o.Error, "was not acquired") {
+	if o.LockMissed {
 		return o.Waited
 	}
 	return max(0, o.Waited-o.Paused)

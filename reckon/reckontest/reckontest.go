@@ -223,12 +223,11 @@ func once(t testing.TB, args []string) (results.Summary, *results.Dir) {
 			"give it a longer -timeout, or the run a shorter --duration", p.Words, p.Options.Duration, left.Round(time.Second))
 	}
 	if os.Args[0] == doctor.Role { // started by Possible, and Main would have had it do its work
-		fmt.Fprintln(os.Stderr, withoutMain)
-		os.Exit(1)
+		os.Exit(doctor.NoRoleStatus)
 	}
 	switch err := launch.Possible(); {
 	case err == nil:
-	case strings.Contains(err.Error(), withoutMain):
+	case errors.Is(err, doctor.ErrNoRole):
 		t.Fatal(withoutMain)
 	case os.Getenv("CI") == "true":
 		t.Fatal(err)

@@ -99,7 +99,7 @@ func latencies() (all []Measure) {
 			m := Measure{
 				Name: s.name + p.name, Label: s.short + " latency" + p.label, Unit: "ms", Quantity: "latency",
 				Control: p.index == 0, Compared: s.compared && p.name != "", anyRun: !s.compared && !p.needsFault(),
-				ops: &opSet{phase: p}, OmitsUnanswered: true, tail: s.tail, of: s.inPhase(p),
+				ops: &opSet{phase: p}, OmitsUnanswered: true, tail: s.tail, isQuantile: s.ofAll != nil, of: s.inPhase(p),
 			}
 			if s.short != s.name {
 				m.Short = s.short + p.name
@@ -112,7 +112,7 @@ func latencies() (all []Measure) {
 			all = append(all, Measure{
 				Name: s.name + " of " + kind + "s", Short: s.short + " " + kind + "s", Label: s.short + " " + kind + " latency",
 				Unit: "ms", Quantity: "latency", anyRun: true, of: s.ofKind(kind),
-				ops: &opSet{wholeLoad, kind}, OmitsUnanswered: true, tail: s.tail,
+				ops: &opSet{wholeLoad, kind}, OmitsUnanswered: true, tail: s.tail, isQuantile: s.ofAll != nil,
 			})
 		}
 	}

@@ -55,8 +55,9 @@ type Measure struct {
 	selector Selector
 	// OmitsUnanswered is true for a latency of acknowledged operations only. It can improve as the store fails.
 	OmitsUnanswered bool
-	// tail is statistic.tail, for such a latency.
-	tail float64
+	// tail is statistic.tail, for a latency. isQuantile is false for the mean.
+	tail       float64
+	isQuantile bool
 	// undecided returns by how much the number may be larger than is known; nil where it is exact.
 	undecided func(o Outcome) float64
 	// of returns the number: NaN where it was not measured, +Inf where service did not recover or

@@ -160,7 +160,7 @@ func latenciesOfAll() (all []Measure) {
 					Name: s.short + " all" + suffix, Label: s.short + " of all " + label, Unit: "ms",
 					Doc:      s.short + " latency of all " + label + "; unanswered ones rank above the rest",
 					Quantity: "latency", Control: ops.phase.index == 0, anyRun: !ops.phase.needsFault(),
-					ops: &ops, of: s.withUnanswered(ops),
+					ops: &ops, tail: s.tail, isQuantile: true, of: s.withUnanswered(ops),
 				})
 			}
 		}

@@ -79,12 +79,10 @@ func (m Measure) leastLatency(alone, gap, length float64) float64 {
 	if math.IsNaN(alone) {
 		alone = 0
 	}
-	name, _, _ := strings.Cut(m.Called(), " ")
-	i := slices.IndexFunc(statistics, func(s statistic) bool { return s.short == name })
-	if i < 0 || statistics[i].ofAll == nil { // the mean: half of the operations may take no time
+	if !m.isQuantile { // the mean: half of the operations may take no time
 		return alone / 2
 	}
-	return max(alone, gap-statistics[i].tail*length)
+	return max(alone, gap-m.tail*length)
 }
 
 // span returns when the phase began and ended, in seconds.

@@ -2,7 +2,6 @@ package premise
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -25,7 +24,8 @@ func (r *validator) checkObservations() {
 		for _, target := range f.targets {
 			injected[target], healed[target] = f.actedAt(), f.actedAt()
 		}
-		if f.activeCut && !r.predatesResets(f) {
+		predatesResets := r.plan.Simulated && slices.ContainsFunc(f.verified, history.Event.PredatesResets)
+		if f.activeCut && !predatesResets {
 			injected[""] = f.actedAt()
 			if f.linkDown { // reset connections need no heal
 				healed[""] = f.struck[0].At
@@ -47,14 +47,6 @@ func effectTimes(ofNodes, ofLinks []history.Event) map[string]time.Duration {
 		times["links"] = e.At
 	}
 	return times
-}
-
-// predatesResets reports whether the fault was recorded by an earlier simulator, which did not record resets and
-// interfaces that went down. Only that simulator described the links in these words.
-func (r *validator) predatesResets(f *faultRecord) bool {
-	return r.plan.Simulated && slices.ContainsFunc(f.verified, func(e history.Event) bool {
-		return strings.HasSuffix(e.Detail, "paths do as the links say")
-	})
 }
 
 // checkObservedEnd compares the observations of a fault's injection or heal with the expected ones. earliest has the

@@ -54,14 +54,6 @@ func overlayText(layers []history.Layer) string {
 	return strings.Join(words, " ")
 }
 
-// hasStrayNumbers reports whether a layer has numbers that its text lacks. The text is compared with the plan.
-func hasStrayNumbers(l history.Layer) bool {
-	delay := link.Shape{Delay: l.Delay, Jitter: l.Jitter}
-	strayDelay := delay != link.Shape{} && !strings.HasPrefix(l.Shape, delay.String())
-	strayLoss := l.Lossy && !strings.Contains(l.Shape, "loss ") && !strings.Contains(l.Shape, "burst ")
-	return strayDelay || strayLoss || (l.Rate > 0 && !strings.Contains(l.Shape, "rate "))
-}
-
 // A clusterView is what an injection may have seen: the leader, the time at which it saw the node states, and whether
 // the members that it waited for were unready.
 type clusterView struct {
@@ -84,12 +76,6 @@ func (r *validator) replay() {
 	m := newModel(r)
 	for k, s := range order {
 		f := r.faults[s.Index]
-		for _, e := range slices.Concat(f.degraded, f.restored) {
-			if i := slices.IndexFunc(e.Overlay, hasStrayNumbers); i >= 0 {
-				r.harnessDefect(Effects, "fault %d (%s): the numbers of a path contradict its shape: %+v",
-					s.Index+1, s.Fault, e.Overlay[i])
-			}
-		}
 		recorded := fmt.Sprint(effectsOf(f.held, f.degraded))
 		views := r.candidateViews(s)
 		if recorded == fmt.Sprint([]string{overlayText(nil)}) { // a random fault changes nothing if nodes are unready
@@ -115,8 +101,25 @@ func (r *validator) replay() {
 				s.Index+1, s.Fault, recorded, likeliest)
 			chosen = append(chosen, views[0])
 		}
+		for _, e := range slices.Concat(f.degraded, f.restored) {
+			if i := slices.IndexFunc(e.Overlay, m.hasStrayNumbers); i >= 0 && matched {
+				r.harnessDefect(Effects, "fault %d (%s): the numbers of a path contradict its shape: %+v",
+					s.Index+1, s.Fault, e.Overlay[i])
+			}
+		}
 		f.modelEffects = m.modelEffects
 	}
+}
+
+// hasStrayNumbers reports whether a recorded layer has numbers that the injection did not give to a path of that shape.
+// Old records lack some numbers, and have rounded rates.
+func (m *model) hasStrayNumbers(l history.Layer) bool {
+	var want history.Layer
+	if i := slices.IndexFunc(m.layers, func(p history.Layer) bool { return p.Shape == l.Shape }); i >= 0 {
+		want = m.layers[i]
+	}
+	strayDelay := (l.Delay != 0 || l.Jitter != 0) && (l.Delay != want.Delay || l.Jitter != want.Jitter)
+	return strayDelay || (l.Lossy && !want.Lossy) || (l.Rate > 0 && want.Rate == 0)
 }
 
 // observedAll reports whether the fault has a Verified event for each of the subjects.
@@ -171,7 +174,8 @@ type model struct {
 	current int         // the number of the fault that is being injected
 	view    clusterView // what that fault sees
 
-	actions []string // what it did, as effectsOf describes it
+	actions []string        // what it did, as effectsOf describes it
+	layers  []history.Layer // of all its overlays
 	modelEffects
 }
 
@@ -200,7 +204,7 @@ func newModel(r *validator) *model { return &model{r: r, strikes: r.plan.Strikes
 
 // inject injects the fault into the model and returns a description of its effects.
 func (m *model) inject(s plan.Strike, view clusterView) string {
-	m.current, m.view, m.actions = s.Index, view, nil
+	m.current, m.view, m.actions, m.layers = s.Index, view, nil, nil
 	m.modelEffects = modelEffects{overlay: link.Matrix{}, membershipChanged: m.membershipChanged}
 	if _, err := m.strikes[s.Index].Inject(context.Background(), m); err != nil {
 		return fmt.Sprintf("nothing (%v)", err)
@@ -229,7 +233,8 @@ func (m *model) Leader(context.Context) (reckon.Node, error) {
 }
 
 func (m *model) Degrade(_ context.Context, overlay link.Matrix) (func(context.Context) error, error) {
-	m.actions = append(m.actions, overlayText(overlay.Layers()))
+	layers := overlay.Layers()
+	m.actions, m.layers = append(m.actions, overlayText(layers)), append(m.layers, layers...)
 	maps.Copy(m.overlay, overlay)
 	return noopHeal, nil
 }

@@ -105,6 +105,38 @@ func TestApplicationIsFoundAsOfTheInjection(t *testing.T) {
 	}
 }
 
+func TestRecordedNumbersAreThoseOfThePlan(t *testing.T) {
+	slow := link.Matrix{n1ToN2: {Delay: sec(0.02), Jitter: sec(0.005)}}
+	lossy := link.Matrix{n1ToN2: {Loss: 0.1, Rate: 1_234_567}}
+	m := &model{r: modelRun(), modelEffects: modelEffects{overlay: link.Matrix{}}}
+	for _, overlay := range []link.Matrix{slow, lossy} {
+		if _, err := m.Degrade(t.Context(), overlay); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, tc := range []struct {
+		name    string
+		overlay link.Matrix
+		edit    func(*history.Layer)
+		want    bool
+	}{
+		{"as planned", slow, func(*history.Layer) {}, false},
+		{"without numbers", slow, func(l *history.Layer) { l.Delay, l.Jitter = 0, 0 }, false},
+		{"a rounded rate", lossy, func(l *history.Layer) { l.Rate = 1_235_000 }, false},
+		{"another delay", slow, func(l *history.Layer) { l.Delay++ }, true},
+		{"no jitter", slow, func(l *history.Layer) { l.Jitter = 0 }, true},
+		{"loss", slow, func(l *history.Layer) { l.Lossy = true }, true},
+		{"a rate", slow, func(l *history.Layer) { l.Rate = 1 }, true},
+		{"another shape", slow, func(l *history.Layer) { l.Shape = "1s" }, true},
+	} {
+		l := tc.overlay.Layers()[0]
+		tc.edit(&l)
+		if got := m.hasStrayNumbers(l); got != tc.want {
+			t.Errorf("%s: got %v, want %v", tc.name, got, tc.want)
+		}
+	}
+}
+
 func TestTextOfAnOverlay(t *testing.T) {
 	layers := []history.Layer{{From: "n2", To: "n1", Shape: "5ms"}, {From: "n1", To: "n2", Cut: true}}
 	for n, want := range map[int]string{0: "links: unchanged", 2: "links: n1>n2 cut n2>n1 5ms"} {

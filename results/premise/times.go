@@ -186,6 +186,8 @@ func durationFieldError(o *history.Op) string {
 	switch {
 	case o.Paused != 0 && o.Lock == "":
 		return "stood still with a lock, and has none"
+	case o.LockMissed && (o.Lock == "" || o.Outcome != history.Failed):
+		return "missed a lock that it did not ask for, or was sent without it"
 	case (o.Waited != 0 && o.Lock == "") || impossibleWait:
 		return "waited for a lock that it did not ask for, or for longer than it took"
 	case o.Lapsed < 0 || (o.Lapsed != 0 && o.Verb != history.Revoke):

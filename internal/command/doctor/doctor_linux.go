@@ -80,8 +80,11 @@ func Examine(only ...string) ([]Finding, error) {
 	if err != nil {
 		var ended *exec.ExitError
 		if errors.As(err, &ended) {
-			if ended.ExitCode() == interruptedStatus {
+			switch ended.ExitCode() {
+			case interruptedStatus:
 				return nil, exit.ErrInterrupted
+			case NoRoleStatus:
+				return nil, ErrNoRole
 			}
 			err = errors.New(strings.TrimSpace(complaint.String()))
 		}
@@ -100,6 +103,12 @@ const Role = "reckon-probe"
 
 // interruptedStatus is the exit status of a probe that was interrupted by a signal.
 const interruptedStatus = 4
+
+// NoRoleStatus is the exit status of a program that finds that it was started as the probe, and has not called Main.
+const NoRoleStatus = 5
+
+// ErrNoRole is what Examine returns for NoRoleStatus.
+var ErrNoRole = errors.New("the program does not call reexec.Init")
 
 // Main is the process that [Examine] starts.
 func Main() {

@@ -67,6 +67,7 @@ type Finding struct {
 	Outcome history.Step
 	Detail  string        // why the rule is broken or was not checked, and what it leaves out
 	Delay   time.Duration // of a kept rule Updates: the longest time that a change took to reach an instance
+	Stalled bool          // the rule is unchecked, because it lost something only when etcd stood still after the faults
 
 	// These have events of their own; see Events.
 	Problems []Problem

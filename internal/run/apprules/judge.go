@@ -137,7 +137,7 @@ func (j *Judge) keepProblems() {
 	}
 }
 
-// stallExcuse says why a rule is not checked that has lost something only when etcd stood still after the faults.
+// stallExcuse is the detail of a finding that is Stalled.
 const stallExcuse = "etcd stood still again while the application recovered"
 
 func (j *Judge) finalEvents() []history.Event {
@@ -150,7 +150,7 @@ func (j *Judge) finalEvents() []history.Event {
 		if f = j.nameRequests(f); f.Outcome == waiting {
 			f.Outcome = apprecord.RuleUnchecked
 		}
-		if strings.HasPrefix(f.Detail, stallExcuse) {
+		if f.Stalled {
 			events = append(events, apprecord.New(apprecord.Stalled, string(f.Rule), stallExcuse))
 		}
 		cured := slices.DeleteFunc(slices.Clone(j.earlier), func(p apprecord.Problem) bool { return p.Rule != f.Rule })

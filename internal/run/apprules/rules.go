@@ -86,7 +86,7 @@ func (j *Judge) judgeWatches(rule apprecord.Rule) apprecord.Finding {
 
 func (j *Judge) judgeLosses(rule apprecord.Rule, lost []*appfacts.Loss, what, noun string) apprecord.Finding {
 	if j.Config.Mode == appstate.Scenario && j.Now > j.Deadline() && j.FollowsStall(lost) {
-		return rule.Unchecked(stallExcuse)
+		return apprecord.Finding{Rule: rule, Outcome: apprecord.RuleUnchecked, Detail: stallExcuse, Stalled: true}
 	}
 	var problems []apprecord.Problem
 	for _, l := range lost {

@@ -59,7 +59,7 @@ func (c *Client) locked(op history.Op, only int, done func(history.Op)) {
 		}
 		if err != "" {
 			op.Outcome, op.Error = history.Failed, fmt.Sprintf("never sent: the lock %s was not acquired: %s", op.Lock, err)
-			if h.paused {
+			if op.LockMissed = !h.paused; h.paused {
 				op.Error = fmt.Sprintf("never sent: paused with the lock %s: %s", op.Lock, err)
 			}
 			op.Return, op.Via = c.loop.Now(), h.via

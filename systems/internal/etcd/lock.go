@@ -28,6 +28,7 @@ func (c *etcdClient) doWithLock(ctx context.Context, op reckon.Op) reckon.Op {
 	notAcquired := func(err error) reckon.Op { // the operation itself was never sent
 		err = cmp.Or(ctx.Err(), err) // the session's context says only that it was cancelled
 		op.Outcome, op.Error = history.Failed, fmt.Sprintf("never sent: the lock %s was not acquired: %v", lock, err)
+		op.LockMissed = true
 		return op
 	}
 	sessionCtx, endSession := context.WithCancel(context.WithoutCancel(ctx)) // until the lock is released
