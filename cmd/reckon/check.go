@@ -15,6 +15,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/limits"
 	"github.com/reckon-bench/reckon/internal/command/screen"
 	"github.com/reckon-bench/reckon/internal/result/placeholder"
+	"github.com/reckon-bench/reckon/internal/result/pruned"
 	"github.com/reckon-bench/reckon/internal/result/scorecard"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/heap"
@@ -81,6 +82,7 @@ func (c *recordCheck) run(path string) error {
 		return err
 	}
 	heap.Pace(judge.Garbage)
+	hasOwnThresholds := c.thresholds.Given()
 	c.thresholds.Recall(dir)
 	election, err := electionTimeout(dir, &c.thresholds)
 	if err != nil {
@@ -89,7 +91,7 @@ func (c *recordCheck) run(path string) error {
 	switch {
 	case c.certificate && c.stream:
 		return errors.New("--certificate needs the record in memory: leave --stream out")
-	case c.certificate:
+	case c.certificate && !pruned.Is(dir):
 		return checkCertificate(dir, history.PrintableWriter(os.Stdout))
 	}
 	conclude := judge.Conclude
@@ -98,9 +100,16 @@ func (c *recordCheck) run(path string) error {
 	}
 	summary, err := conclude(dir, c.thresholds.Hold(election))
 	if errors.Is(err, judge.ErrNotWritten) { // a directory that is read-only, for example
+		status := exit.Of(scorecard.StatusOf(summary.Verdict, summary.Thresholds).Outcome())
+		if errors.Is(err, pruned.Err) {
+			err = fmt.Errorf("nothing was checked, and this is the run's stored result: %w", pruned.Err)
+			if !hasOwnThresholds || c.certificate { // only thresholds can be decided without the record
+				status = cmp.Or(status, exit.Of(results.StatusUnknown))
+			}
+		}
 		screen.Result(os.Stdout, summary, c.verbose)
 		fmt.Fprintln(os.Stderr, "reckon:", history.Printable(err.Error()))
-		return exit.Of(scorecard.StatusOf(summary.Verdict, summary.Thresholds).Outcome())
+		return status
 	}
 	if err != nil {
 		return exit.Harness(err)
@@ -134,16 +143,7 @@ func newReport() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if err := placeholder.Demand(dir); err != nil {
-				return exit.Harness(err)
-			}
-			old, err := dir.ReadSummary()
-			if errors.Is(err, os.ErrNotExist) {
-				_, err = judge.Conclude(dir)
-			} else if err == nil {
-				err = judge.Redraw(dir, old.Checks, func(results.Summary) []check.Result { return old.Thresholds })
-			}
-			if err != nil {
+			if err := writeReport(dir); err != nil {
 				return exit.Harness(err)
 			}
 			fmt.Println(dir.Path("report.html"))
@@ -152,6 +152,24 @@ func newReport() *cobra.Command {
 	}
 	look.Bind(cmd.Flags())
 	return cmd
+}
+
+// writeReport summarises and draws the run again. A pruned run keeps its summary, and its report if it has one.
+func writeReport(dir *results.Dir) error {
+	if pruned.Is(dir) {
+		fmt.Fprintf(os.Stderr, "note: the run keeps its stored result: %v\n", pruned.Err)
+		return placeholder.WriteScorecard(dir)
+	}
+	if err := placeholder.Demand(dir); err != nil {
+		return err
+	}
+	old, err := dir.ReadSummary()
+	if errors.Is(err, os.ErrNotExist) {
+		_, err = judge.Conclude(dir)
+	} else if err == nil {
+		err = judge.Redraw(dir, old.Checks, func(results.Summary) []check.Result { return old.Thresholds })
+	}
+	return err
 }
 
 func requireOneDir(cmd *cobra.Command, args []string) error {

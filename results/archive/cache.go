@@ -22,7 +22,7 @@ type kept struct {
 }
 
 // version rises when the meaning of what is kept changes.
-const version = 11
+const version = 12
 
 func names() (all []string) {
 	for _, m := range measure.All() {

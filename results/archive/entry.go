@@ -48,6 +48,9 @@ func runOf(r Record) *Run {
 	for _, m := range measures {
 		v, _ := r.Value(m)
 		run.Values = append(run.Values, v)
+		if r.isRedefined(m) {
+			run.Redefined = append(run.Redefined, m.Name)
+		}
 	}
 	return run
 }

@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/reckon-bench/reckon/internal/result/pruned"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/parts"
@@ -62,6 +63,11 @@ type Summary struct {
 
 // Value returns the run's number, as measure.Measure.Of does.
 func (r *Record) Value(m measure.Measure) (v float64, few int) { return m.Of(r.Summary.Outcome) }
+
+// isRedefined reports whether today's definitions may give another value of the measure than the record has.
+func (r *Record) isRedefined(m measure.Measure) bool {
+	return r.Outdated != nil && !m.UnchangedSince(r.Summary.Definitions, r.Summary.Outcome)
+}
 
 // Read reads a run. Numbers by other definitions are computed anew from its operations, where it still has them, and
 // the verdict stays that of the time.
@@ -114,9 +120,6 @@ func (r *Record) again(dir string) error {
 	if err != nil {
 		return err
 	}
-	if s.Ops.Offered == 0 && r.Summary.Ops.Offered > 0 {
-		return errors.New("its operations are not there any more")
-	}
 	r.Summary.Outcome, r.Summary.Findings = measure.From(s), s.Findings
 	return nil
 }
@@ -127,16 +130,15 @@ func Within(dir string, limit time.Duration) (measure.Outcome, error) {
 	if err != nil {
 		return measure.Outcome{}, err
 	}
+	if pruned.Is(d) {
+		return measure.Outcome{}, pruned.Err
+	}
 	h, info, err := summary.Read(d)
 	if err != nil {
 		return measure.Outcome{}, err
 	}
 	info.SLO = limit
-	s := summary.Of(h, info, nil)
-	if s.Ops.Offered == 0 {
-		return measure.Outcome{}, errors.New("its operations are not there any more")
-	}
-	return measure.From(s), nil
+	return measure.From(summary.Of(h, info, nil)), nil
 }
 
 // Each reads the runs on all cores, and returns what of makes of each.

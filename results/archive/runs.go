@@ -40,6 +40,8 @@ type Run struct {
 	Doubts  []results.Doubt
 	// Outdated says by which definitions the values are, where not by today's, and why they could not be computed anew.
 	Outdated string
+	// Redefined names the measures of an outdated run whose values may differ by today's definitions.
+	Redefined []string
 	// Uncounted: its measurements do not count, whatever its checks found, because the harness misbehaved or it
 	// was interrupted.
 	Uncounted bool

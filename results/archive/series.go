@@ -39,13 +39,14 @@ type Change struct {
 }
 
 // SeriesOf returns the measure of every configuration that was run more than once: those that changed
-// first, the last change first. It leaves out inconclusive runs, and those whose measurements do not count or are by
-// other definitions.
+// first, the last change first. It leaves out inconclusive runs, measurements that do not count, and stored values of a
+// measure that was redefined since.
 func SeriesOf(all []*Run, m measure.Measure) []*Series {
 	by := map[string]*Series{}
 	var series []*Series
 	for _, r := range slices.Backward(all) { // the oldest first
-		if math.IsNaN(r.Value(m.Name)) || r.Uncounted || r.Outdated != "" || r.Verdict != results.StatusValid && r.Verdict != results.StatusInvalid {
+		isDecided := r.Verdict == results.StatusValid || r.Verdict == results.StatusInvalid
+		if math.IsNaN(r.Value(m.Name)) || r.Uncounted || slices.Contains(r.Redefined, m.Name) || !isDecided {
 			continue
 		}
 		name := r.Configuration()

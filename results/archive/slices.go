@@ -20,6 +20,9 @@ func (r *Run) addSliced(from Record, m measure.Measure) {
 	sliced := map[string]float64{m.Name: v}
 	maps.Copy(sliced, r.Sliced)
 	r.Sliced = sliced
+	if from.isRedefined(m) {
+		r.Redefined = append(slices.Clip(r.Redefined), m.Name)
+	}
 }
 
 // With returns an index whose runs have a value of the named measure, if it is one. A selector needs their summaries

@@ -42,6 +42,7 @@ func Compare(a, b Side, force bool, primary ...measure.Measure) (*Comparison, er
 	c, err := match(a, b, force)
 	if err == nil {
 		c.computeResults(primary)
+		c.noteRedefined()
 		c.hideOutages(primary)
 		if c.repeatsNeededText() != "" {
 			c.Doubts = append(c.Doubts, results.DoubtRepeats)

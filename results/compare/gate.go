@@ -20,19 +20,11 @@ type Gate struct {
 	WasWorse bool
 }
 
-// FromRecord returns the run of a record, or an error if its measurements do not count. Unlike Load, it accepts a
-// summary with older definitions whose operations are gone. The run then lacks the measures that have changed since.
+// FromRecord returns the run of a record, or an error if its measurements do not count.
 func FromRecord(dir string, record archive.Record) (Run, error) {
-	outdated := record.Outdated != nil
-	record.Outdated = nil
 	run, why := runOf(dir, record, nil)
 	if why != "" {
 		return Run{}, errors.New(why)
-	}
-	for _, m := range measures {
-		if outdated && !m.UnchangedSince(record.Summary.Definitions, record.Summary.Outcome) {
-			delete(run.Values, m.Name)
-		}
 	}
 	return run, nil
 }

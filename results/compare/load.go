@@ -43,6 +43,9 @@ type Run struct {
 	// outcome is what Values were computed from, and sliced lists the measures with a selector that they include.
 	outcome *measure.Outcome
 	sliced  []measure.Measure
+	// redefined is nil unless the outcome is by other definitions. It names the measures that the run lacks for that.
+	redefined   map[string]bool
+	definitions int
 	// limit is within how many milliseconds an operation was good; 0 where none was offered.
 	limit float64
 	// offered is its load.
@@ -77,7 +80,7 @@ type Left struct {
 
 // Load reads the runs of the directories, each of which is a run's own or holds runs, as a matrix's
 // does. Inconclusive runs (harness, interrupted, incomplete) are left out and named. A directory
-// without any run is an error.
+// without any run is an error. A run that has only an older summary lacks the measures that were redefined since.
 func Load(paths []string) (Side, error) {
 	var dirs []string
 	for _, p := range paths {
@@ -96,6 +99,9 @@ func Load(paths []string) (Side, error) {
 	}
 	for i, r := range archive.Each(dirs, func(dir string, r archive.Record, err error) reading {
 		run, why := runOf(dir, r, err)
+		if why == "" && r.Outdated != nil && len(run.Values) == 0 {
+			why = fmt.Sprintf("its numbers are by other definitions, and cannot be recomputed: %v", r.Outdated)
+		}
 		return reading{run, why}
 	}) {
 		if r.why != "" {
@@ -104,6 +110,7 @@ func Load(paths []string) (Side, error) {
 		}
 		s.Runs = append(s.Runs, r.run)
 	}
+	dropRedefinedTogether(s.Runs)
 	s.Runs = NameFiles(s.Runs)
 	return s, s.checkNoCopies()
 }
@@ -134,8 +141,6 @@ func runOf(dir string, from archive.Record, err error) (r Run, why string) {
 	switch {
 	case err != nil:
 		return r, err.Error()
-	case from.Outdated != nil:
-		return r, fmt.Sprintf("its numbers are by older definitions, and cannot be recomputed: %v", from.Outdated)
 	case out.Interrupted:
 		return r, "it was interrupted"
 	case out.Verdict == results.StatusHarness:
@@ -158,7 +163,10 @@ func runOf(dir string, from archive.Record, err error) (r Run, why string) {
 	r.Recoveries = recoveries(out.Unavailability)
 	r.Findings, r.Kibishii = out.Findings, out.Kibishii
 	r.Values, r.Few, r.Unanswered = map[string]float64{}, map[string]int{}, map[string]float64{}
-	r.outcome = new(out.Outcome)
+	r.outcome, r.definitions = new(out.Outcome), out.Definitions
+	if from.Outdated != nil {
+		r.redefined = map[string]bool{}
+	}
 	r.setValues(measures...)
 	return r, ""
 }
@@ -177,6 +185,9 @@ func (r *Run) setValues(all ...measure.Measure) {
 		delete(r.Values, name)
 		delete(r.Few, name)
 		delete(r.Unanswered, name)
+		if r.lacksRedefined(m) {
+			continue
+		}
 		if share := m.UnansweredShare(*r.outcome); share > 0 {
 			r.Unanswered[name] = share
 		}

@@ -19,6 +19,7 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/internal/result/placeholder"
+	"github.com/reckon-bench/reckon/internal/result/pruned"
 	"github.com/reckon-bench/reckon/internal/result/runlog"
 	"github.com/reckon-bench/reckon/internal/result/scorecard"
 	"github.com/reckon-bench/reckon/reckon"
@@ -41,7 +42,12 @@ type Hold func(results.Summary) []check.Result
 // Conclude checks, summarises and draws a recorded run, and returns the summary that it wrote. An
 // error that does not wrap ErrNotWritten means that there is none: the plan or the record cannot be
 // read. A check that fails, or cannot decide, is no error.
+//
+// A run whose record is gone keeps its files. Conclude then returns the stored summary, with the results of hold.
 func Conclude(dir *results.Dir, hold ...Hold) (results.Summary, error) {
+	if s, err := judgePruned(dir, hold); err != nil {
+		return s, err
+	}
 	if !fitsInMemory(dir) {
 		return Stream(dir, hold...)
 	}
@@ -63,6 +69,17 @@ func Conclude(dir *results.Dir, hold ...Hold) (results.Summary, error) {
 		return *output.summary, fmt.Errorf("%w: %s", ErrNotWritten, output.last.NotWritten)
 	}
 	return *output.summary, nil
+}
+
+// judgePruned applies the thresholds to the stored summary of a run whose record is gone, and returns it with an error
+// that wraps pruned.Err. For any other run it returns no error.
+func judgePruned(dir *results.Dir, hold []Hold) (results.Summary, error) {
+	s, ok := pruned.Summary(dir)
+	if !ok {
+		return s, nil
+	}
+	applyThresholds(&s, hold)
+	return s, fmt.Errorf("%w: %w", ErrNotWritten, pruned.Err)
 }
 
 // concludeHere is Conclude without a child process.
@@ -90,6 +107,9 @@ func Of(p *plan.Plan, file results.PlanFile, h *reckon.History, checks []check.R
 
 // Redraw summarises and draws a recorded run again, with verdicts that are known already.
 func Redraw(dir *results.Dir, checks []check.Result, hold ...Hold) error {
+	if _, err := judgePruned(dir, nil); err != nil {
+		return err
+	}
 	read := readRecord
 	if !fitsInMemory(dir) {
 		read = skim

@@ -19,6 +19,9 @@ import (
 // revisions, which also decides the checks that follow from that one. Per-key checks that remain undecided run on one
 // part of the keys at a time. A check that needs the whole record at once is Unknown.
 func Stream(dir *results.Dir, hold ...Hold) (results.Summary, error) {
+	if s, err := judgePruned(dir, hold); err != nil {
+		return s, err
+	}
 	r, checks, err := stream(dir, partSize)
 	if err != nil {
 		return results.Summary{}, err

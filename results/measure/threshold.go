@@ -204,6 +204,8 @@ func Hold(all []Threshold, s results.Summary, election time.Duration) (held []ch
 			h.Detail = "reckon or its machine misbehaved, so the run's measurements do not count: " + s.Harness[0]
 		case s.Interrupted && s.Verdict == results.StatusInvalid:
 			h.Detail = "the run was interrupted, so its measurements do not count"
+		case s.Definitions > 0 && !t.Measure.UnchangedSince(s.Definitions, From(s)):
+			h.Verdict, h.Detail = t.storedResult(s)
 		default:
 			h.Verdict, h.Detail = t.Hold(From(s), election)
 			if rest, ok := strings.CutPrefix(h.Detail, t.Measure.Title()+" was "); ok && t.Measure.None(s.Findings) {
@@ -213,6 +215,20 @@ func Hold(all []Threshold, s results.Summary, election time.Duration) (held []ch
 		held = append(held, h)
 	}
 	return held
+}
+
+// storedResult is Hold for a measure that was redefined since the summary was written. A run keeps the result that it
+// got for the same limit. Any other limit is undecided.
+func (t Threshold) storedResult(s results.Summary) (check.Verdict, string) {
+	for _, held := range s.Thresholds {
+		then, err := ParseThreshold(held.Name)
+		isSameSide := then.Below == t.Below && then.Equal == t.Equal && then.exact == t.exact
+		isSameLimit := then.Limit == t.Limit && then.Elections == t.Elections
+		if err == nil && then.Measure.Name == t.Measure.Name && isSameSide && isSameLimit {
+			return held.Verdict, held.Detail
+		}
+	}
+	return check.Unknown, t.Measure.Title() + " was redefined since the run, whose operations are gone"
 }
 
 // Record stores the results of Hold in the summary. It adds a warning if the run met a limit on the outage of all

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/result/conditions"
+	"github.com/reckon-bench/reckon/internal/result/pruned"
 	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/internal/run/congestion"
 	"github.com/reckon-bench/reckon/reckon"
@@ -32,8 +33,11 @@ func Read(dir *results.Dir) (*history.History, Info, error) {
 }
 
 // Again recomputes the summary of a recorded run, keeping the recorded results of the checks. It is for summaries that
-// were written under older definitions of the numbers. It writes nothing.
+// were written under older definitions of the numbers. It writes nothing, and fails if the run's record is gone.
 func Again(dir *results.Dir) (results.Summary, error) {
+	if stored, ok := pruned.Summary(dir); ok {
+		return stored, pruned.Err
+	}
 	recorded, err := dir.ReadSummary()
 	if err != nil {
 		return recorded, err

@@ -11,6 +11,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/screen"
 	"github.com/reckon-bench/reckon/internal/result/placeholder"
+	"github.com/reckon-bench/reckon/internal/result/pruned"
 	"github.com/reckon-bench/reckon/internal/syntax/noun"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -165,11 +166,18 @@ func (m *matrixCall) revise(dir *campaign.Dir, f *matrix.File) error {
 		}
 	}
 	defer screen.Announce(os.Stderr, screen.Patience, "judging the kept runs by the new thresholds")()
+	withoutRecord := 0
 	for c, path := range r.Kept {
-		if err := replaceThresholds(c.Cell, path); err != nil {
+		if err := replaceThresholds(c.Cell, path); errors.Is(err, pruned.Err) {
+			withoutRecord++
+		} else if err != nil {
 			fmt.Fprintln(os.Stderr, "warning:", history.Printable(
 				fmt.Sprintf("the report of %s keeps its former thresholds: %v", c.Name, err)))
 		}
+	}
+	if withoutRecord > 0 {
+		fmt.Fprintf(os.Stderr, "note: the operations of %s are gone, so the stored numbers are judged, "+
+			"and the runs' own files stay as they are\n", noun.Count(withoutRecord, "run"))
 	}
 	return exit.Harness(r.Apply())
 }
@@ -180,6 +188,9 @@ func replaceThresholds(c *matrix.Cell, path string) error {
 	run, err := results.Open(path)
 	if err != nil {
 		return err
+	}
+	if pruned.Is(run) {
+		return pruned.Err
 	}
 	former, err := run.ReadSummary()
 	if err != nil {

@@ -4,9 +4,11 @@ package placeholder
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"html"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -64,6 +66,12 @@ func IsIn(dir string) bool {
 	start := make([]byte, len(marker))
 	_, err = io.ReadFull(f, start)
 	return err == nil && bytes.Equal(start, []byte(marker))
+}
+
+// LacksReport reports whether the run in the directory has a placeholder, or no page at all.
+func LacksReport(dir string) bool {
+	_, err := os.Lstat(filepath.Join(dir, results.ReportFile))
+	return errors.Is(err, fs.ErrNotExist) || IsIn(dir)
 }
 
 // Demand makes the next drawing of the run a whole report.

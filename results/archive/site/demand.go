@@ -29,7 +29,7 @@ type drawer struct {
 	mu    sync.Mutex
 	run   string            // the run that was drawn last
 	files map[string][]byte // its report and plots, by their paths below the run
-	since time.Time         // when its placeholder was written
+	since time.Time         // when its summary was written
 }
 
 // undrawnRun returns the run to which the path would belong, if it is a report, a plot or the directory of plots, and
@@ -41,7 +41,7 @@ func undrawnRun(x *archive.Index, name string) (run string, ok bool) {
 	} else if base := path.Base(name); base != results.ReportFile && base != results.PlotsDir {
 		return "", false
 	}
-	return run, fs.ValidPath(name) && x.Has(run) && placeholder.IsIn(filepath.Join(x.Root, run))
+	return run, fs.ValidPath(name) && x.Has(run) && placeholder.LacksReport(filepath.Join(x.Root, run))
 }
 
 // serve answers a request for a path that undrawnRun accepts.
@@ -74,7 +74,7 @@ func (d *drawer) draw(ctx context.Context, x *archive.Index, run string) (map[st
 		return nil, err
 	}
 	defer root.Close()
-	info, err := root.Stat(path.Join(run, results.ReportFile))
+	info, err := root.Stat(path.Join(run, results.SummaryFile))
 	if err != nil {
 		return nil, err
 	}

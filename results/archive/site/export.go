@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/reckon-bench/reckon/internal/result/placeholder"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/archive"
 	"github.com/reckon-bench/reckon/results/matrix/index"
@@ -60,7 +61,11 @@ func (s *Site) copy(x *archive.Index, out string, records bool) error {
 	defer root.Close()
 	e := export{root.FS(), filepath.Join(out, "run"), records}
 	for _, r := range x.Runs {
-		if err := e.run(r.Path); err != nil {
+		err := e.run(r.Path)
+		if err == nil {
+			err = fillInScorecard(filepath.Join(e.to, r.Path))
+		}
+		if err != nil {
 			return fmt.Errorf("write the site: %s: %w", r.Path, err)
 		}
 	}
@@ -81,6 +86,15 @@ func (s *Site) copy(x *archive.Index, out string, records bool) error {
 		}
 	}
 	return nil
+}
+
+// fillInScorecard gives a published run that has no report a page with its stored result.
+func fillInScorecard(path string) error {
+	dir, err := results.Open(path)
+	if err != nil {
+		return err
+	}
+	return placeholder.WriteScorecard(dir)
 }
 
 type export struct {

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/reckon-bench/reckon/internal/result/pruned"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/matrix/index"
@@ -115,14 +116,18 @@ func (d *Dir) survey() error {
 	return nil
 }
 
-// complete reports whether the cell's run was written to its end. The report is written last.
+// complete reports whether the cell's run was written to its end. The report is written last, but a pruned run needs
+// none.
 func (d *Dir) complete(name string) bool {
-	for _, f := range []string{results.PlanName, "summary.json", "report.html"} {
-		if info, err := os.Stat(d.Path(index.CellsDir, name, f)); err != nil || info.Size() == 0 {
-			return false
-		}
+	has := func(file string) bool {
+		info, err := os.Stat(d.Path(index.CellsDir, name, file))
+		return err == nil && info.Size() > 0
 	}
-	return true
+	if has(results.ReportFile) {
+		return has(results.PlanName) && has(results.SummaryFile)
+	}
+	run, err := results.Open(d.Path(index.CellsDir, name))
+	return err == nil && has(results.PlanName) && pruned.Is(run)
 }
 
 // readPlan returns the plan of the cell's run, or nil unless it has a complete one.
@@ -241,21 +246,17 @@ func (d *Dir) adopt(c *index.Cell) (o *index.Outcome, ok bool) {
 		return nil, false
 	}
 	if s.Definitions != results.DefinitionsVersion {
-		again, err := summary.Again(run)
-		if err != nil {
+		if s, err = summary.Again(run); err != nil && !errors.Is(err, pruned.Err) {
 			return nil, false
-		}
-		if pruned := again.Ops.Offered == 0 && s.Ops.Offered > 0; !pruned {
-			s = again
 		}
 	}
 	if c.RanWith(plan.Flags) != nil || c.Simulated != (plan.Backend == results.Simulated) {
 		return nil, false
 	}
 	o = index.Judge(c, s)
-	o.Report, o.Started = true, plan.Started
+	o.Started = plan.Started
 	if info, err := os.Stat(run.Path("report.html")); err == nil {
-		o.Took = seconds(info.ModTime().Sub(plan.Started))
+		o.Report, o.Took = true, seconds(info.ModTime().Sub(plan.Started))
 	}
 	return o, true
 }

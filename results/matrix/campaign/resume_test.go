@@ -96,6 +96,9 @@ func TestInterruptedRuns(t *testing.T) {
 			record(t, d, c, s)
 			if !tc.report {
 				must(t, os.Remove(d.Path(index.CellsDir, c.Name, "report.html")))
+				for _, name := range []string{results.OpsFile, results.EventsFile} { // a pruned run needs no report
+					must(t, os.WriteFile(d.Path(index.CellsDir, c.Name, name), []byte("{}\n"), 0o666))
+				}
 			}
 			cancel()
 			return Exit{}
