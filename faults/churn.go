@@ -117,6 +117,9 @@ func (f *churn) eligibleFaults(s reckon.Setting) (all []namedFault) {
 		if !s.Simulated && s.Disk == disk.Dir && e.needsRoot() {
 			continue
 		}
+		if sized, ok := e.fault.(sizedFault); ok && sized.hasExtremeSize() {
+			continue
+		}
 		if n, ok := e.fault.(reckon.Validator); !ok || n.Validate(s) == nil {
 			all = append(all, e)
 		}

@@ -1,8 +1,6 @@
 package faults
 
 import (
-	"fmt"
-
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon/disk"
@@ -21,12 +19,6 @@ func init() {
 			flags.ChoiceVar(fs, (*string)(&t.On), "disk-fails", string(disk.Flushes), disk.Requests,
 				"which requests to a failing disk fail")
 			flags.PercentVar(fs, &t.Share, "disk-share", 1, "percentage of the requests in --disk-fails that fail")
-		},
-		check: func(t disk.Trouble) error {
-			if t.Share <= 0 {
-				return fmt.Errorf("--disk-share %v: must be above 0 and at most 100", t.Share)
-			}
-			return nil
 		},
 	})
 }

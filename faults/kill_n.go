@@ -35,11 +35,11 @@ type killN struct {
 }
 
 func (f *killN) Validate(s reckon.Setting) error {
-	if f.n < 1 || f.n > len(s.Nodes) {
-		return fmt.Errorf("--kill-n %d: want 1 to %d, the number of nodes", f.n, len(s.Nodes))
+	if f.n < 0 || f.n > len(s.Nodes) {
+		return fmt.Errorf("--kill-n %d: want 0 to %d, the number of nodes", f.n, len(s.Nodes))
 	}
 	if s.Target == roleFollower && f.n == len(s.Nodes) && f.n > 1 {
-		return fmt.Errorf("--kill-n %d: want 1 to %d, the number of followers", f.n, f.n-1)
+		return fmt.Errorf("--kill-n %d: want 0 to %d, the number of followers", f.n, f.n-1)
 	}
 	if isGroup(s.Target) {
 		return fmt.Errorf("target %s: --kill-n sets the number of nodes; want leader, follower, random or one node", s.Target)
@@ -49,6 +49,9 @@ func (f *killN) Validate(s reckon.Setting) error {
 
 func (f *killN) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	from, to := wholeLoad(s)
+	if f.n == 0 {
+		return controlStrikes(from, to)
+	}
 	tgt := drawTarget(s, roleRandom, rng)
 	verb, pastTense := stateVerbs(f.signal)
 	name := verb + " " + f.describeVictims(tgt.role)

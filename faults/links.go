@@ -220,6 +220,11 @@ func (f *configuredLinkFault) Requires() []reckon.Requirement { return cutRequir
 
 func (*configuredLinkFault) HealsItself() bool { return true }
 
+func (f *configuredLinkFault) hasExtremeSize() bool {
+	s, _ := f.impairments.shape(link.Shape{})
+	return s.Cut || f.impairments.isControl()
+}
+
 // Trial returns test settings with enough nodes for the fault. The default is enough for most.
 func (f *configuredLinkFault) Trial() reckon.Trial {
 	if f.minNodes < 5 {
@@ -230,6 +235,9 @@ func (f *configuredLinkFault) Trial() reckon.Trial {
 
 func (f *configuredLinkFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	from, to := middleThird(s)
+	if f.impairments.isControl() {
+		return controlStrikes(from, to)
+	}
 	tgt := drawTarget(s, f.role, rng)
 	name := tgt.describe(f.plan)
 	if f.impairments.given {

@@ -25,8 +25,8 @@ func init() {
 			"--power-off, and --power-cuts repeats the cut",
 		Source: "coordinated power loss; CrashMonkey (OSDI'18)",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
-			f := &powerCut{}
-			flags.CountVar(fs, &f.times, "power-cuts", 10_000, "how often the power is cut (default: once)")
+			f := &powerCut{times: optionalCount{limit: 10_000}}
+			fs.Var(&f.times, "power-cuts", "how often the power is cut (default: once)")
 			flags.SecondsVar(fs, &f.off, "power-off", time.Second, "how long the power is off each time; "+
 				"--fault-for, churn and random override it, and --fault-every limits it to half the interval")
 			return f
@@ -35,7 +35,7 @@ func init() {
 }
 
 type powerCut struct {
-	times int // 0: once, at the beginning of its window
+	times optionalCount // by default once, at the beginning of its window
 	off   time.Duration
 }
 
@@ -45,11 +45,13 @@ func (*powerCut) Requires() []reckon.Requirement {
 
 func (*powerCut) HealsItself() bool { return true }
 
+func (f *powerCut) hasExtremeSize() bool { return f.times.isControl() }
+
 func (f *powerCut) Validate(s reckon.Setting) error {
 	from, to := f.window(s)
-	if minWindow := 2 * f.off * time.Duration(max(1, f.times)); f.times > 0 && to-from < minWindow {
+	if minWindow := 2 * f.off * time.Duration(f.times.n); to-from < minWindow {
 		return fmt.Errorf("--power-cuts %d: the fault must last at least %v, twice the total time without power, "+
-			"but lasts %v; raise --fault-for", f.times, minWindow, to-from)
+			"but lasts %v; raise --fault-for", f.times.n, minWindow, to-from)
 	}
 	if f.off <= 0 {
 		return fmt.Errorf("--power-off %v: must be above 0", f.off)
@@ -62,7 +64,7 @@ func (f *powerCut) Validate(s reckon.Setting) error {
 
 // window returns the period in which the power cuts happen.
 func (f *powerCut) window(s reckon.Setting) (from, to time.Duration) {
-	if f.times > 0 {
+	if f.times.given {
 		return middleThird(s)
 	}
 	return s.Window(s.Duration/3, s.Duration/3+f.off)
@@ -70,11 +72,14 @@ func (f *powerCut) window(s reckon.Setting) (from, to time.Duration) {
 
 func (f *powerCut) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.Strike) {
 	from, to := f.window(s)
-	if f.times == 0 {
+	if f.times.isControl() {
+		return controlStrikes(from, to)
+	}
+	if !f.times.given {
 		return []reckon.Strike{f.injection(s, drawTarget(s, roleLeader, rng), from, to, false)}
 	}
-	slot := (to - from) / time.Duration(f.times)
-	for i := range f.times {
+	slot := (to - from) / time.Duration(f.times.n)
+	for i := range f.times.n {
 		at := from + time.Duration(i)*slot
 		all = append(all, f.injection(s, drawTarget(s, roleLeader, rng), at, at+f.off, i > 0))
 	}
@@ -112,7 +117,7 @@ func (f *powerCut) injection(s reckon.Setting, tgt target, from, to time.Duratio
 // delays the later cuts, so together they take at most half of the load that is left after the last.
 func (f *powerCut) maxWaitForWrites(s reckon.Setting) time.Duration {
 	_, to := f.window(s)
-	return (s.Duration - to) / time.Duration(2*max(1, f.times))
+	return (s.Duration - to) / time.Duration(2*max(1, f.times.n))
 }
 
 // requireDisk returns an error if the nodes' disks lack the features of the given kind.

@@ -39,7 +39,7 @@ func TestPowerCutsWaitForAWorkersWritesWithinTheLoad(t *testing.T) {
 		HasWorkers: true, HasTrees: true,
 	}
 	for _, times := range []int{0, 1, 5} {
-		w, f := new(idleWorker), powerCut{times: times, off: time.Second}
+		w, f := new(idleWorker), powerCut{times: optionalCount{n: times, given: times > 0}, off: time.Second}
 		for i, cut := range f.Strikes(s, rand.New(rand.NewPCG(1, 2))) {
 			_, err := cut.Inject(t.Context(), w)
 			if err != nil || w.waits != i+1 || w.cuts != i+1 || w.waited <= 0 || cut.To+w.waited > s.Duration {

@@ -26,8 +26,8 @@ func init() {
 			"and each lasts for one to eight election timeouts",
 		Source: "random fault schedules of deterministic simulators (FoundationDB, TigerBeetle)",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
-			f := &random{weights: map[string]int{}}
-			flags.CountVar(fs, &f.count, "random-count", 1000, "how many faults random draws (default: 12)")
+			f := &random{count: optionalCount{limit: 1000}, weights: map[string]int{}}
+			fs.Var(&f.count, "random-count", "how many faults random draws (default: 12)")
 			f.bind(fs)
 			fs.Var((*weightsValue)(f), "random-weights",
 				"relative `weights` of the faults that random draws, such as leader=5,rolling=0; others have weight 1")
@@ -46,7 +46,7 @@ const (
 )
 
 type random struct {
-	count   int
+	count   optionalCount
 	weights map[string]int
 	churn   // the candidate faults
 }
@@ -135,7 +135,10 @@ func (*random) Trial() reckon.Trial {
 func (*random) Requires() []reckon.Requirement { return nil }
 
 func (f *random) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.Strike) {
-	count := cmp.Or(f.count, defaultRandomCount)
+	if f.count.isControl() {
+		return controlStrikes(f.window(s))
+	}
+	count := cmp.Or(f.count.n, defaultRandomCount)
 	from, to := f.window(s)
 	if to-from < s.ElectionTimeout { // a recorded run, for which the window did not matter
 		from, to = s.ElectionTimeout, s.Duration-s.ElectionTimeout

@@ -110,6 +110,9 @@ func (f *customLinkFault) Trial() reckon.Trial {
 
 func (f *customLinkFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	from, to := middleThird(s)
+	if f.impairments.isControl() {
+		return controlStrikes(from, to)
+	}
 	tgt := drawTarget(s, roleLeader, rng)
 	shape, _ := f.impairments.shape(link.Shape{Cut: true}) // has been validated
 	spans := []traceSpan{{from, to, shape}}

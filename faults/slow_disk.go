@@ -37,8 +37,11 @@ func init() {
 				}
 				return nil
 			}
-			if t.Delay < time.Millisecond || t.Delay > time.Hour {
-				return fmt.Errorf("--disk-delay %v: must be from 1ms to 1h", t.Delay)
+			if t.Delay != 0 && (t.Delay < time.Millisecond || t.Delay > time.Hour) {
+				return fmt.Errorf("--disk-delay %v: must be 0, or from 1ms to 1h", t.Delay)
+			}
+			if t.Delay == 0 && t.Spread > 0 && t.Spread < time.Millisecond {
+				return fmt.Errorf("--disk-spread %v: without --disk-delay it must be 0, or at least 1ms", t.Spread)
 			}
 			if t.Spread < 0 || t.Spread > time.Hour {
 				return fmt.Errorf("--disk-spread %v: must be from 0 to 1h", t.Spread)

@@ -249,9 +249,7 @@ func readTraceRow(columns []traceColumn, r table.Row) (row traceRow, cells []str
 	if row.shape.Cut || slices.Contains(cells, repeatMarker) {
 		return row, cells, nil
 	}
-	if row.shape, err = parts.Shape(); err == nil {
-		err = parts.Validate()
-	}
+	row.shape, err = validShape(parts)
 	return row, cells, err
 }
 

@@ -139,7 +139,7 @@ func TestInvalidTraces(t *testing.T) {
 		"time,latency\n0,5\n1,repeat\n2,6\n": `line 3: "repeat" is only allowed`,
 		"time,latency\n0,5,6\n":              "3 cells for 2 columns",
 		"time,latency\n,5\n":                 "line 2: time",
-		"time,loss\n0,100\n":                 "nothing would ever arrive",
+		"time,corrupt\n0,100\n":              "would fail its checksum",
 		"time,latency,jitter\n0,1ms,2ms\n":   "must not exceed the latency",
 		"time,rate\n0,1000\n":                "at most 1000 bit/s",
 		fmt.Sprint(24*60*60*1000+1, "\n"):    "line 1: longer than a day",

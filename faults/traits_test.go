@@ -84,3 +84,30 @@ func healsInTime(name string, f reckon.Fault) bool {
 	}
 	return false
 }
+
+func TestUntargetedFaultsRefuseATarget(t *testing.T) {
+	for _, w := range reckon.Faults.Words() {
+		if _, target := asked(w); trait.Has(w.Name, trait.Untargeted) != (target == "") {
+			t.Errorf("%s takes the targets %q; want the trait Untargeted only if it takes none", w.Name, target)
+		}
+	}
+}
+
+// Stored runs did not draw a fault whose size was then refused.
+func TestExtremeSizesAreNotDrawn(t *testing.T) {
+	for flag, fault := range map[string]string{
+		"fault-loss=0": "lossy", "fault-loss=100": "lossy", "disk-delay=0": "slow-disk", "disk-share=0": "failing-disk",
+		"disk-delay=0 --disk-spread=5ms": "slow-disk", "power-cuts=0": "power-cut",
+	} {
+		for line, want := range map[string]bool{"": true, " --" + flag: false} {
+			f, s, err := parseLine(t, "churn --duration=1h --disk=block"+line)
+			if err != nil {
+				t.Fatal(err)
+			}
+			isFault := func(k reckon.Strike) bool { return k.Word == fault }
+			if got := slices.ContainsFunc(f.Strikes(s, seed.Stream(1, "churn")), isFault); got != want {
+				t.Errorf("churn%s draws %s: got %v, want %v", line, fault, got, want)
+			}
+		}
+	}
+}

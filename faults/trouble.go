@@ -65,7 +65,14 @@ func (f *diskFault) Validate(s reckon.Setting) error {
 	return cmp.Or(errs...)
 }
 
+func (f *diskFault) hasExtremeSize() bool {
+	return (f.Kind == disk.Slow && f.Delay == 0 && f.Times == "") || (f.Kind == disk.Failing && f.Share == 0)
+}
+
 func (f *diskFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
+	if f.hasExtremeSize() && f.Spread == 0 {
+		return controlStrikes(middleThird(s))
+	}
 	h := nodeFault{
 		Harm: reckon.Harm{Kind: reckon.DiskTrouble, Disk: f.Trouble}, role: f.role, plan: f.plan, window: middleThird,
 	}

@@ -12,7 +12,7 @@ var _ = []ability.Warner{(*configuredLinkFault)(nil), (*powerCut)(nil), (*timeli
 
 // Warnings reports impairments that replace the one after which the fault is named.
 func (f *configuredLinkFault) Warnings(reckon.Setting) []string {
-	if !f.impairments.given {
+	if !f.impairments.given || f.hasExtremeSize() {
 		return nil
 	}
 	s, _ := f.impairments.shape(link.Shape{}) // has been validated
@@ -28,7 +28,7 @@ func (f *configuredLinkFault) Warnings(reckon.Setting) []string {
 
 // Warnings reports that repeating shortens the cut. A repetition lasts at most half its interval by default.
 func (f *powerCut) Warnings(s reckon.Setting) []string {
-	if s.FaultEvery == nil || s.FaultFor != nil || f.times > 0 || f.off <= *s.FaultEvery/2 {
+	if s.FaultEvery == nil || s.FaultFor != nil || f.times.given || f.off <= *s.FaultEvery/2 {
 		return nil
 	}
 	return []string{fmt.Sprintf("power-cut lasts %v, half its interval, instead of --power-off %v; "+

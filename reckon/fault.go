@@ -93,6 +93,8 @@ type Injection struct {
 	Heal   func(ctx context.Context) error
 	// Ineffective means that a condition on which the fault relies did not hold. Detail names it, and the run warns.
 	Ineffective bool
+	// Control means that the fault's size is 0. It does nothing, and only marks the phases of the run.
+	Control bool
 }
 
 // Requirer is a Fault, Topology or System that needs something which not every machine has. A run

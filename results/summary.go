@@ -168,6 +168,8 @@ type Strike struct {
 	Restarted string `json:"restarted,omitempty"`
 	// Ineffective is true if a condition on which it relies did not hold, such as a write between two cuts.
 	Ineffective bool `json:"ineffective,omitempty"`
+	// Control is true if the fault's size is 0. Nothing was injected, but the run has the fault's phases.
+	Control bool `json:"control,omitempty"`
 	// Reclaimed is what a compaction or a defragmentation removed from the node's database.
 	Reclaimed *history.Reclaimed `json:"reclaimed,omitempty"`
 	// Nothing is true if other faults had left it no target.

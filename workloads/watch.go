@@ -51,8 +51,8 @@ func (*watch) Needs() []reckon.Power { return []reckon.Power{reckon.Transactions
 // Validate returns an error for a load that cannot be sent.
 func (w *watch) Validate(s reckon.Setting) error {
 	switch {
-	case w.streams < 1 || w.streams > maxWatchers:
-		return fmt.Errorf("--watchers %d: must be from 1 to %d", w.streams, maxWatchers)
+	case w.streams < 0 || w.streams > maxWatchers:
+		return fmt.Errorf("--watchers %d: must be from 0 to %d", w.streams, maxWatchers)
 	case w.move < 100*time.Millisecond:
 		return fmt.Errorf("--watch-move %v: must be at least 100ms", w.move)
 	}
@@ -91,7 +91,10 @@ func (w *watch) Watches(s reckon.Setting, client int) (all []reckon.Watch) {
 	return all
 }
 
-// Checks returns the checks of mixed, and the check of watch streams.
+// Checks returns the checks of mixed, and the check of watch streams if there are any.
 func (w *watch) Checks(s reckon.Setting) []reckon.Check {
+	if w.streams == 0 {
+		return w.mixed.Checks(s)
+	}
 	return append(w.mixed.Checks(s), sharedCheck("watch", check.Watch))
 }

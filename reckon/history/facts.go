@@ -65,6 +65,7 @@ type Injection struct {
 	Rate  float64 // the operations per second to which it raises the load; 0 for other faults
 	// Ineffective is true if a condition on which the fault relies did not hold.
 	Ineffective bool
+	Control     bool // the fault's size is 0, so nothing was done
 }
 
 // NewStruck records that an injection took effect.
@@ -79,6 +80,9 @@ func NewStruck(i Injection) Event {
 	if i.Ineffective {
 		e.Data["ineffective"] = 1
 	}
+	if i.Control {
+		e.Data["control"] = 1
+	}
 	return e
 }
 
@@ -89,6 +93,7 @@ func (e Event) Injection() Injection {
 		Strike: n, Fault: e.Subject, Target: e.Detail, Tries: int(e.Data["tries"]),
 		PlannedFrom: seconds(e.Data["planned_from"]), PlannedTo: seconds(e.Data["planned_to"]),
 		Took: max(0, seconds(e.Data["took_s"])), Rate: e.Data["rate_per_s"], Ineffective: e.Data["ineffective"] > 0,
+		Control: e.Data["control"] > 0,
 	}
 }
 

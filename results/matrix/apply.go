@@ -1,8 +1,12 @@
 package matrix
 
 import (
+	"slices"
+	"strings"
+
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/run/trait"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
@@ -60,5 +64,7 @@ func declaredFlags(w plan.Words) map[string]bool {
 	for _, fs := range flagSets(w) {
 		fs.VisitAll(func(f *pflag.Flag) { names[f.Name] = true })
 	}
+	takesTarget := func(fault string) bool { return !trait.Has(fault, trait.Untargeted) }
+	names["fault-target"] = slices.ContainsFunc(strings.Split(w.Fault, ","), takesTarget)
 	return names
 }

@@ -47,6 +47,8 @@ type Cell struct {
 	limits   []measure.Threshold
 	onDemand bool
 	defaults plan.Flags // those of its matrix that have changed since that was begun
+
+	computedZeros []string // the flags whose number of nodes came out as 0
 }
 
 // ReportOnDemand reports whether the cell's run is drawn only if it does not pass.

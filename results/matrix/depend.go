@@ -1,6 +1,7 @@
 package matrix
 
 import (
+	"fmt"
 	"strconv"
 	"strings"
 
@@ -34,8 +35,21 @@ func (c *Cell) depend() {
 		}
 		if n, err := strconv.Atoi(text); err == nil { // else the plan refuses it
 			c.Flags[name] = value{strconv.Itoa(number(n))}
+			if number(n) == 0 {
+				c.computedZeros = append(c.computedZeros, name)
+			}
 		}
 	}
+}
+
+// checkComputedZeros returns an error if a number of nodes came out as 0. Only a 0 that the user wrote is a control.
+func (c *Cell) checkComputedZeros() error {
+	for _, name := range c.computedZeros {
+		if c.Flags[name] != nil {
+			return fmt.Errorf("--%s minority: that is 0 of so few nodes; want at least 3 nodes, or 0 for a control", name)
+		}
+	}
+	return nil
 }
 
 func listed(regions string) int { return strings.Count(regions, ",") + 1 }

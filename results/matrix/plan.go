@@ -17,6 +17,9 @@ const refusalsShown = 10
 
 // makePlan plans the cell with its exact system.
 func (c *Cell) makePlan() (err error) {
+	if err := c.checkComputedZeros(); err != nil {
+		return err
+	}
 	flags := c.runFlags()
 	flags["seed"] = []string{fmt.Sprint(c.Seed)}
 	if c.Simulated {

@@ -141,6 +141,9 @@ func (r *Reading) readStrikes() []results.Strike {
 		}
 	}
 	for i, v := range r.verifications {
+		if strikes[i].Control { // it has no effect to observe
+			*v = verification{struck: true, healed: strikes[i].Healed != nil}
+		}
 		strikes[i].Verified = v.struck && v.healed && strikes[i].Missed == ""
 	}
 	return strikes
@@ -164,7 +167,7 @@ func (r *Reading) addFaultEvent(e history.Event, s *results.Strike, v *verificat
 		in := e.Injection()
 		s.Fault = cmp.Or(s.Fault, in.Fault)
 		s.Detail, s.Struck, s.Acted = in.Target, new(r.Since(e.At)), new(r.Since(e.At-in.Took))
-		s.Marked, s.Ineffective = e.Marked(), in.Ineffective
+		s.Marked, s.Ineffective, s.Control = e.Marked(), in.Ineffective, in.Control
 		if s.Planned == [2]float64{} {
 			s.Planned = [2]float64{in.PlannedFrom.Seconds(), in.PlannedTo.Seconds()}
 		}

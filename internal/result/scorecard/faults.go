@@ -100,6 +100,8 @@ func faultSpan(k results.Strike) string {
 // faultName names a fault in a few words: "leader n2 killed", "slow-disk on follower n1", "lossy".
 func faultName(r run, k results.Strike) string {
 	switch {
+	case k.Control:
+		return k.Fault + " of size 0: nothing injected"
 	case k.Marked:
 		return `"` + firstWords(k.Fault, maxNameWords) + `"`
 	case hitsRegion(k) && k.Did.Did == results.Partitioned:

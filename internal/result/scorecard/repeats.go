@@ -47,7 +47,7 @@ func (g faultGroup) severity(r run) (worst int) {
 // is just "10 cuts of 1 s". The lengths are the planned ones.
 func (g faultGroup) name(r run) string {
 	first := r.Strikes[g[0]]
-	if len(g) == 1 {
+	if len(g) == 1 || first.Control {
 		return faultName(r, first)
 	}
 	name := amount.Count(len(g)) + " " + g.noun(r)
@@ -105,7 +105,10 @@ func (g faultGroup) row(r run) Row {
 	if whole.Did == nil { // such details are whole sentences
 		shown = 1
 	}
-	detail := g.name(r) + ": " + joinFirst(details, shown)
+	detail := g.name(r)
+	if !whole.Control {
+		detail += ": " + joinFirst(details, shown)
+	}
 	return Row{Label: "fault", Value: faultSpan(whole), Detail: joinDetails(detail, g.describeReclaimed(r))}
 }
 

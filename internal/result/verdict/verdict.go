@@ -111,6 +111,8 @@ func (r reading) validReason(s *results.Summary) string {
 		return passed + ". Faults were made by others."
 	case len(s.Strikes) == 0:
 		return passed + "; no fault was planned."
+	case !slices.ContainsFunc(s.Strikes, func(k results.Strike) bool { return !k.Control }):
+		return passed + "; nothing was injected, as the fault's size is 0."
 	}
 	return passed + injectionClause(s.Strikes)
 }

@@ -54,6 +54,7 @@ const (
 	RevokesLeases                   // it revokes an application's leases
 	Harmless                        // it only makes the effects of other faults visible
 	RunsCommand                     // it runs the command of --app-change
+	Untargeted                      // it takes no --fault-target
 )
 
 // Lookup returns the built-in fault with that name.

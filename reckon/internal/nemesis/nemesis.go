@@ -234,7 +234,7 @@ func (n *Nemesis) recordInjected(s plan.Strike, in reckon.Injection, begun time.
 	n.mu.Unlock()
 	n.Event(history.NewStruck(history.Injection{
 		Strike: s.Index, Fault: s.Fault, Target: in.Detail, PlannedFrom: s.From, PlannedTo: s.To, Took: at - begun,
-		Tries: tries, Rate: s.Rate, Ineffective: in.Ineffective,
+		Tries: tries, Rate: s.Rate, Ineffective: in.Ineffective, Control: in.Control,
 	}).When(at))
 	return at
 }

@@ -117,10 +117,12 @@ func (b *Baseline) Headline() string {
 
 // remarks returns the sentences that both the headline and the matrix's reason end with, each after a space.
 func (b *Baseline) remarks() (text string) {
-	var advisory, accepted, gained, starved []string
+	var regressed, advisory, accepted, gained, starved []string
 	undecided := 0
 	for _, c := range b.Changes {
 		switch {
+		case c.Regression:
+			regressed = append(regressed, c.Measure)
 		case c.State == ChangeAccepted:
 			accepted = append(accepted, c.Measure)
 		case c.BetterFor == LastingGain:
@@ -138,6 +140,7 @@ func (b *Baseline) remarks() (text string) {
 			text += fmt.Sprintf(format, strings.Join(slices.Compact(slices.Sorted(slices.Values(measures))), ", "))
 		}
 	}
+	list(" Worse: %s.", regressed)
 	list(" Worse, but inconclusive, as other work starved the nodes: %s.", starved)
 	list(" Worse, but not gated: %s.", advisory)
 	list(" Accepted as the new normal: %s.", accepted)
