@@ -30,8 +30,8 @@ bench-scale: build ## measure start-up (beside BASELINE, another reckon), large 
 	$(GO) test -run '^$$' -bench '^Benchmark(Scale|Records)$$' -benchtime 1x -timeout 30m ./cmd/reckon/overhead -repeats=1 -links=userspace -doc=$(CURDIR)/cmd/reckon/overhead/README.md
 
 .PHONY: bench-shards
-bench-shards: build ## measure a matrix's overhead, its shards, and simulated cells (beside BASELINE, another reckon; 5 min)
-	$(GO) test -run '^$$' -bench '^Benchmark(Shards|Drafts)$$' -benchtime 1x -timeout 15m ./cmd/reckon/overhead $(if $(BASELINE),-baseline=$(abspath $(BASELINE))) -doc=$(CURDIR)/cmd/reckon/overhead/README.md
+bench-shards: build ## measure a matrix's overhead, its shards, and 10,000 simulated cells (beside BASELINE, another reckon; 10 min, 5 GB of disk)
+	$(GO) test -run '^$$' -bench '^Benchmark(Shards|Drafts)$$' -benchtime 1x -timeout 30m ./cmd/reckon/overhead -cells=10000 $(if $(BASELINE),-baseline=$(abspath $(BASELINE))) -doc=$(CURDIR)/cmd/reckon/overhead/README.md
 
 .PHONY: bench-disks
 bench-disks: ## measure the cost of each kind of emulated disk

@@ -21,19 +21,23 @@ var draftCells = flag.Int("cells", 1000, "how many cells BenchmarkDrafts runs wi
 // The latter is also measured with -baseline, if that is set. Run it with -benchtime 1x.
 func BenchmarkDrafts(b *testing.B) {
 	const drawnCells = 32
-	var rows [][]string
-	if *baseline != "" {
-		rows = append(rows, runDrafts(b, *baseline, filepath.Base(*baseline), "all", drawnCells))
+	head := []string{
+		"reports", "cells", "took, s", "CPU a cell, s", "disk space a cell", "memory of the largest process",
 	}
-	rows = append(rows, runDrafts(b, binary(b), "this build", "all", drawnCells))
-	rows = append(rows, runDrafts(b, binary(b), "this build", "on-demand", *draftCells))
+	if *baseline != "" {
+		fmt.Printf("\n%s:\n\n%s", *baseline, table(head, [][]string{runDrafts(b, *baseline, "all", drawnCells)}))
+	}
+	rows := [][]string{
+		runDrafts(b, binary(b), "all", drawnCells),
+		runDrafts(b, binary(b), "on-demand", *draftCells/10),
+		runDrafts(b, binary(b), "on-demand", *draftCells),
+	}
 	b.ReportMetric(0, "ns/op")
-	head := []string{"reckon", "reports", "cells", "took, s", "CPU a cell, s", "files a cell", "largest process"}
 	publish(b, "drafts", table(head, rows)+"\n"+machine())
 }
 
 // runDrafts simulates that many cells of the example, and returns their row.
-func runDrafts(b *testing.B, program, name, reports string, cells int) []string {
+func runDrafts(b *testing.B, program, reports string, cells int) []string {
 	const configurations = 4
 	text, err := os.ReadFile("../../../examples/failover.yaml")
 	if err != nil {
@@ -58,8 +62,11 @@ func runDrafts(b *testing.B, program, name, reports string, cells int) []string 
 	}
 	cpu := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
 	peak := cmd.ProcessState.SysUsage().(*syscall.Rusage).Maxrss << 10
+	if limit := max(600e6, 60e3*float64(cells)); float64(peak) > limit {
+		b.Errorf("%d cells: got %s of memory, want at most %s", cells, amount.Size(float64(peak)), amount.Size(limit))
+	}
 	return []string{
-		name, reports, amount.Count(cells), amount.Number(took.Seconds()),
+		reports, amount.Count(cells), amount.Number(took.Seconds()),
 		fmt.Sprintf("%.2f", cpu.Seconds()/float64(cells)), amount.Size(float64(treeSize(b, dir) / int64(cells))),
 		amount.Size(float64(peak)),
 	}

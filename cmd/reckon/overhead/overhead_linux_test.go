@@ -109,12 +109,14 @@ func BenchmarkOverhead(b *testing.B) {
 		{name: "4,000 puts/s", load: load{Rate: 4000}, most: map[string]ratios{"direct": {1.5, 2}, "userspace": {2, 2.5}}},
 		{name: "2,000 puts/s, 5 ms each way", load: load{Rate: 2000, delay: 5 * time.Millisecond}, share: 0.6},
 	})
-	publish(b, "overhead", targets(rows)+"\n"+latencies(rows)+"\n"+causes(rows)+"\n"+cpuTable(rows)+"\n"+machine())
+	fmt.Printf("\n%s", targets(rows))
+	publish(b, "overhead", latencies(rows)+"\n"+causes(rows)+"\n"+cpuTable(rows)+"\n"+machine())
 }
 
 // BenchmarkPeak prints reckon's peak throughput beside that of etcd's benchmark. Run it with -benchtime 1x.
 func BenchmarkPeak(b *testing.B) {
 	rows := measure(b, true, []*row{{name: "256 puts in flight", load: load{callers: 256}, least: 1}})
+	fmt.Printf("\nwanted: a ratio of at least %.2f\n", rows[0].least)
 	publish(b, "peak", peaks(rows)+"\n"+machine())
 }
 

@@ -18,11 +18,11 @@ import (
 // 1x.
 func BenchmarkStart(b *testing.B) {
 	hosttest.Need(b)
-	programs, names := []string{binary(b)}, []string{"this build"}
+	programs := []string{binary(b)}
 	if *baseline != "" {
-		programs, names = append(programs, *baseline), append(names, filepath.Base(*baseline))
+		programs = append(programs, *baseline)
 	}
-	var cells [][]string
+	cells := make([][][]string, len(programs)) // a table for each
 	for _, nodes := range []int{3, 15} {
 		times := make([][3][]float64, len(programs))
 		for repeat := range *repeats {
@@ -34,16 +34,19 @@ func BenchmarkStart(b *testing.B) {
 			}
 		}
 		for side, columns := range times {
-			line := []string{strconv.Itoa(nodes), names[side], strconv.Itoa(*repeats)}
+			line := []string{strconv.Itoa(nodes), strconv.Itoa(*repeats)}
 			for _, all := range columns {
 				line = append(line, fmt.Sprintf("%.2f", stats.Median(all)))
 			}
-			cells = append(cells, line)
+			cells[side] = append(cells[side], line)
 		}
 	}
 	b.ReportMetric(0, "ns/op")
-	head := []string{"nodes", "reckon", "runs", "`ready`", "`start` and `ready`", "all but the load"}
-	publish(b, "start", table(head, cells)+"\n"+machine())
+	head := []string{"nodes", "runs", "`ready`", "`start` and `ready`", "all but the load"}
+	if *baseline != "" {
+		fmt.Printf("\n%s:\n\n%s", *baseline, table(head, cells[1]))
+	}
+	publish(b, "start", table(head, cells[0])+"\n"+machine())
 }
 
 // timeOutsideLoad makes a run, and returns the seconds of the phase ready, of start and ready, and of all but the load.

@@ -210,11 +210,11 @@ func peaks(rows []*row) string {
 	var cells [][]string
 	for _, r := range rows {
 		for _, s := range r.sides {
-			ratio, target := "", ""
+			ratio := ""
 			if s != r.sides[0] {
-				ratio, target = r.beside(s, rate), fmt.Sprintf("%.2f", r.least)
+				ratio = r.beside(s, rate)
 			}
-			line := []string{s.name, fmt.Sprint(len(s.results)), amount.Count(int(s.over(rate) + 0.5)), ratio, target}
+			line := []string{s.name, fmt.Sprint(len(s.results)), amount.Count(int(s.over(rate) + 0.5)), ratio}
 			for _, names := range [][]string{store, client, carrier, runner} {
 				perPut := func(x result) float64 { return 1e6 * x.of(names).cpu.Seconds() / float64(x.offered) }
 				line = append(line, fmt.Sprintf("%.1f", s.over(perPut)))
@@ -223,7 +223,7 @@ func peaks(rows []*row) string {
 		}
 	}
 	return table([]string{
-		"side", "runs", "puts a second", "ratio (95 % interval)", "target",
+		"side", "runs", "puts a second", "ratio (95 % interval)",
 		"etcd, µs a put", "client, µs", "switch, µs", "runner, µs", "runner, of a core",
 	}, cells)
 }
