@@ -1,7 +1,8 @@
 package results
 
 // Bottlenecks has the link, the TCP path and the disk that were closest to their limits. Each is taken for its worst
-// phase: "before", "during" or "after" the faults, or "" in a run without any.
+// phase: "before", "during", "between" or "after" the faults, or "" in a run without any. Each fault has a "during" of
+// its own, which pools its injections on one target.
 type Bottlenecks struct {
 	Link    *BusiestLink `json:"busiest_link,omitempty"` // absent if no link had a rate limit
 	Backlog *TCPBacklog  `json:"tcp_backlog,omitempty"`  // absent if the state of TCP was not sampled
@@ -18,7 +19,7 @@ type BusiestLink struct {
 }
 
 // TCPBacklog is the path with the most unsent bytes in its sockets. A path that is Full precedes all others. A path has
-// no backlog while it is cut or leads to a stopped node, nor while TCP recovers from that.
+// no backlog while it is cut or leads to a stopped node, nor until it has delivered again for 2 s.
 type TCPBacklog struct {
 	Path   string  `json:"path,omitempty"` // absent if no path had a backlog
 	Phase  string  `json:"phase,omitempty"`

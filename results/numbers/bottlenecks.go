@@ -1,36 +1,91 @@
 package numbers
 
 import (
+	"cmp"
+	"sync"
+	"time"
+
 	"github.com/reckon-bench/reckon/internal/result/bottleneck"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
 )
 
-// bottlenecks returns what was closest to its limit. s must have its slices and the times of its faults.
+// bottlenecks returns what was closest to its limit. s must have the times of its faults.
 func (r *Reading) bottlenecks(s *results.Summary) results.Bottlenecks {
 	if !r.Loaded {
 		return results.Bottlenecks{}
 	}
-	var writes results.ByPhase[*results.Quantiles]
-	for _, slice := range s.Slices {
-		if slice.Label == "" && slice.Kind == kindNames[history.Write] {
-			writes = slice.Latency
+	var phases []bottleneck.Phase
+	writeLatency := r.writeLatencyFunc()
+	add := func(name string, spans ...[2]float64) {
+		p := bottleneck.Phase{Name: name}
+		for _, at := range spansFrom(s.Warmup, unionSpans(s.LoadEnd, spans)) {
+			p.Spans = append(p.Spans, bottleneck.Span{From: at[0], To: at[1]})
 		}
+		p.Latency = sync.OnceValue(func() float64 { return Millis(writeLatency(p.Spans)) })
+		phases = append(phases, p)
 	}
-	newPhase := func(name string, from, to float64, latency *results.Quantiles) bottleneck.Phase {
-		p := bottleneck.Phase{Name: name, From: max(from, s.Warmup), To: min(to, s.LoadEnd)}
-		if p.Latency = Millis(r.Info.ElectionTimeout); latency != nil { // without writes, a disk delays only elections
-			p.Latency = latency.P50
+	if s.FaultFrom == nil {
+		add("", [2]float64{0, s.LoadEnd})
+	} else {
+		add(PhaseNames[Before], [2]float64{0, *s.FaultFrom})
+		for _, spans := range r.spansByFault() {
+			add(PhaseNames[During], spans...)
 		}
-		return p
-	}
-	phases := []bottleneck.Phase{newPhase("", 0, s.LoadEnd, writes.All)}
-	if s.FaultFrom != nil {
-		phases = []bottleneck.Phase{
-			newPhase(PhaseNames[Before], 0, *s.FaultFrom, writes.Before),
-			newPhase(PhaseNames[During], *s.FaultFrom, *s.FaultTo, writes.During),
-			newPhase(PhaseNames[After], *s.FaultTo, s.LoadEnd, writes.After),
+		var between [][2]float64
+		healed := *s.FaultFrom
+		for _, at := range unionSpans(s.LoadEnd, r.FaultSpans()) {
+			between, healed = append(between, [2]float64{healed, at[0]}), at[1]
 		}
+		add("between", append(between, [2]float64{healed, *s.FaultTo})...)
+		add(PhaseNames[After], [2]float64{*s.FaultTo, s.LoadEnd})
 	}
 	return bottleneck.Read(r.H, r.timeline, r.Info.HostRate).Find(phases)
+}
+
+// spansByFault groups the FaultSpans by fault and target. A fault that moves from one node to the next would otherwise
+// leave each of them healthy for most of its time.
+func (r *Reading) spansByFault() (all [][][2]float64) {
+	type source struct {
+		fault, target string
+		entry         int
+	}
+	places := map[source]int{}
+	for _, k := range r.strikes {
+		if !k.TookEffect() {
+			continue
+		}
+		from := source{k.Fault, k.Detail, k.Entry}
+		if _, known := places[from]; !known {
+			places[from], all = len(all), append(all, nil)
+		}
+		all[places[from]] = append(all[places[from]], [2]float64{*k.Acted, *cmp.Or(k.Healed, new(r.Since(r.LoadEnd)))})
+	}
+	return all
+}
+
+// writeLatencyFunc returns a function that gives the median latency of the writes that were due in the spans. Without
+// writes it gives the election timeout, because a disk then delays only elections.
+func (r *Reading) writeLatencyFunc() func([]bottleneck.Span) time.Duration {
+	const maxWindows = 10_000
+	width := max(time.Millisecond, (r.LoadEnd-r.loadStart)/maxWindows)
+	windows := sync.OnceValue(func() []Window {
+		return r.WindowsOf(results.Slice{Kind: kindNames[history.Write]}, width, 0)
+	})
+	index := func(second float64) int {
+		return min(len(windows()), int((r.instantAt(second)-r.measuredFrom())/width))
+	}
+	return func(spans []bottleneck.Span) time.Duration {
+		var latencies []time.Duration
+		for _, s := range spans {
+			for _, w := range windows()[index(s.From):index(s.To)] {
+				latencies = append(latencies, w.Latencies...)
+			}
+		}
+		if latencies == nil {
+			return r.Info.ElectionTimeout
+		}
+		return stats.Quantile(stats.Ordered(latencies), 0.5)
+	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/result/replay"
 	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/reckon/outage"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -26,14 +27,26 @@ func (r Run) Unsent(path link.Path) (bytes []float64, counts []bool) {
 		isDown := func(host string) bool { return s.Stopped(host) || s.Exited(host) }
 		return s.Shape(path).Cut || s.Shape(path.Back()).Cut || isDown(path.From) || isDown(path.To)
 	})
+	for i, s := range interruptions {
+		interruptions[i].To = r.caughtUp(path, s.To)
+	}
 	for i, sockets := range r.Traffic.Sockets {
 		at := r.instant(r.Traffic.To[i])
-		// TCP doubles the pause between its retransmissions, so it may stay silent for as long again after a heal.
-		explains := func(s replay.Span) bool { return s.From <= at && (at <= s.To || at-s.To <= s.To-s.From+catchUpTime) }
+		explains := func(s replay.Span) bool { return s.From <= at && at <= s.To }
 		bytes = append(bytes, float64(sockets[path].Unsent))
 		counts = append(counts, sockets != nil && !slices.ContainsFunc(interruptions, explains))
 	}
 	return bytes, counts
+}
+
+// caughtUp returns when a path that was healed at that time has delivered again for catchUpTime, or outage.Never.
+func (r Run) caughtUp(path link.Path, healed time.Duration) time.Duration {
+	for i, rate := range r.Traffic.Rates[path] {
+		if rate > 0 && r.instant(r.Traffic.To[i]) > healed {
+			return max(healed, r.instant(r.Traffic.From[i])) + catchUpTime
+		}
+	}
+	return outage.Never
 }
 
 // backlog returns nil if the record has no samples of TCP's state.

@@ -3,6 +3,7 @@
 package bottleneck
 
 import (
+	"sort"
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/result/replay"
@@ -27,12 +28,16 @@ func Read(h *history.History, timeline *replay.Timeline, hostRate uint64) Run {
 	return Run{events: h.Events, start: start, timeline: timeline, hostRate: hostRate, Traffic: traffic.Read(h)}
 }
 
-// A Phase is a part of the load.
+// A Phase is a part of the load, such as all injections of one fault.
 type Phase struct {
-	Name     string
-	From, To float64
-	Latency  float64 // in milliseconds: what an fsync is compared with
+	Name  string
+	Spans []Span // in order, and without overlaps
+	// Latency returns what an fsync is compared with, in milliseconds. It is called only if a disk may be slow.
+	Latency func() float64
 }
+
+// A Span is an interval of the load.
+type Span struct{ From, To float64 }
 
 // Find returns the bottlenecks, each for the worst of the phases.
 func (r Run) Find(phases []Phase) results.Bottlenecks {
@@ -41,8 +46,11 @@ func (r Run) Find(phases []Phase) results.Bottlenecks {
 
 // samplesIn returns the indexes of the samples of traffic whose middle is in the phase.
 func (r Run) samplesIn(p Phase) (all []int) {
-	for i, to := range r.Traffic.To {
-		if middle := (r.Traffic.From[i] + to) / 2; p.From <= middle && middle < p.To {
+	firstFrom := func(at float64) int {
+		return sort.Search(len(r.Traffic.To), func(i int) bool { return r.Traffic.From[i]+r.Traffic.To[i] >= 2*at })
+	}
+	for _, s := range p.Spans {
+		for i, end := firstFrom(s.From), firstFrom(s.To); i < end; i++ {
 			all = append(all, i)
 		}
 	}

@@ -20,6 +20,7 @@ var n1n2, n1n3 = link.Path{From: "n1", To: "n2"}, link.Path{From: "n1", To: "n3"
 type record struct {
 	rate, hostRate uint64
 	events         []history.Event
+	phases         []Phase // by default, the thirds of the load
 	// These return what was sampled at the end of second s.
 	delivered func(s int) map[link.Path]float64
 	sockets   func(s int) map[link.Path]traffic.Sockets
@@ -42,10 +43,18 @@ func (r record) find() results.Bottlenecks {
 		}
 	}
 	slices.SortStableFunc(events, func(a, b history.Event) int { return cmp.Compare(a.At, b.At) })
+	phases := r.phases
+	if phases == nil {
+		phases = []Phase{phase("before", Span{0, 10}), phase("during", Span{10, 20}), phase("after", Span{20, 30})}
+	}
 	shape := link.Shape{Delay: 20 * time.Millisecond, Rate: r.rate}
 	links := link.Matrix{n1n2: shape, n1n2.Back(): shape, n1n3: shape, n1n3.Back(): shape}
 	return Read(&history.History{Events: events}, replay.New(events, links, false), r.hostRate).
-		Find([]Phase{{"before", 0, 10, 100}, {"during", 10, 20, 100}, {"after", 20, 30, 100}})
+		Find(phases)
+}
+
+func phase(name string, spans ...Span) Phase {
+	return Phase{name, spans, func() float64 { return 100 }}
 }
 
 // impaired returns the events of a fault on a path, between two seconds.
@@ -136,12 +145,16 @@ func TestBacklog(t *testing.T) {
 			"a fast path has more bytes", between(10, 20, sockets{n1n2: waiting[n1n2], n1n3: {Unsent: 9000}}, nil), nil,
 			during,
 		},
-		{"cut, and just healed", between(10, 30, waiting, nil), impaired(n1n2, cut, 10, 20), none},
-		{"acknowledgements are cut", between(10, 30, waiting, nil), impaired(n1n2.Back(), cut, 10, 20), none},
+		{"cut, and just healed", between(10, 23, waiting, nil), impaired(n1n2, cut, 10, 20), none},
+		{"acknowledgements are cut", between(10, 23, waiting, nil), impaired(n1n2.Back(), cut, 10, 20), none},
 		{"long after a cut", between(10, 20, waiting, nil), impaired(n1n2, cut, 2, 4), during},
 		{"another path is cut", between(10, 20, waiting, nil), impaired(n1n3, cut, 10, 20), during},
-		{"to a paused node", between(10, 30, waiting, nil), held("n2", history.Paused), none},
-		{"to a dead node", between(10, 30, waiting, nil), held("n2", history.Dead), none},
+		{"to a paused node", between(10, 23, waiting, nil), held("n2", history.Paused), none},
+		{"to a dead node", between(10, 23, waiting, nil), held("n2", history.Dead), none},
+		{
+			"to a node that is back", between(10, 30, waiting, nil), held("n2", history.Dead),
+			"&{n1>n2 after 5000 0.02 true}",
+		},
 		{"another node is dead", between(10, 20, waiting, nil), held("n3", history.Dead), during},
 	} {
 		// In a round trip, n1>n2 delivers 4,000 bytes, and n1>n3 delivers 40,000.
@@ -153,8 +166,48 @@ func TestBacklog(t *testing.T) {
 	}
 }
 
+func TestHealedPathCountsOnceItHasDeliveredForTwoSeconds(t *testing.T) {
+	waiting := map[link.Path]traffic.Sockets{n1n2: {Unsent: 5000}}
+	for silentUntil, want := range map[int]bool{20: true, 26: true, 27: false, 30: false} { // it needs two samples
+		r := record{
+			events: impaired(n1n2, link.Shape{Cut: true}, 10, 20), sockets: between(10, 30, waiting, nil),
+			delivered: between(10, silentUntil, nil, map[link.Path]float64{n1n2: 1000}),
+		}
+		if got := r.find().Backlog.Full; got != want {
+			t.Errorf("silent until %d s: got a backlog: %v, want %v", silentUntil, got, want)
+		}
+	}
+}
+
+// All three limits are reached for two seconds in every ten. The windows begin between two samples.
+func TestRepeatedWindowsArePooled(t *testing.T) {
+	for _, offset := range []float64{0, 0.1, 0.4, 0.5, 0.9} {
+		windows := []Span{{1 + offset, 3 + offset}, {11 + offset, 13 + offset}, {21 + offset, 23 + offset}}
+		share := func(s int) float64 { // of the second before s that lies in a window
+			at := float64(s % 10)
+			return max(0, min(at, 3+offset)-max(at-1, 1+offset))
+		}
+		r := record{rate: 800e3, phases: []Phase{phase("during", windows...)}}
+		r.delivered = func(s int) map[link.Path]float64 { return map[link.Path]float64{n1n2: 80e3 + 20e3*share(s)} }
+		r.sockets = func(s int) map[link.Path]traffic.Sockets {
+			return map[link.Path]traffic.Sockets{n1n2: {Unsent: uint64(1e5 * share(s))}}
+		}
+		var count, sum float64
+		for s := range 31 { // a slow fsync takes 200 ms, and another 1 ms
+			count, sum = count+5*share(s)+100*(1-share(s)), sum+share(s)+0.1*(1-share(s))
+			r.events = append(r.events, history.NewMetrics("n1", map[string]float64{
+				fsyncMetric + "_count": count, fsyncMetric + "_sum": sum,
+			}).When(second(float64(s))))
+		}
+		if b := r.find(); !b.Link.Full || !b.Backlog.Full || b.Disk.Fsync != 200 {
+			t.Errorf("offset %v: got %v, %v and %v, want all full, and 200 ms", offset, b.Link, b.Backlog, b.Disk)
+		}
+	}
+}
+
+const fsyncMetric = "etcd_disk_wal_fsync_duration_seconds"
+
 func TestSlowestDisk(t *testing.T) {
-	const fsyncMetric = "etcd_disk_wal_fsync_duration_seconds"
 	type fsyncs struct{ count, seconds float64 } // in one second
 	healthy := fsyncs{100, 0.1}
 	stalled := func(s int) fsyncs {

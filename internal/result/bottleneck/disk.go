@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"sort"
 
 	"github.com/reckon-bench/reckon/internal/run/flushtime"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -60,12 +61,10 @@ func (r Run) FsyncIntervals() map[string][]FsyncInterval {
 func (r Run) slowestDisk(phases []Phase) (worst *results.SlowestDisk) {
 	intervals := r.FsyncIntervals()
 	for _, node := range slices.SortedFunc(maps.Keys(intervals), link.CompareHosts) {
-		byMean := intervals[node]
-		slices.SortFunc(byMean, func(a, b FsyncInterval) int { return cmp.Compare(a.Mean, b.Mean) })
 		for _, p := range phases {
-			ms, ok := medianOverTime(byMean, p)
+			ms, ok := medianOverTime(intervals[node], p)
 			ms = stats.Round(ms, 3)
-			full := ms >= max(minSlowFsync, slowFsyncShare*p.Latency)
+			full := ms >= minSlowFsync && ms >= slowFsyncShare*p.Latency()
 			if ok && (worst == nil || isWorse(full, ms, worst.Full, worst.Fsync)) {
 				worst = &results.SlowestDisk{Node: node, Phase: p.Name, Fsync: ms, Full: full}
 			}
@@ -75,16 +74,28 @@ func (r Run) slowestDisk(phases []Phase) (worst *results.SlowestDisk) {
 }
 
 // medianOverTime returns the latency that was not exceeded for half of the phase. Counting fsyncs instead would hide
-// a slow disk, which completes few. The intervals must be sorted by their Mean.
+// a slow disk, which completes few.
 func medianOverTime(intervals []FsyncInterval, p Phase) (ms float64, ok bool) {
-	overlap := func(in FsyncInterval) float64 { return max(0, min(in.To, p.To)-max(in.From, p.From)) }
+	type part struct{ mean, weight float64 }
+	var parts []part
 	var total, seen float64
-	for _, in := range intervals {
-		total += overlap(in)
+	for _, s := range p.Spans {
+		first := sort.Search(len(intervals), func(i int) bool { return intervals[i].To > s.From })
+		for _, in := range intervals[first:] {
+			if in.From >= s.To {
+				break
+			}
+			if overlap := min(in.To, s.To) - max(in.From, s.From); overlap > 0 {
+				// An interval that reaches beyond the span counts less, as its mean includes other fsyncs.
+				weight := overlap * overlap / (in.To - in.From)
+				parts, total = append(parts, part{in.Mean, weight}), total+weight
+			}
+		}
 	}
-	for _, in := range intervals {
-		if seen += overlap(in); seen > 0 && seen >= total/2 {
-			return in.Mean, true
+	slices.SortFunc(parts, func(a, b part) int { return cmp.Compare(a.mean, b.mean) })
+	for _, p := range parts {
+		if seen += p.weight; seen >= total/2 {
+			return p.mean, true
 		}
 	}
 	return 0, false

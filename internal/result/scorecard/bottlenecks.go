@@ -40,8 +40,11 @@ func slowestDiskRows(r run) []Row {
 
 // phaseText returns "during the fault" for "during", and "" for the whole load.
 func phaseText(phase string) string {
-	if phase == "" {
+	switch phase {
+	case "":
 		return ""
+	case "between":
+		return "between the faults"
 	}
 	return phase + " the fault"
 }
