@@ -39,7 +39,7 @@ type Quantiles struct {
 
 // Throughput is in operations per second. While the store keeps up, an acknowledged operation counts in the phase in
 // which it was due. One of a backlog counts when it was acknowledged, and not at all if the load had ended. Operations
-// that the first fault caught in flight are a loss of the phase during it.
+// that the first fault caught in flight count for the phase before it, but not for the whole load.
 type Throughput struct {
 	Offered float64  `json:"offered_per_s"`
 	OK      float64  `json:"ok_per_s"` // over the whole load

@@ -121,7 +121,7 @@ func (w *rateWindows) waitedForHeal(i int, o *history.Row, edge time.Duration) b
 }
 
 // caughtByFault reports whether the operation was on its way through a store that kept up when the first fault acted.
-// If it is lost, the loss belongs to the fault.
+// If it is lost, it still counts for the phase before, which must not depend on the fault.
 func (w *rateWindows) caughtByFault(o *history.Row) bool {
 	at := w.edges[During]
 	inFlight := max(w.edges[Before], at-w.limit) <= o.Due && o.Due < at && o.Return >= at
@@ -158,10 +158,10 @@ func (w *rateWindows) count(i int, o *history.Row, slo time.Duration, all ...*ta
 
 // rates returns the operations per second of the whole load and of each phase. A phase without length has no rate.
 func (w *rateWindows) rates(before, during, after rateCount) (rates results.ByPhase[*float64]) {
-	charged := min(before.caught, before.n) // a part that served nothing gets no credit
+	credit := min(before.caught, before.n) // a part that served nothing gets no credit
 	rates.All = w.rate(before.n+during.n+after.n, Before, After)
-	rates.Before = w.rate(before.n+charged, Before, Before)
-	rates.During = w.rate(max(0, during.n-charged), During, During)
+	rates.Before = w.rate(before.n+credit, Before, Before)
+	rates.During = w.rate(during.n, During, During)
 	rates.After = w.rate(after.n, After, After)
 	return rates
 }

@@ -48,7 +48,7 @@ func TestThroughputByPhase(t *testing.T) {
 		{
 			"the fault loses what is in flight",
 			slices.Concat(healthy(0, 7.4, 0.59), steady(lostWrite, 7.4, 8, 0.01, 5), healthy(8, 20, 0.6)), fault,
-			[3]float64{100, 90, 100},
+			[3]float64{100, 100, 100},
 		},
 		{
 			"all wait for the heal", slices.Concat(healthy(0, 7.4, 0.59), waited, healthy(14, 20, 0.6)),

@@ -90,16 +90,15 @@ func (c *recount) ratesByPhase(wanted func(*history.Op) bool, slo time.Duration)
 			}
 		}
 	}
-	before := by[0] + min(caught, by[0])
 	rates := map[string]float64{}
 	add := func(phase string, n int, length time.Duration) {
 		if length > 0 {
-			rates[phase] = float64(max(0, n)) / length.Seconds()
+			rates[phase] = float64(n) / length.Seconds()
 		}
 	}
 	add("all", by[2], c.end-c.start)
-	add("before", before, struck-c.start)
-	add("during", by[1]-before, healed-struck)
+	add("before", by[0]+min(caught, by[0]), struck-c.start)
+	add("during", by[1]-by[0], healed-struck)
 	add("after", by[2]-by[1], c.end-healed)
 	return rates
 }
