@@ -96,20 +96,27 @@ func isFinalVerify(p passoutcome.Pass) bool {
 	return p.Record.Command == "verify" && p.Record.Stage == history.Final.String()
 }
 
+// partOutcomes returns the outcome of each worker's part. The worst is that of the pass, which the legend counts.
+func partOutcomes(pass passoutcome.Pass, workers []string) []passoutcome.Outcome {
+	all := slices.Repeat([]passoutcome.Outcome{passoutcome.Incomplete}, len(workers)) // unless it took part
+	for i, n := range pass.Record.Nodes {
+		if !pass.NeededHeal || pass.Parts[i] > passoutcome.Incomplete {
+			all[slices.Index(workers, n.Node)] = pass.Parts[i]
+		}
+	}
+	if !slices.Contains(all, pass.Outcome) { // no worker is to blame, as when the end of the pass was not observed
+		return slices.Repeat([]passoutcome.Outcome{pass.Outcome}, len(workers))
+	}
+	return all
+}
+
 // passParts returns each worker's parts in the passes, and apart from them those in the final verify. Of the other
 // passes after the load, it has only the parts that did not pass.
 func (v *view) passParts(passes []passoutcome.Pass, workers []string) (parts, final []passPart) {
 	for _, pass := range passes {
 		p := pass.Record
-		for _, worker := range workers {
-			outcome := passoutcome.Incomplete // unless it took part
-			if i := slices.IndexFunc(p.Nodes, func(n history.PassNode) bool { return n.Node == worker }); i >= 0 {
-				outcome = pass.Parts[i]
-			}
-			if pass.NeededHeal {
-				outcome = max(outcome, passoutcome.Incomplete)
-			}
-			part := passPart{worker, p.Command, outcome, resultOf(p, outcome), v.Since(p.Call), v.Since(p.Return)}
+		for i, outcome := range partOutcomes(pass, workers) {
+			part := passPart{workers[i], p.Command, outcome, resultOf(p, outcome), v.Since(p.Call), v.Since(p.Return)}
 			if isFinalVerify(pass) {
 				final = append(final, part)
 			} else if part.to > 0 && (part.from < v.end || outcome != passoutcome.Passed) {
