@@ -89,12 +89,12 @@ var (
 		}
 		return ""
 	}}
-	// reclaims: a compaction removed no more revisions than the load can have made, and a defragmentation has a size.
+	// reclaims: a compaction removed no more revisions than the load can have overwritten. A defragmentation has a size.
 	reclaims = effect{"says what it reclaimed", func(s results.Summary) string {
 		for _, k := range s.Strikes {
 			r := k.Reclaimed
-			if r == nil || (r.Bytes == nil && (*r.Revisions < 1 || *r.Revisions > int64(s.Ops.Offered))) {
-				return fmt.Sprintf("%s reclaimed %+v, in a load of %d operations", k.Name, r, s.Ops.Offered)
+			if r == nil || (r.Bytes == nil && (*r.Revisions < 1 || *r.Revisions > int64(s.Latency.Writes.N))) {
+				return fmt.Sprintf("%s reclaimed %+v, in a load of %d writes", k.Name, r, s.Latency.Writes.N)
 			}
 		}
 		return ""

@@ -23,4 +23,6 @@ type SpaceReporter interface {
 type Space struct {
 	Bytes          int64 // the size of its file
 	OldestRevision int64 // older ones have been compacted
+	// Compactions is how many the member's process has finished, and Compacted how many revisions of keys they removed.
+	Compactions, Compacted int64
 }

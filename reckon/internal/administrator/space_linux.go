@@ -39,14 +39,37 @@ func (t task) compact(ctx context.Context, system admin.System) (string, undoFun
 		}
 		break
 	}
-	var reclaimed history.Reclaimed
-	if measured {
-		reclaimed.Revisions = new(max(0, st.Revision-before.OldestRevision))
-	}
 	return fmt.Sprintf("it no longer has what was before revision %d", st.Revision), func(context.Context) error {
-		t.recordReclaimed("there is nothing to undo", reclaimed)
+		t.Later(func() { // the member removes the keys in the background
+			var reclaimed history.Reclaimed
+			if measured {
+				reclaimed.Revisions = t.awaitCompaction(before, st.Revision)
+			}
+			t.recordReclaimed("there is nothing to undo", reclaimed)
+		})
 		return nil
 	}, nil
+}
+
+// awaitCompaction returns how many revisions of keys a compaction up to the revision has removed, by the member's own
+// count. It returns nil if the member stops answering or does not finish in time.
+func (t task) awaitCompaction(before ability.Space, revision int64) (removed *int64) {
+	if revision <= before.OldestRevision { // the store ignores such a request
+		return new(int64(0))
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), t.Bound/2)
+	defer cancel()
+	_ = eventually(ctx, func() error {
+		now, ok := t.space(ctx)
+		if ok && now.Compactions == before.Compactions {
+			return errors.New("it has not finished")
+		}
+		if ok && now.Compactions > before.Compactions { // a restart resets the counters
+			removed = new(max(0, now.Compacted-before.Compacted))
+		}
+		return nil
+	})
+	return removed
 }
 
 // space returns the space that the member uses, and whether it reported that.

@@ -1,10 +1,13 @@
 package administrator
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"testing"
+	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/admin"
 )
@@ -59,5 +62,44 @@ func TestAlarmAfterTheHeal(t *testing.T) {
 	o.Verified()
 	if store.full != "" || o.Filled.Load() != 1 {
 		t.Errorf("the store answers %q, and was filled %d times", store.full, o.Filled.Load())
+	}
+}
+
+// reports is a store that reports these spaces in turn, and then fails.
+type reports struct {
+	dead
+	spaces []ability.Space
+}
+
+func (r *reports) Space(context.Context, reckon.Member, reckon.Dial) (s ability.Space, _ error) {
+	if len(r.spaces) == 0 {
+		return s, errors.New("connection refused")
+	}
+	s, r.spaces = r.spaces[0], r.spaces[1:]
+	return s, nil
+}
+
+func TestCompactionIsCountedByTheStore(t *testing.T) {
+	before := ability.Space{OldestRevision: 100, Compactions: 1, Compacted: 30}
+	const unknown = -1
+	for _, tc := range []struct {
+		name     string
+		revision int64
+		spaces   []ability.Space
+		want     int64
+	}{
+		{"finished", 5000, []ability.Space{{Compactions: 2, Compacted: 42}}, 12},
+		{"nothing was overwritten", 5000, []ability.Space{{Compactions: 2, Compacted: 30}}, 0},
+		{"still running", 5000, []ability.Space{before, {Compactions: 2, Compacted: 42}}, 12},
+		{"already compacted", 100, nil, 0},
+		{"killed", 5000, []ability.Space{before}, unknown},
+		{"restarted", 5000, []ability.Space{{}}, unknown},
+	} {
+		o := operate(t, "n2")
+		o.System, o.Bound = &reports{spaces: tc.spaces}, time.Minute
+		got := *cmp.Or(task{o, unseen{}, o.member("n2")}.awaitCompaction(before, tc.revision), new(int64(unknown)))
+		if got != tc.want {
+			t.Errorf("%s: got %d, want %d", tc.name, got, tc.want)
+		}
 	}
 }

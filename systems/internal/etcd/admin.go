@@ -1,6 +1,7 @@
 package etcd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -145,14 +146,21 @@ func (e *etcd) Defragmented(ctx context.Context, m reckon.Member, dial reckon.Di
 
 var _ ability.SpaceReporter = (*etcd)(nil)
 
-// Space returns the size of the member's database, and the revision of its last compaction.
+// Space returns the size of the member's database, and what it has compacted.
 func (e *etcd) Space(ctx context.Context, m reckon.Member, dial reckon.Dial) (ability.Space, error) {
 	status, err := e.status(ctx, m, dial)
 	if err != nil {
 		return ability.Space{}, err
 	}
-	compacted, err := e.Measure(ctx, m, "etcd_debugging_mvcc_compact_revision", dial)
-	return ability.Space{Bytes: status.DbSize, OldestRevision: max(reckon.FirstRevision, int64(compacted))}, err
+	measure := func(name string) int64 {
+		value, failure := e.Measure(ctx, m, "etcd_debugging_mvcc_"+name, dial)
+		err = cmp.Or(err, failure)
+		return int64(value)
+	}
+	s := ability.Space{Bytes: status.DbSize, OldestRevision: max(reckon.FirstRevision, measure("compact_revision"))}
+	s.Compactions = measure("db_compaction_total_duration_milliseconds_count") // first, because etcd raises it last
+	s.Compacted = measure("db_compaction_keys_total")
+	return s, err
 }
 
 // Running returns the version that the member reports in its status.
