@@ -86,6 +86,7 @@ type flight struct {
 // route is one path.
 type route struct {
 	path                    link.Path
+	loop                    *loop.Loop
 	back                    *route
 	shape                   link.Shape
 	table                   link.Table
@@ -99,7 +100,8 @@ type route struct {
 	read                    [2]time.Duration // when the receiver, which had stood still, reads from each stream again
 	flying                  int              // packets that are to arrive
 	counters                link.Counters
-	arrived                 link.Counters // only Packets and Bytes
+	crossing                fifo[crossing]
+	arrived                 link.Counters // what has left crossing; only Packets and Bytes
 	segments, retransmitted uint64        // of its streams
 	pathFace
 }
@@ -119,7 +121,7 @@ func New(l *loop.Loop, hosts []string) *Network {
 		var row []*route
 		for _, to := range hosts {
 			p := link.Path{From: from, To: to}
-			row = append(row, &route{path: p, rng: l.Rand("link " + p.String())})
+			row = append(row, &route{path: p, loop: l, rng: l.Rand("link " + p.String())})
 		}
 		n.paths = append(n.paths, row)
 	}
@@ -214,7 +216,10 @@ func (r *route) transmit(at time.Duration, size int) time.Duration {
 		r.counters.Corrupted++ // its checksum fails, and the receiver drops it
 		return never
 	}
-	return r.due(at, size)
+	if at = r.due(at, size); at != never {
+		r.noteCrossing(at, size)
+	}
+	return at
 }
 
 // waits draws how long something that is ready waits for a core.
@@ -316,8 +321,6 @@ func (n *Network) land(f *flight) {
 		r.counters.Cut++
 		return
 	}
-	r.arrived.Packets++
-	r.arrived.Bytes += uint64(p.Size)
 	n.deliver(p)
 }
 
@@ -366,6 +369,7 @@ func (n *Network) Apply(_ context.Context, m link.Matrix) error {
 func (n *Network) cut(r *route) {
 	now := n.loop.Now()
 	r.queue = rateQueue{}
+	r.arrived, r.crossing = r.delivered(), fifo[crossing]{}
 	for _, f := range n.all {
 		if f.up && f.route == r && f.reachesHost > now {
 			f.cut = true
@@ -402,12 +406,6 @@ func (n *Network) Counters(context.Context) (map[link.Path]link.Counters, error)
 		}
 	}
 	return all, nil
-}
-
-// Delivered returns the packets and bytes that have arrived on each path. Counters also includes acknowledgements,
-// retransmissions, and what is under way.
-func (n *Network) Delivered() map[link.Path]link.Counters {
-	return n.byPath(func(r *route) link.Counters { return r.arrived })
 }
 
 func (n *Network) byPath(counters func(*route) link.Counters) map[link.Path]link.Counters {

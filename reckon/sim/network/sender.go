@@ -117,6 +117,7 @@ func (s *stream) extendLastSegment() {
 	if g.sent == s.now() && g.size+more <= mss && !s.hasLoss() {
 		g.size, g.end, s.sent = g.size+more, s.written, s.written
 		s.route.counters.Bytes += uint64(more)
+		s.route.arrived.Bytes += uint64(more) // a little early, but no rate limits this path
 		s.gap = min(s.gap, s.segments.end-1)
 		s.scheduleArrivals()
 	}

@@ -31,6 +31,9 @@ const (
 	// redialEvery is how often a host that dials sends a SYN: TCP repeats the first after a second, and etcd gives up
 	// after about two and dials again.
 	redialEvery = time.Second
+
+	// deadTimeouts is after how many retransmission timeouts in a row a socket's bytes are no backlog, as in real runs.
+	deadTimeouts = 2
 )
 
 // Broken tells a program that its connection to the sender was given up: nothing that it sent was
@@ -257,13 +260,14 @@ func (s *stream) abort() {
 }
 
 // Sockets returns, for each path, the bytes in its send buffers that were not sent yet, and the totals of its segments.
+// It leaves out the bytes of a connection that keeps timing out.
 func (n *Network) Sockets() map[link.Path]traffic.Sockets {
 	all := map[link.Path]traffic.Sockets{}
 	for _, row := range n.paths {
 		for _, r := range row {
 			sum := traffic.Sockets{Segments: r.segments, Retransmitted: r.retransmitted}
 			for _, s := range r.streams {
-				if s != nil { // the last message may reach beyond the buffer
+				if s != nil && s.timeouts < deadTimeouts { // the last message may reach beyond the buffer
 					sum.Unsent += uint64(max(0, min(s.written, s.acked+s.bufferSize)-s.sent))
 				}
 			}

@@ -143,6 +143,7 @@ func TestNumbersOfOrdinaryRuns(t *testing.T) {
 					limited.Add(1)
 					checkCapacity(t, info, s, l.writesPerLink)
 				}
+				checkTraffic(t, h, info)
 				checkHeadline(t, s)
 				checkSlices(t, h, info, s)
 				if seed%5 == 0 && s.Warmup == 0 { // the recount is slow, and knows no warm-up
@@ -224,7 +225,7 @@ func checkNumbers(t *testing.T, h *history.History, s results.Summary) (heldUp i
 func checkThroughput(t *testing.T, h *history.History, s results.Summary) {
 	t.Helper()
 	start, _ := h.PhaseStart("load")
-	var atLeast, atMost, caught float64
+	var atLeast, atMost, caught, withinFault float64
 	for _, o := range h.Ops {
 		due, returned := (o.Due - start).Seconds(), (o.Return - start).Seconds()
 		if o.Stage == history.Load && s.FaultFrom != nil && due < *s.FaultFrom && *s.FaultFrom <= returned {
@@ -233,6 +234,9 @@ func checkThroughput(t *testing.T, h *history.History, s results.Summary) {
 		if o.Stage == history.Load && o.Outcome == history.OK && returned >= s.Warmup {
 			if atMost++; due >= s.Warmup && returned < s.LoadEnd {
 				atLeast++
+				if s.FaultFrom != nil && due > *s.FaultFrom && returned < *s.FaultTo {
+					withinFault++
+				}
 			}
 		}
 	}
@@ -248,6 +252,9 @@ func checkThroughput(t *testing.T, h *history.History, s results.Summary) {
 	}
 	if whole, byPhase = math.Round(whole), math.Round(byPhase); whole < atLeast || whole > atMost {
 		t.Errorf("the throughput counts %v operations, want %v to %v", whole, atLeast, atMost)
+	}
+	if during := s.Throughput.During; during != nil && math.Round(*during*(edges[2]-edges[1])) < withinFault {
+		t.Errorf("got %v ops/s during the fault, but %v were sent and acknowledged in it", *during, withinFault)
 	}
 	if byPhase < whole || byPhase > whole+caught {
 		t.Errorf("the phases count %v operations, want %v and at most %v more", byPhase, whole, caught)

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/traffic"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/results"
@@ -23,6 +24,27 @@ func checkCapacity(t *testing.T, info summary.Info, s results.Summary, writesPer
 	}
 	if s.Throughput.OK > writesPerLink {
 		t.Errorf("got %v writes/s, but the links carry at most %v", s.Throughput.OK, writesPerLink)
+	}
+}
+
+// checkTraffic expects that no path and no host carried more than its rate, and one packet, in any sample.
+func checkTraffic(t *testing.T, h *history.History, info summary.Info) {
+	t.Helper()
+	line := traffic.Read(h)
+	for i := range line.To {
+		seconds, byHost := line.To[i]-line.From[i], map[string]float64{}
+		expect := func(name string, kBPerSecond float64, limit uint64) {
+			if bytes := 1000 * kBPerSecond * seconds; limit > 0 && bytes > float64(limit)/8*seconds+1501 {
+				t.Errorf("%s carried %.0f bit/s until %v s, but its rate is %d", name, 8*bytes/seconds, line.To[i], limit)
+			}
+		}
+		for _, path := range line.Paths() {
+			expect(path.String(), line.Rates[path][i], info.Links[path].Rate)
+			byHost[path.From] += line.Rates[path][i]
+		}
+		for host, rate := range byHost {
+			expect(host, rate, info.HostRate)
+		}
 	}
 }
 
