@@ -2,12 +2,14 @@ package results
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
+	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/internal/run/simversion"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/parts"
@@ -37,6 +39,12 @@ type PlanFile struct {
 	Session  bool              `json:"session,omitempty"` // at a prompt: the faults are those that people injected
 	// LoadVersion is the version of the rules by which operations follow from the seed.
 	LoadVersion int `json:"load_version,omitempty"`
+	// FirstLeader is the node that was to lead when the load began. It is absent if an election was to decide, and in
+	// runs of earlier releases.
+	FirstLeader string `json:"first_leader,omitempty"`
+	// PreferLeader is the value of --prefer-leader. It is kept out of Flags and Given: like the seed, it tells repeats
+	// apart, and not experiments.
+	PreferLeader string `json:"prefer_leader,omitempty"`
 	// Prepared is the system's program, where it does not come with reckon.
 	Prepared *reckon.Prepared `json:"prepared,omitempty"`
 	// Observed is where the cluster ran that was observed; nil of a run with one of its own.
@@ -104,10 +112,13 @@ func NewSimulatedFile(p *plan.Plan, dir string) PlanFile {
 func NewPlanFile(p *plan.Plan, dir string) PlanFile {
 	f := PlanFile{
 		Format: CurrentFormat, Command: CommandLine(p), Started: time.Now(), Words: p.Words,
-		Flags: p.Flags, Given: p.Given, Seed: p.Options.Seed, Backend: p.Options.Links, Prepared: p.Prepared,
+		Flags: maps.Clone(p.Flags), Seed: p.Options.Seed, Backend: p.Options.Links, Prepared: p.Prepared,
 		Versions: provenance.Versions(), Machine: describeMachine(p, dir), Import: p.Import, Derived: derive(p),
 		LoadVersion: ability.LoadVersion, Origin: p.Origin,
 	}
+	f.FirstLeader, f.PreferLeader = p.FirstLeader, p.Options.PreferLeader
+	f.Given = slices.DeleteFunc(slices.Clone(p.Given), func(name string) bool { return name == firstleader.Flag })
+	delete(f.Flags, firstleader.Flag)
 	switch system, err := p.SystemVersion(); {
 	case err != nil:
 		f.Versions["system"] = err.Error() // if it does not run either, its last lines say why

@@ -12,6 +12,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/internal/run/congestion"
+	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results/provenance"
@@ -60,6 +61,7 @@ func (d *Dir) Plan() (*plan.Plan, PlanFile, error) {
 			f.restoreInjections(p)
 		}
 	}
+	p.FirstLeader = f.FirstLeader
 	for _, w := range p.Workloads {
 		if load, ok := w.Value.(ability.VersionedLoad); ok {
 			load.UseLoadVersion(f.LoadVersion)
@@ -77,6 +79,15 @@ func (d *Dir) PlanAgain() (*plan.Plan, PlanFile, error) {
 	p, f, err := d.rebuild()
 	if err != nil {
 		return nil, f, err
+	}
+	preferred := f.PreferLeader
+	if f.Backend == Simulated && f.FirstLeader == "" && p.Leader() == "" && p.FirstLeader != "" { // as before the field
+		preferred = firstleader.Any
+	}
+	if preferred != "" {
+		p.Options.PreferLeader, p.Flags[firstleader.Flag] = preferred, []string{preferred}
+		p.FirstLeader, p.Given = f.FirstLeader, append(slices.Clone(p.Given), firstleader.Flag)
+		slices.Sort(p.Given)
 	}
 	// A command line has only the given flags. Without this one, it would not repeat a run from before the flag existed.
 	if slices.Contains(p.Flags[congestion.Flag], congestion.Host) && !slices.Contains(p.Given, congestion.Flag) {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -106,6 +107,9 @@ func printTimeline(out io.Writer, p *plan.Plan) {
 		fmt.Fprintf(w, "  before\t\tpreload: %s keys are written, %s of values\n",
 			amount.Count(keys), amount.Size(float64(bytes)))
 	}
+	if p.FirstLeader != "" {
+		fmt.Fprintf(w, "  before\t\t%s becomes the leader\n", p.FirstLeader)
+	}
 	fmt.Fprintf(w, "  %v\t\tload starts\n", time.Duration(0))
 	if warmup := p.Options.Warmup; warmup > 0 {
 		fmt.Fprintf(w, "  %v\t\twarm-up ends; the measurement starts\n", warmup)
@@ -193,7 +197,7 @@ func printPreview(out io.Writer, p *plan.Plan, scenes []preview.Preview) {
 	fmt.Fprintf(out,
 		"\nConnectivity during the faults if %s leads, "+
 			"and after it the first node that reaches a majority (✓ connected, ✗ cut, † dead, + degraded by)\n",
-		p.Members[0].Name)
+		cmp.Or(p.FirstLeader, p.Members[0].Name))
 	for i, s := range scenes {
 		if i > 0 {
 			fmt.Fprintln(out)

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/internal/run/congestion"
+	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/disk"
 	"github.com/reckon-bench/reckon/reckon/flags"
@@ -35,7 +36,8 @@ type Options struct {
 	ClientReady    time.Duration
 	Pcap           bool
 	PcapLimit      uint64         // bytes
-	Leader         string         // the node that leads as the load begins, or its region; "": any
+	Leader         string         // the node that must lead as the load begins, or its region; "": any may
+	PreferLeader   string         // replaces the seed's choice of the first leader; "": it does not
 	FaultAt        *time.Duration // nil: at each fault's own time
 	FaultFor       *time.Duration // nil: each fault's own length
 	FaultEvery     *time.Duration // nil: faults are not repeated
@@ -91,8 +93,10 @@ func (o *Options) Bind(fs *pflag.FlagSet) {
 		"which nodes the fault hits: leader, follower, followers, random, majority, all, names such as "+
 			"n2,n3, or a client host such as c1 (default: each fault's own target)")
 	fs.StringVar(&o.Leader, "leader", "",
-		"the node or region that leads when the load begins (default: the seed's choice where nodes differ, as "+
-			"on wan or when a fault names one, else whoever was elected)")
+		"the node or region that must lead when the load begins (default: the seed's choice)")
+	fs.StringVar(&o.PreferLeader, firstleader.Flag, "",
+		"a node that replaces the seed's choice, or any for whoever is elected. Unlike with --leader, the run "+
+			"goes on if that fails")
 	flags.MaybeSecondsVar(fs, &o.FaultAt, "fault-at",
 		"when the faults are injected, from the start of the load (default: each fault's own time)")
 	flags.MaybeSecondsVar(fs, &o.FaultFor, "fault-for", "how long the faults last (default: each fault's own length)")

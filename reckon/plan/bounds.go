@@ -3,10 +3,10 @@ package plan
 import (
 	"fmt"
 	"math"
-	"slices"
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
+	"github.com/reckon-bench/reckon/internal/run/firstleader"
 )
 
 // Bounds limit the errors of the harness itself; a run that exceeds one of them is inconclusive.
@@ -54,18 +54,8 @@ func (p *Plan) quickestWrite() time.Duration {
 	quickest := none
 	for _, c := range p.Setting.Clients {
 		for _, m := range p.Setting.Used(c) {
-			var trips []time.Duration
-			for _, other := range p.Setting.Nodes {
-				if other != m {
-					trips = append(trips, p.roundTrip(m, other))
-				}
-			}
-			slices.Sort(trips)
-			write := p.roundTrip(c, m)
-			if majority := len(p.Setting.Nodes)/2 + 1; majority > 1 {
-				write += trips[majority-2]
-			}
-			quickest = min(quickest, write)
+			commit, _ := firstleader.QuorumTrip(p.Setting, m)
+			quickest = min(quickest, p.roundTrip(c, m)+commit)
 		}
 	}
 	if quickest == none {

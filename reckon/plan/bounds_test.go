@@ -29,7 +29,7 @@ func TestLagBoundFollowsTheLinks(t *testing.T) {
 		{"a short election timeout", 3, 20 * ms, 20 * ms, 300 * ms, 80 * ms, 30 * ms},
 	} {
 		p := &Plan{Links: link.Matrix{}, Setting: reckon.Setting{Clients: []string{"c1"}}}
-		p.Options.FailureTimeout = c.election
+		p.Options.FailureTimeout, p.Setting.Links = c.election, p.Links
 		p.Setting.Nodes = []string{"n1", "n2", "n3", "n4", "n5"}[:c.nodes]
 		for _, a := range p.Setting.Nodes {
 			for _, b := range append(p.Setting.Nodes, "c1") {
@@ -57,6 +57,7 @@ func TestQuickestWriteWaitsForTheNearestMajority(t *testing.T) {
 		p := &Plan{Links: link.Matrix{}, Setting: reckon.Setting{
 			Nodes: nodes[:n], Clients: []string{"c1"}, Pinned: true, Nearest: map[string]string{"c1": "n1"},
 		}}
+		p.Setting.Links = p.Links
 		for i, node := range nodes {
 			p.Links[link.Path{From: "n1", To: node}] = link.Shape{Delay: time.Duration(10 * i)}
 		}

@@ -1,10 +1,14 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
+	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
@@ -19,6 +23,57 @@ func (p *Plan) Leader() string {
 		return ""
 	}
 	return p.Members[i].Name
+}
+
+// chooseFirstLeader returns the value of FirstLeader.
+func (p *Plan) chooseFirstLeader() string {
+	candidates := firstleader.Candidates(p.Setting)
+	switch preferred := p.Options.PreferLeader; {
+	case !p.Setting.MovesLeader || p.Observed:
+		return ""
+	case p.Options.Leader != "":
+		return p.Leader()
+	case preferred == "":
+		return firstleader.InTurn(candidates, p.Options.Seed)
+	case slices.Contains(candidates, preferred):
+		return preferred
+	}
+	return ""
+}
+
+// checkElectionTimeout rejects links that are too slow for a stable leader, which must hear from a majority within the
+// election timeout.
+func (p *Plan) checkElectionTimeout() error {
+	quorumTrip := func(node string) time.Duration {
+		trip, _ := firstleader.QuorumTrip(p.Setting, node)
+		return trip
+	}
+	leader := slices.MinFunc(p.Setting.Nodes, func(a, b string) int { return cmp.Compare(quorumTrip(a), quorumTrip(b)) })
+	timeout, consequence := p.Options.FailureTimeout, "no leader could remain leader"
+	if p.Leader() != "" && quorumTrip(leader) < timeout {
+		leader, consequence = p.Leader(), "--leader "+p.Options.Leader+" could not remain leader"
+	}
+	trip, farthest := firstleader.QuorumTrip(p.Setting, leader)
+	if trip < timeout {
+		return nil
+	}
+	return ability.SlowLinksError{For: ability.ForLeader, Err: fmt.Errorf(
+		"--failure-timeout %v: a round trip from %s to %s takes %v, so %s; must be above %v, and ten times that is usual",
+		timeout, leader, farthest, trip, consequence, trip)}
+}
+
+// checkPreferredLeader rejects a value of --prefer-leader that no run of these nodes could follow.
+func (p *Plan) checkPreferredLeader() error {
+	switch preferred := p.Options.PreferLeader; {
+	case preferred == "" || preferred == firstleader.Any:
+		return nil
+	case !p.Setting.MovesLeader:
+		return fmt.Errorf("--%s %s: system %s cannot transfer leadership; leave the flag out, or use etcd",
+			firstleader.Flag, preferred, p.Words.System)
+	case !slices.Contains(p.Setting.Nodes, preferred):
+		return flags.Suggest("--"+firstleader.Flag, preferred, append(slices.Clone(p.Setting.Nodes), firstleader.Any))
+	}
+	return nil
 }
 
 // checkLeaderAndBalance rejects --leader and --balance sticky where they cannot work.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/internal/run/congestion"
+	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/disk"
@@ -40,6 +41,9 @@ type Plan struct {
 	Members []reckon.Member // without their directories, which the run gives them
 	Strikes []Strike
 	Bounds  Bounds
+	// FirstLeader is the node that should lead when the load begins, or "" if an election decides. It is only a
+	// preference, unless it is the node that Leader returns.
+	FirstLeader string
 }
 
 // A Host is one network namespace of the run.
@@ -128,6 +132,7 @@ func Of(assembled Parts) (*Plan, error) {
 		return nil, err
 	}
 	p.setBounds()
+	p.FirstLeader = p.chooseFirstLeader()
 	return p, nil
 }
 
@@ -252,34 +257,17 @@ func hostAddress(subnet byte, i int) netip.Addr {
 	return netip.AddrFrom4([4]byte{10, subnet, byte(i >> 8), byte(i)})
 }
 
-// checkElectionTimeout rejects links that are too slow for a stable leader: a heartbeat's round trip would exceed the
-// election timeout.
-func (p *Plan) checkElectionTimeout() error {
-	for _, a := range p.Members {
-		for _, b := range p.Members {
-			if timeout, trip := p.Options.FailureTimeout, p.roundTrip(a.Name, b.Name); trip >= timeout {
-				return fmt.Errorf("--failure-timeout %v: "+
-					"a round trip from %s to %s takes %v, so no leader could remain leader; "+
-					"must be above %v, and ten times that is usual", timeout, a.Name, b.Name, trip, trip)
-			}
-		}
-	}
-	return nil
-}
-
 // roundTrip returns the round-trip time between two hosts.
-func (p *Plan) roundTrip(a, b string) time.Duration {
-	there := link.Path{From: a, To: b}
-	return p.Links[there].Delay + p.Links[there.Back()].Delay
-}
+func (p *Plan) roundTrip(a, b string) time.Duration { return firstleader.RoundTrip(p.Setting, a, b) }
 
 // checkOpTimeout rejects an operation timeout that does not exceed a client's round-trip time.
 func (p *Plan) checkOpTimeout() error {
 	for _, c := range p.Setting.Clients {
 		for _, m := range p.Setting.Used(c) {
 			if trip := p.roundTrip(c, m); trip >= p.Options.OpTimeout {
-				return fmt.Errorf("--op-timeout %v: a round trip from %s to %s takes %v, so no answer could come",
-					p.Options.OpTimeout, c, m, trip)
+				return ability.SlowLinksError{For: ability.ForClients, Err: fmt.Errorf(
+					"--op-timeout %v: a round trip from %s to %s takes %v, so no answer could come",
+					p.Options.OpTimeout, c, m, trip)}
 			}
 		}
 	}
@@ -384,7 +372,8 @@ func (p *Plan) checkClosedLoop() error {
 // validate checks that the flags, system, workloads and faults work together.
 func (p *Plan) validate() error {
 	err := cmp.Or(
-		p.checkWorkloadNeeds(), p.checkMaintenance(), p.checkLeaderAndBalance(), p.checkClosedLoop(), p.checkUserData(),
+		p.checkWorkloadNeeds(), p.checkMaintenance(), p.checkLeaderAndBalance(), p.checkPreferredLeader(),
+		p.checkClosedLoop(), p.checkUserData(),
 	)
 	if err != nil {
 		return err

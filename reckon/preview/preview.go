@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
+	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/internal/run/overlap"
 	"github.com/reckon-bench/reckon/internal/syntax/noun"
 	"github.com/reckon-bench/reckon/reckon"
@@ -48,7 +49,7 @@ func Warnings(p *plan.Plan) []string {
 // replay injects and heals the plan's faults in a new model, and calls visit for each state between two instants.
 func replay(p *plan.Plan, visit func(m *model, from, to time.Duration)) *model {
 	m := &model{
-		plan: p, holds: map[string]map[reckon.State]int{},
+		plan: p, lastLeader: p.FirstLeader, holds: map[string]map[reckon.State]int{},
 		healing: map[int]func(context.Context) error{}, details: map[int]string{},
 	}
 	ends := plan.Ends(p.StrikesAnew())
@@ -173,12 +174,14 @@ func (m *model) electable(name string) bool {
 	return m.plan.Setting.Leaderless || len(m.connectedNodes(name)) > len(m.plan.Members)/2
 }
 
-// connectedNodes returns the running nodes that are connected to the node in both directions, including itself.
+// connectedNodes returns the running nodes that are connected to the node in both directions, including itself. It
+// leaves out those that are too far away to answer a leader in time.
 func (m *model) connectedNodes(name string) (all []string) {
 	overlay := m.withOverlays(link.Matrix{})
 	for _, x := range m.plan.Members {
 		path := link.Path{From: name, To: x.Name}
-		if m.state(x.Name) == reckon.Running && !overlay[path].Cut && !overlay[path.Back()].Cut {
+		isNear := firstleader.RoundTrip(m.plan.Setting, name, x.Name) < m.plan.Options.FailureTimeout
+		if m.state(x.Name) == reckon.Running && isNear && !overlay[path].Cut && !overlay[path.Back()].Cut {
 			all = append(all, x.Name)
 		}
 	}

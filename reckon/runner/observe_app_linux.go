@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/appstate"
+	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
@@ -84,7 +85,7 @@ func (r *run) awaitCondition(ctx context.Context, c trigger.Condition, bound tim
 	if app, ok := r.workers.holder().(appstate.Target); ok && c.Kind == trigger.AppJudged {
 		return app.JudgeStep(ctx, bound)
 	}
-	return r.detector.Until(ctx, c, bound)
+	return r.detector.Until(ctx, firstleader.Discount(c, r.placementTerms), bound)
 }
 
 // endsEarly stops the load if the application has recovered from the last fault of a drill's scenario.

@@ -103,7 +103,7 @@ func (r *run) newConductor() *conductor.Run {
 		Plan: r.plan, Journal: r.journal, Fate: r.fate, Fleet: r.fleet,
 		Before: []func(context.Context) error{
 			r.build, r.probeLinks, r.observeApplication, r.start, r.awaitReady,
-			r.seedLeader, r.launchWorkers, r.preload, r.moveLeader,
+			r.preferLeader, r.launchWorkers, r.preload, r.moveLeader,
 		},
 		During: r.injectFaults, Healed: r.recordLinks, Settled: r.awaitSettled,
 		Finish: r.finishWorkers,
@@ -157,6 +157,8 @@ type run struct {
 	fleet     *fleet.Fleet
 	workers   workers
 	collector changeCollector
+
+	placementTerms uint64 // how many terms it took to transfer leadership before the load
 
 	// Each of these may depend on those above it, but on none below it.
 	monitor       *clusterstate.Monitor

@@ -27,9 +27,6 @@ func Debug(
 		if err := r.awaitReady(ctx); err != nil {
 			return err
 		}
-		if err := r.seedLeader(ctx); err != nil {
-			return err
-		}
 		return r.moveLeader(ctx)
 	}
 	return runSession(ctx, p, rec, watch, ready, use)

@@ -2,16 +2,21 @@ package runner
 
 import (
 	"context"
+	"slices"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
+	"github.com/reckon-bench/reckon/reckon"
 )
 
-// startProcesses starts the members' processes. If the system's cluster forms sooner that way, one member gets a head
-// start. Members that begin with a dataset are already a cluster.
+// startProcesses starts the members' processes. In a new cluster, some get a head start. Members that begin with a
+// dataset are already a cluster.
 func (r *run) startProcesses(ctx context.Context) error {
-	first := ""
-	if b, ok := r.plan.System.(ability.Bootstrapper); ok && len(r.plan.Members) > 1 && r.plan.Dataset() == nil {
-		m := b.FirstMember(r.plan.Members)
+	var early []reckon.Member
+	b, ok := r.plan.System.(ability.Bootstrapper)
+	if ok && len(r.plan.Members) > 1 && r.plan.Dataset() == nil {
+		early = earlyMembers(b, r.plan.Members, r.plan.FirstLeader)
+	}
+	for _, m := range early {
 		if err := r.cluster.Start(m, r.bed.Hosts[m.Name]); err != nil {
 			return err
 		}
@@ -19,15 +24,31 @@ func (r *run) startProcesses(ctx context.Context) error {
 		headStart, cancel := context.WithTimeout(ctx, r.plan.Bounds.Ready/4)
 		b.AwaitPeerServer(headStart, m, r.dial(m.Name))
 		cancel()
-		first = m.Name
 	}
-	for _, m := range r.plan.Members {
-		if m.Name == first {
-			continue
-		}
+	for _, m := range without(r.plan.Members, early...) {
 		if err := r.cluster.Start(m, r.bed.Hosts[m.Name]); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// earlyMembers returns the members that start alone, in order. The leader is the first, so that it is likely to win
+// the first election. The member that all others ask follows, unless it asks the leader itself, and so never waits.
+func earlyMembers(b ability.Bootstrapper, members []reckon.Member, leader string) []reckon.Member {
+	asked := b.FirstMember(members)
+	switch i := slices.IndexFunc(members, func(m reckon.Member) bool { return m.Name == leader }); {
+	case i < 0 || leader == asked.Name:
+		return []reckon.Member{asked}
+	case leader == b.FirstMember(without(members, asked)).Name:
+		return []reckon.Member{members[i]}
+	default:
+		return []reckon.Member{members[i], asked}
+	}
+}
+
+func without(members []reckon.Member, left ...reckon.Member) []reckon.Member {
+	return slices.DeleteFunc(slices.Clone(members), func(m reckon.Member) bool {
+		return slices.ContainsFunc(left, func(l reckon.Member) bool { return l.Name == m.Name })
+	})
 }

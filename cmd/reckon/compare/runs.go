@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/command/launch"
+	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/internal/syntax/noun"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -49,7 +50,8 @@ type pairedRuns struct {
 
 	Simulated bool
 
-	seed uint64
+	seed     uint64
+	settings [2]reckon.Setting // of the sides whose flags leave the first leader open
 }
 
 // directory returns the directory with the runs of the first system (0) or the second (1).
@@ -180,19 +182,27 @@ func (r *pairedRuns) prepare(side int) error {
 	// Pin the version, as a patch release may appear between two runs.
 	r.Sides[side].System = p.Import.GivenSystem(p.Words.System)
 	r.seed = p.Options.Seed
+	if p.Setting.MovesLeader && p.Options.Leader == "" && p.Options.PreferLeader == "" {
+		r.settings[side] = p.Setting
+	}
 	return nil
 }
 
-// plans returns the plans of all runs, in order, each with its side. The two of one repeat have the same seed.
+// plans returns the plans of all runs, in order, each with its side. The two of one repeat have the same seed and the
+// same first leader.
 func (r *pairedRuns) plans() (sides []int, all []series.Plan) {
+	candidates := firstleader.SharedCandidates(r.settings[:])
 	for i := range r.Repeats {
-		own := seed.Derive(r.seed, fmt.Sprintf("repeat %d", i))
+		own, turn := seed.Derive(r.seed, fmt.Sprintf("repeat %d", i)), r.seed+uint64(i)
 		if r.Seeds != nil {
-			own = r.Seeds[i]
+			own, turn = r.Seeds[i], r.Seeds[i]
 		}
 		for _, side := range [2]int{i % 2, 1 - i%2} {
 			args := slices.Concat([]string{r.Sides[side].System, r.Words.Topology, r.Words.Workload, r.Words.Fault},
 				r.Flags.Arguments(), r.Sides[side].Flags.Arguments())
+			if len(candidates[side]) > 0 {
+				args = append(args, "--"+firstleader.Flag+"="+firstleader.InTurn(candidates[side], turn))
+			}
 			if r.Simulated {
 				args = slices.Insert(args, 0, "simulate")
 			}

@@ -1,12 +1,17 @@
 package compare
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
 
+	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon/plan"
+	_ "github.com/reckon-bench/reckon/systems"
+	_ "github.com/reckon-bench/reckon/topologies"
+	_ "github.com/reckon-bench/reckon/workloads"
 )
 
 // The sides take turns, the two runs of a repeat have one seed, and more repeats begin with the same runs: a
@@ -35,5 +40,38 @@ func TestPlans(t *testing.T) {
 	few, more := runs(2), runs(5)
 	if !slices.Equal(few, more[:4]) || few[0][len("a/001"):] != few[1][len("b/001"):] || few[0][len("a/001"):] == few[2][len("b/002"):] {
 		t.Errorf("%q, and of more repeats %q", few, more)
+	}
+}
+
+func TestBothSidesTakeTheSameLeadersInTurn(t *testing.T) {
+	far := plan.Flags{"failure-timeout": {"300ms"}} // with which n1 cannot lead
+	for _, tc := range []struct {
+		second plan.Flags
+		want   string
+	}{
+		{nil, "[n2 n2 n3 n3 n1 n1]"},
+		{far, "[n3 n3 n2 n2 n3 n3]"},
+		{plan.Flags{"leader": {"n1"}}, "[n2 n3 n1]"},
+	} {
+		r := pairedRuns{
+			Sides: [2]side{{System: "etcd"}, {System: "etcd", Flags: tc.second}}, Repeats: 3, Simulated: true,
+			Words: plan.Words{Topology: "wan", Workload: "uniform", Fault: "none"},
+			Flags: plan.Flags{"seed": {"2"}, "wan-regions": {"b,a,a"}, "link-latency": {"160ms"}},
+		}
+		if err := errors.Join(r.prepare(0), r.prepare(1)); err != nil {
+			t.Fatal(err)
+		}
+		var leaders []string
+		_, all := r.plans()
+		for _, p := range all {
+			for _, arg := range p.Args {
+				if leader, ok := strings.CutPrefix(arg, "--prefer-leader="); ok {
+					leaders = append(leaders, leader)
+				}
+			}
+		}
+		if got := fmt.Sprint(leaders); got != tc.want {
+			t.Errorf("second side with %v: got %s, want %s", tc.second, got, tc.want)
+		}
 	}
 }

@@ -16,6 +16,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/internal/run/etcdverify"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
@@ -215,9 +216,10 @@ func (t tlsSettings) checkRoundTrips(s reckon.Setting) error {
 		for _, n := range s.Used(c) {
 			path := link.Path{From: c, To: n}
 			if roundTrip := s.Links[path].Delay + s.Links[path.Back()].Delay; roundTrip > maxRoundTrip {
-				return fmt.Errorf("a round trip from %s to %s takes %v, "+
-					"too long for the clients' connection timeout of %v; it must be at most %v",
-					c, n, roundTrip, connection.ConnectTimeout, maxRoundTrip)
+				return ability.SlowLinksError{For: ability.ForClients, Err: fmt.Errorf(
+					"a round trip from %s to %s takes %v, "+
+						"too long for the clients' connection timeout of %v; it must be at most %v",
+					c, n, roundTrip, connection.ConnectTimeout, maxRoundTrip)}
 			}
 		}
 	}

@@ -1,0 +1,84 @@
+// Package firstleader chooses the node that leads when the load begins. An election is no fair draw, and where nodes
+// differ, the leader's place decides the result. So the plan names the leader, and the runs of a study share it.
+package firstleader
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/reckon/trigger"
+)
+
+const (
+	// Flag replaces the seed's choice. It is how a matrix or a comparison passes a leader to a run.
+	Flag = "prefer-leader"
+	// Any is the value of Flag that leaves the choice to the first election.
+	Any = "any"
+)
+
+// RoundTrip returns the round-trip time between two hosts.
+func RoundTrip(s reckon.Setting, a, b string) time.Duration {
+	there := link.Path{From: a, To: b}
+	return s.Links[there].Delay + s.Links[there.Back()].Delay
+}
+
+// QuorumTrip returns the round-trip time from the node to its nearest majority, and the farthest node of that majority.
+func QuorumTrip(s reckon.Setting, node string) (trip time.Duration, farthest string) {
+	others := slices.DeleteFunc(slices.Clone(s.Nodes), func(n string) bool { return n == node })
+	if len(others) == 0 {
+		return 0, node
+	}
+	slices.SortStableFunc(others, func(a, b string) int {
+		return cmp.Compare(RoundTrip(s, node, a), RoundTrip(s, node, b))
+	})
+	farthest = others[len(s.Nodes)/2-1]
+	return RoundTrip(s, node, farthest), farthest
+}
+
+// Candidates returns the nodes that can remain leader: a majority answers them within the election timeout.
+func Candidates(s reckon.Setting) []string {
+	return slices.DeleteFunc(slices.Clone(s.Nodes), func(node string) bool {
+		trip, _ := QuorumTrip(s, node)
+		return trip >= s.ElectionTimeout
+	})
+}
+
+// InTurn returns the candidate that a seed chooses. Seed 1 chooses the first, and consecutive seeds take turns.
+func InTurn(candidates []string, seed uint64) string {
+	return candidates[(seed-1)%uint64(len(candidates))]
+}
+
+// SharedCandidates returns the candidates of each row of a study. Rows with the same nodes get those that can lead in
+// all of them. If there is no such node, each row keeps its own.
+func SharedCandidates(rows []reckon.Setting) [][]string {
+	own, shared := make([][]string, len(rows)), map[string][]string{}
+	nodesOf := func(s reckon.Setting) string { return strings.Join(s.Nodes, " ") }
+	for i, s := range rows {
+		own[i] = Candidates(s)
+		before, seen := shared[nodesOf(s)]
+		shared[nodesOf(s)] = slices.DeleteFunc(slices.Clone(own[i]), func(node string) bool {
+			return seen && !slices.Contains(before, node)
+		})
+	}
+	for i, s := range rows {
+		if all := shared[nodesOf(s)]; len(all) > 0 {
+			own[i] = all
+		}
+	}
+	return own
+}
+
+// leaderChangesMetric is etcd's count of the leaders that a node has seen.
+const leaderChangesMetric = "etcd_server_leader_changes_seen_total"
+
+// Discount returns the condition so that it does not count the terms in which the first leader was placed.
+func Discount(c trigger.Condition, terms uint64) trigger.Condition {
+	if c.Kind == trigger.Term || (c.Kind == trigger.Metric && c.Name == leaderChangesMetric) {
+		c.Than += float64(terms)
+	}
+	return c
+}
