@@ -117,7 +117,7 @@ func inconclusiveRows(r run) (rows []Row) {
 	}
 	if r.TooBusy {
 		remedy := "stop other work, or lower --rate; --retry-harness 2 repeats such a run"
-		if quota := verdict.ExhaustedQuota(r.Summary); quota != "" {
+		if quota := verdict.ExhaustedQuota(r.Summary); quota != "" && !r.Findings.Starved() {
 			remedy = "raise " + quota + " (docker run --cpus, or a pod's CPU limit), or lower --rate"
 		}
 		rows = append(rows, Row{Label: "remedy", Detail: remedy})

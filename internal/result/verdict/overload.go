@@ -65,8 +65,11 @@ func overloadSigns(s *results.Summary) (why []string) {
 // isStarved reports whether tasks usually waited for a CPU, and work outside the reckon command was a main cause.
 func isStarved(s *results.Summary) bool {
 	pressure, measured := s.Host["psi_cpu_pct"]
-	waited := pressure.Mean >= minStarvedPercent || (!measured && s.Host["busy_pct"].Mean >= minBusyPercent)
-	return waited && s.Host["other_cpu_pct"].Mean >= minOtherPercent && ExhaustedQuota(s) == ""
+	waited := pressure.Mean >= minStarvedPercent
+	if !measured || ExhaustedQuota(s) != "" { // a throttled task waits on an idle machine too
+		waited = s.Host["busy_pct"].Mean >= minBusyPercent
+	}
+	return waited && s.Host["other_cpu_pct"].Mean >= minOtherPercent
 }
 
 // minThrottledPercent is the share of a CPU quota's periods that must end throttled for it to count as a cause of delay.

@@ -9,18 +9,21 @@ import (
 
 func TestAQuotaIsNotMistakenForOtherWork(t *testing.T) {
 	for _, tc := range []struct {
-		name                       string
-		throttled, pressure, other float64
-		wantQuota, wantStarved     bool
+		name                             string
+		throttled, pressure, other, busy float64
+		wantQuota, wantStarved           bool
 	}{
-		{"a quota that is ample", 2, 10, 0, false, false},
-		{"a quota that is used up", 90, 80, 0, true, false},
-		{"a quota that is used up, beside other work", 90, 80, 50, true, false},
-		{"other work, and a quota that is ample", 2, 80, 50, false, true},
+		{"a quota that is ample", 2, 10, 0, 10, false, false},
+		{"a quota that is used up", 90, 80, 0, 17, true, false},
+		{"a quota that is used up, beside other work", 90, 80, 50, 67, true, false},
+		{"a quota that is used up, on a full machine", 90, 80, 83, 100, true, true},
+		{"a quota that is sometimes used up, on a full machine", 30, 60, 85, 100, true, true},
+		{"a quota that is used up, and fills the machine", 90, 80, 2, 95, true, false},
+		{"other work, and a quota that is ample", 2, 80, 50, 60, false, true},
 	} {
 		evidence := Overload(&results.Summary{Host: map[string]results.Level{
 			"cpu_quota": {Mean: 0.34}, "throttled_pct": {Mean: tc.throttled},
-			"psi_cpu_pct": {Mean: tc.pressure}, "other_cpu_pct": {Mean: tc.other},
+			"psi_cpu_pct": {Mean: tc.pressure}, "other_cpu_pct": {Mean: tc.other}, "busy_pct": {Mean: tc.busy},
 		}})
 		quota := strings.Contains(evidence[results.DoubtBusy], "CPU quota of 0.34 cores")
 		if starved := evidence[results.DoubtStarved] != ""; quota != tc.wantQuota || starved != tc.wantStarved {
