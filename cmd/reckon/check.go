@@ -84,7 +84,7 @@ func (c *recordCheck) run(path string) error {
 	heap.Pace(judge.Garbage)
 	hasOwnThresholds := c.thresholds.Given()
 	c.thresholds.Recall(dir)
-	election, err := electionTimeout(dir, &c.thresholds)
+	election, err := electionTimeout(dir, &c.thresholds, hasOwnThresholds)
 	if err != nil {
 		return err
 	}
@@ -119,14 +119,17 @@ func (c *recordCheck) run(path string) error {
 }
 
 // electionTimeout returns the election timeout of the run's system, or 0 if there are no thresholds that could need it.
-// It also checks the thresholds against the plan.
-func electionTimeout(dir *results.Dir, thresholds *limits.Limits) (time.Duration, error) {
+// It also checks the thresholds against the plan, and prints their warnings if they are new.
+func electionTimeout(dir *results.Dir, thresholds *limits.Limits, areNew bool) (time.Duration, error) {
 	if all, err := thresholds.Parse(); err != nil || len(all) == 0 {
 		return 0, err
 	}
 	p, _, err := dir.Plan()
 	if err != nil {
 		return 0, exit.Harness(err)
+	}
+	if areNew {
+		thresholds.Warn(os.Stderr, p)
 	}
 	return p.Options.FailureTimeout, thresholds.Check(p)
 }

@@ -44,6 +44,7 @@ type File struct {
 	selections []where  // of the figures
 	invalid    []where  // cells that are expected to be invalid
 	notes      []string // see Notes
+	warnings   []string // about the file's text
 	onDemand   bool     // runs that pass are not drawn
 	pair       string   // the word or flag in which cells may differ that have the same seed; "" for none
 }
@@ -55,8 +56,9 @@ func (f *File) Sum() string {
 }
 
 // Notes returns the fault words that the last call of Cells left out of `all` and `others`, a line
-// each with the reason. After Plan, it also says how the files that the cells name were read.
-func (f *File) Notes() []string { return slices.Clone(f.notes) }
+// each with the reason. After Plan, it also says how the files that the cells name were read. Warnings about the
+// file's text come first.
+func (f *File) Notes() []string { return slices.Concat(f.warnings, f.notes) }
 
 // A block is one product of axes.
 type block struct {

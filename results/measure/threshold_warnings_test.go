@@ -24,6 +24,10 @@ func TestThresholdsThatFlatterGetAWarning(t *testing.T) {
 		{"degraded < 2s", 0, "default SLO"},
 		{"good during > 95%", time.Second, ""},
 		{"slo < 2s", 0, ""},
+		{"p99 < 1,500s", 0, "read as 1500 s"},
+		{"ttr < 1,500 elections", 0, "read as 1500 elections"},
+		{"p99{node=n1,kind=read} < 1.5s", 0, ""},
+		{"throughput > 1,500", 0, ""},
 	} {
 		threshold, err := ParseThreshold(c.text)
 		got := strings.Join(threshold.Warnings(c.slo > 0), "\n")

@@ -62,13 +62,18 @@ func (l *Limits) Prepare(out io.Writer, p *plan.Plan) error {
 	if err := l.Check(p); err != nil || p.Origin.Cell {
 		return err
 	}
-	all, _ := l.Parse() // Check has parsed them
+	l.Warn(out, p)
+	return nil
+}
+
+// Warn prints the warnings about the thresholds. It prints none if one of them cannot be read.
+func (l *Limits) Warn(out io.Writer, p *plan.Plan) {
+	all, _ := l.Parse()
 	for _, t := range all {
 		for _, w := range t.Warnings(p.Options.SLO != nil) {
 			fmt.Fprintln(out, "warning:", w)
 		}
 	}
-	return nil
 }
 
 // Given reports whether there is any threshold. Nil Limits have none.
