@@ -7,7 +7,6 @@ import (
 	"strconv"
 
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/amount"
 )
 
 // steadyRate returns --rate, or 0 if no workload has that flag.
@@ -52,15 +51,8 @@ func (p *Plan) applySpikes() error {
 	if err := p.validate(); err != nil { // workloads limit their number of operations
 		return fmt.Errorf("with the load spikes, %w", err)
 	}
-	if n := p.PlannedOperations(); p.Simulated && !p.Recorded && n > maxSimulatedOps {
-		return fmt.Errorf("with the load spikes, the simulation plans %s operations: must be at most %s; "+
-			"lower --spike-rate or --fault-for", amount.Count(n), amount.Count(maxSimulatedOps))
-	}
 	return nil
 }
-
-// maxSimulatedOps limits a simulated load with spikes. That many operations take about 4 GB of memory.
-const maxSimulatedOps = 10_000_000
 
 // PlannedOperations returns how many operations a workload with a --rate sends on average, spikes included.
 func (p *Plan) PlannedOperations() int64 {

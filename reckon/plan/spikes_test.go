@@ -95,7 +95,7 @@ func TestSimulatedSpikesCountAsPlannedOperations(t *testing.T) {
 	for _, tc := range []struct{ rate, length, want string }{
 		{"1000", "20s", "[]"},
 		{"1000000", "2s", "plans 2,005,800 operations"},
-		{"1000000", "20s", "must be at most 10,000,000"},
+		{"1000000", "20s", "plans 20,004,000 operations"},
 	} {
 		p, err := plan.Simulated(plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "load-spike"},
 			plan.Flags{"spike-rate": {tc.rate}, "fault-for": {tc.length}})
