@@ -12,7 +12,11 @@ const publicCloud = "public-cloud"
 // clouds names the other built-in matrices, whose regions have their provider's names.
 var clouds = []string{"aws", "gcp", "azure"}
 
-// builtInFiles has the built-in matrices. Their numbers must never change, because a stored plan has only the name.
+// measuredIn has the year of each cloud's matrix.
+var measuredIn = map[string]int{"aws": 2020, "gcp": 2019, "azure": 2026}
+
+// builtInFiles has the built-in matrices. A stored plan has only the name, so their numbers must never change, and new
+// regions go at the end.
 //
 //go:embed regions.csv regions_*.csv
 var builtInFiles embed.FS
@@ -43,7 +47,7 @@ var builtInRegions = sync.OnceValue(func() map[string][]string {
 // cloudWith returns the cloud whose matrix has all the regions, or "".
 func cloudWith(regions []string) string {
 	for _, cloud := range clouds {
-		isMissing := func(name string) bool { return !containsRegion(builtInRegions()[cloud], name) }
+		isMissing := func(name string) bool { return findRegion(builtInRegions()[cloud], name) < 0 }
 		if !slices.ContainsFunc(regions, isMissing) {
 			return cloud
 		}

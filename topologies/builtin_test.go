@@ -2,6 +2,7 @@ package topologies_test
 
 import (
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -33,8 +34,13 @@ func wanWith(t *testing.T, args string) (reckon.Layout, string) {
 func TestCloudMatricesFitTheGlobe(t *testing.T) {
 	const kmPerMillisecond = 200 // of light in fibre
 	distances := map[link.Path]time.Duration{{From: "n1", To: "n2"}: 5400, {From: "n1", To: "n3"}: 10800, {From: "n2", To: "n3"}: 9200}
-	for cloud, regions := range map[string]string{"aws": "19", "gcp": "20", "azure": "16"} {
-		l, _ := wanWith(t, "--wan-matrix "+cloud+" --number-nodes "+regions)
+	for cloud, regions := range map[string]string{"aws": "19", "gcp": "20", "azure": "47"} {
+		l, notes := wanWith(t, "--wan-matrix "+cloud+" --number-nodes "+regions)
+		file, err := os.ReadFile("regions_" + cloud + ".csv")
+		_, year, _ := strings.Cut(notes, "measured in ")
+		if err != nil || year == "" || !regexp.MustCompile(`\d [A-Z][a-z]+ `+year).Match(file) {
+			t.Errorf("%s: got the notes %q (%v), want the year of the date in its file", cloud, notes, err)
+		}
 		for path, km := range distances {
 			if got, least := l.Links[path].Delay, km*time.Millisecond/kmPerMillisecond; got < least || got > 3*least {
 				t.Errorf("%s, %s: got %v, want one to three times %v", cloud, path, got, least)
@@ -66,6 +72,31 @@ func TestRegionsOfACloudKeepTheirMeaningAndGetAdvice(t *testing.T) {
 			t.Errorf("%s: got the notes %q, want advice of %q", regions, notes, want)
 		} else if want != "" {
 			wanWith(t, "--wan-regions "+regions+" --wan-matrix "+want)
+		}
+	}
+}
+
+func TestRegionsAreFoundAsPeopleWriteThem(t *testing.T) {
+	w, _ := reckon.Topologies.Lookup("wan")
+	for _, tc := range []struct{ matrix, regions, clients, want string }{
+		{"AWS", "US-EAST-1,eu-west-1", "us-east-1", "us-east-1"},
+		{"Azure", "East US,Korea Central", "Korea Central", "koreacentral"},
+		{"azure", "East US,East US 2", "eastus2", "eastus2"},
+		{"Public-Cloud", "Tokyo,London", "london", "london"},
+		{"rtt,a b,ab;a b,,8;ab,8,", "a b,ab", "ab", "ab"},
+		{"aws", "us-east-1,ap-northeast-2", "us-east-1", `aws has no times for "ap-northeast-2"; give`},
+		{"azure", "eastus,Qatar Central", "eastus", `azure has no times for "Qatar Central"; give`},
+		{"public-cloud", "london,tokio", "london", `did you mean "tokyo"`},
+	} {
+		fs := pflag.NewFlagSet(w.Name, pflag.ContinueOnError)
+		topology := w.New(fs)
+		args := []string{"--wan-matrix", tc.matrix, "--wan-regions", tc.regions, "--client-regions", tc.clients}
+		if err := fs.Parse(args); err != nil {
+			t.Fatal(err)
+		}
+		l, err := topology.Layout()
+		if got := l.Regions["c1"]; got != tc.want && (err == nil || !strings.Contains(err.Error(), tc.want)) {
+			t.Errorf("%q: got c1 in %q and the error %v, want %s", args, got, err, tc.want)
 		}
 	}
 }

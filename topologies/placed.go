@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -86,18 +87,28 @@ func (w *wan) nodeRegions() (m regions, places []int, err error) {
 			"one), or lower --number-nodes", flag, len(names), w.nodes)
 	}
 	for _, name := range names[:w.nodes] {
-		i, err := m.index(name)
+		i := findRegion(m.names, name)
 		switch {
-		case err != nil && w.matrix.builtInName == publicCloud && flags.Nearest(foldName(name), m.names) == "":
-			return m, nil, fmt.Errorf("--wan-regions: %w; or name all regions yourself, as in dc1,dc1,dc2", err)
-		case err != nil:
-			return m, nil, fmt.Errorf("--wan-regions: %w", err)
+		case i < 0:
+			return m, nil, fmt.Errorf("--wan-regions: %w", w.unknownRegion(name, m.names))
 		case m.millis == nil && hostName.MatchString(m.names[i]):
 			return m, nil, fmt.Errorf("--wan-regions: %s is a host's name; want another, such as dc1", m.names[i])
 		}
 		places = append(places, i)
 	}
 	return m, places, nil
+}
+
+// unknownRegion returns the error for a region that the matrix lacks.
+func (w *wan) unknownRegion(name string, known []string) error {
+	switch matrix := w.matrix.builtInName; {
+	case slices.Contains(clouds, matrix): // a similar name is another place: ap-northeast-2 is Seoul, and 1 is Tokyo
+		return fmt.Errorf("--wan-matrix %s has no times for %q; give a file that has, or one of %s",
+			matrix, name, strings.Join(known, ", "))
+	case matrix == publicCloud && flags.Nearest(foldName(name), known) == "":
+		return fmt.Errorf("%w; or name all regions yourself, as in dc1,dc1,dc2", flags.Suggest("region", name, known))
+	}
+	return flags.Suggest("region", name, known)
 }
 
 // hostName matches the names of hosts. A region cannot have such a name, because faults accept both as targets.

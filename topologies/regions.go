@@ -115,8 +115,9 @@ func (v *matrixValue) String() string {
 func (v *matrixValue) Set(s string) error {
 	// A file wins over a cloud of its name, because those names came later.
 	info, err := os.Stat(s)
-	if isFile := err == nil && !info.IsDir(); s == publicCloud || (builtInCSV(s) != nil && !isFile) {
-		return v.setBuiltIn(s)
+	isFile := err == nil && !info.IsDir()
+	if name := strings.ToLower(s); s == publicCloud || (builtInCSV(name) != nil && !isFile) {
+		return v.setBuiltIn(name)
 	}
 	t, err := table.Open(s, maxMatrixBytes)
 	if err != nil {
@@ -133,8 +134,11 @@ func (v *matrixValue) Set(s string) error {
 	return nil
 }
 
-// warnings returns a warning if the unit of the times is in doubt.
-func (v *matrixValue) warnings() []string {
+// assumptions returns the age of a cloud's times, or a warning if the unit of a file's times is in doubt.
+func (v *matrixValue) assumptions() []string {
+	if year, isCloud := measuredIn[v.builtInName]; isCloud {
+		return []string{fmt.Sprintf("wan-matrix: the round trips of %s were measured in %d", v.builtInName, year)}
+	}
 	if !v.maybeSeconds && !v.ambiguousUnit {
 		return nil
 	}

@@ -12,7 +12,6 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/table"
 )
 
@@ -259,15 +258,16 @@ func regionName(cell string) string {
 // foldName returns the canonical spelling of a region's name.
 func foldName(name string) string { return strings.ToLower(norm.NFC.String(regionName(name))) }
 
-// containsRegion reports whether names has the region, in any spelling.
-func containsRegion(names []string, name string) bool {
-	return slices.ContainsFunc(names, func(n string) bool { return foldName(n) == foldName(name) })
+// findRegion returns the index of the region in names, or -1. Spaces matter only if they tell two names apart.
+func findRegion(names []string, name string) int {
+	if i := slices.IndexFunc(names, func(n string) bool { return foldName(n) == foldName(name) }); i >= 0 {
+		return i
+	}
+	joined := func(n string) string { return strings.ReplaceAll(foldName(n), " ", "") }
+	return slices.IndexFunc(names, func(n string) bool { return joined(n) == joined(name) })
 }
 
-// index returns the index of the region. The error for an unknown one suggests known names.
-func (m regions) index(name string) (int, error) {
-	if i := slices.IndexFunc(m.names, func(n string) bool { return foldName(n) == foldName(name) }); i >= 0 {
-		return i, nil
-	}
-	return 0, flags.Suggest("region", name, m.names)
+// containsRegion reports whether names has the region, in any case.
+func containsRegion(names []string, name string) bool {
+	return slices.ContainsFunc(names, func(n string) bool { return foldName(n) == foldName(name) })
 }

@@ -65,7 +65,7 @@ func (w *wan) Notes() []string {
 var _ ability.Assumer = (*wan)(nil)
 
 // Assumptions returns notes on what the user did not state. A run's summary repeats them.
-func (w *wan) Assumptions() []string { return append(w.matrix.warnings(), w.customRegionNotes()...) }
+func (w *wan) Assumptions() []string { return append(w.matrix.assumptions(), w.customRegionNotes()...) }
 
 // customRegionNotes returns a note on the latency assumed between user-defined regions.
 func (w *wan) customRegionNotes() []string {
@@ -146,19 +146,22 @@ func (w *wan) spreadCentres(centres []int, n int) []int {
 
 // clientCentres returns the indexes of the data centres that have clients.
 func (w *wan) clientCentres() (centres []int, err error) {
-	var known []string
+	var known, chosen []string
 	for i := range w.nodes {
-		region := w.region(i)
-		if !slices.Contains(known, region) {
+		if region := w.region(i); !slices.Contains(known, region) {
 			known = append(known, region)
-		}
-		if len(w.clientRegions) == 0 || containsRegion(w.clientRegions, region) {
-			centres = append(centres, i)
 		}
 	}
 	for _, name := range w.clientRegions {
-		if !containsRegion(known, name) {
+		i := findRegion(known, name)
+		if i < 0 {
 			return nil, fmt.Errorf("--client-regions: %w", flags.Suggest("region", name, known))
+		}
+		chosen = append(chosen, known[i])
+	}
+	for i := range w.nodes {
+		if len(chosen) == 0 || slices.Contains(chosen, w.region(i)) {
+			centres = append(centres, i)
 		}
 	}
 	return centres, nil

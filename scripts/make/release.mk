@@ -1,6 +1,6 @@
 ### Releases
 
-bin/NOTICES: go.mod scripts/release/notices
+bin/NOTICES: go.mod scripts/release/notices $(wildcard topologies/regions*.csv)
 	mkdir -p bin && GO='$(GO)' scripts/release/notices >$@.part && mv $@.part $@
 
 PORTABLE = ./reckon ./reckon/history ./reckon/seed ./reckon/flags ./reckon/stats ./reckon/link ./reckon/check ./reckon/plan ./reckon/preview ./reckon/expect ./reckon/internal/clusterstate ./reckon/internal/nemesis ./reckon/internal/load
