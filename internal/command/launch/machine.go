@@ -22,7 +22,7 @@ const AsRootVariable = "RECKON_AS_ROOT"
 // Allowed returns an error if this machine lacks something that the plan requires. If the user is not root and
 // [AsRootVariable] is set, it re-executes the command as root instead.
 func Allowed(p *plan.Plan) error {
-	if err := cmp.Or(CheckPlacement(p, 1), checkCongestionControl(p)); err != nil {
+	if err := cmp.Or(CheckPlacement(p, 1), CheckCongestionControl(p)); err != nil {
 		return err
 	}
 	wanted := p.Requires()
@@ -43,9 +43,9 @@ func Allowed(p *plan.Plan) error {
 	return err
 }
 
-// checkCongestionControl returns an error if the user asked for a congestion control that the kernel lacks. A kernel
+// CheckCongestionControl returns an error if the user asked for a congestion control that the kernel lacks. A kernel
 // without the default only gets a warning in the result.
-func checkCongestionControl(p *plan.Plan) error {
+func CheckCongestionControl(p *plan.Plan) error {
 	name := p.Options.CongestionControl
 	if !slices.Contains(p.Given, congestion.Flag) || !congestion.Missing(name) {
 		return nil

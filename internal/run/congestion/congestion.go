@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 )
 
 const (
@@ -23,6 +24,17 @@ const (
 	// MissingKey has the congestion control that the plan names and the kernel lacks. It is absent otherwise.
 	MissingKey = "missing_congestion_control"
 )
+
+// A Value is the value of the flag. The kernel's names are in lower case, although people write BBR and CUBIC.
+type Value string
+
+func (v *Value) String() string { return string(*v) }
+func (v *Value) Type() string   { return "string" }
+
+func (v *Value) Set(name string) error {
+	*v = Value(strings.ToLower(name))
+	return nil
+}
 
 // validName matches what the kernel may call a congestion control. TCP_CA_NAME_MAX is 16, with the final zero.
 var validName = regexp.MustCompile(`^[a-z0-9_.-]{1,15}$`)
