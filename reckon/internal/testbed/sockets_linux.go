@@ -83,12 +83,21 @@ func (s *socketSampler) close() {
 
 // sample returns the state of the sockets on each path between two hosts.
 func (s *socketSampler) sample() (map[link.Path]traffic.Sockets, error) {
-	paths, counts := map[link.Path]traffic.Sockets{}, make(map[socketID]socketCounters, len(s.last))
-	for from, handle := range s.handles {
+	byHost := map[string][]*netlink.InetDiagTCPInfoResp{}
+	for host, handle := range s.handles {
 		sockets, err := listSockets(handle)
 		if err != nil {
-			return nil, fmt.Errorf("list the sockets of %s: %w", from, err)
+			return nil, fmt.Errorf("list the sockets of %s: %w", host, err)
 		}
+		byHost[host] = sockets
+	}
+	return s.sumByPath(byHost), nil
+}
+
+// sumByPath adds up the sockets of each path. It counts segments since its last call.
+func (s *socketSampler) sumByPath(byHost map[string][]*netlink.InetDiagTCPInfoResp) map[link.Path]traffic.Sockets {
+	paths, counts := map[link.Path]traffic.Sockets{}, make(map[socketID]socketCounters, len(s.last))
+	for from, sockets := range byHost {
 		for _, socket := range sockets {
 			remote, _ := netip.AddrFromSlice(socket.InetDiagMsg.ID.Destination)
 			to, info := s.names[remote.Unmap()], socket.TCPInfo
@@ -111,7 +120,7 @@ func (s *socketSampler) sample() (map[link.Path]traffic.Sockets, error) {
 		}
 	}
 	s.last = counts
-	return paths, nil
+	return paths
 }
 
 // listSockets returns the TCP sockets of the handle's host. Those of programs that listen on both families appear under

@@ -2,9 +2,15 @@ package testbed
 
 import (
 	"fmt"
+	"maps"
+	"math"
 	"net"
+	"net/netip"
 	"testing"
 	"time"
+
+	"github.com/vishvananda/netlink"
+	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/internal/run/congestion"
 	"github.com/reckon-bench/reckon/internal/run/traffic"
@@ -54,6 +60,47 @@ func TestSocketSampleHasTheUnsentBytesOfEachPath(t *testing.T) {
 				t.Fatalf("%s: got %+v, %v, want unsent bytes and segments", tc.path, got, err)
 			}
 			got.Unsent, got.Segments = paths[tc.path].Unsent, got.Segments+paths[tc.path].Segments
+		}
+	}
+}
+
+func TestSocketsAreSummedByPath(t *testing.T) {
+	type sockets = []*netlink.InetDiagTCPInfoResp
+	type info = netlink.TCPInfo
+	const n1, n2, open = "10.1.0.1", "10.1.0.2", unix.BPF_TCP_ESTABLISHED
+	socket := func(cookie uint32, to string, state *info) *netlink.InetDiagTCPInfoResp {
+		id := netlink.SocketID{Destination: net.ParseIP(to), Cookie: [2]uint32{cookie}} // a mapped address
+		return &netlink.InetDiagTCPInfoResp{InetDiagMsg: &netlink.Socket{ID: id}, TCPInfo: state}
+	}
+	names := map[netip.Addr]string{netip.MustParseAddr(n1): "n1", netip.MustParseAddr(n2): "n2"}
+	sampler := &socketSampler{names: names, smallBuffer: 4096}
+	for _, step := range []struct {
+		name string
+		ofN1 sockets
+		want traffic.Sockets
+	}{
+		{"two sockets", sockets{
+			socket(1, n2, &info{State: open, Notsent_bytes: 100, Data_segs_out: 10, Total_retrans: 1}),
+			socket(2, n2, &info{State: open, Notsent_bytes: 20, Data_segs_out: math.MaxUint32, Total_retrans: 2}),
+		}, traffic.Sockets{Unsent: 120, Segments: 10 + math.MaxUint32, Retransmitted: 3}},
+		{"one timeout, two timeouts, and a counter that wraps", sockets{
+			socket(1, n2, &info{State: open, Notsent_bytes: 100, Data_segs_out: 15, Total_retrans: 2, Retransmits: 1}),
+			socket(2, n2, &info{State: open, Notsent_bytes: 20, Data_segs_out: 1, Total_retrans: 4, Retransmits: 2}),
+		}, traffic.Sockets{Unsent: 100, Segments: 7, Retransmitted: 3}},
+		{"a full buffer, and sockets that do not count", sockets{
+			socket(1, n2, &info{State: open, Data_segs_out: 16, Total_retrans: 2, Sndbuf_limited: 9}),
+			socket(2, n2, &info{State: unix.BPF_TCP_FIN_WAIT1, Notsent_bytes: 20}),
+			socket(3, n2, nil),
+			socket(4, n1, &info{State: open, Notsent_bytes: 20}),
+			socket(5, "127.0.0.1", &info{State: open, Notsent_bytes: 20}),
+		}, traffic.Sockets{Segments: 1, FullBuffer: 4096}},
+		{"a buffer that was full only before", sockets{
+			socket(1, n2, &info{State: open, Data_segs_out: 16, Total_retrans: 2, Sndbuf_limited: 9}),
+		}, traffic.Sockets{}},
+	} {
+		got := sampler.sumByPath(map[string]sockets{"n1": step.ofN1})
+		if want := (map[link.Path]traffic.Sockets{{From: "n1", To: "n2"}: step.want}); !maps.Equal(got, want) {
+			t.Errorf("%s: got %+v, want %+v", step.name, got, want)
 		}
 	}
 }
