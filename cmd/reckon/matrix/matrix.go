@@ -103,7 +103,7 @@ The exit status is that of the worst cell: invalid 1, inconclusive 3, unknown or
 		return err
 	})
 	fs.StringVar(&call.tag, "tag", "", "what was tested, such as a commit; trends and --baseline show it")
-	fs.BoolVar(&call.dryRun, "dry-run", false, "list the cells and the time they take; run none")
+	fs.BoolVar(&call.dryRun, "dry-run", false, "list the cells, with their time and disk space; run none")
 	fs.BoolVar(&call.example, "example", false, "print a matrix file to start from, and run nothing")
 	fs.BoolVar(&call.simulate, "simulate", false,
 		"run every cell in virtual time, as reckon simulate does: fast, and the same on a busy machine")

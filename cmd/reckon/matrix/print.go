@@ -11,6 +11,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/result/drilldir"
 	"github.com/reckon-bench/reckon/internal/result/matrixtable"
 	"github.com/reckon-bench/reckon/internal/result/scorecard"
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/matrix/campaign"
@@ -103,7 +104,7 @@ func retriesToRepeat(x *index.Index) (retries int) {
 	return retries
 }
 
-// List prints the cells in the order in which they would be run, and how long they take.
+// List prints the cells in the order in which they would be run, and the time and disk space that they take.
 func List(seed uint64, cells []*matrix.Cell, all int, shard matrix.Shard, jobs int) {
 	w := screen.Table(os.Stdout, "order", "cell", "seed", "takes about", "expected")
 	var total time.Duration
@@ -124,5 +125,21 @@ func List(seed uint64, cells []*matrix.Cell, all int, shard matrix.Shard, jobs i
 	if jobs > 1 {
 		fmt.Printf(" with --jobs %d", jobs)
 	}
-	fmt.Println()
+	fmt.Printf("; %s of disk space\n", diskSpace(cells))
+}
+
+// diskSpace estimates what the directories of the planned cells take.
+func diskSpace(cells []*matrix.Cell) string {
+	const recordBytes, opBytes, reportBytes = 150e3, 500, 1e6
+	total, qualifier := 0.0, "about "
+	for _, c := range cells {
+		total += recordBytes + opBytes*float64(c.Plan().PlannedOperations())
+		if !c.ReportOnDemand() {
+			total += reportBytes
+		}
+		if c.Plan().Setting.Rate == 0 { // the store decides how many operations there are
+			qualifier = "more than "
+		}
+	}
+	return qualifier + amount.Size(total)
 }

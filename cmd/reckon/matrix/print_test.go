@@ -25,6 +25,30 @@ func TestCommandThatGoesOn(t *testing.T) {
 	}
 }
 
+// Such a cell took 457 kB on demand, and 1.4 MB with its report.
+func TestDiskSpace(t *testing.T) {
+	const file = "{system: etcd, topology: simple, workload: uniform, fault: leader, repeats: 10, "
+	for rest, want := range map[string]string{
+		"flags: {duration: 6s}, reports: on-demand}":      "about 4.5 MB",
+		"flags: {duration: 6s}}":                          "about 14.5 MB",
+		"flags: {duration: 60s, rate: 1000}}":             "about 311.5 MB",
+		"flags: {duration: 6s, arrival-process: closed}}": "more than 11.5 MB",
+	} {
+		f, err := matrix.Parse("m.yaml", []byte(file+rest))
+		if err != nil {
+			t.Fatal(err)
+		}
+		f.Simulated = !strings.Contains(rest, "closed")
+		cells, err := planCells(f)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := diskSpace(cells); got != want {
+			t.Errorf("%s: got %q, want %q", rest, got, want)
+		}
+	}
+}
+
 // exampleMatrix returns examples/matrix.yaml and its planned cells.
 func exampleMatrix(t *testing.T) (*matrix.File, []*matrix.Cell) {
 	t.Helper()
