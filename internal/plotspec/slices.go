@@ -22,6 +22,19 @@ func (s Spec) SliceAxis() results.SliceLabel {
 	return ""
 }
 
+// SliceLabels returns the labels of the slices that the figures need.
+func SliceLabels(figures ...Spec) (all []results.SliceLabel) {
+	for _, s := range figures {
+		if all = append(all, s.SliceAxis()); s.SliceAxis() == results.ByNode {
+			all = append(all, results.ByRole) // it may name nodes by their roles
+		}
+		for _, m := range s.Measures() {
+			all = append(all, m.Selector().Label)
+		}
+	}
+	return all
+}
+
 // Measures returns the measures of the panels, and the one on x if there is one.
 func (s Spec) Measures() (all []measure.Measure) {
 	for _, p := range s.Panels {

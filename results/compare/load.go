@@ -81,7 +81,10 @@ type Left struct {
 // Load reads the runs of the directories, each of which is a run's own or holds runs, as a matrix's
 // does. Inconclusive runs (harness, interrupted, incomplete) are left out and named. A directory
 // without any run is an error. A run that has only an older summary lacks the measures that were redefined since.
-func Load(paths []string) (Side, error) {
+func Load(paths []string) (Side, error) { return loadAndShrink(paths, func(*Run) {}) }
+
+// loadAndShrink is Load. It calls shrink, on all cores, with each conclusive run as soon as that is read.
+func loadAndShrink(paths []string, shrink func(*Run)) (Side, error) {
 	var dirs []string
 	for _, p := range paths {
 		found, err := archive.Find(p)
@@ -101,6 +104,9 @@ func Load(paths []string) (Side, error) {
 		run, why := runOf(dir, r, err)
 		if why == "" && r.Outdated != nil && len(run.Values) == 0 {
 			why = fmt.Sprintf("its numbers are by other definitions, and cannot be recomputed: %v", r.Outdated)
+		}
+		if why == "" {
+			shrink(&run)
 		}
 		return reading{run, why}
 	}) {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/internal/plotspec"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/compare"
 	"github.com/reckon-bench/reckon/results/compare/comparetest"
@@ -41,7 +42,8 @@ func TestNodesAreSplitByRoleIfRepeatsDiffer(t *testing.T) {
 		"target 250, other nodes 4":               {{0, 1}, {0, 2}},
 	} {
 		run := func(i int) comparetest.Run { return comparetest.Run{Edit: repeats[i].summarize} }
-		side, err := compare.Load([]string{comparetest.Side(t, t.TempDir(), "a", len(repeats), run)})
+		dir := comparetest.Side(t, t.TempDir(), "a", len(repeats), run)
+		side, err := compare.LoadLean([]string{dir}, plotspec.SliceLabels(plotspec.Spec{X: "node"}))
 		if err != nil {
 			t.Fatal(err)
 		}

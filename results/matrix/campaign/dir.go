@@ -9,6 +9,7 @@
 package campaign
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -124,11 +125,36 @@ func (d *Dir) makeDirs() error {
 // writeIndex settles the index and writes it.
 func (d *Dir) writeIndex() error {
 	d.Index.Settle()
-	b, err := json.MarshalIndent(d.Index, "", " ")
+	b, err := encodeIndex(*d.Index)
 	if err != nil {
 		return fmt.Errorf("write %s: %w", index.IndexFile, err)
 	}
-	return results.WriteFile(d.Path(index.IndexFile), append(b, '\n'))
+	return results.WriteFile(d.Path(index.IndexFile), b)
+}
+
+// encodeIndex returns index.json. It encodes one cell at a time, because json.MarshalIndent would need several times
+// the file's size in memory.
+func encodeIndex(x index.Index) ([]byte, error) {
+	const cellsKey = "\n \"cells\": ["
+	cells, separator := x.Cells, []byte("\n  ")
+	x.Cells = []*index.Cell{}
+	frame, err := json.MarshalIndent(x, "", " ")
+	if err != nil {
+		return nil, err
+	}
+	head, tail, _ := bytes.Cut(frame, []byte(cellsKey))
+	parts := [][]byte{head, []byte(cellsKey)}
+	for _, c := range cells {
+		b, err := json.MarshalIndent(c, "  ", " ")
+		if err != nil {
+			return nil, err
+		}
+		parts, separator = append(parts, separator, b), []byte(",\n  ")
+	}
+	if len(cells) > 0 {
+		parts = append(parts, []byte("\n "))
+	}
+	return bytes.Join(append(parts, tail, []byte("\n")), nil), nil
 }
 
 // saveProgress writes the index. A large one waits until that takes at most 2 % of the session's time, which would
