@@ -48,6 +48,8 @@ type checkerOutput struct {
 	summary *results.Summary        // with its thresholds; nil if the process ended before that
 	last    message                 // the final message, if summary is not nil
 	why     string                  // why the process ended, if it ended early
+	// outOfMemory is set if it exceeded its memory limit.
+	outOfMemory bool
 }
 
 // runChecker checks, summarises and draws the run in a child process.
@@ -84,6 +86,7 @@ func runChecker(dir *results.Dir, hold []Hold) checkerOutput {
 	<-readDone
 	firstLine, _, _ := strings.Cut(strings.TrimSpace(stderr.String()), "\n")
 	output.why = cmp.Or(firstLine, fmt.Sprint(err))
+	output.outOfMemory = cmd.ProcessState.ExitCode() == outOfMemoryStatus
 	return output
 }
 
@@ -203,8 +206,8 @@ func runRecovering(ctx context.Context, c reckon.Check, h *reckon.History) (r ch
 	return c.Run(ctx, h)
 }
 
-// outOfMemory is the prefix of the error that the checking process prints when it exceeds its memory limit.
-const outOfMemory = "out of memory"
+// outOfMemoryStatus is the exit status of a checking process that has exceeded its memory limit.
+const outOfMemoryStatus = 3
 
 // boundMemory ends the process when it exceeds its memory limit. A soft limit of three quarters of that makes the
 // garbage collector work first.
@@ -215,8 +218,8 @@ func boundMemory() {
 	for range time.Tick(50 * time.Millisecond) {
 		metrics.Read(sample)
 		if used := sample[0].Value.Uint64() - sample[1].Value.Uint64(); used > limit {
-			fmt.Fprintf(os.Stderr, "%s: checking may hold %d MiB\n", outOfMemory, limit>>20)
-			os.Exit(1)
+			fmt.Fprintf(os.Stderr, "out of memory: checking may hold %d MiB\n", limit>>20)
+			os.Exit(outOfMemoryStatus)
 		}
 	}
 }

@@ -55,7 +55,7 @@ func Conclude(dir *results.Dir, hold ...Hold) (results.Summary, error) {
 		return concludeHere(dir, hold)
 	}
 	output := runChecker(dir, hold)
-	if strings.HasPrefix(output.why, outOfMemory) {
+	if output.outOfMemory {
 		return Stream(dir, hold...)
 	}
 	if !output.last.Drawn {
