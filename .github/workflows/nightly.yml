@@ -64,20 +64,21 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 5
     outputs:
-      all: ${{ steps.list.outputs.all }}
+      guests: ${{ steps.list.outputs.guests }}
       targets: ${{ steps.list.outputs.targets }}
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - name: List today's targets, and those that have no job of their own
+      - name: List today's targets that need Debian, and the others
         id: list
         env:
           ALL: ${{ inputs.all && '1' || '0' }}
         run: |
           all=$(scripts/nightly --dry-run | jq -Rnc '[inputs]')
-          echo "all=$all" >>"$GITHUB_OUTPUT"
-          echo "targets=$(jq -c '. - ["test-matrix", "test-fabrics"]' <<<"$all")" >>"$GITHUB_OUTPUT"
+          guests='["test-fabrics", "test-distro"]'
+          echo "guests=$(jq -c ". - (. - $guests)" <<<"$all")" >>"$GITHUB_OUTPUT"
+          echo "targets=$(jq -c ". - [\"test-matrix\"] - $guests" <<<"$all")" >>"$GITHUB_OUTPUT"
 
   long:
     needs: today
@@ -111,11 +112,15 @@ jobs:
           if-no-files-found: ignore
           retention-days: 30
 
-  fabrics:
+  guests:
     needs: today
-    if: ${{ contains(fromJSON(needs.today.outputs.all), 'test-fabrics') }}
+    if: ${{ needs.today.outputs.guests != '[]' }}
+    strategy:
+      fail-fast: false
+      matrix:
+        target: ${{ fromJSON(needs.today.outputs.guests) }}
     runs-on: ubuntu-24.04
-    container: # the lab boots Debian's kernel, and Debian's apt knows where to get it
+    container: # they boot Debian, and Debian's apt knows where to get it
       image: debian:trixie
       options: --privileged
     timeout-minutes: 100
@@ -130,5 +135,7 @@ jobs:
       - uses: actions/setup-go@v6
         with:
           go-version-file: go.mod
-      - name: Compare the fabrics in the lab
-        run: .ci/run test-fabrics
+      - name: Run the test in a virtual machine
+        env:
+          TARGET: ${{ matrix.target }}
+        run: .ci/run "$TARGET"

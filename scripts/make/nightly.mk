@@ -45,6 +45,17 @@ test-fabrics: build ## compare netem with the switch under the main faults, in t
 	scripts/ci/lab -n
 	$(GO) test ./scripts/ci/fabrics -count 1 -v -run '^TestFabricsAgree$$' -timeout 90m -reckon "$(CURDIR)/bin/reckon"
 
+.PHONY: test-root
+test-root: test ## run all of make test as root; CI runs it as a user
+
+.PHONY: test-container
+test-container: ## run make test in a container without privileges
+	@GO='$(GO)' scripts/ci/test-as container $(PACKAGES)
+
+.PHONY: test-distro
+test-distro: build ## run reckon as a user, as root and in Docker, on a stock Debian 13
+	scripts/ci/distro/run bin/reckon
+
 .PHONY: test-sweep
 test-sweep: build ## run etcd with thirty combinations of common features (20 min)
 	$(GO) test ./scripts/ci/sweep -count 1 -v -run '^TestReal$$' -timeout 90m -reckon "$(CURDIR)/bin/reckon"

@@ -12,6 +12,10 @@ cover: ## write the quick tests' coverage of PACKAGES to bin/cover.html
 	$(GO) tool cover -html bin/cover.out -o bin/cover.html
 	@$(GO) tool cover -func bin/cover.out | tail -n 1 | tr -s '\t'
 
+.PHONY: test-user
+test-user: ## run make test as an ordinary user on tmpfs, and as root what that skips
+	@GO='$(GO)' scripts/ci/test-as user $(PACKAGES)
+
 .PHONY: test-slow
 test-slow: ## run the tests on one core beside a busy process
 	GO='$(GO)' scripts/ci/test-slow
