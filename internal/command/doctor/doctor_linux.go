@@ -29,6 +29,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/host"
 	"github.com/reckon-bench/reckon/reckon/link/direct"
 	"github.com/reckon-bench/reckon/reckon/link/netem"
+	"github.com/reckon-bench/reckon/reckon/manual"
 	"github.com/reckon-bench/reckon/reckon/uprobe"
 	"github.com/reckon-bench/reckon/reckon/volume"
 )
@@ -37,7 +38,7 @@ import (
 type Finding struct {
 	What   string
 	OK     bool
-	Needed bool   // nothing runs without it
+	Needed bool   // no real cluster runs without it
 	Detail string // what was observed
 	Cost   string // what does not work without it
 	Mend   string // how to get it
@@ -48,6 +49,8 @@ const (
 	PathRates = "netem link rates"
 	HostRates = "netem host rates"
 )
+
+const noRealRuns = "no real cluster runs"
 
 // Has reports whether the capability of that name was found.
 func Has(found []Finding, what string) bool {
@@ -72,10 +75,11 @@ func Examine(only ...string) ([]Finding, error) {
 	}
 	first := Finding{
 		What: "private process tree", OK: err == nil, Needed: true, Detail: "PID, mount and network namespaces",
-		Cost: "nothing runs", Mend: "run as root, in a container with --privileged, or where user namespaces are open to ordinary users",
+		Cost: noRealRuns, Mend: "start the container with --privileged, or as " + manual.Page("container") + " describes",
 	}
 	if os.Geteuid() != 0 {
 		first.Detail += " in a user namespace"
+		first.Mend = "run as root, in a container with --privileged, or where user namespaces are open to ordinary users"
 	}
 	if err != nil {
 		var ended *exec.ExitError
@@ -151,7 +155,7 @@ var probes = []struct {
 }{
 	{Finding{
 		What: "hosts", Needed: true, Detail: "network namespaces joined by veth",
-		Cost: "nothing runs", Mend: "a kernel with CONFIG_NET_NS and CONFIG_VETH; in a container, CAP_NET_ADMIN",
+		Cost: noRealRuns, Mend: "a kernel with CONFIG_NET_NS and CONFIG_VETH; in a container, CAP_NET_ADMIN",
 	}, tryHost},
 	{Finding{
 		What: "packet sockets", Needed: true, Detail: "with PACKET_VNET_HDR: packets pass in large frames",
@@ -159,19 +163,19 @@ var probes = []struct {
 	}, tryPacketSocket},
 	{Finding{
 		What: reckon.KernelLinks, Detail: "the kernel emulates links itself",
-		Cost: "links add some tens of microseconds", Mend: "modprobe -a sch_netem sch_htb cls_u32",
+		Cost: "links add some tens of microseconds", Mend: "sudo modprobe -a sch_netem sch_htb cls_u32",
 	}, netem.Available},
 	{Finding{
 		What: PathRates, Detail: "netem can limit the rate of a link",
-		Cost: "--links auto does not take netem", Mend: "modprobe -a ifb sch_ingress act_mirred",
+		Cost: "--links auto does not take netem", Mend: "sudo modprobe -a ifb sch_ingress act_mirred",
 	}, netem.CanLimitPaths},
 	{Finding{
 		What: HostRates, Detail: "netem can limit the rate of a host",
-		Cost: "--links auto does not take netem for --host-rate", Mend: "modprobe -a ifb act_police",
+		Cost: "--links auto does not take netem for --host-rate", Mend: "sudo modprobe -a ifb act_police",
 	}, netem.CanLimitHosts},
 	{Finding{
 		What: reckon.DirectLinks, Detail: "the kernel carries packets between hosts whose link has no delay or loss",
-		Cost: "links without delay take CPU time", Mend: "modprobe -a sch_ingress cls_u32 act_mirred",
+		Cost: "links without delay take CPU time", Mend: "sudo modprobe -a sch_ingress cls_u32 act_mirred",
 	}, direct.Available},
 	{Finding{
 		What: reckon.ConnectionResets, Detail: "connections over a cut link can be reset at both ends",
@@ -201,7 +205,7 @@ var probes = []struct {
 	}},
 	{Finding{
 		What: reckon.BlockDisks, Detail: "a member can have a disk that is slow, fails and lies: a program serves it",
-		Cost: "no faults that need --disk block", Mend: "the same as for disks, and modprobe fuse",
+		Cost: "no faults that need --disk block", Mend: "the same as for disks, and sudo modprobe fuse",
 	}, volume.BlockAvailable},
 	{Finding{
 		What: "real-time priority", Detail: "SCHED_FIFO: links keep time on a busy machine",
@@ -224,10 +228,11 @@ func inheritedFindings() []Finding {
 	buffers := "a connection's send buffer holds " + flags.Size(uint64(send))
 	return []Finding{cpu, {
 		What: "CUBIC", OK: !congestion.Missing(congestion.Default), Detail: "the default of --congestion-control",
-		Cost: "runs use the machine's congestion control", Mend: "modprobe tcp_cubic",
+		Cost: "runs use the machine's congestion control", Mend: "sudo modprobe tcp_cubic",
 	}, {
 		What: "large TCP buffers", OK: send == inherited.MaxBuffer, Detail: buffers,
-		Cost: buffers + ", which slows large values", Mend: "root, or sysctl net.core.rmem_max=33554432",
+		Cost: "without netem, " + buffers + ", which slows large values",
+		Mend: "root, or sudo sysctl net.core.rmem_max=33554432",
 	}}
 }
 
