@@ -1,4 +1,4 @@
-# How much does TCP's congestion control matter on lossy links? The kernel needs BBR: modprobe tcp_bbr.
+# How much does TCP's congestion control matter on lossy links? The kernel needs BBR: sudo modprobe tcp_bbr.
 # It takes about six minutes. The figure is plots/congestion-control.pdf:
 #
 #     reckon matrix examples/congestion-control.yaml --result-location runs/tcp
