@@ -17,6 +17,7 @@ import (
 	"github.com/moby/sys/reexec"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/server/v3/etcdmain"
+	"go.uber.org/goleak"
 	"go.uber.org/zap"
 
 	"github.com/reckon-bench/reckon/internal/testing/loopback"
@@ -45,7 +46,7 @@ func TestMain(m *testing.M) {
 	if reexec.Init() {
 		return
 	}
-	os.Exit(m.Run())
+	goleak.VerifyTestMain(m)
 }
 
 // cluster is a real etcd, a process a member.

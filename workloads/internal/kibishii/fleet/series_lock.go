@@ -58,6 +58,7 @@ func (l *seriesLock) tryLock(ctx context.Context) error {
 
 // awaitExpiry waits out the lease of a caller that was killed. It returns ErrOtherSeries if the lease is renewed.
 func (l *seriesLock) awaitExpiry(ctx context.Context, lease clientv3.LeaseID) error {
+	var term uint64
 	for before := int64(math.MaxInt64); ; {
 		var left *clientv3.LeaseTimeToLiveResponse
 		err := l.store.retry(ctx, "read the lease of another series", func(ctx context.Context) (err error) {
@@ -68,10 +69,14 @@ func (l *seriesLock) awaitExpiry(ctx context.Context, lease clientv3.LeaseID) er
 		switch {
 		case err != nil || left.TTL < 0:
 			return err
+		case left.GetRaftTerm() != term:
+			// A new leader extends all leases. The first response of its term may still have the old leader's TTL.
+			term, before = left.GetRaftTerm(), math.MaxInt64
 		case left.TTL > before:
 			return ErrOtherSeries
+		default:
+			before = left.TTL
 		}
-		before = left.TTL
 	}
 }
 
