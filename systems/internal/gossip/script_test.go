@@ -15,6 +15,7 @@ import (
 
 	"github.com/moby/sys/reexec"
 	"go.etcd.io/etcd/etcdctl/v3/ctlv3"
+	"go.uber.org/goleak"
 
 	"github.com/reckon-bench/reckon/internal/syntax/markdown"
 )
@@ -26,7 +27,7 @@ func TestMain(m *testing.M) {
 	if reexec.Init() {
 		return
 	}
-	os.Exit(m.Run())
+	goleak.VerifyTestMain(m)
 }
 
 // script is what a client does, the same with either store; DIR is a directory of its own. A second
