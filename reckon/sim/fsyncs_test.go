@@ -1,0 +1,36 @@
+package sim_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/reckon-bench/reckon/internal/run/flushtime"
+	"github.com/reckon-bench/reckon/reckon/plan"
+)
+
+// The last sample is due when the load ends, and none follows while the cluster settles.
+func TestFsyncsAreSampledEvenlyUntilTheLoadEnds(t *testing.T) {
+	for duration, want := range map[string]struct {
+		samples int
+		every   time.Duration
+	}{"3s": {4, time.Second}, "3500ms": {4, time.Second}, "20m": {601, 2 * time.Second}} {
+		s, err := carry(t, planOf(t, "memory simple uniform none", plan.Flags{"duration": {duration}, "rate": {"5"}}))
+		if err != nil {
+			t.Fatal(err)
+		}
+		start, _ := s.History.PhaseStart("load")
+		samples := 0
+		for _, e := range s.History.Events {
+			if e.Kind != flushtime.Kind || e.Subject != "n1" {
+				continue
+			}
+			if late := e.At - start - time.Duration(samples)*want.every; late < 0 || late > 500*time.Millisecond {
+				t.Fatalf("%s: sample %d is %v late", duration, samples, late)
+			}
+			samples++
+		}
+		if samples != want.samples {
+			t.Errorf("%s: got %d samples, want %d", duration, samples, want.samples)
+		}
+	}
+}
