@@ -24,7 +24,8 @@ func init() {
 		Trouble: disk.Trouble{Kind: disk.Slow},
 		flags: func(fs *pflag.FlagSet, t *disk.Trouble) {
 			flags.SecondsVar(fs, &t.Delay, "disk-delay", 100*time.Millisecond,
-				"how much longer each flush of a slow disk takes")
+				"how much longer each flush of a slow disk takes; a real fsync usually flushes twice, "+
+					"and a simulated one once")
 			flags.SecondsVar(fs, &t.Spread, "disk-spread", 0,
 				"the mean of a random, exponentially distributed delay on top of --disk-delay")
 			measured := &distributionValue{trouble: t, flags: fs}

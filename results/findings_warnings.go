@@ -34,6 +34,7 @@ const (
 	DoubtSimulatedCPU               Doubt = "simulated-without-cpu-limit"  // real CPUs would limit the load
 	DoubtSimulatedLatency           Doubt = "simulated-short-latency"      // real CPUs and disks would add much
 	DoubtSimulatedBacklog           Doubt = "simulated-tcp-at-its-limit"   // small errors decide what times out
+	DoubtSimulatedFlushes           Doubt = "simulated-single-flush"       // a real fsync usually flushes twice
 	DoubtSimulatedPause             Doubt = "simulated-paused-leader"      // a real one loses writes when it resumes
 )
 
@@ -55,6 +56,7 @@ var warningTexts = []struct {
 	{DoubtSimulatedCPU, "real CPUs would limit this load, but simulated ones take no time; make real runs"},
 	{DoubtSimulatedBacklog, "TCP is at its limit, so real runs may leave many more or fewer operations unanswered"},
 	{DoubtSimulatedPause, "a real leader may lose the writes that waited while it was paused"},
+	{DoubtSimulatedFlushes, "a real fsync usually flushes twice, so it would wait twice for the slow disk"},
 	{DoubtSimulatedLatency, "simulated latencies this short leave out the time of real CPUs and disks"},
 	{DoubtNoEffect, "a fault may have had no effect, because no write came in time; raise --rate or --fault-for"},
 	{DoubtRare, "too few operations to rule out an outage"},

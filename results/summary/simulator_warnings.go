@@ -2,9 +2,12 @@ package summary
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/internal/run/traffic"
+	"github.com/reckon-bench/reckon/reckon/disk"
+	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -45,7 +48,16 @@ func simulatorWarnings(s *results.Summary, r reading) (all []results.Doubt) {
 	if s.Leaders.Changes > 0 && slices.ContainsFunc(s.Strikes, pausedLeader) {
 		all = append(all, results.DoubtSimulatedPause)
 	}
+	if slices.ContainsFunc(r.H.Events, delaysFlushes) {
+		all = append(all, results.DoubtSimulatedFlushes)
+	}
 	return all
+}
+
+// delaysFlushes reports whether the event begins a slow disk with a delay. Measured times are those of whole fsyncs.
+func delaysFlushes(e history.Event) bool {
+	measured := history.State(disk.Trouble{Kind: disk.Slow, Times: "any"}.String())
+	return e.Kind == history.Held && strings.HasPrefix(string(e.State), string(disk.Slow)) && e.State != measured
 }
 
 func pausedLeader(k results.Strike) bool {

@@ -66,3 +66,16 @@ func TestRowsOfLinks(t *testing.T) {
 		}
 	}
 }
+
+func TestDelayedFlushesAreWarnedOf(t *testing.T) {
+	for faults, want := range map[string]bool{
+		"slow-disk at=0s for=1s disk-delay=5ms":                 true,
+		"slow-disk at=0s for=1s disk-distribution=1ms-20ms:100": false,
+		"stalled-disk at=0s for=100ms":                          false,
+	} {
+		_, _, s := simulated(t, "etcd simple uniform timeline", 1, "duration=2s", "faults="+faults)
+		if got := slices.Contains(s.Findings.SimulatorWarnings(), results.DoubtSimulatedFlushes); got != want {
+			t.Errorf("%s: got the warning: %t, want %t", faults, got, want)
+		}
+	}
+}
