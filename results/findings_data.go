@@ -20,6 +20,10 @@ type LostWrites struct {
 	// Then lists the injections that affected or stopped a node in By after the last lost write that it acknowledged:
 	// before its next write, or within two seconds.
 	Then []int `json:"strikes_then,omitempty"`
+	// Saved lists when the snapshots that were restored had been saved. Newer counts the lost writes that were
+	// acknowledged after that, which is no violation.
+	Saved []float64 `json:"snapshots_saved_s,omitempty"`
+	Newer int       `json:"newer_than_snapshot,omitempty"`
 	// Revocations counts the acknowledged lease revocations that were lost with the disks of a majority. They do not
 	// count as writes.
 	Revocations int `json:"revocations,omitempty"`

@@ -147,7 +147,8 @@ var (
 	}}
 	// losesWithQuorum: acknowledged writes are gone that the survivor, or the snapshot, did not have.
 	losesWithQuorum = effect{"loses what the survivor did not have", func(s results.Summary) string {
-		if l := s.Findings.Lost; l == nil || l.N == 0 || l.Allowed != results.QuorumLost {
+		if l := s.Findings.Lost; l == nil || l.N == 0 || l.Allowed != results.QuorumLost ||
+			(s.Strikes[0].Prepares && l.Newer != l.N) {
 			return fmt.Sprintf("%+v", l)
 		}
 		return ""

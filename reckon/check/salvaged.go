@@ -18,7 +18,8 @@ import (
 // violation, but it is still stale for its client.
 //
 // A lost write is excused only if it was acknowledged before the rebuild, at a revision that the survivor did not have.
-// If its revision is unknown, so is the cause of its loss. A history without a rebuild is checked unchanged.
+// A write that is older than the snapshot is never excused. If a write's revision is unknown, so is the cause of its
+// loss. A history without a rebuild is checked unchanged.
 func AfterSalvage(ctx context.Context, h *history.History, run func(context.Context, *history.History) Result) Result {
 	rebuilds := salvageEvents(h)
 	if len(rebuilds) == 0 {
@@ -88,7 +89,7 @@ func withoutLostWrites(h *history.History, rebuilds []history.Event) (rest *hist
 	for _, o := range h.Ops {
 		unknownRevision := lacksRevision(&o) && o.Return <= lastRebuild
 		atLostRevision := o.Outcome == history.OK && slices.ContainsFunc(rebuilds, func(e history.Event) bool {
-			return o.Return <= e.At && max(o.Store, o.Revision) > e.Salvaged()
+			return e.Saved() <= o.Return && o.Return <= e.At && max(o.Store, o.Revision) > e.Salvaged()
 		})
 		switch {
 		case unknownRevision && len(logged) > 0 && !valueLogged(&o):

@@ -71,6 +71,9 @@ func TestAfterSalvage(t *testing.T) {
 	}
 	replicas := func(_ context.Context, h *history.History) Result { return Replicas(h, []string{"n1", "n2"}) }
 	const ms = time.Millisecond
+	saved := func(at time.Duration) func(*history.History) {
+		return func(h *history.History) { h.Events[1] = h.Events[1].WithSaved(at) }
+	}
 	hashes := func(at time.Duration, n1, n2 uint32) func(*history.History) { // of revision 4
 		return func(h *history.History) {
 			h.Events = slices.Insert(h.Events, 1, history.NewHash("n1", 4, n1).When(at), history.NewHash("n2", 4, n2).When(at))
@@ -86,6 +89,8 @@ func TestAfterSalvage(t *testing.T) {
 	}{
 		{"durable", func(*history.History) {}, durable, Valid, "1 acknowledged write was lost with the disks"},
 		{"linearizable", func(*history.History) {}, linear, Valid, ""},
+		{"the snapshot is older than the write", saved(3*ms + ms/2), durable, Valid, "1 acknowledged write was lost"},
+		{"the snapshot lacks an older write", saved(4*ms + ms/2), durable, Invalid, "write"},
 		{"it had another", without("b"), durable, Invalid, "write"},
 		{"one of the new cluster is lost", without("d"), durable, Invalid, "write"},
 		{"no cluster was made anew", func(h *history.History) { h.Events = append(h.Events[:1:1], h.Events[2:]...) }, durable, Invalid, ""},

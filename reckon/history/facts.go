@@ -410,6 +410,15 @@ func (e Event) Salvaged() int64 { return int64(e.Data["revision"]) }
 // revision, everything before it counts as compacted.
 func (e Event) Resumed() int64 { return e.Salvaged() + int64(e.Data["bump"]) }
 
+// WithSaved adds to a Salvaged event that its snapshot must have every write that was acknowledged before the time.
+func (e Event) WithSaved(at time.Duration) Event {
+	e.Data["saved_s"] = at.Seconds()
+	return e
+}
+
+// Saved returns what WithSaved added, or 0.
+func (e Event) Saved() time.Duration { return time.Duration(e.Data["saved_s"] * float64(time.Second)) }
+
 // NewDefragmented records a defragmentation of the member. err is nil if it succeeded.
 func NewDefragmented(member string, took time.Duration, err error) Event {
 	return Event{Kind: Defragmented, Subject: member, Detail: errorText(err), Data: data{"took_s": took.Seconds()}}

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/reckon-bench/reckon/internal/run/trait"
 	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -24,7 +26,38 @@ func addLostWrites(f *results.Findings, s *results.Summary, r reading) {
 		traceLostWrites(s, r, l)
 	}
 	l.Revocations = r.LostRevocations()
+	addSnapshots(l, s, r)
 	f.Lost = l
+}
+
+// addSnapshots sets when the restored snapshots were saved, and counts the newer writes that their restores lost.
+func addSnapshots(l *results.LostWrites, s *results.Summary, r reading) {
+	var saved float64
+	for _, k := range s.Strikes {
+		if !trait.Has(k.Fault, trait.Restores) || k.Acted == nil {
+			continue
+		}
+		if k.Prepares {
+			saved = *k.Acted
+			continue
+		}
+		first := slices.IndexFunc(r.H.Events, func(e history.Event) bool {
+			return e.Kind == history.Salvaged && r.Since(e.At) >= *k.Acted
+		})
+		if first < 0 {
+			continue
+		}
+		l.Saved = append(l.Saved, saved)
+		restore := r.H.Events[first]
+		for i, o := range r.H.Rows() {
+			isNewer := saved <= r.Since(o.Return) && o.Return <= restore.At
+			if isNewer && o.Kind == history.Write && o.Outcome == history.OK && o.Stage != history.Probing {
+				if revision, _, _ := r.H.Revisions(i); revision > restore.Salvaged() {
+					l.Newer++
+				}
+			}
+		}
+	}
 }
 
 // lostWrites returns what became of the acknowledged writes, according to the check that tracked the most of them. It

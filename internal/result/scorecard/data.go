@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/reckon-bench/reckon/internal/syntax/noun"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -40,6 +41,19 @@ func lostWriteRows(r run) []Row {
 		rows = append(rows, Row{"lost revocations", amount.Count(l.Revocations), "of leases", Warning})
 	}
 	return rows
+}
+
+func snapshotRows(r run) []Row {
+	l := r.Findings.Lost
+	if l == nil || len(l.Saved) == 0 {
+		return nil
+	}
+	var times []string
+	for _, at := range l.Saved {
+		times = append(times, instant(at))
+	}
+	detail := "the restore lost " + noun.Count(l.Newer, "newer write")
+	return []Row{{Label: "snapshot saved", Value: joinFirst(times, maxListed), Detail: detail}}
 }
 
 func lateWriteRows(r run) []Row {

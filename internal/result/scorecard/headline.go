@@ -114,7 +114,11 @@ func lostWritesSlot(r run) string {
 		return ""
 	}
 	if l := r.Findings.Lost; l != nil && l.Of > 0 {
-		return countOf(l.N, l.Of) + " acknowledged writes lost"
+		slot := countOf(l.N, l.Of) + " acknowledged writes lost"
+		if l.Allowed == results.QuorumLost && l.Newer == l.N {
+			slot += ", all newer than the snapshot"
+		}
+		return slot
 	}
 	if r.Stages.Writes() > 0 {
 		return "Lost writes unknown"

@@ -77,6 +77,7 @@ var sections = []section{
 	{rows: defragmentationRows},
 	{rows: peakRows},
 	{rows: lostWriteRows},
+	{rows: snapshotRows},
 	{rows: lateWriteRows},
 	{rows: staleReadRows},
 	{rows: forgottenKeyRows},

@@ -26,3 +26,9 @@ type Space struct {
 	// Compactions is how many the member's process has finished, and Compacted how many revisions of keys they removed.
 	Compactions, Compacted int64
 }
+
+// CatchUpWaiter is a reckon.System whose members can wait until they are up to date.
+type CatchUpWaiter interface {
+	// AwaitCatchUp returns once the member has applied every write that was acknowledged before the call.
+	AwaitCatchUp(ctx context.Context, m reckon.Member, dial reckon.Dial) error
+}

@@ -8,7 +8,9 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/amount"
@@ -20,6 +22,7 @@ import (
 type snapshot struct {
 	file     string
 	revision int64
+	complete time.Duration // it must have all writes that were acknowledged before this time
 }
 
 // save takes a snapshot through the member.
@@ -28,7 +31,7 @@ func (t task) save(ctx context.Context, system admin.System) (string, undoFunc, 
 	if err != nil {
 		return "", nil, err
 	}
-	s := snapshot{file: filepath.Join(dir, fmt.Sprintf("%d.db", t.injection.Number()))}
+	s := snapshot{file: filepath.Join(dir, fmt.Sprintf("%d.db", t.injection.Number())), complete: t.awaitCatchUp(ctx)}
 	if s.revision, err = system.Save(ctx, t.m, s.file, t.Hosts[t.m.Name].Dial); err != nil {
 		return "", nil, fmt.Errorf("save a snapshot: %w", err)
 	}
@@ -41,6 +44,19 @@ func (t task) save(ctx context.Context, system admin.System) (string, undoFunc, 
 	t.mu.Unlock()
 	seen := fmt.Sprintf("the snapshot has %s, up to revision %d", amount.Size(float64(info.Size())), s.revision)
 	return seen, t.noUndo, nil
+}
+
+// awaitCatchUp returns the time up to which the member has applied all acknowledged writes, or 0 if that is not known.
+// A follower lags behind the acknowledgements, and one that is cut off can still save a snapshot.
+func (t task) awaitCatchUp(ctx context.Context) time.Duration {
+	ctx, cancel := context.WithTimeout(ctx, countTimeout)
+	defer cancel()
+	now := t.Clock.Now()
+	system, ok := t.System.(ability.CatchUpWaiter)
+	if !ok || system.AwaitCatchUp(ctx, t.m, t.Hosts[t.m.Name].Dial) != nil {
+		return 0
+	}
+	return now
 }
 
 // restore erases the member's data. The undo function restores the last snapshot, with the revision raised by bump.
@@ -67,7 +83,7 @@ func (t task) restore(system admin.System, bump int64) (string, undoFunc, error)
 	}
 	return "its directory is empty", func(ctx context.Context) error {
 		// Only now, as the last answers of the old cluster may have been under way.
-		t.Event(history.NewBumped(t.m.Name, s.revision, bump))
+		t.Event(history.NewBumped(t.m.Name, s.revision, bump).WithSaved(s.complete))
 		t.Monitor.Anew()
 		if err := t.Execute(ctx, t.m.Name, c); err != nil {
 			return fmt.Errorf("restore %s: %w", t.m.Name, err)

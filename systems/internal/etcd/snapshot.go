@@ -15,12 +15,24 @@ import (
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
 var _ admin.Bumper = (*etcd)(nil)
+
+var _ ability.CatchUpWaiter = (*etcd)(nil)
+
+// AwaitCatchUp makes a linearizable read through the member.
+func (e *etcd) AwaitCatchUp(ctx context.Context, m reckon.Member, dial reckon.Dial) error {
+	c, err := e.conn(m, dial)
+	if err == nil {
+		_, err = pb.NewKVClient(c).Range(ctx, &pb.RangeRequest{Key: []byte(history.ServingKey), CountOnly: true})
+	}
+	return err
+}
 
 // Save writes a snapshot to the file, as etcdctl snapshot save does, and returns its revision.
 func (e *etcd) Save(ctx context.Context, m reckon.Member, file string, dial reckon.Dial) (revision int64, err error) {
