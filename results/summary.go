@@ -64,7 +64,10 @@ type Summary struct {
 
 	// LinksAlone is the median latency that the acknowledged operations would have had if only the links took time. It
 	// is absent for a system without a model of its round trips, and for an external cluster.
-	LinksAlone  ByPhase[*float64] `json:"links_alone_ms,omitzero"`
+	LinksAlone ByPhase[*float64] `json:"links_alone_ms,omitzero"`
+	// Excess is the median time by which an acknowledged write took longer than its own route on the links alone. It
+	// leaves out operations under a lock, which wait for others and send several requests.
+	Excess      ByPhase[*float64] `json:"excess_ms,omitzero"`
 	Bottlenecks Bottlenecks       `json:"bottlenecks,omitzero"`
 
 	Links    Links      `json:"links"`

@@ -44,6 +44,19 @@ func (s opSet) linksAlone(o Outcome) float64 {
 	return math.NaN()
 }
 
+// excess returns how much longer writes took than their routes, for each phase.
+func excess() (all []Measure) {
+	for _, p := range phases {
+		all = append(all, Measure{
+			Name: "excess" + p.name, Label: "excess of writes" + p.label, Unit: "ms", Quantity: "latency",
+			Doc:     "median excess of writes over their routes" + p.label,
+			Control: p.index == 0, anyRun: !p.needsFault(),
+			of: func(o Outcome) (float64, int) { return orNaN(in(p, o.Excess)), 0 },
+		})
+	}
+	return needing("writes without a lock, on an etcd that reckon starts", all)
+}
+
 // bottlenecks is how close links and disks were to their limits.
 var bottlenecks = []Measure{
 	{

@@ -55,6 +55,46 @@ func TestLinksAlone(t *testing.T) {
 	}
 }
 
+var (
+	longFailover   = simulated("etcd simple uniform leader duration=18s rate=20")
+	slowerFailover = simulated("etcd simple uniform leader duration=9s rate=20", func(h *history.History) {
+		for i := range h.Ops {
+			h.Ops[i].Return += 20 * time.Millisecond
+		}
+	})
+)
+
+// A write waits for one to four fsyncs. The medians of latency and of links alone may lie on different routes.
+func TestExcess(t *testing.T) {
+	none := [2]float64{math.NaN(), math.NaN()}
+	for run, want := range map[string]map[string][2]float64{
+		"etcd wan uniform none":                          {"": {0, 5}, " during": none},
+		"etcd simple uniform none number-nodes=2":        {"": {0, 5}},
+		"etcd simple uniform none link-jitter=5ms":       {"": {0, 10}},
+		"etcd simple uniform slow-link":                  {" before": {0, 5}, " after": {0, 5}},
+		"etcd simple uniform slow-disk fault-target=all": {" before": {0, 5}, " during": {100, 400}},
+		"etcd simple uniform none write-ratio=0":         {"": none},
+		"etcd simple lock none":                          {"": none},
+		"gossip simple uniform none":                     {"": none},
+	} {
+		o := measure.From(simulated(run + " duration=4s").summarise(t))
+		for phase, ms := range want {
+			got := valueOf(t, "excess"+phase, o)
+			if got < ms[0] || got > ms[1] || math.IsNaN(got) != math.IsNaN(ms[0]) {
+				t.Errorf("%s: excess%s is %v ms, want %v to %v", run, phase, got, ms[0], ms[1])
+			}
+		}
+	}
+}
+
+// With one node, every route is one round trip of 40 ms.
+func TestExcessFollowsFromTheRecord(t *testing.T) {
+	s := simulated("etcd simple uniform slow-disk number-nodes=1 duration=3s rate=40 fault-at=0s fault-for=3s").summarise(t)
+	if got, want := *s.Excess.All, s.Latency.Writes.P50-40; math.Abs(got-want) > 0.001 || got < 100 {
+		t.Errorf("got %v ms, want %v", got, want)
+	}
+}
+
 func TestSerializableReadsNeedOneRoundTrip(t *testing.T) {
 	o := measure.From(simulated("etcd simple uniform none duration=3s rate=40", func(h *history.History) {
 		for i, op := range h.Ops {

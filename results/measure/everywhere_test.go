@@ -45,6 +45,7 @@ func fill(s *results.Summary) map[string]float64 {
 		"app peak requests": 21, "queue drops": 22,
 		"links alone": 31, "links alone before": 32, "links alone during": 33, "links alone after": 34,
 		"links alone reads": 35, "links alone writes": 36, "busiest link": 37.5, "tcp backlog": 3.25, "slowest disk": 39,
+		"excess": 41, "excess before": 42, "excess during": 43, "excess after": 44,
 	}
 	s.App = &results.App{Exits: make([]results.AppExit, 6), Services: []results.AppService{{
 		Longest: results.AppGap{Length: 2100}, Instances: []results.AppInstance{{Longest: results.AppGap{Length: 2200}}},
@@ -118,6 +119,7 @@ func fill(s *results.Summary) map[string]float64 {
 	s.Links.Packets, s.Links.Overflow = 100, 22
 	type medians = results.ByPhase[*float64]
 	s.LinksAlone = medians{All: new(31.0), Before: new(32.0), During: new(33.0), After: new(34.0)}
+	s.Excess = medians{All: new(41.0), Before: new(42.0), During: new(43.0), After: new(44.0)}
 	s.Slices = []results.Slice{
 		{Kind: "read", LinksAlone: medians{All: new(35.0)}}, {Kind: "write", LinksAlone: medians{All: new(36.0)}},
 	}

@@ -205,6 +205,7 @@ type Outcome struct {
 	Slices     []results.Slice     `json:"slices,omitempty"`
 
 	LinksAlone  results.ByPhase[*float64] `json:"links_alone_ms,omitzero"`
+	Excess      results.ByPhase[*float64] `json:"excess_ms,omitzero"`
 	Bottlenecks results.Bottlenecks       `json:"bottlenecks,omitzero"`
 
 	slice *results.Slice // the one of Slices that the outcome is narrowed to; nil for the whole load
@@ -216,7 +217,7 @@ func From(s results.Summary) Outcome {
 		Ops: s.Ops, Latency: s.Latency, Answers: s.Answers, Throughput: s.Throughput, Unavailability: s.Unavailability,
 		Writes: s.Writes, Reads: s.Reads, Watch: s.Watch, Outages: s.Outages, Degradation: s.Degradation, FaultFrom: s.FaultFrom, FaultTo: s.FaultTo, LoadEnd: s.LoadEnd,
 		Warmup: s.Warmup, Kibishii: s.Kibishii, Kubernetes: s.Kubernetes, Resources: s.Resources, App: s.App,
-		Slices: s.Slices, LinksAlone: s.LinksAlone, Bottlenecks: s.Bottlenecks,
+		Slices: s.Slices, LinksAlone: s.LinksAlone, Excess: s.Excess, Bottlenecks: s.Bottlenecks,
 	}
 	o.Leaders.Changes, o.Leases, o.Strikes, o.Setup = s.Leaders.Changes, s.Findings.Leases, s.Strikes, s.Setup
 	if s.Links.Packets > 0 {

@@ -15,7 +15,7 @@ var all = slices.Concat(
 	group("latency of all operations", latenciesOfAll()), group("operations", append(rates(), operations...)),
 	group("watches", watching), group("workers", workers()), group("nodes", nodes), group("Kubernetes", kubernetes),
 	group("application", application), group("network", needing("emulated links", network)),
-	group("bottlenecks", append(linksAlone(), bottlenecks...)),
+	group("bottlenecks", slices.Concat(linksAlone(), excess(), bottlenecks)),
 )
 
 // group completes the rows of one group. A row need not repeat its name as its label, nor its label as its quantity or

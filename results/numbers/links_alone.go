@@ -9,6 +9,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/result/replay"
 	"github.com/reckon-bench/reckon/internal/result/roundtrip"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -21,12 +22,17 @@ type routeGroup struct {
 	latency      time.Duration
 }
 
-// addLinksAlone sets the median latency on the links alone, for the whole load and for each of its slices.
+// addLinksAlone sets the median latency on the links alone, for the whole load and for each of its slices, and
+// the excess of writes over it.
 func (r *Reading) addLinksAlone(s *results.Summary) {
 	if !r.Info.Raft || r.Info.Elsewhere || r.Info.Fronted {
 		return
 	}
-	counts := r.countRoutes()
+	counts, excess := r.countRoutes()
+	s.Excess = results.ByPhase[*float64]{
+		All:    medianMillis(slices.Concat(excess[:]...)),
+		Before: medianMillis(excess[Before]), During: medianMillis(excess[During]), After: medianMillis(excess[After]),
+	}
 	groups := slices.SortedFunc(maps.Keys(counts), func(a, b routeGroup) int { return cmp.Compare(a.latency, b.latency) })
 	sizes := make([]int, len(groups))
 	for i, g := range groups {
@@ -61,8 +67,17 @@ func (r *Reading) addLinksAlone(s *results.Summary) {
 	}
 }
 
-// countRoutes groups the operations that have a latency, and that went through a known node.
-func (r *Reading) countRoutes() map[routeGroup]int {
+// medianMillis returns nil if there are no samples. It overwrites them.
+func medianMillis(samples []time.Duration) *float64 {
+	if len(samples) == 0 {
+		return nil
+	}
+	return new(Millis(stats.Quantile(stats.Ordered(samples), 0.5)))
+}
+
+// countRoutes groups the operations that have a latency, and that went through a known node. It also returns the excess
+// of each write over its route, by phase.
+func (r *Reading) countRoutes() (counts map[routeGroup]int, excess [3][]time.Duration) {
 	type route struct {
 		state *replay.State
 		roundtrip.Request
@@ -95,9 +110,13 @@ func (r *Reading) countRoutes() map[routeGroup]int {
 		if first != last && first.Leader != "" {
 			least = min(least, latency(route{first, request}))
 		}
-		counts[routeGroup{client, node, o.Kind, r.phaseOf(o.Due, o.Return), least}]++
+		p := r.phaseOf(o.Due, o.Return)
+		counts[routeGroup{client, node, o.Kind, p, least}]++
+		if o.Kind == history.Write && (o.Plain() || r.H.At(i).Lock == "") {
+			excess[p] = append(excess[p], max(0, o.Latency()-least)) // jitter can shorten a route
+		}
 	}
-	return counts
+	return counts, excess
 }
 
 // needsNoMajority reports whether a node may answer operation i without a round trip to a majority.
