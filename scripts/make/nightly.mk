@@ -79,3 +79,7 @@ test-drill: ## drill small programs with and without bugs, and run three whole d
 .PHONY: release-verdicts
 release-verdicts: build ## compare today's verdicts with those of each release (8 min)
 	GO='$(GO)' scripts/release/verdicts bin/reckon
+
+.PHONY: upgrade-rehearsal
+upgrade-rehearsal: build ## continue the gates and sites of the two latest releases with today's build (6 min)
+	GO='$(GO)' scripts/release/rehearsal bin/reckon
