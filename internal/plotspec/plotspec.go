@@ -33,12 +33,17 @@ type Spec struct {
 	Width             Width
 	Height            Height
 	Labels            map[string]string // by VALUE or FLAG=VALUE
+
+	// Cells are the runs that were planned. They have the names for NameAxis, and tell what a figure leaves out.
+	Cells []Cell
+	// Hidden means that its files are written for scripts, but pages do not show it.
+	Hidden bool
 }
 
-// Bind declares a flag for every field but Labels.
+// Bind declares a flag for every field but Labels, Cells and Hidden.
 func (s *Spec) Bind(fs *pflag.FlagSet) {
 	fs.StringVar(&s.X, "x", "",
-		"what is on x: an argument or flag such as rate, a measure, time, region, client or node "+
+		"what is on x: an argument or flag such as rate, a measure, time, name, region, client or node "+
 			"(default: the numbers that vary most)")
 	fs.Var(&s.Where, "where", "draw only the runs with this argument or flag, such as fault=leader; repeatable")
 	fs.StringVar(&s.Color, "colour", "",

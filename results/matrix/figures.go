@@ -34,8 +34,9 @@ func (p *parser) figures(f *File, n *yaml.Node) {
 		}
 		for _, name := range axes {
 			has := func(b block) bool { _, ok := b.axis(flagalias.Find(name).Flag); return ok }
-			if name != "" && !plotspec.IsSliceAxis(name) && !slices.ContainsFunc(f.blocks, has) {
-				p.fail(item, "figures: %q is not an axis; want %s or a key of flags",
+			isBuiltIn := name == plotspec.NameAxis || plotspec.IsSliceAxis(name)
+			if name != "" && !isBuiltIn && !slices.ContainsFunc(f.blocks, has) {
+				p.fail(item, "figures: %q is not an axis; want %s, name or a key of flags",
 					name, strings.Join(slices.Concat(kinds, measure.SliceLabels()), ", "))
 			}
 		}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -12,6 +13,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/figures"
 	"github.com/reckon-bench/reckon/internal/plotspec"
+	"github.com/reckon-bench/reckon/internal/result/matrixtable"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results/canvas"
@@ -55,9 +57,10 @@ Each figure is written as SVG, PDF, PNG and CSV, with a caption. x can also be t
 			if err != nil {
 				return err
 			}
-			for _, l := range side.Left {
-				fmt.Fprintln(os.Stderr, "left out:", history.Printable(l.Dir+": "+l.Why))
+			for _, dir := range args {
+				spec.Cells = append(spec.Cells, matrixtable.ReadFigureCells(dir)...)
 			}
+			spec.Cells = append(spec.Cells, reportLeftOut(side.Left, spec.Cells)...)
 			if out == "" {
 				out = filepath.Join(args[0], "plots")
 			}
@@ -101,6 +104,17 @@ Each figure is written as SVG, PDF, PNG and CSV, with a caption. x can also be t
 	look.Bind(c.Flags())
 	look.BindLabels(c.Flags(), "VALUE=NAME or FLAG=VALUE=NAME: what figures call a series, a column or a value on x")
 	return c
+}
+
+// reportLeftOut prints the runs that cannot be drawn, and returns those that are not among the cells.
+func reportLeftOut(left []compare.Left, cells []plotspec.Cell) (others []plotspec.Cell) {
+	for _, l := range left {
+		fmt.Fprintln(os.Stderr, "left out:", history.Printable(l.Dir+": "+l.Why))
+		if !slices.ContainsFunc(cells, func(c plotspec.Cell) bool { return c.Dir == l.Dir }) {
+			others = append(others, plotspec.Cell{Dir: l.Dir, Name: filepath.Base(l.Dir), Why: "inconclusive"})
+		}
+	}
+	return others
 }
 
 // figureSpecs returns the figure of --panel, and one for each measure. named is false for the default measures.

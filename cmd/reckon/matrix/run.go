@@ -11,6 +11,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/machine/batch"
 	"github.com/reckon-bench/reckon/internal/result/drilldir"
+	"github.com/reckon-bench/reckon/internal/result/matrixtable"
 	"github.com/reckon-bench/reckon/internal/result/userdata"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -58,8 +59,8 @@ const coresPerCell = 2
 
 // drawFigures draws the figures that the file lists, or else those that suit the finished runs. A matrix in which nothing
 // varies, or whose runs are inconclusive, has none.
-func drawFigures(dir *campaign.Dir) (names []string) {
-	dir.Index.Undrawn = 0
+func drawFigures(dir *campaign.Dir) []string {
+	dir.Index.Undrawn, dir.Index.Hidden = 0, nil
 	if len(dir.File().Figures()) == 0 && drilldir.IsDrill(dir.Index) { // they would show reckon's own light load
 		return nil
 	}
@@ -72,6 +73,10 @@ func drawFigures(dir *campaign.Dir) (names []string) {
 	if len(listed) == 0 {
 		specs = plots.Defaults(side.Runs)
 	}
+	cells := matrixtable.FigureCells(dir.Index, dir.Path())
+	for i := range specs {
+		specs[i].Cells = cells
+	}
 	draw := plots.DrawFigures
 	if dir.Index.SafeCells {
 		draw = plots.DrawSafeFigures
@@ -83,8 +88,13 @@ func drawFigures(dir *campaign.Dir) (names []string) {
 	if len(listed) > 0 {
 		drawn.Report(os.Stderr)
 	}
-	dir.Index.Undrawn = drawn.Undrawn
-	for _, p := range drawn.Paths {
+	dir.Index.Undrawn, dir.Index.Hidden = drawn.Undrawn, figureNames(drawn.Hidden)
+	return figureNames(drawn.Paths)
+}
+
+// figureNames returns the paths of figures below the matrix's directory.
+func figureNames(paths []string) (names []string) {
+	for _, p := range paths {
 		names = append(names, results.PlotsDir+"/"+filepath.Base(p))
 	}
 	return names

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/reckon-bench/reckon/internal/plotspec"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/matrix/index"
@@ -17,6 +18,7 @@ type Measure struct {
 	measure.Measure
 	Heading     string
 	isViolation bool
+	faulted     bool                             // some run of the matrix had a fault
 	outcomes    map[*index.Cell]*measure.Outcome // nil if the index has the measure
 }
 
@@ -25,6 +27,9 @@ const (
 	atLeastMark = "≥"
 	gapMark     = "*"
 )
+
+// wholeRunMark marks the value of a whole run without a fault, in the column of a phase.
+const wholeRunMark = "‡"
 
 // A value is a measure of one run.
 type value struct {
@@ -35,7 +40,17 @@ type value struct {
 }
 
 // Value returns the run's number: NaN if it has none, and +Inf if it is unbounded.
-func (m Measure) Value(c *index.Cell) float64 {
+func (m Measure) Value(c *index.Cell) float64 { return m.shownFor(c).ownValue(c) }
+
+// shownFor returns the measure that is shown for the run: m itself, or without a fault, that of the whole run.
+func (m Measure) shownFor(c *index.Cell) Measure {
+	if m.faulted && math.IsNaN(m.ownValue(c)) {
+		m.Measure, _ = plotspec.WholeRun(m.Measure, c.Words.Fault)
+	}
+	return m
+}
+
+func (m Measure) ownValue(c *index.Cell) float64 {
 	switch {
 	case lacksMetrics(c):
 		return math.NaN()
@@ -56,10 +71,16 @@ func (m Measure) valueOf(c *index.Cell) value {
 		// For a store with local reads, the outage of all clients is that of their writes.
 		isOfAll := d.Scope == results.OfAll && (d.Kind == "" || d.Length == ofAll)
 		if d.Scope != results.OfMember && !d.Possibly && (isOfAll || m.Name == measure.PartOutage) {
-			return value{run: c, number: d.Length, atLeast: math.IsInf(v.number, 1)}
+			if v.atLeast = math.IsInf(v.number, 1); v.atLeast {
+				v.number = d.Length
+			}
+			return v
 		}
 	}
-	return value{run: c, number: ofAll, isGap: true}
+	if v.isGap = true; math.IsInf(v.number, 1) {
+		v.number = ofAll
+	}
+	return v
 }
 
 // isUneventful reports whether the run certainly had no outage, and kept its leader. Its gap then says nothing.
@@ -124,7 +145,7 @@ func (m Measure) median(runs []*index.Cell) Entry {
 	if !slices.ContainsFunc(values, func(v value) bool { return !v.isUneventful() }) {
 		return e
 	}
-	if e.Text = m.format(middle) + m.OmissionMark(runs...); m.format(low) != m.format(high) {
+	if e.Text = m.format(middle) + m.Marks(runs...); m.format(low) != m.format(high) {
 		e.Range = m.format(low) + " to " + m.format(high)
 	}
 	if m.Higher {
@@ -133,18 +154,23 @@ func (m Measure) median(runs []*index.Cell) Entry {
 	return e
 }
 
-// OmissionMark returns the mark for a latency that leaves out many operations of any of the runs, or else "".
-func (m Measure) OmissionMark(runs ...*index.Cell) (mark string) {
-	errors := measure.Errors
-	for _, phase := range index.Phases()[1:] {
-		if strings.HasSuffix(m.Name, " "+phase) {
-			errors += " " + phase
-		}
-	}
+// Marks returns the marks for a latency that leaves out many operations of any of the runs, and for the value of a whole
+// run in place of a phase.
+func (m Measure) Marks(runs ...*index.Cell) string {
+	var omits, wholeRun string
 	for _, c := range runs {
+		shown, errors := m.shownFor(c), measure.Errors
+		for _, phase := range index.Phases()[1:] {
+			if strings.HasSuffix(shown.Name, " "+phase) {
+				errors += " " + phase
+			}
+		}
 		if m.OmitsUnanswered && !lacksMetrics(c) {
-			mark = cmp.Or(mark, measure.OmissionMark(c.Outcome.Metrics.Value(errors)))
+			omits = cmp.Or(omits, measure.OmissionMark(c.Outcome.Metrics.Value(errors)))
+		}
+		if shown.Name != m.Name {
+			wholeRun = wholeRunMark
 		}
 	}
-	return mark
+	return omits + wholeRun
 }

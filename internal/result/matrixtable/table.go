@@ -56,7 +56,9 @@ func New(x *index.Index, figures []plotspec.Spec, dir string) *Table {
 	}
 	t.addSettings(x.Dimensions)
 	var outcomes []Column
+	faulted := slices.ContainsFunc(x.Cells, func(c *index.Cell) bool { return c.Words.Fault != "none" })
 	for _, m := range chooseMeasures(x, figures, dir) {
+		m.faulted = faulted
 		if c := t.newColumn(m.Heading, m.summarize); !c.isEmpty() {
 			c.Measure = &m
 			outcomes, t.Measures = append(outcomes, c), append(t.Measures, m)
@@ -226,6 +228,7 @@ func (t *Table) Legend(rows int, withRanges bool) string {
 	for _, legend := range []string{
 		atLeastMark + " marks an outage that had not ended when the load did.",
 		gapMark + " marks the longest gap of a run without a certain outage.", measure.OmissionLegend,
+		wholeRunMark + " marks the value of the whole run, which had no fault.",
 	} {
 		if mark := strings.Fields(legend)[0]; strings.Contains(strings.Join(shown, ""), mark) {
 			sentences = append(sentences, legend)

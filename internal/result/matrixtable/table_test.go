@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -227,5 +228,22 @@ func TestRangeLeadsToTheWorstRun(t *testing.T) {
 		if e := c.Entries[0]; e.MedianRun.Repeat != 2 || e.WorstRun.Repeat != 3 {
 			t.Errorf("%s: got repeats %d and %d, want 2 and 3", c.Heading, e.MedianRun.Repeat, e.WorstRun.Repeat)
 		}
+	}
+}
+
+func TestControlShowsItsWholeRun(t *testing.T) {
+	table := tableOf(t, "fault: [none, pause], figures: [{name: f, panel: p99 during}]", func(n int, s *results.Summary) {
+		if n == 1 {
+			s.FaultFrom, s.FaultTo, s.Latency.During = new(3.0), new(6.0), &results.Quantiles{N: 300, P99: 700}
+		}
+	})
+	if got, want := table.text(), "none | 100 ms‡\npause | 700 ms"; !strings.HasSuffix(got, want) {
+		t.Errorf("got\n%s\nwant the rows\n%s", got, want)
+	}
+	if got := table.Legend(2, false); !strings.Contains(got, "whole run") {
+		t.Errorf("got the legend %q, want it to explain the mark", got)
+	}
+	if v := table.Groups[0].Cells[0].Outcome.Metrics.Value("p99 during"); !math.IsNaN(v) {
+		t.Errorf("the index has %v for the control, want nothing", v)
 	}
 }

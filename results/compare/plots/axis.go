@@ -8,6 +8,7 @@ import (
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg/draw"
 
+	"github.com/reckon-bench/reckon/internal/plotspec"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/compare"
@@ -27,6 +28,9 @@ type xScale struct {
 // runs were all invalid come last, because their numbers do not describe a working system.
 func (l *layout) xScale(runs []compare.Run) xScale {
 	values := present(runs, l.X, l.varying[l.X])
+	if len(values) == 0 { // all runs are horizontal lines
+		values = slices.Clone(l.varying[l.X])
+	}
 	x := xScale{
 		values: values, numeric: l.numericX(), duration: l.numericX() && slices.ContainsFunc(values, isDuration),
 	}
@@ -46,6 +50,11 @@ func (d divider) Plot(c draw.Canvas, p *plot.Plot) {
 	x, _ := p.Transforms(&c)
 	line := draw.LineStyle{Color: canvas.Dark, Width: 0.7, Dashes: canvas.Dashes}
 	c.StrokeLine2(line, x(float64(d)), c.Min.Y, x(float64(d)), c.Max.Y)
+}
+
+// lacksPlace reports whether the value is that of runs which do not take the flag on x.
+func (x xScale) lacksPlace(value string) bool {
+	return x.measured == nil && !slices.Contains(x.values, value)
 }
 
 func (x xScale) place(value string) float64 {
@@ -94,6 +103,9 @@ func (l *layout) setX(a *plot.Axis, x xScale) {
 	q := quantityOf(l.X)
 	if l.X == nodeAxis && l.byRole() {
 		q.name = "role of the node"
+	}
+	if l.X == plotspec.NameAxis {
+		q.name = "configuration"
 	}
 	if x.duration {
 		q.unit = "ms"

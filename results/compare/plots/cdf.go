@@ -44,22 +44,13 @@ func (s *sheet) distributionOf(p plotspec.Panel) distribution {
 	if m.OmitsUnanswered && slices.ContainsFunc(s.group.runs, omits) {
 		s.chart.Notes = append(s.chart.Notes, "A curve "+omissionKey+".")
 	}
+	if slices.ContainsFunc(s.group.runs, func(r compare.Run) bool { return m.None(r.Findings) }) {
+		s.chart.Notes = append(s.chart.Notes, "A run without an outage counts with its longest gap.")
+	}
 	return distribution{
 		population: "runs", label: s.yLabel(p.Measures), column: m.Column(), missing: m.Called(),
 		values: func(runs []compare.Run) ([]float64, int, error) { return measuredValues(runs, m), 0, nil },
 	}
-}
-
-// measuredValues returns the values of the runs that have the measure. A run without an outage has one of 0.
-func measuredValues(runs []compare.Run, m measure.Measure) (values []float64) {
-	for _, r := range medianNodes(runs, m) {
-		if v, ok := r.Values[m.Name]; ok && m.None(r.Findings) {
-			values = append(values, 0)
-		} else if ok {
-			values = append(values, v)
-		}
-	}
-	return values
 }
 
 // addCDF adds a panel with the distribution of each configuration, over all its runs. Colours stand for the values of

@@ -42,6 +42,11 @@ func (s style) lineStyle() draw.LineStyle {
 	return draw.LineStyle{Color: s.color, Width: 0.9, Dashes: dashes[s.dash]}
 }
 
+// levelStyle is that of the horizontal line of runs that have no place on x.
+func (s style) levelStyle() draw.LineStyle {
+	return draw.LineStyle{Color: s.color, Width: 0.5, Dashes: dashes[s.dash]}
+}
+
 // mark draws a median; hollow where some of its runs have a warning.
 func (s style) mark(c draw.Canvas, at vg.Point, hollow bool) {
 	fill := func(col color.Color, r vg.Length) {
@@ -88,12 +93,9 @@ func drawArrow(c draw.Canvas, col color.Color, at vg.Point) {
 	c.FillPolygon(col, []vg.Point{{X: at.X - 3, Y: at.Y - 2.5}, {X: at.X + 3, Y: at.Y - 2.5}, {X: at.X, Y: at.Y + 2.5}})
 }
 
-// crossWidth is the width and the height of a cross.
-const crossWidth = 7.6
-
 // drawCross crosses out a latency that leaves out unanswered operations.
 func drawCross(c draw.Canvas, col color.Color, at vg.Point) {
-	const r = crossWidth / 2
+	const r = 3.8
 	line := draw.LineStyle{Color: col, Width: 0.7}
 	c.StrokeLine2(line, at.X-r, at.Y-r, at.X+r, at.Y+r)
 	c.StrokeLine2(line, at.X-r, at.Y+r, at.X+r, at.Y-r)
@@ -119,8 +121,9 @@ func drawBar(c draw.Canvas, col color.Color, x, low, high vg.Length, interval bo
 type dots struct {
 	series
 	style
-	shift float64 // in units of x; 0 where x has numbers
-	row   int     // the line for its unanswered shares, so that those of two series do not overlap
+	shift  float64   // in units of x; 0 where x has numbers
+	offset vg.Length // added to the position where x has numbers
+	row    int       // the line for its unanswered shares, so that those of two series do not overlap
 }
 
 func (d dots) Plot(c draw.Canvas, p *plot.Plot) {
@@ -130,11 +133,13 @@ func (d dots) Plot(c draw.Canvas, p *plot.Plot) {
 	var marks []func()
 	free := c.Min.X // where the last label ended
 	for _, pt := range slices.SortedStableFunc(slices.Values(d.points), d.drawingOrder) {
-		place := d.x.place(pt.x) + d.shift
-		if place < p.X.Min || place > p.X.Max {
-			continue
+		x, isLevel := c.Min.X, d.x.lacksPlace(pt.x) // the marks of a horizontal line stand on the y axis
+		if place := d.x.place(pt.x) + d.shift; !isLevel {
+			if place < p.X.Min || place > p.X.Max {
+				continue
+			}
+			x = toX(place) + d.offset
 		}
-		x := toX(place)
 		for _, v := range pt.values {
 			if v > p.Y.Max {
 				drawArrow(c, d.color, vg.Point{X: x, Y: c.Max.Y - 3})
@@ -155,7 +160,11 @@ func (d dots) Plot(c draw.Canvas, p *plot.Plot) {
 			continue
 		}
 		at := vg.Point{X: x, Y: y(pt.median)}
-		lines[len(lines)-1] = append(lines[len(lines)-1], at)
+		if isLevel {
+			c.StrokeLine2(d.levelStyle(), c.Min.X, at.Y, c.Max.X, at.Y)
+		} else {
+			lines[len(lines)-1] = append(lines[len(lines)-1], at)
+		}
 		marks = append(marks, func() { d.mark(c, at, pt.doubtful) })
 		if pt.isGap() {
 			marks = append(marks, func() { drawRing(c, d.color, at) })

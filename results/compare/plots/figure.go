@@ -36,25 +36,8 @@ func newFigure(g *group, a Axes, m measure.Measure, varying map[string][]string)
 	}
 	for _, c := range colours {
 		s := series{value: c}
-		for _, x := range varying[a.X] {
-			var values, outages, unanswered []float64
-			doubtful, omits := false, false
-			for _, r := range medianNodes(runsWith(runsWith(g.runs, a.Colour, c), a.X, x), m) {
-				if v, ok := r.Values[m.Name]; ok {
-					values, doubtful = append(values, v), doubtful || !r.Findings.Measured()
-					omits = omits || (m.OmitsUnanswered && r.Unanswered[m.Name] > measure.NotableShare)
-					if share := r.Unanswered[m.Name]; share > 0 && math.IsInf(v, 1) {
-						unanswered = append(unanswered, share)
-					}
-					if !m.None(r.Findings) {
-						outages = append(outages, v)
-					}
-				}
-			}
-			if len(values) > 0 {
-				p := newPoint(x, values)
-				p.doubtful, p.omits, p.none, p.others = doubtful, omits, len(values)-len(outages), outages
-				p.unanswered = unanswered
+		for _, x := range withBlank(varying[a.X]) {
+			if p, ok := pointOf(x, runsWith(runsWith(g.runs, a.Colour, c), a.X, x), m); ok {
 				s.points = append(s.points, p)
 			}
 		}
@@ -66,6 +49,43 @@ func newFigure(g *group, a Axes, m measure.Measure, varying map[string][]string)
 		return nil
 	}
 	return f
+}
+
+// pointOf returns the point of runs that have the value x. ok is false if none has the measure.
+func pointOf(x string, runs []compare.Run, m measure.Measure) (p point, ok bool) {
+	values := measuredValues(runs, m)
+	if len(values) == 0 {
+		return p, false
+	}
+	p = newPoint(x, values)
+	for _, r := range medianNodes(runs, m) {
+		v, ok := r.Values[m.Name]
+		if !ok {
+			continue
+		}
+		share := r.Unanswered[m.Name]
+		p.doubtful, p.wholeRun = p.doubtful || !r.Findings.Measured(), p.wholeRun || isWholeRun(r, m)
+		p.omits = p.omits || (m.OmitsUnanswered && share > measure.NotableShare)
+		if share > 0 && math.IsInf(v, 1) {
+			p.unanswered = append(p.unanswered, share)
+		}
+		if m.None(r.Findings) {
+			p.none++
+		} else {
+			p.others = append(p.others, v)
+		}
+	}
+	return p, true
+}
+
+// measuredValues returns the values of the runs that have the measure.
+func measuredValues(runs []compare.Run, m measure.Measure) (values []float64) {
+	for _, r := range medianNodes(runs, m) {
+		if v, ok := r.Values[m.Name]; ok {
+			values = append(values, v)
+		}
+	}
+	return values
 }
 
 // points returns the points of all series.
@@ -115,21 +135,28 @@ func (f *figure) table() (head []string, rows [][]string) {
 }
 
 // markColumns are the columns of a table that say what is drawn beside the medians.
-var markColumns = []string{"min", "max", "values", "warning", "omits_unanswered", "unanswered_percent"}
+var markColumns = []string{
+	"min", "max", "values", "warning", "omits_unanswered", "unanswered_percent", "numbers", "whole_run",
+}
 
 // withMarks returns the rows of the figure's table with markColumns.
 func (f *figure) withMarks(rows [][]string) (all [][]string) {
 	for p := range f.points() {
-		values := slices.Repeat([]string{results.NoOutageText}, p.none)
-		for _, v := range slices.Sorted(slices.Values(p.others)) {
-			values = append(values, decimal(v))
-		}
+		values := slices.Concat(slices.Repeat([]string{results.NoOutageText}, p.none), sortedDecimals(p.others))
 		unanswered := ""
 		if len(p.unanswered) > 0 {
 			unanswered = decimal(100 * slices.Max(p.unanswered))
 		}
 		all = append(all, append(rows[len(all)], decimal(slices.Min(p.values)), decimal(slices.Max(p.values)),
-			strings.Join(values, " "), strconv.FormatBool(p.doubtful), strconv.FormatBool(p.omits), unanswered))
+			strings.Join(values, " "), strconv.FormatBool(p.doubtful), strconv.FormatBool(p.omits), unanswered,
+			strings.Join(sortedDecimals(p.values), " "), strconv.FormatBool(p.wholeRun)))
+	}
+	return all
+}
+
+func sortedDecimals(values []float64) (all []string) {
+	for _, v := range slices.Sorted(slices.Values(values)) {
+		all = append(all, decimal(v))
 	}
 	return all
 }

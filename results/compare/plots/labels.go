@@ -21,6 +21,8 @@ type quantity struct {
 
 var quantities = map[string]quantity{
 	"link-loss":       {"packet loss", "%", "%s%% loss"},
+	"fault-loss":      {"packet loss of the fault", "%", "fault with %s%% loss"},
+	"kill-n":          {name: "nodes killed", series: "%s killed"},
 	"link-latency":    {name: "one-way delay"},
 	"link-jitter":     {name: "jitter"},
 	"number-nodes":    {name: "nodes", series: "%s nodes"},
@@ -32,8 +34,18 @@ var quantities = map[string]quantity{
 	"rate":            {"load", "ops/s", "%s ops/s"},
 }
 
+// percentFlags are the other flags whose numbers are percentages.
+var percentFlags = []string{
+	"link-duplicate", "link-corrupt", "link-reorder", "fault-duplicate", "fault-corrupt", "fault-reorder", "disk-share",
+	"starve-cpu",
+}
+
 func quantityOf(axis string) quantity {
-	return cmp.Or(quantities[axis], quantity{name: strings.ReplaceAll(axis, "-", " ")})
+	name := strings.ReplaceAll(axis, "-", " ")
+	if slices.Contains(percentFlags, axis) {
+		return quantity{name, "%", name + " %s%%"}
+	}
+	return cmp.Or(quantities[axis], quantity{name: name})
 }
 
 func withUnit(label, unit string) string {
@@ -107,6 +119,9 @@ func (l *layout) seriesLabel(axis, value string) string {
 	if own, ok := l.labels[labelKey{axis, value}]; ok {
 		return own
 	}
+	if value == "" {
+		return l.blankLabel(axis)
+	}
 	if i := slices.Index(l.varying[axis], value); i >= 0 {
 		value = compare.Legends(l.varying[axis])[i]
 	}
@@ -116,16 +131,27 @@ func (l *layout) seriesLabel(axis, value string) string {
 		return value
 	case q.series == "":
 		return q.name + " " + value
-	case value == "1" && q.unit == "":
+	case value == "1" && q.unit == "" && strings.HasSuffix(q.name, "s"):
 		return "1 " + strings.TrimSuffix(q.name, "s")
 	}
 	return fmt.Sprintf(q.series, strings.TrimSuffix(value, "%"))
+}
+
+// blankLabel returns the label of the runs that have no value on the axis.
+func (l *layout) blankLabel(axis string) string {
+	if l.faulted && !hasFaults(runsWith(l.runs, axis, "")) {
+		return "no fault"
+	}
+	return strings.ReplaceAll(axis, "-", " ") + " not set"
 }
 
 // tickLabel returns what the x axis calls a value. Its unit is in the label of the axis.
 func (l *layout) tickLabel(x xScale, i int) string {
 	if own, ok := l.labels[labelKey{l.X, x.values[i]}]; ok {
 		return canvas.Fit(own, 400)
+	}
+	if x.values[i] == "" {
+		return l.blankLabel(l.X)
 	}
 	if x.numeric {
 		return canvas.Number(x.place(x.values[i]))

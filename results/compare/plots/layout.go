@@ -22,8 +22,13 @@ type layout struct {
 	plotspec.Spec
 	varying map[string][]string // the values of each axis on which the runs differ
 	groups  []*group
-	faulted bool // some run had a fault
-	labels  map[labelKey]string
+	hidden  map[*group]bool // the groups whose runs are all in another
+	// groupAxes divide the runs into groups.
+	groupAxes []string
+	runs      []compare.Run
+	absent    []plotspec.Cell // the cells without a run
+	faulted   bool            // some run had a fault
+	labels    map[labelKey]string
 	// xMeasure is the measure on x, if there is one. X is then the flag that varies along each curve.
 	xMeasure *measure.Measure
 }
@@ -32,6 +37,11 @@ func newLayout(runs []compare.Run, s plotspec.Spec) (*layout, error) {
 	if err := s.Check(); err != nil {
 		return nil, fmt.Errorf("plot: %w", err)
 	}
+	absent := absentCells(s.Cells, runs)
+	var nameOrder map[string]int
+	if usesNames(s) {
+		runs, nameOrder = withNames(runs, s.Cells)
+	}
 	runs, err := selectRuns(runs, s.Where)
 	if err == nil {
 		runs, err = sliceRuns(runs, s)
@@ -39,7 +49,8 @@ func newLayout(runs []compare.Run, s plotspec.Spec) (*layout, error) {
 	if err != nil {
 		return nil, err
 	}
-	l := &layout{Spec: s, varying: varying(runs), faulted: hasFaults(runs)}
+	l := &layout{Spec: s, varying: varying(runs), faulted: hasFaults(runs), runs: runs, absent: absent}
+	slices.SortStableFunc(l.varying[plotspec.NameAxis], func(a, b string) int { return nameOrder[a] - nameOrder[b] })
 	if len(runs) == 0 || (len(l.varying) == 0 && !l.OverTime() && !l.Has(plotspec.CDF)) {
 		return nil, ErrNothing
 	}
@@ -56,7 +67,7 @@ func newLayout(runs []compare.Run, s plotspec.Spec) (*layout, error) {
 				*given, flags.DidYouMean(*given, names), cmp.Or(strings.Join(names, ", "), "nothing"))
 		}
 	}
-	names = slices.DeleteFunc(names, func(axis string) bool { return l.labelsExplain(runs, axis) })
+	names = slices.DeleteFunc(names, func(axis string) bool { return l.labelsExplain(runs, axis) || l.namesExplain(axis) })
 	l.chooseAxes(names)
 	if l.X == "" && l.Has(plotspec.CDF) { // its colours stand for the values of X
 		l.X, l.Color = l.Color, ""
@@ -64,8 +75,14 @@ func newLayout(runs []compare.Run, s plotspec.Spec) (*layout, error) {
 	if l.X == "" && plotspec.IsSliceAxis(l.Color) { // nothing else varies
 		l.X, l.Color = l.Color, ""
 	}
-	l.groups = groups(runs, slices.DeleteFunc(names, l.isUsed))
-	return l, l.checkAxes()
+	if err := l.checkAxes(); err != nil {
+		return nil, err
+	}
+	l.groupAxes = slices.DeleteFunc(names, l.isUsed)
+	l.groups = groups(runs, l.groupAxes)
+	l.shareControls()
+	l.addBlankValues()
+	return l, nil
 }
 
 // labelsExplain reports whether the flag needs no axis or figures of its own, because the labels on x stand for it.

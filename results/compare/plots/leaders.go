@@ -44,12 +44,13 @@ func leaderSpans(list []results.Leadership, end float64) (spans []leaderSpan) {
 const leaderRowHeight = 9
 
 // addLeaders adds a panel with a lane for each node that led. Repeats elect different leaders at different times, so
-// the panel is left out unless each configuration has one run.
+// the panel is left out unless each configuration has one run. Without an election, it adds only the table.
 func (s *sheet) addLeaders() {
 	var nodes []string
+	elected := false
 	for _, r := range s.group.runs {
 		for _, span := range s.traces[r.Dir].leaders {
-			nodes = append(nodes, span.node)
+			nodes, elected = append(nodes, span.node), elected || span.elected
 		}
 	}
 	repeated := len(groups(s.group.runs, []string{s.Color, s.Columns})) < len(s.group.runs)
@@ -71,6 +72,9 @@ func (s *sheet) addLeaders() {
 		}
 		y := &plots[c].Y
 		y.Min, y.Max, y.Tick.Marker = -0.5, float64(len(nodes))-0.5, canvas.LaneTicks(nodes)
+	}
+	if !elected {
+		return
 	}
 	s.addPanel(plots, "leader", nil)
 	s.chart.Panels[len(s.chart.Panels)-1].Height = float64(max(3, len(nodes)*len(series)) * leaderRowHeight)

@@ -35,8 +35,10 @@ func (s *sheet) addMeasures(measures []measure.Measure) {
 			for _, one := range f.series {
 				colour := max(0, slices.Index(s.varying[s.Color], one.value))
 				d := dots{series: one, style: s.style(colour, m, measures), row: colour*len(measures) + k}
-				if n := float64(max(1, len(s.varying[s.Color]))); !one.x.numeric {
-					d.shift = (float64(colour) - (n-1)/2) * min(0.25, 0.7/n)
+				if len(groups(column.runs, []string{s.X, s.Color})) == len(groups(column.runs, []string{s.X})) {
+					s.separate(&d, k, len(measures)) // no two colours share a value of x
+				} else {
+					s.separate(&d, colour, len(s.varying[s.Color]))
 				}
 				plots[i].Add(d)
 			}
@@ -61,6 +63,20 @@ func (s *sheet) addMeasures(measures []measure.Measure) {
 	}
 	s.noteMarks(all, plots[0])
 	s.addPanel(plots, s.yLabel(measures), s.seriesKeys(measures))
+}
+
+// separate moves the i-th of n series along x, so that their intervals do not hide each other. On a numeric axis it
+// moves them by a few points, and only if there are repeats.
+func (s *sheet) separate(d *dots, i, n int) {
+	steps := float64(i) - float64(n-1)/2
+	isRepeated := len(groups(s.group.runs, []string{s.X, s.Color, s.Columns})) < len(s.group.runs)
+	switch {
+	case !d.x.numeric:
+		d.shift = steps * min(0.25, 0.7/float64(n))
+	case n > 1 && isRepeated && d.x.measured == nil:
+		d.offset = vg.Length(steps * min(4, 12/float64(n)))
+		s.explain("Series are shifted slightly along x, so that their intervals do not overlap.")
+	}
 }
 
 // anyWithinLimits reports whether the limits of the axes include a value of the figures in the next panel.
@@ -186,6 +202,11 @@ func (s *sheet) noteMarks(all []*figure, in *plot.Plot) {
 	for _, f := range all {
 		for p := range f.points() {
 			n := len(p.values)
+			if f.series[0].x.lacksPlace(p.x) {
+				s.addKey("horizontal line: "+s.blankLabel(s.X), func(c draw.Canvas, at vg.Point) {
+					c.StrokeLine2(grey.levelStyle(), at.X-6, at.Y, at.X+6, at.Y)
+				})
+			}
 			s.fewRuns = s.fewRuns || !p.hasInterval()
 			if n > 1 {
 				text := "median and range"

@@ -79,6 +79,7 @@ func EachMeasure(s plotspec.Spec, measures []measure.Measure) (all []plotspec.Sp
 // Drawn is what DrawFigures did.
 type Drawn struct {
 	Paths    []string // of the SVG files
+	Hidden   []string // those of Paths that another figure replaces, and that only scripts need
 	Undrawn  int      // how many combinations of the other axes were left out
 	Missing  []string // what a figure was to show, and none of its runs has
 	Excluded []string // the names of figures that were not drawn, because the limits of the axes exclude all points
@@ -111,6 +112,14 @@ func DrawSafeFigures(runs []compare.Run, specs []plotspec.Spec, out string) (Dra
 
 func drawFigures(runs []compare.Run, specs []plotspec.Spec, out string, safeCells bool) (d Drawn, err error) {
 	for _, s := range specs {
+		if s.Hidden || prefersNames(s) {
+			var hidden Drawn
+			_ = hidden.add(runs, s, out, safeCells) // no script relies on a figure that cannot be drawn
+			d.Paths, d.Hidden = append(d.Paths, hidden.Paths...), append(d.Hidden, hidden.Paths...)
+			if s.X = plotspec.NameAxis; s.Hidden {
+				continue
+			}
+		}
 		if failed := d.add(runs, s, out, safeCells); err == nil {
 			err = failed
 		}
@@ -136,7 +145,9 @@ func (d *Drawn) add(runs []compare.Run, spec plotspec.Spec, out string, safeCell
 		if err != nil {
 			return err
 		}
-		d.Missing, d.Warnings = append(d.Missing, s.missing...), append(d.Warnings, s.warnings...)
+		if !l.hidden[g] {
+			d.Missing, d.Warnings = append(d.Missing, s.missing...), append(d.Warnings, s.warnings...)
+		}
 		if len(s.chart.Panels) == 0 {
 			continue
 		}
@@ -158,7 +169,9 @@ func (d *Drawn) add(runs []compare.Run, spec plotspec.Spec, out string, safeCell
 		if err != nil {
 			return err
 		}
-		d.Paths = append(d.Paths, path)
+		if d.Paths = append(d.Paths, path); l.hidden[g] {
+			d.Hidden = append(d.Hidden, path)
+		}
 	}
 	return nil
 }
@@ -233,7 +246,8 @@ func groups(runs []compare.Run, axes []string) (all []*group) {
 }
 
 func isWord(axis string) bool {
-	return slices.Contains([]string{"system", "topology", "workload", "fault", compare.VersionAxis}, axis)
+	return slices.Contains([]string{"system", "topology", "workload", "fault", compare.VersionAxis}, axis) ||
+		axis == plotspec.NameAxis
 }
 
 func valueOf(r compare.Run, axis string) string {
@@ -255,6 +269,7 @@ type point struct {
 	median    float64
 	low, high float64   // of the median's interval; NaN where there are too few runs for one
 	doubtful  bool      // the measurements of some run are
+	wholeRun  bool      // its runs had no fault, so their values are of the whole run and not of the measure's phase
 	omits     bool      // it is a latency that leaves out a notable share of some run's operations
 	none      int       // how many runs had no outage, so that their value is only a gap
 	others    []float64 // the values of the other runs

@@ -19,6 +19,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/compare"
 	"github.com/reckon-bench/reckon/results/compare/comparetest"
 	"github.com/reckon-bench/reckon/results/measure"
@@ -214,22 +215,23 @@ func TestDoubtfulPointsAreHollow(t *testing.T) {
 	}
 }
 
-func TestCrossesOverTimeDoNotOverlap(t *testing.T) {
+// Strips must lie above the highest value, which the axis leaves a tenth of the panel for.
+func TestStripsOverTimeHideNothing(t *testing.T) {
 	p := plot.New()
 	p.X.Min, p.X.Max, p.Y.Min, p.Y.Max = 0, 100, 0, 1
 	var drawn recorder.Canvas
-	for row := range 2 {
-		line := timeLine{style: style{color: colours[row]}, omits: []float64{20, 21, 22, 60}, row: row}
-		line.Plot(draw.NewCanvas(&drawn, 100, 100), p)
+	for row := range mostColours {
+		line := timeLine{style: style{color: colours[row]}, omits: []canvas.Span{{From: 20, To: 30}}, row: row}
+		line.Plot(draw.NewCanvas(&drawn, 100, stackedHeight), p)
 	}
-	strokes := map[[2]vg.Point]bool{}
+	rows := map[vg.Length]bool{}
 	for _, a := range drawn.Actions {
-		if stroke, ok := a.(*recorder.Stroke); ok {
-			strokes[[2]vg.Point{stroke.Path[0].Pos, stroke.Path[1].Pos}] = true
+		if fill, ok := a.(*recorder.Fill); ok && fill.Path[0].Pos.Y > stackedHeight/1.12 {
+			rows[fill.Path[0].Pos.Y] = true
 		}
 	}
-	if len(strokes) != 8 {
-		t.Errorf("want two strokes for each of two crosses in each of two rows: %v", strokes)
+	if len(rows) != mostColours {
+		t.Errorf("got strips at %v, want a row for each colour at the top", rows)
 	}
 }
 

@@ -56,6 +56,7 @@ func (l *layout) newSheet(g *group) (*sheet, error) {
 		s.keepFirstRuns()
 	}
 	s.shareSLO()
+	s.fillControls()
 	for _, v := range l.valuesOr(l.Columns) {
 		if runs := runsWith(s.group.runs, l.Columns, v); len(runs) > 0 {
 			s.columns = append(s.columns, &group{v, runs})
@@ -65,6 +66,7 @@ func (l *layout) newSheet(g *group) (*sheet, error) {
 	s.chart.Name = s.fileName()
 	s.chart.Notes = compare.FigureNotes(s.group.runs)
 	s.explainRuns()
+	s.noteOmissions()
 	s.chart.Title = cmp.Or(l.Title, strings.TrimSuffix(l.Panels.String()+": "+g.name, ": "))
 	if err := s.addPanels(); err != nil {
 		return nil, err

@@ -19,7 +19,10 @@ func sliceRuns(runs []compare.Run, s plotspec.Spec) ([]compare.Run, error) {
 	if err := s.CheckSlices(compare.SliceNames(runs)); err != nil {
 		return nil, fmt.Errorf("plot: %w", err)
 	}
-	runs = compare.WithSlices(runs, s.Measures()...)
+	for _, m := range s.Measures() {
+		whole, _ := plotspec.WholeRun(m, "none")
+		runs = compare.WithSlices(runs, m, whole)
+	}
 	if label := s.SliceAxis(); label != "" {
 		runs = compare.SplitBy(runs, label)
 	}

@@ -3,6 +3,7 @@ package plots
 import (
 	"cmp"
 	"fmt"
+	"image/color"
 	"math"
 	"slices"
 	"strconv"
@@ -154,8 +155,8 @@ func windowValues(m measure.Measure, windows []numbers.Window, width time.Durati
 type timeLine struct {
 	points plotter.XYs
 	style  style
-	omits  []float64 // the times at which a latency leaves out unanswered operations
-	row    int       // of the crosses at those times, so that one series does not hide another's
+	omits  []canvas.Span // the windows in which a latency leaves out unanswered operations
+	row    int           // of the strips that mark those windows, so that one series does not hide another's
 }
 
 func (l timeLine) Plot(c draw.Canvas, p *plot.Plot) {
@@ -177,13 +178,19 @@ func (l timeLine) Plot(c draw.Canvas, p *plot.Plot) {
 		}
 	}
 	c.StrokeLines(l.style.lineStyle(), lines...)
-	free := c.Min.X // crosses that overlap would merge into a bar
-	for _, at := range l.omits {
-		if at >= p.X.Min && at <= p.X.Max && x(at) >= free {
-			drawCross(c, l.style.color, vg.Point{X: x(at), Y: c.Max.Y - 3 - crossWidth*vg.Length(l.row)})
-			free = x(at) + crossWidth
+	for _, span := range l.omits {
+		if from, to := max(span.From, p.X.Min), min(span.To, p.X.Max); from < to {
+			drawStrip(c, l.style.color, x(from), x(to), c.Max.Y-stripPitch*(vg.Length(l.row)+0.5))
 		}
 	}
+}
+
+// stripPitch is the distance between rows of strips. Those of six colours fit above the highest value of a panel.
+const stripPitch = 1.5
+
+// drawStrip marks the windows in which a latency leaves out unanswered operations.
+func drawStrip(c draw.Canvas, col color.Color, from, to, y vg.Length) {
+	canvas.FillRect(c, canvas.Mix(col, 0.55), from, y-0.4*stripPitch, to, y+0.4*stripPitch)
 }
 
 // medianLine returns the median of the runs in each window, and adds it to the table. The runs have the same plan.
@@ -212,7 +219,7 @@ func (s *sheet) medianLine(column *group, series string, m measure.Measure) (lin
 		}
 		line.points = append(line.points, pt)
 		if omits && m.OmitsUnanswered {
-			line.omits = append(line.omits, pt.X)
+			line.omits = append(line.omits, canvas.Span{From: from, To: from + width})
 		}
 		head := []string{"from_s", "to_s", "measure", "unit", "n", "median"}
 		row := []string{decimal(from), decimal(from + width), m.Name, m.Unit, strconv.Itoa(len(values)), decimal(pt.Y)}
@@ -245,7 +252,9 @@ func (s *sheet) addOverTime(measures []measure.Measure) {
 				line.style, line.row, all = s.style(i, m, measures), i, append(all, line.points...)
 				plots[c].Add(line)
 				if len(line.omits) > 0 {
-					s.addKey(omissionKey, func(c draw.Canvas, at vg.Point) { drawCross(c, canvas.Dark, at) })
+					s.addKey("strip at the top: "+omissionKey, func(c draw.Canvas, at vg.Point) {
+						drawStrip(c, canvas.Dark, at.X-5, at.X+5, at.Y)
+					})
 				}
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"encoding/base64"
 	"fmt"
 	"html/template"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -55,7 +56,7 @@ type image struct {
 
 func listedImages(x *index.Index) (all []image) {
 	for _, name := range x.Figures {
-		if svg := x.Drawings[name]; svg != nil {
+		if svg := x.Drawings[name]; svg != nil && !slices.Contains(x.Hidden, name) {
 			caption := strings.FieldsFunc(x.Captions[name], func(r rune) bool { return r == '\n' })
 			all = append(all, image{name, imageURL(svg), caption})
 		}

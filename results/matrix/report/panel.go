@@ -112,7 +112,7 @@ func (p *panel) with(m *matrixtable.Measure) *panel {
 	lacksValue := func(c *index.Cell) bool { return !c.Conclusive() || math.IsNaN(m.Value(c)) }
 	for _, r := range p.rows {
 		if cells := slices.DeleteFunc(slices.Clone(r.group.Cells), lacksValue); len(cells) > 0 {
-			out.rows = append(out.rows, panelRow{shortened(r.label) + m.OmissionMark(cells...), &index.Group{Cells: cells}})
+			out.rows = append(out.rows, panelRow{shortened(r.label) + m.Marks(cells...), &index.Group{Cells: cells}})
 		}
 	}
 	return out

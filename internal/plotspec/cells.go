@@ -1,0 +1,33 @@
+package plotspec
+
+import (
+	"strings"
+
+	"github.com/reckon-bench/reckon/results/measure"
+)
+
+// NameAxis is the axis on which each configuration of a matrix is one value.
+const NameAxis = "name"
+
+// A Cell is a run that was planned, whether or not it has a result.
+type Cell struct {
+	Dir    string            // as compare.Load records it
+	Name   string            // of its configuration: the name in the file, or else what varies
+	Named  bool              // the file gave the name
+	Values map[string]string // its arguments and flags, as the file gives them
+	Why    string            // why it is left out if there is no such run: "inconclusive"
+}
+
+// WholeRun returns the measure that tables and figures show for a run without a fault, in place of one during or after
+// the fault. ok is false for other runs and measures.
+func WholeRun(m measure.Measure, fault string) (whole measure.Measure, ok bool) {
+	name := strings.TrimSuffix(strings.TrimSuffix(m.Name, " during"), " after")
+	if fault != "none" || name == m.Name {
+		return m, false
+	}
+	whole, err := measure.Find(name)
+	if err != nil {
+		return m, false
+	}
+	return whole, true
+}

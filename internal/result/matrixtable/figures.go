@@ -1,0 +1,59 @@
+package matrixtable
+
+import (
+	"cmp"
+	"encoding/json"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/reckon-bench/reckon/internal/plotspec"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/matrix"
+	"github.com/reckon-bench/reckon/results/matrix/index"
+)
+
+// FigureCells returns what figures need to know about the cells of the matrix in dir.
+func FigureCells(x *index.Index, dir string) (all []plotspec.Cell) {
+	dir, _ = filepath.Abs(filepath.Join(dir, index.CellsDir)) // it fails only if the runs cannot be read either
+	if resolved, err := filepath.EvalSymlinks(dir); err == nil {
+		dir = resolved
+	}
+	for _, c := range x.Cells {
+		cell := plotspec.Cell{
+			Dir: filepath.Join(dir, c.Name), Name: cmp.Or(c.Label, variedValues(c, x.Dimensions)), Named: c.Label != "",
+			Values: map[string]string{}, Why: "not run",
+		}
+		if c.State == index.Finished {
+			cell.Why = "inconclusive"
+		}
+		for _, name := range slices.Concat(matrix.Kinds(), slices.Collect(maps.Keys(c.Flags))) {
+			cell.Values[name], _ = c.Value(name)
+		}
+		all = append(all, cell)
+	}
+	return all
+}
+
+// variedValues returns what tells the cell's configuration from the others: "lossy fault-loss=10".
+func variedValues(c *index.Cell, dims []matrix.Dimension) string {
+	var labels []string
+	for _, d := range dims {
+		if label := d.Label(c.Cell); label != "" {
+			labels = append(labels, label)
+		}
+	}
+	return cmp.Or(strings.Join(labels, " "), c.Words.Fault)
+}
+
+// ReadFigureCells is FigureCells for a directory. It returns nil unless that has the index of a matrix.
+func ReadFigureCells(dir string) []plotspec.Cell {
+	var x index.Index
+	text, err := results.ReadRegular(filepath.Join(dir, index.IndexFile))
+	isEmpty := func(c *index.Cell) bool { return c == nil || c.Cell == nil }
+	if err != nil || json.Unmarshal(text, &x) != nil || slices.ContainsFunc(x.Cells, isEmpty) {
+		return nil
+	}
+	return FigureCells(&x, dir)
+}
