@@ -168,7 +168,7 @@ func BoundsOf(p *plan.Plan) []Bound {
 		{lateName, fmt.Sprintf("%v at p99", p.Bounds.Late)},
 		{inFlightName, fmt.Sprintf("%d a client", p.Bounds.InFlight)},
 		{readyName, p.Bounds.Ready.String()},
-		{settleName, p.Bounds.Settle.String()},
+		{settleName, p.SettleTimeout().String()},
 	}
 }
 

@@ -184,6 +184,9 @@ func (f PlanFile) restoreBounds(b *plan.Bounds) error {
 	durations := map[string]*time.Duration{
 		lagName: &b.Lag, lateName: &b.Late, readyName: &b.Ready, settleName: &b.Settle,
 	}
+	if slices.Contains(f.Given, "settle-timeout") { // the file has that flag's value, which bounds nothing else
+		delete(durations, settleName)
+	}
 	for name, to := range durations {
 		if f.Bounds[name] == "" {
 			continue

@@ -118,7 +118,7 @@ func printTimeline(out io.Writer, p *plan.Plan) {
 		fmt.Fprintf(w, "  %v\t%v\t%s: %s\n", round(s.From), round(s.To), s.Fault, s.Name)
 	}
 	fmt.Fprintf(w, "  %v\t\tload ends; every fault is healed, and the cluster settles within %v\n",
-		p.Options.Duration, p.Bounds.Settle)
+		p.Options.Duration, p.SettleTimeout())
 	if keys := p.FinalKeys(); keys > 0 {
 		fmt.Fprintf(w, "  after\t\tfinal reads: %s keys are read through each node\n", amount.Count(keys))
 	}

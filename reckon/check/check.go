@@ -227,7 +227,7 @@ func DurableInOrder(h *history.History) Result {
 //
 // Different hashes of one revision are Invalid at any time: a revision is one state. The result is
 // Unknown unless there is a revision of which every member reported the hash. Hashes of hosts that
-// are not members do not count.
+// are not members do not count. If the cluster did not settle, only the members that served must report one.
 func Replicas(h *history.History, members []string) Result {
 	return replicas(h, members).withName("replicas")
 }

@@ -28,7 +28,7 @@ func durable(h *history.History) Result {
 		if !collecting && eventOf(h, history.Interrupted) != nil {
 			return Result{Detail: "the run was interrupted before the store's record of its changes was collected"}
 		}
-		if loaded && !collecting {
+		if loaded && (!collecting || eventOf(h, history.Unsettled) != nil) {
 			return Result{Detail: "the run ended before the store's record of its changes was collected"}
 		}
 		return Result{Detail: "the system keeps no record of its changes, so there is nothing to check"}
@@ -158,21 +158,23 @@ func (a *memberLog) incompleteReason() string {
 
 // whyIncomplete returns why a member's log with the given number of changes may be incomplete, or "". Either no event
 // shows that all of it was collected, or the member answered no final read and so may lack the last writes. Recordings
-// made before history.Collected existed are complete if the run finished without an error.
+// made before history.Collected existed are complete if the run finished without an error. Their last event has no
+// counts.
 func whyIncomplete(events []history.Event, member string, changes int, f finalReadStatus) string {
-	var collected, anyCollected, failed, done bool
+	var collected, anyCollected, failed, doneWithoutCounts bool
 	for _, e := range events {
 		switch e.Kind {
 		case history.Collected:
 			anyCollected = true
 			collected = collected || (e.Subject == member && e.Changes() == changes)
-		case history.Harness, history.Interrupted, history.Ended:
+		case history.Harness, history.Interrupted, history.Ended, history.Unsettled:
 			failed = true
 		case history.Phase:
-			done = done || e.Subject == "done"
+			counts, done := e.Done()
+			doneWithoutCounts = doneWithoutCounts || (done && counts.Changes < 0)
 		}
 	}
-	completeOldRecording := !anyCollected && !failed && done
+	completeOldRecording := !anyCollected && !failed && doneWithoutCounts
 	if !collected && !completeOldRecording {
 		return "not all of it was collected"
 	}

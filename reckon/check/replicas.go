@@ -23,8 +23,15 @@ func replicas(h *history.History, members []string) Result {
 	if len(members) == 1 {
 		return Result{Verdict: Valid, Detail: "there is only one member, " + members[0]}
 	}
-	if n := len(reports); n > 0 && len(reports[n-1].members()) == len(members) { // earlier ones say nothing of the end
-		detail := "all members agree at " + reports[n-1].String()
+	who, asked := "all members", members
+	if e := eventOf(h, history.Unsettled); e != nil {
+		who, asked = "the members that served", slices.DeleteFunc(slices.Clone(members), func(m string) bool {
+			return slices.Contains(e.Waived(), m)
+		})
+	}
+	// Earlier reports say nothing of the end.
+	if n := len(reports); n > 0 && len(asked) > 1 && reports[n-1].hasAll(asked) {
+		detail := who + " agree at " + reports[n-1].String()
 		if earlier := countCompared(reports[:n-1]); earlier > 0 {
 			detail += fmt.Sprintf("; members also agreed at %s", count(earlier, "earlier revision"))
 		}
@@ -99,6 +106,11 @@ func hashesByRevision(h *history.History, members []string) []revisionHashes {
 
 func (r revisionHashes) differ() bool {
 	return slices.ContainsFunc(r.hashes, func(m memberHash) bool { return m.hash != r.hashes[0].hash })
+}
+
+func (r revisionHashes) hasAll(members []string) bool {
+	reported := r.members()
+	return !slices.ContainsFunc(members, func(m string) bool { return !slices.Contains(reported, m) })
 }
 
 func (r revisionHashes) members() []string {

@@ -108,7 +108,7 @@ const (
 	// Events without Data, from older records and the simulator, only say that the members knew of a leader.
 	Settled EventKind = "settled"
 	// Unsettled: that did not happen within Data["bound_s"] seconds, though every process ran and
-	// every fault was healed; Detail says what was missing.
+	// every fault was healed; Detail says what was missing. Waived returns the members that did not serve.
 	Unsettled EventKind = "unsettled"
 	// Ended: the process of node Subject ended by itself after all nodes had been ready, and not
 	// because the machine lacked something; Detail says how it ended, and its last output.

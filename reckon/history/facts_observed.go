@@ -39,9 +39,10 @@ func NewAbsent(node string, why error) Event {
 }
 
 // Without adds to a Settled event the members that were not waited for, because they were down before the run began.
+// It adds to an Unsettled event those that did not serve.
 func (e Event) Without(absent ...string) Event { return e.withMarks("without ", absent) }
 
-// Waived returns the members that Without added to a Settled event.
+// Waived returns the members that Without added to the event.
 func (e Event) Waived() []string { return e.markedMembers("without ") }
 
 // withMarks returns the event with a mark for each member.

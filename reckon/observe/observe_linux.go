@@ -118,7 +118,7 @@ func (s *Stay) steps() *conductor.Run {
 		Reads: func() finals.Config {
 			return finals.Config{Without: s.absent, Dial: func(string) reckon.Dial { return s.dial(http2) }}
 		},
-		Collect: func(ctx context.Context, _ bool) error {
+		Collect: func(ctx context.Context, _ []reckon.Member) error {
 			s.journal.Phase("collect")
 			s.account.collect(ctx, s)
 			return nil
@@ -154,8 +154,6 @@ func (s *Stay) preload(ctx context.Context) error {
 	if err := s.account.begin(ctx, s); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, s.Plan.Bounds.Preload)
-	defer cancel()
 	return s.fleet.Preload(ctx)
 }
 

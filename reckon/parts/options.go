@@ -47,6 +47,7 @@ type Options struct {
 	DefragEvery    time.Duration  // 0: never
 	HashEvery      time.Duration  // 0: only at the end
 	SLO            *time.Duration // nil: derived from the run's latencies; see GoodWithin
+	SettleTimeout  *time.Duration // nil: derived from the election timeout; see Plan.SettleTimeout
 	NodeCPUs       int            // cores that each node gets to itself; 0: all are shared
 	NodeDirs       string         // see NodeDirList
 
@@ -112,6 +113,9 @@ func (o *Options) Bind(fs *pflag.FlagSet) {
 	flags.MaybeSecondsVar(fs, &o.SLO, "slo",
 		"the latency limit for an operation to count as within SLO (default: ten times the median before the "+
 			"fault, and at least one election timeout)")
+	flags.MaybeSecondsVar(fs, &o.SettleTimeout, "settle-timeout",
+		"how long to wait after the load until every node serves; the run is invalid if one does not (default: "+
+			"30s and 20 election timeouts, and longer with initial data)")
 	flags.IntervalVar(fs, &o.CompactEvery, "compact-every",
 		"how often to compact the store during the load, up to the revision of the previous interval; 0: "+
 			"never")

@@ -19,12 +19,12 @@ type Bounds struct {
 	// InFlight bounds the concurrent operations of one client. Each ends by its timeout, so only a client that returns
 	// late can reach the bound.
 	InFlight int
-	// Settle bounds how long the cluster takes to settle after the load.
+	// Settle bounds how long the cluster takes to recover from a fault. It is the default of Plan.SettleTimeout.
 	Settle time.Duration
 	// Ready bounds how long it takes to be ready after its start.
 	Ready time.Duration
-	// Preload bounds the time to write every key before the load. Final bounds the time to read every key through every
-	// member at the end, and to collect the store's change history.
+	// Preload bounds how long the preload goes on without progress. Final bounds the time to read every key through
+	// every member at the end, and to collect the store's change history.
 	Preload, Final time.Duration
 }
 

@@ -71,6 +71,8 @@ func TestRefusals(t *testing.T) {
 		{"memory simple uniform none --balance sticky", `has no sticky clients`},
 		{"memory simple uniform none --compact-every 5s", `neither compacted nor defragmented`},
 		{"memory simple uniform none --defrag-every 5s", `neither compacted nor defragmented`},
+		{"etcd simple uniform none --settle-timeout 3s", `--settle-timeout 3s: must be from 4s to 24h`},
+		{"etcd simple uniform none --settle-timeout 25h", `must be from 4s to 24h`},
 		{"gossip simple uniform none --hash-every 5s", `do not hash their state`},
 		{"etcd simple uniform compact --hash-every 5s", `compact at different times`},
 		{"etcd simple uniform restore-snapshot --compact-every 5s", `revisions are then reused`},

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,6 +20,7 @@ import (
 type changeCollector struct {
 	mu      sync.Mutex // held while changes are recorded
 	changes int
+	member  string             // whose name the changes are recorded under; "" for the first
 	newest  atomic.Int64       // the revision up to which it is recorded
 	skipped atomic.Int64       // the store has no changes up to this revision, after a restore with a bump
 	stop    context.CancelFunc // stops collecting during the load; nil if members do not compact
@@ -56,10 +58,10 @@ func (r *run) catchUpWith(ctx context.Context, f reckon.Forgetter, m reckon.Memb
 	return r.recordChanges(f.ChangesSince(ctx, m, r.collector.newest.Load(), r.bed.Hosts[m.Name].Dial), true)
 }
 
-// catchUp records new changes from any member that has them. It succeeds if at least one member had them all.
-func (r *run) catchUp(ctx context.Context, f reckon.Forgetter) error {
-	errs := make([]error, len(r.plan.Members))
-	for i, m := range r.plan.Members {
+// catchUp records new changes from any of the members that has them. It succeeds if at least one member had them all.
+func (r *run) catchUp(ctx context.Context, f reckon.Forgetter, members []reckon.Member) error {
+	errs := make([]error, len(members))
+	for i, m := range members {
 		errs[i] = r.catchUpWith(ctx, f, m)
 	}
 	if slices.Contains(errs, nil) {
@@ -69,7 +71,7 @@ func (r *run) catchUp(ctx context.Context, f reckon.Forgetter) error {
 }
 
 // recordChanges records the changes, each revision completely or not at all. All members share one change history,
-// which is recorded under the first member's name. If skipRecorded is true, it skips revisions that another member
+// which is recorded under one member's name. If skipRecorded is true, it skips revisions that another member
 // has already supplied.
 func (r *run) recordChanges(changes iter.Seq2[history.Change, error], skipRecorded bool) error {
 	var pending []history.Change // of one revision
@@ -91,7 +93,7 @@ func (r *run) recordChanges(changes iter.Seq2[history.Change, error], skipRecord
 		if err != nil {
 			return err
 		}
-		c.Member = r.plan.Members[0].Name
+		c.Member = r.logOwner()
 		if len(pending) > 0 && pending[0].Revision != c.Revision {
 			flush()
 		}
@@ -101,15 +103,23 @@ func (r *run) recordChanges(changes iter.Seq2[history.Change, error], skipRecord
 	return nil
 }
 
+// logOwner returns the member whose name the changes are recorded under.
+func (r *run) logOwner() string { return cmp.Or(r.collector.member, r.plan.Members[0].Name) }
+
 // skipToRevision records the new changes, and makes collection resume after revision to.
 func (r *run) skipToRevision(changes iter.Seq2[history.Change, error], to int64) error {
 	r.collector.skipped.Store(to)
 	return r.recordChanges(changes, true)
 }
 
-// collectChanges records all changes that are not recorded yet.
-func (r *run) collectChanges(ctx context.Context, h reckon.Historian) error {
-	first := r.plan.Members[0]
+// collectChanges records all changes that are not recorded yet. The members have served since the load, so each has
+// all acknowledged writes. Only a copy that was read to its end gets a Collected event.
+func (r *run) collectChanges(ctx context.Context, h reckon.Historian, members []reckon.Member) error {
+	r.stopFollowing()
+	first := members[0]
+	if r.collector.changes == 0 {
+		r.collector.member = first.Name
+	}
 	if r.collector.stop == nil {
 		changes := h.Changes(ctx, first, r.bed.Hosts[first.Name].Dial)
 		if after := r.collector.skipped.Load(); after > 0 {
@@ -119,13 +129,12 @@ func (r *run) collectChanges(ctx context.Context, h reckon.Historian) error {
 			return fmt.Errorf("collect the changes from %s: %w", first.Name, err)
 		}
 	} else {
-		r.stopFollowing()
-		if err := r.catchUp(ctx, r.plan.Can().Forgetter); err != nil {
+		if err := r.catchUp(ctx, r.plan.Can().Forgetter, members); err != nil {
 			return fmt.Errorf("collect the changes after revision %d, "+
 				"which the members may have compacted too early: %w", r.collector.newest.Load(), err)
 		}
 	}
-	collected := history.NewCollected(first.Name, r.collector.changes, r.collector.newest.Load())
+	collected := history.NewCollected(r.logOwner(), r.collector.changes, r.collector.newest.Load())
 	if d := r.plan.Dataset(); d != nil {
 		collected = collected.WithInitialRevision(d.Revision)
 	}
@@ -141,13 +150,16 @@ func (r *run) stopFollowing() {
 	}
 }
 
-// collect records the store's change history and the members' state hashes.
-func (r *run) collect(ctx context.Context) error {
+// collect records the store's change history and the state hashes of the members that serve.
+func (r *run) collect(ctx context.Context, serving []reckon.Member) error {
+	if len(serving) == 0 {
+		return nil
+	}
 	r.journal.Phase("collect")
 	if h := r.plan.Can().Historian; h != nil {
-		if err := r.collectChanges(ctx, h); err != nil {
+		if err := r.collectChanges(ctx, h, serving); err != nil {
 			return err
 		}
 	}
-	return r.hashAll(ctx)
+	return r.hashAll(ctx, serving)
 }

@@ -47,14 +47,14 @@ func (s *Session) EndLoad(ctx context.Context) (healed string, err error) {
 	if err := r.fleet.Await(ctx); err != nil {
 		return "", err
 	}
-	settleCtx, cancel := context.WithTimeout(ctx, r.plan.Bounds.Settle+plan.CollectBound)
+	healCtx, cancel := context.WithTimeout(ctx, r.plan.Bounds.Settle+plan.CollectBound)
 	defer cancel()
-	healed = r.cluster.Undo(settleCtx, clusterstate.ByHand)
-	r.recordLinks(settleCtx)
-	if settled, err := r.conductor.Settle(settleCtx); err != nil || !settled {
-		return healed, errors.Join(err, fmt.Errorf("the cluster did not settle within %v", r.plan.Bounds.Settle))
+	healed = r.cluster.Undo(healCtx, clusterstate.ByHand)
+	r.recordLinks(healCtx)
+	if settled, err := r.conductor.Settle(ctx); err != nil || !settled {
+		return healed, errors.Join(err, fmt.Errorf("the cluster did not settle within %v", r.plan.SettleTimeout()))
 	}
-	return healed, r.conductor.Final(ctx, true)
+	return healed, r.conductor.Final(ctx)
 }
 
 // Unanswered returns how many operations of the load the member did not answer.

@@ -41,7 +41,7 @@ func (r *run) startMaintenance(loadCtx context.Context) (stop func()) {
 		every(r.plan.Options.DefragEvery, r.defragmentStep(loadCtx, system))
 	}
 	// Faults may prevent hashing, so its error is ignored.
-	every(r.plan.Options.HashEvery, withTimeout(func(ctx context.Context) { _ = r.hashAll(ctx) }))
+	every(r.plan.Options.HashEvery, withTimeout(func(ctx context.Context) { _ = r.hashAll(ctx, r.plan.Members) }))
 	return func() { cancel(); tasks.Wait() }
 }
 
@@ -75,20 +75,20 @@ func (r *run) defragmentStep(loadCtx context.Context, system reckon.Maintained) 
 	}
 }
 
-// hashAll records every member's state hash at the first member's newest revision. It fails if a member does not
+// hashAll records the members' state hashes at the first one's newest revision. It fails if a member does not
 // answer.
-func (r *run) hashAll(ctx context.Context) error {
+func (r *run) hashAll(ctx context.Context, members []reckon.Member) error {
 	h := r.plan.Can().Hasher
 	if h == nil {
 		return nil
 	}
-	first := r.plan.Members[0]
+	first := members[0]
 	revision, _, err := h.Hash(ctx, first, 0, r.bed.Hosts[first.Name].Dial)
 	if err != nil {
 		return fmt.Errorf("ask %s for its revision: %w", first.Name, err)
 	}
 	var g errgroup.Group
-	for _, m := range r.plan.Members {
+	for _, m := range members {
 		g.Go(func() error {
 			got, hash, err := h.Hash(ctx, m, revision, r.bed.Hosts[m.Name].Dial)
 			if err != nil {

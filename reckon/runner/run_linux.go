@@ -82,7 +82,7 @@ type (
 //  6. load:    operations are sent, while the nemesis injects faults
 //  7. drain:   faults still in effect are healed, while the last operations end; the links' counters are recorded
 //  8. settle:  every member serves clients that use it alone, and the same leader has led for two election
-//     timeouts. If that does not happen, the remaining steps are skipped
+//     timeouts. If that does not happen, the remaining steps use the members that serve
 //  9. final:   workers do the last of their work; every key is read through every member
 //  10. collect: the store's change history and its replicas' hashes
 //
@@ -105,15 +105,10 @@ func (r *run) newConductor() *conductor.Run {
 			r.build, r.probeLinks, r.observeApplication, r.start, r.awaitReady,
 			r.preferLeader, r.launchWorkers, r.preload, r.moveLeader,
 		},
-		During: r.injectFaults, Healed: r.recordLinks, Settled: r.awaitSettled,
-		Finish: r.finishWorkers,
-		Reads:  func() finals.Config { return finals.Config{Dial: r.dial} },
-		Collect: func(ctx context.Context, settled bool) error {
-			if !settled {
-				return nil
-			}
-			return r.collect(ctx)
-		},
+		During: r.injectFaults, Healed: r.recordLinks, Settled: r.awaitSettled, NotServing: r.monitor.NotServing,
+		Finish:  r.finishWorkers,
+		Reads:   func() finals.Config { return finals.Config{Dial: r.dial} },
+		Collect: r.collect,
 	}
 }
 
@@ -320,9 +315,7 @@ func (r *run) preload(ctx context.Context) error {
 	keys, _ := r.plan.PreloadSize()
 	defer r.journal.ReportOps("preload", keys, "keys written")()
 	r.followChanges()
-	ctx, cancel := context.WithTimeout(ctx, r.plan.Bounds.Preload)
-	defer cancel()
-	return withMTU(ctx, r.plan.Links, r.fleet.Preload(ctx))
+	return blameMTU(r.plan.Links, r.fleet.Preload(ctx))
 }
 
 // injectFaults runs the nemesis during the load, together with the workers and periodic maintenance.

@@ -2,6 +2,7 @@ package runner
 
 import (
 	"context"
+	"errors"
 
 	"github.com/reckon-bench/reckon/reckon/history"
 )
@@ -23,7 +24,9 @@ func (r *run) recordEvent(e history.Event) {
 // awaitSettled waits until the cluster has settled.
 func (r *run) awaitSettled(ctx context.Context) (history.Event, error) {
 	since, leader, err := r.cluster.Settle(ctx)
-	r.cluster.Verified()
-	r.verifier.Wait()
+	if !errors.Is(err, context.Canceled) { // an interrupt does not wait for the last heals to be observed
+		r.cluster.Verified()
+		r.verifier.Wait()
+	}
 	return history.NewServing(leader, len(r.plan.Members)).When(since), err
 }

@@ -14,15 +14,20 @@ import (
 // may share a revision, as those of a transaction do.
 func (r *validator) checkChangeLog() {
 	collected := r.eventsOf(history.Collected)
-	streamed := r.plan.Forgets() || r.plan.Observed // the log was collected throughout the run, not at its end
-	if !r.plan.Setting.Historian || (!r.settled && !r.plan.Observed) {
+	streamed := r.plan.Forgets() || r.plan.Observed || r.plan.Salvages() // also collected during the load
+
+	if r.partial && len(collected) == 0 { // the checks treat the changes as an unfinished copy
+		return
+	}
+	if !r.plan.Setting.Historian || (!r.settled && !r.partial && !r.plan.Observed) {
 		if len(collected) > 0 || (len(r.history.Changes) > 0 && !streamed) {
 			r.harnessDefect(Account, "%d changes are on record, of a run that collects none", len(r.history.Changes))
 		}
 		return
 	}
 	first := r.plan.Members[0].Name
-	if r.plan.Observed && len(collected) == 1 && r.isMember(collected[0].Subject) { // the first may have been down
+	anyMember := r.plan.Observed || r.partial // the first may have been down
+	if anyMember && len(collected) == 1 && r.isMember(collected[0].Subject) {
 		first = collected[0].Subject
 	}
 	r.checkExactlyOnce(Account, "the account", subjects(collected), []string{first})
@@ -95,8 +100,16 @@ func revisionAfterBump(rebuilds []history.Event, revision int64) int64 {
 }
 
 // checkMaxRevision checks that no response has a revision beyond the end of the change log. A shared store advances
-// without the run, so there only changes to the run's keys count.
+// without the run, so there only changes to the run's keys count. If the final reads confirm the end of the log,
+// it was the store that lost what is beyond, which the consistency checks report.
 func (r *validator) checkMaxRevision(end int64) {
+	var final int64
+	for _, o := range r.history.In(history.Final) {
+		final = max(final, o.Store)
+	}
+	if final > 0 && final <= end {
+		return
+	}
 	shared := r.plan.Setting.Shared
 	for _, o := range r.history.Each() {
 		revision := o.Store
@@ -160,6 +173,9 @@ func (r *validator) checkVersions() {
 // checkHashes checks that each member reported one 32-bit hash at the end. All hashes must be at one revision, which is
 // not before the end of the change log. checkMaintenance covers hashes taken during the load.
 func (r *validator) checkHashes() {
+	if r.partial { // any member may have failed to report one
+		return
+	}
 	collect, _ := r.history.PhaseStart("collect")
 	hashes := slices.DeleteFunc(r.eventsOf(history.Hash), func(e history.Event) bool { return e.At < collect })
 	var want []string

@@ -229,8 +229,8 @@ func (r *validator) checkSettledLeader() {
 		}
 	}
 	for _, e := range r.eventsOf(history.Unsettled) {
-		if e.Bound() != r.plan.Bounds.Settle {
-			r.harnessDefect(Leaders, "the cluster had %v to settle; the plan has %v", e.Bound(), r.plan.Bounds.Settle)
+		if e.Bound() != r.plan.SettleTimeout() {
+			r.harnessDefect(Leaders, "the cluster had %v to settle; the plan has %v", e.Bound(), r.plan.SettleTimeout())
 		}
 	}
 }

@@ -352,7 +352,7 @@ func (r *validator) checkFinalReads() {
 		reads[read] = append(reads[read], *o)
 	}
 	planned := map[finalRead]bool{}
-	if r.settled {
+	if r.settled || r.partial {
 		for op := range r.plan.Finals(r.plan.Setting) {
 			for _, m := range r.plan.Setting.Nodes {
 				if !slices.Contains(r.waived, m) {
@@ -366,6 +366,7 @@ func (r *validator) checkFinalReads() {
 		slices.SortFunc(tries, func(x, y history.Op) int { return cmp.Compare(x.Call, y.Call) })
 		answered := slices.IndexFunc(tries, func(o history.Op) bool { return o.Outcome == history.OK })
 		switch n := len(tries); {
+		case answered < 0 && r.partial: // the member may have stopped serving again, until the time was up
 		case n == 0:
 			r.recordDefect(Final, "key %s was not read through %s at the end", read.key, read.member)
 		case answered >= 0 && answered < n-1, n > finalTries:

@@ -16,14 +16,16 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
-// phaseNames returns the phases of a run of the plan, in order. If the cluster did not settle, those between "settle"
-// and "done" are left out. The consistency checks decide whether the store is to blame.
-func phaseNames(p *plan.Plan, settled bool) []string {
+// phaseNames returns the phases of a run of the plan, in order. If the cluster did not settle, workers do not
+// finish, and the data may not be read. The consistency checks decide whether the store is to blame.
+func (r *validator) phaseNames() []string {
 	names := []string{"build", "probe", "start", "ready", "preload", "load", "drain", "settle"}
-	if settled {
-		for _, w := range p.Launchers() {
+	if r.settled {
+		for _, w := range r.plan.Launchers() {
 			names = append(names, "finish "+w.Name)
 		}
+	}
+	if r.settled || r.partial {
 		names = append(names, "final", "collect")
 	}
 	return append(names, "done")
@@ -35,7 +37,7 @@ func (r *validator) checkPhases() {
 	for _, e := range byTime(r.eventsOf(history.Phase)) {
 		got = append(got, e.Subject)
 	}
-	if want := phaseNames(r.plan, r.settled); !slices.Equal(got, want) {
+	if want := r.phaseNames(); !slices.Equal(got, want) {
 		r.recordDefect(Phases, "the run went through %s; its plan has %s",
 			strings.Join(got, ", "), strings.Join(want, ", "))
 	}
@@ -44,7 +46,7 @@ func (r *validator) checkPhases() {
 			r.loadTime(r.phaseStart["drain"]), r.plan.Options.Duration)
 	}
 	lastPhase := r.done - max(r.phaseStart["collect"], r.phaseStart["settle"])
-	if allowed := r.plan.Bounds.Final + r.plan.Bounds.Settle; lastPhase > allowed {
+	if allowed := r.plan.Bounds.Final + max(r.plan.Bounds.Settle, r.plan.SettleTimeout()); lastPhase > allowed {
 		r.harnessDefect(Phases, "the run ended %v after its last phase began; it has %v",
 			lastPhase, allowed)
 	}

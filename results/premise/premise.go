@@ -137,7 +137,8 @@ type validator struct {
 	stopped    bool // a fault stopped early because a member did not serve; such a run may be valid
 	settled    bool
 	endedEarly bool                     // a drill's scenario has ended its load
-	waived     []string                 // members that had been down since before the run when the cluster settled
+	partial    bool                     // it did not settle, and the members that served were read as far as possible
+	waived     []string                 // members that did not serve, or had been down since before the run
 	phaseStart map[string]time.Duration // start of each phase
 	loadStart  time.Duration            // start of the load
 	loadEnd    time.Duration
@@ -187,6 +188,9 @@ func newValidator(p *plan.Plan, h *history.History) *validator {
 			}
 		case history.Settled:
 			r.settled, r.waived = true, e.Waived()
+		case history.Unsettled:
+			_, r.partial = h.PhaseStart("final")
+			r.waived = e.Waived()
 		case apprecord.Kind:
 			r.endedEarly = r.endedEarly || e.Step == apprecord.LoadEnded
 		case history.Phase:

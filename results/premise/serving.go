@@ -45,7 +45,9 @@ func (r *validator) checkServing() {
 		}
 	}
 	probed := len(finalProbes) > 0 // older records have no serving probes
-	r.checkRecoveries(answered, probed)
+	if !r.plan.Simulated {         // its probes are not recorded
+		r.checkRecoveries(answered, probed)
+	}
 	if probed {
 		r.checkFinalProbes(finalProbes)
 	}

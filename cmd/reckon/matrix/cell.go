@@ -80,7 +80,7 @@ func (r Runner) process(c *matrix.Cell, dir string, log io.Writer, say func(line
 // cellTimeout returns how long the cell's run may take before it counts as hanging.
 func cellTimeout(c *matrix.Cell) time.Duration {
 	p := c.Plan()
-	setup := p.LaunchBound() + p.Bounds.Preload
+	setup := p.LaunchBound() + p.PreloadLimit()
 	load := p.Options.Duration + p.Options.OpTimeout
-	return setup + load + p.Bounds.Settle + p.Bounds.Final + judge.CheckTime + reportTime
+	return setup + load + max(p.Bounds.Settle, p.SettleTimeout()) + p.Bounds.Final + judge.CheckTime + reportTime
 }

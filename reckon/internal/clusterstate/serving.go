@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -191,6 +192,22 @@ func (v View) Settled(now, asked time.Duration) error {
 	}
 	return nil
 }
+
+// NotServing returns the nodes that have not served client operations that began at or after asked, or fail since.
+func (m *Monitor) NotServing(asked time.Duration) (names []string) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, n := range m.nodes {
+		if (View{m}).missingOperation(n, asked) != "" {
+			names = append(names, n.Name)
+		}
+	}
+	return names
+}
+
+// CanCheckData reports whether the data of a cluster that did not settle can be checked through that many serving
+// nodes. If members may differ, an acknowledged write may exist only on a node that does not serve, and seem lost.
+func CanCheckData(s reckon.Serving, nodes int) bool { return nodes > 0 && s.Agree == 0 }
 
 // missingOperation describes the operation that the node has not answered since asked, or returns "" if it serves.
 func (v View) missingOperation(n *Observation, asked time.Duration) string {

@@ -5,12 +5,16 @@
 package conductor
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
 	"github.com/reckon-bench/reckon/reckon/internal/finals"
@@ -41,14 +45,18 @@ type Run struct {
 	// Settled waits until the cluster has settled, and returns the event that says so. An error means that it has
 	// not, or that Fate knows why the run cannot go on.
 	Settled func(context.Context) (history.Event, error)
+	// NotServing, if not nil, returns the members that have not served since that time. If the cluster does not settle,
+	// the data of the others is still read.
+	NotServing func(since time.Duration) []string
 	// Finish lets the workers finish before the final reads. It is nil if there are no workers.
 	Finish func(context.Context) error
-	// Reads returns the configuration of the final reads; Final sets its Plan and Journal.
+	// Reads returns the configuration of the final reads; Final sets its Plan, Journal and Members.
 	Reads func() finals.Config
-	// Collect fetches the store's own history.
-	Collect func(ctx context.Context, settled bool) error
+	// Collect fetches the store's own history. serving has the members whose data can be read; it may be empty.
+	Collect func(ctx context.Context, serving []reckon.Member) error
 
-	loaded bool // the load has begun
+	loaded  bool            // the load has begun
+	serving []reckon.Member // set by Settle
 }
 
 // After finishes the faults and other work that remain when the load ends. Both functions are required.
@@ -102,29 +110,37 @@ func (r *Run) steps(ctx context.Context) error {
 	}
 	loadErr := r.load(ctx)
 
-	// The following steps run even if the load was interrupted, unless the run has failed.
-	ctx = context.WithoutCancel(ctx)
-	settleCtx, cancel := context.WithTimeout(ctx, r.Plan.Bounds.Settle+plan.CollectBound)
+	// The following steps run even if the load was interrupted, unless the run has failed. An interrupt that comes
+	// later ends the wait for the cluster, and with it the run.
+	interrupt, ctx := ctx, context.WithoutCancel(ctx)
+	if interrupt.Err() != nil {
+		interrupt = ctx
+	}
+	deadline := time.Now().Add(max(r.Plan.Bounds.Settle, r.Plan.SettleTimeout()) + plan.CollectBound)
+	finishCtx, cancel := context.WithDeadline(ctx, deadline)
 	defer cancel()
 	if r.Healed != nil {
-		r.Healed(settleCtx)
+		r.Healed(finishCtx)
 	}
 	if loadErr != nil || r.Fate.Err() != nil {
 		return loadErr
 	}
 	if r.Unwelcome != nil && r.Unwelcome() {
-		return r.collect(ctx, false)
+		return r.Collect(ctx, nil)
 	}
-	settled, err := r.Settle(settleCtx)
+	settled, err := r.Settle(interrupt)
 	if err != nil {
 		return err
 	}
 	if settled && r.Finish != nil {
-		if err := r.Finish(settleCtx); err != nil {
+		if err := r.Finish(finishCtx); err != nil {
 			return err
 		}
 	}
-	return r.Final(ctx, settled)
+	if err := r.Final(ctx); settled || r.Fate.Err() != nil {
+		return err
+	}
+	return nil // a cluster that has not settled may stop answering again, and the checks say what they lack
 }
 
 // load runs the load and the faults. It returns when the last operation has finished and no fault is in effect.
@@ -168,7 +184,9 @@ func (r *Run) Loaded() bool { return r.loaded }
 // settle is therefore the store's failure.
 func (r *Run) Settle(ctx context.Context) (settled bool, err error) {
 	r.Journal.Phase("settle")
-	settleCtx, cancel := context.WithTimeout(ctx, r.Plan.Bounds.Settle)
+	begun, timeout := r.Journal.Clock.Now(), r.Plan.SettleTimeout()
+	defer r.Journal.Report(func() string { return r.settleProgress(begun) })()
+	settleCtx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	died := func(err error) {
 		r.Fate.Fatal(err)
@@ -177,40 +195,67 @@ func (r *Run) Settle(ctx context.Context) (settled bool, err error) {
 	if err := r.Fleet.Settle(settleCtx, died); err != nil {
 		return false, err
 	}
-	serving, err := r.Settled(settleCtx)
+	outcome, err := r.Settled(settleCtx)
 	switch {
 	case err == nil:
-		if err := r.Fleet.Rest(ctx); err != nil {
-			return false, err
-		}
-		r.Journal.Event(serving)
-		return true, nil
+		r.serving = r.Plan.Members
 	case r.Fate.Err() != nil || settleCtx.Err() == nil:
 		return false, fmt.Errorf("settle: %w", err)
+	case ctx.Err() != nil:
+		return false, fmt.Errorf("settle: %w", ctx.Err())
+	default:
+		r.Journal.Event(r.giveUp(begun, err))
 	}
-	r.Journal.Event(history.NewUnsettled(r.Plan.Bounds.Settle, err.Error()))
-	return false, nil
-}
-
-// Final reads every key through every member of a cluster that has settled, and collects the store's own history.
-func (r *Run) Final(ctx context.Context, settled bool) error {
-	ctx, cancel := context.WithTimeout(ctx, r.Plan.Bounds.Final)
-	defer cancel()
-	if settled {
-		reads := r.Reads()
-		reads.Plan, reads.Journal = r.Plan, r.Journal
-		if err := finals.Read(ctx, reads); err != nil {
-			return err
+	if settled = err == nil; len(r.serving) > 0 {
+		restCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), plan.CollectBound)
+		defer cancel()
+		if err := r.Fleet.Rest(restCtx); err != nil {
+			return false, err
 		}
 	}
-	return r.collect(ctx, settled)
+	if settled {
+		r.Journal.Event(outcome)
+	}
+	return settled, nil
 }
 
-func (r *Run) collect(ctx context.Context, settled bool) error {
-	if r.Collect == nil {
-		return nil
+// settleProgress returns a line about the wait that began at that time.
+func (r *Run) settleProgress(begun time.Duration) string {
+	awaited := "the cluster"
+	if r.NotServing != nil {
+		awaited = cmp.Or(strings.Join(r.NotServing(begun), ", "), "a stable leader")
 	}
-	return r.Collect(ctx, settled)
+	waited := (r.Journal.Clock.Now() - begun).Round(time.Second)
+	return fmt.Sprintf("settle: waiting for %s, %v of at most %v", awaited, waited, r.Plan.SettleTimeout())
+}
+
+// giveUp returns the event for a cluster that has not settled since begun, and notes which members can still be read.
+func (r *Run) giveUp(begun time.Duration, why error) history.Event {
+	e := history.NewUnsettled(r.Plan.SettleTimeout(), why.Error())
+	if r.NotServing == nil {
+		return e
+	}
+	missing := r.NotServing(begun)
+	serving := slices.DeleteFunc(slices.Clone(r.Plan.Members), func(m reckon.Member) bool {
+		return slices.Contains(missing, m.Name)
+	})
+	if clusterstate.CanCheckData(reckon.ServingOf(r.Plan.System), len(serving)) {
+		r.serving = serving
+	}
+	return e.Without(missing...)
+}
+
+// Final reads every key through every member that Settle found serving, and collects the store's own history.
+func (r *Run) Final(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, r.Plan.Bounds.Final)
+	defer cancel()
+	var readErr error
+	if len(r.serving) > 0 {
+		reads := r.Reads()
+		reads.Plan, reads.Journal, reads.Members = r.Plan, r.Journal, r.serving
+		readErr = finals.Read(ctx, reads)
+	}
+	return cmp.Or(readErr, r.Collect(ctx, r.serving))
 }
 
 // interrupted reports whether a signal caused err. Before the load, that holds for every error after a signal. For

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"iter"
 	"net"
 	"os"
 	"runtime"
@@ -18,8 +17,6 @@ import (
 	"time"
 
 	"github.com/moby/sys/reexec"
-	"golang.org/x/sync/errgroup"
-	"golang.org/x/sync/semaphore"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/child"
@@ -211,75 +208,30 @@ type driver struct {
 	progress load.Progress // since the last progress line
 }
 
-// preload writes the keys that must exist before the load. It retries unacknowledged writes with new values.
+// preload writes the keys that must exist before the load.
 func (d *driver) preload(ctx context.Context) error {
-	for _, w := range d.parts.Preloaders() {
-		var missing map[string]bool // nil: all of them
-		for attempt := range reckon.PreloadAttempts {
-			var err error
-			missing, err = d.preloadOnce(ctx, w.Value.Preload(d.job.Setting, d.job.Client, attempt), missing)
-			if len(missing) == 0 {
-				break
-			}
-			if attempt == reckon.PreloadAttempts-1 {
-				return fmt.Errorf("preload from %s: %d keys were not acknowledged in %d attempts: %w",
-					d.job.name(), len(missing), reckon.PreloadAttempts, err)
-			}
-			pause := min(preloadPause<<attempt, maxPreloadPause)
-			_ = clock.WaitUntil(ctx, d.clock, d.clock.Now()+pause) // if ctx has ended, the next attempt fails
-		}
-	}
-	return d.out.flush()
-}
-
-// A client that is still connecting may fail at once, so attempts back off exponentially, about ten seconds in all.
-const (
-	preloadPause    = 50 * time.Millisecond
-	maxPreloadPause = 2 * time.Second
-)
-
-// preloadOnce writes the operations whose keys are in only, or all if only is nil. It returns the keys that were not
-// acknowledged, and the last error.
-func (d *driver) preloadOnce(
-	ctx context.Context, ops iter.Seq[reckon.Op], only map[string]bool,
-) (missing map[string]bool, lastErr error) {
-	var (
-		g  errgroup.Group
-		mu sync.Mutex
-	)
-	missing = map[string]bool{}
-	g.SetLimit(plan.AtOnce)
-	inFlight := semaphore.NewWeighted(load.PreloadBytes)
-	for op := range ops {
-		if only != nil && !only[op.Key] {
-			continue
-		}
-		size := int64(min(len(op.Value), load.PreloadBytes))
-		if err := inFlight.Acquire(ctx, size); err != nil { // nothing more is written
-			mu.Lock()
-			missing[op.Key], lastErr = true, err
-			mu.Unlock()
-			continue
-		}
-		g.Go(func() error {
-			defer inFlight.Release(size)
-			opCtx, cancel := context.WithTimeout(ctx, plan.Patience(d.job.Setting.OpTimeout))
-			defer cancel()
-			op.Client = d.job.name()
-			op.Due = d.clock.Now()
-			slot, _ := d.processes.Begin(&op, d.clock, d.job.Client, len(d.job.Setting.Clients))
-			done := d.client.Do(opCtx, op)
-			d.processes.End(slot, done, d.clock, d.out.op)
-			if done.Outcome != history.OK {
-				mu.Lock()
-				defer mu.Unlock()
-				missing[op.Key], lastErr = true, fmt.Errorf("%s", done.Error)
-			}
-			return nil
+	ended := make(chan reckon.Op, plan.AtOnce)
+	write := func(op reckon.Op) {
+		opCtx, cancel := context.WithTimeout(ctx, plan.Patience(d.job.Setting.OpTimeout))
+		defer cancel()
+		op.Client, op.Due = d.job.name(), d.clock.Now()
+		slot, _ := d.processes.Begin(&op, d.clock, d.job.Client, len(d.job.Setting.Clients))
+		d.processes.End(slot, d.client.Do(opCtx, op), d.clock, func(done reckon.Op) {
+			d.out.op(done)
+			ended <- done
 		})
 	}
-	_ = g.Wait() // the goroutines return no errors
-	return missing, lastErr
+	p := load.Preload{
+		Parts: d.parts, Setting: d.job.Setting, Client: d.job.Client, Clock: d.clock,
+		Stall: d.job.PreloadStall, Limit: d.job.PreloadLimit,
+		Send:  func(op reckon.Op) { go write(op) },
+		Next:  func() (reckon.Op, error) { return <-ended, nil },
+		Pause: func(until time.Duration) { _ = clock.WaitUntil(ctx, d.clock, until) }, // if ctx ends, writes fail
+	}
+	if err := p.Run(); err != nil {
+		return err
+	}
+	return d.out.flush()
 }
 
 // load sends the load from start on and then writes its report. If the client ended by itself, the report has an error:

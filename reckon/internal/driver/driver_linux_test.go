@@ -87,56 +87,6 @@ func TestLineWriterWithoutReader(t *testing.T) {
 	}
 }
 
-// weighing acknowledges what it writes after a moment, and notes how much was written at once.
-type weighing struct {
-	mu               sync.Mutex
-	values, bytes    int // under way
-	mostValues, most int
-	written          int
-}
-
-func (w *weighing) Do(_ context.Context, op reckon.Op) reckon.Op {
-	w.mu.Lock()
-	w.values, w.bytes = w.values+1, w.bytes+len(op.Value)
-	w.mostValues, w.most = max(w.mostValues, w.values), max(w.most, w.bytes)
-	w.written++
-	w.mu.Unlock()
-	time.Sleep(time.Millisecond)
-	w.mu.Lock()
-	w.values, w.bytes = w.values-1, w.bytes-len(op.Value)
-	w.mu.Unlock()
-	op.Outcome = history.OK
-	return op
-}
-
-func (*weighing) Close() error { return nil }
-
-// Before the load, values are written as fast as links bear: many small ones at once, but no more
-// bytes than load.PreloadBytes, and a value that is larger by itself. A hundred values of 1 MB at once
-// would keep a link of 100 Mbit/s busy for longer than followers wait for their leader.
-func TestPreloadIsPaced(t *testing.T) {
-	for _, c := range []struct{ size, values, most int }{
-		{10, plan.AtOnce, 10 * plan.AtOnce},
-		{100_000, 2, 200_000},
-		{load.PreloadBytes, 1, load.PreloadBytes},
-		{1_000_000, 1, 1_000_000},
-	} {
-		client := &weighing{}
-		d := newDriver(plan.Parts{}, Job{Setting: reckon.Setting{Clients: []string{"c1"}, OpTimeout: time.Minute}}, nil, client, newLineWriter(io.Discard))
-		const keys = 100
-		missing, err := d.preloadOnce(t.Context(), func(yield func(reckon.Op) bool) {
-			for i := 0; i < keys && yield(reckon.Op{Kind: history.Write, Key: strconv.Itoa(i), Value: strings.Repeat("x", c.size)}); i++ {
-			}
-		}, nil)
-		if err != nil || len(missing) > 0 || client.written != keys {
-			t.Errorf("%d bytes: %d of %d keys were written, %v", c.size, client.written, keys, err)
-		}
-		if client.mostValues > c.values || client.most > c.most || c.values > 1 && client.mostValues < 2 {
-			t.Errorf("%d bytes each: %d values of %d bytes at once, want at most %d of %d", c.size, client.mostValues, client.most, c.values, c.most)
-		}
-	}
-}
-
 // BenchmarkOffer offers operations for two seconds on one core, through all of a load driver but
 // its client, which does nothing: pacing, processes, recording and encoding. It reports the
 // generator's lag and the CPU that an operation costs, and fails where it could not keep up at all.

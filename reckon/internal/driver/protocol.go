@@ -44,6 +44,8 @@ type Job struct {
 	Members []reckon.Member
 	Client  int           // index in Setting.Clients
 	Epoch   time.Duration // on CLOCK_MONOTONIC
+	// PreloadStall and PreloadLimit are those of load.Preload.
+	PreloadStall, PreloadLimit time.Duration
 	// Certificates are the run's TLS certificates; "" without TLS. The client presents its host's certificate.
 	Certificates certificate.Store
 	Prepared     *reckon.Prepared // the system's programs; nil if they come with reckon

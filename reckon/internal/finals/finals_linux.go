@@ -1,4 +1,4 @@
-// Package finals reads every key through each member separately, once the cluster has settled.
+// Package finals reads every key through each member separately, after the load.
 package finals
 
 import (
@@ -22,6 +22,7 @@ const maxAttempts = 3
 type Config struct {
 	Plan    *plan.Plan
 	Journal *journal.Journal
+	Members []reckon.Member                 // to read through
 	Without []string                        // members to skip, as they were down throughout
 	Dial    func(member string) reckon.Dial // returns the dial function for reads from the member
 }
@@ -29,9 +30,9 @@ type Config struct {
 // Read reads every key through every member.
 func Read(ctx context.Context, c Config) error {
 	c.Journal.Phase("final")
-	defer c.Journal.ReportOps("final", c.Plan.FinalKeys()*(len(c.Plan.Members)-len(c.Without)), "reads done")()
+	defer c.Journal.ReportOps("final", c.Plan.FinalKeys()*(len(c.Members)-len(c.Without)), "reads done")()
 	var g errgroup.Group
-	for _, m := range c.Plan.Members {
+	for _, m := range c.Members {
 		if !slices.Contains(c.Without, m.Name) {
 			g.Go(func() error { return c.readMember(ctx, m) })
 		}

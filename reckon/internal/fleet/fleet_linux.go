@@ -79,8 +79,14 @@ func (f *Fleet) Ready(ctx context.Context) error {
 	return f.forEachDriver(func(d *driverConn) error { return d.expect(ctx, "ready") })
 }
 
-// Preload lets the drivers write what must be in the store before the load.
-func (f *Fleet) Preload(ctx context.Context) error { return f.commandAll(ctx, "preload", "preloaded") }
+// Preload lets the drivers write what must be in the store before the load. A driver gives up by itself, and says how
+// far it came. The timeout is for one that hangs.
+func (f *Fleet) Preload(ctx context.Context) error {
+	o := f.Plan.Options
+	ctx, cancel := context.WithTimeout(ctx, f.Plan.PreloadLimit()+o.OpTimeout+o.ClientReady+load.Grace)
+	defer cancel()
+	return f.commandAll(ctx, "preload", "preloaded")
+}
 
 // Load tells every driver to begin the load at start, on the run's clock. It returns an error for each driver that has
 // exited.
@@ -215,6 +221,7 @@ func (f *Fleet) start(i int, client string) (*driverConn, error) {
 	job, err := json.Marshal(driver.Job{
 		Words: f.Plan.Words, Flags: f.Plan.Flags, Setting: f.Plan.Setting, Members: f.Plan.Members,
 		Client: i, Epoch: f.Epoch, Certificates: f.Certificates, Prepared: f.Plan.Prepared,
+		PreloadStall: f.Plan.Bounds.Preload, PreloadLimit: f.Plan.PreloadLimit(),
 	})
 	if err != nil {
 		return nil, err

@@ -152,7 +152,3 @@ func (h *opsByReturn) Pop() any {
 	*h = (*h)[:len(*h)-1]
 	return last
 }
-
-// PreloadBytes limits the bytes of values that one client has in flight during the preload. Many large values would
-// saturate slow links, delay heartbeats and unseat the leader.
-const PreloadBytes = 256 << 10

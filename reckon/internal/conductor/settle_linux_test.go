@@ -1,0 +1,104 @@
+package conductor
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/capture"
+	"github.com/reckon-bench/reckon/reckon/clock"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/internal/finals"
+	"github.com/reckon-bench/reckon/reckon/internal/fleet"
+	"github.com/reckon-bench/reckon/reckon/internal/journal"
+	"github.com/reckon-bench/reckon/reckon/plan"
+)
+
+// idleStore is a system that is asked for no key.
+type idleStore struct {
+	reckon.System
+	agree time.Duration
+}
+
+type idleClient struct{ reckon.Client }
+
+func (idleClient) Close() error { return nil }
+
+func (s idleStore) Serving() reckon.Serving { return reckon.Serving{Agree: s.agree} }
+
+func (idleStore) Dial(context.Context, []reckon.Member, reckon.Dial) (reckon.Client, error) {
+	return idleClient{}, nil
+}
+
+func TestRunThatDoesNotSettle(t *testing.T) {
+	const timeout = time.Hour
+	for _, c := range []struct {
+		name          string
+		missing       []string
+		agree         time.Duration
+		interruptAt   time.Duration
+		collectErr    error
+		want          history.EventKind
+		wantWait      time.Duration
+		wantCollected []string
+	}{
+		{name: "one node is missing", missing: []string{"n1"},
+			want: history.Unsettled, wantWait: timeout, wantCollected: []string{"n2", "n3"}},
+		{name: "the others fail later", missing: []string{"n2"}, collectErr: errors.New("no leader"),
+			want: history.Unsettled, wantWait: timeout, wantCollected: []string{"n1", "n3"}},
+		{name: "no node serves", missing: []string{"n1", "n2", "n3"}, want: history.Unsettled, wantWait: timeout},
+		{name: "nodes may differ", missing: []string{"n1"}, agree: time.Second,
+			want: history.Unsettled, wantWait: timeout},
+		{name: "an interrupt", missing: []string{"n1"}, interruptAt: time.Minute,
+			want: history.Interrupted, wantWait: time.Minute},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			p := &plan.Plan{Members: []reckon.Member{{Name: "n1"}, {Name: "n2"}, {Name: "n3"}}}
+			p.System, p.Options.SettleTimeout, p.Bounds.Settle = idleStore{agree: c.agree}, new(timeout), time.Second
+			rec := &events{}
+			var collected []string
+			r := Run{
+				Plan: p, Fleet: fleet.New(fleet.Config{Plan: p}),
+				Journal: journal.New(rec, clock.NewMonotonic(clock.Epoch()), new(capture.Set), func(error) {}),
+				During: func(context.Context, time.Duration, time.Duration) After {
+					return After{Heal: func(context.Context) error { return nil }, Wait: func() error { return nil }}
+				},
+				Settled: func(ctx context.Context) (history.Event, error) {
+					<-ctx.Done()
+					return history.Event{}, errors.New("a node does not serve")
+				},
+				NotServing: func(time.Duration) []string { return c.missing },
+				Reads:      func() finals.Config { return finals.Config{Dial: func(string) reckon.Dial { return nil }} },
+				Collect: func(_ context.Context, serving []reckon.Member) error {
+					for _, m := range serving {
+						collected = append(collected, m.Name)
+					}
+					return c.collectErr
+				},
+			}
+			r.Fate = &journal.Fate{Journal: r.Journal, Abort: func(error) {}}
+			ctx, interrupt := context.WithCancel(t.Context())
+			defer interrupt()
+			if c.interruptAt > 0 {
+				time.AfterFunc(c.interruptAt, interrupt)
+			}
+			start := time.Now()
+			if err := r.Carry(ctx); err != nil || time.Since(start) != c.wantWait {
+				t.Errorf("%s: got %v after %v, want no error after %v", c.name, err, time.Since(start), c.wantWait)
+			}
+			got := slices.DeleteFunc(rec.all, func(e history.Event) bool { return e.Kind == history.Phase })
+			if len(got) != 1 || got[0].Kind != c.want || !slices.Equal(collected, c.wantCollected) {
+				t.Fatalf("%s: recorded %v and collected from %v, want %s and %v",
+					c.name, got, collected, c.want, c.wantCollected)
+			}
+			e := got[0]
+			if e.Kind == history.Unsettled && (e.Bound() != timeout || !slices.Equal(e.Waived(), c.missing)) {
+				t.Errorf("%s: got %v, want the timeout and %v", c.name, e, c.missing)
+			}
+		})
+	}
+}

@@ -1,0 +1,29 @@
+package plan
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon"
+)
+
+// SettleTimeout returns how long the cluster may take to settle after the load: --settle-timeout, or Bounds.Settle.
+func (p *Plan) SettleTimeout() time.Duration {
+	if t := p.Options.SettleTimeout; t != nil {
+		return *t
+	}
+	return p.Bounds.Settle
+}
+
+// checkSettleTimeout rejects a timeout that a healthy cluster would miss after an election.
+func (p *Plan) checkSettleTimeout() error {
+	const probeTime, longest = 2 * time.Second, 24 * time.Hour
+	shortest := probeTime + max(2*p.Options.FailureTimeout, reckon.ServingOf(p.System).Agree)
+	if t := p.Options.SettleTimeout; t != nil && (*t < shortest || *t > longest) {
+		return fmt.Errorf("--settle-timeout %v: must be from %v to 24h", *t, shortest)
+	}
+	return nil
+}
+
+// PreloadLimit returns how long a preload may take while it makes progress.
+func (p *Plan) PreloadLimit() time.Duration { return p.Bounds.Preload + WorkBound }
