@@ -11,16 +11,20 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/raftkv"
 )
 
-// placeLeader transfers leadership to the node that the plan names, if any.
+// placeLeader transfers leadership to the plan's first leader, unless that leads. If it fails, the run goes on with
+// whoever leads, unless --leader was given.
 func (s *Simulation) placeLeader() error {
-	i := slices.Index(s.plan.Setting.Nodes, s.plan.Leader())
+	i := slices.Index(s.plan.Setting.Nodes, s.plan.FirstLeader)
 	if i < 0 {
 		return nil
 	}
-	wanted, deadline := s.Nodes[i], s.Loop.Now()+s.plan.Bounds.Ready
+	wanted, deadline, term := s.Nodes[i], s.Loop.Now()+s.plan.Bounds.Ready, s.newestTerm()
 	isPlaced := func() bool { return s.Leader() == wanted && s.allFollow(wanted) }
 	for !isPlaced() {
 		if s.Loop.Now() >= deadline || !s.Ready(deadline) {
+			if s.plan.Leader() == "" && s.Loop.Failure() == nil {
+				break
+			}
 			return s.endWith(history.NewHarness(
 				fmt.Sprintf("%s did not become the leader within %v", wanted.Name, s.plan.Bounds.Ready)))
 		}
@@ -32,12 +36,21 @@ func (s *Simulation) placeLeader() error {
 			return errEnded
 		}
 	}
+	s.placementTerms = s.newestTerm() - term
 	recorded := len(s.History.Events)
 	s.look()                              // a fault may come at once
 	if len(s.History.Events) > recorded { // a change at the instant at which the load begins would count as an election
 		s.Until(s.Loop.Now()+time.Millisecond, func() bool { return false })
 	}
 	return nil
+}
+
+// newestTerm returns the highest term of any running member.
+func (s *Simulation) newestTerm() (term uint64) {
+	for _, m := range s.observe() {
+		term = max(term, m.Term)
+	}
+	return term
 }
 
 // allFollow reports whether every member serves in the leader's term.

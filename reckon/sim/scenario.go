@@ -28,6 +28,7 @@ func (s *Simulation) Scenario() (scenario.Scenario, error) {
 		Cluster: scenario.Cluster{Members: len(s.Nodes), Clients: len(s.plan.Setting.Clients), ElectionTimeout: s.ElectionTimeout, Boot: s.Boot},
 		Links:   s.linksInWords(),
 	}
+	out.Cluster.StartFirst = s.plan.FirstLeader
 	if o, ok := raftkv.OptionsOf(s.System()); ok {
 		out.Cluster.PreVote, out.Cluster.Defect, out.Cluster.Segment = o.PreVote, o.Defect, o.Log.SegmentSize
 		if o.SnapshotCount != raftkv.SnapshotCount || o.CatchUp != raftkv.CatchUp {

@@ -78,6 +78,8 @@ type Simulation struct {
 	end     time.Duration        // of the load
 	streams int                  // watch streams that are open
 	resting bool                 // they are to end
+
+	placementTerms uint64 // how many terms it took to transfer leadership before the load
 }
 
 // NewOn is New on hosts of that speed.
@@ -168,7 +170,7 @@ func (s *Simulation) endWith(e history.Event) error {
 func (s *Simulation) start() error {
 	rng := s.Loop.Rand("boot")
 	for _, n := range s.Nodes { // not at one instant: their heartbeats would tick together
-		n.Start(s.Boot + time.Duration(rng.Int64N(int64(s.Boot))))
+		n.Start(s.Boot + s.StartDelay(n.Name, s.plan.FirstLeader) + time.Duration(rng.Int64N(int64(s.Boot))))
 	}
 	s.look = s.Watch(reckon.ServingOf(s.plan.System).Leaderless)
 	return nil

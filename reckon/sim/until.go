@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/reckon/sim/internal/cluster"
 	"github.com/reckon-bench/reckon/reckon/sim/internal/world"
 	"github.com/reckon-bench/reckon/reckon/trigger"
@@ -15,7 +16,7 @@ const observeEvery = time.Millisecond
 
 // until waits for the condition, at most until bound, and returns what was seen of it.
 func (s *Simulation) until(ctx context.Context, c trigger.Condition, bound time.Duration) (why string, err error) {
-	w := trigger.NewWatch(c, s.observe())
+	w := trigger.NewWatch(firstleader.Discount(c, s.placementTerms), s.observe())
 	for at := s.Now(); at <= bound; at += observeEvery {
 		cluster.Task(ctx).WaitUntil(min(at, s.end))
 		if at > s.end || ctx.Err() != nil {

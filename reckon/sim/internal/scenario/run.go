@@ -59,7 +59,7 @@ func (s Scenario) Play(in *world.World) error {
 
 func (w *player) boot() error {
 	for _, n := range w.Nodes {
-		n.Start(w.Boot)
+		n.Start(w.Boot + w.StartDelay(n.Name, w.scenario.Cluster.StartFirst))
 	}
 	return nil
 }

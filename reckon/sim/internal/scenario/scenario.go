@@ -58,6 +58,8 @@ type Cluster struct {
 	SnapshotKeep    uint64            `yaml:"snapshot-keep,omitempty"`  // entries that are kept before a snapshot
 	Segment         int               `yaml:"segment,omitempty"`        // bytes of a segment of the log; 0: 64 KiB
 	Boot            time.Duration     `yaml:"boot,omitempty"`           // how long a program takes to start
+	// StartFirst is a node that starts before the others, and so wins the first election.
+	StartFirst string `yaml:"start-first,omitempty"`
 	// Shuffle runs what is due at once in an order drawn from the seed.
 	Shuffle bool          `yaml:"shuffle,omitempty"`
 	Defect  raftkv.Defect `yaml:"defect,omitempty"`
@@ -154,6 +156,9 @@ func (s Scenario) Validate() error {
 	c := s.Cluster
 	if err := c.validateRanges(); err != nil {
 		return fmt.Errorf("cluster: %w", err)
+	}
+	if c.StartFirst != "" && !slices.Contains(s.members(), c.StartFirst) {
+		return fmt.Errorf("cluster: start-first %s: want one of %s", c.StartFirst, strings.Join(s.members(), ", "))
 	}
 	if err := s.validateLoad(); err != nil {
 		return err

@@ -14,6 +14,7 @@ import (
 // This file has the passes that make what is left simpler.
 
 func (h *Shrinker) fewerMembers(s scenario.Scenario) scenario.Scenario {
+	s = h.try(s, func(s *scenario.Scenario) { s.Cluster.StartFirst = "" }) // it may name a member that could go
 	for n := 1; n < s.Cluster.Members; n++ {
 		if smaller := h.try(s, func(s *scenario.Scenario) { s.Cluster.Members = n }); smaller.Cluster.Members == n {
 			return smaller

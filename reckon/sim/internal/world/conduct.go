@@ -33,6 +33,15 @@ func (w *World) Conduct(s Steps) error {
 	return nil
 }
 
+// StartDelay returns how much later the node starts, so that the first leader wins the first election. That stands
+// after one to two election timeouts, and so before any node that starts one timeout later.
+func (w *World) StartDelay(node, firstLeader string) time.Duration {
+	if firstLeader == "" || node == firstLeader {
+		return 0
+	}
+	return w.ElectionTimeout
+}
+
 // Ready waits until every member serves and one leads, at most until the instant, and reports whether they do.
 func (w *World) Ready(at time.Duration) bool {
 	return w.Until(at, func() bool { return w.Serves() && w.Leader() != nil })
