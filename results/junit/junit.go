@@ -15,8 +15,8 @@ type Suite struct {
 	Cases   []Case
 }
 
-// A Case is one test. It passed unless it has a Failure or an Error. CI services do not report a skipped
-// test as a problem, so one that was to run and did not is an Error.
+// A Case is one test. It passed unless it has a Failure or an Error, or is Skipped. CI services do not report
+// a skipped test as a problem, so one that was to run and did not is an Error.
 type Case struct {
 	Class      string     `xml:"classname,attr"`
 	Name       string     `xml:"name,attr"`
@@ -24,6 +24,7 @@ type Case struct {
 	Properties []Property `xml:"properties>property,omitempty"`
 	Failure    *Trouble   `xml:"failure"`
 	Error      *Trouble   `xml:"error"`
+	Skipped    *Trouble   `xml:"skipped"`
 	Output     *Output    `xml:"system-out"`
 }
 
@@ -50,6 +51,7 @@ type tallies struct {
 	Tests    int    `xml:"tests,attr"`
 	Failures int    `xml:"failures,attr"`
 	Errors   int    `xml:"errors,attr"`
+	Skipped  int    `xml:"skipped,attr,omitempty"`
 	Time     string `xml:"time,attr"`
 }
 
@@ -77,6 +79,8 @@ func (s Suite) Marshal() ([]byte, error) {
 			t.Failures++
 		case c.Error != nil:
 			t.Errors++
+		case c.Skipped != nil:
+			t.Skipped++
 		}
 	}
 	b, err := xml.MarshalIndent(suites{tallies: t, Suites: []suite{{t, s.Started.UTC().Format("2006-01-02T15:04:05"), s.Cases}}}, "", " ")

@@ -25,6 +25,9 @@ type Basis struct {
 	Defaults map[string]plan.Flags `json:"defaults,omitempty"`
 	// FileSeed is the seed that the file states, which --seed may have replaced.
 	FileSeed uint64 `json:"file_seed"`
+	// RotatesLeaders means that the repeats take the nodes in turn as their first leaders. It is false for a matrix of
+	// an earlier release, whose cells keep the leaders that their own seeds give.
+	RotatesLeaders bool `json:"rotates_leaders,omitempty"`
 }
 
 // formerDefaults has the value that a flag had, in effect, for matrices whose Basis lacks it. A new flag needs a row
@@ -54,6 +57,7 @@ func (f *File) Basis() *Basis { return new(f.basis) }
 // Continue makes the file part of a matrix of total cells that has this basis and the stored ones. b is nil if the
 // matrix recorded none. Call it before Cells.
 func (f *File) Continue(b *Basis, stored []*Cell, total int) {
+	f.basis.RotatesLeaders = b != nil && b.RotatesLeaders
 	if b != nil {
 		f.basis.Faults, f.basis.Defaults = b.Faults, maps.Clone(b.Defaults)
 		return

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/seed"
@@ -34,6 +35,14 @@ type Cell struct {
 	// Label is the name that the file gives to the cell's combination, if any.
 	Label string `json:"label,omitempty"`
 
+	// FirstLeader is the node that the matrix prefers as the first leader, or "any". It is absent if the file names the
+	// leader, if the store cannot transfer leadership, and if an earlier release left it to the cell's seed.
+	FirstLeader string `json:"first_leader,omitempty"`
+
+	// NotRun says in a few words why the cell is left out, and Refusal is the planner's error. Such a cell has no plan.
+	NotRun  string `json:"not_run,omitempty"`
+	Refusal string `json:"refusal,omitempty"`
+
 	// Simulated reports that the cell runs in virtual time.
 	Simulated bool `json:"simulated,omitempty"`
 
@@ -54,7 +63,7 @@ type Cell struct {
 // ReportOnDemand reports whether the cell's run is drawn only if it does not pass.
 func (c *Cell) ReportOnDemand() bool { return c.onDemand && !c.MustFail }
 
-// Plan returns the cell's plan; nil before File.Plan, or where the cell was read from an index.
+// Plan returns the cell's plan; nil before File.Plan, if the cell is not run, or if it was read from an index.
 func (c *Cell) Plan() *plan.Plan { return c.plan }
 
 // Limits returns the thresholds that apply to the cell, in order of measure.
@@ -106,6 +115,9 @@ func (c *Cell) Arguments() []string {
 		for _, v := range flags[name] {
 			args = append(args, "--"+name+"="+v)
 		}
+	}
+	if c.FirstLeader != "" {
+		args = append(args, "--"+firstleader.Flag+"="+c.FirstLeader)
 	}
 	return append(args, fmt.Sprintf("--seed=%d", c.Seed))
 }

@@ -159,7 +159,8 @@ include:
 `)
 	var got []string
 	for _, c := range cells {
-		got = append(got, strings.TrimSuffix(strings.Join(c.Arguments(), " "), fmt.Sprintf(" --seed=%d", c.Seed)))
+		ofRepeat := fmt.Sprintf(" --prefer-leader=n%d --seed=%d", c.Repeat, c.Seed)
+		got = append(got, strings.TrimSuffix(strings.Join(c.Arguments(), " "), ofRepeat))
 	}
 	want := []string{
 		"etcd simple uniform none --duration=2s --etcd-flag=snapshot-count=500 --etcd-flag=max-txn-ops=100",

@@ -10,19 +10,20 @@ import (
 	"github.com/spf13/pflag"
 	"go.yaml.in/yaml/v3"
 
+	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/parts"
 )
 
-// knownFlags returns the names of the flags that some run understands, without --seed: each cell
-// has its own.
+// knownFlags returns the names of the flags that some run understands, without those that the matrix gives to each cell.
 func knownFlags() []string {
 	set := map[string]bool{}
 	for _, f := range everyFlag() {
 		set[f.Name] = true
 	}
 	delete(set, "seed")
+	delete(set, firstleader.Flag)
 	return sortedKeys(set)
 }
 

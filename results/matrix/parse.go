@@ -59,7 +59,7 @@ func Parse(name string, content []byte) (*File, error) {
 		return nil, p.err
 	}
 	f.warnings = commaWarnings(name, n)
-	f.basis = Basis{Defaults: map[string]plan.Flags{}, FileSeed: f.Seed}
+	f.basis = Basis{Defaults: map[string]plan.Flags{}, FileSeed: f.Seed, RotatesLeaders: true}
 	return f, nil
 }
 

@@ -1,12 +1,15 @@
 package matrix
 
 import (
+	"errors"
 	"fmt"
 	"runtime"
+	"slices"
 	"strings"
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/preview"
 	"github.com/reckon-bench/reckon/results/measure"
@@ -33,7 +36,7 @@ func (c *Cell) makePlan() (err error) {
 // Pin fixes the exact version of the cell's system (etcd@v3.5.35 for etcd@v3.5) for every run of
 // the cell, and plans the cell again where that changes it.
 func (c *Cell) Pin(system string) error {
-	if system == c.exact().System {
+	if system == c.exact().System || c.NotRun != "" {
 		return nil
 	}
 	c.System = system
@@ -41,7 +44,7 @@ func (c *Cell) Pin(system string) error {
 }
 
 // planAll plans the cells on all cores, and returns the error of each. Repeats, which differ
-// in their seeds alone, share a plan: it says whether the run is possible and how long it takes,
+// in their seeds and leaders, share a plan: it says whether the run is possible and how long it takes,
 // and the run itself makes its own.
 func planAll(cells []*Cell) []error {
 	type planned struct {
@@ -53,8 +56,7 @@ func planAll(cells []*Cell) []error {
 	var g errgroup.Group
 	g.SetLimit(runtime.GOMAXPROCS(0))
 	for i, c := range cells {
-		args := c.Arguments()
-		key := strings.Join(args[:len(args)-1], "\x00") // without the seed
+		key := fmt.Sprintf("%q %q", c.exact().List(), c.runFlags())
 		if by[key] == nil {
 			p := &planned{first: c}
 			by[key] = p
@@ -71,49 +73,62 @@ func planAll(cells []*Cell) []error {
 }
 
 // Plan plans every cell, so that none is refused after others have run. For each distinct error of
-// the planner, the returned error names the first cell that has it.
+// the planner, the returned error names the first cell that has it. A cell whose links are too slow is only left out,
+// unless it has a threshold or an expectation, or no other cell is left.
 func (f *File) Plan(cells []*Cell) error {
-	type refusal struct {
-		first *Cell
-		why   string
-		more  int
-	}
-	var all []*refusal
-	by := map[string]*refusal{}
-	dims := Dimensions(cells)
 	f.keepDefaults(cells)
 	errs := planAll(cells)
+	skipped, isAnyPlanned := make([]error, len(cells)), slices.Contains(errs, nil)
 	for i, c := range cells {
-		err := errs[i]
-		if err == nil {
-			err = measure.CheckThresholds(c.limits, c.plan.Setting)
+		c.NotRun, c.Refusal = "", ""
+		var slow ability.SlowLinksError
+		if errs[i] == nil {
+			errs[i] = measure.CheckThresholds(c.limits, c.plan.Setting)
+		} else if errors.As(errs[i], &slow) && isAnyPlanned && len(c.limits) == 0 && !c.MustFail {
+			c.NotRun, c.Refusal = "links too slow for "+slow.For, errs[i].Error()
+			skipped[i], errs[i] = fmt.Errorf("not run: %w", errs[i]), nil
 		}
+	}
+	if lines := f.describeRefusals(cells, errs); len(lines) > 0 {
+		return errors.New(strings.Join(lines, "\n"))
+	}
+	f.assignLeaders(cells)
+	f.noteInputs(cells)
+	for _, line := range f.describeRefusals(cells, skipped) {
+		if !slices.Contains(f.notes, line) {
+			f.notes = append(f.notes, line)
+		}
+	}
+	return f.checkFigureSlices(cells)
+}
+
+// describeRefusals returns a line for each distinct error, with the first cell that has it.
+func (f *File) describeRefusals(cells []*Cell, errs []error) (lines []string) {
+	var distinct []string
+	cellsWith := map[string][]*Cell{}
+	for i, err := range errs {
 		if err == nil {
 			continue
 		}
-		if r := by[err.Error()]; r != nil {
-			r.more++
-			continue
+		why := err.Error()
+		if cellsWith[why] == nil {
+			distinct = append(distinct, why)
 		}
-		r := &refusal{first: c, why: err.Error()}
-		by[r.why], all = r, append(all, r)
+		cellsWith[why] = append(cellsWith[why], cells[i])
 	}
-	if len(all) == 0 {
-		f.noteInputs(cells)
-		return f.checkFigureSlices(cells)
-	}
-	var lines []string
-	for _, r := range all[:min(len(all), refusalsShown)] {
-		line := fmt.Sprintf("%s: cell %d (%s): %s", f.Name, r.first.Number, r.first.Configuration(dims), r.why)
-		if r.more > 0 {
-			line += fmt.Sprintf(" (and %d more)", r.more)
+	dims := Dimensions(cells)
+	for _, why := range distinct[:min(len(distinct), refusalsShown)] {
+		first := cellsWith[why][0]
+		line := fmt.Sprintf("%s: cell %d (%s): %s", f.Name, first.Number, first.Configuration(dims), why)
+		if more := len(cellsWith[why]) - 1; more > 0 {
+			line += fmt.Sprintf(" (and %d more)", more)
 		}
 		lines = append(lines, line)
 	}
-	if more := len(all) - refusalsShown; more > 0 {
+	if more := len(distinct) - refusalsShown; more > 0 {
 		lines = append(lines, fmt.Sprintf("and %d more", more))
 	}
-	return fmt.Errorf("%s", strings.Join(lines, "\n"))
+	return lines
 }
 
 // noteInputs adds what the plans of the cells say about the user's files and flags, each note once.
@@ -123,7 +138,7 @@ func (f *File) noteInputs(cells []*Cell) {
 		noted[note] = true
 	}
 	for _, c := range cells {
-		if plans[c.plan] { // repeats share their plan
+		if c.plan == nil || plans[c.plan] { // repeats share their plan
 			continue
 		}
 		plans[c.plan] = true

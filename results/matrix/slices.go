@@ -11,7 +11,7 @@ import (
 func SliceNames(cells []*Cell) measure.SliceNames {
 	names, seen := measure.SliceNames{}, map[*plan.Plan]bool{}
 	for _, c := range cells {
-		if !seen[c.plan] { // repeats share their plan
+		if c.plan != nil && !seen[c.plan] { // repeats share their plan
 			seen[c.plan] = true
 			names.AddPlanned(c.plan.Setting)
 		}

@@ -91,6 +91,15 @@ func (b *baselineFlags) setFailOnWarning(x *index.Index) error {
 	return nil
 }
 
+// checkGate returns an error if a gate applies to cells that are not run, since it would pass them unseen.
+func checkGate(request *index.Baseline, cells []*index.Cell) error {
+	i := slices.IndexFunc(cells, func(c *index.Cell) bool { return c.NotRun != "" })
+	if request == nil || !request.Gate || i < 0 {
+		return nil
+	}
+	return fmt.Errorf("--fail-on regression: cell %s cannot be run: %s", cells[i].Name, cells[i].Refusal)
+}
+
 // checkSlices returns an error if --measure selects a region, client or node that none of the planned cells has.
 func (b *baselineFlags) checkSlices(cells []*matrix.Cell) error {
 	for _, name := range b.measures {

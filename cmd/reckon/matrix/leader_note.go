@@ -16,6 +16,9 @@ func leaderNotes(f *matrix.File, cells []*matrix.Cell) []string {
 	gates := func(t measure.Threshold) bool { return isRegionalLatency(t.Measure) }
 	for _, c := range cells {
 		p := c.Plan()
+		if p == nil {
+			continue
+		}
 		canChoose := p.Options.Leader == "" && p.Setting.MovesLeader && len(p.Setting.Regions) > 0 && len(p.Members) > 1
 		if canChoose && (drawn || slices.ContainsFunc(c.Limits(), gates)) {
 			return []string{"a region's latency depends on where the leader is, which differs between repeats; " +

@@ -215,7 +215,8 @@ func (m *matrixCall) run(args []string) error {
 	}
 	cells, err := planCells(f)
 	if err == nil {
-		err = cmp.Or(m.earlier.checkSlices(cells), m.earlier.setFailOnWarning(&index.Index{Cells: index.Cells(cells)}))
+		x := &index.Index{Cells: index.Cells(cells)}
+		err = cmp.Or(m.earlier.checkSlices(cells), m.earlier.setFailOnWarning(x), checkGate(m.request, x.Cells))
 	}
 	if err != nil {
 		return err

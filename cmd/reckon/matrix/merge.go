@@ -1,6 +1,7 @@
 package matrix
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -16,6 +17,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results/joint"
 	"github.com/reckon-bench/reckon/results/matrix/campaign"
+	"github.com/reckon-bench/reckon/results/matrix/index"
 )
 
 // NewMerge returns the command merge, in the group of commands.
@@ -50,10 +52,11 @@ the cluster's revisions show how they differ.`,
 				}
 				return joinObservations(out, args)
 			}
-			if len(earlier.measures) > 0 {
+			if request != nil {
 				first, err := campaign.Open(args[0])
 				if err == nil {
-					err = earlier.checkFileSlices(first.File())
+					cells := append(index.Cells(first.Index.OtherCells), first.Index.Cells...)
+					err = cmp.Or(earlier.checkFileSlices(first.File()), checkGate(request, cells))
 				}
 				if err != nil {
 					return err

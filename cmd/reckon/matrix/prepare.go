@@ -39,7 +39,7 @@ func Prepare(cells []*index.Cell, jobs int) error {
 	key := func(c *index.Cell) string { return fmt.Sprintln(c.Plan().Words.System, c.Words.Fault, c.Flags) }
 	seen := map[string]bool{}
 	for _, c := range cells {
-		if c.State == index.Finished {
+		if !c.Pending() {
 			continue
 		}
 		if system := exact[c.Words.System]; system != "" && c.System == "" {
@@ -69,7 +69,7 @@ func Prepare(cells []*index.Cell, jobs int) error {
 func checkSimulable(f *matrix.File, cells []*matrix.Cell) error {
 	seen := map[*plan.Plan]bool{} // repeats share their plan
 	for _, c := range cells {
-		if seen[c.Plan()] {
+		if c.Plan() == nil || seen[c.Plan()] {
 			continue
 		}
 		seen[c.Plan()] = true

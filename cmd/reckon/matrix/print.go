@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
@@ -108,6 +109,7 @@ func retriesToRepeat(x *index.Index) (retries int) {
 func List(seed uint64, cells []*matrix.Cell, all int, shard matrix.Shard, jobs int) {
 	w := screen.Table(os.Stdout, "order", "cell", "seed", "takes about", "expected")
 	var total time.Duration
+	cells = slices.DeleteFunc(slices.Clone(cells), func(c *matrix.Cell) bool { return c.NotRun != "" })
 	for _, c := range drilldir.RunOrder(&index.Index{Cells: index.Cells(cells)}) {
 		total += c.Estimate()
 		expected := ""

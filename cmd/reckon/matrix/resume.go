@@ -65,7 +65,7 @@ func (m *matrixCall) resumeMatrix(args []string) error {
 			return err
 		}
 	} else if f != nil {
-		printRevision(len(dir.Index.Cells)-dir.Index.Unfinished, dir.Index.Unfinished, 0)
+		printRevision(countFinished(dir.Index.Cells), dir.Index.Unfinished, 0)
 	}
 	return m.continueMatrix(dir)
 }
@@ -99,17 +99,20 @@ func (m *matrixCall) continueMatrix(dir *campaign.Dir) error {
 		return err
 	}
 	x.Baseline = cmp.Or(m.request, x.Baseline)
+	if err := checkGate(x.Baseline, x.Cells); err != nil {
+		return err
+	}
 	if m.dryRun {
 		var left []*matrix.Cell
 		for _, c := range x.Cells {
-			if c.State != index.Finished {
+			if c.Pending() {
 				left = append(left, c.Cell)
 			}
 		}
 		for _, n := range x.Notes {
 			fmt.Fprintln(os.Stderr, "note:", history.Printable(n))
 		}
-		fmt.Printf("%d of %d cells are finished\n", len(x.Cells)-len(left), len(x.Cells))
+		fmt.Printf("%d of %d cells are finished\n", countFinished(x.Cells), len(x.Cells))
 		List(x.Seed, left, x.All, x.Shard, m.Jobs)
 		return nil
 	}
@@ -120,6 +123,15 @@ func (m *matrixCall) continueMatrix(dir *campaign.Dir) error {
 	}
 	x.SafeCells = x.SafeCells || m.safeCells
 	return Run(dir, m.Options, m.runner)
+}
+
+func countFinished(cells []*index.Cell) (n int) {
+	for _, c := range cells {
+		if c.State == index.Finished {
+			n++
+		}
+	}
+	return n
 }
 
 func printRevision(kept, added, setAside int) {
@@ -135,7 +147,7 @@ func (m *matrixCall) revise(dir *campaign.Dir, f *matrix.File) error {
 	}
 	cells, err := planCells(f)
 	if err == nil {
-		err = m.earlier.checkSlices(cells)
+		err = cmp.Or(m.earlier.checkSlices(cells), checkGate(cmp.Or(m.request, dir.Index.Baseline), index.Cells(cells)))
 	}
 	if err != nil {
 		return err
@@ -144,11 +156,12 @@ func (m *matrixCall) revise(dir *campaign.Dir, f *matrix.File) error {
 	if err != nil {
 		return err
 	}
-	added := slices.DeleteFunc(slices.Clone(r.Index.Cells), func(c *index.Cell) bool {
+	runnable := slices.DeleteFunc(slices.Clone(r.Index.Cells), func(c *index.Cell) bool { return c.NotRun != "" })
+	added := slices.DeleteFunc(slices.Clone(runnable), func(c *index.Cell) bool {
 		hasCrashed := c.State == index.Finished && c.Outcome != nil && c.Outcome.Metrics == nil
 		return r.Kept[c] != "" || hasCrashed
 	})
-	printRevision(len(r.Index.Cells)-len(added), len(added), r.SetAside)
+	printRevision(len(runnable)-len(added), len(added), r.SetAside)
 	for _, w := range slices.Concat(r.Warnings, thresholdWarnings(cells)) {
 		fmt.Fprintln(os.Stderr, "warning:", history.Printable(w))
 	}

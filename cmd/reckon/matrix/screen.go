@@ -23,10 +23,11 @@ import (
 // A Screen shows the progress of a matrix: a line for each finished cell and below these, on a
 // terminal, a table of the running cells and the totals, which is kept up to date.
 type Screen struct {
-	out  io.Writer
-	live bool
-	dir  *campaign.Dir
-	jobs int
+	out   io.Writer
+	live  bool
+	dir   *campaign.Dir
+	jobs  int
+	total int // cells, without those that are not run
 
 	mu         sync.Mutex
 	running    []*runningCell
@@ -47,18 +48,20 @@ type runningCell struct {
 // NewScreen returns a screen on out for the matrix in dir. jobs is the number of cells that run at a time.
 func NewScreen(out io.Writer, dir *campaign.Dir, jobs int) *Screen {
 	s := &Screen{out: out, live: screen.Columns(out) > 0, dir: dir, jobs: jobs, ended: map[string]results.Status{}}
-	s.counts = map[results.Status]int{}
+	s.counts, s.total = map[results.Status]int{}, len(dir.Index.Cells)
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	for _, c := range dir.Index.Cells {
 		if c.State == index.Finished {
 			s.markEnded(c)
-		} else {
+		} else if c.Pending() {
 			s.left += c.Estimate()
+		} else {
+			s.total--
 		}
 	}
 	fmt.Fprintf(out, "%s\n", dir)
 	fmt.Fprintf(out, "seed %d  %s, %d finished  about %v to go\n",
-		dir.Index.Seed, cellCount(len(dir.Index.Cells)), len(s.ended), roundEstimate(s.left/time.Duration(jobs)))
+		dir.Index.Seed, cellCount(s.total), len(s.ended), roundEstimate(s.left/time.Duration(jobs)))
 	if s.live {
 		go s.redraw()
 	}
@@ -106,7 +109,7 @@ func (s *Screen) Turn(c *index.Cell) {
 	if c.State == index.Finished {
 		s.markEnded(c)
 	}
-	total := strconv.Itoa(len(s.dir.Index.Cells))
+	total := strconv.Itoa(s.total)
 	screen.Line(s.out, fmt.Sprintf("%*d/%s  ", len(total), len(s.ended), total), s.cellLine(c))
 	s.drawTable()
 }
@@ -176,7 +179,7 @@ func (s *Screen) totalsLine() string {
 	for _, u := range s.running {
 		left += max(0, u.cell.Estimate()-time.Since(u.began))
 	}
-	parts := []string{fmt.Sprintf("%d of %d cells", len(s.ended), len(s.dir.Index.Cells))}
+	parts := []string{fmt.Sprintf("%d of %d cells", len(s.ended), s.total)}
 	for _, v := range []results.Status{results.StatusValid, results.StatusInvalid, results.StatusHarness, results.StatusUnknown} {
 		if n := s.counts[v]; n > 0 {
 			parts = append(parts, fmt.Sprintf("%d %s", n, v.Word()))

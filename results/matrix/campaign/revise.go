@@ -202,7 +202,7 @@ func (r *Revision) usable(former []*formerCell) map[string][]*formerCell {
 				changed[name]++
 			}
 		}
-		if key := configuration(c.asWritten); c.seed == r.Index.Seed && len(names) == 0 {
+		if key := configuration(c.asWritten); key != "" && c.seed == r.Index.Seed && len(names) == 0 {
 			all[key] = append(all[key], c)
 		}
 	}
@@ -282,6 +282,7 @@ func (r *Revision) inherit(c *index.Cell, from *formerCell) {
 	if from.run == nil {
 		return
 	}
+	c.FirstLeader = from.FirstLeader
 	r.Kept[c] = r.dir.Path(from.dir, index.CellsDir, from.Name)
 	if then, now := from.run.Versions["reckon"], provenance.Versions()["reckon"]; then != now {
 		warning := fmt.Sprintf("it keeps runs of reckon %s, and this is reckon %s", then, now)

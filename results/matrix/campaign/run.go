@@ -98,7 +98,7 @@ type session struct {
 func (r *session) plans(yield func(*index.Cell, series.Plan) bool) {
 	first := true
 	for _, c := range drilldir.RunOrder(r.Index) {
-		if c.State == index.Finished {
+		if !c.Pending() {
 			continue
 		}
 		if r.Within > 0 && !first && time.Since(r.began)+c.Estimate() > r.Within {

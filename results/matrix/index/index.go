@@ -25,6 +25,7 @@ const (
 	Waiting     State = "waiting"     // not run yet
 	Interrupted State = "interrupted" // begun and interrupted; its record is kept, and resuming runs it again
 	Finished    State = "finished"
+	NotRun      State = "not run" // and never will be: see matrix.Cell.NotRun
 )
 
 // A Cell is a cell of a matrix file with what came of it.
@@ -46,6 +47,9 @@ func Cells(planned []*matrix.Cell) []*Cell {
 	}
 	return all
 }
+
+// Pending reports whether the cell is still to be run.
+func (c *Cell) Pending() bool { return c.State != Finished && c.NotRun == "" }
 
 // Verdict returns the cell's verdict; unknown where it is not finished.
 func (c *Cell) Verdict() results.Status {
@@ -210,15 +214,19 @@ func Statuses() []results.Status {
 }
 
 // Settle sets counts, verdict and reason from the cells: the verdict is their worst. A cell that
-// was not run is unknown. A shard without cells is valid.
+// is still to be run is unknown. A shard without cells is valid.
 func (x *Index) Settle() {
 	x.Counts, x.Unfinished, x.Missed, x.Verdict = map[results.Status]int{}, 0, 0, results.StatusValid
 	undecided := 0
 	for _, c := range x.Cells {
-		if c.State != Finished {
-			x.Unfinished++
-		} else {
+		switch {
+		case c.State == Finished:
 			x.Counts[c.Verdict()]++
+		case c.Pending():
+			x.Unfinished++
+		default:
+			c.State = NotRun
+			continue
 		}
 		if c.Missed() {
 			x.Missed++
@@ -285,7 +293,9 @@ func (x *Index) Worst() results.Status {
 		worst = worst.Worst(results.StatusHarness)
 	}
 	for _, c := range x.Cells {
-		worst = worst.Worst(c.Worst())
+		if c.State != NotRun {
+			worst = worst.Worst(c.Worst())
+		}
 	}
 	return worst
 }

@@ -46,6 +46,10 @@ func newTestCase(c *index.Cell, dims []matrix.Dimension) junit.Case {
 		Class: "reckon." + strings.Join([]string{c.Words.System, c.Words.Topology, c.Words.Workload}, "."),
 		Name:  c.Title(dims), Took: "0",
 	}
+	if c.State == index.NotRun {
+		t.Skipped = &junit.Trouble{Message: "not run: " + c.NotRun, Text: history.Printable(c.Refusal)}
+		return t
+	}
 	o := c.Outcome
 	if c.State != index.Finished || o == nil {
 		t.Error = &junit.Trouble{Message: "not finished: " + string(c.State), Type: string(results.StatusUnknown)}

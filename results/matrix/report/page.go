@@ -223,6 +223,8 @@ func newLine(c *index.Cell, dims []matrix.Dimension) line {
 		if c.State == index.Interrupted {
 			l.Word = "interrupted"
 			l.Link = index.CellsDir + "/" + c.Name + "/"
+		} else if c.State == index.NotRun {
+			l.Word, l.Why = string(c.State), c.NotRun+": "+c.Refusal
 		}
 		return l
 	}

@@ -1,0 +1,114 @@
+package matrix
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+)
+
+const wanHead = "system: etcd\ntopology: wan\nworkload: uniform\nfault: none\n"
+
+func planText(t *testing.T, text string) (*File, []*Cell, error) {
+	t.Helper()
+	f, err := Parse("m.yaml", []byte(text))
+	if err != nil {
+		return nil, nil, err
+	}
+	cells, err := f.Cells()
+	must(t, err)
+	return f, cells, f.Plan(cells)
+}
+
+func firstLeaders(cells []*Cell) string {
+	var all []string
+	for _, c := range cells {
+		all = append(all, c.FirstLeader)
+	}
+	return strings.Join(all, ",")
+}
+
+func TestRepeatsTakeTheLeadersInTurn(t *testing.T) {
+	const farFirst = `flags: {wan-regions: "b,a,a", failure-timeout: 300ms, link-latency: `
+	for text, want := range map[string]string{
+		"flags: {rate: [1, 2]}\nrepeats: 4":                  "n1,n2,n3,n1,n1,n2,n3,n1",
+		"flags: {rate: [1, 2]}\nrepeats: 2\nseed: 3":         "n3,n1,n3,n1",
+		"flags: {number-nodes: [3, 5]}\nrepeats: 2\nseed: 3": "n3,n1,n3,n4",
+		"flags: {leader: [n1, n2]}":                          ",",
+		"include: [{system: gossip}]":                        "n1,",
+		farFirst + "[10ms, 160ms]}\nrepeats: 3":              "n2,n3,n2,n2,n3,n2",
+	} {
+		_, cells, err := planText(t, wanHead+text)
+		if got := firstLeaders(cells); err != nil || got != want {
+			t.Errorf("%s: got %s (%v), want %s", text, got, err, want)
+		}
+		for _, c := range cells {
+			if has := slices.Contains(c.Arguments(), "--prefer-leader="+c.FirstLeader); has != (c.FirstLeader != "") {
+				t.Errorf("%s: got the arguments %v for the leader %q", text, c.Arguments(), c.FirstLeader)
+			}
+		}
+	}
+}
+
+func TestABegunMatrixKeepsItsLeaders(t *testing.T) {
+	for _, tc := range []struct {
+		name      string
+		basis     *Basis
+		simulated bool
+		stored    string // the leader of the first cell
+		want      string
+	}{
+		{"without a basis", nil, false, "", ","},
+		{"of an earlier release", &Basis{}, false, "", ","},
+		{"simulated by an earlier release", &Basis{}, true, "", "any,any"},
+		{"with a run that a revision kept", &Basis{RotatesLeaders: true}, false, "n3", "n3,n2"},
+	} {
+		f := mustParse(t, wanHead+"repeats: 2")
+		f.Simulated = tc.simulated
+		stored, err := f.Cells()
+		must(t, err)
+		stored[0].FirstLeader = tc.stored
+		cells, err := f.Restore(tc.basis, stored, len(stored))
+		must(t, err)
+		must(t, f.Plan(cells))
+		if got := firstLeaders(cells); got != tc.want {
+			t.Errorf("%s: got %s, want %s", tc.name, got, tc.want)
+		}
+	}
+}
+
+func TestOnlySlowLinksLeaveACellOut(t *testing.T) {
+	const (
+		sweep   = "flags: {link-latency: [10ms, 600ms]}\n"
+		leader  = `["" "links too slow for a leader"]`
+		clients = `["" "links too slow for reckon's clients"]`
+		refused = "no leader could remain leader"
+	)
+	for text, want := range map[string]string{
+		sweep: leader,
+		sweep + "thresholds: [{where: {link-latency: 10ms}, limits: [p99 < 1s]}]": leader,
+		`flags: {wan-regions: "b,a,a", failure-timeout: 30ms, leader: [n2, n1]}`:  leader,
+		"flags: {link-latency: [10ms, 600ms], failure-timeout: 5s}":               clients,
+		"flags: {link-latency: [10ms, 200ms], op-timeout: 300ms}":                 clients,
+		sweep + "thresholds: [p99 < 1s]":                                          refused,
+		sweep + "expect: {invalid: [{link-latency: 600ms}]}":                      refused,
+		"flags: {link-latency: [500ms, 600ms]}":                                   refused,
+		sweep + "include: [{flags: {link-latency: 1ms, duration: 1ms}}]":          "must be at least 1s",
+		"flags: {prefer-leader: n1}":                                              `unknown key "prefer-leader"`,
+	} {
+		f, cells, err := planText(t, wanHead+text)
+		var reasons []string
+		for _, c := range cells {
+			reasons = append(reasons, c.NotRun)
+		}
+		got := fmt.Sprintf("%q", reasons)
+		if err != nil {
+			got = err.Error()
+		} else if notes := strings.Join(f.Notes(), "\n"); !strings.Contains(notes, "not run: ") {
+			t.Errorf("%s: got the notes %q, want one on the cell", text, notes)
+		}
+		if !strings.Contains(got, want) {
+			t.Errorf("%s: got %s, want %s", text, got, want)
+		}
+	}
+}
