@@ -65,6 +65,9 @@ func printPlan(cmd *cobra.Command, p *plan.Plan, _ localFlags) error {
 		choice := autoLinks(found, p.Links.Perfect(), p.Options.HostRate > 0)
 		fmt.Fprintln(cmd.ErrOrStderr(), "--links auto takes", choice)
 	}
+	if err := launch.CheckCongestionControl(p); err != nil { // the machine of the run may have it
+		screen.Line(cmd.ErrOrStderr(), "warning: ", err.Error())
+	}
 	printTimeline(out, p)
 
 	task := fmt.Sprintf("trying %d faults on a model of %d hosts", len(p.Strikes), len(p.Hosts))

@@ -70,7 +70,8 @@ func (o *Options) Bind(fs *pflag.FlagSet) {
 	link.RateVar(fs, &o.HostRate, "host-rate",
 		"bandwidth of each host's network card, such as 100mbit: all that the host sends shares one queue "+
 			"(default: no limit)")
-	fs.StringVar(&o.CongestionControl, congestion.Flag, congestion.Default,
+	o.CongestionControl = congestion.Default
+	fs.Var((*congestion.Value)(&o.CongestionControl), congestion.Flag,
 		"the TCP congestion control of every host: any that the kernel has, such as reno or bbr, or host for this "+
 			"machine's default")
 	flags.ChoiceVar(fs, &o.Balance, "balance", "balanced", balanceModes,
