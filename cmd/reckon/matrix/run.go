@@ -10,13 +10,16 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/machine/batch"
+	"github.com/reckon-bench/reckon/internal/plotspec"
 	"github.com/reckon-bench/reckon/internal/result/drilldir"
 	"github.com/reckon-bench/reckon/internal/result/matrixtable"
 	"github.com/reckon-bench/reckon/internal/result/userdata"
+	"github.com/reckon-bench/reckon/reckon/heap"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/compare"
 	"github.com/reckon-bench/reckon/results/compare/plots"
+	"github.com/reckon-bench/reckon/results/judge"
 	"github.com/reckon-bench/reckon/results/matrix/campaign"
 	"github.com/reckon-bench/reckon/results/matrix/index"
 	"github.com/reckon-bench/reckon/results/series"
@@ -64,11 +67,11 @@ func drawFigures(dir *campaign.Dir) []string {
 	if len(dir.File().Figures()) == 0 && drilldir.IsDrill(dir.Index) { // they would show reckon's own light load
 		return nil
 	}
-	side, err := compare.Load([]string{dir.Path(index.CellsDir)})
+	listed := dir.File().Figures()
+	side, err := compare.LoadLean([]string{dir.Path(index.CellsDir)}, plotspec.SliceLabels(listed...))
 	if err != nil {
 		return nil
 	}
-	listed := dir.File().Figures()
 	specs := listed
 	if len(listed) == 0 {
 		specs = plots.Defaults(side.Runs)
@@ -114,6 +117,7 @@ func Run(dir *campaign.Dir, o campaign.Options, runner Runner) error {
 			return exit.Harness(err)
 		}
 	}
+	heap.Pace(judge.Garbage) // otherwise a large index would take twice its size
 	ctx, stop := series.Interruptible()
 	defer stop()
 	watch := NewScreen(os.Stderr, dir, o.Jobs)
