@@ -36,10 +36,11 @@ func TestTroubles(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	const ifAborted = -1 // once if ext4 has aborted its journal, which is the kernel's choice
 	for _, c := range []struct {
 		t    disk.Trouble
 		seen string
-		ends int // how often the process must be ended
+		ends int // how often the process must be ended, or ifAborted
 	}{
 		{disk.Trouble{Kind: disk.Slow, Delay: 60 * time.Millisecond, Spread: time.Millisecond}, "has not returned after 60ms", 0},
 		{disk.Trouble{Kind: disk.Slow, Times: "1ms-1ms:1,60ms-60ms:2"}, "has not returned after 60ms", 0},
@@ -50,8 +51,8 @@ func TestTroubles(t *testing.T) {
 		{disk.Trouble{Kind: disk.BadSector}, "0.wal cannot be read", 2},
 		{disk.Trouble{Kind: disk.Rot}, "of 0.wal is", 2},
 		{disk.Trouble{Kind: disk.Failing, On: disk.Reads, Share: 0.5}, "input/output error", 0},
-		{disk.Trouble{Kind: disk.Failing, On: disk.Flushes, Share: 1}, "input/output error", 1},
-		{disk.Trouble{Kind: disk.Failing, On: disk.All, Share: 0.2}, "error", 1},
+		{disk.Trouble{Kind: disk.Failing, On: disk.Flushes, Share: 1}, "input/output error", ifAborted},
+		{disk.Trouble{Kind: disk.Failing, On: disk.All, Share: 0.2}, "error", ifAborted},
 	} {
 		ended := 0
 		stop := func() error { ended++; return nil }
@@ -60,12 +61,15 @@ func TestTroubles(t *testing.T) {
 			t.Fatalf("%v: %q, %v", c.t, seen, err)
 		}
 		over, err := end()
-		if err != nil || ended != c.ends && c.t.Kind != disk.Failing { // whether the file system gives up is the kernel's choice
+		if err != nil || (ended != c.ends && (c.ends != ifAborted || ended > 1)) {
 			t.Fatalf("%v: is over: %q, %v; the process was ended %d times", c.t, over, err, ended)
 		}
 		t.Logf("%v: %s; over: %s", c.t, seen, over)
 		if after, err := os.ReadFile(log); err != nil || !bytes.Equal(before, after) {
 			t.Fatalf("%v: the log has changed: %v", c.t, err)
+		}
+		if err := errors.Join(v.probeWrite(), v.flushed.commitJournal()); err != nil {
+			t.Fatalf("%v: the process was ended %d times, and the file system is still aborted: %v", c.t, ended, err)
 		}
 	}
 }
