@@ -7,6 +7,7 @@ package index
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -198,6 +199,16 @@ type Check struct {
 	Name    string `json:"name"`
 	Verdict string `json:"verdict"`
 	Detail  string `json:"detail"`
+	// NotGuaranteed reports that the system does not give the guarantee, so the check does not decide the verdict.
+	NotGuaranteed bool `json:"not_guaranteed,omitempty"`
+}
+
+// UnmarshalJSON reads a check. Old indexes have NotGuaranteed only in the text of Detail.
+func (c *Check) UnmarshalJSON(b []byte) error {
+	type plain Check
+	err := json.Unmarshal(b, (*plain)(c))
+	c.NotGuaranteed = c.NotGuaranteed || strings.HasPrefix(c.Detail, "(not guaranteed by this system) ")
+	return err
 }
 
 // An Attempt is an earlier, inconclusive run of the cell.

@@ -27,7 +27,7 @@ func Judge(c *Cell, s results.Summary) *Outcome {
 	}
 	o.Uncounted = s.Interrupted || len(s.Harness) > 0
 	for _, r := range s.Checks {
-		o.Checks = append(o.Checks, Check{r.Name, r.Verdict.String(), r.Explanation()})
+		o.Checks = append(o.Checks, Check{r.Name, r.Verdict.String(), r.Explanation(), r.NotGuaranteed})
 	}
 	election := c.ElectionTimeout()
 	if s.Setup != nil && s.Setup.ElectionTimeout > 0 { // an input may have changed since the run
@@ -109,7 +109,7 @@ func (o *Outcome) Cause() string {
 		if c.Name == ThresholdCheck && o.Verdict == results.StatusHarness { // it only repeats the verdict
 			continue
 		}
-		if c.Verdict == check.Valid.String() || c.Detail == "" || strings.HasPrefix(c.Detail, check.Control) {
+		if c.Verdict == check.Valid.String() || c.Detail == "" || c.NotGuaranteed {
 			continue
 		}
 		if found := strings.Join(strings.Fields(Shorten(c.Detail)), " "); !strings.Contains(o.Reason, found) {

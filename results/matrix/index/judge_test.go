@@ -1,0 +1,47 @@
+package index
+
+import (
+	"encoding/json"
+	"runtime"
+	"strings"
+	"testing"
+	"weak"
+
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// A matrix holds the outcomes of up to 100,000 cells.
+func TestOutcomeKeepsNoSummaryAlive(t *testing.T) {
+	s := parted()
+	s.Slices, s.Checks = make([]results.Slice, 1), []check.Result{{Name: "recovers"}}
+	slice, result := weak.Make(&s.Slices[0]), weak.Make(&s.Checks[0])
+	o := Judge(planned(t, "", false), s)
+	s = results.Summary{}
+	runtime.GC()
+	if slice.Value() != nil || result.Value() != nil {
+		t.Errorf("got slices %v and checks %v in memory, want neither", slice.Value() != nil, result.Value() != nil)
+	}
+	runtime.KeepAlive(o)
+}
+
+func TestCauseIsNoCheckWithoutAGuarantee(t *testing.T) {
+	s := ran(results.StatusInvalid, 1, nil)
+	s.Checks = []check.Result{
+		{Name: "linearizable", Verdict: check.Invalid, Detail: "a stale read", NotGuaranteed: true},
+		{Name: "durable", Verdict: check.Invalid, Detail: "a lost write"},
+	}
+	written, err := json.Marshal(Judge(planned(t, "", false), s))
+	must(t, err)
+	for name, text := range map[string]string{
+		"as written":   string(written),
+		"an old index": strings.Replace(string(written), `,"not_guaranteed":true`, "", 1),
+		"other words":  strings.Replace(string(written), check.Control, "", 1),
+	} {
+		var o Outcome
+		must(t, json.Unmarshal([]byte(text), &o))
+		if got := o.Cause(); !strings.HasSuffix(got, "a lost write") {
+			t.Errorf("%s: got %q, want the lost write", name, got)
+		}
+	}
+}
