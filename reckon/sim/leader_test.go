@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon/sim/internal/scenario"
+	"github.com/reckon-bench/reckon/reckon/sim"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -54,6 +56,68 @@ func TestWritesTakeTheRoundTripsOfTheChosenLeader(t *testing.T) {
 					t.Errorf("--leader %s, seed %d: median of %s: got %v, want %v", region, seed+1, client, got, want)
 				}
 			}
+		}
+	}
+}
+
+// firstLeads returns the last change of leader before the load.
+func firstLeads(s *sim.Simulation) (leads history.Event) {
+	start, _ := s.History.PhaseStart("load")
+	for _, e := range s.History.Events {
+		if e.Kind == history.Leads && e.At <= start {
+			leads = e
+		}
+	}
+	return leads
+}
+
+// On slow links, the plan's leader sometimes loses the first election, and needs a transfer. Either way, the first
+// failover is the one that leaves term 2.
+func TestATermConditionDoesNotCountThePlacingOfTheLeader(t *testing.T) {
+	t.Parallel()
+	const firstTerm = 2
+	transfers := map[string]int{}
+	for _, latency := range []string{"1ms", "150ms"} {
+		for seed := range 12 {
+			p := planOf(t, "etcd simple uniform timeline", plan.Flags{
+				"faults": {"leader at=1s for=4s; slow-link at=0s for=100ms when=term>2 within=5s"}, "duration": {"6s"},
+				"link-latency": {latency}, "failure-timeout": {"500ms"}, "rate": {"2"}, "max-key": {"1"},
+				"seed": {fmt.Sprint(seed + 1)},
+			})
+			s, err := carry(t, p)
+			if err != nil {
+				t.Fatal(err)
+			}
+			leads := firstLeads(s)
+			if leads.Subject != p.FirstLeader {
+				t.Errorf("%s, seed %d: got the leader %s, want %s", latency, seed+1, leads.Subject, p.FirstLeader)
+			}
+			if leads.Term() > firstTerm {
+				transfers[latency]++
+			}
+			i := slices.IndexFunc(s.History.Events, func(e history.Event) bool { return e.Kind == history.Struck })
+			if got := s.History.Events[i].Subject; got != "leader" {
+				t.Errorf("%s, seed %d: got %s as the first fault, want leader", latency, seed+1, got)
+			}
+		}
+	}
+	if transfers["1ms"] > 0 || transfers["150ms"] == 0 {
+		t.Errorf("got the transfers %v, want none on fast links, and some on slow ones", transfers)
+	}
+}
+
+func TestTheScenarioOfARunHasItsFirstLeader(t *testing.T) {
+	t.Parallel()
+	for _, leader := range []string{"n1", "n2", "n3"} {
+		s := scenarioOf(t, "etcd simple uniform none", plan.Flags{"leader": {leader}, "duration": {"1s"}, "rate": {"2"}})
+		s.Timeline = []scenario.Entry{{Want: leader + " leads"}}
+		w, err := s.World()
+		if err == nil {
+			err = s.Play(w)
+			w.Close()
+		}
+		if err != nil {
+			t.Errorf("--leader %s: %v", leader, err)
 		}
 	}
 }

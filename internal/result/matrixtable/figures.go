@@ -27,6 +27,8 @@ func FigureCells(x *index.Index, dir string) (all []plotspec.Cell) {
 		}
 		if c.State == index.Finished {
 			cell.Why = "inconclusive"
+		} else if c.NotRun != "" {
+			cell.Why += ": " + c.NotRun
 		}
 		for _, name := range slices.Concat(matrix.Kinds(), slices.Collect(maps.Keys(c.Flags))) {
 			cell.Values[name], _ = c.Value(name)
