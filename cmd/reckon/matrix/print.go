@@ -45,7 +45,9 @@ func Print(out io.Writer, dir *campaign.Dir) error {
 	fmt.Fprintf(out, "\nreport: %s\n", screen.ReportPath(dir.Report()))
 	if len(dir.File().Figures()) > 0 {
 		for _, name := range x.Figures {
-			fmt.Fprintf(out, "figure: %s\n", dir.Path(name))
+			if !slices.Contains(x.Hidden, name) {
+				fmt.Fprintf(out, "figure: %s\n", dir.Path(name))
+			}
 		}
 	}
 	return exit.Of(status)

@@ -80,6 +80,8 @@ func TestNoRunVanishes(t *testing.T) {
 		{"no place on x", "fault-loss", "", "", "p99", []string{low, high, "none"}, "f: 3 1 2"},
 		{"no phase", "fault", "", "", "p99 during", []string{"pause", "none"}, "f: 2 10" + whole},
 		{"no value", "fault", "", "", "ttr", []string{"pause", "none", "none"}, "f: 100 Left out: 2 runs of none (no ttr)."},
+		{"no value beside a sweep", "fault-loss", "system", "", "ttr", []string{low, high, "none system=b"},
+			"f-lossy: 100 200 Left out: 1 run of b none (no ttr)."},
 		{"no colour", "fault", "fault-loss", "", "p99", []string{low, high, "none"}, "f: 1 2 3"},
 		{"no column", "fault", "", "fault-loss", "p99", []string{low, high, "none"}, "f: 1 2 3"},
 		{"another fault", "fault-loss", "system", "", "p99", []string{low, high + " system=b", "pause", "none"},

@@ -1,7 +1,6 @@
 package plots
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -96,7 +95,9 @@ func (s *sheet) omissions() (all []omission) {
 		lacksValue := func(r compare.Run) bool { _, ok := r.Values[m.Name]; return !ok }
 		hasTooFew := func(r compare.Run) bool { return r.Few[m.Name] > 0 }
 		add("too few operations for "+m.Called(), s.namesOf(hasTooFew))
-		add("no "+m.Called(), s.namesOf(func(r compare.Run) bool { return lacksValue(r) && !hasTooFew(r) }))
+		if len(measuredValues(s.group.runs, m)) > 0 { // otherwise the figure does not show the measure
+			add("no "+m.Called(), s.namesOf(func(r compare.Run) bool { return lacksValue(r) && !hasTooFew(r) }))
+		}
 	}
 	return all
 }
@@ -113,7 +114,11 @@ func (s *sheet) namesOf(selected func(compare.Run) bool) (names []string) {
 				parts = append(parts, s.seriesLabel(axis, value))
 			}
 		}
-		names = append(names, cmp.Or(strings.Join(parts, ", "), r.Axes["fault"]))
+		isFaultNamed := s.isUsed("fault") || s.isUsed(plotspec.NameAxis) || s.varying["fault"] == nil
+		if parts == nil || !isFaultNamed {
+			parts = append(parts, r.Axes["fault"])
+		}
+		names = append(names, strings.Join(parts, " "))
 	}
 	return names
 }

@@ -219,7 +219,10 @@ func (s *sheet) medianLine(column *group, series string, m measure.Measure) (lin
 		}
 		line.points = append(line.points, pt)
 		if omits && m.OmitsUnanswered {
-			line.omits = append(line.omits, canvas.Span{From: from, To: from + width})
+			if n := len(line.omits); n == 0 || line.omits[n-1].To < from-width/2 { // a new strip begins
+				line.omits = append(line.omits, canvas.Span{From: from})
+			}
+			line.omits[len(line.omits)-1].To = from + width
 		}
 		head := []string{"from_s", "to_s", "measure", "unit", "n", "median"}
 		row := []string{decimal(from), decimal(from + width), m.Name, m.Unit, strconv.Itoa(len(values)), decimal(pt.Y)}

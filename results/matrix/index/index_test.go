@@ -2,6 +2,7 @@ package index
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/reckon-bench/reckon/results"
@@ -249,6 +250,19 @@ func TestMedianCountsThoseThatDidNotRecover(t *testing.T) {
 		}
 		if got := g.Show(Recovery); got != c.want {
 			t.Errorf("%v: %q, want %q", c.ttr, got, c.want)
+		}
+	}
+}
+
+func TestReasonNamesTheRegression(t *testing.T) {
+	x := &Index{Baseline: &Baseline{Regressions: 1, Changes: []Change{
+		{Measure: "p50", State: ChangeWorse, Regression: true},
+		{Measure: "p99", State: ChangeWorse, Advisory: true},
+	}}}
+	x.Settle()
+	for _, got := range []string{x.Reason, x.Baseline.Headline()} {
+		if want := " Worse: p50. Worse, but not gated: p99."; !strings.HasSuffix(got, want) {
+			t.Errorf("got %q, want it to end with %q", got, want)
 		}
 	}
 }

@@ -128,7 +128,7 @@ func pageWith(x *index.Index, t *matrixtable.Table) ([]byte, error) {
 	s.Unlisted = len(unlisted)
 	if n := len(x.Cells); n > 0 && n <= maxListed {
 		ps := panels(x, t.Groups)
-		s.Rows, s.Walls = rowDimension(x.Dimensions), walls(ps, x.Dimensions)
+		s.Rows, s.Walls = rowDimension(x, t.Groups), walls(ps, x.Dimensions)
 		s.Figures, s.Runs = figures(ps, t, x.Dimensions), newLines(x.Cells, x.Dimensions)
 	}
 	var b bytes.Buffer

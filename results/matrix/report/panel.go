@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"html/template"
 	"math"
 	"slices"
@@ -26,11 +27,19 @@ type panelRow struct {
 	group *index.Group
 }
 
+// byName is the row dimension of a single panel that has all configurations.
+const byName = "configuration"
+
 // rowDimension returns the dimension whose values are the rows of a panel: the one with the most
-// values, and among equals the fault, which is what most people compare.
-func rowDimension(dims []matrix.Dimension) string {
+// values, and among equals the fault, which is what most people compare. It is byName if at least half
+// of the configurations have names.
+func rowDimension(x *index.Index, groups []*index.Group) string {
+	unnamed := slices.DeleteFunc(slices.Clone(groups), func(g *index.Group) bool { return g.Cells[0].Label != "" })
+	if 2*len(unnamed) <= len(groups) {
+		return byName
+	}
 	row, most := "fault", 1
-	for _, d := range dims {
+	for _, d := range x.Dimensions {
 		if n := len(d.Values); n > most || n == most && d.Name == "fault" {
 			row, most = d.Name, n
 		}
@@ -41,7 +50,7 @@ func rowDimension(dims []matrix.Dimension) string {
 // panels returns the groups arranged in panels.
 func panels(x *index.Index, groups []*index.Group) (all []*panel) {
 	by := map[string]*panel{}
-	row := rowDimension(x.Dimensions)
+	row := rowDimension(x, groups)
 	for _, g := range groups {
 		c := g.Cells[0]
 		var title []string
@@ -50,16 +59,19 @@ func panels(x *index.Index, groups []*index.Group) (all []*panel) {
 				title = append(title, l)
 			}
 		}
+		label, _ := c.Value(row)
+		if row == byName {
+			label, title = cmp.Or(c.Label, strings.Join(title, " ")), nil
+		}
 		name := strings.Join(title, " ")
 		p := by[name]
 		if p == nil {
 			p = &panel{Title: title}
 			by[name], all = p, append(all, p)
 		}
-		label, _ := c.Value(row)
 		p.rows = append(p.rows, panelRow{label, g})
 	}
-	if len(all) == 1 && len(all[0].Title) == 0 {
+	if len(all) == 1 && len(all[0].Title) == 0 && row != byName {
 		all[0].Title = slices.DeleteFunc(x.Cells[0].Words.List(), func(w string) bool { return w == all[0].rows[0].label })
 	}
 	return all

@@ -231,3 +231,17 @@ func TestStatusOfCells(t *testing.T) {
 		}
 	}
 }
+
+func TestNamedCellsShareOnePanel(t *testing.T) {
+	cells := []*matrix.Cell{{}, {Label: "short"}, {Label: "long"}}
+	cells[0].Words.Fault, cells[1].Words.Fault, cells[2].Words.Fault = "none", "pause", "isolate"
+	cells[2].Flags = map[string][]string{"fault-for": {"9s"}}
+	x := &index.Index{Cells: index.Cells(cells), Dimensions: matrix.Dimensions(cells)}
+	var got []string
+	for _, r := range panels(x, x.Groups())[0].rows {
+		got = append(got, r.label)
+	}
+	if want := []string{"none", "short", "long"}; !slices.Equal(got, want) {
+		t.Errorf("the first panel has the rows %q, want %q", got, want)
+	}
+}
