@@ -113,7 +113,7 @@ func (v *matrixValue) String() string {
 }
 
 func (v *matrixValue) Set(s string) error {
-	// A file wins over a cloud of its name, because those names came later.
+	// A file wins over a cloud of its name, so that commands which name one keep their meaning.
 	info, err := os.Stat(s)
 	isFile := err == nil && !info.IsDir()
 	if name := strings.ToLower(s); s == publicCloud || (builtInCSV(name) != nil && !isFile) {

@@ -31,6 +31,7 @@ func TestNothingOfferedIsNotAvailable(t *testing.T) {
 	if got := matrixtable.New(x, nil, "").Headings(); len(got) > 0 {
 		t.Errorf("the table has the columns %q", got)
 	}
+	//lint:ignore SA1019 released names keep working
 	if s := x.Groups()[0].Show(index.Outage); s != "" {
 		t.Errorf("the configuration says %q", s)
 	}
