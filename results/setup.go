@@ -28,6 +28,17 @@ type Setup struct {
 	LossOrRateLimit bool `json:"loss_or_rate_limit,omitempty"`
 	// LeaderRegion is where the leader was when the load began. It is absent without regions or a leader.
 	LeaderRegion string `json:"leader_region,omitempty"`
+	// FirstLeader is the node that led when the load began. It is absent without a leader.
+	FirstLeader string `json:"first_leader,omitempty"`
+	// Regions has the region of each host. It is absent if the topology has none.
+	Regions *map[string]string `json:"regions,omitempty"`
+	// NodesDiffer is true if it matters which node leads, as with unequal links or a fault that names a node.
+	NodesDiffer bool `json:"nodes_differ,omitempty"`
+	// Disk is the kind of the nodes' disks: "dir", "fs" or "block". It is absent for simulated and external nodes.
+	Disk string `json:"disk,omitempty"`
+	// PeakInFlight estimates the most bytes that a path carried within one round trip. A smaller send buffer limits the
+	// run. It is absent for simulated and external nodes.
+	PeakInFlight int `json:"peak_in_flight_bytes,omitempty"`
 	// LockPause is how long the workload makes some lock holders pause. It is absent if none did.
 	LockPause float64 `json:"lock_pause_ms,omitempty"`
 	// Flags has all other flags that change the experiment and differ from their defaults, by name. Long values are

@@ -269,7 +269,7 @@ func (l *Layer) parseLegacyShape() {
 	words := strings.Fields(strings.ReplaceAll(l.Shape, ",", " "))
 	units := map[string]float64{"bit/s": 1, "kbit/s": 1e3, "Mbit/s": 1e6, "Gbit/s": 1e9}
 	for i, word := range words { // other words leave the numbers at 0
-		l.Lossy = l.Lossy || word == "loss" || word == "burst"
+		l.Lossy = l.Lossy || word == "loss" || word == "burst" || word == "corrupt"
 		if jitter, ok := strings.CutPrefix(word, "±"); ok {
 			l.Jitter, _ = time.ParseDuration(jitter)
 		} else if i == 0 {

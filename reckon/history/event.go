@@ -59,7 +59,7 @@ type Layer struct {
 	Delay  time.Duration `json:"delay,omitempty"`  // added one way, in nanoseconds
 	Jitter time.Duration `json:"jitter,omitempty"` // as in link.Shape
 	Rate   uint64        `json:"rate,omitempty"`   // the limit in bits per second; 0: none
-	Lossy  bool          `json:"lossy,omitempty"`  // it drops packets at random, singly or in bursts
+	Lossy  bool          `json:"lossy,omitempty"`  // it drops or corrupts packets at random, singly or in bursts
 }
 
 // EventKind determines the meaning of an event's other fields.

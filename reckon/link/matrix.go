@@ -131,7 +131,7 @@ func (m Matrix) Layers() []history.Layer {
 		l := history.Layer{From: p.From, To: p.To, Cut: m[p].Cut}
 		if s := m[p]; !l.Cut {
 			l.Shape, l.Delay, l.Jitter, l.Rate = s.String(), s.Delay, s.Jitter, s.Rate
-			l.Lossy = s.Loss > 0 || s.Burst != Burst{}
+			l.Lossy = s.Loss > 0 || s.Burst != Burst{} || s.Corrupt > 0
 		}
 		layers = append(layers, l)
 	}

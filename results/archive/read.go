@@ -44,6 +44,8 @@ type Plan struct {
 	Import   *parts.Import     `json:"import,omitempty"`
 	Origin   parts.Origin      `json:"origin"`
 	Prepared *reckon.Prepared  `json:"prepared"`
+	// FirstLeader is the node that was to lead. Earlier releases planned none.
+	FirstLeader string `json:"first_leader,omitempty"`
 }
 
 // A Summary is the part of summary.json that is read.
@@ -86,6 +88,9 @@ func Read(dir string) (r Record, err error) {
 	return r, err
 }
 
+// firstLeaderSince is the first version of the definitions whose setup has the first leader.
+const firstLeaderSince = 9
+
 // read reads summary.json, and fills in the fields of the Outcome that lie elsewhere in it.
 func (s *Summary) read(path string) error {
 	file := struct {
@@ -94,9 +99,13 @@ func (s *Summary) read(path string) error {
 			Backend           string
 			Packets, Overflow float64
 		} `json:"links"`
+		Leaders results.Leaders `json:"leaders"`
 	}{Summary: s}
 	err := readJSON(path, &file)
 	s.Links.Backend, s.Leases = file.Links.Backend, s.Findings.Leases
+	if s.Leaders.Changes = file.Leaders.Changes; s.Setup != nil && s.Definitions < firstLeaderSince {
+		s.Setup.FirstLeader = file.Leaders.At(0)
+	}
 	if file.Links.Packets > 0 {
 		s.QueueDrops = &file.Links.Overflow
 	}

@@ -26,6 +26,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/reckon/seed"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
@@ -82,12 +83,15 @@ func match(a, b Side, force bool) (*Comparison, error) {
 	}
 	c.Violations = c.violations()
 	c.noteSimulated(a.Runs, b.Runs)
-	if slices.ContainsFunc(slices.Concat(a.Runs, b.Runs), Run.isClosedLoop) {
+	if slices.ContainsFunc(named, func(r Run) bool { return r.Conditions().ClosedLoop }) {
 		c.Notes = append(c.Notes, "a closed loop hides latency: it sends next to nothing while the store is stalled")
 	}
-	if mixed := mixedCongestionControls(named); mixed != "" {
-		c.Notes = append(c.Notes, "warning: with loss or a rate limit, the runs had the congestion controls "+mixed+
-			", which alone can change every result; choose one with --congestion-control")
+	var pairs [][][]Run
+	for _, cell := range c.Cells {
+		pairs = append(pairs, cell.Runs[:])
+	}
+	if warning := conditions.Warning(true, pairs...); warning != "" {
+		c.Notes = append(c.Notes, "warning: "+warning)
 	}
 	c.noteVersions(a.Runs, b.Runs)
 	c.noteWhere(a.Runs, b.Runs)

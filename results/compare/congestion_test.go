@@ -66,14 +66,34 @@ func TestDefaultCongestionControlsWarnAndNeverRefuse(t *testing.T) {
 			continue
 		}
 		named := NameFiles([]Run{a, b})
-		for place, notes := range map[string][]string{"compare": c.Notes, "figure": FigureNotes(named)} {
-			isWarning := func(note string) bool { return strings.Contains(note, "bbr and cubic") }
-			if got := slices.ContainsFunc(notes, isWarning); got != tc.warns {
-				t.Errorf("%s: %s has the notes %q, want a warning: %v", tc.name, place, notes, tc.warns)
-			}
+		isWarning := func(note string) bool { return strings.Contains(note, "congestion control (bbr, cubic)") }
+		if got := slices.ContainsFunc(c.Notes, isWarning); got != tc.warns {
+			t.Errorf("%s: got the notes %q, want a warning: %v", tc.name, c.Notes, tc.warns)
 		}
 		if x, y := named[0].Axes["--"+congestion.Flag], named[1].Axes["--"+congestion.Flag]; x != y {
 			t.Errorf("%s: a figure would be split into %q and %q", tc.name, x, y)
 		}
+	}
+}
+
+// Once a user has chosen one, each run shows its flag, or what it had in a release without the flag.
+func TestChosenCongestionControlsAreAnAxis(t *testing.T) {
+	runs := []Run{
+		tcpSetting{"reno", "bbr", true}.run(t, "10", true), tcpSetting{"", "vegas", false}.run(t, "10", true),
+		tcpSetting{"host", "bbr", true}.run(t, "10", true), tcpSetting{"cubic", "bbr", false}.run(t, "10", true),
+		{Axes: map[string]string{}},
+	}
+	var got []string
+	for _, r := range alignCongestionControls(runs) {
+		got = append(got, r.Axes["--"+congestion.Flag])
+	}
+	if want := []string{"reno", "vegas", "host", "cubic", ""}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	if _, changed := runs[1].Axes["--"+congestion.Flag]; changed {
+		t.Error("the caller's runs were changed")
+	}
+	if got := alignCongestionControls([]Run{runs[3], runs[3]})[0].Axes["--"+congestion.Flag]; got != "cubic" {
+		t.Errorf("equal runs: got %q, want cubic", got)
 	}
 }

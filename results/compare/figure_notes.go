@@ -34,9 +34,6 @@ func FigureNotes(runs []Run) (notes []string) {
 		has := func(r Run) bool { return slices.Contains(r.Findings.Doubts, w) }
 		note("Warning, "+strings.ReplaceAll(string(w), "-", " "), has)
 	}
-	if mixed := mixedCongestionControls(runs); mixed != "" {
-		notes = append(notes, "Warning, congestion controls differ: "+mixed+".")
-	}
 	return notes
 }
 

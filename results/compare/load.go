@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/archive"
@@ -26,7 +27,8 @@ type Run struct {
 	file  *parts.Import   // the configuration file from which some flags came, or nil
 	lab   bool            // it was made in the lab, where its seed determines it
 	// plan is what the run recorded; nil unless Load read the run.
-	plan *archive.Plan
+	plan       *archive.Plan
+	conditions *conditions.Conditions
 	// Where is the machine and software of the run. A difference in these is noted and does not
 	// prevent a comparison.
 	Where map[string]string
@@ -60,9 +62,6 @@ type Run struct {
 	// not recover.
 	Recoveries []float64
 }
-
-// isClosedLoop reports whether the run's callers waited for each answer before they sent again.
-func (r Run) isClosedLoop() bool { return r.Axes["--arrival-process"] == "closed" }
 
 // A Side is one of the two sets of runs that are compared.
 type Side struct {
@@ -159,7 +158,7 @@ func runOf(dir string, from archive.Record, err error) (r Run, why string) {
 		return r, fmt.Sprintf("%s: %s Its measurements do not count: %s", out.Verdict, out.Reason, out.Harness[0])
 	}
 	r = Run{Dir: dir, began: plan.Started, Verdict: out.Verdict, Seed: plan.Seed, Axes: axesOf(plan), given: map[string]bool{}, Where: whereOf(plan, out), lab: inLab(dir)}
-	r.plan, r.file = &plan, plan.Import
+	r.plan, r.file, r.conditions = &plan, plan.Import, new(from.Conditions())
 	for _, g := range plan.Given {
 		r.given["--"+g] = true
 	}

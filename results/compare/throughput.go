@@ -15,7 +15,7 @@ type offeredLoad struct {
 // setOffered sets the run's load. A closed loop sends only what is served, so it never counts as fully served.
 func (r *Run) setOffered(o measure.Outcome) {
 	r.offered = offeredLoad{rate: o.Throughput.Offered}
-	if r.isClosedLoop() {
+	if r.Conditions().ClosedLoop {
 		return
 	}
 	for _, m := range r.measures() {

@@ -151,9 +151,6 @@ func TestSetupSummarisesTheLinksBetweenNodes(t *testing.T) {
 			Nodes: 3, LinkLatency: &[2]float64{10, 20}, LinkJitter: 1, Impairments: link.Shape{Loss: 0.5}.String(),
 			NoPreVote: true,
 		})
-	for value, want := range map[string]string{"balanced": "", "leader": "leader"} {
-		expect(t, value, Info{Facts: []Fact{{"Flags", "--balance", value}}}.Setup().Balance, want)
-	}
 	expect(t, "one node", Info{Nodes: threeNodes[:1], Links: links}.Setup().LinkLatency, &[2]float64{10, 30})
 	expect(t, "an external cluster", Info{Nodes: threeNodes, Links: links, Elsewhere: true}.Setup().LinkLatency, nil)
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/results/premise"
@@ -44,8 +45,9 @@ type Info struct {
 	Pinned    map[string]string // the node of each client that uses only one
 	Regions   map[string]string // by host, where the topology has regions
 
-	ChangedFlags      map[string]string // those that differ from their defaults, by name
-	CongestionControl string            // of the hosts' TCP; "" if it is not known
+	ChangedFlags      map[string]string     // those that differ from their defaults, by name
+	CongestionControl string                // of the hosts' TCP; "" if it is not known
+	Conditions        conditions.Conditions // those that the plan decides
 
 	Planned []Planned // every fault injection, in the order of their numbers
 	Command string    // the command line that runs the same plan again

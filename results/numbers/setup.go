@@ -3,34 +3,22 @@ package numbers
 import (
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/congestion"
+	"github.com/reckon-bench/reckon/internal/run/traffic"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/results"
 )
 
-// defaultPayload is the default of --payload-size.
-const defaultPayload = 10
-
 // Setup returns the part of the plan that a summary repeats.
 func (i Info) Setup() results.Setup {
-	s := results.Setup{Nodes: len(i.Nodes), ElectionTimeout: Millis(i.ElectionTimeout)}
+	s := i.Conditions.Setup
+	s.Nodes, s.ElectionTimeout = len(i.Nodes), Millis(i.ElectionTimeout)
 	s.Version, _, _ = strings.Cut(i.Fact("Versions", "system"), ", ") // the rest says where its binary is from
-	if balance := i.Fact("Flags", "--balance"); balance != "balanced" {
-		s.Balance = balance
-	}
 	s.NoPreVote = len(i.Words) > 0 && strings.HasPrefix(i.Words[0], "etcd-no-pre-vote")
-	s.Auth = i.Fact("Flags", "--auth") == "true"
-	if tls := i.Fact("Flags", "--tls"); tls != "none" {
-		s.TLS = tls
-	}
-	if size, err := strconv.Atoi(i.Fact("Flags", "--payload-size")); err == nil && size != defaultPayload {
-		s.Payload = size
-	}
 	var delays []float64
 	impairments := map[string]bool{}
 	for path, shape := range i.Links {
@@ -47,7 +35,7 @@ func (i Info) Setup() results.Setup {
 		s.LinkLatency = &[2]float64{slices.Min(delays), slices.Max(delays)}
 	}
 	s.Impairments = strings.Join(slices.Sorted(maps.Keys(impairments)), " or ")
-	if rate := i.Fact("Flags", "--host-rate"); rate != "" {
+	if rate := i.ChangedFlags["host-rate"]; rate != "" {
 		s.Impairments = strings.TrimPrefix(s.Impairments+", host rate "+rate, ", ")
 	}
 	return s
@@ -57,7 +45,7 @@ func (i Info) Setup() results.Setup {
 var flagsWithFields = []string{
 	"number-nodes", "failure-timeout", "balance", "tls", "auth", "payload-size", "rate", "in-flight", "host-rate",
 	"link-latency", "link-jitter", "link-loss", "link-burst", "link-rate", "link-mtu", "link-corrupt", "link-duplicate",
-	"link-reorder",
+	"link-reorder", "disk",
 }
 
 // setup adds to Info.Setup the other changed flags, and the defaults that decided this run's result.
@@ -68,18 +56,24 @@ func (r *Reading) setup() results.Setup {
 			flags[name] = value
 		}
 	}
-	lossOrRate, jitter, cut := r.linkConditions()
-	if name := r.Info.CongestionControl; name != "" && (lossOrRate || jitter) {
+	links := r.linkConditions()
+	if name := r.Info.CongestionControl; name != "" && (links.lossOrRate || links.jitter) {
 		flags[congestion.Flag] = name
 	} else if flags[congestion.Flag] == congestion.Host { // a resumed matrix of an earlier release sets it
 		delete(flags, congestion.Flag)
 	}
-	const keepalive = "client-keepalive"
-	if idle := r.Info.Fact("Flags", "--"+keepalive); cut && idle != "" && flags["client-cmd"] == "" {
-		flags[keepalive] = idle
+	if idle := r.Info.Conditions.Keepalive; links.cut && idle != "" {
+		flags["client-keepalive"] = idle
 	}
-	s.LossOrRateLimit, s.LockPause = lossOrRate, Millis(r.lockPause())
-	if s.LeaderRegion = r.Info.Regions[r.Leaders().At(0)]; strings.EqualFold(flags["leader"], s.LeaderRegion) {
+	s.LossOrRateLimit, s.LockPause = links.lossOrRate, Millis(r.lockPause())
+	if r.Info.Conditions.SendBuffer > 0 {
+		s.PeakInFlight = max(s.Payload, r.peakBytesWithin(2*links.delay))
+	}
+	leader := r.Leaders().At(0)
+	if !r.Info.Leaderless {
+		s.FirstLeader = leader
+	}
+	if s.LeaderRegion = r.Info.Regions[leader]; strings.EqualFold(flags["leader"], s.LeaderRegion) {
 		delete(flags, "leader")
 	}
 	if len(flags) > 0 {
@@ -88,26 +82,38 @@ func (r *Reading) setup() results.Setup {
 	return s
 }
 
-// linkConditions reports what any link did at any time, by the plan or by a fault.
-func (r *Reading) linkConditions() (lossOrRate, jitter, cut bool) {
-	lossOrRate = r.Info.Fact("Flags", "--host-rate") != ""
-	for _, s := range r.Info.Links {
-		lossOrRate = lossOrRate || s.Loss > 0 || s.Burst != (link.Burst{}) || s.Corrupt > 0 || s.Rate > 0
-		jitter = jitter || s.Jitter > 0
-	}
+// linkConditions says what any link did at any time, by the plan or by a fault.
+type linkConditions struct {
+	lossOrRate, jitter, cut bool
+	delay                   time.Duration // the longest, one way
+}
+
+func (r *Reading) linkConditions() linkConditions {
+	c, layers := linkConditions{lossOrRate: r.Info.HostRate > 0}, r.Info.Links.Layers()
 	for i := range r.H.Events {
 		if e := &r.H.Events[i]; e.Kind == history.Degraded {
-			for _, l := range e.Overlay {
-				lossOrRate, jitter, cut = lossOrRate || l.Lossy || l.Rate > 0, jitter || l.Jitter > 0, cut || l.Cut
-			}
+			layers = append(layers, e.Overlay...)
+			c.cut = c.cut || slices.ContainsFunc(e.Overlay, func(l history.Layer) bool { return l.Cut })
 		}
 	}
-	return lossOrRate, jitter, cut
+	for _, l := range layers {
+		c.lossOrRate, c.jitter = c.lossOrRate || l.Lossy || l.Rate > 0, c.jitter || l.Jitter > 0
+		c.delay = max(c.delay, l.Delay)
+	}
+	return c
+}
+
+// peakBytesWithin returns how many bytes the busiest path delivered in that time, at its highest sampled rate.
+func (r *Reading) peakBytesWithin(d time.Duration) (peak int) {
+	for _, kBPerSecond := range traffic.Read(r.H).Rates {
+		peak = max(peak, int(1e3*slices.Max(kBPerSecond)*d.Seconds()))
+	}
+	return peak
 }
 
 // lockPause returns how long lock holders paused, or 0 if none did.
 func (r *Reading) lockPause() time.Duration {
-	if r.Info.Fact("Flags", "--locks") == "" { // unpacking all operations of another workload would take long
+	if !r.Info.Conditions.HasLocks { // unpacking all operations of another workload would take long
 		return 0
 	}
 	for _, o := range r.H.Each() {

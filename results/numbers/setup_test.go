@@ -2,9 +2,11 @@ package numbers
 
 import (
 	"testing"
+	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/traffic"
+	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
-	"github.com/reckon-bench/reckon/results"
 )
 
 func TestSetupNamesTheHostRate(t *testing.T) {
@@ -19,7 +21,7 @@ func TestSetupNamesTheHostRate(t *testing.T) {
 	} {
 		info := Info{
 			Nodes: []string{"n1", "n2"}, Links: link.Matrix{{From: "n1", To: "n2"}: c.shape},
-			Facts: []Fact{{Group: "Flags", Name: "--host-rate", Value: c.rate}},
+			ChangedFlags: map[string]string{"host-rate": c.rate},
 		}
 		if got := info.Setup().Impairments; got != c.want {
 			t.Errorf("got %q, expected %q", got, c.want)
@@ -27,17 +29,46 @@ func TestSetupNamesTheHostRate(t *testing.T) {
 	}
 }
 
-func TestSetupHasOnlyChangedSettings(t *testing.T) {
-	setup := func(system, tls, auth, payload string) results.Setup {
-		return Info{Words: []string{system}, Facts: []Fact{
-			{"Flags", "--tls", tls}, {"Flags", "--auth", auth}, {"Flags", "--payload-size", payload},
-		}}.Setup()
+func TestSetupNamesTheCongestionControlWhereItDecides(t *testing.T) {
+	path := link.Path{From: "n1", To: "n2"}
+	for _, tc := range []struct {
+		name           string
+		planned, fault link.Shape
+		hostRate       uint64
+		want           bool
+	}{
+		{name: "delay", planned: link.Shape{Delay: time.Millisecond}, fault: link.Shape{Cut: true}},
+		{name: "a host rate", hostRate: 1e6, want: true},
+		{name: "loss", planned: link.Shape{Loss: 0.01}, want: true},
+		{name: "corruption", planned: link.Shape{Corrupt: 0.05}, want: true},
+		{name: "a fault corrupts", fault: link.Shape{Corrupt: 0.05}, want: true},
+		{name: "a fault limits the rate", fault: link.Shape{Rate: 1e6}, want: true},
+	} {
+		degraded := history.Event{Kind: history.Degraded, Overlay: link.Matrix{path: tc.fault}.Layers()}
+		info := Info{Links: link.Matrix{path: tc.planned}, HostRate: tc.hostRate, CongestionControl: "cubic"}
+		s := NewReading(&history.History{Events: []history.Event{degraded}}, info).setup()
+		if named := s.Flags != nil; s.LossOrRateLimit != tc.want || named != tc.want {
+			t.Errorf("%s: got %+v, want the congestion control: %v", tc.name, s, tc.want)
+		}
 	}
-	if got := setup("etcd", "none", "false", "10"); got != (results.Setup{}) {
-		t.Errorf("with the defaults: got %+v, want nothing", got)
+}
+
+// A path that delivers 3 MB/s with a round trip of 100 ms has 300 kB in flight.
+func TestPeakInFlightIsRateTimesRoundTrip(t *testing.T) {
+	path := link.Path{From: "n1", To: "n2"}
+	info := Info{Links: link.Matrix{path: {Delay: 50 * time.Millisecond}}}
+	info.Conditions.SendBuffer = 128 << 10
+	h := new(history.History)
+	for i, bytes := range []float64{1e3, 3e6, 1e3} {
+		h.Events = append(h.Events, history.Event{
+			At: time.Duration(i+1) * time.Second, Kind: traffic.Kind, Data: map[string]float64{"span_s": 1, "n1>n2": bytes},
+		})
 	}
-	want := results.Setup{NoPreVote: true, TLS: "peers", Auth: true, Payload: 1000}
-	if got := setup("etcd-no-pre-vote@v3.5.0", "peers", "true", "1000"); got != want {
-		t.Errorf("got %+v, want %+v", got, want)
+	if got := NewReading(h, info).setup().PeakInFlight; got != 300_000 {
+		t.Errorf("got %d bytes, want 300000", got)
+	}
+	info.Conditions.Payload = 500_000
+	if got := NewReading(h, info).setup().PeakInFlight; got != 500_000 {
+		t.Errorf("with a larger value: got %d bytes, want its 500000", got)
 	}
 }

@@ -106,7 +106,8 @@ func InfoOfPlan(p *plan.Plan, f results.PlanFile, notes []string) Info {
 	in.Pinned = pinnedNodes(p.Setting)
 	in.Facts = planFacts(p, f)
 	in.ChangedFlags = conditions.ChangedFlags(&p.Parts, f.Origin.Files)
-	in.CongestionControl = conditions.CongestionControl(f.Flags, f.Machine, f.Backend == results.Simulated)
+	in.Conditions = conditions.OfPlan(p, f)
+	in.CongestionControl = in.Conditions.CongestionControl
 	if f.Observed != nil {
 		in.Elsewhere, in.Backend = true, "" // an external cluster's links report nothing
 	}

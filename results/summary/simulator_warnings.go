@@ -27,7 +27,8 @@ func simulatorWarnings(s *results.Summary, r reading) (all []results.Doubt) {
 	if r.Info.Backend != results.Simulated {
 		return nil
 	}
-	if r.Info.CongestionControl == conditions.NoCongestionControl || r.Info.OtherCongestionControl {
+	lacksIt := r.Info.CongestionControl == conditions.NoCongestionControl && s.Setup.LossOrRateLimit
+	if lacksIt || r.Info.OtherCongestionControl {
 		all = append(all, results.DoubtSimulatedCongestionControl)
 	}
 	rate := s.Throughput.OK

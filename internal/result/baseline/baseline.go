@@ -49,6 +49,9 @@ func (c *comparer) compare(cells []*matrix.Cell) error {
 	var all []*series
 	var paired []*compare.Cell
 	for _, g := range c.current.Groups() {
+		if g.Cells[0].State == index.NotRun {
+			continue
+		}
 		tests, err := c.testsOf(g.Cells[0].Cell, thresholds[g.Cells[0].Name])
 		if err != nil {
 			return err

@@ -3,6 +3,7 @@ package baseline
 import (
 	"slices"
 
+	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/measure"
@@ -36,7 +37,7 @@ func (c *comparer) testsOf(cell *matrix.Cell, thresholds []measure.Threshold) (a
 	byDefault := len(gated) == 0
 	if byDefault {
 		gated = []string{measure.PartOutage}
-		if arrivals, _ := cell.Value("arrival-process"); arrivals == "closed" {
+		if conditions.IsClosedLoop(cell.Flags) {
 			gated = append(gated, "throughput")
 		}
 	}

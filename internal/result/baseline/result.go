@@ -108,20 +108,6 @@ func measureName(c index.Change) string {
 	return cmp.Or(c.MeasureName, c.Measure)
 }
 
-// otherCongestionControl returns the congestion controls of an earlier and the current result. Both are "" if either
-// is not known, or if the current one has neither loss nor a rate limit, so that they hardly matter.
-func otherCongestionControl(earlier, current *result) (then, now string) {
-	if len(earlier.runs) == 0 || !slices.ContainsFunc(current.runs, hasLossOrRateLimit) {
-		return "", ""
-	}
-	if then, now = earlier.runs[0].CongestionControl(), current.runs[0].CongestionControl(); then == "" || now == "" {
-		return "", ""
-	}
-	return then, now
-}
-
-func hasLossOrRateLimit(run compare.Run) bool { return run.Setup().LossOrRateLimit }
-
 // dropStarved removes the starved runs from an earlier result, and reports whether it had any.
 func (r *result) dropStarved() bool {
 	n := len(r.runs)

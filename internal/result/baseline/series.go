@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results/compare"
 	"github.com/reckon-bench/reckon/results/matrix/index"
@@ -22,7 +23,7 @@ type series struct {
 	now       *result
 	isNew     bool // no earlier night has the configuration
 	leftOut   bool // earlier results could not be used
-	restarted bool // earlier results were left out for their congestion control
+	restarted bool // earlier results were left out because their conditions were different
 	starved   bool // starvation may explain it if now is worse
 
 	recent      []*result // the results since the baseline began, good or not
@@ -61,8 +62,8 @@ func (c *comparer) selectRecent(s *series, earlier []*result) {
 			continue
 		}
 		c.load(r)
-		if then, now := otherCongestionControl(r, s.now); then != now {
-			c.note("New baseline, as the congestion control was "+then+" and is now "+now, s.now.Name)
+		if reason := conditions.Changed(r.runs, s.now.runs); reason != "" {
+			c.note("New baseline, as "+reason, s.now.Name)
 			s.restarted = true
 			continue
 		}

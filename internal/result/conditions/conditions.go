@@ -1,78 +1,185 @@
-// Package conditions reads from a run's plan what sets its experiment apart from others.
+// Package conditions describes what sets a run's experiment apart from others, including what nobody typed. It finds
+// the conditions in which the rows of a study differ by accident, and those that start a new baseline.
 package conditions
 
 import (
-	"cmp"
+	"fmt"
+	"maps"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
-	"github.com/spf13/pflag"
-
+	"github.com/reckon-bench/reckon/internal/machine/inherited"
 	"github.com/reckon-bench/reckon/internal/run/congestion"
-	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/parts"
-	"github.com/reckon-bench/reckon/reckon/text"
+	"github.com/reckon-bench/reckon/internal/run/simversion"
+	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/results"
 )
 
-// incidental are the flags that do not change what the store and its clients do. They say what is recorded or judged,
-// or how long reckon waits for a start. Results name the seed elsewhere.
-var incidental = []string{
-	"seed", "pcap", "pcap-limit", "record-disks", "client-ready",
-	"app-ready-timeout", "app-drill", "app-ignore", "app-rules",
-}
+// Conditions are those of one run. A field is zero if it does not apply, or if the record does not say.
+type Conditions struct {
+	results.Setup
+	Strikes           []results.Strike
+	Simulator         int // its version
+	Fabric            string
+	CongestionControl string
+	SendBuffer        uint64 // in bytes
+	Keepalive         string // of reckon's own client
+	ClosedLoop        bool
+	HasLocks          bool
+	PlansLeader       bool // the plan names the first leader
+	// Asked has what the user's flags say about a condition. Runs that differ in it differ on purpose.
+	Asked struct{ CongestionControl, Fabric, Disk, Leader, Target string }
 
-// maxValueLength bounds a value such as a script or a timeline. plan.json has all of it.
-const maxValueLength = 60
-
-// ChangedFlags returns the value of each flag that changes the experiment and differs from its default. A flag that
-// named a file has the file's name.
-func ChangedFlags(p *parts.Parts, files map[string]parts.InputFile) map[string]string {
-	declared := FlagSets(p.Words)
-	changed := map[string]string{}
-	for _, name := range p.Given {
-		isDefault := slices.ContainsFunc(declared, func(fs *pflag.FlagSet) bool {
-			f := fs.Lookup(name)
-			return f != nil && slices.Equal(parts.FlagValues(f), p.Flags[name])
-		})
-		if !isDefault && !slices.Contains(incidental, name) {
-			changed[name] = text.Line(cmp.Or(strings.Join(p.Flags[name], ","), "none"), maxValueLength)
-		}
-	}
-	for name, file := range files {
-		changed[name] = file.Name
-	}
-	return changed
-}
-
-// FlagSets returns all flags of a run with these arguments, set to their defaults.
-func FlagSets(w parts.Words) []*pflag.FlagSet {
-	return slices.Concat([]*pflag.FlagSet{parts.OptionFlags()},
-		flagSets(&reckon.Systems, w.System), flagSets(&reckon.Topologies, w.Topology),
-		flagSets(&reckon.Workloads, w.Workload), flagSets(&reckon.Faults, w.Fault))
-}
-
-// flagSets returns the flags of a comma-separated list of arguments.
-func flagSets[T any](c *reckon.Catalogue[T], list string) (all []*pflag.FlagSet) {
-	for name := range strings.SplitSeq(list, ",") {
-		if w, err := c.Lookup(name); err == nil { // an observed run has unregistered ones
-			all = append(all, w.Flags())
-		}
-	}
-	return all
+	fault string // the argument
 }
 
 // NoCongestionControl is that of a run which was simulated before the simulator modelled any.
 const NoCongestionControl = "none"
 
-// CongestionControl returns the one that the run's TCP had, or "" if plan.json does not say.
-func CongestionControl(flags parts.Flags, machine map[string]string, simulated bool) string {
-	switch {
-	case !simulated:
-		name, _ := congestion.Recorded(flags, nil, machine)
-		return name
-	case flags != nil && flags[congestion.Flag] == nil:
-		// The flag and the model came with the same release. A run without any flags was not read from a file.
-		return NoCongestionControl
-	}
-	return congestion.Default
+// stockSendBuffer is what an ordinary user had on a stock Linux, in the releases that did not record it.
+const stockSendBuffer = 128 << 10
+
+// targetFlags decide which nodes a fault hits.
+var targetFlags = []string{
+	"fault-target", "fault-region", "fault-between", "fault-from", "fault-to", "kill-n", TimelineFlag, "leader",
 }
+
+// IsClosedLoop reports whether the flags make callers wait for each answer before they send again.
+func IsClosedLoop(flags plan.Flags) bool { return slices.Contains(flags["arrival-process"], "closed") }
+
+// OfRecord returns the conditions of a recorded run. The plan's Backend is the fabric that the run took. The setup and
+// the injections are those of its summary, and may be nil.
+func OfRecord(f results.PlanFile, setup *results.Setup, strikes []results.Strike) Conditions {
+	c := Conditions{
+		Strikes: strikes, ClosedLoop: IsClosedLoop(f.Flags), HasLocks: f.Flags["locks"] != nil,
+		PlansLeader: f.FirstLeader != "", fault: f.Words.Fault,
+	}
+	if setup != nil {
+		c.Setup = *setup
+	}
+	c.Asked.Fabric, c.Asked.Disk = valueOf(f.Flags, "links"), valueOf(f.Flags, "disk")
+	c.Asked.Leader, c.Asked.Target = valueOf(f.Flags, "leader"), c.fault
+	for _, name := range targetFlags {
+		c.Asked.Target += " " + valueOf(f.Flags, name)
+	}
+	if valueOf(f.Flags, "client-cmd") == "" {
+		c.Keepalive = valueOf(f.Flags, "client-keepalive")
+	}
+	name, isDefault := congestion.Recorded(f.Flags, f.Given, f.Machine)
+	if c.CongestionControl = name; !isDefault {
+		c.Asked.CongestionControl = name
+	}
+	switch {
+	case f.Backend == results.Simulated || f.Versions["system"] == results.Simulated:
+		c.Simulator, c.CongestionControl = simversion.Recorded(f.Versions, f.Flags), congestion.Default
+		if c.Simulator == simversion.WithoutCUBIC {
+			c.CongestionControl = NoCongestionControl
+		}
+	case f.Backend != "" && f.Backend != results.Elsewhere:
+		c.Fabric, c.SendBuffer = f.Backend, inherited.SendBuffer(f.Machine, f.Backend)
+		if c.SendBuffer == 0 && f.Machine["user"] == "root" {
+			c.SendBuffer = inherited.MaxBuffer
+		} else if c.SendBuffer == 0 {
+			c.SendBuffer = stockSendBuffer
+		}
+	}
+	return c
+}
+
+// defaultPayload is the default of --payload-size.
+const defaultPayload = 10
+
+// OfPlan returns the conditions that a plan decides. A plan that was never recorded has a file without flags.
+func OfPlan(p *plan.Plan, f results.PlanFile) Conditions {
+	if f.Flags == nil {
+		f.Flags = p.Flags
+	}
+	s := results.Setup{Auth: valueOf(p.Flags, "auth") == "true", NodesDiffer: nodesDiffer(p)}
+	if p.Options.Pinned() || p.Options.Sticky() {
+		s.Balance = p.Options.Balance
+	}
+	if tls := valueOf(p.Flags, "tls"); tls != "none" {
+		s.TLS = tls
+	}
+	if size, _ := strconv.Atoi(valueOf(p.Flags, "payload-size")); size != defaultPayload {
+		s.Payload = size
+	}
+	if len(p.Setting.Regions) > 0 {
+		s.Regions = new(p.Setting.Regions)
+	}
+	if !p.Simulated && !p.Observed {
+		s.Disk = string(p.Disk())
+	}
+	return OfRecord(f, &s, nil)
+}
+
+func valueOf(flags plan.Flags, name string) string { return strings.Join(flags[name], ",") }
+
+var nodeName = regexp.MustCompile(`\bn\d+\b`)
+
+// nodesDiffer reports whether some node has other links or clients than the first, or is singled out by a flag.
+func nodesDiffer(p *plan.Plan) bool {
+	if p.Setting.Leaderless {
+		return false
+	}
+	for _, name := range p.Given {
+		if name != "leader" && slices.Contains(targetFlags, name) && nodeName.MatchString(valueOf(p.Flags, name)) {
+			return true
+		}
+	}
+	if p.Options.NodeDirs != "" || p.Options.Sticky() || valueOf(p.Flags, "fault-region") != "" {
+		return true
+	}
+	type neighbour struct {
+		to, from       link.Shape
+		isNode, isUser bool
+	}
+	var first map[neighbour]int
+	for _, node := range p.Setting.Nodes {
+		counts := map[neighbour]int{}
+		for i, host := range slices.Concat(p.Setting.Nodes, p.Setting.Clients) {
+			path, isNode := link.Path{From: node, To: host}, i < len(p.Setting.Nodes)
+			isUser := !isNode && slices.Contains(p.Setting.Used(host), node)
+			counts[neighbour{p.Links[path], p.Links[path.Back()], isNode, isUser}]++
+		}
+		if first == nil {
+			first = counts
+		} else if !maps.Equal(counts, first) {
+			return true
+		}
+	}
+	return false
+}
+
+// placeOf returns the region of a host, or else its name.
+func (c Conditions) placeOf(host string) string {
+	if c.Regions != nil && (*c.Regions)[host] != "" {
+		return (*c.Regions)[host]
+	}
+	return host
+}
+
+// layout identifies the nodes and their regions. Only rows with the same layout can have the same leaders.
+func (c Conditions) layout() string { return fmt.Sprint(c.Nodes, c.NodesDiffer, c.Regions) }
+
+// targetRegions returns the regions of the hosts that the first injection hit, or "" if there are no regions.
+func (c Conditions) targetRegions() string {
+	i := slices.IndexFunc(c.Strikes, results.Strike.TookEffect)
+	if i < 0 || c.Regions == nil {
+		return ""
+	}
+	k := c.Strikes[i]
+	hosts := slices.Concat(k.Troubled, k.LinksOf)
+	if k.Did != nil {
+		hosts = append(hosts, k.Did.Hosts...)
+	}
+	for i, host := range hosts {
+		hosts[i] = c.placeOf(host)
+	}
+	return strings.Join(distinct(hosts), " with ")
+}
+
+func distinct(values []string) []string { return slices.Compact(slices.Sorted(slices.Values(values))) }

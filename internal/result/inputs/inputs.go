@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/run/congestion"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -91,8 +90,7 @@ func (now Sums) Changed(run results.PlanFile) (names []string) {
 func Only(run results.PlanFile) results.PlanFile {
 	return results.PlanFile{
 		Versions: run.Versions, Origin: run.Origin, Prepared: run.Prepared,
-		Backend: run.Backend, Given: run.Given, Machine: run.Machine,
-		Flags: plan.Flags{"from-snapshot": run.Flags["from-snapshot"], congestion.Flag: run.Flags[congestion.Flag]},
+		Flags: plan.Flags{"from-snapshot": run.Flags["from-snapshot"]},
 	}
 }
 
@@ -107,11 +105,6 @@ func Mixed(runs []results.PlanFile) (notes []string) {
 	}
 	for _, run := range runs {
 		add("reckon", run.Versions["reckon"])
-		// One that the user chose is an axis of the matrix. The others differ between releases and machines.
-		control, isDefault := congestion.Recorded(run.Flags, run.Given, run.Machine)
-		if isDefault && control != "" && run.Backend != results.Simulated {
-			add("TCP's congestion control", control)
-		}
 		sums := Recorded(run)
 		if p := run.Prepared; p != nil && p.Data != nil && p.Data.SHA256 != "" {
 			sums[strings.Join(run.Flags["from-snapshot"], " ")] = p.Data.SHA256

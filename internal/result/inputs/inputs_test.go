@@ -6,7 +6,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/run/congestion"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
@@ -55,34 +54,5 @@ func TestOtherProgramsAreNoticed(t *testing.T) {
 	}
 	if got := Mixed([]results.PlanFile{second, second}); len(got) > 0 {
 		t.Errorf("equal runs have the notes %q", got)
-	}
-}
-
-func TestOtherCongestionControlsAreNoticed(t *testing.T) {
-	runWith := func(value string, given ...string) results.PlanFile {
-		run := results.PlanFile{Given: given, Machine: map[string]string{congestion.MachineKey: "bbr"}}
-		if value != "" {
-			run.Flags = plan.Flags{congestion.Flag: {value}}
-		}
-		return run
-	}
-	earlier, byDefault, host := runWith(""), runWith("cubic"), runWith("host", congestion.Flag)
-	simulated := host
-	simulated.Backend = results.Simulated
-	mixed := []string{"The runs had different versions of TCP's congestion control: 1 with bbr, 1 with cubic."}
-	for name, tc := range map[string]struct {
-		a, b results.PlanFile
-		want []string
-	}{
-		"shards of two releases": {earlier, byDefault, mixed},
-		"host and the default":   {host, byDefault, mixed},
-		"a resumed matrix":       {earlier, host, nil},
-		"an axis":                {runWith("cubic", congestion.Flag), runWith("bbr", congestion.Flag), nil},
-		"simulated":              {simulated, byDefault, nil},
-		"unknown":                {results.PlanFile{}, byDefault, nil},
-	} {
-		if got := Mixed([]results.PlanFile{Only(tc.a), Only(tc.b)}); !slices.Equal(got, tc.want) {
-			t.Errorf("%s: got %q, want %q", name, got, tc.want)
-		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/internal/plotspec"
+	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/archive"
 	"github.com/reckon-bench/reckon/results/matrix/index"
@@ -77,8 +78,7 @@ func (ch *chooser) anyAbove(name string, limit float64) bool {
 func (ch *chooser) addDefaults() {
 	var closedLoop, fault, noFault, outage bool
 	for _, c := range ch.cells {
-		arrivals, _ := c.Value("arrival-process")
-		closedLoop = closedLoop || arrivals == "closed"
+		closedLoop = closedLoop || conditions.IsClosedLoop(c.Flags)
 		noFault, fault = noFault || c.Words.Fault == "none", fault || c.Words.Fault != "none"
 		outage = outage || c.Findings().Away() != nil
 	}

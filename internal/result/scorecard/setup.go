@@ -5,8 +5,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/internal/syntax/noun"
 	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/reckon/disk"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -29,7 +31,9 @@ func setupRows(r run) []Row {
 	details := slices.Concat(clusterItems(*s, r.Words), []string{load}, clientItems(*s))
 	if s.Flags != nil {
 		for _, name := range slices.Sorted(maps.Keys(*s.Flags)) {
-			details = append(details, strings.TrimSuffix(name+" "+(*s.Flags)[name], " true"))
+			if name != conditions.TimelineFlag { // the rows of the faults have it
+				details = append(details, strings.TrimSuffix(name+" "+(*s.Flags)[name], " true"))
+			}
 		}
 	}
 	return []Row{{Label: "setup", Detail: joinDetails(details...)}}
@@ -68,7 +72,7 @@ func clientItems(s results.Setup) (items []string) {
 const defaultElectionMillis = 1000
 
 func changedSettings(s results.Setup) []string {
-	var jitter, election, preVote, tls, auth, clients, payload string
+	var jitter, election, preVote, tls, auth, clients, payload, disks string
 	if s.LinkJitter > 0 {
 		jitter = "jitter " + amount.Length(s.LinkJitter)
 	}
@@ -90,8 +94,11 @@ func changedSettings(s results.Setup) []string {
 	if s.Payload > 0 {
 		payload = "payload " + amount.Size(float64(s.Payload))
 	}
+	if s.Disk != "" && s.Disk != string(disk.Dir) {
+		disks = "disk " + s.Disk
+	}
 	links := strings.Split(s.Impairments, ", ")
-	return slices.Concat([]string{jitter}, links, []string{election, preVote, tls, auth, clients, payload})
+	return slices.Concat([]string{jitter}, links, []string{election, preVote, tls, auth, clients, payload, disks})
 }
 
 // systemName returns the system's own name for its version, or else the system argument.

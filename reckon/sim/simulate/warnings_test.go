@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/internal/result/conditions"
-	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/summary"
 )
@@ -47,11 +46,13 @@ func TestSimulatorWarnings(t *testing.T) {
 
 // Releases without --congestion-control simulated none.
 func TestOldSimulatedRunsLackTheirCongestionControl(t *testing.T) {
-	h, info, _ := simulated(t, "etcd simple uniform none", 1, "duration=1s")
-	info.CongestionControl = conditions.CongestionControl(plan.Flags{"seed": {"1"}}, nil, true)
-	got := summary.Of(h, info, nil).Findings.SimulatorWarnings()
-	if !slices.Equal(got, []results.Doubt{results.DoubtSimulatedCongestionControl}) {
-		t.Errorf("got the warnings %v", got)
+	for loss, want := range map[string]bool{"0": false, "2": true} {
+		h, info, _ := simulated(t, "etcd simple uniform none", 1, "duration=1s", "link-loss="+loss)
+		info.CongestionControl = conditions.NoCongestionControl
+		got := summary.Of(h, info, nil).Findings.SimulatorWarnings()
+		if slices.Contains(got, results.DoubtSimulatedCongestionControl) != want {
+			t.Errorf("with a loss of %s%%: got the warnings %v", loss, got)
+		}
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
+	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/internal/syntax/noun"
 	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/compare"
@@ -96,14 +97,20 @@ func drawings(c *compare.Comparison) (all []drawing) {
 // notes returns what a figure of the measure must say about the runs of the cells.
 func notes(cells []*compare.Cell, name string) []string {
 	var runs []compare.Run
+	var pairs [][][]compare.Run
 	none := 0
 	for _, cell := range cells {
+		pairs = append(pairs, cell.Runs[:])
 		runs = append(append(runs, cell.Runs[0]...), cell.Runs[1]...)
 		if r := cell.Result(name); r != nil {
 			none += r.None[0] + r.None[1]
 		}
 	}
 	all := compare.FigureNotes(runs)
+	m, _ := measure.Find(name) // a name that it does not know is no speed
+	if warning := conditions.Warning(conditions.IsSpeed(m), pairs...); warning != "" {
+		all = append(all, "Warning: "+warning+".")
+	}
 	if none > 0 {
 		all = append(all, fmt.Sprintf("None in %d of %s: their longest gap is drawn.", none, noun.Count(len(runs), "run")))
 	}

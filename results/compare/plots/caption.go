@@ -8,10 +8,12 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/internal/plotspec"
+	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/internal/result/scorecard"
 	"github.com/reckon-bench/reckon/internal/run/traffic"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/compare"
 	"github.com/reckon-bench/reckon/results/measure"
 )
@@ -21,7 +23,7 @@ const captionSuffix = ".caption.txt"
 
 // caption returns what a paper must say about the figure, one sentence in each line.
 func (s *sheet) caption() string {
-	lines := []string{s.axesText(), s.setupText(), s.argumentsText(), s.runsText(), s.sloText()}
+	lines := []string{s.axesText(), s.setupText(), s.argumentsText(), s.faultsText(), s.runsText(), s.sloText()}
 	lines = slices.DeleteFunc(lines, func(line string) bool { return line == "" })
 	if s.OverTime() && len(s.measures()) > 0 {
 		lines = append(lines, "Each value covers "+amount.Length(s.window.Seconds()*1e3)+".")
@@ -90,9 +92,11 @@ func (s *sheet) argumentsText() string {
 		values := map[string]bool{}
 		for _, r := range s.group.runs {
 			switch value := setupFlags(r)[axis]; {
+			case axis == conditions.TimelineFlag && value != "":
+				values[results.Quote(conditions.TimelineText(valueOf(r, axis)))] = true
 			case value != "" && s.varying[axis] == nil: // it is shortened, and has what the machine chose
 				values[value] = true
-			case axis != "rate" || valueOf(r, "arrival-process") != "closed":
+			case axis != "rate" || !isClosedLoop(r):
 				values[valueOf(r, axis)] = true
 			}
 		}
@@ -101,6 +105,26 @@ func (s *sheet) argumentsText() string {
 		}
 	}
 	return "Arguments: " + strings.Join(parts, "; ") + "."
+}
+
+// faultsText says what one injection of each fault did, and so how large the fault is by default.
+func (s *sheet) faultsText() string {
+	details := map[string]string{}
+	for _, r := range s.group.runs {
+		for _, k := range r.Conditions().Strikes {
+			if k.TookEffect() && details[k.Fault] == "" {
+				details[k.Fault] = k.Detail
+			}
+		}
+	}
+	var parts []string
+	for _, fault := range slices.Sorted(maps.Keys(details)) {
+		parts = append(parts, fault+" ("+details[fault]+")")
+	}
+	if len(parts) == 0 {
+		return ""
+	}
+	return "Faults, each with one of its injections: " + strings.Join(parts, "; ") + "."
 }
 
 func (s *sheet) runsText() string {

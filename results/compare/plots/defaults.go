@@ -20,16 +20,15 @@ func Defaults(runs []compare.Run) (all []plotspec.Spec) {
 		}
 		all = append(all, s)
 	}
-	closedLoop := len(runsWith(runs, "arrival-process", "closed")) > 0
 	outage := hasFaults(runs) && slices.ContainsFunc(runs, func(r compare.Run) bool { return r.Findings.Away() != nil })
-	if closedLoop {
+	if slices.ContainsFunc(runs, isClosedLoop) {
 		add("throughput")
 	}
 	if !outage {
 		add("p50,p99", "goodput")
 	}
-	// Scripts expect these files of an open loop, whether or not its faults caused an outage this time.
-	if outage || (hasFaults(runs) && !closedLoop) {
+	// Scripts expect these files whether or not the faults caused an outage this time.
+	if hasFaults(runs) {
 		add(measure.TimeToRecover)
 		add(measure.Unavailability)
 		add(measure.GoodDuring)

@@ -21,7 +21,7 @@ func TestDefaultFiguresSuitTheRuns(t *testing.T) {
 		{"leader", "uniform", true, recovery},
 		{"leader", "closed", true, "throughput; " + recovery},
 		{"slow-disk", "uniform", false, latency + "; " + recovery},
-		{"slow-disk", "closed", false, "throughput; " + latency},
+		{"slow-disk", "closed", false, "throughput; " + latency + "; " + recovery},
 	} {
 		run := compare.Run{Axes: map[string]string{"fault": tc.fault, "--arrival-process": tc.arrivals}}
 		if tc.outage {

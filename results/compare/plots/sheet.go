@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,6 +14,7 @@ import (
 	"gonum.org/v1/plot"
 
 	"github.com/reckon-bench/reckon/internal/plotspec"
+	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/reckon/text"
 	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/compare"
@@ -65,6 +67,7 @@ func (l *layout) newSheet(g *group) (*sheet, error) {
 	s.chart = l.newChart()
 	s.chart.Name = s.fileName()
 	s.chart.Notes = compare.FigureNotes(s.group.runs)
+	s.noteConditions()
 	s.explainRuns()
 	s.noteOmissions()
 	s.chart.Title = cmp.Or(l.Title, strings.TrimSuffix(l.Panels.String()+": "+g.name, ": "))
@@ -98,7 +101,21 @@ func (s *sheet) explainRuns() {
 	}
 }
 
-func isClosedLoop(r compare.Run) bool { return valueOf(r, "arrival-process") == "closed" }
+func isClosedLoop(r compare.Run) bool { return r.Conditions().ClosedLoop }
+
+// noteConditions adds a warning if the figure's configurations differ in more than their arguments and flags.
+func (s *sheet) noteConditions() {
+	axes := slices.DeleteFunc(slices.Sorted(maps.Keys(s.varying)), plotspec.IsSliceAxis)
+	var rows [][]compare.Run
+	for _, g := range groups(compare.WholeRuns(s.group.runs), axes) {
+		rows = append(rows, g.runs)
+	}
+	showsOperations := s.Has(plotspec.CDF) && len(s.measures()) == 0
+	showsSpeed := showsOperations || slices.ContainsFunc(s.measures(), conditions.IsSpeed)
+	if warning := conditions.Warning(showsSpeed, rows); warning != "" {
+		s.chart.Notes = append(s.chart.Notes, "Warning: "+warning+".")
+	}
+}
 
 func (s *sheet) addPanels() error {
 	addMeasures := s.addMeasures

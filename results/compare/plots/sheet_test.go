@@ -120,8 +120,9 @@ func TestGapsAreMarked(t *testing.T) {
 
 func TestOnlyWarningsStandInTheFigure(t *testing.T) {
 	all := runs(t)
-	for _, r := range all {
+	for i, r := range all {
 		r.Axes["--arrival-process"], r.Axes[compare.VersionAxis] = "closed", results.Simulated
+		all[i] = compare.Run{Dir: r.Dir, Axes: r.Axes, Values: r.Values} // its record has an open loop
 	}
 	all[0].Findings.Doubts = []results.Doubt{results.DoubtBusy}
 	s := sheetWith(t, all, "--panel=ttr", "--y-limits=600:900")

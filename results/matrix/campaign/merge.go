@@ -69,6 +69,7 @@ func Merge(out string, paths []string) (*Dir, error) {
 		}
 	}
 	d.noteInputs()
+	d.noteConditions()
 	if err := drilldir.MergePlans(d.path, paths); err != nil {
 		return nil, err
 	}

@@ -96,7 +96,7 @@ func hasOtherInputs(run results.PlanFile, p *plan.Plan) bool {
 
 // changeWarnings returns a warning for each file, given the number of runs that had another version of it.
 func (d *Dir) changeWarnings(changed map[string]int) (all []string) {
-	advice := "edit the matrix file (a comment is enough), and name it beside --resume"
+	advice := editAdvice
 	if _, err := os.Lstat(d.Path(drilldir.File)); err == nil {
 		advice = "begin a new drill"
 	}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/result/drilldir"
 	"github.com/reckon-bench/reckon/internal/result/inputs"
+	"github.com/reckon-bench/reckon/internal/run/simversion"
 	"github.com/reckon-bench/reckon/internal/syntax/noun"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/matrix"
@@ -97,7 +98,7 @@ func (d *Dir) Revise(f *matrix.File, cells []*matrix.Cell) (*Revision, error) {
 	r := &Revision{
 		Index: &x, Kept: map[*index.Cell]string{}, dir: d, file: f, sources: map[*index.Cell]*formerCell{},
 	}
-	r.match(r.usable(former))
+	r.match(r.usable(withOneSimulator(former)))
 	if err := r.pinSystems(former); err != nil {
 		return nil, fmt.Errorf("revise %s: %w", d, err)
 	}
@@ -187,6 +188,23 @@ func configuration(c *matrix.Cell) string {
 	flags := maps.Clone(p.Flags)
 	delete(flags, "seed")
 	return fmt.Sprintf("%q %q %v #%d", p.Words.List(), flags, p.Links, c.Repeat)
+}
+
+// withOneSimulator leaves out the runs of other versions of the simulator than today's, if the former runs mix versions.
+func withOneSimulator(former []*formerCell) []*formerCell {
+	versionOf := func(c *formerCell) int { return simversion.Recorded(c.run.Versions, c.run.Flags) }
+	versions := map[int]bool{}
+	for _, c := range former {
+		if c.run != nil && c.Simulated {
+			versions[versionOf(c)] = true
+		}
+	}
+	if len(versions) < 2 {
+		return former
+	}
+	return slices.DeleteFunc(slices.Clone(former), func(c *formerCell) bool {
+		return c.run != nil && versionOf(c) != simversion.Current
+	})
 }
 
 // usable returns the former cells whose seeds and input files are still those of the matrix, by their configuration.

@@ -53,6 +53,7 @@ func (d *Dir) Run(ctx context.Context, o Options) error {
 		return err
 	}
 	d.noteInputs()
+	d.noteConditions()
 	if o.Draw != nil {
 		if err := d.writeIndex(); err != nil { // drawing may take long
 			return err

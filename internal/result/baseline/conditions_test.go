@@ -24,7 +24,7 @@ func withTCP(flag, machine string) func(*settings) {
 }
 
 // The target is three times slower from the upgrade on, and again three times slower five nights later.
-func TestAnotherCongestionControlStartsANewBaseline(t *testing.T) {
+func TestOtherConditionsStartANewBaseline(t *testing.T) {
 	for _, tc := range []struct {
 		name             string
 		before, after    func(*settings)
@@ -33,12 +33,12 @@ func TestAnotherCongestionControlStartsANewBaseline(t *testing.T) {
 	}{
 		{"the default changes", withTCP("", "bbr"), withTCP("cubic", "bbr"), true, false, "was bbr and is now cubic"},
 		{"the machine changes", withTCP("host", "bbr"), withTCP("host", "reno"), true, false, "was bbr and is now reno"},
-		{"the simulator changes", withTCP("", "cubic"), withTCP("cubic", "cubic"), true, true, "was none and is now cubic"},
+		{"the simulator changes", withTCP("", "cubic"), withTCP("cubic", "cubic"), true, true, "was 1 and is now 2"},
 		{"the machine had cubic", withTCP("", "cubic"), withTCP("cubic", "bbr"), true, false, ""},
 		{"host keeps it", withTCP("", "bbr"), withTCP("host", "bbr"), true, false, ""},
 		{"it was not recorded", withTCP("", ""), withTCP("cubic", "bbr"), true, false, ""},
 		{"clean links", withTCP("", "bbr"), withTCP("cubic", "bbr"), false, false, ""},
-		{"clean simulated links", withTCP("", "bbr"), withTCP("cubic", "bbr"), false, true, ""},
+		{"clean simulated links", withTCP("", "bbr"), withTCP("cubic", "bbr"), false, true, "was 1 and is now 2"},
 		{"a simulation moves", withTCP("cubic", "bbr"), withTCP("cubic", "reno"), true, true, ""},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
@@ -53,6 +53,9 @@ func TestAnotherCongestionControlStartsANewBaseline(t *testing.T) {
 			if tc.note != "" {
 				h.fails = [][2]int{{11, 11}}
 				h.says = map[int][]string{6: {tc.note + ": " + target + ".", "against 5 earlier matrices"}}
+				if tc.simulated { // all configurations begin again
+					h.says = map[int][]string{6: {"New baseline, as the simulator's version " + tc.note}}
+				}
 			}
 			w := &nightly{TB: t, seed: 1}
 			h.check(w, 11)

@@ -1,0 +1,188 @@
+package conditions
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// A record is what a test says about a run. It begins as root's run of today's release, on a star.
+type record struct {
+	results.PlanFile
+	results.Setup
+	target string
+}
+
+// edits change a record. A run is written as their names, and as NAME=VALUE for a given flag.
+var edits = map[string]func(*record){
+	"lossy":  func(r *record) { r.LossOrRateLimit = true },
+	"block":  func(r *record) { r.Disk = "block" },
+	"netem":  func(r *record) { r.Backend = "netem" },
+	"user":   func(r *record) { r.Machine["user"], r.Machine["tcp_send_buffer"] = "an ordinary user", "131072" },
+	"raised": func(r *record) { r.Machine["tcp_send_buffer_with_netem"] = "67108864" },
+	"large":  func(r *record) { r.PeakInFlight = 65537 },
+	"half":   func(r *record) { r.PeakInFlight = 65536 },
+	"five":   func(r *record) { r.Nodes = 5 },
+	"pause":  func(r *record) { r.Words.Fault = "pause" },
+	"ring":   func(r *record) { r.Words.Fault = "ring" },
+	"pinned": func(r *record) { r.NodesDiffer = true },
+	"equal":  func(r *record) { r.NodesDiffer = false },
+	"wan": func(r *record) {
+		r.NodesDiffer, r.Regions = true, &map[string]string{"n1": "paris", "n2": "tokyo", "n3": "ohio", "n4": "paris"}
+	},
+	"n2":       func(r *record) { r.Setup.FirstLeader = "n2" },
+	"n3":       func(r *record) { r.Setup.FirstLeader = "n3" },
+	"n4":       func(r *record) { r.Setup.FirstLeader = "n4" },
+	"hit-n3":   func(r *record) { r.target = "n3" },
+	"external": func(r *record) { r.Backend, r.Disk = "", "" },
+	"simulated": func(r *record) {
+		r.Backend, r.Disk, r.Versions = results.Simulated, "", map[string]string{"simulator": "3"}
+	},
+	"2df476fc": func(r *record) { r.PlanFile.FirstLeader, r.Versions = "", nil },
+	"0bbb9f19": func(r *record) {
+		r.PlanFile.FirstLeader, r.Versions, r.NodesDiffer, r.Regions = "", nil, false, nil
+		delete(r.PlanFile.Flags, "congestion-control")
+		delete(r.Machine, "tcp_send_buffer")
+	},
+}
+
+// rowOf returns the runs of a text such as "wan n2, wan n3".
+func rowOf(text string) (row []Conditions) {
+	for run := range strings.SplitSeq(text, ",") {
+		r := record{Setup: results.Setup{Nodes: 3, Disk: "dir", FirstLeader: "n1"}, target: "n2"}
+		r.PlanFile = results.PlanFile{
+			Backend: "userspace", FirstLeader: "n1", Flags: plan.Flags{"congestion-control": {"cubic"}},
+			Machine: map[string]string{"user": "root", "tcp_send_buffer": "67108864", "congestion_control": "bbr"},
+		}
+		for edit := range strings.FieldsSeq(run) {
+			if name, value, isFlag := strings.Cut(edit, "="); isFlag {
+				r.PlanFile.Flags[name], r.Given = []string{value}, append(r.Given, name)
+			} else {
+				edits[edit](&r)
+			}
+		}
+		strikes := []results.Strike{
+			{Prepares: true, Struck: new(1.0), Troubled: []string{"n4"}},
+			{Struck: new(2.0), Did: &results.Deed{Hosts: []string{r.target}}},
+		}
+		row = append(row, OfRecord(r.PlanFile, &r.Setup, strikes))
+	}
+	return row
+}
+
+func TestWarning(t *testing.T) {
+	const closed = " arrival-process=closed"
+	for _, tc := range []struct {
+		study       string // rows are separated by bars
+		want        string // "" for no warning; $ is its end
+		beyondSpeed bool
+	}{
+		{" | ", "", false},
+		{" | block", "the kind of disk (block, dir), which can change the result; set --disk block", false},
+		{" | block disk=block", "", false},
+		{"external | block", "", false},
+		{"simulated | block", "", false},
+
+		{"simulated | simulated", "", false},
+		{"simulated, simulated 0bbb9f19", "the simulator's version (1, 3), which can change the result", true},
+		{"simulated lossy | simulated lossy 0bbb9f19", "in the simulator's version (1, 3), which", true},
+		{"simulated | simulated 2df476fc", "the simulator's version (2, 3)", true},
+
+		{"lossy | lossy 0bbb9f19", "the congestion control (bbr, cubic)", true},
+		{"lossy, lossy congestion-control=host", "set --congestion-control", true},
+		{" | 0bbb9f19", "", false},
+		{"lossy | lossy congestion-control=bbr", "", false},
+
+		{"large | user", "TCP's send buffer (128KiB, 64MiB), which can change the result; set --links netem", false},
+		{"large | user 0bbb9f19", "TCP's send buffer (128KiB, 64MiB)", false},
+		{"half | half user", "", false},
+		{"large | 0bbb9f19", "", false},
+		{"large | large user netem raised", "", false},
+		{"large | large user raised", "TCP's send buffer", false},
+
+		{closed + " | netem" + closed, "the fabric (netem, userspace)", false},
+		{closed + " | netem links=netem" + closed, "", false},
+		{" | netem", "", false},
+
+		{"wan | wan n2", "the first leader (paris, tokyo), which can change the result; set --leader", false},
+		{"wan, wan, wan n2 | wan, wan n2, wan n2", "the first leader", false},
+		{"wan, wan n2 | wan n2, wan | wan, wan n3", "the first leader (ohio, paris, tokyo)", false},
+		{"pinned | pinned n2", "the first leader (n1, n2)", false},
+		{"wan, wan n2 | wan n2, wan", "", false},
+		{"wan, wan n2 | wan, wan n2, wan n2", "", false},
+		{"wan, wan n2, wan n2 | wan, wan n2", "", false},
+		{"wan | wan n4", "", false},
+		{"wan leader=n1 | wan n2 leader=n2", "", false},
+		{"wan | wan five n2", "", false},
+		{"wan equal | wan equal n2 hit-n3", "", false},
+
+		{"wan | wan hit-n3", "fault's target (ohio, tokyo), which can change the result; set --fault-target", false},
+		{"wan ring | wan ring hit-n3", "the region of the fault's target (ohio, tokyo), which can change the result$", false},
+		{"wan 2df476fc | wan n2 2df476fc", "the first leader (paris, tokyo), which can change the result$", false},
+		{"wan, wan hit-n3 | wan hit-n3, wan", "", false},
+		{"wan | wan hit-n3 pause", "", false},
+		{"wan fault-target=n2 | wan hit-n3 fault-target=n3", "", false},
+		{"wan leader=n1 | wan n2 hit-n3 leader=n2", "", false},
+		{"pinned | pinned hit-n3", "", false},
+
+		{"wan | wan n2 block", "disk (block, dir) and the first leader (paris, tokyo), which can change the result; " +
+			"set --disk block and --leader", false},
+	} {
+		var rows [][]Conditions
+		for row := range strings.SplitSeq(tc.study, "|") {
+			rows = append(rows, rowOf(row))
+		}
+		if got := Warning(true, rows); !strings.Contains(got+"$", tc.want) || (got == "") != (tc.want == "") {
+			t.Errorf("%q: got %q, want %q", tc.study, got, tc.want)
+		}
+		if got := Warning(false, rows); (got != "") != tc.beyondSpeed {
+			t.Errorf("%q: without latency or throughput, got %q", tc.study, got)
+		}
+	}
+}
+
+func TestRowsOfDifferentStudiesAreNotCompared(t *testing.T) {
+	dirs, blocks := [][]Conditions{rowOf(""), nil, rowOf("")}, [][]Conditions{rowOf("block"), rowOf("block")}
+	if got := Warning(true, dirs, blocks); got != "" {
+		t.Errorf("got %q, want no warning", got)
+	}
+}
+
+func TestChanged(t *testing.T) {
+	const leader = "the first leader has changed"
+	for _, tc := range []struct{ earlier, current, want string }{
+		{"0bbb9f19", "", ""},
+		{"2df476fc", "block netem arrival-process=closed", ""},
+
+		{"simulated 0bbb9f19", "simulated", "the simulator's version was 1 and is now 3"},
+		{"simulated, simulated 2df476fc", "simulated", "the simulator's version was 2 and is now 3"},
+		{"simulated", "simulated", ""},
+
+		{"0bbb9f19", "lossy", "the congestion control was bbr and is now cubic"},
+		{"lossy", "lossy congestion-control=reno", "the congestion control was cubic and is now reno"},
+
+		{"user netem 2df476fc", "user netem raised large", "TCP's send buffer was 128KiB and is now 64MiB"},
+		{"user netem 0bbb9f19", "user netem raised large", "TCP's send buffer was 128KiB and is now 64MiB"},
+		{"user netem 2df476fc", "user netem raised", ""},
+		{"user 2df476fc", "user raised large", ""},
+		{"netem 0bbb9f19", "netem large", ""},
+
+		{"0bbb9f19, 0bbb9f19", "wan, wan n2", leader},
+		{"2df476fc pinned n3", "pinned n2", leader},
+		{"0bbb9f19 n2, 0bbb9f19", "wan, wan n2", ""},
+		{"0bbb9f19 leader=n1", "wan leader=n1", ""},
+		{"0bbb9f19, 0bbb9f19", "n2, n3", ""},
+		{"wan", "wan n2", ""},
+		{"wan 2df476fc", "wan n2 2df476fc", ""},
+		{"wan 2df476fc", "wan hit-n3", ""},
+	} {
+		if got := Changed(rowOf(tc.earlier), rowOf(tc.current)); got != tc.want {
+			t.Errorf("%q, then %q: got %q, want %q", tc.earlier, tc.current, got, tc.want)
+		}
+	}
+	if got := Changed(nil, rowOf("")) + Changed(rowOf(""), nil); got != "" {
+		t.Errorf("without runs: got %q", got)
+	}
+}
