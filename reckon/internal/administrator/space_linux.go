@@ -59,15 +59,18 @@ func (t task) awaitCompaction(before ability.Space, revision int64) (removed *in
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), t.Bound/2)
 	defer cancel()
+	finished := false
 	_ = eventually(ctx, func() error {
-		now, ok := t.space(ctx)
-		if ok && now.Compactions == before.Compactions {
-			return errors.New("it has not finished")
-		}
-		if ok && now.Compactions > before.Compactions { // a restart resets the counters
+		switch now, ok := t.space(ctx); {
+		case t.isUnresponsive(), ok && now.Compactions < before.Compactions: // a restart resets the counters
+			return nil
+		case ok && finished: // one sample may have the end of the compaction without its count
 			removed = new(max(0, now.Compacted-before.Compacted))
+			return nil
+		case ok:
+			finished = now.Compactions > before.Compactions
 		}
-		return nil
+		return errors.New("it has not finished")
 	})
 	return removed
 }

@@ -65,39 +65,44 @@ func TestAlarmAfterTheHeal(t *testing.T) {
 	}
 }
 
-// reports is a store that reports these spaces in turn, and then fails.
+// reports is a store that reports these spaces in turn, and then repeats the last. It fails in place of a nil.
 type reports struct {
 	dead
-	spaces []ability.Space
+	spaces []*ability.Space
 }
 
-func (r *reports) Space(context.Context, reckon.Member, reckon.Dial) (s ability.Space, _ error) {
-	if len(r.spaces) == 0 {
-		return s, errors.New("connection refused")
+func (r *reports) Space(context.Context, reckon.Member, reckon.Dial) (ability.Space, error) {
+	s := r.spaces[0]
+	if len(r.spaces) > 1 {
+		r.spaces = r.spaces[1:]
 	}
-	s, r.spaces = r.spaces[0], r.spaces[1:]
-	return s, nil
+	if s == nil {
+		return ability.Space{}, errors.New("no answer")
+	}
+	return *s, nil
 }
 
 func TestCompactionIsCountedByTheStore(t *testing.T) {
-	before := ability.Space{OldestRevision: 100, Compactions: 1, Compacted: 30}
+	type spaces = []*ability.Space
+	before := &ability.Space{OldestRevision: 100, Compactions: 1, Compacted: 30}
+	ended, counted := &ability.Space{Compactions: 2, Compacted: 30}, &ability.Space{Compactions: 2, Compacted: 42}
 	const unknown = -1
 	for _, tc := range []struct {
-		name     string
-		revision int64
-		spaces   []ability.Space
-		want     int64
+		name, running string
+		revision      int64
+		spaces        spaces
+		want          int64
 	}{
-		{"finished", 5000, []ability.Space{{Compactions: 2, Compacted: 42}}, 12},
-		{"nothing was overwritten", 5000, []ability.Space{{Compactions: 2, Compacted: 30}}, 0},
-		{"still running", 5000, []ability.Space{before, {Compactions: 2, Compacted: 42}}, 12},
-		{"already compacted", 100, nil, 0},
-		{"killed", 5000, []ability.Space{before}, unknown},
-		{"restarted", 5000, []ability.Space{{}}, unknown},
+		{"finished", "n2", 5000, spaces{counted}, 12},
+		{"nothing was overwritten", "n2", 5000, spaces{ended}, 0},
+		{"still running", "n2", 5000, spaces{before, nil, before, ended, counted}, 12},
+		{"already compacted", "n2", 100, spaces{counted}, 0},
+		{"killed", "n1", 5000, spaces{nil}, unknown},
+		{"restarted", "n2", 5000, spaces{{}, counted}, unknown},
 	} {
-		o := operate(t, "n2")
-		o.System, o.Bound = &reports{spaces: tc.spaces}, time.Minute
-		got := *cmp.Or(task{o, unseen{}, o.member("n2")}.awaitCompaction(before, tc.revision), new(int64(unknown)))
+		o := operate(t, tc.running)
+		o.System, o.Bound = &reports{spaces: tc.spaces}, time.Hour
+		got := *cmp.Or(task{o, unseen{}, o.member("n2")}.awaitCompaction(*before, tc.revision), new(int64(unknown)))
 		if got != tc.want {
 			t.Errorf("%s: got %d, want %d", tc.name, got, tc.want)
 		}

@@ -1,7 +1,6 @@
 package etcd
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -152,15 +151,16 @@ func (e *etcd) Space(ctx context.Context, m reckon.Member, dial reckon.Dial) (ab
 	if err != nil {
 		return ability.Space{}, err
 	}
-	measure := func(name string) int64 {
-		value, failure := e.Measure(ctx, m, "etcd_debugging_mvcc_"+name, dial)
-		err = cmp.Or(err, failure)
-		return int64(value)
-	}
-	s := ability.Space{Bytes: status.DbSize, OldestRevision: max(reckon.FirstRevision, measure("compact_revision"))}
-	s.Compactions = measure("db_compaction_total_duration_milliseconds_count") // first, because etcd raises it last
-	s.Compacted = measure("db_compaction_keys_total")
-	return s, err
+	const (
+		oldest      = "etcd_debugging_mvcc_compact_revision"
+		compactions = "etcd_debugging_mvcc_db_compaction_total_duration_milliseconds_count"
+		compacted   = "etcd_debugging_mvcc_db_compaction_keys_total"
+	)
+	sample, err := e.measureAll(ctx, m, dial, oldest, compactions, compacted)
+	return ability.Space{
+		Bytes: status.DbSize, OldestRevision: max(reckon.FirstRevision, int64(sample[oldest])),
+		Compactions: int64(sample[compactions]), Compacted: int64(sample[compacted]),
+	}, err
 }
 
 // Running returns the version that the member reports in its status.

@@ -162,10 +162,21 @@ func similarMetrics(name string, known []string) (similar []string) {
 
 // Measure returns the member's metric, summed over its labels.
 func (e *etcd) Measure(ctx context.Context, m reckon.Member, name string, dial reckon.Dial) (float64, error) {
-	family := strings.TrimSuffix(strings.TrimSuffix(name, "_count"), "_sum")
-	families, err := e.scrape(ctx, m, dial, func(f []byte) bool { return string(f) == name || string(f) == family })
+	sample, err := e.measureAll(ctx, m, dial, name)
+	return sample[name], err // one with labels is not there before it has counted something
+}
+
+// measureAll is Measure for several metrics, with one request.
+func (e *etcd) measureAll(
+	ctx context.Context, m reckon.Member, dial reckon.Dial, names ...string,
+) (map[string]float64, error) {
+	families, err := e.scrape(ctx, m, dial, func(f []byte) bool {
+		return slices.ContainsFunc(names, func(name string) bool {
+			return string(f) == name || string(f) == strings.TrimSuffix(strings.TrimSuffix(name, "_count"), "_sum")
+		})
+	})
 	if err != nil {
-		return 0, fmt.Errorf("read the metric %s of %s: %w", name, m.Name, err)
+		return nil, fmt.Errorf("read the metric %s of %s: %w", names[0], m.Name, err)
 	}
 	sample := map[string]float64{}
 	for f, all := range families {
@@ -173,5 +184,5 @@ func (e *etcd) Measure(ctx context.Context, m reckon.Member, name string, dial r
 			addMetric(sample, f, metric, false)
 		}
 	}
-	return sample[name], nil // one with labels is not there before it has counted something
+	return sample, nil
 }
