@@ -1,7 +1,6 @@
 package e2e_test
 
 import (
-	"cmp"
 	"flag"
 	"fmt"
 	"math"
@@ -169,16 +168,6 @@ func TestBottleneckIsAbsentFromHealthyRuns(t *testing.T) {
 					t.Error("no node has a latency of writes")
 				}
 			})
-		}
-	}
-}
-
-func TestBottleneckIsAbsentFromTheExcessOfAFailover(t *testing.T) {
-	needQuietMachine(t)
-	_, s := bottleneckRun(t, "simple uniform leader --duration 30s")
-	for phase, ms := range []*float64{s.Excess.Before, s.Excess.During, s.Excess.After} {
-		if got := *cmp.Or(ms, new(math.NaN())); !(got < 10) {
-			t.Errorf("phase %d: got an excess of %v ms, want less than 10", phase, got)
 		}
 	}
 }

@@ -68,14 +68,15 @@ var (
 func TestExcess(t *testing.T) {
 	none := [2]float64{math.NaN(), math.NaN()}
 	for run, want := range map[string]map[string][2]float64{
-		"etcd wan uniform none":                          {"": {0, 5}, " during": none},
-		"etcd simple uniform none number-nodes=2":        {"": {0, 5}},
-		"etcd simple uniform none link-jitter=5ms":       {"": {0, 10}},
-		"etcd simple uniform slow-link":                  {" before": {0, 5}, " after": {0, 5}},
-		"etcd simple uniform slow-disk fault-target=all": {" before": {0, 5}, " during": {100, 400}},
-		"etcd simple uniform none write-ratio=0":         {"": none},
-		"etcd simple lock none":                          {"": none},
-		"gossip simple uniform none":                     {"": none},
+		"etcd wan uniform none":                                    {"": {0, 5}, " during": none},
+		"etcd simple uniform none number-nodes=2":                  {"": {0, 5}},
+		"etcd simple uniform none link-jitter=5ms":                 {"": {0, 10}},
+		"etcd simple uniform slow-link":                            {" before": {0, 5}, " after": {0, 5}},
+		"etcd simple uniform slow-disk fault-target=all":           {" before": {0, 5}, " during": {100, 400}},
+		"etcd simple uniform kill-n kill-n=2 fault-at=2s rate=400": {" during": {0, 5}}, // answers that were on their way
+		"etcd simple uniform none write-ratio=0":                   {"": none},
+		"etcd simple lock none":                                    {"": none},
+		"gossip simple uniform none":                               {"": none},
 	} {
 		o := measure.From(simulated(run + " duration=4s").summarise(t))
 		for phase, ms := range want {

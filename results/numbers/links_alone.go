@@ -107,13 +107,15 @@ func (r *Reading) countRoutes() (counts map[routeGroup]int, excess [3][]time.Dur
 		// If the cluster changed meanwhile, the operation may have taken either route.
 		first, last := r.timeline.At(o.Call), r.timeline.At(o.Return)
 		least := latency(route{last, request})
+		most := least
 		if first != last && first.Leader != "" {
-			least = min(least, latency(route{first, request}))
+			earlier := latency(route{first, request})
+			least, most = min(least, earlier), max(most, earlier)
 		}
 		p := r.phaseOf(o.Due, o.Return)
 		counts[routeGroup{client, node, o.Kind, p, least}]++
 		if o.Kind == history.Write && (o.Plain() || r.H.At(i).Lock == "") {
-			excess[p] = append(excess[p], max(0, o.Latency()-least)) // jitter can shorten a route
+			excess[p] = append(excess[p], max(0, o.Latency()-most)) // jitter can shorten a route
 		}
 	}
 	return counts, excess

@@ -62,7 +62,7 @@ test-sweep: build ## run etcd with thirty combinations of common features (20 mi
 
 .PHONY: test-numbers
 test-numbers: ## recompute the numbers of 5,000 simulated command lines
-	RECKON_NUMBER_RUNS=5000 $(GO) test ./reckon/sim/simulate -count 1 -run '^TestNumbersOfOrdinaryRuns$$' -timeout 60m
+	RECKON_NUMBER_RUNS=5000 $(GO) test ./reckon/sim/simulate -count 1 -run '^TestNumbersOf' -timeout 60m
 
 .PHONY: test-workers
 test-workers: ## inject each disk fault into a Kibishii worker ten times (5 min)

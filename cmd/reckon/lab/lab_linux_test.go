@@ -33,6 +33,17 @@ func run(t *testing.T, seed string) string {
 	return dir
 }
 
+// The lab's CPU is never busy with other work. The fault is long, so that most of its writes follow the election.
+func TestFailoverHasLittleExcess(t *testing.T) {
+	cmd := exec.Command(binary(t), "lab", "etcd", "simple", "uniform", "leader", "--seed=1", "--rate=20",
+		"--duration=15s", "--fault-at=2s", "--fault-for=9s", "--result-location="+filepath.Join(t.TempDir(), "run"),
+		"--threshold=excess before < 10ms", "--threshold=excess during < 10ms", "--threshold=excess after < 10ms")
+	out, err := cmd.CombinedOutput()
+	if t.Logf("%s", out); err != nil {
+		t.Error(err)
+	}
+}
+
 // differing returns the files that two directories do not both have with the same bytes. It compares
 // the files themselves, not the digests that reckon writes.
 func differing(t *testing.T, a, b string) (names []string) {
