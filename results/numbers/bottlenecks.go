@@ -31,6 +31,8 @@ func (r *Reading) bottlenecks(s *results.Summary) results.Bottlenecks {
 	} else {
 		add(PhaseNames[Before], [2]float64{0, *s.FaultFrom})
 		for _, spans := range r.spansByFault() {
+			// Later injections may be milder, for example once TCP's window has grown. They must not hide the first.
+			add(PhaseNames[During], spans[0])
 			add(PhaseNames[During], spans...)
 		}
 		var between [][2]float64
