@@ -171,3 +171,42 @@ func TestMemoryThatWasThere(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestLimitsAreLifted(t *testing.T) {
+	if err := Available(); err != nil {
+		unmet.Skip(t, err)
+	}
+	g, err := New(limits.Limits{CPU: 0.5, Memory: 20 << 20}, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer g.Remove()
+	limited := map[string]string{
+		"cpu.max": "50000 100000", "memory.max": "20971520", swapV2: "0",
+		"cpu.cfs_quota_us": "50000", "memory.limit_in_bytes": "20971520", swapV1: "20971520",
+	}
+	expect := func(wantLimited bool) {
+		found := 0
+		for _, p := range g.parts {
+			for name, limit := range limited {
+				text, err := os.ReadFile(filepath.Join(p.dir, name))
+				if err != nil { // each part has only some of them
+					continue
+				}
+				if found++; (string(text) == limit+"\n") != wantLimited {
+					t.Errorf("%s: got %q, want limited %v", name, text, wantLimited)
+				}
+			}
+		}
+		if found < 2 {
+			t.Errorf("got %d files with limits, want those of CPU and memory", found)
+		}
+	}
+	expect(true)
+	for _, p := range g.parts {
+		if err := p.lift(); err != nil {
+			t.Error(err)
+		}
+	}
+	expect(false)
+}

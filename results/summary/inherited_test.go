@@ -3,8 +3,13 @@ package summary_test
 import (
 	"strings"
 	"testing"
+	"time"
 
 	_ "github.com/reckon-bench/reckon/faults"
+	"github.com/reckon-bench/reckon/internal/machine/cgroupstat"
+	"github.com/reckon-bench/reckon/internal/run/traffic"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/summary"
@@ -33,6 +38,33 @@ func TestInheritedSettingsAreNamedWhereTheyMatter(t *testing.T) {
 		got := strings.Join(summary.InfoOfPlan(p, f, nil).Notes, "\n")
 		if !strings.Contains(got, tc.want) || (tc.want == "" && got != "") {
 			t.Errorf("%+v: got the notes %q", tc, got)
+		}
+	}
+}
+
+func TestLimitsAreNamedFromTheRecord(t *testing.T) {
+	p, err := plan.New(plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "none"},
+		plan.Flags{"payload-size": {"200000"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	backlog := func(s traffic.Sockets) history.Event {
+		return traffic.NewBacklog(time.Second, map[link.Path]traffic.Sockets{{From: "n1", To: "n2"}: s})
+	}
+	full := backlog(traffic.Sockets{FullBuffer: 128 << 10})
+	machine := map[string]string{
+		"tcp_send_buffer": "131072", "tcp_send_buffer_with_netem": "67108864", "name": "lab", "environment": "GOGC=400",
+	}
+	for want, events := range map[string][]history.Event{
+		"": {backlog(traffic.Sockets{Unsent: 1 << 20})},
+		"TCP's send buffer of 128KiB may have limited this load; root gets 64MiB": {full, full},
+		"n2 never reached the limit that starve set on its memory": {
+			{Kind: cgroupstat.UnreachedKind, Subject: "n2", Detail: "memory"},
+		},
+	} {
+		info := summary.InfoOfPlan(p, results.PlanFile{Backend: "auto", Machine: machine}, nil)
+		if got := strings.Join(summary.Of(&history.History{Events: events}, info, nil).Notes, "\n"); got != want {
+			t.Errorf("got the notes %q, want %q", got, want)
 		}
 	}
 }

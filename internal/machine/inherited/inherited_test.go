@@ -93,3 +93,17 @@ func FuzzQuota(f *testing.F) {
 		}
 	})
 }
+
+func TestSendBuffer(t *testing.T) {
+	old := map[string]string{SendBufferKey: "131072"}
+	user := map[string]string{SendBufferKey: "131072", NetemSendBufferKey: "67108864"}
+	for _, tc := range []struct {
+		machine map[string]string
+		fabric  string
+		want    uint64
+	}{{nil, "netem", 0}, {old, "netem", 128 << 10}, {user, "netem", MaxBuffer}, {user, "direct", 128 << 10}} {
+		if got := SendBuffer(tc.machine, tc.fabric); got != tc.want {
+			t.Errorf("%v under %s: got %d, want %d", tc.machine, tc.fabric, got, tc.want)
+		}
+	}
+}
