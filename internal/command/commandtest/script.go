@@ -21,7 +21,7 @@ import (
 )
 
 // ScriptParams returns the parameters that run testdata/script/*.txtar with the commands exits, summary and await,
-// and the conditions hosts and python.
+// and the conditions hosts, holes and python.
 func ScriptParams(t *testing.T) testscript.Params {
 	testdata, err := filepath.Abs("testdata")
 	if err != nil {
@@ -74,6 +74,8 @@ func condition(name string) (bool, error) {
 	switch name {
 	case "hosts":
 		return hosts()
+	case "holes":
+		return reportsHoles()
 	case "python":
 		_, err := exec.LookPath("python3")
 		if err != nil && os.Getenv("CI") == "true" {
@@ -154,4 +156,18 @@ func Interrupting() {
 	_ = cmd.Process.Signal(os.Interrupt)
 	_ = cmd.Wait() // its status is passed on
 	os.Exit(cmd.ProcessState.ExitCode())
+}
+
+// reportsHoles reports whether the file system of the scripts' directories tells holes from data.
+func reportsHoles() (bool, error) {
+	f, err := os.CreateTemp("", "holes")
+	if err != nil {
+		return false, err
+	}
+	defer os.Remove(f.Name())
+	defer f.Close()
+	const seekData = 3
+	_, err = f.WriteAt([]byte{1}, 1<<20)
+	dataStart, _ := f.Seek(0, seekData) // 0 where that is not supported
+	return dataStart > 0, err
 }

@@ -31,6 +31,11 @@ func (s *scene) hole(e tree.Entry) (lo, n int64) {
 }
 
 func plantHole(s *scene) []damage.Damage {
+	if ok, err := reportsHoles(s.t.TempDir()); err != nil {
+		s.t.Fatal(err)
+	} else if !ok {
+		s.t.Skip("this file system reports no holes")
+	}
 	e, path := s.pick(0, func(e tree.Entry) bool {
 		if !s.plain(e) {
 			return false

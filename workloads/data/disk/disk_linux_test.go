@@ -163,7 +163,6 @@ func TestAdvanceTouchesOnlyWhatChanges(t *testing.T) {
 		t.Fatal(err)
 	}
 	old, v := view(t, s, 0), view(t, s, 1)
-	_ = old
 	kept, changed := 0, 0
 	for path, is := range written() {
 		e, ok := v.Resolve(path)
@@ -172,8 +171,14 @@ func TestAdvanceTouchesOnlyWhatChanges(t *testing.T) {
 			continue
 		}
 		moved := before[path] != is
-		should := v.Changed(e) || !sameAttributes(old.Attributes(e), v.Attributes(e)) || old.Links(e) != v.Links(e)
-		if moved != should {
+		was, now := old.Attributes(e), v.Attributes(e)
+		newOwner := was.UID != now.UID || was.GID != now.GID
+		was.UID, was.GID = now.UID, now.GID
+		should := v.Changed(e) || !sameAttributes(was, now) || old.Links(e) != v.Links(e)
+		if newOwner && !should && options().NoOwners {
+			continue // it need not be touched, but may be
+		}
+		if should = should || newOwner; moved != should {
 			t.Errorf("%s: touched %v, want %v", path, moved, should)
 		}
 		if moved {
@@ -338,6 +343,9 @@ func TestExtremeTrees(t *testing.T) {
 			s := spec()
 			s.Size, s.Files = 1<<20, 200
 			change(&s)
+			if name == "deep" {
+				needLongPaths(t)
+			}
 			dir := generate(t, view(t, s, 0))
 			for g := range 3 {
 				if g > 0 {
@@ -352,5 +360,19 @@ func TestExtremeTrees(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// needLongPaths skips the test if the file system refuses paths beyond PATH_MAX, as fuse-overlayfs does.
+func needLongPaths(t *testing.T) {
+	t.Helper()
+	root, err := os.OpenRoot(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer root.Close()
+	name := strings.Repeat("d", 200) + "/"
+	if err := root.MkdirAll(strings.Repeat(name, 2*unix.PathMax/len(name)), 0o755); err != nil {
+		unmet.Skip(t, "paths longer than PATH_MAX: ", errors.Unwrap(err))
 	}
 }

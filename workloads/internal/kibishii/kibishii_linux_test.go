@@ -130,6 +130,12 @@ func TestResultJSON(t *testing.T) {
 		if err := json.Unmarshal(b, &keys); err != nil {
 			t.Fatal(err)
 		}
+		if c.result.FromMemory != "" { // as on tmpfs
+			if keys["fromMemory"] != c.result.FromMemory {
+				t.Errorf("%s: want the fromMemory %q", b, c.result.FromMemory)
+			}
+			delete(keys, "fromMemory")
+		}
 		if got := strings.Join(slices.Sorted(maps.Keys(keys)), " "); got != c.keys {
 			t.Errorf("%s: keys %s, want %s", b, got, c.keys)
 		}

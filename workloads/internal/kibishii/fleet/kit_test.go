@@ -96,6 +96,14 @@ func (c *cluster) learner() string {
 	c.t.Helper()
 	peer, endpoint := "http://"+c.host+"99:2380", c.host+"99:2379"
 	client := c.client()
+	// A member refuses to join before the cluster has decided its version. The storage version follows that.
+	c.eventually("the cluster has a version", func(ctx context.Context) error {
+		s, err := client.Status(ctx, c.endpoints()[0])
+		if err == nil && s.StorageVersion != strings.TrimRight(s.Version, "0123456789")+"0" {
+			err = fmt.Errorf("etcd %s has the storage version %q", s.Version, s.StorageVersion)
+		}
+		return err
+	})
 	if _, err := client.MemberAddAsLearner(c.t.Context(), []string{peer}); err != nil {
 		c.t.Fatal(err)
 	}
