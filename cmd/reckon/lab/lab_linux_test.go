@@ -35,12 +35,21 @@ func run(t *testing.T, seed string) string {
 
 // The lab's CPU is never busy with other work. The fault is long, so that most of its writes follow the election.
 func TestFailoverHasLittleExcess(t *testing.T) {
-	cmd := exec.Command(binary(t), "lab", "etcd", "simple", "uniform", "leader", "--seed=1", "--rate=20",
-		"--duration=15s", "--fault-at=2s", "--fault-for=9s", "--result-location="+filepath.Join(t.TempDir(), "run"),
-		"--threshold=excess before < 10ms", "--threshold=excess during < 10ms", "--threshold=excess after < 10ms")
-	out, err := cmd.CombinedOutput()
-	if t.Logf("%s", out); err != nil {
-		t.Error(err)
+	dir := filepath.Join(t.TempDir(), "run")
+	for _, args := range [][]string{
+		{
+			"lab", "etcd", "simple", "uniform", "leader", "--seed=1", "--rate=20", "--duration=15s", "--fault-at=2s",
+			"--fault-for=9s", "--result-location=" + dir,
+		},
+		{
+			"check", dir, "--threshold=excess before < 10ms", "--threshold=excess during < 10ms",
+			"--threshold=excess after < 10ms",
+		},
+	} {
+		out, err := exec.Command(binary(t), args...).CombinedOutput()
+		if t.Logf("%s", out); err != nil {
+			t.Fatal(err)
+		}
 	}
 }
 
