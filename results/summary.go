@@ -94,6 +94,10 @@ type Summary struct {
 	// Settle is the time from the last heal until every node served under a stable leader. If no fault was injected, it
 	// counts from the end of the load. It is null if the cluster never settled.
 	Settle *float64 `json:"settle_s"`
+	// Unsettled is absent unless the run waited in vain for the cluster to settle.
+	Unsettled *Unsettled `json:"unsettled,omitempty"`
+	// Rejoin is absent if no fault put a node out of service, or if the record does not show its return.
+	Rejoin *Rejoin `json:"rejoin,omitempty"`
 
 	// Slices has the latency, answers, throughput and share within SLO of each kind of operation, region, client, node
 	// and role. It is absent if no operation was measured, and in the summaries of earlier releases.

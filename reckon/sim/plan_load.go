@@ -2,6 +2,7 @@ package sim
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -10,6 +11,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim/client"
+	"github.com/reckon-bench/reckon/reckon/sim/internal/loop"
 	"github.com/reckon-bench/reckon/reckon/sim/internal/world"
 	"github.com/reckon-bench/reckon/reckon/sim/store"
 )
@@ -20,7 +22,10 @@ func (s *Simulation) offerPlan() {
 		s.offered[name] = 0
 		s.Offer(load.Merge(s.plan.Streams(s.plan.Setting, i)), s.end, world.Content, func(op history.Op) {
 			s.offered[name]++
-			s.Begin(i, -1, op, func(history.Op) { s.ended++ })
+			s.Begin(i, -1, op, func(done history.Op) {
+				s.ended++
+				s.noteOutcome(done)
+			})
 		})
 	}
 }
@@ -42,100 +47,48 @@ func (s *Simulation) watchPlan(start time.Duration) {
 	}
 }
 
-// preload writes what must be in the store.
+// preload writes what must be in the store, one client after the other.
 func (s *Simulation) preload() error {
-	deadline := s.Loop.Now() + s.plan.Bounds.Preload
 	for i := range s.plan.Setting.Clients {
-		for _, w := range s.plan.Preloaders() {
-			if !s.preloaded(w.Value, i, deadline) {
-				return s.endWith(history.NewHarness("the preload was not acknowledged"))
-			}
+		var ended []history.Op
+		p := load.Preload{
+			Parts: s.plan.Parts, Setting: s.plan.Setting, Client: i, Clock: s,
+			Stall: s.plan.Bounds.Preload, Limit: s.plan.PreloadLimit(),
+			Send: func(op history.Op) { s.Insist(i, -1, op, 1, func(done history.Op) { ended = append(ended, done) }) },
+			Next: func() (op history.Op, err error) {
+				if !s.Until(s.Loop.Now()+2*s.OpTimeout, func() bool { return len(ended) > 0 }) {
+					return op, errEnded // an invariant was violated
+				}
+				op, ended = ended[0], ended[1:]
+				return op, nil
+			},
+			Pause: func(until time.Duration) { _ = s.Run(loop.Stop{Time: until}) }, // a failure is the loop's
+		}
+		if err := p.Run(); err != nil {
+			return s.endWith(history.NewHarness(err.Error()))
 		}
 	}
 	return nil
 }
 
-// preloaded has the client write its keys, again with other values where they were not acknowledged, and reports
-// whether all were by the deadline.
-func (s *Simulation) preloaded(p reckon.Preloader, client int, deadline time.Duration) bool {
-	var missing map[string]bool // nil: all of them
-	for attempt := range reckon.PreloadAttempts {
-		var ops []history.Op
-		for op := range p.Preload(s.plan.Setting, client, attempt) {
-			if missing == nil || missing[op.Key] {
-				ops = append(ops, op)
-			}
-		}
-		missing = map[string]bool{}
-		s.inTurn(client, -1, ops, 1, func(op history.Op) { missing[op.Key] = true })
-		if idle := s.Until(deadline, s.Idle); !idle || len(missing) == 0 {
-			return idle
-		}
-	}
-	return false
-}
-
-// inTurn has the client insist on the operations, as many at a time as a real client, and calls failed with each that
-// is not answered.
-func (s *Simulation) inTurn(client, member int, ops []history.Op, attempts int, failed func(history.Op)) {
-	var one func()
-	one = func() {
-		if len(ops) == 0 {
-			return
-		}
-		op := ops[0]
-		ops = ops[1:]
-		s.Insist(client, member, op, attempts, func(op history.Op) {
-			if op.Outcome != history.OK {
-				failed(op)
-			}
-			one()
-		})
-	}
-	largest := 1
-	for _, op := range ops {
-		largest = max(largest, len(op.Value))
-	}
-	for range min(plan.AtOnce, max(1, load.PreloadBytes/largest)) {
-		one()
-	}
-}
-
-// answers waits until every member has answered a read, as a real run does, and reports whether that came
-// about. A member may have a leader, and no connection to it yet.
-func (s *Simulation) answers() bool {
-	left := len(s.Nodes)
-	reader := s.Clients[len(s.Clients)-1]
-	end := s.Loop.Now() + s.plan.Bounds.Settle
-	for m := range s.Nodes {
-		var ask func()
-		ask = func() {
-			reader.Ask(m, history.Op{Kind: history.Read, Key: "0"}, func(op history.Op) {
-				switch {
-				case op.Outcome == history.OK:
-					left--
-				case s.Loop.Now() < end:
-					ask()
-				}
-			})
-		}
-		ask()
-	}
-	return s.Until(end, func() bool { return left == 0 })
-}
-
 // finalAttempts bounds how often a final read is tried, as in a real run.
 const finalAttempts = 3
 
-// readAll reads every key through every member.
+// readAll reads every key through every member that serves, as many at a time as a real run.
 func (s *Simulation) readAll() error {
-	for m, n := range s.Nodes {
-		var ops []history.Op
-		for op := range s.plan.Finals(s.plan.Setting) {
-			op.Client = n.Name
-			ops = append(ops, op)
+	for _, n := range s.checked {
+		ops := slices.Collect(s.plan.Finals(s.plan.Setting))
+		var readNext func(history.Op)
+		readNext = func(history.Op) {
+			if len(ops) > 0 {
+				op := ops[0]
+				ops, op.Client = ops[1:], n.Name
+				s.Insist(len(s.Clients)-1, n.ID, op, finalAttempts, readNext)
+			}
 		}
-		s.inTurn(len(s.Clients)-1, m, ops, finalAttempts, func(history.Op) {}) // they are on record
+		for range plan.AtOnce {
+			readNext(history.Op{})
+		}
 	}
 	s.Until(s.Loop.Now()+s.plan.Bounds.Final, s.Idle)
 	return nil
@@ -144,18 +97,20 @@ func (s *Simulation) readAll() error {
 // collect records what the members know of their past, and wants them to forget deletions.
 func (s *Simulation) collect() error {
 	s.recordAccount()
-	store.Forgets(s.World, s.plan.Bounds.Settle)
+	if s.settled {
+		store.Forgets(s.World, s.plan.Bounds.Settle)
+	}
 	return nil
 }
 
-// recordAccount records the first member's account of its past, and all members' hashes at one
+// recordAccount records the first serving member's account of its past, and those members' hashes at one
 // revision, if they reach one: of a system whose revisions are the cluster's.
 func (s *Simulation) recordAccount() {
 	if s.plan.Setting.Revisions == reckon.LocalRevisions {
 		return
 	}
-	s.Until(s.Loop.Now()+s.plan.Bounds.Settle, s.Agreed)
-	for i, n := range s.Nodes {
+	s.Until(s.Loop.Now()+s.plan.Bounds.Settle, func() bool { return world.Agreed(s.checked) })
+	for i, n := range s.checked {
 		m := world.Member(n)
 		if m == nil {
 			continue

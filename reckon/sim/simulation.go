@@ -78,6 +78,9 @@ type Simulation struct {
 	end     time.Duration        // of the load
 	streams int                  // watch streams that are open
 	resting bool                 // they are to end
+	service service
+	settled bool
+	checked []*node.Node // whose data is read at the end
 
 	placementTerms uint64 // how many terms it took to transfer leadership before the load
 }
@@ -172,6 +175,7 @@ func (s *Simulation) start() error {
 	for _, n := range s.Nodes { // not at one instant: their heartbeats would tick together
 		n.Start(s.Boot + s.StartDelay(n.Name, s.plan.FirstLeader) + time.Duration(rng.Int64N(int64(s.Boot))))
 	}
+	s.watchService()
 	s.look = s.Watch(reckon.ServingOf(s.plan.System).Leaderless)
 	return nil
 }
@@ -199,33 +203,6 @@ func (s *Simulation) drain() error {
 	s.recordDrivers()
 	s.recordLinks()
 	return nil
-}
-
-// settle waits until the cluster has settled; then the watch streams catch up, and end.
-func (s *Simulation) settle() error {
-	if !s.answersUnderOneLeader() {
-		return s.endWith(history.NewUnsettled(s.plan.Bounds.Settle, "no leader stayed, or not every member served"))
-	}
-	s.Agree(reckon.ServingOf(s.plan.System))
-	s.resting = true
-	s.Until(s.Loop.Now()+s.plan.Bounds.Settle, func() bool { return s.streams == 0 })
-	return nil
-}
-
-// answersUnderOneLeader waits until a leader has stayed, and every member has answered in its term. It reports whether
-// that happened in time. On lossy links the answers take long enough for another election.
-func (s *Simulation) answersUnderOneLeader() bool {
-	end := s.Loop.Now() + s.plan.Bounds.Settle
-	for s.Settled(end - s.Loop.Now()) {
-		term := world.Member(s.Leader()).Status().Term
-		if !s.answers() {
-			return false
-		}
-		if leader := s.Leader(); leader != nil && world.Member(leader).Status().Term == term {
-			return true
-		}
-	}
-	return false
 }
 
 // broken records the violation.

@@ -32,6 +32,7 @@ var controls = slices.Concat(phaseControls(), observedAppControls(), []control{
 	separates("reads outage < 2s", failsOver, stalls, dies),
 	separates("writes outage < 2s", failsOver, refusesWrites, dies),
 	separates("after heal < 1s", failsOver, stalls, dies),
+	separates("rejoin < 3s", etcdFailover, floodedFollower),
 	separates("degraded < 3s", failsOver, stalls, dies),
 	separates("slo < 2s", healthy, slow),
 	separates("p99 < 3s", failsOver, refusesWrites, dies),

@@ -13,7 +13,7 @@ var redefined = map[int]func(Measure, Outcome) bool{6: redefinedIn6, 7: redefine
 
 func redefinedIn9(m Measure, o Outcome) bool {
 	switch m.Whole().Name {
-	case "throughput during", "goodput during", "tcp backlog":
+	case "throughput during", "goodput during", "tcp backlog", rejoin:
 		return len(o.Strikes) > 0
 	case "busiest link":
 		return len(o.Strikes) > 1

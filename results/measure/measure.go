@@ -76,6 +76,7 @@ const (
 	SLO            = "slo"
 	GoodDuring     = "good operations during"
 
+	rejoin               = "rejoin"
 	formerUnavailability = "longest unavailability"
 	outageOfAll          = "outage of all clients"
 )
@@ -202,6 +203,7 @@ type Outcome struct {
 	Kubernetes *results.Kubernetes `json:"kubernetes,omitempty"`
 	App        *results.App        `json:"app,omitempty"`
 	Resources  *results.Resources  `json:"resources,omitempty"`
+	Rejoin     *results.Rejoin     `json:"rejoin,omitempty"`
 	Slices     []results.Slice     `json:"slices,omitempty"`
 
 	LinksAlone  results.ByPhase[*float64] `json:"links_alone_ms,omitzero"`
@@ -217,7 +219,7 @@ func From(s results.Summary) Outcome {
 		Ops: s.Ops, Latency: s.Latency, Answers: s.Answers, Throughput: s.Throughput, Unavailability: s.Unavailability,
 		Writes: s.Writes, Reads: s.Reads, Watch: s.Watch, Outages: s.Outages, Degradation: s.Degradation, FaultFrom: s.FaultFrom, FaultTo: s.FaultTo, LoadEnd: s.LoadEnd,
 		Warmup: s.Warmup, Kibishii: s.Kibishii, Kubernetes: s.Kubernetes, Resources: s.Resources, App: s.App,
-		Slices: s.Slices, LinksAlone: s.LinksAlone, Excess: s.Excess, Bottlenecks: s.Bottlenecks,
+		Rejoin: s.Rejoin, Slices: s.Slices, LinksAlone: s.LinksAlone, Excess: s.Excess, Bottlenecks: s.Bottlenecks,
 	}
 	o.Leaders.Changes, o.Leases, o.Strikes, o.Setup = s.Leaders.Changes, s.Findings.Leases, s.Strikes, s.Setup
 	if s.Links.Packets > 0 {
@@ -256,6 +258,9 @@ func (o Outcome) cutOff() Outcome {
 		}
 	}
 	u.Censored = nil
+	if o.Rejoin != nil {
+		o.Rejoin = &results.Rejoin{Took: o.Rejoin.Took}
+	}
 	ended := func(g *results.Gap) *results.Gap {
 		if g == nil {
 			return nil

@@ -110,7 +110,9 @@ func simulated(line string, edits ...func(*history.History)) *record {
 const cutOffLeases = "etcd simple lease cut fault-from=clients fault-to=nodes fault-both-ways=true link-latency=1ms "
 
 var (
-	etcdFailover  = simulated("etcd simple uniform leader duration=9s")
+	etcdFailover    = simulated("etcd simple uniform leader duration=9s")
+	floodedFollower = simulated("etcd simple uniform leader duration=12s link-rate=1mbit payload-size=1000 max-key=20 " +
+		"settle-timeout=5s")
 	nearFailover  = simulated("etcd simple uniform leader duration=9s link-latency=5ms rate=20")
 	distantGossip = simulated("gossip wan uniform none duration=6s link-latency=200ms")
 	belowRate     = simulated("memory simple uniform none duration=3s rate=400 link-latency=200ms link-rate=1mbit")

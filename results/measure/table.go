@@ -78,6 +78,11 @@ var outages = []Measure{
 		Name: "recovery after the heal", Short: "after heal", Unit: "ms", Quantity: "time", Compared: true, of: afterHeal,
 		Doc: "time from the end of the fault until service resumed, if it was still down",
 	},
+	{
+		Name: rejoin, Label: "time to rejoin", Unit: "ms", Quantity: "time", of: rejoinTime,
+		Doc:   "time from a heal until a node that was out of service serves again; the slowest of the run",
+		needs: "a fault that puts a node out of service", never: "a node did not serve again",
+	},
 }
 
 // withinSLO returns the measures of how much of the service was within the SLO.
@@ -248,6 +253,17 @@ func afterHeal(o Outcome) (float64, int) {
 		}
 	}
 	return longest, 0
+}
+
+// rejoinTime is unbounded if a node had not served again when the run stopped waiting for it.
+func rejoinTime(o Outcome) (float64, int) {
+	switch {
+	case o.Rejoin == nil:
+		return math.NaN(), 0
+	case o.Rejoin.Censored:
+		return math.Inf(1), 0
+	}
+	return o.Rejoin.Took, 0
 }
 
 // slowest returns the longest recovery from the run's faults, as a matrix does. A median over them

@@ -30,7 +30,7 @@ func (m Measure) bestPossible(o Outcome, kind string, evenLoad bool) float64 {
 	if m.selects != nil {
 		ops = *m.selects
 	}
-	isOutage := (m.Group == "outages" && m.Short != "after heal") || m.Name == "degraded"
+	isOutage := (m.Group == "outages" && m.Short != "after heal" && m.Name != rejoin) || m.Name == "degraded"
 	needsMajority := !o.Outages.LocalReads || kind == "write" || (isOutage && m.Short != "reads outage")
 	var gaps []float64 // the milliseconds for which each loss of the majority lasted
 	if needsMajority && (evenLoad || isOutage) {

@@ -31,6 +31,8 @@ func (r *Reading) Numbers() results.Summary {
 		Phases:      r.phases(),
 		LoadEnd:     r.Since(r.LoadEnd),
 		Settle:      r.settleTime(),
+		Unsettled:   r.unsettled(),
+		Rejoin:      r.rejoin(),
 
 		Ops:    r.loadOps(),
 		Stages: r.stages(),

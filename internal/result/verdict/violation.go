@@ -42,6 +42,12 @@ func Violation(s results.Summary, c check.Result) string {
 		return "Durability violated: " + lostWrites(c.Missing, s.Stages.Writes()) + "."
 	case ofFiles && s.Kibishii != nil && len(s.Kibishii.Damaged) > 0:
 		return "Damaged: " + DamagedFiles(s.Kibishii) + "."
+	case name == "recovers" && s.Unsettled != nil:
+		what := "the cluster did not settle"
+		if nodes := s.Unsettled.NotServing; len(nodes) > 0 {
+			what = enumerate(nodes[:min(len(nodes), maxNodes)], len(nodes)) + " did not serve"
+		}
+		return "Recovery violated: " + what + " within " + amount.Length(1e3*s.Unsettled.Timeout) + " (--settle-timeout)."
 	case guarantees[name] != "":
 		return guarantees[name] + " violated."
 	case c.Detail != "":
@@ -50,10 +56,11 @@ func Violation(s results.Summary, c check.Result) string {
 	return "Violated: " + name + "."
 }
 
-// How many keys and files a sentence names.
+// How many keys, files and nodes a sentence names.
 const (
 	maxKeys  = 5
 	maxFiles = 3
+	maxNodes = 2
 )
 
 func lostWrites(m *check.Missing, acknowledged int) string {

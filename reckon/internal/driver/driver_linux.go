@@ -221,11 +221,21 @@ func (d *driver) preload(ctx context.Context) error {
 			ended <- done
 		})
 	}
+	flushes := time.NewTicker(progressEvery) // the runner shows how many writes it has received
+	defer flushes.Stop()
+	next := func() (op reckon.Op, err error) {
+		select {
+		case <-flushes.C:
+			err = d.out.flush()
+		default:
+		}
+		return <-ended, err
+	}
 	p := load.Preload{
 		Parts: d.parts, Setting: d.job.Setting, Client: d.job.Client, Clock: d.clock,
 		Stall: d.job.PreloadStall, Limit: d.job.PreloadLimit,
 		Send:  func(op reckon.Op) { go write(op) },
-		Next:  func() (reckon.Op, error) { return <-ended, nil },
+		Next:  next,
 		Pause: func(until time.Duration) { _ = clock.WaitUntil(ctx, d.clock, until) }, // if ctx ends, writes fail
 	}
 	if err := p.Run(); err != nil {

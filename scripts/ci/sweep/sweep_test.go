@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"encoding/json"
+	"errors"
 	"flag"
 	"os"
 	"os/exec"
@@ -14,7 +15,10 @@ import (
 	"github.com/spf13/cobra"
 
 	_ "github.com/reckon-bench/reckon/faults"
+	"github.com/reckon-bench/reckon/internal/run/traffic"
 	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim"
 	"github.com/reckon-bench/reckon/reckon/sim/simulate"
@@ -51,8 +55,7 @@ func simulatedFactors() []factor {
 		{values: []string{"simple", "wan"}},
 		{values: []string{"--number-nodes=3", "--number-nodes=5"}},
 		{values: []string{"--number-clients=1", "--number-clients=2"}},
-		// With loss and larger values, etcd floods a follower that returns: see docs/studies/twin.md.
-		{values: []string{"--payload-size=10", "--payload-size=200"}, workloads: keyed},
+		{values: []string{"--payload-size=10", "--payload-size=1000"}, workloads: keyed},
 		{values: []string{"--key-distribution=uniform", "--key-distribution=zipfian"}, workloads: keyed},
 		{values: []string{"--balance=balanced", "--balance=pinned"}},
 		{values: []string{"--warmup=0s", "--warmup=2s"}},
@@ -82,10 +85,48 @@ func (r row) command() (plan.Words, []string) {
 	return plan.Words{System: "etcd", Workload: words[0], Fault: words[1], Topology: words[2]}, flags
 }
 
-// expectValid expects a valid run that accounts for its writes.
-func expectValid(t *testing.T, s results.Summary) {
+// expectFlood expects the one known failure of etcd, which docs/findings/follower-flood.md describes. Links have loss
+// or a rate limit, the leader's path to each missing node is backlogged, and the other nodes' data is valid.
+func expectFlood(t *testing.T, p *plan.Plan, h *history.History, s results.Summary) {
 	t.Helper()
-	if s.Verdict != results.StatusValid {
+	if s.Unsettled == nil || len(s.Unsettled.NotServing) == 0 || s.Verdict != results.StatusInvalid {
+		t.Fatalf("got %s, want a node that does not return", s.Answer)
+	}
+	samples := traffic.Read(h).Sockets
+	for _, node := range s.Unsettled.NotServing {
+		path := link.Path{From: s.Leaders.Leading(s.LoadEnd), To: node}
+		shape, unsent := p.Links[path], samples[len(samples)-1][path].Unsent
+		if (shape.Loss == 0 && shape.Rate == 0) || unsent == 0 {
+			t.Errorf("%s does not return, although %s (%v) has %d unsent bytes", node, path, shape, unsent)
+		}
+	}
+	for _, c := range s.Checks {
+		streamIsBehind := c.Name == "watch" && c.Verdict == check.Unknown // it may use a missing node
+		if c.Verdict != check.Valid && c.Name != "recovers" && !streamIsBehind {
+			t.Errorf("without %v: %v", s.Unsettled.NotServing, c)
+		}
+	}
+	if len(s.Harness) > 0 || s.Writes == nil || s.Writes.Lost > 0 {
+		t.Errorf("without %v: got %s %q, want no lost write", s.Unsettled.NotServing, s.Answer, s.Harness)
+	}
+}
+
+// expectValid expects the run in the directory to be valid and to account for its writes, or to be a flood.
+func expectValid(t *testing.T, location string, s results.Summary) {
+	t.Helper()
+	if s.Unsettled != nil {
+		dir, err := results.Open(location)
+		if err != nil {
+			t.Fatal(err)
+		}
+		p, _, planErr := dir.Plan()
+		h, _, err := dir.History()
+		if err := errors.Join(planErr, err); err != nil {
+			t.Fatal(err)
+		}
+		t.Log(s.Answer)
+		expectFlood(t, p, h, s)
+	} else if s.Verdict != results.StatusValid {
 		t.Errorf("%s: %s\n%q\n%v", s.Verdict, s.Reason, s.Harness, s.Checks)
 	} else if s.Stages.Writes() > 0 && s.Writes == nil {
 		t.Error("lost writes are unknown")
@@ -105,8 +146,9 @@ func TestSimulated(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			fromDisk := simulateToDisk(t, p)
-			expectValid(t, fromDisk)
+			location := filepath.Join(t.TempDir(), "run")
+			fromDisk := simulateToDisk(t, p, location)
+			expectValid(t, location, fromDisk)
 			if a, b := outcome(t, inMemory), outcome(t, fromDisk); a != b {
 				t.Errorf("in memory: %s\nfrom disk: %s", a, b)
 			}
@@ -128,8 +170,7 @@ func simulatedPlan(t *testing.T, r row) *plan.Plan {
 	return p
 }
 
-func simulateToDisk(t *testing.T, p *plan.Plan) results.Summary {
-	location := filepath.Join(t.TempDir(), "run")
+func simulateToDisk(t *testing.T, p *plan.Plan, location string) results.Summary {
 	if err := simulate.Run(&cobra.Command{}, p, simulate.Options{Runs: 1, Location: location, Record: true}); err != nil {
 		t.Fatal(err)
 	}
@@ -159,10 +200,10 @@ func TestReal(t *testing.T) {
 	}
 	for _, r := range pairwise(realFactors())[:realRuns] {
 		t.Run(r.String(), func(t *testing.T) {
-			if s := runReal(t, r); hadNothingToJudge(s) {
+			if location, s := runReal(t, r); hadNothingToJudge(s) {
 				t.Log(s.Reason)
 			} else {
-				expectValid(t, s)
+				expectValid(t, location, s)
 			}
 		})
 	}
@@ -177,13 +218,13 @@ func hadNothingToJudge(s results.Summary) bool {
 	return s.Verdict == results.StatusUnknown && len(s.Checks) > 0 && !s.Interrupted && !otherReason
 }
 
-// runReal returns the summary of the row's real run. The record stays if the test fails.
-func runReal(t *testing.T, r row) (s results.Summary) {
+// runReal returns the directory and summary of the row's real run. The record stays if the test fails.
+func runReal(t *testing.T, r row) (location string, s results.Summary) {
 	parent, err := os.MkdirTemp("", "reckon-sweep-")
 	if err != nil {
 		t.Fatal(err)
 	}
-	location := filepath.Join(parent, "run")
+	location = filepath.Join(parent, "run")
 	t.Cleanup(func() {
 		if t.Failed() {
 			t.Logf("the record is in %s", location)
@@ -205,5 +246,5 @@ func runReal(t *testing.T, r row) (s results.Summary) {
 	if err := json.Unmarshal(text, &s); err != nil {
 		t.Fatal(err)
 	}
-	return s
+	return location, s
 }

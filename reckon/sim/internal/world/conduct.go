@@ -73,8 +73,9 @@ func (w *World) Offer(
 // Drain waits for the last operations of the load.
 func (w *World) Drain() { w.Until(w.Loop.Now()+w.OpTimeout+time.Second, w.Idle) }
 
-// Agree gives the members of a settled cluster the time that they may take to agree, and records that it has settled.
-func (w *World) Agree(s reckon.Serving) {
+// Agree gives the members of a settled cluster the time that they may take to agree, and records since when it has
+// been settled; 0 is now.
+func (w *World) Agree(s reckon.Serving, since time.Duration) {
 	if s.Agree > 0 {
 		_ = w.Run(loop.Stop{Time: w.Loop.Now() + s.Agree}) // a failure is the loop's
 	}
@@ -82,7 +83,7 @@ func (w *World) Agree(s reckon.Serving) {
 	if !s.Leaderless {
 		leader = w.Leader().Name
 	}
-	w.Event(history.NewSettled(leader))
+	w.Event(history.NewSettled(leader).When(since))
 }
 
 // Insist is Begin for an operation that is due now, and is tried so often or until it is answered.

@@ -102,9 +102,12 @@ func (w *World) Phase(name string) { w.Event(history.NewPhase(name)) }
 
 // Agreed reports whether all members are at one revision, with one hash. The revision alone does not show that they have
 // applied the same: a lease without keys comes and goes without one.
-func (w *World) Agreed() bool {
+func (w *World) Agreed() bool { return Agreed(w.Nodes) }
+
+// Agreed is World.Agreed for some of the nodes.
+func Agreed(nodes []*node.Node) bool {
 	var first node.Status
-	for i, n := range w.Nodes {
+	for i, n := range nodes {
 		m := Member(n)
 		if m == nil {
 			return false

@@ -62,6 +62,8 @@ const (
 type World struct {
 	// RecordLeader, unless nil, is called as Settled begins to time a leader, which the next sample would record too late.
 	RecordLeader func()
+	// OnEvent, unless nil, is called with each event after it has been recorded.
+	OnEvent func(history.Event)
 
 	Config
 	Loop    *loop.Loop
@@ -197,6 +199,9 @@ func (w *World) Event(e history.Event) {
 		e.At = w.Loop.Now()
 	}
 	w.History.Events = append(w.History.Events, e)
+	if w.OnEvent != nil {
+		w.OnEvent(e)
+	}
 }
 
 // Run runs events until there is a reason to stop; see loop.Stop.

@@ -1,0 +1,80 @@
+package numbers
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/results"
+)
+
+func TestRejoin(t *testing.T) {
+	type events = []history.Event
+	fault := func(strike int, from, to float64, begin, end history.Event) events {
+		return events{
+			eventAt(from, begin), eventAt(from, history.NewStruck(history.Injection{Strike: strike})),
+			eventAt(to, end), eventAt(to, history.NewHealed(strike, "")),
+		}
+	}
+	stop := func(strike int, node string, state history.State, from, to float64) events {
+		return fault(strike, from, to, history.NewHeld(strike, node, state), history.NewReleased(strike, node, state))
+	}
+	impair := func(strike int, cut bool, from, to float64) events {
+		overlay := []history.Layer{{From: "n2", To: "n1", Cut: cut}}
+		return fault(strike, from, to, history.NewDegraded(strike, overlay, ""), history.NewRestored(strike, overlay, ""))
+	}
+	served := func(strike int, node string, healed, at float64) events {
+		return events{eventAt(at, history.NewServed(strike, node, seconds(at-healed)))}
+	}
+	gaveUp := func(nodes ...string) events {
+		return events{eventAt(28, history.NewUnsettled(seconds(8), "").Without(nodes...))}
+	}
+	killed := stop(0, "n1", history.Dead, 5, 10)
+	for _, c := range []struct {
+		name   string
+		events []events
+		ops    []history.Op // through n1
+		want   results.Rejoin
+	}{
+		{"a restart", []events{killed, served(0, "n1", 10, 11)}, nil, results.Rejoin{Node: "n1", Took: 1000}},
+		{"a pause", []events{stop(0, "n3", history.Paused, 5, 10), served(0, "n3", 10, 10.25)}, nil,
+			results.Rejoin{Node: "n3", Took: 250}},
+		{"a cut from the leader", []events{impair(0, true, 5, 10), served(0, "n1", 10, 12)}, nil,
+			results.Rejoin{Node: "n1", Took: 2000}},
+		{"a return after the load", []events{killed, served(0, "n1", 10, 27)}, nil,
+			results.Rejoin{Node: "n1", Took: 17000}},
+		{"the slowest of two", []events{
+			killed, served(0, "n1", 10, 13), stop(1, "n3", history.Dead, 14, 15), served(1, "n3", 15, 16),
+		}, nil, results.Rejoin{Node: "n1", Took: 3000}},
+		{"another fault keeps it out", []events{killed, impair(1, true, 8, 15), served(0, "n1", 10, 16)}, nil,
+			results.Rejoin{Node: "n1", Took: 1000}},
+		{"another fault hits it first", []events{killed, impair(1, true, 13, 15), served(0, "n1", 10, 16)}, nil,
+			results.Rejoin{Node: "n1", Took: 3000}},
+		{"no majority yet", []events{
+			killed, stop(1, "n2", history.Dead, 5, 15), stop(2, "n3", history.Dead, 5, 18), served(0, "n1", 10, 17),
+		}, nil, results.Rejoin{Node: "n1", Took: 2000}},
+		{"a slow link, and an idle node", []events{impair(0, false, 5, 10), served(0, "n1", 10, 11)}, okRead(7, 7.1),
+			results.Rejoin{}},
+		{"a slow link, and no answer", []events{impair(0, false, 5, 10), served(0, "n1", 10, 11)}, okRead(7, 11),
+			results.Rejoin{Node: "n1", Took: 1000}},
+		{"no return", []events{killed, gaveUp("n1")}, nil, results.Rejoin{Node: "n1", Took: 18000, Censored: true}},
+		{"no return is worse than a slow one", []events{
+			stop(0, "n3", history.Dead, 1, 2), served(0, "n3", 2, 18), stop(1, "n1", history.Dead, 19, 20), gaveUp("n1"),
+		}, nil, results.Rejoin{Node: "n1", Took: 8000, Censored: true}},
+		{"no return in an older record", []events{killed, gaveUp()}, lostWrite(12, 17),
+			results.Rejoin{Node: "n1", Took: 18000, Censored: true}},
+		{"another node does not return", []events{killed, served(0, "n1", 10, 11), gaveUp("n3")}, okRead(10.5, 11),
+			results.Rejoin{Node: "n1", Took: 1000}},
+		{"a record without probes", []events{killed, {eventAt(22, history.NewSettled("n2"))}}, lostWrite(12, 17),
+			results.Rejoin{}},
+	} {
+		all := append(slices.Concat(c.events...), eventAt(-1, history.NewLeads("n2", 1)))
+		var got results.Rejoin
+		if j := readingOf(Info{Clients: []string{"c1"}}, c.ops, all...).rejoin(); j != nil {
+			got = *j
+		}
+		if got != c.want {
+			t.Errorf("%s: got %+v, want %+v", c.name, got, c.want)
+		}
+	}
+}

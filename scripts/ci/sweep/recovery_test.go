@@ -1,0 +1,174 @@
+package sweep
+
+import (
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/sim"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge"
+)
+
+// simulateLine returns the plan and the record of a workload, a fault, a topology and flags.
+func simulateLine(t *testing.T, line string) (*plan.Plan, *history.History) {
+	t.Helper()
+	p := simulatedPlan(t, row{line})
+	s, err := sim.New(p)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	if err := s.Carry(); err != nil {
+		t.Fatal(err)
+	}
+	return p, s.History.Unpacked()
+}
+
+func summarise(t *testing.T, p *plan.Plan, h *history.History) results.Summary {
+	return judge.Of(p, results.PlanFile{Backend: results.Simulated}, h, sim.Judge(t.Context(), p, h))
+}
+
+func cloneRecord(h *history.History) *history.History {
+	return &history.History{
+		Ops: slices.Clone(h.Ops), Events: slices.Clone(h.Events), Changes: slices.Clone(h.Changes), Notices: h.Notices,
+	}
+}
+
+// flooded is a run in which the node does not return from its restart.
+const flooded = "uniform leader simple --link-rate=1mbit --payload-size=1000 --max-key=20 --duration=12s " +
+	"--settle-timeout=5s --leader="
+
+func TestDataIsCheckedWithoutTheNodeThatNeverReturns(t *testing.T) {
+	for _, node := range []string{"n1", "n3"} { // the changes usually come from n1
+		p, h := simulateLine(t, flooded+node)
+		s := summarise(t, p, h)
+		expectFlood(t, p, h, s)
+		reason := "Recovery violated: " + node + " did not serve within 5.00 s (--settle-timeout)."
+		if !strings.Contains(s.Answer, reason) || !strings.Contains(s.Answer, " 0 of ") {
+			t.Errorf("got the headline %q, want %q and the lost writes", s.Answer, reason)
+		}
+		if s.Rejoin == nil || s.Rejoin.Node != node || !s.Rejoin.Censored || s.Rejoin.Took < 9000 {
+			t.Errorf("got rejoin %+v, want at least 9 s for %s", s.Rejoin, node)
+		}
+		for name, lose := range map[string]func(*history.History){"a write": loseWrite, "the tail": loseTail} {
+			damaged := cloneRecord(h)
+			lose(damaged)
+			s := summarise(t, p, damaged)
+			if s.Verdict != results.StatusInvalid || s.Writes == nil || s.Writes.Lost == 0 {
+				t.Errorf("without %s, the store loses %s: got %s", node, name, s.Answer)
+			}
+		}
+	}
+}
+
+// loseWrite makes the store hold the value of an earlier change in place of an acknowledged write's.
+func loseWrite(h *history.History) {
+	i := slices.IndexFunc(h.Changes, func(c history.Change) bool { return c.Version == 2 })
+	h.Changes[i].Value = h.Changes[0].Value
+}
+
+// loseTail rolls the store back by a hundred changes before the final reads.
+func loseTail(h *history.History) {
+	h.Changes = h.Changes[:len(h.Changes)-100]
+	end, state := h.Changes[len(h.Changes)-1].Revision, map[string]history.Change{}
+	for _, c := range h.Changes {
+		state[c.Key] = c
+	}
+	for i, o := range h.Ops {
+		if c := state[o.Key]; o.Stage == history.Final {
+			o.Value, o.Revision, o.Version, o.Store = c.Value, c.Revision, c.Version, end
+			h.Ops[i] = o
+		}
+	}
+	for i, e := range h.Events {
+		if counts, done := e.Done(); done {
+			counts.Changes = len(h.Changes)
+			h.Events[i] = history.NewDone(counts).When(e.At)
+		} else if e.Kind == history.Collected {
+			h.Events[i] = history.NewCollected(e.Subject, len(h.Changes), end).When(e.At)
+		}
+	}
+}
+
+// A run may end at any time after its load, and its copy of the changes after any revision.
+func TestUnfinishedCollectionAccusesNobody(t *testing.T) {
+	const short = " leader simple --duration=6s --rate=30"
+	lines := []string{
+		flooded + "n1", "uniform" + short + " --max-key=20", "mixed" + short + " --max-key=20",
+		"watch" + short + " --max-key=20", "set" + short, "append" + short, "sessions" + short,
+		"lock leader simple --duration=6s", "lease none simple --duration=15s",
+	}
+	endings := [][]history.Event{
+		nil, {history.NewInterrupted("by a signal")}, {history.NewHarness("collect the changes: timeout")},
+		{history.NewUnsettled(50*time.Second, "n2 does not serve")},
+	}
+	const cuts = 60
+	for i, line := range lines {
+		t.Run(line, func(t *testing.T) {
+			t.Parallel()
+			p, whole := simulateLine(t, line)
+			from, _ := whole.PhaseStart("settle")
+			to, _ := whole.PhaseStart("done")
+			rng := rand.New(rand.NewPCG(1, uint64(i)))
+			for n := range cuts {
+				h, at := cloneRecord(whole), from+time.Duration(rng.Int64N(int64(to-from)))
+				if rng.IntN(2) == 0 {
+					at = to
+				}
+				missing := h.Changes[rng.IntN(len(h.Changes))].Revision
+				h.Changes = slices.DeleteFunc(h.Changes, func(c history.Change) bool { return c.Revision >= missing })
+				h.Ops = slices.DeleteFunc(h.Ops, func(o history.Op) bool { return o.Return > at })
+				h.Events = slices.DeleteFunc(h.Events, func(e history.Event) bool {
+					_, isDone := e.Done()
+					return e.At > at || e.Kind == history.Collected || isDone
+				})
+				for _, e := range endings[n%len(endings)] {
+					h.Events = append(h.Events, e.When(at))
+				}
+				h.Events = append(h.Events, history.NewDone(history.Counts{Changes: len(h.Changes)}).When(at))
+				for _, c := range sim.Judge(t.Context(), p, h) {
+					if (c.Verdict == check.Invalid && c.Name != "recovers") || c.Missing != nil {
+						t.Fatalf("cut %d, with %d of %d changes: %v", n, len(h.Changes), len(whole.Changes), c)
+					}
+				}
+			}
+		})
+	}
+}
+
+// A node needs a round trip to its leader before it serves, and with clean links it does not need long.
+func TestRejoinOfOrdinaryFaults(t *testing.T) {
+	const roundTrip, longest = 40, 3000 // milliseconds
+	for _, fault := range []string{"leader", "kill-n", "pause", "isolate", "partial-partition"} {
+		for _, flags := range []string{"--balance=balanced", "--balance=pinned --leader=n2"} {
+			line := "uniform " + fault + " simple --duration=15s --rate=20 --max-key=9 " + flags
+			p, h := simulateLine(t, line)
+			s := summarise(t, p, h)
+			if s.Rejoin == nil || s.Rejoin.Censored || s.Rejoin.Took < roundTrip || s.Rejoin.Took > longest {
+				t.Errorf("%s: got rejoin %+v, want %d to %d ms", line, s.Rejoin, roundTrip, longest)
+				continue
+			}
+			recorded := map[string]float64{}
+			for _, m := range s.Strikes[len(s.Strikes)-1].Served {
+				recorded[m.Member] = 1e3 * (m.At - *s.FaultTo)
+			}
+			if want := slices.Max(slices.Collect(maps.Values(recorded))); s.Rejoin.Took < want-0.01 {
+				t.Errorf("%s: got rejoin %+v, and the nodes served after %v ms", line, s.Rejoin, recorded)
+			}
+			if s.Settle == nil || 1e3**s.Settle < s.Rejoin.Took-0.01 || 1e3**s.Settle > longest {
+				t.Errorf("%s: settled %v s after the heal, want from the rejoin to %d ms", line, *s.Settle, longest)
+			}
+		}
+	}
+	p, h := simulateLine(t, "uniform slow-link simple --duration=6s --rate=20 --max-key=9")
+	if j := summarise(t, p, h).Rejoin; j != nil {
+		t.Errorf("a slow link puts no node out of service, but got rejoin %+v", j)
+	}
+}
