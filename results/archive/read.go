@@ -107,7 +107,7 @@ func (s *Summary) read(path string) error {
 		s.Setup.FirstLeader = file.Leaders.At(0)
 	}
 	if file.Links.Packets > 0 {
-		s.QueueDrops = &file.Links.Overflow
+		s.QueueDrops = new(file.Links.Overflow) // a pointer into file would keep all of s in memory
 	}
 	return err
 }
